@@ -1,5 +1,5 @@
-# One make builds everything; each directory lists its files in its local.mk. A directory holds a subject, and a
-# library holds a layer: scripts/check-layers and scripts/check-calls say what a layer may include and call.
+# One make builds everything. Each tier is a directory and a library, and lists its files in its local.mk.
+# scripts/check-layers and scripts/check-calls define what a tier may include and call.
 
 AM_CPPFLAGS = -I$(srcdir)/src -I$(srcdir) -DTHEME_DIR='"$(pkgdatadir)/themes"' $(CURSES_CFLAGS) $(HIREDIS_CFLAGS) \
 	$(INIH_CFLAGS) $(JANSSON_CFLAGS) $(OPENSSL_CFLAGS) $(ZSTD_CFLAGS) $(MICROHTTPD_CFLAGS) $(CMOCKA_CFLAGS)
@@ -7,69 +7,24 @@ AM_CFLAGS = $(WARN_CFLAGS) $(SAN_FLAGS)
 AM_LDFLAGS = $(SAN_FLAGS)
 ARFLAGS = cr
 
-# In link order: the highest layer first.
-LAYERS = libui.a libruntime.a liboutput.a libconfig.a libviews.a libtui.a libdemo.a libnet.a libwrites.a \
-	librecording.a libredis.a libprocedures.a libdoctor.a libintake.a libplanning.a libstatus.a libsafety.a \
-	libdiagnosis.a libforecast.a libanalysis.a libimport.a libtracking.a libstore.a libfacts.a libbase.a
-noinst_LIBRARIES = $(LAYERS)
-libbase_a_SOURCES =
-libfacts_a_SOURCES =
-libstore_a_SOURCES =
-libtracking_a_SOURCES =
-libimport_a_SOURCES =
-libanalysis_a_SOURCES =
-libforecast_a_SOURCES =
-libdiagnosis_a_SOURCES =
-libsafety_a_SOURCES =
-libstatus_a_SOURCES =
-libplanning_a_SOURCES =
-libintake_a_SOURCES =
-libdoctor_a_SOURCES =
-libprocedures_a_SOURCES =
-libredis_a_SOURCES =
-librecording_a_SOURCES =
-libwrites_a_SOURCES =
-libnet_a_SOURCES =
+# In link order: the highest tier first.
+TIERS = libui.a libapp.a liboutput.a libconfig.a libviews.a libtui.a libdemo.a libactions.a libio.a libintake.a \
+	libanalysis.a libmodel.a libbase.a
+noinst_LIBRARIES = $(TIERS)
 libdemo_a_SOURCES =
 libtui_a_SOURCES =
-libviews_a_SOURCES =
-libconfig_a_SOURCES =
-liboutput_a_SOURCES =
-libruntime_a_SOURCES =
-libui_a_SOURCES =
 CLEANFILES =
 
-include src/action/local.mk
-include src/alert/local.mk
-include src/app/local.mk
 include src/base/local.mk
-include src/cli/local.mk
-include src/clients/local.mk
-include src/cluster/local.mk
-include src/config/local.mk
-include src/demo/local.mk
-include src/doctor/local.mk
-include src/endpoint/local.mk
-include src/drift/local.mk
-include src/events/local.mk
-include src/failover/local.mk
-include src/health/local.mk
-include src/history/local.mk
-include src/inventory/local.mk
-include src/load/local.mk
-include src/lost_writes/local.mk
-include src/maintenance/local.mk
 include src/model/local.mk
-include src/net/local.mk
+include src/analysis/local.mk
+include src/intake/local.mk
+include src/io/local.mk
+include src/actions/local.mk
+include src/demo/local.mk
+include src/config/local.mk
 include src/output/local.mk
-include src/poll/local.mk
-include src/probe/local.mk
-include src/recording/local.mk
-include src/redis/local.mk
-include src/replication/local.mk
-include src/sentinel/local.mk
-include src/status_line/local.mk
-include src/switchover/local.mk
+include src/app/local.mk
 include src/ui/local.mk
 include tui/local.mk
 include views/local.mk
@@ -77,7 +32,7 @@ include views/local.mk
 bin_PROGRAMS = redoubt
 redoubt_SOURCES = src/about.c src/about.h src/main.c
 nodist_redoubt_SOURCES = about_texts.c
-redoubt_LDADD = $(LAYERS) \
+redoubt_LDADD = $(TIERS) \
 	$(CURSES_LIBS) $(INIH_LIBS) $(JANSSON_LIBS) $(HIREDIS_LIBS) $(OPENSSL_LIBS) $(ZSTD_LIBS) $(MICROHTTPD_LIBS) $(EV_LIBS)
 
 themesdir = $(pkgdatadir)/themes

@@ -13,7 +13,7 @@
 
 #include "base/port.h"
 #include "commit.h"
-#include "net/tls.h"
+#include "io/net/tls.h"
 #include "tui/screen.h"
 
 /* Made by scripts/embed from docs/redoubt.1 and, in the order of enum completion_shell, completions/. */

@@ -13,9 +13,9 @@
 #include "base/locale.h"
 #include "base/port.h"
 #include "demo/demo.h"
-#include "switchover/guard.h"
-#include "net/network.h"
-#include "cli/run_lost_writes.h"
+#include "app/switchover/guard.h"
+#include "app/net/network.h"
+#include "app/cli/run_lost_writes.h"
 #include "config/options.h"
 #include "ui/ui.h"
 

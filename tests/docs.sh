@@ -74,7 +74,7 @@ done < <(sed -n '/^## Keys/,/^## Commands/p' "$src/docs/screens.md" | sed '1,/^|
 # The runbook has every status word.
 while read -r state; do
 	grep -Fq "\`$state\`" "$src/docs/runbook.md" || fail "docs/runbook.md has no state $state"
-done < <(grep -ohE '"[A-Z][A-Z ]+"' "$src"/src/status_line/*.[ch] "$src"/src/health/problem_kinds.h | tr -d '"' | sort -u)
+done < <(grep -ohE '"[A-Z][A-Z ]+"' "$src"/src/analysis/status_line/*.[ch] "$src"/src/analysis/health/problem_kinds.h | tr -d '"' | sort -u)
 
 # --- links -----------------------------------------------------------------------------------------
 
@@ -128,11 +128,11 @@ done
 
 # --- paths -----------------------------------------------------------------------------------------
 
-# Each file and folder of the sources that a page names is there: `src/net/link.c`, `health_*.c`, `tests/unit/replication/test_lag`.
+# Each file and folder of the sources that a page names is there: `src/io/net/link.c`, `health_*.c`, `tests/unit/analysis/replication/test_lag`.
 exists() {
 	case $1 in
 	*/*) compgen -G "$1" || compgen -G "$1.c" ;;
-	*) compgen -G "*/$1" || compgen -G "*/*/$1" || compgen -G "tests/unit/*/$1" ;;
+	*) compgen -G "*/$1" || compgen -G "*/*/$1" || compgen -G "*/*/*/$1" || compgen -G "tests/unit/*/*/$1" ;;
 	esac
 }
 for file in README.md docs/*.md docs/dev/*.md; do

@@ -101,7 +101,7 @@ def main(redoubt, sources):
         checker.recording(path)
     checker.nobody()
     checker.plans(sources / "tests/golden/roll.rec")
-    checker.sources([*(sources / "src/output").glob("*.c"), sources / "src/cli/run_output.c"])
+    checker.sources([*(sources / "src/output").glob("*.c"), sources / "src/app/cli/run_output.c"])
     return checker.failed
 
 

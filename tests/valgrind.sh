@@ -83,7 +83,7 @@ replays() {
 
 tests() {
 	local file
-	for file in tests/unit/*/test_* tests/golden/golden; do
+	for file in tests/unit/*/test_* tests/unit/*/*/test_* tests/golden/golden; do
 		[ -x "$file" ] && [ -f "$file" ] && echo "$(basename "$file") ./$file"
 	done
 	replays

@@ -3,7 +3,7 @@
 #define VIEWS_LAG_CELLS_H
 
 #include "base/units.h"
-#include "replication/lag.h"
+#include "analysis/replication/lag.h"
 #include "views/view.h"
 
 struct lag_cells {

@@ -4,7 +4,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "health/problem_format.h"
+#include "analysis/health/problem_format.h"
 
 const char *outlook_format(const struct lag_forecast *o, char out[OUTLOOK_BYTES])
 {

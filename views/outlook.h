@@ -2,7 +2,7 @@
 #ifndef VIEWS_OUTLOOK_H
 #define VIEWS_OUTLOOK_H
 
-#include "replication/lag_forecast.h"
+#include "analysis/replication/lag_forecast.h"
 
 #define OUTLOOK_BYTES 80
 

@@ -2,7 +2,7 @@
 #ifndef VIEWS_PARTS_H
 #define VIEWS_PARTS_H
 
-#include "inventory/node_labels.h"
+#include "model/inventory/node_labels.h"
 #include "model/short_names.h"
 #include "views/view.h"
 

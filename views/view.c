@@ -8,7 +8,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "health/peer_report.h"
+#include "analysis/health/peer_report.h"
 #include "views/parts.h"
 
 struct view *view_new(const struct view_ops *ops)

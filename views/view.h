@@ -2,9 +2,9 @@
 #ifndef VIEWS_VIEW_H
 #define VIEWS_VIEW_H
 
-#include "action/action_target.h"
+#include "analysis/action/action_target.h"
 #include "base/arena.h"
-#include "health/health.h"
+#include "analysis/health/health.h"
 #include "model/model.h"
 #include "tui/graph.h"
 #include "tui/keys.h"

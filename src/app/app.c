@@ -8,15 +8,15 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "action/app_actions.h"
+#include "app/action/app_actions.h"
 #include "base/clock.h"
 #include "base/text.h"
-#include "endpoint/sampler.h"
-#include "history/history_store.h"
-#include "probe/prober.h"
-#include "recording/recorder.h"
-#include "recording/replay.h"
-#include "switchover/journal_scan.h"
+#include "io/endpoint/sampler.h"
+#include "app/history/history_store.h"
+#include "io/probe/prober.h"
+#include "io/recording/recorder.h"
+#include "app/recording/replay.h"
+#include "app/switchover/journal_scan.h"
 
 #define POLL_LAG_STEP_MS 250
 /* --once gives up on what has not answered after so many deadlines: seed, members, their members. */

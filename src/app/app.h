@@ -7,14 +7,14 @@
 
 #include <ev.h>
 
-#include "action/app_actions.h"
-#include "alert/app_alerts.h"
-#include "output/logfile.h"
-#include "net/network.h"
+#include "app/action/app_actions.h"
+#include "app/alert/app_alerts.h"
+#include "app/output/logfile.h"
+#include "app/net/network.h"
 #include "config/options.h"
 #include "demo/demo.h"
 #include "model/model.h"
-#include "poll/watch.h"
+#include "io/poll/watch.h"
 #include "output/output.h"
 
 struct drain;

@@ -1,5 +1,100 @@
-# The state of the running program, and the wiring of all features to the event loop.
+# Runs the features on the event loop.
 
-libruntime_a_SOURCES += \
+libapp_a_SOURCES = \
 	src/app/app.c src/app/app.h \
 	src/app/app_run.c
+
+libapp_a_SOURCES += \
+	src/app/action/app_actions.c src/app/action/app_actions.h \
+	src/app/action/app_advice.c src/app/action/app_advice.h \
+	src/app/action/app_query.c src/app/action/app_query.h
+
+libapp_a_SOURCES += \
+	src/app/alert/ack_store.c src/app/alert/ack_store.h \
+	src/app/alert/alert_env.c src/app/alert/alert_env.h \
+	src/app/alert/alert_runner.c src/app/alert/alert_runner.h \
+	src/app/alert/app_alerts.c src/app/alert/app_alerts.h
+
+libapp_a_SOURCES += \
+	src/app/cli/run.c src/app/cli/run.h \
+	src/app/cli/run_basic.c \
+	src/app/cli/run_commands.h \
+	src/app/cli/run_confirm.c src/app/cli/run_confirm.h \
+	src/app/cli/run_drain.c \
+	src/app/cli/run_find.c src/app/cli/run_find.h \
+	src/app/cli/run_gate.c src/app/cli/run_gate.h \
+	src/app/cli/run_lost_writes.c src/app/cli/run_lost_writes.h \
+	src/app/cli/run_ok_to_stop.c \
+	src/app/cli/run_output.c src/app/cli/run_output.h \
+	src/app/cli/run_repair.c \
+	src/app/cli/run_roll.c src/app/cli/run_roll.h \
+	src/app/cli/run_switchover.c \
+	src/app/cli/run_wait_ready.c \
+	src/app/cli/serve.c src/app/cli/serve.h \
+	src/app/cli/snapshot_wait.c src/app/cli/snapshot_wait.h
+
+libapp_a_SOURCES += \
+	src/app/demo/app_demo.c src/app/demo/app_demo.h
+
+libapp_a_SOURCES += \
+	src/app/history/app_recordings.c src/app/history/app_recordings.h \
+	src/app/history/history_files.c src/app/history/history_files.h \
+	src/app/history/history_load.c src/app/history/history_load.h \
+	src/app/history/history_sampling.c src/app/history/history_sampling.h \
+	src/app/history/history_shared.c src/app/history/history_shared.h \
+	src/app/history/history_store.c src/app/history/history_store.h
+
+libapp_a_SOURCES += \
+	src/app/inventory/inventory_watch.c src/app/inventory/inventory_watch.h
+
+libapp_a_SOURCES += \
+	src/app/lost_writes/conflict_tracker.c src/app/lost_writes/conflict_tracker.h \
+	src/app/lost_writes/control_socket.c src/app/lost_writes/control_socket.h \
+	src/app/lost_writes/divergence.c src/app/lost_writes/divergence.h \
+	src/app/lost_writes/give_back.c src/app/lost_writes/give_back.h \
+	src/app/lost_writes/give_back_batch.c \
+	src/app/lost_writes/give_back_dialog.c \
+	src/app/lost_writes/give_back_list.c \
+	src/app/lost_writes/give_back_plan.c \
+	src/app/lost_writes/give_back_private.h \
+	src/app/lost_writes/give_back_probe.c \
+	src/app/lost_writes/give_back_save.c \
+	src/app/lost_writes/old_stream.c src/app/lost_writes/old_stream.h \
+	src/app/lost_writes/peer_poller.c src/app/lost_writes/peer_poller.h \
+	src/app/lost_writes/peer_writes.c src/app/lost_writes/peer_writes.h \
+	src/app/lost_writes/prefetch.c src/app/lost_writes/prefetch.h \
+	src/app/lost_writes/replica_progress.c src/app/lost_writes/replica_progress.h \
+	src/app/lost_writes/write_list.c src/app/lost_writes/write_list.h \
+	src/app/lost_writes/write_set.c src/app/lost_writes/write_set.h \
+	src/app/lost_writes/write_store.c src/app/lost_writes/write_store.h
+
+libapp_a_SOURCES += \
+	src/app/maintenance/drain.c src/app/maintenance/drain.h \
+	src/app/maintenance/drain_dialog.c \
+	src/app/maintenance/drain_plan.c \
+	src/app/maintenance/drain_private.h \
+	src/app/maintenance/gate_nodes.c src/app/maintenance/gate_nodes.h \
+	src/app/maintenance/roll_file.c src/app/maintenance/roll_file.h \
+	src/app/maintenance/roll_record.c src/app/maintenance/roll_record.h \
+	src/app/maintenance/roll_session.c src/app/maintenance/roll_session.h
+
+libapp_a_SOURCES += \
+	src/app/net/network.c src/app/net/network.h
+
+libapp_a_SOURCES += \
+	src/app/output/logfile.c src/app/output/logfile.h
+
+libapp_a_SOURCES += \
+	src/app/recording/replay.c src/app/recording/replay.h
+
+libapp_a_SOURCES += \
+	src/app/switchover/guard.c src/app/switchover/guard.h \
+	src/app/switchover/guard_main.c \
+	src/app/switchover/guard_protocol.c src/app/switchover/guard_protocol.h \
+	src/app/switchover/journal_file.c src/app/switchover/journal_file.h \
+	src/app/switchover/journal_scan.c src/app/switchover/journal_scan.h \
+	src/app/switchover/placeholder_replicas.c src/app/switchover/placeholder_replicas.h \
+	src/app/switchover/queued_demotion.c src/app/switchover/queued_demotion.h \
+	src/app/switchover/recovery_run.c src/app/switchover/recovery_run.h \
+	src/app/switchover/supervisor.c src/app/switchover/supervisor.h \
+	src/app/switchover/unfinished_report.c src/app/switchover/unfinished_report.h

@@ -1,6 +1,6 @@
-# Memory, text, numbers, addresses, clocks, files, threads, and differences between systems.
+# General utilities that know nothing of Redis.
 
-libbase_a_SOURCES += \
+libbase_a_SOURCES = \
 	src/base/address_pattern.c src/base/address_pattern.h \
 	src/base/arena.c src/base/arena.h \
 	src/base/argv.c src/base/argv.h \

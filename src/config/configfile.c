@@ -15,8 +15,8 @@
 #include "base/text.h"
 #include "base/textfile.h"
 #include "config/configvalue.h"
-#include "doctor/doctor.h"
-#include "views/nodes_columns.h"
+#include "analysis/doctor/doctor.h"
+#include "views/nodes/nodes_columns.h"
 
 /* inih's own limit: it would cut a longer line and read the rest as another (INI_MAX_LINE). */
 #define LINE_BYTES_MAX 198

@@ -8,7 +8,7 @@
 #include "base/buf.h"
 #include "base/argv.h"
 #include "config/settings.h"
-#include "alert/alerts.h"
+#include "model/alert/alerts.h"
 #include "views/keymap.h"
 
 #define CONFIG_DEPLOYMENTS_MAX 256

@@ -13,7 +13,7 @@
 #include "config/connection_string.h"
 #include "config/options_private.h"
 #include "config/target.h"
-#include "recording/recording_writer.h"
+#include "io/recording/recording_writer.h"
 
 enum option_type {
 	OPTION_FLAG,     /* bool */

@@ -10,10 +10,10 @@
 #include "config/configvalue.h"
 #include "config/target.h"
 #include "config/zones.h"
-#include "endpoint/setting.h"
-#include "inventory/inventory.h"
+#include "config/endpoint_setting.h"
+#include "model/inventory/inventory.h"
 #include "model/facts.h"
-#include "net/address_map.h"
+#include "io/net/address_map.h"
 
 /* Which links of a deployment speak TLS: Sentinels and data nodes may differ. */
 enum tls_use { TLS_USE_NONE = 0, TLS_USE_DATA = 1, TLS_USE_SENTINEL = 2, TLS_USE_ALL = 3 };

@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "net/socks.h"
+#include "io/net/socks.h"
 
 static int hex_digit(char c)
 {

@@ -11,5 +11,3 @@ libdemo_a_SOURCES += \
 else
 libdemo_a_SOURCES += src/demo/demo.h src/demo/demo_disabled.c
 endif
-
-libruntime_a_SOURCES += src/demo/app_demo.c src/demo/app_demo.h

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "load/load.h"
+#include "model/load/load.h"
 
 bool acl_users_next(const char **list, char out[static SETTING_VALUE_BYTES])
 {

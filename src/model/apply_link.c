@@ -5,7 +5,7 @@
 #include "base/text.h"
 #include "model/permission.h"
 #include "model/contact.h"
-#include "load/load.h"
+#include "model/load/load.h"
 #include "model/store.h"
 #include "model/series.h"
 

@@ -1,6 +1,6 @@
 /*
  * A brief INFO has only the sections that show an outage. In a large deployment, it replaces most
- * polls of a healthy node (poll/watch_brief.c). The model keeps the other sections from the last
+ * polls of a healthy node (io/poll/watch_brief.c). The model keeps the other sections from the last
  * full INFO, which is valid only while the node's state is unchanged.
  */
 #ifndef MODEL_BRIEF_INFO_H

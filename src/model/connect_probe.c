@@ -1,6 +1,6 @@
 #include "model/connect_probe.h"
 
-#include "clients/client_errors.h"
+#include "model/clients/client_errors.h"
 #include "model/store.h"
 
 #define QUIET_MS 4000

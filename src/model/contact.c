@@ -5,7 +5,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/store.h"
-#include "poll/poll_lag.h"
+#include "model/poll/poll_lag.h"
 
 #define SERVERS_LEAST 2
 /* A reply may come this much later than its poll interval without being missed. */

@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/store.h"
-#include "maintenance/roll_goal.h"
+#include "model/maintenance/roll_goal.h"
 
 void deployment_release(struct model *m, struct deployment *d)
 {

@@ -1,4 +1,4 @@
-/* What a reply said, as plain values: the parsers of src/redis fill these, the model keeps copies.
+/* What a reply said, as plain values: the parsers of src/io/redis fill these, the model keeps copies.
  * All strings are cleaned. A number that the server did not give is FACT_UNKNOWN. */
 #ifndef MODEL_FACTS_H
 #define MODEL_FACTS_H
@@ -310,7 +310,7 @@ struct cluster_node_line {
 	struct endpoint addr;   /* host empty: the asked node's own address */
 	char hostname[ENDPOINT_HOST_BYTES]; /* cluster-announce-hostname (7.0+); "" none */
 	uint16_t bus_port;      /* of the cluster bus; 0 not given */
-	bool is_hidden;         /* its host is empty because it was a secret: redis/bus_secret.h */
+	bool is_hidden;         /* its host is empty because it was a secret: io/redis/bus_secret.h */
 	uint32_t flags;         /* enum cluster_flag */
 	char master_id[ID_BYTES]; /* "" for masters */
 	int64_t ping_sent_ms, pong_recv_ms, config_epoch;
@@ -335,7 +335,7 @@ struct sentinel_hello {
 	char master_name[MASTER_NAME_BYTES];
 };
 
-/* A message of a Sentinel. Kinds are in events/event.h; unknown channels keep their name. */
+/* A message of a Sentinel. Kinds are in model/events/event.h; unknown channels keep their name. */
 struct sentinel_message {
 	char channel[48];          /* cleaned: "+sdown" */
 	char instance_type[12];    /* master, slave, sentinel, or "" */

@@ -6,8 +6,8 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/store.h"
-#include "cluster/slots.h"
-#include "sentinel/unlisted.h"
+#include "model/cluster/slots.h"
+#include "model/sentinel/unlisted.h"
 
 /* Longer chains of replicas than this are cycles. */
 #define CHAIN_MAX 16

@@ -14,8 +14,8 @@
 #ifndef MODEL_MODEL_H
 #define MODEL_MODEL_H
 
-#include "alert/alerts.h"
-#include "events/event.h"
+#include "model/alert/alerts.h"
+#include "model/events/event.h"
 #include "model/facts.h"
 #include "model/observation.h"
 #include "model/zone.h"
@@ -124,10 +124,10 @@ struct refusal {
 	char text[WITH_ADDRESSES(1, 128)]; /* in its words */
 };
 
-/* The cluster's state by CLUSTER INFO: cluster/agreement_cluster.h names the fields. */
+/* The cluster's state by CLUSTER INFO: model/cluster/agreement_cluster.h names the fields. */
 #define CLUSTER_DISSENT_MAX 10
 
-/* Full synchronisations, by the count of the node that serves them: replication/full_resync.h. */
+/* Full synchronisations, by the count of the node that serves them: model/replication/full_resync.h. */
 struct sync_state {
 	/* of who serves them */
 	int64_t due;             /* counted, but nobody knows yet whose they were */
@@ -144,7 +144,7 @@ struct sync_state {
 	int64_t skipped, skipped_ms; /* commands of its master that it failed at, and when it did last; 0: none */
 };
 
-/* A replica's measured lag: replication/lag_meter.h. */
+/* A replica's measured lag: model/replication/lag_meter.h. */
 #define LAG_MARKS 4
 struct offset_mark { int64_t at_ms, offset; };
 struct lag_meter {
@@ -157,7 +157,7 @@ struct lag_meter {
 	int64_t bytes, delay_ms; /* delay_ms may be FACT_UNKNOWN */
 };
 
-/* Whether a replica keeps up with its master: replication/catch_up.h. */
+/* Whether a replica keeps up with its master: model/replication/catch_up.h. */
 struct in_step {
 	bool kept, behind;       /* it reached the last mark in time, or it did not; neither: there was none yet */
 	bool errors_grew;        /* since its first INFO */
@@ -210,7 +210,7 @@ struct node_surges {
 	int64_t clients, clients_ms; /* so many were told of last, and when; 0: never */
 };
 
-/* Errors of one kind that a server gives its clients again and again: clients/client_errors.h. */
+/* Errors of one kind that a server gives its clients again and again: model/clients/client_errors.h. */
 struct error_run {
 	enum client_fault fault;
 	int64_t begin_ms;        /* the last INFO before them */
@@ -227,7 +227,7 @@ struct capture {
 	char replid[ID_BYTES];   /* of its own history */
 };
 
-/* The values that are compared between a master and its replicas: drift/compared.h. The strings are owned; NULL: unknown. */
+/* The values that are compared between a master and its replicas: model/drift/compared.h. The strings are owned; NULL: unknown. */
 struct compared {
 	char *settings, *acl_rules;
 };
@@ -252,7 +252,7 @@ struct node {
 	struct endpoint addr;    /* identity: as announced by its deployment, else as given */
 	struct endpoint dial;    /* how the target was written, when it differs; else unset */
 	char host_addrs[96];     /* what its host name stands for here, with blanks between; "" no name */
-	struct node_labels *labels; /* inventory/node_labels.h; owned; NULL: none */
+	struct node_labels *labels; /* model/inventory/node_labels.h; owned; NULL: none */
 	char run_id[ID_BYTES];   /* of the process, from INFO */
 	char sentinel_id[ID_BYTES]; /* SENTINEL MYID */
 	char cluster_id[ID_BYTES];
@@ -313,10 +313,10 @@ struct node {
 	struct knocks knocks;
 	struct node_denials denials;
 	struct node_surges surges;
-	struct clients *clients;      /* clients/clients.h; owned; NULL until something calls for it */
-	struct load *load;            /* a master's: load/load.h; owned, else NULL */
-	struct load_past *load_past;  /* a master's, and of one that was: load/load_history.h; owned, else NULL */
-	struct node_settings *settings; /* maintenance/node_settings.h; owned; NULL until somebody wants them */
+	struct clients *clients;      /* model/clients/clients.h; owned; NULL until something calls for it */
+	struct load *load;            /* a master's: model/load/load.h; owned, else NULL */
+	struct load_past *load_past;  /* a master's, and of one that was: model/load/load_history.h; owned, else NULL */
+	struct node_settings *settings; /* model/maintenance/node_settings.h; owned; NULL until somebody wants them */
 	struct compared compared;
 	struct series *series;        /* the last ten minutes; owned, NULL until the first INFO */
 };
@@ -341,7 +341,7 @@ struct member_view {
 	struct listed_facts facts;
 };
 
-/* Binding and other fields in which a Sentinel may stand alone: sentinel/agreement.h names them. */
+/* Binding and other fields in which a Sentinel may stand alone: model/sentinel/agreement.h names them. */
 #define AGREEMENT_FIELDS_MAX 16
 
 /* One Sentinel's word on one master, and on whom it lists there. */
@@ -385,7 +385,7 @@ struct group_writes {
 	int64_t said_ms;
 };
 
-/* A master's clients, and what became of them in its last outage: clients/client_recovery.h. */
+/* A master's clients, and what became of them in its last outage: analysis/clients/client_recovery.h. */
 #define COMEBACK_CLIENTS_MAX INT32_MAX
 #define COMEBACK_UNCOUNTED   (-1)
 struct comeback {
@@ -422,7 +422,7 @@ enum loss_cause {
 	LOSS_HINT,     /* empty since a restart, when we came; a replica has held much */
 };
 
-/* The keys that a group's master had last, and what became of them: replication/data_loss.h. */
+/* The keys that a group's master had last, and what became of them: analysis/replication/data_loss.h. */
 struct loss {
 	uint32_t master_id;
 	char run_id[ID_BYTES];
@@ -474,8 +474,8 @@ struct group {
 	struct failover failover;
 	struct loss loss;
 	uint32_t led_by;              /* the last master known, also while there is none */
-	struct probe *probe;          /* the probe: probe/probe.h; owned, NULL until it is on */
-	struct kept_writes *kept;     /* of old masters: lost_writes/lost_writes.h; owned, latest last */
+	struct probe *probe;          /* the probe: model/probe/probe.h; owned, NULL until it is on */
+	struct kept_writes *kept;     /* of old masters: model/lost_writes/lost_writes.h; owned, latest last */
 	size_t kept_count;
 	int64_t disagreement_ms;      /* +disagreement on settings was said then; 0: not, or it is over */
 	int64_t epoch_ms;             /* the same on the epoch; each has its own end */
@@ -507,7 +507,7 @@ struct slot_move {
 	int64_t since_ms, last_ms;
 };
 
-/* An atomic migration of slots: see cluster/migrations.h. */
+/* An atomic migration of slots: see model/cluster/migrations.h. */
 struct slot_migration {
 	char name[ID_BYTES];
 	uint32_t from, to;            /* nodes; 0: no member that is known */
@@ -522,7 +522,7 @@ struct slot_migration {
 	int64_t first_keys, first_keys_ms, last_keys, last_keys_ms;
 };
 
-/* Keys and load of each slot, while somebody looks: see cluster/slot_heat.h. FACT_UNKNOWN: not told. */
+/* Keys and load of each slot, while somebody looks: see analysis/cluster/slot_heat.h. FACT_UNKNOWN: not told. */
 enum heat_figure { HEAT_KEYS, HEAT_LOAD, HEAT_CPU, HEAT_TOLD_MS, HEAT_FIGURES };
 struct slot_heat {
 	int64_t at_ms;                /* of the last answer */
@@ -530,7 +530,7 @@ struct slot_heat {
 	int64_t by_slot[HEAT_FIGURES][SLOT_COUNT];
 };
 
-/* A handshake or a ping that got no reply on the cluster bus: cluster/bus.h. */
+/* A handshake or a ping that got no reply on the cluster bus: analysis/cluster/bus.h. */
 struct bus_wait {
 	uint32_t node_id;             /* the node that waits; 0: none does */
 	struct endpoint peer;         /* with its port for clients */
@@ -555,7 +555,7 @@ struct cluster {
 	struct slot_migration *migrations; /* atomic ones that run, or ended lately; owned */
 	size_t migration_count;
 	struct slot_heat *heat;       /* owned; NULL: nobody asked lately */
-	bool down;                    /* for clients: see cluster/cluster_state.h */
+	bool down;                    /* for clients: see model/cluster/cluster_state.h */
 	int64_t down_since_ms;
 	bool state_due;               /* whether it is down must be judged anew, at the next tick */
 	/* What the last whole CLUSTER NODES came to, for answers that are like it: nodes_digest.h */
@@ -603,13 +603,13 @@ struct deployment {
 	size_t member_count, member_cap;
 	bool full;                    /* more were listed than are watched: MEMBERS_MAX */
 	struct cluster *cluster;      /* owned; cluster only */
-	struct roll_goal *roll;       /* of a rolling restart: maintenance/roll_goal.h; owned, NULL: none */
+	struct roll_goal *roll;       /* of a rolling restart: model/maintenance/roll_goal.h; owned, NULL: none */
 	uint32_t seed_ids[2];         /* model_seed's; looked for once after each change */
 	uint64_t seeds_change;
 	bool found_answers;           /* a member that nobody named answers; found with the seeds */
 };
 
-/* An operator knows of a trouble: alert/ack.h. */
+/* An operator knows of a trouble: analysis/alert/ack.h. */
 struct ack {
 	uint32_t deployment_id, group_id, node_id; /* whose trouble it is: struct alert_subject */
 	char kind[24];                /* alert_kind_name */

@@ -8,12 +8,12 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "drift/compared.h"
-#include "inventory/node_labels.h"
+#include "model/drift/compared.h"
+#include "model/inventory/node_labels.h"
 #include "model/store.h"
-#include "clients/clients.h"
-#include "load/load.h"
-#include "load/load_history.h"
+#include "model/clients/clients.h"
+#include "model/load/load.h"
+#include "model/load/load_history.h"
 #include "model/series.h"
 
 /* Members that turn up so soon after the first listing were there all the time. */

@@ -4,12 +4,12 @@
 #define MODEL_OBSERVATION_H
 
 #include "model/facts.h"
-#include "lost_writes/lost_writes_facts.h"
+#include "model/lost_writes/lost_writes_facts.h"
 
-struct reply; /* redis/reply.h: the model never looks inside */
-struct applications_facts; /* clients/clients.h */
-struct endpoint_facts;     /* endpoint/endpoint_facts.h */
-struct node_settings;      /* maintenance/node_settings.h */
+struct reply; /* io/redis/reply.h: the model never looks inside */
+struct applications_facts; /* model/clients/clients.h */
+struct endpoint_facts;     /* model/endpoint/endpoint_facts.h */
+struct node_settings;      /* model/maintenance/node_settings.h */
 
 /* X(id, name): what was asked. The name is used in logs and recordings. */
 #define QUESTIONS(X)                                                                               \
@@ -120,7 +120,7 @@ enum action_stage { ACTION_NONE, ACTION_SENT, ACTION_ACCEPTED, ACTION_REFUSED, A
 #define ACTION_ROLL "roll"
 /* A journal has an unfinished switchover of the node's group; command: its start in wall clock ms, 0 withdraws the report. */
 #define ACTION_UNFINISHED "unfinished"
-/* How far redoubt is behind its poll schedule (poll/poll_lag.h); command: ms */
+/* How far redoubt is behind its poll schedule (model/poll/poll_lag.h); command: ms */
 #define ACTION_POLL_LAG "poll-lag"
 struct action_facts {
 	uint32_t action_id;          /* of this run, from 1 */
@@ -142,7 +142,7 @@ enum probe_news {
 	PROBE_BARRED,  /* nothing can be written at all, and it is not the clients' trouble; text: why */
 };
 
-/* The probe's result for one group: see probe/probe.h. */
+/* The probe's result for one group: see model/probe/probe.h. */
 struct probe_facts {
 	enum probe_news news;
 	uint32_t group_id;
@@ -199,7 +199,7 @@ struct observation {
 		const struct applications_facts *applications;
 		const char *function;         /* its name; "": none runs */
 		const struct node_settings *settings;
-		const char *acl_rules;        /* redis/acl_rules.h */
+		const char *acl_rules;        /* io/redis/acl_rules.h */
 		bool rewrites_fail;
 		const struct certificate_facts *certificate;
 	} u;

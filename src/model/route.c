@@ -3,7 +3,7 @@
  *
  * A new run id is a restart, unless that process was already running while the old one still answered, or the Sentinels see
  * another one at the address. Then the way leads elsewhere, and the target is opened anew. In a plain set, and right after
- * a restart, nobody lists the id: src/poll/watch_address.c asks for the address. */
+ * a restart, nobody lists the id: src/io/poll/watch_address.c asks for the address. */
 #include <stdio.h>
 #include <string.h>
 

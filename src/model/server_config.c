@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "load/fsync_waits.h"
-#include "load/load_history.h"
+#include "model/load/fsync_waits.h"
+#include "model/load/load_history.h"
 #include "model/store.h"
 
 static const struct {

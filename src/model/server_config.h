@@ -11,7 +11,7 @@
 
 /*
  * Lists the settings that redoubt reads with CONFIG GET. Each row is X(enum value, name, part,
- * server default). redis/settings.c parses the values; yes is 1 and no is 0. A setting with several
+ * server default). io/redis/settings.c parses the values; yes is 1 and no is 0. A setting with several
  * values has consecutive rows that differ in `part`. Never list a password or another secret.
  */
 #define SERVER_CONFIG(X)                                                                           \
@@ -41,7 +41,7 @@
 	X(CONFIG_IGNORES_MAXMEMORY, "replica-ignore-maxmemory", "", 1)                             \
 	X(CONFIG_SLOW_LOG_US, "slowlog-log-slower-than", "", 10000) /* negative: off */            \
 	X(CONFIG_LATENCY_MS, "latency-monitor-threshold", "", 0)    /* 0: off */                   \
-	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* size of dump.rdb; see poll/watch_rdb_file.c */      \
+	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* size of dump.rdb; see io/poll/watch_rdb_file.c */      \
 	/* settings that health checks need; they are requested last */                            \
 	X(CONFIG_DATABASES, "databases", "", 16)                                                   \
 	X(CONFIG_NOTIFIES, "notify-keyspace-events", "", 0)           /* 1: any events */          \

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "inventory/node_labels.h"
+#include "model/inventory/node_labels.h"
 
 /* The common part of the text is all that is needed: it is the same whatever a server's port is. */
 static void take_host(const struct node *n, struct short_names *out)

@@ -68,10 +68,10 @@ struct model {
 	struct alerts alerts;
 	struct zone *zones;           /* owned */
 	size_t zone_count, zone_cap;
-	bool has_labels;              /* a node has had a label: inventory/node_labels.h */
+	bool has_labels;              /* a node has had a label: model/inventory/node_labels.h */
 	struct ack *acks;             /* owned */
 	size_t ack_count, ack_cap;
-	struct client_endpoint *endpoints; /* endpoint/client_endpoint.h; owned */
+	struct client_endpoint *endpoints; /* model/endpoint/client_endpoint.h; owned */
 	size_t endpoint_count;
 	int64_t leave_after_ms;
 	int64_t late_after_ms;

@@ -1,6 +1,6 @@
-# Text, JSON, metrics, and incident reports.
+# Text, JSON, metrics and reports.
 
-liboutput_a_SOURCES += \
+liboutput_a_SOURCES = \
 	src/output/json_text.c src/output/json_text.h \
 	src/output/metric_writer.c src/output/metric_writer.h \
 	src/output/output.c src/output/output.h \
@@ -27,6 +27,3 @@ liboutput_a_SOURCES += \
 	src/output/report_save.c src/output/report_save.h \
 	src/output/report_state.c \
 	src/output/report_summary.c
-
-libruntime_a_SOURCES += \
-	src/output/logfile.c src/output/logfile.h

@@ -4,7 +4,7 @@
 
 #include "base/buf.h"
 #include "config/options.h"
-#include "health/health.h"
+#include "analysis/health/health.h"
 #include "model/model.h"
 
 /* How long an event waits for the same word from the other Sentinels before its line is written. */

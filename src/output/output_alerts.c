@@ -1,7 +1,7 @@
 #include "output/output_alerts.h"
 
-#include "inventory/node_labels.h"
-#include "alert/ack.h"
+#include "model/inventory/node_labels.h"
+#include "analysis/alert/ack.h"
 #include "base/clock.h"
 #include "output/output_values.h"
 

@@ -1,6 +1,6 @@
 #include "output/output_domains.h"
 
-#include "maintenance/fault_domains.h"
+#include "analysis/maintenance/fault_domains.h"
 #include "output/output_values.h"
 
 static const char *loss_name(enum health loss)

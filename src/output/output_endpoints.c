@@ -1,7 +1,7 @@
 #include "output/output_endpoints.h"
 
-#include "endpoint/describe.h"
-#include "health/health.h"
+#include "analysis/endpoint/describe.h"
+#include "analysis/health/health.h"
 
 static const char *kind_name(const struct client_endpoint *e)
 {

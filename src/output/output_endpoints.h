@@ -2,7 +2,7 @@
 #ifndef OUTPUT_OUTPUT_ENDPOINTS_H
 #define OUTPUT_OUTPUT_ENDPOINTS_H
 
-#include "health/availability.h"
+#include "analysis/health/availability.h"
 #include "output/metric_writer.h"
 #include "output/output_values.h"
 

@@ -1,7 +1,7 @@
 #include "output/output_failovers.h"
 
 #include "base/clock.h"
-#include "failover/failovers.h"
+#include "model/failover/failovers.h"
 #include "output/output_values.h"
 
 static json_t *since(const struct failover_record *f, int64_t at_ms)

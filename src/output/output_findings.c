@@ -4,8 +4,8 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "doctor/doctor.h"
-#include "drift/differences.h"
+#include "analysis/doctor/doctor.h"
+#include "analysis/drift/differences.h"
 #include "output/output_values.h"
 
 #define TABLE_INDENT 22

@@ -4,7 +4,7 @@
 
 #include "base/clock.h"
 #include "output/output_values.h"
-#include "replication/rdb_version.h"
+#include "model/replication/rdb_version.h"
 
 static void add_json(json_t *o, struct buf *out)
 {

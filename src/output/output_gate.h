@@ -5,7 +5,7 @@
 #include <jansson.h>
 
 #include "base/buf.h"
-#include "maintenance/stop_check.h"
+#include "analysis/maintenance/stop_check.h"
 
 /* Returns the verdict's reasons against stopping the nodes, as a new JSON array. */
 json_t *output_stop_reasons(const struct model *m, const struct stop_verdict *v);

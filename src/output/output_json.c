@@ -6,8 +6,8 @@
 #include <stdlib.h>
 
 #include "model/server_kind.h"
-#include "inventory/node_labels.h"
-#include "maintenance/fault_domains.h"
+#include "model/inventory/node_labels.h"
+#include "analysis/maintenance/fault_domains.h"
 #include "output/output.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -21,16 +21,16 @@
 #include "output/output_load.h"
 #include "output/output_values.h"
 #include "output/output_verdicts.h"
-#include "cluster/agreement_cluster.h"
-#include "cluster/dissent.h"
-#include "cluster/cluster_state.h"
+#include "model/cluster/agreement_cluster.h"
+#include "analysis/cluster/dissent.h"
+#include "model/cluster/cluster_state.h"
 #include "model/certificate.h"
-#include "status_line/headline.h"
-#include "replication/lag.h"
-#include "cluster/migrations.h"
-#include "cluster/open_slots.h"
-#include "cluster/slots.h"
-#include "replication/full_resync.h"
+#include "analysis/status_line/headline.h"
+#include "analysis/replication/lag.h"
+#include "model/cluster/migrations.h"
+#include "analysis/cluster/open_slots.h"
+#include "model/cluster/slots.h"
+#include "model/replication/full_resync.h"
 
 #define RANGES_MAX 4096
 

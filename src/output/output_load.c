@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "base/units.h"
-#include "health/health.h"
-#include "load/commandstats.h"
-#include "load/slow_causes.h"
+#include "analysis/health/health.h"
+#include "model/load/commandstats.h"
+#include "analysis/load/slow_causes.h"
 #include "output/output_values.h"
 
 #define COMMANDS_LISTED 10

@@ -5,20 +5,20 @@
 
 #include <stdlib.h>
 
-#include "alert/ack.h"
+#include "analysis/alert/ack.h"
 #include "base/mem.h"
-#include "doctor/doctor.h"
-#include "failover/failovers.h"
-#include "failover/forecast.h"
-#include "failover/readiness.h"
-#include "health/availability.h"
-#include "health/health.h"
-#include "lost_writes/lost_writes.h"
+#include "analysis/doctor/doctor.h"
+#include "model/failover/failovers.h"
+#include "analysis/failover/forecast.h"
+#include "analysis/failover/readiness.h"
+#include "analysis/health/availability.h"
+#include "analysis/health/health.h"
+#include "model/lost_writes/lost_writes.h"
 #include "output/metric_writer.h"
 #include "output/output_endpoints.h"
 #include "output/output_load.h"
 #include "output/output_metrics_servers.h"
-#include "sentinel/agreement_verdict.h"
+#include "analysis/sentinel/agreement_verdict.h"
 
 /* --- masters: what only redoubt knows -------------------------------------------------------------- */
 

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "health/health.h"
+#include "analysis/health/health.h"
 #include "model/certificate.h"
 #include "model/server_kind.h"
-#include "replication/lag.h"
+#include "analysis/replication/lag.h"
 
 static const struct info_metric {
 	const char *name, *type, *help;

@@ -2,7 +2,7 @@
 #ifndef OUTPUT_OUTPUT_ROLL_H
 #define OUTPUT_OUTPUT_ROLL_H
 
-#include "maintenance/roll.h"
+#include "analysis/maintenance/roll.h"
 
 /* Appends the plan of a rolling restart as text. restart_command is the configured shell command
  * that restarts a node, or NULL. */

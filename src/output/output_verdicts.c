@@ -3,18 +3,18 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "cluster/agreement_cluster.h"
-#include "lost_writes/lost_writes.h"
-#include "probe/probe.h"
-#include "failover/forecast.h"
-#include "failover/successor.h"
-#include "health/health.h"
-#include "health/problem_format.h"
-#include "failover/readiness.h"
+#include "model/cluster/agreement_cluster.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/probe/probe.h"
+#include "analysis/failover/forecast.h"
+#include "analysis/failover/successor.h"
+#include "analysis/health/health.h"
+#include "analysis/health/problem_format.h"
+#include "analysis/failover/readiness.h"
 #include "output/output_values.h"
-#include "sentinel/agreement_verdict.h"
-#include "replication/data_loss.h"
-#include "sentinel/faults.h"
+#include "analysis/sentinel/agreement_verdict.h"
+#include "analysis/replication/data_loss.h"
+#include "analysis/sentinel/faults.h"
 
 static json_t *reason_ids(unsigned passed_over)
 {

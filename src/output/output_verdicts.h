@@ -5,7 +5,7 @@
 #include <jansson.h>
 
 #include "model/model.h"
-#include "health/availability.h"
+#include "analysis/health/availability.h"
 
 /* Each returns a new reference; null where nothing is known. */
 json_t *forecast_json(const struct model *m, const struct group *g, int64_t now_ms);

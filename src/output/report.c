@@ -9,8 +9,8 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "events/event_format.h"
-#include "health/health.h"
+#include "analysis/events/event_format.h"
+#include "analysis/health/health.h"
 #include "output/report_private.h"
 
 #define EVENTS_MAX    2000 /* rows; the newest are kept */

@@ -7,7 +7,7 @@
 
 #include "base/clock.h"
 #include "base/units.h"
-#include "lost_writes/lost_writes.h"
+#include "model/lost_writes/lost_writes.h"
 #include "output/report_private.h"
 
 #define BAR_COLUMNS 60

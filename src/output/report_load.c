@@ -2,7 +2,7 @@
 #include "config.h"
 
 #include "base/units.h"
-#include "load/slow_causes.h"
+#include "analysis/load/slow_causes.h"
 #include "output/report_private.h"
 
 static void cause_row(struct report *r, const struct problem *p)

@@ -3,7 +3,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "lost_writes/lost_writes.h"
+#include "model/lost_writes/lost_writes.h"
 #include "output/report_private.h"
 
 /* True if writes were lost and nobody kept them. Only the growth of the old master's stream is known then, Sentinels'

@@ -2,8 +2,8 @@
 #ifndef OUTPUT_REPORT_PRIVATE_H
 #define OUTPUT_REPORT_PRIVATE_H
 
-#include "failover/failovers.h"
-#include "health/health.h"
+#include "model/failover/failovers.h"
+#include "analysis/health/health.h"
 #include "output/report.h"
 
 struct report {

@@ -6,11 +6,11 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "probe/probe.h"
-#include "health/health.h"
-#include "cluster/slots.h"
+#include "model/probe/probe.h"
+#include "analysis/health/health.h"
+#include "model/cluster/slots.h"
 #include "output/report_private.h"
-#include "replication/lag.h"
+#include "analysis/replication/lag.h"
 
 #define DEPTH_MAX  16
 #define RANGES_MAX 64

@@ -1,10 +1,10 @@
 /* What a report begins with: four numbers, and a paragraph for the ticket. */
 #include "base/clock.h"
 #include "base/units.h"
-#include "health/outages.h"
-#include "lost_writes/lost_writes.h"
+#include "analysis/health/outages.h"
+#include "model/lost_writes/lost_writes.h"
 #include "output/report_private.h"
-#include "status_line/headline.h"
+#include "analysis/status_line/headline.h"
 
 #define OUTAGES_LISTED 50
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "alert/ack.h"
+#include "analysis/alert/ack.h"
 #include "base/number.h"
 #include "ui/ui_private.h"
 

@@ -6,8 +6,8 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "alert/ack.h"
-#include "health/problem_format.h"
+#include "analysis/alert/ack.h"
+#include "analysis/health/problem_format.h"
 
 /* A deployment is pieced together from the answers of many: until then anything may look wrong. */
 #define GRACE_MS   5000

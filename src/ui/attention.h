@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "health/health.h"
+#include "analysis/health/health.h"
 
 #define ATTENTION_BYTES WITH_ADDRESSES(3, 120)
 #define ATTENTION_NAME  "redoubt" /* begins the title */

@@ -1,6 +1,6 @@
-# The controller of the screen: keys, prompts, dialogs and frames.
+# Keys, prompts, dialogs and frames.
 
-libui_a_SOURCES += \
+libui_a_SOURCES = \
 	src/ui/ack_command.c \
 	src/ui/attention.c src/ui/attention.h \
 	src/ui/crash.c src/ui/crash.h \

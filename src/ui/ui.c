@@ -5,16 +5,16 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "demo/app_demo.h"
+#include "app/demo/app_demo.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
 #include "ui/ui_theme.h"
 #include "base/clock.h"
 #include "base/text.h"
-#include "recording/recorder.h"
-#include "recording/keyframe.h"
-#include "status_line/discovery.h"
-#include "views/roll.h"
+#include "io/recording/recorder.h"
+#include "io/recording/keyframe.h"
+#include "analysis/status_line/discovery.h"
+#include "views/roll/roll.h"
 
 #define FRAME_MS         33   /* at most 30 frames a second */
 #define VALUES_GATHER_MS 60   /* the replies of one poll make one frame */

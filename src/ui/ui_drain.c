@@ -1,4 +1,4 @@
-/* The sheet of a host that is emptied. What happens is src/maintenance/drain.c's, and what the sheet says drain_dialog.c's;
+/* The sheet of a host that is emptied. What happens is src/app/maintenance/drain.c's, and what the sheet says drain_dialog.c's;
  * leaving it does not end the drain. */
 #include "config.h"
 
@@ -9,8 +9,8 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "inventory/node_labels.h"
-#include "maintenance/drain.h"
+#include "model/inventory/node_labels.h"
+#include "app/maintenance/drain.h"
 #include "ui/ui_private.h"
 
 /* --- opening and leaving ---------------------------------------------------------------------- */

@@ -1,4 +1,4 @@
-/* Opens, draws and leaves the sheet of kept writes, and takes its keys. src/lost_writes/give_back.c does what it offers, and
+/* Opens, draws and leaves the sheet of kept writes, and takes its keys. src/app/lost_writes/give_back.c does what it offers, and
  * give_back_dialog.c writes its lines. Leaving the sheet does not stop a run. */
 #include "config.h"
 
@@ -8,9 +8,9 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "lost_writes/give_back.h"
-#include "lost_writes/write_list.h"
-#include "lost_writes/write_store.h"
+#include "app/lost_writes/give_back.h"
+#include "app/lost_writes/write_list.h"
+#include "app/lost_writes/write_store.h"
 #include "ui/ui_private.h"
 
 /* --- opening and leaving ------------------------------------------------------------------------- */

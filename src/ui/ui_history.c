@@ -10,9 +10,9 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "history/history_import.h"
-#include "history/history_store.h"
-#include "recording/replay.h"
+#include "model/history/history_import.h"
+#include "app/history/history_store.h"
+#include "app/recording/replay.h"
 #include "ui/ui_private.h"
 
 #define GROWN_S       10 /* what a file that is written to has more by now than when it was opened */

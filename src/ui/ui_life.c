@@ -7,7 +7,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "status_line/discovery.h"
+#include "analysis/status_line/discovery.h"
 #include "ui/crash.h"
 #include "ui/key_priority.h"
 #include "ui/ui_menu.h"

@@ -8,7 +8,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
-#include "inventory/node_labels.h"
+#include "model/inventory/node_labels.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
 #include "ui/ui_roll.h"

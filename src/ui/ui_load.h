@@ -3,7 +3,7 @@
 #ifndef UI_UI_LOAD_H
 #define UI_UI_LOAD_H
 
-#include "views/load.h"
+#include "views/load/load.h"
 
 struct ui;
 

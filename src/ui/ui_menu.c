@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "inventory/node_labels.h"
-#include "lost_writes/write_store.h"
+#include "model/inventory/node_labels.h"
+#include "app/lost_writes/write_store.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "demo/app_demo.h"
+#include "app/demo/app_demo.h"
 #include "ui/ui_private.h"
 
 #define SET_PREFIX "set-"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "recording/replay.h"
+#include "app/recording/replay.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"

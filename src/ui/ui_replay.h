@@ -6,7 +6,7 @@
 
 #include "base/buf.h"
 #include "views/keymap.h"
-#include "views/timeline.h"
+#include "views/frame/timeline.h"
 
 struct ui;
 struct ui_replay;

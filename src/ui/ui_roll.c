@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "maintenance/roll.h"
-#include "maintenance/roll_session.h"
-#include "recording/replay.h"
+#include "analysis/maintenance/roll.h"
+#include "app/maintenance/roll_session.h"
+#include "app/recording/replay.h"
 #include "ui/ui_private.h"
-#include "views/roll.h"
+#include "views/roll/roll.h"
 
 /* --- :roll ---------------------------------------------------------------------------------------- */
 

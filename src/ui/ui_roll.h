@@ -1,5 +1,5 @@
-/* Handles `:roll` and the keyboard commands of the rolling-restart screen. views/roll.c draws the
- * screen, and src/maintenance/roll_session.c stores the plan. */
+/* Handles `:roll` and the keyboard commands of the rolling-restart screen. views/roll/roll.c draws the
+ * screen, and src/app/maintenance/roll_session.c stores the plan. */
 #ifndef UI_UI_ROLL_H
 #define UI_UI_ROLL_H
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "ui/ui_private.h"
-#include "views/roll.h"
+#include "views/roll/roll.h"
 
 const struct ui_screen ui_screens[] = {
 	{ '1', CMD_SCREEN_1, "Dashboard", "Dash", NULL, false },

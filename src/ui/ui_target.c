@@ -3,11 +3,11 @@
 
 #include <string.h>
 
-#include "action/dry_run.h"
+#include "actions/action/dry_run.h"
 #include "base/text.h"
-#include "health/peer_report.h"
-#include "replication/second_master.h"
-#include "status_line/headline.h"
+#include "analysis/health/peer_report.h"
+#include "model/replication/second_master.h"
+#include "analysis/status_line/headline.h"
 #include "ui/ui_private.h"
 
 #define READING_MS 5000

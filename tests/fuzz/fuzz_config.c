@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "config/configfile.h"
 #include "fuzz.h"
-#include "net/address_map.h"
+#include "io/net/address_map.h"
 
 static void check_map(const struct address_map *map)
 {

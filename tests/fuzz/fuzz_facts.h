@@ -2,7 +2,7 @@
 #ifndef TESTS_FUZZ_FACTS_H
 #define TESTS_FUZZ_FACTS_H
 
-#include "load/slow_log_facts.h"
+#include "model/load/slow_log_facts.h"
 #include "model/facts.h"
 #include "model/observation.h"
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "inventory/inventory.h"
+#include "model/inventory/inventory.h"
 
 void fuzz_inventory(const uint8_t *data, size_t size)
 {

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "switchover/journal_file.h"
-#include "switchover/recovery.h"
+#include "app/switchover/journal_file.h"
+#include "actions/switchover/recovery.h"
 #include "fuzz.h"
 
 static void check_journal(const struct journal *j)

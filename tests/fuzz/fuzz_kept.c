@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "lost_writes/export.h"
+#include "actions/lost_writes/export.h"
 
 #define ROOM ((size_t)1 << 20)
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "fuzz_model.h"
-#include "recording/keyframe.h"
+#include "io/recording/keyframe.h"
 
 #define STEPS_MAX 400
 

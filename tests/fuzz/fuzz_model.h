@@ -5,9 +5,9 @@
 
 #include "fuzz.h"
 #include "model/model.h"
-#include "redis/cluster.h"
-#include "redis/info.h"
-#include "redis/parse.h"
+#include "io/redis/cluster.h"
+#include "io/redis/info.h"
+#include "io/redis/parse.h"
 
 #define WALL       1795170667120LL
 #define EVENTS_MAX 64

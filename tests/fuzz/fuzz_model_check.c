@@ -6,13 +6,13 @@
 
 #include "fuzz_facts.h"
 #include "fuzz_model.h"
-#include "failover/failovers.h"
-#include "events/event_format.h"
-#include "health/health.h"
-#include "cluster/slots.h"
+#include "model/failover/failovers.h"
+#include "analysis/events/event_format.h"
+#include "analysis/health/health.h"
+#include "model/cluster/slots.h"
 #include "output/output.h"
 #include "output/report.h"
-#include "replication/lag.h"
+#include "analysis/replication/lag.h"
 
 /* --- what must hold ---------------------------------------------------------------------------- */
 

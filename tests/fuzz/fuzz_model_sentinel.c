@@ -6,7 +6,7 @@
 
 #include "fuzz_facts.h"
 #include "fuzz_model.h"
-#include "redis/sentinel.h"
+#include "io/redis/sentinel.h"
 
 /* --- Sentinels --------------------------------------------------------------------------------- */
 

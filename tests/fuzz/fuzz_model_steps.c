@@ -8,8 +8,8 @@
 #include "base/text.h"
 #include "fuzz_facts.h"
 #include "fuzz_model.h"
-#include "endpoint/endpoint_facts.h"
-#include "redis/sentinel.h"
+#include "model/endpoint/endpoint_facts.h"
+#include "io/redis/sentinel.h"
 
 #define ALL_TOPICS (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_EVENTS | TOPIC_VALUES | TOPIC_SELECTED | TOPIC_STARTER)
 

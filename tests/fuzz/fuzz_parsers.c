@@ -1,4 +1,4 @@
-/* The parsers of src/redis. */
+/* The parsers of src/io/redis. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -7,19 +7,19 @@
 #include "base/mem.h"
 #include "fuzz.h"
 #include "fuzz_facts.h"
-#include "maintenance/node_settings.h"
+#include "model/maintenance/node_settings.h"
 #include "model/version.h"
-#include "redis/acl_rules.h"
-#include "redis/applications.h"
-#include "redis/bus_secret.h"
-#include "redis/client_list_parse.h"
-#include "redis/cluster.h"
-#include "redis/culprits.h"
-#include "redis/hot_keys.h"
-#include "redis/info.h"
-#include "redis/parse.h"
-#include "redis/sentinel.h"
-#include "redis/slow_log.h"
+#include "io/redis/acl_rules.h"
+#include "io/redis/applications.h"
+#include "io/redis/bus_secret.h"
+#include "io/redis/client_list_parse.h"
+#include "io/redis/cluster.h"
+#include "io/redis/culprits.h"
+#include "io/redis/hot_keys.h"
+#include "io/redis/info.h"
+#include "io/redis/parse.h"
+#include "io/redis/sentinel.h"
+#include "io/redis/slow_log.h"
 
 /* Each line that was picked is one culprit: no value can begin a line of its own. Frees the lines. */
 static void check_picked(struct buf *lines)

@@ -10,10 +10,10 @@
 
 #include "fuzz.h"
 #include "fuzz_facts.h"
-#include "recording/keyframe.h"
-#include "recording/player.h"
-#include "recording/recording.h"
-#include "recording/recording_delta.h"
+#include "io/recording/keyframe.h"
+#include "io/recording/player.h"
+#include "io/recording/recording.h"
+#include "io/recording/recording_delta.h"
 
 struct play {
 	struct model *m;

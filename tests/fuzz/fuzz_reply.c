@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "redis/reply.h"
+#include "io/redis/reply.h"
 
 struct seen {
 	uint64_t hash;

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "net/socks.h"
+#include "io/net/socks.h"
 
 void fuzz_socks(const uint8_t *data, size_t size)
 {

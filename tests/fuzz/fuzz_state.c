@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "events/event_format.h"
-#include "recording/keyframe.h"
-#include "recording/keyframe_private.h"
+#include "analysis/events/event_format.h"
+#include "io/recording/keyframe.h"
+#include "io/recording/keyframe_private.h"
 
 #define BASE_MS   1000000
 #define STEPS_MAX 64 /* bytes */

@@ -5,9 +5,9 @@
 
 #include "fuzz.h"
 #include "fuzz_facts.h"
-#include "failover/forecast.h"
-#include "failover/readiness.h"
-#include "sentinel/agreement_verdict.h"
+#include "analysis/failover/forecast.h"
+#include "analysis/failover/readiness.h"
+#include "analysis/sentinel/agreement_verdict.h"
 
 #define GHOSTS_MAX 5
 

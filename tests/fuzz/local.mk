@@ -8,7 +8,7 @@ FUZZ_SOURCES = tests/fuzz/fuzz.c tests/fuzz/fuzz.h tests/fuzz/fuzz_base.c tests/
 	tests/fuzz/fuzz_roll.c tests/fuzz/fuzz_state.c tests/fuzz/fuzz_tui.c tests/fuzz/fuzz_typed.c \
 	tests/fuzz/fuzz_verdicts.c
 FUZZ_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS) -I$(srcdir)/tests/fuzz
-FUZZ_LIBS = $(LAYERS) $(CURSES_LIBS) $(INIH_LIBS) \
+FUZZ_LIBS = $(TIERS) $(CURSES_LIBS) $(INIH_LIBS) \
 	$(JANSSON_LIBS) $(HIREDIS_LIBS) $(OPENSSL_LIBS) $(ZSTD_LIBS) -lm
 check_PROGRAMS += tests/fuzz/run_corpus
 TESTS += tests/fuzz/run_corpus

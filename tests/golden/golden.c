@@ -16,9 +16,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "action/app_advice.h"
-#include "net/network.h"
-#include "recording/replay.h"
+#include "app/action/app_advice.h"
+#include "app/net/network.h"
+#include "app/recording/replay.h"
 #include "cases.h"
 #include "frame.h"
 #include "tui/screen_private.h"

@@ -13,8 +13,8 @@
 
 #include "base/clock.h"
 #include "base/number.h"
-#include "recording/player.h"
-#include "recording/recorder.h"
+#include "io/recording/player.h"
+#include "io/recording/recorder.h"
 
 /* Where observations go: into a model, and on the way there into a recording. */
 struct target {

@@ -10,8 +10,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "net/tail.h"
-#include "redis/credentials.h"
+#include "io/net/tail.h"
+#include "io/redis/credentials.h"
 
 static bool on_data(const char *data, size_t len, void *owner)
 {

@@ -1,108 +1,108 @@
 # A test is a file and a line here; automake's defaults and LDADD do the rest (tests/unit/README).
 if HAVE_CMOCKA
 # The longest one first: it waits for half a minute, while others run beside it.
-UNIT_TESTS = tests/unit/poll/test_watch
+UNIT_TESTS = tests/unit/io/poll/test_watch
 UNIT_TESTS += \
-	tests/unit/action/test_action \
-	tests/unit/action/test_actions_forget \
-	tests/unit/action/test_actions_members \
-	tests/unit/action/test_actions_node \
-	tests/unit/action/test_actions_reset \
-	tests/unit/action/test_actions_set \
-	tests/unit/action/test_actions_slots \
-	tests/unit/action/test_app_actions \
-	tests/unit/action/test_demote \
-	tests/unit/action/test_repoint \
-	tests/unit/action/test_dry_run \
-	tests/unit/alert/test_alerts \
-	tests/unit/alert/test_on_alert \
-	tests/unit/alert/test_saved_acks \
+	tests/unit/actions/action/test_action \
+	tests/unit/actions/action/test_actions_forget \
+	tests/unit/actions/action/test_actions_members \
+	tests/unit/actions/action/test_actions_node \
+	tests/unit/actions/action/test_actions_reset \
+	tests/unit/actions/action/test_actions_set \
+	tests/unit/actions/action/test_actions_slots \
+	tests/unit/app/action/test_app_actions \
+	tests/unit/actions/action/test_demote \
+	tests/unit/actions/action/test_repoint \
+	tests/unit/actions/action/test_dry_run \
+	tests/unit/analysis/alert/test_alerts \
+	tests/unit/app/alert/test_on_alert \
+	tests/unit/analysis/alert/test_saved_acks \
 	tests/unit/base/test_background_job \
 	tests/unit/base/test_base \
 	tests/unit/base/test_file_replace \
 	tests/unit/base/test_long_texts \
 	tests/unit/base/test_process \
 	tests/unit/base/test_writer \
-	tests/unit/cli/test_run \
-	tests/unit/clients/test_client_errors \
-	tests/unit/clients/test_client_recovery \
-	tests/unit/clients/test_clients \
-	tests/unit/clients/test_clients_shut_out \
-	tests/unit/cluster/test_cluster_events \
-	tests/unit/cluster/test_migrations \
-	tests/unit/cluster/test_model_cluster \
-	tests/unit/cluster/test_slot_heat \
-	tests/unit/cluster/test_slot_keys \
-	tests/unit/cluster/test_slot_text \
-	tests/unit/cluster/test_slots \
+	tests/unit/app/cli/test_run \
+	tests/unit/model/clients/test_client_errors \
+	tests/unit/analysis/clients/test_client_recovery \
+	tests/unit/model/clients/test_clients \
+	tests/unit/model/clients/test_clients_shut_out \
+	tests/unit/model/cluster/test_cluster_events \
+	tests/unit/model/cluster/test_migrations \
+	tests/unit/model/cluster/test_model_cluster \
+	tests/unit/analysis/cluster/test_slot_heat \
+	tests/unit/analysis/cluster/test_slot_keys \
+	tests/unit/model/cluster/test_slot_text \
+	tests/unit/model/cluster/test_slots \
 	tests/unit/config/test_config \
 	tests/unit/config/test_connection_string \
 	tests/unit/config/test_edited_files \
 	tests/unit/config/test_history_limits \
-	tests/unit/doctor/test_doctor \
-	tests/unit/doctor/test_doctor_ahead \
-	tests/unit/doctor/test_doctor_settings \
-	tests/unit/endpoint/test_endpoints \
-	tests/unit/drift/test_differences \
-	tests/unit/events/test_event \
-	tests/unit/events/test_event_format \
-	tests/unit/failover/test_election \
-	tests/unit/failover/test_failover \
-	tests/unit/failover/test_failover_action_cluster \
-	tests/unit/failover/test_failover_action_sentinel \
-	tests/unit/failover/test_failover_coordinated \
-	tests/unit/failover/test_failover_dialog \
-	tests/unit/failover/test_failover_forms \
-	tests/unit/failover/test_failover_summary \
-	tests/unit/failover/test_failovers \
-	tests/unit/failover/test_failovers_cluster \
-	tests/unit/failover/test_failovers_initiator \
-	tests/unit/failover/test_forecast \
-	tests/unit/failover/test_forecast_cluster \
-	tests/unit/failover/test_forecast_cost \
-	tests/unit/failover/test_promotion \
-	tests/unit/failover/test_readiness \
-	tests/unit/failover/test_rescue \
-	tests/unit/failover/test_successor \
-	tests/unit/health/test_availability \
-	tests/unit/health/test_availability_cluster \
-	tests/unit/health/test_health \
-	tests/unit/health/test_outages \
-	tests/unit/health/test_peer_report \
-	tests/unit/health/test_prior_events \
-	tests/unit/health/test_problems \
-	tests/unit/health/test_quiet_faults \
-	tests/unit/health/test_restart_advice \
-	tests/unit/health/test_shards \
-	tests/unit/health/test_surges \
-	tests/unit/health/test_suspicion \
-	tests/unit/history/test_history_import \
-	tests/unit/history/test_history_import_gap \
-	tests/unit/history/test_history_sampling \
-	tests/unit/history/test_history_store \
-	tests/unit/inventory/test_inventory \
-	tests/unit/load/test_load_history \
-	tests/unit/load/test_slow \
-	tests/unit/load/test_slow_calls \
-	tests/unit/load/test_slow_hints \
-	tests/unit/lost_writes/test_divergence \
-	tests/unit/lost_writes/test_key_changes \
-	tests/unit/lost_writes/test_key_rules \
-	tests/unit/lost_writes/test_lost_writes \
-	tests/unit/lost_writes/test_lost_writes_outputs \
-	tests/unit/lost_writes/test_plan \
-	tests/unit/lost_writes/test_replica_progress \
-	tests/unit/lost_writes/test_rewrite \
-	tests/unit/lost_writes/test_write_buffer \
-	tests/unit/lost_writes/test_write_buffer_offsets \
-	tests/unit/maintenance/test_fault_domains \
-	tests/unit/maintenance/test_host \
-	tests/unit/maintenance/test_nearby \
-	tests/unit/maintenance/test_one_verdict \
-	tests/unit/maintenance/test_roll \
-	tests/unit/maintenance/test_stop_check \
-	tests/unit/maintenance/test_switchover_targets \
-	tests/unit/maintenance/test_upgrade_path \
+	tests/unit/analysis/doctor/test_doctor \
+	tests/unit/analysis/doctor/test_doctor_ahead \
+	tests/unit/analysis/doctor/test_doctor_settings \
+	tests/unit/analysis/endpoint/test_endpoints \
+	tests/unit/analysis/drift/test_differences \
+	tests/unit/model/events/test_event \
+	tests/unit/analysis/events/test_event_format \
+	tests/unit/actions/failover/test_election \
+	tests/unit/actions/failover/test_failover \
+	tests/unit/actions/failover/test_failover_action_cluster \
+	tests/unit/actions/failover/test_failover_action_sentinel \
+	tests/unit/actions/failover/test_failover_coordinated \
+	tests/unit/actions/failover/test_failover_dialog \
+	tests/unit/actions/failover/test_failover_forms \
+	tests/unit/actions/failover/test_failover_summary \
+	tests/unit/model/failover/test_failovers \
+	tests/unit/actions/failover/test_failovers_cluster \
+	tests/unit/model/failover/test_failovers_initiator \
+	tests/unit/analysis/failover/test_forecast \
+	tests/unit/analysis/failover/test_forecast_cluster \
+	tests/unit/analysis/failover/test_forecast_cost \
+	tests/unit/analysis/failover/test_promotion \
+	tests/unit/analysis/failover/test_readiness \
+	tests/unit/actions/failover/test_rescue \
+	tests/unit/analysis/failover/test_successor \
+	tests/unit/analysis/health/test_availability \
+	tests/unit/analysis/health/test_availability_cluster \
+	tests/unit/analysis/health/test_health \
+	tests/unit/analysis/health/test_outages \
+	tests/unit/analysis/health/test_peer_report \
+	tests/unit/analysis/health/test_prior_events \
+	tests/unit/analysis/health/test_problems \
+	tests/unit/analysis/health/test_quiet_faults \
+	tests/unit/analysis/health/test_restart_advice \
+	tests/unit/analysis/health/test_shards \
+	tests/unit/model/health/test_surges \
+	tests/unit/analysis/health/test_suspicion \
+	tests/unit/model/history/test_history_import \
+	tests/unit/model/history/test_history_import_gap \
+	tests/unit/app/history/test_history_sampling \
+	tests/unit/app/history/test_history_store \
+	tests/unit/model/inventory/test_inventory \
+	tests/unit/model/load/test_load_history \
+	tests/unit/analysis/load/test_slow \
+	tests/unit/model/load/test_slow_calls \
+	tests/unit/analysis/load/test_slow_hints \
+	tests/unit/app/lost_writes/test_divergence \
+	tests/unit/actions/lost_writes/test_key_changes \
+	tests/unit/actions/lost_writes/test_key_rules \
+	tests/unit/model/lost_writes/test_lost_writes \
+	tests/unit/app/lost_writes/test_lost_writes_outputs \
+	tests/unit/actions/lost_writes/test_plan \
+	tests/unit/app/lost_writes/test_replica_progress \
+	tests/unit/actions/lost_writes/test_rewrite \
+	tests/unit/actions/lost_writes/test_write_buffer \
+	tests/unit/actions/lost_writes/test_write_buffer_offsets \
+	tests/unit/analysis/maintenance/test_fault_domains \
+	tests/unit/analysis/maintenance/test_host \
+	tests/unit/analysis/maintenance/test_nearby \
+	tests/unit/app/maintenance/test_one_verdict \
+	tests/unit/analysis/maintenance/test_roll \
+	tests/unit/analysis/maintenance/test_stop_check \
+	tests/unit/analysis/maintenance/test_switchover_targets \
+	tests/unit/analysis/maintenance/test_upgrade_path \
 	tests/unit/model/test_contact \
 	tests/unit/model/test_large \
 	tests/unit/model/test_model_discovery \
@@ -113,66 +113,66 @@ UNIT_TESTS += \
 	tests/unit/model/test_server_kind \
 	tests/unit/model/test_route \
 	tests/unit/model/test_series \
-	tests/unit/net/test_http_server \
-	tests/unit/net/test_link \
-	tests/unit/net/test_link_greeting \
-	tests/unit/net/test_resolver \
-	tests/unit/net/test_socks \
-	tests/unit/net/test_tail \
-	tests/unit/net/test_tls \
-	tests/unit/net/test_tls_link \
-	tests/unit/net/test_tls_stream \
+	tests/unit/io/net/test_http_server \
+	tests/unit/io/net/test_link \
+	tests/unit/io/net/test_link_greeting \
+	tests/unit/io/net/test_resolver \
+	tests/unit/io/net/test_socks \
+	tests/unit/io/net/test_tail \
+	tests/unit/io/net/test_tls \
+	tests/unit/io/net/test_tls_link \
+	tests/unit/io/net/test_tls_stream \
 	tests/unit/output/test_addresses \
 	tests/unit/output/test_metrics \
 	tests/unit/output/test_output \
 	tests/unit/output/test_outputs_agree \
 	tests/unit/output/test_report \
-	tests/unit/poll/test_watch_brief \
-	tests/unit/poll/test_watch_clients \
-	tests/unit/probe/test_probe \
-	tests/unit/recording/test_keyframe \
-	tests/unit/recording/test_keyframe_tables \
-	tests/unit/recording/test_legacy_fields \
-	tests/unit/recording/test_recording \
-	tests/unit/recording/test_recording_damage \
-	tests/unit/recording/test_recording_file \
-	tests/unit/recording/test_recording_format \
-	tests/unit/redis/test_client_list_parse \
-	tests/unit/redis/test_cluster \
-	tests/unit/redis/test_credentials \
-	tests/unit/redis/test_info \
-	tests/unit/redis/test_reply \
-	tests/unit/redis/test_sentinel \
-	tests/unit/replication/test_data_loss \
-	tests/unit/replication/test_full_resync \
-	tests/unit/replication/test_lag \
-	tests/unit/replication/test_lag_forecast \
-	tests/unit/replication/test_lag_meter \
-	tests/unit/replication/test_second_master \
-	tests/unit/sentinel/test_agreement \
-	tests/unit/sentinel/test_agreement_masters \
-	tests/unit/sentinel/test_faults \
-	tests/unit/sentinel/test_reconcile \
-	tests/unit/status_line/test_advice \
-	tests/unit/status_line/test_discovery \
-	tests/unit/status_line/test_first_poll \
-	tests/unit/status_line/test_headline \
-	tests/unit/status_line/test_headline_many_down \
-	tests/unit/switchover/test_cluster_switchover \
-	tests/unit/switchover/test_journal_file \
-	tests/unit/switchover/test_loss_proof \
-	tests/unit/switchover/test_reconnects \
-	tests/unit/switchover/test_recovery \
-	tests/unit/switchover/test_sentinel_fence \
-	tests/unit/switchover/test_sentinel_promotion \
-	tests/unit/switchover/test_sentinel_replies \
-	tests/unit/switchover/test_sentinel_switchover \
-	tests/unit/switchover/test_sentinel_switchover_silence \
-	tests/unit/switchover/test_standalone_methods \
-	tests/unit/switchover/test_standalone_replies \
-	tests/unit/switchover/test_standalone_switchover \
-	tests/unit/switchover/test_standalone_switchover_silence \
-	tests/unit/switchover/test_unfinished_report \
+	tests/unit/io/poll/test_watch_brief \
+	tests/unit/io/poll/test_watch_clients \
+	tests/unit/model/probe/test_probe \
+	tests/unit/io/recording/test_keyframe \
+	tests/unit/io/recording/test_keyframe_tables \
+	tests/unit/io/recording/test_legacy_fields \
+	tests/unit/io/recording/test_recording \
+	tests/unit/io/recording/test_recording_damage \
+	tests/unit/io/recording/test_recording_file \
+	tests/unit/io/recording/test_recording_format \
+	tests/unit/io/redis/test_client_list_parse \
+	tests/unit/io/redis/test_cluster \
+	tests/unit/io/redis/test_credentials \
+	tests/unit/io/redis/test_info \
+	tests/unit/io/redis/test_reply \
+	tests/unit/io/redis/test_sentinel \
+	tests/unit/analysis/replication/test_data_loss \
+	tests/unit/model/replication/test_full_resync \
+	tests/unit/analysis/replication/test_lag \
+	tests/unit/analysis/replication/test_lag_forecast \
+	tests/unit/model/replication/test_lag_meter \
+	tests/unit/model/replication/test_second_master \
+	tests/unit/model/sentinel/test_agreement \
+	tests/unit/model/sentinel/test_agreement_masters \
+	tests/unit/analysis/sentinel/test_faults \
+	tests/unit/model/sentinel/test_reconcile \
+	tests/unit/analysis/status_line/test_advice \
+	tests/unit/analysis/status_line/test_discovery \
+	tests/unit/analysis/status_line/test_first_poll \
+	tests/unit/analysis/status_line/test_headline \
+	tests/unit/analysis/status_line/test_headline_many_down \
+	tests/unit/actions/switchover/test_cluster_switchover \
+	tests/unit/app/switchover/test_journal_file \
+	tests/unit/actions/switchover/test_loss_proof \
+	tests/unit/actions/switchover/test_reconnects \
+	tests/unit/actions/switchover/test_recovery \
+	tests/unit/actions/switchover/test_sentinel_fence \
+	tests/unit/actions/switchover/test_sentinel_promotion \
+	tests/unit/actions/switchover/test_sentinel_replies \
+	tests/unit/actions/switchover/test_sentinel_switchover \
+	tests/unit/actions/switchover/test_sentinel_switchover_silence \
+	tests/unit/actions/switchover/test_standalone_methods \
+	tests/unit/actions/switchover/test_standalone_replies \
+	tests/unit/actions/switchover/test_standalone_switchover \
+	tests/unit/actions/switchover/test_standalone_switchover_silence \
+	tests/unit/app/switchover/test_unfinished_report \
 	tests/unit/tui/test_list \
 	tests/unit/tui/test_pane \
 	tests/unit/tui/test_prompt \
@@ -185,21 +185,21 @@ UNIT_TESTS += \
 	tests/unit/ui/test_attention \
 	tests/unit/ui/test_key_priority \
 	tests/unit/ui/test_ui_line \
-	tests/unit/views/test_agreement_view \
-	tests/unit/views/test_dashboard \
-	tests/unit/views/test_events_view \
-	tests/unit/views/test_failovers_view \
-	tests/unit/views/test_fleet \
-	tests/unit/views/test_header \
+	tests/unit/views/agreement/test_agreement_view \
+	tests/unit/views/dashboard/test_dashboard \
+	tests/unit/views/events/test_events_view \
+	tests/unit/views/failovers/test_failovers_view \
+	tests/unit/views/fleet/test_fleet \
+	tests/unit/views/frame/test_header \
 	tests/unit/views/test_keymap \
-	tests/unit/views/test_menu_view \
+	tests/unit/views/dialogs/test_menu_view \
 	tests/unit/views/test_mono \
-	tests/unit/views/test_nodes \
-	tests/unit/views/test_nodes_folds \
-	tests/unit/views/test_replication_view \
-	tests/unit/views/test_slots_view \
-	tests/unit/views/test_timeline \
-	tests/unit/views/test_topology_view \
+	tests/unit/views/nodes/test_nodes \
+	tests/unit/views/nodes/test_nodes_folds \
+	tests/unit/views/replication/test_replication_view \
+	tests/unit/views/slots/test_slots_view \
+	tests/unit/views/frame/test_timeline \
+	tests/unit/views/topology/test_topology_view \
 	tests/unit/views/test_views
 check_PROGRAMS += $(UNIT_TESTS)
 TESTS += $(UNIT_TESTS)

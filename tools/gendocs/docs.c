@@ -17,7 +17,7 @@
 #include <string.h>
 
 #include "config/configfile.h"
-#include "events/event.h"
+#include "model/events/event.h"
 #include "tui/keys.h"
 #include "ui/ui.h"
 #include "views/keymap.h"

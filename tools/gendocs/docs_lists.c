@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "output/output_info.h"
-#include "views/nodes_columns.h"
+#include "views/nodes/nodes_columns.h"
 
 #define COLUMN_ROW(id, name, title, shape, help) "| `" name "` | " title " | " help " |\n"
 #define FIELD_ROW(field, member, meaning)        "| `" field "` | " meaning " |\n"

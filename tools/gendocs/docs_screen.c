@@ -8,7 +8,7 @@
 #include "app/app.h"
 #include "base/locale.h"
 #include "config/options.h"
-#include "net/network.h"
+#include "app/net/network.h"
 #include "ui/ui.h"
 #include "ui/ui_replay.h"
 

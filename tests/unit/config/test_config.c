@@ -14,7 +14,7 @@
 #include <cmocka.h>
 
 #include "config/configfile.h"
-#include "net/network.h"
+#include "app/net/network.h"
 #include "config/options.h"
 #include "tui/screen.h"
 #include "base/buf.h"

@@ -15,7 +15,7 @@
 
 #include "base/textfile.h"
 #include "config/configfile.h"
-#include "net/network.h"
+#include "app/net/network.h"
 #include "tui/theme.h"
 
 /* Each is the same file. */

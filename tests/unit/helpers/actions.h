@@ -3,7 +3,7 @@
 #ifndef TESTS_ACTIONS_H
 #define TESTS_ACTIONS_H
 
-#include "action/action.h"
+#include "actions/action/action.h"
 #include "observe.h"
 
 static inline struct action *open_on(const struct world *w, const struct action_kind *kind, int port)

@@ -3,7 +3,7 @@
 #define TESTS_AGREEMENT_CELLS_H
 
 #include "observe.h"
-#include "sentinel/agreement_verdict.h"
+#include "analysis/sentinel/agreement_verdict.h"
 
 static inline const struct group *watched(const struct world *w)
 {

@@ -2,7 +2,7 @@
 #ifndef TESTS_CANDIDATES_H
 #define TESTS_CANDIDATES_H
 
-#include "failover/forecast.h"
+#include "analysis/failover/forecast.h"
 #include "observe.h"
 
 /* A replica that a Sentinel would promote; its run id is its port. */

@@ -13,8 +13,8 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "redis/parse.h"
-#include "redis/reply.h"
+#include "io/redis/parse.h"
+#include "io/redis/reply.h"
 
 #define CAPTURED_HAS_RESP3 (HIREDIS_MAJOR >= 1)
 

@@ -2,11 +2,11 @@
 #ifndef TESTS_CLIENT_LINES_H
 #define TESTS_CLIENT_LINES_H
 
-#include "clients/clients.h"
+#include "model/clients/clients.h"
 #include "observe.h"
-#include "redis/applications.h"
-#include "redis/client_list_parse.h"
-#include "redis/parse.h"
+#include "io/redis/applications.h"
+#include "io/redis/client_list_parse.h"
+#include "io/redis/parse.h"
 
 #define BUSY_WITH(kind)                                                                            \
 	"BUSY Redis is busy running a script. You can only call " kind " KILL or SHUTDOWN NOSAVE."

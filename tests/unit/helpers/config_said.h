@@ -3,7 +3,7 @@
 #define TESTS_CONFIG_SAID_H
 
 #include "observe.h"
-#include "redis/parse.h"
+#include "io/redis/parse.h"
 
 /* What a node answers to CONFIG GET; value NULL: it has no such setting. */
 static inline void config_said(struct world *w, int port, const char *name, const char *value)

@@ -2,7 +2,7 @@
 #ifndef TESTS_FAILOVER_RECORDS_H
 #define TESTS_FAILOVER_RECORDS_H
 
-#include "failover/failovers.h"
+#include "model/failover/failovers.h"
 #include "published.h"
 
 #define LEADER "d0720514b8dc3eaa2da1927eb79dcc6554ecd4b0"

@@ -2,7 +2,7 @@
 #ifndef TESTS_FINDINGS_H
 #define TESTS_FINDINGS_H
 
-#include "doctor/doctor.h"
+#include "analysis/doctor/doctor.h"
 #include "observe.h"
 
 static inline struct findings *examined(const struct world *w, const char *muted)

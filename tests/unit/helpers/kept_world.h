@@ -4,7 +4,7 @@
 
 #include "observe.h"
 
-#include "lost_writes/lost_writes.h"
+#include "model/lost_writes/lost_writes.h"
 
 static inline void follows_new_master(struct world *w)
 {

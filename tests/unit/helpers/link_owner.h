@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "net/link_private.h"
-#include "net/resolver.h"
-#include "net/tls.h"
+#include "io/net/link_private.h"
+#include "io/net/resolver.h"
+#include "io/net/tls.h"
 #include "run_until.h"
 
 /* A link is patient, so that a slow machine is not taken for a late server, until the test waits for it

@@ -4,11 +4,11 @@
 #define TESTS_OBSERVE_H
 
 #include "captured.h"
-#include "health/health.h"
+#include "analysis/health/health.h"
 #include "model/model.h"
-#include "redis/cluster.h"
-#include "redis/info.h"
-#include "redis/sentinel.h"
+#include "io/redis/cluster.h"
+#include "io/redis/info.h"
+#include "io/redis/sentinel.h"
 
 #define T0   1000000LL
 #define WALL 1795170667120LL

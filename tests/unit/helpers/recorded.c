@@ -4,7 +4,7 @@
 
 #include <unistd.h>
 
-#include "recording/keyframe.h"
+#include "io/recording/keyframe.h"
 
 /* --- files --------------------------------------------------------------------------------------- */
 

@@ -4,9 +4,9 @@
 #define TESTS_RECORDED_H
 
 #include "captured.h"
-#include "recording/player.h"
-#include "recording/recorder.h"
-#include "redis/credentials.h"
+#include "io/recording/player.h"
+#include "io/recording/recorder.h"
+#include "io/redis/credentials.h"
 
 #define T0     5000000LL
 #define WALL   1795170667120LL

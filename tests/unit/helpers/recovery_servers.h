@@ -1,4 +1,4 @@
-/* A small model of servers, for the tests of the recovery. It shares no logic with src/action: it has roles, replication ids and
+/* A small model of servers, for the tests of the recovery. It shares no logic with src/actions/action: it has roles, replication ids and
  * offsets as in replication.c, a pause with a standing order, a fence, settings in memory and in files, and Sentinels that lead
  * a failover. Each acknowledged write is one bit, so a lost one is seen directly. */
 #ifndef TESTS_RECOVERY_SERVERS_H
@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "switchover/journal.h"
+#include "actions/switchover/journal.h"
 
 /* OUTSIDER is a data node that is in no journal. */
 enum { OLD, CANDIDATE, OTHER, LEADER, SENTINEL_2, SENTINEL_3, OUTSIDER, SERVERS };

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "action/dry_run.h"
+#include "actions/action/dry_run.h"
 #include "contradictions.h"
 #include "output_rules.h"
-#include "status_line/headline.h"
+#include "analysis/status_line/headline.h"
 
 static bool dialog_accepts(const struct moment *m, const struct action_kind *kind,
 			   const struct action_context *on)

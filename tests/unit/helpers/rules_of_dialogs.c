@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-#include "action/action.h"
+#include "actions/action/action.h"
 #include "contradictions.h"
 #include "output_rules.h"
-#include "status_line/headline.h"
+#include "analysis/status_line/headline.h"
 #include "views/view.h"
 
 struct dialog {

@@ -4,12 +4,12 @@
 
 #include "candidates.h"
 
-#include "alert/active_alert.h"
-#include "failover/failovers.h"
-#include "load/slow_causes.h"
-#include "redis/command_stats.h"
-#include "redis/slow_log.h"
-#include "status_line/headline.h"
+#include "analysis/alert/active_alert.h"
+#include "model/failover/failovers.h"
+#include "analysis/load/slow_causes.h"
+#include "io/redis/command_stats.h"
+#include "io/redis/slow_log.h"
+#include "analysis/status_line/headline.h"
 
 #define MASTER 21001
 

@@ -2,7 +2,7 @@
 
 #include "statements.h"
 
-#include "alert/alert_state.h"
+#include "analysis/alert/alert_state.h"
 #include "base/mem.h"
 #include "output/output.h"
 #include "output/output_metrics.h"

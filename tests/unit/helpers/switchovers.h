@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "switchover/sentinel_switchover.h"
+#include "actions/switchover/sentinel_switchover.h"
 #include "actions.h"
 #include "candidates.h"
 #include "published.h"

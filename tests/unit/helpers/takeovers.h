@@ -2,10 +2,10 @@
 #ifndef TESTS_TAKEOVERS_H
 #define TESTS_TAKEOVERS_H
 
-#include "switchover/standalone_switchover.h"
+#include "actions/switchover/standalone_switchover.h"
 #include "actions.h"
-#include "redis/client_list_parse.h"
-#include "redis/parse.h"
+#include "io/redis/client_list_parse.h"
+#include "io/redis/parse.h"
 
 #define OLD   21001
 #define NEW   21002

@@ -3,7 +3,7 @@
 #define TESTS_TOLD_H
 
 #include "candidates.h"
-#include "status_line/headline.h"
+#include "analysis/status_line/headline.h"
 
 /* Only 21002 can be promoted. */
 static inline struct world one_candidate(void)

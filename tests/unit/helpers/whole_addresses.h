@@ -4,10 +4,10 @@
 
 #include <stdlib.h>
 
-#include "action/action.h"
+#include "actions/action/action.h"
 #include "captured.h"
 #include "headless.h"
-#include "inventory/node_labels.h"
+#include "model/inventory/node_labels.h"
 #include "views/view.h"
 
 #define FIRST_LABEL "zq7"

@@ -7,8 +7,8 @@
 #include "observe.h"
 
 #include "base/mem.h"
-#include "action/sheet.h"
-#include "cluster/slots.h"
+#include "model/action/sheet.h"
+#include "model/cluster/slots.h"
 #include "views/parts.h"
 
 /* --- what is shown: a set at 10.0.0.1 to 10.0.0.4 and 10.0.0.9, a cluster at 7000 to 7005 ------------ */

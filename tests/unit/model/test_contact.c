@@ -1,10 +1,10 @@
 /* When all servers fall silent at once, redoubt reports its own loss of contact, and no outage. */
 #include "tests/unit/helpers/told.h"
 
-#include "alert/active_alert.h"
-#include "failover/failovers.h"
-#include "failover/readiness.h"
-#include "health/outages.h"
+#include "analysis/alert/active_alert.h"
+#include "model/failover/failovers.h"
+#include "analysis/failover/readiness.h"
+#include "analysis/health/outages.h"
 #include "model/contact.h"
 
 static const int all_ports[] = {21001, 21002, 21003, 26001, 26002, 26003};

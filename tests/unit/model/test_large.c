@@ -3,8 +3,8 @@
 #include "config.h"
 
 #include "model/store.h"
-#include "views/nodes_private.h"
-#include "views/slots_private.h"
+#include "views/nodes/nodes_private.h"
+#include "views/slots/slots_private.h"
 #include "tests/unit/helpers/worlds.h"
 
 #define MANY 1000

@@ -1,7 +1,7 @@
 /* Very many nodes, and numbers that are made to overflow. */
 #include "config.h"
 
-#include "replication/lag.h"
+#include "analysis/replication/lag.h"
 #include "tests/unit/helpers/observe.h"
 
 /* --- many --------------------------------------------------------------------------------------- */

@@ -2,8 +2,8 @@
  * entries of lists that have no address at all. */
 #include "config.h"
 
-#include "failover/forecast.h"
-#include "sentinel/agreement_verdict.h"
+#include "analysis/failover/forecast.h"
+#include "analysis/sentinel/agreement_verdict.h"
 #include "tests/unit/helpers/observe.h"
 
 /* The Sentinel names the master by its host name, and the others by its address. */

@@ -1,7 +1,7 @@
 /* Members whose announced addresses lead nowhere from here, and targets that lead to them. */
 #include "config.h"
 
-#include "cluster/slots.h"
+#include "model/cluster/slots.h"
 #include "model/route.h"
 #include "tests/unit/helpers/observe.h"
 

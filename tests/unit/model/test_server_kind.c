@@ -1,9 +1,9 @@
 /* Tests what redoubt claims and offers on managed services and on other servers. */
 #include "config.h"
 
-#include "action/action.h"
+#include "actions/action/action.h"
 #include "model/server_kind.h"
-#include "status_line/headline.h"
+#include "analysis/status_line/headline.h"
 #include "tests/unit/helpers/observe.h"
 
 #define MANAGED "os:Amazon ElastiCache\r\n"

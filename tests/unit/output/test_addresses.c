@@ -8,13 +8,13 @@
 
 #define HOST LONG_HOST
 
-#include "alert/alert_state.h"
+#include "analysis/alert/alert_state.h"
 #include "base/mem.h"
-#include "events/event_format.h"
+#include "analysis/events/event_format.h"
 #include "output/output.h"
 #include "output/output_metrics.h"
 #include "output/report.h"
-#include "recording/player.h"
+#include "io/recording/player.h"
 #include "tests/unit/helpers/takeovers.h"
 #include "tui/prompt.h"
 

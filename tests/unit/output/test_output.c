@@ -9,11 +9,11 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "output/logfile.h"
+#include "app/output/logfile.h"
 #include "base/file.h"
-#include "sentinel/agreement.h"
-#include "failover/failovers.h"
-#include "probe/probe.h"
+#include "model/sentinel/agreement.h"
+#include "model/failover/failovers.h"
+#include "model/probe/probe.h"
 #include "tests/unit/helpers/observe.h"
 #include "output/output.h"
 

@@ -6,7 +6,7 @@
 
 #include <glob.h>
 
-#include "action/dry_run.h"
+#include "actions/action/dry_run.h"
 #include "tests/unit/helpers/captured.h"
 #include "tests/unit/helpers/contradictions.h"
 #include "tests/unit/helpers/headless.h"

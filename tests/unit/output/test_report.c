@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "failover/failovers.h"
+#include "model/failover/failovers.h"
 #include "output/report.h"
 #include "output/report_save.h"
 #include "tests/unit/helpers/published.h"

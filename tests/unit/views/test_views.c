@@ -1,10 +1,10 @@
 /* The views over models that are built from observations: what an operator must find on the screen. */
 #include "config.h"
 
-#include "views/legend.h"
+#include "views/help/legend.h"
 #include "tests/unit/helpers/worlds.h"
 
-#include "views/load.h"
+#include "views/load/load.h"
 
 static void test_every_size(void **state)
 {

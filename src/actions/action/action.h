@@ -1,0 +1,389 @@
+/* What an operator can do: a table of actions; and one action on its way.
+ *
+ * An action knows nothing of sockets: it is given a way to send, and is told of replies and of the
+ * model's changes. Every stage is reported as action_facts, which become an ASK_ACTION observation.
+ *
+ * Right before sending, action_recheck prepares the action again: with another master, epoch, command or `fingerprint`, or
+ * a running failover, nothing is sent. An OK is only an acceptance: `follow` reads the outcome back. Commands go to all
+ * targets at once, `in_turn` to one after the other, or `by_commands` as the kind names them (action_next). */
+#ifndef ACTION_ACTION_H
+#define ACTION_ACTION_H
+
+#include "actions/action/query.h"
+#include "actions/inventory/operator_warning.h"
+#include "model/permission.h"
+#include "analysis/action/action_target.h"
+#include "analysis/health/health.h"
+#include "model/clients/client_list.h"
+#include "model/action/menu_items.h"
+#include "model/model.h"
+#include "model/action/sheet.h"
+
+#define ACTION_ARGV_MAX    8
+#define ACTION_TARGETS_MAX 16
+#define ACTION_ASK_ARGV    4
+#define ACTION_COMMANDS_MAX 256 /* of a failover's, with pauses renewed for a minute */
+#define ACTION_REPLIES_MAX  32768 /* replies of one action that can be told apart */
+#define ACTION_STEPS_MAX   32
+
+struct action_context {       /* what it acts on, fixed when the sheet opens */
+	uint32_t deployment_id, group_id;
+	uint32_t node_id;     /* the selected node; 0: the group as such */
+	struct action_target aim;       /* what is selected within that node */
+};
+
+/* What a node was when the sheet opened. An id alone is not enough: a moving address (a virtual IP, a
+ * service name) takes its id along to another process. */
+struct action_bound {
+	uint32_t id;          /* 0: none */
+	char run_id[ID_BYTES], cluster_id[ID_BYTES]; /* "" not known */
+	struct endpoint addr;
+};
+
+struct action;
+struct journal;
+
+/* One of several different ones, to whichever node. */
+struct action_command {
+	uint32_t node_id;
+	bool lists_clients; /* CLIENT LIST: its answer comes as a census */
+	int argc;
+	char argv[ACTION_ARGV_MAX][NAME_BYTES]; /* a word may be a host */
+};
+
+/* A transaction that a server carries out by itself when the pause of its writes ends (src/app/switchover/queued_demotion.h). */
+enum order_state {
+	ORDER_NONE,        /* not known yet whether it can be left there */
+	ORDER_READY,
+	ORDER_PLACED,      /* the server has it */
+	ORDER_CARRIED_OUT, /* the pause has ended */
+	ORDER_IMPOSSIBLE,
+};
+enum order_wish { ORDER_UNWANTED, ORDER_SOON, ORDER_NOW };
+
+/* A user needs it for an ACL; nobody listens there. */
+#define ORDER_CHANNEL "redoubt:order"
+
+struct action_order {
+	enum order_state state;
+	char client_id[24]; /* of its connection, which takes it back when it is closed */
+	char why[WITH_ADDRESSES(1, 160)]; /* ORDER_IMPOSSIBLE */
+};
+
+#define FENCE_PROBES       3
+#define FENCE_REPLICAS_MAX 16
+
+/* min-replicas-to-write at the old master of a switchover under Sentinels: sentinel_fence.c */
+struct action_fence {
+	size_t probes;                 /* of the master, answered */
+	char why[WITH_ADDRESSES(1, 160)]; /* the fence is not possible; "" */
+	int64_t before, max_lag_s;     /* the master's settings */
+	int64_t replicas;              /* its temporary value, and the number of placeholders; 0: no fence */
+	int64_t offset;                /* the master's, where the placeholders attach */
+	enum order_state placeholders; /* ORDER_PLACED: all are attached */
+};
+
+/* What a closing line says about lost writes. */
+enum action_claim { CLAIM_NOTHING, CLAIM_NO_LOSS, CLAIM_NOT_PROVED };
+
+enum may { MAY_UNASKED, MAY_ASKED, MAY_YES, MAY_NO, MAY_UNKNOWN };
+
+/* Whether our user may do it, by the server's word since the sheet opened. */
+struct action_may {
+	enum may state;
+	size_t questions;     /* so many were asked */
+	uint32_t node_id;     /* who was asked */
+	int64_t at_ms;        /* of the answer */
+	char command[WITH_ADDRESSES(1, 160)]; /* with which it was asked */
+	char lacks[PERMISSION_BYTES]; /* MAY_NO */
+	char words[160];      /* the server's, for MAY_NO and MAY_UNKNOWN */
+};
+
+/* A number that is typed before the name: what the server itself takes. */
+struct action_param {
+	const char *name;     /* "quorum" */
+	const char *unit;     /* "Sentinels", "ms" */
+	int64_t min, max;
+};
+
+/* The expected effect of a failover. Only the dialog's summary reads it. */
+struct action_effect {
+	uint32_t candidate_id;      /* the new master, also if a Sentinel chooses it; 0: none */
+	bool is_tie;                /* the Sentinel may choose another replica */
+	int64_t pause_ms;           /* of writes; 0: unknown */
+	const char *loss_condition; /* static; limits the promise that no write is lost; or NULL */
+};
+
+struct action_kind {
+	const char *name;     /* "failover"; typed behind `:` */
+	const char *label;    /* for menus */
+	const char *help;
+	const char *data_loss, *impact; /* for the summary: what can be lost, and what clients notice; NULL: nothing */
+	bool needs_confirm;   /* changes something: the name must be typed */
+	bool changes;         /* refused in read-only */
+	enum undoable undoable; /* what a Kubernetes operator could revert */
+	bool live;            /* its sheet is kept up to date while it waits for the name */
+	bool in_turn;         /* to one target after the other: the kind says when the next is due */
+	bool about_link;      /* its sheet says how the node is reached */
+	bool is_aimed;        /* at something within the node: without a selection, at what line 2 is about */
+	bool yields;          /* no other action waits for it: a failover must not wait for a client to come back */
+	bool only_tells;      /* its sheet is all there is to it */
+	const struct action_param *param; /* NULL: nothing to type but the name */
+	/* Whether it makes sense for the selection at all; NULL: whenever a group is selected. Why it
+	 * cannot be done now is prepare's. */
+	bool (*applies)(const struct model *m, const struct action_context *on, int64_t now_ms);
+	/* Picks target node and command for the context. False with the reason why it cannot be done. */
+	bool (*prepare)(struct action *a, const struct model *m, int64_t now_ms);
+	/* After prepare: true if the dialog warns that the server will refuse the command. NULL: it never does. */
+	bool (*predicts_error)(const struct action *a, const struct model *m, int64_t now_ms);
+	/* After prepare: corrects the menu's entry where one command does not describe the action. May be NULL. */
+	void (*preview)(const struct action *a, struct menu_entry *out);
+	/* The command that asks whether our user may, and does nothing: words in argv, their count; 0: there
+	 * is nothing to ask, or no more after so many questions. It goes to the first target, or to *node_id.
+	 * NULL: it shows when it is sent. */
+	int (*ask)(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+		   char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+	/* The answer to a question of ask that was about something else, while a->may.command has its words. */
+	bool (*heard)(struct action *a, enum answer answer, const char *text, int64_t now_ms);
+	/* What is said before anything is sent. */
+	void (*brief)(struct action *a, const struct model *m, int64_t now_ms);
+	/* Fills the dialog's summary. NULL: it consists of help, data_loss and impact. */
+	void (*summarize)(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *out);
+	/* Finds the node that an arrow key selects. False, or NULL: there is no choice. */
+	bool (*next_candidate)(const struct action *a, const struct model *m, bool backwards, uint32_t *node_id);
+	/* A reply, or its absence; text is never empty. NULL: one OK is followed, or all are counted. */
+	void (*replied)(struct action *a, const struct model *m, size_t index, enum answer answer,
+			const char *text, int64_t now_ms);
+	/* After OK: looks whether it has come true. Writes stage and outcome when decided. */
+	void (*follow)(struct action *a, const struct model *m, int64_t now_ms);
+	/* Of an action that goes by_commands: the next one that is due, counted in command_count; and the
+	 * answer to that of an index. */
+	bool (*next)(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
+	void (*command_replied)(struct action *a, const struct model *m, size_t index, enum answer answer,
+				const char *text, int64_t now_ms);
+	/* The answer to one that lists_clients; where there is none, command_replied is told. */
+	void (*listed)(struct action *a, size_t index, const struct client_list_reply *census);
+	/* Of one that goes by_commands: as action_stop. */
+	bool (*stop)(struct action *a, int64_t now_ms);
+	/* Writes its journal, once, before the first command. False, or NULL: it needs none. */
+	bool (*journal)(struct action *a, const struct model *m, int64_t now_ms, struct journal *out);
+	/* Brings the journal's progress up to date: before each command is sent, and after each reply. */
+	void (*progress)(const struct action *a, struct journal *j);
+	/* Whether a node is to have a standing order by now, and which. NULL: none. */
+	enum order_wish (*order)(const struct action *a, uint32_t *node_id);
+	/* The node whose clients it wants to know now, once for each time that it is named; 0: none. And who they are; NULL:
+	 * there is no answer. */
+	uint32_t (*clients_of)(struct action *a, const struct model *m, int64_t now_ms);
+	void (*clients_are)(struct action *a, uint32_t node_id, const struct client_list_reply *c, int64_t now_ms);
+	/* For how long writes waited for it, as its closing line says; FACT_UNKNOWN. NULL: they do not wait. */
+	int64_t (*waited_ms)(const struct action *a);
+	/* Its next inquiry, also before anything is sent; false: none is due. And the answer, or its absence. */
+	bool (*inquire)(struct action *a, const struct model *m, int64_t now_ms, struct action_query *out);
+	void (*informed)(struct action *a, const struct model *m, const struct query_reply *r, int64_t now_ms);
+};
+
+/* What is over of an action that was sent, for who prints it as it happens. */
+struct action_step {
+	int64_t at_ms;
+	char words[WITH_ADDRESSES(2, 100)];
+};
+
+struct action {
+	uint32_t id;                    /* of this run, from 1 */
+	const struct action_kind *kind;
+	struct action_context on;
+	enum action_stage stage;
+	size_t form;                    /* of the command, as chosen: index of sheet.forms; 0 the usual. prepare
+					 * takes another where that is not possible */
+	int variant;                    /* the kind's own name for that form, from 1: a sheet keeps it, though
+					 * the list of forms may be another one by now */
+	/* set by prepare */
+	uint32_t target_ids[ACTION_TARGETS_MAX]; /* nodes that the command goes to */
+	size_t target_count;
+	char whom[WITH_ADDRESSES(1, 96)]; /* them in words; "" made of target_ids */
+	size_t due, sent;               /* how many of them may be sent to by now, and were */
+	bool by_commands;               /* several different ones, as the kind says, and not argv to each target */
+	bool wrapped;                   /* that of the sheet has others around it: it goes by_commands once it is sent */
+	bool in_plain_set;              /* its plan is a takeover */
+	bool loses_writes;              /* it does not wait for the replica: what was not replicated is gone */
+	bool unwritten;                 /* the old master was made a replica, and its file does not say so */
+	size_t command_count;           /* of those, sent so far */
+	size_t answered, agreed;        /* replies so far, and those that were OK */
+	int64_t reply_ms[ACTION_TARGETS_MAX]; /* when it said OK; 0: it did not */
+	int32_t rtt_us[ACTION_TARGETS_MAX];   /* of that reply, by whoever hands it over */
+	bool has_value;
+	int64_t value;                  /* of kind->param */
+	int argc;
+	char argv[ACTION_ARGV_MAX][NAME_BYTES];
+	char subject[NAME_BYTES];
+	char blocked[SENTENCE_BYTES]; /* why not; "" when it can be done */
+	/* bound when the sheet opened; a change stops it from sending */
+	uint32_t old_master_id;
+	uint32_t candidate_id;          /* replica that the command names; 0: the server chooses */
+	struct action_bound old_master, candidate, targets[ACTION_TARGETS_MAX];
+	int64_t epoch;
+	uint64_t fingerprint;           /* of whatever else the sheet says that must not change */
+	void *plan;                     /* the kind's own; owned, one block */
+	struct client_impact *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
+	struct action_effect effect;
+	struct action_may may;
+	struct action_order order;
+	struct action_fence fence;
+	bool suspended;                 /* its own steps wait, or were abandoned: src/app/switchover/supervisor.h */
+	enum action_claim claim;        /* of its outcome */
+	bool told_resyncs;              /* its outcome names full resyncs */
+	size_t simple_form;             /* of by_commands: the one to take where a permission is missing */
+	char instead[SENTENCE_BYTES]; /* why it has not the form that was chosen */
+	char worse[SENTENCE_BYTES]; /* what clients would lose with the new master, while the old one answers */
+	bool anyway;                    /* the operator wants it all the same */
+	const char *refusal;            /* why nothing that changes something is sent; NULL */
+	bool is_only_refused;           /* nothing but `refusal` blocks it */
+	bool is_unsupported; /* actions/action/support.h; the kind's own functions are not called */
+	int64_t held_until_ms;          /* nothing is sent before, though it was confirmed; the sheet says why */
+	int64_t linked_ms, node_timeout_ms; /* failover of a cluster: by the candidate's own word; 0: not known */
+	size_t close_answers;           /* of the master, that our user may close clients there: so many */
+	char close_lacks[PERMISSION_BYTES]; /* or what that takes */
+	/* while followed */
+	int64_t sent_ms, deadline_ms;
+	int64_t replied_ms;             /* by a reply of the server, not by its lack; 0: none */
+	char outcome[SENTENCE_BYTES]; /* words for the stage */
+	enum server_error refused;      /* class of the first error reply, and what it said */
+	char refused_words[160];
+	int64_t risk_bytes;             /* failover: not replicated, by the last look before it was sent */
+	bool unconsented;               /* failover: the cluster did it by itself, without the old master */
+	uint32_t new_master_id;
+	int64_t promoted_ms;            /* role:master by its own word */
+	int64_t agreed_ms;              /* everybody who answers named it */
+	struct action_step steps[ACTION_STEPS_MAX];
+	size_t step_count;
+	struct sheet sheet;
+};
+
+extern const struct action_kind action_failover, action_ckquorum, action_reset, action_set_quorum,
+	action_set_down_after, action_set_failover_timeout, action_set_parallel_syncs,
+	action_flushconfig, action_bgsave, action_ping, action_clear_ghost,
+	action_rewrite, action_demote, action_repoint, action_forget, action_replicate,
+	action_meet, action_repair, action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
+	action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy;
+/* Returns the action that fits the context's aim best; NULL: none does. */
+const struct action_kind *action_for_aim(const struct model *m, const struct action_context *on);
+/* The configuration file of a node has the role of before a master was moved: a reboot would bring the old
+ * master back as one. A cluster's nodes write theirs themselves, and Sentinels have those written that they tell
+ * whom to follow. unwritten: an old master that was told by the safe form, which could not have it written; or
+ * NULL. */
+bool rewrite_is_due(const struct model *m, const struct node *n, const struct endpoint *unwritten);
+extern const struct action_kind *const action_kinds[];
+extern const size_t action_kind_count;
+
+/* refusal: why nothing that changes something may be sent at all; NULL: it may. */
+struct action *action_open(const struct action_kind *kind, const struct action_context *on,
+			   const struct model *m, const char *refusal, int64_t now_ms);
+/* Runs the checks of the dialog, and picks targets and command. False: a->blocked has the reason. */
+bool action_prepare(struct action *a, const struct model *m, int64_t now_ms);
+void action_free(struct action *a);
+/* Numbers what an operator does in this run. */
+uint32_t action_new_id(void);
+bool action_applies(const struct action_kind *kind, const struct action_context *on,
+		    const struct model *m, int64_t now_ms);
+/* What a menu says of it, without a sheet. */
+void action_preview(const struct action_kind *kind, const struct action_context *on,
+		    const struct model *m, const char *refusal, int64_t now_ms, struct menu_entry *out);
+/* The value that was typed, while the sheet waits for one: the sheet is made anew with it. False: it
+ * stays as it is and says why. */
+bool action_set_value(struct action *a, const struct model *m, const char *typed, int64_t now_ms);
+/* True if everything that the operator read on the sheet still holds. If not, the sheet says what changed, behind the prefix. */
+bool action_still_holds(struct action *a, const struct model *m, const char *prefix, int64_t now_ms);
+/* Everything is checked again, right before sending. False: it must not be sent, sheet says why. */
+bool action_recheck(struct action *a, const struct model *m, int64_t now_ms);
+/* The same for what it does not know of: another action, or read-only. */
+void action_refuse(struct action *a, const struct model *m, const char *why, int64_t now_ms);
+/* Call when the model changed or time passed, as long as the sheet waits: it is kept up to date, and is
+ * blocked at once when what it was opened on does not hold any more. */
+void action_watch(struct action *a, const struct model *m, int64_t now_ms);
+/* Another form of the command, while nothing was sent: the sheet is made anew with it. False: there is
+ * none. */
+bool action_choose(struct action *a, const struct model *m, size_t form, int64_t now_ms);
+/* Selects the next or previous candidate, and rebuilds the dialog in its safest mode. False: there is no choice. */
+bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms);
+/* Builds the dialog's summary from the current model. */
+void action_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *out);
+/* The operator wants it although `worse` speaks against it: the sheet is made anew. */
+void action_insist(struct action *a, const struct model *m, int64_t now_ms);
+/* What asks, once the sheet is open, whether our user may: count of words, to may.node_id; 0: nothing. */
+int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARGV][NAME_BYTES],
+	       int64_t now_ms);
+/* The answer, or its absence. Blocks the sheet when the permission is missing. True: what is to be
+ * remembered is in out, for an observation with the node may.node_id. The lines are written anew by
+ * action_brief_again, once the model knows it. */
+bool action_asked(struct action *a, enum answer answer, enum server_error error, const char *text,
+		  int64_t now_ms, struct action_facts *out);
+/* The form that was chosen goes by several commands, and our user may not send one of them: the simple one is
+ * taken, and `instead` says why: a name that is typed already was meant for another command. False: there is no
+ * need. */
+bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms);
+/* While nothing was sent: the lines alone, a sheet that is blocked stays so. */
+void action_brief_again(struct action *a, const struct model *m, int64_t now_ms);
+bool action_confirmed(const struct action *a, const char *typed);
+void action_sent(struct action *a, int64_t now_ms);
+/* Confirmed, but nothing goes out before its held_until_ms: action_follow tells. */
+bool action_is_held(const struct action *a);
+/* The reply of target number `index`, or its absence. */
+void action_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
+		    const char *text, int64_t now_ms);
+/* The same where that reply is an error of which the class is known. */
+void action_refused(struct action *a, const struct model *m, size_t index, enum server_error error,
+		    const char *text, int64_t now_ms);
+/* The answer to a command that lists_clients. */
+void action_listed(struct action *a, size_t index, const struct client_list_reply *census);
+/* The next command of one that goes by_commands; false: none is due. Call until then. */
+bool action_next(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
+enum order_wish action_order_wish(const struct action *a, uint32_t *node_id);
+/* As in struct action_kind. */
+uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t now_ms);
+void action_sees_clients(struct action *a, uint32_t node_id, const struct client_list_reply *c, int64_t now_ms);
+/* Sentinels have a node write its configuration file when they give it another role or master. By its ROLE
+ * after a setting was put back: the file may hold the other value. */
+bool action_file_is_stale(const struct endpoint *upstream, const struct role_facts *now);
+/* Call when the model changed or time passed; true when the stage changed. Targets may be due then:
+ * what is sent to is counted in `sent` by whoever sends. */
+bool action_follow(struct action *a, const struct model *m, int64_t now_ms);
+/* Whoever follows it wants to leave. What can be taken back is, and the action ends soon. True: not yet, clients
+ * wait for what is still to be sent. Call until then. */
+bool action_stop(struct action *a, int64_t now_ms);
+/* For the kinds: a step is over. What was said before is not said again. */
+void action_step(struct action *a, int64_t at_ms, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+/* For the kinds: ends the action with a stage and words; the sheet follows. */
+void action_end(struct action *a, enum action_stage stage, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+/* For the kinds: it goes on, with words for the sheet and for the event that a new stage makes. */
+void action_go_on(struct action *a, enum action_stage stage, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+/* For the kinds: sets blocked, returns false. */
+bool action_block(struct action *a, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+void action_set_argv(struct action *a, int argc, const char *const *argv);
+bool action_is_over(const struct action *a);
+/* True while an action that changes something is under way on the same group or node: another one
+ * must wait. */
+bool action_conflicts(const struct action *running, const struct action_context *on);
+/* Another one may be opened all the same: a failover that lost writes waits for nothing but the end of its old master, which
+ * that one brings about. */
+bool action_goes_beside(const struct action_kind *kind, const struct action *running);
+/* For the kinds: the group of the context; NULL and blocked when the selection does not hold together. */
+const struct group *action_group(struct action *a, const struct model *m);
+/* For the kinds: the node is that process still, wherever its id went. */
+bool action_bound_is(const struct model *m, const struct action_bound *b, const struct node *n);
+/* The node that a stage's event is about. 0: none. */
+uint32_t action_target_now(const struct action *a);
+/* What the observation ASK_ACTION needs; command and operator_name stay the caller's. */
+void action_facts_fill(const struct action *a, struct action_facts *out);
+#define ACTION_WAITED_BYTES 24
+/* The same for ACTION_WAITED, which is to be told before the action's end is; ms: where its command is put. False: it is not
+ * over, or nobody knows how long writes waited. */
+bool action_waited_fill(const struct action *a, struct action_facts *out, char ms[ACTION_WAITED_BYTES]);
+
+/* A command as one line of text, words with spaces quoted. */
+char *action_words(int argc, const char (*argv)[NAME_BYTES], char *out, size_t size);
+/* That of the sheet. */
+char *action_command_text(const struct action *a, char *out, size_t size);
+
+#endif

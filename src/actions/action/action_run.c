@@ -1,0 +1,264 @@
+/* An action from the moment its first command is sent to its end. */
+#include "config.h"
+
+#include "actions/action/action.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+
+bool action_confirmed(const struct action *a, const char *typed)
+{
+	if (a->kind->needs_confirm && typed[0] == '\0')
+		return false;
+	return a->sheet.state == SHEET_CONFIRM && strcmp(typed, a->sheet.confirm) == 0;
+}
+
+void action_sent(struct action *a, int64_t now_ms)
+{
+	a->stage = ACTION_SENT;
+	a->sent_ms = now_ms;
+	a->by_commands = a->by_commands || (a->wrapped && a->held_until_ms <= now_ms);
+	a->due = a->by_commands || a->held_until_ms > now_ms ? 0
+		 : a->kind->in_turn && a->target_count > 1   ? 1
+							     : a->target_count;
+	a->outcome[0] = '\0';
+	if (a->fence.probes == FENCE_PROBES)
+		a->fence.probes--; /* the settings are read again */
+	/* The event names only one node, so the outcome says how many were asked. */
+	if (a->due > 1)
+		snprintf(a->outcome, sizeof(a->outcome), "to %zu Sentinels", a->due);
+	a->sheet.state = SHEET_SENT;
+	if (a->kind->changes)
+		sheet_lines_before(&a->sheet, "as it was before this was sent:");
+	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "sent, waiting for the reply");
+}
+
+void action_end(struct action *a, enum action_stage stage, const char *fmt, ...)
+{
+	va_list ap;
+	va_start(ap, fmt);
+	vsnprintf(a->outcome, sizeof(a->outcome), fmt, ap);
+	va_end(ap);
+	a->stage = stage;
+	a->sheet.state = stage == ACTION_VERIFIED  ? SHEET_DONE
+			 : stage == ACTION_UNKNOWN ? SHEET_UNKNOWN
+						   : SHEET_FAILED;
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->outcome);
+}
+
+void action_go_on(struct action *a, enum action_stage stage, const char *fmt, ...)
+{
+	va_list ap;
+	va_start(ap, fmt);
+	vsnprintf(a->outcome, sizeof(a->outcome), fmt, ap);
+	va_end(ap);
+	a->stage = stage;
+	a->sheet.state = SHEET_SENT;
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->outcome);
+}
+
+void action_step(struct action *a, int64_t at_ms, const char *fmt, ...)
+{
+	char words[sizeof(a->steps[0].words)];
+	va_list ap;
+	va_start(ap, fmt);
+	text_vformat(words, sizeof(words), fmt, ap);
+	va_end(ap);
+	for (size_t i = 0; i < a->step_count; i++)
+		if (strcmp(a->steps[i].words, words) == 0)
+			return;
+	if (a->step_count == ACTION_STEPS_MAX)
+		return;
+	struct action_step *step = &a->steps[a->step_count++];
+	step->at_ms = at_ms;
+	memcpy(step->words, words, sizeof(words));
+}
+
+bool action_stop(struct action *a, int64_t now_ms)
+{
+	bool on_its_way = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
+	if (action_is_held(a)) {
+		action_end(a, ACTION_FAILED, "nothing was sent: stopped while it waited");
+		return false;
+	}
+	return on_its_way && a->by_commands && a->kind->stop != NULL && a->kind->stop(a, now_ms);
+}
+
+uint32_t action_target_now(const struct action *a)
+{
+	if (a->target_count == 0)
+		return 0;
+	return a->target_ids[a->kind->in_turn && a->due > 0 ? a->due - 1 : 0];
+}
+
+bool action_is_over(const struct action *a)
+{
+	return a->stage > ACTION_ACCEPTED;
+}
+
+static void single_reply(struct action *a, enum answer answer, const char *text, int64_t now_ms)
+{
+	if (answer == ANSWER_OK || answer == ANSWER_REFUSED)
+		a->replied_ms = now_ms;
+	if (answer == ANSWER_REFUSED) {
+		action_end(a, ACTION_REFUSED, "refused: %s", text);
+	} else if (answer == ANSWER_OK) {
+		a->stage = ACTION_ACCEPTED;
+		snprintf(a->outcome, sizeof(a->outcome), "%s", text);
+		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
+			 "accepted (%s), waiting for the result", text);
+	} else {
+		/* The command may have been carried out all the same: keep looking for its result. */
+		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
+			 "no reply (%s): it may still happen, waiting for the result", text);
+	}
+}
+
+void action_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
+		    const char *text, int64_t now_ms)
+{
+	if (action_is_over(a) || a->suspended)
+		return;
+	if (text == NULL || text[0] == '\0')
+		text = answer == ANSWER_TIMEOUT ? "no reply in time" : "the connection was lost";
+	if (a->by_commands) {
+		a->kind->command_replied(a, m, index, answer, text, now_ms);
+		return;
+	}
+	a->answered++;
+	a->agreed += answer == ANSWER_OK;
+	if (answer == ANSWER_OK && index < a->target_count)
+		a->reply_ms[index] = now_ms;
+	if (a->kind->replied != NULL) {
+		a->kind->replied(a, m, index, answer, text, now_ms);
+		return;
+	}
+	single_reply(a, answer, text, now_ms);
+}
+
+void action_refused(struct action *a, const struct model *m, size_t index, enum server_error error,
+		    const char *text, int64_t now_ms)
+{
+	char lacks[200];
+	if (a->refused == ERROR_NONE) {
+		a->refused = error;
+		text_format(a->refused_words, sizeof(a->refused_words), "%s", text);
+	}
+	/* The sheet's command says which permission is missing. An action of several commands needs the server's own words
+	 * for that. */
+	if (!a->by_commands && error == ERROR_NOPERM) {
+		permission_format(lacks, sizeof(lacks), a->sheet.command, text);
+		text = lacks;
+	}
+	action_replied(a, m, index, ANSWER_REFUSED, text, now_ms);
+}
+
+void action_listed(struct action *a, size_t index, const struct client_list_reply *census)
+{
+	if (!action_is_over(a) && !a->suspended)
+		a->kind->listed(a, index, census);
+}
+
+bool action_next(struct action *a, const struct model *m, int64_t now_ms,
+		 struct action_command *out)
+{
+	if (!a->by_commands || a->suspended ||
+	    (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED))
+		return false;
+	return a->kind->next(a, m, now_ms, out);
+}
+
+enum order_wish action_order_wish(const struct action *a, uint32_t *node_id)
+{
+	bool on_its_way = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
+	return on_its_way && a->by_commands && a->kind->order != NULL ? a->kind->order(a, node_id)
+								      : ORDER_UNWANTED;
+}
+
+uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t now_ms)
+{
+	bool on_its_way = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
+	return on_its_way && !a->suspended && a->kind->clients_of != NULL
+		   ? a->kind->clients_of(a, m, now_ms)
+		   : 0;
+}
+
+void action_sees_clients(struct action *a, uint32_t node_id, const struct client_list_reply *c,
+			 int64_t now_ms)
+{
+	if (!action_is_over(a) && a->kind->clients_are != NULL)
+		a->kind->clients_are(a, node_id, c, now_ms);
+}
+
+bool action_file_is_stale(const struct endpoint *upstream, const struct role_facts *now)
+{
+	return now->role != ROLE_REPLICA || !endpoint_equal(&now->master, upstream);
+}
+
+bool action_is_held(const struct action *a)
+{
+	return a->stage == ACTION_SENT && !a->by_commands && a->due == 0;
+}
+
+/* Ends the wait of a held action once its time has come, after a last check of what its sheet says. Returns whether the
+ * wait is over. */
+static bool end_wait(struct action *a, const struct model *m, int64_t now_ms)
+{
+	char wait[UNITS_BYTES];
+	if (now_ms < a->held_until_ms) {
+		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
+			 "nothing was sent yet: waits %s",
+			 units_duration(a->held_until_ms - now_ms, wait));
+		return false;
+	}
+	if (action_still_holds(a, m, "nothing was sent: ", now_ms)) {
+		a->sent_ms = now_ms;
+		a->by_commands = a->wrapped;
+		a->due = a->wrapped ? 0 : a->target_count;
+	} else {
+		char why[sizeof(a->outcome)];
+		text_format(why, sizeof(why), "%s", a->sheet.outcome);
+		action_end(a, ACTION_FAILED, "%s", why);
+	}
+	return true;
+}
+
+bool action_follow(struct action *a, const struct model *m, int64_t now_ms)
+{
+	enum action_stage before = a->stage;
+	if (a->suspended || (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED))
+		return false;
+	if (action_is_held(a))
+		return end_wait(a, m, now_ms);
+	if (a->kind->follow != NULL)
+		a->kind->follow(a, m, now_ms);
+	return a->stage != before;
+}
+
+void action_facts_fill(const struct action *a, struct action_facts *out)
+{
+	out->action_id = a->id;
+	out->stage = a->stage;
+	text_format(out->name, sizeof(out->name), "%s", a->kind->name);
+	text_format(out->subject, sizeof(out->subject), "%s", a->subject);
+	out->outcome = a->outcome;
+}
+
+bool action_waited_fill(const struct action *a, struct action_facts *out,
+			char ms[ACTION_WAITED_BYTES])
+{
+	int64_t waited_ms =
+	    a->kind->waited_ms != NULL && action_is_over(a) ? a->kind->waited_ms(a) : FACT_UNKNOWN;
+	if (waited_ms == FACT_UNKNOWN)
+		return false;
+	action_facts_fill(a, out);
+	snprintf(out->name, sizeof(out->name), ACTION_WAITED);
+	snprintf(ms, ACTION_WAITED_BYTES, "%lld", (long long)waited_ms);
+	out->command = ms;
+	out->outcome = "";
+	return true;
+}

@@ -1,0 +1,49 @@
+/* Builds the dialog summary of an action from the description of its kind. */
+#include "config.h"
+
+#include <string.h>
+
+#include "actions/action/action.h"
+#include "base/text.h"
+
+static void set_effect(struct sheet_summary *s, enum summary_row row, const char *harm,
+		       const char *harmless)
+{
+	summary_set(s, row, harm ? HEALTH_WARNING : HEALTH_OK, "%s", harm ? harm : harmless);
+}
+
+static void add_progress(const struct action *a, struct sheet_summary *s)
+{
+	bool is_verified = a->stage == ACTION_VERIFIED;
+
+	summary_add_step(s, "Repeat the checks", true);
+	summary_add_step(s, "Send the commands",
+			 is_verified || a->command_count > 0 ||
+			     (a->sent > 0 && a->sent == a->target_count));
+	summary_add_step(s, "Verify the result", is_verified);
+}
+
+void action_summarize(const struct action *a, const struct model *m, int64_t now_ms,
+		      struct sheet_summary *out)
+{
+	const struct action_kind *kind = a->kind;
+
+	memset(out, 0, sizeof(*out));
+	if (kind->summarize && !a->is_unsupported) {
+		kind->summarize(a, m, now_ms, out);
+		return;
+	}
+	text_format(out->to, sizeof(out->to), "%s", a->sheet.target);
+	if (a->stage != ACTION_NONE) {
+		if (kind->changes)
+			add_progress(a, out);
+		return;
+	}
+	summary_set(out, SUMMARY_ACTION, HEALTH_OK, "%s",
+		    a->has_value ? a->sheet.command : kind->help);
+	/* An action may be blocked precisely because it would lose data. */
+	if (!kind->changes || a->sheet.state == SHEET_BLOCKED)
+		return;
+	set_effect(out, SUMMARY_LOSS, kind->data_loss, "none");
+	set_effect(out, SUMMARY_CLIENTS, kind->impact, "no interruption");
+}

@@ -1,0 +1,363 @@
+/* close-slot: CLUSTER SETSLOT STABLE of a slot that is half-open, which a reshard that broke off leaves behind.
+ *
+ * No key may be lost by it, so it is done only where closing is all there is to do; redis-cli --cluster fix
+ * moves keys, and is what the sheet names otherwise.
+ *   migrating alone   While it is open, its owner sends clients on for each key that it does not have. Keys that
+ *                     were moved already would be written anew at the owner, and be there twice. They may be at
+ *                     any master: whoever took over from the target has them, and does not know of the import.
+ *   importing alone   What it has of that slot would never be asked for again.
+ * So the keys of the slot are counted where none may be (redis-cli.c:clusterManagerFixOpenSlot looks for them
+ * alike), when the sheet opens and again before anything is changed. */
+#include "actions/action/cluster_common.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/number.h"
+#include "base/units.h"
+#include "analysis/cluster/node_listing.h"
+#include "analysis/cluster/open_slots.h"
+#include "model/cluster/slots.h"
+#include "actions/failover/failover.h"
+
+#define HALF_MAX 64
+/* A reshard opens one side right after the other. */
+#define HALF_SETTLES_MS 10000
+/* The list of its node is read in turn with those of the others. */
+#define READ_BACK_MS      20000
+#define READ_BACK_NODE_MS 1500
+
+struct counted {
+	uint32_t id;
+	int64_t keys; /* FACT_UNKNOWN: not heard yet */
+};
+
+struct plan {
+	uint16_t slot;
+	bool importing;
+	size_t count, sent,
+	    heard;        /* nodes at which none of its keys may be; counted again by now */
+	size_t questions; /* before the first count: of the permission */
+	bool closing;
+	struct counted at[];
+};
+
+/* --- whether it may be done ----------------------------------------------------------------- */
+
+static int nearness(const struct half_open_slot *h, const struct node *n)
+{
+	if (h->node == n)
+		return 3;
+	return h->from == n || h->to == n ? 2 : 1;
+}
+
+/* The selected node's own, else one that is open towards it, else that of whichever node has one. */
+static int find_half(const struct model *m, const struct node *n, struct half_open_slot *out)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	struct half_open_slot half[HALF_MAX];
+	size_t count = half_open_slots(m, d, half, HALF_MAX);
+	int best = 0;
+
+	for (size_t i = 0; i < count && i < HALF_MAX; i++) {
+		if (nearness(&half[i], n) <= best)
+			continue;
+		best = nearness(&half[i], n);
+		*out = half[i];
+	}
+	return best;
+}
+
+static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
+{
+	const struct node *n = cluster_selected_member(m, on);
+	struct half_open_slot half;
+
+	(void)now_ms;
+	return n && (n->member->open_count > 0 || find_half(m, n, &half) > 1);
+}
+
+static bool is_counted(const struct half_open_slot *h, const struct node *n)
+{
+	return h->slot->importing ? n == h->node
+				  : n != h->node && n->member && n->member->flags & CFLAG_MASTER;
+}
+
+static void take_counted(struct action *a, const struct model *m, const struct half_open_slot *h)
+{
+	const struct deployment *d = model_deployment(m, h->node->deployment_id);
+	struct plan *p = mem_alloc(sizeof(*p) + d->member_count * sizeof(p->at[0]));
+	const struct node *n;
+	size_t cursor = 0;
+
+	p->slot = h->slot->slot;
+	p->importing = h->slot->importing;
+	a->plan = p;
+	while ((n = model_next_member(m, d->id, &cursor)))
+		if (is_counted(h, n))
+			p->at[p->count++] = (struct counted){n->id, FACT_UNKNOWN};
+}
+
+static bool is_hidden(const struct plan *p, const struct node *n)
+{
+	return !p->importing && n && hides_keys_of_other_slots(n);
+}
+
+static bool can_count(struct action *a, const struct model *m)
+{
+	const struct plan *p = a->plan;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	for (size_t i = 0; i < p->count; i++) {
+		const struct node *n = model_node(m, p->at[i].id);
+
+		if (!cluster_node_responds(n))
+			return action_block(a, "%s does not answer: keys of slot %u may be there",
+					    endpoint_format(&n->addr, addr), p->slot);
+		if (is_hidden(p, n))
+			return action_block(a,
+					    "closing it could lose keys: from Redis 8.4 on, other "
+					    "masters do not report their keys of this slot");
+	}
+	return true;
+}
+
+static bool may_close(struct action *a, const struct model *m, const struct half_open_slot *h,
+		      int64_t now_ms)
+{
+	const struct deployment *d = model_deployment(m, h->node->deployment_id);
+	const struct node *owner = model_node(m, slot_owner(d, h->slot->slot));
+	char fix[HALF_OPEN_BYTES];
+
+	half_open_remedy(h, fix, sizeof(fix));
+	if (!owner || (owner == h->node) == h->slot->importing)
+		return action_block(a, "slot %u %s: run %s", h->slot->slot,
+				    owner ? "has another owner by now" : "has no owner", fix);
+	if (!cluster_node_responds(h->node))
+		return action_block(a, "it does not answer");
+	if (now_ms - h->slot->since_ms < HALF_SETTLES_MS)
+		return action_block(a, "it was opened a moment ago: a reshard may be starting");
+	return can_count(a, m);
+}
+
+static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct node *n = cluster_selected_member(m, &a->on);
+	struct half_open_slot h;
+	char slot[8], addr[ENDPOINT_TEXT_BYTES];
+
+	a->by_commands = true;
+	a->sheet.confirm_what = "the node that has it open";
+	if (!n)
+		return action_block(a, "select a node of a cluster first");
+	cluster_set_subject(a, n);
+	if (!find_half(m, n, &h))
+		return action_block(
+		    a, "%s. If a reshard was interrupted, finish it: %s --cluster fix %s",
+		    n->member->open_count > 0 ? "its open slots are being moved"
+					      : "none of its slots is half-open",
+		    n->info.valkey ? "valkey-cli" : "redis-cli", endpoint_format(&n->addr, addr));
+	snprintf(slot, sizeof(slot), "%u", h.slot->slot);
+	const char *const argv[] = {"CLUSTER", "SETSLOT", slot, "STABLE"};
+	cluster_set_subject(a, h.node);
+	action_set_argv(a, 4, argv);
+	a->target_ids[a->target_count++] = h.node->id;
+	take_counted(a, m, &h);
+	return may_close(a, m, &h, now_ms);
+}
+
+/* --- the keys, when the sheet opens --------------------------------------------------------- */
+
+static int ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+	       char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
+	struct plan *p = a->plan;
+	int argc = p && questions == 0 ? cluster_permission_check(model_node(m, a->target_ids[0]),
+								  "SETSLOT", 2, argv)
+				       : 0;
+
+	if (!p || argc > 0) {
+		if (p)
+			p->questions = 1;
+		return argc;
+	}
+	if (questions - p->questions >= p->count)
+		return 0;
+	*node_id = p->at[questions - p->questions].id;
+	snprintf(argv[0], NAME_BYTES, "CLUSTER");
+	snprintf(argv[1], NAME_BYTES, "COUNTKEYSINSLOT");
+	snprintf(argv[2], NAME_BYTES, "%u", p->slot);
+	return 3;
+}
+
+static bool take_count(struct counted *at, enum answer answer, const char *text)
+{
+	return answer == ANSWER_OK && number_parse(text, strlen(text), 0, INT64_MAX, &at->keys);
+}
+
+static bool heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
+{
+	struct plan *p = a->plan;
+	size_t index = a->may.questions - 1 - (p ? p->questions : 0);
+
+	(void)now_ms;
+	if (!p || index >= p->count || !take_count(&p->at[index], answer, text))
+		return false;
+	if (p->at[index].keys > 0 && a->sheet.state == SHEET_CONFIRM) {
+		a->sheet.state = SHEET_BLOCKED;
+		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
+			 "closing it would lose keys, which have to be moved first");
+	}
+	return true;
+}
+
+/* --- what is said before -------------------------------------------------------------------- */
+
+/* Returns whether keys were found, or may be hidden. */
+static bool say_keys(struct action *a, const struct model *m)
+{
+	const struct plan *p = a->plan;
+	char addr[ENDPOINT_TEXT_BYTES], keys[UNITS_BYTES];
+	int64_t sum = 0;
+	size_t unknown = 0;
+	bool hidden = false;
+
+	for (size_t i = 0; i < p->count; i++) {
+		const struct node *n = model_node(m, p->at[i].id);
+
+		hidden |= is_hidden(p, n);
+		unknown += p->at[i].keys == FACT_UNKNOWN;
+		if (p->at[i].keys <= 0 || !n)
+			continue;
+		sum += p->at[i].keys;
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "keys", "%s of this slot at %s",
+			       units_count(p->at[i].keys, keys), endpoint_format(&n->addr, addr));
+	}
+	if (hidden)
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "keys", "cannot be counted");
+	else if (unknown > 0)
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "keys", "being counted");
+	else if (sum == 0)
+		sheet_line_add(&a->sheet, HEALTH_OK, "keys", "%s",
+			       p->importing
+				   ? "none of this slot there: nothing is lost"
+				   : "none of this slot at another master: nothing is lost");
+	return sum > 0 || hidden;
+}
+
+static void brief(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct node *n = cluster_selected_member(m, &a->on);
+	struct half_open_slot h;
+	char text[HALF_OPEN_BYTES], fix[HALF_OPEN_BYTES];
+
+	if (!n || !a->plan || !find_half(m, n, &h))
+		return;
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%s: %s",
+		       half_open_text(&h, text, sizeof(text)), half_open_impact(&h));
+	if (say_keys(a, m))
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "run instead", "%s",
+			       half_open_remedy(&h, fix, sizeof(fix)));
+	failover_brief_permission(a, m, now_ms);
+}
+
+/* --- on its way ----------------------------------------------------------------------------- */
+
+static bool next(struct action *a, const struct model *m, int64_t now_ms,
+		 struct action_command *out)
+{
+	struct plan *p = a->plan;
+
+	(void)m;
+	(void)now_ms;
+	if (p->sent < p->count) {
+		*out = (struct action_command){.node_id = p->at[p->sent].id,
+					       .argc = 3,
+					       .argv = {"CLUSTER", "COUNTKEYSINSLOT"}};
+		snprintf(out->argv[2], NAME_BYTES, "%u", p->slot);
+		p->at[p->sent++].keys = FACT_UNKNOWN;
+	} else if (p->heard == p->count && !p->closing) {
+		*out = (struct action_command){.node_id = a->target_ids[0], .argc = a->argc};
+		memcpy(out->argv, a->argv, sizeof(out->argv));
+		p->closing = true;
+	} else {
+		return false;
+	}
+	a->command_count++;
+	return true;
+}
+
+static void counted_again(struct action *a, const struct model *m, struct counted *at,
+			  enum answer answer, const char *text)
+{
+	const struct node *n = model_node(m, at->id);
+	char addr[ENDPOINT_TEXT_BYTES] = "?", keys[UNITS_BYTES];
+
+	if (n)
+		endpoint_format(&n->addr, addr);
+	if (!take_count(at, answer, text))
+		action_end(a, ACTION_FAILED,
+			   "nothing was changed: the keys at %s are not known: %s", addr, text);
+	else if (at->keys > 0)
+		action_end(a, ACTION_FAILED,
+			   "nothing was changed: %s keys of this slot are at %s, and would be lost",
+			   units_count(at->keys, keys), addr);
+}
+
+static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
+		    const char *text, int64_t now_ms)
+{
+	struct plan *p = a->plan;
+
+	if (index < p->count) {
+		p->heard++;
+		counted_again(a, m, &p->at[index], answer, text);
+		return;
+	}
+	a->replied_ms = now_ms;
+	if (answer == ANSWER_REFUSED)
+		action_end(a, ACTION_REFUSED, "refused: %s", text);
+	else
+		action_go_on(a, ACTION_ACCEPTED, "%s, reading its list of slots", text);
+}
+
+static bool is_open_still(const struct node *n, const struct plan *p)
+{
+	for (size_t i = 0; i < n->member->open_count; i++)
+		if (n->member->open[i].slot == p->slot)
+			return true;
+	return false;
+}
+
+static void follow(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct node *n = model_node(m, a->target_ids[0]);
+	const struct deployment *d = model_deployment(m, a->on.deployment_id);
+	const struct plan *p = a->plan;
+	int64_t patience_ms = READ_BACK_MS + READ_BACK_NODE_MS * (d ? (int64_t)d->member_count : 0);
+	bool heard_of = n && n->member && a->replied_ms != 0 && n->member->self_ms > a->replied_ms;
+
+	if (heard_of && !is_open_still(n, p))
+		action_end(a, ACTION_VERIFIED, "slot %u is closed, and no key was lost", p->slot);
+	else if (now_ms - a->sent_ms > patience_ms)
+		action_end(a, heard_of ? ACTION_FAILED : ACTION_UNKNOWN, "%s",
+			   heard_of ? "the slot is still open there"
+				    : "its list of slots was not read");
+}
+
+const struct action_kind action_close_slot = {
+    .name = "close-slot",
+    .label = "Close a half-open slot",
+    .help = "close a slot left open by an aborted reshard",
+    .needs_confirm = true,
+    .changes = true,
+    .applies = applies,
+    .prepare = prepare,
+    .ask = ask,
+    .heard = heard,
+    .brief = brief,
+    .follow = follow,
+    .next = next,
+    .command_replied = replied,
+};

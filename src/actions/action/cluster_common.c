@@ -1,0 +1,40 @@
+#include "actions/action/cluster_common.h"
+
+#include <stdio.h>
+
+#include "actions/action/nodes.h"
+
+#define ASK_WORD "redoubt-asks-permission"
+
+const struct node *cluster_selected_member(const struct model *m, const struct action_context *on)
+{
+	const struct deployment *d = model_deployment(m, on->deployment_id);
+	const struct node *n = action_node(m, on);
+
+	return d && d->kind == KIND_CLUSTER && n && n->member ? n : NULL;
+}
+
+void cluster_set_subject(struct action *a, const struct node *n)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	endpoint_format(&n->addr, addr);
+	snprintf(a->subject, sizeof(a->subject), "%s", addr);
+	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", addr);
+}
+
+/* The ACL is judged first (server.c:processCommand), then the arguments: an unknown node, a slot or a port that
+ * is no number. */
+int cluster_permission_check(const struct node *n, const char *subcommand, size_t words,
+			     char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
+	int argc = 0;
+
+	if (!n || !node_version_from(n, 6, 0))
+		return 0;
+	snprintf(argv[argc++], NAME_BYTES, "CLUSTER");
+	snprintf(argv[argc++], NAME_BYTES, "%s", subcommand);
+	while (words-- > 0 && argc < ACTION_ASK_ARGV)
+		snprintf(argv[argc++], NAME_BYTES, ASK_WORD);
+	return argc;
+}

@@ -1,0 +1,19 @@
+/* Helpers for the actions on the nodes of a cluster. */
+#ifndef ACTION_CLUSTER_COMMON_H
+#define ACTION_CLUSTER_COMMON_H
+
+#include "actions/action/action.h"
+
+/* Returns the selected node, or else the master of the selected shard. Returns NULL if that node is
+ * not a cluster member. */
+const struct node *cluster_selected_member(const struct model *m, const struct action_context *on);
+/* Sets the action's subject to the node's address. The operator must type that address to confirm
+ * the action. */
+void cluster_set_subject(struct action *a, const struct node *n);
+/* Builds a command that tests whether redoubt's user may run a CLUSTER subcommand. The command has
+ * `words` invalid arguments, so it changes nothing. Returns argc, or 0 if the server has no ACLs
+ * (before Redis 6). */
+int cluster_permission_check(const struct node *n, const char *subcommand, size_t words,
+			     char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+
+#endif

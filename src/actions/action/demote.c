@@ -1,0 +1,504 @@
+/* demote: a master that another one replaced still takes writes, or does so again since it is back. It is made a replica
+ * of the one that took over, and its clients' connections are closed in the same transaction: so they ask anew who is
+ * master. Sentinels do the same some ten seconds later, and in a plain set nobody does. Not for a cluster, where the old
+ * master follows as soon as it hears of the new one.
+ *
+ * A Sentinel that leads the failover still takes no harm: it has no command for the old master until its failover is over,
+ * and finds a replica of the new one then (sentinel.c:sentinelRefreshInstanceInfo). But it does not have its configuration
+ * file written either, so that is done here. */
+#include "config.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "actions/action/nodes.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "analysis/drift/resync_check.h"
+#include "actions/failover/failover.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/replication/rdb_version.h"
+#include "model/replication/second_master.h"
+#include "actions/switchover/client_impact.h"
+#include "actions/switchover/step_down.h"
+
+enum demote_step {
+	DEMOTE_LOOK, /* CLIENT LIST, to recognize clients that later stay on this server */
+	DEMOTE_STEP_DOWN,
+	DEMOTE_WRITE, /* CONFIG REWRITE: Sentinels send it only if they demote the server */
+	DEMOTE_FOLLOW,
+};
+
+#define DEMOTE_COMMANDS_MAX 16
+
+struct demotion {
+	enum demote_step step;
+	struct step_down down;
+	bool sent;           /* the step's command was sent and has no reply yet */
+	int64_t linked_ms;   /* when it linked to the new master; 0: not yet */
+	bool by_sentinels;   /* Sentinels monitor the group, and clients ask them for the master */
+	char unwritten[120]; /* why CONFIG REWRITE failed */
+	struct {
+		enum demote_step step;
+		size_t part; /* index of the command within the step-down (step_down.h) */
+	} asked[DEMOTE_COMMANDS_MAX];
+};
+
+#define ASK_WORD "redoubt-asks-permission"
+#define LOOK_MS  300 /* writes are lost meanwhile */
+
+static const struct node *demote_find_second_master(const struct model *m,
+						    const struct action_context *on,
+						    const struct node **master);
+
+/* --- the dialog ------------------------------------------------------------------------------- */
+
+/* Says how much is lost, by how far the server's replication stream went on after the two masters parted. A server that was
+ * restarted since then has no offset in common with the other one. */
+static void say_lost(struct action *a, const struct model *m, const struct node *n,
+		     const struct node *master)
+{
+	const struct group *g = model_group(m, master->group_id);
+	int64_t bytes = stray_bytes(n, master), changes = n->info.rdb_changes_since_last_save;
+	char text[UNITS_BYTES], age[UNITS_BYTES];
+
+	if (bytes != 0 && g && lost_writes_growing_at(m, g, n->id))
+		sheet_line_add(&a->sheet, HEALTH_OK, "kept",
+			       "%s%swrites there since the failover: :give-back brings them to it",
+			       bytes == FACT_UNKNOWN ? "" : units_bytes(bytes, text),
+			       bytes == FACT_UNKNOWN ? "" : " of ");
+	else if (bytes != FACT_UNKNOWN)
+		sheet_line_add(&a->sheet, bytes > 0 ? HEALTH_CRITICAL : HEALTH_OK, "lost",
+			       "%s of writes there since the failover", units_bytes(bytes, text));
+	else if (changes != FACT_UNKNOWN && n->info.uptime_s != FACT_UNKNOWN)
+		sheet_line_add(&a->sheet, changes > 0 ? HEALTH_CRITICAL : HEALTH_OK, "lost",
+			       "changes there since its start %s ago or its last save: %s",
+			       units_age(n->info.uptime_s * 1000, age), units_count(changes, text));
+	else
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "lost",
+			       "what was written there since the failover (size unknown)");
+}
+
+static void say_data(struct action *a, const struct node *n, const struct node *master)
+{
+	char addr[ENDPOINT_TEXT_BYTES], own[UNITS_BYTES], there[UNITS_BYTES],
+	    remedy[RESYNC_REMEDY_BYTES];
+
+	endpoint_format(&master->addr, addr);
+	sheet_line_add(&a->sheet, HEALTH_OK, "after it", "it is a replica of %s", addr);
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "keys",
+		       "its %s keys are replaced by the %s of %s", units_count(n->info.keys, own),
+		       units_count(master->info.keys, there), addr);
+	if (!rdb_can_load(n, master))
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "versions",
+			       "it cannot load that data: it would be EMPTIED and never get in "
+			       "sync. Upgrade it first");
+	else if (resync_check(n, master, OBSTACLE_NONE, remedy))
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "resync",
+			       "it may crash while it loads that data: %s", remedy);
+}
+
+static void say_clients(struct action *a, const struct node *n)
+{
+	const struct demotion *d = a->plan;
+	char clients[UNITS_BYTES];
+
+	units_count(n->info.connected_clients, clients);
+	if (d->down.how == STEP_DOWN_BARE)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "clients",
+			       "%s connected: they stay, and get READONLY errors (the user lacks "
+			       "+client|kill)",
+			       clients);
+	else if (d->by_sentinels)
+		sheet_line_add(&a->sheet, HEALTH_OK, "clients",
+			       "%s connected: each sees one closed connection, and finds the new "
+			       "master through the Sentinels",
+			       clients);
+	else
+		sheet_line_add(&a->sheet, HEALTH_OK, "clients",
+			       "%s connected: each sees one closed connection, and can only read "
+			       "there afterwards",
+			       clients);
+}
+
+/* Warns of a Sentinel that has not heard of the new master yet, and still sends clients to the old one. */
+static void say_unheard(struct action *a, const struct model *m, const struct node *n,
+			const struct node *master)
+{
+	const struct group *g = model_group(m, master->group_id);
+	const struct sentinel_view *by;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!g || stray_word_of(m, g, n, master, &by) != STRAY_UNHEARD)
+		return;
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "Sentinels",
+		       "%s still sends clients to the old master: it has not heard of the new "
+		       "one yet",
+		       endpoint_format(&model_node(m, by->sentinel_id)->addr, addr));
+}
+
+static void say_commands(struct action *a, const struct node *master)
+{
+	const struct demotion *d = a->plan;
+	char text[SENTENCE_BYTES];
+
+	step_down_text(&d->down, &master->addr, text, sizeof(text));
+	sheet_line_add(&a->sheet, HEALTH_OK, "commands", "%s%s", text,
+		       d->by_sentinels ? "; CONFIG REWRITE" : "");
+	sheet_mark_commands(&a->sheet, a->sheet.line_count - 1, SHEET_EXTRA_COMMAND);
+}
+
+/* Fills the confirmation dialog. */
+static void demote_describe(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct node *master, *n = demote_find_second_master(m, &a->on, &master);
+
+	if (!n || n->info_at_ms == 0)
+		return;
+	say_lost(a, m, n, master);
+	say_data(a, n, master);
+	say_clients(a, n);
+	say_unheard(a, m, n, master);
+	say_commands(a, master);
+	failover_brief_permission(a, m, now_ms);
+}
+
+/* --- whom ------------------------------------------------------------------------------------- */
+
+static const struct node *stray_of(const struct model *m, const struct group *g,
+				   const struct node **master)
+{
+	struct stray_master stray;
+
+	if (!g || !stray_master_of(m, g, &stray))
+		return NULL;
+	*master = model_node(m, stray.master_id);
+	return model_node(m, stray.node_id);
+}
+
+/* Between two lists of the Sentinels it is in no group. */
+static const struct node *loose_stray(const struct model *m, const struct node *n,
+				      const struct node **master)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	for (size_t i = 0; d && i < d->group_count; i++)
+		if (stray_of(m, d->groups[i], master) == n)
+			return n;
+	return NULL;
+}
+
+/* Returns the selected node if it is a second master, else the second master of its group, or NULL.
+ * Sets *master to the master that it should replicate from. */
+static const struct node *demote_find_second_master(const struct model *m,
+						    const struct action_context *on,
+						    const struct node **master)
+{
+	const struct node *n = action_node(m, on), *stray;
+
+	if (!n || left_behind_by(m, n, master))
+		return n;
+	stray = stray_of(m, model_group(m, on->group_id), master);
+	return stray || n->group_id != 0 ? stray : loose_stray(m, n, master);
+}
+
+static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
+{
+	const struct node *master;
+
+	(void)now_ms;
+	return demote_find_second_master(m, on, &master) != NULL;
+}
+
+/* --- may it be done? -------------------------------------------------------------------------- */
+
+/* The Sentinels decide which of the two is right. */
+static bool sentinels_agree(struct action *a, const struct model *m, const struct node *n,
+			    const struct node *master)
+{
+	const struct group *g = model_group(m, master->group_id);
+	const struct sentinel_view *by;
+	enum stray_word word = g ? stray_word_of(m, g, n, master, &by) : STRAY_AGREED;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (word == STRAY_MOVING)
+		return action_block(a, "%s is being replaced: wait until that is over",
+				    endpoint_format(&master->addr, addr));
+	if (word == STRAY_DISPUTED)
+		return action_block(
+		    a, "the Sentinels disagree: for %s this one is the right master. Press 6",
+		    endpoint_format(&model_node(m, by->sentinel_id)->addr, addr));
+	return true;
+}
+
+static bool can_follow(struct action *a, const struct model *m, const struct node *n,
+		       const struct node *master)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!node_answers(n))
+		return action_block(a, "it does not answer: start it as a replica of %s",
+				    endpoint_format(&master->addr, addr));
+	if (!node_says_master(n))
+		return action_block(a, "it is already a replica");
+	endpoint_format(&master->addr, addr);
+	if (!node_says_master(master))
+		return action_block(a, "%s was promoted, but is not master now", addr);
+	if (!node_answers(master))
+		return action_block(a, "%s was promoted, but does not answer", addr);
+	return sentinels_agree(a, m, n, master);
+}
+
+/* The selected one: it says master, and whom its set follows is gone. */
+static bool is_none(struct action *a, const struct model *m)
+{
+	const struct node *n = action_node(m, &a->on), *master;
+	const struct group *g = model_group(m, a->on.group_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	master = g ? model_node(m, g->master_id) : NULL;
+	if (n && master && n != master && node_says_master(n) && !node_answers(master))
+		return action_block(a, "%s was promoted, but does not answer",
+				    endpoint_format(&master->addr, addr));
+	return action_block(a, "it is not a second master");
+}
+
+static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct node *master = NULL, *n = demote_find_second_master(m, &a->on, &master);
+	struct demotion *d = mem_alloc(sizeof(*d));
+	const struct group *g;
+	char port[8];
+
+	(void)now_ms;
+	a->plan = d;
+	a->by_commands = true;
+	a->sheet.confirm_what = "the second master";
+	if (n)
+		a->on.node_id = n->id;
+	if (!action_node_prepare(a, m))
+		return false;
+	if (!n)
+		return is_none(a, m);
+	g = model_group(m, master->group_id);
+	a->on.group_id = g ? g->id : a->on.group_id;
+	d->by_sentinels = g && g->view_count > 0;
+	snprintf(port, sizeof(port), "%u", master->addr.port);
+	const char *const argv[] = {"REPLICAOF", master->addr.host, port};
+	action_set_argv(a, 3, argv);
+	a->old_master_id = master->id;
+	return can_follow(a, m, n, master);
+}
+
+/* REPLICAOF looks at the port before it does anything, and CLIENT KILL at the type: failover_ask.c. */
+static int ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+	       char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
+	static const char *const words[][3] = {{"REPLICAOF", ASK_WORD, ASK_WORD},
+					       {"CLIENT", "KILL", "TYPE"}};
+	const struct node *n = model_node(m, a->target_ids[0]);
+
+	(void)node_id;
+	if (questions > 1 || !n || !node_version_from(n, 6, 0))
+		return 0;
+	for (int i = 0; i < 3; i++)
+		snprintf(argv[i], NAME_BYTES, "%s", words[questions][i]);
+	snprintf(argv[3], NAME_BYTES, "%s", ASK_WORD);
+	return questions == 0 ? 3 : 4;
+}
+
+/* Without that permission it works as well, but clients are told READONLY. */
+static bool heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
+{
+	struct demotion *d = a->plan;
+
+	(void)now_ms;
+	if (answer != ANSWER_REFUSED || strncmp(text, "NOPERM", 6) != 0 ||
+	    strncmp(a->may.command, "CLIENT KILL", 11) != 0)
+		return false;
+	d->down.how = STEP_DOWN_BARE;
+	return true;
+}
+
+/* --- what is sent ----------------------------------------------------------------------------- */
+
+static bool note_command(struct action *a, enum demote_step step, size_t part)
+{
+	struct demotion *d = a->plan;
+
+	d->asked[a->command_count].step = step;
+	d->asked[a->command_count++].part = part;
+	return true;
+}
+
+static void enter(struct demotion *d, enum demote_step step)
+{
+	d->step = step;
+	d->sent = false;
+}
+
+/* Whoever is connected there afterwards is known by who was before. */
+static void look_at_clients(struct action *a, const struct model *m, const struct node *old,
+			    const struct node *master, int64_t now_ms)
+{
+	if (!a->felt) {
+		client_impact_begin(a, m, old, now_ms, false);
+		client_impact_promoted(a, master->id, false);
+	}
+	if (client_impact_node_to_list(a, now_ms) == 0 || now_ms - a->sent_ms > LOOK_MS)
+		enter(a->plan, DEMOTE_STEP_DOWN);
+}
+
+static bool step_down(struct action *a, const struct node *old, const struct node *master,
+		      struct action_command *out)
+{
+	struct demotion *d = a->plan;
+	size_t part = step_down_next(&d->down, old->id, &master->addr, out);
+
+	d->sent = !d->down.under_way;
+	return note_command(a, DEMOTE_STEP_DOWN, part);
+}
+
+static bool next(struct action *a, const struct model *m, int64_t now_ms,
+		 struct action_command *out)
+{
+	struct demotion *d = a->plan;
+	const struct node *old = failover_bound_node(m, a->on.deployment_id, &a->targets[0]);
+	const struct node *master = failover_bound_node(m, a->on.deployment_id, &a->old_master);
+
+	if (!old || !master || d->sent ||
+	    a->command_count + STEP_DOWN_COMMANDS >= DEMOTE_COMMANDS_MAX)
+		return false;
+	if (d->step == DEMOTE_LOOK)
+		look_at_clients(a, m, old, master, now_ms);
+	if (d->step == DEMOTE_STEP_DOWN)
+		return step_down(a, old, master, out);
+	if (d->step != DEMOTE_WRITE)
+		return false;
+	*out =
+	    (struct action_command){.node_id = old->id, .argc = 2, .argv = {"CONFIG", "REWRITE"}};
+	d->sent = true;
+	return note_command(a, DEMOTE_WRITE, 0);
+}
+
+/* --- what comes of it ------------------------------------------------------------------------- */
+
+static void step_down_answered(struct action *a, size_t part, enum answer answer, const char *text,
+			       int64_t now_ms)
+{
+	struct demotion *d = a->plan;
+
+	if (d->step != DEMOTE_STEP_DOWN) /* an answer before this one has decided */
+		return;
+	switch (step_down_replied(&d->down, part, answer, text)) {
+	case STEP_DOWN_YES:
+		client_impact_disconnected(a, now_ms);
+		enter(d, d->by_sentinels ? DEMOTE_WRITE : DEMOTE_FOLLOW);
+		action_go_on(a, ACTION_ACCEPTED, "it no longer accepts writes");
+		break;
+	case STEP_DOWN_PERHAPS: /* its role will tell */
+		client_impact_disconnected(a, now_ms);
+		enter(d, d->by_sentinels ? DEMOTE_WRITE : DEMOTE_FOLLOW);
+		break;
+	case STEP_DOWN_AGAIN:
+		d->sent = false;
+		break;
+	case STEP_DOWN_NO:
+		action_end(a, ACTION_REFUSED, "refused: %s", text);
+		break;
+	case STEP_DOWN_OPEN:
+		break;
+	}
+}
+
+static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
+		    const char *text, int64_t now_ms)
+{
+	struct demotion *d = a->plan;
+
+	(void)m;
+	if (index >= a->command_count)
+		return;
+	if (d->asked[index].step == DEMOTE_STEP_DOWN) {
+		step_down_answered(a, d->asked[index].part, answer, text, now_ms);
+		return;
+	}
+	/* A server without a configuration file has nowhere to write it: that is no failure. */
+	a->unwritten = answer != ANSWER_OK && !strstr(text, "without a config file");
+	if (a->unwritten)
+		text_format(d->unwritten, sizeof(d->unwritten), "%s", text);
+	enter(d, DEMOTE_FOLLOW);
+}
+
+/* Added to what is said of it, where there is room. */
+static void say_more(struct action *a, const struct model *m)
+{
+	const struct demotion *d = a->plan;
+	char said[sizeof(a->outcome)], staying[SENTENCE_BYTES] = "";
+
+	if (client_impact_format_staying(a, m, staying, sizeof(staying)))
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "clients", "%s", staying);
+	if (a->unwritten)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "restart",
+			       "it would be master again, unless you run CONFIG REWRITE there: %s",
+			       d->unwritten);
+	else if (!d->by_sentinels)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "restart",
+			       "it would be master again until its file is written: type :rewrite");
+	memcpy(said, a->outcome, sizeof(said));
+	text_format(a->outcome, sizeof(a->outcome), "%s%s%s", said, staying[0] ? "; " : "",
+		    staying);
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->outcome);
+}
+
+static void follow(struct action *a, const struct model *m, int64_t now_ms)
+{
+	struct demotion *d = a->plan;
+
+	if (d->linked_ms == 0 && attached_is_linked(a, m))
+		d->linked_ms = now_ms;
+	if (d->step == DEMOTE_FOLLOW && !client_impact_is_over(a, now_ms))
+		return;
+	attached_follow(a, m, d->linked_ms != 0 ? d->linked_ms : now_ms);
+	if (a->stage == ACTION_VERIFIED)
+		say_more(a, m);
+}
+
+/* Nothing that was sent can be taken back, nor need it be followed. */
+static bool stop(struct action *a, int64_t now_ms)
+{
+	(void)now_ms;
+	if (a->command_count == 0)
+		action_end(a, ACTION_FAILED,
+			   "nothing was changed: stopped before anything was sent");
+	return false;
+}
+
+static uint32_t clients_of(struct action *a, const struct model *m, int64_t now_ms)
+{
+	(void)m;
+	return client_impact_node_to_list(a, now_ms);
+}
+
+const struct action_kind action_demote = {
+    .name = "demote",
+    .undoable = UNDOABLE_ROLES,
+    .label = "Make it a replica",
+    .help = "demote a second master; its new writes are lost",
+    .data_loss = "writes that only the old master has, unless redoubt has kept them",
+    .impact = "clients of the old master must reconnect to the new master",
+    .needs_confirm = true,
+    .changes = true,
+    .live = true,
+    .applies = applies,
+    .prepare = prepare,
+    .ask = ask,
+    .heard = heard,
+    .brief = demote_describe,
+    .follow = follow,
+    .next = next,
+    .command_replied = replied,
+    .stop = stop,
+    .clients_of = clients_of,
+    .clients_are = client_impact_handle_list,
+};

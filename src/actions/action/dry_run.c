@@ -1,0 +1,149 @@
+#include "config.h"
+
+#include "actions/action/dry_run.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "analysis/failover/manual_failover.h"
+#include "analysis/maintenance/host.h"
+
+const struct group *dry_run_group(const struct model *m, const struct deployment *d,
+				  const struct problem *p, int64_t now_ms)
+{
+	const struct group *needy = NULL;
+
+	/* The failed master that is reported may have no replica, or may need no help. */
+	if (d->kind == KIND_CLUSTER && (p->kind == PROBLEM_CLUSTER_DOWN || p->of_master))
+		needy = manual_failover_first_shard(m, d, now_ms);
+	return needy ? needy : model_group(m, p->group_id);
+}
+
+/* Uses earlier replies only: a new permission check would add an entry to the ACL LOG. */
+static bool lacks_permission(const struct action *a, const struct model *m)
+{
+	char command[SENTENCE_BYTES], permission[PERMISSION_BYTES];
+
+	permission_name(action_command_text(a, command, sizeof(command)), "", permission);
+	for (size_t i = 0; i < a->target_count; i++) {
+		const struct node *n = model_node(m, a->target_ids[i]);
+
+		if (n && node_action_refusal(n, permission))
+			return true;
+	}
+	return false;
+}
+
+static bool must_wait(const struct action *a, const struct dry_run_session *s)
+{
+	for (size_t i = 0; a->kind->changes && i < s->action_count; i++)
+		if (action_conflicts(s->actions[i], &a->on) &&
+		    !action_goes_beside(a->kind, s->actions[i]))
+			return true;
+	return false;
+}
+
+static enum advice_result try_action(const struct advice_query *q, const struct dry_run_session *s,
+				     const struct action_kind *kind,
+				     const struct action_context *on)
+{
+	enum advice_result result = ADVICE_ACCEPTED;
+	struct action *a = mem_alloc(sizeof(*a));
+
+	a->kind = kind;
+	a->on = *on;
+	if (must_wait(a, s) || !action_prepare(a, q->m, q->now_ms) ||
+	    (kind->predicts_error && kind->predicts_error(a, q->m, q->now_ms)))
+		result = ADVICE_REFUSED;
+	else if ((kind->changes && s->is_read_only) || lacks_permission(a, q->m))
+		result = ADVICE_NOT_HERE;
+	action_free(a);
+	return result;
+}
+
+/* A drain starts if at least one of its switchovers can. */
+static enum advice_result try_drain(const struct advice_query *q, const struct dry_run_session *s)
+{
+	const struct node *n = model_node(q->m, q->about->node_id);
+	enum advice_result result = ADVICE_REFUSED;
+	struct host_switchover *moves = NULL;
+	struct host h = {0};
+	size_t count = 0;
+
+	if (n && host_of(q->m, n, &h))
+		count = host_plan_switchovers(q->m, &h, q->now_ms, &moves);
+	for (size_t i = 0; i < count && result == ADVICE_REFUSED; i++) {
+		const struct action_context on = {.deployment_id = moves[i].deployment_id,
+						  .group_id = moves[i].group_id,
+						  .node_id = moves[i].to_id};
+
+		if (on.node_id != 0)
+			result = try_action(q, s, &action_failover, &on);
+	}
+	free(moves);
+	host_free(&h);
+	return result;
+}
+
+static const struct action_kind *find_kind(const struct advice_query *q, struct action_context *on)
+{
+	if (strcmp(q->action, ADVICE_MENU) == 0) {
+		const struct action_kind *kind;
+
+		on->aim = action_target_of_problem(q->m, q->about);
+		kind = action_for_aim(q->m, on);
+		return kind ? kind : &action_demote;
+	}
+	for (size_t i = 0; i < action_kind_count; i++)
+		if (strcmp(action_kinds[i]->name, q->action) == 0)
+			return action_kinds[i];
+	return NULL;
+}
+
+/* For a problem of a whole cluster, the operator selects the node with an open slot or no role. */
+static void select_member(const struct advice_query *q, const struct action_kind *kind,
+			  struct action_context *on)
+{
+	const struct node *n;
+	size_t cursor = 0;
+
+	if (action_applies(kind, on, q->m, q->now_ms))
+		return;
+	while ((n = model_next_member(q->m, on->deployment_id, &cursor))) {
+		const struct action_context at = {
+		    .deployment_id = on->deployment_id, .group_id = n->group_id, .node_id = n->id};
+
+		if (n->member &&
+		    (n->member->open_count > 0 ||
+		     (n->member->slot_count == 0 && n->info.role == ROLE_MASTER)) &&
+		    action_applies(kind, &at, q->m, q->now_ms)) {
+			*on = at;
+			return;
+		}
+	}
+}
+
+enum advice_result dry_run_advice(const struct advice_query *q, void *session)
+{
+	static const struct dry_run_session unlimited;
+	const struct dry_run_session *s = session ? session : &unlimited;
+	const struct problem *p = q->about;
+	const struct deployment *d = model_deployment(q->m, p->deployment_id);
+	const struct group *g = d ? dry_run_group(q->m, d, p, q->now_ms) : NULL;
+	struct action_context on = {
+	    .deployment_id = p->deployment_id, .group_id = g ? g->id : 0, .node_id = p->node_id};
+	const struct action_kind *kind = find_kind(q, &on);
+
+	if (strcmp(q->action, ADVICE_DRAIN) == 0)
+		return try_drain(q, s);
+	if (strcmp(q->action, ADVICE_GIVE_BACK) == 0)
+		return s->is_read_only ? ADVICE_NOT_HERE : ADVICE_ACCEPTED;
+	if (!d || !kind)
+		return ADVICE_REFUSED;
+	if (kind == &action_failover || kind == &action_demote)
+		on.node_id = 0; /* their dialogs choose the node */
+	else if (!g)
+		select_member(q, kind, &on);
+	return try_action(q, s, kind, &on);
+}

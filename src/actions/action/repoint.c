@@ -1,0 +1,342 @@
+/*
+ * repoint: points Sentinels and replicas at the real master (analysis/sentinel/repoint_plan.h). A step starts
+ * only when a poll has confirmed the previous one. No step changes a setting, so an interruption
+ * leaves nothing to restore, and a new :repoint continues from the servers' state.
+ */
+#include "config.h"
+
+#include "actions/action/repoint_private.h"
+
+#include <string.h>
+
+#include "actions/action/sentinels.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "analysis/health/problem_format.h"
+
+#define STEP_MS 20000
+
+/* --- before anything is sent ------------------------------------------------------------------ */
+
+/* The cursor may be on another group than the one that the status line is about. */
+static const struct group *group_in_need(const struct model *m, const struct action_context *on)
+{
+	const struct deployment *d = model_deployment(m, on->deployment_id);
+	const struct group *g = model_group(m, on->group_id);
+
+	if (reconcile_group(m, g).kind != MISMATCH_NONE)
+		return g;
+	for (size_t i = 0; d && i < d->group_count; i++)
+		if (reconcile_group(m, d->groups[i]).kind != MISMATCH_NONE)
+			return d->groups[i];
+	return NULL;
+}
+
+static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
+{
+	const struct group *g = group_in_need(m, on);
+
+	(void)now_ms;
+	return g && !reconcile_sentinels_promote(m, g);
+}
+
+static uint64_t fingerprint_of(const struct repoint_plan *p)
+{
+	uint64_t hash = (uint64_t)p->master_id << 8 | p->kind;
+
+	for (size_t i = 0; i < REPOINT_SERVERS_MAX; i++)
+		hash = (hash ^ ((uint64_t)p->sentinels[i] << 32 | p->replicas[i])) * 1099511628211u;
+	return hash;
+}
+
+/* The audit log shows the first command that changes a server. */
+static void set_main_command(struct action *a, const struct model *m)
+{
+	struct action_command c = {0};
+	enum repoint_step step = REPOINT_PROMOTE;
+
+	while (step < REPOINT_DONE && !repoint_command(a, m, step, 0, &c))
+		step++;
+	a->argc = c.argc;
+	memcpy(a->argv, c.argv, sizeof(a->argv));
+	a->target_ids[a->target_count++] = c.node_id;
+}
+
+static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct group *g = group_in_need(m, &a->on);
+	struct repoint *r = mem_alloc(sizeof(*r));
+	const struct repoint_plan *p = &r->plan;
+
+	a->plan = r;
+	a->by_commands = a->sheet.lists_commands = true;
+	repoint_plan_of(m, g, &r->plan);
+	if (g) {
+		a->on.group_id = g->id;
+		text_format(a->subject, sizeof(a->subject), "%s", g->name);
+		text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
+	}
+	if (p->obstacle != REPOINT_POSSIBLE) {
+		problem_expand_template(
+		    &(struct format_ctx){.m = m, .now_ms = now_ms},
+		    &(struct problem){.node_id = p->obstacle_id, .other_id = p->master_id},
+		    repoint_obstacle_texts(p->obstacle)->reason, a->blocked, sizeof(a->blocked));
+		return false;
+	}
+	a->old_master_id = p->monitored_id;
+	a->candidate_id = p->master_id;
+	a->epoch = p->epoch;
+	a->fingerprint = fingerprint_of(p);
+	set_main_command(a, m);
+	return true;
+}
+
+/* --- commands --------------------------------------------------------------------------------- */
+
+static bool command(struct action_command *out, uint32_t node_id, const char *const *words)
+{
+	*out = (struct action_command){.node_id = node_id};
+	for (; words[out->argc]; out->argc++)
+		text_format(out->argv[out->argc], NAME_BYTES, "%s", words[out->argc]);
+	return true;
+}
+
+#define COMMAND(node_id, ...) command(out, node_id, (const char *const[]){__VA_ARGS__, NULL})
+
+bool repoint_command(const struct action *a, const struct model *m, enum repoint_step step,
+		     size_t index, struct action_command *out)
+{
+	const struct repoint_plan *p = &((const struct repoint *)a->plan)->plan;
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *master = model_node(m, p->master_id);
+	char word[NAME_BYTES];
+
+	if (!g || !master)
+		return false;
+	switch (step) {
+	case REPOINT_PROBE:
+		return index < p->sentinel_count &&
+		       COMMAND(p->sentinels[index], "PUBLISH", HELLO_CHANNEL, HELLO_PROBE);
+	case REPOINT_PROMOTE:
+		return index == 0 && p->kind == MISMATCH_FORGOTTEN &&
+		       COMMAND(master->id, "REPLICAOF", "NO", "ONE");
+	case REPOINT_ANNOUNCE:
+		return index < p->sentinel_count &&
+		       repoint_hello(m, g, p, p->sentinels[index], word) &&
+		       COMMAND(p->sentinels[index], "PUBLISH", HELLO_CHANNEL, word);
+	case REPOINT_ATTACH:
+		text_format(word, sizeof(word), "%u", master->addr.port);
+		return index < p->replica_count &&
+		       COMMAND(p->replicas[index], "REPLICAOF", master->addr.host, word);
+	case REPOINT_DISCONNECT:
+		return index < 2 && (p->kind == MISMATCH_RETURNED || p->kind == MISMATCH_DEMOTED) &&
+		       COMMAND(p->monitored_id, "CLIENT", "KILL", "TYPE",
+			       index ? "pubsub" : "normal");
+	case REPOINT_PERSIST:
+		return index <= p->replica_count &&
+		       COMMAND(index ? p->replicas[index - 1] : master->id, "CONFIG", "REWRITE");
+	default:
+		return false;
+	}
+}
+
+/* --- what the polls must confirm -------------------------------------------------------------- */
+
+static bool is_polled_since(const struct node *n, int64_t since_ms)
+{
+	return n && node_answers(n) && n->info_at_ms > since_ms;
+}
+
+/* Returns the id of a Sentinel that has not confirmed the step, or 0. */
+static uint32_t awaited_sentinel(const struct repoint *r, const struct model *m,
+				 const struct group *g)
+{
+	for (size_t i = 0; i < r->plan.sentinel_count; i++) {
+		const struct sentinel_view *v = group_view_of(m, g, r->plan.sentinels[i]);
+
+		if (!v || (r->step == REPOINT_PROBE
+			       ? v->at_ms <= r->step_ms
+			       : group_named(m, g, v) != model_node(m, r->plan.master_id)))
+			return r->plan.sentinels[i];
+	}
+	return 0;
+}
+
+/* The same for replicas. A full resync may take long, so its start is enough. */
+static uint32_t awaited_replica(const struct repoint *r, const struct model *m)
+{
+	for (size_t i = 0; i < r->plan.replica_count; i++) {
+		const struct node *n = model_node(m, r->plan.replicas[i]);
+
+		if (!is_polled_since(n, r->step_ms) ||
+		    (r->step == REPOINT_PERSIST &&
+		     (n->upstream_id != r->plan.master_id ||
+		      (n->info.master_link_up != 1 && n->info.sync_in_progress != 1))))
+			return r->plan.replicas[i];
+	}
+	return 0;
+}
+
+static uint32_t awaited_server(const struct repoint *r, const struct model *m,
+			       const struct group *g)
+{
+	const struct node *master = model_node(m, r->plan.master_id);
+	uint32_t id;
+
+	if (r->step == REPOINT_ATTACH || r->step == REPOINT_DISCONNECT ||
+	    (r->step != REPOINT_PROBE && r->sent == 0))
+		return 0;
+	if (!is_polled_since(master, r->step_ms) ||
+	    (r->step != REPOINT_PROBE && !node_says_master(master)))
+		return r->plan.master_id;
+	if (r->step == REPOINT_PROMOTE)
+		return 0;
+	id = awaited_sentinel(r, m, g);
+	return id != 0 || r->step == REPOINT_ANNOUNCE ? id : awaited_replica(r, m);
+}
+
+/* True if the Sentinels can still be re-pointed without overriding another master. */
+static bool is_uncontested(const struct repoint *r, const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && n->id != r->plan.master_id && node_says_master(n))
+			return false;
+	}
+	return !reconcile_sentinels_promote(m, g);
+}
+
+static bool plan_still_holds(const struct action *a, const struct model *m, const struct group *g)
+{
+	const struct repoint *r = a->plan;
+	struct repoint_plan now;
+
+	if (r->step != REPOINT_PROBE)
+		return r->step != REPOINT_PROMOTE || r->sent == 0 || is_uncontested(r, m, g);
+	repoint_plan_of(m, g, &now);
+	return now.obstacle == REPOINT_POSSIBLE && now.epoch == a->epoch &&
+	       fingerprint_of(&now) == a->fingerprint;
+}
+
+/* --- the steps -------------------------------------------------------------------------------- */
+
+static void give_up(struct action *a, const char *who, const char *why)
+{
+	const struct repoint *r = a->plan;
+
+	action_end(a, ACTION_FAILED, "%s: %s %s%s%s",
+		   r->is_changing ? "not finished" : "nothing was changed", who, why,
+		   r->error[0] ? "; " : "", r->error);
+}
+
+static void finish(struct action *a)
+{
+	const struct repoint *r = a->plan;
+	const struct repoint_plan *p = &r->plan;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	action_end(a, ACTION_VERIFIED,
+		   "%s is master; re-pointed %zu Sentinel%s and %zu replica%s%s%s",
+		   endpoint_format(&a->candidate.addr, addr), p->sentinel_count,
+		   p->sentinel_count == 1 ? "" : "s", p->replica_count,
+		   p->replica_count == 1 ? "" : "s", r->error[0] ? "; but " : "", r->error);
+}
+
+/* Starts the next step if the current one is confirmed. Returns true if it did. */
+static bool advance(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
+{
+	struct repoint *r = a->plan;
+	uint32_t awaited = awaited_server(r, m, g);
+	char name[NODE_NAMES_BYTES];
+
+	if (r->answered < r->sent)
+		return false;
+	if (awaited != 0) {
+		if (now_ms - r->step_ms > STEP_MS + model_late_after(m))
+			give_up(a, node_names(m, &awaited, 1, name, sizeof(name)),
+				"did not report the expected state in time");
+		return false;
+	}
+	if (!plan_still_holds(a, m, g)) {
+		give_up(a, "the servers", "have changed since the confirmation");
+		return false;
+	}
+	r->sent = r->answered = 0;
+	r->step_ms = now_ms;
+	if (++r->step == REPOINT_DONE)
+		finish(a);
+	return r->step != REPOINT_DONE;
+}
+
+static bool next(struct action *a, const struct model *m, int64_t now_ms,
+		 struct action_command *out)
+{
+	struct repoint *r = a->plan;
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *master = model_node(m, r->plan.master_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (r->step_ms == 0)
+		r->step_ms = now_ms;
+	if (!g || !master || strcmp(master->run_id, a->candidate.run_id) != 0) {
+		give_up(a, endpoint_format(&a->candidate.addr, addr), "was restarted or has left");
+		return false;
+	}
+	while (!repoint_command(a, m, r->step, r->sent, out))
+		if (!advance(a, m, g, now_ms))
+			return false;
+	r->is_changing |= r->step != REPOINT_PROBE;
+	r->sent++;
+	a->command_count++;
+	return true;
+}
+
+/* A command without a reply may have been executed; the next poll shows it. */
+static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
+		    const char *text, int64_t now_ms)
+{
+	struct repoint *r = a->plan;
+	struct action_command c = {0};
+	char name[NODE_NAMES_BYTES];
+
+	r->answered++;
+	r->step_ms = now_ms;
+	if (answer == ANSWER_OK || strstr(text, "without a config file"))
+		return;
+	repoint_command(a, m, r->step, index - (a->command_count - r->sent), &c);
+	if (!r->error[0])
+		text_format(r->error, sizeof(r->error), "%s %s failed at %s: %s", c.argv[0],
+			    c.argv[1], node_names(m, &c.node_id, 1, name, sizeof(name)), text);
+	if (r->step == REPOINT_PROBE || (r->step == REPOINT_PROMOTE && answer == ANSWER_REFUSED))
+		action_end(a, ACTION_FAILED, "nothing was changed: %s", r->error);
+}
+
+/* Once a server has changed, redoubt sends the remaining commands before it quits. */
+static bool stop(struct action *a, int64_t now_ms)
+{
+	const struct repoint *r = a->plan;
+
+	(void)now_ms;
+	if (!r->is_changing)
+		give_up(a, "redoubt", "was stopped");
+	return r->is_changing;
+}
+
+const struct action_kind action_repoint = {
+    .name = "repoint",
+    .label = "Re-point at the master",
+    .help = "point Sentinels and replicas at the real master",
+    .data_loss = "writes that the new master has not received",
+    .impact = "the Sentinels send clients to the new master",
+    .needs_confirm = true,
+    .changes = true,
+    .undoable = UNDOABLE_ROLES,
+    .live = true,
+    .applies = applies,
+    .prepare = prepare,
+    .brief = repoint_describe,
+    .next = next,
+    .command_replied = replied,
+    .stop = stop,
+};

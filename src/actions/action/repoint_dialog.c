@@ -1,0 +1,98 @@
+/* The confirmation dialog of :repoint: the new master, the data at risk, and every command. */
+#include "config.h"
+
+#include "actions/action/repoint_private.h"
+
+#include <string.h>
+
+#include "actions/action/sentinels.h"
+#include "base/units.h"
+#include "analysis/drift/resync_check.h"
+#include "analysis/replication/obsolete.h"
+
+#define ADDRESS(n) endpoint_format(&(n)->addr, (char[ENDPOINT_TEXT_BYTES]){0})
+
+/* Returns how many bytes of replication n has that the master lacks, or FACT_UNKNOWN. */
+static int64_t bytes_ahead(const struct node *n, const struct node *master)
+{
+	const struct info_facts *own = &n->info, *f = &master->info;
+	int64_t shared = FACT_UNKNOWN;
+
+	if (strcmp(own->replid, f->replid) == 0)
+		shared = f->role == ROLE_MASTER ? own->master_repl_offset : f->master_repl_offset;
+	else if (strcmp(own->replid, f->replid2) == 0 && f->second_repl_offset > 0)
+		shared = f->second_repl_offset - 1;
+	if (shared < 0 || own->master_repl_offset < 0)
+		return FACT_UNKNOWN;
+	return own->master_repl_offset > shared ? own->master_repl_offset - shared : 0;
+}
+
+static void describe_member(struct sheet *s, const struct node *n, const struct node *master)
+{
+	int64_t bytes = n->info_at_ms != 0 ? bytes_ahead(n, master) : FACT_UNKNOWN;
+	char own[UNITS_BYTES], other[UNITS_BYTES], remedy[RESYNC_REMEDY_BYTES];
+
+	if (node_answers(n) && resync_check(n, master, OBSTACLE_NONE, remedy))
+		sheet_line_add(s, HEALTH_CRITICAL, "resync", "%s may fail to load the data: %s",
+			       ADDRESS(n), remedy);
+	if (bytes > 0)
+		sheet_line_add(s, HEALTH_CRITICAL, "lost", "%s is %s ahead of the new master",
+			       ADDRESS(n), units_bytes(bytes, own));
+	else if (bytes == FACT_UNKNOWN && node_answers(n) && n->info.keys != 0)
+		sheet_line_add(s, HEALTH_CRITICAL, "lost",
+			       "the %s keys of %s are replaced by the new master's %s",
+			       units_count(n->info.keys, own), ADDRESS(n),
+			       units_count(master->info.keys, other));
+	else if (!node_answers(n) && n->link.cause != LINK_CAUSE_REFUSED)
+		sheet_line_add(s, HEALTH_WARNING, "unknown",
+			       "%s does not answer: if it runs, it may have newer writes",
+			       ADDRESS(n));
+}
+
+static void describe_commands(struct action *a, const struct model *m)
+{
+	size_t first = a->sheet.line_count;
+	char name[NODE_NAMES_BYTES], words[SENTENCE_BYTES];
+	struct action_command c;
+
+	for (enum repoint_step step = REPOINT_PROMOTE; step < REPOINT_DONE; step++)
+		for (size_t i = 0; repoint_command(a, m, step, i, &c); i++)
+			sheet_line_add(&a->sheet, HEALTH_OK,
+				       a->sheet.line_count == first ? "commands" : "", "%s %s",
+				       node_names(m, &c.node_id, 1, name, sizeof(name)),
+				       action_words(c.argc, c.argv, words, sizeof(words)));
+	sheet_mark_commands(&a->sheet, first, SHEET_COMMAND);
+}
+
+void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct repoint_plan *p = &((const struct repoint *)a->plan)->plan;
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *master = model_node(m, p->master_id);
+	struct sheet *s = &a->sheet;
+
+	(void)now_ms;
+	if (!g || !master || p->obstacle != REPOINT_POSSIBLE)
+		return;
+	sheet_line_add(s, HEALTH_WARNING, "master", "%s %s", ADDRESS(master),
+		       p->kind == MISMATCH_FORGOTTEN ? "is promoted" : "stays master");
+	if (master->sync.skipped > 0)
+		sheet_line_add(s, HEALTH_CRITICAL, "data",
+			       "it skipped commands of its master, and may lack keys");
+	if (!repoint_address_is_announced(m, g, master))
+		sheet_line_add(s, HEALTH_WARNING, "address",
+			       "no server announces it: check that Sentinels and clients reach it");
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && n != master && obsolete_of(m, n) == OBSOLETE_NO)
+			describe_member(s, n, master);
+	}
+	if (p->sentinel_count > 0) {
+		sheet_line_add(s, HEALTH_OK, "Sentinels",
+			       "%zu switch to epoch %lld, and keep their settings and passwords",
+			       p->sentinel_count, (long long)p->epoch);
+		sentinels_brief_missed(a, m, g, "this overrides its master");
+	}
+	describe_commands(a, m);
+}

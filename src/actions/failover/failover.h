@@ -1,0 +1,139 @@
+/* The :failover action: how it is prepared, described and followed for each kind of deployment. Switchovers and other
+ * actions use parts of it. */
+#ifndef FAILOVER_FAILOVER_H
+#define FAILOVER_FAILOVER_H
+
+#include "actions/action/action.h"
+#include "model/failover/failovers.h"
+#include "analysis/failover/manual_failover.h"
+#include "analysis/failover/forecast.h"
+#include "analysis/failover/promotion_plan.h"
+#include "analysis/replication/data_loss.h"
+
+/* replication.c: FAILOVER without TIMEOUT pauses writes for as long as it takes. */
+#define FAILOVER_PLAIN_TIMEOUT_TEXT "10000"
+#define FAILOVER_PLAIN_TIMEOUT_MS   10000
+#define FAILOVER_GRACE_MS           5000
+#define FAILOVER_STILL_WRITES       "but the old master still accepts writes that WILL BE LOST"
+
+/* Index of sheet.forms; 0 is what a sheet opens with. */
+enum failover_form {
+	/* Under Sentinels. */
+	FORM_SAFE = 0,        /* the switchover that loses nothing, sentinel_switchover.h */
+	FORM_AT_ONCE = 1,     /* SENTINEL FAILOVER alone: all there is without the master */
+	FORM_COORDINATED = 2, /* Sentinels of Valkey 9: an election, and the master hands over */
+	/* Plain set: each is for a user who lacks a permission for the one before. */
+	FORM_QUIET = 0,       /* writes are paused, and the old master closes its clients' connections */
+	FORM_HAND_OVER = 1,   /* FAILOVER */
+	FORM_BARE = 2,        /* writes are paused, and clients get errors from the old master */
+};
+
+/* --- failover.c --- */
+/* Under Sentinels: the old master takes writes that will be lost. */
+static inline bool failover_is_at_once(const struct action *a)
+{
+	return a->form == FORM_AT_ONCE;
+}
+bool failover_node_is_up(const struct node *n);
+/* As the server said it; what it did not say is no number. */
+const char *failover_exact(int64_t value, char *out);
+
+/* --- failover_sentinel.c, failover_cluster.c, failover_plain.c --- */
+bool failover_prepare_sentinel(struct action *a, const struct model *m, const struct group *g);
+bool failover_prepare_cluster(struct action *a, const struct model *m, const struct group *g,
+			      int64_t now_ms);
+enum cluster_failover_mode failover_cluster_form(const struct action *a);
+/* So long a replica may take to catch up with its paused master, by their own settings. */
+int64_t failover_hand_over_ms(const struct model *m, uint32_t candidate_id, uint32_t master_id);
+bool failover_prepare_plain(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
+
+/* --- failover_rescue.c: the master is empty, and a replica not yet --- */
+bool failover_is_rescue(const struct model *m, const struct group *g, struct data_loss *out);
+/* The Sentinel that is asked would promote one that has the data; else the action is blocked. */
+bool failover_rescue_fits(struct action *a, const struct model *m, const struct group *g);
+void failover_brief_rescue(struct action *a, const struct model *m, const struct group *g,
+			   const struct data_loss *loss);
+
+/* --- failover_candidate.c: what clients would have with the new master --- */
+/* For the safe form through Sentinels: the node that is selected, or a replica that is no worse master where the
+ * Sentinels could choose one that is. */
+uint32_t failover_fit_replica(const struct action *a, const struct model *m, const struct group *g);
+/* The replica to choose because the Sentinels might take an equal one that is farther away; NULL: there is no such cause. */
+const struct node *failover_nearby_replica(const struct action *a, const struct model *m, const struct group *g);
+/* Like failover_fit_replica in a plain set, where nobody is selected. */
+void failover_fit_takeover(const struct action *a, const struct model *m, const struct group *g, int64_t now_ms,
+			   struct promotion_plan *t);
+/* Sets `worse`; false and the action blocked: the move is planned, and clients would be worse off. */
+bool failover_successor_fits(struct action *a, const struct model *m, const struct group *g);
+void failover_brief_successor(struct action *a, const struct model *m, const struct group *g);
+
+/* --- failover_ask.c: whether our user may, asked when the sheet opens --- */
+int failover_ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+		 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+void failover_brief_permission(struct action *a, const struct model *m, int64_t now_ms);
+void failover_brief_load(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
+
+/* --- failover_brief.c: the sheet before anything is sent --- */
+void failover_brief(struct action *a, const struct model *m, int64_t now_ms);
+/* failover_brief_whom.c: who is promoted, who is not, what is lost, who can go on from there. */
+void failover_brief_whom(struct action *a, const struct model *m, const struct group *g,
+			 enum deployment_kind kind, int64_t now_ms);
+
+/* --- failover_summary.c, failover_choice.c: callbacks of struct action_kind --- */
+void failover_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *s);
+bool failover_next_candidate(const struct action *a, const struct model *m, bool backwards, uint32_t *node_id);
+
+/* --- failover_election.c: a cluster's replica that was in an election a moment ago --- */
+/* Returns how many questions there are; an answer may add some. */
+size_t failover_election_questions(const struct action *a, const struct model *m);
+int failover_election_ask(size_t question, char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+bool failover_election_heard(struct action *a, enum answer answer, const char *text, int64_t now_ms);
+/* With a line of the sheet. */
+void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms);
+
+/* failover_brief_cluster.c: what the replica has, what the form risks, and who needs help next. */
+void failover_brief_cluster(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
+
+/* --- failover_follow.c: what all kinds share after it was sent --- */
+void failover_follow(struct action *a, const struct model *m, int64_t now_ms);
+/* Not the master that the sheet was opened on: by process, since a moving address keeps its id. */
+bool failover_is_another(const struct model *m, const struct action *a, const struct node *n);
+/* The process that was bound, wherever its id went; NULL. */
+const struct node *failover_bound_node(const struct model *m, uint32_t deployment_id, const struct action_bound *b);
+/* The old master likewise. */
+const struct node *failover_old_master(const struct action *a, const struct model *m,
+				       uint32_t deployment_id);
+bool failover_says_master_since(const struct node *n, int64_t since_ms);
+/* The time line of what was sent; NULL: none yet. */
+const struct failover_record *failover_record_of(const struct action *a, const struct model *m,
+						 const struct group *g);
+/* Members that follow `master` by their own word and are linked, of all but it and the old master. */
+size_t failover_attached(const struct action *a, const struct model *m, const struct group *g,
+			 const struct node *master, size_t *of);
+/* Lines of the sheet: replicas attached, and the record's steps. */
+void failover_say_attached(struct action *a, const struct model *m, const struct group *g,
+			   const struct node *master);
+void failover_say_steps(struct action *a, const struct failover_record *f);
+
+/* --- failover_follow_sentinel.c, failover_follow_members.c --- */
+void failover_follow_sentinel(struct action *a, const struct model *m, const struct group *g,
+			      int64_t now_ms);
+void failover_follow_cluster(struct action *a, const struct model *m, const struct deployment *d,
+			     const struct group *g, int64_t now_ms);
+
+/* --- failover_coordinated.c: what the master makes of it, which the Sentinels don't hear --- */
+#define COORDINATED_PERMISSIONS "+failover and +client|pause"
+/* A line of the sheet, where clients wait, or it does not go on. */
+void failover_say_coordinated(struct action *a, const struct model *m, const struct group *g,
+			      const struct failover_record *f, const struct node *old, int64_t now_ms);
+/* The Sentinels gave up: ends it where the master knows why. */
+bool failover_end_coordinated(struct action *a, const struct failover_record *f, const struct node *old,
+			      int64_t now_ms);
+/* For so long clients waited; 0: not seen. */
+int64_t failover_coordinated_paused_ms(const struct action *a);
+
+/* --- failover_deadline.c: when nothing shows for too long --- */
+void failover_end_at_deadline(struct action *a, const struct model *m, const struct group *g,
+			      enum deployment_kind kind, int64_t now_ms);
+
+#endif

@@ -1,0 +1,113 @@
+/* Tells the operator whether to wait or to act. The advice comes from the group's problem records and
+ * from the headline that the status line builds of them. */
+#include "config.h"
+
+#include "actions/failover/failover_summary_private.h"
+#include "analysis/health/availability.h"
+#include "analysis/health/peer_report.h"
+#include "analysis/status_line/headline.h"
+
+#define ADVISE(s, health, ...) summary_set(s, SUMMARY_ADVICE, HEALTH_##health, __VA_ARGS__)
+
+static bool is_automatic(const struct readiness *r)
+{
+	return !r->is_plain && !r->by_hand && !readiness_blocker(r);
+}
+
+static const char *obstacle(const struct readiness *r)
+{
+	const struct readiness_reason *why = readiness_blocker(r);
+
+	if (r->is_plain)
+		return "this is standalone replication";
+	if (why)
+		return why->text;
+	return r->lead < r->reason_count ? r->reasons[r->lead].text : "no replica is eligible";
+}
+
+static bool peers_reach_master(const struct failover_situation *t)
+{
+	struct availability writes;
+
+	availability_of_writes(t->m, t->g, t->now_ms, &writes);
+	return t->master && writes.why != DENIED_DOWN && peer_report_is_up(t->m, t->master);
+}
+
+static void advise_in_outage(const struct failover_situation *t, const struct headline *h,
+			     struct sheet_summary *s)
+{
+	const struct readiness *r = &t->ready;
+	bool is_unconfirmed = h->key != HEADLINE_FAILOVER && peers_reach_master(t);
+
+	if (is_automatic(r) && r->verdict != READY_YES)
+		ADVISE(s, WARNING,
+		       "CHECK FIRST: automatic failover is uncertain (%s). Act if none starts",
+		       obstacle(r));
+	else if (is_automatic(r))
+		ADVISE(s, WARNING, "WAIT: automatic failover %s",
+		       is_unconfirmed ? "starts if the master stays down" : "is about to start");
+	else if (is_unconfirmed)
+		ADVISE(s, WARNING,
+		       "CHECK FIRST: the master does not respond to redoubt, but no server reports "
+		       "it as down");
+	else if (t->is_blocked || !t->candidate || t->candidate_is_empty || h->key_follows)
+		ADVISE(s, CRITICAL, "FIX FIRST: no automatic failover (%s)%s%s", obstacle(r),
+		       h->todo[0] ? "; " : "", h->todo);
+	else
+		ADVISE(s, CRITICAL, "ACT NOW: no automatic failover; %s%s", obstacle(r),
+		       t->d->kind == KIND_SENTINEL ? ". A manual one needs no quorum" : "");
+}
+
+static bool has_warning(const struct sheet *sheet)
+{
+	for (size_t i = 0; i < sheet->line_count; i++)
+		if (sheet->lines[i].kind == SHEET_FACT && sheet->lines[i].health >= HEALTH_WARNING)
+			return true;
+	return false;
+}
+
+static void advise_with_master(const struct failover_situation *t, const struct headline *h,
+			       struct sheet_summary *s)
+{
+	const struct action *a = t->a;
+	bool has_graceful = a->sheet.form_count > 1 && !a->instead[0] && !a->worse[0] &&
+			    failover_cluster_form(a) != CLUSTER_TAKEOVER;
+
+	if (t->is_blocked || !t->candidate)
+		ADVISE(s, WARNING, "FIX FIRST: see the reason below; the master is unchanged");
+	else if (t->is_rescue)
+		ADVISE(s, CRITICAL,
+		       "ACT NOW: the master restarted empty; a replica still has the data");
+	else if (h->key == HEADLINE_FAILOVER && !h->key_follows && h->health == HEALTH_CRITICAL)
+		ADVISE(s, CRITICAL, "ACT NOW: %s", h->text);
+	else if (!t->is_graceful)
+		ADVISE(s, WARNING, "NOT ADVISED: the master is up, and this mode can lose writes%s",
+		       has_graceful ? ". Press Tab for graceful mode" : "");
+	else if (t->candidate_lags)
+		ADVISE(s, WARNING, "WAIT: the candidate lags, so the switchover may time out%s",
+		       s->can_choose ? ". Or choose another replica" : "");
+	else if (h->health == HEALTH_CRITICAL)
+		ADVISE(s, WARNING, "CHECK FIRST: %s", h->text);
+	else if (has_warning(&a->sheet))
+		ADVISE(s, WARNING, "CHECK FIRST: the master is up; read the warnings below");
+	else
+		ADVISE(s, OK, "READY: the master is up; switch over when it suits you");
+}
+
+void failover_advise(const struct failover_situation *t, struct sheet_summary *s)
+{
+	struct verdict verdict;
+	struct headline h;
+
+	health_group(t->m, t->g, t->now_ms, &verdict);
+	headline_of_alert(t->m, t->d, &verdict, t->now_ms, &h);
+	if (t->is_replaced && !t->ready.running)
+		ADVISE(s, WARNING, "CLOSE THIS DIALOG: the master has already changed");
+	else if (t->ready.running && (h.topic == HEADLINE_CHANGE || t->is_replaced ||
+				      t->master_responds || !readiness_blocker(&t->ready)))
+		ADVISE(s, WARNING, "WAIT: a failover is in progress");
+	else if (t->master_responds)
+		advise_with_master(t, &h, s);
+	else
+		advise_in_outage(t, &h, s);
+}

@@ -1,0 +1,161 @@
+/* The sheet of a cluster's shard, where the safe form cannot do it or was not chosen: what the replica has,
+ * and what FORCE and TAKEOVER risk. */
+#include <stdarg.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "actions/failover/failover.h"
+#include "actions/switchover/cluster_switchover.h"
+
+static void add(char *out, size_t size, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+static void add(char *out, size_t size, const char *fmt, ...)
+{
+	size_t len = strlen(out);
+	va_list ap;
+	va_start(ap, fmt);
+	text_vformat(out + len, size - len, fmt, ap);
+	va_end(ap);
+}
+
+/* "301 keys, its master had 305" */
+static void keys_text(const struct model *m, const struct group *g, const struct node *n, char *out,
+		      size_t size)
+{
+	int64_t had = manual_failover_master_keys(m, g);
+	char text[UNITS_BYTES];
+	add(out, size, "the candidate has %s keys", failover_exact(n->info.keys, text));
+	/* The master's count is from an earlier poll, so a lower one is no evidence. */
+	if (had != FACT_UNKNOWN && had < n->info.keys)
+		return;
+	if (had != FACT_UNKNOWN)
+		add(out, size, ", its master %s %s",
+		    node_answers(model_node(m, g->master_id)) ? "has" : "had",
+		    failover_exact(had, text));
+	else
+		add(out, size, "; how many its master had is not known");
+}
+
+/* What it lacks by both offsets, which count one history; FACT_UNKNOWN. What the master wrote after its last
+ * word is known to nobody. */
+static int64_t lacks(const struct node *master, const struct node *n)
+{
+	if (!master || master->info_at_ms == 0 || master->info.role != ROLE_MASTER ||
+	    master->info.master_repl_offset == FACT_UNKNOWN ||
+	    n->info.slave_repl_offset == FACT_UNKNOWN || n->info.replid[0] == '\0' ||
+	    strcmp(master->info.replid, n->info.replid) != 0)
+		return FACT_UNKNOWN;
+	int64_t bytes = master->info.master_repl_offset - n->info.slave_repl_offset;
+	return bytes > 0 ? bytes : 0;
+}
+
+static void age_text(const struct model *m, const struct group *g, const struct node *n,
+		     int64_t now_ms, char *out, size_t size)
+{
+	const struct node *master = model_node(m, g->master_id);
+	int64_t bytes = lacks(master, n), down_s = n->info.master_link_down_s;
+	char text[UNITS_BYTES];
+	if (master && node_answers(master) && n->info.master_link_up != 0)
+		return; /* it follows: "at risk" says how closely */
+	if (n->info.master_link_up != 0)
+		add(out, size, ". Its master is silent");
+	else if (down_s == FACT_UNKNOWN)
+		add(out, size, ". It has lost its master");
+	else if (down_s < 0)
+		add(out, size,
+		    ". NOT SYNCHRONISED with its master since it started: its data may be stale");
+	else
+		add(out, size, ". It lost its master %s ago",
+		    units_age(down_s * 1000 + now_ms - n->info_at_ms, text));
+	if (bytes > 0)
+		add(out, size, "; %s of writes or more are missing", units_bytes(bytes, text));
+	else if (bytes == 0)
+		add(out, size, "; only the master's last moment can be missing");
+	else if (down_s == FACT_UNKNOWN || down_s >= 0)
+		add(out, size, "; how much is missing is not known");
+}
+
+static void say_data(struct action *a, const struct model *m, const struct group *g,
+		     const struct node *n, int64_t now_ms)
+{
+	struct forecast f;
+	char text[sizeof(a->sheet.lines[0].text)] = "", addr[ENDPOINT_TEXT_BYTES],
+	     keys[UNITS_BYTES];
+	bool empty = manual_failover_replica_is_empty(m, g, n), late = n->info.master_link_up == 0;
+	keys_text(m, g, n, text, sizeof(text));
+	age_text(m, g, n, now_ms, text, sizeof(text));
+	sheet_line_add(&a->sheet,
+		       empty || (late && n->info.master_link_down_s < 0) ? HEALTH_CRITICAL
+		       : late                                            ? HEALTH_WARNING
+									 : HEALTH_OK,
+		       "data", "%s", text);
+	if (!empty)
+		return;
+	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
+	const struct node *other = manual_failover_candidate(m, g, &f);
+	if (other && other != n && !manual_failover_replica_is_empty(m, g, other))
+		sheet_line_add(
+		    &a->sheet, HEALTH_CRITICAL, "EMPTY", "%s has %s keys: select that one instead",
+		    endpoint_format(&other->addr, addr), failover_exact(other->info.keys, keys));
+	else
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "EMPTY",
+			       "ALL KEYS of this shard will be gone: start its master if you can");
+}
+
+static void say_form(struct action *a, const struct model *m, const struct group *g,
+		     const struct node *n)
+{
+	static const char takeover[] =
+	    "%s takes the slots without a vote. If %s still runs behind a partition, TWO MASTERS "
+	    "accept writes, and one side's are lost";
+	static const char force[] = "the master does not take part: what it has not replicated is "
+				    "lost, and what it still accepts "
+				    "until it hears of it";
+	const struct node *master = model_node(m, g->master_id);
+	char addr[ENDPOINT_TEXT_BYTES], old[ENDPOINT_TEXT_BYTES] = "the old master";
+	if (failover_cluster_form(a) == CLUSTER_FORCE) {
+		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "FORCE", "%s", force);
+		return;
+	}
+	if (master)
+		endpoint_format(&master->addr, old);
+	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "TAKEOVER", takeover,
+		       endpoint_format(&n->addr, addr), old);
+	if (master && node_answers(master) && n->info.master_link_up == 1)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "no need",
+			       "its master works. Help the shards that lost theirs first");
+}
+
+/* Each shard that has a master again has a vote. */
+static void say_next(struct action *a, const struct model *m, const struct group *g)
+{
+	const struct deployment *d = model_deployment(m, a->on.deployment_id);
+	const struct group *first;
+	struct cluster_votes votes;
+	size_t waiting = d ? manual_failover_count_shards(m, d, g, &first) : 0;
+	const struct node *master = waiting > 0 ? model_node(m, first->master_id) : NULL;
+	char addr[ENDPOINT_TEXT_BYTES], more[40] = "";
+	if (!master)
+		return;
+	if (waiting > 1)
+		text_format(more, sizeof(more), " and %zu more", waiting - 1);
+	cluster_votes_of(m, d, NULL, &votes);
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "next", "%s%s %s down, too. %s",
+		       endpoint_format(&master->addr, addr), more, waiting > 1 ? "are" : "is",
+		       votes.up + 1 < votes.needed
+			   ? "Select it after this one"
+			   : "After this one the cluster can replace it by itself");
+}
+
+void failover_brief_cluster(struct action *a, const struct model *m, const struct group *g,
+			    int64_t now_ms)
+{
+	const struct node *n = model_node(m, a->candidate_id);
+	if (n && node_answers(n) && failover_cluster_form(a) != CLUSTER_SAFE) {
+		say_data(a, m, g, n, now_ms);
+		say_form(a, m, g, n);
+	}
+	failover_hold_back(a, m, now_ms);
+	cluster_switchover_describe(a, m, g);
+	say_next(a, m, g);
+}

@@ -1,0 +1,281 @@
+/* Keeps planned moves away from replicas with which clients would be worse off: another replica is taken, or the move is
+ * refused. Of equal replicas a nearby one is taken. A failover that cannot wait is not refused, but its sheet says what
+ * clients would lose. */
+#include "config.h"
+
+#include "base/text.h"
+#include "actions/failover/failover.h"
+#include "analysis/failover/successor.h"
+#include "analysis/maintenance/nearby.h"
+
+static bool lives(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	return master && node_answers(master);
+}
+
+static void judge(const struct model *m, const struct group *g, const struct node *n,
+		  struct successor *out)
+{
+	successor_of(m, g, n, lives(m, g), out);
+}
+
+static bool is_worse(const struct model *m, const struct group *g, const struct node *n)
+{
+	struct successor s;
+
+	judge(m, g, n, &s);
+	return s.state == SUCCESSOR_WORSE;
+}
+
+/* --- candidates ----------------------------------------------------------------------------------- */
+
+/* Replicas of the same priority: a Sentinel chooses among them by their data at that moment. */
+struct equals {
+	size_t count;
+	const struct node *nodes[FORECAST_REPLICAS_MAX];
+};
+
+static bool is_eligible(const struct forecast_replica *r)
+{
+	return r->passed_over == 0 && !r->says_master;
+}
+
+static void find_equals(const struct model *m, const struct forecast *f, struct equals *out)
+{
+	int64_t lowest = INT64_MAX;
+
+	out->count = 0;
+	for (size_t i = 0; i < f->count; i++)
+		if (is_eligible(&f->replicas[i]) && f->replicas[i].priority < lowest)
+			lowest = f->replicas[i].priority;
+	for (size_t i = 0; i < f->count; i++) {
+		const struct node *n = model_node(m, f->replicas[i].node_id);
+
+		if (n && is_eligible(&f->replicas[i]) && f->replicas[i].priority == lowest)
+			out->nodes[out->count++] = n;
+	}
+}
+
+static void forecast_of(const struct action *a, const struct model *m, const struct group *g,
+			struct forecast *f)
+{
+	const struct sentinel_view *v =
+	    a->target_count > 0 ? group_view_of(m, g, a->target_ids[0]) : NULL;
+
+	*f = (struct forecast){.known = false};
+	if (v)
+		forecast_by_sentinel(m, g, v, FORECAST_MANUAL, model_now_ms(m), f);
+}
+
+static void find_successors(const struct action *a, const struct model *m, const struct group *g,
+			    struct equals *out)
+{
+	struct forecast f;
+
+	out->count = 0;
+	if (a->candidate_id != 0) {
+		out->nodes[0] = model_node(m, a->candidate_id);
+		out->count = out->nodes[0] != NULL;
+		return;
+	}
+	forecast_of(a, m, g, &f);
+	find_equals(m, &f, out);
+}
+
+/* --- another replica ------------------------------------------------------------------------------ */
+
+static bool has_selected(const struct action *a, const struct model *m, const struct group *g)
+{
+	const struct node *n = model_node(m, a->on.node_id);
+
+	return n && !n->is_sentinel && n->id != model_node_resolve(m, g->master_id);
+}
+
+uint32_t failover_fit_replica(const struct action *a, const struct model *m, const struct group *g)
+{
+	struct forecast f;
+	struct equals equals;
+	size_t worse = 0;
+
+	if (has_selected(a, m, g))
+		return a->on.node_id;
+	forecast_of(a, m, g, &f);
+	find_equals(m, &f, &equals);
+	for (size_t i = 0; i < equals.count; i++)
+		worse += is_worse(m, g, equals.nodes[i]);
+	for (size_t i = 0; worse > 0 && i < f.count; i++) {
+		const struct node *n = model_node(m, f.replicas[i].node_id);
+
+		if (n && is_eligible(&f.replicas[i]) && !f.replicas[i].hidden && node_answers(n) &&
+		    !is_worse(m, g, n))
+			return nearby_choice(m, g, &f, n, NULL)->id;
+	}
+	return a->on.node_id;
+}
+
+const struct node *failover_nearby_replica(const struct action *a, const struct model *m,
+					   const struct group *g)
+{
+	struct forecast f;
+	struct equals equals;
+
+	forecast_of(a, m, g, &f);
+	find_equals(m, &f, &equals);
+	if (equals.count < 2 || f.more > 0)
+		return NULL;
+	const struct node *n = nearby_choice(m, g, &f, equals.nodes[0], NULL);
+
+	return nearby_farther_equal(m, g, &f, n, NULL) ? n : NULL;
+}
+
+static bool hand_over_to(const struct model *m, const struct group *g, const struct node *n,
+			 int64_t now_ms, struct promotion_plan *t)
+{
+	struct promotion_plan other;
+
+	promotion_plan_of(m, g, n->id, now_ms, &other);
+	if (other.how == PROMOTION_HANDOVER)
+		*t = other;
+	return other.how == PROMOTION_HANDOVER;
+}
+
+static void avoid_worse(const struct model *m, const struct group *g, int64_t now_ms,
+			struct promotion_plan *t)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (!n || n->id == model_node_resolve(m, g->master_id) || !node_answers(n) ||
+		    n->info.master_link_up != 1 || is_worse(m, g, n))
+			continue;
+		if (hand_over_to(m, g, n, now_ms, t))
+			return;
+	}
+}
+
+void failover_fit_takeover(const struct action *a, const struct model *m, const struct group *g,
+			   int64_t now_ms, struct promotion_plan *t)
+{
+	struct forecast f;
+
+	if (t->how != PROMOTION_HANDOVER || has_selected(a, m, g))
+		return;
+	if (is_worse(m, g, model_node(m, t->candidate_id)))
+		avoid_worse(m, g, now_ms, t);
+	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
+	hand_over_to(m, g, nearby_choice(m, g, &f, model_node(m, t->candidate_id), NULL), now_ms,
+		     t);
+}
+
+/* --- the verdict ---------------------------------------------------------------------------------- */
+
+/* True for a move in which the old master takes part, so that it could as well stay master. */
+static bool is_planned(const struct action *a, const struct model *m, const struct group *g)
+{
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+
+	if (a->loses_writes)
+		return false;
+	return !d || d->kind != KIND_SENTINEL || !failover_is_at_once(a);
+}
+
+bool failover_successor_fits(struct action *a, const struct model *m, const struct group *g)
+{
+	struct equals equals;
+	struct successor s;
+	struct data_loss loss;
+	bool is_shut = false;
+
+	if (!lives(m, g) || failover_is_rescue(m, g, &loss))
+		return true;
+	find_successors(a, m, g, &equals);
+	for (size_t i = 0; i < equals.count; i++) {
+		judge(m, g, equals.nodes[i], &s);
+		if (s.state == SUCCESSOR_WORSE && (a->worse[0] == '\0' || (s.is_shut && !is_shut)))
+			successor_text(equals.nodes[i], &s, a->worse, sizeof(a->worse));
+		is_shut = is_shut || s.is_shut;
+	}
+	if (a->worse[0] == '\0')
+		successor_leaves_writable(m, g, a->worse, sizeof(a->worse));
+	/* An operator may insist on a worse replica, but not on one that no other server can follow: the old master would
+	 * hand over, and clients would have no master at all. */
+	return a->worse[0] == '\0' || (a->anyway && !is_shut) || !is_planned(a, m, g) ||
+	       action_block(a, "%s", a->worse);
+}
+
+/* --- the sheet ------------------------------------------------------------------------------------ */
+
+static void say(struct action *a, const struct node *n, const struct successor *s,
+		const char *label)
+{
+	static const enum health healths[] = {
+	    [SUCCESSOR_ROLE_NOT_PERSISTED] = HEALTH_WARNING,
+	    [SUCCESSOR_PENDING] = HEALTH_UNKNOWN,
+	    [SUCCESSOR_UNSURE] = HEALTH_WARNING,
+	    [SUCCESSOR_HAS_DRAWBACK] = HEALTH_WARNING,
+	    [SUCCESSOR_WORSE] = HEALTH_CRITICAL,
+	};
+	char text[SUCCESSOR_TEXT_BYTES];
+
+	sheet_line_add(&a->sheet, healths[s->state], label, "%s",
+		       successor_text(n, s, text, sizeof(text)));
+}
+
+/* Without CONFIG GET the replicas are the only evidence: they usually share the master's configuration. */
+static bool may_leave_writable(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	if (!lives(m, g) || !server_config_matters(m, master, CONFIG_READ_ONLY) ||
+	    master->config[CONFIG_READ_ONLY] != FACT_UNKNOWN)
+		return false;
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && node_says_replica(n) && n->info.read_only == 0)
+			return true;
+	}
+	return false;
+}
+
+static void say_old_master(struct action *a, const struct model *m, const struct group *g)
+{
+	char text[SUCCESSOR_TEXT_BYTES];
+	bool is_writable = successor_leaves_writable(m, g, text, sizeof(text));
+
+	if (is_writable || may_leave_writable(m, g))
+		a->effect.loss_condition = "unless clients write to the demoted master";
+	if (is_writable)
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master", "%s", text);
+	else if (may_leave_writable(m, g))
+		sheet_line_add(
+		    &a->sheet, HEALTH_WARNING, "old master",
+		    "may accept writes after its demotion, and lose them: a replica has "
+		    "replica-read-only no, and redoubt could not read the master's setting");
+}
+
+void failover_brief_successor(struct action *a, const struct model *m, const struct group *g)
+{
+	struct equals equals;
+	struct successor s;
+	const struct node *chosen = model_node(m, a->candidate_id);
+
+	say_old_master(a, m, g);
+	find_successors(a, m, g, &equals);
+	for (size_t i = 0; i < equals.count; i++) {
+		judge(m, g, equals.nodes[i], &s);
+		if (s.state != SUCCESSOR_FINE)
+			say(a, equals.nodes[i], &s,
+			    equals.count > 1 ? "maybe master" : "new master");
+	}
+	/* Lists the replicas that were not chosen because they would be worse. */
+	for (size_t i = 0; chosen && !has_selected(a, m, g) && i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		judge(m, g, n, &s);
+		if (n != chosen && s.state == SUCCESSOR_WORSE)
+			say(a, n, &s, "not chosen");
+	}
+}

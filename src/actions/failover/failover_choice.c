@@ -1,0 +1,48 @@
+/* Lists the candidates that the arrow keys of the failover dialog step through. */
+#include "config.h"
+
+#include "actions/failover/failover.h"
+
+/* Only a graceful switchover can make a Sentinel promote a given replica. If a missing permission for
+ * that choice has forced the immediate mode, the operator can still undo the choice. */
+static bool sentinel_accepts_choice(const struct action *a, uint32_t selected)
+{
+	return a->form == FORM_SAFE || (a->sheet.form_count > 0 && a->instead[0] && selected != 0);
+}
+
+static uint32_t selected_replica(const struct action *a, const struct model *m)
+{
+	const struct node *n = model_node(m, a->on.node_id);
+
+	return n && !n->is_sentinel && n->id != a->old_master_id ? n->id : 0;
+}
+
+bool failover_next_candidate(const struct action *a, const struct model *m, bool backwards,
+			     uint32_t *node_id)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	uint32_t ids[FORECAST_REPLICAS_MAX + 1], current = selected_replica(a, m);
+	size_t count = 0, at = 0;
+
+	if (!g || g->member_count < 3 || model_node_resolve(m, g->master_id) != a->old_master_id)
+		return false;
+	if (g->view_count > 0 && !sentinel_accepts_choice(a, current))
+		return false;
+	if (g->view_count > 0)
+		ids[count++] = 0; /* the Sentinel chooses */
+	else if (current == 0)
+		current = a->candidate_id;
+	for (size_t i = 0; i < g->member_count && count <= FORECAST_REPLICAS_MAX; i++) {
+		uint32_t id = model_node_resolve(m, g->member_ids[i]);
+
+		if (id == a->old_master_id)
+			continue;
+		if (id == current)
+			at = count;
+		ids[count++] = id;
+	}
+	if (count < 2)
+		return false;
+	*node_id = ids[(at + (backwards ? count - 1 : 1)) % count];
+	return true;
+}

@@ -1,0 +1,285 @@
+/* Following a failover through Sentinels, to where the old master takes no writes any more. If the Sentinel
+ * that was asked dies, what the others say is followed. */
+#include <stdio.h>
+#include <string.h>
+
+#include "actions/failover/failover.h"
+#include "actions/switchover/sentinel_switchover.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/replication/second_master.h"
+
+/* sentinel.c: demoted after 8 s of grace and one INFO, 20 s at most; who is not by then is another story. */
+#define DEMOTION_MAX_MS 60000
+/* Who is demoted closes all connections, ours as well: that alone is no end. */
+#define GONE_MS 5000
+
+struct progress {
+	const struct failover_record *record; /* NULL: nothing was heard of it */
+	const struct node *master;            /* whom the group follows now */
+	const struct node *old;
+	bool promoted;                        /* another master, by its own word */
+	size_t asked, naming;                 /* Sentinels */
+	size_t replicas, attached;
+	bool writes;                          /* the old master still takes them */
+	bool undecided;                       /* so it may: it fell silent just now */
+	struct stray_master stray;
+};
+
+/* Sentinels that name this node as master now, of those that answer. */
+static size_t sentinels_naming(const struct model *m, const struct group *g, const struct node *master,
+			       size_t *asked)
+{
+	size_t naming = 0;
+	*asked = 0;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct node *n = model_node(m, g->views[i].sentinel_id);
+		if (n == NULL || n->link.state != LINK_UP)
+			continue;
+		(*asked)++;
+		const struct node *named = group_named(m, g, &g->views[i]);
+		naming += named != NULL && named == master;
+	}
+	return naming;
+}
+
+static void look(const struct action *a, const struct model *m, const struct group *g, int64_t now_ms,
+		 struct progress *p)
+{
+	*p = (struct progress){ .record = failover_record_of(a, m, g),
+				.master = model_node(m, g->master_id),
+				.old = failover_old_master(a, m, g->deployment_id) };
+	p->promoted = failover_is_another(m, a, p->master) &&
+		      failover_says_master_since(p->master, a->sent_ms);
+	p->naming = sentinels_naming(m, g, p->master, &p->asked);
+	p->attached = failover_attached(a, m, g, p->master, &p->replicas);
+	p->writes = p->promoted && failover_node_is_up(p->old) && p->old->info.role == ROLE_MASTER;
+	p->undecided = p->promoted && p->old != NULL && !p->writes && p->old->info.role == ROLE_MASTER &&
+		       now_ms - p->old->link.lost_ms < GONE_MS && p->old->link.lost_ms != 0;
+	if (!stray_master_of(m, g, &p->stray))
+		p->stray = (struct stray_master){ .bytes = FACT_UNKNOWN };
+}
+
+/* --- the lines ----------------------------------------------------------------------------------- */
+
+static void say_writes(struct action *a, const struct progress *p, int64_t now_ms)
+{
+	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES], text[UNITS_BYTES], bytes[40] = "";
+	if (!p->writes)
+		return;
+	if (p->stray.bytes != FACT_UNKNOWN)
+		snprintf(bytes, sizeof(bytes), ", %s", units_bytes(p->stray.bytes, text));
+	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master",
+		       "%s still accepts writes that WILL BE LOST: for %s%s. %s demote it 8 to 20 s "
+		       "after the promotion", endpoint_format(&p->old->addr, addr),
+		       units_age(now_ms - a->promoted_ms, age), bytes,
+		       a->loses_writes ? "redoubt demotes it now; should that fail, the Sentinels" : "The Sentinels");
+}
+
+static void say_old(struct action *a, const struct progress *p)
+{
+	const struct failover_record *f = p->record;
+	char addr[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES], bytes[UNITS_BYTES];
+	if (!p->promoted || p->writes || p->old == NULL)
+		return;
+	endpoint_format(&p->old->addr, addr);
+	if (!failover_node_is_up(p->old))
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer", addr);
+	else if (f != NULL && f->demoted_ms != 0)
+		sheet_line_add(&a->sheet, HEALTH_OK, "old master",
+			       "%s was demoted %s after the promotion. Writes to it that were LOST: %s",
+			       addr, units_duration(f->demoted_ms - a->promoted_ms, took),
+			       units_bytes(f->stray_bytes, bytes));
+	else
+		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%s is a replica", addr);
+}
+
+static void say_master(struct action *a, const struct progress *p)
+{
+	char addr[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES];
+	if (p->promoted)
+		sheet_line_add(&a->sheet, HEALTH_OK, "new master",
+			       "%s is master, %s after the command",
+			       endpoint_format(&p->master->addr, addr),
+			       units_duration(a->promoted_ms - a->sent_ms, took));
+}
+
+static void say_sentinels(struct action *a, const struct model *m, const struct group *g,
+			  const struct progress *p)
+{
+	const struct node *asked = model_node(m, a->target_ids[0]);
+	char addr[ENDPOINT_TEXT_BYTES];
+	if (p->promoted)
+		sheet_line_add(&a->sheet, p->naming == p->asked ? HEALTH_OK : HEALTH_WARNING, "Sentinels",
+			       "%zu of %zu reachable ones agree (%zu known)", p->naming, p->asked,
+			       group_sentinels_known(m, g));
+	if (asked != NULL && asked->link.state != LINK_UP)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "leader", "%s no longer answers: redoubt watches "
+				"the others", endpoint_format(&asked->addr, addr));
+}
+
+static void say_all(struct action *a, const struct model *m, const struct group *g,
+		    const struct progress *p, int64_t now_ms)
+{
+	say_writes(a, p, now_ms);
+	if (a->form == FORM_COORDINATED && !p->promoted)
+		failover_say_coordinated(a, m, g, p->record, p->old, now_ms);
+	say_master(a, p);
+	say_sentinels(a, m, g, p);
+	if (p->promoted)
+		failover_say_attached(a, m, g, p->master);
+	if (a->by_commands) {
+		sentinel_switchover_describe_progress(a, m, now_ms);
+		return;
+	}
+	say_old(a, p);
+	failover_say_steps(a, p->record);
+}
+
+/* --- the end ------------------------------------------------------------------------------------- */
+
+/* Returns the promoted replica if the old master has replaced it again. Either another failover led back, or the leader
+ * died before it told the other Sentinels, which then demote a replica that reports itself as master
+ * (sentinel.c:sentinelRefreshInstanceInfo, +convert-to-slave). */
+static const struct node *undone_master(const struct action *a, const struct model *m, const struct group *g,
+					const struct progress *p)
+{
+	int64_t promoted_ms = a->promoted_ms;
+	/* A switchover is followed here only after its last step, when the promotion may be history. */
+	const struct node *was = model_node(m, promoted_ms == 0 && a->by_commands ?
+						   switchover_promoted_id(a, &promoted_ms) : a->new_master_id);
+	size_t asked, naming = sentinels_naming(m, g, p->old, &asked);
+	bool undone = promoted_ms != 0 && !p->promoted && p->old != NULL && asked > 0 && naming == asked &&
+		      failover_says_master_since(p->old, promoted_ms) && was != NULL &&
+		      was->info_at_ms > promoted_ms && was->info.role == ROLE_REPLICA;
+	return undone ? was : NULL;
+}
+
+static void end_undone(struct action *a, const struct model *m, const struct node *was)
+{
+	const struct node *leader = model_node(m, a->target_ids[0]);
+	bool lived = leader != NULL && leader->link.state == LINK_UP && leader->link.since_ms <= a->sent_ms;
+	char addr[ENDPOINT_TEXT_BYTES];
+	a->new_master_id = was->id;
+	action_end(a, ACTION_FAILED, "undone: %s was master for a while, but %s made it a replica again. "
+		   "Writes to it are LOST", endpoint_format(&was->addr, addr),
+		   lived ? "another failover" : "the Sentinel died before it informed the others, which");
+}
+
+static void end_verified(struct action *a, const struct model *m, const struct group *g,
+			 const struct progress *p)
+{
+	const struct failover_record *f = p->record;
+	char addr[ENDPOINT_TEXT_BYTES], first[UNITS_BYTES], all[UNITS_BYTES], known[40] = "", old[SENTENCE_BYTES] = "",
+		took[UNITS_BYTES], bytes[UNITS_BYTES], proof[SENTENCE_BYTES];
+	if (a->by_commands) {
+		bool missed = sentinel_switchover_format_mismatch(a, m, p->master, old, sizeof(old));
+		bool is_proved = sentinel_switchover_format_outcome(a, m, proof, sizeof(proof));
+		action_end(a, p->writes || !is_proved ? ACTION_UNKNOWN : missed ? ACTION_FAILED : ACTION_VERIFIED,
+			   "%s is master%s, all Sentinels agree; %s%s",
+			   endpoint_format(&p->master->addr, addr), old, p->writes ? FAILOVER_STILL_WRITES "; " : "", proof);
+		return;
+	}
+	if (group_sentinels_known(m, g) > p->asked)
+		snprintf(known, sizeof(known), " (%zu known)", group_sentinels_known(m, g));
+	if (!failover_node_is_up(p->old))
+		snprintf(old, sizeof(old), "; the old master does not answer");
+	else if (f != NULL && f->demoted_ms != 0 && f->stray_bytes != FACT_UNKNOWN && f->stray_bytes > 0)
+		snprintf(old, sizeof(old), "; old master demoted after %s, %s of writes to it were LOST",
+			 units_duration(f->demoted_ms - a->sent_ms, took), units_bytes(f->stray_bytes, bytes));
+	else if (f != NULL && f->demoted_ms != 0)
+		snprintf(old, sizeof(old), "; old master demoted after %s",
+			 units_duration(f->demoted_ms - a->sent_ms, took));
+	action_end(a, p->writes ? ACTION_UNKNOWN : ACTION_VERIFIED,
+		   "%s is master after %s, %zu of %zu reachable Sentinels agree after %s%s%s%s",
+		   endpoint_format(&p->master->addr, addr), units_duration(a->promoted_ms - a->sent_ms, first),
+		   p->naming, p->asked, units_duration(a->agreed_ms - a->sent_ms, all), known, old,
+		   p->writes ? "; " FAILOVER_STILL_WRITES : "");
+}
+
+static void say_waiting(struct action *a, const struct group *g, const struct progress *p, int64_t now_ms)
+{
+	char phase[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
+	if (!p->promoted) {
+		group_failover_text(g, now_ms, phase, sizeof(phase));
+		if (phase[0] != '\0')
+			text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "accepted; %s", phase);
+		return;
+	}
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome),
+		    "%s is master. %zu of %zu Sentinels agree%s",
+		    endpoint_format(&p->master->addr, addr), p->naming, p->asked,
+		    a->agreed_ms != 0 && (p->writes || p->undecided) ? ", waiting until the old master is demoted" : "");
+}
+
+static bool is_aborted(const struct progress *p)
+{
+	return p->record != NULL && failover_leader_gave_up(p->record) && p->record->step_ms[STEP_PROMOTED] == 0;
+}
+
+/* What became of it, whom it was to be, and who is master then. */
+static void end_aborted(struct action *a, const struct progress *p, int64_t now_ms)
+{
+	const struct failover_record *f = p->record;
+	char what[SENTENCE_BYTES], still[SENTENCE_BYTES] = "", addr[ENDPOINT_TEXT_BYTES], waited[40] = "", took[UNITS_BYTES];
+	int64_t paused_ms = failover_coordinated_paused_ms(a);
+	if (a->form == FORM_COORDINATED && failover_end_coordinated(a, f, p->old, now_ms))
+		return;
+	snprintf(what, sizeof(what), "%s", abort_cause_text(f->abort_cause));
+	if (f->abort_cause == ABORT_SLAVE_TIMEOUT && f->new_master[0] != '\0')
+		text_format(what, sizeof(what), "%s was not promoted in time", f->new_master);
+	if (failover_node_is_up(p->old) && failover_says_master_since(p->old, a->sent_ms))
+		text_format(still, sizeof(still), "; %s is still master", endpoint_format(&p->old->addr, addr));
+	if (paused_ms > 0)
+		snprintf(waited, sizeof(waited), ", writes waited at least %s", units_duration(paused_ms, took));
+	action_end(a, ACTION_FAILED, "aborted: %s (%s)%s%s", what, f->abort_reason, still, waited);
+}
+
+static void note_promotion(struct action *a, const struct progress *p, int64_t now_ms)
+{
+	int64_t said = p->record != NULL ? p->record->step_ms[STEP_ROLE_MASTER] : 0;
+	if (!p->promoted || a->promoted_ms != 0)
+		return;
+	a->promoted_ms = said > a->sent_ms ? said : now_ms;
+	a->new_master_id = p->master->id;
+}
+
+/* Each phase ends after failover-timeout; with the leader gone there are no more phases. */
+static void shorten(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct node *asked = model_node(m, a->target_ids[0]);
+	if (a->promoted_ms == 0 && asked != NULL && asked->link.lost_ms != 0 &&
+	    now_ms - asked->link.lost_ms > FAILOVER_GRACE_MS &&
+	    now_ms - a->sent_ms >= (a->deadline_ms + FAILOVER_GRACE_MS) / 2)
+		a->deadline_ms = now_ms - a->sent_ms;
+}
+
+void failover_follow_sentinel(struct action *a, const struct model *m, const struct group *g,
+			      int64_t now_ms)
+{
+	struct progress p;
+	look(a, m, g, now_ms, &p);
+	note_promotion(a, &p, now_ms);
+	bool agreed = p.promoted && p.asked > 0 && p.naming == p.asked;
+	if (agreed && a->agreed_ms == 0)
+		a->agreed_ms = now_ms;
+	say_all(a, m, g, &p, now_ms);
+	say_waiting(a, g, &p, now_ms);
+	shorten(a, m, now_ms);
+	const struct node *undone = undone_master(a, m, g, &p);
+	if (undone != NULL) {
+		end_undone(a, m, undone);
+		return;
+	}
+	if (!p.promoted && is_aborted(&p)) {
+		end_aborted(a, &p, now_ms);
+		return;
+	}
+	if (!agreed)
+		return;
+	/* It is over when its leader says so; and the old master must take no writes any more. */
+	bool runs = p.record != NULL && !p.record->over;
+	if (now_ms - a->agreed_ms < DEMOTION_MAX_MS && (runs || p.writes || p.undecided))
+		return;
+	end_verified(a, m, g, &p);
+}

@@ -1,0 +1,52 @@
+/* The master came back without its data, and a replica still has it: for seconds, until it has copied the
+ * emptiness. Waiting for it to be level, or pausing writes, would be waiting for that. */
+#include "config.h"
+
+#include "base/units.h"
+#include "actions/failover/failover.h"
+
+bool failover_is_rescue(const struct model *m, const struct group *g, struct data_loss *out)
+{
+	return data_loss_is_imminent(m, g, model_now_ms(m), out);
+}
+
+bool failover_rescue_fits(struct action *a, const struct model *m, const struct group *g)
+{
+	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[0]);
+	const struct node *n;
+	struct forecast f = {.known = false};
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (v)
+		forecast_by_sentinel(m, g, v, FORECAST_MANUAL, model_now_ms(m), &f);
+	n = model_node(m, f.candidate_id);
+	return !n || data_loss_node_has_keys(m, g, n) ||
+	       action_block(
+		   a,
+		   "the Sentinels would promote %s, which is empty already: try again in a "
+		   "moment",
+		   endpoint_format(&n->addr, addr));
+}
+
+void failover_brief_rescue(struct action *a, const struct model *m, const struct group *g,
+			   const struct data_loss *loss)
+{
+	const struct node *has = model_node(m, a->candidate_id),
+			  *master = model_node(m, g->master_id);
+	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES];
+
+	if (!data_loss_node_has_keys(m, g, has))
+		has = model_node(m, loss->still_has_id);
+	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "be quick",
+		       "%s still has %lld keys, its master %lld: it copies that within seconds",
+		       endpoint_format(&has->addr, addr), (long long)has->info.keys,
+		       (long long)loss->now);
+	if (master)
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "lost", "writes to %s in the last %s",
+				 endpoint_format(&master->addr, addr),
+				 units_age(model_now_ms(m) - loss->since_ms, age));
+	if (master && g->view_count > 0)
+		sheet_line_add(&a->sheet, HEALTH_OK, "then",
+			       "redoubt makes %s a replica, as :demote does",
+			       endpoint_format(&master->addr, addr));
+}

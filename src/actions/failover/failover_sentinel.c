@@ -1,0 +1,89 @@
+/* A failover through Sentinels: which of them is asked, and in which form. */
+
+#include "actions/failover/failover.h"
+#include "actions/switchover/sentinel_switchover.h"
+#include "base/text.h"
+
+/* Where redoubt's user was refused before, another Sentinel may let him. */
+static bool is_refused(const struct node *n)
+{
+	return node_action_refusal(n, "+sentinel|failover") != NULL;
+}
+
+/* A Sentinel that acts: answers, not in TILT, and names the master that the best informed names. */
+static const struct node *acting_sentinel(const struct model *m, const struct group *g)
+{
+	const struct sentinel_view *best = group_best_view(g);
+	const struct node *refused = NULL;
+	for (size_t i = 0; best != NULL && i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct node *n = model_node(m, v->sentinel_id);
+		if (!failover_node_is_up(n) || n->info.sentinel_tilt == 1 ||
+		    !model_same_node(m, g->deployment_id, &v->facts.addr, &best->facts.addr) ||
+		    v->facts.config_epoch != best->facts.config_epoch)
+			continue;
+		if (!is_refused(n))
+			return n;
+		if (refused == NULL)
+			refused = n;
+	}
+	return refused;
+}
+
+/* Without a master that answers there is one form only, and nothing to choose. COORDINATED is of Valkey 9's
+ * Sentinels: the master must know FAILOVER, or the answer is NOGOODPRIMARY. */
+static void offer_forms(struct action *a, const struct model *m, const struct group *g,
+			const struct node *sentinel)
+{
+	struct data_loss loss;
+	/* While nothing was lost, or nobody has it any more, the sheet is another one. */
+	a->fingerprint = failover_is_rescue(m, g, &loss);
+	if (a->fingerprint != 0 || sentinel == NULL || !sentinel_switchover_possible(m, g, a->instead, sizeof(a->instead))) {
+		a->form = FORM_AT_ONCE;
+		return;
+	}
+	a->simple_form = FORM_AT_ONCE;
+	a->sheet.forms[FORM_SAFE] = MODE_GRACEFUL;
+	a->sheet.forms[FORM_AT_ONCE] = MODE_IMMEDIATE;
+	a->sheet.form_count = 2;
+	if (!sentinel->info.valkey || !node_version_from(sentinel, 9, 0))
+		return;
+	a->sheet.forms[FORM_COORDINATED] = "COORDINATED";
+	a->sheet.form_count = 3;
+}
+
+bool failover_prepare_sentinel(struct action *a, const struct model *m, const struct group *g)
+{
+	const struct sentinel_view *best = group_best_view(g);
+	const struct node *sentinel = acting_sentinel(m, g);
+	const char *const argv[] = { "SENTINEL", "FAILOVER", g->name, "COORDINATED" };
+	offer_forms(a, m, g, sentinel);
+	bool coordinated = a->form == FORM_COORDINATED;
+	action_set_argv(a, coordinated ? 4 : 3, argv);
+	text_format(a->subject, sizeof(a->subject), "%s", g->name);
+	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
+	a->sheet.confirm_what = "the master's name";
+	a->epoch = best != NULL ? best->facts.config_epoch : 0;
+	int64_t timeout_ms = best != NULL ? best->facts.failover_timeout_ms : FACT_UNKNOWN;
+	/* Each phase may take failover-timeout; two follow one another. */
+	a->deadline_ms = timeout_ms > 0 ? 2 * timeout_ms + FAILOVER_GRACE_MS : 60000;
+	if (sentinel == NULL)
+		return action_block(a, "no Sentinel can act: all are down, in TILT or disagree");
+	a->target_ids[a->target_count++] = sentinel->id;
+	if (group_name_was_cleaned(g))
+		return action_block(a, "its name contains bytes that cannot be sent");
+	if (g->replica_count == 0)
+		return action_block(a, "the Sentinels list no replica that could be promoted");
+	if (coordinated && a->sheet.form_count < 3)
+		return action_block(a, "COORDINATED needs a Sentinel of Valkey 9 and a master that answers");
+	a->loses_writes = a->fingerprint != 0;
+	if (a->fingerprint != 0)
+		return failover_rescue_fits(a, m, g);
+	if (a->form != FORM_SAFE)
+		return true;
+	uint32_t selected = a->on.node_id;
+	a->on.node_id = failover_fit_replica(a, m, g);
+	bool planned = sentinel_switchover_plan(a, m, g);
+	a->on.node_id = selected;
+	return planned;
+}

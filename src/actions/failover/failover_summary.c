@@ -1,0 +1,315 @@
+/* Builds the summary of the failover dialog: old and new master, data loss, client impact and checks,
+ * and after the confirmation the checklist. */
+#include "config.h"
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/endpoint/client_endpoint.h"
+#include "actions/endpoint/dialog.h"
+#include "actions/failover/failover_summary_private.h"
+#include "analysis/failover/latest_failover.h"
+#include "analysis/health/health_checks.h"
+#include "analysis/replication/lag.h"
+#include "actions/switchover/sentinel_switchover.h"
+#include "actions/switchover/standalone_switchover.h"
+
+/* A candidate lags if it lacks more than this many bytes, and this many seconds of writes. */
+#define LAG_BYTES   65536
+#define LAG_SECONDS 2
+
+static bool is_graceful(const struct action *a, const struct deployment *d)
+{
+	if (d->kind == KIND_SENTINEL)
+		return !failover_is_at_once(a);
+	if (d->kind == KIND_CLUSTER)
+		return a->variant > 0 && failover_cluster_form(a) == CLUSTER_SAFE;
+	return a->in_plain_set && standalone_switchover_is_graceful(a);
+}
+
+static void name_node(const struct node *n, const char *note, char *out, size_t size)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (n)
+		text_format(out, size, "%s (%s)", endpoint_format(&n->addr, addr), note);
+}
+
+/* --- data loss and clients --- */
+
+static void set_unreplicated_loss(const struct failover_situation *t, struct sheet_summary *s)
+{
+	char bytes[UNITS_BYTES], amount[64] = "";
+
+	/* A cluster's dialog has a line of its own about the candidate's data. */
+	if (t->d->kind != KIND_CLUSTER && t->a->risk_bytes == FACT_UNKNOWN)
+		text_format(amount, sizeof(amount), " (size unknown)");
+	else if (t->d->kind != KIND_CLUSTER)
+		text_format(amount, sizeof(amount), " (%s%s at the last poll)",
+			    t->a->risk_bytes > 0 ? "up to " : "",
+			    units_bytes(t->a->risk_bytes, bytes));
+	summary_set(
+	    s, SUMMARY_LOSS, HEALTH_WARNING,
+	    "unreplicated writes%s, and any that the old master accepts before it is demoted",
+	    amount);
+}
+
+static void set_loss(const struct failover_situation *t, struct sheet_summary *s)
+{
+	if (t->is_rescue)
+		summary_set(s, SUMMARY_LOSS, HEALTH_WARNING,
+			    "writes since the master's restart; ALL KEYS if you wait");
+	else if (t->master && t->candidate == t->master)
+		summary_set(s, SUMMARY_LOSS, HEALTH_OK, "none: no replica has more data");
+	else if (t->is_graceful && t->master_responds && t->a->effect.loss_condition)
+		summary_set(s, SUMMARY_LOSS, HEALTH_WARNING, "none, %s",
+			    t->a->effect.loss_condition);
+	else if (t->is_graceful && t->master_responds)
+		summary_set(s, SUMMARY_LOSS, HEALTH_OK, "none");
+	else if (t->candidate_is_empty)
+		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL, "ALL KEYS: the candidate is empty");
+	else if (t->master_responds && t->d->kind == KIND_SENTINEL)
+		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL,
+			    "unreplicated writes, and ALL WRITES to the old master until the "
+			    "Sentinels demote it after 8 to 20 s");
+	else
+		set_unreplicated_loss(t, s);
+}
+
+static void set_clients(const struct failover_situation *t, struct sheet_summary *s)
+{
+	const struct action *a = t->a;
+	bool must_repoint = t->d->kind == KIND_REPLICATION && t->candidate != t->master;
+	bool has_endpoint = endpoint_must_follow(t->m, t->g);
+	char writes[64] = "writes resume after the promotion";
+	const char *then = has_endpoint ? "; at the endpoint they fail until it follows"
+			   : must_repoint
+			       ? "; you must point DNS, proxy or applications at the new master"
+			   : t->d->kind == KIND_CLUSTER  ? "; clients follow MOVED"
+			   : t->d->kind == KIND_SENTINEL ? "; clients reconnect"
+							 : "";
+
+	if (t->is_graceful && t->master_responds && a->effect.pause_ms > 0)
+		text_format(writes, sizeof(writes), "writes pause for about %.1f s",
+			    (double)a->effect.pause_ms / 1000.);
+	else if (t->master_responds && t->candidate != t->master)
+		text_format(writes, sizeof(writes), "%s",
+			    t->is_graceful ? "writes pause until the replica is in sync"
+					   : "writes are not paused");
+	summary_set(s, SUMMARY_CLIENTS, must_repoint || has_endpoint ? HEALTH_WARNING : HEALTH_OK,
+		    "%s%s", writes, then);
+	if (t->d->kind == KIND_SENTINEL && a->by_commands)
+		summary_set(s, SUMMARY_START, HEALTH_OK, "within 10 s; writes continue until then");
+}
+
+/* --- checks --- */
+
+static enum health vote_health(size_t up, size_t all)
+{
+	return up >= all ? HEALTH_OK : up > all / 2 ? HEALTH_WARNING : HEALTH_CRITICAL;
+}
+
+static void check_voters(const struct failover_situation *t, struct sheet_summary *s)
+{
+	struct cluster_votes votes;
+	struct verdict cluster;
+
+	if (t->d->kind == KIND_SENTINEL) {
+		size_t up = group_sentinels_reachable(t->m, t->g),
+		       known = group_sentinels_known(t->m, t->g);
+
+		summary_add_check(s, vote_health(up, known), "Sentinels %zu/%zu", up, known);
+	} else if (t->d->kind == KIND_CLUSTER) {
+		health_cluster(t->m, t->d, t->now_ms, &cluster);
+		if (problem_row(cluster.lead.kind)->event == EVENT_CLUSTER_DOWN)
+			summary_add_check(s, HEALTH_CRITICAL, "cluster down");
+		cluster_votes_of(t->m, t->d, t->candidate, &votes);
+		summary_add_check(s, vote_health(votes.up, votes.voting), "votes %zu/%zu", votes.up,
+				  votes.voting);
+	}
+}
+
+static void check_candidate(const struct failover_situation *t, struct sheet_summary *s)
+{
+	int64_t lag = t->candidate ? lag_bytes_of(t->m, t->candidate) : FACT_UNKNOWN;
+	char bytes[UNITS_BYTES];
+
+	if (!t->candidate)
+		summary_add_check(s, HEALTH_CRITICAL, "no candidate");
+	else if (!node_answers(t->candidate))
+		summary_add_check(s, HEALTH_CRITICAL, "replica down");
+	else if (!t->master_responds)
+		summary_add_check(s, HEALTH_OK, "replica up");
+	else if (t->candidate->info.master_link_up == 0)
+		summary_add_check(s, HEALTH_WARNING, "replica link down");
+	else if (lag == FACT_UNKNOWN)
+		summary_add_check(s, HEALTH_UNKNOWN, "replica lag unknown");
+	else
+		summary_add_check(s, t->candidate_lags ? HEALTH_WARNING : HEALTH_OK,
+				  "replica lag %s", units_bytes(lag, bytes));
+}
+
+static void check_permission(const struct action *a, struct sheet_summary *s)
+{
+	if (a->may.state == MAY_YES)
+		summary_add_check(s, HEALTH_OK, "ACL ok");
+	else if (a->may.state == MAY_NO)
+		summary_add_check(s, HEALTH_CRITICAL, "ACL denied");
+	else if (a->may.state != MAY_UNASKED)
+		summary_add_check(s, HEALTH_UNKNOWN, "ACL unknown");
+}
+
+/* --- the decision --- */
+
+static void set_candidate(const struct failover_situation *t, struct sheet_summary *s)
+{
+	const struct action *a = t->a;
+	const struct node *selected = model_node(t->m, a->on.node_id);
+	const char *how = "the best replica";
+	uint32_t next;
+
+	s->can_choose = (a->sheet.state == SHEET_CONFIRM || a->blocked[0]) &&
+			failover_next_candidate(a, t->m, false, &next);
+	if (t->is_blocked) {
+		text_format(s->to, sizeof(s->to), "no promotion");
+		how = s->can_choose ? "try another replica" : "";
+	} else if (!t->candidate) {
+		text_format(s->to, sizeof(s->to), "no eligible replica is known");
+		name_node(model_node(t->m, t->ready.next_id), "once eligible", s->to,
+			  sizeof(s->to));
+		how = "chosen by the Sentinel";
+	} else if (a->candidate_id == 0) {
+		name_node(t->candidate, "expected new master", s->to, sizeof(s->to));
+		how = a->effect.is_tie ? "ranks first; Sentinel may pick another"
+				       : "chosen by the Sentinel";
+	} else {
+		name_node(t->candidate, "new master", s->to, sizeof(s->to));
+		if (selected == t->candidate)
+			how = "selected by you";
+		else if (t->g->member_count == 2)
+			how = "the only replica";
+	}
+	text_format(s->candidate, sizeof(s->candidate), "%s", how);
+}
+
+/* A failover that this dialog did not start is running, or has ended. */
+static void describe_other_failover(const struct failover_situation *t, struct sheet_summary *s)
+{
+	const struct failover_record *f = failover_latest(t->m, t->g);
+	uint32_t new_id = t->is_replaced ? t->g->master_id : f ? f->new_master_id : 0;
+
+	s->facts = SHOW_NO_FACTS;
+	text_format(s->to, sizeof(s->to), "a replica (election in progress)");
+	name_node(model_node(t->m, new_id), t->is_replaced ? "master now" : "being promoted", s->to,
+		  sizeof(s->to));
+	if (!t->ready.running)
+		return;
+	if (f && t->master && model_node(t->m, new_id) == t->master)
+		name_node(model_node(t->m, f->old_master_id), "old master", s->from,
+			  sizeof(s->from));
+	summary_set(s, SUMMARY_LOSS, HEALTH_WARNING,
+		    "the running failover may lose unreplicated writes");
+}
+
+static void describe_decision(const struct failover_situation *t, struct sheet_summary *s)
+{
+	set_candidate(t, s);
+	check_voters(t, s);
+	if (t->is_blocked) {
+		summary_set(s, SUMMARY_LOSS, t->master_responds ? HEALTH_OK : HEALTH_UNKNOWN, "%s",
+			    t->master_responds ? "none: no replica is promoted"
+					       : "unknown until the master or a replica is back");
+	} else {
+		set_loss(t, s);
+		set_clients(t, s);
+		s->mode = t->a->sheet.form_count == 1 ? t->a->sheet.forms[0]
+			  : t->is_graceful            ? MODE_GRACEFUL
+						      : MODE_IMMEDIATE;
+	}
+	if (!t->is_blocked)
+		check_candidate(t, s);
+	check_permission(t->a, s);
+}
+
+static void assess(struct failover_situation *t)
+{
+	const struct action *a = t->a;
+	struct data_loss loss;
+
+	readiness_of(t->m, t->g, t->now_ms, &t->ready);
+	t->master_responds = t->master && node_answers(t->master);
+	t->is_rescue = failover_is_rescue(t->m, t->g, &loss);
+	t->is_replaced = model_node(t->m, t->g->master_id) != t->master;
+	t->is_blocked = a->sheet.state == SHEET_BLOCKED && !a->is_only_refused;
+	t->candidate_is_empty =
+	    t->candidate && manual_failover_replica_is_empty(t->m, t->g, t->candidate);
+	t->candidate_lags = t->master && a->risk_bytes > LAG_BYTES &&
+			    (double)a->risk_bytes > LAG_SECONDS * t->master->repl_rate_bytes_s;
+}
+
+/* --- progress --- */
+
+static void describe_progress(const struct failover_situation *t, struct sheet_summary *s)
+{
+	const struct action *a = t->a;
+	const struct node *old = failover_old_master(a, t->m, t->d->id);
+	const struct node *heir = model_node(t->m, a->new_master_id);
+
+	name_node(old, heir ? "old master" : "master", s->from, sizeof(s->from));
+	name_node(heir ? heir : t->candidate, heir ? "new master" : "candidate", s->to,
+		  sizeof(s->to));
+	if (a->in_plain_set) {
+		standalone_switchover_checklist(a, s);
+	} else if (a->by_commands && !a->wrapped) {
+		sentinel_switchover_checklist(a, s);
+	} else {
+		summary_add_step(s, "Request the failover",
+				 heir || a->stage == ACTION_ACCEPTED ||
+				     (a->replied_ms != 0 && a->stage != ACTION_REFUSED));
+		summary_add_step(s, "Promote the replica", heir != NULL);
+		summary_add_step(s, "Announce the new master",
+				 a->agreed_ms != 0 || a->stage == ACTION_VERIFIED);
+		if (old && node_answers(old))
+			summary_add_step(s, "Demote the old master",
+					 heir && node_says_replica(old));
+	}
+	summary_add_step(s, "Verify the result", a->stage == ACTION_VERIFIED);
+	if (heir && group_pending_endpoint(t->m, t->g, heir->id))
+		summary_add_step(s, "Wait for the endpoint", false);
+	else if (heir && group_endpoints_followed_ms(t->m, t->g, heir->id) != 0)
+		summary_add_step(s, "Wait for the endpoint", true);
+}
+
+void failover_summarize(const struct action *a, const struct model *m, int64_t now_ms,
+			struct sheet_summary *s)
+{
+	struct failover_situation t = {
+	    .a = a,
+	    .m = m,
+	    .d = model_deployment(m, a->on.deployment_id),
+	    .g = model_group(m, a->on.group_id),
+	    .now_ms = now_ms,
+	    .master = model_node(m, a->old_master_id),
+	    .candidate = model_node(m, a->effect.candidate_id),
+	};
+
+	if (!t.d || !t.g || t.g->deployment_id != t.d->id)
+		return;
+	t.is_graceful = is_graceful(a, t.d);
+	s->facts = SHOW_WARNINGS;
+	if (a->stage != ACTION_NONE) {
+		describe_progress(&t, s);
+		return;
+	}
+	assess(&t);
+	s->from_is_down = !t.master_responds;
+	name_node(t.master,
+		  t.is_replaced       ? "old master"
+		  : t.master_responds ? "master"
+				      : "master, no reply",
+		  s->from, sizeof(s->from));
+	if (t.is_replaced || t.ready.running)
+		describe_other_failover(&t, s);
+	else
+		describe_decision(&t, s);
+	failover_advise(&t, s);
+}

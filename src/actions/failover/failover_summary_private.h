@@ -1,0 +1,29 @@
+/* The input of the failover dialog's summary. */
+#ifndef FAILOVER_FAILOVER_SUMMARY_PRIVATE_H
+#define FAILOVER_FAILOVER_SUMMARY_PRIVATE_H
+
+#include "actions/failover/failover.h"
+#include "analysis/failover/readiness.h"
+
+struct failover_situation {
+	const struct action *a;
+	const struct model *m;
+	const struct deployment *d;
+	const struct group *g;
+	int64_t now_ms;
+	const struct node *master;    /* when the dialog opened; may be NULL */
+	const struct node *candidate; /* may be NULL */
+	struct readiness ready;
+	bool master_responds;
+	bool is_graceful;
+	bool is_rescue;   /* the master restarted empty, and a replica still has the data */
+	bool is_replaced; /* another node has become master since the dialog opened */
+	bool is_blocked;  /* for another reason than read-only mode */
+	bool candidate_is_empty;
+	bool candidate_lags;
+};
+
+/* Writes the row that says whether to wait or to act. */
+void failover_advise(const struct failover_situation *t, struct sheet_summary *s);
+
+#endif

@@ -1,0 +1,50 @@
+/* Compares and encodes the binary-safe arguments of commands. */
+#ifndef LOST_WRITES_COMMAND_WORDS_H
+#define LOST_WRITES_COMMAND_WORDS_H
+
+#include <string.h>
+#include <strings.h>
+
+#include "base/buf.h"
+#include "base/number.h"
+#include "actions/lost_writes/write_buffer.h"
+
+/* True if the argument equals `name`, ignoring case. */
+static inline bool word_is(const struct command_arg *w, const char *name)
+{
+	return w->len == strlen(name) && strncasecmp(w->data, name, w->len) == 0;
+}
+
+static inline struct command_arg word_of(const char *text)
+{
+	return (struct command_arg){text, strlen(text)};
+}
+
+/* True if the write is a module's command. Such a name contains a dot, as in JSON.SET. */
+static inline bool is_module_command(const struct buffered_write *w)
+{
+	return memchr(w->argv[0].data, '.', w->argv[0].len) != NULL;
+}
+
+static inline void encode_length(struct buf *out, char sign, size_t length)
+{
+	char line[NUMBER_BYTES + 3] = {sign};
+	size_t len = 1 + number_format(line + 1, length);
+
+	line[len++] = '\r';
+	line[len++] = '\n';
+	buf_add(out, line, len);
+}
+
+/* Appends a command in RESP. */
+static inline void command_encode(struct buf *out, size_t argc, const struct command_arg *argv)
+{
+	encode_length(out, '*', argc);
+	for (size_t i = 0; i < argc; i++) {
+		encode_length(out, '$', argv[i].len);
+		buf_add(out, argv[i].data, argv[i].len);
+		buf_addstr(out, "\r\n");
+	}
+}
+
+#endif

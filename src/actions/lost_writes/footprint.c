@@ -1,0 +1,122 @@
+#include "config.h"
+
+#include "actions/lost_writes/footprint.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "base/number.h"
+#include "actions/lost_writes/command_words.h"
+
+static void add(struct footprint *f, int db, struct command_arg name)
+{
+	f->keys = mem_grow(f->keys, &f->room, f->count + 1, sizeof(*f->keys));
+	f->keys[f->count++] = (struct key_ref){db, name};
+}
+
+static int db_at(const struct buffered_write *w, size_t at)
+{
+	int64_t db;
+
+	if (at >= w->argc ||
+	    !number_parse(w->argv[at].data, w->argv[at].len, 0, STREAM_DB_MAX, &db))
+		return STREAM_DB_UNKNOWN;
+	return (int)db;
+}
+
+/* COPY source destination [DB 2] [REPLACE]. The last DB counts. */
+static int copy_db(const struct buffered_write *w)
+{
+	int db = w->db;
+
+	for (size_t i = 3; i < w->argc; i++)
+		if (word_is(&w->argv[i], "DB"))
+			db = db_at(w, ++i);
+	return db;
+}
+
+static enum footprint_kind add_databases(struct footprint *f, int one, int other)
+{
+	if (one == STREAM_DB_UNKNOWN || other == STREAM_DB_UNKNOWN)
+		return FOOTPRINT_EVERYTHING;
+	add(f, one, word_of(""));
+	add(f, other, word_of(""));
+	return FOOTPRINT_DATABASES;
+}
+
+static enum footprint_kind find_without_keys(struct footprint *f, const struct buffered_write *w)
+{
+	if (word_is(&w->argv[0], "FLUSHDB"))
+		return add_databases(f, w->db, w->db);
+	if (word_is(&w->argv[0], "SWAPDB"))
+		return add_databases(f, db_at(w, 1), db_at(w, 2));
+	if (word_is(&w->argv[0], "FUNCTION") || word_is(&w->argv[0], "SCRIPT") ||
+	    is_module_command(w))
+		return FOOTPRINT_NONE;
+	return FOOTPRINT_EVERYTHING;
+}
+
+/* SORT key BY pattern GET pattern STORE destination. The last STORE counts. */
+static bool add_sort_destination(struct footprint *f, const struct buffered_write *w)
+{
+	size_t destination = 0;
+
+	for (size_t i = 2; i + 1 < w->argc; i++)
+		if (word_is(&w->argv[i], "STORE"))
+			destination = ++i;
+		else if (word_is(&w->argv[i], "BY") || word_is(&w->argv[i], "GET"))
+			i++;
+	if (destination)
+		add(f, w->db, w->argv[destination]);
+	return destination != 0;
+}
+
+static enum footprint_kind find_unknown(struct footprint *f, const struct buffered_write *w)
+{
+	if (word_is(&w->argv[0], "EVAL") || word_is(&w->argv[0], "EVALSHA") ||
+	    word_is(&w->argv[0], "FCALL"))
+		return FOOTPRINT_EVERYTHING;
+	if (word_is(&w->argv[0], "SORT") && add_sort_destination(f, w))
+		return FOOTPRINT_INDIRECT;
+	for (size_t i = 1; i < w->argc; i++)
+		add(f, w->db, w->argv[i]);
+	return FOOTPRINT_ALL_ARGS;
+}
+
+static void add_known(struct footprint *f, const struct buffered_write *w, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		add(f, w->db, w->argv[f->indexes[i]]);
+	if (word_is(&w->argv[0], "MOVE"))
+		add(f, db_at(w, 2), f->keys[0].name);
+	else if (word_is(&w->argv[0], "COPY") && count == 2)
+		f->keys[1].db = copy_db(w);
+}
+
+void footprint_find(struct footprint *f, const struct key_rules *rules,
+		    const struct buffered_write *w)
+{
+	size_t count;
+
+	f->count = 0;
+	f->indexes = mem_grow(f->indexes, &f->index_room, w->argc, sizeof(*f->indexes));
+	switch (key_rules_find(rules, w, f->indexes, w->argc, &count)) {
+	case KEYS_KNOWN:
+		f->kind = FOOTPRINT_KEYS;
+		add_known(f, w, count);
+		break;
+	case KEYS_NONE:
+		f->kind = find_without_keys(f, w);
+		break;
+	case KEYS_UNKNOWN:
+		f->kind = find_unknown(f, w);
+		break;
+	}
+}
+
+void footprint_done(struct footprint *f)
+{
+	free(f->keys);
+	free(f->indexes);
+	*f = (struct footprint){0};
+}

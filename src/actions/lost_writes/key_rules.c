@@ -1,0 +1,267 @@
+#include "config.h"
+
+#include "actions/lost_writes/key_rules.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "base/number.h"
+#include "actions/lost_writes/command_words.h"
+
+#define NAME_BYTES 48
+
+/* Keys are each step-th word from first to last; a negative last counts from the end. first 0: there are none. */
+struct rule {
+	char name[NAME_BYTES]; /* in lower case; "xgroup|create" for a subcommand */
+	int32_t first, last, step;
+	bool movable, container;
+};
+
+struct key_rules {
+	struct rule *rules; /* sorted by name */
+	size_t count, room;
+};
+
+struct found {
+	size_t *keys;
+	size_t max, count;
+};
+
+/* --- COMMAND ------------------------------------------------------------------------------------ */
+
+/* An entry of the reply: [name, arity, [flag...], first, last, step, ..., subcommands as the tenth] */
+enum { AT_NAME, AT_ARITY, AT_FLAGS, AT_FIRST, AT_LAST, AT_STEP, LEAST, AT_SUBCOMMANDS = 9 };
+
+static bool is_text(const struct reply *r)
+{
+	return r->type == REPLY_STRING || r->type == REPLY_STATUS;
+}
+
+static bool has_flag(const struct reply *flags, const char *name)
+{
+	if (flags->type == REPLY_ARRAY)
+		for (size_t i = 0; i < flags->element_count; i++)
+			if (reply_is(flags->elements[i], name))
+				return true;
+	return false;
+}
+
+static bool take_place(const struct reply *r, int32_t *out)
+{
+	if (r->type != REPLY_INTEGER || r->integer < -INT32_MAX || r->integer > INT32_MAX)
+		return false;
+	*out = (int32_t)r->integer;
+	return true;
+}
+
+static bool put_name(char name[NAME_BYTES], const char *text, size_t len)
+{
+	if (len == 0 || len >= NAME_BYTES)
+		return false;
+	for (size_t i = 0; i < len; i++)
+		name[i] = (char)tolower((unsigned char)text[i]);
+	name[len] = '\0';
+	return true;
+}
+
+static bool take_rule(struct key_rules *rules, const struct reply *r)
+{
+	struct rule rule = {.first = 0};
+
+	if (r->type != REPLY_ARRAY || r->element_count < LEAST || !is_text(r->elements[AT_NAME]) ||
+	    !take_place(r->elements[AT_FIRST], &rule.first) ||
+	    !take_place(r->elements[AT_LAST], &rule.last) ||
+	    !take_place(r->elements[AT_STEP], &rule.step) ||
+	    !put_name(rule.name, r->elements[AT_NAME]->str, r->elements[AT_NAME]->len))
+		return false;
+	rule.movable = has_flag(r->elements[AT_FLAGS], "movablekeys");
+	if (r->element_count > AT_SUBCOMMANDS && r->elements[AT_SUBCOMMANDS]->type == REPLY_ARRAY)
+		rule.container = r->elements[AT_SUBCOMMANDS]->element_count > 0;
+	rules->rules = mem_grow(rules->rules, &rules->room, rules->count + 1, sizeof(rule));
+	rules->rules[rules->count++] = rule;
+	return true;
+}
+
+static int compare_names(const void *a, const void *b)
+{
+	return strcmp(((const struct rule *)a)->name, ((const struct rule *)b)->name);
+}
+
+struct key_rules *key_rules_new(const struct reply *command)
+{
+	struct key_rules *r = mem_alloc(sizeof(*r));
+
+	for (size_t i = 0; command->type == REPLY_ARRAY && i < command->element_count; i++) {
+		const struct reply *one = command->elements[i], *inner;
+
+		if (!take_rule(r, one) || !r->rules[r->count - 1].container)
+			continue;
+		inner = one->elements[AT_SUBCOMMANDS];
+		for (size_t k = 0; k < inner->element_count; k++)
+			take_rule(r, inner->elements[k]);
+	}
+	if (r->count == 0) {
+		key_rules_free(r);
+		return NULL;
+	}
+	qsort(r->rules, r->count, sizeof(*r->rules), compare_names);
+	return r;
+}
+
+void key_rules_free(struct key_rules *r)
+{
+	if (!r)
+		return;
+	free(r->rules);
+	free(r);
+}
+
+static const struct rule *find_rule(const struct key_rules *r, const struct buffered_write *w)
+{
+	struct rule wanted;
+	const struct rule *rule;
+	size_t len = w->argv[0].len;
+
+	if (!put_name(wanted.name, w->argv[0].data, len))
+		return NULL;
+	rule = bsearch(&wanted, r->rules, r->count, sizeof(wanted), compare_names);
+	if (!rule || !rule->container || w->argc < 2 || len + 1 >= NAME_BYTES ||
+	    w->argv[1].len >= NAME_BYTES - len - 1 ||
+	    !put_name(wanted.name + len + 1, w->argv[1].data, w->argv[1].len))
+		return rule;
+	wanted.name[len] = '|';
+	return bsearch(&wanted, r->rules, r->count, sizeof(wanted), compare_names);
+}
+
+size_t key_rules_count(const struct key_rules *r)
+{
+	return r->count;
+}
+
+size_t key_rules_number(const struct key_rules *r, const struct buffered_write *w)
+{
+	const struct rule *rule = find_rule(r, w);
+
+	return rule ? (size_t)(rule - r->rules) : SIZE_MAX;
+}
+
+const char *key_rules_name(const struct key_rules *r, size_t number)
+{
+	return number < r->count ? r->rules[number].name : "";
+}
+
+/* --- keys --------------------------------------------------------------------------------------- */
+
+static void add_key(struct found *f, size_t index)
+{
+	if (f->count < f->max)
+		f->keys[f->count] = index;
+	f->count++;
+}
+
+static void add_range(struct found *f, const struct rule *rule, size_t argc)
+{
+	int64_t last = rule->last < 0 ? (int64_t)argc + rule->last : rule->last;
+	int64_t step = rule->step > 0 ? rule->step : 1;
+
+	if (rule->first <= 0)
+		return;
+	for (int64_t i = rule->first; i <= last && i < (int64_t)argc; i += step)
+		add_key(f, (size_t)i);
+}
+
+/* The word at `place` says how many keys follow it, `step` apart. */
+static bool add_counted(struct found *f, const struct buffered_write *w, size_t place, size_t step)
+{
+	int64_t keys;
+
+	if (place >= w->argc || !number_parse(w->argv[place].data, w->argv[place].len, 1,
+					      (int64_t)((w->argc - place - 1) / step), &keys))
+		return false;
+	for (size_t i = 0; i < (size_t)keys; i++)
+		add_key(f, place + 1 + i * step);
+	return true;
+}
+
+/* Adds the word behind `name`, from `place` on. If there are several, servers take the last one. */
+static void add_named(struct found *f, const struct buffered_write *w, size_t place,
+		      const char *name)
+{
+	size_t key = 0;
+
+	for (size_t i = place; i + 1 < w->argc; i++)
+		if (word_is(&w->argv[i], name))
+			key = ++i;
+	if (key)
+		add_key(f, key);
+}
+
+/* ZUNIONSTORE destination 2 key key [...] */
+static bool add_numkeys(struct found *f, const struct buffered_write *w)
+{
+	return add_counted(f, w, 2, 1);
+}
+
+/* MSETEX 2 key value key value [...] */
+static bool add_msetex(struct found *f, const struct buffered_write *w)
+{
+	return add_counted(f, w, 1, 2);
+}
+
+/* SORT key [BY pattern] [GET pattern...] [STORE destination]: a pattern with * reads keys that the command does not name. */
+static bool add_sort(struct found *f, const struct buffered_write *w)
+{
+	for (size_t i = 2; i + 1 < w->argc; i++)
+		if ((word_is(&w->argv[i], "BY") || word_is(&w->argv[i], "GET")) &&
+		    memchr(w->argv[i + 1].data, '*', w->argv[i + 1].len))
+			return false;
+	add_named(f, w, 2, "STORE");
+	return true;
+}
+
+/* GEORADIUS key longitude latitude radius unit [...] [STORE destination] [STOREDIST destination] */
+static bool add_georadius(struct found *f, const struct buffered_write *w)
+{
+	add_named(f, w, 5, "STORE");
+	add_named(f, w, 5, "STOREDIST");
+	return true;
+}
+
+/* Commands with keys that COMMAND does not place, and the functions that find these. XREADGROUP, MIGRATE, ZMPOP and the like
+ * are not here: servers replicate their effect, as XCLAIM, DEL and ZPOPMIN. */
+static const struct {
+	const char *name;
+	bool (*add)(struct found *f, const struct buffered_write *w);
+} movers[] = {
+    {"georadius", add_georadius}, {"georadiusbymember", add_georadius},
+    {"msetex", add_msetex},       {"sort", add_sort},
+    {"zdiffstore", add_numkeys},  {"zinterstore", add_numkeys},
+    {"zunionstore", add_numkeys},
+};
+
+static bool add_movable(struct found *f, const struct rule *rule, const struct buffered_write *w)
+{
+	for (size_t i = 0; i < sizeof(movers) / sizeof(movers[0]); i++)
+		if (strcmp(rule->name, movers[i].name) == 0)
+			return movers[i].add(f, w);
+	return false;
+}
+
+enum keys_known key_rules_find(const struct key_rules *r, const struct buffered_write *w,
+			       size_t *keys, size_t max, size_t *count)
+{
+	const struct rule *rule = find_rule(r, w);
+	struct found f = {.keys = keys, .max = max};
+
+	*count = 0;
+	if (!rule)
+		return KEYS_UNKNOWN;
+	if (!rule->movable && rule->first <= 0)
+		return KEYS_NONE;
+	add_range(&f, rule, w->argc);
+	if ((rule->movable && !add_movable(&f, rule, w)) || f.count == 0)
+		return KEYS_UNKNOWN;
+	*count = f.count;
+	return KEYS_KNOWN;
+}

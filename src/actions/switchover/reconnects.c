@@ -1,0 +1,478 @@
+#include "config.h"
+
+#include "actions/switchover/reconnects.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+
+#define GROUPS_MAX (RECONNECTS_GROUPS / 4 * 3)
+/* Times in whole seconds are off by up to one, and by how far the clock of an idle server is behind. */
+#define SECONDS_OFF_MS 1100
+/* A younger connection may only have come to ask who is master, and leave again. */
+#define STAYS_S 2
+
+#define CLAUSE_BYTES 120 /* of a list of clients in a closing line */
+#define OTHERS_BYTES 24  /* " and 12345 others" */
+
+/* --- groups ----------------------------------------------------------------------------------- */
+
+static uint64_t hash_text(uint64_t h, const char *text)
+{
+	do
+		h = (h ^ (unsigned char)*text) * UINT64_C(1099511628211);
+	while (*text++);
+	return h;
+}
+
+static uint64_t key_of(const struct client_entry *c)
+{
+	uint64_t h = hash_text(UINT64_C(14695981039346656037), c->host);
+
+	h = hash_text(hash_text(hash_text(h, c->user), c->name), c->library);
+	return h ? h : 1;
+}
+
+/* Returns the place of the group with that key, or the free place where it belongs. */
+static struct reconnects_group *place_of(struct reconnects *r, uint64_t key)
+{
+	size_t i = key % RECONNECTS_GROUPS;
+
+	while (r->groups[i].key != 0 && r->groups[i].key != key)
+		i = (i + 1) % RECONNECTS_GROUPS;
+	return &r->groups[i];
+}
+
+static void say_who(struct reconnects_group *g, const struct client_entry *c)
+{
+	const char *name = c->name[0] || strcmp(c->user, "default") == 0 ? c->name : c->user;
+
+	text_format(g->who, sizeof(g->who), "%s%s%s%s%s%s", c->host, name[0] ? " " : "", name,
+		    c->library[0] ? " (" : "", c->library, c->library[0] ? ")" : "");
+}
+
+/* Returns the client's group, which is added if it is new. NULL: there is no room for it. */
+static struct reconnects_group *group_of(struct reconnects *r, const struct client_entry *c)
+{
+	uint64_t key = key_of(c);
+	struct reconnects_group *g = place_of(r, key);
+
+	if (g->key == key)
+		return g;
+	if (r->group_count == GROUPS_MAX) {
+		r->left_out++;
+		return NULL;
+	}
+	r->group_count++;
+	g->key = key;
+	say_who(g, c);
+	return g;
+}
+
+/* --- before the clients are disconnected ------------------------------------------------------ */
+
+void reconnects_begin(struct reconnects *r, int64_t paused_ms, bool redirects)
+{
+	memset(r, 0, sizeof(*r));
+	r->redirects = redirects;
+	r->paused_ms = paused_ms;
+}
+
+void reconnects_record_replica(struct reconnects *r, const struct client_list_reply *c)
+{
+	r->replica_id = c->newest_id;
+	for (size_t i = 0; i < c->count; i++) {
+		struct reconnects_group *g = group_of(r, &c->clients[i]);
+
+		if (g)
+			g->reads_replicas = true;
+	}
+}
+
+/* Moves first_ms back if this client's write may have come before it. */
+static void note_first(struct reconnects *r, const struct client_entry *c, int64_t now_ms)
+{
+	int64_t at_ms = r->paused_ms;
+	bool may_be_retry = r->had_writes && c->age_s <= (now_ms - at_ms + SECONDS_OFF_MS) / 1000;
+
+	if (!may_be_retry && c->idle_s != FACT_UNKNOWN && c->idle_s < (now_ms - at_ms) / 1000)
+		at_ms = now_ms - c->idle_s * 1000 - SECONDS_OFF_MS;
+	if (at_ms < r->paused_ms)
+		at_ms = r->paused_ms;
+	if (r->first_ms == 0 || at_ms < r->first_ms)
+		r->first_ms = at_ms;
+}
+
+void reconnects_record_paused(struct reconnects *r, const struct client_list_reply *c,
+			      int64_t now_ms)
+{
+	r->left_ms = now_ms;
+	for (size_t i = 0; i < RECONNECTS_GROUPS; i++)
+		r->groups[i].before = r->groups[i].waited = 0;
+	for (size_t i = 0; i < c->count; i++) {
+		struct reconnects_group *g;
+
+		if (c->clients[i].id == r->own_id)
+			continue;
+		g = group_of(r, &c->clients[i]);
+		if (c->clients[i].wait == CLIENT_BLOCKED_BY_PAUSE)
+			note_first(r, &c->clients[i], now_ms);
+		if (!g)
+			continue;
+		g->before++;
+		g->waited += c->clients[i].wait == CLIENT_BLOCKED_BY_PAUSE;
+	}
+}
+
+/* --- at the new master ------------------------------------------------------------------------ */
+
+static void note_look(struct reconnects *r, int64_t newest_id, int64_t now_ms)
+{
+	if (r->look_count == RECONNECTS_POLLS)
+		memmove(&r->looks[0], &r->looks[1], --r->look_count * sizeof(r->looks[0]));
+	r->looks[r->look_count].newest_id = newest_id;
+	r->looks[r->look_count++].at_ms = now_ms;
+}
+
+/* Returns when a client connected: at the first look that showed it or a later connection, or earlier if its age says so,
+ * but not before the last look that did not show it. */
+static int64_t connected_ms(const struct reconnects *r, const struct client_entry *c,
+			    int64_t now_ms)
+{
+	size_t i = 0;
+	int64_t by_age_ms, before_ms;
+
+	while (i + 1 < r->look_count && r->looks[i].newest_id < c->id)
+		i++;
+	if (c->age_s == FACT_UNKNOWN || c->age_s > (now_ms - r->left_ms) / 1000)
+		return r->looks[i].at_ms;
+	by_age_ms = now_ms - c->age_s * 1000 + SECONDS_OFF_MS;
+	before_ms = i > 0 ? r->looks[i - 1].at_ms : r->left_ms;
+	if (by_age_ms >= r->looks[i].at_ms)
+		return r->looks[i].at_ms;
+	return by_age_ms > before_ms ? by_age_ms : before_ms;
+}
+
+/* True for a connection that came after the move, or one that writes: a cluster's clients keep their connections to a
+ * replica that becomes master. */
+static bool is_new(const struct reconnects *r, const struct client_entry *c, int64_t now_ms)
+{
+	if (c->writes)
+		return true;
+	if (r->replica_id != 0)
+		return c->id > r->replica_id;
+	return c->age_s == FACT_UNKNOWN || c->age_s * 1000 <= now_ms - r->left_ms + SECONDS_OFF_MS;
+}
+
+/* Returns the later one of since_ms and the last time that the group was seen at the old master, if that was not after
+ * at_ms. */
+static int64_t last_sign_ms(const struct reconnects_group *g, int64_t since_ms, int64_t at_ms)
+{
+	return g->stuck_ms > since_ms && g->stuck_ms <= at_ms ? g->stuck_ms : since_ms;
+}
+
+static void come_back(struct reconnects_group *g, int64_t at_ms)
+{
+	if (g->back == 0)
+		g->first_ms = g->burst_ms = at_ms;
+	if (at_ms - last_sign_ms(g, g->first_ms, at_ms) > RECONNECTS_WITHIN_MS)
+		return;
+	g->back++;
+	if (at_ms > g->back_ms)
+		g->back_ms = at_ms;
+	if (at_ms > g->burst_ms &&
+	    at_ms - last_sign_ms(g, g->burst_ms, at_ms) <= RECONNECTS_APART_MS)
+		g->burst_ms = at_ms;
+}
+
+void reconnects_record_new_master(struct reconnects *r, const struct client_list_reply *c,
+				  int64_t now_ms)
+{
+	int64_t before_id = r->look_count > 0 ? r->looks[r->look_count - 1].newest_id : 0;
+
+	note_look(r, c->newest_id, now_ms);
+	for (size_t i = 0; i < RECONNECTS_GROUPS; i++)
+		r->groups[i].present = 0;
+	for (size_t i = 0; i < c->count; i++) {
+		const struct client_entry *k = &c->clients[i];
+		struct reconnects_group *g = place_of(r, key_of(k));
+
+		/* A client that has just connected may not have sent its name and user yet. */
+		if (g->key == 0 || g->waited == 0 || !is_new(r, k, now_ms) ||
+		    (k->greets && k->id > before_id))
+			continue;
+		if (++g->present > g->back && g->back < g->waited)
+			come_back(g, connected_ms(r, k, now_ms));
+	}
+}
+
+/* --- at the old master, afterwards ------------------------------------------------------------ */
+
+static bool wants_to_write(const struct reconnects *r, const struct client_entry *c)
+{
+	return c->wait == CLIENT_BLOCKED_BY_PAUSE ||
+	       (!r->redirects && c->writes && c->idle_s != FACT_UNKNOWN && c->idle_s <= 1);
+}
+
+/* True for an exporter or another redoubt, which ask every second and never write. */
+static bool only_watches(const struct client_entry *c)
+{
+	return c->greets && c->idle_s != FACT_UNKNOWN && c->idle_s <= 1;
+}
+
+static bool stays(const struct reconnects *r, const struct reconnects_group *g,
+		  const struct client_entry *c)
+{
+	return !r->redirects && g->before > 0 && !g->reads_replicas && !only_watches(c) &&
+	       (c->age_s == FACT_UNKNOWN || c->age_s >= STAYS_S);
+}
+
+void reconnects_record_old_master(struct reconnects *r, const struct client_list_reply *c,
+				  int64_t now_ms)
+{
+	for (size_t i = 0; i < RECONNECTS_GROUPS; i++)
+		r->groups[i].staying = r->groups[i].stuck = 0;
+	for (size_t i = 0; i < c->count; i++) {
+		const struct client_entry *k = &c->clients[i];
+		bool wants = wants_to_write(r, k);
+		struct reconnects_group *g = wants ? group_of(r, k) : place_of(r, key_of(k));
+
+		if (!g || g->key == 0)
+			continue;
+		g->stuck += wants;
+		g->staying += wants || stays(r, g, k);
+	}
+	for (size_t i = 0; i < RECONNECTS_GROUPS; i++) {
+		struct reconnects_group *g = &r->groups[i];
+
+		if (g->stuck == 0)
+			continue;
+		g->stuck_ms = now_ms;
+		if (g->waited < g->back + g->stuck)
+			g->waited = g->back + g->stuck;
+		if (r->first_ms == 0)
+			r->first_ms = r->left_ms;
+	}
+}
+
+/* --- results ---------------------------------------------------------------------------------- */
+
+static bool is_back(const struct reconnects *r, const struct reconnects_group *g, int64_t now_ms)
+{
+	if (g->stuck > 0 && g->stuck_ms - r->left_ms >= RECONNECTS_SETTLED_MS)
+		return true; /* it stays with the old master */
+	return g->back >= g->waited ||
+	       (g->back > 0 &&
+		now_ms - last_sign_ms(g, g->first_ms, now_ms) > RECONNECTS_WITHIN_MS);
+}
+
+bool reconnects_is_over(const struct reconnects *r, int64_t now_ms)
+{
+	if (now_ms - r->left_ms >= RECONNECTS_LIMIT_MS)
+		return true;
+	for (size_t i = 0; i < RECONNECTS_GROUPS; i++)
+		if (!is_back(r, &r->groups[i], now_ms))
+			return false;
+	return true;
+}
+
+/* Returns when the group's wait ended. If its last client left the old master without a new connection, it uses one that
+ * was there already. */
+static int64_t end_ms(const struct reconnects_group *g)
+{
+	int64_t back_ms = g->back >= g->waited ? g->back_ms : g->burst_ms;
+
+	return g->back > 0 && g->stuck == 0 && g->stuck_ms > back_ms ? g->stuck_ms : back_ms;
+}
+
+/* Returns the group that reconnected last, or NULL if none has. */
+static const struct reconnects_group *reconnects_last_group(const struct reconnects *r)
+{
+	const struct reconnects_group *last = NULL;
+
+	for (size_t i = 0; i < RECONNECTS_GROUPS; i++)
+		if (end_ms(&r->groups[i]) > (last ? end_ms(last) : 0))
+			last = &r->groups[i];
+	return last;
+}
+
+int64_t reconnects_waited_ms(const struct reconnects *r)
+{
+	const struct reconnects_group *last = reconnects_last_group(r);
+
+	if (r->left_ms == 0)
+		return FACT_UNKNOWN;
+	if (r->first_ms == 0)
+		return r->had_writes ? FACT_UNKNOWN : 0;
+	return last ? end_ms(last) - r->first_ms : FACT_UNKNOWN;
+}
+
+static size_t reconnects_missing_of(const struct reconnects_group *g)
+{
+	return g->back == 0 && g->staying == 0 ? g->waited : 0;
+}
+
+static size_t reconnects_staying_of(const struct reconnects_group *g)
+{
+	return g->staying;
+}
+
+static size_t count_all(const struct reconnects *r, size_t (*of)(const struct reconnects_group *g))
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < RECONNECTS_GROUPS; i++)
+		count += of(&r->groups[i]);
+	return count;
+}
+
+size_t reconnects_missing(const struct reconnects *r)
+{
+	return count_all(r, reconnects_missing_of);
+}
+
+size_t reconnects_staying(const struct reconnects *r)
+{
+	return count_all(r, reconnects_staying_of);
+}
+
+/* --- text ------------------------------------------------------------------------------------- */
+
+typedef size_t count_of(const struct reconnects_group *g);
+
+/* Puts larger groups first, then sorts them by name. */
+static bool comes_before(count_of *of, const struct reconnects_group *a,
+			 const struct reconnects_group *b)
+{
+	int names = strcmp(a->who, b->who);
+
+	if (of(a) != of(b))
+		return of(a) > of(b);
+	return names != 0 ? names < 0 : a < b;
+}
+
+/* Returns the group that comes after `last`; NULL as `last`: the first one. */
+static const struct reconnects_group *next_of(const struct reconnects *r, count_of *of,
+					      const struct reconnects_group *last)
+{
+	const struct reconnects_group *next = NULL;
+
+	for (size_t i = 0; i < RECONNECTS_GROUPS; i++) {
+		const struct reconnects_group *g = &r->groups[i];
+
+		if (of(g) > 0 && (!last || comes_before(of, last, g)) &&
+		    (!next || comes_before(of, g, next)))
+			next = g;
+	}
+	return next;
+}
+
+/* Writes "10.0.0.9 web (jedis) x2, 10.0.0.7 job and 3 others", with as many names as there is room for. */
+static void list(const struct reconnects *r, count_of *of, size_t all, char *out, size_t size)
+{
+	const struct reconnects_group *g = NULL;
+	size_t len = 0, listed = 0;
+
+	out[0] = '\0';
+	while ((g = next_of(r, of, g)) != NULL) {
+		char one[sizeof(g->who) + 16], times[16] = "";
+
+		if (of(g) > 1)
+			snprintf(times, sizeof(times), " x%zu", of(g));
+		text_format(one, sizeof(one), "%s%s%s", listed ? ", " : "", g->who, times);
+		if (len + strlen(one) + OTHERS_BYTES >= size)
+			break;
+		memcpy(out + len, one, strlen(one) + 1);
+		len += strlen(one);
+		listed += of(g);
+	}
+	if (listed > 0 && listed < all)
+		snprintf(out + len, size - len, " and %zu others", all - listed);
+}
+
+static void say_waited(const struct reconnects *r, char *out, size_t size)
+{
+	int64_t waited_ms = reconnects_waited_ms(r);
+	char took[UNITS_BYTES];
+
+	out[0] = '\0';
+	if (waited_ms == 0)
+		text_format(out, size, "no write had to wait");
+	else if (waited_ms != FACT_UNKNOWN)
+		text_format(out, size, "writes waited %s", units_duration(waited_ms, took));
+}
+
+/* Writes "2 clients are still connected to 6379: ...", or "" if none is. meaning: adds what that means for them. */
+static void say_staying(const struct reconnects *r, const char *old, bool meaning, char *out,
+			size_t size)
+{
+	size_t count = reconnects_staying(r), len;
+
+	out[0] = '\0';
+	if (count == 0)
+		return;
+	text_format(out, size, "%zu client%s still connected to %s%s%s: ", count,
+		    count == 1 ? " is" : "s are", old,
+		    meaning ? ", which refuses " : "", /* a replica takes no writes */
+		    !meaning     ? ""
+		    : count == 1 ? "its writes"
+				 : "their writes");
+	len = strlen(out);
+	list(r, reconnects_staying_of, count, out + len, size - len);
+}
+
+static void say_missing(const struct reconnects *r, char *out, size_t size)
+{
+	size_t count = reconnects_missing(r), len;
+
+	out[0] = '\0';
+	if (count == 0)
+		return;
+	text_format(out, size, "%zu client%s not reconnected: ", count,
+		    count == 1 ? " has" : "s have");
+	len = strlen(out);
+	list(r, reconnects_missing_of, count, out + len, size - len);
+}
+
+static void append(char *out, size_t size, const char *text)
+{
+	size_t len = strlen(out);
+
+	if (text[0] != '\0')
+		text_format(out + len, size - len, "%s%s", len ? "; " : "", text);
+}
+
+void reconnects_format(const struct reconnects *r, const char *old, char *out, size_t size)
+{
+	char text[WITH_ADDRESSES(1, CLAUSE_BYTES)];
+
+	say_waited(r, out, size);
+	say_staying(r, old, false, text, CLAUSE_BYTES + strnlen(old, ENDPOINT_TEXT_BYTES));
+	append(out, size, text);
+	say_missing(r, text, CLAUSE_BYTES);
+	append(out, size, text);
+}
+
+void reconnects_format_staying(const struct reconnects *r, const char *old, char *out, size_t size)
+{
+	say_staying(r, old, false, out, size);
+}
+
+void reconnects_describe(const struct reconnects *r, const char *old, struct sheet *s)
+{
+	const struct reconnects_group *last = reconnects_last_group(r);
+	char text[sizeof(s->lines[0].text)];
+
+	say_waited(r, text, sizeof(text));
+	if (text[0] != '\0')
+		sheet_line_add(s, HEALTH_OK, "clients", "%s%s%s", text,
+			       last ? ", the last to reconnect was " : "", last ? last->who : "");
+	say_staying(r, old, true, text, sizeof(text));
+	if (text[0] != '\0')
+		sheet_line_add(s, HEALTH_WARNING, "clients", "%s", text);
+	say_missing(r, text, sizeof(text));
+	if (text[0] != '\0')
+		sheet_line_add(s, HEALTH_WARNING, "clients", "%s", text);
+}

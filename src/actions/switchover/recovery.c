@@ -1,0 +1,318 @@
+/* The rounds of a recovery: when it is over, and what it has proved. */
+#include "config.h"
+
+#include <stdarg.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "actions/switchover/recovery_private.h"
+#include "actions/switchover/steps.h"
+
+#define ATTEMPTS_MAX 4      /* refused commands, after which a node is sent no more */
+#define LIMIT_MS     600000 /* of a whole recovery */
+#define RESYNC_MS    3000   /* for replicas to ask the new master for a resync */
+
+/* How long recovery waits while no server answers, while the roles are undecided, and for a server with a setting. A minute
+ * covers the failover that the Sentinels start by themselves. Where redoubt gives up, the guard goes on. */
+static const struct {
+	int64_t silent_ms, roles_ms, settings_ms;
+} patience[] = {
+    [RECOVERY_CHECK] = {300000, 3000, 3000},
+    [RECOVERY_RESUME] = {300000, 60000, 10000},
+    [RECOVERY_GUARD] = {300000, 60000, 60000},
+    [RECOVERY_REPAIR] = {10000, 60000, 10000},
+};
+
+struct recovery *recovery_new(const struct journal *j, enum recovery_purpose purpose,
+			      int64_t now_ms)
+{
+	struct recovery *r = mem_alloc(sizeof(*r));
+
+	r->journal = j;
+	r->purpose = purpose;
+	r->started_ms = r->silent_ms = now_ms;
+	r->result.master = JOURNAL_NONE;
+	r->result.full_resyncs = FACT_UNKNOWN;
+	return r;
+}
+
+/* --- for the parts ---------------------------------------------------------------------------- */
+
+struct recovery_command *recovery_send(struct recovery *r, size_t node, enum recovery_target target,
+				       const char *const *words)
+{
+	struct recovery_command *c;
+
+	if (r->command_count == RECOVERY_COMMANDS_MAX || r->attempts[node] >= ATTEMPTS_MAX)
+		return NULL;
+	c = &r->commands[r->command_count++];
+	*c = (struct recovery_command){.node = node, .target = target};
+	steps_command(&c->command, 0, words);
+	r->result.has_repaired |= target == RECOVERY_ROLE || target == RECOVERY_SETTING;
+	return c;
+}
+
+bool recovery_mark_incomplete(struct recovery *r, const char *fmt, ...)
+{
+	va_list ap;
+
+	if (r->result.left[0] != '\0')
+		return false;
+	va_start(ap, fmt);
+	text_vformat(r->result.left, sizeof(r->result.left), fmt, ap);
+	va_end(ap);
+	return false;
+}
+
+void recovery_add_remark(struct recovery *r, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	text_vformat(r->result.note, sizeof(r->result.note), fmt, ap);
+	va_end(ap);
+}
+
+bool recovery_has_role(const struct recovery *r, size_t node, enum role role)
+{
+	return node != JOURNAL_NONE && !r->journal->nodes[node].is_sentinel &&
+	       r->nodes[node].reach == REACH_ANSWERED && r->nodes[node].info.role == role;
+}
+
+bool recovery_points_at(const struct recovery *r, size_t node, size_t master)
+{
+	return recovery_has_role(r, node, ROLE_REPLICA) &&
+	       (endpoint_equal(&r->nodes[node].info.master, &r->journal->nodes[master].addr) ||
+		(node == master && info_is_parked(&r->nodes[node].info)));
+}
+
+bool recovery_is_same_process(const struct recovery *r, size_t node)
+{
+	return r->nodes[node].reach == REACH_ANSWERED &&
+	       strcmp(r->nodes[node].info.run_id, r->journal->nodes[node].run_id) == 0;
+}
+
+/* --- the proof -------------------------------------------------------------------------------- */
+
+static void note_evidence(struct recovery *r)
+{
+	const struct journal *j = r->journal;
+
+	for (size_t i = JOURNAL_OLD_MASTER + 1; i < j->node_count; i++)
+		if (recovery_has_role(r, i, ROLE_MASTER) &&
+		    loss_proof_continues(&r->nodes[i].info, j->replid))
+			r->other_masters |= NODE_BIT(i);
+	/* A restart ends the pause, and the server's file may say master. */
+	r->old_was_writable |= r->nodes[JOURNAL_OLD_MASTER].reach == REACH_ANSWERED &&
+			       !recovery_is_same_process(r, JOURNAL_OLD_MASTER);
+	/* Only the standing order parks a server, and it runs as the pause ends. */
+	r->saw_order_carried_out |= j->progress.ordered &&
+				    recovery_is_same_process(r, JOURNAL_OLD_MASTER) &&
+				    recovery_points_at(r, JOURNAL_OLD_MASTER, JOURNAL_OLD_MASTER);
+}
+
+static bool has_expected_epoch(const struct recovery *r, size_t master)
+{
+	const struct journal *j = r->journal;
+
+	for (size_t i = 0; i < j->node_count; i++)
+		if (r->nodes[i].reach == REACH_ANSWERED && r->nodes[i].monitors &&
+		    r->nodes[i].master.config_epoch > j->epoch + (master != JOURNAL_OLD_MASTER))
+			return false;
+	return true;
+}
+
+/* True if every replica of the start answers, and has followed one history without a full resync. */
+static bool all_replicas_continue(const struct recovery *r)
+{
+	const struct journal *j = r->journal;
+
+	for (size_t i = JOURNAL_OLD_MASTER + 1; i < j->node_count; i++)
+		if (!j->nodes[i].is_sentinel &&
+		    (r->nodes[i].reach != REACH_ANSWERED ||
+		     !loss_proof_continues(&r->nodes[i].info, j->replid)))
+			return false;
+	return true;
+}
+
+/* True if clients may have written to a node other than the old master and `master`. Sentinels send clients to a node only
+ * with a new epoch. Without them, a candidate that is gone may have been promoted before. */
+static bool may_have_had_third_master(const struct recovery *r, size_t master)
+{
+	const struct journal *j = r->journal;
+	bool saw_one = (r->other_masters & ~NODE_BIT(master)) != 0;
+	bool went_back =
+	    master == JOURNAL_OLD_MASTER && j->progress.roles && !recovery_never_stepped_down(r);
+
+	if (j->kind != KIND_SENTINEL)
+		return saw_one || (went_back && j->candidate != JOURNAL_NONE &&
+				   !recovery_is_same_process(r, j->candidate));
+	if (j->progress.saw_two)
+		return true;
+	/* An aborted failover of the past makes the epoch jump. Where no poll was missed, the polls decide. */
+	if (r->purpose == RECOVERY_CHECK && !went_back)
+		return saw_one && !has_expected_epoch(r, master);
+	return !has_expected_epoch(r, master) &&
+	       (saw_one || went_back || r->purpose == RECOVERY_REPAIR || !all_replicas_continue(r));
+}
+
+static struct loss_proof prove(const struct recovery *r, size_t master)
+{
+	const struct journal *j = r->journal;
+	const struct info_facts *old = recovery_is_same_process(r, JOURNAL_OLD_MASTER)
+					   ? &r->nodes[JOURNAL_OLD_MASTER].info
+					   : NULL;
+	const struct loss_proof_facts facts = {
+	    .replid = j->replid,
+	    .offset = j->progress.offset,
+	    .held = (j->progress.held || r->saw_order_carried_out) && !r->old_was_writable,
+	    .redirects = j->kind == KIND_CLUSTER,
+	    .old = old,
+	    .new = recovery_is_same_process(r, master) ? &r->nodes[master].info : NULL,
+	};
+
+	if (master != JOURNAL_OLD_MASTER)
+		return loss_proof_of_switchover(&facts);
+	return (struct loss_proof){
+	    .kind = old && loss_proof_continues(old, j->replid) ? PROOF_NO_LOSS : PROOF_UNKNOWN};
+}
+
+/* A full resync erases the old master's offsets, so the evidence of an earlier round is kept. */
+static void note_loss(struct recovery *r, size_t previous_master)
+{
+	size_t master = r->result.master;
+	struct loss_proof loss = {.kind = PROOF_UNKNOWN};
+
+	if (master != JOURNAL_NONE)
+		loss = prove(r, master);
+	if (loss.kind != PROOF_UNKNOWN || master != previous_master ||
+	    master == JOURNAL_OLD_MASTER || r->old_was_writable)
+		r->loss = loss;
+	r->result.loss = r->loss;
+	if (master != JOURNAL_NONE && may_have_had_third_master(r, master))
+		r->result.loss.kind = PROOF_UNKNOWN;
+}
+
+/* Counts the full resyncs. False: a replica has yet to ask the master for a resync. */
+static bool count_resyncs(struct recovery *r)
+{
+	const struct journal *j = r->journal;
+	size_t master = r->result.master;
+	int64_t replicas = 0;
+
+	if (!recovery_has_role(r, master, ROLE_MASTER) || !recovery_is_same_process(r, master) ||
+	    j->nodes[master].full_syncs == FACT_UNKNOWN ||
+	    r->nodes[master].info.sync_full == FACT_UNKNOWN)
+		return true;
+	for (size_t i = 0; i < j->node_count; i++)
+		replicas += recovery_points_at(r, i, master);
+	if (r->nodes[master].info.connected_slaves < replicas)
+		return false;
+	r->result.full_resyncs = r->nodes[master].info.sync_full - j->nodes[master].full_syncs;
+	return true;
+}
+
+/* --- a round ---------------------------------------------------------------------------------- */
+
+static bool has_contact(const struct recovery *r)
+{
+	bool all_dead = true;
+
+	for (size_t i = 0; i < r->journal->node_count; i++) {
+		if (r->nodes[i].reach == REACH_ANSWERED)
+			return true;
+		all_dead &= r->nodes[i].reach == REACH_DEAD;
+	}
+	return all_dead;
+}
+
+static bool wait_for_contact(struct recovery *r)
+{
+	if (r->contact_ms != 0)
+		r->silent_ms = r->now_ms;
+	r->contact_ms = r->pending_ms = r->idle_ms = r->settled_ms = 0;
+	r->purpose = r->purpose == RECOVERY_CHECK ? RECOVERY_RESUME : r->purpose;
+	recovery_mark_incomplete(r, "no server answers");
+	return r->now_ms - r->silent_ms > patience[r->purpose].silent_ms;
+}
+
+bool recovery_decide(struct recovery *r, int64_t now_ms)
+{
+	size_t previous_master = r->result.master;
+	bool roles_are_right, all_right;
+
+	r->now_ms = now_ms;
+	r->command_count = 0;
+	r->result.left[0] = '\0';
+	r->result.is_complete = false;
+	if (now_ms - r->started_ms > LIMIT_MS)
+		return !recovery_mark_incomplete(
+		    r, "contact with the servers is lost again and again");
+	if (!has_contact(r))
+		return wait_for_contact(r);
+	r->contact_ms = r->contact_ms != 0 ? r->contact_ms : now_ms;
+	r->result.master = JOURNAL_NONE;
+	note_evidence(r);
+	roles_are_right = recovery_fix_roles(r);
+	all_right = recovery_restore_settings(r, roles_are_right) && roles_are_right;
+	note_loss(r, previous_master);
+	if (all_right && r->command_count == 0) {
+		r->settled_ms = r->settled_ms != 0 ? r->settled_ms : now_ms;
+		r->result.is_complete = true;
+		return count_resyncs(r) || now_ms - r->settled_ms > RESYNC_MS;
+	}
+	r->settled_ms = 0;
+	if (r->refusal[0] != '\0')
+		text_append(r->result.left, sizeof(r->result.left), " (%s)", r->refusal);
+	/* A Sentinel ends its failover after failover-timeout, and the fence has to be lowered then. */
+	if (r->purpose == RECOVERY_GUARD && recovery_sentinel_is_busy(r))
+		r->contact_ms = now_ms;
+	if (r->command_count > 0)
+		return false;
+	return now_ms - r->contact_ms >
+	       (roles_are_right ? patience[r->purpose].settings_ms : patience[r->purpose].roles_ms);
+}
+
+/* --- replies ---------------------------------------------------------------------------------- */
+
+static bool starts_with(const char *text, const char *start)
+{
+	return strncmp(text, start, strlen(start)) == 0;
+}
+
+/* A file that nobody can write has not received a temporary value either. */
+static bool take_file_error(struct recovery *r, size_t node, const char *text)
+{
+	if (starts_with(text, "NOPERM") || strstr(text, "unknown "))
+		return false;
+	if (!strstr(text, "without a config file"))
+		recovery_add_remark(r, "%s cannot write its configuration file: %s",
+				    RECOVERY_ADDR(r, node), text);
+	return true;
+}
+
+void recovery_replied(struct recovery *r, size_t index, enum answer answer, const char *text)
+{
+	const struct recovery_command *c = &r->commands[index];
+
+	if (c->target == RECOVERY_OPTIONAL || (answer != ANSWER_OK && answer != ANSWER_REFUSED) ||
+	    starts_with(text, "BUSY") || starts_with(text, "LOADING"))
+		return;
+	if (c->target == RECOVERY_FILE &&
+	    (answer == ANSWER_OK || take_file_error(r, c->node, text))) {
+		r->stale_files &= ~NODE_BIT(c->node);
+		r->fresh_files |= NODE_BIT(c->node);
+	} else if (answer == ANSWER_REFUSED) {
+		r->attempts[c->node]++;
+		text_format(r->refusal, sizeof(r->refusal), "%s", text);
+		if (c->target == RECOVERY_SETTING)
+			recovery_add_remark(
+			    r, "%s answered a change of %s with: %s", RECOVERY_ADDR(r, c->node),
+			    setting_key_name(r->journal->settings[c->setting].key), text);
+	} else if (c->target == RECOVERY_RELEASE) {
+		r->is_cancelled = true;
+	} else if (c->target == RECOVERY_SETTING && c->restores) {
+		r->confirmed |= UINT32_C(1) << c->setting;
+	}
+}

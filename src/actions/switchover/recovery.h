@@ -1,0 +1,143 @@
+/* Brings the servers of a switchover into a consistent state from any point, and verifies that
+ * state.
+ *
+ * Recovery trusts only the journal and the servers' current replies. It works in rounds: the caller
+ * polls every server, recovery_decide lists the missing commands, and the caller sends them and
+ * polls again. Recovery ends with a round that needs no command. It completes a promotion that has
+ * happened and rolls back one that has not; it never asks a Sentinel or a cluster for a failover.
+ *
+ * Recovery runs as the final check of every switchover, after a lost connection, in the guard, and
+ * for the action `repair`. These functions do no I/O; src/app/switchover/recovery_run.h does. */
+#ifndef SWITCHOVER_RECOVERY_H
+#define SWITCHOVER_RECOVERY_H
+
+#include "actions/action/action.h"
+#include "actions/switchover/journal.h"
+#include "actions/switchover/loss_proof.h"
+
+#define RECOVERY_COMMANDS_MAX 128
+
+enum recovery_purpose {
+	RECOVERY_CHECK,  /* the final check after a switchover that ran to its end */
+	RECOVERY_RESUME, /* redoubt lost contact with the servers during the switchover */
+	RECOVERY_GUARD,  /* the guard process takes over, because redoubt died, hangs or gave up */
+	RECOVERY_REPAIR, /* an operator started a repair, possibly long after the switchover */
+};
+
+enum reach {
+	REACH_SILENT,
+	REACH_DEAD, /* the connection was refused: no process runs there */
+	REACH_ANSWERED,
+};
+
+/* What one server reported in the current round. */
+struct recovery_node {
+	enum reach reach;
+	struct info_facts info; /* a data node's INFO, without its list of replicas */
+	bool monitors;          /* the node is a Sentinel that monitors the group */
+	/* If the node is a Sentinel: its entry in SENTINEL MASTERS. */
+	struct sentinel_instance master;
+};
+
+enum recovery_target {
+	RECOVERY_ROLE,
+	RECOVERY_SETTING,
+	RECOVERY_FILE,
+	RECOVERY_RELEASE,
+	RECOVERY_OPTIONAL
+};
+
+struct recovery_command {
+	size_t node;
+	enum recovery_target target;
+	size_t setting; /* for RECOVERY_SETTING: index in journal.settings */
+	bool restores;  /* the command sets a setting back to its original value */
+	struct action_command command;
+};
+
+struct recovery_result {
+	bool is_complete;  /* the roles are consistent, and every setting is as before */
+	bool has_repaired; /* a role or a setting had to be corrected */
+	size_t master;     /* index of the current master in journal.nodes; JOURNAL_NONE: unknown */
+	struct loss_proof loss; /* whether writes were lost; PROOF_UNKNOWN if no master is known */
+	/* Full resyncs served by the master since the switchover began, or FACT_UNKNOWN. */
+	int64_t full_resyncs;
+	char left[SENTENCE_BYTES]; /* what is still incomplete, or what recovery waits for */
+	char note[SENTENCE_BYTES]; /* a remark for the operator, or "" */
+};
+
+struct recovery {
+	/* Not owned; its `progress` may change during the recovery. */
+	const struct journal *journal;
+	enum recovery_purpose purpose;
+
+	/* Input of a round: the caller polls the servers, and fills in the next three members
+	 * before each call of recovery_decide. */
+	struct recovery_node nodes[JOURNAL_NODES_MAX];
+	/* Current value of each journal setting of a data node, from CONFIG GET, or
+	 * FACT_UNKNOWN. */
+	int64_t values[JOURNAL_SETTINGS_MAX];
+	/* Bit mask of the journal's settings that redoubt's user may not read. */
+	uint32_t unreadable;
+
+	struct recovery_command commands[RECOVERY_COMMANDS_MAX];
+	size_t command_count;
+	struct recovery_result result;
+
+	/* The remaining members are state that persists from one round to the next. */
+	int64_t started_ms, now_ms;
+	/* Start of the current period in which at least one server answers; 0: none answers. */
+	int64_t contact_ms;
+	int64_t silent_ms; /* start of the latest period in which no server answered */
+	/* When recovery first saw a Sentinel running a failover; 0: no failover is running. */
+	int64_t pending_ms;
+	/* Start of the current period without a promotion or failover in progress; 0: not in
+	 * one. */
+	int64_t idle_ms;
+	/* Time since which all roles and settings have been correct; 0: they are not. */
+	int64_t settled_ms;
+	uint32_t changed; /* bit mask of the journal's settings that recovery itself changed */
+	/* Bit mask of the journal's settings that were restored with the reply OK. */
+	uint32_t confirmed;
+	uint64_t stale_files;   /* bit mask of the nodes that still need CONFIG REWRITE */
+	uint64_t fresh_files;   /* bit mask of the nodes that need no further CONFIG REWRITE */
+	uint64_t other_masters; /* bit mask of the nodes, besides the old master, seen as master */
+	uint8_t attempts[JOURNAL_NODES_MAX]; /* number of refused commands per node */
+	char refusal[120]; /* the latest error reply to a recovery command, or "" */
+	bool saw_order_carried_out;
+	/* True if the old master may have accepted writes after its pause, because it was restarted
+	 * or made master again. */
+	bool old_was_writable;
+	bool must_disconnect; /* disconnect the old master's clients once it is a replica */
+	bool is_cancelled;    /* the old master confirmed that its queued demotion is cancelled */
+	bool is_released;     /* CLIENT UNPAUSE was sent, after any queued demotion was cancelled */
+	struct loss_proof loss; /* the best evidence about lost writes from any round */
+};
+
+/* Allocates the state for a recovery of the switchover in j. Free it with free(). */
+struct recovery *recovery_new(const struct journal *j, enum recovery_purpose purpose,
+			      int64_t now_ms);
+/* True if the caller must read the current value of journal.settings[setting] from its server,
+ * because the setting may have been changed. */
+bool recovery_wants_value(const struct recovery *r, size_t setting);
+/* Evaluates the servers' latest replies. Fills r->commands with the commands to send next, and
+ * updates r->result. Returns true when recovery has ended, successfully or not. */
+bool recovery_decide(struct recovery *r, int64_t now_ms);
+/* Handles the reply to commands[index]. `text` is the server's error, or "". */
+void recovery_replied(struct recovery *r, size_t index, enum answer answer, const char *text);
+
+/* --- recovery_format.c --- */
+/* Writes the final message of a switchover or repair, based on the recovery's result. Returns the
+ * action's final stage: verified, failed or unknown. */
+enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t size);
+/* Checks an action's own result against the recovery's result, and returns the action's final
+ * stage. `stage` and `line` are the action's own stage and final message; `stage` is ACTION_NONE if
+ * the action did not end by itself. If the recovery confirms `line`, the message is extended;
+ * otherwise it is replaced. */
+enum action_stage recovery_conclude(const struct recovery *r, const struct action *a,
+				    enum action_stage stage, char *line, size_t size);
+/* Adds to the dialog of a repair when the switchover started, and which settings will be
+ * restored. */
+void recovery_describe(const struct journal *j, struct sheet *sheet);
+
+#endif

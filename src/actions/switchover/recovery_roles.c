@@ -1,0 +1,238 @@
+/* Decides the roles after an interrupted switchover of standalone replication or of a cluster's shard, and holds the two
+ * endings that all deployments share: a promotion is completed, or the old master goes on. */
+#include "config.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "actions/switchover/recovery_private.h"
+
+#define OLD JOURNAL_OLD_MASTER
+
+/* A proxy can deliver a command of the interrupted switchover just before our first poll is answered. */
+#define LATE_COMMAND_MS 500
+/* A refused connection may only be a port-forward that has ended. If the candidate runs as master, the old master, which
+ * tries once a second, has its new replication id by then. */
+#define RELINK_MS 2500
+/* A cluster gives up a manual failover after 5 s, and pauses writes for twice as long (cluster.h: CLUSTER_MF_TIMEOUT). */
+#define CLUSTER_GIVES_UP_MS 11000
+
+bool recovery_is_idle_for(struct recovery *r, int64_t ms)
+{
+	r->idle_ms = r->idle_ms != 0 ? r->idle_ms : r->now_ms;
+	return r->purpose == RECOVERY_CHECK || r->now_ms - r->idle_ms >= ms;
+}
+
+static void cancel_order(struct recovery *r)
+{
+	char id[24];
+
+	snprintf(id, sizeof(id), "%lld", (long long)r->journal->progress.order_id);
+	if (r->journal->progress.order_id != 0 && recovery_is_same_process(r, OLD))
+		RECOVERY_SEND(r, OLD, RECOVERY_RELEASE, "CLIENT", "KILL", "ID", id);
+}
+
+/* Ends the standing order and the pause, which would both end by themselves, but later. True: that was done before. */
+static bool release(struct recovery *r)
+{
+	if (r->is_released || r->purpose == RECOVERY_CHECK || !r->journal->progress.paused ||
+	    !recovery_is_same_process(r, OLD))
+		return true;
+	if (r->journal->progress.order_id != 0 && !r->is_cancelled) {
+		cancel_order(r);
+		return recovery_mark_incomplete(r, "%s may still step down", RECOVERY_ADDR(r, OLD));
+	}
+	r->is_released = true;
+	RECOVERY_SEND(r, OLD, RECOVERY_OPTIONAL, "CLIENT", "UNPAUSE");
+	return recovery_mark_incomplete(r, "writes may be paused at %s", RECOVERY_ADDR(r, OLD));
+}
+
+static void repoint(struct recovery *r, size_t node, size_t master)
+{
+	const struct endpoint *to = &r->journal->nodes[master].addr;
+	char port[8];
+
+	snprintf(port, sizeof(port), "%u", to->port);
+	RECOVERY_SEND(r, node, RECOVERY_ROLE, "REPLICAOF", to->host, port);
+	r->must_disconnect |= node == OLD;
+	if (r->journal->kind == KIND_SENTINEL)
+		r->stale_files |= NODE_BIT(node);
+}
+
+/* Not together with REPLICAOF, which may be refused: closing its connections also cancels a master's standing order. */
+static void disconnect_clients(struct recovery *r)
+{
+	if (!r->must_disconnect)
+		return;
+	r->must_disconnect = false;
+	RECOVERY_SEND(r, OLD, RECOVERY_OPTIONAL, "CLIENT", "KILL", "TYPE", "normal");
+	RECOVERY_SEND(r, OLD, RECOVERY_OPTIONAL, "CLIENT", "KILL", "TYPE", "pubsub");
+}
+
+static bool has_first_history(const struct recovery *r)
+{
+	return strcmp(r->nodes[OLD].info.replid, r->journal->replid) == 0;
+}
+
+bool recovery_never_stepped_down(const struct recovery *r)
+{
+	return r->journal->kind == KIND_REPLICATION && recovery_is_same_process(r, OLD) &&
+	       recovery_has_role(r, OLD, ROLE_MASTER) && has_first_history(r);
+}
+
+static bool would_lose_its_data(const struct recovery *r, size_t node, size_t master)
+{
+	const struct info_facts *to = &r->nodes[master].info;
+
+	return to->keys == 0 && r->nodes[node].info.keys > 0 &&
+	       !loss_proof_continues(to, r->nodes[node].info.replid);
+}
+
+bool recovery_complete_promotion(struct recovery *r, size_t master)
+{
+	bool is_done = true;
+
+	r->result.master = master;
+	r->idle_ms = 0;
+	for (size_t i = 0; r->journal->progress.roles && i < r->journal->node_count; i++) {
+		if (!recovery_points_at(r, i, OLD) &&
+		    !(i == OLD && recovery_has_role(r, OLD, ROLE_MASTER)))
+			continue;
+		/* It has become master anew since, by somebody's decision. */
+		if (i == OLD && recovery_has_role(r, OLD, ROLE_MASTER) && !has_first_history(r))
+			return recovery_mark_incomplete(r, "%s and %s are both masters: demote one",
+							RECOVERY_ADDR(r, OLD),
+							RECOVERY_ADDR(r, master));
+		if (would_lose_its_data(r, i, master))
+			return recovery_mark_incomplete(
+			    r, "%s has data, and the master %s has none", RECOVERY_ADDR(r, i),
+			    RECOVERY_ADDR(r, master));
+		repoint(r, i, master);
+		is_done = recovery_mark_incomplete(r, "%s does not replicate from the new master",
+						   RECOVERY_ADDR(r, i));
+	}
+	if (!is_done || !recovery_has_role(r, OLD, ROLE_REPLICA))
+		return is_done;
+	disconnect_clients(r);
+	return release(r);
+}
+
+bool recovery_roll_back(struct recovery *r)
+{
+	if (r->nodes[OLD].reach != REACH_ANSWERED)
+		return recovery_mark_incomplete(r, "the old master %s does not answer",
+						RECOVERY_ADDR(r, OLD));
+	if (r->journal->progress.roles && !recovery_is_idle_for(r, LATE_COMMAND_MS))
+		return recovery_mark_incomplete(r, "no replica was promoted");
+	if (recovery_has_role(r, OLD, ROLE_MASTER)) {
+		r->result.master = OLD;
+		return release(r);
+	}
+	if (!r->journal->progress.roles)
+		return true; /* somebody else's change */
+	if (!has_first_history(r))
+		return r->nodes[OLD].info.master_link_up == 1 ||
+		       recovery_mark_incomplete(r, "%s has replicated from another master since",
+						RECOVERY_ADDR(r, OLD));
+	r->old_was_writable = true;
+	cancel_order(r);
+	RECOVERY_SEND(r, OLD, RECOVERY_ROLE, "REPLICAOF", "NO", "ONE");
+	return recovery_mark_incomplete(r, "%s is a replica, and no server is master",
+					RECOVERY_ADDR(r, OLD));
+}
+
+/* --- standalone replication ------------------------------------------------------------------- */
+
+/* The old master steps down before the replica is promoted. Between the two, each replicates from the other. */
+static bool decide_without_master(struct recovery *r, size_t candidate)
+{
+	const struct info_facts *old = &r->nodes[OLD].info, *new = &r->nodes[candidate].info;
+
+	if (r->nodes[candidate].reach != REACH_ANSWERED && r->purpose == RECOVERY_REPAIR)
+		return recovery_mark_incomplete(
+		    r, "%s may have been master and is down: start it, or fail over",
+		    RECOVERY_ADDR(r, candidate));
+	if (!recovery_is_idle_for(r, r->nodes[candidate].reach == REACH_ANSWERED ? LATE_COMMAND_MS
+										 : RELINK_MS))
+		return recovery_mark_incomplete(r, "no server is master");
+	if (r->nodes[candidate].reach != REACH_ANSWERED || r->nodes[OLD].reach != REACH_ANSWERED ||
+	    !loss_proof_continues(new, old->replid) ||
+	    new->master_repl_offset < old->master_repl_offset)
+		return recovery_roll_back(r);
+	RECOVERY_SEND(r, candidate, RECOVERY_ROLE, "REPLICAOF", "NO", "ONE");
+	return recovery_mark_incomplete(r, "%s is a replica, and no server is master",
+					RECOVERY_ADDR(r, candidate));
+}
+
+/* Returns a master other than the old one; the candidate comes first in the journal. */
+static size_t find_new_master(const struct recovery *r)
+{
+	for (size_t i = OLD + 1; i < r->journal->node_count; i++)
+		if (recovery_has_role(r, i, ROLE_MASTER))
+			return i;
+	return JOURNAL_NONE;
+}
+
+/* True while the old master carries out FAILOVER, which ends by itself. */
+static bool is_handing_over(const struct recovery *r)
+{
+	const char *state = r->nodes[OLD].info.failover_state;
+
+	return r->nodes[OLD].reach == REACH_ANSWERED && state[0] != '\0' &&
+	       strcmp(state, "no-failover") != 0;
+}
+
+static bool standalone_roles(struct recovery *r)
+{
+	size_t candidate = r->journal->candidate, master = find_new_master(r);
+
+	if (is_handing_over(r))
+		return recovery_mark_incomplete(r, "%s is still handing over",
+						RECOVERY_ADDR(r, OLD));
+	if (master != JOURNAL_NONE && recovery_has_role(r, OLD, ROLE_MASTER))
+		return recovery_mark_incomplete(r, "%s and %s are both masters: demote one",
+						RECOVERY_ADDR(r, OLD), RECOVERY_ADDR(r, master));
+	if (master != JOURNAL_NONE && master != candidate && !recovery_points_at(r, OLD, master))
+		return recovery_mark_incomplete(r, "%s is master, and was not chosen",
+						RECOVERY_ADDR(r, master));
+	if (master != JOURNAL_NONE)
+		return recovery_complete_promotion(r, master);
+	if (!r->journal->progress.roles || candidate == JOURNAL_NONE ||
+	    recovery_never_stepped_down(r))
+		return recovery_roll_back(r);
+	if (r->nodes[candidate].reach == REACH_SILENT && r->journal->nodes[candidate].node_id != 0)
+		return recovery_mark_incomplete(r, "%s does not answer, and may have been promoted",
+						RECOVERY_ADDR(r, candidate));
+	if (recovery_has_role(r, OLD, ROLE_REPLICA) && !recovery_points_at(r, OLD, candidate))
+		return true; /* it was given a master outside this journal since */
+	if (recovery_has_role(r, candidate, ROLE_REPLICA) && !recovery_points_at(r, candidate, OLD))
+		return true;
+	return recovery_has_role(r, OLD, ROLE_MASTER) ? recovery_roll_back(r)
+						      : decide_without_master(r, candidate);
+}
+
+/* --- cluster ---------------------------------------------------------------------------------- */
+
+/* A cluster completes or abandons its failover by itself, and our pause is over in a second. Nothing is sent. */
+static bool cluster_roles(struct recovery *r)
+{
+	size_t master = find_new_master(r);
+
+	if (master != JOURNAL_NONE && recovery_has_role(r, OLD, ROLE_MASTER))
+		return recovery_mark_incomplete(r, "the old master %s is still master",
+						RECOVERY_ADDR(r, OLD));
+	if (master == JOURNAL_NONE && !recovery_has_role(r, OLD, ROLE_MASTER))
+		return recovery_mark_incomplete(r, "no master of the shard answers");
+	if (master == JOURNAL_NONE && r->journal->progress.roles &&
+	    !recovery_is_idle_for(r, CLUSTER_GIVES_UP_MS))
+		return recovery_mark_incomplete(r, "the cluster may still promote the replica");
+	r->result.master = master != JOURNAL_NONE ? master : OLD;
+	return true;
+}
+
+bool recovery_fix_roles(struct recovery *r)
+{
+	if (r->journal->kind == KIND_SENTINEL)
+		return recovery_fix_sentinel_roles(r);
+	return r->journal->kind == KIND_CLUSTER ? cluster_roles(r) : standalone_roles(r);
+}

@@ -1,0 +1,199 @@
+/* Decides the roles after an interrupted switchover under Sentinels: the Sentinel with the highest epoch is right. */
+#include "config.h"
+
+#include <string.h>
+
+#include "actions/switchover/recovery_private.h"
+
+#define OLD JOURNAL_OLD_MASTER
+
+#define PROMOTION_MS   5000  /* after that, the Sentinel is made to abort its failover */
+#define INFO_PERIOD_MS 10000 /* a Sentinel reads a master's role so often (sentinel.c) */
+#define MARGIN_MS      3000
+
+static bool has_view(const struct recovery *r, size_t node)
+{
+	return r->journal->nodes[node].is_sentinel && r->nodes[node].reach == REACH_ANSWERED &&
+	       r->nodes[node].monitors;
+}
+
+static bool is_failing_over(const struct recovery *r, size_t node)
+{
+	return has_view(r, node) && (r->nodes[node].master.flags & SFLAG_FAILOVER_IN_PROGRESS);
+}
+
+static bool was_asked(const struct recovery *r, size_t node)
+{
+	const struct journal *j = r->journal;
+
+	return j->nodes[node].is_sentinel && j->nodes[node].node_id != 0 &&
+	       (j->progress.asked & NODE_BIT(node));
+}
+
+bool recovery_sentinel_is_busy(const struct recovery *r)
+{
+	for (size_t i = 0; i < r->journal->node_count; i++)
+		if (is_failing_over(r, i))
+			return true;
+	return false;
+}
+
+/* Returns the view with the highest epoch; NULL: none is final. The Sentinel that leads a failover has the new epoch and the
+ * old address until its end. */
+static const struct sentinel_instance *newest_view(const struct recovery *r)
+{
+	const struct sentinel_instance *newest = NULL;
+	int64_t epoch = INT64_MIN;
+
+	for (size_t i = 0; i < r->journal->node_count; i++) {
+		const struct sentinel_instance *v = &r->nodes[i].master;
+
+		if (!has_view(r, i) || v->config_epoch < epoch)
+			continue;
+		if (v->config_epoch > epoch)
+			newest = NULL;
+		epoch = v->config_epoch;
+		newest = is_failing_over(r, i) ? newest : v;
+	}
+	return newest;
+}
+
+/* Returns the node that a view names. The Sentinels may know it by another address than redoubt does. */
+static size_t named_by(const struct recovery *r, const struct sentinel_instance *v)
+{
+	size_t node = journal_find_addr(r->journal, &v->addr);
+
+	for (size_t i = 0; node == JOURNAL_NONE && i < r->journal->node_count; i++)
+		if (v->run_id[0] != '\0' && strcmp(v->run_id, r->journal->nodes[i].run_id) == 0)
+			node = i;
+	return node;
+}
+
+/* Clients cannot write while a Sentinel waits for a replica that hangs, which it does for failover-timeout. */
+static void abort_stuck_failover(struct recovery *r)
+{
+	const struct journal *j = r->journal;
+
+	r->pending_ms = r->pending_ms != 0 ? r->pending_ms : r->now_ms;
+	if (r->purpose == RECOVERY_REPAIR || r->now_ms - r->pending_ms < PROMOTION_MS)
+		return;
+	for (size_t i = 0; i < j->setting_count; i++) {
+		size_t node = j->settings[i].node;
+
+		if (j->settings[i].key == SETTING_TIMEOUT && was_asked(r, node) &&
+		    is_failing_over(r, node) &&
+		    r->nodes[node].master.failover_timeout_ms > JOURNAL_TIMEOUT_ABORT_MS)
+			recovery_set(r, i, JOURNAL_TIMEOUT_ABORT_MS);
+	}
+}
+
+/* A Sentinel calls a master down that has reported the role of a replica for down-after and two INFO periods
+ * (sentinel.c:sentinelCheckSubjectivelyDown). It would learn too late that the server is master again, and would replace a
+ * master that accepts writes. If no failover has started a while after that limit, none is coming. */
+static bool is_about_to_fail_over(const struct recovery *r, size_t node)
+{
+	const struct sentinel_instance *v = &r->nodes[node].master;
+	int64_t left_ms;
+
+	if (!has_view(r, node) || v->role_reported != ROLE_REPLICA ||
+	    v->role_reported_time_ms == FACT_UNKNOWN || v->down_after_ms == FACT_UNKNOWN)
+		return false;
+	left_ms = v->down_after_ms + 2 * INFO_PERIOD_MS - v->role_reported_time_ms;
+	return left_ms < INFO_PERIOD_MS + MARGIN_MS && left_ms > -(INFO_PERIOD_MS + MARGIN_MS);
+}
+
+/* A Sentinel whose process is gone counts: it does nothing. */
+static bool most_answer(struct recovery *r)
+{
+	const struct journal *j = r->journal;
+	size_t sentinels = 0, answered = 0;
+
+	for (size_t i = 0; i < j->node_count; i++) {
+		sentinels += j->nodes[i].is_sentinel && j->nodes[i].node_id != 0;
+		answered += j->nodes[i].is_sentinel && r->nodes[i].reach != REACH_SILENT;
+	}
+	return 2 * answered > sentinels ||
+	       recovery_mark_incomplete(r, "most Sentinels do not answer");
+}
+
+/* True if no Sentinel can still promote a replica. An operator who repairs later does not wait for a host that is gone. */
+static bool no_failover_is_coming(struct recovery *r)
+{
+	bool is_repair = r->purpose == RECOVERY_REPAIR;
+	bool is_parked = recovery_has_role(r, OLD, ROLE_REPLICA);
+
+	for (size_t i = 0; i < r->journal->node_count; i++) {
+		enum reach reach = r->nodes[i].reach;
+
+		if (was_asked(r, i) && reach == REACH_SILENT && !is_repair)
+			return recovery_mark_incomplete(
+			    r, "Sentinel %s does not answer, and may still fail over",
+			    RECOVERY_ADDR(r, i));
+		/* It has written the promotion into its file, and announces it when it is started. */
+		if (was_asked(r, i) && reach == REACH_DEAD && r->other_masters != 0 &&
+		    (is_parked || !is_repair))
+			return recovery_mark_incomplete(
+			    r, "Sentinel %s died after it had promoted a replica",
+			    RECOVERY_ADDR(r, i));
+		if (is_parked && is_about_to_fail_over(r, i))
+			return recovery_mark_incomplete(r, "the Sentinels are about to replace %s",
+							RECOVERY_ADDR(r, OLD));
+	}
+	return most_answer(r);
+}
+
+static bool any_sentinel_answers(const struct recovery *r)
+{
+	for (size_t i = 0; i < r->journal->node_count; i++)
+		if (r->journal->nodes[i].is_sentinel && r->nodes[i].reach == REACH_ANSWERED)
+			return true;
+	return false;
+}
+
+static bool follow_sentinels(struct recovery *r, const struct sentinel_instance *v)
+{
+	size_t master = named_by(r, v);
+
+	/* Long after the switchover, the few that answer may have missed later failovers. */
+	if (r->purpose == RECOVERY_REPAIR && !most_answer(r))
+		return false;
+	if (r->purpose == RECOVERY_REPAIR && recovery_sentinel_is_busy(r))
+		return recovery_mark_incomplete(r, "a Sentinel is failing over");
+	if (recovery_has_role(r, master, ROLE_MASTER))
+		return recovery_complete_promotion(r, master);
+	if (!r->journal->progress.roles ||
+	    (recovery_has_role(r, OLD, ROLE_REPLICA) && !recovery_points_at(r, OLD, OLD)))
+		return true; /* nothing of the switchover is left in the roles */
+	return recovery_mark_incomplete(r, "the Sentinels name %s, which does not answer as master",
+					endpoint_format(&v->addr, (char[ENDPOINT_TEXT_BYTES]){0}));
+}
+
+/* The group was removed from the Sentinels: a replica that they promoted before is master. */
+static bool decide_without_sentinels(struct recovery *r)
+{
+	for (size_t i = OLD + 1; i < r->journal->node_count; i++)
+		if (recovery_points_at(r, OLD, i) && recovery_has_role(r, i, ROLE_MASTER))
+			return recovery_complete_promotion(r, i);
+	return recovery_roll_back(r);
+}
+
+bool recovery_fix_sentinel_roles(struct recovery *r)
+{
+	const struct sentinel_instance *v = newest_view(r);
+
+	if (v && named_by(r, v) != OLD)
+		return follow_sentinels(r, v);
+	if (!r->journal->progress.roles)
+		return recovery_roll_back(r);
+	if (recovery_sentinel_is_busy(r)) {
+		r->idle_ms = 0;
+		abort_stuck_failover(r);
+		return recovery_mark_incomplete(r, "a Sentinel is still failing over");
+	}
+	r->pending_ms = 0;
+	if (!no_failover_is_coming(r)) {
+		r->idle_ms = 0;
+		return false;
+	}
+	return v || !any_sentinel_answers(r) ? recovery_roll_back(r) : decide_without_sentinels(r);
+}

@@ -1,0 +1,122 @@
+/* Restores the journalled settings, in memory and in the configuration files.
+ *
+ * A reply proves nothing: a Sentinel that cannot write its file changes the value and answers with an error
+ * (sentinel.c:sentinelSetCommand). So each value is read back. An OK counts only where our user may not read the value. */
+#include "config.h"
+
+#include <stdio.h>
+
+#include "actions/switchover/recovery_private.h"
+
+bool recovery_wants_value(const struct recovery *r, size_t setting)
+{
+	return (r->journal->progress.changed | r->changed) >> setting & 1;
+}
+
+void recovery_set(struct recovery *r, size_t setting, int64_t value)
+{
+	const struct journal_setting *s = &r->journal->settings[setting];
+	const char *name = setting_key_name(s->key);
+	struct recovery_command *c;
+	char text[24];
+
+	snprintf(text, sizeof(text), "%lld", (long long)value);
+	c = s->key == SETTING_TIMEOUT
+		? RECOVERY_SEND(r, s->node, RECOVERY_SETTING, "SENTINEL", "SET", r->journal->name,
+				name, text)
+		: RECOVERY_SEND(r, s->node, RECOVERY_SETTING, "CONFIG", "SET", name, text);
+	if (c) {
+		c->setting = setting;
+		c->restores = value == s->before;
+	}
+	r->confirmed &= ~(UINT32_C(1) << setting);
+	r->changed |= UINT32_C(1) << setting;
+}
+
+static int64_t value_of(const struct recovery *r, size_t setting)
+{
+	const struct journal_setting *s = &r->journal->settings[setting];
+	const struct recovery_node *n = &r->nodes[s->node];
+
+	if (n->reach != REACH_ANSWERED)
+		return FACT_UNKNOWN;
+	if (s->key == SETTING_TIMEOUT)
+		return n->monitors ? n->master.failover_timeout_ms : s->before;
+	if (r->values[setting] == FACT_UNKNOWN && s->key == SETTING_PRIORITY)
+		return n->info.priority; /* only a replica reports it */
+	return r->values[setting];
+}
+
+/* Sentinels have a data node rewrite its file whenever they change its role or its master. */
+static bool file_may_have_value(const struct recovery *r, size_t setting)
+{
+	const struct journal *j = r->journal;
+
+	return j->settings[setting].key != SETTING_TIMEOUT &&
+	       !(j->progress.restored >> setting & 1) &&
+	       (j->progress.asked != 0 || r->result.master != JOURNAL_OLD_MASTER);
+}
+
+/* True if the setting has its original value. may_restore: nothing depends on the temporary one any more. */
+static bool restore(struct recovery *r, size_t setting, bool may_restore)
+{
+	const struct journal_setting *s = &r->journal->settings[setting];
+	int64_t value = value_of(r, setting);
+	bool is_confirmed =
+	    ((r->journal->progress.restored & ~r->changed) | r->confirmed) >> setting & 1;
+
+	if (value != FACT_UNKNOWN ? !journal_is_temporary(s, value) : is_confirmed) {
+		if (file_may_have_value(r, setting) && !(r->fresh_files & NODE_BIT(s->node)))
+			r->stale_files |= NODE_BIT(s->node);
+		return true;
+	}
+	if (may_restore && r->nodes[s->node].reach == REACH_ANSWERED) {
+		recovery_set(r, setting, s->before);
+		if (value == FACT_UNKNOWN)
+			recovery_add_remark(r, "%s of %s cannot be read, and was set to %lld",
+					    setting_key_name(s->key), RECOVERY_ADDR(r, s->node),
+					    (long long)s->before);
+	}
+	r->fresh_files &= ~NODE_BIT(s->node);
+	return recovery_mark_incomplete(
+	    r, "%s %s %s %lld instead of %lld", RECOVERY_ADDR(r, s->node),
+	    value != FACT_UNKNOWN ? "has" : "may have", setting_key_name(s->key),
+	    (long long)(value != FACT_UNKNOWN ? value : s->during), (long long)s->before);
+}
+
+/* unready: nodes that still have a temporary value. */
+static bool rewrite_files(struct recovery *r, uint64_t unready)
+{
+	for (size_t i = 0; i < r->journal->node_count; i++) {
+		if (!(r->stale_files & NODE_BIT(i)))
+			continue;
+		if (!(unready & NODE_BIT(i)) && r->nodes[i].reach == REACH_ANSWERED)
+			RECOVERY_SEND(r, i, RECOVERY_FILE, "CONFIG", "REWRITE");
+		recovery_mark_incomplete(r, "%s needs CONFIG REWRITE", RECOVERY_ADDR(r, i));
+	}
+	return r->stale_files == 0;
+}
+
+bool recovery_restore_settings(struct recovery *r, bool roles_are_right)
+{
+	const struct journal *j = r->journal;
+	bool is_busy = recovery_sentinel_is_busy(r);
+	uint64_t unready = 0;
+
+	for (size_t i = 0; i < j->setting_count; i++) {
+		const struct journal_setting *s = &j->settings[i];
+		/* The fence protects writes until the roles are decided. */
+		bool may_restore = roles_are_right || (s->key != SETTING_FENCE && !is_busy);
+
+		if (!recovery_wants_value(r, i))
+			continue;
+		if (j->nodes[s->node].node_id == 0)
+			recovery_add_remark(
+			    r, "%s is no longer a member, and was not checked: its %s was %lld",
+			    RECOVERY_ADDR(r, s->node), setting_key_name(s->key),
+			    (long long)s->before);
+		else if (!restore(r, i, may_restore))
+			unready |= NODE_BIT(s->node);
+	}
+	return roles_are_right && rewrite_files(r, unready) && unready == 0;
+}

@@ -1,0 +1,95 @@
+/* repair: finishes a switchover that an earlier process left unfinished, or rolls it back.
+ *
+ * The work is recovery.h's, which src/app/switchover/supervisor.h runs with the stored journal. Without a journal, as on another
+ * bastion host, only the roles can be repaired: the original settings are not known. */
+#include "config.h"
+
+#include "actions/action/action.h"
+#include "base/text.h"
+#include "analysis/replication/self_replication.h"
+#include "actions/switchover/journal.h"
+#include "model/switchover/unfinished_switchover.h"
+
+static const struct node *replica_of_itself(const struct model *m, const struct group *g)
+{
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+
+	return d && d->kind == KIND_SENTINEL ? group_self_replicating_node(m, g) : NULL;
+}
+
+static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
+{
+	const struct group *g = model_group(m, on->group_id);
+
+	(void)now_ms;
+	return g && (group_has_unfinished_switchover(m, g) || replica_of_itself(m, g));
+}
+
+static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const char *const argv[] = {"INFO"};
+	const struct group *g = action_group(a, m);
+
+	if (!g)
+		return false;
+	text_format(a->subject, sizeof(a->subject), "%s", g->name);
+	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
+	if (!applies(m, &a->on, now_ms) || g->member_count == 0)
+		return action_block(a, "nothing to repair: no switchover is unfinished");
+	action_set_argv(a, 1, argv);
+	text_format(a->whom, sizeof(a->whom), "each server; then the commands below, where needed");
+	a->target_ids[a->target_count++] = g->member_ids[0];
+	a->by_commands = true;
+	return true;
+}
+
+static void brief(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+
+	if (!g || !applies(m, &a->on, now_ms))
+		return;
+	const struct node *n = replica_of_itself(m, g);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (n)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "server", "%s replicates from itself",
+			       endpoint_format(&n->addr, addr));
+	sheet_line_add(&a->sheet, HEALTH_OK, "roles",
+		       "REPLICAOF points the old master and its replicas at the current master; "
+		       "if there is none, REPLICAOF NO ONE promotes one server");
+	sheet_line_add(&a->sheet, HEALTH_OK, "", "no failover is started");
+	if (!group_has_unfinished_switchover(m, g))
+		sheet_line_add(
+		    &a->sheet, HEALTH_WARNING, "settings",
+		    "not restored: this host has no journal. Compare min-replicas-to-write, "
+		    "replica-priority and failover-timeout between the servers");
+}
+
+/* The journal for a repair without a stored one. */
+static bool journal(struct action *a, const struct model *m, int64_t now_ms, struct journal *j)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *old = g ? replica_of_itself(m, g) : NULL;
+
+	(void)now_ms;
+	if (!old)
+		return false;
+	journal_begin(j, m, g, old, NULL);
+	journal_assume_all_sent(j);
+	return true;
+}
+
+const struct action_kind action_repair = {
+    .name = "repair",
+    .label = "Repair a switchover",
+    .help = "finish or roll back an interrupted switchover",
+    .data_loss = "writes that only a demoted server has",
+    .impact = "clients of a demoted server must reconnect",
+    .needs_confirm = true,
+    .changes = true,
+    .applies = applies,
+    .prepare = prepare,
+    .brief = brief,
+    .journal = journal,
+};

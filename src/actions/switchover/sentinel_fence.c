@@ -1,0 +1,228 @@
+/* The fence: min-replicas-to-write at the old master, raised to the number of its replicas before a Sentinel is asked.
+ *
+ * The standing order protects writes only while its connection is open. The fence needs none: once a replica has left to
+ * become master, the old master refuses writes, and if none leaves it goes on as before. A server checks this setting before
+ * it checks the pause (server.c:processCommand), so clients would get NOREPLICAS in every switchover. Therefore redoubt
+ * attaches as many placeholder replicas (src/app/switchover/placeholder_replicas.h). They keep the fence open for as long as redoubt's
+ * connections are, and so for as long as the standing order holds.
+ *
+ * The master counts a tail (src/io/net/tail.h) of any redoubt as a replica, too. The fence does not, so it cannot close when the
+ * tail leaves; and the tail leaves at its redoubt's next poll, which comes before the pause expires. */
+#include "config.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/number.h"
+#include "base/text.h"
+#include "actions/switchover/sentinel_switchover_private.h"
+
+#define FENCE_SETTING   "min-replicas-to-write"
+#define MAX_LAG_SETTING "min-replicas-max-lag"
+
+/* --- is it possible? -------------------------------------------------------------------------- */
+
+/* Only the last one is carried out. It is repeated after the confirmation, for a fresh value. */
+static const char *const probes[FENCE_PROBES][ACTION_ASK_ARGV + 1] = {
+    {"CONFIG", "SET", "redoubt-asks-permission", "1"},
+    {"REPLCONF", "redoubt-asks-permission"},
+    {"CONFIG", "GET", "min-replicas-*"},
+};
+
+/* Scripts ignore the setting before 6.2.7 (scripting.c:luaRedisGenericCommand). */
+static bool fences_scripts(const struct node *n)
+{
+	const char *patch = strrchr(n->info.version, '.');
+	int64_t number = 0;
+
+	return node_version_from(n, 7, 0) ||
+	       (patch && number_parse(patch + 1, strlen(patch + 1), 7, INT64_MAX, &number));
+}
+
+int sentinel_fence_probe(const struct action *a, const struct model *m, uint32_t *node_id,
+			 char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
+	const struct node *old = model_node(m, a->old_master_id);
+	int argc = 0;
+
+	if (a->fence.probes >= FENCE_PROBES || a->fence.why[0] != '\0' || !old ||
+	    !fences_scripts(old) || old->config_refused != ERROR_NONE)
+		return 0;
+	*node_id = old->id;
+	for (; probes[a->fence.probes][argc]; argc++)
+		snprintf(argv[argc], NAME_BYTES, "%s", probes[a->fence.probes][argc]);
+	return argc;
+}
+
+static bool is_probe(const struct action *a)
+{
+	char words[sizeof(a->may.command)] = "";
+
+	if (a->fence.probes >= FENCE_PROBES)
+		return false;
+	for (const char *const *word = probes[a->fence.probes]; *word; word++)
+		text_append(words, sizeof(words), "%s%s", words[0] ? " " : "", *word);
+	return strcmp(words, a->may.command) == 0;
+}
+
+/* text: names and values with spaces between them. */
+static bool read_value(const char *text, const char *name, int64_t *value)
+{
+	const char *at = strstr(text, name);
+
+	if (!at || at[strlen(name)] != ' ')
+		return false;
+	at += strlen(name) + 1;
+	return number_parse(at, strcspn(at, " "), 0, INT32_MAX, value);
+}
+
+static void take_settings(struct action_fence *f, const char *text)
+{
+	if (!read_value(text, FENCE_SETTING, &f->before) ||
+	    !read_value(text, MAX_LAG_SETTING, &f->max_lag_s))
+		text_format(f->why, sizeof(f->why), "the master does not report " FENCE_SETTING);
+	else if (f->max_lag_s == 0)
+		text_format(f->why, sizeof(f->why), "the master has " MAX_LAG_SETTING " 0");
+}
+
+bool sentinel_fence_probe_replied(struct action *a, enum answer answer, const char *text)
+{
+	struct action_fence *f = &a->fence;
+
+	if (!is_probe(a))
+		return false;
+	f->probes++;
+	if (f->probes == FENCE_PROBES && answer == ANSWER_OK)
+		take_settings(f, text);
+	else if (strncmp(text, "NOPERM", strlen("NOPERM")) == 0)
+		text_format(f->why, sizeof(f->why), "your user needs " FENCE_PERMISSIONS);
+	else if (f->probes == FENCE_PROBES || answer != ANSWER_REFUSED ||
+		 strstr(text, "unknown command"))
+		text_format(f->why, sizeof(f->why), "%s: %s", probes[f->probes - 1][0], text);
+	return true;
+}
+
+/* Counts the replicas that the master counts (replication.c:refreshGoodSlavesCount). */
+static int64_t good_replicas(const struct action *a, const struct node *old)
+{
+	int64_t count = 0;
+
+	for (size_t i = 0; old && i < old->info.replica_count; i++)
+		count += strcmp(old->info.replicas[i].state, "online") == 0 &&
+			 old->info.replicas[i].lag_s <= a->fence.max_lag_s;
+	return count;
+}
+
+/* Returns why the old master cannot be fenced; NULL: it can. */
+static const char *obstacle(const struct action *a, const struct node *old)
+{
+	if (!old || !fences_scripts(old))
+		return "it needs Redis 6.2.7 or later";
+	if (a->fence.why[0] != '\0')
+		return a->fence.why;
+	if (old->config_refused != ERROR_NONE)
+		return old->config_refused == ERROR_NOPERM ? "your user needs " FENCE_PERMISSIONS
+							   : "the master has no CONFIG command";
+	if (a->fence.probes < FENCE_PROBES)
+		return "the master has not answered yet";
+	if (good_replicas(a, old) > FENCE_REPLICAS_MAX)
+		return "the master has too many replicas";
+	return good_replicas(a, old) == 0 ? "no replica acknowledges writes" : NULL;
+}
+
+/* --- the dialog ------------------------------------------------------------------------------- */
+
+void sentinel_fence_describe(struct action *a, const struct model *m)
+{
+	const char *why = obstacle(a, model_node(m, a->old_master_id));
+
+	if (a->refusal) /* nothing is asked */
+		return;
+	if (!why)
+		sheet_line_add(
+		    &a->sheet, HEALTH_OK, "fence",
+		    "after the promotion the old master refuses writes, even without redoubt");
+	else if (a->may.state == MAY_ASKED || a->may.state == MAY_UNASKED)
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "fence", "not known yet");
+	else
+		sheet_line_add(
+		    &a->sheet, HEALTH_WARNING, "no fence",
+		    "writes can be lost if redoubt's connections close during the pause: %s", why);
+}
+
+static void fence_command(const struct action *a, int64_t value, struct action_command *out)
+{
+	char text[24];
+
+	snprintf(text, sizeof(text), "%lld", (long long)value);
+	STEPS_COMMAND(out, a->old_master_id, "CONFIG", "SET", FENCE_SETTING, text);
+}
+
+void sentinel_fence_describe_command(struct action *a, const struct model *m, bool back)
+{
+	const struct node *old = model_node(m, a->old_master_id);
+	struct action_command c;
+
+	if (obstacle(a, old) || good_replicas(a, old) <= a->fence.before)
+		return;
+	fence_command(a, back ? a->fence.before : good_replicas(a, old), &c);
+	steps_describe_command(a, m, &c, back ? "  (back)" : "  (for a moment), PSYNC");
+}
+
+/* --- up and down ------------------------------------------------------------------------------ */
+
+void sentinel_fence_plan(struct action *a, const struct model *m)
+{
+	struct sentinel_switchover *s = a->plan;
+	const struct node *old = model_node(m, a->old_master_id);
+
+	if (obstacle(a, old) || good_replicas(a, old) <= a->fence.before)
+		return;
+	a->fence.replicas = good_replicas(a, old);
+	s->fence = FENCE_PLANNED;
+}
+
+bool sentinel_fence_still_fits(const struct action *a, const struct model *m)
+{
+	return a->fence.replicas == 0 ||
+	       a->fence.replicas == good_replicas(a, model_node(m, a->old_master_id));
+}
+
+/* It is lowered right before the pause ends at a master, and before a replica rewrites its file. It stays where a Sentinel
+ * may still promote a replica. */
+static bool must_be_lowered(const struct sentinel_switchover *s)
+{
+	if (s->run.step == SWITCH_ABORT)
+		return !s->keeps_fence;
+	return s->run.step == SWITCH_RELEASE;
+}
+
+bool sentinel_fence_next(struct action *a, struct action_command *out)
+{
+	struct sentinel_switchover *s = a->plan;
+	bool raises = s->fence == FENCE_PLANNED && s->run.step == SWITCH_ARM;
+
+	if (!raises &&
+	    !((s->fence == FENCE_RAISING || s->fence == FENCE_RAISED) && must_be_lowered(s)))
+		return false;
+	s->fence = raises ? FENCE_RAISING : FENCE_LOWERING;
+	fence_command(a, raises ? a->fence.replicas : a->fence.before, out);
+	return steps_record_command(a, SWITCH_FENCE, s->fence);
+}
+
+void sentinel_fence_replied(struct action *a, enum fence_state sent_in, enum answer answer,
+			    const char *text, int64_t now_ms)
+{
+	struct sentinel_switchover *s = a->plan;
+
+	if (s->fence != sent_in)
+		return;
+	if (sent_in == FENCE_LOWERING) {
+		s->fence = answer == ANSWER_OK ? FENCE_LOWERED : FENCE_LOWERING;
+		return;
+	}
+	s->fence = FENCE_RAISED;
+	if (answer != ANSWER_OK && s->run.step == SWITCH_ARM)
+		steps_abort(a, now_ms, "nothing was changed: the master could not be fenced: %s",
+			    text);
+}

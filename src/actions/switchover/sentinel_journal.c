@@ -1,0 +1,81 @@
+/* The journal of a switchover under Sentinels: which settings it may change, and how far it has come. */
+#include "config.h"
+
+#include <string.h>
+
+#include "base/number.h"
+#include "actions/switchover/sentinel_switchover_private.h"
+
+/* Any Sentinel that answers may lead: the choice is made just before the pause. */
+static void add_timeouts(struct journal *j, const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct node *n = model_node(m, v->sentinel_id);
+
+		if (n && n->link.state == LINK_UP && v->facts.failover_timeout_ms > 0)
+			journal_add_setting(j, n->id, SETTING_TIMEOUT, v->facts.failover_timeout_ms,
+					    JOURNAL_TIMEOUT_END_MS);
+	}
+}
+
+void sentinel_switchover_journal(struct action *a, const struct model *m, const struct group *g,
+				 int64_t now_ms, struct journal *j)
+{
+	struct sentinel_switchover *s = a->plan;
+
+	sentinel_switchover_begin(a, m, g, now_ms);
+	sentinel_fence_plan(a, m);
+	if (s->fence == FENCE_PLANNED)
+		journal_add_setting(j, a->old_master_id, SETTING_FENCE, a->fence.before,
+				    a->fence.replicas);
+	for (size_t i = 0; i < s->target.count; i++) {
+		const struct priority_change *c = &s->target.changes[i];
+
+		journal_add_setting(j, c->node_id, SETTING_PRIORITY, c->before, c->during);
+	}
+	add_timeouts(j, m, g);
+}
+
+static void note_settings(const struct action *a, struct journal *j)
+{
+	const struct sentinel_switchover *s = a->plan;
+	bool has_rewritten = s->run.over_ms[SWITCH_WRITE] != 0;
+
+	for (size_t i = 0; i < s->target.count; i++) {
+		const struct priority_change *c = &s->target.changes[i];
+
+		if (c->state != PRIORITY_PLANNED)
+			journal_record_setting(j, c->node_id, SETTING_PRIORITY,
+					       c->state == PRIORITY_OVER);
+	}
+	if (s->recall.during != 0)
+		journal_record_setting(j, s->recall.sentinel_id, SETTING_TIMEOUT,
+				       !s->recall.changed);
+	if (s->fence >= FENCE_RAISING)
+		journal_record_setting(j, a->old_master_id, SETTING_FENCE,
+				       s->fence == FENCE_LOWERED &&
+					   (has_rewritten || j->progress.asked == 0));
+}
+
+void sentinel_switchover_progress(const struct action *a, struct journal *j)
+{
+	const struct sentinel_switchover *s = a->plan;
+	struct journal_progress *p = &j->progress;
+	size_t leader = journal_find_node(j, s->sentinel_id);
+
+	if ((s->run.step == SWITCH_ASK || s->run.step == SWITCH_ASK_OTHER) && s->run.sent &&
+	    leader != JOURNAL_NONE)
+		p->asked |= UINT64_C(1) << leader;
+	steps_progress(&s->run, p);
+	p->saw_two = s->saw_two;
+	p->roles |= s->ordered || p->asked != 0;
+	if (!a->suspended && a->order.state != ORDER_CARRIED_OUT)
+		p->ordered = a->order.state == ORDER_PLACED;
+	/* The order can report during a recovery, when no step is running. */
+	p->held |= p->ordered && a->order.state == ORDER_CARRIED_OUT && s->run.why[0] == '\0';
+	if (s->ordered)
+		number_parse(a->order.client_id, strlen(a->order.client_id), 1, INT64_MAX,
+			     &p->order_id);
+	note_settings(a, j);
+}

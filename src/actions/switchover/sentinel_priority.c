@@ -1,0 +1,454 @@
+/* Which replica becomes master, where the operator chose one. SENTINEL FAILOVER takes no address: the
+ * Sentinel takes the lowest replica-priority, then the most data, then the lowest run id
+ * (sentinel.c:sentinelSelectSlave), and 0 never. So the chosen one gets the lowest for the moment, or
+ * those that have 1 get 2, whichever touches fewest nodes. The Sentinel reads it within 10 s.
+ *
+ * All is put back once the Sentinel has made its choice. It has a node write its configuration file
+ * when it gives it another role or master: who was given one before his priority was back has to write
+ * it again. */
+#include "config.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "actions/failover/failover.h"
+#include "actions/switchover/sentinel_switchover_private.h"
+
+#define LOWEST   1
+#define RETRY_MS 500
+#define APART_MS 40 /* of one round of looks they are within some ms */
+
+/* --- the plan ------------------------------------------------------------------------------------
+ */
+
+static const struct forecast_replica *replica_of(const struct model *m, const struct forecast *f,
+						 uint32_t id)
+{
+	for (size_t i = 0; i < f->count; i++)
+		if (model_node_resolve(m, f->replicas[i].node_id) == id)
+			return &f->replicas[i];
+	return NULL;
+}
+
+/* The data node that is selected, if it is not the master. */
+static const struct node *chosen_node(const struct action *a, const struct model *m,
+				      const struct group *g)
+{
+	const struct node *n = model_node(m, a->on.node_id);
+
+	return n != NULL && !n->is_sentinel && n->id != model_node_resolve(m, g->master_id) ? n
+											    : NULL;
+}
+
+static bool was_last_read_as_master(const struct model *m, const struct sentinel_view *v,
+				    uint32_t node_id)
+{
+	for (size_t i = 0; i < v->replica_count; i++)
+		if (model_node_resolve(m, v->replicas[i].node_id) == model_node_resolve(m, node_id))
+			return v->replicas[i].facts.role_reported == ROLE_MASTER;
+	return false;
+}
+
+/* A master's INFO has no priority, so the Sentinel lists a former master with the default until its
+ * next INFO. The server's own value counts then, unless it is one that a switchover sets. */
+static void take_own_priority(const struct model *m, struct forecast_replica *r)
+{
+	const struct node *n = model_node(m, r->node_id);
+
+	if (n == NULL || n->info_at_ms == 0 || n->info.priority == FACT_UNKNOWN ||
+	    n->info.priority == LOWEST || n->info.priority == LOWEST + 1)
+		return;
+	r->priority = n->info.priority;
+	if (r->priority == 0)
+		r->passed_over |= PASS_PRIORITY_0;
+}
+
+static void forecast_of(const struct action *a, const struct model *m, const struct group *g,
+			struct forecast *f)
+{
+	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[0]);
+
+	*f = (struct forecast){.known = false};
+	if (v == NULL)
+		return;
+	forecast_by_sentinel(m, g, v, FORECAST_MANUAL, model_now_ms(m), f);
+	for (size_t i = 0; i < f->count; i++)
+		if (was_last_read_as_master(m, v, f->replicas[i].node_id))
+			take_own_priority(m, &f->replicas[i]);
+}
+
+static bool can_be_promoted(struct action *a, const struct model *m, const struct node *n,
+			    const struct forecast *f)
+{
+	const struct forecast_replica *r = replica_of(m, f, n->id);
+	char addr[ENDPOINT_TEXT_BYTES], why[FORECAST_REASONS_BYTES];
+
+	endpoint_format(&n->addr, addr);
+	if (!f->known || f->more > 0)
+		return action_block(a, "%s cannot be chosen: the Sentinel's replicas are not known",
+				    addr);
+	if (r == NULL || r->hidden)
+		return action_block(a, "%s cannot be chosen: the Sentinel does not list it", addr);
+	if (r->passed_over != 0)
+		return action_block(a, "%s cannot be promoted: %s", addr,
+				    forecast_main_reason(r, why));
+	if (r->says_master)
+		return action_block(a,
+				    "%s cannot be promoted yet: it runs as a second master. The "
+				    "Sentinels make it a replica "
+				    "within some 20 s: try again then",
+				    addr);
+	return true;
+}
+
+/* A value that the Sentinel does not know yet was set a moment ago: somebody else's choice, maybe,
+ * and what would be put back later. */
+static bool is_at_rest(struct action *a, const struct model *m, const struct forecast *f)
+{
+	for (size_t i = 0; i < f->count; i++) {
+		const struct forecast_replica *r = &f->replicas[i];
+		const struct node *n = model_node(m, r->node_id);
+		char addr[ENDPOINT_TEXT_BYTES];
+
+		if (n == NULL || n->info_at_ms == 0 || n->info.priority == FACT_UNKNOWN ||
+		    n->info.priority == r->priority)
+			continue;
+		return action_block(a,
+				    "replica-priority of %s has just changed: another switchover "
+				    "may be on its way. Try again in 10 s",
+				    endpoint_format(&n->addr, addr));
+	}
+	return true;
+}
+
+static bool add_change(struct action *a, const struct model *m, struct priority_plan *t,
+		       const struct forecast_replica *r, int64_t during)
+{
+	const struct node *n = model_node(m, r->node_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (n == NULL || n->link.state != LINK_UP || n->info_at_ms == 0)
+		return action_block(a, "replica-priority cannot be set at %s: it does not answer",
+				    n != NULL ? endpoint_format(&n->addr, addr) : "?");
+	if (t->count == SWITCH_CHANGES_MAX)
+		return action_block(a, "more than %d replicas have replica-priority %d",
+				    SWITCH_CHANGES_MAX, LOWEST);
+	t->changes[t->count++] = (struct priority_change){
+	    .node_id = n->id,
+	    .before = r->priority,
+	    .during = during,
+	    .upstream = n->info.master,
+	};
+	a->fingerprint = a->fingerprint * 31 + n->id * 7 + (uint64_t)r->priority;
+	return true;
+}
+
+/* The lowest of the others, of those that are passed over now as well. */
+static int64_t lowest_other(const struct forecast *f, const struct forecast_replica *chosen)
+{
+	int64_t lowest = INT64_MAX;
+
+	for (size_t i = 0; i < f->count; i++) {
+		const struct forecast_replica *r = &f->replicas[i];
+
+		if (r != chosen && r->priority > 0 && r->priority < lowest)
+			lowest = r->priority;
+	}
+	return lowest;
+}
+
+/* What has to change so that no other one is taken. */
+static bool plan_changes(struct action *a, const struct model *m, struct priority_plan *t,
+			 const struct forecast *f)
+{
+	const struct forecast_replica *r = replica_of(m, f, t->id);
+	int64_t lowest = lowest_other(f, r);
+
+	if (r->priority < lowest)
+		return true;
+	if (r->priority != LOWEST && !add_change(a, m, t, r, LOWEST))
+		return false;
+	for (size_t i = 0; lowest == LOWEST && i < f->count; i++)
+		if (&f->replicas[i] != r && f->replicas[i].priority == LOWEST &&
+		    !add_change(a, m, t, &f->replicas[i], LOWEST + 1))
+			return false;
+	return true;
+}
+
+bool sentinel_priority_plan(struct action *a, const struct model *m, const struct group *g,
+			    struct priority_plan *t)
+{
+	const struct node *n = chosen_node(a, m, g);
+	struct forecast f;
+
+	*t = (struct priority_plan){.id = 0};
+	if (n == NULL)
+		return true;
+	t->id = a->candidate_id = n->id;
+	forecast_of(a, m, g, &f);
+	return is_at_rest(a, m, &f) && can_be_promoted(a, m, n, &f) && plan_changes(a, m, t, &f);
+}
+
+/* --- one of our own choice -----------------------------------------------------------------------
+ */
+
+static int64_t looked_ms(const struct model *m, const struct sentinel_view *v, uint32_t node_id)
+{
+	for (size_t i = 0; i < v->replica_count; i++)
+		if (model_node_resolve(m, v->replicas[i].node_id) ==
+			model_node_resolve(m, node_id) &&
+		    v->replicas[i].facts.info_refresh_ms > 0)
+			return v->replicas[i].at_ms - v->replicas[i].facts.info_refresh_ms;
+	return FACT_UNKNOWN;
+}
+
+bool sentinel_priority_poll_times(const struct model *m, const struct group *g,
+				  const struct sentinel_view *v, const struct priority_plan *t,
+				  int64_t *first_ms, int64_t *last_ms)
+{
+	uint32_t id = model_node_resolve(m, t->id);
+	struct forecast f = {.known = false};
+
+	*first_ms = INT64_MAX;
+	*last_ms = INT64_MIN;
+	forecast_by_sentinel(m, g, v, FORECAST_MANUAL, model_now_ms(m), &f);
+	for (size_t i = 0; i < f.count; i++) {
+		int64_t at_ms = looked_ms(m, v, f.replicas[i].node_id);
+		bool is_one = id != 0 ? model_node_resolve(m, f.replicas[i].node_id) == id
+				      : f.replicas[i].passed_over == 0 &&
+					    f.replicas[i].priority == f.replicas[0].priority;
+
+		if (!is_one || at_ms == FACT_UNKNOWN)
+			continue;
+		*first_ms = at_ms < *first_ms ? at_ms : *first_ms;
+		*last_ms = at_ms > *last_ms ? at_ms : *last_ms;
+	}
+	return *first_ms <= *last_ms;
+}
+
+static bool looks_apart(const struct model *m, const struct group *g, const struct sentinel_view *v,
+			const struct priority_plan *t)
+{
+	int64_t first_ms, last_ms;
+
+	return sentinel_priority_poll_times(m, g, v, t, &first_ms, &last_ms) &&
+	       last_ms - first_ms > APART_MS;
+}
+
+void sentinel_priority_choose(struct action *a, const struct model *m, const struct group *g)
+{
+	struct sentinel_switchover *s = a->plan;
+	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[0]);
+	struct priority_plan t = {.is_ours = true};
+	const struct node *nearby = failover_nearby_replica(a, m, g);
+	struct forecast f;
+
+	forecast_of(a, m, g, &f);
+	if (s->target.id != 0 || v == NULL || !f.known || f.count < 2 ||
+	    (nearby == NULL && !looks_apart(m, g, v, &s->target)))
+		return;
+	t.id = nearby != NULL ? nearby->id : model_node_resolve(m, f.replicas[0].node_id);
+	if (is_at_rest(a, m, &f) && can_be_promoted(a, m, model_node(m, t.id), &f) &&
+	    plan_changes(a, m, &t, &f))
+		s->target = t;
+}
+
+void sentinel_priority_drop(struct priority_plan *t, int64_t now_ms)
+{
+	t->id = 0;
+	sentinel_priority_restore(t, now_ms);
+}
+
+void sentinel_switchover_describe_selected(struct action *a, const struct model *m,
+					   const struct group *g)
+{
+	const struct node *n = chosen_node(a, m, g);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (n != NULL)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "selected",
+			       "%s may not be the one: in this mode the Sentinel chooses",
+			       endpoint_format(&n->addr, addr));
+}
+
+bool sentinel_priority_is_seen_by(const struct model *m, const struct group *g,
+				  const struct sentinel_view *v, const struct priority_plan *t)
+{
+	struct forecast f = {.known = false};
+	const struct forecast_replica *r;
+
+	forecast_by_sentinel(m, g, v, FORECAST_MANUAL, model_now_ms(m), &f);
+	r = replica_of(m, &f, model_node_resolve(m, t->id));
+	return f.known && r != NULL && r->passed_over == 0 && r->priority < lowest_other(&f, r);
+}
+
+bool sentinel_priority_is_seen(const struct action *a, const struct model *m, const struct group *g,
+			       const struct priority_plan *t)
+{
+	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[0]);
+
+	return v != NULL && sentinel_priority_is_seen_by(m, g, v, t);
+}
+
+/* --- there and back ------------------------------------------------------------------------------
+ */
+
+void sentinel_priority_command(const struct priority_change *c, int64_t priority,
+			       struct action_command *out)
+{
+	char text[24];
+
+	snprintf(text, sizeof(text), "%lld", (long long)priority);
+	STEPS_COMMAND(out, c->node_id, "CONFIG", "SET", "replica-priority", text);
+}
+
+void sentinel_priority_check_files(struct priority_plan *t, const struct model *m)
+{
+	for (size_t i = 0; i < t->count; i++) {
+		struct priority_change *c = &t->changes[i];
+		const struct node *n = model_node(m, c->node_id);
+
+		if (c->state == PRIORITY_BACK && n != NULL && n->role_fast_at_ms > c->since_ms)
+			c->state = action_file_is_stale(&c->upstream, &n->role_fast)
+				       ? PRIORITY_STALE
+				       : PRIORITY_OVER;
+	}
+}
+
+static bool next_of(struct priority_plan *t, struct priority_change *c, int64_t now_ms,
+		    struct action_command *out, enum sentinel_stage *stage)
+{
+	if (now_ms < c->retry_ms)
+		return false;
+	if (c->state == PRIORITY_PLANNED && t->back_ms == 0) {
+		*stage = SWITCH_CHOOSE;
+		sentinel_priority_command(c, c->during, out);
+		c->state = PRIORITY_ASKED;
+		return true;
+	}
+	if ((c->state == PRIORITY_ASKED || c->state == PRIORITY_CHANGED) && t->back_ms != 0) {
+		*stage = SWITCH_RESTORE_PRIORITY;
+		sentinel_priority_command(c, c->before, out);
+		c->state = PRIORITY_ASKED_BACK;
+		return true;
+	}
+	if (c->state == PRIORITY_STALE) {
+		*stage = SWITCH_FILE;
+		STEPS_COMMAND(out, c->node_id, "CONFIG", "REWRITE");
+		c->state = PRIORITY_ASKED_FILE;
+		return true;
+	}
+	return false;
+}
+
+bool sentinel_priority_next(struct priority_plan *t, int64_t now_ms, struct action_command *out,
+			    enum sentinel_stage *stage, size_t *change)
+{
+	for (size_t i = 0; i < t->count; i++) {
+		if (!next_of(t, &t->changes[i], now_ms, out, stage))
+			continue;
+		*change = i;
+		return true;
+	}
+	return false;
+}
+
+/* What the change is after the answer to its way back. A server without a file has none to write. */
+static void back_answered(struct priority_plan *t, struct priority_change *c,
+			  enum sentinel_stage stage, enum answer answer, const char *text,
+			  int64_t now_ms)
+{
+	c->since_ms = now_ms;
+	if (answer == ANSWER_OK) {
+		c->state = stage == SWITCH_RESTORE_PRIORITY ? PRIORITY_BACK : PRIORITY_OVER;
+		return;
+	}
+	if (stage == SWITCH_FILE && answer == ANSWER_REFUSED && strstr(text, "without a config")) {
+		c->state = PRIORITY_OVER;
+		return;
+	}
+	c->state = stage == SWITCH_RESTORE_PRIORITY ? PRIORITY_CHANGED : PRIORITY_STALE;
+	c->retry_ms = now_ms + RETRY_MS;
+	if (answer == ANSWER_REFUSED)
+		text_format(t->refusal, sizeof(t->refusal), "%s", text);
+}
+
+/* Any other error leaves open whether the value was changed. */
+static bool was_not_run(const char *text)
+{
+	return strncmp(text, "NOPERM", strlen("NOPERM")) == 0 || strstr(text, "unknown command");
+}
+
+bool sentinel_priority_replied(struct priority_plan *t, enum sentinel_stage stage, size_t change,
+			       enum answer answer, const char *text, int64_t now_ms)
+{
+	struct priority_change *c = &t->changes[change];
+
+	if (stage != SWITCH_CHOOSE) {
+		back_answered(t, c, stage, answer, text, now_ms);
+		return true;
+	}
+	if (c->state != PRIORITY_ASKED) /* on its way back already */
+		return true;
+	c->since_ms = now_ms;
+	c->state = answer == ANSWER_REFUSED && was_not_run(text) ? PRIORITY_OVER : PRIORITY_CHANGED;
+	return answer == ANSWER_OK;
+}
+
+bool sentinel_priority_is_set(const struct priority_plan *t)
+{
+	for (size_t i = 0; i < t->count; i++)
+		if (t->changes[i].state < PRIORITY_CHANGED)
+			return false;
+	return true;
+}
+
+void sentinel_priority_restore(struct priority_plan *t, int64_t now_ms)
+{
+	if (t->back_ms == 0)
+		t->back_ms = now_ms;
+}
+
+bool sentinel_priority_is_restored(const struct priority_plan *t)
+{
+	for (size_t i = 0; i < t->count; i++)
+		if (t->changes[i].state != PRIORITY_OVER && t->changes[i].state != PRIORITY_PLANNED)
+			return false;
+	return true;
+}
+
+int sentinel_switchover_permission_check(const struct action *a, size_t question, uint32_t *node_id,
+					 char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
+	static const char *const words[] = {"CONFIG", "SET", "redoubt-asks-permission", "0"};
+	const struct sentinel_switchover *s = a->plan;
+
+	if (s == NULL || question >= s->target.count)
+		return 0;
+	*node_id = s->target.changes[question].node_id;
+	for (int i = 0; i < ACTION_ASK_ARGV; i++)
+		snprintf(argv[i], NAME_BYTES, "%s", words[i]);
+	return ACTION_ASK_ARGV;
+}
+
+void sentinel_priority_format_unrestored(const struct priority_plan *t, const struct model *m,
+					 char *out, size_t size)
+{
+	out[0] = '\0';
+	for (size_t i = 0; i < t->count; i++) {
+		const struct priority_change *c = &t->changes[i];
+		const struct node *n = model_node(m, c->node_id);
+		char addr[ENDPOINT_TEXT_BYTES];
+
+		if (c->state == PRIORITY_OVER || c->state == PRIORITY_PLANNED)
+			continue;
+		text_format(out, size, "; %s%s replica-priority %lld, it was %lld%s%s",
+			    n != NULL ? endpoint_format(&n->addr, addr) : "?",
+			    c->state < PRIORITY_BACK ? " may still have"
+						     : ": its configuration file may have",
+			    (long long)c->during, (long long)c->before,
+			    t->refusal[0] != '\0' ? ": " : "", t->refusal);
+		return;
+	}
+}

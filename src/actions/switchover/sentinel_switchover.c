@@ -1,0 +1,246 @@
+#include "config.h"
+
+#include "actions/switchover/sentinel_switchover.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "actions/failover/failover.h"
+#include "analysis/failover/promotion_plan.h"
+#include "actions/switchover/sentinel_switchover_private.h"
+
+/* A pause also holds back the Sentinels' hellos, so it is a good deal shorter than down-after. */
+#define PAUSE_MIN_MS 600
+#define PAUSE_MAX_MS 3000
+
+static bool answers(const struct node *n)
+{
+	return n != NULL && n->link.state == LINK_UP && n->info_at_ms != 0;
+}
+
+static int64_t pause_limit(const struct group *g)
+{
+	const struct sentinel_view *best = group_best_view(g);
+	int64_t down_after_ms = best != NULL ? best->facts.down_after_ms : FACT_UNKNOWN;
+
+	if (down_after_ms == FACT_UNKNOWN || down_after_ms / 2 > PAUSE_MAX_MS)
+		return PAUSE_MAX_MS;
+	return down_after_ms / 2 < PAUSE_MIN_MS ? PAUSE_MIN_MS : down_after_ms / 2;
+}
+
+bool sentinel_switchover_possible(const struct model *m, const struct group *g, char *why,
+				  size_t size)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	why[0] = '\0';
+	if (!answers(master) || !node_says_master(master))
+		snprintf(why, size, "the master does not answer");
+	else if (master->info.loading == 1)
+		snprintf(why, size, "the master loads its data, and accepts no writes");
+	else if (!node_version_from(master, 6, 2))
+		snprintf(why, size, "writes can be paused from Redis 6.2 on, the master runs %s",
+			 master->info.version);
+	else if (client_pause_can_stick(master))
+		snprintf(
+		    why, size,
+		    "the master runs %s, which can keep a pause of writes for ever: upgrade it "
+		    "to 6.2.6 or later",
+		    master->info.version);
+	return why[0] == '\0';
+}
+
+static void go_back(struct action *a, int64_t now_ms)
+{
+	struct sentinel_switchover *s = a->plan;
+	bool may_pause = s->run.paused_ms != 0 || (s->run.step == SWITCH_PAUSE && s->run.sent);
+
+	sentinel_priority_restore(&s->target, now_ms);
+	steps_enter(&s->run,
+		    s->ordered      ? SWITCH_CANCEL_DEMOTION
+		    : s->run.frozen ? SWITCH_RESTORE_MASTER
+		    : may_pause     ? SWITCH_ABORT
+				    : SWITCH_TIDY,
+		    now_ms);
+}
+
+bool sentinel_switchover_plan(struct action *a, const struct model *m, const struct group *g)
+{
+	struct sentinel_switchover *s = mem_alloc(sizeof(*s));
+
+	*s = (struct sentinel_switchover){.sentinel_id = a->target_ids[0]};
+	steps_init(&s->run, model_node(m, a->old_master_id), pause_limit(g), go_back);
+	a->plan = s;
+	a->by_commands = true;
+	sentinel_timeout_plan(&s->recall, group_view_of(m, g, a->target_ids[0]));
+	s->planned = sentinel_priority_plan(a, m, g, &s->target);
+	return s->planned;
+}
+
+bool sentinel_switchover_is_planned(const struct action *a)
+{
+	const struct sentinel_switchover *s = a->plan;
+
+	return s != NULL && s->planned;
+}
+
+/* --- the commands -------------------------------------------------------------------------------
+ */
+
+bool sentinel_switchover_command(const struct action *a, const struct model *m,
+				 enum sentinel_stage stage, struct action_command *out)
+{
+	const struct sentinel_switchover *s = a->plan;
+	const struct node *old = model_node(m, s->run.old_id);
+	const struct endpoint parking =
+	    step_down_parking_address(old ? &old->addr : &a->old_master.addr);
+
+	if (stage == SWITCH_PAUSE)
+		steps_pause_command(&s->run, out);
+	else if (stage == SWITCH_ASK || stage == SWITCH_ASK_OTHER)
+		STEPS_COMMAND(out, s->sentinel_id, "SENTINEL", "FAILOVER", a->subject);
+	else if (stage == SWITCH_FREEZE)
+		steps_replicaof_command(out, s->run.old_id, &parking);
+	else if (stage == SWITCH_RESTORE_MASTER)
+		STEPS_COMMAND(out, s->run.old_id, "REPLICAOF", "NO", "ONE");
+	else if (stage == SWITCH_CANCEL_DEMOTION)
+		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "ID", a->order.client_id);
+	else if (stage == SWITCH_SEND_AWAY)
+		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "TYPE", "normal", "SKIPME",
+			      "yes");
+	else if (stage == SWITCH_WRITE)
+		STEPS_COMMAND(out, s->run.old_id, "CONFIG", "REWRITE");
+	else if (stage == SWITCH_RELEASE || stage == SWITCH_ABORT)
+		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "UNPAUSE");
+	else
+		return false;
+	return true;
+}
+
+/* --- the engine ---------------------------------------------------------------------------------
+ */
+
+bool sentinel_switchover_holds_writes(const struct sentinel_switchover *s)
+{
+	return s->run.paused_ms != 0 && s->run.released_ms == 0 && s->run.step >= SWITCH_DRAIN &&
+	       s->run.step <= SWITCH_HOLD;
+}
+
+static bool next_of_stage(struct action *a, const struct model *m, int64_t now_ms,
+			  struct action_command *out)
+{
+	struct sentinel_switchover *s = a->plan;
+	enum sentinel_stage stage = s->run.step;
+
+	if (stage == SWITCH_STEP_DOWN)
+		return steps_step_down(a, stage, model_node(m, s->run.new_id), now_ms, out);
+	return steps_is_due(&s->run, now_ms) && sentinel_switchover_command(a, m, stage, out) &&
+	       steps_send(a, stage, stage == SWITCH_PAUSE, now_ms);
+}
+
+/* Writes wait for it, or it is on its way back. */
+static bool next_of_recall(struct action *a, int64_t now_ms, struct action_command *out)
+{
+	return a->command_count < ACTION_COMMANDS_MAX - 1 &&
+	       sentinel_timeout_next(a, now_ms, out) && steps_record_command(a, SWITCH_TIMEOUT, 0);
+}
+
+/* What is sent to a replica must not take the last places from what clients wait for. */
+static bool next_of_others(struct action *a, const struct model *m, struct action_command *out)
+{
+	return a->command_count < ACTION_COMMANDS_MAX / 2 &&
+	       sentinel_replicas_next(a->plan, m, out) && steps_record_command(a, SWITCH_OTHERS, 0);
+}
+
+/* Beside the stages: they wait for the changes, and for nothing of their way back but at the end. */
+static bool next_of_target(struct action *a, int64_t now_ms, struct action_command *out)
+{
+	struct sentinel_switchover *s = a->plan;
+	enum sentinel_stage stage;
+	size_t change;
+
+	/* Never at the cost of those that clients wait for. */
+	return a->command_count < ACTION_COMMANDS_MAX / 4 &&
+	       sentinel_priority_next(&s->target, now_ms, out, &stage, &change) &&
+	       steps_record_command(a, stage, change);
+}
+
+bool sentinel_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
+			      struct action_command *out)
+{
+	struct sentinel_switchover *s = a->plan;
+	const struct group *g = model_group(m, a->on.group_id);
+	int before;
+
+	if (action_is_over(a) || s->run.step == SWITCH_DONE)
+		return false;
+	if (s->run.down.under_way)
+		return steps_step_down(a, SWITCH_STEP_DOWN, NULL, now_ms, out);
+	sentinel_switchover_check_demotion(a, now_ms);
+	sentinel_priority_check_files(&s->target, m);
+	do {
+		before = s->run.step;
+		sentinel_switchover_advance(a, m, g, now_ms);
+	} while (s->run.step != before && !action_is_over(a));
+	if (sentinel_switchover_holds_writes(s) && steps_renew_pause(a, SWITCH_PAUSE, now_ms, out))
+		return true;
+	return !action_is_over(a) &&
+	       (sentinel_fence_next(a, out) || next_of_stage(a, m, now_ms, out) ||
+		next_of_recall(a, now_ms, out) || next_of_others(a, m, out) ||
+		next_of_target(a, now_ms, out));
+}
+
+/* --- its end ------------------------------------------------------------------------------------
+ */
+
+bool sentinel_switchover_stop(struct action *a, int64_t now_ms)
+{
+	struct sentinel_switchover *s = a->plan;
+
+	if (s->run.step <= SWITCH_ARM)
+		steps_abort(
+		    a, now_ms,
+		    s->run.step < SWITCH_PAUSE
+			? "nothing was changed: stopped before writes were paused"
+			: "nothing was changed: stopped before the Sentinel got the command");
+	if (s->run.step == SWITCH_TIDY && s->run.why[0] != '\0' &&
+	    sentinel_switchover_is_restored(s))
+		action_end(a, ACTION_FAILED, "%s", s->run.why);
+	return !action_is_over(a) &&
+	       (sentinel_switchover_holds_writes(s) || s->run.step == SWITCH_CANCEL_DEMOTION ||
+		s->run.step == SWITCH_RESTORE_MASTER || s->run.step == SWITCH_ABORT ||
+		!sentinel_switchover_is_restored(s));
+}
+
+bool sentinel_switchover_is_done(const struct action *a)
+{
+	const struct sentinel_switchover *s = a->plan;
+
+	return s->run.step == SWITCH_DONE;
+}
+
+uint32_t switchover_promoted_id(const struct action *a, int64_t *named_ms)
+{
+	const struct sentinel_switchover *s = a->plan;
+
+	*named_ms = s->run.over_ms[SWITCH_NAMED];
+	return s->run.new_id;
+}
+
+bool sentinel_switchover_is_restored(const struct sentinel_switchover *s)
+{
+	return sentinel_priority_is_restored(&s->target) && !s->recall.changed;
+}
+
+/* It is asked for before writes are paused, since a connection takes its time. */
+enum order_wish sentinel_switchover_wants_demotion(const struct action *a, uint32_t *node_id)
+{
+	const struct sentinel_switchover *s = a->plan;
+
+	*node_id = s->run.old_id;
+	if (s->run.step < SWITCH_LEVEL || s->run.step > SWITCH_CANCEL_DEMOTION)
+		return ORDER_UNWANTED;
+	return s->ordered ? ORDER_NOW : ORDER_SOON;
+}

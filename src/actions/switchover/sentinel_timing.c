@@ -1,0 +1,125 @@
+/* Finds the right moment to ask a Sentinel for a failover.
+ *
+ * A Sentinel promotes a replica some 0.2 s after it was asked, and learns from the replica's INFO that this is done. It reads
+ * INFO every 10 s, and once a second while a failover runs (sentinel.c:sentinelSendPeriodicCommands). If it is asked 0.7 to
+ * 0.8 s after its last look, the next one comes right after the promotion. If it is asked later, that look comes too early,
+ * and writes wait a second longer, for the one after it. Clients notice nothing while redoubt waits for this moment. */
+#include "config.h"
+
+#include <stdio.h>
+
+#include "actions/switchover/sentinel_switchover_private.h"
+
+#define ASKED_FROM_MS  715 /* after the last look */
+#define ASKED_UNTIL_MS 765
+#define DRAIN_MS                                                                                   \
+	5 /* from the answer to CLIENT PAUSE until all replicas have said how far they are */
+#define LOOK_PERIOD_MS 10040 /* 10 s, and half a turn of its timer */
+#define MOMENT_MS      12000
+#define OUTDATED_MS    15000 /* longest wait for a Sentinel's next look */
+#define ORDER_MS                                                                                   \
+	4000 /* longest wait for the connections of the standing order and the placeholders */
+
+/* Returns how long ago the Sentinel looked at the replicas that it may promote; the oldest look counts. FACT_UNKNOWN: it
+ * has not looked, or does not say. */
+static int64_t look_age_ms(const struct action *a, const struct model *m, const struct group *g,
+			   int64_t now_ms)
+{
+	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_view *v = group_view_of(m, g, s->sentinel_id);
+	int64_t first_ms, last_ms;
+
+	return v != NULL && sentinel_priority_poll_times(m, g, v, &s->target, &first_ms, &last_ms)
+		   ? now_ms - first_ms
+		   : FACT_UNKNOWN;
+}
+
+/* Returns how long it takes from now until the Sentinel has the command: a round trip for the pause and the offsets, one
+ * to arm the old master, and half of one to the Sentinel. Its report of the last look was another half on its way. */
+static int64_t lead_ms(const struct action *a, const struct model *m)
+{
+	const struct sentinel_switchover *s = a->plan;
+	const struct node *master = model_node(m, s->run.old_id);
+	int64_t rtt_us = master != NULL && master->link.rtt_us > 0 ? master->link.rtt_us : 0;
+	bool arms = a->order.state == ORDER_READY || s->fence != FENCE_NONE;
+
+	return DRAIN_MS + rtt_us * (arms ? 3 : 2) / 1000;
+}
+
+/* A Sentinel demotes a replica that it has known as a master for 8 s (sentinel.c:sentinelRefreshInstanceInfo). If it has not
+ * read an old master since its demotion, a new promotion of that node looks like no change, and the Sentinel undoes it. */
+static bool has_outdated_role(const struct model *m, const struct member_view *listed)
+{
+	const struct node *sentinel = model_node(m, listed->sentinel_id);
+	const struct node *replica = model_node(m, listed->node_id);
+
+	return listed->facts.role_reported == ROLE_MASTER &&
+	       !(listed->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) && sentinel != NULL &&
+	       sentinel->link.state == LINK_UP && replica != NULL && node_says_replica(replica);
+}
+
+/* Returns a Sentinel's outdated entry for a replica that may be promoted, or NULL. */
+static const struct member_view *find_outdated_role(const struct sentinel_switchover *s,
+						    const struct model *m, const struct group *g)
+{
+	uint32_t chosen = model_node_resolve(m, s->target.id);
+
+	for (size_t i = 0; i < g->view_count; i++)
+		for (size_t k = 0; k < g->views[i].replica_count; k++) {
+			const struct member_view *listed = &g->views[i].replicas[k];
+
+			if ((chosen == 0 || model_node_resolve(m, listed->node_id) == chosen) &&
+			    has_outdated_role(m, listed))
+				return listed;
+		}
+	return NULL;
+}
+
+static void wait_for_current_role(struct action *a, const struct model *m,
+				  const struct member_view *listed, int64_t now_ms)
+{
+	struct sentinel_switchover *s = a->plan;
+	char sentinel[ENDPOINT_TEXT_BYTES], replica[ENDPOINT_TEXT_BYTES];
+
+	s->outdated_ms = now_ms;
+	if (now_ms - s->run.since_ms > OUTDATED_MS)
+		steps_abort(a, now_ms,
+			    "nothing was changed: Sentinel %s still lists %s as a master, and "
+			    "could undo its promotion",
+			    steps_addr(m, listed->sentinel_id, sentinel),
+			    steps_addr(m, listed->node_id, replica));
+	else
+		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
+			 "waiting until every Sentinel has seen that the former master is a "
+			 "replica; writes go on");
+}
+
+void sentinel_timing_wait(struct action *a, const struct model *m, const struct group *g,
+			  int64_t now_ms)
+{
+	struct sentinel_switchover *s = a->plan;
+	const struct member_view *outdated = find_outdated_role(s, m, g);
+	int64_t from_ms = s->outdated_ms != 0 ? s->outdated_ms : s->run.since_ms;
+	int64_t waited_ms = now_ms - from_ms, age_ms, asked_ms;
+
+	if (outdated != NULL) {
+		wait_for_current_role(a, m, outdated, now_ms);
+		return;
+	}
+	if (waited_ms < ORDER_MS && (a->order.state == ORDER_NONE ||
+				     (s->fence != FENCE_NONE && a->order.state == ORDER_READY &&
+				      a->fence.placeholders == ORDER_NONE)))
+		return;
+	sentinel_leader_choose(a, m, g);
+	age_ms = look_age_ms(a, m, g, now_ms);
+	/* Over a long distance the pause has to start before the look that it aims at is reported. */
+	asked_ms = age_ms != FACT_UNKNOWN ? (age_ms + lead_ms(a, m)) % LOOK_PERIOD_MS : 0;
+	if (age_ms == FACT_UNKNOWN || waited_ms > MOMENT_MS ||
+	    (asked_ms >= ASKED_FROM_MS && asked_ms <= ASKED_UNTIL_MS)) {
+		steps_done(&s->run, SWITCH_PAUSE, now_ms);
+		return;
+	}
+	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
+		 "waiting up to 10 s for the shortest write pause; writes continue until "
+		 "then");
+}

@@ -1,0 +1,239 @@
+#include "analysis/alert/ack.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/alert/saved_acks.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "model/hooks.h"
+#include "model/store.h"
+
+/* What flaps is not over at once. */
+#define CALM_MS 60000
+
+static struct alert_subject subject_of(const struct ack *a)
+{
+	return (struct alert_subject){a->deployment_id, a->group_id, a->node_id};
+}
+
+static struct ack *find(const struct model *m, const struct active_alert *t)
+{
+	for (size_t i = 0; i < m->ack_count; i++) {
+		const struct alert_subject of = subject_of(&m->acks[i]);
+
+		if (alert_same_subject(&of, &t->of) &&
+		    strcmp(m->acks[i].kind, alert_kind_name(t->kind)) == 0)
+			return &m->acks[i];
+	}
+	return NULL;
+}
+
+const struct ack *ack_of(const struct model *m, const struct active_alert *t)
+{
+	return find(m, t);
+}
+
+bool ack_covers(const struct ack *a, const struct active_alert *t)
+{
+	return a && a->health >= t->health;
+}
+
+const struct ack *ack_next(const struct model *m, uint32_t deployment_id, size_t *cursor)
+{
+	while (*cursor < m->ack_count) {
+		const struct ack *a = &m->acks[(*cursor)++];
+
+		if (a->deployment_id == deployment_id)
+			return a;
+	}
+	return NULL;
+}
+
+#define HALF_A_DAY_MS 43200000
+
+char *ack_expiry_text(const struct ack *a, int64_t now_ms, char out[static ACK_UNTIL_BYTES])
+{
+	char text[CLOCK_ISO_BYTES];
+
+	if (a->until_ms - now_ms < HALF_A_DAY_MS)
+		clock_format_hms(a->until_wall_ms, text);
+	else
+		clock_format_day_hms(a->until_wall_ms, text);
+	/* Nobody needs the seconds. */
+	text_format(out, ACK_UNTIL_BYTES, "%.*s", (int)strlen(text) - 3, text);
+	return out;
+}
+
+/* --- events -------------------------------------------------------------------------------------- */
+
+static void tell(struct model *m, enum event_kind kind, const struct ack *a, const char *detail)
+{
+	const struct alert_subject of = subject_of(a);
+	char subject[NAME_BYTES], text[ALERT_TEXT_BYTES + sizeof(a->by) + 80];
+
+	alert_subject_text(m, &of, subject, sizeof(subject));
+	text_format(text, sizeof(text), "%s, %s", a->kind, detail);
+	model_event(m, &(struct event_args){.kind = kind,
+					    .deployment_id = a->deployment_id,
+					    .node_id = a->node_id,
+					    .group_id = a->group_id,
+					    .subject = subject,
+					    .detail = text});
+	m->changed |= TOPIC_HEALTH;
+}
+
+static void end(struct model *m, size_t i, const char *why)
+{
+	struct ack a = m->acks[i];
+
+	m->acks[i] = m->acks[--m->ack_count];
+	tell(m, EVENT_ACK_OVER, &a, why);
+}
+
+/* --- taken and given back ------------------------------------------------------------------------ */
+
+struct noting {
+	struct model *m;
+	int64_t seconds;
+	const char *by;
+};
+
+static struct ack *find_or_add(struct model *m, const struct active_alert *t)
+{
+	struct ack *a = find(m, t);
+
+	if (a)
+		return a;
+	m->acks = mem_grow(m->acks, &m->ack_cap, m->ack_count + 1, sizeof(*m->acks));
+	return &m->acks[m->ack_count++];
+}
+
+static void note_one(void *owner, const struct active_alert *t)
+{
+	const struct noting *n = owner;
+	struct model *m = n->m;
+	struct ack *a;
+	char detail[ALERT_TEXT_BYTES + sizeof(a->by) + 40], until[ACK_UNTIL_BYTES];
+
+	if (!active_alert_is_real(t))
+		return;
+	a = find_or_add(m, t);
+	*a = (struct ack){.deployment_id = t->of.deployment_id,
+			  .group_id = t->of.group_id,
+			  .node_id = t->of.node_id,
+			  .health = t->health,
+			  .seen_ms = m->now_ms,
+			  .noted_wall_ms = m->wall_ms,
+			  .until_ms = m->now_ms + n->seconds * 1000,
+			  .until_wall_ms = m->wall_ms + n->seconds * 1000};
+	snprintf(a->kind, sizeof(a->kind), "%s", alert_kind_name(t->kind));
+	text_format(a->by, sizeof(a->by), "%s", n->by);
+	text_format(detail, sizeof(detail), "by %s until %s", a->by,
+		    ack_expiry_text(a, m->now_ms, until));
+	tell(m, EVENT_ACK, a, detail);
+}
+
+struct keeping {
+	struct model *m;
+	struct saved_ack kept;
+};
+
+/* Of a session before: that it was noted is in its log. */
+static void keep_one(void *owner, const struct active_alert *t)
+{
+	const struct keeping *k = owner;
+	struct model *m = k->m;
+	struct ack *a;
+
+	if (!saved_ack_matches(m, &k->kept, t))
+		return;
+	a = find_or_add(m, t);
+	*a = (struct ack){.deployment_id = t->of.deployment_id,
+			  .group_id = t->of.group_id,
+			  .node_id = t->of.node_id,
+			  .health = k->kept.health,
+			  .seen_ms = m->now_ms,
+			  .noted_wall_ms = k->kept.noted_wall_ms,
+			  .until_ms = m->now_ms + k->kept.until_wall_ms - m->wall_ms,
+			  .until_wall_ms = k->kept.until_wall_ms};
+	snprintf(a->kind, sizeof(a->kind), "%s", alert_kind_name(t->kind));
+	text_format(a->by, sizeof(a->by), "%s", k->kept.by);
+	m->changed |= TOPIC_HEALTH;
+}
+
+static void take_back(struct model *m, uint32_t deployment_id, const char *by)
+{
+	char why[sizeof(((struct ack *)0)->by) + 20];
+
+	text_format(why, sizeof(why), "taken back by %s", by);
+	for (size_t i = m->ack_count; i-- > 0;)
+		if (m->acks[i].deployment_id == deployment_id)
+			end(m, i, why);
+}
+
+void acks_observe(struct model *m, const struct observation *obs)
+{
+	const struct action_facts *a = obs->question == ASK_ACTION ? obs->u.action : NULL;
+	const struct node *n = model_node(m, obs->node_id);
+	const struct deployment *d = n ? model_deployment(m, n->deployment_id) : NULL;
+	struct noting noting = {.m = m};
+	struct keeping keeping = {.m = m};
+
+	if (!a || !d || strcmp(a->name, ACTION_ACK) != 0)
+		return;
+	if (saved_ack_parse(a->command, &keeping.kept)) {
+		active_alerts_each(m, d, m->now_ms, keep_one, &keeping);
+		return;
+	}
+	if (!number_parse(a->command, strlen(a->command), 0, ACK_SECONDS_MAX, &noting.seconds))
+		return;
+	noting.by = a->operator_name;
+	if (noting.seconds == 0)
+		take_back(m, d->id, a->operator_name);
+	else
+		active_alerts_each(m, d, m->now_ms, note_one, &noting);
+}
+
+/* --- their end ----------------------------------------------------------------------------------- */
+
+/* Of those of its deployment: whatever may still be there. */
+static void look_at(void *owner, const struct active_alert *t)
+{
+	struct model *m = owner;
+
+	for (size_t i = 0; i < m->ack_count; i++) {
+		const struct alert_subject of = subject_of(&m->acks[i]);
+
+		if (active_alert_hides(t, &of, alert_kind_by_name(m->acks[i].kind),
+				       m->acks[i].health))
+			m->acks[i].seen_ms = m->now_ms;
+	}
+}
+
+static void look(struct model *m)
+{
+	const struct deployment *d;
+	size_t cursor = 0, any;
+
+	while ((d = model_next_deployment(m, &cursor))) {
+		any = 0;
+		if (ack_next(m, d->id, &any))
+			active_alerts_each(m, d, m->now_ms, look_at, m);
+	}
+}
+
+void acks_expire(struct model *m)
+{
+	if (m->ack_count == 0)
+		return;
+	look(m);
+	for (size_t i = m->ack_count; i-- > 0;) {
+		if (m->now_ms - m->acks[i].seen_ms >= CALM_MS)
+			end(m, i, "it is over");
+		else if (m->now_ms >= m->acks[i].until_ms)
+			end(m, i, "its time is over");
+	}
+}

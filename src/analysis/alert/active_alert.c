@@ -1,0 +1,261 @@
+#include "analysis/alert/active_alert.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "analysis/endpoint/checks.h"
+#include "analysis/health/health_checks.h"
+#include "model/inventory/node_labels.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/contact.h"
+
+static const char *const names[] = {
+#define X(id, name, help) name,
+    ALERT_KINDS(X)
+#undef X
+};
+
+const char *alert_kind_name(enum alert_kind kind)
+{
+	return names[kind];
+}
+
+enum alert_kind alert_kind_by_name(const char *name)
+{
+	enum alert_kind kind = 0;
+
+	while (kind < ALERT_COUNT && strcmp(names[kind], name) != 0)
+		kind++;
+	return kind;
+}
+
+bool alert_same_subject(const struct alert_subject *a, const struct alert_subject *b)
+{
+	return a->deployment_id == b->deployment_id && a->group_id == b->group_id &&
+	       a->node_id == b->node_id;
+}
+
+bool active_alert_is_real(const struct active_alert *t)
+{
+	return t->health >= HEALTH_WARNING ||
+	       (t->health == HEALTH_UNKNOWN && t->of.group_id == 0 && t->of.node_id == 0);
+}
+
+bool active_alert_hides(const struct active_alert *t, const struct alert_subject *of,
+			enum alert_kind kind, enum health health)
+{
+	if (t->of.deployment_id != of->deployment_id)
+		return false;
+	if (t->kind == ALERT_CLUSTER_DOWN || (t->kind == ALERT_UNKNOWN && active_alert_is_real(t)))
+		return true;
+	if (!alert_same_subject(&t->of, of))
+		return false;
+	if (t->kind == ALERT_UNKNOWN || t->kind == kind)
+		return true;
+	/* These are told beside whatever else is wrong. */
+	if (t->kind == ALERT_LOST_WRITES || kind == ALERT_LOST_WRITES)
+		return false;
+	return t->health >= health && kind > ALERT_OUTAGE;
+}
+
+/* --- words ------------------------------------------------------------------------------------- */
+
+void alert_subject_text(const struct model *m, const struct alert_subject *s, char *out,
+			size_t size)
+{
+	const struct deployment *d = model_deployment(m, s->deployment_id);
+	const struct group *g = model_group(m, s->group_id);
+	const struct node *n = model_node(m, s->node_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	text_format(out, size, "%s",
+		    g   ? g->name
+		    : n ? endpoint_format(&n->addr, addr)
+		    : d ? d->name
+			: "");
+}
+
+void alert_headline_text(const struct headline *h, char out[static ALERT_TEXT_BYTES])
+{
+	text_format(out, ALERT_TEXT_BYTES, "%s  %s%s%s", h->state, h->text,
+		    h->outage[0] ? "  " : "", h->outage);
+}
+
+/* --- its kind ---------------------------------------------------------------------------------- */
+
+static enum alert_kind kind_of(const struct model *m, const struct verdict *v,
+			       const struct headline *h)
+{
+	const struct problem_row *row = problem_row(v->lead.kind);
+	const struct node *n = row->of_node ? model_node(m, v->lead.node_id) : NULL;
+
+	if (v->health <= HEALTH_UNKNOWN)
+		return ALERT_UNKNOWN;
+	if (v->health == HEALTH_CRITICAL)
+		return row->alert;
+	if (v->lead.kind == PROBLEM_WRITES_KEPT || row->alert == ALERT_NO_FAILOVER ||
+	    row->alert == ALERT_SLOW || row->alert == ALERT_ENDPOINT)
+		return row->alert;
+	if (h->unprotected)
+		return ALERT_NO_FAILOVER;
+	if (n && n->is_sentinel)
+		return ALERT_SENTINEL;
+	return n && node_role(m, n) == ROLE_REPLICA ? ALERT_REPLICA : ALERT_WARNING;
+}
+
+void active_alert_of(const struct model *m, const struct deployment *d, const struct verdict *v,
+		     int64_t now_ms, struct active_alert *out)
+{
+	const struct group *g = model_group(m, v->lead.group_id);
+
+	*out = (struct active_alert){.of = {d->id, g ? g->id : 0, g ? 0 : v->lead.node_id},
+				     .about_id = v->lead.node_id};
+	headline_of_alert(m, d, v, now_ms, &out->headline);
+	out->problem = v->lead.kind;
+	out->health = out->headline.health;
+	out->kind = kind_of(m, v, &out->headline);
+	out->event = out->headline.unprotected ? EVENT_UNKNOWN : problem_row(v->lead.kind)->event;
+	/* "no automatic failover: 2 of 3 Sentinels are down" is said of their only master, not of each of them. */
+	if (out->headline.unprotected && !g)
+		out->of = (struct alert_subject){d->id, d->groups[0]->id, 0};
+	if (out->about_id == 0)
+		out->about_id = endpoint_problem_server(m, &v->lead);
+	if (out->about_id == 0 && g)
+		out->about_id = g->master_id;
+	/* All that is said of its parts then. */
+	if (out->kind == ALERT_CLUSTER_DOWN)
+		out->of.group_id = out->of.node_id = 0;
+}
+
+/* --- all of them ------------------------------------------------------------------------------- */
+
+struct looking {
+	const struct model *m;
+	const struct deployment *d;
+	int64_t now_ms;
+	void (*take)(void *owner, const struct active_alert *t);
+	void *owner;
+	bool said_unprotected;
+};
+
+static void say(struct looking *l, const struct verdict *v)
+{
+	struct active_alert t;
+
+	if (v->health == HEALTH_OK)
+		return;
+	active_alert_of(l->m, l->d, v, l->now_ms, &t);
+	if (t.kind != ALERT_NO_FAILOVER || l->d->group_count > 1 || !l->said_unprotected)
+		l->take(l->owner, &t);
+	l->said_unprotected |= t.kind == ALERT_NO_FAILOVER;
+}
+
+static void say_kept(struct looking *l, const struct group *g, const struct kept_writes *k)
+{
+	struct verdict v = {.health = HEALTH_WARNING,
+			    .lead = {.kind = PROBLEM_WRITES_KEPT,
+				     .health = HEALTH_WARNING,
+				     .deployment_id = l->d->id,
+				     .group_id = g->id,
+				     .since_ms = k->facts.since_ms}};
+	struct active_alert t;
+
+	active_alert_of(l->m, l->d, &v, l->now_ms, &t);
+	t.about_id = model_node_resolve(l->m, k->facts.old_master_id);
+	l->take(l->owner, &t);
+}
+
+static void say_parts(struct looking *l)
+{
+	const struct node *n;
+	struct verdict v;
+
+	for (size_t i = 0; i < l->d->group_count; i++) {
+		const struct kept_writes *k = lost_writes_latest_open(l->d->groups[i], NULL);
+
+		health_group(l->m, l->d->groups[i], l->now_ms, &v);
+		if (v.lead.kind != PROBLEM_WRITES_KEPT)
+			say(l, &v);
+		if (k)
+			say_kept(l, l->d->groups[i], k);
+	}
+	for (size_t cursor = 0; (n = model_next_member(l->m, l->d->id, &cursor));)
+		if (n->group_id == 0) {
+			health_ungrouped_node(l->m, n, l->now_ms, &v);
+			say(l, &v);
+		}
+}
+
+void active_alerts_each(const struct model *m, const struct deployment *d, int64_t now_ms,
+			void (*take)(void *owner, const struct active_alert *t), void *owner)
+{
+	struct looking l = {.m = m, .d = d, .now_ms = now_ms, .take = take, .owner = owner};
+	bool has_told = health_any_member_reported(m, d) && !contact_is_lost(d);
+	struct verdict whole;
+	struct active_alert t;
+
+	if (has_told) {
+		health_cluster(m, d, now_ms, &whole);
+	} else { /* that is the deployment's trouble, whoever it begins with */
+		health_deployment(m, d, now_ms, &whole);
+		whole.lead.group_id = 0;
+	}
+	if (whole.health != HEALTH_OK) {
+		active_alert_of(m, d, &whole, now_ms, &t);
+		t.of.node_id = 0;
+		t.about_id = has_told ? t.about_id : 0;
+		take(owner, &t);
+	}
+	if (has_told && !(d->cluster && d->cluster->down))
+		say_parts(&l);
+}
+
+/* --- what there is to do ------------------------------------------------------------------------ */
+
+struct collecting {
+	const struct model *m;
+	const struct deployment *d;
+	struct headline_todos *todos;
+};
+
+static void add_todo(const struct collecting *c, const struct headline *h, uint32_t group_id)
+{
+	const struct group *g =
+	    h->todo_names_it || c->d->group_count < 2 ? NULL : model_group(c->m, group_id);
+	struct headline_todos *todos = c->todos;
+	char text[HEADLINE_TODO_BYTES], *out;
+
+	headline_todo(h, NULL, text, sizeof(text));
+	if (!text[0] || todos->count == HEADLINE_TODOS_MAX)
+		return;
+	out = todos->text[todos->count];
+	text_format(out, sizeof(todos->text[0]), "%s%s%s", g ? g->name : "", g ? ": " : "", text);
+	for (size_t i = 0; i < todos->count; i++)
+		if (strcmp(todos->text[i], out) == 0)
+			return;
+	todos->count++;
+}
+
+static void add_todo_of(void *owner, const struct active_alert *t)
+{
+	if (t->health >= HEALTH_WARNING)
+		add_todo(owner, &t->headline, t->of.group_id);
+}
+
+/* Lists the advice of the headline, then that of each alert. */
+void headline_todos_of(const struct model *m, const struct deployment *d, int64_t now_ms,
+		       struct headline_todos *out)
+{
+	struct collecting c = {m, d, out};
+	struct verdict v;
+	struct headline h;
+
+	out->count = 0;
+	health_deployment(m, d, now_ms, &v);
+	v.bad_groups = 0; /* each has an alert of its own */
+	headline_of(m, d, &v, now_ms, false, &h);
+	add_todo(&c, &h, v.lead.group_id);
+	active_alerts_each(m, d, now_ms, add_todo_of, &c);
+	for (size_t i = 0; i < out->count; i++)
+		node_names_apply(m, d->id, out->text[i], sizeof(out->text[i]));
+}

@@ -1,0 +1,187 @@
+#include "analysis/alert/saved_acks.h"
+
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/text.h"
+#include "model/store.h"
+
+#define FIELDS     7
+#define LINE_BYTES (2 * CLOCK_ISO_BYTES + 3 * NAME_BYTES + sizeof(((struct saved_ack *)0)->by))
+
+/* --- text ---------------------------------------------------------------------------------------- */
+
+void saved_ack_format(const struct saved_ack *a, struct buf *out)
+{
+	char noted[CLOCK_ISO_BYTES], until[CLOCK_ISO_BYTES];
+
+	buf_addf(out, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", clock_format_iso(a->noted_wall_ms, noted),
+		 clock_format_iso(a->until_wall_ms, until), health_name(a->health),
+		 alert_kind_name(a->kind), a->deployment, a->subject, a->by);
+}
+
+void saved_acks_format(const struct model *m, struct buf *out)
+{
+	for (size_t i = 0; i < m->ack_count; i++) {
+		const struct ack *a = &m->acks[i];
+		const struct alert_subject of = {a->deployment_id, a->group_id, a->node_id};
+		const struct deployment *d = model_deployment(m, a->deployment_id);
+		struct saved_ack kept = {.noted_wall_ms = a->noted_wall_ms,
+					 .until_wall_ms = a->until_wall_ms,
+					 .health = a->health,
+					 .kind = alert_kind_by_name(a->kind)};
+
+		if (!d || kept.kind == ALERT_COUNT)
+			continue;
+		text_format(kept.deployment, sizeof(kept.deployment), "%s", d->name);
+		alert_subject_text(m, &of, kept.subject, sizeof(kept.subject));
+		text_format(kept.by, sizeof(kept.by), "%s", a->by);
+		saved_ack_format(&kept, out);
+	}
+}
+
+static bool parse_health(const char *name, enum health *out)
+{
+	for (*out = HEALTH_UNKNOWN; *out <= HEALTH_CRITICAL; (*out)++)
+		if (strcmp(health_name(*out), name) == 0)
+			return true;
+	return false;
+}
+
+static bool split(char *line, char *fields[static FIELDS])
+{
+	size_t count = 0;
+
+	for (char *next = line; next; count++) {
+		if (count == FIELDS)
+			return false;
+		fields[count] = next;
+		next = strchr(next, '\t');
+		if (next)
+			*next++ = '\0';
+	}
+	return count == FIELDS;
+}
+
+static void take_text(const char *field, char *out, size_t size)
+{
+	text_clean(out, size, field, strlen(field));
+}
+
+/* It is written again: what differs, such as a control character or a name that is too long, is refused. */
+static bool is_canonical(const char *line, const struct saved_ack *a)
+{
+	struct buf again = BUF_INIT;
+	bool same;
+
+	saved_ack_format(a, &again);
+	same = strlen(line) + 1 == again.len && memcmp(line, again.data, again.len - 1) == 0;
+	buf_free(&again);
+	return same;
+}
+
+bool saved_ack_parse(const char *line, struct saved_ack *out)
+{
+	char copy[LINE_BYTES], *fields[FIELDS];
+
+	*out = (struct saved_ack){.kind = ALERT_COUNT};
+	if (strlen(line) >= sizeof(copy))
+		return false;
+	memcpy(copy, line, strlen(line) + 1);
+	if (!split(copy, fields) || !clock_parse_iso(fields[0], &out->noted_wall_ms) ||
+	    !clock_parse_iso(fields[1], &out->until_wall_ms) ||
+	    !parse_health(fields[2], &out->health))
+		return false;
+	out->kind = alert_kind_by_name(fields[3]);
+	take_text(fields[4], out->deployment, sizeof(out->deployment));
+	take_text(fields[5], out->subject, sizeof(out->subject));
+	take_text(fields[6], out->by, sizeof(out->by));
+	return out->kind != ALERT_COUNT && out->until_wall_ms > out->noted_wall_ms &&
+	       out->until_wall_ms - out->noted_wall_ms <= ACK_SECONDS_MAX * INT64_C(1000) &&
+	       is_canonical(line, out);
+}
+
+bool saved_acks_parse(const char *text, struct saved_ack *out, size_t *count)
+{
+	char line[LINE_BYTES];
+	size_t len;
+
+	*count = 0;
+	if (strncmp(text, SAVED_ACKS_HEADER, strlen(SAVED_ACKS_HEADER)) != 0)
+		return false;
+	for (text += strlen(SAVED_ACKS_HEADER); *text; text += len + 1) {
+		len = strcspn(text, "\n");
+		if (*count == SAVED_ACKS_MAX || len >= sizeof(line) || text[len] != '\n')
+			return false;
+		memcpy(line, text, len);
+		line[len] = '\0';
+		if (!saved_ack_parse(line, &out[*count]))
+			return false;
+		(*count)++;
+	}
+	return true;
+}
+
+/* --- what it was about ---------------------------------------------------------------------------- */
+
+static bool is_called(const struct deployment *d, const char *name)
+{
+	return strcmp(d->name, name) == 0;
+}
+
+bool saved_ack_may_concern(const struct saved_ack *a, const struct deployment *d)
+{
+	return is_called(d, a->deployment) || (!d->named && d->kind != KIND_SENTINEL);
+}
+
+bool saved_ack_matches(const struct model *m, const struct saved_ack *a,
+		       const struct active_alert *t)
+{
+	const struct deployment *d = model_deployment(m, t->of.deployment_id);
+	bool whole = t->of.group_id == 0 && t->of.node_id == 0;
+	char subject[NAME_BYTES];
+
+	alert_subject_text(m, &t->of, subject, sizeof(subject));
+	return d && t->kind == a->kind && strcmp(subject, a->subject) == 0 &&
+	       (whole ? is_called(d, a->deployment) : saved_ack_may_concern(a, d));
+}
+
+struct looking {
+	const struct model *m;
+	const struct saved_ack *a;
+	int64_t started_wall_ms;
+	bool found;
+};
+
+/* A server's word on when it began is a little off. */
+#define ABOUT_MS 2000
+/* What nobody can date began when it was seen first: soon after the start. */
+#define FIRST_MS 60000
+
+static bool is_another(const struct looking *l, const struct active_alert *t)
+{
+	int64_t since_ms = t->headline.since_ms,
+		since_wall_ms = l->m->wall_ms - (l->m->now_ms - since_ms);
+	bool from_the_start = since_wall_ms >= l->started_wall_ms - ABOUT_MS &&
+			      since_wall_ms <= l->started_wall_ms + FIRST_MS;
+
+	return since_ms != 0 && since_wall_ms > l->a->noted_wall_ms + ABOUT_MS && !from_the_start;
+}
+
+static void compare(void *owner, const struct active_alert *t)
+{
+	struct looking *l = owner;
+
+	l->found |= active_alert_is_real(t) && t->health <= l->a->health &&
+		    saved_ack_matches(l->m, l->a, t) && !is_another(l, t);
+}
+
+bool saved_ack_still_applies(const struct model *m, const struct deployment *d,
+			     const struct saved_ack *a, int64_t started_wall_ms)
+{
+	struct looking l = {.m = m, .a = a, .started_wall_ms = started_wall_ms};
+
+	if (saved_ack_may_concern(a, d))
+		active_alerts_each(m, d, m->now_ms, compare, &l);
+	return l.found;
+}

@@ -1,0 +1,141 @@
+/* A script that makes the server answer BUSY: the refusal names the command that stops it, and FUNCTION STATS
+ * the function. */
+#include "analysis/clients/client_checks.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "model/load/commandstats.h"
+#include "model/store.h"
+
+#define LIST_AGAIN_MS    60000
+#define SENDER_LISTED_MS 150000 /* before it began */
+
+enum problem_kind script_problem(const struct node *n)
+{
+	const struct script *s = node_script(n);
+
+	if (!s || s->kind == SCRIPT_OTHER)
+		return PROBLEM_BLOCKED;
+	return s->is_unkillable ? PROBLEM_SCRIPT_UNKILLABLE : PROBLEM_SCRIPT_RUNS;
+}
+
+/* --- who sent it --------------------------------------------------------------------------------- */
+
+static bool sends_such_scripts(const struct clients *c, const struct application *a)
+{
+	size_t count;
+	const struct connection *listed = clients_connections(c, a, &count);
+
+	for (size_t i = 0; i < count; i++)
+		if (command_is_script(listed[i].command) &&
+		    (listed[i].command[0] == 'F') == (c->script.kind == SCRIPT_FUNCTION))
+			return true;
+	return false;
+}
+
+/* The server lists no clients now. Those that sent scripts of that kind before are a hint, if they are few. */
+size_t script_senders(const struct node *n,
+		      const struct application *out[static SCRIPT_SENDERS_MAX])
+{
+	const struct clients *c = node_clients(n);
+	size_t count = 0;
+
+	if (!c || script_problem(n) == PROBLEM_BLOCKED ||
+	    n->info_at_ms - c->listed_ms > SENDER_LISTED_MS)
+		return 0;
+	for (size_t i = 0; i < c->application_count; i++) {
+		if (!sends_such_scripts(c, &c->applications[i]))
+			continue;
+		if (count == SCRIPT_SENDERS_MAX)
+			return 0;
+		out[count++] = &c->applications[i];
+	}
+	return count;
+}
+
+void script_senders_text(const struct node *n, char *out, size_t size)
+{
+	const struct application *a[SCRIPT_SENDERS_MAX];
+	size_t count = script_senders(n, a);
+
+	out[0] = '\0';
+	if (count == 1)
+		client_text(a[0]->name, a[0]->user, a[0]->host, out, size);
+	else if (count == 2)
+		text_format(out, size, "%s or %s", application_short_name(a[0]),
+			    application_short_name(a[1]));
+}
+
+/* A server that runs scripts is listed ahead, while it still can be. */
+enum client_list_need client_list_need_for_scripts(const struct node *n)
+{
+	const struct clients *c = n->clients;
+
+	if (!c || !n->load || c->scripts_grew_ms <= c->listed_ms ||
+	    n->info.connected_clients > CLIENTS_LISTED_MAX ||
+	    n->info_at_ms - n->load->first_ms < LOAD_HELD_MS)
+		return NEEDS_NO_LIST;
+	return c->listed_ms == 0 || n->info_at_ms - c->listed_ms >= LIST_AGAIN_MS ? NEEDS_LIST_AGAIN
+										  : NEEDS_NO_LIST;
+}
+
+static void note_calls(const struct model *m, struct node *n, const struct commands_facts *f)
+{
+	int64_t calls = 0;
+
+	for (size_t i = 0; i < f->count; i++)
+		if (command_is_script(f->items[i].name))
+			calls = load_clamp(calls + f->items[i].calls);
+	if (calls == 0 || calls == clients_obtain(n)->script_calls)
+		return;
+	n->clients->script_calls = calls;
+	n->clients->scripts_grew_ms = m->now_ms;
+}
+
+/* --- what runs ----------------------------------------------------------------------------------- */
+
+static void note_busy(struct model *m, struct node *n, const char *words)
+{
+	struct script *s = &clients_obtain(n)->script;
+	enum script_kind kind = strstr(words, "FUNCTION KILL") ? SCRIPT_FUNCTION
+				: strstr(words, "SCRIPT KILL") ? SCRIPT_EVAL
+							       : SCRIPT_OTHER;
+
+	if (s->kind == kind)
+		return;
+	*s = (struct script){.kind = kind};
+	m->changed |= TOPIC_HEALTH;
+}
+
+static bool is_unkillable(const struct observation *obs)
+{
+	return obs->question == ASK_ACTION && obs->u.action->stage == ACTION_REFUSED && obs->text &&
+	       strncmp(obs->text, "UNKILLABLE", strlen("UNKILLABLE")) == 0;
+}
+
+void script_observe(struct model *m, const struct observation *obs, struct node *n)
+{
+	struct script *s;
+
+	if (obs->question == ASK_COMMANDS && obs->answer == ANSWER_OK &&
+	    model_node_count(m) <= LOAD_MANY_NODES)
+		note_calls(m, n, obs->u.commands);
+	if (obs->question == ASK_INFO && obs->error == ERROR_BUSY)
+		note_busy(m, n, obs->text ? obs->text : "");
+	if (!node_script(n))
+		return;
+	s = &n->clients->script;
+	if (obs->question == ASK_INFO && obs->error != ERROR_BUSY) {
+		*s = (struct script){.kind = SCRIPT_NONE};
+	} else if (obs->question == ASK_FUNCTION) {
+		s->was_asked = true;
+		text_format(s->function, sizeof(s->function), "%s",
+			    obs->answer == ANSWER_OK ? obs->u.function : "");
+	} else if (is_unkillable(obs)) {
+		s->is_unkillable = true;
+	} else {
+		return;
+	}
+	m->changed |= TOPIC_HEALTH;
+}

@@ -1,0 +1,163 @@
+#include "analysis/clients/client_checks.h"
+
+#include <string.h>
+
+#include "analysis/health/health.h"
+#include "model/acl_users.h"
+#include "model/hooks.h"
+#include "model/store.h"
+
+/* Buffers take this much of maxmemory where clients do not read their answers: the server throws keys away for them
+ * (evict.c:getMaxmemoryState). */
+#define BUFFERS_PERCENT 25
+/* A connection that reads its answers has less than this in its buffers. */
+#define BUFFERS_EACH  (64 << 10)
+#define BUFFERS_LEAST (4 << 20)
+/* Without maxmemory only the host's memory is at stake. */
+#define BUFFERS_UNLIMITED (512 << 20)
+/* So much is told whatever its share, once it has stayed for longer than a large answer takes. */
+#define UNREAD_BYTES    100000000
+#define UNREAD_MS       2500
+#define UNREAD_FOUND_MS 800 /* at redoubt's start: --once has only two looks */
+#define USERS_LIST_MS   60000
+
+/* --- answers that nobody reads -------------------------------------------------------------------- */
+
+static int64_t memory_of(const struct info_facts *f)
+{
+	return f->maxmemory_bytes > 0 ? f->maxmemory_bytes : f->used_memory_bytes;
+}
+
+static bool exceeds_usual(const struct info_facts *f)
+{
+	return memory_of(f) > 0 && f->client_buffers_bytes > 0 &&
+	       f->client_buffers_bytes / BUFFERS_EACH >= f->connected_clients;
+}
+
+static bool takes_a_share(const struct info_facts *f)
+{
+	return f->client_buffers_bytes >= memory_of(f) / 100 * BUFFERS_PERCENT &&
+	       f->client_buffers_bytes >=
+		   (f->maxmemory_bytes > 0 ? BUFFERS_LEAST : BUFFERS_UNLIMITED);
+}
+
+/* Valkey 9 counts an answer that only refers to a value, and takes no memory. */
+static bool takes_much(const struct node *n)
+{
+	const struct info_facts *f = &n->info;
+
+	return n->clients && f->client_buffers_bytes >= UNREAD_BYTES &&
+	       f->used_memory_bytes >=
+		   n->clients->unread.memory_before_bytes + f->client_buffers_bytes / 2;
+}
+
+static bool has_unread(const struct node *n)
+{
+	return exceeds_usual(&n->info) && (takes_a_share(&n->info) || takes_much(n));
+}
+
+static bool unread_lasts(const struct node *n)
+{
+	int64_t since_ms = n->clients ? n->clients->unread.since_ms : 0;
+
+	return since_ms != 0 &&
+	       n->info_at_ms - since_ms >=
+		   (node_said_since(n, since_ms) != 0 ? UNREAD_MS : UNREAD_FOUND_MS);
+}
+
+int node_buffers_percent(const struct node *n)
+{
+	const struct info_facts *f = &n->info;
+	double percent;
+
+	if (!has_unread(n) || (!takes_a_share(f) && !unread_lasts(n)))
+		return 0;
+	percent = (double)f->client_buffers_bytes * 100 / (double)memory_of(f);
+	return percent >= 100 ? 100 : percent < 1 ? 1 : (int)percent;
+}
+
+bool client_checks_need_second_poll(const struct node *n)
+{
+	return node_answers(n) && has_unread(n) && node_buffers_percent(n) == 0;
+}
+
+static void note_unread(struct model *m, struct node *n)
+{
+	struct unread_answers *u = &n->clients->unread;
+
+	if (u->since_ms != 0)
+		m->changed |= TOPIC_HEALTH;
+	if (!has_unread(n))
+		u->since_ms = 0;
+	else if (u->since_ms == 0)
+		u->since_ms = m->now_ms;
+}
+
+/* --- users that a replica lacks --------------------------------------------------------------------- */
+
+/* The master's list tells whether any client has such a user. */
+enum client_list_need client_list_need_for_users(const struct model *m, const struct node *n)
+{
+	const struct clients *c = node_clients(n);
+
+	if (n->info.role != ROLE_MASTER ||
+	    (c && c->total == n->info.connected_clients &&
+	     n->info_at_ms - c->listed_ms < USERS_LIST_MS) ||
+	    !acl_users_need_poll(m, n) || !acl_users_differ(m, n))
+		return NEEDS_NO_LIST;
+	return NEEDS_LIST_AGAIN;
+}
+
+/* --- all of them ---------------------------------------------------------------------------------- */
+
+void client_checks_find_problems(const struct node *n, struct problems *list)
+{
+	const struct clients *c = n->clients;
+	struct problem *p;
+
+	if (node_buffers_percent(n) > 0) {
+		p = problem_add(list, PROBLEM_BUFFERS, n,
+				c ? node_said_since(n, c->unread.since_ms) : 0);
+		p->count = node_buffers_percent(n);
+		p->what = FAULT_READS_NOT;
+	}
+	if (c && c->leak.since_ms != 0)
+		problem_add(list, PROBLEM_LEAK, n, node_said_since(n, c->leak.since_ms))->count =
+		    c->leak.who.count;
+	if (c && c->monitors.who.count > 0)
+		problem_add(list, PROBLEM_MONITORED, n, c->monitors.since_ms)->count =
+		    c->monitors.who.count;
+}
+
+static void note_info(struct model *m, struct node *n)
+{
+	/* Another process has other clients. */
+	if (n->clients && strcmp(n->clients->run_id, n->run_id) != 0 && n->clients->run_id[0]) {
+		clients_free(n->clients);
+		n->clients = NULL;
+	}
+	if (n->clients || has_unread(n)) {
+		memcpy(clients_obtain(n)->run_id, n->run_id, sizeof(n->run_id));
+		note_unread(m, n);
+	}
+	leak_observe_info(m, n);
+}
+
+void client_checks_observe(struct model *m, const struct observation *obs)
+{
+	enum question q = obs->question;
+	struct node *n;
+
+	if (q != ASK_INFO && q != ASK_COMMANDS && q != ASK_APPLICATIONS && q != ASK_FUNCTION &&
+	    q != ASK_ACTION)
+		return;
+	n = node_get(m, obs->node_id);
+	if (!n || n->is_sentinel || n->leads_to != 0 || obs->answer > ANSWER_MALFORMED)
+		return;
+	if (q == ASK_INFO && obs->answer == ANSWER_OK && n->info_at_ms == m->now_ms)
+		note_info(m, n);
+	if (q == ASK_APPLICATIONS && !obs->arg && n->clients)
+		leak_observe_client_list(m, n);
+	monitors_observe(m, obs, n);
+	script_observe(m, obs, n);
+}

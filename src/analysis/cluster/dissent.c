@@ -1,0 +1,102 @@
+#include "analysis/cluster/dissent.h"
+
+#include <stdio.h>
+
+#include "base/text.h"
+#include "model/cluster/cluster_state.h"
+
+/* A node that joins or leaves is not known to all for a moment; slots make it urgent. */
+#define UNKNOWN_IS_NEWS_MS 10000
+
+static size_t forgotten_by(const struct cluster_member *cm)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < cm->claim_count; i++)
+		count += cm->claims[i].how >= CLAIM_HANDSHAKE;
+	return count;
+}
+
+static bool owns_slots(const struct node *n)
+{
+	return n->member->flags & CFLAG_MASTER && n->member->slot_count > 0;
+}
+
+/* What most say is told as the node's own state, or it is on its way out. */
+static bool is_odd(const struct node *n, const struct fail_claim *c, size_t forgotten,
+		   size_t answering, int64_t now_ms)
+{
+	if (c->how == CLAIM_DOWN)
+		return n->link.state == LINK_UP && !(n->member->flags & (CFLAG_FAIL | CFLAG_PFAIL));
+	if (c->how >= CLAIM_HANDSHAKE && forgotten * 2 > answering)
+		return false;
+	return owns_slots(n) || now_ms - c->since_ms >= UNKNOWN_IS_NEWS_MS;
+}
+
+size_t cluster_find_dissents(const struct model *m, const struct deployment *d, int64_t now_ms,
+			     struct cluster_dissent *out, size_t max)
+{
+	size_t count = 0, cursor = 0, answering = 0;
+	const struct node *n;
+
+	while ((n = model_next_member(m, d->id, &cursor)))
+		answering += n->link.state == LINK_UP;
+	cursor = 0;
+	while ((n = model_next_member(m, d->id, &cursor))) {
+		size_t claims = n->member ? n->member->claim_count : 0;
+		size_t forgotten = claims > 0 ? forgotten_by(n->member) : 0;
+
+		for (size_t i = 0; i < claims; i++) {
+			const struct fail_claim *c = &n->member->claims[i];
+			const struct node *by = model_node(m, c->by);
+
+			if (!by || by->link.state != LINK_UP ||
+			    !is_odd(n, c, forgotten, answering, now_ms))
+				continue;
+			if (count < max)
+				out[count] = (struct cluster_dissent){by, n, c};
+			count++;
+		}
+	}
+	return count;
+}
+
+const char *claim_flag_name(const struct fail_claim *c)
+{
+	static const char *const words[] = {[CLAIM_NOADDR] = "noaddr",
+					    [CLAIM_HANDSHAKE] = "handshake",
+					    [CLAIM_MISSING] = "missing"};
+
+	if (c->how == CLAIM_DOWN)
+		return c->fail ? "fail" : "fail?";
+	return words[c->how];
+}
+
+const char *cluster_dissent_impact(const struct cluster_dissent *doubt)
+{
+	if (doubt->claim->how == CLAIM_DOWN && !node_refuses_clients(doubt->by))
+		return "no harm to clients while most masters reach it";
+	if (doubt->claim->how != CLAIM_DOWN && !owns_slots(doubt->about))
+		return "its clients do not find this one";
+	if (node_refuses_clients(doubt->by))
+		return "its clients are refused (CLUSTERDOWN)";
+	if (doubt->claim->how == CLAIM_NOADDR)
+		return "its clients are sent to an empty address";
+	return "its clients are not redirected";
+}
+
+char *cluster_dissent_text(const struct cluster_dissent *doubt, char *out, size_t size)
+{
+	static const char *const verbs[] = {[CLAIM_DOWN] = "calls",
+					    [CLAIM_NOADDR] = "has lost the address of",
+					    [CLAIM_HANDSHAKE] = "is still in handshake with",
+					    [CLAIM_MISSING] = "does not know"};
+	char by[ENDPOINT_TEXT_BYTES], about[ENDPOINT_TEXT_BYTES], down[40] = "";
+
+	if (doubt->claim->how == CLAIM_DOWN)
+		snprintf(down, sizeof(down), " down (%s), which answers",
+			 claim_flag_name(doubt->claim));
+	text_format(out, size, "%s %s %s%s", endpoint_format(&doubt->by->addr, by),
+		    verbs[doubt->claim->how], endpoint_format(&doubt->about->addr, about), down);
+	return out;
+}

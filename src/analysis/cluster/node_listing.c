@@ -1,0 +1,113 @@
+#include "analysis/cluster/node_listing.h"
+
+#include <string.h>
+
+#include "base/mem.h"
+
+static const struct fail_claim *claim_of(const struct model *m, const struct node *by,
+					 const struct node *about)
+{
+	for (size_t i = 0; i < about->member->claim_count; i++)
+		if (model_node_resolve(m, about->member->claims[i].by) == by->id)
+			return &about->member->claims[i];
+	return NULL;
+}
+
+bool cluster_node_responds(const struct node *n)
+{
+	return n->link.state == LINK_UP && n->member && n->info.mode == MODE_CLUSTER;
+}
+
+/* By its claim on that one, if it has one. */
+static enum node_listing judge(const struct model *m, const struct deployment *d,
+			       const struct node *by, const struct node *about,
+			       const struct fail_claim *c)
+{
+	if (!cluster_node_responds(by) || by->member->self_ms < by->link.since_ms)
+		return LISTED_UNKNOWN;
+	if (!c && about->member->flags & CFLAG_FAIL && d->member_count > CLAIMS_KEPT_NODES &&
+	    model_node_resolve(m, about->member->claimed_by) != by->id)
+		return LISTED_FAILED;
+	if (!c)
+		return LISTED_REACHED;
+	if (c->how >= CLAIM_HANDSHAKE)
+		return LISTED_MISSING;
+	return c->fail || c->how == CLAIM_NOADDR ? LISTED_FAILED : LISTED_PFAIL;
+}
+
+enum node_listing node_listing_of(const struct model *m, const struct node *by,
+				  const struct node *about)
+{
+	const struct deployment *d = model_deployment(m, about->deployment_id);
+
+	return d && about->member ? judge(m, d, by, about, claim_of(m, by, about)) : LISTED_UNKNOWN;
+}
+
+/* member_ids are in order. */
+static size_t place_of(const struct deployment *d, uint32_t id)
+{
+	size_t low = 0, high = d->member_count;
+
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+
+		if (d->member_ids[middle] < id)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low < d->member_count && d->member_ids[low] == id ? low : d->member_count;
+}
+
+enum node_listing *node_listing_by_all(const struct model *m, const struct deployment *d,
+				       const struct node *about)
+{
+	enum node_listing *all = mem_alloc((d->member_count + 1) * sizeof(*all));
+
+	for (size_t i = 0; about->member && i < d->member_count; i++) {
+		const struct node *by = model_node(m, d->member_ids[i]);
+
+		all[i] = by ? judge(m, d, by, about, NULL) : LISTED_UNKNOWN;
+	}
+	for (size_t i = 0; about->member && i < about->member->claim_count; i++) {
+		const struct fail_claim *c = &about->member->claims[i];
+		const struct node *by = model_node(m, c->by);
+		size_t place = by ? place_of(d, by->id) : d->member_count;
+
+		if (place < d->member_count)
+			all[place] = judge(m, d, by, about, c);
+	}
+	return all;
+}
+
+enum node_listing node_listing_at(const struct deployment *d, const enum node_listing *all,
+				  uint32_t id)
+{
+	size_t place = place_of(d, id);
+
+	return place < d->member_count ? all[place] : LISTED_UNKNOWN;
+}
+
+const struct node *cluster_member_of_id(const struct model *m, const struct deployment *d,
+					const char *id)
+{
+	size_t cursor = 0;
+	const struct node *n;
+
+	while ((n = model_next_member(m, d->id, &cursor)))
+		if (strcmp(n->cluster_id, id) == 0)
+			return n;
+	return NULL;
+}
+
+const char *cluster_dead_id(const struct model *m, const struct deployment *d)
+{
+	const struct cluster *c = d->cluster;
+	size_t cursor = 0;
+	const struct node *n;
+
+	while (c && c->dead_id[0] != '\0' && (n = model_next_member(m, d->id, &cursor)))
+		if (cluster_node_responds(n) && n->member->self_ms <= c->dead_id_ms)
+			return c->dead_id;
+	return "";
+}

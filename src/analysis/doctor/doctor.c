@@ -1,0 +1,223 @@
+#include "analysis/doctor/doctor_private.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/text.h"
+#include "model/server_kind.h"
+#include "model/inventory/node_labels.h"
+#include "analysis/maintenance/fault_domains.h"
+
+/* Who cannot log in is the cause of what others find. */
+static const struct rule_file *const files[] = {
+    &access_rules, &tls_rules,    &sentinel_rules, &replication_rules, &successor_rules,
+    &node_rules,   &memory_rules, &load_rules,     &cluster_rules,     &host_rules,
+    &zone_rules,   &drift_rules,  &counter_rules};
+
+/* Only these rules apply where failovers are external. The others assume self-hosted Redis or Valkey. */
+static const char general_rules[] =
+    "lag-high memory-short clients-refused clients-many hit-rate-low queue-evicted cache-refuses "
+    "load-uneven slots-uneven certificate-ends own-certificate-ends";
+
+#define NODE_PLACE "<node>"
+
+#define FILES (sizeof(files) / sizeof(files[0]))
+
+const char *finding_severity_name(enum finding_severity s)
+{
+	static const char *const names[] = {[FINDING_INFO] = "info",
+					    [FINDING_WARNING] = "warning",
+					    [FINDING_CRITICAL] = "critical"};
+
+	return names[s];
+}
+
+const struct doctor_rule *doctor_rule_at(size_t index, const char **subject)
+{
+	for (size_t i = 0; i < FILES; i++) {
+		*subject = files[i]->subject;
+		if (index < files[i]->count)
+			return &files[i]->rules[index];
+		index -= files[i]->count;
+	}
+	return NULL;
+}
+
+const struct node *doctor_master_of(const struct doctor_ctx *e, const struct group *g)
+{
+	const struct node *n = model_node(e->m, g->master_id);
+
+	return n && doctor_is_data_node(n) && n->info.role == ROLE_MASTER ? n : NULL;
+}
+
+bool doctor_same_host(const struct node *a, const struct node *b)
+{
+	if (node_label(a, NODE_HOST) && node_label(b, NODE_HOST))
+		return strcasecmp(node_host(a), node_host(b)) == 0;
+	return !endpoint_is_unix(&a->addr) && strcasecmp(a->addr.host, b->addr.host) == 0;
+}
+
+/* --- one rule ---------------------------------------------------------------------------------- */
+
+/* The first one is described, the others are counted. */
+static void take(struct finding *f, const char *subject, const char *text, uint32_t group_id,
+		 uint32_t node_id)
+{
+	if (f->subject[0]) {
+		f->more++;
+		return;
+	}
+	text_format(f->subject, sizeof(f->subject), "%s", subject);
+	text_format(f->text, sizeof(f->text), "%s", text);
+	f->group_id = group_id;
+	f->node_id = node_id;
+}
+
+static void look_at_groups(const struct doctor_ctx *e, struct finding *f)
+{
+	char text[FINDING_TEXT_BYTES];
+
+	for (size_t i = 0; i < e->d->group_count; i++) {
+		const struct group *g = e->d->groups[i];
+
+		if (f->rule->of_group(e, g, text))
+			take(f, g->name, text, g->id, g->master_id);
+	}
+}
+
+static void look_at_nodes(const struct doctor_ctx *e, struct finding *f)
+{
+	char text[FINDING_TEXT_BYTES], addr[ENDPOINT_TEXT_BYTES];
+	const struct node *n;
+	size_t cursor = 0;
+
+	while ((n = model_next_member(e->m, e->d->id, &cursor)))
+		if (f->rule->of_node(e, n, text))
+			take(f, endpoint_format(&n->addr, addr), text, n->group_id, n->id);
+}
+
+/* The one that it is about, if that answers; else any other. */
+static const struct node *node_to_ask(const struct doctor_ctx *e, uint32_t node_id)
+{
+	const struct node *n = model_node(e->m, node_id);
+	size_t cursor = 0;
+
+	if (n && doctor_is_data_node(n))
+		return n;
+	while ((n = model_next_member(e->m, e->d->id, &cursor)) && !doctor_is_data_node(n))
+		;
+	return n;
+}
+
+static void advise(const struct doctor_ctx *e, struct finding *f)
+{
+	const char *advice = f->rule->advice, *place = strstr(advice, NODE_PLACE);
+	const struct node *n = place ? node_to_ask(e, f->node_id) : NULL;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (n)
+		text_format(f->advice, sizeof(f->advice), "%.*s%s%s", (int)(place - advice), advice,
+			    endpoint_format(&n->addr, addr), place + strlen(NODE_PLACE));
+	else
+		text_format(f->advice, sizeof(f->advice), "%s", advice);
+}
+
+static bool rule_holds(const struct doctor_ctx *e, const struct doctor_rule *rule,
+		       struct finding *f)
+{
+	char text[FINDING_TEXT_BYTES];
+
+	*f = (struct finding){.rule = rule};
+	if (rule->of_group)
+		look_at_groups(e, f);
+	else if (rule->of_node)
+		look_at_nodes(e, f);
+	else if (rule->of_all(e, text))
+		take(f, e->d->name, text, 0, 0);
+	if (f->subject[0])
+		advise(e, f);
+	return f->subject[0];
+}
+
+/* --- all of them ------------------------------------------------------------------------------- */
+
+/* The worst first; of equal ones, as in the documentation. */
+static int by_severity(const void *a, const void *b)
+{
+	const struct finding *x = a, *y = b;
+	int order = (int)y->rule->severity - (int)x->rule->severity;
+
+	return order ? order : (x->order > y->order) - (x->order < y->order);
+}
+
+static bool is_on_one_host(const struct model *m, const struct deployment *d)
+{
+	const struct node *n, *first = NULL;
+	size_t cursor = 0, count = 0;
+
+	while ((n = model_next_member(m, d->id, &cursor))) {
+		if (node_was_replaced(n))
+			continue;
+		if (first && !doctor_same_host(first, n))
+			return false;
+		if (!first || node_label(n, NODE_HOST))
+			first = n;
+		count++;
+	}
+	return count > 1;
+}
+
+static bool has_zoned_node(const struct model *m, const struct deployment *d)
+{
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+		if (zone_of(m, n))
+			return true;
+	return false;
+}
+
+bool doctor_has_rule(const char *id, size_t len)
+{
+	const struct doctor_rule *rule;
+	const char *subject;
+
+	for (size_t i = 0; (rule = doctor_rule_at(i, &subject)); i++)
+		if (strlen(rule->id) == len && strncasecmp(rule->id, id, len) == 0)
+			return true;
+	return false;
+}
+
+static bool is_listed(const struct doctor_rule *rule, const char *ids)
+{
+	size_t len;
+
+	for (const char *at = ids; at && *at; at += len) {
+		at += strspn(at, ", \t");
+		len = strcspn(at, ", \t");
+		if (strlen(rule->id) == len && strncasecmp(rule->id, at, len) == 0)
+			return true;
+	}
+	return false;
+}
+
+void doctor_examine(const struct model *m, const struct deployment *d, int64_t now_ms,
+		    const char *muted, struct findings *out)
+{
+	struct doctor_ctx e = {.m = m,
+			       .d = d,
+			       .now_ms = now_ms,
+			       .one_host = is_on_one_host(m, d),
+			       .has_zoned_node = has_zoned_node(m, d)};
+	const struct doctor_rule *rule;
+	const char *subject;
+	bool is_external = deployment_failover_owner(m, d) != NULL;
+
+	out->count = 0;
+	for (size_t i = 0; out->count < FINDINGS_MAX && (rule = doctor_rule_at(i, &subject)); i++)
+		if (!is_listed(rule, muted) && (!is_external || is_listed(rule, general_rules)) &&
+		    rule_holds(&e, rule, &out->items[out->count]))
+			out->items[out->count++].order = i;
+	qsort(out->items, out->count, sizeof(out->items[0]), by_severity);
+}

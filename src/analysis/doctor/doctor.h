@@ -1,0 +1,68 @@
+/*
+ * The doctor finds configuration risks that will cause problems later. It checks the model against
+ * checklists for running Redis in production. A rule is a table entry and a small function in the
+ * file of its subject (rules_*.c); the screen, JSON, text and docs/doctor.md are generated from the
+ * entries.
+ *
+ * A finding never affects health: the deployment may be healthy now.
+ */
+#ifndef DOCTOR_DOCTOR_H
+#define DOCTOR_DOCTOR_H
+
+#include "model/model.h"
+
+enum finding_severity { FINDING_INFO, FINDING_WARNING, FINDING_CRITICAL };
+
+#define FINDING_TEXT_BYTES    WITH_ADDRESSES(3, 260)
+#define FINDING_SUBJECT_BYTES NAME_BYTES
+#define FINDING_ADVICE_BYTES  WITH_ADDRESSES(1, 512)
+
+struct doctor_ctx;
+
+struct doctor_rule {
+	/* The rule's name in JSON and in the configuration; never changes. */
+	const char *id;
+	enum finding_severity severity;
+	const char *what;   /* a general description, for the documentation */
+	const char *why;    /* why the finding matters to the operator */
+	const char *advice; /* a command to copy; <node> becomes the address of a responding node */
+	/* The basis of the rule: a documentation page, or a function in the server's source. */
+	const char *source;
+	/* The rule's check. Exactly one of of_group, of_node and of_all is set. The check returns
+	 * true if it finds the risk, and then writes the details into `text`. */
+	bool (*of_group)(const struct doctor_ctx *e, const struct group *g, char *text);
+	bool (*of_node)(const struct doctor_ctx *e, const struct node *n, char *text);
+	bool (*of_all)(const struct doctor_ctx *e, char *text);
+	bool has_differences; /* the finding is shown with the table of analysis/drift/differences.h */
+};
+
+/* A risk that a doctor rule has found. A rule yields one finding, however many nodes or groups are
+ * affected. */
+struct finding {
+	const struct doctor_rule *rule;
+	size_t order;               /* the rule's position in the documentation */
+	uint32_t group_id, node_id; /* the first affected group or node; 0: none */
+	size_t more;                /* number of further affected groups or nodes */
+	char subject[FINDING_SUBJECT_BYTES];
+	char text[FINDING_TEXT_BYTES];
+	char advice[FINDING_ADVICE_BYTES]; /* the rule's advice, with <node> replaced */
+};
+
+#define FINDINGS_MAX 64
+
+struct findings {
+	size_t count;
+	struct finding items[FINDINGS_MAX]; /* the findings, the worst first */
+};
+
+/* Runs the doctor's rules on the deployment. `muted` lists the ids of rules to skip, separated by
+ * commas or spaces; it may be NULL. */
+void doctor_examine(const struct model *m, const struct deployment *d, int64_t now_ms,
+		    const char *muted, struct findings *out);
+bool doctor_has_rule(const char *id, size_t len);
+const char *finding_severity_name(enum finding_severity s); /* info warning critical */
+/* Returns the index-th rule in the order of the documentation; NULL past the end. Sets *subject to
+ * the topic under which the rule is listed. */
+const struct doctor_rule *doctor_rule_at(size_t index, const char **subject);
+
+#endif

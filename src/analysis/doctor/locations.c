@@ -1,0 +1,63 @@
+/* What is in one place: rules on hosts and on zones ask the same. */
+#include "analysis/doctor/doctor_private.h"
+
+#include <stdlib.h>
+#include <strings.h>
+
+#include "base/mem.h"
+#include "model/inventory/node_labels.h"
+
+static bool is_same(const char *a, const char *b)
+{
+	return a && b && strcasecmp(a, b) == 0;
+}
+
+bool doctor_replicas_share_location(const struct doctor_ctx *e, const struct group *g,
+				    node_location_fn *place)
+{
+	const struct node *master = model_node(e->m, g->master_id);
+	size_t replicas = 0;
+
+	for (size_t i = 0; master && i < g->member_count; i++) {
+		const struct node *n = model_node(e->m, g->member_ids[i]);
+
+		if (!n || n == master || node_was_replaced(n))
+			continue;
+		if (!is_same(place(e, n), place(e, master)))
+			return false;
+		replicas++;
+	}
+	return replicas > 0;
+}
+
+static int by_name(const void *a, const void *b)
+{
+	return strcasecmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+void doctor_top_location(const struct doctor_ctx *e, node_location_fn *place,
+			 struct location_count *out)
+{
+	const char **places = mem_alloc((e->d->group_count + 1) * sizeof(*places));
+	size_t known = 0, run = 0;
+
+	*out = (struct location_count){.place = ""};
+	for (size_t i = 0; i < e->d->group_count; i++) {
+		const struct node *n = model_node(e->m, e->d->groups[i]->master_id);
+
+		if (!node_has_slots(n))
+			continue;
+		out->masters++;
+		places[known] = place(e, n);
+		known += places[known] != NULL;
+	}
+	qsort(places, known, sizeof(*places), by_name);
+	for (size_t i = 0; i < known; i++) {
+		run = i > 0 && is_same(places[i], places[i - 1]) ? run + 1 : 1;
+		if (run <= out->most)
+			continue;
+		out->most = run;
+		out->place = places[i];
+	}
+	free(places);
+}

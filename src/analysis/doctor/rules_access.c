@@ -1,0 +1,155 @@
+/* Rules on passwords: who is let in, and who is not. No password is ever read: what servers count tells. */
+#include "analysis/doctor/doctor_private.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "base/text.h"
+#include "model/replication/full_resync.h"
+
+#define STILL_REFUSED_MS 15000
+
+/* It counts those that gave no password or a wrong one: replicas and Sentinels try each second. Of a first INFO all
+ * that there is is the count. */
+static bool turns_logins_away(const struct node *n)
+{
+	const struct node_denials *d = &n->denials;
+
+	if (!doctor_is_data_node(n) || n->link.open)
+		return false;
+	if (d->no_login_ms != 0)
+		return n->info_at_ms - d->no_login_ms <= STILL_REFUSED_MS;
+	return d->per_s < 0 && (n->info.errors_noauth > 0 || n->info.errors_wrongpass > 0);
+}
+
+/* A replica tries each second. Each login that succeeded counts as one refused, too: a few may be of long ago. */
+static bool tried_all_the_time(const struct node *master, const struct node *replica)
+{
+	int64_t noauth = master->info.errors_noauth, wrong = master->info.errors_wrongpass,
+		down_s = replica->info.master_link_down_s;
+
+	if (down_s < 0)
+		down_s = replica->info.uptime_s;
+	if (master->info.uptime_s < down_s)
+		down_s = master->info.uptime_s;
+	return master->denials.no_login_ms != 0 ||
+	       (noauth > 0 ? noauth : 0) + (wrong > 0 ? wrong : 0) >= down_s;
+}
+
+static bool cannot_log_in(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	const struct node *master = model_node(e->m, n->upstream_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA ||
+	    n->info.master_link_up != 0 || n->info.sync_read_bytes > 0 || !master ||
+	    !turns_logins_away(master) || !tried_all_the_time(master, n) ||
+	    full_resync_is_running(e->m, n))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "it has no link to %s, which refuses logins: masterauth is missing or wrong",
+		    endpoint_format(&master->addr, addr));
+	return true;
+}
+
+static bool sentinels_cannot_log_in(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	text_format(
+	    text, FINDING_TEXT_BYTES,
+	    "Sentinels report it down, but it answers, and refuses logins: their auth-pass is "
+	    "missing or wrong");
+	return e->d->kind == KIND_SENTINEL && n->said_down && turns_logins_away(n);
+}
+
+/* CONFIG is for those who may do everything: that it answered is the proof. */
+static bool lets_anybody_in(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	bool told, bind_told, is_off = server_config_of(n, CONFIG_PROTECTED, &told) == 0;
+	int64_t bound = server_config_of(n, CONFIG_LOOPBACK, &bind_told);
+	/* Before 7.0 protected mode counts only where no address is named: networking.c:acceptCommonHandler. */
+	bool is_void = bind_told && bound == 0 && !node_version_from(n, 7, 0);
+
+	(void)e;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "no password, and protected mode %s: anyone who reaches it can do everything",
+		    is_off ? "is off" : "does not count before 7.0 where bind is set");
+	return doctor_is_data_node(n) && n->link.open && told && bound != 1 && (is_off || is_void);
+}
+
+static bool is_own_machine(const char *host)
+{
+	return strncmp(host, "127.", 4) == 0 || strcmp(host, "::1") == 0 ||
+	       strcasecmp(host, "localhost") == 0;
+}
+
+static bool sentinel_lets_anybody_in(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	(void)e;
+	text_format(
+	    text, FINDING_TEXT_BYTES,
+	    "neither a password nor TLS: anyone who reaches it can fail over and change it");
+	return n->is_sentinel && n->link.state == LINK_UP && n->link.open &&
+	       !is_own_machine(n->addr.host);
+}
+
+static bool settings_hidden(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	(void)e;
+	text_format(text, FINDING_TEXT_BYTES, "its settings could not be read: %s",
+		    n->config_refused == ERROR_NOPERM ? "the user lacks +config|get"
+						      : "it has no command CONFIG");
+	return doctor_is_data_node(n) && n->config_refused != ERROR_NONE;
+}
+
+static const struct doctor_rule rules[] = {
+    {.id = "masterauth",
+     .severity = FINDING_CRITICAL,
+     .what = "a replica cannot log in to its master",
+     .why = "It gets no data, and cannot be promoted.",
+     .advice = "CONFIG SET masterauth <password> on the replica, then CONFIG REWRITE",
+     .source = "replication.c:syncWithMaster",
+     .of_node = cannot_log_in},
+    {.id = "auth-pass",
+     .severity = FINDING_CRITICAL,
+     .what = "Sentinels cannot log in to a server",
+     .why = "They consider it down: a healthy master is replaced, or a dead one is not.",
+     .advice = "SENTINEL SET <name> auth-pass <password> on each Sentinel; before 7.0 also CLIENT "
+	       "KILL TYPE "
+	       "normal on that server, or they never log in again",
+     .source = "sentinel.c:sentinelSendAuthIfNeeded",
+     .of_node = sentinels_cannot_log_in},
+    {.id = "no-password",
+     .severity = FINDING_WARNING,
+     .what = "a server requires no password, and its protected mode is off",
+     .why =
+	 "Whoever reaches its port can read and delete everything, and gain control of the host.",
+     .advice =
+	 "in this order: have clients log in as user default with the new password (until it is "
+	 "set, any is accepted); under Sentinels SENTINEL SET <name> auth-pass <password> on each; "
+	 "on all servers CONFIG SET masteruser default and CONFIG SET masterauth <password>; then "
+	 "on all CONFIG SET requirepass <password> and CONFIG REWRITE. Or CONFIG SET "
+	 "protected-mode yes where clients, replicas and Sentinels all run on its host",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/security/",
+     .of_node = lets_anybody_in},
+    {.id = "sentinel-no-password",
+     .severity = FINDING_WARNING,
+     .what = "a Sentinel that others reach requires neither a password nor TLS",
+     .why = "Whoever reaches its port can fail over, and lead clients to another master.",
+     .advice = "in this order: have clients log in to Sentinels as user default with the new "
+	       "password (until it is set, any is accepted); on each Sentinel SENTINEL CONFIG SET "
+	       "sentinel-pass <password>; then on each ACL SETUSER default \"><password>\" "
+	       "and SENTINEL FLUSHCONFIG",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
+     .of_node = sentinel_lets_anybody_in},
+    {.id = "settings-hidden",
+     .severity = FINDING_INFO,
+     .what = "the settings of a server cannot be read",
+     .why = "Rules that need these settings find nothing, even if something is wrong.",
+     .advice = "ACL SETUSER <user> +config|get, or mute this finding",
+     .source = "docs/acl.md",
+     .of_node = settings_hidden},
+};
+
+const struct rule_file access_rules = {.subject = "Passwords and permissions",
+				       .rules = rules,
+				       .count = sizeof(rules) / sizeof(rules[0])};

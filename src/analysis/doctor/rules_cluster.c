@@ -1,0 +1,347 @@
+/* Rules on clusters: slots, and who stands in for a master. */
+#include "analysis/doctor/doctor_private.h"
+
+#include "base/text.h"
+#include "base/units.h"
+#include "analysis/cluster/dissent.h"
+#include "model/cluster/slots.h"
+#include "model/replication/rdb_version.h"
+
+#define OPEN_LONG_MS 600000
+#define MOST_PERCENT 90
+#define UNEVEN       2
+#define LOAD_UNEVEN  3
+#define KEYS_LEAST   10000 /* below, chance decides */
+#define OPS_LEAST    1000
+
+static bool uncovered(const struct doctor_ctx *e, char *text)
+{
+	const struct cluster *c = e->d->cluster;
+
+	if (!c || !c->mapped || c->assigned == SLOT_COUNT)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "%zu of %d slots have no owner",
+		    SLOT_COUNT - c->assigned, SLOT_COUNT);
+	return true;
+}
+
+static bool alone(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	if (!e->d->cluster || g->member_count != 1)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "%zu slots, and no replica",
+		    slot_count_of(e->d, g->master_id));
+	return slot_count_of(e->d, g->master_id) > 0;
+}
+
+static bool open_long(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	const struct cluster_member *cm = n->member;
+	char age[UNITS_BYTES];
+
+	for (size_t i = 0; cm && i < cm->open_count; i++) {
+		int64_t since_ms = cm->open[i].since_ms;
+
+		if (since_ms == 0 || e->now_ms - since_ms < OPEN_LONG_MS)
+			continue;
+		text_format(text, FINDING_TEXT_BYTES, "slot %u has been open for %s",
+			    (unsigned)cm->open[i].slot, units_age(e->now_ms - since_ms, age));
+		return true;
+	}
+	return false;
+}
+
+static bool nodes_disagree(const struct doctor_ctx *e, char *text)
+{
+	struct cluster_dissent first;
+
+	if (!e->d->cluster || cluster_find_dissents(e->m, e->d, e->now_ms, &first, 1) == 0)
+		return false;
+	cluster_dissent_text(&first, text, FINDING_TEXT_BYTES);
+	return true;
+}
+
+/* Returns the master that has nearly all slots; NULL: none has. */
+static const struct node *holder_of_most(const struct doctor_ctx *e)
+{
+	for (size_t i = 0; e->d->cluster && i < e->d->group_count; i++)
+		if (slot_count_of(e->d, e->d->groups[i]->master_id) * 100 >=
+		    (size_t)SLOT_COUNT * MOST_PERCENT)
+			return model_node(e->m, e->d->groups[i]->master_id);
+	return NULL;
+}
+
+static bool one_has_most(const struct doctor_ctx *e, char *text)
+{
+	const struct node *n = holder_of_most(e);
+	size_t slots = n ? slot_count_of(e->d, n->id) : 0;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!n || e->d->member_count < 2)
+		return false;
+	endpoint_format(&n->addr, addr);
+	if (slots == SLOT_COUNT)
+		text_format(text, FINDING_TEXT_BYTES,
+			    "%s has all slots, and so the only vote: if it fails, no replica can "
+			    "be elected",
+			    addr);
+	else
+		text_format(text, FINDING_TEXT_BYTES, "%s has %zu of %d slots", addr, slots,
+			    SLOT_COUNT);
+	return true;
+}
+
+/* An old master that comes back has no slots for a moment either, but it has keys, or claims its old slots. */
+static bool has_no_slots(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct node *n = e->d->cluster ? doctor_master_of(e, g) : NULL;
+
+	text_format(text, FINDING_TEXT_BYTES,
+		    "this master has no slots: it serves no key, and has no vote");
+	return n && n->member && n->member->slot_count == 0 && n->member->open_count == 0 &&
+	       n->info.keys <= 0 && n->cluster_info.migrations_running <= 0 &&
+	       e->d->cluster->assigned == SLOT_COUNT && slot_count_of(e->d, n->id) == 0;
+}
+
+static bool uneven(const struct doctor_ctx *e, char *text)
+{
+	size_t least = SLOT_COUNT, most = 0;
+
+	for (size_t i = 0; e->d->cluster && i < e->d->group_count; i++) {
+		size_t slots = slot_count_of(e->d, e->d->groups[i]->master_id);
+
+		if (slots == 0)
+			continue;
+		least = slots < least ? slots : least;
+		most = slots > most ? slots : most;
+	}
+	text_format(text, FINDING_TEXT_BYTES, "one master has %zu slots, another %zu", most, least);
+	return most > UNEVEN * least && !holder_of_most(e);
+}
+
+/* --- load -------------------------------------------------------------------------------------- */
+
+/* The master with most of it, if that is more than three times what the others have on average; NULL: none is. */
+static const struct node *crowded_master(const struct doctor_ctx *e,
+					 int64_t (*load)(const struct node *), int64_t least)
+{
+	const struct node *most = NULL;
+	int64_t sum = 0, masters = 0;
+
+	for (size_t i = 0; e->d->cluster && i < e->d->group_count; i++) {
+		const struct node *n = doctor_master_of(e, e->d->groups[i]);
+
+		if (!n || slot_count_of(e->d, n->id) == 0 || load(n) < 0)
+			continue;
+		masters++;
+		sum += load(n);
+		most = !most || load(n) > load(most) ? n : most;
+	}
+	if (masters < 2 || load(most) < least ||
+	    load(most) * (masters - 1) <= LOAD_UNEVEN * (sum - load(most)))
+		return NULL;
+	return most;
+}
+
+static int64_t keys_of(const struct node *n)
+{
+	return n->info.keys;
+}
+
+static int64_t ops_of(const struct node *n)
+{
+	return n->info.ops_per_sec;
+}
+
+static bool load_uneven(const struct doctor_ctx *e, char *text)
+{
+	const struct node *keys = crowded_master(e, keys_of, KEYS_LEAST),
+			  *ops = crowded_master(e, ops_of, OPS_LEAST), *n = keys ? keys : ops;
+	char addr[ENDPOINT_TEXT_BYTES], count[UNITS_BYTES];
+
+	if (!n)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "%s has %s %s, more than three times as many as the others",
+		    endpoint_format(&n->addr, addr),
+		    units_count((double)(keys ? n->info.keys : n->info.ops_per_sec), count),
+		    keys ? "keys" : "commands per second");
+	return true;
+}
+
+/* --- a shard that has nobody in reserve --------------------------------------------------------- */
+
+static const struct group *bare_shard(const struct doctor_ctx *e)
+{
+	for (size_t i = 0; e->d->cluster && i < e->d->group_count; i++)
+		if (e->d->groups[i]->member_count == 1 &&
+		    slot_count_of(e->d, e->d->groups[i]->master_id) > 0)
+			return e->d->groups[i];
+	return NULL;
+}
+
+static bool all_or_nothing(const struct doctor_ctx *e, char *text)
+{
+	const struct group *bare = bare_shard(e);
+	const struct node *n = NULL;
+	size_t cursor = 0;
+	bool told = false;
+
+	/* Each node refuses by its own setting. */
+	while (bare && (n = model_next_member(e->m, e->d->id, &cursor)))
+		if (server_config_of(n, CONFIG_FULL_COVERAGE, &told) == 1 && told)
+			break;
+	if (!n)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "when %s dies, all keys are refused, not only those of its %zu slots",
+		    bare->name, slot_count_of(e->d, bare->master_id));
+	return true;
+}
+
+/* cluster_legacy.c:clusterHandleSlaveMigration: each replica goes by its own settings. */
+static bool would_move(const struct node *n, int64_t replicas)
+{
+	return server_config_of(n, CONFIG_MIGRATION, NULL) == 1 &&
+	       replicas > server_config_of(n, CONFIG_MIGRATION_BARRIER, NULL);
+}
+
+static bool keeps_spares(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct group *bare;
+	const struct node *n = NULL;
+	bool told = false;
+
+	if (!e->d->cluster || g->member_count < 3)
+		return false;
+	for (size_t i = 1; i < g->member_count; i++) {
+		n = model_node(e->m, g->member_ids[i]);
+		if (!n || would_move(n, (int64_t)g->member_count - 1))
+			return false;
+	}
+	bare = bare_shard(e);
+	if (!bare)
+		return false;
+	/* Before 6.2.2 there is only the barrier. */
+	server_config_of(n, CONFIG_MIGRATION_BARRIER, &told);
+	told = told || server_config_of(n, CONFIG_MIGRATION, NULL) == 0;
+	text_format(text, FINDING_TEXT_BYTES, "it has %zu replicas and keeps them, and %s has none",
+		    g->member_count - 1, bare->name);
+	return told;
+}
+
+static bool far_apart(const struct doctor_ctx *e, char *text)
+{
+	const struct node *n, *old = NULL, *new = NULL;
+	char a[SERVER_TEXT_BYTES], b[SERVER_TEXT_BYTES];
+
+	for (size_t at = 0; (n = model_next_member(e->m, e->d->id, &at));) {
+		if (!doctor_is_data_node(n) || n->info.mode != MODE_CLUSTER ||
+		    version_of(n).major == 0)
+			continue;
+		if (!node_version_from(n, 7, 0))
+			old = n;
+		else if (node_version_from(n, 7, 2))
+			new = n;
+	}
+	if (!old || !new)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "%s and %s share this cluster: go to Redis 7.0 first",
+		    server_version_text(old, a), server_version_text(new, b));
+	return true;
+}
+
+static const struct doctor_rule rules[] = {
+    {.id = "slots-uncovered",
+     .severity = FINDING_CRITICAL,
+     .what = "slots without an owner",
+     .why = "By default the whole cluster refuses all keys then.",
+     .advice = "start masters that are down first, or their keys can be lost; then redis-cli "
+	       "--cluster fix <node>",
+     .source = "cluster_legacy.c:clusterUpdateState",
+     .of_all = uncovered},
+    {.id = "versions-far-apart",
+     .severity = FINDING_WARNING,
+     .what = "a cluster has nodes from before 7.0, and nodes of 7.2 or later",
+     .why = "The newer nodes extend the messages of the cluster bus. Older ones can drop such "
+	    "messages, and then each side marks the other as failed.",
+     .advice = "run Redis 7.0 at the newer nodes, upgrade all others to it, and only then go on",
+     .source = "cluster_legacy.c:clusterProcessPacket",
+     .of_all = far_apart},
+    {.id = "master-alone",
+     .severity = FINDING_WARNING,
+     .what = "a master without a replica",
+     .why = "When it dies its keys are gone, and by default the whole cluster refuses all keys.",
+     .advice = "redis-cli --cluster add-node <new> <node> --cluster-slave --cluster-master-id <id>",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
+     .of_group = alone},
+    {.id = "slots-on-one",
+     .severity = FINDING_WARNING,
+     .what = "one master has 90 % of the slots or more",
+     .why = "It bears nearly all load. Only masters with slots vote, and a failover needs most of "
+	    "them: it takes three.",
+     .advice = "with three masters or more, redis-cli --cluster rebalance <node> "
+	       "--cluster-use-empty-masters",
+     .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",
+     .of_all = one_has_most},
+    {.id = "slots-open",
+     .severity = FINDING_WARNING,
+     .what = "a slot has been moving for more than ten minutes",
+     .why =
+	 "An interrupted reshard leaves the slot open: some of its keys are on one node, some on "
+	 "the other.",
+     .advice = "start masters that are down first, or their keys can be lost; then redis-cli "
+	       "--cluster fix <node>",
+     .source = "cluster.c:getNodeByQuery",
+     .of_node = open_long},
+    {.id = "nodes-disagree",
+     .severity = FINDING_WARNING,
+     .what = "a node disagrees with the others about another one",
+     .why = "Its clients are sent to the wrong place, or nowhere.",
+     .advice = "check that both reach each other on the cluster bus port, then CLUSTER MEET",
+     .source = "cluster_legacy.c:clusterProcessGossipSection",
+     .of_all = nodes_disagree},
+    {.id = "master-empty",
+     .severity = FINDING_INFO,
+     .what = "a master has no slots",
+     .why = "A node that joins gets none by itself, and a plain rebalance skips it.",
+     .advice =
+	 "redis-cli --cluster rebalance <node> --cluster-use-empty-masters; if it was meant as a "
+	 "replica, CLUSTER REPLICATE <id> there; if it is to leave, redis-cli --cluster del-node",
+     .source = "redis-cli.c:clusterManagerCommandRebalance",
+     .of_group = has_no_slots},
+    {.id = "migration-barred",
+     .severity = FINDING_INFO,
+     .what = "spare replicas do not move to a master that has none",
+     .why = "A cluster repairs itself that way, if its settings let it.",
+     .advice = "CONFIG SET cluster-migration-barrier 1 on all nodes; from 6.2.2 on also CONFIG SET "
+	       "cluster-allow-replica-migration yes",
+     .source = "cluster_legacy.c:clusterHandleSlaveMigration",
+     .of_group = keeps_spares},
+    {.id = "full-coverage",
+     .severity = FINDING_INFO,
+     .what = "a master without a replica can stop the whole cluster",
+     .why = "By default a cluster refuses all keys while some slots have no master.",
+     .advice = "CONFIG SET cluster-require-full-coverage no on all nodes, if half of the keys are "
+	       "better than none",
+     .source = "cluster_legacy.c:clusterUpdateState",
+     .of_all = all_or_nothing},
+    {.id = "load-uneven",
+     .severity = FINDING_INFO,
+     .what = "one master has more than three times the keys or the commands of the others",
+     .why = "It is full or slow first. Large or busy keys, or hash tags, can be the reason.",
+     .advice =
+	 "redis-cli --cluster reshard <node>, after checking its keys with redis-cli --bigkeys",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
+     .of_all = load_uneven},
+    {.id = "slots-uneven",
+     .severity = FINDING_INFO,
+     .what = "one master has more than twice as many slots as another",
+     .why = "It has more keys and more load, and is full first.",
+     .advice = "redis-cli --cluster rebalance <node>",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
+     .of_all = uneven},
+};
+
+const struct rule_file cluster_rules = {
+    .subject = "Clusters", .rules = rules, .count = sizeof(rules) / sizeof(rules[0])};

@@ -1,0 +1,65 @@
+/* Rules on hosts: what is lost together. */
+#include "analysis/doctor/doctor_private.h"
+
+#include "base/text.h"
+#include "model/inventory/node_labels.h"
+
+static bool one_machine(const struct doctor_ctx *e, char *text)
+{
+	text_format(text, FINDING_TEXT_BYTES, "all of its nodes run on one host");
+	return e->one_host;
+}
+
+static const char *host_place(const struct doctor_ctx *e, const struct node *n)
+{
+	(void)e;
+	return node_host(n);
+}
+
+static bool goes_with_its_master(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	text_format(text, FINDING_TEXT_BYTES, "master and replicas run on one host");
+	return !e->one_host && doctor_replicas_share_location(e, g, host_place);
+}
+
+static bool masters_together(const struct doctor_ctx *e, char *text)
+{
+	struct location_count c;
+
+	if (e->one_host || !e->d->cluster)
+		return false;
+	doctor_top_location(e, host_place, &c);
+	text_format(text, FINDING_TEXT_BYTES, "%zu of %zu masters run on %s", c.most, c.masters,
+		    c.place);
+	return c.masters > 1 && c.masters - c.most < c.masters / 2 + 1;
+}
+
+static const struct doctor_rule rules[] = {
+    {.id = "one-host",
+     .severity = FINDING_WARNING,
+     .what = "all nodes run on one host",
+     .why =
+	 "If that host fails, all nodes fail together. A replica there protects only against the "
+	 "crash of a process.",
+     .advice = "spread the nodes over three hosts or more, each replica apart from its master",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
+     .of_all = one_machine},
+    {.id = "replicas-with-master",
+     .severity = FINDING_WARNING,
+     .what = "all replicas of a master run on its host",
+     .why = "When that host dies, no copy of the data is left.",
+     .advice = "run one of them elsewhere",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
+     .of_group = goes_with_its_master},
+    {.id = "masters-together",
+     .severity = FINDING_WARNING,
+     .what = "so many of a cluster's masters run on one host that the others have no majority",
+     .why = "When that host dies, no replica can be elected in their place, and the cluster stays "
+	    "down.",
+     .advice = "switch over to replicas on other hosts",
+     .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",
+     .of_all = masters_together},
+};
+
+const struct rule_file host_rules = {
+    .subject = "Hosts", .rules = rules, .count = sizeof(rules) / sizeof(rules[0])};

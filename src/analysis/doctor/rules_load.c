@@ -1,0 +1,212 @@
+/* Rules on stops of a master: whether they can be taken for a crash, and whether the server notes their causes. */
+#include "analysis/doctor/doctor_private.h"
+
+#include <inttypes.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/failover/failovers.h"
+#include "analysis/load/stalls.h"
+
+#define SLOW_LOG_MOST_US   100000
+#define LATE_FSYNC_EVERY_S 3600
+#define FAILOVERS_LEAST    2
+#define FAILOVERS_TOLD_MS  3600000 /* after the last of them */
+
+/* INFO tells of the last fork also where it was before redoubt's start. */
+static bool forks_long(const struct node *master, const struct failure_timeout *p, char *text)
+{
+	char took[UNITS_BYTES], limit[UNITS_BYTES];
+
+	if (!master || master->info.fork_us / 1000 <= p->ms / 2)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "its last fork stalled it for %s (%s %s)",
+		    units_duration(master->info.fork_us / 1000, took), p->brief,
+		    failure_timeout_text(p, limit));
+	return true;
+}
+
+static bool stops_long(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct node *n = NULL;
+	const struct past_stop *stop = stalls_longest_in_group(e->m, g, &n);
+	char took[UNITS_BYTES], ago[UNITS_BYTES], limit[UNITS_BYTES], cause[STALL_TEXT_BYTES],
+	    rhythm[STALL_TEXT_BYTES];
+	struct failure_timeout p;
+
+	if (!failure_timeout_of(e->m, g, &p))
+		return false;
+	if (!stop || stop->ms <= p.ms / 2)
+		return forks_long(doctor_master_of(e, g), &p, text);
+	stalls_period_text(e->m, n, rhythm, sizeof(rhythm));
+	text_format(text, FINDING_TEXT_BYTES, "stalled for %s%s (%s %s), %s ago%s%s",
+		    units_duration(stop->ms, took), stall_cause_text(stop, cause), p.brief,
+		    failure_timeout_text(&p, limit),
+		    units_age(e->now_ms > stop->until_ms ? e->now_ms - stop->until_ms : 0, ago),
+		    rhythm[0] ? "; it stalls " : "", rhythm);
+	return true;
+}
+
+/* Counts the latest failovers without a crash that followed each other within minutes. */
+static int count_needless(const struct doctor_ctx *e, const struct group *g, int64_t *within_ms)
+{
+	int64_t last_ms = 0, next_ms = 0;
+	int count = 0;
+
+	for (size_t i = model_failover_count(e->m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(e->m, i);
+		int64_t begin_ms = failover_begin_ms(f);
+
+		if (count > 0 ? next_ms - begin_ms > FAILOVERS_GAP_MS
+			      : e->now_ms - begin_ms > FAILOVERS_TOLD_MS)
+			break;
+		if (f->group_id != g->id || f->cause != CAUSE_CRASH || !f->old_lived ||
+		    f->step_ms[STEP_ROLE_MASTER] == 0)
+			continue;
+		next_ms = begin_ms;
+		if (count++ == 0)
+			last_ms = begin_ms;
+	}
+	*within_ms = last_ms - next_ms;
+	return count;
+}
+
+static bool fails_over_in_vain(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	int64_t within_ms;
+	int count = count_needless(e, g, &within_ms);
+	char within[UNITS_BYTES], took[UNITS_BYTES], cause[STALL_TEXT_BYTES], setting[60] = "",
+									      longest[180] = "";
+	const struct past_stop *stop;
+	const struct node *n;
+	struct failure_timeout p;
+
+	if (count < FAILOVERS_LEAST)
+		return false;
+	if (failure_timeout_of(e->m, g, &p))
+		text_format(setting, sizeof(setting), ": %s is %" PRId64, p.setting, p.ms);
+	stop = stalls_longest_in_group(e->m, g, &n);
+	if (stop)
+		text_format(longest, sizeof(longest), "; the longest stall was %s%s",
+			    units_duration(stop->ms, took), stall_cause_text(stop, cause));
+	text_format(text, FINDING_TEXT_BYTES, "%d failovers in %s without a crash%s%s", count,
+		    units_age(within_ms, within), setting, longest);
+	return true;
+}
+
+/* Returns FACT_UNKNOWN unless the master has told it. */
+static int64_t setting_of(const struct doctor_ctx *e, const struct group *g, enum server_config c)
+{
+	const struct node *master = doctor_master_of(e, g);
+
+	return master ? master->config[c] : FACT_UNKNOWN;
+}
+
+static bool slow_log_off(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	int64_t us = setting_of(e, g, CONFIG_SLOW_LOG_US);
+	char least[UNITS_BYTES];
+
+	if (us == FACT_UNKNOWN || (us >= 0 && us <= SLOW_LOG_MOST_US))
+		return false;
+	if (us < 0)
+		text_format(text, FINDING_TEXT_BYTES, "the slow log is off");
+	else
+		text_format(text, FINDING_TEXT_BYTES, "the slow log records only calls over %s",
+			    units_duration(us / 1000, least));
+	return true;
+}
+
+static const struct past_stop *unexplained_stop(const struct node *n)
+{
+	const struct load_past *p = n ? n->load_past : NULL;
+
+	for (size_t i = p ? p->stop_count : 0; i-- > 0;)
+		if (!p->stops[i].command[0] && p->stops[i].fork == FORK_NONE)
+			return &p->stops[i];
+	return NULL;
+}
+
+/* The monitor is off by default, and is only missed where it would have told something. */
+static bool latency_monitor_off(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct past_stop *stop = unexplained_stop(doctor_master_of(e, g));
+	char took[UNITS_BYTES];
+
+	if (!stop || setting_of(e, g, CONFIG_LATENCY_MS) != 0)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "stalled for %s without a long command, and the latency monitor is off",
+		    units_duration(stop->ms, took));
+	return true;
+}
+
+/* The count is from the server's start on, so a few on a bad day are outgrown. */
+static bool fsyncs_late(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	const struct info_facts *f = &n->info;
+	char up[UNITS_BYTES];
+
+	(void)e;
+	if (!doctor_is_data_node(n) || f->aof_enabled != 1 || f->uptime_s < 0 ||
+	    f->late_fsyncs <= 1 + f->uptime_s / LATE_FSYNC_EVERY_S)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "its disk did not keep up: %" PRId64 " late fsyncs in %s", f->late_fsyncs,
+		    units_age(f->uptime_s * 1000, up));
+	return true;
+}
+
+static const struct doctor_rule rules[] = {
+    {.id = "failovers-needless",
+     .severity = FINDING_WARNING,
+     .what = "masters that had not crashed were replaced twice or more within minutes",
+     .why =
+	 "A master that stalls or is cut off for longer than down-after-milliseconds (in a "
+	 "cluster: cluster-node-timeout) counts as dead. Each such failover can lose writes, and "
+	 "the load moves to the new master.",
+     .advice = "fix the cause of the stalls (press L); until then raise that setting above the "
+	       "longest stall, on each Sentinel or cluster node",
+     .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
+     .of_group = fails_over_in_vain},
+    {.id = "stops-long",
+     .severity = FINDING_WARNING,
+     .what = "the longest stall of the last 24 hours took more than half of "
+	     "down-after-milliseconds (in "
+	     "a cluster: cluster-node-timeout)",
+     .why = "A stall that is twice as long is mistaken for a crash: the master is replaced for "
+	    "nothing, "
+	    "and writes can be lost.",
+     .advice = "fix the cause of the stalls (press L); else raise that setting to twice the "
+	       "longest stall",
+     .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
+     .of_group = stops_long},
+    {.id = "fsync-late",
+     .severity = FINDING_WARNING,
+     .what = "an fsync of the append-only file exceeds 2 s, once an hour or more often",
+     .why = "The server then writes without waiting for it, and can stall until the disk is "
+	    "done. A power cut loses more than a second of writes.",
+     .advice = "see what else writes to that disk, or give the server a faster one",
+     .source = "aof.c:flushAppendOnlyFile",
+     .of_node = fsyncs_late},
+    {.id = "slow-log-off",
+     .severity = FINDING_WARNING,
+     .what = "a master's slowlog-log-slower-than is negative, or above 100 ms",
+     .why = "When a command blocks the master, nothing shows which client sent it or for which "
+	    "key.",
+     .advice = "CONFIG SET slowlog-log-slower-than 10000 on each data node",
+     .source = "slowlog.c:slowlogPushEntryIfNeeded",
+     .of_group = slow_log_off},
+    {.id = "latency-monitor-off",
+     .severity = FINDING_INFO,
+     .what = "a master had a stall that no command or fork explains, and its "
+	     "latency-monitor-threshold is 0",
+     .why = "Stalls caused by the disk, expiry or eviction are not in the slow log. With the "
+	    "monitor on, LATENCY LATEST names them afterwards.",
+     .advice = "CONFIG SET latency-monitor-threshold 100 on each data node",
+     .source = "latency.h:latencyAddSampleIfNeeded",
+     .of_group = latency_monitor_off},
+};
+
+const struct rule_file load_rules = {
+    .subject = "Load", .rules = rules, .count = sizeof(rules) / sizeof(rules[0])};

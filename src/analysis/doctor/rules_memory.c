@@ -1,0 +1,125 @@
+/* Rules on memory: what a server does when it is full, against what its data are for, and what it wastes. */
+#include "analysis/doctor/doctor_private.h"
+
+#include <string.h>
+
+#include "base/number.h"
+#include "base/text.h"
+#include "base/units.h"
+
+#define CACHE_LEAST_KEYS 1000
+#define CACHE_PERCENT    90
+#define FRAGMENTED       1.5
+#define FRAGMENTED_BYTES (100 * 1000 * 1000)
+
+/* Workers wait for entries of lists or streams. Before 7.2 only their number is told, and a pause has some too. */
+static bool is_queue(const struct node *n)
+{
+	if (n->info.blocking_keys != FACT_UNKNOWN)
+		return n->info.blocking_keys > 0;
+	return n->info.blocked_clients > 0 && n->denials.paused_ms == 0;
+}
+
+static bool evicts_queue(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	(void)e;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "clients wait for entries of a queue here, and %s deletes any key when memory "
+		    "is full",
+		    n->info.maxmemory_policy);
+	return doctor_is_data_node(n) && n->info.maxmemory_bytes > 0 &&
+	       strncmp(n->info.maxmemory_policy, "allkeys-", 8) == 0 && is_queue(n);
+}
+
+static bool keeps_cache(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	double keys = (double)n->info.keys, expire = (double)n->info.volatile_keys;
+
+	(void)e;
+	if (!doctor_is_data_node(n) || n->info.role != ROLE_MASTER ||
+	    n->info.maxmemory_bytes <= 0 || strcmp(n->info.maxmemory_policy, "noeviction") != 0 ||
+	    keys < CACHE_LEAST_KEYS || expire * 100 < keys * CACHE_PERCENT || is_queue(n))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "%.0f %% of its keys expire, as in a cache, but it refuses writes when full",
+		    units_percent(expire, keys));
+	return true;
+}
+
+static bool fragmented(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	char wasted[UNITS_BYTES];
+
+	(void)e;
+	if (!doctor_is_data_node(n) || n->info.fragmentation < FRAGMENTED ||
+	    n->info.fragmentation_bytes < FRAGMENTED_BYTES)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "it takes %.1f times the memory of its data: %s more",
+		    n->info.fragmentation, units_bytes(n->info.fragmentation_bytes, wasted));
+	return true;
+}
+
+/* From Linux 5.8 on a write after a fork splits a huge page, and copies 4 kB of it:
+ * mm/huge_memory.c:do_huge_pmd_wp_page. */
+static bool copies_huge_pages(const struct node *n)
+{
+	static const char name[] = "Linux ";
+	const char *release = n->info.os + strlen(name), *dot = strchr(n->info.os, '.');
+	int64_t major, minor;
+
+	if (strncmp(n->info.os, name, strlen(name)) != 0)
+		return n->info.os[0] == '\0';
+	if (!dot || !number_parse(release, (size_t)(dot - release), 0, 1000, &major) ||
+	    !number_parse(dot + 1, strspn(dot + 1, "0123456789"), 0, 1000, &minor))
+		return true;
+	return major < 5 || (major == 5 && minor < 8);
+}
+
+static bool takes_huge_pages(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	bool told;
+
+	(void)e;
+	text_format(text, FINDING_TEXT_BYTES, "disable-thp is no: it uses transparent huge pages");
+	return doctor_is_data_node(n) && server_config_of(n, CONFIG_NO_HUGE_PAGES, &told) == 0 &&
+	       told && copies_huge_pages(n);
+}
+
+static const struct doctor_rule rules[] = {
+    {.id = "queue-evicted",
+     .severity = FINDING_WARNING,
+     .what = "a server with a queue evicts any key when its memory is full",
+     .why = "Whole queues can be deleted, with all that waits in them.",
+     .advice = "CONFIG SET maxmemory <more> if it is full, or writes are refused immediately; then "
+	       "CONFIG "
+	       "SET maxmemory-policy noeviction",
+     .source = "https://redis.io/docs/latest/develop/reference/eviction/",
+     .of_node = evicts_queue},
+    {.id = "cache-refuses",
+     .severity = FINDING_INFO,
+     .what = "a server whose keys nearly all expire refuses writes when its memory is full",
+     .why = "A cache can go on by deleting what expires soonest.",
+     .advice = "CONFIG SET maxmemory-policy volatile-ttl, if all these keys can be rebuilt",
+     .source = "https://redis.io/docs/latest/develop/reference/eviction/",
+     .of_node = keeps_cache},
+    {.id = "fragmentation",
+     .severity = FINDING_INFO,
+     .what = "a server takes more than 1.5 times the memory of its data, and 100 MB more",
+     .why = "The host runs out of memory long before maxmemory is reached.",
+     .advice = "MEMORY PURGE; if that does not help, fail over and restart it",
+     .source = "https://redis.io/docs/latest/commands/memory-stats/",
+     .of_node = fragmented},
+    {.id = "huge-pages",
+     .severity = FINDING_INFO,
+     .what = "a server uses transparent huge pages, on a Linux before 5.8",
+     .why = "While it saves, each small write can copy 2 MB: it is slow and needs more memory.",
+     .advice =
+	 "disable-thp yes in its configuration file, then restart it; fail over first if it is "
+	 "a master",
+     .source =
+	 "https://redis.io/docs/latest/operate/oss_and_stack/management/optimization/latency/",
+     .of_node = takes_huge_pages},
+};
+
+const struct rule_file memory_rules = {
+    .subject = "Memory", .rules = rules, .count = sizeof(rules) / sizeof(rules[0])};

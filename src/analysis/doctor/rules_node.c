@@ -1,0 +1,271 @@
+/* Rules on a single server: memory, clients, saving. */
+#include "analysis/doctor/doctor_private.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/clients/client_errors.h"
+#include "analysis/health/availability.h"
+#include "model/server_kind.h"
+#include "model/replication/rdb_version.h"
+
+#define HIT_RATE_LEAST  80 /* percent */
+#define READS_LEAST     10000
+#define CLIENTS_MOST    90 /* percent of maxclients */
+#define UNSAVED_LEAST_S 3600
+#define CLOCKS_APART_MS 1000
+
+static bool memory_short(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	int percent = doctor_is_data_node(n) ? maxmemory_warning_percent(n) : 0;
+
+	(void)e;
+	text_format(text, FINDING_TEXT_BYTES, "%d %% of maxmemory is used, and nothing is evicted",
+		    percent);
+	/* A replica ignores its maxmemory: successor-worse says what too much data means there. */
+	return percent > 0 && (n->info.role != ROLE_REPLICA || percent <= 100);
+}
+
+static bool memory_unlimited(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	char used[UNITS_BYTES];
+
+	(void)e;
+	if (!doctor_is_data_node(n) || n->info.maxmemory_bytes != 0)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "no maxmemory, %s used",
+		    units_bytes(n->info.used_memory_bytes, used));
+	return true;
+}
+
+static bool hits_rarely(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	double hits = (double)n->info.keyspace_hits, reads = hits + (double)n->info.keyspace_misses,
+	       percent;
+
+	(void)e;
+	if (!doctor_is_data_node(n) || hits < 0 || n->info.keyspace_misses < 0 ||
+	    reads < READS_LEAST || 100 * hits >= HIT_RATE_LEAST * reads)
+		return false;
+	percent = units_percent(hits, reads);
+	/* Rounded, 79.6 would be none of "fewer than 80". */
+	text_format(text, FINDING_TEXT_BYTES, "%.0f %% of reads find their key",
+		    percent > HIT_RATE_LEAST - 1 ? HIT_RATE_LEAST - 1 : percent);
+	return true;
+}
+
+static bool turned_away(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	(void)e;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "%" PRId64 " connections were refused since it started: %smaxclients %" PRId64,
+		    n->info.rejected_connections,
+		    clients_refused_by_protected_mode(n) ? "by protected mode, or " : "",
+		    n->info.maxclients);
+	return doctor_is_data_node(n) && n->info.rejected_connections > 0;
+}
+
+static bool nearly_full(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	(void)e;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "%" PRId64 " of %" PRId64 " clients, %" PRId64 " of them blocked",
+		    n->info.connected_clients, n->info.maxclients,
+		    n->info.blocked_clients > 0 ? n->info.blocked_clients : 0);
+	return doctor_is_data_node(n) && n->info.maxclients > 0 &&
+	       (double)n->info.connected_clients * 100 > (double)n->info.maxclients * CLIENTS_MOST;
+}
+
+static bool failed(const char *status)
+{
+	return status[0] && strcmp(status, "ok") != 0;
+}
+
+static bool cannot_save(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	bool rdb = failed(n->info.rdb_last_bgsave_status),
+	     aof = failed(n->info.aof_last_write_status);
+
+	(void)e;
+	text_format(text, FINDING_TEXT_BYTES, "the last %s failed",
+		    rdb ? "save (RDB)" : "write to its append-only file");
+	return doctor_is_data_node(n) && (rdb || aof);
+}
+
+/* By its settings; without them, by what it did in an hour. */
+static bool never_saves(const struct node *n)
+{
+	bool told, saves = server_config_of(n, CONFIG_SAVES, &told) != 0;
+
+	if (n->info.aof_enabled != 0 || told)
+		return n->info.aof_enabled == 0 && !saves;
+	return n->info.rdb_saves == 0 && n->info.uptime_s >= UNSAVED_LEAST_S &&
+	       n->info.rdb_changes_since_last_save > 0;
+}
+
+/* No server tells whether there is a dump.rdb, so one that is really new has this finding too. Where there are replicas,
+ * data_loss.c has better evidence. */
+static bool began_new_file(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	const struct info_facts *f = &n->info;
+	char age[UNITS_BYTES];
+
+	(void)e;
+	if (!doctor_is_data_node(n) || !server_started_with_empty_aof(n))
+		return false;
+	text_format(
+	    text, FINDING_TEXT_BYTES,
+	    "started empty %s ago with a new append-only file; a dump.rdb is not loaded then",
+	    units_age(f->uptime_s * 1000, age));
+	return true;
+}
+
+/* Its replicas copy what it comes back with. */
+static bool saves_nothing(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct node *n = doctor_master_of(e, g);
+	char keys[UNITS_BYTES];
+
+	if (!n || n->info.keys <= 0 || !doctor_master_has_replicas(g, n) || !never_saves(n))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "%s keys, and nothing is saved: a restart loses them, on its replicas too",
+		    units_count((double)n->info.keys, keys));
+	return true;
+}
+
+static bool versions_apart(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct node *master = doctor_master_of(e, g);
+
+	for (size_t i = 0; master && i < g->member_count; i++) {
+		const struct node *n = model_node(e->m, g->member_ids[i]);
+
+		if (!n || !doctor_is_data_node(n) || !rdb_can_load(n, master) ||
+		    (strcmp(server_release(n), server_release(master)) == 0 &&
+		     n->info.valkey == master->info.valkey))
+			continue;
+		text_format(text, FINDING_TEXT_BYTES, "the master runs %s, a replica %s",
+			    server_release(master), server_release(n));
+		return true;
+	}
+	return false;
+}
+
+/* What its clock is ahead of ours, which is the same for all. */
+static int64_t ahead_ms(const struct node *n)
+{
+	return n->info.server_time_us / 1000 - n->info_at_ms;
+}
+
+static bool clocks_apart(const struct doctor_ctx *e, char *text)
+{
+	const struct node *n, *least = NULL, *most = NULL;
+	size_t cursor = 0;
+	char apart[UNITS_BYTES], a[ENDPOINT_TEXT_BYTES], b[ENDPOINT_TEXT_BYTES];
+
+	while ((n = model_next_member(e->m, e->d->id, &cursor))) {
+		if (!node_answers(n) || n->info.server_time_us <= 0)
+			continue;
+		if (!least || ahead_ms(n) < ahead_ms(least))
+			least = n;
+		if (!most || ahead_ms(n) > ahead_ms(most))
+			most = n;
+	}
+	if (!most || ahead_ms(most) - ahead_ms(least) <= CLOCKS_APART_MS)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "the clock of %s is %s ahead of that of %s",
+		    endpoint_format(&most->addr, a),
+		    units_duration(ahead_ms(most) - ahead_ms(least), apart),
+		    endpoint_format(&least->addr, b));
+	return true;
+}
+
+static const struct doctor_rule rules[] = {
+    {.id = "save-fails",
+     .severity = FINDING_CRITICAL,
+     .what = "a server cannot save its data",
+     .why = "After a crash its last data are gone, and by default a master that cannot save "
+	    "refuses writes.",
+     .advice = "check its disk (df -h) and its log, then BGSAVE; where the log shows \"Cannot "
+	       "allocate memory\", sysctl vm.overcommit_memory=1 first",
+     .source = "rdb.c:backgroundSaveDoneHandler",
+     .of_node = cannot_save},
+    {.id = "memory-short",
+     .severity = FINDING_WARNING,
+     .what = "memory is nearly full, and the server evicts nothing",
+     .why = "At 100 % it refuses writes.",
+     .advice = "CONFIG SET maxmemory <bytes>, or delete keys",
+     .source = "https://redis.io/docs/latest/develop/reference/eviction/",
+     .of_node = memory_short},
+    {.id = "clients-refused",
+     .severity = FINDING_WARNING,
+     .what = "connections were refused because of maxclients",
+     .why = "Applications see errors, often only some of them.",
+     .advice = "CONFIG SET maxclients <more>, and look for clients that never close (CLIENT LIST)",
+     .source = "networking.c:acceptCommonHandler",
+     .of_node = turned_away},
+    {.id = "clients-many",
+     .severity = FINDING_WARNING,
+     .what = "more than 90 % of maxclients are connected",
+     .why = "Further clients are refused, and so are Sentinels and replicas.",
+     .advice = "CONFIG SET maxclients <more>, and look for clients that never close (CLIENT LIST)",
+     .source = "networking.c:acceptCommonHandler",
+     .of_node = nearly_full},
+    {.id = "nothing-saved",
+     .severity = FINDING_WARNING,
+     .what = "a master saves nothing",
+     .why =
+	 "If it restarts faster than it is detected as down it comes back empty, or with the old "
+	 "file of its last full resync, and its replicas copy that.",
+     .advice = "CONFIG SET appendonly yes, then CONFIG REWRITE, or the setting is lost too; or "
+	       "keep its supervisor from starting it again, and stop it only with SHUTDOWN SAVE",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
+     .of_group = saves_nothing},
+    {.id = "aof-new",
+     .severity = FINDING_INFO,
+     .what =
+	 "a lone master started less than 15 minutes ago, empty and with a new append-only file",
+     .why =
+	 "If appendonly was switched on by that start, its keys are still in dump.rdb, until the "
+	 "next save overwrites it.",
+     .advice = "if it had keys before, back up dump.rdb now; start it from that file with "
+	       "appendonly no, then CONFIG SET appendonly yes",
+     .source = "server.c:loadDataFromDisk",
+     .of_node = began_new_file},
+    {.id = "clocks-apart",
+     .severity = FINDING_WARNING,
+     .what = "the clocks of two servers are more than 1 s apart",
+     .why = "Keys expire at different times, and log timestamps do not match.",
+     .advice = "start chrony or another time service on each host",
+     .source = "https://redis.io/docs/latest/commands/expire/",
+     .of_all = clocks_apart},
+    {.id = "memory-unlimited",
+     .severity = FINDING_INFO,
+     .what = "maxmemory is not set",
+     .why = "A server that grows is killed by the kernel when the host's memory is full.",
+     .advice = "CONFIG SET maxmemory <bytes>: more than it uses now, with room for a fork",
+     .source = "https://redis.io/docs/latest/develop/reference/eviction/",
+     .of_node = memory_unlimited},
+    {.id = "hit-rate-low",
+     .severity = FINDING_INFO,
+     .what = "fewer than 80 % of reads find their key",
+     .why = "A cache that misses often costs more than it saves.",
+     .advice = "check how long keys live and whether they are evicted (INFO stats: evicted_keys)",
+     .source = "https://redis.io/docs/latest/commands/info/",
+     .of_node = hits_rarely},
+    {.id = "versions-apart",
+     .severity = FINDING_INFO,
+     .what = "a master and its replicas run different versions",
+     .why = "An older server cannot always read a newer one's data, so it may not be able to "
+	    "replicate after a "
+	    "failover.",
+     .advice = "upgrade replicas first, then the master",
+     .source = "rdb.c:rdbLoadRio",
+     .of_group = versions_apart},
+};
+
+const struct rule_file node_rules = {
+    .subject = "Servers", .rules = rules, .count = sizeof(rules) / sizeof(rules[0])};

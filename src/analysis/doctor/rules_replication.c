@@ -1,0 +1,269 @@
+/* Rules on replication: how far replicas are behind, and what a lost link costs. */
+#include "analysis/doctor/doctor_private.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/replication/full_resync.h"
+#include "analysis/replication/lag.h"
+#include "model/replication/rdb_version.h"
+
+#define BEHIND_BYTES    (10 * 1000 * 1000)
+#define BEHIND_S        10
+#define BEHIND_RECORDS  100000
+#define BACKLOG_LEAST_S 60
+
+static bool behind(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	struct lag lag;
+	char bytes[UNITS_BYTES];
+
+	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA)
+		return false;
+	if (lag_records_of(e->m, n) > BEHIND_RECORDS) {
+		text_format(text, FINDING_TEXT_BYTES, "lags its master by %s records",
+			    units_count(lag_records_of(e->m, n), bytes));
+		return true;
+	}
+	lag_shown(e->m, n, e->now_ms, &lag);
+	if (lag.bytes > BEHIND_BYTES) {
+		text_format(text, FINDING_TEXT_BYTES, "lags its master by %s",
+			    units_bytes(lag.bytes, bytes));
+		return true;
+	}
+	text_format(text, FINDING_TEXT_BYTES,
+		    "its master has heard nothing of it for %" PRId64 " s", lag.seconds);
+	return lag.link_up && lag.seconds > BEHIND_S;
+}
+
+static bool cannot_load(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	const struct node *up = model_node(e->m, n->upstream_id);
+	char own[SERVER_TEXT_BYTES], other[SERVER_TEXT_BYTES];
+
+	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA || !up || rdb_can_load(n, up))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "%s cannot load the data of %s: %s",
+		    server_version_text(n, own), server_version_text(up, other),
+		    n->info.master_link_up == 1 ? "its next full resync will fail"
+						: "every full resync fails");
+	return true;
+}
+
+static bool copies_again(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	int64_t failures = n->is_sentinel ? 0 : full_resync_failures(n);
+
+	if (cannot_load(e, n, text))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "%" PRId64 " full resyncs in a row have failed",
+		    failures);
+	return failures > 0;
+}
+
+static bool backlog_short(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct node *master = doctor_master_of(e, g);
+	char size[UNITS_BYTES];
+	double lasts_s;
+
+	if (!master || !doctor_master_has_replicas(g, master) || master->repl_rate_bytes_s <= 0 ||
+	    master->info.backlog_size_bytes <= 0)
+		return false;
+	lasts_s = (double)master->info.backlog_size_bytes / master->repl_rate_bytes_s;
+	text_format(text, FINDING_TEXT_BYTES, "its backlog of %s holds the writes of %.0f s",
+		    units_bytes(master->info.backlog_size_bytes, size), lasts_s);
+	return lasts_s < BACKLOG_LEAST_S;
+}
+
+static bool writes_alone(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct node *master = doctor_master_of(e, g);
+
+	text_format(text, FINDING_TEXT_BYTES,
+		    "it would accept writes even if it were cut off from all replicas");
+	/* INFO counts good replicas only where some are asked for. On one host nothing cuts it off. With one
+	 * replica it would cost more: whichever takes over has none, and refuses writes until the other is back. */
+	return master && !e->one_host && g->member_count > 2 &&
+	       master->info.good_replicas == FACT_UNKNOWN;
+}
+
+static bool is_writable(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	(void)e;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "this replica accepts writes: replica-read-only is no");
+	return doctor_is_data_node(n) && n->info.role == ROLE_REPLICA && n->info.read_only == 0;
+}
+
+/* INFO has the number of good replicas only where some are asked for. */
+static bool wants_many(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct node *master = doctor_master_of(e, g);
+	int64_t replicas = (int64_t)g->member_count - 1, wanted;
+	bool told;
+
+	if (!master || master->info.good_replicas == FACT_UNKNOWN)
+		return false;
+	wanted = server_config_of(master, CONFIG_MIN_REPLICAS, &told);
+	if (!told) {
+		text_format(
+		    text, FINDING_TEXT_BYTES,
+		    "min-replicas-to-write is set, and it has no replica: it refuses writes");
+		return replicas == 0;
+	}
+	text_format(text, FINDING_TEXT_BYTES,
+		    "min-replicas-to-write %" PRId64 " with %" PRId64
+		    " replicas: it refuses writes%s",
+		    wanted, replicas, wanted > replicas ? "" : " when one of them is down");
+	return wanted > replicas || (wanted == replicas && replicas > 1);
+}
+
+/* For so long a replica may take to copy the data: the writes of that time wait for it.
+ * networking.c:checkClientOutputBufferLimits. 0: no limit. */
+static double buffer_lasts_s(const struct node *master)
+{
+	double rate = master->repl_rate_bytes_s;
+	int64_t hard = server_config_of(master, CONFIG_BUFFER_HARD, NULL),
+		soft = server_config_of(master, CONFIG_BUFFER_SOFT, NULL),
+		wait_s = server_config_of(master, CONFIG_BUFFER_SOFT_S, NULL);
+	double hard_s, soft_s = (double)soft / rate + (double)wait_s;
+
+	if (hard > 0 && hard < master->info.backlog_size_bytes)
+		hard = master->info.backlog_size_bytes;
+	hard_s = (double)hard / rate;
+	if (hard > 0 && soft > 0)
+		return hard_s < soft_s ? hard_s : soft_s;
+	return hard > 0 ? hard_s : soft > 0 ? soft_s : 0;
+}
+
+static bool has_second_channel(const struct node *n)
+{
+	return node_version_from(n, 8, 0) &&
+	       server_config_of(n, n->info.valkey ? CONFIG_DUAL_CHANNEL : CONFIG_RDB_CHANNEL,
+				NULL) == 1;
+}
+
+/* From 8.0 on the writes can come on a second connection, and wait at the replica. The master's buffer fills only when
+ * that one is full. INFINITY: the replica has no limit. */
+static double replica_room_bytes(const struct node *master, const struct node *n)
+{
+	int64_t room = server_config_of(n, CONFIG_SYNC_BUFFER, NULL);
+
+	if (!has_second_channel(master) || !has_second_channel(n) ||
+	    master->info.valkey != n->info.valkey ||
+	    server_config_of(master, CONFIG_DISKLESS, NULL) != 1)
+		return 0;
+	if (room <= 0)
+		room = server_config_of(n, CONFIG_BUFFER_HARD, NULL);
+	return room > 0 ? (double)room : INFINITY;
+}
+
+static double least_room_bytes(const struct doctor_ctx *e, const struct group *g,
+			       const struct node *master)
+{
+	double least = INFINITY;
+
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(e->m, g->member_ids[i]);
+
+		if (n && n != master && n->info_at_ms != 0 && replica_room_bytes(master, n) < least)
+			least = replica_room_bytes(master, n);
+	}
+	return has_second_channel(master) ? least : 0;
+}
+
+static bool buffer_short(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct node *master = doctor_master_of(e, g);
+	bool told;
+	double lasts_s;
+
+	if (!master || !doctor_master_has_replicas(g, master) || master->repl_rate_bytes_s <= 0)
+		return false;
+	server_config_of(master, CONFIG_BUFFER_HARD, &told);
+	lasts_s = buffer_lasts_s(master);
+	if (lasts_s > 0)
+		lasts_s += least_room_bytes(e, g, master) / master->repl_rate_bytes_s;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "a replica that copies its data for more than %.0f s is cut off", lasts_s);
+	return told && lasts_s > 0 && lasts_s < BACKLOG_LEAST_S;
+}
+
+static const struct doctor_rule rules[] = {
+    {.id = "versions-clash",
+     .severity = FINDING_CRITICAL,
+     .what = "a replica runs a version that cannot load the data of its master",
+     .why = "A full resync can empty it, fails, and is tried again for ever. No setting helps.",
+     .advice = "run the master's program there, in its version or a later one. Valkey cannot "
+	       "replicate from Redis 7.4 or later: to move there, copy the keys with a client",
+     .source = "rdb.c:rdbLoadRio",
+     .of_node = cannot_load},
+    {.id = "resync-loop",
+     .severity = FINDING_CRITICAL,
+     .what = "a replica copies the whole data set again and again, and never gets it",
+     .why =
+	 "The replica is no help after a crash, and each try costs its master memory and network.",
+     .advice = "read both logs. If the master's names output buffer limits: CONFIG SET "
+	       "client-output-buffer-limit \"replica <bytes> 0 0\" there, less than its host has "
+	       "free, until "
+	       "the replica is in sync",
+     .source = "replication.c:syncCommand",
+     .of_node = copies_again},
+    {.id = "lag-high",
+     .severity = FINDING_WARNING,
+     .what = "a replica lags by more than 10 MB or 10 s",
+     .why = "If it is promoted now, the writes that it lacks are lost.",
+     .advice = "look for slow commands (SLOWLOG GET 10), a full network or a busy disk on its host",
+     .source = "replication.c:replicationCron",
+     .of_node = behind},
+    {.id = "backlog-short",
+     .severity = FINDING_WARNING,
+     .what = "the replication backlog holds less than a minute of writes",
+     .why = "A replica that loses its link for longer has to copy the whole data set.",
+     .advice = "CONFIG SET repl-backlog-size <bytes>: the writes of the longest interruption that "
+	       "you expect. Before 7.0 this empties it: only while all replicas are linked",
+     .source = "replication.c:masterTryPartialResynchronization",
+     .of_group = backlog_short},
+    {.id = "buffer-short",
+     .severity = FINDING_WARNING,
+     .what = "the output buffer for replicas holds less than a minute of writes",
+     .why =
+	 "While a replica copies the data set, the writes of that time wait there. If they do "
+	 "not fit it is cut off, and copies it all again. With repl-rdb-channel (Redis 8.0) or "
+	 "dual channels (Valkey 8.0) they fill a buffer at the replica first, which is counted in.",
+     .advice = "CONFIG SET client-output-buffer-limit \"replica <bytes> 0 0\": the writes of the "
+	       "longest copy",
+     .source = "networking.c:checkClientOutputBufferLimits",
+     .of_group = buffer_short},
+    {.id = "replica-writable",
+     .severity = FINDING_WARNING,
+     .what = "a replica accepts writes",
+     .why = "No other server gets them, and they are lost at the next full resync.",
+     .advice = "CONFIG SET replica-read-only yes",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
+     .of_node = is_writable},
+    {.id = "min-replicas-many",
+     .severity = FINDING_WARNING,
+     .what = "min-replicas-to-write leaves no replica to spare",
+     .why = "When one of them restarts, the master refuses writes.",
+     .advice = "CONFIG SET min-replicas-to-write 1, or add a replica",
+     .source = "replication.c:checkGoodReplicasStatus",
+     .of_group = wants_many},
+    {.id = "min-replicas-unset",
+     .severity = FINDING_INFO,
+     .what = "min-replicas-to-write is not set",
+     .why =
+	 "A master that is cut off from its replicas keeps accepting writes, which are lost when "
+	 "another one "
+	 "is promoted. With it, the master refuses them after min-replicas-max-lag.",
+     .advice =
+	 "CONFIG SET min-replicas-to-write 1, where losing writes is worse than refusing them",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
+     .of_group = writes_alone},
+};
+
+const struct rule_file replication_rules = {
+    .subject = "Replication", .rules = rules, .count = sizeof(rules) / sizeof(rules[0])};

@@ -1,0 +1,319 @@
+/* Rules on Sentinels: their number, their settings, and whether they have somebody to promote. */
+#include "analysis/doctor/doctor_private.h"
+
+#include <inttypes.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "analysis/failover/forecast.h"
+#include "analysis/sentinel/agreement_verdict.h"
+#include "analysis/sentinel/faults.h"
+#include "model/sentinel/reconcile.h"
+
+#define NOTICED_LATE_MS    30000
+#define NOTICED_HASTILY_MS 1000
+#define TRIED_AGAIN_MS     600000
+
+/* As the first Sentinel that answers has it; NULL: no Sentinels watch it. */
+static const struct sentinel_instance *settings_of(const struct doctor_ctx *e,
+						   const struct group *g)
+{
+	for (size_t i = 0; i < g->view_count; i++)
+		if (group_view_answers(e->m, &g->views[i]))
+			return &g->views[i].facts;
+	return NULL;
+}
+
+/* True if a fault of their set-up keeps the Sentinels from hearing of each other and of replicas. Then more may run than
+ * are known, and health names the cause and its cure. */
+static bool are_kept_apart(const struct doctor_ctx *e, const struct group *g)
+{
+	struct problems faults = {.deployment_id = e->d->id, .group_id = g->id};
+	bool apart = reconcile_lists_are_empty(e->m, g);
+
+	sentinels_find_faults(e->m, g, &faults);
+	for (size_t i = 0; i < faults.count; i++) {
+		enum problem_kind kind = faults.items[i].kind;
+
+		apart |= kind == PROBLEM_SENTINELS_CUT_OFF || kind == PROBLEM_CHANNEL_FORBIDDEN ||
+			 kind == PROBLEM_CHANNEL_DOUBTED || kind == PROBLEM_SAME_ID ||
+			 (kind == PROBLEM_SENTINEL_PASSWORD && faults.items[i].ready == READY_NO);
+	}
+	problems_free(&faults);
+	return apart;
+}
+
+static size_t majority(size_t count)
+{
+	return count / 2 + 1;
+}
+
+static bool few(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	size_t known = group_sentinels_known(e->m, g);
+
+	text_format(text, FINDING_TEXT_BYTES,
+		    known == 1 ? "1 Sentinel: nothing fails over without it"
+			       : "%zu Sentinels: no majority is left when one is down",
+		    known);
+	return settings_of(e, g) && known < 3 && !are_kept_apart(e, g);
+}
+
+static bool even(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	size_t known = group_sentinels_known(e->m, g);
+
+	text_format(text, FINDING_TEXT_BYTES, "%zu Sentinels tolerate no more failures than %zu",
+		    known, known - 1);
+	return settings_of(e, g) && known > 3 && known % 2 == 0 && !are_kept_apart(e, g);
+}
+
+static bool quorum_out_of_reach(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct sentinel_instance *s = settings_of(e, g);
+	size_t known = group_sentinels_known(e->m, g);
+
+	if (!s || s->quorum <= (int64_t)known || are_kept_apart(e, g))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "quorum %" PRId64 " of %zu Sentinels: it never fails over", s->quorum, known);
+	return true;
+}
+
+static bool quorum_no_majority(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct sentinel_instance *s = settings_of(e, g);
+	size_t known = group_sentinels_known(e->m, g), needed = majority(known);
+
+	if (!s || known < 3 || s->quorum == FACT_UNKNOWN || s->quorum == (int64_t)needed ||
+	    s->quorum > (int64_t)known || are_kept_apart(e, g))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "quorum %" PRId64 " of %zu Sentinels, a majority is %zu", s->quorum, known,
+		    needed);
+	return true;
+}
+
+static bool noticed_late(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct sentinel_instance *s = settings_of(e, g);
+	char wait[UNITS_BYTES];
+
+	if (!s || s->down_after_ms <= NOTICED_LATE_MS)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "a dead master is noticed after %s",
+		    units_duration(s->down_after_ms, wait));
+	return true;
+}
+
+static bool noticed_hastily(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct sentinel_instance *s = settings_of(e, g);
+
+	if (!s || s->down_after_ms == FACT_UNKNOWN || s->down_after_ms >= NOTICED_HASTILY_MS)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "a master that is busy for %" PRId64 " ms is replaced", s->down_after_ms);
+	return true;
+}
+
+static bool tried_again_odd(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct sentinel_instance *s = settings_of(e, g);
+	char timeout[UNITS_BYTES], down[UNITS_BYTES];
+
+	if (!s || s->failover_timeout_ms == FACT_UNKNOWN ||
+	    (s->failover_timeout_ms >= s->down_after_ms &&
+	     s->failover_timeout_ms <= TRIED_AGAIN_MS))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "failover-timeout %s, down-after-milliseconds %s",
+		    units_duration(s->failover_timeout_ms, timeout),
+		    units_duration(s->down_after_ms, down));
+	return true;
+}
+
+static bool all_load_at_once(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct sentinel_instance *s = settings_of(e, g);
+	/* One of them becomes master. */
+	int64_t follow = (int64_t)g->member_count - 2;
+
+	if (!s || follow < 2 || s->parallel_syncs < follow)
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "parallel-syncs %" PRId64 ": no replica can be read while all copy the data",
+		    s->parallel_syncs);
+	return true;
+}
+
+static bool nobody_follows(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct sentinel_instance *s = settings_of(e, g);
+
+	text_format(text, FINDING_TEXT_BYTES,
+		    "parallel-syncs 0: replicas are not reconfigured until "
+		    "failover-timeout is over");
+	return s && s->parallel_syncs == 0;
+}
+
+static bool settings_differ(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	struct agreement a;
+
+	if (g->view_count < 2)
+		return false;
+	agreement_of(e->m, g, e->now_ms, &a);
+	text_format(text, FINDING_TEXT_BYTES, "%s", a.text);
+	return a.known && !a.agree && !a.passing;
+}
+
+static bool nobody_to_promote(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	struct forecast f;
+
+	if (!settings_of(e, g))
+		return false;
+	if (g->member_count < 2) {
+		text_format(text, FINDING_TEXT_BYTES, "it has no replica");
+		return !are_kept_apart(e, g);
+	}
+	forecast_group(e->m, g, FORECAST_CRASH, e->now_ms, &f, NULL);
+	text_format(text, FINDING_TEXT_BYTES, "none of its %zu replicas can be promoted",
+		    g->member_count - 1);
+	return f.known && f.eligible == 0 && !are_kept_apart(e, g);
+}
+
+static bool beside_the_master(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	const struct node *master = model_node(e->m, g->master_id);
+	size_t known = group_sentinels_known(e->m, g), beside = 0;
+
+	for (size_t i = 0; master && i < g->view_count; i++) {
+		const struct node *s = model_node(e->m, g->views[i].sentinel_id);
+
+		beside += s && doctor_same_host(s, master);
+	}
+	text_format(text, FINDING_TEXT_BYTES, "%zu of %zu Sentinels run on the master's host",
+		    beside, known);
+	return !e->one_host && beside > 0 && known - beside < majority(known) &&
+	       !are_kept_apart(e, g);
+}
+
+static bool lacks_config(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	const struct group *g = model_group(e->m, n->group_id);
+
+	text_format(text, FINDING_TEXT_BYTES,
+		    "it has no command CONFIG, which Sentinels send to promote it");
+	return doctor_is_data_node(n) && g && g->view_count > 0 &&
+	       n->config_refused == ERROR_UNKNOWN_COMMAND;
+}
+
+static const struct doctor_rule rules[] = {
+    {.id = "quorum-out-of-reach",
+     .severity = FINDING_CRITICAL,
+     .what = "the quorum is larger than the number of Sentinels",
+     .why = "They never agree that the master is down, so it is never replaced.",
+     .advice = "start the missing Sentinels, or find out why they do not see each other "
+	       "(Quorum, 6). Only "
+	       "if there are no more: SENTINEL SET <name> quorum <majority> on each, or \"Set "
+	       "quorum\" in "
+	       "the menu a",
+     .source = "sentinel.c:sentinelCheckObjectivelyDown",
+     .of_group = quorum_out_of_reach},
+    {.id = "no-candidate",
+     .severity = FINDING_CRITICAL,
+     .what = "the master has no replica, or none that can be promoted",
+     .why = "When it dies, no server is promoted.",
+     .advice = "add a replica, or see Quorum (6) for what is wrong with those that are there",
+     .source = "sentinel.c:sentinelSelectSlave",
+     .of_group = nobody_to_promote},
+    {.id = "config-renamed",
+     .severity = FINDING_WARNING,
+     .what = "CONFIG is renamed or switched off at a server that Sentinels watch",
+     .why = "Unless the Sentinels know the new name, each failover to it fails. They do not report "
+	    "whether they know it.",
+     .advice =
+	 "SENTINEL SET <name> rename-command CONFIG <new-name> on each Sentinel; if that is done, "
+	 "mute this finding. Better: leave CONFIG alone, and forbid it to applications by ACL",
+     .source = "sentinel.c:sentinelSendSlaveOf",
+     .of_node = lacks_config},
+    {.id = "sentinels-few",
+     .severity = FINDING_WARNING,
+     .what = "fewer than three Sentinels",
+     .why = "A failover needs the votes of most of them: with two Sentinels, both must be up.",
+     .advice = "run three, each on a host of its own",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
+     .of_group = few},
+    {.id = "sentinels-with-master",
+     .severity = FINDING_WARNING,
+     .what = "too many Sentinels run on the master's host",
+     .why = "When that host dies the others have no majority, and the master is not replaced.",
+     .advice = "move Sentinels to other hosts",
+     .source = "sentinel.c:sentinelGetLeader",
+     .of_group = beside_the_master},
+    {.id = "settings-differ",
+     .severity = FINDING_WARNING,
+     .what = "Sentinels disagree on the master or have different settings",
+     .why = "What happens after a crash depends on which of them leads the failover.",
+     .advice = "compare them in Quorum (6), then SENTINEL SET the same values on each",
+     .source = "sentinel.c:sentinelSetCommand",
+     .of_group = settings_differ},
+    {.id = "down-after-long",
+     .severity = FINDING_WARNING,
+     .what = "down-after-milliseconds is above 30 s",
+     .why = "Clients have no master for at least that long.",
+     .advice = "SENTINEL SET <name> down-after-milliseconds 5000 on each Sentinel",
+     .source = "sentinel.c:sentinelCheckSubjectivelyDown",
+     .of_group = noticed_late},
+    {.id = "down-after-short",
+     .severity = FINDING_WARNING,
+     .what = "down-after-milliseconds is below 1 s",
+     .why = "A slow command or a fork is mistaken for a crash, and each needless failover loses "
+	    "writes.",
+     .advice = "SENTINEL SET <name> down-after-milliseconds 5000 on each Sentinel",
+     .source = "sentinel.c:sentinelCheckSubjectivelyDown",
+     .of_group = noticed_hastily},
+    {.id = "parallel-syncs-none",
+     .severity = FINDING_WARNING,
+     .what = "parallel-syncs is 0",
+     .why = "After a failover the other replicas keep replicating from the old master for a long "
+	    "time.",
+     .advice = "SENTINEL SET <name> parallel-syncs 1 on each Sentinel",
+     .source = "sentinel.c:sentinelFailoverReconfNextSlave",
+     .of_group = nobody_follows},
+    {.id = "failover-timeout",
+     .severity = FINDING_INFO,
+     .what = "failover-timeout is below down-after-milliseconds, or above 10 min",
+     .why = "Too short, and a failover is aborted before it ends. After a failed one the next "
+	    "starts only when "
+	    "twice that time is over.",
+     .advice = "SENTINEL SET <name> failover-timeout 60000 on each Sentinel",
+     .source = "sentinel.c:sentinelStartFailoverIfNeeded",
+     .of_group = tried_again_odd},
+    {.id = "quorum-no-majority",
+     .severity = FINDING_INFO,
+     .what = "the quorum is not a majority of the Sentinels",
+     .why = "With a lower quorum, a few Sentinels with a bad network can report a healthy master "
+	    "down. With a higher one, a failover needs more Sentinels than its election does.",
+     .advice = "SENTINEL SET <name> quorum <majority> on each Sentinel",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
+     .of_group = quorum_no_majority},
+    {.id = "sentinels-even",
+     .severity = FINDING_INFO,
+     .what = "an even number of Sentinels",
+     .why = "The last one adds a host that can fail, but no safety.",
+     .advice = "add one or remove one",
+     .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
+     .of_group = even},
+    {.id = "parallel-syncs-all",
+     .severity = FINDING_INFO,
+     .what = "all replicas copy the new master's data at the same time after a failover",
+     .why = "Until they have it none of them can be read.",
+     .advice = "SENTINEL SET <name> parallel-syncs 1 on each Sentinel",
+     .source = "sentinel.c:sentinelFailoverReconfNextSlave",
+     .of_group = all_load_at_once},
+};
+
+const struct rule_file sentinel_rules = {
+    .subject = "Sentinels", .rules = rules, .count = sizeof(rules) / sizeof(rules[0])};

@@ -1,0 +1,160 @@
+/* Rules on what clients would have after a failover, and after a restart that follows it. */
+#include "analysis/doctor/doctor_private.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "analysis/failover/successor.h"
+#include "model/replication/full_resync.h"
+#include "model/replication/rdb_version.h"
+
+#define SMALLER_PERCENT 97 /* "1gb" and "1050m" are meant to be the same */
+
+/* Returns the group of a replica that its settings allow to take over; NULL: it is none. */
+static const struct group *may_take_over(const struct doctor_ctx *e, const struct node *n)
+{
+	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA)
+		return NULL;
+	if (n->member ? (n->member->flags & CFLAG_NOFAILOVER) != 0 : n->info.priority == 0)
+		return NULL;
+	return model_group(e->m, n->group_id);
+}
+
+/* Waiting does not help there, and the rules on replication say what does. */
+static bool never_gets_data(const struct doctor_ctx *e, const struct node *n)
+{
+	const struct node *up = model_node(e->m, n->upstream_id);
+
+	return full_resync_failures(n) > 0 ||
+	       (up && n->info.master_link_up == 0 && !rdb_can_load(n, up));
+}
+
+static bool would_be_worse(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	const struct group *g = may_take_over(e, n);
+	struct successor s;
+
+	if (!g || never_gets_data(e, n))
+		return false;
+	successor_of(e->m, g, n, false, &s);
+	text_format(text, FINDING_TEXT_BYTES, "it may be promoted, but %s%s%s", s.text,
+		    s.cure[0] ? "; " : "", s.cure);
+	return s.state == SUCCESSOR_WORSE;
+}
+
+static bool has_less_room(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	const struct group *g = may_take_over(e, n);
+	const struct node *master = g ? doctor_master_of(e, g) : NULL;
+	int64_t own = n->info.maxmemory_bytes, other = master ? master->info.maxmemory_bytes : 0;
+	char room[UNITS_BYTES], now[UNITS_BYTES];
+
+	if (!master || own <= 0 || other == FACT_UNKNOWN ||
+	    (other > 0 && own >= other / 100 * SMALLER_PERCENT) || would_be_worse(e, n, text))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES, "its maxmemory is %s, its master%s%s",
+		    units_bytes(own, room), other > 0 ? "'s " : " has no limit",
+		    other > 0 ? units_bytes(other, now) : "");
+	return true;
+}
+
+static bool evicts_by_itself(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	char room[UNITS_BYTES];
+
+	text_format(text, FINDING_TEXT_BYTES,
+		    "replica-ignore-maxmemory is no: above %s it evicts keys that its master has",
+		    units_bytes(n->info.maxmemory_bytes, room));
+	return may_take_over(e, n) && n->info.maxmemory_bytes > 0 &&
+	       strcmp(n->info.maxmemory_policy, "noeviction") != 0 &&
+	       server_config_of(n, CONFIG_IGNORES_MAXMEMORY, NULL) == 0;
+}
+
+/* --- roles over a restart ------------------------------------------------------------------------- */
+
+/* From 7.0 on a master that loads an RDB file has a second replication id too, as after a promotion. */
+static bool was_promoted(const struct node *n)
+{
+	if (n->info.role != ROLE_MASTER || n->info.second_repl_offset <= 0)
+		return false;
+	return n->info.replicated_bytes > 0 || !node_version_from(n, 7, 0);
+}
+
+static bool would_follow_again(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	const char *why = server_role_persistence_error(n);
+
+	(void)e;
+	if (!why || !doctor_is_data_node(n) || !was_promoted(n))
+		return false;
+	text_format(
+	    text, FINDING_TEXT_BYTES,
+	    "it was promoted, but %s: a restart can make it replicate from its old master again",
+	    why);
+	return true;
+}
+
+static bool forgets_its_role(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	const struct group *g = model_group(e->m, n->group_id);
+	const char *why = server_role_persistence_error(n);
+
+	if (!why || !g || g->member_count < 2 || !doctor_is_data_node(n) || was_promoted(n))
+		return false;
+	text_format(text, FINDING_TEXT_BYTES,
+		    "%s: a restart gives it the role that it started with", why);
+	return true;
+}
+
+static const struct doctor_rule rules[] = {
+    {.id = "successor-worse",
+     .severity = FINDING_WARNING,
+     .what = "a replica that may be promoted would refuse writes, lose keys, or is not ready",
+     .why = "A failover would end, and clients would still be in trouble. Many settings count only "
+	    "for a master.",
+     .advice = "fix it before the master fails. If other replicas are fit, keep this one from "
+	       "being chosen: CONFIG SET replica-priority 0, in a cluster CONFIG SET "
+	       "cluster-replica-no-failover yes",
+     .source = "docs/failover.md",
+     .of_node = would_be_worse},
+    {.id = "replica-evicts",
+     .severity = FINDING_WARNING,
+     .what = "a replica evicts keys by its own maxmemory",
+     .why = "Its lag does not show it, and those keys are gone when it is promoted.",
+     .advice = "CONFIG SET replica-ignore-maxmemory yes, if its host has room for all of its "
+	       "master's data",
+     .source = "evict.c:isSafeToPerformEvictions",
+     .of_node = evicts_by_itself},
+    {.id = "promotion-not-kept",
+     .severity = FINDING_WARNING,
+     .what = "a master that was a replica cannot write its new role to a configuration file",
+     .why = "If it was started as a replica, it is one again after a restart, and copies the data "
+	    "of its old master: all writes since the failover are lost.",
+     .advice = "before any restart, remove replicaof from its command line or file, and name it as "
+	       "master in those of the others. If it has a file, make that and its directory "
+	       "writable, then CONFIG REWRITE",
+     .source = "config.c:configRewriteCommand",
+     .of_node = would_follow_again},
+    {.id = "maxmemory-smaller",
+     .severity = FINDING_INFO,
+     .what = "a replica has a smaller maxmemory than its master",
+     .why = "The data still fits, but can outgrow it unnoticed: the limit counts once the replica "
+	    "is promoted.",
+     .advice = "CONFIG SET maxmemory <bytes> to that of its master, if its host has room, then "
+	       "CONFIG REWRITE",
+     .source = "evict.c:isSafeToPerformEvictions",
+     .of_node = has_less_room},
+    {.id = "role-not-kept",
+     .severity = FINDING_INFO,
+     .what = "a server of a replication group has no configuration file, or cannot write it",
+     .why = "A restart of all servers undoes a failover, and with it the writes since then.",
+     .advice =
+	 "start it with a configuration file that it can write, and with replicaof there, not on "
+	 "its command line; or mute this finding if a program sets the roles at each start",
+     .source = "sentinel.c:sentinelSendSlaveOf",
+     .of_node = forgets_its_role},
+};
+
+const struct rule_file successor_rules = {
+    .subject = "After a failover", .rules = rules, .count = sizeof(rules) / sizeof(rules[0])};

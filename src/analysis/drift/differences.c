@@ -1,0 +1,213 @@
+#include "analysis/drift/differences_private.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/drift/compared.h"
+#include "analysis/drift/modules.h"
+#include "model/version.h"
+
+#define SHORT_LIST_BYTES 16
+#define SAME_SIZE_RATIO  0.97 /* "1gb" and "1050m" are meant to be the same */
+
+static void add_row(const struct comparison *c, const char *item, const char *prefix,
+		    const char *at_master, const char *at_replica)
+{
+	struct difference *row;
+
+	if (c->out->count == DIFFERENCES_MAX) {
+		c->out->more++;
+		return;
+	}
+	row = &c->out->rows[c->out->count++];
+	row->master_id = c->master->id;
+	row->replica_id = c->replica->id;
+	text_format(row->item, DIFFERENCE_BYTES, "%s", item);
+	text_format(row->master_value, DIFFERENCE_BYTES, "%s%s", prefix,
+		    at_master[0] ? at_master : "none");
+	text_format(row->replica_value, DIFFERENCE_BYTES, "%s%s", prefix,
+		    at_replica[0] ? at_replica : "none");
+}
+
+void compare_values(const struct comparison *c, const char *item, const char *at_master,
+		    const char *at_replica)
+{
+	if (strcmp(at_master, at_replica) != 0)
+		add_row(c, item, "", at_master, at_replica);
+}
+
+void compare_word_lists(const struct comparison *c, const char *item, const char *at_master,
+			const char *at_replica)
+{
+	size_t common = 0;
+
+	/* A number stays with the word before it: "pubsub 33554432 8388608 60". */
+	for (size_t i = 0; at_master[i] && at_master[i] == at_replica[i]; i++)
+		if (at_master[i] == ' ' && !strchr("0123456789", at_master[i + 1]))
+			common = i + 1;
+	if (strlen(at_master) <= SHORT_LIST_BYTES && strlen(at_replica) <= SHORT_LIST_BYTES)
+		common = 0;
+	if (strcmp(at_master, at_replica) != 0)
+		add_row(c, item, common > 0 ? "... " : "", at_master + common, at_replica + common);
+}
+
+static char *module_text(int64_t version, char *out)
+{
+	if (version == MODULE_ABSENT)
+		text_format(out, UNITS_BYTES, "missing");
+	else
+		text_format(out, UNITS_BYTES, "version %lld", (long long)version);
+	return out;
+}
+
+static char *number_text(int64_t value, char *out)
+{
+	text_format(out, UNITS_BYTES, "%lld", (long long)value);
+	return out;
+}
+
+static char *flag_text(int64_t value, char *out)
+{
+	text_format(out, UNITS_BYTES, "%s", value ? "yes" : "no");
+	return out;
+}
+
+static char *limit_text(int64_t bytes, char *out)
+{
+	text_format(out, UNITS_BYTES, "no limit");
+	return bytes == 0 ? out : units_bytes(bytes, out);
+}
+
+static void compare_numbers(const struct comparison *c, const char *item, int64_t at_master,
+			    int64_t at_replica, char *(*format)(int64_t, char *))
+{
+	char a[UNITS_BYTES], b[UNITS_BYTES];
+
+	if (at_master != at_replica && at_master != FACT_UNKNOWN && at_replica != FACT_UNKNOWN)
+		compare_values(c, item, format(at_master, a), format(at_replica, b));
+}
+
+static void compare_sizes(const struct comparison *c, const char *item, int64_t at_master,
+			  int64_t at_replica)
+{
+	if ((double)at_master * SAME_SIZE_RATIO > (double)at_replica ||
+	    (double)at_replica * SAME_SIZE_RATIO > (double)at_master)
+		compare_numbers(c, item, at_master, at_replica, limit_text);
+}
+
+static void compare_modules(const struct comparison *c)
+{
+	struct module_difference module;
+	char item[DIFFERENCE_BYTES];
+
+	for (size_t at = 0; modules_next_difference(c->master, c->replica, &at, &module);) {
+		text_format(item, sizeof(item), "module %s", module.name);
+		compare_numbers(c, item, module.version, module.other_version, module_text);
+	}
+	for (size_t at = 0; modules_next_difference(c->replica, c->master, &at, &module);) {
+		text_format(item, sizeof(item), "module %s", module.name);
+		if (module.other_version == MODULE_ABSENT)
+			compare_numbers(c, item, MODULE_ABSENT, module.version, module_text);
+	}
+}
+
+static void compare_info(const struct comparison *c)
+{
+	const struct info_facts *a = &c->master->info, *b = &c->replica->info;
+
+	compare_sizes(c, "maxmemory", a->maxmemory_bytes, b->maxmemory_bytes);
+	if (a->maxmemory_policy[0] && b->maxmemory_policy[0])
+		compare_values(c, "maxmemory-policy", a->maxmemory_policy, b->maxmemory_policy);
+	/* A replica turns its AOF off while it loads a full resync. */
+	if (b->master_link_up == 1)
+		compare_numbers(c, "appendonly", a->aof_enabled, b->aof_enabled, flag_text);
+	compare_numbers(c, "maxclients", a->maxclients, b->maxclients, number_text);
+	if (c->same_release)
+		compare_sizes(c, "repl-backlog-size", a->backlog_size_bytes, b->backlog_size_bytes);
+}
+
+static void compare_settings(const struct comparison *c)
+{
+	const struct compared *a = &c->master->compared, *b = &c->replica->compared;
+	char at_master[SETTING_VALUE_BYTES], at_replica[SETTING_VALUE_BYTES];
+
+	if (!a->settings || !b->settings || strcmp(a->settings, b->settings) == 0)
+		return;
+	for (size_t i = 0; compared_setting_name(i); i++)
+		if (compared_setting(a, i, at_master) && compared_setting(b, i, at_replica))
+			compare_word_lists(c, compared_setting_name(i), at_master, at_replica);
+}
+
+static bool may_be_promoted(const struct node *n)
+{
+	return n->member ? !(n->member->flags & CFLAG_NOFAILOVER) : n->info.priority != 0;
+}
+
+static void compare_group(const struct model *m, const struct group *g, struct differences *out)
+{
+	struct comparison c = {.master = model_node(m, g->master_id), .out = out};
+	struct version release;
+
+	if (!c.master || !node_answers(c.master))
+		return;
+	release = version_of(c.master);
+	release.patch = VERSION_ANY;
+	for (size_t i = 0; i < g->member_count; i++) {
+		c.replica = model_node(m, g->member_ids[i]);
+		if (!c.replica || c.replica == c.master || !node_answers(c.replica))
+			continue;
+		c.same_release = version_is_run_by(&release, c.replica);
+		compare_modules(&c);
+		/* A replica for backups or reports has its own settings on purpose. */
+		if (!may_be_promoted(c.replica))
+			continue;
+		compare_acl_rules(&c);
+		compare_info(&c);
+		compare_settings(&c);
+	}
+}
+
+void differences_of_group(const struct model *m, const struct group *g, struct differences *out)
+{
+	out->count = out->more = 0;
+	compare_group(m, g, out);
+}
+
+void differences_of(const struct model *m, const struct deployment *d, struct differences *out)
+{
+	out->count = out->more = 0;
+	for (size_t i = 0; i < d->group_count; i++)
+		compare_group(m, d->groups[i], out);
+}
+
+const char *differences_cell(const struct model *m, const struct differences *d, size_t line,
+			     size_t column, char addr[static ENDPOINT_TEXT_BYTES])
+{
+	static const char *const titles[DIFFERENCE_COLUMNS] = {"replica", "differs in", "on master",
+							       "on replica"};
+	const struct difference *row;
+
+	if (line == 0)
+		return titles[column];
+	row = &d->rows[line - 1];
+	if (column == 0)
+		return endpoint_format(&model_node(m, row->replica_id)->addr, addr);
+	return column == 1 ? row->item : column == 2 ? row->master_value : row->replica_value;
+}
+
+void differences_widths(const struct model *m, const struct differences *d,
+			int widths[static DIFFERENCE_COLUMNS])
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	for (size_t column = 0; column < DIFFERENCE_COLUMNS; column++) {
+		widths[column] = 0;
+		for (size_t line = 0; line <= d->count; line++) {
+			int width = text_width(differences_cell(m, d, line, column, addr));
+
+			if (width > widths[column])
+				widths[column] = width;
+		}
+	}
+}

@@ -1,0 +1,11 @@
+/* Finds the failover that led to a group's current state. */
+#ifndef FAILOVER_LATEST_FAILOVER_H
+#define FAILOVER_LATEST_FAILOVER_H
+
+#include "model/failover/failovers.h"
+
+/* Returns the group's newest failover that is running or has promoted a replica, or NULL if none
+ * was seen. Ignores an attempt by a Sentinel that lost the leader election. */
+const struct failover_record *failover_latest(const struct model *m, const struct group *g);
+
+#endif

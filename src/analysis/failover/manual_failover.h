@@ -1,0 +1,59 @@
+/* Advises on a manual failover of a cluster shard: which mode of CLUSTER FAILOVER can work now, and
+ * which replica should be promoted. */
+#ifndef FAILOVER_MANUAL_FAILOVER_H
+#define FAILOVER_MANUAL_FAILOVER_H
+
+#include "analysis/failover/forecast.h"
+
+/* The modes of CLUSTER FAILOVER. Each needs the consent of fewer nodes than the one before, and may
+ * lose more writes. */
+enum cluster_failover_mode {
+	CLUSTER_SAFE,     /* the master pauses writes and hands over; needs a majority of votes */
+	CLUSTER_FORCE,    /* FORCE: the old master is not asked; needs a majority of votes */
+	CLUSTER_TAKEOVER, /* TAKEOVER: the old master is not asked, and there is no vote */
+};
+/* Returns "safe", "FORCE" or "TAKEOVER". */
+const char *cluster_failover_mode_name(enum cluster_failover_mode form);
+
+/* The votes for a cluster failover. `voting` is the number of masters with slots, `up` is how many
+ * of them a vote request can reach, and `needed` is the size of a majority. */
+struct cluster_votes {
+	size_t voting, up, needed;
+};
+/* Counts the masters that can vote for the promotion of `replica`. If `replica` is NULL, every
+ * master with slots that is known to be up counts as reachable. */
+void cluster_votes_of(const struct model *m, const struct deployment *d, const struct node *replica,
+		      struct cluster_votes *out);
+/* Returns the safest mode of CLUSTER FAILOVER that can promote this replica now. */
+enum cluster_failover_mode cluster_failover_mode_for(const struct model *m, const struct group *g,
+						     const struct node *replica);
+
+/* Returns the best replica for a manual promotion, or NULL if none is eligible. Prefers, in this
+ * order, a replica that is not empty, whose replication link is up, that would not harm clients as
+ * master, and that has the most data. */
+const struct node *manual_failover_candidate(const struct model *m, const struct group *g,
+					     const struct forecast *f);
+/* Returns the number of keys that the master last reported, or FACT_UNKNOWN. */
+int64_t manual_failover_master_keys(const struct model *m, const struct group *g);
+/* True if the replica has no keys although its master had some, or another replica has some. */
+bool manual_failover_replica_is_empty(const struct model *m, const struct group *g,
+				      const struct node *replica);
+
+/* Counts the shards whose master is down and that have a responding replica. Skips the shard `but`,
+ * which may be NULL. Sets *first to the first shard counted, or to NULL. */
+size_t manual_failover_count_shards(const struct model *m, const struct deployment *d,
+				    const struct group *but, const struct group **first);
+/*
+ * Returns the shard that most needs a manual failover, or NULL. A shard in which the cluster will
+ * not elect a master comes first.
+ */
+const struct group *manual_failover_first_shard(const struct model *m, const struct deployment *d,
+						int64_t now_ms);
+/*
+ * Writes the advice for a cluster that is down: "Start them, or TAKEOVER (f)". Writes "" if the
+ * cluster will recover by itself, or nothing can help.
+ */
+void manual_failover_advice(const struct model *m, const struct deployment *d, int64_t now_ms,
+			    char *out, size_t size);
+
+#endif

@@ -1,0 +1,324 @@
+#include "analysis/failover/promotion_plan.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "analysis/failover/forecast.h"
+#include "model/server_config.h"
+#include "analysis/replication/data_loss.h"
+
+/* What a replica has heard from its master within so many seconds it has heard just now. */
+#define JUST_NOW_S 2
+/* Longer chains of replicas are none. */
+#define CHAIN_MAX 16
+
+static bool refuse(struct promotion_plan *out, const char *fmt, ...)
+    __attribute__((format(printf, 2, 3)));
+static bool refuse(struct promotion_plan *out, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	text_vformat(out->why, sizeof(out->why), fmt, ap);
+	va_end(ap);
+	out->how = PROMOTION_IMPOSSIBLE;
+	return false;
+}
+
+/* They would make the old master one again, or elect a third. */
+static bool has_sentinels(const struct model *m, const struct group *g)
+{
+	size_t cursor = 0;
+	const struct node *n;
+
+	while ((n = model_next_member(m, g->deployment_id, &cursor)))
+		if (n->is_sentinel || (n->group_id == g->id && n->watchers > 0))
+			return true;
+	return false;
+}
+
+static bool follows(const struct node *n, const struct node *master)
+{
+	return n && n != master && n->upstream_id == master->id;
+}
+
+/* --- does the master live? -------------------------------------------------------------------- */
+
+/* Who refuses a password, a client too many or what it is told is there. */
+static bool refuses_us(const struct node *master)
+{
+	const struct node_link *l = &master->link;
+
+	return l->state == LINK_UP || l->state == LINK_AUTH_ERROR || l->state == LINK_PROTOCOL ||
+	       (l->error != ERROR_NONE && l->error != ERROR_OTHER);
+}
+
+/* What its replicas say of it, since we lost it. */
+struct witnesses {
+	size_t linked, lost, silent_s, unasked;
+	size_t
+	    still_up; /* of the lost ones: their link is up, but the master has missed its pings */
+};
+
+/* Its link outlives a master that hangs, or whose machine is gone, by repl-timeout. */
+static bool has_lost(const struct info_facts *f, const struct node *master)
+{
+	int64_t silence_s = server_config_silence_s(master);
+
+	return f->master_link_up != 1 ||
+	       (silence_s != FACT_UNKNOWN && f->master_last_io_s > silence_s);
+}
+
+static void ask_replica(struct witnesses *w, const struct node *n, const struct node *master)
+{
+	const struct info_facts *f = &n->info;
+
+	if (!node_answers(n) || f->role != ROLE_REPLICA)
+		return;
+	if (n->info_at_ms <= master->link.lost_ms) {
+		w->unasked++;
+	} else if (has_lost(f, master)) {
+		w->lost++;
+		w->still_up += f->master_link_up == 1;
+	} else {
+		w->linked++;
+		if (f->master_last_io_s > (int64_t)w->silent_s)
+			w->silent_s = (size_t)f->master_last_io_s;
+	}
+}
+
+static struct witnesses ask_replicas(const struct model *m, const struct group *g,
+				     const struct node *master)
+{
+	struct witnesses w = {0};
+
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (follows(n, master))
+			ask_replica(&w, n, master);
+	}
+	return w;
+}
+
+/* The links of replicas are up: it lives, or has been silent for too short a time. */
+static bool refuse_linked(const struct witnesses *w, const struct node *master,
+			  struct promotion_plan *out)
+{
+	const char *are = w->linked == 1 ? " is" : "s are";
+	int64_t silence_s = server_config_silence_s(master);
+
+	if (w->silent_s <= JUST_NOW_S)
+		return refuse(
+		    out,
+		    "the master is alive: %zu replica%s linked to it, only redoubt cannot reach it",
+		    w->linked, are);
+	if (silence_s == FACT_UNKNOWN)
+		return refuse(
+		    out,
+		    "%zu replica%s still linked to the master, which sent nothing for %zu "
+		    "s: it counts as dead when these links are down (repl-timeout)",
+		    w->linked, are, w->silent_s);
+	return refuse(out,
+		      "%zu replica%s still linked to the master, which sent nothing for %zu s: it "
+		      "counts as dead after %lld s",
+		      w->linked, are, w->silent_s, (long long)silence_s);
+}
+
+/* Its host accepts our connections, so its process is still there, and can go on at any moment. */
+static bool is_silent(const struct node *master)
+{
+	return master->link.state == LINK_SILENT;
+}
+
+static bool refuse_hanging(const struct node *master, int64_t now_ms, struct promotion_plan *out)
+{
+	int64_t since_ms = master->info_at_ms != 0 ? master->info_at_ms : master->link.lost_ms;
+	char age[UNITS_BYTES];
+
+	out->hangs_ms = since_ms;
+	return refuse(out,
+		      "the master hangs for %s: wait, or stop it before you promote. Its replicas "
+		      "are still linked to it",
+		      units_age(now_ms - since_ms, age));
+}
+
+static bool is_dead(const struct model *m, const struct group *g, const struct node *master,
+		    int64_t now_ms, struct promotion_plan *out)
+{
+	struct witnesses w;
+
+	if (refuses_us(master))
+		return refuse(out, "the master is there, but does not answer redoubt: %s",
+			      master->link.reason[0] ? master->link.reason : "no INFO from it");
+	out->unsure = master->link.lost_ms == 0;
+	if (out->unsure)
+		return refuse(out, "it is not known yet whether the master answers");
+	w = ask_replicas(m, g, master);
+	out->lost_by = w.lost;
+	out->still_linked = w.still_up;
+	if (is_silent(master) && (w.linked > 0 ? w.silent_s > JUST_NOW_S : w.still_up > 0))
+		return refuse_hanging(master, now_ms, out);
+	if (w.linked > 0)
+		return refuse_linked(&w, master, out);
+	out->unsure = w.unasked > 0;
+	if (out->unsure)
+		return refuse(out, "checking whether its replicas reach it: try again");
+	return true;
+}
+
+/* --- whom? ------------------------------------------------------------------------------------ */
+
+static const struct node *choose(const struct model *m, const struct group *g, uint32_t chosen_id,
+				 int64_t now_ms, struct promotion_plan *out)
+{
+	const struct node *chosen = model_node(m, chosen_id);
+	struct forecast f;
+
+	if (chosen && chosen->id != model_node_resolve(m, g->master_id)) {
+		if (node_answers(chosen) && chosen->info.role == ROLE_REPLICA)
+			return chosen;
+		refuse(out, "the selected replica does not answer");
+		return NULL;
+	}
+	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
+	chosen = model_node(m, f.candidate_id);
+	if (!chosen)
+		refuse(out, "%s",
+		       f.count == 0 ? "there is no replica that could be promoted" : f.text);
+	return chosen;
+}
+
+/* What the master had by its last word, and could write until it was lost. */
+static int64_t loss_at_most(const struct node *master, const struct node *n)
+{
+	const struct info_facts *f = &master->info;
+	int64_t bytes, late_ms = master->link.lost_ms - master->info_at_ms;
+
+	if (master->info_at_ms == 0 || f->master_repl_offset == FACT_UNKNOWN ||
+	    n->info.slave_repl_offset == FACT_UNKNOWN || strcmp(f->replid, n->info.replid) != 0)
+		return FACT_UNKNOWN;
+	bytes = f->master_repl_offset - n->info.slave_repl_offset;
+	if (master->repl_rate_bytes_s > 0 && late_ms > 0)
+		bytes += (int64_t)(master->repl_rate_bytes_s * (double)late_ms / 1000.);
+	return bytes > 0 ? bytes : 0;
+}
+
+static bool is_listed(const struct model *m, const struct node *master, const struct node *n)
+{
+	for (size_t i = 0; i < master->info.replica_count; i++)
+		if (model_find_node(m, master->deployment_id, &master->info.replicas[i].addr) == n)
+			return true;
+	return false;
+}
+
+static bool can_hand_over(const struct model *m, const struct node *master, const struct node *n,
+			  struct promotion_plan *out)
+{
+	if (!node_version_from(master, 6, 2))
+		return refuse(
+		    out,
+		    "the master runs %s, and only Redis 6.2 or later can hand over. Stop what "
+		    "writes, then the master, and press f again",
+		    master->info.version);
+	if (master->info.replica_count == 0)
+		return refuse(out, "the master has no connected replica");
+	if (n && !is_listed(m, master, n))
+		return refuse(out, "this replica is not connected to the master");
+	return true;
+}
+
+/* networking.c:unpauseClients left client_pause_end_time as it was. */
+bool client_pause_can_stick(const struct node *master)
+{
+	const char *version = master->info.version;
+
+	return !master->info.valkey && strncmp(version, "6.2.", 4) == 0 && version[4] >= '0' &&
+	       version[4] <= '5' && (version[5] < '0' || version[5] > '9');
+}
+
+/* Through others, too, whose links may be up. A link to itself never is: who seems to have one has another master
+ * behind an address that leads elsewhere from here. */
+static bool follows_itself(const struct model *m, const struct node *n)
+{
+	const struct node *up = n;
+
+	for (int step = 0; step < CHAIN_MAX; step++) {
+		if (!up || !node_answers(up) || up->info.role != ROLE_REPLICA)
+			return false;
+		up = model_find_node(m, n->deployment_id, &up->info.master);
+		if (up == n)
+			return step > 0 || n->info.master_link_up != 1;
+	}
+	return false;
+}
+
+bool group_has_only_replicas(const struct model *m, const struct group *g)
+{
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+	const struct node *top = model_node(m, g->master_id);
+
+	if (!d || d->kind != KIND_REPLICATION || !top || !follows_itself(m, top))
+		return false;
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && node_says_master(n))
+			return false;
+	}
+	return true;
+}
+
+/* Its replicas copy that within seconds, so nothing is asked for that takes time. */
+static bool is_emptied(const struct model *m, const struct group *g, uint32_t chosen_id,
+		       int64_t now_ms, struct promotion_plan *out)
+{
+	const struct node *chosen = model_node(m, chosen_id);
+	struct data_loss loss;
+
+	bool is_chosen = chosen && chosen->id != model_node_resolve(m, g->master_id);
+
+	if (!data_loss_is_imminent(m, g, now_ms, &loss) ||
+	    (is_chosen && !data_loss_node_has_keys(m, g, chosen)))
+		return false;
+	out->how = PROMOTION_MASTER_EMPTY;
+	out->candidate_id = is_chosen ? chosen->id : loss.still_has_id;
+	return true;
+}
+
+void promotion_plan_of(const struct model *m, const struct group *g, uint32_t chosen_id,
+		       int64_t now_ms, struct promotion_plan *out)
+{
+	const struct node *master = model_node(m, g->master_id);
+	bool lives = master && node_answers(master);
+	const struct node *n;
+
+	*out = (struct promotion_plan){.loss_bytes = FACT_UNKNOWN};
+	if (has_sentinels(m, g)) {
+		refuse(out,
+		       "Sentinels watch this master and would undo it: fail over through them");
+		return;
+	}
+	if (master && group_has_only_replicas(m, g)) {
+		out->how = PROMOTION_NO_MASTER;
+		out->candidate_id = master->id;
+		return;
+	}
+	if (!master || (lives && master->info.role != ROLE_MASTER)) {
+		refuse(out, "the master is not known");
+		return;
+	}
+	if (is_emptied(m, g, chosen_id, now_ms, out))
+		return;
+	if (lives ? !can_hand_over(m, master, NULL, out) : !is_dead(m, g, master, now_ms, out))
+		return;
+	n = choose(m, g, chosen_id, now_ms, out);
+	if (!n || (lives && !can_hand_over(m, master, n, out)))
+		return;
+	out->how = lives ? PROMOTION_HANDOVER : PROMOTION_MASTER_DEAD;
+	out->candidate_id = n->id;
+	if (!lives)
+		out->loss_bytes = loss_at_most(master, n);
+}

@@ -1,0 +1,43 @@
+/* Can this master fail over now? One verdict, with every reason against it. */
+#ifndef FAILOVER_READINESS_H
+#define FAILOVER_READINESS_H
+
+#include "analysis/failover/forecast.h"
+#include "analysis/health/problem.h"
+
+#define READINESS_REASONS_MAX 12
+/* verdict READY_YES: nothing against it, but worth knowing */
+struct readiness_reason {
+	struct problem problem;
+	enum ready verdict;
+	char text[WITH_ADDRESSES(4, 180)];
+};
+struct readiness {
+	enum ready verdict;          /* the worst reason's */
+	bool by_hand;                /* an operator's failover works, none comes by itself */
+	bool is_plain;               /* a set that never has one by itself */
+	bool running;                /* one is: no further one now, and that is no bad news */
+	struct readiness_reason reasons[READINESS_REASONS_MAX];
+	size_t reason_count;
+	size_t lead;                 /* the reason that `text` has; reason_count: none */
+	bool has_next;               /* the rules choose a replica, or one of several that are equal */
+	uint32_t next_id;            /* that replica; 0: none for certain */
+	char text[SENTENCE_BYTES]; /* one line: "failover ok: 3 of 3 Sentinels, 2 needed, 10.0.0.2:6379 next" */
+};
+
+/* After a crash now. A reason that stands only against an operator's command says so. */
+void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, struct readiness *out);
+const char *ready_name(enum ready r); /* "yes" "unknown" "doubtful" "no" */
+enum health ready_health(enum ready r);
+/* Of the whole verdict. What is bad about a failover that runs is why it runs. */
+enum health readiness_health(const struct readiness *r);
+/* The verdict as it is said everywhere: "failover ok", "NO failover", "failover running". */
+const char *ready_words(const struct readiness *r);
+/* Returns the first reason of that kind, or NULL. */
+const struct readiness_reason *readiness_reason(const struct readiness *r, enum problem_kind kind);
+/* True if the reason that `text` has is of that kind. */
+bool readiness_lead_is(const struct readiness *r, enum problem_kind kind);
+/* Why nobody would replace the master; NULL: somebody may. That a failover runs already is no reason. */
+const struct readiness_reason *readiness_blocker(const struct readiness *r);
+
+#endif

@@ -1,0 +1,237 @@
+/* Whether a failover gets its votes: those of the Sentinels, with quorum and what is left of their last try, or those of a
+ * cluster's masters. */
+#include "analysis/failover/readiness_private.h"
+
+#include "base/text.h"
+#include "model/failover/failovers.h"
+#include "analysis/failover/manual_failover.h"
+#include "analysis/health/health.h"
+#include "analysis/health/peer_report.h"
+#include "model/store.h"
+#include "analysis/sentinel/faults.h"
+
+/* A CKQUORUM older than this is no word of now. Each Sentinel's comes every five rounds times their
+ * number, and what leaves does so after three rounds or more. */
+#define CKQUORUM_FRESH_MS 60000
+#define CKQUORUM_LEAVES   2
+
+static bool is_among(const uint32_t *ids, size_t count, uint32_t id)
+{
+	while (count > 0 && ids[count - 1] != id)
+		count--;
+	return count > 0;
+}
+
+/* True if redoubt is not connected to that Sentinel, or still waits for its first list of masters. */
+static bool is_unpolled(const struct node *n)
+{
+	return n->link.state != LINK_UP ||
+	       (n->masters_at_ms == 0 && !node_refusal(n, ASK_SENTINEL_MASTERS));
+}
+
+/* Who votes does not ask whether we reach it: the others' word counts. */
+static size_t heard_of(const struct model *m, const struct group *g, const uint32_t *gone,
+		       size_t gone_count)
+{
+	size_t count = 0;
+	for (size_t i = 0; i < g->peer_count; i++) {
+		const struct node *n = model_node(m, g->peers[i].node_id);
+		count += n != NULL && is_unpolled(n) && peer_report_is_up(m, n) &&
+			 !is_among(gone, gone_count, n->id);
+	}
+	return count;
+}
+
+/* When the last of those that are away was lost: an OK from before is no word on now. */
+static int64_t last_loss_ms(const struct model *m, const struct group *g)
+{
+	int64_t last_ms = 0;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct node *n = model_node(m, g->views[i].sentinel_id);
+		if (n != NULL && n->link.state != LINK_UP && n->link.lost_ms > last_ms)
+			last_ms = n->link.lost_ms;
+	}
+	return last_ms;
+}
+
+void readiness_count_votes(const struct model *m, const struct group *g, const uint32_t *gone,
+			   size_t gone_count, int64_t now_ms, struct votes *out)
+{
+	int64_t loss_ms = last_loss_ms(m, g);
+	int64_t fresh_ms = CKQUORUM_LEAVES * (int64_t)g->view_count * m->leave_after_ms;
+	if (fresh_ms < CKQUORUM_FRESH_MS)
+		fresh_ms = CKQUORUM_FRESH_MS;
+	*out = (struct votes){.known = group_sentinels_known(m, g), .quorum = FACT_UNKNOWN};
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct node *n = model_node(m, v->sentinel_id);
+		int64_t voters = fact_add(v->facts.num_other_sentinels, 1);
+		if (n == NULL || n->link.state != LINK_UP || v->at_ms == 0)
+			continue;
+		/* Of several with one id the rest hear one. */
+		bool is_double = sentinel_has_duplicate_id(m, g, i);
+		if (voters != FACT_UNKNOWN && (uint64_t)voters > out->known)
+			out->known = (size_t)voters;
+		if (v->facts.quorum > out->quorum)
+			out->quorum = v->facts.quorum;
+		out->tilted += n->info.sentinel_tilt == 1;
+		out->usable +=
+		    n->info.sentinel_tilt != 1 && !is_double && !is_among(gone, gone_count, n->id);
+		if (v->ckquorum_at_ms == 0 || now_ms - v->ckquorum_at_ms > fresh_ms)
+			continue;
+		/* A Sentinel counts on a dead peer until it calls it down. */
+		int64_t noticed_ms = loss_ms != 0 ? fact_add(loss_ms, v->facts.down_after_ms) : 0;
+		out->ckquorum_ok += v->ckquorum.ok && v->ckquorum_at_ms >= noticed_ms;
+		out->ckquorum_bad += !v->ckquorum.ok;
+		if (!v->ckquorum.ok)
+			out->bad = v;
+	}
+	out->usable += heard_of(m, g, gone, gone_count);
+	out->needed = out->known / 2 + 1;
+	if (out->quorum > 0 && (uint64_t)out->quorum > out->needed)
+		out->needed = (size_t)out->quorum;
+}
+
+/* The words of the kind take of it what they need. */
+static void votes_against(struct readiness_ctx *w, const struct votes *v, enum problem_kind kind,
+			  size_t count)
+{
+	struct problem p = {.kind = kind,
+			    .ready = v->usable > 0 ? READY_DOUBTFUL : READY_NO,
+			    .node_id = v->bad != NULL ? v->bad->sentinel_id : 0,
+			    .since_ms =
+				v->usable + v->tilted < v->needed ? last_loss_ms(w->m, w->g) : 0,
+			    .count = (int64_t)count,
+			    .of = (int64_t)v->known,
+			    .needed = (int64_t)v->needed};
+	readiness_add_reason(w, p, NULL);
+}
+
+void readiness_check_votes(struct readiness_ctx *w, const struct votes *v)
+{
+	/* sentinel.c:sentinelFailoverWaitStart: SENTINEL FAILOVER asks for no votes. */
+	bool vetoed = v->ckquorum_bad > 0 && v->ckquorum_ok == 0;
+	size_t up = v->usable + v->tilted;
+	/* sentinel.c:sentinelCommand: one in TILT votes, but calls no master down. */
+	bool blind = v->tilted > 0 && v->quorum > 0 && v->usable < (uint64_t)v->quorum;
+	if (up == 0) {
+		votes_against(w, v, PROBLEM_NO_SENTINEL, 0);
+		return;
+	}
+	w->r->by_hand =
+	    v->usable > 0 && ((up < v->needed && v->ckquorum_ok == 0) || vetoed || blind);
+	if (up < v->needed)
+		votes_against(w, v, PROBLEM_SENTINELS_FEW, up);
+	if (v->tilted > 0)
+		votes_against(w, v, PROBLEM_SENTINELS_TILT, v->tilted);
+	if (v->bad != NULL)
+		votes_against(w, v, PROBLEM_CKQUORUM_FAILS, v->ckquorum_bad);
+}
+
+/* Who switched begins anew (sentinel.c:sentinelResetMaster, "We can failover again ASAP"). */
+static bool last_one_switched(const struct model *m, const struct group *g)
+{
+	const struct failover *f = &g->failover;
+	uint32_t selected = model_node_resolve(m, f->selected_id);
+	return f->phase == PHASE_ENDED && selected != 0 &&
+	       selected == model_node_resolve(m, g->master_id);
+}
+
+static int64_t voted_ms(const struct model *m, const struct failover_record *f,
+			const struct node *sentinel)
+{
+	for (size_t i = 0; i < f->observer_count; i++)
+		if (model_node_resolve(m, f->observers[i].node_id) == sentinel->id)
+			return f->observers[i].voted_ms;
+	/* Its messages do not come: it will have voted where they were asked for their votes. */
+	return sentinel->event_link.lost_ms != 0 && f->cause == CAUSE_CRASH ? f->step_ms[STEP_TRY]
+									    : 0;
+}
+
+/* When its wait began, with a try of its own or a vote for another's; 0: it may start one at once.
+ * sentinel.c:sentinelStartFailover, sentinelVoteLeader; sentinelResetMaster ends it. */
+static int64_t waits_since(const struct model *m, const struct group *g,
+			   const struct sentinel_view *v)
+{
+	const struct node *sentinel = model_node(m, v->sentinel_id);
+	int64_t since_ms = 0;
+	for (size_t i = model_failover_count(m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
+		if (f->group_id != g->id)
+			continue;
+		int64_t at_ms = model_node_resolve(m, f->leader_id) != sentinel->id
+				    ? voted_ms(m, f, sentinel)
+				: f->step_ms[STEP_TRY] != 0 ? f->step_ms[STEP_TRY]
+							    : failover_begin_ms(f);
+		if (at_ms > since_ms)
+			since_ms = at_ms;
+	}
+	return since_ms > v->freed_ms ? since_ms : 0;
+}
+
+/* Each waits for twice its failover-timeout (sentinel.c:sentinelStartFailoverIfNeeded). After one by hand
+ * that is only the Sentinel that was asked: the others start at once, and it votes for them. */
+static void judge_waits(struct readiness_ctx *w)
+{
+	struct problem p = {.kind = PROBLEM_LAST_FAILED_HERE,
+			    .since_ms = w->g->failover.started_ms,
+			    .needed = INT64_MAX};
+	size_t free = 0;
+	for (size_t i = 0; i < w->g->view_count; i++) {
+		const struct sentinel_view *v = &w->g->views[i];
+		if (!group_view_answers(w->m, v) || v->facts.failover_timeout_ms == FACT_UNKNOWN)
+			continue;
+		int64_t since_ms = waits_since(w->m, w->g, v);
+		int64_t wait_ms =
+		    since_ms == 0 ? 0 : since_ms + 2 * v->facts.failover_timeout_ms - w->now_ms;
+		free += wait_ms <= 0;
+		if (wait_ms > 0 && p.count++ == 0)
+			p.node_id = v->sentinel_id;
+		if (wait_ms > 0 && wait_ms < p.needed)
+			p.needed = wait_ms;
+	}
+	if (free == 0)
+		p.kind = PROBLEM_LAST_FAILED;
+	if (p.count > 0)
+		readiness_add_reason(w, p, NULL);
+}
+
+/* SENTINEL FAILOVER does not wait. */
+void readiness_check_last_failover(struct readiness_ctx *w)
+{
+	const struct sentinel_view *best = group_best_view(w->g);
+	const struct failover *f = &w->g->failover;
+	if (group_failover_running(w->m, w->g, w->now_ms)) {
+		w->r->running = true;
+		READINESS_REASON(w, NULL, PROBLEM_FAILOVER_RUNS);
+		return;
+	}
+	if (best == NULL || best->facts.failover_timeout_ms == FACT_UNKNOWN || f->started_ms == 0 ||
+	    f->started_ms + 2 * best->facts.failover_timeout_ms <= w->now_ms)
+		return;
+	if (last_one_switched(w->m, w->g))
+		READINESS_REASON(w, NULL, PROBLEM_LAST_ENDED, .since_ms = f->ended_ms);
+	else if (best->replica_count == 0 ||
+		 sentinel_has_candidate(best)) /* else the next try fails as well */
+		judge_waits(w);
+}
+
+/* A majority of the masters with slots must vote, the lost one counted but unable to
+ * (cluster_legacy.c:clusterHandleSlaveFailover). TAKEOVER asks for no votes. */
+void readiness_check_cluster(struct readiness_ctx *w, char *who, size_t size)
+{
+	const struct node *own = model_node(w->m, w->g->master_id);
+	bool is_up = node_has_slots(own) && peer_report_is_up(w->m, own);
+	struct cluster_votes v;
+	cluster_votes_of(w->m, w->d, NULL, &v);
+	text_format(who, size, "%zu of %zu others can vote", v.up - is_up,
+		    v.voting > 0 ? v.voting - 1 : 0);
+	if (!node_has_slots(own)) {
+		READINESS_REASON(w, NULL, PROBLEM_NO_SLOTS);
+	} else if (v.up - is_up < v.needed) {
+		w->r->by_hand = v.up >= v.needed;
+		READINESS_REASON(w, NULL, w->r->by_hand ? PROBLEM_VOTE_NEEDED : PROBLEM_VOTES_FEW,
+				 .count = v.up - w->r->by_hand, .of = v.voting, .needed = v.needed,
+				 .what = !is_up && w->f.count > 0);
+	}
+}

@@ -1,0 +1,33 @@
+#include "analysis/health/advice_check.h"
+
+static struct {
+	advice_checker *check;
+	void *owner;
+	bool is_running; /* a dry run may format problems, and discards that text */
+} registered;
+
+void advice_set_checker(advice_checker *checker, void *owner)
+{
+	registered.check = checker;
+	registered.owner = owner;
+}
+
+enum advice_result advice_check(const struct model *m, const char *action,
+				const struct problem *about, int64_t now_ms)
+{
+	const struct advice_query q = {.m = m, .action = action, .about = about, .now_ms = now_ms};
+	enum advice_result result;
+
+	if (!m || !registered.check || registered.is_running)
+		return ADVICE_ACCEPTED;
+	registered.is_running = true;
+	result = registered.check(&q, registered.owner);
+	registered.is_running = false;
+	return result;
+}
+
+bool advice_is_accepted(const struct model *m, const char *action, const struct problem *about,
+			int64_t now_ms)
+{
+	return advice_check(m, action, about, now_ms) == ADVICE_ACCEPTED;
+}

@@ -1,0 +1,86 @@
+/* Since when a master refuses writes, and the events of that. */
+#include "base/text.h"
+#include "base/units.h"
+#include "analysis/clients/client_recovery.h"
+#include "analysis/health/availability.h"
+#include "model/contact.h"
+#include "model/hooks.h"
+#include "model/store.h"
+
+/* Of the others there is an event already. */
+static bool has_own_event(enum denial why)
+{
+	return why != DENIED_NO_MASTER && why != DENIED_DOWN && why != DENIED_REPLICA &&
+	       why != DENIED_CLUSTER && why != DENIED_CERTIFICATE;
+}
+
+/* Each cause is told once in an outage. Key frames of older releases do not have the causes. */
+static bool is_news(const struct group_writes *w, enum denial why)
+{
+	return !w->said || (w->said_causes != 0 && !(w->said_causes & 1 << why));
+}
+
+static void say_refused(struct model *m, struct group *g, const struct availability *s)
+{
+	char detail[sizeof(s->reason) + 48], rate[UNITS_BYTES];
+	text_format(detail, sizeof(detail), "%s", s->reason);
+	if (s->refused_per_s > 0)
+		text_format(detail, sizeof(detail), "%s; %s commands refused per second", s->reason,
+			    units_count((int64_t)(s->refused_per_s + .5), rate));
+	model_node_event_what(m, EVENT_WRITES_REFUSED,
+			      s->why == DENIED_FULL ? WHAT_NEW_CLIENTS
+			      : g->writes.said      ? WHAT_NEXT_CAUSE
+						    : WHAT_ELSE,
+			      model_node(m, g->master_id), detail);
+	if (!g->writes.said)
+		g->writes.said_ms = m->now_ms;
+	g->writes.said_causes = (g->writes.said ? g->writes.said_causes : 0) | 1 << s->why;
+	g->writes.said = true;
+}
+
+static void say_over(struct model *m, struct group *g)
+{
+	char detail[UNITS_BYTES + 8], age[UNITS_BYTES];
+	text_format(detail, sizeof(detail), "after %s",
+		    units_duration(m->now_ms - g->writes.said_ms, age));
+	model_node_event(m, EVENT_WRITES_REFUSED_OVER, model_node(m, g->master_id), detail);
+	g->writes.said = false;
+	failover_note_served(m, g, g->writes.said_ms);
+}
+
+void availability_update_group(struct model *m, struct group *g)
+{
+	struct group_writes *w = &g->writes;
+	struct availability s;
+	if (contact_is_lost(model_deployment(m, g->deployment_id)))
+		return;
+	availability_of_writes(m, g, m->now_ms, &s);
+	bool refused = s.state == AVAILABILITY_REFUSED;
+	client_recovery_update(m, g, refused);
+	if (s.state == AVAILABILITY_UNKNOWN)
+		return;
+	if (refused != w->refused) {
+		const struct node *n = model_node(m, g->master_id);
+		/* A script has run since the last answer, long before the server says BUSY. */
+		int64_t since_ms = s.why == DENIED_BUSY        ? n->info_at_ms
+				   : s.why != DENIED_PAUSE     ? m->now_ms
+				   : n->denials.paused_ms != 0 ? n->denials.paused_ms
+							       : n->link.last_reply_ms;
+		w->refused = refused;
+		w->since_ms = refused && w->looked ? since_ms : 0;
+		m->changed |= TOPIC_HEALTH;
+	}
+	w->looked = true;
+	if (refused && is_news(w, s.why) && has_own_event(s.why))
+		say_refused(m, g, &s);
+	else if (s.state == AVAILABILITY_OK && w->said)
+		say_over(m, g);
+}
+
+void availability_update_node(struct model *m, uint32_t node_id)
+{
+	const struct node *n = model_node(m, node_id);
+	struct group *g = n != NULL ? group_get(m, n->group_id) : NULL;
+	if (g != NULL && model_node_resolve(m, g->master_id) == n->id)
+		availability_update_group(m, g);
+}

@@ -1,0 +1,221 @@
+/* What is wrong with a cluster as a whole: its slots, its state, and what its nodes say of each other. */
+#include "analysis/health/health_checks.h"
+
+#include <string.h>
+
+#include "model/cluster/cluster_state.h"
+#include "analysis/cluster/dissent.h"
+#include "analysis/cluster/node_listing.h"
+#include "analysis/cluster/open_slots.h"
+#include "analysis/health/check_server.h"
+#include "model/server_config.h"
+#include "model/server_kind.h"
+#include "model/replication/rdb_version.h"
+
+/* The other nodes do not hear of CLUSTER DELSLOTS, and go on sending clients there. Returns the number of slots without an
+ * owner if the node counts as many, else 0. */
+static int64_t dropped_slots(const struct deployment *d, const struct node *n)
+{
+	int64_t unowned = (int64_t)(SLOT_COUNT - d->cluster->assigned);
+
+	return n->cluster_info.slots_assigned == SLOT_COUNT - unowned ? unowned : 0;
+}
+
+/* What a few say is told as theirs: the others serve. */
+static void find_refusing_nodes(const struct model *m, const struct deployment *d,
+				struct problems *list)
+{
+	struct cluster_state_counts w;
+	struct problem *p;
+
+	cluster_state_count(m, d, &w);
+	if (w.refusing == 0)
+		return;
+	if (w.refusing == 1 && w.owners_refusing == 1 && dropped_slots(d, w.witness) > 0) {
+		problem_add(list, PROBLEM_SLOTS_DROPPED, w.witness, 0)->count =
+		    dropped_slots(d, w.witness);
+		return;
+	}
+	p = problem_add(list, PROBLEM_NODES_REFUSE, w.witness, 0);
+	p->count = (int64_t)w.refusing;
+	p->of = (int64_t)w.nodes;
+	p->health = w.owners_refusing > 0 ? HEALTH_CRITICAL : HEALTH_WARNING;
+}
+
+/* cluster.c:clusterUpdateState: with cluster-require-full-coverage no, the slots of a failed master are lost and
+ * the others served. A node that counts them as failed and says ok is the proof. */
+static void find_lost_slots(const struct model *m, const struct deployment *d,
+			    struct problems *list)
+{
+	const struct node *n;
+	size_t cursor = 0;
+
+	while ((n = model_next_member(m, d->id, &cursor)))
+		if (n->link.state == LINK_UP && n->cluster_info_at_ms != 0 &&
+		    n->cluster_info.state_ok && n->cluster_info.slots_fail > 0) {
+			problem_add(list, PROBLEM_SLOTS_LOST, NULL, 0)->count =
+			    n->cluster_info.slots_fail;
+			return;
+		}
+}
+
+/* Looks at the masters with slots. One without the name that it prefers sends clients to "?"
+ * (cluster_legacy.c:getPreferredEndpoint); of two the one that is left is no majority (clusterHandleSlaveFailover). */
+static void find_in_masters(const struct model *m, const struct deployment *d,
+			    struct problems *list)
+{
+	const struct node *first = NULL;
+	int64_t nameless = 0, voting = 0, replicas = 0;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = model_node(m, d->groups[i]->master_id);
+
+		if (!node_has_slots(n))
+			continue;
+		voting++;
+		replicas += (int64_t)d->groups[i]->member_count - 1;
+		if (!n->member->hostname[0] && server_config_of(n, CONFIG_ENDPOINTS, NULL) == 1 &&
+		    nameless++ == 0)
+			first = n;
+	}
+	if (first)
+		problem_add(list, PROBLEM_REDIRECTS_NOWHERE, first, 0)->count = nameless;
+	if (voting < 3 && replicas > 0 && !deployment_failover_owner(m, d))
+		problem_add(list, PROBLEM_NO_ELECTION, NULL, 0)->count = voting;
+}
+
+/* A Redis 8 that only Valkey nodes list has no address, so it is no member. */
+static void find_version_clash(const struct model *m, const struct deployment *d,
+			       struct problems *list)
+{
+	const struct node *n, *of[2] = {NULL, NULL};
+	size_t counts[2] = {0, 0};
+
+	for (size_t at = 0; (n = model_next_member(m, d->id, &at));)
+		if (node_version_from(n, 8, 0) && node_answers(n) && counts[n->info.valkey]++ == 0)
+			of[n->info.valkey] = n;
+	if (of[0] && of[1]) {
+		bool fewer = counts[1] <= counts[0];
+
+		problem_add(list, PROBLEM_VERSIONS_CLASH, of[fewer], 0)->other_id = of[!fewer]->id;
+	} else if (of[1] && d->cluster->hides_members) {
+		problem_add(list, PROBLEM_MEMBERS_HIDDEN, of[1], 0);
+	}
+}
+
+/* The nodes look for each other at the addresses in their nodes.conf, and all of those are old. */
+static bool find_moved(const struct model *m, const struct deployment *d, int64_t now_ms,
+		       struct problems *list)
+{
+	const struct node *stays = NULL, *first = NULL;
+	int64_t count = 0;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = model_node(m, d->groups[i]->master_id);
+
+		if (n && cluster_node_has_moved(n, now_ms))
+			first = count++ == 0 ? n : first;
+		else if (n && node_answers(n))
+			stays = n;
+	}
+	if (count < (stays ? 1 : 2))
+		return false;
+	problem_add(list, PROBLEM_NODES_MOVED, NULL, cluster_down_since(m, d))->other_id =
+	    stays ? stays->id : first->id;
+	return true;
+}
+
+/* The others list the old id without an address, so no row shows it. */
+static void find_replaced_replica(const struct model *m, const struct deployment *d,
+				  struct problems *list)
+{
+	const struct node *master = model_node(m, d->cluster->dead_id_master);
+	const struct group *g = master ? model_group(m, master->group_id) : NULL;
+
+	if (g && g->member_count == 1 && cluster_dead_id(m, d) && !deployment_failover_owner(m, d))
+		problem_add(list, PROBLEM_REPLICA_REPLACED, master, 0);
+}
+
+/* Names the replica of that master with the most keys: it may have copied the new node's emptiness. */
+static void find_replaced_owner(const struct model *m, const struct deployment *d,
+				struct problems *list)
+{
+	const struct node *n, *best = NULL;
+	struct problem *p;
+
+	if (d->cluster->lost_owner_slots == 0 || deployment_failover_owner(m, d))
+		return;
+	/* A master that still answers us has only moved. */
+	n = cluster_member_of_id(m, d, d->cluster->lost_owner);
+	if (n && node_answers(n) && n->member && n->member->self_ms >= n->link.since_ms)
+		return;
+	for (size_t at = 0; (n = model_next_member(m, d->id, &at));)
+		if (n->member && node_says_replica(n) &&
+		    strcmp(n->member->master_id, d->cluster->lost_owner) == 0 &&
+		    (!best || n->info.keys > best->info.keys))
+			best = n;
+	p = problem_add(list, PROBLEM_OWNER_REPLACED, NULL, 0);
+	p->count = d->cluster->lost_owner_slots;
+	p->other_id = best ? best->id : 0;
+	p->of = best ? best->info.keys : FACT_UNKNOWN;
+}
+
+/* Of who refuses its clients that is told, and why stands below it. */
+static void find_doubt(const struct model *m, const struct deployment *d, int64_t now_ms,
+		       struct problems *list)
+{
+	struct cluster_dissent found[DISSENTS_CHECKED_MAX];
+	size_t count = cluster_find_dissents(m, d, now_ms, found, DISSENTS_CHECKED_MAX);
+
+	for (size_t i = 0; i < count && i < DISSENTS_CHECKED_MAX; i++)
+		if (!node_refuses_clients(found[i].by)) {
+			problem_add(list, PROBLEM_NODE_DOUBTED, found[i].by,
+				    found[i].claim->since_ms)
+			    ->other_id = found[i].about->id;
+			return;
+		}
+}
+
+void find_cluster_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
+			   struct problems *list)
+{
+	const struct cluster *c = d->cluster;
+	struct half_open_slot open;
+
+	if (!c || c->nodes_at_ms == 0)
+		return;
+	if (c->down) {
+		if (!find_moved(m, d, now_ms, list))
+			problem_add(list, PROBLEM_CLUSTER_DOWN, NULL, cluster_down_since(m, d));
+	} else {
+		find_lost_slots(m, d, list);
+		find_refusing_nodes(m, d, list);
+	}
+	if (c->assigned < SLOT_COUNT)
+		problem_add(list, PROBLEM_SLOTS_UNCOVERED, NULL, 0)->count =
+		    (int64_t)(SLOT_COUNT - c->assigned);
+	find_version_clash(m, d, list);
+	find_bus_fault(m, d, list);
+	find_in_masters(m, d, list);
+	find_replaced_replica(m, d, list);
+	find_replaced_owner(m, d, list);
+	if (half_open_slots(m, d, &open, 1) > 0)
+		problem_add(list, PROBLEM_SLOT_HALF_OPEN, NULL, open.slot->since_ms)->count =
+		    open.slot->slot;
+	find_doubt(m, d, now_ms, list);
+}
+
+void find_cluster_refusal(const struct model *m, const struct node *n, bool is_master,
+			  struct problems *list)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	/* While the cluster is down all say so, and it is told once. */
+	if (!d || !d->cluster || d->cluster->down || !node_refuses_clients(n))
+		return;
+	if (cluster_node_is_alone(d, n))
+		problem_add(list, PROBLEM_ALONE, n, 0);
+	else
+		problem_add(list, PROBLEM_REFUSES_ALL, n, 0)->health =
+		    is_master && node_has_slots(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
+}

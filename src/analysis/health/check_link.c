@@ -1,0 +1,157 @@
+/* A node that does not answer us: what that means. */
+#include "analysis/health/health_checks.h"
+
+#include "model/failover/group_failover.h"
+#include "analysis/failover/latest_failover.h"
+#include "analysis/health/availability.h"
+#include "analysis/health/peer_report.h"
+#include "analysis/health/prior_events.h"
+#include "model/contact.h"
+#include "analysis/replication/obsolete.h"
+
+/* A server that closes its clients and lives (a promotion, CLIENT KILL) takes a new connection at once, one
+ * that died refuses it. Until one of the two is known clients may be served. */
+#define RECONNECT_MS 1000
+
+/* Without a master clients are worse off than without a replica. */
+static struct problem *add_loss(struct problems *list, enum problem_kind kind, const struct node *n,
+				bool is_master, int64_t since_ms)
+{
+	struct problem *p = problem_add(list, kind, n, since_ms);
+
+	p->of_master = is_master;
+	p->health = is_master ? HEALTH_CRITICAL : HEALTH_WARNING;
+	return p;
+}
+
+static size_t announced_there(const struct node *upstream, const struct node *n)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; upstream && i < upstream->info.replica_count; i++)
+		count += endpoint_equal(&upstream->info.replicas[i].addr, &n->addr);
+	return count;
+}
+
+static void find_lost(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
+		      struct problems *list)
+{
+	bool may_be_back = n->link.state == LINK_LOST && now_ms - n->link.since_ms < RECONNECT_MS;
+	int64_t lost_ms = node_unresponsive_since(n);
+	enum obsolete obsolete = obsolete_of(m, n);
+	struct peer_report h;
+
+	peer_report_of(m, n, &h);
+	/* A replica behind a gateway: its master sees it at an address that leads nowhere. It follows, and no Sentinel
+	 * can promote it. */
+	if (h.word == PEER_REPORT_DOWN && h.is_fed && node_is_out_of_reach(n))
+		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
+		    (int64_t)announced_there(model_node(m, n->upstream_id), n);
+	else if (obsolete != OBSOLETE_NO)
+		problem_add(list,
+			    obsolete == OBSOLETE_REPLACED ? PROBLEM_ENTRY_REPLACED
+							  : PROBLEM_ENTRY_PHANTOM,
+			    n, node_down_since(m, n))
+		    ->count = endpoint_is_set(&n->addr);
+	else if (n->said_down)
+		add_loss(list, PROBLEM_DOWN, n, is_master, node_down_since(m, n));
+	else if (n->link.state == LINK_SILENT)
+		add_loss(list, PROBLEM_SILENT, n, is_master, lost_ms);
+	else if (lost_ms != 0)
+		add_loss(list, PROBLEM_LOST, n, is_master && !may_be_back, lost_ms)->of_master =
+		    is_master;
+	else if (h.word == PEER_REPORT_DOWN)
+		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, h.since_ms);
+	else if (n->link.error == ERROR_TLS)
+		problem_add(list, PROBLEM_TLS_FAILS, n, 0);
+	else { /* it never answered here, and the others have not lost it */
+		if (h.link_down)
+			problem_add(list, PROBLEM_LINK_DOWN, n, h.link_since_ms);
+		problem_add(list, PROBLEM_OUT_OF_REACH, n, 0)->health =
+		    node_is_up_but_out_of_reach(m, n) ? HEALTH_OK : HEALTH_WARNING;
+	}
+}
+
+/* Clients that have the password are served, until the Sentinels replace a master that does not let them in. */
+static enum problem_kind refusal_of(const struct model *m, const struct node *n, bool is_master,
+				    int64_t now_ms)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	if (is_master && g->view_count > 0 && n->said_down && node_rejects_our_password(n) &&
+	    !group_failover_running(m, g, now_ms))
+		return PROBLEM_PASSWORD_CHANGED;
+	return n->link.error == ERROR_WRONGPASS ? PROBLEM_PASSWORD_WRONG
+	       : n->link.error == ERROR_NOAUTH  ? PROBLEM_PASSWORD_MISSING
+						: PROBLEM_LOGIN_FAILS;
+}
+
+/* Returns when n was replaced as master and not demoted, or 0. Of a failover that redoubt did not see, that is a member which
+ * the Sentinels have not read since. */
+static int64_t replaced_ms(const struct model *m, const struct group *g, const struct node *n)
+{
+	const struct failover_record *f = failover_latest(m, g);
+	const struct member_view *listed = group_replica_view(g, n->id);
+	struct prior_events past;
+
+	if (f)
+		return f->demoted_ms == 0 && model_node_resolve(m, f->old_master_id) == n->id
+			   ? f->step_ms[STEP_ROLE_MASTER]
+			   : 0;
+	if (!listed || listed->facts.info_refresh_ms != 0)
+		return 0;
+	prior_events_of(m, g, &past);
+	return past.master_since_ms;
+}
+
+/* Nobody can demote an old master without its password, and clients that are logged in go on writing. */
+static void find_locked_master(const struct model *m, const struct node *n, struct problems *list)
+{
+	const struct group *g = model_group(m, n->group_id);
+	struct peer_report h;
+	int64_t since_ms;
+
+	if (!g || node_is_master_of(m, n, g) || !node_rejects_our_password(n))
+		return;
+	since_ms = replaced_ms(m, g, n);
+	peer_report_of(m, n, &h);
+	if (since_ms != 0 && !h.is_fed && h.word == PEER_REPORT_DOWN)
+		problem_add(list, PROBLEM_OLD_MASTER_LOCKED, n, since_ms)->other_id = g->master_id;
+}
+
+void find_link_problems(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
+			struct problems *list)
+{
+	enum link_state state = n->link.state;
+
+	if (state == LINK_AUTH_ERROR) {
+		problem_add(list, refusal_of(m, n, is_master, now_ms), n, node_lost_since(n));
+		find_locked_master(m, n, list);
+	} else if (state == LINK_PROTOCOL) {
+		problem_add(list, PROBLEM_NOT_REDIS, n, node_lost_since(n));
+	} else if (state != LINK_NONE && state != LINK_RESOLVING && state != LINK_CONNECTING) {
+		find_lost(m, n, is_master, now_ms, list);
+	} else if (n->said_down) {
+		add_loss(list, PROBLEM_DOWN_UNCHECKED, n, is_master, node_down_since(m, n));
+	} else {
+		problem_add(list, PROBLEM_NOT_ASKED, n, 0);
+	}
+}
+
+bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct problems *list)
+{
+	const struct deployment *d = model_deployment(m, deployment_id);
+	bool share_host;
+	size_t count;
+
+	if (!contact_is_lost(d))
+		return false;
+	count = contact_count_servers(m, d, &share_host);
+	problem_add(list,
+		    d->contact.back_ms != 0 ? PROBLEM_RECONNECTING
+		    : share_host            ? PROBLEM_NO_CONTACT_WITH_HOST
+					    : PROBLEM_NO_CONTACT,
+		    NULL, d->contact.since_ms)
+	    ->count = (int64_t)count;
+	return true;
+}

@@ -1,0 +1,220 @@
+/* A server that answers, and yet refuses what clients want of it. */
+#include "analysis/health/health_checks.h"
+
+#include <string.h>
+
+#include "base/units.h"
+#include "analysis/clients/client_checks.h"
+#include "model/clients/client_errors.h"
+#include "analysis/clients/client_recovery.h"
+#include "analysis/failover/latest_failover.h"
+#include "analysis/health/availability.h"
+#include "model/certificate.h"
+#include "model/connect_probe.h"
+
+/* PROBLEM_NONE: others say more of it. */
+static const enum problem_kind kinds[] = {
+    [DENIED_BUSY] = PROBLEM_BLOCKED,
+    [DENIED_LOADING] = PROBLEM_LOADING,
+    [DENIED_MEMORY] = PROBLEM_OUT_OF_MEMORY,
+    [DENIED_DISK] = PROBLEM_CANNOT_SAVE,
+    [DENIED_REPLICAS] = PROBLEM_REPLICAS_FEW,
+    [DENIED_PAUSE] = PROBLEM_PAUSED,
+    [DENIED_FULL] = PROBLEM_FULL,
+    [DENIED_CERTIFICATE] = PROBLEM_NONE,
+};
+
+static enum problem_kind kind_of(const struct node *n, enum denial why)
+{
+	return why == DENIED_BUSY ? script_problem(n) : kinds[why];
+}
+
+static void find_loading(const struct node *n, int64_t since_ms, enum health health,
+			 struct problems *list)
+{
+	struct problem *p;
+
+	if (n->info.loading != 1)
+		return;
+	p = problem_add(list, PROBLEM_LOADING, n, since_ms);
+	p->health = health;
+	p->needed = n->info.loading_eta_s > 1 ? n->info.loading_eta_s * 1000 : FACT_UNKNOWN;
+	if (n->info.loading_percent >= 0)
+		p->count = (int64_t)(units_percent(n->info.loading_percent, 100) + .5);
+}
+
+static void find_replica_refusals(const struct node *n, struct problems *list)
+{
+	struct availability s;
+
+	availability_of_replica_reads(n, &s);
+	if (s.why == DENIED_BUSY || s.why == DENIED_FULL)
+		/* Who never answered INFO may well be the master. */
+		problem_add(list, kind_of(n, s.why), n, s.since_ms)->health =
+		    node_refuses_all_clients(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
+	else if (s.why == DENIED_STALE)
+		problem_add(list, PROBLEM_READS_REFUSED, n, 0);
+	find_loading(n, 0, HEALTH_WARNING, list);
+}
+
+/* Whoever has just taken over, and refuses writes as yet: clients are without since the old master's end. */
+static int64_t no_writes_since(const struct model *m, const struct group *g,
+			       const struct availability *s)
+{
+	const struct failover_record *f = failover_latest(m, g);
+	int64_t from_ms = f ? failover_unwritable_from_ms(f) : 0;
+
+	if (from_ms == 0 || f->served_ms != 0 || f->step_ms[STEP_ROLE_MASTER] == 0 ||
+	    s->since_ms < from_ms || s->since_ms > f->step_ms[STEP_ROLE_MASTER])
+		return s->since_ms;
+	return from_ms;
+}
+
+static void find_missing_clients(const struct group *g, const struct node *n, struct problems *list)
+{
+	struct problem *p;
+
+	if (!g->comeback.has_failed)
+		return;
+	p = problem_add(list, PROBLEM_CLIENTS_MISSING, n, g->comeback.ended_ms);
+	p->count =
+	    g->comeback.last_count < g->comeback.before ? g->comeback.last_count : FACT_UNKNOWN;
+	p->of = g->comeback.before;
+	p->other_id = g->comeback.left_id;
+}
+
+/* The master is without something that clients had before its outage. */
+static void find_lost_settings(const struct group *g, const struct node *n, int64_t now_ms,
+			       struct problems *list)
+{
+	const struct comeback *c = &g->comeback;
+
+	if (!client_recovery_had_outage(g, now_ms))
+		return;
+	if (c->lacked_database > 0)
+		problem_add(list, PROBLEM_DATABASE_GONE, n, 0)->count = c->lacked_database;
+	if (c->had_events && n->config[CONFIG_NOTIFIES] == 0 && server_has_subscribers(n, g))
+		problem_add(list, PROBLEM_EVENTS_GONE, n, 0);
+}
+
+static void find_master_refusals(const struct model *m, const struct group *g, const struct node *n,
+				 int64_t now_ms, struct problems *list)
+{
+	int percent = maxmemory_warning_percent(n);
+	struct availability s;
+
+	availability_of_writes(m, g, now_ms, &s);
+	if (s.state == AVAILABILITY_REFUSED && s.why == DENIED_LOADING)
+		find_loading(n, no_writes_since(m, g, &s), HEALTH_CRITICAL, list);
+	else if (s.state == AVAILABILITY_REFUSED && kinds[s.why] != PROBLEM_NONE)
+		problem_add(list, kind_of(n, s.why), n, no_writes_since(m, g, &s));
+	else if (s.state == AVAILABILITY_DEGRADED)
+		problem_add(
+		    list, s.why == DENIED_PAUSE ? PROBLEM_PAUSE_BEGINS : PROBLEM_NEARLY_FULL, n, 0);
+	if (node_accepts_no_connections(n))
+		problem_add(list, PROBLEM_NO_NEW_CONNECTIONS, n, n->knocks.failed_ms);
+	if (s.state != AVAILABILITY_REFUSED) {
+		find_missing_clients(g, n, list);
+		find_lost_settings(g, n, now_ms, list);
+	}
+	if (s.state == AVAILABILITY_OK && strcmp(n->info.rdb_last_bgsave_status, "err") == 0)
+		problem_add(list, PROBLEM_DISK_FAILS, n, 0);
+	if (s.state == AVAILABILITY_OK && percent > 0)
+		problem_add(list, PROBLEM_MEMORY_SHORT, n, 0)->count = percent;
+}
+
+/* True while new clients can ask some Sentinel for the master. */
+static bool some_sentinel_serves(const struct model *m, uint32_t deployment_id)
+{
+	const struct node *n;
+	size_t cursor = 0;
+
+	while ((n = model_next_member(m, deployment_id, &cursor)))
+		if (n->is_sentinel && node_answers(n) && !certificate_has_expired(n))
+			return true;
+	return false;
+}
+
+/* A server whose certificate has expired, or was replaced by a wrong one, serves the connections that it has; new ones fail. */
+static void find_bad_certificate(const struct model *m, const struct node *n, bool is_master,
+				 int64_t now_ms, struct problems *list)
+{
+	struct problem *p;
+
+	if (n->link.state == LINK_UP && n->certificate.refused)
+		problem_add(list, PROBLEM_CERTIFICATE_REFUSED, n, 0);
+	if (!certificate_has_expired(n))
+		return;
+	p = problem_add(list,
+			n->certificate.of_issuer ? PROBLEM_AUTHORITY_EXPIRED
+						 : PROBLEM_CERTIFICATE_EXPIRED,
+			n, 0);
+	p->needed = -1000 * certificate_left_s(m, certificate_of(n), now_ms);
+	/* A server that never got to tell its role may be the master. */
+	if (n->is_sentinel ? some_sentinel_serves(m, n->deployment_id)
+			   : !is_master && n->group_id != 0)
+		p->health = HEALTH_WARNING;
+}
+
+void find_refusals(const struct model *m, const struct group *g, const struct node *n,
+		   int64_t now_ms, struct problems *list)
+{
+	bool is_master = node_is_master_of(m, n, g);
+
+	if (!n->is_sentinel && is_master && !(n->info.loading == 1 && node_is_former_master(n)))
+		find_master_refusals(m, g, n, now_ms, list);
+	else if (!n->is_sentinel)
+		find_replica_refusals(n, list);
+	find_bad_certificate(m, n, is_master, now_ms, list);
+}
+
+/* Returns the kind that names the cause of such errors, where the server shows one. */
+static enum problem_kind with_its_cause(const struct model *m, const struct group *g,
+					const struct node *n, enum problem_kind kind)
+{
+	if (kind == PROBLEM_TURNS_AWAY && clients_refused_by_protected_mode(n))
+		return PROBLEM_PROTECTED;
+	if (kind == PROBLEM_WRITES_TO_REPLICA && n->info.mode == MODE_CLUSTER)
+		return PROBLEM_REDIRECTS;
+	if (kind == PROBLEM_COMMANDS_FAIL && server_lacks_password(m, n))
+		return PROBLEM_PASSWORD_GONE;
+	if (kind == PROBLEM_WRONG_LOGINS && g && node_is_master_of(m, n, g) &&
+	    g->comeback.lacks_user && client_recovery_had_outage(g, model_now_ms(m)))
+		return PROBLEM_USER_GONE;
+	return kind;
+}
+
+void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
+			struct problems *list)
+{
+	static const enum problem_kind of_fault[FAULT_COUNT] = {
+	    [FAULT_WRITES_TO_REPLICA] = PROBLEM_WRITES_TO_REPLICA,
+	    [FAULT_WRONG_PASSWORD] = PROBLEM_WRONG_LOGINS,
+	    [FAULT_NO_PASSWORD] = PROBLEM_NO_LOGINS,
+	    [FAULT_FORBIDDEN] = PROBLEM_COMMANDS_FORBIDDEN,
+	    [FAULT_TURNED_AWAY] = PROBLEM_TURNS_AWAY,
+	    [FAULT_OUTPUT_LIMIT] = PROBLEM_OUTPUT_LIMIT,
+	    [FAULT_QUERY_LIMIT] = PROBLEM_QUERY_LIMIT,
+	    [FAULT_MEMORY_LIMIT] = PROBLEM_CLIENTS_EVICTED,
+	    [FAULT_UNKNOWN_SCRIPT] = PROBLEM_SCRIPTS_UNKNOWN,
+	    [FAULT_UNKNOWN_GROUP] = PROBLEM_GROUP_UNKNOWN,
+	    [FAULT_COMMAND_FAILS] = PROBLEM_COMMANDS_FAIL,
+	};
+	uint32_t master_id = g ? model_node_resolve(m, g->master_id) : 0;
+
+	for (size_t i = 0; i < n->error_run_count; i++) {
+		const struct error_run *r = &n->error_runs[i];
+		enum problem_kind kind = of_fault[r->fault];
+		struct problem *p;
+
+		/* The client that took it for the master is right by now. */
+		if (!r->said || kind == PROBLEM_NONE ||
+		    (kind == PROBLEM_WRITES_TO_REPLICA && n->info.role == ROLE_MASTER))
+			continue;
+		p = problem_add(list, with_its_cause(m, g, n, kind), n,
+				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);
+		p->what = (uint8_t)r->fault;
+		p->count = r->count;
+		p->other_id = master_id != n->id ? master_id : 0;
+	}
+}

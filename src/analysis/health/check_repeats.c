@@ -1,0 +1,156 @@
+/* What is small once and a trouble when it happens again and again. */
+#include "analysis/health/health_checks.h"
+
+#include "model/failover/failovers.h"
+#include "model/load/slow_calls.h"
+
+#define RESTARTS_LEAST  3
+#define GAPS_OVER       4
+#define FAILOVERS_LEAST 3
+#define YOUNG_S         600
+#define YOUNG_GAP_S     20
+#define RELAPSES_LEAST  3 /* of saves, with good ones in between */
+
+static void add(struct problems *list, enum problem_kind kind, const struct node *n,
+		const struct streak *s)
+{
+	problem_add(list, kind, n, s->first_ms)->count = s->count;
+}
+
+/* They are over once the server has run for some of their usual gaps, or stayed away as long. */
+static bool restarts(const struct node *n, int64_t now_ms)
+{
+	const struct streak *s = &n->restarts;
+
+	return s->count >= RESTARTS_LEAST && streak_is_active(s, RESTARTS_GAP_MS, now_ms) &&
+	       now_ms - s->last_ms <= GAPS_OVER * (s->last_ms - s->first_ms) / (s->count - 1);
+}
+
+void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list)
+{
+	if (restarts(n, now_ms))
+		add(list, PROBLEM_RESTARTS, n, &n->restarts);
+	if (link_is_flapping(&n->relinks, now_ms))
+		add(list, PROBLEM_RELINKS, n, &n->relinks);
+	if (n->save_relapses >= RELAPSES_LEAST &&
+	    streak_is_active(&n->failed_saves, SAVES_GAP_MS, now_ms))
+		add(list, PROBLEM_SAVES_FAIL, n, &n->failed_saves);
+}
+
+/* Counts the calls in the master's slow log that outlasted down-after, without a long gap up to until_ms. */
+static struct streak stops_before(const struct load_log *log, int64_t down_after_ms,
+				  int64_t until_ms)
+{
+	struct streak s = {.first_ms = until_ms};
+
+	for (size_t i = 0; i < log->count; i++) {
+		const struct slow_call *c = &log->calls[i];
+
+		if (c->at_ms > until_ms || s.first_ms - c->at_ms > FAILOVERS_GAP_MS ||
+		    c->amount / 1000 <= down_after_ms)
+			continue;
+		/* A transaction or a script is logged beside its commands. */
+		s.count += s.count == 0 || s.first_ms - c->at_ms > down_after_ms;
+		s.first_ms = c->at_ms - c->amount / 1000;
+	}
+	return s;
+}
+
+/* Finds failovers that redoubt has not seen. Each such call before the master's last promotion likely cost it its role, and it
+ * took another failover to get that back. */
+static void find_failovers_before(const struct model *m, const struct group *g, int64_t now_ms,
+				  struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id);
+	const struct load_log *log = slow_calls_of(master ? master->load : NULL, ASK_SLOW_LOG);
+	const struct sentinel_view *v = log->count > 1 ? group_best_answering(m, g) : NULL;
+	struct problem *p;
+	int64_t promoted_ms;
+	struct streak s;
+
+	if (!master || !v || v->facts.down_after_ms <= 0 || v->facts.role_reported_time_ms <= 0 ||
+	    master->info.second_repl_offset <= 0)
+		return;
+	promoted_ms = v->at_ms - v->facts.role_reported_time_ms;
+	if (now_ms - promoted_ms > FAILOVERS_GAP_MS)
+		return;
+	s = stops_before(log, v->facts.down_after_ms, promoted_ms);
+	if (2 * s.count < FAILOVERS_LEAST || 2 * s.count > v->facts.config_epoch)
+		return;
+	p = problem_add(list, PROBLEM_FAILOVERS_BEFORE, master, s.first_ms);
+	p->count = 2 * s.count;
+	p->of = s.count;
+}
+
+/* Returns the replica that started long after its master, and within the last gaps; or NULL. */
+static const struct node *restarted_replica(const struct model *m, const struct group *g,
+					    const struct node *master, int64_t gap_s)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && n != master && n->info.uptime_s >= 0 && n->info.uptime_s <= 2 * gap_s &&
+		    n->info.uptime_s < master->info.uptime_s / 2)
+			return n;
+	}
+	return NULL;
+}
+
+/* Finds lost links that redoubt has not seen. The counts of resyncs have no times, so they tell only of a young master that never
+ * was a replica, and only until redoubt has watched for some of their gaps. */
+static void find_relinks_before(const struct model *m, const struct group *g, int64_t now_ms,
+				struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id), *replica;
+	int64_t replicas = (int64_t)g->member_count - 1, count, gap_s;
+	struct problem *p;
+
+	if (!master || !node_answers(master) || replicas < 1 || master->info.uptime_s < 0 ||
+	    master->info.uptime_s > YOUNG_S || master->info.uptime_s * 1000 < RELINKS_LAST_MS ||
+	    master->info.second_repl_offset > 0 || master->info.sync_full < 0 ||
+	    master->info.sync_partial_ok < 0 || master->relinks.count > 0)
+		return;
+	count = (master->info.sync_full + master->info.sync_partial_ok) / replicas - 1;
+	if (count < RELINKS_LEAST)
+		return;
+	gap_s = master->info.uptime_s / count;
+	if (gap_s > YOUNG_GAP_S || now_ms - master->joined_ms > (gap_s + 1) * 2000 ||
+	    master->info.uptime_s * 1000 < 2 * (now_ms - master->joined_ms))
+		return;
+	replica = restarted_replica(m, g, master, gap_s);
+	p = problem_add(list, PROBLEM_RELINKS_BEFORE, master,
+			master->info_at_ms - master->info.uptime_s * 1000);
+	p->count = count;
+	p->other_id = replica ? replica->id : 0;
+}
+
+void find_failover_repeats(const struct model *m, const struct group *g, int64_t now_ms,
+			   struct problems *list)
+{
+	int64_t next_ms = now_ms, count = 0, needless = 0;
+
+	for (size_t i = model_failover_count(m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
+
+		if (f->group_id != g->id)
+			continue;
+		int64_t begin_ms = failover_begin_ms(f);
+
+		if (next_ms - begin_ms > FAILOVERS_GAP_MS)
+			break;
+		if (f->cause != CAUSE_CRASH || f->step_ms[STEP_ROLE_MASTER] == 0 ||
+		    failover_lost_race(m, f))
+			continue;
+		next_ms = begin_ms;
+		needless += f->old_lived;
+		count++;
+	}
+	if (count >= FAILOVERS_LEAST)
+		problem_add(
+		    list, needless == count ? PROBLEM_FAILOVERS_NEEDLESS : PROBLEM_FAILOVERS_REPEAT,
+		    NULL, next_ms)
+		    ->count = count;
+	else
+		find_failovers_before(m, g, now_ms, list);
+	find_relinks_before(m, g, now_ms, list);
+}

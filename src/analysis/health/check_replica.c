@@ -1,0 +1,290 @@
+/* What a data node says of its role and its replication, against what its deployment says it is. */
+#include "analysis/health/health_checks.h"
+
+#include <string.h>
+
+#include "model/clients/clients.h"
+#include "model/cluster/cluster_state.h"
+#include "model/failover/group_failover.h"
+#include "analysis/failover/promotion_plan.h"
+#include "analysis/health/check_server.h"
+#include "analysis/health/restart_advice.h"
+#include "model/lost_writes/lost_writes.h"
+#include "analysis/replication/data_loss.h"
+#include "model/replication/full_resync.h"
+#include "analysis/replication/lag_forecast.h"
+#include "analysis/replication/obsolete.h"
+#include "model/replication/rdb_version.h"
+#include "model/replication/second_master.h"
+#include "analysis/replication/self_replication.h"
+#include "model/sentinel/agreement.h"
+#include "model/sentinel/reconcile.h"
+
+/* A change of masters goes through this. */
+#define ORPHANED_IS_NEWS_MS 2000
+/* A switchover may fence its old master by making it a replica of itself, for this long at most. */
+#define FENCED_MS 5000
+/* A replica is that far behind only if something holds it up. */
+#define STALE_MS 5000
+/* As long as lost keys are shown. */
+#define CAPTURE_STANDS_MS 3600000
+
+/* One that runs already is told as that. */
+void find_resync_risk(const struct model *m, const struct node *n, int64_t now_ms,
+		      struct problems *list)
+{
+	struct lag_forecast o;
+	struct lag lag;
+
+	if (n->info_at_ms == 0 || n->info.role != ROLE_REPLICA || obsolete_of(m, n) != OBSOLETE_NO)
+		return;
+	lag_measured(m, n, now_ms, &lag);
+	lag_forecast_of(m, n, &lag, &o);
+	if (!lag.syncing && lag_forecast_is_resync(&o))
+		problem_add(list, lag_forecast_problem(&o).kind, n, 0)->needed = o.in_ms;
+}
+
+static void find_capture(const struct model *m, const struct node *n, int64_t now_ms,
+			 struct problems *list)
+{
+	const struct capture *c = &n->capture;
+	const struct node *up = model_node(m, n->upstream_id);
+	struct problem *p;
+	bool is_intact;
+
+	if (!c->said || now_ms - c->since_ms > CAPTURE_STANDS_MS || !up)
+		return;
+	is_intact = up->info_at_ms == 0 && n->info.master_link_up == 0 && n->info.keys > 0 &&
+		    !full_resync_is_transferring(&n->info) &&
+		    strcmp(n->info.replid, c->replid) == 0;
+	p = problem_add(list, is_intact ? PROBLEM_CAPTURE_WAITS : PROBLEM_CAPTURED, n, c->since_ms);
+	p->other_id = up->id;
+	p->count = c->keys;
+}
+
+/* True if the master is older than n, was never a replica, and has served one full resync per replica. */
+static bool has_synced_only_once(const struct node *n, const struct node *master)
+{
+	const struct info_facts *f = &master->info;
+
+	return n->info.master_link_up == 1 && f->role == ROLE_MASTER && f->sync_full > 0 &&
+	       f->sync_full == f->connected_slaves && f->second_repl_offset <= 0 &&
+	       n->info.uptime_s >= 0 && f->uptime_s + 1 >= n->info.uptime_s;
+}
+
+/* A count from before the first poll may be older than the last full resync. It is trusted only under a newer master, or if
+ * there was no second resync. */
+static void find_skipped_commands(const struct model *m, const struct node *n,
+				  struct problems *list)
+{
+	const struct node *up = n->sync.skipped > 0 ? model_node(m, n->upstream_id) : NULL;
+	struct version own, other;
+	bool is_older;
+	struct problem *p;
+
+	if (!up || n->info.role != ROLE_REPLICA)
+		return;
+	own = version_of(n);
+	other = version_of(up);
+	is_older = other.major != 0 && (own.product != other.product ||
+					!version_at_least(&own, other.major, other.minor));
+	if (!is_older && n->sync.skipped_ms == 0 && !has_synced_only_once(n, up))
+		return;
+	p = problem_add(list, is_older ? PROBLEM_SKIPS_COMMANDS : PROBLEM_FAILED_COMMANDS, n, 0);
+	p->other_id = up->id;
+	p->count = n->sync.skipped;
+}
+
+static void find_missing_database(const struct model *m, const struct node *n,
+				  struct problems *list)
+{
+	const struct node *up = n->info.role == ROLE_REPLICA ? model_node(m, n->upstream_id) : NULL;
+	struct problem *p;
+
+	if (!up || !server_lacks_database(n, up))
+		return;
+	p = problem_add(list, PROBLEM_DATABASES_FEW, n, 0);
+	p->count = server_config_of(n, CONFIG_DATABASES, NULL);
+	p->of = up->info.last_database;
+}
+
+/* A first poll cannot tell since when; it trusts the running failover. */
+static bool is_fenced_by_switchover(const struct model *m, const struct group *g,
+				    const struct node *n, int64_t now_ms)
+{
+	return now_ms - n->role_ms < FENCED_MS && agreement_is_switching(m, g, now_ms);
+}
+
+/* Returns true if n replicates from itself, which explains its role and its broken link. A standalone master that does so
+ * is reported as orphaned. */
+static bool find_self_replication(const struct model *m, const struct node *n, int64_t now_ms,
+				  struct problems *list)
+{
+	const struct group *g = model_group(m, n->group_id);
+	bool is_master = node_is_master_of(m, n, g);
+	struct problem *p;
+
+	if (!g || !node_replicates_from_itself(m, n) || (is_master && g->view_count == 0))
+		return false;
+	if (is_fenced_by_switchover(m, g, n, now_ms))
+		return true;
+	p = problem_add(list, is_master ? PROBLEM_MASTER_OF_ITSELF : PROBLEM_REPLICA_OF_ITSELF, n,
+			node_said_since(n, n->role_ms));
+	p->other_id = g->view_count == 0 ? g->master_id : 0;
+	return true;
+}
+
+void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
+			   struct problems *list)
+{
+	const struct node *newer = full_resync_incompatible_master(m, n);
+	struct replication_fault t;
+
+	if (find_self_replication(m, n, now_ms, list))
+		return;
+	find_capture(m, n, now_ms, list);
+	if (newer) { /* explains all else that is wrong with its replication */
+		problem_add(list, PROBLEM_CANNOT_LOAD, n, 0)->other_id = newer->id;
+		return;
+	}
+	find_missing_module(m, n, list);
+	find_reconnections(m, n, list);
+	if (reconcile_is_stranded(m, model_group(m, n->group_id), n))
+		problem_add(list, PROBLEM_STRANDED, n, 0)->other_id = n->upstream_id;
+	find_missing_database(m, n, list);
+	find_skipped_commands(m, n, list);
+	if (n->in_step.late_ms >= STALE_MS)
+		problem_add(list, PROBLEM_STALE, n, 0)->needed = n->in_step.late_ms;
+	if (replication_fault_of(m, n, now_ms, &t))
+		problem_add(list,
+			    full_resync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_CUT_OFF, n,
+			    t.since_ms);
+	else if (full_resync_is_running(m, n))
+		problem_add(list, PROBLEM_RESYNC_RUNS, n, 0);
+}
+
+static void find_capture_before(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct node *n = data_loss_former_master(m, g);
+	struct problem *p;
+
+	if (!n)
+		return;
+	p = problem_add(list, PROBLEM_CAPTURED_BEFORE, n, 0);
+	p->other_id = g->master_id;
+	p->count = n->info.rdb_changes_since_last_save;
+}
+
+void find_data_loss(const struct model *m, const struct group *g, const struct node *master,
+		    int64_t now_ms, struct problems *list)
+{
+	static const enum problem_kind kinds[] = {[LOSS_RESTART] = PROBLEM_DATA_LOST,
+						  [LOSS_FAILOVER] = PROBLEM_DATA_LOST,
+						  [LOSS_DELETED] = PROBLEM_KEYS_DELETED,
+						  [LOSS_HINT] = PROBLEM_DATA_DOUBTED};
+	const struct node *old = model_node(m, g->comeback.left_id);
+	struct data_loss loss;
+	enum problem_kind kind;
+
+	find_capture_before(m, g, list);
+	if (!data_loss_of(m, g, now_ms, &loss) || (loss.at_master && reconcile_sole_writer(m, g)))
+		return;
+	kind = loss.in_dump ? PROBLEM_DUMP_UNREAD : kinds[loss.cause];
+	if (loss.at_master)
+		kind = PROBLEM_DATA_AT_OLD_MASTER;
+	if (data_loss_is_imminent(m, g, now_ms, &loss))
+		kind = PROBLEM_DATA_AT_STAKE;
+	if (kind == PROBLEM_DATA_LOST && loss.cause == LOSS_FAILOVER && old &&
+	    restart_drops_writes(m, old))
+		problem_add(list, PROBLEM_DATA_IN_FILE, master, loss.since_ms)->other_id = old->id;
+	else
+		problem_add(list, kind, master, loss.since_ms)->other_id = loss.still_has_id;
+}
+
+/* A node whose own word contradicts what its deployment says it is. */
+static void find_second_master(const struct model *m, const struct group *g, const struct node *n,
+			       struct problems *list)
+{
+	enum problem_kind kind = PROBLEM_SECOND_MASTER;
+	struct stray_master stray;
+	struct problem *p;
+
+	if (reconcile_sole_writer(m, g) == n)
+		return;
+	if (!stray_master_of(m, g, &stray) || stray.node_id != n->id) {
+		problem_add(list, kind, n, 0)->other_id = g->master_id;
+		return;
+	}
+	if (lost_writes_growing_at(m, g, n->id))
+		kind = PROBLEM_SECOND_MASTER_KEPT;
+	else if (stray.refuses)
+		kind = PROBLEM_SECOND_MASTER_REFUSES;
+	p = problem_add(list, kind, n, stray.since_ms);
+	p->other_id = stray.master_id;
+	p->count = stray.bytes;
+}
+
+/* A cluster's replica that was just elected says master in INFO before its next CLUSTER NODES does. */
+static bool is_listed_as_replica(const struct node *n)
+{
+	return n->member->flags & CFLAG_SLAVE &&
+	       (n->member->self_ms == 0 || n->member->self_ms >= n->role_ms);
+}
+
+/* True if n has all that the other one has. A restart may have left it with less. */
+static bool has_all_of(const struct node *n, const struct node *other)
+{
+	return n->info.loading != 1 && strcmp(n->info.replid, other->info.replid) == 0 &&
+	       n->info.slave_repl_offset >= other->info.slave_repl_offset;
+}
+
+/* Promoting it again is safe only while no other server is master, is about to be, or has more data. */
+static void find_demoted_master(const struct model *m, const struct group *g, const struct node *n,
+				int64_t now_ms, struct problems *list)
+{
+	const struct node *up = model_find_node(m, n->deployment_id, &n->info.master);
+	bool is_loop = up && node_says_replica(up) && model_node(m, up->upstream_id) == n &&
+		       now_ms - node_said_since(n, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
+		       !group_failover_running(m, g, now_ms);
+
+	for (size_t i = 0; is_loop && i < g->member_count; i++) {
+		const struct node *other = model_node(m, g->member_ids[i]);
+
+		is_loop = !other || (other->info.role == ROLE_REPLICA && has_all_of(n, other));
+	}
+	if (is_loop)
+		problem_add(list, PROBLEM_FOLLOWS_ITS_REPLICA, n, 0)->other_id = up->id;
+	else
+		problem_add(list, PROBLEM_NOT_MASTER, n, 0);
+}
+
+void find_wrong_role(const struct model *m, const struct group *g, const struct node *n,
+		     int64_t now_ms, struct problems *list)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	bool is_master = node_is_master_of(m, n, g);
+
+	if (!g || n->info.role == ROLE_UNKNOWN || n->info.is_active_replica ||
+	    cluster_node_is_alone(d, n))
+		return;
+	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
+	    !node_replicates_from_itself(m, n))
+		find_demoted_master(m, g, n, now_ms, list);
+	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
+	    group_has_only_replicas(m, g))
+		problem_add(list, PROBLEM_ORPHANED, n, 0);
+	if (is_master || n->info.role != ROLE_MASTER || n->info_at_ms < n->link.since_ms ||
+	    group_promotes(m, g, n) || group_is_outsider(m, g, n) || node_script(n) ||
+	    (d->kind == KIND_CLUSTER && n->member && !is_listed_as_replica(n)))
+		return;
+	find_second_master(m, g, n, list);
+}
+
+void find_unlisted_old_master(const struct model *m, const struct group *g, struct problems *list)
+{
+	struct stray_master stray;
+	const struct node *n = stray_master_of(m, g, &stray) ? model_node(m, stray.node_id) : NULL;
+
+	if (n && n->group_id != g->id)
+		find_second_master(m, g, n, list);
+}

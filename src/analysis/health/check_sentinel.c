@@ -1,0 +1,146 @@
+/* What the Sentinels of a master say of it, and whether they can do their work. */
+#include "analysis/health/health_checks.h"
+
+#include "model/failover/group_failover.h"
+#include "analysis/sentinel/agreement_verdict.h"
+#include "analysis/sentinel/faults.h"
+
+/* Sentinels say hello every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
+#define RIVALS_SILENT_MS 10000
+/* A replica that takes the Sentinels' commands is master within a second or two. */
+#define PROMOTED_WITHIN_MS 3000
+
+bool health_down_report_is_critical(const struct model *m, const struct group *g)
+{
+	return !g || g->view_count == 0 || !sentinels_master_is_reachable(m, g) ||
+	       sentinels_may_replace_master(m, g);
+}
+
+/* Its master is down for some of them, or for all. */
+static void find_called_down(const struct model *m, const struct group *g, int64_t now_ms,
+			     struct problems *list)
+{
+	size_t sdown = group_sdown_count(m, g), odown = group_odown_count(m, g);
+	const struct node *master = model_node(m, g->master_id);
+	enum problem_kind kind = PROBLEM_MASTER_CALLED_DOWN;
+	struct problem *p;
+
+	if (!master || !group_master_is_named(m, g) || sdown + odown == 0)
+		return;
+	if (!health_down_report_is_critical(m, g))
+		kind = PROBLEM_MASTER_DISPUTED;
+	else if (sentinels_master_is_reachable(m, g))
+		kind = PROBLEM_MASTER_DEPOSED;
+	else if (odown > 0 && master->link.state != LINK_UP)
+		kind = PROBLEM_MASTER_DOWN;
+	else if (sentinels_stuck(m, g, now_ms))
+		kind = PROBLEM_MASTER_STUCK;
+	p = problem_add(list, kind, master, node_down_since(m, master));
+	p->of_master = master->link.state != LINK_UP;
+	p->count = (int64_t)sdown;
+	p->of = (int64_t)g->view_count;
+}
+
+/* Of two masters one loses its writes, and nothing else need look wrong. */
+static void find_split_brain(const struct model *m, const struct group *g, int64_t since_ms,
+			     struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id), *other = NULL;
+	struct problem *p;
+	int64_t count = 0;
+
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct node *n = model_find_node(m, g->deployment_id, &v->facts.addr);
+
+		if (!group_view_answers(m, v) || !n || n == master || (other && n != other))
+			continue;
+		other = n;
+		count++;
+	}
+	p = problem_add(list, PROBLEM_SPLIT_BRAIN, master, since_ms);
+	p->other_id = other ? other->id : 0;
+	p->count = count;
+	p->of = (int64_t)g->view_count;
+}
+
+/* Each name is failed over by itself, and the first takes the other's master away. */
+void find_duplicate_monitoring(const struct model *m, const struct group *g, int64_t now_ms,
+			       struct problems *list)
+{
+	const struct group *other = group_namesake(m, g);
+
+	if (other)
+		problem_add(list, PROBLEM_TWO_NAMES, NULL, 0)->other_id = other->id;
+	if (g->rival_ms != 0 && now_ms - g->rival_ms <= RIVALS_SILENT_MS)
+		problem_add(list, PROBLEM_RIVALS, model_node(m, g->master_id), 0);
+}
+
+void find_sentinel_problems(const struct model *m, const struct group *g, int64_t now_ms,
+			    struct problems *list)
+{
+	struct agreement a;
+
+	agreement_of(m, g, now_ms, &a);
+	if (a.two_named)
+		find_split_brain(m, g, a.split_since_ms, list);
+	sentinels_find_faults(m, g, list);
+	find_called_down(m, g, now_ms, list);
+	find_duplicate_monitoring(m, g, now_ms, list);
+	if (g->ckquorum_at_ms != 0 && !g->ckquorum.ok)
+		problem_add(list, PROBLEM_CKQUORUM_FAILS, model_node(m, g->ckquorum_from), 0);
+	if (g->view_count > 0 && group_sentinels_reachable(m, g) == 0)
+		problem_add(list, PROBLEM_NO_SENTINEL, NULL, 0);
+	/* A time-out or quorum that differs bites at the next failover. */
+	if (a.dissenting > 0 && !a.passing && !a.split_brain)
+		problem_add(list, PROBLEM_DISAGREEMENT, model_node(m, a.sentinel_id), a.since_ms);
+}
+
+/* True if transactions were aborted for a command that the server does not know or allow, and not for its state. */
+static bool aborts_for_commands(const struct info_facts *f)
+{
+	if (f->errors_readonly < 0 || f->errors_oom < 0 || f->errors_loading < 0 ||
+	    f->errors_busy < 0)
+		return false;
+	return (f->errors_err > 0 || f->errors_noperm > 0) &&
+	       f->errors_execabort >
+		   f->errors_readonly + f->errors_oom + f->errors_loading + f->errors_busy;
+}
+
+/* A first look has only the counts since the server's start. */
+static bool aborted_promotion(const struct failover *f, const struct node *next, int64_t now_ms)
+{
+	bool is_overdue = f->phase == PHASE_ABORTED || (f->phase == PHASE_PROMOTION &&
+							now_ms - f->phase_ms > PROMOTED_WITHIN_MS);
+
+	if (f->role_master_ms != 0 || !aborts_for_commands(&next->info))
+		return false;
+	if (f->phase == PHASE_PROMOTION && f->phase_found)
+		return true;
+	return is_overdue && next->denials.aborted_ms != 0 &&
+	       next->denials.aborted_ms >= f->started_ms;
+}
+
+/* A replica that is promoted by hand beside a master that lives is a second one. */
+static bool master_is_gone(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	return master && !node_answers(master) && group_sdown_count(m, g) > 0;
+}
+
+/* Sentinels promote a replica by one transaction, with CONFIG REWRITE and CLIENT KILL in it, and do not read the answer
+ * (sentinel.c:sentinelSendSlaveOf). */
+void find_promotion_obstacle(const struct model *m, const struct group *g, const struct node *next,
+			     int64_t now_ms, struct problems *list)
+{
+	if (g->view_count == 0 || !next || !node_says_replica(next))
+		return;
+	if (aborted_promotion(&g->failover, next, now_ms) && group_master_is_named(m, g))
+		problem_add(list,
+			    master_is_gone(m, g) ? PROBLEM_PROMOTION_REFUSED
+						 : PROBLEM_PROMOTION_WAS_REFUSED,
+			    next, 0);
+	else if (next->config_refused == ERROR_UNKNOWN_COMMAND)
+		problem_add(list, PROBLEM_CONFIG_RENAMED, next, 0);
+}

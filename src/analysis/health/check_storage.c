@@ -1,0 +1,140 @@
+/* What a data node's memory and disk do to it while it still serves its clients. */
+#include "analysis/health/health_checks.h"
+
+#include "model/sentinel/agreement.h"
+#include <string.h>
+
+#include "analysis/clients/client_checks.h"
+#include "analysis/failover/successor.h"
+
+static bool failed(const char *status)
+{
+	return strcmp(status, "err") == 0;
+}
+
+static bool is_replica_without_disk(const struct info_facts *f)
+{
+	return f->role == ROLE_REPLICA &&
+	       (failed(f->aof_last_write_status) || failed(f->rdb_last_bgsave_status));
+}
+
+/* Its answer to PING is MISCONF, which Sentinels take for none (sentinel.c:sentinelPingReplyCallback). */
+bool node_is_down_by_disk_error(const struct node *n)
+{
+	return n && node_answers(n) && n->said_down && n->info.mode != MODE_CLUSTER &&
+	       is_replica_without_disk(&n->info);
+}
+
+static void find_full_disk(const struct node *n, struct problems *list)
+{
+	const struct info_facts *f = &n->info;
+
+	if (node_is_down_by_disk_error(n))
+		problem_add(list, PROBLEM_DISK_BARS, n, 0);
+	else if (is_replica_without_disk(f))
+		problem_add(list, PROBLEM_REPLICA_DISK, n, 0);
+	/* The file grows until the disk is full. */
+	if (f->aof_enabled == 1 && failed(f->aof_last_bgrewrite_status))
+		problem_add(list, PROBLEM_REWRITE_FAILS, n, 0)->count = f->aof_size_bytes;
+}
+
+/* Where redoubt saw the restart, data_loss.c tells it with the number of keys. */
+static void find_unread_dump(const struct group *g, const struct node *n, struct problems *list)
+{
+	int64_t bytes = server_config_of(n, CONFIG_UNREAD_DUMP, NULL);
+
+	if (bytes > 0 && server_started_with_empty_aof(n) && !(g && g->loss.since_ms != 0))
+		problem_add(list, PROBLEM_DUMP_LEFT, n, n->info_at_ms - n->info.uptime_s * 1000)
+		    ->count = bytes;
+}
+
+static void find_missing_keys(const struct model *m, const struct group *g, const struct node *n,
+			      struct problems *list)
+{
+	struct successor s;
+
+	if (g && successor_lacks_keys(m, g, n, &s))
+		problem_add(list, PROBLEM_KEYS_MISSING, n, 0);
+}
+
+void find_storage_problems(const struct model *m, const struct group *g, const struct node *n,
+			   struct problems *list)
+{
+	find_full_disk(n, list);
+	find_unread_dump(g, n, list);
+	client_checks_find_problems(n, list);
+	find_missing_keys(m, g, n, list);
+}
+
+static bool would_be_worse(const struct model *m, const struct group *g, const struct node *n)
+{
+	struct successor s;
+
+	successor_of(m, g, n, false, &s);
+	return s.state == SUCCESSOR_WORSE;
+}
+
+static bool has_worse_replica(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->member_count; i++)
+		if (would_be_worse(m, g, model_node(m, g->member_ids[i])))
+			return true;
+	return false;
+}
+
+/* True if the replica has min-replicas-to-write and its master has not. A switchover sets it on the old master as a fence. */
+static bool has_own_min_replicas(const struct node *master, const struct node *n)
+{
+	return n->info.good_replicas != FACT_UNKNOWN && master->info.good_replicas == FACT_UNKNOWN;
+}
+
+/* A leftover fence is reported also where another replica is the candidate: the offsets decide that anew at each crash. */
+static void find_leftover_fence(const struct model *m, const struct group *g,
+				const struct forecast *f, struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	for (size_t i = 0; i < f->count; i++) {
+		const struct node *n = model_node(m, f->replicas[i].node_id);
+		struct problem *p;
+
+		if (!n || f->replicas[i].passed_over != 0 || !has_own_min_replicas(master, n) ||
+		    !would_be_worse(m, g, n))
+			continue;
+		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
+		p->ready = READY_YES;
+		p->other_id = g->master_id;
+		p->count = (int64_t)f->eligible;
+		return;
+	}
+}
+
+/* In a plain set an operator chooses, and the sheet tells. */
+void find_unfit_candidate(const struct model *m, const struct group *g, int64_t now_ms,
+			  struct problems *list)
+{
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+	const struct node *master = model_node(m, g->master_id);
+	const struct node *n;
+	struct successor s;
+	struct forecast f;
+	size_t cursor = 0;
+	bool is_switching = agreement_is_switching(m, g, now_ms);
+
+	if (!d || d->kind == KIND_REPLICATION || !master || !node_answers(master) ||
+	    !has_worse_replica(m, g))
+		return;
+	forecast_group(m, g, FORECAST_CRASH, now_ms, &f, NULL);
+	while ((n = successor_next_drawback(m, g, &f, &cursor, &s))) {
+		struct problem *p;
+
+		if (s.state != SUCCESSOR_WORSE || (is_switching && has_own_min_replicas(master, n)))
+			continue;
+		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
+		p->other_id = g->master_id;
+		p->count = f.candidate_id ? 1 : (int64_t)f.eligible;
+		return;
+	}
+	if (!is_switching)
+		find_leftover_fence(m, g, &f, list);
+}

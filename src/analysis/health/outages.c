@@ -1,0 +1,301 @@
+#include "analysis/health/outages.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/failover/failovers.h"
+#include "model/probe/probe.h"
+
+/* A master closes its connections when its role changes, and redoubt is back at once. */
+#define LEAST_MS 1000
+/* A restart is noticed with the first INFO behind the new connection. */
+#define RESTART_SEEN_MS 3000
+
+/* An outage whose end has not been read yet. */
+struct begun {
+	struct outage outage;
+	enum event_kind by;
+	uint32_t node_id;
+	bool is_sure; /* not only redoubt's own connection says so */
+};
+
+struct reading {
+	const struct model *m;
+	const struct deployment *d;
+	struct outages *out;
+	struct begun *open; /* owned */
+	size_t count, cap;
+};
+
+static void add(struct outages *list, const struct outage *o)
+{
+	if (o->to_ms <= o->from_ms)
+		return;
+	list->items = mem_grow(list->items, &list->cap, list->count + 1, sizeof(*list->items));
+	list->items[list->count++] = *o;
+}
+
+/* --- failovers ----------------------------------------------------------------------------------- */
+
+static void read_failovers(const struct reading *r)
+{
+	for (size_t i = 0; i < model_failover_count(r->m); i++) {
+		const struct failover_record *f = model_failover_at(r->m, i);
+		int64_t from_ms = failover_unwritable_from_ms(f), ms = failover_unwritable_ms(f);
+
+		if (f->deployment_id == r->d->id && from_ms != 0 && ms > 0 &&
+		    !failover_unwritable_is_limit(f))
+			add(r->out, &(struct outage){.kind = OUTAGE_NO_MASTER,
+						     .from_ms = from_ms,
+						     .to_ms = from_ms + ms,
+						     .group_id = f->group_id});
+	}
+}
+
+/* Returns the first failover of the group that promoted a replica after that moment; NULL: none did. */
+static const struct failover_record *promotion_after(const struct model *m, uint32_t group_id,
+						     int64_t at_ms)
+{
+	for (size_t i = 0; i < model_failover_count(m); i++) {
+		const struct failover_record *f = model_failover_at(m, i);
+
+		if (f->group_id == group_id && failover_replaced_ms(f) != 0 &&
+		    failover_replaced_ms(f) >= at_ms)
+			return f;
+	}
+	return NULL;
+}
+
+static bool was_master(const struct model *m, const struct event *e)
+{
+	const struct group *g = model_group(m, e->group_id);
+	const struct failover_record *next = g ? promotion_after(m, g->id, e->mono_ms) : NULL;
+	uint32_t id = model_node_resolve(m, e->node_id);
+
+	return g && id != 0 &&
+	       id == model_node_resolve(m, next ? next->old_master_id : g->master_id);
+}
+
+/* --- events -------------------------------------------------------------------------------------- */
+
+static struct begun *find(const struct reading *r, enum event_kind by, const struct event *e)
+{
+	for (size_t i = 0; i < r->count; i++) {
+		struct begun *b = &r->open[i];
+		bool is_same = by == EVENT_LINK_LOST ? b->node_id == e->node_id
+						     : b->outage.group_id == e->group_id;
+
+		if (b->by == by && is_same)
+			return b;
+	}
+	return NULL;
+}
+
+/* One that begins again without an end was begun in the session before, and is left out. */
+static void begin(struct reading *r, const struct event *e, enum outage_kind kind, bool is_sure)
+{
+	struct begun *b = find(r, e->kind, e);
+
+	if (!b) {
+		r->open = mem_grow(r->open, &r->cap, r->count + 1, sizeof(*r->open));
+		b = &r->open[r->count++];
+	}
+	*b =
+	    (struct begun){.outage = {.kind = kind, .from_ms = e->mono_ms, .group_id = e->group_id},
+			   .by = e->kind,
+			   .node_id = e->node_id,
+			   .is_sure = is_sure};
+}
+
+/* The outage of a lost master ends with the promotion of another one at the latest. */
+static void finish(struct reading *r, struct begun *b, int64_t at_ms, bool goes_on)
+{
+	bool is_lost = b->by == EVENT_LINK_LOST;
+	const struct failover_record *f =
+	    is_lost ? promotion_after(r->m, b->outage.group_id, b->outage.from_ms) : NULL;
+
+	b->outage.to_ms = at_ms;
+	b->outage.goes_on = goes_on;
+	if (f && failover_replaced_ms(f) <= at_ms) {
+		b->outage.to_ms = failover_replaced_ms(f);
+		b->outage.goes_on = false;
+	}
+	if (b->is_sure && (!is_lost || b->outage.to_ms - b->outage.from_ms >= LEAST_MS))
+		add(r->out, &b->outage);
+	memmove(b, b + 1, (--r->count - (size_t)(b - r->open)) * sizeof(*b));
+}
+
+static void end(struct reading *r, enum event_kind by, const struct event *e)
+{
+	struct begun *b = find(r, by, e);
+
+	if (b)
+		finish(r, b, e->mono_ms, false);
+}
+
+static void confirm(const struct reading *r, const struct event *e)
+{
+	struct begun *b = find(r, EVENT_LINK_LOST, e);
+
+	if (!b)
+		return;
+	b->is_sure = true;
+	b->outage.kind = OUTAGE_NO_MASTER;
+}
+
+/* A master that is back before anybody calls it down was gone all the same, if it has restarted. */
+static void confirm_by_restart(const struct reading *r, const struct event *back)
+{
+	const struct event *e = back;
+
+	while ((e = event_log_from(model_events(r->m), e->seq + 1)) &&
+	       e->mono_ms - back->mono_ms <= RESTART_SEEN_MS)
+		if (e->kind == EVENT_RESTARTED && e->node_id == back->node_id)
+			confirm(r, back);
+}
+
+static void read_event(struct reading *r, const struct event *e)
+{
+	bool is_plain = r->d->kind == KIND_REPLICATION;
+
+	if (e->kind == EVENT_LINK_LOST && !e->brief && was_master(r->m, e))
+		begin(r, e, OUTAGE_NO_ANSWER, is_plain);
+	else if (e->kind == EVENT_SDOWN || e->kind == EVENT_NODE_PFAIL ||
+		 e->kind == EVENT_NODE_FAIL)
+		confirm(r, e);
+	else if (e->kind == EVENT_LINK_BACK && find(r, EVENT_LINK_LOST, e)) {
+		confirm_by_restart(r, e);
+		end(r, EVENT_LINK_LOST, e);
+	} else if (e->kind == EVENT_CLUSTER_DOWN)
+		begin(r, e, OUTAGE_CLUSTER_DOWN, true);
+	else if (e->kind == EVENT_CLUSTER_UP)
+		end(r, EVENT_CLUSTER_DOWN, e);
+	else if (e->kind == EVENT_WRITES_REFUSED && e->what != WHAT_NEW_CLIENTS &&
+		 !(e->what == WHAT_NEXT_CAUSE && find(r, e->kind, e)))
+		begin(r, e, OUTAGE_REFUSED, true);
+	else if (e->kind == EVENT_WRITES_REFUSED_OVER)
+		end(r, EVENT_WRITES_REFUSED, e);
+	else if (e->kind == EVENT_CLIENT_OUTAGE)
+		begin(r, e, OUTAGE_PROBE, true);
+	else if (e->kind == EVENT_CLIENT_OUTAGE_OVER)
+		end(r, EVENT_CLIENT_OUTAGE, e);
+}
+
+/* False for one that the session before saw begin: its end is in no log, and nobody knows its length. */
+static bool is_still_so(const struct reading *r, const struct begun *b)
+{
+	const struct group *g = model_group(r->m, b->outage.group_id);
+	const struct node *n = model_node(r->m, b->node_id);
+
+	if (b->by == EVENT_LINK_LOST)
+		return n && n->link.lost_ms != 0;
+	if (b->by == EVENT_CLUSTER_DOWN)
+		return r->d->cluster && r->d->cluster->down;
+	return g && (b->by == EVENT_WRITES_REFUSED ? g->writes.said : probe_outage_now(g) != NULL);
+}
+
+static void read_events(struct reading *r, int64_t now_ms)
+{
+	const struct event_log *log = model_events(r->m);
+
+	for (size_t i = 0; i < event_log_count(log); i++) {
+		const struct event *e = event_log_at(log, i);
+
+		if (e->deployment_id == r->d->id && e->mono_ms <= now_ms)
+			read_event(r, e);
+	}
+	while (r->count > 0) {
+		r->open[0].is_sure = r->open[0].is_sure && is_still_so(r, &r->open[0]);
+		finish(r, &r->open[0], now_ms, true);
+	}
+}
+
+/* --- all of them --------------------------------------------------------------------------------- */
+
+static int by_begin(const void *a, const void *b)
+{
+	const struct outage *x = a, *y = b;
+
+	return (x->from_ms > y->from_ms) - (x->from_ms < y->from_ms);
+}
+
+static void join(struct outage *o, const struct outage *later)
+{
+	o->kind = later->kind > o->kind ? later->kind : o->kind;
+	o->group_id = later->group_id == o->group_id ? o->group_id : 0;
+	o->goes_on |= later->goes_on;
+	o->to_ms = later->to_ms > o->to_ms ? later->to_ms : o->to_ms;
+}
+
+static void join_overlaps(struct outages *list)
+{
+	size_t kept = 0;
+
+	if (list->count > 0)
+		qsort(list->items, list->count, sizeof(*list->items), by_begin);
+	for (size_t i = 0; i < list->count; i++) {
+		if (kept > 0 && list->items[i].from_ms <= list->items[kept - 1].to_ms)
+			join(&list->items[kept - 1], &list->items[i]);
+		else
+			list->items[kept++] = list->items[i];
+	}
+	list->count = kept;
+}
+
+static void keep_since(struct outages *list, int64_t since_ms, int64_t now_ms)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < list->count; i++) {
+		const struct outage *o = &list->items[i];
+
+		if (o->to_ms <= since_ms || o->from_ms > now_ms)
+			continue;
+		list->total_ms += o->to_ms - o->from_ms;
+		list->items[kept++] = *o;
+	}
+	list->count = kept;
+}
+
+void outages_of(const struct model *m, const struct deployment *d, int64_t since_ms, int64_t now_ms,
+		struct outages *out)
+{
+	struct reading r = {.m = m, .d = d, .out = out};
+
+	*out = (struct outages){0};
+	read_failovers(&r);
+	read_events(&r, now_ms);
+	free(r.open);
+	join_overlaps(out);
+	keep_since(out, since_ms, now_ms);
+}
+
+void outages_free(struct outages *list)
+{
+	free(list->items);
+	*list = (struct outages){0};
+}
+
+void outage_describe(const struct model *m, const struct outage *o,
+		     char out[static OUTAGE_TEXT_BYTES])
+{
+	static const char *const words[] = {
+	    [OUTAGE_PROBE] = "writes of the probe failed",
+	    [OUTAGE_NO_ANSWER] = "no answer from the master",
+	    [OUTAGE_REFUSED] = "writes refused",
+	    [OUTAGE_NO_MASTER] = "no master",
+	    [OUTAGE_CLUSTER_DOWN] = "cluster down",
+	};
+	const struct group *g = model_group(m, o->group_id);
+	const struct deployment *d = g ? model_deployment(m, g->deployment_id) : NULL;
+	bool is_named = d && d->group_count > 1;
+	char length[UNITS_BYTES];
+
+	text_format(out, OUTAGE_TEXT_BYTES, "%s%s%s%s for %s%s",
+		    is_named && d->kind == KIND_CLUSTER ? "shard of " : "", is_named ? g->name : "",
+		    is_named ? ": " : "", words[o->kind],
+		    units_duration(o->to_ms - o->from_ms, length), o->goes_on ? ", not over" : "");
+}

@@ -1,0 +1,88 @@
+#include "analysis/health/problem.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "model/switchover/unfinished_switchover.h"
+
+static const struct problem_row rows[PROBLEM_COUNT] = {
+    [PROBLEM_NONE] = {.name = "none", .words = ""},
+#define PROBLEM(id, ...) [PROBLEM_##id] = {__VA_ARGS__},
+#include "analysis/health/problem_kinds.h"
+#undef PROBLEM
+};
+
+const struct problem_row *problem_row(enum problem_kind kind)
+{
+	return &rows[kind];
+}
+
+const struct problem_row *problem_advice(const struct model *m, const struct problem *p)
+{
+	if (m && rows[p->kind].is_repaired &&
+	    group_has_unfinished_switchover(m, model_group(m, p->group_id)))
+		return &rows[PROBLEM_SWITCHOVER_UNFINISHED];
+	return &rows[p->kind];
+}
+
+struct problem *problem_add(struct problems *list, enum problem_kind kind, const struct node *n,
+			    int64_t since_ms)
+{
+	struct problem *p;
+
+	list->items = mem_grow(list->items, &list->cap, list->count + 1, sizeof(*list->items));
+	p = &list->items[list->count++];
+	*p = (struct problem){.kind = kind,
+			      .health = rows[kind].health,
+			      .ready = rows[kind].ready,
+			      .deployment_id = list->deployment_id,
+			      .group_id = list->group_id,
+			      .node_id = n ? n->id : 0,
+			      .since_ms = since_ms,
+			      .count = FACT_UNKNOWN,
+			      .of = FACT_UNKNOWN,
+			      .needed = FACT_UNKNOWN};
+	return p;
+}
+
+void problem_add_copy(struct problems *list, const struct problem *p)
+{
+	*problem_add(list, p->kind, NULL, 0) = *p;
+}
+
+/* That a master is down comes before what it may follow from, and behind what a server says of itself. */
+static int rank_of(const struct problem *p)
+{
+	bool is_outage = p->of_master && p->health == HEALTH_CRITICAL;
+
+	return is_outage ? 2 * PROBLEM_SECOND_MASTER - 1 : 2 * (int)p->kind;
+}
+
+bool problem_outranks(const struct problem *p, const struct problem *other)
+{
+	bool hurts = rows[p->kind].hurts;
+
+	if (p->health != other->health)
+		return p->health > other->health;
+	/* Any other warning would go on with "clients can write". */
+	if (p->health == HEALTH_WARNING && hurts != rows[other->kind].hurts)
+		return hurts;
+	return rank_of(p) < rank_of(other);
+}
+
+const struct problem *problems_worst(const struct problems *list)
+{
+	const struct problem *lead = list->count > 0 ? &list->items[0] : NULL;
+
+	for (size_t i = 1; i < list->count; i++)
+		if (problem_outranks(&list->items[i], lead))
+			lead = &list->items[i];
+	return lead;
+}
+
+void problems_free(struct problems *list)
+{
+	free(list->items);
+	list->items = NULL;
+	list->count = list->cap = 0;
+}

@@ -1,0 +1,138 @@
+/*
+ * Defines problems: records of what is wrong, without any text. The health and readiness checks
+ * find them. problem_kinds.h has the text templates for each kind, and problem_format.h expands
+ * them into sentences.
+ */
+#ifndef HEALTH_PROBLEM_H
+#define HEALTH_PROBLEM_H
+
+#include "model/alert/alert_kinds.h"
+#include "model/model.h"
+
+/* Whether an automatic failover can still work with this problem. */
+enum ready { READY_YES, READY_UNKNOWN, READY_DOUBTFUL, READY_NO };
+
+/*
+ * The keyboard shortcut that the screen offers as the remedy for a problem. Outputs without a
+ * keyboard describe the shortcut's action instead.
+ */
+enum headline_key { HEADLINE_NO_KEY, HEADLINE_FAILOVER, HEADLINE_ACTIONS };
+
+/*
+ * Whether the Load screen lists a problem as a cause of slowness, and whether a failover would
+ * help. A cause such as a slow command survives a failover; a cause such as a slow disk ends with
+ * it.
+ */
+enum load_cause { LOAD_NO_CAUSE, LOAD_SURVIVES_FAILOVER, LOAD_ENDS_WITH_FAILOVER };
+
+enum problem_kind {
+	PROBLEM_NONE,
+#define PROBLEM(id, ...) PROBLEM_##id,
+#include "analysis/health/problem_kinds.h"
+#undef PROBLEM
+	PROBLEM_COUNT
+};
+
+/*
+ * The constant description of one problem kind: one row of problem_kinds.h. Its texts are templates
+ * for problem_expand_template. A text that the kind lacks is NULL.
+ */
+struct problem_row {
+	const char *name;
+	/*
+	 * The first words of the status line, such as "NO MASTER"; used while the problem has the
+	 * kind's highest severity.
+	 */
+	const char *state;
+	enum alert_kind alert; /* the alert that the problem raises at its highest severity */
+	enum health health;    /* the kind's highest severity; a check may report a lower one */
+	enum ready ready;
+	enum event_kind event; /* the event that logs the problem's start; EVENT_UNKNOWN: none */
+	bool is_logged; /* the start and the end are logged as the events +problem and -problem */
+	bool of_node;   /* the problem is about one server, whose name is written before the text */
+	/*
+	 * Some clients fail although the master accepts writes; the status line shows this before a
+	 * recent failover or another warning.
+	 */
+	bool hurts;
+	/* An unfinished switchover can cause the problem; the advice is then to run :repair. */
+	bool is_repaired;
+	const char *words;
+	const char *line;  /* the problem's text for the status line, including the server's name */
+	const char *brief; /* a short form of the text, for narrow screens */
+	/* Texts for the effect on clients or on the next failover; problem.what selects one. */
+	const char *means[3];
+	const char *todo;
+	enum headline_key key;
+	/*
+	 * The keyboard shortcut `key` carries out the advice in `todo`, so the screen shows only
+	 * the shortcut.
+	 */
+	bool key_is_todo;
+	const char *key_does;
+	enum load_cause load;
+	/* Texts for the Load screen: `cause` is a short label, `detail` adds the measurements. */
+	const char *cause, *detail;
+};
+
+struct problem {
+	enum problem_kind kind;
+	/*
+	 * The severity; HEALTH_OK if the problem matters only for a failover, or is informational.
+	 */
+	enum health health;
+	enum ready ready;
+	bool of_master; /* the unresponsive node is a master, so clients may have no master */
+	/*
+	 * Selects a variant of the kind, such as an enum client_fault or an index into
+	 * problem_row.means.
+	 */
+	uint8_t what;
+	/* For a cause of slowness, its percentage of the master's time; 0: unknown. */
+	uint8_t share;
+	/*
+	 * Ids of what the problem is about; other_id is a second node or group that the text names;
+	 * 0: none.
+	 */
+	uint32_t deployment_id, group_id, node_id, other_id;
+	int64_t since_ms; /* when the problem began; 0: unknown */
+	/*
+	 * Values of the placeholders {count}, {of} and {needed}, as in "{count} of {of} Sentinels
+	 * up, {needed} needed"; FACT_UNKNOWN: no value.
+	 */
+	int64_t count, of, needed;
+};
+
+const struct problem_row *problem_row(enum problem_kind kind);
+
+/*
+ * Returns the row that has the advice for p. This is normally the row of p's kind. If an unfinished
+ * switchover explains p, it is the row of PROBLEM_SWITCHOVER_UNFINISHED.
+ */
+const struct problem_row *problem_advice(const struct model *m, const struct problem *p);
+
+/* A list of problems, in the order in which they were found. */
+struct problems {
+	/*
+	 * The deployment and the group that are checked, copied into each new problem; 0: no single
+	 * one.
+	 */
+	uint32_t deployment_id, group_id;
+	struct problem *items; /* owned */
+	size_t count, cap;
+};
+/*
+ * Appends a problem with the default severity of its kind. n is the affected node, or NULL. The
+ * returned pointer is valid until the next append.
+ */
+struct problem *problem_add(struct problems *list, enum problem_kind kind, const struct node *n,
+			    int64_t since_ms);
+/* Appends a copy of p. */
+void problem_add_copy(struct problems *list, const struct problem *p);
+/* Returns the problem with the highest priority; NULL if the list is empty. */
+const struct problem *problems_worst(const struct problems *list);
+void problems_free(struct problems *list);
+/* True if p has a higher priority than other. */
+bool problem_outranks(const struct problem *p, const struct problem *other);
+
+#endif

@@ -1,0 +1,600 @@
+/* Details that sentences add to a problem: they are read from the model when the sentence is written. */
+#include "analysis/health/problem_format.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/clients/client_errors.h"
+#include "model/cluster/cluster_state.h"
+#include "analysis/cluster/dissent.h"
+#include "analysis/cluster/open_slots.h"
+#include "analysis/drift/modules.h"
+#include "analysis/drift/resync_check.h"
+#include "model/failover/group_failover.h"
+#include "analysis/failover/latest_failover.h"
+#include "analysis/failover/manual_failover.h"
+#include "analysis/failover/promotion_plan.h"
+#include "analysis/failover/readiness.h"
+#include "analysis/failover/successor.h"
+#include "analysis/health/advice_check.h"
+#include "analysis/health/availability.h"
+#include "analysis/health/health_checks.h"
+#include "analysis/health/peer_report.h"
+#include "analysis/health/start_advice.h"
+#include "analysis/lost_writes/advice.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/probe/probe.h"
+#include "analysis/replication/data_loss.h"
+#include "model/replication/full_resync.h"
+#include "model/replication/rdb_version.h"
+#include "model/replication/second_master.h"
+#include "analysis/sentinel/agreement_verdict.h"
+#include "analysis/sentinel/faults.h"
+#include "analysis/sentinel/list_advice.h"
+
+/* The subject of the problem. Each may be NULL, except where the table at the end says that the word needs it. */
+struct detail {
+	const char *word;
+	const struct format_ctx *s;
+	const struct problem *p;
+	const struct model *m;
+	const struct node *n, *other;
+	const struct group *g;
+	const struct deployment *d;
+	int64_t now_ms;
+	char *out;
+	size_t size;
+};
+
+/* Adds to the word. One that stays empty is missing. */
+#define WRITE(d, ...) text_append((d)->out, (d)->size, __VA_ARGS__)
+#define NAME(d, n)    problem_node_name((d)->s, n, (char[PROBLEM_NAME_BYTES]){0})
+
+static bool is(const struct detail *d, const char *word)
+{
+	return d->word[0] == word[0] && strcmp(d->word, word) == 0;
+}
+
+/* --- links ----------------------------------------------------------------------------------------- */
+
+/* Writes the words that the node has, or that say what it is. */
+static void of_node(const struct detail *d)
+{
+	static const char *const options[] = {[ROLE_UNKNOWN] =
+						  "--pass-file or --sentinel-pass-file",
+					      [ROLE_MASTER] = "--pass-file",
+					      [ROLE_REPLICA] = "--pass-file",
+					      [ROLE_SENTINEL] = "--sentinel-pass-file"};
+	const struct node *n = d->n;
+	const struct {
+		const char *word, *text;
+	} words[] = {{"reason", n->link.reason},
+		     {"event reason", n->event_link.reason},
+		     {"denied", n->refused_text},
+		     {"link", link_state_name(n->link.state)},
+		     {"kind of", n->is_sentinel ? "Sentinel" : "node"},
+		     {"password option", options[node_role(d->m, n)]},
+		     {"former", n->group_id == 0 && node_is_former_master(n)
+				    ? ", former master, no slots"
+				    : ""}};
+
+	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
+		if (is(d, words[i].word))
+			WRITE(d, "%s", words[i].text);
+}
+
+static void version(const struct detail *d)
+{
+	char text[SERVER_TEXT_BYTES];
+
+	WRITE(d, "%s", server_version_text(is(d, "version") ? d->n : d->other, text));
+}
+
+/* Since when it hangs nobody knows of one that never answered us: for how long we have waited, we do. */
+static void waited(const struct detail *d)
+{
+	const struct node_link *link = &d->n->link;
+	int64_t heard_ms = link->last_reply_ms != 0 ? link->last_reply_ms : link->lost_ms;
+	char age[UNITS_BYTES];
+
+	if (d->now_ms - heard_ms >= 1000 && !d->s->without_ages)
+		WRITE(d, " for %s", units_age(d->now_ms - heard_ms, age));
+}
+
+/* The option that would help where a deployment announces addresses that mean nothing here (NAT, containers), while the
+ * member that led to it answers: the same port on that one's host. */
+static void way(const struct detail *d)
+{
+	const struct node *n = d->n, *seed = model_seed(d->m, n->deployment_id, n->addr.host);
+	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
+	struct endpoint guess;
+
+	if (!endpoint_is_set(&n->addr) || n->info_at_ms != 0 || n->is_target ||
+	    n->link.state != LINK_FAILED || !seed)
+		return;
+	guess = endpoint_is_set(&seed->dial) ? seed->dial : seed->addr;
+	guess.port = n->addr.port;
+	endpoint_format(&n->addr, from);
+	if (!model_find_node(d->m, n->deployment_id, &guess))
+		WRITE(d, "behind NAT? --map %s=%s", from, endpoint_format(&guess, to));
+	else /* that one leads to another member */
+		WRITE(d, "name a port that leads to it as a target, or --map %s=HOST:PORT", from);
+}
+
+static void out_of_reach(const struct detail *d)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	const struct node *n;
+
+	if (d->p->of - d->p->count > 2) {
+		WRITE(d, "the others");
+		return;
+	}
+	for (size_t cursor = 0; (n = model_next_member(d->m, d->d->id, &cursor));)
+		if (n->link.state != LINK_UP && node_is_up_but_out_of_reach(d->m, n))
+			WRITE(d, "%s%s", d->out[0] ? " and " : "", endpoint_format(&n->addr, addr));
+}
+
+/* --- what clients get ------------------------------------------------------------------------------- */
+
+static void service(const struct detail *d)
+{
+	struct availability s;
+
+	if (node_is_master_of(d->m, d->n, d->g))
+		availability_of_writes(d->m, d->g, d->now_ms, &s);
+	else
+		availability_of_replica_reads(d->n, &s);
+	if (is(d, "what waits"))
+		WRITE(d, s.reads_too ? "reads and writes" : "writes");
+	else
+		WRITE(d, "%s", is(d, "refusal") ? s.reason : s.cure);
+}
+
+/* The client that has the problem's fault. */
+static void client(const struct detail *d)
+{
+	const struct culprit *c =
+	    culprit_of(d->n, is(d, "their user") ? FAULT_NO_HELLO : d->p->what);
+
+	if (!c || !c->addr[0])
+		return;
+	if (is(d, "client"))
+		culprit_text(c, d->out, d->size);
+	else if (!is(d, "monitor"))
+		WRITE(d, "%s",
+		      is(d, "their user")    ? c->user
+		      : is(d, "its command") ? c->command
+					     : c->addr);
+	else if (strcmp(c->command, "monitor") == 0)
+		WRITE(d, "MONITOR");
+}
+
+static void probe(const struct detail *d)
+{
+	const struct probe_outage *o = probe_outage_now(d->g);
+
+	WRITE(d, "%s", o ? o->reason : "");
+}
+
+/* --- data ------------------------------------------------------------------------------------------- */
+
+static void data_loss(const struct detail *d)
+{
+	struct data_loss loss;
+
+	if (data_loss_of(d->m, d->g, d->now_ms, &loss))
+		WRITE(d, "%s", is(d, "loss") ? loss.text : loss.what);
+}
+
+static void sync_words(const struct detail *d)
+{
+	struct replication_fault t;
+
+	if (replication_fault_of(d->m, d->n, d->now_ms, &t))
+		WRITE(d, "%s", is(d, "sync") ? t.text : t.advice);
+}
+
+static void missing_module(const struct detail *d)
+{
+	struct module_difference module;
+
+	if (modules_find_missing(d->n, d->other, &module))
+		WRITE(d, "%s", module.name);
+}
+
+static void before_resync(const struct detail *d)
+{
+	enum resync_obstacle advised = d->p->kind == PROBLEM_DATABASES_FEW    ? OBSTACLE_DATABASES
+				       : d->p->kind == PROBLEM_SKIPS_COMMANDS ? OBSTACLE_VERSION
+									      : OBSTACLE_NONE;
+	char remedy[RESYNC_REMEDY_BYTES];
+
+	resync_check(d->n, model_node(d->m, d->n->upstream_id), advised, remedy);
+	WRITE(d, "%s", remedy);
+}
+
+static void bus_peer(const struct detail *d)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (d->d->cluster && d->d->cluster->bus_wait.node_id != 0)
+		problem_shorten_addresses(
+		    d->s, endpoint_format(&d->d->cluster->bus_wait.peer, addr), d->out, d->size);
+}
+
+static void missing_keys(const struct detail *d)
+{
+	struct successor s;
+
+	if (successor_lacks_keys(d->m, d->g, d->n, &s))
+		WRITE(d, "%s", is(d, "missing keys") ? s.text : s.cure);
+}
+
+static void worse_master(const struct detail *d)
+{
+	struct successor s;
+
+	successor_of(d->m, d->g, d->n, false, &s);
+	WRITE(d, "%s", is(d, "its flaw") ? s.text : is(d, "harm") ? s.harm : s.cure);
+}
+
+static void restart_cause(const struct detail *d)
+{
+	static const char *const words[][2] = {
+	    [RESTART_UNKNOWN] = {"", "find out what kills it"},
+	    [RESTART_LOADING] = {"it is killed while it loads its data",
+				 "give its health check more time"},
+	    [RESTART_DISK] = {"it cannot write to its disk", "make room on its disk"},
+	};
+
+	WRITE(d, "%s", words[d->n->restart_cause][!is(d, "why it ends")]);
+}
+
+static void failed_saves(const struct detail *d)
+{
+	const struct streak *s = &d->n->failed_saves;
+	char took[UNITS_BYTES];
+
+	if (s->count > 1 && streak_is_active(s, SAVES_GAP_MS, d->now_ms))
+		WRITE(d, "%lld saves failed in %s", (long long)s->count,
+		      units_age(s->last_ms - s->first_ms, took));
+}
+
+static void kept(const struct detail *d)
+{
+	const struct kept_writes *k = lost_writes_latest_open(d->g, NULL);
+
+	if (is(d, "kept advice"))
+		lost_writes_advice(d->s, d->g, d->out, d->size);
+	else if (k)
+		lost_writes_text(&k->facts, k->old_master, d->out);
+}
+
+/* --- a second master -------------------------------------------------------------------------------- */
+
+/* By then they have demoted it: sentinel.c:sentinelRefreshInstanceInfo. */
+#define DEMOTED_WITHIN_MS 25000
+
+/* Why the Sentinels do not stop it; NULL: they are about to. */
+static const char *who_fails_to_stop_it(const struct detail *d)
+{
+	const struct member_view *v = group_replica_answering(d->m, d->g, d->n->id);
+	bool late = d->p->since_ms != 0 && d->now_ms - d->p->since_ms > DEMOTED_WITHIN_MS;
+
+	if (group_sentinels_reachable(d->m, d->g) == 0)
+		return "no Sentinel is up to stop it";
+	if ((late || d->p->since_ms == 0) && v &&
+	    (v->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)))
+		return "the Sentinels do not reach it";
+	return late ? "the Sentinels have not stopped it" : NULL;
+}
+
+static void stopper(const struct detail *d)
+{
+	bool refuses = d->p->kind == PROBLEM_SECOND_MASTER_REFUSES;
+	const char *why = who_fails_to_stop_it(d);
+
+	if (d->d->kind == KIND_SENTINEL)
+		WRITE(d, "%s",
+		      why       ? why
+		      : refuses ? "the Sentinels demote the other within 20 s"
+				: "the Sentinels stop it within 20 s");
+}
+
+/* Clients ask the Sentinels where to go, once it has closed their connections. */
+static void its_clients(const struct detail *d)
+{
+	bool has_sentinels = d->d->kind == KIND_SENTINEL;
+
+	if (has_sentinels && d->p->kind != PROBLEM_SECOND_MASTER_REFUSES)
+		return;
+	if (has_sentinels && who_fails_to_stop_it(d))
+		WRITE(d, "stop %s, or send its clients to %s", NAME(d, d->n), NAME(d, d->other));
+	else
+		WRITE(d, "send clients to %s", NAME(d, d->other));
+}
+
+/* Since the promotion: else it was there all the time. */
+static void back(const struct detail *d)
+{
+	const struct failover_record *f = failover_latest(d->m, d->g);
+
+	if (f && f->step_ms[STEP_ROLE_MASTER] != 0 &&
+	    d->n->link.since_ms > f->step_ms[STEP_ROLE_MASTER] + 2000)
+		WRITE(d, " is back and");
+}
+
+/* --- a master and its Sentinels --------------------------------------------------------------------- */
+
+static void of_set(const struct detail *d)
+{
+	if (is(d, "master"))
+		problem_node_name(d->s, model_node(d->m, d->g->master_id), d->out);
+	else if (is(d, "phase"))
+		group_failover_text(d->g, d->now_ms, d->out, d->size);
+	else if (is(d, "rival"))
+		problem_shorten_addresses(d->s, d->g->rival_addr, d->out, d->size);
+	else if (is(d, "rival name"))
+		WRITE(d, "%s", d->g->rival_name);
+	else if (sentinels_may_replace_master(d->m, d->g))
+		WRITE(d, "they will replace it");
+}
+
+static void agreement(const struct detail *d)
+{
+	struct agreement a;
+
+	agreement_of(d->m, d->g, d->now_ms, &a);
+	problem_shorten_addresses(d->s, a.text, d->out, d->size);
+}
+
+static void are_down(const struct detail *d)
+{
+	size_t silent = 0, locked = 0;
+
+	for (size_t i = 0; i < d->g->peer_count; i++) {
+		const struct node *n = model_node(d->m, d->g->peers[i].node_id);
+
+		silent += n && n->link.state == LINK_SILENT;
+		locked += n && node_rejects_our_password(n);
+	}
+	if (locked > 0 && (int64_t)locked == d->p->of - d->p->count)
+		WRITE(d, "refuse our password");
+	else
+		WRITE(d, silent > 0 ? "do not answer" : "are down");
+}
+
+/* A replica that follows its master, and that only its priority keeps from being promoted. */
+static void barred(const struct detail *d)
+{
+	if (node_answers(d->n) && !d->n->said_down && d->n->info.priority == 0)
+		WRITE(d, "%s", NAME(d, d->n));
+}
+
+static void ckquorum(const struct detail *d)
+{
+	const struct sentinel_view *v = group_view_of(d->m, d->g, d->p->node_id);
+	char words[CKQUORUM_WORDS_BYTES];
+
+	WRITE(d, "%s", v ? ckquorum_words(&v->ckquorum, words) : "");
+}
+
+static void why_no_failover(const struct detail *d)
+{
+	struct readiness r;
+	const struct readiness_reason *blocker;
+
+	readiness_of(d->m, d->g, d->now_ms, &r);
+	blocker = readiness_blocker(&r);
+	WRITE(d, "%s", blocker ? blocker->text : "the Sentinels do not agree");
+}
+
+static void to_start(const struct detail *d)
+{
+	struct start_selection who = {is(d, "start Sentinels") ? START_SENTINELS : START_MEMBERS,
+				      d->p->group_id};
+
+	start_advice_text(d->s, d->d, who, d->out, d->size);
+}
+
+static void correct_lists(const struct detail *d)
+{
+	if (is(d, "repoint"))
+		list_advice_repoint(d->s, d->g, d->out, d->size);
+	else
+		list_advice_remove(d->s, d->n, d->out, d->size);
+}
+
+/* --- whom an operator promotes ---------------------------------------------------------------------- */
+
+static void next_master(const struct detail *d)
+{
+	struct promotion_plan take;
+
+	promotion_plan_of(d->m, d->g, 0, d->now_ms, &take);
+	if (take.candidate_id != 0)
+		WRITE(d, "%s", NAME(d, model_node(d->m, take.candidate_id)));
+}
+
+static void cluster_form(const struct detail *d)
+{
+	if (is(d, "form") && d->p->what != CLUSTER_SAFE)
+		WRITE(d, "%s", cluster_failover_mode_name(d->p->what));
+	else if (is(d, "takeover command") && d->p->what != 0)
+		WRITE(d, "TAKEOVER%s",
+		      advice_is_accepted(d->m, "failover", d->p, d->now_ms) ? " (f)" : "");
+}
+
+/* --- a cluster -------------------------------------------------------------------------------------- */
+
+/* ": master 127.0.0.1:7000 failed": the first that owns slots. */
+static void failed_owner(const struct detail *d)
+{
+	size_t failed = 0;
+
+	for (size_t i = 0; i < d->d->group_count; i++) {
+		const struct node *n = model_node(d->m, d->d->groups[i]->master_id);
+
+		if (node_has_slots(n) && n->member->fail_since_ms != 0 && failed++ == 0)
+			WRITE(d, ": master %s failed", NAME(d, n));
+	}
+	if (failed > 1)
+		WRITE(d, ", and %zu more", failed - 1);
+}
+
+/* Why it is down, as far as that shows, and what helps where the cluster does not help itself. */
+static void cluster_cause(const struct detail *d)
+{
+	size_t uncovered = d->d->cluster ? SLOT_COUNT - d->d->cluster->assigned : 0;
+	struct cluster_votes votes;
+	struct cluster_state_counts w;
+	char advice[SENTENCE_BYTES];
+
+	cluster_state_count(d->m, d->d, &w);
+	cluster_votes_of(d->m, d->d, NULL, &votes);
+	manual_failover_advice(d->m, d->d, d->now_ms, advice, sizeof(advice));
+	if (votes.up < votes.needed)
+		WRITE(d, ": %zu of %zu masters lost", votes.voting - votes.up, votes.voting);
+	else
+		failed_owner(d);
+	if (!d->out[0] && w.owners_answering < w.owners)
+		WRITE(d, ": %zu of %zu masters do not answer here", w.owners - w.owners_answering,
+		      w.owners);
+	else if (!d->out[0] && uncovered > 0)
+		WRITE(d, ": %zu slot%s no owner", uncovered, uncovered == 1 ? " has" : "s have");
+	if (advice[0])
+		WRITE(d, ". %s", advice);
+}
+
+/* Writes the commands that give a node the new addresses of the other masters. */
+static void meet_them(const struct detail *d)
+{
+	size_t named = 0, most = d->s->briefly ? 1 : 3;
+
+	for (size_t i = 0; i < d->d->group_count && named <= most; i++) {
+		const struct node *n = model_node(d->m, d->d->groups[i]->master_id);
+
+		if (n && n != d->other && cluster_node_has_moved(n, d->now_ms) && named++ < most)
+			WRITE(d, "%sCLUSTER MEET %s %u %u", d->out[0] ? ", " : "", n->addr.host,
+			      n->addr.port, n->member->bus_port);
+	}
+	if (named > most)
+		WRITE(d, ", ...");
+}
+
+/* On the screen a slot is closed by an action, which says when only redis-cli can. */
+static void half_open_slot(const struct detail *d)
+{
+	struct half_open_slot first;
+	char text[HALF_OPEN_BYTES];
+
+	if (is(d, "its remedy") && d->s->names &&
+	    advice_is_accepted(d->m, "close-slot", d->p, d->now_ms)) {
+		WRITE(d, "type :close-slot");
+	} else if (half_open_slots(d->m, d->d, &first, 1) == 0) {
+		return;
+	} else if (is(d, "its remedy")) {
+		WRITE(d, "%s", half_open_remedy(&first, text, sizeof(text)));
+	} else {
+		problem_shorten_addresses(d->s, half_open_text(&first, text, sizeof(text)), d->out,
+					  d->size);
+		WRITE(d, ": %s", half_open_impact(&first));
+	}
+}
+
+static void doubt(const struct detail *d)
+{
+	struct cluster_dissent found[DISSENTS_CHECKED_MAX];
+	size_t count = cluster_find_dissents(d->m, d->d, d->now_ms, found, DISSENTS_CHECKED_MAX);
+	char text[CLUSTER_DISSENT_BYTES];
+
+	for (size_t i = 0; !d->out[0] && i < count && i < DISSENTS_CHECKED_MAX; i++)
+		if (found[i].by == d->n && found[i].about == d->other) {
+			problem_shorten_addresses(
+			    d->s, cluster_dissent_text(&found[i], text, sizeof(text)), d->out,
+			    d->size);
+			WRITE(d, ": %s", cluster_dissent_impact(&found[i]));
+		}
+}
+
+/* ---------------------------------------------------------------------------------------------------- */
+
+/* A word is missing without these: a server may have left since. The deployment is always needed. */
+enum { NODE = 1, OTHER = 2, SET = 4 };
+
+static const struct {
+	void (*write)(const struct detail *);
+	unsigned needs;
+	const char *words[8]; /* up to a NULL */
+} details[] = {
+    {of_node,
+     NODE,
+     {"reason", "event reason", "denied", "link", "kind of", "password option", "former"}},
+    {of_set, SET, {"master", "phase", "rival", "rival name", "replacement"}},
+    {version, NODE, {"version"}},
+    {version, OTHER, {"other version"}},
+    {waited, NODE, {"waited"}},
+    {way, NODE, {"way"}},
+    {out_of_reach, 0, {"out of reach"}},
+    {service, NODE, {"refusal", "cure", "what waits"}},
+    {client, NODE, {"client", "client address", "its command", "monitor", "their user"}},
+    {probe, SET, {"probe"}},
+    {data_loss, SET, {"loss", "lost"}},
+    {sync_words, NODE, {"sync", "sync advice"}},
+    {missing_keys, NODE | SET, {"missing keys", "cure of that"}},
+    {missing_module, NODE | OTHER, {"module"}},
+    {before_resync, NODE, {"before resync"}},
+    {bus_peer, 0, {"bus peer"}},
+    {worse_master, NODE | SET, {"its flaw", "harm", "its cure"}},
+    {restart_cause, NODE, {"why it ends", "what keeps it up"}},
+    {failed_saves, NODE, {"failed saves"}},
+    {kept, SET, {"kept writes", "kept advice"}},
+    {stopper, NODE | SET, {"stopper"}},
+    {its_clients, NODE | OTHER | SET, {"its clients"}},
+    {back, NODE | SET, {"back"}},
+    {agreement, SET, {"agreement"}},
+    {are_down, SET, {"are down"}},
+    {barred, NODE, {"barred"}},
+    {ckquorum, SET, {"ckquorum"}},
+    {why_no_failover, SET, {"why"}},
+    {to_start, 0, {"start Sentinels"}},
+    {to_start, SET, {"start members"}},
+    {correct_lists, SET, {"repoint"}},
+    {correct_lists, NODE, {"remove entry"}},
+    {next_master, SET, {"next"}},
+    {cluster_form, 0, {"form", "takeover command"}},
+    {failed_owner, 0, {"owner"}},
+    {cluster_cause, 0, {"cause"}},
+    {meet_them, OTHER, {"meet them"}},
+    {half_open_slot, 0, {"half-open slot", "its remedy"}},
+    {doubt, 0, {"doubt"}},
+};
+
+static enum placeholder_result write_detail(struct detail *d, size_t row)
+{
+	d->d = d->m ? model_deployment(d->m, d->p->deployment_id) : NULL;
+	if (!d->d)
+		return PLACEHOLDER_MISSING;
+	d->n = model_node(d->m, d->p->node_id);
+	d->other = model_node(d->m, d->p->other_id);
+	d->g = model_group(d->m, d->p->group_id);
+	if (!(details[row].needs & ((d->n ? 0 : NODE) | (d->other ? 0 : OTHER) | (d->g ? 0 : SET))))
+		details[row].write(d);
+	return d->out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
+}
+
+enum placeholder_result problem_detail_placeholder(const struct format_ctx *s,
+						   const struct problem *p, const char *word,
+						   char *out, size_t size)
+{
+	struct detail d = {
+	    .word = word, .s = s, .p = p, .m = s->m, .now_ms = s->now_ms, .out = out, .size = size};
+
+	for (size_t i = 0; i < sizeof(details) / sizeof(details[0]); i++)
+		for (const char *const *name = details[i].words; *name; name++)
+			if (is(&d, *name))
+				return write_detail(&d, i);
+	return PLACEHOLDER_UNKNOWN;
+}

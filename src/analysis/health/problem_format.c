@@ -1,0 +1,313 @@
+#include "analysis/health/problem_format.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "analysis/clients/client_checks.h"
+#include "analysis/endpoint/checks.h"
+#include "analysis/health/advice_check.h"
+#include "analysis/load/slow.h"
+#include "analysis/load/stalls.h"
+
+struct writing {
+	const struct format_ctx *s;
+	const struct problem *p;
+	const char *at; /* in the template */
+	/* Longer than any destination, so that text_format decides where an overlong text ends. */
+	char text[SENTENCE_BYTES + 1];
+	size_t len;
+};
+
+char *problem_shorten_addresses(const struct format_ctx *s, const char *text, char *out,
+				size_t size)
+{
+	text_format(out, size, "%s", text);
+	if (s->names)
+		short_names_apply(s->names, out, size);
+	return out;
+}
+
+char *problem_node_name(const struct format_ctx *s, const struct node *n,
+			char out[static PROBLEM_NAME_BYTES])
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	return problem_shorten_addresses(s, n ? endpoint_format(&n->addr, addr) : "?", out,
+					 PROBLEM_NAME_BYTES);
+}
+
+/* --- words that the problem itself knows ----------------------------------------------------------- */
+
+static bool is(const char *word, const char *name)
+{
+	return word[0] == name[0] && strcmp(word, name) == 0;
+}
+
+static enum placeholder_result name_word(const struct format_ctx *s, const struct problem *p,
+					 const char *word, char *out, size_t size)
+{
+	const struct {
+		const char *word;
+		uint32_t node_id, group_id;
+	} names[] = {{"node", p->node_id, 0},
+		     {"other", p->other_id, 0},
+		     {"one", p->count == 1 ? p->node_id : 0, 0}, /* of several nobody is named */
+		     {"group", 0, p->group_id},
+		     {"other set", 0, p->other_id}};
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+		if (is(word, names[i].word)) {
+			const struct node *n = s->m ? model_node(s->m, names[i].node_id) : NULL;
+			const struct group *g = s->m ? model_group(s->m, names[i].group_id) : NULL;
+
+			if (n)
+				problem_node_name(s, n, out);
+			else if (g)
+				text_format(out, size, "%s", g->name);
+			return n || g ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
+		}
+	return PLACEHOLDER_UNKNOWN;
+}
+
+/* {age} and {for} are " 8 s" and " for 8 s", and nothing while nobody knows since when; {duration} is missing then, and {time}
+ * is "0 s". */
+static enum placeholder_result number_word(const struct format_ctx *s, const struct problem *p,
+					   const char *word, char *out, size_t size)
+{
+	int64_t known = p->count != FACT_UNKNOWN ? p->count : 0;
+	int64_t time_ms = p->since_ms != 0 && s->now_ms > p->since_ms ? s->now_ms - p->since_ms : 0;
+	int64_t age_ms = p->since_ms != 0 && !s->without_ages ? time_ms : FACT_UNKNOWN;
+	const struct {
+		const char *word;
+		int64_t value, least; /* smaller ones are not said */
+		char *(*unit)(int64_t, char *);
+		const char *before; /* a word that has this is never missing */
+	} numbers[] = {{"count", p->count, 0, NULL, NULL},
+		       {"several", known, 2, NULL, NULL},
+		       {"others", known - 1, 1, NULL, NULL},
+		       {"of", p->of, 0, NULL, NULL},
+		       {"down", fact_add(p->of, -known), 0, NULL, NULL},
+		       {"needed", p->needed, 0, NULL, NULL},
+		       {"bytes", p->count, 1, units_bytes, NULL},
+		       {"left", p->needed, 1, units_age, NULL},
+		       {"time", time_ms, 0, units_age, NULL},
+		       {"duration", age_ms, 0, units_age, NULL},
+		       {"age", age_ms, 0, units_age, " "},
+		       {"for", age_ms, 0, units_age, " for "}};
+	char text[UNITS_BYTES];
+
+	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
+		if (!is(word, numbers[i].word))
+			continue;
+		if (numbers[i].value < numbers[i].least)
+			return numbers[i].before ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
+		if (numbers[i].unit)
+			text_format(out, size, "%s%s", numbers[i].before ? numbers[i].before : "",
+				    numbers[i].unit(numbers[i].value, text));
+		else
+			snprintf(out, size, "%lld", (long long)numbers[i].value);
+		return PLACEHOLDER_WRITTEN;
+	}
+	return PLACEHOLDER_UNKNOWN;
+}
+
+/* The speaker wants these words, or leaves them out. "in full" is nothing in itself: where there is little room, the part
+ * that has it goes. */
+static enum placeholder_result wanted_word(const struct format_ctx *s, const struct problem *p,
+					   const char *word, char *out, size_t size)
+{
+	const struct problem_row *row = problem_row(p->kind);
+	struct format_ctx plain = *s;
+
+	plain.with_todo = false;
+	if (is(word, "in full"))
+		return s->briefly ? PLACEHOLDER_MISSING : PLACEHOLDER_WRITTEN;
+	if (is(word, "said"))
+		text_format(out, size, "%s", s->said ? s->said : "");
+	else if (is(word, "who"))
+		text_format(out, size, "%s", s->who ? s->who : "");
+	else if (is(word, "means"))
+		text_format(out, size, "%s", s->with_means ? row->means[p->what] : "");
+	else if (is(word, "todo"))
+		problem_expand_template(
+		    &plain, p, s->with_todo ? problem_advice(s->m, p)->todo : NULL, out, size);
+	else
+		return PLACEHOLDER_UNKNOWN;
+	return out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
+}
+
+/* {can ACTION} is empty, and has no value unless that action's dialog would accept. */
+static enum placeholder_result action_word(const struct format_ctx *s, const struct problem *p,
+					   const char *word, char *out, size_t size)
+{
+	char prefix[sizeof("can ")];
+	int len = sizeof(prefix) - 1;
+
+	snprintf(prefix, sizeof(prefix), "%.*s", len, word);
+	if (!is(prefix, "can "))
+		return PLACEHOLDER_UNKNOWN;
+	text_format(out, size, "%s", "");
+	return advice_is_accepted(s->m, word + len, p, s->now_ms) ? PLACEHOLDER_WRITTEN
+								  : PLACEHOLDER_MISSING;
+}
+
+/* --- templates ------------------------------------------------------------------------------------- */
+
+static void append(struct writing *w, const char *text, size_t len)
+{
+	size_t room = sizeof(w->text) - 1 - w->len;
+
+	len = len < room ? len : room;
+	memcpy(w->text + w->len, text, len);
+	w->len += len;
+	w->text[w->len] = '\0';
+}
+
+/* "{slot has|slots have}" */
+static void append_form(struct writing *w, const char *forms, size_t len)
+{
+	const char *many = memchr(forms, '|', len);
+
+	if (w->p->count == 1)
+		append(w, forms, (size_t)(many - forms));
+	else
+		append(w, many + 1, (size_t)(forms + len - many - 1));
+}
+
+/* At its brace. False: the word is missing. */
+static bool append_word(struct writing *w)
+{
+	static enum placeholder_result (*const writers[])(
+	    const struct format_ctx *, const struct problem *, const char *, char *,
+	    size_t) = {name_word,          number_word,          wanted_word,
+		       action_word,        stalls_placeholder,   slow_placeholder,
+		       client_placeholder, endpoint_placeholder, problem_detail_placeholder};
+	const char *begin = ++w->at;
+	size_t len = strcspn(begin, "}");
+	char word[32] = "", text[SENTENCE_BYTES] = "";
+	enum placeholder_result found = PLACEHOLDER_UNKNOWN;
+
+	w->at += len + 1;
+	if (memchr(begin, '|', len)) {
+		append_form(w, begin, len);
+		return true;
+	}
+	memcpy(word, begin, len < sizeof(word) ? len : sizeof(word) - 1);
+	for (size_t i = 0; found == PLACEHOLDER_UNKNOWN && i < sizeof(writers) / sizeof(writers[0]);
+	     i++)
+		found = writers[i](w->s, w->p, word, text, sizeof(text));
+	if (found == PLACEHOLDER_UNKNOWN) /* a slip in the table is seen */
+		text_format(text, sizeof(text), "{%s}", word);
+	if (found != PLACEHOLDER_MISSING)
+		append(w, text, strlen(text));
+	return found != PLACEHOLDER_MISSING;
+}
+
+static bool append_part(struct writing *w);
+
+/* At its bracket: the first alternative that is known. */
+static void append_choice(struct writing *w)
+{
+	bool found = false;
+
+	for (w->at++;;) {
+		size_t begin = w->len;
+		bool known = append_part(w);
+
+		if (found || !known) {
+			w->len = begin;
+			w->text[begin] = '\0';
+		}
+		found |= known;
+		if (*w->at == '\0' || *w->at++ == ']')
+			return;
+	}
+}
+
+/* Up to the end of the template or of an alternative. */
+static bool append_part(struct writing *w)
+{
+	bool known = true;
+
+	while (*w->at && *w->at != '|' && *w->at != ']') {
+		size_t plain = strcspn(w->at, "{[|]");
+
+		append(w, w->at, plain);
+		w->at += plain;
+		if (*w->at == '{')
+			known = append_word(w) && known;
+		else if (*w->at == '[')
+			append_choice(w);
+	}
+	return known;
+}
+
+bool problem_expand_template(const struct format_ctx *s, const struct problem *p,
+			     const char *template, char *out, size_t size)
+{
+	struct writing w = {.s = s, .p = p, .at = template ? template : ""};
+	bool known = append_part(&w);
+
+	text_format(out, size, "%s", w.text);
+	return known;
+}
+
+/* --- whom it is about ------------------------------------------------------------------------------- */
+
+static const char *role_of(const struct model *m, const struct group *g, const struct node *n)
+{
+	if (!g)
+		return n->is_sentinel ? "Sentinel " : "";
+	if (node_is_master_of(m, n, g))
+		return "master ";
+	/* One that says that it is no replica is called as its sentence calls it. */
+	return n->link.state == LINK_UP && n->info.role == ROLE_MASTER ? "" : "replica ";
+}
+
+/* "replica 6381 of 6380 ": a shard and a plain set have the name of their master. */
+static void write_subject(const struct format_ctx *s, const struct problem *p,
+			  enum problem_scope scope, char *out, size_t size)
+{
+	const struct node *n = model_node(s->m, p->node_id);
+	const struct group *g = model_group(s->m, p->group_id);
+	const struct deployment *d = g ? model_deployment(s->m, g->deployment_id) : NULL;
+	bool has_name = scope == SCOPE_ALL && d && d->kind == KIND_SENTINEL;
+	char name[PROBLEM_NAME_BYTES], set[NAME_BYTES] = "";
+
+	if (has_name)
+		text_format(out, size, "%s: ", g->name);
+	else if (g && scope == SCOPE_ALL)
+		problem_shorten_addresses(s, g->name, set, sizeof(set));
+	if (n && problem_row(p->kind)->of_node) {
+		text_append(out, size, "%s%s ", scope == SCOPE_NAME ? "" : role_of(s->m, g, n),
+			    problem_node_name(s, n, name));
+		if (set[0] && !node_is_master_of(s->m, n, g))
+			text_append(out, size, "of %s ", set);
+	} else if (set[0] &&
+		   p->other_id != g->master_id) { /* else its words begin with that master */
+		text_format(out, size, "%s: ", set);
+	}
+}
+
+void problem_format(const struct format_ctx *s, const struct problem *p, enum problem_scope scope,
+		    const char *template, char *out, size_t size)
+{
+	char subject[3 * PROBLEM_NAME_BYTES] = "", text[SENTENCE_BYTES];
+
+	if (scope != SCOPE_ROW)
+		write_subject(s, p, scope, subject, sizeof(subject));
+	problem_expand_template(s, p, template ? template : problem_row(p->kind)->words, text,
+				sizeof(text));
+	text_format(out, size, "%s%s", subject, text);
+}
+
+void problem_format_brief(const struct format_ctx *s, const struct problem *p,
+			  enum problem_scope scope, char *out, size_t size)
+{
+	const struct problem_row *row = problem_row(p->kind);
+
+	/* Beside a line of its own, the brief form has the server's name as well. */
+	problem_format(s, p, row->line && row->brief ? SCOPE_ROW : scope, row->brief, out, size);
+}

@@ -1,0 +1,799 @@
+/*
+ * Lists every kind of problem, including all that may prevent a failover: its severity, its alert,
+ * its texts and its advice. Among equally severe problems, the one listed first has priority.
+ *
+ * PROBLEM(id, members of struct problem_row). problem_format.c lists the placeholders in braces.
+ * problem.h and problem.c include this file, each with its own definition of PROBLEM.
+ */
+
+/*
+ * Defines a problem of one server. The server's name is written before the text, except in that
+ * server's own table row.
+ */
+#define NODE_PROBLEM(id, ...) PROBLEM(id, .of_node = true, __VA_ARGS__)
+
+#define REPAIR      "[{can repair}type :repair|repair it in a session that may change servers]"
+#define MORE_MEMORY "raise maxmemory or delete keys"
+#define LEAVE_STRANGER                                                                             \
+	"if unwanted, REPLICAOF NO ONE[{in full} at {node}; it may be an intruder: change the "    \
+	"password]"
+
+/* --- redoubt itself seems to be cut off: model/contact.h --- */
+
+#define CONTACT_PROBLEM(id, ...)                                                                   \
+	PROBLEM(id, .name = "no-contact", .event = EVENT_NO_CONTACT, .state = "NO CONTACT",        \
+		.alert = ALERT_UNKNOWN, .health = HEALTH_UNKNOWN, .ready = READY_UNKNOWN,          \
+		__VA_ARGS__)
+CONTACT_PROBLEM(
+    NO_CONTACT,
+    .words = "redoubt has probably lost its network: none of {count} servers answers{for}",
+    .line = "redoubt has probably lost its network: none of {count} servers answers{for}, so their "
+	    "state is unknown",
+    .brief = "redoubt's network is probably down{for}", .todo = "check the network of this host")
+CONTACT_PROBLEM(
+    NO_CONTACT_WITH_HOST,
+    .words = "redoubt's network or the servers' host is down: none of {count} servers answers{for}",
+    .line = "redoubt's network or the servers' host is down: none of {count} servers answers{for}, "
+	    "so their state is unknown",
+    .brief = "redoubt's network or the servers' host is down{for}", .todo = "check both")
+CONTACT_PROBLEM(RECONNECTING, .words = "redoubt is reconnecting to the servers",
+		.line = "redoubt is reconnecting to the servers")
+#undef CONTACT_PROBLEM
+NODE_PROBLEM(OUT_OF_CONTACT, .name = "no-contact", .health = HEALTH_UNKNOWN,
+	     .words = "no contact{for}", .brief = "no contact")
+
+/* --- problems that affect clients --- */
+
+NODE_PROBLEM(
+    CAPTURED, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "DATA LOSS",
+    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .words = "was master with {count} keys, and replicates from the foreign master {other}{for}[; "
+	     "{todo}]",
+    .line =
+	"{node} was master with {count} keys, and replicates from {other}{for}, which was never in "
+	"this replication group",
+    .brief = "{node} syncs from foreign {other}", .todo = LEAVE_STRANGER)
+NODE_PROBLEM(
+    CAPTURE_WAITS, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "NO WRITES",
+    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .words =
+	"was master, and tries to replicate from the foreign master {other}{for}: its keys go once "
+	"that works[; {todo}]",
+    .line = "{node} was master, and tries to replicate from the foreign master {other}{for}: its "
+	    "{count} keys go once that works",
+    .brief = "{node} syncs from foreign {other}", .todo = LEAVE_STRANGER)
+NODE_PROBLEM(
+    CAPTURED_BEFORE, .name = "follows-stranger", .is_logged = true, .state = "DATA LOSS",
+    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .words =
+	"accepted {count} writes as master, and replicates from the empty {other} now[; {todo}]",
+    .line =
+	"{node} accepted {count} writes as master, and replicates from {other} now, which is empty",
+    .brief = "{node} syncs from empty {other}", .todo = LEAVE_STRANGER)
+PROBLEM(DATA_AT_STAKE, .name = "data-at-stake", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
+	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
+	.key = HEADLINE_FAILOVER, .key_does = "fail over NOW: {other} has the data")
+PROBLEM(DATA_AT_OLD_MASTER, .name = "data-at-old-master", .event = EVENT_DATA_LOST,
+	.state = "DATA LOSS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+	.words = "{loss}", .line = "{lost}; old master {other} still has them",
+	.brief = "only {other} has the keys",
+	.todo = "back up its data NOW[{in full} (redis-cli --rdb), before it becomes a replica]")
+PROBLEM(CLUSTER_DOWN, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
+	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL, .words = "cluster down{age}{cause}")
+PROBLEM(
+    NODES_MOVED, .name = "nodes-moved", .event = EVENT_CLUSTER_DOWN, .is_logged = true,
+    .state = "CLUSTER DOWN", .alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
+    .words = "cluster down{age}: masters have new addresses that the others do not know[; {todo}]",
+    .line = "all keys refused{for}: masters have new addresses that the others do not know",
+    .brief = "new addresses: CLUSTER MEET them", .todo = "at {other}: {meet them}")
+PROBLEM(
+    OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
+    .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
+    .words = "keys of {count} slots are refused: their master likely lost its nodes.conf, and no "
+	     "automatic failover comes[; {other} has {of} keys][; {todo}]",
+    .line = "for {count} slots: their master likely lost its nodes.conf, and no automatic failover "
+	    "comes[; {other} has {of} keys]",
+    .brief = "for {count} slots: nodes.conf lost",
+    .todo = "[CLUSTER FAILOVER FORCE at {other}|restore that file, or run redis-cli --cluster fix]")
+PROBLEM(ORPHANED, .name = "orphaned", .is_repaired = true, .state = "NO MASTER",
+	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
+	.words = "no master: all nodes are replicas, and refuse writes",
+	.line = "all nodes are replicas, and refuse writes", .key = HEADLINE_FAILOVER,
+	.key_does = "promote {next}")
+NODE_PROBLEM(MASTER_OF_ITSELF, .name = "not-master", .is_logged = true, .state = "NO WRITES",
+	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "replicates from itself and refuses writes[; {todo}]",
+	     .line = "{node} should be master, but replicates from itself",
+	     .brief = "{node} replicates from itself", .todo = REPAIR)
+NODE_PROBLEM(
+    PASSWORD_CHANGED, .name = "password-changed", .alert = ALERT_CRITICAL,
+    .health = HEALTH_CRITICAL,
+    .words = "refuses our password, and the Sentinels report it down[: {replacement}]",
+    .line = "{node} refuses our password, and the Sentinels report it down[: {replacement}]",
+    .brief = "{node} refuses our password",
+    .todo = "check the password that redoubt and the Sentinels have")
+PROBLEM(
+    MASTER_UNMONITORED, .name = "master-unmonitored", .is_repaired = true, .is_logged = true,
+    .state = "WRONG MASTER", .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL, .ready = READY_NO,
+    .words =
+	"{node} accepts writes, but the Sentinels send clients to {other}, which is down[; {todo}]",
+    .brief = "{node} is master, but not for Sentinels", .means = {"writes can be lost"},
+    .todo = "{repoint}")
+PROBLEM(MASTER_RETURNED, .name = "master-unmonitored", .is_repaired = true, .is_logged = true,
+	.state = "WRONG MASTER", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+	.words = "the Sentinels send clients to the restarted {other}, which lacks the writes of "
+		 "the promoted {node}[; {todo}]",
+	.brief = "{other} lacks the writes of {node}", .means = {"writes can be lost"},
+	.todo = "{repoint}")
+PROBLEM(
+    REPLICAS_FORGOTTEN, .name = "replicas-forgotten", .is_logged = true, .state = "NO MASTER",
+    .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL, .ready = READY_NO,
+    .words = "{node} is down{for}, and the Sentinels have forgotten its live replicas[; {todo}]",
+    .brief = "the Sentinels forgot the replicas", .means = {"no automatic failover"},
+    .todo = "{repoint}")
+PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .is_repaired = true, .state = "NO MASTER",
+	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL, .words = "no master")
+#define PROBLEMS_OF_SCRIPTS
+#include "analysis/health/problem_kinds_clients.h"
+#undef PROBLEMS_OF_SCRIPTS
+NODE_PROBLEM(BLOCKED, .name = "blocked", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
+	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .words = "serves no client{age}: {refusal}[: {todo}]",
+	     .line = "{node} serves no client{for}: {refusal}", .brief = "{node}{for}: {refusal}",
+	     .todo = "SCRIPT KILL or FUNCTION KILL[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and "
+		     "promote a replica]")
+NODE_PROBLEM(LOADING, .name = "loading", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
+	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .words = "loading[ {count} %][, {left} left]",
+	     .line = "{node} serves no client{for}: loading its data[, {count} %][, {left} left]",
+	     .brief = "{node} loads{for}")
+NODE_PROBLEM(OUT_OF_MEMORY, .name = "out-of-memory", .event = EVENT_WRITES_REFUSED,
+	     .state = "NO WRITES", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .words = "refuses writes{age}: {refusal}[: {todo}]",
+	     .line = "{node} refuses writes{for}: {refusal}", .brief = "{node}{for}: out of memory",
+	     .todo = MORE_MEMORY)
+NODE_PROBLEM(CANNOT_SAVE, .name = "cannot-save", .event = EVENT_WRITES_REFUSED,
+	     .state = "NO WRITES", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .words = "refuses writes{age}: {refusal}[: {todo}]",
+	     .line = "{node} refuses writes{for}: {refusal}", .brief = "{node}{for}: {refusal}",
+	     .todo = "{cure}")
+NODE_PROBLEM(REPLICAS_FEW, .name = "replicas-few", .is_repaired = true,
+	     .event = EVENT_WRITES_REFUSED, .state = "NO WRITES", .alert = ALERT_NO_WRITES,
+	     .health = HEALTH_CRITICAL, .words = "refuses writes{age}: {refusal}[: {todo}]",
+	     .line = "{node} refuses writes{for}: {refusal}",
+	     .brief = "{node}{for}: too few replicas",
+	     .todo = "[{start members}|repair its replicas, or lower min-replicas-to-write]")
+NODE_PROBLEM(PAUSED, .name = "paused", .is_repaired = true, .event = EVENT_WRITES_REFUSED,
+	     .state = "PAUSED", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .words = "{what waits} paused{age}: {cure}",
+	     .line = "{node} pauses writes{for}: {refusal}", .brief = "{what waits} wait{for}",
+	     .todo = "{cure}")
+NODE_PROBLEM(FULL, .name = "full", .event = EVENT_WRITES_REFUSED, .state = "FULL",
+	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
+	     .words = "refuses new clients{age}: {refusal}[: {todo}]",
+	     .line = "{node} refuses new clients{for}: {refusal}", .brief = "{node}{for}: full",
+	     .todo = "raise maxclients or close connections")
+NODE_PROBLEM(CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true,
+	     .state = "EXPIRED", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "accepts no new clients: its certificate expired[ {left} ago][; {todo}]",
+	     .line = "{node} accepts no new clients: its certificate expired[ {left} ago]",
+	     .brief = "certificate of {node} expired",
+	     .todo = "renew it[{in full}, then CONFIG SET tls-cert-file PATH with redis-cli "
+		     "--insecure; if it is a Sentinel, restart it]")
+NODE_PROBLEM(AUTHORITY_EXPIRED, .name = "authority-expired", .is_logged = true, .state = "EXPIRED",
+	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "accepts no new clients: its CA certificate expired[ {left} ago][; {todo}]",
+	     .line = "{node} accepts no new clients: its CA certificate expired[ {left} ago]",
+	     .brief = "CA of {node} expired",
+	     .todo = "renew it[{in full} for servers and clients, and restart redoubt with it]")
+NODE_PROBLEM(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true, .hurts = true,
+	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "is up, but its replica does not reach it at the port that it announces, "
+		      "where clients are sent too[; {todo}]",
+	     .brief = "announces a wrong port",
+	     .todo = "check cluster-announce-port[{in full} there, and the firewall]")
+NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .is_repaired = true, .state = "DATA LOSS",
+	     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+	     .words = "second master{age}: loses [{bytes} of|its] writes",
+	     .line = "{node}{back} accepts writes that WILL BE LOST[, {bytes} already]: {other} is "
+		     "master[ ({stopper})]",
+	     .brief = "writes to {node} WILL BE LOST", .todo = "{its clients}",
+	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
+NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repaired = true,
+	     .state = "TWO MASTERS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+	     .words = "second master{age}: its writes are kept here",
+	     .line =
+		 "{node}{back} accepts writes that are kept here[, {bytes} already]: {other} is "
+		 "master[ ({stopper})]",
+	     .brief = "writes to {node} are kept here", .todo = "{its clients}",
+	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
+PROBLEM(
+    SPLIT_BRAIN, .name = "split-brain", .is_repaired = true, .event = EVENT_DISAGREEMENT,
+    .state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
+    .words = "split brain: {agreement}",
+    .line = "[two masters{for}: {node}, but {count} of {of} Sentinels report {other}|{agreement}]",
+    .brief = "[two masters: {node} and {other}|two masters]", .todo = "{repoint}")
+PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
+	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
+	.todo = "restore a backup")
+PROBLEM(DATA_IN_FILE, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
+	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
+	.todo = "back up the AOF of {other}[{in full} before you start it: it may have them]")
+PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
+	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
+	.brief = "{node} did not load dump.rdb",
+	.todo = "back up dump.rdb NOW[{in full}, before {node} saves or is stopped]")
+NODE_PROBLEM(
+    DUMP_LEFT, .name = "dump-unread", .is_logged = true, .state = "DATA LOSS",
+    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .words = "started empty with appendonly yes, and did not load its dump.rdb ({bytes})[; {todo}]",
+    .line = "{node} started empty {time} ago with appendonly yes, and did not load its dump.rdb "
+	    "({bytes})",
+    .brief = "{node} did not load dump.rdb",
+    .todo = "back up dump.rdb NOW[{in full}, before {node} saves or is stopped]")
+NODE_PROBLEM(
+    OLD_MASTER_LOCKED, .name = "old-master-locked", .is_logged = true, .alert = ALERT_DATA_LOSS,
+    .health = HEALTH_CRITICAL,
+    .words = "was replaced, but refuses our password: it may still accept writes[; {todo}]",
+    .line = "old master {node} refuses our password, and may still accept writes: {other} is "
+	    "master",
+    .brief = "old master {node} may still accept writes",
+    .todo = "stop {node}[{in full}, or make it a replica of {other} with its new password]")
+PROBLEM(MASTER_DOWN, .name = "master-down", .event = EVENT_ODOWN, .alert = ALERT_NO_MASTER,
+	.health = HEALTH_CRITICAL, .words = "down{age}, {count} of {of} Sentinels agree",
+	.brief = "down")
+PROBLEM(MASTER_CALLED_DOWN, .name = "master-called-down", .is_repaired = true, .event = EVENT_SDOWN,
+	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
+	.words = "{count} of {of} Sentinels report it down{for}", .brief = "called down")
+PROBLEM(MASTER_STUCK, .name = "master-stuck", .is_repaired = true, .alert = ALERT_NO_MASTER,
+	.health = HEALTH_CRITICAL, .words = "down{age}, and no automatic failover: {why}",
+	.brief = "down")
+PROBLEM(
+    MEMBERS_HIDDEN, .name = "redis-with-valkey", .is_logged = true, .alert = ALERT_CRITICAL,
+    .health = HEALTH_CRITICAL,
+    .words =
+	"clients are redirected to no address: Redis 8 and {version} share this cluster[; {todo}]",
+    .brief = "Redis 8 and Valkey share this cluster",
+    .todo = "name a Redis node as a target too: Valkey does not report its address")
+PROBLEM(SLOTS_LOST, .name = "slots-lost", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
+	.words = "keys of {count} slots are refused{owner}; the others are served")
+PROBLEM(SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .hurts = true,
+	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
+	.words = "{node} reports cluster_state:fail, and refuses its clients: it knows no owner of "
+		 "{count} {slot|slots}[; {todo}]",
+	.brief = "{node} refuses its clients",
+	.todo = "redis-cli --cluster fix[{in full}, if CLUSTER DELSLOTS was a mistake]")
+PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .hurts = true,
+	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
+	.words = "{count} of {of} nodes ({node}[ and {others} more]) {reports|report} "
+		 "cluster_state:fail: {its|their} "
+		 "clients are refused")
+PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true, .alert = ALERT_CRITICAL,
+	.health = HEALTH_CRITICAL,
+	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
+	.todo = "bring {its|their} owner back[{in full}; only if there is none any more: redis-cli "
+		"--cluster fix]")
+#include "analysis/health/problem_kinds_endpoints.h"
+PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = ALERT_CRITICAL,
+	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
+	.brief = "clients cannot write")
+#define COOL_SHARD                                                                                 \
+	"[slow down client {likely by}[{in full}, or find the hot keys (press L)]|find its hot "   \
+	"keys[{in "                                                                                \
+	"full} (press L)]]"
+/*
+ * In the rows SLOW_SHARD and HOT_SHARD, {count} is the percentage of time that the shard's master
+ * is busy. {of} is the median of the other masters, and {needed} is the number of the hot slot.
+ */
+NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SLOW",
+	     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .hurts = true,
+	     .words = "is slow{for}: a hot shard, {count} % busy versus {of} % on the others"
+		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",
+	     .line = "[for {lasted}: ]{node} is a hot shard, {count} % busy versus {of} % on the "
+		     "others[, most of it for slot {needed}][, likely by {likely by}]",
+	     .brief = "[slot {needed} overloads {node}|{node} is a hot shard, {count} % busy]"
+		      "[  for {lasted}]",
+	     .todo = COOL_SHARD, .load = LOAD_SURVIVES_FAILOVER,
+	     .cause = "[the hot slot {needed}|a hot shard]",
+	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
+#include "analysis/health/problem_kinds_slow.h"
+#include "analysis/health/problem_kinds_errors.h"
+
+/*
+ * --- leftovers of an interrupted switchover; they explain other warnings, so they rank first ---
+ */
+
+PROBLEM(SWITCHOVER_UNFINISHED, .name = "switchover-unfinished", .is_logged = true,
+	.health = HEALTH_WARNING, .words = "a switchover was not finished[; {todo}]",
+	.line = "a switchover was not finished[ (started {duration} ago)]",
+	.brief = "a switchover was not finished", .todo = REPAIR)
+NODE_PROBLEM(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .is_logged = true,
+	     .is_repaired = true, .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+	     .words = "replicates from itself, so its data is stale[; {todo}]",
+	     .line = "{node} replicates from itself, so its data is stale",
+	     .brief = "{node} replicates from itself",
+	     .todo = "[make {node} a replica of {other}|" REPAIR "]")
+
+/* --- Sentinels that cannot do their work; JSON lists these names as faults --- */
+
+PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert = ALERT_CRITICAL,
+	.health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"data can be lost"},
+	.words =
+	    "[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
+	.todo = "SENTINEL RESET the group that it left")
+PROBLEM(
+    REPLICA_WATCHED, .name = "replica-watched", .is_repaired = true, .is_logged = true,
+    .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
+    .words = "[{means}: ]the Sentinels send clients to {node}, a replica[ of {other}][. {todo}]",
+    .brief = "the Sentinels send clients to {node}, a replica",
+    .todo = "[{repoint}|SENTINEL REMOVE, then MONITOR {other}]")
+PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert = ALERT_CRITICAL,
+	.health = HEALTH_CRITICAL, .ready = READY_DOUBTFUL,
+	.means = {"a master that works will be replaced", "a vote is missing",
+		  "no automatic failover"},
+	.words = "[{means}: ]{other} refuses [Sentinel {one}'s|the Sentinels'] password[. {todo}]",
+	.todo = "SENTINEL SET {group} auth-pass")
+PROBLEM(SAME_ID, .name = "same-id", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_DOUBTFUL,
+	.means = {"two Sentinels may fail over concurrently", "no automatic failover"},
+	.words = "[{means}: ]{count} Sentinels have the same id and ignore each other[. {todo}]",
+	.todo = "[{in full}Stop them, delete 'sentinel myid' from their files, start them|give "
+		"each Sentinel its own myid]")
+PROBLEM(
+    QUORUM_TOO_HIGH, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
+    .ready = READY_DOUBTFUL, .means = {"no automatic failover"},
+    .words = "[{means}: ]the quorum is {needed}, but there {is|are} {count} "
+	     "{Sentinel|Sentinels}[. {todo}]",
+    .todo = "[SENTINEL SET {group} quorum {of}|Start more, or see why they do not find each other]")
+PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .is_logged = true,
+	.health = HEALTH_WARNING, .ready = READY_NO, .means = {"no automatic failover"},
+	.words = "[{means}: ]no Sentinel reaches {node}, which answers us[. {todo}]",
+	.todo = "Check their tls-replication, its address and the network between them")
+PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_NO, .means = {"no automatic failover"},
+	.words = "[{means}: ]the Sentinels' user may not use the channel by which they find each "
+		 "other[. {todo}]",
+	.todo = "[{in full}ACL SETUSER [{their user}|it] &__sentinel__:hello at each data "
+		"node|allow Sentinels &__sentinel__:hello]")
+PROBLEM(CHANNEL_DOUBTED, .name = "channel-doubted", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_NO, .means = {"no automatic failover"},
+	.words = "[{means}: ]no Sentinel hears of another, and {node} refuses a user's commands[. "
+		 "{todo}]",
+	.todo = "[{in full}If it is theirs: ACL SETUSER it &__sentinel__:hello at each data "
+		"node|check the ACL for &__sentinel__:hello]")
+PROBLEM(SENTINELS_APART, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
+	.words = "[{means}: ]the Sentinels do not reach each other[. {todo}]",
+	.todo = "Check sentinel-pass and the ports between them")
+PROBLEM(
+    TIMEOUT_SHORT, .name = "failover-timeout-short", .is_logged = true, .is_repaired = true,
+    .health = HEALTH_WARNING, .ready = READY_DOUBTFUL, .means = {"failovers may abort"},
+    .words = "[{means}: ]Sentinel {node} has failover-timeout {count} ms[. {todo}]",
+    .line = "Sentinel {node} has failover-timeout {count} ms: failovers may abort",
+    .brief = "failover-timeout is {count} ms",
+    .todo = "[{can set-failover-timeout}type :set|SENTINEL SET {group}] failover-timeout {needed}")
+PROBLEM(NOT_WATCHING, .name = "not-watching", .is_logged = true, .health = HEALTH_WARNING,
+	.means = {"a vote is missing", "votes are missing"},
+	.words = "[{means}: ][{several} Sentinels do not watch {group}, {node} first|Sentinel "
+		 "{node} does not watch {group}]"
+		 "[. {todo}]",
+	.todo = "SENTINEL MONITOR it there")
+PROBLEM(NO_CANDIDATE, .name = "no-candidate", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_NO, .means = {"no automatic failover"},
+	.words = "[{means}: ]{its only replica has|all replicas have} replica-priority 0[. {todo}]",
+	.todo = "CONFIG SET replica-priority 100 at {node}")
+PROBLEM(
+    MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN, .alert = ALERT_CRITICAL,
+    .health = HEALTH_CRITICAL,
+    .words =
+	"{count} of {of} Sentinels report it down{age}, but it answers us: they will replace it")
+
+/* --- the data, and the cluster as its nodes see it --- */
+
+PROBLEM(FAILOVERS_NEEDLESS, .name = "failovers-needless", .is_logged = true,
+	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
+	.words = "{count} failovers in {time}, and no master had crashed[; {todo}]",
+	.brief = "{count} failovers in {time}, and no crash",
+	.todo = "raise {patience}[{in full}: the masters pause for longer]")
+PROBLEM(FAILOVERS_BEFORE, .name = "failovers-needless", .is_logged = true, .health = HEALTH_WARNING,
+	.words = "likely {count} failovers in {time}: commands stalled {node} {of} times for "
+		 "longer than down-after[; {todo}]",
+	.brief = "likely {count} failovers in {time}",
+	.todo = "raise down-after[{in full}, or stop these commands (SLOWLOG GET)]")
+PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
+	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
+	.words = "{count} failovers in {time}[; {todo}]",
+	.todo = "see why[{in full} each master was lost] (screen 9)")
+NODE_PROBLEM(
+    SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
+    .health = HEALTH_WARNING, .words = "second master{age}: refuses writes",
+    .line = "{node} is a second master, and refuses writes: {other} is master[ ({stopper})]",
+    .brief = "{node} is a second master, and refuses writes", .todo = "{its clients}")
+PROBLEM(FAILOVER_RUNS, .name = "failover-runs", .health = HEALTH_WARNING, .ready = READY_NO,
+	.words = "failover running[: {phase}]", .brief = "failover running")
+PROBLEM(MASTER_DISPUTED, .name = "master-disputed", .event = EVENT_SDOWN, .health = HEALTH_WARNING,
+	.words = "{count} of {of} Sentinels report it down{age}, but it answers us")
+PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = HEALTH_WARNING,
+	.words = "{loss}")
+PROBLEM(DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
+	.words = "{lost}[: {todo}]",
+	.todo = "check whether data is lost[{in full}, and whether the replica was meant to "
+		"replicate from it]")
+PROBLEM(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true, .alert = ALERT_CRITICAL,
+	.health = HEALTH_CRITICAL,
+	.words = "clients are redirected to no address: {version} and {other version} share this "
+		 "cluster[; {todo}]",
+	.brief = "Redis 8 and Valkey share this cluster",
+	.todo = "run {other version} at {node}[{in full}; Valkey may need client-ipv4 taken out of "
+		"its nodes.conf to start]")
+PROBLEM(REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true, .alert = ALERT_CRITICAL,
+	.health = HEALTH_CRITICAL,
+	.words =
+	    "clients are redirected to \"?\": {node}[ and {others} more] {prefers|prefer} host "
+	    "names, and {has|have} none[; {todo}]",
+	.todo = "set cluster-announce-hostname, or cluster-preferred-endpoint-type ip; restart "
+		"clients that still fail")
+PROBLEM(SLOT_HALF_OPEN, .name = "slot-half-open", .is_logged = true, .health = HEALTH_WARNING,
+	.words = "{half-open slot}[; to close it: {todo}]", .brief = "slot {count} is half-open",
+	.todo = "{its remedy}")
+PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words = "{doubt}")
+
+/* --- a single node: its own state, and redoubt's connection to it --- */
+
+NODE_PROBLEM(RESTARTS, .name = "restarts", .is_logged = true, .event = EVENT_RESTARTED,
+	     .health = HEALTH_WARNING,
+	     .words = "restarted {count} times in {time}[: {why it ends}][; {todo}]",
+	     .brief = "restarted {count} times", .todo = "{what keeps it up}")
+NODE_PROBLEM(HIDDEN, .name = "hidden", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "[not reachable at this address, which {several} replicas "
+		      "announce|replicates, but is not reachable at "
+		      "this address][: {todo}]",
+	     .todo = "set replica-announce-ip and -port")
+NODE_PROBLEM(
+    STRANDED, .name = "stranded", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "still replicates from {other}, which is down, and no Sentinel lists it[; {todo}]",
+    .brief = "missed the failover", .todo = "{repoint}")
+NODE_PROBLEM(DOWN, .name = "down", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
+	     .health = HEALTH_CRITICAL, .words = "down{age}{former}: {reason}",
+	     .brief = "down{age}")
+NODE_PROBLEM(SILENT, .name = "silent", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
+	     .health = HEALTH_CRITICAL, .words = "no reply{waited}", .brief = "no reply{waited}")
+NODE_PROBLEM(LOST, .name = "lost", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
+	     .health = HEALTH_CRITICAL, .words = "lost {time}: {reason}", .brief = "lost{age}")
+NODE_PROBLEM(UNREACHABLE, .name = "unreachable", .alert = ALERT_NO_MASTER,
+	     .health = HEALTH_CRITICAL, .words = "not reachable{age}: {reason}",
+	     .brief = "not reachable{age}")
+NODE_PROBLEM(DOWN_UNCHECKED, .name = "down-unchecked", .alert = ALERT_NO_MASTER,
+	     .health = HEALTH_CRITICAL, .words = "down{age}, not checked from here yet",
+	     .brief = "down")
+NODE_PROBLEM(PASSWORD_WRONG, .name = "password-wrong", .health = HEALTH_WARNING,
+	     .words = "refuses our password", .line = "{node} refuses our password",
+	     .todo = "check the password")
+NODE_PROBLEM(PASSWORD_MISSING, .name = "password-missing", .health = HEALTH_WARNING,
+	     .words = "needs a password", .line = "{node} needs a password",
+	     .todo = "use {password option}")
+NODE_PROBLEM(LOGIN_FAILS, .name = "login-fails", .health = HEALTH_WARNING, .words = "{reason}")
+NODE_PROBLEM(NOT_REDIS, .name = "not-redis", .health = HEALTH_WARNING,
+	     .words = "not a Redis server: {reason}", .brief = "not a Redis server")
+NODE_PROBLEM(TLS_FAILS, .name = "tls-fails", .health = HEALTH_WARNING, .words = "{reason}",
+	     .brief = "TLS fails")
+NODE_PROBLEM(LINK_DOWN, .name = "link-down", .health = HEALTH_WARNING,
+	     .words = "can't reach its master{age}, the Sentinels report",
+	     .brief = "can't reach its master")
+NODE_PROBLEM(OUT_OF_REACH, .name = "out-of-reach", .health = HEALTH_WARNING,
+	     .words = "not reachable from here: {reason}[; {todo}]",
+	     .brief = "not reachable from here", .todo = "{way}")
+NODE_PROBLEM(WRONG_WAY, .name = "wrong-way", .health = HEALTH_WARNING,
+	     .words = "this address leads to {other}[: {todo}]",
+	     .todo = "check --map, NAT or proxy")
+NODE_PROBLEM(NOT_ASKED, .name = "not-asked", .health = HEALTH_UNKNOWN, .words = "{link}")
+NODE_PROBLEM(NO_INFO, .name = "no-info", .health = HEALTH_UNKNOWN, .words = "no INFO yet")
+NODE_PROBLEM(NO_INFO_AGAIN, .name = "no-info-again", .health = HEALTH_WARNING,
+	     .words = "connected again, no INFO yet")
+NODE_PROBLEM(LATE, .name = "late", .hurts = true, .health = HEALTH_WARNING,
+	     .words = "no reply for {time}", .brief = "no reply")
+NODE_PROBLEM(ALONE, .name = "alone", .is_logged = true, .hurts = true, .health = HEALTH_WARNING,
+	     .words = "is alone in a new cluster of its own: its nodes.conf is lost[; {todo}]",
+	     .brief = "has lost its nodes.conf",
+	     .todo = "CLUSTER MEET another node there[{in full}, then CLUSTER REPLICATE, and "
+		     "[{can forget}:forget|CLUSTER FORGET] its old id]")
+NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "reports cluster_state:fail: its clients are refused",
+	     .brief = "refuses its clients")
+NODE_PROBLEM(FOLLOWS_ITS_REPLICA, .name = "not-master", .is_repaired = true, .state = "NO WRITES",
+	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "should be master, and replicates from its own replica {other}[; {todo}]",
+	     .line = "{node} should be master, and replicates from its own replica {other}",
+	     .brief = "{node} replicates from its own replica",
+	     .todo = "REPLICAOF NO ONE at {node}")
+NODE_PROBLEM(NOT_MASTER, .name = "not-master", .is_repaired = true, .alert = ALERT_CRITICAL,
+	     .health = HEALTH_CRITICAL, .words = "is a replica, should be master")
+NODE_PROBLEM(
+    DISK_BARS, .name = "disk-bars", .is_logged = true, .health = HEALTH_WARNING, .ready = READY_NO,
+    .words = "cannot write to its disk[ ({failed saves})], and the Sentinels report it down",
+    .line = "{node} cannot write to its disk[ ({failed saves})]",
+    .todo = "[{start members}|{in full}make room on the disk of {node}|free the disk of {node}]")
+NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .is_repaired = true, .alert = ALERT_CRITICAL,
+	     .health = HEALTH_CRITICAL, .words = "down for others{age}, but answers us",
+	     .brief = "is down for others")
+NODE_PROBLEM(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSED,
+	     .health = HEALTH_WARNING, .words = "{denied}")
+NODE_PROBLEM(IN_TILT, .name = "tilt", .event = EVENT_TILT, .health = HEALTH_WARNING,
+	     .words = "TILT: does not act", .brief = "TILT")
+NODE_PROBLEM(WATCHES_NOBODY, .name = "watches-nobody", .health = HEALTH_WARNING,
+	     .words = "watches no master[. {todo}]", .todo = "SENTINEL MONITOR one, or stop it")
+NODE_PROBLEM(NO_EVENTS, .name = "no-events", .health = HEALTH_WARNING,
+	     .words = "no events from it: {event reason}", .brief = "no events from it")
+NODE_PROBLEM(READS_REFUSED, .name = "reads-refused", .health = HEALTH_WARNING,
+	     .words = "refuses reads: {refusal}", .brief = "refuses reads")
+NODE_PROBLEM(CANNOT_LOAD, .name = "cannot-load", .is_logged = true, .event = EVENT_REPLICA_STUCK,
+	     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+	     .words = "{version} cannot load the data of {other version}[; {todo}]",
+	     .brief = "cannot load its master's data", .todo = "run {other version} at {node}")
+NODE_PROBLEM(
+    MODULE_MISSING, .name = "module-missing", .is_logged = true, .health = HEALTH_WARNING,
+    .ready = READY_DOUBTFUL,
+    .words = "lacks its master's module[ {module}], and cannot replicate its data[; {todo}]",
+    .brief = "lacks the module[ {module}]",
+    .todo = "load it[{in full} at {node} (loadmodule) before any full resync]")
+NODE_PROBLEM(RESYNC_FAILS, .name = "resync-fails", .event = EVENT_REPLICA_STUCK,
+	     .health = HEALTH_WARNING, .words = "{sync}", .brief = "full resync fails")
+NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING,
+	     .words = "{sync}[: {todo}]", .brief = "can't reach its master",
+	     .todo = "{sync advice}")
+NODE_PROBLEM(RESYNC_RUNS, .name = "resync-runs", .health = HEALTH_WARNING,
+	     .words = "full resync running")
+NODE_PROBLEM(
+    DATABASES_FEW, .name = "databases-few", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "has {count} databases, and its master uses number {of}: its data differs[; {todo}]",
+    .brief = "has too few databases",
+    .todo = "raise databases in its file, [and {before resync}|then restart {node} without its "
+	    "data files]")
+NODE_PROBLEM(SKIPS_COMMANDS, .name = "skips-commands", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "{version} skipped {count} {command|commands} of {other version}: its data "
+		      "can differ[; {todo}]",
+	     .brief = "skips commands of its master",
+	     .todo = "run {other version} at {node}, [and {before resync}|without its data files]")
+NODE_PROBLEM(
+    FAILED_COMMANDS, .name = "failed-commands", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "skipped {count} {command|commands} of its master: its data can differ[; {todo}]",
+    .brief = "skipped commands of its master",
+    .todo = "fix the error in its log, [and {before resync}|then restart {node} without its data "
+	    "files]")
+NODE_PROBLEM(DISK_FAILS, .name = "disk-fails", .health = HEALTH_WARNING,
+	     .words = "its last save to disk failed[ ({failed saves})]; it accepts writes",
+	     .brief = "its last save failed", .todo = "make room on its disk")
+NODE_PROBLEM(CERTIFICATE_REFUSED, .name = "certificate-refused", .is_logged = true,
+	     .health = HEALTH_WARNING,
+	     .words = "has a new certificate that we refuse: new clients may fail too[; {todo}]",
+	     .brief = "has a certificate that we refuse",
+	     .todo = "redoubt --once shows why[{in full}; if that works, restart this redoubt]")
+NODE_PROBLEM(
+    REPLICA_DISK, .name = "replica-disk", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+    .words =
+	"cannot write to its disk[ ({failed saves})]: promoted, it may refuse writes[; {todo}]",
+    .brief = "cannot write to its disk", .todo = "make room on its disk")
+NODE_PROBLEM(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED, .health = HEALTH_WARNING,
+	     .words = "failed to save {count} times in {time}[; {todo}]",
+	     .brief = "failed to save {count} times",
+	     .todo = "check its disk[{in full}, and that the host has memory for a fork]")
+NODE_PROBLEM(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS, .health = HEALTH_WARNING,
+	     .words = "lost its replicas {count} times in {time}[; {todo}]",
+	     .brief = "lost its replicas {count} times", .todo = "check the network between them")
+NODE_PROBLEM(RELINKS_BEFORE, .name = "relinks", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "lost its replicas {count} times since its start {time} ago[, and {other} "
+		      "was just restarted][; {todo}]",
+	     .brief = "lost its replicas {count} times",
+	     .todo = "[find out what kills {other}|check the network between them]")
+NODE_PROBLEM(RECONNECTS, .name = "relinks", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "reconnected to its master at least {count} times in {time}[; {todo}]",
+	     .brief = "reconnected {count} times", .todo = "check the network between them")
+NODE_PROBLEM(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .health = HEALTH_WARNING,
+	     .ready = READY_DOUBTFUL, .words = "{missing keys}[; {todo}]",
+	     .brief = "lacks keys of its master", .todo = "{cure of that}")
+PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_DOUBTFUL,
+	.words = "if {other} fails, {node} {is|may be} promoted, but {its flaw}[; {todo}]",
+	.brief = "next master {node} would {harm}", .todo = "[{in full}at {node}: ]{its cure}")
+NODE_PROBLEM(REWRITE_FAILS, .name = "rewrite-fails", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "cannot rewrite its append-only file, which grows[: {bytes} now][; {todo}]",
+	     .brief = "cannot rewrite its append-only file",
+	     .todo = "make room on its disk, or correct the owner of its directory")
+#include "analysis/health/problem_kinds_clients.h"
+NODE_PROBLEM(MEMORY_SHORT, .name = "memory-short", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "{count} % of maxmemory used: writes are refused when it is full",
+	     .brief = "{count} % of maxmemory used", .todo = MORE_MEMORY)
+NODE_PROBLEM(PAUSE_BEGINS, .name = "pause-begins", .health = HEALTH_WARNING,
+	     .words = "writes {refusal}")
+NODE_PROBLEM(NEARLY_FULL, .name = "nearly-full", .health = HEALTH_WARNING, .words = "{refusal}")
+NODE_PROBLEM(BEHIND, .name = "behind", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
+	     .words = "lag {bytes}")
+NODE_PROBLEM(UNACKNOWLEDGED, .name = "unacknowledged", .health = HEALTH_WARNING,
+	     .words = "no acknowledgement for {count} s")
+NODE_PROBLEM(RESYNC_AHEAD, .name = "resync-ahead", .health = HEALTH_WARNING,
+	     .words = "full resync [in {left}|when it reconnects]",
+	     .brief = "full resync [in {left}|due]")
+NODE_PROBLEM(RESYNC_RISK, .name = "resync-risk", .health = HEALTH_WARNING,
+	     .words = "full resync [risk in {left}|if the link drops]",
+	     .brief = "full resync risk[ in {left}]")
+NODE_PROBLEM(STALE, .name = "stale", .is_logged = true, .health = HEALTH_WARNING,
+	     .words = "lags its master by {left}: reads there are stale, and a failover loses as "
+		      "much[; {todo}]",
+	     .brief = "lags by {left}",
+	     .todo = "check its network and CPU[{in full}, and for a forgotten CLIENT PAUSE]")
+NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
+	     .words = "is a hot shard{for}: {count} % busy versus {of} % on the others"
+		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",
+	     .line = "{node} is a hot shard{for}: {count} % busy versus {of} % on the others"
+		     "[, most of it for slot {needed}][, likely by {likely by}]",
+	     .brief = "{node} is[ {count} % busy with slot {needed}| a hot shard, {count} % busy]",
+	     .todo = COOL_SHARD, .load = LOAD_SURVIVES_FAILOVER,
+	     .cause = "[the hot slot {needed}|a hot shard]",
+	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
+#undef COOL_SHARD
+NODE_PROBLEM(MEMORY_ABOVE, .name = "memory-above", .health = HEALTH_WARNING,
+	     .words = "more than {count} % of maxmemory in use")
+
+/* --- lesser problems of a replication group or of the whole deployment --- */
+
+PROBLEM(BUS_CLOSED, .name = "bus-closed", .is_logged = true, .health = HEALTH_WARNING,
+	.words = "{node} gets no reply on the cluster bus port {count}[ of {bus peer}][; {todo}]",
+	.brief = "no reply on cluster bus port {count}",
+	.todo = "open bus port {count}[{in full} between the nodes]")
+PROBLEM(
+    BUS_HANDSHAKE, .name = "bus-closed", .is_logged = true, .health = HEALTH_WARNING,
+    .words =
+	"{node} cannot join[ {bus peer}]: no handshake on the cluster bus port {count}[; {todo}]",
+    .brief = "no handshake on cluster bus port {count}",
+    .todo = "open bus port {count}[{in full} between the nodes, then repeat CLUSTER MEET]")
+PROBLEM(
+    BUS_UNUSED, .name = "not-joined", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "{node} knows no other node[; {todo}]", .brief = "{node} knows no other node",
+    .todo =
+	"check bus port {count}[{in full} and those of the other nodes, then CLUSTER MEET them]")
+NODE_PROBLEM(ENTRY_REPLACED, .name = "stale-entry", .event = EVENT_LINK_LOST,
+	     .health = HEALTH_WARNING,
+	     .words = "down{age}: a stale entry, likely replaced by a new server[; {todo}]",
+	     .brief = "is a stale entry", .todo = "{remove entry}")
+NODE_PROBLEM(
+    ENTRY_PHANTOM, .name = "stale-entry", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "never answered: a stale entry, likely of a backup tool or a NAT address[; {todo}]",
+    .line = "the Sentinels list [{one}|a replica without a port], which never answered: likely a "
+	    "backup tool or a NAT address",
+    .brief = "[{one} is|the Sentinels list] a stale entry", .todo = "{remove entry}")
+PROBLEM(NO_HEALTHY_REPLICA, .name = "no-healthy-replica", .health = HEALTH_WARNING,
+	.words = "no replica is healthy")
+PROBLEM(FAILOVER_ENDS, .name = "failover-ends", .health = HEALTH_WARNING, .ready = READY_NO,
+	.words = "failover running[: {phase}]", .brief = "failover running")
+PROBLEM(TWO_NAMES, .name = "two-names", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+	.words = "its master is watched as {other set} as well, and its replicas are shown there")
+PROBLEM(RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_DOUBTFUL,
+	.words = "other Sentinels watch {node} too, as {rival name} instead of {group}, and "
+		 "replace it by their own rules[; {todo}]",
+	.brief = "watched as {rival name} too",
+	.todo =
+	    "see which Sentinels the clients use[{in full}, and SENTINEL REMOVE it at the others "
+	    "({rival name} is at {rival})]")
+PROBLEM(
+    REPLICA_REPLACED, .name = "replica-replaced", .is_logged = true, .health = HEALTH_WARNING,
+    .words = "{node} has lost its replica: a new node runs at that address, likely without "
+	     "nodes.conf[; {todo}]",
+    .brief = "{node} has lost its replica",
+    .todo =
+	"[{can meet}type :meet, :replicate and :forget|{can replicate}type :replicate and :forget|"
+	"CLUSTER MEET, REPLICATE and FORGET]")
+PROBLEM(
+    NO_ELECTION, .name = "no-election", .is_logged = true, .alert = ALERT_NO_FAILOVER,
+    .health = HEALTH_WARNING,
+    .words =
+	"no automatic failover: only {count} {master has|masters have} slots and a vote[; {todo}]",
+    .todo = "spread the slots over 3 masters or more")
+PROBLEM(REPLICAS_BARRED, .name = "no-candidate", .is_logged = true, .alert = ALERT_NO_FAILOVER,
+	.health = HEALTH_WARNING,
+	.words = "no automatic failover: {its only replica has|all its replicas have} "
+		 "cluster-replica-no-failover[; {todo}]",
+	.brief = "no automatic failover",
+	.todo = "CONFIG SET cluster-replica-no-failover no at {node}")
+PROBLEM(NO_SENTINEL, .name = "no-sentinel", .health = HEALTH_WARNING, .ready = READY_NO,
+	.words = "no Sentinel is up", .line = "{of} of {of} Sentinels are down",
+	.todo = "{start Sentinels}")
+PROBLEM(
+    SENTINELS_TILT, .name = "sentinels-tilt", .ready = READY_DOUBTFUL,
+    .words = "{count} {Sentinel|Sentinels} in TILT after a hang or a jump of the clock: cannot act",
+    .line = "{count} of {of} Sentinels pause for 30 s after a hang or a jump of the clock")
+PROBLEM(SENTINELS_FEW, .name = "sentinels-few", .ready = READY_DOUBTFUL,
+	.words = "{count} of {of} Sentinels up, {needed} needed",
+	.line = "{down} of {of} Sentinels {are down}", .todo = "{start Sentinels}")
+PROBLEM(CKQUORUM_FAILS, .name = "ckquorum-fails", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+	.means = {"no automatic failover"},
+	.words = "[{means}: ]CKQUORUM of {node}[ and {others} more]: {ckquorum}")
+PROBLEM(DISAGREEMENT, .name = "disagreement", .event = EVENT_DISAGREEMENT, .health = HEALTH_WARNING,
+	.ready = READY_DOUBTFUL, .words = "{agreement}")
+PROBLEM(NOT_ALL_WATCHED, .name = "not-all-watched", .health = HEALTH_WARNING,
+	.words = "more than {count} nodes listed: the rest is not watched")
+PROBLEM(WRITES_KEPT, .name = "writes-kept", .event = EVENT_WRITES_KEPT, .alert = ALERT_LOST_WRITES,
+	.health = HEALTH_WARNING, .words = "{kept writes}", .todo = "{kept advice}")
+PROBLEM(SEEN_FROM_OUTSIDE, .name = "seen-from-outside",
+	.words = "{count} of {of} members report that all is well; {out of reach} can't be reached "
+		 "from here: use "
+		 "--map, or name ports that lead there as targets")
+
+/* --- problems that only affect a future failover; all servers are healthy --- */
+
+PROBLEM(SENTINELS_STUCK, .name = "sentinels-stuck", .ready = READY_DOUBTFUL,
+	.words = "the Sentinels do not agree")
+PROBLEM(REPLICAS_LATE, .name = "replicas-late", .ready = READY_NO,
+	.words = "the replicas have been without a master for too long",
+	.todo = "[{can set-down-after}type :set down-after|"
+		"SENTINEL SET {group} down-after-milliseconds] {count}",
+	.key = HEADLINE_FAILOVER)
+PROBLEM(MASTER_LOADS, .name = "master-loads", .ready = READY_DOUBTFUL,
+	.words = "a master that loads its data is not replaced")
+PROBLEM(
+    PROMOTION_REFUSED, .name = "promotion-refused", .ready = READY_NO,
+    .means = {"no automatic failover"},
+    .words = "{node} refuses the Sentinels' commands: one is renamed, or forbidden to their user",
+    .todo = "REPLICAOF NO ONE at {node}")
+PROBLEM(PROMOTION_WAS_REFUSED, .name = "promotion-refused", .ready = READY_DOUBTFUL,
+	.words = "{node} refused the Sentinels' commands in the last failover: one is renamed, or "
+		 "forbidden to their user",
+	.todo = "see ACL LOG at {node}")
+PROBLEM(NEXT_LOADS, .name = "next-loads", .ready = READY_NO,
+	.words = "{node} cannot be promoted while it loads its data[, {left} left]",
+	.todo = "wait for {node} to load")
+PROBLEM(REPLICAS_LOCKED, .name = "replicas-locked", .ready = READY_NO,
+	.words = "the replicas refuse the password", .todo = "check the password")
+PROBLEM(REPLICA_UNLISTED, .name = "replica-unlisted", .ready = READY_NO,
+	.words = "the Sentinels do not list the replica {node}")
+PROBLEM(LISTS_EMPTY, .name = "lists-empty", .ready = READY_NO,
+	.words = "the Sentinels know no replica and no peer, as after SENTINEL RESET",
+	.todo = "find the replicas[{in full}: name them and all Sentinels as targets before you "
+		"start {master}]")
+PROBLEM(REPLICAS_DOWN, .name = "replicas-down", .ready = READY_NO, .words = "no replica is up",
+	.todo = "{start members}")
+PROBLEM(NO_REPLICA, .name = "no-replica", .ready = READY_NO, .words = "there is no replica",
+	.todo = "{start members}")
+PROBLEM(NOT_PROMOTABLE, .name = "not-promotable", .ready = READY_NO,
+	.words = "{node} cannot be promoted: {said}",
+	.todo = "[{start members}|CONFIG SET replica-priority 100 at {barred}]")
+PROBLEM(NEEDS_FORCE, .name = "needs-force", .ready = READY_DOUBTFUL,
+	.words = "{node}[ needs {form}]: {said}")
+PROBLEM(FAILOVER_EXTERNAL, .name = "failover-external", .ready = READY_UNKNOWN,
+	.words = "failovers are up to {said}")
+PROBLEM(CHOICE_UNKNOWN, .name = "choice-unknown", .ready = READY_UNKNOWN, .words = "{said}")
+PROBLEM(CONFIG_RENAMED, .name = "config-renamed",
+	.words = "{node} has no command CONFIG, so the Sentinels can promote it only if they know "
+		 "its new name")
+PROBLEM(CHOICES_DIFFER, .name = "choices-differ", .ready = READY_DOUBTFUL, .words = "{said}")
+PROBLEM(NO_TAKEOVER, .name = "no-takeover", .ready = READY_NO, .words = "{said}")
+PROBLEM(NO_SLOTS, .name = "no-slots", .ready = READY_NO,
+	.words = "its master has no slots, so no replica is promoted")
+PROBLEM(VOTE_NEEDED, .name = "vote-needed", .ready = READY_DOUBTFUL,
+	.words = "without this master {count} of {of} can vote, {needed} needed")
+PROBLEM(
+    VOTES_FEW, .name = "votes-few", .ready = READY_NO,
+    .words =
+	"{count} of {of} masters can vote, {needed} needed: start them[, or {takeover command}]")
+PROBLEM(
+    LAST_FAILED, .name = "last-failed", .ready = READY_DOUBTFUL,
+    .words = "the last failover started {time} ago and failed: no automatic one for another {left}",
+    .line = "the last one failed, the next can start in {left}")
+PROBLEM(LAST_FAILED_HERE, .name = "last-failed-here",
+	.words = "the last failover failed {time} ago: [{several} Sentinels start|Sentinel {node} "
+		 "starts] no other one for "
+		 "{left}, the others can")
+PROBLEM(LAST_ENDED, .name = "last-ended", .words = "the last failover ended {time} ago")
+PROBLEM(CANNOT_FOLLOW, .name = "cannot-follow",
+	.words =
+	    "{version} cannot replicate from {other version}: {node}[ and {others} more] can be "
+	    "emptied if {other} is promoted")
+PROBLEM(NO_PERMISSION, .name = "no-permission", .ready = READY_DOUBTFUL,
+	.words = "{kind of} {node}[ and {others} more of {of}]: {denied}")
+PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
+	.words = "manual failover: the user lacks {said} at {node} ({time} ago)")
+
+#undef NODE_PROBLEM
+#undef REPAIR
+#undef MORE_MEMORY
+#undef LEAVE_STRANGER

@@ -1,0 +1,140 @@
+/* The events +problem and -problem, for lasting problems that no other event begins (is_logged in problem_kinds.h). */
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "analysis/health/health_checks.h"
+#include "analysis/health/problem_format.h"
+#include "model/hooks.h"
+#include "model/store.h"
+
+#define PATIENCE_MS   2000 /* before either event */
+#define GROUPS_A_TURN 4    /* keeps the cost of a second the same for any number of masters */
+
+static struct logged_problem *entry_of(const struct model *m, const struct problem_log *log,
+				       const struct problem *p)
+{
+	for (size_t i = 0; i < log->count; i++)
+		if (model_node_resolve(m, log->items[i].node_id) == p->node_id &&
+		    strcmp(log->items[i].name, problem_row(p->kind)->name) == 0)
+			return &log->items[i];
+	return NULL;
+}
+
+static void say(struct model *m, const struct problems *of, const struct node *n,
+		struct event_args args)
+{
+	const struct group *g = model_group(m, of->group_id);
+
+	if (n) {
+		model_event_of(m, n, args);
+		return;
+	}
+	args.deployment_id = of->deployment_id;
+	args.group_id = of->group_id;
+	args.subject = g ? g->name : NULL;
+	model_event(m, &args);
+}
+
+static void say_begin(struct model *m, const struct problems *of, const struct problem *p)
+{
+	const struct format_ctx s = {
+	    .m = m, .now_ms = m->now_ms, .without_ages = true, .with_means = true};
+	char detail[PROBLEM_TEXT_BYTES];
+
+	problem_format(&s, p, SCOPE_ROLE, NULL, detail, sizeof(detail));
+	say(m, of, model_node(m, p->node_id),
+	    (struct event_args){.kind = EVENT_PROBLEM,
+				.severity = SEVERITY_CRITICAL,
+				.use_severity = p->health == HEALTH_CRITICAL,
+				.detail = detail});
+}
+
+static void say_end(struct model *m, const struct problems *of, const struct logged_problem *e)
+{
+	char detail[sizeof(e->name) + UNITS_BYTES + 32], lasted[UNITS_BYTES];
+
+	text_format(detail, sizeof(detail), "%s is over after %s", e->name,
+		    units_age(e->last_ms - e->first_ms, lasted));
+	say(m, of, model_node(m, e->node_id),
+	    (struct event_args){.kind = EVENT_PROBLEM_OVER, .detail = detail});
+}
+
+static void note_found(struct model *m, struct problem_log *log, const struct problems *found,
+		       const struct problem *p)
+{
+	struct logged_problem *e = entry_of(m, log, p);
+
+	if (!e && log->count == PROBLEM_LOG_MAX)
+		return;
+	if (!e) {
+		log->items = mem_realloc(log->items, (log->count + 1) * sizeof(*log->items));
+		e = &log->items[log->count++];
+		*e = (struct logged_problem){.node_id = p->node_id, .first_ms = m->now_ms};
+		text_format(e->name, sizeof(e->name), "%s", problem_row(p->kind)->name);
+	}
+	e->last_ms = m->now_ms;
+	if (e->is_told || m->now_ms - e->first_ms < PATIENCE_MS)
+		return;
+	e->is_told = true;
+	say_begin(m, found, p);
+}
+
+/* A server that does not answer hides its problems, and has not lost them. */
+static bool is_over(const struct model *m, const struct logged_problem *e)
+{
+	const struct node *n = model_node(m, e->node_id);
+
+	if (!e->is_told)
+		return e->last_ms != m->now_ms;
+	return m->now_ms - e->last_ms >= PATIENCE_MS && (!n || node_answers(n));
+}
+
+/* Compares what was found with the log, and frees the list. */
+static void update(struct model *m, struct problem_log *log, struct problems *found)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < found->count; i++)
+		if (problem_row(found->items[i].kind)->is_logged &&
+		    found->items[i].health >= HEALTH_WARNING)
+			note_found(m, log, found, &found->items[i]);
+	for (size_t i = 0; i < log->count; i++) {
+		if (!is_over(m, &log->items[i]))
+			log->items[kept++] = log->items[i];
+		else if (log->items[i].is_told)
+			say_end(m, found, &log->items[i]);
+	}
+	log->count = kept;
+	problems_free(found);
+}
+
+static void note_whole(struct model *m, struct deployment *d)
+{
+	struct problems found = {.deployment_id = d->id};
+	const struct node *n;
+	size_t cursor = 0;
+
+	find_cluster_problems(m, d, m->now_ms, &found);
+	while ((n = model_next_member(m, d->id, &cursor)))
+		if (n->group_id == 0)
+			problems_of_node(m, n, m->now_ms, &found);
+	found.group_id = 0;
+	update(m, &d->problem_log, &found);
+}
+
+void problem_log_update(struct model *m, struct deployment *d)
+{
+	size_t turns = d->group_count > 0 ? (d->group_count - 1) / GROUPS_A_TURN + 1 : 1;
+	size_t first = (size_t)(m->now_ms / 1000) % turns * GROUPS_A_TURN;
+
+	if (first == 0)
+		note_whole(m, d);
+	for (size_t i = first; i < d->group_count && i < first + GROUPS_A_TURN; i++) {
+		struct problems found = {.deployment_id = d->id, .group_id = d->groups[i]->id};
+
+		find_group_problems(m, d->groups[i], m->now_ms, &found);
+		update(m, &d->groups[i]->problem_log, &found);
+	}
+}

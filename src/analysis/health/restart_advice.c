@@ -1,0 +1,54 @@
+#include "analysis/health/restart_advice.h"
+
+#include "base/text.h"
+#include "model/failover/failovers.h"
+#include "analysis/health/peer_report.h"
+
+/* Returns the group of a server. A replaced master is in none until the Sentinels list it again, so its last failover
+ * tells. */
+static const struct group *set_of(const struct model *m, const struct node *n)
+{
+	for (size_t i = model_failover_count(m); n->group_id == 0 && i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
+
+		if (model_node_resolve(m, f->old_master_id) == n->id)
+			return model_group(m, f->group_id);
+	}
+	return model_group(m, n->group_id);
+}
+
+const struct node *restart_needs_replicaof(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	const struct group *g = set_of(m, n);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	/* A replica's configuration file names its master already. */
+	if (!d || d->kind == KIND_CLUSTER || n->is_sentinel || n->info.role == ROLE_REPLICA ||
+	    !master || master == n || !peer_report_is_up(m, master))
+		return NULL;
+	return master;
+}
+
+bool restart_drops_writes(const struct model *m, const struct node *n)
+{
+	for (size_t i = model_failover_count(m); n->info.aof_enabled == 1 && i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
+
+		if (model_node_resolve(m, f->old_master_id) == n->id &&
+		    f->step_ms[STEP_ROLE_MASTER] != 0)
+			return f->missed_bytes > 0 && n->info_at_ms <= f->step_ms[STEP_LOST];
+	}
+	return false;
+}
+
+char *restart_replicaof_text(const struct node *below, char out[static RESTART_REPLICAOF_BYTES])
+{
+	const struct endpoint *e = &below->addr;
+
+	text_format(out, RESTART_REPLICAOF_BYTES,
+		    "replicaof %s %u in its configuration file, or --replicaof %s %u on its "
+		    "command line",
+		    e->host, e->port, e->host, e->port);
+	return out;
+}

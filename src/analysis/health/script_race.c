@@ -1,0 +1,71 @@
+#include "analysis/health/script_race.h"
+
+#include "model/failover/group_failover.h"
+#include "analysis/health/restart_advice.h"
+#include "analysis/sentinel/faults.h"
+
+/* A Sentinel learns that the master is back with its next PING: a second, and a tick of its timer. */
+#define NEXT_PING_MS 1200
+/* Sentinels that have not begun by then will not soon, and the script has to be stopped. */
+#define BEGUN_MS 6000
+
+/* BUSY is no valid reply, so last-ping-sent counts from the script's begin (sentinel.c:sentinelPingReplyCallback). */
+static bool is_due(const struct sentinel_view *v, int64_t now_ms)
+{
+	int64_t over_ms;
+
+	if (v->facts.last_ping_sent_ms <= 0 || v->facts.down_after_ms <= 0)
+		return false;
+	over_ms = v->facts.last_ping_sent_ms + (now_ms - v->at_ms) - v->facts.down_after_ms;
+	return over_ms > -NEXT_PING_MS && over_ms < BEGUN_MS;
+}
+
+bool script_kill_is_too_late(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct sentinel_view *best = g ? group_best_answering(m, g) : NULL;
+	int64_t answering = 0;
+	bool due = false, has_candidate = false;
+
+	if (!best || model_node_resolve(m, g->master_id) != n->id)
+		return false;
+	for (size_t i = 0; i < g->view_count; i++) {
+		if (!group_view_answers(m, &g->views[i]))
+			continue;
+		answering++;
+		due |= is_due(&g->views[i], now_ms);
+		has_candidate |= sentinel_has_candidate(&g->views[i]);
+	}
+	return has_candidate && (group_failover_running(m, g, now_ms) ||
+				 (due && answering >= best->facts.quorum &&
+				  2 * answering > best->facts.num_other_sentinels + 1));
+}
+
+/* A master that was blocked all along has told its role neither to us nor, since its failover, to the Sentinels. */
+static bool was_master(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct member_view *v = g ? group_replica_view(g, n->id) : NULL;
+
+	return n->info_at_ms != 0 ? n->info.role == ROLE_MASTER : v && !v->facts.run_id[0];
+}
+
+void script_race_revise(const struct model *m, const struct node *n, int64_t now_ms,
+			struct problems *list)
+{
+	for (size_t i = 0; i < list->count; i++) {
+		struct problem *p = &list->items[i];
+		const struct node *successor;
+
+		if (p->node_id != n->id ||
+		    (p->kind != PROBLEM_SCRIPT_RUNS && p->kind != PROBLEM_SCRIPT_UNKILLABLE))
+			continue;
+		successor = was_master(m, n) ? restart_needs_replicaof(m, n) : NULL;
+		if (successor) {
+			p->kind = PROBLEM_SCRIPT_REPLACED;
+			p->other_id = successor->id;
+		} else if (script_kill_is_too_late(m, n, now_ms)) {
+			p->kind = PROBLEM_SCRIPT_OVERTAKEN;
+		}
+	}
+}

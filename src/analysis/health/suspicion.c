@@ -1,0 +1,212 @@
+#include "analysis/health/suspicion.h"
+
+#include <string.h>
+
+#include "model/clients/client_errors.h"
+#include "model/clients/clients.h"
+#include "analysis/cluster/dissent.h"
+#include "analysis/health/health.h"
+#include "analysis/health/health_checks.h"
+#include "model/load/load_history.h"
+#include "model/replication/catch_up.h"
+#include "analysis/sentinel/agreement_verdict.h"
+
+#define RATE_MS        800  /* two polls */
+#define RETRY_MS       1500 /* covers a client that retries once a second */
+#define FEW_POLLS_MS   5500
+#define FREQUENT_GAP_S 10
+#define RARE_GAP_S     3600
+#define REPEATS_LEAST  3
+#define ERRORS_MANY    20
+#define LEAK_CLIENTS   44 /* the fewest at which connection_leak.c reports a leak */
+#define HOT_COMMANDS   200
+#define HOT_PERCENT    50
+#define HOT_TIMES      2
+
+/* Returns for how long after its discovery a node is worth polling; 0: it shows no sign. */
+typedef int64_t sign(const struct model *m, const struct node *n);
+
+/* A counter has no timestamps, so its average rate tells how soon it would grow again. */
+static int64_t next_increment_ms(const struct node *n, int64_t count)
+{
+	int64_t gap_s = count >= REPEATS_LEAST ? n->info.uptime_s / count : INT64_MAX;
+
+	if (gap_s > RARE_GAP_S)
+		return 0;
+	return gap_s < 1 || gap_s > FREQUENT_GAP_S ? RETRY_MS : FEW_POLLS_MS;
+}
+
+/* The errors have grown, but are still too few to report. */
+static int64_t growing_errors(const struct model *m, const struct node *n)
+{
+	return client_errors_are_undecided(m, n) ? SUSPICION_MAX_MS : 0;
+}
+
+static int64_t refused_writes(const struct model *m, const struct node *n)
+{
+	(void)m;
+	return n->info.role == ROLE_REPLICA ? next_increment_ms(n, n->info.errors_readonly) : 0;
+}
+
+static int64_t refused_clients(const struct model *m, const struct node *n)
+{
+	const struct info_facts *f = &n->info;
+	const int64_t counters[] = {f->errors_wrongpass,     f->errors_nogroup,
+				    f->rejected_connections, f->closed_for_output,
+				    f->closed_for_query,     f->evicted_clients};
+	int64_t most = 0;
+
+	(void)m;
+	for (size_t i = 0; i < sizeof(counters) / sizeof(counters[0]); i++)
+		if (next_increment_ms(n, counters[i]) > most)
+			most = next_increment_ms(n, counters[i]);
+	return most;
+}
+
+/* Client libraries cause a few ERR replies on each new connection. */
+static int64_t failed_commands(const struct model *m, const struct node *n)
+{
+	const struct info_facts *f = &n->info;
+	bool has_many =
+	    f->errors_err >= ERRORS_MANY && (f->errors_err / 3 > f->connections_received ||
+					     f->errors_err > f->commands_processed / 10);
+
+	(void)m;
+	if (f->role == ROLE_REPLICA)
+		return f->unexpected_errors > 0 ? RETRY_MS : 0;
+	return has_many || f->errors_noscript >= REPEATS_LEAST ? RATE_MS : 0;
+}
+
+bool suspicion_of_lag(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	return master && node_answers(master) && node_answers(n) && n->info.master_link_up == 1 &&
+	       n->info.slave_repl_offset >= 0 &&
+	       n->info.slave_repl_offset < master->info.master_repl_offset && !n->in_step.kept &&
+	       n->info.replid[0] && strcmp(n->info.replid, master->info.replid) == 0 &&
+	       catch_up_is_listed_online(m, n, master);
+}
+
+static int64_t lag(const struct model *m, const struct node *n)
+{
+	bool is_measured = n->in_step.late_ms > n->in_step.short_ms;
+
+	return suspicion_of_lag(m, n) && !is_measured ? SUSPICION_MAX_MS : 0;
+}
+
+static int64_t resyncs(const struct model *m, const struct node *n)
+{
+	const struct info_facts *f = &n->info;
+	int64_t each;
+
+	(void)m;
+	if (f->role != ROLE_MASTER || f->connected_slaves < 1 || f->sync_partial_ok < 0)
+		return 0;
+	each = f->sync_partial_ok / f->connected_slaves;
+	if (each < RELINKS_LEAST)
+		return 0;
+	return n->relinks.count > 0 ? SUSPICION_MAX_MS : next_increment_ms(n, each);
+}
+
+static int64_t connection_leak(const struct model *m, const struct node *n)
+{
+	const struct info_facts *f = &n->info;
+	const struct client_growth *g = n->clients ? &n->clients->growth[0] : NULL;
+
+	(void)m;
+	if (!g || f->connected_clients < LEAK_CLIENTS)
+		return 0;
+	/* Only growth that has lasted since the first poll can be proved in time. */
+	if (f->connected_clients > g->from + 1 && g->from_ms - n->joined_ms < RETRY_MS)
+		return SUSPICION_MAX_MS;
+	return f->ops_per_sec < f->connected_clients ||
+		       (f->maxclients > 0 && f->connected_clients > f->maxclients / 10)
+		   ? RATE_MS
+		   : 0;
+}
+
+static bool has_most_traffic(const struct model *m, const struct deployment *d,
+			     const struct node *n)
+{
+	size_t quieter = 0;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *other = model_node(m, d->groups[i]->master_id);
+
+		quieter += other && other->info.ops_per_sec < n->info.ops_per_sec / HOT_TIMES;
+	}
+	return 2 * quieter >= d->group_count;
+}
+
+static int64_t hot_shard(const struct model *m, const struct node *n)
+{
+	struct load_point now;
+
+	if (!n->member || n->member->slot_count == 0 || n->info.ops_per_sec < HOT_COMMANDS ||
+	    !has_most_traffic(m, model_deployment(m, n->deployment_id), n))
+		return 0;
+	if (!load_history_current(n, &now))
+		return FEW_POLLS_MS;
+	return load_point_busy(&now) >= HOT_PERCENT ? SUSPICION_MAX_MS : 0;
+}
+
+static int64_t disagreement(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	struct agreement a;
+
+	if (!g || g->view_count == 0 || !node_is_master_of(m, n, g))
+		return 0;
+	agreement_of(m, g, model_now_ms(m), &a);
+	return a.dissenting > 0 ? FEW_POLLS_MS : 0;
+}
+
+static bool shows_sign(const struct model *m, const struct node *n)
+{
+	static sign *const signs[] = {
+	    growing_errors, refused_writes,  refused_clients, failed_commands, lag,
+	    resyncs,        connection_leak, hot_shard,       disagreement};
+
+	for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++) {
+		int64_t ms = signs[i](m, n);
+
+		if (ms > 0 && n->info_at_ms - n->joined_ms < ms)
+			return true;
+	}
+	return false;
+}
+
+static bool looks_healthy(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	const struct group *g = model_group(m, n->group_id);
+	struct verdict v;
+
+	if (g)
+		health_group(m, g, now_ms, &v);
+	else
+		health_ungrouped_node(m, n, now_ms, &v);
+	return v.health < HEALTH_WARNING;
+}
+
+static enum health health_of(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
+	struct verdict v;
+
+	health_deployment(m, d, now_ms, &v);
+	return v.health;
+}
+
+bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
+	const struct node *n;
+	size_t cursor = 0;
+
+	while ((n = model_next_member(m, d->id, &cursor)))
+		if (node_answers(n) && shows_sign(m, n) && looks_healthy(m, n, now_ms))
+			return health_of(m, d, now_ms) != HEALTH_CRITICAL;
+	/* A replica that some nodes do not know is reported once gossip has had its time. */
+	return d->kind == KIND_CLUSTER &&
+	       cluster_find_dissents(m, d, now_ms + SUSPICION_MAX_MS, NULL, 0) > 0 &&
+	       health_of(m, d, now_ms) == HEALTH_OK;
+}

@@ -1,0 +1,299 @@
+#include "analysis/load/slow_causes.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "analysis/clients/client_checks.h"
+#include "analysis/health/health.h"
+#include "model/load/commandstats.h"
+
+#define FAR_MS 20
+
+bool slow_survives_failover(enum problem_kind kind)
+{
+	return problem_row(kind)->load == LOAD_SURVIVES_FAILOVER;
+}
+
+static bool has_cause(const struct slow_causes *c, enum problem_kind kind)
+{
+	for (size_t i = 0; i < c->count; i++)
+		if (c->items[i].kind == kind)
+			return true;
+	return false;
+}
+
+/* The first `fixed` ones keep their places. */
+static void add_cause(struct slow_causes *c, size_t fixed, const struct problem *p)
+{
+	size_t at = c->count;
+
+	if (c->count == SLOW_CAUSES_MAX || has_cause(c, p->kind))
+		return;
+	for (; at > fixed && c->items[at - 1].share < p->share; at--)
+		c->items[at] = c->items[at - 1];
+	c->items[at] = *p;
+	c->count++;
+}
+
+/* A host's share is a part of the shares before it, so it is never told as the larger one. */
+static void add_told(const struct node *n, struct slow_causes *out)
+{
+	const struct slow_rule *found[SLOW_RULES_MAX];
+	size_t count = slow_rules_of(&n->load->told, found);
+	struct problem p;
+
+	for (size_t i = 0; i < count; i++) {
+		slow_problem_for_rule(n, found[i], &p);
+		if (i > 0 && p.share > out->items[i - 1].share)
+			p.share = out->items[i - 1].share;
+		add_cause(out, out->count, &p);
+	}
+	out->mean_wait_ms = slow_mean_wait_ms(&n->load->told);
+	out->longest_stop_ms = slow_longest_stall_ms(n);
+}
+
+/* A hot shard is the reason for its master's limit, and has other advice. */
+static void put_first(struct slow_causes *c, const struct problem *p)
+{
+	struct slow_causes others = *c;
+
+	c->count = 0;
+	add_cause(c, 0, p);
+	for (size_t i = 0; i < others.count; i++)
+		if (others.items[i].kind != PROBLEM_SLOW_LIMIT)
+			add_cause(c, c->count, &others.items[i]);
+}
+
+/* The cause that line 2 tells is the first. */
+static void add_problems(const struct model *m, const struct node *n, int64_t now_ms,
+			 struct slow_causes *out)
+{
+	struct problems list = {0};
+
+	problems_of_node(m, n, now_ms, &list);
+	for (size_t i = 0; i < list.count; i++) {
+		const struct problem *p = &list.items[i];
+
+		if (problem_row(p->kind)->load == LOAD_NO_CAUSE)
+			continue;
+		if (out->is_slow && problem_row(p->kind)->alert == ALERT_SLOW &&
+		    problem_outranks(p, &out->items[0]))
+			put_first(out, p);
+		else
+			add_cause(out, out->is_slow, p);
+	}
+	problems_free(&list);
+}
+
+/* A master that has always been far away is no trouble, but that is where the time goes. */
+static void add_distance(const struct node *n, struct slow_causes *out)
+{
+	const struct load *l = n->load;
+	struct problem p = {.kind = PROBLEM_SLOW_NETWORK,
+			    .deployment_id = n->deployment_id,
+			    .group_id = n->group_id,
+			    .node_id = n->id,
+			    .count = slow_percent(load_busy_ms(&l->told), l->told.ms),
+			    .needed = load_base_rtt_ms(l)};
+
+	if (!out->is_slow && l->told.ms > 0 && !l->told.crowded && p.needed >= FAR_MS &&
+	    p.count < 30)
+		add_cause(out, out->count, &p);
+}
+
+void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
+		    struct slow_causes *out)
+{
+	struct problem p;
+
+	*out = (struct slow_causes){.mean_wait_ms = FACT_UNKNOWN, .longest_stop_ms = FACT_UNKNOWN};
+	/* A master that is gone is not slow any more; one that is silent may be. */
+	out->is_slow = (n->link.state == LINK_UP || n->link.state == LINK_SILENT) &&
+		       slow_find(m, n, now_ms, &p) && problem_row(p.kind)->alert == ALERT_SLOW;
+	if (out->is_slow && (p.kind == PROBLEM_SLOW_SCRIPT || p.kind == PROBLEM_SLOW_AGAIN))
+		add_cause(out, 0, &p);
+	else if (out->is_slow)
+		add_told(n, out);
+	add_problems(m, n, now_ms, out);
+	if (n->load)
+		add_distance(n, out);
+}
+
+const struct node *slow_master_of(const struct model *m, const struct group *g, int64_t now_ms,
+				  struct slow_causes *out)
+{
+	const struct node *n = model_node(m, g->master_id);
+	struct problem p;
+
+	if (!n || !slow_find(m, n, now_ms, &p))
+		return NULL;
+	slow_causes_of(m, n, now_ms, out);
+	return out->is_slow ? n : NULL;
+}
+
+void slow_cause_name(const struct format_ctx *s, const struct problem *p, char *out, size_t size)
+{
+	const struct problem_row *row = problem_row(p->kind);
+
+	if (row->cause)
+		problem_expand_template(s, p, row->cause, out, size);
+	else
+		problem_format_brief(s, p, SCOPE_NAME, out, size);
+}
+
+void slow_cause_text(const struct format_ctx *s, const struct problem *p, char *out, size_t size)
+{
+	const struct problem_row *row = problem_row(p->kind);
+
+	if (row->detail || row->line)
+		problem_expand_template(s, p, row->detail ? row->detail : row->line, out, size);
+	else
+		problem_format(s, p, SCOPE_NAME, NULL, out, size);
+}
+
+/* --- what is not a cause ------------------------------------------------------------------------- */
+
+static void add_word(char *out, size_t size, const char *word)
+{
+	size_t len = strlen(out);
+
+	if (len + strlen(word) + 2 < size)
+		text_format(out + len, size - len, "%s%s", len > 0 ? ", " : "", word);
+}
+
+static void add_network(const struct load *l, bool briefly, char *out, size_t size)
+{
+	char word[40] = "network";
+
+	if (load_base_rtt_ms(l) >= FAR_MS)
+		return;
+	if (!briefly)
+		text_format(word, sizeof(word), "network (<%d ms)", (int)load_base_rtt_ms(l) + 1);
+	add_word(out, size, word);
+}
+
+/* Each of them must be far below its rule: what is near it is neither a cause nor cleared. */
+void slow_ruled_out_text(const struct node *n, const struct slow_causes *causes, bool briefly,
+			 char *out, size_t size)
+{
+	const struct load_span *s = n->load ? &n->load->told : NULL;
+	const struct info_facts *f = &n->info;
+
+	out[0] = '\0';
+	if (!s || s->grown[LOAD_COMMANDS] == 0 || !node_answers(n))
+		return;
+	const struct {
+		const char *word;
+		enum problem_kind kind;
+		bool is_clear;
+	} others[] = {
+	    {"saving", PROBLEM_SLOW_FORK, f->forks >= 0 && s->fork_ms < 50 && !s->syncs},
+	    {"disk", PROBLEM_SLOW_DISK,
+	     s->grown[LOAD_LATE_FSYNCS] == 0 &&
+		 (f->aof_enabled == 0 ||
+		  (s->grown[LOAD_BUSY_MS] > 0 &&
+		   slow_percent(load_busy_ms(s) - s->grown[LOAD_CPU_MS], s->ms) < 10))},
+	    {"eviction", PROBLEM_SLOW_EVICTION,
+	     f->evicted_keys >= 0 && slow_per_second(s, LOAD_EVICTED) < 1000},
+	    {"expiry", PROBLEM_SLOW_EXPIRY,
+	     f->expiry_ms >= 0 && slow_percent(s->grown[LOAD_EXPIRY_MS], s->ms) < 5},
+	    {"connections", PROBLEM_SLOW_CONNECTIONS,
+	     f->connections_received >= 0 && !has_cause(causes, PROBLEM_LEAK) &&
+		 slow_per_second(s, LOAD_CONNECTIONS) < 20},
+	    {"big replies", PROBLEM_SLOW_REPLIES,
+	     f->net_output_bytes >= 0 && !has_cause(causes, PROBLEM_BUFFERS) &&
+		 slow_per_second(s, LOAD_SENT_BYTES) < 10000000},
+	    {"MONITOR", PROBLEM_MONITORED,
+	     !briefly && clients_monitors_known(n) &&
+		 (!n->clients || n->clients->monitors.who.count == 0)},
+	};
+
+	/* While every answer is late nobody knows what the network takes. */
+	if (n->load->delayed_ms == 0 || n->info_at_ms - n->load->delayed_ms < 8000 ||
+	    slow_by_command(s))
+		add_network(n->load, briefly, out, size);
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+		if (others[i].is_clear && !has_cause(causes, others[i].kind))
+			add_word(out, size, others[i].word);
+}
+
+/* --- times and commands -------------------------------------------------------------------------- */
+
+static double part_of(int64_t part_ms, int64_t ms)
+{
+	return part_ms >= ms ? 1 : (double)part_ms / (double)ms;
+}
+
+struct slow_times slow_times_of(const struct node *n)
+{
+	const struct load_span *s = n->load && node_answers(n) ? &n->load->told : NULL;
+	struct slow_times t = {-1, -1, -1};
+
+	if (!s || s->grown[LOAD_COMMANDS] == 0 || s->ms <= 0)
+		return t;
+	if (n->info.cpu_user_s >= 0)
+		t.on_cpu = part_of(s->grown[LOAD_CPU_MS], s->ms);
+	if (n->info.in_commands_us >= 0 || s->measured_ms > 0)
+		t.in_commands = part_of(s->grown[LOAD_COMMANDS_MS], s->ms);
+	if (t.on_cpu >= 0 || t.in_commands >= 0)
+		t.busy = part_of(load_busy_ms(s), s->ms);
+	return t;
+}
+
+int64_t slow_network_ms(const struct node *n)
+{
+	struct problem p;
+
+	return slow_find_network_delay(n, &p) ? p.needed : load_base_rtt_ms(n->load);
+}
+
+static void fill_row(struct command_row *row, const struct load *l, const struct command_stat *c,
+		     int64_t from_ms, int64_t ms)
+{
+	struct slow_call_source b;
+
+	*row = (struct command_row){.share = part_of(c->us, ms * 1000),
+				    .per_second = (double)c->calls * 1000 / (double)ms,
+				    .each_ms =
+					c->calls > 0 ? (double)c->us / 1000 / (double)c->calls : 0};
+	memcpy(row->name, c->name, sizeof(row->name));
+	slow_calls_find_source(slow_calls_of(l, ASK_SLOW_LOG), c->name, from_ms, &b);
+	row->longest_us = b.longest;
+	if (b.client)
+		slow_call_client(b.client, row->client);
+	else if (b.clients > 1)
+		text_format(row->client, sizeof(row->client), "%zu clients", b.clients);
+}
+
+/* The command that makes the master slow has the figures of its cause, so that both say the same. */
+static void put_cause_first(const struct load *l, struct command_table *t)
+{
+	struct command_stat c = {.calls = l->told.calls, .us = l->told.command_ms * 1000};
+	size_t at = 0;
+
+	memcpy(c.name, l->told.command, sizeof(c.name));
+	while (at < t->count && strcmp(t->rows[at].name, c.name) != 0)
+		at++;
+	if (at == COMMAND_STATS_MAX)
+		at--;
+	t->count += at == t->count;
+	memmove(t->rows + 1, t->rows, at * sizeof(*t->rows));
+	fill_row(&t->rows[0], l, &c, l->told.from_ms, l->told.measured_ms);
+	t->rows[0].share = (double)slow_percent(l->told.command_ms, l->told.measured_ms) / 100;
+	t->rows[0].is_cause = true;
+	t->ms = t->ms > 0 ? t->ms : l->told.measured_ms;
+}
+
+void slow_commands_of(const struct node *n, int64_t now_ms, struct command_table *out)
+{
+	const struct load *l = n->load;
+	struct command_stat uses[COMMAND_STATS_MAX];
+
+	out->count = command_history_recent(l, now_ms, uses, &out->ms);
+	for (size_t i = 0; i < out->count; i++)
+		fill_row(&out->rows[i], l, &uses[i], l->commands_ms - out->ms, out->ms);
+	if (l && l->told.measured_ms > 0 && slow_by_command(&l->told) &&
+	    (l->slow_ms != 0 ||
+	     (l->stopped_ms != 0 && now_ms - l->stopped_ms < SLOW_STALL_SHOWN_MS)))
+		put_cause_first(l, out);
+}

@@ -1,0 +1,181 @@
+# Judges the model. Pure.
+
+libanalysis_a_SOURCES = \
+	src/analysis/action/action_target.c src/analysis/action/action_target.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/alert/ack.c src/analysis/alert/ack.h \
+	src/analysis/alert/active_alert.c src/analysis/alert/active_alert.h \
+	src/analysis/alert/alert_state.c src/analysis/alert/alert_state.h \
+	src/analysis/alert/saved_acks.c src/analysis/alert/saved_acks.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/clients/busy_script.c \
+	src/analysis/clients/client_checks.c src/analysis/clients/client_checks.h \
+	src/analysis/clients/client_format.c \
+	src/analysis/clients/client_recovery.c src/analysis/clients/client_recovery.h \
+	src/analysis/clients/connection_leak.c \
+	src/analysis/clients/monitors.c
+
+libanalysis_a_SOURCES += \
+	src/analysis/cluster/bus.c src/analysis/cluster/bus.h \
+	src/analysis/cluster/dissent.c src/analysis/cluster/dissent.h \
+	src/analysis/cluster/node_listing.c src/analysis/cluster/node_listing.h \
+	src/analysis/cluster/open_slots.c src/analysis/cluster/open_slots.h \
+	src/analysis/cluster/slot_heat.c src/analysis/cluster/slot_heat.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/doctor/doctor.c src/analysis/doctor/doctor.h \
+	src/analysis/doctor/doctor_private.h \
+	src/analysis/doctor/locations.c \
+	src/analysis/doctor/rules_access.c \
+	src/analysis/doctor/rules_cluster.c \
+	src/analysis/doctor/rules_counters.c \
+	src/analysis/doctor/rules_drift.c \
+	src/analysis/doctor/rules_host.c \
+	src/analysis/doctor/rules_load.c \
+	src/analysis/doctor/rules_memory.c \
+	src/analysis/doctor/rules_node.c \
+	src/analysis/doctor/rules_replication.c \
+	src/analysis/doctor/rules_sentinel.c \
+	src/analysis/doctor/rules_successor.c \
+	src/analysis/doctor/rules_tls.c \
+	src/analysis/doctor/rules_zone.c
+
+libanalysis_a_SOURCES += \
+	src/analysis/drift/acl_differences.c \
+	src/analysis/drift/differences.c src/analysis/drift/differences.h \
+	src/analysis/drift/differences_private.h \
+	src/analysis/drift/modules.c src/analysis/drift/modules.h \
+	src/analysis/drift/resync_check.c src/analysis/drift/resync_check.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/endpoint/checks.c src/analysis/endpoint/checks.h \
+	src/analysis/endpoint/describe.c src/analysis/endpoint/describe.h \
+	src/analysis/endpoint/loopback.c \
+	src/analysis/endpoint/samples.c \
+	src/analysis/endpoint/timeline.c \
+	src/analysis/endpoint/tracking.c src/analysis/endpoint/tracking.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/events/event_format.c src/analysis/events/event_format.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/failover/distance.c src/analysis/failover/distance.h \
+	src/analysis/failover/forecast.c src/analysis/failover/forecast.h \
+	src/analysis/failover/forecast_cost.c \
+	src/analysis/failover/forecast_members.c \
+	src/analysis/failover/forecast_private.h \
+	src/analysis/failover/latest_failover.c src/analysis/failover/latest_failover.h \
+	src/analysis/failover/manual_failover.c src/analysis/failover/manual_failover.h \
+	src/analysis/failover/promotion_plan.c src/analysis/failover/promotion_plan.h \
+	src/analysis/failover/readiness.c src/analysis/failover/readiness.h \
+	src/analysis/failover/readiness_private.h \
+	src/analysis/failover/readiness_votes.c src/analysis/failover/readiness_votes.h \
+	src/analysis/failover/successor.c src/analysis/failover/successor.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/health/advice_check.c src/analysis/health/advice_check.h \
+	src/analysis/health/availability.c src/analysis/health/availability.h \
+	src/analysis/health/availability_events.c \
+	src/analysis/health/check_cluster.c \
+	src/analysis/health/check_link.c \
+	src/analysis/health/check_misdirected.c \
+	src/analysis/health/check_refusals.c \
+	src/analysis/health/check_repeats.c \
+	src/analysis/health/check_replica.c \
+	src/analysis/health/check_sentinel.c \
+	src/analysis/health/check_server.c src/analysis/health/check_server.h \
+	src/analysis/health/check_shard.c \
+	src/analysis/health/check_storage.c \
+	src/analysis/health/down_since.c src/analysis/health/down_since.h \
+	src/analysis/health/health.c src/analysis/health/health.h \
+	src/analysis/health/health_checks.h \
+	src/analysis/health/outages.c src/analysis/health/outages.h \
+	src/analysis/health/peer_report.c src/analysis/health/peer_report.h \
+	src/analysis/health/prior_events.c src/analysis/health/prior_events.h \
+	src/analysis/health/problem.c src/analysis/health/problem.h \
+	src/analysis/health/problem_details.c \
+	src/analysis/health/problem_format.c src/analysis/health/problem_format.h \
+	src/analysis/health/problem_kinds.h \
+	src/analysis/health/problem_kinds_clients.h \
+	src/analysis/health/problem_kinds_endpoints.h \
+	src/analysis/health/problem_kinds_errors.h \
+	src/analysis/health/problem_kinds_slow.h \
+	src/analysis/health/problem_log.c \
+	src/analysis/health/restart_advice.c src/analysis/health/restart_advice.h \
+	src/analysis/health/script_race.c src/analysis/health/script_race.h \
+	src/analysis/health/start_advice.c src/analysis/health/start_advice.h \
+	src/analysis/health/suspicion.c src/analysis/health/suspicion.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/inventory/label_changes.c src/analysis/inventory/label_changes.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/load/hot_shard.c src/analysis/load/hot_shard.h \
+	src/analysis/load/slow.c src/analysis/load/slow.h \
+	src/analysis/load/slow_causes.c src/analysis/load/slow_causes.h \
+	src/analysis/load/slow_clients.c src/analysis/load/slow_clients.h \
+	src/analysis/load/slow_events.c \
+	src/analysis/load/slow_format.c \
+	src/analysis/load/slow_rules.c src/analysis/load/slow_rules.h \
+	src/analysis/load/stalls.c src/analysis/load/stalls.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/lost_writes/advice.c src/analysis/lost_writes/advice.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/maintenance/fault_domains.c src/analysis/maintenance/fault_domains.h \
+	src/analysis/maintenance/host.c src/analysis/maintenance/host.h \
+	src/analysis/maintenance/host_private.h \
+	src/analysis/maintenance/host_switchovers.c \
+	src/analysis/maintenance/nearby.c src/analysis/maintenance/nearby.h \
+	src/analysis/maintenance/node_settings_compare.c \
+	src/analysis/maintenance/rejoin.c src/analysis/maintenance/rejoin.h \
+	src/analysis/maintenance/rejoin_format.c \
+	src/analysis/maintenance/rejoin_private.h \
+	src/analysis/maintenance/rejoin_sentinel.c \
+	src/analysis/maintenance/restart_cost.c src/analysis/maintenance/restart_cost.h \
+	src/analysis/maintenance/roll.c src/analysis/maintenance/roll.h \
+	src/analysis/maintenance/roll_advice.c \
+	src/analysis/maintenance/roll_command.c \
+	src/analysis/maintenance/roll_events.c \
+	src/analysis/maintenance/roll_format.c \
+	src/analysis/maintenance/roll_next.c \
+	src/analysis/maintenance/roll_order.c \
+	src/analysis/maintenance/roll_peers.c src/analysis/maintenance/roll_peers.h \
+	src/analysis/maintenance/roll_private.h \
+	src/analysis/maintenance/roll_settings.c \
+	src/analysis/maintenance/spare_replicas.c src/analysis/maintenance/spare_replicas.h \
+	src/analysis/maintenance/staleness.c src/analysis/maintenance/staleness.h \
+	src/analysis/maintenance/stop_check.c src/analysis/maintenance/stop_check.h \
+	src/analysis/maintenance/stop_copies.c \
+	src/analysis/maintenance/stop_private.h \
+	src/analysis/maintenance/stop_server.c \
+	src/analysis/maintenance/stop_votes.c \
+	src/analysis/maintenance/upgrade_path.c src/analysis/maintenance/upgrade_path.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/replication/agreement_set.c src/analysis/replication/agreement_set.h \
+	src/analysis/replication/data_loss.c src/analysis/replication/data_loss.h \
+	src/analysis/replication/lag.c src/analysis/replication/lag.h \
+	src/analysis/replication/lag_forecast.c src/analysis/replication/lag_forecast.h \
+	src/analysis/replication/obsolete.c src/analysis/replication/obsolete.h \
+	src/analysis/replication/second_master_agreement.c \
+	src/analysis/replication/self_replication.c src/analysis/replication/self_replication.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/sentinel/agreement_verdict.c src/analysis/sentinel/agreement_verdict.h \
+	src/analysis/sentinel/faults.c src/analysis/sentinel/faults.h \
+	src/analysis/sentinel/list_advice.c src/analysis/sentinel/list_advice.h \
+	src/analysis/sentinel/repoint_plan.c src/analysis/sentinel/repoint_plan.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/status_line/discovery.c src/analysis/status_line/discovery.h \
+	src/analysis/status_line/headline.c src/analysis/status_line/headline.h \
+	src/analysis/status_line/headline_many_down.c \
+	src/analysis/status_line/headline_news.c \
+	src/analysis/status_line/headline_outage.c \
+	src/analysis/status_line/headline_private.h \
+	src/analysis/status_line/headline_sentences.h \
+	src/analysis/status_line/headline_server.c

@@ -1,0 +1,63 @@
+#include "analysis/lost_writes/advice.h"
+
+#include "base/text.h"
+#include "analysis/health/advice_check.h"
+#include "model/lost_writes/lost_writes.h"
+
+/* Advises to copy the old master's files first: it throws them away when it becomes a replica. */
+static void save_files(const char *old, enum lost_writes_aof file, char *out, size_t size)
+{
+	if (file == LOST_WRITES_IN_AOF)
+		text_format(out, size,
+			    "copy the append-only file of %s, which still has them, before it "
+			    "becomes a replica",
+			    old);
+	else
+		text_format(out, size,
+			    "copy the append-only file of %s, which may still have them, before "
+			    "you start it",
+			    old);
+}
+
+/* Sentinels end the connections of its clients, who ask them then. */
+static bool stop_growing(const struct format_ctx *s, const struct group *g, char *out, size_t size)
+{
+	char name[PROBLEM_NAME_BYTES];
+
+	if (g->view_count > 0)
+		return false;
+	text_format(out, size, "send clients to %s",
+		    problem_node_name(s, model_node(s->m, g->master_id), name));
+	return true;
+}
+
+bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char *out, size_t size)
+{
+	const struct kept_writes *k = lost_writes_latest_open(g, NULL);
+	char old[PROBLEM_NAME_BYTES];
+	const struct problem about = {.deployment_id = g->deployment_id, .group_id = g->id};
+	bool is_gone;
+
+	if (!k)
+		return false;
+	is_gone = k->facts.state == LOST_WRITES_PARTLY_GONE || k->facts.state == LOST_WRITES_GONE;
+	if (k->facts.state == LOST_WRITES_GROWING)
+		return stop_growing(s, g, out, size);
+	text_format(old, sizeof(old), "%s", k->old_master[0] ? k->old_master : "the old master");
+	if (s->names)
+		short_names_apply(s->names, old, sizeof(old));
+	if (is_gone && lost_writes_in_aof(s->m, k) != LOST_WRITES_NOT_IN_AOF)
+		save_files(old, lost_writes_in_aof(s->m, k), out, size);
+	else if (is_gone && k->facts.writes == 0)
+		text_format(out, size,
+			    "check what applications miss, then dismiss this (" LOST_WRITES_COMMAND
+			    ")");
+	else if (!is_gone && !advice_is_accepted(s->m, ADVICE_GIVE_BACK, &about, s->now_ms))
+		text_format(out, size, "save them to a file (" LOST_WRITES_COMMAND ")");
+	else
+		text_format(out, size, "%s (" LOST_WRITES_COMMAND ")",
+			    is_gone             ? "save the others to a file"
+			    : k->facts.left > 0 ? "decide about them"
+						: "give them back");
+	return true;
+}

@@ -1,0 +1,262 @@
+/* Which nodes run on a machine, by whatever names they are announced. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "analysis/failover/readiness_votes.h"
+#include "model/inventory/node_labels.h"
+#include "analysis/maintenance/host_private.h"
+#include "model/probe/probe.h"
+
+/* --- names ------------------------------------------------------------------------------------ */
+
+static bool goes_by(const struct host *h, const char *name, size_t len)
+{
+	for (size_t i = 0; i < h->name_count; i++)
+		if (strncasecmp(h->names[i], name, len) == 0 && h->names[i][len] == '\0')
+			return true;
+	return false;
+}
+
+bool host_has_name(const struct host *h, const char *name)
+{
+	return goes_by(h, name, strlen(name));
+}
+
+static void add_name(struct host *h, const char *name, size_t len)
+{
+	if (len == 0 || len >= sizeof(h->names[0]) || h->name_count == HOST_NAMES_MAX ||
+	    goes_by(h, name, len))
+		return;
+	memcpy(h->names[h->name_count], name, len);
+	h->names[h->name_count++][len] = '\0';
+}
+
+/* What the node is announced by, and what that stands for. How a target was written says nothing:
+ * one forwarding host may lead to many machines. */
+static bool each_name(const struct node *n, struct host *h,
+		      bool (*look)(struct host *, const char *, size_t))
+{
+	const char *at = endpoint_is_set(&n->dial) ? "" : n->host_addrs;
+	if (look(h, n->addr.host, strlen(n->addr.host)))
+		return true;
+	if (n->member && look(h, n->member->hostname, strlen(n->member->hostname)))
+		return true;
+	for (size_t len; *at != '\0'; at += len, at += *at == ' ') {
+		len = strcspn(at, " ");
+		if (look(h, at, len))
+			return true;
+	}
+	return false;
+}
+
+static bool is_known_name(struct host *h, const char *name, size_t len)
+{
+	return len > 0 && goes_by(h, name, len);
+}
+
+static bool learn_name(struct host *h, const char *name, size_t len)
+{
+	add_name(h, name, len);
+	return false;
+}
+
+/* --- nodes ------------------------------------------------------------------------------------ */
+
+bool host_has(const struct host *h, uint32_t node_id)
+{
+	size_t low = 0, high = h->count;
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+		if (h->ids[middle] < node_id)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low < h->count && h->ids[low] == node_id;
+}
+
+/* Nodes with different host labels are on different hosts, even if they share an address. */
+static bool runs_on(const struct node *n, struct host *h)
+{
+	const char *label = node_label(n, NODE_HOST);
+	if (label && h->is_labelled)
+		return strcasecmp(label, h->name) == 0;
+	return (label && host_has_name(h, label)) || each_name(n, h, is_known_name);
+}
+
+void host_names_of(const struct node *n, struct host *out)
+{
+	const char *label = node_label(n, NODE_HOST);
+	if (label && !out->is_labelled) {
+		out->is_labelled = true;
+		text_format(out->name, sizeof(out->name), "%s", label);
+		add_name(out, label, strlen(label));
+	}
+	each_name(n, out, learn_name);
+}
+
+/* Each name that is new may lead to more nodes, and these to more names: mostly there is one. */
+static void gather(const struct model *m, struct host *h)
+{
+	size_t known = 0;
+	while (known != h->name_count) {
+		size_t cursor = 0;
+		const struct node *n;
+		known = h->name_count;
+		h->count = 0;
+		while ((n = model_next_node(m, &cursor)) != NULL) {
+			if (!runs_on(n, h))
+				continue;
+			host_names_of(n, h);
+			h->ids = mem_grow(h->ids, &h->cap, h->count + 1, sizeof(*h->ids));
+			h->ids[h->count++] = n->id;
+		}
+	}
+}
+
+bool host_of(const struct model *m, const struct node *n, struct host *out)
+{
+	memset(out, 0, sizeof(*out));
+	text_format(out->name, sizeof(out->name), "%s", n->addr.host);
+	host_names_of(n, out);
+	gather(m, out);
+	return out->count > 0;
+}
+
+/* By a host label or an announced host; else by a node's name, or as a target was written. */
+static const struct node *node_typed(const struct model *m, const char *typed)
+{
+	struct host wanted = {.count = 0};
+	const struct node *n, *written = NULL;
+	struct endpoint ep;
+	size_t cursor = 0;
+	add_name(&wanted, typed, strlen(typed));
+	if (endpoint_parse(&ep, typed, 1))
+		add_name(&wanted, ep.host, strlen(ep.host));
+	while ((n = model_next_node(m, &cursor)) != NULL) {
+		if (runs_on(n, &wanted))
+			return n;
+		if (node_has_name(n, typed) ||
+		    is_known_name(&wanted, n->dial.host, strlen(n->dial.host)))
+			written = n;
+	}
+	return written;
+}
+
+bool host_by_name(const struct model *m, const char *typed, struct host *out)
+{
+	const struct node *n = node_typed(m, typed);
+	memset(out, 0, sizeof(*out));
+	return n && host_of(m, n, out);
+}
+
+void host_free(struct host *h)
+{
+	free(h->ids);
+	h->ids = NULL;
+	h->count = h->cap = 0;
+}
+
+/* --- after a reboot --------------------------------------------------------------------------- */
+
+size_t host_count_ready_nodes(const struct model *m, const struct host *h, char *waits, size_t size)
+{
+	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_TEXT_BYTES];
+	size_t back = 0;
+	waits[0] = '\0';
+	for (size_t i = 0; i < h->count; i++) {
+		const struct node *n = model_node(m, h->ids[i]);
+		struct rejoin r;
+		if (!n)
+			continue;
+		rejoin_of(m, n, NULL, &r);
+		back += r.state == REJOIN_READY;
+		if (r.state != REJOIN_READY && waits[0] == '\0')
+			text_format(waits, size, "%s %s", endpoint_format(&n->addr, addr),
+				    rejoin_text(m, n, NULL, &r, words));
+	}
+	return back;
+}
+
+/* --- the verdict on a reboot ------------------------------------------------------------------ */
+
+/* INFO counts all connections but those of replicas: a Sentinel has two, a replica one to its
+ * master, and redoubt is a client as well. */
+static int64_t clients_of(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct probe *probe = g ? probe_of(g) : NULL;
+	int64_t others = 1 + (n->event_link.state == LINK_UP);
+	if (!node_answers(n) || n->info.connected_clients == FACT_UNKNOWN)
+		return FACT_UNKNOWN;
+	if (g && g->view_count > 0) {
+		struct votes votes;
+		readiness_count_votes(m, g, NULL, 0, now_ms, &votes);
+		others += 2 * (int64_t)(votes.usable + votes.tilted);
+	}
+	others += n->info.role == ROLE_REPLICA && n->info.master_link_up == 1;
+	others += probe && model_node_resolve(m, probe->node_id) == n->id;
+	return n->info.connected_clients > others ? n->info.connected_clients - others : 0;
+}
+
+static void count_nodes(const struct model *m, const struct host *h, int64_t now_ms,
+			struct host_counts *v)
+{
+	for (size_t i = 0; i < h->count; i++) {
+		const struct node *n = model_node(m, h->ids[i]);
+		int64_t clients;
+		if (!n)
+			continue;
+		v->silent += n->link.state != LINK_UP;
+		v->sentinels += n->is_sentinel;
+		if (n->is_sentinel)
+			continue;
+		bool leads = node_is_serving_master(m, model_group(m, n->group_id), n);
+		v->masters += leads;
+		v->replicas += !leads;
+		clients = clients_of(m, n, now_ms);
+		if (clients != FACT_UNKNOWN)
+			v->clients = v->clients == FACT_UNKNOWN ? clients : v->clients + clients;
+	}
+}
+
+static void add_count(char *out, size_t size, size_t count, const char *what)
+{
+	if (count > 0)
+		text_append(out, size, "%s%zu %s%s", out[0] ? ", " : "", count, what,
+			    count == 1 ? "" : "s");
+}
+
+void host_count(const struct model *m, const struct host *h, int64_t now_ms,
+		struct host_counts *out)
+{
+	const size_t size = sizeof(out->text);
+	*out = (struct host_counts){.clients = FACT_UNKNOWN};
+	count_nodes(m, h, now_ms, out);
+	add_count(out->text, size, out->masters, "master");
+	add_count(out->text, size, out->replicas, "replica");
+	add_count(out->text, size, out->sentinels, "Sentinel");
+	if (out->clients != FACT_UNKNOWN)
+		text_append(out->text, size, ", %lld client%s", (long long)out->clients,
+			    out->clients == 1 ? "" : "s");
+	if (out->silent > 0)
+		text_append(out->text, size, "; %zu of %zu down", out->silent, h->count);
+}
+
+void host_check_reboot(const struct model *m, const struct host *h, int64_t now_ms,
+		       struct host_verdict *out)
+{
+	host_count(m, h, now_ms, &out->here);
+	stop_check_host(m, h->ids, h->count, NULL, now_ms, &out->stop);
+	size_t masters = out->here.masters;
+	text_format(out->answer, sizeof(out->answer), "%s", stop_answer_text(out->stop.answer));
+	if (out->stop.answer == STOP_LESS_SAFE)
+		text_append(out->answer, sizeof(out->answer), " until it is back");
+	else if (out->stop.answer == STOP_NO && masters > 0)
+		text_append(out->answer, sizeof(out->answer), ": %zu master%s here", masters,
+			    masters == 1 ? " runs" : "s run");
+}

@@ -1,0 +1,92 @@
+/*
+ * Describes a machine across all deployments: which nodes run on it, what happens without it, and
+ * which of its masters can be switched over to another host. Nodes that announce the same host are
+ * assumed to be on one machine, and a host name is equivalent to its address. A host label
+ * (model/inventory/node_labels.h) overrides that.
+ */
+#ifndef MAINTENANCE_HOST_H
+#define MAINTENANCE_HOST_H
+
+#include "base/endpoint.h"
+#include "analysis/maintenance/stop_check.h"
+
+#define HOST_NAMES_MAX 8
+
+struct host {
+	/* The host's name, as one of its nodes announces it or as its label has it. */
+	char name[ENDPOINT_HOST_BYTES];
+	bool is_labelled; /* `name` is a host label */
+	/* All names and addresses of the host. */
+	char names[HOST_NAMES_MAX][ENDPOINT_HOST_BYTES];
+	size_t name_count;
+	uint32_t *ids; /* ids of the nodes on the host, sorted; owned */
+	size_t count, cap;
+};
+
+/* Looks up a host by a name or address that the operator typed. Returns false if no node runs
+ * there. Call host_free on *out in either case. */
+bool host_by_name(const struct model *m, const char *typed, struct host *out);
+/* Looks up the host on which n runs. Call host_free on *out, even if the result is false. */
+bool host_of(const struct model *m, const struct node *n, struct host *out);
+void host_free(struct host *h);
+bool host_has(const struct host *h, uint32_t node_id);
+bool host_has_name(const struct host *h, const char *name);
+
+/* Counts of what runs on a host. */
+struct host_counts {
+	size_t masters, replicas, sentinels;
+	size_t silent; /* number of nodes that do not respond */
+	/* Number of clients of the host's data nodes, or FACT_UNKNOWN. The connections of replicas,
+	 * Sentinels and redoubt are not counted. */
+	int64_t clients;
+	char text[120]; /* "2 masters, 1 replica, 1 Sentinel, 12 clients" */
+};
+void host_count(const struct model *m, const struct host *h, int64_t now_ms,
+		struct host_counts *out);
+
+/* Whether the host can be rebooted now, according to stop_check_host. */
+struct host_verdict {
+	struct host_counts here;
+	struct stop_verdict stop;
+	/* "yes", "yes, with less safety until it is back", "NO: 2 masters run here" */
+	char answer[80];
+};
+void host_check_reboot(const struct model *m, const struct host *h, int64_t now_ms,
+		       struct host_verdict *out);
+
+/* A planned switchover of a master on the host to a replica on another host. */
+struct host_switchover {
+	uint32_t deployment_id, group_id, from_id;
+	/* Node id of the replica to promote; 0: there is none, and `why` has the reason. */
+	uint32_t to_id;
+	/* Number of replicas, if all of them run on other hosts and any of them may be promoted;
+	 * else 0. */
+	size_t choices;
+	/* to_id was chosen because it is nearer to the master than an equally good replica. */
+	bool nearest;
+	/* The switchover is refused, because clients would lose keys or could not write to the new
+	 * master. */
+	bool worse;
+	char name[NAME_BYTES]; /* the group's name */
+	/* If to_id is 0, why no replica can be promoted. Otherwise the manual work that remains
+	 * after the switchover, or "". */
+	char why[SENTENCE_BYTES];
+};
+/*
+ * Plans a switchover for each master on the host, and returns their number. The caller frees *out,
+ * which is NULL if there are none.
+ */
+size_t host_plan_switchovers(const struct model *m, const struct host *h, int64_t now_ms,
+			     struct host_switchover **out);
+/*
+ * True if the replica can be promoted now without loss: it responds, its link is up, and it is not
+ * in a full resync. Otherwise writes the reason.
+ */
+bool host_replica_is_ready(const struct model *m, const struct node *n, char *why, size_t size);
+
+/* Returns the number of the host's nodes that are ready after a restart (rejoin.h). Describes the
+ * first node that is not ready in the buffer `waits`. */
+size_t host_count_ready_nodes(const struct model *m, const struct host *h, char *waits,
+			      size_t size);
+
+#endif

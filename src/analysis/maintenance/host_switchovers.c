@@ -1,0 +1,187 @@
+/* Which masters of a machine can be moved to another one, and to which replica. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "analysis/failover/forecast.h"
+#include "analysis/failover/successor.h"
+#include "analysis/health/health.h"
+#include "analysis/maintenance/host_private.h"
+#include "analysis/maintenance/nearby.h"
+#include "model/replication/full_resync.h"
+
+bool host_replica_is_ready(const struct model *m, const struct node *n, char *why, size_t size)
+{
+	const char *reason = NULL;
+	if (!node_answers(n))
+		reason = "does not answer";
+	else if (n->info.role != ROLE_REPLICA)
+		reason = "is no replica";
+	else if (full_resync_is_running(m, n))
+		reason = "copies its master's data";
+	else if (n->info.master_link_up != 1)
+		reason = "is not in sync: it has no link to its master";
+	text_format(why, size, "%s", reason ? reason : "");
+	return reason == NULL;
+}
+
+bool node_is_serving_master(const struct model *m, const struct group *g, const struct node *n)
+{
+	return node_is_master_of(m, n, g) && !node_is_former_master(n);
+}
+
+/* The rules' reasons go before ours: they are what the server will say. */
+static bool can_take_over(const struct model *m, const struct forecast_replica *r,
+			  const struct node *n, char *why, size_t size)
+{
+	char reasons[FORECAST_REASONS_BYTES], addr[ENDPOINT_TEXT_BYTES], state[SENTENCE_BYTES];
+	bool ready = host_replica_is_ready(m, n, state, sizeof(state));
+	if (ready && r->passed_over == 0)
+		return true;
+	endpoint_format(&n->addr, addr);
+	if (!ready)
+		text_format(why, size, "%s %s", addr, state);
+	else
+		text_format(why, size, "%s cannot be promoted: %s", addr,
+			    forecast_main_reason(r, reasons));
+	return false;
+}
+
+/* A replica of a replica there loses its master's data with it. */
+static bool is_fed_through(const struct model *m, const struct host *h, const struct group *g,
+			   const struct node *n, char *why, size_t size)
+{
+	const struct node *up = model_node(m, n->upstream_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+	if (!up || !host_has(h, up->id) || node_is_serving_master(m, g, up))
+		return false;
+	text_format(why, size, "%s gets its data from a replica here",
+		    endpoint_format(&n->addr, addr));
+	return true;
+}
+
+/* A crash does not ask for it. */
+static bool is_no_worse(const struct model *m, const struct group *g, const struct node *n,
+			enum forecast_case which, struct successor *s, char *why, size_t size)
+{
+	*s = (struct successor){.state = SUCCESSOR_FINE};
+	if (which == FORECAST_MANUAL)
+		successor_of(m, g, n, true, s);
+	if (s->state == SUCCESSOR_WORSE)
+		successor_text(n, s, why, size);
+	return s->state != SUCCESSOR_WORSE;
+}
+
+const struct node *host_replica_elsewhere(const struct model *m, const struct host *h,
+					  const struct group *g, enum forecast_case which,
+					  int64_t now_ms, bool *worse, char *why, size_t size)
+{
+	struct forecast *f = mem_alloc(sizeof(*f));
+	const struct node *found = NULL, *costs = NULL;
+	size_t here = 0;
+	bool any_worse = false;
+	why[0] = '\0';
+	forecast_group(m, g, which, now_ms, f, NULL);
+	for (size_t i = 0; i < f->count && !found; i++) {
+		const struct node *n = model_node(m, f->replicas[i].node_id);
+		char reason[SENTENCE_BYTES];
+		struct successor s = {.state = SUCCESSOR_FINE};
+		if (!n || host_has(h, n->id)) {
+			here += n != NULL;
+			continue;
+		}
+		bool goes_too =
+		    which == FORECAST_CRASH && is_fed_through(m, h, g, n, reason, sizeof(reason));
+		if (!goes_too && can_take_over(m, &f->replicas[i], n, reason, sizeof(reason)) &&
+		    is_no_worse(m, g, n, which, &s, reason, sizeof(reason))) {
+			if (s.state != SUCCESSOR_HAS_DRAWBACK)
+				found = n;
+			else if (!costs)
+				costs = n;
+		} else if (why[0] == '\0' || (s.state == SUCCESSOR_WORSE && !any_worse)) {
+			/* What has to be changed there is more use than which others are down. */
+			text_format(why, size, "%s", reason);
+		}
+		any_worse |= s.state == SUCCESSOR_WORSE;
+	}
+	found = found ? found : costs;
+	if (found && which == FORECAST_MANUAL) {
+		bool writable = successor_leaves_writable(m, g, why, size);
+		any_worse |= writable;
+		found = writable ? NULL : nearby_choice(m, g, f, found, h);
+	}
+	if (worse)
+		*worse = any_worse && !found;
+	if (why[0] == '\0')
+		text_format(why, size, "%s",
+			    here > 0    ? "all its replicas run here"
+			    : !f->known ? f->text
+					: "it has no replica");
+	free(f);
+	return found;
+}
+
+/* Whichever the Sentinels take, no client is worse off. */
+static bool all_are_fit(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		struct successor s;
+		successor_of(m, g, model_node(m, g->member_ids[i]), true, &s);
+		if (s.state == SUCCESSOR_WORSE)
+			return false;
+	}
+	return true;
+}
+
+static size_t count_choices(const struct model *m, const struct host *h, const struct group *g)
+{
+	size_t here = 0;
+	for (size_t i = 0; i < g->member_count; i++)
+		here += host_has(h, model_node_resolve(m, g->member_ids[i]));
+	return here == 1 && all_are_fit(m, g) ? g->member_count - 1 : 0;
+}
+
+static bool is_nearest(const struct model *m, const struct host *h, const struct group *g,
+		       const struct node *to, int64_t now_ms)
+{
+	struct forecast f;
+	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
+	return nearby_farther_equal(m, g, &f, to, h) != NULL;
+}
+
+static void tell_price(const struct model *m, const struct group *g, const struct node *to,
+		       struct host_switchover *move)
+{
+	struct successor s;
+	successor_of(m, g, to, true, &s);
+	move->why[0] = '\0';
+	if (s.state != SUCCESSOR_WORSE && s.cure[0] != '\0')
+		successor_text(to, &s, move->why, sizeof(move->why));
+}
+
+size_t host_plan_switchovers(const struct model *m, const struct host *h, int64_t now_ms,
+			     struct host_switchover **out)
+{
+	size_t count = 0, cap = 0;
+	*out = NULL;
+	for (size_t i = 0; i < h->count; i++) {
+		const struct node *n = model_node(m, h->ids[i]);
+		const struct group *g = n ? model_group(m, n->group_id) : NULL;
+		if (!n || !node_is_serving_master(m, g, n))
+			continue;
+		*out = mem_grow(*out, &cap, count + 1, sizeof(**out));
+		struct host_switchover *move = &(*out)[count++];
+		*move = (struct host_switchover){
+		    .deployment_id = g->deployment_id, .group_id = g->id, .from_id = n->id};
+		memcpy(move->name, g->name, sizeof(move->name));
+		const struct node *to = host_replica_elsewhere(
+		    m, h, g, FORECAST_MANUAL, now_ms, &move->worse, move->why, sizeof(move->why));
+		move->to_id = to ? to->id : 0;
+		move->choices = to ? count_choices(m, h, g) : 0;
+		move->nearest = to && is_nearest(m, h, g, to, now_ms);
+		if (to)
+			tell_price(m, g, to, move);
+	}
+	return count;
+}

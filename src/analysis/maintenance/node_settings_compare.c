@@ -1,0 +1,252 @@
+/* Compares the settings and users of a node with those from before its restart, and with those of the other members. */
+#include "model/maintenance/node_settings.h"
+
+#include <string.h>
+
+#include "base/number.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/acl_users.h"
+#include "model/version.h"
+
+/* A stored line is "app default;0;noeviction;?;": the users, then each value. The parser lets no semicolon into them. */
+#define NOT_TOLD "?"
+
+bool settings_serialize(const struct node *n, char out[static SETTINGS_LINE_BYTES])
+{
+	if (!settings_are_read(n))
+		return false;
+	text_format(out, SETTINGS_LINE_BYTES, "%s;", n->settings->users);
+	for (size_t i = 0; settings_name(i); i++) {
+		const char *value = settings_value(n, settings_name(i));
+		size_t len = strlen(out);
+
+		text_format(out + len, SETTINGS_LINE_BYTES - len, "%s;", value ? value : NOT_TOLD);
+	}
+	return true;
+}
+
+/* Takes the next value off a stored line. One without its end was cut, and is not taken. */
+static bool next_stored(const char **line, char *out, size_t size)
+{
+	const char *end = strchr(*line, ';');
+
+	if (!end)
+		return false;
+	text_clean(out, size, *line, (size_t)(end - *line));
+	*line = end + 1;
+	return true;
+}
+
+static void add(struct setting_changes *out, enum setting_change_kind kind, const char *name,
+		const char *before, const char *now)
+{
+	struct setting_change *c;
+
+	if (out->count == SETTING_CHANGES_MAX) {
+		out->more++;
+		return;
+	}
+	c = &out->items[out->count++];
+	c->kind = kind;
+	text_format(c->name, sizeof(c->name), "%s", name);
+	text_format(c->before, sizeof(c->before), "%s", before);
+	text_format(c->now, sizeof(c->now), "%s", now);
+}
+
+static void add_users_missing(struct setting_changes *out, enum setting_change_kind kind,
+			      const char *list, const char *in)
+{
+	char name[SETTING_VALUE_BYTES];
+
+	while (in[0] && acl_users_next(&list, name))
+		if (!acl_users_contain(in, name))
+			add(out, kind, name, "", "");
+}
+
+/* A cluster ignores `databases`: Redis 8 reports 1 there, and older ones what their file says. */
+static bool has_effect(const struct node *n, const char *name)
+{
+	return n->info.mode != MODE_CLUSTER || strcmp(name, "databases") != 0;
+}
+
+void settings_compare(const char *stored, const struct node *n, struct setting_changes *out)
+{
+	char before[SETTING_VALUE_BYTES], users[USERS_BYTES] = "";
+	const char *name;
+
+	out->count = out->more = 0;
+	if (!stored || !settings_are_read(n))
+		return;
+	next_stored(&stored, users, sizeof(users));
+	add_users_missing(out, SETTING_USER_LOST, users, n->settings->users);
+	for (size_t i = 0;
+	     (name = settings_name(i)) && next_stored(&stored, before, sizeof(before)); i++) {
+		const char *now = settings_value(n, name);
+
+		if (now && has_effect(n, name) && strcmp(before, NOT_TOLD) != 0 &&
+		    strcmp(before, now) != 0)
+			add(out, SETTING_CHANGED, name, before, now);
+	}
+	add_users_missing(out, SETTING_USER_NEW, n->settings->users, users);
+}
+
+/* --- against the other members -------------------------------------------------------------------- */
+
+/* Returns the next other member of its set whose settings were read. */
+static const struct node *next_peer(const struct model *m, const struct node *n, size_t *at)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	while (g && *at < g->member_count) {
+		const struct node *peer = model_node(m, g->member_ids[(*at)++]);
+
+		if (peer && peer != n && settings_are_read(peer))
+			return peer;
+	}
+	return NULL;
+}
+
+/* Releases differ in these defaults: config.c of Redis 6.2, 7.0 and Valkey 8.0. */
+static bool differs_by_release(const struct node *a, const struct node *b, const char *name)
+{
+	struct version release = version_of(a);
+
+	release.patch = VERSION_ANY;
+	return !version_is_run_by(&release, b) &&
+	       (strcmp(name, "repl-backlog-size") == 0 || strcmp(name, "repl-diskless-sync") == 0 ||
+		strncmp(name, "lazyfree-", strlen("lazyfree-")) == 0);
+}
+
+/* Returns the value at another member; NULL if one has the same, or none has told. */
+static const char *value_elsewhere(const struct model *m, const struct node *n, const char *name)
+{
+	const char *own = settings_value(n, name), *other = NULL;
+	const struct node *peer;
+
+	for (size_t at = 0; own && (peer = next_peer(m, n, &at));) {
+		const char *value = settings_value(peer, name);
+
+		if (value && strcmp(value, own) == 0)
+			return NULL;
+		if (value && !differs_by_release(n, peer, name))
+			other = value;
+	}
+	return other;
+}
+
+static bool user_is_only_here(const struct model *m, const struct node *n, const char *user)
+{
+	const struct node *peer;
+	bool told = false;
+
+	for (size_t at = 0; (peer = next_peer(m, n, &at));) {
+		if (acl_users_contain(peer->settings->users, user))
+			return false;
+		told |= peer->settings->users[0] != '\0';
+	}
+	return told;
+}
+
+static void add_unwritten(struct setting_changes *out, const char *command, int64_t count)
+{
+	char times[UNITS_BYTES + 8] = "once", number[UNITS_BYTES];
+
+	if (count > 1)
+		text_format(times, sizeof(times), "%s times", units_count(count, number));
+	if (count > 0)
+		add(out, SETTING_UNWRITTEN, command, "", times);
+}
+
+void settings_unique_to_node(const struct model *m, const struct node *n,
+			     struct setting_changes *out)
+{
+	char user[SETTING_VALUE_BYTES];
+	const char *name;
+	size_t users;
+
+	out->count = out->more = 0;
+	if (!settings_are_read(n))
+		return;
+	for (const char *list = n->settings->users; acl_users_next(&list, user);)
+		if (user_is_only_here(m, n, user))
+			add(out, SETTING_USER_ONLY_HERE, user, "", "");
+	users = out->count;
+	for (size_t i = 0; (name = settings_name(i)); i++) {
+		const char *other = value_elsewhere(m, n, name);
+
+		if (other && has_effect(n, name))
+			add(out, SETTING_ONLY_HERE, name, other, settings_value(n, name));
+	}
+	if (out->count == users)
+		add_unwritten(out, "CONFIG SET", n->settings->sets);
+	if (users == 0)
+		add_unwritten(out, "ACL SETUSER or DELUSER", n->settings->user_sets);
+}
+
+/* --- words ---------------------------------------------------------------------------------------- */
+
+#define SAY(...) text_format(out, SETTING_TEXT_BYTES, __VA_ARGS__)
+
+static bool counts_bytes(const char *name)
+{
+	static const char *const sizes[] = {"maxmemory", "repl-backlog-size",
+					    "client-query-buffer-limit", "proto-max-bulk-len",
+					    "auto-aof-rewrite-min-size"};
+
+	for (size_t i = 0; i < sizeof(sizes) / sizeof(sizes[0]); i++)
+		if (strcmp(name, sizes[i]) == 0)
+			return true;
+	return false;
+}
+
+static const char *value_text(const char *name, const char *value, char out[static UNITS_BYTES])
+{
+	int64_t bytes;
+
+	if (!counts_bytes(name) || !number_parse(value, strlen(value), 0, INT64_MAX, &bytes))
+		return value[0] ? value : "none";
+	return bytes == 0 && strcmp(name, "maxmemory") == 0 ? "no limit" : units_bytes(bytes, out);
+}
+
+const char *setting_change_text(const struct setting_change *c, char out[static SETTING_TEXT_BYTES])
+{
+	char rounded[2][UNITS_BYTES];
+	const char *before = value_text(c->name, c->before, rounded[0]);
+	const char *now = value_text(c->name, c->now, rounded[1]);
+
+	if (strcmp(before, now) == 0) {
+		before = c->before;
+		now = c->now;
+	}
+	if (c->kind == SETTING_CHANGED)
+		SAY("came back with another %s: %s before, %s now", c->name, before, now);
+	else if (c->kind == SETTING_USER_LOST)
+		SAY("came back without the user %s", c->name);
+	else if (c->kind == SETTING_USER_NEW)
+		SAY("came back with a new user %s", c->name);
+	else if (c->kind == SETTING_UNWRITTEN)
+		SAY("ran %s %s and never wrote its file: a restart can undo that", c->name, c->now);
+	else if (c->kind == SETTING_ONLY_HERE)
+		SAY("has its own %s (%s, elsewhere %s), which may be in no file", c->name, now,
+		    before);
+	else
+		SAY("alone has the user %s, which may be in no file", c->name);
+	return out;
+}
+
+const char *settings_limit_text(const struct node *n, char out[static SETTING_TEXT_BYTES])
+{
+	out[0] = '\0';
+	if (n->is_sentinel || n->info_at_ms == 0)
+		return out;
+	if (settings_are_read(n) && n->settings->count == 0)
+		SAY("refuses CONFIG GET: its settings cannot be compared");
+	else if (n->info.has_config_file == 0)
+		SAY("has no configuration file: a restart loses every CONFIG SET");
+	else if (n->rewrites_fail)
+		SAY("cannot write its configuration file: a restart loses every CONFIG SET");
+	else if (settings_are_read(n) && !n->settings->users[0])
+		SAY("does not list its users: they cannot be compared");
+	return out;
+}

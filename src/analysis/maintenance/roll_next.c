@@ -1,0 +1,289 @@
+/* Finds the next step of a rolling restart, a move or a restart, and judges whether it is safe now. */
+#include "analysis/maintenance/roll_private.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "analysis/maintenance/host_private.h"
+#include "analysis/maintenance/nearby.h"
+
+#define TRIED_MAX 8 /* replicas of one set */
+
+struct step {
+	struct roll_plan *plan;
+	struct host nodes; /* that stop, of all deployments */
+	struct version wanted;
+	int64_t now_ms;
+	char why[SENTENCE_BYTES]; /* of the first replica that cannot take over */
+};
+
+/* --- who takes over ------------------------------------------------------------------------------- */
+
+static int by_id(const void *a, const void *b)
+{
+	uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
+
+	return (x > y) - (x < y);
+}
+
+/* Tests one replica by treating all other members as stopping. */
+static bool can_take_over(struct step *s, const struct group *g, const struct node *n)
+{
+	const struct model *m = s->plan->model;
+	struct host others = {.ids = mem_alloc((g->member_count + 1) * sizeof(uint32_t))};
+	char why[sizeof(s->why)];
+	bool can;
+
+	for (size_t i = 0; i < g->member_count; i++)
+		if (model_node_resolve(m, g->member_ids[i]) != n->id)
+			others.ids[others.count++] = model_node_resolve(m, g->member_ids[i]);
+	qsort(others.ids, others.count, sizeof(*others.ids), by_id);
+	can = host_replica_elsewhere(m, &others, g, FORECAST_MANUAL, s->now_ms, NULL, why,
+				     sizeof(why)) == n;
+	if (!can && s->why[0] == '\0')
+		text_format(s->why, sizeof(s->why), "%s", why);
+	host_free(&others);
+	return can;
+}
+
+/* The plan has no say in other deployments on the same machine. */
+static bool is_upgraded(const struct step *s, const struct node *n)
+{
+	return n->deployment_id != s->plan->deployment->id ||
+	       roll_goal_is_met(s->plan->model, s->plan->goal, n);
+}
+
+static bool is_candidate(const struct step *s, const struct node *n, bool upgraded)
+{
+	const struct roll_mark *mark = n ? roll_mark_of(s->plan->goal, n) : NULL;
+
+	return n && !host_has(&s->nodes, n->id) && !(mark && mark->skipped) &&
+	       is_upgraded(s, n) == upgraded;
+}
+
+/* The lowest priority goes first, as at the Sentinels; then the nearest replica; ties go by address. */
+static bool goes_before(const struct step *s, const struct group *g, const struct node *n,
+			const struct node *best)
+{
+	if (n->info.priority != best->info.priority)
+		return n->info.priority < best->info.priority;
+	return nearby_is_nearer(s->plan->model, g, n, best);
+}
+
+static const struct node *pick(struct step *s, const struct group *g, bool upgraded)
+{
+	const struct node *best = NULL;
+	size_t tried = 0;
+
+	for (size_t i = 0; i < g->member_count && tried < TRIED_MAX; i++) {
+		const struct node *n = model_node(s->plan->model, g->member_ids[i]);
+
+		if (!is_candidate(s, n, upgraded) || (best && !goes_before(s, g, n, best)))
+			continue;
+		tried++;
+		if (can_take_over(s, g, n))
+			best = n;
+	}
+	return best;
+}
+
+static bool has_candidate(const struct step *s, const struct group *g, bool upgraded)
+{
+	for (size_t i = 0; i < g->member_count; i++)
+		if (is_candidate(s, model_node(s->plan->model, g->member_ids[i]), upgraded))
+			return true;
+	return false;
+}
+
+/* Where every machine has masters, some must go to a replica whose turn is still to come. An upgrade prefers such an old
+ * replica, because it may be unable to copy a new master. */
+static const struct node *successor(struct step *s, const struct group *g)
+{
+	const struct roll_goal *goal = s->plan->goal;
+	bool to_old = goal->by_hosts && has_candidate(s, g, false) &&
+		      (goal->to[0] || !has_candidate(s, g, true));
+
+	return pick(s, g, !to_old);
+}
+
+static bool find_move(struct step *s, struct roll_next *next)
+{
+	const struct model *m = s->plan->model;
+
+	for (size_t i = 0; i < s->nodes.count; i++) {
+		const struct node *n = model_node(m, s->nodes.ids[i]);
+		const struct group *g = n ? model_group(m, n->group_id) : NULL;
+
+		if (!n || !node_is_serving_master(m, g, n) || !(next->to = successor(s, g)))
+			continue;
+		next->action = ROLL_SWITCHOVER;
+		next->node = n;
+		next->moves_again = !is_upgraded(s, next->to);
+		return true;
+	}
+	return false;
+}
+
+/* --- the verdict ---------------------------------------------------------------------------------- */
+
+static bool bars_move(enum stop_kind kind)
+{
+	return kind == STOP_MEMBER_NOT_READY || kind == STOP_FAILOVER || kind == STOP_SLOTS_MOVE ||
+	       kind == STOP_SLOT_HALF_OPEN || kind == STOP_NOT_POLLED || kind == STOP_MIXED_CLUSTER;
+}
+
+/* A move stops nothing. The rest is judged when the master has become a replica. */
+static void judge_move(const struct step *s, struct roll_next *next)
+{
+	struct stop_verdict *v = &next->verdict;
+	size_t kept = 0;
+
+	stop_check(s->plan->model, &next->node->id, 1, &s->wanted, s->now_ms, v);
+	for (size_t i = 0; i < v->count; i++)
+		if (bars_move(v->reasons[i].kind))
+			v->reasons[kept++] = v->reasons[i];
+	v->count = kept;
+	v->more = 0;
+	v->answer = kept > 0 ? v->reasons[0].answer : STOP_YES;
+}
+
+/* The gate would have a master moved to any replica, the plan only to one that is done. */
+static void judge_stop(const struct step *s, struct roll_next *next)
+{
+	struct stop_verdict *v = &next->verdict;
+	const struct model *m = s->plan->model;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (s->plan->goal->by_hosts)
+		stop_check_host(m, s->nodes.ids, s->nodes.count, &s->wanted, s->now_ms, v);
+	else
+		stop_check(m, s->nodes.ids, s->nodes.count, &s->wanted, s->now_ms, v);
+	for (size_t i = 0; i < v->count; i++) {
+		struct stop_reason *r = &v->reasons[i];
+		const struct node *n = model_node(m, r->node_id);
+
+		if (r->kind == STOP_SWITCH_OVER_FIRST && n)
+			text_format(r->text, sizeof(r->text),
+				    "%s is master, and no replica that is done can be promoted%s%s",
+				    endpoint_format(&n->addr, addr), s->why[0] ? ": " : "", s->why);
+	}
+}
+
+static bool is_given_up(const struct roll_plan *p, const struct node *n)
+{
+	const struct roll_mark *mark = n ? roll_mark_of(p->goal, n) : NULL;
+
+	return mark && mark->skipped && !node_answers(n) &&
+	       !node_is_serving_master(p->model, model_group(p->model, n->group_id), n);
+}
+
+/* The operator has skipped a replica that is down: its set must not wait for it for ever. */
+static void excuse_skipped(const struct roll_plan *p, struct stop_verdict *v)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	for (size_t i = v->count; i-- > 0;) {
+		struct stop_reason r = v->reasons[i];
+		const struct node *other = model_node(p->model, r.other_id);
+
+		if (r.kind != STOP_MEMBER_NOT_READY || !is_given_up(p, other))
+			continue;
+		r.answer = STOP_LESS_SAFE;
+		text_format(r.text, sizeof(r.text),
+			    "%s is skipped and down: the master may have the only copy",
+			    endpoint_format(&other->addr, addr));
+		memmove(v->reasons + i, v->reasons + i + 1, (v->count - i - 1) * sizeof(r));
+		v->reasons[v->count - 1] = r;
+		v->answer = v->reasons[0].answer;
+	}
+}
+
+/* A way that cannot be gone to its end is refused at its first step. */
+static void judge_path(const struct upgrade_path *path, struct roll_next *next)
+{
+	struct stop_verdict *v = &next->verdict;
+	const struct upgrade_finding *worst = path->items;
+
+	if (path->count == 0 || upgrade_finding_health(worst->kind) != HEALTH_CRITICAL ||
+	    v->answer == STOP_NO)
+		return;
+	v->count -= v->count == STOP_REASONS_MAX;
+	memmove(v->reasons + 1, v->reasons, v->count++ * sizeof(v->reasons[0]));
+	v->answer = STOP_NO;
+	v->reasons[0] = (struct stop_reason){
+	    .kind = worst->kind == UPGRADE_CLUSTER_CLASH ? STOP_MIXED_CLUSTER : STOP_CANNOT_COPY,
+	    .answer = STOP_NO,
+	    .node_id = next->node->id,
+	    .other_id = worst->other_id};
+	upgrade_finding_text(worst, v->reasons[0].text);
+}
+
+static void find_write(const struct roll_plan *p, struct roll_next *next)
+{
+	for (size_t i = 0; i < next->step->count; i++) {
+		const struct roll_member *member = &next->step->members[i];
+
+		if (roll_file_is_stale(p, member) && !server_role_persistence_error(member->node)) {
+			next->action = ROLL_REWRITE_CONFIG;
+			next->node = member->node;
+			return;
+		}
+	}
+}
+
+static bool is_dearer(const struct restart_cost *a, const struct restart_cost *b)
+{
+	if ((a->resync == RESYNC_FULL) != (b->resync == RESYNC_FULL))
+		return a->resync == RESYNC_FULL;
+	return a->bytes > b->bytes;
+}
+
+const struct node *roll_cost(const struct roll_plan *p, struct restart_cost *out)
+{
+	const struct node *dearest = NULL;
+
+	for (size_t i = 0; i < p->next.step->count; i++) {
+		const struct node *n = p->next.step->members[i].node;
+		struct restart_cost cost;
+
+		if (!n || n->is_sentinel)
+			continue;
+		restart_cost_of(p->model, n, p->next.action == ROLL_SWITCHOVER, &cost);
+		if (!dearest || is_dearer(&cost, out)) {
+			dearest = n;
+			*out = cost;
+		}
+	}
+	return dearest;
+}
+
+static void gather(struct step *s, const struct node *n)
+{
+	if (s->plan->goal->by_hosts) {
+		host_of(s->plan->model, n, &s->nodes);
+		return;
+	}
+	s->nodes.ids = mem_alloc(sizeof(*s->nodes.ids));
+	s->nodes.ids[s->nodes.count++] = n->id;
+}
+
+void roll_check_next(struct roll_plan *p, const struct roll_step *step, int64_t now_ms)
+{
+	struct step s = {.plan = p, .wanted = roll_target_version(p->goal), .now_ms = now_ms};
+	struct roll_next *next = &p->next;
+
+	next->step = step;
+	next->node = step->members->node;
+	gather(&s, next->node);
+	if (find_move(&s, next)) {
+		judge_move(&s, next);
+	} else {
+		judge_stop(&s, next);
+		find_write(p, next);
+	}
+	excuse_skipped(p, &next->verdict);
+	judge_path(&p->path, next);
+	host_free(&s.nodes);
+}

@@ -1,0 +1,130 @@
+#include "analysis/maintenance/spare_replicas.h"
+
+#include "analysis/drift/resync_check.h"
+#include "analysis/maintenance/host.h"
+
+static size_t replicas_up(const struct model *m, const struct group *g)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		count += n && n->id != g->master_id && node_answers(n) && node_says_replica(n);
+	}
+	return count;
+}
+
+static size_t slots_of(const struct model *m, const struct group *g)
+{
+	const struct node *n = model_node(m, g->master_id);
+	size_t sum = 0;
+
+	for (size_t i = 0; n && n->member && i < n->member->slot_count; i++)
+		sum += n->member->slots[i].last - n->member->slots[i].first + 1u;
+	return sum;
+}
+
+bool shard_lacks_replica(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	return master && node_answers(master) && node_says_master(master) &&
+	       replicas_up(m, g) == 0 && slots_of(m, g) > 0;
+}
+
+const struct group *largest_shard_without_replica(const struct model *m, const struct deployment *d)
+{
+	const struct group *barest = NULL;
+	size_t most = 0;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct group *g = d->groups[i];
+		size_t slots = shard_lacks_replica(m, g) ? slots_of(m, g) : 0;
+
+		if (slots <= most)
+			continue;
+		most = slots;
+		barest = g;
+	}
+	return barest;
+}
+
+static bool is_followed(const struct model *m, const struct group *g, const struct node *n)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *other = model_node(m, g->member_ids[i]);
+
+		if (other && other->upstream_id == n->id)
+			return true;
+	}
+	return false;
+}
+
+/* cluster.c: a master becomes a replica only when it is empty. */
+static bool is_idle_master(const struct model *m, const struct group *g, const struct node *n)
+{
+	return node_says_master(n) && node_is_former_master(n) && n->info.keys == 0 &&
+	       !is_followed(m, g, n);
+}
+
+static bool can_leave(const struct model *m, const struct group *bare, const struct node *n,
+		      struct spare_replica *out)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = model_node(m, bare->master_id);
+	size_t up = g ? replicas_up(m, g) : 0;
+	char remedy[RESYNC_REMEDY_BYTES];
+
+	*out = (struct spare_replica){.node = n};
+	if (!g || !master || !node_answers(n) || resync_check(n, master, OBSTACLE_NONE, remedy))
+		return false;
+	if (is_idle_master(m, g, n))
+		return true;
+	out->of = model_node(m, g->master_id);
+	out->left = up > 0 ? up - 1 : 0;
+	/* While its master is down, it may be the one to take over. */
+	return g != bare && out->of && node_answers(out->of) && node_says_master(out->of) &&
+	       node_says_replica(n) && up > 1;
+}
+
+bool spare_replica_check(const struct model *m, const struct group *bare, const struct node *n,
+			 struct spare_replica *out)
+{
+	struct host host = {0};
+	bool can = can_leave(m, bare, n, out);
+
+	if (can && host_of(m, model_node(m, bare->master_id), &host))
+		out->same_host = host_has(&host, n->id);
+	host_free(&host);
+	return can;
+}
+
+static bool is_better(const struct spare_replica *a, const struct spare_replica *b)
+{
+	if (a->same_host != b->same_host)
+		return b->same_host;
+	if (!a->of != !b->of)
+		return !a->of;
+	return a->left > b->left;
+}
+
+bool spare_replica_find(const struct model *m, const struct group *bare, struct spare_replica *out)
+{
+	struct host host = {0};
+	struct spare_replica s;
+	size_t cursor = 0;
+	const struct node *n;
+
+	*out = (struct spare_replica){0};
+	host_of(m, model_node(m, bare->master_id), &host);
+	while ((n = model_next_member(m, bare->deployment_id, &cursor))) {
+		if (!can_leave(m, bare, n, &s))
+			continue;
+		s.same_host = host_has(&host, n->id);
+		if (!out->node || is_better(&s, out))
+			*out = s;
+	}
+	host_free(&host);
+	return out->node != NULL;
+}

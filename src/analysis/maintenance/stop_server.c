@@ -1,0 +1,75 @@
+/* Finds the reasons against the restart of one server: its version, its data, its settings. */
+#include "analysis/maintenance/stop_private.h"
+
+#include "base/text.h"
+#include "model/maintenance/node_settings.h"
+#include "analysis/maintenance/restart_cost.h"
+#include "analysis/maintenance/upgrade_path.h"
+
+static enum stop_kind kind_of(enum upgrade_finding_kind kind)
+{
+	switch (kind) {
+	case UPGRADE_CLUSTER_CLASH:
+		return STOP_MIXED_CLUSTER;
+	case UPGRADE_CANNOT_SYNC:
+		return STOP_CANNOT_COPY;
+	case UPGRADE_STRANDS_REPLICA:
+		return STOP_STRANDS;
+	case UPGRADE_SKIPS_7_0:
+		return STOP_VERSION_JUMP;
+	case UPGRADE_CANNOT_READ_FILES:
+		return STOP_OWN_FILES;
+	default:
+		return STOP_ENDS_ROLLBACK;
+	}
+}
+
+static void against(struct stop_ctx *s, const struct node *n, enum stop_kind kind,
+		    enum health health, const char *joint, const char *text)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	struct stop_reason r = {.kind = kind,
+				.answer = health == HEALTH_CRITICAL ? STOP_NO : STOP_LESS_SAFE,
+				.node_id = n->id,
+				.group_id = n->group_id};
+	if (health != HEALTH_OK)
+		stop_add_reason(s, r, "%s%s%s", endpoint_format(&n->addr, addr), joint, text);
+}
+
+static void judge_version(struct stop_ctx *s, const struct node *n)
+{
+	struct upgrade_path path;
+	char text[UPGRADE_TEXT_BYTES];
+	upgrade_step_of(s->m, n, s->version, &path);
+	for (size_t i = 0; i < path.count; i++)
+		against(s, n, kind_of(path.items[i].kind),
+			upgrade_finding_health(path.items[i].kind), ": ",
+			upgrade_finding_text(&path.items[i], text));
+}
+
+static void judge_settings(struct stop_ctx *s, const struct node *n)
+{
+	struct setting_changes own;
+	char first[SETTING_TEXT_BYTES], text[SETTING_TEXT_BYTES + 32];
+	settings_unique_to_node(s->m, n, &own);
+	if (own.count == 0)
+		return;
+	setting_change_text(&own.items[0], first);
+	text_format(text, sizeof(text), "%s (and %zu more)", first, own.count + own.more - 1);
+	against(s, n, STOP_OWN_SETTINGS, HEALTH_WARNING, " ", own.count > 1 ? text : first);
+}
+
+void stop_check_server(struct stop_ctx *s, const struct node *n)
+{
+	struct restart_cost cost;
+	char text[RESTART_TEXT_BYTES];
+	judge_version(s, n);
+	if (!node_answers(n))
+		return;
+	restart_cost_of(s->m, n, false, &cost);
+	against(s, n, STOP_NOTHING_SAVED, restart_loss(&cost), ": ",
+		restart_loss_text(&cost, text));
+	if (cost.resync == RESYNC_FULL && restart_cost_text(&cost, text)[0] != '\0')
+		against(s, n, STOP_FULL_RESYNC, HEALTH_WARNING, " needs ", text);
+	judge_settings(s, n);
+}

@@ -1,0 +1,155 @@
+#include "analysis/replication/obsolete.h"
+
+#include "analysis/health/peer_report.h"
+#include "model/store.h"
+
+#define COMPARED_MAX 64   /* members of one group */
+#define SLACK_MS     2000 /* uptimes and pings have a resolution of one second */
+#define NEVER        INT64_MAX
+
+/* When a member joined its group, and when it last answered if it is down. */
+struct lifetime {
+	int64_t joined_ms, ended_ms;
+};
+
+const struct group *obsolete_listing_group(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	for (size_t i = 0; n->is_sentinel && d && i < d->group_count; i++)
+		if (member_view_find(d->groups[i]->peers, d->groups[i]->peer_count, n->id))
+			return d->groups[i];
+	return model_group(m, n->group_id);
+}
+
+static bool is_dead(const struct node *n)
+{
+	return n->link.state == LINK_FAILED && n->link.error <= ERROR_OTHER;
+}
+
+/* An entry's role-reported-time starts at its creation (sentinel.c:createSentinelRedisInstance). */
+static int64_t listed_since(const struct member_view *entry)
+{
+	return entry->facts.role_reported_time_ms > 0
+		   ? entry->at_ms - entry->facts.role_reported_time_ms
+		   : NEVER;
+}
+
+/* Uses the times of that Sentinel, or those of redoubt if v is NULL. */
+static struct lifetime lifetime_of(const struct sentinel_view *v, const struct node *n)
+{
+	const struct member_view *entry;
+
+	if (!v)
+		return (struct lifetime){n->info_at_ms != 0 ? n->joined_ms : NEVER,
+					 is_dead(n) ? n->link.last_reply_ms : NEVER};
+	entry = member_view_find(v->replicas, v->replica_count, n->id);
+	if (!entry || entry->facts.last_ok_ping_reply_ms < 0)
+		return (struct lifetime){NEVER, NEVER};
+	return (struct lifetime){entry->facts.run_id[0] ? listed_since(entry) : NEVER,
+				 is_dead(n) ? entry->at_ms - entry->facts.last_ok_ping_reply_ms
+					    : NEVER};
+}
+
+/* A server that was running before is no replacement, even if it was discovered later. */
+static bool ran_before(const struct node *n, int64_t at_ms)
+{
+	return n->info_at_ms != 0 && (n->info.uptime_s < 0 ||
+				      n->info.uptime_s > (n->info_at_ms - at_ms + SLACK_MS) / 1000);
+}
+
+/* True if the group has regained its size at some time after since_ms. */
+static bool has_regained_size(const struct lifetime *all, size_t count, int64_t since_ms)
+{
+	for (size_t i = 0; i < count; i++) {
+		int64_t until_ms = all[i].joined_ms, balance = 0;
+
+		if (until_ms == NEVER)
+			continue;
+		for (size_t k = 0; k < count; k++) {
+			balance += all[k].joined_ms <= until_ms;
+			balance -=
+			    all[k].ended_ms >= since_ms - SLACK_MS && all[k].ended_ms < until_ms;
+		}
+		if (balance >= 0)
+			return true;
+	}
+	return false;
+}
+
+static bool is_replaced(const struct model *m, const struct group *g, const struct sentinel_view *v,
+			const struct node *n)
+{
+	size_t members = n->is_sentinel ? g->peer_count : g->member_count, count = 0;
+	int64_t ended_ms = lifetime_of(v, n).ended_ms;
+	struct lifetime all[COMPARED_MAX];
+
+	if (ended_ms == NEVER || members > COMPARED_MAX)
+		return false;
+	for (size_t i = 0; i < members; i++) {
+		const struct node *other =
+		    model_node(m, n->is_sentinel ? g->peers[i].node_id : g->member_ids[i]);
+
+		if (!other)
+			continue;
+		all[count] = lifetime_of(v, other);
+		/* A failover creates all entries anew, within a few milliseconds. */
+		if (all[count].joined_ms <= ended_ms + (v ? 100 : 0) || ran_before(other, ended_ms))
+			all[count].joined_ms = NEVER;
+		count++;
+	}
+	return has_regained_size(all, count, ended_ms);
+}
+
+/* An entry as old as the master's was inherited from a failover or from the configuration file. */
+static bool is_phantom(const struct model *m, const struct group *g, const struct node *n)
+{
+	bool is_discovered = false;
+
+	/* redis-cli --rdb and similar tools announce no port. Otherwise, the name does not resolve. */
+	if (!endpoint_is_set(&n->addr))
+		return n->addr.port == 0 && !n->is_sentinel && g->view_count > 0;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct member_view *entry =
+		    member_view_find(v->replicas, v->replica_count, n->id);
+
+		if (!entry || !group_view_answers(m, v))
+			continue;
+		if (entry->facts.run_id[0])
+			return false;
+		is_discovered |=
+		    listed_since(entry) != NEVER && v->facts.role_reported_time_ms > 0 &&
+		    listed_since(entry) > v->at_ms - v->facts.role_reported_time_ms + SLACK_MS;
+	}
+	return is_discovered;
+}
+
+enum obsolete obsolete_of(const struct model *m, const struct node *n)
+{
+	const struct group *g = is_dead(n) ? obsolete_listing_group(m, n) : NULL;
+	struct peer_report report;
+
+	if (!g || node_is_master_of(m, n, g))
+		return OBSOLETE_NO;
+	peer_report_of(m, n, &report);
+	if (report.is_fed || report.word == PEER_REPORT_UP)
+		return OBSOLETE_NO;
+	if (n->link.last_reply_ms != 0)
+		return is_replaced(m, g, NULL, n) ? OBSOLETE_REPLACED : OBSOLETE_NO;
+	if (n->said_down && is_phantom(m, g, n))
+		return OBSOLETE_PHANTOM;
+	for (size_t i = 0; n->said_down && i < g->view_count; i++)
+		if (group_view_answers(m, &g->views[i]) && is_replaced(m, g, &g->views[i], n))
+			return OBSOLETE_REPLACED;
+	return OBSOLETE_NO;
+}
+
+bool obsolete_is_removed(const struct model *m, const struct node *n)
+{
+	const struct group *g = is_dead(n) && !n->is_target ? model_group(m, n->group_id) : NULL;
+
+	return g && group_best_answering(m, g) && !group_replica_answering(m, g, n->id) &&
+	       m->now_ms - n->claimed_ms > SLACK_MS && n->info.role != ROLE_MASTER &&
+	       obsolete_of(m, n) != OBSOLETE_NO;
+}

@@ -1,0 +1,20 @@
+#include "analysis/replication/self_replication.h"
+
+/* A link to itself never comes up. A node that seems to have one reaches another server at that address. */
+bool node_replicates_from_itself(const struct model *m, const struct node *n)
+{
+	return n && node_answers(n) && node_says_replica(n) && n->info.role == ROLE_REPLICA &&
+	       n->info.master_link_up != 1 && n->info.sync_in_progress != 1 &&
+	       (node_is_at(m, n, &n->info.master) || info_is_parked(&n->info));
+}
+
+const struct node *group_self_replicating_node(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (node_replicates_from_itself(m, n))
+			return n;
+	}
+	return NULL;
+}

@@ -1,0 +1,189 @@
+#include "analysis/sentinel/agreement_verdict.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "analysis/replication/obsolete.h"
+#include "model/replication/second_master.h"
+#include "model/sentinel/agreement_cells.h"
+
+/* --- the verdict --------------------------------------------------------------------------------- */
+
+/* The view of whom most believe, against one that stands alone. */
+static const struct sentinel_view *in_line(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->view_count; i++)
+		if (group_view_answers(m, &g->views[i]) &&
+		    g->views[i].dissent_ms[AGREE_MASTER] == 0)
+			return &g->views[i];
+	return NULL;
+}
+
+static void say_two_named(const struct model *m, const struct group *g,
+			  const struct sentinel_view *v, int64_t now_ms, struct agreement *out)
+{
+	const struct sentinel_view *most = in_line(m, g);
+	const struct node *n = model_node(m, v->sentinel_id);
+	char ours[ENDPOINT_TEXT_BYTES] = "?", theirs[ENDPOINT_TEXT_BYTES], who[ENDPOINT_TEXT_BYTES];
+	char age[UNITS_FOR_BYTES];
+	int64_t since_ms = agreement_dissent_since(m, v, AGREE_MASTER);
+	if (out->split_brain && out->split_since_ms <= since_ms)
+		return;
+	out->split_brain = out->two_named = true;
+	out->split_since_ms = out->since_ms = since_ms;
+	if (most != NULL)
+		endpoint_format(&most->facts.addr, ours);
+	text_format(out->text, sizeof(out->text), "two masters%s: %s, but %s for Sentinel %s",
+		    units_for(now_ms, out->split_since_ms, age), ours,
+		    endpoint_format(&v->facts.addr, theirs), endpoint_format(&n->addr, who));
+}
+
+/* While a failover runs the one that it promotes says so before anybody names it. */
+static void say_split(const struct model *m, const struct group *g, bool switching, int64_t now_ms,
+		      struct agreement *out)
+{
+	struct stray_master stray;
+	char age[UNITS_FOR_BYTES], named[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
+	for (size_t i = 0; i < g->view_count; i++)
+		if (agreement_dissents(m, &g->views[i], AGREE_MASTER) &&
+		    !agreement_is_transient(&g->views[i], AGREE_MASTER, switching, now_ms))
+			say_two_named(m, g, &g->views[i], now_ms, out);
+	if (out->split_brain || switching || !stray_master_of(m, g, &stray))
+		return;
+	out->split_brain = true;
+	out->split_since_ms = out->since_ms = stray.since_ms;
+	text_format(out->text, sizeof(out->text),
+		    "two masters%s: %s is the real one, %s the old one",
+		    units_for(now_ms, stray.since_ms, age),
+		    endpoint_format(&model_node(m, stray.master_id)->addr, named),
+		    endpoint_format(&model_node(m, stray.node_id)->addr, other));
+}
+
+/* The first to switch stands alone with the new master, the last with the old one. */
+static void say_switching(const struct model *m, const struct group *g,
+			  const struct sentinel_view *v, enum agreement_field f,
+			  struct agreement *out)
+{
+	const struct sentinel_view *best = group_best_view(g);
+	const struct node *n = model_node(m, v->sentinel_id);
+	bool ahead = best != NULL &&
+		     model_same_node(m, g->deployment_id, &best->facts.addr, &v->facts.addr) &&
+		     best->facts.config_epoch <= v->facts.config_epoch;
+	char who[ENDPOINT_TEXT_BYTES], what[ENDPOINT_TEXT_BYTES];
+	agreement_cell_text(m, g, v, f, what, sizeof(what));
+	text_format(out->text, sizeof(out->text), "switching: Sentinel %s %s %s %s",
+		    endpoint_format(&n->addr, who), ahead ? "already has" : "still has",
+		    agreement_title(f), what);
+}
+
+/* Says the first thing in which a Sentinel stands alone; what passes only if there is nothing else. */
+static bool note_dissent(const struct model *m, const struct group *g,
+			 const struct sentinel_view *v, bool switching, int64_t now_ms,
+			 struct agreement *out)
+{
+	const struct node *n = model_node(m, v->sentinel_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+	bool dissents = false;
+	for (enum agreement_field f = 0; f < AGREE_COUNT; f++) {
+		if (v->dissent_ms[f] == 0 || !agreement_dissents(m, v, f))
+			continue;
+		bool passing = agreement_is_transient(v, f, switching, now_ms);
+		dissents = true;
+		if (out->text[0] != '\0' && (passing || !out->passing))
+			continue;
+		out->passing = passing;
+		out->sentinel_id = v->sentinel_id;
+		out->since_ms = agreement_dissent_since(m, v, f);
+		if (passing)
+			say_switching(m, g, v, f, out);
+		else
+			text_format(out->text, sizeof(out->text), "Sentinel %s has a different %s",
+				    endpoint_format(&n->addr, addr), agreement_title(f));
+	}
+	return dissents;
+}
+
+void agreement_of(const struct model *m, const struct group *g, int64_t now_ms,
+		  struct agreement *out)
+{
+	bool switching = agreement_is_switching(m, g, now_ms);
+	*out = (struct agreement){.agree = true};
+	for (size_t i = 0; i < g->view_count; i++) {
+		if (!group_view_answers(m, &g->views[i]))
+			continue;
+		out->known = true;
+		out->answering++;
+		out->dissenting += note_dissent(m, g, &g->views[i], switching, now_ms, out);
+	}
+	out->agree = out->dissenting == 0;
+	say_split(m, g, switching, now_ms, out);
+	if (out->split_brain)
+		out->agree = out->passing = false;
+}
+
+/* --- ghosts -------------------------------------------------------------------------------------- */
+
+struct ghosts {
+	struct stale_entry *out;
+	size_t found, max;
+};
+
+/* Since when nobody reaches it, as far as redoubt and this Sentinel know; 0: somebody does. */
+static int64_t unreachable_since(const struct node *n, const struct member_view *v)
+{
+	int64_t since_ms = n->link.lost_ms, down_ms = v->facts.s_down_time_ms;
+	if (n->link.state == LINK_UP || since_ms == 0 ||
+	    !(v->facts.flags & (SFLAG_S_DOWN | SFLAG_O_DOWN)))
+		return 0;
+	/* A Sentinel may know for longer than redoubt runs. */
+	if (down_ms > 0 && v->at_ms - down_ms < since_ms)
+		since_ms = v->at_ms - down_ms;
+	return since_ms != 0 ? since_ms : -1;
+}
+
+static struct stale_entry *ghost_obtain(struct ghosts *all, uint32_t node_id)
+{
+	for (size_t i = 0; i < all->found; i++)
+		if (all->out[i].node_id == node_id)
+			return &all->out[i];
+	if (all->found == all->max)
+		return NULL;
+	all->out[all->found] = (struct stale_entry){.node_id = node_id};
+	return &all->out[all->found++];
+}
+
+static void ghost_listing(const struct model *m, const struct member_view *list, size_t count,
+			  bool is_sentinel, int64_t now_ms, struct ghosts *all)
+{
+	for (size_t i = 0; i < count; i++) {
+		const struct node *n = model_node(m, list[i].node_id);
+		int64_t since_ms = n != NULL ? unreachable_since(n, &list[i]) : 0;
+		if (since_ms == 0 ||
+		    (now_ms - since_ms < STALE_ENTRY_AFTER_MS && obsolete_of(m, n) == OBSOLETE_NO))
+			continue;
+		struct stale_entry *ghost = ghost_obtain(all, n->id);
+		if (ghost == NULL)
+			continue;
+		ghost->is_sentinel = is_sentinel;
+		if (ghost->listed_count == 0 || since_ms < ghost->since_ms)
+			ghost->since_ms = since_ms;
+		if (ghost->listed_count < sizeof(ghost->listed_by) / sizeof(ghost->listed_by[0]))
+			ghost->listed_by[ghost->listed_count] = list[i].sentinel_id;
+		ghost->listed_count++;
+	}
+}
+
+size_t agreement_stale_entries(const struct model *m, const struct group *g, int64_t now_ms,
+			       struct stale_entry *out, size_t max)
+{
+	struct ghosts all = {.out = out, .max = max};
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		if (!group_view_answers(m, v))
+			continue;
+		ghost_listing(m, v->peers, v->peer_count, true, now_ms, &all);
+		ghost_listing(m, v->replicas, v->replica_count, false, now_ms, &all);
+	}
+	return all.found;
+}

@@ -1,0 +1,460 @@
+/* Sentinels that cannot do their work: what the servers' own rules make of how they are set up. */
+#include "analysis/sentinel/faults.h"
+
+#include <string.h>
+
+#include "model/clients/client_errors.h"
+#include "analysis/health/availability.h"
+#include "analysis/health/down_since.h"
+#include "model/store.h"
+#include "model/replication/second_master.h"
+#include "model/sentinel/agreement.h"
+#include "model/sentinel/reconcile.h"
+
+/* Ids are compared each with each; more Sentinels than this watch no master. */
+#define IDS_COMPARED_MAX 64
+/* sentinel.c: sentinel_ask_period is 1 s. By then they have heard from each other, or never will. */
+#define AGREED_AFTER_MS 4000
+
+/* --- a master that is called down, and answers ---------------------------------------------------- */
+
+/* By the Sentinel's clock where it says since when, else by when redoubt heard of it. */
+static int64_t called_down_ms(const struct node *master, const struct sentinel_view *v)
+{
+	int64_t ago_ms = v->facts.s_down_time_ms;
+	return ago_ms != FACT_UNKNOWN && ago_ms >= 0 ? v->at_ms - ago_ms : master->said_down_ms;
+}
+
+/* That it did not answer since is what a Sentinel claims with it, give or take a ping: half of the time is
+ * sure. */
+static int64_t claimed_silent_ms(const struct node *master, const struct sentinel_view *v)
+{
+	int64_t after_ms = v->facts.down_after_ms;
+	return called_down_ms(master, v) - (after_ms > 0 ? after_ms / 2 : 0);
+}
+
+static bool is_called_down(const struct model *m, const struct sentinel_view *v)
+{
+	return group_view_answers(m, v) && (v->facts.flags & (SFLAG_S_DOWN | SFLAG_O_DOWN));
+}
+
+bool sentinels_master_is_reachable(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+	if (master == NULL || !node_answers(master) || !node_says_master(master) ||
+	    master->info.loading == 1 || master->leads_to != 0)
+		return false;
+	for (size_t i = 0; i < g->view_count; i++)
+		if (is_called_down(m, &g->views[i]) &&
+		    master->info_at_ms <= claimed_silent_ms(master, &g->views[i]))
+			return false;
+	return true;
+}
+
+bool sentinel_has_candidate(const struct sentinel_view *v)
+{
+	for (size_t i = 0; i < v->replica_count; i++)
+		if (!(v->replicas[i].facts.flags &
+		      (SFLAG_S_DOWN | SFLAG_O_DOWN | SFLAG_DISCONNECTED)) &&
+		    v->replicas[i].facts.priority != 0)
+			return true;
+	return false;
+}
+
+bool sentinels_may_replace_master(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->view_count; i++)
+		if (group_view_answers(m, &g->views[i]) &&
+		    (g->views[i].facts.flags & SFLAG_O_DOWN) &&
+		    sentinel_has_candidate(&g->views[i]))
+			return true;
+	return false;
+}
+
+bool sentinels_stuck(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	const struct node *master = model_node(m, g->master_id);
+	size_t answering = 0;
+	for (size_t i = 0; master != NULL && i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		if (!group_view_answers(m, v))
+			continue;
+		if (!(v->facts.flags & SFLAG_S_DOWN) ||
+		    (v->facts.flags & (SFLAG_O_DOWN | SFLAG_FAILOVER_IN_PROGRESS)) ||
+		    now_ms - called_down_ms(master, v) < AGREED_AFTER_MS)
+			return false;
+		answering++;
+	}
+	return answering > 0;
+}
+
+/* --- the faults ----------------------------------------------------------------------------------- */
+
+/* The other set that has it, as the Sentinels of one of the two say now. */
+static const struct group *second_set(const struct model *m, const struct group *g,
+				      const struct node *n)
+{
+	const struct group *listed = n != NULL ? model_group(m, n->also_listed_in) : NULL;
+	if (listed == NULL || group_replica_answering(m, listed, n->id) == NULL)
+		return NULL;
+	return listed != g ? listed : model_group(m, n->group_id);
+}
+
+/* Two sets of Sentinels make it follow their own master, each as soon as it follows the other one
+ * (sentinel.c:sentinelRefreshInstanceInfo, +fix-slave-config and +convert-to-slave). */
+static void find_shared_replica(const struct model *m, const struct group *g, struct problems *list)
+{
+	for (size_t i = 0; i < g->member_count + g->replica_count; i++) {
+		uint32_t id = i < g->member_count ? g->member_ids[i]
+						  : g->replicas[i - g->member_count].node_id;
+		const struct node *n = model_node(m, id);
+		const struct group *other = second_set(m, g, n);
+		if (other != NULL && other != g) {
+			problem_add(list, PROBLEM_SHARED_REPLICA, n, 0)->other_id = other->id;
+			return;
+		}
+	}
+}
+
+/* They call such a master down for its role (sentinel.c:sentinelCheckSubjectivelyDown), and clients
+ * that ask them are sent to a replica. list: NULL where only that is of interest. */
+static bool find_replica_watched(const struct model *m, const struct group *g,
+				 struct problems *list)
+{
+	const struct sentinel_view *best = group_best_answering(m, g);
+	const struct node *named =
+	    best != NULL ? model_find_node(m, g->deployment_id, &best->facts.addr) : NULL;
+	const struct node *real = named != NULL ? group_real_master(m, best, named) : NULL;
+	if (real == NULL || real == named || group_promotes(m, g, real))
+		return false;
+	if (list != NULL)
+		problem_add(list, PROBLEM_REPLICA_WATCHED, named, 0)->other_id = real->id;
+	return true;
+}
+
+bool sentinels_misdirect(const struct model *m, const struct group *g)
+{
+	return g->view_count > 0 && find_replica_watched(m, g, NULL);
+}
+
+/* The Sentinels' word is some seconds old: by then the disk may have room again. */
+static bool refused_pings_lately(const struct node *master)
+{
+	return master->denials.misconf_ms != 0 &&
+	       master->info_at_ms - master->denials.misconf_ms <= SENTINEL_REPLIES_MS;
+}
+
+/* Such a Sentinel calls the master down only after down-after, 30 s by default. */
+static bool was_never_let_in(const struct model *m, const struct sentinel_view *v)
+{
+	return group_view_answers(m, v) && v->facts.info_refresh_ms == 0 &&
+	       group_view_is_refused(v);
+}
+
+enum { WILL_BE_REPLACED, LACKS_A_VOTE, HAS_NO_FAILOVER }; /* means[] of PROBLEM_SENTINEL_PASSWORD */
+
+static bool find_password_refused(const struct model *m, const struct group *g,
+				  struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id), *first = NULL;
+	size_t refused = 0, down = 0, answering = 0;
+	struct availability writes;
+	/* A full disk makes a master refuse PING like a write. */
+	availability_of_writes(m, g, model_now_ms(m), &writes);
+	if (!sentinels_master_is_reachable(m, g) || writes.state == AVAILABILITY_REFUSED ||
+	    refused_pings_lately(master))
+		return false;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		answering += group_view_answers(m, v);
+		if (!(is_called_down(m, v) || was_never_let_in(m, v)) ||
+		    model_find_node(m, g->deployment_id, &v->facts.addr) != master)
+			continue;
+		down++;
+		if (group_view_is_refused(v) && refused++ == 0)
+			first = model_node(m, v->sentinel_id);
+	}
+	if (refused == 0 || refused < down)
+		return false;
+	bool depose = sentinels_may_replace_master(m, g);
+	struct problem *p = problem_add(list, PROBLEM_SENTINEL_PASSWORD, first, 0);
+	p->other_id = master->id;
+	p->count = refused == 1 && answering > 1 ? 1 : FACT_UNKNOWN;
+	p->what = depose ? WILL_BE_REPLACED : refused < answering ? LACKS_A_VOTE : HAS_NO_FAILOVER;
+	p->health = depose ? HEALTH_CRITICAL : HEALTH_WARNING;
+	p->ready = p->what == HAS_NO_FAILOVER ? READY_NO : READY_DOUBTFUL;
+	return true;
+}
+
+/* Of each view the Sentinel, if it answers and has told its id; else NULL. Returns how many there are. */
+static size_t with_ids(const struct model *m, const struct group *g,
+		       const struct node *out[static IDS_COMPARED_MAX])
+{
+	size_t count = g->view_count < IDS_COMPARED_MAX ? g->view_count : IDS_COMPARED_MAX;
+	for (size_t i = 0; i < count; i++) {
+		const struct node *n = model_node(m, g->views[i].sentinel_id);
+		bool told = n != NULL && n->sentinel_id[0] != '\0';
+		out[i] = told && group_view_answers(m, &g->views[i]) ? n : NULL;
+	}
+	return count;
+}
+
+static bool is_same_id(const struct node *x, const struct node *y)
+{
+	return x != NULL && y != NULL && x != y && strcmp(x->sentinel_id, y->sentinel_id) == 0;
+}
+
+bool sentinel_has_duplicate_id(const struct model *m, const struct group *g, size_t at)
+{
+	const struct node *all[IDS_COMPARED_MAX];
+	size_t count = with_ids(m, g, all);
+	for (size_t i = 0; i < at && at < count; i++)
+		if (is_same_id(all[i], all[at]))
+			return true;
+	return false;
+}
+
+/* sentinel.c:sentinelReceiveHelloMessages: "We are not interested in meeting ourselves". */
+static bool find_same_id(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct node *all[IDS_COMPARED_MAX], *first = NULL;
+	size_t most = 1, count = with_ids(m, g, all);
+	for (size_t i = 0; i < count; i++) {
+		size_t same = 1;
+		for (size_t k = i + 1; k < count; k++)
+			same += is_same_id(all[i], all[k]);
+		if (same > most) {
+			most = same;
+			first = all[i];
+		}
+	}
+	if (first == NULL)
+		return false;
+	struct problem *p = problem_add(list, PROBLEM_SAME_ID, first, 0);
+	p->what = !group_may_reach_quorum(m, g);
+	p->count = (int64_t)most;
+	return true;
+}
+
+/* --- no quorum ------------------------------------------------------------------------------------ */
+
+/* They find each other through the data nodes (sentinel.c:sentinelSendHello), and a user that was made with Redis 7 or
+ * later has no channels. */
+static bool find_channel_forbidden(const struct model *m, const struct group *g,
+				   struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id);
+	if (master == NULL || !node_answers(master))
+		return false;
+	/* The counts are of all users since its start, and Redis 7.0 has none of channels. */
+	bool refuses = client_errors_are_growing(master, FAULT_FORBIDDEN);
+	if (culprit_of(master, FAULT_NO_HELLO) != NULL ||
+	    (refuses && master->info.denied_channels > 0))
+		problem_add(list, PROBLEM_CHANNEL_FORBIDDEN, master, 0);
+	else if (refuses && master->info.denied_channels == FACT_UNKNOWN)
+		problem_add(list, PROBLEM_CHANNEL_DOUBTED, master, 0);
+	else
+		return false;
+	return true;
+}
+
+/* A server that wants TLS closes each plain connection, so the flag "disconnected" comes and goes. */
+static bool is_cut_off(const struct sentinel_view *v)
+{
+	if ((v->facts.flags & SFLAG_DISCONNECTED) && (v->facts.flags & SFLAG_S_DOWN))
+		return true;
+	return v->facts.info_refresh_ms == 0 && v->facts.last_ping_reply_ms > SENTINEL_REPLIES_MS;
+}
+
+/* Nor do they hear of each other then: the hello channel is the master's. */
+static bool find_cut_off(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id);
+	size_t answering = 0;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		if (!group_view_answers(m, v))
+			continue;
+		if (!is_cut_off(v))
+			return false;
+		answering++;
+	}
+	if (answering == 0 || !sentinels_master_is_reachable(m, g) ||
+	    sentinels_may_replace_master(m, g))
+		return false;
+	problem_add(list, PROBLEM_SENTINELS_CUT_OFF, master, 0);
+	return true;
+}
+
+/* Why they cannot agree, though each of them runs; those that are away are counted elsewhere. */
+static void find_no_quorum(const struct model *m, const struct group *g, struct problems *list)
+{
+	size_t answering = 0, bad = 0, known = group_sentinels_known(m, g);
+	int64_t wanted = FACT_UNKNOWN; /* the lowest quorum of them */
+	bool hears_nobody = true;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		if (!group_view_answers(m, v))
+			continue;
+		answering++;
+		/* After a reset, a Sentinel needs a moment to find its peers again. */
+		bad += v->ckquorum_at_ms != 0 && !v->ckquorum.ok &&
+		       (v->freed_ms == 0 || v->ckquorum_at_ms <= v->freed_ms ||
+			v->ckquorum_at_ms > v->freed_ms + AGREED_AFTER_MS);
+		hears_nobody &= v->facts.num_other_sentinels == 0;
+		/* At the start, the list of its peers comes a round trip later than their number. */
+		if (v->facts.num_other_sentinels >= (int64_t)known)
+			known = (size_t)fact_add(v->facts.num_other_sentinels, 1);
+		if (v->facts.quorum != FACT_UNKNOWN &&
+		    (wanted == FACT_UNKNOWN || v->facts.quorum < wanted))
+			wanted = v->facts.quorum;
+	}
+	if (answering == 0 || wanted == FACT_UNKNOWN)
+		return;
+	/* Sentinels that know their peers had the channel: those are down, or cut off. */
+	if (hears_nobody && (wanted > (int64_t)known || bad == answering) &&
+	    find_channel_forbidden(m, g, list))
+		return;
+	if (wanted > (int64_t)known) {
+		struct problem *p = problem_add(list, PROBLEM_QUORUM_TOO_HIGH, NULL, 0);
+		p->needed = wanted;
+		p->count = (int64_t)known;
+		/* Of fewer than three none may be lost. */
+		p->of = known >= 3 ? (int64_t)known / 2 + 1 : FACT_UNKNOWN;
+	} else if (bad == answering && answering >= 2 && answering >= (size_t)wanted &&
+		   answering > known / 2) {
+		problem_add(list, PROBLEM_SENTINELS_APART, NULL, 0);
+	}
+}
+
+/* The others go on counting it, but it has no vote on a master that it does not know
+ * (sentinel.c:sentinelCommand, IS-MASTER-DOWN-BY-ADDR). */
+static void find_not_watching(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct node *first = NULL;
+	size_t count = 0;
+	for (size_t i = 0; i < g->peer_count; i++) {
+		const struct node *n = model_node(m, g->peers[i].node_id);
+		if (n == NULL || n->id != g->peers[i].node_id || n->link.state != LINK_UP ||
+		    n->masters_at_ms <= n->link.since_ms || group_view_of(m, g, n->id) != NULL)
+			continue;
+		if (count++ == 0)
+			first = n;
+	}
+	if (count == 0)
+		return;
+	struct problem *p = problem_add(list, PROBLEM_NOT_WATCHING, first, 0);
+	p->what = count > 1;
+	p->count = (int64_t)count;
+}
+
+/* --- failover-timeout ----------------------------------------------------------------------------- */
+
+/* The leader sees a promotion in the replica's INFO, which it reads once a second during a failover, and aborts when the
+ * timeout passes first (sentinel.c:sentinelSendPeriodicCommands, sentinelFailoverWaitPromotion). */
+#define TIMEOUT_WORKS_MS 1000
+/* A switchover shortens the timeout of one Sentinel to this value or less, and then restores it. */
+#define TIMEOUT_OF_SWITCHOVER_MS 2000
+#define TIMEOUT_DEFAULT_MS       180000
+
+static void find_short_timeout(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct sentinel_view *shortest = NULL;
+	int64_t longest_ms = 0;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		int64_t ms = v->facts.failover_timeout_ms;
+		if (!group_view_answers(m, v) || ms == FACT_UNKNOWN)
+			continue;
+		longest_ms = ms > longest_ms ? ms : longest_ms;
+		if (shortest == NULL || ms < shortest->facts.failover_timeout_ms)
+			shortest = v;
+	}
+	if (shortest == NULL)
+		return;
+	int64_t ms = shortest->facts.failover_timeout_ms;
+	bool is_leftover = ms <= TIMEOUT_OF_SWITCHOVER_MS && ms < longest_ms;
+	if ((ms >= TIMEOUT_WORKS_MS && !is_leftover) ||
+	    agreement_is_switching(m, g, shortest->at_ms))
+		return;
+	struct problem *p =
+	    problem_add(list, PROBLEM_TIMEOUT_SHORT, model_node(m, shortest->sentinel_id), 0);
+	p->count = ms;
+	p->needed = longest_ms >= TIMEOUT_WORKS_MS ? longest_ms : TIMEOUT_DEFAULT_MS;
+}
+
+/* --- whom they could promote ---------------------------------------------------------------------- */
+
+/* The two answers may have been on their way for different times. */
+#define SURELY_NEWER_MS 2000
+
+bool priority_was_raised(const struct node *n, const struct member_view *v)
+{
+	return v->facts.priority == 0 && v->facts.info_refresh_ms > 0 && node_answers(n) &&
+	       n->info.priority > 0 &&
+	       n->info_at_ms - v->at_ms > SURELY_NEWER_MS - v->facts.info_refresh_ms;
+}
+
+/* Who is not announced is not listed, and may be chosen all the same. */
+static int64_t priority_of(const struct group *g, const struct node *n)
+{
+	const struct member_view *v = group_replica_view(g, n->id);
+	return v != NULL && v->facts.priority != FACT_UNKNOWN && !priority_was_raised(n, v)
+		   ? v->facts.priority
+		   : n->info.priority;
+}
+
+/* Names the one with the most data: who is promoted is up to whoever follows the advice. */
+static void find_no_candidate(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct node *freshest = NULL;
+	size_t replicas = 0;
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+		if (n == NULL || n->id == model_node_resolve(m, g->master_id))
+			continue;
+		if (priority_of(g, n) != 0)
+			return;
+		replicas++;
+		if (freshest == NULL || (node_answers(n) && n->info.slave_repl_offset >
+								freshest->info.slave_repl_offset))
+			freshest = n;
+	}
+	if (replicas > 0)
+		problem_add(list, PROBLEM_NO_CANDIDATE, freshest, 0)->count = (int64_t)replicas;
+}
+
+static void find_mismatch(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct node *monitored = model_node(m, g->master_id);
+	const struct node *real = reconcile_sole_writer(m, g);
+	if (monitored == NULL)
+		return;
+	if (real != NULL)
+		problem_add(list,
+			    node_answers(monitored) ? PROBLEM_MASTER_RETURNED
+						    : PROBLEM_MASTER_UNMONITORED,
+			    real, node_said_since(real, real->role_ms))
+		    ->other_id = monitored->id;
+	else if (monitored->said_down && reconcile_group(m, g).kind == MISMATCH_FORGOTTEN)
+		problem_add(list, PROBLEM_REPLICAS_FORGOTTEN, monitored,
+			    node_down_since(m, monitored));
+}
+
+void sentinels_find_faults(const struct model *m, const struct group *g, struct problems *list)
+{
+	if (g->view_count == 0)
+		return;
+	find_shared_replica(m, g, list);
+	find_replica_watched(m, g, list);
+	find_mismatch(m, g, list);
+	/* What these explain is no news of its own. */
+	bool explained = find_password_refused(m, g, list);
+	explained |= find_same_id(m, g, list);
+	explained = explained || find_cut_off(m, g, list) || reconcile_lists_are_empty(m, g);
+	if (!explained)
+		find_no_quorum(m, g, list);
+	find_short_timeout(m, g, list);
+	find_not_watching(m, g, list);
+	find_no_candidate(m, g, list);
+}

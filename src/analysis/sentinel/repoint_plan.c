@@ -1,0 +1,218 @@
+#include "analysis/sentinel/repoint_plan.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "analysis/drift/resync_check.h"
+#include "model/replication/rdb_version.h"
+#include "model/switchover/unfinished_switchover.h"
+
+/* Unreachable Sentinels may have used the next epochs, and a tie would never be resolved. */
+#define EPOCH_STEP 1000
+
+const struct repoint_texts *repoint_obstacle_texts(enum repoint_obstacle obstacle)
+{
+	static const struct repoint_texts texts[] = {
+	    [REPOINT_NOT_NEEDED] = {"no Sentinel or replica needs to be re-pointed", ""},
+	    [REPOINT_FAILOVER_RUNS] = {"the Sentinels are promoting a replica", ""},
+	    [REPOINT_UNFINISHED] = {"a switchover was not finished: type :repair",
+				    "[{can repair}type :repair|finish the switchover first]"},
+	    [REPOINT_NO_SENTINEL] = {"no Sentinel is up",
+				     "start only one Sentinel[{in full}, and keep {node} stopped]"},
+	    [REPOINT_MINORITY] = {"most Sentinels do not answer, and may have another master",
+				  "{start Sentinels}"},
+	    [REPOINT_STILL_LINKED] = {"{node} may still accept writes: a replica is linked to it",
+				      "stop {node}"},
+	    [REPOINT_OTHER_MASTER] = {"{node} is a master too, and would lose its writes",
+				      "decide between the masters {node} and {other}"},
+	    [REPOINT_FOREIGN] = {"{node} may belong to another replication group",
+				 "check which master {node} belongs to"},
+	    [REPOINT_EMPTY] = {"{other} is empty, and {node} would lose its keys",
+			       "check {other}: it is empty[{in full}, and {node} is not]"},
+	    [REPOINT_LOADING] = {"{node} is loading its data", "wait for {node} to load"},
+	    [REPOINT_BARRED] = {"{node} has replica-priority 0",
+				"CONFIG SET replica-priority 100 at {node}"},
+	    [REPOINT_INCOMPATIBLE] = {"{node} cannot load the data of {other}", "upgrade {node}"},
+	    [REPOINT_ADDRESS] = {"the Sentinels may not reach {other} at this address", NULL},
+	    [REPOINT_NO_HELLO] = {"no hello message can be formed for {node}: no second Sentinel "
+				  "is known, or a name is too long or has a comma",
+				  NULL},
+	    [REPOINT_TOO_MANY] = {"more than 16 Sentinels or replicas would change", NULL},
+	};
+
+	return &texts[obstacle];
+}
+
+static void refuse(struct repoint_plan *p, enum repoint_obstacle obstacle, uint32_t node_id)
+{
+	if (p->obstacle != REPOINT_POSSIBLE && p->obstacle <= obstacle)
+		return;
+	p->obstacle = obstacle;
+	p->obstacle_id = node_id;
+}
+
+static void add_server(struct repoint_plan *p, uint32_t *ids, size_t *count, uint32_t id)
+{
+	if (*count < REPOINT_SERVERS_MAX)
+		ids[(*count)++] = id;
+	else
+		refuse(p, REPOINT_TOO_MANY, id);
+}
+
+/* --- Sentinels -------------------------------------------------------------------------------- */
+
+static bool can_send(const struct node *n, const struct node *to)
+{
+	return n && n != to && n->addr.port != 0 && n->sentinel_id[0] &&
+	       strcmp(n->sentinel_id, to->sentinel_id) != 0;
+}
+
+/* The recipient adds an unknown sender to its peers, so the sender must be a real peer. */
+static const struct node *sender_for(const struct model *m, const struct group *g,
+				     const struct node *to)
+{
+	const struct sentinel_view *own = group_view_of(m, g, to->id);
+
+	for (size_t i = 0; own && i < own->peer_count; i++)
+		if (can_send(model_node(m, own->peers[i].node_id), to))
+			return model_node(m, own->peers[i].node_id);
+	for (size_t i = 0; i < g->view_count; i++)
+		if (group_view_answers(m, &g->views[i]) &&
+		    can_send(model_node(m, g->views[i].sentinel_id), to))
+			return model_node(m, g->views[i].sentinel_id);
+	return NULL;
+}
+
+bool repoint_hello(const struct model *m, const struct group *g, const struct repoint_plan *p,
+		   uint32_t sentinel_id, char out[static NAME_BYTES])
+{
+	const struct node *to = model_node(m, sentinel_id), *master = model_node(m, p->master_id);
+	const struct node *from = to ? sender_for(m, g, to) : NULL;
+
+	if (!from || !master || group_name_was_cleaned(g) || strchr(g->name, ','))
+		return false;
+	return snprintf(out, NAME_BYTES, "%s,%u,%s,%lld,%s,%s,%u,%lld", from->addr.host,
+			from->addr.port, from->sentinel_id, (long long)p->epoch, g->name,
+			master->addr.host, master->addr.port,
+			(long long)p->epoch) < (int)NAME_BYTES;
+}
+
+static void plan_sentinels(const struct model *m, const struct group *g, struct repoint_plan *p)
+{
+	char hello[NAME_BYTES];
+
+	for (size_t i = 0; i < g->view_count; i++)
+		if (fact_add(g->views[i].facts.config_epoch, EPOCH_STEP) > p->epoch)
+			p->epoch = fact_add(g->views[i].facts.config_epoch, EPOCH_STEP);
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct node *named = group_named(m, g, &g->views[i]);
+		uint32_t id = model_node_resolve(m, g->views[i].sentinel_id);
+
+		if (!group_view_answers(m, &g->views[i]))
+			continue;
+		add_server(p, p->sentinels, &p->sentinel_count, id);
+		if (!named || named->group_id != g->id)
+			refuse(p, REPOINT_FOREIGN, named ? named->id : id);
+		if (!repoint_hello(m, g, p, id, hello))
+			refuse(p, REPOINT_NO_HELLO, id);
+	}
+	if (p->sentinel_count == 0)
+		refuse(p, REPOINT_NO_SENTINEL, p->monitored_id);
+	if (p->kind == MISMATCH_FORGOTTEN && 2 * p->sentinel_count <= group_sentinels_known(m, g))
+		refuse(p, REPOINT_MINORITY, 0);
+}
+
+/* --- data nodes ------------------------------------------------------------------------------- */
+
+bool repoint_address_is_announced(const struct model *m, const struct group *g,
+				  const struct node *n)
+{
+	return !n->is_target || n->listed_by != 0 || group_replica_view(g, n->id) ||
+	       node_is_master_of(m, n, g);
+}
+
+enum host_class { HOST_LOOPBACK, HOST_NUMERIC, HOST_NAMED };
+
+static enum host_class class_of(const char *host)
+{
+	if (strncmp(host, "127.", 4) == 0 || strcmp(host, "::1") == 0)
+		return HOST_LOOPBACK;
+	return strchr(host, ':') || !host[strspn(host, "0123456789.")] ? HOST_NUMERIC : HOST_NAMED;
+}
+
+static void check_master(const struct model *m, const struct group *g, const struct mismatch *x,
+			 struct repoint_plan *p)
+{
+	const struct node *n = x->master;
+
+	if (n->info.loading == 1)
+		refuse(p, REPOINT_LOADING, n->id);
+	if (x->kind == MISMATCH_FORGOTTEN && n->info.priority == 0)
+		refuse(p, REPOINT_BARRED, n->id);
+	if (n->addr.port == 0 || (!repoint_address_is_announced(m, g, n) &&
+				  class_of(n->addr.host) != class_of(x->monitored->addr.host)))
+		refuse(p, REPOINT_ADDRESS, n->id);
+}
+
+/* A chain of replicas that works stays as it is. */
+static bool needs_replicaof(const struct model *m, const struct group *g, const struct mismatch *x,
+			    const struct node *n)
+{
+	if (n == x->master || node_is_at(m, x->master, &n->info.master))
+		return false;
+	return n == x->monitored || n->upstream_id == x->monitored->id ||
+	       reconcile_is_stranded(m, g, n);
+}
+
+static void plan_member(const struct model *m, const struct group *g, const struct mismatch *x,
+			const struct node *n, struct repoint_plan *p)
+{
+	const struct node *upstream = model_node(m, n->upstream_id);
+	char remedy[RESYNC_REMEDY_BYTES];
+
+	if (x->master->info.keys == 0 && n->info.keys > 0)
+		refuse(p, REPOINT_EMPTY, n->id);
+	if (n->also_listed_in != 0)
+		refuse(p, REPOINT_FOREIGN, n->id);
+	if (!node_answers(n))
+		return;
+	if (upstream && upstream->group_id != g->id && n->info.master_link_up == 1)
+		refuse(p, REPOINT_FOREIGN, n->id);
+	if (node_says_master(n) && n != x->master && n != x->monitored)
+		refuse(p, REPOINT_OTHER_MASTER, n->id);
+	if (upstream == x->monitored && n->info.master_link_up == 1 && !node_answers(x->monitored))
+		refuse(p, REPOINT_STILL_LINKED, x->monitored->id);
+	if (!needs_replicaof(m, g, x, n))
+		return;
+	/* A module may be unused, so it must not prolong an outage. The dialog warns instead. */
+	if (!rdb_can_load(n, x->master) ||
+	    (x->kind == MISMATCH_STRANDED && resync_check(n, x->master, OBSTACLE_NONE, remedy)))
+		refuse(p, REPOINT_INCOMPATIBLE, n->id);
+	add_server(p, p->replicas, &p->replica_count, n->id);
+}
+
+void repoint_plan_of(const struct model *m, const struct group *g, struct repoint_plan *out)
+{
+	struct mismatch x = reconcile_group(m, g);
+
+	*out = (struct repoint_plan){.kind = x.kind};
+	if (x.kind == MISMATCH_NONE) {
+		refuse(out, REPOINT_NOT_NEEDED, 0);
+		return;
+	}
+	out->master_id = x.master->id;
+	out->monitored_id = x.monitored->id;
+	if (reconcile_sentinels_promote(m, g))
+		refuse(out, REPOINT_FAILOVER_RUNS, 0);
+	if (group_has_unfinished_switchover(m, g))
+		refuse(out, REPOINT_UNFINISHED, 0);
+	check_master(m, g, &x, out);
+	if (x.kind != MISMATCH_STRANDED)
+		plan_sentinels(m, g, out);
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n)
+			plan_member(m, g, &x, n, out);
+	}
+}

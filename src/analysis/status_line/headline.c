@@ -1,0 +1,411 @@
+#include "analysis/status_line/headline_private.h"
+
+#include "analysis/clients/client_recovery.h"
+#include "analysis/failover/latest_failover.h"
+#include "analysis/health/availability.h"
+#include "model/replication/second_master.h"
+#include "analysis/sentinel/list_advice.h"
+
+/* --- the writer ------------------------------------------------------------------------------------ */
+
+static const struct line {
+	const char *state; /* NULL: the word for the health */
+	enum health least; /* the verdict may be worse */
+	enum headline_topic topic;
+	const char *brief, *more; /* the text is both of them, */
+	const char *text;         /* unless it has words of its own */
+	const char *outage, *todo;
+} lines[] = {
+#define LINE(id, ...) [LINE_##id] = {__VA_ARGS__},
+#include "analysis/status_line/headline_sentences.h"
+#undef LINE
+};
+
+#define WRITE(t, template, text)                                                                   \
+	problem_expand_template(&(t)->speech, &(t)->about, template, text, sizeof(text))
+
+void headline_set_state(struct headline *h, const char *state, enum health health)
+{
+	static const char *const words[] = {"OK", "UNKNOWN", "WARNING", "CRITICAL"};
+
+	PUT(h->state, "%s", state ? state : words[health]);
+	h->health = health;
+	h->is_health = !state;
+}
+
+bool headline_format(struct headline_ctx *t, enum headline_sentence_id id)
+{
+	const struct line *line = &lines[id];
+	struct headline *h = t->h;
+	char rest[sizeof(h->text)];
+
+	headline_set_state(h, line->state, health_worse(t->verdict->health, line->least));
+	h->topic = line->topic;
+	WRITE(t, line->brief, h->brief);
+	WRITE(t, line->text ? line->text : line->more, rest);
+	PUT(h->text, "%s%s", line->text ? "" : h->brief, rest);
+	WRITE(t, line->outage, h->outage);
+	if (line->todo)
+		WRITE(t, line->todo, h->todo);
+	return true;
+}
+
+bool headline_advise_start(struct headline_ctx *t, enum start_scope which, uint32_t id)
+{
+	struct headline *h = t->h;
+
+	h->todo_names_it = start_advice_text(&t->speech, t->d, (struct start_selection){which, id},
+					     h->todo, sizeof(h->todo));
+	return h->todo_names_it;
+}
+
+void headline_offer_failover(struct headline_ctx *t, const char *does)
+{
+	if (WRITE(t, does, t->h->key_does))
+		t->h->key = HEADLINE_FAILOVER;
+}
+
+/* Keeps each phrase as short as "clients can write", so that it fits into 80 columns. */
+void headline_add_writable(struct headline_ctx *t)
+{
+	struct client_recovery clients;
+	struct availability writes;
+
+	availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
+	if (writes.state != AVAILABILITY_OK)
+		return;
+	client_recovery_of(t->m, t->d, NULL, t->now_ms, &clients);
+	PUT(t->h->outage, "%s",
+	    clients.state == CLIENT_RECOVERY_DONE      ? "clients can write"
+	    : clients.state == CLIENT_RECOVERY_PENDING ? "writable again"
+	    : t->d->group_count > 1                    ? "masters writable"
+						       : "master writable");
+}
+
+const struct readiness *headline_readiness(struct headline_ctx *t, const struct group *g)
+{
+	if (t->weighed != g)
+		readiness_of(t->m, g, t->now_ms, &t->ready);
+	t->weighed = g;
+	return &t->ready;
+}
+
+/* --- all is well ------------------------------------------------------------------------------------ */
+
+static bool all_well(struct headline_ctx *t)
+{
+	const struct deployment *d = t->d;
+	const struct readiness *r;
+	struct availability writes;
+
+	if (t->verdict->health != HEALTH_OK)
+		return false;
+	availability_of_all_writes(t->m, d, t->now_ms, &writes);
+	PUT(t->said, "%s", t->verdict->text);
+	if (t->said[0] || writes.state != AVAILABILITY_OK || d->group_count == 0)
+		return headline_format(t, LINE_ALL_WELL);
+	/* A cluster's master without slots serves no key. */
+	t->about.count =
+	    d->cluster && d->cluster->mapped ? d->cluster->owner_count : d->group_count;
+	if (d->group_count > 1)
+		return headline_format(t, d->kind == KIND_CLUSTER ? LINE_CLUSTER_WELL
+								  : LINE_MASTERS_WELL);
+	if (d->kind == KIND_REPLICATION)
+		return headline_format(t, LINE_MASTER_WELL);
+	r = headline_readiness(t, t->g);
+	t->about.other_id = r->next_id;
+	return headline_format(t, r->verdict == READY_YES && r->has_next &&
+					  !readiness_reason(r, PROBLEM_CONFIG_RENAMED)
+				      ? LINE_MASTER_GUARDED
+				      : LINE_MASTER_WELL);
+}
+
+/* --- a problem, in the words of its kind ------------------------------------------------------------ */
+
+void headline_advise(struct headline_ctx *t, const struct problem *p)
+{
+	const struct problem_row *row = problem_advice(t->m, p);
+	struct format_ctx brief = t->speech;
+	struct headline *h = t->h;
+
+	brief.briefly = true;
+	if (row->todo) {
+		problem_expand_template(&t->speech, p, row->todo, h->todo, sizeof(h->todo));
+		problem_expand_template(&brief, p, row->todo, h->todo_brief, sizeof(h->todo_brief));
+	} else if (p->health >= HEALTH_WARNING && row->of_node) {
+		headline_advise_start(t, START_NODE, p->node_id);
+	}
+	if (row->key != HEADLINE_NO_KEY &&
+	    problem_expand_template(&t->speech, p, row->key_does, h->key_does, sizeof(h->key_does)))
+		h->key = row->key;
+	h->key_is_todo = row->key_is_todo && h->key == row->key;
+}
+
+static void say_problem(struct headline_ctx *t)
+{
+	const struct problem *p = &t->verdict->lead;
+	const struct problem_row *row = problem_row(p->kind);
+	/* A cluster has many masters, and no other name for them. */
+	enum problem_scope scope = t->d->kind == KIND_CLUSTER ? SCOPE_ALL : SCOPE_ROLE;
+	bool has_state = t->verdict->health == row->health || row->alert == ALERT_SLOW;
+	struct headline *h = t->h;
+
+	headline_set_state(h, has_state ? row->state : NULL, t->verdict->health);
+	problem_format(&t->speech, p, row->line ? SCOPE_ROW : scope, row->line, h->text,
+		       sizeof(h->text));
+	/* The role of a server is worth less than what to do. */
+	if (row->brief)
+		problem_format_brief(&t->speech, p, row->todo ? SCOPE_NAME : SCOPE_ROLE, h->brief,
+				     sizeof(h->brief));
+	headline_advise(t, p);
+}
+
+/* Sentinels do not replace a master that loads. Its replicas have the newer data until it is done. */
+static void say_loading(struct headline_ctx *t)
+{
+	struct headline *h = t->h;
+	struct forecast f;
+
+	say_problem(t);
+	WRITE(t, "wait[ {left}]", h->todo);
+	if (t->d->kind != KIND_SENTINEL)
+		return;
+	WRITE(t, "{node} loads its data{for}[, {count} %], and no automatic failover comes",
+	      h->text);
+	forecast_group(t->m, t->g, FORECAST_MANUAL, t->now_ms, &f, NULL);
+	if (f.eligible == 0)
+		return;
+	/* Else it would be a second master once it has loaded. */
+	WRITE(t, "wait[ {left}], or stop {node}", h->todo);
+	h->key_follows = true;
+	t->about.other_id = f.candidate_id;
+	headline_offer_failover(t, "[promote {other}]");
+}
+
+/* --- which of them ------------------------------------------------------------------------------------ */
+
+/* Returns the master that the verdict is about; when all is well, the one that was changed last. */
+static const struct group *subject_of(const struct model *m, const struct deployment *d,
+				      const struct verdict *v)
+{
+	const struct group *g = model_group(m, v->lead.group_id);
+
+	for (size_t i = model_failover_count(m); !g && v->health == HEALTH_OK && i-- > 0;)
+		if (model_failover_at(m, i)->deployment_id == d->id)
+			g = model_group(m, model_failover_at(m, i)->group_id);
+	return g || d->group_count != 1 ? g : d->groups[0];
+}
+
+/* Says which of several masters is meant: "cache: for 8 s, ...". */
+static void name_master(const struct headline_ctx *t, char *text, size_t size)
+{
+	char rest[sizeof(t->h->text)];
+
+	if (!t->g || t->d->kind != KIND_SENTINEL || t->d->group_count < 2 ||
+	    t->h->health < HEALTH_WARNING || !text[0])
+		return;
+	PUT(rest, "%s", text);
+	text_format(text, size, "%s: %s", t->g->name, rest);
+}
+
+/* Data at stake and outages come first, then the news, then what else is wrong. */
+static void choose(struct headline_ctx *t, bool with_news)
+{
+	const struct verdict *v = t->verdict;
+	const struct problem_row *row = problem_row(v->lead.kind);
+	bool of_data = row->alert == ALERT_DATA_LOSS || row->alert == ALERT_SPLIT_BRAIN;
+
+	if (row->event == EVENT_NO_CONTACT)
+		say_problem(t);
+	else if (v->lead.kind == PROBLEM_CLUSTER_DOWN)
+		headline_cluster_down(t);
+	else if (v->health >= HEALTH_WARNING && !of_data && headline_many_down(t))
+		return;
+	else if (t->g && v->lead.of_master)
+		headline_master_down(t);
+	else if (v->lead.kind == PROBLEM_LOADING && v->health == HEALTH_CRITICAL && t->g)
+		say_loading(t);
+	else if (of_data || row->hurts || v->lead.kind == PROBLEM_REPLICA_WATCHED ||
+		 v->lead.kind == PROBLEM_SWITCHOVER_UNFINISHED ||
+		 v->lead.kind == PROBLEM_REPLICA_OF_ITSELF ||
+		 (v->health == HEALTH_CRITICAL && row->state))
+		say_problem(t);
+	else if (!headline_failover_running(t) &&
+		 !(with_news && (headline_quiet(t) || headline_recovered(t) ||
+				 headline_recovering(t) || headline_prior_failover(t))) &&
+		 !headline_no_failover(t) && !all_well(t) && !headline_several_down(t))
+		say_problem(t);
+}
+
+/* Clients that never left the old master write on there while the new one serves nobody. */
+static void add_second_master(struct headline_ctx *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+	const struct failover_record *f = t->g ? failover_latest(t->m, t->g) : NULL;
+	const struct node *old = f ? model_node(t->m, f->old_master_id) : NULL;
+	char name[PROBLEM_NAME_BYTES];
+
+	if (!old || t->d->kind != KIND_SENTINEL || t->h->topic != HEADLINE_PROBLEM ||
+	    !(lead->of_master || problem_row(lead->kind)->alert == ALERT_NO_WRITES) ||
+	    !node_says_master(old) || node_is_master_of(t->m, old, t->g) ||
+	    group_promotes(t->m, t->g, old))
+		return;
+	problem_node_name(&t->speech, old, name);
+	ADD(t->h->text, "; %s is a second master", name);
+	if (t->h->brief[0])
+		ADD(t->h->brief, "; %s is a second master", name);
+}
+
+/* Without evidence of a replacement, only the operator knows whether a server will return. */
+static void add_entry_removal(struct headline_ctx *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+	const struct node *n = model_node(t->m, lead->node_id);
+	struct headline *h = t->h;
+	char removal[SENTENCE_BYTES];
+
+	if (lead->kind == PROBLEM_ENTRY_REPLACED && !h->todo[0])
+		headline_advise(t, lead);
+	/* The Sentinels must not forget a former master that hangs: nobody would demote it. */
+	if (n && n->info.role == ROLE_MASTER && n->link.state == LINK_SILENT)
+		return;
+	if (lead->kind != PROBLEM_DOWN || !n || !h->todo[0] || h->unprotected ||
+	    !list_advice_remove(&t->speech, n, removal, sizeof(removal)))
+		return;
+	if (!h->todo_brief[0])
+		PUT(h->todo_brief, "%s", h->todo);
+	ADD(h->todo, "; if gone for good, %s", removal);
+}
+
+/* Runs the checks of the dialog that the key opens. An alert is always about its own group. */
+static void check_key(struct headline_ctx *t, bool is_alert)
+{
+	struct problem about = t->verdict->lead;
+	struct headline *h = t->h;
+
+	if (h->key == HEADLINE_NO_KEY)
+		return;
+	about.deployment_id = t->d->id;
+	about.group_id = t->g ? t->g->id : 0;
+	about.of_master &= !is_alert;
+	h->key_result = advice_check(t->m, h->key == HEADLINE_FAILOVER ? "failover" : ADVICE_MENU,
+				     &about, t->now_ms);
+	if (h->key_result != ADVICE_REFUSED)
+		return;
+	if (h->key_follows) /* the first step removes the obstacle */
+		h->key_result = ADVICE_NOT_HERE;
+	else if (!h->todo[0] && t->g && t->verdict->lead.of_master)
+		headline_advise_start(t, START_MASTER, t->g->id);
+}
+
+/* Takes m, d, verdict, now_ms, the speech's names and h from t, and fills in the rest. */
+static void tell(struct headline_ctx *t, bool with_news)
+{
+	const struct problem *lead = &t->verdict->lead;
+	struct headline *h = t->h;
+
+	t->g = subject_of(t->m, t->d, t->verdict);
+	t->speech = (struct format_ctx){
+	    .m = t->m, .now_ms = t->now_ms, .names = t->speech.names, .said = t->said};
+	t->is_of_group = !with_news;
+	t->about = *lead;
+	t->about.deployment_id = t->d->id;
+	t->about.group_id = t->g ? t->g->id : 0;
+	*h = (struct headline){.health = t->verdict->health, .since_ms = lead->since_ms};
+	choose(t, with_news);
+	check_key(t, !with_news);
+	add_second_master(t);
+	add_entry_removal(t);
+	headline_add_bus_fault(t);
+	headline_limit_advice(t);
+	/* A warning alone leaves the reader to guess. */
+	if (h->health == HEALTH_WARNING && h->topic == HEADLINE_PROBLEM && !h->outage[0] &&
+	    !problem_row(lead->kind)->hurts && lead->kind != PROBLEM_LOADING)
+		headline_add_writable(t);
+	name_master(t, h->text, sizeof(h->text));
+	name_master(t, h->brief, sizeof(h->brief));
+}
+
+void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
+		 int64_t now_ms, bool short_names, struct headline *out)
+{
+	const struct verdict well = {.lead.group_id = verdict->lead.group_id};
+	struct headline_ctx t = {.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out};
+	struct short_names names;
+
+	if (verdict->lead.kind == PROBLEM_WRITES_KEPT)
+		t.verdict = &well;
+	if (short_names) {
+		short_names_of(m, d, &names);
+		t.speech.names = &names;
+	}
+	tell(&t, true);
+	headline_add_no_failover(&t);
+	headline_add_lost_writes(&t, model_group(m, verdict->kept_group_id));
+}
+
+void headline_of_alert(const struct model *m, const struct deployment *d,
+		       const struct verdict *verdict, int64_t now_ms, struct headline *out)
+{
+	tell(&(struct headline_ctx){.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out},
+	     false);
+}
+
+/* --- what to do, with its key ------------------------------------------------------------------------- */
+
+static const char *key_link(const struct headline *h)
+{
+	return h->todo[0] == '\0' ? "" : h->key_follows ? ", then " : ", or ";
+}
+
+static bool names_action(const struct headline *h)
+{
+	return h->key != HEADLINE_NO_KEY && h->key_result != ADVICE_REFUSED &&
+	       (!h->key_is_todo || h->key_result == ADVICE_ACCEPTED);
+}
+
+void headline_todo(const struct headline *h, const char *key_name, char *out, size_t size)
+{
+	const char *link = key_link(h);
+
+	if (!names_action(h) || (h->key_is_todo && !key_name))
+		text_format(out, size, "%s", h->todo);
+	else if (h->key_is_todo)
+		text_format(out, size, "press %s to %s", key_name, h->key_does);
+	else if (key_name && h->key_result == ADVICE_ACCEPTED)
+		text_format(out, size, "%s%spress %s to %s", h->todo, link, key_name,
+			    h->key_does[0] ? h->key_does : "fail over");
+	else
+		text_format(out, size, "%s%s%s", h->todo, link,
+			    h->key_does[0] ? h->key_does : "fail over manually");
+}
+
+size_t headline_todo_forms(const struct headline *h, const char *key_name,
+			   char out[static HEADLINE_FORMS][HEADLINE_TODO_BYTES])
+{
+	/* What the menu of actions would do is not to be guessed. */
+	bool known =
+	    (h->key == HEADLINE_FAILOVER || h->key_is_todo) && h->key_result == ADVICE_ACCEPTED;
+	bool both = h->todo[0] != '\0' && !h->key_is_todo;
+	struct headline key_only = *h;
+	size_t count = 1;
+
+	headline_todo(h, key_name, out[0], HEADLINE_TODO_BYTES);
+	if (!names_action(h) && h->todo_brief[0])
+		text_format(out[count++], HEADLINE_TODO_BYTES, "%s", h->todo_brief);
+	if (!names_action(h) || !key_name)
+		return count;
+	if (known && both)
+		text_format(out[count++], HEADLINE_TODO_BYTES, "%s%spress %s", h->todo, key_link(h),
+			    key_name);
+	else if (both && h->key_result != ADVICE_ACCEPTED)
+		text_format(out[count++], HEADLINE_TODO_BYTES, "%s", h->todo);
+	if (h->key_follows)
+		return count;
+	key_only.todo[0] = '\0';
+	if (both)
+		headline_todo(&key_only, key_name, out[count++], HEADLINE_TODO_BYTES);
+	if (known)
+		text_format(out[count++], HEADLINE_TODO_BYTES, "press %s", key_name);
+	return count;
+}

@@ -1,0 +1,243 @@
+/* Servers that are down at the same time: their number says more than the name of one. A rack or a switch takes many. */
+#include "analysis/status_line/headline_private.h"
+
+#include <string.h>
+
+#include "model/cluster/slots.h"
+#include "analysis/failover/manual_failover.h"
+#include "analysis/health/health_checks.h"
+#include "analysis/maintenance/fault_domains.h"
+#include "model/server_kind.h"
+
+#define MANY_LEAST 10
+#define SHARE      20   /* one in so many of all members, and MANY_LEAST */
+#define STARTED_MS 1100 /* INFO counts whole seconds */
+
+static bool does_not_answer(const struct node *n)
+{
+	bool failed = n->link.state == LINK_FAILED || n->link.state == LINK_LOST ||
+		      n->link.state == LINK_SILENT;
+
+	/* One that never answered may only be out of our reach. */
+	return failed && (node_lost_since(n) != 0 || n->said_down);
+}
+
+/* Keeps the earliest ones in order: the last of them is when it became many. */
+static void note_time(int64_t since[static MANY_LEAST], size_t count, int64_t at_ms)
+{
+	size_t at = count < MANY_LEAST ? count : MANY_LEAST - 1;
+
+	if (count >= MANY_LEAST && at_ms >= since[at])
+		return;
+	for (; at > 0 && since[at - 1] > at_ms; at--)
+		since[at] = since[at - 1];
+	since[at] = at_ms;
+}
+
+/* What the addresses of all have in common, by whole numbers: "10.0.2." */
+static void narrow(char *prefix, const char *host)
+{
+	size_t same = 0;
+
+	while (prefix[same] && prefix[same] == host[same])
+		same++;
+	if (prefix[same] || host[same])
+		while (same > 0 && prefix[same - 1] != '.')
+			same--;
+	prefix[same] = '\0';
+}
+
+/* Writes where all are, if others are elsewhere. */
+static void say_where(struct headline_ctx *t, const char *prefix)
+{
+	const struct node *n;
+	size_t cursor = 0, len = strlen(prefix);
+
+	while (len > 0 && !t->said[0] && (n = model_next_member(t->m, t->d->id, &cursor)))
+		if (strncmp(n->addr.host, prefix, len) != 0)
+			PUT(t->said, " at %s%s", prefix, prefix[len - 1] == '.' ? "*" : "");
+}
+
+/* True if many do not answer. Then t->about counts them, all members and the masters among them, and t->said has the zone
+ * or the network that they have in common. */
+static bool count_gone(struct headline_ctx *t)
+{
+	int64_t since[MANY_LEAST] = {0}, gone = 0, members = 0, masters = 0;
+	char prefix[ENDPOINT_HOST_BYTES] = "";
+	const char *zone = NULL, *own;
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor)); members++) {
+		if (!does_not_answer(n))
+			continue;
+		own = gone == 0 || zone ? zone_of(t->m, n) : NULL;
+		zone = own && (gone == 0 || strcmp(own, zone) == 0) ? own : NULL;
+		if (gone == 0)
+			PUT(prefix, "%s", n->addr.host);
+		narrow(prefix, n->addr.host);
+		note_time(since, gone++, node_down_since(t->m, n));
+		masters += node_is_master_of(t->m, n, model_group(t->m, n->group_id));
+	}
+	if (gone < MANY_LEAST || gone * SHARE < members)
+		return false;
+	t->about = (struct problem){.count = gone,
+				    .of = members,
+				    .needed = masters > 0 ? masters : FACT_UNKNOWN,
+				    .since_ms = since[MANY_LEAST - 1]};
+	if (zone)
+		PUT(t->said, " in %s", zone);
+	else
+		say_where(t, prefix);
+	return true;
+}
+
+bool headline_many_down(struct headline_ctx *t)
+{
+	if (!count_gone(t))
+		return false;
+	headline_format(t, LINE_MANY_GONE);
+	headline_add_writable(t);
+	return true;
+}
+
+bool headline_several_down(struct headline_ctx *t)
+{
+	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
+
+	if (t->verdict->health != HEALTH_WARNING || t->verdict->bad_groups == 0 || !n ||
+	    !start_is_needed(t->m, n, t->now_ms))
+		return false;
+	t->about.count =
+	    start_advice_all_text(&t->speech, t->d, &t->about.since_ms, t->said, sizeof(t->said));
+	if (t->about.count < 2)
+		return false;
+	t->h->since_ms = t->about.since_ms;
+	return headline_format(t, LINE_SEVERAL_DOWN);
+}
+
+/* --- a cluster -------------------------------------------------------------------------------------- */
+
+static bool a_replica_waits(const struct headline_ctx *t)
+{
+	const struct group *first;
+
+	return !deployment_failover_owner(t->m, t->d) &&
+	       manual_failover_count_shards(t->m, t->d, NULL, &first) > 0;
+}
+
+/* Promoting an empty replica would serve the slots again, without the keys that its master may still have on disk. */
+static bool only_an_empty_replica_waits(const struct headline_ctx *t)
+{
+	const struct group *first;
+
+	return manual_failover_count_shards(t->m, t->d, NULL, &first) == 1 &&
+	       start_replicas_up(t->m, first) == 0;
+}
+
+/* A cluster's masters are replaced one by one, at much the same time. */
+bool headline_masters_down(struct headline_ctx *t)
+{
+	int64_t down = 0, lost = 0;
+	bool waits;
+
+	for (size_t i = 0; t->d->kind == KIND_CLUSTER && i < t->d->group_count; i++) {
+		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
+		const struct readiness *r;
+
+		if (!n || !start_is_needed(t->m, n, t->now_ms))
+			continue;
+		r = headline_readiness(t, t->d->groups[i]);
+		down++;
+		lost += r->verdict == READY_NO || r->by_hand;
+	}
+	if (down < 2 || deployment_failover_owner(t->m, t->d))
+		return false;
+	t->about.count = down;
+	t->about.needed = lost;
+	if (lost == 0)
+		return headline_format(t, LINE_REPLICAS_ACT);
+	headline_advise_start(t, t->is_of_group ? START_MASTER : START_MASTERS, t->g->id);
+	waits = a_replica_waits(t);
+	if (waits)
+		headline_offer_failover(t, "promote a replica");
+	return headline_format(t, lost < down ? LINE_REPLICAS_SOME
+				  : waits     ? LINE_REPLICAS_WAIT
+					      : LINE_REPLICAS_NONE);
+}
+
+/* Returns FACT_UNKNOWN for none, so that it is left unsaid. */
+static int64_t slots_without_master(const struct headline_ctx *t)
+{
+	int64_t count = SLOT_COUNT - t->d->cluster->assigned;
+
+	for (size_t i = 0; i < t->d->group_count; i++) {
+		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
+
+		if (n && n->member && n->member->fail_since_ms != 0)
+			count += slot_count_of(t->d, n->id);
+	}
+	return count > 0 ? count : FACT_UNKNOWN;
+}
+
+/* True if a node that answers has heard of no lost master since its own start: all were restarted, perhaps elsewhere. A node
+ * takes its start for the time of their last answer (cluster_legacy.c:clusterLoadConfig). */
+static bool may_have_moved(const struct headline_ctx *t)
+{
+	for (size_t i = 0; i < t->d->group_count; i++) {
+		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
+		const struct node *by =
+		    n && n->member ? model_node(t->m, n->member->claimed_by) : NULL;
+
+		if (by && !node_answers(n) && n->member->pong_ms != 0 && by->info.uptime_s >= 0 &&
+		    n->member->pong_ms <= by->info_at_ms - by->info.uptime_s * 1000 + STARTED_MS)
+			return true;
+	}
+	return false;
+}
+
+/* Advises to start a failed master that redoubt has never seen, and whose replica has an append-only file. Without one of its
+ * own it would come back empty, and empty that replica. */
+static void advise_unseen_master(struct headline_ctx *t)
+{
+	const struct node *n;
+	size_t cursor = 0;
+	char name[PROBLEM_NAME_BYTES];
+
+	while ((n = model_next_member(t->m, t->d->id, &cursor))) {
+		const struct group *g = model_group(t->m, n->group_id);
+		const struct node *master = g ? model_node(t->m, g->master_id) : NULL;
+
+		if (n->info.aof_enabled == 1 && master && master->info_at_ms == 0 &&
+		    node_has_slots(master) && start_is_needed(t->m, master, t->now_ms)) {
+			PUT(t->h->todo, "start %s if it has AOF",
+			    problem_node_name(&t->speech, master, name));
+			return;
+		}
+	}
+}
+
+void headline_cluster_down(struct headline_ctx *t)
+{
+	bool waits = a_replica_waits(t), many = count_gone(t), mends;
+	struct headline *h = t->h;
+	char advice[SENTENCE_BYTES];
+
+	manual_failover_advice(t->m, t->d, t->now_ms, advice, sizeof(advice));
+	mends = waits && !advice[0];
+	t->about.since_ms = h->since_ms;
+	if (!many)
+		t->about.count = slots_without_master(t);
+	headline_format(t, many    ? LINE_CLUSTER_GONE
+			   : mends ? LINE_CLUSTER_MENDS
+				   : LINE_CLUSTER_DOWN);
+	if (mends || (many && !waits))
+		return;
+	if (headline_advise_start(t, START_FAILED, 0) && may_have_moved(t)) {
+		PUT(h->todo_brief, "%s, or CLUSTER MEET", h->todo);
+		ADD(h->todo, "; if they run at new addresses, CLUSTER MEET them");
+	}
+	if (!h->todo[0])
+		advise_unseen_master(t);
+	if (waits && !(h->todo_names_it && only_an_empty_replica_waits(t)))
+		headline_offer_failover(t, "promote a replica");
+}

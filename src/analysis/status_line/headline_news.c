@@ -1,0 +1,253 @@
+/* News: a change of masters, while it goes on and for some minutes after it; also one that redoubt did not see, as far as the
+ * servers remember it; and the writes of its old master, until somebody has decided what becomes of them. */
+#include "analysis/status_line/headline_private.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/units.h"
+#include "analysis/clients/client_recovery.h"
+#include "analysis/health/availability.h"
+#include "analysis/health/health_checks.h"
+#include "analysis/health/prior_events.h"
+#include "analysis/lost_writes/advice.h"
+#include "model/lost_writes/lost_writes.h"
+
+#define RECOVERED_MS    300000 /* so long an outage is the first thing to know, if nothing worse is */
+#define ONE_INCIDENT_MS 60000 /* a crash, its failover and the restart are within this */
+#define HALF_A_DAY_MS   43200000
+
+/* --- before redoubt was started ---------------------------------------------------------------------- */
+
+/* The only trouble is a member that went down when the master was promoted. The Sentinels count from then on: they begin
+ * anew with the new master. */
+static bool says_who_is_down(struct headline_ctx *t, const struct prior_events *p)
+{
+	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
+	int64_t down_ms = n ? node_down_since(t->m, n) : 0;
+
+	/* The Sentinels take their time to find it back. */
+	if (down_ms == 0 || n->is_sentinel || node_answers(n) ||
+	    llabs(p->master_since_ms - down_ms) > ONE_INCIDENT_MS ||
+	    t->verdict->health > HEALTH_WARNING || t->verdict->bad_groups > 1)
+		return false;
+	headline_advise_start(t, START_NODE, n->id);
+	return headline_format(t, LINE_CHANGED_BEFORE);
+}
+
+static bool says_who_is_back(struct headline_ctx *t, const struct prior_events *p)
+{
+	const struct node *n = model_node(t->m, p->restarted_id);
+
+	if (!n || node_is_master_of(t->m, n, t->g) || t->verdict->health != HEALTH_OK ||
+	    p->restarted_ms < p->master_since_ms - ONE_INCIDENT_MS)
+		return false;
+	t->about.node_id = n->id;
+	units_age(t->now_ms - p->restarted_ms, t->said);
+	return headline_format(t, LINE_RESTARTED_BEFORE);
+}
+
+bool headline_prior_failover(struct headline_ctx *t)
+{
+	struct prior_events p;
+
+	if (!t->g || failover_latest(t->m, t->g))
+		return false;
+	prior_events_of(t->m, t->g, &p);
+	t->about.since_ms = p.master_since_ms;
+	return p.master_since_ms != 0 && t->now_ms - p.master_since_ms <= RECOVERED_MS &&
+	       (says_who_is_down(t, &p) || says_who_is_back(t, &p));
+}
+
+/* --- what redoubt saw ------------------------------------------------------------------------------- */
+
+static const char *state_of_change(const struct failover_record *f)
+{
+	return failover_is_switchover(f) ? "SWITCHOVER" : "FAILOVER";
+}
+
+bool headline_failover_running(struct headline_ctx *t)
+{
+	const struct failover_record *f = failover_latest(t->m, t->g);
+
+	if (!f || !group_failover_running(t->m, t->g, t->now_ms) || f->step_ms[STEP_SWITCHED] != 0)
+		return false;
+	t->about.node_id = f->new_master_id;
+	t->about.other_id = f->old_master_id;
+	headline_format(t, f->new_master_id != 0 ? LINE_CHANGING : LINE_CHOOSING);
+	headline_set_state(t->h, state_of_change(f), t->h->health);
+	return true;
+}
+
+/* True if all that is wrong follows from the failover: its end, or its old master. */
+static bool is_its_aftermath(const struct headline_ctx *t, const struct failover_record *f)
+{
+	const struct verdict *v = t->verdict;
+
+	return v->health <= HEALTH_WARNING && v->bad_groups <= 1 &&
+	       (v->health == HEALTH_OK || v->lead.kind == PROBLEM_FAILOVER_ENDS ||
+		(v->lead.node_id != 0 &&
+		 v->lead.node_id == model_node_resolve(t->m, f->old_master_id)));
+}
+
+/* True while the clients of that master, or with NULL of any, may not be back. Then t->about counts them. */
+static bool awaits_clients(struct headline_ctx *t, const struct group *g)
+{
+	struct client_recovery clients;
+
+	client_recovery_of(t->m, t->d, g, t->now_ms, &clients);
+	if (clients.state != CLIENT_RECOVERY_PENDING)
+		return false;
+	t->about.count = clients.back;
+	t->about.of = clients.before;
+	t->h->is_unsettled = true;
+	return true;
+}
+
+bool headline_recovering(struct headline_ctx *t)
+{
+	struct availability writes;
+
+	if (t->verdict->health != HEALTH_OK || !awaits_clients(t, NULL))
+		return false;
+	availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
+	return headline_format(t, writes.state != AVAILABILITY_OK ? LINE_CLIENTS_RETRY
+				  : t->d->group_count > 1         ? LINE_MASTERS_SERVE
+								  : LINE_MASTER_SERVES);
+}
+
+bool headline_quiet(struct headline_ctx *t)
+{
+	struct client_recovery clients;
+
+	client_recovery_of(t->m, t->d, NULL, t->now_ms, &clients);
+	if (t->verdict->health != HEALTH_OK || clients.state != CLIENT_RECOVERY_QUIET)
+		return false;
+	t->about.count = clients.before - clients.back;
+	t->about.of = clients.before;
+	t->about.since_ms = clients.written_ms;
+	t->h->is_unsettled = true;
+	return headline_format(t, t->d->group_count > 1 ? LINE_SOME_QUIET : LINE_QUIET);
+}
+
+static const char *state_after_change(const struct failover_record *f, bool was_outage,
+				      bool is_well, bool is_unsettled)
+{
+	if (was_outage)
+		return is_unsettled ? "RECOVERING" : "RECOVERED";
+	return is_well && !is_unsettled ? "OK" : state_of_change(f);
+}
+
+bool headline_recovered(struct headline_ctx *t)
+{
+	const struct failover_record *f = failover_latest(t->m, t->g);
+	int64_t at_ms = f ? f->step_ms[STEP_ROLE_MASTER] : 0, gap_ms;
+	bool is_well = t->verdict->health == HEALTH_OK,
+	     discarded = at_ms != 0 && failover_discarded(t->m, f);
+	char gap[UNITS_BYTES], lost[FAILOVER_LOSS_BYTES];
+	struct headline *h = t->h;
+
+	/* A partition may end long after its failover. */
+	if (at_ms == 0 || t->now_ms - (discarded ? f->discarded_ms : at_ms) > RECOVERED_MS ||
+	    !is_its_aftermath(t, f) ||
+	    model_node_resolve(t->m, f->new_master_id) != model_node_resolve(t->m, t->g->master_id))
+		return false;
+	/* A master that was moved, or handed over, was away for a moment at most: that is no outage. */
+	gap_ms = f->waited_ms != FACT_UNKNOWN || failover_unwritable_is_limit(f)
+		     ? 0
+		     : failover_unwritable_ms(f);
+	if (gap_ms <= 0 && !is_well && t->verdict->lead.kind != PROBLEM_FAILOVER_ENDS)
+		return false;
+	/* Another master's outage is newer. */
+	if (!awaits_clients(t, t->g) && headline_recovering(t))
+		return true;
+	t->about.other_id = f->old_master_id;
+	clock_format_hms(f->wall_ms + at_ms - failover_begin_ms(f), t->said);
+	if (h->is_unsettled && gap_ms <= 0 && failover_is_switchover(f))
+		headline_format(t, LINE_SWITCHED_NOW);
+	else
+		headline_format(t, h->is_unsettled ? LINE_CHANGED_NOW : LINE_CHANGED);
+	headline_set_state(
+	    h, state_after_change(f, gap_ms > 0 || discarded, is_well, h->is_unsettled), h->health);
+	if (gap_ms > 0)
+		PUT(h->outage, "no %s for %s%s", f->served_ms != 0 ? "writes" : "master",
+		    units_duration(gap_ms, gap),
+		    discarded || failover_missed_writes(f) ? ", writes lost" : "");
+	else if (discarded)
+		PUT(h->outage, "%s lost", failover_discarded_words(f, lost));
+	headline_advise_start(t, START_NODE, model_node_resolve(t->m, f->old_master_id));
+	return true;
+}
+
+/* --- writes of the old master: outages come before them, and smaller news behind them ---------------- */
+
+/* Adds " since 09:42": when the new master first said that it is one, else when the first write came that it did not get. */
+static void add_since(struct headline_ctx *t, const struct group *g, int64_t write_ms)
+{
+	const struct failover_record *f = failover_latest(t->m, g);
+	int64_t since_ms =
+	    f && f->step_ms[STEP_ROLE_MASTER] != 0 ? f->step_ms[STEP_ROLE_MASTER] : write_ms;
+	char at[CLOCK_ISO_BYTES];
+
+	if (since_ms == 0)
+		return;
+	if (t->now_ms - since_ms < HALF_A_DAY_MS)
+		clock_format_hms(model_wall_ms(t->m, since_ms), at);
+	else
+		clock_format_day_hms(model_wall_ms(t->m, since_ms), at);
+	/* Leaves out the seconds. */
+	ADD(t->h->text, " since %.*s", (int)strlen(at) - 3, at);
+}
+
+static void say_kept_first(struct headline_ctx *t, const struct group *g,
+			   const struct kept_writes *k)
+{
+	struct headline *h = t->h;
+	char words[LOST_WRITES_TEXT_BYTES], name[PROBLEM_NAME_BYTES],
+	    set[WITH_ADDRESSES(1, 64)] = "";
+
+	if (t->d->kind == KIND_SENTINEL && t->d->group_count > 1)
+		PUT(set, "%s: ", g->name);
+	PUT(t->said, "%s", h->brief[0] ? h->brief : h->text);
+	problem_shorten_addresses(&t->speech, k->old_master[0] ? k->old_master : "the old master",
+				  name, sizeof(name));
+	lost_writes_text(&k->facts, name, words);
+	PUT(h->brief, "%s%s", set, words);
+	PUT(h->text, "%s%s; %s", set, words, t->said);
+	if (h->topic == HEADLINE_HEALTHY) {
+		PUT(h->text, "%s%s is master", set,
+		    problem_node_name(&t->speech, model_node(t->m, g->master_id), name));
+		add_since(t, g, k->facts.since_ms);
+		lost_writes_text(&k->facts, "the old one", words);
+		ADD(h->text, "  %s", words);
+	}
+	/* The earlier advice comes second. */
+	PUT(t->said, "%s", h->todo);
+	h->todo_brief[0] = '\0';
+	lost_writes_advice(&t->speech, g, h->todo_brief, sizeof(h->todo_brief));
+	PUT(h->todo, "%s%s%s", h->todo_brief, h->todo_brief[0] && t->said[0] ? "; " : "", t->said);
+	if (k->facts.state == LOST_WRITES_PARTLY_GONE || k->facts.state == LOST_WRITES_GONE)
+		headline_set_state(h, "WRITES LOST", HEALTH_WARNING);
+	h->health = HEALTH_WARNING;
+	h->since_ms = k->facts.since_ms;
+	h->key = HEADLINE_NO_KEY;
+}
+
+void headline_add_lost_writes(struct headline_ctx *t, const struct group *g)
+{
+	const struct kept_writes *k = g ? lost_writes_latest_open(g, NULL) : NULL;
+	struct headline *h = t->h;
+
+	if (!k || h->health > HEALTH_WARNING || h->topic == HEADLINE_CHANGE)
+		return;
+	if (!h->unprotected) {
+		say_kept_first(t, g, k);
+		return;
+	}
+	/* The next failure would be an outage, which is the greater worry. */
+	PUT(h->outage, "writes of the old master are %s",
+	    k->facts.state == LOST_WRITES_GONE ? "lost" : "kept");
+	PUT(h->todo_brief, "%s", h->todo);
+	ADD(h->todo, "%s" LOST_WRITES_COMMAND, h->todo[0] ? "; " : "");
+}

@@ -1,0 +1,672 @@
+#include "config.h"
+
+#include "app/action/app_actions.h"
+
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "app/app.h"
+#include "app/action/app_query.h"
+#include "app/maintenance/drain.h"
+#include "app/lost_writes/write_store.h"
+#include "app/switchover/journal_scan.h"
+#include "app/switchover/placeholder_replicas.h"
+#include "app/cli/run.h"
+#include "app/switchover/queued_demotion.h"
+#include "app/switchover/supervisor.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/text.h"
+
+#define LEAVE_ASKED_MS 5000 /* as long as the question is on the screen */
+
+/* --- may it be sent, and its sheet ------------------------------------------------------------ */
+
+/* Why nothing that changes something is sent; NULL: it is. */
+static const char *app_refusal(const struct app *app, uint32_t deployment_id)
+{
+	if (app_is_read_only(app, deployment_id))
+		return "read-only: no action can be triggered";
+	return app->options->mode == RUN_DUMP ? "--dump sends nothing" : NULL;
+}
+
+const char *app_action_refusal(const struct app *app, const struct action_kind *kind,
+			       const struct action_context *on, char out[SENTENCE_BYTES])
+{
+	if (app->replay != NULL)
+		return "a replay: no action is possible";
+	/* Its picture must not have the name of a key. */
+	if (!kind->changes)
+		return kind->inquire != NULL && app->options->mode == RUN_DUMP ? "--dump sends nothing" : NULL;
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		const struct action *other = app->actions[i].action;
+		if (other == NULL || !action_conflicts(other, on) || action_goes_beside(kind, other))
+			continue;
+		text_format(out, SENTENCE_BYTES, "a %s of %s is running", other->kind->name, other->subject);
+		return out;
+	}
+	return app_refusal(app, on->deployment_id);
+}
+
+static void say_link(struct app *app, struct action *a)
+{
+	char words[SENTENCE_BYTES];
+	if (a->kind->about_link && a->target_count > 0 &&
+	    watch_describe(app->watch, a->target_ids[0], words, sizeof(words)))
+		sheet_line_add(&a->sheet, HEALTH_OK, "connection", "%s", words);
+}
+
+static bool is_busy(const struct app *app, const struct action_kind *kind,
+		    const struct action_context *on)
+{
+	for (size_t i = 0; kind->changes && i < APP_ACTIONS_MAX; i++) {
+		const struct action *other = app->actions[i].action;
+		if (other != NULL && action_conflicts(other, on) && !action_goes_beside(kind, other))
+			return true;
+	}
+	return false;
+}
+
+/* The same thing was asked for and its sheet left: that is opened again, wherever it is by now. */
+static struct action *left_under_way(struct app *app, const struct action_kind *kind,
+				     const struct action_context *on)
+{
+	for (size_t i = 0; kind->live && i < APP_ACTIONS_MAX; i++) {
+		struct app_action *slot = &app->actions[i];
+		if (slot->action == NULL || slot->open || slot->action->kind != kind ||
+		    !action_conflicts(slot->action, on))
+			continue;
+		slot->open = true;
+		return slot->action;
+	}
+	return NULL;
+}
+
+struct app_action *app_action_slot(struct app *app, uint32_t action_id)
+{
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
+		if (app->actions[i].action != NULL && app->actions[i].action->id == action_id)
+			return &app->actions[i];
+	return NULL;
+}
+
+/* error, text: of the refusal that it is about. */
+static void observe_action(struct app *app, uint32_t node_id, struct action_facts *facts,
+			   enum server_error error, const char *text)
+{
+	const struct observation obs = { .question = ASK_ACTION,
+					 .node_id = node_id,
+					 .recv_ms = clock_mono_ms(),
+					 .wall_ms = clock_wall_ms(),
+					 .rtt_us = -1,
+					 .error = error,
+					 .text = text,
+					 .u.action = facts };
+	facts->operator_name = app->operator_name;
+	app_observe(app, &obs);
+	app_redraw(app);
+}
+
+void app_note(struct app *app, uint32_t node_id, const char *subject, const char *text)
+{
+	struct action_facts facts = { .stage = ACTION_VERIFIED, .name = ACTION_NOTE, .command = "", .outcome = text };
+	text_format(facts.subject, sizeof(facts.subject), "%s", subject);
+	observe_action(app, node_id, &facts, ERROR_NONE, NULL);
+}
+
+void app_ack(struct app *app, uint32_t node_id, int64_t seconds)
+{
+	char command[24];
+	struct action_facts facts = { .stage = ACTION_VERIFIED, .name = ACTION_ACK, .command = command, .outcome = "" };
+	snprintf(command, sizeof(command), "%lld", (long long)seconds);
+	observe_action(app, node_id, &facts, ERROR_NONE, NULL);
+}
+
+void app_keep_ack(struct app *app, uint32_t node_id, const char *line)
+{
+	struct action_facts facts = { .stage = ACTION_VERIFIED, .name = ACTION_ACK, .command = line, .outcome = "" };
+	observe_action(app, node_id, &facts, ERROR_NONE, NULL);
+}
+
+void app_tell_action(struct app *app, uint32_t node_id, struct action_facts *facts)
+{
+	observe_action(app, node_id, facts, ERROR_NONE, NULL);
+}
+
+void app_tell_alert(struct app *app, const char *why)
+{
+	struct action_facts facts = { .stage = why != NULL ? ACTION_FAILED : ACTION_VERIFIED,
+				      .name = ACTION_ALERT,
+				      .subject = ACTION_ALERT,
+				      .command = "",
+				      .outcome = why != NULL ? why : "" };
+	observe_action(app, 0, &facts, ERROR_NONE, NULL);
+}
+
+static void permission_answered(uint32_t action_id, enum answer answer, enum server_error error,
+				const char *text, void *owner)
+{
+	struct app *app = owner;
+	struct app_action *slot = app_action_slot(app, action_id);
+	struct action_facts facts;
+	if (slot == NULL) /* left meanwhile */
+		return;
+	if (action_asked(slot->action, answer, error, text, clock_mono_ms(), &facts))
+		observe_action(app, slot->action->may.node_id, &facts, error, text);
+	if (!action_fall_back(slot->action, app->model, clock_mono_ms()))
+		action_brief_again(slot->action, app->model, clock_mono_ms());
+	else if (app->ui != NULL)
+		app->screen->sheet_changed(app->ui, slot->action);
+	app_action_ask(app, slot->action); /* the next question */
+	app_redraw(app);
+}
+
+/* Anew for each sheet: ACLs are changed while we watch. */
+void app_action_ask(struct app *app, struct action *a)
+{
+	char words[ACTION_ASK_ARGV][NAME_BYTES];
+	const char *argv[ACTION_ASK_ARGV];
+	struct action_facts facts;
+	int argc = action_ask(a, app->model, words, clock_mono_ms());
+	for (int i = 0; i < argc; i++)
+		argv[i] = words[i];
+	if (argc == 0 || watch_send(app->watch, a->may.node_id, argc, argv, a->id, permission_answered, app))
+		return;
+	action_asked(a, ANSWER_LOST, ERROR_OTHER, "no connection to it", clock_mono_ms(), &facts);
+	action_brief_again(a, app->model, clock_mono_ms());
+}
+
+void app_action_order(struct app *app, uint32_t action_id, enum order_state state, const char *client_id,
+		      const char *why)
+{
+	struct app_action *slot = app_action_slot(app, action_id);
+	if (slot == NULL)
+		return;
+	struct action_order *order = &slot->action->order;
+	order->state = state;
+	snprintf(order->client_id, sizeof(order->client_id), "%s", client_id);
+	text_format(order->why, sizeof(order->why), "%s", why);
+	watch_ask_roles_soon(app->watch); /* their replies move the action on */
+}
+
+/* Placeholders keep the fence open, so they exist only beside a standing order that holds. */
+static void keep_placeholders(struct app *app, struct app_action *slot, const struct node *n, enum order_wish wish)
+{
+	struct action *a = slot->action;
+	bool has_order = a->order.state == ORDER_READY || a->order.state == ORDER_PLACED;
+	if (wish == ORDER_UNWANTED || !has_order || a->suspended || a->fence.replicas == 0) {
+		placeholder_replicas_free(slot->placeholders);
+		slot->placeholders = NULL;
+		return;
+	}
+	if (slot->placeholders == NULL && n != NULL)
+		slot->placeholders = placeholder_replicas_new(app, n, &a->fence);
+	if (slot->placeholders != NULL && wish == ORDER_NOW)
+		placeholder_replicas_attach(slot->placeholders);
+}
+
+static void keep_order(struct app *app, struct app_action *slot)
+{
+	struct action *a = slot->action;
+	uint32_t node_id = 0;
+	enum order_wish wish = action_order_wish(a, &node_id);
+	const struct node *n = model_node(app->model, node_id);
+	/* An order that the server has not confirmed must not reach it late. */
+	if (wish == ORDER_UNWANTED || (a->suspended && a->order.state != ORDER_PLACED)) {
+		queued_demotion_free(slot->order);
+		slot->order = NULL;
+	} else if (!a->suspended && slot->order == NULL && n != NULL) {
+		slot->order = queued_demotion_new(app, a->id, n);
+	}
+	if (slot->order != NULL && wish == ORDER_NOW)
+		queued_demotion_place(slot->order);
+	keep_placeholders(app, slot, n, wish);
+}
+
+/* Before each command: the guard must know what may have been sent. */
+static void keep_guard(struct app_action *slot)
+{
+	supervisor_report_progress(slot->supervisor, slot->order != NULL ? queued_demotion_fd(slot->order) : -1);
+}
+
+static void clients_came(uint32_t action_id, const struct client_list_reply *census, const char *why, void *owner)
+{
+	struct app *app = owner;
+	struct app_action *slot = app_action_slot(app, action_id);
+	(void)why;
+	if (slot == NULL)
+		return;
+	uint32_t node_id = slot->clients_of;
+	slot->clients_of = 0;
+	action_sees_clients(slot->action, node_id, census, clock_mono_ms());
+}
+
+static void ask_clients(struct app *app, struct app_action *slot)
+{
+	uint32_t node_id = slot->clients_of == 0 ? action_wants_clients(slot->action, app->model, clock_mono_ms()) : 0;
+	if (node_id == 0)
+		return;
+	slot->clients_of = node_id;
+	if (!watch_ask_census(app->watch, node_id, slot->action->id, clients_came, app))
+		clients_came(slot->action->id, NULL, "no connection to it", app);
+}
+
+static void free_slot(struct app_action *slot)
+{
+	supervisor_free(slot->supervisor);
+	placeholder_replicas_free(slot->placeholders);
+	queued_demotion_free(slot->order);
+	action_free(slot->action);
+	*slot = (struct app_action){ .action = NULL };
+}
+
+struct action *app_action_open(struct app *app, const struct action_kind *kind,
+			       const struct action_context *on)
+{
+	char words[SENTENCE_BYTES];
+	struct action *again = left_under_way(app, kind, on);
+	if (again != NULL)
+		return again;
+	if (app->replay != NULL || is_busy(app, kind, on)) {
+		app_notice(app, HEALTH_WARNING, "%s", app_action_refusal(app, kind, on, words));
+		return NULL;
+	}
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		if (app->actions[i].action != NULL)
+			continue;
+		struct action *a = action_open(kind, on, app->model, app_refusal(app, on->deployment_id),
+					       clock_mono_ms());
+		app->actions[i] = (struct app_action){ .action = a, .open = true };
+		say_link(app, a);
+		if (kind == &action_repair)
+			journal_scan_describe(app->journals, a);
+		app_action_ask(app, a);
+		app_send_query(app, &app->actions[i]);
+		return a;
+	}
+	app_notice(app, HEALTH_WARNING, "%d actions are already running", APP_ACTIONS_MAX);
+	return NULL;
+}
+
+void app_action_close(struct app *app, struct action *a)
+{
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		struct app_action *slot = &app->actions[i];
+		if (slot->action != a)
+			continue;
+		slot->open = false;
+		if (a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED)
+			return;
+		free_slot(slot);
+	}
+}
+
+/* --- what comes of it ------------------------------------------------------------------------- */
+
+/* The screen is gone. Who ran redoubt in a script or a terminal multiplexer learns the outcome by the exit status. */
+static void say_finished(struct app *app, const struct action *a)
+{
+	if (a->stage != ACTION_VERIFIED)
+		app->exit_status = run_status_of(a->stage, a->new_master_id != 0);
+	buf_addf(&app->last_outcomes, "redoubt: %s %s: %s%s\n", a->kind->name, a->subject,
+		 a->stage == ACTION_UNKNOWN ? "outcome unknown: " : "", a->outcome);
+}
+
+static void action_report(struct app *app, const struct action *a)
+{
+	char command[SENTENCE_BYTES], ms[ACTION_WAITED_BYTES];
+	struct action_facts facts;
+	if (action_waited_fill(a, &facts, ms))
+		observe_action(app, action_target_now(a), &facts, ERROR_NONE, NULL);
+	action_facts_fill(a, &facts);
+	facts.command = action_command_text(a, command, sizeof(command));
+	bool refused = a->stage == ACTION_REFUSED;
+	if (app->is_finishing && a->kind->changes && action_is_over(a))
+		say_finished(app, a);
+	observe_action(app, action_target_now(a), &facts, refused ? a->refused : ERROR_NONE,
+		       refused ? a->refused_words : NULL);
+}
+
+/* A switchover is over only when its supervisor has checked the servers. */
+static void report_change(struct app *app, struct app_action *slot, enum action_stage before)
+{
+	supervisor_check_end(slot->supervisor, before);
+	if (slot->action->stage != before)
+		action_report(app, slot->action);
+}
+
+void app_action_changed(struct app *app, struct action *a, enum action_stage before)
+{
+	if (a->stage != before)
+		action_report(app, a);
+	app_redraw(app);
+}
+
+void app_action_informed(struct app *app, struct app_action *slot, const struct query_reply *answer)
+{
+	struct action *a = slot->action;
+	enum action_stage before = a->stage;
+	if (action_is_over(a))
+		return;
+	a->kind->informed(a, app->model, answer, clock_mono_ms());
+	if (a->stage != before)
+		action_report(app, a);
+	app_redraw(app);
+}
+
+/* Tags carry the action's id and the target's index, never a pointer: a reply may come when the
+ * action is gone. */
+static uint32_t action_tag(const struct action *a, size_t index)
+{
+	return a->id * ACTION_REPLIES_MAX + (uint32_t)index;
+}
+
+/* NULL: it has been left meanwhile. */
+static struct app_action *action_of_tag(struct app *app, uint32_t tag)
+{
+	return app_action_slot(app, tag / ACTION_REPLIES_MAX);
+}
+
+static void take_reply(struct app *app, uint32_t tag, enum answer answer, enum server_error error,
+		       const char *text)
+{
+	struct app_action *slot = action_of_tag(app, tag);
+	size_t index = tag % ACTION_REPLIES_MAX;
+	if (slot == NULL)
+		return;
+	struct action *a = slot->action;
+	enum action_stage before = a->stage;
+	if (index < a->target_count) {
+		int64_t took_us = clock_mono_us() - slot->sent_us[index];
+		a->rtt_us[index] = took_us > INT32_MAX ? INT32_MAX : (int32_t)took_us;
+	}
+	if (answer == ANSWER_REFUSED)
+		action_refused(a, app->model, index, error, text, clock_mono_ms());
+	else
+		action_replied(a, app->model, index, answer, text, clock_mono_ms());
+	report_change(app, slot, before);
+	app_redraw(app);
+}
+
+static void action_done(uint32_t tag, enum answer answer, enum server_error error, const char *text,
+			void *owner)
+{
+	struct app *app = owner;
+	struct app_action *slot = action_of_tag(app, tag);
+	take_reply(app, tag, answer, error, text);
+	if (slot != NULL && slot->action->by_commands && !slot->action->kind->is_aimed)
+		watch_ask_roles_soon(app->watch);
+	app_actions_follow(app);
+}
+
+/* --- on its way ------------------------------------------------------------------------------- */
+
+/* To every target that is due; in a sequence that is one at a time. */
+static void send_due(struct app *app, struct app_action *slot)
+{
+	struct action *a = slot->action;
+	const char *argv[ACTION_ARGV_MAX];
+	for (int i = 0; i < a->argc; i++)
+		argv[i] = a->argv[i];
+	while (a->sent < a->due && !action_is_over(a) && !a->suspended) {
+		size_t i = a->sent++;
+		keep_guard(slot);
+		slot->sent_us[i] = clock_mono_us();
+		if (!watch_send(app->watch, a->target_ids[i], a->argc, argv, action_tag(a, i), action_done,
+				app))
+			take_reply(app, action_tag(a, i), ANSWER_LOST, ERROR_OTHER, "no connection to it");
+	}
+}
+
+static void clients_listed(uint32_t tag, const struct client_list_reply *census, const char *why, void *owner)
+{
+	struct app *app = owner;
+	struct app_action *slot = action_of_tag(app, tag);
+	if (census == NULL)
+		take_reply(app, tag, ANSWER_REFUSED, ERROR_OTHER, why);
+	else if (slot != NULL)
+		action_listed(slot->action, tag % ACTION_REPLIES_MAX, census);
+	app_actions_follow(app);
+}
+
+/* Different ones, as the kind says; what is learnt meanwhile decides, so it is asked for more often. */
+static void send_commands(struct app *app, struct app_action *slot)
+{
+	struct action *a = slot->action;
+	struct action_command command;
+	for (;;) {
+		enum action_stage before = a->stage;
+		bool is_due = action_next(a, app->model, clock_mono_ms(), &command);
+		const char *argv[ACTION_ARGV_MAX];
+		report_change(app, slot, before);
+		if (!is_due)
+			return;
+		uint32_t tag = action_tag(a, a->command_count - 1);
+		for (int i = 0; i < command.argc; i++)
+			argv[i] = command.argv[i];
+		keep_order(app, slot);
+		keep_guard(slot);
+		if (command.lists_clients ?
+			    !watch_ask_census(app->watch, command.node_id, tag, clients_listed, app) :
+			    !watch_send(app->watch, command.node_id, command.argc, argv, tag, action_done, app))
+			take_reply(app, tag, ANSWER_LOST, ERROR_OTHER, "no connection to it");
+	}
+}
+
+/* Of each at once: writes may be paused until these are known. */
+static void follow_roles(struct app *app)
+{
+	struct watch_roles of[APP_ACTIONS_MAX];
+	size_t count = 0;
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		const struct action *a = app->actions[i].action;
+		if (a == NULL || (a->kind != &action_failover && a->kind != &action_demote) ||
+		    (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED))
+			continue;
+		bool leads = a->by_commands && a->kind == &action_failover;
+		of[count++] = (struct watch_roles){ a->on.group_id, leads ? a->target_ids[0] : 0 };
+	}
+	if (app->watch != NULL)
+		watch_follow_roles(app->watch, of, count);
+}
+
+/* What a sheet says is kept up to date, before it is sent and after it. */
+static bool sheet_follows(struct app *app, struct app_action *slot)
+{
+	struct action *a = slot->action;
+	enum action_stage stage = a->stage;
+	struct sheet *before = mem_alloc(sizeof(*before));
+	*before = a->sheet;
+	action_watch(a, app->model, clock_mono_ms());
+	if (action_follow(a, app->model, clock_mono_ms())) {
+		if (a->stage == stage) /* it was held */
+			action_report(app, a);
+		report_change(app, slot, stage);
+	}
+	supervisor_describe(slot->supervisor);
+	bool changed = memcmp(before, &a->sheet, sizeof(*before)) != 0;
+	free(before);
+	return changed;
+}
+
+static bool is_rescue_by_sentinels(const struct app *app, const struct action *a)
+{
+	const struct deployment *d = a != NULL ? model_deployment(app->model, a->on.deployment_id) : NULL;
+	return d != NULL && d->kind == KIND_SENTINEL && a->kind == &action_failover && a->loses_writes &&
+	       a->stage == ACTION_ACCEPTED && action_goes_beside(&action_demote, a);
+}
+
+/* The emptied master would take writes until the Sentinels demote it, 8 to 20 s later. The sheet has announced this. */
+static void demote_after_rescue(struct app *app, struct app_action *slot)
+{
+	if (slot->has_demoted || !is_rescue_by_sentinels(app, slot->action))
+		return;
+	struct action_context on = slot->action->on;
+	struct menu_entry preview;
+	char words[SENTENCE_BYTES];
+	on.node_id = model_node_resolve(app->model, slot->action->old_master_id);
+	action_preview(&action_demote, &on, app->model, NULL, clock_mono_ms(), &preview);
+	if (preview.blocked[0] != '\0' || app_action_refusal(app, &action_demote, &on, words) != NULL)
+		return;
+	slot->has_demoted = true;
+	struct action *demote = app_action_open(app, &action_demote, &on);
+	if (demote == NULL)
+		return;
+	app_action_send(app, demote);
+	app_action_close(app, demote);
+}
+
+void app_actions_follow(struct app *app)
+{
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		struct app_action *slot = &app->actions[i];
+		if (slot->action == NULL)
+			continue;
+		supervisor_watch_contact(slot->supervisor);
+		if (sheet_follows(app, slot))
+			app_redraw(app);
+		supervisor_prepare(slot->supervisor);
+		app_send_query(app, slot);
+		send_due(app, slot);
+		send_commands(app, slot);
+		ask_clients(app, slot);
+		keep_order(app, slot);
+		keep_guard(slot);
+		if (app->run != NULL)
+			run_print_progress(app->run, slot->action);
+		if (action_is_over(slot->action) && !slot->open) {
+			app_notice(app, slot->action->stage == ACTION_VERIFIED ? HEALTH_OK : HEALTH_CRITICAL,
+				   "%s %s: %s", slot->action->kind->name, slot->action->subject,
+				   slot->action->outcome);
+			free_slot(slot);
+		}
+	}
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
+		demote_after_rescue(app, &app->actions[i]);
+	follow_roles(app);
+	drain_advance(app);
+}
+
+void app_action_send(struct app *app, struct action *a)
+{
+	char words[SENTENCE_BYTES];
+	/* Another one may have begun since its sheet was opened: a drain goes on behind it. */
+	const char *why = app_action_refusal(app, a->kind, &a->on, words);
+	if (why != NULL) {
+		action_refuse(a, app->model, why, clock_mono_ms());
+		return;
+	}
+	if (!action_recheck(a, app->model, clock_mono_ms()))
+		return;
+	action_sent(a, clock_mono_ms());
+	if (!action_is_held(a))
+		action_report(app, a);
+	if (a->kind->journal != NULL)
+		app_action_slot(app, a->id)->supervisor = supervisor_new(app, a);
+	/* It goes by what is so now, and whoever was lost is tried once more. */
+	if (a->by_commands && !a->wrapped && !a->kind->is_aimed)
+		watch_poll_now(app->watch);
+	app_actions_follow(app);
+}
+
+static bool is_on_its_way(const struct action *a)
+{
+	return a != NULL && (a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED);
+}
+
+bool app_action_stop(struct app *app, struct action *a)
+{
+	struct app_action *slot = app_action_slot(app, a->id);
+	enum action_stage before = a->stage;
+	bool goes_on = a->suspended ? supervisor_stop(slot->supervisor) : action_stop(a, clock_mono_ms());
+	report_change(app, slot, before);
+	return goes_on || supervisor_is_busy(slot->supervisor);
+}
+
+static bool stop_all(struct app *app)
+{
+	bool goes_on = false;
+	drain_stop(app);
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
+		if (is_on_its_way(app->actions[i].action) && app->actions[i].action->kind->changes)
+			goes_on |= app_action_stop(app, app->actions[i].action);
+	app_actions_follow(app);
+	return goes_on;
+}
+
+void app_actions_finish(struct app *app)
+{
+	struct pollfd err = { .fd = STDERR_FILENO, .events = POLLOUT };
+	app->is_finishing = true;
+	while (app->stop_requests < 2 && stop_all(app))
+		ev_run(app->loop, EVRUN_ONCE);
+	app->is_finishing = false;
+	/* Only now, and only to a terminal that reads: the write must hold up neither a switchover nor the log. */
+	if (app->last_outcomes.len > 0 && poll(&err, 1, 0) > 0)
+		fputs(buf_str(&app->last_outcomes), stderr);
+	buf_free(&app->last_outcomes);
+}
+
+bool app_actions_hold(struct app *app)
+{
+	int64_t now_ms = clock_mono_ms();
+	bool asked = app->leave_asked_ms != 0 && now_ms - app->leave_asked_ms < LEAVE_ASKED_MS;
+	bool any = drain_is_moving(app);
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
+		any |= is_on_its_way(app->actions[i].action) && app->actions[i].action->kind->changes;
+	bool keeps = write_store_count_undecided(app->write_store) > 0;
+	if ((!any && !keeps) || asked)
+		return false;
+	app->leave_asked_ms = now_ms;
+	/* A sheet may stand over the line for notices. */
+	if (app->ui != NULL)
+		app->screen->leave_sheet(app->ui);
+	app_notice(app, HEALTH_WARNING, "%s",
+		   any ? "an action is running: q again quits; a switchover is then finished or rolled back"
+		       : "writes of an old master are kept only here: :give-back, or q again to lose them");
+	return true;
+}
+
+/* For who sits at the terminal: the log may be nobody's, and the screen is gone. */
+static void say_left(const struct app *app, const struct action *a)
+{
+	bool by_signal = app->signal_number != 0 && app->signal_number != SIGINT;
+	if (!a->kind->changes || app->options->mode != RUN_SCREEN ||
+	    (by_signal && !isatty(STDERR_FILENO)))
+		return;
+	bool unknown = a->stage == ACTION_UNKNOWN;
+	fprintf(stderr, "redoubt: %s %s: %s%s", a->kind->name, a->subject, unknown ? "outcome unknown: " : "",
+		a->outcome);
+	if (unknown && a->sent < a->target_count)
+		fprintf(stderr, "; not sent to %zu of %zu", a->target_count - a->sent, a->target_count);
+	fputc('\n', stderr);
+}
+
+/* What is on its way has an outcome that nobody here will see: the log must not end with "sent". */
+void app_actions_leave(struct app *app)
+{
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		struct action *a = app->actions[i].action;
+		if (!is_on_its_way(a))
+			continue;
+		char last[sizeof(a->sheet.outcome)];
+		text_format(last, sizeof(last), "%s", a->sheet.outcome);
+		if (action_is_held(a))
+			action_stop(a, clock_mono_ms());
+		else
+			action_end(a, ACTION_UNKNOWN, "quit before the end was seen: %s%s", last,
+				   supervisor_has_guard(app->actions[i].supervisor) ? "; redoubt-guard goes on" : "");
+		action_report(app, a);
+		say_left(app, a);
+	}
+}
+
+void app_actions_free(struct app *app)
+{
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
+		free_slot(&app->actions[i]);
+}

@@ -1,0 +1,110 @@
+#include "config.h"
+
+#include "app/action/app_query.h"
+
+#include <string.h>
+
+#include "app/app.h"
+#include "base/clock.h"
+#include "io/redis/client_list_parse.h"
+#include "io/redis/hot_keys.h"
+#include "io/redis/parse.h"
+#include "io/redis/slow_log.h"
+
+static void add_word(struct buf *wire, const char *word, size_t len)
+{
+	buf_addf(wire, "$%zu\r\n", len);
+	buf_add(wire, word, len);
+	buf_addstr(wire, "\r\n");
+}
+
+static void write_command(struct buf *wire, const struct action_query *q)
+{
+	size_t count = 0;
+
+	while (count < QUERY_ARGS_MAX && q->words[count])
+		count++;
+	buf_addf(wire, "*%zu\r\n", count + (q->key != NULL));
+	for (size_t i = 0; i < count; i++)
+		add_word(wire, q->words[i], strlen(q->words[i]));
+	if (q->key)
+		add_word(wire, q->key, q->key_len);
+}
+
+static void take_value(struct query_reply *out, const struct reply *value)
+{
+	if (value && value->type == REPLY_INTEGER)
+		out->number = value->integer;
+	if (value && (value->type == REPLY_STRING || value->type == REPLY_STATUS)) {
+		out->bytes = value->str;
+		out->len = value->len;
+	}
+}
+
+static void take_reply(struct app *app, struct app_action *slot, const struct reply *reply)
+{
+	const struct action_query *q = &slot->inquiry;
+	struct query_reply answer = {.answer = ANSWER_OK, .why = "", .number = FACT_UNKNOWN};
+	struct client_list_reply clients = {0};
+	struct hot_keys_facts hot_keys;
+
+	answer.clients = &clients;
+	answer.hot_keys = &hot_keys;
+	if (q->reads == READS_HOT_KEYS) {
+		hot_keys_parse(&hot_keys, reply);
+	} else if (q->reads != READS_CLIENTS) {
+		take_value(&answer,
+			   q->reads == READS_VALUE ? reply : slow_log_whole_key(reply, q->slow_id));
+	} else if (!watch_read_clients(app->watch, q->node_id, reply, &clients)) {
+		answer.answer = ANSWER_MALFORMED;
+		answer.why = "its reply is not a client list";
+	}
+	app_action_informed(app, slot, &answer);
+	client_list_done(&clients);
+}
+
+static void take_failure(struct app *app, struct app_action *slot, const struct reply *error,
+			 const char *why)
+{
+	struct query_reply answer = {.answer = ANSWER_LOST, .why = why, .number = FACT_UNKNOWN};
+	char words[200];
+
+	if (error) {
+		text_clean(words, sizeof(words), error->str, error->len);
+		answer.answer = ANSWER_REFUSED;
+		answer.error = error_classify(error->str, error->len);
+		answer.why = words;
+	}
+	app_action_informed(app, slot, &answer);
+}
+
+static void on_reply(uint32_t action_id, const struct reply *reply, const char *why, void *owner)
+{
+	struct app *app = owner;
+	struct app_action *slot = app_action_slot(app, action_id);
+
+	if (!slot)
+		return;
+	slot->inquires = false;
+	if (reply && reply->type != REPLY_ERROR)
+		take_reply(app, slot, reply);
+	else
+		take_failure(app, slot, reply, why);
+	app_actions_follow(app);
+}
+
+void app_send_query(struct app *app, struct app_action *slot)
+{
+	struct action *a = slot->action;
+	struct buf wire = BUF_INIT;
+
+	if (slot->inquires || !a->kind->inquire || app->options->mode == RUN_DUMP ||
+	    !a->kind->inquire(a, app->model, clock_mono_ms(), &slot->inquiry))
+		return;
+	write_command(&wire, &slot->inquiry);
+	slot->inquires =
+	    watch_ask_reply(app->watch, slot->inquiry.node_id, &wire, a->id, on_reply, app);
+	buf_free(&wire);
+	if (!slot->inquires)
+		take_failure(app, slot, NULL, "it does not answer");
+}

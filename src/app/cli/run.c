@@ -1,0 +1,244 @@
+#include "config.h"
+
+#include "app/cli/run.h"
+
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/text.h"
+#include "app/cli/run_confirm.h"
+#include "analysis/failover/successor.h"
+
+/* --- what is printed ------------------------------------------------------------------------ */
+
+static void add_line(struct run *r, struct run_line line, uint32_t node_id)
+{
+	const struct model *m = r->app->model;
+	const struct node *n = model_node(m, node_id);
+	const struct deployment *d = model_deployment(m, r->deployment_id);
+	char addr[ENDPOINT_TEXT_BYTES] = "";
+
+	line.addr = n ? endpoint_format(&n->addr, addr) : "";
+	line.deployment = d ? d->name : "";
+	line.subject = r->subject;
+	run_output_add(&r->out, &line);
+}
+
+void run_print(struct run *r, enum run_event event, uint32_t node_id, const char *detail)
+{
+	add_line(r, (struct run_line){.event = event, .mono_ms = clock_mono_ms(), .detail = detail},
+		 node_id);
+}
+
+int run_end(struct run *r, int status, uint32_t node_id, const char *detail)
+{
+	text_format(r->subject, sizeof(r->subject), "%s", r->name);
+	add_line(
+	    r,
+	    (struct run_line){
+		.event = RUN_END, .mono_ms = clock_mono_ms(), .detail = detail, .status = status},
+	    node_id);
+	return status;
+}
+
+/* --- until it can be sent ------------------------------------------------------------------- */
+
+int run_stopped(struct run *r)
+{
+	return run_end(r, 128 + r->app->signal_number, 0, "nothing was sent");
+}
+
+void run_print_warnings(struct run *r, const struct sheet *s)
+{
+	char text[sizeof(s->lines[0].label) + sizeof(s->lines[0].text) + 2];
+
+	for (size_t i = 0; i < s->line_count; i++) {
+		const struct sheet_line *l = &s->lines[i];
+
+		if (l->health < HEALTH_WARNING)
+			continue;
+		text_format(text, sizeof(text), "%s%s%s", l->label, l->label[0] ? ": " : "",
+			    l->text);
+		run_print(r, RUN_WARNING, 0, text);
+	}
+}
+
+int run_confirmed(struct run *r, const struct sheet *sheet)
+{
+	if (r->app->options->yes)
+		return 0;
+	switch (run_prompt(r->app, sheet)) {
+	case CONFIRM_STOPPED:
+		return run_stopped(r);
+	case CONFIRM_BLOCKED:
+		return run_end(r, EXIT_REFUSED, 0, sheet->outcome);
+	case CONFIRM_LATE:
+		return run_end(r, EXIT_UNCONFIRMED, 0, "no answer for 5 minutes");
+	case CONFIRM_OTHER:
+		return run_end(r, EXIT_UNCONFIRMED, 0, "the name does not match");
+	case CONFIRM_YES:
+		break;
+	}
+	return 0;
+}
+
+/* --- until it is over ----------------------------------------------------------------------- */
+
+static void on_signal(struct ev_loop *loop, ev_signal *w, int revents)
+{
+	struct run *r = w->data;
+
+	(void)loop, (void)revents;
+	if (app_note_signal(r->app, w->signum))
+		run_print(r, RUN_WARNING, 0,
+			  "stopping: the switchover is finished or rolled back first");
+	r->signals = r->app->stop_requests;
+}
+
+void run_catch_signals(struct run *r)
+{
+	ev_signal *const watchers[] = {&r->app->on_int, &r->app->on_term, &r->app->on_hup};
+
+	for (size_t i = 0; i < sizeof(watchers) / sizeof(watchers[0]); i++) {
+		ev_set_cb(watchers[i], on_signal);
+		watchers[i]->data = r;
+	}
+}
+
+bool run_should_continue(struct run *r, struct action *a)
+{
+	if (r->signals == 0)
+		return true;
+	if (r->signals > 1 || !a || !app_action_stop(r->app, a))
+		return false;
+	app_actions_follow(r->app); /* sends what takes it back */
+	return true;
+}
+
+static void say_start(struct run *r, const struct action *a)
+{
+	const struct sheet *s = &a->sheet;
+	const char *form = s->form < s->form_count ? s->forms[s->form] : NULL;
+	const struct group *g = model_group(r->app->model, a->on.group_id);
+	char text[sizeof(s->command) + sizeof(s->target) + 64];
+
+	r->deployment_id = a->on.deployment_id;
+	if (r->several)
+		text_format(r->subject, sizeof(r->subject), "%s", g ? g->name : a->subject);
+	text_format(text, sizeof(text), "%s%s%s, to %s", s->command, form ? ", mode: " : "",
+		    form ? form : "", s->target);
+	run_print(r,
+		  a->kind == &action_failover || a->kind == &action_repair ? RUN_START : RUN_STEP,
+		  a->old_master_id, text);
+}
+
+void run_print_progress(struct run *r, const struct action *a)
+{
+	/* One that is over may be open still when the next one has begun. */
+	if (!a->kind->changes || a->stage == ACTION_NONE || a->id < r->action_id)
+		return;
+	/* A rescue demotes the emptied master while its failover goes on, which decides how the run ends. */
+	if (a->kind == &action_demote) {
+		if (a->id != r->demote_id)
+			say_start(r, a);
+		r->demote_id = a->id;
+		return;
+	}
+	if (a->id != r->action_id) {
+		r->action_id = a->id;
+		r->steps = 0;
+		say_start(r, a);
+	}
+	for (; r->steps < a->step_count; r->steps++)
+		add_line(r,
+			 (struct run_line){.event = RUN_STEP,
+					   .mono_ms = a->steps[r->steps].at_ms,
+					   .detail = a->steps[r->steps].words},
+			 0);
+	if (a->kind != &action_failover && a->kind != &action_repair)
+		return;
+	r->stage = a->stage;
+	r->new_master_id = a->new_master_id;
+}
+
+int run_status(const struct run *r)
+{
+	return run_status_of(r->stage, r->new_master_id != 0);
+}
+
+int run_status_of(enum action_stage stage, bool has_moved)
+{
+	switch (stage) {
+	case ACTION_VERIFIED:
+		return 0;
+	case ACTION_REFUSED:
+		return EXIT_UNCHANGED;
+	case ACTION_FAILED:
+		return has_moved ? EXIT_PARTLY : EXIT_UNCHANGED;
+	default:
+		return EXIT_UNKNOWN;
+	}
+}
+
+/* --- all of it ------------------------------------------------------------------------------ */
+
+#define SETTINGS_DEADLINES 3
+
+static bool some_setting_is_asked(const struct model *m)
+{
+	const struct deployment *d;
+	size_t cursor = 0;
+
+	while ((d = model_next_deployment(m, &cursor)))
+		for (size_t i = 0; i < d->group_count; i++)
+			if (successor_awaits_replies(m, d->groups[i]))
+				return true;
+	return false;
+}
+
+/* Which replica can be master may depend on what the servers are asked after their first INFO. */
+static void wait_for_settings(const struct app *app)
+{
+	int64_t until_ms = clock_mono_ms() + SETTINGS_DEADLINES * app->options->timeout_ms;
+
+	while (!app->quitting && clock_mono_ms() < until_ms && some_setting_is_asked(app->model))
+		ev_run(app->loop, EVRUN_ONCE);
+}
+
+static int look_and_move(struct run *r, int (*move)(struct run *r))
+{
+	const struct options *o = r->app->options;
+
+	if (o->read_only)
+		return run_end(r, EXIT_REFUSED, 0, "read-only: no action can be triggered");
+	if (!o->yes && !run_can_prompt())
+		return run_end(r, EXIT_UNCONFIRMED, 0,
+			       "there is no terminal for the prompt: needs --yes");
+	app_settle(r->app);
+	wait_for_settings(r->app);
+	if (r->app->quitting)
+		return run_stopped(r);
+	if (fleet_health(r->app->model, clock_mono_ms()) == HEALTH_UNKNOWN)
+		return run_end(r, EXIT_UNREACHED, 0, "no node could be queried");
+	return move(r);
+}
+
+int run_main(struct app *app, const char *name, int (*move)(struct run *r))
+{
+	struct run r = {.app = app};
+	int status;
+
+	if (!run_output_open(&r.out, app->options->format))
+		return EXIT_OUTPUT;
+	text_clean(r.name, sizeof(r.name), name, strlen(name));
+	memcpy(r.subject, r.name, sizeof(r.subject));
+	app->run = &r;
+	status = look_and_move(&r, move);
+	app->run = NULL;
+	/* They know r. */
+	ev_signal_stop(app->loop, &app->on_int);
+	ev_signal_stop(app->loop, &app->on_term);
+	ev_signal_stop(app->loop, &app->on_hup);
+	run_output_close(&r.out);
+	return status;
+}

@@ -1,0 +1,263 @@
+#include "config.h"
+
+#include "app/cli/run_lost_writes.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "app/cli/run_confirm.h"
+#include "app/cli/run_output.h"
+#include "app/lost_writes/control_socket.h"
+#include "io/net/local_socket.h"
+
+#define PATH_MAX_BYTES  4096
+#define POLL_MS         100 /* a signal that comes just before poll is noticed this much later */
+#define LIST_TIMEOUT_MS 5000
+#define NOT_HERE        (-1) /* the redoubt that was asked has none of the writes */
+
+static volatile sig_atomic_t signals, last_signal;
+
+static void on_signal(int number)
+{
+	last_signal = number;
+	signals++;
+}
+
+/* Lets signals interrupt a call that waits (no SA_RESTART), so that a give-back can be stopped. */
+static void take_signals(void)
+{
+	static const int numbers[] = {SIGINT, SIGTERM, SIGHUP};
+	struct sigaction action = {.sa_handler = on_signal};
+
+	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
+		sigaction(numbers[i], &action, NULL);
+	signal(SIGPIPE, SIG_IGN);
+}
+
+static int end(const struct options *o, int status, const char *why)
+{
+	char name[NAME_BYTES];
+	struct buf out = BUF_INIT;
+
+	text_clean(name, sizeof(name), o->give_back ? o->give_back : "",
+		   o->give_back ? strlen(o->give_back) : 0);
+	run_line_format(&(struct run_line){.event = RUN_END,
+					   .mono_ms = clock_mono_ms(),
+					   .deployment = "",
+					   .subject = name,
+					   .addr = "",
+					   .detail = why,
+					   .status = status},
+			o->format, &out);
+	fputs(buf_str(&out), stdout);
+	buf_free(&out);
+	return status;
+}
+
+/* --- talking to one redoubt ---------------------------------------------------------------------- */
+
+static bool is_agreed(const struct options *o, const char *name)
+{
+	char line[NAME_BYTES + 2] = "";
+
+	if (o->yes)
+		return true;
+	fprintf(stderr, "Type %s to go ahead, Ctrl-C leaves: ", name);
+	if (!fgets(line, sizeof(line), stdin))
+		return false;
+	line[strcspn(line, "\r\n")] = '\0';
+	return strcmp(line, name) == 0;
+}
+
+struct conversation {
+	const struct options *options;
+	int fd;
+	struct buf in;
+	bool has_agreed, has_asked_to_stop, is_over;
+	int status;
+};
+
+static void conclude(struct conversation *c, int status)
+{
+	c->is_over = true;
+	c->status = status;
+}
+
+static void answer(struct conversation *c, const char *name)
+{
+	const struct options *o = c->options;
+
+	c->has_agreed = is_agreed(o, name) && signals == 0;
+	if (signals > 0)
+		conclude(c, end(o, 128 + last_signal, "nothing was given back"));
+	else if (!c->has_agreed)
+		conclude(c, end(o, EXIT_UNCONFIRMED, "the name does not match"));
+	else
+		dprintf(c->fd, "yes\n");
+}
+
+static void read_line(struct conversation *c, const char *line)
+{
+	switch ((enum control_line)line[0]) {
+	case CONTROL_PRINT:
+		fprintf(stdout, "%s\n", line + 1);
+		break;
+	case CONTROL_DIALOG:
+		if (!c->options->yes)
+			fprintf(stderr, "%s\n", line + 1);
+		break;
+	case CONTROL_PROMPT:
+		answer(c, line + 1);
+		break;
+	case CONTROL_END:
+		conclude(c, (int)strtol(line + 1, NULL, 10));
+		break;
+	}
+}
+
+static void receive(struct conversation *c)
+{
+	char data[16384], *newline;
+	ssize_t got = read(c->fd, data, sizeof(data));
+	size_t used = 0;
+
+	if (got < 0 && errno == EINTR)
+		return;
+	if (got <= 0) {
+		conclude(c,
+			 end(c->options, EXIT_UNKNOWN, "redoubt exited, or closed the connection"));
+		return;
+	}
+	buf_add(&c->in, data, (size_t)got);
+	while (!c->is_over && (newline = memchr(c->in.data + used, '\n', c->in.len - used))) {
+		*newline = '\0';
+		read_line(c, c->in.data + used);
+		used = (size_t)(newline - c->in.data) + 1;
+	}
+	buf_consume(&c->in, used);
+	fflush(stdout);
+}
+
+/* The first signal asks a give-back that runs to stop, and its outcome is still awaited. Anything else ends at once. */
+static void handle_signals(struct conversation *c)
+{
+	if (signals == 0)
+		return;
+	if (!c->has_agreed)
+		conclude(c, end(c->options, 128 + last_signal, "nothing was changed"));
+	else if (signals > 1)
+		conclude(c,
+			 end(c->options, 128 + last_signal, "it stops between two transactions"));
+	else if (!c->has_asked_to_stop)
+		c->has_asked_to_stop = dprintf(c->fd, "stop\n") > 0;
+}
+
+static int talk(const struct options *o, int fd, const char *request)
+{
+	int64_t timeout_ms = o->timeout_ms > 0 ? o->timeout_ms : LIST_TIMEOUT_MS;
+	int64_t deadline_ms = o->lost_writes ? clock_mono_ms() + timeout_ms : INT64_MAX;
+	struct conversation c = {.options = o, .fd = fd};
+	struct pollfd waiting = {.fd = fd, .events = POLLIN};
+
+	dprintf(fd, "%s", request); /* a failure shows when the reply is read */
+	while (!c.is_over) {
+		if (poll(&waiting, 1, POLL_MS) > 0)
+			receive(&c);
+		if (!c.is_over)
+			handle_signals(&c);
+		if (!c.is_over && clock_mono_ms() >= deadline_ms)
+			conclude(&c, end(o, EXIT_UNKNOWN, "a running redoubt does not answer"));
+	}
+	mem_wipe_free(c.in.data, c.in.cap);
+	close(fd);
+	return c.status;
+}
+
+/* --- asking all that run ------------------------------------------------------------------------- */
+
+/* Asks one redoubt after the other until one has the writes. For a list, all of them are asked. */
+static int ask_all(const struct options *o, const char *folder, const char *request, int *found)
+{
+	DIR *dir = opendir(folder);
+	const struct dirent *entry;
+	char path[PATH_MAX_BYTES + 300];
+	int status = NOT_HERE;
+	bool is_incomplete = false;
+
+	while (dir && status == NOT_HERE && (entry = readdir(dir))) {
+		int fd = -1;
+
+		snprintf(path, sizeof(path), "%s/%s", folder, entry->d_name);
+		if (control_socket_name_matches(entry->d_name))
+			fd = local_socket_connect(path);
+		if (fd < 0)
+			continue;
+		(*found)++;
+		status = talk(o, fd, request);
+		is_incomplete |= o->lost_writes && status == EXIT_UNKNOWN;
+		if (o->lost_writes && (status == 0 || status == EXIT_UNKNOWN))
+			status = NOT_HERE;
+	}
+	if (dir)
+		closedir(dir);
+	return status == NOT_HERE && is_incomplete ? EXIT_UNKNOWN : status;
+}
+
+static void format_request(const struct options *o, const char *verb, struct buf *out)
+{
+	char target[ENDPOINT_TEXT_BYTES] = "", name[NAME_BYTES] = "", directory[PATH_MAX_BYTES];
+
+	if (o->cli.target_count > 0)
+		endpoint_format(&o->cli.targets[0].addr, target);
+	if (o->give_back)
+		text_clean(name, sizeof(name), o->give_back, strlen(o->give_back));
+	buf_reset(out);
+	buf_addf(out, "%s\t%s\t%s%s%s", verb, o->format == FORMAT_JSON ? "json" : "text", name,
+		 o->give_back ? "\t" : "", target);
+	if (o->save && getcwd(directory, sizeof(directory)) && !strchr(directory, '\n'))
+		buf_addf(out, "\t%s", directory);
+	buf_addch(out, '\n');
+}
+
+int run_lost_writes(const struct options *o)
+{
+	char folder[PATH_MAX_BYTES];
+	struct buf request = BUF_INIT, err = BUF_INIT;
+	bool applies = o->give_back && !o->dry_run && !o->save;
+	const char *verb = applies ? "give" : o->dry_run ? "plan" : o->save ? "save" : "list";
+	int found = 0, status;
+
+	if (applies && o->read_only)
+		return end(o, EXIT_REFUSED, "read-only: nothing can be given back");
+	if (o->give_back && !o->dry_run && !o->yes && !run_can_prompt())
+		return end(o, EXIT_UNCONFIRMED, "there is no terminal for the prompt: needs --yes");
+	take_signals();
+	format_request(o, verb, &request);
+	status = local_socket_dir(folder, sizeof(folder), &err)
+		     ? ask_all(o, folder, buf_str(&request), &found)
+		     : NOT_HERE;
+	/* Only a person may dismiss a loss, so --yes does not. */
+	if (status == NOT_HERE && found > 0 && applies && !o->yes) {
+		format_request(o, "dismiss", &request);
+		status = ask_all(o, folder, buf_str(&request), &found);
+	}
+	buf_free(&request);
+	buf_free(&err);
+	if (status != NOT_HERE)
+		return status;
+	if (found == 0) {
+		fprintf(stderr,
+			"redoubt: no redoubt runs for this user that could have kept any\n");
+		return EXIT_UNREACHED;
+	}
+	return o->give_back ? end(o, EXIT_REFUSED, "none of its writes are kept") : 0;
+}

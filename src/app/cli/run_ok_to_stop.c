@@ -1,0 +1,90 @@
+/* --ok-to-stop: asks analysis/maintenance/stop_check.h once, or with --within until waiting cannot help any more. */
+#include "config.h"
+
+#include "app/cli/run_gate.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "app/maintenance/gate_nodes.h"
+#include "output/output_gate.h"
+
+static void say_unknown(struct stop_verdict *v, const char *start, const char *rest)
+{
+	v->answer = STOP_UNKNOWN;
+	v->count = 1;
+	v->more = 0;
+	v->reasons[0] = (struct stop_reason){.kind = STOP_NOT_POLLED, .answer = STOP_UNKNOWN};
+	text_format(v->reasons[0].text, sizeof(v->reasons[0].text), "%s%s", start, rest);
+}
+
+static void judge(struct app *app, const struct version *to, struct gate_nodes *nodes,
+		  struct stop_verdict *v)
+{
+	const struct model *m = app->model;
+	bool refused;
+	const char *unreached = gate_unreachable_reason(m, &refused);
+
+	gate_nodes_find(m, app->options->ok_to_stop, nodes);
+	if (unreached)
+		say_unknown(v, "no node could be queried: ", unreached);
+	else if (nodes->missing[0] != '\0')
+		say_unknown(v, nodes->missing, " is in none of the deployments");
+	else if (nodes->has_host)
+		stop_check_host(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
+	else
+		stop_check(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
+}
+
+static int answer(struct app *app, const struct gate_nodes *nodes, const struct stop_verdict *v)
+{
+	static const int statuses[] = {[STOP_YES] = GATE_YES,
+				       [STOP_LESS_SAFE] = GATE_LESS_SAFE,
+				       [STOP_UNKNOWN] = GATE_UNKNOWN,
+				       [STOP_NO] = GATE_NO};
+	struct buf out = BUF_INIT;
+
+	if (app->signal_number != 0)
+		return 128 + app->signal_number;
+	if (app->options->format == FORMAT_JSON)
+		output_stop_json(app->model, nodes->ids, nodes->count, v, statuses[v->answer],
+				 &out);
+	else
+		output_stop_text(app->model, nodes->ids, nodes->count, v, &out);
+	return gate_print(&out, statuses[v->answer]);
+}
+
+int run_ok_to_stop(struct app *app)
+{
+	int64_t until_ms = clock_mono_ms() + app->options->within_ms;
+	struct gate_nodes nodes = {.count = 0};
+	struct rejoin_goal goal;
+	const struct stop_reason *passing;
+
+	if (!gate_parse_goal(app->options, &goal))
+		return EXIT_USAGE;
+	const struct version *to = goal.version.major != 0 ? &goal.version : NULL;
+	struct stop_verdict *v = mem_alloc(sizeof(*v));
+
+	gate_poll(app);
+	judge(app, to, &nodes, v);
+	/* A script gets the answer alone. */
+	for (bool says_why = isatty(STDERR_FILENO); !app->quitting && clock_mono_ms() < until_ms &&
+						    (passing = gate_transient_reason(app, v));
+	     says_why = false) {
+		if (says_why)
+			fprintf(stderr, "redoubt: waiting: %s\n", passing->text);
+		watch_want_settings(app->watch, 0);
+		gate_poll_again(app);
+		judge(app, to, &nodes, v);
+	}
+	int status = answer(app, &nodes, v);
+
+	gate_nodes_free(&nodes);
+	free(v);
+	return status;
+}

@@ -1,0 +1,60 @@
+/* --repair: finishes or rolls back a switchover that was interrupted. */
+#include "config.h"
+
+#include "app/cli/run_commands.h"
+
+#include "base/clock.h"
+#include "app/cli/run.h"
+#include "app/cli/run_find.h"
+#include "app/switchover/journal_scan.h"
+
+static int send_and_follow(struct run *r, struct action *a)
+{
+	run_catch_signals(r);
+	app_action_send(r->app, a);
+	if (a->stage == ACTION_NONE)
+		return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
+	while (!action_is_over(a) && run_should_continue(r, a))
+		ev_run(r->app->loop, EVRUN_ONCE);
+	run_print_progress(r, a);
+	if (action_is_over(a))
+		return run_end(r, run_status(r), 0, a->outcome);
+	return run_end(r, 128 + r->app->signal_number, 0, "redoubt-guard goes on with it");
+}
+
+static int repair_group(struct run *r, const struct action_context *on)
+{
+	struct action *a;
+	int status;
+
+	r->deployment_id = on->deployment_id;
+	if (journal_scan_find(r->app->journals, on->group_id, true))
+		return run_end(r, EXIT_REFUSED, 0,
+			       "another redoubt or its guard is working on these servers");
+	if (!action_applies(&action_repair, on, r->app->model, clock_mono_ms()))
+		return run_end(r, 0, 0, "nothing to repair: no switchover is unfinished");
+	a = app_action_open(r->app, &action_repair, on);
+	if (!a || a->sheet.state != SHEET_CONFIRM)
+		return run_end(r, EXIT_REFUSED, 0, a ? a->sheet.outcome : r->app->notice);
+	if (r->app->options->yes)
+		run_print_warnings(r, &a->sheet);
+	status = run_confirmed(r, &a->sheet);
+	return status != 0 ? status : send_and_follow(r, a);
+}
+
+static int repair(struct run *r)
+{
+	struct action_context on;
+	struct buf why = BUF_INIT;
+	int status = run_find_group(r->app->model, r->app->options->repair, &on, &why)
+			 ? repair_group(r, &on)
+			 : run_end(r, EXIT_REFUSED, 0, buf_str(&why));
+
+	buf_free(&why);
+	return status;
+}
+
+int run_repair(struct app *app)
+{
+	return run_main(app, app->options->repair, repair);
+}

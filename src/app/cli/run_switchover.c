@@ -1,0 +1,221 @@
+/* --switchover: one master is moved to a replica. */
+#include "config.h"
+
+#include "app/cli/run_commands.h"
+
+#include "base/clock.h"
+#include "base/text.h"
+#include "app/cli/run.h"
+#include "app/cli/run_find.h"
+#include "analysis/endpoint/describe.h"
+#include "analysis/failover/promotion_plan.h"
+
+#define REPLICAS_DEADLINES 3
+/* Kubernetes operators update a Service every 60 s at worst. */
+#define ENDPOINT_WAIT_MS 120000
+/* Without Sentinels, the caller may move the endpoint itself after redoubt has exited. */
+#define STANDALONE_ENDPOINT_WAIT_MS 5000
+#define HISTORY_WAIT_MS             10000
+
+/* Whether a plain set's master is dead: its replicas say that in their next answers. */
+static void wait_for_replicas(struct run *r, const struct action_context *on)
+{
+	const struct app *app = r->app;
+	const struct deployment *d = model_deployment(app->model, on->deployment_id);
+	int64_t until_ms = clock_mono_ms() + REPLICAS_DEADLINES * app->options->timeout_ms;
+	bool first = true;
+
+	while (d && d->kind == KIND_REPLICATION && !app->quitting && clock_mono_ms() < until_ms) {
+		const struct group *g = model_group(app->model, on->group_id);
+		struct promotion_plan of = {.unsure = false};
+
+		if (g)
+			promotion_plan_of(app->model, g, on->node_id, clock_mono_ms(), &of);
+		if (!of.unsure)
+			return;
+		if (first)
+			watch_poll_now(app->watch);
+		first = false;
+		ev_run(app->loop, EVRUN_ONCE);
+	}
+}
+
+/* The last delay of the endpoints is known once the history has been matched to the servers. */
+static void wait_for_history(struct run *r, const struct action_context *on)
+{
+	int64_t until_ms = clock_mono_ms() + HISTORY_WAIT_MS;
+	const struct deployment *d;
+
+	while (r->app->looked_ms != 0 && !r->app->quitting && clock_mono_ms() < until_ms &&
+	       (d = model_deployment(r->app->model, on->deployment_id)) && !d->past_told)
+		ev_run(r->app->loop, EVRUN_ONCE);
+}
+
+/* The answers to what the sheet asks the servers: whether our user may. Each has its deadline. */
+static void wait_for_permission(struct run *r, const struct action *a)
+{
+	while (!r->app->quitting && a->may.state == MAY_ASKED)
+		ev_run(r->app->loop, EVRUN_ONCE);
+}
+
+/* Who is asked by name is the one that is promoted, or nobody is. */
+static bool takes_that_replica(const struct run *r, const struct action *a)
+{
+	return a->on.node_id == 0 ||
+	       a->candidate_id == model_node_resolve(r->app->model, a->on.node_id);
+}
+
+/* Nobody reads the sheet, and it has not the form that loses nothing. A plain set has two of those. */
+static bool needs_consent(const struct run *r, const struct action *a)
+{
+	return (a->loses_writes || (a->instead[0] && !a->in_plain_set)) && r->app->options->yes &&
+	       !r->app->options->may_lose_writes;
+}
+
+/* 0: it can be sent. */
+static int prepare(struct run *r, const struct action *a)
+{
+	char text[sizeof(a->sheet.command) + sizeof(a->instead) + 100];
+
+	wait_for_permission(r, a);
+	if (r->app->quitting)
+		return run_stopped(r);
+	if (a->worse[0] && !a->anyway)
+		return run_end(r, EXIT_WORSE, 0, a->worse);
+	if (a->sheet.state != SHEET_CONFIRM)
+		return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
+	if (!takes_that_replica(r, a)) {
+		text_format(text, sizeof(text),
+			    "the replica cannot be chosen here: %s%sleave --to out", a->instead,
+			    a->instead[0] ? "; " : "");
+		return run_end(r, EXIT_REFUSED, 0, text);
+	}
+	if (needs_consent(r, a)) {
+		text_format(text, sizeof(text), "%s%s can lose writes, and needs --may-lose-writes",
+			    a->loses_writes ? a->sheet.command : a->instead,
+			    a->loses_writes ? "" : "; the other mode");
+		return run_end(r, EXIT_REFUSED, 0, text);
+	}
+	if (r->app->options->yes)
+		run_print_warnings(r, &a->sheet);
+	return run_confirmed(r, &a->sheet);
+}
+
+/* A planned move is followed by a restart. */
+static void write_role(struct run *r, const struct action_context *on)
+{
+	struct action *a = app_action_open(r->app, &action_rewrite, on);
+	char text[sizeof(a->sheet.outcome) + sizeof(a->subject) + 60];
+
+	if (!a)
+		return;
+	app_action_send(r->app, a);
+	while (a->stage == ACTION_SENT && r->signals < 2)
+		ev_run(r->app->loop, EVRUN_ONCE);
+	if (a->stage != ACTION_VERIFIED) {
+		text_format(text, sizeof(text),
+			    "%s has its old role again after a restart: CONFIG REWRITE: %s",
+			    a->subject, a->sheet.outcome);
+		run_print(r, RUN_WARNING, on->node_id, text);
+	}
+	app_action_close(r->app, a);
+}
+
+static void write_roles(struct run *r, const struct action *moved)
+{
+	const struct model *m = r->app->model;
+	const struct endpoint *unwritten = moved->unwritten ? &moved->old_master.addr : NULL;
+	const struct group *g;
+
+	for (size_t i = 0; r->signals < 2; i++) {
+		const struct node *n;
+
+		g = model_group(m, moved->on.group_id);
+		if (!g || i >= g->member_count)
+			return;
+		n = model_node(m, g->member_ids[i]);
+		if (n && rewrite_is_due(m, n, unwritten))
+			write_role(r, &(struct action_context){.deployment_id = n->deployment_id,
+							       .group_id = g->id,
+							       .node_id = n->id});
+	}
+}
+
+static void wait_for_endpoints(struct run *r, const struct action *a)
+{
+	const struct model *m = r->app->model;
+	int64_t until_ms =
+	    clock_mono_ms() + (a->in_plain_set ? STANDALONE_ENDPOINT_WAIT_MS : ENDPOINT_WAIT_MS);
+	const struct client_endpoint *e;
+	char text[SENTENCE_BYTES];
+
+	for (bool first = true;
+	     (e = group_pending_endpoint(m, model_group(m, a->on.group_id), a->new_master_id));
+	     first = false) {
+		if (r->signals > 0 || clock_mono_ms() >= until_ms) {
+			run_print(r, RUN_WARNING, 0, client_endpoint_sentence(m, e, text));
+			return;
+		}
+		if (first)
+			run_print(r, RUN_STEP, 0,
+				  "waiting for the endpoint to lead to the new master");
+		ev_run(r->app->loop, EVRUN_ONCE);
+	}
+	for (size_t cursor = 0;
+	     (e = group_next_endpoint(m, model_group(m, a->on.group_id), &cursor));)
+		run_print(r, RUN_STEP, 0, client_endpoint_sentence(m, e, text));
+}
+
+static int send_and_follow(struct run *r, struct action *a)
+{
+	char text[sizeof(a->sheet.outcome) + 40];
+
+	run_catch_signals(r);
+	app_action_send(r->app, a);
+	if (a->stage == ACTION_NONE)
+		return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
+	while (!action_is_over(a) && run_should_continue(r, a))
+		ev_run(r->app->loop, EVRUN_ONCE);
+	run_print_progress(r, a);
+	if (action_is_over(a) && a->new_master_id != 0)
+		write_roles(r, a);
+	if (a->stage == ACTION_VERIFIED && a->new_master_id != 0)
+		wait_for_endpoints(r, a);
+	if (action_is_over(a))
+		return run_end(r, run_status(r), a->new_master_id, a->outcome);
+	text_format(text, sizeof(text), "it continues without redoubt: %s", a->sheet.outcome);
+	return run_end(r, 128 + r->app->signal_number, a->new_master_id, text);
+}
+
+static int move(struct run *r)
+{
+	const struct options *o = r->app->options;
+	struct run_found found;
+	struct buf words = BUF_INIT;
+	struct action *a;
+	int status = 0;
+	bool ok = run_find(r->app->model, o->switchover, o->to, &found, &words);
+
+	r->deployment_id = found.on.deployment_id;
+	if (!ok || found.already)
+		status = run_end(r, ok ? 0 : EXIT_REFUSED, 0, buf_str(&words));
+	buf_free(&words);
+	if (!ok || found.already)
+		return status;
+	wait_for_history(r, &found.on);
+	wait_for_replicas(r, &found.on);
+	a = app_action_open(r->app, &action_failover, &found.on);
+	if (!a)
+		return run_end(r, EXIT_REFUSED, 0, r->app->notice);
+	if (o->anyway && a->worse[0]) {
+		action_insist(a, r->app->model, clock_mono_ms());
+		app_action_ask(r->app, a);
+	}
+	status = prepare(r, a);
+	return status != 0 ? status : send_and_follow(r, a);
+}
+
+int run_switchover(struct app *app)
+{
+	return run_main(app, app->options->switchover, move);
+}

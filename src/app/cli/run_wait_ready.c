@@ -1,0 +1,145 @@
+/* --wait-ready: asks analysis/maintenance/rejoin.h after each look, and prints what is waited for. */
+#include "config.h"
+
+#include "app/cli/run_gate.h"
+
+#include "base/clock.h"
+#include "app/maintenance/gate_nodes.h"
+#include "output/output_gate.h"
+
+#define WITHIN_DEFAULT_MS 900000
+/* The answers of one look come one after the other, so a verdict has to hold for several. */
+#define READY_LOOKS 2
+#define STUCK_LOOKS 5
+/* The progress of one and the same wait is printed so often. */
+#define PROGRESS_MS 10000
+
+struct waiting {
+	struct app *app;
+	struct rejoin_goal goal;
+	int64_t began_wall_ms;
+	struct gate_nodes nodes;
+	/* the worst of the last look */
+	const struct node *node; /* NULL: all are ready, or one is missing */
+	struct rejoin worst;
+	const char *unreached; /* and refused: as gate_unreachable_reason tells them */
+	bool refused;
+	size_t looks; /* in a row with that state */
+	/* the last line */
+	uint32_t said_id;
+	enum rejoin_wait said_wait;
+	int64_t said_ms;
+};
+
+static void judge_node(struct waiting *w, const struct node *n)
+{
+	const struct model *m = w->app->model;
+	struct rejoin r;
+
+	rejoin_of(m, n, &w->goal, &r);
+	/* A wrong version is final if the process has started during this wait. */
+	if (r.wait == WAIT_VERSION && rejoin_started_after(m, n, w->began_wall_ms + 1000))
+		r.state = REJOIN_STUCK;
+	if (r.wait == WAIT_CLUSTER_NODES)
+		gate_request_node_lists(w->app, n);
+	if (r.state > w->worst.state) {
+		w->node = n;
+		w->worst = r;
+	}
+}
+
+static void judge(struct waiting *w)
+{
+	const struct model *m = w->app->model;
+	const struct rejoin before = w->worst;
+
+	gate_nodes_find(m, w->app->options->wait_ready, &w->nodes);
+	w->unreached = gate_unreachable_reason(m, &w->refused);
+	w->node = NULL;
+	w->worst = (struct rejoin){.state = REJOIN_READY};
+	if (w->nodes.missing[0] != '\0')
+		w->worst = (struct rejoin){.state = REJOIN_WAITS, .wait = WAIT_LISTING};
+	for (size_t i = 0; i < w->nodes.count; i++)
+		judge_node(w, model_node(m, w->nodes.ids[i]));
+	w->looks =
+	    before.state == w->worst.state && before.wait == w->worst.wait ? w->looks + 1 : 1;
+}
+
+/* Returns WAITING_CONTINUES, or how it ends. */
+static enum waiting_outcome outcome_of(const struct waiting *w, bool late)
+{
+	if (w->worst.state == REJOIN_READY)
+		return w->looks >= READY_LOOKS ? WAITING_READY : WAITING_CONTINUES;
+	if (w->worst.state == REJOIN_STUCK && (late || w->looks >= STUCK_LOOKS))
+		return WAITING_STUCK;
+	if ((w->refused || w->worst.wait == WAIT_LOGIN) && w->looks >= STUCK_LOOKS)
+		return WAITING_UNKNOWN;
+	if (!late)
+		return WAITING_CONTINUES;
+	return w->worst.state == REJOIN_UNPROVED || w->unreached ? WAITING_UNKNOWN : WAITING_LATE;
+}
+
+static int say(struct waiting *w, enum waiting_outcome outcome)
+{
+	static const int statuses[] = {
+	    [WAITING_LATE] = GATE_NO, [WAITING_STUCK] = GATE_NO, [WAITING_UNKNOWN] = GATE_UNKNOWN};
+	const struct waiting_line line = {.wall_ms = clock_wall_ms(),
+					  .outcome = outcome,
+					  .status = statuses[outcome],
+					  .ids = w->nodes.ids,
+					  .count = w->nodes.count,
+					  .missing = w->nodes.missing,
+					  .unreached = w->unreached,
+					  .node = w->node,
+					  .goal = &w->goal,
+					  .how = w->worst};
+	struct buf out = BUF_INIT;
+
+	w->said_id = w->node ? w->node->id : 0;
+	w->said_wait = w->worst.wait;
+	w->said_ms = clock_mono_ms();
+	if (w->app->options->format == FORMAT_JSON)
+		output_waiting_json(w->app->model, &line, &out);
+	else
+		output_waiting_text(w->app->model, &line, &out);
+	return gate_print(&out, line.status);
+}
+
+static bool has_news(const struct waiting *w)
+{
+	if (w->worst.state == REJOIN_READY || w->worst.state == REJOIN_STUCK ||
+	    (w->worst.state == REJOIN_UNPROVED && w->looks < STUCK_LOOKS))
+		return false;
+	return w->said_wait != w->worst.wait || w->said_id != (w->node ? w->node->id : 0) ||
+	       clock_mono_ms() - w->said_ms >= PROGRESS_MS;
+}
+
+static int wait_until(struct waiting *w, int64_t until_ms)
+{
+	app_settle(w->app);
+	while (!w->app->quitting) {
+		judge(w);
+		enum waiting_outcome outcome = outcome_of(w, clock_mono_ms() >= until_ms);
+
+		if (outcome != WAITING_CONTINUES)
+			return say(w, outcome);
+		if (has_news(w) && say(w, outcome) != 0)
+			return EXIT_OUTPUT;
+		gate_poll_again(w->app);
+	}
+	return 128 + w->app->signal_number;
+}
+
+int run_wait_ready(struct app *app)
+{
+	int64_t within_ms =
+	    app->options->within_ms != 0 ? app->options->within_ms : WITHIN_DEFAULT_MS;
+	struct waiting w = {.app = app, .began_wall_ms = clock_wall_ms()};
+
+	if (!gate_parse_goal(app->options, &w.goal))
+		return EXIT_USAGE;
+	int status = wait_until(&w, clock_mono_ms() + within_ms);
+
+	gate_nodes_free(&w.nodes);
+	return status;
+}

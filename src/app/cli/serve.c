@@ -1,0 +1,94 @@
+#include "config.h"
+
+#include "app/cli/serve.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "app/app.h"
+#include "app/history/app_recordings.h"
+#include "io/net/http_server.h"
+#include "app/output/logfile.h"
+#include "output/output.h"
+#include "output/output_metrics.h"
+
+static void metrics(const struct app *app, struct buf *out)
+{
+	output_metrics(app->model, app_now_ms(app), app->options->muted_findings, out);
+}
+
+static void snapshot(const struct app *app, struct buf *out)
+{
+	output_snapshot_json(app->model, app_now_ms(app), app_wall_ms(app),
+			     app->options->muted_findings, out);
+}
+
+/* Of redoubt itself: it answers. How the servers are stands behind it. */
+static void healthz(const struct app *app, struct buf *out)
+{
+	buf_addf(out, "ok, deployments: %s\n",
+		 health_name(fleet_health(app->model, app_now_ms(app))));
+}
+
+static const struct page {
+	const char *path, *type, *help;
+	void (*write)(const struct app *app, struct buf *out);
+} pages[] = {
+    {"/metrics", "text/plain; version=0.0.4; charset=utf-8", "for Prometheus", metrics},
+    {"/snapshot", "application/json", "as --once --format json", snapshot},
+    {"/healthz", "text/plain; charset=utf-8", "redoubt works", healthz},
+};
+
+static const char *answer(const char *path, struct buf *out, void *owner)
+{
+	const struct app *app = owner;
+
+	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++) {
+		if (strcmp(path, "/") == 0)
+			buf_addf(out, "%-10s %s\n", pages[i].path, pages[i].help);
+		else if (strcmp(path, pages[i].path) == 0) {
+			pages[i].write(app, out);
+			return pages[i].type;
+		}
+	}
+	return out->len > 0 ? "text/plain; charset=utf-8" : NULL;
+}
+
+/* Who rotates the log and the recording has renamed them. */
+static void on_hup(struct ev_loop *loop, ev_signal *w, int revents)
+{
+	struct app *app = w->data;
+
+	(void)loop, (void)revents;
+	if (app->log)
+		logfile_reopen(app->log);
+	app_record_reopen(app);
+}
+
+int run_serve(struct app *app)
+{
+	struct buf err = BUF_INIT;
+	char addr[ENDPOINT_TEXT_BYTES];
+	struct http_server *server =
+	    http_server_new(app->loop, &app->options->serve, answer, app, &err);
+
+	if (!server) {
+		fprintf(stderr, "redoubt: --serve: %s\n", buf_str(&err));
+		if (app->options->cli.target_count == 0)
+			fprintf(stderr,
+				"redoubt: --serve takes the address to listen at. If that is a "
+				"server: to watch it, type --serve=127.0.0.1:9379 %s\n",
+				endpoint_format(&app->options->serve, addr));
+		buf_free(&err);
+		return EXIT_UNAVAILABLE;
+	}
+	/* On a terminal it means that somebody has left. */
+	if (!isatty(STDIN_FILENO))
+		ev_set_cb(&app->on_hup, on_hup);
+	fprintf(stderr, "redoubt: http://%s/metrics\n",
+		endpoint_format(&app->options->serve, addr));
+	ev_run(app->loop, 0);
+	http_server_free(server);
+	return app->exit_status;
+}

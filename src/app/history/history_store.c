@@ -1,0 +1,479 @@
+#include "config.h"
+
+#include "app/history/history_store.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/background_job.h"
+#include "base/clock.h"
+#include "base/file_replace.h"
+#include "base/mem.h"
+#include "base/state_dir.h"
+#include "base/text.h"
+#include "base/user_group.h"
+#include "app/history/history_sampling.h"
+#include "app/history/history_shared.h"
+#include "io/recording/recording_writer.h"
+
+#define PARTS        12 /* of the limits, which a file at most has: the last one is read at the start */
+#define SAME_SECOND  10 /* so many may start at once */
+#define RETRY_MS     300000
+#define LEAST_MS     60000   /* of a file: each begins with a whole key frame */
+#define MOST_MS      3600000 /* so that it is open at once */
+#define FORGOTTEN_MS (90 * INT64_C(86400000))
+#define SURE_MS      10000 /* then what was tried again works */
+
+/* All that is needed to create and delete files. */
+struct store {
+	struct archive_location where;
+	struct history_limits limits;
+	bool in_state_dir;
+	bool has_group;
+	gid_t group; /* may read the files */
+};
+
+/* A file that a background job creates or closes. */
+struct file_job {
+	struct history_store *archive; /* not for the job's thread */
+	struct store store;
+	struct recorder *recorder;
+	char path[HISTORY_PATH_BYTES];
+	bool is_empty; /* the file exists but has no key frame, so closing deletes it */
+	struct buf err;
+};
+
+struct history_store {
+	struct ev_loop *loop;
+	struct store store;
+	bool keeps;
+	struct recorder_config config;
+	struct recorder *recorder; /* NULL: there was trouble, and it is tried again later */
+	/* One job at a time, so that a slow disk cannot pile up unwritten files. */
+	struct background_job *job;
+	struct file_job *next; /* created, and taken over by the next tick */
+	char path[HISTORY_PATH_BYTES];
+	char trouble[160]; /* "": none */
+	int64_t begun_ms, interval_ms, retry_ms;
+	int64_t one_in; /* moment of so many has all answers */
+};
+
+/* --- files --------------------------------------------------------------------------------------- */
+
+static void own_files(const struct archive_location *where, struct history_files *out)
+{
+	*out = (struct history_files){0};
+	if (where->folder[0])
+		history_files_add(out, where->folder, where->key);
+	history_files_sort(out);
+}
+
+void history_store_files(const struct archive_location *where, struct history_files *out,
+			 struct buf *why)
+{
+	struct buf unused = BUF_INIT;
+
+	own_files(where, out);
+	if (where->shared[0] && strcmp(where->shared, where->folder) != 0)
+		history_shared_add(out, where->shared, where->shared_is_named, why ? why : &unused);
+	history_files_sort(out);
+	buf_free(&unused);
+}
+
+static int64_t part_bytes(const struct store *s)
+{
+	int64_t bytes = s->limits.bytes / PARTS;
+
+	return bytes > RECORDING_LEAST_BYTES ? bytes : RECORDING_LEAST_BYTES;
+}
+
+/* With what a redoubt that was killed left of its own rewriting of it. */
+static void remove_file(const char *path)
+{
+	struct buf part = BUF_INIT;
+
+	buf_addf(&part, "%s" FILE_REPLACE_SUFFIX, path);
+	unlink(buf_str(&part));
+	unlink(path);
+	buf_free(&part);
+}
+
+/* Of other targets it may be all that there is, so it stays for longer. */
+static bool is_too_old(const struct store *s, const struct history_file *file)
+{
+	int64_t most_ms =
+	    file->is_foreign && s->limits.ms < FORGOTTEN_MS ? FORGOTTEN_MS : s->limits.ms;
+
+	return file->ended_s < (clock_wall_ms() - most_ms) / 1000;
+}
+
+/* Of a stopped service, say: more than we may keep was within its own limits. */
+static bool has_larger_limits(const struct store *s, const struct history_files *files,
+			      const struct history_file *file)
+{
+	return file->is_foreign && history_files_bytes(files, file) > s->limits.bytes;
+}
+
+/* Room for one more file: what is too old or, in the whole folder, too much goes. What another redoubt keeps is left to
+ * that one, which may have other limits; nobody removes what is being written. */
+static void make_room(const struct store *s)
+{
+	int64_t sum = part_bytes(s);
+	struct history_files files;
+
+	own_files(&s->where, &files);
+	for (size_t i = 0; i < files.count; i++) {
+		const struct history_file *file = &files.items[i];
+
+		bool counts = !has_larger_limits(s, &files, file);
+
+		if (history_files_are_in_use(&files, file))
+			continue;
+		sum += counts ? file->bytes : 0;
+		if (((counts && sum > s->limits.bytes) || is_too_old(s, file)) &&
+		    !recording_is_written(file->path))
+			remove_file(file->path);
+	}
+	history_files_free(&files);
+}
+
+/* --- who may read it ----------------------------------------------------------------------------- */
+
+static bool let_in(const struct store *s, const char *path, mode_t mode)
+{
+	return chown(path, (uid_t)-1, s->group) == 0 && chmod(path, mode) == 0;
+}
+
+/* Who cannot share it keeps it all the same. */
+static void share(struct store *s, const char *group, struct buf *err)
+{
+	const char *why = NULL;
+
+	if (!user_group_find(group, &s->group))
+		why = "there is no such group";
+	else if (!let_in(s, s->where.folder, 0750))
+		why = strerror(errno);
+	if (why)
+		buf_addf(err, "group %s cannot read it: %s", group, why);
+	s->has_group = !why;
+}
+
+/* --- the recorder -------------------------------------------------------------------------------- */
+
+static void tell_interval(const struct history_store *h, int64_t now_ms)
+{
+	/* What is late is judged by it. */
+	if (h->recorder && h->interval_ms != 0)
+		recorder_interval(h->recorder, h->interval_ms * h->one_in, now_ms);
+}
+
+static void count_servers(struct history_store *h, const struct model *m, int64_t now_ms)
+{
+	int64_t before = h->one_in;
+
+	h->one_in = history_sampling_ratio(model_node_count(m), h->interval_ms);
+	if (h->one_in != before)
+		tell_interval(h, now_ms);
+}
+
+/* --- creating and closing a file: these block ---------------------------------------------------- */
+
+static void create_with_free_name(struct file_job *f)
+{
+	const struct archive_location *where = &f->store.where;
+	int64_t now_s = clock_wall_ms() / 1000;
+
+	for (int i = 0; i < SAME_SECOND && !f->is_empty; i++) {
+		snprintf(f->path, sizeof(f->path), "%s/%s-%012lld.rec", where->folder, where->key,
+			 (long long)now_s + i);
+		if (access(f->path, F_OK) == 0)
+			continue;
+		buf_reset(&f->err);
+		f->is_empty = recorder_create_file(f->recorder, f->path, &f->err);
+	}
+}
+
+/* Only the state directory is created on demand. */
+static bool prepare_directory(struct store *s, struct buf *err)
+{
+	return !s->in_state_dir || state_dir(s->where.folder, sizeof(s->where.folder), err);
+}
+
+static void create_file(void *data)
+{
+	struct file_job *f = data;
+	struct store *s = &f->store;
+
+	if (!f->recorder || !prepare_directory(s, &f->err))
+		return;
+	make_room(s);
+	create_with_free_name(f);
+	if (f->is_empty && s->has_group)
+		let_in(s, f->path, 0640);
+}
+
+static void close_file(void *data)
+{
+	struct file_job *f = data;
+
+	recorder_close(f->recorder, f->is_empty ? 0 : RECORDER_DRAIN_MS);
+	if (f->is_empty)
+		unlink(f->path);
+	f->recorder = NULL;
+	f->is_empty = false;
+}
+
+/* Blocks only if the job still has a file. */
+static void free_file_job(void *data)
+{
+	struct file_job *f = data;
+
+	close_file(f);
+	buf_free(&f->err);
+	free(f);
+}
+
+/* --- the first file ------------------------------------------------------------------------------ */
+
+static struct file_job *new_file_job(struct history_store *h)
+{
+	struct file_job *f = mem_alloc(sizeof(*f));
+
+	f->archive = h;
+	f->store = h->store;
+	return f;
+}
+
+static struct file_job *prepare_file(struct history_store *h)
+{
+	struct file_job *f = new_file_job(h);
+
+	f->recorder = recorder_new(&h->config, &f->err);
+	return f;
+}
+
+/* Frees the job, and records into its file from now on. False with the reason in err: it has none. */
+static bool take_file(struct history_store *h, struct file_job *f, int64_t now_ms, struct buf *err)
+{
+	if (f->is_empty) {
+		h->recorder = f->recorder;
+		memcpy(h->path, f->path, sizeof(h->path));
+		h->begun_ms = now_ms;
+		tell_interval(h, now_ms);
+		f->recorder = NULL;
+		f->is_empty = false;
+	}
+	buf_addstr(err, buf_str(&f->err));
+	free_file_job(f);
+	return h->recorder != NULL;
+}
+
+static bool open_first_file(struct history_store *h, struct buf *err)
+{
+	struct file_job *f = prepare_file(h);
+
+	create_file(f);
+	return take_file(h, f, clock_mono_ms(), err);
+}
+
+char *history_store_key(const char *targets, char out[static HISTORY_KEY_BYTES])
+{
+	snprintf(out, HISTORY_KEY_BYTES, "%016llx",
+		 (unsigned long long)recording_check(targets, strlen(targets)));
+	return out;
+}
+
+static void name_files(struct history_store *h, const struct history_store_config *c)
+{
+	struct buf whose = BUF_INIT;
+
+	buf_addf(&whose, "%s%s", c->is_service ? "serve " : "", c->targets);
+	history_store_key(buf_str(&whose), h->store.where.key);
+	buf_free(&whose);
+}
+
+struct history_store *history_store_open(const struct history_store_config *c, struct buf *err)
+{
+	struct history_store *h = mem_alloc(sizeof(*h));
+	struct archive_location *where = &h->store.where;
+	struct buf why = BUF_INIT;
+
+	h->loop = c->loop;
+	h->store.limits = c->limits;
+	h->one_in = history_sampling_ratio(0, 0);
+	h->config = c->recorder;
+	/* Twice the usual size, for a file that grows faster than LEAST_MS lets us see. */
+	h->config.max_bytes = 2 * part_bytes(&h->store);
+	text_format(where->shared, sizeof(where->shared), "%s", c->shared ? c->shared : "");
+	where->shared_is_named = c->shared_is_named;
+	name_files(h, c);
+	h->store.in_state_dir = !c->directory;
+	if (c->keeps && c->directory)
+		text_format(where->folder, sizeof(where->folder), "%s", c->directory);
+	h->keeps = c->keeps && prepare_directory(&h->store, &why);
+	if (h->keeps && c->group && c->group[0])
+		share(&h->store, c->group, err);
+	h->keeps = h->keeps && open_first_file(h, &why);
+	if (c->keeps && !h->keeps) {
+		buf_reset(err);
+		buf_addstr(err, buf_str(&why));
+	}
+	buf_free(&why);
+	return h;
+}
+
+bool history_store_is_recording(const struct history_store *h)
+{
+	return h->keeps;
+}
+
+const char *history_store_path(const struct history_store *h)
+{
+	return h->path;
+}
+
+const struct archive_location *archive_location(const struct history_store *h)
+{
+	return &h->store.where;
+}
+
+void history_store_add(struct history_store *h, const struct model *m,
+		       const struct observation *obs)
+{
+	if (h && h->recorder && !history_sampling_skips(m, obs, h->interval_ms, h->one_in))
+		recorder_add(h->recorder, m, obs);
+}
+
+/* --- rotation ------------------------------------------------------------------------------------ */
+
+static void note_trouble(struct history_store *h, const char *why, int64_t now_ms)
+{
+	text_format(h->trouble, sizeof(h->trouble), "%s", why);
+	h->retry_ms = now_ms + RETRY_MS;
+}
+
+static void on_closed(void *data)
+{
+	struct file_job *f = data;
+
+	f->archive->job = NULL;
+	free_file_job(f);
+}
+
+static void on_created(void *data)
+{
+	struct file_job *f = data;
+
+	f->archive->job = NULL;
+	f->archive->next = f;
+}
+
+static void end_current(struct history_store *h, const struct model *m, bool has_failed)
+{
+	struct file_job *f = new_file_job(h);
+
+	recorder_flush(h->recorder, m);
+	recorder_end(h->recorder);
+	f->recorder = h->recorder;
+	f->is_empty = has_failed && !recorder_can_be_played(h->recorder);
+	memcpy(f->path, h->path, sizeof(f->path));
+	h->recorder = NULL;
+	h->job = background_job_start(h->loop, close_file, on_closed, f);
+}
+
+static void begin_next(struct history_store *h, int64_t now_ms)
+{
+	struct buf err = BUF_INIT;
+
+	if (!take_file(h, h->next, now_ms, &err))
+		note_trouble(h, buf_str(&err), now_ms);
+	h->next = NULL;
+	buf_free(&err);
+}
+
+/* Returns true if the recorder has stopped. */
+static bool note_failure(struct history_store *h, int64_t now_ms)
+{
+	static const char known[] = "recording stopped: ";
+	char why[sizeof(h->trouble)];
+
+	if (!h->recorder || !recorder_trouble(h->recorder, why, sizeof(why)))
+		return false;
+	note_trouble(h, why + (strncmp(why, known, strlen(known)) == 0 ? strlen(known) : 0),
+		     now_ms);
+	return true;
+}
+
+static bool is_full(const struct history_store *h, int64_t now_ms)
+{
+	int64_t age_ms = now_ms - h->begun_ms;
+
+	return age_ms >= h->store.limits.ms / PARTS || age_ms >= MOST_MS ||
+	       (age_ms >= LEAST_MS &&
+		(int64_t)recorder_bytes(h->recorder) >= part_bytes(&h->store));
+}
+
+/* The old file ends and the new one begins in the same tick, so each observation is in exactly one of them. */
+static void rotate(struct history_store *h, const struct model *m, int64_t now_ms, bool has_failed)
+{
+	if (h->recorder && (has_failed || h->next))
+		end_current(h, m, has_failed);
+	if (h->next)
+		begin_next(h, now_ms);
+	else if (!h->job && (h->recorder ? is_full(h, now_ms) : now_ms >= h->retry_ms))
+		h->job = background_job_start(h->loop, create_file, on_created, prepare_file(h));
+}
+
+void history_store_tick(struct history_store *h, const struct model *m, int64_t now_ms,
+			int64_t wall_ms)
+{
+	bool has_failed;
+
+	if (!h || !h->keeps)
+		return;
+	has_failed = note_failure(h, now_ms);
+	if (h->recorder && !has_failed && now_ms - h->begun_ms >= SURE_MS)
+		h->trouble[0] = '\0';
+	if (!h->job)
+		rotate(h, m, now_ms, has_failed);
+	if (!h->recorder)
+		return;
+	count_servers(h, m, now_ms);
+	recorder_tick(h->recorder, m, now_ms, wall_ms);
+}
+
+void history_store_interval(struct history_store *h, int64_t interval_ms, int64_t now_ms)
+{
+	if (!h)
+		return;
+	h->interval_ms = interval_ms;
+	tell_interval(h, now_ms);
+}
+
+const char *history_store_error(const struct history_store *h)
+{
+	return h->trouble;
+}
+
+void history_store_flush(struct history_store *h, const struct model *m)
+{
+	if (h && h->recorder)
+		recorder_flush(h->recorder, m);
+}
+
+void history_store_close(struct history_store *h, const struct model *m, int timeout_ms)
+{
+	if (!h)
+		return;
+	if (h->recorder)
+		recorder_last_state(h->recorder, m); /* the next session begins there */
+	recorder_close(h->recorder, timeout_ms);
+	background_job_cancel(h->job, timeout_ms, free_file_job);
+	if (h->next)
+		free_file_job(h->next);
+	free(h);
+}

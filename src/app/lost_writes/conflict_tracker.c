@@ -1,0 +1,388 @@
+#include "config.h"
+
+#include "app/lost_writes/conflict_tracker.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/app.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "actions/lost_writes/secure_pages.h"
+#include "io/net/link_route.h"
+#include "io/net/resolver.h"
+#include "io/net/tail.h"
+
+#define TIMEOUT_MS     5000
+#define RETRY_MS       1000
+#define QUICK_TRIES    2 /* at a high write rate a delay would lose the next byte */
+#define FREQUENT_TRIES 6
+#define RARE_RETRY_MS  30000
+#define EARLY_BYTES    ((size_t)64 * 1024 * 1024)
+#define TRACK_PER_TICK 30000
+
+struct conflict_tracker {
+	const struct write_set *set;
+	char marker[64];
+	void (*heard)(void *owner);
+	void *owner;
+	/* COMMAND */
+	struct resolver *resolver;
+	struct link *link;
+	struct key_rules *rules;
+	char rules_trouble[200];
+	/* The stream. */
+	struct key_changes *changes;
+	struct secure_pages early; /* bytes that came before the rules */
+	size_t early_len;
+	struct tail *tail;
+	uint32_t master_id;
+	char replid[ID_BYTES];
+	int64_t next; /* offset of the next byte */
+	int failures; /* tails in a row that brought nothing */
+	int64_t retry_ms;
+	bool is_broken; /* for good */
+	char trouble[WITH_ADDRESSES(1, 200)];
+	size_t tracked; /* lost writes whose keys were passed to key_changes_track */
+};
+
+static void notify(const struct conflict_tracker *f)
+{
+	if (f->heard)
+		f->heard(f->owner);
+}
+
+static void close_tail(struct conflict_tracker *f)
+{
+	tail_free(f->tail);
+	f->tail = NULL;
+}
+
+static void give_up(struct conflict_tracker *f, const char *why)
+{
+	f->is_broken = true;
+	text_format(f->trouble, sizeof(f->trouble), "%s", why);
+	close_tail(f);
+	secure_pages_free(&f->early);
+	f->early_len = 0;
+}
+
+static void feed(struct conflict_tracker *f, const char *data, size_t len)
+{
+	if (f->changes) {
+		if (!key_changes_feed(f->changes, data, len))
+			give_up(
+			    f, "it has changed too many keys, or sent a command that is too large");
+	} else if (secure_pages_commit(&f->early, f->early_len + len)) {
+		memcpy(f->early.data + f->early_len, data, len);
+		f->early_len += len;
+	} else {
+		give_up(f, "it did not answer COMMAND in time");
+	}
+}
+
+/* --- which arguments are keys -------------------------------------------------------------------- */
+
+static void use_rules(struct conflict_tracker *f)
+{
+	f->changes = key_changes_new(f->rules, f->marker);
+	if (f->early_len > 0)
+		feed(f, f->early.data, f->early_len);
+	secure_pages_free(&f->early);
+	f->early_len = 0;
+	f->rules_trouble[0] = '\0';
+}
+
+static void close_link(struct conflict_tracker *f)
+{
+	link_free(f->link);
+	f->link = NULL;
+}
+
+static void on_reply(struct link *l, enum question q, const char *arg, uint32_t tag,
+		     const struct reply *reply, enum answer failure, int64_t sent_us,
+		     int64_t recv_us, void *owner)
+{
+	struct conflict_tracker *f = owner;
+	char error[150] = "its reply lists no commands";
+
+	(void)l, (void)q, (void)arg, (void)tag, (void)failure, (void)sent_us, (void)recv_us;
+	if (!reply)
+		return;
+	f->rules = key_rules_new(reply);
+	if (reply->type == REPLY_ERROR)
+		text_clean(error, sizeof(error), reply->str, reply->len);
+	if (f->rules)
+		use_rules(f);
+	else
+		text_format(f->rules_trouble, sizeof(f->rules_trouble), "COMMAND failed: %s",
+			    error);
+	close_link(f);
+	notify(f);
+}
+
+static void on_state(struct link *l, enum link_state state, enum server_error error,
+		     const char *reason, void *owner)
+{
+	struct conflict_tracker *f = owner;
+
+	(void)error;
+	if (state == LINK_UP)
+		link_ask_argv(l, 1, (const char *const[]){"COMMAND"}, 0);
+	else if (state >= LINK_FAILED)
+		text_format(f->rules_trouble, sizeof(f->rules_trouble), "%s",
+			    reason ? reason : "its connection was lost");
+}
+
+static const char *master_name(void *owner)
+{
+	const struct conflict_tracker *f = owner;
+
+	return f->set->name[0] ? f->set->name : NULL;
+}
+
+static void query_rules(struct conflict_tracker *f)
+{
+	const struct app *app = f->set->app;
+	const struct node *master = model_node(app->model, f->master_id);
+	struct link_config config = {
+	    .loop = app->loop,
+	    .resolver = f->resolver,
+	    .timeout_ms = TIMEOUT_MS,
+	    .callbacks = {.state = on_state, .reply = on_reply, .master = master_name},
+	    .owner = f,
+	};
+
+	if (f->rules || !master)
+		return;
+	close_link(f);
+	f->rules_trouble[0] = '\0';
+	link_route_data_node(app->model, master, app->network->profiles, app->network->count,
+			     &config);
+	f->link = link_new(&config);
+}
+
+/* --- the stream ---------------------------------------------------------------------------------- */
+
+static void open_tail(struct conflict_tracker *f);
+
+static bool on_data(const char *data, size_t len, void *owner)
+{
+	struct conflict_tracker *f = owner;
+
+	f->failures = 0;
+	f->trouble[0] = '\0';
+	f->next += (int64_t)len;
+	feed(f, data, len);
+	notify(f);
+	return true;
+}
+
+static void on_ended(const char *why, void *owner)
+{
+	struct conflict_tracker *f = owner;
+
+	text_format(f->trouble, sizeof(f->trouble), "%s", why); /* `why` belongs to the tail */
+	close_tail(f);
+	f->retry_ms = clock_mono_ms() + (f->failures < FREQUENT_TRIES ? RETRY_MS : RARE_RETRY_MS);
+	if (f->failures < QUICK_TRIES)
+		open_tail(f);
+	notify(f);
+}
+
+/* The last poll may be older than the bytes that were read. The tail checks again. */
+static bool can_serve(struct conflict_tracker *f, const struct node *n, bool explains)
+{
+	int64_t reached = n->info.master_repl_offset + 1;
+	char why[sizeof(f->trouble)];
+
+	if (tail_is_possible(n, f->replid, f->next < reached ? f->next : reached, why, sizeof(why)))
+		return true;
+	if (explains)
+		text_format(f->trouble, sizeof(f->trouble), "%s", why);
+	return false;
+}
+
+/* Returns the master, or else a replica of it: it has the same bytes, may have a longer backlog, and does not count its
+ * readers for min-replicas-to-write. NULL: no server can deliver the next byte. */
+static const struct node *choose_source(struct conflict_tracker *f)
+{
+	const struct model *m = f->set->app->model;
+	const struct node *master = model_node(m, f->master_id);
+	const struct group *g = model_group(m, f->set->parting.group_id);
+
+	if (master && node_answers(master) && can_serve(f, master, true))
+		return master;
+	for (size_t i = 0; g && i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && node_says_replica(n) && strcmp(n->info.replid, f->replid) == 0 &&
+		    can_serve(f, n, false))
+			return n;
+	}
+	if (f->trouble[0] == '\0')
+		text_format(f->trouble, sizeof(f->trouble), "it does not answer");
+	return NULL;
+}
+
+static void open_tail(struct conflict_tracker *f)
+{
+	const struct app *app = f->set->app;
+	const struct node *source = f->is_broken ? NULL : choose_source(f);
+	struct tail_config config = {.loop = app->loop,
+				     .model = app->model,
+				     .profiles = app->network->profiles,
+				     .profile_count = app->network->count,
+				     .node_id = source ? source->id : 0,
+				     .offset = f->next,
+				     .data = on_data,
+				     .ended = on_ended,
+				     .owner = f};
+
+	if (!source)
+		return;
+	snprintf(config.replid, sizeof(config.replid), "%s", f->replid);
+	f->failures++;
+	f->tail = tail_new(&config);
+}
+
+/* After another failover or a restart, the master continues the history under a new id, perhaps from an earlier offset. */
+static void follow_successor(struct conflict_tracker *f)
+{
+	const struct model *m = f->set->app->model;
+	const struct group *g = model_group(m, f->set->parting.group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (!master || !node_says_master(master) || master->info.second_repl_offset <= 0 ||
+	    strcmp(master->info.replid2, f->replid) != 0)
+		return;
+	if (f->next > master->info.second_repl_offset) {
+		f->next = master->info.second_repl_offset;
+		if (f->changes && f->next >= f->set->parting.offset)
+			key_changes_rewind(f->changes);
+		else
+			give_up(f, "another failover has undone writes from before this one");
+	}
+	snprintf(f->replid, sizeof(f->replid), "%s", master->info.replid);
+	f->master_id = master->id;
+	f->failures = 0;
+	f->retry_ms = 0;
+	close_tail(f);
+	query_rules(f);
+}
+
+/* Keeps the index from growing with a busy master's keys. Lost writes that arrive later count as unproven. */
+static void narrow_index(struct conflict_tracker *f)
+{
+	struct footprint footprint = {0};
+	size_t end = f->tracked + TRACK_PER_TICK;
+	struct buffered_write w;
+
+	for (; f->tracked < end && write_buffer_at(f->set->kept, f->tracked, &w); f->tracked++) {
+		footprint_find(&footprint, f->rules, &w);
+		for (size_t i = 0; i < footprint.count; i++)
+			key_changes_track(f->changes, &footprint.keys[i]);
+	}
+	footprint_done(&footprint);
+	if (f->tracked == write_buffer_count(f->set->kept))
+		key_changes_narrow(f->changes);
+}
+
+void conflict_tracker_tick(struct conflict_tracker *f)
+{
+	if (!f || f->is_broken)
+		return;
+	if (f->set->facts.state == LOST_WRITES_PARTLY_GONE) {
+		give_up(f, "some of the old master's writes are missing");
+		return;
+	}
+	follow_successor(f);
+	if (!f->tail && clock_mono_ms() >= f->retry_ms)
+		open_tail(f);
+	/* While the set is busy, a thread may be reading its writes. */
+	if (f->changes && key_changes_is_full(f->changes) && !f->set->busy)
+		narrow_index(f);
+}
+
+/* --- the interface ------------------------------------------------------------------------------- */
+
+void conflict_tracker_listen(struct conflict_tracker *f, void (*heard)(void *owner), void *owner)
+{
+	f->heard = heard;
+	f->owner = owner;
+	if (!heard)
+		return;
+	if (f->rules_trouble[0])
+		query_rules(f);
+	if (!f->tail)
+		open_tail(f);
+}
+
+const char *conflict_tracker_marker(const struct conflict_tracker *f)
+{
+	return f->marker;
+}
+
+const struct key_rules *conflict_tracker_rules(const struct conflict_tracker *f)
+{
+	return f->rules;
+}
+
+struct key_changes *conflict_tracker_changes(const struct conflict_tracker *f)
+{
+	return f->changes;
+}
+
+bool conflict_tracker_has_reached(const struct conflict_tracker *f, const char *replid,
+				  int64_t offset)
+{
+	return f->changes && !f->is_broken && strcmp(f->replid, replid) == 0 && f->next > offset;
+}
+
+const char *conflict_tracker_error(const struct conflict_tracker *f)
+{
+	if (!f->rules)
+		return f->rules_trouble[0] ? f->rules_trouble : NULL;
+	return f->tail || f->trouble[0] == '\0' ? NULL : f->trouble;
+}
+
+size_t conflict_tracker_bytes(const struct conflict_tracker *f)
+{
+	return !f ? 0 : f->changes ? key_changes_bytes(f->changes) : f->early_len;
+}
+
+struct conflict_tracker *conflict_tracker_new(const struct write_set *s)
+{
+	struct conflict_tracker *f = mem_alloc(sizeof(*f));
+
+	f->set = s;
+	f->master_id = s->parting.new_id;
+	f->next = s->parting.offset;
+	f->resolver = resolver_new(s->app->loop);
+	snprintf(f->replid, sizeof(f->replid), "%s", s->parting.new_replid);
+	/* Release 1.0 gave writes back one by one, under another name. Its transactions count as changes. */
+	snprintf(f->marker, sizeof(f->marker),
+		 "redoubt:given:keys:%llx:", (unsigned long long)divergence_id(&s->parting));
+	if (!secure_pages_reserve(&f->early, EARLY_BYTES))
+		give_up(f, "no memory left");
+	if (f->replid[0] == '\0')
+		give_up(f, "it was restarted with another replication history");
+	query_rules(f);
+	open_tail(f);
+	return f;
+}
+
+void conflict_tracker_free(struct conflict_tracker *f)
+{
+	if (!f)
+		return;
+	close_tail(f);
+	close_link(f);
+	resolver_free(f->resolver);
+	secure_pages_free(&f->early);
+	key_changes_free(f->changes);
+	key_rules_free(f->rules);
+	free(f);
+}

@@ -1,0 +1,290 @@
+#include "config.h"
+
+#include "app/lost_writes/divergence.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "model/replication/second_master.h"
+#include "model/sentinel/reconcile.h"
+#include "model/sentinel/unlisted.h"
+
+struct finding {
+	const struct model *m;
+	void (*found)(const struct divergence *p, void *owner);
+	void *owner;
+};
+
+/* FNV-1a, in as many bits as a number in JSON has for everybody. */
+int64_t divergence_id(const struct divergence *p)
+{
+	uint64_t hash = 14695981039346656037u;
+	char text[ID_BYTES + 24];
+
+	snprintf(text, sizeof(text), "%s:%" PRId64, p->replid, p->offset);
+	for (const char *c = text; *c; c++)
+		hash = (hash ^ (unsigned char)*c) * 1099511628211u;
+	return (int64_t)(hash >> 12) | 1;
+}
+
+int64_t divergence_last_offset(const struct node *old)
+{
+	int64_t offset = old->info.master_repl_offset;
+
+	if (old->role_fast_at_ms > old->info_at_ms && old->role_fast.role == ROLE_MASTER &&
+	    old->role_fast.offset > offset)
+		offset = old->role_fast.offset;
+	return offset;
+}
+
+bool divergence_master_is_away(const struct node *old, const char *replid)
+{
+	bool is_away = old->link.state == LINK_SILENT ||
+		       (old->link.state == LINK_FAILED && old->link.cause != LINK_CAUSE_REFUSED);
+
+	return is_away && old->info_at_ms != 0 && old->info.role == ROLE_MASTER &&
+	       strcmp(old->info.replid, replid) == 0;
+}
+
+/* Returns the first byte that a promoted server wrote itself, if it continued the other one's history; else 0. A promotion
+ * keeps the id of the history before it, with that offset: replication.c:shiftReplicationId. */
+static int64_t first_own_byte(const struct node *promoted, const struct node *other)
+{
+	const struct info_facts *a = &promoted->info;
+
+	return replid_is_set(a->replid2) && strcmp(a->replid2, other->info.replid) == 0 &&
+		       a->second_repl_offset > 0
+		   ? a->second_repl_offset
+		   : 0;
+}
+
+static void look_at(const struct finding *f, const struct group *g, const struct node *old,
+		    const struct node *new)
+{
+	int64_t offset = first_own_byte(new, old);
+	struct divergence p = {g->deployment_id, g->id, old->id, new->id, .offset = offset};
+
+	/* The master that the Sentinels name may be the older one of the two. */
+	if (offset == 0)
+		p.offset = first_own_byte(old, new);
+	if (p.offset == 0)
+		return;
+	/* In a graceful switchover, the old master's last INFO is only out of date. */
+	if (divergence_last_offset(old) < p.offset && old->info_at_ms <= new->role_ms &&
+	    !divergence_master_is_away(old, old->info.replid))
+		return;
+	snprintf(p.replid, sizeof(p.replid), "%s", old->info.replid);
+	snprintf(p.new_replid, sizeof(p.new_replid), "%s", new->info.replid);
+	f->found(&p, f->owner);
+}
+
+/* --- sets that Sentinels watch, and plain ones ---------------------------------------------------- */
+
+/* Returns a replica that was promoted, but that the Sentinels do not name as master yet. Until they do, the old master
+ * does not count as a second one. */
+static const struct node *promoted_in(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && n->id != g->master_id && node_says_master(n) && group_promotes(m, g, n))
+			return n;
+	}
+	return NULL;
+}
+
+/* True if n is the master that replaced the old one, and no copy that was promoted while the old one still answered. */
+static bool has_replaced(const struct model *m, const struct node *n, const struct node *old)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	if (!g || n == old || !node_says_master(n))
+		return false;
+	if (g->view_count > 0)
+		return g->master_id == n->id || group_promotes(m, g, n);
+	if (n->member)
+		return node_has_slots(n);
+	return n->role_ms >= old->info_at_ms || old->upstream_id == n->id;
+}
+
+static const struct node *heir_of(const struct model *m, const struct node *old, const char *replid)
+{
+	const struct node *n;
+	size_t cursor = 0;
+
+	if (!replid_is_set(replid))
+		return NULL;
+	while ((n = model_next_member(m, old->deployment_id, &cursor)))
+		if (strcmp(n->info.replid2, replid) == 0 && n->info.second_repl_offset > 0 &&
+		    has_replaced(m, n, old))
+			return n;
+	return NULL;
+}
+
+bool divergence_of_gone_master(const struct model *m, uint32_t old_id, const char *replid,
+			       struct divergence *out)
+{
+	const struct node *old = model_node(m, old_id), *new;
+
+	if (!old || (old->link.cause != LINK_CAUSE_REFUSED && old->info.role == ROLE_MASTER &&
+		     strcmp(old->info.replid, replid) == 0))
+		return false;
+	new = heir_of(m, old, replid);
+	if (!new)
+		return false;
+	*out = (struct divergence){old->deployment_id, new->group_id, old->id, new->id,
+				   .offset = new->info.second_repl_offset};
+	snprintf(out->replid, sizeof(out->replid), "%s", replid);
+	snprintf(out->new_replid, sizeof(out->new_replid), "%s", new->info.replid);
+	return true;
+}
+
+static void look_for_away(const struct finding *f, const struct deployment *d)
+{
+	const struct node *n, *heir;
+	size_t cursor = 0;
+
+	while ((n = model_next_member(f->m, d->id, &cursor)))
+		if (divergence_master_is_away(n, n->info.replid) &&
+		    (heir = heir_of(f->m, n, n->info.replid)))
+			look_at(f, model_group(f->m, heir->group_id), n, heir);
+}
+
+bool divergence_settle(const struct model *m, struct divergence *p)
+{
+	const struct group *g = model_group(m, p->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (!master || !node_answers(master) || master->info.role != ROLE_MASTER ||
+	    master->info.loading == 1)
+		return true;
+	if (master == model_node(m, p->old_id) || strcmp(master->info.replid2, p->replid) == 0)
+		return false;
+	p->is_tentative = false;
+	p->new_id = master->id;
+	/* Conflicts can be tracked only in a stream that has the same history up to the offset. */
+	if (strcmp(master->info.replid, p->shared_replid) == 0 ||
+	    (strcmp(master->info.replid2, p->shared_replid) == 0 &&
+	     master->info.second_repl_offset >= p->offset))
+		memcpy(p->new_replid, master->info.replid, sizeof(p->new_replid));
+	return true;
+}
+
+/* Returns a master that was promoted without the Sentinels, and whose own master is gone. */
+static const struct node *manually_promoted(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id), *n;
+	struct stray_master stray;
+
+	if (g->view_count == 0 || !stray_master_of(m, g, &stray))
+		return reconcile_promoted(m, g);
+	n = model_node(m, stray.node_id);
+	return node_promoted_before_restart(g, n, master) ||
+		       (n->info.replicated_bytes > 0 &&
+			strcmp(n->info.replid2, master->info.replid2) == 0)
+		   ? n
+		   : NULL;
+}
+
+/* Sentinels may demote it within a second of their master's return, so reading starts before. */
+static void look_at_manual_promotion(const struct finding *f, const struct group *g)
+{
+	const struct node *n = manually_promoted(f->m, g);
+	struct divergence p = {g->deployment_id, g->id, .new_id = g->master_id,
+			       .is_tentative = true};
+
+	if (!n || !replid_is_set(n->info.replid2) || n->info.second_repl_offset <= 0)
+		return;
+	p.old_id = n->id;
+	p.offset = n->info.second_repl_offset;
+	memcpy(p.replid, n->info.replid, sizeof(p.replid));
+	memcpy(p.shared_replid, n->info.replid2, sizeof(p.shared_replid));
+	f->found(&p, f->owner);
+}
+
+static void look_at_set(const struct finding *f, const struct group *g)
+{
+	const struct node *master = model_node(f->m, g->master_id), *promoted;
+	struct stray_master stray;
+
+	look_at_manual_promotion(f, g);
+	if (stray_master_of(f->m, g, &stray)) {
+		look_at(f, g, model_node(f->m, stray.node_id), model_node(f->m, stray.master_id));
+		return;
+	}
+	promoted = master && node_says_master(master) ? promoted_in(f->m, g) : NULL;
+	if (promoted && first_own_byte(promoted, master) > 0)
+		look_at(f, g, master, promoted);
+}
+
+/* --- clusters ------------------------------------------------------------------------------------- */
+
+static int compare(const void *a, const void *b)
+{
+	const struct node *const *one = a, *const *other = b;
+
+	return strcmp((*one)->info.replid2, (*other)->info.replid2);
+}
+
+static int compare_with(const void *replid, const void *item)
+{
+	const struct node *const *n = item;
+
+	return strcmp(replid, (*n)->info.replid2);
+}
+
+/* CLUSTER RESET makes a replica an empty master that continues the history, too. Later it may get slots of its own. */
+static bool has_only_left(const struct node *heir, const struct node *old)
+{
+	if (!node_has_slots(heir))
+		return heir->was_reset || heir->info.keys == 0;
+	return node_has_slots(old) && !member_has_slot(heir->member, old->member->slots[0].first) &&
+	       !member_has_slot(old->member, heir->member->slots[0].first);
+}
+
+/* Apart from a reset, a cluster's replica becomes a master only by taking the slots of its own master. So whichever master continued another
+ * one's history has replaced it, even if the nodes see the two in different shards by now. */
+static void look_at_cluster(const struct finding *f, const struct deployment *d)
+{
+	const struct node **heirs = mem_alloc((d->member_count + 1) * sizeof(const struct node *));
+	const struct node *n;
+	size_t cursor = 0, count = 0;
+
+	while ((n = model_next_member(f->m, d->id, &cursor)))
+		if (node_says_master(n) && replid_is_set(n->info.replid2))
+			heirs[count++] = n;
+	qsort(heirs, count, sizeof(const struct node *), compare);
+	for (cursor = 0; count > 0 && (n = model_next_member(f->m, d->id, &cursor));) {
+		const struct node *const *heir;
+		const struct group *g;
+
+		if (!node_says_master(n) && !divergence_master_is_away(n, n->info.replid))
+			continue;
+		heir = bsearch(n->info.replid, heirs, count, sizeof(const struct node *),
+			       compare_with);
+		g = heir && !has_only_left(*heir, n) ? model_group(f->m, (*heir)->group_id) : NULL;
+		if (g)
+			look_at(f, g, n, *heir);
+	}
+	free(heirs);
+}
+
+void divergence_find(const struct model *m, void (*found)(const struct divergence *p, void *owner),
+		     void *owner)
+{
+	const struct finding f = {m, found, owner};
+	const struct deployment *d;
+	size_t cursor = 0;
+
+	while ((d = model_next_deployment(m, &cursor))) {
+		if (d->kind == KIND_CLUSTER)
+			look_at_cluster(&f, d);
+		else
+			look_for_away(&f, d);
+		for (size_t i = 0; d->kind != KIND_CLUSTER && i < d->group_count; i++)
+			look_at_set(&f, d->groups[i]);
+	}
+}

@@ -1,0 +1,404 @@
+/* Applies whole key groups, a batch of them in each transaction.
+ *
+ *   WATCH the keys; other queries; INFO; MULTI      INFO gives the new master's offset
+ *   ... the follower reads up to there, and groups whose keys have changed are left out
+ *   the marker; the groups; EXEC                    only after MULTI was accepted
+ *
+ * If a key changes after WATCH, EXEC does nothing, and a smaller batch is chosen. If the connection is lost, the next attempt
+ * finds the marker in the stream, or its WATCH makes one of the two transactions fail. For a file only the checks run. */
+#include "config.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/app.h"
+#include "base/mem.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "model/cluster/slots.h"
+#include "actions/lost_writes/command_words.h"
+#include "app/lost_writes/give_back_private.h"
+
+/* A larger group is a batch by itself. The time that WATCH takes grows with the square of the keys. */
+#define BATCH_WRITES   200
+#define BATCH_BYTES    (1024 * 1024)
+#define BATCH_SCAN     20000 /* groups that are examined for one batch */
+#define SLICE_COMMANDS 4000  /* sent before their replies are awaited */
+#define SLICE_BYTES    (256 * 1024)
+#define ABORTS_MAX     5 /* of a single group whose keys show no change */
+
+static void send_name(struct give_back *g, enum give_request piece, const char *name)
+{
+	give_send(g, piece, 0, 1, (struct command_arg[]){word_of(name)});
+}
+
+void give_batch_clear(struct give_batch *b)
+{
+	for (size_t i = 0; i < b->count; i++) {
+		rewrite_free(b->entries[i].rewrite);
+		free(b->entries[i].hashes);
+	}
+	free(b->entries);
+	free(b->owners);
+	buf_free(&b->marker);
+	*b = (struct give_batch){0};
+}
+
+/* --- choosing a batch ---------------------------------------------------------------------------- */
+
+/* True if the group is still to be applied. */
+static bool check(struct give_back *g, struct plan_group *group)
+{
+	if (group->action != PLAN_GIVE)
+		return false;
+	plan_check(g->plan, group, conflict_tracker_changes(give_conflict_tracker(g)), true,
+		   give_server_now_ms(g));
+	if (group->action == PLAN_GIVEN || group->action == PLAN_SAME)
+		g->given += group->write_count;
+	return group->action == PLAN_GIVE;
+}
+
+static void choose(struct give_back *g)
+{
+	struct give_back_work *w = g->work;
+	struct give_batch *b = &w->batch;
+	size_t writes = 0, bytes = 0, scanned = 0;
+
+	for (b->end = w->next_group; b->end < g->plan->group_count; b->end++) {
+		struct plan_group *group = &g->plan->groups[b->end];
+
+		if (group->action == PLAN_GIVE && scanned++ == BATCH_SCAN)
+			return;
+		if (!check(g, group))
+			continue;
+		writes +=
+		    group->write_count > group->key_count ? group->write_count : group->key_count;
+		bytes += group->bytes;
+		if (b->count > 0 &&
+		    (writes > w->batch_limit || bytes > BATCH_BYTES ||
+		     (g->form == GIVE_TO_MASTER && group->slot != b->entries[0].group->slot)))
+			return;
+		b->entries = mem_grow(b->entries, &b->room, b->count + 1, sizeof(*b->entries));
+		b->entries[b->count++] = (struct batch_entry){
+		    .group = group, .rewrite = rewrite_new(g->plan, group, &w->target)};
+	}
+}
+
+/* Returns a number that, as a key, belongs to the slot. The first call finds one for every slot,
+ * which takes some milliseconds. */
+static uint32_t number_in(unsigned slot)
+{
+	static uint32_t numbers[SLOT_COUNT]; /* each plus one; 0: not found yet */
+	static unsigned found;
+	char text[NUMBER_BYTES];
+
+	for (uint32_t n = 0; found < SLOT_COUNT; n++) {
+		unsigned of = slot_of_key(text, number_format(text, n));
+
+		if (numbers[of] != 0)
+			continue;
+		numbers[of] = n + 1;
+		found++;
+	}
+	return numbers[slot] - 1;
+}
+
+static void finish(struct give_back *g)
+{
+	struct write_set *s = give_set(g);
+	char to[ENDPOINT_TEXT_BYTES], rest[80] = "";
+	size_t left;
+
+	plan_summarize(g->plan);
+	left = give_back_remaining(g);
+	g->given = write_buffer_count(s->kept) - g->before - left;
+	if (left > 0)
+		text_format(rest, sizeof(rest), "; %zu left for the operator%s", left,
+			    g->plan->totals.left_keys[REASON_DAMAGED] ? ", some PARTLY APPLIED"
+								      : "");
+	write_set_change_state(s, LOST_WRITES_RESTORED, (int64_t)left, "");
+	give_end(g, GIVE_DONE, "%zu write%s given back to %s%s", g->given, g->given == 1 ? "" : "s",
+		 endpoint_format(&g->to, to), rest);
+}
+
+static void send_checks(struct give_back *g)
+{
+	struct give_back_work *w = g->work;
+	struct give_batch *b = &w->batch;
+
+	buf_addstr(&b->marker, conflict_tracker_marker(give_conflict_tracker(g)));
+	if (w->options.slot_of && b->count > 0)
+		buf_addf(&b->marker, "{%u}", number_in(b->entries[0].group->slot));
+	w->db = STREAM_DB_UNKNOWN;
+	if (g->form == GIVE_TO_MASTER)
+		send_name(g, PIECE_OTHER, "UNWATCH");
+	for (size_t i = 0; i < b->count; i++)
+		give_probe_send(g, i);
+	give_send(g, PIECE_INFO, 0, 2,
+		  (struct command_arg[]){word_of("INFO"), word_of("replication")});
+	if (g->form == GIVE_TO_FILE)
+		return;
+	give_select(g, PIECE_OTHER, 0, 0);
+	send_name(g, PIECE_OTHER, "MULTI");
+}
+
+void give_batch_next(struct give_back *g)
+{
+	struct give_back_work *w = g->work;
+
+	give_batch_clear(&w->batch);
+	app_redraw(g->app);
+	if (g->stopping) {
+		give_end(g, GIVE_STOPPED, "Stopped after %zu writes", g->given);
+		return;
+	}
+	if (w->batch_limit == 0)
+		w->batch_limit = BATCH_WRITES;
+	w->target.now_ms = give_server_now_ms(g);
+	w->target.latest_ms =
+	    g->form == GIVE_TO_FILE ? INT64_MAX : w->target.now_ms + GIVE_HORIZON_MS;
+	choose(g);
+	if (w->batch.count > 0 || w->batch.end < g->plan->group_count)
+		send_checks(g);
+	else if (g->form == GIVE_TO_FILE)
+		give_save_begin(g);
+	else
+		finish(g);
+}
+
+static void advance(struct give_back *g)
+{
+	struct give_back_work *w = g->work;
+
+	w->next_group = w->batch.end;
+	w->aborts = w->losses = 0;
+	w->batch_limit = w->batch_limit < BATCH_WRITES / 2 ? w->batch_limit * 2 : BATCH_WRITES;
+	give_batch_next(g);
+}
+
+static void retry(struct give_back *g)
+{
+	struct give_back_work *w = g->work;
+	struct plan_group *first = w->batch.entries[0].group;
+
+	w->batch_limit = (w->batch_limit + 1) / 2;
+	w->aborts = w->batch.count == 1 && check(g, first) ? w->aborts + 1 : 0;
+	if (w->aborts == ABORTS_MAX) {
+		plan_leave(first, REASON_REFUSED);
+		w->aborts = 0;
+	}
+	give_batch_next(g);
+}
+
+/* --- the transaction ----------------------------------------------------------------------------- */
+
+static void add_owner(struct give_batch *b, size_t entry)
+{
+	b->owners = mem_grow(b->owners, &b->owner_room, b->owner_count + 1, sizeof(*b->owners));
+	b->owners[b->owner_count++] = entry;
+}
+
+static void select_queued(struct give_back *g, int db)
+{
+	if (db == g->work->db)
+		return;
+	give_select(g, PIECE_OTHER, 0, db);
+	add_owner(&g->work->batch, SIZE_MAX);
+}
+
+static void queue_command(int db, size_t argc, const struct command_arg *argv, void *owner)
+{
+	struct give_back *g = owner;
+	struct give_batch *b = &g->work->batch;
+
+	select_queued(g, db);
+	give_send(g, PIECE_QUEUED, b->next_entry, argc, argv);
+	add_owner(b, b->next_entry);
+	b->entries[b->next_entry].commands++;
+}
+
+/* The marker is deleted at once: it only has to appear in the stream. */
+static void queue_marker(struct give_back *g)
+{
+	struct give_batch *b = &g->work->batch;
+	struct command_arg marker = {b->marker.data, b->marker.len};
+	char writes[NUMBER_BYTES];
+	size_t len = number_format(writes, write_buffer_count(g->plan->kept));
+
+	give_send(g, PIECE_OTHER, 0, 3,
+		  (struct command_arg[]){word_of("SET"), marker, {writes, len}});
+	give_send(g, PIECE_OTHER, 0, 2, (struct command_arg[]){word_of("DEL"), marker});
+	add_owner(b, SIZE_MAX);
+	add_owner(b, SIZE_MAX);
+	b->is_sending = true;
+}
+
+/* A slow transfer may outlast the expiry times that were checked. True: some groups were left for that reason. */
+static bool leave_overdue(struct give_back *g)
+{
+	const struct give_back_work *w = g->work;
+	bool any = false;
+
+	if (give_server_now_ms(g) + GIVE_TIMEOUT_MS <= w->target.latest_ms)
+		return false;
+	for (size_t i = 0; i < w->batch.count; i++) {
+		const struct batch_entry *e = &w->batch.entries[i];
+
+		if (e->rewrite && (e->has_expiring_field || rewrite_is_timed(e->rewrite))) {
+			plan_leave(e->group, REASON_EXPIRY);
+			any = true;
+		}
+	}
+	return any;
+}
+
+static void send_slice(struct give_back *g)
+{
+	struct give_back_work *w = g->work;
+	struct give_batch *b = &w->batch;
+
+	w->slice_bytes = 0;
+	while (b->next_entry < b->count) {
+		struct batch_entry *e = &b->entries[b->next_entry];
+
+		if (w->in_flight >= SLICE_COMMANDS || w->slice_bytes >= SLICE_BYTES)
+			return;
+		if (!e->rewrite || !rewrite_next(e->rewrite, queue_command, g))
+			b->next_entry++;
+	}
+	b->is_sending = false;
+	if (leave_overdue(g))
+		give_disconnect(g);
+	else
+		send_name(g, PIECE_EXEC, "EXEC");
+}
+
+static void fail(struct give_back *g, const char *error)
+{
+	give_end(g, GIVE_FAILED, "%zu writes were given back, then the new master refused: %s",
+		 g->given, error);
+}
+
+void give_batch_commit(struct give_back *g)
+{
+	struct give_batch *b = &g->work->batch;
+	bool any = false;
+
+	if (b->error[0]) {
+		fail(g, b->error);
+		return;
+	}
+	for (size_t i = 0; i < b->count; i++) {
+		struct batch_entry *e = &b->entries[i];
+
+		if (check(g, e->group) && !rewrite_start(e->rewrite))
+			plan_leave(e->group, REASON_EXPIRY);
+		any |= e->group->action == PLAN_GIVE;
+		if (e->group->action == PLAN_GIVE)
+			continue;
+		rewrite_free(e->rewrite);
+		e->rewrite = NULL;
+	}
+	if (!any || g->form == GIVE_TO_FILE) {
+		if (g->form == GIVE_TO_MASTER)
+			send_name(g, PIECE_OTHER, "EXEC"); /* ends the empty transaction */
+		advance(g);
+		return;
+	}
+	queue_marker(g);
+	send_slice(g);
+}
+
+/* --- replies ------------------------------------------------------------------------------------- */
+
+static void note_refusal(struct give_back *g, const struct reply *error)
+{
+	if (g->refused[0] == '\0')
+		text_clean(g->refused, sizeof(g->refused), error->str, error->len);
+}
+
+static void settle(struct give_back *g, const struct batch_entry *e)
+{
+	if (!e->has_failed) {
+		e->group->action = PLAN_GIVEN;
+		g->given += e->group->write_count;
+		return;
+	}
+	plan_leave(e->group, e->commands == 1 ? REASON_REFUSED : REASON_DAMAGED);
+	for (size_t rank = 0; e->commands > 1 && rank < e->group->key_count; rank++) {
+		struct key_ref key = plan_member(g->plan, e->group, rank);
+
+		key_changes_mark_damaged(conflict_tracker_changes(give_conflict_tracker(g)), &key);
+	}
+}
+
+static void read_exec(struct give_back *g, const struct reply *reply)
+{
+	struct give_batch *b = &g->work->batch;
+	char error[sizeof(b->error)];
+
+	if (reply->type == REPLY_ARRAY) {
+		for (size_t i = 0; i < reply->element_count && i < b->owner_count; i++) {
+			if (reply->elements[i]->type != REPLY_ERROR || b->owners[i] == SIZE_MAX)
+				continue;
+			b->entries[b->owners[i]].has_failed = true;
+			note_refusal(g, reply->elements[i]);
+		}
+		for (size_t i = 0; i < b->count; i++)
+			if (b->entries[i].rewrite)
+				settle(g, &b->entries[i]);
+		advance(g);
+	} else if (b->error[0]) {
+		fail(g, b->error);
+	} else if (reply->type == REPLY_ERROR && strstr(reply->str, "because of:")) {
+		text_clean(error, sizeof(error), reply->str, reply->len);
+		fail(g, error);
+	} else {
+		retry(g); /* a watched key has changed, or a group was refused when it was queued */
+	}
+}
+
+static bool has_code(const struct reply *error, const char *code)
+{
+	return strncmp(error->str, code, strlen(code)) == 0;
+}
+
+/* An error about a command or a key leaves one group. One about the server's state, such as OOM, ends the give-back. */
+static void read_error(struct give_back *g, enum give_request piece, size_t entry,
+		       const struct reply *error)
+{
+	struct give_batch *b = &g->work->batch;
+	bool has_moved =
+	    has_code(error, "MOVED ") || has_code(error, "ASK ") || has_code(error, "TRYAGAIN ");
+	bool is_refused = has_code(error, "ERR ") || has_code(error, "WRONGTYPE ") ||
+			  (has_code(error, "NOPERM ") && piece != PIECE_WATCH);
+
+	if (piece != PIECE_OTHER && (has_moved || is_refused)) {
+		bool is_limit = piece == PIECE_LIMIT && has_code(error, "ERR ");
+
+		plan_leave(b->entries[entry].group, has_moved  ? REASON_MOVED
+						    : is_limit ? REASON_LIMIT
+							       : REASON_REFUSED);
+		if (!has_moved && !is_limit)
+			note_refusal(g, error);
+	} else if (!has_moved && b->error[0] == '\0') {
+		text_clean(b->error, sizeof(b->error), error->str, error->len);
+	}
+}
+
+void give_batch_reply(struct give_back *g, enum give_request piece, size_t entry,
+		      const struct reply *reply)
+{
+	struct give_batch *b = &g->work->batch;
+
+	if (piece == PIECE_EXEC) {
+		read_exec(g, reply);
+		return;
+	}
+	if (reply->type == REPLY_ERROR)
+		read_error(g, piece, entry, reply);
+	else if (piece != PIECE_OTHER && b->entries[entry].group->action == PLAN_GIVE)
+		give_probe_reply(g, piece, &b->entries[entry], reply);
+	if (b->is_sending && g->work->in_flight == 0)
+		send_slice(g);
+}

@@ -1,0 +1,267 @@
+/* Fills the sheet of a give-back: which writes are kept, which can go to the new master, and which need a person. */
+#include "config.h"
+
+#include <string.h>
+
+#include "app/app.h"
+#include "base/clock.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "app/lost_writes/give_back_private.h"
+#include "app/lost_writes/write_store.h"
+
+#define PAGE_KEYS     40
+#define WORD_BYTES    32
+#define COMMAND_BYTES 90
+
+static const char *plural(size_t count)
+{
+	return count == 1 ? "" : "s";
+}
+
+/* --- the writes ---------------------------------------------------------------------------------- */
+
+static void add_loss(const struct write_set *s, struct sheet *out)
+{
+	char bytes[UNITS_BYTES];
+
+	if (s->facts.lost_bytes > 0)
+		sheet_line_add(out, HEALTH_CRITICAL, "lost", "%s%s of writes: %s",
+			       s->facts.lost_at_least ? "at least " : "",
+			       units_bytes(s->facts.lost_bytes, bytes), s->facts.why);
+	else
+		sheet_line_add(out, HEALTH_CRITICAL, "lost", "%s", s->facts.why);
+}
+
+static void say_kept(const struct give_back *g, const struct write_set *s, struct sheet *out)
+{
+	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], bytes[UNITS_BYTES];
+	const struct node *old = model_node(g->app->model, s->parting.old_id);
+	char commands[160] = "";
+
+	sheet_line_add(out, HEALTH_OK, "kept", "%zu writes (%s), %s to %s",
+		       write_buffer_count(s->kept), units_bytes(s->facts.bytes, bytes),
+		       clock_format_hms(s->first_wall_ms, from),
+		       clock_format_hms(s->last_wall_ms, to));
+	if (s->facts.state == LOST_WRITES_PARTLY_GONE)
+		add_loss(s, out);
+	else if (old && divergence_master_is_away(old, s->parting.replid))
+		sheet_line_add(out, HEALTH_WARNING, "unreachable",
+			       "if the old master still runs, its later writes are not here");
+	for (size_t i = 0; g->plan && i < g->plan->command_count; i++)
+		text_append(commands, sizeof(commands), "%s%s %zu", i > 0 ? ", " : "",
+			    g->plan->commands[i].name, g->plan->commands[i].count);
+	if (commands[0])
+		sheet_line_add(out, HEALTH_OK, "commands", "%s", commands);
+}
+
+/* Writes "SET user:7 anna". Keys and values are shown on this sheet only. */
+static void format_write(const struct buffered_write *w, char *out, size_t size)
+{
+	char word[WORD_BYTES];
+
+	out[0] = '\0';
+	for (size_t i = 0; i < w->argc && strlen(out) + WORD_BYTES < size; i++) {
+		text_clean(word, sizeof(word), w->argv[i].data, w->argv[i].len);
+		text_append(out, size, "%s%s", i > 0 ? " " : "", word);
+	}
+}
+
+static void add_key(const struct give_back *g, size_t index, struct sheet *out)
+{
+	static const char *const labels[PLAN_ACTIONS] = {[PLAN_GIVE] = "give back",
+							 [PLAN_LEAVE] = "leave",
+							 [PLAN_GIVEN] = "given back",
+							 [PLAN_SAME] = "already gone"};
+	struct plan_row row = plan_row_at(g->plan, index);
+	char key[WORD_BYTES * 3], db[16] = "", last[COMMAND_BYTES] = "";
+	bool is_left = row.action == PLAN_LEAVE;
+	struct buffered_write w;
+
+	text_clean(key, sizeof(key), row.key.name.data, row.key.name.len);
+	if (row.key.db > 0)
+		text_format(db, sizeof(db), " (db %d)", row.key.db);
+	if (write_buffer_at(g->plan->kept, row.last_write, &w))
+		format_write(&w, last, sizeof(last));
+	sheet_line_add(out, is_left ? HEALTH_WARNING : HEALTH_OK, labels[row.action],
+		       "%s%s: %s%s%s%s", key, db, plan_reason_name(row.reason), is_left ? "; " : "",
+		       row.writes > 1 ? "last " : "", last);
+}
+
+static size_t page_count(const struct give_back *g)
+{
+	return (g->plan->row_count + PAGE_KEYS - 1) / PAGE_KEYS;
+}
+
+void give_back_turn_page(struct app *app, int step)
+{
+	struct give_back *g = app->give_back;
+
+	if (g && g->plan && page_count(g) > 0)
+		g->page = (g->page + (step > 0 ? 1 : page_count(g) - 1)) % page_count(g);
+}
+
+void give_back_add_keys(const struct give_back *g, struct sheet *out)
+{
+	size_t first = g->page * PAGE_KEYS, end = first + PAGE_KEYS;
+
+	/* While a thread saves the writes, nobody else may read them. */
+	if (!g->plan || g->stage == GIVE_RUNS)
+		return;
+	if (end > g->plan->row_count)
+		end = g->plan->row_count;
+	if (page_count(g) > 1)
+		sheet_line_add(out, HEALTH_OK, "keys",
+			       "%zu to %zu of %zu; Left and Right show others", first + 1, end,
+			       g->plan->row_count);
+	for (size_t i = first; i < end; i++)
+		add_key(g, i, out);
+}
+
+static void say_plan(const struct give_back *g, struct sheet *out)
+{
+	const struct plan_totals *t = &g->plan->totals;
+	size_t writes = t->writes[PLAN_GIVE] + t->writes[PLAN_SAME];
+	size_t keys = t->keys[PLAN_GIVE] + t->keys[PLAN_SAME];
+	char to[ENDPOINT_TEXT_BYTES];
+
+	if (g->stage != GIVE_DONE)
+		sheet_line_add(out, writes > 0 ? HEALTH_OK : HEALTH_WARNING, "can go back",
+			       "%zu write%s on %zu key%s that %s has not changed since", writes,
+			       plural(writes), keys, plural(keys), endpoint_format(&g->to, to));
+	if (g->before > 0)
+		sheet_line_add(out, HEALTH_OK, "given", "%zu write%s before", g->before,
+			       plural(g->before));
+	if (t->writes[PLAN_LEAVE] > 0)
+		sheet_line_add(out, HEALTH_WARNING, "left to you", "%zu write%s on %zu key%s",
+			       t->writes[PLAN_LEAVE], plural(t->writes[PLAN_LEAVE]),
+			       t->keys[PLAN_LEAVE], plural(t->keys[PLAN_LEAVE]));
+	for (enum plan_reason reason = 0; reason < PLAN_REASONS; reason++)
+		if (t->left_keys[reason] > 0)
+			sheet_line_add(out,
+				       reason == REASON_DAMAGED ? HEALTH_CRITICAL : HEALTH_WARNING,
+				       "", "%zu key%s, \"%s\": %s%s%s", t->left_keys[reason],
+				       plural(t->left_keys[reason]), plan_reason_name(reason),
+				       plan_reason_text(reason),
+				       reason == REASON_UNPROVEN && g->unproven[0] ? ": " : "",
+				       reason == REASON_UNPROVEN ? g->unproven : "");
+}
+
+/* --- the choices --------------------------------------------------------------------------------- */
+
+static void say_forms(const struct give_back *g, struct sheet *out)
+{
+	static const char *const forms[GIVE_MODES] = {[GIVE_TO_MASTER] = "give back",
+						      [GIVE_TO_FILE] = "save to a file",
+						      [GIVE_DISCARD] = "throw away"};
+	static const char *const commands[GIVE_MODES] = {
+	    [GIVE_TO_MASTER] = "the writes that can go back, each key in one transaction",
+	    [GIVE_TO_FILE] =
+		"a file for redis-cli --pipe, and a second one with what is left to you",
+	    [GIVE_DISCARD] = "nothing: ALL THESE WRITES ARE LOST then"};
+
+	memcpy(out->forms, forms, sizeof(forms));
+	out->form_count = GIVE_MODES;
+	out->form = g->form;
+	text_format(out->command, sizeof(out->command), "%s", commands[g->form]);
+}
+
+static void say_lost(const struct write_set *s, struct sheet *out)
+{
+	add_loss(s, out);
+	sheet_line_add(out, HEALTH_OK, "dismiss", "once you know what your applications miss");
+	text_format(out->command, sizeof(out->command),
+		    "nothing: the status line no longer shows them");
+}
+
+static void say_state(const struct give_back *g, struct sheet *out)
+{
+	static const enum sheet_state states[] = {
+	    [GIVE_CHECKING] = SHEET_SENT,   [GIVE_BLOCKED] = SHEET_BLOCKED,
+	    [GIVE_PLANNED] = SHEET_CONFIRM, [GIVE_RUNS] = SHEET_SENT,
+	    [GIVE_STOPPED] = SHEET_UNKNOWN, [GIVE_FAILED] = SHEET_FAILED,
+	    [GIVE_DONE] = SHEET_DONE};
+
+	if (g->stage == GIVE_PLANNED && out->state != SHEET_CONFIRM)
+		out->outcome[0] = '\0';
+	out->state = states[g->stage];
+	out->keys = NULL;
+	if (g->stage == GIVE_CHECKING) {
+		text_format(out->outcome, sizeof(out->outcome),
+			    "Checking what the new master has changed");
+	} else if (g->stage == GIVE_RUNS && g->form == GIVE_TO_MASTER) {
+		text_format(out->outcome, sizeof(out->outcome), "%zu of %zu writes given back%s",
+			    g->given, g->planned, g->stopping ? ", then it stops" : "");
+		out->keys = g->stopping ? NULL : "s: stop between two transactions";
+	} else if (g->stage != GIVE_PLANNED) {
+		text_format(out->outcome, sizeof(out->outcome), "%s", buf_str(&g->outcome));
+	}
+	if (g->stage == GIVE_STOPPED)
+		out->keys = "c: continue";
+}
+
+static void summarize_plan(const struct give_back *g, struct sheet_summary *s)
+{
+	static const char *const actions[GIVE_MODES] = {
+	    [GIVE_TO_MASTER] = "apply the kept writes to the new master",
+	    [GIVE_TO_FILE] = "write files for redis-cli --pipe",
+	    [GIVE_DISCARD] = "discard the kept writes"};
+
+	summary_set(s, SUMMARY_ACTION, HEALTH_OK, "%s",
+		    g->is_lost ? "remove this warning from the status line" : actions[g->form]);
+	if (g->is_lost)
+		return;
+	if (g->form == GIVE_DISCARD)
+		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL, "ALL KEPT WRITES");
+	else
+		summary_set(s, SUMMARY_LOSS, HEALTH_OK, "none: no newer value is overwritten");
+	if (g->form == GIVE_TO_MASTER)
+		summary_set(s, SUMMARY_CLIENTS, HEALTH_OK, "each key changes in one transaction");
+}
+
+static void summarize(const struct give_back *g, struct sheet_summary *s)
+{
+	*s = (struct sheet_summary){0};
+	if (g->stage == GIVE_PLANNED)
+		summarize_plan(g, s);
+	if (g->is_lost || g->form != GIVE_TO_MASTER)
+		return;
+	endpoint_format(&g->from, s->from);
+	endpoint_format(&g->to, s->to);
+	if (g->stage == GIVE_PLANNED || g->stage == GIVE_BLOCKED)
+		return;
+	summary_add_step(s, "Check for conflicts", g->stage != GIVE_CHECKING && g->plan);
+	summary_add_step(s, "Apply the writes", g->stage == GIVE_DONE);
+}
+
+void give_back_fill_dialog(const struct app *app, struct sheet *s)
+{
+	const struct give_back *g = app->give_back;
+	const struct write_set *set = give_set(g);
+	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
+
+	text_format(s->title, sizeof(s->title), "Writes that %s accepted after it was replaced",
+		    endpoint_format(&g->from, from));
+	s->own_words = true;
+	s->line_count = 0;
+	s->command[0] = s->target[0] = '\0';
+	s->form_count = 0;
+	summarize(g, &s->summary);
+	say_state(g, s);
+	if (set && set->kept)
+		say_kept(g, set, s);
+	if (g->plan)
+		say_plan(g, s);
+	if (g->refused[0])
+		sheet_line_add(s, HEALTH_CRITICAL, "refused", "%s", g->refused);
+	if (g->stage != GIVE_PLANNED)
+		return;
+	if (!g->is_lost)
+		say_forms(g, s);
+	else if (set)
+		say_lost(set, s);
+	text_format(s->confirm, sizeof(s->confirm), "%s", g->name);
+	s->confirm_what = "the master's name";
+	if (g->form == GIVE_TO_MASTER)
+		text_format(s->target, sizeof(s->target), "%s", endpoint_format(&g->to, to));
+}

@@ -1,0 +1,342 @@
+#include "config.h"
+
+#include "app/lost_writes/old_stream.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/app.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "actions/lost_writes/db_proof.h"
+#include "app/lost_writes/divergence.h"
+#include "app/lost_writes/write_store.h"
+#include "io/net/tail.h"
+
+#define LEAD_BYTES     ((int64_t)2 << 20) /* before the wanted byte; they may prove the database */
+#define RETRY_MS       1000
+#define RARE_RETRY_MS  30000
+#define STUCK_FAILURES 3
+
+#define TOO_SMALL "the replication backlog is too small for this write rate"
+
+static int64_t larger(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* --- what servers report ------------------------------------------------------------------------- */
+
+void old_stream_record_offset(struct old_stream *s, int64_t offset)
+{
+	if (offset < 0 || offset == INT64_MAX)
+		return;
+	s->reached = larger(s->reached, offset);
+	for (size_t i = 0; i < OLD_STREAM_BOUNDARIES; i++)
+		if (s->boundaries[i] == offset + 1)
+			return;
+	s->boundaries[s->boundary_count++ % OLD_STREAM_BOUNDARIES] = offset + 1;
+}
+
+/* A demoted master keeps its replication id, offset and keys until it loads the new master's data. */
+static void take_info(struct old_stream *s, const struct info_facts *f, int only_db)
+{
+	if (strcmp(f->replid2, s->replid) == 0 && f->second_repl_offset > s->reached) {
+		s->reached = f->second_repl_offset - 1;
+		s->is_final = true;
+	}
+	if (strcmp(f->replid, s->replid) != 0 || f->master_repl_offset == FACT_UNKNOWN)
+		return;
+	if (f->master_repl_offset >= s->reached)
+		s->is_final = f->role == ROLE_REPLICA;
+	old_stream_record_offset(s, f->master_repl_offset);
+	if (s->kept && only_db != STREAM_DB_UNKNOWN && f->loading != 1)
+		write_buffer_record_only_db(s->kept, f->master_repl_offset, only_db);
+}
+
+static void on_info(const struct tail_info *info, void *owner)
+{
+	take_info(owner, info->facts, db_proof_only_db(info->text, info->len));
+}
+
+/* --- where to start ------------------------------------------------------------------------------ */
+
+static int64_t lower_from(int64_t best, int64_t candidate, int64_t least)
+{
+	return candidate >= least && (best == 0 || candidate < best) ? candidate : best;
+}
+
+/* Returns the first known boundary from `least` on; 0: there is none. */
+static int64_t boundary_from(const struct old_stream *s, const struct info_facts *f, int64_t least)
+{
+	int64_t best = lower_from(0, 1, least);
+
+	best = lower_from(best, f->second_repl_offset, least);
+	best = lower_from(best, s->diverged, least);
+	for (size_t i = 0; i < OLD_STREAM_BOUNDARIES; i++)
+		best = lower_from(best, s->boundaries[i], least);
+	return best;
+}
+
+/* Returns the last known boundary up to that offset, else the offset. */
+static int64_t boundary_until(const struct old_stream *s, int64_t offset)
+{
+	int64_t best = 0;
+
+	for (size_t i = 0; i < OLD_STREAM_BOUNDARIES; i++)
+		if (s->boundaries[i] <= offset)
+			best = larger(best, s->boundaries[i]);
+	return best > 0 ? best : offset;
+}
+
+/* The lead is optional, so it uses only half of the room that a full backlog leaves. */
+static int64_t lead_start(const struct old_stream *s, const struct info_facts *f, int64_t earliest)
+{
+	if (s->next > 0 || s->wanted <= earliest)
+		return earliest;
+	if (earliest > f->backlog_first_byte_offset)
+		earliest += (s->wanted - earliest) / 2;
+	return larger(earliest, s->wanted - LEAD_BYTES);
+}
+
+static int64_t choose(const struct info_facts *f, int64_t earliest, void *owner)
+{
+	struct old_stream *s = owner;
+	int64_t offset;
+
+	if (s->attach_after == OLD_STREAM_NOW)
+		s->attach_after = s->reached + REPL_PING_BYTES;
+	if (s->next == 0 && f->master_repl_offset <= s->attach_after)
+		return 0;
+	if (s->next > 0 && s->next >= earliest)
+		return s->next;
+	offset = boundary_from(s, f, larger(lead_start(s, f, earliest), 1));
+	return offset > 0 ? offset
+			  : f->master_repl_offset + 1; /* the tail says why that is unsafe */
+}
+
+/* --- bytes --------------------------------------------------------------------------------------- */
+
+/* A cluster has only database 0, except from Valkey 9 on (cluster-databases). */
+static bool has_one_database(const struct old_stream *s)
+{
+	const struct node *n = model_node(s->app->model, s->node_id);
+
+	return n && n->info.mode == MODE_CLUSTER && !(n->info.valkey && node_version_from(n, 9, 0));
+}
+
+static void add_gap(struct old_stream *s, int64_t end)
+{
+	if (s->gap_count == OLD_STREAM_GAPS) {
+		s->gaps[1].bytes += s->gaps[0].bytes;
+		memmove(s->gaps, s->gaps + 1, --s->gap_count * sizeof(*s->gaps));
+	}
+	s->gaps[s->gap_count++] = (struct stream_gap){end, end - s->whole};
+}
+
+static void jump_to(struct old_stream *s, int64_t offset)
+{
+	if (s->next > 0)
+		add_gap(s, offset);
+	else
+		s->first = larger(s->first, offset);
+	s->whole = offset;
+	write_buffer_resume_at(s->kept, offset);
+	if (has_one_database(s))
+		write_buffer_set_first_db(s->kept, 0);
+}
+
+static bool on_data(const char *data, size_t len, void *owner)
+{
+	struct old_stream *s = owner;
+	int64_t end = tail_offset(s->tail);
+
+	if (end - (int64_t)len != s->next)
+		jump_to(s, end - (int64_t)len);
+	s->next = end;
+	s->reached = larger(s->reached, end - 1);
+	s->read_ms = clock_mono_ms();
+	s->failures = 0;
+	s->is_full = len > write_store_free_bytes(s->app->write_store) ||
+		     !write_buffer_feed(s->kept, data, len, clock_wall_ms());
+	s->whole = write_buffer_complete_offset(s->kept);
+	if (s->is_full)
+		text_format(s->why, sizeof(s->why), "%s",
+			    write_buffer_error(s->kept)[0] ? write_buffer_error(s->kept)
+							   : "more than redoubt keeps");
+	else
+		text_format(s->why, sizeof(s->why), "%s", old_stream_skipped(s) ? TOO_SMALL : "");
+	return !s->is_full;
+}
+
+/* --- the connection ------------------------------------------------------------------------------ */
+
+static void on_ended(const char *why, void *owner)
+{
+	struct old_stream *s = owner;
+	const struct node *n = model_node(s->app->model, s->node_id);
+
+	s->has_ended = true;
+	if (s->failures > 0 && n && node_says_master(n) && !s->is_final)
+		text_format(s->why, sizeof(s->why), "%s", why);
+}
+
+static void open_tail(struct old_stream *s)
+{
+	struct tail_config config = {.loop = s->app->loop,
+				     .model = s->app->model,
+				     .profiles = s->app->network->profiles,
+				     .profile_count = s->app->network->count,
+				     .node_id = s->node_id,
+				     .data = on_data,
+				     .ended = on_ended,
+				     .info = on_info,
+				     .choose = choose,
+				     .is_standby = !s->kept,
+				     .owner = s};
+
+	memcpy(config.replid, s->replid, sizeof(config.replid));
+	s->tail = tail_new(&config);
+}
+
+void old_stream_close(struct old_stream *s)
+{
+	tail_free(s->tail);
+	s->tail = NULL;
+	s->has_ended = false;
+}
+
+void old_stream_stand_by(struct old_stream *s, bool is_wanted)
+{
+	if (s->kept)
+		return;
+	if (!is_wanted)
+		old_stream_close(s);
+	else if (!s->tail)
+		open_tail(s);
+}
+
+/* A connection waits at a master that hangs: a cluster demotes it within moments after it wakes up. */
+static void reconnect(struct old_stream *s, const struct node *n, int64_t now_ms)
+{
+	if (n->link.state == LINK_SILENT && divergence_master_is_away(n, s->replid))
+		s->failures = 0;
+	else if (!node_says_master(n) || strcmp(n->info.replid, s->replid) != 0 ||
+		 now_ms < s->retry_ms)
+		return;
+	s->failures++;
+	s->retry_ms = now_ms + (s->failures < 2 ? 0 : s->failures < 6 ? RETRY_MS : RARE_RETRY_MS);
+	open_tail(s);
+}
+
+void old_stream_tick(struct old_stream *s, int64_t now_ms)
+{
+	const struct node *n = model_node(s->app->model, s->node_id);
+
+	if (n && n->info_at_ms != s->info_at_ms) {
+		s->info_at_ms = n->info_at_ms;
+		take_info(s, &n->info,
+			  n->info.keys > 0 && n->info.last_database == 0 ? 0 : STREAM_DB_UNKNOWN);
+	}
+	if (s->has_ended || s->is_full)
+		old_stream_close(s);
+	if (s->failures == 0)
+		s->retry_ms = 0;
+	if (n && s->kept && !s->tail && !s->is_full)
+		reconnect(s, n, now_ms);
+}
+
+/* --- the interface ------------------------------------------------------------------------------- */
+
+void old_stream_read(struct old_stream *s, struct write_buffer *kept, int64_t wanted)
+{
+	s->kept = kept;
+	s->wanted = boundary_until(s, wanted);
+	if (!s->tail) {
+		old_stream_tick(s, clock_mono_ms());
+		return;
+	}
+	s->failures = 1;
+	tail_start(s->tail);
+}
+
+void old_stream_await_write(struct old_stream *s, int64_t offset)
+{
+	s->attach_after = offset == OLD_STREAM_NOW ? offset : offset + REPL_PING_BYTES;
+}
+
+void old_stream_discard_before(struct old_stream *s, int64_t offset)
+{
+	if (s->next == 0 || offset <= s->first)
+		return;
+	s->first = offset;
+	write_buffer_discard_before(s->kept, offset);
+}
+
+void old_stream_diverges_at(struct old_stream *s, int64_t offset)
+{
+	s->wanted = s->diverged = offset;
+	s->retry_ms = 0;
+	old_stream_await_write(s, offset - 1);
+	write_buffer_discard_before(s->kept, offset);
+	if (old_stream_skipped(s) > 0 && !s->is_full)
+		text_format(s->why, sizeof(s->why), TOO_SMALL);
+}
+
+bool old_stream_is_stuck(const struct old_stream *s)
+{
+	return s->is_full || s->failures > STUCK_FAILURES;
+}
+
+int64_t old_stream_skipped(const struct old_stream *s)
+{
+	int64_t from = larger(s->diverged, s->first), bytes = from - s->diverged;
+
+	if (s->diverged == 0)
+		return 0;
+	for (size_t i = 0; i < s->gap_count; i++) {
+		int64_t since = larger(s->gaps[i].end - from, 0);
+
+		bytes += since < s->gaps[i].bytes ? since : s->gaps[i].bytes;
+	}
+	return bytes > REPL_PING_BYTES ? bytes : 0;
+}
+
+int64_t old_stream_unread(const struct old_stream *s)
+{
+	int64_t bytes = s->reached + 1 - larger(s->whole, s->diverged);
+
+	return bytes > REPL_PING_BYTES ? bytes : 0;
+}
+
+struct old_stream *old_stream_new(struct app *app, uint32_t node_id, const char *replid)
+{
+	struct old_stream *s = mem_alloc(sizeof(*s));
+
+	s->app = app;
+	s->node_id = node_id;
+	text_format(s->replid, sizeof(s->replid), "%s", replid);
+	return s;
+}
+
+void old_stream_reset(struct old_stream *s)
+{
+	struct old_stream idle = {.app = s->app,
+				  .node_id = s->node_id,
+				  .boundary_count = s->boundary_count,
+				  .reached = s->reached,
+				  .is_final = s->is_final};
+
+	old_stream_close(s);
+	memcpy(idle.replid, s->replid, sizeof(idle.replid));
+	memcpy(idle.boundaries, s->boundaries, sizeof(idle.boundaries));
+	*s = idle;
+}
+
+void old_stream_free(struct old_stream *s)
+{
+	if (s)
+		old_stream_close(s);
+	free(s);
+}

@@ -1,0 +1,96 @@
+/* Reads a master's replication stream into a struct write_buffer, across reconnects and gaps, and
+ * counts the bytes that it missed.
+ *
+ * * The prefetch (prefetch.h) has one reader for each master, which is idle while the master is
+ * healthy. After a failover, a write set (write_set.h) takes over the reader and its connection.
+ *
+ * * A value may look like commands, so reading starts only at a known command boundary: an offset
+ * that a server has reported. */
+#ifndef LOST_WRITES_OLD_STREAM_H
+#define LOST_WRITES_OLD_STREAM_H
+
+#include "actions/lost_writes/write_buffer.h"
+#include "model/model.h"
+
+#define OLD_STREAM_BOUNDARIES 32
+#define OLD_STREAM_GAPS       16
+#define OLD_STREAM_NOW        (-1) /* as an offset: use the one in the master's next INFO */
+
+struct app;
+struct tail;
+
+struct stream_gap {
+	/* `end` is the offset of the first byte after the gap, and `bytes` is the gap's length. */
+	int64_t end, bytes;
+};
+
+struct old_stream {
+	struct app *app;
+	uint32_t node_id;
+	char replid[ID_BYTES];
+	/* Ring buffer of replication offsets at which a command begins. */
+	int64_t boundaries[OLD_STREAM_BOUNDARIES];
+	size_t boundary_count;
+	int64_t info_at_ms; /* time of the last INFO that was read from the model */
+	int64_t reached;    /* the master's last known offset */
+	bool is_final;      /* the master was demoted at `reached` */
+	/* The following members are used only while the stream is being read. */
+	struct write_buffer *kept; /* receives the writes; borrowed; NULL: not reading */
+	struct tail *tail;
+	int64_t wanted; /* offset from which the caller wants the writes */
+	/* Offset of the first byte that the new master lacks; 0: no failover yet. */
+	int64_t diverged;
+	int64_t attach_after; /* no PSYNC until the master's offset exceeds this */
+	/* Offset of the first byte that was read and not discarded; 0: none yet. */
+	int64_t first;
+	/* `next` is the offset after the last byte read. `whole` is the offset after the last
+	 * complete write. */
+	int64_t next, whole;
+	int64_t read_ms; /* when bytes last arrived */
+	struct stream_gap gaps[OLD_STREAM_GAPS];
+	size_t gap_count;
+	bool has_ended, is_full;
+	int failures; /* number of connections in a row that delivered no data */
+	int64_t retry_ms;
+	/* why part of the stream could not be read, or "". */
+	char why[WITH_ADDRESSES(1, 160)];
+};
+
+struct old_stream *old_stream_new(struct app *app, uint32_t node_id, const char *replid);
+void old_stream_free(struct old_stream *s); /* accepts NULL */
+/* Records a replication offset that the master or one of its replicas reported for s->replid. The
+ * offset marks a command boundary, at which reading can start. */
+void old_stream_record_offset(struct old_stream *s, int64_t offset);
+/* Opens or closes an idle connection to the master, so that reading can start faster later. Has no
+ * effect while the stream is being read. */
+void old_stream_stand_by(struct old_stream *s, bool is_wanted);
+
+/* Starts to read the replication stream into the buffer `kept`, from the offset `wanted`. If that
+ * offset is no longer available, reading starts as soon after it as possible. */
+void old_stream_read(struct old_stream *s, struct write_buffer *kept, int64_t wanted);
+/* Delays PSYNC until the master has accepted a write after `offset`. The reason: a graceful
+ * switchover may have detached all replicas. With redoubt attached as a replica, the master would
+ * add PINGs to its stream that no other server has. */
+void old_stream_await_write(struct old_stream *s, int64_t offset);
+/* Discards the writes before that offset. */
+void old_stream_discard_before(struct old_stream *s, int64_t offset);
+/* Sets the offset at which the old and the new master diverged, which is a command boundary.
+ * Discards earlier writes, and counts missing bytes from that offset on. */
+void old_stream_diverges_at(struct old_stream *s, int64_t offset);
+/* Processes the master's latest INFO from the model, and reconnects if necessary. */
+void old_stream_tick(struct old_stream *s, int64_t now_ms);
+/* Closes the connection. The next tick reopens it. */
+void old_stream_close(struct old_stream *s);
+/* Stops reading the stream, closes the connection, and forgets the read position. */
+void old_stream_reset(struct old_stream *s);
+
+/* True if the remaining bytes are not expected to arrive: memory is full, or reconnects keep
+ * failing. */
+bool old_stream_is_stuck(const struct old_stream *s);
+/* Returns the number of bytes that were missed in gaps of the stream since the masters diverged. */
+int64_t old_stream_skipped(const struct old_stream *s);
+/* Returns the number of bytes that the master has written after the last complete write that was
+ * read. Bytes from before the masters diverged do not count. */
+int64_t old_stream_unread(const struct old_stream *s);
+
+#endif

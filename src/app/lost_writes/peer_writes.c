@@ -1,0 +1,193 @@
+#include "config.h"
+
+#include "app/lost_writes/peer_writes.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "app/app.h"
+#include "model/lost_writes/lost_writes.h"
+#include "app/lost_writes/peer_poller.h"
+#include "app/lost_writes/write_store.h"
+
+#define ENDED "the redoubt that kept them has ended"
+
+static bool has_writes(const struct kept_facts *f)
+{
+	return lost_writes_are_undecided(f) && f->writes > 0;
+}
+
+static bool is_decided(const struct kept_facts *f)
+{
+	return f->state == LOST_WRITES_RESTORED || f->state == LOST_WRITES_SAVED ||
+	       f->state == LOST_WRITES_DISMISSED;
+}
+
+bool write_set_is_remote(const struct write_set *s)
+{
+	return s->parting.replid[0] == '\0';
+}
+
+/* --- from the session before --------------------------------------------------------------------- */
+
+static void recall(struct app *app, const struct group *g, const struct kept_writes *k)
+{
+	struct kept_facts facts = k->facts;
+	struct write_set *s;
+
+	facts.group_id = g->id;
+	s = write_set_new_remote(app, app->write_store, write_store_new_id(app->write_store),
+				 &facts);
+	if (!endpoint_is_set(&s->old_master)) /* the node has left */
+		endpoint_parse(&s->old_master, k->old_master, 0);
+	s->told = s->facts;
+	s->is_told = true;
+	if (has_writes(&facts))
+		lost_writes_mark_gone(&s->facts, ENDED);
+	write_store_add(app->write_store, s);
+}
+
+void peer_writes_import(struct app *app)
+{
+	const struct deployment *d;
+	size_t cursor = 0;
+
+	if (!peer_poller_all_replied(app->peer_poller))
+		return;
+	while ((d = model_next_deployment(app->model, &cursor)))
+		for (size_t i = 0; i < d->group_count; i++) {
+			const struct group *g = d->groups[i];
+
+			for (size_t j = 0; j < g->kept_count; j++)
+				if (lost_writes_entry_is_open(&g->kept[j]) &&
+				    !write_store_by_divergence(app->write_store,
+							       g->kept[j].facts.parting))
+					recall(app, g, &g->kept[j]);
+		}
+}
+
+/* --- from other redoubts ------------------------------------------------------------------------- */
+
+/* Finds the group by both masters and, if Sentinels name it, by its name: two deployments may use the same addresses. */
+static bool find_group(const struct app *app, const struct peer_writes_report *r,
+		       struct kept_facts *out)
+{
+	const struct deployment *d;
+	size_t cursor = 0;
+
+	while ((d = model_next_deployment(app->model, &cursor))) {
+		const struct node *old = model_find_node(app->model, d->id, &r->old_master);
+		const struct node *new = model_find_node(app->model, d->id, &r->new_master);
+		const struct group *g = new ? model_group(app->model, new->group_id) : NULL;
+
+		if (!old || !g || (d->kind == KIND_SENTINEL && strcmp(g->name, r->name) != 0))
+			continue;
+		out->group_id = g->id;
+		out->old_master_id = old->id;
+		out->new_master_id = new->id;
+		return true;
+	}
+	return false;
+}
+
+static void take_facts(struct write_set *s, const struct peer_writes_report *r)
+{
+	struct kept_facts facts = r->facts;
+
+	facts.group_id = s->facts.group_id;
+	facts.old_master_id = s->facts.old_master_id;
+	facts.new_master_id = s->facts.new_master_id;
+	s->facts = facts;
+	s->heard_round = r->round;
+	snprintf(s->door, sizeof(s->door), "%s", r->door);
+}
+
+static void add(struct app *app, const struct peer_writes_report *r)
+{
+	struct kept_facts facts = r->facts;
+	struct write_set *s;
+
+	/* This redoubt keeps the writes itself while the old master takes them. */
+	if (facts.state == LOST_WRITES_GROWING || !lost_writes_are_undecided(&facts) ||
+	    !find_group(app, r, &facts))
+		return;
+	s = write_set_new_remote(app, app->write_store, write_store_new_id(app->write_store),
+				 &facts);
+	take_facts(s, r);
+	write_store_add(app->write_store, s);
+}
+
+/* Takes over what an operator decided in another redoubt, unless that one had fewer writes or left more of them. */
+static void follow_decision(struct write_set *s, const struct peer_writes_report *r)
+{
+	const struct kept_facts *f = &s->facts;
+	bool has_more = r->facts.bytes + r->facts.bytes / 64 < f->bytes;
+
+	if (s->busy || (s->kept && f->state == LOST_WRITES_GROWING) ||
+	    !lost_writes_are_undecided(f) || has_more ||
+	    (is_decided(f) && r->facts.left >= f->left))
+		return;
+	/* Only the redoubt that gave them knows which ones are left. */
+	if (s->kept && r->facts.left > 0 && is_decided(f))
+		return;
+	if (!s->kept || r->facts.left > 0) {
+		write_buffer_free(s->kept);
+		s->kept = NULL;
+		take_facts(s, r);
+		return;
+	}
+	s->facts.writes = r->facts.writes;
+	write_set_change_state(s, r->facts.state, r->facts.left, "");
+}
+
+/* Follows the redoubt that has most of the writes. */
+static void take_news(struct write_set *s, const struct peer_writes_report *r)
+{
+	if (strcmp(s->door, r->door) == 0 || r->facts.bytes > s->facts.bytes)
+		take_facts(s, r);
+}
+
+void peer_writes_handle_report(struct app *app, const struct peer_writes_report *r)
+{
+	struct write_set *s = write_store_by_divergence(app->write_store, r->facts.parting);
+
+	if (!s)
+		add(app, r);
+	else if (strcmp(s->door, r->door) == 0)
+		s->heard_round = r->round;
+	else if (has_writes(&r->facts))
+		s->also_round = r->round;
+	if (s && is_decided(&r->facts))
+		follow_decision(s, r);
+	else if (s && !s->kept && !is_decided(&s->facts) &&
+		 (r->facts.state != LOST_WRITES_GROWING || s->facts.state == LOST_WRITES_GONE ||
+		  s->door[0]))
+		take_news(s, r);
+}
+
+void peer_writes_handle_timeout(struct app *app, const char *door, uint32_t round)
+{
+	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
+		struct write_set *s = write_store_at(app->write_store, i);
+
+		if (strcmp(s->door, door) == 0)
+			s->heard_round = round;
+	}
+}
+
+void peer_writes_end_round(struct app *app, uint32_t round)
+{
+	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
+		struct write_set *s = write_store_at(app->write_store, i);
+
+		if (s->kept || s->door[0] == '\0' || s->heard_round == round ||
+		    !has_writes(&s->facts))
+			continue;
+		if (s->also_round == round) {
+			s->facts.bytes = 0; /* so that the next report of the other one is taken */
+			continue;
+		}
+		lost_writes_mark_gone(&s->facts, ENDED);
+		s->door[0] = '\0';
+	}
+}

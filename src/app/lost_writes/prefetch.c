@@ -1,0 +1,560 @@
+/* Offsets come from the model, and from ROLE where the backlog is too small for its poll interval. */
+#include "config.h"
+
+#include "app/lost_writes/prefetch.h"
+
+#include <ev.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/app.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "model/failover/group_failover.h"
+#include "app/lost_writes/replica_progress.h"
+#include "app/lost_writes/write_store.h"
+#include "model/server_config.h"
+#include "model/streak.h"
+#include "io/redis/reply.h"
+
+struct watched_master {
+	struct prefetch *prefetch;
+	uint32_t group_id;
+	struct old_stream *stream;
+	struct progress progress;
+	int64_t seen_ms;       /* when it was last found to be its group's master */
+	int64_t info_at_ms;    /* time of the last INFO that was processed */
+	int64_t failover_ms;   /* since when a failover has been imminent; 0: none is */
+	int64_t read_until_ms; /* reading stops then, unless a new sign of a failover appears */
+	int64_t started_ms;    /* when reading last started; 0: never */
+	ev_timer poll;         /* active while offsets are polled faster than the model does */
+	int64_t poll_until_ms;
+	int pending; /* ROLE commands without a reply */
+	bool refuses_role;
+};
+
+struct prefetch {
+	struct app *app;
+	struct watched_master **by_node; /* indexed by node id */
+	size_t node_count;
+	size_t polled;
+	struct watched_master *reading[16]; /* NULL marks a free slot */
+};
+
+#define SHORT_BACKLOG_POLLS 6 /* a backlog that lasts fewer poll intervals needs fast polls */
+#define POLLS_PER_BACKLOG   10
+#define POLL_MIN_MS         40
+#define POLL_HOLD_MS        30000 /* after the write rate has dropped */
+#define POLLED_MAX          16    /* masters */
+#define PENDING_MAX         4
+#define ACK_MS              1000
+
+/* How long a sign counts, in addition to the time in which the deployment detects a failure. */
+#define HOLD_MS       60000
+#define HOLD_ALONE_MS 300000 /* if no replica is current */
+/* How long reading goes on after the last sign. */
+#define AFTER_STALL_MS    2000
+#define AFTER_FAILOVER_MS 10000 /* the new master's INFO may come late */
+
+/* A master counts each PSYNC like a replica that reconnects. If stalls recur, staying attached avoids a report of flapping. */
+#define RECURRING_MS (RELINKS_GAP_MS + 5000)
+
+#define CATCH_UP_BYTES ((int64_t)32 << 20)     /* at most so much is read from the backlog */
+#define RESERVED_BYTES (WRITE_STORE_BYTES / 4) /* left for writes that are known to be lost */
+#define READING_MAX(p) (sizeof((p)->reading) / sizeof(struct watched_master *))
+
+static void prefetch_decide(struct watched_master *w, int64_t now_ms);
+
+static const struct model *model_of(const struct watched_master *w)
+{
+	return w->prefetch->app->model;
+}
+
+/* --- offsets from the model ---------------------------------------------------------------------- */
+
+static bool has_history(const struct watched_master *w, const struct node *n)
+{
+	return n->info_at_ms != 0 && strcmp(n->info.replid, w->stream->replid) == 0;
+}
+
+static void take_replica(struct watched_master *w, struct replica_progress *r, int64_t now_ms)
+{
+	const struct node *n = model_node(model_of(w), r->node_id);
+
+	if (!n)
+		return;
+	r->is_down = n->link.cause == LINK_CAUSE_REFUSED;
+	if (node_says_master(n))
+		replica_progress_promoted(r, now_ms);
+	if (r->is_promoted && strcmp(n->info.replid2, w->stream->replid) == 0 &&
+	    n->info.second_repl_offset > 1) {
+		r->offset = r->promoted_at = n->info.second_repl_offset - 1;
+		old_stream_record_offset(w->stream, r->offset);
+	}
+	if (r->info_at_ms == n->info_at_ms || n->info.role != ROLE_REPLICA || !has_history(w, n))
+		return;
+	r->info_at_ms = n->info_at_ms;
+	old_stream_record_offset(w->stream, n->info.master_repl_offset);
+	/* An INFO that is older than the master's offset would show a stall after each burst. */
+	if (n->info.master_repl_offset > r->offset ||
+	    (!ev_is_active(&w->poll) && n->info_at_ms >= w->info_at_ms))
+		replica_progress_reported(&w->progress, r, n->info.master_repl_offset, now_ms);
+}
+
+static void take_master(struct watched_master *w, const struct node *master)
+{
+	w->info_at_ms = master->info_at_ms;
+	w->progress.backlog_bytes = master->info.backlog_size_bytes;
+	for (size_t i = 0; i < master->info.replica_count; i++) {
+		const struct info_replica *listed = &master->info.replicas[i];
+		const struct node *n =
+		    model_find_node(model_of(w), master->deployment_id, &listed->addr);
+		struct replica_progress *r = n ? replica_progress_of(&w->progress, n->id) : NULL;
+
+		if (r)
+			replica_progress_acknowledged(r, listed->offset);
+	}
+	replica_progress_master_at(&w->progress, master->info.master_repl_offset,
+				   master->info_at_ms);
+}
+
+/* A promoted replica may have left the group. It is forgotten once the prefetch has had its turn. */
+static void forget_former_replicas(struct watched_master *w)
+{
+	struct progress *p = &w->progress;
+
+	for (size_t i = p->count; !w->stream->kept && i-- > 0;) {
+		const struct node *n = model_node(model_of(w), p->replicas[i].node_id);
+
+		if (!n || (n->group_id != w->group_id &&
+			   (p->replicas[i].is_promoted || p->replicas[i].offset == 0 ||
+			    !node_says_master(n))))
+			p->replicas[i] = p->replicas[--p->count];
+	}
+}
+
+static void prefetch_collect_offsets(struct watched_master *w, int64_t now_ms)
+{
+	const struct node *master = model_node(model_of(w), w->stream->node_id);
+	const struct group *g = model_group(model_of(w), w->group_id);
+
+	forget_former_replicas(w);
+	for (size_t i = 0; g && i < g->member_count; i++)
+		if (g->member_ids[i] != w->stream->node_id)
+			replica_progress_of(&w->progress, g->member_ids[i]);
+	for (size_t i = 0; i < w->progress.count; i++)
+		take_replica(w, &w->progress.replicas[i], now_ms);
+	if (master && master->info_at_ms != w->info_at_ms && has_history(w, master))
+		take_master(w, master);
+}
+
+/* --- fast polls ---------------------------------------------------------------------------------- */
+
+static bool has_offset(const struct reply *role, const char *name, size_t index)
+{
+	return role->type == REPLY_ARRAY && role->element_count > index &&
+	       reply_is(role->elements[0], name) && role->elements[index]->type == REPLY_INTEGER;
+}
+
+/* ROLE has no replication id. The offset is of the history in the last INFO as long as the replica has the same master. */
+static bool has_same_master(const struct node *n, const struct reply *role)
+{
+	struct endpoint master;
+
+	return role->elements[1]->str && role->elements[2]->type == REPLY_INTEGER &&
+	       endpoint_set(&master, role->elements[1]->str, role->elements[1]->len,
+			    role->elements[2]->integer) &&
+	       endpoint_equal(&master, &n->info.master);
+}
+
+static void take_replica_role(struct watched_master *w, const struct node *n,
+			      struct replica_progress *r, const struct reply *role, int64_t now_ms)
+{
+	if (has_offset(role, "master", 1) && r->offset > 0 && !r->is_promoted) {
+		replica_progress_promoted(r, now_ms);
+		watch_poll_now(
+		    w->prefetch->app->watch); /* only INFO has the offset of the promotion */
+	} else if (has_offset(role, "slave", 4) && has_history(w, n) && has_same_master(n, role)) {
+		int64_t offset = role->elements[4]->integer; /* -1 while its link is down */
+
+		old_stream_record_offset(w->stream, offset);
+		replica_progress_reported(&w->progress, r, offset < 0 ? r->offset : offset, now_ms);
+	}
+}
+
+static void take_master_role(struct watched_master *w, const struct reply *role, int64_t now_ms)
+{
+	if (!has_offset(role, "master", 1) ||
+	    role->elements[1]->integer < w->progress.master_offset)
+		return;
+	old_stream_record_offset(w->stream, role->elements[1]->integer);
+	replica_progress_master_at(&w->progress, role->elements[1]->integer, now_ms);
+}
+
+static void on_role(uint32_t node_id, const struct reply *role, const char *why, void *owner)
+{
+	const struct app *app = owner;
+	const struct prefetch *p = write_store_prefetch(app->write_store);
+	const struct node *n = model_node(app->model, node_id);
+	const struct group *g = n ? model_group(app->model, n->group_id) : NULL;
+	struct watched_master *w =
+	    p && g && g->master_id < p->node_count ? p->by_node[g->master_id] : NULL;
+	struct replica_progress *r;
+	int64_t now_ms = clock_mono_ms();
+	int *pending;
+
+	if (!w)
+		return;
+	r = node_id == w->stream->node_id ? NULL : replica_progress_of(&w->progress, node_id);
+	pending = r ? &r->pending : &w->pending;
+	*pending -= *pending > 0;
+	if (role && role->type == REPLY_ERROR)
+		why = role->str;
+	if (why && (strstr(why, "NOPERM") || strstr(why, "unknown command")))
+		w->refuses_role = true;
+	if (!role)
+		return;
+	if (r)
+		take_replica_role(w, n, r, role, now_ms);
+	else if (node_id == w->stream->node_id)
+		take_master_role(w, role, now_ms);
+	prefetch_decide(w, now_ms);
+}
+
+static void ask_role(const struct watched_master *w, uint32_t node_id, int *pending)
+{
+	struct app *app = w->prefetch->app;
+	struct buf command = BUF_INIT;
+
+	buf_addstr(&command, "*1\r\n$4\r\nROLE\r\n");
+	if (*pending < PENDING_MAX &&
+	    watch_ask_reply(app->watch, node_id, &command, node_id, on_role, app))
+		(*pending)++;
+	buf_free(&command);
+}
+
+static void on_poll(struct ev_loop *loop, ev_timer *timer, int events)
+{
+	struct watched_master *w = timer->data;
+
+	(void)loop, (void)events;
+	ask_role(w, w->stream->node_id, &w->pending);
+	for (size_t i = 0; i < w->progress.count; i++)
+		ask_role(w, w->progress.replicas[i].node_id, &w->progress.replicas[i].pending);
+}
+
+static void prefetch_stop_polls(struct watched_master *w)
+{
+	if (!ev_is_active(&w->poll))
+		return;
+	ev_timer_stop(w->prefetch->app->loop, &w->poll);
+	w->prefetch->polled--;
+}
+
+static void start_polls(struct watched_master *w, double seconds)
+{
+	if (ev_is_active(&w->poll)) {
+		w->poll.repeat = seconds;
+		return;
+	}
+	if (w->prefetch->polled == POLLED_MAX)
+		return;
+	w->prefetch->polled++;
+	w->pending = 0;
+	for (size_t i = 0; i < w->progress.count; i++)
+		w->progress.replicas[i].pending = 0;
+	ev_timer_init(&w->poll, on_poll, 0., seconds);
+	w->poll.data = w;
+	ev_timer_start(w->prefetch->app->loop, &w->poll);
+}
+
+/* Returns for how many milliseconds the backlog holds a byte; 0: nothing is written. */
+static double backlog_ms(const struct node *master)
+{
+	return master && master->repl_rate_bytes_s > 0 && master->info.backlog_size_bytes > 0
+		   ? 1000. * (double)master->info.backlog_size_bytes / master->repl_rate_bytes_s
+		   : 0;
+}
+
+/* Starts or stops the fast polls, depending on how much time the backlog covers. */
+static void prefetch_adjust_polls(struct watched_master *w, int64_t now_ms)
+{
+	int64_t interval_ms = w->prefetch->app->interval_ms;
+	double lasts_ms = backlog_ms(model_node(model_of(w), w->stream->node_id));
+	double every_ms = lasts_ms / POLLS_PER_BACKLOG;
+
+	if (w->seen_ms != now_ms || w->refuses_role) {
+		prefetch_stop_polls(w);
+	} else if (lasts_ms > 0 && lasts_ms < (double)(SHORT_BACKLOG_POLLS * interval_ms)) {
+		w->poll_until_ms = now_ms + POLL_HOLD_MS;
+		start_polls(w, (every_ms > POLL_MIN_MS ? every_ms : POLL_MIN_MS) / 1000.);
+	} else if (now_ms >= w->poll_until_ms) {
+		prefetch_stop_polls(w);
+	}
+	w->progress.ack_ms = 2 * (interval_ms > ACK_MS ? interval_ms : ACK_MS) + ACK_MS / 2;
+	w->progress.report_ms =
+	    ev_is_active(&w->poll) ? (int64_t)(w->poll.repeat * 1800) : w->progress.ack_ms;
+	old_stream_stand_by(w->stream, ev_is_active(&w->poll));
+}
+
+/* --- reading ------------------------------------------------------------------------------------- */
+
+/* Returns the place of that master among those that are read, or a free one for NULL. NULL: there is none. */
+static struct watched_master **place_of(struct prefetch *p, const struct watched_master *w)
+{
+	for (size_t i = 0; i < READING_MAX(p); i++)
+		if (p->reading[i] == w)
+			return &p->reading[i];
+	return NULL;
+}
+
+static void leave_place(struct watched_master *w)
+{
+	struct watched_master **place = place_of(w->prefetch, w);
+
+	if (place)
+		*place = NULL;
+}
+
+static void stop_reading(struct watched_master *w)
+{
+	struct write_buffer *kept = w->stream->kept;
+
+	if (!kept)
+		return;
+	leave_place(w);
+	old_stream_reset(w->stream);
+	write_buffer_free(kept);
+}
+
+static void start_reading(struct watched_master *w, int64_t least_offset, int64_t now_ms)
+{
+	struct watched_master **place = place_of(w->prefetch, NULL);
+	int64_t farthest = w->stream->reached - CATCH_UP_BYTES;
+	struct write_buffer *kept = place ? write_buffer_new(WRITE_STORE_BYTES) : NULL;
+
+	if (!kept)
+		return;
+	*place = w;
+	if (w->started_ms != 0 && now_ms - w->started_ms < RECURRING_MS)
+		w->read_until_ms = now_ms + RECURRING_MS;
+	w->started_ms = now_ms;
+	if (least_offset == 0)
+		least_offset = w->stream->reached;
+	old_stream_await_write(w->stream, OLD_STREAM_NOW);
+	old_stream_read(w->stream, kept, (least_offset > farthest ? least_offset : farthest) + 1);
+}
+
+/* --- signs of a failover ------------------------------------------------------------------------- */
+
+static int64_t detection_ms(const struct group *g, const struct node *master)
+{
+	if (master->member)
+		return server_config_of(master, CONFIG_NODE_TIMEOUT, NULL);
+	return g->view_count > 0 && g->views[0].facts.down_after_ms > 0
+		   ? g->views[0].facts.down_after_ms
+		   : 0;
+}
+
+/* A failover starts anew the time for which the sign counts. */
+static bool is_being_replaced(struct watched_master *w, const struct group *g,
+			      const struct node *master, int64_t now_ms)
+{
+	bool is_running =
+	    failover_phase_is_running(&g->failover, now_ms) && g->failover.phase < PHASE_RECONF;
+
+	if (g->master_id != master->id || (!is_running && !master->said_down))
+		w->failover_ms = 0;
+	else if (w->failover_ms == 0 || is_running)
+		w->failover_ms = now_ms;
+	return w->failover_ms != 0 && now_ms - w->failover_ms < HOLD_MS;
+}
+
+static void read_until(struct watched_master *w, int64_t until_ms)
+{
+	if (until_ms > w->read_until_ms)
+		w->read_until_ms = until_ms;
+}
+
+static struct replica_progress_summary sum_up(const struct watched_master *w, int64_t since_ms)
+{
+	struct replica_progress_summary sum =
+	    replica_progress_summarize(&w->progress, since_ms - HOLD_MS);
+
+	return sum.has_current ? sum
+			       : replica_progress_summarize(&w->progress, since_ms - HOLD_ALONE_MS);
+}
+
+/* Starts or stops reading, according to the current signs of a failover. */
+static void prefetch_decide(struct watched_master *w, int64_t now_ms)
+{
+	const struct app *app = w->prefetch->app;
+	const struct node *master = model_node(app->model, w->stream->node_id);
+	const struct group *g = model_group(app->model, w->group_id);
+	bool is_master = master && g && master->info.role == ROLE_MASTER &&
+			 strcmp(master->info.replid, w->stream->replid) == 0;
+	struct replica_progress_summary sum = {0};
+
+	if (is_master) {
+		sum = sum_up(w, now_ms - detection_ms(g, master));
+		if (is_being_replaced(w, g, master, now_ms) || sum.has_promoted)
+			read_until(w, now_ms + AFTER_FAILOVER_MS);
+		if (sum.has_stalled)
+			read_until(w, now_ms + AFTER_STALL_MS);
+	}
+	if (now_ms >= w->read_until_ms ||
+	    write_store_is_switching_over(app->write_store, w->group_id) ||
+	    write_store_is_reading(app->write_store, w->stream->replid)) {
+		w->read_until_ms = 0;
+		stop_reading(w);
+	} else if (w->stream->kept) {
+		old_stream_discard_before(w->stream, sum.least_offset + 1);
+	} else if (is_master && master->link.cause != LINK_CAUSE_REFUSED) {
+		start_reading(w, sum.least_offset, now_ms);
+	}
+	if (w->stream->kept && sum.has_stalled)
+		old_stream_await_write(w->stream, sum.least_offset);
+	else if (w->stream->kept && sum.promoted_at > 0)
+		old_stream_await_write(w->stream, sum.promoted_at);
+}
+
+/* --- the masters --------------------------------------------------------------------------------- */
+
+/* The caller frees the stream. */
+static struct old_stream *unwatch(struct watched_master *w)
+{
+	struct old_stream *stream = w->stream;
+
+	prefetch_stop_polls(w);
+	leave_place(w);
+	w->prefetch->by_node[stream->node_id] = NULL;
+	free(w);
+	return stream;
+}
+
+static void forget(struct watched_master *w)
+{
+	stop_reading(w);
+	old_stream_free(unwatch(w));
+}
+
+static void watch_master(struct prefetch *p, const struct group *g, int64_t now_ms)
+{
+	const struct node *n = model_node(p->app->model, g->master_id);
+	size_t old_count = p->node_count;
+	struct watched_master *w;
+
+	if (!n || n->info_at_ms == 0 || n->info.role != ROLE_MASTER ||
+	    n->info.backlog_active != 1 || g->member_count < 2)
+		return;
+	p->by_node = mem_grow(p->by_node, &p->node_count, (size_t)n->id + 1,
+			      sizeof(struct watched_master *));
+	for (size_t i = old_count; i < p->node_count; i++)
+		p->by_node[i] = NULL;
+	w = p->by_node[n->id];
+	if (!w) {
+		w = p->by_node[n->id] = mem_alloc(sizeof(*w));
+		w->prefetch = p;
+		w->stream = old_stream_new(p->app, n->id, n->info.replid);
+	}
+	if (strcmp(w->stream->replid, n->info.replid) != 0)
+		return;
+	w->group_id = g->id;
+	w->seen_ms = now_ms;
+}
+
+static void tick_master(struct watched_master *w, int64_t now_ms)
+{
+	if (w->stream->kept &&
+	    write_store_free_bytes(w->prefetch->app->write_store) < RESERVED_BYTES)
+		old_stream_close(w->stream);
+	else
+		old_stream_tick(w->stream, now_ms);
+	prefetch_adjust_polls(w, now_ms);
+	prefetch_collect_offsets(w, now_ms);
+	prefetch_decide(w, now_ms);
+	/* A replaced master's command boundaries are needed until its kept set exists. */
+	if (!w->stream->kept && w->seen_ms != now_ms &&
+	    (now_ms - w->seen_ms >= AFTER_FAILOVER_MS || w->stream->is_final))
+		forget(w);
+}
+
+void prefetch_tick(struct prefetch *p, int64_t now_ms)
+{
+	const struct deployment *d;
+	size_t cursor = 0;
+
+	while ((d = model_next_deployment(p->app->model, &cursor)))
+		for (size_t i = 0; i < d->group_count; i++)
+			watch_master(p, d->groups[i], now_ms);
+	for (size_t i = 0; i < p->node_count; i++)
+		if (p->by_node[i])
+			tick_master(p->by_node[i], now_ms);
+}
+
+/* --- after a failover ---------------------------------------------------------------------------- */
+
+void prefetch_find_divergences(const struct prefetch *p,
+			       void (*found)(const struct divergence *parting, void *owner),
+			       void *owner)
+{
+	for (size_t i = 0; i < READING_MAX(p); i++) {
+		const struct old_stream *s = p->reading[i] ? p->reading[i]->stream : NULL;
+		struct divergence parting;
+
+		if (s &&
+		    divergence_of_gone_master(p->app->model, s->node_id, s->replid, &parting) &&
+		    s->whole > parting.offset + REPL_PING_BYTES)
+			found(&parting, owner);
+	}
+}
+
+struct old_stream *prefetch_take(struct prefetch *p, const struct divergence *parting)
+{
+	struct watched_master *w =
+	    parting->old_id < p->node_count ? p->by_node[parting->old_id] : NULL;
+	const struct node *old = model_node(p->app->model, parting->old_id);
+
+	if (!w || strcmp(w->stream->replid, parting->replid) != 0)
+		return old_stream_new(p->app, parting->old_id, parting->replid);
+	/* A replica that lagged was promoted, and a large backlog has more than the prefetch. */
+	if (old && node_says_master(old) && w->stream->first > parting->offset &&
+	    w->stream->reached - parting->offset < old->info.backlog_size_bytes / 2)
+		stop_reading(w);
+	return unwatch(w);
+}
+
+bool prefetch_is_reading(const struct prefetch *p)
+{
+	for (size_t i = 0; i < READING_MAX(p); i++)
+		if (p->reading[i])
+			return true;
+	return false;
+}
+
+size_t prefetch_bytes(const struct prefetch *p)
+{
+	size_t bytes = 0;
+
+	for (size_t i = 0; i < READING_MAX(p); i++)
+		if (p->reading[i] && p->reading[i]->stream->kept)
+			bytes += write_buffer_bytes(p->reading[i]->stream->kept);
+	return bytes;
+}
+
+struct prefetch *prefetch_new(struct app *app)
+{
+	struct prefetch *p = mem_alloc(sizeof(*p));
+
+	p->app = app;
+	return p;
+}
+
+void prefetch_free(struct prefetch *p)
+{
+	for (size_t i = 0; i < p->node_count; i++)
+		if (p->by_node[i])
+			forget(p->by_node[i]);
+	free(p->by_node);
+	free(p);
+}

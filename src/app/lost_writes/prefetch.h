@@ -1,0 +1,32 @@
+/* Starts to read a master's replication stream at the first sign of a failover: a replica stalls or
+ * is promoted, the master is flagged as down, or a Sentinel starts a failover. Reading must start
+ * early, because the offset at which the old and the new master diverge is known only later. By
+ * then a busy master's backlog no longer contains that offset.
+ *
+ * The prefetch holds only writes that some replica lacks, and discards them if no failover
+ * follows. */
+#ifndef LOST_WRITES_PREFETCH_H
+#define LOST_WRITES_PREFETCH_H
+
+#include "app/lost_writes/divergence.h"
+#include "app/lost_writes/old_stream.h"
+
+struct prefetch;
+
+struct prefetch *prefetch_new(struct app *app);
+void prefetch_free(struct prefetch *p); /* also wipes the prefetched writes from memory */
+/* Checks the model for signs of a failover, and starts or stops reading the masters' streams. */
+void prefetch_tick(struct prefetch *p, int64_t now_ms);
+bool prefetch_is_reading(const struct prefetch *p);
+/* Returns the memory used by all prefetched writes. */
+size_t prefetch_bytes(const struct prefetch *p);
+/* Calls `found` for each replaced master with prefetched writes, even if it has since crashed or
+ * been demoted. */
+void prefetch_find_divergences(const struct prefetch *p,
+			       void (*found)(const struct divergence *parting, void *owner),
+			       void *owner);
+/* Removes the reader of the old master's stream from the prefetch, and returns it. The caller frees
+ * the reader, and the reader's write buffer (`kept`) if it has one. */
+struct old_stream *prefetch_take(struct prefetch *p, const struct divergence *parting);
+
+#endif

@@ -1,0 +1,145 @@
+#include "config.h"
+
+#include "app/lost_writes/write_list.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/app.h"
+#include "base/clock.h"
+#include "base/units.h"
+#include "config/target.h"
+#include "model/lost_writes/lost_writes.h"
+#include "app/lost_writes/write_store.h"
+#include "output/output_values.h"
+
+static bool is_of(const struct app *app, const struct write_set *s, const char *target)
+{
+	struct endpoint addr;
+
+	return target[0] == '\0' || (endpoint_parse(&addr, target, DEFAULT_PORT) &&
+				     model_find_node(app->model, s->parting.deployment_id, &addr));
+}
+
+static int64_t lost_bytes(const struct write_set *s)
+{
+	return lost_writes_some_gone(&s->facts) ? s->facts.lost_bytes : 0;
+}
+
+static void format_text(const struct write_set *s, struct buf *out)
+{
+	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], bytes[UNITS_BYTES];
+	char old[ENDPOINT_TEXT_BYTES];
+
+	buf_addf(out, "%s  %s  %s: %lld writes, %s", s->name, endpoint_format(&s->old_master, old),
+		 lost_writes_state_name(s->facts.state), (long long)s->facts.writes,
+		 units_bytes(s->facts.bytes, bytes));
+	if (s->first_wall_ms != 0)
+		buf_addf(out, ", %s to %s", clock_format_iso(s->first_wall_ms, from),
+			 clock_format_iso(s->last_wall_ms, to));
+	if (s->facts.left > 0)
+		buf_addf(out, ", %lld left", (long long)s->facts.left);
+	if (lost_bytes(s) > 0)
+		buf_addf(out, ", %s%s permanently lost", s->facts.lost_at_least ? "at least " : "",
+			 units_bytes(lost_bytes(s), bytes));
+	buf_addf(out, "%s%s\n", s->facts.why[0] ? ": " : "", s->facts.why);
+}
+
+static json_t *time_value(int64_t wall_ms)
+{
+	char iso[CLOCK_ISO_BYTES];
+
+	return wall_ms != 0 ? value_string(clock_format_iso(wall_ms, iso)) : json_null();
+}
+
+static json_t *set_value(const struct app *app, const struct write_set *s)
+{
+	const struct deployment *d = model_deployment(app->model, s->parting.deployment_id);
+	char old[ENDPOINT_TEXT_BYTES], new[ENDPOINT_TEXT_BYTES];
+	json_t *o = json_object();
+
+	json_object_set_new(o, "deployment", value_text(d ? d->name : ""));
+	json_object_set_new(o, "name", value_text(s->name));
+	json_object_set_new(o, "state", value_string(lost_writes_state_name(s->facts.state)));
+	json_object_set_new(o, "old_master", value_text(endpoint_format(&s->old_master, old)));
+	json_object_set_new(o, "new_master", value_text(endpoint_format(&s->new_master, new)));
+	json_object_set_new(o, "writes", json_integer(s->facts.writes));
+	json_object_set_new(o, "bytes", json_integer(s->facts.bytes));
+	json_object_set_new(o, "left", json_integer(s->facts.left));
+	json_object_set_new(o, "lost_bytes", value_number(lost_bytes(s)));
+	json_object_set_new(o, "lost_at_least",
+			    json_boolean(lost_bytes(s) > 0 && s->facts.lost_at_least));
+	json_object_set_new(o, "first", time_value(s->first_wall_ms));
+	json_object_set_new(o, "last", time_value(s->last_wall_ms));
+	json_object_set_new(o, "reason", value_text(s->facts.why));
+	return o;
+}
+
+static void add_line(json_t *o, struct buf *out)
+{
+	char *text = json_dumps(o, JSON_COMPACT);
+
+	json_decref(o);
+	buf_addf(out, "%s\n", text ? text : "{}");
+	free(text);
+}
+
+void write_list_format(const struct app *app, const char *target, enum output_format format,
+		       struct buf *out)
+{
+	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
+		const struct write_set *s = write_store_at(app->write_store, i);
+
+		if (s->facts.state == LOST_WRITES_NONE || s->door[0] || s->parting.is_tentative ||
+		    !is_of(app, s, target) ||
+		    (s->facts.state == LOST_WRITES_GROWING &&
+		     !lost_writes_are_undecided(&s->facts)))
+			continue;
+		if (format == FORMAT_JSON)
+			add_line(set_value(app, s), out);
+		else
+			format_text(s, out);
+	}
+}
+
+void write_list_for_peer(const struct app *app, struct buf *out)
+{
+	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
+		const struct write_set *s = write_store_at(app->write_store, i);
+		json_t *o;
+
+		if (s->facts.state == LOST_WRITES_NONE || s->door[0] || s->parting.is_tentative)
+			continue;
+		o = set_value(app, s);
+		json_object_set_new(o, "parting", json_integer(s->facts.parting));
+		json_object_set_new(o, "since_ms", json_integer(s->facts.since_ms));
+		json_object_set_new(o, "until_ms", json_integer(s->facts.until_ms));
+		add_line(o, out);
+	}
+}
+
+struct wanted {
+	const struct app *app;
+	const char *name, *target;
+};
+
+static bool is_wanted(const struct write_set *s, const void *what)
+{
+	const struct wanted *w = what;
+	const struct group *g = model_group(w->app->model, s->parting.group_id);
+	const char *name = w->name;
+	struct endpoint addr;
+
+	if (!is_of(w->app, s, w->target))
+		return false;
+	if (strcmp(s->name, name) == 0 || (g && strcmp(g->name, name) == 0))
+		return true;
+	return endpoint_parse(&addr, name, DEFAULT_PORT) &&
+	       (endpoint_equal(&addr, &s->old_master) || endpoint_equal(&addr, &s->new_master));
+}
+
+const struct write_set *write_list_find(const struct app *app, const char *name, const char *target)
+{
+	return write_store_find(app->write_store, is_wanted, &(struct wanted){app, name, target});
+}

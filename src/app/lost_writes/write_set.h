@@ -1,0 +1,82 @@
+/* The writes that one old master accepted after it was replaced: its replication stream from the
+ * point of divergence on (divergence.h). */
+#ifndef LOST_WRITES_WRITE_SET_H
+#define LOST_WRITES_WRITE_SET_H
+
+#include "base/buf.h"
+#include "app/lost_writes/divergence.h"
+#include "model/lost_writes/lost_writes_facts.h"
+#include "actions/lost_writes/write_buffer.h"
+
+#define CONTROL_SOCKET_NAME_BYTES 40
+
+struct app;
+struct conflict_tracker;
+struct write_store;
+struct old_stream;
+
+struct write_set {
+	struct app *app;
+	struct write_store *keeper;
+	uint32_t id;
+	struct divergence parting; /* where the old and the new master diverged */
+	char name[NAME_BYTES];     /* the group's name; for a shard, its old master's address */
+	/* The masters' addresses when this write set was created. */
+	struct endpoint old_master, new_master;
+	/* The lost writes; NULL if they were wiped, or were never stored in this process. */
+	struct write_buffer *kept;
+	/* Tracks the keys that the new master changes, as long as the writes are stored. */
+	struct conflict_tracker *follower;
+	/* The control socket of another redoubt process that stores the writes (peer_writes.h), or
+	 * "". */
+	char door[CONTROL_SOCKET_NAME_BYTES];
+	/* Last polling round in which the process at `door` reported the writes. */
+	uint32_t heard_round;
+	/* Last polling round in which a process other than the one at `door` reported the
+	 * writes. */
+	uint32_t also_round;
+	struct kept_facts facts;
+	/* Arrival times of the first and the last write; 0: no writes. */
+	int64_t first_wall_ms, last_wall_ms;
+	/* Reader of the old master's replication stream; NULL if this process never read it. */
+	struct old_stream *stream;
+	/* Time since which the old master has not been seen as a master; 0: it is still a
+	 * master. */
+	int64_t away_ms;
+	/* The facts that were last reported to the model. */
+	struct kept_facts told;
+	bool is_told;
+	int64_t told_ms;
+	/* Deadline for the operator's decision, at which the writes are wiped; 0: not set yet. */
+	int64_t decide_by_ms;
+	bool busy; /* the writes are being given back or saved, and must not be changed */
+};
+
+/* Creates a write set from the writes that were read in advance (prefetch.h), and continues to read
+ * the old master's replication stream. */
+struct write_set *write_set_new(struct app *app, struct write_store *keeper, uint32_t id,
+				const struct divergence *p);
+/* Creates a write set for lost writes that this process does not store. The set holds only the
+ * status that another process or an earlier session reported. */
+struct write_set *write_set_new_remote(struct app *app, struct write_store *keeper, uint32_t id,
+				       const struct kept_facts *facts);
+/* Wipes the writes from memory and frees the write set, without notifying the model. */
+void write_set_free(struct write_set *s);
+/* Resumes reading the old master's writes after they seemed complete. This is needed if the old
+ * master was only unreachable, and accepts writes again. */
+void write_set_reopen(struct write_set *s);
+/* Reconnects the old master's replication stream if it broke, and closes it once it is complete.
+ * Wipes the writes if no operator has decided on them in time. */
+void write_set_tick(struct write_set *s, int64_t now_ms);
+/* Sets the state of the lost writes, and closes the old master's stream. `left` is the number of
+ * writes that were neither given back nor saved. Wipes the writes if they need no further
+ * decision. */
+void write_set_change_state(struct write_set *s, enum lost_writes_state state, int64_t left,
+			    const char *why);
+/* True if the write set should be reported to the model. False while no write of the old master has
+ * been seen, because that master may never accept one. */
+bool write_set_is_reportable(const struct write_set *s);
+/* True if the lost writes are stored in this process and await an operator's decision. */
+bool write_set_is_undecided(const struct write_set *s);
+
+#endif

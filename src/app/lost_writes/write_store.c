@@ -1,0 +1,319 @@
+#include "config.h"
+
+#include "app/lost_writes/write_store.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/app.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "app/lost_writes/conflict_tracker.h"
+#include "model/lost_writes/lost_writes.h"
+#include "app/lost_writes/peer_writes.h"
+#include "app/lost_writes/prefetch.h"
+
+#define LOOK_MS  1000 /* how often to look for old masters if the model has not changed */
+#define TELL_MS  1000
+#define SETS_MAX 64
+#define AGAIN_MS 40 /* changes of the model come in bursts */
+
+struct write_store {
+	struct app *app;
+	struct write_set *sets[SETS_MAX]; /* in the order in which they came */
+	size_t count;
+	struct prefetch *prefetch;
+	uint32_t last_id;
+	ev_timer soon;
+	int64_t looked_ms;
+};
+
+/* --- masters that are being replaced -------------------------------------------------------------- */
+
+struct prefetch *write_store_prefetch(const struct write_store *k)
+{
+	return k ? k->prefetch : NULL;
+}
+
+bool write_store_is_reading(const struct write_store *k, const char *replid)
+{
+	for (size_t i = 0; i < k->count; i++)
+		if (k->sets[i]->facts.state == LOST_WRITES_GROWING &&
+		    strcmp(k->sets[i]->parting.replid, replid) == 0)
+			return true;
+	return false;
+}
+
+bool write_store_is_switching_over(const struct write_store *k, uint32_t group_id)
+{
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		const struct action *a = k->app->actions[i].action;
+
+		if (a && a->by_commands && a->on.group_id == group_id && a->stage != ACTION_NONE)
+			return true;
+	}
+	return false;
+}
+
+/* --- kept sets ----------------------------------------------------------------------------------- */
+
+struct write_set *write_store_by_divergence(const struct write_store *k, int64_t parting)
+{
+	for (size_t i = 0; i < write_store_count(k); i++)
+		if (k->sets[i]->facts.parting == parting)
+			return k->sets[i];
+	return NULL;
+}
+
+static void drop(struct write_store *k, size_t index)
+{
+	write_set_free(k->sets[index]);
+	memmove(&k->sets[index], &k->sets[index + 1],
+		(--k->count - index) * sizeof(struct write_set *));
+}
+
+/* Drops a set whose writes are elsewhere: the old master still takes writes, so this redoubt can keep them itself. */
+static struct write_set *drop_elsewhere(struct write_store *k, const struct write_set *s)
+{
+	for (size_t i = 0; i < k->count; i++)
+		if (k->sets[i] == s) {
+			drop(k, i);
+			break;
+		}
+	return NULL;
+}
+
+/* Drops the oldest set that nobody needs any more, if there are too many. Decided sets stay until then, since divergence_find
+ * would report them as new ones. */
+static bool make_room(struct write_store *k)
+{
+	for (size_t i = 0; k->count == SETS_MAX && i < k->count; i++)
+		if (!write_set_is_undecided(k->sets[i]) && !k->sets[i]->busy)
+			drop(k, i);
+	return k->count < SETS_MAX;
+}
+
+static void on_parting(const struct divergence *p, void *owner)
+{
+	struct write_store *k = owner;
+	const struct group *g = model_group(k->app->model, p->group_id);
+	const struct node *old = model_node(k->app->model, p->old_id);
+	struct write_set *s = write_store_by_divergence(k, divergence_id(p));
+
+	if (write_store_is_switching_over(k, p->group_id) &&
+	    divergence_last_offset(old) < p->offset)
+		return;
+	if (s && write_set_is_remote(s) && lost_writes_are_undecided(&s->facts) &&
+	    node_says_master(old))
+		s = drop_elsewhere(k, s);
+	if (s)
+		write_set_reopen(s);
+	if (s || (g && lost_writes_were_dismissed(g, divergence_id(p))) || !make_room(k))
+		return;
+	s = write_set_new(k->app, k, ++k->last_id, p);
+	k->sets[k->count++] = s;
+}
+
+/* --- news for the model -------------------------------------------------------------------------- */
+
+static bool is_news(const struct write_set *s, int64_t now_ms)
+{
+	/* A set that has no writes yet may turn out to be nothing: nobody is woken for it. */
+	if (!s->is_told)
+		return write_set_is_reportable(s);
+	if (s->facts.state != s->told.state || s->facts.left != s->told.left)
+		return true;
+	return (s->facts.writes != s->told.writes || s->facts.lost_bytes != s->told.lost_bytes) &&
+	       now_ms - s->told_ms >= TELL_MS;
+}
+
+static void tell(struct write_store *k, struct write_set *s, int64_t now_ms)
+{
+	const struct observation obs = {.question = ASK_KEPT,
+					.node_id = s->facts.old_master_id,
+					.recv_ms = now_ms,
+					.wall_ms = clock_wall_ms(),
+					.rtt_us = -1,
+					.u.kept = &s->facts};
+
+	s->told = s->facts;
+	s->is_told = true;
+	s->told_ms = now_ms;
+	app_observe(k->app, &obs);
+}
+
+/* --- time ---------------------------------------------------------------------------------------- */
+
+static void look(struct write_store *k, int64_t now_ms)
+{
+	k->looked_ms = now_ms;
+	divergence_find(k->app->model, on_parting, k);
+	prefetch_find_divergences(k->prefetch, on_parting, k);
+	peer_writes_import(k->app);
+}
+
+/* Does not wait for the next tick: a busy master's backlog lasts only two or three of them. */
+static void on_soon(struct ev_loop *loop, ev_timer *timer, int events)
+{
+	struct write_store *k = timer->data;
+	int64_t now_ms = clock_mono_ms();
+
+	(void)loop, (void)events;
+	look(k, now_ms);
+	prefetch_tick(k->prefetch, now_ms);
+}
+
+void write_store_model_changed(struct write_store *k)
+{
+	if (!k || ev_is_active(&k->soon))
+		return;
+	ev_timer_set(&k->soon, clock_mono_ms() - k->looked_ms < AGAIN_MS ? AGAIN_MS / 1000. : 0.,
+		     0.);
+	ev_timer_start(k->app->loop, &k->soon);
+}
+
+void write_store_tick(struct write_store *k)
+{
+	int64_t now_ms = clock_mono_ms();
+
+	if (!k)
+		return;
+	if (prefetch_is_reading(k->prefetch) || now_ms - k->looked_ms >= LOOK_MS)
+		look(k, now_ms);
+	prefetch_tick(k->prefetch, now_ms);
+	for (size_t i = 0; i < k->count; i++)
+		write_set_tick(k->sets[i], now_ms);
+	for (size_t i = 0; i < k->count; i++)
+		if (is_news(k->sets[i], now_ms))
+			tell(k, k->sets[i], now_ms);
+}
+
+/* --- the interface ------------------------------------------------------------------------------- */
+
+size_t write_store_count(const struct write_store *k)
+{
+	return k ? k->count : 0;
+}
+
+struct write_set *write_store_at(const struct write_store *k, size_t index)
+{
+	return index < write_store_count(k) ? k->sets[index] : NULL;
+}
+
+struct write_set *write_store_by_id(const struct write_store *k, uint32_t id)
+{
+	for (size_t i = 0; i < write_store_count(k); i++)
+		if (k->sets[i]->id == id)
+			return k->sets[i];
+	return NULL;
+}
+
+static int rank(const struct write_set *s)
+{
+	if (s->facts.state == LOST_WRITES_GROWING && !lost_writes_are_undecided(&s->facts))
+		return 3;
+	if (!s->kept)
+		return 2;
+	return s->facts.state == LOST_WRITES_RESTORED ? 1 : 0;
+}
+
+struct write_set *write_store_find(const struct write_store *k,
+				   bool (*fits)(const struct write_set *s, const void *what),
+				   const void *what)
+{
+	struct write_set *best = NULL;
+
+	for (size_t i = 0; i < write_store_count(k); i++) {
+		struct write_set *s = k->sets[i];
+
+		if ((write_set_is_undecided(s) || lost_writes_are_undecided(&s->facts)) &&
+		    !s->parting.is_tentative && fits(s, what) && (!best || rank(s) < rank(best)))
+			best = s;
+	}
+	return best;
+}
+
+uint32_t write_store_new_id(struct write_store *k)
+{
+	return ++k->last_id;
+}
+
+bool write_store_add(struct write_store *k, struct write_set *s)
+{
+	if (!make_room(k)) {
+		write_set_free(s);
+		return false;
+	}
+	k->sets[k->count++] = s;
+	return true;
+}
+
+static bool is_of_group(const struct write_set *s, const void *group_id)
+{
+	return s->parting.group_id == *(const uint32_t *)group_id;
+}
+
+struct write_set *write_store_of_group(const struct write_store *k, uint32_t group_id)
+{
+	return write_store_find(k, is_of_group, &group_id);
+}
+
+size_t write_store_count_undecided(const struct write_store *k)
+{
+	size_t open = 0;
+
+	for (size_t i = 0; i < write_store_count(k); i++)
+		open += write_set_is_undecided(k->sets[i]) && k->sets[i]->facts.writes > 0 &&
+			!k->sets[i]->parting.is_tentative;
+	return open;
+}
+
+void write_store_print_discarded(const struct write_store *k)
+{
+	for (size_t i = 0; i < write_store_count(k); i++) {
+		const struct write_set *s = k->sets[i];
+		bool given = s->facts.state == LOST_WRITES_RESTORED;
+		int64_t left = given ? s->facts.left : s->facts.writes;
+		char addr[ENDPOINT_TEXT_BYTES];
+
+		if (!write_set_is_undecided(s) || left == 0 || s->parting.is_tentative)
+			continue;
+		fprintf(stderr,
+			"redoubt: %" PRId64 " write%s of %s kept here and not given back: gone\n",
+			left, left == 1 ? "" : "s", endpoint_format(&s->old_master, addr));
+	}
+}
+
+size_t write_store_free_bytes(const struct write_store *k)
+{
+	size_t used = prefetch_bytes(k->prefetch);
+
+	for (size_t i = 0; i < k->count; i++)
+		used += (k->sets[i]->kept ? write_buffer_bytes(k->sets[i]->kept) : 0) +
+			conflict_tracker_bytes(k->sets[i]->follower);
+	return used < WRITE_STORE_BYTES ? WRITE_STORE_BYTES - used : 0;
+}
+
+struct write_store *write_store_new(struct app *app)
+{
+	struct write_store *k = mem_alloc(sizeof(*k));
+
+	k->app = app;
+	k->prefetch = prefetch_new(app);
+	ev_timer_init(&k->soon, on_soon, 0., 0.);
+	k->soon.data = k;
+	return k;
+}
+
+void write_store_free(struct write_store *k)
+{
+	if (!k)
+		return;
+	ev_timer_stop(k->app->loop, &k->soon);
+	prefetch_free(k->prefetch);
+	while (k->count > 0)
+		drop(k, k->count - 1);
+	free(k);
+}

@@ -1,0 +1,54 @@
+/* Stores lost writes, which old masters accepted after they were replaced, until an operator
+ * decides on them. The store starts automatically, and writes to no server.
+ *
+ * * The data exists only here, in memory that is excluded from core dumps: at most
+ * WRITE_STORE_BYTES for all write sets together, and for at most WRITE_STORE_HOURS. The model
+ * receives only counts. */
+#ifndef LOST_WRITES_WRITE_STORE_H
+#define LOST_WRITES_WRITE_STORE_H
+
+#include "app/lost_writes/write_set.h"
+
+#define WRITE_STORE_BYTES ((size_t)256 * 1024 * 1024)
+#define WRITE_STORE_HOURS 24
+
+struct write_store *write_store_new(struct app *app);
+/* Wipes all writes and frees the store. The _free, _tick and _model_changed functions accept
+ * NULL. */
+void write_store_free(struct write_store *k);
+void write_store_tick(struct write_store *k);
+/* Call when masters or their health have changed in the model. */
+void write_store_model_changed(struct write_store *k);
+
+/* Returns the store's prefetch, which reads masters' streams ahead of a failover; NULL if k is
+ * NULL. */
+struct prefetch *write_store_prefetch(const struct write_store *k);
+/* True if lost writes are still being read from the stream with the replication id `replid`. */
+bool write_store_is_reading(const struct write_store *k, const char *replid);
+/* True while this redoubt performs a graceful switchover of the group, which loses no writes. */
+bool write_store_is_switching_over(const struct write_store *k, uint32_t group_id);
+
+/* Returns the number of write sets in the store. write_store_at indexes them, oldest first. */
+size_t write_store_count(const struct write_store *k);
+struct write_set *write_store_at(const struct write_store *k, size_t index);
+struct write_set *write_store_by_id(const struct write_store *k, uint32_t id);
+struct write_set *write_store_by_divergence(const struct write_store *k, int64_t parting);
+/* Adds a write set, whose id must come from write_store_new_id. If the store is full, frees the
+ * write set and returns false. */
+bool write_store_add(struct write_store *k, struct write_set *s);
+uint32_t write_store_new_id(struct write_store *k);
+/* Returns a write set that awaits an operator's decision and for which `fits` returns true, or
+ * NULL. Prefers writes that are stored in this process, and among those, writes that were not
+ * partly given back yet. */
+struct write_set *write_store_find(const struct write_store *k,
+				   bool (*fits)(const struct write_set *s, const void *what),
+				   const void *what);
+struct write_set *write_store_of_group(const struct write_store *k, uint32_t group_id);
+/* Counts the write sets whose writes would be lost if the program ended now. */
+size_t write_store_count_undecided(const struct write_store *k);
+/* At exit, prints to standard error how many stored writes are discarded. */
+void write_store_print_discarded(const struct write_store *k);
+/* Returns how many more bytes can be stored. */
+size_t write_store_free_bytes(const struct write_store *k);
+
+#endif

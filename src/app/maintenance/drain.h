@@ -1,0 +1,127 @@
+/* Drains a host: switches each of its masters over to a replica on another host, one at a time,
+ * with the graceful mode of the failover action. Can move the masters back later. Needs no screen.
+ *
+ *   d = drain_open(app, host, why, sizeof(why));   makes the plan; sends nothing
+ *   drain_start(app);                              after the operator has confirmed
+ *   ... read d->state and d->moves until !drain_is_moving(app), then d->outcome and d->verdict
+ *
+ * The event loop advances the drain (app_actions_follow). There is one drain at a time: opening a
+ * new one replaces the previous one, unless that is still running. */
+#ifndef MAINTENANCE_DRAIN_H
+#define MAINTENANCE_DRAIN_H
+
+#include "actions/action/action.h"
+#include "analysis/maintenance/host.h"
+
+struct app;
+
+enum drain_state {
+	DRAIN_PLANNED,
+	DRAIN_MOVING,
+	DRAIN_DONE,    /* every movable master was moved */
+	DRAIN_STOPPED, /* the operator stopped it after the running switchover */
+	DRAIN_FAILED,  /* a switchover failed, and the drain ended there */
+};
+
+enum drain_stage {
+	MOVE_WAITS,
+	/* This master cannot be switched over (drain_move.text has the reason); the drain continues
+	 * with the other masters. */
+	MOVE_BLOCKED,
+	MOVE_RUNS,
+	MOVE_DONE,
+	MOVE_FAILED,
+	MOVE_LEFT, /* skipped because the drain ended early */
+};
+
+struct drain_move {
+	uint32_t deployment_id, group_id;
+	/* Node ids of the master and of the replica to promote; to_id 0: no candidate. */
+	uint32_t from_id, to_id;
+	struct endpoint from, to;
+	/* Number of replicas among which the Sentinels may choose the new master; all of them run
+	 * on other hosts. 0: to_id must be promoted. */
+	size_t choices;
+	char name[NAME_BYTES]; /* name of the replication group */
+	enum drain_stage stage;
+	/* to_id was chosen because it is nearer to the master than an equally good replica. */
+	bool nearest;
+	/* The switchover is refused, because clients would lose keys or could not write to the new
+	 * master. */
+	bool worse;
+	/* When this switchover became the next one, if it then had to wait for a fresh poll of its
+	 * nodes; else 0. */
+	int64_t due_ms;
+	int64_t began_ms, ended_ms;
+	/* The running failover or CONFIG REWRITE action; owned by the app. */
+	struct action *action;
+	/* Number of group members already checked for whether they need a CONFIG REWRITE. */
+	size_t written;
+	bool unwritten; /* the old master's configuration file still has its old role */
+	/* Status for the operator: why the switchover is blocked, its progress, or its outcome. */
+	char text[SENTENCE_BYTES];
+	char warning[SENTENCE_BYTES]; /* manual work left after the switchover, or "" */
+};
+
+/* A master that a drain has switched over to another host, with its original address. */
+struct moved_master {
+	uint32_t deployment_id, group_id;
+	struct endpoint home, now;
+	char host[ENDPOINT_HOST_BYTES], name[NAME_BYTES];
+};
+
+struct drain {
+	/* The host's name, which the operator types to confirm. */
+	char host[ENDPOINT_HOST_BYTES];
+	/* This drain is the reverse: it switches the original masters back to the host. */
+	bool homeward;
+	enum drain_state state;
+	bool stopping;
+	struct drain_move *moves;
+	size_t count, movable, done;
+	/* Result, such as "3 of 4 masters moved"; "" until the drain ends. */
+	char outcome[SENTENCE_BYTES];
+	/* The masters moved off any host since redoubt started. Each drain inherits this list. */
+	struct moved_master *away;
+	size_t away_count, away_cap;
+	/* Whether the host can be rebooted now. Updated every second. */
+	struct host_verdict verdict;
+	/* Number of nodes expected on the host after its reboot, and how many of them are ready. */
+	size_t nodes, nodes_back;
+	/* Names the host's first node that is not ready yet, and the reason. */
+	char waits[STOP_TEXT_BYTES];
+	/* was_away: the host went down after the drain. back: all of its nodes are ready again. */
+	bool was_away, back;
+	int64_t changed_ms; /* when the drain was planned, or ended */
+	int64_t looked_ms;
+	bool busy;
+};
+
+/* Plans the switchovers that take all masters off the host, and sends nothing. Returns the plan,
+ * even if no master can be moved. On failure, returns NULL with the reason in `why`. */
+struct drain *drain_open(struct app *app, const char *host, char *why, size_t size);
+/* Plans the switchovers that return masters to a host that was drained earlier. On failure, returns
+ * NULL with the reason in `why`. */
+struct drain *drain_open_return(struct app *app, const char *host, char *why, size_t size);
+/* Returns the number of masters that were moved off the host. */
+size_t drain_count_moved(const struct app *app, const char *host);
+/* Starts the planned drain. Returns false if there is no plan, or if no master can be moved. Each
+ * switchover is planned again just before it starts. */
+bool drain_start(struct app *app);
+/* True if masters remain on the host, and each of them only because a switchover would harm
+ * clients: they would lose keys, or could not write to the new master. */
+bool drain_would_be_worse(const struct drain *d);
+/* Stops the drain after the running switchover. */
+void drain_stop(struct app *app);
+bool drain_is_moving(const struct app *app);
+void drain_advance(struct app *app);
+/* Rechecks immediately whether the drained host can be rebooted or is back, instead of waiting for
+ * the check that runs every second. */
+void drain_check_host_now(struct app *app);
+/* At exit, prints the progress of an unfinished drain to standard error. */
+void drain_print_unfinished(const struct app *app);
+void drain_free(struct app *app);
+/* Fills the drain's dialog with its current state. */
+void drain_fill_dialog(const struct app *app, struct sheet *s);
+
+#endif

@@ -1,0 +1,178 @@
+/* What the sheet of a host that is emptied says: what is moved where, how far it is, and whether the host can be
+ * rebooted. */
+#include "config.h"
+
+#include <stdarg.h>
+#include <string.h>
+
+#include "app/app.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "app/maintenance/drain.h"
+#include "actions/endpoint/dialog.h"
+
+static const struct {
+	const char *label;
+	enum health health;
+} stages[] = {
+    [MOVE_WAITS] = {"to switch", HEALTH_UNKNOWN}, [MOVE_BLOCKED] = {"BLOCKED", HEALTH_WARNING},
+    [MOVE_RUNS] = {"moving", HEALTH_WARNING},     [MOVE_DONE] = {"moved", HEALTH_OK},
+    [MOVE_FAILED] = {"FAILED", HEALTH_CRITICAL},  [MOVE_LEFT] = {"not moved", HEALTH_WARNING},
+};
+
+static void say_move(struct sheet *s, const struct drain_move *move)
+{
+	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES + 4] = "";
+	const char *name =
+	    strcmp(endpoint_format(&move->from, from), move->name) == 0 ? "" : move->name;
+	bool goes = endpoint_is_set(&move->to) && move->stage != MOVE_BLOCKED;
+	bool says =
+	    move->stage == MOVE_BLOCKED || move->stage == MOVE_FAILED || move->stage == MOVE_RUNS;
+	if (move->stage == MOVE_DONE) {
+		char text[UNITS_BYTES];
+		text_format(took, sizeof(took), "  %s",
+			    units_duration(move->ended_ms - move->began_ms, text));
+	}
+	if (move->stage == MOVE_WAITS || move->stage == MOVE_RUNS)
+		text_format(took, sizeof(took), "%s",
+			    move->nearest       ? " (nearest)"
+			    : move->choices > 1 ? " or another"
+						: "");
+	sheet_line_add(s, stages[move->stage].health, stages[move->stage].label, "%s%s%s%s%s%s%s%s",
+		       name, name[0] ? "  " : "", from, goes ? " -> " : "",
+		       goes ? endpoint_format(&move->to, to) : "", took,
+		       says && move->text[0] ? ": " : "", says ? move->text : "");
+}
+
+static void say_moves(struct sheet *s, const struct drain *d)
+{
+	for (size_t i = 0; i < d->count; i++)
+		say_move(s, &d->moves[i]);
+	for (size_t i = 0; i < d->count; i++)
+		if (d->moves[i].warning[0] != '\0')
+			sheet_line_add(s, HEALTH_WARNING, "to do", "%s", d->moves[i].warning);
+}
+
+/* Once it has gone down the question is another one: is it back? */
+static void say_host(struct sheet *s, const struct drain *d)
+{
+	const struct host_counts *here = &d->verdict.here;
+	const struct stop_verdict *v = &d->verdict.stop;
+	bool masters_below = here->masters > 0 && d->state <= DRAIN_MOVING;
+	if (d->was_away)
+		sheet_line_add(s, d->back ? HEALTH_OK : HEALTH_WARNING, "back",
+			       "%zu of %zu nodes%s%s", d->nodes_back, d->nodes,
+			       d->waits[0] ? "; " : "", d->waits);
+	else
+		sheet_line_add(s, stop_answer_health(v->answer), "reboot now?", "%s",
+			       d->verdict.answer);
+	if (here->text[0] != '\0')
+		sheet_line_add(s, HEALTH_OK, "runs there", "%s", here->text);
+	if (d->back || (masters_below && v->answer == STOP_NO))
+		return;
+	for (size_t i = 0; i < v->count; i++)
+		sheet_line_add(s, stop_answer_health(v->reasons[i].answer),
+			       i > 0         ? ""
+			       : d->was_away ? "until then"
+					     : "because",
+			       "%s", v->reasons[i].text);
+	if (v->more > 0)
+		sheet_line_add(s, HEALTH_WARNING, "", "%zu more", v->more);
+}
+
+static void set_outcome(struct sheet *s, enum sheet_state state, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+
+static void set_outcome(struct sheet *s, enum sheet_state state, const char *fmt, ...)
+{
+	va_list ap;
+	s->state = state;
+	va_start(ap, fmt);
+	text_vformat(s->outcome, sizeof(s->outcome), fmt, ap);
+	va_end(ap);
+}
+
+static enum sheet_state state_of(enum stop_answer answer)
+{
+	return answer == STOP_YES ? SHEET_DONE : answer == STOP_NO ? SHEET_FAILED : SHEET_UNKNOWN;
+}
+
+static void say_end(const struct app *app, struct sheet *s, const struct drain *d)
+{
+	bool can_go_home = !d->homeward && drain_count_moved(app, d->host) > 0;
+	enum stop_answer answer = d->verdict.stop.answer;
+	if (d->homeward)
+		set_outcome(s, d->state == DRAIN_DONE ? SHEET_DONE : SHEET_FAILED, "%s.",
+			    d->outcome);
+	else if (d->back)
+		set_outcome(s, SHEET_DONE, "%s is back, all %zu nodes in sync.", d->host, d->nodes);
+	else if (d->was_away)
+		set_outcome(s, SHEET_UNKNOWN, "%s is not back yet.", d->host);
+	else
+		set_outcome(s, d->state == DRAIN_FAILED ? SHEET_FAILED : state_of(answer),
+			    "%s%s%s it now.", d->outcome, d->outcome[0] ? ". " : "",
+			    answer >= STOP_UNKNOWN ? "Do NOT reboot" : "You can reboot");
+	if (can_go_home)
+		s->keys = "h: move the masters back";
+}
+
+static void say_plan(struct sheet *s, const struct drain *d)
+{
+	const char *wrong = s->confirm[0] != '\0' ? s->outcome : "";
+	char before[SENTENCE_BYTES];
+	text_format(before, sizeof(before), "%s", wrong);
+	if (d->movable == 0) {
+		set_outcome(s, SHEET_BLOCKED, "None of its masters can be switched over.");
+		return;
+	}
+	set_outcome(s, SHEET_CONFIRM, "%s", before);
+	text_format(s->confirm, sizeof(s->confirm), "%s", d->host);
+	s->confirm_what = "the host";
+	summary_set(&s->summary, SUMMARY_ACTION, HEALTH_OK, "%zu graceful switchover%s", d->movable,
+		    d->movable == 1 ? "" : "s, one at a time");
+	summary_set(&s->summary, SUMMARY_LOSS, HEALTH_OK, "none");
+	summary_set(&s->summary, SUMMARY_CLIENTS, HEALTH_OK,
+		    "writes pause briefly at each master; clients reconnect");
+}
+
+static void say_progress(struct sheet *s, const struct drain *d)
+{
+	size_t at = 0;
+	for (size_t i = 0; i < d->count; i++)
+		at += d->moves[i].stage != MOVE_WAITS && d->moves[i].stage != MOVE_BLOCKED;
+	summary_add_step(&s->summary, "Choose the replicas", true);
+	summary_add_step(&s->summary, "Switch over each master", false);
+	if (!d->homeward)
+		summary_add_step(&s->summary, "Check that the host may stop", false);
+	set_outcome(s, SHEET_SENT, "Switching over master %zu of %zu%s", at, d->movable,
+		    d->stopping ? ", then it stops" : "");
+	if (!d->stopping)
+		s->keys = "s: stop after this one";
+}
+
+void drain_fill_dialog(const struct app *app, struct sheet *s)
+{
+	const struct drain *d = app->drain;
+	text_format(s->title, sizeof(s->title),
+		    d->homeward ? "Move masters back to %s" : "Move all masters off %s", d->host);
+	s->own_words = true;
+	s->keys = NULL;
+	s->line_count = 0;
+	s->summary = (struct sheet_summary){0};
+	if (!d->homeward)
+		say_host(s, d);
+	say_moves(s, d);
+	for (size_t i = 0; d->state == DRAIN_PLANNED && i < d->count; i++)
+		if (d->moves[i].stage == MOVE_WAITS)
+			endpoint_warn_of_delay(s, app->model,
+					       model_group(app->model, d->moves[i].group_id));
+	for (size_t i = 0; i < d->count; i++)
+		if (operator_warning_add(s, app->model, d->moves[i].group_id, UNDOABLE_ROLES))
+			break;
+	if (d->state == DRAIN_MOVING)
+		say_progress(s, d);
+	else if (d->state == DRAIN_PLANNED && d->count > 0)
+		say_plan(s, d);
+	else
+		say_end(app, s, d);
+}

@@ -1,0 +1,290 @@
+/* Which masters leave a machine, or come back to it, and where to. Nothing is sent here. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/app.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "analysis/failover/forecast.h"
+#include "app/maintenance/drain_private.h"
+
+/* --- the plan --------------------------------------------------------------------------------- */
+
+static void block(struct drain_move *move, const char *why)
+{
+	move->stage = MOVE_BLOCKED;
+	text_format(move->text, sizeof(move->text), "%s", why);
+}
+
+struct action_context drain_context(const struct drain_move *move)
+{
+	/* To make the Sentinels take a certain one costs up to 10 s. */
+	return (struct action_context){.deployment_id = move->deployment_id,
+				       .group_id = move->group_id,
+				       .node_id = move->choices > 0 ? 0 : move->to_id};
+}
+
+static enum deployment_kind drain_kind(const struct app *app, const struct drain_move *move)
+{
+	const struct deployment *d = model_deployment(app->model, move->deployment_id);
+	return d ? d->kind : KIND_UNKNOWN;
+}
+
+/* The form that loses no write. Under Sentinels it goes by several commands; elsewhere the server's
+ * own command is one already. */
+bool drain_choose_safe(const struct app *app, struct action *a)
+{
+	for (size_t i = 0; i < a->sheet.form_count; i++)
+		if (strcmp(a->sheet.forms[i], MODE_GRACEFUL) == 0)
+			return action_choose(a, app->model, i, clock_mono_ms());
+	return false;
+}
+
+bool drain_is_safe(const struct app *app, const struct drain_move *move, const struct action *a)
+{
+	return !a->loses_writes && (drain_kind(app, move) != KIND_SENTINEL || a->by_commands);
+}
+
+/* Where the server chooses, its choice may be on the machine that is to be emptied. */
+bool drain_target_is_valid(const struct app *app, const struct drain *d,
+			   const struct drain_move *move, const struct action *a, char *why,
+			   size_t size)
+{
+	struct host here;
+	struct forecast f;
+	const struct group *g = model_group(app->model, move->group_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+	if (a->candidate_id != 0 || !g)
+		return true;
+	forecast_group(app->model, g, FORECAST_MANUAL, app_now_ms(app), &f, NULL);
+	const struct node *next = model_node(app->model, f.candidate_id);
+	if (!next || next->id == move->to_id)
+		return true;
+	bool found = host_by_name(app->model, d->host, &here);
+	bool wrong = d->homeward || (found && host_has(&here, next->id));
+	host_free(&here);
+	text_format(why, size, "the Sentinels would promote %s, %s",
+		    endpoint_format(&next->addr, addr),
+		    d->homeward ? "not this one" : "on the same host");
+	return !wrong;
+}
+
+/* What the failover's own sheet would say: nothing is sent. */
+static void try_move(const struct app *app, const struct drain *d, struct drain_move *move)
+{
+	const struct action_context on = drain_context(move);
+	char words[SENTENCE_BYTES];
+	const char *refusal = app_action_refusal(app, &action_failover, &on, words);
+	struct action *a = action_open(&action_failover, &on, app->model, refusal, clock_mono_ms());
+	drain_choose_safe(app, a);
+	move->worse = a->worse[0] != '\0';
+	if (refusal)
+		block(move, refusal);
+	else if (a->sheet.state == SHEET_BLOCKED)
+		block(move, a->sheet.outcome);
+	else if (!drain_is_safe(app, move, a))
+		block(move, "only possible with lost writes: see its failover (f)");
+	else if (!drain_target_is_valid(app, d, move, a, words, sizeof(words)))
+		block(move, words);
+	action_free(a);
+}
+
+void drain_set_addresses(const struct app *app, struct drain_move *move)
+{
+	const struct node *from = model_node(app->model, move->from_id);
+	const struct node *to = model_node(app->model, move->to_id);
+	move->from = from ? from->addr : (struct endpoint){.port = 0};
+	move->to = to ? to->addr : (struct endpoint){.port = 0};
+}
+
+static void add_move(struct app *app, struct drain *d, const struct host_switchover *found)
+{
+	struct drain_move *move = &d->moves[d->count++];
+	*move = (struct drain_move){.deployment_id = found->deployment_id,
+				    .group_id = found->group_id,
+				    .from_id = found->from_id,
+				    .to_id = found->to_id,
+				    .nearest = found->nearest};
+	memcpy(move->name, found->name, sizeof(move->name));
+	if (drain_kind(app, move) == KIND_SENTINEL)
+		move->choices = found->choices;
+	drain_set_addresses(app, move);
+	if (found->to_id == 0) {
+		move->worse = found->worse;
+		block(move, found->why);
+	} else {
+		text_format(move->warning, sizeof(move->warning), "%s", found->why);
+		try_move(app, d, move);
+	}
+	d->movable += move->stage == MOVE_WAITS;
+}
+
+bool drain_would_be_worse(const struct drain *d)
+{
+	bool worse = false;
+	for (size_t i = 0; i < d->count; i++) {
+		if (d->moves[i].stage == MOVE_DONE)
+			continue;
+		if (!d->moves[i].worse)
+			return false;
+		worse = true;
+	}
+	return worse;
+}
+
+static bool may_plan(const struct app *app, char *why, size_t size)
+{
+	if (app->replay)
+		text_format(why, size, "a replay: no action is possible");
+	else if (drain_is_moving(app))
+		text_format(why, size, "%s is being drained: one host at a time", app->drain->host);
+	else
+		return true;
+	return false;
+}
+
+static struct drain *take(const char *host, size_t moves)
+{
+	struct drain *d = mem_alloc(sizeof(*d));
+	text_format(d->host, sizeof(d->host), "%s", host);
+	d->moves = mem_alloc((moves > 0 ? moves : 1) * sizeof(*d->moves));
+	return d;
+}
+
+static struct drain *put(struct app *app, struct drain *d)
+{
+	if (app->drain) {
+		d->away = app->drain->away;
+		d->away_count = app->drain->away_count;
+		d->away_cap = app->drain->away_cap;
+		app->drain->away = NULL;
+	}
+	drain_free(app);
+	app->drain = d;
+	d->changed_ms = clock_mono_ms();
+	drain_check_host(app);
+	/* Who is down already is not waited for after the reboot. */
+	d->nodes -= d->verdict.here.silent < d->nodes ? d->verdict.here.silent : d->nodes;
+	return d;
+}
+
+size_t drain_count_moved(const struct app *app, const char *host)
+{
+	size_t count = 0;
+	for (size_t i = 0; app->drain && i < app->drain->away_count; i++)
+		count += strcmp(app->drain->away[i].host, host) == 0;
+	return count;
+}
+
+/* The name under which masters were moved away from it, if it has several. */
+static const char *known_name(const struct app *app, const struct host *h)
+{
+	for (size_t i = 0; app->drain && i < app->drain->away_count; i++)
+		if (host_has_name(h, app->drain->away[i].host))
+			return app->drain->away[i].host;
+	return h->name;
+}
+
+struct drain *drain_open(struct app *app, const char *host, char *why, size_t size)
+{
+	struct host h;
+	struct host_switchover *moves;
+	if (!may_plan(app, why, size))
+		return NULL;
+	if (!host_by_name(app->model, host, &h)) {
+		host_free(&h);
+		text_format(why, size, "no node runs on %s", host);
+		return NULL;
+	}
+	size_t count = host_plan_switchovers(app->model, &h, app_now_ms(app), &moves);
+	struct drain *d = take(known_name(app, &h), count);
+	for (size_t i = 0; i < count; i++)
+		add_move(app, d, &moves[i]);
+	d->nodes = h.count;
+	free(moves);
+	host_free(&h);
+	return put(app, d);
+}
+
+/* --- home again ------------------------------------------------------------------------------- */
+
+/* Its first home counts: the next host that is emptied may be the one that it was moved to. */
+void drain_add_moved(struct drain *d, const struct drain_move *move)
+{
+	for (size_t i = 0; i < d->away_count; i++) {
+		if (d->away[i].group_id != move->group_id)
+			continue;
+		d->away[i].now = move->to;
+		return;
+	}
+	d->away = mem_grow(d->away, &d->away_cap, d->away_count + 1, sizeof(*d->away));
+	struct moved_master *away = &d->away[d->away_count++];
+	*away = (struct moved_master){
+	    .deployment_id = move->deployment_id, .group_id = move->group_id, .home = move->from};
+	memcpy(away->host, d->host, sizeof(away->host));
+	memcpy(away->name, move->name, sizeof(away->name));
+}
+
+void drain_remove_moved(struct drain *d, const struct endpoint *home)
+{
+	size_t kept = 0;
+	for (size_t i = 0; i < d->away_count; i++)
+		if (!endpoint_equal(&d->away[i].home, home))
+			d->away[kept++] = d->away[i];
+	d->away_count = kept;
+}
+
+bool drain_is_second_master(const struct app *app, const struct moved_master *away)
+{
+	const struct node *home = model_find_node(app->model, away->deployment_id, &away->home);
+	const struct node *now = model_find_node(app->model, away->deployment_id, &away->now);
+	return home && now && home != now && node_says_master(home) && node_says_master(now);
+}
+
+/* Found by address: who was away long enough came back as another node. */
+static void plan_home(const struct app *app, const struct moved_master *away,
+		      struct host_switchover *out)
+{
+	const struct node *home = model_find_node(app->model, away->deployment_id, &away->home);
+	const struct group *g = home ? model_group(app->model, home->group_id) : NULL;
+	*out = (struct host_switchover){.deployment_id = away->deployment_id,
+					.group_id = g ? g->id : away->group_id};
+	text_format(out->name, sizeof(out->name), "%s", g ? g->name : away->name);
+	out->from_id = g ? model_node_resolve(app->model, g->master_id) : 0;
+	if (!home || !g)
+		text_format(out->why, sizeof(out->why), "its old master is no longer listed");
+	else if (drain_is_second_master(app, away))
+		text_format(out->why, sizeof(out->why), "it came back as a second master");
+	else if (out->from_id == home->id)
+		text_format(out->why, sizeof(out->why), "it is already at home");
+	else if (host_replica_is_ready(app->model, home, out->why, sizeof(out->why)))
+		out->to_id = home->id;
+}
+
+struct drain *drain_open_return(struct app *app, const char *host, char *why, size_t size)
+{
+	struct host h;
+	if (!may_plan(app, why, size))
+		return NULL;
+	bool found = host_by_name(app->model, host, &h);
+	const char *name = found ? known_name(app, &h) : host;
+	size_t count = drain_count_moved(app, name);
+	struct drain *d = count > 0 ? take(name, count) : NULL;
+	if (d)
+		d->homeward = true;
+	for (size_t i = 0; d && i < app->drain->away_count; i++) {
+		struct host_switchover move;
+		if (strcmp(app->drain->away[i].host, d->host) != 0)
+			continue;
+		plan_home(app, &app->drain->away[i], &move);
+		add_move(app, d, &move);
+	}
+	if (d)
+		d->nodes = h.count;
+	else
+		text_format(why, size, "nothing was moved away from %s since redoubt started",
+			    host);
+	host_free(&h);
+	return d ? put(app, d) : NULL;
+}

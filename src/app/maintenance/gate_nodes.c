@@ -1,0 +1,142 @@
+#include "config.h"
+
+#include "app/maintenance/gate_nodes.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "model/inventory/node_labels.h"
+#include "analysis/maintenance/host.h"
+
+static bool was_seen(const struct gate_nodes *nodes, uint32_t id)
+{
+	for (size_t i = 0; i < nodes->seen_count; i++)
+		if (nodes->seen[i].id == id)
+			return true;
+	return false;
+}
+
+static void add(struct gate_nodes *nodes, const struct node *n)
+{
+	for (size_t i = 0; i < nodes->count; i++)
+		if (nodes->ids[i] == n->id)
+			return;
+	nodes->ids = mem_grow(nodes->ids, &nodes->cap, nodes->count + 1, sizeof(*nodes->ids));
+	nodes->ids[nodes->count++] = n->id;
+	if (was_seen(nodes, n->id))
+		return;
+	nodes->seen =
+	    mem_grow(nodes->seen, &nodes->seen_cap, nodes->seen_count + 1, sizeof(*nodes->seen));
+	nodes->seen[nodes->seen_count++] = (struct gate_seen){n->id, n->addr};
+}
+
+static bool add_address(const struct model *m, const struct endpoint *addr,
+			struct gate_nodes *nodes)
+{
+	const struct deployment *d;
+	size_t cursor = 0;
+	bool found = false;
+
+	while ((d = model_next_deployment(m, &cursor))) {
+		const struct node *n = model_find_node(m, d->id, addr);
+
+		if (n)
+			add(nodes, n);
+		found |= n != NULL;
+	}
+	return found;
+}
+
+/* port 0: any. */
+static bool add_host(const struct model *m, const char *name, uint16_t port,
+		     struct gate_nodes *nodes)
+{
+	struct host h;
+	bool found = false;
+
+	host_by_name(m, name, &h);
+	for (size_t i = 0; i < h.count; i++) {
+		const struct node *n = model_node(m, h.ids[i]);
+
+		if (port != 0 && n->addr.port != port)
+			continue;
+		add(nodes, n);
+		found = true;
+	}
+	host_free(&h);
+	return found;
+}
+
+static bool add_named_nodes(const struct model *m, const char *name, struct gate_nodes *nodes)
+{
+	const struct node *n;
+	bool found = false;
+
+	for (size_t cursor = 0; (n = model_next_node(m, &cursor));)
+		if (strcasecmp(node_host(n), name) == 0)
+			return false; /* the whole host is meant */
+	for (size_t cursor = 0; (n = model_next_node(m, &cursor));) {
+		if (!node_has_name(n, name))
+			continue;
+		add(nodes, n);
+		found = true;
+	}
+	return found;
+}
+
+static bool add_name(const struct model *m, const char *name, struct gate_nodes *nodes)
+{
+	struct endpoint addr;
+
+	if (add_named_nodes(m, name, nodes))
+		return true;
+	/* Without a default port only a whole address is read. */
+	if (!endpoint_parse(&addr, name, 0)) {
+		nodes->has_host = true;
+		return add_host(m, name, 0, nodes);
+	}
+	return add_address(m, &addr, nodes) ||
+	       (addr.port != 0 && add_host(m, addr.host, addr.port, nodes));
+}
+
+/* A plain set forgets a replica that is down. */
+static void miss_forgotten(const struct model *m, struct gate_nodes *nodes)
+{
+	for (size_t i = 0; i < nodes->seen_count && nodes->missing[0] == '\0'; i++) {
+		const struct gate_seen seen = nodes->seen[i];
+		const struct node *n = model_node(m, seen.id);
+
+		if (n)
+			add(nodes, n);
+		else if (!add_address(m, &seen.addr, nodes))
+			endpoint_format(&seen.addr, nodes->missing);
+	}
+}
+
+void gate_nodes_find(const struct model *m, const char *names, struct gate_nodes *nodes)
+{
+	nodes->count = 0;
+	nodes->missing[0] = '\0';
+	for (bool more = true; more;) {
+		char name[ENDPOINT_TEXT_BYTES];
+		size_t len = strcspn(names, ",");
+
+		text_clean(name, sizeof(name), names, len);
+		if (!add_name(m, name, nodes) && nodes->missing[0] == '\0')
+			text_format(nodes->missing, sizeof(nodes->missing), "%s",
+				    len > 0 ? name : "''");
+		more = names[len] != '\0';
+		names += len + more;
+	}
+	miss_forgotten(m, nodes);
+}
+
+void gate_nodes_free(struct gate_nodes *nodes)
+{
+	free(nodes->ids);
+	free(nodes->seen);
+	*nodes = (struct gate_nodes){.count = 0};
+}

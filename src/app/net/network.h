@@ -1,0 +1,26 @@
+/* How each deployment is reached, from its settings: credentials, TLS and address map. */
+#ifndef NET_NETWORK_H
+#define NET_NETWORK_H
+
+#include "demo/demo.h"
+#include "config/options.h"
+#include "io/net/tls.h"
+#include "io/poll/watch.h"
+
+struct network {
+	size_t count;
+	const struct settings **settings; /* by profile number; borrowed from the options */
+	struct net_profile *profiles;     /* owned, with all they point to but the maps */
+};
+
+/* Reads password files, environment and certificates; asks on the terminal for --askpass. Profile 0
+ * is the command line's when it names targets (or nobody does), else they are the file's deployments
+ * in order. demo: NULL, or whose passwords are used. False with one line in err. */
+bool network_build(struct network *n, const struct options *o, const struct demo *demo,
+		   struct buf *err);
+struct tls_options network_tls_options(const struct settings *s);
+/* The zones that the settings name. */
+void network_add_zones(const struct network *n, struct model *m);
+void network_free(struct network *n);
+
+#endif

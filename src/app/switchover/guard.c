@@ -1,0 +1,211 @@
+/* redoubt's side of the guard. */
+#include "config.h"
+
+#include "app/switchover/guard.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/channel.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/process.h"
+#include "base/text.h"
+#include "app/switchover/guard_protocol.h"
+
+#define START_S 8. /* it may wait some seconds for another guard, and for the disk */
+
+struct guard {
+	struct ev_loop *loop;
+	int fd;         /* -1: it does not run */
+	struct buf job; /* the first message; holds passwords */
+	size_t job_sent;
+	ev_io io;
+	ev_timer late;
+	struct guard_reply reply;
+	size_t reply_read;
+	void (*ready)(void *owner);
+	void *owner;
+	struct guard_update last;
+	int64_t last_ms;
+	bool has_order;
+};
+
+static char program_path[4096]; /* "": not found */
+
+/* The running program comes first: its file may have been replaced by an upgrade. The search is done at the start, because the
+ * program may be on a slow disk. */
+void guard_set_program(const char *argv0)
+{
+	const char *const names[] = {"/proc/self/exe", argv0};
+
+	if (!argv0 || !process_find(names, 2, program_path, sizeof(program_path)))
+		program_path[0] = '\0';
+}
+
+static bool start_process(int input)
+{
+	char name[] = GUARD_NAME;
+	char *const argv[] = {name, NULL};
+	extern char *
+	    *environ; /* NOLINT(readability-redundant-declaration): not every system declares it */
+
+	return program_path[0] && process_start(program_path, argv, environ, input, -1) > 0;
+}
+
+static void disconnect(struct guard *g)
+{
+	ev_io_stop(g->loop, &g->io);
+	ev_timer_stop(g->loop, &g->late);
+	if (g->fd >= 0)
+		close(g->fd);
+	g->fd = -1;
+}
+
+static void fail(struct guard *g, const char *why)
+{
+	g->reply.state = GUARD_FAILED;
+	text_format(g->reply.why, sizeof(g->reply.why), "%s", why);
+	disconnect(g);
+}
+
+static void report_failure(struct guard *g, const char *why)
+{
+	fail(g, why);
+	g->ready(g->owner);
+}
+
+static void on_late(struct ev_loop *loop, ev_timer *t, int events)
+{
+	struct guard *g = t->data;
+
+	(void)loop, (void)events;
+	report_failure(g, g->fd < 0 ? "the program could not be started"
+				    : "it did not get ready in time");
+}
+
+static ssize_t send_job(struct guard *g)
+{
+	ssize_t sent = channel_send(g->fd, g->job.data + g->job_sent, g->job.len - g->job_sent, -1);
+
+	g->job_sent += sent > 0 ? (size_t)sent : 0;
+	if (g->job_sent == g->job.len) {
+		ev_io_stop(g->loop, &g->io);
+		ev_io_set(&g->io, g->fd, EV_READ);
+		ev_io_start(g->loop, &g->io);
+	}
+	return sent;
+}
+
+static ssize_t read_reply(struct guard *g)
+{
+	ssize_t got =
+	    read(g->fd, (char *)&g->reply + g->reply_read, sizeof(g->reply) - g->reply_read);
+
+	g->reply_read += got > 0 ? (size_t)got : 0;
+	return got;
+}
+
+static void on_io(struct ev_loop *loop, ev_io *w, int events)
+{
+	struct guard *g = w->data;
+	ssize_t moved = events & EV_WRITE ? send_job(g) : read_reply(g);
+
+	if (moved == 0 || (moved < 0 && errno != EAGAIN && errno != EINTR)) {
+		report_failure(g, "it exited immediately");
+	} else if (g->reply_read == sizeof(g->reply)) {
+		ev_io_stop(loop, &g->io);
+		ev_timer_stop(loop, &g->late);
+		g->ready(g->owner);
+	}
+}
+
+static void encode_job(struct guard *g, const struct guard_job *job)
+{
+	size_t len = 0;
+
+	buf_add(&g->job, &len, sizeof(len));
+	guard_job_encode(job, &g->job);
+	len = g->job.len - sizeof(len);
+	memcpy(g->job.data, &len, sizeof(len));
+}
+
+struct guard *guard_start(struct ev_loop *loop, const struct guard_job *job,
+			  void (*ready)(void *owner), void *owner)
+{
+	struct guard *g = mem_alloc(sizeof(*g));
+	int child_fd;
+
+	*g = (struct guard){.loop = loop, .fd = -1, .ready = ready, .owner = owner};
+	ev_init(&g->io, on_io);
+	ev_init(&g->late, on_late);
+	g->io.data = g->late.data = g;
+	if (channel_open(&g->fd, &child_fd)) {
+		if (!start_process(child_fd))
+			disconnect(g);
+		close(child_fd);
+	}
+	ev_timer_set(&g->late, g->fd >= 0 ? START_S : 0., 0.);
+	ev_timer_start(loop, &g->late);
+	if (g->fd >= 0) {
+		encode_job(g, job);
+		ev_io_set(&g->io, g->fd, EV_WRITE);
+		ev_io_start(loop, &g->io);
+	}
+	return g;
+}
+
+enum guard_state guard_state(const struct guard *g)
+{
+	return g->reply_read == sizeof(g->reply) || g->fd < 0 ? g->reply.state : GUARD_STARTING;
+}
+
+const char *guard_error(const struct guard *g)
+{
+	return g->reply.why;
+}
+
+static bool is_listening(const struct guard *g)
+{
+	return g->fd >= 0 && (guard_state(g) == GUARD_READY || guard_state(g) == GUARD_NO_JOURNAL);
+}
+
+static bool is_same_progress(const struct journal_progress *a, const struct journal_progress *b)
+{
+	return a->changed == b->changed && a->restored == b->restored && a->asked == b->asked &&
+	       a->paused == b->paused && a->roles == b->roles && a->ordered == b->ordered &&
+	       a->held == b->held && a->saw_two == b->saw_two && a->offset == b->offset &&
+	       a->order_id == b->order_id;
+}
+
+void guard_update(struct guard *g, const struct journal_progress *progress, bool order_holds,
+		  int order_fd)
+{
+	int passed_fd = order_holds && !g->has_order ? order_fd : -1;
+	int64_t now_ms = clock_mono_ms();
+
+	if (!is_listening(g) ||
+	    (is_same_progress(progress, &g->last.progress) && order_holds == g->last.order_holds &&
+	     passed_fd < 0 && now_ms - g->last_ms < GUARD_HEARTBEAT_MS))
+		return;
+	g->last.progress = *progress;
+	g->last.order_holds = order_holds;
+	g->last_ms = now_ms;
+	g->has_order |= passed_fd >= 0;
+	if (channel_send(g->fd, &g->last, sizeof(g->last), passed_fd) != (ssize_t)sizeof(g->last))
+		fail(g, "it has ended");
+}
+
+void guard_end(struct guard *g, enum guard_verdict verdict)
+{
+	if (!g)
+		return;
+	g->last.verdict = verdict;
+	if (g->fd >= 0 && g->job_sent == g->job.len)
+		channel_send(g->fd, &g->last, sizeof(g->last), -1);
+	disconnect(g);
+	mem_wipe_free(g->job.data, g->job.cap);
+	free(g);
+}

@@ -1,0 +1,225 @@
+/* The guard's process. It may block: it has nothing else to do. */
+#include "config.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/channel.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/port.h"
+#include "base/text.h"
+#include "app/output/logfile.h"
+#include "app/switchover/guard_protocol.h"
+#include "app/switchover/journal_file.h"
+#include "app/switchover/recovery_run.h"
+
+#define JOB_MAX        (16u * 1024 * 1024)
+#define OTHER_GUARD_MS 4000   /* for another guard of the same servers to end */
+#define ORDER_MS       300000 /* for an old master that hangs */
+#define LOG_MS         5000
+
+struct process {
+	struct guard_setup setup;
+	char path[JOURNAL_PATH_BYTES]; /* of the journal */
+	int lock_fd, order_fd;
+	bool was_updated; /* redoubt got the reply, and may have sent commands */
+};
+
+/* --- the journal ------------------------------------------------------------------------------ */
+
+static bool share_a_data_node(const struct journal *a, const struct journal *b)
+{
+	for (const struct journal_node *n = a->nodes; n < a->nodes + a->node_count; n++) {
+		size_t other = journal_find_addr(b, &n->addr);
+
+		if (!n->is_sentinel && other != JOURNAL_NONE &&
+		    strcmp(n->run_id, b->nodes[other].run_id) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool another_guard_works(const struct process *p)
+{
+	struct stored_journal *all;
+	size_t count = journal_file_list(&all);
+	bool works = false;
+
+	for (size_t i = 0; i < count; i++)
+		works |= all[i].is_locked && share_a_data_node(&all[i].journal, &p->setup.journal);
+	free(all);
+	return works;
+}
+
+static enum guard_state take_journal(struct process *p, struct buf *why)
+{
+	const char *stored = p->setup.job.stored_path;
+	int64_t until_ms = clock_mono_ms() + OTHER_GUARD_MS;
+
+	while (another_guard_works(p)) {
+		if (clock_mono_ms() > until_ms)
+			return GUARD_BUSY;
+		poll(NULL, 0, 50);
+	}
+	if (stored) {
+		text_format(p->path, sizeof(p->path), "%s", stored);
+		/* Another redoubt's scan holds the lock for a moment. */
+		while ((p->lock_fd = journal_file_lock(stored)) < 0 && errno == EWOULDBLOCK) {
+			if (clock_mono_ms() > until_ms)
+				return GUARD_BUSY;
+			poll(NULL, 0, 50);
+		}
+		return GUARD_READY;
+	}
+	journal_file_prune(clock_wall_ms());
+	p->lock_fd = journal_file_create(&p->setup.journal, p->path, why);
+	return p->lock_fd >= 0 ? GUARD_READY : GUARD_NO_JOURNAL;
+}
+
+static void release_journal(struct process *p, bool is_finished)
+{
+	if (p->lock_fd < 0)
+		return;
+	if (is_finished)
+		unlink(p->path);
+	close(p->lock_fd);
+}
+
+/* --- while redoubt works ---------------------------------------------------------------------- */
+
+static enum guard_verdict wait_for_verdict(struct process *p)
+{
+	struct guard_update update = {.verdict = GUARD_WAIT};
+
+	while (update.verdict == GUARD_WAIT) {
+		if (!channel_receive(STDIN_FILENO, &update, sizeof(update), GUARD_SILENCE_MS,
+				     &p->order_fd))
+			return GUARD_TAKE_OVER;
+		p->was_updated |= update.verdict == GUARD_WAIT;
+		if (update.verdict == GUARD_WAIT)
+			p->setup.journal.progress = update.progress;
+		if (!update.order_holds && p->order_fd >= 0) {
+			close(p->order_fd);
+			p->order_fd = -1;
+		}
+	}
+	return update.verdict;
+}
+
+/* --- without redoubt -------------------------------------------------------------------------- */
+
+static void log_outcome(const struct process *p, const struct recovery *r)
+{
+	static const char *const stages[] = {[ACTION_VERIFIED] = "verified",
+					     [ACTION_FAILED] = "failed",
+					     [ACTION_UNKNOWN] = "unknown"};
+	const struct guard_job *job = &p->setup.job;
+	char path[JOURNAL_PATH_BYTES], time[CLOCK_ISO_BYTES], outcome[SENTENCE_BYTES];
+	enum action_stage stage = recovery_outcome(r, outcome, sizeof(outcome));
+	struct buf line = BUF_INIT, err = BUF_INIT;
+	struct logfile *log = job->log_path ? logfile_open(job->log_path, &err) : NULL;
+
+	if (!log && journal_file_path("guard.log", path, &err))
+		log = logfile_open(path, &err);
+	buf_addf(&line, "%s  " GUARD_NAME "  %s of %s by %s: %s: %s%s%s\n",
+		 clock_format_iso(clock_wall_ms(), time),
+		 job->stored_path ? "repair" : "switchover", job->journal->name, job->operator_name,
+		 stages[stage], outcome, r->result.note[0] ? "; " : "", r->result.note);
+	if (log)
+		logfile_add(log, line.data, line.len);
+	logfile_close(log, LOG_MS, NULL);
+	buf_free(&line);
+	buf_free(&err);
+}
+
+static void on_decided(bool is_over, void *loop)
+{
+	if (is_over)
+		ev_break(loop, EVBREAK_ALL);
+}
+
+/* True if nothing is left. */
+static bool recover(struct process *p)
+{
+	const struct guard_job *job = &p->setup.job;
+	struct ev_loop *loop = ev_default_loop(EVFLAG_AUTO);
+	struct recovery *r = recovery_new(
+	    job->journal, job->stored_path ? RECOVERY_REPAIR : RECOVERY_GUARD, clock_mono_ms());
+	struct recovery_run *run = recovery_run_new(&(struct recovery_run_config){
+	    .loop = loop,
+	    .recovery = r,
+	    .routes = job->routes,
+	    .timeout_ms = job->timeout_ms,
+	    .decided = on_decided,
+	    .owner = loop,
+	});
+	bool is_complete;
+
+	ev_run(loop, 0);
+	recovery_run_free(run);
+	log_outcome(p, r);
+	is_complete = r->result.is_complete;
+	free(r);
+	ev_loop_destroy(loop);
+	return is_complete;
+}
+
+static void guard(struct process *p)
+{
+	enum guard_verdict verdict = wait_for_verdict(p);
+	struct pollfd order = {.fd = p->order_fd, .events = POLLIN};
+
+	close(STDIN_FILENO);
+	if (verdict == GUARD_TAKE_OVER && p->was_updated)
+		release_journal(p, recover(p));
+	else
+		release_journal(p, p->setup.job.stored_path ? verdict == GUARD_FINISHED : true);
+	/* The server answers when it has carried out the order, and closes the connection when the order is cancelled. */
+	if (p->order_fd >= 0)
+		poll(&order, 1, ORDER_MS);
+}
+
+/* --- the start -------------------------------------------------------------------------------- */
+
+static void serve(struct process *p, const char *job, size_t len)
+{
+	struct guard_reply reply;
+	struct buf why = BUF_INIT;
+
+	memset(&reply, 0, sizeof(reply));
+	reply.state =
+	    guard_setup_decode(&p->setup, job, len, &why) ? take_journal(p, &why) : GUARD_FAILED;
+	text_clean(reply.why, sizeof(reply.why), buf_str(&why), why.len);
+	buf_free(&why);
+	channel_send(STDIN_FILENO, &reply, sizeof(reply), -1);
+	if (reply.state == GUARD_READY || reply.state == GUARD_NO_JOURNAL)
+		guard(p);
+	guard_setup_done(&p->setup);
+}
+
+int guard_main(void)
+{
+	static const int ignored[] = {SIGHUP, SIGINT, SIGTERM, SIGPIPE, SIGXFSZ};
+	static struct process p;
+	size_t len;
+	char *job;
+
+	for (size_t i = 0; i < sizeof(ignored) / sizeof(ignored[0]); i++)
+		signal(ignored[i], SIG_IGN);
+	p.lock_fd = p.order_fd = -1;
+	port_name_process(GUARD_NAME);
+	if (!channel_receive(STDIN_FILENO, &len, sizeof(len), GUARD_SILENCE_MS, &p.order_fd) ||
+	    len > JOB_MAX)
+		return EXIT_FAILURE;
+	job = mem_alloc(len + 1);
+	if (channel_receive(STDIN_FILENO, job, len, GUARD_SILENCE_MS, &p.order_fd))
+		serve(&p, job, len);
+	mem_wipe_free(job, len);
+	return EXIT_SUCCESS;
+}

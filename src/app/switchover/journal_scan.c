@@ -1,0 +1,176 @@
+#include "config.h"
+
+#include "app/switchover/journal_scan.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/app.h"
+#include "base/background_job.h"
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "actions/switchover/recovery.h"
+#include "app/switchover/unfinished_report.h"
+
+#define EVERY_MS 5000
+#define CLOSE_MS 1000
+
+struct listing {
+	struct stored_journal *items;
+	size_t count;
+};
+
+struct journal_scan {
+	struct app *app;
+	struct listing known;
+	struct listing read;           /* the thread's */
+	struct background_job *reader; /* NULL: none runs */
+	bool has_read;
+	int64_t read_ms;
+	char repaired[JOURNAL_PATH_BYTES];    /* the guard may not have deleted this one yet */
+	uint32_t reported[JOURNAL_FILES_MAX]; /* nodes */
+	size_t reported_count;
+};
+
+static void read_directory(void *data)
+{
+	struct journal_scan *s = data;
+
+	s->read.count = journal_file_list(&s->read.items);
+}
+
+static void take_listing(void *data)
+{
+	struct journal_scan *s = data;
+
+	free(s->known.items);
+	s->known = s->read;
+	s->read = (struct listing){NULL, 0};
+	s->reader = NULL;
+	s->has_read = true;
+}
+
+static void start_reading(struct journal_scan *s)
+{
+	s->read_ms = clock_mono_ms();
+	s->reader = background_job_start(s->app->loop, read_directory, take_listing, s);
+}
+
+struct journal_scan *journal_scan_new(struct app *app)
+{
+	struct journal_scan *s = mem_alloc(sizeof(*s));
+
+	s->app = app;
+	start_reading(s);
+	return s;
+}
+
+static void free_scan(void *data)
+{
+	struct journal_scan *s = data;
+
+	free(s->known.items);
+	free(s->read.items);
+	free(s);
+}
+
+void journal_scan_free(struct journal_scan *s)
+{
+	if (s && s->reader)
+		background_job_cancel(s->reader, CLOSE_MS, free_scan);
+	else if (s)
+		free_scan(s);
+}
+
+bool journal_scan_settled(const struct journal_scan *s)
+{
+	return !s || s->has_read;
+}
+
+static const struct group *group_of(struct journal_scan *s, struct stored_journal *stored)
+{
+	return strcmp(stored->path, s->repaired) != 0
+		   ? journal_bind(&stored->journal, s->app->model)
+		   : NULL;
+}
+
+const struct stored_journal *journal_scan_find(struct journal_scan *s, uint32_t group_id,
+					       bool is_locked)
+{
+	for (size_t i = 0; s && i < s->known.count; i++) {
+		const struct group *g = group_of(s, &s->known.items[i]);
+
+		if (g && g->id == group_id && s->known.items[i].is_locked == is_locked)
+			return &s->known.items[i];
+	}
+	return NULL;
+}
+
+/* Returns the journal's first node that is in the group. */
+static uint32_t member_of(const struct model *m, const struct journal *j, const struct group *g)
+{
+	for (size_t i = 0; g && i < j->node_count; i++) {
+		const struct node *n = model_node(m, j->nodes[i].node_id);
+
+		if (n && !n->is_sentinel && n->group_id == g->id)
+			return n->id;
+	}
+	return 0;
+}
+
+static bool contains(const uint32_t *ids, size_t count, uint32_t id)
+{
+	for (size_t i = 0; i < count; i++)
+		if (ids[i] == id)
+			return true;
+	return false;
+}
+
+static void report(struct journal_scan *s)
+{
+	uint32_t nodes[JOURNAL_FILES_MAX];
+	int64_t started_ms[JOURNAL_FILES_MAX];
+	size_t count = 0;
+
+	for (size_t i = 0; i < s->known.count; i++) {
+		struct stored_journal *stored = &s->known.items[i];
+		uint32_t id = member_of(s->app->model, &stored->journal, group_of(s, stored));
+
+		if (id == 0 || stored->is_locked || contains(nodes, count, id))
+			continue;
+		started_ms[count] = stored->journal.started_wall_ms;
+		nodes[count++] = id;
+	}
+	for (size_t i = 0; i < s->reported_count; i++)
+		if (!contains(nodes, count, s->reported[i]))
+			app_report_unfinished(s->app, s->reported[i], 0);
+	for (size_t i = 0; i < count; i++)
+		if (!contains(s->reported, s->reported_count, nodes[i]))
+			app_report_unfinished(s->app, nodes[i], started_ms[i]);
+	memcpy(s->reported, nodes, count * sizeof(nodes[0]));
+	s->reported_count = count;
+}
+
+void journal_scan_tick(struct journal_scan *s)
+{
+	if (!s)
+		return;
+	if (!s->reader && clock_mono_ms() - s->read_ms > EVERY_MS)
+		start_reading(s);
+	report(s);
+}
+
+void journal_scan_forget(struct journal_scan *s, const char *path)
+{
+	if (s)
+		text_format(s->repaired, sizeof(s->repaired), "%s", path);
+}
+
+void journal_scan_describe(struct journal_scan *s, struct action *repair)
+{
+	const struct stored_journal *stored = journal_scan_find(s, repair->on.group_id, false);
+
+	if (stored)
+		recovery_describe(&stored->journal, &repair->sheet);
+}

@@ -1,0 +1,43 @@
+/* Supervises a failover or a repair from its confirmation to its final result, in these phases:
+ *
+ *   PREPARING   The action is suspended until every server involved has been polled recently.
+ *   GUARDING    The action waits until the guard runs and the journal is on disk.
+ *   RUNNING     The action sends its own commands.
+ *   RECOVERING  The action is suspended permanently, and a recovery runs. This phase begins when
+ *               the action ends, or as soon as no server has answered for a moment, because the
+ *               action's knowledge is stale then.
+ *
+ * A failover that may lose writes has no journal, and only goes through PREPARING. Every function
+ * accepts NULL. */
+#ifndef SWITCHOVER_SUPERVISOR_H
+#define SWITCHOVER_SUPERVISOR_H
+
+#include "actions/action/action.h"
+
+struct app;
+struct supervisor;
+
+struct supervisor *supervisor_new(struct app *app, struct action *a);
+/* Frees the supervisor. If the action is still running, the guard process takes it over. */
+void supervisor_free(struct supervisor *s);
+
+/* Starts the action once its preconditions are met. */
+void supervisor_prepare(struct supervisor *s);
+/* Starts the recovery if contact with the servers was lost. Call before the action takes a step. */
+void supervisor_watch_contact(struct supervisor *s);
+/* Sends the action's progress to the guard process. order_fd is the connection on which the old
+ * master's demotion is queued, or -1. */
+void supervisor_report_progress(struct supervisor *s, int order_fd);
+/* Starts the final check of the servers if the action has just ended after changing something.
+ * Until the check is done, the action is put back into its previous stage, `before`. */
+void supervisor_check_end(struct supervisor *s, enum action_stage before);
+/* Adds a warning to the dialog if the switchover runs without a guard process or a journal file. */
+void supervisor_describe(const struct supervisor *s);
+/* Cancels the action if it has not sent a command yet. A running action or recovery continues.
+ * Returns true if the supervisor still has work to do. */
+bool supervisor_stop(struct supervisor *s);
+/* True from the preparation of the action until the final check of the servers is done. */
+bool supervisor_is_busy(const struct supervisor *s);
+bool supervisor_has_guard(const struct supervisor *s);
+
+#endif

@@ -1,0 +1,167 @@
+/* Small observations. */
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "model/inventory/apply_labels.h"
+#include "model/store.h"
+#include "model/poll/poll_lag.h"
+#include "model/switchover/unfinished_switchover.h"
+#include "model/route.h"
+
+/* ROLE is asked in quick succession of the replica that is being promoted: it says master half a
+ * second to two seconds before any Sentinel announces the switch. */
+void apply_role(struct model *m, const struct observation *obs, struct node *n)
+{
+	n->role_fast = *obs->u.role;
+	n->role_fast_at_ms = m->now_ms;
+	if (obs->u.role->role != ROLE_MASTER || n->info.role == ROLE_MASTER ||
+	    (!node_note_promotion(m, n) && !node_takes_over(m, n)))
+		return;
+	node_say_role(m, n, WHAT_PROMOTION);
+	/* The next INFO says the same; once is enough. */
+	n->info.role = ROLE_MASTER;
+	n->info.master = (struct endpoint){ 0 };
+	n->role_ms = m->now_ms;
+	/* A node that has named it already waits for this word. */
+	deployment_get(m, n->deployment_id)->regroup = true;
+}
+
+/* A plain set that Sentinels listen to is no plain set: a failover past them would be undone. */
+void apply_watchers(struct model *m, const struct observation *obs, struct node *n)
+{
+	if (n->watchers == obs->u.watchers)
+		return;
+	n->watchers = obs->u.watchers;
+	m->changed |= TOPIC_NODES | TOPIC_HEALTH;
+}
+
+/* True for the hello of a Sentinel that watches this master under a name which our Sentinels do not have. */
+static bool note_rival(struct model *m, const struct node *n, const struct sentinel_hello *hello)
+{
+	struct group *g = group_get(m, n->group_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+	if (!node_is_watched_master(m, n) || !node_is_at(m, n, &hello->master) ||
+	    group_find(deployment_get(m, n->deployment_id), hello->master_name) != NULL)
+		return false;
+	m->changed |= TOPIC_HEALTH;
+	g->rival_ms = m->now_ms;
+	text_format(g->rival_name, sizeof(g->rival_name), "%s", hello->master_name);
+	text_format(g->rival_addr, sizeof(g->rival_addr), "%s", endpoint_format(&hello->sentinel, addr));
+	return true;
+}
+
+/* A data node leads to its Sentinels: they say hello on it every 2 s. */
+void apply_hello(struct model *m, const struct observation *obs, struct node *n)
+{
+	const struct deployment *d = deployment_get(m, n->deployment_id);
+	if (note_rival(m, n, obs->u.hello))
+		return;
+	if (d != NULL && (d->kind == KIND_REPLICATION || sentinels_sought(m, n)))
+		route_apply_hello(m, node_obtain(m, d->id, &obs->u.hello->sentinel, true), obs->u.hello->run_id);
+}
+
+void apply_ckquorum(struct model *m, const struct observation *obs, struct node *n)
+{
+	struct deployment *d = deployment_get(m, n->deployment_id);
+	struct group *g = d != NULL && obs->arg != NULL ? group_find(d, obs->arg) : NULL;
+	if (g == NULL)
+		return;
+	m->changed |= g->ckquorum_at_ms == 0 || g->ckquorum.ok != obs->u.ckquorum->ok ? TOPIC_HEALTH
+										     : TOPIC_VALUES;
+	g->ckquorum = *obs->u.ckquorum;
+	g->ckquorum_from = n->id;
+	g->ckquorum_at_ms = m->now_ms;
+	struct sentinel_view *own = group_view(g, n->id);
+	if (own == NULL)
+		return;
+	own->ckquorum = *obs->u.ckquorum;
+	own->ckquorum_at_ms = m->now_ms;
+}
+
+static enum severity action_severity(const struct action_facts *a)
+{
+	enum action_stage stage = a->stage;
+	bool changes_server = strcmp(a->name, "ckquorum") != 0;
+
+	if (stage == ACTION_REFUSED || stage == ACTION_FAILED || stage == ACTION_UNKNOWN)
+		return SEVERITY_CRITICAL;
+	return stage == ACTION_SENT && changes_server ? SEVERITY_WARNING : SEVERITY_NOTICE;
+}
+
+static const char *action_stage_name(enum action_stage stage)
+{
+	static const char *const names[] = { "none", "sent", "accepted", "refused", "verified",
+					     "failed", "outcome unknown" };
+	return names[stage];
+}
+
+static void apply_note(struct model *m, const struct action_facts *a, const struct node *n)
+{
+	char detail[SENTENCE_BYTES];
+	text_format(detail, sizeof(detail), "%s, by %s", a->outcome, a->operator_name);
+	model_event(m, &(struct event_args){ .kind = EVENT_NOTE,
+					     .deployment_id = n != NULL ? n->deployment_id : 0,
+					     .subject = a->subject,
+					     .detail = detail });
+}
+
+static void apply_alert(struct model *m, const struct action_facts *a)
+{
+	model_event(m, &(struct event_args){ .kind = a->stage == ACTION_VERIFIED ? EVENT_ALERT_WORKS
+										 : EVENT_ALERT_FAILED,
+					     .subject = a->subject,
+					     .detail = a->outcome });
+}
+
+void apply_action(struct model *m, const struct observation *obs, struct node *n)
+{
+	const struct action_facts *a = obs->u.action;
+	if (strcmp(a->name, ACTION_ACK) == 0 || strcmp(a->name, ACTION_ROLL) == 0)
+		return; /* acks_observe and roll_observe have them */
+	if (strcmp(a->name, ACTION_WAITED) == 0) {
+		failovers_waited(m, a, n);
+		return;
+	}
+	if (apply_inventory_change(m, a, n))
+		return;
+	if (strcmp(a->name, ACTION_UNFINISHED) == 0) {
+		apply_unfinished_switchover(m, a, n);
+		return;
+	}
+	if (strcmp(a->name, ACTION_POLL_LAG) == 0) {
+		apply_poll_lag(m, a);
+		return;
+	}
+	if (strcmp(a->name, ACTION_ALERT) == 0) {
+		apply_alert(m, a);
+		return;
+	}
+	if (strcmp(a->name, ACTION_NOTE) == 0) {
+		apply_note(m, a, n);
+		return;
+	}
+	char addr[ENDPOINT_TEXT_BYTES] = "", detail[SENTENCE_BYTES];
+	/* Whether one may is known from then on; that a sheet was opened is no event. */
+	if (a->stage == ACTION_NONE) {
+		if (n != NULL)
+			node_note_action(m, n, obs);
+		return;
+	}
+	if (n != NULL)
+		endpoint_format(&n->addr, addr);
+	text_format(detail, sizeof(detail), "action %u, %s %s: %s%s%s, by %s", a->action_id, a->name,
+		 action_stage_name(a->stage), a->command, a->outcome[0] != '\0' ? " -> " : "",
+		 a->outcome, a->operator_name);
+	model_event(m, &(struct event_args){ .kind = EVENT_ACTION,
+					     .use_severity = true,
+					     .severity = action_severity(a),
+					     .deployment_id = n != NULL ? n->deployment_id : 0,
+					     .node_id = obs->node_id,
+					     .subject = a->subject,
+					     .addr = addr,
+					     .detail = detail });
+	failovers_action(m, a, n);
+	if (n != NULL)
+		node_note_action(m, n, obs);
+}

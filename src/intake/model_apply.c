@@ -1,0 +1,338 @@
+/* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
+#include "analysis/endpoint/tracking.h"
+#include "model/inventory/node_labels.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/drift/compared.h"
+#include "analysis/replication/obsolete.h"
+#include "model/replication/second_master.h"
+#include "model/clients/client_errors.h"
+#include "model/clients/clients.h"
+#include "model/contact.h"
+#include "model/hooks.h"
+#include "model/connect_probe.h"
+#include "model/load/load_history.h"
+#include "model/brief_info.h"
+#include "model/store.h"
+#include "model/maintenance/node_settings.h"
+#include "model/poll/poll_lag.h"
+#include "model/route.h"
+#include "model/sentinel/unlisted.h"
+
+/* Who is down in a plain set counts as gone that much later. */
+#define PLAIN_LEAVE_AFTER_MS 3600000
+#define FOREIGN_LEAVES_AFTER_MS 3000
+#define NEWLY_LATE_MS 500 /* longer than from one tick to the next */
+#define SWEEP_EVERY_MS 1000
+
+struct model *model_new(size_t event_capacity)
+{
+	static const struct store_listener episodes = {
+		.event = failovers_event,
+		.master_changed = failovers_master_changed,
+		.views_differ = group_judge_agreement,
+		.deployments_merged = failovers_redirect,
+		.group_goes = kept_move,
+		.was_replaced_by = left_behind_by,
+	};
+	return store_new(event_capacity, &episodes);
+}
+
+void model_free(struct model *m)
+{
+	if (m == NULL)
+		return;
+	adopted_free(m->adopted);
+	failovers_free(m);
+	store_free(m);
+}
+
+/* --- time ------------------------------------------------------------------------------------ */
+
+/* True for an old master that still accepts writes which redoubt keeps. Only its polls show when they are complete. */
+static bool is_losing_writes(const struct model *m, const struct deployment *d, const struct node *n)
+{
+	for (size_t i = 0; node_says_master(n) && i < d->group_count; i++)
+		if (lost_writes_growing_at(m, d->groups[i], n->id))
+			return true;
+	return false;
+}
+
+/* A node that nobody lists any more has left; targets stay, since the operator named them. */
+static bool has_left(const struct model *m, const struct deployment *d, const struct node *n)
+{
+	/* A plain set has no list but its master's, which drops a replica the moment it dies: who still
+	 * answers is worth seeing, and who crashed more so. */
+	bool plain = d->kind == KIND_REPLICATION && !node_was_replaced(n);
+	const struct group *g = model_group(m, n->group_id);
+	/* A node that was reset, or a mistyped address of a master, is not waited for. */
+	bool is_foreign = n->was_reset || (n->is_stranger && n->info_at_ms == 0 && !node_is_master_of(m, n, g));
+	int64_t patience_ms = is_foreign ? FOREIGN_LEAVES_AFTER_MS : plain ? PLAIN_LEAVE_AFTER_MS : m->leave_after_ms;
+	if (group_is_outsider(m, g, n) || obsolete_is_removed(m, n))
+		return true;
+	return !n->is_target && d->listed_ms - n->claimed_ms > patience_ms &&
+	       !(plain && n->link.state == LINK_UP) && !node_stands_in(m, n);
+}
+
+static void sweep(struct model *m, struct deployment *d)
+{
+	size_t i = 0;
+	while (i < d->member_count) {
+		struct node *n = member_at(m, d, i);
+		if (!has_left(m, d, n) || is_losing_writes(m, d, n)) {
+			if (n->refusal_count > 0)
+				node_expire_refusals(m, n);
+			if (n->clients != NULL)
+				clients_expire(m, n);
+			i++;
+			continue;
+		}
+		cluster_moves_end(m, d, n);
+		claims_tell_left(m, n);
+		m->scope = d->profile;
+		node_remove(m, n);
+	}
+}
+
+static void expire_all(struct model *m)
+{
+	for (size_t i = 0; i < m->deployment_count; i++) {
+		struct deployment *d = m->deployments[i];
+		if (d->gone)
+			continue;
+		m->scope = d->profile;
+		sweep(m, d);
+		for (size_t k = 0; k < d->group_count; k++) {
+			group_expire(m, d->groups[k]);
+			availability_update_group(m, d->groups[k]);
+			if (d->judge)
+				group_judge_agreement(m, d->groups[k]);
+		}
+		if (d->judge && d->kind == KIND_CLUSTER)
+			cluster_judge_agreement(m, d);
+		d->judge = false;
+		cluster_moves_expire(m, d);
+		migrations_expire(m, d);
+		slot_heat_expire(m, d);
+		prior_events_log(m, d);
+		if (!contact_is_lost(d))
+			problem_log_update(m, d);
+		deployment_look_for_loners(m, d);
+	}
+}
+
+static void regroup_all(struct model *m)
+{
+	for (size_t i = 0; i < m->deployment_count; i++) {
+		struct deployment *d = m->deployments[i];
+		if (d->gone || !d->regroup)
+			continue;
+		d->regroup = false;
+		if (m->merged)
+			deployment_settle_merges(m, d);
+		deployment_regroup(m, d);
+		cluster_state_heard(m, d); /* nodes that were merged in bring what they said before */
+		m->changed |= TOPIC_TOPOLOGY;
+	}
+	m->merged = false;
+}
+
+static void judge_states_due(struct model *m)
+{
+	for (size_t i = 0; i < m->deployment_count; i++) {
+		struct deployment *d = m->deployments[i];
+		if (!d->gone && d->cluster != NULL && d->cluster->state_due)
+			cluster_judge_state(m, d);
+	}
+}
+
+/* No observation says that a master has become late, and line 2 must not wait for the next frame of the clock. */
+static bool has_newly_late_master(const struct model *m, const struct deployment *d)
+{
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = model_node(m, d->groups[i]->master_id);
+		if (n == NULL || n->link.state != LINK_UP)
+			continue;
+		int64_t late_ms = node_late_ms(m, n, m->now_ms);
+		if (late_ms > 0 && late_ms <= NEWLY_LATE_MS)
+			return true;
+	}
+	return false;
+}
+
+unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
+{
+	m->changed = 0;
+	m->change++;
+	m->now_ms = now_ms;
+	m->wall_ms = wall_ms;
+	judge_states_due(m);
+	for (size_t i = 0; i < m->deployment_count; i++)
+		if (!m->deployments[i]->gone)
+			contact_update(m, m->deployments[i]);
+	for (size_t i = 0; m->late_after_ms != 0 && i < m->deployment_count; i++)
+		if (has_newly_late_master(m, m->deployments[i]))
+			m->changed |= TOPIC_HEALTH;
+	if (now_ms - m->swept_ms >= SWEEP_EVERY_MS) {
+		m->swept_ms = now_ms;
+		expire_all(m);
+		acks_expire(m);
+		if (m->failovers_live > 0)
+			failovers_expire(m);
+	}
+	regroup_all(m);
+	client_endpoints_update(m);
+	nodes_free_dead(m);
+	m->change++; /* what was looked at meanwhile was half of it */
+	return m->changed;
+}
+
+/* --- the one way in -------------------------------------------------------------------------- */
+
+static void dispatch(struct model *m, const struct observation *obs, struct node *n)
+{
+	m->heard_id = n->id;
+	switch (obs->question) {
+	case ASK_INFO:
+		apply_info(m, obs, n);
+		break;
+	case ASK_ROLE:
+		apply_role(m, obs, n);
+		break;
+	case ASK_SENTINEL_MYID:
+		apply_myid(m, obs, n);
+		break;
+	case ASK_SENTINEL_MASTERS:
+		apply_sentinel_masters(m, obs, n);
+		break;
+	case ASK_SENTINEL_REPLICAS:
+		apply_sentinel_replicas(m, obs, n);
+		break;
+	case ASK_SENTINEL_SENTINELS:
+		apply_sentinel_sentinels(m, obs, n);
+		break;
+	case ASK_SENTINEL_CKQUORUM:
+		apply_ckquorum(m, obs, n);
+		break;
+	case ASK_SENTINEL_WATCHERS:
+		apply_watchers(m, obs, n);
+		break;
+	case ASK_CLIENTS:
+		apply_clients(m, obs, n);
+		break;
+	case ASK_CONFIG:
+		apply_config(m, obs, n);
+		break;
+	case ASK_REWRITES:
+		apply_rewrites(m, obs, n);
+		break;
+	case ASK_SENTINEL_HELLO:
+		apply_hello(m, obs, n);
+		break;
+	case ASK_CLUSTER_INFO:
+		apply_cluster_info(m, obs, n);
+		break;
+	case ASK_CLUSTER_NODES:
+		apply_cluster_nodes(m, obs, n);
+		break;
+	case ASK_MIGRATIONS:
+		apply_migrations(m, obs, n);
+		break;
+	case ASK_SLOT_KEYS:
+		apply_slot_keys(m, obs, n);
+		break;
+	case ASK_SLOT_STATS:
+		apply_slot_stats(m, obs, n);
+		break;
+	default:
+		break;
+	}
+	m->heard_id = 0;
+}
+
+static unsigned apply_observation(struct model *m, const struct observation *obs)
+{
+	m->changed = 0;
+	m->change++;
+	m->now_ms = obs->recv_ms;
+	m->wall_ms = obs->wall_ms;
+	struct node *n = node_get(m, obs->node_id);
+	const struct deployment *d = n != NULL ? deployment_get(m, n->deployment_id) : NULL;
+	m->scope = obs->question == ASK_TARGET ? obs->u.target->profile : d != NULL ? d->profile : 0;
+	if (obs->question == ASK_TARGET) {
+		apply_target(m, obs);
+	} else if (obs->question == ASK_ACTION) {
+		apply_action(m, obs, n);
+	} else if (obs->question == ASK_PROBE) {
+		apply_probe(m, obs);
+	} else if (obs->question == ASK_ENDPOINT) {
+		apply_endpoint(m, obs);
+	} else if (obs->question == ASK_KEPT) {
+		apply_kept(m, obs);
+	} else if (n == NULL) {
+		return 0; /* it left while the reply was on its way */
+	} else if (obs->question == ASK_LINK) {
+		apply_link(m, obs, n);
+	} else if (obs->question == ASK_RESOLVED) {
+		if (obs->answer == ANSWER_OK && obs->arg == NULL)
+			apply_resolved(m, obs, n);
+		else if (obs->answer == ANSWER_OK)
+			route_apply_own_address(m, obs, n);
+	} else if (obs->question == ASK_CERTIFICATE) {
+		apply_certificate(m, obs, n);
+	} else if (obs->question == ASK_KNOCK) {
+		apply_connect_probe(m, obs, n);
+	} else if (obs->question == ASK_MESSAGE) {
+		if (n->leads_to == 0) /* else that one's own connection has it */
+			apply_message(m, obs, n);
+	} else {
+		apply_answer(m, obs, n);
+		if ((obs->question == ASK_CULPRITS || obs->question == ASK_ACL_LOG) && obs->answer <= ANSWER_MALFORMED)
+			apply_culprits(m, obs, n);
+		if (obs->question == ASK_APPLICATIONS && obs->answer <= ANSWER_MALFORMED)
+			apply_applications(m, obs, n);
+		if (obs->question == ASK_SETTINGS || obs->question == ASK_USERS || obs->question == ASK_UNWRITTEN)
+			apply_settings(m, obs, n);
+		if (obs->question == ASK_COMPARED_SETTINGS || obs->question == ASK_ACL_RULES)
+			apply_compared(m, obs, n);
+		/* Of who answers in its place only INFO is looked at: whether that is over. */
+		if (obs->answer == ANSWER_OK && (n->leads_to == 0 || obs->question == ASK_INFO))
+			dispatch(m, obs, n);
+	}
+	regroup_all(m);
+	if ((m->changed & TOPIC_TOPOLOGY) && deployments_merge_promoted(m))
+		regroup_all(m);
+	client_checks_observe(m, obs);
+	availability_update_node(m, obs->node_id);
+	data_loss_observe(m, obs);
+	slow_observe(m, obs);
+	struct node *measured = load_history_observe(m, obs);
+	stalls_update(measured);
+	hot_shard_update(m, measured);
+	acks_observe(m, obs);
+	roll_observe(m, obs);
+	history_import_observe(m, obs);
+	failovers_settle(m, obs);
+	if (m->changed & (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH))
+		client_endpoints_update(m);
+	nodes_free_dead(m);
+	m->change++; /* what was looked at meanwhile was half of it */
+	return m->changed;
+}
+
+/* Every handler sees a whole INFO. */
+static unsigned apply_brief_info(struct model *m, const struct observation *obs)
+{
+	const struct node *n = node_get(m, obs->node_id);
+	if (n == NULL || n->info_at_ms == 0 || obs->answer != ANSWER_OK || obs->u.info->role != n->info.role)
+		return 0;
+	struct info_facts facts = brief_info_complete(&n->info, obs->u.info, obs->recv_ms - n->info_at_ms);
+	struct observation whole = *obs;
+	whole.question = ASK_INFO;
+	whole.u.info = &facts;
+	return apply_observation(m, &whole);
+}
+
+unsigned model_apply(struct model *m, const struct observation *obs)
+{
+	return obs->question == ASK_INFO_BRIEF ? apply_brief_info(m, obs) : apply_observation(m, obs);
+}

@@ -1,0 +1,110 @@
+# Parses replies, connects, polls and records.
+
+libio_a_SOURCES = \
+	src/io/endpoint/sampler.c src/io/endpoint/sampler.h
+
+libio_a_SOURCES += \
+	src/io/net/address_map.c src/io/net/address_map.h \
+	src/io/net/http_server.c src/io/net/http_server.h \
+	src/io/net/link.c src/io/net/link.h \
+	src/io/net/link_connect.c \
+	src/io/net/link_greeting.c \
+	src/io/net/link_io.c \
+	src/io/net/link_own.c \
+	src/io/net/link_pending.c \
+	src/io/net/link_private.h \
+	src/io/net/link_proxy.c \
+	src/io/net/link_route.c src/io/net/link_route.h \
+	src/io/net/listens.c src/io/net/listens.h \
+	src/io/net/local_socket.c src/io/net/local_socket.h \
+	src/io/net/resolver.c src/io/net/resolver.h \
+	src/io/net/socks.c src/io/net/socks.h \
+	src/io/net/stream.c src/io/net/stream.h \
+	src/io/net/tail.c src/io/net/tail.h \
+	src/io/net/tls.c src/io/net/tls.h \
+	src/io/net/tls_trust.c src/io/net/tls_trust.h
+
+libio_a_SOURCES += \
+	src/io/poll/schedule.c src/io/poll/schedule.h \
+	src/io/poll/watch.c src/io/poll/watch.h \
+	src/io/poll/watch_address.c \
+	src/io/poll/watch_applications.c \
+	src/io/poll/watch_brief.c \
+	src/io/poll/watch_certificate.c \
+	src/io/poll/watch_clients.c \
+	src/io/poll/watch_cluster_nodes.c \
+	src/io/poll/watch_compared.c \
+	src/io/poll/watch_config.c \
+	src/io/poll/watch_connect_probe.c \
+	src/io/poll/watch_culprits.c \
+	src/io/poll/watch_groups.c \
+	src/io/poll/watch_hurry.c \
+	src/io/poll/watch_initiator.c \
+	src/io/poll/watch_load.c \
+	src/io/poll/watch_observe.c \
+	src/io/poll/watch_password.c \
+	src/io/poll/watch_poll.c \
+	src/io/poll/watch_private.h \
+	src/io/poll/watch_rdb_file.c \
+	src/io/poll/watch_sentinel_masters.c \
+	src/io/poll/watch_settings.c \
+	src/io/poll/watch_slots.c \
+	src/io/poll/watch_users.c
+
+libio_a_SOURCES += \
+	src/io/probe/prober.c src/io/probe/prober.h \
+	src/io/probe/prober_key.c \
+	src/io/probe/prober_private.h \
+	src/io/probe/prober_write.c
+
+libio_a_SOURCES += \
+	src/io/recording/keyframe.c src/io/recording/keyframe.h \
+	src/io/recording/keyframe_check.c \
+	src/io/recording/keyframe_events.c \
+	src/io/recording/keyframe_fields.c src/io/recording/keyframe_fields.h \
+	src/io/recording/keyframe_fields_clients.c \
+	src/io/recording/keyframe_fields_endpoint.c \
+	src/io/recording/keyframe_fields_failover.c \
+	src/io/recording/keyframe_fields_group.c \
+	src/io/recording/keyframe_fields_load.c \
+	src/io/recording/keyframe_fields_node.c \
+	src/io/recording/keyframe_fields_roll.c \
+	src/io/recording/keyframe_fields_stalls.c \
+	src/io/recording/keyframe_hooks.c \
+	src/io/recording/keyframe_private.h \
+	src/io/recording/keyframe_read.c \
+	src/io/recording/keyframe_reader.h \
+	src/io/recording/keyframe_schema.c \
+	src/io/recording/keyframe_wire.c \
+	src/io/recording/legacy_fields.c src/io/recording/legacy_fields.h \
+	src/io/recording/player.c src/io/recording/player.h \
+	src/io/recording/recorder.c src/io/recording/recorder.h \
+	src/io/recording/recording.c src/io/recording/recording.h \
+	src/io/recording/recording_delta.c src/io/recording/recording_delta.h \
+	src/io/recording/recording_entry.c src/io/recording/recording_entry.h \
+	src/io/recording/recording_writer.c src/io/recording/recording_writer.h \
+	src/io/recording/reply_cache.c src/io/recording/reply_cache.h
+
+libio_a_SOURCES += \
+	src/io/redis/acl_rules.c src/io/redis/acl_rules.h \
+	src/io/redis/applications.c src/io/redis/applications.h \
+	src/io/redis/bus_secret.c src/io/redis/bus_secret.h \
+	src/io/redis/certificate.c src/io/redis/certificate.h \
+	src/io/redis/client_list_parse.c src/io/redis/client_list_parse.h \
+	src/io/redis/clients.c \
+	src/io/redis/cluster.c src/io/redis/cluster.h \
+	src/io/redis/command.c \
+	src/io/redis/command_stats.c src/io/redis/command_stats.h \
+	src/io/redis/credentials.c src/io/redis/credentials.h \
+	src/io/redis/culprits.c src/io/redis/culprits.h \
+	src/io/redis/error.c \
+	src/io/redis/field.c src/io/redis/field.h \
+	src/io/redis/hot_keys.c src/io/redis/hot_keys.h \
+	src/io/redis/info.c src/io/redis/info.h \
+	src/io/redis/migrations.c src/io/redis/migrations.h \
+	src/io/redis/parse.c src/io/redis/parse.h \
+	src/io/redis/reply.c src/io/redis/reply.h \
+	src/io/redis/sentinel.c src/io/redis/sentinel.h \
+	src/io/redis/settings.c src/io/redis/settings.h \
+	src/io/redis/slot_stats.c src/io/redis/slot_stats.h \
+	src/io/redis/slow_log.c src/io/redis/slow_log.h

@@ -1,0 +1,56 @@
+/* Which of a server's clients are links of this process: they have no name, so their addresses tell. */
+#include "config.h"
+#include "io/net/link_private.h"
+
+#include <netdb.h>
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "model/clients/client_list.h"
+
+static struct link *all_links;
+
+void link_own_add(struct link *l)
+{
+	l->own_next = all_links;
+	l->own_prev = &all_links;
+	if (all_links)
+		all_links->own_prev = &l->own_next;
+	all_links = l;
+}
+
+void link_own_remove(struct link *l)
+{
+	*l->own_prev = l->own_next;
+	if (l->own_next)
+		l->own_next->own_prev = l->own_prev;
+}
+
+static void mark(struct client_list_reply *census, const struct link *l)
+{
+	struct sockaddr_storage mine;
+	socklen_t len = sizeof(mine);
+	char host[CLIENT_HOST_BYTES], service[8];
+	unsigned long port;
+
+	if (getsockname(l->stream.fd, (struct sockaddr *)&mine, &len) < 0 ||
+	    getnameinfo((struct sockaddr *)&mine, len, host, sizeof(host), service, sizeof(service),
+			NI_NUMERICHOST | NI_NUMERICSERV) != 0)
+		return;
+	port = strtoul(service, NULL, 10);
+	for (size_t i = 0; port != 0 && i < census->count; i++) {
+		struct client_entry *c = &census->clients[i];
+
+		if (c->port == port && strcmp(c->host, host) == 0)
+			c->kind = CLIENT_REDOUBT;
+	}
+}
+
+void link_mark_own(const struct link *to_server, struct client_list_reply *census)
+{
+	for (const struct link *l = all_links; l; l = l->own_next)
+		if (l->stream.fd >= 0 && endpoint_equal(&l->config.addr, &to_server->config.addr))
+			mark(census, l);
+}

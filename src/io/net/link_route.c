@@ -1,0 +1,61 @@
+#include "config.h"
+
+#include "io/net/link_route.h"
+
+#include <stdio.h>
+
+#include "io/net/address_map.h"
+
+static const struct net_profile *profile_of(const struct model *m, const struct node *n,
+					    const struct net_profile *profiles, size_t count)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	return &profiles[d && d->profile < count ? d->profile : 0];
+}
+
+static void dial_to(const struct node *n, const struct net_profile *p, struct link_config *out)
+{
+	bool as_written = endpoint_is_set(&n->dial);
+
+	out->credentials = p->credentials;
+	out->proxy = &p->proxy;
+	out->addr = out->identity = as_written ? n->dial : n->addr;
+	if (p->map && !as_written)
+		address_map_apply(p->map, &out->addr);
+	snprintf(out->hostname, sizeof(out->hostname), "%s", n->member ? n->member->hostname : "");
+}
+
+void link_route_data_node(const struct model *m, const struct node *n,
+			  const struct net_profile *profiles, size_t profile_count,
+			  struct link_config *out)
+{
+	const struct net_profile *p = profile_of(m, n, profiles, profile_count);
+
+	dial_to(n, p, out);
+	out->credential_kind = CREDENTIAL_DATA;
+	out->tls = p->tls_data;
+}
+
+void link_route_sentinel(const struct model *m, const struct node *n,
+			 const struct net_profile *profiles, size_t profile_count,
+			 struct link_config *out)
+{
+	const struct net_profile *p = profile_of(m, n, profiles, profile_count);
+
+	dial_to(n, p, out);
+	out->credential_kind = CREDENTIAL_SENTINEL;
+	out->tls = p->tls_sentinel;
+}
+
+void link_route_address(const struct endpoint *addr, const struct net_profile *p,
+			enum credential_kind kind, struct link_config *out)
+{
+	out->credentials = p->credentials;
+	out->credential_kind = kind;
+	out->tls = kind == CREDENTIAL_SENTINEL ? p->tls_sentinel : p->tls_data;
+	out->proxy = &p->proxy;
+	out->addr = out->identity = *addr;
+	if (p->map)
+		address_map_apply(p->map, &out->addr);
+}

@@ -1,0 +1,105 @@
+#include "config.h"
+
+#include "io/net/local_socket.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "base/port.h"
+#include "base/state_dir.h"
+
+#define WAITING_MAX 8
+
+static bool is_ours_alone(const char *path)
+{
+	struct stat st;
+
+	return lstat(path, &st) == 0 && S_ISDIR(st.st_mode) && st.st_uid == geteuid() &&
+	       (st.st_mode & (S_IRWXG | S_IRWXO)) == 0;
+}
+
+static bool make_folder(const char *path, struct buf *err)
+{
+	if (mkdir(path, 0700) != 0 && errno != EEXIST)
+		buf_addf(err, "%s: %s", path, strerror(errno));
+	else if (!is_ours_alone(path))
+		buf_addf(err, "%s: others may use it", path);
+	return err->len == 0;
+}
+
+bool local_socket_dir(char *out, size_t size, struct buf *err)
+{
+	const char *runtime = getenv("XDG_RUNTIME_DIR");
+	char state[4000];
+
+	if (runtime && runtime[0] == '/') {
+		snprintf(out, size, "%s/redoubt", runtime);
+		if (make_folder(out, err))
+			return true;
+		buf_reset(err);
+	}
+	if (!state_dir(state, sizeof(state), err))
+		return false;
+	snprintf(out, size, "%s/run", state);
+	return make_folder(out, err);
+}
+
+static bool address_of(const char *path, struct sockaddr_un *out)
+{
+	*out = (struct sockaddr_un){.sun_family = AF_UNIX};
+	if (strlen(path) >= sizeof(out->sun_path)) {
+		errno = ENAMETOOLONG;
+		return false;
+	}
+	memcpy(out->sun_path, path, strlen(path));
+	return true;
+}
+
+int local_socket_listen(const char *path, struct buf *err)
+{
+	struct sockaddr_un addr;
+	int fd = address_of(path, &addr) ? port_socket(AF_UNIX) : -1;
+
+	unlink(path);
+	if (fd >= 0 && bind(fd, (const struct sockaddr *)&addr, sizeof(addr)) == 0 &&
+	    chmod(path, 0600) == 0 && listen(fd, WAITING_MAX) == 0)
+		return fd;
+	buf_addf(err, "%s: %s", path, strerror(errno));
+	if (fd >= 0)
+		close(fd);
+	return -1;
+}
+
+int local_socket_accept(int fd)
+{
+	int peer = accept(fd, NULL, NULL);
+
+	if (peer < 0)
+		return -1;
+	if (port_peer_is_same_user(peer) && fcntl(peer, F_SETFD, FD_CLOEXEC) == 0 &&
+	    fcntl(peer, F_SETFL, O_NONBLOCK) == 0)
+		return peer;
+	close(peer);
+	return -1;
+}
+
+int local_socket_connect(const char *path)
+{
+	struct sockaddr_un addr;
+	int fd = address_of(path, &addr) ? port_socket(AF_UNIX) : -1;
+
+	if (fd < 0)
+		return -1;
+	if (connect(fd, (const struct sockaddr *)&addr, sizeof(addr)) == 0 &&
+	    port_peer_is_same_user(fd) && fcntl(fd, F_SETFL, 0) == 0)
+		return fd;
+	close(fd);
+	return -1;
+}

@@ -1,0 +1,161 @@
+#include "config.h"
+
+#include "io/net/socks.h"
+
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/socket.h>
+
+#define SOCKS_VERSION 5
+#define AUTH_VERSION  1
+
+enum method { METHOD_NONE = 0, METHOD_PASSWORD = 2 };
+enum { REPLY_REFUSED = 5 };
+enum address_type { ADDRESS_IPV4 = 1, ADDRESS_NAME = 3, ADDRESS_IPV6 = 4 };
+
+static void expect(struct socks *s, enum socks_step step, size_t bytes)
+{
+	s->step = step;
+	s->got = 0;
+	s->wanted = bytes;
+}
+
+static enum socks_status fail(struct socks *s, const char *why)
+{
+	s->error = why;
+	s->got = s->wanted = 0;
+	return SOCKS_FAILED;
+}
+
+static void add_text(const char *text, struct buf *out)
+{
+	const size_t len = strnlen(text, SOCKS_TEXT_MAX);
+
+	buf_addch(out, (char)len);
+	buf_add(out, text, len);
+}
+
+void socks_start(struct socks *s, const struct socks_proxy *proxy, const struct endpoint *to,
+		 struct buf *out)
+{
+	*s = (struct socks){.proxy = proxy, .to = to};
+	expect(s, SOCKS_METHOD, 2);
+	if (proxy->password)
+		buf_add(out, (char[]){SOCKS_VERSION, 2, METHOD_NONE, METHOD_PASSWORD}, 4);
+	else
+		buf_add(out, (char[]){SOCKS_VERSION, 1, METHOD_NONE}, 3);
+}
+
+static void ask_to_connect(struct socks *s, struct buf *out)
+{
+	const uint16_t port = htons(s->to->port);
+	char addr[16];
+
+	buf_add(out, (char[]){SOCKS_VERSION, 1, 0}, 3);
+	if (inet_pton(AF_INET, s->to->host, addr) == 1) {
+		buf_addch(out, ADDRESS_IPV4);
+		buf_add(out, addr, 4);
+	} else if (inet_pton(AF_INET6, s->to->host, addr) == 1) {
+		buf_addch(out, ADDRESS_IPV6);
+		buf_add(out, addr, 16);
+	} else {
+		buf_addch(out, ADDRESS_NAME);
+		add_text(s->to->host, out);
+	}
+	buf_add(out, &port, sizeof(port));
+	expect(s, SOCKS_REPLY, 4);
+}
+
+static enum socks_status take_method(struct socks *s, struct buf *out)
+{
+	if (s->in[0] != SOCKS_VERSION)
+		return fail(s, "not a SOCKS5 proxy");
+	if (s->in[1] == METHOD_NONE) {
+		ask_to_connect(s, out);
+		return SOCKS_CONTINUE;
+	}
+	if (s->in[1] != METHOD_PASSWORD || !s->proxy->password)
+		return fail(s, s->proxy->password
+				   ? "it accepts none of the offered authentication methods"
+				   : "it needs a user and a password: socks5://USER:PASSWORD@...");
+	buf_addch(out, AUTH_VERSION);
+	add_text(s->proxy->user ? s->proxy->user : "", out);
+	add_text(s->proxy->password, out);
+	expect(s, SOCKS_AUTH, 2);
+	return SOCKS_CONTINUE;
+}
+
+static const char *refusal(uint8_t code)
+{
+	static const char *const words[] = {
+	    [1] = "it could not connect to the server",
+	    [2] = "it does not allow connections to the server",
+	    [3] = "the server's network is unreachable from there",
+	    [4] = "the server is unreachable from there, or its name unknown",
+	    [REPLY_REFUSED] = "the server refused the connection",
+	    [6] = "TTL expired on the way to the server",
+	    [7] = "it does not support CONNECT",
+	    [8] = "it does not know this kind of address",
+	};
+
+	return code < sizeof(words) / sizeof(words[0]) ? words[code] : words[1];
+}
+
+/* Where the proxy connects from follows, and is of no use. */
+static enum socks_status take_reply(struct socks *s)
+{
+	if (s->in[0] != SOCKS_VERSION)
+		return fail(s, "not a SOCKS5 proxy");
+	s->refused = s->in[1] == REPLY_REFUSED;
+	if (s->in[1] != 0)
+		return fail(s, refusal(s->in[1]));
+	switch (s->in[3]) {
+	case ADDRESS_IPV4:
+		expect(s, SOCKS_BOUND, 4 + 2);
+		return SOCKS_CONTINUE;
+	case ADDRESS_IPV6:
+		expect(s, SOCKS_BOUND, 16 + 2);
+		return SOCKS_CONTINUE;
+	case ADDRESS_NAME:
+		expect(s, SOCKS_BOUND_NAME, 1);
+		return SOCKS_CONTINUE;
+	default:
+		return fail(s, "not a SOCKS5 proxy");
+	}
+}
+
+static enum socks_status take_answer(struct socks *s, struct buf *out)
+{
+	switch (s->step) {
+	case SOCKS_METHOD:
+		return take_method(s, out);
+	case SOCKS_AUTH:
+		if (s->in[1] != 0)
+			return fail(s, "wrong user or password");
+		ask_to_connect(s, out);
+		return SOCKS_CONTINUE;
+	case SOCKS_REPLY:
+		return take_reply(s);
+	case SOCKS_BOUND_NAME:
+		expect(s, SOCKS_BOUND, s->in[0] + 2U);
+		return SOCKS_CONTINUE;
+	case SOCKS_BOUND:
+		s->got = s->wanted = 0;
+		return SOCKS_CONNECTED;
+	}
+	return fail(s, "not a SOCKS5 proxy");
+}
+
+size_t socks_wanted(const struct socks *s)
+{
+	return s->wanted - s->got;
+}
+
+enum socks_status socks_feed(struct socks *s, const uint8_t *bytes, size_t len, struct buf *out)
+{
+	memcpy(s->in + s->got, bytes, len);
+	s->got += len;
+	return s->got < s->wanted ? SOCKS_CONTINUE : take_answer(s, out);
+}

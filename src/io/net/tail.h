@@ -1,0 +1,83 @@
+/* A "tail" reads a server's replication stream, starting at a byte that is still in its backlog.
+ *
+ * A server starts a full resync for a replica that it cannot continue. So a tail checks INFO before
+ * it sends PSYNC, and closes immediately on any reply but +CONTINUE. A tail must not count as a
+ * replica:
+ * - Sentinels and redoubt do not list it, because the port that it announces (65536) is invalid.
+ *   Its address in INFO, "redoubt_tail", tells people what it is, and keeps libraries that look for
+ *   replicas there from using it.
+ * - It acknowledges no offset, so it never satisfies a WAIT that follows a write.
+ * - min-replicas-to-write would count it. So a tail never starts on a master with that setting, and
+ *   ends as soon as the model shows the setting. A replica of that master has the same bytes.
+ * - It sends a newline to prevent repl-timeout, but only after a new INFO shows that
+ *   min-replicas-to-write is still off. So if redoubt loses contact, the master stops counting the
+ *   tail no later than the placeholder replicas of a switchover (actions/switchover/sentinel_fence.c).
+ * - A server that waits for its replicas during SHUTDOWN requests an acknowledgement and then sends
+ *   nothing more. The tail disconnects in that case.
+ *
+ * Two commands do notice a tail. WAIT counts it on a connection that has written nothing. FAILOVER
+ * without TO, which a master without replicas would refuse, waits for the tail until its timeout or
+ * FAILOVER ABORT.
+ *
+ * The stream has a SELECT only where the database changes, so the database at the first byte is
+ * unknown. */
+#ifndef NET_TAIL_H
+#define NET_TAIL_H
+
+#include "model/model.h"
+#include "io/net/link.h"
+#include "io/poll/watch.h"
+
+struct tail;
+
+/* A reply to the INFO that precedes each PSYNC. */
+struct tail_info {
+	const struct info_facts *facts;
+	const char *text;
+	size_t len;
+};
+
+struct tail_config {
+	struct ev_loop *loop;
+	const struct model *model;
+	const struct net_profile *profiles;
+	size_t profile_count;
+	uint32_t node_id;      /* the server to read from: a master, or a connected replica of it */
+	char replid[ID_BYTES]; /* replication id of the stream to read */
+	int64_t offset;        /* replication offset of the first byte to read */
+	/* Receives the replication stream as it arrives, at most 64 KB at a time. The bytes are
+	 * wiped after the call. Returning false stops the tail, and `ended` is not called then. */
+	bool (*data)(const char *data, size_t len, void *owner);
+	/* Called once if the server refuses, disconnects or changes its replication id. `why` is
+	 * the sanitized reason. */
+	void (*ended)(const char *why, void *owner);
+	/* Optional. Receives the INFO reply that is read before each PSYNC, even if that reply ends
+	 * the tail. Must not free the tail. */
+	void (*info)(const struct tail_info *info, void *owner);
+	/* Optional. Chooses the offset for each PSYNC, in place of `offset`. Returning 0 makes the
+	 * tail read INFO again a little later. `earliest` is the lowest offset that is safe to
+	 * request. Must not free the tail. */
+	int64_t (*choose)(const struct info_facts *facts, int64_t earliest, void *owner);
+	bool is_standby; /* connect and log in, but send no PSYNC until tail_start is called */
+	void *owner;
+};
+
+/* True if the server's replication stream can be read from `offset` on, judging by its last INFO.
+ * The backlog must hold that offset with a safety margin, and an extra replica connection must do
+ * no harm. Otherwise writes the reason to `why`. */
+bool tail_is_possible(const struct node *n, const char *replid, int64_t offset, char *why,
+		      size_t size);
+/* Sends the REPLCONF that identifies a connection as redoubt's; call before PSYNC. `tag` is passed
+ * to the link's reply callback. Returns false if the command could not be sent. */
+bool tail_send_name(struct link *l, uint32_t tag);
+struct tail *tail_new(const struct tail_config *config);
+/* Starts reading the replication stream, for a tail that was created with is_standby. */
+void tail_start(struct tail *t);
+/* Returns the replication offset after the last byte passed to the `data` callback. Inside that
+ * callback, the bytes of the current call are included. */
+int64_t tail_offset(const struct tail *t);
+/* Closes and frees the tail without invoking a callback. May be called from the tail's `data` and
+ * `ended` callbacks. Accepts NULL. */
+void tail_free(struct tail *t);
+
+#endif

@@ -1,0 +1,149 @@
+/* Which address a data node has in its own network, where only forwarded ports lead to its set and no Sentinel knows it:
+ * that of its end of the replication link. Told since 6.2, as laddr. replica-announce-ip and -port override it. */
+#include "config.h"
+#include "io/poll/watch_private.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/number.h"
+#include "model/route.h"
+#include "io/redis/parse.h"
+
+static void tell(struct entry *e, const struct endpoint *addr)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+	const struct reply reply = {
+	    .type = REPLY_STRING, .str = endpoint_format(addr, text), .len = strlen(text)};
+	struct observation obs = {.question = ASK_RESOLVED,
+				  .node_id = e->id,
+				  .arg = ROUTE_OWN_ADDRESS,
+				  .recv_ms = clock_mono_ms(),
+				  .wall_ms = clock_wall_ms(),
+				  .rtt_us = -1,
+				  .raw = &reply};
+
+	parse_reply(e->watch->parser, &reply, &obs);
+	watch_give(e->watch, &obs);
+}
+
+/* "... laddr=172.18.0.3:6379 ..." of the first client. */
+static bool find_own_end(const char *text, struct endpoint *out)
+{
+	static const char name[] = " laddr=";
+	const char *at = strstr(text, name);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!at)
+		return false;
+	at += sizeof(name) - 1;
+	snprintf(addr, sizeof(addr), "%.*s", (int)strcspn(at, " "), at);
+	return endpoint_parse(out, addr, 0) && out->port != 0;
+}
+
+/* A replica's end of that link has a port of its own; the one that it listens on is our end's. */
+static void on_link_told(uint32_t node_id, enum answer answer, enum server_error error,
+			 const char *text, void *owner)
+{
+	struct entry *e = watch_find_entry(owner, node_id);
+	struct endpoint addr;
+
+	(void)error;
+	if (!e)
+		return;
+	e->address = ADDRESS_TOLD;
+	if (answer != ANSWER_OK || !find_own_end(text, &addr))
+		return;
+	addr.port = e->own_port ? e->own_port : addr.port;
+	tell(e, &addr);
+}
+
+static void ask_link(struct entry *e, const char *type)
+{
+	const char *const argv[] = {"CLIENT", "LIST", "TYPE", type};
+
+	if (!watch_send(e->watch, e->id, 4, argv, e->id, on_link_told, e->watch))
+		e->address = ADDRESS_TOLD;
+}
+
+/* Finds a value in "replica-announce-ip 10.0.0.3 replica-announce-port 0"; `name` ends with a space. */
+static const char *setting_in(const char *text, const char *name)
+{
+	const char *at = strstr(text, name);
+
+	return at ? at + strlen(name) : "";
+}
+
+static void on_announced_told(uint32_t node_id, enum answer answer, enum server_error error,
+			      const char *text, void *owner)
+{
+	struct entry *e = watch_find_entry(owner, node_id);
+	const char *host = answer == ANSWER_OK ? setting_in(text, "replica-announce-ip ") : "";
+	const char *digits = answer == ANSWER_OK ? setting_in(text, "replica-announce-port ") : "";
+	size_t len = strcspn(host, " ");
+	struct endpoint addr;
+	int64_t port;
+
+	(void)error;
+	if (!e)
+		return;
+	if (number_parse(digits, strcspn(digits, " "), 1, UINT16_MAX, &port))
+		e->own_port = (uint16_t)port;
+	if (len == 0 || !endpoint_set(&addr, host, len, e->own_port)) {
+		ask_link(e, "master");
+		return;
+	}
+	e->address = ADDRESS_TOLD;
+	tell(e, &addr);
+}
+
+static void ask_announced(struct entry *e)
+{
+	const struct node *n = model_node(e->watch->config.model, e->id);
+	const char *const argv[] = {"CONFIG", "GET", "replica-announce-*"};
+
+	if (!n || n->config_refused != ERROR_NONE ||
+	    !watch_send(e->watch, e->id, 3, argv, e->id, on_announced_told, e->watch))
+		ask_link(e, "master");
+}
+
+static void on_port_told(uint32_t node_id, enum answer answer, enum server_error error,
+			 const char *text, void *owner)
+{
+	struct entry *e = watch_find_entry(owner, node_id);
+	struct endpoint addr;
+
+	(void)error;
+	if (!e)
+		return;
+	e->address = ADDRESS_TOLD;
+	if (answer != ANSWER_OK || !find_own_end(text, &addr))
+		return;
+	e->own_port = addr.port;
+	e->address = ADDRESS_WAITS;
+	ask_announced(e);
+}
+
+void watch_ask_address(struct entry *e)
+{
+	const struct node *n = model_node(e->watch->config.model, e->id);
+	const char *const argv[] = {"CLIENT", "INFO"};
+
+	if (e->address != ADDRESS_OPEN || !n || !route_needs_own_address(e->watch->config.model, n))
+		return;
+	e->address = ADDRESS_WAITS;
+	e->own_port = 0;
+	if (n->info.role == ROLE_MASTER)
+		ask_link(e, "replica");
+	else if (!watch_send(e->watch, e->id, 2, argv, e->id, on_port_told, e->watch))
+		e->address = ADDRESS_OPEN;
+}
+
+bool watch_address_is_due(const struct entry *e)
+{
+	const struct node *n = model_node(e->watch->config.model, e->id);
+
+	return e->address == ADDRESS_WAITS || (e->address == ADDRESS_OPEN && n &&
+					       route_needs_own_address(e->watch->config.model, n));
+}

@@ -1,0 +1,64 @@
+/* Tries whether a master still takes new connections: see model/connect_probe.h. */
+#include "config.h"
+#include "io/poll/watch_private.h"
+
+#include "base/clock.h"
+#include "model/connect_probe.h"
+
+#define NODES_MOST 100
+/* The pause before the next knock: after a failure, after a success, and after the server has turned one away. */
+#define AGAIN_MS       900
+#define USUAL_MS       4000
+#define TURNED_AWAY_MS 600000
+
+static void tell(struct entry *e, bool failed)
+{
+	static const struct reply ok = {.type = REPLY_STATUS, .str = "OK", .len = 2};
+	const struct node *n = model_node(e->watch->config.model, e->id);
+	const struct observation obs = {.question = ASK_KNOCK,
+					.answer = failed ? ANSWER_LOST : ANSWER_OK,
+					.raw = failed ? NULL : &ok,
+					.node_id = e->id,
+					.recv_ms = clock_mono_ms(),
+					.wall_ms = clock_wall_ms(),
+					.rtt_us = -1};
+
+	if (n && node_answers(n) && (failed || n->knocks.failed > 0))
+		watch_give(e->watch, &obs);
+}
+
+/* A server that answers with an error has taken the connection. Certificates have a problem of their own. */
+static void on_state(struct link *l, enum link_state state, enum server_error error,
+		     const char *reason, void *owner)
+{
+	struct entry *e = owner;
+	bool is_turned_away = error == ERROR_DENIED || error == ERROR_MAXCLIENTS;
+	bool failed = (state == LINK_FAILED || state == LINK_LOST || state == LINK_SILENT) &&
+		      !is_turned_away && error != ERROR_TLS && link_has_dialled(l);
+
+	(void)reason;
+	if (state < LINK_UP)
+		return;
+	link_free(l);
+	e->knock = NULL;
+	if (!failed)
+		e->knock_ms = clock_mono_ms() + (is_turned_away ? TURNED_AWAY_MS : USUAL_MS);
+	/* This connection must not make watch_look_for_monitor ask for commandstats. */
+	if (state == LINK_UP && e->connections != 0)
+		e->connections++;
+	tell(e, failed);
+}
+
+void watch_knock(struct entry *e)
+{
+	static const struct link_callbacks callbacks = {.state = on_state};
+	const struct watch *w = e->watch;
+	const struct node *n = model_node(w->config.model, e->id);
+	int64_t now_ms = clock_mono_ms();
+
+	if (!n || e->knock || !e->link || now_ms < e->knock_ms || w->config.low_bandwidth ||
+	    w->entry_count > NODES_MOST || !connect_probe_is_due(w->config.model, n, now_ms))
+		return;
+	e->knock_ms = now_ms + AGAIN_MS;
+	e->knock = link_new_knock(e->link, &callbacks);
+}

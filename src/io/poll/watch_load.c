@@ -1,0 +1,125 @@
+/* What a master spends its time on: commandstats and its logs, while it shows signs or somebody looks at it. */
+#include "config.h"
+#include "io/poll/watch_private.h"
+
+#include "base/clock.h"
+#include "model/load/commandstats.h"
+#include "analysis/load/slow.h"
+#include "model/load/slow_calls.h"
+#include "io/redis/slow_log.h"
+
+#define LOOKED_AT_MS 3000
+#define LOG_AGAIN_MS 5000
+#define THIN_LINK_MS 10000
+
+static const struct load *load_of(const struct entry *e)
+{
+	const struct node *n = model_node(e->watch->config.model, e->id);
+
+	return n && e->link ? n->load : NULL;
+}
+
+bool watch_load_is_looked_at(const struct entry *e)
+{
+	return e->id == e->watch->load_of && clock_mono_ms() < e->watch->load_until_ms;
+}
+
+static void ask_commands(struct entry *e)
+{
+	if (!link_has_pending(e->link, ASK_COMMANDS))
+		link_ask(e->link, ASK_COMMANDS,
+			 watch_load_is_looked_at(e) ? COMMANDSTATS_KEEP_ALL : NULL, 0);
+}
+
+/* Commandstats come first: they have the names by which the log is stripped. */
+static void ask_for_screen(struct entry *e, const struct load *l)
+{
+	int64_t now_ms = clock_mono_ms();
+	bool is_thin = e->watch->config.low_bandwidth;
+
+	if (is_thin && l->commands_whole && now_ms - l->asked_ms < THIN_LINK_MS)
+		return;
+	ask_commands(e);
+	if (slow_calls_are_older(slow_calls_of(l, ASK_SLOW_LOG), now_ms, LOG_AGAIN_MS))
+		watch_ask_once(e, ASK_SLOW_LOG);
+}
+
+void watch_want_load(struct watch *w, uint32_t node_id)
+{
+	struct entry *e = watch_find_up(w, node_id);
+	bool is_new = e && !watch_load_is_looked_at(e);
+
+	w->load_of = node_id;
+	w->load_until_ms = clock_mono_ms() + LOOKED_AT_MS;
+	if (is_new && load_of(e) && clock_mono_ms() - load_of(e)->asked_ms >= LOOKED_AT_MS)
+		ask_for_screen(e, load_of(e));
+}
+
+void watch_ask_logs(struct entry *e)
+{
+	const struct load *l = load_of(e);
+
+	if (slow_calls_of(l, ASK_SLOW_LOG)->is_due)
+		watch_ask_once(e, ASK_SLOW_LOG);
+	if (slow_calls_of(l, ASK_LARGE_REPLIES)->is_due)
+		watch_ask_once(e, ASK_LARGE_REPLIES);
+}
+
+void watch_ask_load(struct entry *e)
+{
+	const struct load *l = load_of(e);
+
+	if (!l)
+		return;
+	if (l->commands_due)
+		ask_commands(e);
+	if (watch_load_is_looked_at(e) && l->counted_ms == model_now_ms(e->watch->config.model))
+		ask_for_screen(e, l);
+	if (l->commands_due)
+		watch_ask_logs(e);
+}
+
+bool watch_samples(const struct watch *w, const struct group *g)
+{
+	return !w->config.low_bandwidth &&
+	       slow_needs_more_replies(model_node(w->config.model, g->master_id));
+}
+
+void watch_take_sample(struct watch *w, const struct group *g)
+{
+	struct entry *e = watch_find_up(w, g->master_id);
+
+	if (e && watch_take_hurry_token(w, ASK_INFO))
+		watch_ask_once(e, ASK_INFO);
+}
+
+void watch_ask_with_look(struct entry *e)
+{
+	if (load_of(e) && load_lacks_counters(load_of(e)))
+		ask_commands(e);
+}
+
+/* A server that wakes answers all that waits in the socket at once; what is asked after that waits for its next stop. */
+void watch_ask_behind(struct entry *e)
+{
+	const struct load *l = load_of(e);
+
+	if (!l || (l->owed_ms == 0 && link_waits_ms(e->link) < load_base_rtt_ms(l) + LOAD_HELD_MS))
+		return;
+	ask_commands(e);
+	if (slow_calls_are_older(slow_calls_of(l, ASK_SLOW_LOG), clock_mono_ms(), LOAD_STALL_MS))
+		watch_ask_once(e, ASK_SLOW_LOG);
+}
+
+const struct reply *watch_strip_log(struct entry *e, const struct reply *reply, struct reply *out)
+{
+	const struct load *l = load_of(e);
+	struct buf *lines = &e->watch->picked;
+
+	if (reply->type == REPLY_ERROR)
+		return reply;
+	buf_reset(lines);
+	slow_log_strip(lines, reply, l ? l->commands : NULL, l ? l->command_count : 0);
+	*out = (struct reply){.type = REPLY_STRING, .str = buf_str(lines), .len = lines->len};
+	return out;
+}

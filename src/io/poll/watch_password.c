@@ -1,0 +1,45 @@
+/* A connection stays logged in when its server gets a password. So a server that lacks one is greeted again on a new connection, to
+ * see whether it was given one. */
+#include "config.h"
+#include "io/poll/watch_private.h"
+
+#include "base/clock.h"
+
+#define EVERY_MS 3000
+
+static void on_state(struct link *l, enum link_state state, enum server_error error,
+		     const char *reason, void *owner)
+{
+	struct entry *e = owner;
+	const struct link_facts closed = {.state = LINK_UP};
+	struct observation obs = {.question = ASK_LINK,
+				  .node_id = e->id,
+				  .recv_ms = clock_mono_ms(),
+				  .wall_ms = clock_wall_ms(),
+				  .rtt_us = -1,
+				  .u.link = &closed};
+	bool has_password = state == LINK_AUTH_ERROR || (state == LINK_UP && !link_is_open(l));
+
+	(void)error;
+	(void)reason;
+	if (state < LINK_UP)
+		return;
+	link_free(l);
+	e->greeting = NULL;
+	if (has_password && e->link && link_is_up(e->link))
+		watch_give(e->watch, &obs);
+}
+
+void watch_look_for_password(struct entry *e)
+{
+	static const struct link_callbacks callbacks = {.state = on_state};
+	const struct model *m = e->watch->config.model;
+	const struct node *n = model_node(m, e->id);
+	int64_t now_ms = clock_mono_ms();
+
+	if (!n || e->greeting || !e->link || now_ms < e->greeting_ms ||
+	    !server_lacks_password(m, n))
+		return;
+	e->greeting_ms = now_ms + EVERY_MS;
+	e->greeting = link_new_twin(e->link, &callbacks);
+}

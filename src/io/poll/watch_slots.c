@@ -1,0 +1,119 @@
+/* What is in slots: the keys of an open one, atomic migrations, and all slots' figures while somebody looks at them or
+ * a shard is hot. */
+#include "config.h"
+#include "io/poll/watch_private.h"
+
+#include <stdio.h>
+
+#include "base/clock.h"
+#include "model/cluster/migrations.h"
+#include "analysis/cluster/open_slots.h"
+#include "analysis/cluster/slot_heat.h"
+#include "analysis/load/hot_shard.h"
+
+#define OPEN_EVERY_MS  1900 /* each other round */
+#define STATS_EVERY_MS 20000
+#define LOOKED_AT_MS   3000
+#define BARRED_MS      600000 /* each refusal is an entry in the ACL LOG there */
+
+void watch_count_open_slot(struct entry *e)
+{
+	const struct node *n = model_node(e->watch->config.model, e->id);
+	int slot = n ? open_slots_next_to_count(n) : -1;
+	int64_t now_ms = clock_mono_ms();
+	char arg[16];
+
+	if (slot < 0 || !e->link || now_ms < e->slot_keys_ms ||
+	    link_has_pending(e->link, ASK_SLOT_KEYS))
+		return;
+	snprintf(arg, sizeof(arg), "%d", slot);
+	if (!link_ask(e->link, ASK_SLOT_KEYS, arg, 0))
+		return;
+	e->asked |= QUESTION_BIT(ASK_SLOT_KEYS);
+	e->slot_keys_ms = now_ms + OPEN_EVERY_MS;
+}
+
+void watch_note_slot_keys(struct entry *e, bool is_barred)
+{
+	if (is_barred)
+		e->slot_keys_ms = clock_mono_ms() + BARRED_MS;
+}
+
+void watch_ask_migrations(struct entry *e)
+{
+	const struct model *m = e->watch->config.model;
+	const struct node *n = model_node(m, e->id);
+
+	if (!n || !e->link || clock_mono_ms() < e->migrations_ms ||
+	    !migrations_need_poll(m, n, e->migrations_mark) ||
+	    link_has_pending(e->link, ASK_MIGRATIONS))
+		return;
+	if (link_ask(e->link, ASK_MIGRATIONS, migrations_are_imports(n) ? "status" : NULL, 0))
+		e->migrations_mark = migrations_change_counter(n);
+}
+
+void watch_note_migrations(struct entry *e, bool is_barred)
+{
+	if (is_barred)
+		e->migrations_ms = clock_mono_ms() + BARRED_MS;
+}
+
+void watch_want_slot_stats(struct watch *w, uint32_t deployment_id)
+{
+	w->stats_of = deployment_id;
+	w->stats_until_ms = clock_mono_ms() + LOOKED_AT_MS;
+}
+
+static bool stats_are_due(struct entry *e, const struct node *n, int64_t now_ms)
+{
+	const struct watch *w = e->watch;
+
+	if (!n || !e->link)
+		return false;
+	return ((n->deployment_id == w->stats_of && now_ms < w->stats_until_ms) ||
+		hot_shard_poll_interval_ms(w->config.model, n) != 0) &&
+	       (e->stats_from > 0 || now_ms >= e->stats_ms) && slot_heat_is_supported(n) &&
+	       !link_has_pending(e->link, ASK_SLOT_STATS);
+}
+
+static int64_t stats_every_ms(const struct entry *e, const struct node *n)
+{
+	int64_t hot_ms = hot_shard_poll_interval_ms(e->watch->config.model, n);
+
+	return hot_ms != 0 &&
+		       (hot_ms < STATS_EVERY_MS || clock_mono_ms() >= e->watch->stats_until_ms)
+		   ? hot_ms
+		   : STATS_EVERY_MS;
+}
+
+/* A piece at a time: 1,024 slots are up to 130 kB. */
+void watch_ask_slot_stats(struct entry *e)
+{
+	const struct node *n = model_node(e->watch->config.model, e->id);
+	int64_t now_ms = clock_mono_ms();
+	unsigned first, last;
+	char arg[32];
+
+	if (!stats_are_due(e, n, now_ms))
+		return;
+	first = slot_heat_next_owned(n, e->stats_from);
+	if (e->stats_from == 0)
+		e->stats_ms = now_ms + stats_every_ms(e, n);
+	e->stats_from = 0;
+	if (first == SLOT_COUNT)
+		return;
+	last =
+	    first + SLOT_STATS_MAX - 1 < SLOT_COUNT ? first + SLOT_STATS_MAX - 1 : SLOT_COUNT - 1;
+	snprintf(arg, sizeof(arg), "%u %u", first, last);
+	if (link_ask(e->link, ASK_SLOT_STATS, arg, 0) &&
+	    slot_heat_next_owned(n, last + 1) < SLOT_COUNT)
+		e->stats_from = last + 1;
+}
+
+void watch_note_slot_stats(struct entry *e, bool is_barred)
+{
+	if (!is_barred)
+		return;
+	e->stats_from = 0;
+	e->stats_ms = clock_mono_ms() + BARRED_MS;
+}

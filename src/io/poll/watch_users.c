@@ -1,0 +1,44 @@
+/* Asks a master and its replicas for the names of their users: see model/acl_users.h. */
+#include "config.h"
+#include "io/poll/watch_private.h"
+
+#include "base/clock.h"
+#include "model/acl_users.h"
+
+#define EVERY_MS   30000
+#define MENDING_MS 3000   /* while a user is missing, somebody may be adding it */
+#define BARRED_MS  600000 /* each refusal is an entry in the ACL LOG there */
+
+void watch_ask_users(struct entry *e)
+{
+	const struct model *m = e->watch->config.model;
+	const struct node *n = model_node(m, e->id);
+	int64_t now_ms = clock_mono_ms(), age_ms = now_ms - e->users_ms;
+
+	if (!n || !acl_users_need_poll(m, n))
+		return;
+	if (e->users_ms != 0 && age_ms < EVERY_MS &&
+	    (age_ms < MENDING_MS || !acl_users_differ(m, n)))
+		return;
+	if (watch_ask_once(e, ASK_USERS))
+		e->users_ms = now_ms;
+}
+
+/* The next questions go out at once, since --once waits only for those that are on their way. */
+void watch_note_users(struct entry *e, bool is_barred)
+{
+	struct watch *w = e->watch;
+	const struct node *n = model_node(w->config.model, e->id);
+	const struct group *g = n ? model_group(w->config.model, n->group_id) : NULL;
+	struct entry *other;
+
+	if (is_barred)
+		e->users_ms = clock_mono_ms() + BARRED_MS;
+	if (is_barred || !g || !acl_users_need_poll(w->config.model, n))
+		return;
+	for (size_t i = 0; i < g->member_count; i++)
+		if ((other = watch_find_up(w, g->member_ids[i])))
+			watch_ask_users(other);
+	if ((other = watch_find_up(w, g->master_id)))
+		watch_ask_applications(other);
+}

@@ -1,0 +1,356 @@
+/* What a key frame has of groups and deployments. */
+#include "model/sentinel/agreement.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/probe/probe.h"
+#include "io/recording/keyframe_fields.h"
+
+static const struct state_field fields_listed[] = {
+	INT(listed_facts, addr_digest, 0, INT64_MAX),
+	TEXT(listed_facts, run_id),
+	INT(listed_facts, flags, 0, UINT32_MAX),
+#define X(kind, member, name) FACT(listed_facts, member),
+	INSTANCE_NUMBERS(X)
+#undef X
+	ENUM(listed_facts, role_reported, role),
+	WIDE(listed_facts, master_link_ok),
+	TEXT(listed_facts, voted_leader),
+};
+RECORD_OF(listed, listed_facts, NULL);
+
+static void take_instance(void *owner, const void *older)
+{
+	((struct member_view *)owner)->facts = listed_facts_of(older);
+}
+
+static const struct state_hook older_instance = { .take_older = take_instance };
+
+static const struct state_field fields_member_view[] = {
+	NODE(member_view, node_id),
+	NODE(member_view, sentinel_id),
+	TIME(member_view, at_ms),
+	{ .name = "facts", .members = "", .type = STATE_RECORD, .record = &state_record_instance,
+	  .hook = &older_instance },
+	{ .name = "listed", .members = "facts", .type = STATE_RECORD, .record = &state_record_listed,
+	  .offset = offsetof(struct member_view, facts), .size = sizeof(struct listed_facts) },
+};
+RECORD_OF(member_view, member_view, NULL);
+
+static const struct state_field fields_view[] = {
+	NODE(sentinel_view, sentinel_id),
+	TIME(sentinel_view, at_ms),
+	TIME(sentinel_view, switched_ms),
+	TIME(sentinel_view, freed_ms),
+	RECORD(sentinel_view, facts, instance),
+	LIST(sentinel_view, replicas, replica_count, replica_cap, member_view),
+	LIST(sentinel_view, peers, peer_count, peer_cap, member_view),
+	TIME(sentinel_view, replicas_at_ms),
+	TIME(sentinel_view, peers_at_ms),
+	RECORD(sentinel_view, ckquorum, ckquorum),
+	TIME(sentinel_view, ckquorum_at_ms),
+#define X(field, json, title, binding, grave, help)                                                \
+	{ .name = "dissents: " title, .members = "dissent_ms", .type = STATE_TIME,                 \
+	  .offset = offsetof(struct sentinel_view, dissent_ms) + (field) * sizeof(int64_t),        \
+	  .size = sizeof(int64_t) },
+	AGREEMENT_FIELDS(X)
+#undef X
+};
+RECORD_OF(view, sentinel_view, NULL);
+
+static const struct state_field fields_failover[] = {
+	ENUM(failover, phase, failover_phase),
+	TIME(failover, started_ms),
+	TIME(failover, phase_ms),
+	BOOL(failover, phase_found),
+	TIME(failover, ended_ms),
+	NODE(failover, leader_id),
+	NODE(failover, selected_id),
+	TIME(failover, role_master_ms),
+	TEXT(failover, abort_reason),
+};
+RECORD_OF(failover, failover, NULL);
+
+static const struct state_field fields_probe_outage[] = {
+	TIME(probe_outage, first_failed_ms),
+	TIME(probe_outage, first_good_ms),
+	INT(probe_outage, wall_ms, -STATE_LIMIT, STATE_LIMIT),
+	INT(probe_outage, failed, 0, STATE_LIMIT),
+	FACT(probe_outage, lost),
+	TEXT(probe_outage, reason),
+};
+RECORD_OF(probe_outage, probe_outage, NULL);
+
+static const struct state_field fields_probe[] = {
+	BOOL(probe, on),
+	TIME(probe, since_ms),
+	TIME(probe, at_ms),
+	NODE(probe, node_id),
+	INT(probe, acknowledged, 0, STATE_LIMIT),
+	INT(probe, failed, 0, STATE_LIMIT),
+	INT(probe, lost, 0, STATE_LIMIT),
+	FACT(probe, latency_us),
+	TEXT(probe, barred),
+	ARRAY(probe, outages, outage_count, probe_outage),
+};
+RECORD_OF(probe, probe, NULL);
+
+/* What is kept is in the memory of the process that keeps it: a recording has the numbers alone. */
+static const struct state_field fields_kept_facts[] = {
+	ENUM(kept_facts, state, kept_state),
+	INT(kept_facts, parting, 0, STATE_LIMIT),
+	NOT_SAVED("group_id", "the one that it is in"),
+	NODE(kept_facts, old_master_id),
+	NODE(kept_facts, new_master_id),
+	INT(kept_facts, writes, 0, STATE_LIMIT),
+	INT(kept_facts, bytes, 0, STATE_LIMIT),
+	FACT(kept_facts, lost_bytes),
+	BOOL(kept_facts, lost_at_least),
+	INT(kept_facts, left, 0, STATE_LIMIT),
+	TIME(kept_facts, since_ms),
+	TIME(kept_facts, until_ms),
+	TEXT(kept_facts, why),
+};
+RECORD_OF(kept_facts, kept_facts, NULL);
+
+static const struct state_field fields_kept_writes[] = {
+	RECORD(kept_writes, facts, kept_facts),
+	TEXT(kept_writes, old_master),
+	TEXT(kept_writes, new_master),
+	ENUM(kept_writes, told, kept_state),
+	TIME(kept_writes, told_ms),
+	INT(kept_writes, told_writes, 0, STATE_LIMIT),
+	INT(kept_writes, told_lost, 0, STATE_LIMIT),
+};
+RECORD_OF(kept_writes, kept_writes, NULL);
+
+static const struct state_field fields_group_writes[] = {
+	BOOL(group_writes, looked),
+	BOOL(group_writes, refused),
+	BOOL(group_writes, said),
+	INT(group_writes, said_causes, 0, INT32_MAX),
+	TIME(group_writes, since_ms),
+	TIME(group_writes, said_ms),
+};
+RECORD_OF(group_writes, group_writes, NULL);
+
+static const struct state_field fields_comeback[] = {
+	NODE(comeback, master_id),
+	NODE(comeback, left_id),
+	TEXT(comeback, run_id),
+	TIME(comeback, counted_ms),
+	INT(comeback, last_count, COMEBACK_UNCOUNTED, COMEBACK_CLIENTS_MAX),
+	INT(comeback, clients, 0, COMEBACK_CLIENTS_MAX),
+	INT(comeback, earlier_clients, 0, COMEBACK_CLIENTS_MAX),
+	FACT(comeback, changes),
+	TIME(comeback, written_ms),
+	INT(comeback, writing_looks, 0, STATE_LIMIT),
+	TIME(comeback, began_ms),
+	TIME(comeback, ended_ms),
+	INT(comeback, before, COMEBACK_UNCOUNTED, COMEBACK_CLIENTS_MAX),
+	INT(comeback, looks_before, 0, STATE_LIMIT),
+	TIME(comeback, held_ms),
+	INT(comeback, writers, 0, COMEBACK_CLIENTS_MAX),
+	BOOL(comeback, has_password),
+	BOOL(comeback, had_password),
+	BOOL(comeback, has_events),
+	BOOL(comeback, had_events),
+	BOOL(comeback, lacks_user),
+	INT(comeback, lacked_database, 0, STATE_LIMIT),
+	BOOL(comeback, is_out),
+	BOOL(comeback, is_held),
+	BOOL(comeback, has_failed),
+	BOOL(comeback, awaits_write),
+};
+RECORD_OF(comeback, comeback, NULL);
+
+static const struct state_field fields_loss[] = {
+	NODE(loss, master_id),
+	TEXT(loss, run_id),
+	TIME(loss, first_ms),
+	TIME(loss, at_ms),
+	FACT(loss, keys),
+	FACT(loss, expiring),
+	FACT(loss, ttl_ms),
+	FACT(loss, gone),
+	ENUM(loss, cause, loss_cause),
+	TIME(loss, since_ms),
+	FACT(loss, before),
+	TIME(loss, drop_ms),
+	INT(loss, drop_slots, 0, SLOT_COUNT),
+	BOOL(loss, dumps_only),
+	BOOL(loss, dump_unread),
+	FACT(loss, dump_saved_s),
+};
+RECORD_OF(loss, loss, NULL);
+
+static const struct state_field fields_logged_problem[] = {
+	TEXT(logged_problem, name),
+	NODE(logged_problem, node_id),
+	BOOL(logged_problem, is_told),
+	TIME(logged_problem, first_ms),
+	TIME(logged_problem, last_ms),
+};
+RECORD_OF(logged_problem, logged_problem, NULL);
+
+static const struct state_field fields_problem_log[] = {
+	SHORT_LIST(problem_log, items, count, logged_problem, PROBLEM_LOG_MAX),
+};
+RECORD_OF(problem_log, problem_log, NULL);
+
+static const struct state_field fields_contact[] = {
+	BOOL(contact, is_lost),
+	BOOL(contact, is_logged),
+	TIME(contact, since_ms),
+	TIME(contact, heard_ms),
+	TIME(contact, back_ms),
+};
+RECORD_OF(contact, contact, NULL);
+
+static const struct state_field fields_group[] = {
+	INT(group, id, 1, UINT32_MAX),
+	NOT_SAVED("deployment_id", "the one that it is in"),
+	TEXT(group, name),
+	NODE(group, master_id),
+	INT(group, first_slot, 0, SLOT_COUNT),
+	INT(group, letter, 0, UINT16_MAX),
+	NODES(group, member_ids, member_count, member_cap),
+	LIST(group, views, view_count, view_cap, view),
+	LIST(group, replicas, replica_count, replica_cap, member_view),
+	LIST(group, peers, peer_count, peer_cap, member_view),
+	RECORD(group, ckquorum, ckquorum),
+	NODE(group, ckquorum_from),
+	TIME(group, ckquorum_at_ms),
+	RECORD(group, failover, failover),
+	RECORD(group, loss, loss),
+	NODE(group, led_by),
+	OPTIONAL(group, probe, probe),
+	SHORT_LIST(group, kept, kept_count, kept_writes, LOST_WRITES_ENTRIES_MAX),
+	TIME(group, disagreement_ms),
+	TIME(group, split_ms),
+	TIME(group, epoch_ms),
+	NODE(group, stray_id),
+	TIME(group, gone_since_ms),
+	TEXT(group, rival_name),
+	TEXT(group, rival_addr),
+	TIME(group, rival_ms),
+	RECORD(group, writes, group_writes),
+	RECORD(group, comeback, comeback),
+	TIME(group, usual_errors_ms),
+	RECORD(group, problem_log, problem_log),
+	NOT_SAVED("judged judged_bytes judged_change judged_ms", "worked out again"),
+};
+RECORD_OF(group, group, NULL);
+
+static const char *check_cluster(void *object)
+{
+	struct cluster *c = object;
+	c->assigned = 0;
+	for (size_t slot = 0; slot < SLOT_COUNT; slot++) {
+		if (c->owner[slot] == UINT16_MAX)
+			continue;
+		if (c->owner[slot] >= c->owner_count)
+			return "a slot's owner is not among the cluster's owners";
+		c->assigned++;
+	}
+	return NULL;
+}
+
+static const struct state_field fields_slot_move[] = {
+	NODE(slot_move, from),
+	NODE(slot_move, to),
+	INT(slot_move, untold, 0, UINT32_MAX),
+	ARRAY(slot_move, ranges, range_count, slot_range),
+	INT(slot_move, total, 0, UINT32_MAX),
+	TIME(slot_move, since_ms),
+	TIME(slot_move, last_ms),
+};
+RECORD_OF(slot_move, slot_move, NULL);
+
+static const struct state_field fields_slot_migration[] = {
+	TEXT(slot_migration, name),
+	NODE(slot_migration, from),
+	NODE(slot_migration, to),
+	ARRAY(slot_migration, ranges, range_count, slot_range),
+	INT(slot_migration, slots, 0, SLOT_COUNT),
+	TEXT(slot_migration, state),
+	TEXT(slot_migration, message),
+	FACT(slot_migration, remaining_bytes),
+	TIME(slot_migration, since_ms),
+	TIME(slot_migration, heard_ms),
+	TIME(slot_migration, over_ms),
+	FACT(slot_migration, first_keys),
+	TIME(slot_migration, first_keys_ms),
+	FACT(slot_migration, last_keys),
+	TIME(slot_migration, last_keys_ms),
+};
+RECORD_OF(slot_migration, slot_migration, NULL);
+
+static const struct state_field fields_slot_heat[] = {
+	TIME(slot_heat, at_ms),
+	ENUM(slot_heat, refused, server_error),
+#define LINE(n, i) { .name = n, .members = "by_slot", .type = STATE_BYTES, .hook = &state_hook_slot_figures, .index = (i) }
+	LINE("keys", HEAT_KEYS),
+	LINE("load", HEAT_LOAD),
+	LINE("cpu", HEAT_CPU),
+	LINE("told", HEAT_TOLD_MS),
+#undef LINE
+};
+RECORD_OF(slot_heat, slot_heat, NULL);
+
+static const struct state_field fields_bus_wait[] = {
+	NODE(bus_wait, node_id),
+	RECORD(bus_wait, peer, endpoint),
+	INT(bus_wait, bus_port, 0, UINT16_MAX),
+	BOOL(bus_wait, is_handshake),
+	TIME(bus_wait, first_ms),
+	TIME(bus_wait, last_ms),
+};
+RECORD_OF(bus_wait, bus_wait, NULL);
+
+static const struct state_field fields_cluster[] = {
+	NODES(cluster, owners, owner_count, owner_cap),
+	BYTES("owner", "owner", slot_owners),
+	NOT_SAVED("assigned shares", "counted from owner"),
+	TIME(cluster, nodes_at_ms),
+	BOOL(cluster, mapped),
+	TIME(cluster, given_ms),
+	TIGHT_LIST(cluster, moves, move_count, slot_move),
+	TIGHT_LIST(cluster, migrations, migration_count, slot_migration),
+	OPTIONAL(cluster, heat, slot_heat),
+	BOOL(cluster, down),
+	TIME(cluster, down_since_ms),
+	BOOL(cluster, state_due),
+	NOT_SAVED("said said_ms said_by said_members", "a replay reads each answer whole"),
+	INT(cluster, epoch, 0, STATE_LIMIT),
+	TEXT(cluster, dead_id),
+	TIME(cluster, dead_id_ms),
+	BOOL(cluster, hides_members),
+	NODE(cluster, dead_id_master),
+	TEXT(cluster, lost_owner),
+	INT(cluster, lost_owner_slots, 0, SLOT_COUNT),
+	RECORD(cluster, bus_wait, bus_wait),
+};
+RECORD_OF(cluster, cluster, check_cluster);
+
+static const struct state_field fields_deployment[] = {
+	NOT_SAVED("id", "its place"),
+	ENUM(deployment, kind, deployment_kind),
+	TEXT(deployment, name),
+	INT(deployment, profile, 0, UINT32_MAX),
+	BOOL(deployment, named),
+	BOOL(deployment, name_settled),
+	BOOL(deployment, gone),
+	BOOL(deployment, regroup),
+	BOOL(deployment, judge),
+	TIME(deployment, listed_ms),
+	TIME(deployment, complete_ms),
+	RECORD(deployment, contact, contact),
+	BOOL(deployment, past_told),
+	RECORD(deployment, problem_log, problem_log),
+	POINTERS(deployment, groups, group_count, group_cap, group),
+	NOT_SAVED("member_ids member_count member_cap", "the nodes say whose they are"),
+	BOOL(deployment, full),
+	OPTIONAL(deployment, cluster, cluster),
+	OPTIONAL(deployment, roll, roll_goal),
+	NOT_SAVED("seed_ids seeds_change found_answers", "found again"),
+};
+RECORD_OF(deployment, deployment, NULL);

@@ -1,0 +1,122 @@
+/* What a key frame has of a master's load. */
+#include "model/load/load.h"
+#include "io/recording/keyframe_fields.h"
+
+#define FIGURE(s, m) INT(s, m, 0, LOAD_FIGURE_MAX)
+#define COUNTER(s, m, id, title, most)                                                             \
+	{.name = (title),                                                                          \
+	 .members = #m,                                                                            \
+	 .type = STATE_INT,                                                                        \
+	 .offset = offsetof(struct s, m) + (id) * sizeof(int64_t),                                 \
+	 .size = sizeof(int64_t),                                                                  \
+	 .high = (most)},
+
+static const struct state_field fields_command_stat[] = {
+    TEXT(command_stat, name),
+    INT(command_stat, calls, 0, COMMAND_FIGURE_MAX),
+    INT(command_stat, us, 0, COMMAND_FIGURE_MAX),
+    INT(command_stat, share, 0, 1000),
+};
+RECORD_OF(command_stat, command_stat, NULL);
+
+static const struct state_field fields_command_use[] = {
+    TEXT(command_use, name),    TIME(command_use, until_ms), FIGURE(command_use, ms),
+    FIGURE(command_use, calls), FIGURE(command_use, us),
+};
+RECORD_OF(command_use, command_use, NULL);
+
+static const struct state_field fields_command_uses[] = {
+    SHORT_LIST(command_uses, items, count, command_use, LOAD_USES_MAX),
+};
+RECORD_OF(command_uses, command_uses, NULL);
+
+static const struct state_field fields_slow_call[] = {
+    FIGURE(slow_call, id),
+    FIGURE(slow_call, wall_s),
+    INT(slow_call, at_ms, -STATE_LIMIT, STATE_LIMIT),
+    FIGURE(slow_call, amount),
+    FIGURE(slow_call, arguments),
+    FIGURE(slow_call, key_bytes),
+    FIGURE(slow_call, key_number),
+    TEXT(slow_call, command),
+    TEXT(slow_call, key),
+    TEXT(slow_call, client),
+    TEXT(slow_call, addr),
+};
+RECORD_OF(slow_call, slow_call, NULL);
+
+static const struct state_field fields_load_log[] = {
+    SHORT_LIST(load_log, calls, count, slow_call, SLOW_CALLS_MAX),
+    TIME(load_log, at_ms),
+    ENUM(load_log, refused, server_error),
+    BOOL(load_log, is_due),
+};
+RECORD_OF(load_log, load_log, NULL);
+
+static const struct state_field fields_load_detail[] = {
+    TIME(load_detail, needed_ms),
+    TEXT(load_detail, cause),
+    RECORD(load_detail, recent, command_uses),
+    RECORD(load_detail, past, command_uses),
+    RECORD(load_detail, slow_log, load_log),
+    RECORD(load_detail, large_replies, load_log),
+};
+RECORD_OF(load_detail, load_detail, NULL);
+
+#define X(id, title) COUNTER(load_span, grown, id, "grown: " title, LOAD_FIGURE_MAX)
+static const struct state_field fields_load_span[] = {TIME(load_span, from_ms),
+						      FIGURE(load_span, ms),
+						      FIGURE(load_span, late_ms),
+						      FIGURE(load_span, mean_late_ms),
+						      FIGURE(load_span, answers),
+						      FIGURE(load_span, queued),
+						      FIGURE(load_span, fork_ms),
+						      FIGURE(load_span, swapped_bytes),
+						      BOOL(load_span, syncs),
+						      BOOL(load_span, above_maxmemory),
+						      BOOL(load_span, fork_stopped),
+						      BOOL(load_span, command_stopped),
+						      BOOL(load_span, overdue),
+						      BOOL(load_span, appends),
+						      BOOL(load_span, crowded),
+						      BOOL(load_span, io_threads),
+						      FIGURE(load_span, measured_ms),
+						      FIGURE(load_span, command_ms),
+						      FIGURE(load_span, calls),
+						      TEXT(load_span, command),
+						      LOAD_COUNTERS(X)};
+#undef X
+RECORD_OF(load_span, load_span, NULL);
+
+static const struct state_field fields_load_stop[] = {
+    TIME(load_stop, from_ms), FIGURE(load_stop, ms),    BOOL(load_stop, is_open),
+    BOOL(load_stop, is_told), TEXT(load_stop, command),
+};
+RECORD_OF(load_stop, load_stop, NULL);
+
+static const struct state_field fields_fsync_waits[] = {
+    TIME(fsync_waits, from_ms),        FIGURE(fsync_waits, answers),
+    FIGURE(fsync_waits, late_answers), FIGURE(fsync_waits, prompt_in_a_row),
+    FIGURE(fsync_waits, sum_ms),       FIGURE(fsync_waits, least_ms),
+    FIGURE(fsync_waits, most_ms),      BOOL(fsync_waits, is_told),
+};
+RECORD_OF(fsync_waits, fsync_waits, NULL);
+
+#define X(id, title) COUNTER(load, counts, id, "count: " title, STATE_LIMIT)
+static const struct state_field fields_load[] = {
+    TEXT(load, run_id), TIME(load, first_ms), TIME(load, counted_ms), FIGURE(load, late_ms),
+    FIGURE(load, late_sum_ms), FIGURE(load, answers), FIGURE(load, queued), BOOL(load, overdue),
+    TIME(load, owed_ms), FIGURE(load, timeouts), TIME(load, timeout_ms), FIGURE(load, quickest_ms),
+    FIGURE(load, was_quickest_ms), TIME(load, quickest_from_ms), TIME(load, delayed_ms),
+    FIGURE(load, delay_ms), FIGURE(load, delayed_answers), FIGURE(load, even_answers),
+    SHORT_LIST(load, spans, span_count, load_span, LOAD_SPANS_MAX), BOOL(load, unjudged),
+    SHORT_LIST(load, commands, command_count, command_stat, COMMAND_STATS_MAX),
+    BOOL(load, commands_whole), TIME(load, commands_ms), TIME(load, asked_ms),
+    BOOL(load, commands_due), BOOL(load, had_long_calls), BOOL(load, had_scripts),
+    RECORD(load, stop, load_stop), RECORD(load, fsyncs, fsync_waits),
+    /* NOLINTNEXTLINE(bugprone-sizeof-expression): the table wants the size of the pointer. */
+    OPTIONAL(load, detail, load_detail), TIME(load, slow_ms), BOOL(load, begin_is_logged),
+    TIME(load, stopped_ms), TIME(load, confirmed_ms), FIGURE(load, longest_ms),
+    RECORD(load, told, load_span), LOAD_COUNTERS(X)};
+#undef X
+RECORD_OF(load, load, NULL);

@@ -1,0 +1,14 @@
+/* Upgrades older recordings: derives fields that they lack from the text that they store. */
+#ifndef RECORDING_LEGACY_FIELDS_H
+#define RECORDING_LEGACY_FIELDS_H
+
+#include "model/events/event.h"
+#include "model/observation.h"
+
+/* Fills in e->what and e->n, which older recordings lack, by parsing the text in e->detail. */
+void legacy_fill_event(struct event *e);
+/* Derives why a connection failed, which older recordings do not store, from the connection's state
+ * and its error text. `reason` may be NULL. */
+enum link_cause legacy_link_cause(enum link_state state, const char *reason);
+
+#endif

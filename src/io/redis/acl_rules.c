@@ -1,0 +1,113 @@
+#include "io/redis/acl_rules.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+
+/* FNV-1a */
+static uint64_t checksum(const char *text)
+{
+	uint64_t h = UINT64_C(0xcbf29ce484222325);
+
+	for (; *text; text++)
+		h = (h ^ (unsigned char)*text) * UINT64_C(0x100000001b3);
+	return h;
+}
+
+/* Returns 0 if the table is full. */
+static size_t password_number(struct password_numbers *t, uint64_t user, uint64_t passwords)
+{
+	size_t number = 1;
+
+	for (size_t i = 0; i < t->count; i++) {
+		if (t->seen[i].user == user && t->seen[i].passwords == passwords)
+			return number;
+		number += t->seen[i].user == user;
+	}
+	if (t->count == PASSWORD_NUMBERS_MAX)
+		return 0;
+	t->seen[t->count].user = user;
+	t->seen[t->count++].passwords = passwords;
+	return number;
+}
+
+/* An unknown word might be a secret. Words that only restate a default, such as "alldbs", depend on the release. */
+static bool is_kept(const char *word)
+{
+	return strchr("~%&+-(", word[0]) || strncmp(word, "db=", 3) == 0 ||
+	       strcmp(word, "on") == 0 || strcmp(word, "off") == 0 || strcmp(word, "nopass") == 0;
+}
+
+static bool is_same_kind(const char *a, const char *b)
+{
+	return a[0] == b[0] || (strchr("~%", a[0]) && strchr("~%", b[0]));
+}
+
+static int by_text(const void *a, const void *b)
+{
+	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+/* "+get +set" equals "+set +get", but "+get -@read" differs from "-@read +get". Selectors stay as they are. */
+static void sort_rules(char **words, size_t count)
+{
+	for (size_t first = 0, end; first < count && words[first][0] != '('; first = end) {
+		for (end = first + 1; end < count && is_same_kind(words[first], words[end]);)
+			end++;
+		qsort(words + first, end - first, sizeof(*words), by_text);
+	}
+}
+
+static bool add_user(struct buf *out, char **words, size_t count, struct password_numbers *numbers)
+{
+	uint64_t passwords = 0;
+	size_t number = 0;
+
+	if (count < 3 || strcmp(words[0], "user") != 0)
+		return false;
+	for (size_t i = 2; i < count; i++)
+		if (strchr("#>", words[i][0]))
+			passwords += checksum(words[i]);
+	if (passwords != 0 && !(number = password_number(numbers, checksum(words[1]), passwords)))
+		return false;
+	sort_rules(words + 2, count - 2);
+	buf_addf(out, "user %s ", words[1]);
+	for (size_t i = 2; i < count; i++) {
+		if (is_kept(words[i]))
+			buf_addf(out, "%s ", words[i]);
+		if (i == 2 && number > 0)
+			buf_addf(out, "password-%zu ", number);
+	}
+	return out->len < ACL_RULES_BYTES;
+}
+
+static bool add_line(struct buf *out, const struct reply *line, struct password_numbers *numbers)
+{
+	size_t count = 0, cap = 0, size = 4 * line->len + 8; /* an escape has four bytes */
+	char *text, **words = NULL, *rest = NULL;
+	bool ok;
+
+	if (line->type != REPLY_STRING || line->len >= ACL_RULES_BYTES)
+		return false;
+	text = mem_alloc(size);
+	text_clean(text, size, line->str, line->len);
+	for (char *word = strtok_r(text, " ", &rest); word; word = strtok_r(NULL, " ", &rest)) {
+		words = mem_grow(words, &cap, count + 1, sizeof(*words));
+		words[count++] = word;
+	}
+	ok = add_user(out, words, count, numbers);
+	free(words);
+	mem_wipe_free(text, size);
+	return ok;
+}
+
+void acl_rules_strip(struct buf *out, const struct reply *list, struct password_numbers *numbers)
+{
+	buf_reset(out);
+	for (size_t i = 0; list->type == REPLY_ARRAY && i < list->element_count; i++)
+		if (!add_line(out, list->elements[i], numbers)) {
+			buf_reset(out);
+			return;
+		}
+}

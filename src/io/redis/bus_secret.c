@@ -1,0 +1,139 @@
+#include "io/redis/bus_secret.h"
+
+#include <string.h>
+
+/* cluster_legacy.h:CLUSTER_INTERNALSECRETLEN hex digits, as many as a node's id has. */
+#define SECRET_BYTES 40
+#define HOST_AT      (SECRET_BYTES + 1) /* in a line of CLUSTER NODES */
+
+static bool is_digit(char c)
+{
+	return c >= '0' && c <= '9';
+}
+
+static bool has_40_digits(const char *at, const char *end)
+{
+	if (end - at < SECRET_BYTES)
+		return false;
+	for (size_t i = 0; i < SECRET_BYTES; i++)
+		if (!is_digit(at[i]) && (at[i] < 'a' || at[i] > 'f'))
+			return false;
+	return true;
+}
+
+static const char *skip_digits(const char *at, const char *end)
+{
+	while (at < end && is_digit(*at))
+		at++;
+	return at;
+}
+
+static char *put(char *to, const char *from, size_t len)
+{
+	memmove(to, from, len);
+	return to + len;
+}
+
+static char *put_hidden(char *to)
+{
+	return put(to, BUS_SECRET_HOST, strlen(BUS_SECRET_HOST));
+}
+
+static void end_at(struct reply *r, char *to)
+{
+	memset(to, 0, (size_t)(r->str + r->len - to));
+	r->len = (size_t)(to - r->str);
+}
+
+/* "MOVED 3300 HOST:7000": all from the host on goes, since the port may be cut off. */
+static void hide_in_redirection(struct reply *r, const char *word)
+{
+	const char *end = r->str + r->len, *at;
+
+	if (r->len <= strlen(word) || memcmp(r->str, word, strlen(word)) != 0)
+		return;
+	at = skip_digits(r->str + strlen(word), end);
+	if (at < end && has_40_digits(at + 1, end))
+		end_at(r, put_hidden((char *)at + 1));
+}
+
+/* --- CLUSTER NODES -------------------------------------------------------------------------------- */
+
+static const char *next_line(const char *at, const char *end)
+{
+	const char *newline = memchr(at, '\n', (size_t)(end - at));
+
+	return newline ? newline + 1 : end;
+}
+
+static bool has_secret(const char *line, const char *end)
+{
+	return end - line > HOST_AT && has_40_digits(line + HOST_AT, end) &&
+	       line[SECRET_BYTES] == ' ';
+}
+
+/* Finds the next ":7000@17000". */
+static const char *find_ports(const char *at, const char *end)
+{
+	for (; (at = memchr(at, ':', (size_t)(end - at))); at++) {
+		const char *behind = skip_digits(at + 1, end);
+
+		if (behind > at + 1 && end - behind > 1 && behind[0] == '@' && is_digit(behind[1]))
+			return at;
+	}
+	return NULL;
+}
+
+/* Returns where the line's safe part begins; NULL: it is no line of a node. Memory that looks like
+ * ports leaves the real ones behind in a line without an id, or in one that has ports twice. */
+static const char *kept_part(const char *line, const char *end)
+{
+	const char *ports;
+
+	if (!has_40_digits(line, end))
+		return NULL;
+	ports = find_ports(line, has_secret(line, end) ? end : next_line(line, end));
+	if (!ports || find_ports(ports + 1, next_line(ports, end)))
+		return NULL;
+	return has_secret(line, end) ? ports : line;
+}
+
+static void hide_from(struct reply *r, const char *line)
+{
+	const char *end = r->str + r->len;
+	char *to = (char *)line;
+
+	while (line < end) {
+		const char *kept = kept_part(line, end);
+
+		if (!kept) {
+			to = put_hidden((char *)r->str);
+			break;
+		}
+		if (kept != line)
+			to = put_hidden(put(to, line, HOST_AT));
+		line = next_line(kept, end);
+		to = put(to, kept, (size_t)(line - kept));
+	}
+	end_at(r, to);
+}
+
+static void hide_in_nodes(struct reply *r)
+{
+	const char *line = r->str, *end = r->str + r->len;
+
+	while (line < end && !has_secret(line, end))
+		line = next_line(line, end);
+	if (line < end)
+		hide_from(r, line);
+}
+
+void bus_secret_hide(enum question asked, struct reply *r)
+{
+	if (r->type == REPLY_ERROR) {
+		hide_in_redirection(r, "MOVED ");
+		hide_in_redirection(r, "ASK ");
+	} else if (asked == ASK_CLUSTER_NODES && r->type == REPLY_STRING) {
+		hide_in_nodes(r);
+	}
+}

@@ -1,0 +1,149 @@
+#include "config.h"
+
+#include "io/redis/parse.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/buf.h"
+#include "base/mem.h"
+#include "base/number.h"
+#include "model/drift/compared.h"
+#include "model/maintenance/node_settings.h"
+#include "model/server_config.h"
+
+#define COMMAND_WORDS_MAX 4
+#define FRAME_BYTES       16 /* around a word: its length, and two ends of a line */
+
+/* By question; the argument (a master's name, settings) is added where has_arg. */
+static const struct {
+	const char *words[COMMAND_WORDS_MAX];
+	bool has_arg;
+} commands[ASK_COUNT] = {
+	[ASK_INFO] = { { "INFO" }, false },
+	[ASK_COMMANDS] = { { "INFO", "commandstats" }, false },
+	[ASK_SLOW_LOG] = { { "SLOWLOG", "GET", "16" }, false }, /* SLOW_CALLS_MAX */
+	[ASK_LARGE_REPLIES] = { { "COMMANDLOG", "GET", "16", "large-reply" }, false },
+	[ASK_ROLE] = { { "ROLE" }, false },
+	[ASK_SENTINEL_MYID] = { { "SENTINEL", "MYID" }, false },
+	[ASK_SENTINEL_MASTERS] = { { "SENTINEL", "MASTERS" }, false },
+	[ASK_SENTINEL_REPLICAS] = { { "SENTINEL", "REPLICAS" }, true },
+	[ASK_SENTINEL_SENTINELS] = { { "SENTINEL", "SENTINELS" }, true },
+	[ASK_SENTINEL_CKQUORUM] = { { "SENTINEL", "CKQUORUM" }, true },
+	[ASK_SENTINEL_WATCHERS] = { { "PUBSUB", "NUMSUB", SENTINEL_HELLO_CHANNEL }, false },
+	[ASK_SENTINEL_HELLO] = { { "SUBSCRIBE", SENTINEL_HELLO_CHANNEL }, false },
+	[ASK_CLUSTER_INFO] = { { "CLUSTER", "INFO" }, false },
+	[ASK_CLUSTER_NODES] = { { "CLUSTER", "NODES" }, false },
+	[ASK_CONFIG] = { { "CONFIG", "GET" }, true }, /* append_split */
+	[ASK_SETTINGS] = { { "CONFIG", "GET" }, true },
+	[ASK_UNWRITTEN] = { { "INFO", "commandstats" }, false },
+	[ASK_USERS] = { { "ACL", "USERS" }, false },
+	[ASK_COMPARED_SETTINGS] = { { "CONFIG", "GET" }, true },
+	[ASK_ACL_RULES] = { { "ACL", "LIST" }, false },
+	[ASK_PING] = { { "PING" }, false },
+	[ASK_KNOCK] = { { "QUIT" }, false },
+	[ASK_CLIENTS] = { { "CLIENT", "LIST" }, false },
+	[ASK_CULPRITS] = { { "CLIENT", "LIST" }, false },
+	[ASK_APPLICATIONS] = { { "CLIENT", "LIST" }, false },
+	[ASK_FUNCTION] = { { "FUNCTION", "STATS" }, false },
+	[ASK_ACL_LOG] = { { "ACL", "LOG" }, false },
+	[ASK_MIGRATIONS] = { { "CLUSTER", "GETSLOTMIGRATIONS" }, false },
+	[ASK_SLOT_KEYS] = { { "CLUSTER", "COUNTKEYSINSLOT" }, true },
+	[ASK_SLOT_STATS] = { { "CLUSTER", "SLOT-STATS", "SLOTSRANGE" }, true }, /* append_split */
+	[ASK_STARTERS] = { { "CLIENT", "LIST", "TYPE", "normal" }, false },
+	[ASK_REWRITES] = { { "INFO", "commandstats" }, false },
+	[ASK_MESSAGE] = { { "PSUBSCRIBE", "*" }, false },
+};
+
+static void append_count(struct buf *out, char type, size_t count)
+{
+	char digits[NUMBER_BYTES];
+
+	buf_addch(out, type);
+	buf_add(out, digits, number_format(digits, count));
+	buf_add(out, "\r\n", 2);
+}
+
+/* Takes its room first: a buffer that moved would leave a piece of an AUTH behind. */
+void command_append_argv(struct buf *out, int argc, const char *const *argv)
+{
+	size_t need = out->len + FRAME_BYTES;
+
+	for (int i = 0; i < argc; i++)
+		need += strlen(argv[i]) + FRAME_BYTES;
+	out->data = mem_grow(out->data, &out->cap, need, 1);
+	append_count(out, '*', (size_t)argc);
+	for (int i = 0; i < argc; i++) {
+		append_count(out, '$', strlen(argv[i]));
+		buf_addstr(out, argv[i]);
+		buf_add(out, "\r\n", 2);
+	}
+}
+
+/* Of what takes several words none has a blank. */
+static void append_split(struct buf *out, enum question q, const char *words)
+{
+	const char *argv[COMMAND_WORDS_MAX + CONFIG_COUNT];
+	char *copy = mem_strdup(words), *rest = NULL;
+	int argc = 0;
+
+	for (; argc < COMMAND_WORDS_MAX && commands[q].words[argc]; argc++)
+		argv[argc] = commands[q].words[argc];
+	for (char *word = strtok_r(copy, " ", &rest); word && argc < COMMAND_WORDS_MAX + CONFIG_COUNT;
+	     word = strtok_r(NULL, " ", &rest))
+		argv[argc++] = word;
+	command_append_argv(out, argc, argv);
+	free(copy);
+}
+
+static void append_settings(struct buf *out, const char *(*name)(size_t))
+{
+	const char *argv[2 + SETTINGS_MAX] = { "CONFIG", "GET" };
+	int argc = 2;
+
+	for (size_t i = 0; name(i); i++)
+		argv[argc++] = name(i);
+	command_append_argv(out, argc, argv);
+}
+
+void command_append(struct buf *out, enum question q, const char *arg)
+{
+	static struct buf made[ASK_COUNT];
+	const char *argv[COMMAND_WORDS_MAX + 1];
+	int argc = 0;
+
+	if ((unsigned)q >= ASK_COUNT || !commands[q].words[0])
+		return;
+	if (q == ASK_CONFIG || q == ASK_SLOT_STATS || (q == ASK_INFO && arg && arg[0])) {
+		append_split(out, q, arg ? arg : "");
+		return;
+	}
+	if ((q == ASK_SETTINGS || q == ASK_COMPARED_SETTINGS) && !(arg && arg[0])) {
+		append_settings(out, q == ASK_SETTINGS ? settings_name : compared_setting_name);
+		return;
+	}
+	if (q == ASK_MIGRATIONS && arg && arg[0]) {
+		command_append_argv(out, 4, (const char *const[]){ "CLUSTER", "MIGRATION", "STATUS", "ALL" });
+		return;
+	}
+	if (q == ASK_APPLICATIONS && arg && arg[0]) {
+		command_append_argv(out, 4, (const char *const[]){ "CLIENT", "LIST", "FLAGS", "O" });
+		return;
+	}
+	if (!commands[q].has_arg && made[q].len) {
+		buf_add(out, made[q].data, made[q].len);
+		return;
+	}
+	while (argc < COMMAND_WORDS_MAX && commands[q].words[argc]) {
+		argv[argc] = commands[q].words[argc];
+		argc++;
+	}
+	if (commands[q].has_arg)
+		argv[argc++] = arg ? arg : "";
+	if (commands[q].has_arg) {
+		command_append_argv(out, argc, argv);
+		return;
+	}
+	command_append_argv(&made[q], argc, argv);
+	buf_add(out, made[q].data, made[q].len);
+}

@@ -1,0 +1,83 @@
+#include "config.h"
+
+#include "io/redis/command_stats.h"
+
+#include <string.h>
+
+#include "base/number.h"
+#include "model/clients/client_list.h"
+
+static bool skip(const char **at, const char *end, const char *word)
+{
+	size_t len = strlen(word);
+
+	if ((size_t)(end - *at) < len || memcmp(*at, word, len) != 0)
+		return false;
+	*at += len;
+	return true;
+}
+
+static bool take_number(const char **at, const char *end, int64_t *out)
+{
+	const char *from = *at;
+
+	while (*at < end && **at >= '0' && **at <= '9')
+		(*at)++;
+	return number_parse(from, (size_t)(*at - from), 0, COMMAND_FIGURE_MAX, out);
+}
+
+/* "cmdstat_keys:calls=21,usec=3831000,usec_per_call=..." */
+static bool take_line(struct command_stat *c, const char *at, const char *end)
+{
+	const char *name, *colon;
+
+	if (!skip(&at, end, "cmdstat_"))
+		return false;
+	name = at;
+	at = colon = memchr(name, ':', (size_t)(end - name));
+	if (!colon || colon == name || !skip(&at, end, ":calls=") ||
+	    !take_number(&at, end, &c->calls) || !skip(&at, end, ",usec=") ||
+	    !take_number(&at, end, &c->us))
+		return false;
+	command_display_name(c->name, name, (size_t)(colon - name));
+	return true;
+}
+
+/* MONITOR takes no time itself, so it is not among the items. */
+static void take_monitor(struct commands_facts *out, const char *at, const char *end)
+{
+	if (skip(&at, end, "cmdstat_monitor:calls=") && !take_number(&at, end, &out->monitor_calls))
+		out->monitor_calls = 0;
+}
+
+static void keep(struct commands_facts *out, const struct command_stat *c)
+{
+	struct command_stat *least = out->items;
+
+	if (out->count < COMMAND_STATS_MAX) {
+		out->items[out->count++] = *c;
+		return;
+	}
+	for (size_t i = 1; i < out->count; i++)
+		if (out->items[i].us < least->us)
+			least = &out->items[i];
+	if (c->us > least->us)
+		*least = *c;
+}
+
+void command_stats_parse(struct commands_facts *out, const char *text, size_t len)
+{
+	const char *end = text + len;
+
+	out->count = 0;
+	out->monitor_calls = 0;
+	while (text < end) {
+		const char *newline = memchr(text, '\n', (size_t)(end - text));
+		struct command_stat c = {0};
+
+		if (take_line(&c, text, newline ? newline : end))
+			keep(out, &c);
+		take_monitor(out, text, newline ? newline : end);
+		text = newline ? newline + 1 : end;
+	}
+}

@@ -1,0 +1,252 @@
+#include "io/redis/settings.h"
+
+#include <string.h>
+
+#include "base/number.h"
+#include "model/facts.h"
+
+/* A word of a value that has several. */
+struct token {
+	const char *at;
+	size_t len;
+};
+
+/* *rest is what is left behind it; false: nothing is. */
+static bool next_word(struct token *rest, struct token *out)
+{
+	const char *blank;
+
+	while (rest->len > 0 && *rest->at == ' ') {
+		rest->at++;
+		rest->len--;
+	}
+	blank = rest->len > 0 ? memchr(rest->at, ' ', rest->len) : NULL;
+	*out = (struct token){rest->at, blank ? (size_t)(blank - rest->at) : rest->len};
+	rest->at += out->len;
+	rest->len -= out->len;
+	return out->len > 0;
+}
+
+static bool begins_with(const struct token *w, const char *text)
+{
+	size_t len = strlen(text);
+
+	return w->len >= len && memcmp(w->at, text, len) == 0;
+}
+
+static bool is(const struct token *w, const char *text)
+{
+	return w->len == strlen(text) && begins_with(w, text);
+}
+
+static int64_t number_of(const struct token *w)
+{
+	int64_t value = FACT_UNKNOWN;
+
+	if (is(w, "yes") || is(w, "no"))
+		return is(w, "yes");
+	number_parse(w->at, w->len, INT64_MIN + 1, INT64_MAX, &value);
+	return value;
+}
+
+/* "normal 0 0 0 slave 268435456 67108864 60 pubsub ...": of replicas, the number at that place. */
+static int64_t limit_of_replicas(struct token rest, unsigned place)
+{
+	struct token word;
+
+	while (next_word(&rest, &word)) {
+		if (!is(&word, "slave") && !is(&word, "replica"))
+			continue;
+		while (next_word(&rest, &word))
+			if (place-- == 0)
+				return number_of(&word);
+	}
+	return FACT_UNKNOWN;
+}
+
+/* 1: addresses of one's own machine, and nothing else; 2: none at all, which is every address. */
+static int64_t loopback_of(struct token rest)
+{
+	struct token word;
+	bool any = false;
+
+	for (; next_word(&rest, &word); any = true) {
+		if (*word.at == '-') { /* may be missing */
+			word.at++;
+			word.len--;
+		}
+		if (!begins_with(&word, "127.") && !is(&word, "::1") && !is(&word, "localhost"))
+			return 0;
+	}
+	return any ? 1 : 2;
+}
+
+static int64_t read_value(enum server_config c, struct token value)
+{
+	switch (c) {
+	case CONFIG_BUFFER_HARD:
+	case CONFIG_BUFFER_SOFT:
+	case CONFIG_BUFFER_SOFT_S:
+		return limit_of_replicas(value, c - CONFIG_BUFFER_HARD);
+	case CONFIG_ENDPOINTS:
+		return value.len == strlen("hostname") && begins_with(&value, "hostname");
+	case CONFIG_FSYNC_ALWAYS:
+		return is(&value, "always");
+	case CONFIG_NOTIFIES: /* the other letters only choose among the events */
+		return value.len > 0 &&
+		       (memchr(value.at, 'K', value.len) || memchr(value.at, 'E', value.len));
+	case CONFIG_SAVES:
+		return value.len > 0;
+	case CONFIG_LOOPBACK:
+		return loopback_of(value);
+	default:
+		return number_of(&value);
+	}
+}
+
+void settings_clear(int64_t values[CONFIG_COUNT])
+{
+	for (unsigned c = 0; c < CONFIG_COUNT; c++)
+		values[c] = FACT_UNKNOWN;
+}
+
+void settings_parse_value(int64_t values[CONFIG_COUNT], const char *name, size_t name_len,
+			  const char *value, size_t value_len)
+{
+	const struct token asked = {name, name_len};
+
+	for (unsigned c = 0; c < CONFIG_COUNT; c++)
+		if (is(&asked, server_config_name(c)))
+			values[c] = read_value(c, (struct token){value, value_len});
+}
+
+/* --- settings and users as text ------------------------------------------------------------------- */
+
+static bool is_list_of_strings(const struct reply *r)
+{
+	for (size_t i = 0; r->type == REPLY_ARRAY && i < r->element_count; i++)
+		if (r->elements[i]->type != REPLY_STRING)
+			return false;
+	return r->type == REPLY_ARRAY;
+}
+
+/* A semicolon separates the values of a stored line. */
+static size_t take_text(char *out, size_t size, const struct reply *r)
+{
+	size_t len = text_clean(out, size, r->str, r->len);
+
+	for (char *at = out; (at = strchr(at, ';'));)
+		*at = ',';
+	return len;
+}
+
+bool settings_parse(struct node_settings *out, const struct reply *r)
+{
+	out->count = 0;
+	if (!is_list_of_strings(r))
+		return false;
+	for (size_t i = 0; settings_name(i); i++) {
+		const struct reply *value = reply_value(r, settings_name(i));
+		struct setting *s = &out->items[out->count];
+
+		if (!value)
+			continue;
+		text_format(s->name, sizeof(s->name), "%s", settings_name(i));
+		take_text(s->value, sizeof(s->value), value);
+		out->count++;
+	}
+	return true;
+}
+
+/* A list that does not fit is left out whole: a part of it would name users as lost that are there. */
+bool settings_parse_users(struct node_settings *out, const struct reply *r)
+{
+	size_t len = 0;
+
+	out->users[0] = '\0';
+	if (!is_list_of_strings(r))
+		return false;
+	for (size_t i = 0; i < r->element_count; i++) {
+		char name[SETTING_VALUE_BYTES];
+		size_t more = take_text(name, sizeof(name), r->elements[i]) + (len > 0);
+
+		if (len + more >= sizeof(out->users)) {
+			out->users[0] = '\0';
+			break;
+		}
+		text_format(out->users + len, sizeof(out->users) - len, "%s%s", len > 0 ? " " : "",
+			    name);
+		len += more;
+	}
+	return true;
+}
+
+/* --- CONFIG REWRITE ------------------------------------------------------------------------------- */
+
+/* Takes what stands before the separator off *rest. */
+static struct token next_part(struct token *rest, char separator)
+{
+	const char *end = memchr(rest->at, separator, rest->len);
+	const struct token part = {rest->at, end ? (size_t)(end - rest->at) : rest->len};
+	size_t taken = part.len + (end != NULL);
+
+	rest->at += taken;
+	rest->len -= taken;
+	return part;
+}
+
+/* Finds a number in "calls=2,usec=90,failed_calls=2". */
+static int64_t count_of(struct token counts, const char *name)
+{
+	while (counts.len > 0) {
+		struct token value = next_part(&counts, ',');
+		const struct token key = next_part(&value, '=');
+
+		if (is(&key, name))
+			return number_of(&value);
+	}
+	return FACT_UNKNOWN;
+}
+
+/* Finds the counts of one command in INFO commandstats; empty if it never ran. */
+static struct token counts_of(struct token rest, const char *command)
+{
+	while (rest.len > 0) {
+		struct token line = next_part(&rest, '\n');
+		const struct token name = next_part(&line, ':');
+
+		if (is(&name, command))
+			return next_part(&line, '\r');
+	}
+	return rest;
+}
+
+bool settings_rewrites_fail(const char *text, size_t len)
+{
+	const struct token counts = counts_of((struct token){text, len}, "cmdstat_config|rewrite");
+
+	return count_of(counts, "calls") > 0 &&
+	       count_of(counts, "calls") == count_of(counts, "failed_calls");
+}
+
+static int64_t successes_of(struct token all, const char *command)
+{
+	const struct token counts = counts_of(all, command);
+	int64_t calls = count_of(counts, "calls"), failed = count_of(counts, "failed_calls");
+
+	return failed >= 0 && calls > failed && calls <= INT32_MAX ? calls - failed : 0;
+}
+
+/* The counts do not tell which came last, so one written file is taken to have all. */
+void settings_parse_unwritten(struct node_settings *out, const char *text, size_t len)
+{
+	const struct token all = {text, len};
+
+	out->sets = out->user_sets = 0;
+	if (successes_of(all, "cmdstat_config|rewrite") > 0)
+		return;
+	out->sets = successes_of(all, "cmdstat_config|set");
+	if (successes_of(all, "cmdstat_acl|save") == 0)
+		out->user_sets = successes_of(all, "cmdstat_acl|setuser") +
+				 successes_of(all, "cmdstat_acl|deluser");
+}

@@ -1,0 +1,63 @@
+#include "model/action/sheet.h"
+
+#include <stdarg.h>
+#include <string.h>
+
+#include "base/text.h"
+
+static struct sheet_line *new_line(struct sheet *s, enum sheet_line_kind kind, enum health health, const char *label)
+{
+	if (s->line_count == SHEET_LINES_MAX)
+		return NULL;
+	struct sheet_line *line = &s->lines[s->line_count++];
+	line->kind = kind;
+	line->health = health;
+	line->before = false; /* lines are written anew in their places */
+	text_format(line->label, sizeof(line->label), "%s", label);
+	return line;
+}
+
+void sheet_line_add(struct sheet *s, enum health health, const char *label, const char *fmt, ...)
+{
+	struct sheet_line *line = new_line(s, SHEET_FACT, health, label);
+	va_list ap;
+	va_start(ap, fmt);
+	if (line != NULL)
+		text_vformat(line->text, sizeof(line->text), fmt, ap);
+	va_end(ap);
+}
+
+void sheet_detail_add(struct sheet *s, enum health health, const char *label, const char *fmt, ...)
+{
+	struct sheet_line *line = new_line(s, SHEET_DETAIL, health, label);
+	va_list ap;
+	va_start(ap, fmt);
+	if (line != NULL)
+		text_vformat(line->text, sizeof(line->text), fmt, ap);
+	va_end(ap);
+}
+
+void sheet_mark_commands(struct sheet *s, size_t first, enum sheet_line_kind kind)
+{
+	s->lists_commands |= kind == SHEET_COMMAND;
+	for (size_t i = first; i < s->line_count; i++)
+		if (s->lines[i].health == HEALTH_OK)
+			s->lines[i].kind = kind;
+}
+
+void sheet_lines_before(struct sheet *s, const char *heading)
+{
+	if (s->line_count == 0)
+		return;
+	if (s->line_count == SHEET_LINES_MAX)
+		s->line_count--;
+	memmove(&s->lines[1], &s->lines[0], s->line_count * sizeof(s->lines[0]));
+	memset(&s->lines[0], 0, sizeof(s->lines[0]));
+	text_format(s->lines[0].text, sizeof(s->lines[0].text), "%s", heading);
+	s->line_count++;
+	for (size_t i = 0; i < s->line_count; i++) {
+		s->lines[i].before = true;
+		if (strcmp(s->lines[i].label, "now") == 0)
+			text_format(s->lines[i].label, sizeof(s->lines[i].label), "before");
+	}
+}

@@ -1,0 +1,72 @@
+/* An action's sheet as data: filled by src/actions/action, drawn by views/dialogs/sheet.c. */
+#ifndef ACTION_SHEET_H
+#define ACTION_SHEET_H
+
+#include "model/action/sheet_summary.h"
+#include "model/model.h"
+
+#define SHEET_LINES_MAX 64
+#define SHEET_FORMS_MAX 3
+
+#define MODE_GRACEFUL  "graceful"
+#define MODE_IMMEDIATE "immediate"
+
+enum sheet_state {
+	SHEET_VALUE,    /* waits for a number; the name comes after it */
+	SHEET_CONFIRM,  /* waits for the typed name */
+	SHEET_BLOCKED,  /* cannot be done now: reason on the sheet, nothing to type */
+	SHEET_SENT,     /* sent, outcome followed */
+	SHEET_DONE,     /* verified */
+	SHEET_FAILED,   /* refused, timed out, aborted */
+	SHEET_UNKNOWN,  /* it may have been done, or may be yet */
+	SHEET_ASKS,     /* waits for a server, before the name can be typed */
+};
+
+enum sheet_line_kind {
+	SHEET_FACT,          /* a warning of this kind is always shown with the summary */
+	SHEET_DETAIL,        /* evidence for something that the summary says */
+	SHEET_COMMAND,       /* an entry in the complete list of commands */
+	SHEET_EXTRA_COMMAND, /* is sent before or after the dialog's command */
+};
+
+struct sheet_line {
+	enum sheet_line_kind kind;
+	enum health health; /* how it is drawn */
+	bool before;        /* as it was then, and is not looked at any more */
+	char label[20];
+	char text[SENTENCE_BYTES];
+};
+
+struct sheet {
+	enum sheet_state state;
+	char title[64 + NAME_BYTES];
+	char command[SENTENCE_BYTES];
+	char target[WITH_ADDRESSES(2, 96)]; /* node it goes to, with its role */
+	char value[64];           /* what the number is: "quorum, 1 to 2147483647 Sentinels" */
+	char confirm[NAME_BYTES]; /* what must be typed; "" when no confirmation is needed */
+	const char *confirm_what; /* what that is; static; NULL: plain enough */
+	struct sheet_line lines[SHEET_LINES_MAX];
+	size_t line_count;
+	const char *forms[SHEET_FORMS_MAX]; /* of the command, to choose from; static; none: one only */
+	size_t form_count, form;
+	int scroll, scroll_max;   /* of the lines; how far it goes is known when it is drawn */
+	char outcome[SENTENCE_BYTES]; /* the verdict in one sentence; "" until there is one */
+	const char *keys;         /* static; what else can be pressed once nothing is asked; NULL: nothing */
+	bool own_words;           /* the outcome needs none before it */
+	bool lists_commands;      /* `command` is one of a sequence, and is never shown alone */
+	bool shows_details;       /* commands and details replace the summary */
+	int64_t opened_ms;
+	struct sheet_summary summary;
+};
+
+void sheet_line_add(struct sheet *s, enum health health, const char *label, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
+void sheet_detail_add(struct sheet *s, enum health health, const char *label, const char *fmt, ...)
+    __attribute__((format(printf, 4, 5)));
+/* Turns the lines from index `first` on into commands of that kind. Warnings among them remain facts. */
+void sheet_mark_commands(struct sheet *s, size_t first, enum sheet_line_kind kind);
+
+/* What the lines say is of before from now on: nothing follows it any more. A heading says before what. */
+void sheet_lines_before(struct sheet *s, const char *heading);
+
+#endif

@@ -1,0 +1,497 @@
+#include "model/clients/client_errors.h"
+
+#include <stddef.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/clients/clients.h"
+#include "model/store.h"
+
+/* A change of masters, or a slip at a prompt, gives a few errors within a moment. */
+#define LASTS_MS     900
+#define ERRORS_LEAST 3
+#define ERRORS_MANY  20
+/* A library loads its scripts, or asks for the slots, after its first such error. */
+#define MENDED_MS 4000
+/* Errors are over after three of their usual gaps, within these bounds. */
+#define OVER_LEAST_MS 2500
+#define OVER_MOST_MS  30000
+/* Errors of the first seconds that go on from before redoubt came count at once: --once has only two looks. */
+#define ARRIVAL_MS 3000
+/* A replica or Sentinel with an old password tries once a second, and gets up to four errors each time. */
+#define SHUT_OUT_PER_S 4
+/* Questions of redoubt that its user may not ask are counted too, but seldom. */
+#define OPTIONAL_EVERY_S 60
+/* How many other redoubts may start in a row, such as those of a script, without counting as a failing client. */
+#define OTHER_REDOUBTS_MOST 5
+/* A replica without masterauth gets up to so many errors on each connection (replication.c:syncWithMaster). */
+#define ERRORS_A_RETRY 7
+/* Libraries try so many optional commands on each new connection, and go on if a server does not know them. */
+#define GREETINGS_MOST 3
+/* Some applications live with ERR. It is told if it begins so soon after an outage, or is the answer to half of all commands, and if
+ * the masters have not given it otherwise within the last hour. */
+#define AFTER_OUTAGE_MS 900000
+#define USUAL_MS        3600000
+
+#define COUNTER(member) offsetof(struct info_facts, member)
+
+static const struct rule {
+	const char *verb, *whom; /* NULL: INFO does not count that fault */
+	size_t counter;
+	int64_t least_per_s; /* health checks and exporters get a few, and live with them */
+	int64_t many; /* after so many before redoubt came, one more is enough; 0: it never is */
+	int64_t grace_ms; /* libraries mend it by themselves within this time */
+	bool is_login;
+	bool is_traced; /* CLIENT LIST or ACL LOG names the client */
+} rules[FAULT_COUNT] = {
+    [FAULT_WRITES_TO_REPLICA] = {"refuses", "writes to a replica (READONLY)",
+				 COUNTER(errors_readonly), .is_traced = true},
+    [FAULT_WRONG_PASSWORD] = {"refuses", "logins with a wrong password (WRONGPASS)",
+			      COUNTER(errors_wrongpass), .many = ERRORS_MANY, .is_login = true,
+			      .is_traced = true},
+    [FAULT_NO_PASSWORD] = {"refuses", "commands without a password (NOAUTH)",
+			   COUNTER(errors_noauth), .least_per_s = 2, .is_login = true},
+    [FAULT_FORBIDDEN] = {"refuses", "commands without a permission (NOPERM)",
+			 COUNTER(errors_noperm), .least_per_s = 2, .is_traced = true},
+    [FAULT_TURNED_AWAY] = {"refuses", "connections", .counter = COUNTER(rejected_connections),
+			   .many = ERRORS_LEAST},
+    [FAULT_OUTPUT_LIMIT] = {"closes", "clients whose replies exceed client-output-buffer-limit",
+			    .counter = COUNTER(closed_for_output), .many = ERRORS_LEAST},
+    [FAULT_QUERY_LIMIT] = {"closes", "clients whose commands exceed client-query-buffer-limit",
+			   .counter = COUNTER(closed_for_query), .many = ERRORS_LEAST},
+    [FAULT_MEMORY_LIMIT] = {"closes", "clients to stay below maxmemory-clients",
+			    .counter = COUNTER(evicted_clients), .many = ERRORS_LEAST},
+    [FAULT_UNKNOWN_SCRIPT] = {"refuses", "scripts that it does not have (NOSCRIPT)",
+			      COUNTER(errors_noscript), .least_per_s = 2, .grace_ms = MENDED_MS},
+    [FAULT_UNKNOWN_GROUP] = {"refuses", "reads of a consumer group that it does not have (NOGROUP)",
+			     COUNTER(errors_nogroup), .least_per_s = 1, .grace_ms = MENDED_MS / 2},
+    [FAULT_COMMAND_FAILS] = {"fails", "commands with an error (ERR)", COUNTER(errors_err),
+			     .least_per_s = 2, .grace_ms = MENDED_MS / 2},
+};
+
+/* A cluster's replica redirects writes, and a Sentinel's INFO has no errorstats. */
+static const struct rule *rule_of(const struct info_facts *f, enum client_fault fault)
+{
+	static const struct rule redirected = {
+	    "redirects",           "commands to its master (MOVED)",
+	    COUNTER(errors_moved), .least_per_s = 2,
+	    .grace_ms = MENDED_MS, .is_traced = true};
+	static const struct rule at_sentinel = {
+	    "refuses", "logins with a wrong password (WRONGPASS)", COUNTER(denied_logins),
+	    .many = ERRORS_MANY, .is_login = true};
+
+	if (fault == FAULT_WRITES_TO_REPLICA && f->mode == MODE_CLUSTER)
+		return &redirected;
+	if (fault == FAULT_WRONG_PASSWORD && f->mode == MODE_SENTINEL)
+		return &at_sentinel;
+	return &rules[fault];
+}
+
+static int64_t counter_of(const struct info_facts *f, enum client_fault fault)
+{
+	int64_t count;
+
+	memcpy(&count, (const char *)f + rule_of(f, fault)->counter, sizeof(count));
+	return count;
+}
+
+static struct error_run *run_of(const struct node *n, enum client_fault fault)
+{
+	for (size_t i = 0; i < n->error_run_count; i++)
+		if (n->error_runs[i].fault == fault)
+			return &n->error_runs[i];
+	return NULL;
+}
+
+const struct error_run *client_errors_of(const struct node *n, enum client_fault fault)
+{
+	const struct error_run *r = run_of(n, fault);
+
+	return r && r->said ? r : NULL;
+}
+
+bool client_errors_are_growing(const struct node *n, enum client_fault fault)
+{
+	return run_of(n, fault) != NULL;
+}
+
+bool client_errors_need_second_poll(const struct node *n)
+{
+	const struct info_facts *f = &n->info;
+
+	return node_answers(n) &&
+	       ((f->role == ROLE_REPLICA &&
+		 (f->errors_readonly > 0 || f->errors_moved >= ERRORS_MANY)) ||
+		f->errors_noscript >= ERRORS_MANY || f->errors_nogroup >= ERRORS_MANY ||
+		counter_of(f, FAULT_WRONG_PASSWORD) > 0 || f->errors_noauth > 0 ||
+		f->rejected_connections >= ERRORS_LEAST || f->closed_for_output >= ERRORS_LEAST ||
+		f->closed_for_query >= ERRORS_LEAST || f->evicted_clients >= ERRORS_LEAST ||
+		(f->errors_noperm > 0 && f->errors_noperm > f->uptime_s / OPTIONAL_EVERY_S));
+}
+
+int64_t clients_counted_for_maxclients(const struct info_facts *f)
+{
+	return f->connected_clients + (f->connected_slaves > 0 ? f->connected_slaves : 0) +
+	       (f->cluster_connections > 0 ? f->cluster_connections : 0);
+}
+
+bool clients_near_maxclients(const struct info_facts *f)
+{
+	return f->maxclients > 0 && f->connected_clients != FACT_UNKNOWN &&
+	       clients_counted_for_maxclients(f) >= f->maxclients - f->maxclients / 10 - 1;
+}
+
+bool clients_refused_by_protected_mode(const struct node *n)
+{
+	return n->link.open && !clients_near_maxclients(&n->info) &&
+	       server_config_of(n, CONFIG_PROTECTED, NULL) != 0;
+}
+
+/* A cluster's replica redirects writes, whatever its setting. */
+bool node_is_writable_replica(const struct node *n)
+{
+	return n->info.role == ROLE_REPLICA && n->info.read_only == 0 &&
+	       n->info.mode != MODE_CLUSTER;
+}
+
+/* Replicas are made writable on purpose for SINTERSTORE and its like. Scripts and transactions may only read. */
+bool client_writes_to_writable_replica(const struct node *n)
+{
+	static const char *const passed_over[] = {"sort", "del",  "unlink",  "expire", "pexpire",
+						  "exec", "eval", "evalsha", "fcall"};
+	const struct culprit *c = culprit_of(n, FAULT_WRITES_TO_REPLICA);
+
+	if (!node_is_writable_replica(n) || !c || !c->addr[0] || strstr(c->command, "store"))
+		return false;
+	for (size_t i = 0; i < sizeof(passed_over) / sizeof(passed_over[0]); i++)
+		if (strcmp(c->command, passed_over[i]) == 0)
+			return false;
+	return true;
+}
+
+/* --- counting ------------------------------------------------------------------------------------ */
+
+/* Counts the members of its set that may have an old password: their rows say so. */
+static int64_t members_shut_out(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	int64_t count = 0;
+
+	for (size_t i = 0; g && i < g->member_count; i++) {
+		const struct node *replica = model_node(m, g->member_ids[i]);
+
+		count += replica && replica != n && replica->info.role == ROLE_REPLICA &&
+			 replica->info.master_link_up != 1;
+	}
+	for (size_t i = 0; g && i < g->view_count; i++)
+		count += (g->views[i].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) != 0;
+	return count;
+}
+
+/* True if some Sentinel does not get on with another one, maybe for its password. That is told as their fault. */
+static bool peers_are_shut_out(const struct model *m, const struct node *sentinel)
+{
+	const struct deployment *d = model_deployment(m, sentinel->deployment_id);
+	const struct group *g = d && d->group_count > 0 ? d->groups[0] : NULL;
+
+	for (size_t i = 0; g && i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct member_view *peer =
+		    member_view_find(v->peers, v->peer_count, sentinel->id);
+
+		if (peer && peer->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED))
+			return true;
+	}
+	return false;
+}
+
+/* A replica without masterauth tries again without a pause, dozens of times a second. */
+static bool has_retrying_replica(const struct model *m, const struct node *n,
+				 const struct info_facts *f)
+{
+	const struct group *g = model_group(m, n->group_id);
+	int64_t unlinked = 0, replicas = 0;
+
+	for (size_t i = 0; g && f->role == ROLE_MASTER && i < g->member_count; i++) {
+		const struct node *replica = model_node(m, g->member_ids[i]);
+
+		if (!replica || replica == n || !node_answers(replica) ||
+		    replica->info.role != ROLE_REPLICA)
+			continue;
+		replicas++;
+		unlinked += replica->info.master_link_up == 0 && replica->info.loading != 1;
+	}
+	return unlinked > 0 && f->connected_slaves < replicas;
+}
+
+/* Sentinels without their channel or password do not find each other, and are told as that. A client whose login was
+ * refused goes on without one. */
+static bool is_explained(const struct model *m, const struct node *n, enum client_fault fault)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+	const struct error_run *logins = run_of(n, FAULT_WRONG_PASSWORD);
+	bool sentinels_apart = master && node_is_watched_master(m, master) &&
+			       g->views[0].facts.num_other_sentinels == 0 &&
+			       g->views[0].facts.quorum > 1;
+
+	if (fault == FAULT_COMMAND_FAILS)
+		return !g ||
+		       (g->usual_errors_ms != 0 && m->now_ms - g->usual_errors_ms <= USUAL_MS &&
+			!server_lacks_password(m, n));
+	if (n->is_sentinel)
+		return rule_of(&n->info, fault)->is_login && peers_are_shut_out(m, n);
+	if (fault == FAULT_FORBIDDEN)
+		return sentinels_apart;
+	if (rule_of(&n->info, fault)->is_login && sentinels_apart &&
+	    (g->views[0].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) != 0)
+		return true;
+	/* A single refused login is never told, so it must not hide the commands that follow it. */
+	return fault == FAULT_NO_PASSWORD && logins &&
+	       (logins->said || m->now_ms - logins->last_ms <= LASTS_MS ||
+		logins->count >= ERRORS_LEAST);
+}
+
+/* Another redoubt with the same user is refused the same optional commands as this one, once, when it starts. Only ACL LOG
+ * could tell it from an application. One redoubt may start in each poll; an application's errors are more, or last longer. */
+static int64_t maybe_of_other_redoubts(const struct node *n, const struct error_run *r)
+{
+	const struct culprit *c = culprit_of(n, r->fault);
+	int64_t starts = r->looks < OTHER_REDOUBTS_MOST ? r->looks : OTHER_REDOUBTS_MOST;
+
+	if (r->fault != FAULT_FORBIDDEN || (c && c->addr[0]))
+		return 0;
+	return starts * n->denials.own_forbidden_ever;
+}
+
+static bool is_problem(const struct model *m, const struct node *n, const struct error_run *r)
+{
+	const struct rule *rule = rule_of(&n->info, r->fault);
+	bool from_before = r->first_ms - n->joined_ms < ARRIVAL_MS &&
+			   counter_of(&n->info, r->fault) > r->count * (1 + rule->grace_ms / 1000);
+	/* A client that tries seldom has a single error between two looks. */
+	bool is_old = from_before && rule->many > 0 && counter_of(&n->info, r->fault) >= rule->many;
+
+	return (r->count >= ERRORS_LEAST + maybe_of_other_redoubts(n, r) || is_old) &&
+	       (from_before || r->last_ms - r->first_ms >= LASTS_MS + rule->grace_ms) &&
+	       !is_explained(m, n, r->fault);
+}
+
+static bool lacks_culprit(const struct node *n, enum client_fault fault)
+{
+	return rule_of(&n->info, fault)->is_traced && !culprit_of(n, fault) &&
+	       !(fault == FAULT_WRITES_TO_REPLICA && client_list_is_long(n));
+}
+
+bool client_errors_await_culprit(const struct model *m, const struct node *n,
+				 enum client_fault fault)
+{
+	const struct error_run *r = run_of(n, fault);
+
+	return r && !r->said && lacks_culprit(n, fault) && is_problem(m, n, r);
+}
+
+/* Libraries send their name first, and go on if that is forbidden. */
+static bool is_harmless(const struct culprit *c)
+{
+	return c && c->fault == FAULT_FORBIDDEN && strncmp(c->command, "client|set", 10) == 0;
+}
+
+bool client_errors_seem_harmless(const struct node *n)
+{
+	return run_of(n, FAULT_FORBIDDEN) && is_harmless(culprit_of(n, FAULT_FORBIDDEN));
+}
+
+bool client_errors_are_undecided(const struct model *m, const struct node *n)
+{
+	for (size_t i = 0; i < n->error_run_count; i++) {
+		const struct error_run *r = &n->error_runs[i];
+
+		if (!r->said && !is_harmless(culprit_of(n, r->fault)) &&
+		    !is_explained(m, n, r->fault))
+			return true;
+	}
+	return false;
+}
+
+/* Connections that a data node refuses have events of their own, in model/health/surges.c. */
+static bool has_events(const struct node *n, enum client_fault fault)
+{
+	return rule_of(&n->info, fault)->verb && (fault != FAULT_TURNED_AWAY || n->is_sentinel);
+}
+
+void client_errors_log(struct model *m, struct node *n)
+{
+	for (size_t i = 0; i < n->error_run_count; i++) {
+		struct error_run *r = &n->error_runs[i];
+		const struct culprit *c = culprit_of(n, r->fault);
+		char detail[200], who[120] = "";
+
+		if (r->said || lacks_culprit(n, r->fault) || is_harmless(c) || !is_problem(m, n, r))
+			continue;
+		r->said = true;
+		m->changed |= TOPIC_HEALTH;
+		if (!has_events(n, r->fault))
+			continue;
+		if (c && c->addr[0])
+			culprit_text(c, who, sizeof(who));
+		text_format(detail, sizeof(detail), "%s %s%s%s", rule_of(&n->info, r->fault)->verb,
+			    rule_of(&n->info, r->fault)->whom, who[0] ? " of " : "", who);
+		model_node_event(m, EVENT_CLIENT_ERRORS, n, detail);
+	}
+}
+
+static bool is_over(const struct node *n, const struct error_run *r, int64_t now_ms)
+{
+	int64_t quiet_ms = now_ms - r->last_ms;
+
+	if (quiet_ms <= OVER_LEAST_MS)
+		return false;
+	if (quiet_ms > OVER_MOST_MS || rule_of(&n->info, r->fault)->least_per_s > 0)
+		return true;
+	return r->looks > 1 ? quiet_ms > 3 * (r->last_ms - r->first_ms) / (r->looks - 1) : r->said;
+}
+
+static void end_run(struct model *m, struct node *n, struct error_run *r)
+{
+	char detail[120], count[UNITS_BYTES], took[UNITS_BYTES];
+
+	if (r->said)
+		m->changed |= TOPIC_HEALTH;
+	if (r->said && has_events(n, r->fault)) {
+		text_format(detail, sizeof(detail), "%s no more %s: %s in %s",
+			    rule_of(&n->info, r->fault)->verb, rule_of(&n->info, r->fault)->whom,
+			    units_count(r->count, count),
+			    units_age(r->last_ms - r->begin_ms, took));
+		model_node_event(m, EVENT_CLIENT_ERRORS_OVER, n, detail);
+	}
+	*r = n->error_runs[--n->error_run_count];
+}
+
+static struct error_run *begin_run(struct node *n, enum client_fault fault, int64_t now_ms)
+{
+	size_t cap = n->error_run_count;
+	const struct culprit *earlier = culprit_of(n, fault);
+
+	if (earlier)
+		n->culprits[earlier - n->culprits] = n->culprits[n->culprit_count - 1];
+	n->culprit_count -= earlier != NULL;
+	n->error_runs = mem_grow(n->error_runs, &cap, cap + 1, sizeof(*n->error_runs));
+	n->error_runs[n->error_run_count] =
+	    (struct error_run){.fault = fault, .begin_ms = n->info_at_ms, .first_ms = now_ms};
+	return &n->error_runs[n->error_run_count++];
+}
+
+static void note_errors(struct model *m, struct node *n, enum client_fault fault, int64_t more)
+{
+	struct error_run *r = run_of(n, fault);
+
+	if (r && more <= 0 && is_over(n, r, m->now_ms))
+		end_run(m, n, r);
+	if (more <= 0)
+		return;
+	r = r ? r : begin_run(n, fault, m->now_ms);
+	r->last_ms = m->now_ms;
+	r->looks++;
+	r->count += more;
+	bound_number(&r->count);
+	r->count = r->count > 0 ? r->count : 1;
+}
+
+static int64_t growth(int64_t now, int64_t before)
+{
+	return before >= 0 && now > before ? now - before : 0;
+}
+
+/* A replica sends PING before its password (replication.c:syncWithMaster), so each new link counts as NOAUTH. */
+static int64_t new_links(const struct info_facts *f, const struct info_facts *before)
+{
+	return growth(f->sync_full, before->sync_full) +
+	       growth(f->sync_partial_ok, before->sync_partial_ok);
+}
+
+static int64_t retry_errors(const struct info_facts *f, const struct info_facts *before)
+{
+	if (f->connections_received == FACT_UNKNOWN)
+		return growth(f->errors_noauth, before->errors_noauth);
+	return ERRORS_A_RETRY * (1 + growth(f->connections_received, before->connections_received));
+}
+
+/* Counts the errors since the last INFO that need not be those of a failing client. */
+static int64_t not_of_clients(const struct model *m, const struct node *n,
+			      const struct info_facts *f, enum client_fault fault)
+{
+	const struct group *g = model_group(m, n->group_id);
+	int64_t count = 0;
+
+	if (fault == FAULT_FORBIDDEN)
+		return n->denials.own_forbidden;
+	/* redis-cli -c is redirected on each new connection, and follows. */
+	if (fault == FAULT_WRITES_TO_REPLICA && f->mode == MODE_CLUSTER)
+		return growth(f->connections_received, n->info.connections_received);
+	/* While no client gets a write through, its greeting may be what fails. */
+	if (fault == FAULT_COMMAND_FAILS)
+		return g && g->comeback.awaits_write
+			   ? 0
+			   : GREETINGS_MOST *
+				 growth(f->connections_received, n->info.connections_received);
+	if (fault == FAULT_OUTPUT_LIMIT)
+		return new_links(f, &n->info) + members_shut_out(m, n) +
+		       growth(n->info.connected_slaves, f->connected_slaves);
+	if (fault == FAULT_NO_PASSWORD)
+		count = has_retrying_replica(m, n, f) ? retry_errors(f, &n->info)
+						      : new_links(f, &n->info);
+	if (rule_of(&n->info, fault)->is_login)
+		count += SHUT_OUT_PER_S * members_shut_out(m, n) *
+			 (1 + (m->now_ms - n->info_at_ms) / 1000);
+	return count;
+}
+
+/* A full data node is told as that; a master's READONLY is of scripts that may not write. */
+static bool is_another_matter(const struct info_facts *f, enum client_fault fault)
+{
+	return (fault == FAULT_TURNED_AWAY && f->mode != MODE_SENTINEL &&
+		clients_near_maxclients(f)) ||
+	       (fault == FAULT_WRITES_TO_REPLICA && f->role != ROLE_REPLICA) ||
+	       (fault == FAULT_COMMAND_FAILS && f->role != ROLE_MASTER);
+}
+
+static int64_t new_errors(const struct model *m, const struct node *n, const struct info_facts *f,
+			  enum client_fault fault)
+{
+	int64_t least_per_s = rule_of(&n->info, fault)->least_per_s;
+	int64_t more = rule_of(&n->info, fault)->verb
+			   ? growth(counter_of(f, fault), counter_of(&n->info, fault))
+			   : 0;
+
+	if (more == 0 || is_another_matter(f, fault))
+		return 0;
+	more -= not_of_clients(m, n, f, fault);
+	return more < least_per_s || more < least_per_s * (m->now_ms - n->info_at_ms) / 1000 ? 0
+											     : more;
+}
+
+static void note_usual(struct model *m, const struct node *n, const struct info_facts *f)
+{
+	const struct error_run *r = run_of(n, FAULT_COMMAND_FAILS);
+	struct group *g =
+	    r && !r->said && r->last_ms == m->now_ms ? group_get(m, n->group_id) : NULL;
+	bool follows_outage =
+	    g && g->comeback.before > 0 && r->first_ms - g->comeback.ended_ms <= AFTER_OUTAGE_MS;
+	bool is_heavy = f->commands_processed != FACT_UNKNOWN &&
+			2 * growth(f->errors_err, n->info.errors_err) >=
+			    growth(f->commands_processed, n->info.commands_processed);
+
+	if (g && (is_explained(m, n, r->fault) || (!follows_outage && !is_heavy)))
+		g->usual_errors_ms = m->now_ms;
+}
+
+void client_errors_update(struct model *m, struct node *n, const struct info_facts *f)
+{
+	for (enum client_fault fault = 0; n->info_at_ms != 0 && fault < FAULT_COUNT; fault++)
+		note_errors(m, n, fault, new_errors(m, n, f, fault));
+	note_usual(m, n, f);
+	n->denials.own_forbidden = 0;
+}

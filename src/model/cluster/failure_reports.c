@@ -1,0 +1,218 @@
+/* What the nodes of a cluster say of each other: who calls whom down, and who has lost or forgotten
+ * whom. Each is one node's opinion, kept with who has it. */
+#include "model/cluster/cluster_store.h"
+
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+
+/* In a large cluster the turn comes round slowly: a claim that the others no longer share is
+ * dropped after this. */
+#define CLAIM_STALE_MS 10000
+
+/* --- keeping them -------------------------------------------------------------------------- */
+
+static struct fail_claim *claim_find(const struct cluster_member *cm, uint32_t by)
+{
+	for (size_t i = 0; i < cm->claim_count; i++)
+		if (cm->claims[i].by == by)
+			return &cm->claims[i];
+	return NULL;
+}
+
+static void claim_set(struct model *m, struct cluster_member *cm, uint32_t by, enum claim_how how,
+		      bool fail)
+{
+	struct fail_claim *c = claim_find(cm, by);
+
+	if (!c) {
+		cm->claims =
+		    mem_grow(cm->claims, &cm->claim_cap, cm->claim_count + 1, sizeof(*cm->claims));
+		c = &cm->claims[cm->claim_count++];
+		*c = (struct fail_claim){.by = by, .how = how, .since_ms = m->now_ms};
+	}
+	if (c->how != how)
+		c->since_ms = m->now_ms;
+	c->how = how;
+	c->fail = fail;
+	c->at_ms = m->now_ms;
+}
+
+void failure_reports_record(struct model *m, struct cluster_member *cm, uint32_t by, uint32_t flags)
+{
+	struct fail_claim *c;
+
+	if (flags & CFLAG_NOADDR)
+		claim_set(m, cm, by, CLAIM_NOADDR, flags & CFLAG_FAIL);
+	else if (flags & (CFLAG_PFAIL | CFLAG_FAIL))
+		claim_set(m, cm, by, CLAIM_DOWN, flags & CFLAG_FAIL);
+	else if ((c = claim_find(cm, by)))
+		*c = cm->claims[--cm->claim_count];
+}
+
+void failure_reports_record_missing(struct model *m, struct deployment *d, const struct node *by,
+				    const struct cluster_nodes_facts *f)
+{
+	for (size_t i = 0; f->malformed == 0 && i < d->member_count; i++) {
+		const struct node *n = member_at(m, d, i);
+		struct cluster_member *cm = n->member;
+
+		if (n == by || !cm || n->cluster_id[0] == '\0' ||
+		    (cm->at_ms == m->now_ms && cm->claimed_by == by->id))
+			continue;
+		claim_set(m, cm, by->id, CLAIM_MISSING, false);
+	}
+	for (size_t i = 0; i < f->count; i++) {
+		const struct node *n =
+		    f->lines[i].flags & CFLAG_HANDSHAKE ? node_by_addr(m, &f->lines[i].addr) : NULL;
+		const struct fail_claim *c =
+		    n && n->member && n != by ? claim_find(n->member, by->id) : NULL;
+
+		if (c && c->how == CLAIM_MISSING)
+			claim_set(m, n->member, by->id, CLAIM_HANDSHAKE, false);
+	}
+}
+
+void failure_reports_expire(struct model *m, struct cluster_member *cm, const struct node *observer,
+			    size_t nodes)
+{
+	for (size_t i = cm->claim_count; i-- > 0;) {
+		const struct node *by = node_get(m, cm->claims[i].by);
+		bool silent = !by || by->link.state != LINK_UP;
+		bool stale = nodes > CLAIMS_KEPT_NODES && by != observer &&
+			     cm->claims[i].how == CLAIM_DOWN &&
+			     m->now_ms - cm->claims[i].at_ms > CLAIM_STALE_MS;
+
+		if (silent || stale)
+			cm->claims[i] = cm->claims[--cm->claim_count];
+	}
+}
+
+/* --- who is down --------------------------------------------------------------------------- */
+
+static bool says_down(const struct fail_claim *c)
+{
+	return c->how == CLAIM_DOWN || c->fail;
+}
+
+/* Of a node that does not answer here anybody's word will do. Of one that answers it takes most of
+ * the masters with slots: a node that is cut off, or back with an old view, calls all others down.
+ */
+static bool claims_stand(const struct model *m, const struct deployment *d, const struct node *n)
+{
+	size_t masters = 0;
+
+	if (n->link.state != LINK_UP)
+		return true;
+	for (size_t i = 0; i < n->member->claim_count; i++) {
+		const struct node *by = node_get(m, n->member->claims[i].by);
+
+		masters += says_down(&n->member->claims[i]) && by && by->member &&
+			   by->member->flags & CFLAG_MASTER && by->member->slot_count > 0;
+	}
+	return masters * 2 > d->cluster->owner_count;
+}
+
+static void claims_detail(const struct model *m, const struct cluster_member *cm, char *out,
+			  size_t size)
+{
+	const struct node *by = NULL;
+	size_t count = 0;
+	char text[ENDPOINT_TEXT_BYTES];
+
+	for (size_t i = 0; i < cm->claim_count; i++) {
+		if (!says_down(&cm->claims[i]))
+			continue;
+		if (count++ == 0)
+			by = node_get(m, cm->claims[i].by);
+	}
+	text_format(out, size, "reported by %s%s", by ? endpoint_format(&by->addr, text) : "?",
+		    count > 1 ? " and others" : "");
+}
+
+static bool says_gone(const struct fail_claim *c)
+{
+	return c->how != CLAIM_DOWN;
+}
+
+/* By all whose claims say so. */
+static void tell_claimed(struct model *m, enum event_kind kind, const struct node *n,
+			 const char *detail, bool (*says)(const struct fail_claim *))
+{
+	const struct cluster_member *cm = n->member;
+	uint64_t seq = 0;
+
+	for (size_t i = 0; cm && i < cm->claim_count; i++) {
+		const struct node *by = says(&cm->claims[i]) ? node_get(m, cm->claims[i].by) : NULL;
+
+		if (by && seq != 0)
+			model_event_second(m, seq, by);
+		else if (by)
+			seq = model_node_event_by(m, kind, n, detail, by);
+	}
+	if (seq == 0)
+		model_node_event(m, kind, n, detail);
+}
+
+void claims_tell_left(struct model *m, const struct node *n)
+{
+	tell_claimed(m, EVENT_NODE_LEFT, n, "no longer listed", says_gone);
+}
+
+/* Whoever no longer says that it is down. Where that one still does, the node itself: it answers. */
+static const struct node *says_well(const struct model *m, const struct node *n)
+{
+	const struct fail_claim *c = claim_find(n->member, m->heard_id);
+
+	return c && says_down(c) ? n : model_heard(m);
+}
+
+static void say_changes(struct model *m, const struct node *n, uint32_t was, uint32_t now)
+{
+	char detail[ENDPOINT_TEXT_BYTES + 32];
+
+	claims_detail(m, n->member, detail, sizeof(detail));
+	if (now == CFLAG_PFAIL && was == 0)
+		tell_claimed(m, EVENT_NODE_PFAIL, n, detail, says_down);
+	if (now == CFLAG_FAIL)
+		tell_claimed(m, EVENT_NODE_FAIL, n, detail, says_down);
+	if (was == CFLAG_FAIL)
+		model_node_event_by(m, EVENT_NODE_FAIL_OVER, n, NULL, says_well(m, n));
+	if (was == CFLAG_PFAIL && now == 0)
+		model_node_event_by(m, EVENT_NODE_PFAIL_OVER, n, NULL, says_well(m, n));
+}
+
+void failure_reports_evaluate(struct model *m, const struct deployment *d, struct node *n)
+{
+	struct cluster_member *cm = n->member;
+	uint32_t was = cm->flags & CFLAG_FAIL ? CFLAG_FAIL : cm->flags & CFLAG_PFAIL, now = 0;
+	bool fail = false, any = false;
+
+	for (size_t i = 0; i < cm->claim_count; i++) {
+		fail |= cm->claims[i].fail;
+		any |= says_down(&cm->claims[i]);
+	}
+	if (any && claims_stand(m, d, n))
+		now = fail ? CFLAG_FAIL : CFLAG_PFAIL;
+	cm->flags &= ~(uint32_t)(CFLAG_FAIL | CFLAG_PFAIL);
+	cm->flags |= now;
+	if (now == was)
+		return;
+	say_changes(m, n, was, now);
+	cm->fail_since_ms = now == CFLAG_FAIL ? m->now_ms : 0;
+	cm->pfail_since_ms = now == CFLAG_PFAIL ? m->now_ms : 0;
+	node_set_said_down(m, n, now != 0, 0);
+	m->changed |= TOPIC_HEALTH;
+}
+
+void cluster_member_free(struct cluster_member *cm)
+{
+	if (cm == NULL)
+		return;
+	free(cm->slots);
+	free(cm->open);
+	free(cm->claims);
+	free(cm->echoes);
+	free(cm);
+}

@@ -1,0 +1,374 @@
+#include "model/cluster/migrations.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/cluster/cluster_store.h"
+
+#define KEPT_MS   600000 /* how long one that is over stays in the list */
+#define SILENT_MS 10000  /* without word from the leading side, the other one's counts */
+
+/* Before that another save may run, whose keys are in the same field of INFO. */
+static bool is_snapshot(const char *state)
+{
+	return strcmp(state, "snapshotting") == 0;
+}
+
+bool migrations_are_imports(const struct node *n)
+{
+	return !n->info.valkey && node_version_from(n, 8, 4);
+}
+
+/* Returns the side whose word counts. n: either side. */
+static uint32_t leader_of(const struct slot_migration *g, const struct node *n)
+{
+	return migrations_are_imports(n) ? g->to : g->from;
+}
+
+/* --- the list ------------------------------------------------------------------------------------ */
+
+static struct slot_migration *find(struct cluster *c, const char *name)
+{
+	for (size_t i = 0; i < c->migration_count; i++)
+		if (strcmp(c->migrations[i].name, name) == 0)
+			return &c->migrations[i];
+	return NULL;
+}
+
+static uint32_t member_id(const struct model *m, const char *cluster_id)
+{
+	const struct node *n = member_by_id(m, cluster_id);
+
+	return n ? n->id : 0;
+}
+
+#define SERVER_S_MAX (INT64_C(1) << 40) /* beyond is no time of any clock */
+
+/* When that was by our clock; a server's own may be wrong. */
+static int64_t moment_of(const struct model *m, const struct node *n, int64_t server_s)
+{
+	int64_t server_now_ms = n->info.server_time_us / 1000 + m->now_ms - n->info_at_ms, ago_ms;
+
+	if (server_s < 0 || server_s > SERVER_S_MAX || n->info.server_time_us <= 0)
+		return m->now_ms;
+	ago_ms = server_now_ms - server_s * 1000;
+	if (ago_ms < 0)
+		return m->now_ms;
+	return m->now_ms > ago_ms ? m->now_ms - ago_ms : 1;
+}
+
+static struct slot_migration *add(struct model *m, struct cluster *c, const struct node *n,
+				  const struct migration_facts *f)
+{
+	struct slot_migration *g;
+
+	c->migrations =
+	    mem_realloc(c->migrations, (c->migration_count + 1) * sizeof(*c->migrations));
+	g = &c->migrations[c->migration_count++];
+	*g = (struct slot_migration){.from = member_id(m, f->source),
+				     .to = member_id(m, f->target),
+				     .range_count = f->range_count,
+				     .slots = f->slots,
+				     .since_ms = moment_of(m, n, f->created_s)};
+	text_format(g->name, sizeof(g->name), "%s", f->name);
+	memcpy(g->ranges, f->ranges, sizeof(g->ranges));
+	return g;
+}
+
+static struct slot_summary all_slots(const struct slot_migration *g)
+{
+	return (struct slot_summary){g->ranges, g->range_count, g->slots, false};
+}
+
+char *migration_slots_text(const struct slot_migration *g, char out[static SLOTS_TEXT_BYTES])
+{
+	const struct slot_summary told = all_slots(g);
+
+	if (g->range_count <= 1)
+		return slots_text(&told, out);
+	snprintf(out, SLOTS_TEXT_BYTES, "%u slots, first %u", g->slots, g->ranges[0].first);
+	return out;
+}
+
+static void tell(struct model *m, const struct deployment *d, const struct slot_migration *g)
+{
+	const struct node *from = model_node(m, g->from), *to = model_node(m, g->to);
+	char a[ENDPOINT_TEXT_BYTES] = "?", b[ENDPOINT_TEXT_BYTES] = "?", age[UNITS_BYTES];
+	char slots[SLOTS_TEXT_BYTES], end[200] = "";
+	char detail[2 * ENDPOINT_TEXT_BYTES + SLOTS_TEXT_BYTES + 200];
+	bool failed = g->over_ms != 0 && strcmp(g->state, "success") != 0 &&
+		      strcmp(g->state, "completed") != 0;
+	const struct slot_summary told = all_slots(g);
+	struct event_args args = {.kind = g->over_ms != 0 ? EVENT_MIGRATION_OVER : EVENT_MIGRATION,
+				  .use_severity = failed,
+				  .severity = SEVERITY_WARNING,
+				  .deployment_id = d->id,
+				  .node_id = g->from,
+				  .subject = d->name,
+				  .addr = from ? a : "",
+				  .detail = detail,
+				  .by = model_heard(m)};
+
+	if (from)
+		endpoint_format(&from->addr, a);
+	if (to)
+		endpoint_format(&to->addr, b);
+	if (g->over_ms != 0)
+		text_format(end, sizeof(end), ": %s after %s%s%s", g->state,
+			    units_duration(g->over_ms - g->since_ms, age),
+			    g->message[0] ? ": " : "", g->message);
+	text_format(detail, sizeof(detail), "%s: %s -> %s%s", slots_text(&told, slots), a, b, end);
+	slots_text_cut(&told, args.n);
+	model_event(m, &args);
+	m->changed |= TOPIC_TOPOLOGY | TOPIC_HEALTH;
+}
+
+static void finish(struct model *m, const struct deployment *d, struct slot_migration *g,
+		   int64_t at_ms)
+{
+	g->over_ms = at_ms > g->since_ms ? at_ms : g->since_ms;
+	tell(m, d, g);
+}
+
+/* It grew between the look before and this one. */
+static void note_keys(struct slot_migration *g, const struct node *source)
+{
+	int64_t keys = source->info.save_keys_processed;
+	int64_t at_ms = (g->heard_ms + source->info_at_ms) / 2;
+
+	if (keys <= g->last_keys)
+		return;
+	g->last_keys = keys;
+	g->last_keys_ms = at_ms;
+	if (g->first_keys != 0)
+		return;
+	g->first_keys = keys;
+	g->first_keys_ms = at_ms;
+}
+
+/* A Redis source calls each try failed or canceled, though its target goes on with the next. */
+static bool is_one_try(const struct model *m, const struct node *n, const struct migration_facts *f)
+{
+	const struct node *target = member_by_id(m, f->target);
+
+	return migrations_are_imports(n) && target && target != n &&
+	       target->link.state < LINK_FAILED;
+}
+
+static void take(struct model *m, struct deployment *d, const struct node *n,
+		 const struct migration_facts *f)
+{
+	struct slot_migration *g = find(d->cluster, f->name);
+	int64_t ended_ms = migration_has_ended(f) ? moment_of(m, n, f->updated_s) : 0;
+	bool source = strcmp(f->source, n->cluster_id) == 0;
+	bool leads = migrations_are_imports(n) ? strcmp(f->target, n->cluster_id) == 0 : source;
+	bool old = ended_ms != 0 && (d->complete_ms == 0 || ended_ms < d->complete_ms);
+
+	if (is_one_try(m, n, f) || (!g && old && m->now_ms - ended_ms >= KEPT_MS))
+		return;
+	if (!g) {
+		g = add(m, d->cluster, n, f);
+		if (ended_ms == 0)
+			tell(m, d, g);
+	} else if (g->over_ms != 0 || (!leads && m->now_ms - g->heard_ms < SILENT_MS)) {
+		return;
+	}
+	if (leads &&
+	    member_id(m, f->source) != 0) /* an import goes on after a failover of its source */
+		g->from = member_id(m, f->source);
+	if (source && is_snapshot(g->state) && is_snapshot(f->state))
+		note_keys(g, n);
+	text_format(g->state, sizeof(g->state), "%s", f->state);
+	text_format(g->message, sizeof(g->message), "%s", f->message);
+	g->remaining_bytes = f->remaining_bytes;
+	g->heard_ms = m->now_ms;
+	if (old) /* before anybody looked: no news */
+		g->over_ms = ended_ms;
+	else if (ended_ms != 0)
+		finish(m, d, g, ended_ms);
+}
+
+static bool is_listed(const struct migrations_facts *f, const char *name)
+{
+	for (size_t i = 0; i < f->count; i++)
+		if (strcmp(f->items[i].name, name) == 0)
+			return true;
+	return false;
+}
+
+/* What runs is read first: with an ended one in a full list, nothing else runs. */
+static bool may_be_left_out(const struct migrations_facts *f)
+{
+	for (size_t i = 0; i < f->count; i++)
+		if (migration_has_ended(&f->items[i]))
+			return false;
+	return f->count == MIGRATIONS_MAX;
+}
+
+/* A server that was restarted knows nothing of what it had begun. */
+static void end_forgotten(struct model *m, const struct deployment *d, const struct node *n,
+			  const struct migrations_facts *f)
+{
+	bool full = f->count == MIGRATIONS_MAX;
+
+	for (size_t i = 0; !may_be_left_out(f) && i < d->cluster->migration_count; i++) {
+		struct slot_migration *g = &d->cluster->migrations[i];
+
+		if (g->over_ms != 0 || model_node_resolve(m, leader_of(g, n)) != n->id ||
+		    is_listed(f, g->name))
+			continue;
+		snprintf(g->state, sizeof(g->state), "%s", full ? "ended" : "failed");
+		snprintf(g->message, sizeof(g->message), "its %s %s",
+			 migrations_are_imports(n) ? "target" : "source",
+			 full ? "lists newer ones only" : "no longer knows of it");
+		finish(m, d, g, m->now_ms);
+	}
+}
+
+void apply_migrations(struct model *m, const struct observation *obs, struct node *n)
+{
+	const struct migrations_facts *f = obs->u.migrations;
+	struct deployment *d = deployment_get(m, n->deployment_id);
+
+	if (!d || !d->cluster)
+		return;
+	/* The newest is the first of the list. */
+	for (size_t i = f->count; i-- > 0;)
+		take(m, d, n, &f->items[i]);
+	end_forgotten(m, d, n, f);
+}
+
+void migrations_expire(struct model *m, struct deployment *d)
+{
+	struct cluster *c = d->cluster;
+
+	for (size_t i = c ? c->migration_count : 0; i-- > 0;) {
+		const struct slot_migration *g = &c->migrations[i];
+		int64_t last_ms = g->over_ms != 0 ? g->over_ms : g->heard_ms;
+
+		if (m->now_ms - last_ms < KEPT_MS)
+			continue;
+		c->migration_count--;
+		memmove(&c->migrations[i], &c->migrations[i + 1],
+			(c->migration_count - i) * sizeof(*c->migrations));
+	}
+}
+
+/* The leading side, or while that does not answer the other one. */
+static bool tells_of(const struct model *m, const struct slot_migration *g, const struct node *n)
+{
+	const struct node *leader = model_node(m, leader_of(g, n));
+
+	if (leader && node_answers(leader))
+		return leader == n;
+	return model_node_resolve(m, g->to) == n->id || model_node_resolve(m, g->from) == n->id;
+}
+
+int64_t migrations_change_counter(const struct node *n)
+{
+	if (!migrations_are_imports(n))
+		return n->info.slot_export_bytes;
+	return n->info.role == ROLE_MASTER ? n->cluster_info.my_epoch : 0;
+}
+
+bool migrations_need_poll(const struct model *m, const struct node *n, int64_t asked_mark)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	if (migrations_change_counter(n) > 0 && migrations_change_counter(n) != asked_mark)
+		return true;
+	if (n->cluster_info.migrations_running > 0 && n->info.role == ROLE_MASTER)
+		return true;
+	for (size_t i = 0; d && d->cluster && i < d->cluster->migration_count; i++)
+		if (d->cluster->migrations[i].over_ms == 0 &&
+		    tells_of(m, &d->cluster->migrations[i], n))
+			return true;
+	return false;
+}
+
+/* --- verdicts ------------------------------------------------------------------------------------ */
+
+static size_t slots_of(const struct node *n)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; n->member && i < n->member->slot_count; i++)
+		count += (size_t)(n->member->slots[i].last - n->member->slots[i].first) + 1;
+	return count;
+}
+
+/* How many keys the snapshot will have, by the share of its slots; 0: nobody knows. */
+static double keys_in_all(const struct model *m, const struct slot_migration *g)
+{
+	const struct node *from = model_node(m, g->from);
+	size_t owned = from ? slots_of(from) : 0;
+
+	if (!from || !node_answers(from) || owned == 0 || from->info.keys <= 0 ||
+	    !is_snapshot(g->state))
+		return 0;
+	return (double)from->info.keys * g->slots / (double)owned;
+}
+
+double migration_progress(const struct model *m, const struct slot_migration *g)
+{
+	double keys = keys_in_all(m, g);
+
+	if (g->over_ms != 0)
+		return 1;
+	if (keys <= 0 || g->last_keys == 0)
+		return -1;
+	return keys > (double)g->last_keys ? (double)g->last_keys / keys : 1;
+}
+
+/* The number grows by steps of a thousand or so: its rate is that between two of them. */
+int64_t migration_left_ms(const struct model *m, const struct slot_migration *g, int64_t now_ms)
+{
+	double keys = keys_in_all(m, g), left;
+
+	if (g->over_ms != 0 || keys <= 0 || g->last_keys <= g->first_keys)
+		return FACT_UNKNOWN;
+	left = (keys - (double)g->last_keys) * (double)(g->last_keys_ms - g->first_keys_ms) /
+		   (double)(g->last_keys - g->first_keys) -
+	       (double)(now_ms - g->last_keys_ms);
+	return left > 0 ? (int64_t)left : 0;
+}
+
+char *migration_progress_text(const struct model *m, const struct slot_migration *g, int64_t now_ms,
+			      char out[static MIGRATION_TEXT_BYTES])
+{
+	double done = migration_progress(m, g);
+	int64_t left_ms = migration_left_ms(m, g, now_ms);
+	char age[UNITS_BYTES], percent[16] = "", left[UNITS_BYTES + 16] = "", text[UNITS_BYTES];
+
+	if (done >= 0)
+		snprintf(percent, sizeof(percent), ", %d %%", (int)(100 * done));
+	if (left_ms != FACT_UNKNOWN)
+		snprintf(left, sizeof(left), ", about %s left", units_age(left_ms, text));
+	text_format(out, MIGRATION_TEXT_BYTES, "%s for %s%s%s", g->state,
+		    units_age(now_ms - g->since_ms, age), percent, left);
+	return out;
+}
+
+bool migrations_failover_warning(const struct model *m, const struct node *master, char *out,
+				 size_t size)
+{
+	const struct deployment *d = master ? model_deployment(m, master->deployment_id) : NULL;
+
+	for (size_t i = 0; d && d->cluster && i < d->cluster->migration_count; i++) {
+		const struct slot_migration *g = &d->cluster->migrations[i];
+
+		if (g->over_ms != 0 || (model_node_resolve(m, g->from) != master->id &&
+					model_node_resolve(m, g->to) != master->id))
+			continue;
+		bool goes_on =
+		    migrations_are_imports(master) && model_node_resolve(m, g->to) != master->id;
+		text_format(out, size, "a migration of %u slots runs: this %s", g->slots,
+			    goes_on ? "restarts it" : "ENDS it");
+		return true;
+	}
+	return false;
+}

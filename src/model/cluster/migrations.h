@@ -1,0 +1,49 @@
+/*
+ * Tracks atomic slot migrations (Valkey 9, Redis 8.4). A master sends whole slot ranges to another
+ * master, which takes ownership of all of them at the end. Until then no slot is open, and CLUSTER
+ * NODES shows nothing.
+ */
+#ifndef CLUSTER_MIGRATIONS_H
+#define CLUSTER_MIGRATIONS_H
+
+#include "model/cluster/slot_text.h"
+#include "model/model.h"
+
+/*
+ * True if n runs Redis, where the target of a slot migration starts it, retries it after a failure,
+ * and knows its outcome. False for Valkey, where the source does all that.
+ */
+bool migrations_are_imports(const struct node *n);
+/*
+ * Returns a number that changes with every slot migration, even one that starts and ends between
+ * two polls. For Valkey it is the number of bytes exported. For a Redis master it is the config
+ * epoch, which rises when the master receives slots.
+ */
+int64_t migrations_change_counter(const struct node *n);
+/*
+ * True if n should be queried for its slot migrations: one is new or running, or its outcome is
+ * still unknown. asked_mark is the value of migrations_change_counter at the last query.
+ */
+bool migrations_need_poll(const struct model *m, const struct node *n, int64_t asked_mark);
+
+#define MIGRATION_TEXT_BYTES 200
+/*
+ * Describes the migration's slots: "1000 slots, 0-999". Several ranges are shortened to "1500
+ * slots, first 0", to leave room for the progress.
+ */
+char *migration_slots_text(const struct slot_migration *g, char out[static SLOTS_TEXT_BYTES]);
+/* Describes the migration's progress: "snapshotting for 15 s, 40 %, about 22 s left". */
+char *migration_progress_text(const struct model *m, const struct slot_migration *g, int64_t now_ms,
+			      char out[static MIGRATION_TEXT_BYTES]);
+/* Returns the progress from 0 to 1; negative if unknown. */
+double migration_progress(const struct model *m, const struct slot_migration *g);
+/* Returns the estimated remaining time, or FACT_UNKNOWN. */
+int64_t migration_left_ms(const struct model *m, const struct slot_migration *g, int64_t now_ms);
+/*
+ * Describes what a failover of this master would do to a running migration. Returns false if the
+ * master takes part in none.
+ */
+bool migrations_failover_warning(const struct model *m, const struct node *master, char *out,
+				 size_t size);
+
+#endif

@@ -1,0 +1,70 @@
+#include "model/cluster/nodes_digest.h"
+
+#include "model/cluster/cluster_store.h"
+
+/* Pings that wait, and who is heard, are known from what was read whole: at most so old. */
+#define SAID_FRESH_MS 500
+
+uint64_t nodes_digest_reusable(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	const struct deployment *d = deployment_get(m, n->deployment_id);
+	const struct cluster *c = d ? d->cluster : NULL;
+
+	if (!c || now_ms - c->said_ms > SAID_FRESH_MS || d->member_count != c->said_members ||
+	    m->failovers_live > 0)
+		return 0;
+	return c->said;
+}
+
+/* Listed, with nobody's word against it, and master of its slots for longer than that is news. */
+static bool is_settled(const struct node *n)
+{
+	const struct cluster_member *cm = n->member;
+
+	return cm && n->cluster_id[0] != '\0' && cm->claim_count == 0 && cm->claim_ms == 0;
+}
+
+static bool is_plain_line(const struct cluster_node_line *line)
+{
+	return !(line->flags & (CFLAG_PFAIL | CFLAG_FAIL | CFLAG_HANDSHAKE | CFLAG_NOADDR)) &&
+	       line->link_connected;
+}
+
+static bool adds_nothing(const struct model *m, const struct deployment *d,
+			 const struct cluster_nodes_facts *f)
+{
+	if (f->malformed > 0 || f->count != d->member_count || d->cluster->bus_wait.node_id != 0)
+		return false;
+	for (size_t i = 0; i < f->count; i++)
+		if (!is_plain_line(&f->lines[i]))
+			return false;
+	for (size_t i = 0; i < d->member_count; i++)
+		if (!is_settled(member_at(m, d, i)))
+			return false;
+	return slot_map_confirms(m, d->cluster, f);
+}
+
+void nodes_digest_record(const struct model *m, struct deployment *d, const struct node *by,
+			 const struct observation *obs)
+{
+	struct cluster *c = d->cluster;
+
+	c->said = obs->digest != 0 && adds_nothing(m, d, obs->u.cluster_nodes) ? obs->digest : 0;
+	c->said_ms = m->now_ms;
+	c->said_by = by->id;
+	c->said_members = d->member_count;
+}
+
+/* Who said it first was not listed by another one then. */
+void nodes_digest_confirm(struct model *m, struct deployment *d, const struct node *by)
+{
+	struct node *first = node_get(m, d->cluster->said_by);
+
+	if (!first || first == by || !first->member)
+		return;
+	first->claimed_ms = m->now_ms;
+	if (first->member->flags & CFLAG_MASTER && first->member->slot_count > 0) {
+		first->member->seconded_by = by->id;
+		first->member->seconded_ms = m->now_ms;
+	}
+}

@@ -1,0 +1,62 @@
+#include "model/cluster/slots.h"
+
+#include "model/cluster/cluster_state.h"
+
+#define OWNER_NONE 0xffff
+
+uint32_t slot_owner(const struct deployment *d, unsigned slot)
+{
+	if (d->cluster == NULL || slot >= SLOT_COUNT || d->cluster->owner[slot] == OWNER_NONE)
+		return 0;
+	return d->cluster->owners[d->cluster->owner[slot]];
+}
+
+enum slot_state slot_state(const struct model *m, const struct deployment *d, unsigned slot)
+{
+	const struct node *n = model_node(m, slot_owner(d, slot));
+	if (n == NULL || n->member == NULL)
+		return SLOT_UNCOVERED;
+	if (n->member->flags & CFLAG_FAIL)
+		return SLOT_FAIL;
+	if (node_refuses_clients(n))
+		return SLOT_REFUSED;
+	return n->member->flags & CFLAG_PFAIL ? SLOT_PFAIL : SLOT_OK;
+}
+
+size_t shard_letter(const struct model *m, uint32_t node_id, size_t order)
+{
+	const struct node *n = model_node(m, node_id);
+	const struct group *g = n != NULL ? model_group(m, n->group_id) : NULL;
+	return g != NULL && g->letter != 0 ? g->letter - 1 : order;
+}
+
+/* CRC16-CCITT (XMODEM), as the cluster specification's appendix has it. */
+static uint16_t crc16(const char *data, size_t len)
+{
+	uint16_t crc = 0;
+	for (size_t i = 0; i < len; i++) {
+		crc ^= (uint16_t)((unsigned char)data[i] << 8);
+		for (int bit = 0; bit < 8; bit++)
+			crc = (uint16_t)(crc & 0x8000 ? (crc << 1) ^ 0x1021 : crc << 1);
+	}
+	return crc;
+}
+
+static size_t find_char(const char *s, size_t from, size_t len, char c)
+{
+	while (from < len && s[from] != c)
+		from++;
+	return from;
+}
+
+unsigned slot_of_key(const char *key, size_t len)
+{
+	size_t open = find_char(key, 0, len, '{');
+	if (open < len) {
+		size_t close = find_char(key, open + 1, len, '}');
+		/* "{}" is no tag: the whole key counts (cluster.c:keyHashSlot). */
+		if (close < len && close > open + 1)
+			return crc16(key + open + 1, close - open - 1) % SLOT_COUNT;
+	}
+	return crc16(key, len) % SLOT_COUNT;
+}

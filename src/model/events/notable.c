@@ -1,0 +1,65 @@
+/* Which events an operator wants to see first. One failover makes some thirty: most are steps of what
+ * another one tells whole. A new kind is notable until it is listed here. */
+#include "model/events/event_ring.h"
+
+#define BRIEF_MS  1000
+#define LOOK_BACK 512 /* events; bounds the search in a storm */
+
+/* false: notable. Grouped by the event that tells the same. */
+static const bool is_step[EVENT_KIND_COUNT] = {
+    /* +try-failover, +promoted-slave, +switch-master and +failover-end tell the failover */
+    [EVENT_NEW_EPOCH] = true,
+    [EVENT_VOTE_FOR_LEADER] = true,
+    [EVENT_ELECTED_LEADER] = true,
+    [EVENT_FAILOVER_SELECT_SLAVE] = true,
+    [EVENT_SELECTED_SLAVE] = true,
+    [EVENT_FAILOVER_SEND_SLAVEOF_NOONE] = true,
+    [EVENT_FAILOVER_WAIT_PROMOTION] = true,
+    [EVENT_FAILOVER_RECONF_SLAVES] = true,
+    [EVENT_SLAVE_RECONF_SENT] = true,
+    [EVENT_SLAVE_RECONF_SENT_BE] = true,
+    [EVENT_SLAVE_RECONF_INPROG] = true,
+    [EVENT_SLAVE_RECONF_DONE] = true,
+    [EVENT_CONFIG_UPDATE_FROM] = true,
+    /* +role-changed tells what a node became */
+    [EVENT_ROLE_CHANGE] = true,
+    [EVENT_ROLE_CHANGE_BAD] = true,
+    [EVENT_CONVERT_TO_SLAVE] = true,
+    /* -sdown */
+    [EVENT_ODOWN_OVER] = true,
+    /* +link-lost and +node-fail */
+    [EVENT_CLUSTER_EPOCH] = true,
+    [EVENT_NODE_PFAIL] = true,
+    [EVENT_NODE_PFAIL_OVER] = true,
+    /* Sentinels get to know each other and the replicas, again after each failover */
+    [EVENT_SLAVE] = true,
+    [EVENT_SENTINEL] = true,
+    [EVENT_SENTINEL_INVALID_ADDR] = true,
+    [EVENT_SENTINEL_ADDRESS_UPDATE] = true,
+    [EVENT_DUP_SENTINEL] = true,
+    [EVENT_NODE_JOINED] = true,
+};
+
+bool event_is_notable(const struct event *e)
+{
+	return e->severity == SEVERITY_CRITICAL || (!is_step[e->kind] && !e->brief);
+}
+
+/* A server closes its connections when it gets another master: redoubt is back within milliseconds. */
+void event_pair_brief(struct event_log *log, size_t index)
+{
+	struct event *end = &log->ring[(log->first + index) % log->capacity];
+
+	if (end->kind != EVENT_LINK_BACK || end->servers > 1)
+		return;
+	for (size_t back = 1; back <= index && back <= LOOK_BACK; back++) {
+		struct event *e = &log->ring[(log->first + index - back) % log->capacity];
+
+		if (end->mono_ms - e->mono_ms > BRIEF_MS)
+			return;
+		if (e->node_id != end->node_id || e->kind != EVENT_LINK_LOST || e->servers > 1)
+			continue;
+		e->brief = end->brief = true;
+		return;
+	}
+}

@@ -1,0 +1,76 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "model/history/history_import_private.h"
+#include "model/series.h"
+#include "model/store.h"
+
+struct graph {
+	struct endpoint addr;
+	uint32_t deployment_id; /* of today */
+	struct series *series;
+};
+
+struct import_graphs {
+	struct graph *items; /* by address */
+	size_t count, cap;
+};
+
+static int by_addr(const void *a, const void *b)
+{
+	const struct graph *x = a, *y = b;
+
+	return endpoint_compare(&x->addr, &y->addr);
+}
+
+static void take(struct import_graphs *a, struct node *n, uint32_t deployment_id)
+{
+	a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
+	a->items[a->count++] =
+	    (struct graph){.addr = n->addr, .deployment_id = deployment_id, .series = n->series};
+	n->series = NULL;
+}
+
+struct import_graphs *import_graphs_extract(struct model *old, const uint32_t *here, int64_t now_ms)
+{
+	struct import_graphs *a = mem_alloc(sizeof(*a));
+
+	for (size_t i = 0; i < old->node_count; i++) {
+		struct node *n = old->nodes[i];
+
+		if (!n || !n->series || here[n->deployment_id] == 0 ||
+		    !series_is_recent(n->series, now_ms))
+			continue;
+		series_fill(n->series, old->late_after_ms);
+		take(a, n, here[n->deployment_id]);
+	}
+	if (a->count > 0)
+		qsort(a->items, a->count, sizeof(*a->items), by_addr);
+	return a;
+}
+
+void import_graphs_apply(struct import_graphs *a, struct node *n, int64_t until_ms)
+{
+	struct graph key, *found;
+
+	if (!n || a->count == 0)
+		return;
+	key.addr = n->addr;
+	found = bsearch(&key, a->items, a->count, sizeof(*a->items), by_addr);
+	if (!found || !found->series || found->deployment_id != n->deployment_id)
+		return;
+	series_cut(found->series, until_ms);
+	series_merge(&n->series, &found->series);
+	free(found->series);
+	found->series = NULL;
+}
+
+void import_graphs_free(struct import_graphs *a)
+{
+	for (size_t i = 0; a && i < a->count; i++)
+		free(a->items[i].series);
+	if (a)
+		free(a->items);
+	free(a);
+}

@@ -1,0 +1,79 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "model/history/history_import_private.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/store.h"
+
+struct item {
+	uint32_t group_id; /* in the model of the last session */
+	struct kept_writes kept;
+};
+
+struct import_lost_writes {
+	struct item *items;
+	size_t count, cap;
+};
+
+/* Turns a time of the last session into one of this session's clock. 0: it is from before the machine was started, or the
+ * clock was set back. */
+static int64_t shifted(int64_t ms, int64_t shift_ms, int64_t now_ms)
+{
+	return ms > 0 && ms + shift_ms > 0 && ms + shift_ms <= now_ms ? ms + shift_ms : 0;
+}
+
+static void take(struct import_lost_writes *a, const struct group *g, int64_t shift_ms,
+		 int64_t now_ms)
+{
+	for (size_t i = 0; i < g->kept_count; i++) {
+		struct item *to;
+
+		/* Dismissed writes stay known, or they would be found and reported again. */
+		if ((!lost_writes_entry_is_open(&g->kept[i]) &&
+		     g->kept[i].facts.state != LOST_WRITES_DISMISSED) ||
+		    g->kept[i].facts.parting == 0)
+			continue;
+		a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
+		to = &a->items[a->count++];
+		*to = (struct item){.group_id = g->id, .kept = g->kept[i]};
+		to->kept.facts.since_ms = shifted(to->kept.facts.since_ms, shift_ms, now_ms);
+		to->kept.facts.until_ms = shifted(to->kept.facts.until_ms, shift_ms, now_ms);
+		to->kept.told_ms = shifted(to->kept.told_ms, shift_ms, now_ms);
+	}
+}
+
+struct import_lost_writes *import_lost_writes_extract(const struct model *old, const uint32_t *here,
+						      int64_t shift_ms, int64_t now_ms)
+{
+	struct import_lost_writes *a = mem_alloc(sizeof(*a));
+	const struct deployment *d;
+	size_t cursor = 0;
+
+	while ((d = model_next_deployment(old, &cursor)))
+		for (size_t i = 0; here[d->id] != 0 && i < d->group_count; i++)
+			take(a, d->groups[i], shift_ms, now_ms);
+	return a;
+}
+
+void import_lost_writes_apply(const struct import_lost_writes *a, const struct model *m,
+			      const struct deployment *d, const struct import_group *then)
+{
+	for (size_t i = 0; a && then->now && i < a->count; i++) {
+		struct kept_writes k = a->items[i].kept;
+
+		if (a->items[i].group_id != then->id)
+			continue;
+		k.facts.old_master_id = import_member_id(m, d, k.old_master);
+		k.facts.new_master_id = import_member_id(m, d, k.new_master);
+		kept_adopt(m, then->now->id, &k);
+	}
+}
+
+void import_lost_writes_free(struct import_lost_writes *a)
+{
+	if (!a)
+		return;
+	free(a->items);
+	free(a);
+}

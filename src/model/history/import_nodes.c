@@ -1,0 +1,69 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "model/history/history_import_private.h"
+#include "model/store.h"
+
+struct import_nodes {
+	struct import_node *items;
+	size_t count, cap;
+};
+
+static int by_place(const void *a, const void *b)
+{
+	const struct import_node *x = a, *y = b;
+	int order = endpoint_compare(&x->addr, &y->addr);
+
+	if (order != 0)
+		return order;
+	return (x->deployment_id > y->deployment_id) - (x->deployment_id < y->deployment_id);
+}
+
+static void take(struct import_nodes *a, const struct node *n, uint32_t deployment_id)
+{
+	struct import_node *to;
+
+	a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
+	to = &a->items[a->count++];
+	*to = (struct import_node){
+	    .deployment_id = deployment_id, .group_id = n->group_id, .addr = n->addr};
+	memcpy(to->run_id, n->run_id, sizeof(to->run_id));
+}
+
+struct import_nodes *import_nodes_extract(const struct model *old, const uint32_t *here)
+{
+	struct import_nodes *a = mem_alloc(sizeof(*a));
+	const struct node *n;
+	size_t cursor = 0;
+
+	while ((n = model_next_node(old, &cursor)))
+		if (here[n->deployment_id] != 0)
+			take(a, n, here[n->deployment_id]);
+	if (a->count > 0)
+		qsort(a->items, a->count, sizeof(*a->items), by_place);
+	return a;
+}
+
+void import_nodes_free(struct import_nodes *a)
+{
+	if (a)
+		free(a->items);
+	free(a);
+}
+
+/* In place, since others point to them: they stay in order as long as no address is in both. */
+void import_nodes_move(struct import_nodes *a, uint32_t from, uint32_t to)
+{
+	for (size_t i = 0; a && from != to && i < a->count; i++)
+		if (a->items[i].deployment_id == from)
+			a->items[i].deployment_id = to;
+}
+
+const struct import_node *import_node_at(const struct import_nodes *a, uint32_t deployment_id,
+					 const struct endpoint *addr)
+{
+	const struct import_node key = {.deployment_id = deployment_id, .addr = *addr};
+
+	return a->count > 0 ? bsearch(&key, a->items, a->count, sizeof(key), by_place) : NULL;
+}

@@ -1,0 +1,137 @@
+#include "model/inventory/node_labels.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "model/store.h"
+
+char **node_labels_member(struct node_labels *labels, enum node_label label)
+{
+	char **const members[NODE_LABEL_COUNT] = {&labels->name, &labels->host, &labels->zone,
+						  &labels->failover_warning,
+						  &labels->settings_warning};
+
+	return members[label];
+}
+
+void node_labels_free(struct node_labels *labels)
+{
+	for (enum node_label i = NODE_NAME; labels && i < NODE_LABEL_COUNT; i++)
+		free(*node_labels_member(labels, i));
+	free(labels);
+}
+
+const char *node_label(const struct node *n, enum node_label label)
+{
+	const char *value = n->labels ? *node_labels_member(n->labels, label) : NULL;
+
+	return value && value[0] ? value : NULL;
+}
+
+size_t node_name_stem(const char *name)
+{
+	return strcspn(name, ":(");
+}
+
+bool node_was_replaced(const struct node *n)
+{
+	const char *name = node_label(n, NODE_NAME);
+
+	return name && strchr(name, NODE_REPLACED_SUFFIX[0]);
+}
+
+const char *node_host(const struct node *n)
+{
+	const char *host = node_label(n, NODE_HOST);
+
+	return host ? host : n->addr.host;
+}
+
+char *node_display_name(const struct node *n, char *out)
+{
+	const char *name = node_label(n, NODE_NAME);
+
+	if (!name)
+		return endpoint_format(&n->addr, out);
+	text_format(out, ENDPOINT_TEXT_BYTES, "%s", name);
+	return out;
+}
+
+bool node_has_name(const struct node *n, const char *typed)
+{
+	const char *name = node_label(n, NODE_NAME);
+	size_t len = strlen(typed);
+
+	return name && strncmp(name, typed, len) == 0 &&
+	       (!name[len] || (name[len] == ':' && !node_was_replaced(n)));
+}
+
+const struct node *node_by_name_or_address(const struct model *m, uint32_t deployment_id,
+					   const char *typed, uint16_t default_port)
+{
+	const struct node *n, *found = NULL;
+	struct endpoint addr;
+
+	for (size_t cursor = 0; (n = model_next_member(m, deployment_id, &cursor));) {
+		const char *name = node_label(n, NODE_NAME);
+
+		if (!name || strcmp(name, typed) != 0)
+			continue;
+		if (found)
+			return NULL;
+		found = n;
+	}
+	if (!found && endpoint_parse(&addr, typed, default_port))
+		return model_find_node(m, deployment_id, &addr);
+	return found;
+}
+
+/* Returns the length of the word at `at`, without the punctuation after it. */
+static size_t word_length(const char *at)
+{
+	size_t len = 0;
+
+	while (isalnum((unsigned char)at[len]) || (at[len] && strchr(".:-_[]%", at[len])))
+		len++;
+	while (len > 0 && !isalnum((unsigned char)at[len - 1]))
+		len--;
+	return len;
+}
+
+/* A former address of a node stays an address, or "moved from A" would name the node itself. */
+static const char *name_at(const struct model *m, uint32_t deployment_id, const char *at,
+			   size_t len)
+{
+	char word[ENDPOINT_TEXT_BYTES];
+	struct endpoint addr;
+
+	if (len >= sizeof(word) || !memchr(at, ':', len))
+		return NULL;
+	memcpy(word, at, len);
+	word[len] = '\0';
+	const struct node *n =
+	    endpoint_parse(&addr, word, 0) ? model_find_node(m, deployment_id, &addr) : NULL;
+
+	return n && endpoint_equal(&n->addr, &addr) ? node_label(n, NODE_NAME) : NULL;
+}
+
+void node_names_apply(const struct model *m, uint32_t deployment_id, char *text, size_t size)
+{
+	if (!m || !m->has_labels)
+		return;
+	for (char *at = text; *at;) {
+		size_t len = word_length(at);
+		const char *name = name_at(m, deployment_id, at, len);
+
+		if (len > 2 && at[0] == '-' && at[1] == '-') {
+			len = strcspn(at, ";");
+		} else if (name && strlen(text) - len + strlen(name) < size) {
+			memmove(at + strlen(name), at + len, strlen(at + len) + 1);
+			len = strlen(name);
+			memmove(at, name, len);
+		}
+		at += len > 0 ? len : 1;
+	}
+}

@@ -1,0 +1,74 @@
+#include "model/load/fsync_waits.h"
+
+#define LATE_MS         5
+#define MEAN_MS         15
+#define LASTS_MS        10000
+#define LATE_ANSWERS    8
+#define PROMPT_IN_A_ROW 4
+#define WITNESSES       2
+
+bool fsync_waits_are_uncounted(const struct node *n)
+{
+	return n->info.role == ROLE_MASTER && n->info.aof_enabled == 1 && n->info.busy_us <= 0;
+}
+
+/* A busy machine delays a master more than its idle neighbours, so each of them must have answered in a quarter of the time. */
+static bool all_others_are_prompt(const struct model *m, const struct node *n, int64_t ms)
+{
+	const struct node *other;
+	size_t cursor = 0, others = 0;
+
+	if (model_node_count(m) > LOAD_MANY_NODES)
+		return false;
+	while ((other = model_next_member(m, n->deployment_id, &cursor))) {
+		if (other == n || !node_answers(other) || other->link.rtt_us < 0)
+			continue;
+		if (other->link.rtt_us / 250 > (ms > MEAN_MS ? ms : MEAN_MS))
+			return false;
+		others++;
+	}
+	return others >= WITNESSES;
+}
+
+static void add_answer(struct fsync_waits *w, int64_t late_ms, bool is_late)
+{
+	w->least_ms = w->answers == 0 || late_ms < w->least_ms ? late_ms : w->least_ms;
+	w->answers = load_clamp(w->answers + 1);
+	w->prompt_in_a_row = is_late ? 0 : w->prompt_in_a_row + 1;
+	if (!is_late)
+		return;
+	w->late_answers = load_clamp(w->late_answers + 1);
+	w->sum_ms = load_clamp(w->sum_ms + late_ms);
+	w->most_ms = late_ms > w->most_ms ? late_ms : w->most_ms;
+}
+
+/* Answers that all take the same time may as well have a longer way. None waits for more than two fsyncs. */
+static bool points_to_disk(const struct fsync_waits *w, int64_t now_ms)
+{
+	int64_t mean_ms = w->sum_ms / w->answers;
+
+	return now_ms - w->from_ms >= LASTS_MS && w->late_answers >= LATE_ANSWERS &&
+	       w->late_answers * 3 >= w->answers * 2 && mean_ms >= MEAN_MS &&
+	       w->most_ms * 2 <= mean_ms * 5 && (w->most_ms - w->least_ms) * 3 >= mean_ms;
+}
+
+void fsync_waits_observe(const struct model *m, struct node *n, int64_t ms)
+{
+	struct fsync_waits *w = &n->load->fsyncs;
+	bool applies =
+	    fsync_waits_are_uncounted(n) && server_config_of(n, CONFIG_FSYNC_ALWAYS, NULL) == 1;
+	bool is_late = applies && ms >= 2 * load_base_rtt_ms(n->load) + LATE_MS;
+
+	if (w->from_ms == 0 && !is_late)
+		return;
+	if (!w->is_told && !all_others_are_prompt(m, n, ms)) {
+		*w = (struct fsync_waits){0};
+		return;
+	}
+	if (w->from_ms == 0)
+		w->from_ms = model_now_ms(m);
+	add_answer(w, load_clamp(ms - load_base_rtt_ms(n->load)), is_late);
+	w->is_told |= points_to_disk(w, model_now_ms(m));
+	if (!applies || w->prompt_in_a_row >= PROMPT_IN_A_ROW || w->late_answers * 3 < w->answers)
+		*w = (struct fsync_waits){0};
+}

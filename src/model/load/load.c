@@ -1,0 +1,380 @@
+#include "model/load/load.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "model/load/fsync_waits.h"
+
+#define SPAN_MS       1750 /* two polls, also where the first was answered a little late */
+#define QUICKEST_MS   300000
+#define DELAY_MS      50
+#define DISK_DELAY_MS 25
+#define QUEUED_MS     2
+#define DETAIL_MS     600000
+
+/* When commandstats are asked for. */
+#define LATE_MS       100
+#define QUEUE_MS      20
+#define QUEUE_PERCENT 10
+#define BUSY_PERCENT  15
+#define BUSY_AGAIN_MS 5000
+#define CALM_AGAIN_MS 60000
+
+#define FORK_MS    200
+#define FORK_BYTES 100000000 /* the fork of a smaller server is only slow on a busy machine */
+#define ABOVE_MS   250
+#define SWAP_BYTES 100000000
+
+static void free_detail(struct load *l)
+{
+	if (!l->detail)
+		return;
+	free(l->detail->recent.items);
+	free(l->detail->past.items);
+	free(l->detail->slow_log.calls);
+	free(l->detail->large_replies.calls);
+	free(l->detail);
+	l->detail = NULL;
+}
+
+struct load_detail *load_obtain_detail(struct load *l, int64_t now_ms)
+{
+	if (!l->detail)
+		l->detail = mem_alloc(sizeof(*l->detail));
+	l->detail->needed_ms = now_ms;
+	return l->detail;
+}
+
+void load_free(struct load *l)
+{
+	if (!l)
+		return;
+	free_detail(l);
+	free(l->spans);
+	free(l->commands);
+	free(l);
+}
+
+int64_t load_busy_ms(const struct load_span *s)
+{
+	if (s->grown[LOAD_BUSY_MS] > 0)
+		return s->grown[LOAD_BUSY_MS];
+	return s->grown[LOAD_COMMANDS_MS] > s->grown[LOAD_CPU_MS] ? s->grown[LOAD_COMMANDS_MS]
+								  : s->grown[LOAD_CPU_MS];
+}
+
+int64_t load_base_rtt_ms(const struct load *l)
+{
+	return l->quickest_ms < l->was_quickest_ms ? l->quickest_ms : l->was_quickest_ms;
+}
+
+bool load_lacks_counters(const struct load *l)
+{
+	return l->slow_ms != 0 && l->counted_ms == l->first_ms;
+}
+
+struct load_span *load_pending_span(const struct load *l)
+{
+	return l->unjudged && l->span_count > 0 ? &l->spans[l->span_count - 1] : NULL;
+}
+
+int64_t load_clamp(int64_t figure)
+{
+	return figure < 0 ? 0 : figure < LOAD_FIGURE_MAX ? figure : LOAD_FIGURE_MAX;
+}
+
+/* --- how late it answers ------------------------------------------------------------------------- */
+
+static void note_late(struct load *l, int64_t late_ms, int64_t now_ms)
+{
+	late_ms = load_clamp(late_ms);
+	if (late_ms > l->late_ms)
+		l->late_ms = late_ms;
+	if (late_ms >= LOAD_STALL_MS && !l->stop.is_open)
+		l->stop =
+		    (struct load_stop){.from_ms = now_ms - late_ms, .ms = late_ms, .is_open = true};
+}
+
+/* A prompt answer of another server shows that neither redoubt nor its own network took that time. */
+static bool others_are_prompt(const struct model *m, const struct node *n, int64_t ms)
+{
+	const struct node *other;
+	size_t cursor = 0;
+
+	if (model_node_count(m) > LOAD_MANY_NODES)
+		return false;
+	while ((other = model_next_member(m, n->deployment_id, &cursor)))
+		if (other != n && node_answers(other) && other->link.rtt_us >= 0 &&
+		    other->link.rtt_us / 500 < ms)
+			return true;
+	return false;
+}
+
+/* With appendfsync always an answer waits for one fsync or two. Before Redis 7.2 no counter shows that. */
+static bool may_be_disk(const struct model *m, const struct node *n, int64_t ms)
+{
+	bool told;
+
+	return ms >= load_base_rtt_ms(n->load) + DISK_DELAY_MS && fsync_waits_are_uncounted(n) &&
+	       (server_config_of(n, CONFIG_FSYNC_ALWAYS, &told) == 1 || !told) &&
+	       others_are_prompt(m, n, ms);
+}
+
+static bool is_about(int64_t ms, int64_t least_ms, bool is_disk)
+{
+	return ms <= (is_disk ? 2 : 1) * (least_ms + least_ms / 4);
+}
+
+static void note_delay(struct load *l, int64_t ms, int64_t now_ms, bool is_disk)
+{
+	if ((!is_disk && ms < load_base_rtt_ms(l) + DELAY_MS) || ms < 2 * load_base_rtt_ms(l)) {
+		l->delayed_ms = l->delay_ms = 0;
+		return;
+	}
+	if (l->delayed_ms == 0 || !is_about(l->delay_ms, ms, is_disk)) {
+		l->delayed_ms = now_ms;
+		l->delay_ms = ms;
+		l->delayed_answers = l->even_answers = 0;
+	}
+	if (ms < l->delay_ms)
+		l->delay_ms = ms;
+	l->delayed_answers = load_clamp(l->delayed_answers + 1);
+	l->even_answers = load_clamp(l->even_answers + is_about(ms, l->delay_ms, is_disk));
+}
+
+/* A far server is not slow: only what an answer takes beyond the quickest one counts. */
+static void note_round_trip(struct load *l, int64_t ms, int64_t now_ms, bool is_disk)
+{
+	if (now_ms - l->quickest_from_ms >= QUICKEST_MS) {
+		l->was_quickest_ms = l->quickest_ms;
+		l->quickest_ms = ms;
+		l->quickest_from_ms = now_ms;
+	}
+	if (ms < l->quickest_ms)
+		l->quickest_ms = ms;
+	note_delay(l, ms, now_ms, is_disk);
+	ms -= load_base_rtt_ms(l);
+	l->late_sum_ms = load_clamp(l->late_sum_ms + ms);
+	l->answers = load_clamp(l->answers + 1);
+	note_late(l, ms, now_ms);
+}
+
+static bool has_waited_in_queue(const struct model *m, const struct node *n, int64_t ms)
+{
+	return n->info.busy_us <= 0 && n->info.ops_per_sec >= LOAD_MANY_COMMANDS &&
+	       ms >= 2 * load_base_rtt_ms(n->load) + QUEUED_MS && others_are_prompt(m, n, ms);
+}
+
+static void note_timeout(struct load *l, const struct observation *obs, int64_t now_ms)
+{
+	if (l->owed_ms == 0)
+		l->owed_ms = obs->sent_ms;
+	if (obs->question != ASK_INFO)
+		return;
+	l->timeouts = load_clamp(l->timeouts + 1);
+	l->timeout_ms = now_ms;
+	l->overdue |= l->timeouts > 1;
+}
+
+void load_observe_reply(const struct model *m, const struct observation *obs, struct node *n)
+{
+	struct load *l = n->load;
+	int64_t now_ms = model_now_ms(m);
+	bool was_given_up;
+
+	if (!l || obs->answer == ANSWER_LOST || obs->sent_ms == 0)
+		return;
+	if (obs->answer == ANSWER_TIMEOUT) {
+		note_timeout(l, obs, now_ms);
+		return;
+	}
+	/* The link hands on an answer after its time-out where the one before was as late. */
+	was_given_up = obs->sent_ms < l->timeout_ms;
+	if (obs->question == ASK_INFO && !was_given_up)
+		l->timeouts = 0;
+	if (obs->question == ASK_COMMANDS) {
+		l->asked_ms = now_ms;
+		l->commands_due = false;
+		l->stop.is_open &= obs->answer == ANSWER_OK;
+	}
+	if (l->owed_ms != 0)
+		note_late(l, now_ms - (was_given_up ? obs->sent_ms : l->owed_ms), now_ms);
+	l->owed_ms = 0;
+}
+
+/* --- counters ------------------------------------------------------------------------------------ */
+
+static int64_t cpu_ms(const struct info_facts *f)
+{
+	double ms = (f->cpu_user_s + f->cpu_system_s) * 1000;
+
+	return ms > 0 && ms < (double)LOAD_FIGURE_MAX ? (int64_t)ms : 0;
+}
+
+static void read_counters(const struct info_facts *f, int64_t out[static LOAD_COUNTER_COUNT])
+{
+	const int64_t counts[LOAD_COUNTER_COUNT] = {[LOAD_BUSY_MS] = f->busy_us / 1000,
+						    [LOAD_COMMANDS_MS] = f->in_commands_us / 1000,
+						    [LOAD_CPU_MS] = cpu_ms(f),
+						    [LOAD_COMMANDS] = f->commands_processed,
+						    [LOAD_CONNECTIONS] = f->connections_received,
+						    [LOAD_FORKS] = f->forks,
+						    [LOAD_LATE_FSYNCS] = f->late_fsyncs,
+						    [LOAD_EVICTED] = f->evicted_keys,
+						    [LOAD_EXPIRED] = f->expired_keys,
+						    [LOAD_EXPIRY_MS] = f->expiry_ms,
+						    [LOAD_SENT_BYTES] = f->net_output_bytes,
+						    [LOAD_STREAM_BYTES] = f->master_repl_offset};
+
+	for (size_t i = 0; i < LOAD_COUNTER_COUNT; i++)
+		out[i] = counts[i] > 0 && counts[i] < INT64_C(1) << 53 ? counts[i] : 0;
+}
+
+void load_drop_spans(struct load *l, size_t count)
+{
+	if (count == 0)
+		return;
+	l->span_count -= count;
+	memmove(l->spans, l->spans + count, l->span_count * sizeof(*l->spans));
+	if (l->span_count > 0)
+		return;
+	free(l->spans);
+	l->spans = NULL;
+}
+
+static void begin_span(struct load *l, const struct info_facts *f, int64_t now_ms)
+{
+	read_counters(f, l->counts);
+	l->counted_ms = now_ms;
+	l->late_ms = l->late_sum_ms = l->answers = l->queued = 0;
+	l->overdue = false;
+}
+
+static bool serves_full_sync(const struct info_facts *f)
+{
+	for (size_t i = 0; i < f->replica_count; i++)
+		if (strcmp(f->replicas[i].state, "online") != 0)
+			return true;
+	return false;
+}
+
+/* mem_fragmentation_bytes is the resident memory less the used one. */
+static int64_t swapped_bytes(const struct info_facts *f)
+{
+	int64_t bytes = f->fragmentation_bytes != FACT_UNKNOWN ? -f->fragmentation_bytes : 0;
+
+	return bytes >= SWAP_BYTES && bytes >= f->used_memory_bytes / 10 ? load_clamp(bytes) : 0;
+}
+
+/* Older recordings do not have the count of bytes. */
+static int64_t sent_to_clients(const struct load *l, const struct load_span *s, size_t replicas)
+{
+	if (l->counts[LOAD_SENT_BYTES] == 0)
+		return 0;
+	return load_clamp(s->grown[LOAD_SENT_BYTES] -
+			  s->grown[LOAD_STREAM_BYTES] *
+			      (int64_t)(replicas < 1000 ? replicas : 1000));
+}
+
+/* A counter that fell (CONFIG RESETSTAT) has not grown. */
+static const struct load_span *end_span(const struct model *m, struct load *l,
+					const struct info_facts *f)
+{
+	int64_t now_ms = model_now_ms(m);
+	struct load_span s = {.from_ms = l->counted_ms,
+			      .ms = load_clamp(now_ms - l->counted_ms),
+			      .late_ms = l->late_ms,
+			      .mean_late_ms = l->answers > 0 ? l->late_sum_ms / l->answers : 0,
+			      .answers = l->answers,
+			      .queued = l->queued,
+			      .swapped_bytes = swapped_bytes(f),
+			      .syncs = serves_full_sync(f),
+			      .above_maxmemory = f->above_maxmemory_ms >= ABOVE_MS,
+			      .overdue = l->overdue,
+			      .crowded = model_node_count(m) > LOAD_MANY_NODES,
+			      .appends = f->aof_enabled == 1,
+			      .io_threads = f->io_threads_active == 1};
+
+	read_counters(f, s.grown);
+	for (size_t i = 0; i < LOAD_COUNTER_COUNT; i++)
+		s.grown[i] = load_clamp(s.grown[i] - l->counts[i]);
+	if (s.grown[LOAD_FORKS] > 0)
+		s.fork_ms = load_clamp(f->fork_us / 1000);
+	s.fork_stopped = s.fork_ms >= FORK_MS && f->used_memory_bytes >= FORK_BYTES;
+	s.grown[LOAD_SENT_BYTES] = sent_to_clients(l, &s, f->replica_count);
+	load_drop_spans(l, l->span_count == LOAD_SPANS_MAX);
+	l->spans = mem_realloc(l->spans, (l->span_count + 1) * sizeof(*l->spans));
+	l->spans[l->span_count++] = s;
+	l->unjudged = true;
+	begin_span(l, f, now_ms);
+	return &l->spans[l->span_count - 1];
+}
+
+/* Before Redis 7.2 only commandstats show that a server with little CPU time is in commands all the while. */
+static bool may_hide_work(const struct load_span *s)
+{
+	return s->grown[LOAD_BUSY_MS] == 0 && s->mean_late_ms >= QUEUE_MS &&
+	       s->grown[LOAD_CPU_MS] * 100 >= s->ms * QUEUE_PERCENT;
+}
+
+/* Before Redis 7.2 a command that waits takes no time by INFO, and stops in a rhythm can fall between all looks. So a few
+ * such masters are asked as often as busy ones. */
+static int64_t calm_again_ms(const struct model *m, const struct load *l)
+{
+	int64_t ms = (int64_t)model_node_count(m) * CALM_AGAIN_MS / LOAD_MANY_NODES;
+
+	if (l->counts[LOAD_BUSY_MS] > 0 || ms > CALM_AGAIN_MS)
+		return CALM_AGAIN_MS;
+	return ms > BUSY_AGAIN_MS ? ms : BUSY_AGAIN_MS;
+}
+
+/* A calm master is asked once a minute, so that there is something to compare with after a stop. */
+static bool wants_commands(const struct model *m, const struct load *l, const struct load_span *s)
+{
+	int64_t ago_ms = model_now_ms(m) - l->asked_ms;
+	bool is_busy = load_busy_ms(s) * 100 >= s->ms * BUSY_PERCENT;
+
+	if (l->span_count > 1 || l->had_long_calls ||
+	    ((s->late_ms >= LATE_MS || may_hide_work(s)) && !s->crowded))
+		return true;
+	return ago_ms >= (is_busy ? BUSY_AGAIN_MS : calm_again_ms(m, l));
+}
+
+/* Gives each master its own turn in the minute, where there are many. */
+static void begin(const struct model *m, const struct observation *obs, struct node *n)
+{
+	int64_t now_ms = model_now_ms(m);
+	struct load *l = n->load = mem_alloc(sizeof(*n->load));
+
+	memcpy(l->run_id, n->run_id, sizeof(l->run_id));
+	l->first_ms = l->quickest_from_ms = now_ms;
+	l->quickest_ms = l->was_quickest_ms = load_clamp(obs->rtt_us / 1000);
+	l->asked_ms = now_ms - (int64_t)n->id * 1000 % CALM_AGAIN_MS;
+	l->commands_due = model_node_count(m) <= LOAD_MANY_NODES;
+	begin_span(l, &n->info, now_ms);
+}
+
+void load_observe_info(const struct model *m, const struct observation *obs, struct node *n)
+{
+	int64_t now_ms = model_now_ms(m);
+	struct load *l = n->load;
+
+	if (!l) {
+		begin(m, obs, n);
+		return;
+	}
+	if (obs->rtt_us >= 0) {
+		note_round_trip(l, obs->rtt_us / 1000, now_ms,
+				may_be_disk(m, n, obs->rtt_us / 1000));
+		fsync_waits_observe(m, n, obs->rtt_us / 1000);
+	}
+	if (has_waited_in_queue(m, n, obs->rtt_us / 1000))
+		l->queued = load_clamp(l->queued + 1);
+	if (l->detail && now_ms - l->detail->needed_ms > DETAIL_MS)
+		free_detail(l);
+	if (now_ms - l->counted_ms >= (load_lacks_counters(l) ? LOAD_HELD_MS : SPAN_MS) ||
+	    (l->late_ms >= LOAD_HELD_MS && now_ms > l->counted_ms))
+		l->commands_due |= wants_commands(m, l, end_span(m, l, &n->info));
+	l->commands_due |= l->stop.is_open;
+}

@@ -1,0 +1,287 @@
+#include "model/load/load_history.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "model/store.h"
+
+#define POINTS_FEW   6 /* of a calm master among very many nodes */
+#define CALM_PERCENT 15
+#define BURST_MS     10000 /* stops closer than this are one entry */
+#define AT_FORK_MS   2000
+
+void load_history_free(struct load_past *p)
+{
+	if (!p)
+		return;
+	free(p->points);
+	free(p->stops);
+	free(p);
+}
+
+/* --- the main thread ----------------------------------------------------------------------------- */
+
+int load_point_busy(const struct load_point *p)
+{
+	return p->busy != LOAD_PERCENT_UNKNOWN ? p->busy : p->on_cpu;
+}
+
+static int32_t narrow(int64_t ms)
+{
+	return ms < 0 ? 0 : ms < STALLS_RETENTION_MS ? (int32_t)ms : STALLS_RETENTION_MS;
+}
+
+static int8_t percent_of(int64_t part_ms, int64_t ms, bool is_told)
+{
+	if (!is_told || ms <= 0)
+		return LOAD_PERCENT_UNKNOWN;
+	return (int8_t)(part_ms <= 0 ? 0 : part_ms >= ms ? 100 : (part_ms * 100 + ms / 2) / ms);
+}
+
+static void begin_point(struct load_past *p, const struct load *l)
+{
+	p->counted_ms = l->counted_ms;
+	p->busy_ms = l->counts[LOAD_BUSY_MS];
+	p->commands_ms = l->counts[LOAD_COMMANDS_MS];
+	p->cpu_ms = l->counts[LOAD_CPU_MS];
+	p->late_ms = 0;
+}
+
+static void keep_points(struct load_past *p, size_t most)
+{
+	if (p->point_count <= most)
+		return;
+	memmove(p->points, p->points + p->point_count - most, most * sizeof(*p->points));
+	p->point_count = most;
+}
+
+static void end_point(const struct model *m, const struct node *n)
+{
+	struct load_past *p = n->load_past;
+	const int64_t *counts = n->load->counts;
+	int64_t ms = n->load->counted_ms - p->counted_ms;
+	bool has_clock = n->info.busy_us != FACT_UNKNOWN;
+	const struct load_point point = {
+	    .ms = narrow(ms),
+	    .late_ms = narrow(p->late_ms),
+	    .busy = percent_of(counts[LOAD_BUSY_MS] - p->busy_ms, ms, has_clock),
+	    .in_commands = percent_of(counts[LOAD_COMMANDS_MS] - p->commands_ms, ms, has_clock),
+	    .on_cpu = percent_of(counts[LOAD_CPU_MS] - p->cpu_ms, ms, n->info.cpu_user_s > 0)};
+	bool is_few = model_node_count(m) > LOAD_MANY_NODES && n->load->slow_ms == 0 &&
+		      load_point_busy(&point) < CALM_PERCENT;
+
+	keep_points(p, (is_few ? POINTS_FEW : LOAD_POINTS_MAX) - 1);
+	p->points = mem_realloc(p->points, (p->point_count + 1) * sizeof(*p->points));
+	p->points[p->point_count++] = point;
+	begin_point(p, n->load);
+}
+
+bool load_history_current(const struct node *n, struct load_point *out)
+{
+	const struct load_past *p = n->load_past;
+	int64_t ms = 0, busy = 0, in_commands = 0, on_cpu = 0;
+
+	if (!p || p->point_count == 0)
+		return false;
+	*out = p->points[p->point_count - 1];
+	for (size_t i = p->point_count; i-- > 0 && ms < LOAD_NOW_MS - LOAD_NOW_MS / 20;) {
+		const struct load_point *point = &p->points[i];
+
+		ms += point->ms;
+		busy += (int64_t)point->busy * point->ms;
+		in_commands += (int64_t)point->in_commands * point->ms;
+		on_cpu += (int64_t)point->on_cpu * point->ms;
+		if (point->late_ms > out->late_ms)
+			out->late_ms = point->late_ms;
+	}
+	out->ms = narrow(ms);
+	out->busy = percent_of(busy / 100, ms, out->busy >= 0);
+	out->in_commands = percent_of(in_commands / 100, ms, out->in_commands >= 0);
+	out->on_cpu = percent_of(on_cpu / 100, ms, out->on_cpu >= 0);
+	return true;
+}
+
+/* --- stops --------------------------------------------------------------------------------------- */
+
+static void drop_stop(struct load_past *p, size_t at)
+{
+	p->stop_count--;
+	memmove(p->stops + at, p->stops + at + 1, (p->stop_count - at) * sizeof(*p->stops));
+	if (p->stop_count > 0)
+		return;
+	free(p->stops);
+	p->stops = NULL;
+}
+
+/* The newer half shows the rhythm; of the older half the longest are worth keeping. */
+static void make_room(struct load_past *p)
+{
+	size_t shortest = 0;
+
+	if (p->stop_count < STALLS_MAX)
+		return;
+	for (size_t i = 1; i < STALLS_MAX / 2; i++)
+		if (p->stops[i].ms < p->stops[shortest].ms)
+			shortest = i;
+	drop_stop(p, shortest);
+}
+
+static void join(struct past_stop *burst, const struct past_stop *stop)
+{
+	if (stop->from_ms < burst->from_ms)
+		burst->from_ms = stop->from_ms;
+	if (stop->until_ms > burst->until_ms)
+		burst->until_ms = stop->until_ms;
+	if (stop->command[0] && (stop->ms >= burst->ms || !burst->command[0]))
+		memcpy(burst->command, stop->command, sizeof(burst->command));
+	if (stop->ms > burst->ms)
+		burst->ms = stop->ms;
+	if (stop->fork != FORK_NONE)
+		burst->fork = stop->fork;
+}
+
+void load_history_add_stall(struct load_past *p, const struct past_stop *stop)
+{
+	if (p->stop_count > 0 && stop->from_ms - p->stops[p->stop_count - 1].until_ms <= BURST_MS) {
+		join(&p->stops[p->stop_count - 1], stop);
+		return;
+	}
+	make_room(p);
+	p->stops = mem_realloc(p->stops, (p->stop_count + 1) * sizeof(*p->stops));
+	p->stops[p->stop_count++] = *stop;
+}
+
+static enum stall_fork fork_of(const struct info_facts *f)
+{
+	if (f->aof_rewrite_in_progress == 1)
+		return FORK_REWRITE;
+	for (size_t i = 0; i < f->replica_count; i++)
+		if (strcmp(f->replicas[i].state, "online") != 0)
+			return FORK_RESYNC;
+	return f->rdb_bgsave_in_progress == 1 ? FORK_SAVE : FORK_OTHER;
+}
+
+/* A short fork is no stop, but may be the occasion of one: what it writes holds up the disk. */
+static void note_fork(const struct model *m, const struct node *n)
+{
+	struct load_past *p = n->load_past;
+	struct past_stop *last = p->stop_count > 0 ? &p->stops[p->stop_count - 1] : NULL;
+	int64_t ms = narrow(n->info.fork_us / 1000), before = p->forks;
+
+	p->forks = n->info.forks > 0 ? n->info.forks : 0;
+	if (p->forks <= before)
+		return;
+	if (ms >= STALL_MIN_MS)
+		load_history_add_stall(p, &(struct past_stop){.from_ms = m->now_ms - ms,
+							      .until_ms = m->now_ms,
+							      .ms = ms,
+							      .fork = fork_of(&n->info)});
+	else if (last && m->now_ms - last->from_ms - last->ms <= AT_FORK_MS)
+		last->fork = fork_of(&n->info);
+}
+
+/* True if another server answered promptly meanwhile: then neither redoubt nor its own network stood still. */
+static bool has_witness(const struct model *m, const struct node *n, const struct load_stop *stop)
+{
+	const struct node *other;
+	size_t cursor = 0;
+
+	while ((other = model_next_member(m, n->deployment_id, &cursor)))
+		if (other != n && other->info_at_ms > stop->from_ms + stop->ms / 3 &&
+		    other->link.since_ms < stop->from_ms &&
+		    other->link.rtt_us / 1000 < STALL_MIN_MS)
+			return true;
+	return false;
+}
+
+/* A stop is taken when it ends, and again when commandstats have named its command. */
+static void note_long_stop(const struct model *m, const struct node *n)
+{
+	struct load_past *p = n->load_past;
+	const struct load_stop *stop = &n->load->stop;
+	bool is_named = stop->command[0] != '\0', is_new = stop->from_ms != p->taken_ms;
+	struct past_stop taken = {
+	    .from_ms = stop->from_ms, .until_ms = stop->from_ms + stop->ms, .ms = stop->ms};
+
+	if (stop->ms == 0 || (!is_new && is_named == p->taken_named))
+		return;
+	p->taken_ms = stop->from_ms;
+	p->taken_named = is_named;
+	if (is_new && stop->ms > p->late_ms)
+		p->late_ms = stop->ms;
+	memcpy(taken.command, stop->command, sizeof(taken.command));
+	if (is_named || (model_node_count(m) <= LOAD_MANY_NODES && has_witness(m, n, stop)))
+		load_history_add_stall(p, &taken);
+}
+
+static void note_answer(const struct node *n, int64_t rtt_ms)
+{
+	struct load_past *p = n->load_past;
+	const struct load *l = n->load;
+	int64_t late_ms = narrow(
+	    rtt_ms - (l->quickest_ms < l->was_quickest_ms ? l->quickest_ms : l->was_quickest_ms));
+
+	if (late_ms > p->late_ms)
+		p->late_ms = late_ms;
+}
+
+/* --- an observation ------------------------------------------------------------------------------ */
+
+/* Stops outlast the role: the longest may have been the reason for a failover. */
+static void retire(struct node *n)
+{
+	struct load_past *p = n->load_past;
+
+	free(p->points);
+	p->points = NULL;
+	p->point_count = 0;
+	p->counted_ms = p->hot_ms = p->hot_slot_percent = 0;
+	if (p->stop_count > 0)
+		return;
+	load_history_free(p);
+	n->load_past = NULL;
+}
+
+static void begin(const struct model *m, struct node *n)
+{
+	if (!n->load_past) {
+		n->load_past = mem_alloc(sizeof(*n->load_past));
+		n->load_past->first_ms = m->now_ms;
+	}
+	n->load_past->forks = n->info.forks > 0 ? n->info.forks : 0;
+	begin_point(n->load_past, n->load);
+}
+
+static bool take_info(const struct model *m, const struct observation *obs, struct node *n)
+{
+	note_answer(n, obs->rtt_us / 1000);
+	note_fork(m, n);
+	if (n->load->counted_ms == n->load_past->counted_ms)
+		return false;
+	end_point(m, n);
+	return true;
+}
+
+struct node *load_history_observe(struct model *m, const struct observation *obs)
+{
+	bool is_info = obs->question == ASK_INFO;
+	struct node *n =
+	    is_info || obs->question == ASK_COMMANDS ? node_get(m, obs->node_id) : NULL;
+	struct load_past *p = n ? n->load_past : NULL;
+
+	if (!n || obs->answer != ANSWER_OK)
+		return NULL;
+	while (p && p->stop_count > 0 && m->now_ms - p->stops[0].until_ms > STALLS_RETENTION_MS)
+		drop_stop(p, 0);
+	if (p && (!n->load || n->load->first_ms > p->counted_ms))
+		retire(n);
+	if (!n->load)
+		return NULL;
+	if (!n->load_past || n->load_past->counted_ms == 0) {
+		begin(m, n);
+		return NULL;
+	}
+	note_long_stop(m, n);
+	return is_info && n->info_at_ms == m->now_ms && take_info(m, obs, n) ? n : NULL;
+}

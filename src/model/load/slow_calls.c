@@ -1,0 +1,250 @@
+#include "model/load/slow_calls.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "model/load/commandstats.h"
+
+#define BARRED_MS    600000 /* each refusal is an entry in the ACL LOG there */
+#define LONG_CALL_US 10000  /* the default of slowlog-log-slower-than */
+#define WINDOW_MS    10000
+#define FRESH_MS     7000
+#define ROUNDING_MS  1000 /* the log has whole seconds */
+#define RUN_LEAST_MS 2500
+#define RUN_CALLS    3
+
+const struct load_log *slow_calls_of(const struct load *l, enum question q)
+{
+	static const struct load_log none;
+
+	if (!l || !l->detail)
+		return &none;
+	return q == ASK_SLOW_LOG ? &l->detail->slow_log : &l->detail->large_replies;
+}
+
+bool slow_calls_are_older(const struct load_log *log, int64_t now_ms, int64_t ms)
+{
+	bool is_barred = log->refused != ERROR_NONE && log->refused != ERROR_BUSY &&
+			 log->refused != ERROR_LOADING;
+
+	return log->at_ms == 0 || now_ms - log->at_ms >= (is_barred ? BARRED_MS : ms);
+}
+
+/* --- whose --------------------------------------------------------------------------------------- */
+
+char *slow_call_client(const struct slow_call *c, char out[static SLOW_ADDR_BYTES])
+{
+	const char *port = strrchr(c->addr, ':');
+
+	if (c->client[0] || !port)
+		text_format(out, SLOW_ADDR_BYTES, "%s", c->client[0] ? c->client : c->addr);
+	else
+		text_format(out, SLOW_ADDR_BYTES, "%.*s", (int)(port - c->addr), c->addr);
+	return out;
+}
+
+static bool same_client(const struct slow_call *a, const struct slow_call *b)
+{
+	char x[SLOW_ADDR_BYTES], y[SLOW_ADDR_BYTES];
+
+	return strcmp(slow_call_client(a, x), slow_call_client(b, y)) == 0;
+}
+
+static bool same_key(const struct slow_call *a, const struct slow_call *b)
+{
+	return a->key_number != 0 && a->key_number == b->key_number;
+}
+
+static size_t count_like(const struct slow_call *const *calls, size_t count,
+			 const struct slow_call *c,
+			 bool (*same)(const struct slow_call *, const struct slow_call *))
+{
+	size_t like = 0;
+
+	for (size_t i = 0; i < count; i++)
+		like += same(calls[i], c);
+	return like;
+}
+
+/* With a low threshold the log has a command's ordinary calls, too: those far below the longest do not count. */
+static size_t pick_calls(const struct load_log *log, const char *command, int64_t from_ms,
+			 const struct slow_call *out[static SLOW_CALLS_MAX], int64_t *longest)
+{
+	size_t count = 0, kept = 0;
+
+	for (size_t i = 0; i < log->count; i++) {
+		const struct slow_call *c = &log->calls[i];
+
+		if (c->at_ms < from_ms - ROUNDING_MS ||
+		    (command && strcmp(c->command, command) != 0))
+			continue;
+		out[count++] = c;
+		*longest = c->amount > *longest ? c->amount : *longest;
+	}
+	for (size_t i = 0; i < count; i++)
+		if (out[i]->amount * 20 >= *longest && out[i]->amount >= LONG_CALL_US / 10)
+			out[kept++] = out[i];
+	return kept;
+}
+
+void slow_calls_find_source(const struct load_log *log, const char *command, int64_t from_ms,
+			    struct slow_call_source *out)
+{
+	const struct slow_call *calls[SLOW_CALLS_MAX];
+
+	*out = (struct slow_call_source){0};
+	out->calls = pick_calls(log, command, from_ms, calls, &out->longest);
+	for (size_t i = out->calls; i-- > 0;) {
+		out->clients += count_like(calls, i, calls[i], same_client) == 0;
+		if (count_like(calls, out->calls, calls[i], same_client) * 4 >= out->calls * 3)
+			out->client = calls[i];
+		if (count_like(calls, out->calls, calls[i], same_key) * 4 >= out->calls * 3)
+			out->key = calls[i];
+	}
+}
+
+/* --- how much ------------------------------------------------------------------------------------ */
+
+static int64_t began_ms(const struct slow_call *c)
+{
+	return c->at_ms - c->amount / 1000;
+}
+
+static bool is_long_call(const struct slow_call *c, const char *command)
+{
+	return c->amount >= LONG_CALL_US && strcmp(c->command, command) == 0;
+}
+
+/* Returns the long calls since then of the command that took most with them. */
+static struct command_stat heaviest(const struct load_log *log, int64_t from_ms)
+{
+	struct command_stat most = {0};
+
+	for (size_t i = 0; i < log->count; i++) {
+		struct command_stat sum = {0};
+
+		memcpy(sum.name, log->calls[i].command, sizeof(sum.name));
+		for (size_t k = i; k < log->count && log->calls[k].at_ms >= from_ms; k++)
+			if (is_long_call(&log->calls[k], sum.name)) {
+				sum.calls++;
+				sum.us = load_clamp(sum.us + log->calls[k].amount);
+			}
+		if (sum.us > most.us && strcmp(sum.name, "?") != 0)
+			most = sum;
+	}
+	return most;
+}
+
+/* On a host without free CPU any call can be long. So the command's calls must be long as a rule, or with one key. */
+static bool is_long_by_itself(const struct load *l, const char *command, int64_t from_ms)
+{
+	struct slow_call_source b;
+
+	for (size_t i = 0; i < l->command_count; i++)
+		if (strcmp(l->commands[i].name, command) == 0 &&
+		    l->commands[i].us / LONG_CALL_US >= l->commands[i].calls)
+			return true;
+	slow_calls_find_source(&l->detail->slow_log, command, from_ms, &b);
+	return b.key != NULL;
+}
+
+/* Goes back from call to call while they are less than a window apart. Returns when the newest one ended. */
+static int64_t trace_run(const struct load_log *log, struct slow_call_series *run)
+{
+	int64_t newest_ms = 0;
+	bool found = false;
+
+	run->began_ms = run->span.from_ms = log->at_ms;
+	run->begin_is_logged = log->count < SLOW_CALLS_MAX;
+	for (size_t i = 0; i < log->count; i++) {
+		const struct slow_call *c = &log->calls[i];
+
+		if (run->began_ms - c->at_ms > WINDOW_MS) {
+			run->begin_is_logged = true;
+			break;
+		}
+		if (!is_long_call(c, run->span.command))
+			continue;
+		newest_ms = found ? newest_ms : c->at_ms;
+		found = true;
+		run->began_ms = began_ms(c) < run->began_ms ? began_ms(c) : run->began_ms;
+		if (c->at_ms >= log->at_ms - WINDOW_MS)
+			run->span.from_ms = run->began_ms;
+	}
+	return newest_ms;
+}
+
+bool slow_calls_find_series(const struct load *l, int64_t now_ms, struct slow_call_series *out)
+{
+	const struct load_log *log = slow_calls_of(l, ASK_SLOW_LOG);
+	struct command_stat most = heaviest(log, log->at_ms - WINDOW_MS);
+	struct load_span *s = &out->span;
+	int64_t newest_ms;
+
+	if (now_ms - log->at_ms > FRESH_MS || most.calls < RUN_CALLS)
+		return false;
+	*out = (struct slow_call_series){.span.calls = most.calls};
+	memcpy(s->command, most.name, sizeof(s->command));
+	newest_ms = trace_run(log, out);
+	s->ms = s->measured_ms = load_clamp(log->at_ms - s->from_ms);
+	s->command_ms = most.us / 1000 < s->ms ? most.us / 1000 : s->ms;
+	return s->ms >= RUN_LEAST_MS && out->began_ms > 0 &&
+	       log->at_ms - newest_ms <= s->ms / s->calls + ROUNDING_MS &&
+	       is_long_by_itself(l, s->command, s->from_ms);
+}
+
+/* --- the answer ---------------------------------------------------------------------------------- */
+
+/* The server's clock may differ from ours. */
+static int64_t server_wall_ms(const struct model *m, const struct node *n)
+{
+	int64_t now_ms = model_now_ms(m), told_ms = n->info.server_time_us / 1000;
+
+	return told_ms > 0 ? told_ms + now_ms - n->info_at_ms : model_wall_ms(m, now_ms);
+}
+
+static void keep_calls(const struct model *m, const struct node *n, const struct slow_log_facts *f,
+		       struct load_log *log)
+{
+	int64_t wall_ms = server_wall_ms(m, n);
+
+	free(log->calls);
+	log->calls = f->count > 0 ? mem_alloc(f->count * sizeof(*log->calls)) : NULL;
+	log->count = f->count;
+	for (size_t i = 0; i < f->count; i++) {
+		log->calls[i] = f->items[i];
+		log->calls[i].at_ms = model_now_ms(m) - load_clamp(wall_ms - ROUNDING_MS / 2 -
+								   f->items[i].wall_s * 1000);
+	}
+}
+
+/* One long call among thousands of short ones is not in their average. */
+static void explain_stop(const struct model *m, struct load *l, const struct load_log *log)
+{
+	struct command_stat most = heaviest(log, l->stop.from_ms - ROUNDING_MS / 2);
+
+	if (l->stop.ms != 0 && !l->stop.is_told && !l->stop.command[0] &&
+	    most.us >= l->stop.ms * 1000 && most.calls <= RUN_CALLS)
+		load_set_stall_cause(m, l, &most);
+}
+
+void slow_calls_observe(const struct model *m, const struct observation *obs, struct node *n)
+{
+	struct load_detail *d;
+	struct load_log *log;
+
+	if (!n->load || obs->answer == ANSWER_TIMEOUT || obs->answer == ANSWER_LOST)
+		return;
+	d = load_obtain_detail(n->load, model_now_ms(m));
+	log = obs->question == ASK_SLOW_LOG ? &d->slow_log : &d->large_replies;
+	log->at_ms = model_now_ms(m);
+	log->is_due = false;
+	log->refused = obs->answer == ANSWER_MALFORMED ? ERROR_OTHER : obs->error;
+	if (obs->answer != ANSWER_OK)
+		return;
+	keep_calls(m, n, obs->u.slow_log, log);
+	if (obs->question == ASK_SLOW_LOG)
+		explain_stop(m, n->load, log);
+}

@@ -1,0 +1,213 @@
+/* Takes in what the keeper (src/app/lost_writes/write_store.h) says of the writes of old masters. The keeper reports each change of a
+ * number; only what a person would want to be told again becomes an event. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/store.h"
+
+#define TOLD_AGAIN_MS 10000
+
+/* --- the list of a group ------------------------------------------------------------------------- */
+
+static struct group *group_of_node(const struct model *m, uint32_t node_id)
+{
+	const struct node *n = node_get(m, node_id);
+
+	return n ? group_get(m, n->group_id) : NULL;
+}
+
+static struct group *group_of(const struct model *m, const struct kept_facts *f)
+{
+	struct group *g = group_get(m, f->group_id);
+
+	g = g ? g : group_of_node(m, f->new_master_id);
+	return g ? g : group_of_node(m, f->old_master_id);
+}
+
+/* True if both ids mean the same node. A merged node has two ids, and one that has left is known by its id alone. */
+static bool same_node(const struct model *m, uint32_t a, uint32_t b)
+{
+	uint32_t now = model_node_resolve(m, a);
+
+	return a == b || (now != 0 && now == model_node_resolve(m, b));
+}
+
+static bool is_the_same(const struct model *m, const struct kept_writes *k,
+			const struct kept_facts *f)
+{
+	if (k->facts.parting != 0 && f->parting != 0)
+		return k->facts.parting == f->parting;
+	return same_node(m, k->facts.old_master_id, f->old_master_id) &&
+	       (k->facts.since_ms == f->since_ms || k->facts.since_ms == 0 || f->since_ms == 0);
+}
+
+/* Returns the index of the latest entry about the same writes; write_buffer_count: there is none. */
+static size_t find(const struct model *m, const struct group *g, const struct kept_facts *f)
+{
+	for (size_t i = g->kept_count; i-- > 0;)
+		if (is_the_same(m, &g->kept[i], f))
+			return i;
+	return g->kept_count;
+}
+
+static void drop(struct group *g, size_t at)
+{
+	memmove(&g->kept[at], &g->kept[at + 1], (g->kept_count - at - 1) * sizeof(*g->kept));
+	g->kept_count--;
+}
+
+/* Drops an entry from a full list: the oldest one on which nobody has to decide, else the oldest. */
+static void make_room(struct group *g)
+{
+	size_t at = 0;
+
+	if (g->kept_count < LOST_WRITES_ENTRIES_MAX)
+		return;
+	while (at < g->kept_count && lost_writes_entry_is_open(&g->kept[at]))
+		at++;
+	drop(g, at < g->kept_count ? at : 0);
+}
+
+static struct kept_writes *add(struct group *g)
+{
+	struct kept_writes *list;
+
+	make_room(g);
+	list = mem_alloc((g->kept_count + 1) * sizeof(*list));
+	if (g->kept_count > 0)
+		memcpy(list, g->kept, g->kept_count * sizeof(*list));
+	free(g->kept);
+	g->kept = list;
+	return &list[g->kept_count++];
+}
+
+static struct group *kept_heir(const struct model *m, const struct group *g)
+{
+	for (size_t i = g->kept_count; i-- > 0;) {
+		struct group *heir = group_of(m, &g->kept[i].facts);
+
+		if (heir && heir != g)
+			return heir;
+	}
+	return NULL;
+}
+
+void kept_move(const struct model *m, struct group *from, struct group *to)
+{
+	if (!to)
+		to = kept_heir(m, from);
+	if (!to)
+		return;
+	for (size_t i = 0; i < from->kept_count; i++)
+		if (find(m, to, &from->kept[i].facts) == to->kept_count)
+			*add(to) = from->kept[i];
+	from->kept_count = 0;
+}
+
+void kept_adopt(const struct model *m, uint32_t group_id, const struct kept_writes *k)
+{
+	struct group *g = group_get(m, group_id);
+
+	if (g && find(m, g, &k->facts) == g->kept_count)
+		*add(g) = *k;
+}
+
+/* --- events -------------------------------------------------------------------------------------- */
+
+static enum event_kind kind_of(const struct kept_facts *f)
+{
+	static const enum event_kind kinds[] = {
+	    [LOST_WRITES_GROWING] = EVENT_WRITES_KEPT,
+	    [LOST_WRITES_ALL_KEPT] = EVENT_WRITES_KEPT,
+	    [LOST_WRITES_PARTLY_GONE] = EVENT_WRITES_LOST,
+	    [LOST_WRITES_GONE] = EVENT_WRITES_LOST,
+	    [LOST_WRITES_RESTORED] = EVENT_WRITES_GIVEN_BACK,
+	    [LOST_WRITES_SAVED] = EVENT_WRITES_SAVED,
+	    [LOST_WRITES_DISMISSED] = EVENT_WRITES_DISMISSED,
+	};
+
+	return lost_writes_some_gone(f) ? EVENT_WRITES_LOST : kinds[f->state];
+}
+
+static bool is_decided(enum lost_writes_state s)
+{
+	return s == LOST_WRITES_RESTORED || s == LOST_WRITES_SAVED || s == LOST_WRITES_DISMISSED;
+}
+
+static bool is_news(const struct model *m, const struct kept_writes *k)
+{
+	const struct kept_facts *f = &k->facts;
+
+	if (!is_decided(f->state) && !lost_writes_entry_is_open(k))
+		return false;
+	/* Writes that grow again after they were complete are told again only when they are many more. */
+	if (k->told == LOST_WRITES_NONE || (f->state != k->told && f->state != LOST_WRITES_GROWING))
+		return true;
+	if (lost_writes_some_gone(f) && f->lost_bytes > 0 && k->told_lost == 0)
+		return true;
+	return m->now_ms - k->told_ms >= TOLD_AGAIN_MS &&
+	       (f->writes > 2 * k->told_writes ||
+		(f->lost_bytes > 0 && f->lost_bytes / 2 > k->told_lost));
+}
+
+static void tell(struct model *m, const struct group *g, struct kept_writes *k)
+{
+	const struct kept_facts *f = &k->facts;
+	char detail[LOST_WRITES_TEXT_BYTES];
+
+	if (is_decided(f->state))
+		lost_writes_decision_text(f, k->old_master, detail);
+	else
+		lost_writes_text(f, k->old_master, detail);
+	k->told = f->state;
+	k->told_ms = m->now_ms;
+	k->told_writes = f->writes;
+	k->told_lost = f->lost_bytes > 0 ? f->lost_bytes : 0;
+	model_event(m, &(struct event_args){.kind = kind_of(f),
+					    .deployment_id = g->deployment_id,
+					    .node_id = model_node_resolve(m, f->old_master_id),
+					    .group_id = g->id,
+					    .subject = g->name,
+					    .addr = k->old_master,
+					    .detail = detail});
+}
+
+/* --- observations -------------------------------------------------------------------------------- */
+
+static void take_node(const struct model *m, uint32_t *node_id,
+		      char out[static ENDPOINT_TEXT_BYTES])
+{
+	const struct node *n = node_get(m, *node_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	/* A recording may have any number as an id. */
+	if (*node_id > m->node_count)
+		*node_id = 0;
+	if (n)
+		text_format(out, ENDPOINT_TEXT_BYTES, "%s", endpoint_format(&n->addr, addr));
+}
+
+void apply_kept(struct model *m, const struct observation *obs)
+{
+	const struct kept_facts *f = obs->u.kept;
+	struct group *g = group_of(m, f);
+	struct kept_writes *k;
+	size_t at;
+
+	if (!g)
+		return;
+	at = find(m, g, f);
+	k = at < g->kept_count ? &g->kept[at] : add(g);
+	m->changed |= k->facts.state == f->state ? TOPIC_VALUES : TOPIC_HEALTH;
+	k->facts = *f;
+	k->facts.group_id = 0;
+	if (f->state == LOST_WRITES_ALL_KEPT)
+		k->facts.lost_bytes = 0;
+	take_node(m, &k->facts.old_master_id, k->old_master);
+	take_node(m, &k->facts.new_master_id, k->new_master);
+	if (is_news(m, k))
+		tell(m, g, k);
+}

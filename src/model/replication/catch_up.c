@@ -1,0 +1,99 @@
+#include "model/replication/catch_up.h"
+
+#include <string.h>
+
+#include "model/store.h"
+
+/* A write may be on its way for so long, also between continents. */
+#define ON_ITS_WAY_MS 250
+
+/* Behind NAT a cluster's master lists a replica by an address that no member has. */
+static bool lists_unknown_one(const struct model *m, const struct node *master)
+{
+	bool online = false;
+	for (size_t i = 0; i < master->info.replica_count; i++) {
+		const struct info_replica *r = &master->info.replicas[i];
+		if (model_find_node(m, master->deployment_id, &r->addr))
+			continue;
+		if (strcmp(r->state, "online") != 0)
+			return false;
+		online = true;
+	}
+	return online;
+}
+
+bool catch_up_is_listed_online(const struct model *m, const struct node *n,
+			       const struct node *master)
+{
+	if (n->lag_at_ms != 0 && n->lag_at_ms == master->info_at_ms)
+		return n->lag_now_bytes != FACT_UNKNOWN;
+	return lists_unknown_one(m, master);
+}
+
+static bool has_reached(const struct info_facts *f, const struct node *master, int64_t offset)
+{
+	return offset != FACT_UNKNOWN && f->slave_repl_offset >= offset &&
+	       strcmp(f->replid, master->info.replid) == 0;
+}
+
+bool catch_up_is_proved(const struct node *n, const struct node *master)
+{
+	if (n->in_step.kept)
+		return strcmp(n->info.replid, master->info.replid) == 0;
+	return has_reached(&n->info, master, master->info.master_repl_offset);
+}
+
+static void note_errors(struct node *n, const struct info_facts *f, bool same, int64_t now_ms)
+{
+	struct in_step *s = &n->in_step;
+	if (f->unexpected_errors <= 0) {
+		s->errors_ms = 0;
+	} else if (!same || f->unexpected_errors != n->info.unexpected_errors) {
+		s->errors_ms = now_ms;
+		s->errors_grew = same;
+	}
+}
+
+/* Measures in time how far the replica is behind: by the last look that found it short of an older offset of its master. */
+static void note_lateness(struct in_step *s, const struct info_facts *f, const struct node *master,
+			  int64_t now_ms)
+{
+	if (s->owed_ms != 0 && !has_reached(f, master, s->owed)) {
+		s->short_ms = now_ms - s->owed_ms;
+		s->late_ms = s->short_ms > s->late_ms ? s->short_ms : s->late_ms;
+		return;
+	}
+	s->late_ms = s->owed_ms == 0 || has_reached(f, master, master->info.master_repl_offset)
+			 ? 0
+			 : s->short_ms;
+	s->short_ms = 0;
+	s->owed = master->info.master_repl_offset;
+	s->owed_ms = s->owed != FACT_UNKNOWN ? master->info_at_ms : 0;
+}
+
+/* Remembers the master's offset until the replica has had time to reach it: the two are never asked at one moment. */
+void catch_up_update(struct model *m, struct node *n, const struct info_facts *f)
+{
+	struct in_step *s = &n->in_step;
+	const struct node *master = f->master_link_up == 1 ? node_get(m, n->upstream_id) : NULL;
+	bool same = n->info_at_ms != 0 && strcmp(n->info.run_id, f->run_id) == 0;
+	note_errors(n, f, same, m->now_ms);
+	if (!master || !same || !catch_up_is_listed_online(m, n, master)) {
+		s->kept = s->behind = false;
+		s->mark_ms = s->owed_ms = s->late_ms = 0;
+		return;
+	}
+	if (f->slave_repl_offset != FACT_UNKNOWN && strcmp(f->replid, master->info.replid) == 0)
+		note_lateness(s, f, master, m->now_ms);
+	else
+		s->owed_ms = s->late_ms = 0;
+	bool marked = s->mark_ms != 0;
+	bool reached = has_reached(f, master, master->info.master_repl_offset) ||
+		       (marked && has_reached(f, master, s->mark));
+	if (!reached && marked && m->now_ms - s->mark_ms <= ON_ITS_WAY_MS)
+		return;
+	s->kept = reached;
+	s->behind = !reached && marked;
+	s->mark = master->info.master_repl_offset;
+	s->mark_ms = master->info_at_ms;
+}

@@ -1,0 +1,311 @@
+/* Keeps each Sentinel's view of a group, and picks the one to believe.
+ *
+ * The best view has announced a switch, else has the highest epoch, else leads no failover: a leader holds the new epoch,
+ * but names the old master until the end. */
+#include "config.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/port.h"
+#include "base/text.h"
+#include "model/store.h"
+#include "model/sentinel/agreement_fields.h"
+
+void view_release(struct sentinel_view *v)
+{
+	free(v->replicas);
+	free(v->peers);
+	*v = (struct sentinel_view){0};
+}
+
+struct sentinel_view *group_view(const struct group *g, uint32_t sentinel_id)
+{
+	for (size_t i = 0; i < g->view_count; i++)
+		if (g->views[i].sentinel_id == sentinel_id)
+			return &g->views[i];
+	return NULL;
+}
+
+const struct sentinel_view *group_view_of(const struct model *m, const struct group *g,
+					  uint32_t sentinel_id)
+{
+	uint32_t id = model_node_resolve(m, sentinel_id);
+	for (size_t i = 0; i < g->view_count; i++)
+		if (model_node_resolve(m, g->views[i].sentinel_id) == id)
+			return &g->views[i];
+	return NULL;
+}
+
+/* The leader of a failover holds the new epoch but names the old master until the very end
+ * (sentinel.c:sentinelFailoverSwitchToPromotedSlave); a Sentinel that has switched is ahead. */
+static bool view_is_better(const struct sentinel_view *a, const struct sentinel_view *b)
+{
+	if ((a->switched_ms != 0) != (b->switched_ms != 0))
+		return a->switched_ms > b->switched_ms;
+	if (a->facts.config_epoch != b->facts.config_epoch)
+		return a->facts.config_epoch > b->facts.config_epoch;
+	if (endpoint_is_set(&a->facts.addr) != endpoint_is_set(&b->facts.addr))
+		return endpoint_is_set(&a->facts.addr);
+	bool a_running = a->facts.flags & SFLAG_FAILOVER_IN_PROGRESS;
+	bool b_running = b->facts.flags & SFLAG_FAILOVER_IN_PROGRESS;
+	if (a_running != b_running)
+		return b_running;
+	/* One that was told of another master by hand has the same epoch as the rest. */
+	if ((a->dissent_ms[AGREE_MASTER] != 0) != (b->dissent_ms[AGREE_MASTER] != 0))
+		return b->dissent_ms[AGREE_MASTER] != 0;
+	return a->at_ms > b->at_ms;
+}
+
+const struct sentinel_view *group_best_view(const struct group *g)
+{
+	const struct sentinel_view *best = NULL;
+	for (size_t i = 0; i < g->view_count; i++)
+		if (best == NULL || view_is_better(&g->views[i], best))
+			best = &g->views[i];
+	return best;
+}
+
+bool group_view_answers(const struct model *m, const struct sentinel_view *v)
+{
+	const struct node *n = model_node(m, v->sentinel_id);
+	return n != NULL && n->link.state == LINK_UP && v->at_ms != 0;
+}
+
+const struct sentinel_view *group_best_answering(const struct model *m, const struct group *g)
+{
+	const struct sentinel_view *best = NULL;
+	for (size_t i = 0; i < g->view_count; i++)
+		if (group_view_answers(m, &g->views[i]) &&
+		    (best == NULL || view_is_better(&g->views[i], best)))
+			best = &g->views[i];
+	return best;
+}
+
+const struct ckquorum_facts *group_ckquorum_answering(const struct model *m, const struct group *g)
+{
+	const struct sentinel_view *latest = NULL;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		if (group_view_answers(m, v) && v->ckquorum_at_ms != 0 &&
+		    (latest == NULL || v->ckquorum_at_ms > latest->ckquorum_at_ms))
+			latest = v;
+	}
+	return latest != NULL ? &latest->ckquorum : NULL;
+}
+
+bool group_name_was_cleaned(const struct group *g)
+{
+	for (size_t i = 0; i < g->view_count; i++)
+		if (g->views[i].facts.name_cleaned)
+			return true;
+	return false;
+}
+
+size_t member_view_place(const struct member_view *list, size_t count, uint32_t node_id)
+{
+	size_t low = 0, high = count;
+	while (low < high) {
+		size_t middle = low + (high - low) / 2;
+		if (list[middle].node_id < node_id)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low;
+}
+
+struct member_view *member_view_find(struct member_view *list, size_t count, uint32_t node_id)
+{
+	size_t at = member_view_place(list, count, node_id);
+	return at < count && list[at].node_id == node_id ? &list[at] : NULL;
+}
+
+const struct member_view *group_replica_view(const struct group *g, uint32_t node_id)
+{
+	return member_view_find(g->replicas, g->replica_count, node_id);
+}
+
+const struct member_view *group_replica_answering(const struct model *m, const struct group *g,
+						  uint32_t node_id)
+{
+	const struct member_view *latest = NULL;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct member_view *listed =
+		    member_view_find(v->replicas, v->replica_count, node_id);
+		if (group_view_answers(m, v) && listed != NULL &&
+		    (latest == NULL || listed->at_ms > latest->at_ms))
+			latest = listed;
+	}
+	return latest;
+}
+
+/* What follows the number is fixed, and longer than a line: "Not enough available Sentinels to reach the
+ * specified quorum for this master. ..." */
+const char *ckquorum_words(const struct ckquorum_facts *f, char out[static CKQUORUM_WORDS_BYTES])
+{
+	const char *end = strstr(f->message, ". ");
+	size_t len = end != NULL ? (size_t)(end - f->message) : strlen(f->message);
+	text_format(out, CKQUORUM_WORDS_BYTES, "%.*s", (int)len, f->message);
+	return out;
+}
+
+const struct group *group_namesake(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+	const struct group *other = master != NULL && g->view_count > 0 && master->group_id != g->id
+					? model_group(m, master->group_id)
+					: NULL;
+	return other != NULL && other->deployment_id == g->deployment_id && other->view_count > 0 &&
+		       other->master_id == g->master_id
+		   ? other
+		   : NULL;
+}
+
+size_t group_sentinels_known(const struct model *m, const struct group *g)
+{
+	size_t known = 0;
+	for (size_t i = 0; i < g->view_count; i++)
+		known += model_node(m, g->views[i].sentinel_id) != NULL;
+	for (size_t i = 0; i < g->peer_count; i++) {
+		const struct node *n = model_node(m, g->peers[i].node_id);
+		/* Merged: its list has it under the id that stays, or will. */
+		bool viewed = n == NULL || n->id != g->peers[i].node_id;
+		for (size_t k = 0; !viewed && k < g->view_count; k++)
+			viewed = model_node_resolve(m, g->views[k].sentinel_id) == n->id;
+		known += !viewed;
+	}
+	return known;
+}
+
+size_t group_sentinels_reachable(const struct model *m, const struct group *g)
+{
+	size_t reachable = 0;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct node *n = model_node(m, g->views[i].sentinel_id);
+		reachable += n != NULL && n->link.state == LINK_UP;
+	}
+	return reachable;
+}
+
+bool group_may_reach_quorum(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_instance *f = &g->views[i].facts;
+		if (group_view_answers(m, &g->views[i]) && f->quorum != FACT_UNKNOWN &&
+		    fact_add(f->num_other_sentinels, 1) >= f->quorum)
+			return true;
+	}
+	return false;
+}
+
+bool sentinels_sought(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	return node_is_watched_master(m, n) && !group_may_reach_quorum(m, g) &&
+	       (n->watchers == 0 || (uint64_t)n->watchers > group_sentinels_known(m, g));
+}
+
+bool node_is_watched_master(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	return g != NULL && g->view_count > 0 && model_node_resolve(m, g->master_id) == n->id;
+}
+
+bool sentinels_may_have_rivals(const struct model *m, const struct node *n, int64_t own)
+{
+	if (!node_is_watched_master(m, n) || n->watchers <= own)
+		return false;
+	const struct group *g = model_group(m, n->group_id);
+	return (uint64_t)(n->watchers - own) > group_sentinels_known(m, g) &&
+	       n->watchers - own > fact_add(g->views[0].facts.num_other_sentinels, 1);
+}
+
+/* sentinel.c:sentinelPingReplyCallback: an error (NOAUTH, NOPERM) is a reply, but no sign of life. */
+bool group_view_is_refused(const struct sentinel_view *v)
+{
+	int64_t any_ms = v->facts.last_ping_reply_ms, good_ms = v->facts.last_ok_ping_reply_ms;
+	return any_ms != FACT_UNKNOWN && any_ms <= SENTINEL_REPLIES_MS && good_ms > any_ms + 1000;
+}
+
+/* Orders views by their Sentinels' addresses, as they are listed. */
+static bool is_behind(const struct model *m, const struct sentinel_view *v,
+		      const struct node *sentinel)
+{
+	const struct node *n = model_node(m, v->sentinel_id);
+	char ours[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
+	return n == NULL || strverscmp(endpoint_format(&n->addr, other),
+				       endpoint_format(&sentinel->addr, ours)) > 0;
+}
+
+struct sentinel_view *group_view_obtain(const struct model *m, struct group *g,
+					const struct node *sentinel)
+{
+	struct sentinel_view *known = group_view(g, sentinel->id);
+	size_t at = 0;
+	if (known != NULL)
+		return known;
+	while (at < g->view_count && !is_behind(m, &g->views[at], sentinel))
+		at++;
+	g->views = mem_grow(g->views, &g->view_cap, g->view_count + 1, sizeof(*g->views));
+	struct sentinel_view *v = &g->views[at];
+	memmove(v + 1, v, (g->view_count - at) * sizeof(*v));
+	g->view_count++;
+	memset(v, 0, sizeof(*v));
+	v->sentinel_id = sentinel->id;
+	return v;
+}
+
+/* --- two deployments turn out to be one ------------------------------------------------------- */
+
+/* Lists of members are by node id; the shorter way is to take them whole where there are none yet:
+ * the next answer has them all. */
+static void take_list(struct member_view **to, size_t *to_count, size_t *to_cap,
+		      struct member_view **from, size_t *from_count, size_t *from_cap)
+{
+	if (*to_count > 0 || *from_count == 0)
+		return;
+	free(*to);
+	*to = *from;
+	*to_count = *from_count;
+	*to_cap = *from_cap;
+	*from = NULL;
+	*from_count = *from_cap = 0;
+}
+
+static void take_views(struct model *m, struct group *to, struct group *from)
+{
+	for (size_t i = 0; i < from->view_count; i++) {
+		const struct node *sentinel = node_get(m, from->views[i].sentinel_id);
+		if (sentinel == NULL || group_view(to, sentinel->id) != NULL)
+			continue;
+		struct sentinel_view *v = group_view_obtain(m, to, sentinel);
+		*v = from->views[i];
+		v->sentinel_id = sentinel->id;
+		from->views[i] = (struct sentinel_view){.sentinel_id = sentinel->id};
+	}
+}
+
+void deployment_take_groups(struct model *m, struct deployment *keep, struct deployment *drop)
+{
+	if (keep->kind != KIND_SENTINEL || drop->kind != KIND_SENTINEL)
+		return;
+	for (size_t i = 0; i < drop->group_count; i++) {
+		struct group *from = drop->groups[i], *to = group_obtain(m, keep, from->name);
+		take_views(m, to, from);
+		take_list(&to->replicas, &to->replica_count, &to->replica_cap, &from->replicas,
+			  &from->replica_count, &from->replica_cap);
+		take_list(&to->peers, &to->peer_count, &to->peer_cap, &from->peers,
+			  &from->peer_count, &from->peer_cap);
+		m->listener->group_goes(m, from, to);
+		if (to->ckquorum_at_ms < from->ckquorum_at_ms) {
+			to->ckquorum = from->ckquorum;
+			to->ckquorum_from = from->ckquorum_from;
+			to->ckquorum_at_ms = from->ckquorum_at_ms;
+		}
+	}
+	keep->judge = true;
+}

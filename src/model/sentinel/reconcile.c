@@ -1,0 +1,241 @@
+#include "model/sentinel/reconcile.h"
+
+#include <string.h>
+
+#include "model/store.h"
+#include "model/replication/second_master.h"
+#include "model/sentinel/unlisted.h"
+
+/* A promoted replica may report its role before the Sentinels' events arrive. */
+#define EVENTS_WITHIN_MS 2000
+
+static bool is_down(const struct node *n)
+{
+	if (!n || n->link.error > ERROR_OTHER)
+		return false;
+	if (n->link.state == LINK_FAILED && n->link.cause == LINK_CAUSE_REFUSED &&
+	    n->link.last_reply_ms != 0)
+		return true;
+	return n->said_down && (n->link.state == LINK_FAILED || n->link.state == LINK_SILENT ||
+				n->link.state == LINK_LOST);
+}
+
+static bool is_live(const struct node *n, enum role role)
+{
+	return n && node_answers(n) && n->info.role == role;
+}
+
+static bool same_history(const char *a, const char *b)
+{
+	return replid_is_set(a) && strcmp(a, b) == 0;
+}
+
+bool reconcile_sentinels_promote(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->view_count; i++) {
+		const char *state = g->views[i].facts.failover_state;
+
+		if (group_view_answers(m, &g->views[i]) && state[0] && strcmp(state, "none") != 0 &&
+		    strcmp(state, "wait_start") != 0 && strcmp(state, "select_slave") != 0)
+			return true;
+	}
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && n->id != g->master_id && group_promotes(m, g, n))
+			return true;
+	}
+	return false;
+}
+
+/* --- a master that the Sentinels do not monitor ----------------------------------------------- */
+
+/*
+ * Distinguishes a successor from a former master that has come back. A promotion keeps the previous
+ * replication id as the second one (replication.c:shiftReplicationId).
+ */
+static bool succeeds(const struct model *m, const struct group *g, const struct node *n,
+		     const struct node *monitored)
+{
+	bool continues = monitored->info_at_ms == 0 && replid_is_set(n->info.replid2) &&
+			 n->info.replicated_bytes > 0;
+
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *other = model_node(m, g->member_ids[i]);
+
+		if (!other || other == n)
+			continue;
+		if (same_history(other->info.replid2, n->info.replid))
+			return false;
+		if (other == monitored || (monitored->info_at_ms == 0 && node_answers(other)))
+			continues |= same_history(n->info.replid2, other->info.replid);
+		continues |= is_live(other, ROLE_REPLICA) && other->upstream_id == n->id &&
+			     other->info.master_link_up == 1;
+	}
+	return continues;
+}
+
+const struct node *reconcile_promoted(const struct model *m, const struct group *g)
+{
+	const struct node *monitored = g && g->view_count > 0 ? model_node(m, g->master_id) : NULL;
+
+	for (size_t i = 0; is_down(monitored) && i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (is_live(n, ROLE_MASTER) && succeeds(m, g, n, monitored) &&
+		    model_now_ms(m) - node_said_since(n, n->role_ms) >= EVENTS_WITHIN_MS)
+			return reconcile_sentinels_promote(m, g) ? NULL : n;
+	}
+	return NULL;
+}
+
+static const struct node *promoted_before_restart(const struct model *m, const struct group *g)
+{
+	const struct node *monitored = model_node(m, g->master_id);
+
+	for (size_t i = 0; is_live(monitored, ROLE_MASTER) && i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (is_live(n, ROLE_MASTER) && node_promoted_before_restart(g, n, monitored) &&
+		    !group_promotes(m, g, n))
+			return n;
+	}
+	return NULL;
+}
+
+const struct node *reconcile_sole_writer(const struct model *m, const struct group *g)
+{
+	const struct node *monitored = model_node(m, g->master_id);
+
+	if (g->view_count > 0 && is_live(monitored, ROLE_MASTER) &&
+	    monitored->info.rdb_changes_since_last_save == 0 && monitored->info.rdb_saves <= 0)
+		return promoted_before_restart(m, g);
+	return reconcile_promoted(m, g);
+}
+
+/* --- replicas that the Sentinels do not list -------------------------------------------------- */
+
+/* SENTINEL REPLICAS omits a replica with replica-announced no, but num-slaves counts it. */
+static bool is_unlisted(const struct model *m, const struct group *g, const struct node *n)
+{
+	bool is_known = false;
+
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+
+		if (!group_view_answers(m, v) || v->replicas_at_ms == 0)
+			continue;
+		if (v->facts.num_slaves > (int64_t)v->replica_count ||
+		    member_view_find(v->replicas, v->replica_count, n->id))
+			return false;
+		is_known = true;
+	}
+	return is_known;
+}
+
+static bool is_better(const struct node *a, const struct node *b, const struct node *master)
+{
+	bool is_current = same_history(a->info.replid, master->info.replid);
+
+	if ((a->info.priority == 0) != (b->info.priority == 0))
+		return b->info.priority == 0;
+	if (is_current != same_history(b->info.replid, master->info.replid))
+		return is_current;
+	if (a->info.slave_repl_offset != b->info.slave_repl_offset)
+		return a->info.slave_repl_offset > b->info.slave_repl_offset;
+	/* The offset also counts the commands that a replica could not execute. */
+	if (a->sync.skipped != b->sync.skipped)
+		return a->sync.skipped < b->sync.skipped;
+	return a->info.priority < b->info.priority;
+}
+
+const struct node *reconcile_unlisted_replica(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id), *best = NULL;
+
+	for (size_t i = 0; master && i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (is_live(n, ROLE_REPLICA) && n->upstream_id == master->id &&
+		    is_unlisted(m, g, n) && (!best || is_better(n, best, master)))
+			best = n;
+	}
+	return best;
+}
+
+static bool lists_a_candidate(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+
+		for (size_t k = 0; group_view_answers(m, v) && k < v->replica_count; k++)
+			if (!(v->replicas[k].facts.flags & SFLAG_S_DOWN) &&
+			    v->replicas[k].facts.priority != 0)
+				return true;
+	}
+	return false;
+}
+
+bool reconcile_lists_are_empty(const struct model *m, const struct group *g)
+{
+	if (!is_down(model_node(m, g->master_id)))
+		return false;
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_instance *f = &g->views[i].facts;
+
+		if (group_view_answers(m, &g->views[i]) &&
+		    (f->num_slaves != 0 || f->num_other_sentinels != 0 || f->quorum < 2))
+			return false;
+	}
+	return group_best_answering(m, g) != NULL;
+}
+
+bool reconcile_is_stranded(const struct model *m, const struct group *g, const struct node *n)
+{
+	const struct node *master, *upstream;
+
+	if (!g || !is_live(n, ROLE_REPLICA) || n->info.master_link_up != 0)
+		return false;
+	master = model_node(m, g->master_id);
+	upstream = model_node(m, n->upstream_id);
+	return is_live(master, ROLE_MASTER) && is_down(upstream) &&
+	       !same_history(n->info.replid, master->info.replid) && is_unlisted(m, g, n);
+}
+
+/* --- the result ------------------------------------------------------------------------------- */
+
+static enum mismatch_kind find_stragglers(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->view_count; i++)
+		if (group_view_answers(m, &g->views[i]) &&
+		    !node_is_master_of(m, group_named(m, g, &g->views[i]), g))
+			return MISMATCH_OUTDATED;
+	for (size_t i = 0; i < g->member_count; i++)
+		if (reconcile_is_stranded(m, g, model_node(m, g->member_ids[i])))
+			return MISMATCH_STRANDED;
+	return MISMATCH_NONE;
+}
+
+struct mismatch reconcile_group(const struct model *m, const struct group *g)
+{
+	const struct sentinel_view *best = g ? group_best_view(g) : NULL;
+	const struct node *monitored = best ? group_named(m, g, best) : NULL, *n;
+
+	if (!monitored)
+		return (struct mismatch){0};
+	n = group_real_master(m, best, monitored);
+	if (n != monitored && n->group_id == g->id)
+		return (struct mismatch){MISMATCH_DEMOTED, monitored, n};
+	if (!node_is_master_of(m, monitored, g))
+		return (struct mismatch){0};
+	if ((n = reconcile_promoted(m, g)))
+		return (struct mismatch){MISMATCH_PROMOTED, monitored, n};
+	if ((n = promoted_before_restart(m, g)))
+		return (struct mismatch){MISMATCH_RETURNED, monitored, n};
+	if (is_live(monitored, ROLE_MASTER))
+		return (struct mismatch){find_stragglers(m, g), monitored, monitored};
+	if (is_down(monitored) && monitored->said_down && !lists_a_candidate(m, g) &&
+	    (n = reconcile_unlisted_replica(m, g)))
+		return (struct mismatch){MISMATCH_FORGOTTEN, monitored, n};
+	return (struct mismatch){0};
+}

@@ -1,0 +1,16 @@
+/* Tracks which replication groups have a switchover that an earlier redoubt process left
+ * unfinished. The reports come from journal files (app/switchover/unfinished_report.h). */
+#ifndef SWITCHOVER_UNFINISHED_SWITCHOVER_H
+#define SWITCHOVER_UNFINISHED_SWITCHOVER_H
+
+#include "model/model.h"
+
+bool group_has_unfinished_switchover(const struct model *m, const struct group *g);
+/* Returns the wall clock time at which the group's unfinished switchover started; 0: there is
+ * none. */
+int64_t group_unfinished_switchover_wall_ms(const struct model *m, const struct group *g);
+/* Updates the model from a report (ACTION_UNFINISHED) that n's group has, or no longer has, an
+ * unfinished switchover. */
+void apply_unfinished_switchover(struct model *m, const struct action_facts *a, struct node *n);
+
+#endif

@@ -1,0 +1,738 @@
+/* Runs the recovery against the servers of recovery_servers.h, from every point at which a switchover can be interrupted. All
+ * tests check the same invariants; each adds one kind of trouble. A failure names its seed. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "actions/switchover/recovery.h"
+#include "tests/unit/helpers/recovery_servers.h"
+
+#define SEEDS         40
+#define BASE_PORT     7000
+#define ORDER_ID      77
+#define FOREIGN_VALUE 55555
+#define LIMIT_MS      (INT64_C(20) * 60 * 1000)
+
+/* The points of interruption. A deployment skips the steps that it does not have. */
+enum step {
+	SET_PRIORITY,
+	PAUSE,
+	PLACE_ORDER,
+	RAISE_FENCE,
+	ASK,
+	PROMOTION,
+	RESTORE_PRIORITY,
+	ANNOUNCEMENT,
+	SHORTEN_TIMEOUT,
+	STEP_DOWN,
+	RELEASE,
+	REWRITE,
+	RESTORE_TIMEOUT,
+	STEPS
+};
+
+struct trial {
+	struct servers w;
+	struct journal j;
+	struct recovery *r;
+	enum recovery_purpose purpose;
+	enum step last;
+	unsigned seed;
+	uint64_t random;
+	bool has_fence, uses_order;
+	unsigned lost_percent, refused_percent;
+	uint32_t unreadable, foreign; /* settings */
+	bool may_stay_incomplete;
+	void (*each_round)(struct trial *t);
+};
+
+struct disturbance {
+	unsigned kinds;
+	enum step first, last;
+	void (*happen)(struct trial *t);
+};
+
+#define KIND(kind) (1u << (kind))
+#define SENTINELS  KIND(KIND_SENTINEL)
+#define STANDALONE KIND(KIND_REPLICATION)
+#define ALL_KINDS  (SENTINELS | STANDALONE | KIND(KIND_CLUSTER))
+
+static unsigned below(struct trial *t, unsigned limit)
+{
+	t->random = t->random * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
+	return (unsigned)(t->random >> 33) % limit;
+}
+
+static void require(const struct trial *t, bool holds, const char *invariant)
+{
+	const char *kind = t->w.kind == KIND_SENTINEL  ? "Sentinel"
+			   : t->w.kind == KIND_CLUSTER ? "cluster"
+						       : "standalone";
+
+	if (!holds)
+		fail_msg("%s (%s, step %d, seed %u, purpose %d, at %lld ms; %s)", invariant, kind,
+			 (int)t->last, t->seed, (int)t->purpose, (long long)t->w.now_ms,
+			 t->r->result.left);
+}
+
+/* --- the switchover --------------------------------------------------------------------------- */
+
+static struct endpoint addr_of(int i)
+{
+	return (struct endpoint){.host = "10.0.0.1", .port = (uint16_t)(BASE_PORT + i)};
+}
+
+static void format_id(char out[ID_BYTES], int id)
+{
+	snprintf(out, ID_BYTES, "%040d", id);
+}
+
+static void write_journal(struct trial *t)
+{
+	struct journal *j = &t->j;
+	bool has_sentinels = t->w.kind == KIND_SENTINEL;
+
+	*j = (struct journal){.kind = t->w.kind,
+			      .name = "mymaster",
+			      .epoch = OLD_EPOCH,
+			      .candidate = CANDIDATE,
+			      .node_count = has_sentinels ? OUTSIDER : LEADER,
+			      .progress.offset = FACT_UNKNOWN};
+	format_id(j->replid, FIRST_ID);
+	for (int i = 0; i < (int)j->node_count; i++) {
+		j->nodes[i] = (struct journal_node){
+		    .node_id = (uint32_t)i + 1, .addr = addr_of(i), .is_sentinel = is_sentinel(i)};
+		format_id(j->nodes[i].run_id, t->w.at[i].run_id);
+		if (is_sentinel(i))
+			journal_add_setting(j, j->nodes[i].node_id, SETTING_TIMEOUT,
+					    original_value(SETTING_TIMEOUT),
+					    JOURNAL_TIMEOUT_END_MS);
+	}
+	if (has_sentinels)
+		journal_add_setting(j, CANDIDATE + 1, SETTING_PRIORITY, 100, 1);
+	if (has_sentinels && t->has_fence)
+		journal_add_setting(j, OLD + 1, SETTING_FENCE, 0, 2);
+}
+
+/* False: a Sentinel has set the value, and could not save it. */
+static bool set_value(struct servers *w, int i, enum setting_key key, int64_t value)
+{
+	w->at[i].memory[key] = value;
+	return !is_sentinel(i) || save(&w->at[i]);
+}
+
+static void change(struct trial *t, int i, enum setting_key key, int64_t value, bool arrives)
+{
+	if (key == SETTING_FENCE && !t->has_fence)
+		return;
+	journal_record_setting(&t->j, (uint32_t)i + 1, key, false);
+	if (arrives)
+		set_value(&t->w, i, key, value);
+}
+
+/* The original value is confirmed, also for the file. */
+static void confirm(struct trial *t, int i, enum setting_key key, bool arrives)
+{
+	change(t, i, key, original_value(key), arrives);
+	if (!arrives)
+		return;
+	save(&t->w.at[i]);
+	journal_record_setting(&t->j, (uint32_t)i + 1, key, true);
+}
+
+static void pause_writes(struct trial *t, bool arrives)
+{
+	t->j.progress.paused = true;
+	if (!arrives)
+		return;
+	t->w.paused_until_ms = t->w.now_ms + PAUSE_MS;
+	t->j.progress.offset = t->w.at[OLD].offset;
+}
+
+static void ask(struct trial *t, bool arrives)
+{
+	t->j.progress.roles = true;
+	t->w.failover = arrives ? SELECTED : IDLE;
+	t->w.failover_ms = t->w.now_ms;
+}
+
+static void step_down(struct trial *t, bool arrives)
+{
+	t->j.progress.roles = true;
+	if (!arrives)
+		return;
+	follow(&t->w, OLD, CANDIDATE);
+	t->w.has_order = false;
+	t->j.progress.held = true;
+}
+
+static void sentinel_step(struct trial *t, enum step step, bool arrives)
+{
+	struct journal_progress *p = &t->j.progress;
+
+	switch (step) {
+	case SET_PRIORITY:
+		change(t, CANDIDATE, SETTING_PRIORITY, 1, arrives);
+		break;
+	case PAUSE:
+		pause_writes(t, arrives);
+		break;
+	case PLACE_ORDER:
+		p->roles = t->uses_order;
+		p->order_id = t->uses_order ? ORDER_ID : 0;
+		p->ordered = t->w.has_order = t->uses_order && arrives;
+		break;
+	case RAISE_FENCE:
+		change(t, OLD, SETTING_FENCE, 2, arrives);
+		break;
+	case ASK:
+		p->asked = UINT64_C(1) << LEADER;
+		ask(t, arrives);
+		break;
+	case PROMOTION:
+	case ANNOUNCEMENT:
+		step_failover(&t->w);
+		break;
+	case RESTORE_PRIORITY:
+		confirm(t, CANDIDATE, SETTING_PRIORITY, arrives);
+		break;
+	case SHORTEN_TIMEOUT:
+		change(t, LEADER, SETTING_TIMEOUT, JOURNAL_TIMEOUT_END_MS, arrives);
+		step_failover(&t->w);
+		break;
+	case STEP_DOWN:
+		step_down(t, arrives);
+		break;
+	case RELEASE:
+		change(t, OLD, SETTING_FENCE, 0, arrives);
+		if (arrives)
+			end_pause(&t->w);
+		break;
+	case REWRITE:
+		confirm(t, OLD, SETTING_FENCE, arrives);
+		break;
+	default:
+		confirm(t, LEADER, SETTING_TIMEOUT, arrives);
+		break;
+	}
+}
+
+static void standalone_step(struct trial *t, enum step step, bool arrives)
+{
+	if (step == PAUSE)
+		pause_writes(t, arrives);
+	else if (step == ASK)
+		step_down(t, arrives);
+	else if (step == PROMOTION && arrives)
+		promote(&t->w, CANDIDATE);
+	else if (step == RELEASE && arrives)
+		end_pause(&t->w);
+	else if (step == REWRITE && arrives)
+		follow(&t->w, OTHER, CANDIDATE);
+}
+
+static void cluster_step(struct trial *t, enum step step, bool arrives)
+{
+	if (step == ASK)
+		ask(t, arrives);
+	else if (step == PROMOTION)
+		run_for(&t->w, 1000);
+}
+
+/* The last command may be sent without ever arriving. */
+static void switch_over(struct trial *t)
+{
+	for (enum step step = 0; step <= t->last; step++) {
+		bool arrives = step < t->last || below(t, 2);
+
+		if (t->w.kind == KIND_SENTINEL)
+			sentinel_step(t, step, arrives);
+		else if (t->w.kind == KIND_CLUSTER)
+			cluster_step(t, step, arrives);
+		else
+			standalone_step(t, step, arrives);
+	}
+}
+
+/* --- what the servers answer ------------------------------------------------------------------ */
+
+static void report_data_node(const struct servers *w, int i, struct info_facts *info)
+{
+	const struct server *s = &w->at[i];
+
+	info->mode = w->kind == KIND_CLUSTER ? MODE_CLUSTER : MODE_STANDALONE;
+	info->role = s->master == NOBODY ? ROLE_MASTER : ROLE_REPLICA;
+	if (s->master >= 0)
+		info->master = addr_of(s->master);
+	format_id(info->run_id, s->run_id);
+	format_id(info->replid, s->replid);
+	format_id(info->replid2, s->replid2);
+	info->master_repl_offset = s->offset;
+	info->second_repl_offset = s->second_offset;
+	info->master_link_up = s->master == NOBODY ? FACT_UNKNOWN : s->is_linked;
+	info->read_only = s->master == NOBODY ? FACT_UNKNOWN : !s->is_writable;
+	info->priority = s->master == NOBODY ? FACT_UNKNOWN : s->memory[SETTING_PRIORITY];
+	info->connected_slaves = replicas_of(w, i);
+	info->sync_full = s->full_syncs;
+	for (uint64_t writes = s->writes; writes != 0; writes &= writes - 1)
+		info->keys++;
+}
+
+static void report_sentinel(const struct servers *w, int i, struct recovery_node *n)
+{
+	const struct server *s = &w->at[i];
+
+	n->monitors = s->monitors;
+	n->master.addr = addr_of(s->master);
+	n->master.config_epoch = s->epoch;
+	n->master.failover_timeout_ms = s->memory[SETTING_TIMEOUT];
+	n->master.flags = i == LEADER && w->failover != IDLE ? SFLAG_FAILOVER_IN_PROGRESS : 0;
+	n->master.role_reported = ROLE_MASTER;
+}
+
+static void poll_servers(struct trial *t)
+{
+	struct recovery *r = t->r;
+
+	for (int i = 0; i < (int)t->j.node_count; i++) {
+		const struct server *s = &t->w.at[i];
+
+		r->nodes[i] = (struct recovery_node){.reach = s->is_silent ? REACH_SILENT
+							      : s->is_dead ? REACH_DEAD
+									   : REACH_ANSWERED};
+		if (r->nodes[i].reach == REACH_ANSWERED && is_sentinel(i))
+			report_sentinel(&t->w, i, &r->nodes[i]);
+		else if (r->nodes[i].reach == REACH_ANSWERED)
+			report_data_node(&t->w, i, &r->nodes[i].info);
+	}
+	r->unreadable = t->unreadable;
+	for (size_t i = 0; i < t->j.setting_count; i++) {
+		const struct journal_setting *s = &t->j.settings[i];
+		bool is_read = s->key != SETTING_TIMEOUT && recovery_wants_value(r, i) &&
+			       r->nodes[s->node].reach == REACH_ANSWERED &&
+			       !(t->unreadable >> i & 1);
+
+		r->values[i] = is_read ? t->w.at[s->node].memory[s->key] : FACT_UNKNOWN;
+	}
+}
+
+static bool is_command(const struct action_command *c, const char *first, const char *second)
+{
+	return strcmp(c->argv[0], first) == 0 && (!second || strcmp(c->argv[1], second) == 0);
+}
+
+/* Where Sentinels have elected the master, they would discard the same writes. */
+static void take_replicaof(struct trial *t, int i, const struct action_command *c)
+{
+	struct servers *w = &t->w;
+	int to = (int)strtol(c->argv[2], NULL, 10) - BASE_PORT;
+
+	require(t, w->kind != KIND_CLUSTER, "REPLICAOF in a cluster");
+	if (is_command(c, "REPLICAOF", "NO")) {
+		for (int other = 0; other < SERVERS; other++)
+			require(t, other == i || !serves(w, other), "it made a second master");
+		promote(w, i);
+		return;
+	}
+	require(t, to == elected(w) || (w->at[i].writes & ~w->at[to].writes) == 0,
+		"it pointed a node at one that lacks its writes");
+	follow(w, i, to);
+}
+
+static enum setting_key key_named(const char *name)
+{
+	return strcmp(name, "replica-priority") == 0        ? SETTING_PRIORITY
+	       : strcmp(name, "min-replicas-to-write") == 0 ? SETTING_FENCE
+							    : SETTING_TIMEOUT;
+}
+
+/* Returns the error, or "". */
+static const char *execute(struct trial *t, int i, const struct action_command *c)
+{
+	struct servers *w = &t->w;
+
+	if (is_command(c, "REPLICAOF", NULL)) {
+		take_replicaof(t, i, c);
+	} else if (is_command(c, "CONFIG", "SET") || is_command(c, "SENTINEL", "SET")) {
+		if (!set_value(w, i, key_named(c->argv[c->argc - 2]),
+			       strtoll(c->argv[c->argc - 1], NULL, 10)))
+			return "ERR Failed to save config file";
+	} else if (is_command(c, "CONFIG", "REWRITE")) {
+		if (!save(&w->at[i]))
+			return "ERR Rewriting config file: Permission denied";
+	} else if (is_command(c, "CLIENT", "UNPAUSE")) {
+		end_pause(w);
+	} else {
+		require(t, is_command(c, "CLIENT", "KILL"),
+			"it sent a failover or another command");
+		w->has_order &= strcmp(c->argv[3], "pubsub") == 0;
+	}
+	return "";
+}
+
+/* A connection that breaks loses a reply, or a command, and all commands after it. */
+static void send_commands(struct trial *t)
+{
+	bool is_broken[SERVERS] = {false};
+
+	for (size_t i = 0; i < t->r->command_count; i++) {
+		const struct recovery_command *c = &t->r->commands[i];
+		int node = (int)c->node;
+		const char *error;
+
+		require(t, t->r->nodes[node].reach == REACH_ANSWERED,
+			"it sent to a node that it had not read");
+		if (is_broken[node])
+			continue;
+		is_broken[node] = below(t, 100) < t->lost_percent;
+		if (is_broken[node] && below(t, 2))
+			continue;
+		if (below(t, 100) < t->refused_percent)
+			error = below(t, 2) ? "NOPERM no permissions" : "BUSY running a script";
+		else
+			error = execute(t, node, &c->command);
+		if (!is_broken[node])
+			recovery_replied(t->r, i, error[0] ? ANSWER_REFUSED : ANSWER_OK, error);
+	}
+}
+
+/* --- the invariants --------------------------------------------------------------------------- */
+
+static void check_settings(const struct trial *t)
+{
+	for (size_t i = 0; i < t->j.setting_count; i++) {
+		const struct journal_setting *s = &t->j.settings[i];
+		const struct server *server = &t->w.at[s->node];
+
+		if (t->foreign >> i & 1) {
+			require(t, server->memory[s->key] == FOREIGN_VALUE,
+				"it overwrote somebody else's value");
+		} else if (t->r->result.is_complete && server->monitors) {
+			require(t, server->memory[s->key] == s->before,
+				"complete, but a setting is left");
+			require(t, server->file[s->key] == s->before,
+				"complete, but a file has a temporary value");
+		}
+	}
+}
+
+static void check_result(struct trial *t)
+{
+	const struct recovery_result *result = &t->r->result;
+	char line[1400];
+	int masters = 0;
+
+	check_settings(t);
+	if (result->loss.kind == PROOF_NO_LOSS)
+		require(t,
+			result->master != JOURNAL_NONE &&
+			    (t->w.acknowledged & ~t->w.at[result->master].writes) == 0,
+			"\"no write was lost\" is false");
+	if (recovery_outcome(t->r, line, sizeof(line)) == ACTION_VERIFIED)
+		require(t,
+			result->is_complete &&
+			    (t->purpose == RECOVERY_REPAIR || result->loss.kind == PROOF_NO_LOSS),
+			"success without a proof");
+	require(t, result->is_complete || t->may_stay_incomplete, "it gave up without need");
+	if (!result->is_complete)
+		return;
+	run_for(&t->w, 2 * PAUSE_MS); /* nothing may be pending either */
+	for (int i = 0; i < SERVERS; i++)
+		masters += serves(&t->w, i);
+	/* Sentinels replace a dead master by themselves, which the model leaves out. */
+	if (result->master == JOURNAL_NONE && elected(&t->w) != NOBODY)
+		masters += t->w.at[elected(&t->w)].is_dead;
+	require(t, masters > 0, "complete, but there is no master");
+	require(t, masters == 1, "complete, but there are two masters");
+}
+
+static void recover(struct trial *t)
+{
+	int64_t until_ms = t->w.now_ms + LIMIT_MS;
+
+	t->r = recovery_new(&t->j, t->purpose, t->w.now_ms);
+	for (;;) {
+		poll_servers(t);
+		if (recovery_decide(t->r, t->w.now_ms))
+			break;
+		require(t, t->w.now_ms < until_ms, "it does not end");
+		send_commands(t);
+		if (t->each_round)
+			t->each_round(t);
+		tick(&t->w);
+	}
+	check_result(t);
+	free(t->r);
+}
+
+static void run_trial(const struct disturbance *trouble, enum deployment_kind kind, enum step last,
+		      unsigned seed)
+{
+	static struct trial t;
+
+	t = (struct trial){.last = last, .seed = seed, .random = seed * 1000003u + last};
+	t.purpose = (enum recovery_purpose)(RECOVERY_RESUME + below(&t, 3));
+	t.has_fence = below(&t, 4) != 0;
+	t.uses_order = below(&t, 4) != 0;
+	servers_start(&t.w, kind);
+	write_journal(&t);
+	switch_over(&t);
+	t.w.has_order &= below(&t, 4) != 0; /* its connection may close */
+	trouble->happen(&t);
+	if (t.purpose == RECOVERY_REPAIR) {
+		run_for(&t.w, 2 * PAUSE_MS);
+		journal_assume_all_sent(&t.j);
+	}
+	recover(&t);
+}
+
+static void run_trials(void **state)
+{
+	static const enum deployment_kind kinds[] = {KIND_SENTINEL, KIND_REPLICATION, KIND_CLUSTER};
+	const struct disturbance *trouble = *state;
+
+	for (size_t k = 0; k < sizeof(kinds) / sizeof(kinds[0]); k++)
+		for (enum step last = trouble->first; last <= trouble->last; last++)
+			for (unsigned seed = 0; seed < SEEDS && trouble->kinds & KIND(kinds[k]);
+			     seed++)
+				run_trial(trouble, kinds[k], last, seed);
+}
+
+/* --- trouble during the switchover ------------------------------------------------------------ */
+
+static int any_node(struct trial *t)
+{
+	return (int)below(t, (unsigned)t->j.node_count);
+}
+
+static void only_a_delay(struct trial *t)
+{
+	run_for(&t->w, (int64_t)below(t, 3) * 2000);
+}
+
+static void replies_are_lost(struct trial *t)
+{
+	t->lost_percent = 40;
+}
+
+static void commands_are_refused(struct trial *t)
+{
+	t->refused_percent = 20 + 40 * below(t, 3);
+	t->may_stay_incomplete = true;
+}
+
+static void a_node_is_silent(struct trial *t)
+{
+	t->w.at[any_node(t)].is_silent = true;
+	t->may_stay_incomplete = true;
+}
+
+static void a_node_is_dead(struct trial *t)
+{
+	t->w.at[any_node(t)].is_dead = true;
+	t->may_stay_incomplete = true;
+}
+
+static void set_silent(struct trial *t, bool is_silent)
+{
+	for (int i = 0; i < SERVERS; i++)
+		t->w.at[i].is_silent = is_silent;
+}
+
+static void reconnect_after_12_s(struct trial *t)
+{
+	set_silent(t, t->w.now_ms < 13000);
+}
+
+static void the_network_is_cut(struct trial *t)
+{
+	set_silent(t, true);
+	t->each_round = reconnect_after_12_s;
+}
+
+static void flap(struct trial *t)
+{
+	set_silent(t, t->w.now_ms % 20000 < 2000);
+	t->w.at[CANDIDATE].is_silent = true;
+}
+
+static void the_network_flaps(struct trial *t)
+{
+	flap(t);
+	t->each_round = flap;
+	t->may_stay_incomplete = true;
+}
+
+/* No file could be written since before the switchover. */
+static void files_cannot_be_saved(struct trial *t)
+{
+	for (struct server *s = t->w.at; s < t->w.at + SERVERS; s++) {
+		s->cannot_save = true;
+		for (int key = 0; key < SETTING_KEYS; key++)
+			s->file[key] = original_value(key);
+	}
+}
+
+static void settings_are_unreadable(struct trial *t)
+{
+	t->unreadable = UINT32_MAX;
+	t->lost_percent = t->w.has_order ? 0 : 20;
+}
+
+static void somebody_sets_a_value(struct trial *t)
+{
+	size_t i = below(t, (unsigned)t->j.setting_count);
+
+	set_value(&t->w, (int)t->j.settings[i].node, t->j.settings[i].key, FOREIGN_VALUE);
+	t->foreign = UINT32_C(1) << i;
+}
+
+static void the_promotion_is_stuck(struct trial *t)
+{
+	t->w.is_stuck = true;
+	t->may_stay_incomplete = t->purpose == RECOVERY_REPAIR;
+}
+
+static void kill_leader_after_abort(struct trial *t)
+{
+	t->w.at[LEADER].is_dead |=
+	    t->w.at[LEADER].memory[SETTING_TIMEOUT] == JOURNAL_TIMEOUT_ABORT_MS;
+}
+
+static void the_leader_dies_with_the_short_timeout(struct trial *t)
+{
+	t->w.is_stuck = true;
+	t->each_round = kill_leader_after_abort;
+	t->may_stay_incomplete = true;
+}
+
+/* Its write has reached no replica. */
+static void the_new_master_dies(struct trial *t)
+{
+	write_to(&t->w, CANDIDATE);
+	t->w.at[CANDIDATE].is_dead = true;
+	t->may_stay_incomplete = true;
+}
+
+/* --- changes before a late repair ------------------------------------------------------------- */
+
+static void make_master(struct servers *w, int master)
+{
+	replicate_all(w);
+	promote(w, master);
+	for (int i = 0; i < SERVERS; i++)
+		if (i != master && !is_sentinel(i))
+			follow(w, i, master);
+	elect(w, master);
+	run_for(w, 2000);
+}
+
+static void much_later(struct trial *t)
+{
+	run_for(&t->w, 2 * PAUSE_MS);
+	t->purpose = RECOVERY_REPAIR;
+	t->may_stay_incomplete = true;
+}
+
+static void later_failovers(struct trial *t)
+{
+	much_later(t);
+	for (unsigned count = 1 + below(t, 3); count > 0; count--)
+		make_master(&t->w, (int)below(t, LEADER));
+}
+
+static void the_master_is_a_new_server(struct trial *t)
+{
+	much_later(t);
+	t->w.at[OUTSIDER].is_dead = false;
+	make_master(&t->w, OUTSIDER);
+}
+
+static void the_group_has_other_sentinels(struct trial *t)
+{
+	the_master_is_a_new_server(t);
+	for (int i = LEADER; i <= SENTINEL_3; i++)
+		t->w.at[i].monitors = false;
+}
+
+static void the_sentinels_are_stopped(struct trial *t)
+{
+	much_later(t);
+	make_master(&t->w, OTHER);
+	make_master(&t->w, CANDIDATE);
+	for (int i = LEADER; i <= SENTINEL_3; i++)
+		t->w.at[i].is_dead = true;
+}
+
+static void the_sentinels_replace_the_new_master(struct trial *t)
+{
+	much_later(t);
+	write_to(&t->w, CANDIDATE);
+	t->w.at[CANDIDATE].is_dead = true;
+	make_master(&t->w, OLD);
+}
+
+/* The majority went back to the old master. redoubt reaches only a Sentinel that was cut off with the candidate. */
+static void only_a_stale_sentinel_answers(struct trial *t)
+{
+	much_later(t);
+	t->w.at[CANDIDATE].is_dead = t->w.at[LEADER].is_dead = true;
+	make_master(&t->w, OLD);
+	t->w.at[CANDIDATE].master = NOBODY;
+	t->w.at[CANDIDATE].is_dead = t->w.at[LEADER].is_dead = false;
+	t->w.at[SENTINEL_2].is_silent = t->w.at[SENTINEL_3].is_silent = true;
+}
+
+/* A former replica holds other data as a master of its own, and the real master is out of reach. */
+static void a_replica_is_reused(struct trial *t)
+{
+	much_later(t);
+	promote(&t->w, OTHER);
+	t->w.at[OTHER].replid2 = 0;
+	t->w.at[OTHER].writes = 0;
+	write_to(&t->w, OTHER);
+	t->w.at[OLD].is_silent = true;
+}
+
+#define TEST(happen, kinds, first, last)                                                           \
+	{                                                                                          \
+		.name = #happen, .test_func = run_trials,                                          \
+		.initial_state = &(struct disturbance){kinds, first, last, happen},                \
+	}
+#define TEST_EVERY_STEP(happen, kinds) TEST(happen, kinds, SET_PRIORITY, STEPS - 1)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    TEST_EVERY_STEP(only_a_delay, ALL_KINDS),
+	    TEST_EVERY_STEP(replies_are_lost, ALL_KINDS),
+	    TEST_EVERY_STEP(commands_are_refused, ALL_KINDS),
+	    TEST_EVERY_STEP(a_node_is_silent, ALL_KINDS),
+	    TEST_EVERY_STEP(a_node_is_dead, ALL_KINDS),
+	    TEST_EVERY_STEP(the_network_is_cut, ALL_KINDS),
+	    TEST(the_network_flaps, SENTINELS | STANDALONE, ASK, PROMOTION),
+	    TEST_EVERY_STEP(files_cannot_be_saved, SENTINELS),
+	    TEST_EVERY_STEP(settings_are_unreadable, SENTINELS),
+	    TEST_EVERY_STEP(somebody_sets_a_value, SENTINELS),
+	    TEST(the_promotion_is_stuck, ALL_KINDS, ASK, ASK),
+	    TEST(the_leader_dies_with_the_short_timeout, SENTINELS, ASK, ASK),
+	    TEST(the_new_master_dies, STANDALONE, PROMOTION, STEPS - 1),
+	    TEST_EVERY_STEP(later_failovers, ALL_KINDS),
+	    TEST_EVERY_STEP(the_master_is_a_new_server, ALL_KINDS),
+	    TEST_EVERY_STEP(the_group_has_other_sentinels, SENTINELS),
+	    TEST_EVERY_STEP(the_sentinels_are_stopped, SENTINELS),
+	    TEST(the_sentinels_replace_the_new_master, SENTINELS, PROMOTION, STEPS - 1),
+	    TEST(only_a_stale_sentinel_answers, SENTINELS, PROMOTION, STEPS - 1),
+	    TEST(a_replica_is_reused, STANDALONE, SET_PRIORITY, PAUSE),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,525 @@
+/* Another master for a plain set: which command goes where, when, and what becomes of it when a step fails. */
+#include "config.h"
+
+#include "analysis/failover/readiness.h"
+#include "model/replication/second_master.h"
+#include "tests/unit/helpers/takeovers.h"
+
+#include "actions/switchover/client_impact.h"
+
+/* --- the master answers ----------------------------------------------------------------------- */
+
+static void hands_over(void **state)
+{
+	struct run r = begin_with_failover(plain_world(), OLD);
+
+	(void)state;
+	assert_string_equal(r.a->sheet.command, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000");
+	assert_has(r.a->sheet.target, "127.0.0.1:21001  (master)");
+	assert_true(has_line(r.a, "commands",
+			     "127.0.0.1:21001  FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000"));
+	assert_true(has_line(r.a, "", "127.0.0.1:21003  REPLICAOF 127.0.0.1 21002"));
+	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_OK, "OK");
+	no_command(&r);
+	new_leads(&r);
+	command_is(&r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
+	no_command(&r);
+	all_follow(&r, true);
+	assert_int_equal(r.a->stage, ACTION_VERIFIED);
+	assert_has(r.a->outcome,
+		   "127.0.0.1:21002 is master, 2 of 2 others replicate from it; no write was lost");
+	waited_as_said(r.a, "writes waited");
+	finish(&r);
+}
+
+static void chosen_one_is_promoted(void **state)
+{
+	struct world w = plain_world();
+	struct action *a = open_on(&w, &action_failover, OTHER);
+
+	(void)state;
+	assert_string_equal(a->sheet.command, "REPLICAOF NO ONE");
+	assert_has(a->sheet.target, "127.0.0.1:21003  (replica)");
+	assert_true(has_line(a, "", "127.0.0.1:21002  REPLICAOF 127.0.0.1 21003"));
+	action_free(a);
+	world_end(&w);
+}
+
+static void given_up_by_the_master(void **state)
+{
+	struct run r = begin_with_failover(plain_world(), OLD);
+
+	(void)state;
+	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_OK, "OK");
+	r.w.now += 10400;
+	role_at(&r, OLD, ROLE_MASTER, 0, 5100);
+	no_command(&r);
+	assert_int_equal(r.a->stage, ACTION_ACCEPTED);
+	r.w.now += 600;
+	role_at(&r, OLD, ROLE_MASTER, 0, 5100);
+	no_command(&r);
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	assert_has(r.a->outcome, "the master gave up");
+	finish(&r);
+}
+
+static void refused_changes_nothing(void **state)
+{
+	struct run r = begin_with_failover(plain_world(), OLD);
+
+	(void)state;
+	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_REFUSED, "ERR no");
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	assert_has(r.a->outcome, "nothing was changed: refused: ERR no");
+	finish(&r);
+}
+
+#define NOT_A_NUMBER "ERR value is not an integer or out of range"
+
+/* As usual, up to the moment at which the new one is asked to lead. */
+static struct run pausing(void)
+{
+	struct run r = {.w = plain_world()};
+
+	r.a = open_on(&r.w, &action_failover, OLD);
+	asked(&r, "CLIENT PAUSE", ANSWER_REFUSED, NOT_A_NUMBER);
+	asked(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
+	asked(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
+	asked(&r, "CLIENT KILL TYPE", ANSWER_REFUSED, "ERR Unknown client type 'x'");
+	assert_false(action_fall_back(r.a, r.w.m, r.w.now));
+	assert_true(has_line(r.a, "commands", "127.0.0.1:21001  CLIENT PAUSE 3000 WRITE"));
+	assert_true(has_line(r.a, "",
+			     "127.0.0.1:21001  MULTI; REPLICAOF 127.0.0.1 21002; CLIENT KILL TYPE "
+			     "normal SKIPME yes; CLIENT KILL TYPE pubsub; EXEC"));
+	assert_true(has_line(r.a, "to do",
+			     "point DNS, proxy, virtual IP or applications at 127.0.0.1:21002"));
+	sent(r.a, &r.w);
+	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
+	r.w.now += 50;
+	role_at(&r, OLD, ROLE_MASTER, 0, 5100);
+	role_at(&r, NEW, ROLE_REPLICA, OLD, 5000);
+	no_command(&r);
+	role_at(&r, NEW, ROLE_REPLICA, OLD, 5100);
+	/* Before there is a new master: if redoubt dies after the next command, it follows it by itself. */
+	steps_down(&r, ANSWER_OK, "OK 4 1");
+	return r;
+}
+
+/* It acknowledges once a second: by its master's list it is always megabytes behind one that writes as much. */
+static struct run under_load(void)
+{
+	struct run r = {.w = plain_world()};
+
+	r.a = open_on(&r.w, &action_failover, OLD);
+	info_master(&r.w, OLD, 9005000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	sent(r.a, &r.w);
+	no_command(&r);
+	r.w.now += 50;
+	return r;
+}
+
+static void a_busy_master_hands_over(void **state)
+{
+	struct run r = under_load();
+
+	(void)state;
+	role_at(&r, OLD, ROLE_MASTER, 0, 9005000);
+	role_at(&r, NEW, ROLE_REPLICA, OLD, 9004000);
+	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
+	finish(&r);
+}
+
+static void a_replica_far_behind_changes_nothing(void **state)
+{
+	struct run r = under_load();
+
+	(void)state;
+	role_at(&r, OLD, ROLE_MASTER, 0, 9005000);
+	role_at(&r, NEW, ROLE_REPLICA, OLD, 5000);
+	no_command(&r);
+	r.w.now += 10100;
+	no_command(&r);
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	assert_has(r.a->outcome, "nothing was changed: 127.0.0.1:21002 lags by 9.0 MB");
+	finish(&r);
+}
+
+static void steps_down_while_writes_are_paused(void **state)
+{
+	struct run r = pausing();
+
+	(void)state;
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	no_command(&r);
+	new_leads(&r);
+	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	command_is(&r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
+	all_follow(&r, true);
+	assert_int_equal(r.a->stage, ACTION_VERIFIED);
+	assert_has(r.a->outcome, "no write was lost");
+	assert_has(r.a->outcome, "Point DNS, proxy, virtual IP or applications at it");
+	finish(&r);
+}
+
+#define CLIENT "fd=8 db=0 sub=0 psub=0 multi=-1 events=r user=default "
+
+/* Two clients are connected to the old master once it is a replica. One of them was at a replica before, and only reads there. */
+static void who_reads_from_replicas_does_not_stay_behind(void **state)
+{
+	struct run r = {.w = plain_world()};
+	char staying[200];
+
+	(void)state;
+	r.a = open_on(&r.w, &action_failover, OLD);
+	sent(r.a, &r.w);
+	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
+	census_is(&r, OLD,
+		  CLIENT "id=7 addr=10.0.0.9:5001 name=web age=90 idle=9 flags=N cmd=get\n" CLIENT
+			 "id=8 addr=10.0.0.8:5001 name=reports age=90 idle=9 flags=N cmd=get\n");
+	census_is(&r, NEW,
+		  CLIENT "id=3 addr=10.0.0.8:5002 name=reports age=90 idle=1 flags=N cmd=get\n");
+	assert_int_equal(action_wants_clients(r.a, r.w.m, r.w.now), 0);
+	r.w.now += 50;
+	role_at(&r, OLD, ROLE_MASTER, 0, 5100);
+	role_at(&r, NEW, ROLE_REPLICA, OLD, 5100);
+	steps_down(&r, ANSWER_OK, "OK 4 1");
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	new_leads(&r);
+	r.w.now += 3100;
+	census_is(&r, OLD,
+		  CLIENT "id=17 addr=10.0.0.9:6001 name=web age=3 idle=2 flags=N cmd=get\n" CLIENT
+			 "id=18 addr=10.0.0.8:6001 name=reports age=3 idle=2 flags=N cmd=get\n");
+	assert_true(client_impact_format_staying(r.a, r.w.m, staying, sizeof(staying)));
+	assert_string_equal(staying,
+			    "1 client is still connected to 127.0.0.1:21001: 10.0.0.9 web");
+	finish(&r);
+}
+
+/* It took the command that makes it master, and then redoubt lost sight of it: the old one stays a replica. */
+static void silent_after_its_promotion(void **state)
+{
+	struct run r = pausing();
+
+	(void)state;
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	r.w.now += 9000;
+	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	finish(&r);
+}
+
+static void blocked_with_a_reason(void **state)
+{
+	struct world w = plain_world();
+	struct observation obs = observe(&w, ASK_SENTINEL_WATCHERS, id_at(&w, OLD));
+
+	(void)state;
+	infof(&w, id_at(&w, OLD),
+	      INFO_HEAD "role:master\r\nmaster_failover_state:waiting-for-sync\r\n" LISTED(
+		  0, 21002, 5000) "master_repl_offset:5000\r\n",
+	      "standalone", OLD);
+	blocked(&w, &action_failover, NEW, "a failover is already running");
+	info_master(&w, OLD, 5000, LISTED(0, 21002, 5000));
+	blocked(&w, &action_failover, OTHER, "this replica is not connected");
+	info_text(&w, id_at(&w, OLD),
+		  "redis_version:6.0.16\r\nredis_mode:standalone\r\nrole:master\r\n" LISTED(
+		      0, 21002, 5000));
+	blocked(&w, &action_failover, NEW,
+		"the master runs 6.0.16, and only Redis 6.2 or later can hand over");
+	info_master(&w, OLD, 5000, "");
+	blocked(&w, &action_failover, OLD, "no connected replica");
+	obs.u.watchers = 3;
+	apply(&w, &obs);
+	blocked(&w, &action_failover, OLD, "Sentinels watch this master");
+	world_end(&w);
+}
+
+/* --- it does not ------------------------------------------------------------------------------ */
+
+static void dead_one_is_replaced(void **state)
+{
+	struct run r = begin(dead_world(), OLD);
+
+	(void)state;
+	assert_string_equal(r.a->sheet.command, "REPLICAOF NO ONE");
+	assert_has(r.a->sheet.target,
+		   "127.0.0.1:21002  (replica)"); /* the one with the most data */
+	assert_true(has_line(r.a, "", "127.0.0.1:21003  REPLICAOF 127.0.0.1 21002"));
+	no_command(&r); /* until they were asked once more */
+	r.w.now += 100;
+	info_orphan(&r.w, NEW, 5100);
+	no_command(&r);
+	info_orphan(&r.w, OTHER, 4900);
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	no_command(&r);
+	new_leads(&r);
+	command_is(&r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
+	all_follow(&r, false);
+	assert_int_equal(r.a->stage, ACTION_VERIFIED);
+	assert_has(
+	    r.a->outcome,
+	    "127.0.0.1:21002 is master, 1 of 1 others replicate from it; no lost write is known");
+	finish(&r);
+}
+
+#define SUB_MASTER 21004
+#define UNLINKED   "master_link_status:down\r\nmaster_link_down_since_seconds:1\r\n"
+
+/* 21002 follows 21004, which lags; 21003 has the most data. */
+static struct world chained_world(void)
+{
+	struct world w = world_new();
+
+	target(&w, OLD);
+	link_up(&w, OLD);
+	info_master(&w, OLD, 5100, LISTED(0, 21003, 5100) LISTED(1, 21004, 4900));
+	for (int port = OTHER; port <= SUB_MASTER; port++) {
+		link_up(&w, port);
+		info_replica(&w, port, OLD, port == OTHER ? 5100 : 4900);
+	}
+	target(&w, NEW);
+	link_up(&w, NEW);
+	return w;
+}
+
+static void feeds(struct world *w, int64_t offset, const char *link)
+{
+	infof(
+	    w, id_at(w, SUB_MASTER),
+	    INFO_HEAD
+	    "# Replication\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21001\r\n%s"
+	    "slave_repl_offset:%lld\r\nslave_priority:100\r\nslave0:ip=127.0.0.1,port=21002,"
+	    "state=online,offset=%lld,lag=0\r\nmaster_replid:%040d\r\nmaster_repl_offset:%lld\r\n",
+	    "standalone", SUB_MASTER, link, (long long)offset, (long long)offset, 1,
+	    (long long)offset);
+	info_replica(w, NEW, SUB_MASTER, offset);
+}
+
+static void target_is(struct world *w, const char *words)
+{
+	struct action *a = open_on(w, &action_failover, OLD);
+
+	assert_has(a->sheet.target, words);
+	action_free(a);
+}
+
+/* Its link is up, but it has no more than the one that it follows. */
+static void a_replica_of_a_replica_has_no_more_data(void **state)
+{
+	struct world w = chained_world();
+
+	(void)state;
+	feeds(&w, 4900, INFO_LINKED);
+	w.now += 1000;
+	link_lost(&w, OLD);
+	w.now += 1000;
+	info_orphan(&w, OTHER, 5100);
+	feeds(&w, 4900, UNLINKED);
+	target_is(&w, "127.0.0.1:21003  (replica)");
+	/* With equal data the one that the other follows goes first. */
+	info_orphan(&w, OTHER, 4000);
+	target_is(&w, "127.0.0.1:21004  (replica)");
+	world_end(&w);
+}
+
+static void a_master_hands_over_to_a_replica_of_its_own(void **state)
+{
+	struct world w = chained_world();
+	struct action *a;
+
+	(void)state;
+	feeds(&w, 5100, INFO_LINKED);
+	a = open_on(&w, &action_failover, OLD);
+	assert_has(a->sheet.target, "127.0.0.1:21003  (replica)");
+	action_free(a);
+	world_end(&w);
+}
+
+/* A change of masters that was broken off: the old one follows itself, and the others follow it. */
+static void who_follows_itself_leads_again(void **state)
+{
+	struct world w = plain_world();
+	struct run r;
+	struct readiness ready;
+	struct verdict v;
+
+	(void)state;
+	w.now += 1000;
+	info_replica_as(&w, id_at(&w, OLD), "standalone", OLD, HOST, OLD, 5100,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n");
+	w.now += 3000;
+	health_node(w.m, node_at(&w, OLD), w.now, &v);
+	assert_int_equal(v.health, HEALTH_CRITICAL);
+	assert_has(v.text, "no master: all nodes are replicas");
+	readiness_of(w.m, group_of(&w, OLD), w.now, &ready);
+	assert_int_equal(ready.verdict, READY_YES);
+	r = begin(w, NEW);
+	assert_has(r.a->sheet.target, "127.0.0.1:21001  (replica)");
+	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	r.w.now += 100;
+	role_at(&r, OLD, ROLE_MASTER, 0, 5100);
+	no_command(&r);
+	r.w.now += 100;
+	info_master(&r.w, OLD, 5100, LISTED(0, 21002, 5100) LISTED(1, 21003, 5100));
+	no_command(&r);
+	action_follow(r.a, r.w.m, r.w.now);
+	assert_int_equal(r.a->stage, ACTION_VERIFIED);
+	assert_has(r.a->outcome, "127.0.0.1:21001 is master; nothing was lost");
+	finish(&r);
+}
+
+/* A change that was broken off before redoubt was started: links are up, and no write is taken. The one that the most
+ * follow was the master. */
+static void two_that_follow_each_other(void **state)
+{
+	struct world w = world_new();
+	struct action *a;
+
+	(void)state;
+	target(&w, NEW);
+	link_up(&w, NEW);
+	info_replica(&w, NEW, OLD, 5100);
+	link_up(&w, OLD);
+	info_replica(&w, OLD, NEW, 5100);
+	target(&w, OTHER);
+	link_up(&w, OTHER);
+	info_replica(&w, OTHER, OLD, 5100);
+	assert_int_equal(only_deployment(&w)->group_count, 1);
+	a = open_on(&w, &action_failover, OTHER);
+	assert_string_equal(a->sheet.command, "REPLICAOF NO ONE");
+	assert_has(a->sheet.target, "127.0.0.1:21001  (replica)");
+	action_free(a);
+	world_end(&w);
+}
+
+static void says_what_is_lost(void **state)
+{
+	struct world w = dead_world();
+	struct action *a = open_on(&w, &action_failover, OTHER);
+
+	(void)state;
+	assert_has(a->sheet.target, "127.0.0.1:21003  (replica)");
+	assert_true(has_line(a, "lost", "at most 100 B of writes"));
+	action_free(a);
+	world_end(&w);
+}
+
+static void not_dead_while_a_replica_has_its_link(void **state)
+{
+	struct world w = dead_world();
+
+	(void)state;
+	info_replica(&w, OTHER, OLD, 5200);
+	blocked(&w, &action_failover, NEW,
+		"the master is alive: 1 replica is linked to it, only redoubt cannot");
+	link_state(&w, id_at(&w, OLD), LINK_AUTH_ERROR, "WRONGPASS");
+	info_orphan(&w, OTHER, 4900);
+	blocked(&w, &action_failover, NEW,
+		"the master is there, but does not answer redoubt: WRONGPASS");
+	world_end(&w);
+}
+
+static void back_at_the_last_moment(void **state)
+{
+	struct run r = begin(dead_world(), OLD);
+
+	(void)state;
+	r.w.now += 100;
+	link_up(&r.w, OLD);
+	info_master(&r.w, OLD, 5200, LISTED(0, 21002, 5000));
+	info_orphan(&r.w, NEW, 5100);
+	info_orphan(&r.w, OTHER, 4900);
+	no_command(&r);
+	assert_int_equal(r.a->stage, ACTION_FAILED);
+	assert_has(r.a->outcome, "nothing was changed: the master answers again");
+	finish(&r);
+}
+
+/* From the menu, with the other master selected. */
+static void made_a_replica(struct world *w)
+{
+	struct run r = {.a = open_on(w, &action_demote, NEW)};
+	struct action *a = r.a;
+
+	assert_string_equal(a->sheet.command, "REPLICAOF 127.0.0.1 21002");
+	assert_has(a->sheet.target, "127.0.0.1:21001  (master)");
+	assert_string_equal(a->sheet.confirm, "127.0.0.1:21001");
+	assert_true(has_line(a, "lost", "what was written there since the failover"));
+	sent(a, w);
+	r.w = *w;
+	no_command(&r);
+	action_sees_clients(a, id_at(w, OLD), NULL, r.w.now);
+	steps_down(&r, ANSWER_OK, "OK 4 1");
+	no_command(&r); /* its file is written by an action of its own */
+	*w = r.w;
+	action_follow(a, w->m, w->now);
+	assert_int_equal(a->stage, ACTION_ACCEPTED);
+	w->now += 1000;
+	info_replica(w, OLD, NEW, 5100);
+	action_follow(a, w->m, w->now);
+	assert_int_equal(a->stage, ACTION_VERIFIED);
+	action_free(a);
+	blocked(w, &action_demote, OLD, "it is not a second master");
+}
+
+/* 21002 was promoted, and leads; the dead one comes back and says that it is master. */
+static void who_comes_back_is_a_second_master(void **state)
+{
+	struct world w = dead_world();
+	struct stray_master stray;
+	struct verdict v;
+
+	(void)state;
+	w.now += 1000;
+	info_master(&w, NEW, 5100, "");
+	assert_int_equal(master_port(&w, group_of(&w, NEW)), NEW);
+	assert_int_equal(group_of(&w, OLD)->id, group_of(&w, NEW)->id);
+	info_replica(&w, OTHER, NEW, 5100);
+	info_master(&w, NEW, 5100, LISTED(0, 21003, 5100));
+	w.now += 5000;
+	link_up(&w, OLD);
+	infof(&w, id_at(&w, OLD),
+	      "redis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:%040d\r\nrole:master\r\n",
+	      7);
+	for (int i = 0; i < 70; i++) {
+		tick(&w, 1000);
+		info_master(&w, NEW, 5100, LISTED(0, 21003, 5100));
+		infof(&w, id_at(&w, OLD),
+		      "redis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:%040d\r\nrole:"
+		      "master\r\n",
+		      7);
+	}
+	assert_int_equal(only_deployment(&w)->group_count, 1);
+	assert_true(stray_master_of(w.m, group_of(&w, NEW), &stray));
+	assert_int_equal(stray.node_id, id_at(&w, OLD));
+	health_node(w.m, node_at(&w, OLD), w.now, &v);
+	assert_has(v.text, "second master");
+	made_a_replica(&w);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(hands_over),
+	    cmocka_unit_test(chosen_one_is_promoted),
+	    cmocka_unit_test(given_up_by_the_master),
+	    cmocka_unit_test(refused_changes_nothing),
+	    cmocka_unit_test(a_busy_master_hands_over),
+	    cmocka_unit_test(a_replica_far_behind_changes_nothing),
+	    cmocka_unit_test(steps_down_while_writes_are_paused),
+	    cmocka_unit_test(who_reads_from_replicas_does_not_stay_behind),
+	    cmocka_unit_test(silent_after_its_promotion),
+	    cmocka_unit_test(blocked_with_a_reason),
+	    cmocka_unit_test(dead_one_is_replaced),
+	    cmocka_unit_test(a_replica_of_a_replica_has_no_more_data),
+	    cmocka_unit_test(a_master_hands_over_to_a_replica_of_its_own),
+	    cmocka_unit_test(who_follows_itself_leads_again),
+	    cmocka_unit_test(two_that_follow_each_other),
+	    cmocka_unit_test(says_what_is_lost),
+	    cmocka_unit_test(not_dead_while_a_replica_has_its_link),
+	    cmocka_unit_test(back_at_the_last_moment),
+	    cmocka_unit_test(who_comes_back_is_a_second_master),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,164 @@
+/* Tests the comparison of a replica with its master, and the advice to resync it. */
+#include "config.h"
+
+#include "analysis/drift/differences.h"
+#include "analysis/health/health.h"
+#include "io/redis/acl_rules.h"
+#include "tests/unit/helpers/config_said.h"
+#include "tests/unit/helpers/findings.h"
+
+#define NO_MODULE             "# Modules\r\n"
+#define MODULE(name, version) NO_MODULE "module:name=" name ",ver=" #version ",api=1,usedby=[]\r\n"
+#define KEYS(count)           "db0:keys=" #count ",expires=0\r\n"
+
+static struct world pair(const char *master, const char *replica)
+{
+	struct world w = world_new();
+
+	target(&w, 21001);
+	link_up(&w, 21001);
+	infof(&w, id_at(&w, 21001),
+	      INFO_HEAD "role:master\r\nmaster_repl_offset:50\r\n" LISTED(0, 21002, 50) "%s",
+	      "standalone", 1, master);
+	link_up(&w, 21002);
+	infof(&w, id_at(&w, 21002),
+	      INFO_HEAD "role:slave\r\nmaster_host:" HOST
+			"\r\nmaster_port:21001\r\nslave_repl_offset:50\r\n" INFO_LINKED "%s",
+	      "standalone", 2, replica);
+	return w;
+}
+
+static void ends_with_table(struct world w, const char *expected)
+{
+	struct differences d;
+	char text[1000] = "";
+
+	differences_of(w.m, only_deployment(&w), &d);
+	for (size_t i = 0; i < d.count; i++)
+		text_append(text, sizeof(text), "%s: %s | %s;", d.rows[i].item,
+			    d.rows[i].master_value, d.rows[i].replica_value);
+	assert_string_equal(text, expected);
+	assert_int_equal(found(&w, "members-differ") != NULL, d.count > 0);
+	world_end(&w);
+}
+
+static void modules(void **state)
+{
+	(void)state;
+	ends_with_table(pair(MODULE("bf", 2), MODULE("json", 1)),
+			"module bf: version 2 | missing;module json: missing | version 1;");
+	ends_with_table(pair(MODULE("bf", 2), MODULE("bf", 1)),
+			"module bf: version 2 | version 1;");
+	ends_with_table(pair(MODULE("a", 1) MODULE("b", 1), MODULE("b", 1) MODULE("a", 1)), "");
+	ends_with_table(pair(MODULE("bf", 2), ""), "");
+	ends_with_table(pair(MODULE("lua", 1), NO_MODULE), "");
+}
+
+static void settings(void **state)
+{
+	struct world w = pair("maxmemory:0\r\n", "maxmemory:2000000\r\n");
+
+	(void)state;
+	replies(&w, 21001, ASK_COMPARED_SETTINGS, "save,,timeout,0,databases,16,requirepass,one");
+	replies(&w, 21002, ASK_COMPARED_SETTINGS, "save,60 1");
+	replies(&w, 21002, ASK_COMPARED_SETTINGS, "timeout,0,requirepass,two");
+	ends_with_table(w, "maxmemory: no limit | 2.0 MB;save: none | 60 1;");
+	ends_with_table(pair("maxclients:10\r\n", "maxclients:20\r\nslave_priority:0\r\n"), "");
+}
+
+static struct world with_rules(const char *master, const char *replica)
+{
+	struct password_numbers numbers = {0};
+	struct world w = pair("", "");
+	struct buf rules = BUF_INIT;
+
+	for (int port = 21001; port <= 21002; port++) {
+		const char *text = port == 21001 ? master : replica;
+		struct reply line = {.type = REPLY_STRING, .str = text, .len = strlen(text)},
+			     *lines = &line;
+		struct observation o = observe(&w, ASK_ACL_RULES, id_at(&w, port));
+
+		acl_rules_strip(
+		    &rules,
+		    &(struct reply){.type = REPLY_ARRAY, .elements = &lines, .element_count = 1},
+		    &numbers);
+		o.u.acl_rules = buf_str(&rules);
+		assert_null(strstr(o.u.acl_rules, "beef"));
+		apply(&w, &o);
+	}
+	buf_free(&rules);
+	return w;
+}
+
+static void acl_rules(void **state)
+{
+	(void)state;
+	ends_with_table(with_rules("user a on #beef1 #beef2 ~x %R~y +get +set",
+				   "user a on #beef2 #beef1 %R~y ~x alldbs +set +get"),
+			"");
+	ends_with_table(with_rules("user user on #beef1", "user user on >beef2 token=beef"),
+			"user user login: on password-1 | on password-2;");
+	ends_with_table(with_rules("user a on +get -@read", "user a on -@read +get"),
+			"user a commands: +get -@read | -@read +get;");
+	ends_with_table(with_rules("user a on ~* (~b +set)", "user a on ~a"),
+			"user a keys: ~* | ~a;user a selectors: (~b +set) | none;");
+	ends_with_table(with_rules("user a on", "user ab on"),
+			"user a: exists | missing;user ab: missing | exists;");
+	ends_with_table(with_rules("user a on", "nonsense"), "");
+}
+
+static void ends_with_verdict(struct world w, const char *expected)
+{
+	struct verdict v;
+
+	health_node(w.m, node_at(&w, 21002), w.now, &v);
+	assert_has(v.text, expected);
+	assert_int_equal(v.health, expected[0] ? HEALTH_WARNING : HEALTH_OK);
+	world_end(&w);
+}
+
+static void a_resync_is_advised_only_if_the_replica_can_load_it(void **state)
+{
+	struct world w = pair("db9:keys=1\r\n" MODULE("bf", 2), "db0:keys=1\r\n" MODULE("bf", 1));
+
+	(void)state;
+	config_said(&w, 21002, "databases", "4");
+	ends_with_verdict(
+	    w, "raise databases in its file, and upgrade the module bf before any full resync");
+	ends_with_verdict(pair(KEYS(900), KEYS(500)), "; force a full resync");
+	ends_with_verdict(pair(KEYS(900) MODULE("bf", 2), KEYS(900) NO_MODULE), "");
+	ends_with_verdict(pair(KEYS(900) MODULE("bf", 2), KEYS(500) NO_MODULE),
+			  "lacks its master's module bf");
+	ends_with_verdict(pair(KEYS(900) MODULE("bf", 2), KEYS(500) MODULE("bf", 1)),
+			  "; upgrade the module bf before any full resync");
+	ends_with_verdict(pair(KEYS(900) "redis_version:8.0.6\r\n", KEYS(500)),
+			  "; upgrade it to Redis 8.0.6 before any full resync");
+}
+
+#define SERVED "connected_slaves:1\r\nsync_full:1\r\nsync_partial_ok:40\r\n"
+#define ATTEMPTS(current, down_s, up_s)                                                            \
+	"uptime_in_seconds:900\r\nmaster_total_sync_attempts:31\r\nmaster_current_sync_"           \
+	"attempts:" #current "\r\ntotal_disconnect_time_sec:" #down_s                              \
+	"\r\nmaster_link_up_since_seconds:" #up_s "\r\n"
+
+static void one_long_outage_is_no_flapping_link(void **state)
+{
+	(void)state;
+	ends_with_verdict(pair(SERVED, ATTEMPTS(1, 0, 5)),
+			  "reconnected to its master at least 30 times");
+	ends_with_verdict(pair(SERVED, ATTEMPTS(1, 0, 300)), "");
+	ends_with_verdict(pair(SERVED, ATTEMPTS(1, 29, 5)), "");
+	ends_with_verdict(pair(SERVED, ATTEMPTS(31, 0, 5)), "");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(modules),
+	    cmocka_unit_test(settings),
+	    cmocka_unit_test(acl_rules),
+	    cmocka_unit_test(a_resync_is_advised_only_if_the_replica_can_load_it),
+	    cmocka_unit_test(one_long_outage_is_no_flapping_link),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

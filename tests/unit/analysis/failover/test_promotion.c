@@ -1,0 +1,121 @@
+/* A replica that the Sentinels choose, and that refuses the commands by which they promote it. */
+#include "tests/unit/helpers/told.h"
+
+#include "tests/unit/helpers/findings.h"
+#include "analysis/failover/readiness.h"
+
+#define ERRORS(word, count) "errorstat_" word ":count=" #count "\r\n"
+
+/* The master is dead, and 21002 was sent its promotion 4 s ago. */
+static struct world promotion_is_overdue(const char *before, const char *errors)
+{
+	struct world w = one_candidate();
+	char lines[200];
+
+	snprintf(lines, sizeof(lines), "# Errorstats\r\n%s", before);
+	replica_adds(&w, lines);
+	tick(&w, 1000);
+	link_lost(&w, 21001);
+	for (int port = 26001; port <= 26003; port++)
+		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+elected-leader", ABOUT_MASTER);
+	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
+	message(&w, 26001, "+failover-state-wait-promotion", ABOUT_REPLICA);
+	snprintf(lines, sizeof(lines), "# Errorstats\r\n%s", errors);
+	replica_adds(&w, lines);
+	assert_string_equal(line_of(&w).state, "FAILOVER");
+	tick(&w, 4000);
+	replica_adds(&w, lines);
+	return w;
+}
+
+static void a_command_is_renamed_or_forbidden(void **state)
+{
+	static const char *const errors[] = {ERRORS("ERR", 1) ERRORS("EXECABORT", 1),
+					     ERRORS("NOPERM", 1) ERRORS("EXECABORT", 1)};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
+		struct world w = promotion_is_overdue("", errors[i]);
+
+		assert_critical(&w, "NO MASTER",
+				"no automatic failover: 21002 refuses the Sentinels' commands",
+				"REPLICAOF NO ONE at 21002");
+		assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
+		world_end(&w);
+	}
+}
+
+static void nobody_is_promoted_beside_a_master_that_lives(void **state)
+{
+	struct world w = promotion_is_overdue("", ERRORS("NOPERM", 1) ERRORS("EXECABORT", 1));
+	struct readiness r;
+
+	(void)state;
+	message(&w, 26001, "-failover-abort-slave-timeout", ABOUT_MASTER);
+	link_up(&w, 21001);
+	master_adds(&w, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	for (int port = 26001; port <= 26003; port++)
+		masters(&w, port, 21001, 0, 0);
+	tick(&w, 1000);
+	assert_null(strstr(line_of(&w).todo, "REPLICAOF"));
+	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
+	assert_has(r.text, "21002 refused the Sentinels' commands in the last failover");
+	world_end(&w);
+}
+
+static void transactions_of_clients_prove_nothing(void **state)
+{
+	struct world w =
+	    promotion_is_overdue("", ERRORS("ERR", 1) ERRORS("READONLY", 5) ERRORS("EXECABORT", 5));
+
+	(void)state;
+	assert_string_equal(line_of(&w).state, "FAILOVER");
+	world_end(&w);
+}
+
+static void an_old_aborted_transaction_proves_nothing(void **state)
+{
+	static const char errors[] = ERRORS("ERR", 1) ERRORS("EXECABORT", 1);
+	struct world w = promotion_is_overdue(errors, errors);
+
+	(void)state;
+	assert_string_equal(line_of(&w).state, "FAILOVER");
+	world_end(&w);
+}
+
+static void no_takeover_is_promised_without_config(void **state)
+{
+	struct world w = one_candidate();
+	struct observation refusal = observe(&w, ASK_CONFIG, id_at(&w, 21002));
+	struct readiness r;
+
+	(void)state;
+	assert_has(line_of(&w).text, "21002 is promoted");
+	is_quiet(&w, "config-renamed");
+	refusal.answer = ANSWER_REFUSED;
+	refusal.error = ERROR_UNKNOWN_COMMAND;
+	refusal.text = "ERR unknown command 'CONFIG'";
+	apply(&w, &refusal);
+	assert_fine(&w);
+	assert_lacks(line_of(&w).text, "is promoted");
+	readiness_of(w.m, only_deployment(&w)->groups[0], w.now, &r);
+	assert_int_equal(r.verdict, READY_YES);
+	assert_non_null(readiness_reason(&r, PROBLEM_CONFIG_RENAMED));
+	assert_non_null(found(&w, "config-renamed"));
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_command_is_renamed_or_forbidden),
+	    cmocka_unit_test(nobody_is_promoted_beside_a_master_that_lives),
+	    cmocka_unit_test(transactions_of_clients_prove_nothing),
+	    cmocka_unit_test(an_old_aborted_transaction_proves_nothing),
+	    cmocka_unit_test(no_takeover_is_promised_without_config),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

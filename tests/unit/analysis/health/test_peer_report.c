@@ -1,0 +1,221 @@
+/* What the others say of members that cannot be reached from here: through a forwarded port that is all
+ * there is, and what is well by their word is not called down. */
+#include "config.h"
+
+#include "analysis/failover/readiness.h"
+#include "analysis/health/peer_report.h"
+#include "tests/unit/helpers/observe.h"
+
+static void refused(struct world *w, int port)
+{
+	link_state(w, id_at(w, port), LINK_FAILED, "Connection refused");
+}
+
+/* One Sentinel answers; master, replicas and the other Sentinels are out of reach. */
+static struct world one_sentinel(void)
+{
+	struct world w = world_new();
+	target(&w, 26001);
+	link_up(&w, 26001);
+	info_sentinel(&w, id_at(&w, 26001), 26001);
+	masters(&w, 26001, 21001, 0, 0);
+	struct sentinel_instance items[2] = {instance("a", 21002, SFLAG_SLAVE),
+					     instance("b", 21003, SFLAG_SLAVE)};
+	items[0].info_refresh_ms = items[1].info_refresh_ms = 1000;
+	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", items, 2);
+	peers(&w, 26001, 26002, 26003);
+	for (int port = 21001; port <= 21003; port++)
+		refused(&w, port);
+	refused(&w, 26002);
+	refused(&w, 26003);
+	return w;
+}
+
+#define OF_THREE                                                                                   \
+	LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460")                                       \
+	LINE_MASTER(CID2, 7002, "", "", 2, " 5461-10922")                                          \
+	LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383") LINE_SLAVE(CID4, 7004, "", "", CID1, 1)
+
+static struct world one_cluster_node(const char *nodes)
+{
+	struct world w = world_new();
+	target(&w, 7001);
+	link_up(&w, 7001);
+	infof(&w, id_at(&w, 7001),
+	      "# Server\r\nredis_version:7.0.15\r\nredis_mode:cluster\r\nrun_id:%040d\r\n"
+	      "server_time_usec:1700000100000000\r\n# Replication\r\nrole:master\r\n",
+	      7001);
+	cluster_nodes(&w, 7001, nodes);
+	cluster_info(&w, 7001, true, 3);
+	for (int port = 7002; port <= 7004; port++)
+		refused(&w, port);
+	return w;
+}
+
+static struct verdict whole(const struct world *w)
+{
+	struct verdict v;
+	health_deployment(w->m, only_deployment(w), w->now, &v);
+	return v;
+}
+
+static struct verdict of_node(const struct world *w, int port)
+{
+	struct verdict v;
+	health_node(w->m, node_at(w, port), w->now, &v);
+	return v;
+}
+
+static struct readiness ready(const struct world *w, int port)
+{
+	struct readiness r;
+	readiness_of(w->m, group_of(w, port), w->now, &r);
+	return r;
+}
+
+static void well_behind_one_sentinel(void **state)
+{
+	struct world w = one_sentinel();
+	(void)state;
+	assert_has(whole(&w).text, "1 of 6 members report that all is well");
+	assert_has(whole(&w).text, "--map");
+	assert_int_equal(of_node(&w, 21001).health, HEALTH_OK);
+	assert_has(of_node(&w, 21001).text, "not reachable from here: Connection refused");
+	assert_int_equal(ready(&w, 21001).verdict, READY_YES);
+	assert_has(ready(&w, 21001).text, "failover ok: 3 of 3 Sentinels up, 2 needed");
+	assert_string_equal(group_status(w.m, group_of(&w, 21001)), "ok");
+	/* one Sentinel has not heard of another for a while: it is no vote to count on */
+	struct sentinel_instance items[2] = {instance("a", 26002, SFLAG_SENTINEL),
+					     instance("b", 26003, SFLAG_SENTINEL)};
+	items[0].last_ok_ping_reply_ms = 8000;
+	items[1].flags |= SFLAG_S_DOWN;
+	listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, 26001), "mymaster", items, 2);
+	assert_int_equal(ready(&w, 21001).verdict, READY_DOUBTFUL);
+	assert_int_equal(whole(&w).health, HEALTH_WARNING);
+	world_end(&w);
+}
+
+/* The same look, and the master is dead: no hint on NAT, and its age is the Sentinel's. */
+static void dead_behind_one_sentinel(void **state)
+{
+	struct world w = one_sentinel();
+	struct sentinel_instance item =
+	    instance("mymaster", 21001, SFLAG_MASTER | SFLAG_S_DOWN | SFLAG_O_DOWN);
+	(void)state;
+	item.s_down_time_ms = 40000;
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
+	assert_int_equal(whole(&w).health, HEALTH_CRITICAL);
+	assert_has(whole(&w).text, "down 40 s, 1 of 1 Sentinels agree");
+	assert_string_equal(of_node(&w, 21001).text, "down 40 s: Connection refused");
+	assert_string_equal(group_status(w.m, group_of(&w, 21001)), "odown");
+	world_end(&w);
+}
+
+/* Where others that nobody named answer, one that does not is no matter of the place. */
+static void one_is_closed(void **state)
+{
+	struct world w = one_sentinel();
+	(void)state;
+	link_up(&w, 21002);
+	info_replica(&w, 21002, 21001, 10);
+	assert_int_equal(of_node(&w, 21001).health, HEALTH_WARNING);
+	assert_has(of_node(&w, 21001).text, "not reachable from here");
+	assert_int_equal(whole(&w).health, HEALTH_WARNING);
+	world_end(&w);
+}
+
+static void well_behind_one_node(void **state)
+{
+	struct world w = one_cluster_node(OF_THREE);
+	(void)state;
+	assert_int_equal(whole(&w).health, HEALTH_OK);
+	assert_has(whole(&w).text, "1 of 4 members report that all is well");
+	for (int port = 7001; port <= 7003; port++)
+		assert_string_equal(group_status(w.m, group_of(&w, port)), "ok");
+	assert_string_equal(ready(&w, 7001).text,
+			    "failover ok: 2 of 2 others can vote, candidate 127.0.0.1:7004");
+	world_end(&w);
+}
+
+/* With the times of the last ping and the last pong. */
+#define LINE_HEARD(id, port, flags, times, rest)                                                   \
+	id " 127.0.0.1:" #port "@1" #port " " flags " - " times " " rest "\n"
+
+/* Flagged, or silent for some seconds before that: the other node's clock says since when. */
+static void dead_behind_one_node(void **state)
+{
+	struct world w = one_cluster_node(
+	    LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460") LINE_HEARD(
+		CID2, 7002, "master,fail", "1700000041000 1700000040000", "2 connected 5461-10922")
+		LINE_HEARD(CID3, 7003, "master", "1700000095000 1700000094000",
+			   "3 connected 10923-16383") LINE_SLAVE(CID4, 7004, "", "", CID1, 1));
+	(void)state;
+	assert_string_equal(of_node(&w, 7002).text, "down 1 m 0 s: Connection refused");
+	assert_int_equal(of_node(&w, 7002).health, HEALTH_CRITICAL);
+	assert_int_equal(of_node(&w, 7003).health, HEALTH_WARNING);
+	assert_int_equal(ready(&w, 7001).verdict, READY_NO);
+	world_end(&w);
+}
+
+/* What was said before the connection broke is no word on now; what is said after, is. */
+static void lost_from_here(void **state)
+{
+	struct world w = sentinel_world();
+	(void)state;
+	link_lost(&w, 26003);
+	assert_false(peer_report_is_up(w.m, node_at(&w, 26003)));
+	w.now += 2000;
+	peers(&w, 26001, 26002, 26003);
+	assert_true(peer_report_is_up(w.m, node_at(&w, 26003)));
+	world_end(&w);
+}
+
+/* After a failover a Sentinel takes the dead master for a replica that has just answered. */
+static void never_asked(void **state)
+{
+	struct sentinel_instance s = instance("a", 21002, SFLAG_SLAVE);
+	struct world w = sentinel_world();
+	(void)state;
+	link_lost(&w, 21002);
+	w.now += 2000;
+	s.info_refresh_ms = 0;
+	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &s, 1);
+	assert_false(peer_report_is_up(w.m, node_at(&w, 21002)));
+	s.info_refresh_ms = 100;
+	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &s, 1);
+	assert_true(peer_report_is_up(w.m, node_at(&w, 21002)));
+	world_end(&w);
+}
+
+/* Behind a gateway: the master sees them at an address where nobody finds them. */
+static void announced_nowhere(void **state)
+{
+	struct world w = one_sentinel();
+	(void)state;
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) LISTED(1, 21002, 5000));
+	replicas(&w, 26001, 21002, SFLAG_S_DOWN, 21003, 0);
+	assert_int_equal(of_node(&w, 21002).health, HEALTH_WARNING);
+	assert_has(of_node(&w, 21002).text,
+		   "not reachable at this address, which 2 replicas announce");
+	assert_has(of_node(&w, 21002).text, "replica-announce-ip");
+	for (int second = 0; second < 4; second++)
+		tick(&w, 1000);
+	assert_int_equal(events_of(&w, EVENT_PROBLEM), 1);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(well_behind_one_sentinel),
+	    cmocka_unit_test(dead_behind_one_sentinel),
+	    cmocka_unit_test(one_is_closed),
+	    cmocka_unit_test(well_behind_one_node),
+	    cmocka_unit_test(dead_behind_one_node),
+	    cmocka_unit_test(lost_from_here),
+	    cmocka_unit_test(never_asked),
+	    cmocka_unit_test(announced_nowhere),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,230 @@
+/* The table of problems, the writer of its sentences, and which of several problems leads. */
+#include "tests/unit/helpers/candidates.h"
+
+#include "analysis/alert/active_alert.h"
+#include "analysis/failover/readiness.h"
+#include "analysis/health/problem_format.h"
+#include "analysis/status_line/headline_private.h"
+
+/* --- the table ---------------------------------------------------------------------------------- */
+
+static void check_template(const struct world *w, const struct problem *p, const char *template)
+{
+	const struct format_ctx speech = {
+	    .m = w->m, .now_ms = w->now, .said = "a reason", .with_means = true, .with_todo = true};
+	char text[PROBLEM_TEXT_BYTES];
+
+	if (!template)
+		return;
+	problem_expand_template(&speech, p, template, text, sizeof(text));
+	assert_null(strpbrk(text, "{}[]|"));
+}
+
+/* Whatever is unknown of it, each sentence comes out whole, without a word that nobody knows. */
+static void every_row_can_be_said(void **state)
+{
+	struct world w = listed_world();
+	const struct node *master = node_at(&w, 21001);
+
+	(void)state;
+	for (enum problem_kind kind = 1; kind < PROBLEM_COUNT; kind++) {
+		const struct problem_row *row = problem_row(kind);
+		struct problem bare = {.kind = kind},
+			       full = {.kind = kind,
+				       .deployment_id = master->deployment_id,
+				       .group_id = master->group_id,
+				       .node_id = master->id,
+				       .other_id = id_at(&w, 21002),
+				       .since_ms = w.now - 8000,
+				       .count = 2,
+				       .of = 3,
+				       .needed = 2};
+		const char *const templates[] = {row->words, row->line, row->brief, row->todo,
+						 row->key_does};
+
+		assert_true(row->name && row->words);
+		assert_true(row->health != HEALTH_CRITICAL || row->alert != 0 ||
+			    row->event == EVENT_CLUSTER_DOWN);
+		for (size_t i = 0; i < sizeof(templates) / sizeof(templates[0]); i++) {
+			check_template(&w, &bare, templates[i]);
+			check_template(&w, &full, templates[i]);
+		}
+	}
+	world_end(&w);
+}
+
+/* Returns the text of that row of line 2, of which each form is whole. */
+static const char *line_said(struct world *w, enum headline_sentence_id id)
+{
+	static struct headline h;
+	const struct node *master = node_at(w, 21001);
+	const struct verdict verdict = {0};
+	struct headline_ctx t = {.verdict = &verdict,
+				 .speech = {.m = w->m, .now_ms = w->now, .said = "X"},
+				 .about = {.deployment_id = master->deployment_id,
+					   .group_id = master->group_id,
+					   .node_id = master->id,
+					   .since_ms = w->now - 8000,
+					   .count = 12,
+					   .of = 30,
+					   .needed = 5000},
+				 .h = &h};
+	const char *const forms[] = {h.text, h.brief, h.outage, h.todo};
+
+	headline_format(&t, id);
+	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++)
+		assert_null(strpbrk(forms[i], "{}[]|"));
+	return h.text;
+}
+
+/* Line 2 has room for the cause or for the cure behind "no automatic failover". */
+static void a_fault_of_the_sentinels_fits_80_columns(void **state)
+{
+	const size_t room = 80 - strlen(" WARNING  no automatic failover");
+	struct world w = listed_world();
+	struct short_names names;
+	const struct format_ctx speech = {
+	    .m = w.m, .now_ms = w.now, .names = &names, .briefly = true};
+	char cause[PROBLEM_TEXT_BYTES], cure[PROBLEM_TEXT_BYTES];
+
+	(void)state;
+	short_names_of(w.m, only_deployment(&w), &names);
+	for (enum problem_kind kind = 1; kind < PROBLEM_COUNT; kind++) {
+		const struct problem_row *row = problem_row(kind);
+		const struct problem p = {.kind = kind,
+					  .group_id = group_of(&w, 21001)->id,
+					  .node_id = id_at(&w, 21002),
+					  .other_id = id_at(&w, 21001),
+					  .count = 3,
+					  .of = FACT_UNKNOWN,
+					  .needed = 4};
+
+		problem_expand_template(&speech, &p, row->words, cause, sizeof(cause));
+		problem_expand_template(&speech, &p, row->todo, cure, sizeof(cure));
+		if (row->means[0] && strlen(": ") + strlen(cause) > room &&
+		    strlen("  to do: ") + strlen(cure) > room)
+			fail_msg("neither \"%s\" nor \"%s\" fits", cause, cure);
+	}
+	world_end(&w);
+}
+
+static void every_line_can_be_said(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (enum headline_sentence_id id = 0; id < LINE_COUNT; id++)
+		assert_true(line_said(&w, id)[0] != '\0');
+	assert_string_equal(line_said(&w, LINE_MASTERS_WELL),
+			    "clients can write to all 12 masters");
+	assert_string_equal(line_said(&w, LINE_REPLICAS_ACT),
+			    "for 8 s: 12 masters are down, failovers are about to start");
+	assert_string_equal(line_said(&w, LINE_CLUSTER_GONE),
+			    "for 8 s, all keys refused: no answer from 12 of 30 serversX");
+	assert_string_equal(line_said(&w, LINE_STANDS_STILL_BY),
+			    "127.0.0.1:21001 stalled for 8 s; after 5 s the Sentinels replace "
+			    "it; the cause is likely X");
+	world_end(&w);
+}
+
+/* --- the writer --------------------------------------------------------------------------------- */
+
+static const char *written(const struct problem *p, const char *template)
+{
+	static char text[PROBLEM_TEXT_BYTES];
+	const struct format_ctx speech = {.now_ms = 20000};
+
+	problem_expand_template(&speech, p, template, text, sizeof(text));
+	return text;
+}
+
+static void parts_that_are_not_known_are_left_out(void **state)
+{
+	struct problem p = {.count = 1, .of = FACT_UNKNOWN, .needed = FACT_UNKNOWN};
+
+	(void)state;
+	assert_string_equal(written(&p, "{count} {slot has|slots have} no owner"),
+			    "1 slot has no owner");
+	assert_string_equal(written(&p, "down{age}[, {of} agree]"), "down");
+	assert_string_equal(written(&p, "[{of} of them|some|{count}] left"), "some left");
+	assert_string_equal(written(&p, "a[ b[ {count}] {of}] c"), "a c");
+	p.count = 2;
+	p.of = 3;
+	p.since_ms = 12000;
+	assert_string_equal(written(&p, "{count} {slot has|slots have} no owner"),
+			    "2 slots have no owner");
+	assert_string_equal(written(&p, "down{age}[, {of} agree]"), "down 8 s, 3 agree");
+	assert_string_equal(written(&p, "down{for}[ and {others} more]"),
+			    "down for 8 s and 1 more");
+	assert_string_equal(written(&p, "a {slip}"), "a {slip}");
+}
+
+/* --- which of them -------------------------------------------------------------------------------- */
+
+static void the_worst_leads(void **state)
+{
+	struct problems list = {0};
+
+	(void)state;
+	assert_null(problems_worst(&list));
+	problem_add(&list, PROBLEM_CUT_OFF, NULL, 0);
+	problem_add(&list, PROBLEM_SAME_ID, NULL, 0);
+	assert_int_equal(problems_worst(&list)->kind, PROBLEM_SAME_ID);
+	problem_add(&list, PROBLEM_DATA_LOST, NULL, 0);
+	assert_int_equal(problems_worst(&list)->kind, PROBLEM_DATA_LOST);
+	/* That there is no master comes first. */
+	problem_add(&list, PROBLEM_LOST, NULL, 0)->of_master = true;
+	assert_int_equal(problems_worst(&list)->kind, PROBLEM_LOST);
+	problems_free(&list);
+}
+
+/* --- one problem, in all outputs -------------------------------------------------------------------- */
+
+static void note_kind(void *owner, const struct active_alert *t)
+{
+	*(enum alert_kind *)owner = t->kind;
+}
+
+/* It follows its master all the same, and may refuse writes once it is promoted. */
+static void the_disk_of_a_replica_is_full(void **state)
+{
+	struct world w = listed_world();
+	const struct deployment *d = only_deployment(&w);
+	enum alert_kind alert = ALERT_COUNT;
+	struct readiness ready;
+	struct headline line;
+	struct verdict v;
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
+			INFO_LINKED "aof_last_write_status:err\r\n");
+	health_deployment(w.m, d, w.now, &v);
+	assert_int_equal(v.health, HEALTH_WARNING);
+	assert_int_equal(v.lead.kind, PROBLEM_REPLICA_DISK);
+	assert_string_equal(v.text, "mymaster: replica 127.0.0.1:21002 cannot write to its disk: "
+				    "promoted, it may refuse writes; make room on its disk");
+	headline_of(w.m, d, &v, w.now, true, &line);
+	assert_string_equal(
+	    line.text, "replica 21002 cannot write to its disk: promoted, it may refuse writes");
+	assert_string_equal(line.todo, "make room on its disk");
+	readiness_of(w.m, d->groups[0], w.now, &ready);
+	assert_int_equal(ready.verdict, READY_DOUBTFUL);
+	assert_has(ready.text, "replica 127.0.0.1:21002 cannot write to its disk");
+	active_alerts_each(w.m, d, w.now, note_kind, &alert);
+	assert_int_equal(alert, ALERT_REPLICA);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(every_row_can_be_said),
+	    cmocka_unit_test(a_fault_of_the_sentinels_fits_80_columns),
+	    cmocka_unit_test(every_line_can_be_said),
+	    cmocka_unit_test(parts_that_are_not_known_are_left_out),
+	    cmocka_unit_test(the_worst_leads),
+	    cmocka_unit_test(the_disk_of_a_replica_is_full),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

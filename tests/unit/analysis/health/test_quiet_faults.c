@@ -1,0 +1,453 @@
+/* Faults with which every server answers, and takes writes: only its numbers tell. */
+#include "tests/unit/helpers/config_said.h"
+#include "tests/unit/helpers/findings.h"
+#include "tests/unit/helpers/told.h"
+#include "tests/unit/helpers/worlds.h"
+
+#include "model/failover/failovers.h"
+#include "analysis/failover/readiness.h"
+
+/* --- memory and disk ---------------------------------------------------------------------------- */
+
+static void a_file_that_cannot_be_rewritten(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_adds(
+	    &w, "aof_enabled:1\r\naof_last_bgrewrite_status:ok\r\naof_current_size:5000000\r\n");
+	assert_fine(&w);
+	/* Without that file the last try does not matter. */
+	master_adds(&w, "aof_enabled:0\r\naof_last_bgrewrite_status:err\r\n");
+	assert_fine(&w);
+	master_adds(
+	    &w, "aof_enabled:1\r\naof_last_bgrewrite_status:err\r\naof_current_size:5000000\r\n");
+	assert_told(&w, "master 21001 cannot rewrite its append-only file, which grows: 5.0 MB now",
+		    "make room on its disk, or correct the owner of its directory");
+	world_end(&w);
+}
+
+static void rewrites_end_with(struct world *w, const char *status)
+{
+	char lines[80];
+
+	snprintf(lines, sizeof(lines), "aof_enabled:1\r\naof_last_bgrewrite_status:%s\r\n", status);
+	master_adds(w, lines);
+	tick(w, 1000);
+}
+
+static void a_lasting_problem_is_in_the_log(void **state)
+{
+	struct world w = listed_world();
+	const struct event *e;
+
+	(void)state;
+	rewrites_end_with(&w, "err");
+	rewrites_end_with(&w, "ok");
+	assert_int_equal(count_events(&w, EVENT_PROBLEM, &e), 0);
+	for (int i = 0; i < 6; i++)
+		rewrites_end_with(&w, "err");
+	assert_int_equal(count_events(&w, EVENT_PROBLEM, &e), 1);
+	assert_has(e->detail, "master 127.0.0.1:21001 cannot rewrite its append-only file");
+	/* Silence is no cure. */
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply");
+	tick(&w, 5000);
+	link_up(&w, 21001);
+	rewrites_end_with(&w, "err");
+	assert_int_equal(count_events(&w, EVENT_PROBLEM_OVER, &e), 0);
+	for (int i = 0; i < 3; i++)
+		rewrites_end_with(&w, "ok");
+	assert_int_equal(count_events(&w, EVENT_PROBLEM_OVER, &e), 1);
+	assert_string_equal(e->detail, "rewrite-fails is over after 11 s");
+	assert_int_equal(count_events(&w, EVENT_PROBLEM, &e), 1);
+	world_end(&w);
+}
+
+static void a_full_disk_is_why_no_failover_comes(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	replica_adds(&w, "rdb_last_bgsave_status:err\r\n");
+	for (int port = 26001; port <= 26003; port++)
+		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
+	assert_has(line_of(&w).text, "no automatic failover: 21002 cannot write to its disk");
+	assert_string_equal(line_of(&w).todo, "make room on the disk of 21002");
+	assert_string_equal(line_of(&w).todo_brief, "free the disk of 21002");
+	world_end(&w);
+}
+
+static void assert_drawn(const struct world *w, int width, const char *words)
+{
+	struct view_context c = context(w);
+	char *text = draw_dashboard(&c, 24, width, false, "no master");
+
+	assert_has(text, words);
+	free(text);
+}
+
+static void a_narrow_line_keeps_that_no_failover_comes(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	replica_adds(&w, "rdb_last_bgsave_status:err\r\n");
+	link_refused(&w, 21001);
+	tick(&w, 15000);
+	for (int port = 26001; port <= 26003; port++) {
+		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
+		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
+	}
+	assert_drawn(&w, 80, "no automatic failover  to do: make room on the disk of 21002");
+	assert_drawn(&w, 66, "no automatic failover  to do: free the disk of 21002");
+	assert_drawn(&w, 60, "for 15 s  to do: make room on the disk of 21002");
+	world_end(&w);
+}
+
+static void no_next_try_is_promised_without_a_replica(void **state)
+{
+	struct world w = listed_world();
+	struct readiness r;
+
+	(void)state;
+	tick(&w, 1000);
+	link_lost(&w, 21001);
+	for (int port = 26001; port <= 26003; port++) {
+		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
+		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
+	}
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	for (int port = 26001; port <= 26003; port++)
+		message(&w, port, "+vote-for-leader", "0000000000000000000000000000000000026001 1");
+	message(&w, 26001, "-failover-abort-no-good-slave", ABOUT_MASTER);
+	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
+	assert_int_equal(r.verdict, READY_NO);
+	assert_null(readiness_reason(&r, PROBLEM_LAST_FAILED));
+	world_end(&w);
+}
+
+static void memory_that_clients_take(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_adds(&w, "maxmemory:60000000\r\nmaxmemory_policy:allkeys-lru\r\n"
+			"mem_clients_normal:900000\r\n");
+	assert_fine(&w);
+	master_adds(&w, "maxmemory:60000000\r\nmaxmemory_policy:allkeys-lru\r\n"
+			"mem_clients_normal:54000000\r\n");
+	assert_told(
+	    &w,
+	    "master 21001 spends 90 % of its memory (54 MB) on replies that clients do not read",
+	    "close the client with the highest omem");
+	master_adds(
+	    &w, "maxmemory:256000000\r\nconnected_clients:4000\r\nmem_clients_normal:90000000\r\n");
+	assert_fine(&w);
+	master_adds(&w, "maxmemory:0\r\nused_memory:9000000\r\nmem_clients_normal:8000000\r\n");
+	assert_fine(&w);
+	master_adds(&w,
+		    "maxmemory:0\r\nused_memory:4000000000\r\nmem_clients_normal:3000000000\r\n");
+	assert_has(line_of(&w).text, "spends 75 % of its memory");
+	world_end(&w);
+}
+
+static void a_replica_that_evicts(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_adds(&w, "master_repl_offset:5000\r\n# Keyspace\r\ndb0:keys=30000,expires=0\r\n");
+	replica_adds(&w, "# Keyspace\r\ndb0:keys=29990,expires=0\r\n");
+	assert_fine(&w);
+	replica_adds(&w, "evicted_keys:18909\r\n# Keyspace\r\ndb0:keys=11091,expires=0\r\n");
+	assert_told(&w,
+		    "replica 21002 has only 11k of 30k keys: it evicted 19k for its own maxmemory",
+		    "raise its maxmemory, and force a full resync");
+	world_end(&w);
+}
+
+/* --- again and again ----------------------------------------------------------------------------- */
+
+static void restart(struct world *w, int port, int run)
+{
+	infof(w, id_at(w, port),
+	      INFO_HEAD
+	      "uptime_in_seconds:1\r\n# Replication\r\nrole:slave\r\nmaster_host:127.0.0.1\r\n"
+	      "master_port:21001\r\n" INFO_LINKED "slave_repl_offset:5000\r\n",
+	      "standalone", run);
+}
+
+static void restarts_are_counted(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int run = 1; run <= 2; run++) {
+		restart(&w, 21002, run);
+		tick(&w, 8000);
+	}
+	assert_fine(&w);
+	restart(&w, 21002, 3);
+	tick(&w, 1000);
+	assert_told(&w, "replica 21002 restarted 3 times in 17 s", "find out what kills it");
+	/* It has held since. */
+	tick(&w, RESTARTS_GAP_MS);
+	restart(&w, 21002, 3);
+	assert_fine(&w);
+	world_end(&w);
+}
+
+static void restarts_have_their_likely_cause(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int run = 1; run <= 3; run++) {
+		tick(&w, 8000);
+		info_replica_as(&w, id_at(&w, 21002), "standalone", run, HOST, 21001, 5000,
+				INFO_LINKED "aof_last_write_status:err\r\n");
+	}
+	assert_told(&w, "replica 21002 restarted 3 times in 16 s: it cannot write to its disk",
+		    "make room on its disk");
+	/* A server can fail to save and end between two looks. */
+	for (int run = 4; run <= 5; run++) {
+		tick(&w, 8000);
+		restart(&w, 21002, run);
+	}
+	assert_has(line_of(&w).text, "5 times in 32 s: it cannot write to its disk");
+	world_end(&w);
+}
+
+static void a_save_that_fails_later_explains_the_restarts(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int run = 1; run <= 3; run++) {
+		tick(&w, 4000);
+		info_replica_as(&w, id_at(&w, 21002), "standalone", run, HOST, 21001, 5000,
+				INFO_LINKED "rdb_saves:0\r\nrdb_last_bgsave_status:ok\r\n");
+	}
+	tick(&w, 3000);
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 3, HOST, 21001, 5000,
+			INFO_LINKED "rdb_saves:1\r\nrdb_last_bgsave_status:err\r\n");
+	assert_told(&w, "replica 21002 restarted 3 times in 11 s: it cannot write to its disk",
+		    "make room on its disk");
+	world_end(&w);
+}
+
+static void failed_saves_are_counted(void **state)
+{
+	struct world w = listed_world();
+	char lines[100];
+
+	(void)state;
+	for (int saves = 0; saves <= 6; saves++) {
+		tick(&w, 10000);
+		snprintf(lines, sizeof(lines), "rdb_saves:%d\r\nrdb_last_bgsave_status:%s\r\n",
+			 saves, saves % 2 ? "err" : "ok");
+		replica_adds(&w, lines);
+		if (saves == 4)
+			assert_fine(&w);
+	}
+	assert_told(&w, "replica 21002 failed to save 3 times in 50 s",
+		    "check its disk, and that the host has memory for a fork");
+	assert_int_equal(events_of(&w, EVENT_SAVE_FAILED), 3);
+	world_end(&w);
+}
+
+static void lost_links_are_counted(void **state)
+{
+	struct world w = listed_world();
+	char lines[80];
+
+	(void)state;
+	for (int count = 0; count <= 4; count++) {
+		snprintf(lines, sizeof(lines), "sync_partial_ok:%d\r\n", count);
+		if (count == 4)
+			assert_fine(&w);
+		master_adds(&w, lines);
+		tick(&w, 4000);
+	}
+	assert_told(&w, "master 21001 lost its replicas 4 times in 16 s",
+		    "check the network between them");
+	assert_int_equal(events_of(&w, EVENT_LINK_FLAPS), 1);
+	world_end(&w);
+}
+
+/* It hangs for longer than down-after, wakes up, and is demoted. Two Sentinels try, and one of them is elected. */
+static void master_hangs(struct world *w, int old, int new, int epoch)
+{
+	char about[60], switched[80];
+
+	snprintf(about, sizeof(about), "master mymaster 127.0.0.1 %d", old);
+	link_state(w, id_at(w, old), LINK_SILENT, "no reply within 2 s");
+	tick(w, 3000);
+	message(w, 26001, "+odown", about);
+	message(w, 26001, "+try-failover", about);
+	message(w, 26002, "+try-failover", about);
+	message(w, 26001, "+elected-leader", about);
+	for (int port = 26001; port <= 26003; port++) {
+		snprintf(switched, sizeof(switched), "mymaster 127.0.0.1 %d 127.0.0.1 %d", old,
+			 new);
+		message(w, port, "+switch-master", switched);
+		masters(w, port, new, epoch, 0);
+	}
+	infof(w, id_at(w, new),
+	      INFO_HEAD "uptime_in_seconds:9000\r\n# Replication\r\nrole:master\r\n", "standalone",
+	      new);
+	tick(w, 1000);
+	link_up(w, old);
+	infof(w, id_at(w, old),
+	      INFO_HEAD "uptime_in_seconds:9000\r\n# Replication\r\nrole:slave\r\n"
+			"master_host:127.0.0.1\r\nmaster_port:%d\r\n" INFO_LINKED,
+	      "standalone", old, new);
+	tick(w, 10000);
+}
+
+static void a_master_that_never_crashed(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	tick(&w, 1000);
+	master_hangs(&w, 21001, 21002, 1);
+	assert_string_equal(failover_cause_words(model_failover_at(w.m, 0)), "hang");
+	is_quiet(&w, "failovers-needless");
+	master_hangs(&w, 21002, 21001, 2);
+	assert_null(strstr(line_of(&w).text, "failovers in"));
+	says(&w, "failovers-needless", "without a crash: down-after-milliseconds is 5000");
+	master_hangs(&w, 21001, 21002, 3);
+	assert_has(line_of(&w).text, "3 failovers in 43 s, and no master had crashed");
+	assert_has(line_of(&w).todo, "raise down-after");
+	world_end(&w);
+}
+
+static void a_dump_that_was_left_before_we_came(void **state)
+{
+	static const char started[] =
+	    "connected_slaves:0\r\nuptime_in_seconds:20\r\naof_enabled:1\r\n"
+	    "aof_base_size:0\r\naof_rewrite_in_progress:0\r\nrdb_saves:%d\r\n";
+	struct world w = world_new();
+	char lines[sizeof(started)];
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	snprintf(lines, sizeof(lines), started, 0);
+	master_adds(&w, lines);
+	config_said(&w, 21001, "dir", "0");
+	assert_fine(&w);
+	config_said(&w, 21001, "dir", "54000");
+	assert_critical(&w, "DATA LOSS", "did not load its dump.rdb (54 kB)", "back up dump.rdb");
+	snprintf(lines, sizeof(lines), started, 1);
+	master_adds(&w, lines);
+	assert_fine(&w);
+	world_end(&w);
+}
+
+static void a_raised_priority_counts_at_once(void **state)
+{
+	struct world w = listed_world();
+	struct sentinel_instance a = good(21002), b = good(21003);
+
+	(void)state;
+	tick(&w, 1000);
+	a.priority = b.priority = 0;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&w, port, a, b);
+	assert_has(line_of(&w).todo, "replica-priority 100");
+	tick(&w, 100);
+	replica_adds(&w, "");
+	assert_has(line_of(&w).text, "if it fails, 21002 is promoted");
+	world_end(&w);
+}
+
+static void lost_links_before_we_came(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_adds(&w, "uptime_in_seconds:40\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
+	assert_told(&w, "master 21001 lost its replicas 8 times since its start 40 s ago",
+		    "check the network between them");
+	replica_adds(&w, "uptime_in_seconds:3\r\n");
+	assert_has(line_of(&w).todo, "find out what kills 21002");
+	tick(&w, 15000);
+	master_adds(&w, "uptime_in_seconds:55\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
+	assert_fine(&w);
+	world_end(&w);
+}
+
+static void a_replica_without_masterauth_is_no_client(void **state)
+{
+	struct world w = listed_world();
+	char lines[80];
+
+	(void)state;
+	for (int second = 0; second < 4; second++) {
+		tick(&w, 1000);
+		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
+				INFO_UNLINKED);
+		snprintf(lines, sizeof(lines),
+			 "connected_slaves:1\r\nerrorstat_NOAUTH:count=%d\r\n", 50 * second);
+		master_adds(&w, lines);
+	}
+	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
+	world_end(&w);
+}
+
+static void tilt_is_in_the_log_though_nobody_listened(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	tick(&w, 1000);
+	infof(&w, id_at(&w, 26002), INFO_HEAD "sentinel_tilt:1\r\n", "sentinel", 26002);
+	assert_int_equal(events_of(&w, EVENT_TILT), 1);
+	world_end(&w);
+}
+
+static void one_refused_login_hides_nothing(void **state)
+{
+	struct world w = listed_world();
+	char lines[80];
+
+	(void)state;
+	for (int second = 0; second < 4; second++) {
+		tick(&w, 1000);
+		snprintf(lines, sizeof(lines),
+			 "errorstat_WRONGPASS:count=%d\r\nerrorstat_NOAUTH:count=%d\r\n",
+			 second > 0, 10 * second);
+		master_adds(&w, lines);
+	}
+	assert_has(line_of(&w).text, "a client has no password");
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_file_that_cannot_be_rewritten),
+	    cmocka_unit_test(a_lasting_problem_is_in_the_log),
+	    cmocka_unit_test(a_full_disk_is_why_no_failover_comes),
+	    cmocka_unit_test(a_narrow_line_keeps_that_no_failover_comes),
+	    cmocka_unit_test(no_next_try_is_promised_without_a_replica),
+	    cmocka_unit_test(memory_that_clients_take),
+	    cmocka_unit_test(a_replica_that_evicts),
+	    cmocka_unit_test(restarts_are_counted),
+	    cmocka_unit_test(restarts_have_their_likely_cause),
+	    cmocka_unit_test(a_save_that_fails_later_explains_the_restarts),
+	    cmocka_unit_test(failed_saves_are_counted),
+	    cmocka_unit_test(lost_links_are_counted),
+	    cmocka_unit_test(a_master_that_never_crashed),
+	    cmocka_unit_test(one_refused_login_hides_nothing),
+	    cmocka_unit_test(lost_links_before_we_came),
+	    cmocka_unit_test(a_replica_without_masterauth_is_no_client),
+	    cmocka_unit_test(tilt_is_in_the_log_though_nobody_listened),
+	    cmocka_unit_test(a_dump_that_was_left_before_we_came),
+	    cmocka_unit_test(a_raised_priority_counts_at_once),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

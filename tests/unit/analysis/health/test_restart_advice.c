@@ -1,0 +1,105 @@
+/* Tests the advice on how to start a server that is down: a replaced master must not come back as one. */
+#include "config.h"
+
+#include "analysis/health/restart_advice.h"
+#include "analysis/status_line/headline.h"
+#include "tests/unit/helpers/observe.h"
+
+static const char *todo(struct world *w)
+{
+	static char text[HEADLINE_TODO_BYTES];
+	const struct deployment *d = only_deployment(w);
+	struct verdict v;
+	struct headline h;
+
+	health_deployment(w->m, d, w->now, &v);
+	headline_of(w->m, d, &v, w->now, true, &h);
+	headline_todo(&h, "f", text, sizeof(text));
+	return text;
+}
+
+/* 21001 died, and 21002 is master by the word of all Sentinels. */
+static struct world replaced(bool listed_yet)
+{
+	struct world w = sentinel_world();
+
+	tick(&w, 1000);
+	link_lost(&w, 21001);
+	tick(&w, 5000);
+	info_master(&w, 21002, 5100, LISTED(0, 21003, 5100));
+	info_replica(&w, 21003, 21002, 5100);
+	for (int port = 26001; port <= 26003; port++)
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	for (int port = 26001; listed_yet && port <= 26003; port++) {
+		masters(&w, port, 21002, 1, 0);
+		replicas(&w, port, 21001, SFLAG_S_DOWN, 21003, 0);
+	}
+	tick(&w, 1000);
+	info_master(&w, 21002, 5100, LISTED(0, 21003, 5100));
+	return w;
+}
+
+static void a_replaced_master_comes_back_below_the_new_one(void **state)
+{
+	(void)state;
+	for (int listed_yet = 0; listed_yet < 2; listed_yet++) {
+		struct world w = replaced(listed_yet == 1);
+		struct headline_todos todos;
+		char way[RESTART_REPLICAOF_BYTES];
+
+		assert_string_equal(todo(&w), "start 21001 as a replica of 21002");
+		headline_todos_of(w.m, only_deployment(&w), w.now, &todos);
+		assert_int_equal(todos.count, 1);
+		assert_string_equal(
+		    todos.text[0],
+		    "start 127.0.0.1:21001 as a replica of 127.0.0.1:21002: replicaof 127.0.0.1 "
+		    "21002 in its configuration file, or --replicaof 127.0.0.1 21002 on its "
+		    "command line");
+		assert_has(
+		    restart_replicaof_text(restart_needs_replicaof(w.m, node_at(&w, 21001)), way),
+		    "--replicaof 127.0.0.1 21002 ");
+		world_end(&w);
+	}
+}
+
+/* A replica's configuration file names its master already. */
+static void a_replica_is_started_as_it_is(void **state)
+{
+	struct world w = replaced(true);
+
+	(void)state;
+	link_lost(&w, 21003);
+	assert_null(restart_needs_replicaof(w.m, node_at(&w, 21003)));
+	assert_null(restart_needs_replicaof(w.m, node_at(&w, 21002)));
+	assert_null(restart_needs_replicaof(w.m, node_at(&w, 26001)));
+	tick(&w, 4000);
+	info_master(&w, 21002, 5100, "");
+	assert_string_equal(todo(&w), "start 21001 and 21003 (21001 as a replica of 21002)");
+	/* No master is left that could be followed. */
+	link_lost(&w, 21002);
+	assert_null(restart_needs_replicaof(w.m, node_at(&w, 21001)));
+	world_end(&w);
+}
+
+static void a_cluster_needs_no_help(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	link_lost(&w, 7001);
+	tick(&w, 4000);
+	assert_null(restart_needs_replicaof(w.m, node_at(&w, 7001)));
+	assert_null(strstr(todo(&w), "replica of"));
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_replaced_master_comes_back_below_the_new_one),
+	    cmocka_unit_test(a_replica_is_started_as_it_is),
+	    cmocka_unit_test(a_cluster_needs_no_help),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

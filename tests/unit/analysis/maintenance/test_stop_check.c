@@ -1,0 +1,285 @@
+/* May nodes stop, and is one ready again? Moments that real servers pass too quickly, or that need many of them. */
+#include "analysis/maintenance/stop_check.h"
+#include "tests/unit/helpers/places.h"
+
+static const struct places apart = {{A, B, C}, A, {B, C}};
+static const struct rejoin_goal any_start;
+
+static void assert_waits(const struct world *w, uint32_t id, enum rejoin_state state,
+			 enum rejoin_wait wait)
+{
+	struct rejoin r;
+	rejoin_of(w->m, model_node(w->m, id), &any_start, &r);
+	assert_string_equal(rejoin_wait_name(r.wait), rejoin_wait_name(wait));
+	assert_int_equal(r.state, state);
+}
+
+static void assert_ready(const struct world *w, uint32_t id)
+{
+	assert_waits(w, id, REJOIN_READY, WAIT_NOTHING);
+}
+
+/* text: of the worst reason. */
+static void assert_stop(const struct world *w, uint32_t id, enum stop_answer answer,
+			const char *text)
+{
+	static struct stop_verdict v;
+	stop_check(w->m, &id, 1, NULL, w->now, &v);
+	assert_string_equal(v.count > 0 ? v.reasons[0].text : "", text);
+	assert_int_equal(v.answer, answer);
+}
+
+/* --- a plain set: 6379 and its replica 6380 --------------------------------------------------- */
+
+static void master_at(struct world *w, int64_t offset)
+{
+	info_master(w, 6379, offset, LISTED(0, 6380, 1));
+}
+
+static void replica_at(struct world *w, int run, int64_t offset, const char *lines)
+{
+	info_replica_as(w, id_at(w, 6380), "standalone", run, HOST, 6379, offset, lines);
+}
+
+static struct world plain_set(void)
+{
+	struct world w = world_new();
+	target(&w, 6379);
+	link_up(&w, 6379);
+	master_at(&w, 100);
+	link_up(&w, 6380);
+	replica_at(&w, 1, 100, INFO_LINKED);
+	return w;
+}
+
+static void a_link_that_is_up_proves_nothing(void **state)
+{
+	(void)state;
+	struct world w = plain_set();
+	uint32_t id = id_at(&w, 6380);
+	assert_ready(&w, id);
+	master_at(&w, 5000);
+	replica_at(&w, 2, 100, INFO_LINKED);
+	assert_waits(&w, id, REJOIN_UNPROVED, WAIT_OFFSET);
+	for (int look = 1; look <= 2; look++) {
+		tick(&w, 1000);
+		master_at(&w, 5000 + look);
+		replica_at(&w, 2, 100 + look, INFO_LINKED);
+	}
+	assert_waits(&w, id, REJOIN_WAITS, WAIT_OFFSET);
+	assert_stop(&w, id_at(&w, 6379), STOP_NO, "127.0.0.1:6380 catching up, lag 4.9 kB");
+	/* Under writes it is always a little behind the master's latest answer. */
+	tick(&w, 1000);
+	master_at(&w, 6000);
+	replica_at(&w, 2, 5990, INFO_LINKED);
+	assert_ready(&w, id);
+	tick(&w, 1000);
+	info_master(&w, 6379, 6000,
+		    "slave0:ip=127.0.0.1,port=6380,state=wait_bgsave,offset=0,lag=0\r\n");
+	assert_waits(&w, id, REJOIN_WAITS, WAIT_ONLINE);
+	world_end(&w);
+}
+
+static void failed_commands_have_to_stand_still(void **state)
+{
+	(void)state;
+	struct world w = plain_set();
+	replica_at(&w, 1, 100, INFO_LINKED "unexpected_error_replies:3\r\n");
+	assert_waits(&w, id_at(&w, 6380), REJOIN_WAITS, WAIT_COMMANDS);
+	tick(&w, 3000);
+	master_at(&w, 100);
+	replica_at(&w, 1, 100, INFO_LINKED "unexpected_error_replies:3\r\n");
+	assert_ready(&w, id_at(&w, 6380));
+	world_end(&w);
+}
+
+static void the_start_is_told_by_the_uptime(void **state)
+{
+	(void)state;
+	struct world w = plain_set();
+	const struct node *n = node_at(&w, 6380);
+	int64_t wall_ms = model_wall_ms(w.m, w.now);
+	assert_false(rejoin_started_after(w.m, n, 1));
+	replica_at(&w, 1, 100, INFO_LINKED "uptime_in_seconds:10\r\n");
+	assert_true(rejoin_started_after(w.m, n, wall_ms - 10000));
+	assert_false(rejoin_started_after(w.m, n, wall_ms - 9000));
+	world_end(&w);
+}
+
+static void a_replica_started_as_an_empty_master_is_stuck(void **state)
+{
+	(void)state;
+	struct world w = world_new();
+	for (int port = 6379; port <= 6380; port++) {
+		target(&w, port);
+		link_up(&w, port);
+		infof(&w, id_at(&w, port),
+		      INFO_HEAD "role:master\r\nmaster_replid:%040d\r\n# Keyspace\r\n%s",
+		      "standalone", port, port,
+		      port == 6379 ? "db0:keys=5,expires=0,avg_ttl=0\r\n" : "");
+	}
+	assert_ready(&w, id_at(&w, 6379));
+	assert_waits(&w, id_at(&w, 6380), REJOIN_STUCK, WAIT_DATA);
+	infof(&w, id_at(&w, 6380), INFO_HEAD "role:master\r\n# Keyspace\r\ndb0:keys=4\r\n",
+	      "standalone", 6380);
+	assert_waits(&w, id_at(&w, 6380), REJOIN_UNPROVED, WAIT_DEMOTION);
+	world_end(&w);
+}
+
+/* --- Sentinels -------------------------------------------------------------------------------- */
+
+static void sentinels_must_know_the_new_process(void **state)
+{
+	(void)state;
+	struct world w = set_at(&apart);
+	uint32_t id = id_in(&w, B, 21002);
+	assert_ready(&w, id);
+	assert_stop(&w, id_in(&w, C, 21003), STOP_YES, "");
+	info_replica_as(&w, id, "standalone", 77, A, 21001, 10, INFO_LINKED);
+	assert_waits(&w, id, REJOIN_WAITS, WAIT_SENTINELS);
+	assert_stop(&w, id_in(&w, C, 21003), STOP_NO,
+		    "10.0.0.2:21002 is not listed as running by Sentinel 10.0.0.1:26001 yet");
+	world_end(&w);
+}
+
+static void a_second_master_may_not_stop(void **state)
+{
+	(void)state;
+	struct world w = set_at(&apart);
+	uint32_t id = id_in(&w, B, 21002);
+	info_master_as(&w, id, "standalone", 21002, 10, "");
+	assert_stop(&w, id, STOP_NO,
+		    "10.0.0.2:21002 is a second master beside 10.0.0.1:21001, and may have writes "
+		    "of its own: demote it first");
+	world_end(&w);
+}
+
+static void what_cannot_be_asked_gets_no_yes(void **state)
+{
+	(void)state;
+	struct world w = set_at(&apart);
+	uint32_t id = id_in(&w, B, 21002);
+	struct observation o = observe(&w, ASK_LINK, id);
+	struct link_facts refused = {.state = LINK_AUTH_ERROR};
+	o.u.link = &refused;
+	o.error = ERROR_WRONGPASS;
+	o.text = "WRONGPASS";
+	apply(&w, &o);
+	assert_stop(&w, id, STOP_UNKNOWN, "10.0.0.2:21002 runs, but cannot be queried from here");
+	target(&w, 26009);
+	link_up(&w, 26009);
+	info_sentinel(&w, id_at(&w, 26009), 26009);
+	assert_stop(&w, id_at(&w, 26009), STOP_UNKNOWN,
+		    "127.0.0.1:26009 has not reported its masters");
+	world_end(&w);
+}
+
+/* The first Sentinel's list of peers, in which the second one has these times. */
+static void first_hears_second(struct world *w, int64_t ping_sent_ms, int64_t reply_ms)
+{
+	struct sentinel_instance items[2] = {at_place(B, 26002, SFLAG_SENTINEL),
+					     at_place(C, 26003, SFLAG_SENTINEL)};
+	items[0].last_ping_sent_ms = ping_sent_ms;
+	items[0].last_ok_ping_reply_ms = reply_ms;
+	listed(w, ASK_SENTINEL_SENTINELS, id_in(w, A, 26001), "mymaster", items, 2);
+}
+
+static void sentinels_must_hear_each_other(void **state)
+{
+	(void)state;
+	struct world w = set_at(&apart);
+	uint32_t second = id_in(&w, B, 26002);
+	assert_ready(&w, second);
+	first_hears_second(&w, 1500, 2500);
+	assert_waits(&w, second, REJOIN_WAITS, WAIT_PEERS);
+	assert_stop(&w, id_in(&w, C, 26003), STOP_NO,
+		    "no automatic failover of mymaster: 0 of 3 Sentinels left, 2 needed; "
+		    "10.0.0.1:26001 and 10.0.0.2:26002 do not hear each other yet");
+	first_hears_second(&w, 300, 300); /* as right after its start */
+	assert_waits(&w, second, REJOIN_WAITS, WAIT_PEERS);
+	first_hears_second(&w, 0, 300);
+	assert_ready(&w, second);
+	/* Its INFO comes before its list of masters. */
+	link_state(&w, second, LINK_LOST, "closed");
+	tick(&w, 100);
+	link_state(&w, second, LINK_UP, NULL);
+	info_sentinel(&w, second, 99);
+	assert_stop(&w, id_in(&w, C, 26003), STOP_UNKNOWN,
+		    "perhaps no automatic failover of mymaster: 0 of 3 Sentinels left, 2 needed; "
+		    "10.0.0.1:26001 is not confirmed by 10.0.0.2:26002 yet");
+	world_end(&w);
+}
+
+static void the_same_of_many_sets_is_said_once(void **state)
+{
+	(void)state;
+	struct world w = set_at(&apart);
+	for (int i = 0; i < 3; i++) {
+		uint32_t id = id_in(&w, apart.sentinels[i], 26001 + i);
+		struct sentinel_instance items[2] = {at_place(A, 21001, SFLAG_MASTER),
+						     at_place(B, 22001, SFLAG_MASTER)};
+		snprintf(items[1].name, sizeof(items[1].name), "other");
+		listed(&w, ASK_SENTINEL_MASTERS, id, NULL, items, 2);
+		listed(&w, ASK_SENTINEL_REPLICAS, id, "other", items, 0);
+		for (int s = 1; s <= 2; s++)
+			items[s - 1] = at_place(apart.sentinels[(i + s) % 3], 26001 + (i + s) % 3,
+						SFLAG_SENTINEL);
+		listed(&w, ASK_SENTINEL_SENTINELS, id, "other", items, 2);
+	}
+	assert_stop(&w, id_in(&w, C, 26003), STOP_LESS_SAFE,
+		    "2 of 3 Sentinels left: one more failure, and mymaster has no automatic "
+		    "failover; the same in 1 more group");
+	world_end(&w);
+}
+
+/* --- a cluster -------------------------------------------------------------------------------- */
+
+/* The CLUSTER NODES of one node; link: its word on 7004. */
+static void cluster_list(struct world *w, int by, const char *link)
+{
+	static const char *const ids[] = {CID1, CID2, CID3, CID4, CID5, CID6};
+	static const char *const slots[] = {" 0-5460", " 5461-10922", " 10923-16383", "", "", ""};
+	char text[1200];
+	size_t len = 0;
+	for (int i = 0; i < 6; i++)
+		len += (size_t)snprintf(text + len, sizeof(text) - len,
+					"%s 127.0.0.1:%d@%d %s%s %s 0 0 %d %s%s\n", ids[i],
+					7001 + i, 17001 + i, 7001 + i == by ? "myself," : "",
+					i < 3 ? "master" : "slave", i < 3 ? "-" : ids[i - 3],
+					i % 3 + 1, i == 3 ? link : "connected", slots[i]);
+	cluster_nodes(w, by, text);
+}
+
+static void every_node_of_a_cluster_must_reach_it(void **state)
+{
+	(void)state;
+	struct world w = cluster_world();
+	uint32_t id = id_at(&w, 7004);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, LISTED(0, 7004, 100));
+	assert_waits(&w, id, REJOIN_UNPROVED, WAIT_CLUSTER_NODES);
+	for (int port = 7002; port <= 7006; port++)
+		cluster_list(&w, port, port == 7002 ? "disconnected" : "connected");
+	assert_waits(&w, id, REJOIN_WAITS, WAIT_CLUSTER_NODES);
+	cluster_list(&w, 7002, "connected");
+	assert_ready(&w, id);
+	cluster_info(&w, 7004, false, 3);
+	assert_waits(&w, id, REJOIN_WAITS, WAIT_CLUSTER_STATE);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_link_that_is_up_proves_nothing),
+	    cmocka_unit_test(failed_commands_have_to_stand_still),
+	    cmocka_unit_test(the_start_is_told_by_the_uptime),
+	    cmocka_unit_test(a_replica_started_as_an_empty_master_is_stuck),
+	    cmocka_unit_test(sentinels_must_know_the_new_process),
+	    cmocka_unit_test(a_second_master_may_not_stop),
+	    cmocka_unit_test(what_cannot_be_asked_gets_no_yes),
+	    cmocka_unit_test(sentinels_must_hear_each_other),
+	    cmocka_unit_test(the_same_of_many_sets_is_said_once),
+	    cmocka_unit_test(every_node_of_a_cluster_must_reach_it),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

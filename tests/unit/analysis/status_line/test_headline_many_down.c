@@ -1,0 +1,212 @@
+/* Many servers of a large deployment that fail at once: few events, and one headline. */
+#include "config.h"
+
+#include "base/buf.h"
+#include "analysis/events/event_format.h"
+#include "analysis/status_line/headline.h"
+#include "tests/unit/helpers/observe.h"
+#include "tests/unit/helpers/worlds.h"
+
+#define RACK 40
+
+/* The master lists RACK replicas in each of two racks. */
+static void listed_as(struct world *w, const char *first_replica)
+{
+	struct buf text = BUF_INIT;
+
+	buf_addf(&text, "%040d 127.0.0.1:7001@17001 myself,master - 0 0 1 connected 0-16383\n",
+		 7001);
+	for (int i = 0; i < 2 * RACK; i++)
+		buf_addf(&text, "%040d 10.0.%d.%d:6379@16379 %s %040d 0 0 1 connected\n", 10000 + i,
+			 i / RACK, i % RACK + 1, i == 0 ? first_replica : "slave", 7001);
+	cluster_nodes(w, 7001, buf_str(&text));
+	buf_free(&text);
+}
+
+static struct world two_racks(void)
+{
+	struct world w = world_new();
+
+	target(&w, 7001);
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	listed_as(&w, "slave");
+	return w;
+}
+
+static void change_rack(struct world *w, int rack, int count, enum link_state state)
+{
+	char host[32];
+
+	for (int i = 0; i < count; i++) {
+		snprintf(host, sizeof(host), "10.0.%d.%d", rack, i + 1);
+		link_state(w, find_at(w, host, 6379)->id, state, state == LINK_UP ? NULL : "gone");
+	}
+}
+
+static struct headline headline(const struct world *w)
+{
+	const struct deployment *d = only_deployment(w);
+	struct verdict v;
+	struct headline h;
+
+	health_deployment(w->m, d, w->now, &v);
+	headline_of(w->m, d, &v, w->now, false, &h);
+	return h;
+}
+
+static void are_few_events(void **state)
+{
+	struct world w = two_racks();
+	const struct event *last = NULL;
+	char words[EVENT_DESCRIPTION_BYTES];
+
+	(void)state;
+	change_rack(&w, 1, RACK, LINK_UP);
+	change_rack(&w, 1, RACK, LINK_LOST);
+	assert_int_equal(count_events(&w, EVENT_LINK_LOST, &last), 4);
+	assert_int_equal(last->servers, RACK - 3);
+	assert_string_equal(last->addr, "10.0.1.4:6379");
+	assert_has(last->others, "10.0.1.5:6379 10.0.1.6:6379");
+	assert_has(last->others, "10.0.1.40:6379");
+	event_describe(w.m, last, words);
+	assert_string_equal(words, "37 servers (10.0.1.4:6379, ...) lost");
+	/* A second later it is news again. */
+	w.now += 1000;
+	change_rack(&w, 1, RACK, LINK_UP);
+	assert_int_equal(count_events(&w, EVENT_LINK_BACK, &last), 4);
+	assert_int_equal(last->servers, RACK - 3);
+	world_end(&w);
+}
+
+/* Each kind, when it happens to many. */
+static void have_words(void **state)
+{
+	static const struct {
+		enum event_kind kind;
+		enum event_what what;
+		const char *detail, *want;
+	} cases[] = {
+	    {EVENT_NODE_FAIL, WHAT_ELSE, "reported by x", "9 servers (10.0.0.1:1, ...) are down"},
+	    {EVENT_OWN_ROLE_CHANGED, WHAT_PROMOTION, "",
+	     "9 servers (10.0.0.1:1, ...) became masters"},
+	    {EVENT_CLUSTER_EPOCH, WHAT_ELSE, "7", "a new epoch of the cluster: 7, and 8 more"},
+	    {EVENT_SLOTS_MOVED, WHAT_ELSE, "slot 7: a -> b", "slot 7: a -> b, and 8 more"},
+	    {EVENT_REPLICA_MOVED, WHAT_ELSE, "b", "10.0.0.1:1 now replicates from b, and 8 more"},
+	};
+	struct model *m = model_new(1);
+	char words[EVENT_DESCRIPTION_BYTES];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		const struct event e = {.kind = cases[i].kind,
+					.servers = 9,
+					.subject = "",
+					.addr = "10.0.0.1:1",
+					.what = cases[i].what,
+					.detail = cases[i].detail};
+
+		event_describe(m, &e, words);
+		assert_string_equal(words, cases[i].want);
+	}
+	model_free(m);
+}
+
+static void stuck(struct event_log *log, enum event_what what, const char *detail)
+{
+	event_log_add(log, &(struct event_draft){.kind = EVENT_REPLICA_STUCK,
+						 .mono_ms = 1,
+						 .deployment = "",
+						 .subject = "",
+						 .addr = "",
+						 .source = "redoubt",
+						 .of_many = true,
+						 .what = what,
+						 .detail = detail});
+}
+
+/* Their details have ages, which are no difference. */
+static void what_is_the_same_is_counted(void **state)
+{
+	struct event_log *log = event_log_new(20);
+
+	(void)state;
+	for (int i = 0; i < 3; i++)
+		stuck(log, WHAT_ELSE, "link down 10 s");
+	stuck(log, WHAT_ELSE, "link down 11 s");
+	stuck(log, WHAT_ELSE, "link down 12 s");
+	stuck(log, WHAT_FAILED_SYNCS, "full resync failed 4 times in a row");
+	assert_int_equal(event_log_count(log), 5);
+	assert_int_equal(event_log_at(log, 3)->servers, 2);
+	assert_int_equal(event_log_at(log, 4)->servers, 1);
+	event_log_free(log);
+}
+
+/* Of few servers each is told, whatever happens to them. */
+static void a_small_cluster_is_told_whole(void **state)
+{
+	struct world w = cluster_world();
+	size_t count = node_count(&w);
+
+	(void)state;
+	for (int port = 7001; port < 7001 + (int)count; port++)
+		link_up(&w, port);
+	for (int port = 7001; port < 7001 + (int)count; port++)
+		link_lost(&w, port);
+	assert_int_equal(events_of(&w, EVENT_LINK_LOST), count);
+	world_end(&w);
+}
+
+static void have_one_headline(void **state)
+{
+	struct world w = two_racks();
+	struct headline h;
+
+	(void)state;
+	change_rack(&w, 0, RACK, LINK_UP);
+	change_rack(&w, 1, RACK, LINK_UP);
+	change_rack(&w, 1, 9, LINK_LOST);
+	assert_null(strstr(headline(&w).text, "of 81 servers"));
+	change_rack(&w, 1, RACK, LINK_LOST);
+	w.now += 4000;
+	h = headline(&w);
+	assert_string_equal(h.state, "NO ANSWER");
+	assert_string_equal(h.brief, "from 40 of 81 servers at 10.0.1.* for 4 s");
+	/* As the operator calls it. */
+	model_add_zone(w.m, &(struct zone){.name = "rack-b", .pattern = "10.0.1.*"});
+	assert_has(headline(&w).text, "from 40 of 81 servers in rack-b for 4 s");
+	change_rack(&w, 0, 1, LINK_LOST);
+	assert_has(headline(&w).text, "from 41 of 81 servers at 10.0.* for 4 s");
+	world_end(&w);
+}
+
+/* Through one forwarded port nearly all are out of reach from here, and well. */
+static void out_of_reach_is_not_gone(void **state)
+{
+	struct world w = two_racks();
+	struct headline h;
+
+	(void)state;
+	change_rack(&w, 0, RACK, LINK_FAILED);
+	change_rack(&w, 1, RACK, LINK_FAILED);
+	listed_as(&w, "slave,fail");
+	w.now += 4000;
+	h = headline(&w);
+	assert_string_not_equal(h.state, "NO ANSWER");
+	assert_has(h.text, "10.0.0.1");
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(are_few_events),
+	    cmocka_unit_test(have_words),
+	    cmocka_unit_test(what_is_the_same_is_counted),
+	    cmocka_unit_test(a_small_cluster_is_told_whole),
+	    cmocka_unit_test(have_one_headline),
+	    cmocka_unit_test(out_of_reach_is_not_gone),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

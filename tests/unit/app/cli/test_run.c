@@ -1,0 +1,270 @@
+/* --switchover and --drain: what the command line may say, whom a name means, and the lines that are printed. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "app/cli/run_find.h"
+#include "app/cli/run_output.h"
+#include "tests/unit/helpers/candidates.h"
+#include "config/options.h"
+#include "tests/unit/helpers/observe.h"
+
+/* --- the command line ----------------------------------------------------------------------- */
+
+/* Parses words; why: the error, NULL: there is none. */
+static void parses(char *words, const char *why)
+{
+	char program[] = "redoubt", *argv[12] = {program};
+	int argc = 1;
+	struct options o;
+	struct buf err = BUF_INIT;
+
+	for (char *word = strtok(words, " "); word; word = strtok(NULL, " "))
+		argv[argc++] = word;
+	assert_int_equal(options_parse(&o, argc, argv, &err), why == NULL);
+	assert_string_equal(buf_str(&err), why ? why : "");
+	if (!why)
+		assert_int_equal(o.mode, o.drain        ? RUN_DRAIN
+					 : o.switchover ? RUN_SWITCHOVER
+							: RUN_KEPT);
+	buf_free(&err);
+	options_free(&o);
+}
+
+#define PARSES(words, why)                                                                         \
+	do {                                                                                       \
+		char text[] = words;                                                               \
+		parses(text, why);                                                                 \
+	} while (0)
+
+static void options_of_a_move(void **state)
+{
+	(void)state;
+	PARSES("--switchover mymaster h:1", NULL);
+	PARSES("--yes --to=h:2 --format json --switchover=mymaster --may-lose-writes", NULL);
+	PARSES("--yes h:1", "--yes: requires --switchover, --drain or --give-back");
+	PARSES("--once --to h:2",
+	       "--to: requires --switchover, --roll, --ok-to-stop or --wait-ready");
+	PARSES("--drain h --yes h:1", NULL);
+	PARSES("--drain h --to h:2",
+	       "--to: requires --switchover, --roll, --ok-to-stop or --wait-ready");
+	PARSES("--drain h --yes --may-lose-writes",
+	       "--may-lose-writes: requires --switchover and --yes");
+	PARSES("--switchover a --may-lose-writes",
+	       "--may-lose-writes: requires --switchover and --yes");
+	PARSES("--switchover a --anyway", NULL);
+	PARSES("--drain a --anyway", "--anyway: requires --switchover");
+	PARSES("--switchover a --drain h", "only one of --once, --events, --dump, --serve, "
+					   "--switchover, --repair, --drain, --roll, "
+					   "--ok-to-stop, --wait-ready, --lost-writes "
+					   "and --give-back");
+	PARSES("--once --switchover a", "only one of --once, --events, --dump, --serve, "
+					"--switchover, --repair, --drain, --roll, "
+					"--ok-to-stop, --wait-ready, --lost-writes "
+					"and --give-back");
+	PARSES("--replay f --switchover a",
+	       "--switchover: cannot be used with --replay, nothing is sent");
+	PARSES("--switchover", "--switchover: needs a value");
+	PARSES("--switchover=", "--switchover: must not be empty");
+}
+
+static void options_of_kept_writes(void **state)
+{
+	(void)state;
+	PARSES("--give-back mymaster --yes h:1", NULL);
+	PARSES("--lost-writes --format json", NULL);
+	PARSES("--lost-writes --yes", "--yes: requires --switchover, --drain or --give-back");
+	PARSES("--lost-writes --give-back a", "--give-back: cannot be used with --lost-writes");
+	PARSES("--give-back a --replay f",
+	       "--give-back: cannot be used with --replay, nothing is sent");
+}
+
+static void where_it_serves(void **state)
+{
+	static const struct {
+		const char *args[3];
+		const char *host;
+		uint16_t port;
+		size_t targets;
+	} cases[] = {
+	    {{"--serve"}, "127.0.0.1", 9379, 0},
+	    {{"--serve", "10.0.0.5:9000"}, "10.0.0.5", 9000, 0},
+	    {{"--serve=10.0.0.5:9000", "h:1"}, "10.0.0.5", 9000, 1},
+	    {{"--serve", "[::1]:9000", "h:1"}, "::1", 9000, 1},
+	    {{"h:1", "--serve"}, "127.0.0.1", 9379, 1},
+	    {{"--serve", "sentinel-1:26379"}, "127.0.0.1", 9379, 1},
+	    {{"--serve", "redis"}, "127.0.0.1", 9379, 1}, /* no port: a target */
+	    {{"--serve", "--read-only"}, "127.0.0.1", 9379, 0},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		char words[3][32];
+		char program[] = "redoubt", *argv[5] = {program};
+		int argc = 1;
+		struct options o;
+		struct buf err = BUF_INIT;
+
+		for (; argc <= 3 && cases[i].args[argc - 1]; argc++) {
+			snprintf(words[argc - 1], sizeof(words[0]), "%s", cases[i].args[argc - 1]);
+			argv[argc] = words[argc - 1];
+		}
+		assert_true(options_parse(&o, argc, argv, &err));
+		assert_string_equal(o.serve.host, cases[i].host);
+		assert_int_equal(o.serve.port, cases[i].port);
+		assert_int_equal(o.cli.target_count, cases[i].targets);
+		options_free(&o);
+	}
+}
+
+/* --- whom it means -------------------------------------------------------------------------- */
+
+/* ports of the master of the group that is found and of the replica; replica 0: none is named. */
+static void finds(const struct world *w, const char *name, const char *to, int master, int replica,
+		  const char *already)
+{
+	struct run_found found;
+	struct buf err = BUF_INIT;
+
+	if (!run_find(w->m, name, to, &found, &err))
+		fail_msg("%s", buf_str(&err));
+	assert_int_equal(master_port(w, model_group(w->m, found.on.group_id)), master);
+	assert_int_equal(found.on.node_id ? port_of(w, found.on.node_id) : 0, replica);
+	assert_int_equal(found.on.deployment_id, node_at(w, master)->deployment_id);
+	assert_int_equal(found.already, already != NULL);
+	assert_string_equal(buf_str(&err), already ? already : "");
+	buf_free(&err);
+}
+
+static void refuses(const struct world *w, const char *name, const char *to, const char *why)
+{
+	struct run_found found;
+	struct buf err = BUF_INIT;
+
+	assert_false(run_find(w->m, name, to, &found, &err));
+	assert_string_equal(buf_str(&err), why);
+	buf_free(&err);
+}
+
+static void a_set_by_its_name(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	finds(&w, "mymaster", NULL, 21001, 0, NULL);
+	finds(&w, "127.0.0.1:21001", NULL, 21001, 0, NULL);
+	finds(&w, "mymaster", "127.0.0.1:21003", 21001, 21003, NULL);
+	finds(&w, "mymaster", "127.0.0.1:21001", 21001, 21001, "127.0.0.1:21001 is already master");
+	refuses(&w, "mymastre", NULL,
+		"there is no master mymastre; there are: mymaster (127.0.0.1:21001)");
+	refuses(&w, "\033[2J", NULL,
+		"there is no master \\x1b[2J; there are: mymaster (127.0.0.1:21001)");
+	refuses(&w, "mymaster", "127.0.0.1:9",
+		"--to 127.0.0.1:9: no replica of mymaster; there are: 127.0.0.1:21002, "
+		"127.0.0.1:21003");
+	refuses(&w, "mymaster", "127.0.0.1:26001",
+		"--to 127.0.0.1:26001: no replica of mymaster; there are: 127.0.0.1:21002, "
+		"127.0.0.1:21003");
+	world_end(&w);
+}
+
+/* It stays a deployment of its own, at the same network. */
+static void beside_a_dead_target(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	link_lost(&w, target(&w, 9) ? 9 : 0);
+	finds(&w, "127.0.0.1:21001", NULL, 21001, 0, NULL);
+	finds(&w, "mymaster", NULL, 21001, 0, NULL);
+	world_end(&w);
+}
+
+/* A second time after it was done: the address is a replica's by then. */
+static void a_shard_by_its_master(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	finds(&w, "127.0.0.1:7002", NULL, 7002, 0, NULL);
+	finds(&w, "127.0.0.1:7001", "127.0.0.1:7004", 7001, 7004, NULL);
+	finds(&w, "127.0.0.1:7004", "127.0.0.1:7001", 7001, 7001,
+	      "127.0.0.1:7001 is already master");
+	finds(&w, "127.0.0.1:7004", NULL, 7001, 0,
+	      "127.0.0.1:7004 is no master, the master is 127.0.0.1:7001");
+	refuses(&w, "127.0.0.1:7004", "127.0.0.1:7004",
+		"127.0.0.1:7004 is no master, the master is 127.0.0.1:7001");
+	refuses(&w, "127.0.0.1:7001", "127.0.0.1:7005",
+		"--to 127.0.0.1:7005: no replica of 127.0.0.1:7001; there are: 127.0.0.1:7004");
+	refuses(&w, "A", NULL,
+		"there is no master A; there are: 127.0.0.1:7001, 127.0.0.1:7002, 127.0.0.1:7003");
+	world_end(&w);
+}
+
+/* Two deployments may have a set of one name, behind two networks of the same addresses. */
+static void a_name_of_two(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		uint32_t id = target(&w, 26001 + i);
+
+		link_up(&w, 26001 + i);
+		info_sentinel(&w, id, 26001 + i);
+		masters(&w, 26001 + i, 21001 + i, 0, 0);
+	}
+	refuses(&w, "mymaster", NULL,
+		"mymaster could be more than one: mymaster (127.0.0.1:21001), mymaster "
+		"(127.0.0.1:21002); give the master's address, or the targets of one only");
+	world_end(&w);
+}
+
+/* --- lines ---------------------------------------------------------------------------------- */
+
+static void prints(const struct run_line *line, enum output_format format, const char *text)
+{
+	struct buf out = BUF_INIT;
+
+	run_line_format(line, format, &out);
+	/* behind the time */
+	assert_has(buf_str(&out), text);
+	assert_int_equal(buf_str(&out)[out.len - 1], '\n');
+	buf_free(&out);
+}
+
+static void a_line_for_each(void **state)
+{
+	struct run_line line = {RUN_STEP, 0, "prod", "mymaster", "", "writes paused", 0};
+
+	(void)state;
+	prints(&line, FORMAT_TEXT, "Z  mymaster  writes paused\n");
+	prints(&line, FORMAT_JSON,
+	       "\"deployment\":\"prod\",\"event\":\"step\",\"subject\":\"mymaster\",\"addr\":null,"
+	       "\"detail\":\"writes paused\",\"outcome\":null,\"status\":null}\n");
+	line = (struct run_line){RUN_END, 0, "", "a", "h:1", "no \"b\"", EXIT_REFUSED};
+	prints(&line, FORMAT_TEXT, "Z  a  not sent: no \"b\"\n");
+	prints(&line, FORMAT_JSON,
+	       "\"deployment\":null,\"event\":\"end\",\"subject\":\"a\",\"addr\":\"h:1\","
+	       "\"detail\":\"no \\\"b\\\"\",\"outcome\":\"refused\",\"status\":5}\n");
+	assert_string_equal(run_outcome(0), "verified");
+	assert_string_equal(run_outcome(143), "stopped");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(options_of_a_move),     cmocka_unit_test(options_of_kept_writes),
+	    cmocka_unit_test(where_it_serves),       cmocka_unit_test(a_set_by_its_name),
+	    cmocka_unit_test(a_shard_by_its_master), cmocka_unit_test(a_name_of_two),
+	    cmocka_unit_test(a_line_for_each),       cmocka_unit_test(beside_a_dead_target),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

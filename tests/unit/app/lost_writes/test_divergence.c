@@ -1,0 +1,191 @@
+/* Tests which old masters take writes that will be thrown away, and from which byte on. */
+#include "config.h"
+
+#include "app/lost_writes/divergence.h"
+#include "tests/unit/helpers/observe.h"
+
+#define OLD_HISTORY 1
+#define NEW_HISTORY 2
+
+struct found {
+	size_t count;
+	struct divergence last;
+};
+
+static void take(const struct divergence *p, void *owner)
+{
+	struct found *f = owner;
+
+	f->count++;
+	f->last = *p;
+}
+
+static struct found find(const struct world *w)
+{
+	struct found f = {0};
+
+	divergence_find(w->m, take, &f);
+	return f;
+}
+
+/* Reports a server that was promoted at offset 5000, and went on with a history of its own. */
+static void promoted(struct world *w, int port, const char *mode)
+{
+	infof(w, id_at(w, port),
+	      INFO_HEAD "# Replication\r\nrole:master\r\nmaster_replid:%040d\r\n"
+			"master_replid2:%040d\r\nmaster_repl_offset:5300\r\n"
+			"second_repl_offset:5001\r\n",
+	      mode, port, NEW_HISTORY, OLD_HISTORY);
+}
+
+static void assert_parted(const struct world *w, int old_port, int new_port)
+{
+	struct found f = find(w);
+
+	assert_int_equal(f.count, 1);
+	assert_int_equal(f.last.old_id, id_at(w, old_port));
+	assert_int_equal(f.last.new_id, id_at(w, new_port));
+	assert_int_equal(f.last.offset, 5001);
+	assert_int_equal(f.last.replid[ID_BYTES - 2], '0' + OLD_HISTORY);
+}
+
+static void all_is_well(void **state)
+{
+	struct world w = sentinel_world(), c = cluster_world();
+
+	(void)state;
+	assert_int_equal(find(&w).count, 0);
+	assert_int_equal(find(&c).count, 0);
+	world_end(&w);
+	world_end(&c);
+}
+
+static void sentinels_replaced_it(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	w.now += 1000;
+	promoted(&w, 21002, "standalone");
+	for (int port = 26001; port <= 26003; port++) {
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+		masters(&w, port, 21002, 1, 0);
+		replicas(&w, port, 21001, 0, 21003, 0);
+	}
+	assert_int_equal(find(&w).count, 0);
+	/* Nothing was written to the old master since, but it can be. */
+	w.now += 1000;
+	info_master(&w, 21001, 5000, "");
+	assert_parted(&w, 21001, 21002);
+	w.now += 1000;
+	info_master(&w, 21001, 5100, "");
+	assert_parted(&w, 21001, 21002);
+	info_replica(&w, 21001, 21002, 5300);
+	assert_int_equal(find(&w).count, 0);
+	world_end(&w);
+}
+
+static void cluster_replaced_it(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	w.now += 1000;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 5000, "");
+	promoted(&w, 7004, "cluster");
+	assert_int_equal(find(&w).count, 0);
+	/* The old master still takes writes: only the other nodes have lost it. */
+	w.now += 1000;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 5100, "");
+	assert_parted(&w, 7001, 7004);
+	world_end(&w);
+}
+
+static void a_replica_that_was_reset_replaces_nobody(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	w.now += 1000;
+	promoted(&w, 7004, "cluster");
+	((struct node *)node_at(&w, 7004))->info.keys = 0;
+	w.now += 1000;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 5100, "");
+	assert_int_equal(find(&w).count, 0);
+	world_end(&w);
+}
+
+static void hung_one_of_a_cluster_is_waited_for(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	w.now += 1000;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 5000, "");
+	promoted(&w, 7004, "cluster");
+	link_state(&w, id_at(&w, 7001), LINK_SILENT, "no reply");
+	assert_parted(&w, 7001, 7004);
+	link_lost(&w, 7001);
+	assert_parted(&w, 7001, 7004);
+	/* A dead master takes no writes any more. */
+	link_refused(&w, 7001);
+	assert_int_equal(find(&w).count, 0);
+	world_end(&w);
+}
+
+static void unreachable_one_under_sentinels_is_waited_for(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	w.now += 1000;
+	info_master(&w, 21001, 5000, "");
+	link_lost(&w, 21001);
+	w.now += 1000;
+	promoted(&w, 21002, "standalone");
+	assert_int_equal(find(&w).count, 0);
+	for (int port = 26001; port <= 26003; port++) {
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+		masters(&w, port, 21002, 1, 0);
+		replicas(&w, port, 21001, 0, 21003, 0);
+	}
+	assert_parted(&w, 21001, 21002);
+	link_refused(&w, 21001);
+	assert_int_equal(find(&w).count, 0);
+	world_end(&w);
+}
+
+/* A replica that somebody promoted to try something with a copy does not replace its master. */
+static void master_on_purpose_is_none(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	link_up(&w, 21002);
+	info_replica(&w, 21002, 21001, 5000);
+	w.now += 1000;
+	promoted(&w, 21002, "standalone");
+	w.now += 1000;
+	info_master(&w, 21001, 5100, LISTED(0, 21003, 5100));
+	assert_int_equal(find(&w).count, 0);
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply");
+	assert_int_equal(find(&w).count, 0);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(all_is_well),
+	    cmocka_unit_test(sentinels_replaced_it),
+	    cmocka_unit_test(cluster_replaced_it),
+	    cmocka_unit_test(a_replica_that_was_reset_replaces_nobody),
+	    cmocka_unit_test(hung_one_of_a_cluster_is_waited_for),
+	    cmocka_unit_test(unreachable_one_under_sentinels_is_waited_for),
+	    cmocka_unit_test(master_on_purpose_is_none),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,563 @@
+/* Tests the tail of a replication stream: which bytes it hands out, when it does not ask for them, and how it ends. What
+ * Sentinels and clients notice of a tail is tested in tests/live/tail.sh. */
+#include "config.h"
+
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "io/net/tail.h"
+#include "io/redis/info.h"
+#include "tests/unit/helpers/secure.h"
+
+#define ID     "00000000000000000000000000000000000000aa"
+#define OLD_ID "00000000000000000000000000000000000000bb"
+#define KEEP   (1 << 16)
+
+struct reader {
+	struct ev_loop *loop;
+	ev_timer look; /* wakes the loop often, for conditions that ask a server */
+	struct model *model;
+	struct net_profile profile;
+	struct tail *tail;
+	char text[KEEP]; /* the last bytes that came */
+	size_t len, total;
+	unsigned pieces, ends;
+	size_t enough; /* refuses more after so many bytes; 0: never */
+	bool free_on_data, free_on_end;
+	char why[200];
+};
+
+static struct observation told(enum question q, uint32_t node)
+{
+	return (struct observation){.question = q, .answer = ANSWER_OK, .node_id = node};
+}
+
+/* Returns the id of the node at a port, which is added if it is new. */
+static uint32_t node_of(struct model *m, uint16_t port)
+{
+	struct target_facts target = {0};
+	struct observation o = told(ASK_TARGET, 0);
+
+	endpoint_set(&target.addr, "127.0.0.1", 9, port);
+	o.u.target = &target;
+	model_apply(m, &o);
+	return model_find_node(m, 0, &target.addr)->id;
+}
+
+static const struct info_facts *hear_info(struct model *m, uint16_t port, const char *text)
+{
+	uint32_t node = node_of(m, port);
+	struct info_facts facts = {0};
+	struct observation o = told(ASK_INFO, node);
+
+	info_reset(&facts);
+	assert_true(info_parse(&facts, text, strlen(text)));
+	o.u.info = &facts;
+	o.recv_ms = clock_mono_ms();
+	model_apply(m, &o);
+	info_done(&facts);
+	return &model_node(m, node)->info;
+}
+
+static void stop(struct reader *r)
+{
+	tail_free(r->tail);
+	r->tail = NULL;
+}
+
+static bool on_data(const char *data, size_t len, void *owner)
+{
+	struct reader *r = owner;
+
+	r->pieces++;
+	r->total += len;
+	for (size_t i = 0; i < len; i++)
+		r->text[r->len++ % (KEEP - 1)] = data[i];
+	if (r->free_on_data)
+		stop(r);
+	return r->enough == 0 || r->total < r->enough;
+}
+
+static void on_end(const char *why, void *owner)
+{
+	struct reader *r = owner;
+
+	r->ends++;
+	snprintf(r->why, sizeof(r->why), "%s", why);
+	if (r->free_on_end)
+		stop(r);
+}
+
+#define WAIT_FOR(r, condition)                                                                     \
+	RUN_LOOP_UNTIL((r)->loop, condition, print_message("%u ends: %s\n", (r)->ends, (r)->why))
+
+static void on_look(struct ev_loop *loop, ev_timer *w, int events)
+{
+	(void)loop;
+	(void)w;
+	(void)events;
+}
+
+static void reader_init(struct reader *r)
+{
+	*r = (struct reader){.loop = ev_loop_new(0), .model = model_new(100)};
+	ev_timer_init(&r->look, on_look, 0., 0.02);
+	ev_timer_start(r->loop, &r->look);
+}
+
+static void reader_done(struct reader *r)
+{
+	stop(r);
+	model_free(r->model);
+	ev_timer_stop(r->loop, &r->look);
+	ev_loop_destroy(r->loop);
+}
+
+static void follow(struct reader *r, uint16_t port, const char *replid, int64_t offset)
+{
+	struct tail_config config = {
+	    .loop = r->loop,
+	    .model = r->model,
+	    .profiles = &r->profile,
+	    .profile_count = 1,
+	    .node_id = node_of(r->model, port),
+	    .offset = offset,
+	    .data = on_data,
+	    .ended = on_end,
+	    .owner = r,
+	};
+
+	snprintf(config.replid, sizeof(config.replid), "%s", replid);
+	r->tail = tail_new(&config);
+}
+
+/* Starts a server that answers with the script, and a tail that asks it for that byte of that history. */
+static void begin(struct reader *r, struct fake *f, const char *const *script, const char *replid,
+		  int64_t offset)
+{
+	reader_init(r);
+	fake_init(f, r->loop);
+	f->script = script;
+	follow(r, f->port, replid, offset);
+}
+
+static void end(struct reader *r, struct fake *f)
+{
+	fake_done(f);
+	reader_done(r);
+}
+
+/* --- whether it is possible --------------------------------------------------------------------- */
+
+#define NODE                                                                                       \
+	"# Replication\r\nrole:master\r\nmaster_replid:" ID "\r\nmaster_replid2:" OLD_ID "\r\n"    \
+	"master_repl_offset:5000\r\nsecond_repl_offset:3001\r\nrepl_backlog_active:1\r\n"          \
+	"repl_backlog_size:4000\r\nrepl_backlog_first_byte_offset:1001\r\n"                        \
+	"repl_backlog_histlen:4000\r\n"
+
+static void refuses(const char *info, const char *replid, int64_t offset, const char *expected)
+{
+	struct model *m = model_new(100);
+	char why[160];
+	bool possible;
+
+	hear_info(m, 21001, info);
+	possible =
+	    tail_is_possible(model_node(m, node_of(m, 21001)), replid, offset, why, sizeof(why));
+	assert_string_equal(why, expected);
+	assert_int_equal(possible, expected[0] == '\0');
+	model_free(m);
+}
+
+static void only_where_the_byte_is(void **state)
+{
+	(void)state;
+	refuses(NODE, ID, 2000, "");
+	refuses(NODE, ID, 5001, "");
+	refuses(NODE, ID, 5002, "the server has not reached that offset");
+	refuses(NODE, ID, 1000, "the server's backlog starts after that offset");
+	refuses(NODE, ID, 1100, "the replication backlog is too small for this write rate");
+	refuses(NODE, OLD_ID, 3000, "");
+	refuses(NODE, OLD_ID, 3001, "the server changed its replication id before that offset");
+	refuses(NODE, "cc", 3000, "the server has another replication id now");
+	refuses("role:master\r\nmaster_repl_offset:9\r\nmaster_replid:" ID
+		"\r\nrepl_backlog_active:0\r\n",
+		ID, 1, "the server has no backlog");
+	refuses("role:master\r\nmaster_repl_offset:9\r\n", "", 1,
+		"the server has another replication id now");
+}
+
+static void only_where_it_does_no_harm(void **state)
+{
+	(void)state;
+	refuses(NODE "min_slaves_good_slaves:0\r\n", ID, 2000,
+		"min-replicas-to-write is set, and it would be counted as a replica");
+	refuses(NODE "shutdown_in_milliseconds:900\r\n", ID, 2000, "the server is shutting down");
+	refuses(NODE "master_failover_state:waiting-for-sync\r\n", ID, 2000,
+		"the server is handing over to a replica");
+	refuses(NODE "role:slave\r\nmaster_link_status:down\r\n", ID, 2000,
+		"the server is a replica that is not linked to its master");
+	refuses(NODE "master_repl_offset:0\r\n", ID, 2000, "the server has written nothing yet");
+	/* A replica takes no writes, so nobody is misled by a tail that is counted. */
+	refuses(NODE "role:slave\r\nmaster_link_status:up\r\nmin_slaves_good_slaves:0\r\n", ID,
+		2000, "");
+}
+
+/* --- a server that behaves as told -------------------------------------------------------------- */
+
+static char info_reply[1024];
+
+/* Returns the answers up to the question for the stream. */
+static const char *greeted(void)
+{
+	snprintf(info_reply, sizeof(info_reply), "+OK\r\n$%zu\r\n%s\r\n", strlen(NODE), NODE);
+	return info_reply;
+}
+
+static void ends_with(const char *answer, const char *replid, int64_t offset, const char *why)
+{
+	const char *script[] = {"+PONG\r\n", greeted(), answer, NULL};
+	struct reader r;
+	struct fake f;
+
+	begin(&r, &f, script, replid, offset);
+	WAIT_FOR(&r, r.ends == 1);
+	if (!strstr(r.why, why))
+		fail_msg("\"%s\" is not in \"%s\"", why, r.why);
+	assert_int_equal(f.accepted, 1);
+	assert_int_equal(f.reads, answer ? 3 : 2);
+	end(&r, &f);
+}
+
+static void any_other_answer_ends_it(void **state)
+{
+	(void)state;
+	ends_with("+FULLRESYNC " ID " 5000\r\n", ID, 2000, "does not continue: FULLRESYNC");
+	ends_with("-NOMASTERLINK Can't SYNC\r\n", ID, 2000, "refuses: NOMASTERLINK");
+	/* A server sends this while it prepares a full copy. */
+	ends_with("\n", ID, 2000, "not a Redis server's reply");
+	ends_with("+CONTINUE cc\r\n*1\r\n", ID, 2000, "replication id");
+	ends_with("+CONTINUED\r\n", ID, 2000, "does not continue: ");
+	/* The tail does not even ask for the stream here. */
+	ends_with(NULL, ID, 1000, "starts after that offset");
+	ends_with(NULL, "cc", 2000, "replication id");
+}
+
+/* A server that has scheduled a diskless sync does not answer until it forks. */
+static void an_unanswered_psync_is_abandoned(void **state)
+{
+	const char *script[] = {"+PONG\r\n", greeted(), NULL};
+	struct reader r;
+	struct fake f;
+
+	(void)state;
+	begin(&r, &f, script, ID, 2000);
+	WAIT_FOR(&r, r.ends == 1);
+	assert_string_equal(r.why, "the server does not answer PSYNC");
+	end(&r, &f);
+}
+
+static void the_rest_of_the_answer_is_the_stream(void **state)
+{
+	const char *script[] = {"+PONG\r\n", greeted(), "+CONTINUE " ID "\r\n*1\r\n$4\r\nPI", NULL};
+	struct reader r;
+	struct fake f;
+
+	(void)state;
+	begin(&r, &f, script, ID, 2000);
+	WAIT_FOR(&r, r.total == 10);
+	assert_int_equal(tail_offset(r.tail), 2010);
+	fake_send(&f, "NG\r\n");
+	WAIT_FOR(&r, r.total == 14);
+	assert_string_equal(r.text, "*1\r\n$4\r\nPING\r\n");
+	assert_int_equal(r.ends, 0);
+	end(&r, &f);
+}
+
+static void torn_everywhere(void **state)
+{
+	const char *script[] = {"+PONG\r\n", greeted(), NULL};
+	const int on = 1;
+	const char *text = "+CONTINUE\r\n-no error\r\n\n+CONTINUE\r\n";
+	struct reader r;
+	struct fake f;
+
+	(void)state;
+	begin(&r, &f, script, ID, 2000);
+	WAIT_FOR(&r, f.heard == 3);
+	setsockopt(f.peers[0].fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+	for (const char *at = text; *at; at++) {
+		fake_send(&f, (const char[]){*at, '\0'});
+		ev_run(r.loop, EVRUN_NOWAIT);
+	}
+	WAIT_FOR(&r, r.total == 23);
+	assert_string_equal(r.text, "-no error\r\n\n+CONTINUE\r\n");
+	assert_int_equal(r.pieces, 23);
+	end(&r, &f);
+}
+
+/* A promoted server has the old history up to a byte, and goes on with its own. */
+static void not_a_byte_of_another_history(void **state)
+{
+	const char *script[] = {"+PONG\r\n", greeted(), "+CONTINUE " ID "\r\nolder", NULL};
+	struct reader r;
+	struct fake f;
+
+	(void)state;
+	begin(&r, &f, script, OLD_ID, 2998);
+	WAIT_FOR(&r, r.ends == 1);
+	assert_string_equal(r.text, "old");
+	assert_int_equal(tail_offset(r.tail), 3001);
+	assert_string_equal(r.why, "the server changed its replication id");
+	end(&r, &f);
+}
+
+static void its_owner_ends_it(void **state)
+{
+	const char *script[] = {"+PONG\r\n", greeted(), "+CONTINUE\r\nbytes", NULL};
+
+	(void)state;
+	for (unsigned how = 0; how < 3; how++) {
+		struct reader r;
+		struct fake f;
+
+		reader_init(&r);
+		fake_init(&f, r.loop);
+		f.script = script;
+		r.enough = how == 0 ? 1 : 0;
+		r.free_on_data = how == 1;
+		r.free_on_end = how == 2;
+		follow(&r, f.port, ID, 2000);
+		WAIT_FOR(&r, r.total == 5);
+		if (how == 2)
+			fake_done(&f);
+		WAIT_FOR(&r,
+			 how == 2 ? r.ends == 1 : f.heard == 3 && !ev_is_active(&f.peers[0].io));
+		assert_int_equal(r.ends, how == 2);
+		assert_int_equal(r.tail == NULL, how > 0);
+		if (how < 2)
+			fake_done(&f);
+		reader_done(&r);
+	}
+}
+
+/* --- real servers ------------------------------------------------------------------------------- */
+
+struct pair {
+	struct live_server master, replica;
+};
+
+static const struct info_facts *info_of(struct reader *r, uint16_t port)
+{
+	char reply[16384];
+
+	live_command(port, "INFO", reply, sizeof(reply));
+	return hear_info(r->model, port, reply);
+}
+
+static void command(uint16_t port, const char *words)
+{
+	char reply[256];
+
+	live_command(port, words, reply, sizeof(reply));
+	if (reply[0] == '-')
+		print_message("%s: %s\n", words, reply);
+}
+
+/* A master has a backlog from its first replica on. */
+static void start_pair(struct reader *r, struct pair *p)
+{
+	char words[64];
+
+	*p = (struct pair){0};
+	reader_init(r);
+	live_start(&p->master, NULL);
+	live_start(&p->replica, NULL);
+	snprintf(words, sizeof(words), "REPLICAOF 127.0.0.1 %u", p->master.port);
+	command(p->replica.port, words);
+	WAIT_FOR(r, info_of(r, p->replica.port)->master_link_up == 1);
+	command(p->master.port, "SET first 1");
+}
+
+static void end_pair(struct reader *r, struct pair *p)
+{
+	reader_done(r);
+	live_stop(&p->replica);
+	live_stop(&p->master);
+}
+
+/* Follows the master from its next byte on. */
+static void follow_master(struct reader *r, const struct pair *p)
+{
+	const struct info_facts *f = info_of(r, p->master.port);
+	char id[ID_BYTES];
+
+	snprintf(id, sizeof(id), "%s", f->replid);
+	follow(r, p->master.port, id, f->master_repl_offset + 1);
+}
+
+static bool has(const struct reader *r, const char *text)
+{
+	return strstr(r->text, text) != NULL;
+}
+
+static void no_gap_when_its_connection_is_closed(void **state)
+{
+	struct reader r;
+	struct pair p;
+	int64_t first;
+
+	(void)state;
+	if (!live_available())
+		skip();
+	start_pair(&r, &p);
+	follow_master(&r, &p);
+	first = tail_offset(r.tail);
+	command(p.master.port, "SET before 1");
+	WAIT_FOR(&r, has(&r, "before"));
+	command(p.master.port, "CLIENT KILL TYPE replica");
+	command(p.master.port, "SET between 2");
+	WAIT_FOR(&r, has(&r, "between"));
+	command(p.master.port, "CLIENT KILL TYPE replica");
+	command(p.master.port, "SET after 3");
+	WAIT_FOR(&r, has(&r, "after"));
+	WAIT_FOR(&r, tail_offset(r.tail) == info_of(&r, p.master.port)->master_repl_offset + 1);
+	assert_int_equal(tail_offset(r.tail) - first, r.total);
+	assert_int_equal(r.ends, 0);
+	end_pair(&r, &p);
+}
+
+static void it_outlasts_repl_timeout_until_replicas_are_counted(void **state)
+{
+	struct reader r;
+	struct pair p;
+	int64_t end_ms, syncs;
+
+	(void)state;
+	if (!live_available())
+		skip();
+	start_pair(&r, &p);
+	live_stop(&p.replica);
+	command(p.master.port, "CONFIG SET repl-timeout 3");
+	follow_master(&r, &p);
+	command(p.master.port, "SET before 1");
+	WAIT_FOR(&r, has(&r, "before"));
+	syncs = info_of(&r, p.master.port)->sync_partial_ok;
+	end_ms = clock_mono_ms() + 6000;
+	WAIT_FOR(&r, info_of(&r, p.master.port) && clock_mono_ms() > end_ms);
+	assert_int_equal(info_of(&r, p.master.port)->sync_partial_ok, syncs);
+	assert_int_equal(r.ends, 0);
+
+	command(p.master.port, "CONFIG SET repl-timeout 600");
+	command(p.master.port, "CONFIG SET min-replicas-to-write 1");
+	WAIT_FOR(&r, info_of(&r, p.master.port)->good_replicas == 0 && r.ends == 1);
+	assert_non_null(strstr(r.why, "min-replicas-to-write"));
+	end_pair(&r, &p);
+}
+
+/* A master that is demoted copies another one's data, so its own stream ends. */
+static void a_demotion_is_the_end(void **state)
+{
+	struct reader r;
+	struct pair p;
+	char words[64];
+
+	(void)state;
+	if (!live_available())
+		skip();
+	start_pair(&r, &p);
+	command(p.replica.port, "REPLICAOF NO ONE");
+	follow_master(&r, &p);
+	command(p.master.port, "SET lost 1");
+	WAIT_FOR(&r, has(&r, "lost"));
+	snprintf(words, sizeof(words), "REPLICAOF 127.0.0.1 %u", p.replica.port);
+	command(p.master.port, words);
+	WAIT_FOR(&r, r.ends == 1);
+	assert_true(strstr(r.why, "replication id") || strstr(r.why, "not linked"));
+	end_pair(&r, &p);
+}
+
+/* Leaves the process as it is: live_stop reaps it. */
+static bool has_ended(const struct live_server *s)
+{
+	siginfo_t info = {0};
+
+	return waitid(P_PID, (id_t)s->pid, &info, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+	       info.si_pid == s->pid;
+}
+
+/* The server would wait up to ten minutes for a replica that lags, but not for a tail. */
+static void a_shutdown_does_not_wait_for_it(void **state)
+{
+	struct reader r;
+	struct pair p;
+
+	(void)state;
+	if (!live_available())
+		skip();
+	start_pair(&r, &p);
+	follow_master(&r, &p);
+	command(p.master.port, "CONFIG SET shutdown-timeout 600");
+	live_stop(&p.replica);
+	command(p.master.port, "SET last 1");
+	WAIT_FOR(&r, has(&r, "last"));
+	kill(p.master.pid, SIGTERM);
+	WAIT_FOR(&r, has_ended(&p.master));
+	WAIT_FOR(&r, r.ends == 1);
+	end_pair(&r, &p);
+}
+
+static void through_tls(void **state)
+{
+	const struct tls_options options = {.cacert = crt("ca")};
+	struct live_server s = {0};
+	struct buf err = BUF_INIT;
+	struct tls_context *tls;
+	struct reader r;
+	char id[ID_BYTES];
+
+	NEEDS_SERVER();
+	reader_init(&r);
+	secure_start(&s, "server", "no", NULL);
+	command(s.port, "PSYNC ? -1"); /* makes the backlog */
+	r.profile.tls_data = tls = tls_context_new(&options, &err);
+	assert_non_null(tls);
+	WAIT_FOR(&r, info_of(&r, s.port)->backlog_active == 1);
+	command(s.port, "SET first 1");
+	snprintf(id, sizeof(id), "%s", info_of(&r, s.port)->replid);
+	follow(&r, s.tls_port, id, info_of(&r, s.port)->master_repl_offset + 1);
+	command(s.port,
+		"EVAL \"for i = 1, 300 do redis.call('set', i, string.rep('y', 1000)) end\" 0");
+	WAIT_FOR(&r, r.total > 300000 &&
+			 tail_offset(r.tail) == info_of(&r, s.port)->master_repl_offset + 1);
+	assert_int_equal(r.ends, 0);
+	reader_done(&r);
+	tls_context_free(tls);
+	buf_free(&err);
+	live_stop(&s);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(only_where_the_byte_is),
+	    cmocka_unit_test(only_where_it_does_no_harm),
+	    cmocka_unit_test(any_other_answer_ends_it),
+	    cmocka_unit_test(the_rest_of_the_answer_is_the_stream),
+	    cmocka_unit_test(an_unanswered_psync_is_abandoned),
+	    cmocka_unit_test(torn_everywhere),
+	    cmocka_unit_test(not_a_byte_of_another_history),
+	    cmocka_unit_test(its_owner_ends_it),
+	    cmocka_unit_test(no_gap_when_its_connection_is_closed),
+	    cmocka_unit_test(it_outlasts_repl_timeout_until_replicas_are_counted),
+	    cmocka_unit_test(a_demotion_is_the_end),
+	    cmocka_unit_test(a_shutdown_does_not_wait_for_it),
+	    cmocka_unit_test(through_tls),
+	};
+
+	return cmocka_run_group_tests(tests, secure_make_all, secure_remove_all);
+}

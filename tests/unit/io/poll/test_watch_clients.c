@@ -1,0 +1,225 @@
+/* Tests asking a server for its clients over the watch's own link. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <arpa/inet.h>
+#include <cmocka.h>
+#include <signal.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "tests/unit/helpers/live.h"
+#include "model/clients/clients.h"
+#include "io/net/link_private.h"
+#include "io/poll/watch_private.h"
+#include "tests/unit/helpers/run_until.h"
+
+#define PATIENT_MS   60000 /* where a slow machine must not be taken for a late server */
+#define IMPATIENT_MS 300
+
+struct asker {
+	struct ev_loop *loop;
+	struct model *model;
+	struct credentials *credentials;
+	struct net_profile profile;
+	struct watch *watch;
+	struct live_server server;
+	unsigned lists; /* observations that are a list of clients */
+	unsigned calls;
+	enum server_error config_error; /* of the last CONFIG GET */
+	uint32_t tag;
+	bool heard; /* the last call had a census */
+	size_t clients, own;
+	char name[64], why[200];
+};
+
+static unsigned on_observation(const struct observation *o, void *owner)
+{
+	struct asker *a = owner;
+
+	a->lists += o->question == ASK_CLIENTS || o->question == ASK_STARTERS;
+	if (o->question == ASK_CONFIG)
+		a->config_error = o->error;
+	return model_apply(a->model, o);
+}
+
+static void on_census(uint32_t tag, const struct client_list_reply *c, const char *why, void *owner)
+{
+	struct asker *a = owner;
+
+	a->calls++;
+	a->tag = tag;
+	a->heard = c != NULL;
+	a->clients = c ? c->count : 0;
+	a->own = c ? c->redoubts : 0;
+	snprintf(a->name, sizeof(a->name), "%s", c && c->count > 0 ? c->clients[0].name : "");
+	snprintf(a->why, sizeof(a->why), "%s", why ? why : "");
+}
+
+static const struct node *only_node(const struct asker *a)
+{
+	size_t cursor = 0;
+
+	return model_next_node(a->model, &cursor);
+}
+
+#define RUN_UNTIL(a, condition)                                                                    \
+	RUN_LOOP_UNTIL((a)->loop, condition, print_message("%s\n", (a)->why))
+
+static void start(struct asker *a)
+{
+	struct watch_config config = {.interval_ms = 200,
+				      .timeout_ms = PATIENT_MS,
+				      .sink = on_observation,
+				      .owner = a,
+				      .profile_count = 1};
+	struct endpoint target;
+
+	*a = (struct asker){0};
+	live_start(&a->server, (const char *const[]){NULL});
+	config.loop = a->loop = ev_loop_new(0);
+	config.model = a->model = model_new(100);
+	a->profile.credentials = a->credentials = credentials_new();
+	config.profiles = &a->profile;
+	a->watch = watch_new(&config);
+	assert_true(endpoint_set(&target, "127.0.0.1", 9, a->server.port));
+	watch_add_target(a->watch, &target, 0, NULL);
+	RUN_UNTIL(a, only_node(a) && only_node(a)->link.state == LINK_UP);
+}
+
+static void end(struct asker *a)
+{
+	watch_free(a->watch);
+	model_free(a->model);
+	credentials_free(a->credentials);
+	ev_loop_destroy(a->loop);
+	live_stop(&a->server);
+}
+
+static bool ask(struct asker *a, uint32_t tag)
+{
+	return watch_ask_census(a->watch, only_node(a)->id, tag, on_census, a);
+}
+
+/* Connects a client that stays, and has its name when this returns. */
+static int connect_as(uint16_t port, const char *name)
+{
+	struct sockaddr_in to = {.sin_family = AF_INET, .sin_port = htons(port)};
+	char command[80], reply[16] = "";
+	int fd = socket(AF_INET, SOCK_STREAM, 0);
+
+	to.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+	assert_int_equal(connect(fd, (struct sockaddr *)&to, sizeof(to)), 0);
+	snprintf(command, sizeof(command), "CLIENT SETNAME %s\r\n", name);
+	assert_int_equal(write(fd, command, strlen(command)), strlen(command));
+	assert_int_equal(read(fd, reply, 5), 5);
+	assert_string_equal(reply, "+OK\r\n");
+	return fd;
+}
+
+static void hands_over(void **state)
+{
+	struct asker a;
+	char reply[64];
+	int fd;
+
+	(void)state;
+	if (!live_available())
+		skip();
+	start(&a);
+	fd = connect_as(a.server.port, "web");
+	assert_true(ask(&a, 7));
+	assert_true(ask(&a, 8));
+	RUN_UNTIL(&a, a.calls == 2);
+	assert_true(a.heard && a.tag == 8 && a.clients == 1 && a.own == 1);
+	assert_string_equal(a.name, "web");
+	assert_int_equal(a.lists, 0);
+	assert_int_equal(a.watch->acted_ms, 0);
+
+	live_command(a.server.port, "ACL SETUSER default -client", reply, sizeof(reply));
+	assert_true(ask(&a, 9));
+	RUN_UNTIL(&a, a.calls == 3);
+	assert_true(!a.heard && a.tag == 9 && strstr(a.why, "NOPERM"));
+	close(fd);
+	end(&a);
+}
+
+/* Each question is called back once, however its connection ends. */
+static void without_answer(void **state)
+{
+	struct asker a;
+	struct link *l;
+
+	(void)state;
+	if (!live_available())
+		skip();
+	start(&a);
+	kill(a.server.pid, SIGSTOP);
+	l = watch_find_entry(a.watch, only_node(&a)->id)->link;
+	l->config.timeout_ms = IMPATIENT_MS;
+	link_arm(l, link_timeout_us(l));
+	assert_true(ask(&a, 1));
+	RUN_UNTIL(&a, a.calls == 1);
+	assert_false(a.heard);
+	assert_string_equal(a.why, "no reply in time");
+	kill(a.server.pid, SIGCONT);
+	RUN_UNTIL(&a, only_node(&a)->link.state == LINK_UP);
+
+	l = watch_find_entry(a.watch, only_node(&a)->id)->link;
+	l->config.timeout_ms = PATIENT_MS;
+	assert_true(ask(&a, 2));
+	watch_abandon_censuses(a.watch, only_node(&a)->id);
+	assert_int_equal(a.calls, 2);
+	assert_string_equal(a.why, "connection closed");
+	kill(a.server.pid, SIGSTOP);
+	assert_true(ask(&a, 3));
+	live_stop(&a.server);
+	RUN_UNTIL(&a, a.calls == 3);
+	assert_string_equal(a.why, "connection lost");
+	RUN_UNTIL(&a, only_node(&a)->link.state != LINK_UP);
+	assert_false(ask(&a, 4));
+	assert_int_equal(a.calls, 3);
+	end(&a);
+}
+
+static void a_script_bars_no_question(void **state)
+{
+	static const char script[] = "EVAL \"while true do end\" 0\r\n";
+	struct asker a;
+	struct entry *e;
+	char reply[64];
+	int fd;
+
+	(void)state;
+	if (!live_available())
+		skip();
+	start(&a);
+	e = watch_find_entry(a.watch, only_node(&a)->id);
+	live_command(a.server.port, "CONFIG SET lua-time-limit 1", reply, sizeof(reply));
+	fd = connect_as(a.server.port, "script");
+	assert_int_equal(write(fd, script, strlen(script)), strlen(script));
+	RUN_UNTIL(&a, node_script(only_node(&a)) != NULL);
+	assert_true(link_ask(e->link, ASK_CONFIG, "save", 0));
+	RUN_UNTIL(&a, a.config_error == ERROR_BUSY);
+	live_command(a.server.port, "SCRIPT KILL", reply, sizeof(reply));
+	assert_int_equal(e->config_refused_ms, 0);
+	close(fd);
+	end(&a);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(hands_over),
+	    cmocka_unit_test(without_answer),
+	    cmocka_unit_test(a_script_bars_no_question),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

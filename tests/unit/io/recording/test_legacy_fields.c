@@ -1,0 +1,142 @@
+/* Older recordings have only words for what is a value today. */
+#include "config.h"
+
+#include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "analysis/events/event_format.h"
+#include "model/store.h"
+#include "io/recording/keyframe.h"
+#include "io/recording/legacy_fields.h"
+#include "tests/unit/helpers/recorded.h"
+
+static void why_a_connection_failed(void **state)
+{
+	(void)state;
+	assert_int_equal(legacy_link_cause(LINK_UP, NULL), LINK_CAUSE_NONE);
+	assert_int_equal(legacy_link_cause(LINK_FAILED, "Connection refused"), LINK_CAUSE_REFUSED);
+	assert_int_equal(legacy_link_cause(LINK_FAILED, "No route to host"), LINK_CAUSE_OTHER);
+	assert_int_equal(legacy_link_cause(LINK_FAILED, NULL), LINK_CAUSE_OTHER);
+	assert_int_equal(legacy_link_cause(LINK_AUTH_ERROR, "events refused: NOPERM"),
+			 LINK_CAUSE_OTHER);
+}
+
+/* loaded: from the file, which has words alone; made: from what the servers said then. */
+static size_t compare_events(const struct model *loaded, const struct model *made)
+{
+	size_t same = 0;
+
+	for (size_t i = 0; i < event_log_count(loaded->events); i++) {
+		const struct event *a = event_log_at(loaded->events, i);
+		const struct event *b = event_log_from(made->events, a->seq);
+		char then[EVENT_DESCRIPTION_BYTES], now[EVENT_DESCRIPTION_BYTES];
+
+		if (!b || b->seq != a->seq || a->kind != b->kind ||
+		    strcmp(a->detail, b->detail) != 0)
+			continue;
+		event_describe(made, a, then);
+		event_describe(made, b, now);
+		assert_string_equal(then, now);
+		assert_int_equal(a->what, b->what);
+		if (a->kind != EVENT_REFUSED) /* the question is in no sentence */
+			assert_memory_equal(a->n, b->n, sizeof(a->n));
+		same++;
+	}
+	return same;
+}
+
+/* Of every format there ever was. */
+static void events_say_the_same(void **state)
+{
+	const char *srcdir = getenv("REDOUBT_SRCDIR");
+	struct buf err = BUF_INIT;
+	char pattern[600];
+	size_t count = 0;
+	glob_t found;
+
+	(void)state;
+	snprintf(pattern, sizeof(pattern), "%s/tests/golden/*.rec", srcdir ? srcdir : ".");
+	assert_int_equal(glob(pattern, 0, NULL, &found), 0);
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		struct replay r = replay_open(found.gl_pathv[i]);
+		struct model *loaded = player_last_look(r.p, &err);
+
+		assert_non_null(loaded);
+		assert_true(advance(&r, player_end_ms(r.p), 0));
+		count += compare_events(loaded, r.m);
+		model_free(loaded);
+		replay_close(&r);
+	}
+	print_message("%zu events\n", count);
+	assert_true(count > 150);
+	globfree(&found);
+	buf_free(&err);
+}
+
+/* What is known once is not read from words again. */
+static void newer_events_keep_their_own(void **state)
+{
+	struct event_log *log = event_log_new(10), *back = event_log_new(10);
+	struct buf bytes = BUF_INIT;
+
+	(void)state;
+	event_log_add(log, &(struct event_draft){.kind = EVENT_OWN_ROLE_CHANGED,
+						 .mono_ms = 1,
+						 .deployment = "",
+						 .subject = "",
+						 .addr = "",
+						 .source = "redoubt",
+						 .what = WHAT_RESET,
+						 .n = {1, -2, 3},
+						 .detail = "replica -> master"});
+	event_log_save(log, 0, &bytes);
+	assert_true(event_log_restore(back, bytes.data, bytes.len));
+	assert_int_equal(event_log_at(back, 0)->what, WHAT_RESET);
+	assert_memory_equal(event_log_at(back, 0)->n, event_log_at(log, 0)->n,
+			    sizeof(int64_t[EVENT_NUMBERS]));
+	event_log_free(log);
+	event_log_free(back);
+	buf_free(&bytes);
+}
+
+static void slots_are_cut_alike(void **state)
+{
+	static const char *const cases[][2] = {
+	    {"63 slots, 0, 10-50, 100-109, 16383 and 10 others: a -> b",
+	     "63 slots, 0, 10-50 and 21 others: a -> b"},
+	    {"1180 more slots, 1-9, 20, 30-39 and 1160 others: a -> b; 1200 within 3 m",
+	     "1180 more slots, 1-9, 20 and 1170 others: a -> b; 1200 within 3 m"},
+	    {"4 slots, 1-2, 5, 7", "4 slots, 1-2, 5 and 1 other"},
+	    {"11 slots, 0-9, 20: a -> b", "11 slots, 0-9, 20: a -> b"},
+	    {"12 slots, 0-9, 20 and 1 other: a -> b", "12 slots, 0-9, 20 and 1 other: a -> b"},
+	    {"slot 7: a -> b", "slot 7: a -> b"},
+	    {"5461 slots, first 0: a -> b", "5461 slots, first 0: a -> b"}, /* 0.1.0 */
+	};
+	struct model *m = model_new(10);
+	char text[EVENT_DESCRIPTION_BYTES];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct event e = {
+		    .kind = EVENT_SLOTS_MOVED, .subject = "", .addr = "", .detail = cases[i][0]};
+
+		legacy_fill_event(&e);
+		event_describe(m, &e, text);
+		assert_string_equal(text, cases[i][1]);
+	}
+	model_free(m);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(why_a_connection_failed),
+	    cmocka_unit_test(events_say_the_same),
+	    cmocka_unit_test(newer_events_keep_their_own),
+	    cmocka_unit_test(slots_are_cut_alike),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,191 @@
+/* Tests what is read from CLIENT LIST. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include "tests/unit/helpers/captured.h"
+#include "io/redis/client_list_parse.h"
+
+#define SHOP 3 /* connections of a pool, of which two write */
+
+static const struct client_entry *find(const struct client_list_reply *c, const char *name,
+				       const char *command)
+{
+	for (size_t i = 0; i < c->count; i++)
+		if (strcmp(c->clients[i].name, name) == 0 &&
+		    strcmp(c->clients[i].command, command) == 0)
+			return &c->clients[i];
+	return NULL;
+}
+
+static size_t count_held(const struct client_list_reply *c, const char *name)
+{
+	size_t held = 0;
+
+	for (size_t i = 0; i < c->count; i++)
+		held += strcmp(c->clients[i].name, name) == 0 &&
+			c->clients[i].wait == CLIENT_BLOCKED_BY_PAUSE;
+	return held;
+}
+
+/* --- lists of real servers, while writes are held --------------------------------------------- */
+
+static void check_held(const struct client_list_reply *c, const char *library)
+{
+	const struct client_entry *web = find(c, "web", "set");
+
+	/* A pool, a writer, and a program that waits in three ways and sends to itself. */
+	assert_int_equal(c->count, SHOP + 1 + 4);
+	assert_int_equal(c->left_out, 0);
+	assert_int_equal(c->replicas, 1);
+	assert_int_equal(c->sentinels, 2);
+	assert_int_equal(c->redoubts, 1);
+	assert_int_equal(count_held(c, "shop"), SHOP - 1);
+	assert_non_null(web);
+	assert_true(web->wait == CLIENT_BLOCKED_BY_PAUSE && web->writes && !web->greets);
+	assert_string_equal(web->host, "127.0.0.1");
+	assert_true(web->port > 0 && web->id > 0 && web->id <= c->newest_id);
+	assert_true(web->age_s >= 3 && web->idle_s >= 0 && web->idle_s <= 1);
+	assert_string_equal(web->user, "default");
+	assert_string_equal(web->library, library);
+	assert_string_equal(web->version, library[0] ? "6.2.0" : "");
+	assert_int_equal(find(c, "", "blpop")->wait, CLIENT_BLOCKED_BY_COMMAND);
+	assert_int_equal(find(c, "", "xreadgroup")->wait, CLIENT_BLOCKED_BY_COMMAND);
+	assert_int_equal(find(c, "", "subscribe")->wait, CLIENT_NOT_BLOCKED);
+	assert_int_equal(find(c, "", "subscribe")->channels, 1);
+	for (size_t i = 1; i < c->count; i++)
+		assert_true(c->clients[i - 1].id < c->clients[i].id);
+}
+
+static void check_file(const char *file, const char *library)
+{
+	struct buf bytes = captured_load(file);
+	struct reply_reader *reader = reader_new();
+	const struct reply *reply = NULL;
+	struct client_list_reply c = {0};
+
+	if (captured_read(reader, bytes.data, bytes.len, 0, &reply) != 1)
+		fail_msg("%s is no reply", file);
+	assert_true(reply && client_list_parse(&c, reply->str, reply->len));
+	check_held(&c, library);
+	client_list_done(&c);
+	reader_free(reader);
+	buf_free(&bytes);
+}
+
+static void lists_of_servers(void **state)
+{
+	(void)state;
+	check_file("census-6.2.6-held.resp", "");
+	check_file("census-7.0.15-held.resp", "");
+	check_file("census-8.0.6-held.resp", "ioredis");
+	check_file("census-valkey-8.1.1-held.resp", "ioredis");
+	check_file("census-valkey-9.1.2-held.resp", "ioredis");
+#if CAPTURED_HAS_RESP3
+	check_file("census-7.0.15-held-resp3.resp", "");
+	check_file("census-valkey-9.1.2-held-resp3.resp", "ioredis");
+#endif
+}
+
+/* --- lines ------------------------------------------------------------------------------------ */
+
+static struct client_entry parse_line(const char *line)
+{
+	struct client_list_reply c;
+	struct client_entry first;
+
+	assert_true(client_list_parse(&c, line, strlen(line)));
+	assert_int_equal(c.count, 1);
+	first = c.clients[0];
+	client_list_done(&c);
+	return first;
+}
+
+static void addresses(void **state)
+{
+	struct client_entry c = parse_line("id=1 addr=[fe80::1]:5000 laddr=b:2 flags=N");
+
+	(void)state;
+	assert_string_equal(c.host, "fe80::1");
+	assert_int_equal(c.port, 5000);
+	c = parse_line("id=1 addr=/run/redis.sock:0 flags=U");
+	assert_string_equal(c.host, "/run/redis.sock");
+	assert_int_equal(c.port, 0);
+	assert_string_equal(parse_line("id=1 addr=10.0.0.9 flags=N").host, "10.0.0.9");
+	assert_string_equal(parse_line("id=1 addr=10.0.0.9:99999 flags=N").host, "10.0.0.9:99999");
+	assert_string_equal(parse_line("id=1 flags=N").host, "");
+}
+
+static void foreign_text(void **state)
+{
+	struct client_entry c = parse_line(
+	    "id=1 addr=a:1 name=\x1b[2J\xe2\x80\xae age=-1 idle=x flags=N lib-name=\x07");
+
+	(void)state;
+	assert_string_equal(c.name, "\\x1b[2J\\u202e");
+	assert_string_equal(c.library, "\\x07");
+	assert_true(c.age_s == FACT_UNKNOWN && c.idle_s == FACT_UNKNOWN);
+}
+
+static void commands(void **state)
+{
+	(void)state;
+	assert_true(parse_line("id=1 flags=N cmd=zunionstore").writes);
+	assert_true(parse_line("id=1 flags=N cmd=append").writes);
+	assert_true(parse_line("id=1 flags=N cmd=xgroup|create").writes);
+	assert_false(parse_line("id=1 flags=N cmd=get").writes);
+	assert_false(parse_line("id=1 flags=N cmd=zunionstorezunionstorezunionstore").writes);
+	assert_true(parse_line("id=1 flags=N cmd=client|setinfo").greets);
+	assert_true(parse_line("id=1 flags=N cmd=NULL").greets);
+	assert_int_equal(parse_line("id=1 flags=b cmd=graph.query").wait,
+			 CLIENT_BLOCKED_BY_COMMAND);
+}
+
+static void whose_they_are(void **state)
+{
+	const char *text = "id=9 name=redoubt-anna-failover flags=N cmd=set\n"
+			   "id=3 name=sentinel-1-cmd flags=N cmd=ping\n"
+			   "id=4 flags=M cmd=set\nid=5 flags=SU cmd=psync\n"
+			   "id=6 flags=N cmd=client|list argv-mem=10\n"
+			   "id=7 flags=N cmd=client|list argv-mem=0\n";
+	struct client_list_reply c;
+
+	(void)state;
+	assert_true(client_list_parse(&c, text, strlen(text)));
+	assert_true(c.count == 1 && c.clients[0].id == 7);
+	assert_true(c.redoubts == 2 && c.sentinels == 1 && c.replicas == 2 && c.newest_id == 9);
+	client_list_done(&c);
+	assert_false(client_list_parse(&c, "what is this", 12));
+	assert_false(client_list_parse(&c, "", 0));
+}
+
+static void more_than_are_kept(void **state)
+{
+	struct buf all = BUF_INIT;
+	struct client_list_reply c;
+
+	(void)state;
+	for (int i = 1; i <= CLIENT_LIST_ENTRIES_MAX + 7; i++)
+		buf_addf(&all, "id=%d addr=10.0.0.1:%d flags=N cmd=get\n", i, i);
+	assert_true(client_list_parse(&c, all.data, all.len));
+	assert_int_equal(c.count, CLIENT_LIST_ENTRIES_MAX);
+	assert_int_equal(c.left_out, 7);
+	assert_int_equal(c.newest_id, CLIENT_LIST_ENTRIES_MAX + 7);
+	client_list_done(&c);
+	buf_free(&all);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(lists_of_servers), cmocka_unit_test(addresses),
+	    cmocka_unit_test(foreign_text),     cmocka_unit_test(commands),
+	    cmocka_unit_test(whose_they_are),   cmocka_unit_test(more_than_are_kept),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

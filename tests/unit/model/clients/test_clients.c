@@ -1,0 +1,499 @@
+/* A server's clients by application, the problems that they cause, and the actions on them. */
+#include "tests/unit/helpers/told.h"
+
+#include "actions/action/targeted.h"
+#include "tests/unit/helpers/actions.h"
+#include "tests/unit/helpers/client_lines.h"
+#include "analysis/clients/client_checks.h"
+
+static const struct clients *master_clients(const struct world *w)
+{
+	return node_clients(node_at(w, 21001));
+}
+
+static void clients_are_summed_up_by_application(void **state)
+{
+	struct world w = listed_world();
+	struct buf list = BUF_INIT;
+	const struct application *a;
+	size_t count;
+
+	(void)state;
+	add_clients(&list, 1, 2, "", "flags=S cmd=replconf");
+	add_clients(&list, 3, 1, "sentinel-ab-cmd", "");
+	add_clients(&list, 4, 1, "sentinel-cd-cmd", "addr=10.0.0.8:4");
+	add_clients(&list, 5, 1, "report", "cmd=client|setname");
+	add_clients(&list, 6, 1, "", "cmd=client|list argv-mem=10");
+	add_clients(&list, 7, 1, "redoubt-spy", "flags=O cmd=monitor");
+	add_clients(&list, 10, 900, "web", "idle=9 tot-cmds=2");
+	add_clients(&list, 1000, 1, "web", "cmd=set tot-cmds=5");
+	lists_all(&w, 21001, NULL, &list);
+	assert_int_equal(master_clients(&w)->total, 908);
+	assert_int_equal(master_clients(&w)->application_count, 6);
+	a = master_clients(&w)->applications;
+	assert_int_equal(a[0].kind, CLIENT_MONITOR);
+	assert_true(a[1].count == 901 && a[1].unused == 900 && a[1].commands == 1805);
+	assert_string_equal(a[1].command, "SET");
+	assert_int_equal(clients_connections(master_clients(&w), &a[1], &count)->id, 1000);
+	assert_int_equal(count, CONNECTIONS_MAX - 7);
+	assert_string_equal(a[2].command, "CLIENT SETNAME");
+	assert_true(a[2].commands == FACT_UNKNOWN);
+	assert_string_equal(application_label(&a[3]), "Sentinels");
+	assert_string_equal(a[3].host, "");
+	assert_string_equal(application_label(&a[4]), "replicas");
+	assert_string_equal(application_label(&a[5]), "redoubt");
+	world_end(&w);
+}
+
+static void an_unknown_list_has_a_reason(void **state)
+{
+	struct world w = listed_world();
+	struct buf list = BUF_INIT;
+
+	(void)state;
+	assert_null(node_at(&w, 21001)->clients);
+	master_adds(&w, "connected_clients:2001\r\n");
+	assert_int_equal(clients_state(node_at(&w, 21001)), CLIENTS_MANY);
+	answers(&w, 21001, ASK_APPLICATIONS, NULL, REPLY_ERROR, "NOPERM no");
+	assert_int_equal(clients_state(node_at(&w, 21001)), CLIENTS_FORBIDDEN);
+	assert_fine(&w);
+	add_clients(&list, 1, 1, "web", "");
+	lists_all(&w, 21001, NULL, &list);
+	assert_int_equal(clients_state(node_at(&w, 21001)), CLIENTS_LISTED);
+	tick(&w, 301000);
+	assert_null(master_clients(&w));
+	world_end(&w);
+}
+
+static const struct node *master(const struct world *w)
+{
+	return node_at(w, 21001);
+}
+
+static void assert_todo(const struct world *w, const char *on_screen, const char *elsewhere)
+{
+	const struct headline h = line_of(w);
+	char todo[HEADLINE_TODO_BYTES];
+
+	headline_todo(&h, "a", todo, sizeof(todo));
+	assert_string_equal(todo, on_screen);
+	headline_todo(&h, NULL, todo, sizeof(todo));
+	assert_has(todo, elsewhere);
+}
+
+static void counts_monitors(struct world *w, const char *calls)
+{
+	char text[80];
+
+	snprintf(text, sizeof(text), "cmdstat_monitor:calls=%s,usec=1,usec_per_call=1\r\n", calls);
+	answers(w, 21001, ASK_COMMANDS, NULL, REPLY_STRING, text);
+}
+
+static void a_monitor_is_told_while_it_runs(void **state)
+{
+	struct world w = listed_world();
+	struct buf list = BUF_INIT;
+
+	(void)state;
+	counts_monitors(&w, "1");
+	assert_int_equal(client_list_need_for_monitors(master(&w)), NEEDS_LIST_NOW);
+	assert_fine(&w);
+	add_clients(&list, 1, 1, "profiler", "flags=O idle=7 cmd=monitor");
+	lists_all(&w, 21001, "monitors", &list);
+	assert_null(master_clients(&w));
+	assert_has(line_of(&w).text, "profiler at 10.0.0.7 reads every command of 21001");
+	assert_todo(&w, "press a to end it", "end that MONITOR");
+	add_clients(&list, 1, 1, "profiler", "flags=O");
+	add_clients(&list, 2, 3, "", "flags=O");
+	lists_all(&w, 21001, NULL, &list);
+	assert_string_equal(line_of(&w).brief, "4 clients run MONITOR on 21001");
+	lists_all(&w, 21001, "monitors", &list);
+	assert_fine(&w);
+	counts_monitors(&w, "1");
+	assert_int_equal(client_list_need_for_monitors(master(&w)), NEEDS_NO_LIST);
+	world_end(&w);
+}
+
+static void has_memory(struct world *w, int seconds, int used_mb, int buffers_mb)
+{
+	char lines[100];
+
+	snprintf(lines, sizeof(lines), "used_memory:%d000000\r\nmem_clients_normal:%d000000\r\n",
+		 used_mb, buffers_mb);
+	for (; seconds > 0; seconds--) {
+		tick(w, 1000);
+		master_adds(w, lines);
+	}
+}
+
+static void unread_answers_have_to_stay_and_take_memory(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	has_memory(&w, 9, 4000, 0);
+	has_memory(&w, 9, 4000, 300);
+	assert_fine(&w);
+	has_memory(&w, 1, 4000, 0);
+	has_memory(&w, 1, 4300, 0); /* the server counts them late */
+	has_memory(&w, 2, 4300, 300);
+	assert_fine(&w);
+	has_memory(&w, 3, 4300, 300);
+	assert_has(line_of(&w).text, "6 % of its memory (300 MB) on replies that clients do not");
+	has_memory(&w, 1, 4000, 0);
+	assert_fine(&w);
+	world_end(&w);
+}
+
+/* The master gets `each` more clients every so many seconds, and lists them when that is needed. Returns after how many seconds
+ * a leak was told; 0: it was not. */
+static int grows(struct world *w, int *clients, int seconds, int each, int every_s,
+		 const char *more)
+{
+	for (int second = 1; second <= seconds; second++) {
+		struct buf list = BUF_INIT;
+		char line[60];
+
+		*clients += second % every_s == 0 ? each : 0;
+		snprintf(line, sizeof(line), "connected_clients:%d\r\nmaxclients:10000\r\n",
+			 *clients);
+		tick(w, 1000);
+		master_adds(w, line);
+		if (client_list_need_for_growth(master(w)) == NEEDS_LIST_NOW) {
+			add_clients(&list, 1, *clients, "cart-api", more);
+			lists_all(w, 21001, NULL, &list);
+		}
+		if (strstr(line_of(w).text, "leak"))
+			return second;
+	}
+	return 0;
+}
+
+static int leak_is_told_after(int seconds, int each, int every_s, const char *more)
+{
+	struct world w = listed_world();
+	int clients = 40, after;
+
+	grows(&w, &clients, 10, 0, 1, "");
+	after = grows(&w, &clients, seconds, each, every_s, more);
+	world_end(&w);
+	return after;
+}
+
+static void the_slower_a_leak_the_later_it_is_told(void **state)
+{
+	(void)state;
+	assert_in_range(leak_is_told_after(20, 47, 1, "idle=9"), 9, 12);
+	assert_in_range(leak_is_told_after(20, 3, 1, "idle=9 age=1"), 9, 12);
+	assert_in_range(leak_is_told_after(150, 1, 1, "idle=9"), 100, 120);
+	assert_in_range(leak_is_told_after(700, 1, 5, "idle=9"), 500, 610);
+	/* A pool that fills at once, one that is used, workers that wait, subscribers. */
+	assert_int_equal(leak_is_told_after(50, 200, 40, "idle=9"), 0);
+	assert_int_equal(leak_is_told_after(20, 47, 1, "idle=0"), 0);
+	assert_int_equal(leak_is_told_after(20, 47, 1, "idle=9 flags=b cmd=blpop"), 0);
+	assert_int_equal(leak_is_told_after(20, 47, 1, "idle=9 sub=1"), 0);
+}
+
+static void a_leak_is_named_until_it_is_closed(void **state)
+{
+	struct world w = listed_world();
+	int clients = 40;
+
+	(void)state;
+	grows(&w, &clients, 10, 0, 1, "");
+	grows(&w, &clients, 20, 50, 1, "idle=9");
+	assert_has(line_of(&w).text, "cart-api at 10.0.0.7 has ");
+	assert_has(line_of(&w).text, "connections to 21001, 50 more each second");
+	assert_has(line_of(&w).todo, "restart cart-api");
+	for (int second = 0; second < 4; second++)
+		grows(&w, &clients, 1, 50, 1, "idle=9");
+	assert_int_equal(events_of(&w, EVENT_PROBLEM), 1);
+	clients = 40;
+	grows(&w, &clients, 1, 0, 1, "");
+	assert_fine(&w);
+	world_end(&w);
+}
+
+static void a_pool_that_has_filled_up_is_no_leak(void **state)
+{
+	struct world w = listed_world();
+	int clients = 40;
+
+	(void)state;
+	grows(&w, &clients, 10, 0, 1, "");
+	assert_int_not_equal(grows(&w, &clients, 20, 50, 1, "idle=9"), 0);
+	for (int second = 0; second < 11; second++)
+		grows(&w, &clients, 1, 0, 1, "");
+	assert_fine(&w);
+	world_end(&w);
+}
+
+static void a_long_list_is_asked_for_rarely(void **state)
+{
+	struct world w = listed_world();
+	int clients = 2000;
+
+	(void)state;
+	grows(&w, &clients, 1, 0, 1, "");
+	/* A busy host has taken 33 ms for such a list. */
+	assert_true(clients_list_pause_ms(master(&w)) >= 33000);
+	world_end(&w);
+}
+
+static void doubled_clients_get_a_name(void **state)
+{
+	struct world w = listed_world();
+	const struct event *e = NULL;
+	int clients = 10;
+
+	(void)state;
+	grows(&w, &clients, 20, 0, 1, "");
+	clients = 210;
+	grows(&w, &clients, 6, 0, 1, "idle=9");
+	assert_int_equal(count_events(&w, EVENT_CLIENTS_DOUBLED, &e), 1);
+	assert_has(e ? e->detail : "", "; 210 are of cart-api at 10.0.0.7");
+	world_end(&w);
+}
+
+static void a_busy_server_tells_what_runs(void **state)
+{
+	struct world w = listed_world();
+	struct buf list = BUF_INIT;
+
+	(void)state;
+	add_clients(&list, 1, 1, "report", "cmd=fcall");
+	add_clients(&list, 2, 9, "web", "");
+	lists_all(&w, 21001, NULL, &list);
+	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("FUNCTION"));
+	assert_has(line_of(&w).brief, "a function likely by report blocks 21001");
+	answers(&w, 21001, ASK_FUNCTION, NULL, REPLY_STRING, "report_all");
+	assert_has(line_of(&w).text, "function report_all blocks it, likely sent by report at");
+	assert_todo(&w, "press a to stop it", "FUNCTION KILL");
+	master_adds(&w, "");
+	assert_fine(&w);
+	add_clients(&list, 1, 1, "report", "cmd=eval");
+	add_clients(&list, 2, 9, "web", "cmd=evalsha");
+	lists_all(&w, 21001, NULL, &list);
+	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
+	assert_has(line_of(&w).text, "likely sent by web or report");
+	assert_todo(&w, "press a to stop it", "SCRIPT KILL;");
+	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR,
+		"BUSY Redis is busy running a module command.");
+	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
+	world_end(&w);
+}
+
+/* --- actions ------------------------------------------------------------------------------------- */
+
+static struct action *open_at(const struct world *w, const struct action_kind *kind,
+			      struct action_target aim)
+{
+	const struct action_context on = {
+	    .deployment_id = master(w)->deployment_id, .group_id = master(w)->group_id, .aim = aim};
+
+	return action_open(kind, &on, w->m, NULL, w->now);
+}
+
+static void sentinels_wait(struct world *w, int64_t for_ms)
+{
+	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER);
+
+	item.last_ping_sent_ms = for_ms;
+	for (int port = 26001; port <= 26003; port++)
+		listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, &item, 1);
+}
+
+static void a_script_is_not_stopped_under_a_failover(void **state)
+{
+	struct world w = listed_world();
+	struct action *a;
+
+	(void)state;
+	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
+	sentinels_wait(&w, 3000);
+	assert_todo(&w, "press a to stop it", "SCRIPT KILL");
+	a = open_at(&w, &action_stop_script, (struct action_target){0});
+	assert_string_equal(a->blocked, "");
+	tick(&w, 1000);
+	assert_false(action_recheck(a, w.m, w.now));
+	assert_has(line_of(&w).todo, "wait: the Sentinels");
+	a->on.aim.cause = PROBLEM_SCRIPT_OVERTAKEN;
+	assert_ptr_equal(action_for_aim(w.m, &a->on), &action_stop_script);
+	action_free(a);
+	/* No failover has come of it. */
+	sentinels_wait(&w, 12000);
+	assert_todo(&w, "press a to stop it", "SCRIPT KILL");
+	for (int port = 26001; port <= 26003; port++) {
+		masters(&w, port, 21002, 1, 0);
+		lists(&w, port, good(21001), good(21003));
+	}
+	info_master(&w, 21002, 5000, LISTED(0, 21003, 5000));
+	assert_has(line_of(&w).todo, "then start 21001 as a replica of 21002");
+	world_end(&w);
+}
+
+/* Its next inquiry begins with that word, and gets this answer. */
+static void tell(struct action *a, const struct world *w, const char *word, struct query_reply r)
+{
+	struct action_query q;
+
+	assert_true(a->kind->inquire(a, w->m, w->now, &q));
+	assert_string_equal(q.words[0], word);
+	r.len = r.bytes ? strlen(r.bytes) : 0;
+	a->kind->informed(a, w->m, &r, w->now);
+}
+
+static void tell_clients(struct action *a, const struct world *w, const char *name,
+			 const char *more)
+{
+	struct client_list_reply census;
+	struct buf list = BUF_INIT;
+
+	add_clients(&list, 7, 1, name, more);
+	client_list_parse_all(&census, buf_str(&list), list.len);
+	tell(a, w, "CLIENT", (struct query_reply){.clients = &census});
+	client_list_done(&census);
+	buf_free(&list);
+}
+
+static void disconnect_checks_again_before_it_closes(void **state)
+{
+	static const struct {
+		const char *more;
+		int run;
+		bool closes;
+	} cases[] = {{"", 21001, true},          {"", 5, false},
+		     {"name=web", 21001, false}, {"id=8", 21001, false},
+		     {"flags=S", 21001, false},  {"addr=10.0.0.7:8", 21001, false}};
+	struct world w = listed_world();
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct action *a =
+		    open_at(&w, &action_disconnect,
+			    action_target_of_slow_call(1, false, "GET", "report", "10.0.0.7:7"));
+		struct action_command command;
+		char info[80];
+
+		tell_clients(a, &w, "report", "");
+		assert_string_equal(a->sheet.command, "CLIENT KILL ID 7");
+		sent(a, &w);
+		assert_false(action_next(a, w.m, w.now, &command) || action_conflicts(a, &a->on));
+		tell_clients(a, &w, "report", cases[i].more);
+		snprintf(info, sizeof(info), "# Server\r\nrun_id:%040d\r\n", cases[i].run);
+		if (!action_is_over(a))
+			tell(a, &w, "INFO", (struct query_reply){.bytes = info});
+		assert_int_equal(action_next(a, w.m, w.now, &command), cases[i].closes);
+		if (cases[i].closes) {
+			action_replied(a, w.m, 0, ANSWER_OK, "1", w.now);
+			w.now += 10000;
+			tell_clients(a, &w, "report", "id=9 age=9");
+		}
+		assert_has(a->outcome, cases[i].closes ? "but it is back" : "nothing was closed");
+		action_free(a);
+	}
+	world_end(&w);
+}
+
+static void only_a_name_leads_to_a_new_connection(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int is_named = 0; is_named <= 1; is_named++) {
+		const char *name = is_named ? "report" : "";
+		struct action *a =
+		    open_at(&w, &action_disconnect,
+			    action_target_of_slow_call(1, false, "GET", name, "10.0.0.7:5"));
+
+		tell_clients(a, &w, name, "");
+		assert_int_equal(a->sheet.state, is_named ? SHEET_CONFIRM : SHEET_BLOCKED);
+		assert_int_equal(has_line(a, "gone", "the same name"), is_named);
+		action_free(a);
+	}
+	world_end(&w);
+}
+
+static void members_are_never_disconnected(void **state)
+{
+	static const char *const members[] = {"flags=S", "flags=M", "name=sentinel-ab-cmd",
+					      "name=redoubt-anna-failover",
+					      "cmd=client|list argv-mem=10"};
+	struct world w = listed_world();
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(members) / sizeof(members[0]); i++) {
+		struct action *a =
+		    open_at(&w, &action_disconnect,
+			    action_target_of_slow_call(1, false, "GET", "", "10.0.0.7:7"));
+
+		tell_clients(a, &w, "", members[i]);
+		assert_int_equal(a->sheet.state, SHEET_BLOCKED);
+		assert_has(a->sheet.outcome, "never disconnected");
+		action_free(a);
+	}
+	world_end(&w);
+}
+
+static void an_error_that_quotes_a_key_stays_on_the_sheet(void **state)
+{
+	struct world w = listed_world();
+	struct action *a =
+	    open_at(&w, &action_look_at_key, action_target_of_slow_call(1, true, "GET", "", ""));
+
+	(void)state;
+	assert_int_not_equal(a->target_ids[0], id_at(&w, 21001));
+	sent(a, &w);
+	tell(a, &w, "SLOWLOG", (struct query_reply){.bytes = "secret \"$(x)"});
+	tell(a, &w, "INFO", (struct query_reply){.bytes = ""});
+	tell(a, &w, "TYPE",
+	     (struct query_reply){.answer = ANSWER_REFUSED,
+				  .why = "ERR unknown command, with args: secret"});
+	assert_string_equal(a->outcome, "TYPE was refused");
+	assert_true(has_line(a, "to copy", "TYPE \"secret\\x20\\x22\\x24\\x28x\\x29\""));
+	action_free(a);
+	world_end(&w);
+}
+
+static void hot_keys_leave_another_session_alone(void **state)
+{
+	const struct hot_keys_facts none = {0}, other = {.has_session = true};
+	struct world w = listed_world();
+	struct action_command command;
+	struct action *a;
+
+	(void)state;
+	master_adds(&w, "redis_version:8.6.0\r\n");
+	a = open_at(&w, &action_hot_keys, (struct action_target){0});
+	tell(a, &w, "HOTKEYS", (struct query_reply){.hot_keys = &none});
+	sent(a, &w);
+	tell(a, &w, "HOTKEYS", (struct query_reply){.hot_keys = &other});
+	assert_has(a->outcome, "nothing was started");
+	assert_false(action_next(a, w.m, w.now, &command));
+	action_free(a);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(clients_are_summed_up_by_application),
+	    cmocka_unit_test(an_unknown_list_has_a_reason),
+	    cmocka_unit_test(a_monitor_is_told_while_it_runs),
+	    cmocka_unit_test(unread_answers_have_to_stay_and_take_memory),
+	    cmocka_unit_test(the_slower_a_leak_the_later_it_is_told),
+	    cmocka_unit_test(a_leak_is_named_until_it_is_closed),
+	    cmocka_unit_test(a_pool_that_has_filled_up_is_no_leak),
+	    cmocka_unit_test(a_long_list_is_asked_for_rarely),
+	    cmocka_unit_test(doubled_clients_get_a_name),
+	    cmocka_unit_test(a_busy_server_tells_what_runs),
+	    cmocka_unit_test(a_script_is_not_stopped_under_a_failover),
+	    cmocka_unit_test(disconnect_checks_again_before_it_closes),
+	    cmocka_unit_test(only_a_name_leads_to_a_new_connection),
+	    cmocka_unit_test(members_are_never_disconnected),
+	    cmocka_unit_test(an_error_that_quotes_a_key_stays_on_the_sheet),
+	    cmocka_unit_test(hot_keys_leave_another_session_alone),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,217 @@
+/* What suddenly grows: evictions, refused clients, clients. Each is told once, with its numbers. */
+#include "config.h"
+
+#include "tests/unit/helpers/observe.h"
+#include "io/recording/keyframe.h"
+
+#define MASTER                                                                                     \
+	"# Server\r\nredis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"            \
+	"uptime_in_seconds:1000\r\n# Clients\r\nconnected_clients:%d\r\nmaxclients:1000\r\n"       \
+	"# Memory\r\nused_memory:1000\r\nmaxmemory:100000000\r\nmaxmemory_policy:allkeys-lru\r\n"  \
+	"# Stats\r\nevicted_keys:%d\r\nrejected_connections:%d\r\n# "                              \
+	"Replication\r\nrole:master\r\n"
+
+struct numbers {
+	int clients, evicted, rejected;
+};
+
+static void says(struct world *w, const struct numbers *n)
+{
+	infof(w, id_at(w, 21001), MASTER, 21001, n->clients, n->evicted, n->rejected);
+}
+
+static struct world master_with(const struct numbers *n)
+{
+	struct world w = world_new();
+
+	target(&w, 21001);
+	link_up(&w, 21001);
+	says(&w, n);
+	return w;
+}
+
+/* A poll a second, in each of which so many more come. */
+static void goes_on(struct world *w, struct numbers *n, int seconds, const struct numbers *more)
+{
+	for (int i = 0; i < seconds; i++) {
+		w->now += 1000;
+		n->clients += more->clients;
+		n->evicted += more->evicted;
+		n->rejected += more->rejected;
+		says(w, n);
+	}
+}
+
+static void told_once(const struct world *w, enum event_kind kind, const char *detail)
+{
+	const struct event *e = NULL;
+
+	assert_int_equal(count_events(w, kind, &e), 1);
+	assert_string_equal(e->detail, detail);
+}
+
+static void evictions(void **state)
+{
+	struct numbers n = {10, 0, 0};
+	struct world w = master_with(&n);
+
+	(void)state;
+	goes_on(&w, &n, 20, &(struct numbers){.evicted = 20});
+	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 0);
+	goes_on(&w, &n, 30, &(struct numbers){.evicted = 1200});
+	told_once(&w, EVENT_EVICTIONS, "evicts 1.2k keys/s, usually 20: maxmemory 100 MB is full");
+	/* It comes and goes: one story. */
+	for (int i = 0; i < 5; i++) {
+		goes_on(&w, &n, 10, &(struct numbers){0});
+		goes_on(&w, &n, 10, &(struct numbers){.evicted = 1200});
+	}
+	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 1);
+	assert_int_equal(events_of(&w, EVENT_EVICTIONS_OVER), 0);
+	goes_on(&w, &n, 40, &(struct numbers){0});
+	told_once(&w, EVENT_EVICTIONS_OVER, "after 2 m 10 s: 96k keys evicted");
+	assert_int_equal(world_end(&w), 0);
+}
+
+/* A cache that is always full is no news, ten times its usual rate is. */
+static void usual_evictions(void **state)
+{
+	struct numbers n = {10, 500000, 0};
+	struct world w = master_with(&n);
+
+	(void)state;
+	goes_on(&w, &n, 120, &(struct numbers){.evicted = 600});
+	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 0);
+	goes_on(&w, &n, 10, &(struct numbers){.evicted = 5000});
+	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 1);
+	assert_int_equal(world_end(&w), 0);
+}
+
+/* CONFIG RESETSTAT: its counters say nothing of what is usual. */
+static void usual_evictions_after_a_reset(void **state)
+{
+	struct numbers n = {10, 600, 0};
+	struct world w = master_with(&n);
+
+	(void)state;
+	goes_on(&w, &n, 60, &(struct numbers){.evicted = 600});
+	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 0);
+	n.evicted = 0;
+	goes_on(&w, &n, 60, &(struct numbers){.evicted = 600});
+	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 0);
+	goes_on(&w, &n, 10, &(struct numbers){.evicted = 5000});
+	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 1);
+	assert_int_equal(world_end(&w), 0);
+}
+
+/* What was told to have begun has an end. */
+static void a_reset_ends_surges(void **state)
+{
+	struct numbers n = {10, 0, 0};
+	struct world w = master_with(&n);
+
+	(void)state;
+	goes_on(&w, &n, 10, &(struct numbers){0});
+	goes_on(&w, &n, 20, &(struct numbers){.evicted = 1200, .rejected = 35});
+	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 1);
+	assert_int_equal(events_of(&w, EVENT_CLIENTS_REFUSED), 1);
+	n.evicted = n.rejected = 0;
+	goes_on(&w, &n, 60, &(struct numbers){0});
+	told_once(&w, EVENT_EVICTIONS_OVER, "after 20 s: 24k keys evicted");
+	told_once(&w, EVENT_CLIENTS_REFUSED_OVER, "after 20 s: 700 clients refused");
+	assert_int_equal(world_end(&w), 0);
+}
+
+static void refused_clients(void **state)
+{
+	struct numbers n = {10, 0, 70};
+	struct world w = master_with(&n);
+
+	(void)state;
+	goes_on(&w, &n, 10, &(struct numbers){0});
+	assert_int_equal(events_of(&w, EVENT_CLIENTS_REFUSED), 0);
+	goes_on(&w, &n, 20, &(struct numbers){.rejected = 35});
+	told_once(&w, EVENT_CLIENTS_REFUSED,
+		  "refused 175 new clients in 5.0 s: maxclients is 1000");
+	goes_on(&w, &n, 35, &(struct numbers){0});
+	told_once(&w, EVENT_CLIENTS_REFUSED_OVER, "after 20 s: 700 clients refused");
+	assert_int_equal(world_end(&w), 0);
+}
+
+static void doubled_clients(void **state)
+{
+	struct numbers n = {400, 0, 0};
+	struct world w = master_with(&n);
+
+	(void)state;
+	goes_on(&w, &n, 120, &(struct numbers){0});
+	goes_on(&w, &n, 50, &(struct numbers){.clients = 10});
+	told_once(&w, EVENT_CLIENTS_DOUBLED, "clients 400 -> 800 in 60 s");
+	/* They stay, and some come and go. */
+	goes_on(&w, &n, 60, &(struct numbers){0});
+	goes_on(&w, &n, 60, &(struct numbers){.clients = -5});
+	goes_on(&w, &n, 30, &(struct numbers){.clients = 10});
+	assert_int_equal(events_of(&w, EVENT_CLIENTS_DOUBLED), 1);
+	assert_int_equal(world_end(&w), 0);
+}
+
+static void no_doubled_clients(void **state)
+{
+	struct numbers few = {2, 0, 0}, slow = {400, 0, 0}, back = {400, 0, 0};
+	struct world w = master_with(&few);
+
+	(void)state;
+	goes_on(&w, &few, 60, &(struct numbers){.clients = 0});
+	goes_on(&w, &few, 10, &(struct numbers){.clients = 1});
+	assert_int_equal(events_of(&w, EVENT_CLIENTS_DOUBLED), 0);
+	world_end(&w);
+	w = master_with(&slow);
+	goes_on(&w, &slow, 500, &(struct numbers){.clients = 1});
+	assert_int_equal(events_of(&w, EVENT_CLIENTS_DOUBLED), 0);
+	world_end(&w);
+	/* All were cut off, and came back. */
+	w = master_with(&back);
+	goes_on(&w, &back, 120, &(struct numbers){0});
+	goes_on(&w, &back, 1, &(struct numbers){.clients = -390});
+	goes_on(&w, &back, 70, &(struct numbers){0});
+	goes_on(&w, &back, 1, &(struct numbers){.clients = 390});
+	goes_on(&w, &back, 20, &(struct numbers){0});
+	assert_int_equal(events_of(&w, EVENT_CLIENTS_DOUBLED), 0);
+	assert_int_equal(world_end(&w), 0);
+}
+
+/* What a frozen screen and a recording keep can be read again. */
+static void impossible_numbers(void **state)
+{
+	struct numbers n = {-400, -1, -1};
+	struct world w = master_with(&n);
+	struct buf saved = BUF_INIT, err = BUF_INIT;
+	struct model *again;
+
+	(void)state;
+	goes_on(&w, &n, 20, &(struct numbers){.evicted = -5000, .rejected = -7});
+	model_save(w.m, &saved);
+	again = model_load(saved.data, saved.len, &err);
+	assert_string_equal(buf_str(&err), "");
+	assert_non_null(again);
+	model_free(again);
+	buf_free(&saved);
+	buf_free(&err);
+	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 0);
+	assert_int_equal(world_end(&w), 0);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(evictions),
+	    cmocka_unit_test(usual_evictions),
+	    cmocka_unit_test(refused_clients),
+	    cmocka_unit_test(doubled_clients),
+	    cmocka_unit_test(no_doubled_clients),
+	    cmocka_unit_test(impossible_numbers),
+	    cmocka_unit_test(usual_evictions_after_a_reset),
+	    cmocka_unit_test(a_reset_ends_surges),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

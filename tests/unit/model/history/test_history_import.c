@@ -1,0 +1,434 @@
+/* A session goes on where the one before ended: its log and failovers are there, its values are not. */
+#include "config.h"
+
+#include <math.h>
+
+#include "model/failover/failovers.h"
+#include "model/history/history_import.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/series.h"
+#include "tests/unit/helpers/observe.h"
+#include "io/recording/keyframe.h"
+
+#define GAP_MS 3600000
+
+static const struct event *last_of(const struct world *w, enum event_kind kind)
+{
+	const struct event *e = NULL;
+
+	assert_int_equal(count_events(w, kind, &e), 1);
+	return e;
+}
+
+/* The master is replaced; then redoubt ends. */
+static struct world before(void)
+{
+	struct world w = sentinel_world();
+
+	for (int port = 26001; port <= 26003; port++)
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	tick(&w, 10000);
+	return w;
+}
+
+/* An hour later, when all have told of themselves. other_clock_ms: how far the old monotonic clock was ahead of this. */
+static struct world after(struct world *old, int64_t other_clock_ms)
+{
+	struct world w = {.m = model_new(1000), .now = old->now + GAP_MS};
+	int64_t then = WALL + old->now - T0 - other_clock_ms;
+
+	target(&w, 26001);
+	assert_true(history_import(w.m, old->m, old->now, then, w.now, WALL + w.now - T0));
+	assert_int_equal(event_log_count(model_events(w.m)), event_log_count(model_events(old->m)));
+	assert_int_equal(node_count(&w), 1);
+	w = sentinel_world_in(w);
+	for (int i = 0; i < 5; i++)
+		tick(&w, 1000);
+	return w;
+}
+
+static void the_log_goes_on(void **state)
+{
+	struct world old = before(), w = after(&old, 0);
+	const struct event *e = NULL;
+
+	(void)state;
+	assert_int_equal(count_events(&w, EVENT_UNWATCHED, &e), 2);
+	assert_int_equal(e->deployment_id, only_deployment(&w)->id);
+	assert_has(e->detail, "the master moved from 127.0.0.1:21002 to 127.0.0.1:21001");
+	e = last_of(&w, EVENT_SWITCH_MASTER);
+	assert_int_equal(e->deployment_id, only_deployment(&w)->id);
+	assert_int_equal(e->source_count, 3);
+	assert_int_equal(e->group_id, only_deployment(&w)->groups[0]->id);
+	assert_int_equal(model_failover_count(w.m), model_failover_count(old.m));
+	assert_true(model_failover_count(w.m) > 0);
+	assert_int_equal(model_failover_at(w.m, 0)->group_id, only_deployment(&w)->groups[0]->id);
+	world_end(&old);
+	world_end(&w);
+}
+
+/* The first frame has what was known at once; what was played since takes its place. */
+static void a_quick_look_first(void **state)
+{
+	struct world early = sentinel_world(), old = before(),
+		     w = {.m = model_new(1000), .now = old.now + GAP_MS};
+	int64_t then = WALL + old.now - T0;
+	size_t early_events = event_log_count(model_events(early.m));
+
+	(void)state;
+	target(&w, 26001);
+	assert_true(history_import(w.m, early.m, old.now, then, w.now, WALL + w.now - T0));
+	assert_int_equal(event_log_count(model_events(w.m)), early_events);
+	assert_int_equal(model_failover_count(w.m), 0);
+	for (int i = 0; i < 2; i++) {
+		assert_true(history_import(w.m, old.m, old.now, then, w.now, WALL + w.now - T0));
+		assert_true(event_log_count(model_events(old.m)) > early_events);
+		assert_int_equal(event_log_count(model_events(w.m)),
+				 event_log_count(model_events(old.m)));
+		assert_int_equal(event_log_last_seq(model_events(w.m)),
+				 event_log_count(model_events(w.m)));
+		assert_int_equal(model_failover_count(w.m), model_failover_count(old.m));
+	}
+	world_end(&early);
+	world_end(&old);
+	world_end(&w);
+}
+
+/* Our first answers may be slow: nothing was missed as long as a service watches. */
+static void who_watches_for_us(void **state)
+{
+	(void)state;
+	for (int goes_on = 0; goes_on <= 1; goes_on++) {
+		struct world old = sentinel_world(),
+			     w = {.m = model_new(1000), .now = old.now + 10000};
+
+		target(&w, 26001);
+		assert_true(history_import(w.m, old.m, old.now, WALL, w.now, WALL + 10000));
+		if (goes_on)
+			history_import_set_running(w.m);
+		w = sentinel_world_in(w);
+		for (int i = 0; i < 5; i++)
+			tick(&w, 1000);
+		assert_int_equal(count_events(&w, EVENT_UNWATCHED, NULL), !goes_on);
+		world_end(&old);
+		world_end(&w);
+	}
+}
+
+/* --- another deployment behind the same port ------------------------------------------------------- */
+
+/* What 26001 leads to now: another master of that name, with other Sentinels. */
+static void elsewhere(struct world *w)
+{
+	link_up(w, 26001);
+	info_sentinel(w, id_at(w, 26001), 27001);
+	masters(w, 26001, 22001, 0, 0);
+	replicas(w, 26001, 22002, 0, 22003, 0);
+	peers(w, 26001, 27002, 27003);
+	for (int i = 0; i < 5; i++)
+		tick(w, 1000);
+}
+
+static void recorded(struct event_log *reader, struct buf *bytes)
+{
+	assert_true(event_log_restore(reader, bytes->data, bytes->len));
+	buf_free(bytes);
+}
+
+static void another_deployment_has_its_own_past(void **state)
+{
+	struct world old = before(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
+	struct event_log *reader = event_log_new(1000);
+	struct buf bytes = BUF_INIT;
+	unsigned cuts = 0;
+
+	(void)state;
+	target(&w, 26001);
+	assert_true(
+	    history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
+	assert_int_equal(events_of(&w, EVENT_SWITCH_MASTER), 1);
+	assert_false(event_log_save_cut(model_events(w.m), &cuts, &bytes));
+	event_log_save(model_events(w.m), 0, &bytes);
+	recorded(reader, &bytes);
+	elsewhere(&w);
+	assert_int_equal(events_of(&w, EVENT_SWITCH_MASTER), 0);
+	assert_int_equal(events_of(&w, EVENT_UNWATCHED), 0);
+	assert_int_equal(model_failover_count(w.m), 0);
+	/* What was seen since is still there, and numbered as before. */
+	message(&w, 26001, "+sdown", "master mymaster 127.0.0.1 22001");
+	assert_int_equal(events_of(&w, EVENT_SDOWN), 1);
+	assert_int_equal(event_log_at(model_events(w.m), 0)->seq,
+			 event_log_last_seq(model_events(w.m)) -
+			     event_log_count(model_events(w.m)) + 1);
+	/* Whoever opens the recording finds the same. */
+	assert_true(event_log_save_cut(model_events(w.m), &cuts, &bytes));
+	recorded(reader, &bytes);
+	event_log_save(model_events(w.m), 0, &bytes);
+	recorded(reader, &bytes);
+	assert_int_equal(event_log_count(reader), event_log_count(model_events(w.m)));
+	assert_int_equal(event_log_last_seq(reader), event_log_last_seq(model_events(w.m)));
+	event_log_free(reader);
+	world_end(&old);
+	world_end(&w);
+}
+
+/* Nodes are numbered in the order in which they are found: then's numbers are those of others now, or of none. */
+static void members_of_a_failover(void **state)
+{
+	struct world old = before(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
+	const struct failover_record *then = model_failover_at(old.m, 0), *f;
+
+	(void)state;
+	target_host(&w, "elsewhere", 1);
+	target(&w, 26001);
+	history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0);
+	f = model_failover_at(w.m, 0);
+	assert_int_equal(f->observer_count, then->observer_count);
+	assert_true(f->observer_count > 0);
+	for (size_t i = 0; i < f->observer_count; i++)
+		assert_int_equal(f->observers[i].node_id, 0);
+	for (size_t i = 0; i < f->replica_count; i++)
+		assert_int_equal(f->replicas[i].node_id, 0);
+	w = sentinel_world_in(w);
+	for (int i = 0; i < 5; i++)
+		tick(&w, 1000);
+	f = model_failover_at(w.m, 0);
+	for (size_t i = 0; i < f->observer_count; i++)
+		assert_string_equal(model_node(w.m, f->observers[i].node_id)->sentinel_id,
+				    model_node(old.m, then->observers[i].node_id)->sentinel_id);
+	world_end(&old);
+	world_end(&w);
+}
+
+/* It began before this session and ended in it: one record has both halves. */
+static void a_failover_in_two_halves(void **state)
+{
+	struct world old = sentinel_world(), w;
+	const struct failover_record *f;
+
+	(void)state;
+	message(&old, 26001, "+try-failover", "master mymaster 127.0.0.1 21001");
+	message(&old, 26001, "+elected-leader", "master mymaster 127.0.0.1 21001");
+	assert_int_equal(model_failover_count(old.m), 1);
+	w = (struct world){.m = model_new(1000), .now = old.now + 1000};
+	target(&w, 26001);
+	assert_true(
+	    history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
+	w = sentinel_world_in(w);
+	tick(&w, 500);
+	for (int port = 26001; port <= 26003; port++)
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	for (int i = 0; i < 5; i++)
+		tick(&w, 1000);
+	assert_int_equal(model_failover_count(w.m), 1);
+	f = model_failover_at(w.m, 0);
+	assert_int_equal(f->step_ms[STEP_TRY], old.now);
+	assert_true(f->step_ms[STEP_SWITCHED] > old.now);
+	assert_string_equal(f->new_master, "127.0.0.1:21002");
+	world_end(&old);
+	world_end(&w);
+}
+
+/* Nobody saw the end of that one, and this one is another. */
+static void an_hour_between_two_failovers(void **state)
+{
+	struct world old = sentinel_world(), w;
+
+	(void)state;
+	message(&old, 26001, "+try-failover", "master mymaster 127.0.0.1 21001");
+	w = after(&old, 0);
+	message(&w, 26001, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	tick(&w, 1000);
+	assert_int_equal(model_failover_count(w.m), 2);
+	assert_true(model_failover_at(w.m, 0)->over);
+	assert_int_equal(model_failover_at(w.m, 0)->step_ms[STEP_SWITCHED], 0);
+	world_end(&old);
+	world_end(&w);
+}
+
+/* The machine was restarted, and its clock with it: moments of then are told by the wall clock. */
+static void after_a_reboot(void **state)
+{
+	struct world old = before(), w = after(&old, 600000);
+	const struct event *e = last_of(&w, EVENT_SWITCH_MASTER);
+
+	(void)state;
+	assert_int_equal(e->mono_ms, last_of(&old, EVENT_SWITCH_MASTER)->mono_ms - 600000);
+	assert_int_equal(model_failover_count(w.m), 0);
+	assert_int_equal(count_events(&w, EVENT_UNWATCHED, NULL), 2);
+	world_end(&old);
+	world_end(&w);
+}
+
+/* --- graphs -------------------------------------------------------------------------------------- */
+
+static float value_at(const struct world *w, const struct node *n, int64_t at_ms)
+{
+	float value;
+
+	(void)w;
+	series_read(n->series, SERIES_OPS, at_ms, 0, 1, &value, 1);
+	return value;
+}
+
+/* The same server with so many commands a second, each second. */
+static void busy_seconds(struct world *w, int seconds, int ops)
+{
+	char more[100];
+
+	snprintf(more, sizeof(more), "instantaneous_ops_per_sec:%d\r\n", ops);
+	for (int i = 0; i < seconds; i++) {
+		tick(w, 1000);
+		info_master_as(w, id_at(w, 21001), "standalone", 21001, 5000 + i, more);
+	}
+}
+
+static void graphs_go_on_after_a_gap(void **state)
+{
+	struct world old = sentinel_world(), w;
+	const struct node *n;
+	int64_t ended;
+
+	(void)state;
+	busy_seconds(&old, 60, 700);
+	ended = old.now;
+	w = (struct world){.m = model_new(1000), .now = old.now + 60000};
+	target(&w, 26001);
+	assert_true(
+	    history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
+	w = sentinel_world_in(w);
+	n = model_node(w.m, id_at(&w, 21001));
+	assert_true(value_at(&w, n, ended - 30000) == 700);
+	assert_true(isnan(value_at(&w, n, ended + 30000)));
+	assert_true(value_at(&w, n, w.now) != 700);
+	busy_seconds(&w, 4, 20);
+	assert_true(value_at(&w, n, w.now - 2000) == 20);
+	assert_true(value_at(&w, n, ended - 30000) == 700);
+	world_end(&old);
+	world_end(&w);
+}
+
+/* Begun anew at once, what has no value yet has none of then either. */
+static void old_values_are_not_of_now(void **state)
+{
+	struct world old = sentinel_world(), w;
+	const struct node *n;
+	float lag;
+
+	(void)state;
+	for (int i = 0; i < 60; i++) {
+		tick(&old, 1000);
+		info_master(&old, 21001, 9000, LISTED(0, 21002, 5000) LISTED(1, 21003, 4000));
+	}
+	n = model_node(old.m, id_at(&old, 21002));
+	series_read(n->series, SERIES_LAG, old.now, 4000, 1, &lag, 1);
+	assert_true(lag == 4000);
+	w = (struct world){.m = model_new(1000), .now = old.now + 500};
+	target(&w, 26001);
+	assert_true(
+	    history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
+	masters(&w, 26001, 21001, 0, 0);
+	replicas(&w, 26001, 21002, 0, 21003, 0);
+	link_up(&w, 21002);
+	info_replica(&w, 21002, 21001, 9000);
+	n = model_node(w.m, id_at(&w, 21002));
+	series_read(n->series, SERIES_LAG, w.now, 4000, 1, &lag, 1);
+	assert_true(isnan(lag));
+	series_read(n->series, SERIES_LAG, w.now - 30000, 4000, 1, &lag, 1);
+	assert_true(lag == 4000);
+	world_end(&old);
+	world_end(&w);
+}
+
+/* --- many ---------------------------------------------------------------------------------------- */
+
+/* Somebody else's deployments are left out. */
+static void only_what_is_watched(void **state)
+{
+	struct world old = before(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
+
+	(void)state;
+	target(&w, 7001);
+	assert_false(
+	    history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0));
+	assert_int_equal(event_log_count(model_events(w.m)), 0);
+	world_end(&old);
+	world_end(&w);
+}
+
+/* A look at one of them is not the past of both; two Sentinels of one set are. */
+static void a_past_of_all(void **state)
+{
+	struct world old = before(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
+
+	(void)state;
+	target(&w, 26001);
+	target(&w, 26002);
+	assert_true(model_has_all_deployments(old.m, w.m));
+	target(&w, 7001);
+	assert_true(model_shares_deployment(old.m, w.m));
+	assert_false(model_has_all_deployments(old.m, w.m));
+	world_end(&old);
+	world_end(&w);
+}
+
+static void keep(struct world *w, enum lost_writes_state state, int64_t since_ms)
+{
+	const struct kept_facts facts = {.state = state,
+					 .parting = since_ms,
+					 .old_master_id = id_at(w, 21001),
+					 .new_master_id = id_at(w, 21002),
+					 .writes = 311,
+					 .since_ms = since_ms};
+	struct observation o = observe(w, ASK_KEPT, 0);
+
+	o.sent_ms = 0;
+	o.u.kept = &facts;
+	apply(w, &o);
+}
+
+/* Nobody has decided about an old master's writes: whoever comes later is told, and by no second event. */
+static void undecided_writes_stay(void **state)
+{
+	struct world old = before(), w;
+	const struct group *g;
+	const struct event *e = NULL;
+
+	(void)state;
+	keep(&old, LOST_WRITES_SAVED, old.now - 300000);
+	keep(&old, LOST_WRITES_ALL_KEPT, old.now - 5000);
+	w = after(&old, 0);
+	g = only_deployment(&w)->groups[0];
+	assert_int_equal(g->kept_count, 1);
+	assert_int_equal(g->kept[0].facts.state, LOST_WRITES_ALL_KEPT);
+	assert_int_equal(g->kept[0].facts.writes, 311);
+	assert_int_equal(g->kept[0].facts.since_ms, old.now - 5000);
+	assert_int_equal(g->kept[0].facts.old_master_id, id_at(&w, 21001));
+	assert_int_equal(count_events(&w, EVENT_WRITES_KEPT, &e), 1);
+	keep(&w, LOST_WRITES_DISMISSED, old.now - 5000);
+	assert_int_equal(g->kept_count, 1);
+	assert_int_equal(g->kept[0].facts.state, LOST_WRITES_DISMISSED);
+	world_end(&old);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(the_log_goes_on),
+	    cmocka_unit_test(a_quick_look_first),
+	    cmocka_unit_test(who_watches_for_us),
+	    cmocka_unit_test(another_deployment_has_its_own_past),
+	    cmocka_unit_test(members_of_a_failover),
+	    cmocka_unit_test(a_failover_in_two_halves),
+	    cmocka_unit_test(an_hour_between_two_failovers),
+	    cmocka_unit_test(after_a_reboot),
+	    cmocka_unit_test(graphs_go_on_after_a_gap),
+	    cmocka_unit_test(old_values_are_not_of_now),
+	    cmocka_unit_test(only_what_is_watched),
+	    cmocka_unit_test(a_past_of_all),
+	    cmocka_unit_test(undecided_writes_stay),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

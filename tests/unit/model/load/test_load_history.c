@@ -1,0 +1,340 @@
+/* The past of a master's load: its stops, their rhythm, what the doctor makes of them, and a hot shard. */
+#include "tests/unit/helpers/candidates.h"
+#include "tests/unit/helpers/client_lines.h"
+#include "tests/unit/helpers/config_said.h"
+#include "tests/unit/helpers/findings.h"
+
+#include "analysis/load/hot_shard.h"
+#include "analysis/load/slow_clients.h"
+#include "analysis/load/stalls.h"
+#include "io/redis/command_stats.h"
+#include "analysis/status_line/headline.h"
+
+#define MASTER  21001
+#define REPLICA 21002
+
+/* What a master has counted; times are milliseconds. */
+struct counts {
+	int port, busy, forks, fork, keys, keys_ms;
+	int sent_kb; /* in each busy millisecond, for 100 commands */
+	bool saves, reads_ranges;
+};
+
+static void commandstats(struct world *w, const struct counts *c)
+{
+	struct observation o = observe(w, ASK_COMMANDS, id_at(w, c->port));
+	struct commands_facts facts;
+	char text[100];
+
+	snprintf(text, sizeof(text), "cmdstat_keys:calls=%d,usec=%d000\r\n", c->keys, c->keys_ms);
+	if (c->reads_ranges)
+		snprintf(text, sizeof(text), "cmdstat_zrange:calls=%d0,usec=%d000\r\n", c->busy,
+			 c->busy / 2);
+	command_stats_parse(&facts, text, strlen(text));
+	o.u.commands = &facts;
+	apply(w, &o);
+}
+
+static void answers_info(struct world *w, const struct counts *c, int late_ms)
+{
+	struct observation o = observe(w, ASK_INFO, id_at(w, c->port));
+	struct info_facts facts = {0};
+	char text[600];
+
+	snprintf(text, sizeof(text),
+		 INFO_HEAD
+		 "role:master\r\neventloop_duration_sum:%d000\r\n"
+		 "eventloop_duration_cmd_sum:%d000\r\nused_cpu_sys_main_thread:0.0\r\n"
+		 "used_cpu_user_main_thread:%f\r\ninstantaneous_ops_per_sec:5000\r\n"
+		 "total_forks:%d\r\nlatest_fork_usec:%d000\r\nrdb_bgsave_in_progress:%d\r\n"
+		 "total_net_output_bytes:%d001\r\ntotal_commands_processed:%d\r\n",
+		 c->port == MASTER ? "standalone" : "cluster", c->port, c->busy, c->busy / 2,
+		 1 + c->busy / 1000., c->forks, c->fork, c->saves, c->busy * c->sent_kb,
+		 c->sent_kb > 0 ? c->busy * 100 : 0);
+	assert_true(info_parse(&facts, text, strlen(text)));
+	o.u.info = &facts;
+	o.sent_ms -= late_ms;
+	o.rtt_us += late_ms * 1000;
+	apply(w, &o);
+	info_done(&facts);
+	if (node_at(w, c->port)->load->commands_due)
+		commandstats(w, c);
+}
+
+static void rests(struct world *w, const struct counts *c, int seconds)
+{
+	for (int i = 0; i < 4; i++) {
+		tick(w, seconds * 250);
+		answers_info(w, c, 0);
+	}
+}
+
+static void runs_keys(struct world *w, struct counts *c, int ms)
+{
+	tick(w, ms);
+	c->keys++;
+	c->keys_ms += ms;
+	answers_info(w, c, ms);
+}
+
+static void saves(struct world *w, struct counts *c, int fork_ms)
+{
+	tick(w, 1000);
+	c->forks++;
+	c->fork = fork_ms;
+	c->saves = true;
+	answers_info(w, c, 0);
+	c->saves = false;
+}
+
+static const char *rhythm(const struct world *w)
+{
+	static char text[STALL_TEXT_BYTES];
+
+	stalls_period_text(w->m, node_at(w, MASTER), text, sizeof(text));
+	return text;
+}
+
+/* --- stops --------------------------------------------------------------------------------------- */
+
+static void saves_have_a_rhythm(void **state)
+{
+	struct world w = listed_world();
+	struct counts c = {.port = MASTER};
+
+	(void)state;
+	for (int i = 0; i < 5; i++) {
+		rests(&w, &c, 601 + 2 * i);
+		saves(&w, &c, 800);
+		assert_string_equal(rhythm(&w), i == 0  ? ""
+						: i < 4 ? "at the save"
+							: "every 10 minutes, at the save");
+	}
+	rests(&w, &c, 1400);
+	assert_string_equal(rhythm(&w), "");
+	world_end(&w);
+}
+
+static void bursts_of_a_command_have_a_rhythm(void **state)
+{
+	struct world w = listed_world();
+	struct counts c = {.port = MASTER};
+
+	(void)state;
+	for (int i = 0; i < 5; i++) {
+		rests(&w, &c, 35);
+		runs_keys(&w, &c, 1500);
+		rests(&w, &c, 2);
+		runs_keys(&w, &c, 1500);
+	}
+	assert_int_equal(node_at(&w, MASTER)->load_past->stop_count, 5);
+	assert_string_equal(rhythm(&w), "every 40 s");
+	rests(&w, &c, 25);
+	runs_keys(&w, &c, 1500);
+	assert_string_equal(rhythm(&w), "");
+	world_end(&w);
+}
+
+static void the_longest_stop_is_kept_for_a_day(void **state)
+{
+	struct world w = listed_world();
+	struct counts c = {.port = MASTER};
+
+	(void)state;
+	rests(&w, &c, 10);
+	runs_keys(&w, &c, 2400);
+	is_quiet(&w, "stops-long");
+	rests(&w, &c, 20);
+	runs_keys(&w, &c, 3100);
+	for (int i = 0; i < 2 * STALLS_MAX; i++) {
+		rests(&w, &c, 20);
+		saves(&w, &c, 300);
+	}
+	assert_int_equal(node_at(&w, MASTER)->load_past->stop_count, STALLS_MAX);
+	says(&w, "stops-long", "stalled for 3.1 s with KEYS (down-after 5 s)");
+	info_replica(&w, MASTER, REPLICA, 5000);
+	says(&w, "stops-long", "3.1 s with KEYS");
+	tick(&w, STALLS_RETENTION_MS + 2000);
+	info_replica(&w, MASTER, REPLICA, 5000);
+	assert_null(node_at(&w, MASTER)->load_past);
+	world_end(&w);
+}
+
+static void a_late_answer_needs_a_witness(void **state)
+{
+	struct world w = listed_world();
+	struct counts c = {.port = MASTER};
+
+	(void)state;
+	rests(&w, &c, 10);
+	config_said(&w, MASTER, "latency-monitor-threshold", "0");
+	runs_keys(&w, &c, 1200);
+	is_quiet(&w, "latency-monitor-off");
+	rests(&w, &c, 20);
+	tick(&w, 60000); /* redoubt itself was suspended */
+	answers_info(&w, &c, 60000);
+	is_quiet(&w, "stops-long");
+	rests(&w, &c, 20);
+	tick(&w, 3000);
+	info_replica(&w, REPLICA, MASTER, 5000);
+	tick(&w, 1000);
+	answers_info(&w, &c, 4000);
+	says(&w, "stops-long", "stalled for 4.0 s (down-after");
+	says(&w, "latency-monitor-off", "4.0 s without a long command");
+	config_said(&w, MASTER, "latency-monitor-threshold", "100");
+	is_quiet(&w, "latency-monitor-off");
+	world_end(&w);
+}
+
+static void a_fork_before_the_start_counts(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	answers_info(&w, &(struct counts){.port = MASTER, .fork = 2600}, 0);
+	says(&w, "stops-long", "its last fork stalled it for 2.6 s");
+	world_end(&w);
+}
+
+static void settings_that_hide_causes(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	config_said(&w, MASTER, "slowlog-log-slower-than", "100000");
+	is_quiet(&w, "slow-log-off");
+	config_said(&w, MASTER, "slowlog-log-slower-than", "500000");
+	says(&w, "slow-log-off", "only calls over 0.5 s");
+	config_said(&w, MASTER, "slowlog-log-slower-than", "-1");
+	says(&w, "slow-log-off", "the slow log is off");
+	world_end(&w);
+}
+
+/* --- a hot shard --------------------------------------------------------------------------------- */
+
+struct shards {
+	struct world w;
+	struct counts of[3];
+};
+
+static struct shards shards_new(void)
+{
+	return (struct shards){cluster_world(), {{.port = 7001}, {.port = 7002}, {.port = 7003}}};
+}
+
+static struct headline work(struct shards *s, int seconds, int others, int third)
+{
+	struct headline h;
+	struct verdict v;
+
+	for (int i = 0; i < seconds; i++) {
+		tick(&s->w, 1000);
+		for (size_t k = 0; k < 3; k++) {
+			s->of[k].busy += 10 * (k == 2 ? third : others);
+			answers_info(&s->w, &s->of[k], 0);
+		}
+	}
+	health_deployment(s->w.m, only_deployment(&s->w), s->w.now, &v);
+	headline_of(s->w.m, only_deployment(&s->w), &v, s->w.now, true, &h);
+	return h;
+}
+
+static void slots_tell(struct world *w, int64_t hot_us)
+{
+	static struct slot_stats_facts f;
+	struct observation o = observe(w, ASK_SLOT_STATS, id_at(w, 7003));
+
+	o.u.slot_stats = &f;
+	for (unsigned slot = 10923; slot < SLOT_COUNT; slot++) {
+		f.items[f.count++] = (struct slot_stat){.slot = (uint16_t)slot,
+							.cpu_us = slot == 16382 ? hot_us : 7};
+		if (f.count < SLOT_STATS_MAX && slot + 1 < SLOT_COUNT)
+			continue;
+		apply(w, &o);
+		f.count = 0;
+	}
+}
+
+static void a_hot_shard_and_its_slot(void **state)
+{
+	struct shards s = shards_new();
+	struct slow_causes causes;
+
+	(void)state;
+	assert_string_equal(work(&s, 20, 30, 60).state, "OK");
+	assert_int_equal(hot_shard_poll_interval_ms(s.w.m, node_at(&s.w, 7003)), 0);
+	assert_has(work(&s, 12, 5, 60).text, "60 % busy versus 5 % on the others");
+	assert_int_equal(hot_shard_poll_interval_ms(s.w.m, node_at(&s.w, 7003)), 5000);
+	slots_tell(&s.w, 0);
+	work(&s, 5, 5, 60);
+	slots_tell(&s.w, 2000000);
+	assert_string_equal(work(&s, 2, 5, 60).brief, "7003 is 60 % busy with slot 16382");
+	assert_string_equal(work(&s, 14, 5, 97).state, "SLOW");
+	assert_has(work(&s, 1, 5, 97).brief, "slot 16382 overloads 7003");
+	slow_causes_of(s.w.m, node_at(&s.w, 7003), s.w.now, &causes);
+	assert_int_equal(causes.count, 1);
+	assert_int_equal(causes.items[0].kind, PROBLEM_SLOW_SHARD);
+	assert_string_equal(work(&s, 20, 5, 10).state, "OK");
+	world_end(&s.w);
+}
+
+static void a_hot_shard_and_its_client(void **state)
+{
+	struct shards s = shards_new();
+	struct buf list = BUF_INIT;
+
+	(void)state;
+	s.of[2].reads_ranges = true;
+	work(&s, 20, 30, 60);
+	assert_int_equal(client_list_need_for_load(node_at(&s.w, 7003)), NEEDS_NO_LIST);
+	work(&s, 12, 5, 60);
+	assert_int_equal(client_list_need_for_load(node_at(&s.w, 7003)), NEEDS_LIST_NOW);
+	add_clients(&list, 1, 20, "web", "");
+	add_clients(&list, 100, 4, "ranking", "cmd=zrange");
+	lists_all(&s.w, 7003, NULL, &list);
+	assert_string_equal(work(&s, 1, 5, 60).todo_brief, "slow down client ranking");
+	assert_int_equal(client_list_need_for_load(node_at(&s.w, 7003)), NEEDS_NO_LIST);
+	world_end(&s.w);
+}
+
+static void a_hot_shard_sends_many_small_replies(void **state)
+{
+	struct shards s = shards_new();
+
+	(void)state;
+	s.of[2].sent_kb = 160;
+	assert_has(work(&s, 20, 5, 95).text, "7003 is a hot shard");
+	world_end(&s.w);
+}
+
+static void a_shard_s_stop_stands_beside_the_node_timeout(void **state)
+{
+	struct shards s = shards_new();
+
+	(void)state;
+	work(&s, 4, 5, 5);
+	assert_false(server_config_matters(s.w.m, node_at(&s.w, 7003), CONFIG_NODE_TIMEOUT));
+	runs_keys(&s.w, &s.of[2], 1200);
+	assert_true(server_config_matters(s.w.m, node_at(&s.w, 7003), CONFIG_NODE_TIMEOUT));
+	config_said(&s.w, 7003, "cluster-node-timeout", "2000");
+	says(&s.w, "stops-long", "1.2 s with KEYS (node timeout 2 s)");
+	world_end(&s.w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(saves_have_a_rhythm),
+	    cmocka_unit_test(bursts_of_a_command_have_a_rhythm),
+	    cmocka_unit_test(the_longest_stop_is_kept_for_a_day),
+	    cmocka_unit_test(a_late_answer_needs_a_witness),
+	    cmocka_unit_test(a_fork_before_the_start_counts),
+	    cmocka_unit_test(settings_that_hide_causes),
+	    cmocka_unit_test(a_hot_shard_and_its_slot),
+	    cmocka_unit_test(a_hot_shard_and_its_client),
+	    cmocka_unit_test(a_hot_shard_sends_many_small_replies),
+	    cmocka_unit_test(a_shard_s_stop_stands_beside_the_node_timeout),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,398 @@
+/* The slow log: what is left of its entries, and what they tell. Stops, and the list of a master's causes. */
+#include "tests/unit/helpers/slow_stage.h"
+
+#include <math.h>
+
+#include "model/load/commandstats.h"
+#include "output/output_load.h"
+#include "output/output_metrics.h"
+#include "io/recording/keyframe.h"
+
+static const struct second report = {.late = 200,
+				     .cpu = 600,
+				     .commands = 400,
+				     .command = "keys",
+				     .calls = 1,
+				     .command_ms = 620,
+				     .client = "report"};
+
+/* --- stripping ----------------------------------------------------------------------------------- */
+
+/* Strips a log of one entry for each command, whose words are parted by blanks. */
+static void strip(const char *const *commands, size_t count, struct slow_log_facts *out)
+{
+	static const struct command_stat known[] = {{.name = "SET"},    {.name = "DEL"},
+						    {.name = "EVAL"},   {.name = "ECHO"},
+						    {.name = "MEMORY"}, {.name = "MEMORY USAGE"}};
+	struct reply_reader *reader = reader_new();
+	struct buf wire = BUF_INIT, lines = BUF_INIT;
+	const struct reply *log;
+
+	buf_addf(&wire, "*%zu\r\n", count);
+	for (size_t i = 0; i < count; i++) {
+		size_t words = 1;
+
+		for (const char *c = commands[i]; *c; c++)
+			words += *c == ' ';
+		buf_addf(&wire, "*7\r\n:%zu\r\n:1700000000\r\n:12000\r\n*%zu\r\n", i, words);
+		for (const char *c = commands[i]; words-- > 0; c += strcspn(c, " ") + 1) {
+			buf_addf(&wire, "$%zu\r\n", strcspn(c, " "));
+			for (size_t k = 0; k < strcspn(c, " "); k++)
+				buf_addf(&wire, "%c", c[k] == '_' ? ' ' : c[k]);
+			buf_addstr(&wire, "\r\n");
+		}
+		buf_addstr(&wire, "+10.0.0.7:5\r\n$4\r\nw\t\033b\r\n:3\r\n");
+	}
+	reader_feed(reader, wire.data, wire.len);
+	assert_int_equal(reader_next(reader, &log), 1);
+	slow_log_strip(&lines, log, known, sizeof(known) / sizeof(known[0]));
+	assert_null(strstr(buf_str(&lines), "secret"));
+	slow_log_parse(out, lines.data, lines.len);
+	assert_int_equal(out->count, count);
+	assert_true(reply_is(slow_log_whole_key(log, 0), "user:17:secret"));
+	buf_free(&wire);
+	buf_free(&lines);
+	reader_free(reader);
+}
+
+static void only_the_start_of_a_key_is_left(void **state)
+{
+	static const char *const commands[] = {"set user:17:secret secret",
+					       "SET secret secret:",
+					       "set user:17:secret x",
+					       "eval secret:x 1 cart:secret secret:",
+					       "eval secret: 0 secret:",
+					       "echo secret:",
+					       "memory usage cart:secret",
+					       "secret secret:",
+					       "set a-secret-that-is-too-long-for-a-prefix:1 x",
+					       ("del 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 "
+						"4 5 6 7 8 9 0 ..._(50_more_arguments)")};
+	static const char *const left[] = {
+	    "SET user: 14 2 #1", "SET  6 2 #2",  "SET user: 14 2 #1",          "EVAL cart: 11 4 #4",
+	    "EVAL  0 3 #0",      "ECHO  0 1 #0", "MEMORY USAGE cart: 11 1 #4", "?  0 1 #0",
+	    "SET  40 2 #9",      "DEL  1 80 #10"};
+	struct slow_log_facts f;
+	char text[100];
+
+	(void)state;
+	strip(commands, sizeof(left) / sizeof(left[0]), &f);
+	for (const struct slow_call *c = f.items; c < f.items + f.count; c++) {
+		text_format(text, sizeof(text), "%s %s %d %d #%d", c->command, c->key,
+			    (int)c->key_bytes, (int)c->arguments, (int)c->key_number);
+		assert_string_equal(text, left[c->id]);
+		assert_string_equal(c->client, "w \\x1bb");
+	}
+}
+
+/* --- who, and since when ------------------------------------------------------------------------- */
+
+static void the_client_is_named(void **state)
+{
+	struct stage s = stage_new();
+	struct second other = report;
+
+	(void)state;
+	run(&s, &report, 10);
+	assert_has(line_of(&s).brief, "KEYS by report blocks 21001 up to 0.6 s  for 9 s");
+	assert_string_equal(line_of(&s).todo_brief, "stop report");
+	assert_string_equal(line_of(&s).todo,
+			    "stop client report (10.0.0.7:36866); in its code use SCAN");
+	assert_has(last_detail(&s, EVENT_SLOW), "KEYS by report takes");
+	other.client = "export";
+	for (int i = 0; i < 16; i++)
+		run(&s, i % 2 ? &report : &other, 1);
+	assert_has(line_of(&s).text, "KEYS by 2 clients blocks");
+	assert_string_equal(line_of(&s).todo_brief, "stop the KEYS client");
+	assert_in_range(s.logs_asked, 4, 7);
+	other.client = "";
+	run(&s, &other, 22);
+	assert_has(line_of(&s).text, "KEYS by 10.0.0.7 blocks");
+	assert_has(line_of(&s).todo, "stop the KEYS client at 10.0.0.7:36866");
+	world_end(&s.w);
+}
+
+static void a_refused_log_is_left_alone(void **state)
+{
+	struct stage s = stage_new();
+
+	(void)state;
+	s.log_refused = true;
+	run(&s, &report, 120);
+	assert_has(line_of(&s).text, "KEYS blocks 21001");
+	assert_int_equal(s.logs_asked, 1);
+	assert_int_equal(node_at(&s.w, MASTER)->refusal_count, 0);
+	world_end(&s.w);
+}
+
+/* The first answers of a master whose calls went on for 12 s, until so many seconds ago. */
+static struct stage first_look(int ago_s)
+{
+	struct stage s = {.w = listed_world()};
+
+	for (int i = 12; i-- > 0;) {
+		count(&s, &report);
+		log_call(&s, &report, ago_s + i);
+	}
+	answer(&s, &calm);
+	return s;
+}
+
+static void the_log_tells_of_the_time_before_the_first_look(void **state)
+{
+	struct stage s = first_look(0);
+
+	(void)state;
+	assert_has(line_of(&s).text, "for 11 s: KEYS by report blocks 21001 6");
+	/* One more look, a second later, adds the main thread's times. */
+	assert_true(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
+	run(&s, &report, 1);
+	assert_false(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
+	assert_true(slow_times_of(node_at(&s.w, MASTER)).on_cpu > .5);
+	assert_has(line_of(&s).text, "for 12 s: KEYS by report blocks 21001 6");
+	world_end(&s.w);
+	s = first_look(4);
+	assert_string_equal(line_of(&s).state, "OK");
+	world_end(&s.w);
+	s = first_look(30);
+	assert_false(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
+	world_end(&s.w);
+}
+
+/* --- stops --------------------------------------------------------------------------------------- */
+
+static void a_stop_that_is_borne_out_ends_the_ok_at_once(void **state)
+{
+	static const struct second stops[] = {
+	    {.late = 1200, .command = "keys", .calls = 1, .command_ms = 1400},
+	    {.late = 1200, .command = "keys", .calls = 9000, .command_ms = 1400, .exec_ms = 1400},
+	    {.late = 1200,
+	     .command = "keys",
+	     .calls = 9000,
+	     .command_ms = 1400,
+	     .logged_ms = 1300,
+	     .client = "report"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(stops) / sizeof(stops[0]); i++) {
+		struct stage s = stage_new();
+
+		run(&s, &calm, 31);
+		passes(&s, 1200);
+		run(&s, &stops[i], 1);
+		assert_string_equal(line_of(&s).state, "SLOW");
+		assert_has(line_of(&s).text, ": KEYS b");
+		run(&s, &calm, 3);
+		assert_string_equal(line_of(&s).state, "OK");
+		assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
+		passes(&s, 2100);
+		assert_has(line_of(&s).text, "21001 stalled for 2 s, likely KEYS");
+		answer(&s, &stops[i]);
+		assert_int_equal(events_of(&s.w, EVENT_SLOW), 1);
+		world_end(&s.w);
+	}
+}
+
+static void a_stop_is_not_put_down_to_ordinary_work(void **state)
+{
+	static const struct second work[] = {
+	    {.cpu = 50, .command = "keys", .calls = 1, .command_ms = 40},
+	    {.cpu = 90, .command = "set", .calls = 9000, .command_ms = 60, .exec_ms = 70},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(work) / sizeof(work[0]); i++) {
+		struct stage s = stage_new();
+		struct second held = work[i];
+
+		held.late = 1200;
+		run(&s, &work[i], 155);
+		passes(&s, 1200);
+		run(&s, &held, 1);
+		assert_string_equal(line_of(&s).state, "OK");
+		world_end(&s.w);
+	}
+}
+
+static void a_master_that_ran_scripts_likely_runs_one(void **state)
+{
+	struct stage s = stage_new();
+
+	(void)state;
+	run(&s, &(struct second){.cpu = 50, .command = "evalsha", .calls = 100, .command_ms = 30},
+	    61);
+	passes(&s, 2100);
+	assert_string_equal(line_of(&s).state, "SLOW");
+	assert_string_equal(line_of(&s).text, "21001 stalled for 2 s, likely a script");
+	link_state(&s.w, id_at(&s.w, MASTER), LINK_SILENT, "no reply within 2 s");
+	assert_string_equal(line_of(&s).text,
+			    "from master 21001 for 2 s, likely because of a script");
+	world_end(&s.w);
+}
+
+/* --- the list of causes -------------------------------------------------------------------------- */
+
+static const char *cause_words(const struct stage *s, const struct problem *p)
+{
+	static char text[PROBLEM_TEXT_BYTES];
+
+	slow_cause_text(&(struct format_ctx){.m = s->w.m, .now_ms = s->w.now}, p, text,
+			sizeof(text));
+	return text;
+}
+
+static void causes_go_by_the_time_that_they_explain(void **state)
+{
+	struct stage s = stage_new();
+	const struct node *n = node_at(&s.w, MASTER);
+	struct second all = report;
+	struct slow_causes c;
+	char text[200];
+
+	(void)state;
+	all.busy = 950;
+	all.cpu = 210;
+	all.expired = 300000;
+	all.expiry = 250;
+	run(&s, &all, 12);
+	slow_causes_of(s.w.m, n, s.w.now, &c);
+	assert_int_equal(c.count, 3);
+	assert_string_equal(
+	    cause_words(&s, &c.items[0]),
+	    "KEYS by report (10.0.0.7:36866): 62 % of the time, up to 0.6 s a call");
+	assert_has(cause_words(&s, &c.items[1]), "expiry: 300k keys");
+	assert_has(cause_words(&s, &c.items[2]), "busy for 95 % of the time, and ran for 21 %");
+	assert_true(slow_survives_failover(c.items[0].kind) &&
+		    !slow_survives_failover(c.items[2].kind));
+	assert_int_equal(c.mean_wait_ms, 192);
+	assert_int_equal(c.longest_stop_ms, 620);
+	slow_ruled_out_text(n, &c, false, text, sizeof(text));
+	assert_has(text, "network (<1 ms), saving, disk, eviction, connections, big replies");
+	world_end(&s.w);
+}
+
+static void a_new_cause_takes_the_place_of_the_old_one(void **state)
+{
+	struct stage s = stage_new();
+
+	(void)state;
+	run(&s, &keys, 20);
+	run(&s, &(struct second){.cpu = 300, .expired = 80000, .expiry = 250}, 6);
+	assert_has(line_of(&s).text, "for 26 s: 80k keys expire");
+	world_end(&s.w);
+}
+
+static void commands_have_a_table_and_a_past(void **state)
+{
+	struct stage s = stage_new();
+	const struct node *n = node_at(&s.w, MASTER);
+	struct command_table t;
+	float past[20];
+
+	(void)state;
+	assert_null(n->load->detail);
+	run(&s, &report, 40);
+	slow_commands_of(n, s.w.now, &t);
+	assert_int_equal(t.count, 2);
+	assert_true(t.rows[0].is_cause && t.rows[0].longest_us == 620000);
+	assert_string_equal(t.rows[0].client, "report");
+	assert_string_equal(t.rows[1].name, "GET");
+	assert_int_equal((int)t.rows[1].per_second, 400);
+	command_history_series(n->load, "KEYS", s.w.now, 5000, past, 20);
+	assert_true(isnan(past[0]) && (int)past[19] == 62);
+	run(&s, &calm, 700);
+	assert_null(n->load->detail);
+	world_end(&s.w);
+}
+
+static void a_network_that_becomes_slow_is_a_warning(void **state)
+{
+	static const struct second far = {.late = 80, .cpu = 20, .commands = 400};
+	struct stage s = stage_new();
+	struct slow_causes c;
+
+	(void)state;
+	run(&s, &far, 10);
+	assert_string_equal(line_of(&s).state, "OK");
+	run(&s, &far, 1);
+	assert_string_equal(line_of(&s).state, "WARNING");
+	assert_string_equal(line_of(&s).brief, "the network to 21001 takes 80 ms");
+	/* After ten minutes that is its distance. */
+	run(&s, &far, 620);
+	assert_string_equal(line_of(&s).state, "OK");
+	slow_causes_of(s.w.m, node_at(&s.w, MASTER), s.w.now, &c);
+	assert_int_equal(c.count, 1);
+	assert_has(cause_words(&s, &c.items[0]), "network: each answer takes 80 ms");
+	world_end(&s.w);
+}
+
+/* The times of a master on loopback, on a machine with a load of 14. */
+static void a_busy_machine_is_no_slow_network(void **state)
+{
+	static const int late[] = {348, 252, 330, 82, 515, 248, 101, 214, 209, 95};
+	struct stage s = stage_new();
+
+	(void)state;
+	for (size_t i = 0; i < 100; i++) {
+		run(&s, &(struct second){.late = late[i % 10], .cpu = 120, .commands = 400}, 1);
+		assert_string_equal(line_of(&s).state, "OK");
+	}
+	world_end(&s.w);
+}
+
+static void the_outputs_tell_it_after_a_key_frame(void **state)
+{
+	struct stage s = stage_new();
+	struct buf saved = BUF_INIT, out = BUF_INIT;
+	const struct group *g;
+	struct model *copy;
+	json_t *json;
+	char *text;
+
+	(void)state;
+	run(&s, &report, 12);
+	model_save(s.w.m, &saved);
+	copy = model_load(saved.data, saved.len, &out);
+	assert_non_null(copy);
+	g = model_group(copy, node_at(&s.w, MASTER)->group_id);
+	output_text_slow(copy, g, s.w.now, &out);
+	assert_string_equal(buf_str(&out), "  slow       KEYS by report (10.0.0.7:36866): 62 % of "
+					   "the time, up to 0.6 s a call, for 11 s\n");
+	output_metrics(copy, s.w.now, NULL, &out);
+	assert_has(out.data, "\nredoubt_slow{deployment=\"mymaster\",master=\"mymaster\"} 1\n");
+	assert_has(out.data, ",cause=\"command\"} 0.62\n");
+	assert_has(out.data, ",cmd=\"keys\"} 7.440\n");
+	json = slow_json(copy, g, s.w.now);
+	text = json_dumps(json, 0);
+	assert_has(text, "\"mean_wait_ms\": 192, \"longest_stop_ms\": 620, \"follows\": true");
+	assert_has(text,
+		   "\"command\": \"KEYS\", \"client\": \"report\", \"addr\": \"10.0.0.7:36866\"");
+	free(text);
+	json_decref(json);
+	buf_free(&out);
+	buf_free(&saved);
+	model_free(copy);
+	world_end(&s.w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(only_the_start_of_a_key_is_left),
+	    cmocka_unit_test(the_client_is_named),
+	    cmocka_unit_test(a_refused_log_is_left_alone),
+	    cmocka_unit_test(the_log_tells_of_the_time_before_the_first_look),
+	    cmocka_unit_test(a_stop_that_is_borne_out_ends_the_ok_at_once),
+	    cmocka_unit_test(a_stop_is_not_put_down_to_ordinary_work),
+	    cmocka_unit_test(a_master_that_ran_scripts_likely_runs_one),
+	    cmocka_unit_test(causes_go_by_the_time_that_they_explain),
+	    cmocka_unit_test(a_new_cause_takes_the_place_of_the_old_one),
+	    cmocka_unit_test(commands_have_a_table_and_a_past),
+	    cmocka_unit_test(a_network_that_becomes_slow_is_a_warning),
+	    cmocka_unit_test(a_busy_machine_is_no_slow_network),
+	    cmocka_unit_test(the_outputs_tell_it_after_a_key_frame),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

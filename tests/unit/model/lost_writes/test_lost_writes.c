@@ -1,0 +1,458 @@
+/* Tests what headline, events, alerts and recordings say of the writes that an old master took after it was replaced. */
+#include "tests/unit/helpers/kept_world.h"
+
+#include "analysis/alert/ack.h"
+#include "analysis/alert/active_alert.h"
+#include "io/recording/keyframe.h"
+#include "io/recording/recording_entry.h"
+#include "analysis/status_line/headline.h"
+
+static const char *said(const struct world *w, struct headline *h)
+{
+	static char out[3 * SENTENCE_BYTES];
+	const struct deployment *d = only_deployment(w);
+	struct verdict v;
+	char todo[SENTENCE_BYTES];
+
+	health_deployment(w->m, d, w->now, &v);
+	headline_of(w->m, d, &v, w->now, true, h);
+	headline_todo(h, "f", todo, sizeof(todo));
+	snprintf(out, sizeof(out), "%s | %s | %s | %s", h->state, h->text, h->outage, todo);
+	return out;
+}
+
+static void assert_said(const struct world *w, const char *words)
+{
+	struct headline h;
+
+	assert_string_equal(said(w, &h), words);
+}
+
+static const struct event *latest(const struct world *w, enum event_kind kind)
+{
+	const struct event *e = NULL;
+
+	assert_true(count_events(w, kind, &e) > 0);
+	return e;
+}
+
+static void hours_pass(struct world *w)
+{
+	tick(w, 3600000);
+	follows_new_master(w);
+}
+
+/* --- line 2 ------------------------------------------------------------------------------------ */
+
+#define WELL "OK | clients can write. 21002 is master; if it fails, 21001 is promoted |  | "
+
+static void stands_until_decided(void **state)
+{
+	struct world w = replaced_world();
+	struct headline h;
+	struct verdict v;
+
+	(void)state;
+	assert_said(&w, WELL);
+	kept(&w, LOST_WRITES_NONE, 0);
+	assert_said(&w, WELL);
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	hours_pass(&w);
+	assert_has(said(&w, &h), "OK | 21002 is master since ");
+	assert_has(said(&w, &h),
+		   "  311 writes of the old one are kept |  | give them back (:give-back)");
+	assert_string_equal(h.brief, "311 writes of 21001 are kept");
+	health_deployment(w.m, only_deployment(&w), w.now, &v);
+	assert_int_equal(v.health, HEALTH_WARNING);
+	assert_string_equal(v.text, "mymaster: 311 writes of 127.0.0.1:21001 are kept");
+	kept(&w, LOST_WRITES_RESTORED, 311);
+	assert_said(&w, WELL);
+	world_end(&w);
+}
+
+/* The headline of a recent outage mentions the kept writes, too. */
+static void right_after_the_outage(void **state)
+{
+	struct world w = sentinel_world();
+	struct headline h;
+
+	(void)state;
+	w.now += 1000;
+	link_lost(&w, 21001);
+	w.now += 5000;
+	for (int port = 26001; port <= 26003; port++)
+		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	info_master(&w, 21002, 6000, LISTED(0, 21003, 6000));
+	info_replica(&w, 21003, 21002, 6000);
+	for (int port = 26001; port <= 26003; port++)
+		masters(&w, port, 21002, 1, 0);
+	w.now += 1000;
+	assert_has(said(&w, &h), "RECOVERED | ");
+	kept(&w, LOST_WRITES_ALL_KEPT, 1);
+	assert_has(said(&w, &h), "RECOVERED | 21002 is master since ");
+	assert_has(said(&w, &h), "  1 write of the old one is kept | no master for ");
+	assert_has(said(&w, &h), "give them back (:give-back); start 21001");
+	world_end(&w);
+}
+
+static void decisions_may_leave_some(void **state)
+{
+	struct world w = replaced_world();
+	struct kept_facts f = facts_of(&w, LOST_WRITES_RESTORED, 311);
+	struct headline h;
+
+	(void)state;
+	f.left = 4;
+	keep(&w, &f);
+	assert_has(said(&w, &h), "4 writes of the old one are still kept: left for the operator");
+	assert_has(said(&w, &h), "decide about them (:give-back)");
+	assert_string_equal(latest(&w, EVENT_WRITES_GIVEN_BACK)->detail,
+			    "307 writes of 127.0.0.1:21001 were given back to the new master; "
+			    "4 left for the operator");
+	f.state = LOST_WRITES_DISMISSED;
+	keep(&w, &f);
+	assert_said(&w, WELL);
+	assert_has(latest(&w, EVENT_WRITES_DISMISSED)->detail, "thrown away");
+	world_end(&w);
+}
+
+static void an_outage_comes_first(void **state)
+{
+	struct world w = replaced_world();
+	struct headline h;
+
+	(void)state;
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	w.now += 1000;
+	link_lost(&w, 21002);
+	for (int port = 26001; port <= 26003; port++)
+		masters(&w, port, 21002, 1, SFLAG_S_DOWN | SFLAG_O_DOWN);
+	w.now += 3000;
+	said(&w, &h);
+	assert_int_equal(h.health, HEALTH_CRITICAL);
+	assert_has(h.text, "21002 is down");
+	assert_null(strstr(h.text, "kept"));
+	world_end(&w);
+}
+
+static void smaller_news_come_behind(void **state)
+{
+	struct world w = replaced_world();
+	struct headline h;
+
+	(void)state;
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	w.now += 1000;
+	link_lost(&w, 21003);
+	w.now += 9000;
+	assert_has(said(&w, &h), "WARNING | 311 writes of 21001 are kept; ");
+	assert_has(h.text, "21003");
+	assert_has(h.todo, "give them back (:give-back); start 21003");
+	world_end(&w);
+}
+
+/* The next failure would be an outage: the headline says that first, and the writes behind it. */
+static void no_failover_comes_first(void **state)
+{
+	struct world w = replaced_world();
+	struct headline h;
+
+	(void)state;
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	link_lost(&w, 26002);
+	link_lost(&w, 26003);
+	w.now += 9000;
+	assert_has(said(&w, &h), "WARNING | no automatic failover: ");
+	assert_string_equal(h.outage, "writes of the old master are kept");
+	assert_has(h.todo, ":give-back");
+	world_end(&w);
+}
+
+/* --- lost writes ------------------------------------------------------------------------------- */
+
+static void old_master_says(struct world *w, const char *role, const char *more)
+{
+	infof(w, id_at(w, 21001),
+	      INFO_HEAD "# Persistence\r\naof_enabled:1\r\naof_last_write_status:ok\r\n"
+			"# Replication\r\nrole:%s\r\n%smaster_replid:%040d\r\n",
+	      "standalone", 21001, role, more, 7);
+}
+
+static void says_what_is_gone(void **state)
+{
+	struct world w = replaced_world();
+	struct kept_facts f = facts_of(&w, LOST_WRITES_GONE, 0);
+	struct headline h;
+
+	(void)state;
+	f.lost_bytes = 192000;
+	snprintf(f.why, sizeof(f.why), "its backlog was too small");
+	keep(&w, &f);
+	assert_has(said(&w, &h), "WRITES LOST | 21002 is master since ");
+	assert_has(
+	    h.text,
+	    "192 kB of writes to the old one are permanently lost: its backlog was too small");
+	assert_has(h.todo, "dismiss");
+	assert_int_equal(latest(&w, EVENT_WRITES_LOST)->severity, SEVERITY_CRITICAL);
+	f.state = LOST_WRITES_PARTLY_GONE;
+	f.writes = 20;
+	keep(&w, &f);
+	assert_has(said(&w, &h), "its backlog was too small; 20 are kept");
+	assert_has(h.todo, "save the others to a file (:give-back)");
+	world_end(&w);
+}
+
+/* The old master's files have the writes only until it becomes a replica, which copies the new master's data. */
+static void its_own_files_may_have_them(void **state)
+{
+	struct world w = replaced_world();
+	struct kept_facts f = facts_of(&w, LOST_WRITES_GONE, 0);
+	const struct group *g = group_of(&w, 21002);
+
+	(void)state;
+	f.lost_bytes = 192000;
+	keep(&w, &f);
+	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_NOT_IN_AOF);
+	old_master_says(&w, "master", "connected_slaves:0\r\n");
+	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_IN_AOF);
+	link_lost(&w, 21001);
+	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_MAYBE_IN_AOF);
+	link_up(&w, 21001);
+	old_master_says(&w, "slave", "master_host:127.0.0.1\r\nmaster_port:21002\r\n" INFO_LINKED);
+	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_NOT_IN_AOF);
+	world_end(&w);
+}
+
+/* The writes of a second master are not called lost while redoubt keeps them. */
+static void while_it_still_takes_writes(void **state)
+{
+	struct world w = replaced_world();
+	struct headline h;
+
+	(void)state;
+	old_master_says(&w, "master", "connected_slaves:0\r\n");
+	assert_has(said(&w, &h), "DATA LOSS | 21001");
+	assert_has(said(&w, &h), "WILL BE LOST");
+	kept(&w, LOST_WRITES_GROWING, 12);
+	assert_has(said(&w, &h), "TWO MASTERS | 21001");
+	assert_has(said(&w, &h), "accepts writes that are kept here");
+	assert_int_equal(h.health, HEALTH_CRITICAL);
+	world_end(&w);
+}
+
+/* --- the log ----------------------------------------------------------------------------------- */
+
+static void tells_what_is_news(void **state)
+{
+	struct world w = replaced_world();
+
+	(void)state;
+	for (int i = 0; i < 60; i++) {
+		w.now += 1000;
+		kept(&w, LOST_WRITES_GROWING, 10 * i);
+	}
+	assert_in_range(events_of(&w, EVENT_WRITES_KEPT), 2, 5);
+	assert_has(latest(&w, EVENT_WRITES_KEPT)->detail, "kept already");
+	for (int i = 0; i < 20; i++)
+		kept(&w, i % 2 ? LOST_WRITES_GROWING : LOST_WRITES_ALL_KEPT, 600);
+	assert_string_equal(latest(&w, EVENT_WRITES_KEPT)->detail,
+			    "600 writes of 127.0.0.1:21001 are kept");
+	assert_string_equal(latest(&w, EVENT_WRITES_KEPT)->addr, "127.0.0.1:21001");
+	assert_in_range(events_of(&w, EVENT_WRITES_KEPT), 3, 6);
+	kept(&w, LOST_WRITES_SAVED, 600);
+	kept(&w, LOST_WRITES_SAVED, 600);
+	assert_int_equal(events_of(&w, EVENT_WRITES_SAVED), 1);
+	world_end(&w);
+}
+
+/* --- the list of a group ----------------------------------------------------------------------- */
+
+static void each_failover_has_its_own(void **state)
+{
+	struct world w = replaced_world();
+	struct kept_facts f = facts_of(&w, LOST_WRITES_ALL_KEPT, 311);
+	const struct group *g = group_of(&w, 21002);
+	size_t more;
+
+	(void)state;
+	keep(&w, &f);
+	f.since_ms = w.now;
+	f.writes = 5;
+	keep(&w, &f);
+	assert_int_equal(g->kept_count, 2);
+	assert_int_equal(lost_writes_latest_open(g, &more)->facts.writes, 5);
+	assert_int_equal(more, 1);
+	f.state = LOST_WRITES_DISMISSED;
+	keep(&w, &f);
+	assert_int_equal(lost_writes_latest_open(g, &more)->facts.writes, 311);
+	assert_int_equal(more, 0);
+	for (int i = 0; i < 2 * LOST_WRITES_ENTRIES_MAX; i++) {
+		f.since_ms = w.now + i;
+		keep(&w, &f);
+	}
+	assert_int_equal(g->kept_count, LOST_WRITES_ENTRIES_MAX);
+	assert_int_equal(lost_writes_latest_open(g, &more)->facts.writes, 311);
+	world_end(&w);
+}
+
+static void outlives_the_old_master(void **state)
+{
+	struct world w = replaced_world();
+	struct headline h;
+	struct endpoint old = at_host(HOST, 21001);
+
+	(void)state;
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	for (int hour = 0; hour < 3; hour++) {
+		tick(&w, 3600000);
+		for (int port = 26001; port <= 26003; port++) {
+			struct sentinel_instance r = instance("b", 21003, SFLAG_SLAVE);
+
+			masters(&w, port, 21002, 1, 0);
+			listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", &r, 1);
+		}
+		info_master(&w, 21002, 6000, LISTED(0, 21003, 6000));
+		info_replica(&w, 21003, 21002, 6000);
+	}
+	assert_null(model_find_node(w.m, 0, &old));
+	assert_has(said(&w, &h), "311 writes of the old one are kept");
+	assert_string_equal(h.brief, "311 writes of 21001 are kept");
+	world_end(&w);
+}
+
+/* --- alerts ------------------------------------------------------------------------------------ */
+
+struct told {
+	size_t count;
+	struct active_alert of[ALERT_COUNT];
+};
+
+static void take(void *owner, const struct active_alert *t)
+{
+	struct told *told = owner;
+
+	if (active_alert_is_real(t))
+		told->of[told->count++] = *t;
+}
+
+static struct told troubles(const struct world *w)
+{
+	struct told told = {0};
+
+	active_alerts_each(w->m, only_deployment(w), w->now, take, &told);
+	return told;
+}
+
+static void has_an_alert_of_its_own(void **state)
+{
+	struct world w = replaced_world();
+	struct action_facts a = {.stage = ACTION_VERIFIED,
+				 .name = ACTION_ACK,
+				 .command = "3600",
+				 .operator_name = "ada",
+				 .outcome = ""};
+	struct observation o = observe(&w, ASK_ACTION, id_at(&w, 21002));
+	struct told told;
+
+	(void)state;
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	told = troubles(&w);
+	assert_int_equal(told.count, 1);
+	assert_string_equal(alert_kind_name(told.of[0].kind), "lost-writes");
+	assert_int_equal(told.of[0].health, HEALTH_WARNING);
+	assert_has(told.of[0].headline.text, "311 writes");
+	o.u.action = &a;
+	apply(&w, &o);
+	assert_true(ack_covers(ack_of(w.m, &told.of[0]), &told.of[0]));
+	/* The new alert does not hide the first one, and is not acknowledged with it. */
+	link_lost(&w, 21003);
+	w.now += 9000;
+	told = troubles(&w);
+	assert_int_equal(told.count, 2);
+	assert_string_equal(alert_kind_name(told.of[0].kind), "replica");
+	assert_false(ack_covers(ack_of(w.m, &told.of[0]), &told.of[0]));
+	assert_true(ack_covers(ack_of(w.m, &told.of[1]), &told.of[1]));
+	assert_false(
+	    active_alert_hides(&told.of[1], &told.of[0].of, ALERT_REPLICA, HEALTH_WARNING));
+	world_end(&w);
+}
+
+/* --- recordings -------------------------------------------------------------------------------- */
+
+static void is_recorded(void **state)
+{
+	struct world w = replaced_world();
+	struct entry_writer *out = entry_writer_new();
+	struct entry_reader *in = entry_reader_new();
+	struct kept_facts f = facts_of(&w, LOST_WRITES_PARTLY_GONE, 311);
+	struct observation o = observe(&w, ASK_KEPT, 0);
+	struct buf bytes = BUF_INIT;
+	struct entry e;
+	const char *at;
+
+	(void)state;
+	f.lost_bytes = FACT_UNKNOWN;
+	f.left = 3;
+	snprintf(f.why, sizeof(f.why), "more than 64 MB");
+	o.sent_ms = 0;
+	o.u.kept = &f;
+	assert_true(entry_put_observation(out, &o, NULL, &bytes));
+	at = bytes.data;
+	assert_true(entry_get(in, &at, bytes.data + bytes.len, &e));
+	assert_int_equal(e.obs.question, ASK_KEPT);
+	assert_memory_equal(e.obs.u.kept, &f, sizeof(f));
+	for (size_t cut = 0; cut < bytes.len; cut++) {
+		entry_reader_restart(in);
+		at = bytes.data;
+		assert_false(entry_get(in, &at, bytes.data + cut, &e));
+	}
+	buf_free(&bytes);
+	entry_writer_free(out);
+	entry_reader_free(in);
+	world_end(&w);
+}
+
+static void is_in_key_frames(void **state)
+{
+	struct world w = replaced_world(), copy = w;
+	struct buf bytes = BUF_INIT, err = BUF_INIT;
+	struct headline h;
+
+	(void)state;
+	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	model_save(w.m, &bytes);
+	copy.m = model_load(bytes.data, bytes.len, &err);
+	copy.now = w.now;
+	assert_non_null(copy.m);
+	assert_has(said(&copy, &h), "311 writes of the old one are kept");
+	/* The loaded model knows what the log has said already. */
+	kept(&copy, LOST_WRITES_ALL_KEPT, 311);
+	assert_int_equal(events_of(&copy, EVENT_WRITES_KEPT), 0);
+	buf_free(&bytes);
+	buf_free(&err);
+	world_end(&copy);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(stands_until_decided),
+	    cmocka_unit_test(right_after_the_outage),
+	    cmocka_unit_test(decisions_may_leave_some),
+	    cmocka_unit_test(an_outage_comes_first),
+	    cmocka_unit_test(smaller_news_come_behind),
+	    cmocka_unit_test(no_failover_comes_first),
+	    cmocka_unit_test(says_what_is_gone),
+	    cmocka_unit_test(its_own_files_may_have_them),
+	    cmocka_unit_test(while_it_still_takes_writes),
+	    cmocka_unit_test(tells_what_is_news),
+	    cmocka_unit_test(each_failover_has_its_own),
+	    cmocka_unit_test(outlives_the_old_master),
+	    cmocka_unit_test(has_an_alert_of_its_own),
+	    cmocka_unit_test(is_recorded),
+	    cmocka_unit_test(is_in_key_frames),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

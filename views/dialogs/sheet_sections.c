@@ -1,0 +1,298 @@
+#include "config.h"
+
+#include "views/dialogs/sheet_sections.h"
+
+#include <limits.h>
+
+#include "base/text.h"
+#include "views/parts.h"
+
+#define LABEL_COLUMNS 13
+#define TEXT_COLUMN   (LABEL_COLUMNS + 3)
+#define KEYS_END      76 /* in a wide dialog, keys stay near their choices */
+#define NARROW        40 /* with fewer columns, a label is part of its text */
+
+struct cursor {
+	const struct pane *p;
+	int y;
+};
+
+static int text_column(const struct cursor *c)
+{
+	return c->p->width >= NARROW ? TEXT_COLUMN : 2;
+}
+
+static void put_text(struct cursor *c, int x, enum style_role role, const char *text)
+{
+	int rows = text_wrap_draw(c->p->height > 0 ? c->p : NULL, c->y, x, c->p->width - x, INT_MAX,
+				  role, text);
+
+	c->y += rows > 0 ? rows : 1;
+}
+
+static void put_label(const struct cursor *c, enum style_role role, const char *label)
+{
+	if (c->p->width >= NARROW)
+		pane_text(c->p, c->y, 2, LABEL_COLUMNS, role, label);
+}
+
+static void put_row(struct cursor *c, enum style_role label_role, const char *label,
+		    enum style_role role, const char *text)
+{
+	char joined[SENTENCE_BYTES + 32];
+
+	put_label(c, label_role, label);
+	if (c->p->width < NARROW && label[0]) {
+		text_format(joined, sizeof(joined), "%s: %s", label, text);
+		text = joined;
+	}
+	put_text(c, text_column(c), role, text);
+}
+
+static void put_symbol(const struct cursor *c, int x, enum health health)
+{
+	pane_glyph(c->p, c->y, x, health_style(health), health_glyph(health));
+}
+
+/* Returns the column for an item of that width: x, or the start of the next row. */
+static int flow(struct cursor *c, int x, int width)
+{
+	if (x == text_column(c) || x + width <= c->p->width)
+		return x;
+	c->y++;
+	return text_column(c);
+}
+
+static void put_heading(struct cursor *c, const char *text)
+{
+	for (int x = 0; x < c->p->width; x++)
+		pane_glyph(c->p, c->y, x, STYLE_BORDER, GLYPH_TREE_DASH);
+	pane_textf(c->p, c->y++, 1, -1, STYLE_TITLE, " %s ", text);
+}
+
+/* --- the summary --- */
+
+static void put_route(struct cursor *c, const struct sheet_summary *s)
+{
+	const char *arrow = screen_is_ascii(c->p->screen) ? "->" : "→";
+	int x = 0, gap = text_width(arrow) + 1;
+
+	if (s->from[0]) {
+		if (s->from_is_down)
+			put_symbol(c, 0, HEALTH_CRITICAL);
+		put_text(c, 2, s->from_is_down ? STYLE_CRITICAL : STYLE_STRONG, s->from);
+		if (s->to[0] && text_width(s->from) + 3 + gap + text_width(s->to) <= c->p->width) {
+			x = text_width(s->from) + 3;
+			c->y--;
+		}
+	}
+	if (!s->to[0])
+		return;
+	pane_text(c->p, c->y, x, -1, STYLE_DIALOG_BORDER, arrow);
+	put_text(c, x + gap, STYLE_STRONG, s->to);
+}
+
+static void put_checks(struct cursor *c, const struct sheet_summary *s)
+{
+	int x = text_column(c);
+
+	if (s->check_count == 0)
+		return;
+	put_label(c, STYLE_STRONG, "checks");
+	for (size_t i = 0; i < s->check_count; i++) {
+		int width = 2 + text_width(s->checks[i].text);
+
+		x = flow(c, x, width);
+		put_symbol(c, x, s->checks[i].health);
+		pane_text(c->p, c->y, x + 2, -1, STYLE_DIALOG, s->checks[i].text);
+		x += width + 3;
+	}
+	c->y++;
+}
+
+static void put_checklist(struct cursor *c, const struct sheet *sheet)
+{
+	const struct sheet_summary *s = &sheet->summary;
+	bool ascii = screen_is_ascii(c->p->screen);
+	size_t current = s->step_count;
+
+	while (current > 0 && !s->steps[current - 1].is_done)
+		current--;
+	for (size_t i = 0; i < s->step_count; i++) {
+		bool is_running = i == current && sheet->state == SHEET_SENT;
+		enum style_role role = is_running            ? STYLE_STRONG
+				       : s->steps[i].is_done ? STYLE_DIALOG
+							     : STYLE_DIM;
+
+		pane_text(c->p, c->y, 2, -1, role, i < current ? "[-]" : "[ ]");
+		if (s->steps[i].is_done)
+			pane_text(c->p, c->y, 3, 1, STYLE_OK, ascii ? "x" : "✓");
+		else if (is_running)
+			pane_glyph(c->p, c->y, 3, role, GLYPH_ARROW);
+		else if (i == current)
+			put_symbol(c, 3,
+				   sheet->state == SHEET_FAILED ? HEALTH_CRITICAL : HEALTH_UNKNOWN);
+		put_text(c, 6, role, s->steps[i].text);
+	}
+}
+
+static void put_summary(struct cursor *c, const struct sheet *sheet)
+{
+	static const char *const labels[SUMMARY_ROWS] = {
+	    [SUMMARY_ADVICE] = "advice",  [SUMMARY_ACTION] = "action", [SUMMARY_LOSS] = "data loss",
+	    [SUMMARY_CLIENTS] = "impact", [SUMMARY_START] = "starts",
+	};
+	const struct sheet_summary *s = &sheet->summary;
+
+	for (int i = 0; i < SUMMARY_ROWS; i++) {
+		enum health health = s->rows[i].health;
+		bool stands_out = i == SUMMARY_ADVICE || health == HEALTH_CRITICAL;
+
+		if (!s->rows[i].text[0])
+			continue;
+		if (health != HEALTH_OK || i == SUMMARY_ADVICE || i == SUMMARY_LOSS)
+			put_symbol(c, 0, health);
+		put_row(c, STYLE_STRONG, labels[i],
+			stands_out ? health_style(health) : STYLE_DIALOG, s->rows[i].text);
+	}
+	put_checks(c, s);
+	put_checklist(c, sheet);
+}
+
+/* --- choices --- */
+
+static void put_key(const struct cursor *c, int used, const char *key)
+{
+	int x = (c->p->width < KEYS_END ? c->p->width : KEYS_END) - text_width(key);
+
+	if (x > used)
+		pane_text(c->p, c->y, x, -1, STYLE_KEY, key);
+}
+
+static void put_modes(struct cursor *c, const struct sheet *s)
+{
+	int x = text_column(c);
+
+	put_label(c, STYLE_STRONG, "mode");
+	for (size_t i = 0; i < s->form_count && i < SHEET_FORMS_MAX; i++) {
+		int width = text_width(s->forms[i]) + 2;
+
+		x = flow(c, x, width);
+		pane_textf(c->p, c->y, x, -1, i == s->form ? STYLE_SELECTED : STYLE_DIALOG,
+			   i == s->form ? "[%s]" : " %s ", s->forms[i]);
+		x += width + 1;
+	}
+	put_key(c, x, "Tab");
+	c->y++;
+}
+
+static void put_choices(struct cursor *c, const struct sheet *s)
+{
+	const struct sheet_summary *summary = &s->summary;
+
+	if ((s->state != SHEET_CONFIRM && s->state != SHEET_BLOCKED) ||
+	    summary->facts == SHOW_NO_FACTS)
+		return;
+	if (summary->candidate[0] && c->p->width >= NARROW && !s->shows_details) {
+		if (summary->can_choose)
+			put_key(c, TEXT_COLUMN + text_width(summary->candidate), "Up/Down");
+		put_row(c, STYLE_STRONG, "candidate", STYLE_DIALOG, summary->candidate);
+	}
+	if (s->form_count > 1)
+		put_modes(c, s);
+	else if (summary->mode)
+		put_row(c, STYLE_STRONG, "mode", STYLE_DIALOG, summary->mode);
+}
+
+/* --- lines --- */
+
+static enum sheet_section section_of(const struct sheet *s, const struct sheet_line *line)
+{
+	enum summary_facts shown = s->summary.facts;
+
+	if (line->kind == SHEET_COMMAND || line->kind == SHEET_EXTRA_COMMAND)
+		return SECTION_COMMANDS;
+	if (line->before || line->kind == SHEET_DETAIL || shown == SHOW_NO_FACTS)
+		return SECTION_DETAILS;
+	return shown == SHOW_ALL_FACTS || line->health >= HEALTH_WARNING ? SECTION_FACTS
+									 : SECTION_DETAILS;
+}
+
+static void put_line(struct cursor *c, const struct sheet_line *line, enum sheet_section section)
+{
+	enum style_role role = line->before ? STYLE_DIM : STYLE_DIALOG;
+
+	if (line->kind == SHEET_COMMAND) {
+		put_text(c, 2, role, line->text);
+		return;
+	}
+	if (!line->before && (section == SECTION_FACTS || line->health != HEALTH_OK))
+		put_symbol(c, 0, line->health);
+	put_row(c, role, line->label,
+		section == SECTION_FACTS && line->health == HEALTH_CRITICAL ? STYLE_CRITICAL : role,
+		line->text);
+}
+
+static void put_facts(struct cursor *c, const struct sheet *s, bool worst_first)
+{
+	for (int first = 1; first >= 0; first--)
+		for (size_t i = 0; i < s->line_count; i++)
+			if (section_of(s, &s->lines[i]) == SECTION_FACTS &&
+			    (worst_first && s->lines[i].health == HEALTH_CRITICAL) == first)
+				put_line(c, &s->lines[i], SECTION_FACTS);
+}
+
+/* The heading, which may be NULL, appears only above a line. */
+static void put_lines(struct cursor *c, const struct sheet *s, enum sheet_section section,
+		      const char *heading)
+{
+	for (size_t i = 0; i < s->line_count; i++) {
+		if (section_of(s, &s->lines[i]) != section)
+			continue;
+		if (heading)
+			put_heading(c, heading);
+		heading = NULL;
+		put_line(c, &s->lines[i], section);
+	}
+}
+
+static void put_commands(struct cursor *c, const struct sheet *s)
+{
+	if (s->lists_commands || !s->command[0]) {
+		put_lines(c, s, SECTION_COMMANDS, "Commands");
+		return;
+	}
+	put_heading(c, "Commands");
+	put_row(c, STYLE_DIALOG, "command", STYLE_DIALOG, s->command);
+	if (s->target[0])
+		put_row(c, STYLE_DIALOG, "goes to", STYLE_DIALOG, s->target);
+	put_lines(c, s, SECTION_COMMANDS, NULL);
+}
+
+int sheet_sections_draw(const struct pane *p, int y, const struct sheet *s, unsigned sections)
+{
+	struct cursor c = {p, y};
+
+	if (sections & SECTION_ROUTE)
+		put_route(&c, &s->summary);
+	if (sections & SECTION_SPACING && c.y > y)
+		c.y++;
+	if (sections & SECTION_SUMMARY)
+		put_summary(&c, s);
+	if (sections & SECTION_FACTS)
+		put_facts(&c, s, sections & SECTION_WORST_FIRST);
+	if (sections & SECTION_CHOICES)
+		put_choices(&c, s);
+	if (sections & SECTION_COMMANDS)
+		put_commands(&c, s);
+	if (sections & SECTION_DETAILS)
+		put_lines(&c, s, SECTION_DETAILS, "Details");
+	return c.y - y;
+}
+
+int sheet_sections_height(const struct pane *p, const struct sheet *s, unsigned sections)
+{
+	const struct pane hidden = {.screen = p->screen, .width = p->width};
+
+	return sheet_sections_draw(&hidden, 0, s, sections);
+}

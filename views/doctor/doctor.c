@@ -1,0 +1,377 @@
+/* What the doctor found, the worst first, then what is lost with each zone and host; and of the selected row why it
+ * matters and what to do. */
+#include "config.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "analysis/doctor/doctor.h"
+#include "analysis/drift/differences.h"
+#include "analysis/maintenance/fault_domains.h"
+#include "tui/table.h"
+#include "views/parts.h"
+
+#define DETAIL_LEAST 8 /* rows; below there is only the list */
+#define LIST_LEAST   3
+#define LABEL        8
+#define GAP          2
+#define ADVICE_ROWS  2 /* below a table of differences */
+
+struct doctor {
+	struct view view;
+	struct findings *found;     /* owned */
+	size_t shown[FINDINGS_MAX]; /* that pass the filter */
+	size_t count;
+	struct fault_domain *domains; /* owned; their rows stand below the findings */
+	size_t domain_count;
+	size_t *shown_domains; /* owned */
+	size_t shown_domain_count;
+};
+
+static struct doctor *doctor_of(struct view *v)
+{
+	return (struct doctor *)(void *)v;
+}
+static const struct doctor *doctor_of_const(const struct view *v)
+{
+	return (const struct doctor *)(const void *)v;
+}
+
+static void doctor_init(struct view *v)
+{
+	doctor_of(v)->found = mem_alloc(sizeof(struct findings));
+}
+
+static void doctor_done(struct view *v)
+{
+	struct doctor *d = doctor_of(v);
+
+	free(d->found);
+	domains_free(d->domains, d->domain_count);
+	free(d->shown_domains);
+}
+
+static const struct finding *finding_at(const struct doctor *d, size_t row)
+{
+	return row < d->count ? &d->found->items[d->shown[row]] : NULL;
+}
+
+/* NULL: the row is a finding. */
+static const struct fault_domain *domain_at(const struct doctor *d, size_t row)
+{
+	size_t at = row - d->count;
+
+	return row >= d->count && at < d->shown_domain_count ? &d->domains[d->shown_domains[at]]
+							     : NULL;
+}
+
+/* --- rows -------------------------------------------------------------------------------------- */
+
+static void domain_text(const struct fault_domain *d, char *out, size_t size)
+{
+	text_format(out, size, "if lost: %s (%s)", fault_domain_impact(d), d->here.text);
+}
+
+static bool matches(const struct view *v, const struct finding *f)
+{
+	char text[FINDING_TEXT_BYTES + FINDING_SUBJECT_BYTES + 400];
+
+	text_format(text, sizeof(text), "%s %s %s %s %s", finding_severity_name(f->rule->severity),
+		    f->rule->id, f->subject, f->rule->what, f->text);
+	return view_matches(v, text);
+}
+
+static bool domain_matches(const struct view *v, const struct fault_domain *d)
+{
+	char text[SENTENCE_BYTES], loss[SENTENCE_BYTES];
+
+	domain_text(d, loss, sizeof(loss));
+	text_format(text, sizeof(text), "%s %s %s", d->is_zone ? "zone" : "host", d->name, loss);
+	return view_matches(v, text);
+}
+
+/* Of a single host the findings say it all. A zone's row has a key of its own beside that of a host of this name. */
+static void add_domains(struct doctor *d, const struct view_context *c, const struct deployment *of)
+{
+	domains_free(d->domains, d->domain_count);
+	free(d->shown_domains);
+	d->domains = NULL;
+	d->domain_count = of ? fault_domains_of(c->model, of, c->now_ms, &d->domains) : 0;
+	d->shown_domains = mem_alloc((d->domain_count + 1) * sizeof(*d->shown_domains));
+	d->shown_domain_count = 0;
+	for (size_t i = 0; d->domain_count > 1 && i < d->domain_count; i++) {
+		if (!domain_matches(&d->view, &d->domains[i]))
+			continue;
+		d->shown_domains[d->shown_domain_count++] = i;
+		list_add(&d->view.list, 2 * d->domains[i].node_id + d->domains[i].is_zone);
+	}
+}
+
+static void doctor_rebuild(struct view *v, const struct view_context *c)
+{
+	struct doctor *d = doctor_of(v);
+	const struct deployment *of = model_deployment(c->model, c->deployment_id);
+
+	d->count = d->found->count = 0;
+	if (of)
+		doctor_examine(c->model, of, c->now_ms, c->muted_findings, d->found);
+	list_begin(&v->list);
+	for (size_t i = 0; i < d->found->count; i++) {
+		struct finding *f = &d->found->items[i];
+
+		view_use_names(c, f->subject, sizeof(f->subject));
+		view_use_names(c, f->text, sizeof(f->text));
+		view_use_names(c, f->advice, sizeof(f->advice));
+		if (!matches(v, f))
+			continue;
+		d->shown[d->count++] = i;
+		list_add(&v->list, (uintptr_t)d->found->items[i].rule);
+	}
+	add_domains(d, c, of);
+	list_end(&v->list);
+	v->stale = false;
+}
+
+/* --- drawing ----------------------------------------------------------------------------------- */
+
+enum { COL_GLYPH, COL_SUBJECT, COL_MORE, COL_TEXT, COLUMNS };
+
+/* Good advice is no trouble, and has no colour of it. */
+static enum style_role style_of(const struct finding *f)
+{
+	return f->rule->severity == FINDING_CRITICAL  ? health_style(HEALTH_CRITICAL)
+	       : f->rule->severity == FINDING_WARNING ? health_style(HEALTH_WARNING)
+						      : STYLE_TEXT;
+}
+
+static void paint_glyph(void *owner, size_t row, const struct pane *cell)
+{
+	const struct finding *f = finding_at(owner, row);
+
+	if (!f) {
+		pane_glyph(cell, 0, 0, STYLE_TEXT, GLYPH_MARK_NOTICE);
+		return;
+	}
+	enum glyph glyph = f->rule->severity == FINDING_CRITICAL  ? health_glyph(HEALTH_CRITICAL)
+			   : f->rule->severity == FINDING_WARNING ? health_glyph(HEALTH_WARNING)
+								  : GLYPH_MARK_NOTICE;
+
+	pane_glyph(cell, 0, 0, style_of(f), glyph);
+}
+
+static const struct table_column columns[COLUMNS] = {
+    [COL_GLYPH] = {.title = "", .least = 1, .paint = paint_glyph},
+    [COL_SUBJECT] =
+	{.title = "where", .least = 10, .most = 24, .rank = 1, .by_rows = true, .text = addr_draw},
+    [COL_MORE] = {.title = "more", .least = 5, .rank = 2, .right = true},
+    [COL_TEXT] = {.title = "finding", .least = 10, .most = TABLE_REST, .text = sentence_draw},
+};
+
+static void put_domain(const struct fault_domain *d, size_t column, struct table_cell *out)
+{
+	out->role = STYLE_TEXT;
+	if (column == COL_SUBJECT)
+		text_format(out->text, sizeof(out->text), "%s%s", d->is_zone ? "zone " : "",
+			    d->name);
+	else if (column == COL_TEXT)
+		domain_text(d, out->text, sizeof(out->text));
+}
+
+static void put_cell(void *owner, size_t row, size_t column, struct table_cell *out)
+{
+	const struct finding *f = finding_at(owner, row);
+
+	if (!f) {
+		put_domain(domain_at(owner, row), column, out);
+		return;
+	}
+	out->role = style_of(f);
+	if (column == COL_SUBJECT)
+		text_format(out->text, sizeof(out->text), "%s", f->subject);
+	else if (column == COL_MORE && f->more > 0)
+		snprintf(out->text, sizeof(out->text), "+%zu", f->more);
+	else if (column == COL_TEXT)
+		text_format(out->text, sizeof(out->text), "%s", f->text);
+}
+
+static void draw_list(struct doctor *d, const struct pane *p, bool focused)
+{
+	struct table table = {.columns = columns, .count = COLUMNS, .owner = d, .cell = put_cell};
+
+	table_layout(&table, &d->view.list, p->height, p->width);
+	table_draw(&table, &d->view.list, p, focused);
+}
+
+static int draw_line(const struct pane *p, int y, const char *label, enum style_role role,
+		     const char *text)
+{
+	if (y >= p->height)
+		return y;
+	pane_text(p, y, 0, LABEL, STYLE_DIM, label);
+	return y + text_wrap_draw(p, y, LABEL + 1, p->width - LABEL - 1, p->height - y, role, text);
+}
+
+/* Narrows the widest column until all fit. */
+static void fit_widths(int widths[static DIFFERENCE_COLUMNS], int room)
+{
+	for (;;) {
+		int sum = GAP * (DIFFERENCE_COLUMNS - 1), *widest = widths;
+
+		for (int *w = widths; w < widths + DIFFERENCE_COLUMNS; w++) {
+			sum += *w;
+			widest = *w >= *widest ? w : widest;
+		}
+		if (sum <= room || *widest <= 1)
+			return;
+		--*widest;
+	}
+}
+
+static int draw_differences(const struct pane *p, const struct view_context *c)
+{
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	int widths[DIFFERENCE_COLUMNS], y = 0, room = p->height - ADVICE_ROWS - 1;
+	char text[ENDPOINT_TEXT_BYTES];
+	struct differences all;
+
+	if (!d)
+		return 0;
+	differences_of(c->model, d, &all);
+	differences_widths(c->model, &all, widths);
+	fit_widths(widths, p->width);
+	for (; y <= (int)all.count && y < room; y++)
+		for (int column = 0, x = 0; column < DIFFERENCE_COLUMNS;
+		     x += widths[column++] + GAP)
+			(column == 0 ? addr_draw : pane_text)(
+			    p, y, x, widths[column], y == 0 ? STYLE_DIM : STYLE_TEXT,
+			    differences_cell(c->model, &all, (size_t)y, (size_t)column, text));
+	if (all.count + all.more >= (size_t)y) {
+		text_format(text, sizeof(text), "and %zu more: see redoubt --once",
+			    all.count + all.more + 1 - (size_t)y);
+		pane_text(p, y, 0, p->width, STYLE_DIM, text);
+	}
+	return y + 1;
+}
+
+/* What to do stands first: that is what one came for. */
+static void draw_details(const struct pane *p, const struct view_context *c,
+			 const struct finding *f)
+{
+	int y = f->rule->has_differences ? draw_differences(p, c)
+					 : draw_line(p, 0, "what", STYLE_STRONG, f->rule->what);
+
+	y = draw_line(p, y, "to do", STYLE_STRONG, f->advice);
+	y = draw_line(p, y, "why", STYLE_TEXT, f->rule->why);
+	y = draw_line(p, y, "see", STYLE_DIM, f->rule->source);
+	draw_line(p, y, "id", STYLE_DIM, f->rule->id);
+}
+
+/* A reboot takes the nodes of all deployments on the host. */
+static void draw_reboot(const struct pane *p, int y, const struct view_context *c,
+			const struct fault_domain *d)
+{
+	const struct node *n = model_node(c->model, d->node_id);
+	struct host_verdict v;
+	struct host h;
+
+	if (!n)
+		return;
+	host_of(c->model, n, &h);
+	host_check_reboot(c->model, &h, c->now_ms, &v);
+	host_free(&h);
+	y = draw_line(p, y, "reboot?", STYLE_STRONG, v.answer);
+	if (v.stop.count == 0)
+		return;
+	view_use_names(c, v.stop.reasons[0].text, sizeof(v.stop.reasons[0].text));
+	draw_line(p, y, "because", STYLE_TEXT, v.stop.reasons[0].text);
+}
+
+static void draw_domain(const struct pane *p, const struct view_context *c,
+			const struct fault_domain *d)
+{
+	const char *text;
+	int y = draw_line(p, 0, d->is_zone ? "zone" : "host", STYLE_STRONG, d->name);
+
+	y = draw_line(p, y, "there", STYLE_TEXT, d->here.text);
+	if (!fault_domain_impact_at(d, 0))
+		y = draw_line(p, y, "if lost", STYLE_STRONG, fault_domain_impact(d));
+	for (size_t i = 0; (text = fault_domain_impact_at(d, i)); i++)
+		y = draw_line(p, y, i == 0 ? "if lost" : "", STYLE_STRONG, text);
+	if (!d->is_zone)
+		draw_reboot(p, y, c, d);
+}
+
+static void doctor_draw(struct view *v, const struct view_context *c, const struct pane *p,
+			bool focused)
+{
+	struct doctor *d = doctor_of(v);
+	struct pane in = view_frame(v, p, "", focused), list, details;
+	const struct finding *selected = finding_at(d, v->list.selected);
+	const struct fault_domain *domain = domain_at(d, v->list.selected);
+	int rows = (int)(d->count + d->shown_domain_count) + 1;
+
+	if (!selected && !domain) {
+		view_say(&in, STYLE_DIM,
+			 v->filter[0] ? "nothing matches the filter" : "no findings");
+		return;
+	}
+	if (in.height < DETAIL_LEAST + LIST_LEAST) {
+		draw_list(d, &in, focused);
+		return;
+	}
+	if (rows > in.height - DETAIL_LEAST)
+		rows = in.height - DETAIL_LEAST;
+	list = pane_sub(&in, 0, 0, rows, in.width);
+	details = pane_sub(&in, rows + 1, 0, in.height - rows - 1, in.width);
+	draw_list(d, &list, focused);
+	if (selected)
+		draw_details(&details, c, selected);
+	else
+		draw_domain(&details, c, domain);
+}
+
+/* --- the view ---------------------------------------------------------------------------------- */
+
+static unsigned doctor_act(struct view *v, const struct view_context *c, enum command cmd)
+{
+	const struct finding *f = finding_at(doctor_of(v), v->list.selected);
+
+	(void)c;
+	switch (cmd) {
+	case CMD_ENTER:
+		return f && f->node_id != 0 ? EFFECT_OPEN_NODE : EFFECT_NONE;
+	case CMD_BACK:
+		return view_drop_filter(v) ? EFFECT_REDRAW : EFFECT_NONE;
+	default:
+		return view_list_act(v, cmd);
+	}
+}
+
+static const enum command doctor_takes[] = {CMD_ENTER, CMD_NONE};
+
+static void doctor_selection(const struct view *v, struct selection *out)
+{
+	const struct finding *f = finding_at(doctor_of_const(v), v->list.selected);
+
+	if (!f)
+		return;
+	out->group_id = f->group_id;
+	out->node_id = f->node_id;
+}
+
+const struct view_ops doctor_view = {
+    .name = "doctor",
+    .title = "Doctor",
+    .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
+    .state_size = sizeof(struct doctor),
+    .uses_filter = true,
+    .takes = doctor_takes,
+    .init = doctor_init,
+    .done = doctor_done,
+    .rebuild = doctor_rebuild,
+    .draw = doctor_draw,
+    .act = doctor_act,
+    .selection = doctor_selection,
+};

@@ -1,0 +1,253 @@
+#include "config.h"
+
+#include "views/events/event_rows.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/short_names.h"
+#include "tui/table.h"
+
+#define WIDE_WIDTH   118 /* from here on the sources have a column */
+#define MILLIS_WIDTH 90  /* from here on the time has milliseconds */
+#define TIME_WIDTH   30  /* below, the name needs the room of the time */
+#define NAME_LEAST   15  /* +promoted-slave */
+#define WORDS_CUT    8   /* fewer columns of a sentence say nothing */
+#define NAME_MOST    34  /* +failover-state-send-slaveof-noone */
+#define SEEN_MOST    32
+#define WORDS_LEAST  50
+
+enum { COL_TIME, COL_SEVERITY, COL_WORDS, COL_SEEN, COLUMNS };
+
+struct drawing {
+	const struct view_context *context;
+	const uint64_t *seqs; /* the ids of the rows */
+	struct short_names names;
+	bool names_master; /* of several */
+	bool wide, brief;
+	int name_width;
+	const struct event *event; /* of the row that is drawn */
+	struct table table;
+	struct table_column columns[COLUMNS];
+};
+
+const struct event *event_by_seq(const struct event_log *log, uint64_t seq)
+{
+	const struct event *e = event_log_from(log, seq);
+
+	return e && e->seq == seq ? e : NULL;
+}
+
+/* --- what is said of one ------------------------------------------------------------------------- */
+
+static void seen_by_several(const struct event *e, const struct view_context *c, const char *over,
+			    char *out, size_t size)
+{
+	const struct group *g = model_group(c->model, e->group_id);
+	size_t known = g ? group_sentinels_known(c->model, g) : 0;
+	const char *word = e->source_total > 1 || known > 1 ? "Sentinels" : "Sentinel";
+
+	if (event_kind_info(e->kind)->origin == ORIGIN_OWN)
+		snprintf(out, size, "%u nodes%s", e->source_total, over);
+	else if (known >= e->source_total)
+		snprintf(out, size, "%u/%zu %s%s", e->source_total, known, word, over);
+	else
+		snprintf(out, size, "%u %s%s", e->source_total, word, over);
+}
+
+void event_seen_by(const struct event *e, const struct view_context *c, bool brief, char *out,
+		   size_t size)
+{
+	const struct event_kind_info *kind = event_kind_info(e->kind);
+	int64_t spread = e->last_ms - e->mono_ms;
+	char took[UNITS_BYTES], over[48] = "";
+
+	/* What only one Sentinel ever says (the leader of a failover) names that one. */
+	bool alone = kind->origin == ORIGIN_OWN || kind->merge_window_ms == 0;
+
+	if (e->source_total == 0 || (e->source_total == 1 && alone)) {
+		text_format(out, size, "%s", e->source_count > 0 ? e->sources[0].addr : "redoubt");
+		return;
+	}
+	/* Nodes of a cluster are asked in turn: how long that took tells nothing. */
+	if (kind->origin == ORIGIN_OWN)
+		brief = true;
+	if (!brief && e->source_total > 1 && spread > 0 && spread < 1000)
+		snprintf(over, sizeof(over), " over %lld ms", (long long)spread);
+	else if (!brief && e->source_total > 1 && spread >= 1000)
+		snprintf(over, sizeof(over), " over %s", units_duration(spread, took));
+	seen_by_several(e, c, over, out, size);
+}
+
+static void words_of(const struct drawing *d, const struct event *e, bool subject_only, char *out)
+{
+	char words[EVENT_DESCRIPTION_BYTES];
+
+	if (!subject_only || !event_describe_subject(d->context->model, e, words))
+		event_describe(d->context->model, e, words);
+	short_names_apply(&d->names, words, sizeof(words));
+	if (d->names_master && e->group_id != 0 && e->subject[0] &&
+	    strcmp(e->subject, e->addr) != 0)
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s: %s", e->subject, words);
+	else
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s", words);
+}
+
+static void seen_text(const struct drawing *d, const struct event *e, bool brief, char *out,
+		      size_t size)
+{
+	event_seen_by(e, d->context, brief, out, size);
+	short_names_apply(&d->names, out, size);
+}
+
+/* --- cells --------------------------------------------------------------------------------------- */
+
+static bool begin_row(void *owner, size_t row, const struct pane *p)
+{
+	struct drawing *d = owner;
+
+	d->event = event_by_seq(model_events(d->context->model), d->seqs[row]);
+	if (d->event)
+		return false;
+	pane_text(p, 0, 0, -1, STYLE_DIM, "(no longer held)");
+	return true;
+}
+
+/* State never by colour alone. */
+static void paint_severity(void *owner, size_t row, const struct pane *cell)
+{
+	enum severity s = ((const struct drawing *)owner)->event->severity;
+
+	(void)row;
+	if (s == SEVERITY_CRITICAL)
+		pane_glyph(cell, 0, 0, STYLE_CRITICAL, GLYPH_DOWN);
+	else if (s == SEVERITY_WARNING)
+		pane_glyph(cell, 0, 0, STYLE_WARNING, GLYPH_WARNING);
+}
+
+/* The sources at the right edge, if the sentence leaves room for them. */
+static void paint_sources(const struct drawing *d, const struct pane *cell, int room)
+{
+	char seen[SENTENCE_BYTES];
+
+	seen_text(d, d->event, true, seen, sizeof(seen));
+	if (text_width(seen) <= room)
+		pane_text_right(cell, 0, 0, cell->width, STYLE_DIM, seen);
+}
+
+/* The name and the sentence. A name that is wider than its column moves the sentence. */
+static void paint_words(void *owner, size_t row, const struct pane *cell)
+{
+	const struct drawing *d = owner;
+	const struct event *e = d->event;
+	enum style_role role = severity_style(e->severity);
+	char words[EVENT_DESCRIPTION_BYTES];
+	int x = pane_text(cell, 0, 0, NAME_MOST, role, e->name);
+
+	(void)row;
+	x = (x > d->name_width ? x : d->name_width) + 1 + d->wide;
+	if (cell->width - x < WORDS_CUT)
+		return;
+	words_of(d, e, false, words);
+	if (text_width(words) > cell->width - x)
+		words_of(d, e, true, words);
+	x = sentence_draw(cell, 0, x, -1, e->severity == SEVERITY_CRITICAL ? role : STYLE_TEXT,
+			  words);
+	if (!d->wide)
+		paint_sources(d, cell, cell->width - x - 2);
+}
+
+static void put_cell(void *owner, size_t row, size_t column, struct table_cell *out)
+{
+	const struct drawing *d = owner;
+	const struct event *e = d->event;
+
+	(void)row;
+	out->role = STYLE_DIM;
+	if (column == COL_TIME) {
+		clock_format_hms_ms(e->wall_ms, out->text);
+		if (d->table.width[COL_TIME] == 8) /* whole seconds */
+			out->text[8] = '\0';
+	} else {
+		seen_text(d, e, d->brief, out->text, sizeof(out->text));
+	}
+}
+
+static const struct table_column all_columns[COLUMNS] = {
+    [COL_TIME] = {.title = "time", .least = 12},
+    [COL_SEVERITY] = {.title = "", .least = 1, .paint = paint_severity},
+    [COL_WORDS] = {.title = "", .least = 1, .most = TABLE_REST, .paint = paint_words},
+    [COL_SEEN] = {.title = "seen by", .text = addr_draw},
+};
+
+/* --- layout -------------------------------------------------------------------------------------- */
+
+static int larger(int a, int b)
+{
+	return a > b ? a : b;
+}
+
+static int at_most(int value, int most)
+{
+	return value < most ? value : most;
+}
+
+/* The columns are as wide as the events in sight need. */
+static void measure(struct drawing *d, size_t first, size_t last, int width)
+{
+	int name = NAME_LEAST, seen[2] = {0};
+	char text[SENTENCE_BYTES];
+
+	for (size_t i = first; i < last; i++) {
+		const struct event *e = event_by_seq(model_events(d->context->model), d->seqs[i]);
+
+		if (!e)
+			continue;
+		name = larger(name, text_width(e->name));
+		for (int brief = 0; brief < 2; brief++) {
+			seen_text(d, e, brief, text, sizeof(text));
+			seen[brief] = larger(seen[brief], text_width(text));
+		}
+	}
+	name = at_most(name, NAME_MOST);
+	d->brief = width - 15 - name - seen[0] < WORDS_LEAST;
+	d->name_width = name;
+	d->columns[COL_SEEN].least = at_most(seen[d->brief], SEEN_MOST);
+}
+
+static void lay_out(struct drawing *d, struct list *l, int height, int width)
+{
+	size_t first = list_layout(l, height), last = first + (size_t)height;
+
+	memcpy(d->columns, all_columns, sizeof(d->columns));
+	d->wide = width >= WIDE_WIDTH;
+	d->name_width = NAME_LEAST;
+	if (d->wide)
+		measure(d, first, last < l->count ? last : l->count, width);
+	if (width < MILLIS_WIDTH)
+		d->columns[COL_TIME].least = width < TIME_WIDTH ? 0 : 8;
+	d->table = (struct table){.columns = d->columns,
+				  .count = COLUMNS,
+				  .owner = d,
+				  .cell = put_cell,
+				  .line = begin_row,
+				  .untitled = true};
+	table_layout(&d->table, l, height, width);
+}
+
+void event_rows_draw(const struct view_context *c, struct list *l, const struct pane *p,
+		     bool focused)
+{
+	const struct deployment *shown = model_deployment(c->model, c->deployment_id);
+	struct drawing d = {.context = c, .seqs = l->ids};
+
+	if (shown) {
+		short_names_of(c->model, shown, &d.names);
+		d.names_master = shown->kind == KIND_SENTINEL && shown->group_count > 1;
+	}
+	lay_out(&d, l, p->height, p->width);
+	table_draw(&d.table, l, p, focused);
+}

@@ -1,0 +1,204 @@
+#include "config.h"
+
+#include "views/events/unseen_events.h"
+
+#include <stdlib.h>
+
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "views/events/event_rows.h"
+
+#define FRAME_ROWS  2
+#define PINS_MAX    32
+#define LISTED_FROM 8 /* rows of a pane that has room for a row of each outage */
+
+void unseen_done(struct unseen *u)
+{
+	free(u->marks);
+	free(u->seqs);
+	outages_free(&u->outages);
+}
+
+static struct unseen_mark *mark_of(const struct unseen *u, uint32_t deployment_id)
+{
+	for (size_t i = 0; i < u->mark_count; i++)
+		if (u->marks[i].deployment_id == deployment_id)
+			return &u->marks[i];
+	return NULL;
+}
+
+void unseen_mark_seen(struct unseen *u)
+{
+	struct unseen_mark *mark = mark_of(u, u->drawn.deployment_id);
+
+	if (u->drawn.deployment_id == 0 || (mark && mark->seen_ms > u->drawn.seen_ms))
+		return;
+	if (!mark) {
+		u->marks = mem_grow(u->marks, &u->mark_cap, u->mark_count + 1, sizeof(*u->marks));
+		mark = &u->marks[u->mark_count++];
+	}
+	*mark = u->drawn;
+}
+
+void unseen_collect(struct unseen *u, const struct view_context *c)
+{
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	const struct unseen_mark *mark = mark_of(u, c->deployment_id);
+	const struct event_log *log = model_events(c->model);
+	int64_t since_ms = mark ? mark->seen_ms : c->looked_ms;
+
+	outages_free(&u->outages);
+	u->count = 0;
+	if (!d || c->past)
+		return;
+	outages_of(c->model, d, since_ms, c->now_ms, &u->outages);
+	for (size_t i = 0; i < event_log_count(log); i++) {
+		const struct event *e = event_log_at(log, i);
+
+		if (e->severity != SEVERITY_CRITICAL || e->mono_ms <= since_ms ||
+		    (e->deployment_id != 0 && e->deployment_id != d->id))
+			continue;
+		u->seqs = mem_grow(u->seqs, &u->cap, u->count + 1, sizeof(*u->seqs));
+		u->seqs[u->count++] = e->seq;
+	}
+}
+
+/* A single outage that goes on is the business of line 2. */
+static bool has_outages(const struct unseen *u)
+{
+	return u->outages.count > 1 || (u->outages.count == 1 && !u->outages.items[0].goes_on);
+}
+
+/* Returns how many of the events are above the last `rows` rows of the log. */
+static size_t out_of_sight(const struct unseen *u, const struct list *log, int rows)
+{
+	size_t count = 0;
+
+	while (log->count > (size_t)rows && count < u->count &&
+	       u->seqs[count] < log->ids[log->count - (size_t)rows])
+		count++;
+	return count;
+}
+
+static void say_sum(const struct unseen *u, char *out, size_t size)
+{
+	char total[UNITS_BYTES], more[40] = "";
+
+	if (u->count > 0)
+		text_format(more, sizeof(more), "; %zu critical", u->count);
+	units_duration(u->outages.total_ms, total);
+	if (!has_outages(u))
+		text_format(out, size, "%zu critical", u->count);
+	else if (u->outages.count == 1)
+		text_format(out, size, "1 outage of %s%s", total, more);
+	else
+		text_format(out, size, "%zu outages, %s%s", u->outages.count, total,
+			    more[0] ? more : " in all");
+}
+
+void unseen_title(const struct unseen *u, const struct view_context *c, const struct list *log,
+		  const struct pane *p, char *out, size_t size)
+{
+	char sum[80], key[KEYMAP_HINT_BYTES], hint[KEYMAP_HINT_BYTES + 12] = "";
+
+	out[0] = '\0';
+	if (!has_outages(u) &&
+	    (p->height <= FRAME_ROWS || out_of_sight(u, log, p->height - FRAME_ROWS) == 0))
+		return;
+	say_sum(u, sum, sizeof(sum));
+	keymap_hint(c->keys, CMD_SCREEN_5, key);
+	if (c->dashboard)
+		text_format(hint, sizeof(hint), " (press %s)", key);
+	text_format(out, size, "since you last looked: %s%s", sum, hint);
+	if (text_width(out) > p->width - UNSEEN_TITLE_COLUMNS)
+		text_format(out, size, "%s%s", sum, hint);
+}
+
+/* --- rows ---------------------------------------------------------------------------------------- */
+
+/* The latest ones, where there is no room for all. Returns the rows used. */
+static int draw_outages(const struct unseen *u, const struct view_context *c, const struct pane *p,
+			int room)
+{
+	size_t count = u->outages.count,
+	       first = count > (size_t)room ? count - (size_t)room + 1 : 0;
+	char words[OUTAGE_TEXT_BYTES], at[CLOCK_ISO_BYTES];
+	int y = 0;
+
+	if (first > 0)
+		pane_textf(p, y++, 0, -1, STYLE_DIM, "%zu earlier outages", first);
+	for (size_t i = first; i < count; i++, y++) {
+		const struct outage *o = &u->outages.items[i];
+		int x = pane_text(p, y, 0, -1, STYLE_DIM,
+				  clock_format_hms(model_wall_ms(c->model, o->from_ms), at));
+
+		outage_describe(c->model, o, words);
+		pane_textf(p, y, x + 1, -1, STYLE_STRONG, "outage: %s", words);
+	}
+	return y;
+}
+
+/* Lost data is the one thing that no later event makes good. */
+static bool is_loss(const struct view_context *c, uint64_t seq)
+{
+	const struct event *e = event_by_seq(model_events(c->model), seq);
+
+	return e && (e->kind == EVENT_WRITES_LOST || e->kind == EVENT_DATA_LOST);
+}
+
+/* Adds `rows` of the first `count` events: losses before others, and of each the latest. */
+static void choose(const struct unseen *u, const struct view_context *c, size_t count, size_t rows,
+		   struct list *pins)
+{
+	size_t losses = 0, others, loss_rows;
+
+	for (size_t i = 0; i < count; i++)
+		losses += is_loss(c, u->seqs[i]);
+	others = count - losses;
+	loss_rows = losses < rows ? losses : rows;
+	list_begin(pins);
+	for (size_t i = 0; i < count; i++)
+		if (is_loss(c, u->seqs[i]) ? losses-- <= loss_rows : others-- <= rows - loss_rows)
+			list_add(pins, u->seqs[i]);
+	list_end(pins);
+}
+
+/* Each row that is taken for them pushes one more of the log out of sight. Returns the rows used. */
+static int draw_events(const struct unseen *u, const struct view_context *c, const struct list *log,
+		       const struct pane *p, int room)
+{
+	size_t count = out_of_sight(u, log, p->height);
+	struct list pins;
+	struct pane top;
+	int rows = 0;
+
+	while (rows < room && rows < PINS_MAX && count > (size_t)rows)
+		count = out_of_sight(u, log, p->height - ++rows);
+	if (rows == 0)
+		return 0;
+	top = pane_sub(p, 0, 0, rows, p->width);
+	list_init(&pins, false);
+	choose(u, c, count, (size_t)rows, &pins);
+	event_rows_draw(c, &pins, &top, false);
+	list_done(&pins);
+	return rows;
+}
+
+struct pane unseen_draw(struct unseen *u, const struct view_context *c, const struct list *log,
+			const struct pane *p)
+{
+	struct pane rest = *p;
+	int y = 0;
+
+	u->drawn = (struct unseen_mark){c->past ? 0 : c->deployment_id, c->now_ms};
+	/* Somebody who has scrolled back is reading. */
+	if (log->selected + 1 < log->count)
+		return rest;
+	if (has_outages(u) && p->height >= LISTED_FROM)
+		y = draw_outages(u, c, p, p->height / 3);
+	rest = pane_sub(p, y, 0, p->height - y, p->width);
+	y += draw_events(u, c, log, &rest, rest.height / 2);
+	return pane_sub(p, y, 0, p->height - y, p->width);
+}

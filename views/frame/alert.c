@@ -1,0 +1,315 @@
+/* The alert line: the worst thing of what is shown, and whether it is worse elsewhere. Judged by the
+ * clock that goes on, also while the panes are frozen. */
+#include "config.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "analysis/alert/ack.h"
+#include "analysis/status_line/discovery.h"
+#include "views/frame/header_private.h"
+
+#define NOTICE_ROOM 12 /* rows; with fewer, a notice has one line, else up to half of them */
+#define HINT_PLAIN 100 /* columns; below, what they are is left out */
+#define HINT_SHORT 72  /* columns; below, the hint is a few words */
+
+static enum style_role alert_style(enum health h)
+{
+	switch (h) {
+	case HEALTH_CRITICAL:
+		return STYLE_ALERT_CRITICAL;
+	case HEALTH_WARNING:
+		return STYLE_ALERT_WARNING;
+	case HEALTH_UNKNOWN:
+		return STYLE_UNKNOWN_STATE;
+	case HEALTH_OK:
+		break;
+	}
+	return STYLE_TEXT;
+}
+
+static const char *const alert_words[] = {
+    [HEALTH_OK] = "OK",
+    [HEALTH_UNKNOWN] = "UNKNOWN",
+    [HEALTH_WARNING] = "WARNING",
+    [HEALTH_CRITICAL] = "CRITICAL",
+};
+
+void notice_draw(const struct pane *p, const struct view_context *c)
+{
+	/* "UNKNOWN  only a cluster has slots": nobody's health is meant. */
+	bool plain = c->notice_health == HEALTH_OK || c->notice_health == HEALTH_UNKNOWN;
+	enum style_role role = plain ? STYLE_NOTICE : alert_style(c->notice_health);
+	char text[SENTENCE_BYTES];
+	struct pane place;
+	int lines;
+
+	if (!c->notice || !c->notice[0])
+		return;
+	text_format(text, sizeof(text), "%s%s%s", plain ? "" : alert_words[c->notice_health],
+		    plain ? "" : "  ", c->notice);
+	view_use_names(c, text, sizeof(text));
+	lines = text_wrap_draw(NULL, 0, 1, p->width - 1, p->height < NOTICE_ROOM ? 1 : p->height / 2,
+			       role, text);
+	place = pane_sub(p, p->height - lines, 0, lines, p->width);
+	pane_fill(&place, role);
+	if (lines == 1)
+		pane_text(&place, 0, 1, -1, role, text);
+	else
+		text_wrap_draw(&place, 0, 1, p->width - 1, lines, role, text);
+}
+
+/* The panes may be frozen, the alert line never is: it is judged by the clock that goes on. */
+static struct view_context live_context(const struct view_context *c)
+{
+	struct view_context live = *c;
+
+	if (c->frozen)
+		live.now_ms = c->live_now_ms;
+	if (c->frozen && c->live_model)
+		live.model = c->live_model;
+	return live;
+}
+
+/* live: of live_context. */
+static void judge(const struct view_context *live, const struct deployment *d, struct verdict *out)
+{
+	struct judged *judged = live->judged;
+
+	if (judged && judged->deployment_id == d->id) {
+		*out = judged->verdict;
+		return;
+	}
+	health_deployment(live->model, d, live->now_ms, out);
+	if (judged)
+		*judged = (struct judged){.deployment_id = d->id, .verdict = *out};
+}
+
+/* How the deployments are that are not shown. */
+static void elsewhere_count(const struct view_context *c, size_t counts[HEALTH_CRITICAL + 1])
+{
+	const struct deployment *d;
+	size_t cursor = 0;
+
+	while ((d = model_next_deployment(c->model, &cursor))) {
+		struct verdict verdict;
+
+		if (d->id == c->deployment_id)
+			continue;
+		health_deployment(c->model, d, c->now_ms, &verdict);
+		counts[verdict.health]++;
+	}
+}
+
+/* "+2 other deployments critical (press 0)", with the key that shows them. Says nothing of those that are
+ * no worse than what is shown, unless they are critical as well. */
+static enum health hint_text(const struct view_context *c, enum health own, int columns, char *out,
+			     size_t size)
+{
+	static const char *const words[] = {
+	    [HEALTH_OK] = "",
+	    [HEALTH_UNKNOWN] = "unknown",
+	    [HEALTH_WARNING] = "warning",
+	    [HEALTH_CRITICAL] = "critical",
+	};
+	const struct keymap *keys = c->keys ? c->keys : keymap_builtin();
+	size_t counts[HEALTH_CRITICAL + 1] = {0};
+	char key[32] = "";
+	enum health worst = HEALTH_CRITICAL;
+
+	out[0] = '\0';
+	if (c->deployment_count < 2)
+		return HEALTH_OK;
+	elsewhere_count(c, counts);
+	while (worst > HEALTH_OK && counts[worst] == 0)
+		worst--;
+	if (worst == HEALTH_OK || ((worst <= own || c->discovering) && worst != HEALTH_CRITICAL))
+		return HEALTH_OK;
+	if (keys->keys[CMD_SCREEN_0][0] != KEYC_NONE) {
+		char name[16];
+
+		key_name(keys->keys[CMD_SCREEN_0][0], name);
+		snprintf(key, sizeof(key), columns < HINT_SHORT ? " (%s)" : " (press %s)", name);
+	}
+	text_format(out, size, " +%zu%s %s%s ", counts[worst],
+		    columns < HINT_SHORT   ? ""
+		    : columns < HINT_PLAIN ? (counts[worst] == 1 ? " other" : " others")
+		    : counts[worst] == 1   ? " other deployment"
+					   : " other deployments",
+		    words[worst], key);
+	return worst;
+}
+
+/* At the right end; returns what is left of the line. */
+static struct pane draw_hint(const struct pane *line, const struct view_context *c, enum health own)
+{
+	char text[96];
+	enum health worst = hint_text(c, own, line->width, text, sizeof(text));
+	int width = text_width(text), room = line->width - width;
+
+	if (width == 0 || room < width)
+		return *line;
+	pane_text(line, 0, room, width, alert_style(worst), text);
+	return pane_sub(line, 0, 0, 1, room - 1);
+}
+
+static bool cut_at_clause(char *text, int columns)
+{
+	size_t end = text_clause(text, columns);
+
+	if (end > 0)
+		text[end] = '\0';
+	return end > 0;
+}
+
+/* "for 8 s  to do: start 26380": the next step is worth more than why. */
+static bool cut_before_todo(const char *text, const char *todo, int columns, char *out, size_t size)
+{
+	int room = columns - text_width(todo) - (int)strlen("  to do: ");
+	size_t len;
+
+	text_format(out, size, "%s", text);
+	if (!todo[0] || room <= 0 || !cut_at_clause(out, room))
+		return false;
+	len = strlen(out);
+	text_format(out + len, size - len, "  to do: %s", todo);
+	return true;
+}
+
+/* The fullest form for which there is room. What to do is worth more than for how long it lasted, and that more than the
+ * long form of the text. */
+static bool words_with(const struct headline *h, const char *todo, int columns, char *out,
+		       size_t size)
+{
+	const char *brief = h->brief[0] ? h->brief : h->text;
+	const char *const forms[][2] = {
+	    {h->text, h->outage}, {brief, h->outage}, {h->text, ""}, {brief, ""}};
+
+	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+		text_format(out, size, "%s%s%s%s%s", forms[i][0], forms[i][1][0] ? "  " : "",
+			    forms[i][1], todo[0] ? "  to do: " : "", todo);
+		if (text_width(out) <= columns)
+			return true;
+	}
+	text_format(out, size, "%s%s%s", h->least, todo[0] ? "  to do: " : "", todo);
+	if (h->least[0] && text_width(out) <= columns)
+		return true;
+	return (!h->least[0] || h->least_yields) && cut_before_todo(brief, todo, columns, out, size);
+}
+
+/* What stands behind the state. */
+static void line_words(const struct headline *h, const char *key, int columns, char *out,
+		       size_t size)
+{
+	char todos[HEADLINE_FORMS][HEADLINE_TODO_BYTES];
+	size_t count = headline_todo_forms(h, key, todos);
+	struct headline firm = *h;
+
+	/* The first two forms of a to-do name the same steps, so both are tried before h->least is left out. */
+	firm.least_yields = false;
+	for (size_t i = 0; h->least_yields && i < count && i < 2; i++)
+		if (words_with(&firm, todos[i], columns, out, size))
+			return;
+	for (size_t i = 0; i < count; i++)
+		if (words_with(h, todos[i], columns, out, size))
+			return;
+	/* A key that helps at once is worth more than why. */
+	text_format(out, size, "to do: %s", todos[count - 1]);
+	if (h->key != HEADLINE_NO_KEY && h->key_result != ADVICE_REFUSED && text_width(out) <= columns)
+		return;
+	if (!words_with(h, "", columns, out, size))
+		cut_at_clause(out, columns);
+}
+
+#define ACK_LONG 110 /* columns; below, it is said in brief */
+
+/* " acknowledged by ada until 21:30 ", at the right end; returns what is left of the line. Only of what the line says. */
+static struct pane draw_ack(const struct pane *line, const struct view_context *c,
+			    const struct deployment *d, const struct verdict *verdict)
+{
+	const struct ack *a;
+	struct active_alert t;
+	size_t any = 0;
+	char text[120], until[ACK_UNTIL_BYTES];
+	int room;
+
+	if (!ack_next(c->model, d->id, &any))
+		return *line;
+	active_alert_of(c->model, d, verdict, c->now_ms, &t);
+	a = ack_of(c->model, &t);
+	if (!ack_covers(a, &t))
+		return *line;
+	text_format(text, sizeof(text),
+		    line->width < ACK_LONG ? " ack %.*s %s " : " acknowledged by %.*s until %s ",
+		    (int)strcspn(a->by, " "), a->by, ack_expiry_text(a, c->now_ms, until));
+	room = line->width - text_width(text);
+	if (room < text_width(text))
+		return *line;
+	pane_text(line, 0, room, -1, STYLE_BADGE, text);
+	return pane_sub(line, 0, 0, 1, room - 1);
+}
+
+/* "2 of 3 members answer", where nothing more is known. */
+static void say_members(const struct view_context *c, struct headline *h)
+{
+	struct member_counts n = members_count(c);
+	size_t all = n.nodes + n.sentinels, up = n.nodes_up + n.sentinels_up;
+
+	if (h->health != HEALTH_OK || h->text[0])
+		return;
+	if (up < all)
+		snprintf(h->text, sizeof(h->text), "%zu of %zu members answer", up, all);
+	else
+		snprintf(h->text, sizeof(h->text), "%zu node%s%s up", n.nodes,
+			 n.nodes == 1 ? "" : "s", n.sentinels > 0 ? " and their Sentinels" : "");
+}
+
+static void draw_headline(const struct pane *line, const struct view_context *c,
+			  const struct headline *h)
+{
+	static const enum command commands[] = {
+	    [HEADLINE_FAILOVER] = CMD_FAILOVER, [HEADLINE_ACTIONS] = CMD_ACTIONS};
+	const struct keymap *keys = c->keys ? c->keys : keymap_builtin();
+	bool well = h->health == HEALTH_OK;
+	bool green = well && !h->is_unsettled;
+	enum style_role role = green ? STYLE_OK : alert_style(h->health);
+	char words[sizeof(h->text) + sizeof(h->outage) + HEADLINE_TODO_BYTES], key[16] = "";
+	int x = green ? pane_glyph(line, 0, 1, STYLE_OK, GLYPH_OK) + 1 : 1;
+
+	if (h->key != HEADLINE_NO_KEY && keys->keys[commands[h->key]][0] != KEYC_NONE)
+		key_name(keys->keys[commands[h->key]][0], key);
+	x = pane_text(line, 0, x, -1, role, h->state) + 2;
+	line_words(h, key[0] ? key : NULL, line->width - x, words, sizeof(words));
+	pane_text(line, 0, x, -1, well ? STYLE_TEXT : role, words);
+}
+
+void alert_draw(const struct pane *p, const struct view_context *shown, const struct deployment *d)
+{
+	const struct view_context live = live_context(shown), *c = &live;
+	struct headline h = {
+	    .health = HEALTH_UNKNOWN, .state = "UNKNOWN", .text = "no deployment found yet"};
+	struct pane line = *p;
+	struct verdict verdict;
+
+	d = d ? model_deployment(c->model, d->id) : NULL;
+	if (d) {
+		judge(c, d, &verdict);
+		headline_of(c->model, d, &verdict, c->now_ms, true, &h);
+		if (c->discovering)
+			discovery_replace_headline(c->model, d, &h);
+		if (c->judged)
+			c->judged->key = h.key;
+		say_members(c, &h);
+	}
+	pane_fill(&line, h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));
+	line = draw_hint(&line, c, h.health);
+	if (d)
+		line = draw_ack(&line, c, d, &verdict);
+	if (c->frozen) {
+		int used = pane_text(&line, 0, 0, -1, STYLE_BADGE, " live: ");
+
+		line = pane_sub(&line, 0, used, 1, line.width - used);
+	}
+	draw_headline(&line, c, &h);
+}

@@ -1,0 +1,63 @@
+#include "config.h"
+
+#include "views/help/legend.h"
+
+/* Themes differ, so each symbol is drawn in its colour and no text names one. */
+const struct legend_entry legend_entries[] = {
+    {"Health", "● ok", "* ok", STYLE_OK, "healthy; a completed step"},
+    {NULL, "◐ warning", "! warning", STYLE_WARNING, "needs attention"},
+    {NULL, "✖ critical", "X critical", STYLE_CRITICAL, "down, or clients are affected"},
+    {NULL, "○ unknown", "? unknown", STYLE_UNKNOWN_STATE,
+     "no reply, a stale entry, or a pending step"},
+    {NULL, "2.4 kB", NULL, STYLE_STALE, "stale value: the server does not reply"},
+    {NULL, "?  -", NULL, STYLE_TEXT, "unknown value; no value"},
+    {"Topology and replication", "master", NULL, STYLE_MASTER_NODE, "accepts writes"},
+    {NULL, "├─ └─ replica", "|- `- replica", STYLE_REPLICA_NODE, "replicates from the node above"},
+    {NULL, "sentinel", NULL, STYLE_SENTINEL_NODE, "monitors masters and fails them over"},
+    {NULL, "master!", NULL, STYLE_CRITICAL, "other servers expect a different role"},
+    {NULL, "≠", "!", STYLE_WARNING, "the value differs from the majority"},
+    {NULL, "→", ">", STYLE_TEXT, "failover candidate; current step or row"},
+    {NULL, "•", "o", STYLE_TEXT, "a hint; less severe than a warning"},
+    {NULL, "5/6", NULL, STYLE_TEXT, "5 of 6 are up, or reported this event"},
+    {NULL, "■■■·····", "###.....", STYLE_BAR, "lag as a share of the replication backlog"},
+    {NULL, "↑ ↓", "+ -", STYLE_TEXT, "the lag is growing, or shrinking"},
+    {NULL, "███▌", "####", STYLE_BAR, "load, or a share of the time"},
+    {NULL, "▁▃▅█ ⣀⣤⣶⣿", ".:-=+*#", STYLE_SPARK, "trend; the newest value is on the right"},
+    {"Lists", "▲ ▼", "^ v", STYLE_DIM, "more rows; in a title: the sort order"},
+    {NULL, "< >", NULL, STYLE_KEY, "more columns: press Left or Right"},
+    {NULL, "+ -", NULL, STYLE_TEXT, "collapsed, expanded group of nodes"},
+    {NULL, "…", "~", STYLE_TEXT, "truncated; Enter shows the whole row"},
+    {NULL, "selected", NULL, STYLE_SELECTED, "the row that keys act on"},
+    {NULL, "match", NULL, STYLE_MATCH, "text that matches the filter"},
+    {NULL, "┌─ ─┐", "+- -+", STYLE_BORDER_FOCUS, "the focused pane"},
+    {NULL, "message", NULL, STYLE_NOTICE, "a notice, shown for a few seconds"},
+
+    {"Header badges", "READ-ONLY RO", NULL, STYLE_BADGE, "actions are disabled"},
+    {NULL, "PROBE P", NULL, STYLE_BADGE, "redoubt writes a test key to each master"},
+    {NULL, "REC", NULL, STYLE_BADGE, "--record is writing a file"},
+    {NULL, "FROZEN PAST", NULL, STYLE_BADGE, "the panes show an earlier moment"},
+    {NULL, "REPLAY", NULL, STYLE_BADGE, "a recording: nothing is live"},
+    {NULL, "STALE", NULL, STYLE_ALERT_WARNING, "no server has replied for that long"},
+    {NULL, "REC STOPPED", NULL, STYLE_ALERT_CRITICAL, "the recording cannot be written"},
+    {NULL, "LOG FAILS", NULL, STYLE_ALERT_CRITICAL, "the --log file cannot be written"},
+
+    {"Slot map", "A B C +", NULL, STYLE_FILL_1, "the owning shard; +: it has no letter"},
+    {NULL, "░ ▒", ". :", STYLE_TEXT, "shards, in monochrome"},
+    {NULL, "◆", "#", STYLE_STRONG, "the cursor; Left and Right move it"},
+    {NULL, "✖", "X", STYLE_ALERT_CRITICAL, "failed: the master is down"},
+    {NULL, "!", NULL, STYLE_CRITICAL, "uncovered: the slots have no owner"},
+    {NULL, "?", NULL, STYLE_ALERT_WARNING, "the master is suspected (PFAIL)"},
+    {NULL, "?", NULL, STYLE_ALERT_CRITICAL, "the master does not reply"},
+    {NULL, "/", NULL, STYLE_ROW_CRITICAL, "the master refuses keys"},
+    {NULL, "→", ">", STYLE_STRONG, "migrating"},
+    {NULL, "≠", "%", STYLE_WARNING, "half-open: a migration on one side only"},
+    {NULL, "· ▁▃▅█", ". 1 to 8", STYLE_OWNER_1, "by keys or load: none, few to most"},
+
+    {"Timelines", "━━━┃", "===|", STYLE_TEXT, "duration of a step; replay position"},
+    {NULL, "┃···", "|...", STYLE_TEXT, "until the last server saw it; still running"},
+    {NULL, "d o v S", NULL, STYLE_STRONG, "+sdown, +odown, vote, +switch-master"},
+    {NULL, "· • ◐ ✖", ". o ! X", STYLE_TEXT, "events, from minor to critical"},
+    {NULL, "F", NULL, STYLE_STRONG, "a failover"},
+    {NULL, "─", "-", STYLE_DIM, "not yet played; a skipped step"},
+};
+const size_t legend_entry_count = sizeof(legend_entries) / sizeof(legend_entries[0]);

@@ -1,0 +1,542 @@
+/* The head of the screen Load: the causes by the time that they explain, what to do, and what is not a cause. */
+#include "config.h"
+
+#include <string.h>
+
+#include "analysis/cluster/slot_heat.h"
+#include "analysis/health/advice_check.h"
+#include "analysis/load/slow_clients.h"
+#include "analysis/load/stalls.h"
+#include "views/load/load_private.h"
+
+#define WAIT_LEAST_MS 20
+
+/* The higher, the sooner a line gives way. */
+enum { RANK_LEAD, RANK_TODO, RANK_OTHER, RANK_CLEARED, RANK_MEANS, RANK_HINT, RANK_PAST };
+
+struct causes_pane {
+	struct view view;
+	struct load_lines lines;
+	struct selection selection;
+	enum load_pane evidence;
+	char title[2 * PROBLEM_NAME_BYTES];
+	int top;
+};
+
+/* What the lines are written from. */
+struct subject {
+	const struct view_context *c;
+	const struct node *n;
+	struct format_ctx speech;
+	struct slow_causes causes;
+	struct load_lines *lines;
+	char name[PROBLEM_NAME_BYTES];
+};
+
+static struct causes_pane *pane_of(struct view *v)
+{
+	return (struct causes_pane *)(void *)v;
+}
+
+static const struct causes_pane *pane_of_const(const struct view *v)
+{
+	return (const struct causes_pane *)(const void *)v;
+}
+
+bool load_explains(enum problem_kind kind)
+{
+	return problem_row(kind)->load != LOAD_NO_CAUSE;
+}
+
+static bool is_hot_shard(enum problem_kind kind)
+{
+	return kind == PROBLEM_HOT_SHARD || kind == PROBLEM_SLOW_SHARD;
+}
+
+static void head(struct load_line *line, enum health health, int rank)
+{
+	line->has_glyph = true;
+	line->health = health;
+	line->rank = rank;
+}
+
+/* --- a cause ------------------------------------------------------------------------------------- */
+
+static bool can_act(const struct subject *s)
+{
+	return !s->c->replay && !s->c->read_only;
+}
+
+static bool can_act_on(const struct subject *s, const struct problem *p)
+{
+	struct problem about = *p;
+
+	about.deployment_id = s->n->deployment_id;
+	about.group_id = s->n->group_id;
+	return can_act(s) && advice_is_accepted(s->c->model, ADVICE_MENU, &about, s->c->now_ms);
+}
+
+static const char *offer_for(const struct problem *p, const struct action_target *aim)
+{
+
+	if (p->kind == PROBLEM_SLOW_BIG_KEY)
+		return aim->whom == ACTION_TARGET_NONE
+			   ? "inspect the key"
+			   : "inspect the key, or to disconnect the client";
+	return aim->whom == ACTION_TARGET_NONE
+		   ? NULL
+		   : "disconnect the client; it can come back while its program runs";
+}
+
+static void add_offer(const struct subject *s, const struct problem *p)
+{
+	const struct action_target aim = action_target_of_problem(s->c->model, p);
+	const char *offer = offer_for(p, &aim);
+	char key[KEYMAP_HINT_BYTES];
+
+	if (offer && can_act_on(s, p))
+		load_line_add(s->lines, NULL, STYLE_TEXT, "press %s to %s",
+			      keymap_hint(s->c->keys, CMD_ACTIONS, key), offer)
+		    ->rank = RANK_CLEARED;
+}
+
+/* The menu of actions opens on the cause that leads. */
+static void add_todo(const struct subject *s, const struct problem *p, bool leads)
+{
+	const struct problem_row *row = problem_row(p->kind);
+	char text[LOAD_LINE_BYTES], key[KEYMAP_HINT_BYTES];
+
+	if (leads && row->key == HEADLINE_ACTIONS && can_act_on(s, p) &&
+	    problem_expand_template(&s->speech, p, row->key_does, text, sizeof(text))) {
+		load_line_add(s->lines, NULL, STYLE_STRONG, "to do: press %s to %s",
+			      keymap_hint(s->c->keys, CMD_ACTIONS, key), text)
+		    ->rank = RANK_TODO;
+		return;
+	}
+	if (row->todo && problem_expand_template(&s->speech, p, row->todo, text, sizeof(text)))
+		load_line_add(s->lines, NULL, STYLE_STRONG, "to do: %s", text)->rank =
+		    leads ? RANK_TODO : RANK_MEANS;
+	if (leads && load_explains(p->kind))
+		add_offer(s, p);
+}
+
+static const char *why_no_slot(const struct subject *s)
+{
+	const struct deployment *d = model_deployment(s->c->model, s->n->deployment_id);
+	unsigned slot;
+	int percent;
+
+	if (hot_shard_top_slot(s->c->model, s->n, &slot, &percent))
+		return "none, the load is spread; moving slots to other shards helps";
+	switch (slot_heat_status(s->c->model, d, HEAT_LOAD)) {
+	case SLOT_HEAT_UNSUPPORTED:
+		return "unknown (needs Valkey 8.0 or Redis 8.2)";
+	case SLOT_HEAT_FORBIDDEN:
+		return "unknown (needs +cluster|slot-stats)";
+	case SLOT_HEAT_OFF:
+		return "unknown (needs the setting cluster-slot-stats-enabled)";
+	default:
+		return "being measured";
+	}
+}
+
+static void add_hot_slot(const struct subject *s)
+{
+	const struct load_past *past = s->n->load_past;
+	char slot[100], key[KEYMAP_HINT_BYTES], how[KEYMAP_HINT_BYTES + 12] = "";
+
+	text_format(slot, sizeof(slot), "%d, which takes %d %% of its time in commands",
+		    (int)past->hot_slot, (int)past->hot_slot_percent);
+	load_line_add(s->lines, NULL, STYLE_TEXT, "hot slot: %s",
+		      past->hot_slot_percent > 0 ? slot : why_no_slot(s))
+	    ->rank = RANK_TODO;
+	if (can_act(s))
+		text_format(how, sizeof(how), " (press %s)",
+			    keymap_hint(s->c->keys, CMD_ACTIONS, key));
+	load_line_add(s->lines, NULL, STYLE_STRONG,
+		      "to do: find its hot keys%s; cache or split them, or read replicas", how)
+	    ->rank = RANK_TODO;
+}
+
+static const char *why_likely(const struct node *n, enum problem_kind kind,
+			      const struct application *a)
+{
+	if (kind == PROBLEM_SLOW_CONNECTIONS)
+		return ": all its connections are new";
+	if (kind == PROBLEM_SLOW_REPLIES)
+		return "";
+	return slow_client_sends_most(n, a) ? ": it sends most commands"
+					    : ": it alone was seen with the top command";
+}
+
+static void add_likely_client(const struct subject *s, const struct problem *p)
+{
+	const struct application *a = slow_likely_client(s->n, p->kind);
+	char who[LOAD_LINE_BYTES];
+	struct slow_call_source logged;
+
+	slow_find_source(s->n, p->kind, &logged);
+	if (!a || logged.client)
+		return;
+	client_text(a->name, a->user, a->host, who, sizeof(who));
+	load_line_add(s->lines, NULL, STYLE_TEXT, "likely by %s%s", who,
+		      why_likely(s->n, p->kind, a))
+	    ->rank = RANK_TODO;
+}
+
+static void add_sender_hint(const struct subject *s)
+{
+	const struct application *senders[SCRIPT_SENDERS_MAX];
+
+	load_line_add(s->lines, NULL, STYLE_TEXT, "%s",
+		      script_senders(s->n, senders) > 0
+			  ? "the client is guessed from earlier scripts; the slow log will name it"
+			  : "the client is unknown; the slow log will name it afterwards")
+	    ->rank = RANK_CLEARED;
+}
+
+static void add_cause(const struct subject *s, const struct problem *p, bool leads)
+{
+	char text[LOAD_LINE_BYTES];
+	struct format_ctx speech = s->speech;
+
+	/* The title has the time, but that of a stop which goes on is its news. */
+	speech.without_ages = p->kind != PROBLEM_SLOW_AGAIN && p->kind != PROBLEM_SLOW_SCRIPT;
+	slow_cause_text(&speech, p, text, sizeof(text));
+	head(load_line_add(s->lines, NULL,
+			   p->health == HEALTH_OK ? STYLE_TEXT : health_style(p->health), "%s",
+			   text),
+	     p->health, leads ? RANK_LEAD : RANK_OTHER);
+	add_likely_client(s, p);
+	if (is_hot_shard(p->kind))
+		add_hot_slot(s);
+	else if (p->health != HEALTH_OK)
+		add_todo(s, p, leads);
+	if (load_is_script(p->kind))
+		add_sender_hint(s);
+}
+
+/* --- what it means ------------------------------------------------------------------------------- */
+
+/* As line 2 has it. */
+static char *wait_text(int64_t ms, char out[static UNITS_BYTES])
+{
+	return ms >= 100 ? units_duration(ms, out) : load_format_latency(ms / 10 * 10, out);
+}
+
+static void add_waits(const struct subject *s)
+{
+	char mean[UNITS_BYTES], longest[UNITS_BYTES];
+
+	if (s->causes.longest_stop_ms < WAIT_LEAST_MS)
+		return;
+	wait_text(s->causes.longest_stop_ms, longest);
+	if (s->causes.mean_wait_ms >= WAIT_LEAST_MS / 2 &&
+	    s->causes.mean_wait_ms < s->causes.longest_stop_ms)
+		load_line_add(s->lines, NULL, STYLE_TEXT,
+			      "clients wait %s on average, and up to %s",
+			      wait_text(s->causes.mean_wait_ms, mean), longest)
+		    ->rank = RANK_HINT;
+	else
+		load_line_add(s->lines, NULL, STYLE_TEXT, "clients wait up to %s", longest)->rank =
+		    RANK_HINT;
+}
+
+static void add_failover(const struct subject *s)
+{
+	const struct group *g = model_group(s->c->model, s->n->group_id);
+
+	if (!s->causes.is_slow || s->causes.count == 0 || !g || g->member_count < 2)
+		return;
+	load_line_add(s->lines, NULL, STYLE_TEXT, "%s",
+		      slow_survives_failover(s->causes.items[0].kind)
+			  ? "a failover does not help: the load moves to the new master"
+			  : "a failover to another host can help")
+	    ->rank = RANK_MEANS;
+}
+
+static void add_cleared(const struct subject *s)
+{
+	char text[LOAD_LINE_BYTES];
+	struct load_line *line;
+
+	slow_ruled_out_text(s->n, &s->causes, !s->c->zoomed, text, sizeof(text));
+	if (!text[0])
+		return;
+	line = load_line_add(s->lines, NULL, STYLE_DIM, "%s: %s",
+			     s->causes.is_slow ? "not the cause" : "fine", text);
+	line->rank = RANK_CLEARED;
+	line->is_list = true;
+}
+
+static void add_calm(const struct subject *s)
+{
+	char rate[UNITS_BYTES], late[UNITS_BYTES], busy[24] = "";
+	struct load_point now;
+
+	if (!load_history_current(s->n, &now)) {
+		head(load_line_add(s->lines, NULL, STYLE_DIM, "%s is being measured", s->name),
+		     HEALTH_UNKNOWN, RANK_LEAD);
+		return;
+	}
+	if (load_point_busy(&now) >= 0)
+		text_format(busy, sizeof(busy), "%d %% busy, ", load_point_busy(&now));
+	head(load_line_add(
+		 s->lines, NULL, STYLE_TEXT, "%s is not slow: %s%s commands/s, answers %s%s",
+		 s->name, busy, units_count(units_calm(s->n->info.ops_per_sec), rate),
+		 now.late_ms < WAIT_LEAST_MS ? "on time" : "late by up to ",
+		 now.late_ms < WAIT_LEAST_MS ? "" : load_format_latency(now.late_ms, late)),
+	     HEALTH_OK, s->causes.count > 0 ? RANK_MEANS : RANK_LEAD);
+	s->lines->items[s->lines->count - 1].has_glyph = s->causes.count == 0;
+}
+
+/* Returns true if the master has worse trouble than its load, or cannot be measured. */
+static bool add_trouble(const struct subject *s)
+{
+	struct verdict v;
+	char text[PROBLEM_TEXT_BYTES];
+
+	health_node(s->c->model, s->n, s->c->now_ms, &v);
+	if (v.lead.kind == PROBLEM_NONE || load_explains(v.lead.kind) ||
+	    (v.health != HEALTH_CRITICAL && s->n->load && node_answers(s->n)))
+		return false;
+	problem_format(&s->speech, &v.lead, SCOPE_ROW, NULL, text, sizeof(text));
+	head(load_line_add(s->lines, NULL, health_style(v.health), "%s: %s", s->name, text),
+	     v.health, RANK_LEAD);
+	if (s->causes.count == 0 && problem_row(v.lead.kind)->key != HEADLINE_ACTIONS)
+		add_todo(s, &v.lead, true);
+	return true;
+}
+
+/* --- the past ------------------------------------------------------------------------------------ */
+
+static void add_longest_stop(const struct subject *s)
+{
+	const struct group *g = model_group(s->c->model, s->n->group_id);
+	const struct node *who = s->n;
+	const struct past_stop *stop = g ? stalls_longest_in_group(s->c->model, g, &who) : NULL;
+	char took[UNITS_BYTES], at[UNITS_BYTES], cause[STALL_TEXT_BYTES], limit[100] = "",
+									  name[PROBLEM_NAME_BYTES];
+	struct failure_timeout p = {0};
+
+	if (!stop) {
+		if (s->n->load_past && !s->causes.is_slow && node_answers(s->n))
+			load_line_add(s->lines, NULL, STYLE_DIM, "no stall of 1 s or more since %s",
+				      s->c->now_ms - s->n->load_past->first_ms >=
+					      STALLS_RETENTION_MS
+					  ? "this time yesterday"
+					  : load_format_clock(s->c, s->n->load_past->first_ms, at))
+			    ->rank = RANK_PAST;
+		return;
+	}
+	if (failure_timeout_of(s->c->model, g, &p))
+		text_format(limit, sizeof(limit), "; %s would bring a failover",
+			    failure_timeout_text(&p, at));
+	bool is_near = limit[0] && stop->ms > p.ms / 2;
+
+	load_line_add(s->lines, NULL, is_near ? STYLE_STRONG : STYLE_TEXT,
+		      "longest stall%s%s: %s%s%s", who != s->n ? ", of " : " in 24 h",
+		      who != s->n ? problem_node_name(&s->speech, who, name) : "",
+		      units_duration(stop->ms, took), stall_cause_text(stop, cause), limit)
+	    ->rank = is_near ? RANK_OTHER : RANK_PAST;
+}
+
+static void add_rhythm(const struct subject *s)
+{
+	char rhythm[STALL_TEXT_BYTES];
+
+	if (stalls_period_text(s->c->model, s->n, rhythm, sizeof(rhythm)))
+		load_line_add(s->lines, NULL, STYLE_TEXT, "%s stalls %s", s->name, rhythm)->rank =
+		    RANK_CLEARED;
+}
+
+static void add_stops(const struct subject *s)
+{
+	const struct load_past *past = s->n->load_past;
+	char from[UNITS_BYTES], took[UNITS_BYTES], lasted[UNITS_BYTES], cause[STALL_TEXT_BYTES];
+
+	if (!past || past->stop_count == 0)
+		return;
+	load_line_add(s->lines, NULL, STYLE_TEXT, "%s", "");
+	load_line_add(s->lines, NULL, STYLE_TITLE, "Stalls of the last 24 hours");
+	for (size_t i = past->stop_count; i-- > 0;) {
+		const struct past_stop *stop = &past->stops[i];
+		bool is_burst = stop->until_ms - stop->from_ms > stop->ms + 1000;
+
+		load_line_add(s->lines, NULL, STYLE_TEXT, "%s  %s%s%s%s%s",
+			      load_format_clock(s->c, stop->from_ms, from),
+			      is_burst ? "up to " : "", units_duration(stop->ms, took),
+			      stall_cause_text(stop, cause),
+			      is_burst ? ", again and again for " : "",
+			      is_burst ? units_age(stop->until_ms - stop->from_ms, lasted) : "");
+	}
+}
+
+/* --- the view ------------------------------------------------------------------------------------ */
+
+/* The network or the disk delays each answer, so the master must not be called fast. */
+static bool is_delayed(const struct subject *s)
+{
+	struct problem p;
+
+	return s->n->load && slow_find_network_delay(s->n, &p);
+}
+
+static void add_lines(const struct subject *s)
+{
+	bool has_trouble = add_trouble(s) || !node_answers(s->n) ||
+			   (s->causes.count > 0 && s->causes.items[0].health == HEALTH_CRITICAL &&
+			    !s->causes.is_slow);
+
+	for (size_t i = 0; i < s->causes.count; i++)
+		add_cause(s, &s->causes.items[i], i == 0);
+	if (!s->causes.is_slow && !has_trouble && !is_delayed(s))
+		add_calm(s);
+	add_waits(s);
+	add_rhythm(s);
+	add_longest_stop(s);
+	add_failover(s);
+	if (!has_trouble)
+		add_cleared(s);
+	if (s->c->zoomed)
+		add_stops(s);
+}
+
+static enum load_pane evidence_for(const struct slow_causes *causes,
+				   const struct action_target *aim)
+{
+	enum problem_kind kind = causes->count > 0 ? causes->items[0].kind : PROBLEM_NONE;
+
+	if (kind == PROBLEM_SLOW_COMMAND || kind == PROBLEM_SLOW_BIG_KEY ||
+	    kind == PROBLEM_SLOW_BUSY || kind == PROBLEM_SLOW_AGAIN || kind == PROBLEM_SLOW_SCRIPT)
+		return LOAD_COMMAND_LIST;
+	if (kind == PROBLEM_SLOW_CONNECTIONS || kind == PROBLEM_SLOW_REPLIES ||
+	    kind == PROBLEM_SLOW_LIMIT || is_hot_shard(kind) || aim->whom != ACTION_TARGET_NONE)
+		return LOAD_CLIENTS;
+	return kind == PROBLEM_NONE ? LOAD_CAUSES : LOAD_THREAD;
+}
+
+static void write_title(struct causes_pane *pane, const struct subject *s)
+{
+	const struct deployment *d = model_deployment(s->c->model, s->n->deployment_id);
+	const struct group *g = model_group(s->c->model, s->n->group_id);
+	bool has_name = g && d && d->kind == KIND_SENTINEL && d->group_count > 1;
+	bool has_begin = s->causes.count > 0 && s->causes.items[0].since_ms != 0;
+	char since[UNITS_BYTES];
+
+	text_format(pane->title, sizeof(pane->title), "%s%s%s%s%s", has_name ? g->name : "",
+		    has_name ? " " : "", s->name, has_begin ? "  since " : "",
+		    has_begin ? load_format_clock(s->c, s->causes.items[0].since_ms, since) : "");
+}
+
+static void causes_rebuild(struct view *v, const struct view_context *c)
+{
+	struct causes_pane *pane = pane_of(v);
+	struct short_names names;
+	struct subject s = {.c = c,
+			    .n = model_node(c->model, c->node_id),
+			    .speech = load_format_ctx(c, &names),
+			    .lines = &pane->lines};
+
+	pane->lines.count = 0;
+	pane->title[0] = '\0';
+	pane->selection = load_selection(c);
+	if (!s.n) {
+		load_line_add(s.lines, NULL, STYLE_DIM, "no master is known");
+		return;
+	}
+	problem_node_name(&s.speech, s.n, s.name);
+	slow_causes_of(c->model, s.n, c->now_ms, &s.causes);
+	if (s.causes.count > 0)
+		pane->selection.aim = action_target_of_problem(c->model, &s.causes.items[0]);
+	pane->evidence = s.causes.count > 0 || node_answers(s.n)
+			     ? evidence_for(&s.causes, &pane->selection.aim)
+			     : LOAD_THREAD;
+	write_title(pane, &s);
+	add_lines(&s);
+}
+
+enum load_pane load_causes_evidence(const struct view *v)
+{
+	return pane_of_const(v)->evidence;
+}
+
+static void causes_draw(struct view *v, const struct view_context *c, const struct pane *p,
+			bool focused)
+{
+	struct causes_pane *pane = pane_of(v);
+	struct pane in = view_frame(v, p, pane->title, focused);
+	int below = load_lines_height(&pane->lines, in.width) - in.height;
+
+	pane_hot(&in, HOT_LIST, (uintptr_t)&v->list);
+	if (!c->zoomed || pane->top > below)
+		pane->top = c->zoomed && below > 0 ? below : 0;
+	v->list.page = in.height;
+	if (!c->zoomed) {
+		load_lines_fit(&pane->lines, &in);
+		return;
+	}
+	load_lines_draw(&pane->lines, &in, pane->top);
+	if (pane->top < below)
+		pane_glyph(&in, in.height - 1, in.width - 1, STYLE_DIM, GLYPH_MORE_DOWN);
+}
+
+static unsigned causes_act(struct view *v, const struct view_context *c, enum command cmd)
+{
+	const int page = v->list.page, all = (int)pane_of(v)->lines.count * 8;
+	const int steps[CMD_BOTTOM + 1] = {[CMD_UP] = -1,
+					   [CMD_DOWN] = 1,
+					   [CMD_PAGE_UP] = -page,
+					   [CMD_PAGE_DOWN] = page,
+					   [CMD_HALF_UP] = -page / 2,
+					   [CMD_HALF_DOWN] = page / 2,
+					   [CMD_TOP] = -all,
+					   [CMD_BOTTOM] = all};
+	int *top = &pane_of(v)->top;
+
+	if (cmd == CMD_ENTER)
+		return c->zoomed ? EFFECT_NONE : EFFECT_ZOOM;
+	if (cmd < CMD_UP || cmd > CMD_BOTTOM)
+		return EFFECT_NONE;
+	*top += steps[cmd];
+	*top = *top < 0 ? 0 : *top < all ? *top : all;
+	return EFFECT_REDRAW;
+}
+
+static int causes_height(const struct view *v, const struct view_context *c, int width)
+{
+	(void)c;
+	return LOAD_FRAME + load_lines_height(&pane_of_const(v)->lines, width - 2);
+}
+
+static void causes_selection(const struct view *v, struct selection *out)
+{
+	*out = pane_of_const(v)->selection;
+}
+
+static void causes_done(struct view *v)
+{
+	load_lines_done(&pane_of(v)->lines);
+}
+
+static const enum command causes_takes[] = {CMD_ENTER, CMD_ACTIONS, CMD_NONE};
+
+const struct view_ops load_causes_view = {
+    .name = "load",
+    .title = "Load",
+    .topics = LOAD_TOPICS,
+    .state_size = sizeof(struct causes_pane),
+    .takes = causes_takes,
+    .done = causes_done,
+    .rebuild = causes_rebuild,
+    .draw = causes_draw,
+    .act = causes_act,
+    .wanted_height = causes_height,
+    .selection = causes_selection,
+};
+
+bool load_is_script(enum problem_kind kind)
+{
+	return kind == PROBLEM_SCRIPT_RUNS || kind == PROBLEM_SCRIPT_UNKILLABLE ||
+	       kind == PROBLEM_SCRIPT_OVERTAKEN || kind == PROBLEM_SCRIPT_REPLACED;
+}

@@ -1,0 +1,168 @@
+/* Lines of words on the screen Load, for any room. */
+#include "config.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "views/load/load_private.h"
+
+#define INDENT    2 /* behind a glyph */
+#define WRAP_MOST 8 /* rows of one line */
+
+struct load_line *load_line_add(struct load_lines *lines, const char *label, enum style_role role,
+				const char *fmt, ...)
+{
+	struct load_line *line;
+	va_list ap;
+
+	lines->items = mem_grow(lines->items, &lines->cap, lines->count + 1, sizeof(*lines->items));
+	line = &lines->items[lines->count++];
+	*line = (struct load_line){.label = label, .role = role};
+	va_start(ap, fmt);
+	text_vformat(line->text, sizeof(line->text), fmt, ap);
+	va_end(ap);
+	return line;
+}
+
+void load_lines_done(struct load_lines *lines)
+{
+	free(lines->items);
+	*lines = (struct load_lines){0};
+}
+
+static int text_column(const struct load_lines *lines, const struct load_line *line)
+{
+	int widest = 0;
+
+	for (size_t i = 0; line->label && i < lines->count; i++)
+		if (lines->items[i].label && text_width(lines->items[i].label) + 2 > widest)
+			widest = text_width(lines->items[i].label) + 2;
+	return INDENT + widest;
+}
+
+/* Returns the bytes of the first row: up to a clause's end where one is near, and never between a number and its unit. */
+static size_t row_bytes(const char *text, int columns)
+{
+	size_t fit = text_fit(text, columns), word = 0;
+
+	if (!text[fit])
+		return fit;
+	for (size_t at = fit; at > 0; at--) {
+		if (text[at] != ' ' || (text[at - 1] >= '0' && text[at - 1] <= '9'))
+			continue;
+		if (strchr(",;:", text[at - 1]) && at * 3 >= fit * 2)
+			return at;
+		word = word > 0 ? word : at;
+	}
+	return word > 0 ? word : fit;
+}
+
+/* Returns the rows that were used; with p NULL they are only counted. */
+static int wrap(const struct pane *p, int y, int x, int columns, int most,
+		const struct load_line *line)
+{
+	const char *text = line->text;
+	char part[LOAD_LINE_BYTES];
+	int rows = 1;
+
+	for (size_t bytes; rows < most && (bytes = row_bytes(text, columns)) > 0 && text[bytes];
+	     rows++) {
+		text_format(part, sizeof(part), "%.*s", (int)bytes, text);
+		if (p)
+			pane_text(p, y + rows - 1, x, columns, line->role, part);
+		text += bytes + strspn(text + bytes, " ");
+	}
+	text_format(part, sizeof(part), "%s", text);
+	while (line->is_list && text_width(part) > columns && strrchr(part, ','))
+		*strrchr(part, ',') = '\0';
+	if (p && part[0])
+		sentence_draw(p, y + rows - 1, x, columns, line->role, part);
+	return rows;
+}
+
+static int rows_of(const struct load_lines *lines, const struct load_line *line, int width)
+{
+	return wrap(NULL, 0, 0, width - text_column(lines, line), WRAP_MOST, line);
+}
+
+int load_lines_height(const struct load_lines *lines, int width)
+{
+	int rows = 0;
+
+	for (size_t i = 0; i < lines->count; i++)
+		rows += rows_of(lines, &lines->items[i], width);
+	return rows;
+}
+
+static void draw_values(const struct load_line *line, const struct pane *p, int y, int x)
+{
+	double most = 0;
+
+	for (int i = 0; i < line->value_count; i++)
+		most = line->values[i] > most ? line->values[i] : most;
+	pane_spark(p, y, x, line->value_count, line->values, line->value_count, most);
+}
+
+static void draw_line(const struct load_lines *lines, const struct load_line *line,
+		      const struct pane *p, int y, int rows)
+{
+	int x = text_column(lines, line);
+
+	if (line->has_glyph)
+		pane_glyph(p, y, 0, health_style(line->health), health_glyph(line->health));
+	if (line->label)
+		pane_text(p, y, INDENT, -1, STYLE_DIM, line->label);
+	wrap(p, y, x, p->width - x, rows, line);
+	if (line->value_count > 0)
+		draw_values(line, p, y, x);
+}
+
+void load_lines_draw(const struct load_lines *lines, const struct pane *p, int top)
+{
+	int y = -top;
+
+	for (size_t i = 0; i < lines->count && y < p->height; i++) {
+		int rows = rows_of(lines, &lines->items[i], p->width);
+
+		draw_line(lines, &lines->items[i], p, y, rows);
+		y += rows;
+	}
+}
+
+/* Returns the line of the highest rank that has more rows than that; of equal ones the last. count: none. */
+static size_t least_worth(const struct load_lines *lines, const int *rows, int more_than)
+{
+	size_t found = lines->count;
+
+	for (size_t i = 0; i < lines->count; i++)
+		if (rows[i] > more_than &&
+		    (found == lines->count || lines->items[i].rank >= lines->items[found].rank))
+			found = i;
+	return found;
+}
+
+/* The second row of what leads is worth more than a line that is far behind it. */
+static size_t next_to_cut(const struct load_lines *lines, const int *rows)
+{
+	size_t wrapped = least_worth(lines, rows, 1), any = least_worth(lines, rows, 0);
+
+	return wrapped < lines->count && lines->items[wrapped].rank + 3 > lines->items[any].rank
+		   ? wrapped
+		   : any;
+}
+
+void load_lines_fit(const struct load_lines *lines, const struct pane *p)
+{
+	int *rows = mem_alloc((lines->count + 1) * sizeof(*rows)), all = 0, y = 0;
+
+	for (size_t i = 0; i < lines->count; i++)
+		all += rows[i] = rows_of(lines, &lines->items[i], p->width);
+	for (; all > p->height && all > 0; all--)
+		rows[next_to_cut(lines, rows)]--;
+	for (size_t i = 0; i < lines->count; y += rows[i++])
+		if (rows[i] > 0)
+			draw_line(lines, &lines->items[i], p, y, rows[i]);
+	free(rows);
+}

@@ -1,0 +1,440 @@
+/* What the columns of the table of nodes say. */
+#include "config.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/number.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/server_kind.h"
+#include "model/inventory/node_labels.h"
+#include "analysis/replication/lag.h"
+#include "views/nodes/nodes_private.h"
+#include "views/parts.h"
+#include "views/topology/topology.h"
+
+/* --- values -------------------------------------------------------------------------------- */
+
+static int64_t role_value(const struct view_context *c, const struct node *n)
+{
+	enum role role = node_role(c->model, n);
+
+	return role == ROLE_UNKNOWN ? FACT_UNKNOWN : (int64_t)role;
+}
+
+static int64_t state_value(const struct view_context *c, const struct node *n)
+{
+	return node_lead(c->model, n, c->now_ms).health;
+}
+
+/* Versions in their order: 7.0.15 behind 7.0.9. */
+static int64_t version_value(const struct view_context *c, const struct node *n)
+{
+	const char *at = server_release(n);
+	int64_t value = 0, part;
+
+	(void)c;
+	if (n->info_at_ms == 0 || !at[0])
+		return FACT_UNKNOWN;
+	for (int i = 0; i < 4; i++) {
+		size_t len = strspn(at, "0123456789");
+
+		if (!number_parse(at, len, 0, 9999, &part))
+			part = 0;
+		value = value * 10000 + part;
+		at += len;
+		at += *at == '.';
+	}
+	return value;
+}
+
+/* Its own word, unless it has none or cannot have any. */
+static int64_t said(const struct node *n, bool has, int64_t value)
+{
+	if (!has)
+		return VALUE_NONE;
+	return n->info_at_ms == 0 || value < 0 ? FACT_UNKNOWN : value;
+}
+
+static int64_t said_rounded(const struct node *n, bool has, int64_t value)
+{
+	return units_calm(said(n, has, value));
+}
+
+#define DATA(n) (!(n)->is_sentinel)
+
+/* Without a limit there is no share. */
+static int64_t share_value(const struct view_context *c, const struct node *n)
+{
+	int64_t used = said(n, DATA(n), n->info.used_memory_bytes),
+		most = said(n, DATA(n), n->info.maxmemory_bytes);
+
+	(void)c;
+	if (used < 0 || most < 0)
+		return used < most ? used : most;
+	return most == 0 ? VALUE_NONE
+			 : (int64_t)(units_percent((double)used, (double)most) + 0.5);
+}
+
+static int64_t hit_rate_value(const struct view_context *c, const struct node *n)
+{
+	(void)c;
+	return said(n, DATA(n),
+		    n->hit_rate < 0 ? FACT_UNKNOWN : (int64_t)(units_percent(n->hit_rate, 1) + 0.5));
+}
+
+/* INFO counts in KiB. */
+static int64_t bytes_value(const struct node *n, double kbps)
+{
+	if (kbps < 0 || kbps > 1e12)
+		return FACT_UNKNOWN;
+	return said_rounded(n, true, (int64_t)(kbps * 1024));
+}
+
+static int64_t input_value(const struct view_context *c, const struct node *n)
+{
+	(void)c;
+	return bytes_value(n, n->info.input_kbps);
+}
+static int64_t output_value(const struct view_context *c, const struct node *n)
+{
+	(void)c;
+	return bytes_value(n, n->info.output_kbps);
+}
+
+static int64_t slots_value(const struct view_context *c, const struct node *n)
+{
+	int64_t sum = 0;
+
+	if (!n->member || node_role(c->model, n) != ROLE_MASTER)
+		return VALUE_NONE;
+	for (size_t i = 0; i < n->member->slot_count; i++)
+		sum += n->member->slots[i].last - n->member->slots[i].first + 1;
+	return sum;
+}
+
+static int64_t lag_value(const struct view_context *c, const struct node *n)
+{
+	if (node_role(c->model, n) != ROLE_REPLICA)
+		return VALUE_NONE;
+	if (lag_records_of(c->model, n) != FACT_UNKNOWN)
+		return lag_records_of(c->model, n);
+	return lag_bytes_of(c->model, n); /* as the other screens have it */
+}
+
+static int64_t priority_value(const struct view_context *c, const struct node *n)
+{
+	return said(n, node_role(c->model, n) == ROLE_REPLICA, n->info.priority);
+}
+
+/* Whole milliseconds, two digits of them. */
+static int64_t latency_value(const struct view_context *c, const struct node *n)
+{
+	(void)c;
+	return n->link.rtt_us < 0 ? FACT_UNKNOWN : units_calm(n->link.rtt_us / 1000);
+}
+static int64_t link_value(const struct view_context *c, const struct node *n)
+{
+	if (n->link.state == LINK_NONE || n->link.since_ms <= 0 || c->now_ms < n->link.since_ms)
+		return FACT_UNKNOWN;
+	return (c->now_ms - n->link.since_ms) / 1000;
+}
+static int64_t heard_value(const struct view_context *c, const struct node *n)
+{
+	int64_t quiet_ms = 3 * c->interval_ms > 3000 ? 3 * c->interval_ms : 3000;
+
+	if (n->link.last_reply_ms == 0)
+		return FACT_UNKNOWN;
+	return c->now_ms - n->link.last_reply_ms < quiet_ms
+		       ? 0
+		       : (c->now_ms - n->link.last_reply_ms) / 1000;
+}
+
+/* --- texts --------------------------------------------------------------------------------- */
+
+static void put_text(char *out, const char *text)
+{
+	text_format(out, NODE_CELL_BYTES, "%s", text);
+}
+static void put_address(const struct node_row *row, int64_t value, char *out)
+{
+	(void)value;
+	put_text(out, row->address);
+}
+static void put_role(const struct node_row *row, int64_t value, char *out)
+{
+	snprintf(out, NODE_CELL_BYTES, "%s%s", role_name((enum role)value),
+		 row->odd_role ? "!" : "");
+}
+static void put_state(const struct node_row *row, int64_t value, char *out)
+{
+	(void)value;
+	put_text(out, row->state);
+}
+static void put_group(const struct node_row *row, int64_t value, char *out)
+{
+	(void)value;
+	put_text(out, row->group);
+}
+static void put_version(const struct node_row *row, int64_t value, char *out)
+{
+	(void)value;
+	put_text(out, row->version);
+}
+static void put_follows(const struct node_row *row, int64_t value, char *out)
+{
+	(void)value;
+	put_text(out, row->follows);
+}
+static void put_run_id(const struct node_row *row, int64_t value, char *out)
+{
+	(void)value;
+	put_text(out, row->run_id);
+}
+
+/* One unit: what ticks each second is left to the node's own screen. */
+static void put_age(const struct node_row *row, int64_t seconds, char *out)
+{
+	(void)row;
+	if (seconds < 60)
+		put_text(out, "<1 m");
+	else if (seconds < 7200)
+		snprintf(out, NODE_CELL_BYTES, "%lld m", (long long)(seconds / 60));
+	else if (seconds < 2 * 86400)
+		snprintf(out, NODE_CELL_BYTES, "%lld h", (long long)(seconds / 3600));
+	else
+		snprintf(out, NODE_CELL_BYTES, "%lld d", (long long)(seconds / 86400));
+}
+static void put_heard(const struct node_row *row, int64_t seconds, char *out)
+{
+	if (seconds == 0)
+		put_text(out, "now");
+	else if (seconds < 60)
+		snprintf(out, NODE_CELL_BYTES, "%lld s", (long long)seconds);
+	else
+		put_age(row, seconds, out);
+}
+
+static void put_count(const struct node_row *row, int64_t value, char *out)
+{
+	(void)row;
+	units_count(value, out);
+}
+static void put_bytes(const struct node_row *row, int64_t value, char *out)
+{
+	(void)row;
+	units_bytes(value, out);
+}
+static void put_lag(const struct node_row *row, int64_t value, char *out)
+{
+	if (row->lag_in_records)
+		units_count(value, out);
+	else
+		units_bytes(value, out);
+}
+static void put_limit(const struct node_row *row, int64_t value, char *out)
+{
+	if (value == 0)
+		put_text(out, "none");
+	else
+		put_bytes(row, value, out);
+}
+static void put_number(const struct node_row *row, int64_t value, char *out)
+{
+	(void)row;
+	snprintf(out, NODE_CELL_BYTES, "%lld", (long long)value);
+}
+static void put_priority(const struct node_row *row, int64_t value, char *out)
+{
+	if (value == 0)
+		put_text(out, "never");
+	else
+		put_number(row, value, out);
+}
+static void put_percent(const struct node_row *row, int64_t value, char *out)
+{
+	(void)row;
+	snprintf(out, NODE_CELL_BYTES, "%lld%%", (long long)value);
+}
+static void put_latency(const struct node_row *row, int64_t value, char *out)
+{
+	(void)row;
+	if (value < 1)
+		put_text(out, "<1 ms");
+	else if (value < 10000)
+		snprintf(out, NODE_CELL_BYTES, "%lld ms", (long long)value);
+	else
+		snprintf(out, NODE_CELL_BYTES, "%lld s", (long long)(value / 1000));
+}
+
+/* --- the table ----------------------------------------------------------------------------- */
+
+const char *const node_column_names[COLUMN_COUNT + 1] = {
+#define X(id, name, title, shape, help) [id] = name,
+    NODE_COLUMNS(X)
+#undef X
+};
+
+/* Widths hold the title with the arrow of the sorted column: nothing moves when that changes. */
+const struct node_column_info node_columns[COLUMN_COUNT] = {
+#define TEXTUAL(least, most, prio, put)                                                            \
+	.min = least, .max = most, .priority = prio, .left = true, .format = put
+#define ORDERED(least, most, prio, fall, get, put)                                                 \
+	TEXTUAL(least, most, prio, put), .falls = fall, .has_value = true, .value = get
+#define NUMERIC(width, prio, get, put)                                                             \
+	.min = width, .max = width, .priority = prio, .falls = true, .has_value = true,            \
+	.value = get, .format = put
+#define INFO(width, prio, member, how, put)                                                        \
+	NUMERIC(width, prio, NULL, put), .info_at = offsetof(struct info_facts, member),           \
+	.info_how = how
+#define X(id, name, title, shape, help) [id] = {shape},
+    NODE_COLUMNS(X)
+#undef X
+};
+
+int64_t node_column_value(enum node_column column, const struct view_context *c,
+			  const struct node *n)
+{
+	const struct node_column_info *info = &node_columns[column];
+	int64_t value;
+
+	if (info->value)
+		return info->value(c, n);
+	memcpy(&value, (const char *)&n->info + info->info_at, sizeof(value));
+	value = said(n, (info->info_how & OF_ALL) || DATA(n), value);
+	return info->info_how & ROUNDED ? units_calm(value) : value;
+}
+
+const char *node_column_title(enum node_column column)
+{
+	static const char *const titles[COLUMN_COUNT] = {
+#define X(id, name, title, shape, help) [id] = title,
+	    NODE_COLUMNS(X)
+#undef X
+	};
+
+	return titles[column];
+}
+
+enum node_column node_column_find(const char *name, size_t len)
+{
+	for (int i = 0; i < COLUMN_COUNT; i++)
+		if (strlen(node_column_names[i]) == len &&
+		    strncasecmp(node_column_names[i], name, len) == 0)
+			return (enum node_column)i;
+	return COLUMN_COUNT;
+}
+
+/* --- rows ---------------------------------------------------------------------------------- */
+
+void node_row_begin(struct node_row *row, struct arena *texts, const struct view_context *c, const struct node *n)
+{
+	const struct group *g = n->group_id ? model_group(c->model, n->group_id) : NULL;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	row->id = n->id;
+	row->texts = texts;
+	row->state = row->follows = "";
+	row->group_id = g ? g->id : 0;
+	row->judged = row->filled = row->is_fold = false;
+	row->address = arena_copy(row->texts, node_display_name(n, addr));
+	row->group = view_copy_with_names(c, row->texts, g ? g->name : "");
+}
+
+/* How it is, in the words of the topology: two screens must not say different things. */
+void node_row_judge(struct node_row *row, const struct view_context *c)
+{
+	struct topo_row words_of;
+
+	if (row->judged)
+		return;
+	row->judged = true;
+	words_of = topology_node_row(c, row->texts, (uint32_t)row->id, row->group_id);
+	row->health = words_of.health;
+	row->role = words_of.role;
+	row->stale = words_of.stale;
+	row->odd_role = words_of.odd_role;
+	row->lag_in_records = words_of.lag.in_records;
+	row->state = view_copy_with_names(c, row->texts, words_of.state);
+	memcpy(row->version, words_of.version, sizeof(row->version));
+	row->values[COLUMN_STATE] = row->health;
+}
+
+void node_row_fill(struct node_row *row, const struct view_context *c)
+{
+	const struct node *n = model_node(c->model, (uint32_t)row->id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (row->filled || !n)
+		return;
+	row->filled = true;
+	node_row_judge(row, c);
+	if (n->info_at_ms != 0 && n->info.role == ROLE_REPLICA)
+		row->follows = view_copy_with_names(c, row->texts, endpoint_format(&n->info.master, addr));
+	memcpy(row->run_id, n->run_id, sizeof(row->run_id));
+	for (int i = 0; i < COLUMN_COUNT; i++)
+		if (node_columns[i].has_value && i != COLUMN_STATE)
+			row->values[i] = node_column_value((enum node_column)i, c, n);
+}
+
+int64_t node_row_value(const struct node_row *row, enum node_column column,
+		       const struct view_context *c)
+{
+	const struct node *n;
+
+	if (row->filled || !c || (row->judged && column == COLUMN_STATE))
+		return row->values[column];
+	n = model_node(c->model, (uint32_t)row->id);
+	return n ? node_column_value(column, c, n) : FACT_UNKNOWN;
+}
+
+const char *node_row_text(const struct node_row *row, enum node_column column)
+{
+	switch (column) {
+	case COLUMN_GROUP:
+		return row->group;
+	case COLUMN_FOLLOWS:
+		return row->follows;
+	case COLUMN_RUN_ID:
+		return row->run_id;
+	default:
+		return row->address;
+	}
+}
+
+/* The last figures of a node that is down: a faint style alone is not visible on every terminal. */
+static bool is_outdated(const struct node_row *row, enum node_column column)
+{
+	return row->stale && row->health >= HEALTH_WARNING && !node_columns[column].left &&
+	       column != COLUMN_SLOTS && column != COLUMN_LINK && column != COLUMN_HEARD;
+}
+
+void node_cell_text(const struct node_row *row, enum node_column column, char *out)
+{
+	const struct node_column_info *info = &node_columns[column];
+	int64_t value = info->has_value ? row->values[column] : 0;
+
+	out[0] = '\0';
+	if (value == FACT_UNKNOWN)
+		put_text(out, "?");
+	else if (value != VALUE_NONE && is_outdated(row, column))
+		put_text(out, "-");
+	else if (value != VALUE_NONE)
+		info->format(row, value, out);
+}
+
+enum style_role node_cell_style(const struct node_row *row, enum node_column column)
+{
+	switch (column) {
+	case COLUMN_ROLE:
+		return row->odd_role ? STYLE_CRITICAL : role_style(row->role);
+	case COLUMN_STATE:
+		return health_style(row->health);
+	case COLUMN_ADDRESS:
+		return row->stale && row->health < HEALTH_WARNING ? STYLE_STALE : STYLE_STRONG;
+	default:
+		return row->stale ? STYLE_STALE : STYLE_TEXT;
+	}
+}

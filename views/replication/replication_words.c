@@ -1,0 +1,135 @@
+/* What a row of the replication screen says: what is wrong, or what comes next. */
+#include "config.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/replication/full_resync.h"
+#include "views/replication/replication_private.h"
+
+static void __attribute__((format(printf, 3, 4)))
+say(struct repl_row *row, enum health h, const char *fmt, ...)
+{
+	va_list ap;
+
+	row->health = health_worse(row->health, h);
+	va_start(ap, fmt);
+	row->message = arena_vformat(row->texts, fmt, ap);
+	va_end(ap);
+}
+
+/* A full resync comes before why it will be: it is what costs. */
+const char *replication_row_words(const struct repl_row *row, char *out, size_t size)
+{
+	char outlook[OUTLOOK_BYTES];
+	bool first = lag_forecast_is_resync(&row->outlook);
+
+	outlook_format(&row->outlook, outlook);
+	text_format(out, size, "%s%s%s", first ? outlook : row->message,
+		    row->message[0] && outlook[0] ? "; " : "", first ? row->message : outlook);
+	return out;
+}
+
+static void fill_sync(struct repl_row *row)
+{
+	char text[UNITS_BYTES];
+	const struct lag *lag = &row->lag;
+
+	if (lag->sync_total_bytes != FACT_UNKNOWN && lag->sync_total_bytes > 0 &&
+	    lag->sync_read_bytes >= 0)
+		say(row, HEALTH_WARNING, "full resync %.0f %% of %s",
+		    units_percent((double)lag->sync_read_bytes, (double)lag->sync_total_bytes),
+		    units_bytes(lag->sync_total_bytes, text));
+	else if (lag->sync_read_bytes != FACT_UNKNOWN && lag->sync_read_bytes > 0)
+		say(row, HEALTH_WARNING, "full resync, %s read",
+		    units_bytes(lag->sync_read_bytes, text));
+	else
+		say(row, HEALTH_WARNING, "full resync starts");
+}
+
+bool replication_lacks_lag(const struct repl_row *row)
+{
+	return row->lag.bytes == FACT_UNKNOWN && !row->cells.in_records && row->message[0];
+}
+
+static void fill_replica(struct repl_row *row, const struct view_context *c)
+{
+	const struct node *n = model_node(c->model, row->node_id);
+	struct verdict verdict;
+	char trouble[REPLICATION_FAULT_BYTES], age[UNITS_BYTES];
+	int64_t since_ms;
+
+	if (!n)
+		return;
+	lag_shown(c->model, n, c->now_ms, &row->lag);
+	row->cells = lag_cells_of(c, n, &row->lag);
+	row->priority = node_answers(n) ? n->info.priority : FACT_UNKNOWN;
+	row->stale = row->lag.at_ms != 0 &&
+		     (!row->lag.current || c->now_ms - row->lag.at_ms > 3 * c->interval_ms + 2000);
+	if (row->cells.trend != 0)
+		units_rate(row->lag.trend_bytes_s, row->trend);
+	if (node_status(n) != STATUS_UP) {
+		health_node(c->model, n, c->now_ms, &verdict);
+		say(row, node_row_health(c->model, n, verdict.health), "%s",
+		    verdict.text[0] ? verdict.text : node_status_name(node_status(n)));
+	} else if (n->info_at_ms && n->info.role == ROLE_MASTER && !n->info.is_active_replica) {
+		health_node(c->model, n, c->now_ms, &verdict);
+		row->lag.bytes = row->cells.bytes = FACT_UNKNOWN;
+		say(row, verdict.health >= HEALTH_WARNING ? verdict.health : HEALTH_CRITICAL,
+		    "is a master: does not replicate");
+		return;
+	} else if (replication_fault_text(c->model, n, c->now_ms, trouble, &since_ms)) {
+		say(row, HEALTH_WARNING, "%s", trouble);
+	} else if (row->lag.syncing) {
+		fill_sync(row);
+		return;
+	}
+	lag_forecast_of(c->model, n, &row->lag, &row->outlook);
+	if (lag_forecast_is_resync(&row->outlook))
+		row->health = health_worse(row->health, HEALTH_WARNING);
+	if (row->message[0])
+		return;
+	if (row->lag.seconds != FACT_UNKNOWN && row->lag.seconds >= SILENCE_LONG_S)
+		say(row, HEALTH_WARNING, "no acknowledgements");
+	else if (row->stale) /* its master does not say any more */
+		say(row, HEALTH_OK, "master last seen %s ago", units_age(c->now_ms - row->lag.at_ms, age));
+}
+
+static void fill_heading(struct repl_row *row, const struct view_context *c)
+{
+	const struct group *g = model_group(c->model, row->group_id);
+	const struct node *m = g ? model_node(c->model, g->master_id) : NULL;
+	char text[ENDPOINT_TEXT_BYTES];
+
+	if (!m || m->info_at_ms == 0) {
+		row->facts[1] = arena_copy(row->texts, m ? "no answer from its master yet" : "master unknown");
+		return;
+	}
+	row->lag.offset = m->info.master_repl_offset;
+	row->stale = !node_answers(m) || node_is_stale(m, c->now_ms, c->interval_ms);
+	if (row->stale)
+		row->facts[0] = arena_format(row->texts, "master silent for %s",
+			    units_age(c->now_ms - m->info_at_ms, text));
+	row->facts[1] = arena_format(row->texts, "backlog %s",
+		    m->info.backlog_active == 0 ? "off" : units_bytes(m->info.backlog_size_bytes, text));
+	if (m->repl_rate_bytes_s >= 0 && !row->stale)
+		row->facts[2] = arena_format(row->texts, "writes %s",
+			    units_speed(m->repl_rate_bytes_s, text));
+	if (strcmp(endpoint_format(&m->addr, text), row->name) != 0)
+		row->facts[3] = arena_copy(row->texts, text);
+}
+
+void replication_fill_row(struct repl_row *row, const struct view_context *c)
+{
+	if (row->filled)
+		return;
+	row->filled = true;
+	if (row->heading)
+		fill_heading(row, c);
+	else
+		fill_replica(row, c);
+}

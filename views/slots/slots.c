@@ -1,0 +1,454 @@
+/* The Slots view: collects the owner and the state of each slot, and the rows below the map. */
+#include "config.h"
+
+#include <stddef.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "model/cluster/migrations.h"
+#include "analysis/cluster/open_slots.h"
+#include "model/inventory/node_labels.h"
+#include "analysis/health/advice_check.h"
+#include "views/slots/slots_private.h"
+
+#define ID_UNCOVERED  ((uint64_t)1 << 40)
+#define ID_OPEN       ((uint64_t)2 << 40)
+#define ID_MIGRATION  ((uint64_t)4 << 40)
+#define STANDS_OUT    1.25 /* times the average */
+#define MAP_ROWS_MIN  6 /* that the map requests on the dashboard */
+#define MAP_ROWS_MAX  12
+#define OPS_LEAST     100
+#define UNCOVERED_MAX 256 /* ranges listed; the rest is counted */
+
+static struct slots *slots_of(struct view *v)
+{
+	return (struct slots *)(void *)v;
+}
+static const struct slots *slots_of_const(const struct view *v)
+{
+	return (const struct slots *)(const void *)v;
+}
+
+static void slots_done(struct view *v)
+{
+	free(slots_of(v)->owners);
+	free(slots_of(v)->rows);
+}
+
+/* --- rebuild ------------------------------------------------------------------------------- */
+
+static struct legend_row *row_add(struct slots *s, uint64_t id, enum legend_kind kind)
+{
+	struct legend_row *row;
+
+	s->rows = mem_grow(s->rows, &s->row_cap, s->row_count + 1, sizeof(*s->rows));
+	row = &s->rows[s->row_count++];
+	memset(row, 0, sizeof(*row));
+	row->id = id;
+	row->kind = kind;
+	return row;
+}
+
+static void owner_measure(struct owner *o, const struct node *n)
+{
+	bool now = n && node_answers(n);
+	const struct info_facts *f = now ? &n->info : NULL;
+
+	o->keys = now ? f->keys : FACT_UNKNOWN;
+	o->ops = now ? f->ops_per_sec : FACT_UNKNOWN;
+	o->memory_bytes = now ? f->used_memory_bytes : FACT_UNKNOWN;
+	o->net_bytes = now && f->input_kbps >= 0 && f->output_kbps >= 0
+			   ? (int64_t)((f->input_kbps + f->output_kbps) * 1024)
+			   : FACT_UNKNOWN;
+}
+
+/* The one with the most, if that is clearly more than what all have. */
+static struct owner *outstanding(const struct slots *s, size_t member)
+{
+	struct owner *most = NULL;
+	int64_t sum = 0, highest = 0;
+	size_t count = s->owner_count;
+
+	for (size_t i = 0; i < s->owner_count; i++) {
+		int64_t value;
+
+		memcpy(&value, (char *)&s->owners[i] + member, sizeof(value));
+		count -= s->owners[i].silent && value == FACT_UNKNOWN;
+		if (value == FACT_UNKNOWN)
+			continue;
+		sum += value;
+		if (value <= highest)
+			continue;
+		highest = value;
+		most = &s->owners[i];
+	}
+	return most && (double)highest * (double)count >= STANDS_OUT * (double)sum ? most : NULL;
+}
+
+static void owners_compare(struct slots *s)
+{
+	struct owner *hottest = outstanding(s, offsetof(struct owner, ops));
+	struct owner *largest = outstanding(s, offsetof(struct owner, memory_bytes));
+
+	if (s->owner_count < 2)
+		return;
+	if (hottest && hottest->ops >= OPS_LEAST)
+		hottest->hottest = true;
+	if (largest)
+		largest->largest = true;
+}
+
+void slots_owner_fill(struct owner *o, const struct view_context *c)
+{
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	const struct node *n = model_node(c->model, o->node_id);
+	struct owned owned = {0};
+	struct verdict verdict;
+
+	if (o->filled || !d || !n)
+		return;
+	o->filled = true;
+	owned.range_total = slot_ranges(d, o->node_id, owned.ranges, OWNED_RANGES);
+	owned_text(&owned, OWNED_RANGES, o->ranges, sizeof(o->ranges));
+	health_node(c->model, n, c->now_ms, &verdict);
+	o->trouble = arena_copy(o->texts, verdict.text);
+}
+
+const char *slots_owner_name(const struct owner *o, char out[static ENDPOINT_TEXT_BYTES])
+{
+	if (owner_has_letter(o->letter))
+		snprintf(out, ENDPOINT_TEXT_BYTES, "%c", owner_letter(o->letter));
+	else
+		text_format(out, ENDPOINT_TEXT_BYTES, "%s", o->addr);
+	return out;
+}
+
+/* What the map and the order of the rows need. */
+static void owner_begin(struct owner *o, const struct view_context *c, const struct deployment *d,
+			uint32_t node_id, const struct owned *owned)
+{
+	const struct node *n = model_node(c->model, node_id);
+	const struct group *g = n ? model_group(c->model, n->group_id) : NULL;
+	char addr[ENDPOINT_TEXT_BYTES];
+	struct problem lead;
+
+	o->node_id = node_id;
+	o->letter = shard_letter(c->model, node_id, owned->rank);
+	o->state = slot_state(c->model, d, owned->ranges[0].first);
+	o->slots = owned->slots;
+	o->first_slot = owned->ranges[0].first;
+	o->addr = arena_copy(o->texts, n ? node_display_name(n, addr) : "?");
+	owner_measure(o, n);
+	if (!n)
+		return;
+	o->port = n->addr.port;
+	if (g) {
+		o->group_id = g->id;
+		o->replicas = g->member_count > 0 ? g->member_count - 1 : 0;
+	}
+	lead = node_lead(c->model, n, c->now_ms);
+	o->health = lead.health;
+	o->silent = n->link.lost_ms != 0 && lead.health >= HEALTH_WARNING;
+}
+
+static void owners_build(struct slots *s, const struct view_context *c, const struct deployment *d)
+{
+	const struct cluster *cl = d->cluster;
+	struct owned *owned = mem_alloc((cl->owner_count + 1) * sizeof(*owned));
+
+	s->owner_count = owned_collect(cl, owned);
+	s->owners = mem_grow(s->owners, &s->owner_cap, s->owner_count + 1, sizeof(*s->owners));
+	s->uncovered = s->failing = s->refused = s->suspected = s->silent = 0;
+	for (size_t i = 0; i < cl->owner_count; i++) {
+		struct owner *o;
+
+		if (owned[i].rank == RANK_NONE)
+			continue;
+		o = &s->owners[owned[i].rank];
+		*o = (struct owner){.texts = &s->view.texts, .trouble = ""};
+		owner_begin(o, c, d, cl->owners[i], &owned[i]);
+		/* Among hundreds of small blocks in eight colours a red one would not stand out. */
+		if (owner_has_letter(s->owner_count - 1))
+			o->colour = owner_style(o->letter);
+		else
+			o->colour = owned[i].rank % 2 ? STYLE_OWNER_4 : STYLE_OWNER_1;
+		s->failing += o->state == SLOT_FAIL ? o->slots : 0;
+		s->refused += o->state == SLOT_REFUSED ? o->slots : 0;
+		s->suspected += o->state == SLOT_PFAIL ? o->slots : 0;
+		s->silent += o->state == SLOT_OK && o->silent ? o->slots : 0;
+	}
+	s->runs = 0;
+	for (unsigned slot = 0; slot < SLOT_COUNT; slot++) {
+		uint16_t owner = cl->owner[slot];
+
+		s->rank_of[slot] = owner < cl->owner_count ? owned[owner].rank : RANK_NONE;
+		s->uncovered += s->rank_of[slot] == RANK_NONE;
+		s->runs += slot == 0 || s->rank_of[slot] != s->rank_of[slot - 1];
+	}
+	name_widths_begin(&s->widths, c);
+	for (size_t i = 0; i < s->owner_count; i++)
+		name_widths_add(&s->widths, s->owners[i].addr, 0);
+	owners_compare(s);
+	free(owned);
+}
+
+static void uncovered_build(struct slots *s, const struct deployment *d)
+{
+	struct slot_range *ranges;
+	size_t total, count;
+
+	if (s->uncovered == 0)
+		return;
+	ranges = mem_alloc(UNCOVERED_MAX * sizeof(*ranges));
+	total = slot_uncovered(d, ranges, UNCOVERED_MAX);
+	count = total < UNCOVERED_MAX ? total : UNCOVERED_MAX;
+	for (size_t i = 0; i < count; i++) {
+		struct legend_row *row =
+		    row_add(s, ID_UNCOVERED | ranges[i].first, LEGEND_UNCOVERED);
+		unsigned slots = ranges[i].last - ranges[i].first + 1u;
+
+		row->slot = ranges[i].first;
+		if (slots == 1)
+			row->text = arena_format(&s->view.texts, "slot %u has no master: its keys are refused", ranges[i].first);
+		else
+			row->text = arena_format(&s->view.texts, "slots %u-%u have no master: keys of these %u are refused",
+				 ranges[i].first, ranges[i].last, slots);
+	}
+	if (total > count) {
+		struct legend_row *row = row_add(s, ID_UNCOVERED | SLOT_COUNT, LEGEND_UNCOVERED);
+
+		row->slot = ranges[count - 1].first;
+		row->text = arena_format(&s->view.texts, "and %zu more ranges without a master",
+			 total - count);
+	}
+	free(ranges);
+}
+
+/* One end of a slot's move. */
+struct party {
+	char letter[2]; /* of its shard; "" where it owns no slot yet */
+	char addr[ENDPOINT_TEXT_BYTES];  /* or the start of an id that nobody has */
+};
+
+static struct party party_of(const struct slots *s, const struct node *n, const char *id)
+{
+	struct party p = {0};
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (n)
+		text_format(p.addr, sizeof(p.addr), "%s", node_display_name(n, addr));
+	else
+		text_format(p.addr, sizeof(p.addr), "unknown node %.8s", id);
+	for (size_t r = 0; n && r < s->owner_count; r++)
+		if (s->owners[r].node_id == n->id && owner_has_letter(s->owners[r].letter))
+			p.letter[0] = owner_letter(s->owners[r].letter);
+	return p;
+}
+
+static const char *party_name(const struct party *p)
+{
+	return p->letter[0] ? p->letter : p->addr;
+}
+
+static bool is_open(const struct node *n, unsigned slot, bool importing)
+{
+	for (size_t i = 0; n && n->member && i < n->member->open_count; i++)
+		if (n->member->open[i].slot == slot && n->member->open[i].importing == importing)
+			return true;
+	return false;
+}
+
+static const char *open_text(struct slots *s, const struct half_open_slot *h, const struct view_context *c)
+{
+	const struct problem about = { .deployment_id = h->node->deployment_id, .node_id = h->node->id };
+	struct party from = party_of(s, h->from, h->slot->peer), to = party_of(s, h->to, h->slot->peer);
+	char remedy[HALF_OPEN_BYTES], keys[OPEN_KEYS_BYTES], addrs[SENTENCE_BYTES] = "";
+
+	if (from.letter[0] || to.letter[0])
+		text_format(addrs, sizeof(addrs), "  (%s to %s)", from.addr, to.addr);
+	if (h->slot->half)
+		return arena_format(&s->view.texts,
+			    "slot %u half-open %s to %s: %s; %srun %s",
+			    h->slot->slot, party_name(&from), party_name(&to), half_open_impact(h),
+			    advice_is_accepted(c->model, "close-slot", &about, c->now_ms) ? "type :close-slot, or " : "",
+			    half_open_remedy(h, remedy, sizeof(remedy)));
+	return arena_format(&s->view.texts, "slot %u %s %s to %s%s%s", h->slot->slot,
+			    h->slot->importing ? "importing" : "migrating", party_name(&from),
+			    party_name(&to),
+			    open_keys_text(h->slot, c->now_ms, keys), addrs);
+}
+
+/* One row for a move: told by its source; by its destination only where the source does not know.
+ */
+static void open_add(struct slots *s, const struct view_context *c, const struct node *n,
+		     const struct open_slot *o)
+{
+	const struct node *peer = model_node(c->model, o->peer_id);
+	const struct half_open_slot h = {o->importing ? peer : n, o->importing ? n : peer, n, o};
+	struct legend_row *row;
+
+	if (o->slot >= SLOT_COUNT)
+		return;
+	s->open[o->slot / 8] |= (uint8_t)(1u << (o->slot % 8));
+	if (o->half)
+		s->half[o->slot / 8] |= (uint8_t)(1u << (o->slot % 8));
+	if (o->importing && is_open(peer, o->slot, false))
+		return;
+	row = row_add(s, ID_OPEN | (uint64_t)n->id << 15 | (uint64_t)o->slot << 1 | o->importing,
+		      LEGEND_OPEN);
+	row->node_id = n->id;
+	row->slot = o->slot;
+	row->is_half_open = o->half;
+	row->text = open_text(s, &h, c);
+}
+
+static void migration_add(struct slots *s, const struct view_context *c, const struct deployment *d,
+			  size_t at)
+{
+	const struct slot_migration *g = &d->cluster->migrations[at];
+	const struct node *from = model_node(c->model, g->from), *to = model_node(c->model, g->to);
+	struct party a = party_of(s, from, "?"), b = party_of(s, to, "?");
+	char text[MIGRATION_TEXT_BYTES], slots[SLOTS_TEXT_BYTES];
+	struct legend_row *row;
+
+	if (g->over_ms != 0)
+		return;
+	for (size_t i = 0; i < g->range_count; i++)
+		for (unsigned slot = g->ranges[i].first; slot <= g->ranges[i].last; slot++)
+			s->open[slot / 8] |= (uint8_t)(1u << (slot % 8));
+	row = row_add(s, ID_MIGRATION | at, LEGEND_OPEN);
+	row->node_id = g->from;
+	row->slot = g->range_count > 0 ? g->ranges[0].first : 0;
+	row->text = arena_format(&s->view.texts, "%s: %s to %s, %s",
+		    migration_slots_text(g, slots), party_name(&a), party_name(&b),
+		    migration_progress_text(c->model, g, c->now_ms, text));
+}
+
+static void owners_add(struct slots *s, enum health of, bool refusing)
+{
+	for (size_t r = 0; r < s->owner_count; r++) {
+		struct legend_row *row;
+
+		if (slots_owner_health(&s->owners[r]) != of || (s->owners[r].state == SLOT_REFUSED) != refusing)
+			continue;
+		row = row_add(s, s->owners[r].node_id, LEGEND_OWNER);
+		row->slot = s->owners[r].first_slot;
+		row->rank = (uint16_t)r;
+		row->node_id = s->owners[r].node_id;
+	}
+}
+
+/* What is wrong comes first. */
+static void legend_build(struct slots *s, const struct view_context *c, const struct deployment *d)
+{
+	const struct node *n;
+	size_t cursor = 0;
+
+	s->row_count = 0;
+	memset(s->open, 0, sizeof(s->open));
+	memset(s->half, 0, sizeof(s->half));
+	uncovered_build(s, d);
+	while ((n = model_next_member(c->model, c->deployment_id, &cursor)))
+		for (size_t i = 0; n->member && i < n->member->open_count; i++)
+			open_add(s, c, n, &n->member->open[i]);
+	for (size_t i = 0; i < d->cluster->migration_count; i++)
+		migration_add(s, c, d, i);
+	s->troubles = s->row_count;
+	for (int now = HEALTH_CRITICAL; now >= HEALTH_OK; now--) {
+		owners_add(s, (enum health)now, false); /* failed shards are the reason why others refuse */
+		owners_add(s, (enum health)now, true);
+	}
+}
+
+static void slots_rebuild(struct view *v, const struct view_context *c)
+{
+	struct slots *s = slots_of(v);
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+
+	v->stale = false;
+	s->known = d && d->cluster && d->cluster->nodes_at_ms != 0;
+	s->row_count = s->troubles = s->owner_count = 0;
+	arena_clear(&v->texts);
+	if (s->known) {
+		s->down = d->cluster->down;
+		owners_build(s, c, d);
+		slots_heat_build(s, c, d);
+		legend_build(s, c, d);
+	}
+	list_begin(&v->list);
+	for (size_t i = 0; i < s->row_count; i++)
+		list_add(&v->list, s->rows[i].id);
+	list_end(&v->list);
+	if (s->known)
+		slots_find(s, c);
+}
+
+static unsigned slots_act(struct view *v, const struct view_context *c, enum command cmd)
+{
+	(void)c;
+	if (cmd == CMD_BACK)
+		return view_drop_filter(v) ? EFFECT_REDRAW : EFFECT_NONE;
+	if ((cmd == CMD_LEFT || cmd == CMD_RIGHT) && slots_of(v)->known) {
+		slots_cursor_move(slots_of(v), cmd == CMD_RIGHT);
+		return EFFECT_REDRAW;
+	}
+	if (cmd == CMD_BY)
+		return slots_by(v, slots_modes[(slots_of(v)->by + 1) % SLOTS_MODES]) ? EFFECT_REDRAW
+										   : EFFECT_NONE;
+	return view_list_act(v, cmd);
+}
+
+static int slots_wanted_height(const struct view *v, const struct view_context *c, int width)
+{
+	const struct slots *s = slots_of_const(v);
+	int rows = slots_map_lanes(s, width - 2);
+
+	(void)c;
+	rows = rows < MAP_ROWS_MIN ? MAP_ROWS_MIN : rows > MAP_ROWS_MAX ? MAP_ROWS_MAX : rows;
+	return rows + 4; /* the frame, the summary and the legend */
+}
+
+static void slots_selection(const struct view *v, struct selection *out)
+{
+	const struct slots *s = slots_of_const(v);
+	const struct legend_row *row;
+
+	if (v->list.selected >= s->row_count)
+		return;
+	row = &s->rows[v->list.selected];
+	out->node_id = row->node_id;
+	if (row->kind == LEGEND_OWNER)
+		out->group_id = s->owners[row->rank].group_id;
+}
+
+static bool slots_applies(enum deployment_kind kind)
+{
+	return kind == KIND_CLUSTER;
+}
+
+/* Of the owner's node: the program opens it. */
+static const enum command takes[] = {CMD_ENTER, CMD_BY, CMD_LEFT, CMD_RIGHT, CMD_NONE};
+
+const struct view_ops slots_view = {
+    .name = "slots",
+    .title = "Slots",
+    .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
+    .state_size = sizeof(struct slots),
+    .uses_filter = true,
+    .ways = slots_modes,
+    .by = slots_by,
+    .by_hint = "by keys, load",
+    .filter_help = "find",
+    .filter_asks = "slot, key or shard",
+    .done = slots_done,
+    .rebuild = slots_rebuild,
+    .draw = slots_draw,
+    .takes = takes,
+    .act = slots_act,
+    .wanted_height = slots_wanted_height,
+    .selection = slots_selection,
+    .applies = slots_applies,
+};

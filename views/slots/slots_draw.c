@@ -1,0 +1,233 @@
+/* Lays out the Slots view, and draws its summary and its legend. */
+#include "config.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "views/slots/slots_private.h"
+
+#define NOTE_FROM   5 /* rows from which there is a line below the map */
+#define TABLE_FROM  7
+#define LEGEND_FROM 12 /* rows from which the legend and the cursor each have a line */
+
+int slots_say(const struct pane *p, int x, enum style_role role, const char *text)
+{
+	int at = x > 0 ? x + 2 : 0;
+
+	if (at + text_width(text) > p->width && x > 0)
+		return x;
+	return pane_text(p, 0, at, -1, role, text);
+}
+
+/* With full coverage asked for, one lost slot makes all masters refuse their clients. */
+static int draw_none_served(const struct slots *s, const struct pane *p, int x)
+{
+	size_t lost = s->uncovered + s->failing;
+	char text[80] = "no key is served";
+
+	if (lost > 0 && lost < SLOT_COUNT)
+		snprintf(text, sizeof(text), "no key is served: %zu slot%s no master", lost,
+			 lost == 1 ? " has" : "s have");
+	/* Where that does not fit. */
+	if (x + 2 + text_width(text) > p->width)
+		text[strlen("no key is served")] = '\0';
+	return slots_say(p, x, STYLE_CRITICAL, text);
+}
+
+static int draw_unserved(const struct slots *s, const struct pane *p, int x, size_t served)
+{
+	char text[64];
+
+	if (served == 0)
+		return draw_none_served(s, p, x);
+	if (s->uncovered) {
+		snprintf(text, sizeof(text), "! %zu without a master", s->uncovered);
+		x = slots_say(p, x, STYLE_CRITICAL, text);
+	}
+	if (s->failing) {
+		snprintf(text, sizeof(text), "%s %zu failed", glyph_text(p->screen, GLYPH_DOWN),
+			 s->failing);
+		x = slots_say(p, x, STYLE_CRITICAL, text);
+	}
+	if (s->refused) {
+		snprintf(text, sizeof(text), "%s %zu refused", glyph_text(p->screen, GLYPH_DOWN),
+			 s->refused);
+		x = slots_say(p, x, STYLE_CRITICAL, text);
+	}
+	snprintf(text, sizeof(text), "%zu of %d slots served", served, SLOT_COUNT);
+	return slots_say(p, x, STYLE_CRITICAL, text);
+}
+
+static void draw_heat_legend(const struct slots *s, const struct pane *p, int x)
+{
+	char pieces[SLOTS_LEGEND_MAX][SLOTS_LEGEND_BYTES];
+	size_t count = slots_heat_legend(s, p, pieces);
+
+	for (size_t i = 0; i < count; i++)
+		x = slots_say(p, x, i == 0 && count > 1 ? STYLE_TEXT : STYLE_DIM, pieces[i]);
+}
+
+static void draw_summary(struct slots *s, const struct view_context *c, const struct pane *p)
+{
+	unsigned per = s->cell_slots;
+	size_t lost = s->uncovered + s->failing + s->refused;
+	/* In an outage, a suspected or silent master does not count as serving its slots. */
+	size_t served = lost > 0 ? SLOT_COUNT - lost - s->suspected - s->silent : SLOT_COUNT;
+	char text[64];
+	int x = 0;
+
+	if (s->found != FOUND_NOTHING) {
+		slots_found_draw(s, c, p);
+		return;
+	}
+	if (s->down) {
+		/* Since when, the headline says. */
+		x = pane_text(p, 0, x, -1, STYLE_ALERT_CRITICAL,
+			      p->width < 50 ? " DOWN " : " CLUSTER DOWN ") -
+		    1;
+	}
+	/* The cluster takes its node-timeout to notice what a broken connection shows at once. */
+	snprintf(text, sizeof(text), "%zu slots: owner does not answer", s->silent);
+	if (served < SLOT_COUNT)
+		x = draw_unserved(s, p, x, served);
+	else if (s->silent)
+		x = slots_say(p, x, STYLE_CRITICAL, text);
+	else
+		x = slots_say(p, x, STYLE_OK,
+			      s->suspected ? "all slots still served" : "all slots served");
+	snprintf(text, sizeof(text), "? %zu suspected", s->suspected);
+	if (s->suspected)
+		x = slots_say(p, x, STYLE_WARNING, text);
+	if (s->by != SLOTS_BY_OWNER) {
+		draw_heat_legend(s, p, x);
+		return;
+	}
+	snprintf(text, sizeof(text), "1 cell = %u slot%s", per, per > 1 ? "s" : "");
+	if (per > 0)
+		slots_say(p, x, STYLE_DIM, text);
+}
+
+static bool is_unserved(enum slot_state state)
+{
+	return state == SLOT_FAIL || state == SLOT_REFUSED;
+}
+
+const char *slots_owner_state_text(const struct owner *o)
+{
+	if (o->state == SLOT_FAIL)
+		return "FAILED";
+	if (o->state == SLOT_REFUSED)
+		return "refused";
+	if (o->state == SLOT_PFAIL)
+		return "suspected";
+	return o->silent ? "no answer" : "ok";
+}
+
+enum health slots_owner_health(const struct owner *o)
+{
+	if (is_unserved(o->state))
+		return HEALTH_CRITICAL;
+	if (o->state == SLOT_PFAIL)
+		return health_worse(o->health, HEALTH_WARNING);
+	return o->health == HEALTH_UNKNOWN ? HEALTH_OK : o->health;
+}
+
+/* Only symbols that are on the map have their colour: a healthy cluster shows no red. */
+static int draw_symbols(const struct pane *p, int x, unsigned marks, bool on_map)
+{
+	for (enum slot_mark mark = MARK_UNCOVERED; mark > MARK_SERVED; mark--) {
+		const char *name = slot_symbols[mark].name;
+
+		if (!(marks >> mark & 1) || x + 2 + text_width(name) > p->width)
+			continue;
+		slots_mark_draw(p, 0, x, mark);
+		if (!on_map)
+			pane_restyle(p, 0, x, 1, STYLE_DIM);
+		x = pane_text(p, 0, x + 2, -1, on_map ? STYLE_TEXT : STYLE_DIM, name) + 2;
+	}
+	return x;
+}
+
+static void draw_legend(const struct pane *p, unsigned marks)
+{
+	const unsigned always = 1u << MARK_UNCOVERED | 1u << MARK_FAILED | 1u << MARK_MIGRATING;
+	int x = pane_text(p, 0, 0, -1, STYLE_DIM, "legend: ");
+
+	x = draw_symbols(p, x, marks, true);
+	draw_symbols(p, x, always & ~marks, false);
+}
+
+/* Removes rows from the bottom of p, and returns them. */
+static struct pane take_rows(struct pane *p, int rows)
+{
+	struct pane taken = pane_sub(p, p->height - rows, 0, rows, p->width);
+
+	p->height -= taken.height;
+	return taken;
+}
+
+static int at_most(size_t count, int most)
+{
+	return count < (size_t)most ? (int)count : most;
+}
+
+/* Beside the topology, which lists the shards, only uncovered and migrating slots get rows. */
+static void draw_compact(struct slots *s, const struct view_context *c, const struct pane *in,
+			 bool focused)
+{
+	struct pane map = pane_sub(in, 1, 0, in->height - 1, in->width);
+	struct pane troubles = take_rows(&map, at_most(s->troubles, in->height / 3));
+	struct pane note = take_rows(&map, in->height - troubles.height >= NOTE_FROM);
+	bool cursor = focused && (note.height > 0 || s->view.list.chosen);
+	unsigned marks = slots_map_draw(s, &map, cursor);
+
+	for (int y = 0; y < troubles.height; y++) {
+		struct pane line = pane_sub(&troubles, y, 0, 1, in->width);
+
+		slots_trouble_draw(&s->widths.names, &s->rows[y], &line);
+	}
+	if (cursor && note.height == 0 && s->found == FOUND_NOTHING)
+		slots_cursor_draw(s, in);
+	else
+		draw_summary(s, c, in);
+	if (cursor)
+		slots_cursor_draw(s, &note);
+	else
+		draw_legend(&note, marks);
+}
+
+static void draw_with_table(struct slots *s, const struct view_context *c, const struct pane *in,
+			    bool focused)
+{
+	struct pane map = pane_sub(in, 1, 0, in->height - 1, in->width);
+	/* A spare row keeps the map in place while a reshard opens and closes one slot at a time. */
+	size_t rows = 1 + s->owner_count + (s->troubles > 0 ? s->troubles : 1);
+	struct pane table = take_rows(&map, at_most(rows, in->height * 2 / 5));
+	struct pane legend = take_rows(&map, in->height >= LEGEND_FROM);
+	struct pane cursor = take_rows(&map, 1);
+
+	draw_legend(&legend, slots_map_draw(s, &map, true));
+	draw_summary(s, c, in);
+	slots_cursor_draw(s, &cursor);
+	slots_table_draw(s, c, &table, focused);
+}
+
+void slots_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
+{
+	struct slots *s = (struct slots *)(void *)v;
+	struct pane in = view_frame(v, p, slots_title(s), focused);
+
+	if (!s->known) {
+		view_say(&in, STYLE_DIM, "no cluster node has reported its slots yet");
+		return;
+	}
+	slots_cursor_follow(s);
+	if ((c->dashboard && !c->zoomed) || in.height < TABLE_FROM) {
+		pane_hot_part(&in, HOT_LIST, (uintptr_t)&v->list, 1); /* a click only focuses */
+		draw_compact(s, c, &in, focused);
+	} else {
+		draw_with_table(s, c, &in, focused);
+	}
+}

@@ -1,0 +1,109 @@
+/* What the parts of the topology share: its rows, and who makes them, fills them and draws them. */
+#ifndef VIEWS_TOPOLOGY_H
+#define VIEWS_TOPOLOGY_H
+
+#include "analysis/failover/readiness.h"
+#include "views/lag_cells.h"
+#include "views/parts.h"
+
+enum row_kind { ROW_GROUP, ROW_NOTE, ROW_NODE, ROW_HEADING };
+
+/* Row ids of what is not a node, apart from each other and from node ids. */
+#define ID_GROUP    ((uint64_t)1 << 32)
+#define ID_FAILOVER ((uint64_t)2 << 32)
+#define ID_CKQUORUM ((uint64_t)3 << 32)
+#define ID_HEADING  ((uint64_t)4 << 32)
+#define ID_CLIENT   ((uint64_t)5 << 32) /* --probe */
+#define ID_KEPT     ((uint64_t)6 << 32) /* writes of an old master */
+#define ID_ENDPOINT ((uint64_t)7 << 32) /* with the index of a client endpoint */
+#define ID_REASON   ((uint64_t)16 << 32) /* and one more for each further reason */
+
+#define NONE UINT32_MAX
+
+/* Can a master fail over, and to whom? Its sentence is written when it is drawn: thousands of rows are not. */
+struct topo_chance {
+	const char *verdict; /* "failover ok"; NULL: nothing is said of it */
+	enum style_role style;
+	const char *harm; /* what would be worse with whoever takes over; "" */
+	bool certain;     /* whichever that is */
+	bool tells_next;  /* nothing but that harm is against it */
+	bool lost;        /* the master is gone already */
+	uint32_t candidate_id;
+};
+
+struct topo_row {
+	uint64_t id;
+	enum row_kind kind;
+	uint32_t group_id, node_id;
+	uint8_t depth;
+	bool last;      /* no sibling below */
+	uint16_t lines; /* bit n: the ancestor at depth n has siblings below */
+	bool filled, stale, odd_role;
+	bool old_master; /* left behind by a failover */
+	bool silent; /* its link is not up: what it said last is history */
+	enum health health;
+	struct problem resync; /* a full one that lies ahead; PROBLEM_NONE: none does */
+	enum role role;
+	uint32_t owner; /* shards: index into topology.owned, NONE: no slots */
+	uint16_t rank;  /* its letter in the slot map */
+	struct arena *texts; /* stores the strings of this row */
+	const char *name;
+	enum question refused; /* its state begins with that one's name: "info: BUSY Redis is ..." */
+	const char *state;
+	const char *more;   /* headings: a second fact, where there is room */
+	bool more_is_bad;
+	char version[24];
+	struct topo_chance chance;
+	int64_t uptime_s, clients, ops, memory_bytes;
+	struct lag_cells lag;
+};
+
+struct topology {
+	struct view view;
+	struct topo_row *rows;
+	size_t count, cap;
+	struct name_widths widths; /* tree prefix with name */
+	bool filled_all;
+	struct owned *owned; /* cluster: by owner */
+	bool details;        /* Enter: everything about the selected row */
+	bool low;            /* no room for them beside the tree: the node's own screen has all */
+	bool on_dashboard;   /* where it was so: keys may be ahead of the frames */
+	bool roomy;          /* there is room for every reason against a failover */
+	bool crowded;        /* there is none for all nodes: what is wrong comes first */
+	size_t reasons;      /* that are left out where there is none */
+	/* Of the group that was asked for last. */
+	uint32_t weighed_id;
+	struct readiness ready;
+	struct topo_chance chance;
+};
+
+/* Where a node id is found in a table of the caller's; sorted by id. */
+struct index_entry {
+	uint32_t id, at;
+};
+
+/* topology_tree.c: rows in the order of who follows whom. */
+struct topo_row *topology_row_add(struct topology *t, uint64_t id, enum row_kind kind);
+void topology_row_add_node(struct topology *t, const struct node *n, uint32_t group_id,
+			   unsigned depth, bool last, uint16_t lines);
+/* worst_first: of those that follow the same node. */
+void topology_tree_add(struct topology *t, const struct view_context *c, const struct group *g,
+		       bool worst_first);
+void topology_index_sort(struct index_entry *index, size_t count);
+/* NONE when it is not there. */
+uint32_t topology_index_find(const struct index_entry *index, size_t count, uint32_t id);
+
+/* topology_rows.c: what a row says; each is filled once between two rebuilds. */
+void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c);
+/* Returns a node's filled row for another screen. Its state does not say whether the node is the candidate. */
+struct topo_row topology_node_row(const struct view_context *c, struct arena *texts, uint32_t node_id, uint32_t group_id);
+/* Can it fail over, and to whom: kept in t->ready and t->chance until the next rebuild. */
+void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g);
+void topology_fill_all(struct topology *t, const struct view_context *c);
+
+/* topology_draw.c */
+void topology_draw(struct view *v, const struct view_context *c, const struct pane *p,
+		   bool focused);
+int topology_wanted_height(const struct view *v, const struct view_context *c, int width);
+
+#endif

@@ -1,0 +1,465 @@
+/* The rows on the screen: tree, state and as many columns as there is room for; and everything
+ * about the selected one. */
+#include "config.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "analysis/health/problem_format.h"
+#include "model/server_kind.h"
+#include "views/topology/topology.h"
+
+static void uptime_text(int64_t seconds, char *out)
+{
+	if (seconds == FACT_UNKNOWN || seconds < 0)
+		snprintf(out, UNITS_BYTES, "?");
+	else if (seconds < 60)
+		snprintf(out, UNITS_BYTES, "<1 m");
+	else if (seconds < 3600)
+		snprintf(out, UNITS_BYTES, "%lld m", (long long)(seconds / 60));
+	else if (seconds < 2 * 86400)
+		snprintf(out, UNITS_BYTES, "%lld h", (long long)(seconds / 3600));
+	else
+		snprintf(out, UNITS_BYTES, "%lld d", (long long)(seconds / 86400));
+}
+
+/* In the order of the screen. */
+enum column { COL_STATE, COL_DELAY, COL_LAG, COL_BAR, COL_HISTORY, COL_OPS, COL_MEMORY, COL_CLIENTS, COL_VERSION,
+	      COL_UPTIME, COLUMNS };
+static const char *const titles[COLUMNS] = {"state", "delay", "lag ", "backlog", "trend", "ops/s", "memory",
+					    "clients", "version", "uptime"};
+
+/* Columns appear and grow in this order, until the width is used up. A width includes the gap on the left. */
+static const struct {
+	enum column column;
+	int width;
+} growth[] = {{COL_STATE, 14},  {COL_LAG, 8},      {COL_BAR, 9},     {COL_DELAY, 7},    {COL_STATE, 23},
+	      {COL_BAR, 11},    {COL_OPS, 7},      {COL_MEMORY, 8},  {COL_STATE, 30},   {COL_VERSION, 9},
+	      {COL_HISTORY, 9}, {COL_BAR, 18},     {COL_CLIENTS, 8}, {COL_UPTIME, 7},   {COL_STATE, 42},
+	      {COL_BAR, 28},    {COL_HISTORY, 21}, {COL_BAR, 38},    {COL_HISTORY, 31}};
+
+/* Numbers are calmed as in the table of nodes. A Sentinel has only a version and an uptime. */
+static void cell_text(const struct topo_row *row, enum column column, char out[static UNITS_BYTES])
+{
+	out[0] = '\0';
+	if (column == COL_VERSION)
+		text_format(out, UNITS_BYTES, "%s", row->version[0] ? row->version : "?");
+	else if (column == COL_UPTIME)
+		uptime_text(row->uptime_s, out);
+	else if (column == COL_MEMORY && row->role != ROLE_SENTINEL)
+		units_bytes(units_calm(row->memory_bytes), out);
+	else if (row->role != ROLE_SENTINEL)
+		units_count(units_calm(column == COL_OPS ? row->ops : row->clients), out);
+}
+
+#define ROLE_WIDTH     8
+#define BESIDE_NAME    58 /* columns for role, state and lag; names are shortened to keep them */
+
+struct layout {
+	struct short_names names;
+	int name, role, state;
+	int x[COLUMNS], width[COLUMNS]; /* width 0: hidden */
+	bool titled;
+};
+
+static struct layout layout_for(const struct topology *t, const struct model *m, int width)
+{
+	struct layout l = {0};
+	int room;
+
+	l.names = name_widths_for(&t->widths, m, t->widths.whole + BESIDE_NAME > width ? 0 : width, &l.name);
+	if (l.name > width / 2)
+		l.name = width / 2;
+	l.role = l.name + 2;
+	if (width < 60)
+		l.role--;
+	l.state = l.role + ROLE_WIDTH;
+	room = width - l.state - 1; /* the last column is for scroll marks */
+	for (size_t i = 0; i < sizeof(growth) / sizeof(growth[0]); i++) {
+		int more = growth[i].width - l.width[growth[i].column];
+
+		if (more > room)
+			break;
+		l.width[growth[i].column] += more;
+		room -= more;
+	}
+	l.width[COL_STATE] += room;
+	l.x[COL_STATE] = l.state;
+	for (size_t i = 1; i < COLUMNS; i++)
+		l.x[i] = l.x[i - 1] + l.width[i - 1];
+	l.titled = l.width[COL_BAR] > 0;
+	return l;
+}
+
+static int draw_tree(const struct pane *p, int y, const struct topo_row *row)
+{
+	int x = 0;
+
+	for (unsigned d = 1; d < row->depth; d++) {
+		if (row->lines & (1u << d))
+			pane_glyph(p, y, x, STYLE_DIM, GLYPH_TREE_LINE);
+		x += 2;
+	}
+	if (row->depth == 0)
+		return x;
+	pane_glyph(p, y, x, STYLE_DIM, row->last ? GLYPH_TREE_END : GLYPH_TREE_TEE);
+	pane_glyph(p, y, x + 1, STYLE_DIM, GLYPH_TREE_DASH);
+	return x + 2;
+}
+
+/* What is worse comes first in it: where there is no room for all, the rest goes. */
+static void draw_state(const struct pane *p, int y, int x, int room, enum style_role style,
+		       const struct topo_row *row)
+{
+	const char *state = row->state;
+	char text[SENTENCE_BYTES];
+	size_t clause;
+
+	/* Cut at its colon "info: BUSY Redis is ..." would say nothing. */
+	if (row->refused != ASK_NONE && text_width(state) > room)
+		state += strlen(question_name(row->refused)) + 2;
+	clause = text_clause(state, room);
+	text_format(text, sizeof(text), "%.*s", clause ? (int)clause : (int)strlen(state), state);
+	if (!clause && !row->silent && row->resync.kind != PROBLEM_NONE)
+		problem_format_brief(&(struct format_ctx){0}, &row->resync, SCOPE_ROW, text, sizeof(text));
+	sentence_draw(p, y, x, room, style, text);
+}
+
+/* A silent node's numbers are outdated, except its lag, which its master still reports. */
+static bool has_cell(const struct topo_row *row, enum column column)
+{
+	if (column <= COL_HISTORY)
+		return row->lag.bytes != FACT_UNKNOWN || (column == COL_LAG && row->lag.in_records);
+	return !row->silent && (row->role != ROLE_SENTINEL || column >= COL_VERSION);
+}
+
+/* How much of the state is more important than the cells that it would cover. */
+static int essential_width(const struct topo_row *row)
+{
+	char text[SENTENCE_BYTES];
+
+	if (row->health < HEALTH_WARNING)
+		return 0;
+	if (row->odd_role || row->lag.bytes == FACT_UNKNOWN || row->refused != ASK_NONE ||
+	    (row->silent && row->resync.kind == PROBLEM_NONE))
+		return text_width(row->state);
+	text_format(text, sizeof(text), "%.*s", (int)strcspn(row->state, ",:;"), row->state);
+	return text_width(text);
+}
+
+static void draw_cell(const struct pane *cell, const struct model *m, const struct topo_row *row, enum column column)
+{
+	char text[UNITS_BYTES];
+
+	if (column == COL_DELAY) {
+		lag_draw_delay(cell, &row->lag);
+	} else if (column == COL_LAG) {
+		lag_draw_bytes(cell, &row->lag);
+	} else if (column == COL_BAR) {
+		lag_draw_bar(cell, &row->lag);
+	} else if (column == COL_HISTORY) {
+		lag_draw_history(cell, &row->lag, model_node(m, row->node_id));
+	} else {
+		cell_text(row, column, text);
+		pane_text_right(cell, 0, 0, cell->width, row->stale ? STYLE_STALE : STYLE_TEXT, text);
+	}
+}
+
+static void draw_node(const struct pane *p, int y, const struct model *m, const struct topo_row *row,
+		      const struct layout *l)
+{
+	enum style_role style = health_style(row->health);
+	int x = draw_tree(p, y, row), end = p->width, covered;
+	char role[16];
+
+	x = pane_glyph(p, y, x, style, health_glyph(row->health)) + 1;
+	addr_draw(p, y, x, l->role - 1 - x,
+		  row->stale && row->health < HEALTH_WARNING ? STYLE_STALE : STYLE_STRONG, row->name);
+	snprintf(role, sizeof(role), "%s%s", row->role == ROLE_UNKNOWN ? "?" : role_name(row->role),
+		 row->odd_role ? "!" : "");
+	x = pane_text(p, y, l->role, ROLE_WIDTH,
+		      row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role), role);
+	x = x >= l->state ? x + 1 : l->state;
+	covered = x + essential_width(row);
+	for (enum column i = COLUMNS - 1; i > COL_STATE && l->x[i] >= covered; i--) {
+		struct pane cell = pane_sub(p, y, l->x[i] + 1, 1, l->width[i] - 1);
+
+		if (l->width[i] == 0 || !has_cell(row, i))
+			continue;
+		draw_cell(&cell, m, row, i);
+		end = l->x[i];
+	}
+	draw_state(p, y, x, end - x, style, row);
+}
+
+/* One fact or both, as there is room. */
+static int draw_heading_state(const struct pane *p, int y, int x, int room, const struct topo_row *row)
+{
+	enum style_role style = row->health == HEALTH_OK ? STYLE_DIM : STYLE_TEXT;
+	int first = text_width(row->state);
+
+	if (!first || first > room)
+		return x;
+	x = pane_text(p, y, x, -1, style, row->state);
+	if (row->more[0] && first + 2 + text_width(row->more) <= room) {
+		x = pane_text(p, y, x, -1, style, "  ");
+		x = pane_text(p, y, x, -1, row->more_is_bad ? STYLE_CRITICAL : style, row->more);
+	}
+	return x + 2;
+}
+
+#define READY_FORMS 3
+#define READY_BYTES WITH_ADDRESSES(3, 128)
+
+/* Writes from "if it fails, 10.0.0.2:6379 takes over" to "failover ok"; a form that there is not stays empty. Returns the one
+ * that must fit before other facts are shown. */
+static int ready_forms(const struct model *m, const struct topo_row *row, char forms[][READY_BYTES])
+{
+	const struct topo_chance *c = &row->chance;
+	const struct node *next = c->tells_next ? model_node(m, c->candidate_id) : NULL;
+	char addr[ENDPOINT_TEXT_BYTES], does[40] = "is promoted";
+	bool harms = c->tells_next && c->harm[0];
+
+	if (harms)
+		snprintf(does, sizeof(does), "%s %s", c->certain ? "would" : "might", c->harm);
+	else if (c->lost)
+		snprintf(does, sizeof(does), "is the candidate");
+	if (c->verdict)
+		text_format(forms[2], READY_BYTES, "%s%s", harms ? "next " : "", harms ? does : c->verdict);
+	if (!next)
+		return 2;
+	endpoint_format(&next->addr, addr);
+	text_format(forms[0], READY_BYTES, "%s%s %s", c->lost ? "" : "if it fails, ", addr, does);
+	if (harms)
+		return 0;
+	text_format(forms[1], READY_BYTES, "%s: %s", c->lost ? "next" : "if it fails", addr);
+	/* The candidate of a shard stands in the tree as well; how many slots it is about, nowhere else. */
+	return row->owner == NONE ? 1 : 2;
+}
+
+/* Whether it can fail over comes first: without it no other word of the head matters. */
+static void draw_heading(const struct pane *p, int y, const struct model *m, const struct topo_row *row,
+			 const struct layout *l)
+{
+	char ready[READY_FORMS][READY_BYTES] = {""};
+	int x = 0, room, form = 0, least = ready_forms(m, row, ready), shortest;
+
+	for (size_t i = 0; i < READY_FORMS; i++)
+		short_names_apply(&l->names, ready[i], sizeof(ready[i]));
+	shortest = text_width(ready[READY_FORMS - 1]);
+	if (row->owner != NONE) {
+		char letter[2] = {owner_letter(row->rank), '\0'};
+
+		x = pane_text(p, y, x, 1, owner_style(row->rank), letter) + 1;
+	}
+	/* A name as long as the pane must not hide what is said of it. */
+	room = p->width - x - 2 - (shortest ? shortest : text_width(row->state));
+	x = pane_text(p, y, x, room < 14 ? 14 : room, STYLE_TITLE, row->name) + 2;
+	room = p->width - x - (shortest ? 2 + text_width(ready[least]) : 0);
+	x = draw_heading_state(p, y, x, room, row);
+	while (form + 1 < READY_FORMS &&
+	       (!ready[form][0] || text_width(ready[form]) > p->width - x))
+		form++;
+	pane_text(p, y, x, -1, row->chance.style, ready[form]);
+}
+
+static void draw_row(const struct pane *p, int y, const struct model *m, const struct topo_row *full,
+		     const struct layout *l)
+{
+	struct topo_row row = *full;
+	struct arena shortened = {0};
+	enum style_role style = health_style(row.health);
+	struct pane node = pane_sub(p, y, 2 * row.depth, 1, p->width - 2 * row.depth); /* all but the tree's lines */
+
+	row.name = short_names_copy(&l->names, &shortened, row.name);
+	row.state = short_names_copy(&l->names, &shortened, row.state);
+	if (row.kind == ROW_NODE)
+		draw_node(p, y, m, &row, l);
+	else if (row.kind == ROW_NOTE)
+		sentence_draw(p, y, pane_glyph(p, y, 0, style, health_glyph(row.health)) + 1, -1, style, row.state);
+	else
+		draw_heading(p, y, m, &row, l);
+	if (row.kind == ROW_NODE && row.health >= HEALTH_WARNING)
+		pane_tint(&node, 0, health_tint(row.health));
+	arena_clear(&shortened);
+}
+
+static void draw_cell_titles(const struct pane *p, const struct layout *l)
+{
+	for (size_t i = COL_DELAY; i < COLUMNS; i++) {
+		if (l->width[i] == 0)
+			continue;
+		if (i == COL_BAR)
+			pane_textf(p, 0, l->x[i] + 1, -1, STYLE_DIM, "%s%s", l->width[i] > 10 ? "of " : "", titles[i]);
+		else
+			pane_text_right(p, 0, l->x[i], l->width[i], STYLE_DIM, titles[i]);
+	}
+}
+
+static void draw_titles(const struct pane *p, const struct layout *l)
+{
+	pane_text(p, 0, 2, -1, STYLE_DIM, "node");
+	pane_text(p, 0, l->role, -1, STYLE_DIM, "role");
+	pane_text(p, 0, l->state, -1, STYLE_DIM, titles[COL_STATE]);
+	draw_cell_titles(p, l);
+}
+
+/* --- details ------------------------------------------------------------------------------- */
+
+static int detail_line(const struct pane *p, int y, const char *label, enum style_role role,
+		       const char *text)
+{
+	if (!text[0] || y >= p->height)
+		return y;
+	pane_text(p, y, 0, 11, STYLE_DIM, label);
+	return y + text_wrap_draw(p, y, 12, p->width - 12, p->height - y, role, text);
+}
+
+static int detail_sentinels(const struct pane *p, int y, const struct view_context *c,
+			    const struct node *n)
+{
+	const struct group *g = model_group(c->model, n->group_id);
+	const struct member_view *said = g ? group_replica_view(g, n->id) : NULL;
+	char text[SENTENCE_BYTES] = "", addr[ENDPOINT_TEXT_BYTES];
+	const struct node *who = said ? model_node(c->model, said->sentinel_id) : NULL;
+
+	if (node_is_master_of(c->model, n, g) && g->view_count > 0)
+		snprintf(
+		    text, sizeof(text), "%zu of %zu report it down (s_down), %zu agreed (o_down)",
+		    group_sdown_count(c->model, g), g->view_count, group_odown_count(c->model, g));
+	else if (said)
+		text_format(text, sizeof(text), "for %s:%s%s link to its master %s, priority %lld",
+			    who ? endpoint_format(&who->addr, addr) : "one",
+			    said->facts.flags & SFLAG_S_DOWN ? " down (s_down)," : "",
+			    said->facts.flags & SFLAG_DISCONNECTED ? " disconnected," : "",
+			    said->facts.master_link_ok == 1 ? "up" : "down",
+			    (long long)said->facts.priority);
+	return detail_line(p, y, "Sentinels", STYLE_TEXT, text);
+}
+
+static void detail_values(const struct node *n, char *out, size_t size)
+{
+	char clients[UNITS_BYTES], ops[UNITS_BYTES], used[UNITS_BYTES], most[UNITS_BYTES],
+	    up[UNITS_BYTES];
+
+	out[0] = '\0';
+	if (n->info_at_ms == 0)
+		return;
+	uptime_text(n->info.uptime_s, up);
+	text_format(out, size, "version %s  up %s", n->info.version[0] ? server_release(n) : "?", up);
+	if (!n->is_sentinel)
+		text_append(out, size, "  %s clients  %s ops/s  memory %s of %s", units_count(units_calm(n->info.connected_clients), clients),
+			    units_count(units_calm(n->info.ops_per_sec), ops), units_bytes(units_calm(n->info.used_memory_bytes), used),
+			    n->info.maxmemory_bytes == 0 ? "unlimited" : units_bytes(n->info.maxmemory_bytes, most));
+}
+
+static void draw_details(const struct pane *p, const struct view_context *c,
+			 const struct topo_row *row)
+{
+	const struct node *n = row ? model_node(c->model, row->node_id) : NULL;
+	char addr[ENDPOINT_TEXT_BYTES], dial[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES], age[UNITS_BYTES];
+	int y = 1;
+
+	for (int x = 0; x < p->width; x++)
+		pane_glyph(p, 0, x, STYLE_BORDER, GLYPH_TREE_DASH);
+	if (!row)
+		return;
+	if (!n) {
+		text_format(text, sizeof(text), "%s  %s", row->state, row->more);
+		detail_line(p, y, row->name, STYLE_TEXT, text);
+		return;
+	}
+	text_format(text, sizeof(text), "%s  %s%s%s", endpoint_format(&n->addr, addr),
+		    role_name(row->role), endpoint_is_set(&n->dial) ? "  reached at " : "",
+		    endpoint_is_set(&n->dial) ? endpoint_format(&n->dial, dial) : "");
+	y = detail_line(p, y, "node", STYLE_STRONG, text);
+	y = detail_line(p, y, "state", health_style(row->health), row->state);
+	y = detail_sentinels(p, y, c, n);
+	detail_values(n, text, sizeof(text));
+	y = detail_line(p, y, "values", row->stale ? STYLE_STALE : STYLE_TEXT, text);
+	units_age(c->now_ms - n->info_at_ms, age);
+	text_format(text, sizeof(text), "%s%s%s%s%s", n->info_at_ms ? "last answer " : "never answered",
+		    n->info_at_ms ? age : "", n->info_at_ms ? " ago" : "", row->silent ? ": " : "",
+		    row->silent ? n->link.reason : "");
+	y = detail_line(p, y, "heard", STYLE_TEXT, text);
+	snprintf(text, sizeof(text), "%s%s%s", n->cluster_id[0] ? n->cluster_id : n->run_id,
+		 n->sentinel_id[0] ? "  Sentinel id " : "", n->sentinel_id);
+	detail_line(p, y, "id", STYLE_DIM, text);
+}
+
+/* --- the pane ------------------------------------------------------------------------------ */
+
+/* How high it is shows only now: all reasons where they fit, else the first; and the worst first where
+ * not all nodes do. That is judged by what stands still, not by rows that come with a trouble. */
+static void make_room(struct topology *t, const struct view_context *c, int height)
+{
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	bool fits = (int)(t->count + t->reasons) <= height;
+	bool crowded = d && d->member_count + d->group_count + (d->kind == KIND_SENTINEL) > (size_t)height;
+
+	if (crowded == t->crowded && (t->roomy == fits || (!t->roomy && t->reasons == 0)))
+		return;
+	t->roomy = fits;
+	t->crowded = crowded;
+	t->view.ops->rebuild(&t->view, c);
+}
+
+void topology_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
+{
+	struct topology *t = (struct topology *)(void *)v;
+	struct pane in = view_frame(v, p, "", focused), rows = in, details;
+	struct layout l = layout_for(t, c->model, in.width);
+	struct pane room;
+	size_t first;
+
+	make_room(t, c, in.height);
+	if (c->frozen)
+		topology_fill_all(t, c);
+	t->low = in.height < 9;
+	t->on_dashboard = c->dashboard;
+	if (t->details && !t->low) {
+		view_split(&in, &rows, &details);
+		if (v->list.selected < t->count)
+			topology_fill_row(t, &t->rows[v->list.selected], c);
+		draw_details(&details, c,
+			     v->list.selected < t->count ? &t->rows[v->list.selected] : NULL);
+	}
+	if (t->count == 0) {
+		view_say(&rows, STYLE_DIM,
+			 v->filter[0] ? "nothing matches the filter" : "no answer yet");
+		return;
+	}
+	/* The titles move onto the frame if that makes all rows fit. */
+	if (l.titled && rows.height >= 3 && t->count != (size_t)rows.height &&
+	    (rows.height >= 6 || t->count < (size_t)rows.height)) {
+		draw_titles(&rows, &l);
+		room = pane_sub(&rows, 0, 0, 1, rows.width);
+		pane_hot(&room, HOT_TITLE, (uintptr_t)&v->list);
+		rows = pane_sub(&rows, 1, 0, rows.height - 1, rows.width);
+	} else if (l.titled && in.y > p->y && !v->filter[0]) {
+		room = pane_sub(p, 0, 1, 1, in.width);
+		draw_cell_titles(&room, &l);
+	}
+	first = list_layout(&v->list, rows.height);
+	room = list_room(&v->list, &rows);
+	for (int y = 0; y < rows.height && first + (size_t)y < t->count; y++) {
+		struct topo_row *row = &t->rows[first + (size_t)y];
+
+		topology_fill_row(t, row, c);
+		draw_row(&room, y, c->model, row, &l);
+		if (focused && first + (size_t)y == v->list.selected)
+			pane_restyle(&rows, y, 0, rows.width, STYLE_SELECTED);
+	}
+	list_draw_marks(&v->list, &rows);
+}
+
+int topology_wanted_height(const struct view *v, const struct view_context *c, int width)
+{
+	const struct topology *t = (const struct topology *)(const void *)v;
+	struct layout l = layout_for(t, c->model, width - 2);
+
+	(void)c;
+	return (int)(t->count < 1000 ? t->count : 1000) + (int)t->reasons + 2 + l.titled;
+}

@@ -1,0 +1,362 @@
+/* What a row says: headings, notes, and a node's state in words. */
+#include "config.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "analysis/endpoint/describe.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/server_kind.h"
+#include "model/probe/probe.h"
+#include "model/replication/second_master.h"
+#include "analysis/failover/successor.h"
+#include "analysis/health/problem_format.h"
+#include "analysis/health/peer_report.h"
+#include "analysis/replication/lag.h"
+#include "views/topology/topology.h"
+
+#define STALE_SENTINEL_MS 15000
+
+/* One more thing, and how grave it is. */
+static void __attribute__((format(printf, 3, 4)))
+say(struct topo_row *row, enum health h, const char *fmt, ...)
+{
+	const char *text;
+	va_list ap;
+
+	row->health = health_worse(row->health, h);
+	va_start(ap, fmt);
+	text = arena_vformat(row->texts, fmt, ap);
+	va_end(ap);
+	if (text[0])
+		row->state = row->state[0] ? arena_format(row->texts, "%s, %s", row->state, text) : text;
+}
+
+/* --- headings ------------------------------------------------------------------------------ */
+
+static void fill_sentinel_heading(struct topo_row *row, const struct model *m,
+				  const struct group *g)
+{
+	const struct sentinel_view *best = group_best_view(g);
+	/* Of who does not answer now it would be no word of now. */
+	const struct ckquorum_facts *asked = group_ckquorum_answering(m, g);
+
+	if (best && best->facts.quorum != FACT_UNKNOWN)
+		say(row, HEALTH_OK, "quorum %lld of %zu", (long long)best->facts.quorum,
+		    group_sentinels_known(m, g));
+	else
+		say(row, HEALTH_OK, "quorum ?");
+	row->more_is_bad = asked && !asked->ok;
+	row->more = arena_format(row->texts, "ckquorum %s",
+		 !asked ? "?" : asked->ok ? "ok" : "NOT OK");
+}
+
+void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g)
+{
+	const struct node *master = model_node(c->model, g->master_id);
+	const struct readiness *r = &t->ready;
+	struct forecast f;
+
+	if (t->weighed_id == g->id)
+		return;
+	t->weighed_id = g->id;
+	readiness_of(c->model, g, c->now_ms, &t->ready);
+	forecast_group(c->model, g, FORECAST_CRASH, c->now_ms, &f, NULL);
+	t->chance = (struct topo_chance){
+	    .verdict = ready_words(r),
+	    .style = health_style(readiness_health(r)),
+	    .tells_next = !r->running && (r->verdict == READY_YES || readiness_lead_is(r, PROBLEM_NEXT_IS_WORSE)),
+	    .lost = master && master->link.lost_ms != 0 && !peer_report_is_up(c->model, master),
+	    .candidate_id = f.candidate_id};
+	t->chance.harm = successor_harm(c->model, g, &f, &t->chance.certain);
+}
+
+static void fill_group(struct topology *t, struct topo_row *row, const struct view_context *c)
+{
+	const struct group *g = model_group(c->model, row->group_id);
+	const struct deployment *d = g ? model_deployment(c->model, g->deployment_id) : NULL;
+	struct verdict verdict;
+
+	if (!g || !d)
+		return;
+	health_group(c->model, g, c->now_ms, &verdict);
+	row->health = verdict.health;
+	if (d->kind == KIND_SENTINEL)
+		fill_sentinel_heading(row, c->model, g);
+	else if (d->kind == KIND_CLUSTER)
+		say(row, HEALTH_OK, "%zu slots", row->owner != NONE ? t->owned[row->owner].slots : 0);
+	else if (deployment_failover_owner(c->model, d))
+		say(row, HEALTH_OK, "failovers are up to %s", deployment_failover_owner(c->model, d));
+	else
+		say(row, HEALTH_OK, "no automatic failover");
+	const struct node *other = server_find_untested(c->model, g, NULL);
+	if (other)
+		row->state = arena_format(row->texts, "%s %s, %s", server_name(other), server_release(other), row->state);
+	if (row->owner != NONE) {
+		char ranges[100];
+
+		owned_text(&t->owned[row->owner], 6, ranges, sizeof(ranges));
+		row->more = arena_copy(row->texts, ranges);
+	}
+	if (d->kind == KIND_REPLICATION)
+		return;
+	topology_weigh(t, c, g);
+	row->chance = t->chance;
+}
+
+/* How long a step takes stands with the last failover: here it would be taken for the outage's age. */
+static void fill_failover(struct topo_row *row, const struct view_context *c, const struct group *g)
+{
+	const struct node *leader = model_node(c->model, g->failover.leader_id);
+	const char *phase = group_failover_phase(g, c->now_ms);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	say(row, HEALTH_WARNING, "%s", phase[0] ? phase : "failover running");
+	if (leader && g->failover.phase != PHASE_TRY)
+		say(row, HEALTH_WARNING, "led by %s", endpoint_format(&leader->addr, addr));
+}
+
+static void fill_endpoint(struct topo_row *row, const struct model *m)
+{
+	const struct client_endpoint *e = model_next_endpoint(m, &(size_t){(uint32_t)row->id});
+	char text[SENTENCE_BYTES];
+
+	if (e)
+		say(row, client_endpoint_health(e), "%s", client_endpoint_sentence(m, e, text));
+}
+
+static void fill_note(struct topology *t, struct topo_row *row, const struct view_context *c)
+{
+	const struct group *g = model_group(c->model, row->group_id);
+	const struct readiness *r = &t->ready;
+
+	if (!g)
+		return;
+	if (row->id >= ID_REASON) {
+		size_t nth = (size_t)((row->id - ID_REASON) >> 32);
+
+		topology_weigh(t, c, g);
+		if (nth < r->reason_count)
+			say(row, ready_health(r->reasons[nth].verdict), "%s", r->reasons[nth].text);
+	} else if (row->id >= ID_KEPT) {
+		const struct kept_writes *k = lost_writes_latest_open(g, NULL);
+		char words[LOST_WRITES_TEXT_BYTES];
+
+		if (k) {
+			lost_writes_text(&k->facts, k->old_master, words);
+			say(row, HEALTH_WARNING, "%s", words);
+		}
+	} else if (row->id >= ID_CLIENT) {
+		char words[PROBE_WORDS_BYTES];
+
+		say(row, probe_text(g, c->now_ms, words), "client: %s", words);
+	} else if (row->id >= ID_CKQUORUM) {
+		say(row, HEALTH_CRITICAL, "%s", g->ckquorum.message);
+	} else {
+		fill_failover(row, c, g);
+	}
+}
+
+/* --- what a node's row says ---------------------------------------------------------------- */
+
+/* What it said before it fell silent may be long over. */
+static enum role own_role(const struct node *n)
+{
+	return n->link.state == LINK_UP && n->info_at_ms != 0 ? n->info.role : ROLE_UNKNOWN;
+}
+
+/* A node that takes itself for something else than its deployment does: the old master that came
+ * back, or a replica turned by hand. */
+static bool has_odd_role(const struct model *m, const struct node *n, const struct group *g)
+{
+	enum role expected = node_is_master_of(m, n, g) ? ROLE_MASTER : ROLE_REPLICA;
+
+	return g->master_id != 0 && own_role(n) != ROLE_UNKNOWN && own_role(n) != expected;
+}
+
+/* Returns "" where it stays what it is. INFO and CLUSTER NODES are asked at different times, and an election spreads by
+ * gossip: that one of them is ahead of the other is no contradiction. */
+static const char *role_change(const struct model *m, const struct node *n, const struct group *g,
+			       int64_t now_ms)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	const struct member_view *seen = group_replica_view(g, n->id);
+	bool is_master = own_role(n) == ROLE_MASTER;
+
+	if ((group_failover_running(m, g, now_ms) && model_node_resolve(m, g->failover.selected_id) == n->id) ||
+	    (seen && (seen->facts.flags & SFLAG_PROMOTED) && !node_is_master_of(m, n, g)))
+		return is_master ? "promoted" : "promoting";
+	if (!has_odd_role(m, n, g) || !d || d->kind != KIND_CLUSTER || !n->member ||
+	    is_master != ((n->member->flags & CFLAG_SLAVE) != 0))
+		return "";
+	return is_master ? "changing role, now master" : "changing role, now replica";
+}
+
+static bool is_about_role(enum problem_kind kind)
+{
+	return kind == PROBLEM_SECOND_MASTER || kind == PROBLEM_SECOND_MASTER_KEPT ||
+	       kind == PROBLEM_SECOND_MASTER_REFUSES || kind == PROBLEM_NOT_MASTER ||
+	       kind == PROBLEM_MASTER_OF_ITSELF || kind == PROBLEM_ALONE;
+}
+
+static void fill_values(struct topo_row *row, const struct view_context *c, const struct node *n)
+{
+	bool said = n->info_at_ms != 0;
+	struct lag lag = {.bytes = FACT_UNKNOWN};
+
+	row->uptime_s = said ? n->info.uptime_s : FACT_UNKNOWN;
+	row->clients = said ? n->info.connected_clients : FACT_UNKNOWN;
+	row->ops = said ? n->info.ops_per_sec : FACT_UNKNOWN;
+	row->memory_bytes = said ? n->info.used_memory_bytes : FACT_UNKNOWN;
+	if (row->role == ROLE_REPLICA || n->info.is_active_replica)
+		lag_shown(c->model, n, c->now_ms, &lag);
+	row->lag = lag_cells_of(c, n, &lag);
+	snprintf(row->version, sizeof(row->version), "%s", said ? server_release(n) : "");
+}
+
+/* Sentinels are asked for INFO rarely: any answer shows that the facts hold. */
+static bool is_stale(const struct node *n, const struct view_context *c)
+{
+	if (n->is_sentinel)
+		return n->link.last_reply_ms != 0 &&
+		       (n->link.state != LINK_UP ||
+			c->now_ms - n->link.last_reply_ms > STALE_SENTINEL_MS);
+	return (n->info_at_ms != 0 && !node_answers(n)) ||
+	       node_is_stale(n, c->now_ms, c->interval_ms);
+}
+
+static const struct problem *find_resync(const struct problems *list)
+{
+	for (size_t i = 0; i < list->count; i++)
+		if (list->items[i].kind == PROBLEM_RESYNC_AHEAD ||
+		    list->items[i].kind == PROBLEM_RESYNC_RISK)
+			return &list->items[i];
+	return NULL;
+}
+
+static void say_problem(struct topo_row *row, const struct view_context *c, const struct problem *p,
+			const char *template)
+{
+	const struct format_ctx speech = {
+	    .m = c->model, .now_ms = c->now_ms, .with_means = true, .with_todo = true};
+	char text[PROBLEM_TEXT_BYTES];
+
+	problem_format(&speech, p, SCOPE_ROW, template, text, sizeof(text));
+	say(row, p->health, "%s", text);
+}
+
+/* That it will cost a full resync is worth more than why it is behind, or does not answer:
+ * "down 4 s, full resync when it reconnects: Connection refused". */
+static void fill_trouble(struct topo_row *row, const struct view_context *c, const struct node *n,
+			 const struct problems *list)
+{
+	const struct problem *lead = problems_worst(list), *resync = find_resync(list);
+	const char *brief = lead ? problem_row(lead->kind)->brief : NULL;
+
+	if (!lead)
+		return;
+	if (lead->kind == PROBLEM_PERMISSION_LACKS && n->refused_error != ERROR_NOPERM &&
+	    !row->state[0])
+		row->refused = n->refused;
+	if (resync)
+		row->resync = *resync;
+	if (resync && row->silent && brief)
+		say_problem(row, c, lead, brief);
+	if (resync && resync != lead)
+		say_problem(row, c, resync, NULL);
+	if (!resync || !row->silent || !brief)
+		say_problem(row, c, lead, NULL);
+	else if (lead->kind != PROBLEM_SILENT)
+		row->state = arena_format(row->texts, "%s: %s", row->state, n->link.reason);
+}
+
+static void fill_state(struct topo_row *row, const struct view_context *c, const struct node *n,
+		       const struct group *g, const struct problems *list)
+{
+	const char *change = row->old_master ? "" : role_change(c->model, n, g, c->now_ms);
+	const struct problem *lead = problems_worst(list);
+	bool tells_role = lead && is_about_role(lead->kind);
+	struct stray_master stray;
+
+	say(row, HEALTH_OK, "%s", row->old_master ? "old master" : change);
+	if (!change[0] || !tells_role) /* else that explains that there are two masters */
+		fill_trouble(row, c, n, list);
+	/* Until the Sentinels list it as a replica nobody says what it should be. */
+	if (row->old_master)
+		row->odd_role = stray_master_of(c->model, g, &stray) && stray.node_id == n->id;
+	else
+		row->odd_role = !change[0] && has_odd_role(c->model, n, g);
+	if (row->odd_role && !tells_role)
+		say(row, HEALTH_CRITICAL, "%s",
+		    row->old_master               ? "still accepts writes"
+		    : n->info.role == ROLE_MASTER ? "is master, should be a replica"
+						  : "is a replica, should be master");
+}
+
+static void fill_node(struct topology *t, struct topo_row *row, const struct view_context *c)
+{
+	const struct node *n = model_node(c->model, row->node_id);
+	const struct group *g = model_group(c->model, row->group_id);
+	struct problems list = {0};
+	char age[UNITS_BYTES];
+
+	if (!n)
+		return;
+	row->role = node_role(c->model, n);
+	row->stale = is_stale(n, c);
+	row->silent = n->link.state != LINK_UP;
+	fill_values(row, c, n);
+	problems_of_node(c->model, n, c->now_ms, &list);
+	if (g)
+		fill_state(row, c, n, g, &list);
+	else
+		fill_trouble(row, c, n, &list);
+	problems_free(&list);
+	row->health = node_row_health(c->model, n, row->health);
+	if (!row->state[0])
+		say(row, HEALTH_OK, "%s", node_status_name(node_status(n)));
+	if (t && g && row->role == ROLE_REPLICA && !row->silent && !group_failover_running(c->model, g, c->now_ms)) {
+		topology_weigh(t, c, g);
+		say(row, HEALTH_OK, "%s", t->chance.candidate_id == row->node_id ? "candidate" : "");
+	}
+	/* The trouble of a lost one says since when already. */
+	if (row->stale && n->link.lost_ms == 0)
+		say(row, HEALTH_UNKNOWN, "last answer %s ago",
+		    units_age(c->now_ms - (n->is_sentinel ? n->link.last_reply_ms : n->info_at_ms), age));
+}
+
+void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c)
+{
+	if (row->filled)
+		return;
+	row->filled = true;
+	if (row->kind == ROW_GROUP)
+		fill_group(t, row, c);
+	else if (row->id >> 32 == ID_ENDPOINT >> 32)
+		fill_endpoint(row, c->model);
+	else if (row->kind == ROW_NOTE)
+		fill_note(t, row, c);
+	else if (row->kind == ROW_NODE)
+		fill_node(t, row, c);
+}
+
+struct topo_row topology_node_row(const struct view_context *c, struct arena *texts, uint32_t node_id, uint32_t group_id)
+{
+	struct topo_row row = {.kind = ROW_NODE, .node_id = node_id, .group_id = group_id, .texts = texts,
+			       .name = "", .state = "", .more = "", .filled = true};
+
+	fill_node(NULL, &row, c);
+	return row;
+}
+
+void topology_fill_all(struct topology *t, const struct view_context *c)
+{
+	if (t->filled_all)
+		return;
+	t->filled_all = true;
+	for (size_t i = 0; i < t->count; i++)
+		topology_fill_row(t, &t->rows[i], c);
+}
