@@ -28,7 +28,7 @@ struct ranked_group *health_order_groups(const struct view_context *c, const str
 
 		if (by_health)
 			health_group(c->model, d->groups[i], c->now_ms, &verdict);
-		/* What nobody knows yet is no trouble. */
+		/* Unknown health sorts like OK. */
 		healths[i] = verdict.health == HEALTH_UNKNOWN ? HEALTH_OK : verdict.health;
 	}
 	count = groups_add(out, count, d, healths, HEALTH_CRITICAL);
@@ -40,16 +40,16 @@ struct ranked_group *health_order_groups(const struct view_context *c, const str
 
 void health_order_members(const struct view_context *c, const struct node **members, size_t count)
 {
-	const struct node **well = mem_alloc((count + 1) * sizeof(const struct node *));
-	size_t bad = 0, rest = 0;
+	const struct node **healthy = mem_alloc((count + 1) * sizeof(const struct node *));
+	size_t bad_count = 0, healthy_count = 0;
 
 	for (size_t i = 0; i < count; i++) {
 		if (node_lead(c->model, members[i], c->now_ms).health >= HEALTH_WARNING)
-			members[bad++] = members[i];
+			members[bad_count++] = members[i];
 		else
-			well[rest++] = members[i];
+			healthy[healthy_count++] = members[i];
 	}
-	for (size_t i = 0; i < rest; i++)
-		members[bad + i] = well[i];
-	free(well);
+	for (size_t i = 0; i < healthy_count; i++)
+		members[bad_count + i] = healthy[i];
+	free(healthy);
 }

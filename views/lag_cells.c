@@ -6,7 +6,7 @@
 #include "model/series.h"
 
 #define TREND_MIN_BYTES_S 100
-#define PERCENT_FROM      17 /* columns of a bar's cell */
+#define PERCENT_FROM      17 /* minimum cell width for a percentage beside the bar */
 #define PERCENT_WIDTH     7
 #define HISTORY_LEVELS    8
 

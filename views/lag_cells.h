@@ -7,7 +7,7 @@
 #include "views/view.h"
 
 struct lag_cells {
-	int64_t bytes, delay_ms; /* FACT_UNKNOWN */
+	int64_t bytes, delay_ms; /* each may be FACT_UNKNOWN */
 	int64_t backlog_bytes;   /* the scale of the bar; <= 0: unknown */
 	enum lag_basis basis;
 	int8_t trend; /* 1: growing, -1: shrinking */
@@ -26,9 +26,9 @@ const char *lag_delay_text(const struct lag_cells *l, char out[static UNITS_BYTE
 void lag_draw_delay(const struct pane *cell, const struct lag_cells *l);
 /* The last column of the cell holds the trend arrow. */
 void lag_draw_bytes(const struct pane *cell, const struct lag_cells *l);
-/* The share of the backlog on a track; a wide cell also gets the percentage. */
+/* Draws the lag as a share of the replication backlog; a wide cell also gets the percentage. */
 void lag_draw_bar(const struct pane *cell, const struct lag_cells *l);
-/* The latest samples, on the scale of the bar unless they exceed it. `replica` may be NULL. */
+/* Draws recent lag as a sparkline, scaled to the backlog or the peak. `replica` may be NULL. */
 void lag_draw_history(const struct pane *cell, const struct lag_cells *l,
 		      const struct node *replica);
 

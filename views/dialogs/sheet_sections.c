@@ -242,7 +242,7 @@ static void put_facts(struct cursor *c, const struct sheet *s, bool worst_first)
 				put_line(c, &s->lines[i], SECTION_FACTS);
 }
 
-/* The heading, which may be NULL, appears only above a line. */
+/* Draws a section's lines. The heading, which may be NULL, is omitted if there are none. */
 static void put_lines(struct cursor *c, const struct sheet *s, enum sheet_section section,
 		      const char *heading)
 {

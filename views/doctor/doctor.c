@@ -1,5 +1,5 @@
-/* What the doctor found, the worst first, then what is lost with each zone and host; and of the selected row why it
- * matters and what to do. */
+/* The Doctor screen: findings by severity, then the impact of losing each zone and host. Below them
+ * are the explanation and advice for the selected row. */
 #include "config.h"
 
 #include <stdio.h>
@@ -13,18 +13,18 @@
 #include "tui/table.h"
 #include "views/parts.h"
 
-#define DETAIL_LEAST 8 /* rows; below there is only the list */
-#define LIST_LEAST   3
-#define LABEL        8
-#define GAP          2
-#define ADVICE_ROWS  2 /* below a table of differences */
+#define DETAIL_MIN_ROWS 8 /* with less room, only the list is shown */
+#define LIST_MIN_ROWS   3
+#define LABEL           8
+#define GAP             2
+#define ADVICE_ROWS     2 /* below a table of differences */
 
 struct doctor {
 	struct view view;
-	struct findings *found;     /* owned */
-	size_t shown[FINDINGS_MAX]; /* that pass the filter */
+	struct findings *findings;  /* owned */
+	size_t shown[FINDINGS_MAX]; /* indexes of findings that match the filter */
 	size_t count;
-	struct fault_domain *domains; /* owned; their rows stand below the findings */
+	struct fault_domain *domains; /* owned; listed below the findings */
 	size_t domain_count;
 	size_t *shown_domains; /* owned */
 	size_t shown_domain_count;
@@ -41,21 +41,21 @@ static const struct doctor *doctor_of_const(const struct view *v)
 
 static void doctor_init(struct view *v)
 {
-	doctor_of(v)->found = mem_alloc(sizeof(struct findings));
+	doctor_of(v)->findings = mem_alloc(sizeof(struct findings));
 }
 
 static void doctor_done(struct view *v)
 {
 	struct doctor *d = doctor_of(v);
 
-	free(d->found);
+	free(d->findings);
 	domains_free(d->domains, d->domain_count);
 	free(d->shown_domains);
 }
 
 static const struct finding *finding_at(const struct doctor *d, size_t row)
 {
-	return row < d->count ? &d->found->items[d->shown[row]] : NULL;
+	return row < d->count ? &d->findings->items[d->shown[row]] : NULL;
 }
 
 /* NULL: the row is a finding. */
@@ -67,7 +67,7 @@ static const struct fault_domain *domain_at(const struct doctor *d, size_t row)
 							     : NULL;
 }
 
-/* --- rows -------------------------------------------------------------------------------------- */
+/* --- rows ------------------------------------------------------------------------------------ */
 
 static void domain_text(const struct fault_domain *d, char *out, size_t size)
 {
@@ -92,13 +92,16 @@ static bool domain_matches(const struct view *v, const struct fault_domain *d)
 	return view_matches(v, text);
 }
 
-/* Of a single host the findings say it all. A zone's row has a key of its own beside that of a host of this name. */
-static void add_domains(struct doctor *d, const struct view_context *c, const struct deployment *of)
+/* Adds a row per zone and host, unless there is only one. is_zone is part of the row id, because a
+ * zone and a host can have the same node_id. */
+static void add_domains(struct doctor *d, const struct view_context *c,
+			const struct deployment *deployment)
 {
 	domains_free(d->domains, d->domain_count);
 	free(d->shown_domains);
 	d->domains = NULL;
-	d->domain_count = of ? fault_domains_of(c->model, of, c->now_ms, &d->domains) : 0;
+	d->domain_count =
+	    deployment ? fault_domains_of(c->model, deployment, c->now_ms, &d->domains) : 0;
 	d->shown_domains = mem_alloc((d->domain_count + 1) * sizeof(*d->shown_domains));
 	d->shown_domain_count = 0;
 	for (size_t i = 0; d->domain_count > 1 && i < d->domain_count; i++) {
@@ -112,14 +115,14 @@ static void add_domains(struct doctor *d, const struct view_context *c, const st
 static void doctor_rebuild(struct view *v, const struct view_context *c)
 {
 	struct doctor *d = doctor_of(v);
-	const struct deployment *of = model_deployment(c->model, c->deployment_id);
+	const struct deployment *deployment = model_deployment(c->model, c->deployment_id);
 
-	d->count = d->found->count = 0;
-	if (of)
-		doctor_examine(c->model, of, c->now_ms, c->muted_findings, d->found);
+	d->count = d->findings->count = 0;
+	if (deployment)
+		doctor_examine(c->model, deployment, c->now_ms, c->muted_findings, d->findings);
 	list_begin(&v->list);
-	for (size_t i = 0; i < d->found->count; i++) {
-		struct finding *f = &d->found->items[i];
+	for (size_t i = 0; i < d->findings->count; i++) {
+		struct finding *f = &d->findings->items[i];
 
 		view_use_names(c, f->subject, sizeof(f->subject));
 		view_use_names(c, f->text, sizeof(f->text));
@@ -127,18 +130,18 @@ static void doctor_rebuild(struct view *v, const struct view_context *c)
 		if (!matches(v, f))
 			continue;
 		d->shown[d->count++] = i;
-		list_add(&v->list, (uintptr_t)d->found->items[i].rule);
+		list_add(&v->list, (uintptr_t)d->findings->items[i].rule);
 	}
-	add_domains(d, c, of);
+	add_domains(d, c, deployment);
 	list_end(&v->list);
 	v->stale = false;
 }
 
-/* --- drawing ----------------------------------------------------------------------------------- */
+/* --- drawing --------------------------------------------------------------------------------- */
 
 enum { COL_GLYPH, COL_SUBJECT, COL_MORE, COL_TEXT, COLUMNS };
 
-/* Good advice is no trouble, and has no colour of it. */
+/* Hints are not problems, so they get no health colour. */
 static enum style_role style_of(const struct finding *f)
 {
 	return f->rule->severity == FINDING_CRITICAL  ? health_style(HEALTH_CRITICAL)
@@ -255,7 +258,7 @@ static int draw_differences(const struct pane *p, const struct view_context *c)
 	return y + 1;
 }
 
-/* What to do stands first: that is what one came for. */
+/* The advice precedes the explanation, because the operator needs it most. */
 static void draw_details(const struct pane *p, const struct view_context *c,
 			 const struct finding *f)
 {
@@ -268,7 +271,7 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 	draw_line(p, y, "id", STYLE_DIM, f->rule->id);
 }
 
-/* A reboot takes the nodes of all deployments on the host. */
+/* A reboot affects the nodes of all deployments on the host. */
 static void draw_reboot(const struct pane *p, int y, const struct view_context *c,
 			const struct fault_domain *d)
 {
@@ -317,12 +320,12 @@ static void doctor_draw(struct view *v, const struct view_context *c, const stru
 			 v->filter[0] ? "nothing matches the filter" : "no findings");
 		return;
 	}
-	if (in.height < DETAIL_LEAST + LIST_LEAST) {
+	if (in.height < DETAIL_MIN_ROWS + LIST_MIN_ROWS) {
 		draw_list(d, &in, focused);
 		return;
 	}
-	if (rows > in.height - DETAIL_LEAST)
-		rows = in.height - DETAIL_LEAST;
+	if (rows > in.height - DETAIL_MIN_ROWS)
+		rows = in.height - DETAIL_MIN_ROWS;
 	list = pane_sub(&in, 0, 0, rows, in.width);
 	details = pane_sub(&in, rows + 1, 0, in.height - rows - 1, in.width);
 	draw_list(d, &list, focused);
@@ -332,7 +335,7 @@ static void doctor_draw(struct view *v, const struct view_context *c, const stru
 		draw_domain(&details, c, domain);
 }
 
-/* --- the view ---------------------------------------------------------------------------------- */
+/* --- the view -------------------------------------------------------------------------------- */
 
 static unsigned doctor_act(struct view *v, const struct view_context *c, enum command cmd)
 {
@@ -349,7 +352,7 @@ static unsigned doctor_act(struct view *v, const struct view_context *c, enum co
 	}
 }
 
-static const enum command doctor_takes[] = {CMD_ENTER, CMD_NONE};
+static const enum command doctor_commands[] = {CMD_ENTER, CMD_NONE};
 
 static void doctor_selection(const struct view *v, struct selection *out)
 {
@@ -367,7 +370,7 @@ const struct view_ops doctor_view = {
     .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
     .state_size = sizeof(struct doctor),
     .uses_filter = true,
-    .takes = doctor_takes,
+    .takes = doctor_commands,
     .init = doctor_init,
     .done = doctor_done,
     .rebuild = doctor_rebuild,

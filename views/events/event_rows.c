@@ -11,22 +11,22 @@
 #include "model/short_names.h"
 #include "tui/table.h"
 
-#define WIDE_WIDTH   118 /* from here on the sources have a column */
-#define MILLIS_WIDTH 90  /* from here on the time has milliseconds */
-#define TIME_WIDTH   30  /* below, the name needs the room of the time */
-#define NAME_LEAST   15  /* +promoted-slave */
-#define WORDS_CUT    8   /* fewer columns of a sentence say nothing */
-#define NAME_MOST    34  /* +failover-state-send-slaveof-noone */
-#define SEEN_MOST    32
-#define WORDS_LEAST  50
+#define WIDE_WIDTH      118 /* minimum width for a column of sources */
+#define MILLIS_WIDTH    90  /* minimum width for milliseconds */
+#define TIME_WIDTH      30  /* minimum width for the time column */
+#define NAME_MIN_WIDTH  15  /* +promoted-slave */
+#define TEXT_MIN_WIDTH  8   /* with less room, the description is omitted */
+#define NAME_MAX_WIDTH  34  /* +failover-state-send-slaveof-noone */
+#define SEEN_MAX_WIDTH  32
+#define TEXT_GOOD_WIDTH 50
 
-enum { COL_TIME, COL_SEVERITY, COL_WORDS, COL_SEEN, COLUMNS };
+enum { COL_TIME, COL_SEVERITY, COL_TEXT, COL_SEEN, COLUMNS };
 
 struct drawing {
 	const struct view_context *context;
 	const uint64_t *seqs; /* the ids of the rows */
 	struct short_names names;
-	bool names_master; /* of several */
+	bool shows_master_name; /* the Sentinels monitor several masters */
 	bool wide, brief;
 	int name_width;
 	const struct event *event; /* of the row that is drawn */
@@ -41,7 +41,7 @@ const struct event *event_by_seq(const struct event_log *log, uint64_t seq)
 	return e && e->seq == seq ? e : NULL;
 }
 
-/* --- what is said of one ------------------------------------------------------------------------- */
+/* --- event text ------------------------------------------------------------------------------ */
 
 static void seen_by_several(const struct event *e, const struct view_context *c, const char *over,
 			    char *out, size_t size)
@@ -65,14 +65,14 @@ void event_seen_by(const struct event *e, const struct view_context *c, bool bri
 	int64_t spread = e->last_ms - e->mono_ms;
 	char took[UNITS_BYTES], over[48] = "";
 
-	/* What only one Sentinel ever says (the leader of a failover) names that one. */
-	bool alone = kind->origin == ORIGIN_OWN || kind->merge_window_ms == 0;
+	/* For events that only one node reports, such as the failover leader, show its address. */
+	bool has_single_source = kind->origin == ORIGIN_OWN || kind->merge_window_ms == 0;
 
-	if (e->source_total == 0 || (e->source_total == 1 && alone)) {
+	if (e->source_total == 0 || (e->source_total == 1 && has_single_source)) {
 		text_format(out, size, "%s", e->source_count > 0 ? e->sources[0].addr : "redoubt");
 		return;
 	}
-	/* Nodes of a cluster are asked in turn: how long that took tells nothing. */
+	/* Cluster nodes are polled in turn, so the time between their reports is meaningless. */
 	if (kind->origin == ORIGIN_OWN)
 		brief = true;
 	if (!brief && e->source_total > 1 && spread > 0 && spread < 1000)
@@ -82,18 +82,19 @@ void event_seen_by(const struct event *e, const struct view_context *c, bool bri
 	seen_by_several(e, c, over, out, size);
 }
 
-static void words_of(const struct drawing *d, const struct event *e, bool subject_only, char *out)
+static void format_description(const struct drawing *d, const struct event *e, bool subject_only,
+			       char *out)
 {
-	char words[EVENT_DESCRIPTION_BYTES];
+	char description[EVENT_DESCRIPTION_BYTES];
 
-	if (!subject_only || !event_describe_subject(d->context->model, e, words))
-		event_describe(d->context->model, e, words);
-	short_names_apply(&d->names, words, sizeof(words));
-	if (d->names_master && e->group_id != 0 && e->subject[0] &&
+	if (!subject_only || !event_describe_subject(d->context->model, e, description))
+		event_describe(d->context->model, e, description);
+	short_names_apply(&d->names, description, sizeof(description));
+	if (d->shows_master_name && e->group_id != 0 && e->subject[0] &&
 	    strcmp(e->subject, e->addr) != 0)
-		text_format(out, EVENT_DESCRIPTION_BYTES, "%s: %s", e->subject, words);
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s: %s", e->subject, description);
 	else
-		text_format(out, EVENT_DESCRIPTION_BYTES, "%s", words);
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s", description);
 }
 
 static void seen_text(const struct drawing *d, const struct event *e, bool brief, char *out,
@@ -103,7 +104,7 @@ static void seen_text(const struct drawing *d, const struct event *e, bool brief
 	short_names_apply(&d->names, out, size);
 }
 
-/* --- cells --------------------------------------------------------------------------------------- */
+/* --- cells ----------------------------------------------------------------------------------- */
 
 static bool begin_row(void *owner, size_t row, const struct pane *p)
 {
@@ -116,7 +117,7 @@ static bool begin_row(void *owner, size_t row, const struct pane *p)
 	return true;
 }
 
-/* State never by colour alone. */
+/* Draws a symbol, so that the severity is visible without colour. */
 static void paint_severity(void *owner, size_t row, const struct pane *cell)
 {
 	enum severity s = ((const struct drawing *)owner)->event->severity;
@@ -128,7 +129,7 @@ static void paint_severity(void *owner, size_t row, const struct pane *cell)
 		pane_glyph(cell, 0, 0, STYLE_WARNING, GLYPH_WARNING);
 }
 
-/* The sources at the right edge, if the sentence leaves room for them. */
+/* Draws the reporting nodes at the right edge, if the description leaves room. */
 static void paint_sources(const struct drawing *d, const struct pane *cell, int room)
 {
 	char seen[SENTENCE_BYTES];
@@ -138,24 +139,24 @@ static void paint_sources(const struct drawing *d, const struct pane *cell, int 
 		pane_text_right(cell, 0, 0, cell->width, STYLE_DIM, seen);
 }
 
-/* The name and the sentence. A name that is wider than its column moves the sentence. */
-static void paint_words(void *owner, size_t row, const struct pane *cell)
+/* Draws the event's name and description. A long name shifts the description to the right. */
+static void paint_description(void *owner, size_t row, const struct pane *cell)
 {
 	const struct drawing *d = owner;
 	const struct event *e = d->event;
 	enum style_role role = severity_style(e->severity);
-	char words[EVENT_DESCRIPTION_BYTES];
-	int x = pane_text(cell, 0, 0, NAME_MOST, role, e->name);
+	char description[EVENT_DESCRIPTION_BYTES];
+	int x = pane_text(cell, 0, 0, NAME_MAX_WIDTH, role, e->name);
 
 	(void)row;
 	x = (x > d->name_width ? x : d->name_width) + 1 + d->wide;
-	if (cell->width - x < WORDS_CUT)
+	if (cell->width - x < TEXT_MIN_WIDTH)
 		return;
-	words_of(d, e, false, words);
-	if (text_width(words) > cell->width - x)
-		words_of(d, e, true, words);
+	format_description(d, e, false, description);
+	if (text_width(description) > cell->width - x)
+		format_description(d, e, true, description);
 	x = sentence_draw(cell, 0, x, -1, e->severity == SEVERITY_CRITICAL ? role : STYLE_TEXT,
-			  words);
+			  description);
 	if (!d->wide)
 		paint_sources(d, cell, cell->width - x - 2);
 }
@@ -179,11 +180,11 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 static const struct table_column all_columns[COLUMNS] = {
     [COL_TIME] = {.title = "time", .least = 12},
     [COL_SEVERITY] = {.title = "", .least = 1, .paint = paint_severity},
-    [COL_WORDS] = {.title = "", .least = 1, .most = TABLE_REST, .paint = paint_words},
+    [COL_TEXT] = {.title = "", .least = 1, .most = TABLE_REST, .paint = paint_description},
     [COL_SEEN] = {.title = "seen by", .text = addr_draw},
 };
 
-/* --- layout -------------------------------------------------------------------------------------- */
+/* --- layout ---------------------------------------------------------------------------------- */
 
 static int larger(int a, int b)
 {
@@ -195,10 +196,10 @@ static int at_most(int value, int most)
 	return value < most ? value : most;
 }
 
-/* The columns are as wide as the events in sight need. */
+/* Sizes the columns for the visible events. */
 static void measure(struct drawing *d, size_t first, size_t last, int width)
 {
-	int name = NAME_LEAST, seen[2] = {0};
+	int name = NAME_MIN_WIDTH, seen[2] = {0};
 	char text[SENTENCE_BYTES];
 
 	for (size_t i = first; i < last; i++) {
@@ -212,10 +213,10 @@ static void measure(struct drawing *d, size_t first, size_t last, int width)
 			seen[brief] = larger(seen[brief], text_width(text));
 		}
 	}
-	name = at_most(name, NAME_MOST);
-	d->brief = width - 15 - name - seen[0] < WORDS_LEAST;
+	name = at_most(name, NAME_MAX_WIDTH);
+	d->brief = width - 15 - name - seen[0] < TEXT_GOOD_WIDTH;
 	d->name_width = name;
-	d->columns[COL_SEEN].least = at_most(seen[d->brief], SEEN_MOST);
+	d->columns[COL_SEEN].least = at_most(seen[d->brief], SEEN_MAX_WIDTH);
 }
 
 static void lay_out(struct drawing *d, struct list *l, int height, int width)
@@ -224,7 +225,7 @@ static void lay_out(struct drawing *d, struct list *l, int height, int width)
 
 	memcpy(d->columns, all_columns, sizeof(d->columns));
 	d->wide = width >= WIDE_WIDTH;
-	d->name_width = NAME_LEAST;
+	d->name_width = NAME_MIN_WIDTH;
 	if (d->wide)
 		measure(d, first, last < l->count ? last : l->count, width);
 	if (width < MILLIS_WIDTH)
@@ -246,7 +247,7 @@ void event_rows_draw(const struct view_context *c, struct list *l, const struct 
 
 	if (shown) {
 		short_names_of(c->model, shown, &d.names);
-		d.names_master = shown->kind == KIND_SENTINEL && shown->group_count > 1;
+		d.shows_master_name = shown->kind == KIND_SENTINEL && shown->group_count > 1;
 	}
 	lay_out(&d, l, p->height, p->width);
 	table_draw(&d.table, l, p, focused);

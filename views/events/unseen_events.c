@@ -10,9 +10,9 @@
 #include "base/units.h"
 #include "views/events/event_rows.h"
 
-#define FRAME_ROWS  2
-#define PINS_MAX    32
-#define LISTED_FROM 8 /* rows of a pane that has room for a row of each outage */
+#define FRAME_ROWS           2
+#define PINS_MAX             32
+#define OUTAGE_LIST_MIN_ROWS 8 /* smaller panes do not list outages */
 
 void unseen_done(struct unseen *u)
 {
@@ -65,14 +65,14 @@ void unseen_collect(struct unseen *u, const struct view_context *c)
 	}
 }
 
-/* A single outage that goes on is the business of line 2. */
+/* A single ongoing outage does not count: the status line already shows it. */
 static bool has_outages(const struct unseen *u)
 {
 	return u->outages.count > 1 || (u->outages.count == 1 && !u->outages.items[0].goes_on);
 }
 
 /* Returns how many of the events are above the last `rows` rows of the log. */
-static size_t out_of_sight(const struct unseen *u, const struct list *log, int rows)
+static size_t count_scrolled_out(const struct unseen *u, const struct list *log, int rows)
 {
 	size_t count = 0;
 
@@ -82,7 +82,7 @@ static size_t out_of_sight(const struct unseen *u, const struct list *log, int r
 	return count;
 }
 
-static void say_sum(const struct unseen *u, char *out, size_t size)
+static void format_summary(const struct unseen *u, char *out, size_t size)
 {
 	char total[UNITS_BYTES], more[40] = "";
 
@@ -101,30 +101,30 @@ static void say_sum(const struct unseen *u, char *out, size_t size)
 void unseen_title(const struct unseen *u, const struct view_context *c, const struct list *log,
 		  const struct pane *p, char *out, size_t size)
 {
-	char sum[80], key[KEYMAP_HINT_BYTES], hint[KEYMAP_HINT_BYTES + 12] = "";
+	char summary[80], key[KEYMAP_HINT_BYTES], hint[KEYMAP_HINT_BYTES + 12] = "";
 
 	out[0] = '\0';
 	if (!has_outages(u) &&
-	    (p->height <= FRAME_ROWS || out_of_sight(u, log, p->height - FRAME_ROWS) == 0))
+	    (p->height <= FRAME_ROWS || count_scrolled_out(u, log, p->height - FRAME_ROWS) == 0))
 		return;
-	say_sum(u, sum, sizeof(sum));
+	format_summary(u, summary, sizeof(summary));
 	keymap_hint(c->keys, CMD_SCREEN_5, key);
 	if (c->dashboard)
 		text_format(hint, sizeof(hint), " (press %s)", key);
-	text_format(out, size, "since you last looked: %s%s", sum, hint);
+	text_format(out, size, "since you last looked: %s%s", summary, hint);
 	if (text_width(out) > p->width - UNSEEN_TITLE_COLUMNS)
-		text_format(out, size, "%s%s", sum, hint);
+		text_format(out, size, "%s%s", summary, hint);
 }
 
-/* --- rows ---------------------------------------------------------------------------------------- */
+/* --- rows ------------------------------------------------------------------------------------ */
 
-/* The latest ones, where there is no room for all. Returns the rows used. */
+/* Draws the outages, or only the latest if not all fit. Returns the rows used. */
 static int draw_outages(const struct unseen *u, const struct view_context *c, const struct pane *p,
 			int room)
 {
 	size_t count = u->outages.count,
 	       first = count > (size_t)room ? count - (size_t)room + 1 : 0;
-	char words[OUTAGE_TEXT_BYTES], at[CLOCK_ISO_BYTES];
+	char text[OUTAGE_TEXT_BYTES], at[CLOCK_ISO_BYTES];
 	int y = 0;
 
 	if (first > 0)
@@ -134,13 +134,13 @@ static int draw_outages(const struct unseen *u, const struct view_context *c, co
 		int x = pane_text(p, y, 0, -1, STYLE_DIM,
 				  clock_format_hms(model_wall_ms(c->model, o->from_ms), at));
 
-		outage_describe(c->model, o, words);
-		pane_textf(p, y, x + 1, -1, STYLE_STRONG, "outage: %s", words);
+		outage_describe(c->model, o, text);
+		pane_textf(p, y, x + 1, -1, STYLE_STRONG, "outage: %s", text);
 	}
 	return y;
 }
 
-/* Lost data is the one thing that no later event makes good. */
+/* Data loss is pinned first, because no later event resolves it. */
 static bool is_loss(const struct view_context *c, uint64_t seq)
 {
 	const struct event *e = event_by_seq(model_events(c->model), seq);
@@ -148,9 +148,9 @@ static bool is_loss(const struct view_context *c, uint64_t seq)
 	return e && (e->kind == EVENT_WRITES_LOST || e->kind == EVENT_DATA_LOST);
 }
 
-/* Adds `rows` of the first `count` events: losses before others, and of each the latest. */
-static void choose(const struct unseen *u, const struct view_context *c, size_t count, size_t rows,
-		   struct list *pins)
+/* Pins `rows` of the first `count` events, preferring data loss, then recent events. */
+static void choose_pinned(const struct unseen *u, const struct view_context *c, size_t count,
+			  size_t rows, struct list *pins)
 {
 	size_t losses = 0, others, loss_rows;
 
@@ -165,22 +165,22 @@ static void choose(const struct unseen *u, const struct view_context *c, size_t 
 	list_end(pins);
 }
 
-/* Each row that is taken for them pushes one more of the log out of sight. Returns the rows used. */
+/* Draws the pinned events. Each pinned row hides one more row of the log. Returns the rows used. */
 static int draw_events(const struct unseen *u, const struct view_context *c, const struct list *log,
 		       const struct pane *p, int room)
 {
-	size_t count = out_of_sight(u, log, p->height);
+	size_t count = count_scrolled_out(u, log, p->height);
 	struct list pins;
 	struct pane top;
 	int rows = 0;
 
 	while (rows < room && rows < PINS_MAX && count > (size_t)rows)
-		count = out_of_sight(u, log, p->height - ++rows);
+		count = count_scrolled_out(u, log, p->height - ++rows);
 	if (rows == 0)
 		return 0;
 	top = pane_sub(p, 0, 0, rows, p->width);
 	list_init(&pins, false);
-	choose(u, c, count, (size_t)rows, &pins);
+	choose_pinned(u, c, count, (size_t)rows, &pins);
 	event_rows_draw(c, &pins, &top, false);
 	list_done(&pins);
 	return rows;
@@ -193,10 +193,10 @@ struct pane unseen_draw(struct unseen *u, const struct view_context *c, const st
 	int y = 0;
 
 	u->drawn = (struct unseen_mark){c->past ? 0 : c->deployment_id, c->now_ms};
-	/* Somebody who has scrolled back is reading. */
+	/* Pin nothing while the operator has scrolled back in the log. */
 	if (log->selected + 1 < log->count)
 		return rest;
-	if (has_outages(u) && p->height >= LISTED_FROM)
+	if (has_outages(u) && p->height >= OUTAGE_LIST_MIN_ROWS)
 		y = draw_outages(u, c, p, p->height / 3);
 	rest = pane_sub(p, y, 0, p->height - y, p->width);
 	y += draw_events(u, c, log, &rest, rest.height / 2);

@@ -9,12 +9,12 @@
 #include "views/help/legend.h"
 #include "views/parts.h"
 
-#define COLUMNS_MAX 4
-#define NARROW      46 /* columns; below, the title names only the current page */
-#define KEY_COLUMNS 20 /* a wider key has a line to itself */
-#define TEXT_LEAST  8
-#define ENTRIES_MAX 224
-#define LINES_MAX   1200
+#define COLUMNS_MAX    4
+#define NARROW         46 /* in fewer columns, the title names only the current page */
+#define KEY_COLUMNS    20 /* a wider key has a line to itself */
+#define TEXT_MIN_WIDTH 8
+#define ENTRIES_MAX    224
+#define LINES_MAX      1200
 
 enum entry_kind { ENTRY_BLANK, ENTRY_HEADING, ENTRY_ITEM };
 
@@ -30,18 +30,18 @@ struct help_entry {
 struct help_line {
 	const struct help_entry *entry;
 	uint16_t from, length;
-	bool first; /* with the key */
+	bool first; /* the entry's first line, which also shows the key */
 };
 
 struct help_page {
 	struct help_entry entries[ENTRIES_MAX];
 	struct help_line lines[LINES_MAX];
 	int entry_count, count, columns, width, rows;
-	int begins[COLUMNS_MAX + 1]; /* first line of each column */
+	int column_starts[COLUMNS_MAX + 1]; /* first line of each column */
 	bool is_ascii, has_sections;
 };
 
-/* --- the lines --------------------------------------------------------------------------------- */
+/* --- the lines ------------------------------------------------------------------------------- */
 
 static void line_add(struct help_page *h, const struct help_entry *e, const char *from,
 		     size_t length)
@@ -62,7 +62,8 @@ static void entry_wrap(struct help_page *h, const struct help_entry *e)
 	if (e->kind == ENTRY_ITEM && 1 + text_width(e->key) >= e->text_at)
 		line_add(h, e, text, 0);
 	do {
-		size_t fit = text_fit(text, room > TEXT_LEAST ? room : TEXT_LEAST), cut = fit;
+		size_t fit = text_fit(text, room > TEXT_MIN_WIDTH ? room : TEXT_MIN_WIDTH),
+		       cut = fit;
 
 		while (text[fit] && cut > 0 && text[cut] != ' ')
 			cut--;
@@ -101,7 +102,7 @@ static void lines_make(struct help_page *h)
 	}
 }
 
-/* --- the entries ------------------------------------------------------------------------------- */
+/* --- the entries ----------------------------------------------------------------------------- */
 
 static void entry_add(struct help_page *h, struct help_entry e)
 {
@@ -192,7 +193,7 @@ static void commands_add(struct help_page *h, const struct view_context *c)
 
 static const struct {
 	const char *name;
-	int column_width; /* at least */
+	int column_width; /* minimum */
 	void (*add)(struct help_page *h, const struct view_context *c);
 } topics[HELP_TOPICS] = {
     [HELP_KEYS] = {"Keys", 39, keys_add},
@@ -200,7 +201,7 @@ static const struct {
     [HELP_COMMANDS] = {"Commands", 76, commands_add},
 };
 
-/* --- the columns ------------------------------------------------------------------------------- */
+/* --- the columns ----------------------------------------------------------------------------- */
 
 /* Neither an entry nor a section is split. */
 static bool may_begin_column(const struct help_page *h, int line)
@@ -221,10 +222,10 @@ static bool columns_fit(struct help_page *h, int rows)
 		end = at + rows < h->count ? at + rows : h->count;
 		while (end < h->count && end > at && !may_begin_column(h, end))
 			end--;
-		h->begins[i] = at;
+		h->column_starts[i] = at;
 		at = end;
 	}
-	h->begins[h->columns] = at;
+	h->column_starts[h->columns] = at;
 	return at >= h->count;
 }
 
@@ -252,7 +253,7 @@ int help_height(const struct view_context *c, enum help_topic topic, int width)
 	return h.rows + 2; /* the frame */
 }
 
-/* --- drawing ----------------------------------------------------------------------------------- */
+/* --- drawing --------------------------------------------------------------------------------- */
 
 static void draw_line(const struct pane *p, int y, const struct help_line *line)
 {
@@ -291,24 +292,25 @@ int help_draw(const struct pane *p, const struct view_context *c, enum help_topi
 {
 	struct pane in = *p;
 	struct help_page h;
-	int most;
+	int scroll_max;
 
 	pane_fill(p, STYLE_TEXT);
 	if (view_is_framed(p->height, p->width))
 		in = draw_frame(p, topic);
 	page_make(&h, c, topic, in.width, screen_is_ascii(p->screen));
-	most = h.rows > in.height ? h.rows - in.height : 0;
-	scroll = scroll > most ? most : scroll < 0 ? 0 : scroll;
+	scroll_max = h.rows > in.height ? h.rows - in.height : 0;
+	scroll = scroll > scroll_max ? scroll_max : scroll < 0 ? 0 : scroll;
 	for (int i = 0; i < h.columns; i++) {
-		/* The last column of cells is for the marks. */
+		/* The last screen column is reserved for the scroll marks. */
 		struct pane part = pane_sub(&in, 0, i * h.width, in.height, h.width - 1);
 
-		for (int y = 0; y < in.height && h.begins[i] + y + scroll < h.begins[i + 1]; y++)
-			draw_line(&part, y, &h.lines[h.begins[i] + y + scroll]);
+		for (int y = 0;
+		     y < in.height && h.column_starts[i] + y + scroll < h.column_starts[i + 1]; y++)
+			draw_line(&part, y, &h.lines[h.column_starts[i] + y + scroll]);
 	}
 	if (scroll > 0)
 		pane_glyph(&in, 0, in.width - 1, STYLE_DIM, GLYPH_MORE_UP);
-	if (scroll < most)
+	if (scroll < scroll_max)
 		pane_glyph(&in, in.height - 1, in.width - 1, STYLE_DIM, GLYPH_MORE_DOWN);
-	return most;
+	return scroll_max;
 }

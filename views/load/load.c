@@ -1,19 +1,17 @@
-/* Where the panes of the screen Load go:
- *
- *   tiny     the focused pane alone
- *   narrow   the masters, the causes, and below them as many others as have room: first what shows the leading cause
- *   wide     masters and causes over the whole width, the others in two columns */
+/* Lays out the Load screen. A tiny screen shows only the focused pane. Otherwise the masters and
+ * causes span the top. The other panes follow in two columns or, on a narrow screen, stacked as far
+ * as they fit. */
 #include "config.h"
 
 #include "views/load/load_private.h"
 
-#define PANE_LEAST   4 /* rows: the frame and two lines */
-#define TABLE_GOOD   5 /* the frame, titles and two rows */
-#define MASTERS_GOOD 6
-#define TWO_COLUMNS  110
-#define THREAD_GOOD  14
+#define PANE_MIN_ROWS 4 /* rows: the frame and two lines */
+#define TABLE_ROWS    5 /* the frame, titles and two rows */
+#define MASTERS_ROWS  6
+#define TWO_COLUMNS   110
+#define THREAD_ROWS   14
 
-struct plan {
+struct layout {
 	struct view *const *views;
 	const struct view_context *c;
 	struct rect *out;
@@ -38,65 +36,70 @@ bool load_pane_applies(enum load_pane pane, const struct view_context *c)
 	return pane != LOAD_MASTERS || (d && d->group_count > 1);
 }
 
-static int wanted(const struct plan *plan, enum load_pane pane, int width)
+static int wanted_rows(const struct layout *layout, enum load_pane pane, int width)
 {
-	const struct view *v = plan->views[pane];
+	const struct view *v = layout->views[pane];
 
-	return at_least(v->ops->wanted_height(v, plan->c, width), PANE_LEAST);
+	return at_least(v->ops->wanted_height(v, layout->c, width), PANE_MIN_ROWS);
 }
 
-static int left_of(const struct plan *plan)
+static int rows_left(const struct layout *layout)
 {
-	return plan->height - plan->y;
+	return layout->height - layout->y;
 }
 
-static void place_wide(struct plan *plan, enum load_pane pane, int rows)
+static void place_wide(struct layout *layout, enum load_pane pane, int rows)
 {
-	plan->out[plan->count++] = (struct rect){plan->y, 0, rows, plan->width, pane};
-	plan->y += rows;
+	layout->out[layout->count++] = (struct rect){layout->y, 0, rows, layout->width, pane};
+	layout->y += rows;
 }
 
-static void place_pair(struct plan *plan, enum load_pane left, enum load_pane right, int rows)
+static void place_pair(struct layout *layout, enum load_pane left, enum load_pane right, int rows)
 {
-	int half = plan->width / 2;
+	int half = layout->width / 2;
 
-	plan->out[plan->count++] = (struct rect){plan->y, 0, rows, half, left};
-	plan->out[plan->count++] = (struct rect){plan->y, half, rows, plan->width - half, right};
-	plan->y += rows;
+	layout->out[layout->count++] = (struct rect){layout->y, 0, rows, half, left};
+	layout->out[layout->count++] =
+	    (struct rect){layout->y, half, rows, layout->width - half, right};
+	layout->y += rows;
 }
 
-/* Leaves at least `keep` rows below them, where that is possible. */
-static void place_head(struct plan *plan, enum load_pane focus, int keep)
+/* Places the masters and causes, leaving `reserved` rows below them if possible. */
+static void place_head(struct layout *layout, enum load_pane focus, int reserved)
 {
-	int causes = wanted(plan, LOAD_CAUSES, plan->width), room = plan->height - keep;
+	int causes = wanted_rows(layout, LOAD_CAUSES, layout->width),
+	    room = layout->height - reserved;
 
-	if (load_pane_applies(LOAD_MASTERS, plan->c) &&
-	    (focus == LOAD_MASTERS || room >= 2 * PANE_LEAST)) {
-		int most = at_least(at_most(room - causes, plan->height / 3), MASTERS_GOOD);
+	if (load_pane_applies(LOAD_MASTERS, layout->c) &&
+	    (focus == LOAD_MASTERS || room >= 2 * PANE_MIN_ROWS)) {
+		int limit = at_least(at_most(room - causes, layout->height / 3), MASTERS_ROWS);
 
-		most = at_most(most, at_least(room - PANE_LEAST, PANE_LEAST));
-		place_wide(plan, LOAD_MASTERS,
-			   at_most(wanted(plan, LOAD_MASTERS, plan->width), most));
+		limit = at_most(limit, at_least(room - PANE_MIN_ROWS, PANE_MIN_ROWS));
+		place_wide(layout, LOAD_MASTERS,
+			   at_most(wanted_rows(layout, LOAD_MASTERS, layout->width), limit));
 	}
-	place_wide(plan, LOAD_CAUSES, at_most(causes, at_least(room - plan->y, PANE_LEAST)));
+	place_wide(layout, LOAD_CAUSES, at_most(causes, at_least(room - layout->y, PANE_MIN_ROWS)));
 }
 
-static void place_columns(struct plan *plan)
+static void place_columns(struct layout *layout)
 {
-	int half = plan->width / 2;
-	int top = at_least(wanted(plan, LOAD_COMMAND_LIST, half), wanted(plan, LOAD_CLIENTS, half));
+	int half = layout->width / 2;
+	int top = at_least(wanted_rows(layout, LOAD_COMMAND_LIST, half),
+			   wanted_rows(layout, LOAD_CLIENTS, half));
 
-	top = at_most(top, at_least(left_of(plan) - THREAD_GOOD, left_of(plan) * 2 / 5));
-	top = at_least(at_most(top, left_of(plan) / 2), at_least(left_of(plan) / 3, TABLE_GOOD));
-	place_pair(plan, LOAD_COMMAND_LIST, LOAD_CLIENTS, top);
-	place_pair(plan, LOAD_SLOW_LOG, LOAD_THREAD, left_of(plan));
+	top = at_most(top, at_least(rows_left(layout) - THREAD_ROWS, rows_left(layout) * 2 / 5));
+	top = at_least(at_most(top, rows_left(layout) / 2),
+		       at_least(rows_left(layout) / 3, TABLE_ROWS));
+	place_pair(layout, LOAD_COMMAND_LIST, LOAD_CLIENTS, top);
+	place_pair(layout, LOAD_SLOW_LOG, LOAD_THREAD, rows_left(layout));
 }
 
-/* Chooses so many of the lower panes: the focused one, the evidence, then others that have something to show. */
-static size_t choose(const struct plan *plan, enum load_pane focus, size_t most,
-		     bool is_chosen[static LOAD_PANES])
+/* Chooses up to `limit` lower panes: the focused pane, the pane with the evidence for the main
+ * cause, then the others. An empty slow log comes last. */
+static size_t choose_panes(const struct layout *layout, enum load_pane focus, size_t limit,
+			   bool is_chosen[static LOAD_PANES])
 {
-	enum load_pane evidence = load_causes_evidence(plan->views[LOAD_CAUSES]);
+	enum load_pane evidence = load_causes_evidence(layout->views[LOAD_CAUSES]);
 	const enum load_pane order[] = {focus,
 					evidence,
 					LOAD_COMMAND_LIST,
@@ -106,8 +109,9 @@ static size_t choose(const struct plan *plan, enum load_pane focus, size_t most,
 					LOAD_SLOW_LOG};
 	size_t count = 0;
 
-	for (size_t i = 0; i < sizeof(order) / sizeof(order[0]) && count < most; i++) {
-		bool is_empty = order[i] == LOAD_SLOW_LOG && plan->views[order[i]]->list.count == 0;
+	for (size_t i = 0; i < sizeof(order) / sizeof(order[0]) && count < limit; i++) {
+		bool is_empty =
+		    order[i] == LOAD_SLOW_LOG && layout->views[order[i]]->list.count == 0;
 
 		if (order[i] <= LOAD_CAUSES || is_chosen[order[i]] || (i > 0 && i < 6 && is_empty))
 			continue;
@@ -117,41 +121,44 @@ static size_t choose(const struct plan *plan, enum load_pane focus, size_t most,
 	return count;
 }
 
-static void place_stacked(struct plan *plan, enum load_pane focus)
+static void place_stacked(struct layout *layout, enum load_pane focus)
 {
 	bool is_chosen[LOAD_PANES] = {false};
-	size_t count =
-	    choose(plan, focus, (size_t)at_least(left_of(plan) / TABLE_GOOD, 1), is_chosen);
+	size_t count = choose_panes(layout, focus,
+				    (size_t)at_least(rows_left(layout) / TABLE_ROWS, 1), is_chosen);
 
 	for (enum load_pane pane = 0; pane < LOAD_PANES; pane++) {
-		int fair;
+		int equal_share;
 
 		if (!is_chosen[pane])
 			continue;
-		fair = left_of(plan) / (int)count;
-		place_wide(plan, pane,
-			   --count > 0 ? at_most(fair, wanted(plan, pane, plan->width)) : fair);
+		equal_share = rows_left(layout) / (int)count;
+		place_wide(layout, pane,
+			   --count > 0
+			       ? at_most(equal_share, wanted_rows(layout, pane, layout->width))
+			       : equal_share);
 	}
 }
 
 size_t load_layout(struct view *const views[static LOAD_PANES], const struct view_context *c,
 		   enum load_pane focus, int height, int width, struct rect out[static LOAD_PANES])
 {
-	struct plan plan = {.views = views, .c = c, .out = out, .height = height, .width = width};
-	bool is_wide = width >= TWO_COLUMNS && height >= 6 * PANE_LEAST;
-	bool has_two = height >= (load_pane_applies(LOAD_MASTERS, c) ? 5 : 4) * TABLE_GOOD;
-	int keep = is_wide ? 2 * TABLE_GOOD + 2 : has_two ? 2 * TABLE_GOOD : TABLE_GOOD;
+	struct layout layout = {
+	    .views = views, .c = c, .out = out, .height = height, .width = width};
+	bool is_wide = width >= TWO_COLUMNS && height >= 6 * PANE_MIN_ROWS;
+	bool has_two = height >= (load_pane_applies(LOAD_MASTERS, c) ? 5 : 4) * TABLE_ROWS;
+	int reserved = is_wide ? 2 * TABLE_ROWS + 2 : has_two ? 2 * TABLE_ROWS : TABLE_ROWS;
 
-	if (height < 2 * PANE_LEAST + 1) {
-		place_wide(&plan, focus, height);
-		return plan.count;
+	if (height < 2 * PANE_MIN_ROWS + 1) {
+		place_wide(&layout, focus, height);
+		return layout.count;
 	}
-	place_head(&plan, focus, keep);
-	if (left_of(&plan) < PANE_LEAST)
-		out[plan.count - 1].height += left_of(&plan);
+	place_head(&layout, focus, reserved);
+	if (rows_left(&layout) < PANE_MIN_ROWS)
+		out[layout.count - 1].height += rows_left(&layout);
 	else if (is_wide)
-		place_columns(&plan);
+		place_columns(&layout);
 	else
-		place_stacked(&plan, focus);
-	return plan.count;
+		place_stacked(&layout, focus);
+	return layout.count;
 }

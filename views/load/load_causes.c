@@ -1,4 +1,5 @@
-/* The head of the screen Load: the causes by the time that they explain, what to do, and what is not a cause. */
+/* The top pane of the Load screen: causes of slowness, ordered by the time that they explain, then
+ * advice and the causes that were ruled out. */
 #include "config.h"
 
 #include <string.h>
@@ -9,10 +10,10 @@
 #include "analysis/load/stalls.h"
 #include "views/load/load_private.h"
 
-#define WAIT_LEAST_MS 20
+#define WAIT_MIN_MS 20
 
-/* The higher, the sooner a line gives way. */
-enum { RANK_LEAD, RANK_TODO, RANK_OTHER, RANK_CLEARED, RANK_MEANS, RANK_HINT, RANK_PAST };
+/* If space is short, lines with a higher rank are dropped first. */
+enum { RANK_LEAD, RANK_TODO, RANK_OTHER, RANK_RULED_OUT, RANK_IMPACT, RANK_HINT, RANK_PAST };
 
 struct causes_pane {
 	struct view view;
@@ -23,11 +24,11 @@ struct causes_pane {
 	int top;
 };
 
-/* What the lines are written from. */
+/* The master being described, and the context for formatting its lines. */
 struct subject {
 	const struct view_context *c;
 	const struct node *n;
-	struct format_ctx speech;
+	struct format_ctx format;
 	struct slow_causes causes;
 	struct load_lines *lines;
 	char name[PROBLEM_NAME_BYTES];
@@ -53,14 +54,14 @@ static bool is_hot_shard(enum problem_kind kind)
 	return kind == PROBLEM_HOT_SHARD || kind == PROBLEM_SLOW_SHARD;
 }
 
-static void head(struct load_line *line, enum health health, int rank)
+static void make_heading(struct load_line *line, enum health health, int rank)
 {
 	line->has_glyph = true;
 	line->health = health;
 	line->rank = rank;
 }
 
-/* --- a cause ------------------------------------------------------------------------------------- */
+/* --- a cause --------------------------------------------------------------------------------- */
 
 static bool can_act(const struct subject *s)
 {
@@ -76,48 +77,48 @@ static bool can_act_on(const struct subject *s, const struct problem *p)
 	return can_act(s) && advice_is_accepted(s->c->model, ADVICE_MENU, &about, s->c->now_ms);
 }
 
-static const char *offer_for(const struct problem *p, const struct action_target *aim)
+static const char *action_hint_for(const struct problem *p, const struct action_target *target)
 {
 
 	if (p->kind == PROBLEM_SLOW_BIG_KEY)
-		return aim->whom == ACTION_TARGET_NONE
+		return target->whom == ACTION_TARGET_NONE
 			   ? "inspect the key"
 			   : "inspect the key, or to disconnect the client";
-	return aim->whom == ACTION_TARGET_NONE
+	return target->whom == ACTION_TARGET_NONE
 		   ? NULL
 		   : "disconnect the client; it can come back while its program runs";
 }
 
-static void add_offer(const struct subject *s, const struct problem *p)
+static void add_action_hint(const struct subject *s, const struct problem *p)
 {
-	const struct action_target aim = action_target_of_problem(s->c->model, p);
-	const char *offer = offer_for(p, &aim);
+	const struct action_target target = action_target_of_problem(s->c->model, p);
+	const char *hint = action_hint_for(p, &target);
 	char key[KEYMAP_HINT_BYTES];
 
-	if (offer && can_act_on(s, p))
+	if (hint && can_act_on(s, p))
 		load_line_add(s->lines, NULL, STYLE_TEXT, "press %s to %s",
-			      keymap_hint(s->c->keys, CMD_ACTIONS, key), offer)
-		    ->rank = RANK_CLEARED;
+			      keymap_hint(s->c->keys, CMD_ACTIONS, key), hint)
+		    ->rank = RANK_RULED_OUT;
 }
 
-/* The menu of actions opens on the cause that leads. */
-static void add_todo(const struct subject *s, const struct problem *p, bool leads)
+/* Only the main cause gets a key hint, because the action menu opens for that cause. */
+static void add_todo(const struct subject *s, const struct problem *p, bool is_main_cause)
 {
 	const struct problem_row *row = problem_row(p->kind);
 	char text[LOAD_LINE_BYTES], key[KEYMAP_HINT_BYTES];
 
-	if (leads && row->key == HEADLINE_ACTIONS && can_act_on(s, p) &&
-	    problem_expand_template(&s->speech, p, row->key_does, text, sizeof(text))) {
+	if (is_main_cause && row->key == HEADLINE_ACTIONS && can_act_on(s, p) &&
+	    problem_expand_template(&s->format, p, row->key_does, text, sizeof(text))) {
 		load_line_add(s->lines, NULL, STYLE_STRONG, "to do: press %s to %s",
 			      keymap_hint(s->c->keys, CMD_ACTIONS, key), text)
 		    ->rank = RANK_TODO;
 		return;
 	}
-	if (row->todo && problem_expand_template(&s->speech, p, row->todo, text, sizeof(text)))
+	if (row->todo && problem_expand_template(&s->format, p, row->todo, text, sizeof(text)))
 		load_line_add(s->lines, NULL, STYLE_STRONG, "to do: %s", text)->rank =
-		    leads ? RANK_TODO : RANK_MEANS;
-	if (leads && load_explains(p->kind))
-		add_offer(s, p);
+		    is_main_cause ? RANK_TODO : RANK_IMPACT;
+	if (is_main_cause && load_explains(p->kind))
+		add_action_hint(s, p);
 }
 
 static const char *why_no_slot(const struct subject *s)
@@ -172,14 +173,14 @@ static const char *why_likely(const struct node *n, enum problem_kind kind,
 static void add_likely_client(const struct subject *s, const struct problem *p)
 {
 	const struct application *a = slow_likely_client(s->n, p->kind);
-	char who[LOAD_LINE_BYTES];
+	char client[LOAD_LINE_BYTES];
 	struct slow_call_source logged;
 
 	slow_find_source(s->n, p->kind, &logged);
 	if (!a || logged.client)
 		return;
-	client_text(a->name, a->user, a->host, who, sizeof(who));
-	load_line_add(s->lines, NULL, STYLE_TEXT, "likely by %s%s", who,
+	client_text(a->name, a->user, a->host, client, sizeof(client));
+	load_line_add(s->lines, NULL, STYLE_TEXT, "likely by %s%s", client,
 		      why_likely(s->n, p->kind, a))
 	    ->rank = RANK_TODO;
 }
@@ -192,33 +193,33 @@ static void add_sender_hint(const struct subject *s)
 		      script_senders(s->n, senders) > 0
 			  ? "the client is guessed from earlier scripts; the slow log will name it"
 			  : "the client is unknown; the slow log will name it afterwards")
-	    ->rank = RANK_CLEARED;
+	    ->rank = RANK_RULED_OUT;
 }
 
-static void add_cause(const struct subject *s, const struct problem *p, bool leads)
+static void add_cause(const struct subject *s, const struct problem *p, bool is_main_cause)
 {
 	char text[LOAD_LINE_BYTES];
-	struct format_ctx speech = s->speech;
+	struct format_ctx format = s->format;
 
-	/* The title has the time, but that of a stop which goes on is its news. */
-	speech.without_ages = p->kind != PROBLEM_SLOW_AGAIN && p->kind != PROBLEM_SLOW_SCRIPT;
-	slow_cause_text(&speech, p, text, sizeof(text));
-	head(load_line_add(s->lines, NULL,
-			   p->health == HEALTH_OK ? STYLE_TEXT : health_style(p->health), "%s",
-			   text),
-	     p->health, leads ? RANK_LEAD : RANK_OTHER);
+	/* The title shows the start time, so omit durations, except for an ongoing stall. */
+	format.without_ages = p->kind != PROBLEM_SLOW_AGAIN && p->kind != PROBLEM_SLOW_SCRIPT;
+	slow_cause_text(&format, p, text, sizeof(text));
+	make_heading(load_line_add(s->lines, NULL,
+				   p->health == HEALTH_OK ? STYLE_TEXT : health_style(p->health),
+				   "%s", text),
+		     p->health, is_main_cause ? RANK_LEAD : RANK_OTHER);
 	add_likely_client(s, p);
 	if (is_hot_shard(p->kind))
 		add_hot_slot(s);
 	else if (p->health != HEALTH_OK)
-		add_todo(s, p, leads);
+		add_todo(s, p, is_main_cause);
 	if (load_is_script(p->kind))
 		add_sender_hint(s);
 }
 
-/* --- what it means ------------------------------------------------------------------------------- */
+/* --- impact ---------------------------------------------------------------------------------- */
 
-/* As line 2 has it. */
+/* Formats a wait in the same way as the status line. */
 static char *wait_text(int64_t ms, char out[static UNITS_BYTES])
 {
 	return ms >= 100 ? units_duration(ms, out) : load_format_latency(ms / 10 * 10, out);
@@ -228,10 +229,10 @@ static void add_waits(const struct subject *s)
 {
 	char mean[UNITS_BYTES], longest[UNITS_BYTES];
 
-	if (s->causes.longest_stop_ms < WAIT_LEAST_MS)
+	if (s->causes.longest_stop_ms < WAIT_MIN_MS)
 		return;
 	wait_text(s->causes.longest_stop_ms, longest);
-	if (s->causes.mean_wait_ms >= WAIT_LEAST_MS / 2 &&
+	if (s->causes.mean_wait_ms >= WAIT_MIN_MS / 2 &&
 	    s->causes.mean_wait_ms < s->causes.longest_stop_ms)
 		load_line_add(s->lines, NULL, STYLE_TEXT,
 			      "clients wait %s on average, and up to %s",
@@ -252,10 +253,10 @@ static void add_failover(const struct subject *s)
 		      slow_survives_failover(s->causes.items[0].kind)
 			  ? "a failover does not help: the load moves to the new master"
 			  : "a failover to another host can help")
-	    ->rank = RANK_MEANS;
+	    ->rank = RANK_IMPACT;
 }
 
-static void add_cleared(const struct subject *s)
+static void add_ruled_out(const struct subject *s)
 {
 	char text[LOAD_LINE_BYTES];
 	struct load_line *line;
@@ -265,33 +266,35 @@ static void add_cleared(const struct subject *s)
 		return;
 	line = load_line_add(s->lines, NULL, STYLE_DIM, "%s: %s",
 			     s->causes.is_slow ? "not the cause" : "fine", text);
-	line->rank = RANK_CLEARED;
+	line->rank = RANK_RULED_OUT;
 	line->is_list = true;
 }
 
-static void add_calm(const struct subject *s)
+static void add_not_slow(const struct subject *s)
 {
 	char rate[UNITS_BYTES], late[UNITS_BYTES], busy[24] = "";
 	struct load_point now;
 
 	if (!load_history_current(s->n, &now)) {
-		head(load_line_add(s->lines, NULL, STYLE_DIM, "%s is being measured", s->name),
-		     HEALTH_UNKNOWN, RANK_LEAD);
+		make_heading(
+		    load_line_add(s->lines, NULL, STYLE_DIM, "%s is being measured", s->name),
+		    HEALTH_UNKNOWN, RANK_LEAD);
 		return;
 	}
 	if (load_point_busy(&now) >= 0)
 		text_format(busy, sizeof(busy), "%d %% busy, ", load_point_busy(&now));
-	head(load_line_add(
-		 s->lines, NULL, STYLE_TEXT, "%s is not slow: %s%s commands/s, answers %s%s",
-		 s->name, busy, units_count(units_calm(s->n->info.ops_per_sec), rate),
-		 now.late_ms < WAIT_LEAST_MS ? "on time" : "late by up to ",
-		 now.late_ms < WAIT_LEAST_MS ? "" : load_format_latency(now.late_ms, late)),
-	     HEALTH_OK, s->causes.count > 0 ? RANK_MEANS : RANK_LEAD);
+	make_heading(
+	    load_line_add(s->lines, NULL, STYLE_TEXT,
+			  "%s is not slow: %s%s commands/s, answers %s%s", s->name, busy,
+			  units_count(units_calm(s->n->info.ops_per_sec), rate),
+			  now.late_ms < WAIT_MIN_MS ? "on time" : "late by up to ",
+			  now.late_ms < WAIT_MIN_MS ? "" : load_format_latency(now.late_ms, late)),
+	    HEALTH_OK, s->causes.count > 0 ? RANK_IMPACT : RANK_LEAD);
 	s->lines->items[s->lines->count - 1].has_glyph = s->causes.count == 0;
 }
 
 /* Returns true if the master has worse trouble than its load, or cannot be measured. */
-static bool add_trouble(const struct subject *s)
+static bool add_other_problem(const struct subject *s)
 {
 	struct verdict v;
 	char text[PROBLEM_TEXT_BYTES];
@@ -300,26 +303,27 @@ static bool add_trouble(const struct subject *s)
 	if (v.lead.kind == PROBLEM_NONE || load_explains(v.lead.kind) ||
 	    (v.health != HEALTH_CRITICAL && s->n->load && node_answers(s->n)))
 		return false;
-	problem_format(&s->speech, &v.lead, SCOPE_ROW, NULL, text, sizeof(text));
-	head(load_line_add(s->lines, NULL, health_style(v.health), "%s: %s", s->name, text),
-	     v.health, RANK_LEAD);
+	problem_format(&s->format, &v.lead, SCOPE_ROW, NULL, text, sizeof(text));
+	make_heading(load_line_add(s->lines, NULL, health_style(v.health), "%s: %s", s->name, text),
+		     v.health, RANK_LEAD);
 	if (s->causes.count == 0 && problem_row(v.lead.kind)->key != HEADLINE_ACTIONS)
 		add_todo(s, &v.lead, true);
 	return true;
 }
 
-/* --- the past ------------------------------------------------------------------------------------ */
+/* --- past stalls ----------------------------------------------------------------------------- */
 
-static void add_longest_stop(const struct subject *s)
+static void add_longest_stall(const struct subject *s)
 {
 	const struct group *g = model_group(s->c->model, s->n->group_id);
-	const struct node *who = s->n;
-	const struct past_stop *stop = g ? stalls_longest_in_group(s->c->model, g, &who) : NULL;
+	const struct node *stalled = s->n;
+	const struct past_stop *stall =
+	    g ? stalls_longest_in_group(s->c->model, g, &stalled) : NULL;
 	char took[UNITS_BYTES], at[UNITS_BYTES], cause[STALL_TEXT_BYTES], limit[100] = "",
 									  name[PROBLEM_NAME_BYTES];
 	struct failure_timeout p = {0};
 
-	if (!stop) {
+	if (!stall) {
 		if (s->n->load_past && !s->causes.is_slow && node_answers(s->n))
 			load_line_add(s->lines, NULL, STYLE_DIM, "no stall of 1 s or more since %s",
 				      s->c->now_ms - s->n->load_past->first_ms >=
@@ -332,25 +336,25 @@ static void add_longest_stop(const struct subject *s)
 	if (failure_timeout_of(s->c->model, g, &p))
 		text_format(limit, sizeof(limit), "; %s would bring a failover",
 			    failure_timeout_text(&p, at));
-	bool is_near = limit[0] && stop->ms > p.ms / 2;
+	bool is_near = limit[0] && stall->ms > p.ms / 2;
 
 	load_line_add(s->lines, NULL, is_near ? STYLE_STRONG : STYLE_TEXT,
-		      "longest stall%s%s: %s%s%s", who != s->n ? ", of " : " in 24 h",
-		      who != s->n ? problem_node_name(&s->speech, who, name) : "",
-		      units_duration(stop->ms, took), stall_cause_text(stop, cause), limit)
+		      "longest stall%s%s: %s%s%s", stalled != s->n ? ", of " : " in 24 h",
+		      stalled != s->n ? problem_node_name(&s->format, stalled, name) : "",
+		      units_duration(stall->ms, took), stall_cause_text(stall, cause), limit)
 	    ->rank = is_near ? RANK_OTHER : RANK_PAST;
 }
 
-static void add_rhythm(const struct subject *s)
+static void add_stall_period(const struct subject *s)
 {
-	char rhythm[STALL_TEXT_BYTES];
+	char period[STALL_TEXT_BYTES];
 
-	if (stalls_period_text(s->c->model, s->n, rhythm, sizeof(rhythm)))
-		load_line_add(s->lines, NULL, STYLE_TEXT, "%s stalls %s", s->name, rhythm)->rank =
-		    RANK_CLEARED;
+	if (stalls_period_text(s->c->model, s->n, period, sizeof(period)))
+		load_line_add(s->lines, NULL, STYLE_TEXT, "%s stalls %s", s->name, period)->rank =
+		    RANK_RULED_OUT;
 }
 
-static void add_stops(const struct subject *s)
+static void add_stalls(const struct subject *s)
 {
 	const struct load_past *past = s->n->load_past;
 	char from[UNITS_BYTES], took[UNITS_BYTES], lasted[UNITS_BYTES], cause[STALL_TEXT_BYTES];
@@ -360,19 +364,19 @@ static void add_stops(const struct subject *s)
 	load_line_add(s->lines, NULL, STYLE_TEXT, "%s", "");
 	load_line_add(s->lines, NULL, STYLE_TITLE, "Stalls of the last 24 hours");
 	for (size_t i = past->stop_count; i-- > 0;) {
-		const struct past_stop *stop = &past->stops[i];
-		bool is_burst = stop->until_ms - stop->from_ms > stop->ms + 1000;
+		const struct past_stop *stall = &past->stops[i];
+		bool is_burst = stall->until_ms - stall->from_ms > stall->ms + 1000;
 
 		load_line_add(s->lines, NULL, STYLE_TEXT, "%s  %s%s%s%s%s",
-			      load_format_clock(s->c, stop->from_ms, from),
-			      is_burst ? "up to " : "", units_duration(stop->ms, took),
-			      stall_cause_text(stop, cause),
+			      load_format_clock(s->c, stall->from_ms, from),
+			      is_burst ? "up to " : "", units_duration(stall->ms, took),
+			      stall_cause_text(stall, cause),
 			      is_burst ? ", again and again for " : "",
-			      is_burst ? units_age(stop->until_ms - stop->from_ms, lasted) : "");
+			      is_burst ? units_age(stall->until_ms - stall->from_ms, lasted) : "");
 	}
 }
 
-/* --- the view ------------------------------------------------------------------------------------ */
+/* --- the view -------------------------------------------------------------------------------- */
 
 /* The network or the disk delays each answer, so the master must not be called fast. */
 static bool is_delayed(const struct subject *s)
@@ -384,26 +388,27 @@ static bool is_delayed(const struct subject *s)
 
 static void add_lines(const struct subject *s)
 {
-	bool has_trouble = add_trouble(s) || !node_answers(s->n) ||
-			   (s->causes.count > 0 && s->causes.items[0].health == HEALTH_CRITICAL &&
-			    !s->causes.is_slow);
+	bool has_other_problem =
+	    add_other_problem(s) || !node_answers(s->n) ||
+	    (s->causes.count > 0 && s->causes.items[0].health == HEALTH_CRITICAL &&
+	     !s->causes.is_slow);
 
 	for (size_t i = 0; i < s->causes.count; i++)
 		add_cause(s, &s->causes.items[i], i == 0);
-	if (!s->causes.is_slow && !has_trouble && !is_delayed(s))
-		add_calm(s);
+	if (!s->causes.is_slow && !has_other_problem && !is_delayed(s))
+		add_not_slow(s);
 	add_waits(s);
-	add_rhythm(s);
-	add_longest_stop(s);
+	add_stall_period(s);
+	add_longest_stall(s);
 	add_failover(s);
-	if (!has_trouble)
-		add_cleared(s);
+	if (!has_other_problem)
+		add_ruled_out(s);
 	if (s->c->zoomed)
-		add_stops(s);
+		add_stalls(s);
 }
 
 static enum load_pane evidence_for(const struct slow_causes *causes,
-				   const struct action_target *aim)
+				   const struct action_target *target)
 {
 	enum problem_kind kind = causes->count > 0 ? causes->items[0].kind : PROBLEM_NONE;
 
@@ -411,7 +416,7 @@ static enum load_pane evidence_for(const struct slow_causes *causes,
 	    kind == PROBLEM_SLOW_BUSY || kind == PROBLEM_SLOW_AGAIN || kind == PROBLEM_SLOW_SCRIPT)
 		return LOAD_COMMAND_LIST;
 	if (kind == PROBLEM_SLOW_CONNECTIONS || kind == PROBLEM_SLOW_REPLIES ||
-	    kind == PROBLEM_SLOW_LIMIT || is_hot_shard(kind) || aim->whom != ACTION_TARGET_NONE)
+	    kind == PROBLEM_SLOW_LIMIT || is_hot_shard(kind) || target->whom != ACTION_TARGET_NONE)
 		return LOAD_CLIENTS;
 	return kind == PROBLEM_NONE ? LOAD_CAUSES : LOAD_THREAD;
 }
@@ -421,12 +426,12 @@ static void write_title(struct causes_pane *pane, const struct subject *s)
 	const struct deployment *d = model_deployment(s->c->model, s->n->deployment_id);
 	const struct group *g = model_group(s->c->model, s->n->group_id);
 	bool has_name = g && d && d->kind == KIND_SENTINEL && d->group_count > 1;
-	bool has_begin = s->causes.count > 0 && s->causes.items[0].since_ms != 0;
+	bool has_start = s->causes.count > 0 && s->causes.items[0].since_ms != 0;
 	char since[UNITS_BYTES];
 
 	text_format(pane->title, sizeof(pane->title), "%s%s%s%s%s", has_name ? g->name : "",
-		    has_name ? " " : "", s->name, has_begin ? "  since " : "",
-		    has_begin ? load_format_clock(s->c, s->causes.items[0].since_ms, since) : "");
+		    has_name ? " " : "", s->name, has_start ? "  since " : "",
+		    has_start ? load_format_clock(s->c, s->causes.items[0].since_ms, since) : "");
 }
 
 static void causes_rebuild(struct view *v, const struct view_context *c)
@@ -435,7 +440,7 @@ static void causes_rebuild(struct view *v, const struct view_context *c)
 	struct short_names names;
 	struct subject s = {.c = c,
 			    .n = model_node(c->model, c->node_id),
-			    .speech = load_format_ctx(c, &names),
+			    .format = load_format_ctx(c, &names),
 			    .lines = &pane->lines};
 
 	pane->lines.count = 0;
@@ -445,7 +450,7 @@ static void causes_rebuild(struct view *v, const struct view_context *c)
 		load_line_add(s.lines, NULL, STYLE_DIM, "no master is known");
 		return;
 	}
-	problem_node_name(&s.speech, s.n, s.name);
+	problem_node_name(&s.format, s.n, s.name);
 	slow_causes_of(c->model, s.n, c->now_ms, &s.causes);
 	if (s.causes.count > 0)
 		pane->selection.aim = action_target_of_problem(c->model, &s.causes.items[0]);
@@ -519,14 +524,14 @@ static void causes_done(struct view *v)
 	load_lines_done(&pane_of(v)->lines);
 }
 
-static const enum command causes_takes[] = {CMD_ENTER, CMD_ACTIONS, CMD_NONE};
+static const enum command causes_commands[] = {CMD_ENTER, CMD_ACTIONS, CMD_NONE};
 
 const struct view_ops load_causes_view = {
     .name = "load",
     .title = "Load",
     .topics = LOAD_TOPICS,
     .state_size = sizeof(struct causes_pane),
-    .takes = causes_takes,
+    .takes = causes_commands,
     .done = causes_done,
     .rebuild = causes_rebuild,
     .draw = causes_draw,

@@ -6,8 +6,8 @@
 #include "analysis/load/slow_clients.h"
 #include "views/load/load_private.h"
 
-#define FRESH_MS     15000
-#define UNREAD_LEAST 100000 /* bytes; less is on its way */
+#define FRESH_MS         15000
+#define UNREAD_MIN_BYTES 100000 /* a smaller output buffer is normal */
 
 enum { GLYPH, NAME, FROM, COUNT, IDLE, LAST, AGE, UNREAD, COMMANDS, SENT, COLUMNS };
 
@@ -37,7 +37,7 @@ static uint64_t id_of(const struct application *a)
 	return load_row_id(load_row_id(load_row_id((uint64_t)a->kind, a->name), a->host), a->user);
 }
 
-/* The largest unit alone: "3 m". */
+/* Shows a duration in its largest unit only: "3 m". */
 static void put_seconds(struct load_row *row, size_t column, int64_t s)
 {
 	char text[UNITS_BYTES],
@@ -53,7 +53,7 @@ static void put_counts(struct load_row *row, int64_t unread, int64_t commands, i
 {
 	char text[UNITS_BYTES];
 
-	if (unread >= UNREAD_LEAST)
+	if (unread >= UNREAD_MIN_BYTES)
 		load_cell_number(row, UNREAD, (double)unread, units_bytes(unread, text));
 	if (commands >= 0)
 		load_cell_number(row, COMMANDS, (double)commands, units_count(commands, text));
@@ -61,15 +61,15 @@ static void put_counts(struct load_row *row, int64_t unread, int64_t commands, i
 		load_cell_number(row, SENT, (double)sent, units_bytes(sent, text));
 }
 
-static bool is_aimed_at(const struct application *a, const struct action_target *aim)
+static bool matches_target(const struct application *a, const struct action_target *target)
 {
-	if (aim->whom == ACTION_TARGET_MONITORS)
+	if (target->whom == ACTION_TARGET_MONITORS)
 		return a->kind == CLIENT_MONITOR;
-	if (a->kind != CLIENT_APPLICATION || aim->whom == ACTION_TARGET_NONE)
+	if (a->kind != CLIENT_APPLICATION || target->whom == ACTION_TARGET_NONE)
 		return false;
-	if (aim->whom == ACTION_TARGET_SLOW_READERS)
-		return a->unread_bytes >= UNREAD_LEAST;
-	return strcmp(a->name, aim->name) == 0 && strcmp(a->host, aim->host) == 0;
+	if (target->whom == ACTION_TARGET_SLOW_READERS)
+		return a->unread_bytes >= UNREAD_MIN_BYTES;
+	return strcmp(a->name, target->name) == 0 && strcmp(a->host, target->host) == 0;
 }
 
 static void add_application(struct load_table *t, const struct application *a, size_t index,
@@ -100,31 +100,31 @@ static bool is_suspect(const struct model *m, const struct problem *p, const str
 	return a->scripts > 0 && load_is_script(p->kind);
 }
 
-static enum health blame_of(const struct model *m, const struct slow_causes *causes,
-			    const struct application *a)
+static enum health cause_health(const struct model *m, const struct slow_causes *causes,
+				const struct application *a)
 {
 	for (size_t i = 0; i < causes->count; i++) {
-		struct action_target aim = action_target_of_problem(m, &causes->items[i]);
+		struct action_target target = action_target_of_problem(m, &causes->items[i]);
 
-		if (is_aimed_at(a, &aim) || is_suspect(m, &causes->items[i], a))
+		if (matches_target(a, &target) || is_suspect(m, &causes->items[i], a))
 			return causes->items[i].health;
 	}
 	return HEALTH_OK;
 }
 
-/* Those that a cause names come first. */
+/* Applications that cause slowness are listed first. */
 static void add_applications(struct load_table *t, const struct view_context *c,
 			     const struct node *n, const struct clients *list)
 {
 	struct slow_causes causes;
 
 	slow_causes_of(c->model, n, c->now_ms, &causes);
-	for (int is_blamed = 1; is_blamed >= 0; is_blamed--)
+	for (int is_cause = 1; is_cause >= 0; is_cause--)
 		for (size_t i = 0; i < list->application_count; i++) {
-			enum health blame = blame_of(c->model, &causes, &list->applications[i]);
+			enum health cause = cause_health(c->model, &causes, &list->applications[i]);
 
-			if ((blame != HEALTH_OK) == is_blamed)
-				add_application(t, &list->applications[i], i, blame);
+			if ((cause != HEALTH_OK) == is_cause)
+				add_application(t, &list->applications[i], i, cause);
 		}
 }
 
@@ -151,7 +151,7 @@ static void add_connections(struct load_table *t, const struct clients *list, si
 		    "its connections were not kept: there are too many");
 }
 
-static void say_why_none(struct load_table *t, const struct view_context *c, const struct node *n)
+static void explain_empty(struct load_table *t, const struct view_context *c, const struct node *n)
 {
 	enum clients_state state = clients_state(n);
 	char count[UNITS_BYTES], key[KEYMAP_HINT_BYTES];
@@ -176,7 +176,7 @@ static void fill(struct load_table *t, const struct view_context *c, const struc
 	if (!c->zoomed || t->node_id != n->id)
 		pane->opened = 0;
 	if (!list) {
-		say_why_none(t, c, n);
+		explain_empty(t, c, n);
 		return;
 	}
 	for (size_t i = 0; pane->opened != 0 && i < list->application_count; i++)

@@ -1,4 +1,5 @@
-/* The master's commands by their share of its time; of the selected one ten minutes and its slow calls. */
+/* Lists the master's commands by their share of its time. The details show the selected command's
+ * last ten minutes and its slow calls. */
 #include "config.h"
 
 #include <string.h>
@@ -6,8 +7,8 @@
 #include "model/load/commandstats.h"
 #include "views/load/load_private.h"
 
-#define PAST_MS    600000
-#define PAST_STEPS 60
+#define TREND_MS    600000
+#define TREND_STEPS 60
 
 enum { GLYPH, NAME, SHARE, BAR, RATE, EACH, LONGEST, CLIENT, COLUMNS };
 
@@ -62,7 +63,7 @@ static struct load_row *add_command(struct load_table *t, const struct node *n,
 	return row;
 }
 
-static void say_why_none(struct load_table *t, const struct view_context *c, const struct node *n)
+static void explain_empty(struct load_table *t, const struct view_context *c, const struct node *n)
 {
 	const struct refusal *refusal = node_refusal(n, ASK_COMMANDS);
 
@@ -87,24 +88,24 @@ static void fill(struct load_table *t, const struct view_context *c, const struc
 		    table.rows[i].is_cause ? health : HEALTH_OK;
 	if (table.ms > 0)
 		text_format(t->extra, sizeof(t->extra), "over %s", units_age(table.ms + 500, took));
-	say_why_none(t, c, n);
+	explain_empty(t, c, n);
 }
 
-static void add_past(const struct view_context *c, const struct node *n, const char *command,
-		     struct load_lines *out)
+static void add_trend(const struct view_context *c, const struct node *n, const char *command,
+		      struct load_lines *out)
 {
-	float values[PAST_STEPS];
-	char most[UNITS_BYTES];
+	float values[TREND_STEPS];
+	char peak[UNITS_BYTES];
 	struct load_line *line;
 
-	command_history_series(n->load, command, c->now_ms, PAST_MS / PAST_STEPS, values,
-			       PAST_STEPS);
-	if (graph_max(values, PAST_STEPS) <= 0)
+	command_history_series(n->load, command, c->now_ms, TREND_MS / TREND_STEPS, values,
+			       TREND_STEPS);
+	if (graph_max(values, TREND_STEPS) <= 0)
 		return;
 	load_line_add(out, "10 minutes", STYLE_TEXT, "up to %s of the time",
-		      load_format_percent(graph_max(values, PAST_STEPS), most));
+		      load_format_percent(graph_max(values, TREND_STEPS), peak));
 	line = load_line_add(out, "", STYLE_TEXT, "%s", "");
-	for (; line->value_count < PAST_STEPS; line->value_count++)
+	for (; line->value_count < TREND_STEPS; line->value_count++)
 		line->values[line->value_count] = values[line->value_count];
 }
 
@@ -117,7 +118,7 @@ static void details(const struct load_row *row, const struct view_context *c, co
 
 	load_line_add(out, "command", STYLE_STRONG, "%s", command);
 	if (n->load)
-		add_past(c, n, command, out);
+		add_trend(c, n, command, out);
 	for (size_t i = 0; i < log->count; i++) {
 		const struct slow_call *s = &log->calls[i];
 

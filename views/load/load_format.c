@@ -1,4 +1,4 @@
-/* Figures and names as the screen Load writes them. */
+/* Formats numbers and names for the Load screen. */
 #include "config.h"
 
 #include "base/clock.h"

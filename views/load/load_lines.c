@@ -1,4 +1,4 @@
-/* Lines of words on the screen Load, for any room. */
+/* Wraps and shortens the text lines of the Load screen to fit a pane. */
 #include "config.h"
 
 #include <stdarg.h>
@@ -8,8 +8,8 @@
 #include "base/mem.h"
 #include "views/load/load_private.h"
 
-#define INDENT    2 /* behind a glyph */
-#define WRAP_MOST 8 /* rows of one line */
+#define INDENT        2 /* room for the health symbol */
+#define WRAP_MAX_ROWS 8
 
 struct load_line *load_line_add(struct load_lines *lines, const char *label, enum style_role role,
 				const char *fmt, ...)
@@ -42,7 +42,8 @@ static int text_column(const struct load_lines *lines, const struct load_line *l
 	return INDENT + widest;
 }
 
-/* Returns the bytes of the first row: up to a clause's end where one is near, and never between a number and its unit. */
+/* Returns the bytes of the first row: up to a clause's end where one is near, and never between a
+ * number and its unit. */
 static size_t row_bytes(const char *text, int columns)
 {
 	size_t fit = text_fit(text, columns), word = 0;
@@ -60,14 +61,14 @@ static size_t row_bytes(const char *text, int columns)
 }
 
 /* Returns the rows that were used; with p NULL they are only counted. */
-static int wrap(const struct pane *p, int y, int x, int columns, int most,
+static int wrap(const struct pane *p, int y, int x, int columns, int max,
 		const struct load_line *line)
 {
 	const char *text = line->text;
 	char part[LOAD_LINE_BYTES];
 	int rows = 1;
 
-	for (size_t bytes; rows < most && (bytes = row_bytes(text, columns)) > 0 && text[bytes];
+	for (size_t bytes; rows < max && (bytes = row_bytes(text, columns)) > 0 && text[bytes];
 	     rows++) {
 		text_format(part, sizeof(part), "%.*s", (int)bytes, text);
 		if (p)
@@ -84,7 +85,7 @@ static int wrap(const struct pane *p, int y, int x, int columns, int most,
 
 static int rows_of(const struct load_lines *lines, const struct load_line *line, int width)
 {
-	return wrap(NULL, 0, 0, width - text_column(lines, line), WRAP_MOST, line);
+	return wrap(NULL, 0, 0, width - text_column(lines, line), WRAP_MAX_ROWS, line);
 }
 
 int load_lines_height(const struct load_lines *lines, int width)
@@ -98,11 +99,11 @@ int load_lines_height(const struct load_lines *lines, int width)
 
 static void draw_values(const struct load_line *line, const struct pane *p, int y, int x)
 {
-	double most = 0;
+	double max = 0;
 
 	for (int i = 0; i < line->value_count; i++)
-		most = line->values[i] > most ? line->values[i] : most;
-	pane_spark(p, y, x, line->value_count, line->values, line->value_count, most);
+		max = line->values[i] > max ? line->values[i] : max;
+	pane_spark(p, y, x, line->value_count, line->values, line->value_count, max);
 }
 
 static void draw_line(const struct load_lines *lines, const struct load_line *line,
@@ -131,8 +132,9 @@ void load_lines_draw(const struct load_lines *lines, const struct pane *p, int t
 	}
 }
 
-/* Returns the line of the highest rank that has more rows than that; of equal ones the last. count: none. */
-static size_t least_worth(const struct load_lines *lines, const int *rows, int more_than)
+/* Returns the last line of the highest rank among those with more than `more_than` rows, or
+ * lines->count if there is none. */
+static size_t least_important(const struct load_lines *lines, const int *rows, int more_than)
 {
 	size_t found = lines->count;
 
@@ -143,10 +145,11 @@ static size_t least_worth(const struct load_lines *lines, const int *rows, int m
 	return found;
 }
 
-/* The second row of what leads is worth more than a line that is far behind it. */
+/* Returns the line that loses a row: a wrapped line, unless another line is at least three ranks
+ * less important. */
 static size_t next_to_cut(const struct load_lines *lines, const int *rows)
 {
-	size_t wrapped = least_worth(lines, rows, 1), any = least_worth(lines, rows, 0);
+	size_t wrapped = least_important(lines, rows, 1), any = least_important(lines, rows, 0);
 
 	return wrapped < lines->count && lines->items[wrapped].rank + 3 > lines->items[any].rank
 		   ? wrapped

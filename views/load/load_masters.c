@@ -1,4 +1,5 @@
-/* A row for each shard or watched master, the worst on top. The other panes are about the selected one. */
+/* A row for each shard or watched master, the worst on top. The other panes are about the selected
+ * one. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -6,9 +7,9 @@
 #include "analysis/load/stalls.h"
 #include "views/load/load_private.h"
 
-#define BUSY_STEP 10 /* percent: calm rows do not change places each second */
+#define BUSY_STEP 10 /* percent; sorting by steps keeps the row order stable */
 
-enum { GLYPH, NAME, BUSY, BAR, RATE, LATE, CLIENTS, STOP, STATE, COLUMNS };
+enum { GLYPH, NAME, BUSY, BAR, RATE, LATE, CLIENTS, STALL, STATE, COLUMNS };
 
 static void paint_bar(void *owner, size_t row, const struct pane *cell)
 {
@@ -25,13 +26,13 @@ static const struct table_column columns[COLUMNS] = {
     [RATE] = {.title = "ops/s", .least = 6, .rank = 2, .right = true},
     [LATE] = {.title = "late", .least = 7, .rank = 3, .right = true},
     [CLIENTS] = {.title = "clients", .least = 8, .rank = 6, .right = true},
-    [STOP] = {.title = "longest stall", .least = 13, .rank = 5, .right = true},
+    [STALL] = {.title = "longest stall", .least = 13, .rank = 5, .right = true},
     [STATE] = {.title = "", .least = 20, .most = TABLE_REST, .rank = 1},
 };
 static const char *const column_names[] = {"master",  "busy", "bar",   "ops", "late",
 					   "clients", "stop", "state", NULL};
 
-static void put_figures(struct load_row *row, const struct node *n)
+static void put_metrics(struct load_row *row, const struct node *n)
 {
 	char text[UNITS_BYTES];
 	struct load_point now;
@@ -53,7 +54,7 @@ static void put_figures(struct load_row *row, const struct node *n)
 	load_cell_number(row, BAR, load_point_busy(&now), " ");
 }
 
-static void put_state(struct load_row *row, const struct view_context *c, struct format_ctx speech,
+static void put_state(struct load_row *row, const struct view_context *c, struct format_ctx format,
 		      const struct node *n)
 {
 	char text[PROBLEM_TEXT_BYTES];
@@ -69,37 +70,37 @@ static void put_state(struct load_row *row, const struct view_context *c, struct
 		return;
 	row->health = lead.health;
 	row->selection.aim = action_target_of_problem(c->model, &lead);
-	speech.without_ages = speech.briefly = true;
+	format.without_ages = format.briefly = true;
 	if (load_explains(lead.kind))
-		slow_cause_name(&speech, &lead, text, sizeof(text));
+		slow_cause_name(&format, &lead, text, sizeof(text));
 	else
-		problem_format(&speech, &lead, SCOPE_ROW, NULL, text, sizeof(text));
+		problem_format(&format, &lead, SCOPE_ROW, NULL, text, sizeof(text));
 	load_cell_text(row, STATE, "%s", text);
 }
 
 static void add_master(struct load_table *t, const struct view_context *c,
-		       const struct format_ctx *speech, const struct deployment *d, size_t index)
+		       const struct format_ctx *format, const struct deployment *d, size_t index)
 {
 	const struct group *g = d->groups[index];
-	const struct node *n = model_node(c->model, g->master_id), *who;
-	const struct past_stop *stop = stalls_longest_in_group(c->model, g, &who);
+	const struct node *n = model_node(c->model, g->master_id), *stalled_node;
+	const struct past_stop *stall = stalls_longest_in_group(c->model, g, &stalled_node);
 	struct load_row *row = load_row_add(t, g->id, index);
 	char name[PROBLEM_NAME_BYTES], text[UNITS_BYTES];
 
 	row->selection =
 	    (struct selection){.deployment_id = d->id, .group_id = g->id, .node_id = n ? n->id : 0};
-	problem_node_name(speech, n, name);
+	problem_node_name(format, n, name);
 	if (d->kind == KIND_SENTINEL)
 		load_cell_text(row, NAME, "%s %s", g->name, name);
 	else if (g->letter != 0 && owner_has_letter(g->letter - 1))
 		load_cell_text(row, NAME, "%c %s", owner_letter(g->letter - 1), name);
 	else
 		load_cell_text(row, NAME, "%s", name);
-	put_figures(row, n);
-	if (stop)
-		load_cell_number(row, STOP, (double)stop->ms, units_duration(stop->ms, text));
+	put_metrics(row, n);
+	if (stall)
+		load_cell_number(row, STALL, (double)stall->ms, units_duration(stall->ms, text));
 	if (n)
-		put_state(row, c, *speech, n);
+		put_state(row, c, *format, n);
 }
 
 static int worst_first(const void *a, const void *b)
@@ -117,13 +118,13 @@ static void fill(struct load_table *t, const struct view_context *c, const struc
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
 	struct short_names names;
-	const struct format_ctx speech = load_format_ctx(c, &names);
+	const struct format_ctx format = load_format_ctx(c, &names);
 
 	(void)shown;
 	if (!d || d->group_count == 0)
 		return;
 	for (size_t i = 0; i < d->group_count; i++)
-		add_master(t, c, &speech, d, i);
+		add_master(t, c, &format, d, i);
 	qsort(t->rows, t->count, sizeof(*t->rows), worst_first);
 	for (size_t i = 0; i < t->count; i++)
 		t->rows[i].order = i;
@@ -138,7 +139,7 @@ static void masters_init(struct view *v)
 	struct load_table *t = (struct load_table *)(void *)v;
 
 	t->kind = &kind;
-	t->marks_row = true;
+	t->always_highlights = true;
 }
 
 /* The other panes are the details of a row, so Enter goes on to the node. */

@@ -109,8 +109,8 @@ struct load_table {
 	struct selection master;
 	size_t sorted; /* the sort column; 0: the default order */
 	bool falls;
-	bool is_stale;  /* the master does not answer */
-	bool marks_row; /* highlight the selected row even without the focus */
+	bool is_stale;          /* the master does not answer */
+	bool always_highlights; /* highlight the selected row even without the focus */
 	char extra[120], empty[200];
 };
 

@@ -22,7 +22,7 @@ static const struct table_column columns[COLUMNS] = {
 static const char *const column_names[] = {"ended",  "took", "reply", "call",
 					   "client", "from", "args",  NULL};
 
-/* The rest of a key has not left the server. */
+/* Only the key's prefix is known, so "..." follows it. */
 char *load_call_text(const struct slow_call *call, char out[static LOAD_CELL_BYTES])
 {
 	text_format(out, LOAD_CELL_BYTES, "%s%s%s%s", call->command, call->key[0] ? " " : "",
@@ -36,7 +36,7 @@ struct action_target load_target_of_call(const struct slow_call *call)
 					  call->client, call->addr);
 }
 
-/* A row's item counts through the slow log, then on through the large replies. */
+/* Items below SLOW_CALLS_MAX index the slow log; higher items index the log of large replies. */
 static const struct slow_call *call_at(const struct node *n, size_t item)
 {
 	const struct load_log *log =
@@ -68,7 +68,7 @@ static void add_call(struct load_table *t, const struct view_context *c,
 	put_when(row, c, call->at_ms);
 	if (is_reply) {
 		load_cell_number(row, REPLY, (double)call->amount, units_bytes(call->amount, text));
-		row->selection.aim.has_key = false; /* its id is none of the slow log */
+		row->selection.aim.has_key = false; /* call->id is not a slow log id */
 	} else {
 		load_cell_number(row, TOOK, (double)call->amount,
 				 load_format_time((double)call->amount, text));
@@ -82,25 +82,25 @@ static void add_call(struct load_table *t, const struct view_context *c,
 		row->cells[i].is_dim = true;
 }
 
-static void say_why_none(struct load_table *t, const struct view_context *c, const struct node *n)
+static void explain_empty(struct load_table *t, const struct view_context *c, const struct node *n)
 {
 	const struct load_log *log = slow_calls_of(n->load, ASK_SLOW_LOG);
-	int64_t least_us = n->config[CONFIG_SLOW_LOG_US];
-	char least[UNITS_BYTES];
+	int64_t threshold_us = n->config[CONFIG_SLOW_LOG_US];
+	char threshold[UNITS_BYTES];
 
 	if (log->refused != ERROR_NONE)
 		text_format(t->empty, sizeof(t->empty), "unknown: %s",
 			    log->refused == ERROR_NOPERM ? "needs +slowlog|get"
 							 : "the server refuses SLOWLOG GET");
-	else if (least_us != FACT_UNKNOWN && least_us < 0)
+	else if (threshold_us != FACT_UNKNOWN && threshold_us < 0)
 		text_format(t->empty, sizeof(t->empty), "off: slowlog-log-slower-than is negative");
 	else if (log->at_ms == 0)
 		text_format(t->empty, sizeof(t->empty), "%s", load_no_data_reason(c, n));
-	else if (least_us == FACT_UNKNOWN)
+	else if (threshold_us == FACT_UNKNOWN)
 		text_format(t->empty, sizeof(t->empty), "empty");
 	else
 		text_format(t->empty, sizeof(t->empty), "empty; it records calls of %s or more",
-			    load_format_time((double)least_us, least));
+			    load_format_time((double)threshold_us, threshold));
 }
 
 static void fill(struct load_table *t, const struct view_context *c, const struct node *n)
@@ -122,7 +122,7 @@ static void fill(struct load_table *t, const struct view_context *c, const struc
 	if (t->count > 0)
 		text_format(t->extra, sizeof(t->extra), "the newest %zu%s", t->count,
 			    large > SLOW_CALLS_MAX ? ", with large replies" : "");
-	say_why_none(t, c, n);
+	explain_empty(t, c, n);
 }
 
 static void details(const struct load_row *row, const struct view_context *c, const struct node *n,

@@ -1,4 +1,4 @@
-/* The tables of the screen Load: rows of finished cells that are filtered, sorted and drawn alike. */
+/* Filters, sorts and draws the tables of the Load screen. */
 #include "config.h"
 
 #include <stdarg.h>
@@ -9,8 +9,8 @@
 #include "base/mem.h"
 #include "views/load/load_private.h"
 
-#define LIST_LEAST    4 /* rows above the details */
-#define DETAILS_LEAST 3
+#define LIST_MIN_ROWS    4 /* rows above the details */
+#define DETAILS_MIN_ROWS 3
 
 const enum command load_table_commands[] = {CMD_ENTER, CMD_ACTIONS, CMD_SORT_NEXT, CMD_SORT_REVERSE,
 					    CMD_NONE};
@@ -30,7 +30,7 @@ void load_table_done(struct view *v)
 	free(table_of(v)->rows);
 }
 
-/* --- rows ---------------------------------------------------------------------------------------- */
+/* --- rows ------------------------------------------------------------------------------------ */
 
 struct load_row *load_row_add(struct load_table *t, uint64_t id, size_t item)
 {
@@ -71,7 +71,7 @@ const struct load_row *load_table_selected(const struct load_table *t)
 	return t->view.list.selected < t->count ? &t->rows[t->view.list.selected] : NULL;
 }
 
-static bool passes(const struct load_table *t, const struct load_row *row)
+static bool matches_filter(const struct load_table *t, const struct load_row *row)
 {
 	char text[LOAD_COLUMNS_MAX * LOAD_CELL_BYTES] = "";
 
@@ -100,14 +100,14 @@ static int by_column(const void *a, const void *b)
 	return (x->row->order > y->row->order) - (x->row->order < y->row->order);
 }
 
-static void arrange(struct load_table *t)
+static void filter_and_sort(struct load_table *t)
 {
 	struct sort_key *keys = mem_alloc((t->count + 1) * sizeof(*keys));
 	struct load_row *rows = mem_alloc((t->count + 1) * sizeof(*rows));
 	size_t count = 0;
 
 	for (size_t i = 0; i < t->count; i++)
-		if (passes(t, &t->rows[i]))
+		if (matches_filter(t, &t->rows[i]))
 			keys[count++] = (struct sort_key){&t->rows[i], t};
 	qsort(keys, count, sizeof(*keys), by_column);
 	for (size_t i = 0; i < count; i++)
@@ -126,32 +126,32 @@ void load_table_rebuild(struct view *v, const struct view_context *c)
 	struct load_table *t = table_of(v);
 	const struct node *n = model_node(c->model, c->node_id);
 
-	if (!t->marks_row && t->node_id != c->node_id)
+	if (!t->always_highlights && t->node_id != c->node_id)
 		list_forget(&v->list);
 	t->count = 0;
 	t->extra[0] = t->empty[0] = '\0';
 	t->master = load_selection(c);
-	t->is_stale = !t->marks_row && n && !node_answers(n);
-	if (n || t->marks_row)
+	t->is_stale = !t->always_highlights && n && !node_answers(n);
+	if (n || t->always_highlights)
 		t->kind->fill(t, c, n);
 	if (t->is_stale && t->count > 0)
 		text_format(t->extra, sizeof(t->extra), "from before it stopped answering");
 	t->node_id = c->node_id;
-	arrange(t);
+	filter_and_sort(t);
 	list_begin(&v->list);
 	for (size_t i = 0; i < t->count; i++)
 		list_add(&v->list, t->rows[i].id);
 	list_end(&v->list);
 }
 
-/* --- drawing ------------------------------------------------------------------------------------- */
+/* --- drawing --------------------------------------------------------------------------------- */
 
 void load_table_paint_glyph(void *owner, size_t row, const struct pane *cell)
 {
 	const struct load_table *t = owner;
 	enum health health = t->rows[row].health;
 
-	if (t->marks_row && row == t->view.list.selected)
+	if (t->always_highlights && row == t->view.list.selected)
 		pane_glyph(cell, 0, 0, health == HEALTH_OK ? STYLE_STRONG : health_style(health),
 			   GLYPH_ARROW);
 	else if (health != HEALTH_OK)
@@ -180,7 +180,7 @@ static bool is_blank(const struct load_table *t, size_t column)
 	return true;
 }
 
-/* A column that no row has anything for leaves its room to the others. */
+/* Columns that are empty in every row are hidden. */
 static void draw_rows(struct load_table *t, const struct pane *p, bool focused)
 {
 	struct table_column columns[LOAD_COLUMNS_MAX];
@@ -202,7 +202,7 @@ static void draw_rows(struct load_table *t, const struct pane *p, bool focused)
 	table_draw(&table, &t->view.list, p, focused);
 }
 
-/* Returns the rows that are left above them. */
+/* Draws the selected row's details. Returns the height that remains for the table. */
 static int draw_details(const struct load_table *t, const struct view_context *c,
 			const struct pane *in)
 {
@@ -211,7 +211,7 @@ static int draw_details(const struct load_table *t, const struct view_context *c
 	struct load_lines lines = {0};
 	struct pane room;
 
-	if (!n || !t->kind->details || in->height < LIST_LEAST + DETAILS_LEAST)
+	if (!n || !t->kind->details || in->height < LIST_MIN_ROWS + DETAILS_MIN_ROWS)
 		return in->height;
 	t->kind->details(load_table_selected(t), c, n, &lines);
 	wanted = load_lines_height(&lines, in->width) + 1;
@@ -248,9 +248,9 @@ int load_table_height(const struct view *v, const struct view_context *c, int wi
 	return LOAD_FRAME + 1 + (int)table_of_const(v)->count;
 }
 
-/* --- keys ---------------------------------------------------------------------------------------- */
+/* --- keys ------------------------------------------------------------------------------------ */
 
-/* Numbers begin with the largest. */
+/* Numeric columns start in descending order. Choosing the same column again reverses it. */
 static void sort_by(struct load_table *t, size_t column)
 {
 	t->falls = column == t->sorted ? !t->falls : t->kind->columns[column].right;

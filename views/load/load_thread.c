@@ -1,4 +1,5 @@
-/* The main thread over the last minutes: how late it answers and its three times; and the work beside commands. */
+/* The Main thread pane: graphs of latency, busy time, command time and CPU time, and statistics on
+ * other work such as eviction and forks. */
 #include "config.h"
 
 #include <math.h>
@@ -6,16 +7,16 @@
 #include "model/load/load_history.h"
 #include "views/load/load_private.h"
 
-#define LABEL        14
-#define FIGURE       8
-#define STEP_MS      2000
-#define VALUES_MAX   512
-#define FULL         100 /* a graph's height: percent, or at least so many ms */
-#define TITLED_ROWS  3
-#define GRAPH_MOST   12 /* rows */
-#define GRAPH_STEP   12 /* percent that a graph of one row tells apart */
-#define FACTS_BESIDE 72 /* columns from which facts stand beside the graphs in a low pane */
-#define FACTS_WIDTH  31
+#define LABEL          14
+#define VALUE_WIDTH    8
+#define STEP_MS        2000
+#define VALUES_MAX     512
+#define FULL_SCALE     100 /* percent; for latency, the minimum scale in ms */
+#define TITLED_ROWS    3
+#define GRAPH_MAX_ROWS 12 /* rows */
+#define GRAPH_STEP     12 /* resolution of a one-row graph, in percent */
+#define FACTS_BESIDE   72 /* minimum width for statistics beside the graphs */
+#define FACTS_WIDTH    31
 
 enum line { LATE, BUSY, IN_COMMANDS, ON_CPU, LINES };
 
@@ -26,7 +27,7 @@ struct thread_pane {
 	struct selection selection;
 	struct load_point points[LOAD_POINTS_MAX], now;
 	size_t count;
-	int64_t silent_ms; /* since the last point, where more should have come */
+	int64_t silent_ms; /* age of the last sample if polls are overdue, else 0 */
 	struct load_lines facts;
 };
 
@@ -40,7 +41,7 @@ static const struct thread_pane *pane_of_const(const struct view *v)
 	return (const struct thread_pane *)(const void *)v;
 }
 
-/* --- the work beside commands -------------------------------------------------------------------- */
+/* --- statistics ------------------------------------------------------------------------------ */
 
 static void add_rate(struct load_lines *facts, const char *label, const struct load_span *s,
 		     enum load_counter counter, const char *unit)
@@ -76,12 +77,12 @@ static void add_disk(struct load_lines *facts, const struct info_facts *f)
 
 static void add_memory(struct load_lines *facts, const struct info_facts *f)
 {
-	char used[UNITS_BYTES], most[UNITS_BYTES];
+	char used[UNITS_BYTES], max[UNITS_BYTES];
 
 	load_line_add(facts, "memory", STYLE_TEXT, "%s%s%s",
 		      units_bytes(units_calm(f->used_memory_bytes), used),
 		      f->maxmemory_bytes > 0 ? " of " : "",
-		      f->maxmemory_bytes > 0 ? units_bytes(f->maxmemory_bytes, most) : "");
+		      f->maxmemory_bytes > 0 ? units_bytes(f->maxmemory_bytes, max) : "");
 }
 
 static void add_facts(struct load_lines *facts, const struct node *n)
@@ -106,18 +107,19 @@ static void add_facts(struct load_lines *facts, const struct node *n)
 	add_disk(facts, &n->info);
 }
 
-/* A slow master has the figures of its causes. Before Redis 7.2 only commandstats tell the time in commands. */
-static void take_told(struct load_point *now, const struct node *n)
+/* For a slow master, show the same values as the causes pane. Also fills in unknown values: before
+ * Redis 7.2, only commandstats has the time in commands. */
+static void use_reported_times(struct load_point *now, const struct node *n)
 {
-	const struct slow_times told = slow_times_of(n);
+	const struct slow_times reported = slow_times_of(n);
 	bool is_slow = n->load && n->load->slow_ms != 0;
 
-	if (told.in_commands >= 0 && (is_slow || now->in_commands < 0))
-		now->in_commands = (int8_t)(told.in_commands * 100);
-	if (told.busy >= 0 && (is_slow || now->busy < 0))
-		now->busy = (int8_t)(told.busy * 100);
-	if (told.on_cpu >= 0 && is_slow)
-		now->on_cpu = (int8_t)(told.on_cpu * 100);
+	if (reported.in_commands >= 0 && (is_slow || now->in_commands < 0))
+		now->in_commands = (int8_t)(reported.in_commands * 100);
+	if (reported.busy >= 0 && (is_slow || now->busy < 0))
+		now->busy = (int8_t)(reported.busy * 100);
+	if (reported.on_cpu >= 0 && is_slow)
+		now->on_cpu = (int8_t)(reported.on_cpu * 100);
 }
 
 /* A script's time includes that of its commands, so the sum may be too large. */
@@ -146,34 +148,34 @@ static void thread_rebuild(struct view *v, const struct view_context *c)
 	pane->silent_ms = node_answers(n) && !node_is_stale(n, c->now_ms, c->interval_ms)
 			      ? 0
 			      : c->now_ms - n->load_past->counted_ms;
-	take_told(&pane->now, n);
+	use_reported_times(&pane->now, n);
 	if (pane->now.in_commands < 0)
 		pane->now.in_commands = commands_percent(n, c->now_ms);
 	add_facts(&pane->facts, n);
 }
 
-/* --- graphs -------------------------------------------------------------------------------------- */
+/* --- graphs ---------------------------------------------------------------------------------- */
 
 static float value_of(const struct load_point *p, enum line line)
 {
-	/* A turn of the event loop is counted when it ends, its commands before that. */
+	/* Busy time can lag behind command time: it is counted when a loop iteration ends. */
 	int busy = load_point_busy(p) < p->in_commands ? p->in_commands : load_point_busy(p);
 	const int32_t values[LINES] = {p->late_ms, busy, p->in_commands, p->on_cpu};
 
 	return values[line] < 0 ? NAN : (float)values[line];
 }
 
-static float most_of(const struct thread_pane *pane, enum line line)
+static float max_of(const struct thread_pane *pane, enum line line)
 {
-	float most = NAN;
+	float max = NAN;
 
 	for (size_t i = 0; i < pane->count; i++)
-		if (isnan(most) || value_of(&pane->points[i], line) > most)
-			most = value_of(&pane->points[i], line);
-	return most;
+		if (isnan(max) || value_of(&pane->points[i], line) > max)
+			max = value_of(&pane->points[i], line);
+	return max;
 }
 
-/* A point has a column of its own, or several; a long one has as many as its time takes. */
+/* Fills `out` from the right. Each sample gets a width in proportion to its duration. */
 static void read_values(const struct thread_pane *pane, enum line line, int64_t step_ms, float *out,
 			size_t count)
 {
@@ -191,7 +193,7 @@ static void read_values(const struct thread_pane *pane, enum line line, int64_t 
 	}
 }
 
-static char *figure(enum line line, float value, char out[static UNITS_BYTES])
+static char *format_value(enum line line, float value, char out[static UNITS_BYTES])
 {
 	if (isnan(value))
 		text_format(out, UNITS_BYTES, "?");
@@ -207,12 +209,13 @@ static int64_t step_of(const struct view_context *c)
 	return c->interval_ms > STEP_MS ? c->interval_ms : STEP_MS;
 }
 
-/* Before Redis 7.2 the past has only the time on a CPU, which is no picture of a master that waits for one. */
+/* Before Redis 7.2 the history has only CPU time, which understates the load of a master that is
+ * waiting for a CPU. */
 static bool graph_misleads(const struct thread_pane *pane, enum line line)
 {
 	return line == BUSY && pane->count > 0 &&
 	       pane->points[pane->count - 1].busy == LOAD_PERCENT_UNKNOWN &&
-	       value_of(&pane->now, BUSY) > 2 * most_of(pane, BUSY) + GRAPH_STEP;
+	       value_of(&pane->now, BUSY) > 2 * max_of(pane, BUSY) + GRAPH_STEP;
 }
 
 static void draw_graph(const struct thread_pane *pane, const struct view_context *c, enum line line,
@@ -221,9 +224,9 @@ static void draw_graph(const struct thread_pane *pane, const struct view_context
 	enum graph_style style = c->graph == GRAPH_AUTO ? GRAPH_BLOCK : c->graph;
 	size_t count =
 	    (size_t)(p->width > 0 ? p->width : 0) * graph_values_per_column(p->screen, style);
-	float values[VALUES_MAX], most = most_of(pane, line);
+	float values[VALUES_MAX], max = max_of(pane, line);
 
-	if (isnan(most) || graph_misleads(pane, line)) {
+	if (isnan(max) || graph_misleads(pane, line)) {
 		pane_text(p, p->height - 1, 0, -1, STYLE_DIM,
 			  isnan(value_of(&pane->now, line)) ? "not measured" : "no graph");
 		return;
@@ -231,26 +234,27 @@ static void draw_graph(const struct thread_pane *pane, const struct view_context
 	count = count < VALUES_MAX ? count : VALUES_MAX;
 	read_values(pane, line, step_of(c), values, count);
 	pane_graph_part(p, style, STYLE_SPARK, values, count,
-			line == LATE && most > FULL ? most : FULL, p->height, 0);
+			line == LATE && max > FULL_SCALE ? max : FULL_SCALE, p->height, 0);
 }
 
-/* A high one has its words above the graph, a low one beside it. */
+/* The label and values go above a tall graph, and beside a one-row graph. */
 static void draw_line(const struct thread_pane *pane, const struct view_context *c, enum line line,
 		      const struct pane *p)
 {
-	struct pane graph = p->height >= TITLED_ROWS
-				? pane_sub(p, 1, 2, p->height - 1, p->width - 3)
-				: pane_sub(p, 0, LABEL + 1, 1, p->width - LABEL - 2 * FIGURE - 2);
-	float now = value_of(&pane->now, line), most = most_of(pane, line);
+	struct pane graph =
+	    p->height >= TITLED_ROWS
+		? pane_sub(p, 1, 2, p->height - 1, p->width - 3)
+		: pane_sub(p, 0, LABEL + 1, 1, p->width - LABEL - 2 * VALUE_WIDTH - 2);
+	float now = value_of(&pane->now, line), max = max_of(pane, line);
 	char text[UNITS_BYTES];
 
 	pane_text(p, 0, 2, -1, STYLE_DIM, labels[line]);
 	draw_graph(pane, c, line, &graph);
-	pane_text_right(p, 0, p->width - 2 * FIGURE - 1, FIGURE, STYLE_STRONG,
-			figure(line, pane->silent_ms > 0 ? NAN : now, text));
-	if (!isnan(most))
-		pane_text_right(p, 0, p->width - FIGURE - 1, FIGURE, STYLE_TEXT,
-				figure(line, most > now ? most : now, text));
+	pane_text_right(p, 0, p->width - 2 * VALUE_WIDTH - 1, VALUE_WIDTH, STYLE_STRONG,
+			format_value(line, pane->silent_ms > 0 ? NAN : now, text));
+	if (!isnan(max))
+		pane_text_right(p, 0, p->width - VALUE_WIDTH - 1, VALUE_WIDTH, STYLE_TEXT,
+				format_value(line, max > now ? max : now, text));
 }
 
 /* Returns the rows that were used. */
@@ -259,14 +263,15 @@ static int draw_lines(const struct thread_pane *pane, const struct view_context 
 {
 	int rows = (room - 1) / LINES, y = room > LINES;
 
-	rows = rows < TITLED_ROWS ? 1 : rows < GRAPH_MOST ? rows : GRAPH_MOST;
+	rows = rows < TITLED_ROWS ? 1 : rows < GRAPH_MAX_ROWS ? rows : GRAPH_MAX_ROWS;
 	if (y > 0) {
-		pane_text_right(p, 0, p->width - 2 * FIGURE - 1, FIGURE, STYLE_DIM, "now");
-		pane_text_right(p, 0, p->width - FIGURE - 1, FIGURE, STYLE_DIM, "most");
+		pane_text_right(p, 0, p->width - 2 * VALUE_WIDTH - 1, VALUE_WIDTH, STYLE_DIM,
+				"now");
+		pane_text_right(p, 0, p->width - VALUE_WIDTH - 1, VALUE_WIDTH, STYLE_DIM, "most");
 	}
 	for (enum line line = 0; line < LINES && y + rows <= p->height; line++) {
 		struct pane part =
-		    pane_sub(p, y, 0, isnan(most_of(pane, line)) ? 1 : rows, p->width);
+		    pane_sub(p, y, 0, isnan(max_of(pane, line)) ? 1 : rows, p->width);
 
 		draw_line(pane, c, line, &part);
 		y += part.height;
@@ -274,7 +279,7 @@ static int draw_lines(const struct thread_pane *pane, const struct view_context 
 	return y;
 }
 
-/* In two columns where that fits. */
+/* Uses two columns if the pane is wide enough. */
 static void draw_facts(const struct load_lines *facts, const struct pane *p)
 {
 	bool is_split = p->width >= 2 * FACTS_WIDTH;
@@ -323,7 +328,7 @@ static void thread_draw(struct view *v, const struct view_context *c, const stru
 	draw_facts(&pane->facts, &facts);
 }
 
-/* --- the view ------------------------------------------------------------------------------------ */
+/* --- the view -------------------------------------------------------------------------------- */
 
 static unsigned thread_act(struct view *v, const struct view_context *c, enum command cmd)
 {
@@ -347,14 +352,14 @@ static void thread_done(struct view *v)
 	load_lines_done(&pane_of(v)->facts);
 }
 
-static const enum command thread_takes[] = {CMD_ENTER, CMD_ACTIONS, CMD_NONE};
+static const enum command thread_commands[] = {CMD_ENTER, CMD_ACTIONS, CMD_NONE};
 
 const struct view_ops load_thread_view = {
     .name = "main-thread",
     .title = "Main thread",
     .topics = LOAD_TOPICS,
     .state_size = sizeof(struct thread_pane),
-    .takes = thread_takes,
+    .takes = thread_commands,
     .done = thread_done,
     .rebuild = thread_rebuild,
     .draw = thread_draw,

@@ -3,7 +3,7 @@
 #include "analysis/maintenance/host.h"
 #include "views/node/node_private.h"
 
-#define REASONS_SHOWN 3 /* :drain has all */
+#define REASONS_SHOWN 3 /* :drain lists all reasons */
 
 static void add_reasons(struct node_facts *f, const struct stop_verdict *v)
 {
@@ -22,11 +22,11 @@ void facts_add_host(struct node_facts *f, const struct view_context *c, const st
 		const struct problem about = {.deployment_id = n->deployment_id, .node_id = n->id};
 		bool can_drain =
 		    drain_first && advice_is_accepted(c->model, ADVICE_DRAIN, &about, c->now_ms);
-		/* That a master runs there is no trouble. */
+		/* No health colour: a master on the host is not a problem. */
 		facts_add(f, "reboot?", v.stop.answer == STOP_YES ? STYLE_TEXT : STYLE_STRONG,
 			  "%s%s%s", v.answer, can_drain ? "; first :drain " : "",
 			  can_drain ? h.name : "");
-		/* With a master there the rest can wait until it is moved. */
+		/* Other reasons are omitted until the host's masters have been drained. */
 		if (!drain_first)
 			add_reasons(f, &v.stop);
 		facts_add(f, "runs there", STYLE_TEXT, "%s", v.here.text);

@@ -1,5 +1,5 @@
-/* What is said of a node beside other panes: what is wrong with it, then what decides in a failover, then
- * its load. A tall pane adds the other facts. */
+/* The node summary beside other panes: problems first, then facts that matter for a failover, then
+ * load. A tall pane adds the other facts. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -8,18 +8,18 @@
 #include "base/mem.h"
 #include "views/node/node_private.h"
 
-static const char *const worth[] = {
+static const char *const summary_labels[] = {
     "headroom", "lag",       "ready",    "promotion", "replica of", "replicas", "writes",
     "slots",    "connected", "commands", "used",      "maxmemory",  "master",   "last RDB",
 };
-#define WORTH (sizeof(worth) / sizeof(worth[0]))
+#define SUMMARY_LABELS (sizeof(summary_labels) / sizeof(summary_labels[0]))
 
-/* Who calls it down is behind its state, which stands above. */
-static const char *const told[] = {"down",     "flags",     "fail", "fail?",
-				   "Sentinel", "Sentinels", "peers"};
-#define TOLD (sizeof(told) / sizeof(told[0]))
+/* Failure reports are omitted, because the node's state above already includes them. */
+static const char *const hidden_labels[] = {"down",     "flags",     "fail", "fail?",
+					    "Sentinel", "Sentinels", "peers"};
+#define HIDDEN_LABELS (sizeof(hidden_labels) / sizeof(hidden_labels[0]))
 
-static size_t find(const char *const *labels, size_t count, const char *label)
+static size_t find_label(const char *const *labels, size_t count, const char *label)
 {
 	size_t i = 0;
 
@@ -28,12 +28,12 @@ static size_t find(const char *const *labels, size_t count, const char *label)
 	return i;
 }
 
-static bool is_trouble(const struct node_fact *fact)
+static bool is_problem(const struct node_fact *fact)
 {
 	return fact->role == STYLE_WARNING || fact->role == STYLE_CRITICAL;
 }
 
-/* A fact goes on over lines without a label. Returns how many lines it has. */
+/* Returns the number of lines of a fact. Continuation lines have an empty label. */
 static size_t lines_of(const struct node_facts *f, size_t at)
 {
 	size_t end = at + 1;
@@ -43,24 +43,26 @@ static size_t lines_of(const struct node_facts *f, size_t at)
 	return end - at;
 }
 
-static bool has_trouble(const struct node_facts *f, size_t at, size_t lines)
+static bool has_problem(const struct node_facts *f, size_t at, size_t lines)
 {
 	for (size_t i = at; i < at + lines; i++)
-		if (is_trouble(&f->items[i]))
+		if (is_problem(&f->items[i]))
 			return true;
 	return false;
 }
 
-/* Facts of that worth, whether they are trouble or not. */
-static size_t take(const struct node_facts *f, size_t wanted, bool trouble, struct node_fact *out)
+/* Copies the facts with that label, either those with a problem or those without. The index
+ * SUMMARY_LABELS stands for all other labels. Returns the number of lines. */
+static size_t copy_facts(const struct node_facts *f, size_t label_index, bool with_problem,
+			 struct node_fact *out)
 {
 	size_t count = 0, lines;
 
 	for (size_t i = 0; i < f->count; i += lines) {
 		lines = lines_of(f, i);
-		if (!f->items[i].label || has_trouble(f, i, lines) != trouble ||
-		    find(worth, WORTH, f->items[i].label) != wanted ||
-		    find(told, TOLD, f->items[i].label) < TOLD)
+		if (!f->items[i].label || has_problem(f, i, lines) != with_problem ||
+		    find_label(summary_labels, SUMMARY_LABELS, f->items[i].label) != label_index ||
+		    find_label(hidden_labels, HIDDEN_LABELS, f->items[i].label) < HIDDEN_LABELS)
 			continue;
 		memcpy(&out[count], &f->items[i], lines * sizeof(*out));
 		count += lines;
@@ -69,7 +71,7 @@ static size_t take(const struct node_facts *f, size_t wanted, bool trouble, stru
 }
 
 /* The facts that the summary omits, under their section titles. */
-static size_t take_rest(const struct node_facts *f, struct node_fact *out)
+static size_t copy_other_facts(const struct node_facts *f, struct node_fact *out)
 {
 	const struct node_fact *title = NULL;
 	size_t count = 0, lines;
@@ -80,8 +82,9 @@ static size_t take_rest(const struct node_facts *f, struct node_fact *out)
 		lines = lines_of(f, i);
 		if (!label)
 			title = &f->items[i];
-		if (!label || has_trouble(f, i, lines) || find(worth, WORTH, label) < WORTH ||
-		    find(told, TOLD, label) < TOLD)
+		if (!label || has_problem(f, i, lines) ||
+		    find_label(summary_labels, SUMMARY_LABELS, label) < SUMMARY_LABELS ||
+		    find_label(hidden_labels, HIDDEN_LABELS, label) < HIDDEN_LABELS)
 			continue;
 		if (title)
 			out[count++] = *title;
@@ -97,12 +100,12 @@ void node_facts_shorten(struct node_facts *f)
 	struct node_fact *items = mem_alloc((f->count + 1) * sizeof(*items));
 	size_t count = 0;
 
-	for (size_t i = 0; i <= WORTH; i++)
-		count += take(f, i, true, items + count);
-	for (size_t i = 0; i < WORTH; i++)
-		count += take(f, i, false, items + count);
+	for (size_t i = 0; i <= SUMMARY_LABELS; i++)
+		count += copy_facts(f, i, true, items + count);
+	for (size_t i = 0; i < SUMMARY_LABELS; i++)
+		count += copy_facts(f, i, false, items + count);
 	if (f->tall)
-		count += take_rest(f, items + count);
+		count += copy_other_facts(f, items + count);
 	memcpy(f->items, items, count * sizeof(*items));
 	f->count = count;
 	free(items);

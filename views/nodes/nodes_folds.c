@@ -1,4 +1,5 @@
-/* Groups of the table of nodes: a row for each host, zone or state, which Enter opens and closes. */
+/* Groups of the table of nodes: a row for each host, zone or state, which Enter opens and
+ * closes. */
 #include "config.h"
 
 #include <stdio.h>
@@ -13,9 +14,9 @@
 #include "analysis/maintenance/fault_domains.h"
 #include "views/nodes/nodes_private.h"
 
-#define FOLDED_FROM 100 /* nodes; fewer are shown one by one unless somebody says otherwise */
-#define GROUPS_MOST 50  /* more are no summary */
-#define NAMED_MOST  5   /* so many in trouble are named below a closed group */
+#define AUTO_GROUP_ABOVE   100 /* up to this many nodes are ungrouped by default */
+#define AUTO_GROUPS_MAX    50  /* with more groups, nodes stay ungrouped by default */
+#define SHOWN_PROBLEMS_MAX 5   /* a collapsed group lists up to this many bad nodes */
 
 const char *const nodes_ways[] = {"node", "zone", "host", "health", NULL};
 
@@ -25,18 +26,18 @@ void node_folds_done(struct node_folds *f)
 	free(f->of);
 }
 
-/* --- which group --------------------------------------------------------------------------------- */
+/* --- assigning groups ------------------------------------------------------------------------ */
 
-struct placed {
+struct grouped_node {
 	char name[ENDPOINT_HOST_BYTES];
-	uint32_t at; /* of its row */
+	uint32_t at; /* index of the node's row */
 	enum health health;
 	bool down;
-	int64_t since_ms; /* 0: nobody knows */
+	int64_t since_ms; /* start of the problem; 0: unknown */
 };
 
-/* Where nobody named zones: addresses that begin alike, names that end alike. */
-static void neighbours(const char *host, char out[ENDPOINT_HOST_BYTES])
+/* Without a configured zone, groups IPv4 addresses by /24 and host names by domain. */
+static void guess_zone(const char *host, char out[ENDPOINT_HOST_BYTES])
 {
 	const char *first = strchr(host, '.'), *last = strrchr(host, '.');
 
@@ -48,15 +49,15 @@ static void neighbours(const char *host, char out[ENDPOINT_HOST_BYTES])
 		snprintf(out, ENDPOINT_HOST_BYTES, "*%s", first);
 }
 
-/* Who refuses our password is there. */
+/* A node with an authentication or protocol error is still running. */
 static bool is_down(const struct node *n)
 {
 	return n->link.lost_ms != 0 && n->link.state != LINK_UP &&
 	       n->link.state != LINK_AUTH_ERROR && n->link.state != LINK_PROTOCOL;
 }
 
-static void place(struct placed *p, enum nodes_by by, const struct view_context *c,
-		  const struct node *n)
+static void assign_group(struct grouped_node *p, enum nodes_by by, const struct view_context *c,
+			 const struct node *n)
 {
 	const char *zone = by == NODES_BY_ZONE ? zone_of(c->model, n) : NULL;
 	struct problem lead = node_lead(c->model, n, c->now_ms);
@@ -67,7 +68,7 @@ static void place(struct placed *p, enum nodes_by by, const struct view_context 
 	if (zone)
 		text_format(p->name, sizeof(p->name), "%s", zone);
 	else if (by == NODES_BY_ZONE)
-		neighbours(n->addr.host, p->name);
+		guess_zone(n->addr.host, p->name);
 	else if (by == NODES_BY_HOST)
 		text_format(p->name, sizeof(p->name), "%s", node_host(n));
 	else
@@ -76,33 +77,34 @@ static void place(struct placed *p, enum nodes_by by, const struct view_context 
 
 static int by_name(const void *a, const void *b)
 {
-	return strverscmp(((const struct placed *)a)->name, ((const struct placed *)b)->name);
+	return strverscmp(((const struct grouped_node *)a)->name,
+			  ((const struct grouped_node *)b)->name);
 }
 
-static struct placed *place_all(enum nodes_by by, const struct view_context *c,
-				const struct node_row *rows, size_t total)
+static struct grouped_node *assign_groups(enum nodes_by by, const struct view_context *c,
+					  const struct node_row *rows, size_t total)
 {
-	struct placed *all = mem_alloc((total + 1) * sizeof(*all));
+	struct grouped_node *all = mem_alloc((total + 1) * sizeof(*all));
 
 	for (size_t i = 0; i < total; i++) {
 		const struct node *n = model_node(c->model, (uint32_t)rows[i].id);
 
 		all[i].at = (uint32_t)i;
 		if (n)
-			place(&all[i], by, c, n);
+			assign_group(&all[i], by, c, n);
 	}
 	qsort(all, total, sizeof(*all), by_name);
 	return all;
 }
 
-/* --- what a group's row says --------------------------------------------------------------------- */
+/* --- group rows ------------------------------------------------------------------------------ */
 
 struct sum {
 	size_t nodes, down, bad;
 	int64_t last_down_ms;
 };
 
-static void say_state(struct node_row *row, const struct sum *s, int64_t now_ms)
+static void format_state(struct node_row *row, const struct sum *s, int64_t now_ms)
 {
 	char age[UNITS_FOR_BYTES];
 
@@ -125,7 +127,7 @@ static bool is_summed(enum node_column column)
 	       column == COLUMN_SLOTS;
 }
 
-/* Who is silent adds nothing. */
+/* Adds a node's values to the group's totals, unless the node does not respond. */
 static void add_values(struct node_row *row, const struct view_context *c, uint32_t node_id)
 {
 	const struct node *n = model_node(c->model, node_id);
@@ -146,7 +148,7 @@ static uint64_t id_of(enum nodes_by by, const char *name)
 
 	for (; *name; name++)
 		h = (h ^ (unsigned char)*name) * 1099511628211u;
-	return h | (uint64_t)1 << 63; /* no node's */
+	return h | (uint64_t)1 << 63; /* the top bit avoids collisions with node ids */
 }
 
 static void begin_row(struct node_row *row, struct arena *texts, enum nodes_by by, const char *name)
@@ -165,17 +167,18 @@ static void end_row(struct node_row *row, const struct sum *s, int64_t now_ms)
 		if (is_summed((enum node_column)i) && i != COLUMN_SLOTS)
 			row->values[i] = units_calm(row->values[i]);
 	row->values[COLUMN_STATE] = row->health;
-	/* Groups are in this order: what is gone as a whole, what is down, what else is wrong. */
+	/* Groups sort by their share of down nodes, then by their number of unhealthy nodes. */
 	row->badness = s->down * 1000000 / s->nodes * 2 + s->bad;
 	row->in_trouble = s->bad;
-	say_state(row, s, now_ms);
+	format_state(row, s, now_ms);
 }
 
-/* One group, of neighbours in the list; returns how many they are. */
+/* Builds the row for the consecutive nodes with the same group name. Returns their number. */
 static size_t add_group(struct node_folds *f, const struct view_context *c, struct node_row *rows,
-			struct node_row *row, const struct placed *from, const struct placed *end)
+			struct node_row *row, const struct grouped_node *from,
+			const struct grouped_node *end)
 {
-	const struct placed *p = from;
+	const struct grouped_node *p = from;
 	struct sum sum = {0};
 
 	begin_row(row, rows[from->at].texts, f->by, from->name);
@@ -194,9 +197,9 @@ static size_t add_group(struct node_folds *f, const struct view_context *c, stru
 	return sum.nodes;
 }
 
-/* --- all of them --------------------------------------------------------------------------------- */
+/* --- the grouped table ----------------------------------------------------------------------- */
 
-static size_t count_groups(const struct placed *all, size_t total)
+static size_t count_groups(const struct grouped_node *all, size_t total)
 {
 	size_t count = total > 0;
 
@@ -208,16 +211,16 @@ static size_t count_groups(const struct placed *all, size_t total)
 size_t node_folds_build(struct node_folds *f, const struct view_context *c, struct node_row **rows,
 			size_t total, size_t *cap)
 {
-	struct placed *all;
+	struct grouped_node *all;
 	size_t groups, count = 0;
 
 	if (!f->chosen)
-		f->by = total > FOLDED_FROM ? NODES_BY_ZONE : NODES_BY_NODE;
+		f->by = total > AUTO_GROUP_ABOVE ? NODES_BY_ZONE : NODES_BY_NODE;
 	if (f->by == NODES_BY_NODE)
 		return 0;
-	all = place_all(f->by, c, *rows, total);
+	all = assign_groups(f->by, c, *rows, total);
 	groups = count_groups(all, total);
-	if (!f->chosen && (groups < 2 || groups > GROUPS_MOST)) {
+	if (!f->chosen && (groups < 2 || groups > AUTO_GROUPS_MAX)) {
 		f->by = NODES_BY_NODE;
 		groups = 0;
 	}
@@ -253,7 +256,7 @@ bool node_folds_shows(const struct node_folds *f, const struct node_row *rows, s
 	const struct node_row *group = &rows[f->of[node]];
 
 	return f->filtered || node_folds_is_open(f, group->id) ||
-	       (rows[node].health >= HEALTH_WARNING && group->in_trouble <= NAMED_MOST);
+	       (rows[node].health >= HEALTH_WARNING && group->in_trouble <= SHOWN_PROBLEMS_MAX);
 }
 
 static int by_badness(const void *a, const void *b)
@@ -266,22 +269,22 @@ static int by_badness(const void *a, const void *b)
 	return strverscmp(x->address, y->address);
 }
 
-/* Rows of nodes by their group, in the order that they have; *order is replaced. */
+/* Replaces *order with the group rows, each followed by its nodes in their previous order. */
 size_t node_folds_weave(const struct node_folds *f, const struct node_row *rows, size_t total,
 			size_t groups, uint32_t **order, size_t *cap, size_t count)
 {
 	const struct node_row **sorted = mem_alloc((groups + 1) * sizeof(const struct node_row *));
-	uint32_t *first = mem_alloc((groups + 1) * sizeof(*first)), *woven;
+	uint32_t *first = mem_alloc((groups + 1) * sizeof(*first)), *merged;
 	uint32_t *next = mem_alloc((count + 1) * sizeof(*next));
-	size_t at = 0, woven_cap = 0;
+	size_t at = 0, merged_cap = 0;
 
-	for (size_t i = count; i-- > 0;) { /* chains, in order; 0 ends them */
+	for (size_t i = count; i-- > 0;) { /* a linked list per group; 0 ends it */
 		size_t group = f->of[(*order)[i]] - total;
 
 		next[i] = first[group];
 		first[group] = (uint32_t)i + 1;
 	}
-	woven = mem_grow(NULL, &woven_cap, count + groups + 1, sizeof(*woven));
+	merged = mem_grow(NULL, &merged_cap, count + groups + 1, sizeof(*merged));
 	for (size_t i = 0; i < groups; i++)
 		sorted[i] = &rows[total + i];
 	qsort(sorted, groups, sizeof(const struct node_row *), by_badness);
@@ -290,13 +293,13 @@ size_t node_folds_weave(const struct node_folds *f, const struct node_row *rows,
 
 		if (f->filtered && first[row - total] == 0)
 			continue;
-		woven[at++] = (uint32_t)row;
+		merged[at++] = (uint32_t)row;
 		for (uint32_t k = first[row - total]; k != 0; k = next[k - 1])
-			woven[at++] = (*order)[k - 1];
+			merged[at++] = (*order)[k - 1];
 	}
 	free(*order);
-	*order = woven;
-	*cap = woven_cap;
+	*order = merged;
+	*cap = merged_cap;
 	free(sorted);
 	free(first);
 	free(next);

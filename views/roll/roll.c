@@ -11,12 +11,12 @@
 #include "tui/table.h"
 #include "views/parts.h"
 
-#define LABEL       10
-#define GAP_ABOVE   8  /* rows; with fewer, no blank one parts steps and advice */
-#define FOLDS_ABOVE 12 /* steps; with fewer, those that find no room are scrolled to */
-#define NAME_MOST   40
+#define LABEL          10
+#define GAP_ABOVE      8  /* taller panes get a blank row between steps and advice */
+#define FOLDS_ABOVE    12 /* longer plans collapse into phases if they do not fit */
+#define NAME_MAX_WIDTH 40
 
-/* Rows have copies of all that they show: a plan holds only until the model changes. */
+/* Rows copy their data, because a plan is valid only until the model changes. */
 struct row {
 	uint64_t id;
 	enum roll_state state;
@@ -25,21 +25,21 @@ struct row {
 	bool is_phase;
 	char *keys; /* owned; NULL for a phase */
 	char name[ENDPOINT_TEXT_BYTES], roles[ROLL_SHORT_TEXT_BYTES], version[24];
-	char words[ROLL_TEXT_BYTES];
+	char description[ROLL_TEXT_BYTES];
 };
 
 struct roll {
 	struct view view;
 	struct row *rows; /* owned */
 	size_t count, cap;
-	int room;       /* rows that the last frame had for steps */
-	uint64_t at_id; /* of the row that the plan is at */
+	int room;            /* rows that the last frame had for steps */
+	uint64_t current_id; /* row id of the plan's current step */
 	struct sheet advice;
 	char title[NAME_BYTES + ROLL_SHORT_TEXT_BYTES + 24], progress[2 * ROLL_SHORT_TEXT_BYTES];
-	const char *enter; /* what that key does; static; NULL: nothing of its own */
+	const char *enter_hint; /* static footer label for Enter, or NULL */
 	bool has_plan, holds_masters;
-	struct roll_goal supposed;
-	uint32_t supposed_id; /* of its deployment; 0: there is none */
+	struct roll_goal preview;
+	uint32_t preview_deployment_id; /* 0: no preview */
 };
 
 static struct roll *roll_of(struct view *v)
@@ -66,13 +66,13 @@ static void roll_done(struct view *v)
 
 void roll_view_preview(struct view *v, uint32_t deployment_id, const struct roll_goal *goal)
 {
-	roll_of(v)->supposed_id = goal ? deployment_id : 0;
+	roll_of(v)->preview_deployment_id = goal ? deployment_id : 0;
 	if (goal)
-		roll_of(v)->supposed = *goal;
+		roll_of(v)->preview = *goal;
 	list_forget(&v->list);
 }
 
-/* --- rows ----------------------------------------------------------------------------------------- */
+/* --- rows ------------------------------------------------------------------------------------ */
 
 static struct row *new_row(struct roll *r)
 {
@@ -80,7 +80,7 @@ static struct row *new_row(struct roll *r)
 	return memset(&r->rows[r->count++], 0, sizeof(*r->rows));
 }
 
-/* A single node that is away is part of the plan, and no trouble. */
+/* One node being down is expected during a rolling restart. */
 static enum health health_of_step(const struct roll_plan *p, const struct roll_step *s)
 {
 	for (size_t i = 0; i < s->count; i++)
@@ -119,16 +119,16 @@ static void add_step(struct roll *r, const struct roll_plan *p, const struct rol
 	node_names_apply(names->model, names->deployment_id, row->name, sizeof(row->name));
 	roll_step_roles(p, s, row->roles);
 	text_format(row->version, sizeof(row->version), "%s", roll_step_version(s));
-	short_names_apply(names, roll_step_text(p, s, row->words), sizeof(row->words));
+	short_names_apply(names, roll_step_text(p, s, row->description), sizeof(row->description));
 }
 
-static bool needs_a_look(const struct roll_step *s)
+static bool needs_attention(const struct roll_step *s)
 {
 	return s->state != ROLL_DONE && s->state != ROLL_WAITS;
 }
 
-/* Machines are of one phase. */
-static bool is_in(const struct roll_plan *p, const struct roll_step *s, enum roll_phase phase)
+/* A plan by hosts has a single phase. */
+static bool is_in_phase(const struct roll_plan *p, const struct roll_step *s, enum roll_phase phase)
 {
 	return p->goal->by_hosts ? phase == ROLL_REPLICAS : s->phase == phase;
 }
@@ -142,8 +142,8 @@ static void add_phase(struct roll *r, const struct roll_plan *p, enum roll_phase
 	struct row *row;
 
 	for (const struct roll_step *s = p->steps; s < end; s++) {
-		total += is_in(p, s, phase);
-		done += is_in(p, s, phase) && s->state == ROLL_DONE;
+		total += is_in_phase(p, s, phase);
+		done += is_in_phase(p, s, phase) && s->state == ROLL_DONE;
 	}
 	if (total == 0)
 		return;
@@ -152,10 +152,10 @@ static void add_phase(struct roll *r, const struct roll_plan *p, enum roll_phase
 	    .id = phase + 1, .state = done == total ? ROLL_DONE : ROLL_WAITS, .is_phase = true};
 	text_format(row->name, sizeof(row->name), "%s",
 		    p->goal->by_hosts ? "hosts" : phases[phase]);
-	text_format(row->words, sizeof(row->words), "%zu of %zu done%s", done, total,
+	text_format(row->description, sizeof(row->description), "%zu of %zu done%s", done, total,
 		    phase == ROLL_MASTERS && p->goal->holds_masters ? ", held" : "");
 	for (const struct roll_step *s = p->steps; s < end; s++)
-		if (is_in(p, s, phase) && needs_a_look(s))
+		if (is_in_phase(p, s, phase) && needs_attention(s))
 			add_step(r, p, s, names);
 }
 
@@ -169,7 +169,7 @@ static void add_rows(struct roll *r, const struct roll_plan *p, const struct sho
 			add_step(r, p, &p->steps[i], names);
 }
 
-/* The row that the plan is at is selected. The operator's choice holds until the plan goes on. */
+/* Selects the current step. A manual selection lasts until the plan advances. */
 static void list_rows(struct roll *r)
 {
 	struct list *l = &r->view.list;
@@ -182,8 +182,8 @@ static void list_rows(struct roll *r)
 	list_end(l);
 	while (at < r->count && (r->rows[at].is_phase || r->rows[at].state <= ROLL_SKIPPED))
 		at++;
-	if (at < r->count && r->rows[at].id != r->at_id) {
-		r->at_id = r->rows[at].id;
+	if (at < r->count && r->rows[at].id != r->current_id) {
+		r->current_id = r->rows[at].id;
 		l->chosen = false;
 	}
 	if (!l->chosen && at < r->count) {
@@ -200,18 +200,18 @@ static const char *why_no_action(const struct view_context *c)
 			      : NULL;
 }
 
-static void take_plan(struct roll *r, const struct view_context *c, const struct roll_plan *p)
+static void load_plan(struct roll *r, const struct view_context *c, const struct roll_plan *p)
 {
-	struct roll_advice_options reader = {.has_keys = !c->replay,
-					     .cannot_act = why_no_action(c)};
+	struct roll_advice_options options = {.has_keys = !c->replay,
+					      .cannot_act = why_no_action(c)};
 	char goal[ROLL_SHORT_TEXT_BYTES], since[ROLL_SHORT_TEXT_BYTES];
 
 	if (c->settings)
-		reader.restart_command =
+		options.restart_command =
 		    c->settings(c->settings_owner, p->deployment->id).restart_command;
-	short_names_of(c->model, p->deployment, &reader.names);
-	add_rows(r, p, &reader.names);
-	roll_advise(p, &reader, &r->advice);
+	short_names_of(c->model, p->deployment, &options.names);
+	add_rows(r, p, &options.names);
+	roll_advise(p, &options, &r->advice);
 	roll_goal_text(p->goal, goal);
 	text_format(r->title, sizeof(r->title), "Rolling restart%s%s: %s", goal[0] ? " " : "", goal,
 		    p->deployment->name);
@@ -219,34 +219,35 @@ static void take_plan(struct roll *r, const struct view_context *c, const struct
 		    p->step_count, roll_since_text(p->goal, c->shown_wall_ms, since));
 	r->holds_masters = p->goal->holds_masters;
 	if (p->stance == ROLL_ALL_DONE && !c->replay)
-		r->enter = "end the plan";
-	else if (p->stance == ROLL_GO && p->next.action != ROLL_RESTART && !reader.cannot_act)
-		r->enter = "next step";
+		r->enter_hint = "end the plan";
+	else if (p->stance == ROLL_GO && p->next.action != ROLL_RESTART && !options.cannot_act)
+		r->enter_hint = "next step";
 }
 
 static void roll_rebuild(struct view *v, const struct view_context *c)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
 	struct roll *r = roll_of(v);
-	const struct roll_goal *goal = !d                                     ? NULL
-				       : r->supposed_id == d->id && c->replay ? &r->supposed
-									      : d->roll;
+	const struct roll_goal *goal = !d ? NULL
+				       : r->preview_deployment_id == d->id && c->replay
+					   ? &r->preview
+					   : d->roll;
 	struct roll_plan *p = goal ? roll_plan_new(c->model, d, goal, c->now_ms) : NULL;
 
 	drop_rows(r);
 	r->advice.line_count = 0;
-	r->enter = NULL;
+	r->enter_hint = NULL;
 	r->has_plan = p;
 	if (p)
-		take_plan(r, c, p);
+		load_plan(r, c, p);
 	roll_plan_free(p);
 	list_rows(r);
 	v->stale = false;
 }
 
-/* --- drawing -------------------------------------------------------------------------------------- */
+/* --- drawing --------------------------------------------------------------------------------- */
 
-enum { COL_GLYPH, COL_NAME, COL_ROLES, COL_VERSION, COL_WORDS, COLUMNS };
+enum { COL_GLYPH, COL_NAME, COL_ROLES, COL_VERSION, COL_TEXT, COLUMNS };
 
 static void paint_glyph(void *owner, size_t index, const struct pane *cell)
 {
@@ -267,7 +268,8 @@ static void paint_glyph(void *owner, size_t index, const struct pane *cell)
 static void put_cell(void *owner, size_t index, size_t column, struct table_cell *out)
 {
 	const struct row *row = &((const struct roll *)owner)->rows[index];
-	const char *const texts[COLUMNS] = {"", row->name, row->roles, row->version, row->words};
+	const char *const texts[COLUMNS] = {"", row->name, row->roles, row->version,
+					    row->description};
 
 	text_format(out->text, sizeof(out->text), "%s", texts[column]);
 	out->role = row->state == ROLL_NEXT || row->is_phase ? STYLE_STRONG
@@ -275,8 +277,8 @@ static void put_cell(void *owner, size_t index, size_t column, struct table_cell
 							     : STYLE_TEXT;
 }
 
-static int words_draw(const struct pane *p, int y, int x, int columns, enum style_role role,
-		      const char *text)
+static int draw_description(const struct pane *p, int y, int x, int columns, enum style_role role,
+			    const char *text)
 {
 	return text[0] ? sentence_draw(p, y, x, columns, role, text) : x;
 }
@@ -288,7 +290,7 @@ static enum style_role tint(void *owner, size_t index)
 
 static void widen(struct table_column *column, const char *text)
 {
-	int width = text_width(text) < NAME_MOST ? text_width(text) : NAME_MOST;
+	int width = text_width(text) < NAME_MAX_WIDTH ? text_width(text) : NAME_MAX_WIDTH;
 
 	column->most = width > column->most ? width : column->most;
 }
@@ -300,7 +302,7 @@ static void draw_rows(struct roll *r, const struct pane *p, bool focused)
 	    [COL_NAME] = {.title = "", .least = 9, .most = 9, .text = addr_draw},
 	    [COL_ROLES] = {.title = "", .most = 7, .rank = 1},
 	    [COL_VERSION] = {.title = "", .least = 7, .rank = 2},
-	    [COL_WORDS] = {.title = "", .least = 14, .most = TABLE_REST, .text = words_draw},
+	    [COL_TEXT] = {.title = "", .least = 14, .most = TABLE_REST, .text = draw_description},
 	};
 	struct table table = {.columns = columns,
 			      .count = COLUMNS,
@@ -345,7 +347,7 @@ static int advice_height(const struct sheet *advice, int width)
 	return height;
 }
 
-/* Where the room is short every line keeps a row of its own, so that a long one cannot push a warning out. */
+/* Reserves a row for each remaining line, so that a long line cannot hide a warning. */
 static void draw_advice(const struct sheet *advice, const struct pane *p)
 {
 	int y = 0;
@@ -424,8 +426,8 @@ void roll_footer_draw(const struct view *v, const struct view_context *c, const 
 		return;
 	}
 	pane_fill(p, STYLE_KEY_LABEL);
-	if (r->enter)
-		x = draw_hint(p, x, keymap_hint(c->keys, CMD_ENTER, key), r->enter);
+	if (r->enter_hint)
+		x = draw_hint(p, x, keymap_hint(c->keys, CMD_ENTER, key), r->enter_hint);
 	if (roll_view_selected(v, &is_skipped)[0])
 		x = draw_hint(p, x, "s", is_skipped ? "take it in" : "skip");
 	if (!c->read_only)
@@ -435,7 +437,7 @@ void roll_footer_draw(const struct view *v, const struct view_context *c, const 
 	draw_hint(p, x, keymap_hint(c->keys, CMD_HELP, key), "help");
 }
 
-/* --- the view ------------------------------------------------------------------------------------- */
+/* --- the view -------------------------------------------------------------------------------- */
 
 static const struct row *selected_row(const struct view *v)
 {

@@ -81,12 +81,12 @@ static void draw_load(const struct owner *o, const struct pane *p, int x)
 	if (o->ops == FACT_UNKNOWN)
 		return;
 	text_format(text, sizeof(text), "shard: %s ops/s", units_count(units_calm(o->ops), value));
-	if (slots_say(p, x, STYLE_TEXT, text) == x)
+	if (slots_append_text(p, x, STYLE_TEXT, text) == x)
 		return;
 	x += 2 + text_width(text);
 	text_format(text, sizeof(text), "%s keys", units_count(units_calm(o->keys), value));
-	x = slots_say(p, x, STYLE_TEXT, text);
-	slots_say(p, x, STYLE_TEXT, units_bytes(units_calm(o->memory_bytes), value));
+	x = slots_append_text(p, x, STYLE_TEXT, text);
+	slots_append_text(p, x, STYLE_TEXT, units_bytes(units_calm(o->memory_bytes), value));
 }
 
 void slots_cursor_draw(const struct slots *s, const struct pane *p)
@@ -102,14 +102,14 @@ void slots_cursor_draw(const struct slots *s, const struct pane *p)
 	else
 		x = pane_textf(p, 0, x, -1, STYLE_STRONG, "slots %u-%u", range.first, range.last);
 	if (mark != MARK_SERVED)
-		x = slots_say(p, x, slot_symbols[mark].role, slot_symbols[mark].name);
+		x = slots_append_text(p, x, slot_symbols[mark].role, slot_symbols[mark].name);
 	if (mark == MARK_UNCOVERED)
 		return;
 	o = &s->owners[s->rank_of[s->cursor]];
 	text_format(text, sizeof(text), "%c %s", owner_letter(o->letter), o->addr);
 	short_names_apply(&s->widths.names, text, sizeof(text));
-	x = slots_say(p, x, STYLE_TEXT, owner_has_letter(o->letter) ? text : text + 2);
+	x = slots_append_text(p, x, STYLE_TEXT, owner_has_letter(o->letter) ? text : text + 2);
 	if (slots_heat_sum(s, range, text, sizeof(text)))
-		x = slots_say(p, x, STYLE_STRONG, text);
+		x = slots_append_text(p, x, STYLE_STRONG, text);
 	draw_load(o, p, x);
 }

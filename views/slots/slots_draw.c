@@ -8,11 +8,11 @@
 #include "base/units.h"
 #include "views/slots/slots_private.h"
 
-#define NOTE_FROM   5 /* rows from which there is a line below the map */
-#define TABLE_FROM  7
-#define LEGEND_FROM 12 /* rows from which the legend and the cursor each have a line */
+#define NOTE_MIN_ROWS   5 /* for a line below the map */
+#define TABLE_MIN_ROWS  7
+#define LEGEND_MIN_ROWS 12 /* for separate legend and cursor lines */
 
-int slots_say(const struct pane *p, int x, enum style_role role, const char *text)
+int slots_append_text(const struct pane *p, int x, enum style_role role, const char *text)
 {
 	int at = x > 0 ? x + 2 : 0;
 
@@ -21,7 +21,7 @@ int slots_say(const struct pane *p, int x, enum style_role role, const char *tex
 	return pane_text(p, 0, at, -1, role, text);
 }
 
-/* With full coverage asked for, one lost slot makes all masters refuse their clients. */
+/* With cluster-require-full-coverage, one lost slot makes all masters refuse commands. */
 static int draw_none_served(const struct slots *s, const struct pane *p, int x)
 {
 	size_t lost = s->uncovered + s->failing;
@@ -30,10 +30,10 @@ static int draw_none_served(const struct slots *s, const struct pane *p, int x)
 	if (lost > 0 && lost < SLOT_COUNT)
 		snprintf(text, sizeof(text), "no key is served: %zu slot%s no master", lost,
 			 lost == 1 ? " has" : "s have");
-	/* Where that does not fit. */
+	/* Drop the reason if it does not fit. */
 	if (x + 2 + text_width(text) > p->width)
 		text[strlen("no key is served")] = '\0';
-	return slots_say(p, x, STYLE_CRITICAL, text);
+	return slots_append_text(p, x, STYLE_CRITICAL, text);
 }
 
 static int draw_unserved(const struct slots *s, const struct pane *p, int x, size_t served)
@@ -44,29 +44,29 @@ static int draw_unserved(const struct slots *s, const struct pane *p, int x, siz
 		return draw_none_served(s, p, x);
 	if (s->uncovered) {
 		snprintf(text, sizeof(text), "! %zu without a master", s->uncovered);
-		x = slots_say(p, x, STYLE_CRITICAL, text);
+		x = slots_append_text(p, x, STYLE_CRITICAL, text);
 	}
 	if (s->failing) {
 		snprintf(text, sizeof(text), "%s %zu failed", glyph_text(p->screen, GLYPH_DOWN),
 			 s->failing);
-		x = slots_say(p, x, STYLE_CRITICAL, text);
+		x = slots_append_text(p, x, STYLE_CRITICAL, text);
 	}
 	if (s->refused) {
 		snprintf(text, sizeof(text), "%s %zu refused", glyph_text(p->screen, GLYPH_DOWN),
 			 s->refused);
-		x = slots_say(p, x, STYLE_CRITICAL, text);
+		x = slots_append_text(p, x, STYLE_CRITICAL, text);
 	}
 	snprintf(text, sizeof(text), "%zu of %d slots served", served, SLOT_COUNT);
-	return slots_say(p, x, STYLE_CRITICAL, text);
+	return slots_append_text(p, x, STYLE_CRITICAL, text);
 }
 
 static void draw_heat_legend(const struct slots *s, const struct pane *p, int x)
 {
-	char pieces[SLOTS_LEGEND_MAX][SLOTS_LEGEND_BYTES];
-	size_t count = slots_heat_legend(s, p, pieces);
+	char items[SLOTS_LEGEND_MAX][SLOTS_LEGEND_BYTES];
+	size_t count = slots_heat_legend(s, p, items);
 
 	for (size_t i = 0; i < count; i++)
-		x = slots_say(p, x, i == 0 && count > 1 ? STYLE_TEXT : STYLE_DIM, pieces[i]);
+		x = slots_append_text(p, x, i == 0 && count > 1 ? STYLE_TEXT : STYLE_DIM, items[i]);
 }
 
 static void draw_summary(struct slots *s, const struct view_context *c, const struct pane *p)
@@ -83,30 +83,30 @@ static void draw_summary(struct slots *s, const struct view_context *c, const st
 		return;
 	}
 	if (s->down) {
-		/* Since when, the headline says. */
+		/* The status line shows the duration. */
 		x = pane_text(p, 0, x, -1, STYLE_ALERT_CRITICAL,
 			      p->width < 50 ? " DOWN " : " CLUSTER DOWN ") -
 		    1;
 	}
-	/* The cluster takes its node-timeout to notice what a broken connection shows at once. */
+	/* redoubt sees a broken connection immediately; the cluster only after its node timeout. */
 	snprintf(text, sizeof(text), "%zu slots: owner does not answer", s->silent);
 	if (served < SLOT_COUNT)
 		x = draw_unserved(s, p, x, served);
 	else if (s->silent)
-		x = slots_say(p, x, STYLE_CRITICAL, text);
+		x = slots_append_text(p, x, STYLE_CRITICAL, text);
 	else
-		x = slots_say(p, x, STYLE_OK,
-			      s->suspected ? "all slots still served" : "all slots served");
+		x = slots_append_text(p, x, STYLE_OK,
+				      s->suspected ? "all slots still served" : "all slots served");
 	snprintf(text, sizeof(text), "? %zu suspected", s->suspected);
 	if (s->suspected)
-		x = slots_say(p, x, STYLE_WARNING, text);
+		x = slots_append_text(p, x, STYLE_WARNING, text);
 	if (s->by != SLOTS_BY_OWNER) {
 		draw_heat_legend(s, p, x);
 		return;
 	}
 	snprintf(text, sizeof(text), "1 cell = %u slot%s", per, per > 1 ? "s" : "");
 	if (per > 0)
-		slots_say(p, x, STYLE_DIM, text);
+		slots_append_text(p, x, STYLE_DIM, text);
 }
 
 static bool is_unserved(enum slot_state state)
@@ -178,13 +178,13 @@ static void draw_compact(struct slots *s, const struct view_context *c, const st
 			 bool focused)
 {
 	struct pane map = pane_sub(in, 1, 0, in->height - 1, in->width);
-	struct pane troubles = take_rows(&map, at_most(s->troubles, in->height / 3));
-	struct pane note = take_rows(&map, in->height - troubles.height >= NOTE_FROM);
+	struct pane problems = take_rows(&map, at_most(s->troubles, in->height / 3));
+	struct pane note = take_rows(&map, in->height - problems.height >= NOTE_MIN_ROWS);
 	bool cursor = focused && (note.height > 0 || s->view.list.chosen);
 	unsigned marks = slots_map_draw(s, &map, cursor);
 
-	for (int y = 0; y < troubles.height; y++) {
-		struct pane line = pane_sub(&troubles, y, 0, 1, in->width);
+	for (int y = 0; y < problems.height; y++) {
+		struct pane line = pane_sub(&problems, y, 0, 1, in->width);
 
 		slots_trouble_draw(&s->widths.names, &s->rows[y], &line);
 	}
@@ -202,10 +202,11 @@ static void draw_with_table(struct slots *s, const struct view_context *c, const
 			    bool focused)
 {
 	struct pane map = pane_sub(in, 1, 0, in->height - 1, in->width);
-	/* A spare row keeps the map in place while a reshard opens and closes one slot at a time. */
+	/* A spare row keeps the map in place while a reshard opens and closes one slot at a
+	 * time. */
 	size_t rows = 1 + s->owner_count + (s->troubles > 0 ? s->troubles : 1);
 	struct pane table = take_rows(&map, at_most(rows, in->height * 2 / 5));
-	struct pane legend = take_rows(&map, in->height >= LEGEND_FROM);
+	struct pane legend = take_rows(&map, in->height >= LEGEND_MIN_ROWS);
 	struct pane cursor = take_rows(&map, 1);
 
 	draw_legend(&legend, slots_map_draw(s, &map, true));
@@ -224,7 +225,7 @@ void slots_draw(struct view *v, const struct view_context *c, const struct pane 
 		return;
 	}
 	slots_cursor_follow(s);
-	if ((c->dashboard && !c->zoomed) || in.height < TABLE_FROM) {
+	if ((c->dashboard && !c->zoomed) || in.height < TABLE_MIN_ROWS) {
 		pane_hot_part(&in, HOT_LIST, (uintptr_t)&v->list, 1); /* a click only focuses */
 		draw_compact(s, c, &in, focused);
 	} else {

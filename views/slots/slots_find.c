@@ -1,5 +1,5 @@
-/* What somebody looks for among the slots: a slot by its number, a shard by an address, a port or its letter, or the
- * slot of a key. */
+/* Search on the Slots screen: a slot by number, a shard by address, port or letter, or the slot of
+ * a key. */
 #include "config.h"
 
 #include <stdio.h>
@@ -11,27 +11,27 @@
 #include "model/inventory/node_labels.h"
 #include "views/slots/slots_private.h"
 
-#define HINT_MOST 30 /* bytes of a text that is told twice */
+#define HINT_MAX_BYTES 30 /* longest search text that a hint repeats */
 
-/* --- what it is -------------------------------------------------------------------------------- */
+/* --- searching ------------------------------------------------------------------------------- */
 
-/* Written as a number is: "007" is a key. */
-static bool read_number(const char *text, int64_t most, int64_t *out)
+/* Rejects leading zeros: "007" is a key, not a number. */
+static bool parse_number(const char *text, int64_t max, int64_t *out)
 {
 	size_t len = strlen(text);
 
-	return (text[0] != '0' || len == 1) && number_parse(text, len, 0, most, out);
+	return (text[0] != '0' || len == 1) && number_parse(text, len, 0, max, out);
 }
 
-/* A port, a host, or both; false: it is nothing of the kind. */
-static bool read_place(const char *text, struct endpoint *out)
+/* Parses a port, a host, or both. Returns false for any other text. */
+static bool parse_address(const char *text, struct endpoint *out)
 {
 	const char *port = text + (text[0] == ':');
 	struct endpoint other;
 	int64_t number;
 
 	*out = (struct endpoint){0};
-	if (read_number(port, UINT16_MAX, &number)) {
+	if (parse_number(port, UINT16_MAX, &number)) {
 		out->port = (uint16_t)number;
 		return number > 0;
 	}
@@ -41,12 +41,12 @@ static bool read_place(const char *text, struct endpoint *out)
 	return true;
 }
 
-static bool is_there(const struct node *n, const struct endpoint *place)
+static bool has_address(const struct node *n, const struct endpoint *address)
 {
-	if (place->port != 0 && place->port != n->addr.port)
+	if (address->port != 0 && address->port != n->addr.port)
 		return false;
-	return !place->host[0] || strcasecmp(place->host, n->addr.host) == 0 ||
-	       (n->member && strcasecmp(place->host, n->member->hostname) == 0);
+	return !address->host[0] || strcasecmp(address->host, n->addr.host) == 0 ||
+	       (n->member && strcasecmp(address->host, n->member->hostname) == 0);
 }
 
 static struct owner *owner_with(struct slots *s, const struct node *n)
@@ -67,17 +67,17 @@ static void found_add(struct slots *s, struct owner *o)
 		s->found_rank = (uint16_t)(o - s->owners);
 }
 
-static void find_place(struct slots *s, const struct view_context *c, const char *text)
+static void find_address(struct slots *s, const struct view_context *c, const char *text)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
-	struct endpoint place;
+	struct endpoint address;
 	const struct node *n;
 	size_t cursor = 0;
 
-	if (!read_place(text, &place))
+	if (!parse_address(text, &address))
 		return;
 	while ((n = model_next_member(c->model, c->deployment_id, &cursor))) {
-		struct owner *o = is_there(n, &place) ? owner_with(s, n) : NULL;
+		struct owner *o = has_address(n, &address) ? owner_with(s, n) : NULL;
 
 		if (!o)
 			continue;
@@ -124,7 +124,7 @@ static void find(struct slots *s, const struct view_context *c, const char *text
 {
 	int64_t slot;
 
-	if (read_number(text, SLOT_COUNT - 1, &slot)) {
+	if (parse_number(text, SLOT_COUNT - 1, &slot)) {
 		found_slot(s, FOUND_SLOT, (unsigned)slot);
 		text_format(s->found_hint, sizeof(s->found_hint),
 			    has_port(s, slot) ? "for port %s type :%s" : "for key %s type {%s}",
@@ -133,7 +133,7 @@ static void find(struct slots *s, const struct view_context *c, const char *text
 	}
 	find_letter(s, text);
 	if (s->found_count == 0)
-		find_place(s, c, text);
+		find_address(s, c, text);
 	if (s->found_count == 0) {
 		found_slot(s, FOUND_KEY, slot_of_key(text, strlen(text)));
 		if (looks_like_address(text))
@@ -142,7 +142,7 @@ static void find(struct slots *s, const struct view_context *c, const char *text
 		return;
 	}
 	s->found = s->found_count == 1 ? FOUND_SHARD : FOUND_SHARDS;
-	if (strlen(text) <= HINT_MOST && !looks_like_address(text))
+	if (strlen(text) <= HINT_MAX_BYTES && !looks_like_address(text))
 		text_format(s->found_hint, sizeof(s->found_hint), "for key %s type {%s}", text,
 			    text);
 }
@@ -157,7 +157,7 @@ void slots_find(struct slots *s, const struct view_context *c)
 	s->found_hint[0] = s->found_replica[0] = '\0';
 	if (v->filter[0])
 		find(s, c, v->filter);
-	if (strcmp(s->last_filter, v->filter) == 0) /* the cursor has been moved since */
+	if (strcmp(s->last_filter, v->filter) == 0) /* only a new search moves the cursor */
 		return;
 	memcpy(s->last_filter, v->filter, sizeof(s->last_filter));
 	if (s->found == FOUND_SLOT || s->found == FOUND_KEY)
@@ -166,7 +166,7 @@ void slots_find(struct slots *s, const struct view_context *c)
 		list_select_id(&v->list, s->owners[s->found_rank].node_id);
 }
 
-/* --- what is said of it ------------------------------------------------------------------------ */
+/* --- drawing the result ---------------------------------------------------------------------- */
 
 static int draw_state(const struct slots *s, const struct owner *o, const struct pane *p, int x)
 {

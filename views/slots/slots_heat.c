@@ -1,4 +1,4 @@
-/* The map of slots by what is in them: a bar in each cell, as high as its fullest or busiest slot. */
+/* The slot map by keys or load: each cell has a bar for its fullest or busiest slot. */
 #include "config.h"
 
 #include <stdio.h>
@@ -13,12 +13,12 @@
 
 const char *const slots_modes[] = {"owner", "keys", "load", NULL};
 
-bool slots_by(struct view *v, const char *way)
+bool slots_by(struct view *v, const char *mode)
 {
 	struct slots *s = (struct slots *)(void *)v;
 
 	for (int i = 0; slots_modes[i]; i++) {
-		if (strcmp(slots_modes[i], way) != 0)
+		if (strcmp(slots_modes[i], mode) != 0)
 			continue;
 		s->by = (enum slots_by)i;
 		v->stale = true;
@@ -82,24 +82,24 @@ static void put_level(const struct pane *p, int y, enum style_role role, int lev
 void slots_heat_cell(const struct slots *s, const struct pane *p, unsigned first, unsigned end,
 		     enum style_role role)
 {
-	int64_t most = FACT_UNKNOWN;
+	int64_t max = FACT_UNKNOWN;
 	int y = p->height - 1;
 
 	for (unsigned i = first; i < end; i++)
-		if (s->heat[i] > most)
-			most = s->heat[i];
-	if (most == 0)
+		if (s->heat[i] > max)
+			max = s->heat[i];
+	if (max == 0)
 		pane_glyph(p, y, 0, STYLE_DIM, GLYPH_MARK);
-	for (int left = most > 0 ? level_of(s, most, p->height) : 0; left > 0; left -= LEVELS)
+	for (int left = max > 0 ? level_of(s, max, p->height) : 0; left > 0; left -= LEVELS)
 		put_level(p, y--, role, left < LEVELS ? left : LEVELS);
 }
 
-/* --- the legend ---------------------------------------------------------------------------------- */
+/* --- the legend ------------------------------------------------------------------------------ */
 
 static const char *value_text(const struct slots *s, int64_t value, char out[UNITS_BYTES])
 {
 	if (s->by == SLOTS_BY_LOAD)
-		/* "%.2g" alone makes 1e+02 of a whole core. */
+		/* "%.2g" would print 100 as 1e+02. */
 		snprintf(out, UNITS_BYTES, value < 100000 ? "%.2g %%" : "%.0f %%",
 			 (double)value / 10000.);
 	else
@@ -142,8 +142,7 @@ static const char *owner_text(const struct slots *s, unsigned slot, char out[sta
 	return out;
 }
 
-/* Why the map has owners only; quietly, since the shards' own figures stand below it. */
-static const char *absence(const struct slots *s)
+static const char *why_no_bars(const struct slots *s)
 {
 	if (s->heat_why == SLOT_HEAT_FORBIDDEN)
 		return "keys and load per slot: our user needs +cluster|slot-stats";
@@ -165,7 +164,7 @@ size_t slots_heat_legend(const struct slots *s, const struct pane *p,
 	bool bars = !screen_is_ascii(p->screen);
 
 	if (s->heat_why != SLOT_HEAT_KNOWN || s->heat_max == 0) {
-		snprintf(out[0], SLOTS_LEGEND_BYTES, "%s", absence(s));
+		snprintf(out[0], SLOTS_LEGEND_BYTES, "%s", why_no_bars(s));
 		return 1;
 	}
 	text_format(out[0], SLOTS_LEGEND_BYTES, "%s slot %u%s: %s%s",

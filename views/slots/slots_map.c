@@ -12,7 +12,7 @@
 #define HEAT_CELLS      128
 #define LANE_ROWS_MAX   16 /* a higher lane is split, which doubles the resolution */
 #define LANE_ROWS_AXIS  4  /* lower lanes have slot numbers at their left instead of an axis */
-#define MARGIN          6  /* columns of such a number */
+#define MARGIN          6  /* width of the slot numbers left of a lane */
 #define TICK_COLUMNS    12 /* the least distance between two numbers on an axis */
 #define HATCH           3  /* columns between the lines over refused slots */
 #define LABEL_LINES     3
@@ -30,7 +30,7 @@ const struct slot_symbol slot_symbols[MARK_COUNT] = {
 
 struct cell {
 	unsigned first, end;
-	unsigned slot; /* the first one with the worst state */
+	unsigned slot; /* the first slot with the cell's worst state */
 	enum slot_mark mark;
 	bool found;
 };
@@ -262,7 +262,8 @@ int slots_map_lanes(const struct slots *s, int width)
 	return width > 0 && cells > width ? (cells + width - 1) / width : 1;
 }
 
-/* Lanes with an axis start at round numbers; lower ones all have the same height. */
+/* Lanes with an axis come in powers of two, so they start at round slot numbers. Without an axis,
+ * the count divides the pane's height. */
 static int lane_count(const struct slots *s, const struct pane *p)
 {
 	int wanted = slots_map_lanes(s, p->width), lanes = 1;

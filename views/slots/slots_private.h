@@ -132,7 +132,7 @@ unsigned slots_map_draw(struct slots *s, const struct pane *p, bool with_cursor)
 /* slots_cursor.c */
 /* Returns the slots around `slot` that have the same owner and state. */
 struct slot_range slots_range_at(const struct slots *s, unsigned slot);
-/* Returns that range of the cursor; by keys or by load, at most one cell's worth of it. */
+/* Returns the range around the cursor. In the keys and load modes it is limited to one cell. */
 struct slot_range slots_cursor_range(const struct slots *s);
 void slots_cursor_set(struct slots *s, unsigned slot);
 /* Moves the cursor to the selected row's slots, unless it is there already. */
@@ -152,12 +152,12 @@ void slots_table_draw(struct slots *s, const struct view_context *c, const struc
 enum health slots_owner_health(const struct owner *o);
 const char *slots_owner_state_text(const struct owner *o); /* "ok", "FAILED", ... */
 /* Appends text to the line that ends at column x, if all of it fits. Returns the new end. */
-int slots_say(const struct pane *p, int x, enum style_role role, const char *text);
+int slots_append_text(const struct pane *p, int x, enum style_role role, const char *text);
 void slots_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
 
 /* slots_heat.c */
 extern const char *const slots_modes[];
-bool slots_by(struct view *v, const char *way);
+bool slots_by(struct view *v, const char *mode);
 void slots_heat_build(struct slots *s, const struct view_context *c, const struct deployment *d);
 bool slots_heat_is_shown(const struct slots *s);
 const char *slots_title(const struct slots *s); /* the map's mode, such as "by keys" */

@@ -1,4 +1,4 @@
-/* What is below the map of slots: first what is wrong or moving, then a line for each shard. */
+/* The table below the slot map: uncovered and migrating slots, then a row per shard. */
 #include "config.h"
 
 #include <stdio.h>
@@ -8,9 +8,9 @@
 #include "base/units.h"
 #include "views/slots/slots_private.h"
 
-#define TITLED_FROM 4  /* rows; below, a line for titles is a shard too few */
-#define NAMED_FROM  60 /* columns; below, a number needs its noun beside it */
-#define WORDS_LEAST 10
+#define TITLES_MIN_ROWS  4  /* smaller panes show titles only if all rows fit */
+#define TITLES_MIN_WIDTH 60 /* narrower panes show "N slots" instead of titles */
+#define STATE_MIN_WIDTH  10
 
 enum {
 	COL_LETTER,
@@ -43,13 +43,13 @@ static const struct owner *owner_of(const struct drawing *d, size_t row)
 	return o;
 }
 
-/* --- rows that are no shard ---------------------------------------------------------------------- */
+/* --- uncovered and migrating slots ----------------------------------------------------------- */
 
 void slots_trouble_draw(const struct short_names *names, const struct legend_row *row,
 			const struct pane *p)
 {
-	/* A reshard is work; one that broke off is trouble. */
-	enum style_role move = row->is_half_open ? STYLE_WARNING : STYLE_NOTICE;
+	/* A running migration is normal; a half-open migration is a warning. */
+	enum style_role migration_style = row->is_half_open ? STYLE_WARNING : STYLE_NOTICE;
 	char text[SENTENCE_BYTES];
 	int x;
 
@@ -61,7 +61,7 @@ void slots_trouble_draw(const struct short_names *names, const struct legend_row
 	} else {
 		x = slots_mark_draw(p, 0, 0, row->is_half_open ? MARK_HALF_OPEN : MARK_MIGRATING) +
 		    1;
-		sentence_draw(p, 0, x, -1, move, text);
+		sentence_draw(p, 0, x, -1, migration_style, text);
 	}
 }
 
@@ -76,7 +76,7 @@ static bool draw_line(void *owner, size_t row, const struct pane *p)
 	return true;
 }
 
-/* --- cells --------------------------------------------------------------------------------------- */
+/* --- cells ----------------------------------------------------------------------------------- */
 
 static void paint_letter(void *owner, size_t row, const struct pane *cell)
 {
@@ -86,7 +86,7 @@ static void paint_letter(void *owner, size_t row, const struct pane *cell)
 	pane_text(cell, 0, 0, 1, style_fill(o->colour), letter);
 }
 
-/* "FAILED  down 7 s", "ok, hottest": what stands out is said where nothing is wrong. */
+/* "FAILED  down 7 s" or "ok, hottest". Only healthy shards are marked hottest or largest. */
 static void put_state(const struct owner *o, struct table_cell *out)
 {
 	bool ok = slots_owner_health(o) == HEALTH_OK;
@@ -116,7 +116,7 @@ static void put_number(const struct owner *o, size_t column, struct table_cell *
 		out->role = STYLE_WARNING;
 }
 
-/* To three digits all but one would be 100 %. */
+/* Caps a partial share at 99.9 %, so that it is not rounded to 100 %. */
 static double share_of(size_t slots)
 {
 	double percent = 100. * (double)slots / SLOT_COUNT;
@@ -162,7 +162,7 @@ static enum style_role tint(void *owner, size_t row)
 		   : STYLE_TEXT;
 }
 
-/* --- layout -------------------------------------------------------------------------------------- */
+/* --- layout ---------------------------------------------------------------------------------- */
 
 static const struct table_column all_columns[COLUMNS] = {
     [COL_LETTER] = {.title = "", .least = 1, .paint = paint_letter},
@@ -170,7 +170,7 @@ static const struct table_column all_columns[COLUMNS] = {
     [COL_SLOTS] = {.title = "slots", .least = 5, .right = true},
     [COL_SHARE] = {.title = "share", .least = 6, .rank = 2, .right = true},
     [COL_STATE] = {.title = "state",
-		   .least = WORDS_LEAST,
+		   .least = STATE_MIN_WIDTH,
 		   .most = 72,
 		   .rank = 1,
 		   .by_rows = true,
@@ -189,8 +189,8 @@ void slots_table_draw(struct slots *s, const struct view_context *c, const struc
 {
 	struct drawing d = {.slots = s, .context = c};
 	struct list *l = &s->view.list;
-	bool titled =
-	    (p->height >= TITLED_FROM || (size_t)p->height > l->count) && p->width >= NAMED_FROM;
+	bool titled = (p->height >= TITLES_MIN_ROWS || (size_t)p->height > l->count) &&
+		      p->width >= TITLES_MIN_WIDTH;
 	int name;
 
 	d.names = name_widths_for(&s->widths, c->model, p->width, &name);
