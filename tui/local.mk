@@ -27,5 +27,5 @@ libtui_a_CFLAGS = $(AM_CFLAGS) -DNCURSES_WIDECHAR=1
 tui/theme_builtin.c: $(dist_themes_DATA) scripts/embed
 	$(AM_V_GEN)$(MKDIR_P) tui && (cd $(srcdir) && $(SHELL) scripts/embed theme_builtin $(dist_themes_DATA)) > $@.tmp && mv $@.tmp $@
 CLEANFILES += tui/theme_builtin.c
-# It knows the folder of the themes, which changes when configure runs again with another --prefix.
+# This object contains the theme directory, which changes with configure's --prefix.
 tui/libtui_a-theme_files.$(OBJEXT): Makefile

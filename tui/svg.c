@@ -1,8 +1,8 @@
-/* A frame as a picture for tickets and pages: text stays text, so it can be searched and copied. */
+/* Exports a frame as SVG. Text stays text, so it can be searched and copied. */
 #include "base/text.h"
 #include "tui/screen_state.h"
 
-/* A cell, in the font's own proportion; each run is stretched to its columns, whatever font the browser has. */
+/* Cell size in pixels. Each run of text is stretched to its columns, so any font lines up. */
 #define CELL_WIDTH  8.4
 #define CELL_HEIGHT 17
 #define BASELINE    13
@@ -10,14 +10,14 @@
 #define BACKGROUND  0x1c1c1c
 
 struct colors {
-	int32_t fg, bg; /* bg -1: that of the picture */
+	int32_t fg, bg; /* bg -1: the default background */
 };
 
-static int32_t rgb_of(int32_t exact, int number, int32_t otherwise)
+static int32_t rgb_of(int32_t exact, int number, int32_t fallback)
 {
 	if (exact >= 0)
 		return exact;
-	return number >= 0 ? theme_rgb_of_256(number) : otherwise;
+	return number >= 0 ? theme_rgb_of_256(number) : fallback;
 }
 
 static struct colors colors_of(const struct screen *s, const struct style *style)

@@ -4,19 +4,19 @@
 
 #include "base/text.h"
 
-#define STEP 8 /* a word more in one row must not move the others at once */
+#define WIDTH_STEP 8 /* widths grow in steps, so that columns rarely shift */
 
 /* --- layout -------------------------------------------------------------------------------- */
 
-/* Words behind a number need more than a blank to be told from it. */
+/* Left-aligned text after a right-aligned number needs a wider gap. */
 static int gap_between(const struct table *t, const struct table_column *left,
 		       const struct table_column *right)
 {
 	return left->right && !right->right && !t->dense ? 2 : 1;
 }
 
-/* Where the columns stand; returns where the last one ends. */
-static int place(struct table *t)
+/* Sets each column's x. Returns the end of the last column. */
+static int place_columns(struct table *t)
 {
 	const struct table_column *before = NULL;
 	int end = 0;
@@ -32,7 +32,7 @@ static int place(struct table *t)
 	return end;
 }
 
-/* Numbers of the columns, the lowest rank first; equal ones as they stand. */
+/* Sorts the column indexes by ascending rank; the sort is stable. */
 static void order_by_rank(const struct table *t, size_t *order)
 {
 	for (size_t i = 0; i < t->count; i++) {
@@ -47,34 +47,34 @@ static void order_by_rank(const struct table *t, size_t *order)
 struct fit {
 	struct table *table;
 	int width;
-	size_t first, end;           /* rows in sight */
-	int need[TABLE_COLUMNS_MAX]; /* the most that a column can use now; 0: not asked yet */
+	size_t first, end;           /* visible rows */
+	int need[TABLE_COLUMNS_MAX]; /* cached needed_width; 0: not computed yet */
 };
 
-/* Not all of it is blanked: there are many. */
-static void cell_ask(const struct table *t, size_t row, size_t column, struct table_cell *out)
+/* Clears only the first byte of the text, because this runs for every cell. */
+static void get_cell(const struct table *t, size_t row, size_t column, struct table_cell *out)
 {
 	out->role = STYLE_TEXT;
 	out->text[0] = '\0';
 	t->cell(t->owner, row, column, out);
 }
 
-static int need_of_rows(const struct fit *f, size_t i)
+static int content_width(const struct fit *f, size_t i)
 {
-	int least = f->table->columns[i].least, need = least;
+	int min = f->table->columns[i].least, need = min;
 
 	for (size_t row = f->first; row < f->end; row++) {
 		struct table_cell cell;
 		int width;
 
-		cell_ask(f->table, row, i, &cell);
-		width = text_width(cell.text) + 1; /* a number may follow */
+		get_cell(f->table, row, i, &cell);
+		width = text_width(cell.text) + 1; /* space before a following number */
 		need = width > need ? width : need;
 	}
-	return least + (need - least + STEP - 1) / STEP * STEP;
+	return min + (need - min + WIDTH_STEP - 1) / WIDTH_STEP * WIDTH_STEP;
 }
 
-static int need_of(struct fit *f, size_t i)
+static int needed_width(struct fit *f, size_t i)
 {
 	const struct table_column *column = &f->table->columns[i];
 	int need = column->most;
@@ -82,22 +82,22 @@ static int need_of(struct fit *f, size_t i)
 	if (f->need[i] != 0)
 		return f->need[i];
 	if (column->by_rows)
-		need = need_of_rows(f, i);
+		need = content_width(f, i);
 	return f->need[i] = need < column->most ? need : column->most;
 }
 
-/* Words go before numbers of a higher rank, but leave them most of the width. */
-static int claim(struct fit *f, size_t i, int room)
+/* Widens a text column before columns of higher rank are placed, up to 3/8 of the table. */
+static int claim_width(struct fit *f, size_t i, int room)
 {
-	int least = f->table->columns[i].least, most = f->width * 3 / 8, wish = need_of(f, i);
+	int min = f->table->columns[i].least, max = f->width * 3 / 8, wanted = needed_width(f, i);
 
-	wish = wish < most ? wish : most;
-	if (wish <= least || least <= 0)
-		return least;
-	return wish - least < room ? wish : least + room;
+	wanted = wanted < max ? wanted : max;
+	if (wanted <= min || min <= 0)
+		return min;
+	return wanted - min < room ? wanted : min + room;
 }
 
-static void choose(struct fit *f, const size_t *order)
+static void choose_columns(struct fit *f, const size_t *order)
 {
 	struct table *t = f->table;
 
@@ -106,12 +106,12 @@ static void choose(struct fit *f, const size_t *order)
 		int *width = &t->width[order[i]], room;
 
 		*width = column->least;
-		room = f->width - place(t);
+		room = f->width - place_columns(t);
 		if (room >= 0) {
-			*width = column->claims ? claim(f, order[i], room) : column->least;
+			*width = column->claims ? claim_width(f, order[i], room) : column->least;
 			continue;
 		}
-		/* The last that has room is cut, if it must be there. */
+		/* A column that does not fit is truncated if its rank is 0, and else hidden. */
 		*width = column->rank == 0 && column->least + room > 0 ? column->least + room : 0;
 		if (!t->dense)
 			return;
@@ -121,14 +121,14 @@ static void choose(struct fit *f, const size_t *order)
 static void widen(struct fit *f, size_t i)
 {
 	struct table *t = f->table;
-	int room, wish;
+	int room, wanted;
 
 	if (t->width[i] <= 0 || t->width[i] >= t->columns[i].most)
 		return;
-	room = f->width - place(t);
-	wish = room > 0 ? need_of(f, i) - t->width[i] : 0;
-	if (wish > 0)
-		t->width[i] += wish < room ? wish : room;
+	room = f->width - place_columns(t);
+	wanted = room > 0 ? needed_width(f, i) - t->width[i] : 0;
+	if (wanted > 0)
+		t->width[i] += wanted < room ? wanted : room;
 }
 
 static void lay_out(struct fit *f)
@@ -137,15 +137,15 @@ static void lay_out(struct fit *f)
 	size_t order[TABLE_COLUMNS_MAX] = {0};
 
 	order_by_rank(t, order);
-	choose(f, order);
+	choose_columns(f, order);
 	for (int rest = 0; rest < 2; rest++)
 		for (size_t i = t->count; i-- > 0;)
 			if ((t->columns[order[i]].most == TABLE_REST) == (rest == 1))
 				widen(f, order[i]);
-	place(t);
+	place_columns(t);
 }
 
-/* Words run on where no marks will be. */
+/* Lets a final TABLE_REST column use the space of the scroll marks. */
 static void use_edge(struct table *t)
 {
 	size_t last = t->count;
@@ -166,7 +166,7 @@ void table_layout(struct table *t, struct list *l, int height, int width)
 	struct fit fit = {.table = t, .width = width - 1};
 	int page;
 
-	/* A row more is worth more than titles, where there is one. */
+	/* With only two lines, a second row takes precedence over the titles. */
 	t->titled = !t->untitled && (height >= 3 || (height == 2 && l->count == 1));
 	l->lines = lines_of(t);
 	page = (height - t->titled) / l->lines;
@@ -208,7 +208,7 @@ static void draw_cell(const struct table *t, size_t row, size_t i, const struct 
 		column->paint(t->owner, row, &room);
 		return;
 	}
-	cell_ask(t, row, i, &cell);
+	get_cell(t, row, i, &cell);
 	if (column->right)
 		pane_text_right(p, 0, t->x[i], t->width[i], cell.role, cell.text);
 	else

@@ -19,20 +19,21 @@
 
 #define TABLE_COLUMNS_MAX 32
 #define TABLE_CELL_BYTES  512
-/* A value for table_column.most: the column takes all the width that the other columns leave. */
+/* A value for table_column.max_width: the column takes all the width that the other columns
+ * leave. */
 #define TABLE_REST 10000
 
 struct table_column {
 	const char *title;
-	/* The column's minimum and maximum width, without the gap between columns. If `least` is 0,
-	 * the column is hidden. If `most` is 0, the width is fixed at `least`. */
+	/* The column's minimum and maximum width, without the gap between columns. If min_width is
+	 * 0, the column is hidden. If max_width is 0, the width is fixed at min_width. */
 	int least, most;
 	/* If space is short, the column with the highest rank is hidden first; rank 0 is never
 	 * hidden. */
 	int rank;
 	bool right;   /* right-aligned */
 	bool by_rows; /* the column is only as wide as its visible cells need, rounded up */
-	/* With by_rows, the column gets the width it needs before columns of higher rank get
+	/* With fits_content, the column gets the width it needs before columns of higher rank get
 	 * any. */
 	bool claims;
 	/* sort key that a mouse click on the title reports (as HOT_TITLE); 0: not sortable. */

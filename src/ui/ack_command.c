@@ -1,4 +1,4 @@
-/* What is wrong is acknowledged: no bell and no on-alert for a while. */
+/* Acknowledges the current problems, which silences the bell and on-alert for a while. */
 #include "config.h"
 
 #include <string.h>
@@ -7,7 +7,7 @@
 #include "base/number.h"
 #include "ui/ui_private.h"
 
-#define STANDARD_S 3600
+#define DEFAULT_ACK_S 3600
 
 /* "90s", "30m", "1h30m", "2d"; "off" is 0. */
 static bool parse_time(const char *text, int64_t *seconds)
@@ -35,12 +35,12 @@ static bool parse_time(const char *text, int64_t *seconds)
 	return *seconds > 0 && *seconds <= ACK_SECONDS_MAX;
 }
 
-static void count(void *owner, const struct active_alert *t)
+static void count_alert(void *owner, const struct active_alert *t)
 {
 	*(size_t *)owner += active_alert_is_real(t);
 }
 
-/* In the fleet one is selected; elsewhere it is the one shown. */
+/* Returns the deployment of the selected row, or else the deployment that is shown. */
 static const struct deployment *deployment_of(struct ui *ui)
 {
 	const struct view *v = ui_focused_view(ui);
@@ -53,7 +53,7 @@ static const struct deployment *deployment_of(struct ui *ui)
 	return d ? d : model_deployment(ui->app->model, ui->deployment_id);
 }
 
-static void say_until(struct ui *ui, const struct deployment *d, size_t troubles)
+static void notify_acknowledged(struct ui *ui, const struct deployment *d, size_t problems)
 {
 	char until[ACK_UNTIL_BYTES];
 	size_t cursor = 0;
@@ -62,27 +62,27 @@ static void say_until(struct ui *ui, const struct deployment *d, size_t troubles
 	if (a)
 		app_notice(ui->app, HEALTH_OK,
 			   "acknowledged until %s (%zu problem%s): no bell, no on-alert",
-			   ack_expiry_text(a, app_now_ms(ui->app), until), troubles,
-			   troubles == 1 ? "" : "s");
+			   ack_expiry_text(a, app_now_ms(ui->app), until), problems,
+			   problems == 1 ? "" : "s");
 }
 
 static bool acknowledge(struct ui *ui, int64_t seconds, struct buf *err)
 {
 	const struct deployment *d = deployment_of(ui);
 	const struct model *m = ui->app->model;
-	size_t cursor = 0, troubles = 0;
+	size_t cursor = 0, problems = 0;
 	const struct node *member = d ? model_next_member(m, d->id, &cursor) : NULL;
 
 	if (member)
-		active_alerts_each(m, d, app_now_ms(ui->app), count, &troubles);
-	if (troubles == 0 && seconds > 0) {
+		active_alerts_each(m, d, app_now_ms(ui->app), count_alert, &problems);
+	if (problems == 0 && seconds > 0) {
 		buf_addstr(err, "nothing is wrong that could be acknowledged");
 		return false;
 	}
 	if (member)
 		app_ack(ui->app, member->id, seconds);
 	if (seconds > 0)
-		say_until(ui, d, troubles);
+		notify_acknowledged(ui, d, problems);
 	else
 		app_notice(ui->app, HEALTH_OK, "no longer acknowledged");
 	return true;
@@ -103,7 +103,7 @@ void ui_ack_key(struct ui *ui, enum command cmd)
 	struct buf err = BUF_INIT;
 
 	(void)cmd;
-	if (!acknowledge(ui, STANDARD_S, &err))
+	if (!acknowledge(ui, DEFAULT_ACK_S, &err))
 		app_notice(ui->app, HEALTH_UNKNOWN, "%s", buf_str(&err));
 	buf_free(&err);
 }

@@ -11,8 +11,8 @@
 
 /* Gives the terminal's watcher the highest priority. Call before ev_io_start. */
 void key_priority_init(ev_io *keys);
-/* Checks the terminal for input; call between pieces of work within one iteration. *looked_ms
+/* Checks the terminal for input; call between pieces of work within one iteration. *checked_ms
  * stores the time of the last check, and starts as 0. */
-void key_priority_poll(struct ev_loop *loop, ev_io *keys, int64_t now_ms, int64_t *looked_ms);
+void key_priority_poll(struct ev_loop *loop, ev_io *keys, int64_t now_ms, int64_t *checked_ms);
 
 #endif

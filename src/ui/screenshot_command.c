@@ -1,4 +1,4 @@
-/* p and :picture: the screen as it is, as an SVG file beside the reports. */
+/* Saves a screenshot as an SVG file, in the same directory as reports. */
 #include "config.h"
 
 #include <errno.h>
@@ -9,17 +9,18 @@
 #include "base/text.h"
 #include "ui/ui_private.h"
 
-/* Whoever looks for it may not know where redoubt was started. */
+/* Makes the path absolute, because the operator may not know the working directory. */
 static void full_path(const char *path, char *out, size_t size)
 {
-	char folder[REPORT_PATH_BYTES], whole[2 * REPORT_PATH_BYTES + 2];
-	bool relative = path[0] != '/' && getcwd(folder, sizeof(folder));
+	char directory[REPORT_PATH_BYTES], absolute[2 * REPORT_PATH_BYTES + 2];
+	bool relative = path[0] != '/' && getcwd(directory, sizeof(directory));
 
-	snprintf(whole, sizeof(whole), "%s%s%s", relative ? folder : "", relative ? "/" : "", path);
-	text_clean(out, size, whole, strlen(whole));
+	snprintf(absolute, sizeof(absolute), "%s%s%s", relative ? directory : "",
+		 relative ? "/" : "", path);
+	text_clean(out, size, absolute, strlen(absolute));
 }
 
-static void picture_done(const char *path, int error, void *owner)
+static void on_screenshot_saved(const char *path, int error, void *owner)
 {
 	struct app *app = owner;
 	char name[160];
@@ -32,7 +33,7 @@ static void picture_done(const char *path, int error, void *owner)
 		app_notice(app, HEALTH_WARNING, "no screenshot, %s: %s", name, strerror(error));
 }
 
-/* A `:` line that asks for it is still on the screen: the next frame is without. */
+/* Defers the screenshot to the next frame, which no longer shows the `:` prompt. */
 void ui_want_picture(struct ui *ui, const char *path)
 {
 	if (ui->app->report_save) {
@@ -57,6 +58,6 @@ void ui_take_picture(struct ui *ui)
 
 	screen_svg(ui->screen, &svg);
 	report_name(d ? d->name : "screen", c.shown_wall_ms, "svg", name, sizeof(name));
-	ui->app->report_save =
-	    report_save_start(ui->app->loop, &svg, ui->picture_path, name, picture_done, ui->app);
+	ui->app->report_save = report_save_start(ui->app->loop, &svg, ui->picture_path, name,
+						 on_screenshot_saved, ui->app);
 }

@@ -1,4 +1,5 @@
-/* Finds the client, script or key that an action is for where none is selected: by line 2, or by what was typed. */
+/* Finds an action's target client, script or key when none is selected, from the status line or the
+ * typed argument. */
 #include "config.h"
 
 #include <string.h>
@@ -31,7 +32,8 @@ const struct action_kind *ui_advised_action(const struct ui *ui, uint32_t deploy
 	kind = action_for(m, d->id, &v.lead, on);
 	if (!earlier || problem_row(v.lead.kind)->key == HEADLINE_ACTIONS)
 		return kind;
-	/* A reader who comes a moment too late must find that action, and not a failover under the cursor. */
+	/* The advice has just disappeared. Still offer its action, so that a late key press does
+	 * not select a failover instead. */
 	kind = action_for(m, d->id, &earlier->lead, on);
 	return problem_row(earlier->lead.kind)->alert == ALERT_DATA_LOSS ? &action_demote : kind;
 }
@@ -47,17 +49,18 @@ struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kin
 	return on;
 }
 
-/* A name, or an address with its port. A name may have colons too, so an address has to begin with a digit or a bracket. */
-static struct action_target aim_of_typed(const char *typed)
+/* A name, or an address with its port. A name may have colons too, so an address has to begin with
+ * a digit or a bracket. */
+static struct action_target parse_target(const char *typed)
 {
-	struct action_target aim = {.whom = ACTION_TARGET_CONNECTION};
+	struct action_target target = {.whom = ACTION_TARGET_CONNECTION};
 
-	aim.port = client_address_split(typed, strlen(typed), aim.host);
-	if (aim.port != 0 && strchr("0123456789[", typed[0]))
-		return aim;
-	aim = (struct action_target){.whom = ACTION_TARGET_APPLICATION};
-	text_format(aim.name, sizeof(aim.name), "%s", typed);
-	return aim;
+	target.port = client_address_split(typed, strlen(typed), target.host);
+	if (target.port != 0 && strchr("0123456789[", typed[0]))
+		return target;
+	target = (struct action_target){.whom = ACTION_TARGET_APPLICATION};
+	text_format(target.name, sizeof(target.name), "%s", typed);
+	return target;
 }
 
 bool ui_disconnect(struct ui *ui, const char *argument, struct buf *err)
@@ -69,8 +72,9 @@ bool ui_disconnect(struct ui *ui, const char *argument, struct buf *err)
 		return false;
 	}
 	if (argument[0]) {
-		on.aim = aim_of_typed(argument);
-		/* Clients are at the master, wherever the cursor stands; on a node's own screen they are that node's. */
+		on.aim = parse_target(argument);
+		/* Target the master's clients whichever row is selected, except on a node's own
+		 * screen. */
 		if (ui->current != SCREEN_NODE && on.group_id != 0)
 			on.node_id = 0;
 	}

@@ -1,5 +1,5 @@
-/* The sheet of a host that is emptied. What happens is src/app/maintenance/drain.c's, and what the sheet says drain_dialog.c's;
- * leaving it does not end the drain. */
+/* Controls the drain dialog. src/app/maintenance/drain.c runs the drain, and drain_dialog.c writes
+ * the text. Closing the dialog does not stop the drain. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -15,7 +15,7 @@
 
 /* --- opening and leaving ---------------------------------------------------------------------- */
 
-static void open_sheet(struct ui *ui)
+static void open_dialog(struct ui *ui)
 {
 	ui_leave_sheet(ui);
 	prompt_clear(&ui->typed);
@@ -31,8 +31,9 @@ void ui_drain_close(struct ui *ui)
 	ui_all_stale(ui);
 }
 
-/* The last one is still of use: it moves, or says whether the host is back. */
-static bool is_shown_again(const struct app *app, const char *host)
+/* True if the last drain should be shown again: it has started and no host is given, or it is for
+ * this host and is still running or has left no master there. */
+static bool reuses_last_drain(const struct app *app, const char *host)
 {
 	const struct drain *d = app->drain;
 	struct host h;
@@ -47,7 +48,7 @@ bool ui_drain_open(struct ui *ui, const char *host, struct buf *err)
 {
 	const struct node *n = model_node(ui->app->model, ui_action_context(ui).node_id);
 	char why[SENTENCE_BYTES];
-	if (!is_shown_again(ui->app, host)) {
+	if (!reuses_last_drain(ui->app, host)) {
 		if (host[0] == '\0' && !n) {
 			buf_addstr(err, "which host? Select a node, or type :drain HOST");
 			return false;
@@ -57,7 +58,7 @@ bool ui_drain_open(struct ui *ui, const char *host, struct buf *err)
 			return false;
 		}
 	}
-	open_sheet(ui);
+	open_dialog(ui);
 	return true;
 }
 
@@ -69,7 +70,7 @@ bool ui_drain_home(struct ui *ui, const char *host, struct buf *err)
 		buf_addstr(err, why);
 		return false;
 	}
-	open_sheet(ui);
+	open_dialog(ui);
 	return true;
 }
 
@@ -106,7 +107,7 @@ static void confirm(struct ui *ui)
 	}
 }
 
-static void press(struct ui *ui, uint32_t key)
+static void handle_key(struct ui *ui, uint32_t key)
 {
 	struct buf err = BUF_INIT;
 	const struct drain *d = ui->app->drain;
@@ -129,7 +130,7 @@ void ui_drain_key(struct ui *ui, uint32_t key)
 	else if (ui_sheet_scroll(s, key) || ui_sheet_is_deaf(ui, s))
 		return;
 	else if (s->state != SHEET_CONFIRM)
-		press(ui, key);
+		handle_key(ui, key);
 	else if (key == KEYC_ENTER)
 		confirm(ui);
 	else

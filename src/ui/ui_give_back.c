@@ -1,5 +1,5 @@
-/* Opens, draws and leaves the sheet of kept writes, and takes its keys. src/app/lost_writes/give_back.c does what it offers, and
- * give_back_dialog.c writes its lines. Leaving the sheet does not stop a run. */
+/* Controls the give-back dialog. src/app/lost_writes/give_back.c does the work, and
+ * give_back_dialog.c writes the text. Closing the dialog does not stop a give-back. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -13,7 +13,7 @@
 #include "app/lost_writes/write_store.h"
 #include "ui/ui_private.h"
 
-/* --- opening and leaving ------------------------------------------------------------------------- */
+/* --- opening and leaving --------------------------------------------------------------------- */
 
 void ui_give_back_close(struct ui *ui)
 {
@@ -25,23 +25,24 @@ void ui_give_back_close(struct ui *ui)
 	ui_all_stale(ui);
 }
 
-static bool is_any(const struct write_set *s, const void *what)
+static bool match_any(const struct write_set *s, const void *what)
 {
 	(void)s;
 	(void)what;
 	return true;
 }
 
-/* Finds kept writes by the name that was typed; without one those of the selected group, else the first ones. */
+/* Finds a write set by name. Without a name, returns the selected group's set, or else the
+ * first. */
 static const struct write_set *find_set(struct ui *ui, const char *name)
 {
-	const struct write_store *k = ui->app->write_store;
+	const struct write_store *store = ui->app->write_store;
 	const struct write_set *s;
 
 	if (name[0])
 		return write_list_find(ui->app, name, "");
-	s = write_store_of_group(k, ui_action_context(ui).group_id);
-	return s ? s : write_store_find(k, is_any, NULL);
+	s = write_store_of_group(store, ui_action_context(ui).group_id);
+	return s ? s : write_store_find(store, match_any, NULL);
 }
 
 bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
@@ -69,15 +70,17 @@ bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
 
 void ui_give_back_complete(struct ui *ui, const char *typed, struct line_candidates *out)
 {
-	const struct write_store *k = ui->app->write_store;
+	const struct write_store *store = ui->app->write_store;
 
-	for (size_t i = 0; i < write_store_count(k); i++)
-		if (write_set_is_undecided(write_store_at(k, i)))
-			line_candidates_add(out, write_store_at(k, i)->name, typed, strlen(typed));
+	for (size_t i = 0; i < write_store_count(store); i++)
+		if (write_set_is_undecided(write_store_at(store, i)))
+			line_candidates_add(out, write_store_at(store, i)->name, typed,
+					    strlen(typed));
 }
 
-/* Closes the sheet if its run is gone: a run that --give-back began goes when that command ends. */
-static bool is_gone(struct ui *ui)
+/* A give-back that --give-back started is freed when that command ends. Closes the dialog in that
+ * case, and returns true. */
+static bool close_if_ended(struct ui *ui)
 {
 	if (ui->app->give_back)
 		return false;
@@ -87,7 +90,7 @@ static bool is_gone(struct ui *ui)
 
 void ui_give_back_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)
 {
-	if (is_gone(ui))
+	if (close_if_ended(ui))
 		return;
 	give_back_fill_dialog(ui->app, ui->give_back);
 	give_back_add_keys(ui->app->give_back, ui->give_back);
@@ -95,7 +98,7 @@ void ui_give_back_draw(struct ui *ui, const struct view_context *c, const struct
 	ui->typed.unseen = false;
 }
 
-/* --- keys ---------------------------------------------------------------------------------------- */
+/* --- keys ------------------------------------------------------------------------------------ */
 
 static void confirm(struct ui *ui)
 {
@@ -111,21 +114,21 @@ static void confirm(struct ui *ui)
 	} else if (!give_back_start(ui->app)) {
 		text_format(s->outcome, sizeof(s->outcome), "Not sent: %s",
 			    buf_str(&ui->app->give_back->outcome));
-	} else { /* the result begins with the keys that are left */
+	} else { /* the result lists the skipped keys first */
 		s->scroll = 0;
 		ui->app->give_back->page = 0;
 	}
 }
 
-static void choose_next(struct ui *ui)
+static void choose_next_mode(struct ui *ui)
 {
 	const struct give_back *g = ui->app->give_back;
 
 	give_back_choose(ui->app, (enum give_mode)((g->form + 1) % GIVE_MODES));
-	prompt_clear(&ui->typed); /* the name was typed for another form */
+	prompt_clear(&ui->typed); /* the confirmation was for another mode */
 }
 
-static void press(struct ui *ui, uint32_t key)
+static void handle_key(struct ui *ui, uint32_t key)
 {
 	const struct give_back *g = ui->app->give_back;
 
@@ -141,7 +144,7 @@ void ui_give_back_key(struct ui *ui, uint32_t key)
 {
 	struct sheet *s = ui->give_back;
 
-	if (is_gone(ui))
+	if (close_if_ended(ui))
 		return;
 	if (key == KEYC_ESC)
 		ui_give_back_close(ui);
@@ -150,9 +153,9 @@ void ui_give_back_key(struct ui *ui, uint32_t key)
 	else if (ui_sheet_scroll(s, key) || ui_sheet_is_deaf(ui, s))
 		return;
 	else if (s->state != SHEET_CONFIRM)
-		press(ui, key);
+		handle_key(ui, key);
 	else if (key == KEYC_TAB)
-		choose_next(ui);
+		choose_next_mode(ui);
 	else if (key == KEYC_ENTER)
 		confirm(ui);
 	else

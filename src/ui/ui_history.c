@@ -15,11 +15,12 @@
 #include "app/recording/replay.h"
 #include "ui/ui_private.h"
 
-#define GROWN_S       10 /* what a file that is written to has more by now than when it was opened */
+#define MIN_GROWTH_S  10 /* a newer file must end this much later than the shown file */
 #define QUEUED_KEYS   16
 #define SLOW_SEARCH_S 0.3 /* a longer search shows a notice */
 
-/* An app that plays: options, model and replay are its own, the rest is the live one's or not there. */
+/* An app that replays a history file. It owns its options, model and replay; other members are
+ * shared with the live app or unset. */
 struct history_replay {
 	struct app app;
 	struct options options;
@@ -29,7 +30,8 @@ struct history_replay {
 
 enum search_kind { SEARCH_NOW, SEARCH_TIME, SEARCH_OLDER, SEARCH_NEWER };
 
-/* Background jobs list the history and load one file into memory. The key that needs the file continues afterwards. */
+/* Background jobs list the history and load one file into memory. The key that needs the file
+ * continues afterwards. */
 struct past_search {
 	struct ui *ui;
 	struct background_job *job;
@@ -40,8 +42,8 @@ struct past_search {
 	size_t queued_count;
 	/* The job uses the members below. */
 	enum search_kind kind;
-	int64_t second; /* the file begins by then; SEARCH_NEWER: it ends later */
-	struct archive_location where;
+	int64_t second; /* latest start of the file; SEARCH_NEWER: earliest end */
+	struct archive_location location;
 	bool is_listed;
 	struct history_files files;
 	const struct history_file *file; /* NULL: none is left to try */
@@ -56,7 +58,7 @@ struct app *ui_shown_app(const struct ui *ui)
 	return ui->past ? &ui->past->app : ui->app;
 }
 
-/* The node that is selected on that screen, or will be in its next rows; 0: none. */
+/* Returns the node that is selected on that screen, or will be after its next rebuild, or 0. */
 static uint32_t selected_in(const struct ui *ui, size_t screen)
 {
 	const struct view *v = ui->views[screen];
@@ -67,9 +69,9 @@ static uint32_t selected_in(const struct ui *ui, size_t screen)
 	return s.node_id;
 }
 
-/* Rows of another model have other ids: only what was selected is found again, by its address. */
-static void follow_rows(struct ui *ui, const struct model *from, const struct model *to,
-			uint32_t deployment_id)
+/* Row ids differ between models, so each selected node is looked up again by its address. */
+static void remap_selections(struct ui *ui, const struct model *from, const struct model *to,
+			     uint32_t deployment_id)
 {
 	for (size_t i = 0; i < SCREEN_COUNT; i++) {
 		uint32_t node_id = ui->views[i] && deployment_id ? selected_in(ui, i) : 0;
@@ -81,23 +83,23 @@ static void follow_rows(struct ui *ui, const struct model *from, const struct mo
 	}
 }
 
-/* What is shown is not there: the first one is. */
-static void start_anew(struct ui *ui)
+/* Falls back to the first deployment, when the other model lacks the shown deployment. */
+static void reset_navigation(struct ui *ui)
 {
 	ui->current = ui_screen_below(ui);
 	ui->back_count = 0;
 	ui->deployment_id = ui->node_id = ui->dashboard_node = 0;
 }
 
-/* Ids are those of a model: another one has the same servers under others. */
-static void follow(struct ui *ui, const struct model *from, const struct model *to)
+/* Translates the UI's ids to another model, in which the same servers have different ids. */
+static void remap_ids(struct ui *ui, const struct model *from, const struct model *to)
 {
 	uint32_t id = model_deployment_in(to, from, ui->deployment_id);
 	uint32_t *const nodes[] = {&ui->node_id, &ui->dashboard_node};
 
-	follow_rows(ui, from, to, id);
+	remap_selections(ui, from, to, id);
 	if (id == 0) {
-		start_anew(ui);
+		reset_navigation(ui);
 		return;
 	}
 	for (size_t i = 0; i < 2; i++)
@@ -160,9 +162,9 @@ static void show_present(struct ui *ui)
 {
 	if (!ui->past)
 		return;
-	follow(ui, ui->past->app.model, ui->app->model);
+	remap_ids(ui, ui->past->app.model, ui->app->model);
 	close_file(ui);
-	ui->app->notice[0] = '\0'; /* it was about that */
+	ui->app->notice[0] = '\0'; /* the notice referred to the history */
 	ui_all_stale(ui);
 	ui->dirty = true;
 }
@@ -173,9 +175,10 @@ void ui_history_leave(struct ui *ui)
 	show_present(ui);
 }
 
-/* --- files --------------------------------------------------------------------------------------- */
+/* --- files ----------------------------------------------------------------------------------- */
 
-/* Takes the player over. False: the file cannot be played (reason in err), or shows only other deployments. */
+/* Takes ownership of the player. Returns false if the file cannot be played (reason in err) or has
+ * only other deployments. */
 static bool show_file(struct ui *ui, const struct history_file *file, struct player *player,
 		      int64_t wall_ms, struct buf *err)
 {
@@ -201,7 +204,7 @@ static bool show_file(struct ui *ui, const struct history_file *file, struct pla
 	show_present(ui);
 	if (ui->frozen)
 		ui_unfreeze(ui);
-	follow(ui, ui->app->model, p->app.model);
+	remap_ids(ui, ui->app->model, p->app.model);
 	ui->past = p;
 	ui->replay = ui_replay_open(ui);
 	ui_all_stale(ui);
@@ -209,7 +212,7 @@ static bool show_file(struct ui *ui, const struct history_file *file, struct pla
 	return true;
 }
 
-static void say_none(const struct ui *ui, struct buf *err)
+static void format_no_history(const struct ui *ui, struct buf *err)
 {
 	buf_addf(err, "there is no history: %s", ui->app->no_history);
 }
@@ -243,7 +246,7 @@ static void load_best_file(void *data)
 	struct past_search *s = data;
 
 	if (!s->is_listed)
-		history_store_files(&s->where, &s->files, NULL);
+		history_store_files(&s->location, &s->files, NULL);
 	s->is_listed = true;
 	while ((s->file = best_file(s)) && !load_file(s))
 		history_files_exclude(&s->files, s->file, false);
@@ -269,20 +272,20 @@ static void search(struct ui *ui, enum search_kind kind, int64_t second, int64_t
 	s->second = second;
 	s->wall_ms = wall_ms;
 	s->cmd = cmd;
-	s->where = *archive_location(ui->app->history);
+	s->location = *archive_location(ui->app->history);
 	ev_timer_init(&s->slow, on_slow, SLOW_SEARCH_S, 1.);
 	s->slow.data = ui->app;
 	ev_timer_start(ui->app->loop, &s->slow);
 	s->job = background_job_start(ui->app->loop, load_best_file, on_loaded, s);
 }
 
-static bool there_is_history(struct ui *ui, struct buf *err)
+static bool flush_history(struct ui *ui, struct buf *err)
 {
 	if (ui->app->history) {
 		history_store_flush(ui->app->history, ui->app->model);
 		return true;
 	}
-	say_none(ui, err);
+	format_no_history(ui, err);
 	return false;
 }
 
@@ -299,12 +302,12 @@ static void search_older(struct ui *ui, enum command cmd)
 /* Finds the continuation of the shown file: a later one, or the same one if it has grown. */
 static void search_newer(struct ui *ui, enum command cmd)
 {
-	search(ui, SEARCH_NEWER, ui->past->ended_s + GROWN_S, shown_wall_ms(ui), cmd);
+	search(ui, SEARCH_NEWER, ui->past->ended_s + MIN_GROWTH_S, shown_wall_ms(ui), cmd);
 }
 
-/* --- keys ---------------------------------------------------------------------------------------- */
+/* --- keys ------------------------------------------------------------------------------------ */
 
-static bool is_at_begin(const struct ui *ui)
+static bool is_at_start(const struct ui *ui)
 {
 	const struct replay *r = ui->past->app.replay;
 
@@ -321,13 +324,13 @@ static bool is_at_end(const struct ui *ui)
 /* The event may be several files back. */
 static void step_back(struct ui *ui, enum command cmd)
 {
-	if ((cmd == CMD_REWIND && is_at_begin(ui)) || !ui_replay_can_step(ui, cmd))
+	if ((cmd == CMD_REWIND && is_at_start(ui)) || !ui_replay_can_step(ui, cmd))
 		search_older(ui, cmd);
 	else
 		ui_replay_command(ui, cmd);
 }
 
-static void step_on(struct ui *ui, enum command cmd, bool is_new_file)
+static void step_forward(struct ui *ui, enum command cmd, bool is_new_file)
 {
 	if ((cmd == CMD_FORWARD && !is_new_file && is_at_end(ui)) || !ui_replay_can_step(ui, cmd))
 		search_newer(ui, cmd);
@@ -340,19 +343,19 @@ static void enter_past(struct ui *ui, enum command cmd)
 	struct buf err = BUF_INIT;
 	int64_t now_ms = clock_wall_ms();
 
-	if (there_is_history(ui, &err))
+	if (flush_history(ui, &err))
 		search(ui, SEARCH_NOW, now_ms / 1000, now_ms, cmd);
 	else
 		app_notice(ui->app, HEALTH_UNKNOWN, "%s", buf_str(&err));
 	buf_free(&err);
 }
 
-static bool leads_back(enum command cmd)
+static bool is_backward(enum command cmd)
 {
 	return cmd == CMD_REWIND || cmd == CMD_PREV_EVENT || cmd == CMD_PREV_CRITICAL;
 }
 
-static bool leads_on(enum command cmd)
+static bool is_forward(enum command cmd)
 {
 	return cmd == CMD_FORWARD || cmd == CMD_NEXT_EVENT || cmd == CMD_NEXT_CRITICAL;
 }
@@ -361,33 +364,34 @@ bool ui_history_command(struct ui *ui, enum command cmd)
 {
 	struct past_search *s = ui->past_search;
 
-	if (ui->app->replay || !(ui->past || s || leads_back(cmd)))
+	if (ui->app->replay || !(ui->past || s || is_backward(cmd)))
 		return false;
 	if (cmd == CMD_END)
 		ui_history_leave(ui);
-	else if (!leads_back(cmd) && !leads_on(cmd))
+	else if (!is_backward(cmd) && !is_forward(cmd))
 		return false;
 	else if (!s && !ui->past)
 		enter_past(ui, cmd);
-	else if (!s && leads_back(cmd))
+	else if (!s && is_backward(cmd))
 		step_back(ui, cmd);
 	else if (!s)
-		step_on(ui, cmd, false);
+		step_forward(ui, cmd, false);
 	else if (s->queued_count < QUEUED_KEYS)
 		s->queued[s->queued_count++] = cmd;
 	return true;
 }
 
-/* --- :at ----------------------------------------------------------------------------------------- */
+/* --- :at ------------------------------------------------------------------------------------- */
 
-static void say_gap(struct ui *ui, int64_t wall_ms)
+static void notify_gap(struct ui *ui, int64_t wall_ms)
 {
-	char asked[CLOCK_ISO_BYTES], shown[CLOCK_ISO_BYTES];
+	char requested[CLOCK_ISO_BYTES], shown[CLOCK_ISO_BYTES];
 
 	if (wall_ms / 1000 <= ui->past->ended_s + 1)
 		return;
 	app_notice(ui->app, HEALTH_UNKNOWN, "nothing was recorded at %s: this is %s",
-		   clock_format_hms(wall_ms, asked), clock_format_hms(shown_wall_ms(ui), shown));
+		   clock_format_hms(wall_ms, requested),
+		   clock_format_hms(shown_wall_ms(ui), shown));
 }
 
 bool ui_history_at(struct ui *ui, const char *time, struct buf *err)
@@ -396,29 +400,29 @@ bool ui_history_at(struct ui *ui, const char *time, struct buf *err)
 
 	if (ui->app->replay)
 		return ui_replay_at(ui, time, err);
-	if (!there_is_history(ui, err) || !replay_parse_past(time, clock_wall_ms(), &wall_ms, err))
+	if (!flush_history(ui, err) || !replay_parse_past(time, clock_wall_ms(), &wall_ms, err))
 		return false;
 	search(ui, SEARCH_TIME, wall_ms / 1000, wall_ms, CMD_NONE);
 	return true;
 }
 
-/* --- the end of a search ------------------------------------------------------------------------- */
+/* --- the end of a search --------------------------------------------------------------------- */
 
 static void continue_in_file(struct ui *ui, const struct past_search *s)
 {
 	if (s->kind == SEARCH_TIME)
-		say_gap(ui, s->wall_ms);
+		notify_gap(ui, s->wall_ms);
 	else if (s->kind == SEARCH_NEWER)
-		step_on(ui, s->cmd, true);
+		step_forward(ui, s->cmd, true);
 	else if (s->kind == SEARCH_NOW || s->cmd != CMD_REWIND)
 		step_back(ui, s->cmd);
 }
 
-static void say_not_found(struct ui *ui, struct past_search *s)
+static void notify_not_found(struct ui *ui, struct past_search *s)
 {
 	if (ui->app->no_history[0]) {
 		buf_reset(&s->err);
-		say_none(ui, &s->err);
+		format_no_history(ui, &s->err);
 	} else if (s->err.len == 0) {
 		buf_addstr(&s->err, "the history does not go back that far");
 	}
@@ -426,7 +430,8 @@ static void say_not_found(struct ui *ui, struct past_search *s)
 		   buf_str(&s->err));
 }
 
-/* After the newest file comes the present. Before the oldest one, the key works within the shown file. */
+/* After the newest file comes the present. Before the oldest one, the key works within the shown
+ * file. */
 static void continue_without_file(struct ui *ui, struct past_search *s)
 {
 	if (s->kind == SEARCH_NEWER)
@@ -434,7 +439,7 @@ static void continue_without_file(struct ui *ui, struct past_search *s)
 	else if (s->kind == SEARCH_OLDER)
 		ui_replay_command(ui, s->cmd);
 	else
-		say_not_found(ui, s);
+		notify_not_found(ui, s);
 }
 
 static void on_loaded(void *data)
@@ -444,7 +449,7 @@ static void on_loaded(void *data)
 	struct player *player = s->player;
 
 	s->job = NULL;
-	if (ui_has_dialog(ui)) { /* opened meanwhile, and about the present */
+	if (ui_has_dialog(ui)) { /* a dialog opened meanwhile needs the live model */
 		detach_search(ui);
 		free_search(s);
 		return;

@@ -55,7 +55,7 @@ void ui_load_select_master(struct ui *ui, const struct judged *judged)
 		load->group_id = (uint32_t)masters->list.selected_id;
 		load->is_chosen = true;
 	}
-	/* An open menu or sheet is about the master that was shown. */
+	/* Do not switch masters while a menu or dialog refers to the shown master. */
 	if (!load->is_chosen && !ui->menu && !ui->sheet && !ui->frozen && !ui->past && judged &&
 	    judged->deployment_id == c.deployment_id && load_explains(judged->verdict.lead.kind))
 		load->group_id = judged->verdict.lead.group_id;
@@ -98,7 +98,8 @@ void ui_load_draw(struct ui *ui, const struct view_context *frame, const struct 
 	}
 }
 
-/* The ids of the history mean other servers now, and a frozen screen shows no answers. */
+/* Requests load data only for the live screen: node ids from the history are invalid in the live
+ * model, and a frozen screen would not show the replies. */
 void ui_load_tick(struct ui *ui)
 {
 	uint32_t node_id =

@@ -1,12 +1,12 @@
-/* What Enter opens, and the way back. Where a view has nothing of its own to open, the selected row leads
- * to its node or master; where there is none either, a message says why. */
+/* Navigation with Enter and Esc. By default, Enter opens the selected row's node or master. If
+ * there is neither, a notice explains why. */
 #include "config.h"
 
 #include <string.h>
 
 #include "ui/ui_private.h"
 
-static void remember(struct ui *ui)
+static void push_location(struct ui *ui)
 {
 	if (ui->back_count == BACK_MAX)
 		memmove(ui->back, ui->back + 1, --ui->back_count * sizeof(ui->back[0]));
@@ -31,18 +31,18 @@ void ui_open_node(struct ui *ui, uint32_t node_id)
 
 	if (!n || !ui->views[SCREEN_NODE] || (ui->current == SCREEN_NODE && n->id == ui->node_id))
 		return;
-	remember(ui);
-	ui->deployment_id = n->deployment_id; /* failovers are listed of all */
+	push_location(ui);
+	ui->deployment_id = n->deployment_id; /* the node may be in another deployment */
 	ui->node_id = n->id;
 	ui_show(ui, SCREEN_NODE);
 }
 
-/* As ui_go_to, with a way back. */
+/* Like ui_go_to, but Esc returns to the current screen. */
 static void open_screen(struct ui *ui, uint32_t deployment_id, size_t screen)
 {
 	struct ui_place from;
 
-	remember(ui);
+	push_location(ui);
 	from = ui->back[ui->back_count - 1];
 	ui_show_deployment(ui, deployment_id);
 	ui_go_to(ui, screen);
@@ -50,7 +50,8 @@ static void open_screen(struct ui *ui, uint32_t deployment_id, size_t screen)
 	ui->back_count = 1;
 }
 
-/* Rows of the fleet and of failovers are of every deployment: not looked up in the one shown. */
+/* Returns the selection without checking it against the shown deployment, because the Fleet and
+ * Failovers screens list all deployments. */
 static struct selection raw_selection(struct ui *ui)
 {
 	struct selection s = {0};
@@ -61,7 +62,7 @@ static struct selection raw_selection(struct ui *ui)
 	return s;
 }
 
-static void say_nothing_to_open(struct ui *ui)
+static void notify_nothing_to_open(struct ui *ui)
 {
 	const struct view *v = ui_focused_view(ui);
 
@@ -82,11 +83,11 @@ void ui_open_anything(struct ui *ui, enum command cmd)
 	const struct node *n = model_node(ui_model(ui), s.node_id);
 
 	(void)cmd;
-	/* From a replica's own screen on to its master. */
+	/* On a replica's own screen, Enter opens its master. */
 	if ((!n || ui->current == SCREEN_NODE) && g)
 		n = model_node(ui_model(ui), g->master_id);
 	if (!n || n->id == ui->node_id)
-		say_nothing_to_open(ui);
+		notify_nothing_to_open(ui);
 	else
 		ui_open_node(ui, n->id);
 }
@@ -100,7 +101,7 @@ static void open_selected_node(struct ui *ui)
 	if (model_node(ui_model(ui), id))
 		ui_open_node(ui, id);
 	else
-		say_nothing_to_open(ui);
+		notify_nothing_to_open(ui);
 }
 
 void ui_open_wished(struct ui *ui, unsigned effect)

@@ -11,31 +11,31 @@
 #include "ui/ui_private.h"
 #include "views/roll/roll.h"
 
-/* --- :roll ---------------------------------------------------------------------------------------- */
+/* --- :roll ----------------------------------------------------------------------------------- */
 
 enum roll_argument { WORD_TO, WORD_SINCE, WORD_HOSTS, WORD_NEW, WORD_OFF, WORDS };
-static const char *const words[WORDS] = {"to", "since", "hosts", "new", "off"};
+static const char *const keywords[WORDS] = {"to", "since", "hosts", "new", "off"};
 
 struct typed {
 	bool has[WORDS];
 	char values[WORD_SINCE + 1][PROMPT_BYTES]; /* may have blanks: "valkey 9.1" */
 };
 
-static enum roll_argument word_at(const char *at, size_t len)
+static enum roll_argument find_keyword(const char *at, size_t len)
 {
 	enum roll_argument w = 0;
 
-	while (w < WORDS && (strlen(words[w]) != len || strncmp(words[w], at, len) != 0))
+	while (w < WORDS && (strlen(keywords[w]) != len || strncmp(keywords[w], at, len) != 0))
 		w++;
 	return w;
 }
 
-static bool split(const char *at, struct typed *out)
+static bool parse_arguments(const char *at, struct typed *out)
 {
 	char *value = NULL;
 
 	for (size_t len; *(at += strspn(at, " ")) != '\0'; at += len) {
-		enum roll_argument w = word_at(at, len = strcspn(at, " "));
+		enum roll_argument w = find_keyword(at, len = strcspn(at, " "));
 		size_t used = value ? strlen(value) : 0;
 
 		if (w < WORDS ? out->has[w] : !value)
@@ -51,8 +51,8 @@ static bool split(const char *at, struct typed *out)
 	return true;
 }
 
-static bool read_wish(const struct typed *t, int64_t wall_ms, struct roll_request *out,
-		      struct buf *err)
+static bool build_request(const struct typed *t, int64_t wall_ms, struct roll_request *out,
+			  struct buf *err)
 {
 	*out = (struct roll_request){.to = t->has[WORD_TO] ? t->values[WORD_TO] : NULL,
 				     .by_hosts = t->has[WORD_HOSTS],
@@ -61,26 +61,27 @@ static bool read_wish(const struct typed *t, int64_t wall_ms, struct roll_reques
 	       replay_parse_past(t->values[WORD_SINCE], wall_ms, &out->since_wall_ms, err);
 }
 
-/* A recording shows the plan that it has, else the one that could have been begun at its start. */
-static bool suppose(struct ui *ui, struct roll_request *wish, struct buf *err)
+/* In a replay, shows the recorded plan if it matches the request. Otherwise previews a plan that
+ * starts with the recording. */
+static bool preview_plan(struct ui *ui, struct roll_request *request, struct buf *err)
 {
 	const struct app *shown = ui_shown_app(ui);
 	const struct player *player = shown->replay->player;
 	const struct deployment *d = model_deployment(shown->model, ui->deployment_id);
 	struct roll_goal goal = {0};
 
-	if (!roll_request_goal(shown->model, d, wish,
+	if (!roll_request_goal(shown->model, d, request,
 			       player_wall_ms(player, player_begin_ms(player)), &goal, err))
 		return false;
 	roll_view_preview(ui->views[SCREEN_ROLL], d->id,
-			  roll_request_fits(wish, &goal, d->roll) ? NULL : &goal);
+			  roll_request_fits(request, &goal, d->roll) ? NULL : &goal);
 	return true;
 }
 
-static bool begin(struct ui *ui, const struct roll_request *wish, struct buf *err)
+static bool begin_plan(struct ui *ui, const struct roll_request *request, struct buf *err)
 {
-	ui->app->notice[0] = '\0'; /* of an earlier try */
-	if (!app_roll_begin(ui->app, ui->deployment_id, wish, err))
+	ui->app->notice[0] = '\0'; /* clear the error of an earlier attempt */
+	if (!app_roll_begin(ui->app, ui->deployment_id, request, err))
 		return false;
 	roll_view_preview(ui->views[SCREEN_ROLL], 0, NULL);
 	if (ui->frozen)
@@ -88,7 +89,7 @@ static bool begin(struct ui *ui, const struct roll_request *wish, struct buf *er
 	return true;
 }
 
-static bool end(struct ui *ui, struct buf *err)
+static bool end_plan(struct ui *ui, struct buf *err)
 {
 	if (ui_shown_app(ui)->replay)
 		buf_addstr(err, "not available in a replay");
@@ -143,21 +144,21 @@ bool ui_roll_open(struct ui *ui, const char *argument, struct buf *err)
 {
 	const struct app *shown = ui_shown_app(ui);
 	struct typed typed = {0};
-	struct roll_request wish;
+	struct roll_request request;
 	size_t index, count;
 
 	ui_shown_deployment(ui, &index, &count);
-	if (strcmp(argument, words[WORD_OFF]) == 0)
-		return is_deferred(ui, argument) || end(ui, err);
-	if (!split(argument, &typed) || typed.has[WORD_OFF]) {
+	if (strcmp(argument, keywords[WORD_OFF]) == 0)
+		return is_deferred(ui, argument) || end_plan(ui, err);
+	if (!parse_arguments(argument, &typed) || typed.has[WORD_OFF]) {
 		buf_addstr(err, "takes to VERSION, since TIME, hosts and new; or off");
 		return false;
 	}
-	if (!read_wish(&typed, app_wall_ms(shown), &wish, err))
+	if (!build_request(&typed, app_wall_ms(shown), &request, err))
 		return false;
 	if (is_deferred(ui, argument))
 		return true;
-	if (!(shown->replay ? suppose(ui, &wish, err) : begin(ui, &wish, err)))
+	if (!(shown->replay ? preview_plan(ui, &request, err) : begin_plan(ui, &request, err)))
 		return false;
 	ui_go_to(ui, SCREEN_ROLL);
 	return true;
@@ -170,7 +171,7 @@ void ui_roll_complete(struct ui *ui, const char *typed, struct line_candidates *
 	(void)ui;
 	out->start += (size_t)(word - typed);
 	for (size_t i = 0; i < WORDS; i++)
-		line_candidates_add(out, words[i], word, strlen(word));
+		line_candidates_add(out, keywords[i], word, strlen(word));
 }
 
 void ui_roll_command(struct ui *ui, enum command cmd)
@@ -179,7 +180,7 @@ void ui_roll_command(struct ui *ui, enum command cmd)
 	open_or_notify(ui, "");
 }
 
-/* --- keys ----------------------------------------------------------------------------------------- */
+/* --- keys ------------------------------------------------------------------------------------ */
 
 static struct action_context context_of(const struct node *n)
 {
@@ -187,8 +188,8 @@ static struct action_context context_of(const struct node *n)
 	    .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id};
 }
 
-/* The sheet opens in the form that loses no write, or not at all. */
-static void open_move(struct ui *ui, const struct action_context *on)
+/* Opens the switchover dialog, unless the switchover would lose writes. */
+static void open_switchover(struct ui *ui, const struct action_context *on)
 {
 	ui_open_sheet(ui, &action_failover, on, false);
 	if (!ui->sheet || ui->sheet->stage != ACTION_NONE || !ui->sheet->loses_writes)
@@ -198,25 +199,25 @@ static void open_move(struct ui *ui, const struct action_context *on)
 	ui_leave_sheet(ui);
 }
 
-/* The plan is made anew: the frame may be a second old. */
+/* Recomputes the plan, because the drawn frame may be a second old. */
 static void take_next_step(struct ui *ui, const struct deployment *d)
 {
 	struct roll_plan *p = roll_plan_new(ui->app->model, d, d->roll, app_now_ms(ui->app));
-	enum roll_status stance = p->stance;
+	enum roll_status status = p->stance;
 	enum roll_action action = p->next.action;
 	struct action_context on = {0};
 	struct buf err = BUF_INIT;
 
-	if (stance == ROLL_GO)
+	if (status == ROLL_GO)
 		on = context_of(action == ROLL_SWITCHOVER ? p->next.to : p->next.node);
 	roll_plan_free(p);
 	ui->passed_over_id = 0;
-	if (stance == ROLL_ALL_DONE)
-		end(ui, &err);
-	else if (stance != ROLL_GO)
+	if (status == ROLL_ALL_DONE)
+		end_plan(ui, &err);
+	else if (status != ROLL_GO)
 		app_notice(ui->app, HEALTH_UNKNOWN, "there is no next step now");
 	else if (action == ROLL_SWITCHOVER)
-		open_move(ui, &on);
+		open_switchover(ui, &on);
 	else if (action == ROLL_REWRITE_CONFIG)
 		ui_open_sheet(ui, &action_rewrite, &on, false);
 	else
@@ -225,7 +226,7 @@ static void take_next_step(struct ui *ui, const struct deployment *d)
 	buf_free(&err);
 }
 
-static void skip(struct ui *ui)
+static void toggle_skip(struct ui *ui)
 {
 	struct view *v = ui->views[SCREEN_ROLL];
 	struct buf lines = BUF_INIT;
@@ -272,7 +273,7 @@ static void write_settings(struct ui *ui)
 	ui_open_sheet(ui, &action_rewrite, &on, false);
 }
 
-static void say_how_to_return(struct ui *ui, const struct deployment *d)
+static void notify_plan_stays(struct ui *ui, const struct deployment *d)
 {
 	if (d->roll->over_wall_ms == 0)
 		app_notice(ui->app, HEALTH_OK,
@@ -290,7 +291,7 @@ bool ui_roll_key(struct ui *ui, uint32_t key, enum command cmd)
 	if (ui->current != SCREEN_ROLL || ui_shown_app(ui)->replay || !d || !d->roll)
 		return false;
 	if (cmd == CMD_BACK)
-		say_how_to_return(ui, d);
+		notify_plan_stays(ui, d);
 	if (!is_letter && cmd != CMD_ENTER)
 		return false;
 	c = ui_context(ui);
@@ -300,7 +301,7 @@ bool ui_roll_key(struct ui *ui, uint32_t key, enum command cmd)
 	if (ui->frozen)
 		app_notice(ui->app, HEALTH_UNKNOWN, "the screen is frozen: unfreeze it first");
 	else if (key == 's')
-		skip(ui);
+		toggle_skip(ui);
 	else if (key == 'm')
 		hold_masters(ui, d);
 	else if (key == 'w')

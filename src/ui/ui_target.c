@@ -1,4 +1,5 @@
-/* Finds what a key is for while line 2 says "press f" or "press a": the cursor may stand anywhere then. */
+/* Finds the target of a key that the status line advises ("press f", "press a"), wherever the
+ * cursor is. */
 #include "config.h"
 
 #include <string.h>
@@ -10,7 +11,7 @@
 #include "analysis/status_line/headline.h"
 #include "ui/ui_private.h"
 
-#define READING_MS 5000
+#define ADVICE_GRACE_MS 5000
 
 void ui_aim_note(struct ui *ui)
 {
@@ -22,14 +23,14 @@ const struct verdict *ui_aim_lately(const struct ui *ui, uint32_t deployment_id,
 				    enum headline_key key)
 {
 	const struct advice *a = &ui->advice[key];
-	bool is_fresh = a->drawn_ms != 0 && app_now_ms(ui->app) - a->drawn_ms <= READING_MS;
+	bool is_fresh = a->drawn_ms != 0 && app_now_ms(ui->app) - a->drawn_ms <= ADVICE_GRACE_MS;
 
 	return is_fresh && a->judged.deployment_id == deployment_id ? &a->judged.verdict : NULL;
 }
 
-/* Returns the set or shard for which the deployment's line 2 names that key, or did a moment ago; else NULL. */
-static const struct group *advised(const struct ui *ui, uint32_t deployment_id,
-				   enum headline_key key)
+/* Returns the group for which the status line advises that key, or just did; else NULL. */
+static const struct group *advised_group(const struct ui *ui, uint32_t deployment_id,
+					 enum headline_key key)
 {
 	const struct model *m = ui->app->model;
 	const struct deployment *d = model_deployment(m, deployment_id);
@@ -49,8 +50,9 @@ static const struct group *advised(const struct ui *ui, uint32_t deployment_id,
 	return dry_run_group(m, d, &v.lead, now_ms);
 }
 
-/* True if the key would help there as well. */
-static bool has_the_same_need(const struct model *m, const struct group *g, enum headline_key key)
+/* True if the group has a second master (HEADLINE_ACTIONS), or its master is not up (other
+ * keys). */
+static bool needs_action(const struct model *m, const struct group *g, enum headline_key key)
 {
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 	struct stray_master stray;
@@ -61,38 +63,40 @@ static bool has_the_same_need(const struct model *m, const struct group *g, enum
 				       : !peer_report_is_up(m, master);
 }
 
-/* The cursor of the fleet may stand on another deployment than the one of line 2. */
-static const struct group *advised_on_screen(struct ui *ui, enum headline_key key, bool is_moved)
+/* On the Fleet screen, advice for the selected deployment takes precedence over the status line. */
+static const struct group *advised_on_screen(struct ui *ui, enum headline_key key,
+					     bool has_selection)
 {
 	struct view *v = ui_focused_view(ui);
 	struct selection s = {0};
 	const struct group *g;
 
-	if (v->ops == &fleet_view && is_moved)
+	if (v->ops == &fleet_view && has_selection)
 		v->ops->selection(v, &s);
-	g = advised(ui, s.deployment_id, key);
-	return g ? g : advised(ui, ui->deployment_id, key);
+	g = advised_group(ui, s.deployment_id, key);
+	return g ? g : advised_group(ui, ui->deployment_id, key);
 }
 
 struct action_context ui_aim(struct ui *ui, enum headline_key key)
 {
 	const struct list *l = &ui_focused_view(ui)->list;
-	bool is_moved = (l->chosen && !l->held) || ui_focused_view(ui)->filter[0] != '\0' ||
-			ui->current == SCREEN_NODE;
-	const struct group *g = ui->past ? NULL : advised_on_screen(ui, key, is_moved), *selected;
+	bool has_selection = (l->chosen && !l->held) || ui_focused_view(ui)->filter[0] != '\0' ||
+			     ui->current == SCREEN_NODE;
+	const struct group *g = ui->past ? NULL : advised_on_screen(ui, key, has_selection),
+			   *selected;
 	struct action_context on = ui_action_context(ui);
 
 	selected = model_group(ui->app->model, on.group_id);
 	ui->passed_over_id = 0;
-	/* The menu has line 2's action beside those of a client or key that was selected by hand. */
+	/* Keep a manually selected client or key: its menu includes the advised action anyway. */
 	if (!g || g == selected ||
-	    (is_moved && key == HEADLINE_ACTIONS && !action_target_is_empty(&on.aim)) ||
-	    (is_moved && on.deployment_id == g->deployment_id &&
-	     has_the_same_need(ui->app->model, selected, key)))
+	    (has_selection && key == HEADLINE_ACTIONS && !action_target_is_empty(&on.aim)) ||
+	    (has_selection && on.deployment_id == g->deployment_id &&
+	     needs_action(ui->app->model, selected, key)))
 		return on;
 	if (g->deployment_id != ui->deployment_id)
 		ui_show_deployment(ui, g->deployment_id);
-	ui->passed_over_id = is_moved ? on.group_id : 0;
+	ui->passed_over_id = has_selection ? on.group_id : 0;
 	return (struct action_context){.deployment_id = g->deployment_id, .group_id = g->id};
 }
 
@@ -105,7 +109,7 @@ struct action_context ui_aim_at_second_master(struct ui *ui)
 	if (action_applies(&action_demote, &on, m, app_now_ms(ui->app)))
 		return on;
 	for (size_t i = 0; d && i < d->group_count; i++)
-		if (has_the_same_need(m, d->groups[i], HEADLINE_ACTIONS))
+		if (needs_action(m, d->groups[i], HEADLINE_ACTIONS))
 			return (struct action_context){.deployment_id = d->id,
 						       .group_id = d->groups[i]->id};
 	return on;
