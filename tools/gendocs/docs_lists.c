@@ -1,4 +1,4 @@
-/* Writes anew the lists within pages and the schema that repeat a table of the program. */
+/* Regenerates the lists in the docs and the JSON schema that mirror the program's tables. */
 #include "config.h"
 
 #include "tools/gendocs/docs.h"
@@ -18,7 +18,7 @@
 	"\", \"type\": [\"integer\", \"null\"], \"minimum\": 0 },\n"
 
 static const struct list {
-	const char *first, *behind; /* how its first line begins, and the line that follows it */
+	const char *first, *after; /* prefixes of the first line and of the line after the list */
 	const char *text;
 } lists[] = {
     {"| `address` | node |", "\n", NODE_COLUMNS(COLUMN_ROW)},
@@ -27,7 +27,7 @@ static const struct list {
     {"        \"uptime_seconds\":", "        \"hit_rate\":", INFO_IN_JSON(PROPERTY)},
 };
 
-static bool begins(const char *line, const char *start)
+static bool starts_with(const char *line, const char *start)
 {
 	return strncmp(line, start, strlen(start)) == 0;
 }
@@ -35,7 +35,7 @@ static bool begins(const char *line, const char *start)
 static const struct list *list_at(const char *line)
 {
 	for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++)
-		if (begins(line, lists[i].first))
+		if (starts_with(line, lists[i].first))
 			return &lists[i];
 	return NULL;
 }
@@ -47,7 +47,7 @@ bool docs_lists(struct buf *out)
 	size_t size = 0;
 
 	while (getline(&line, &size, stdin) >= 0) {
-		if (open && !begins(line, open->behind))
+		if (open && !starts_with(line, open->after))
 			continue;
 		open = list_at(line);
 		buf_addstr(out, open ? open->text : line);

@@ -50,7 +50,7 @@ static void option_row(struct buf *out, const struct option_doc *o)
 	buf_addstr(out, " |\n");
 }
 
-/* The options from *next on, up to the one called until; without it all that are left. */
+/* Writes a table of the options from *next through `until`, or to the end if len is 0. */
 static bool option_rows(struct buf *out, size_t *next, const char *until, size_t len)
 {
 	struct option_doc o;
