@@ -1,4 +1,4 @@
-/* A nodes file. */
+/* Fuzzes the parser of the nodes file. */
 #include "config.h"
 
 #include <string.h>

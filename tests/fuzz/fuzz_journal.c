@@ -1,4 +1,4 @@
-/* The file of a switchover's journal. */
+/* Fuzzes the decoder of the switchover journal. */
 #include "config.h"
 
 #include <stdlib.h>

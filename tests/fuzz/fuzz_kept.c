@@ -1,4 +1,5 @@
-/* A replication stream: kept whole and in pieces, planned against its own first half, and exported. */
+/* Fuzzes lost writes: buffers a replication stream at once and in chunks, plans a give-back against
+ * the stream's first half, and exports it. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -7,7 +8,7 @@
 #include "fuzz.h"
 #include "actions/lost_writes/export.h"
 
-#define ROOM ((size_t)1 << 20)
+#define BUFFER_BYTES ((size_t)1 << 20)
 
 /* [name, arity, [flag...], first, last, step] */
 #define RULE(name_len, name, flags, first, last, step)                                             \
@@ -50,26 +51,26 @@ static struct key_rules *make_rules(void)
 	return rules;
 }
 
-/* seed 0: in one piece. */
-static struct write_buffer *keep(const uint8_t *data, size_t size, unsigned seed)
+/* Feeds the data in chunks of random size, or all at once if seed is 0. */
+static struct write_buffer *buffer_stream(const uint8_t *data, size_t size, unsigned seed)
 {
-	struct write_buffer *k = write_buffer_new(ROOM);
+	struct write_buffer *buffer = write_buffer_new(BUFFER_BYTES);
 	bool more = true;
 
-	FUZZ_ASSERT(k != NULL);
+	FUZZ_ASSERT(buffer != NULL);
 	for (size_t at = 0, len; at < size && more; at += len) {
-		char *piece;
+		char *chunk;
 
 		seed = seed * 1103515245 + 12345 * (seed != 0);
 		len = seed ? 1 + (seed >> 16) % 23 : size;
 		len = len < size - at ? len : size - at;
-		piece = fuzz_copy(data + at, len);
-		more = write_buffer_feed(k, piece, len, 1700000000000);
-		free(piece);
+		chunk = fuzz_copy(data + at, len);
+		more = write_buffer_feed(buffer, chunk, len, 1700000000000);
+		free(chunk);
 	}
-	FUZZ_ASSERT(more == (write_buffer_error(k)[0] == '\0'));
-	FUZZ_ASSERT(write_buffer_bytes(k) <= ROOM);
-	return k;
+	FUZZ_ASSERT(more == (write_buffer_error(buffer)[0] == '\0'));
+	FUZZ_ASSERT(write_buffer_bytes(buffer) <= BUFFER_BYTES);
+	return buffer;
 }
 
 static void check_same(const struct write_buffer *one, const struct write_buffer *other)
@@ -102,7 +103,7 @@ static bool put(const char *data, size_t len, void *owner)
 	return true;
 }
 
-/* The file for loading is a stream of commands in known databases. */
+/* The export of PLAN_GIVE must be a valid command stream that starts in a known database. */
 static void check_export(const struct plan *p, enum plan_action action, uint8_t choice)
 {
 	const struct rewrite_target target = {
@@ -120,7 +121,7 @@ static void check_export(const struct plan *p, enum plan_action action, uint8_t 
 			export_group(&exporter, p, &p->groups[i], r);
 		rewrite_free(r);
 	}
-	again = keep((const uint8_t *)buf_str(&bytes), bytes.len, 0);
+	again = buffer_stream((const uint8_t *)buf_str(&bytes), bytes.len, 0);
 	if (action == PLAN_GIVE) {
 		FUZZ_ASSERT(strcmp(write_buffer_error(again), "no stream of commands") != 0);
 		FUZZ_ASSERT(!write_buffer_at(again, 0, &w) || w.db != STREAM_DB_UNKNOWN);
@@ -155,16 +156,16 @@ static void check_plan(const struct write_buffer *old, const uint8_t *newer, siz
 
 void fuzz_kept(const uint8_t *data, size_t size)
 {
-	struct write_buffer *whole, *pieces;
+	struct write_buffer *whole, *chunked;
 
 	if (size < 1)
 		return;
-	whole = keep(data + 1, size - 1, 0);
-	pieces = keep(data + 1, size - 1, data[0] + 1u);
-	FUZZ_ASSERT(strcmp(write_buffer_error(whole), write_buffer_error(pieces)) == 0);
-	check_same(whole, pieces);
-	check_same_bytes(whole, pieces);
+	whole = buffer_stream(data + 1, size - 1, 0);
+	chunked = buffer_stream(data + 1, size - 1, data[0] + 1u);
+	FUZZ_ASSERT(strcmp(write_buffer_error(whole), write_buffer_error(chunked)) == 0);
+	check_same(whole, chunked);
+	check_same_bytes(whole, chunked);
 	check_plan(whole, data + 1, (size - 1) / 2, data[0]);
 	write_buffer_free(whole);
-	write_buffer_free(pieces);
+	write_buffer_free(chunked);
 }

@@ -1,4 +1,4 @@
-/* The file of a rolling restart, and the names of other redoubts' connections. */
+/* Fuzzes the parsers of the rolling-restart file and of other redoubts' client names. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -38,12 +38,12 @@ static void check_goal(const struct roll_goal *g)
 static void check_name(const char *text)
 {
 	struct client_entry client = {0};
-	const struct client_list_reply census = {.clients = &client, .count = 1};
-	char words[ROLL_PEERS_BYTES];
+	const struct client_list_reply list = {.clients = &client, .count = 1};
+	char peers[ROLL_PEERS_BYTES];
 
 	memcpy(client.name, text, strnlen(text, sizeof(client.name) - 1));
-	roll_peers_text(&census, "redoubt-roll:anna@here:5:0:", words);
-	FUZZ_CLEAN(words);
+	roll_peers_text(&list, "redoubt-roll:anna@here:5:0:", peers);
+	FUZZ_CLEAN(peers);
 }
 
 void fuzz_roll(const uint8_t *data, size_t size)

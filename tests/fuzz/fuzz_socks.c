@@ -1,4 +1,4 @@
-/* A proxy's answers, in pieces. */
+/* Fuzzes the SOCKS handshake with proxy replies that arrive in chunks. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -18,15 +18,15 @@ void fuzz_socks(const uint8_t *data, size_t size)
 
 	socks_start(&s, &proxy, &to, &out);
 	while (status == SOCKS_CONTINUE && in.left > 0) {
-		size_t most = socks_wanted(&s), len;
+		size_t wanted = socks_wanted(&s), len;
 
-		FUZZ_ASSERT(most > 0 && s.got + most <= sizeof(s.in));
+		FUZZ_ASSERT(wanted > 0 && s.got + wanted <= sizeof(s.in));
 
-		const char *bytes = fuzz_bytes(&in, most, &len);
-		char *piece = fuzz_copy(bytes, len);
+		const char *bytes = fuzz_bytes(&in, wanted, &len);
+		char *chunk = fuzz_copy(bytes, len);
 
-		status = socks_feed(&s, (const uint8_t *)piece, len, &out);
-		free(piece);
+		status = socks_feed(&s, (const uint8_t *)chunk, len, &out);
+		free(chunk);
 	}
 	FUZZ_ASSERT(out.len <= 64);
 	FUZZ_ASSERT((status == SOCKS_FAILED) == (s.error != NULL));

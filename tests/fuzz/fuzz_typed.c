@@ -1,4 +1,4 @@
-/* What people and their editors write: files of any encoding, and the values in them. */
+/* Fuzzes the decoding of text files in any encoding, and the parser of configuration values. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -31,7 +31,7 @@ void fuzz_textfile(const uint8_t *data, size_t size)
 	buf_free(&err);
 }
 
-/* What is printed of a value is read as the same value. */
+/* A printed value must parse back to the same value. */
 static void check_printed(const char *value)
 {
 	struct buf printed = BUF_INIT, read = BUF_INIT, err = BUF_INIT;

@@ -101,7 +101,7 @@ equal "there is no second failover" "$epoch" "$(sentinel_field "${S[0]}" config-
 
 # --- the only copy ---------------------------------------------------------------------------------
 
-# refused TEXT PORT WORDS: all three are of one kind, and only words tell them apart.
+# refused TEXT PORT WORDS: the three refusals have the same reason kind, so their text is checked.
 refused() {
 	redoubt --format json --ok-to-stop "127.0.0.1:$2" "127.0.0.1:$2" >"$WORK/gate"
 	equal "$1: it must not stop" 2 $?

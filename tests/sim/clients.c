@@ -1,4 +1,4 @@
-/* Connections: what comes in is read as commands, what the other side does not take yet waits. */
+/* Client connections: parses commands, and buffers replies until the socket is writable. */
 #include "config.h"
 
 #include <arpa/inet.h>
@@ -21,7 +21,7 @@ struct client {
 	ev_io in, out;
 	redisReader *reader;
 	struct buf waiting;
-	bool hears_all, hears_hellos;
+	bool subscribes_all, subscribes_hellos;
 };
 
 static void client_free(struct client *c)
@@ -80,14 +80,14 @@ void client_reply(struct client *c, const struct buf *bytes)
 
 void client_subscribe(struct client *c, const char *pattern)
 {
-	c->hears_all = strcmp(pattern, "*") == 0;
-	c->hears_hellos = !c->hears_all;
+	c->subscribes_all = strcmp(pattern, "*") == 0;
+	c->subscribes_hellos = !c->subscribes_all;
 }
 
 static void publish_to(struct client *c, const char *channel, const char *text)
 {
-	buf_addstr(&c->waiting, c->hears_all ? "*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n"
-					     : "*3\r\n$7\r\nmessage\r\n");
+	buf_addstr(&c->waiting, c->subscribes_all ? "*4\r\n$8\r\npmessage\r\n$1\r\n*\r\n"
+						  : "*3\r\n$7\r\nmessage\r\n");
 	answer_string(&c->waiting, channel);
 	answer_string(&c->waiting, text);
 	send_waiting(c);
@@ -95,16 +95,16 @@ static void publish_to(struct client *c, const char *channel, const char *text)
 
 void server_publish(struct server *s, const char *channel, const char *text)
 {
-	if (s->gone_ms != 0)
+	if (s->down_since_ms != 0)
 		return;
 	for (struct client *c = s->clients; c; c = c->next)
-		if (c->hears_all || c->hears_hellos)
+		if (c->subscribes_all || c->subscribes_hellos)
 			publish_to(c, channel, text);
 }
 
 /* --- in --- */
 
-static void take_command(struct client *c, const redisReply *r)
+static void handle_command(struct client *c, const redisReply *r)
 {
 	struct command command = {0};
 
@@ -131,7 +131,7 @@ static void on_readable(struct ev_loop *loop, ev_io *io, int events)
 		return;
 	}
 	while (redisReaderGetReply(c->reader, &reply) == REDIS_OK && reply) {
-		take_command(c, reply);
+		handle_command(c, reply);
 		freeReplyObject(reply);
 	}
 	if (c->reader->err)

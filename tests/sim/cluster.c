@@ -11,18 +11,18 @@ struct slot_counts {
 	unsigned ok, suspected, failed;
 };
 
-static struct slot_counts count_slots(const struct server *by)
+static struct slot_counts count_slots(const struct server *observer)
 {
-	const struct world *w = by->world;
+	const struct world *w = observer->world;
 	struct slot_counts c = {.ok = SIM_SLOTS};
 	int64_t now_ms = clock_mono_ms();
 
-	for (unsigned i = 0; i < w->set_count; i++) {
-		const struct server *m = w->sets[i].master;
+	for (unsigned i = 0; i < w->group_count; i++) {
+		const struct server *m = w->groups[i].master;
 
 		if (m->failed)
 			c.failed += m->slot_count;
-		else if (m->gone_ms != 0 && cluster_suspects(by, m, now_ms))
+		else if (m->down_since_ms != 0 && cluster_suspects(observer, m, now_ms))
 			c.suspected += m->slot_count;
 	}
 	c.ok -= c.failed + c.suspected;
@@ -41,7 +41,7 @@ void answer_cluster_info(struct buf *out, const struct server *s)
 		 "cluster_slots_pfail:%u\r\ncluster_slots_fail:%u\r\ncluster_known_nodes:%u\r\n"
 		 "cluster_size:%u\r\ncluster_current_epoch:%lld\r\ncluster_my_epoch:%lld\r\n",
 		 c.failed ? "fail" : "ok", SIM_SLOTS, c.ok, c.suspected, c.failed, w->server_count,
-		 w->set_count, (long long)w->epoch, (long long)s->set->epoch);
+		 w->group_count, (long long)w->epoch, (long long)s->group->epoch);
 	buf_addf(
 	    &text,
 	    "cluster_stats_messages_ping_sent:%lld\r\ncluster_stats_messages_pong_sent:%lld\r\n"
@@ -56,22 +56,22 @@ void answer_cluster_info(struct buf *out, const struct server *s)
 
 /* --- CLUSTER NODES --- */
 
-static void add_flags(struct buf *out, const struct server *by, const struct server *s,
+static void add_flags(struct buf *out, const struct server *observer, const struct server *s,
 		      int64_t now_ms)
 {
-	if (s == by)
+	if (s == observer)
 		buf_addstr(out, "myself,");
-	buf_addstr(out, s == s->set->master || s->deposed ? "master" : "slave");
+	buf_addstr(out, s == s->group->master || s->deposed ? "master" : "slave");
 	if (s->failed)
 		buf_addstr(out, ",fail");
-	else if (cluster_suspects(by, s, now_ms))
+	else if (cluster_suspects(observer, s, now_ms))
 		buf_addstr(out, ",fail?");
 }
 
-/* Only the two that a slot is open at say so, each in its own line. */
+/* Only the source and the target report a migrating slot, each in its own line. */
 static void add_open_slot(struct buf *out, const struct server *s)
 {
-	const struct move *m = &s->world->move;
+	const struct migration *m = &s->world->migration;
 
 	if (m->is_open && s == m->from)
 		buf_addf(out, " [%u->-%s]", m->slot, m->to->id);
@@ -79,33 +79,35 @@ static void add_open_slot(struct buf *out, const struct server *s)
 		buf_addf(out, " [%u-<-%s]", m->slot, m->from->id);
 }
 
-/* Pings are out for who does not answer; of the others the last pong is somewhere in half the timeout. */
-static void add_line(struct buf *out, const struct server *by, const struct server *s,
+/* A down node has a pending ping. For other nodes, the last pong is at most half the timeout
+ * old. */
+static void add_line(struct buf *out, const struct server *observer, const struct server *s,
 		     int64_t now_ms, int64_t wall_ms)
 {
-	bool is_master = s == s->set->master || s->deposed;
-	int64_t pong_ms = wall_ms - chance(by->index + (unsigned)(wall_ms / 1000), s->index,
-					   (unsigned)s->world->timeout_ms / 2 + 1);
-	int64_t ping_ms = s->gone_ms ? wall_ms - (now_ms - s->gone_ms) : 0;
+	bool is_master = s == s->group->master || s->deposed;
+	int64_t pong_ms = wall_ms - stable_random(observer->index + (unsigned)(wall_ms / 1000),
+						  s->index, (unsigned)s->world->timeout_ms / 2 + 1);
+	int64_t ping_ms = s->down_since_ms ? wall_ms - (now_ms - s->down_since_ms) : 0;
 
 	buf_addf(out, "%s %s:%d@%d ", s->id, s->host, s->port, s->port + 10000);
-	add_flags(out, by, s, now_ms);
-	buf_addf(out, " %s %lld %lld %lld %s%s", is_master ? "-" : s->set->master->id,
+	add_flags(out, observer, s, now_ms);
+	buf_addf(out, " %s %lld %lld %lld %s%s", is_master ? "-" : s->group->master->id,
 		 (long long)ping_ms, (long long)(ping_ms ? ping_ms - 100 : pong_ms),
-		 (long long)(s->deposed ? s->epoch : s->set->epoch),
-		 s->gone_ms && s != by ? "disconnected" : "connected", buf_str(&s->slots));
-	if (s == by)
+		 (long long)(s->deposed ? s->epoch : s->group->epoch),
+		 s->down_since_ms && s != observer ? "disconnected" : "connected",
+		 buf_str(&s->slots));
+	if (s == observer)
 		add_open_slot(out, s);
 	buf_addch(out, '\n');
 }
 
-/* Each server has its nodes in another order: that of its own hash table. */
-static unsigned stride_of(const struct server *by)
+/* Each server lists the nodes in a different order, like a real server's hash table. */
+static unsigned stride_of(const struct server *observer)
 {
 	static const unsigned primes[] = {1, 7, 11, 13, 17, 19, 23, 29};
-	unsigned stride = primes[by->index % 8];
+	unsigned stride = primes[observer->index % 8];
 
-	return by->world->server_count % stride ? stride : 1;
+	return observer->world->server_count % stride ? stride : 1;
 }
 
 void answer_cluster_nodes(struct buf *out, const struct server *s)

@@ -1,15 +1,15 @@
-/* What a cluster does about nodes that fail, in the times and by the rules of cluster.c: each node suspects who
- * does not answer (fail?), the masters agree on it (fail), and a replica is elected with a new epoch. */
+/* Simulates failure detection as in Redis's cluster.c: each node suspects an unresponsive peer
+ * (fail?), the masters agree (fail), and a replica is elected in a new epoch. */
 #include "config.h"
 
 #include "world.h"
 
 #include "base/clock.h"
 
-#define AGREEMENT_MS         500 /* from the first suspicions to the word of most */
-#define ELECTION_DELAY_MS    500 /* and as much again by chance */
+#define AGREEMENT_MS         500 /* from the first PFAIL to the majority's FAIL */
+#define ELECTION_DELAY_MS    500 /* plus a random delay of up to the same length */
 #define BETWEEN_ELECTIONS_MS 20
-#define RECOGNISED_MS        1000 /* a node that came back */
+#define RECOGNISED_MS        1000 /* until a returning node's FAIL flag is cleared */
 #define OPEN_SLOT_S          .05
 
 /* --- slots --- */
@@ -23,7 +23,7 @@ static void write_range(struct server *s, unsigned first, unsigned last)
 		buf_addf(&s->slots, " %u-%u", first, last);
 }
 
-/* The end of each node's line, after any change. */
+/* Rebuilds each node's slot ranges for CLUSTER NODES. */
 static void write_slots(struct world *w)
 {
 	unsigned first = 0;
@@ -43,14 +43,15 @@ static void write_slots(struct world *w)
 void cluster_share_slots(struct world *w)
 {
 	for (unsigned slot = 0; slot < SIM_SLOTS; slot++)
-		w->owner[slot] = (uint16_t)w->sets[slot * w->set_count / SIM_SLOTS].master->index;
+		w->owner[slot] =
+		    (uint16_t)w->groups[slot * w->group_count / SIM_SLOTS].master->index;
 	write_slots(w);
 }
 
-static void on_move(struct ev_loop *loop, ev_timer *timer, int events)
+static void on_migration_step(struct ev_loop *loop, ev_timer *timer, int events)
 {
 	struct world *w = timer->data;
-	struct move *m = &w->move;
+	struct migration *m = &w->migration;
 
 	(void)events;
 	if (m->is_open) {
@@ -66,37 +67,39 @@ static void on_move(struct ev_loop *loop, ev_timer *timer, int events)
 	m->from = &w->servers[w->owner[m->slot]];
 }
 
-/* cluster.c: clusterBumpConfigEpochWithoutConsensus, at the first slot that is taken */
-void cluster_move(struct world *w, unsigned first, unsigned last, struct server *to)
+/* Bumps the target's epoch once, like clusterBumpConfigEpochWithoutConsensus in Redis. */
+void cluster_migrate(struct world *w, unsigned first, unsigned last, struct server *to)
 {
-	ev_timer_stop(w->loop, &w->move.timer);
-	w->move = (struct move){.slot = first, .last = last, .to = to};
+	ev_timer_stop(w->loop, &w->migration.timer);
+	w->migration = (struct migration){.slot = first, .last = last, .to = to};
 	if (to->epoch < w->epoch)
-		to->epoch = to->set->epoch = ++w->epoch;
-	ev_timer_init(&w->move.timer, on_move, 0., OPEN_SLOT_S);
-	w->move.timer.data = w;
-	ev_timer_start(w->loop, &w->move.timer);
+		to->epoch = to->group->epoch = ++w->epoch;
+	ev_timer_init(&w->migration.timer, on_migration_step, 0., OPEN_SLOT_S);
+	w->migration.timer.data = w;
+	ev_timer_start(w->loop, &w->migration.timer);
 }
 
 /* --- failures --- */
 
-/* A node is pinged once in half the timeout, so that is how far apart a rack's suspicions are. */
+/* Nodes are pinged every half timeout, so detection times vary by that much. */
 static int64_t suspected_after_ms(const struct server *s)
 {
-	return s->world->timeout_ms + chance(s->index, 2, (unsigned)s->world->timeout_ms / 2 + 1);
+	return s->world->timeout_ms +
+	       stable_random(s->index, 2, (unsigned)s->world->timeout_ms / 2 + 1);
 }
 
-bool cluster_suspects(const struct server *by, const struct server *s, int64_t now_ms)
+bool cluster_suspects(const struct server *observer, const struct server *s, int64_t now_ms)
 {
-	return s->gone_ms != 0 && !s->failed &&
-	       now_ms - s->gone_ms >
-		   suspected_after_ms(s) + chance(by->index, s->index, AGREEMENT_MS);
+	return s->down_since_ms != 0 && !s->failed &&
+	       now_ms - s->down_since_ms >
+		   suspected_after_ms(s) + stable_random(observer->index, s->index, AGREEMENT_MS);
 }
 
-static struct server *living_replica(const struct set *set)
+static struct server *running_replica(const struct group *group)
 {
-	for (struct server *s = set->members; s < set->members + set->master->world->copies; s++)
-		if (s->gone_ms == 0 && s != set->master)
+	for (struct server *s = group->members;
+	     s < group->members + group->master->world->group_size; s++)
+		if (s->down_since_ms == 0 && s != group->master)
 			return s;
 	return NULL;
 }
@@ -104,14 +107,14 @@ static struct server *living_replica(const struct set *set)
 static void elect(struct server *old)
 {
 	struct world *w = old->world;
-	struct set *set = old->set;
-	struct server *next = living_replica(set);
+	struct group *group = old->group;
+	struct server *next = running_replica(group);
 
-	if (set->master != old || old->gone_ms == 0 || !next)
+	if (group->master != old || old->down_since_ms == 0 || !next)
 		return;
-	set->master = next;
+	group->master = next;
 	old->deposed = true;
-	set->epoch = next->epoch = ++w->epoch;
+	group->epoch = next->epoch = ++w->epoch;
 	for (unsigned slot = 0; slot < SIM_SLOTS; slot++)
 		if (w->owner[slot] == old->index)
 			w->owner[slot] = (uint16_t)next->index;
@@ -123,30 +126,30 @@ static void agree_on_failure(struct server *s)
 	struct world *w = s->world;
 	int64_t now_ms = clock_mono_ms(), at_ms;
 
-	if (s->gone_ms == 0)
+	if (s->down_since_ms == 0)
 		return;
 	s->failed = true;
-	if (s != s->set->master)
+	if (s != s->group->master)
 		return;
-	at_ms = now_ms + ELECTION_DELAY_MS + chance(s->index, 3, ELECTION_DELAY_MS);
+	at_ms = now_ms + ELECTION_DELAY_MS + stable_random(s->index, 3, ELECTION_DELAY_MS);
 	if (at_ms < w->elected_ms + BETWEEN_ELECTIONS_MS)
 		at_ms = w->elected_ms + BETWEEN_ELECTIONS_MS;
 	w->elected_ms = at_ms;
-	later(w, at_ms - now_ms, elect, s);
+	schedule(w, at_ms - now_ms, elect, s);
 }
 
 void cluster_lost(struct server *s)
 {
-	later(s->world, suspected_after_ms(s) + AGREEMENT_MS, agree_on_failure, s);
+	schedule(s->world, suspected_after_ms(s) + AGREEMENT_MS, agree_on_failure, s);
 }
 
-static void recognise(struct server *s)
+static void clear_failure(struct server *s)
 {
-	s->failed = s->failed && s->gone_ms != 0;
+	s->failed = s->failed && s->down_since_ms != 0;
 }
 
 void cluster_found(struct server *s)
 {
 	s->deposed = false;
-	later(s->world, RECOGNISED_MS, recognise, s);
+	schedule(s->world, RECOGNISED_MS, clear_failure, s);
 }

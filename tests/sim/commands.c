@@ -1,4 +1,4 @@
-/* Commands by their names, with the errors that real servers have for the rest. */
+/* Dispatches commands. Unknown commands get the same errors as from a real server. */
 #include "config.h"
 
 #include <stdio.h>
@@ -27,7 +27,7 @@ void answer_error(struct buf *out, const char *text)
 	buf_addf(out, "-%s\r\n", text);
 }
 
-static bool is(const struct command *c, size_t i, const char *word)
+static bool arg_is(const struct command *c, size_t i, const char *word)
 {
 	return i < c->count && strcasecmp(c->words[i], word) == 0;
 }
@@ -41,25 +41,25 @@ static void unknown(struct buf *out, const struct command *c)
 	buf_addstr(out, "\r\n");
 }
 
-/* --- of every server --- */
+/* --- commands of all servers ----------------------------------------------------------------- */
 
-static void add_replicas(struct buf *out, const struct set *set)
+static void add_replicas(struct buf *out, const struct group *group)
 {
-	const struct server *end = set->members + set->master->world->copies;
+	const struct server *end = group->members + group->master->world->group_size;
 	unsigned count = 0;
 	char number[24];
 
-	for (const struct server *r = set->members; r < end; r++)
-		count += r != set->master && r->gone_ms == 0;
+	for (const struct server *r = group->members; r < end; r++)
+		count += r != group->master && r->down_since_ms == 0;
 	buf_addf(out, "*%u\r\n", count);
-	for (const struct server *r = set->members; r < end; r++) {
-		if (r == set->master || r->gone_ms != 0)
+	for (const struct server *r = group->members; r < end; r++) {
+		if (r == group->master || r->down_since_ms != 0)
 			continue;
 		buf_addstr(out, "*3\r\n");
 		answer_string(out, r->host);
 		snprintf(number, sizeof(number), "%d", r->port);
 		answer_string(out, number);
-		snprintf(number, sizeof(number), "%lld", (long long)set_offset(set));
+		snprintf(number, sizeof(number), "%lld", (long long)group_offset(group));
 		answer_string(out, number);
 	}
 }
@@ -67,24 +67,24 @@ static void add_replicas(struct buf *out, const struct set *set)
 static void answer_role(struct buf *out, const struct server *s)
 {
 	const struct world *w = s->world;
-	const struct set *set = s->set;
+	const struct group *group = s->group;
 
-	if (!set) {
-		buf_addf(out, "*2\r\n$8\r\nsentinel\r\n*%u\r\n", w->set_count);
-		for (unsigned i = 0; i < w->set_count; i++)
-			answer_string(out, w->sets[i].name);
+	if (!group) {
+		buf_addf(out, "*2\r\n$8\r\nsentinel\r\n*%u\r\n", w->group_count);
+		for (unsigned i = 0; i < w->group_count; i++)
+			answer_string(out, w->groups[i].name);
 		return;
 	}
-	if (s != set->master) {
+	if (s != group->master) {
 		buf_addstr(out, "*5\r\n$5\r\nslave\r\n");
-		answer_string(out, set->master->host);
-		buf_addf(out, ":%d\r\n", set->master->port);
-		answer_string(out, set->master->gone_ms ? "connect" : "connected");
-		buf_addf(out, ":%lld\r\n", (long long)set_offset(set));
+		answer_string(out, group->master->host);
+		buf_addf(out, ":%d\r\n", group->master->port);
+		answer_string(out, group->master->down_since_ms ? "connect" : "connected");
+		buf_addf(out, ":%lld\r\n", (long long)group_offset(group));
 		return;
 	}
-	buf_addf(out, "*3\r\n$6\r\nmaster\r\n:%lld\r\n", (long long)set_offset(set));
-	add_replicas(out, set);
+	buf_addf(out, "*3\r\n$6\r\nmaster\r\n:%lld\r\n", (long long)group_offset(group));
+	add_replicas(out, group);
 }
 
 static void answer_clients(struct buf *out, const struct server *s)
@@ -104,26 +104,26 @@ static void answer_clients(struct buf *out, const struct server *s)
 
 static bool answer_any(struct buf *out, const struct server *s, const struct command *c)
 {
-	if (is(c, 0, "ping"))
+	if (arg_is(c, 0, "ping"))
 		buf_addstr(out, "+PONG\r\n");
-	else if (is(c, 0, "echo"))
+	else if (arg_is(c, 0, "echo"))
 		answer_error(out, "ERR wrong number of arguments for 'echo' command");
-	else if (is(c, 0, "info"))
+	else if (arg_is(c, 0, "info"))
 		answer_info(out, s, c);
-	else if (is(c, 0, "role"))
+	else if (arg_is(c, 0, "role"))
 		answer_role(out, s);
-	else if (is(c, 0, "client") && (is(c, 1, "list") || is(c, 1, "info")))
+	else if (arg_is(c, 0, "client") && (arg_is(c, 1, "list") || arg_is(c, 1, "info")))
 		answer_clients(out, s);
-	else if (is(c, 0, "client"))
+	else if (arg_is(c, 0, "client"))
 		buf_addstr(out, "+OK\r\n");
 	else
 		return false;
 	return true;
 }
 
-/* --- of data nodes --- */
+/* --- data node commands ---------------------------------------------------------------------- */
 
-/* NULL: there is none of that name. */
+/* Returns the value of a setting, or NULL if it is unknown. */
 static const char *value_of(const struct server *s, const char *name, char timeout[24])
 {
 	static const char *const values[][2] = {
@@ -175,13 +175,13 @@ static void answer_cluster(struct buf *out, const struct server *s, const struct
 {
 	if (!s->world->is_cluster)
 		answer_error(out, "ERR This instance has cluster support disabled");
-	else if (is(c, 1, "info"))
+	else if (arg_is(c, 1, "info"))
 		answer_cluster_info(out, s);
-	else if (is(c, 1, "nodes"))
+	else if (arg_is(c, 1, "nodes"))
 		answer_cluster_nodes(out, s);
-	else if (is(c, 1, "countkeysinslot"))
+	else if (arg_is(c, 1, "countkeysinslot"))
 		buf_addstr(out, ":11\r\n");
-	else if (is(c, 1, "myid"))
+	else if (arg_is(c, 1, "myid"))
 		answer_string(out, s->id);
 	else
 		buf_addf(out, "-ERR unknown subcommand '%.128s'. Try CLUSTER HELP.\r\n",
@@ -190,13 +190,13 @@ static void answer_cluster(struct buf *out, const struct server *s, const struct
 
 static bool answer_data(struct buf *out, const struct server *s, const struct command *c)
 {
-	if (is(c, 0, "cluster") && c->count > 1)
+	if (arg_is(c, 0, "cluster") && c->count > 1)
 		answer_cluster(out, s, c);
-	else if (is(c, 0, "config") && is(c, 1, "get") && c->count > 2)
+	else if (arg_is(c, 0, "config") && arg_is(c, 1, "get") && c->count > 2)
 		answer_config(out, s, c);
-	else if (is(c, 0, "dbsize"))
+	else if (arg_is(c, 0, "dbsize"))
 		buf_addf(out, ":%lld\r\n", (long long)figures_of(s).keys);
-	else if (is(c, 0, "pubsub") && is(c, 1, "numsub") && is(c, 2, HELLO_CHANNEL))
+	else if (arg_is(c, 0, "pubsub") && arg_is(c, 1, "numsub") && arg_is(c, 2, HELLO_CHANNEL))
 		buf_addf(out, "*2\r\n$18\r\n" HELLO_CHANNEL "\r\n:%u\r\n",
 			 s->world->sentinel_count);
 	else
@@ -204,13 +204,13 @@ static bool answer_data(struct buf *out, const struct server *s, const struct co
 	return true;
 }
 
-/* --- of Sentinels --- */
+/* --- Sentinel commands ----------------------------------------------------------------------- */
 
-static const struct set *find_set(const struct world *w, const char *name)
+static const struct group *find_group(const struct world *w, const char *name)
 {
-	for (unsigned i = 0; i < w->set_count; i++)
-		if (strcmp(w->sets[i].name, name) == 0)
-			return &w->sets[i];
+	for (unsigned i = 0; i < w->group_count; i++)
+		if (strcmp(w->groups[i].name, name) == 0)
+			return &w->groups[i];
 	return NULL;
 }
 
@@ -219,7 +219,7 @@ static void answer_quorum(struct buf *out, const struct world *w)
 	unsigned up = 0;
 
 	for (unsigned i = 0; i < w->sentinel_count; i++)
-		up += world_sentinel(w, i)->gone_ms == 0;
+		up += world_sentinel(w, i)->down_since_ms == 0;
 	if (up > w->sentinel_count / 2)
 		buf_addf(out,
 			 "+OK %u usable Sentinels. Quorum and failover authorization can be "
@@ -234,19 +234,19 @@ static void answer_quorum(struct buf *out, const struct world *w)
 		    up);
 }
 
-static void answer_of_set(struct buf *out, const struct server *s, const struct command *c)
+static void answer_for_group(struct buf *out, const struct server *s, const struct command *c)
 {
-	const struct set *set = find_set(s->world, c->words[2]);
+	const struct group *group = find_group(s->world, c->words[2]);
 
-	if (!set)
+	if (!group)
 		answer_error(out, "ERR No such master with that name");
-	else if (is(c, 1, "master"))
-		answer_sentinel_master(out, s, set);
-	else if (is(c, 1, "replicas") || is(c, 1, "slaves"))
-		answer_sentinel_replicas(out, s, set);
-	else if (is(c, 1, "sentinels"))
-		answer_sentinel_peers(out, s, set);
-	else if (is(c, 1, "ckquorum"))
+	else if (arg_is(c, 1, "master"))
+		answer_sentinel_master(out, s, group);
+	else if (arg_is(c, 1, "replicas") || arg_is(c, 1, "slaves"))
+		answer_sentinel_replicas(out, s, group);
+	else if (arg_is(c, 1, "sentinels"))
+		answer_sentinel_peers(out, s, group);
+	else if (arg_is(c, 1, "ckquorum"))
 		answer_quorum(out, s->world);
 	else
 		buf_addf(out, "-ERR unknown subcommand '%.128s'. Try SENTINEL HELP.\r\n",
@@ -255,14 +255,14 @@ static void answer_of_set(struct buf *out, const struct server *s, const struct 
 
 static bool answer_sentinel(struct buf *out, const struct server *s, const struct command *c)
 {
-	if (!is(c, 0, "sentinel") || c->count < 2)
+	if (!arg_is(c, 0, "sentinel") || c->count < 2)
 		return false;
-	if (is(c, 1, "myid"))
+	if (arg_is(c, 1, "myid"))
 		answer_string(out, s->id);
-	else if (is(c, 1, "masters"))
+	else if (arg_is(c, 1, "masters"))
 		answer_sentinel_masters(out, s);
 	else if (c->count > 2)
-		answer_of_set(out, s, c);
+		answer_for_group(out, s, c);
 	else
 		buf_addf(out, "-ERR unknown subcommand '%.128s'. Try SENTINEL HELP.\r\n",
 			 c->words[1]);
@@ -272,22 +272,23 @@ static bool answer_sentinel(struct buf *out, const struct server *s, const struc
 void answer_command(struct client *c, struct server *s, const struct command *command)
 {
 	static struct buf out;
-	bool knows;
+	bool is_known;
 
 	buf_reset(&out);
-	if ((is(command, 0, "psubscribe") || is(command, 0, "subscribe")) && command->count == 2) {
+	if ((arg_is(command, 0, "psubscribe") || arg_is(command, 0, "subscribe")) &&
+	    command->count == 2) {
 		client_subscribe(c, command->words[1]);
 		buf_addf(&out, "*3\r\n%s",
-			 is(command, 0, "subscribe") ? "$9\r\nsubscribe\r\n"
-						     : "$10\r\npsubscribe\r\n");
+			 arg_is(command, 0, "subscribe") ? "$9\r\nsubscribe\r\n"
+							 : "$10\r\npsubscribe\r\n");
 		answer_string(&out, command->words[1]);
 		buf_addstr(&out, ":1\r\n");
 		client_reply(c, &out);
 		return;
 	}
-	knows = answer_any(&out, s, command) ||
-		(s->set ? answer_data(&out, s, command) : answer_sentinel(&out, s, command));
-	if (!knows)
+	is_known = answer_any(&out, s, command) ||
+		   (s->group ? answer_data(&out, s, command) : answer_sentinel(&out, s, command));
+	if (!is_known)
 		unknown(&out, command);
 	client_reply(c, &out);
 }

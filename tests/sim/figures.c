@@ -6,40 +6,40 @@
 
 #include "base/clock.h"
 
-#define WAVE_S      40. /* of the load, from one peak to the next */
-#define SWING       .4  /* around its mean */
+#define WAVE_S      40. /* period of the load wave */
+#define SWING       .4  /* amplitude, relative to the mean */
 #define VALUE_BYTES 90
 #define MB          (1 << 20)
 
 static const double turn = 6.283185307179586;
 
-/* Commands a second, and how many there were so far: the one is the other's derivative. */
-static void load_of(const struct set *set, double at_s, double *ops, double *commands)
+/* Computes the commands per second and their integral, the total number of commands. */
+static void load_of(const struct group *group, double at_s, double *ops, double *commands)
 {
-	double mean = 200. + chance(set->index, 5, 1800);
-	double phase = turn * at_s / WAVE_S + set->index;
+	double mean = 200. + stable_random(group->index, 5, 1800);
+	double phase = turn * at_s / WAVE_S + group->index;
 
 	*ops = mean * (1. + SWING * sin(phase));
 	*commands = mean * (at_s - SWING * WAVE_S / turn * cos(phase) + WAVE_S);
 }
 
-int64_t set_offset(const struct set *set)
+int64_t group_offset(const struct group *group)
 {
 	double ops, commands;
 
-	load_of(set, (double)clock_mono_ms() / 1e3, &ops, &commands);
-	return (int64_t)(commands / 10.) * VALUE_BYTES; /* one in ten writes */
+	load_of(group, (double)clock_mono_ms() / 1e3, &ops, &commands);
+	return (int64_t)(commands / 10.) * VALUE_BYTES; /* every tenth command is a write */
 }
 
-static void add_load(struct figures *f, const struct set *set)
+static void add_load(struct figures *f, const struct group *group)
 {
 	double ops, commands;
 
-	load_of(set, (double)clock_mono_ms() / 1e3, &ops, &commands);
+	load_of(group, (double)clock_mono_ms() / 1e3, &ops, &commands);
 	f->ops = (int64_t)ops;
 	f->commands = (int64_t)commands;
-	f->offset = set_offset(set);
-	f->keys = 100000 + chance(set->index, 6, 400000) + f->commands % 1000;
+	f->offset = group_offset(group);
+	f->keys = 100000 + stable_random(group->index, 6, 400000) + f->commands % 1000;
 	f->hits = f->commands / 10 * 8;
 	f->misses = f->commands / 10;
 }
@@ -55,15 +55,15 @@ struct figures figures_of(const struct server *s)
 	    .days = uptime / 86400,
 	    .started = wall_ms / 1000 - uptime,
 	    .lru_clock = wall_ms / 1000 % (1 << 24),
-	    .clients = 5 + chance(s->index, 7, 40),
+	    .clients = 5 + stable_random(s->index, 7, 40),
 	    .links = s->world->is_cluster ? 2 * (s->world->server_count - 1) : 0,
 	    .maxmemory = (int64_t)1024 * MB,
 	    .connections = 50 + uptime / 10,
 	    .cpu = uptime / 50,
 	};
 
-	if (s->set)
-		add_load(&f, s->set);
+	if (s->group)
+		add_load(&f, s->group);
 	f.memory_data = f.keys * 2 * VALUE_BYTES;
 	f.memory = f.memory_data + 2 * MB;
 	f.memory_mb = f.memory / MB;

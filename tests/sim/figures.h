@@ -1,5 +1,4 @@
-/* The numbers of a server at a moment. They follow from the clock alone: load rises and falls in waves, what is
- * counted only grows. */
+/* A server's metrics, computed from the clock: load is a sine wave, and counters only grow. */
 #ifndef SIM_FIGURES_H
 #define SIM_FIGURES_H
 
@@ -42,7 +41,7 @@ struct figures {
 };
 
 struct figures figures_of(const struct server *s);
-/* The end of the set's replication stream. */
-int64_t set_offset(const struct set *set);
+/* Returns the group's current replication offset. */
+int64_t group_offset(const struct group *group);
 
 #endif

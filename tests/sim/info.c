@@ -21,7 +21,7 @@ static const struct {
 
 static const char *mode_of(const struct server *s)
 {
-	if (!s->set)
+	if (!s->group)
 		return "sentinel";
 	return s->world->is_cluster ? "cluster" : "standalone";
 }
@@ -57,52 +57,52 @@ static void add_section(struct buf *out, const struct server *s, const struct fi
 
 /* --- replication --- */
 
-static void add_replicas(struct buf *out, const struct set *set, int64_t offset)
+static void add_replicas(struct buf *out, const struct group *group, int64_t offset)
 {
-	unsigned count = 0, copies = set->master->world->copies;
+	unsigned count = 0, group_size = group->master->world->group_size;
 	struct buf lines = BUF_INIT;
 
-	for (struct server *r = set->members; r < set->members + copies; r++)
-		if (r != set->master && r->gone_ms == 0)
+	for (struct server *r = group->members; r < group->members + group_size; r++)
+		if (r != group->master && r->down_since_ms == 0)
 			buf_addf(&lines, "slave%u:ip=%s,port=%d,state=online,offset=%lld,lag=0\r\n",
 				 count++, r->host, r->port, (long long)offset);
 	buf_addf(out, "connected_slaves:%u\r\n%s", count, buf_str(&lines));
 	buf_free(&lines);
 }
 
-static void add_link(struct buf *out, const struct set *set, int64_t offset)
+static void add_link(struct buf *out, const struct group *group, int64_t offset)
 {
-	const struct server *m = set->master;
+	const struct server *m = group->master;
 
 	buf_addf(out,
 		 "master_host:%s\r\nmaster_port:%d\r\nmaster_link_status:%s\r\n"
 		 "master_last_io_seconds_ago:%d\r\nmaster_sync_in_progress:0\r\n"
 		 "slave_read_repl_offset:%lld\r\nslave_repl_offset:%lld\r\n",
-		 m->host, m->port, m->gone_ms ? "down" : "up", m->gone_ms ? -1 : 0,
+		 m->host, m->port, m->down_since_ms ? "down" : "up", m->down_since_ms ? -1 : 0,
 		 (long long)offset, (long long)offset);
-	if (m->gone_ms != 0)
+	if (m->down_since_ms != 0)
 		buf_addf(out, "master_link_down_since_seconds:%lld\r\n",
-			 (long long)(clock_mono_ms() - m->gone_ms) / 1000);
+			 (long long)(clock_mono_ms() - m->down_since_ms) / 1000);
 	buf_addstr(out, "slave_priority:100\r\nslave_read_only:1\r\nreplica_announced:1\r\n"
 			"connected_slaves:0\r\n");
 }
 
 static void add_replication(struct buf *out, const struct server *s, const struct figures *f)
 {
-	const struct set *set = s->set;
+	const struct group *group = s->group;
 	long long offset = f->offset;
 
-	buf_addf(out, "\r\n# Replication\r\nrole:%s\r\n", s == set->master ? "master" : "slave");
-	if (s == set->master)
-		add_replicas(out, set, offset);
+	buf_addf(out, "\r\n# Replication\r\nrole:%s\r\n", s == group->master ? "master" : "slave");
+	if (s == group->master)
+		add_replicas(out, group, offset);
 	else
-		add_link(out, set, offset);
+		add_link(out, group, offset);
 	buf_addf(out,
 		 "master_failover_state:no-failover\r\nmaster_replid:%s\r\nmaster_replid2:%s\r\n"
 		 "master_repl_offset:%lld\r\nsecond_repl_offset:%lld\r\nrepl_backlog_active:1\r\n"
 		 "repl_backlog_size:1048576\r\nrepl_backlog_first_byte_offset:%lld\r\n"
 		 "repl_backlog_histlen:1048576\r\n",
-		 set->replid, set->replid2, offset, (long long)set->second_offset,
+		 group->replid, group->replid2, offset, (long long)group->second_offset,
 		 offset - 1048575);
 }
 
@@ -116,13 +116,13 @@ static void add_masters(struct buf *out, const struct server *s)
 		 "\r\n# Sentinel\r\nsentinel_masters:%u\r\nsentinel_tilt:0\r\n"
 		 "sentinel_tilt_since_seconds:-1\r\nsentinel_running_scripts:0\r\n"
 		 "sentinel_scripts_queue_length:0\r\nsentinel_simulate_failure_flags:0\r\n",
-		 w->set_count);
-	for (unsigned i = 0; i < w->set_count; i++) {
-		const struct server *m = sentinel_master_of(s, &w->sets[i]);
+		 w->group_count);
+	for (unsigned i = 0; i < w->group_count; i++) {
+		const struct server *m = sentinel_master_of(s, &w->groups[i]);
 
 		buf_addf(out, "master%u:name=%s,status=%s,address=%s:%d,slaves=%u,sentinels=%u\r\n",
-			 i, w->sets[i].name, m->failed ? "odown" : "ok", m->host, m->port,
-			 w->copies - 1, w->sentinel_count);
+			 i, w->groups[i].name, m->failed ? "odown" : "ok", m->host, m->port,
+			 w->group_size - 1, w->sentinel_count);
 	}
 }
 
@@ -174,7 +174,7 @@ void answer_info(struct buf *out, const struct server *s, const struct command *
 	buf_reset(&text);
 	add_section(&text, s, &f, info_server);
 	add_section(&text, s, &f, info_clients);
-	if (s->set) {
+	if (s->group) {
 		add_data(&text, s, &f);
 	} else {
 		add_section(&text, s, &f, info_stats);

@@ -1,4 +1,4 @@
-/* INFO of Redis 7.0.15, section by section, as a server gave it. What moves is a {name} of info.c. */
+/* INFO sections captured from Redis 7.0.15. info.c replaces the {name} placeholders. */
 #ifndef SIM_INFO_TEXT_H
 #define SIM_INFO_TEXT_H
 

@@ -1,13 +1,13 @@
-/* Commands from stdin, one a line:
+/* Reads commands from stdin, one per line:
  *
- *   wait SECONDS             before the next one
- *   fail WHOM                the processes are gone
- *   hang WHOM                they are there, and answer nothing
- *   back WHOM                started again, or awake
- *   move FIRST-LAST SHARD    those slots, one after the other
- *   sent                     prints "sent N": the bytes of all answers so far
+ *   wait SECONDS             delays the next command
+ *   fail TARGET              the servers crash
+ *   hang TARGET              the servers keep their connections, but do not reply
+ *   back TARGET              the servers restart or resume
+ *   move FIRST-LAST SHARD    migrates these slots, one at a time
+ *   sent                     prints "sent N": the bytes of all replies so far
  *
- * WHOM: rack N, node N, node N-M, or master N, which is the master of now of that set. All count from 0. */
+ * TARGET: rack N, node N, node N-M, or master N (group N's current master). All count from 0. */
 #include "config.h"
 
 #include <fcntl.h>
@@ -26,9 +26,9 @@ static ev_timer pause_timer;
 
 static void server_lost(struct server *s, bool hangs)
 {
-	if (s->gone_ms != 0)
+	if (s->down_since_ms != 0)
 		return;
-	s->gone_ms = clock_mono_ms();
+	s->down_since_ms = clock_mono_ms();
 	s->hangs = hangs;
 	if (hangs)
 		server_pause(s, true);
@@ -39,9 +39,9 @@ static void server_lost(struct server *s, bool hangs)
 
 static void server_back(struct server *s)
 {
-	if (s->gone_ms == 0)
+	if (s->down_since_ms == 0)
 		return;
-	s->gone_ms = 0;
+	s->down_since_ms = 0;
 	if (s->hangs) {
 		server_pause(s, false);
 	} else {
@@ -60,27 +60,27 @@ static void change(struct server *s, const char *verb)
 		server_lost(s, strcmp(verb, "hang") == 0);
 }
 
-static bool change_all(struct world *w, const char *verb, const char *whom, unsigned first,
+static bool change_all(struct world *w, const char *verb, const char *target, unsigned first,
 		       unsigned last)
 {
-	if (strcmp(whom, "master") == 0 && first < w->set_count) {
-		change(w->sets[first].master, verb);
+	if (strcmp(target, "master") == 0 && first < w->group_count) {
+		change(w->groups[first].master, verb);
 		return true;
 	}
 	for (unsigned i = 0; i < w->server_count; i++) {
-		unsigned at = strcmp(whom, "rack") == 0 ? w->servers[i].rack : i;
+		unsigned at = strcmp(target, "rack") == 0 ? w->servers[i].rack : i;
 
 		if (at >= first && at <= last)
 			change(&w->servers[i], verb);
 	}
-	return strcmp(whom, "rack") == 0 || strcmp(whom, "node") == 0;
+	return strcmp(target, "rack") == 0 || strcmp(target, "node") == 0;
 }
 
-static bool start_move(struct world *w, unsigned first, unsigned last, unsigned to)
+static bool start_migration(struct world *w, unsigned first, unsigned last, unsigned to)
 {
-	if (!w->is_cluster || first > last || last >= SIM_SLOTS || to >= w->set_count)
+	if (!w->is_cluster || first > last || last >= SIM_SLOTS || to >= w->group_count)
 		return false;
-	cluster_move(w, first, last, w->sets[to].master);
+	cluster_migrate(w, first, last, w->groups[to].master);
 	return true;
 }
 
@@ -95,7 +95,7 @@ static bool read_range(const char *text, unsigned *first, unsigned *last)
 	return end != text && *end == '\0';
 }
 
-static bool obey(struct world *w, const char *line)
+static bool run_command(struct world *w, const char *line)
 {
 	char verb[16] = "", what[32] = "", which[32] = "";
 	int words = sscanf(line, "%15s %31s %31s", verb, what, which);
@@ -114,21 +114,21 @@ static bool obey(struct world *w, const char *line)
 	}
 	if (strcmp(verb, "move") == 0 && words == 3)
 		return read_range(what, &first, &last) &&
-		       start_move(w, first, last, (unsigned)strtoul(which, NULL, 10));
+		       start_migration(w, first, last, (unsigned)strtoul(which, NULL, 10));
 	if (words == 3 &&
 	    (strcmp(verb, "fail") == 0 || strcmp(verb, "hang") == 0 || strcmp(verb, "back") == 0))
 		return read_range(which, &first, &last) && change_all(w, verb, what, first, last);
 	return false;
 }
 
-static void obey_lines(struct world *w)
+static void run_lines(struct world *w)
 {
 	char *newline;
 
 	while (!ev_is_active(&pause_timer) && unread.len > 0 &&
 	       (newline = memchr(unread.data, '\n', unread.len))) {
 		*newline = '\0';
-		if (!obey(w, unread.data))
+		if (!run_command(w, unread.data))
 			fprintf(stderr, "sim: not understood: %s\n", unread.data);
 		buf_consume(&unread, (size_t)(newline - unread.data) + 1);
 	}
@@ -138,7 +138,7 @@ static void on_pause_over(struct ev_loop *loop, ev_timer *timer, int events)
 {
 	(void)loop;
 	(void)events;
-	obey_lines(timer->data);
+	run_lines(timer->data);
 }
 
 static void on_input(struct ev_loop *loop, ev_io *io, int events)
@@ -152,7 +152,7 @@ static void on_input(struct ev_loop *loop, ev_io *io, int events)
 		return;
 	}
 	buf_add(&unread, bytes, (size_t)n);
-	obey_lines(io->data);
+	run_lines(io->data);
 }
 
 void script_start(struct world *w)

@@ -36,40 +36,42 @@ static void add_all(struct buf *out, struct fields *f)
 	f->count = 0;
 }
 
-static void add_flags(struct fields *f, const struct server *by, const struct server *s,
+static void add_flags(struct fields *f, const struct server *observer, const struct server *s,
 		      const char *kind)
 {
 	int64_t now_ms = clock_mono_ms();
 	char flags[80];
 
 	snprintf(flags, sizeof(flags), "%s%s%s%s%s",
-		 sentinel_says_down(by, s, now_ms) ? "s_down," : "", s->failed ? "o_down," : "",
-		 kind, s->gone_ms ? ",disconnected" : "",
-		 s->set && s->set->leader == by && s == s->set->old_master ? ",failover_in_progress"
-									   : "");
+		 sentinel_reports_sdown(observer, s, now_ms) ? "s_down," : "",
+		 s->failed ? "o_down," : "", kind, s->down_since_ms ? ",disconnected" : "",
+		 s->group && s->group->leader == observer && s == s->group->old_master
+		     ? ",failover_in_progress"
+		     : "");
 	add(f, "flags", flags);
 }
 
-/* sentinel.c: addReplySentinelRedisInstance begins with these for each kind. */
-static void add_instance(struct fields *f, const struct server *by, const struct server *s,
+/* Adds the fields common to all instance types, as Redis's addReplySentinelRedisInstance does. */
+static void add_instance(struct fields *f, const struct server *observer, const struct server *s,
 			 const char *name, const char *kind)
 {
-	int64_t now_ms = clock_mono_ms(), silent_ms = s->gone_ms ? now_ms - s->gone_ms : 0;
-	int64_t pong_ms = silent_ms + chance(s->index, (unsigned)(now_ms / 1000), 1000);
+	int64_t now_ms = clock_mono_ms(),
+		silent_ms = s->down_since_ms ? now_ms - s->down_since_ms : 0;
+	int64_t pong_ms = silent_ms + stable_random(s->index, (unsigned)(now_ms / 1000), 1000);
 
 	add(f, "name", name);
 	add(f, "ip", s->host);
 	add_number(f, "port", s->port);
-	add(f, "runid", s->set ? s->run_id : s->id);
-	add_flags(f, by, s, kind);
+	add(f, "runid", s->group ? s->run_id : s->id);
+	add_flags(f, observer, s, kind);
 	add_number(f, "link-pending-commands", 0);
-	add_number(f, "link-refcount", s->set ? 1 : s->world->set_count);
-	if (s->set && s->set->leader == by && s == s->set->old_master)
-		add(f, "failover-state", s->set->failover_state);
+	add_number(f, "link-refcount", s->group ? 1 : s->world->group_count);
+	if (s->group && s->group->leader == observer && s == s->group->old_master)
+		add(f, "failover-state", s->group->failover_state);
 	add_number(f, "last-ping-sent", silent_ms);
 	add_number(f, "last-ok-ping-reply", pong_ms);
 	add_number(f, "last-ping-reply", pong_ms);
-	if (sentinel_says_down(by, s, now_ms))
+	if (sentinel_reports_sdown(observer, s, now_ms))
 		add_number(f, "s-down-time", silent_ms - s->world->timeout_ms);
 	if (s->failed)
 		add_number(f, "o-down-time", silent_ms - s->world->timeout_ms);
@@ -85,16 +87,16 @@ static void add_role(struct fields *f, const struct server *s, const char *role)
 	add_number(f, "role-reported-time", now_ms - s->started_ms);
 }
 
-void answer_sentinel_master(struct buf *out, const struct server *s, const struct set *set)
+void answer_sentinel_master(struct buf *out, const struct server *s, const struct group *group)
 {
 	static struct fields f;
 	const struct world *w = s->world;
-	const struct server *m = sentinel_master_of(s, set);
+	const struct server *m = sentinel_master_of(s, group);
 
-	add_instance(&f, s, m, set->name, "master");
+	add_instance(&f, s, m, group->name, "master");
 	add_role(&f, m, "master");
-	add_number(&f, "config-epoch", set->epoch);
-	add_number(&f, "num-slaves", w->copies - 1);
+	add_number(&f, "config-epoch", group->epoch);
+	add_number(&f, "num-slaves", w->group_size - 1);
 	add_number(&f, "num-other-sentinels", w->sentinel_count - 1);
 	add_number(&f, "quorum", w->sentinel_count / 2 + 1);
 	add_number(&f, "failover-timeout", 60000);
@@ -104,9 +106,9 @@ void answer_sentinel_master(struct buf *out, const struct server *s, const struc
 
 void answer_sentinel_masters(struct buf *out, const struct server *s)
 {
-	buf_addf(out, "*%u\r\n", s->world->set_count);
-	for (unsigned i = 0; i < s->world->set_count; i++)
-		answer_sentinel_master(out, s, &s->world->sets[i]);
+	buf_addf(out, "*%u\r\n", s->world->group_count);
+	for (unsigned i = 0; i < s->world->group_count; i++)
+		answer_sentinel_master(out, s, &s->world->groups[i]);
 }
 
 static void add_replica(struct buf *out, const struct server *s, const struct server *r,
@@ -118,27 +120,29 @@ static void add_replica(struct buf *out, const struct server *s, const struct se
 	snprintf(name, sizeof(name), "%s:%d", r->host, r->port);
 	add_instance(&f, s, r, name, "slave");
 	add_role(&f, r, "slave");
-	add_number(&f, "master-link-down-time", m->gone_ms ? clock_mono_ms() - m->gone_ms : 0);
-	add(&f, "master-link-status", m->gone_ms || r->gone_ms ? "err" : "ok");
+	add_number(&f, "master-link-down-time",
+		   m->down_since_ms ? clock_mono_ms() - m->down_since_ms : 0);
+	add(&f, "master-link-status", m->down_since_ms || r->down_since_ms ? "err" : "ok");
 	add(&f, "master-host", m->host);
 	add_number(&f, "master-port", m->port);
 	add_number(&f, "slave-priority", 100);
-	add_number(&f, "slave-repl-offset", set_offset(r->set));
+	add_number(&f, "slave-repl-offset", group_offset(r->group));
 	add_number(&f, "replica-announced", 1);
 	add_all(out, &f);
 }
 
-void answer_sentinel_replicas(struct buf *out, const struct server *s, const struct set *set)
+void answer_sentinel_replicas(struct buf *out, const struct server *s, const struct group *group)
 {
-	const struct server *m = sentinel_master_of(s, set);
+	const struct server *m = sentinel_master_of(s, group);
 
-	buf_addf(out, "*%u\r\n", s->world->copies - 1);
-	for (const struct server *r = set->members; r < set->members + s->world->copies; r++)
+	buf_addf(out, "*%u\r\n", s->world->group_size - 1);
+	for (const struct server *r = group->members; r < group->members + s->world->group_size;
+	     r++)
 		if (r != m)
 			add_replica(out, s, r, m);
 }
 
-void answer_sentinel_peers(struct buf *out, const struct server *s, const struct set *set)
+void answer_sentinel_peers(struct buf *out, const struct server *s, const struct group *group)
 {
 	static struct fields f;
 	const struct world *w = s->world;
@@ -151,9 +155,10 @@ void answer_sentinel_peers(struct buf *out, const struct server *s, const struct
 			continue;
 		add_instance(&f, s, peer, peer->id, "sentinel");
 		add_number(&f, "last-hello-message",
-			   chance(peer->index, (unsigned)clock_mono_ms(), 2000));
-		add(&f, "voted-leader", set->epoch > 0 && set->leader ? set->leader->id : "?");
-		add_number(&f, "voted-leader-epoch", set->leader ? set->epoch : 0);
+			   stable_random(peer->index, (unsigned)clock_mono_ms(), 2000));
+		add(&f, "voted-leader",
+		    group->epoch > 0 && group->leader ? group->leader->id : "?");
+		add_number(&f, "voted-leader-epoch", group->leader ? group->epoch : 0);
 		add_all(out, &f);
 	}
 }

@@ -1,5 +1,5 @@
-/* What Sentinels do about a master that fails: who says what when is that of a real failover
- * (Redis 7.0.15, three Sentinels). */
+/* Simulates a Sentinel failover. The events and their timing are those of a real failover (Redis
+ * 7.0.15, three Sentinels). */
 #include "config.h"
 
 #include "world.h"
@@ -13,196 +13,202 @@
 
 #define HELLO_CHANNEL "__sentinel__:hello"
 #define HELLO_S       2.
-#define SPREAD_MS     100 /* between the first Sentinel to miss somebody and the last one */
+#define SPREAD_MS     100 /* between the first and the last Sentinel's +sdown */
 
-bool sentinel_says_down(const struct server *by, const struct server *s, int64_t now_ms)
+bool sentinel_reports_sdown(const struct server *observer, const struct server *s, int64_t now_ms)
 {
-	return s->gone_ms != 0 &&
-	       now_ms - s->gone_ms > s->world->timeout_ms + chance(by->index, s->index, SPREAD_MS);
+	return s->down_since_ms != 0 &&
+	       now_ms - s->down_since_ms >
+		   s->world->timeout_ms + stable_random(observer->index, s->index, SPREAD_MS);
 }
 
-struct server *sentinel_master_of(const struct server *sentinel, const struct set *set)
+struct server *sentinel_master_of(const struct server *sentinel, const struct group *group)
 {
-	return sentinel == set->leader && set->old_master ? set->old_master : set->master;
+	return sentinel == group->leader && group->old_master ? group->old_master : group->master;
 }
 
 /* --- messages --- */
 
-enum teller { LEADER, OTHERS, ALL };
+enum publisher { LEADER, OTHERS, ALL };
 
-static void tell(const struct set *set, enum teller who, const char *channel, const char *text)
+static void publish(const struct group *group, enum publisher from, const char *channel,
+		    const char *text)
 {
-	const struct world *w = set->members->world;
+	const struct world *w = group->members->world;
 
 	for (unsigned i = 0; i < w->sentinel_count; i++) {
 		struct server *s = world_sentinel(w, i);
 
-		if (who == ALL || (who == LEADER) == (s == set->leader))
+		if (from == ALL || (from == LEADER) == (s == group->leader))
 			server_publish(s, channel, text);
 	}
 }
 
 /* "master NAME IP PORT" */
-static void tell_master(const struct set *set, enum teller who, const char *channel,
-			const struct server *m, const char *end)
+static void publish_master(const struct group *group, enum publisher from, const char *channel,
+			   const struct server *m, const char *end)
 {
 	char text[200];
 
-	snprintf(text, sizeof(text), "master %s %s %d%s", set->name, m->host, m->port, end);
-	tell(set, who, channel, text);
+	snprintf(text, sizeof(text), "master %s %s %d%s", group->name, m->host, m->port, end);
+	publish(group, from, channel, text);
 }
 
 /* "slave IP:PORT IP PORT @ NAME IP PORT" */
-static void tell_replica(const struct set *set, enum teller who, const char *channel,
-			 const struct server *r, const struct server *m)
+static void publish_replica(const struct group *group, enum publisher from, const char *channel,
+			    const struct server *r, const struct server *m)
 {
 	char text[200];
 
 	snprintf(text, sizeof(text), "slave %s:%d %s %d @ %s %s %d", r->host, r->port, r->host,
-		 r->port, set->name, m->host, m->port);
-	tell(set, who, channel, text);
+		 r->port, group->name, m->host, m->port);
+	publish(group, from, channel, text);
 }
 
-static void tell_switch(const struct set *set, enum teller who)
+static void publish_switch(const struct group *group, enum publisher from)
 {
-	const struct server *old = set->old_master, *m = set->master;
+	const struct server *old = group->old_master, *m = group->master;
 	char text[200];
 
-	snprintf(text, sizeof(text), "%s %s %d %s %d", set->name, old->host, old->port, m->host,
+	snprintf(text, sizeof(text), "%s %s %d %s %d", group->name, old->host, old->port, m->host,
 		 m->port);
-	tell(set, who, "+switch-master", text);
-	for (const struct server *r = set->members; r < set->members + m->world->copies; r++)
+	publish(group, from, "+switch-master", text);
+	for (const struct server *r = group->members; r < group->members + m->world->group_size;
+	     r++)
 		if (r != m)
-			tell_replica(set, who, "+slave", r, m);
+			publish_replica(group, from, "+slave", r, m);
 }
 
 /* --- a failover, step by step --- */
 
-static struct server *living_replica(const struct set *set)
+static struct server *running_replica(const struct group *group)
 {
-	for (struct server *s = set->members; s < set->members + set->master->world->copies; s++)
-		if (s->gone_ms == 0 && s != set->master)
+	for (struct server *s = group->members;
+	     s < group->members + group->master->world->group_size; s++)
+		if (s->down_since_ms == 0 && s != group->master)
 			return s;
 	return NULL;
 }
 
 static void end(struct server *old)
 {
-	struct set *set = old->set;
+	struct group *group = old->group;
 
-	tell_master(set, LEADER, "+failover-end", old, "");
-	tell_switch(set, LEADER);
-	set->old_master = set->leader = NULL;
-	set->failover_state = NULL;
+	publish_master(group, LEADER, "+failover-end", old, "");
+	publish_switch(group, LEADER);
+	group->old_master = group->leader = NULL;
+	group->failover_state = NULL;
 	old->failed = false;
 }
 
 static void promote(struct server *old)
 {
-	struct set *set = old->set;
-	struct server *next = living_replica(set);
+	struct group *group = old->group;
+	struct server *next = running_replica(group);
 	char text[200];
 
 	if (!next) {
-		tell_master(set, LEADER, "-failover-abort-no-good-slave", old, "");
-		set->leader = set->old_master = NULL;
+		publish_master(group, LEADER, "-failover-abort-no-good-slave", old, "");
+		group->leader = group->old_master = NULL;
 		return;
 	}
-	tell_replica(set, LEADER, "+promoted-slave", next, old);
-	tell_master(set, LEADER, "+failover-state-reconf-slaves", old, "");
-	set->failover_state = "reconf_slaves";
-	memcpy(set->replid2, set->replid, sizeof(set->replid));
-	memcpy(set->replid, next->run_id, sizeof(set->replid));
-	set->second_offset = set_offset(set) + 1;
-	set->master = next;
-	snprintf(text, sizeof(text), "sentinel %s %s %d @ %s %s %d", set->leader->id,
-		 set->leader->host, set->leader->port, set->name, old->host, old->port);
-	tell(set, OTHERS, "+config-update-from", text);
-	tell_switch(set, OTHERS);
-	later(old->world, 1000, end, old);
+	publish_replica(group, LEADER, "+promoted-slave", next, old);
+	publish_master(group, LEADER, "+failover-state-reconf-slaves", old, "");
+	group->failover_state = "reconf_slaves";
+	memcpy(group->replid2, group->replid, sizeof(group->replid));
+	memcpy(group->replid, next->run_id, sizeof(group->replid));
+	group->second_offset = group_offset(group) + 1;
+	group->master = next;
+	snprintf(text, sizeof(text), "sentinel %s %s %d @ %s %s %d", group->leader->id,
+		 group->leader->host, group->leader->port, group->name, old->host, old->port);
+	publish(group, OTHERS, "+config-update-from", text);
+	publish_switch(group, OTHERS);
+	schedule(old->world, 1000, end, old);
 }
 
 static void select_replica(struct server *old)
 {
-	struct set *set = old->set;
-	const struct server *next = living_replica(set);
+	struct group *group = old->group;
+	const struct server *next = running_replica(group);
 
-	tell_master(set, LEADER, "+elected-leader", old, "");
-	tell_master(set, LEADER, "+failover-state-select-slave", old, "");
+	publish_master(group, LEADER, "+elected-leader", old, "");
+	publish_master(group, LEADER, "+failover-state-select-slave", old, "");
 	if (next) {
-		tell_replica(set, LEADER, "+selected-slave", next, old);
-		tell_replica(set, LEADER, "+failover-state-send-slaveof-noone", next, old);
-		tell_replica(set, LEADER, "+failover-state-wait-promotion", next, old);
+		publish_replica(group, LEADER, "+selected-slave", next, old);
+		publish_replica(group, LEADER, "+failover-state-send-slaveof-noone", next, old);
+		publish_replica(group, LEADER, "+failover-state-wait-promotion", next, old);
 	}
-	set->failover_state = "wait_promotion";
-	later(old->world, next ? 900 : 0, promote, old);
+	group->failover_state = "wait_promotion";
+	schedule(old->world, next ? 900 : 0, promote, old);
 }
 
-static void begin(struct server *old)
+static void begin_failover(struct server *old)
 {
 	struct world *w = old->world;
-	struct set *set = old->set;
+	struct group *group = old->group;
 	char text[80];
 
-	if (old->gone_ms == 0 || set->master != old || set->leader)
+	if (old->down_since_ms == 0 || group->master != old || group->leader)
 		return;
 	old->failed = true;
-	set->leader = world_sentinel(w, chance(set->index, 8, w->sentinel_count));
-	set->old_master = old;
-	set->failover_state = "wait_start";
-	set->epoch = ++w->epoch;
+	group->leader = world_sentinel(w, stable_random(group->index, 8, w->sentinel_count));
+	group->old_master = old;
+	group->failover_state = "wait_start";
+	group->epoch = ++w->epoch;
 	snprintf(text, sizeof(text), " #quorum %u/%u", w->sentinel_count,
 		 w->sentinel_count / 2 + 1);
-	tell_master(set, ALL, "+odown", old, text);
-	snprintf(text, sizeof(text), "%lld", (long long)set->epoch);
-	tell(set, ALL, "+new-epoch", text);
-	tell_master(set, LEADER, "+try-failover", old, "");
-	snprintf(text, sizeof(text), "%s %lld", set->leader->id, (long long)set->epoch);
-	tell(set, ALL, "+vote-for-leader", text);
-	later(w, 50, select_replica, old);
+	publish_master(group, ALL, "+odown", old, text);
+	snprintf(text, sizeof(text), "%lld", (long long)group->epoch);
+	publish(group, ALL, "+new-epoch", text);
+	publish_master(group, LEADER, "+try-failover", old, "");
+	snprintf(text, sizeof(text), "%s %lld", group->leader->id, (long long)group->epoch);
+	publish(group, ALL, "+vote-for-leader", text);
+	schedule(w, 50, select_replica, old);
 }
 
-static void miss(struct server *s)
+static void report_sdown(struct server *s)
 {
-	const struct set *set = s->set;
+	const struct group *group = s->group;
 
-	if (s->gone_ms == 0)
+	if (s->down_since_ms == 0)
 		return;
-	if (s != set->master) {
-		tell_replica(set, ALL, "+sdown", s, set->master);
+	if (s != group->master) {
+		publish_replica(group, ALL, "+sdown", s, group->master);
 		return;
 	}
-	tell_master(set, ALL, "+sdown", s, "");
-	later(s->world, 60, begin, s);
+	publish_master(group, ALL, "+sdown", s, "");
+	schedule(s->world, 60, begin_failover, s);
 }
 
 void sentinel_lost(struct server *s)
 {
-	if (s->set)
-		later(s->world, s->world->timeout_ms + SPREAD_MS, miss, s);
+	if (s->group)
+		schedule(s->world, s->world->timeout_ms + SPREAD_MS, report_sdown, s);
 }
 
 void sentinel_found(struct server *s)
 {
-	const struct set *set = s->set;
+	const struct group *group = s->group;
 
 	s->failed = false;
-	if (set && s == set->master)
-		tell_master(set, ALL, "-sdown", s, "");
-	else if (set)
-		tell_replica(set, ALL, "-sdown", s, set->master);
+	if (group && s == group->master)
+		publish_master(group, ALL, "-sdown", s, "");
+	else if (group)
+		publish_replica(group, ALL, "-sdown", s, group->master);
 }
 
 /* --- hellos on the data nodes, by which Sentinels find each other --- */
 
-static void say_hello(const struct server *by, const struct set *set)
+static void publish_hello(const struct server *observer, const struct group *group)
 {
-	const struct server *m = sentinel_master_of(by, set);
+	const struct server *m = sentinel_master_of(observer, group);
 	char text[300];
 
-	snprintf(text, sizeof(text), "%s,%d,%s,%lld,%s,%s,%d,%lld", by->host, by->port, by->id,
-		 (long long)by->world->epoch, set->name, m->host, m->port, (long long)set->epoch);
-	for (struct server *s = set->members; s < set->members + by->world->copies; s++)
+	snprintf(text, sizeof(text), "%s,%d,%s,%lld,%s,%s,%d,%lld", observer->host, observer->port,
+		 observer->id, (long long)observer->world->epoch, group->name, m->host, m->port,
+		 (long long)group->epoch);
+	for (struct server *s = group->members; s < group->members + observer->world->group_size;
+	     s++)
 		server_publish(s, HELLO_CHANNEL, text);
 }
 
@@ -213,8 +219,8 @@ static void on_hello(struct ev_loop *loop, ev_timer *timer, int events)
 	(void)loop;
 	(void)events;
 	for (unsigned i = 0; i < w->sentinel_count; i++)
-		for (unsigned k = 0; k < w->set_count; k++)
-			say_hello(world_sentinel(w, i), &w->sets[k]);
+		for (unsigned k = 0; k < w->group_count; k++)
+			publish_hello(world_sentinel(w, i), &w->groups[k]);
 }
 
 void sentinel_start_hellos(struct world *w)

@@ -17,7 +17,7 @@
 #include "base/clock.h"
 #include "world.h"
 
-#define PORT_FIRST 10000 /* below those that systems give to clients */
+#define PORT_FIRST 10000 /* below the ephemeral port range */
 #define PORT_COUNT 20000
 #define TRIES      50
 
@@ -36,19 +36,19 @@ struct options {
 	unsigned for_s;
 };
 
-static void give_up(const char *why)
+static void usage_error(const char *why)
 {
 	fprintf(stderr, "sim: %s\n%s", why, usage);
 	exit(2);
 }
 
-static unsigned number(const char *text, unsigned least, unsigned most)
+static unsigned number(const char *text, unsigned min, unsigned max)
 {
 	char *end;
 	unsigned long n = strtoul(text, &end, 10);
 
-	if (end == text || *end != '\0' || n < least || n > most)
-		give_up("a number is out of its range");
+	if (end == text || *end != '\0' || n < min || n > max)
+		usage_error("a number is out of its range");
 	return (unsigned)n;
 }
 
@@ -63,7 +63,7 @@ static void read_options(int argc, char **argv, struct world *w, struct options 
 	while ((c = getopt_long(argc, argv, "", names, NULL)) != -1)
 		switch (c) {
 		case 'r':
-			w->copies = number(optarg, 0, 9) + 1;
+			w->group_size = number(optarg, 0, 9) + 1;
 			break;
 		case 's':
 			w->sentinel_count = number(optarg, 1, 99);
@@ -87,23 +87,23 @@ static void read_options(int argc, char **argv, struct world *w, struct options 
 			fputs(usage, stdout);
 			exit(0);
 		default:
-			give_up("an option is unknown");
+			usage_error("an option is unknown");
 		}
 }
 
 static void read_kind(int argc, char **argv, struct world *w)
 {
 	if (argc != optind + 2)
-		give_up("what is to be simulated?");
+		usage_error("what is to be simulated?");
 	w->is_cluster = strcmp(argv[optind], "cluster") == 0;
 	if (!w->is_cluster && strcmp(argv[optind], "sentinel") != 0)
-		give_up("either a cluster or masters that Sentinels watch");
+		usage_error("either a cluster or masters that Sentinels watch");
 	if (w->is_cluster)
 		w->sentinel_count = 0;
-	w->set_count = number(argv[optind + 1], 1, 5000);
+	w->group_count = number(argv[optind + 1], 1, 5000);
 }
 
-/* Each server is two descriptors at least. */
+/* Each server needs at least two file descriptors. */
 static void raise_limits(void)
 {
 	struct rlimit limit;
@@ -131,7 +131,8 @@ static void open_world(struct world *w, const struct options *o)
 	unsigned seed = (unsigned)clock_mono_us() ^ (unsigned)getpid();
 
 	for (unsigned try = 0; try < TRIES; try++) {
-		world_build(w, o->port ? o->port : PORT_FIRST + (int)chance(seed, try, PORT_COUNT));
+		world_build(w, o->port ? o->port
+				       : PORT_FIRST + (int)stable_random(seed, try, PORT_COUNT));
 		if (listen_all(w))
 			return;
 		world_free(w);
@@ -149,7 +150,7 @@ static void on_end(struct ev_loop *loop, ev_timer *timer, int events)
 	ev_break(loop, EVBREAK_ALL);
 }
 
-/* The one to begin with comes first. */
+/* Prints the seed address first: a cluster node or a Sentinel. */
 static void print_addresses(const struct world *w)
 {
 	unsigned first = w->is_cluster ? 0 : world_data_count(w);
@@ -164,7 +165,7 @@ static void print_addresses(const struct world *w)
 
 int main(int argc, char **argv)
 {
-	struct world w = {.copies = 2,
+	struct world w = {.group_size = 2,
 			  .sentinel_count = 5,
 			  .racks = 5,
 			  .per_host = 10,

@@ -1,4 +1,4 @@
-/* Builds the servers of a world: who has whose data, and where each one is. */
+/* Creates the simulated servers, and assigns their groups, racks and addresses. */
 #include "config.h"
 
 #include "world.h"
@@ -10,7 +10,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 
-unsigned chance(unsigned a, unsigned b, unsigned below)
+unsigned stable_random(unsigned a, unsigned b, unsigned below)
 {
 	uint64_t h = ((uint64_t)a << 32 | b) + 0x9e3779b97f4a7c15u;
 
@@ -22,13 +22,13 @@ unsigned chance(unsigned a, unsigned b, unsigned below)
 static void make_id(char out[SIM_ID_BYTES], unsigned a, unsigned b)
 {
 	for (unsigned i = 0; i < SIM_ID_BYTES - 1; i++)
-		out[i] = "0123456789abcdef"[chance(a * 41 + i, b, 16)];
+		out[i] = "0123456789abcdef"[stable_random(a * 41 + i, b, 16)];
 	out[SIM_ID_BYTES - 1] = '\0';
 }
 
 unsigned world_data_count(const struct world *w)
 {
-	return w->set_count * w->copies;
+	return w->group_count * w->group_size;
 }
 
 struct server *world_sentinel(const struct world *w, unsigned i)
@@ -42,7 +42,7 @@ void server_new_process(struct server *s)
 	make_id(s->run_id, s->index, (unsigned)clock_mono_us());
 }
 
-/* Copies of one set are in racks that follow each other. The place is one in that rack. */
+/* Derives the server's address from its rack and its position in that rack. */
 static void server_place(struct server *s, unsigned rack, unsigned place, int base_port)
 {
 	struct world *w = s->world;
@@ -53,19 +53,19 @@ static void server_place(struct server *s, unsigned rack, unsigned place, int ba
 	s->port = base_port + (int)(place % w->per_host);
 }
 
-static void set_build(struct world *w, unsigned index)
+static void group_build(struct world *w, unsigned index)
 {
-	struct set *set = &w->sets[index];
+	struct group *group = &w->groups[index];
 
-	set->index = index;
-	snprintf(set->name, sizeof(set->name), "master-%03u", index + 1);
-	set->members = set->master = &w->servers[index * w->copies];
-	set->second_offset = -1;
-	set->epoch = w->is_cluster ? (int64_t)index + 1 : 0;
-	make_id(set->replid, index, 1);
-	memset(set->replid2, '0', SIM_ID_BYTES - 1);
-	for (unsigned i = 0; i < w->copies; i++)
-		set->members[i].set = set;
+	group->index = index;
+	snprintf(group->name, sizeof(group->name), "master-%03u", index + 1);
+	group->members = group->master = &w->servers[index * w->group_size];
+	group->second_offset = -1;
+	group->epoch = w->is_cluster ? (int64_t)index + 1 : 0;
+	make_id(group->replid, index, 1);
+	memset(group->replid2, '0', SIM_ID_BYTES - 1);
+	for (unsigned i = 0; i < w->group_size; i++)
+		group->members[i].group = group;
 }
 
 void world_build(struct world *w, int base_port)
@@ -74,22 +74,22 @@ void world_build(struct world *w, int base_port)
 
 	w->server_count = world_data_count(w) + w->sentinel_count;
 	w->servers = mem_alloc(w->server_count * sizeof(*w->servers));
-	w->sets = mem_alloc(w->set_count * sizeof(*w->sets));
-	for (unsigned i = 0; i < w->set_count; i++)
-		set_build(w, i);
+	w->groups = mem_alloc(w->group_count * sizeof(*w->groups));
+	for (unsigned i = 0; i < w->group_count; i++)
+		group_build(w, i);
 	for (unsigned i = 0; i < w->server_count; i++) {
 		struct server *s = &w->servers[i];
-		unsigned rack = (s->set ? i / w->copies + i % w->copies : i) % w->racks;
+		unsigned rack = (s->group ? i / w->group_size + i % w->group_size : i) % w->racks;
 
 		s->world = w;
 		s->index = i;
 		make_id(s->id, i, 0);
 		server_new_process(s);
-		s->epoch = s->set ? s->set->epoch : 0;
+		s->epoch = s->group ? s->group->epoch : 0;
 		server_place(s, rack, in_rack[rack]++, base_port);
 	}
 	free(in_rack);
-	w->epoch = w->is_cluster ? w->set_count : 0;
+	w->epoch = w->is_cluster ? w->group_count : 0;
 	if (w->is_cluster)
 		cluster_share_slots(w);
 }
@@ -99,7 +99,7 @@ void world_free(struct world *w)
 	for (unsigned i = 0; i < w->server_count; i++)
 		buf_free(&w->servers[i].slots);
 	free(w->servers);
-	free(w->sets);
+	free(w->groups);
 }
 
 struct later {
@@ -118,7 +118,7 @@ static void on_later(struct ev_loop *loop, ev_timer *timer, int events)
 	free(l);
 }
 
-void later(struct world *w, int64_t ms, later_function *then, struct server *s)
+void schedule(struct world *w, int64_t ms, later_function *then, struct server *s)
 {
 	struct later *l = mem_alloc(sizeof(*l));
 

@@ -1,5 +1,5 @@
-/* The simulated servers, and what happens to them. One world is one cluster, or one fleet of masters that
- * Sentinels watch. All is told by the clock: no figure is kept that moves by itself. */
+/* The simulated deployment: one cluster, or several masters that Sentinels monitor. Metrics are
+ * computed from the clock, not stored. */
 #ifndef SIM_WORLD_H
 #define SIM_WORLD_H
 
@@ -17,43 +17,43 @@ struct world;
 
 struct server {
 	struct world *world;
-	unsigned index;  /* in world->servers */
-	struct set *set; /* whose data it has; NULL: a Sentinel */
+	unsigned index;      /* in world->servers */
+	struct group *group; /* NULL for a Sentinel */
 	char host[16];
 	int port;
 	unsigned rack;
 	char id[SIM_ID_BYTES];     /* of the cluster's node, or of the Sentinel */
-	char run_id[SIM_ID_BYTES]; /* of the process: another one after each start */
+	char run_id[SIM_ID_BYTES]; /* changes at each start */
 	int64_t started_ms;
-	int64_t gone_ms; /* since when it does not answer; 0: it does */
-	bool hangs;      /* gone, but its process and its connections are still there */
-	bool failed;     /* by the word of most masters, or of enough Sentinels */
-	bool deposed;    /* replaced while it was gone, and not back yet */
+	int64_t down_since_ms; /* 0: the server is up */
+	bool hangs;            /* down, but its connections stay open */
+	bool failed;           /* marked FAIL in a cluster, or ODOWN by Sentinels */
+	bool deposed;          /* replaced while it was gone, and not back yet */
 	int64_t epoch;
-	struct buf slots; /* as its line in CLUSTER NODES ends */
+	struct buf slots; /* slot ranges, formatted for CLUSTER NODES */
 	unsigned slot_count;
 	ev_io listener;
 	struct client *clients;
 };
 
-/* Copies of the same data: a shard of the cluster, or a master that Sentinels watch and its replicas. */
-struct set {
+/* A master and its replicas: a cluster shard, or a group that Sentinels monitor. */
+struct group {
 	unsigned index;
 	char name[24];
 	struct server *members; /* in world->servers */
 	struct server *master;
 	char replid[SIM_ID_BYTES], replid2[SIM_ID_BYTES];
-	int64_t second_offset; /* -1: the first master */
+	int64_t second_offset; /* -1 before the first failover */
 	int64_t epoch;
-	const char *failover_state; /* as the leading Sentinel says; NULL: none runs */
-	struct server *leader;      /* that Sentinel, which names the old master until the end */
+	const char *failover_state; /* as the leader reports it; NULL: no failover */
+	struct server *leader;      /* reports the old master until the failover ends */
 	struct server *old_master;
 };
 
-/* Slots on their way, one after the other. */
-struct move {
+/* The migration of a slot range, one slot at a time. */
+struct migration {
 	unsigned slot, last;
-	struct server *from, *to; /* to is NULL: none */
+	struct server *from, *to; /* `to` is NULL if no migration runs */
 	bool is_open;
 	ev_timer timer;
 };
@@ -61,52 +61,52 @@ struct move {
 struct world {
 	struct ev_loop *loop;
 	bool is_cluster;
-	unsigned set_count, copies; /* copies of each set */
+	unsigned group_count, group_size; /* group_size includes the master */
 	unsigned sentinel_count;
 	unsigned racks, per_host;
 	int64_t timeout_ms;     /* cluster-node-timeout, or down-after-milliseconds */
-	struct server *servers; /* set by set, then the Sentinels */
+	struct server *servers; /* ordered by group, then the Sentinels */
 	unsigned server_count;
-	struct set *sets;
-	uint16_t owner[SIM_SLOTS]; /* of each slot, by index */
+	struct group *groups;
+	uint16_t owner[SIM_SLOTS]; /* index of each slot's master in `servers` */
 	int64_t epoch;
 	int64_t elected_ms; /* the last election: there is one at a time */
-	struct move move;
+	struct migration migration;
 	ev_timer hello;
 };
 
 /* world.c */
 
-/* Sizes, racks and so on are set; the rest is made. */
+/* Creates the servers. The caller has set the counts and the rack layout in w. */
 void world_build(struct world *w, int base_port);
 void world_free(struct world *w);
 unsigned world_data_count(const struct world *w);
 struct server *world_sentinel(const struct world *w, unsigned i);
 void server_new_process(struct server *s);
-/* The same number each time for the same two, below `below`. */
-unsigned chance(unsigned a, unsigned b, unsigned below);
+/* Returns a pseudo-random number less than `below` that depends only on a and b. */
+unsigned stable_random(unsigned a, unsigned b, unsigned below);
 /* Calls back with the server some time later. */
 typedef void later_function(struct server *s);
-void later(struct world *w, int64_t ms, later_function *then, struct server *s);
+void schedule(struct world *w, int64_t ms, later_function *then, struct server *s);
 
-/* cluster_life.c: who fails is found out, and replaced */
+/* cluster_life.c: failure detection and failover in a cluster */
 
 void cluster_share_slots(struct world *w);
 void cluster_lost(struct server *s);
 void cluster_found(struct server *s);
-void cluster_move(struct world *w, unsigned first, unsigned last, struct server *to);
-/* Does by believe that s has failed? Not all find out at the same time. */
-bool cluster_suspects(const struct server *by, const struct server *s, int64_t now_ms);
+void cluster_migrate(struct world *w, unsigned first, unsigned last, struct server *to);
+/* True if the observer flags s as PFAIL. Observers detect a failure at different times. */
+bool cluster_suspects(const struct server *observer, const struct server *s, int64_t now_ms);
 
-/* sentinel_life.c: the same where Sentinels do it */
+/* sentinel_life.c: failure detection and failover by Sentinels */
 
 void sentinel_lost(struct server *s);
 void sentinel_found(struct server *s);
 void sentinel_start_hellos(struct world *w);
-/* Down by that one's own word, before the others agree. */
-bool sentinel_says_down(const struct server *by, const struct server *s, int64_t now_ms);
-/* The set's master as that Sentinel has it. */
-struct server *sentinel_master_of(const struct server *sentinel, const struct set *set);
+/* True if the observer considers s subjectively down. */
+bool sentinel_reports_sdown(const struct server *observer, const struct server *s, int64_t now_ms);
+/* Returns the group's master according to that Sentinel. */
+struct server *sentinel_master_of(const struct server *sentinel, const struct group *group);
 
 /* script.c: the commands on stdin */
 

@@ -1,12 +1,12 @@
-/* Leads from here into another network namespace, as a published port of a container or `ssh -D` does:
+/* Forwards connections into another network namespace, like a container's port or `ssh -D`:
  *
- *   gate port PORT PID HOST:PORT              what comes to PORT of 127.0.0.1 goes there
+ *   gate port PORT PID HOST:PORT   forwards 127.0.0.1:PORT to HOST:PORT
  *   gate socks PORT PID [-u USER:PASSWORD] [NAME=ADDRESS]...
- *                                             a SOCKS5 proxy, which alone knows these names
- *   gate ssh PORT PID [...]                   the same, connected by its own word before it is, as `ssh -D`
+ *                                  a SOCKS5 proxy that resolves these names
+ *   gate ssh PORT PID [...]        the same, but always reports success, like `ssh -D`
  *
- * PID is any process of the other namespace, and 0 for this one. Prints "ready" when it listens, and for a proxy each
- * address that it was asked for. Ends with its parent, or when it is killed, and its connections with it. */
+ * PID is any process in the other namespace, or 0 for this one. Prints "ready" when it listens;
+ * a proxy also prints each requested address. Exits with its parent, and closes its connections. */
 #include "config.h"
 
 #include <arpa/inet.h>
@@ -54,7 +54,7 @@ static int listen_at(const char *port)
 }
 
 /* A socket stays in the namespace in which it was made. */
-static void enter(const char *pid)
+static void enter_namespace(const char *pid)
 {
 	if (strcmp(pid, "0") == 0)
 		return;
@@ -71,7 +71,7 @@ static void enter(const char *pid)
 	die("gate: namespace");
 }
 
-static int reach(const char *host, uint16_t port)
+static int connect_to(const char *host, uint16_t port)
 {
 	struct sockaddr_in to = {.sin_family = AF_INET, .sin_port = htons(port)};
 	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -83,7 +83,7 @@ static int reach(const char *host, uint16_t port)
 	return connect(fd, (struct sockaddr *)&to, sizeof(to)) == 0 ? fd : -1;
 }
 
-static bool pass(int from, int to)
+static bool forward(int from, int to)
 {
 	char bytes[65536];
 	ssize_t count = recv(from, bytes, sizeof(bytes), 0);
@@ -94,74 +94,74 @@ static bool pass(int from, int to)
 	return count > 0;
 }
 
-static void join(int client, int server)
+static void relay(int client, int server)
 {
 	struct pollfd ends[2] = {{.fd = client, .events = POLLIN},
 				 {.fd = server, .events = POLLIN}};
 
 	while (poll(ends, 2, -1) > 0)
 		for (int i = 0; i < 2; i++)
-			if (ends[i].revents && !pass(ends[i].fd, ends[1 - i].fd))
+			if (ends[i].revents && !forward(ends[i].fd, ends[1 - i].fd))
 				return;
 }
 
-/* --- SOCKS5, RFC 1928 and 1929 ---------------------------------------------------------------------- */
+/* --- SOCKS5, RFC 1928 and 1929 --------------------------------------------------------------- */
 
-static void get(int fd, void *out, size_t size)
+static void recv_exact(int fd, void *out, size_t size)
 {
 	if (recv(fd, out, size, MSG_WAITALL) != (ssize_t)size)
 		exit(0);
 }
 
-static void put(int fd, const void *bytes, size_t size)
+static void send_exact(int fd, const void *bytes, size_t size)
 {
 	if (send(fd, bytes, size, MSG_NOSIGNAL) != (ssize_t)size)
 		exit(0);
 }
 
-/* One byte with the length, and as many more. */
-static size_t get_text(int fd, char out[256])
+/* Reads a string with a one-byte length prefix. */
+static size_t recv_string(int fd, char out[256])
 {
 	uint8_t len;
 
-	get(fd, &len, 1);
-	get(fd, out, len);
+	recv_exact(fd, &len, 1);
+	recv_exact(fd, out, len);
 	out[len] = '\0';
 	return len;
 }
 
-static void greet(int client)
+static void authenticate(int client)
 {
 	uint8_t wanted = login ? 2 : 0;
 	char methods[256], user[256], password[256], given[600];
 	uint8_t version;
 
-	get(client, &version, 1);
-	bool offered = memchr(methods, wanted, get_text(client, methods));
-	put(client, (uint8_t[]){5, offered ? wanted : 0xff}, 2);
+	recv_exact(client, &version, 1);
+	bool offered = memchr(methods, wanted, recv_string(client, methods));
+	send_exact(client, (uint8_t[]){5, offered ? wanted : 0xff}, 2);
 	if (!offered)
 		exit(0);
 	if (!login)
 		return;
-	get(client, &version, 1);
-	get_text(client, user);
-	get_text(client, password);
+	recv_exact(client, &version, 1);
+	recv_string(client, user);
+	recv_string(client, password);
 	snprintf(given, sizeof(given), "%s:%s", user, password);
-	put(client, (uint8_t[]){1, strcmp(given, login) != 0}, 2);
+	send_exact(client, (uint8_t[]){1, strcmp(given, login) != 0}, 2);
 	if (strcmp(given, login) != 0)
 		exit(0);
 }
 
-static void get_host(int client, char host[256])
+static void recv_host(int client, char host[256])
 {
 	uint8_t head[4], addr[16];
 
-	get(client, head, sizeof(head));
+	recv_exact(client, head, sizeof(head));
 	if (head[3] == 3) {
-		get_text(client, host);
+		recv_string(client, host);
 		return;
 	}
-	get(client, addr, head[3] == 4 ? 16 : 4);
+	recv_exact(client, addr, head[3] == 4 ? 16 : 4);
 	inet_ntop(head[3] == 4 ? AF_INET6 : AF_INET, addr, host, 256);
 }
 
@@ -180,18 +180,18 @@ static int serve_socks(int client)
 	char host[256];
 	uint16_t port;
 
-	greet(client);
-	get_host(client, host);
-	get(client, &port, sizeof(port));
+	authenticate(client);
+	recv_host(client, host);
+	recv_exact(client, &port, sizeof(port));
 	printf("%s:%u\n", host, ntohs(port));
 	fflush(stdout);
-	int server = reach(look_up(host), ntohs(port));
+	int server = connect_to(look_up(host), ntohs(port));
 	uint8_t code = server >= 0 || is_ssh ? 0 : errno == ECONNREFUSED ? 5 : 4;
-	put(client, (uint8_t[]){5, code, 0, 1, 0, 0, 0, 0, 0, 0}, 10);
+	send_exact(client, (uint8_t[]){5, code, 0, 1, 0, 0, 0, 0, 0, 0}, 10);
 	return server;
 }
 
-/* --- the gate --------------------------------------------------------------------------------------- */
+/* --- the gate -------------------------------------------------------------------------------- */
 
 static void serve(int client, char **to)
 {
@@ -200,12 +200,12 @@ static void serve(int client, char **to)
 
 	if (to) {
 		snprintf(host, sizeof(host), "%.*s", (int)strcspn(*to, ":"), *to);
-		server = reach(host, (uint16_t)atoi(*to + strcspn(*to, ":") + 1));
+		server = connect_to(host, (uint16_t)atoi(*to + strcspn(*to, ":") + 1));
 	} else {
 		server = serve_socks(client);
 	}
 	if (server >= 0)
-		join(client, server);
+		relay(client, server);
 	exit(0);
 }
 
@@ -236,7 +236,7 @@ int main(int argc, char **argv)
 		names += 2;
 	}
 	int listener = listen_at(argv[2]);
-	enter(argv[3]);
+	enter_namespace(argv[3]);
 	puts("ready");
 	fflush(stdout);
 	for (int client; (client = accept(listener, NULL, NULL)) >= 0 || errno == EINTR;

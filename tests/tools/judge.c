@@ -1,24 +1,23 @@
-/* A client as an application is, to hold what redoubt says and does against what clients feel and
- * lose. Ends when it is told to (SIGTERM).
+/* A client that measures outages and lost writes as an application sees them, for comparison
+ * with redoubt's reports. Runs until SIGTERM.
  *
- *   judge WORK sentinel NAME PORT...   PORTs of Sentinels; the master that they name is asked for
- *                                      its role
- *   judge WORK cluster KEY PORT...     PORTs of nodes; MOVED is followed
- *   judge WORK plain KEY PORT...       PORTs of data nodes; the first that says master is taken
+ *   judge WORK sentinel NAME PORT...   Sentinel ports; verifies their master with ROLE
+ *   judge WORK cluster KEY PORT...     cluster node ports; follows MOVED
+ *   judge WORK plain KEY PORT...       data node ports; uses the first master
  *
- * with PASSWORD and SENTINEL_PASSWORD in the environment. With NO_TIMEOUT set, it waits for every
- * reply instead of reconnecting after 0.7 s. WORK is
+ * Reads PASSWORD and SENTINEL_PASSWORD from the environment. With NO_TIMEOUT set, it waits for
+ * every reply instead of reconnecting after 0.7 s. WORK is one of:
  *
- *   write, read   ten times a second, every tenth time through a new connection, which a full
- *                 server refuses. Prints "refused FROM_MS REASON" when it has failed twice in a
- *                 row, and "served FROM_MS" at the first good answer after that, by the wall clock
- *   count         a number that grows, as fast as it goes. Each new connection looks how far it is
- *                 there: what was acknowledged and is gone was lost. Prints "acked N lost N longest
- *                 MS" at the end, the last of which is the longest time between two good writes
- *   stay          the same through one connection, as long as that lasts: "acked N lost N broken N
- *                 refused N longest MS", broken connections and error replies
- *   each          a key of its own for every write, {NAME}:each:PID:1 and so on, as fast as it goes, and a new connection
- *                 each second. Prints "each PID N" at the end: so many were acknowledged */
+ *   write, read   ten requests a second; every tenth reconnects, to detect maxclients. Prints
+ *                 "refused FROM_MS REASON" after two consecutive failures, and "served FROM_MS"
+ *                 at the next success, in wall-clock time
+ *   count         increments a counter at full speed, and reads it on each new connection to
+ *                 detect lost writes. Finally prints "acked N lost N longest MS", where MS is the
+ *                 longest gap between successful writes
+ *   stay          like count, but reconnects only after an error. Prints "acked N lost N broken N
+ *                 refused N longest MS", adding broken connections and error replies
+ *   each          writes the keys {NAME}:each:PID:1, 2, ... at full speed, and reconnects every
+ *                 second. Finally prints "each PID N", for N acknowledged writes */
 #include "config.h"
 
 #include <poll.h>
@@ -41,22 +40,22 @@
 #define REASON_BYTES 160
 
 struct judge {
-	bool writes, counts, stays, keys, in_cluster, in_plain_set;
+	bool writes, counts, stays, keys, in_cluster, is_standalone;
 	const char *name; /* of the master, or a key of the shard */
 	int count;
 	char **ports;
 	redisContext *link;
-	bool looked; /* through this connection */
+	bool counter_checked; /* the counter was read on this connection */
 	long long acked, lost, broken, refused;
 	char reason[REASON_BYTES];
 };
 
-static volatile sig_atomic_t over;
+static volatile sig_atomic_t is_stopping;
 
 static void on_term(int number)
 {
 	(void)number;
-	over = 1;
+	is_stopping = 1;
 }
 
 static int64_t wall_ms(void)
@@ -67,27 +66,27 @@ static int64_t wall_ms(void)
 	return (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000;
 }
 
-static void note(struct judge *j, const char *reason)
+static void set_reason(struct judge *j, const char *reason)
 {
 	snprintf(j->reason, sizeof(j->reason), "%s", reason);
 }
 
-static void hang_up(struct judge *j)
+static void disconnect(struct judge *j)
 {
 	if (j->link)
 		redisFree(j->link);
 	j->link = NULL;
-	j->looked = false;
+	j->counter_checked = false;
 }
 
-static redisContext *dial(struct judge *j, int port, const char *password)
+static redisContext *connect_to(struct judge *j, int port, const char *password)
 {
 	struct timeval wait = {.tv_usec = TIMEOUT_MS * 1000};
 	redisContext *c = redisConnectWithTimeout("127.0.0.1", port, wait);
 	redisReply *r;
 
 	if (!c || c->err) {
-		note(j, c ? c->errstr : "no memory");
+		set_reason(j, c ? c->errstr : "no memory");
 		if (c)
 			redisFree(c);
 		return NULL;
@@ -98,7 +97,7 @@ static redisContext *dial(struct judge *j, int port, const char *password)
 		return c;
 	r = redisCommand(c, "AUTH %s", password);
 	if (!r || r->type == REDIS_REPLY_ERROR)
-		note(j, r ? r->str : c->errstr);
+		set_reason(j, r ? r->str : c->errstr);
 	if (r && r->type != REDIS_REPLY_ERROR) {
 		freeReplyObject(r);
 		return c;
@@ -109,10 +108,10 @@ static redisContext *dial(struct judge *j, int port, const char *password)
 	return NULL;
 }
 
-/* As most libraries do: the address by its name, then ROLE there. */
-static int ask_sentinel(struct judge *j, int port)
+/* Asks a Sentinel for the master's port, as client libraries do. Returns 0 on failure. */
+static int query_master_port(struct judge *j, int port)
 {
-	redisContext *c = dial(j, port, getenv("SENTINEL_PASSWORD"));
+	redisContext *c = connect_to(j, port, getenv("SENTINEL_PASSWORD"));
 	redisReply *r = c ? redisCommand(c, "SENTINEL GET-MASTER-ADDR-BY-NAME %s", j->name) : NULL;
 	int master = 0;
 
@@ -141,25 +140,25 @@ static void connect_anywhere(struct judge *j)
 	for (int i = 0; i < j->count && !j->link; i++) {
 		int port = atoi(j->ports[i]);
 
-		if (!j->in_cluster && !j->in_plain_set)
-			port = ask_sentinel(j, port);
+		if (!j->in_cluster && !j->is_standalone)
+			port = query_master_port(j, port);
 		if (port == 0)
 			continue;
-		j->link = dial(j, port, getenv("PASSWORD"));
+		j->link = connect_to(j, port, getenv("PASSWORD"));
 		if (j->link && !j->in_cluster && !is_master(j->link)) {
-			note(j, "the named master says that it is none");
-			hang_up(j);
+			set_reason(j, "the named master says that it is none");
+			disconnect(j);
 		}
 	}
 }
 
-static redisReply *ask_once(struct judge *j)
+static redisReply *send_request(struct judge *j)
 {
 	if (!j->link)
 		connect_anywhere(j);
 	if (!j->link)
 		return NULL;
-	if (j->counts && !j->looked)
+	if (j->counts && !j->counter_checked)
 		return redisCommand(j->link, "GET %s:count:%d", j->name, (int)getpid());
 	if (j->counts)
 		return redisCommand(j->link, "SET %s:count:%d %lld", j->name, (int)getpid(),
@@ -172,15 +171,15 @@ static redisReply *ask_once(struct judge *j)
 	return redisCommand(j->link, "GET %s:judge", j->name);
 }
 
-/* "MOVED 3999 127.0.0.1:6381": there, at once. */
-static bool follow(struct judge *j, const char *error)
+/* Reconnects to the node in a redirect such as "MOVED 3999 127.0.0.1:6381". */
+static bool follow_redirect(struct judge *j, const char *error)
 {
 	const char *port = strrchr(error, ':');
 
 	if ((strncmp(error, "MOVED ", 6) != 0 && strncmp(error, "ASK ", 4) != 0) || !port)
 		return false;
-	hang_up(j);
-	j->link = dial(j, atoi(port + 1), getenv("PASSWORD"));
+	disconnect(j);
+	j->link = connect_to(j, atoi(port + 1), getenv("PASSWORD"));
 	if (j->link && strncmp(error, "ASK ", 4) == 0) {
 		redisReply *r = redisCommand(j->link, "ASKING");
 
@@ -190,33 +189,33 @@ static bool follow(struct judge *j, const char *error)
 	return j->link;
 }
 
-/* How far the count is there. What was written without an answer may be there, too. */
-static void look(struct judge *j, const redisReply *r)
+/* Counts lost writes. The stored counter can also be ahead, if a write's reply was lost. */
+static void check_counter(struct judge *j, const redisReply *r)
 {
-	long long there = r->type == REDIS_REPLY_STRING ? atoll(r->str) : 0;
+	long long stored = r->type == REDIS_REPLY_STRING ? atoll(r->str) : 0;
 
-	if (there < j->acked)
-		j->lost += j->acked - there;
-	j->acked = there;
-	j->looked = true;
+	if (stored < j->acked)
+		j->lost += j->acked - stored;
+	j->acked = stored;
+	j->counter_checked = true;
 }
 
 static bool is_served(struct judge *j)
 {
 	for (int i = 0; i < REDIRECTS; i++) {
-		redisReply *r = ask_once(j);
+		redisReply *r = send_request(j);
 		bool good = r && r->type != REDIS_REPLY_ERROR;
 		bool again;
 
 		if (r && !good)
-			note(j, r->str);
+			set_reason(j, r->str);
 		else if (!r && j->link)
-			note(j, j->link->errstr);
+			set_reason(j, j->link->errstr);
 		j->refused += r && !good;
 		j->broken += !r && j->link;
-		again = r && !good && follow(j, j->reason);
-		if (good && j->counts && !j->looked) {
-			look(j, r);
+		again = r && !good && follow_redirect(j, j->reason);
+		if (good && j->counts && !j->counter_checked) {
+			check_counter(j, r);
 			again = true;
 			good = false;
 		} else if (good) {
@@ -229,13 +228,13 @@ static bool is_served(struct judge *j)
 		if (!again)
 			break;
 	}
-	hang_up(j);
+	disconnect(j);
 	return false;
 }
 
-static int count(struct judge *j)
+static int run_counter(struct judge *j)
 {
-	int64_t good_ms = wall_ms(), longest_ms = 0, looked_ms = good_ms, end_ms = 0;
+	int64_t good_ms = wall_ms(), longest_ms = 0, connected_ms = good_ms, end_ms = 0;
 	long long written = 0;
 
 	while (end_ms == 0 || wall_ms() < end_ms) {
@@ -251,19 +250,19 @@ static int count(struct judge *j)
 		} else {
 			poll(NULL, 0, 10);
 		}
-		/* A last look, through a connection of its own. */
-		if (over && end_ms == 0) {
+		/* Before exiting, check the counter once more on a new connection. */
+		if (is_stopping && end_ms == 0) {
 			end_ms = now_ms + 5000;
-			hang_up(j);
-		} else if (over && good) {
+			disconnect(j);
+		} else if (is_stopping && good) {
 			break;
 		}
-		if (now_ms - looked_ms > 1000 && !j->stays) {
-			hang_up(j);
-			looked_ms = now_ms;
+		if (now_ms - connected_ms > 1000 && !j->stays) {
+			disconnect(j);
+			connected_ms = now_ms;
 		}
 	}
-	hang_up(j);
+	disconnect(j);
 	printf("acked %lld lost %lld ", written, j->lost);
 	if (j->stays)
 		printf("broken %lld refused %lld ", j->broken, j->refused);
@@ -273,17 +272,17 @@ static int count(struct judge *j)
 
 static int write_each(struct judge *j)
 {
-	int64_t looked_ms = wall_ms();
+	int64_t connected_ms = wall_ms();
 
-	while (!over) {
+	while (!is_stopping) {
 		if (!is_served(j))
 			poll(NULL, 0, 10);
-		if (wall_ms() - looked_ms <= 1000)
+		if (wall_ms() - connected_ms <= 1000)
 			continue;
-		hang_up(j);
-		looked_ms = wall_ms();
+		disconnect(j);
+		connected_ms = wall_ms();
 	}
-	hang_up(j);
+	disconnect(j);
 	printf("each %d %lld\n", (int)getpid(), j->acked);
 	return 0;
 }
@@ -302,7 +301,7 @@ int main(int argc, char **argv)
 	    .stays = strcmp(argv[1], "stay") == 0,
 	    .keys = strcmp(argv[1], "each") == 0,
 	    .in_cluster = strcmp(argv[2], "cluster") == 0,
-	    .in_plain_set = strcmp(argv[2], "plain") == 0,
+	    .is_standalone = strcmp(argv[2], "plain") == 0,
 	    .name = argv[3],
 	    .count = argc - 4,
 	    .ports = argv + 4,
@@ -311,14 +310,14 @@ int main(int argc, char **argv)
 	signal(SIGTERM, on_term);
 	signal(SIGPIPE, SIG_IGN); /* hiredis writes to connections that were closed */
 	if (j.counts)
-		return count(&j);
+		return run_counter(&j);
 	if (j.keys)
 		return write_each(&j);
-	for (long turn = 1; !over && poll(NULL, 0, EVERY_MS) == 0; turn++) {
+	for (long turn = 1; !is_stopping && poll(NULL, 0, EVERY_MS) == 0; turn++) {
 		int64_t begun_ms = wall_ms();
 
 		if (turn % NEW_EVERY == 0)
-			hang_up(&j);
+			disconnect(&j);
 		if (is_served(&j)) {
 			if (failed > 1)
 				printf("served %lld\n", (long long)wall_ms());
@@ -330,6 +329,6 @@ int main(int argc, char **argv)
 		if (failed == 2)
 			printf("refused %lld %s\n", (long long)failed_ms, j.reason);
 	}
-	hang_up(&j);
+	disconnect(&j);
 	return 0;
 }

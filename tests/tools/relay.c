@@ -1,11 +1,10 @@
-/* relay before|after PORT WORDS: stands between a client and the server on PORT of 127.0.0.1, and prints the port
- * that it listens on. When a client's bytes have WORDS, it prints "cut", once, and that connection hears nothing any
- * more:
+/* relay before|after PORT WORDS: a proxy for 127.0.0.1:PORT that prints its own port. The first
+ * time a client sends WORDS, it prints "cut" and drops all further data on that connection:
  *
- *   before   the server never gets that command
- *   after    it gets it, and its answer is lost
+ *   before   the server never receives the command
+ *   after    the server receives the command, but the reply is lost
  *
- * Later connections pass as if nothing had been. Ends with its parent, or when it is killed. */
+ * Other connections are not affected. Exits with its parent. */
 #include "config.h"
 
 #include <netinet/in.h>
@@ -31,8 +30,8 @@ struct pair {
 
 static struct pair pairs[PAIRS_MAX];
 static size_t pair_count;
-static const char *words;
-static bool passes_it_on, was_cut;
+static const char *trigger;
+static bool forwards_trigger, was_cut;
 
 static struct sockaddr_in local(int port)
 {
@@ -41,7 +40,7 @@ static struct sockaddr_in local(int port)
 				    .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
 }
 
-static int listen_somewhere(void)
+static int listen_on_free_port(void)
 {
 	struct sockaddr_in at = local(0);
 	socklen_t size = sizeof(at);
@@ -57,7 +56,7 @@ static int listen_somewhere(void)
 	return fd;
 }
 
-static void take_client(int listener, int port)
+static void accept_client(int listener, int port)
 {
 	struct sockaddr_in to = local(port);
 	struct pair p = {.client = accept(listener, NULL, NULL),
@@ -85,13 +84,13 @@ static bool send_all(int fd, const char *bytes, ssize_t count)
 	return true;
 }
 
-/* False: one side has ended. */
-static bool pass(struct pair *p, bool from_client)
+/* Returns false if either side has closed the connection. */
+static bool forward(struct pair *p, bool from_client)
 {
 	char bytes[65536];
 	ssize_t count = recv(from_client ? p->client : p->server, bytes, sizeof(bytes), 0);
 	bool cuts = count > 0 && from_client && !was_cut &&
-		    memmem(bytes, (size_t)count, words, strlen(words));
+		    memmem(bytes, (size_t)count, trigger, strlen(trigger));
 
 	if (count <= 0)
 		return false;
@@ -100,18 +99,18 @@ static bool pass(struct pair *p, bool from_client)
 		puts("cut");
 		fflush(stdout);
 	}
-	if (p->cut && !(cuts && passes_it_on))
+	if (p->cut && !(cuts && forwards_trigger))
 		return true;
 	return send_all(from_client ? p->server : p->client, bytes, count);
 }
 
-static void pass_all(const struct pollfd *ready)
+static void forward_all(const struct pollfd *ready)
 {
 	for (size_t i = pair_count; i-- > 0;) {
-		bool goes_on = (!ready[2 * i].revents || pass(&pairs[i], true)) &&
-			       (!ready[2 * i + 1].revents || pass(&pairs[i], false));
+		bool is_open = (!ready[2 * i].revents || forward(&pairs[i], true)) &&
+			       (!ready[2 * i + 1].revents || forward(&pairs[i], false));
 
-		if (goes_on)
+		if (is_open)
 			continue;
 		close(pairs[i].client);
 		close(pairs[i].server);
@@ -128,10 +127,10 @@ int main(int argc, char **argv)
 #ifdef __linux__
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 #endif
-	passes_it_on = strcmp(argv[1], "after") == 0;
-	words = argv[3];
+	forwards_trigger = strcmp(argv[1], "after") == 0;
+	trigger = argv[3];
 
-	int listener = listen_somewhere();
+	int listener = listen_on_free_port();
 
 	for (;;) {
 		struct pollfd ready[2 * PAIRS_MAX + 1];
@@ -145,8 +144,8 @@ int main(int argc, char **argv)
 		ready[count] = (struct pollfd){.fd = listener, .events = POLLIN};
 		if (poll(ready, count + 1, -1) < 0)
 			return 1;
-		pass_all(ready);
+		forward_all(ready);
 		if (ready[count].revents)
-			take_client(listener, atoi(argv[2]));
+			accept_client(listener, atoi(argv[2]));
 	}
 }

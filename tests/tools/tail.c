@@ -1,9 +1,5 @@
-/* Follows the replication stream of a server on this host:
- *
- *   tail PORT REPLID OFFSET
- *
- * Writes what comes to its standard output, as it is, and to its standard error why it ended. The password is in
- * $REDISCLI_AUTH, if there is one. */
+/* tail PORT REPLID OFFSET: copies a local server's replication stream to standard output, and
+ * prints why it ended to standard error. Reads an optional password from $REDISCLI_AUTH. */
 #include "config.h"
 
 #include <ev.h>

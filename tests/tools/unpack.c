@@ -1,5 +1,5 @@
-/* unpack FILE...: prints all that is compressed in recordings, so that a test can search it. docs/dev/formats.md has the
- * format. */
+/* unpack FILE...: prints the decompressed contents of recordings, so that tests can search them.
+ * See docs/dev/formats.md. */
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -51,7 +51,7 @@ static struct bytes unpack(ZSTD_DCtx *zstd, struct bytes packed, size_t raw_len)
 	return raw;
 }
 
-/* Entries are one stream over many chunks; a key frame may be the difference to the one before. */
+/* Entries form one zstd stream across chunks. A key frame may be a delta to the previous frame. */
 static void print_chunk(const unsigned char *head, struct bytes packed, ZSTD_DCtx *stream,
 			struct bytes *state)
 {

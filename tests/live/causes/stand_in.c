@@ -1,5 +1,5 @@
-/* A library to preload into a server. It stands in for what a trial cannot do to its machine. Files in the server's folder
- * turn it on:
+/* A library to preload into a server. It simulates host problems that a test cannot cause.
+ * Files in the server's directory enable them:
  *
  *   slow-fsync   each fsync takes that many milliseconds, and a write to the same file waits for it
  *   slow-fork    each fork takes that many milliseconds more
@@ -16,7 +16,7 @@
 
 static atomic_int syncing_fd = -1;
 
-static void wait_as_told(const char *name)
+static void sleep_as_configured(const char *name)
 {
 	FILE *file = fopen(name, "r");
 	char line[16];
@@ -31,7 +31,7 @@ static void wait_as_told(const char *name)
 int fdatasync(int fildes)
 {
 	syncing_fd = fildes;
-	wait_as_told("slow-fsync");
+	sleep_as_configured("slow-fsync");
 	syncing_fd = -1;
 	return 0;
 }
@@ -47,7 +47,7 @@ pid_t fork(void)
 {
 	pid_t (*real_fork)(void) = (pid_t(*)(void))dlsym(RTLD_NEXT, "fork");
 
-	wait_as_told("slow-fork");
+	sleep_as_configured("slow-fork");
 	syncing_fd = -1;
 	return real_fork();
 }

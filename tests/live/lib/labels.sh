@@ -8,8 +8,8 @@ STATE_FAILOVER='^ (. )?(FAILOVER|SWITCHOVER) '
 STATE_RECOVERED='^ (. )?RECOVER(ED|ING) '
 CAN_FAIL_OVER='if it fails|failover ok'
 
-PAST='PAST +[0-9:]+' # in the header, while looking back
-LIVE_LINE='^ live: ' # line 2 at that time
+PAST='PAST +[0-9:]+' # in the header, while the history is shown
+LIVE_LINE='^ live: ' # the status line while the history is shown
 ONE_FAILOVER=' 1 failover '
 
 NODE_SCREEN='Link from here' # the dashboard has a pane with the same title
@@ -19,7 +19,7 @@ HELP_SCREEN="Help.* \($CLOSE_HINT\)"
 EVENT_ROW='^│[0-9:]{8}\.[0-9]{3} '
 
 PROMPT='to go ahead'         # the dialog accepts a confirmation
-BLOCKED='Cannot be done now' # it does not
+BLOCKED='Cannot be done now' # the dialog refuses the action
 NOT_SENT='not sent'          # Enter was rejected
 WRONG_NAME='name does not match'    # because of the text that was typed
 MENU='Enter opens a dialog'

@@ -1,4 +1,4 @@
-/* Lines of CLIENT LIST, and a model that is told of them. */
+/* Builds CLIENT LIST replies and applies them to a model. */
 #ifndef TESTS_CLIENT_LINES_H
 #define TESTS_CLIENT_LINES_H
 
@@ -11,7 +11,8 @@
 #define BUSY_WITH(kind)                                                                            \
 	"BUSY Redis is busy running a script. You can only call " kind " KILL or SHUTDOWN NOSAVE."
 
-/* Appends count connections from 10.0.0.7, whose ports are their ids. more: fields that replace the usual ones. */
+/* Appends count connections from 10.0.0.7, whose ports are their ids. more: fields that replace the
+ * usual ones. */
 static inline void add_clients(struct buf *list, int first_id, int count, const char *name,
 			       const char *more)
 {
@@ -35,17 +36,17 @@ static inline void answers(struct world *w, int port, enum question q, const cha
 	parser_free(parser);
 }
 
-/* Empties the list. */
+/* Applies `list` as the node's CLIENT LIST reply, and frees it. */
 static inline void lists_all(struct world *w, int port, const char *arg, struct buf *list)
 {
-	struct client_list_reply census;
-	struct buf picked = BUF_INIT;
+	struct client_list_reply parsed;
+	struct buf summary = BUF_INIT;
 
-	client_list_parse_all(&census, buf_str(list), list->len);
-	applications_summarize(&picked, &census);
-	answers(w, port, ASK_APPLICATIONS, arg, REPLY_STRING, buf_str(&picked));
-	client_list_done(&census);
-	buf_free(&picked);
+	client_list_parse_all(&parsed, buf_str(list), list->len);
+	applications_summarize(&summary, &parsed);
+	answers(w, port, ASK_APPLICATIONS, arg, REPLY_STRING, buf_str(&summary));
+	client_list_done(&parsed);
+	buf_free(&summary);
 	buf_free(list);
 }
 

@@ -1,11 +1,11 @@
-/* Settings of a world's nodes, as their servers tell them. */
+/* Applies configuration replies to the nodes of a test model. */
 #ifndef TESTS_CONFIG_SAID_H
 #define TESTS_CONFIG_SAID_H
 
 #include "observe.h"
 #include "io/redis/parse.h"
 
-/* What a node answers to CONFIG GET; value NULL: it has no such setting. */
+/* Applies a CONFIG GET reply. A NULL value means that the node has no such setting. */
 static inline void config_said(struct world *w, int port, const char *name, const char *value)
 {
 	struct parser *parser = parser_new();
@@ -24,20 +24,20 @@ static inline void config_said(struct world *w, int port, const char *name, cons
 	parser_free(parser);
 }
 
-/* The node answers with these words, which have commas between them; NULL: it refuses. */
-static inline void replies(struct world *w, int port, enum question q, const char *words)
+/* Applies an array reply with these comma-separated elements, or a NOPERM error for NULL. */
+static inline void replies(struct world *w, int port, enum question q, const char *elements)
 {
 	struct reply parts[16], *list[16];
 	struct reply reply = {.type = REPLY_ARRAY, .elements = list};
 	struct observation o = observe(w, q, id_at(w, port));
 	struct parser *parser = parser_new();
 
-	for (const char *at = words; at; at = strchr(at, ',') ? strchr(at, ',') + 1 : NULL) {
+	for (const char *at = elements; at; at = strchr(at, ',') ? strchr(at, ',') + 1 : NULL) {
 		list[reply.element_count] = &parts[reply.element_count];
 		parts[reply.element_count++] =
 		    (struct reply){.type = REPLY_STRING, .str = at, .len = strcspn(at, ",")};
 	}
-	if (!words)
+	if (!elements)
 		reply = (struct reply){.type = REPLY_ERROR, .str = "NOPERM no", .len = 9};
 	parse_reply(parser, &reply, &o);
 	apply(w, &o);

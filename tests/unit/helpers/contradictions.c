@@ -9,7 +9,7 @@
 
 #define CONTRADICTIONS_MAX 400
 
-/* The same sentences with other numbers are the same one, however long it lasts. */
+/* Contradictions that differ only in their numbers share one entry. */
 struct contradiction {
 	const char *rule;
 	char recording[64];
@@ -20,14 +20,14 @@ struct contradiction {
 
 static struct contradiction found[CONTRADICTIONS_MAX];
 static size_t found_count;
-static const char *broken;
+static const char *current_rule;
 
 void contradictions_of(const char *rule)
 {
-	broken = rule;
+	current_rule = rule;
 }
 
-static struct contradiction *known(const struct contradiction *c)
+static struct contradiction *find_duplicate(const struct contradiction *c)
 {
 	for (size_t i = 0; i < found_count; i++)
 		if (found[i].rule == c->rule && strcmp(found[i].recording, c->recording) == 0 &&
@@ -40,19 +40,20 @@ static struct contradiction *known(const struct contradiction *c)
 void contradict(const struct moment *m, const char *one, const char *one_text, const char *other,
 		const char *other_text)
 {
-	struct contradiction c = {.rule = broken, .after_ms = m->after_ms, .moments = 1}, *same;
+	struct contradiction c = {.rule = current_rule, .after_ms = m->after_ms, .moments = 1},
+			     *same;
 
 	snprintf(c.recording, sizeof(c.recording), "%s", m->recording);
 	snprintf(c.one, sizeof(c.one), "%s: %s", one, one_text);
 	snprintf(c.other, sizeof(c.other), "%s: %s", other, other_text);
-	same = known(&c);
+	same = find_duplicate(&c);
 	if (same)
 		same->moments++;
 	else if (found_count < CONTRADICTIONS_MAX)
 		found[found_count++] = c;
 }
 
-/* With its age, where the words do not have it. */
+/* Formats a statement, followed by its separate age if it has one. */
 static void describe(const struct statement *s, char out[static STATEMENT_TEXT + 40])
 {
 	if (s->age_ms != FACT_UNKNOWN)

@@ -1,4 +1,4 @@
-/* What the doctor finds in a world of tests. */
+/* Assertions on the doctor's findings for a test model. */
 #ifndef TESTS_FINDINGS_H
 #define TESTS_FINDINGS_H
 

@@ -1,4 +1,4 @@
-/* Replication streams for tests: captured from servers, or made from commands in words. */
+/* Replication streams for tests: captured from servers, or encoded from command text. */
 #ifndef TESTS_KEPT_STREAMS_H
 #define TESTS_KEPT_STREAMS_H
 
@@ -44,12 +44,12 @@ static inline void stream_add(struct buf *out, const char *lines)
 
 	for (char *line = strtok_r(copy, "|", &line_rest); line;
 	     line = strtok_r(NULL, "|", &line_rest)) {
-		size_t words = 1;
+		size_t argc = 1;
 		char *rest = NULL;
 
 		for (const char *at = line; *at; at++)
-			words += *at == ' ';
-		buf_addf(out, "*%zu\r\n", words);
+			argc += *at == ' ';
+		buf_addf(out, "*%zu\r\n", argc);
 		for (char *word = strtok_r(line, " ", &rest); word;
 		     word = strtok_r(NULL, " ", &rest))
 			buf_addf(out, "$%zu\r\n%s\r\n", strlen(word), word);
@@ -57,22 +57,22 @@ static inline void stream_add(struct buf *out, const char *lines)
 	free(copy);
 }
 
-/* Keeps the writes of these lines, which begin in database 0. */
+/* Returns a write buffer with these commands, starting in database 0. */
 static inline struct write_buffer *stream_kept(const char *lines)
 {
-	struct write_buffer *k = write_buffer_new(STREAM_ROOM);
+	struct write_buffer *buffer = write_buffer_new(STREAM_ROOM);
 	struct buf bytes = BUF_INIT;
 
-	assert_non_null(k);
-	write_buffer_set_first_db(k, 0);
+	assert_non_null(buffer);
+	write_buffer_set_first_db(buffer, 0);
 	stream_add(&bytes, lines);
-	assert_true(write_buffer_feed(k, buf_str(&bytes), bytes.len, STREAM_WALL_MS));
+	assert_true(write_buffer_feed(buffer, buf_str(&bytes), bytes.len, STREAM_WALL_MS));
 	buf_free(&bytes);
-	return k;
+	return buffer;
 }
 
-/* Writes "0: SET a 1", or "0/2: SET a 1" for a write of the second transaction. The first number is the database; "<00>"
- * stands for a byte that cannot be printed. */
+/* Writes "0: SET a 1", or "0/2: SET a 1" for a write of the second transaction. The first number is
+ * the database; "<00>" stands for a byte that cannot be printed. */
 static inline void stream_write_text(const struct buffered_write *w, struct buf *out)
 {
 	buf_addf(out, "%d", w->db);
@@ -88,12 +88,12 @@ static inline void stream_write_text(const struct buffered_write *w, struct buf 
 }
 
 /* Returns all kept writes, a line each. The caller frees it with buf_free. */
-static inline struct buf stream_text(const struct write_buffer *k)
+static inline struct buf stream_text(const struct write_buffer *buffer)
 {
 	struct buf out = BUF_INIT;
 	struct buffered_write w;
 
-	for (size_t i = 0; write_buffer_at(k, i, &w); i++) {
+	for (size_t i = 0; write_buffer_at(buffer, i, &w); i++) {
 		stream_write_text(&w, &out);
 		buf_addstr(&out, "\n");
 	}

@@ -1,4 +1,5 @@
-/* A set whose master was replaced, 21001 by 21002, and what the keeper says of the old one's writes. */
+/* A group after a failover from 21001 to 21002, and observations of the old master's lost
+ * writes. */
 #ifndef TESTS_KEPT_WORLD_H
 #define TESTS_KEPT_WORLD_H
 

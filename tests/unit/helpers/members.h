@@ -1,4 +1,4 @@
-/* What the nodes of a cluster list, for the tests of actions on them. */
+/* CLUSTER NODES replies for the tests of cluster actions. */
 #ifndef TESTS_MEMBERS_H
 #define TESTS_MEMBERS_H
 
@@ -9,7 +9,7 @@
 	LINE_MASTER(CID2, 7002, "", "", 2, " 5461-10922")                                          \
 	LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383")
 
-/* CLUSTER NODES of one of them, of which 7006 is down; or is no longer listed. */
+/* Applies one node's CLUSTER NODES reply, plus the lines in `more`. NULL flags omit node 7006. */
 static inline void lists_and(struct world *w, int port, const char *flags_of_7006, const char *more)
 {
 	static const char *const ids[] = {CID1, CID2, CID3, CID4, CID5, CID6};

@@ -13,7 +13,7 @@
 
 /* --- the JSON -------------------------------------------------------------------------------- */
 
-const char *json_word(const json_t *object, const char *name)
+const char *json_text(const json_t *object, const char *name)
 {
 	const char *word = json_string_value(json_object_get(object, name));
 
@@ -34,12 +34,12 @@ const char *master_addr(const json_t *master)
 {
 	const json_t *of_shard = json_object_get(master, "master");
 
-	return json_word(of_shard ? of_shard : master, "addr");
+	return json_text(of_shard ? of_shard : master, "addr");
 }
 
 const char *master_name(const json_t *master)
 {
-	const char *name = json_word(master, "name");
+	const char *name = json_text(master, "name");
 
 	return name[0] ? name : master_addr(master);
 }
@@ -49,8 +49,8 @@ const char *server_status(const struct moment *m, const char *addr)
 	const json_t *node;
 	size_t i;
 
-	json_array_foreach(m->nodes, i, node) if (strcmp(json_word(node, "addr"), addr) ==
-						  0) return json_word(node, "status");
+	json_array_foreach(m->nodes, i, node) if (strcmp(json_text(node, "addr"), addr) ==
+						  0) return json_text(node, "status");
 	return "";
 }
 
@@ -72,7 +72,7 @@ const char *find_server(const char *text, const char *addr)
 	return hit;
 }
 
-const char *server_named(const struct moment *m, const char *text)
+const char *first_server_in(const struct moment *m, const char *text)
 {
 	const char *first = NULL, *named = "";
 	const json_t *node;
@@ -80,19 +80,19 @@ const char *server_named(const struct moment *m, const char *text)
 
 	json_array_foreach(m->nodes, i, node)
 	{
-		const char *hit = find_server(text, json_word(node, "addr"));
+		const char *hit = find_server(text, json_text(node, "addr"));
 
 		if (hit && (!first || hit < first)) {
 			first = hit;
-			named = json_word(node, "addr");
+			named = json_text(node, "addr");
 		}
 	}
 	return named;
 }
 
-const char *server_meant(const struct moment *m, const char *text)
+const char *subject_server(const struct moment *m, const char *text)
 {
-	const char *named = server_named(m, text),
+	const char *named = first_server_in(m, text),
 		   *reason = strstr(text, "no automatic failover: ");
 
 	return reason && named[0] && find_server(text, named) > reason ? "" : named;
@@ -107,8 +107,8 @@ const char *only_master(const struct moment *m)
 
 /* --- statements ------------------------------------------------------------------------------ */
 
-/* Tables and sentences alike: at most two spaces in a row, none at the end. */
-static void copy_words(char *out, size_t size, const char *text)
+/* Copies the text with at most two consecutive spaces, and none at the end. */
+static void copy_squeezed(char *out, size_t size, const char *text)
 {
 	size_t len = 0;
 
@@ -127,7 +127,7 @@ static void replace_names(const struct moment *m, char *text, size_t size)
 
 	for (size_t i = 0; i < json_array_size(m->nodes); i++) {
 		const json_t *node = json_array_get(m->nodes, i);
-		const char *name = json_word(node, "name"), *addr = json_word(node, "addr");
+		const char *name = json_text(node, "name"), *addr = json_text(node, "addr");
 
 		for (char *at = text; name[0] && (at = strstr(at, name));
 		     at += strnlen(at, strlen(addr))) {
@@ -137,9 +137,10 @@ static void replace_names(const struct moment *m, char *text, size_t size)
 	}
 }
 
-struct statement *say(struct moment *m, const char *output, const char *about, const char *text)
+struct statement *add_statement(struct moment *m, const char *output, const char *about,
+				const char *text)
 {
-	struct statement *s = &m->said[m->count];
+	struct statement *s = &m->statements[m->count];
 
 	assert_true(m->count < STATEMENTS_MAX);
 	m->count++;
@@ -147,12 +148,12 @@ struct statement *say(struct moment *m, const char *output, const char *about, c
 	s->health = "";
 	s->age_ms = FACT_UNKNOWN;
 	snprintf(s->about, sizeof(s->about), "%s", about);
-	copy_words(s->text, sizeof(s->text), text);
+	copy_squeezed(s->text, sizeof(s->text), text);
 	replace_names(m, s->text, sizeof(s->text));
 	return s;
 }
 
-void each_line(struct moment *m, const char *output, const char *text, take_line *take)
+void each_line(struct moment *m, const char *output, const char *text, line_handler *handle)
 {
 	char line[LINE_BYTES];
 
@@ -162,15 +163,15 @@ void each_line(struct moment *m, const char *output, const char *text, take_line
 		snprintf(line, sizeof(line), "%.*s", (int)len, text);
 		if (len >= strlen("│") && strcmp(line + strlen(line) - strlen("│"), "│") == 0)
 			line[strlen(line) - strlen("│")] = '\0';
-		take(m, output, line);
+		handle(m, output, line);
 		text += len + (text[len] == '\n');
 	}
 }
 
-const struct statement *said_by(const struct moment *m, const char *output)
+const struct statement *first_statement(const struct moment *m, const char *output)
 {
 	for (size_t i = 0; i < m->count; i++)
-		if (strcmp(m->said[i].output, output) == 0)
-			return &m->said[i];
+		if (strcmp(m->statements[i].output, output) == 0)
+			return &m->statements[i];
 	return NULL;
 }

@@ -1,4 +1,4 @@
-/* Rules that all outputs keep at any moment. One that is broken calls contradict. */
+/* Invariants between all outputs at any moment. A check reports a violation with contradict. */
 #ifndef TESTS_OUTPUT_RULES_H
 #define TESTS_OUTPUT_RULES_H
 

@@ -1,4 +1,4 @@
-/* Sets and clusters whose servers run on several hosts. */
+/* Replication groups and clusters whose servers run on several hosts. */
 #ifndef TESTS_PLACES_H
 #define TESTS_PLACES_H
 
@@ -8,7 +8,7 @@
 #define B "10.0.0.2"
 #define C "10.0.0.3"
 
-/* Where each of a set's servers runs: Sentinels 26001 to 26003, master 21001, its replicas. */
+/* The hosts of Sentinels 26001 to 26003, master 21001 and its replicas. */
 struct places {
 	const char *sentinels[3], *master, *replicas[2];
 };
@@ -46,7 +46,7 @@ static inline void sentinel_says(struct world *w, const struct places *p, int i)
 	listed(w, ASK_SENTINEL_SENTINELS, id, "mymaster", items, 2);
 }
 
-/* clients: as INFO counts them; more: lines of the master's. */
+/* Applies INFO for all data nodes. The master reports `clients` and the extra lines in `more`. */
 static inline void data_nodes(struct world *w, const struct places *p, int clients,
 			      const char *more)
 {

@@ -1,6 +1,7 @@
-/* A small model of servers, for the tests of the recovery. It shares no logic with src/actions/action: it has roles, replication ids and
- * offsets as in replication.c, a pause with a standing order, a fence, settings in memory and in files, and Sentinels that lead
- * a failover. Each acknowledged write is one bit, so a lost one is seen directly. */
+/* Simulated servers for the recovery tests, independent of src/actions. They have roles,
+ * replication ids and offsets as in replication.c, a pause with a queued demotion, a fence,
+ * settings in memory and in files, and Sentinels that lead a failover. Each acknowledged write is
+ * one bit, so a lost write is easy to detect. */
 #ifndef TESTS_RECOVERY_SERVERS_H
 #define TESTS_RECOVERY_SERVERS_H
 
@@ -28,7 +29,7 @@ struct server {
 	int run_id;
 	int64_t memory[SETTING_KEYS], file[SETTING_KEYS];
 
-	int master; /* of a Sentinel: the one that it names */
+	int master; /* for a Sentinel, the master that it reports */
 	int replid, replid2;
 	int64_t offset, second_offset, full_syncs;
 	bool is_linked, is_writable;

@@ -1,4 +1,5 @@
-/* Advice names no action that would be refused. These rules read the text, and open real dialogs. */
+/* Advice names no action that would be refused. These rules read the text, and open real
+ * dialogs. */
 #include "config.h"
 
 #include <stdio.h>
@@ -39,7 +40,7 @@ static bool some_selection_accepts(const struct moment *m, const struct action_k
 static bool key_works(const struct moment *m, enum headline_key key)
 {
 	const struct deployment *d = model_deployment(m->model, m->deployment_id);
-	struct action_context on = {.deployment_id = d->id}, aimed;
+	struct action_context on = {.deployment_id = d->id}, targeted;
 	const struct action_kind *kind;
 	const struct group *g;
 	struct verdict v;
@@ -49,11 +50,11 @@ static bool key_works(const struct moment *m, enum headline_key key)
 	on.group_id = g ? g->id : 0;
 	if (key == HEADLINE_FAILOVER)
 		return dialog_accepts(m, &action_failover, &on);
-	aimed = on;
-	aimed.node_id = v.lead.node_id;
-	aimed.aim = action_target_of_problem(m->model, &v.lead);
-	kind = action_for_aim(m->model, &aimed);
-	return kind ? dialog_accepts(m, kind, &aimed) : dialog_accepts(m, &action_demote, &on);
+	targeted = on;
+	targeted.node_id = v.lead.node_id;
+	targeted.aim = action_target_of_problem(m->model, &v.lead);
+	kind = action_for_aim(m->model, &targeted);
+	return kind ? dialog_accepts(m, kind, &targeted) : dialog_accepts(m, &action_demote, &on);
 }
 
 /* Returns the action whose command the text names first; NULL: none. */
@@ -76,7 +77,7 @@ static const struct action_kind *command_in(const char *text)
 
 static void named_actions_are_accepted(const struct moment *m)
 {
-	for (const struct statement *s = m->said; s < m->said + m->count; s++) {
+	for (const struct statement *s = m->statements; s < m->statements + m->count; s++) {
 		const struct action_kind *kind = command_in(s->text);
 
 		if ((strstr(s->text, "press f") && !key_works(m, HEADLINE_FAILOVER)) ||
@@ -86,7 +87,7 @@ static void named_actions_are_accepted(const struct moment *m)
 	}
 }
 
-static void read_only_names_none(const struct moment *m)
+static void read_only_advises_no_action(const struct moment *m)
 {
 	const struct deployment *d = model_deployment(m->model, m->deployment_id);
 	struct dry_run_session session = {.is_read_only = true};
@@ -107,6 +108,6 @@ static void read_only_names_none(const struct moment *m)
 
 const struct output_rule rules_of_advice[] = {
     {"advice names only actions whose dialogs accept", named_actions_are_accepted},
-    {"a read-only session is offered no action", read_only_names_none},
+    {"a read-only session is offered no action", read_only_advises_no_action},
     {NULL, NULL},
 };

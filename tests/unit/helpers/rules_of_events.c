@@ -1,4 +1,4 @@
-/* What is wrong now has begun in the log, and has not ended there. */
+/* Every active alert has a start event in the log, and no end event. */
 #include "config.h"
 
 #include "output_rules.h"
@@ -7,20 +7,20 @@
 
 #include "contradictions.h"
 
-/* The log waits with some: a replica's link to its master may come back by itself. */
+/* Some events are logged late, because a replication link may recover by itself. */
 #define LOG_LATE_MS 15000
 
 static bool is_about(const struct event *e, const json_t *alert)
 {
-	const char *addr = json_word(alert, "addr");
+	const char *addr = json_text(alert, "addr");
 
-	/* A disagreement is about the set, and its address is that of who differs. */
+	/* Match a disagreement by group, because its address is that of the dissenting node. */
 	if (e->about[0])
-		return strcmp(e->subject, json_word(alert, "subject")) == 0;
+		return strcmp(e->subject, json_text(alert, "subject")) == 0;
 	return addr[0] == '\0' || strcmp(e->addr, addr) == 0 || strstr(e->others, addr);
 }
 
-/* The latest event that begins it, else the one that ends it; NULL: there is neither. */
+/* Returns the alert's latest open start event, else its end event, else NULL. */
 static const struct event *latest(const struct moment *m, const json_t *alert, const char *name)
 {
 	const struct event *e, *end = NULL;
@@ -28,7 +28,7 @@ static const struct event *latest(const struct moment *m, const json_t *alert, c
 	for (size_t i = event_log_count(m->log); i > 0; i--) {
 		e = event_log_at(m->log, i - 1);
 		if (strcmp(e->name + 1, name + 1) != 0 ||
-		    strcmp(e->deployment, json_word(m->deployment, "name")) != 0 ||
+		    strcmp(e->deployment, json_text(m->deployment, "name")) != 0 ||
 		    !is_about(e, alert))
 			continue;
 		/* Disagreements about other things go on when one ends. */
@@ -48,16 +48,16 @@ static void alert_is_in_the_log(const struct moment *m)
 
 	json_array_foreach(m->alerts, i, alert)
 	{
-		name = json_word(alert, "event");
+		name = json_text(alert, "event");
 		age = json_object_get(alert, "age_ms");
 		if (name[0] == '\0')
 			continue;
 		e = latest(m, alert, name);
 		if (e && e->name[0] == '-')
-			contradict(m, "an alert", json_word(alert, "message"), "the log", e->name);
+			contradict(m, "an alert", json_text(alert, "message"), "the log", e->name);
 		else if (!e && json_is_integer(age) && json_integer_value(age) > LOG_LATE_MS &&
 			 json_integer_value(age) < m->after_ms)
-			contradict(m, "an alert", json_word(alert, "message"), "the log has no",
+			contradict(m, "an alert", json_text(alert, "message"), "the log has no",
 				   name);
 	}
 }

@@ -13,37 +13,37 @@
 
 /* --- one sentence ---------------------------------------------------------------------------- */
 
-/* What outputs may leave out: the deployment's name, and the host that all have. */
-static void plain_of(const struct moment *m, const char *text, char out[static STATEMENT_TEXT])
+/* Removes the parts that outputs may omit: the deployment's name and the common host. */
+static void normalize(const struct moment *m, const char *text, char out[static STATEMENT_TEXT])
 {
 	char host[NAME_BYTES];
 	const json_t *master = master_at(m, 0);
-	const char *name = master ? json_word(master, "name") : "";
+	const char *name = master ? json_text(master, "name") : "";
 	const char *const names[] = {strchr(name, ':') ? "" : name, host, NULL};
 
-	snprintf(host, sizeof(host), "%s", json_word(json_array_get(m->nodes, 0), "addr"));
+	snprintf(host, sizeof(host), "%s", json_text(json_array_get(m->nodes, 0), "addr"));
 	if (strrchr(host, ':'))
 		strrchr(host, ':')[1] = '\0';
-	copy_plain(out, STATEMENT_TEXT, text, names);
+	copy_normalized(out, STATEMENT_TEXT, text, names);
 }
 
-#define SAME_BEGIN 16
+#define PREFIX_BYTES 16
 
-/* One is in the other, or goes on where that one ends: there was no room for more. */
+/* True if b contains a, or ends with a truncated copy of a. */
 static bool is_same_sentence(const struct moment *m, const char *a, const char *b)
 {
-	char one[STATEMENT_TEXT], other[STATEMENT_TEXT], begin[SAME_BEGIN + 1];
+	char one[STATEMENT_TEXT], other[STATEMENT_TEXT], prefix[PREFIX_BYTES + 1];
 	const char *hit;
 
-	plain_of(m, a, one);
-	plain_of(m, b, other);
-	snprintf(begin, sizeof(begin), "%.*s", SAME_BEGIN, one);
-	hit = strstr(other, begin);
+	normalize(m, a, one);
+	normalize(m, b, other);
+	snprintf(prefix, sizeof(prefix), "%.*s", PREFIX_BYTES, one);
+	hit = strstr(other, prefix);
 	return hit && (strncmp(hit, one, strlen(one)) == 0 || strncmp(hit, one, strlen(hit)) == 0);
 }
 
-/* That clients are served again, or have a new master. */
-static bool is_news(const char *headline)
+/* True if the headline reports that clients are served again, or have a new master. */
+static bool is_recovery_notice(const char *headline)
 {
 	return strncmp(headline, "RECOVER", 7) == 0 || strncmp(headline, "OK ", 3) == 0 ||
 	       ((strncmp(headline, "FAILOVER ", 9) == 0 ||
@@ -53,29 +53,29 @@ static bool is_news(const char *headline)
 
 static void headline_is_an_alert(const struct moment *m)
 {
-	const char *headline = json_word(m->deployment, "headline");
+	const char *headline = json_text(m->deployment, "headline");
 	const json_t *alert;
 	size_t i;
 
-	if (is_news(headline))
+	if (is_recovery_notice(headline))
 		return;
 	json_array_foreach(
 	    m->alerts, i,
-	    alert) if (is_same_sentence(m, headline, json_word(alert, "message"))) return;
+	    alert) if (is_same_sentence(m, headline, json_text(alert, "message"))) return;
 	if (json_array_size(m->alerts) > 0)
 		contradict(m, "headline", headline, "the first alert",
-			   json_word(json_array_get(m->alerts, 0), "message"));
+			   json_text(json_array_get(m->alerts, 0), "message"));
 }
 
-static bool is_told_by_an_alert(const struct moment *m, const struct statement *told)
+static bool matches_an_alert(const struct moment *m, const struct statement *statement)
 {
 	const json_t *alert;
 	size_t i;
 
 	json_array_foreach(m->alerts, i, alert)
 	{
-		if (strcmp(told->about, json_word(alert, "addr")) == 0 &&
-		    strcmp(told->text, json_word(alert, "message")) == 0)
+		if (strcmp(statement->about, json_text(alert, "addr")) == 0 &&
+		    strcmp(statement->text, json_text(alert, "message")) == 0)
 			return true;
 	}
 	return false;
@@ -83,32 +83,32 @@ static bool is_told_by_an_alert(const struct moment *m, const struct statement *
 
 static void on_alert_is_an_alert(const struct moment *m)
 {
-	const struct statement *first = said_by(m, "alert");
+	const struct statement *first = first_statement(m, "alert");
 
-	for (const struct statement *s = m->said; s < m->said + m->count; s++)
-		if (strcmp(s->output, "on-alert") == 0 && !is_told_by_an_alert(m, s))
+	for (const struct statement *s = m->statements; s < m->statements + m->count; s++)
+		if (strcmp(s->output, "on-alert") == 0 && !matches_an_alert(m, s))
 			contradict(m, "on-alert", s->text, "alerts", first ? first->text : "none");
 }
 
-/* Those that may leave out the word that it begins with. */
+/* Compares without the headline's leading state, which some outputs omit. */
 static void headline_is_everywhere(const struct moment *m)
 {
 	static const char *const outputs[] = {"--once", "line 2", "fleet", "report"};
-	const char *headline = json_word(m->deployment, "headline");
-	const char *words = strstr(headline, "  ");
+	const char *headline = json_text(m->deployment, "headline");
+	const char *sentence = strstr(headline, "  ");
 
-	for (size_t i = 0; words && i < sizeof(outputs) / sizeof(outputs[0]); i++) {
-		const struct statement *s = said_by(m, outputs[i]);
+	for (size_t i = 0; sentence && i < sizeof(outputs) / sizeof(outputs[0]); i++) {
+		const struct statement *s = first_statement(m, outputs[i]);
 
-		if (s && !is_same_sentence(m, words, s->text))
+		if (s && !is_same_sentence(m, sentence, s->text))
 			contradict(m, "headline", headline, s->output, s->text);
 	}
 }
 
 /* --- what to do ------------------------------------------------------------------------------ */
 
-/* "127.0.0.1:6401: fail over by hand": what is to be done says for which of several masters. */
-static const char *behind_master(const struct moment *m, const char *todo)
+/* Skips the prefix, such as "127.0.0.1:6401: ", that advice has when there are several masters. */
+static const char *skip_master_prefix(const struct moment *m, const char *todo)
 {
 	const json_t *master;
 
@@ -128,9 +128,9 @@ static bool is_advised(const struct moment *m, const char *todo)
 	size_t i;
 
 	json_array_foreach(m->alerts, i,
-			   alert) if (json_word(alert, "advice")[0] &&
-				      is_same_sentence(m, behind_master(m, todo),
-						       json_word(alert, "advice"))) return true;
+			   alert) if (json_text(alert, "advice")[0] &&
+				      is_same_sentence(m, skip_master_prefix(m, todo),
+						       json_text(alert, "advice"))) return true;
 	return false;
 }
 
@@ -139,15 +139,16 @@ static bool is_to_do(const struct moment *m, const char *advice)
 	const json_t *todo;
 	size_t i;
 
-	json_array_foreach(json_object_get(m->deployment, "todo"), i,
-			   todo) if (is_same_sentence(m, behind_master(m, json_string_value(todo)),
-						      advice)) return true;
+	json_array_foreach(
+	    json_object_get(m->deployment, "todo"), i,
+	    todo) if (is_same_sentence(m, skip_master_prefix(m, json_string_value(todo)),
+				       advice)) return true;
 	return false;
 }
 
 static void todo_is_advice(const struct moment *m)
 {
-	const struct statement *alert = said_by(m, "alert");
+	const struct statement *alert = first_statement(m, "alert");
 	const json_t *item;
 	size_t i;
 
@@ -155,20 +156,20 @@ static void todo_is_advice(const struct moment *m)
 			   item) if (alert && !is_advised(m, json_string_value(item)))
 	    contradict(m, "todo", json_string_value(item), "no alert's advice; the first alert",
 		       alert->text);
-	json_array_foreach(m->alerts, i, item) if (json_word(item, "advice")[0] &&
-						   !is_to_do(m, json_word(item, "advice")))
-	    contradict(m, "an alert's advice", json_word(item, "advice"), "not in todo of",
-		       json_word(m->deployment, "headline"));
+	json_array_foreach(m->alerts, i, item) if (json_text(item, "advice")[0] &&
+						   !is_to_do(m, json_text(item, "advice")))
+	    contradict(m, "an alert's advice", json_text(item, "advice"), "not in todo of",
+		       json_text(m->deployment, "headline"));
 }
 
-static void only_who_is_down_is_started(const struct moment *m)
+static void start_is_not_advised_for_running_server(const struct moment *m)
 {
 	const json_t *todo;
 	size_t i;
 
 	json_array_foreach(json_object_get(m->deployment, "todo"), i, todo)
 	{
-		const char *text = json_string_value(todo), *addr = server_named(m, text);
+		const char *text = json_string_value(todo), *addr = first_server_in(m, text);
 
 		if (strncmp(text, "start ", 6) == 0 && server_is_up(m, addr))
 			contradict(m, "todo", text, "a server's status", server_status(m, addr));
@@ -180,6 +181,6 @@ const struct output_rule rules_of_sentences[] = {
     {"on-alert is told what the alerts say", on_alert_is_an_alert},
     {"the headline is the same everywhere", headline_is_everywhere},
     {"what is to be done is what the alerts advise", todo_is_advice},
-    {"only who is down is to be started", only_who_is_down_is_started},
+    {"only who is down is to be started", start_is_not_advised_for_running_server},
     {NULL, NULL},
 };

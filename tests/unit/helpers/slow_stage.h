@@ -1,4 +1,4 @@
-/* A master whose counters grow second by second, and that answers what the watch would ask. */
+/* Simulates a master whose counters grow each second, and that replies to redoubt's polls. */
 #ifndef TESTS_SLOW_STAGE_H
 #define TESTS_SLOW_STAGE_H
 
@@ -21,8 +21,8 @@ struct second {
 	bool appends, io_threads, syncs, above_maxmemory;
 	const char *command;
 	int calls, command_ms, exec_ms;
-	const char *client, *key; /* in the slow log; NULL: its calls are not */
-	int logged_ms;            /* of one call among short ones */
+	const char *client, *key; /* for the slow log; client NULL: nothing is logged */
+	int logged_ms;            /* duration in the slow log; 0: the average per call */
 };
 
 static const struct second calm = {.cpu = 20, .commands = 400};
@@ -33,7 +33,7 @@ struct stage {
 	struct world w;
 	struct second sum;
 	int forks, asked, logs_asked;
-	char log[4000]; /* stripped */
+	char log[4000]; /* the slow log, as slow_log_parse reads it */
 	bool log_refused;
 	bool old; /* a recording without commandstats */
 };
@@ -111,7 +111,7 @@ static inline void count(struct stage *s, const struct second *d)
 	sum->fork = d->fork > 0 ? d->fork : sum->fork;
 }
 
-/* The master answers INFO, and commandstats if the watch would ask for them. */
+/* Applies the master's INFO reply, and its commandstats and slow log if they are due. */
 static inline void answer(struct stage *s, const struct second *d)
 {
 	const struct second *sum = &s->sum;

@@ -9,26 +9,26 @@
 #define SCREEN_WIDTH  200
 #define SCREEN_HEIGHT 40
 
-/* "├─◐ 127.0.0.1:6390  replica full resync risk in 12 s      7.0.15": its sign and what stands behind it. */
-static const char *behind_sign(const char *line, const char **health)
+/* Sets *health from the line's first health symbol. Returns the text after it, or NULL. */
+static const char *skip_symbol(const char *line, const char **health)
 {
-	static const char *const signs[][2] = {
+	static const char *const symbols[][2] = {
 	    {"✖ ", "critical"}, {"◐ ", "warning"}, {"○ ", "unknown"}, {"● ", "ok"}};
 	const char *first = NULL;
 
-	for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++) {
-		const char *hit = strstr(line, signs[i][0]);
+	for (size_t i = 0; i < sizeof(symbols) / sizeof(symbols[0]); i++) {
+		const char *hit = strstr(line, symbols[i][0]);
 
 		if (hit && (!first || hit < first)) {
 			first = hit;
-			*health = signs[i][1];
+			*health = symbols[i][1];
 		}
 	}
 	return first ? first + strlen("● ") : NULL;
 }
 
-/* Up to the end of what is said of its state: numbers follow behind a gap. */
-static void say_row(struct moment *m, const char *output, const char *addr, const char *row,
+/* Adds the row up to the end of its state column; the numbers follow after a wide gap. */
+static void add_row(struct moment *m, const char *output, const char *addr, const char *row,
 		    const char *health)
 {
 	char text[STATEMENT_TEXT];
@@ -44,22 +44,22 @@ static void say_row(struct moment *m, const char *output, const char *addr, cons
 		assert_string_not_equal(health, "warning");
 	if (!server_is_up(m, addr) && strcmp(health, "critical") == 0)
 		health = "";
-	say(m, output, addr, text)->health = health;
+	add_statement(m, output, addr, text)->health = health;
 }
 
-static void take_row(struct moment *m, const char *output, const char *line)
+static void parse_row(struct moment *m, const char *output, const char *line)
 {
-	const char *health, *row = behind_sign(line, &health), *addr;
+	const char *health, *row = skip_symbol(line, &health), *addr;
 
 	if (!row)
 		return;
-	addr = server_named(m, row);
+	addr = first_server_in(m, row);
 	if (addr[0] && find_server(row, addr) == row)
-		say_row(m, output, addr, row, health);
+		add_row(m, output, addr, row, health);
 }
 
-/* The heading of a master's servers: "mymaster  quorum 2 of 3  ckquorum ok  if it fails, 127.0.0.1:6392 takes over" */
-static void take_heading(struct moment *m, const char *line)
+/* Parses a group's heading, such as "mymaster  quorum 2 of 3  ckquorum ok". */
+static void parse_heading(struct moment *m, const char *line)
 {
 	const json_t *master;
 
@@ -67,23 +67,23 @@ static void take_heading(struct moment *m, const char *line)
 		const char *name = strstr(line, master_name(master));
 
 		if (name && name - line < 8 && name[strlen(master_name(master))] == ' ')
-			say(m, "topology", master_addr(master), name);
+			add_statement(m, "topology", master_addr(master), name);
 	}
 }
 
 /* A note about a failover may begin with an address as well. */
-static void take_topology_row(struct moment *m, const char *output, const char *line)
+static void parse_topology_row(struct moment *m, const char *output, const char *line)
 {
 	static const char note[] = " cannot be promoted";
 	const char *health;
 
-	if (!behind_sign(line, &health))
-		take_heading(m, line);
+	if (!skip_symbol(line, &health))
+		parse_heading(m, line);
 	else if (!strstr(line, note))
-		take_row(m, output, line);
+		parse_row(m, output, line);
 }
 
-/* "<1 m  5 s  CLUSTER DOWN": since when stands behind the last event's age. */
+/* Parses the "since" column, which follows the last event's age: "<1 m  5 s  CLUSTER DOWN". */
 static int64_t since_in(const char *row)
 {
 	int64_t ms;
@@ -98,11 +98,11 @@ static int64_t since_in(const char *row)
 	return FACT_UNKNOWN;
 }
 
-/* A fleet's row has the deployment's name behind its health in capitals. */
-static void take_fleet_row(struct moment *m, const char *output, const char *line)
+/* In a Fleet row, the deployment's name follows the health. */
+static void parse_fleet_row(struct moment *m, const char *output, const char *line)
 {
-	const char *health, *row = behind_sign(line, &health);
-	const char *name = json_word(m->deployment, "name");
+	const char *health, *row = skip_symbol(line, &health);
+	const char *name = json_text(m->deployment, "name");
 	struct statement *s;
 
 	if (!row)
@@ -111,7 +111,7 @@ static void take_fleet_row(struct moment *m, const char *output, const char *lin
 	row += strspn(row, " ");
 	if (strncmp(row, name, strlen(name)) != 0 || row[strlen(name)] != ' ')
 		return;
-	s = say(m, output, "", row);
+	s = add_statement(m, output, "", row);
 	s->health = health;
 	s->age_ms = since_in(s->text);
 }
@@ -121,8 +121,8 @@ struct screen *open_for_rows(void)
 	return open_headless(SCREEN_WIDTH, SCREEN_HEIGHT, false);
 }
 
-static void say_screen(struct moment *m, struct screen *s, const struct view_context *c,
-		       const struct view_ops *ops, take_line *take)
+static void collect_screen(struct moment *m, struct screen *s, const struct view_context *c,
+			   const struct view_ops *ops, line_handler *handle)
 {
 	struct view *v = view_new(ops);
 	struct pane whole = pane_whole(s);
@@ -132,21 +132,20 @@ static void say_screen(struct moment *m, struct screen *s, const struct view_con
 	v->ops->rebuild(v, c);
 	v->ops->draw(v, c, &whole, true);
 	screen_dump(s, &drawn, false);
-	each_line(m, ops->name, buf_str(&drawn), take);
+	each_line(m, ops->name, buf_str(&drawn), handle);
 	buf_free(&drawn);
 	view_free(v);
 }
 
-static void take_headline(struct moment *m, const char *output, const char *line)
+static void parse_headline(struct moment *m, const char *output, const char *line)
 {
 	const char *begin = line + strspn(line, " ");
 
 	if (begin[0] && strncmp(begin, "redoubt ", 8) != 0)
-		say(m, output, "", begin);
+		add_statement(m, output, "", begin);
 }
 
-/* The screen's second line: the headline, with what to do. */
-static void say_second_line(struct moment *m, struct screen *s, const struct view_context *c)
+static void collect_status_line(struct moment *m, struct screen *s, const struct view_context *c)
 {
 	static const struct tab tab = {'1', "Dashboard", "Dash", 0, false};
 	struct pane whole = pane_whole(s), two = pane_sub(&whole, 0, 0, 2, SCREEN_WIDTH);
@@ -155,15 +154,15 @@ static void say_second_line(struct moment *m, struct screen *s, const struct vie
 	assert_true(screen_frame_begin(s));
 	header_draw(&two, c, &tab, 1, 0);
 	screen_dump(s, &drawn, false);
-	each_line(m, "line 2", buf_str(&drawn), take_headline);
+	each_line(m, "line 2", buf_str(&drawn), parse_headline);
 	buf_free(&drawn);
 }
 
-void say_screens(struct moment *m, struct screen *s, const struct view_context *c)
+void collect_screens(struct moment *m, struct screen *s, const struct view_context *c)
 {
-	say_second_line(m, s, c);
-	say_screen(m, s, c, &topology_view, take_topology_row);
-	say_screen(m, s, c, &replication_view, take_row);
-	say_screen(m, s, c, &nodes_view, take_row);
-	say_screen(m, s, c, &fleet_view, take_fleet_row);
+	collect_status_line(m, s, c);
+	collect_screen(m, s, c, &topology_view, parse_topology_row);
+	collect_screen(m, s, c, &replication_view, parse_row);
+	collect_screen(m, s, c, &nodes_view, parse_row);
+	collect_screen(m, s, c, &fleet_view, parse_fleet_row);
 }

@@ -1,4 +1,4 @@
-/* What the screens' rows say of a deployment's servers. */
+/* Collects statements on a deployment's servers from the rows of the screens. */
 #ifndef TESTS_STATEMENT_ROWS_H
 #define TESTS_STATEMENT_ROWS_H
 
@@ -7,7 +7,7 @@
 #include "views/view.h"
 
 struct screen *open_for_rows(void);
-/* c: with the model, its times and the deployment. */
-void say_screens(struct moment *m, struct screen *s, const struct view_context *c);
+/* `c` must have the model, the times and the deployment set. */
+void collect_screens(struct moment *m, struct screen *s, const struct view_context *c);
 
 #endif

@@ -23,7 +23,7 @@ static const int64_t unit_ms[] = {1, 1000, 60000, 3600000, 86400000};
 #define TIME_UNITS (sizeof(unit_ms) / sizeof(unit_ms[0]))
 #define UNITS      (sizeof(units) / sizeof(units[0]))
 
-/* The unit that stands there; UNITS: none. */
+/* Returns the index of the unit at the start of the text, or UNITS. */
 static size_t unit_at(const char *text)
 {
 	size_t i = 0, len = 0;
@@ -81,7 +81,7 @@ bool duration_at(const char *text, int64_t *ms)
 
 /* --- outages --------------------------------------------------------------------------------- */
 
-static bool stands_behind(const char *text, const char *at, const char *const *words)
+static bool is_preceded_by(const char *text, const char *at, const char *const *words)
 {
 	for (; *words; words++) {
 		size_t len = strlen(*words);
@@ -111,7 +111,7 @@ bool outage_in(const char *text, int64_t *ms)
 
 	for (const char *const *begin = begins; *begin; begin++)
 		for (const char *hit = strstr(text, *begin); hit; hit = strstr(hit + 1, *begin))
-			if (!stands_behind(text, hit, other_things) &&
+			if (!is_preceded_by(text, hit, other_things) &&
 			    duration_at(hit + strlen(*begin), ms))
 				return true;
 	return outage_of_state(text, ms);
@@ -123,12 +123,12 @@ bool outage_in(const char *text, int64_t *ms)
 static bool lacks_votes(const char *text)
 {
 	for (; *text; text++) {
-		int there, all, needed, end = 0;
+		int available, all, needed, end = 0;
 
 		if (isdigit((unsigned char)*text) &&
-		    sscanf(text, "%d of %d %*[^,;:], %d needed%n", &there, &all, &needed, &end) ==
-			3 &&
-		    end > 0 && there < needed)
+		    sscanf(text, "%d of %d %*[^,;:], %d needed%n", &available, &all, &needed,
+			   &end) == 3 &&
+		    end > 0 && available < needed)
 			return true;
 	}
 	return false;
@@ -144,7 +144,7 @@ enum claim claim_in(const char *text)
 	    "no replica is promoted",      "can fail over now: no",
 	    "redoubt_failover_possible 0", NULL};
 
-	/* Of one that runs it is not asked whether it can. */
+	/* A running failover implies no claim on whether a failover is possible. */
 	if (strstr(text, "FAILOVER") || strstr(text, "SWITCHOVER") ||
 	    strstr(text, "failover running"))
 		return CLAIMS_NOTHING;
@@ -157,8 +157,8 @@ unsigned obstacles_in(const char *text)
 {
 	static const char *const votes[] = {"needed", "Sentinels are down", "can vote", NULL};
 	static const char *const agreement[] = {"agree", "different", "differ", NULL};
-	static const char *const nobody[] = {"no replica", "be promoted", "nobody", NULL};
-	static const char *const *const all[] = {votes, agreement, nobody};
+	static const char *const no_candidate[] = {"no replica", "be promoted", "nobody", NULL};
+	static const char *const *const all[] = {votes, agreement, no_candidate};
 	const char *why = strcasestr(text, "failover");
 	unsigned found = 0;
 
@@ -195,7 +195,7 @@ static size_t to_skip(const char *text, const char *const *names)
 	return strspn(text, " ,:.\\");
 }
 
-void copy_plain(char *out, size_t size, const char *text, const char *const *names)
+void copy_normalized(char *out, size_t size, const char *text, const char *const *names)
 {
 	size_t len = 0, skip;
 

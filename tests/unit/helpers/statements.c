@@ -10,31 +10,31 @@
 #include "recorded.h"
 #include "statement_rows.h"
 
-/* A long recording is looked at more rarely. */
+/* Long recordings are sampled at longer intervals. */
 #define STEP_MS     200
 #define MOMENTS_MAX 300
 
-struct playing {
+struct playback {
 	struct replay replay;
 	int64_t now_ms, wall_ms;
 	struct screen *screen;
 	struct alerts alert_rules;
-	struct alert_state *alert_book;
+	struct alert_state *alert_state;
 	struct buf json, text, metrics, report;
 	struct moment moment;
 };
 
 /* --- the JSON -------------------------------------------------------------------------------- */
 
-static void say_word(struct moment *m, const char *output, const char *name)
+static void collect_field(struct moment *m, const char *output, const char *name)
 {
-	const char *text = json_word(m->deployment, name);
+	const char *text = json_text(m->deployment, name);
 
 	if (text[0])
-		say(m, output, "", text);
+		add_statement(m, output, "", text);
 }
 
-static void say_alerts(struct moment *m)
+static void collect_alerts(struct moment *m)
 {
 	const json_t *alert;
 	size_t i;
@@ -42,29 +42,29 @@ static void say_alerts(struct moment *m)
 	json_array_foreach(m->alerts, i, alert)
 	{
 		const json_t *age = json_object_get(alert, "age_ms");
-		struct statement *s =
-		    say(m, "alert", json_word(alert, "addr"), json_word(alert, "message"));
+		struct statement *s = add_statement(m, "alert", json_text(alert, "addr"),
+						    json_text(alert, "message"));
 
 		if (json_is_integer(age))
 			s->age_ms = json_integer_value(age);
 	}
 }
 
-static void say_writes(struct moment *m, const char *about, const json_t *of)
+static void collect_writes(struct moment *m, const char *about, const json_t *object)
 {
-	const json_t *writes = json_object_get(of, "writes");
+	const json_t *writes = json_object_get(object, "writes");
 	const json_t *age = json_object_get(writes, "since_ms");
-	const char *reason = json_word(writes, "reason");
+	const char *reason = json_text(writes, "reason");
 
 	if (reason[0] && json_is_integer(age))
-		say(m, "writes", about, reason)->age_ms = json_integer_value(age);
+		add_statement(m, "writes", about, reason)->age_ms = json_integer_value(age);
 }
 
-/* The verdict and each reason that it does not name itself. */
-static void say_readiness(struct moment *m, const json_t *master)
+/* Collects the readiness message, plus the reasons that it does not already contain. */
+static void collect_readiness(struct moment *m, const json_t *master)
 {
 	const json_t *readiness = json_object_get(master, "readiness"), *reason;
-	const char *message = json_word(readiness, "message");
+	const char *message = json_text(readiness, "message");
 	char text[STATEMENT_TEXT];
 	size_t i;
 
@@ -77,27 +77,27 @@ static void say_readiness(struct moment *m, const json_t *master)
 			snprintf(text + len, sizeof(text) - len, "; %s", json_string_value(reason));
 	}
 	if (text[0])
-		say(m, "ready", master_addr(master), text);
-	/* Of a plain set it says whether that can be done by hand. */
+		add_statement(m, "ready", master_addr(master), text);
+	/* In standalone replication, the verdict refers to a manual failover. */
 	if (strncmp(message, "no automatic failover", 21) == 0)
 		return;
-	snprintf(text, sizeof(text), "can fail over now: %s", json_word(readiness, "verdict"));
-	say(m, "readiness.verdict", master_addr(master), text);
+	snprintf(text, sizeof(text), "can fail over now: %s", json_text(readiness, "verdict"));
+	add_statement(m, "readiness.verdict", master_addr(master), text);
 }
 
-static void say_json(struct moment *m)
+static void collect_json(struct moment *m)
 {
-	const char *health = json_word(m->deployment, "health");
+	const char *health = json_text(m->deployment, "health");
 	const json_t *master;
 
-	say_word(m, "headline", "headline");
-	say_word(m, "summary", "summary");
-	say(m, "JSON", "", health)->health = health;
-	say_alerts(m);
-	say_writes(m, "", m->deployment);
+	collect_field(m, "headline", "headline");
+	collect_field(m, "summary", "summary");
+	add_statement(m, "JSON", "", health)->health = health;
+	collect_alerts(m);
+	collect_writes(m, "", m->deployment);
 	for (size_t i = 0; (master = master_at(m, i)); i++) {
-		say_writes(m, master_addr(master), master);
-		say_readiness(m, master);
+		collect_writes(m, master_addr(master), master);
+		collect_readiness(m, master);
 	}
 }
 
@@ -125,14 +125,14 @@ static bool begins_with_role(const char *text)
 }
 
 /* "  127.0.0.1:6400    master    up    7.0.15": a server's own line of --once. */
-static void take_server_line(struct moment *m, const char *output, const char *line)
+static void parse_server_line(struct moment *m, const char *output, const char *line)
 {
-	const char *begin = line + strspn(line, " "), *addr = server_named(m, begin);
-	const char *behind = begin + strlen(addr);
+	const char *begin = line + strspn(line, " "), *addr = first_server_in(m, begin);
+	const char *rest = begin + strlen(addr);
 
 	if (addr[0] && find_server(begin, addr) == begin &&
-	    begins_with_role(behind + strspn(behind, " ")))
-		say(m, output, addr, begin)->health = health_in(line);
+	    begins_with_role(rest + strspn(rest, " ")))
+		add_statement(m, output, addr, begin)->health = health_in(line);
 }
 
 /* The part of --once about this deployment; the caller's to free. */
@@ -142,7 +142,7 @@ static char *part_of(const struct moment *m, const char *text)
 	const char *part, *end;
 	char *copy;
 
-	snprintf(begin, sizeof(begin), "\n\n%s  ", json_word(m->deployment, "name"));
+	snprintf(begin, sizeof(begin), "\n\n%s  ", json_text(m->deployment, "name"));
 	part = strstr(text, begin);
 	if (!part) {
 		fail_msg("%s: --once lacks \"%s\":\n%s", m->recording, begin + 2, text);
@@ -155,17 +155,17 @@ static char *part_of(const struct moment *m, const char *text)
 	return copy;
 }
 
-static void say_text(struct moment *m, const char *text)
+static void collect_text(struct moment *m, const char *text)
 {
 	char *part = part_of(m, text), *end = strchr(part, '\n'), *sentence;
 
 	if (end)
 		*end = '\0';
-	sentence = strstr(part + strlen(json_word(m->deployment, "name")) + 2, ": ");
+	sentence = strstr(part + strlen(json_text(m->deployment, "name")) + 2, ": ");
 	if (sentence)
-		say(m, "--once", "", sentence + 2)->health = health_in(part);
+		add_statement(m, "--once", "", sentence + 2)->health = health_in(part);
 	if (end)
-		each_line(m, "--once", end + 1, take_server_line);
+		each_line(m, "--once", end + 1, parse_server_line);
 	free(part);
 }
 
@@ -175,22 +175,22 @@ static int64_t master_metric(const struct moment *m, const char *metric, const j
 	const char *line;
 
 	snprintf(series, sizeof(series), "\n%s{deployment=\"%s\",master=\"%s\"} ", metric,
-		 json_word(m->deployment, "name"), master_name(master));
+		 json_text(m->deployment, "name"), master_name(master));
 	line = strstr(m->metrics, series);
 	return line ? strtoll(line + strlen(series), NULL, 10) : FACT_UNKNOWN;
 }
 
-static void say_metric(struct moment *m, const char *name, const json_t *master)
+static void collect_metric(struct moment *m, const char *name, const json_t *master)
 {
 	int64_t value = master_metric(m, name, master);
 	char text[80];
 
 	snprintf(text, sizeof(text), "%s %lld", name, (long long)value);
 	if (value != FACT_UNKNOWN)
-		say(m, "metrics", master_addr(master), text);
+		add_statement(m, "metrics", master_addr(master), text);
 }
 
-static void say_metrics(struct moment *m)
+static void collect_metrics(struct moment *m)
 {
 	const json_t *master;
 
@@ -199,23 +199,24 @@ static void say_metrics(struct moment *m)
 	const char *line;
 
 	snprintf(series, sizeof(series), "redoubt_health{deployment=\"%s\"} ",
-		 json_word(m->deployment, "name"));
+		 json_text(m->deployment, "name"));
 	line = strstr(m->metrics, series);
 	if (line && line[strlen(series)] >= '0' && line[strlen(series)] <= '3')
-		say(m, "metrics", "", series)->health = health[line[strlen(series)] - '0'];
+		add_statement(m, "metrics", "", series)->health =
+		    health[line[strlen(series)] - '0'];
 	for (size_t i = 0; (master = master_at(m, i)); i++) {
-		say_metric(m, "redoubt_failover_possible", master);
-		say_metric(m, "redoubt_master_writable", master);
+		collect_metric(m, "redoubt_failover_possible", master);
+		collect_metric(m, "redoubt_master_writable", master);
 	}
 }
 
-static void take_report_line(struct moment *m, const char *output, const char *line)
+static void parse_report_line(struct moment *m, const char *output, const char *line)
 {
 	if (strncmp(line, "Now: ", 5) == 0)
-		say(m, output, "", line + 5);
+		add_statement(m, output, "", line + 5);
 }
 
-static void say_report(struct playing *p, const struct deployment *d)
+static void collect_report(struct playback *p, const struct deployment *d)
 {
 	const struct report_options options = {.deployment_id = d->id,
 					       .now_ms = p->now_ms,
@@ -225,24 +226,25 @@ static void say_report(struct playing *p, const struct deployment *d)
 
 	buf_reset(&p->report);
 	report_write(p->replay.m, &options, &p->report);
-	each_line(&p->moment, "report", buf_str(&p->report), take_report_line);
+	each_line(&p->moment, "report", buf_str(&p->report), parse_report_line);
 }
 
-/* What on-alert is told now, as its environment has it. */
-static void say_on_alert(struct playing *p, const struct deployment *d)
+/* Collects the messages that are due for the on-alert command. */
+static void collect_on_alert(struct playback *p, const struct deployment *d)
 {
 	struct alert_message message;
 
-	while (alert_state_next_message(p->alert_book, p->replay.m, p->now_ms, &message)) {
+	while (alert_state_next_message(p->alert_state, p->replay.m, p->now_ms, &message)) {
 		if (!message.resolved && strcmp(message.deployment, d->name) == 0)
-			say(&p->moment, "on-alert", message.addr, message.text);
-		alert_state_message_done(p->alert_book, message.number, true, p->now_ms);
+			add_statement(&p->moment, "on-alert", message.addr, message.text);
+		alert_state_message_done(p->alert_state, message.number, true, p->now_ms);
 	}
 }
 
 /* --- a recording ----------------------------------------------------------------------------- */
 
-static void look_at(struct playing *p, const struct deployment *d, const json_t *deployment)
+static void collect_statements(struct playback *p, const struct deployment *d,
+			       const json_t *deployment)
 {
 	const struct view_context c = {.model = p->replay.m,
 				       .now_ms = p->now_ms,
@@ -266,15 +268,15 @@ static void look_at(struct playing *p, const struct deployment *d, const json_t 
 	m->now_ms = p->now_ms;
 	m->screen = p->screen;
 	m->count = 0;
-	say_json(m);
-	say_text(m, buf_str(&p->text));
-	say_metrics(m);
-	say_screens(m, p->screen, &c);
-	say_report(p, d);
-	say_on_alert(p, d);
+	collect_json(m);
+	collect_text(m, buf_str(&p->text));
+	collect_metrics(m);
+	collect_screens(m, p->screen, &c);
+	collect_report(p, d);
+	collect_on_alert(p, d);
 }
 
-static json_t *write_outputs(struct playing *p)
+static json_t *write_outputs(struct playback *p)
 {
 	const struct model *m = p->replay.m;
 	json_error_t error;
@@ -292,17 +294,17 @@ static json_t *write_outputs(struct playing *p)
 	return json;
 }
 
-static void look_at_all(struct playing *p, void (*look)(const struct moment *))
+static void check_deployments(struct playback *p, void (*check)(const struct moment *))
 {
 	json_t *json = write_outputs(p);
 	const json_t *list = json_object_get(json, "deployments");
 	const struct deployment *d;
 	size_t cursor = 0, i = 0;
 
-	alert_state_update(p->alert_book, p->replay.m, p->now_ms);
+	alert_state_update(p->alert_state, p->replay.m, p->now_ms);
 	while ((d = model_next_deployment(p->replay.m, &cursor))) {
-		look_at(p, d, json_array_get(list, i++));
-		look(&p->moment);
+		collect_statements(p, d, json_array_get(list, i++));
+		check(&p->moment);
 	}
 	json_decref(json);
 }
@@ -316,22 +318,22 @@ static void name_recording(struct moment *m, const char *path)
 		*strstr(m->recording, ".rec") = '\0';
 }
 
-static struct playing *playing_new(const char *path)
+static struct playback *playback_new(const char *path)
 {
-	struct playing *p = mem_alloc(sizeof(*p));
+	struct playback *p = mem_alloc(sizeof(*p));
 
 	name_recording(&p->moment, path);
 	p->replay = replay_open(path);
 	p->screen = open_for_rows();
 	p->alert_rules = ALERTS_DEFAULT;
 	p->alert_rules.critical_for_s = p->alert_rules.warning_for_s = 1;
-	p->alert_book = alert_state_new(&p->alert_rules);
+	p->alert_state = alert_state_new(&p->alert_rules);
 	return p;
 }
 
-static void playing_free(struct playing *p)
+static void playback_free(struct playback *p)
 {
-	alert_state_free(p->alert_book);
+	alert_state_free(p->alert_state);
 	screen_close(p->screen);
 	replay_close(&p->replay);
 	buf_free(&p->json);
@@ -341,26 +343,26 @@ static void playing_free(struct playing *p)
 	free(p);
 }
 
-static void look_when(struct playing *p, int64_t at_ms, void (*look)(const struct moment *))
+static void check_moment(struct playback *p, int64_t at_ms, void (*check)(const struct moment *))
 {
 	advance(&p->replay, at_ms, 0);
 	p->now_ms = at_ms;
 	p->wall_ms = player_wall_ms(p->replay.p, at_ms);
 	p->moment.after_ms = at_ms - player_begin_ms(p->replay.p);
-	look_at_all(p, look);
+	check_deployments(p, check);
 }
 
-/* Not at its begin, when the first answers are still to come; and at its end, which is what --once shows. */
-void statements_play(const char *path, void (*look)(const struct moment *))
+/* Skips the start, which has no replies yet. Always includes the end, which --once shows. */
+void statements_play(const char *path, void (*check)(const struct moment *))
 {
-	struct playing *p = playing_new(path);
+	struct playback *p = playback_new(path);
 	int64_t begin_ms = player_begin_ms(p->replay.p), end_ms = player_end_ms(p->replay.p);
 	int64_t step_ms = (end_ms - begin_ms) / MOMENTS_MAX;
 
 	if (step_ms < STEP_MS)
 		step_ms = STEP_MS;
 	for (int64_t at_ms = begin_ms + step_ms; at_ms < end_ms; at_ms += step_ms)
-		look_when(p, at_ms, look);
-	look_when(p, end_ms, look);
-	playing_free(p);
+		check_moment(p, at_ms, check);
+	check_moment(p, end_ms, check);
+	playback_free(p);
 }

@@ -1,11 +1,10 @@
-/* What each output of redoubt says, as its user gets it: JSON, text, metrics, the rows of screens, the report, and what
- * on-alert is told. */
+/* Collects the statements of all outputs: JSON, text, metrics, screens, the report and on-alert. */
 #ifndef TESTS_STATEMENTS_H
 #define TESTS_STATEMENTS_H
 
 #include "moment.h"
 
-/* Plays a recording and calls look for each deployment, five times a second. */
-void statements_play(const char *path, void (*look)(const struct moment *));
+/* Plays a recording and calls `check` for each deployment, up to five times per recorded second. */
+void statements_play(const char *path, void (*check)(const struct moment *));
 
 #endif

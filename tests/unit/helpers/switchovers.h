@@ -1,4 +1,4 @@
-/* For tests of a switchover: its commands one after the other, each answered a moment later. */
+/* Steps through a Sentinel switchover: asserts each command, and replies to it. */
 #ifndef TESTS_SWITCHOVERS_H
 #define TESTS_SWITCHOVERS_H
 
@@ -36,7 +36,7 @@ static inline void all_at(struct world *w, int64_t master, int64_t a, int64_t b)
 	role_at(w, 21003, ROLE_REPLICA, b);
 }
 
-/* So long ago the Sentinel that is asked looked at its replicas. */
+/* Sets how long ago the leading Sentinel last refreshed its replicas' INFO. */
 static inline void looked(struct world *w, int64_t ago_ms)
 {
 	struct sentinel_instance a = good(21002), b = good(21003);
@@ -55,12 +55,12 @@ static inline struct run begin(void)
 
 	r.a = open_on(&r.w, &action_failover, MASTER);
 	assert_string_equal(r.a->sheet.forms[r.a->sheet.form], "graceful");
-	r.a->order.state = ORDER_IMPOSSIBLE; /* the one that has one says so */
+	r.a->order.state = ORDER_IMPOSSIBLE; /* tests of the queued demotion override this */
 	sent(r.a, &r.w);
 	return r;
 }
 
-/* By its own word and, where listed, by that of each Sentinel. */
+/* Sets a replica's priority in its INFO and, if is_listed, in every Sentinel's reply. */
 static inline void priority_at(struct world *w, int port, int priority, bool is_listed)
 {
 	struct sentinel_instance a = good(21002), b = good(21003);
@@ -77,7 +77,7 @@ static inline void priority_at(struct world *w, int port, int priority, bool is_
 		lists(w, sentinel, a, b);
 }
 
-/* Its sheet, on the replica that is to become master. */
+/* Opens the switchover dialog with the replica at `port` as the candidate. */
 static inline struct run begin_with(int port, int priority, int other_priority)
 {
 	struct run r = {.w = listed_world()};
@@ -98,7 +98,7 @@ static inline int finish(struct run *r)
 	return world_end(&r->w);
 }
 
-/* As the supervisor does before the first command. */
+/* Creates the journal, as the supervisor does before the first command. */
 static inline void write_journal(struct run *r)
 {
 	r->journal = malloc(sizeof(*r->journal));
@@ -138,22 +138,22 @@ static inline void no_command(struct run *r)
 		fail_msg("sent: %s", action_words(c.argc, c.argv, text, sizeof(text)));
 }
 
-/* The next one is that, to that port; it is not answered yet, and others may follow at once. */
-static inline void command_is_first(struct run *r, int port, const char *words)
+/* Asserts the next command and its port, without replying. More commands may follow. */
+static inline void command_is_first(struct run *r, int port, const char *expected)
 {
 	struct action_command c;
 	char sent_text[256];
 
 	assert_true(action_next(r->a, r->w.m, r->w.now, &c));
-	assert_string_equal(action_words(c.argc, c.argv, sent_text, sizeof(sent_text)), words);
+	assert_string_equal(action_words(c.argc, c.argv, sent_text, sizeof(sent_text)), expected);
 	assert_int_equal(port_of(&r->w, c.node_id), port);
 }
 
-/* The only one; it is answered a moment later. */
-static inline void command_is(struct run *r, int port, const char *words, enum answer answer,
+/* Asserts that only this command is sent, and replies 5 ms later. */
+static inline void command_is(struct run *r, int port, const char *expected, enum answer answer,
 			      const char *text)
 {
-	command_is_first(r, port, words);
+	command_is_first(r, port, expected);
 	no_command(r);
 	r->w.now += 5;
 	action_replied(r->a, r->w.m, r->a->command_count - 1, answer, text, r->w.now);
@@ -177,7 +177,7 @@ static inline void waits(struct run *r, int64_t ms)
 static inline void drained(struct run *r)
 {
 	command_is(r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
-	no_command(r); /* until they say how far they are */
+	no_command(r); /* waits for the replicas' offsets */
 	r->w.now += 50;
 	all_at(&r->w, 7000, 7000, 6900);
 	no_command(r); /* Sentinel may choose the one that lacks 100 bytes */
@@ -185,24 +185,24 @@ static inline void drained(struct run *r)
 	all_at(&r->w, 7000, 7000, 7000);
 }
 
-/* The replica says that it is master, and the other one is pointed at it. */
+/* The replica reports the master role. Expects REPLICAOF for the other replica. */
 static inline void promoted_at(struct run *r, int port)
 {
-	char words[64];
+	char expected[64];
 
 	role_at(&r->w, port, ROLE_MASTER, 7000);
-	snprintf(words, sizeof(words), "REPLICAOF 127.0.0.1 %d", port);
-	command_is(r, port == 21002 ? 21003 : 21002, words, ANSWER_OK, "OK");
+	snprintf(expected, sizeof(expected), "REPLICAOF 127.0.0.1 %d", port);
+	command_is(r, port == 21002 ? 21003 : 21002, expected, ANSWER_OK, "OK");
 }
 
-/* Every Sentinel sends clients there. */
+/* Every Sentinel reports the node at `port` as the master. */
 static inline void named_at(struct run *r, int port)
 {
 	for (int sentinel = 26001; sentinel <= 26003; sentinel++)
 		masters(&r->w, sentinel, port, 1, 0);
 }
 
-/* All of one write, and then the answers; exec: the last one, which tells. */
+/* Expects the pipelined demotion transaction, then replies. `exec` is the result of EXEC. */
 static inline void steps_down(struct run *r, int to, enum answer exec, const char *text)
 {
 	size_t first = r->a->command_count;

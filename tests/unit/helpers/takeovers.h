@@ -1,4 +1,4 @@
-/* For tests of a takeover in a plain set: its commands one after the other, each answered a moment later. */
+/* Steps through a failover in standalone replication: asserts each command, and replies to it. */
 #ifndef TESTS_TAKEOVERS_H
 #define TESTS_TAKEOVERS_H
 
@@ -73,50 +73,50 @@ static inline void no_command(struct run *r)
 		fail_msg("sent: %s", action_words(c.argc, c.argv, text, sizeof(text)));
 }
 
-/* The next one is that, to that port; it is answered a moment later. */
-static inline void command_is(struct run *r, int port, const char *words, enum answer answer,
+/* Asserts the next command and its port, and replies 5 ms later. */
+static inline void command_is(struct run *r, int port, const char *expected, enum answer answer,
 			      const char *text)
 {
 	struct action_command c;
 	char sent_text[SENTENCE_BYTES];
 
 	if (!action_next(r->a, r->w.m, r->w.now, &c))
-		fail_msg("nothing was sent, but should be: %s; %s", words, r->a->outcome);
-	assert_string_equal(action_words(c.argc, c.argv, sent_text, sizeof(sent_text)), words);
+		fail_msg("nothing was sent, but should be: %s; %s", expected, r->a->outcome);
+	assert_string_equal(action_words(c.argc, c.argv, sent_text, sizeof(sent_text)), expected);
 	assert_int_equal(node_at(&r->w, port)->id, c.node_id);
 	r->w.now += 5;
 	action_replied(r->a, r->w.m, r->a->command_count - 1, answer, text, r->w.now);
 }
 
-/* ROLE as it is asked while this goes on. */
-static inline void role_at(struct run *r, int port, enum role role, int of, int64_t offset)
+/* Applies a reply to ROLE, which is polled during a failover. */
+static inline void role_at(struct run *r, int port, enum role role, int master_port, int64_t offset)
 {
 	struct role_facts facts = {.role = role, .offset = offset};
 	struct observation o = observe(&r->w, ASK_ROLE, id_at(&r->w, port));
 
 	if (role == ROLE_REPLICA) {
-		facts.master = at_host(HOST, of);
+		facts.master = at_host(HOST, master_port);
 		snprintf(facts.state, sizeof(facts.state), "connected");
 	}
 	o.u.role = &facts;
 	apply(&r->w, &o);
 }
 
-static inline void asked(struct run *r, const char *words, enum answer answer, const char *text)
+static inline void asked(struct run *r, const char *expected, enum answer answer, const char *text)
 {
-	char argv[ACTION_ASK_ARGV][NAME_BYTES], said[SENTENCE_BYTES];
+	char argv[ACTION_ASK_ARGV][NAME_BYTES], request[SENTENCE_BYTES];
 	struct action_facts facts;
 	int argc = action_ask(r->a, r->w.m, argv, r->w.now);
 
-	assert_has(action_words(argc, argv, said, sizeof(said)), words);
+	assert_has(action_words(argc, argv, request, sizeof(request)), expected);
 	action_asked(r->a, answer, error_classify(text, strlen(text)), text, r->w.now, &facts);
 }
 
 /* The old master makes itself a replica and closes its clients' connections, in one transaction. */
 static inline void steps_down(struct run *r, enum answer answer, const char *text)
 {
-	bool heard = answer == ANSWER_OK || answer == ANSWER_REFUSED;
-	enum answer before = heard ? ANSWER_OK : answer;
+	bool has_reply = answer == ANSWER_OK || answer == ANSWER_REFUSED;
+	enum answer before = has_reply ? ANSWER_OK : answer;
 
 	command_is(r, OLD, "MULTI", before, "OK");
 	command_is(r, OLD, "REPLICAOF " HOST " 21002", before, "QUEUED");
@@ -141,7 +141,7 @@ static inline void new_counts(struct run *r, int full_syncs)
 	      "standalone", NEW, 2, 1, full_syncs);
 }
 
-/* Those that were told follow the new master, which has served so many full resyncs by then. */
+/* OTHER, and OLD if `old`, replicate from the new master, which reports `full_syncs` resyncs. */
 static inline void all_follow_after(struct run *r, bool old, int full_syncs)
 {
 	r->w.now += 100;

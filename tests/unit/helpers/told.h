@@ -1,4 +1,4 @@
-/* What line 2 says of a world, after its servers have answered with some more lines of INFO. */
+/* Assertions on the status line after servers have reported extra INFO lines. */
 #ifndef TESTS_TOLD_H
 #define TESTS_TOLD_H
 
@@ -17,7 +17,7 @@ static inline struct world one_candidate(void)
 	return w;
 }
 
-/* One node of a set answers, with lines of INFO beside those that it always has. */
+/* Applies the master's INFO reply with extra lines. */
 static inline void master_adds(struct world *w, const char *lines)
 {
 	infof(w, id_at(w, 21001), INFO_HEAD "# Replication\r\nrole:master\r\n%s", "standalone",

@@ -47,7 +47,7 @@ static inline void check_text(const struct model *m, const char *what, const cha
 	}
 }
 
-/* Leaves out what wrapping and a frame put between the characters of a text. */
+/* Appends the text without spaces, newlines and borders, so that wrapping does not matter. */
 static inline void add_squeezed(struct buf *out, const char *text)
 {
 	for (; *text; text++)
@@ -78,8 +78,8 @@ static inline void check_drawn_with_names(const struct buf *drawn, const struct 
 	check_drawn(drawn, named);
 }
 
-/* The parts of a dialog that cannot be scrolled are on the screen in full. The screen draws in ASCII. */
-/* Checks the summary, and then the details, each scrolled from top to bottom. */
+/* Checks that the dialog shows its texts in full, scrolling through the summary and then the
+ * details. The screen must be in ASCII mode. */
 static inline void check_dialog(struct screen *screen, const struct model *m, struct action *a)
 {
 	const struct view_context c = {.model = m};

@@ -1,4 +1,4 @@
-/* A frame as a picture: what servers say stays text in it. */
+/* SVG export: text from servers is escaped, and cannot become markup. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -11,7 +11,7 @@
 #include "tests/unit/helpers/headless.h"
 #include "tui/pane.h"
 
-static void draws_what_is_on_the_screen(void **state)
+static void svg_escapes_and_positions_text(void **state)
 {
 	struct screen *s = open_headless(30, 3, false);
 	struct pane w = pane_whole(s);
@@ -26,7 +26,7 @@ static void draws_what_is_on_the_screen(void **state)
 	assert_non_null(strstr(buf_str(&out), "<svg xmlns=\"http://www.w3.org/2000/svg\" "));
 	assert_non_null(strstr(buf_str(&out), "&lt;/text>&lt;script>x&amp;y&lt;/script></text>"));
 	assert_null(strstr(buf_str(&out), "<script"));
-	/* Its background is as wide as its cells, its text begins where the letters do. */
+	/* The background covers all cells, but the text starts after the leading space. */
 	assert_non_null(strstr(buf_str(&out), "<rect x=\"0.0\" y=\"17\" width=\"92.4\""));
 	assert_non_null(strstr(buf_str(&out), "<text x=\"8.4\" y=\"30\" textLength=\"75.6\""));
 	assert_non_null(strstr(buf_str(&out), ">RECOVERED</text>"));
@@ -36,7 +36,7 @@ static void draws_what_is_on_the_screen(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(draws_what_is_on_the_screen)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(svg_escapes_and_positions_text)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* Tables: which columns there are at a width, and what stands in them. */
+/* Tests the column layout and the drawing of tables. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -21,7 +21,7 @@ enum { STATE, NAME, SIZE, HEARD, ROLE, WORDS, GRAPH };
 static void paint_graph(void *owner, size_t row, const struct pane *cell)
 {
 	(void)owner, (void)row;
-	pane_bar(cell, 0, -3, cell->width + 6, 1, 1); /* more than its room */
+	pane_bar(cell, 0, -3, cell->width + 6, 1, 1); /* wider than the cell */
 }
 
 static const struct table_column columns[] = {
@@ -35,7 +35,7 @@ static const struct table_column columns[] = {
 };
 #define COLUMNS (sizeof(columns) / sizeof(columns[0]))
 
-static void say(void *owner, size_t row, size_t column, struct table_cell *out)
+static void put_cell(void *owner, size_t row, size_t column, struct table_cell *out)
 {
 	const char *const *names = owner;
 
@@ -46,8 +46,10 @@ static void say(void *owner, size_t row, size_t column, struct table_cell *out)
 
 static struct table table_of(const char *const *names)
 {
-	return (struct table){
-	    .columns = columns, .count = COLUMNS, .owner = (void *)(uintptr_t)names, .cell = say};
+	return (struct table){.columns = columns,
+			      .count = COLUMNS,
+			      .owner = (void *)(uintptr_t)names,
+			      .cell = put_cell};
 }
 
 static struct list list_of(size_t count)
@@ -73,14 +75,14 @@ static int shown_count(const struct table *t)
 
 /* --- widths -------------------------------------------------------------------------------- */
 
-static void check_places(const struct table *t, int width)
+static void check_positions(const struct table *t, int width)
 {
 	int end = -1;
 
 	for (size_t i = 0; i < t->count; i++) {
 		if (t->width[i] <= 0)
 			continue;
-		assert_true(t->x[i] > end); /* a blank between two */
+		assert_true(t->x[i] > end); /* columns are separated by a gap */
 		end = t->x[i] + t->width[i];
 		assert_true(end <= width - 1 || (end == width && columns[i].most == TABLE_REST));
 		assert_true(t->width[i] >= columns[i].least || columns[i].rank == 0);
@@ -88,7 +90,7 @@ static void check_places(const struct table *t, int width)
 	}
 }
 
-/* Whoever is there is there with all of a better rank. */
+/* If a column is shown, all columns of lower rank are shown too. */
 static void check_ranks(const struct table *t)
 {
 	for (size_t i = 0; i < t->count; i++)
@@ -97,7 +99,7 @@ static void check_ranks(const struct table *t)
 				assert_true(t->width[k] > 0);
 }
 
-static void test_every_width(void **state)
+static void columns_fit_by_rank_at_every_width(void **state)
 {
 	const char *const names[] = {"one", "a name of some length", "three"};
 	struct table t = table_of(names);
@@ -107,16 +109,16 @@ static void test_every_width(void **state)
 	(void)state;
 	for (int width = 1; width <= WIDEST; width++) {
 		table_layout(&t, &l, HEIGHT, width);
-		check_places(&t, width);
+		check_positions(&t, width);
 		check_ranks(&t);
-		assert_true(shown_count(&t) >= before); /* more room never takes one away */
+		assert_true(shown_count(&t) >= before); /* widening never hides a column */
 		before = shown_count(&t);
 	}
 	assert_int_equal(before, COLUMNS);
 	list_done(&l);
 }
 
-static void test_rest_is_used(void **state)
+static void rest_column_fills_spare_width(void **state)
 {
 	const char *const names[] = {"one", "two"};
 	struct table t = table_of(names);
@@ -131,8 +133,8 @@ static void test_rest_is_used(void **state)
 	list_done(&l);
 }
 
-/* A screen's own copy hides one; of a dense table a narrower one has the room of a wide one. */
-static void test_hidden_and_dense(void **state)
+/* In a dense table, a narrow column gets the space in which a wider column did not fit. */
+static void dense_table_skips_hidden_and_oversized_columns(void **state)
 {
 	const char *const names[] = {"one", "two"};
 	struct table_column own[COLUMNS];
@@ -155,17 +157,16 @@ static void test_hidden_and_dense(void **state)
 	list_done(&l);
 }
 
-/* Of a thousand rows only those in sight are looked at. */
-static size_t asked;
+static size_t cells_requested;
 
 static void count_rows(void *owner, size_t row, size_t column, struct table_cell *out)
 {
 	(void)owner, (void)column, (void)row;
-	asked++;
+	cells_requested++;
 	out->text[0] = '\0';
 }
 
-static void test_rows_in_sight(void **state)
+static void only_visible_rows_are_requested(void **state)
 {
 	struct screen *s = open_headless(80, HEIGHT, false);
 	struct pane p = pane_whole(s);
@@ -173,13 +174,13 @@ static void test_rows_in_sight(void **state)
 	struct list l = list_of(1000);
 
 	(void)state;
-	asked = 0;
+	cells_requested = 0;
 	t.cell = count_rows;
 	assert_true(screen_frame_begin(s));
 	table_layout(&t, &l, HEIGHT, 80);
 	table_draw(&t, &l, &p, true);
 	screen_frame_end(s);
-	assert_in_range(asked, HEIGHT - 1, 2 * COLUMNS * HEIGHT);
+	assert_in_range(cells_requested, HEIGHT - 1, 2 * COLUMNS * HEIGHT);
 	list_done(&l);
 	screen_close(s);
 }
@@ -197,7 +198,7 @@ static void draw(struct screen *s, struct table *t, struct list *l)
 	screen_frame_end(s);
 }
 
-static void test_titles_and_rows(void **state)
+static void table_draws_titles_rows_and_sort_mark(void **state)
 {
 	const char *const names[] = {"one", "two", "three"};
 	struct screen *s = open_headless(40, 3, false);
@@ -215,8 +216,7 @@ static void test_titles_and_rows(void **state)
 	screen_close(s);
 }
 
-/* Whatever a server is called: what stands beside it stays where it is. */
-static void test_wide_characters(void **state)
+static void wide_characters_keep_columns_aligned(void **state)
 {
 	const char *const names[] = {"日本語日本語日本語", "e\xcc\x81", "x"};
 	struct screen *s = open_headless(24, 4, false);
@@ -234,7 +234,7 @@ static void test_wide_characters(void **state)
 	screen_close(s);
 }
 
-static void test_controls(void **state)
+static void control_characters_are_replaced(void **state)
 {
 	const char *const names[] = {"a\x1b[2Jb\r",
 				     "\xe2\x80\xae"
@@ -253,8 +253,7 @@ static void test_controls(void **state)
 	screen_close(s);
 }
 
-/* Cells that paint more than their room, texts that are too long: nothing beside the pane changes. */
-static void test_nothing_overflows(void **state)
+static void oversized_cells_stay_inside_pane(void **state)
 {
 	const char *const names[] = {"a name that is longer than its column",
 				     "日本語日本語日本語日本語"};
@@ -279,7 +278,7 @@ static void test_nothing_overflows(void **state)
 	screen_close(s);
 }
 
-/* Two lines a row: the second is the owner's. */
+/* Draws the second line of a two-line row. */
 static bool draw_below(void *owner, size_t row, const struct pane *p)
 {
 	const char *const *names = owner;
@@ -288,7 +287,7 @@ static bool draw_below(void *owner, size_t row, const struct pane *p)
 	return row == 1; /* a heading */
 }
 
-static void test_lines(void **state)
+static void two_line_rows_are_drawn_and_selectable(void **state)
 {
 	const char *const names[] = {"one", "two", "three"};
 	struct screen *s = open_headless(14, 7, false);
@@ -303,7 +302,7 @@ static void test_lines(void **state)
 	assert_true(list_move(&l, LIST_DOWN));
 	draw(s, &t, &l);
 	assert_int_equal(screen_role_at(s, 3, 0), STYLE_SELECTED);
-	assert_int_equal(list_row_at(&l, 1), 0); /* where a click goes */
+	assert_int_equal(list_row_at(&l, 1), 0); /* maps a clicked line to its row */
 	assert_int_equal(list_row_at(&l, 2), 1);
 	list_done(&l);
 	screen_close(s);
@@ -312,15 +311,15 @@ static void test_lines(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(test_every_width),
-	    cmocka_unit_test(test_rest_is_used),
-	    cmocka_unit_test(test_hidden_and_dense),
-	    cmocka_unit_test(test_rows_in_sight),
-	    cmocka_unit_test(test_titles_and_rows),
-	    cmocka_unit_test(test_wide_characters),
-	    cmocka_unit_test(test_controls),
-	    cmocka_unit_test(test_nothing_overflows),
-	    cmocka_unit_test(test_lines),
+	    cmocka_unit_test(columns_fit_by_rank_at_every_width),
+	    cmocka_unit_test(rest_column_fills_spare_width),
+	    cmocka_unit_test(dense_table_skips_hidden_and_oversized_columns),
+	    cmocka_unit_test(only_visible_rows_are_requested),
+	    cmocka_unit_test(table_draws_titles_rows_and_sort_mark),
+	    cmocka_unit_test(wide_characters_keep_columns_aligned),
+	    cmocka_unit_test(control_characters_are_replaced),
+	    cmocka_unit_test(oversized_cells_stay_inside_pane),
+	    cmocka_unit_test(two_line_rows_are_drawn_and_selectable),
 	};
 
 	return headless_ready() ? cmocka_run_group_tests(tests, NULL, NULL) : 77;

@@ -19,9 +19,9 @@ struct batch {
 	ev_io keys, replies[REPLIES];
 	int served; /* replies */
 	int served_at_key;
-	int key_after; /* the key is pressed while this one is served */
-	int64_t now_ms, looked_ms;
-	bool looks;
+	int key_after; /* the key is pressed during this reply */
+	int64_t now_ms, checked_ms;
+	bool polls_keys;
 };
 
 static void on_key(struct ev_loop *loop, ev_io *w, int revents)
@@ -42,15 +42,15 @@ static void on_reply(struct ev_loop *loop, ev_io *w, int revents)
 	(void)revents;
 	if (++b->served == b->key_after)
 		assert_int_equal(write(b->terminal[1], "j", 1), 1);
-	b->now_ms++; /* what a reply takes */
-	if (b->looks)
-		key_priority_poll(loop, &b->keys, b->now_ms, &b->looked_ms);
+	b->now_ms++; /* each reply takes 1 ms */
+	if (b->polls_keys)
+		key_priority_poll(loop, &b->keys, b->now_ms, &b->checked_ms);
 }
 
-static int replies_before_key(bool looks, int key_after)
+static int replies_before_key(bool polls_keys, int key_after)
 {
 	struct ev_loop *loop = ev_loop_new(EVFLAG_AUTO);
-	struct batch b = {.served_at_key = -1, .key_after = key_after, .looks = looks};
+	struct batch b = {.served_at_key = -1, .key_after = key_after, .polls_keys = polls_keys};
 
 	assert_int_equal(pipe(b.terminal), 0);
 	ev_io_init(&b.keys, on_key, b.terminal[0], EV_READ);
@@ -71,31 +71,31 @@ static int replies_before_key(bool looks, int key_after)
 	return b.served_at_key;
 }
 
-static void test_key_waits_for_no_batch(void **state)
+static void key_is_handled_before_remaining_replies(void **state)
 {
 	int at = replies_before_key(true, 10);
 
 	(void)state;
 	assert_in_range(at, 10, 10 + KEY_PRIORITY_MS);
-	assert_int_equal(replies_before_key(false, 10), -1); /* the next turn's */
+	assert_int_equal(replies_before_key(false, 10), -1); /* without polling, the key waits */
 }
 
-static void test_key_watcher_may_be_off(void **state)
+static void inactive_key_watcher_is_not_polled(void **state)
 {
 	ev_io keys;
-	int64_t looked_ms = 0;
+	int64_t checked_ms = 0;
 
 	(void)state;
 	ev_io_init(&keys, on_key, -1, EV_READ);
-	key_priority_poll(NULL, &keys, 1000, &looked_ms); /* --dump has no terminal */
-	assert_int_equal(looked_ms, 0);
+	key_priority_poll(NULL, &keys, 1000, &checked_ms); /* --dump has no terminal */
+	assert_int_equal(checked_ms, 0);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(test_key_waits_for_no_batch),
-	    cmocka_unit_test(test_key_watcher_may_be_off),
+	    cmocka_unit_test(key_is_handled_before_remaining_replies),
+	    cmocka_unit_test(inactive_key_watcher_is_not_polled),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

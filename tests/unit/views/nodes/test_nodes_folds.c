@@ -1,4 +1,4 @@
-/* Groups of the table of nodes: a thousand nodes, of which a rack, or one, is down. */
+/* Tests grouping in the node table, with 200 nodes of which one node or one rack is down. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -8,10 +8,10 @@
 
 #include "tests/unit/helpers/headless.h"
 
-#define RACKS 5
-#define EACH  40
+#define RACKS          5
+#define NODES_PER_RACK 40
 
-/* A cluster of one master a node, in racks that are the third part of the address. */
+/* A cluster of masters only. The third octet of an address is the rack. */
 static struct world racks_world(void)
 {
 	struct world w = world_new();
@@ -19,10 +19,11 @@ static struct world racks_world(void)
 	const struct node *n;
 	size_t cursor = 0;
 
-	for (int i = 0; i < RACKS * EACH; i++)
+	for (int i = 0; i < RACKS * NODES_PER_RACK; i++)
 		buf_addf(&text, "%040d 10.0.%d.%d:6379@16379 %smaster - 0 0 %d connected %d-%d\n",
-			 i + 1, i / EACH, i % EACH, i == 0 ? "myself," : "", i + 1, i * 81,
-			 i == RACKS * EACH - 1 ? SLOT_COUNT - 1 : i * 81 + 80);
+			 i + 1, i / NODES_PER_RACK, i % NODES_PER_RACK, i == 0 ? "myself," : "",
+			 i + 1, i * 81,
+			 i == RACKS * NODES_PER_RACK - 1 ? SLOT_COUNT - 1 : i * 81 + 80);
 	target_host(&w, "10.0.0.0", 6379);
 	link_state(&w, find_at(&w, "10.0.0.0", 6379)->id, LINK_UP, NULL);
 	struct observation o = observe(&w, ASK_CLUSTER_NODES, find_at(&w, "10.0.0.0", 6379)->id);
@@ -59,7 +60,7 @@ static struct view_context context(const struct world *w)
 				     .log_error = ""};
 }
 
-/* The caller's to free. */
+/* Returns the drawn screen; the caller frees it. */
 static char *draw(struct view *v, const struct world *w)
 {
 	struct view_context c = context(w);
@@ -99,7 +100,7 @@ static void command(struct view *v, const struct world *w, enum command cmd)
 	v->ops->act(v, &c, cmd);
 }
 
-static void a_rack_is_down(void **state)
+static void failed_rack_is_listed_first_and_expands(void **state)
 {
 	struct world w = racks_world();
 	struct view *v = view_new(&nodes_view);
@@ -107,7 +108,7 @@ static void a_rack_is_down(void **state)
 
 	(void)state;
 	DRAWS(v, &w, "200 nodes by zone", "+ 10.0.0.*", "40 up", "+ 10.0.4.*");
-	for (int i = 0; i < EACH; i++)
+	for (int i = 0; i < NODES_PER_RACK; i++)
 		fail_host(&w, 3, i);
 	w.now += 7000;
 	DRAWS(v, &w, "+ 10.0.3.*", "ALL 40 DOWN for 7 s", "+ 10.0.0.*", "40 up");
@@ -116,14 +117,14 @@ static void a_rack_is_down(void **state)
 	assert_int_equal(selected.node_id, 0);
 	command(v, &w, CMD_ENTER);
 	DRAWS(v, &w, "- 10.0.3.*", "10.0.3.0:6379", "lost 7 s", "10.0.3.1:6379");
-	assert_int_equal(v->list.count, RACKS + EACH);
+	assert_int_equal(v->list.count, RACKS + NODES_PER_RACK);
 	command(v, &w, CMD_ENTER);
 	DRAWS(v, &w, "+ 10.0.3.*", "+ 10.0.0.*");
 	view_free(v);
 	world_end(&w);
 }
 
-static void one_is_down(void **state)
+static void collapsed_group_shows_its_failed_node(void **state)
 {
 	struct world w = racks_world();
 	struct view *v = view_new(&nodes_view);
@@ -139,7 +140,7 @@ static void one_is_down(void **state)
 	world_end(&w);
 }
 
-static void otherwise(void **state)
+static void nodes_can_be_grouped_by_health_or_host(void **state)
 {
 	struct world w = racks_world();
 	struct view *v = view_new(&nodes_view);
@@ -150,7 +151,7 @@ static void otherwise(void **state)
 	DRAWS(v, &w, "by health", "ALL 1 DOWN", "199 up");
 	command(v, &w, CMD_BY);
 	DRAWS(v, &w, "200 nodes ", "10.0.2.17:6379");
-	assert_int_equal(v->list.count, RACKS * EACH);
+	assert_int_equal(v->list.count, RACKS * NODES_PER_RACK);
 	assert_true(nodes_view.by(v, "host"));
 	DRAWS(v, &w, "by host", "+ 10.0.2.17 ");
 	assert_false(nodes_view.by(v, "colour"));
@@ -161,9 +162,9 @@ static void otherwise(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_rack_is_down),
-	    cmocka_unit_test(one_is_down),
-	    cmocka_unit_test(otherwise),
+	    cmocka_unit_test(failed_rack_is_listed_first_and_expands),
+	    cmocka_unit_test(collapsed_group_shows_its_failed_node),
+	    cmocka_unit_test(nodes_can_be_grouped_by_health_or_host),
 	};
 
 	if (!headless_ready())

@@ -1,54 +1,57 @@
-/* The screen of slots: what is found there, and what shards are called. */
+/* Tests the Slots screen: search, shard names, cursor and map. */
 #include "config.h"
 
 #include "tests/unit/helpers/worlds.h"
 
-static void says(const struct world *w, const char *sought, const char *words)
+static void assert_search_shows(const struct world *w, const char *query, const char *text)
 {
-	char *frame = draw_fresh(&slots_view, w, sought, 24, 100);
+	char *frame = draw_fresh(&slots_view, w, query, 24, 100);
 
-	if (!strstr(frame, words))
-		fail_msg("\"%s\" does not give \"%s\":\n%s", sought, words, frame);
+	if (!strstr(frame, text))
+		fail_msg("\"%s\" does not give \"%s\":\n%s", query, text, frame);
 	free(frame);
 }
 
-static void finds_a_slot(void **state)
+static void search_finds_slot_by_number(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
-	says(&w, "13000", "slot 13000  owner 127.0.0.1:7003  (C)   for key 13000 type {13000}");
-	says(&w, "0", "slot 0  owner 127.0.0.1:7001  (A)");
-	says(&w, "16383", "slot 16383  owner 127.0.0.1:7003  (C)");
-	says(&w, "7002", "slot 7002  owner 127.0.0.1:7002  (B)   for port 7002 type :7002");
+	assert_search_shows(&w, "13000",
+			    "slot 13000  owner 127.0.0.1:7003  (C)   for key 13000 type {13000}");
+	assert_search_shows(&w, "0", "slot 0  owner 127.0.0.1:7001  (A)");
+	assert_search_shows(&w, "16383", "slot 16383  owner 127.0.0.1:7003  (C)");
+	assert_search_shows(&w, "7002",
+			    "slot 7002  owner 127.0.0.1:7002  (B)   for port 7002 type :7002");
 	world_end(&w);
 }
 
-static void finds_a_shard(void **state)
+static void search_finds_shard_by_address_or_letter(void **state)
 {
 	static const char *const names[] = {":7002", "127.0.0.1:7002", "B"};
 	struct world w = cluster_world();
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		says(&w, names[i], "shard B  127.0.0.1:7002  slots 5461-10922");
-	says(&w, ":7005", "shard B  127.0.0.1:7002  master of 127.0.0.1:7005  slots 5461-10922");
-	says(&w, "127.0.0.1", "3 shards   for key 127.0.0.1 type {127.0.0.1}");
+		assert_search_shows(&w, names[i], "shard B  127.0.0.1:7002  slots 5461-10922");
+	assert_search_shows(&w, ":7005",
+			    "shard B  127.0.0.1:7002  master of 127.0.0.1:7005  slots 5461-10922");
+	assert_search_shows(&w, "127.0.0.1", "3 shards   for key 127.0.0.1 type {127.0.0.1}");
 	world_end(&w);
 }
 
-/* A port that is no slot's number needs no colon. */
-static void finds_a_high_port(void **state)
+/* A number above 16383 cannot be a slot. */
+static void search_finds_high_port_without_colon(void **state)
 {
 	struct world w = many_shards(3, "");
 
 	(void)state;
-	says(&w, "20001", "shard B  127.0.0.1:20001  slots 5461-10921");
-	says(&w, "30001", "key in slot 10391");
+	assert_search_shows(&w, "20001", "shard B  127.0.0.1:20001  slots 5461-10921");
+	assert_search_shows(&w, "30001", "key in slot 10391");
 	world_end(&w);
 }
 
-static void finds_a_key(void **state)
+static void search_treats_other_text_as_key(void **state)
 {
 	static const char *const keys[] = {"foo",   "{13000}", "007", "user:1000", "Z",
 					   "16384", ":",       "[",   "!"};
@@ -59,27 +62,28 @@ static void finds_a_key(void **state)
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
 		snprintf(expected, sizeof(expected), "key in slot %u  owner",
 			 slot_of_key(keys[i], strlen(keys[i])));
-		says(&w, keys[i], expected);
+		assert_search_shows(&w, keys[i], expected);
 	}
-	says(&w, ":7009", "key in slot 4302  owner 127.0.0.1:7001  (A)   no node has that address");
-	says(&w, "10.0.0.7:7002", "no node has that address");
+	assert_search_shows(
+	    &w, ":7009", "key in slot 4302  owner 127.0.0.1:7001  (A)   no node has that address");
+	assert_search_shows(&w, "10.0.0.7:7002", "no node has that address");
 	world_end(&w);
 }
 
-static size_t selected(const struct world *w, const char *sought)
+static size_t selected(const struct world *w, const char *query)
 {
 	struct view_context c = context(w);
 	struct view *v = view_new(&slots_view);
 	struct selection row = {0};
 
-	view_set_filter(v, sought);
+	view_set_filter(v, query);
 	free(draw_view(v, &c, 24, 100, false));
 	v->ops->selection(v, &row);
 	view_free(v);
 	return row.node_id;
 }
 
-static void selects_the_owner(void **state)
+static void search_selects_owning_shard(void **state)
 {
 	struct world w = cluster_world();
 
@@ -90,8 +94,8 @@ static void selects_the_owner(void **state)
 	world_end(&w);
 }
 
-/* Of 62 shards two have no letter: they go by their address, and nobody else has their mark. */
-static void more_shards_than_letters(void **state)
+/* There are 60 letters, so two of the 62 shards are marked "+". */
+static void shards_without_letter_show_address(void **state)
 {
 	char open[80], *frame;
 	struct world w;
@@ -103,30 +107,29 @@ static void more_shards_than_letters(void **state)
 	assert_has(frame, "slot 16383 migrating 127.0.0.1:20061 to 127.0.0.1:20060");
 	assert_has(frame, "A 127.0.0.1:20000 ");
 	free(frame);
-	says(&w, ":20061", "shard 127.0.0.1:20061  slots 16119-16383");
-	says(&w, ":20061", "+ 127.0.0.1:20061 ");
-	says(&w, "A", "shard A  127.0.0.1:20000");
+	assert_search_shows(&w, ":20061", "shard 127.0.0.1:20061  slots 16119-16383");
+	assert_search_shows(&w, ":20061", "+ 127.0.0.1:20061 ");
+	assert_search_shows(&w, "A", "shard A  127.0.0.1:20000");
 	world_end(&w);
 }
 
-/* Of 101 shards none has a whole percent. */
-static void small_shares_are_whole(void **state)
+static void share_below_one_percent_is_not_truncated(void **state)
 {
 	struct world w = many_shards(101, "");
 
 	(void)state;
-	says(&w, "", "127.0.0.1:20000   162 0.99 %  ok");
+	assert_search_shows(&w, "", "127.0.0.1:20000   162 0.99 %  ok");
 	world_end(&w);
 }
 
 static void after_key(struct view *v, const struct view_context *c, enum command key,
-		      const char *words)
+		      const char *text)
 {
 	char *frame;
 
 	v->ops->act(v, c, key);
 	frame = draw_view(v, c, 24, 100, false);
-	assert_has(frame, words);
+	assert_has(frame, text);
 	free(frame);
 }
 
@@ -182,13 +185,13 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(cursor_and_selection_agree),
 	    cmocka_unit_test(map_fills_any_pane),
-	    cmocka_unit_test(finds_a_slot),
-	    cmocka_unit_test(finds_a_shard),
-	    cmocka_unit_test(finds_a_high_port),
-	    cmocka_unit_test(finds_a_key),
-	    cmocka_unit_test(selects_the_owner),
-	    cmocka_unit_test(more_shards_than_letters),
-	    cmocka_unit_test(small_shares_are_whole),
+	    cmocka_unit_test(search_finds_slot_by_number),
+	    cmocka_unit_test(search_finds_shard_by_address_or_letter),
+	    cmocka_unit_test(search_finds_high_port_without_colon),
+	    cmocka_unit_test(search_treats_other_text_as_key),
+	    cmocka_unit_test(search_selects_owning_shard),
+	    cmocka_unit_test(shards_without_letter_show_address),
+	    cmocka_unit_test(share_below_one_percent_is_not_truncated),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");
