@@ -58,7 +58,7 @@ bool address_pattern_is_valid(const char *pattern)
 	return pattern[0] && strlen(pattern) < ENDPOINT_HOST_BYTES;
 }
 
-/* After a * that did not fit it goes on one character later: never more than both lengths multiplied. */
+/* On a mismatch, backtracks only to the last *, so the cost is O(pattern length * text length). */
 static bool glob_matches(const char *pattern, const char *text)
 {
 	const char *star = NULL, *from = NULL;

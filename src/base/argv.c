@@ -6,30 +6,30 @@
 #include "base/mem.h"
 #include "base/textfile.h"
 
-struct splitting {
+struct splitter {
 	const char *at;
 	struct argv_list *words;
 	size_t cap;
 	struct buf word;
-	bool open; /* a word has begun; "" is one, too */
+	bool in_word; /* an argument has started; it may be empty ("") */
 	struct buf *err;
 };
 
-static void end_word(struct splitting *s)
+static void end_word(struct splitter *s)
 {
 	struct argv_list *w = s->words;
 
-	if (!s->open)
+	if (!s->in_word)
 		return;
 	w->argv = mem_grow(w->argv, &s->cap, w->count + 2, sizeof(*w->argv));
 	w->argv[w->count++] = mem_strdup(buf_str(&s->word));
 	w->argv[w->count] = NULL;
 	buf_reset(&s->word);
-	s->open = false;
+	s->in_word = false;
 }
 
-/* A shell looks into double quotes: whoever writes "$HOST" there expects that. */
-static void take_quoted(struct splitting *s)
+/* Rejects $, ` and backslash in double quotes, because the user would expect shell expansion. */
+static void parse_quoted(struct splitter *s)
 {
 	char quote = *s->at++;
 	size_t len = strcspn(s->at, quote == '"' ? "\"$`\\" : "'");
@@ -42,28 +42,28 @@ static void take_quoted(struct splitting *s)
 			 s->at[len]);
 	buf_add(&s->word, s->at, len);
 	s->at += len + (s->at[len] == quote);
-	s->open = true;
+	s->in_word = true;
 }
 
-static void take_plain(struct splitting *s)
+static void parse_unquoted(struct splitter *s)
 {
 	if (strchr("|&<>()$`\\*?[", *s->at))
 		buf_addf(s->err,
 			 "%c means something to a shell, and there is none: put it in '...', or "
 			 "the command in a script",
 			 *s->at);
-	else if (*s->at == ';' || (*s->at == '#' && !s->open))
+	else if (*s->at == ';' || (*s->at == '#' && !s->in_word))
 		buf_addf(
 		    s->err,
 		    "%c could begin a comment: put that on a line of its own, or the %c in '...'",
 		    *s->at, *s->at);
-	else if (*s->at == '~' && !s->open)
+	else if (*s->at == '~' && !s->in_word)
 		buf_addstr(s->err, "~ is not expanded: write the whole path");
 	buf_addch(&s->word, *s->at++);
-	s->open = true;
+	s->in_word = true;
 }
 
-static void take_words(struct splitting *s)
+static void parse_words(struct splitter *s)
 {
 	while (*s->at && s->err->len == 0) {
 		size_t blank = textfile_space_len(s->at, strlen(s->at));
@@ -71,9 +71,9 @@ static void take_words(struct splitting *s)
 		if (blank > 0)
 			end_word(s);
 		else if (*s->at == '"' || *s->at == '\'')
-			take_quoted(s);
+			parse_quoted(s);
 		else
-			take_plain(s);
+			parse_unquoted(s);
 		s->at += blank;
 	}
 	end_word(s);
@@ -81,10 +81,10 @@ static void take_words(struct splitting *s)
 
 bool argv_split(const char *text, struct argv_list *out, struct buf *err)
 {
-	struct splitting s = {.at = text, .words = out, .err = err};
+	struct splitter s = {.at = text, .words = out, .err = err};
 
 	*out = (struct argv_list){.count = 0};
-	take_words(&s);
+	parse_words(&s);
 	buf_free(&s.word);
 	if (err->len == 0 && (out->count == 0 || !out->argv[0][0]))
 		buf_addstr(err, "must name a command");

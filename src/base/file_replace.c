@@ -17,8 +17,9 @@
 #define OPEN_FLAGS (O_RDWR | O_CLOEXEC | O_NOCTTY | O_NOFOLLOW)
 #define RETRY_NS   5000000
 
-/* True if we have the lock and the file still has that name. A file system without locks grants every request. The call does
- * not wait, because the holder may keep its lock long after it has renamed the file. */
+/* True if we have the lock and the file still has that name. A file system without locks grants
+ * every request. The call does not wait, because the holder may keep its lock long after it has
+ * renamed the file. */
 static bool try_lock(int fd, const char *part)
 {
 	struct stat opened, named;
@@ -29,7 +30,8 @@ static bool try_lock(int fd, const char *part)
 	       opened.st_dev == named.st_dev && opened.st_ino == named.st_ino;
 }
 
-/* Deletes a temporary file that a crashed writer left, or sleeps briefly if its writer is alive. Returns 0 or errno. */
+/* Deletes a temporary file that a crashed writer left, or sleeps briefly if its writer is alive.
+ * Returns 0 or errno. */
 static int clear_or_wait(const char *part)
 {
 	int fd = open(part, OPEN_FLAGS | O_NONBLOCK), error = 0;
@@ -56,7 +58,7 @@ static int create_locked(const char *part, int *fd)
 		else if (try_lock(*fd, part))
 			return 0;
 		else
-			close(*fd); /* another writer took it for a leftover */
+			close(*fd); /* another writer is deleting the file as stale */
 	}
 	return error;
 }

@@ -9,8 +9,8 @@
 #include <string.h>
 #include <strings.h>
 
-/* Of the variables that say the character set the first that is not empty counts. */
-static const char *charset_asked_for(void)
+/* Returns the character set named by the first locale variable that is not empty. */
+static const char *requested_charset(void)
 {
 	static const char *const VARIABLES[] = {"LC_ALL", "LC_CTYPE", "LANG"};
 
@@ -23,7 +23,7 @@ static const char *charset_asked_for(void)
 	return "";
 }
 
-/* "en_US.UTF-8", "ca_ES.utf8@valencia" */
+/* Accepts the suffixes of locale names such as "en_US.UTF-8" and "ca_ES.utf8@valencia". */
 static bool is_utf8(const char *charset)
 {
 	size_t len = strcspn(charset, "@");
@@ -41,20 +41,20 @@ static void use_any_utf8(void)
 			return;
 }
 
-/* To musl each name is one of UTF-8, also that of a terminal that shows another character set. */
-static bool is_misread(const char *charset)
+/* musl treats every locale as UTF-8, even if the name specifies another character set. */
+static bool is_mistaken_for_utf8(const char *charset)
 {
 	return charset[0] && !is_utf8(charset) && strcmp(nl_langinfo(CODESET), "UTF-8") == 0;
 }
 
 void locale_init(void)
 {
-	const char *charset = charset_asked_for();
+	const char *charset = requested_charset();
 
-	/* One category that is not there, and all of them stay as they were. */
+	/* setlocale(LC_ALL) changes nothing if any category is missing, so also try LC_CTYPE. */
 	if (!setlocale(LC_ALL, "") && !setlocale(LC_CTYPE, "") && is_utf8(charset))
 		use_any_utf8();
-	else if (is_misread(charset))
+	else if (is_mistaken_for_utf8(charset))
 		setlocale(LC_CTYPE, "C");
 	setlocale(LC_NUMERIC, "C");
 }

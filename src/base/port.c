@@ -22,10 +22,10 @@
 #endif
 
 /* Sets the flags on systems without SOCK_CLOEXEC or pipe2. */
-static bool set_flags(int fd, bool waits)
+static bool set_flags(int fd, bool is_blocking)
 {
 	return fcntl(fd, F_SETFD, FD_CLOEXEC) == 0 &&
-	       (waits || fcntl(fd, F_SETFL, O_NONBLOCK) == 0);
+	       (is_blocking || fcntl(fd, F_SETFL, O_NONBLOCK) == 0);
 }
 
 int port_socket(int family)
@@ -103,7 +103,7 @@ bool port_random(void *bytes, size_t size)
 	return getentropy(bytes, size) == 0;
 }
 
-/* qsort_r takes its arguments in one order here and in another there. */
+/* Replaces qsort_r, whose argument order differs between systems. */
 static _Thread_local struct {
 	int (*compare)(const void *, const void *, void *);
 	void *arg;
@@ -122,7 +122,8 @@ void port_sort(void *base, size_t count, size_t size,
 	qsort(base, count, size, compare_sorting);
 }
 
-/* glibc would raise this limit to the largest block so far, and then keep the memory of a key frame. */
+/* By default glibc raises the mmap threshold to the largest block freed so far, and would then
+ * never return the memory of a key frame. */
 void port_return_large_blocks(void)
 {
 #ifdef __GLIBC__
@@ -166,7 +167,7 @@ bool port_is_static(void)
 	return false;
 }
 
-/* Numbers by their value, as far as addresses need it. */
+/* A minimal strverscmp for sorting addresses: compares runs of digits numerically. */
 int strverscmp(const char *a, const char *b)
 {
 	for (; *a && *b; a++, b++) {
@@ -186,7 +187,7 @@ int strverscmp(const char *a, const char *b)
 	return (unsigned char)*a - (unsigned char)*b;
 }
 #else
-/* Only what is linked dynamically names a loader. The first object is the program itself. */
+/* Only a dynamically linked program has PT_INTERP. Checks just the first object, the executable. */
 static int find_loader(struct dl_phdr_info *info, size_t size, void *found)
 {
 	(void)size;

@@ -27,12 +27,13 @@ static bool is_program(const char *path)
 	return errno == 0;
 }
 
-/* A relative folder would be another one for a child that changes its own. */
-static bool is_in_folder(const char *folder, int len, const char *name, char *out, size_t size)
+/* Rejects relative directories, because the child may change its working directory. */
+static bool is_in_directory(const char *directory, int len, const char *name, char *out,
+			    size_t size)
 {
-	int n = snprintf(out, size, "%.*s/%s", len, folder, name);
+	int n = snprintf(out, size, "%.*s/%s", len, directory, name);
 
-	return folder[0] == '/' && n > 0 && (size_t)n < size && is_program(out);
+	return directory[0] == '/' && n > 0 && (size_t)n < size && is_program(out);
 }
 
 bool process_find(const char *const *names, size_t count, char *out, size_t size)
@@ -46,7 +47,7 @@ bool process_find(const char *const *names, size_t count, char *out, size_t size
 		size_t len = strcspn(dir, ":");
 
 		for (size_t i = 0; i < count; i++)
-			if (is_in_folder(dir, (int)len, names[i], out, size))
+			if (is_in_directory(dir, (int)len, names[i], out, size))
 				return true;
 		dir += len;
 		dir += *dir == ':';
@@ -94,10 +95,11 @@ void process_stdio_to_null(void)
 		close(fd);
 }
 
-/* --- starting a program -------------------------------------------------------------------------- */
+/* --- starting a program ----------------------------------------------------------------------- */
 
-/* Handlers write to the parent's loop, and a program inherits what is ignored. */
-static void leave_signals(void)
+/* Inherited handlers would wake the parent's event loop, and ignored signals stay ignored after
+ * exec. */
+static void reset_signals(void)
 {
 	sigset_t none;
 
@@ -107,7 +109,8 @@ static void leave_signals(void)
 	sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
-/* redoubt raised its own; a program that closes all that it may have would take long, and select() knows 1,024. */
+/* Undoes redoubt's raised limit: some programs close every possible descriptor, and select()
+ * supports only 1,024. */
 static void lower_descriptor_limit(void)
 {
 	struct rlimit limit;
@@ -118,14 +121,15 @@ static void lower_descriptor_limit(void)
 	setrlimit(RLIMIT_NOFILE, &limit);
 }
 
-/* Runs in the child, and avoids allocating: another thread may have held the allocator's lock at the
- * fork. The C library releases that lock, but a replacement such as AddressSanitizer's does not. */
-static _Noreturn void become(const char *path, char *const *argv, char *const *env, int input,
-			     int output)
+/* Runs in the child, and avoids allocating: another thread may have held the allocator's lock at
+ * the fork. The C library releases that lock, but a replacement such as AddressSanitizer's does
+ * not. */
+static _Noreturn void exec_child(const char *path, char *const *argv, char *const *env, int input,
+				 int output)
 {
 	const char *why;
 
-	setsid(); /* no terminal, and whatever it starts can be killed with it */
+	setsid(); /* detach from the terminal; the process group can be killed as a whole */
 	process_stdio_to_null();
 	if (input >= 0)
 		dup2(input, STDIN_FILENO);
@@ -136,14 +140,14 @@ static _Noreturn void become(const char *path, char *const *argv, char *const *e
 	if (!port_close_from(STDERR_FILENO + 1))
 		process_close_others(NULL, 0);
 	lower_descriptor_limit();
-	leave_signals();
+	reset_signals();
 	execve(path, argv, env);
 	why = port_error_text(errno);
 	(void)!write(STDERR_FILENO, why, strlen(why));
 	_exit(127);
 }
 
-/* Signals wait until the child has none of the parent's handlers. */
+/* Blocks signals until the child has reset the parent's handlers. */
 pid_t process_start(const char *path, char *const *argv, char *const *env, int input, int output)
 {
 	sigset_t all, before;
@@ -153,7 +157,7 @@ pid_t process_start(const char *path, char *const *argv, char *const *env, int i
 	sigprocmask(SIG_SETMASK, &all, &before);
 	pid = fork();
 	if (pid == 0)
-		become(path, argv, env, input, output);
+		exec_child(path, argv, env, input, output);
 	sigprocmask(SIG_SETMASK, &before, NULL);
 	return pid;
 }

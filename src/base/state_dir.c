@@ -8,8 +8,8 @@
 
 #define PATH_BYTES 4096
 
-/* Each part of the path that is missing; mode 0700, as XDG has it. */
-static bool make_folder(const char *path, struct buf *err)
+/* Like mkdir -p, with mode 0700 as the XDG specification requires. */
+static bool make_directory(const char *path, struct buf *err)
 {
 	char part[PATH_BYTES];
 
@@ -42,5 +42,5 @@ bool state_dir(char *out, size_t size, struct buf *err)
 {
 	if (!state_dir_path(out, size))
 		buf_addstr(err, "neither XDG_STATE_HOME nor HOME is set");
-	return err->len == 0 && make_folder(out, err);
+	return err->len == 0 && make_directory(out, err);
 }

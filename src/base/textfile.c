@@ -17,8 +17,9 @@ static unsigned unit_at(const unsigned char *s, enum encoding encoding)
 	return encoding == UTF16_LITTLE ? s[0] | (unsigned)s[1] << 8 : s[1] | (unsigned)s[0] << 8;
 }
 
-/* Without a mark: the first lines of what is read here are ASCII, so every other byte is 0. */
-static enum encoding guess(const unsigned char *s, size_t len)
+/* Detects UTF-16 without a byte-order mark: the files start with ASCII, so every other byte is
+ * 0. */
+static enum encoding guess_encoding(const unsigned char *s, size_t len)
 {
 	if (len < 2 || len % 2 != 0 || (s[0] == 0) == (s[1] == 0))
 		return BYTES;
@@ -28,15 +29,15 @@ static enum encoding guess(const unsigned char *s, size_t len)
 	return s[0] == 0 ? UTF16_BIG : UTF16_LITTLE;
 }
 
-static enum encoding find_encoding(const unsigned char *s, size_t len, size_t *mark)
+static enum encoding find_encoding(const unsigned char *s, size_t len, size_t *bom_len)
 {
-	*mark = 2;
+	*bom_len = 2;
 	if (len >= 2 && s[0] == 0xff && s[1] == 0xfe)
 		return UTF16_LITTLE;
 	if (len >= 2 && s[0] == 0xfe && s[1] == 0xff)
 		return UTF16_BIG;
-	*mark = len >= 3 && memcmp(s, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
-	return *mark != 0 ? BYTES : guess(s, len);
+	*bom_len = len >= 3 && memcmp(s, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+	return *bom_len != 0 ? BYTES : guess_encoding(s, len);
 }
 
 static size_t put_utf8(char *out, uint32_t code)
@@ -50,7 +51,8 @@ static size_t put_utf8(char *out, uint32_t code)
 	return len;
 }
 
-/* By hand: iconv would leave copies of a password in memory. The bytes written, or -1. */
+/* Returns the bytes written, or -1. Avoids iconv, which would leave copies of passwords in
+ * memory. */
 static ptrdiff_t utf16_to_utf8(const unsigned char *s, size_t len, enum encoding encoding,
 			       char *out)
 {
@@ -73,8 +75,8 @@ static ptrdiff_t utf16_to_utf8(const unsigned char *s, size_t len, enum encoding
 	return (ptrdiff_t)used;
 }
 
-/* "\r\n", "\r" and "\n" are one newline each; so is what a transfer made of the first, "\r\r\n". */
-static size_t unify_lines(char *s, size_t len)
+/* Converts "\r\n", "\r" and the doubly converted "\r\r\n" to "\n". Returns the new length. */
+static size_t normalize_newlines(char *s, size_t len)
 {
 	size_t used = 0;
 
@@ -93,25 +95,25 @@ static size_t unify_lines(char *s, size_t len)
 bool textfile_decode(const char *data, size_t len, struct buf *out, struct buf *err)
 {
 	const unsigned char *s = (const unsigned char *)data;
-	size_t mark, room = len + len / 2 + 1;
-	enum encoding encoding = find_encoding(s, len, &mark);
-	ptrdiff_t got = (ptrdiff_t)(len - mark);
+	size_t bom_len, room = len + len / 2 + 1;
+	enum encoding encoding = find_encoding(s, len, &bom_len);
+	ptrdiff_t got = (ptrdiff_t)(len - bom_len);
 
 	out->data = mem_grow(out->data, &out->cap, out->len + room, 1);
 	if (encoding != BYTES)
-		got = utf16_to_utf8(s + mark, len - mark, encoding, out->data + out->len);
+		got = utf16_to_utf8(s + bom_len, len - bom_len, encoding, out->data + out->len);
 	else if (got > 0)
-		memcpy(out->data + out->len, data + mark, (size_t)got);
+		memcpy(out->data + out->len, data + bom_len, (size_t)got);
 	if (got < 0)
 		buf_addstr(err, "is damaged UTF-16: save it as UTF-8");
 	else
-		out->len += unify_lines(out->data + out->len, (size_t)got);
+		out->len += normalize_newlines(out->data + out->len, (size_t)got);
 	out->data[out->len] = '\0';
 	return got >= 0;
 }
 
-/* In the languages of Latin-1 a letter of its upper half stands alone; two in a row are of some
- * other code page, or of UTF-8 that was damaged elsewhere. */
+/* True if the text looks like Latin-1, where non-ASCII letters are rarely adjacent. Two in a row
+ * suggest another code page or damaged UTF-8. */
 static bool is_western(const char *text)
 {
 	for (; *text; text++)
@@ -125,22 +127,23 @@ static bool is_utf8(const char *text)
 	while (*text) {
 		const char *at = text;
 
-		/* U+FFFD itself takes three bytes. */
+		/* A literal U+FFFD has three bytes; one byte means a decoding error. */
 		if (text_next(&text) == 0xfffd && text - at == 1)
 			return false;
 	}
 	return true;
 }
 
-/* NULL: nobody can know. */
-static const char *find_page(const char *text)
+/* Returns the name of the text's probable encoding, or NULL if it cannot be guessed. */
+static const char *guess_code_page(const char *text)
 {
-	/* ASCII has two more names: glibc's and that of the BSDs. */
-	static const char *const TELL_NOTHING[] = {"UTF-8", "ASCII", "ANSI_X3.4-1968", "US-ASCII"};
+	/* The last two are the names of ASCII in glibc and the BSDs. */
+	static const char *const GENERIC_CHARSETS[] = {"UTF-8", "ASCII", "ANSI_X3.4-1968",
+						       "US-ASCII"};
 	const char *page = nl_langinfo(CODESET);
 
-	for (size_t i = 0; i < sizeof(TELL_NOTHING) / sizeof(*TELL_NOTHING); i++)
-		if (strcmp(page, TELL_NOTHING[i]) == 0)
+	for (size_t i = 0; i < sizeof(GENERIC_CHARSETS) / sizeof(*GENERIC_CHARSETS); i++)
+		if (strcmp(page, GENERIC_CHARSETS[i]) == 0)
 			return is_western(text) ? "WINDOWS-1252" : NULL;
 	return page;
 }
@@ -156,7 +159,7 @@ bool textfile_to_utf8(const char *text, struct buf *out)
 		buf_addstr(out, text);
 		return true;
 	}
-	page = find_page(text);
+	page = guess_code_page(text);
 	converter = page ? iconv_open("UTF-8", page) : (iconv_t)-1;
 	if (converter == (iconv_t)-1)
 		return false;

@@ -24,7 +24,7 @@ struct writer {
 	size_t queued_bytes;
 	bool writing;
 	bool closing;
-	bool left; /* by writer_free: the thread frees */
+	bool detached; /* writer_free did not wait, so the thread frees the writer */
 };
 
 static void free_job(struct writer_job *job)
@@ -47,8 +47,8 @@ static void destroy(struct writer *w)
 	free(w);
 }
 
-/* The next four with the lock held. */
-static bool is_behind(const struct writer *w)
+/* The caller of the next four functions must hold the lock. */
+static bool has_pending_jobs(const struct writer *w)
 {
 	return w->first || w->writing;
 }
@@ -98,10 +98,10 @@ static void *run(void *arg)
 			pthread_cond_wait(&w->work, &w->lock);
 	}
 
-	bool left = w->left;
+	bool detached = w->detached;
 
 	pthread_mutex_unlock(&w->lock);
-	if (left) {
+	if (detached) {
 		w->kind->free_file(w->file);
 		destroy(w);
 	}
@@ -144,10 +144,10 @@ bool writer_is_behind(struct writer *w)
 {
 	pthread_mutex_lock(&w->lock);
 
-	bool behind = is_behind(w);
+	bool pending = has_pending_jobs(w);
 
 	pthread_mutex_unlock(&w->lock);
-	return behind;
+	return pending;
 }
 
 bool writer_finish(struct writer *w, int timeout_ms)
@@ -155,10 +155,10 @@ bool writer_finish(struct writer *w, int timeout_ms)
 	struct timespec until = clock_mono_in(timeout_ms);
 
 	pthread_mutex_lock(&w->lock);
-	while (is_behind(w) && pthread_cond_timedwait(&w->idle, &w->lock, &until) == 0)
+	while (has_pending_jobs(w) && pthread_cond_timedwait(&w->idle, &w->lock, &until) == 0)
 		;
 
-	bool finished = !is_behind(w);
+	bool finished = !has_pending_jobs(w);
 
 	pthread_mutex_unlock(&w->lock);
 	return finished;
@@ -168,15 +168,15 @@ void writer_free(struct writer *w)
 {
 	pthread_mutex_lock(&w->lock);
 
-	/* As soon as the lock is free, so may be w. */
+	/* Copy the handle now: the thread may free w as soon as the lock is released. */
 	pthread_t thread = w->thread;
-	bool left = is_behind(w);
+	bool detached = has_pending_jobs(w);
 
-	w->left = left;
+	w->detached = detached;
 	w->closing = true;
 	pthread_cond_signal(&w->work);
 	pthread_mutex_unlock(&w->lock);
-	if (left) {
+	if (detached) {
 		pthread_detach(thread);
 		return;
 	}
@@ -185,8 +185,8 @@ void writer_free(struct writer *w)
 	destroy(w);
 }
 
-/* A pipe that somebody else made so, or a reader that is behind: this thread may wait. */
-static void wait_for_room(int fd)
+/* Needed for an inherited non-blocking pipe with a slow reader. The writer thread may block. */
+static void wait_until_writable(int fd)
 {
 	struct pollfd room = {.fd = fd, .events = POLLOUT};
 
@@ -202,7 +202,7 @@ int writer_put(int fd, const struct buf *data, size_t *done)
 		if (n >= 0)
 			*done += (size_t)n;
 		else if (errno == EAGAIN)
-			wait_for_room(fd);
+			wait_until_writable(fd);
 		else if (errno != EINTR)
 			return errno;
 	}

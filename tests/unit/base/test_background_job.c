@@ -1,4 +1,4 @@
-/* Background jobs: which thread runs which function, and who frees a job that was given up. */
+/* Tests which thread runs each callback of a background job, and how a cancelled job is freed. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -15,7 +15,7 @@
 
 #include "base/background_job.h"
 
-#define PATIENCE_MS 120000
+#define TIMEOUT_MS 120000
 
 struct task {
 	atomic_bool is_blocked;
@@ -24,7 +24,7 @@ struct task {
 	pthread_t work_thread, done_thread;
 };
 
-static void nap(void)
+static void sleep_1ms(void)
 {
 	nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
 }
@@ -34,7 +34,7 @@ static void work(void *data)
 	struct task *t = data;
 
 	while (t->is_blocked)
-		nap();
+		sleep_1ms();
 	t->work_thread = pthread_self();
 	t->worked++;
 }
@@ -54,7 +54,7 @@ static void release(void *data)
 	t->released++;
 }
 
-static void work_runs_in_a_thread_and_done_in_the_loop(void **state)
+static void work_runs_in_thread_and_callback_in_event_loop(void **state)
 {
 	struct ev_loop *loop = ev_loop_new(0);
 	struct task t = {0};
@@ -70,7 +70,7 @@ static void work_runs_in_a_thread_and_done_in_the_loop(void **state)
 	ev_loop_destroy(loop);
 }
 
-static void a_blocked_job_delays_no_other(void **state)
+static void blocked_job_does_not_delay_other_jobs(void **state)
 {
 	struct ev_loop *loop = ev_loop_new(0);
 	struct task blocked = {.is_blocked = true}, other = {0};
@@ -83,7 +83,7 @@ static void a_blocked_job_delays_no_other(void **state)
 	assert_false(background_job_wait(job, 10));
 	assert_int_equal(blocked.done, 0);
 	blocked.is_blocked = false;
-	assert_true(background_job_wait(job, PATIENCE_MS));
+	assert_true(background_job_wait(job, TIMEOUT_MS));
 	assert_int_equal(blocked.done, 1);
 	ev_run(loop, 0);
 	assert_int_equal(blocked.done, 1);
@@ -97,7 +97,7 @@ static void cancelling_an_ended_job_releases_it(void **state)
 	struct background_job *job = background_job_start(loop, work, done, &t);
 
 	(void)state;
-	assert_true(background_job_cancel(job, PATIENCE_MS, release));
+	assert_true(background_job_cancel(job, TIMEOUT_MS, release));
 	assert_int_equal(t.worked, 1);
 	assert_int_equal(t.released, 1);
 	ev_run(loop, 0);
@@ -117,8 +117,8 @@ static void a_cancelled_job_outlives_the_loop(void **state)
 	ev_loop_destroy(loop);
 	assert_int_equal(t.released, 0);
 	t.is_blocked = false;
-	for (int i = 0; i < PATIENCE_MS && t.released == 0; i++)
-		nap();
+	for (int i = 0; i < TIMEOUT_MS && t.released == 0; i++)
+		sleep_1ms();
 	assert_int_equal(t.released, 1);
 	assert_int_equal(t.done, 0);
 }
@@ -126,8 +126,8 @@ static void a_cancelled_job_outlives_the_loop(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(work_runs_in_a_thread_and_done_in_the_loop),
-	    cmocka_unit_test(a_blocked_job_delays_no_other),
+	    cmocka_unit_test(work_runs_in_thread_and_callback_in_event_loop),
+	    cmocka_unit_test(blocked_job_does_not_delay_other_jobs),
 	    cmocka_unit_test(cancelling_an_ended_job_releases_it),
 	    cmocka_unit_test(a_cancelled_job_outlives_the_loop),
 	};

@@ -72,7 +72,7 @@ static void assert_file_has(const char *expected)
 	buf_free(&text);
 }
 
-static void creates_replaces_and_deletes(void **state)
+static void file_is_created_replaced_and_deleted(void **state)
 {
 	(void)state;
 	assert_int_equal(replace("a long text", 0), 0);
@@ -99,7 +99,7 @@ static void a_failed_rename_is_reported(void **state)
 	assert_int_equal(rmdir(path), 0);
 }
 
-static void the_leftover_of_a_crash_is_not_reused(void **state)
+static void stale_temporary_file_is_not_reused(void **state)
 {
 	int fd = open(part, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
 
@@ -120,7 +120,7 @@ static void a_symbolic_link_is_not_followed(void **state)
 	assert_int_equal(unlink(part), 0);
 }
 
-static void a_kept_file_stays_locked_and_can_be_replaced(void **state)
+static void file_kept_open_stays_locked_and_can_be_replaced(void **state)
 {
 	int kept = -1, other;
 
@@ -144,7 +144,7 @@ static int add_one_byte(int fd, void *unused)
 	(void)unused;
 	file_read(path, 1000, &text, NULL);
 	buf_addch(&text, 'x');
-	usleep(1000); /* lets the other writers in, if the lock does */
+	usleep(1000); /* provokes a race if the lock does not work */
 	result = fill(fd, &(struct contents){buf_str(&text), 0});
 	buf_free(&text);
 	return result;
@@ -157,7 +157,7 @@ static void *add_bytes(void *unused)
 	return unused;
 }
 
-/* flock separates threads just as it separates processes. */
+/* flock on separately opened descriptors excludes threads as well as processes. */
 static void concurrent_updates_are_all_kept(void **state)
 {
 	char expected[WRITERS * ROUNDS + 1] = "";
@@ -177,12 +177,12 @@ static void concurrent_updates_are_all_kept(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    IN_DIRECTORY(creates_replaces_and_deletes),
+	    IN_DIRECTORY(file_is_created_replaced_and_deleted),
 	    IN_DIRECTORY(an_error_keeps_the_old_file),
 	    IN_DIRECTORY(a_failed_rename_is_reported),
-	    IN_DIRECTORY(the_leftover_of_a_crash_is_not_reused),
+	    IN_DIRECTORY(stale_temporary_file_is_not_reused),
 	    IN_DIRECTORY(a_symbolic_link_is_not_followed),
-	    IN_DIRECTORY(a_kept_file_stays_locked_and_can_be_replaced),
+	    IN_DIRECTORY(file_kept_open_stays_locked_and_can_be_replaced),
 	    IN_DIRECTORY(concurrent_updates_are_all_kept),
 	};
 

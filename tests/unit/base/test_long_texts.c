@@ -15,7 +15,7 @@
 
 #define STRINGS 3000
 
-static void arena_strings_stay_while_it_grows(void **state)
+static void strings_stay_valid_while_arena_grows(void **state)
 {
 	struct arena a = {0};
 	const char *strings[STRINGS] = {arena_copy(&a, "")};
@@ -59,7 +59,7 @@ static void an_overflow_never_leaves_part_of_an_address(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(arena_strings_stay_while_it_grows),
+	    cmocka_unit_test(strings_stay_valid_while_arena_grows),
 	    cmocka_unit_test(an_overflow_never_leaves_part_of_an_address),
 	};
 

@@ -69,7 +69,7 @@ static void expect_run(const char *path, const char *expected_output, int expect
 	assert_int_equal(WEXITSTATUS(status), expected_status);
 }
 
-static void a_program_starts(void **state)
+static void program_starts_while_another_thread_allocates(void **state)
 {
 	(void)state;
 	for (int i = 0; i < STARTS; i++)
@@ -86,7 +86,7 @@ static void a_missing_program_is_reported(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_program_starts),
+	    cmocka_unit_test(program_starts_while_another_thread_allocates),
 	    cmocka_unit_test(a_missing_program_is_reported),
 	};
 

@@ -1,4 +1,4 @@
-/* Files that a thread writes: what a hanging one may hold up, what is kept of its queue, who frees. */
+/* Tests the writer thread: order, blocked files, the queue limit and cleanup. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -20,12 +20,12 @@
 #include "base/writer.h"
 
 #define QUEUE_BYTES 100
-#define PATIENCE_MS 120000
+#define TIMEOUT_MS  120000
 
-/* A pipe, whose reader decides whether the "disk" hangs. Lives longer than its writer. */
+/* A pipe that simulates a disk, which hangs while the pipe is full. Outlives its writer. */
 struct file {
 	int ends[2];
-	atomic_int begun, jobs, freed, error;
+	atomic_int started, jobs, freed, error;
 };
 
 static void write_file(void *arg, struct writer_job *job)
@@ -33,7 +33,7 @@ static void write_file(void *arg, struct writer_job *job)
 	struct file *f = arg;
 	size_t done;
 
-	f->begun++;
+	f->started++;
 	f->error = writer_put(f->ends[1], &job->data, &done);
 	f->jobs++;
 }
@@ -63,7 +63,7 @@ static void file_close(struct file *f)
 	close(f->ends[1]);
 }
 
-/* From now on it hangs. */
+/* Fills the pipe, so that the next write blocks. */
 static void file_fill(struct file *f)
 {
 	static const char page[4096];
@@ -75,17 +75,17 @@ static void file_fill(struct file *f)
 	assert_int_equal(fcntl(f->ends[1], F_SETFL, 0), 0);
 }
 
-/* Reads everything until text was among it. */
+/* Reads from the pipe until `text` has appeared. */
 static void file_read_to(struct file *f, const char *text)
 {
 	struct buf seen = BUF_INIT;
-	char piece[65536];
+	char chunk[65536];
 
 	while (!seen.len || !memmem(seen.data, seen.len, text, strlen(text))) {
-		ssize_t n = read(f->ends[0], piece, sizeof(piece));
+		ssize_t n = read(f->ends[0], chunk, sizeof(chunk));
 
 		assert_true(n > 0);
-		buf_add(&seen, piece, (size_t)n);
+		buf_add(&seen, chunk, (size_t)n);
 	}
 	buf_free(&seen);
 }
@@ -100,14 +100,14 @@ static bool add(struct writer *w, const char *text)
 
 static void wait_for_one(atomic_int *count)
 {
-	int64_t deadline = clock_mono_ms() + PATIENCE_MS;
+	int64_t deadline = clock_mono_ms() + TIMEOUT_MS;
 
 	while (*count == 0 && clock_mono_ms() < deadline)
 		nanosleep(&(struct timespec){.tv_nsec = 200000}, NULL);
 	assert_int_equal(*count, 1);
 }
 
-static void all_in_order(void **state)
+static void jobs_are_written_in_order(void **state)
 {
 	struct file f;
 	char got[16] = "";
@@ -121,7 +121,7 @@ static void all_in_order(void **state)
 	assert_true(add(w, "one "));
 	assert_true(add(w, "two "));
 	assert_true(add(w, "three"));
-	assert_true(writer_finish(w, PATIENCE_MS));
+	assert_true(writer_finish(w, TIMEOUT_MS));
 	assert_false(writer_is_behind(w));
 	writer_free(w);
 	assert_int_equal(read(f.ends[0], got, sizeof(got)), 13);
@@ -130,33 +130,33 @@ static void all_in_order(void **state)
 	file_close(&f);
 }
 
-static void hanging_file_holds_up_no_other(void **state)
+static void blocked_file_does_not_delay_other_files(void **state)
 {
-	struct file stuck, well;
+	struct file stuck, healthy;
 
 	(void)state;
 	file_open(&stuck);
-	file_open(&well);
+	file_open(&healthy);
 	file_fill(&stuck);
 
-	struct writer *s = writer_start(&kind, &stuck), *w = writer_start(&kind, &well);
+	struct writer *s = writer_start(&kind, &stuck), *w = writer_start(&kind, &healthy);
 
 	add(s, "late");
 	add(w, "at once");
-	assert_true(writer_finish(w, PATIENCE_MS));
-	assert_int_equal(well.jobs, 1);
+	assert_true(writer_finish(w, TIMEOUT_MS));
+	assert_int_equal(healthy.jobs, 1);
 	assert_true(writer_is_behind(s));
 	assert_int_equal(stuck.jobs, 0);
 	file_read_to(&stuck, "late");
-	assert_true(writer_finish(s, PATIENCE_MS));
+	assert_true(writer_finish(s, TIMEOUT_MS));
 	writer_free(s);
 	writer_free(w);
 	file_close(&stuck);
-	file_close(&well);
+	file_close(&healthy);
 }
 
-/* The end of the program waits only as long as it wants to. A thread that comes back later frees its file. */
-static void hanging_file_is_left(void **state)
+/* Shutdown waits only for its timeout. The thread frees the file when the write finally returns. */
+static void free_does_not_wait_for_blocked_write(void **state)
 {
 	struct file f;
 
@@ -165,13 +165,13 @@ static void hanging_file_is_left(void **state)
 	file_fill(&f);
 
 	struct writer *w = writer_start(&kind, &f);
-	int64_t begun = clock_mono_ms();
+	int64_t started = clock_mono_ms();
 
 	add(w, "last");
 	add(w, "dropped");
-	wait_for_one(&f.begun);
+	wait_for_one(&f.started);
 	assert_false(writer_finish(w, 50));
-	assert_true(clock_mono_ms() - begun >= 50);
+	assert_true(clock_mono_ms() - started >= 50);
 	writer_free(w);
 	assert_int_equal(f.freed, 0);
 	file_read_to(&f, "last");
@@ -180,7 +180,7 @@ static void hanging_file_is_left(void **state)
 	file_close(&f);
 }
 
-static void queue_has_an_end(void **state)
+static void full_queue_rejects_jobs(void **state)
 {
 	char large[QUEUE_BYTES * 2 + 1] = "";
 	struct file f;
@@ -192,22 +192,22 @@ static void queue_has_an_end(void **state)
 
 	struct writer *w = writer_start(&kind, &f);
 
-	/* The first may be on its way already: the next is alone or behind it. */
+	/* The thread may have dequeued the first job already, so 9 or 10 more jobs fit. */
 	assert_true(add(w, "a"));
 	while (add(w, "0123456789"))
 		;
 	assert_false(add(w, large));
 	file_read_to(&f, "0123456789");
-	assert_true(writer_finish(w, PATIENCE_MS));
+	assert_true(writer_finish(w, TIMEOUT_MS));
 	assert_in_range(f.jobs, 1 + 9, 1 + 10);
 	assert_true(add(w, large));
-	assert_true(writer_finish(w, PATIENCE_MS));
+	assert_true(writer_finish(w, TIMEOUT_MS));
 	assert_int_equal(f.error, 0);
 	writer_free(w);
 	file_close(&f);
 }
 
-static void put_says_how_far_it_came(void **state)
+static void put_reports_error_and_bytes_written(void **state)
 {
 	struct buf text = BUF_INIT;
 	size_t done = 1;
@@ -223,11 +223,11 @@ static void put_says_how_far_it_came(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(all_in_order),
-	    cmocka_unit_test(hanging_file_holds_up_no_other),
-	    cmocka_unit_test(hanging_file_is_left),
-	    cmocka_unit_test(queue_has_an_end),
-	    cmocka_unit_test(put_says_how_far_it_came),
+	    cmocka_unit_test(jobs_are_written_in_order),
+	    cmocka_unit_test(blocked_file_does_not_delay_other_files),
+	    cmocka_unit_test(free_does_not_wait_for_blocked_write),
+	    cmocka_unit_test(full_queue_rejects_jobs),
+	    cmocka_unit_test(put_reports_error_and_bytes_written),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
