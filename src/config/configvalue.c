@@ -27,7 +27,7 @@ static struct span trim(struct span v)
 	return v;
 }
 
-/* No-break spaces as well. */
+/* Like trim, but also removes no-break spaces. */
 static struct span trim_wide(struct span v)
 {
 	size_t blank, end;
@@ -47,7 +47,7 @@ static struct span trim_wide(struct span v)
 	return trim(v);
 }
 
-/* A mark behind a blank, from `from` on; v.len: there is none. */
+/* Returns the index of the first `mark` at or after `from` that starts a word, or v.len. */
 static size_t find_mark(struct span v, size_t from, char mark)
 {
 	for (size_t i = from; i < v.len; i++)
@@ -56,7 +56,7 @@ static size_t find_mark(struct span v, size_t from, char mark)
 	return v.len;
 }
 
-/* Nothing but a comment follows. */
+/* True if only white space or a comment follows index `at`. */
 static bool ends_at(struct span v, size_t at)
 {
 	struct span rest = trim_wide((struct span){v.s + at, v.len - at});
@@ -64,7 +64,7 @@ static bool ends_at(struct span v, size_t at)
 	return rest.len == 0 || rest.s[0] == ';' || rest.s[0] == '#';
 }
 
-/* Where the quote ends that the value begins with; 0: it is not in quotes. */
+/* Returns the index of the closing quote, or 0 if the value is not quoted. */
 static size_t closing_quote(struct span v)
 {
 	const char *end;
@@ -75,7 +75,7 @@ static size_t closing_quote(struct span v)
 	return end && ends_at(v, (size_t)(end - v.s) + 1) ? (size_t)(end - v.s) : 0;
 }
 
-/* " # " with blanks on both sides, or at the end: a comment, most likely. */
+/* Returns the index of a "#" that stands alone and probably starts a comment, or v.len. */
 static size_t find_loose_hash(struct span v)
 {
 	size_t at = find_mark(v, 0, '#');
@@ -85,25 +85,26 @@ static size_t find_loose_hash(struct span v)
 	return at;
 }
 
-/* Read as it stands, as it always was; whoever meant otherwise is told why it does not work. */
-static void note_secret(struct span v, struct buf *note)
+/* Passwords are read literally, for compatibility. Warns if one seems to have quotes or a
+ * comment. */
+static void warn_if_secret_is_ambiguous(struct span v, struct buf *warning)
 {
 	if (find_loose_hash(v) < v.len)
-		buf_addstr(note, "' #' and what follows is taken as a part of it");
+		buf_addstr(warning, "' #' and what follows is taken as a part of it");
 	else if (v.len > 2 && closing_quote(v) == v.len - 1)
-		buf_addstr(note, "the quotes are taken as a part of it");
+		buf_addstr(warning, "the quotes are taken as a part of it");
 }
 
-static void take_text(struct span v, struct buf *out, struct buf *note)
+static void parse_text(struct span v, struct buf *out, struct buf *warning)
 {
 	v = trim_wide(v);
 	if (find_loose_hash(v) < v.len)
-		buf_addstr(note, "' #' and what follows is taken as a part of it: put a comment "
-				 "on a line of its own");
+		buf_addstr(warning, "' #' and what follows is taken as a part of it: put a comment "
+				    "on a line of its own");
 	buf_add(out, v.s, v.len);
 }
 
-static void take_plain(struct span v, struct buf *out)
+static void parse_plain(struct span v, struct buf *out)
 {
 	size_t blank;
 
@@ -125,13 +126,13 @@ bool config_value(enum value_kind kind, const char *raw, size_t len, struct buf 
 	/* One allocation: growing would leave copies of a password behind. */
 	out->data = mem_grow(out->data, &out->cap, out->len + len + 1, 1);
 	out->data[out->len] = '\0';
-	/* Behind the = itself it is a part of the value. */
+	/* A ';' directly after the '=' is part of the value. */
 	if (literal && kind != VALUE_RAW && find_mark(all, 1, ';') < len) {
 		buf_addstr(err, "a value cannot contain ' ;'");
 		return false;
 	}
 	if (kind == VALUE_SECRET)
-		note_secret(v, err);
+		warn_if_secret_is_ambiguous(v, err);
 	if (literal) {
 		buf_add(out, v.s, v.len);
 		return true;
@@ -144,9 +145,9 @@ bool config_value(enum value_kind kind, const char *raw, size_t len, struct buf 
 	}
 	all.len = find_mark(all, 1, ';');
 	if (kind == VALUE_TEXT)
-		take_text(all, out, err);
+		parse_text(all, out, err);
 	else
-		take_plain(all, out);
+		parse_plain(all, out);
 	return true;
 }
 

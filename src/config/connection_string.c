@@ -27,7 +27,7 @@ static const struct scheme {
 };
 
 /* The settings that a URL or a list of options gives to its hosts. */
-struct shared {
+struct shared_settings {
 	char *user, *password;
 	bool tls, sentinel;
 };
@@ -92,7 +92,7 @@ static bool is_any(const char *key, const char *a, const char *b)
 }
 
 /* Ignores an unknown option: timeouts, pools and databases concern only the application. */
-static bool apply_option(struct connection_string *c, struct shared *s, const char *key,
+static bool apply_option(struct connection_string *c, struct shared_settings *s, const char *key,
 			 const char *value, struct buf *err)
 {
 	char **secret = NULL;
@@ -116,7 +116,7 @@ static bool apply_option(struct connection_string *c, struct shared *s, const ch
 	return true;
 }
 
-static bool add_hosts(struct connection_string *c, char *list, const struct shared *s,
+static bool add_hosts(struct connection_string *c, char *list, const struct shared_settings *s,
 		      struct buf *err)
 {
 	char *rest = NULL;
@@ -142,7 +142,8 @@ static bool add_hosts(struct connection_string *c, char *list, const struct shar
 	return true;
 }
 
-static bool parse_query(struct connection_string *c, struct shared *s, char *query, struct buf *err)
+static bool parse_query(struct connection_string *c, struct shared_settings *s, char *query,
+			struct buf *err)
 {
 	char *rest = NULL;
 	bool ok = true;
@@ -168,7 +169,7 @@ static bool decode_unless_set(char **secret, const char *text, struct buf *err)
 }
 
 /* A word without a colon is the password, as in Lettuce, unless an option has set that. */
-static bool parse_credentials(struct shared *s, char *text, struct buf *err)
+static bool parse_credentials(struct shared_settings *s, char *text, struct buf *err)
 {
 	const char *password = cut(text, ':');
 
@@ -195,7 +196,8 @@ static const char *find_query_with_password(const char *text)
 	return query && has_password_option(query) ? query : NULL;
 }
 
-static bool parse_url(struct connection_string *c, struct shared *s, char *text, struct buf *err)
+static bool parse_url(struct connection_string *c, struct shared_settings *s, char *text,
+		      struct buf *err)
 {
 	const struct scheme *scheme = scheme_of(text);
 	char *start = text + strlen(scheme->prefix), *at = strrchr(start, '@');
@@ -206,7 +208,8 @@ static bool parse_url(struct connection_string *c, struct shared *s, char *text,
 	s->sentinel = scheme->sentinel;
 	if (at && secret_query && secret_query < at)
 		return refuse(err, "write an @ in an option as %40, and a ? in a password as %3F");
-	/* A host, or an option such as ssl=true, would be dropped with the ignored part before it. */
+	/* A host, or an option such as ssl=true, would be dropped with the ignored part before
+	 * it. */
 	if (strpbrk(hosts + strcspn(hosts, "/?#"), ", \t"))
 		return refuse(err, "only another URI can follow a URI's path or options; "
 				   "write a comma as %2C and a space as %20");
@@ -219,7 +222,8 @@ static bool parse_url(struct connection_string *c, struct shared *s, char *text,
 	       (!at || parse_credentials(s, start, err)) && add_hosts(c, hosts, s, err);
 }
 
-static bool parse_socket(struct connection_string *c, struct shared *s, char *text, struct buf *err)
+static bool parse_socket(struct connection_string *c, struct shared_settings *s, char *text,
+			 struct buf *err)
 {
 	char *query = cut(text, '?');
 
@@ -229,7 +233,8 @@ static bool parse_socket(struct connection_string *c, struct shared *s, char *te
 }
 
 /* Hosts and NAME=VALUE options, separated by commas, in any order. */
-static bool parse_list(struct connection_string *c, struct shared *s, char *text, struct buf *err)
+static bool parse_list(struct connection_string *c, struct shared_settings *s, char *text,
+		       struct buf *err)
 {
 	size_t size = strlen(text) + 2, len = 0;
 	char *hosts = mem_alloc(size), *rest = NULL;
@@ -263,7 +268,7 @@ static bool is_socket(const char *text)
 
 static bool parse_part(struct connection_string *c, char *text, struct buf *err)
 {
-	struct shared s = {0};
+	struct shared_settings s = {0};
 	size_t before = c->count;
 	bool ok = scheme_of(text)   ? parse_url(c, &s, text, err)
 		  : is_socket(text) ? parse_socket(c, &s, text, err)

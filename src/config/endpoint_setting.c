@@ -15,7 +15,8 @@ static const char *parse(struct endpoint_spec *out, const char *text)
 	if (strstr(text, "://") || strpbrk(addr, "@/"))
 		return "must be [MASTER=]HOST:PORT, not a URI; the data nodes' password and TLS "
 		       "settings are used";
-	/* Without a port, the value of "password=..." in a connection string would pass for a host. */
+	/* Without a port, the value of "password=..." in a connection string would pass for a
+	 * host. */
 	if (equals == text || strpbrk(addr, "=;") || !endpoint_parse(&out->addr, addr, 0) ||
 	    out->addr.port == 0 || endpoint_is_mistyped(&out->addr))
 		return "must be [MASTER=]HOST:PORT";

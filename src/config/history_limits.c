@@ -7,13 +7,13 @@
 
 #include "base/number.h"
 
-#define BYTES_LEAST (1024 * 1024)
-#define MS_LEAST    60000
-#define HOUR_MS     INT64_C(3600000)
+#define MIN_BYTES (1024 * 1024)
+#define MIN_MS    60000
+#define HOUR_MS   INT64_C(3600000)
 
 static const struct unit {
 	const char *name;
-	int64_t ms, bytes; /* one of them */
+	int64_t ms, bytes; /* exactly one is non-zero */
 } units[] = {
     {"K", 0, 1 << 10},     {"KB", 0, 1 << 10}, {"M", 0, 1 << 20},     {"MB", 0, 1 << 20},
     {"G", 0, 1 << 30},     {"GB", 0, 1 << 30}, {"min", 60000, 0},     {"h", 3600000, 0},
@@ -28,57 +28,57 @@ static const struct unit *unit_of(const char *name)
 	return NULL;
 }
 
-/* Its unit; NULL: it is none. */
-static const struct unit *take(const char *text, struct history_limits *out)
+/* Parses one size or duration into *out. Returns its unit, or NULL if the text is invalid. */
+static const struct unit *parse_limit(const char *text, struct history_limits *out)
 {
 	size_t digits = strspn(text, "0123456789");
 	const struct unit *u = unit_of(text + digits + strspn(text + digits, " "));
 	int64_t count;
 
-	/* Minutes or megabytes? */
+	/* A lowercase "m" is rejected: it could mean minutes or megabytes. */
 	if (!u || text[strlen(text) - 1] == 'm' || !number_parse(text, digits, 1, 1000000, &count))
 		return NULL;
 	if (u->ms != 0)
 		out->ms = count * u->ms;
 	else
 		out->bytes = count * u->bytes;
-	return out->ms >= MS_LEAST && out->bytes >= BYTES_LEAST ? u : NULL;
+	return out->ms >= MIN_MS && out->bytes >= MIN_BYTES ? u : NULL;
 }
 
-/* "7d, 2G" */
-static bool take_both(const char *text, struct history_limits *out)
+/* Parses one limit, or a duration and a size such as "7d, 2G". */
+static bool parse_limits(const char *text, struct history_limits *out)
 {
 	const char *comma = strchr(text, ',');
 	const struct unit *a, *b;
 	char first[32];
 
 	if (!comma)
-		return take(text, out) != NULL;
+		return parse_limit(text, out) != NULL;
 	if ((size_t)(comma - text) >= sizeof(first))
 		return false;
 	memcpy(first, text, (size_t)(comma - text));
 	first[comma - text] = '\0';
-	a = take(first, out);
-	b = take(comma + 1 + strspn(comma + 1, " "), out);
+	a = parse_limit(first, out);
+	b = parse_limit(comma + 1 + strspn(comma + 1, " "), out);
 	return a && b && (a->ms != 0) != (b->ms != 0);
 }
 
-static const struct history_limits of_a_screen = {.bytes = 256 << 20, .ms = 24 * HOUR_MS},
-				   of_a_service = {.bytes = 1 << 30, .ms = 7 * 24 * HOUR_MS};
+static const struct history_limits interactive_defaults = {.bytes = 256 << 20, .ms = 24 * HOUR_MS},
+				   service_defaults = {.bytes = 1 << 30, .ms = 7 * 24 * HOUR_MS};
 
 bool history_limits_parse(const char *text, bool is_service, struct history_limits *out,
 			  struct buf *err)
 {
 	size_t len = text ? strlen(text) : 0;
 
-	*out = is_service ? of_a_service : of_a_screen;
+	*out = is_service ? service_defaults : interactive_defaults;
 	if (len == 0 || strcasecmp(text, "yes") == 0)
 		return true;
 	if (strcasecmp(text, "no") == 0) {
 		out->off = true;
 		return true;
 	}
-	if (take_both(text, out))
+	if (parse_limits(text, out))
 		return true;
 	buf_addstr(
 	    err,

@@ -1,4 +1,4 @@
-/* What the configuration file says where the command line did not: taken over, checked and printed. */
+/* Merges the configuration file into the command-line options, validates and prints the result. */
 #include "config.h"
 
 #include <errno.h>
@@ -19,10 +19,11 @@ static const struct ui_setting {
 	const char *name;
 	enum ui_key_type type;
 	size_t offset, config_offset;
-	const char *standard;
+	const char *default_value;
 } ui_settings[] = {
-#define X(type, name, member, standard, help)                                                      \
-	{name, type, offsetof(struct options, member), offsetof(struct config, member), standard},
+#define X(type, name, member, default_value, help)                                                 \
+	{name, type, offsetof(struct options, member), offsetof(struct config, member),            \
+	 default_value},
     UI_KEYS(X)
 #undef X
 };
@@ -40,39 +41,42 @@ void options_free_ui(struct options *o)
 	}
 }
 
-static int64_t standard_ms(const struct ui_setting *u)
+static int64_t default_ms(const struct ui_setting *u)
 {
 	double seconds = 0;
-	number_parse_double(u->standard, strlen(u->standard), 0, 1e6, &seconds);
+	number_parse_double(u->default_value, strlen(u->default_value), 0, 1e6, &seconds);
 	return (int64_t)(seconds * 1000.0 + 0.5);
 }
 
-/* True for a text that comes from the file. */
+/* Fills an unset option from the file or its default. Returns true if a string came from the
+ * file. */
 static bool merge_ui(struct options *o, const struct ui_setting *u)
 {
 	void *field = (char *)o + u->offset;
-	const void *said = (const char *)&o->config + u->config_offset;
+	const void *file_value = (const char *)&o->config + u->config_offset;
 	switch (u->type) {
 	case UI_SECONDS:
 		if (*(int64_t *)field == 0)
-			*(int64_t *)field =
-			    *(const int64_t *)said > 0 ? *(const int64_t *)said : standard_ms(u);
+			*(int64_t *)field = *(const int64_t *)file_value > 0
+						? *(const int64_t *)file_value
+						: default_ms(u);
 		break;
 	case UI_FLAG:
-		*(bool *)field |= *(const int *)said < 0 ? strcmp(u->standard, "yes") == 0
-							 : *(const int *)said == 1;
+		*(bool *)field |= *(const int *)file_value < 0
+				      ? strcmp(u->default_value, "yes") == 0
+				      : *(const int *)file_value == 1;
 		break;
 	case UI_TRUECOLOR:
 	case UI_NOTIFY:
 	case UI_GRAPH:
-		*(int *)field = *(const int *)said < 0 ? 0 : *(const int *)said;
+		*(int *)field = *(const int *)file_value < 0 ? 0 : *(const int *)file_value;
 		break;
 	case UI_TEXT:
 	case UI_COLUMNS:
 	case UI_FINDINGS:
 		if (*(char **)field)
 			return false;
-		*(char **)field = mem_strdup(*(char *const *)said);
+		*(char **)field = mem_strdup(*(char *const *)file_value);
 		return *(char **)field;
 	}
 	return false;
@@ -87,8 +91,7 @@ void options_place(const struct options *o, enum ui_index key, struct buf *out)
 		buf_addf(out, "--%s", ui_settings[key].name);
 }
 
-/* A theme that can't be had is a mistake of whoever named it, and is said before anything starts. */
-static bool theme_is_there(const char *name, struct buf *why)
+static bool theme_loads(const char *name, struct buf *why)
 {
 	struct theme theme;
 	return !name || theme_load(&theme, name, why);
@@ -98,15 +101,15 @@ static bool check_themes(const struct options *o, struct buf *err)
 {
 	const struct config *c = &o->config;
 	struct buf why = BUF_INIT;
-	/* Where nothing is drawn, a theme in somebody's own folder is no reason to stop. */
+	/* Modes that draw no screen must not fail because a theme is missing. */
 	if (o->mode != RUN_SCREEN && o->mode != RUN_DUMP && !o->print_config)
 		return true;
-	if (!theme_is_there(o->theme, &why)) {
+	if (!theme_loads(o->theme, &why)) {
 		options_place(o, UI_INDEX_theme, err);
 		buf_addf(err, ": %s", buf_str(&why));
 	}
 	for (size_t i = 0; err->len == 0 && i < c->deployment_count; i++)
-		if (!theme_is_there(c->deployments[i].theme, &why))
+		if (!theme_loads(c->deployments[i].theme, &why))
 			buf_addf(err, "%s:%d: theme: %s", c->file,
 				 settings_line(&c->deployments[i], "theme", 5), buf_str(&why));
 	buf_free(&why);
@@ -127,14 +130,14 @@ static bool check_history(struct options *o, struct buf *err)
 
 #define LOW_BANDWIDTH_INTERVAL_MS 5000
 
-static void slow_down(struct options *o)
+static void apply_low_bandwidth_interval(struct options *o)
 {
 	bool wanted = o->low_bandwidth || o->config.low_bandwidth == 1;
 	if (wanted && o->interval_ms == 0 && o->config.interval_ms <= 0)
 		o->interval_ms = LOW_BANDWIDTH_INTERVAL_MS;
 }
 
-/* What the command line did not say, the file may; what neither says has a default. */
+/* Precedence: the command line, then the configuration file, then the defaults. */
 bool options_load_config(struct options *o, struct buf *err)
 {
 	struct config *c = &o->config;
@@ -151,7 +154,7 @@ bool options_load_config(struct options *o, struct buf *err)
 			 o->cli_option);
 		return false;
 	}
-	slow_down(o);
+	apply_low_bandwidth_interval(o);
 	for (size_t i = 0; i < UI_SETTING_COUNT; i++)
 		o->from_file[i] = merge_ui(o, &ui_settings[i]);
 	return check_themes(o, err) && check_history(o, err);
@@ -160,7 +163,7 @@ bool options_load_config(struct options *o, struct buf *err)
 static void print_ui(const struct options *o, const struct ui_setting *u, struct buf *out)
 {
 	const void *field = (const char *)o + u->offset;
-	const char *text = u->standard;
+	const char *text = u->default_value;
 	switch (u->type) {
 	case UI_SECONDS:
 		buf_addf(out, "%s = %g\n", u->name, (double)*(const int64_t *)field / 1000.0);
@@ -184,7 +187,7 @@ static void print_ui(const struct options *o, const struct ui_setting *u, struct
 	}
 }
 
-/* As comments: a section without targets is none. */
+/* Prints the settings commented out, because a section without targets is invalid. */
 static void print_targetless(const struct settings *s, struct buf *out)
 {
 	struct buf lines = BUF_INIT;
@@ -197,19 +200,19 @@ static void print_targetless(const struct settings *s, struct buf *out)
 	buf_free(&lines);
 }
 
-/* True when path can be written or made. */
+/* True if the file is writable or can be created. */
 static bool can_write(const char *path)
 {
 	if (access(path, F_OK) == 0)
 		return access(path, W_OK) == 0;
 	if (errno != ENOENT)
 		return false;
-	char *folder = mem_strdup(path), *slash = strrchr(folder, '/');
+	char *directory = mem_strdup(path), *slash = strrchr(directory, '/');
 	if (slash)
-		slash[slash == folder] = '\0';
-	bool ok = access(slash ? folder : ".", W_OK | X_OK) == 0;
+		slash[slash == directory] = '\0';
+	bool ok = access(slash ? directory : ".", W_OK | X_OK) == 0;
 	int error = errno;
-	free(folder);
+	free(directory);
 	errno = error;
 	return ok;
 }
@@ -227,7 +230,7 @@ static void check_file(const char *path, const char *place, struct buf *err)
 		buf_addf(err, "%s %s: %s", place, name, strerror(EISDIR));
 }
 
-/* In whatever folder it is run. */
+/* Finds the executable of the on-alert command. */
 bool options_find_command(const struct options *o, char *path, size_t size, struct buf *err)
 {
 	const struct config *c = &o->config;
@@ -259,7 +262,7 @@ void options_print_config(const struct options *o, unsigned missing_screens, str
 	for (size_t i = 0; i < UI_SETTING_COUNT; i++)
 		print_ui(o, &ui_settings[i], out);
 	buf_addstr(out, "\n[alerts]\n");
-#define X(key, member, standard, least, most, help)                                                \
+#define X(key, member, default_value, min, max, help)                                              \
 	buf_addf(out, "%s = %lld\n", key, (long long)a->member);
 	ALERTS(X)
 #undef X

@@ -35,7 +35,7 @@ static const struct {
     {"demo", "Demo and help"},
 };
 
-/* Returns the column at which it ends. */
+/* Prints the option's names and argument. Returns the number of columns printed. */
 static int print_name(const struct option_doc *o)
 {
 	int column = o->short_name ? printf("  -%c, ", o->short_name) : printf("  ");

@@ -12,7 +12,7 @@
 static bool add(struct zones *z, const char *name, size_t name_len, const char *pattern,
 		struct buf *err)
 {
-	struct zone one = {.profile = 0};
+	struct zone zone = {.profile = 0};
 
 	if (!address_pattern_is_valid(pattern)) {
 		char clean[80];
@@ -25,10 +25,10 @@ static bool add(struct zones *z, const char *name, size_t name_len, const char *
 		    clean);
 		return false;
 	}
-	text_clean(one.name, sizeof(one.name), name, name_len);
-	text_format(one.pattern, sizeof(one.pattern), "%s", pattern);
+	text_clean(zone.name, sizeof(zone.name), name, name_len);
+	text_format(zone.pattern, sizeof(zone.pattern), "%s", pattern);
 	z->items = mem_grow(z->items, &z->cap, z->count + 1, sizeof(*z->items));
-	z->items[z->count++] = one;
+	z->items[z->count++] = zone;
 	return true;
 }
 

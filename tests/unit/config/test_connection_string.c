@@ -56,7 +56,8 @@ static void assert_targets(const struct settings *s, const char *expected)
 	buf_free(&out);
 }
 
-/* Returns whether the word is accepted. Neither the error nor the argument keeps the password. */
+/* Returns whether the argument is accepted. Fails if the error or argv still contains the
+ * password. */
 static bool parse_argument(const char *text, const char *expected)
 {
 	char program[] = "redoubt", argument[200], *argv[] = {program, argument, NULL};
@@ -86,7 +87,7 @@ static void parse_setting(const char *text, const char *expected)
 	buf_free(&err);
 }
 
-static void every_form_is_accepted(void **state)
+static void all_connection_string_formats_are_accepted(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < COUNT(examples); i++) {
@@ -95,14 +96,14 @@ static void every_form_is_accepted(void **state)
 	}
 }
 
-static void released_forms_keep_their_meaning(void **state)
+static void target_syntax_of_earlier_releases_is_unchanged(void **state)
 {
 	(void)state;
 	parse_setting("redis://:pw@a,b", ":pw@a:6379 b:6379");
 	assert_true(parse_argument("redis://:Sekr3t,;?#=/@@a/0", ":Sekr3t,;?#=/@@a:6379"));
 }
 
-static void ambiguous_forms_are_refused(void **state)
+static void ambiguous_connection_strings_are_rejected(void **state)
 {
 	static const char *const texts[] = {"a:1,password=x,Sekr3t",
 					    "redis://a:1?password=x@Sekr3t",
@@ -147,9 +148,9 @@ static void no_typing_error_reveals_the_password(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(every_form_is_accepted),
-	    cmocka_unit_test(released_forms_keep_their_meaning),
-	    cmocka_unit_test(ambiguous_forms_are_refused),
+	    cmocka_unit_test(all_connection_string_formats_are_accepted),
+	    cmocka_unit_test(target_syntax_of_earlier_releases_is_unchanged),
+	    cmocka_unit_test(ambiguous_connection_strings_are_rejected),
 	    cmocka_unit_test(no_typing_error_reveals_the_password),
 	};
 

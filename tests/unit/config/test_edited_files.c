@@ -18,8 +18,8 @@
 #include "app/net/network.h"
 #include "tui/theme.h"
 
-/* Each is the same file. */
-static void same_settings(const char *text, size_t len)
+/* Asserts that the text gives the same settings as `plain` below. */
+static void assert_standard_settings(const char *text, size_t len)
 {
 	struct config c;
 	struct buf err = BUF_INIT;
@@ -40,11 +40,11 @@ static void same_settings(const char *text, size_t len)
 static const char plain[] = "[ui]\ninterval = 2\nread-only = yes\n\n[deployment Prod]\n"
 			    "targets = h:1, h:2\nlabel = PROD\npassword = s3cret\n";
 
-static size_t to_utf16(const char *text, bool big, bool mark, char *out)
+static size_t to_utf16(const char *text, bool big, bool with_bom, char *out)
 {
 	size_t used = 0;
 
-	if (mark) {
+	if (with_bom) {
 		out[used++] = (char)(big ? 0xfe : 0xff);
 		out[used++] = (char)(big ? 0xff : 0xfe);
 	}
@@ -55,17 +55,17 @@ static size_t to_utf16(const char *text, bool big, bool mark, char *out)
 	return used;
 }
 
-static void test_encodings_and_lines(void **state)
+static void all_encodings_and_line_endings_give_same_settings(void **state)
 {
 	char text[1024], *to;
 	size_t len;
 
 	(void)state;
-	same_settings(plain, strlen(plain));
-	same_settings(plain, strlen(plain) - 1); /* no last newline */
+	assert_standard_settings(plain, strlen(plain));
+	assert_standard_settings(plain, strlen(plain) - 1); /* no last newline */
 	for (int kind = 0; kind < 4; kind++) {
 		len = to_utf16(plain, kind & 1, kind & 2, text);
-		same_settings(text, len);
+		assert_standard_settings(text, len);
 	}
 	for (int kind = 0; kind < 2; kind++) { /* CRLF, CR */
 		to = text;
@@ -77,13 +77,13 @@ static void test_encodings_and_lines(void **state)
 			if (*s == '\n' && kind == 0)
 				*to++ = '\n';
 		}
-		same_settings(text, (size_t)(to - text));
+		assert_standard_settings(text, (size_t)(to - text));
 	}
 	snprintf(text, sizeof(text), "\xef\xbb\xbf%s", plain);
-	same_settings(text, strlen(text));
+	assert_standard_settings(text, strlen(text));
 }
 
-static void test_letters_quotes_and_comments(void **state)
+static void case_quotes_and_comments_do_not_change_settings(void **state)
 {
 	static const char *const texts[] = {
 	    "[UI] # general\nInterval = \"2\"\nREAD-ONLY = Yes ; always\n[Deployment Prod]\n"
@@ -97,10 +97,10 @@ static void test_letters_quotes_and_comments(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
-		same_settings(texts[i], strlen(texts[i]));
+		assert_standard_settings(texts[i], strlen(texts[i]));
 }
 
-static void value_is(enum value_kind kind, const char *raw, const char *want, const char *why)
+static void assert_value(enum value_kind kind, const char *raw, const char *want, const char *why)
 {
 	struct buf out = BUF_INIT, err = BUF_INIT;
 	bool ok = config_value(kind, raw, strlen(raw), &out, &err);
@@ -116,26 +116,26 @@ static void value_is(enum value_kind kind, const char *raw, const char *want, co
 	buf_free(&err);
 }
 
-/* What worked as it was written goes on working; what can be read in two ways is said. */
-static void test_value_that_holds_marks(void **state)
+/* Existing values keep their meaning, and ambiguous values produce a warning. */
+static void hashes_and_quotes_inside_values_are_preserved(void **state)
 {
 	(void)state;
-	value_is(VALUE_TEXT, " TEAM #1", "TEAM #1", NULL);
-	value_is(VALUE_TEXT, " C#", "C#", NULL);
-	value_is(VALUE_TEXT, " say \"hi\"", "say \"hi\"", NULL);
-	value_is(VALUE_TEXT, " EU # old", "EU # old", "taken as a part of it: put a comment");
-	value_is(VALUE_TEXT, " \"EU # old\"", "EU # old", NULL);
-	value_is(VALUE_TEXT, " \"a\" and \"b\"", "\"a\" and \"b\"", NULL);
-	value_is(VALUE_SECRET, " a#b'c\"", "a#b'c\"", NULL);
-	value_is(VALUE_SECRET, " #a #b", "#a #b", NULL);
-	value_is(VALUE_SECRET, " \"a", "\"a", NULL);
-	value_is(VALUE_SECRET, " \"hunter2\"", "\"hunter2\"",
-		 "the quotes are taken as a part of it");
-	value_is(VALUE_SECRET, " hunter2 # main", "hunter2 # main", "is taken as a part of it");
-	value_is(VALUE_KEYS, " ? # \"", "? # \"", NULL);
+	assert_value(VALUE_TEXT, " TEAM #1", "TEAM #1", NULL);
+	assert_value(VALUE_TEXT, " C#", "C#", NULL);
+	assert_value(VALUE_TEXT, " say \"hi\"", "say \"hi\"", NULL);
+	assert_value(VALUE_TEXT, " EU # old", "EU # old", "taken as a part of it: put a comment");
+	assert_value(VALUE_TEXT, " \"EU # old\"", "EU # old", NULL);
+	assert_value(VALUE_TEXT, " \"a\" and \"b\"", "\"a\" and \"b\"", NULL);
+	assert_value(VALUE_SECRET, " a#b'c\"", "a#b'c\"", NULL);
+	assert_value(VALUE_SECRET, " #a #b", "#a #b", NULL);
+	assert_value(VALUE_SECRET, " \"a", "\"a", NULL);
+	assert_value(VALUE_SECRET, " \"hunter2\"", "\"hunter2\"",
+		     "the quotes are taken as a part of it");
+	assert_value(VALUE_SECRET, " hunter2 # main", "hunter2 # main", "is taken as a part of it");
+	assert_value(VALUE_KEYS, " ? # \"", "? # \"", NULL);
 }
 
-static void test_label_of_another_page(void **state)
+static void windows_1252_label_is_converted_to_utf8(void **state)
 {
 	static const char text[] =
 	    "[deployment caf\xe9]\ntargets = h\nlabel = M\xdcNCHEN \x80\nlog = x\n";
@@ -159,7 +159,7 @@ static void test_label_of_another_page(void **state)
 	buf_free(&err);
 }
 
-static void test_credentials_of_masters(void **state)
+static void per_master_credentials_are_parsed_and_masked(void **state)
 {
 	static const char text[] =
 	    "[deployment a]\ntargets = h\nmaster-password = cache=a=b\n"
@@ -189,8 +189,8 @@ static void test_credentials_of_masters(void **state)
 
 /* --- password files ----------------------------------------------------------------------- */
 
-/* The password as it goes to the server. */
-static void password_is(const char *bytes, size_t len, const char *want)
+/* Asserts that a password file with these bytes makes AUTH send `want`. */
+static void assert_password_sent(const char *bytes, size_t len, const char *want)
 {
 	char path[] = "typed-XXXXXX", host[] = "h", expect[128];
 	int fd = mkstemp(path);
@@ -218,9 +218,9 @@ static void password_is(const char *bytes, size_t len, const char *want)
 	unlink(path);
 }
 
-static void test_password_files(void **state)
+static void password_file_yields_its_first_line_in_any_encoding(void **state)
 {
-	/* U+010A: a byte of it is a newline's. */
+	/* In UTF-16, U+010A contains the byte 0x0a, which must not end the line. */
 	static const char capital[] = "\xff\xfe\x0a\x01x\0\r\0\n\0";
 	static const struct {
 		const char *text, *want;
@@ -229,22 +229,22 @@ static void test_password_files(void **state)
 	    {"s3cret\r\n", "s3cret"},       {"s3cret\r", "s3cret"},
 	    {"s3cret\rsecond\r", "s3cret"}, {"\xef\xbb\xbfs3cret\r\nsecond", "s3cret"},
 	    {" s 3 \n", " s 3 "},           {"\"s#3\" ;\n", "\"s#3\" ;"},
-	    {"caf\xe9\n", "caf\xe9"}, /* bytes are bytes */
+	    {"caf\xe9\n", "caf\xe9"}, /* invalid UTF-8 is passed on unchanged */
 	};
 	char text[128];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(files) / sizeof(*files); i++)
-		password_is(files[i].text, strlen(files[i].text), files[i].want);
+		assert_password_sent(files[i].text, strlen(files[i].text), files[i].want);
 	for (int kind = 0; kind < 4; kind++)
-		password_is(text, to_utf16("s3cret\r\nsecond\r\n", kind & 1, kind & 2, text),
-			    "s3cret");
-	password_is(capital, sizeof(capital) - 1, "\xc4\x8ax");
+		assert_password_sent(
+		    text, to_utf16("s3cret\r\nsecond\r\n", kind & 1, kind & 2, text), "s3cret");
+	assert_password_sent(capital, sizeof(capital) - 1, "\xc4\x8ax");
 }
 
 /* --- targets ------------------------------------------------------------------------------- */
 
-static void test_password_in_uri(void **state)
+static void uri_password_may_contain_reserved_characters(void **state)
 {
 	static const char *const passwords[] = {"a#b", "a/b",   "a?b",  "a@b",
 						"a:b", "#/?@:", "a@b/0"};
@@ -268,7 +268,7 @@ static void test_password_in_uri(void **state)
 	buf_free(&err);
 }
 
-static void refused_as(const char *before, const char *word, const char *why)
+static void assert_target_error(const char *before, const char *word, const char *why)
 {
 	struct settings s = {0};
 	struct buf err = BUF_INIT;
@@ -281,28 +281,28 @@ static void refused_as(const char *before, const char *word, const char *why)
 	buf_free(&err);
 }
 
-/* The resolver would make a stranger's address of each refused one. */
-static void test_mistyped_addresses(void **state)
+/* The resolver would expand each mistyped address to that of an unrelated host. */
+static void mistyped_addresses_are_rejected_with_hint(void **state)
 {
-	static const char *const strangers[] = {"10.1.2",     "10.1.2:6379",       "010.0.0.1",
-						"0x0a.1.2.3", "redis://:pw@26999", "26999:6379",
-						"3232235777"};
-	static const char *const meant[] = {"10.0.0.1", "127.1:7000",   "0:6379", "0",
+	static const char *const mistyped[] = {"10.1.2",     "10.1.2:6379",       "010.0.0.1",
+					       "0x0a.1.2.3", "redis://:pw@26999", "26999:6379",
+					       "3232235777"};
+	static const char *const valid[] = {"10.0.0.1", "127.1:7000",   "0:6379", "0",
 					    "1a",       "6379.example", "::1"};
 
 	(void)state;
-	refused_as("db1", "26999", "did you mean db1:26999?");
-	refused_as("[::1]:26379", "26380", "did you mean [::1]:26380?");
-	refused_as(NULL, "6379", "did you mean 127.0.0.1:6379?");
-	for (size_t i = 0; i < sizeof(strangers) / sizeof(*strangers); i++)
-		refused_as(NULL, strangers[i], "four numbers");
-	for (size_t i = 0; i < sizeof(meant) / sizeof(*meant); i++)
-		refused_as(NULL, meant[i], NULL);
+	assert_target_error("db1", "26999", "did you mean db1:26999?");
+	assert_target_error("[::1]:26379", "26380", "did you mean [::1]:26380?");
+	assert_target_error(NULL, "6379", "did you mean 127.0.0.1:6379?");
+	for (size_t i = 0; i < sizeof(mistyped) / sizeof(*mistyped); i++)
+		assert_target_error(NULL, mistyped[i], "four numbers");
+	for (size_t i = 0; i < sizeof(valid) / sizeof(*valid); i++)
+		assert_target_error(NULL, valid[i], NULL);
 }
 
 /* --- themes -------------------------------------------------------------------------------- */
 
-static void test_themes(void **state)
+static void themes_load_regardless_of_case_and_encoding(void **state)
 {
 	static const char text[] = "Critical = \"#FF0000\" Default BOLD # loud\r\n\xc2\xa0[16]\r\n"
 				   "critical\xc2\xa0= Bright-Red\r\n";
@@ -341,15 +341,15 @@ static void test_themes(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(test_encodings_and_lines),
-	    cmocka_unit_test(test_letters_quotes_and_comments),
-	    cmocka_unit_test(test_value_that_holds_marks),
-	    cmocka_unit_test(test_label_of_another_page),
-	    cmocka_unit_test(test_credentials_of_masters),
-	    cmocka_unit_test(test_password_files),
-	    cmocka_unit_test(test_password_in_uri),
-	    cmocka_unit_test(test_mistyped_addresses),
-	    cmocka_unit_test(test_themes),
+	    cmocka_unit_test(all_encodings_and_line_endings_give_same_settings),
+	    cmocka_unit_test(case_quotes_and_comments_do_not_change_settings),
+	    cmocka_unit_test(hashes_and_quotes_inside_values_are_preserved),
+	    cmocka_unit_test(windows_1252_label_is_converted_to_utf8),
+	    cmocka_unit_test(per_master_credentials_are_parsed_and_masked),
+	    cmocka_unit_test(password_file_yields_its_first_line_in_any_encoding),
+	    cmocka_unit_test(uri_password_may_contain_reserved_characters),
+	    cmocka_unit_test(mistyped_addresses_are_rejected_with_hint),
+	    cmocka_unit_test(themes_load_regardless_of_case_and_encoding),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* `history =`, as people type it. */
+/* Tests the parser of the `history` setting. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -19,7 +19,7 @@ static struct history_limits limits_of(const char *text)
 	return l;
 }
 
-static void sizes_and_times(void **state)
+static void sizes_and_durations_are_parsed(void **state)
 {
 	static const char *const sizes[] = {"64M", "64MB", "64 mb", "65536K"};
 	static const char *const times[] = {"2h", "2 hours", "120min"};
@@ -40,8 +40,7 @@ static void sizes_and_times(void **state)
 	assert_int_equal(limits_of("").bytes, 256 << 20);
 }
 
-/* It records for days, without being told so. */
-static void of_a_service(void **state)
+static void service_defaults_to_seven_days_and_one_gigabyte(void **state)
 {
 	struct buf err = BUF_INIT;
 	struct history_limits l;
@@ -56,7 +55,7 @@ static void of_a_service(void **state)
 	buf_free(&err);
 }
 
-static void says_what_it_may_be(void **state)
+static void invalid_limits_are_rejected_with_message(void **state)
 {
 	static const char *const wrong[] = {"90m",     "64m",     "M",   "12",   "1K",
 					    "-5M",     "5 weeks", "0h",  "1e9G", "7m, 2G",
@@ -76,9 +75,9 @@ static void says_what_it_may_be(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(sizes_and_times),
-	    cmocka_unit_test(of_a_service),
-	    cmocka_unit_test(says_what_it_may_be),
+	    cmocka_unit_test(sizes_and_durations_are_parsed),
+	    cmocka_unit_test(service_defaults_to_seven_days_and_one_gigabyte),
+	    cmocka_unit_test(invalid_limits_are_rejected_with_message),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
