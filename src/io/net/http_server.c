@@ -16,22 +16,22 @@
 #include <microhttpd.h>
 
 #define CONNECTIONS_MAX  32
-#define CONNECTION_BYTES (16 * 1024) /* of a request with its headers */
+#define CONNECTION_BYTES (16 * 1024) /* limit for a request, including headers */
 #define IDLE_S           10
-#define TICK_S           1.0  /* within which idle connections are looked for */
-#define TURN_S           0.01 /* between looks at connections without epoll */
+#define TICK_S           1.0  /* interval of the check for idle connections */
+#define POLL_S           0.01 /* poll interval for connections, without epoll */
 
 struct http_server {
 	struct ev_loop *loop;
 	struct MHD_Daemon *daemon;
-	ev_io ready; /* epoll's; without it, of the socket that listens */
+	ev_io ready; /* watches the epoll descriptor, or else the listening socket */
 	ev_timer tick;
-	http_handler *answer;
+	http_handler *handler;
 	void *owner;
 };
 
-static enum MHD_Result reply(struct MHD_Connection *c, unsigned status, const char *type,
-			     struct buf *body)
+static enum MHD_Result send_response(struct MHD_Connection *c, unsigned status, const char *type,
+				     struct buf *body)
 {
 	struct MHD_Response *r =
 	    MHD_create_response_from_buffer(body->len, body->data, MHD_RESPMEM_MUST_COPY);
@@ -59,7 +59,7 @@ static enum MHD_Result on_request(void *owner, struct MHD_Connection *c, const c
 	enum MHD_Result sent;
 
 	(void)version, (void)data;
-	/* The first call is for the headers alone; a body, which nobody asked for, is thrown away. */
+	/* The first call has only the headers. A request body is discarded. */
 	if (!*request) {
 		*request = s;
 		return MHD_YES;
@@ -71,12 +71,12 @@ static enum MHD_Result on_request(void *owner, struct MHD_Connection *c, const c
 	if (strcmp(method, MHD_HTTP_METHOD_GET) != 0 && strcmp(method, MHD_HTTP_METHOD_HEAD) != 0)
 		status = MHD_HTTP_METHOD_NOT_ALLOWED;
 	else
-		type = s->answer(path, &body, s->owner);
+		type = s->handler(path, &body, s->owner);
 	if (!type && status == MHD_HTTP_OK)
 		status = MHD_HTTP_NOT_FOUND;
 	if (!type)
 		buf_addstr(&body, status == MHD_HTTP_NOT_FOUND ? "not found\n" : "only GET\n");
-	sent = reply(c, status, type ? type : plain, &body);
+	sent = send_response(c, status, type ? type : plain, &body);
 	buf_free(&body);
 	return sent;
 }
@@ -91,12 +91,12 @@ static const union MHD_DaemonInfo *info(const struct http_server *s, enum MHD_Da
 	return MHD_get_daemon_info(s->daemon, type);
 }
 
-/* Without epoll no descriptor stands for all connections: while there are any, they have their turns by the clock. */
-static void take_turns(struct http_server *s)
+/* Without epoll no single descriptor covers all connections, so a timer polls while any is open. */
+static void schedule_polling(struct http_server *s)
 {
 	bool connected = info(s, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)->num_connections > 0;
 
-	s->tick.repeat = connected ? TURN_S : TICK_S;
+	s->tick.repeat = connected ? POLL_S : TICK_S;
 	ev_timer_again(s->loop, &s->tick);
 	if (connected)
 		ev_io_stop(s->loop, &s->ready);
@@ -108,7 +108,7 @@ static void run(struct http_server *s)
 {
 	MHD_run(s->daemon);
 	if (!has_epoll())
-		take_turns(s);
+		schedule_polling(s);
 }
 
 static void on_ready(struct ev_loop *loop, ev_io *watcher, int events)
@@ -134,7 +134,7 @@ static struct MHD_Daemon *start(struct http_server *s, const struct sockaddr *at
 				MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_S, MHD_OPTION_END);
 }
 
-static void watch(struct http_server *s)
+static void start_watchers(struct http_server *s)
 {
 	int fd = has_epoll() ? info(s, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd
 			     : info(s, MHD_DAEMON_INFO_LISTEN_FD)->listen_fd;
@@ -147,7 +147,7 @@ static void watch(struct http_server *s)
 }
 
 struct http_server *http_server_new(struct ev_loop *loop, const struct endpoint *at,
-				    http_handler *answer, void *owner, struct buf *err)
+				    http_handler *handler, void *owner, struct buf *err)
 {
 	const struct addrinfo hints = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV,
 				       .ai_socktype = SOCK_STREAM};
@@ -162,7 +162,7 @@ struct http_server *http_server_new(struct ev_loop *loop, const struct endpoint 
 		return NULL;
 	}
 	s = mem_alloc(sizeof(*s));
-	*s = (struct http_server){.loop = loop, .answer = answer, .owner = owner};
+	*s = (struct http_server){.loop = loop, .handler = handler, .owner = owner};
 	errno = 0;
 	s->daemon = start(s, found->ai_addr);
 	freeaddrinfo(found);
@@ -172,7 +172,7 @@ struct http_server *http_server_new(struct ev_loop *loop, const struct endpoint 
 		free(s);
 		return NULL;
 	}
-	watch(s);
+	start_watchers(s);
 	return s;
 }
 
@@ -189,9 +189,9 @@ void http_server_free(struct http_server *s)
 #else
 
 struct http_server *http_server_new(struct ev_loop *loop, const struct endpoint *at,
-				    http_handler *answer, void *owner, struct buf *err)
+				    http_handler *handler, void *owner, struct buf *err)
 {
-	(void)loop, (void)at, (void)answer, (void)owner;
+	(void)loop, (void)at, (void)handler, (void)owner;
 	buf_addstr(err, "this redoubt was built without libmicrohttpd");
 	return NULL;
 }

@@ -15,10 +15,10 @@ struct http_server; /* opaque */
  * content type, or NULL for an unknown path. */
 typedef const char *http_handler(const char *path, struct buf *out, void *owner);
 
-/* Starts an HTTP server that listens on `at`, which must be a numeric address of this host.
- * `answer` handles each request. Returns NULL with the reason in err. */
+/* Starts an HTTP server that listens on `at`, which must be a numeric address of this host. Returns
+ * NULL with the reason in err. */
 struct http_server *http_server_new(struct ev_loop *loop, const struct endpoint *at,
-				    http_handler *answer, void *owner, struct buf *err);
+				    http_handler *handler, void *owner, struct buf *err);
 void http_server_free(struct http_server *s); /* accepts NULL */
 
 #endif

@@ -1,4 +1,5 @@
-/* Which of a server's clients are links of this process: they have no name, so their addresses tell. */
+/* Identifies this process's connections in CLIENT LIST. They are unnamed, so addresses are
+ * compared. */
 #include "config.h"
 #include "io/net/link_private.h"
 
@@ -28,29 +29,29 @@ void link_own_remove(struct link *l)
 		l->own_next->own_prev = l->own_prev;
 }
 
-static void mark(struct client_list_reply *census, const struct link *l)
+static void mark_own_client(struct client_list_reply *clients, const struct link *l)
 {
-	struct sockaddr_storage mine;
-	socklen_t len = sizeof(mine);
+	struct sockaddr_storage local;
+	socklen_t len = sizeof(local);
 	char host[CLIENT_HOST_BYTES], service[8];
 	unsigned long port;
 
-	if (getsockname(l->stream.fd, (struct sockaddr *)&mine, &len) < 0 ||
-	    getnameinfo((struct sockaddr *)&mine, len, host, sizeof(host), service, sizeof(service),
-			NI_NUMERICHOST | NI_NUMERICSERV) != 0)
+	if (getsockname(l->stream.fd, (struct sockaddr *)&local, &len) < 0 ||
+	    getnameinfo((struct sockaddr *)&local, len, host, sizeof(host), service,
+			sizeof(service), NI_NUMERICHOST | NI_NUMERICSERV) != 0)
 		return;
 	port = strtoul(service, NULL, 10);
-	for (size_t i = 0; port != 0 && i < census->count; i++) {
-		struct client_entry *c = &census->clients[i];
+	for (size_t i = 0; port != 0 && i < clients->count; i++) {
+		struct client_entry *c = &clients->clients[i];
 
 		if (c->port == port && strcmp(c->host, host) == 0)
 			c->kind = CLIENT_REDOUBT;
 	}
 }
 
-void link_mark_own(const struct link *to_server, struct client_list_reply *census)
+void link_mark_own(const struct link *to_server, struct client_list_reply *clients)
 {
 	for (const struct link *l = all_links; l; l = l->own_next)
 		if (l->stream.fd >= 0 && endpoint_equal(&l->config.addr, &to_server->config.addr))
-			mark(census, l);
+			mark_own_client(clients, l);
 }

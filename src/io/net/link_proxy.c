@@ -1,4 +1,4 @@
-/* From a connection to the proxy to one with the server. */
+/* Runs the SOCKS5 handshake on a link that is connected to its proxy. */
 #include "config.h"
 #include "io/net/link_private.h"
 
@@ -19,15 +19,15 @@ void link_proxy_reason(const struct link *l, const char *why, char out[REASON_BY
 		    endpoint_format(&l->config.proxy->addr, addr), why);
 }
 
-/* False when the attempt is over. */
+/* Writes pending output to the proxy. Returns false if the connection attempt failed. */
 static bool send_messages(struct link *l)
 {
 	while (l->out_pos < l->out.len) {
-		size_t put = 0;
+		size_t written = 0;
 		const enum stream_status status = stream_write(&l->stream, l->out.data + l->out_pos,
-							       l->out.len - l->out_pos, &put);
+							       l->out.len - l->out_pos, &written);
 
-		l->out_pos += put;
+		l->out_pos += written;
 		if (status == STREAM_WANT_WRITE) {
 			ev_io_start(l->config.loop, &l->writer);
 			return true;
@@ -42,8 +42,8 @@ static bool send_messages(struct link *l)
 	return true;
 }
 
-/* Its other addresses would say the same. */
-static void refused(struct link *l, const char *why)
+/* Does not try the proxy's other addresses, which would give the same error. */
+static void fail_with_proxy_error(struct link *l, const char *why)
 {
 	char text[REASON_BYTES];
 
@@ -51,8 +51,8 @@ static void refused(struct link *l, const char *why)
 	link_drop(l, LINK_FAILED, ERROR_OTHER, text);
 }
 
-/* True while the proxy has more to say. */
-static bool take(struct link *l, const uint8_t *bytes, size_t count)
+/* Returns true while the SOCKS handshake is incomplete. */
+static bool handle_proxy_bytes(struct link *l, const uint8_t *bytes, size_t count)
 {
 	l->out_secret = true;
 	switch (socks_feed(l->socks, bytes, count, &l->out)) {
@@ -64,14 +64,14 @@ static bool take(struct link *l, const uint8_t *bytes, size_t count)
 		return false;
 	case SOCKS_FAILED:
 		l->refused = l->socks->refused;
-		refused(l, l->socks->error);
+		fail_with_proxy_error(l, l->socks->error);
 		return false;
 	}
 	return false;
 }
 
-/* True when there may be more. */
-static bool read_answer(struct link *l)
+/* Returns true if bytes were read and the handshake needs more. */
+static bool read_reply(struct link *l)
 {
 	uint8_t bytes[sizeof(l->socks->in)];
 	size_t got = 0;
@@ -79,17 +79,16 @@ static bool read_answer(struct link *l)
 	    stream_read(&l->stream, (char *)bytes, socks_wanted(l->socks), &got);
 
 	if (got > 0)
-		return take(l, bytes, got);
+		return handle_proxy_bytes(l, bytes, got);
 	if (status == STREAM_CLOSED || status == STREAM_ERROR)
-		refused(l, status == STREAM_CLOSED ? "it closed the connection"
-						   : stream_error(&l->stream));
+		fail_with_proxy_error(l, status == STREAM_CLOSED ? "it closed the connection"
+								 : stream_error(&l->stream));
 	return false;
 }
 
-/* Each message is sent before its answer is looked for. */
 void link_continue_proxy(struct link *l)
 {
-	while (send_messages(l) && read_answer(l))
+	while (send_messages(l) && read_reply(l))
 		;
 }
 

@@ -14,14 +14,15 @@ static const struct net_profile *profile_of(const struct model *m, const struct 
 	return &profiles[d && d->profile < count ? d->profile : 0];
 }
 
-static void dial_to(const struct node *n, const struct net_profile *p, struct link_config *out)
+static void set_destination(const struct node *n, const struct net_profile *p,
+			    struct link_config *out)
 {
-	bool as_written = endpoint_is_set(&n->dial);
+	bool has_dial_address = endpoint_is_set(&n->dial);
 
 	out->credentials = p->credentials;
 	out->proxy = &p->proxy;
-	out->addr = out->identity = as_written ? n->dial : n->addr;
-	if (p->map && !as_written)
+	out->addr = out->identity = has_dial_address ? n->dial : n->addr;
+	if (p->map && !has_dial_address)
 		address_map_apply(p->map, &out->addr);
 	snprintf(out->hostname, sizeof(out->hostname), "%s", n->member ? n->member->hostname : "");
 }
@@ -32,7 +33,7 @@ void link_route_data_node(const struct model *m, const struct node *n,
 {
 	const struct net_profile *p = profile_of(m, n, profiles, profile_count);
 
-	dial_to(n, p, out);
+	set_destination(n, p, out);
 	out->credential_kind = CREDENTIAL_DATA;
 	out->tls = p->tls_data;
 }
@@ -43,7 +44,7 @@ void link_route_sentinel(const struct model *m, const struct node *n,
 {
 	const struct net_profile *p = profile_of(m, n, profiles, profile_count);
 
-	dial_to(n, p, out);
+	set_destination(n, p, out);
 	out->credential_kind = CREDENTIAL_SENTINEL;
 	out->tls = p->tls_sentinel;
 }

@@ -15,9 +15,9 @@
 #include "base/port.h"
 #include "base/state_dir.h"
 
-#define WAITING_MAX 8
+#define LISTEN_BACKLOG 8
 
-static bool is_ours_alone(const char *path)
+static bool is_private_directory(const char *path)
 {
 	struct stat st;
 
@@ -25,11 +25,11 @@ static bool is_ours_alone(const char *path)
 	       (st.st_mode & (S_IRWXG | S_IRWXO)) == 0;
 }
 
-static bool make_folder(const char *path, struct buf *err)
+static bool make_directory(const char *path, struct buf *err)
 {
 	if (mkdir(path, 0700) != 0 && errno != EEXIST)
 		buf_addf(err, "%s: %s", path, strerror(errno));
-	else if (!is_ours_alone(path))
+	else if (!is_private_directory(path))
 		buf_addf(err, "%s: others may use it", path);
 	return err->len == 0;
 }
@@ -41,14 +41,14 @@ bool local_socket_dir(char *out, size_t size, struct buf *err)
 
 	if (runtime && runtime[0] == '/') {
 		snprintf(out, size, "%s/redoubt", runtime);
-		if (make_folder(out, err))
+		if (make_directory(out, err))
 			return true;
 		buf_reset(err);
 	}
 	if (!state_dir(state, sizeof(state), err))
 		return false;
 	snprintf(out, size, "%s/run", state);
-	return make_folder(out, err);
+	return make_directory(out, err);
 }
 
 static bool address_of(const char *path, struct sockaddr_un *out)
@@ -69,7 +69,7 @@ int local_socket_listen(const char *path, struct buf *err)
 
 	unlink(path);
 	if (fd >= 0 && bind(fd, (const struct sockaddr *)&addr, sizeof(addr)) == 0 &&
-	    chmod(path, 0600) == 0 && listen(fd, WAITING_MAX) == 0)
+	    chmod(path, 0600) == 0 && listen(fd, LISTEN_BACKLOG) == 0)
 		return fd;
 	buf_addf(err, "%s: %s", path, strerror(errno));
 	if (fd >= 0)

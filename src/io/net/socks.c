@@ -48,7 +48,7 @@ void socks_start(struct socks *s, const struct socks_proxy *proxy, const struct 
 		buf_add(out, (char[]){SOCKS_VERSION, 1, METHOD_NONE}, 3);
 }
 
-static void ask_to_connect(struct socks *s, struct buf *out)
+static void add_connect_request(struct socks *s, struct buf *out)
 {
 	const uint16_t port = htons(s->to->port);
 	char addr[16];
@@ -68,12 +68,12 @@ static void ask_to_connect(struct socks *s, struct buf *out)
 	expect(s, SOCKS_REPLY, 4);
 }
 
-static enum socks_status take_method(struct socks *s, struct buf *out)
+static enum socks_status handle_method_reply(struct socks *s, struct buf *out)
 {
 	if (s->in[0] != SOCKS_VERSION)
 		return fail(s, "not a SOCKS5 proxy");
 	if (s->in[1] == METHOD_NONE) {
-		ask_to_connect(s, out);
+		add_connect_request(s, out);
 		return SOCKS_CONTINUE;
 	}
 	if (s->in[1] != METHOD_PASSWORD || !s->proxy->password)
@@ -87,9 +87,9 @@ static enum socks_status take_method(struct socks *s, struct buf *out)
 	return SOCKS_CONTINUE;
 }
 
-static const char *refusal(uint8_t code)
+static const char *error_text(uint8_t code)
 {
-	static const char *const words[] = {
+	static const char *const texts[] = {
 	    [1] = "it could not connect to the server",
 	    [2] = "it does not allow connections to the server",
 	    [3] = "the server's network is unreachable from there",
@@ -100,17 +100,17 @@ static const char *refusal(uint8_t code)
 	    [8] = "it does not know this kind of address",
 	};
 
-	return code < sizeof(words) / sizeof(words[0]) ? words[code] : words[1];
+	return code < sizeof(texts) / sizeof(texts[0]) ? texts[code] : texts[1];
 }
 
-/* Where the proxy connects from follows, and is of no use. */
-static enum socks_status take_reply(struct socks *s)
+/* The reply ends with the proxy's bound address, which is read and ignored. */
+static enum socks_status handle_connect_reply(struct socks *s)
 {
 	if (s->in[0] != SOCKS_VERSION)
 		return fail(s, "not a SOCKS5 proxy");
 	s->refused = s->in[1] == REPLY_REFUSED;
 	if (s->in[1] != 0)
-		return fail(s, refusal(s->in[1]));
+		return fail(s, error_text(s->in[1]));
 	switch (s->in[3]) {
 	case ADDRESS_IPV4:
 		expect(s, SOCKS_BOUND, 4 + 2);
@@ -126,18 +126,18 @@ static enum socks_status take_reply(struct socks *s)
 	}
 }
 
-static enum socks_status take_answer(struct socks *s, struct buf *out)
+static enum socks_status handle_reply(struct socks *s, struct buf *out)
 {
 	switch (s->step) {
 	case SOCKS_METHOD:
-		return take_method(s, out);
+		return handle_method_reply(s, out);
 	case SOCKS_AUTH:
 		if (s->in[1] != 0)
 			return fail(s, "wrong user or password");
-		ask_to_connect(s, out);
+		add_connect_request(s, out);
 		return SOCKS_CONTINUE;
 	case SOCKS_REPLY:
-		return take_reply(s);
+		return handle_connect_reply(s);
 	case SOCKS_BOUND_NAME:
 		expect(s, SOCKS_BOUND, s->in[0] + 2U);
 		return SOCKS_CONTINUE;
@@ -157,5 +157,5 @@ enum socks_status socks_feed(struct socks *s, const uint8_t *bytes, size_t len, 
 {
 	memcpy(s->in + s->got, bytes, len);
 	s->got += len;
-	return s->got < s->wanted ? SOCKS_CONTINUE : take_answer(s, out);
+	return s->got < s->wanted ? SOCKS_CONTINUE : handle_reply(s, out);
 }

@@ -1,5 +1,6 @@
-/* The life of a tail: connect, check INFO, send PSYNC, read bytes. If the server closes a working connection, the tail
- * reconnects at once and requests the next byte. Anything else ends it. */
+/* Reads a replication stream: connects, checks INFO, sends PSYNC and passes on the bytes. If the
+ * server closes a working connection, the tail reconnects immediately and resumes. Any other
+ * failure ends the tail. */
 #include "config.h"
 
 #include "io/net/tail.h"
@@ -20,61 +21,61 @@
 #define TIMEOUT_MS     5000
 #define SPARE_FRACTION 16   /* 1/16 of the backlog is left for bursts */
 #define JITTER_S       0.03 /* PSYNC may take this much longer than INFO did */
-#define FORK_JITTER_S  0.25 /* the same, where a late PSYNC causes a fork at once */
+#define FORK_JITTER_S  0.25 /* JITTER_S for servers that fork without delay */
 #define PSYNC_S        2.   /* the default repl-diskless-sync-delay ends after 4 to 5 s */
-#define SILENCE_S      0.3  /* after REPLCONF GETACK: the server waits for its replicas */
-#define AWAY_S         1.   /* the server has gone on by then */
+#define SILENCE_S      0.3  /* silence after GETACK: the server awaits its replicas */
+#define RECONNECT_S    1.   /* time to stay disconnected, so the server stops waiting */
 #define CHECK_S        0.1
 #define KEEP_ALIVE_MS  900
-#define WORKING_MS     1000 /* a connection that lasted so long was working, even without bytes */
+#define WORKING_MS     1000 /* an idle connection counts as working after this time */
 #define WHY_BYTES      WITH_ADDRESSES(1, 200)
 
-#define COUNTED "min-replicas-to-write is set, and it would be counted as a replica"
+#define COUNTED_AS_REPLICA "min-replicas-to-write is set, and it would be counted as a replica"
 
-/* 65536 is no port, so Sentinels and redoubt do not list the tail as a replica. Libraries look
- * for no address with a "_" in it. */
+/* 65536 is an invalid port, so Sentinels and redoubt do not list the tail as a replica. Client
+ * libraries skip addresses that contain "_". */
 #define NO_PORT "65536"
 #define NAME    "redoubt_tail"
 
 static const char getack[] = "*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n";
 #define GETACK_LEN (sizeof(getack) - 1)
 
-/* The purpose of a command. Its answer comes back with it. */
-enum piece { PIECE_NAME, PIECE_INFO, PIECE_PSYNC, PIECE_PING };
+/* Tags a command, so that on_reply can identify its reply. */
+enum request { REQUEST_NAME, REQUEST_INFO, REQUEST_PSYNC, REQUEST_PING };
 
 /* The next step of the tail, which it takes when the timer fires. */
-enum next { NEXT_LEAVE, NEXT_RETURN, NEXT_INFO, NEXT_ABANDON, NEXT_END };
+enum next { NEXT_DISCONNECT, NEXT_RECONNECT, NEXT_INFO, NEXT_PSYNC_TIMEOUT, NEXT_END };
 
 struct tail {
 	struct tail_config config;
 	struct resolver *resolver;
-	struct link *link;        /* NULL: away for a moment, or ended */
-	char master[NAME_BYTES];  /* name of the set, by which credentials are found; "": none */
-	int64_t offset, until;    /* offsets: next byte; first byte of another history */
-	char server_id[ID_BYTES]; /* id of the server's history, by the INFO before PSYNC */
-	bool heard;               /* this connection has brought bytes */
-	size_t getack_matched;    /* how many bytes of `getack` the stream ends with */
+	struct link *link;            /* NULL while disconnected, and after the end */
+	char master[NAME_BYTES];      /* master name for the credential lookup, or "" */
+	int64_t offset, until;        /* next byte to read; end of the requested replication id */
+	char server_replid[ID_BYTES]; /* from the INFO before PSYNC */
+	bool has_received;            /* this connection has delivered stream data */
+	size_t getack_matched;        /* how many bytes of `getack` the stream ends with */
 	int64_t started_ms;
 	int64_t attached_ms; /* when this connection got +CONTINUE; 0: it has not */
 	int64_t alive_ms;    /* when the last newline or PING was sent */
 	ev_timer timer, check;
 	enum next next;
 	char why[WHY_BYTES];
-	bool handing, freed; /* freed within `data`: destroyed after it */
+	bool in_callback, free_pending; /* tail_free is deferred during the data callback */
 };
 
-/* --- obstacles ---------------------------------------------------------------------------------- */
+/* --- preconditions ---------------------------------------------------------------------------- */
 
 static bool counts_replicas(const struct info_facts *f)
 {
 	return f->role == ROLE_MASTER && f->good_replicas != FACT_UNKNOWN;
 }
 
-static const char *not_now(const struct info_facts *f)
+static const char *server_state_error(const struct info_facts *f)
 {
 	if (counts_replicas(f))
-		return COUNTED;
-	/* A replica that acknowledges nothing counts as up to date then, and FAILOVER would hand over to it. */
+		return COUNTED_AS_REPLICA;
+	/* At offset 0 the tail would count as up to date, and FAILOVER could choose it. */
 	if (f->role == ROLE_MASTER && f->master_repl_offset <= 0)
 		return "the server has written nothing yet";
 	if (f->role == ROLE_REPLICA && f->master_link_up != 1)
@@ -86,8 +87,8 @@ static const char *not_now(const struct info_facts *f)
 	return NULL;
 }
 
-/* Returns the first byte that is no longer of this history: replication.c:masterTryPartialResynchronization.
- * 0: the server has nothing of it. */
+/* Returns the first offset that no longer belongs to `replid`, or 0 if the server does not know
+ * that id. See replication.c:masterTryPartialResynchronization. */
 static int64_t history_end(const struct info_facts *f, const char *replid)
 {
 	if (replid[0] == '\0')
@@ -98,7 +99,7 @@ static int64_t history_end(const struct info_facts *f, const char *replid)
 									    : 0;
 }
 
-static bool forks_at_once(const struct node *n)
+static bool forks_immediately(const struct node *n)
 {
 	bool is_known;
 	int64_t is_diskless = server_config_of(n, CONFIG_DISKLESS, &is_known);
@@ -120,11 +121,13 @@ static double write_rate(const struct node *n, const struct info_facts *f)
 	return recent > rate ? recent : rate;
 }
 
-/* Returns the first byte that is still in the backlog when PSYNC arrives, one round trip after that INFO. */
+/* Returns the first byte that is still in the backlog when PSYNC arrives, one round trip after that
+ * INFO. */
 static int64_t earliest_byte(const struct node *n, const struct info_facts *f, int64_t rtt_us)
 {
 	int64_t unused = f->backlog_size_bytes - f->backlog_histlen_bytes;
-	double seconds = 1.5 * (double)rtt_us / 1e6 + (forks_at_once(n) ? FORK_JITTER_S : JITTER_S);
+	double seconds =
+	    1.5 * (double)rtt_us / 1e6 + (forks_immediately(n) ? FORK_JITTER_S : JITTER_S);
 	double margin = (double)f->backlog_size_bytes / SPARE_FRACTION +
 			write_rate(n, f) * seconds - (double)(unused > 0 ? unused : 0);
 
@@ -133,10 +136,10 @@ static int64_t earliest_byte(const struct node *n, const struct info_facts *f, i
 	return f->backlog_first_byte_offset + (margin > 0 ? (int64_t)margin : 0);
 }
 
-/* Returns why no byte of this history can be requested; NULL: some can. */
-static const char *no_stream(const struct info_facts *f, const char *replid)
+/* Returns why the stream of `replid` cannot be read, or NULL if it can. */
+static const char *stream_error_text(const struct info_facts *f, const char *replid)
 {
-	const char *why = not_now(f);
+	const char *why = server_state_error(f);
 
 	if (why)
 		return why;
@@ -150,8 +153,8 @@ static const char *no_stream(const struct info_facts *f, const char *replid)
 	return NULL;
 }
 
-static const char *no_byte(const struct info_facts *f, const char *replid, int64_t offset,
-			   int64_t earliest)
+static const char *offset_error(const struct info_facts *f, const char *replid, int64_t offset,
+				int64_t earliest)
 {
 	if (offset >= history_end(f, replid))
 		return "the server changed its replication id before that offset";
@@ -166,18 +169,18 @@ static const char *no_byte(const struct info_facts *f, const char *replid, int64
 bool tail_is_possible(const struct node *n, const char *replid, int64_t offset, char *why,
 		      size_t size)
 {
-	const char *text = no_stream(&n->info, replid);
+	const char *text = stream_error_text(&n->info, replid);
 	int64_t rtt_us = n->link.rtt_us > 0 ? n->link.rtt_us : 0;
 
 	if (!text)
-		text = no_byte(&n->info, replid, offset, earliest_byte(n, &n->info, rtt_us));
+		text = offset_error(&n->info, replid, offset, earliest_byte(n, &n->info, rtt_us));
 	snprintf(why, size, "%s", text ? text : "");
 	return !text;
 }
 
-/* --- the end ------------------------------------------------------------------------------------ */
+/* --- ending a tail ---------------------------------------------------------------------------- */
 
-static void hang_up(struct tail *t)
+static void disconnect(struct tail *t)
 {
 	ev_timer_stop(t->config.loop, &t->timer);
 	ev_timer_stop(t->config.loop, &t->check);
@@ -185,7 +188,7 @@ static void hang_up(struct tail *t)
 	t->link = NULL;
 }
 
-static void wait_for(struct tail *t, enum next next, double seconds)
+static void schedule(struct tail *t, enum next next, double seconds)
 {
 	ev_timer_stop(t->config.loop, &t->timer);
 	ev_timer_set(&t->timer, seconds, 0.);
@@ -194,35 +197,35 @@ static void wait_for(struct tail *t, enum next next, double seconds)
 	ev_timer_start(t->config.loop, &t->timer);
 }
 
-/* Ends the tail. Its owner is told later, from the loop, where it can do anything, such as free the tail. */
+/* Ends the tail. The `ended` callback runs later from the event loop, so it may free the tail. */
 static void finish(struct tail *t, const char *why)
 {
 	if (!t->link && t->next == NEXT_END)
 		return;
-	hang_up(t);
+	disconnect(t);
 	text_format(t->why, sizeof(t->why), "%s", why);
-	wait_for(t, NEXT_END, 0.);
+	schedule(t, NEXT_END, 0.);
 }
 
-static void finish_in_its_words(struct tail *t, const char *what, const struct reply *reply)
+static void finish_with_reply(struct tail *t, const char *prefix, const struct reply *reply)
 {
 	char why[WHY_BYTES];
-	int len = snprintf(why, sizeof(why), "%s", what);
+	int len = snprintf(why, sizeof(why), "%s", prefix);
 
 	text_clean(why + len, sizeof(why) - (size_t)len, reply->str, reply->len);
 	finish(t, why);
 }
 
-/* --- from a connection to the stream ------------------------------------------------------------ */
+/* --- replication handshake -------------------------------------------------------------------- */
 
-static void ask(struct tail *t, enum piece piece, int argc, const char *const *argv)
+static void send_request(struct tail *t, enum request request, int argc, const char *const *argv)
 {
-	if (!link_ask_argv(t->link, argc, argv, piece))
+	if (!link_ask_argv(t->link, argc, argv, request))
 		finish(t, "its connection was lost");
 }
 
-/* Says what the tail is. With "capa eof" most servers delay a full copy, so closing the connection
- * cancels one that is not wanted. */
+/* With "capa eof" most servers delay a full resync, so closing the connection cancels an unwanted
+ * resync. */
 bool tail_send_name(struct link *l, uint32_t tag)
 {
 	const char *const name[] = {"REPLCONF", "listening-port", NO_PORT, "ip-address",
@@ -232,25 +235,25 @@ bool tail_send_name(struct link *l, uint32_t tag)
 	return link_ask_argv(l, (int)(sizeof(name) / sizeof(*name)), name, tag);
 }
 
-static void ask_info(struct tail *t)
+static void request_info(struct tail *t)
 {
-	ask(t, PIECE_INFO, 1, (const char *const[]){"INFO"});
+	send_request(t, REQUEST_INFO, 1, (const char *const[]){"INFO"});
 }
 
-static void introduce(struct tail *t)
+static void start_handshake(struct tail *t)
 {
-	if (tail_send_name(t->link, PIECE_NAME))
-		ask_info(t);
+	if (tail_send_name(t->link, REQUEST_NAME))
+		request_info(t);
 	else
 		finish(t, "its connection was lost");
 }
 
-/* The longer the owner has waited, the less often INFO is repeated. */
+/* Schedules another INFO. The delay grows with the tail's age, from 30 ms to 1 s. */
 static void repeat_info(struct tail *t)
 {
 	double seconds = (double)(clock_mono_ms() - t->started_ms) / 1000. / 32;
 
-	wait_for(t, NEXT_INFO, seconds < 0.03 ? 0.03 : seconds > 1. ? 1. : seconds);
+	schedule(t, NEXT_INFO, seconds < 0.03 ? 0.03 : seconds > 1. ? 1. : seconds);
 }
 
 /* Returns why PSYNC cannot be sent; NULL: it was sent, or will be after another INFO. */
@@ -258,7 +261,7 @@ static const char *request_stream(struct tail *t, const struct info_facts *f, in
 {
 	const struct tail_config *c = &t->config;
 	const struct node *n = model_node(c->model, c->node_id);
-	const char *why = n ? no_stream(f, c->replid) : "the server is no longer known";
+	const char *why = n ? stream_error_text(f, c->replid) : "the server is no longer known";
 	char text[24];
 	int64_t earliest, offset;
 
@@ -270,20 +273,20 @@ static const char *request_stream(struct tail *t, const struct info_facts *f, in
 		repeat_info(t);
 		return NULL;
 	}
-	why = no_byte(f, c->replid, offset, earliest);
+	why = offset_error(f, c->replid, offset, earliest);
 	if (why)
 		return why;
 	t->offset = offset;
 	t->until = history_end(f, c->replid);
-	memcpy(t->server_id, f->replid, sizeof(t->server_id));
+	memcpy(t->server_replid, f->replid, sizeof(t->server_replid));
 	snprintf(text, sizeof(text), "%lld", (long long)offset);
-	wait_for(t, NEXT_ABANDON, PSYNC_S);
-	ask(t, PIECE_PSYNC, 3, (const char *const[]){"PSYNC", c->replid, text});
+	schedule(t, NEXT_PSYNC_TIMEOUT, PSYNC_S);
+	send_request(t, REQUEST_PSYNC, 3, (const char *const[]){"PSYNC", c->replid, text});
 	return NULL;
 }
 
 /* Checks INFO right before PSYNC, so that as little as possible can change in between. */
-static void take_info(struct tail *t, const struct reply *reply, int64_t rtt_us)
+static void handle_info(struct tail *t, const struct reply *reply, int64_t rtt_us)
 {
 	const char *why = "the server's INFO is invalid";
 	struct info_facts facts = {0};
@@ -307,16 +310,16 @@ static void attach(struct tail *t)
 	link_take_bytes(t->link);
 }
 
-/* Checks the answer to PSYNC: "CONTINUE", with the id of the server's history or without it. */
-static void take_answer(struct tail *t, const struct reply *reply)
+/* Accepts only "CONTINUE", optionally followed by the expected replication id. */
+static void handle_psync_reply(struct tail *t, const struct reply *reply)
 {
 	static const char word[] = "CONTINUE ";
 	const size_t len = sizeof(word) - 1;
-	const bool alone = reply_is(reply, "CONTINUE");
+	const bool has_no_replid = reply_is(reply, "CONTINUE");
 
-	if (!alone && (reply->type != REPLY_STATUS || strncmp(reply->str, word, len) != 0))
-		finish_in_its_words(t, "the server does not continue: ", reply);
-	else if (!alone && strcmp(reply->str + len, t->server_id) != 0)
+	if (!has_no_replid && (reply->type != REPLY_STATUS || strncmp(reply->str, word, len) != 0))
+		finish_with_reply(t, "the server does not continue: ", reply);
+	else if (!has_no_replid && strcmp(reply->str + len, t->server_replid) != 0)
 		finish(t, "the server has another replication id now");
 	else
 		attach(t);
@@ -333,19 +336,20 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	(void)arg;
 	(void)failure;
 	(void)recv_us;
-	if (!reply || tag == PIECE_PING) /* on_state reports a failure */
+	if (!reply || tag == REQUEST_PING) /* on_state reports a failure */
 		return;
 	if (reply->type == REPLY_ERROR)
-		finish_in_its_words(t, "the server refuses: ", reply);
-	else if (tag == PIECE_INFO)
-		take_info(t, reply, clock_mono_us() - sent_us);
-	else if (tag == PIECE_PSYNC)
-		take_answer(t, reply);
+		finish_with_reply(t, "the server refuses: ", reply);
+	else if (tag == REQUEST_INFO)
+		handle_info(t, reply, clock_mono_us() - sent_us);
+	else if (tag == REQUEST_PSYNC)
+		handle_psync_reply(t, reply);
 }
 
 static bool was_working(const struct tail *t)
 {
-	return t->heard || (t->attached_ms != 0 && clock_mono_ms() - t->attached_ms >= WORKING_MS);
+	return t->has_received ||
+	       (t->attached_ms != 0 && clock_mono_ms() - t->attached_ms >= WORKING_MS);
 }
 
 static void on_state(struct link *l, enum link_state state, enum server_error error,
@@ -357,9 +361,9 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	if (t->config.is_standby) /* the link reconnects by itself */
 		return;
 	if (state == LINK_UP) {
-		introduce(t);
+		start_handshake(t);
 	} else if (state == LINK_LOST && was_working(t)) {
-		t->heard = false;
+		t->has_received = false;
 		t->attached_ms = 0;
 		ev_timer_stop(t->config.loop, &t->timer);
 		link_retry_now(l);
@@ -368,9 +372,10 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	}
 }
 
-/* --- the stream --------------------------------------------------------------------------------- */
+/* --- the stream ------------------------------------------------------------------------------- */
 
-/* True if the stream ends with REPLCONF GETACK, the last thing that a server sends before it waits for its replicas. */
+/* True if the stream ends with REPLCONF GETACK, the last thing that a server sends before it waits
+ * for its replicas. */
 static bool ends_with_getack(struct tail *t, const char *data, size_t len)
 {
 	size_t matched = len < GETACK_LEN ? t->getack_matched : 0;
@@ -387,7 +392,7 @@ static bool ends_with_getack(struct tail *t, const char *data, size_t len)
 
 static void destroy(struct tail *t)
 {
-	hang_up(t);
+	disconnect(t);
 	resolver_free(t->resolver);
 	free(t);
 }
@@ -400,24 +405,24 @@ static void on_bytes(struct link *l, const char *data, size_t len, void *owner)
 	(void)l;
 	if ((int64_t)len > t->until - t->offset)
 		len = (size_t)(t->until - t->offset);
-	t->heard = true;
+	t->has_received = true;
 	t->offset += (int64_t)len;
-	t->handing = true;
+	t->in_callback = true;
 	wanted = t->config.data(data, len, t->config.owner);
-	t->handing = false;
-	if (t->freed)
+	t->in_callback = false;
+	if (t->free_pending)
 		destroy(t);
 	else if (!wanted)
-		hang_up(t);
+		disconnect(t);
 	else if (t->offset == t->until)
 		finish(t, "the server changed its replication id");
 	else if (ends_with_getack(t, data, len))
-		wait_for(t, NEXT_LEAVE, SILENCE_S);
+		schedule(t, NEXT_DISCONNECT, SILENCE_S);
 	else
 		ev_timer_stop(t->config.loop, &t->timer);
 }
 
-/* --- staying connected -------------------------------------------------------------------------- */
+/* --- staying connected ------------------------------------------------------------------------ */
 
 static void on_check(struct ev_loop *loop, ev_timer *w, int events)
 {
@@ -429,19 +434,19 @@ static void on_check(struct ev_loop *loop, ev_timer *w, int events)
 	(void)events;
 	if (t->config.is_standby && now_ms - t->alive_ms >= KEEP_ALIVE_MS) {
 		t->alive_ms = now_ms;
-		link_ask_argv(t->link, 1, (const char *const[]){"PING"}, PIECE_PING);
+		link_ask_argv(t->link, 1, (const char *const[]){"PING"}, REQUEST_PING);
 	}
 	if (t->attached_ms == 0 || !n || n->info_at_ms <= t->attached_ms)
 		return;
 	if (counts_replicas(&n->info)) {
-		finish(t, COUNTED);
+		finish(t, COUNTED_AS_REPLICA);
 	} else if (n->info_at_ms - t->alive_ms >= KEEP_ALIVE_MS) {
 		t->alive_ms = n->info_at_ms;
 		link_send_newline(t->link);
 	}
 }
 
-/* --- the interface ------------------------------------------------------------------------------ */
+/* --- the interface ---------------------------------------------------------------------------- */
 
 static const char *master_of(void *owner)
 {
@@ -472,7 +477,7 @@ static void dial(struct tail *t)
 	}
 	text_format(t->master, sizeof(t->master), "%s", g ? g->name : "");
 	link_route_data_node(c->model, n, c->profiles, c->profile_count, &config);
-	t->heard = false;
+	t->has_received = false;
 	t->getack_matched = 0;
 	t->attached_ms = 0;
 	t->link = link_new(&config);
@@ -486,17 +491,17 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int events)
 	(void)loop;
 	(void)events;
 	switch (t->next) {
-	case NEXT_LEAVE:
-		hang_up(t);
-		wait_for(t, NEXT_RETURN, AWAY_S);
+	case NEXT_DISCONNECT:
+		disconnect(t);
+		schedule(t, NEXT_RECONNECT, RECONNECT_S);
 		break;
-	case NEXT_RETURN:
+	case NEXT_RECONNECT:
 		dial(t);
 		break;
 	case NEXT_INFO:
-		ask_info(t);
+		request_info(t);
 		break;
-	case NEXT_ABANDON: /* the server may have scheduled a full sync; closing cancels it */
+	case NEXT_PSYNC_TIMEOUT: /* the server may have scheduled a full sync; closing cancels it */
 		finish(t, "the server does not answer PSYNC");
 		break;
 	case NEXT_END:
@@ -527,10 +532,10 @@ void tail_start(struct tail *t)
 	t->config.is_standby = false;
 	t->started_ms = clock_mono_ms();
 	if (t->link && link_is_up(t->link)) {
-		introduce(t);
+		start_handshake(t);
 		return;
 	}
-	hang_up(t);
+	disconnect(t);
 	dial(t);
 }
 
@@ -541,8 +546,8 @@ int64_t tail_offset(const struct tail *t)
 
 void tail_free(struct tail *t)
 {
-	if (t && t->handing)
-		t->freed = true;
+	if (t && t->in_callback)
+		t->free_pending = true;
 	else if (t)
 		destroy(t);
 }

@@ -11,7 +11,8 @@
  *   ends as soon as the model shows the setting. A replica of that master has the same bytes.
  * - It sends a newline to prevent repl-timeout, but only after a new INFO shows that
  *   min-replicas-to-write is still off. So if redoubt loses contact, the master stops counting the
- *   tail no later than the placeholder replicas of a switchover (actions/switchover/sentinel_fence.c).
+ *   tail no later than the placeholder replicas of a switchover
+ *   (actions/switchover/sentinel_fence.c).
  * - A server that waits for its replicas during SHUTDOWN requests an acknowledgement and then sends
  *   nothing more. The tail disconnects in that case.
  *

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* A program that was built elsewhere looks where its own OpenSSL would. */
+/* Fallback CA bundles: OpenSSL's compiled-in path may be wrong on another distribution. */
 static const char *const BUNDLES[] = {
     "/etc/ssl/certs/ca-certificates.crt",                /* Debian, Alpine, Arch */
     "/etc/pki/tls/certs/ca-bundle.crt",                  /* RHEL */
@@ -47,7 +47,7 @@ static bool is_set(const char *variable)
 	return value && value[0];
 }
 
-static bool openssl_finds_some(void)
+static bool has_default_certificates(void)
 {
 	return is_set(X509_get_default_cert_file_env()) ||
 	       is_set(X509_get_default_cert_dir_env()) ||
@@ -57,7 +57,7 @@ static bool openssl_finds_some(void)
 
 bool tls_trust_system(SSL_CTX *ctx)
 {
-	if (SSL_CTX_set_default_verify_paths(ctx) == 1 && openssl_finds_some())
+	if (SSL_CTX_set_default_verify_paths(ctx) == 1 && has_default_certificates())
 		return true;
 	for (size_t i = 0; i < sizeof(BUNDLES) / sizeof(*BUNDLES); i++)
 		if (SSL_CTX_load_verify_locations(ctx, BUNDLES[i], NULL) == 1)

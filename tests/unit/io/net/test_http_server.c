@@ -1,4 +1,4 @@
-/* Answers of net/http_server, with epoll and as on systems without it. */
+/* Tests the HTTP server's responses, with and without epoll. */
 #include "config.h"
 
 #include <arpa/inet.h>
@@ -19,15 +19,15 @@
 
 #define BODY_BYTES (8 * 1024 * 1024) /* more than the sockets of both sides hold */
 
-static bool epoll_is_there;
+static bool has_epoll;
 
-/* In place of the library's. */
+/* Overrides libmicrohttpd's function, to simulate a system without epoll. */
 enum MHD_Result MHD_is_feature_supported(enum MHD_FEATURE feature)
 {
-	return feature != MHD_FEATURE_EPOLL || epoll_is_there ? MHD_YES : MHD_NO;
+	return feature != MHD_FEATURE_EPOLL || has_epoll ? MHD_YES : MHD_NO;
 }
 
-static const char *answer(const char *path, struct buf *out, void *owner)
+static const char *handle_request(const char *path, struct buf *out, void *owner)
 {
 	(void)owner;
 	if (strcmp(path, "/large") != 0)
@@ -37,7 +37,7 @@ static const char *answer(const char *path, struct buf *out, void *owner)
 	return "text/plain";
 }
 
-static int call(const struct endpoint *at)
+static int connect_to(const struct endpoint *at)
 {
 	struct sockaddr_in addr = {.sin_family = AF_INET, .sin_port = htons(at->port)};
 	int fd = socket(AF_INET, SOCK_STREAM, 0);
@@ -48,8 +48,8 @@ static int call(const struct endpoint *at)
 	return fd;
 }
 
-/* Reads what is there. */
-static bool has_come(int fd, struct buf *got, size_t bytes)
+/* Reads the available data. Returns true once `got` has at least `bytes` bytes. */
+static bool has_received(int fd, struct buf *got, size_t bytes)
 {
 	char part[65536];
 
@@ -58,14 +58,15 @@ static bool has_come(int fd, struct buf *got, size_t bytes)
 	return got->len >= bytes;
 }
 
-static void ask(struct ev_loop *loop, int fd, const char *path, const char *status, size_t bytes)
+static void assert_response(struct ev_loop *loop, int fd, const char *path, const char *status,
+			    size_t bytes)
 {
 	char request[64];
 	int len = snprintf(request, sizeof(request), "GET %s HTTP/1.1\r\nHost: here\r\n\r\n", path);
 	struct buf got = BUF_INIT;
 
 	assert_int_equal(write(fd, request, (size_t)len), len);
-	RUN_LOOP_UNTIL(loop, has_come(fd, &got, bytes), print_error("%zu bytes\n", got.len));
+	RUN_LOOP_UNTIL(loop, has_received(fd, &got, bytes), print_error("%zu bytes\n", got.len));
 	assert_memory_equal(buf_str(&got), status, strlen(status));
 	buf_free(&got);
 }
@@ -77,14 +78,14 @@ static void serve(bool with_epoll)
 	struct buf err = BUF_INIT;
 	struct http_server *s;
 
-	epoll_is_there = with_epoll;
-	s = http_server_new(loop, &at, answer, NULL, &err);
+	has_epoll = with_epoll;
+	s = http_server_new(loop, &at, handle_request, NULL, &err);
 	assert_non_null(s);
 	for (int caller = 0; caller < 2; caller++) {
-		int fd = call(&at);
+		int fd = connect_to(&at);
 
-		ask(loop, fd, "/large", "HTTP/1.1 200", BODY_BYTES);
-		ask(loop, fd, "/nothing", "HTTP/1.1 404", 1);
+		assert_response(loop, fd, "/large", "HTTP/1.1 200", BODY_BYTES);
+		assert_response(loop, fd, "/nothing", "HTTP/1.1 404", 1);
 		close(fd);
 	}
 	http_server_free(s);
@@ -92,13 +93,13 @@ static void serve(bool with_epoll)
 	ev_loop_destroy(loop);
 }
 
-static void with_epoll(void **state)
+static void requests_are_served_with_epoll(void **state)
 {
 	(void)state;
 	serve(true);
 }
 
-static void without_epoll(void **state)
+static void requests_are_served_without_epoll(void **state)
 {
 	(void)state;
 	serve(false);
@@ -107,8 +108,8 @@ static void without_epoll(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(with_epoll),
-	    cmocka_unit_test(without_epoll),
+	    cmocka_unit_test(requests_are_served_with_epoll),
+	    cmocka_unit_test(requests_are_served_without_epoll),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,5 @@
-/* Tests the tail of a replication stream: which bytes it hands out, when it does not ask for them, and how it ends. What
- * Sentinels and clients notice of a tail is tested in tests/live/tail.sh. */
+/* Tests the reader of a replication stream (tail): the bytes it delivers, when it sends no PSYNC,
+ * and how it ends. tests/live/tail.sh tests the effect on Sentinels and clients. */
 #include "config.h"
 
 #include <netinet/in.h>
@@ -13,25 +13,25 @@
 #include "io/redis/info.h"
 #include "tests/unit/helpers/secure.h"
 
-#define ID     "00000000000000000000000000000000000000aa"
-#define OLD_ID "00000000000000000000000000000000000000bb"
-#define KEEP   (1 << 16)
+#define ID           "00000000000000000000000000000000000000aa"
+#define OLD_ID       "00000000000000000000000000000000000000bb"
+#define BUFFER_BYTES (1 << 16)
 
 struct reader {
 	struct ev_loop *loop;
-	ev_timer look; /* wakes the loop often, for conditions that ask a server */
+	ev_timer wakeup; /* makes WAIT_FOR recheck conditions that query a server */
 	struct model *model;
 	struct net_profile profile;
 	struct tail *tail;
-	char text[KEEP]; /* the last bytes that came */
+	char text[BUFFER_BYTES]; /* the most recently received bytes */
 	size_t len, total;
-	unsigned pieces, ends;
-	size_t enough; /* refuses more after so many bytes; 0: never */
+	unsigned chunks, ends;
+	size_t limit; /* on_data stops the tail after this many bytes; 0: no limit */
 	bool free_on_data, free_on_end;
 	char why[200];
 };
 
-static struct observation told(enum question q, uint32_t node)
+static struct observation observation_of(enum question q, uint32_t node)
 {
 	return (struct observation){.question = q, .answer = ANSWER_OK, .node_id = node};
 }
@@ -40,7 +40,7 @@ static struct observation told(enum question q, uint32_t node)
 static uint32_t node_of(struct model *m, uint16_t port)
 {
 	struct target_facts target = {0};
-	struct observation o = told(ASK_TARGET, 0);
+	struct observation o = observation_of(ASK_TARGET, 0);
 
 	endpoint_set(&target.addr, "127.0.0.1", 9, port);
 	o.u.target = &target;
@@ -48,11 +48,11 @@ static uint32_t node_of(struct model *m, uint16_t port)
 	return model_find_node(m, 0, &target.addr)->id;
 }
 
-static const struct info_facts *hear_info(struct model *m, uint16_t port, const char *text)
+static const struct info_facts *apply_info(struct model *m, uint16_t port, const char *text)
 {
 	uint32_t node = node_of(m, port);
 	struct info_facts facts = {0};
-	struct observation o = told(ASK_INFO, node);
+	struct observation o = observation_of(ASK_INFO, node);
 
 	info_reset(&facts);
 	assert_true(info_parse(&facts, text, strlen(text)));
@@ -73,13 +73,13 @@ static bool on_data(const char *data, size_t len, void *owner)
 {
 	struct reader *r = owner;
 
-	r->pieces++;
+	r->chunks++;
 	r->total += len;
 	for (size_t i = 0; i < len; i++)
-		r->text[r->len++ % (KEEP - 1)] = data[i];
+		r->text[r->len++ % (BUFFER_BYTES - 1)] = data[i];
 	if (r->free_on_data)
 		stop(r);
-	return r->enough == 0 || r->total < r->enough;
+	return r->limit == 0 || r->total < r->limit;
 }
 
 static void on_end(const char *why, void *owner)
@@ -95,7 +95,7 @@ static void on_end(const char *why, void *owner)
 #define WAIT_FOR(r, condition)                                                                     \
 	RUN_LOOP_UNTIL((r)->loop, condition, print_message("%u ends: %s\n", (r)->ends, (r)->why))
 
-static void on_look(struct ev_loop *loop, ev_timer *w, int events)
+static void on_wakeup(struct ev_loop *loop, ev_timer *w, int events)
 {
 	(void)loop;
 	(void)w;
@@ -105,19 +105,19 @@ static void on_look(struct ev_loop *loop, ev_timer *w, int events)
 static void reader_init(struct reader *r)
 {
 	*r = (struct reader){.loop = ev_loop_new(0), .model = model_new(100)};
-	ev_timer_init(&r->look, on_look, 0., 0.02);
-	ev_timer_start(r->loop, &r->look);
+	ev_timer_init(&r->wakeup, on_wakeup, 0., 0.02);
+	ev_timer_start(r->loop, &r->wakeup);
 }
 
 static void reader_done(struct reader *r)
 {
 	stop(r);
 	model_free(r->model);
-	ev_timer_stop(r->loop, &r->look);
+	ev_timer_stop(r->loop, &r->wakeup);
 	ev_loop_destroy(r->loop);
 }
 
-static void follow(struct reader *r, uint16_t port, const char *replid, int64_t offset)
+static void start_tail(struct reader *r, uint16_t port, const char *replid, int64_t offset)
 {
 	struct tail_config config = {
 	    .loop = r->loop,
@@ -135,14 +135,15 @@ static void follow(struct reader *r, uint16_t port, const char *replid, int64_t 
 	r->tail = tail_new(&config);
 }
 
-/* Starts a server that answers with the script, and a tail that asks it for that byte of that history. */
+/* Starts a fake server with scripted replies, and a tail that requests `replid` from `offset`
+ * on. */
 static void begin(struct reader *r, struct fake *f, const char *const *script, const char *replid,
 		  int64_t offset)
 {
 	reader_init(r);
 	fake_init(f, r->loop);
 	f->script = script;
-	follow(r, f->port, replid, offset);
+	start_tail(r, f->port, replid, offset);
 }
 
 static void end(struct reader *r, struct fake *f)
@@ -151,7 +152,7 @@ static void end(struct reader *r, struct fake *f)
 	reader_done(r);
 }
 
-/* --- whether it is possible --------------------------------------------------------------------- */
+/* --- preconditions ---------------------------------------------------------------------------- */
 
 #define NODE                                                                                       \
 	"# Replication\r\nrole:master\r\nmaster_replid:" ID "\r\nmaster_replid2:" OLD_ID "\r\n"    \
@@ -159,13 +160,14 @@ static void end(struct reader *r, struct fake *f)
 	"repl_backlog_size:4000\r\nrepl_backlog_first_byte_offset:1001\r\n"                        \
 	"repl_backlog_histlen:4000\r\n"
 
-static void refuses(const char *info, const char *replid, int64_t offset, const char *expected)
+static void assert_refusal(const char *info, const char *replid, int64_t offset,
+			   const char *expected)
 {
 	struct model *m = model_new(100);
 	char why[160];
 	bool possible;
 
-	hear_info(m, 21001, info);
+	apply_info(m, 21001, info);
 	possible =
 	    tail_is_possible(model_node(m, node_of(m, 21001)), replid, offset, why, sizeof(why));
 	assert_string_equal(why, expected);
@@ -173,54 +175,58 @@ static void refuses(const char *info, const char *replid, int64_t offset, const 
 	model_free(m);
 }
 
-static void only_where_the_byte_is(void **state)
+static void tail_requires_offset_within_backlog(void **state)
 {
 	(void)state;
-	refuses(NODE, ID, 2000, "");
-	refuses(NODE, ID, 5001, "");
-	refuses(NODE, ID, 5002, "the server has not reached that offset");
-	refuses(NODE, ID, 1000, "the server's backlog starts after that offset");
-	refuses(NODE, ID, 1100, "the replication backlog is too small for this write rate");
-	refuses(NODE, OLD_ID, 3000, "");
-	refuses(NODE, OLD_ID, 3001, "the server changed its replication id before that offset");
-	refuses(NODE, "cc", 3000, "the server has another replication id now");
-	refuses("role:master\r\nmaster_repl_offset:9\r\nmaster_replid:" ID
-		"\r\nrepl_backlog_active:0\r\n",
-		ID, 1, "the server has no backlog");
-	refuses("role:master\r\nmaster_repl_offset:9\r\n", "", 1,
-		"the server has another replication id now");
+	assert_refusal(NODE, ID, 2000, "");
+	assert_refusal(NODE, ID, 5001, "");
+	assert_refusal(NODE, ID, 5002, "the server has not reached that offset");
+	assert_refusal(NODE, ID, 1000, "the server's backlog starts after that offset");
+	assert_refusal(NODE, ID, 1100, "the replication backlog is too small for this write rate");
+	assert_refusal(NODE, OLD_ID, 3000, "");
+	assert_refusal(NODE, OLD_ID, 3001,
+		       "the server changed its replication id before that offset");
+	assert_refusal(NODE, "cc", 3000, "the server has another replication id now");
+	assert_refusal("role:master\r\nmaster_repl_offset:9\r\nmaster_replid:" ID
+		       "\r\nrepl_backlog_active:0\r\n",
+		       ID, 1, "the server has no backlog");
+	assert_refusal("role:master\r\nmaster_repl_offset:9\r\n", "", 1,
+		       "the server has another replication id now");
 }
 
-static void only_where_it_does_no_harm(void **state)
+static void tail_is_refused_in_unsafe_server_states(void **state)
 {
 	(void)state;
-	refuses(NODE "min_slaves_good_slaves:0\r\n", ID, 2000,
-		"min-replicas-to-write is set, and it would be counted as a replica");
-	refuses(NODE "shutdown_in_milliseconds:900\r\n", ID, 2000, "the server is shutting down");
-	refuses(NODE "master_failover_state:waiting-for-sync\r\n", ID, 2000,
-		"the server is handing over to a replica");
-	refuses(NODE "role:slave\r\nmaster_link_status:down\r\n", ID, 2000,
-		"the server is a replica that is not linked to its master");
-	refuses(NODE "master_repl_offset:0\r\n", ID, 2000, "the server has written nothing yet");
-	/* A replica takes no writes, so nobody is misled by a tail that is counted. */
-	refuses(NODE "role:slave\r\nmaster_link_status:up\r\nmin_slaves_good_slaves:0\r\n", ID,
-		2000, "");
+	assert_refusal(NODE "min_slaves_good_slaves:0\r\n", ID, 2000,
+		       "min-replicas-to-write is set, and it would be counted as a replica");
+	assert_refusal(NODE "shutdown_in_milliseconds:900\r\n", ID, 2000,
+		       "the server is shutting down");
+	assert_refusal(NODE "master_failover_state:waiting-for-sync\r\n", ID, 2000,
+		       "the server is handing over to a replica");
+	assert_refusal(NODE "role:slave\r\nmaster_link_status:down\r\n", ID, 2000,
+		       "the server is a replica that is not linked to its master");
+	assert_refusal(NODE "master_repl_offset:0\r\n", ID, 2000,
+		       "the server has written nothing yet");
+	/* A replica accepts no writes, so min-replicas-to-write may safely count the tail. */
+	assert_refusal(NODE "role:slave\r\nmaster_link_status:up\r\nmin_slaves_good_slaves:0\r\n",
+		       ID, 2000, "");
 }
 
-/* --- a server that behaves as told -------------------------------------------------------------- */
+/* --- scripted fake server --------------------------------------------------------------------- */
 
 static char info_reply[1024];
 
-/* Returns the answers up to the question for the stream. */
-static const char *greeted(void)
+/* Returns the replies to REPLCONF and INFO, which precede PSYNC. */
+static const char *handshake_replies(void)
 {
 	snprintf(info_reply, sizeof(info_reply), "+OK\r\n$%zu\r\n%s\r\n", strlen(NODE), NODE);
 	return info_reply;
 }
 
-static void ends_with(const char *answer, const char *replid, int64_t offset, const char *why)
+static void assert_tail_ends(const char *answer, const char *replid, int64_t offset,
+			     const char *why)
 {
-	const char *script[] = {"+PONG\r\n", greeted(), answer, NULL};
+	const char *script[] = {"+PONG\r\n", handshake_replies(), answer, NULL};
 	struct reader r;
 	struct fake f;
 
@@ -233,24 +239,24 @@ static void ends_with(const char *answer, const char *replid, int64_t offset, co
 	end(&r, &f);
 }
 
-static void any_other_answer_ends_it(void **state)
+static void unexpected_psync_reply_ends_tail(void **state)
 {
 	(void)state;
-	ends_with("+FULLRESYNC " ID " 5000\r\n", ID, 2000, "does not continue: FULLRESYNC");
-	ends_with("-NOMASTERLINK Can't SYNC\r\n", ID, 2000, "refuses: NOMASTERLINK");
-	/* A server sends this while it prepares a full copy. */
-	ends_with("\n", ID, 2000, "not a Redis server's reply");
-	ends_with("+CONTINUE cc\r\n*1\r\n", ID, 2000, "replication id");
-	ends_with("+CONTINUED\r\n", ID, 2000, "does not continue: ");
-	/* The tail does not even ask for the stream here. */
-	ends_with(NULL, ID, 1000, "starts after that offset");
-	ends_with(NULL, "cc", 2000, "replication id");
+	assert_tail_ends("+FULLRESYNC " ID " 5000\r\n", ID, 2000, "does not continue: FULLRESYNC");
+	assert_tail_ends("-NOMASTERLINK Can't SYNC\r\n", ID, 2000, "refuses: NOMASTERLINK");
+	/* A server sends newlines while it prepares a full resync. */
+	assert_tail_ends("\n", ID, 2000, "not a Redis server's reply");
+	assert_tail_ends("+CONTINUE cc\r\n*1\r\n", ID, 2000, "replication id");
+	assert_tail_ends("+CONTINUED\r\n", ID, 2000, "does not continue: ");
+	/* In these cases the tail sends no PSYNC. */
+	assert_tail_ends(NULL, ID, 1000, "starts after that offset");
+	assert_tail_ends(NULL, "cc", 2000, "replication id");
 }
 
 /* A server that has scheduled a diskless sync does not answer until it forks. */
 static void an_unanswered_psync_is_abandoned(void **state)
 {
-	const char *script[] = {"+PONG\r\n", greeted(), NULL};
+	const char *script[] = {"+PONG\r\n", handshake_replies(), NULL};
 	struct reader r;
 	struct fake f;
 
@@ -261,9 +267,10 @@ static void an_unanswered_psync_is_abandoned(void **state)
 	end(&r, &f);
 }
 
-static void the_rest_of_the_answer_is_the_stream(void **state)
+static void bytes_after_continue_reply_are_stream_data(void **state)
 {
-	const char *script[] = {"+PONG\r\n", greeted(), "+CONTINUE " ID "\r\n*1\r\n$4\r\nPI", NULL};
+	const char *script[] = {"+PONG\r\n", handshake_replies(),
+				"+CONTINUE " ID "\r\n*1\r\n$4\r\nPI", NULL};
 	struct reader r;
 	struct fake f;
 
@@ -278,9 +285,9 @@ static void the_rest_of_the_answer_is_the_stream(void **state)
 	end(&r, &f);
 }
 
-static void torn_everywhere(void **state)
+static void stream_received_byte_by_byte_is_intact(void **state)
 {
-	const char *script[] = {"+PONG\r\n", greeted(), NULL};
+	const char *script[] = {"+PONG\r\n", handshake_replies(), NULL};
 	const int on = 1;
 	const char *text = "+CONTINUE\r\n-no error\r\n\n+CONTINUE\r\n";
 	struct reader r;
@@ -296,14 +303,15 @@ static void torn_everywhere(void **state)
 	}
 	WAIT_FOR(&r, r.total == 23);
 	assert_string_equal(r.text, "-no error\r\n\n+CONTINUE\r\n");
-	assert_int_equal(r.pieces, 23);
+	assert_int_equal(r.chunks, 23);
 	end(&r, &f);
 }
 
-/* A promoted server has the old history up to a byte, and goes on with its own. */
-static void not_a_byte_of_another_history(void **state)
+/* A promoted server has the old replication id up to an offset, and a new id after that. */
+static void tail_stops_where_replication_id_changes(void **state)
 {
-	const char *script[] = {"+PONG\r\n", greeted(), "+CONTINUE " ID "\r\nolder", NULL};
+	const char *script[] = {"+PONG\r\n", handshake_replies(), "+CONTINUE " ID "\r\nolder",
+				NULL};
 	struct reader r;
 	struct fake f;
 
@@ -316,9 +324,9 @@ static void not_a_byte_of_another_history(void **state)
 	end(&r, &f);
 }
 
-static void its_owner_ends_it(void **state)
+static void callbacks_can_stop_or_free_tail(void **state)
 {
-	const char *script[] = {"+PONG\r\n", greeted(), "+CONTINUE\r\nbytes", NULL};
+	const char *script[] = {"+PONG\r\n", handshake_replies(), "+CONTINUE\r\nbytes", NULL};
 
 	(void)state;
 	for (unsigned how = 0; how < 3; how++) {
@@ -328,10 +336,10 @@ static void its_owner_ends_it(void **state)
 		reader_init(&r);
 		fake_init(&f, r.loop);
 		f.script = script;
-		r.enough = how == 0 ? 1 : 0;
+		r.limit = how == 0 ? 1 : 0;
 		r.free_on_data = how == 1;
 		r.free_on_end = how == 2;
-		follow(&r, f.port, ID, 2000);
+		start_tail(&r, f.port, ID, 2000);
 		WAIT_FOR(&r, r.total == 5);
 		if (how == 2)
 			fake_done(&f);
@@ -345,7 +353,7 @@ static void its_owner_ends_it(void **state)
 	}
 }
 
-/* --- real servers ------------------------------------------------------------------------------- */
+/* --- real servers ----------------------------------------------------------------------------- */
 
 struct pair {
 	struct live_server master, replica;
@@ -356,29 +364,29 @@ static const struct info_facts *info_of(struct reader *r, uint16_t port)
 	char reply[16384];
 
 	live_command(port, "INFO", reply, sizeof(reply));
-	return hear_info(r->model, port, reply);
+	return apply_info(r->model, port, reply);
 }
 
-static void command(uint16_t port, const char *words)
+static void command(uint16_t port, const char *line)
 {
 	char reply[256];
 
-	live_command(port, words, reply, sizeof(reply));
+	live_command(port, line, reply, sizeof(reply));
 	if (reply[0] == '-')
-		print_message("%s: %s\n", words, reply);
+		print_message("%s: %s\n", line, reply);
 }
 
-/* A master has a backlog from its first replica on. */
+/* A master creates its backlog only when the first replica connects. */
 static void start_pair(struct reader *r, struct pair *p)
 {
-	char words[64];
+	char line[64];
 
 	*p = (struct pair){0};
 	reader_init(r);
 	live_start(&p->master, NULL);
 	live_start(&p->replica, NULL);
-	snprintf(words, sizeof(words), "REPLICAOF 127.0.0.1 %u", p->master.port);
-	command(p->replica.port, words);
+	snprintf(line, sizeof(line), "REPLICAOF 127.0.0.1 %u", p->master.port);
+	command(p->replica.port, line);
 	WAIT_FOR(r, info_of(r, p->replica.port)->master_link_up == 1);
 	command(p->master.port, "SET first 1");
 }
@@ -390,14 +398,14 @@ static void end_pair(struct reader *r, struct pair *p)
 	live_stop(&p->master);
 }
 
-/* Follows the master from its next byte on. */
-static void follow_master(struct reader *r, const struct pair *p)
+/* Starts a tail at the master's next replication offset. */
+static void tail_master(struct reader *r, const struct pair *p)
 {
 	const struct info_facts *f = info_of(r, p->master.port);
 	char id[ID_BYTES];
 
 	snprintf(id, sizeof(id), "%s", f->replid);
-	follow(r, p->master.port, id, f->master_repl_offset + 1);
+	start_tail(r, p->master.port, id, f->master_repl_offset + 1);
 }
 
 static bool has(const struct reader *r, const char *text)
@@ -405,7 +413,7 @@ static bool has(const struct reader *r, const char *text)
 	return strstr(r->text, text) != NULL;
 }
 
-static void no_gap_when_its_connection_is_closed(void **state)
+static void tail_resumes_without_gap_after_disconnect(void **state)
 {
 	struct reader r;
 	struct pair p;
@@ -415,7 +423,7 @@ static void no_gap_when_its_connection_is_closed(void **state)
 	if (!live_available())
 		skip();
 	start_pair(&r, &p);
-	follow_master(&r, &p);
+	tail_master(&r, &p);
 	first = tail_offset(r.tail);
 	command(p.master.port, "SET before 1");
 	WAIT_FOR(&r, has(&r, "before"));
@@ -431,7 +439,7 @@ static void no_gap_when_its_connection_is_closed(void **state)
 	end_pair(&r, &p);
 }
 
-static void it_outlasts_repl_timeout_until_replicas_are_counted(void **state)
+static void tail_survives_repl_timeout_but_ends_on_min_replicas(void **state)
 {
 	struct reader r;
 	struct pair p;
@@ -443,7 +451,7 @@ static void it_outlasts_repl_timeout_until_replicas_are_counted(void **state)
 	start_pair(&r, &p);
 	live_stop(&p.replica);
 	command(p.master.port, "CONFIG SET repl-timeout 3");
-	follow_master(&r, &p);
+	tail_master(&r, &p);
 	command(p.master.port, "SET before 1");
 	WAIT_FOR(&r, has(&r, "before"));
 	syncs = info_of(&r, p.master.port)->sync_partial_ok;
@@ -459,29 +467,29 @@ static void it_outlasts_repl_timeout_until_replicas_are_counted(void **state)
 	end_pair(&r, &p);
 }
 
-/* A master that is demoted copies another one's data, so its own stream ends. */
-static void a_demotion_is_the_end(void **state)
+/* A demoted master resyncs from the new master, so its own stream ends. */
+static void demotion_of_master_ends_tail(void **state)
 {
 	struct reader r;
 	struct pair p;
-	char words[64];
+	char line[64];
 
 	(void)state;
 	if (!live_available())
 		skip();
 	start_pair(&r, &p);
 	command(p.replica.port, "REPLICAOF NO ONE");
-	follow_master(&r, &p);
+	tail_master(&r, &p);
 	command(p.master.port, "SET lost 1");
 	WAIT_FOR(&r, has(&r, "lost"));
-	snprintf(words, sizeof(words), "REPLICAOF 127.0.0.1 %u", p.replica.port);
-	command(p.master.port, words);
+	snprintf(line, sizeof(line), "REPLICAOF 127.0.0.1 %u", p.replica.port);
+	command(p.master.port, line);
 	WAIT_FOR(&r, r.ends == 1);
 	assert_true(strstr(r.why, "replication id") || strstr(r.why, "not linked"));
 	end_pair(&r, &p);
 }
 
-/* Leaves the process as it is: live_stop reaps it. */
+/* Does not reap the process; live_stop does that. */
 static bool has_ended(const struct live_server *s)
 {
 	siginfo_t info = {0};
@@ -491,7 +499,7 @@ static bool has_ended(const struct live_server *s)
 }
 
 /* The server would wait up to ten minutes for a replica that lags, but not for a tail. */
-static void a_shutdown_does_not_wait_for_it(void **state)
+static void server_shutdown_does_not_wait_for_tail(void **state)
 {
 	struct reader r;
 	struct pair p;
@@ -500,7 +508,7 @@ static void a_shutdown_does_not_wait_for_it(void **state)
 	if (!live_available())
 		skip();
 	start_pair(&r, &p);
-	follow_master(&r, &p);
+	tail_master(&r, &p);
 	command(p.master.port, "CONFIG SET shutdown-timeout 600");
 	live_stop(&p.replica);
 	command(p.master.port, "SET last 1");
@@ -511,7 +519,7 @@ static void a_shutdown_does_not_wait_for_it(void **state)
 	end_pair(&r, &p);
 }
 
-static void through_tls(void **state)
+static void tail_reads_stream_over_tls(void **state)
 {
 	const struct tls_options options = {.cacert = crt("ca")};
 	struct live_server s = {0};
@@ -529,7 +537,7 @@ static void through_tls(void **state)
 	WAIT_FOR(&r, info_of(&r, s.port)->backlog_active == 1);
 	command(s.port, "SET first 1");
 	snprintf(id, sizeof(id), "%s", info_of(&r, s.port)->replid);
-	follow(&r, s.tls_port, id, info_of(&r, s.port)->master_repl_offset + 1);
+	start_tail(&r, s.tls_port, id, info_of(&r, s.port)->master_repl_offset + 1);
 	command(s.port,
 		"EVAL \"for i = 1, 300 do redis.call('set', i, string.rep('y', 1000)) end\" 0");
 	WAIT_FOR(&r, r.total > 300000 &&
@@ -544,19 +552,19 @@ static void through_tls(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(only_where_the_byte_is),
-	    cmocka_unit_test(only_where_it_does_no_harm),
-	    cmocka_unit_test(any_other_answer_ends_it),
-	    cmocka_unit_test(the_rest_of_the_answer_is_the_stream),
+	    cmocka_unit_test(tail_requires_offset_within_backlog),
+	    cmocka_unit_test(tail_is_refused_in_unsafe_server_states),
+	    cmocka_unit_test(unexpected_psync_reply_ends_tail),
+	    cmocka_unit_test(bytes_after_continue_reply_are_stream_data),
 	    cmocka_unit_test(an_unanswered_psync_is_abandoned),
-	    cmocka_unit_test(torn_everywhere),
-	    cmocka_unit_test(not_a_byte_of_another_history),
-	    cmocka_unit_test(its_owner_ends_it),
-	    cmocka_unit_test(no_gap_when_its_connection_is_closed),
-	    cmocka_unit_test(it_outlasts_repl_timeout_until_replicas_are_counted),
-	    cmocka_unit_test(a_demotion_is_the_end),
-	    cmocka_unit_test(a_shutdown_does_not_wait_for_it),
-	    cmocka_unit_test(through_tls),
+	    cmocka_unit_test(stream_received_byte_by_byte_is_intact),
+	    cmocka_unit_test(tail_stops_where_replication_id_changes),
+	    cmocka_unit_test(callbacks_can_stop_or_free_tail),
+	    cmocka_unit_test(tail_resumes_without_gap_after_disconnect),
+	    cmocka_unit_test(tail_survives_repl_timeout_but_ends_on_min_replicas),
+	    cmocka_unit_test(demotion_of_master_ends_tail),
+	    cmocka_unit_test(server_shutdown_does_not_wait_for_tail),
+	    cmocka_unit_test(tail_reads_stream_over_tls),
 	};
 
 	return cmocka_run_group_tests(tests, secure_make_all, secure_remove_all);
