@@ -1,5 +1,6 @@
-/* Which address a data node has in its own network, where only forwarded ports lead to its set and no Sentinel knows it:
- * that of its end of the replication link. Told since 6.2, as laddr. replica-announce-ip and -port override it. */
+/* Finds a data node's address in its own network, when redoubt reaches the node through a forwarded
+ * port and no Sentinel lists it. Uses the local address of the replication link (laddr, Redis
+ * 6.2+), unless replica-announce-ip and -port override it. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
@@ -11,7 +12,7 @@
 #include "model/route.h"
 #include "io/redis/parse.h"
 
-static void tell(struct entry *e, const struct endpoint *addr)
+static void report_address(struct entry *e, const struct endpoint *addr)
 {
 	char text[ENDPOINT_TEXT_BYTES];
 	const struct reply reply = {
@@ -28,8 +29,8 @@ static void tell(struct entry *e, const struct endpoint *addr)
 	watch_give(e->watch, &obs);
 }
 
-/* "... laddr=172.18.0.3:6379 ..." of the first client. */
-static bool find_own_end(const char *text, struct endpoint *out)
+/* Parses the first client's local address: "... laddr=172.18.0.3:6379 ...". */
+static bool parse_laddr(const char *text, struct endpoint *out)
 {
 	static const char name[] = " laddr=";
 	const char *at = strstr(text, name);
@@ -42,9 +43,9 @@ static bool find_own_end(const char *text, struct endpoint *out)
 	return endpoint_parse(out, addr, 0) && out->port != 0;
 }
 
-/* A replica's end of that link has a port of its own; the one that it listens on is our end's. */
-static void on_link_told(uint32_t node_id, enum answer answer, enum server_error error,
-			 const char *text, void *owner)
+/* A replica's end of the replication link has an ephemeral port, so own_port replaces that port. */
+static void on_client_list(uint32_t node_id, enum answer answer, enum server_error error,
+			   const char *text, void *owner)
 {
 	struct entry *e = watch_find_entry(owner, node_id);
 	struct endpoint addr;
@@ -53,21 +54,22 @@ static void on_link_told(uint32_t node_id, enum answer answer, enum server_error
 	if (!e)
 		return;
 	e->address = ADDRESS_TOLD;
-	if (answer != ANSWER_OK || !find_own_end(text, &addr))
+	if (answer != ANSWER_OK || !parse_laddr(text, &addr))
 		return;
 	addr.port = e->own_port ? e->own_port : addr.port;
-	tell(e, &addr);
+	report_address(e, &addr);
 }
 
-static void ask_link(struct entry *e, const char *type)
+static void request_client_list(struct entry *e, const char *type)
 {
 	const char *const argv[] = {"CLIENT", "LIST", "TYPE", type};
 
-	if (!watch_send(e->watch, e->id, 4, argv, e->id, on_link_told, e->watch))
+	if (!watch_send(e->watch, e->id, 4, argv, e->id, on_client_list, e->watch))
 		e->address = ADDRESS_TOLD;
 }
 
-/* Finds a value in "replica-announce-ip 10.0.0.3 replica-announce-port 0"; `name` ends with a space. */
+/* Finds a value in "replica-announce-ip 10.0.0.3 replica-announce-port 0"; `name` ends with a
+ * space. */
 static const char *setting_in(const char *text, const char *name)
 {
 	const char *at = strstr(text, name);
@@ -75,8 +77,8 @@ static const char *setting_in(const char *text, const char *name)
 	return at ? at + strlen(name) : "";
 }
 
-static void on_announced_told(uint32_t node_id, enum answer answer, enum server_error error,
-			      const char *text, void *owner)
+static void on_announce_config(uint32_t node_id, enum answer answer, enum server_error error,
+			       const char *text, void *owner)
 {
 	struct entry *e = watch_find_entry(owner, node_id);
 	const char *host = answer == ANSWER_OK ? setting_in(text, "replica-announce-ip ") : "";
@@ -91,25 +93,25 @@ static void on_announced_told(uint32_t node_id, enum answer answer, enum server_
 	if (number_parse(digits, strcspn(digits, " "), 1, UINT16_MAX, &port))
 		e->own_port = (uint16_t)port;
 	if (len == 0 || !endpoint_set(&addr, host, len, e->own_port)) {
-		ask_link(e, "master");
+		request_client_list(e, "master");
 		return;
 	}
 	e->address = ADDRESS_TOLD;
-	tell(e, &addr);
+	report_address(e, &addr);
 }
 
-static void ask_announced(struct entry *e)
+static void request_announce_config(struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
 	const char *const argv[] = {"CONFIG", "GET", "replica-announce-*"};
 
 	if (!n || n->config_refused != ERROR_NONE ||
-	    !watch_send(e->watch, e->id, 3, argv, e->id, on_announced_told, e->watch))
-		ask_link(e, "master");
+	    !watch_send(e->watch, e->id, 3, argv, e->id, on_announce_config, e->watch))
+		request_client_list(e, "master");
 }
 
-static void on_port_told(uint32_t node_id, enum answer answer, enum server_error error,
-			 const char *text, void *owner)
+static void on_client_info(uint32_t node_id, enum answer answer, enum server_error error,
+			   const char *text, void *owner)
 {
 	struct entry *e = watch_find_entry(owner, node_id);
 	struct endpoint addr;
@@ -118,11 +120,11 @@ static void on_port_told(uint32_t node_id, enum answer answer, enum server_error
 	if (!e)
 		return;
 	e->address = ADDRESS_TOLD;
-	if (answer != ANSWER_OK || !find_own_end(text, &addr))
+	if (answer != ANSWER_OK || !parse_laddr(text, &addr))
 		return;
 	e->own_port = addr.port;
 	e->address = ADDRESS_WAITS;
-	ask_announced(e);
+	request_announce_config(e);
 }
 
 void watch_ask_address(struct entry *e)
@@ -135,8 +137,8 @@ void watch_ask_address(struct entry *e)
 	e->address = ADDRESS_WAITS;
 	e->own_port = 0;
 	if (n->info.role == ROLE_MASTER)
-		ask_link(e, "replica");
-	else if (!watch_send(e->watch, e->id, 2, argv, e->id, on_port_told, e->watch))
+		request_client_list(e, "replica");
+	else if (!watch_send(e->watch, e->id, 2, argv, e->id, on_client_info, e->watch))
 		e->address = ADDRESS_OPEN;
 }
 

@@ -1,4 +1,5 @@
-/* When a data node is asked about its clients: while somebody looks at them, and where a problem needs a name. */
+/* Requests CLIENT LIST while a node's clients are on the screen, or to find the client behind a
+ * problem. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
@@ -9,24 +10,24 @@
 #include "io/redis/applications.h"
 #include "io/redis/client_list_parse.h"
 
-#define EVERY_MS        10000
-#define REQUESTS_MS     1000 /* a key that is held down asks no more often */
-#define LOOKED_AT_MS    3000
-#define MONITOR_LOOK_MS 8000
-#define BARRED_MS       600000 /* each refusal is an entry in the ACL LOG there */
+#define POLL_INTERVAL_MS  10000
+#define MANUAL_REFRESH_MS 1000 /* minimum interval, even if the key is held down */
+#define VIEW_TIMEOUT_MS   3000
+#define MONITOR_CHECK_MS  8000
+#define DENIED_RETRY_MS   600000 /* each denial adds to the server's ACL LOG */
 
-static bool is_due(const struct node *n, int64_t every_ms)
+static bool is_due(const struct node *n, int64_t interval_ms)
 {
 	const struct clients *c = n->clients;
 
 	if (!c || c->answered_ms == 0)
 		return true;
 	if (c->refused == ERROR_NOPERM || c->refused == ERROR_UNKNOWN_COMMAND)
-		every_ms = BARRED_MS;
-	return clock_mono_ms() - c->answered_ms >= every_ms;
+		interval_ms = DENIED_RETRY_MS;
+	return clock_mono_ms() - c->answered_ms >= interval_ms;
 }
 
-static bool is_looked_at(const struct watch *w, const struct node *n)
+static bool view_needs_refresh(const struct watch *w, const struct node *n)
 {
 	const struct clients *c = node_clients(n);
 	int64_t now_ms = clock_mono_ms();
@@ -35,12 +36,12 @@ static bool is_looked_at(const struct watch *w, const struct node *n)
 	    n->info.connected_clients > CLIENTS_LISTED_MAX)
 		return false;
 	if (n->clients && n->clients->refused != ERROR_NONE)
-		return is_due(n, EVERY_MS);
-	return !c || (now_ms - c->listed_ms >= EVERY_MS &&
+		return is_due(n, POLL_INTERVAL_MS);
+	return !c || (now_ms - c->listed_ms >= POLL_INTERVAL_MS &&
 		      now_ms - c->listed_ms >= clients_list_pause_ms(n));
 }
 
-/* A list of MONITORs alone is an answer too, but costs next to nothing: the pause counts from the last whole one. */
+/* The interval counts from the last full list; cheap lists of only MONITOR clients do not count. */
 static bool is_needed(const struct node *n, enum client_list_need need)
 {
 	const struct clients *c = node_clients(n);
@@ -48,14 +49,14 @@ static bool is_needed(const struct node *n, enum client_list_need need)
 
 	if (need == NEEDS_NO_LIST || client_list_is_long(n))
 		return false;
-	pause_ms = clients_list_pause_ms(n) + (need == NEEDS_LIST_NOW ? 0 : EVERY_MS);
+	pause_ms = clients_list_pause_ms(n) + (need == NEEDS_LIST_NOW ? 0 : POLL_INTERVAL_MS);
 	if (n->clients && n->clients->refused != ERROR_NONE)
 		return is_due(n, pause_ms);
 	return !c || clock_mono_ms() - c->listed_ms >= pause_ms;
 }
 
-/* Valkey 9 filters the list, which then costs next to nothing. */
-static void ask_monitors(struct entry *e, const struct node *n)
+/* Valkey 9 can list only the MONITOR clients, which is cheap. Other servers send the full list. */
+static void request_monitors(struct entry *e, const struct node *n)
 {
 	enum client_list_need need = client_list_need_for_monitors(n);
 
@@ -63,7 +64,7 @@ static void ask_monitors(struct entry *e, const struct node *n)
 		if (is_needed(n, need))
 			watch_ask_once(e, ASK_APPLICATIONS);
 	} else if (need != NEEDS_NO_LIST && !link_has_pending(e->link, ASK_APPLICATIONS) &&
-		   is_due(n, need == NEEDS_LIST_NOW ? 0 : EVERY_MS)) {
+		   is_due(n, need == NEEDS_LIST_NOW ? 0 : POLL_INTERVAL_MS)) {
 		link_ask(e->link, ASK_APPLICATIONS, "monitors", 0);
 	}
 }
@@ -77,15 +78,16 @@ void watch_ask_applications(struct entry *e)
 		watch_ask_once(e, ASK_FUNCTION);
 	if (!n || n->is_sentinel || !node_answers(n) || !e->link)
 		return;
-	if (is_looked_at(e->watch, n) || is_needed(n, client_list_need_for_growth(n)) ||
+	if (view_needs_refresh(e->watch, n) || is_needed(n, client_list_need_for_growth(n)) ||
 	    is_needed(n, client_list_need_for_load(n)) ||
 	    is_needed(n, client_list_need_for_users(e->watch->config.model, n)) ||
 	    (!e->watch->config.low_bandwidth && is_needed(n, client_list_need_for_scripts(n))))
 		watch_ask_once(e, ASK_APPLICATIONS);
-	ask_monitors(e, n);
+	request_monitors(e, n);
 }
 
-/* Only commandstats show a MONITOR, and a calm master is asked for them once a minute. A new connection may be one. */
+/* Requests commandstats early after a new connection, which may be a MONITOR client. Only
+ * commandstats show MONITOR, and a healthy master is otherwise queried once a minute. */
 void watch_look_for_monitor(struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
@@ -94,7 +96,7 @@ void watch_look_for_monitor(struct entry *e)
 		return;
 	if (e->connections == 0 || link_has_pending(e->link, ASK_COMMANDS) ||
 	    (n->info.connections_received != e->connections &&
-	     clock_mono_ms() - n->load->asked_ms >= MONITOR_LOOK_MS &&
+	     clock_mono_ms() - n->load->asked_ms >= MONITOR_CHECK_MS &&
 	     watch_ask_once(e, ASK_COMMANDS)))
 		e->connections = n->info.connections_received;
 }
@@ -107,8 +109,9 @@ void watch_want_clients(struct watch *w, uint32_t node_id, bool on_request)
 	if (!e || n->is_sentinel)
 		return;
 	w->clients_of = n->id;
-	w->clients_until_ms = clock_mono_ms() + LOOKED_AT_MS;
-	if (on_request && (!n->clients || clock_mono_ms() - n->clients->answered_ms >= REQUESTS_MS))
+	w->clients_until_ms = clock_mono_ms() + VIEW_TIMEOUT_MS;
+	if (on_request &&
+	    (!n->clients || clock_mono_ms() - n->clients->answered_ms >= MANUAL_REFRESH_MS))
 		watch_ask_once(e, ASK_APPLICATIONS);
 	else
 		watch_ask_applications(e);
@@ -118,19 +121,20 @@ const struct reply *watch_pick_applications(struct entry *e, const struct reply 
 					    struct reply *out)
 {
 	struct buf *picked = &e->watch->picked;
-	struct client_list_reply census = {0};
+	struct client_list_reply list = {0};
 
 	if (reply->type == REPLY_ERROR)
 		return reply;
 	buf_reset(picked);
-	if (watch_read_clients(e->watch, e->id, reply, &census))
-		applications_summarize(picked, &census);
-	client_list_done(&census);
+	if (watch_read_clients(e->watch, e->id, reply, &list))
+		applications_summarize(picked, &list);
+	client_list_done(&list);
 	*out = (struct reply){.type = REPLY_STRING, .str = buf_str(picked), .len = picked->len};
 	return out;
 }
 
-/* Of FUNCTION STATS only the name is read: the rest has the arguments of the call. */
+/* Extracts only the function's name from FUNCTION STATS, because the call's arguments are user
+ * data. */
 const struct reply *watch_pick_function(const struct reply *reply, struct reply *out)
 {
 	const struct reply *running = reply_value(reply, "running_script");

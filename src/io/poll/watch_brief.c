@@ -10,7 +10,7 @@
 #include "model/brief_info.h"
 #include "model/version.h"
 
-#define ROTATION_MS 20000 /* between two full polls */
+#define ROTATION_MS 20000 /* interval between full polls */
 #define CHANGED_MS  10000 /* polls are full for this long after a change or an action */
 #define SHOWN_MS    1000  /* a visible node is drawn at least once in each interval or second */
 
@@ -56,7 +56,7 @@ uint64_t watch_poll_briefly(struct entry *e)
 	if (!sections || link_has_pending(e->link, ASK_INFO) ||
 	    !link_ask(e->link, ASK_INFO, sections, 0))
 		return 0;
-	/* The masters report a change of the cluster. Then the replicas are polled for it too. */
+	/* Replicas skip CLUSTER INFO until a master reports a change in the cluster. */
 	if (n->info.role == ROLE_REPLICA && e->have_cluster_info && e->cluster_info.state_ok &&
 	    !is_recent(e->watch, e->watch->cluster_changed_ms))
 		return QUESTION_BIT(ASK_INFO) | QUESTION_BIT(ASK_CLUSTER_INFO);

@@ -1,4 +1,5 @@
-/* Tells the model what handshakes show, and makes a new one now and then: see model/certificate.h. */
+/* Reports TLS certificates to the model, and repeats the handshake periodically: see
+ * model/certificate.h. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
@@ -25,7 +26,7 @@ void watch_note_handshake(struct entry *e, const struct link *l)
 	watch_give(e->watch, &obs);
 }
 
-/* One try: whether the server can be reached is for the command link to say. */
+/* Does not retry a failed handshake: the command link reports whether the server is reachable. */
 static void on_state(struct link *l, enum link_state state, enum server_error error,
 		     const char *reason, void *owner)
 {

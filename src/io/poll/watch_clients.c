@@ -1,4 +1,4 @@
-/* Asks a node for its CLIENT LIST, or any other long answer. That goes to whoever asked, not into the model. */
+/* Requests CLIENT LIST or another long reply for a caller. The reply does not enter the model. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
@@ -12,79 +12,79 @@ struct pending_census {
 	struct pending_census *next;
 	uint32_t token, tag, node_id;
 	watch_census_done *done;
-	watch_reply_done *take_reply; /* in its place: the reply as it is */
+	watch_reply_done *on_reply; /* if set, replaces `done` and gets the unparsed reply */
 	void *owner;
 };
 
-/* Hands over the result. The question leaves the list first, since the callback may ask again. */
-static void hand_over(struct pending_census **place, const struct client_list_reply *census,
-		      const char *why)
+/* Unlinks the request before calling its callback, which may add a new request. */
+static void complete_request(struct pending_census **slot, const struct client_list_reply *clients,
+			     const char *why)
 {
-	struct pending_census *p = *place;
+	struct pending_census *p = *slot;
 
-	*place = p->next;
-	if (p->take_reply)
-		p->take_reply(p->tag, NULL, why, p->owner);
+	*slot = p->next;
+	if (p->on_reply)
+		p->on_reply(p->tag, NULL, why, p->owner);
 	else
-		p->done(p->tag, census, why, p->owner);
+		p->done(p->tag, clients, why, p->owner);
 	free(p);
 }
 
-static void hand_reply(struct pending_census **place, const struct reply *reply)
+static void complete_with_reply(struct pending_census **slot, const struct reply *reply)
 {
-	struct pending_census *p = *place;
+	struct pending_census *p = *slot;
 
-	*place = p->next;
-	p->take_reply(p->tag, reply, NULL, p->owner);
+	*slot = p->next;
+	p->on_reply(p->tag, reply, NULL, p->owner);
 	free(p);
 }
 
-static void take_list(struct pending_census **place, const struct reply *reply)
+static void handle_client_list(struct pending_census **slot, const struct reply *reply)
 {
-	struct client_list_reply census = {0};
+	struct client_list_reply clients = {0};
 	char why[160] = "its reply is not a client list";
 
-	if (reply->type == REPLY_STRING && client_list_parse(&census, reply->str, reply->len)) {
-		hand_over(place, &census, NULL);
+	if (reply->type == REPLY_STRING && client_list_parse(&clients, reply->str, reply->len)) {
+		complete_request(slot, &clients, NULL);
 	} else {
 		if (reply->type == REPLY_ERROR)
 			text_clean(why, sizeof(why), reply->str, reply->len);
-		hand_over(place, NULL, why);
+		complete_request(slot, NULL, why);
 	}
-	client_list_done(&census);
+	client_list_done(&clients);
 }
 
 bool watch_take_clients(struct watch *w, uint32_t token, const struct reply *reply,
 			enum answer failure)
 {
-	struct pending_census **place = &w->censuses;
+	struct pending_census **slot = &w->censuses;
 
-	while (*place && (*place)->token != token)
-		place = &(*place)->next;
-	if (!*place)
+	while (*slot && (*slot)->token != token)
+		slot = &(*slot)->next;
+	if (!*slot)
 		return false;
-	if (reply && (*place)->take_reply)
-		hand_reply(place, reply);
+	if (reply && (*slot)->on_reply)
+		complete_with_reply(slot, reply);
 	else if (reply)
-		take_list(place, reply);
+		handle_client_list(slot, reply);
 	else
-		hand_over(place, NULL,
-			  failure == ANSWER_TIMEOUT ? "no reply in time" : "connection lost");
+		complete_request(
+		    slot, NULL, failure == ANSWER_TIMEOUT ? "no reply in time" : "connection lost");
 	return true;
 }
 
-/* Ends the questions to a node whose link is closed, since closing a link calls nothing back. Begins again after each
- * callback, which may have changed the list. */
+/* Fails a node's pending requests, because closing a link invokes no callbacks. Restarts the scan
+ * after each callback, which may have changed the list. */
 void watch_abandon_censuses(struct watch *w, uint32_t node_id)
 {
-	struct pending_census **place = &w->censuses;
+	struct pending_census **slot = &w->censuses;
 
-	while (*place) {
-		if ((*place)->node_id == node_id) {
-			hand_over(place, NULL, "connection closed");
-			place = &w->censuses;
+	while (*slot) {
+		if ((*slot)->node_id == node_id) {
+			complete_request(slot, NULL, "connection closed");
+			slot = &w->censuses;
 		} else {
-			place = &(*place)->next;
+			slot = &(*slot)->next;
 		}
 	}
 }
@@ -132,7 +132,7 @@ bool watch_ask_reply(struct watch *w, uint32_t node_id, const struct buf *comman
 
 	if (!e || !link_ask_wire(e->link, command->data, command->len, ++w->last_token))
 		return false;
-	add_pending(e, tag, owner)->take_reply = done;
+	add_pending(e, tag, owner)->on_reply = done;
 	return true;
 }
 

@@ -1,5 +1,6 @@
-/* CLUSTER NODES that says nothing new. Its length grows with the cluster, and so does the number of those that
- * are asked: of a settled cluster's hundred answers one is read whole, of the others who gave them. */
+/* Detects unchanged CLUSTER NODES replies by their hash, because parsing all of them takes
+ * quadratic time. In a stable cluster one reply is parsed in full, and only the "myself" line of
+ * the others. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
@@ -29,7 +30,7 @@ uint64_t watch_hash(uint64_t h, const char *s, size_t len)
 	return h;
 }
 
-/* Behind so many fields; NULL: the line has fewer. */
+/* Returns the position after that many fields, or NULL if the line has fewer. */
 static const char *skip_fields(const char *s, const char *end, int fields)
 {
 	while (s && fields-- > 0) {
@@ -47,14 +48,14 @@ static const char *end_of_line(const char *text, const char *end)
 	return newline ? newline + 1 : end;
 }
 
-static bool is_own(const char *flags, const char *end)
+static bool has_myself_flag(const char *flags, const char *end)
 {
 	return flags && end - flags > (ptrdiff_t)strlen(MYSELF) &&
 	       memcmp(flags, MYSELF, strlen(MYSELF)) == 0;
 }
 
-/* The ping and pong stamps are the 5th and 6th field: cluster.c:clusterGenNodeDescription. Of no line that is one,
- * all counts. */
+/* Hashes a line without the "myself" flag and the ping and pong times (fields 5 and 6; see
+ * cluster.c:clusterGenNodeDescription). A malformed line is hashed in full. */
 static uint64_t hash_line(const char *line, const char *flags, const char *end)
 {
 	const char *stamps = skip_fields(flags, end, 2), *rest = skip_fields(stamps, end, 2);
@@ -63,12 +64,12 @@ static uint64_t hash_line(const char *line, const char *flags, const char *end)
 	if (!rest)
 		return watch_hash(h, line, (size_t)(end - line));
 	h = watch_hash(h, line, (size_t)(flags - line));
-	flags += is_own(flags, end) ? strlen(MYSELF) : 0;
+	flags += has_myself_flag(flags, end) ? strlen(MYSELF) : 0;
 	h = watch_hash(h, flags, (size_t)(stamps - flags));
 	return watch_hash(h, rest, (size_t)(end - rest));
 }
 
-/* Each node lists them in an order of its own: the lines are added up. */
+/* Sums the hashes of the lines, because each node lists the members in a different order. */
 struct nodes_digest watch_digest_nodes(const char *text, size_t len)
 {
 	const char *end = text + len;
@@ -79,7 +80,7 @@ struct nodes_digest watch_digest_nodes(const char *text, size_t len)
 		uint64_t h = hash_line(text, flags, next);
 
 		digest.all += h * PRIME;
-		if (is_own(flags, next))
+		if (has_myself_flag(flags, next))
 			digest.own = h;
 		text = next;
 	}
@@ -94,7 +95,7 @@ const struct reply *watch_own_line(const struct reply *reply, struct reply *out)
 	*out = *reply;
 	for (; text < end; text = next) {
 		next = end_of_line(text, end);
-		if (!is_own(skip_fields(text, next, 2), next))
+		if (!has_myself_flag(skip_fields(text, next, 2), next))
 			continue;
 		out->str = text;
 		out->len = (size_t)(next - text);
@@ -112,7 +113,7 @@ bool watch_knows_nodes(struct entry *e, const struct reply *reply, struct observ
 	if (reply->type != REPLY_STRING)
 		return false;
 	digest = watch_digest_nodes(reply->str, reply->len);
-	/* Of an open slot it is news that a node says the same again. */
+	/* Skip an unchanged reply, unless it is needed to confirm that a slot is still open. */
 	if (digest.all == e->nodes.all && digest.own == e->nodes.own && e->nodes_applied_ms != 0 &&
 	    !(n && open_slots_need_poll(n)) && obs->recv_ms - e->nodes_applied_ms < NODES_FRESH_MS)
 		return true;

@@ -1,4 +1,5 @@
-/* Requests the settings and ACL rules that are compared within a group: see model/drift/compared.h. */
+/* Requests the settings and ACL rules that are compared within a group: see
+ * model/drift/compared.h. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
@@ -12,18 +13,20 @@
 #include "io/redis/acl_rules.h"
 #include "io/redis/parse.h"
 
-#define EVERY_MS       30000
-#define LARGE_EVERY_MS 600000
+#define POLL_INTERVAL_MS       30000
+#define LARGE_POLL_INTERVAL_MS 600000
 
-/* The members of a group are read together, so a change on all of them does not look like a difference. */
+/* The members of a group are read together, so a change on all of them does not look like a
+ * difference. */
 static int64_t round_of(const struct model *m, const struct node *n)
 {
 	if (model_node_count(m) <= LOAD_MANY_NODES)
-		return 1 + clock_mono_ms() / EVERY_MS;
-	return 1 + (clock_mono_ms() + (int64_t)n->group_id * 1000) / LARGE_EVERY_MS;
+		return 1 + clock_mono_ms() / POLL_INTERVAL_MS;
+	return 1 + (clock_mono_ms() + (int64_t)n->group_id * 1000) / LARGE_POLL_INTERVAL_MS;
 }
 
-/* A server logs each refusal, and a user cannot query its own permissions without another one. */
+/* Predicts whether ACL LIST is allowed. Trying it, or querying the user's permissions, could add a
+ * denial to the server's ACL LOG. */
 static bool may_list_acl(const struct entry *e, const struct node *n, const struct deployment *d)
 {
 	const struct watch_config *c = &e->watch->config;
@@ -34,7 +37,7 @@ static bool may_list_acl(const struct entry *e, const struct node *n, const stru
 	       (n->config_refused != ERROR_NOPERM && strcmp(link_user(e->link), "default") == 0);
 }
 
-static void ask_settings(struct entry *e, const struct node *n)
+static void request_settings(struct entry *e, const struct node *n)
 {
 	if (server_config_gets_multiple(n)) {
 		watch_ask_once(e, ASK_COMPARED_SETTINGS);
@@ -61,7 +64,7 @@ void watch_ask_compared(struct entry *e)
 	if (!d || deployment_provider(m, d) || program_counts_records(n->info.program))
 		return;
 	if (n->config_refused == ERROR_NONE || n->compared.settings)
-		ask_settings(e, n);
+		request_settings(e, n);
 	if (may_list_acl(e, n, d))
 		watch_ask_once(e, ASK_ACL_RULES);
 }

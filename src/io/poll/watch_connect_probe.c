@@ -1,17 +1,17 @@
-/* Tries whether a master still takes new connections: see model/connect_probe.h. */
+/* Tests whether a master still accepts new connections: see model/connect_probe.h. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"
 #include "model/connect_probe.h"
 
-#define NODES_MOST 100
-/* The pause before the next knock: after a failure, after a success, and after the server has turned one away. */
-#define AGAIN_MS       900
-#define USUAL_MS       4000
-#define TURNED_AWAY_MS 600000
+#define MAX_NODES 100
+/* Delays before the next test connection. */
+#define AFTER_FAILURE_MS   900
+#define AFTER_SUCCESS_MS   4000
+#define AFTER_REJECTION_MS 600000
 
-static void tell(struct entry *e, bool failed)
+static void report_result(struct entry *e, bool failed)
 {
 	static const struct reply ok = {.type = REPLY_STATUS, .str = "OK", .len = 2};
 	const struct node *n = model_node(e->watch->config.model, e->id);
@@ -27,14 +27,15 @@ static void tell(struct entry *e, bool failed)
 		watch_give(e->watch, &obs);
 }
 
-/* A server that answers with an error has taken the connection. Certificates have a problem of their own. */
+/* An error reply proves that the server accepted the connection. TLS errors are reported
+ * separately. */
 static void on_state(struct link *l, enum link_state state, enum server_error error,
 		     const char *reason, void *owner)
 {
 	struct entry *e = owner;
-	bool is_turned_away = error == ERROR_DENIED || error == ERROR_MAXCLIENTS;
+	bool is_rejected = error == ERROR_DENIED || error == ERROR_MAXCLIENTS;
 	bool failed = (state == LINK_FAILED || state == LINK_LOST || state == LINK_SILENT) &&
-		      !is_turned_away && error != ERROR_TLS && link_has_dialled(l);
+		      !is_rejected && error != ERROR_TLS && link_has_dialled(l);
 
 	(void)reason;
 	if (state < LINK_UP)
@@ -42,11 +43,12 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	link_free(l);
 	e->knock = NULL;
 	if (!failed)
-		e->knock_ms = clock_mono_ms() + (is_turned_away ? TURNED_AWAY_MS : USUAL_MS);
+		e->knock_ms =
+		    clock_mono_ms() + (is_rejected ? AFTER_REJECTION_MS : AFTER_SUCCESS_MS);
 	/* This connection must not make watch_look_for_monitor ask for commandstats. */
 	if (state == LINK_UP && e->connections != 0)
 		e->connections++;
-	tell(e, failed);
+	report_result(e, failed);
 }
 
 void watch_knock(struct entry *e)
@@ -57,8 +59,8 @@ void watch_knock(struct entry *e)
 	int64_t now_ms = clock_mono_ms();
 
 	if (!n || e->knock || !e->link || now_ms < e->knock_ms || w->config.low_bandwidth ||
-	    w->entry_count > NODES_MOST || !connect_probe_is_due(w->config.model, n, now_ms))
+	    w->entry_count > MAX_NODES || !connect_probe_is_due(w->config.model, n, now_ms))
 		return;
-	e->knock_ms = now_ms + AGAIN_MS;
+	e->knock_ms = now_ms + AFTER_FAILURE_MS;
 	e->knock = link_new_knock(e->link, &callbacks);
 }

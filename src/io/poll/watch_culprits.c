@@ -1,5 +1,5 @@
-/* Questions that the smallest ACL does not allow, and that only add to what INFO has told: which client is at fault, and whether
- * other Sentinels watch a master too. */
+/* Optional requests that the minimal ACL does not allow. They find the client that causes errors,
+ * and unknown Sentinels that also monitor a master. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
@@ -9,12 +9,12 @@
 #include "analysis/health/health.h"
 #include "io/redis/culprits.h"
 
-#define AGAIN_MS        5000
-#define RIVALS_AGAIN_MS 30000
-#define BARRED_MS       600000 /* each refusal is an entry in the ACL LOG there */
+#define REPEAT_MS          5000
+#define WATCHERS_REPEAT_MS 30000
+#define DENIED_RETRY_MS    600000 /* each denial adds to the server's ACL LOG */
 
 /* A replica always has two clients: its master and redoubt. */
-static bool wants_clients(const struct node *n)
+static bool needs_client_list(const struct node *n)
 {
 	return !client_list_is_long(n) &&
 	       (client_errors_of(n, FAULT_WRITES_TO_REPLICA) || node_buffers_percent(n) > 0 ||
@@ -22,19 +22,19 @@ static bool wants_clients(const struct node *n)
 		(node_is_writable_replica(n) && n->info.connected_clients > 2));
 }
 
-static bool wants_acl_log(const struct model *m, const struct node *n)
+static bool needs_acl_log(const struct model *m, const struct node *n)
 {
 	return client_errors_of(n, FAULT_WRONG_PASSWORD) || client_errors_of(n, FAULT_FORBIDDEN) ||
 	       client_errors_seem_harmless(n) ||
 	       (n->info.errors_noperm > 0 && sentinels_sought(m, n));
 }
 
-static void ask_when_due(struct entry *e, enum question q, int64_t *due_ms, int64_t again_ms)
+static void request_if_due(struct entry *e, enum question q, int64_t *due_ms, int64_t interval_ms)
 {
 	int64_t now_ms = clock_mono_ms();
 
 	if (now_ms >= *due_ms && watch_ask_once(e, q))
-		*due_ms = now_ms + again_ms;
+		*due_ms = now_ms + interval_ms;
 }
 
 void watch_ask_culprits(struct entry *e)
@@ -44,18 +44,19 @@ void watch_ask_culprits(struct entry *e)
 
 	if (!n || !node_answers(n) || n->is_sentinel)
 		return;
-	/* New errors are told with their client, so they wait for no turn. */
+	/* The event for a new error names the client, so send these requests immediately. */
 	if (client_errors_await_culprit(m, n, FAULT_WRITES_TO_REPLICA))
 		watch_ask_once(e, ASK_CULPRITS);
 	if (client_errors_await_culprit(m, n, FAULT_WRONG_PASSWORD) ||
 	    client_errors_await_culprit(m, n, FAULT_FORBIDDEN))
 		watch_ask_once(e, ASK_ACL_LOG);
-	if (wants_clients(n) || may_keep_publishers(m, n, clock_mono_ms()))
-		ask_when_due(e, ASK_CULPRITS, &e->culprits_ms, AGAIN_MS + clients_list_pause_ms(n));
-	if (wants_acl_log(m, n))
-		ask_when_due(e, ASK_ACL_LOG, &e->acl_log_ms, AGAIN_MS);
+	if (needs_client_list(n) || may_keep_publishers(m, n, clock_mono_ms()))
+		request_if_due(e, ASK_CULPRITS, &e->culprits_ms,
+			       REPEAT_MS + clients_list_pause_ms(n));
+	if (needs_acl_log(m, n))
+		request_if_due(e, ASK_ACL_LOG, &e->acl_log_ms, REPEAT_MS);
 	if (node_is_watched_master(m, n) && !watch_is_plain(e))
-		ask_when_due(e, ASK_SENTINEL_WATCHERS, &e->rivals_ms, RIVALS_AGAIN_MS);
+		request_if_due(e, ASK_SENTINEL_WATCHERS, &e->rivals_ms, WATCHERS_REPEAT_MS);
 }
 
 void watch_note_culprits(struct entry *e, enum question q, bool is_barred)
@@ -68,7 +69,7 @@ void watch_note_culprits(struct entry *e, enum question q, bool is_barred)
 	if (q == ASK_SENTINEL_WATCHERS)
 		e->listened = e->events && link_is_up(e->events);
 	if (due_ms && is_barred)
-		*due_ms = clock_mono_ms() + BARRED_MS;
+		*due_ms = clock_mono_ms() + DENIED_RETRY_MS;
 }
 
 const struct reply *watch_pick_culprits(struct watch *w, enum question q, const struct reply *reply,

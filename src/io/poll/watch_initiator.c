@@ -1,5 +1,5 @@
-/* Who started a failover by hand: the clients of the server that was told are asked for at once, and where
- * we are the ones, our connection says who sits here. */
+/* Finds the client that started a manual failover, from CLIENT LIST of the server that got the
+ * command. When redoubt starts a failover, it names its connection after the operator. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
@@ -11,7 +11,7 @@
 #include "model/failover/failovers.h"
 #include "io/redis/parse.h"
 
-#define NAMED_MS 30000 /* others may look only now and then */
+#define KEEP_NAME_MS 30000 /* other redoubt processes may poll infrequently */
 
 void watch_ask_starters(struct watch *w)
 {
@@ -42,8 +42,7 @@ const struct reply *watch_pick_starters(struct watch *w, const struct reply *rep
 	return out;
 }
 
-/* --- our own -------------------------------------------------------------------------------------
- */
+/* --- naming redoubt's own connection ---------------------------------------------------------- */
 
 static bool is_one_of(const char *word, const char *const *words)
 {
@@ -52,7 +51,7 @@ static bool is_one_of(const char *word, const char *const *words)
 	return *words;
 }
 
-static bool watches(const struct entry *e, const char *master)
+static bool has_master_named(const struct entry *e, const char *master)
 {
 	const struct model *m = e->watch->config.model;
 	const struct node *n = model_node(m, e->id);
@@ -64,23 +63,23 @@ static bool watches(const struct entry *e, const char *master)
 	return false;
 }
 
-/* Not the forms in which a sheet asks whether our user may: those are carried out by nobody. */
-static bool fails_over(const struct entry *e, int argc, const char *const *argv)
+/* False for the deliberately invalid commands with which a dialog tests ACL permissions. */
+static bool is_failover_command(const struct entry *e, int argc, const char *const *argv)
 {
 	static const char *const cluster[] = {"FORCE", "TAKEOVER", NULL};
-	static const char *const plain[] = {"TO", "TIMEOUT", NULL};
+	static const char *const standalone[] = {"TO", "TIMEOUT", NULL};
 
 	if (strcasecmp(argv[0], "FAILOVER") == 0)
-		return argc == 1 || is_one_of(argv[1], plain);
+		return argc == 1 || is_one_of(argv[1], standalone);
 	if (argc < 2 || strcasecmp(argv[1], "FAILOVER") != 0)
 		return false;
 	if (strcasecmp(argv[0], "CLUSTER") == 0)
 		return argc == 2 || is_one_of(argv[2], cluster);
-	return strcasecmp(argv[0], "SENTINEL") == 0 && argc > 2 && watches(e, argv[2]);
+	return strcasecmp(argv[0], "SENTINEL") == 0 && argc > 2 && has_master_named(e, argv[2]);
 }
 
-/* Any user may send HELLO, unlike CLIENT SETNAME. Whether it works does not matter, so nobody waits for
- * the answer: servers before 6.0 do not know it. */
+/* Uses HELLO, which unlike CLIENT SETNAME needs no permission. The reply is ignored: the name is
+ * optional, and servers before 6.0 lack HELLO. */
 static void set_name(struct entry *e, const char *name)
 {
 	const char *const argv[] = {"HELLO", "2", "SETNAME", name};
@@ -93,7 +92,7 @@ void watch_name_link(struct entry *e, int argc, const char *const *argv)
 {
 	char name[STARTER_NAME_BYTES];
 
-	if (!e->watch->config.operator_name || !fails_over(e, argc, argv))
+	if (!e->watch->config.operator_name || !is_failover_command(e, argc, argv))
 		return;
 	starter_name(name, e->watch->config.operator_name);
 	set_name(e, name);
@@ -111,7 +110,7 @@ void watch_call_link(struct watch *w, uint32_t node_id, const char *name)
 
 void watch_drop_names(struct watch *w)
 {
-	if (w->named_ms == 0 || clock_mono_ms() - w->named_ms < NAMED_MS)
+	if (w->named_ms == 0 || clock_mono_ms() - w->named_ms < KEEP_NAME_MS)
 		return;
 	w->named_ms = 0;
 	for (size_t i = 0; i < w->entry_count; i++) {

@@ -1,4 +1,5 @@
-/* What a master spends its time on: commandstats and its logs, while it shows signs or somebody looks at it. */
+/* Polls a master's commandstats and slow logs while the master seems slow or its load is on the
+ * screen. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
@@ -8,9 +9,9 @@
 #include "model/load/slow_calls.h"
 #include "io/redis/slow_log.h"
 
-#define LOOKED_AT_MS 3000
-#define LOG_AGAIN_MS 5000
-#define THIN_LINK_MS 10000
+#define VIEW_TIMEOUT_MS           3000
+#define SLOW_LOG_INTERVAL_MS      5000
+#define LOW_BANDWIDTH_INTERVAL_MS 10000
 
 static const struct load *load_of(const struct entry *e)
 {
@@ -24,23 +25,23 @@ bool watch_load_is_looked_at(const struct entry *e)
 	return e->id == e->watch->load_of && clock_mono_ms() < e->watch->load_until_ms;
 }
 
-static void ask_commands(struct entry *e)
+static void request_commandstats(struct entry *e)
 {
 	if (!link_has_pending(e->link, ASK_COMMANDS))
 		link_ask(e->link, ASK_COMMANDS,
 			 watch_load_is_looked_at(e) ? COMMANDSTATS_KEEP_ALL : NULL, 0);
 }
 
-/* Commandstats come first: they have the names by which the log is stripped. */
-static void ask_for_screen(struct entry *e, const struct load *l)
+/* Requests commandstats first, because slow_log_strip needs their command names. */
+static void request_for_screen(struct entry *e, const struct load *l)
 {
 	int64_t now_ms = clock_mono_ms();
-	bool is_thin = e->watch->config.low_bandwidth;
+	bool low_bandwidth = e->watch->config.low_bandwidth;
 
-	if (is_thin && l->commands_whole && now_ms - l->asked_ms < THIN_LINK_MS)
+	if (low_bandwidth && l->commands_whole && now_ms - l->asked_ms < LOW_BANDWIDTH_INTERVAL_MS)
 		return;
-	ask_commands(e);
-	if (slow_calls_are_older(slow_calls_of(l, ASK_SLOW_LOG), now_ms, LOG_AGAIN_MS))
+	request_commandstats(e);
+	if (slow_calls_are_older(slow_calls_of(l, ASK_SLOW_LOG), now_ms, SLOW_LOG_INTERVAL_MS))
 		watch_ask_once(e, ASK_SLOW_LOG);
 }
 
@@ -50,9 +51,9 @@ void watch_want_load(struct watch *w, uint32_t node_id)
 	bool is_new = e && !watch_load_is_looked_at(e);
 
 	w->load_of = node_id;
-	w->load_until_ms = clock_mono_ms() + LOOKED_AT_MS;
-	if (is_new && load_of(e) && clock_mono_ms() - load_of(e)->asked_ms >= LOOKED_AT_MS)
-		ask_for_screen(e, load_of(e));
+	w->load_until_ms = clock_mono_ms() + VIEW_TIMEOUT_MS;
+	if (is_new && load_of(e) && clock_mono_ms() - load_of(e)->asked_ms >= VIEW_TIMEOUT_MS)
+		request_for_screen(e, load_of(e));
 }
 
 void watch_ask_logs(struct entry *e)
@@ -72,9 +73,9 @@ void watch_ask_load(struct entry *e)
 	if (!l)
 		return;
 	if (l->commands_due)
-		ask_commands(e);
+		request_commandstats(e);
 	if (watch_load_is_looked_at(e) && l->counted_ms == model_now_ms(e->watch->config.model))
-		ask_for_screen(e, l);
+		request_for_screen(e, l);
 	if (l->commands_due)
 		watch_ask_logs(e);
 }
@@ -96,17 +97,18 @@ void watch_take_sample(struct watch *w, const struct group *g)
 void watch_ask_with_look(struct entry *e)
 {
 	if (load_of(e) && load_lacks_counters(load_of(e)))
-		ask_commands(e);
+		request_commandstats(e);
 }
 
-/* A server that wakes answers all that waits in the socket at once; what is asked after that waits for its next stop. */
+/* Queues requests during a stall. The server replies to all queued requests when it resumes,
+ * whereas a later request could be delayed by the next stall. */
 void watch_ask_behind(struct entry *e)
 {
 	const struct load *l = load_of(e);
 
 	if (!l || (l->owed_ms == 0 && link_waits_ms(e->link) < load_base_rtt_ms(l) + LOAD_HELD_MS))
 		return;
-	ask_commands(e);
+	request_commandstats(e);
 	if (slow_calls_are_older(slow_calls_of(l, ASK_SLOW_LOG), clock_mono_ms(), LOAD_STALL_MS))
 		watch_ask_once(e, ASK_SLOW_LOG);
 }

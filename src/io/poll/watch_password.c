@@ -1,23 +1,23 @@
-/* A connection stays logged in when its server gets a password. So a server that lacks one is greeted again on a new connection, to
- * see whether it was given one. */
+/* Detects that a server without a password has been given one. Existing connections stay logged in,
+ * so the check needs a new connection. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"
 
-#define EVERY_MS 3000
+#define POLL_INTERVAL_MS 3000
 
 static void on_state(struct link *l, enum link_state state, enum server_error error,
 		     const char *reason, void *owner)
 {
 	struct entry *e = owner;
-	const struct link_facts closed = {.state = LINK_UP};
+	const struct link_facts with_password = {.state = LINK_UP};
 	struct observation obs = {.question = ASK_LINK,
 				  .node_id = e->id,
 				  .recv_ms = clock_mono_ms(),
 				  .wall_ms = clock_wall_ms(),
 				  .rtt_us = -1,
-				  .u.link = &closed};
+				  .u.link = &with_password};
 	bool has_password = state == LINK_AUTH_ERROR || (state == LINK_UP && !link_is_open(l));
 
 	(void)error;
@@ -40,6 +40,6 @@ void watch_look_for_password(struct entry *e)
 	if (!n || e->greeting || !e->link || now_ms < e->greeting_ms ||
 	    !server_lacks_password(m, n))
 		return;
-	e->greeting_ms = now_ms + EVERY_MS;
+	e->greeting_ms = now_ms + POLL_INTERVAL_MS;
 	e->greeting = link_new_twin(e->link, &callbacks);
 }

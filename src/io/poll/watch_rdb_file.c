@@ -1,7 +1,9 @@
-/* No command reports a dump.rdb that a server did not load, but the directory of a server on this machine shows it.
+/* Detects a dump.rdb that a local server did not load. No command reports that, so the server's
+ * directory is inspected.
  *
- * The answer to CONFIG GET dir starts a background job, because the directory may be a dead mount. When the job has ended, the
- * setting is requested again, and that answer carries the result into the model and the recording. */
+ * The reply to CONFIG GET dir starts a background job, because the directory may be a dead mount.
+ * When the job has ended, the setting is requested again, and that reply carries the result into
+ * the model and the recording. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
@@ -19,21 +21,23 @@
 #define START_SLACK_S    3    /* INFO counts whole seconds */
 #define DISK_WAIT_MS     1000 /* --once waits this long for the job */
 
-static bool stat_in(const char *folder, const char *name, struct stat *out)
+static bool stat_in(const char *directory, const char *name, struct stat *out)
 {
 	char path[PATH_MAX];
-	int len = snprintf(path, sizeof(path), "%s/%s", folder, name);
+	int len = snprintf(path, sizeof(path), "%s/%s", directory, name);
 
 	return len > 0 && (size_t)len < sizeof(path) && stat(path, out) == 0;
 }
 
-/* A forwarded port leads to another machine, so the folder counts only if it has an append-only file of this server's time. */
-static long long unread_bytes(const char *folder, int64_t started_s)
+/* Returns the size of a dump.rdb that predates the server's start, or 0. A forwarded port may lead
+ * to another host, so the directory must also have an AOF that was modified since that start. */
+static long long unread_bytes(const char *directory, int64_t started_s)
 {
 	struct stat dump, log;
 
-	if (folder[0] != '/' || !stat_in(folder, "dump.rdb", &dump) ||
-	    (!stat_in(folder, "appendonlydir", &log) && !stat_in(folder, "appendonly.aof", &log)))
+	if (directory[0] != '/' || !stat_in(directory, "dump.rdb", &dump) ||
+	    (!stat_in(directory, "appendonlydir", &log) &&
+	     !stat_in(directory, "appendonly.aof", &log)))
 		return 0;
 	if (!S_ISREG(dump.st_mode) || dump.st_size < EMPTY_DUMP_BYTES ||
 	    dump.st_mtime > started_s + START_SLACK_S || log.st_mtime < started_s - START_SLACK_S)
@@ -42,23 +46,23 @@ static long long unread_bytes(const char *folder, int64_t started_s)
 }
 
 struct dump_check {
-	struct entry *entry;        /* not for the job's thread */
-	struct background_job *job; /* NULL: it has ended */
-	int64_t begun_ms;
+	struct entry *entry;        /* the job's thread must not use this */
+	struct background_job *job; /* NULL once the job has ended */
+	int64_t job_start_ms;
 	char run_id[sizeof(((struct info_facts *)NULL)->run_id)];
-	char folder[PATH_MAX];
+	char directory[PATH_MAX];
 	int64_t started_s;
 	long long bytes;
 };
 
-static void read_folder(void *data)
+static void inspect_directory(void *data)
 {
 	struct dump_check *c = data;
 
-	c->bytes = unread_bytes(c->folder, c->started_s);
+	c->bytes = unread_bytes(c->directory, c->started_s);
 }
 
-static void ask_again(void *data)
+static void repeat_config_get(void *data)
 {
 	struct dump_check *c = data;
 	struct link *link = c->entry->link;
@@ -68,16 +72,17 @@ static void ask_again(void *data)
 		link_ask(link, ASK_CONFIG, server_config_name(CONFIG_UNREAD_DUMP), 0);
 }
 
-static void start_check(struct entry *e, const struct node *n, const char *folder)
+static void start_check(struct entry *e, const struct node *n, const char *directory)
 {
 	struct dump_check *c = mem_alloc(sizeof(*c));
 
 	c->entry = e;
-	c->begun_ms = clock_mono_ms();
+	c->job_start_ms = clock_mono_ms();
 	memcpy(c->run_id, n->info.run_id, sizeof(c->run_id));
-	snprintf(c->folder, sizeof(c->folder), "%s", folder);
+	snprintf(c->directory, sizeof(c->directory), "%s", directory);
 	c->started_s = clock_wall_ms() / 1000 - n->info.uptime_s;
-	c->job = background_job_start(e->watch->config.loop, read_folder, ask_again, c);
+	c->job =
+	    background_job_start(e->watch->config.loop, inspect_directory, repeat_config_get, c);
 	e->dump_check = c;
 }
 
@@ -96,11 +101,12 @@ bool watch_dump_is_pending(const struct entry *e)
 {
 	const struct dump_check *c = e->dump_check;
 
-	return c && c->job && clock_mono_ms() - c->begun_ms < DISK_WAIT_MS;
+	return c && c->job && clock_mono_ms() - c->job_start_ms < DISK_WAIT_MS;
 }
 
-/* Returns the result of a check that has ended. Otherwise starts one, unless one runs, and returns -1. */
-static long long take_result(struct entry *e, const struct node *n, const char *folder)
+/* Returns the dump's size if a check has finished. Otherwise ensures that a check runs, and returns
+ * -1. */
+static long long collect_result(struct entry *e, const struct node *n, const char *directory)
 {
 	const struct dump_check *c = e->dump_check;
 	long long bytes;
@@ -110,7 +116,7 @@ static long long take_result(struct entry *e, const struct node *n, const char *
 	bytes = c && strcmp(c->run_id, n->info.run_id) == 0 ? c->bytes : -1;
 	watch_forget_dump(e);
 	if (bytes < 0)
-		start_check(e, n, folder);
+		start_check(e, n, directory);
 	return bytes;
 }
 
@@ -118,28 +124,28 @@ const struct reply *watch_pick_dump(struct entry *e, const struct reply *reply,
 				    struct picked_dump *out)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
-	const struct reply *folder =
+	const struct reply *directory =
 	    reply->type == REPLY_ARRAY ? reply_value(reply, server_config_name(CONFIG_UNREAD_DUMP))
 				       : NULL;
-	size_t most = sizeof(out->elements) / sizeof(out->elements[0]);
+	size_t capacity = sizeof(out->elements) / sizeof(out->elements[0]);
 	long long bytes = 0;
 
-	if (!folder)
+	if (!directory)
 		return reply;
-	if (n && folder->type == REPLY_STRING && server_started_with_empty_aof(n))
-		bytes = take_result(e, n, folder->str);
+	if (n && directory->type == REPLY_STRING && server_started_with_empty_aof(n))
+		bytes = collect_result(e, n, directory->str);
 	snprintf(out->text, sizeof(out->text), "%lld", bytes);
 	out->value =
 	    (struct reply){.type = REPLY_STRING, .str = out->text, .len = strlen(out->text)};
 	out->whole = (struct reply){.type = REPLY_ARRAY, .elements = out->elements};
-	for (size_t i = 0; i < reply->element_count && i < most; i++) {
-		bool is_folder = reply->elements[i] == folder;
+	for (size_t i = 0; i < reply->element_count && i < capacity; i++) {
+		bool is_directory = reply->elements[i] == directory;
 
-		if (is_folder && bytes < 0)
+		if (is_directory && bytes < 0)
 			out->whole.element_count--; /* drops the setting's name, too */
 		else
 			out->elements[out->whole.element_count++] =
-			    is_folder ? &out->value : reply->elements[i];
+			    is_directory ? &out->value : reply->elements[i];
 	}
 	return &out->whole;
 }

@@ -1,13 +1,13 @@
-/* Asks for harmless settings and the names of users while somebody wants them: see model/maintenance/node_settings.h. */
+/* Polls non-secret settings and ACL user names on demand: see model/maintenance/node_settings.h. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"
 #include "model/maintenance/node_settings.h"
 
-#define WANTED_MS 10000
-#define EVERY_MS  4500
-#define BARRED_MS 600000 /* each refusal is an entry in the ACL LOG there */
+#define WANTED_MS        10000
+#define POLL_INTERVAL_MS 4500
+#define DENIED_RETRY_MS  600000 /* each denial adds to the server's ACL LOG */
 
 static bool is_wanted(const struct watch *w, const struct node *n, int64_t now_ms)
 {
@@ -15,7 +15,7 @@ static bool is_wanted(const struct watch *w, const struct node *n, int64_t now_m
 	       (w->settings_of == 0 || w->settings_of == n->deployment_id);
 }
 
-static bool ask(struct entry *e, enum question q, const char *name)
+static bool send_request(struct entry *e, enum question q, const char *name)
 {
 	if (!link_ask(e->link, q, name, 0))
 		return false;
@@ -23,13 +23,13 @@ static bool ask(struct entry *e, enum question q, const char *name)
 	return true;
 }
 
-/* Before 7.0 CONFIG GET takes one name, and all of CONFIG is counted as one command. */
-static bool ask_values(struct entry *e, const struct node *n)
+/* Before 7.0, CONFIG GET accepts one name, and commandstats do not count subcommands separately. */
+static bool request_values(struct entry *e, const struct node *n)
 {
 	if (server_config_gets_multiple(n))
-		return ask(e, ASK_SETTINGS, NULL) && ask(e, ASK_UNWRITTEN, NULL);
+		return send_request(e, ASK_SETTINGS, NULL) && send_request(e, ASK_UNWRITTEN, NULL);
 	for (size_t i = 0; settings_name(i); i++)
-		if (!ask(e, ASK_SETTINGS, settings_name(i)))
+		if (!send_request(e, ASK_SETTINGS, settings_name(i)))
 			return false;
 	return true;
 }
@@ -47,27 +47,27 @@ void watch_ask_settings(struct entry *e)
 	if (!is_wanted(w, n, now_ms) || link_has_pending(e->link, ASK_USERS) ||
 	    (e->asked & QUESTION_BIT(ASK_SETTINGS) && now_ms < e->settings_ms))
 		return;
-	e->settings_ms = now_ms + EVERY_MS;
+	e->settings_ms = now_ms + POLL_INTERVAL_MS;
 	e->settings_round = true;
-	if (ask_values(e, n))
-		ask(e, ASK_USERS, NULL);
+	if (request_values(e, n))
+		send_request(e, ASK_USERS, NULL);
 }
 
-/* Users are also asked for outside a round, by watch_users.c: that refusal bars no settings. */
+/* Backs off after NOPERM, unless the denied request was the ACL USERS that watch_users.c sends. */
 void watch_note_settings(struct entry *e, const struct observation *obs)
 {
 	if (e->settings_round && obs->answer == ANSWER_REFUSED && obs->error == ERROR_NOPERM)
-		e->settings_ms = clock_mono_ms() + BARRED_MS;
+		e->settings_ms = clock_mono_ms() + DENIED_RETRY_MS;
 	e->settings_round &= obs->question != ASK_USERS;
 }
 
 void watch_want_settings(struct watch *w, uint32_t deployment_id)
 {
 	int64_t now_ms = clock_mono_ms();
-	bool goes_on = now_ms < w->settings_until_ms;
+	bool is_active = now_ms < w->settings_until_ms;
 
-	w->settings_of = goes_on && w->settings_of != deployment_id ? 0 : deployment_id;
+	w->settings_of = is_active && w->settings_of != deployment_id ? 0 : deployment_id;
 	w->settings_until_ms = now_ms + WANTED_MS;
-	for (size_t i = 0; !goes_on && i < w->entry_count; i++)
+	for (size_t i = 0; !is_active && i < w->entry_count; i++)
 		watch_ask_settings(w->entries[i]);
 }

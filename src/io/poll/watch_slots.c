@@ -1,5 +1,5 @@
-/* What is in slots: the keys of an open one, atomic migrations, and all slots' figures while somebody looks at them or
- * a shard is hot. */
+/* Polls the key counts of open slots and atomic slot migrations. Also polls slot statistics while
+ * they are on the screen or a shard is hot. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
@@ -11,10 +11,10 @@
 #include "analysis/cluster/slot_heat.h"
 #include "analysis/load/hot_shard.h"
 
-#define OPEN_EVERY_MS  1900 /* each other round */
-#define STATS_EVERY_MS 20000
-#define LOOKED_AT_MS   3000
-#define BARRED_MS      600000 /* each refusal is an entry in the ACL LOG there */
+#define OPEN_INTERVAL_MS  1900 /* every second poll at the default interval */
+#define STATS_INTERVAL_MS 20000
+#define VIEW_TIMEOUT_MS   3000
+#define DENIED_RETRY_MS   600000 /* each denial adds to the server's ACL LOG */
 
 void watch_count_open_slot(struct entry *e)
 {
@@ -30,13 +30,13 @@ void watch_count_open_slot(struct entry *e)
 	if (!link_ask(e->link, ASK_SLOT_KEYS, arg, 0))
 		return;
 	e->asked |= QUESTION_BIT(ASK_SLOT_KEYS);
-	e->slot_keys_ms = now_ms + OPEN_EVERY_MS;
+	e->slot_keys_ms = now_ms + OPEN_INTERVAL_MS;
 }
 
 void watch_note_slot_keys(struct entry *e, bool is_barred)
 {
 	if (is_barred)
-		e->slot_keys_ms = clock_mono_ms() + BARRED_MS;
+		e->slot_keys_ms = clock_mono_ms() + DENIED_RETRY_MS;
 }
 
 void watch_ask_migrations(struct entry *e)
@@ -55,13 +55,13 @@ void watch_ask_migrations(struct entry *e)
 void watch_note_migrations(struct entry *e, bool is_barred)
 {
 	if (is_barred)
-		e->migrations_ms = clock_mono_ms() + BARRED_MS;
+		e->migrations_ms = clock_mono_ms() + DENIED_RETRY_MS;
 }
 
 void watch_want_slot_stats(struct watch *w, uint32_t deployment_id)
 {
 	w->stats_of = deployment_id;
-	w->stats_until_ms = clock_mono_ms() + LOOKED_AT_MS;
+	w->stats_until_ms = clock_mono_ms() + VIEW_TIMEOUT_MS;
 }
 
 static bool stats_are_due(struct entry *e, const struct node *n, int64_t now_ms)
@@ -76,17 +76,17 @@ static bool stats_are_due(struct entry *e, const struct node *n, int64_t now_ms)
 	       !link_has_pending(e->link, ASK_SLOT_STATS);
 }
 
-static int64_t stats_every_ms(const struct entry *e, const struct node *n)
+static int64_t stats_interval_ms(const struct entry *e, const struct node *n)
 {
 	int64_t hot_ms = hot_shard_poll_interval_ms(e->watch->config.model, n);
 
 	return hot_ms != 0 &&
-		       (hot_ms < STATS_EVERY_MS || clock_mono_ms() >= e->watch->stats_until_ms)
+		       (hot_ms < STATS_INTERVAL_MS || clock_mono_ms() >= e->watch->stats_until_ms)
 		   ? hot_ms
-		   : STATS_EVERY_MS;
+		   : STATS_INTERVAL_MS;
 }
 
-/* A piece at a time: 1,024 slots are up to 130 kB. */
+/* Requests one range of slots per call, because the reply for 1,024 slots has up to 130 kB. */
 void watch_ask_slot_stats(struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
@@ -98,7 +98,7 @@ void watch_ask_slot_stats(struct entry *e)
 		return;
 	first = slot_heat_next_owned(n, e->stats_from);
 	if (e->stats_from == 0)
-		e->stats_ms = now_ms + stats_every_ms(e, n);
+		e->stats_ms = now_ms + stats_interval_ms(e, n);
 	e->stats_from = 0;
 	if (first == SLOT_COUNT)
 		return;
@@ -115,5 +115,5 @@ void watch_note_slot_stats(struct entry *e, bool is_barred)
 	if (!is_barred)
 		return;
 	e->stats_from = 0;
-	e->stats_ms = clock_mono_ms() + BARRED_MS;
+	e->stats_ms = clock_mono_ms() + DENIED_RETRY_MS;
 }

@@ -1,13 +1,13 @@
-/* Asks a master and its replicas for the names of their users: see model/acl_users.h. */
+/* Polls the ACL user names of a master and its replicas: see model/acl_users.h. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"
 #include "model/acl_users.h"
 
-#define EVERY_MS   30000
-#define MENDING_MS 3000   /* while a user is missing, somebody may be adding it */
-#define BARRED_MS  600000 /* each refusal is an entry in the ACL LOG there */
+#define POLL_INTERVAL_MS     30000
+#define MISMATCH_INTERVAL_MS 3000   /* an operator may be adding the missing user */
+#define DENIED_RETRY_MS      600000 /* each denial adds to the server's ACL LOG */
 
 void watch_ask_users(struct entry *e)
 {
@@ -17,14 +17,14 @@ void watch_ask_users(struct entry *e)
 
 	if (!n || !acl_users_need_poll(m, n))
 		return;
-	if (e->users_ms != 0 && age_ms < EVERY_MS &&
-	    (age_ms < MENDING_MS || !acl_users_differ(m, n)))
+	if (e->users_ms != 0 && age_ms < POLL_INTERVAL_MS &&
+	    (age_ms < MISMATCH_INTERVAL_MS || !acl_users_differ(m, n)))
 		return;
 	if (watch_ask_once(e, ASK_USERS))
 		e->users_ms = now_ms;
 }
 
-/* The next questions go out at once, since --once waits only for those that are on their way. */
+/* Sends the follow-up requests immediately, because --once waits only for pending requests. */
 void watch_note_users(struct entry *e, bool is_barred)
 {
 	struct watch *w = e->watch;
@@ -33,7 +33,7 @@ void watch_note_users(struct entry *e, bool is_barred)
 	struct entry *other;
 
 	if (is_barred)
-		e->users_ms = clock_mono_ms() + BARRED_MS;
+		e->users_ms = clock_mono_ms() + DENIED_RETRY_MS;
 	if (is_barred || !g || !acl_users_need_poll(w->config.model, n))
 		return;
 	for (size_t i = 0; i < g->member_count; i++)

@@ -53,7 +53,8 @@ static void send_command(const struct live_server *s, const char *command, const
 	assert_memory_equal(reply, expected, strlen(expected));
 }
 
-/* Polls a node whose group is calm, and returns the kind of INFO that reached the model. */
+/* Polls a node as if its group were stable. Returns whether the model got a full or a brief
+ * INFO. */
 static enum question poll_in_round(const struct live_server *s, unsigned round)
 {
 	struct entry *e = watch_find_up(t.watch, node_of(s)->id);

@@ -1,4 +1,4 @@
-/* Tests asking a server for its clients over the watch's own link. */
+/* Tests CLIENT LIST requests on the polling connection. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -20,28 +20,28 @@
 #include "io/poll/watch_private.h"
 #include "tests/unit/helpers/run_until.h"
 
-#define PATIENT_MS   60000 /* where a slow machine must not be taken for a late server */
-#define IMPATIENT_MS 300
+#define LONG_TIMEOUT_MS  60000 /* a slow test machine must not cause a timeout */
+#define SHORT_TIMEOUT_MS 300
 
-struct asker {
+struct fixture {
 	struct ev_loop *loop;
 	struct model *model;
 	struct credentials *credentials;
 	struct net_profile profile;
 	struct watch *watch;
 	struct live_server server;
-	unsigned lists; /* observations that are a list of clients */
+	unsigned lists; /* number of client lists that reached the model */
 	unsigned calls;
 	enum server_error config_error; /* of the last CONFIG GET */
 	uint32_t tag;
-	bool heard; /* the last call had a census */
+	bool got_list; /* the last callback received a client list */
 	size_t clients, own;
 	char name[64], why[200];
 };
 
 static unsigned on_observation(const struct observation *o, void *owner)
 {
-	struct asker *a = owner;
+	struct fixture *a = owner;
 
 	a->lists += o->question == ASK_CLIENTS || o->question == ASK_STARTERS;
 	if (o->question == ASK_CONFIG)
@@ -49,20 +49,21 @@ static unsigned on_observation(const struct observation *o, void *owner)
 	return model_apply(a->model, o);
 }
 
-static void on_census(uint32_t tag, const struct client_list_reply *c, const char *why, void *owner)
+static void on_client_list(uint32_t tag, const struct client_list_reply *c, const char *why,
+			   void *owner)
 {
-	struct asker *a = owner;
+	struct fixture *a = owner;
 
 	a->calls++;
 	a->tag = tag;
-	a->heard = c != NULL;
+	a->got_list = c != NULL;
 	a->clients = c ? c->count : 0;
 	a->own = c ? c->redoubts : 0;
 	snprintf(a->name, sizeof(a->name), "%s", c && c->count > 0 ? c->clients[0].name : "");
 	snprintf(a->why, sizeof(a->why), "%s", why ? why : "");
 }
 
-static const struct node *only_node(const struct asker *a)
+static const struct node *only_node(const struct fixture *a)
 {
 	size_t cursor = 0;
 
@@ -72,16 +73,16 @@ static const struct node *only_node(const struct asker *a)
 #define RUN_UNTIL(a, condition)                                                                    \
 	RUN_LOOP_UNTIL((a)->loop, condition, print_message("%s\n", (a)->why))
 
-static void start(struct asker *a)
+static void start(struct fixture *a)
 {
 	struct watch_config config = {.interval_ms = 200,
-				      .timeout_ms = PATIENT_MS,
+				      .timeout_ms = LONG_TIMEOUT_MS,
 				      .sink = on_observation,
 				      .owner = a,
 				      .profile_count = 1};
 	struct endpoint target;
 
-	*a = (struct asker){0};
+	*a = (struct fixture){0};
 	live_start(&a->server, (const char *const[]){NULL});
 	config.loop = a->loop = ev_loop_new(0);
 	config.model = a->model = model_new(100);
@@ -93,7 +94,7 @@ static void start(struct asker *a)
 	RUN_UNTIL(a, only_node(a) && only_node(a)->link.state == LINK_UP);
 }
 
-static void end(struct asker *a)
+static void end(struct fixture *a)
 {
 	watch_free(a->watch);
 	model_free(a->model);
@@ -102,12 +103,12 @@ static void end(struct asker *a)
 	live_stop(&a->server);
 }
 
-static bool ask(struct asker *a, uint32_t tag)
+static bool request_list(struct fixture *a, uint32_t tag)
 {
-	return watch_ask_census(a->watch, only_node(a)->id, tag, on_census, a);
+	return watch_ask_census(a->watch, only_node(a)->id, tag, on_client_list, a);
 }
 
-/* Connects a client that stays, and has its name when this returns. */
+/* Connects a client, sets its name, and returns the open socket. */
 static int connect_as(uint16_t port, const char *name)
 {
 	struct sockaddr_in to = {.sin_family = AF_INET, .sin_port = htons(port)};
@@ -123,9 +124,9 @@ static int connect_as(uint16_t port, const char *name)
 	return fd;
 }
 
-static void hands_over(void **state)
+static void client_list_goes_to_callback_and_not_to_model(void **state)
 {
-	struct asker a;
+	struct fixture a;
 	char reply[64];
 	int fd;
 
@@ -134,26 +135,26 @@ static void hands_over(void **state)
 		skip();
 	start(&a);
 	fd = connect_as(a.server.port, "web");
-	assert_true(ask(&a, 7));
-	assert_true(ask(&a, 8));
+	assert_true(request_list(&a, 7));
+	assert_true(request_list(&a, 8));
 	RUN_UNTIL(&a, a.calls == 2);
-	assert_true(a.heard && a.tag == 8 && a.clients == 1 && a.own == 1);
+	assert_true(a.got_list && a.tag == 8 && a.clients == 1 && a.own == 1);
 	assert_string_equal(a.name, "web");
 	assert_int_equal(a.lists, 0);
 	assert_int_equal(a.watch->acted_ms, 0);
 
 	live_command(a.server.port, "ACL SETUSER default -client", reply, sizeof(reply));
-	assert_true(ask(&a, 9));
+	assert_true(request_list(&a, 9));
 	RUN_UNTIL(&a, a.calls == 3);
-	assert_true(!a.heard && a.tag == 9 && strstr(a.why, "NOPERM"));
+	assert_true(!a.got_list && a.tag == 9 && strstr(a.why, "NOPERM"));
 	close(fd);
 	end(&a);
 }
 
-/* Each question is called back once, however its connection ends. */
-static void without_answer(void **state)
+/* Each request gets exactly one callback, however its connection ends. */
+static void unanswered_request_reports_failure_once(void **state)
 {
-	struct asker a;
+	struct fixture a;
 	struct link *l;
 
 	(void)state;
@@ -162,36 +163,36 @@ static void without_answer(void **state)
 	start(&a);
 	kill(a.server.pid, SIGSTOP);
 	l = watch_find_entry(a.watch, only_node(&a)->id)->link;
-	l->config.timeout_ms = IMPATIENT_MS;
+	l->config.timeout_ms = SHORT_TIMEOUT_MS;
 	link_arm(l, link_timeout_us(l));
-	assert_true(ask(&a, 1));
+	assert_true(request_list(&a, 1));
 	RUN_UNTIL(&a, a.calls == 1);
-	assert_false(a.heard);
+	assert_false(a.got_list);
 	assert_string_equal(a.why, "no reply in time");
 	kill(a.server.pid, SIGCONT);
 	RUN_UNTIL(&a, only_node(&a)->link.state == LINK_UP);
 
 	l = watch_find_entry(a.watch, only_node(&a)->id)->link;
-	l->config.timeout_ms = PATIENT_MS;
-	assert_true(ask(&a, 2));
+	l->config.timeout_ms = LONG_TIMEOUT_MS;
+	assert_true(request_list(&a, 2));
 	watch_abandon_censuses(a.watch, only_node(&a)->id);
 	assert_int_equal(a.calls, 2);
 	assert_string_equal(a.why, "connection closed");
 	kill(a.server.pid, SIGSTOP);
-	assert_true(ask(&a, 3));
+	assert_true(request_list(&a, 3));
 	live_stop(&a.server);
 	RUN_UNTIL(&a, a.calls == 3);
 	assert_string_equal(a.why, "connection lost");
 	RUN_UNTIL(&a, only_node(&a)->link.state != LINK_UP);
-	assert_false(ask(&a, 4));
+	assert_false(request_list(&a, 4));
 	assert_int_equal(a.calls, 3);
 	end(&a);
 }
 
-static void a_script_bars_no_question(void **state)
+static void busy_error_does_not_suspend_config_polling(void **state)
 {
 	static const char script[] = "EVAL \"while true do end\" 0\r\n";
-	struct asker a;
+	struct fixture a;
 	struct entry *e;
 	char reply[64];
 	int fd;
@@ -216,9 +217,9 @@ static void a_script_bars_no_question(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(hands_over),
-	    cmocka_unit_test(without_answer),
-	    cmocka_unit_test(a_script_bars_no_question),
+	    cmocka_unit_test(client_list_goes_to_callback_and_not_to_model),
+	    cmocka_unit_test(unanswered_request_reports_failure_once),
+	    cmocka_unit_test(busy_error_does_not_suspend_config_polling),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
