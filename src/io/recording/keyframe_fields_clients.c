@@ -1,4 +1,4 @@
-/* What a key frame has of a server's clients. */
+/* The key frame fields for a server's clients. */
 #include "model/clients/clients.h"
 #include "io/recording/keyframe_fields.h"
 

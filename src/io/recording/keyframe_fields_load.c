@@ -1,15 +1,15 @@
-/* What a key frame has of a master's load. */
+/* The key frame fields for a master's load. */
 #include "model/load/load.h"
 #include "io/recording/keyframe_fields.h"
 
 #define FIGURE(s, m) INT(s, m, 0, LOAD_FIGURE_MAX)
-#define COUNTER(s, m, id, title, most)                                                             \
+#define COUNTER(s, m, id, title, max)                                                              \
 	{.name = (title),                                                                          \
 	 .members = #m,                                                                            \
 	 .type = STATE_INT,                                                                        \
 	 .offset = offsetof(struct s, m) + (id) * sizeof(int64_t),                                 \
 	 .size = sizeof(int64_t),                                                                  \
-	 .high = (most)},
+	 .high = (max)},
 
 static const struct state_field fields_command_stat[] = {
     TEXT(command_stat, name),

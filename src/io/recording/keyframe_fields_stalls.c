@@ -1,4 +1,4 @@
-/* What a key frame has of the past of a master's load. */
+/* The key frame fields for a master's load history and past stalls. */
 #include "model/load/load_history.h"
 #include "io/recording/keyframe_fields.h"
 

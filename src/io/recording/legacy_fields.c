@@ -6,13 +6,13 @@
 
 #include "model/cluster/slot_text.h"
 
-/* --- events ------------------------------------------------------------------------------------ */
+/* --- events ----------------------------------------------------------------------------------- */
 
 static const struct {
 	enum event_kind kind; /* EVENT_UNKNOWN: any message of a Sentinel */
-	const char *begin;
+	const char *prefix;
 	enum event_what what;
-} whats[] = {
+} subtypes[] = {
     {EVENT_UNKNOWN, "replica", WHAT_REPLICA},
     {EVENT_UNKNOWN, "sentinel", WHAT_SENTINEL},
     {EVENT_OWN_ROLE_CHANGED, "replica -> master", WHAT_PROMOTION},
@@ -25,18 +25,19 @@ static const struct {
     {EVENT_UNWATCHED, EVENT_DETAIL_MEANWHILE, WHAT_CHANGE},
 };
 
-static enum event_what read_what(const struct event *e)
+static enum event_what parse_subtype(const struct event *e)
 {
 	bool is_message = event_kind_info(e->kind)->origin == ORIGIN_SENTINEL;
 
-	for (size_t i = 0; i < sizeof(whats) / sizeof(whats[0]); i++)
-		if (whats[i].kind == (is_message ? EVENT_UNKNOWN : e->kind) &&
-		    strncmp(e->detail, whats[i].begin, strlen(whats[i].begin)) == 0)
-			return whats[i].what;
+	for (size_t i = 0; i < sizeof(subtypes) / sizeof(subtypes[0]); i++)
+		if (subtypes[i].kind == (is_message ? EVENT_UNKNOWN : e->kind) &&
+		    strncmp(e->detail, subtypes[i].prefix, strlen(subtypes[i].prefix)) == 0)
+			return subtypes[i].what;
 	return WHAT_ELSE;
 }
 
-/* Behind ", 7" or ", 0-999", whose slots it takes from *others. NULL: there is no such range. */
+/* Skips a range such as ", 7" or ", 0-999", and subtracts its slot count from *others. Returns NULL
+ * if the text does not start with a range. */
 static const char *skip_range(const char *text, int64_t *others)
 {
 	unsigned first, last;
@@ -49,7 +50,7 @@ static const char *skip_range(const char *text, int64_t *others)
 	return len > 0 ? text + len : NULL;
 }
 
-/* "63 slots, 0, 10-50, 100-109 and 10 others: ..." */
+/* Finds where to shorten "63 slots, 0, 10-50, 100-109 and 10 others: ..." to two ranges. */
 static void read_slots(const char *text, int64_t cut[static EVENT_NUMBERS])
 {
 	const char *at = strstr(text, " slots, "), *end = strstr(text, ": ");
@@ -66,7 +67,7 @@ static void read_slots(const char *text, int64_t cut[static EVENT_NUMBERS])
 
 void legacy_fill_event(struct event *e)
 {
-	e->what = read_what(e);
+	e->what = parse_subtype(e);
 	if (e->kind == EVENT_ODOWN)
 		event_read_quorum(e->detail, e->n);
 	else if (e->kind == EVENT_CLUSTER_EPOCH)
@@ -76,7 +77,7 @@ void legacy_fill_event(struct event *e)
 		read_slots(e->detail, e->n);
 }
 
-/* --- links ------------------------------------------------------------------------------------- */
+/* --- links ------------------------------------------------------------------------------------ */
 
 enum link_cause legacy_link_cause(enum link_state state, const char *reason)
 {

@@ -6,7 +6,7 @@
 #include "io/recording/recording.h"
 #include "io/recording/recording_delta.h"
 
-#define FEW_BYTES 100 /* not worth a pattern */
+#define SMALL_DELTA_BYTES 100 /* a delta this small never justifies a new pattern */
 
 static size_t rest_of_line(const char *at, const char *end)
 {
@@ -15,25 +15,26 @@ static size_t rest_of_line(const char *at, const char *end)
 	return (size_t)((newline ? newline + 1 : end) - at);
 }
 
-/* Stops when out has more than `most` bytes. Returns how much of the reply they had room for. */
-static size_t pack_within(const struct buf *pattern, const struct buf *reply, size_t most,
+/* Stops when `out` exceeds `limit` bytes. Returns how many bytes of the reply fit within the
+ * limit. */
+static size_t pack_within(const struct buf *pattern, const struct buf *reply, size_t limit,
 			  struct buf *out)
 {
-	const char *like = buf_str(pattern), *like_end = like + pattern->len;
+	const char *base = buf_str(pattern), *base_end = base + pattern->len;
 	const char *at = buf_str(reply), *end = at + reply->len;
 
 	while (at < end) {
-		size_t same = equal_bytes(like, (size_t)(like_end - like), at, (size_t)(end - at));
-		size_t left_out = rest_of_line(like + same, like_end);
-		size_t instead = rest_of_line(at + same, end);
+		size_t same = equal_bytes(base, (size_t)(base_end - base), at, (size_t)(end - at));
+		size_t skipped = rest_of_line(base + same, base_end);
+		size_t replacement = rest_of_line(at + same, end);
 
 		varint_put(out, same);
-		varint_put(out, left_out);
-		string_put(out, at + same, instead);
-		if (out->len > most)
+		varint_put(out, skipped);
+		string_put(out, at + same, replacement);
+		if (out->len > limit)
 			break;
-		like += same + left_out;
-		at += same + instead;
+		base += same + skipped;
+		at += same + replacement;
 	}
 	return reply->len - (size_t)(end - at);
 }
@@ -45,29 +46,29 @@ void reply_cache_pack(const struct buf *pattern, const struct buf *reply, struct
 
 void reply_cache_unpack(const struct buf *pattern, const struct buf *packed, struct buf *out)
 {
-	const char *like = buf_str(pattern), *at = buf_str(packed), *end = at + packed->len;
-	const char *instead;
-	uint64_t same, left_out;
+	const char *base = buf_str(pattern), *at = buf_str(packed), *end = at + packed->len;
+	const char *replacement;
+	uint64_t same, skipped;
 	size_t len;
 
-	while (varint_get(&at, end, &same) && varint_get(&at, end, &left_out) &&
-	       string_get(&at, end, &instead, &len)) {
-		buf_add(out, like, (size_t)same);
-		buf_add(out, instead, len);
-		like += same + left_out;
+	while (varint_get(&at, end, &same) && varint_get(&at, end, &skipped) &&
+	       string_get(&at, end, &replacement, &len)) {
+		buf_add(out, base, (size_t)same);
+		buf_add(out, replacement, len);
+		base += same + skipped;
 	}
 }
 
 const struct buf *reply_patterns_choose(struct reply_patterns *p, const struct buf *reply)
 {
 	struct buf packed = BUF_INIT, *best = NULL;
-	size_t farthest = 0, enough = reply->len / 4 + FEW_BYTES;
+	size_t farthest = 0, max_delta = reply->len / 4 + SMALL_DELTA_BYTES;
 
 	for (size_t i = p->count; i-- > 0 && (!best || farthest < reply->len);) {
 		size_t reached;
 
 		buf_reset(&packed);
-		reached = pack_within(&p->items[i], reply, enough, &packed);
+		reached = pack_within(&p->items[i], reply, max_delta, &packed);
 		if (!best || reached > farthest) {
 			farthest = reached;
 			best = &p->items[i];

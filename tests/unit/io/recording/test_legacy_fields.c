@@ -1,4 +1,4 @@
-/* Older recordings have only words for what is a value today. */
+/* Tests the fields that are derived from text, because older recordings do not store them. */
 #include "config.h"
 
 #include <glob.h>
@@ -12,7 +12,7 @@
 #include "io/recording/legacy_fields.h"
 #include "tests/unit/helpers/recorded.h"
 
-static void why_a_connection_failed(void **state)
+static void link_failure_cause_is_derived_from_error_text(void **state)
 {
 	(void)state;
 	assert_int_equal(legacy_link_cause(LINK_UP, NULL), LINK_CAUSE_NONE);
@@ -23,32 +23,33 @@ static void why_a_connection_failed(void **state)
 			 LINK_CAUSE_OTHER);
 }
 
-/* loaded: from the file, which has words alone; made: from what the servers said then. */
-static size_t compare_events(const struct model *loaded, const struct model *made)
+/* `loaded` has the events stored in the file; `replayed` has those rebuilt from the recorded
+ * replies. Returns the number of events compared. */
+static size_t compare_events(const struct model *loaded, const struct model *replayed)
 {
 	size_t same = 0;
 
 	for (size_t i = 0; i < event_log_count(loaded->events); i++) {
 		const struct event *a = event_log_at(loaded->events, i);
-		const struct event *b = event_log_from(made->events, a->seq);
+		const struct event *b = event_log_from(replayed->events, a->seq);
 		char then[EVENT_DESCRIPTION_BYTES], now[EVENT_DESCRIPTION_BYTES];
 
 		if (!b || b->seq != a->seq || a->kind != b->kind ||
 		    strcmp(a->detail, b->detail) != 0)
 			continue;
-		event_describe(made, a, then);
-		event_describe(made, b, now);
+		event_describe(replayed, a, then);
+		event_describe(replayed, b, now);
 		assert_string_equal(then, now);
 		assert_int_equal(a->what, b->what);
-		if (a->kind != EVENT_REFUSED) /* the question is in no sentence */
+		if (a->kind != EVENT_REFUSED) /* its text does not identify the request */
 			assert_memory_equal(a->n, b->n, sizeof(a->n));
 		same++;
 	}
 	return same;
 }
 
-/* Of every format there ever was. */
-static void events_say_the_same(void **state)
+/* The golden recordings cover every released file format. */
+static void stored_events_match_replayed_events(void **state)
 {
 	const char *srcdir = getenv("REDOUBT_SRCDIR");
 	struct buf err = BUF_INIT;
@@ -75,10 +76,9 @@ static void events_say_the_same(void **state)
 	buf_free(&err);
 }
 
-/* What is known once is not read from words again. */
-static void newer_events_keep_their_own(void **state)
+static void stored_event_fields_are_not_overwritten_from_text(void **state)
 {
-	struct event_log *log = event_log_new(10), *back = event_log_new(10);
+	struct event_log *log = event_log_new(10), *restored = event_log_new(10);
 	struct buf bytes = BUF_INIT;
 
 	(void)state;
@@ -92,16 +92,16 @@ static void newer_events_keep_their_own(void **state)
 						 .n = {1, -2, 3},
 						 .detail = "replica -> master"});
 	event_log_save(log, 0, &bytes);
-	assert_true(event_log_restore(back, bytes.data, bytes.len));
-	assert_int_equal(event_log_at(back, 0)->what, WHAT_RESET);
-	assert_memory_equal(event_log_at(back, 0)->n, event_log_at(log, 0)->n,
+	assert_true(event_log_restore(restored, bytes.data, bytes.len));
+	assert_int_equal(event_log_at(restored, 0)->what, WHAT_RESET);
+	assert_memory_equal(event_log_at(restored, 0)->n, event_log_at(log, 0)->n,
 			    sizeof(int64_t[EVENT_NUMBERS]));
 	event_log_free(log);
-	event_log_free(back);
+	event_log_free(restored);
 	buf_free(&bytes);
 }
 
-static void slots_are_cut_alike(void **state)
+static void legacy_slot_lists_are_shortened_to_two_ranges(void **state)
 {
 	static const char *const cases[][2] = {
 	    {"63 slots, 0, 10-50, 100-109, 16383 and 10 others: a -> b",
@@ -132,10 +132,10 @@ static void slots_are_cut_alike(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(why_a_connection_failed),
-	    cmocka_unit_test(events_say_the_same),
-	    cmocka_unit_test(newer_events_keep_their_own),
-	    cmocka_unit_test(slots_are_cut_alike),
+	    cmocka_unit_test(link_failure_cause_is_derived_from_error_text),
+	    cmocka_unit_test(stored_events_match_replayed_events),
+	    cmocka_unit_test(stored_event_fields_are_not_overwritten_from_text),
+	    cmocka_unit_test(legacy_slot_lists_are_shortened_to_two_ranges),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
