@@ -32,7 +32,8 @@ static size_t password_number(struct password_numbers *t, uint64_t user, uint64_
 	return number;
 }
 
-/* An unknown word might be a secret. Words that only restate a default, such as "alldbs", depend on the release. */
+/* An allowlist, because an unknown word might be a secret. Also drops words that restate a default,
+ * such as "alldbs", because they differ between releases. */
 static bool is_kept(const char *word)
 {
 	return strchr("~%&+-(", word[0]) || strncmp(word, "db=", 3) == 0 ||
@@ -49,7 +50,8 @@ static int by_text(const void *a, const void *b)
 	return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* "+get +set" equals "+set +get", but "+get -@read" differs from "-@read +get". Selectors stay as they are. */
+/* Sorts only adjacent rules of one kind: "+get +set" equals "+set +get", but "+get -@read" differs
+ * from "-@read +get". Selectors are not sorted. */
 static void sort_rules(char **words, size_t count)
 {
 	for (size_t first = 0, end; first < count && words[first][0] != '('; first = end) {

@@ -10,7 +10,8 @@
 #define ACL_RULES_BYTES      16000
 #define PASSWORD_NUMBERS_MAX 2048
 
-/* The sets of passwords that this process has seen, as checksums. Starts zeroed; never written to a file. */
+/* The sets of passwords that this process has seen, as checksums. Starts zeroed; never written to a
+ * file. */
 struct password_numbers {
 	size_t count;
 	struct {

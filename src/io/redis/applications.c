@@ -11,9 +11,9 @@
 #include "base/text.h"
 #include "io/redis/client_list_parse.h"
 
-/* --- picking ------------------------------------------------------------------------------------- */
+/* --- writing the summary ---------------------------------------------------------------------- */
 
-/* The connections of one application, next to each other in a sorted copy of the census. */
+/* The connections of one application, which are adjacent in the sorted client list. */
 struct run {
 	const struct client_entry *first;
 	size_t count;
@@ -27,28 +27,28 @@ static int order(int64_t a, int64_t b)
 
 static int compare_owners(const struct client_entry *a, const struct client_entry *b)
 {
-	int by = order(a->kind, b->kind);
+	int cmp = order(a->kind, b->kind);
 
-	if (by != 0 || !client_kind_may_be_closed(a->kind))
-		return by;
-	by = strcmp(a->name, b->name);
-	by = by != 0 ? by : strcmp(a->host, b->host);
-	return by != 0 ? by : strcmp(a->user, b->user);
+	if (cmp != 0 || !client_kind_may_be_closed(a->kind))
+		return cmp;
+	cmp = strcmp(a->name, b->name);
+	cmp = cmp != 0 ? cmp : strcmp(a->host, b->host);
+	return cmp != 0 ? cmp : strcmp(a->user, b->user);
 }
 
 static int compare_clients(const void *x, const void *y)
 {
 	const struct client_entry *a = x, *b = y;
-	int by = compare_owners(a, b);
+	int cmp = compare_owners(a, b);
 
-	by = by != 0 ? by : order(b->unread_bytes, a->unread_bytes);
-	by = by != 0 ? by : order(a->idle_s, b->idle_s);
-	return by != 0 ? by : order(a->id, b->id);
+	cmp = cmp != 0 ? cmp : order(b->unread_bytes, a->unread_bytes);
+	cmp = cmp != 0 ? cmp : order(a->idle_s, b->idle_s);
+	return cmp != 0 ? cmp : order(a->id, b->id);
 }
 
-static int64_t bounded(int64_t figure)
+static int64_t bounded(int64_t number)
 {
-	return figure < 0 ? 0 : figure < CLIENT_FIGURE_MAX ? figure : CLIENT_FIGURE_MAX;
+	return number < 0 ? 0 : number < CLIENT_FIGURE_MAX ? number : CLIENT_FIGURE_MAX;
 }
 
 static void add(int64_t *sum, int64_t more)
@@ -95,13 +95,13 @@ static struct run run_from(const struct client_entry *first, size_t left)
 static int compare_runs(const void *x, const void *y)
 {
 	const struct run *a = x, *b = y;
-	int by = order(a->sum.kind, b->sum.kind);
+	int cmp = order(a->sum.kind, b->sum.kind);
 
-	by = by != 0 ? by : order(b->sum.count, a->sum.count);
-	return by != 0 ? by : compare_owners(a->first, b->first);
+	cmp = cmp != 0 ? cmp : order(b->sum.count, a->sum.count);
+	return cmp != 0 ? cmp : compare_owners(a->first, b->first);
 }
 
-/* Of more applications than there is room for, the lowest ranks are kept. */
+/* If there are more than APPLICATIONS_MAX applications, those with the lowest rank are kept. */
 static int rank_of(const struct application *a)
 {
 	if (!client_kind_may_be_closed(a->kind))
@@ -109,25 +109,25 @@ static int rank_of(const struct application *a)
 	return a->kind == CLIENT_MONITOR ? 1 : a->unread_bytes >= CLIENT_UNREAD_BYTES ? 2 : 3;
 }
 
-static int compare_worth(const void *x, const void *y)
+static int compare_priority(const void *x, const void *y)
 {
 	const struct run *a = x, *b = y;
-	int by = order(rank_of(&a->sum), rank_of(&b->sum));
+	int cmp = order(rank_of(&a->sum), rank_of(&b->sum));
 
-	by = by != 0 ? by : order(b->sum.count, a->sum.count);
-	by = by != 0 ? by : order(a->sum.idle_s, b->sum.idle_s);
-	return by != 0 ? by : compare_runs(a, b);
+	cmp = cmp != 0 ? cmp : order(b->sum.count, a->sum.count);
+	cmp = cmp != 0 ? cmp : order(a->sum.idle_s, b->sum.idle_s);
+	return cmp != 0 ? cmp : compare_runs(a, b);
 }
 
-/* A cleaned text may have a blank, which would end its field. */
+/* Cuts the value at the first space, because spaces separate the fields. */
 static void add_text(struct buf *out, const char *name, const char *value)
 {
 	buf_addstr(out, name);
 	buf_add(out, value, strcspn(value, " "));
 }
 
-static void add_figures(struct buf *out, const char *command, int64_t idle_s, int64_t unread_bytes,
-			int64_t commands, int64_t sent_bytes)
+static void add_stats(struct buf *out, const char *command, int64_t idle_s, int64_t unread_bytes,
+		      int64_t commands, int64_t sent_bytes)
 {
 	add_text(out, " cmd=", strcmp(command, "NULL") == 0 ? "" : command);
 	buf_addf(out, " idle=%" PRId64 " omem=%" PRId64, bounded(idle_s), bounded(unread_bytes));
@@ -150,18 +150,17 @@ static void add_run(struct buf *out, const struct run *r, size_t connections)
 	add_text(out, " host=", a->host);
 	add_text(out, " user=", a->user);
 	add_text(out, " lib-name=", a->library);
-	add_figures(out, a->command, a->idle_s, a->unread_bytes, a->commands, a->sent_bytes);
+	add_stats(out, a->command, a->idle_s, a->unread_bytes, a->commands, a->sent_bytes);
 	for (const struct client_entry *c = r->first; c < r->first + connections; c++) {
 		buf_addf(out, "id=%" PRId64 " port=%u age=%" PRId64, c->id, c->port,
 			 bounded(c->age_s));
-		add_figures(out, c->command, c->idle_s, c->unread_bytes, c->commands,
-			    c->sent_bytes);
+		add_stats(out, c->command, c->idle_s, c->unread_bytes, c->commands, c->sent_bytes);
 	}
 }
 
-static size_t at_most(size_t count, size_t most)
+static size_t at_most(size_t count, size_t max)
 {
-	return count < most ? count : most;
+	return count < max ? count : max;
 }
 
 /* Returns how many connections each application may list, so that all fit. */
@@ -182,7 +181,7 @@ static void add_runs(struct buf *out, struct run *runs, size_t count)
 {
 	size_t share;
 
-	qsort(runs, count, sizeof(*runs), compare_worth);
+	qsort(runs, count, sizeof(*runs), compare_priority);
 	count = at_most(count, APPLICATIONS_MAX);
 	qsort(runs, count, sizeof(*runs), compare_runs);
 	share = fair_share(runs, count);
@@ -190,48 +189,48 @@ static void add_runs(struct buf *out, struct run *runs, size_t count)
 		add_run(out, &runs[i], at_most(runs[i].count, share));
 }
 
-void applications_summarize(struct buf *out, const struct client_list_reply *census)
+void applications_summarize(struct buf *out, const struct client_list_reply *list)
 {
-	size_t count = 0, cap = 0, bytes = census->count * sizeof(*census->clients);
+	size_t count = 0, cap = 0, bytes = list->count * sizeof(*list->clients);
 	struct client_entry *sorted;
 	struct run *runs = NULL;
 
-	buf_addf(out, "total=%zu\n", census->count + census->left_out);
-	if (census->count == 0)
+	buf_addf(out, "total=%zu\n", list->count + list->left_out);
+	if (list->count == 0)
 		return;
-	sorted = memcpy(mem_alloc(bytes), census->clients, bytes);
-	qsort(sorted, census->count, sizeof(*sorted), compare_clients);
-	for (size_t at = 0; at < census->count; at += runs[count++].count) {
+	sorted = memcpy(mem_alloc(bytes), list->clients, bytes);
+	qsort(sorted, list->count, sizeof(*sorted), compare_clients);
+	for (size_t at = 0; at < list->count; at += runs[count++].count) {
 		runs = mem_grow(runs, &cap, count + 1, sizeof(*runs));
-		runs[count] = run_from(sorted + at, census->count - at);
+		runs[count] = run_from(sorted + at, list->count - at);
 	}
 	add_runs(out, runs, count);
 	free(runs);
 	free(sorted);
 }
 
-/* --- what was picked ----------------------------------------------------------------------------- */
+/* --- parsing the summary ---------------------------------------------------------------------- */
 
 struct line {
 	const char *at;
 	size_t len;
 };
 
-static int64_t figure(struct line l, const char *name, int64_t most, int64_t missing)
+static int64_t number_field(struct line l, const char *name, int64_t max, int64_t missing)
 {
 	size_t len = 0;
 	const char *text = client_field(l.at, l.len, name, &len);
 	int64_t value;
 
-	return text && number_parse(text, len, 0, most, &value) ? value : missing;
+	return text && number_parse(text, len, 0, max, &value) ? value : missing;
 }
 
 static int64_t count_in(struct line l, const char *name)
 {
-	return figure(l, name, CLIENT_FIGURE_MAX, 0);
+	return number_field(l, name, CLIENT_FIGURE_MAX, 0);
 }
 
-static void take_text(char *out, size_t size, struct line l, const char *name)
+static void parse_text(char *out, size_t size, struct line l, const char *name)
 {
 	size_t len = 0;
 	const char *text = client_field(l.at, l.len, name, &len);
@@ -239,7 +238,7 @@ static void take_text(char *out, size_t size, struct line l, const char *name)
 	text_clean(out, size, text ? text : "", len);
 }
 
-static void take_command(char out[static COMMAND_NAME_BYTES], struct line l)
+static void parse_command(char out[static COMMAND_NAME_BYTES], struct line l)
 {
 	size_t len = 0;
 	const char *text = client_field(l.at, l.len, "cmd=", &len);
@@ -247,7 +246,7 @@ static void take_command(char out[static COMMAND_NAME_BYTES], struct line l)
 	command_display_name(out, text ? text : "", len);
 }
 
-static void take_application(struct application *a, struct line l, enum client_kind kind)
+static void parse_application(struct application *a, struct line l, enum client_kind kind)
 {
 	*a = (struct application){
 	    .kind = kind,
@@ -258,46 +257,46 @@ static void take_application(struct application *a, struct line l, enum client_k
 	    .youngest_s = count_in(l, "youngest="),
 	    .oldest_s = count_in(l, "oldest="),
 	    .unread_bytes = count_in(l, "omem="),
-	    .commands = figure(l, "tot-cmds=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
-	    .sent_bytes = figure(l, "tot-net-out=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
+	    .commands = number_field(l, "tot-cmds=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
+	    .sent_bytes = number_field(l, "tot-net-out=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
 	};
-	take_text(a->name, sizeof(a->name), l, "name=");
-	take_text(a->host, sizeof(a->host), l, "host=");
-	take_text(a->user, sizeof(a->user), l, "user=");
-	take_text(a->library, sizeof(a->library), l, "lib-name=");
-	take_command(a->command, l);
+	parse_text(a->name, sizeof(a->name), l, "name=");
+	parse_text(a->host, sizeof(a->host), l, "host=");
+	parse_text(a->user, sizeof(a->user), l, "user=");
+	parse_text(a->library, sizeof(a->library), l, "lib-name=");
+	parse_command(a->command, l);
 }
 
-static void take_connection(struct connection *c, struct line l, size_t application)
+static void parse_connection(struct connection *c, struct line l, size_t application)
 {
 	*c = (struct connection){
 	    .application = (int64_t)application,
 	    .id = count_in(l, "id="),
-	    .port = figure(l, "port=", UINT16_MAX, 0),
+	    .port = number_field(l, "port=", UINT16_MAX, 0),
 	    .age_s = count_in(l, "age="),
 	    .idle_s = count_in(l, "idle="),
 	    .unread_bytes = count_in(l, "omem="),
-	    .commands = figure(l, "tot-cmds=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
-	    .sent_bytes = figure(l, "tot-net-out=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
+	    .commands = number_field(l, "tot-cmds=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
+	    .sent_bytes = number_field(l, "tot-net-out=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
 	};
-	take_command(c->command, l);
+	parse_command(c->command, l);
 }
 
-/* False: there is no room for its application, nor for what follows. */
-static bool take_line(struct applications_facts *out, struct line l)
+/* Returns false if the application table is full and parsing must stop. */
+static bool parse_line(struct applications_facts *out, struct line l)
 {
-	int64_t kind = figure(l, "kind=", CLIENT_KINDS - 1, -1);
+	int64_t kind = number_field(l, "kind=", CLIENT_KINDS - 1, -1);
 
 	if (kind >= 0 && out->application_count == APPLICATIONS_MAX)
 		return false;
 	if (kind >= 0)
-		take_application(&out->applications[out->application_count++], l,
-				 (enum client_kind)kind);
+		parse_application(&out->applications[out->application_count++], l,
+				  (enum client_kind)kind);
 	else if (out->application_count == 0)
-		out->total = figure(l, "total=", CLIENT_FIGURE_MAX, out->total);
+		out->total = number_field(l, "total=", CLIENT_FIGURE_MAX, out->total);
 	else if (out->connection_count < CONNECTIONS_MAX && count_in(l, "id=") > 0)
-		take_connection(&out->connections[out->connection_count++], l,
-				out->application_count - 1);
+		parse_connection(&out->connections[out->connection_count++], l,
+				 out->application_count - 1);
 	return true;
 }
 
@@ -310,8 +309,8 @@ bool applications_parse(struct applications_facts *out, const char *text, size_t
 	while (text < end) {
 		const char *newline = memchr(text, '\n', (size_t)(end - text));
 
-		if (!take_line(out,
-			       (struct line){text, (size_t)((newline ? newline : end) - text)}))
+		if (!parse_line(out,
+				(struct line){text, (size_t)((newline ? newline : end) - text)}))
 			break;
 		text = newline ? newline + 1 : end;
 	}

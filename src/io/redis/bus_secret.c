@@ -2,9 +2,9 @@
 
 #include <string.h>
 
-/* cluster_legacy.h:CLUSTER_INTERNALSECRETLEN hex digits, as many as a node's id has. */
+/* The secret has as many hex digits as a node id: cluster_legacy.h:CLUSTER_INTERNALSECRETLEN. */
 #define SECRET_BYTES 40
-#define HOST_AT      (SECRET_BYTES + 1) /* in a line of CLUSTER NODES */
+#define HOST_AT      (SECRET_BYTES + 1) /* offset of the host in a CLUSTER NODES line */
 
 static bool is_digit(char c)
 {
@@ -39,13 +39,14 @@ static char *put_hidden(char *to)
 	return put(to, BUS_SECRET_HOST, strlen(BUS_SECRET_HOST));
 }
 
-static void end_at(struct reply *r, char *to)
+static void truncate_at(struct reply *r, char *to)
 {
 	memset(to, 0, (size_t)(r->str + r->len - to));
 	r->len = (size_t)(to - r->str);
 }
 
-/* "MOVED 3300 HOST:7000": all from the host on goes, since the port may be cut off. */
+/* In "MOVED 3300 HOST:7000", replaces everything from HOST on, because the port may be
+ * truncated. */
 static void hide_in_redirection(struct reply *r, const char *word)
 {
 	const char *end = r->str + r->len, *at;
@@ -54,10 +55,10 @@ static void hide_in_redirection(struct reply *r, const char *word)
 		return;
 	at = skip_digits(r->str + strlen(word), end);
 	if (at < end && has_40_digits(at + 1, end))
-		end_at(r, put_hidden((char *)at + 1));
+		truncate_at(r, put_hidden((char *)at + 1));
 }
 
-/* --- CLUSTER NODES -------------------------------------------------------------------------------- */
+/* --- CLUSTER NODES ---------------------------------------------------------------------------- */
 
 static const char *next_line(const char *at, const char *end)
 {
@@ -76,16 +77,17 @@ static bool has_secret(const char *line, const char *end)
 static const char *find_ports(const char *at, const char *end)
 {
 	for (; (at = memchr(at, ':', (size_t)(end - at))); at++) {
-		const char *behind = skip_digits(at + 1, end);
+		const char *after = skip_digits(at + 1, end);
 
-		if (behind > at + 1 && end - behind > 1 && behind[0] == '@' && is_digit(behind[1]))
+		if (after > at + 1 && end - after > 1 && after[0] == '@' && is_digit(after[1]))
 			return at;
 	}
 	return NULL;
 }
 
-/* Returns where the line's safe part begins; NULL: it is no line of a node. Memory that looks like
- * ports leaves the real ones behind in a line without an id, or in one that has ports twice. */
+/* Returns the start of the line's safe part, or NULL if the line is malformed. Leaked memory that
+ * resembles ":port@port" is caught too: the real ports then appear in a line without a node id, or
+ * as a second pair in the same line. */
 static const char *kept_part(const char *line, const char *end)
 {
 	const char *ports;
@@ -115,7 +117,7 @@ static void hide_from(struct reply *r, const char *line)
 		line = next_line(kept, end);
 		to = put(to, kept, (size_t)(line - kept));
 	}
-	end_at(r, to);
+	truncate_at(r, to);
 }
 
 static void hide_in_nodes(struct reply *r)

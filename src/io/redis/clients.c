@@ -1,4 +1,5 @@
-/* CLIENT LIST: one line a client, "id=7 addr=... flags=b ... cmd=set ...". */
+/* Finds blocked clients and failover initiators in CLIENT LIST, which has one line per client:
+ * "id=7 addr=... flags=b ... cmd=set ...". */
 #include "config.h"
 
 #include "io/redis/parse.h"
@@ -10,9 +11,9 @@
 #include "base/text.h"
 #include "io/redis/client_list_parse.h"
 
-#define OPERATOR_HEAD "redoubt-"
-#define OPERATOR_TAIL "-failover"
-/* Whoever has been idle for longer did not start what is seen now. */
+#define OPERATOR_PREFIX "redoubt-"
+#define OPERATOR_SUFFIX "-failover"
+/* A client that has been idle for longer did not start the current failover. */
 #define STARTED_WITHIN_S 600
 
 const char *client_field(const char *line, size_t len, const char *name, size_t *value_len)
@@ -56,16 +57,16 @@ bool clients_parse(struct clients_facts *out, const char *text, size_t len)
 	return any;
 }
 
-/* --- who started a failover
- * ----------------------------------------------------------------------- */
+/* --- failover initiators ---------------------------------------------------------------------- */
 
 static bool is_text(const char *value, size_t len, const char *text)
 {
 	return strlen(text) == len && memcmp(value, text, len) == 0;
 }
 
-/* Before 7.0 SENTINEL and CLUSTER are without their subcommands, which may be any. */
-static bool fails_over(const char *command, size_t len)
+/* Before 7.0, CLIENT LIST omits subcommands, so SENTINEL and CLUSTER FAILOVER are not
+ * recognised. */
+static bool is_failover_command(const char *command, size_t len)
 {
 	static const char *const names[] = {"sentinel|failover", "cluster|failover", "failover",
 					    "replicaof", "slaveof"};
@@ -76,20 +77,20 @@ static bool fails_over(const char *command, size_t len)
 	return false;
 }
 
-/* What stands between head and tail of the name; NULL: no redoubt that fails over. */
+/* Returns OPERATOR from the client name "redoubt-OPERATOR-failover", or NULL for any other name. */
 static const char *operator_in(const char *name, size_t len, size_t *operator_len)
 {
-	const size_t head = sizeof(OPERATOR_HEAD) - 1, tail = sizeof(OPERATOR_TAIL) - 1;
+	const size_t prefix = sizeof(OPERATOR_PREFIX) - 1, suffix = sizeof(OPERATOR_SUFFIX) - 1;
 
-	if (len <= head + tail || memcmp(name, OPERATOR_HEAD, head) != 0 ||
-	    memcmp(name + len - tail, OPERATOR_TAIL, tail) != 0)
+	if (len <= prefix + suffix || memcmp(name, OPERATOR_PREFIX, prefix) != 0 ||
+	    memcmp(name + len - suffix, OPERATOR_SUFFIX, suffix) != 0)
 		return NULL;
-	*operator_len = len - head - tail;
-	return name + head;
+	*operator_len = len - prefix - suffix;
+	return name + prefix;
 }
 
-/* Another redoubt has asked something else by now, so that its name has to tell. One that asks this very
- * question is no such one, and may be ourselves. */
+/* Recognises another redoubt by its client name, because polls have overwritten its last command.
+ * Excludes a client that runs CLIENT LIST, which may be this process. */
 static bool is_redoubt(const char *line, size_t len, const char *command, size_t command_len)
 {
 	size_t name_len = 0, unused;
@@ -100,14 +101,14 @@ static bool is_redoubt(const char *line, size_t len, const char *command, size_t
 	       !is_text(command, command_len, "client");
 }
 
-static bool may_have_started(const char *line, size_t len)
+static bool may_be_initiator(const char *line, size_t len)
 {
 	size_t command_len = 0, idle_len = 0;
 	const char *command = client_field(line, len, "cmd=", &command_len), *idle;
 	int64_t idle_s;
 
-	if (!command ||
-	    (!fails_over(command, command_len) && !is_redoubt(line, len, command, command_len)))
+	if (!command || (!is_failover_command(command, command_len) &&
+			 !is_redoubt(line, len, command, command_len)))
 		return false;
 	idle = client_field(line, len, "idle=", &idle_len);
 	return idle && number_parse(idle, idle_len, 0, STARTED_WITHIN_S, &idle_s);
@@ -124,7 +125,7 @@ bool starters_pick(struct buf *out, const char *text, size_t len)
 		size_t line_len = (size_t)((newline ? newline : end) - text);
 
 		any = any || client_field(text, line_len, "cmd=", &unused);
-		if (may_have_started(text, line_len)) {
+		if (may_be_initiator(text, line_len)) {
 			buf_add(out, text, line_len);
 			buf_addch(out, '\n');
 			count++;
@@ -134,7 +135,7 @@ bool starters_pick(struct buf *out, const char *text, size_t len)
 	return any;
 }
 
-static void take_field(char *out, size_t size, const char *line, size_t len, const char *name)
+static void copy_field(char *out, size_t size, const char *line, size_t len, const char *name)
 {
 	size_t value_len = 0;
 	const char *value = client_field(line, len, name, &value_len);
@@ -142,7 +143,7 @@ static void take_field(char *out, size_t size, const char *line, size_t len, con
 	text_clean(out, size, value ? value : "", value_len);
 }
 
-static void take_starter(struct starter_facts *out, const char *line, size_t len)
+static void parse_initiator(struct starter_facts *out, const char *line, size_t len)
 {
 	size_t name_len = 0, operator_len = 0, idle_len = 0;
 	const char *name = client_field(line, len, "name=", &name_len);
@@ -150,13 +151,14 @@ static void take_starter(struct starter_facts *out, const char *line, size_t len
 	const char *idle = client_field(line, len, "idle=", &idle_len);
 	size_t command_len = 0;
 	const char *command = client_field(line, len, "cmd=", &command_len);
-	bool told = command && fails_over(command, command_len);
+	bool sent_failover = command && is_failover_command(command, command_len);
 
-	take_field(out->addr, sizeof(out->addr), line, len, "addr=");
-	take_field(out->name, sizeof(out->name), line, len, "name=");
-	take_field(out->user, sizeof(out->user), line, len, "user=");
-	take_field(out->library, sizeof(out->library), line, len, "lib-name=");
-	text_clean(out->command, sizeof(out->command), told ? command : "", told ? command_len : 0);
+	copy_field(out->addr, sizeof(out->addr), line, len, "addr=");
+	copy_field(out->name, sizeof(out->name), line, len, "name=");
+	copy_field(out->user, sizeof(out->user), line, len, "user=");
+	copy_field(out->library, sizeof(out->library), line, len, "lib-name=");
+	text_clean(out->command, sizeof(out->command), sent_failover ? command : "",
+		   sent_failover ? command_len : 0);
 	text_clean(out->operator_name, sizeof(out->operator_name),
 		   operator_name ? operator_name : "", operator_len);
 	out->idle_s = 0;
@@ -173,16 +175,16 @@ void starters_parse(struct starters_facts *out, const char *text, size_t len)
 		const char *newline = memchr(text, '\n', (size_t)(end - text));
 		size_t line_len = (size_t)((newline ? newline : end) - text);
 
-		if (may_have_started(text, line_len))
-			take_starter(&out->items[out->count++], text, line_len);
+		if (may_be_initiator(text, line_len))
+			parse_initiator(&out->items[out->count++], text, line_len);
 		text = newline ? newline + 1 : end;
 	}
 }
 
-/* A server takes no space in a name, nor what is not printed. */
+/* A client name may contain only printable ASCII characters, and no space. */
 void starter_name(char out[STARTER_NAME_BYTES], const char *operator_name)
 {
-	char user[STARTER_NAME_BYTES - sizeof(OPERATOR_HEAD OPERATOR_TAIL) + 1];
+	char user[STARTER_NAME_BYTES - sizeof(OPERATOR_PREFIX OPERATOR_SUFFIX) + 1];
 	size_t len = 0;
 
 	for (; len < sizeof(user) - 1 && operator_name[len] && operator_name[len] != ' '; len++)
@@ -190,5 +192,5 @@ void starter_name(char out[STARTER_NAME_BYTES], const char *operator_name)
 				? operator_name[len]
 				: '_';
 	user[len] = '\0';
-	text_format(out, STARTER_NAME_BYTES, OPERATOR_HEAD "%s" OPERATOR_TAIL, user);
+	text_format(out, STARTER_NAME_BYTES, OPERATOR_PREFIX "%s" OPERATOR_SUFFIX, user);
 }

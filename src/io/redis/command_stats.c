@@ -17,7 +17,7 @@ static bool skip(const char **at, const char *end, const char *word)
 	return true;
 }
 
-static bool take_number(const char **at, const char *end, int64_t *out)
+static bool parse_number(const char **at, const char *end, int64_t *out)
 {
 	const char *from = *at;
 
@@ -26,8 +26,8 @@ static bool take_number(const char **at, const char *end, int64_t *out)
 	return number_parse(from, (size_t)(*at - from), 0, COMMAND_FIGURE_MAX, out);
 }
 
-/* "cmdstat_keys:calls=21,usec=3831000,usec_per_call=..." */
-static bool take_line(struct command_stat *c, const char *at, const char *end)
+/* Parses a line such as "cmdstat_keys:calls=21,usec=3831000,usec_per_call=...". */
+static bool parse_line(struct command_stat *c, const char *at, const char *end)
 {
 	const char *name, *colon;
 
@@ -36,33 +36,34 @@ static bool take_line(struct command_stat *c, const char *at, const char *end)
 	name = at;
 	at = colon = memchr(name, ':', (size_t)(end - name));
 	if (!colon || colon == name || !skip(&at, end, ":calls=") ||
-	    !take_number(&at, end, &c->calls) || !skip(&at, end, ",usec=") ||
-	    !take_number(&at, end, &c->us))
+	    !parse_number(&at, end, &c->calls) || !skip(&at, end, ",usec=") ||
+	    !parse_number(&at, end, &c->us))
 		return false;
 	command_display_name(c->name, name, (size_t)(colon - name));
 	return true;
 }
 
-/* MONITOR takes no time itself, so it is not among the items. */
-static void take_monitor(struct commands_facts *out, const char *at, const char *end)
+/* Counts MONITOR separately: it uses almost no time, so it may be dropped from out->items. */
+static void parse_monitor_calls(struct commands_facts *out, const char *at, const char *end)
 {
-	if (skip(&at, end, "cmdstat_monitor:calls=") && !take_number(&at, end, &out->monitor_calls))
+	if (skip(&at, end, "cmdstat_monitor:calls=") &&
+	    !parse_number(&at, end, &out->monitor_calls))
 		out->monitor_calls = 0;
 }
 
-static void keep(struct commands_facts *out, const struct command_stat *c)
+static void keep_if_costly(struct commands_facts *out, const struct command_stat *c)
 {
-	struct command_stat *least = out->items;
+	struct command_stat *cheapest = out->items;
 
 	if (out->count < COMMAND_STATS_MAX) {
 		out->items[out->count++] = *c;
 		return;
 	}
 	for (size_t i = 1; i < out->count; i++)
-		if (out->items[i].us < least->us)
-			least = &out->items[i];
-	if (c->us > least->us)
-		*least = *c;
+		if (out->items[i].us < cheapest->us)
+			cheapest = &out->items[i];
+	if (c->us > cheapest->us)
+		*cheapest = *c;
 }
 
 void command_stats_parse(struct commands_facts *out, const char *text, size_t len)
@@ -75,9 +76,9 @@ void command_stats_parse(struct commands_facts *out, const char *text, size_t le
 		const char *newline = memchr(text, '\n', (size_t)(end - text));
 		struct command_stat c = {0};
 
-		if (take_line(&c, text, newline ? newline : end))
-			keep(out, &c);
-		take_monitor(out, text, newline ? newline : end);
+		if (parse_line(&c, text, newline ? newline : end))
+			keep_if_costly(out, &c);
+		parse_monitor_calls(out, text, newline ? newline : end);
 		text = newline ? newline + 1 : end;
 	}
 }

@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "io/redis/client_list_parse.h"
 
-/* Clients and entries of the log that were idle for longer have no part in what is counted now. */
+/* Clients idle for longer, and older ACL LOG entries, did not cause the current errors. */
 #define RECENT_S    30
 #define VALUE_BYTES 64
 
@@ -26,9 +26,9 @@ struct text {
 	size_t len;
 };
 
-/* The worst client with one fault. */
-struct pick {
-	int64_t weight; /* 0: there is none */
+/* The most likely client for one kind of fault. */
+struct suspect {
+	int64_t weight; /* 0: no client was found */
 	struct text line, user, command;
 };
 
@@ -41,9 +41,9 @@ static struct text next_line(struct text *rest)
 {
 	const char *end = memchr(rest->at, '\n', rest->len);
 	struct text line = {rest->at, end ? (size_t)(end - rest->at) : rest->len};
-	size_t taken = line.len + (end ? 1 : 0);
+	size_t consumed = line.len + (end ? 1 : 0);
 
-	*rest = (struct text){rest->at + taken, rest->len - taken};
+	*rest = (struct text){rest->at + consumed, rest->len - consumed};
 	return line;
 }
 
@@ -55,7 +55,7 @@ static struct text field(struct text line, const char *name)
 	return (struct text){value ? value : "", len};
 }
 
-/* Returns the whole part of a number; -1 if it is none. */
+/* Returns the integer part of a number, or -1 if the text is not a number. */
 static int64_t number_of(struct text t)
 {
 	const char *point = memchr(t.at, '.', t.len);
@@ -66,13 +66,13 @@ static int64_t number_of(struct text t)
 		   : -1;
 }
 
-static void offer(struct pick *best, struct pick other)
+static void keep_worst(struct suspect *best, struct suspect other)
 {
 	if (other.weight > best->weight)
 		*best = other;
 }
 
-/* A value ends at the first byte that would end its field. */
+/* Cuts the value at the first space or control character, so that it stays one field. */
 static void add_field(struct buf *out, const char *name, struct text value)
 {
 	size_t len = 0;
@@ -83,25 +83,26 @@ static void add_field(struct buf *out, const char *name, struct text value)
 	buf_add(out, value.at, len);
 }
 
-static void add_lines(struct buf *out, const struct pick picks[static FAULT_COUNT])
+static void add_lines(struct buf *out, const struct suspect suspects[static FAULT_COUNT])
 {
 	for (size_t i = 0; i < NAMED_FAULTS; i++) {
-		if (picks[i].weight == 0)
+		if (suspects[i].weight == 0)
 			continue;
 		buf_addf(out, "fault=%s", fault_names[i]);
-		add_field(out, " addr=", field(picks[i].line, "addr="));
-		add_field(out, " name=", field(picks[i].line, "name="));
-		add_field(out, " user=", picks[i].user);
-		add_field(out, " cmd=", picks[i].command);
+		add_field(out, " addr=", field(suspects[i].line, "addr="));
+		add_field(out, " name=", field(suspects[i].line, "name="));
+		add_field(out, " user=", suspects[i].user);
+		add_field(out, " cmd=", suspects[i].command);
 		if (i == FAULT_PUBLISHES)
-			add_field(out, " idle=", field(picks[i].line, "idle="));
+			add_field(out, " idle=", field(suspects[i].line, "idle="));
 		buf_addch(out, '\n');
 	}
 }
 
-/* --- CLIENT LIST --------------------------------------------------------------------------------- */
+/* --- CLIENT LIST ------------------------------------------------------------------------------ */
 
-/* A plain write is surer than a script or a transaction, which may only read; of equals the latest counts. */
+/* A write command outranks a script or transaction, which might only read. Among equals, the most
+ * recently active client wins. */
 static int64_t weight_as_writer(struct text line, struct text command)
 {
 	int64_t idle_s = number_of(field(line, "idle="));
@@ -116,27 +117,27 @@ static int64_t weight_as_writer(struct text line, struct text command)
 		   : 0;
 }
 
-/* sentinel.c:sentinelSetClientName */
-static bool is_of_sentinel(struct text name)
+/* Sentinels name their connections "sentinel-...": see sentinel.c:sentinelSetClientName. */
+static bool is_sentinel_name(struct text name)
 {
 	static const char prefix[] = "sentinel-";
 
 	return name.len >= sizeof(prefix) && memcmp(name.at, prefix, sizeof(prefix) - 1) == 0;
 }
 
-/* A client with a name counts more, since it is surely no Sentinel. */
+/* A named client ranks higher, because an unnamed client could be a Sentinel. */
 static int64_t weight_as_publisher(struct text line, struct text command)
 {
 	int64_t idle_s = number_of(field(line, "idle="));
 	struct text name = field(line, "name=");
 
 	return idle_s >= 0 && idle_s < RECENT_S && is_text(command, "publish") &&
-		       !is_of_sentinel(name)
+		       !is_sentinel_name(name)
 		   ? (name.len > 0 ? RECENT_S : 0) + RECENT_S - idle_s
 		   : 0;
 }
 
-/* M is the master that this server follows, S a replica; a monitor (O) is listed as one too. */
+/* Flag M is this server's master, and S a replica. A MONITOR client (O) can have S too. */
 static bool is_replication(struct text flags)
 {
 	return (memchr(flags.at, 'M', flags.len) || memchr(flags.at, 'S', flags.len)) &&
@@ -145,34 +146,35 @@ static bool is_replication(struct text flags)
 
 void culprits_extract_clients(struct buf *out, const char *text, size_t len)
 {
-	struct pick picks[FAULT_COUNT] = {0};
+	struct suspect suspects[FAULT_COUNT] = {0};
 	struct text rest = {text, len};
 	bool has_sentinel = false, has_nameless_subscriber = false;
 
 	while (rest.len > 0) {
 		struct text line = next_line(&rest), name = field(line, "name=");
-		struct pick one = {
+		struct suspect candidate = {
 		    .line = line, .user = field(line, "user="), .command = field(line, "cmd=")};
 
 		if (is_replication(field(line, "flags=")))
 			continue;
-		one.weight = weight_as_writer(line, one.command);
-		offer(&picks[FAULT_WRITES_TO_REPLICA], one);
-		one.weight = weight_as_publisher(line, one.command);
-		offer(&picks[FAULT_PUBLISHES], one);
-		has_sentinel |= is_of_sentinel(name);
-		has_nameless_subscriber |= name.len == 0 && is_text(one.command, "subscribe");
-		one.weight = number_of(field(line, "omem="));
-		if (one.weight >= CLIENT_UNREAD_BYTES)
-			offer(&picks[FAULT_READS_NOT], one);
+		candidate.weight = weight_as_writer(line, candidate.command);
+		keep_worst(&suspects[FAULT_WRITES_TO_REPLICA], candidate);
+		candidate.weight = weight_as_publisher(line, candidate.command);
+		keep_worst(&suspects[FAULT_PUBLISHES], candidate);
+		has_sentinel |= is_sentinel_name(name);
+		has_nameless_subscriber |= name.len == 0 && is_text(candidate.command, "subscribe");
+		candidate.weight = number_of(field(line, "omem="));
+		if (candidate.weight >= CLIENT_UNREAD_BYTES)
+			keep_worst(&suspects[FAULT_READS_NOT], candidate);
 	}
-	/* Sentinels that may not name themselves publish and subscribe as any client does. */
-	if (has_nameless_subscriber && !has_sentinel && picks[FAULT_PUBLISHES].weight <= RECENT_S)
-		picks[FAULT_PUBLISHES].weight = 0;
-	add_lines(out, picks);
+	/* Ignore an unnamed publisher that may be a Sentinel whose ACL forbids CLIENT SETNAME. */
+	if (has_nameless_subscriber && !has_sentinel &&
+	    suspects[FAULT_PUBLISHES].weight <= RECENT_S)
+		suspects[FAULT_PUBLISHES].weight = 0;
+	add_lines(out, suspects);
 }
 
-/* --- ACL LOG ------------------------------------------------------------------------------------- */
+/* --- ACL LOG ---------------------------------------------------------------------------------- */
 
 static struct text text_in(const struct reply *entry, const char *name)
 {
@@ -181,41 +183,41 @@ static struct text text_in(const struct reply *entry, const char *name)
 	return value && value->str ? (struct text){value->str, value->len} : (struct text){"", 0};
 }
 
-static void offer_entry(struct pick picks[static FAULT_COUNT], const struct reply *entry)
+static void rank_log_entry(struct suspect suspects[static FAULT_COUNT], const struct reply *entry)
 {
 	const struct reply *count = reply_value(entry, "count");
 	struct text reason = text_in(entry, "reason"), object = text_in(entry, "object");
-	struct pick one = {.line = text_in(entry, "client-info"), .user = {"", 0}};
+	struct suspect candidate = {.line = text_in(entry, "client-info"), .user = {"", 0}};
 	int64_t age_s = number_of(text_in(entry, "age-seconds"));
 
 	if (!count || count->type != REPLY_INTEGER || age_s < 0 || age_s >= RECENT_S)
 		return;
-	one.weight = count->integer;
-	one.command = is_text(reason, "command") ? object : field(one.line, "cmd=");
-	/* The name of a refused login may be a password that was typed in its place. */
+	candidate.weight = count->integer;
+	candidate.command = is_text(reason, "command") ? object : field(candidate.line, "cmd=");
+	/* Omit the user name of a failed login: it may be a password typed by mistake. */
 	if (is_text(reason, "auth")) {
-		offer(&picks[FAULT_WRONG_PASSWORD], one);
+		keep_worst(&suspects[FAULT_WRONG_PASSWORD], candidate);
 		return;
 	}
-	one.user = text_in(entry, "username");
+	candidate.user = text_in(entry, "username");
 	if (is_text(reason, "channel") && is_text(object, SENTINEL_HELLO_CHANNEL))
-		offer(&picks[FAULT_NO_HELLO], one);
+		keep_worst(&suspects[FAULT_NO_HELLO], candidate);
 	else
-		offer(&picks[FAULT_FORBIDDEN], one);
+		keep_worst(&suspects[FAULT_FORBIDDEN], candidate);
 }
 
 void culprits_extract_acl_log(struct buf *out, const struct reply *log)
 {
-	struct pick picks[FAULT_COUNT] = {0};
+	struct suspect suspects[FAULT_COUNT] = {0};
 
 	for (size_t i = 0; i < log->element_count; i++)
-		offer_entry(picks, log->elements[i]);
-	add_lines(out, picks);
+		rank_log_entry(suspects, log->elements[i]);
+	add_lines(out, suspects);
 }
 
-/* --- what was picked ----------------------------------------------------------------------------- */
+/* --- parsing the extracted lines -------------------------------------------------------------- */
 
-static void take(char *out, size_t size, struct text value)
+static void copy_text(char *out, size_t size, struct text value)
 {
 	text_clean(out, size, value.at, value.len);
 }
@@ -237,10 +239,10 @@ void culprits_parse(struct culprits_facts *out, const char *text, size_t len)
 		if (fault == NAMED_FAULTS)
 			continue;
 		c->fault = (enum client_fault)fault;
-		take(c->addr, sizeof(c->addr), field(line, "addr="));
-		take(c->name, sizeof(c->name), field(line, "name="));
-		take(c->user, sizeof(c->user), field(line, "user="));
-		take(c->command, sizeof(c->command), field(line, "cmd="));
+		copy_text(c->addr, sizeof(c->addr), field(line, "addr="));
+		copy_text(c->name, sizeof(c->name), field(line, "name="));
+		copy_text(c->user, sizeof(c->user), field(line, "user="));
+		copy_text(c->command, sizeof(c->command), field(line, "cmd="));
 		c->idle_s = idle_s >= 0 && idle_s < RECENT_S ? idle_s : 0;
 		out->count++;
 	}

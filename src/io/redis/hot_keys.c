@@ -9,9 +9,9 @@ static int64_t number_of(const struct reply *r)
 	return r && r->type == REPLY_INTEGER && r->integer >= 0 ? r->integer : FACT_UNKNOWN;
 }
 
-/* Returns the item of that key, or a new one; NULL: there is no room. */
-static struct hot_key *item_of(struct hot_keys_facts *out, const struct reply *name,
-			       bool may_be_known)
+/* Returns NULL if the name is invalid or the table is full. */
+static struct hot_key *find_or_add_key(struct hot_keys_facts *out, const struct reply *name,
+				       bool may_be_known)
 {
 	struct hot_key key = {
 	    .cpu_us = FACT_UNKNOWN, .bytes = FACT_UNKNOWN, .per_second = FACT_UNKNOWN};
@@ -29,18 +29,18 @@ static struct hot_key *item_of(struct hot_keys_facts *out, const struct reply *n
 	return &out->items[out->count++];
 }
 
-/* list: key, number, key, number... */
-static void take_ranking(struct hot_keys_facts *out, const struct reply *list, bool of_bytes)
+/* The elements of `list` alternate between a key name and its number. */
+static void parse_ranking(struct hot_keys_facts *out, const struct reply *list, bool by_bytes)
 {
 	for (size_t i = 0; list && i + 1 < list->element_count; i += 2) {
-		struct hot_key *key = item_of(out, list->elements[i], of_bytes);
+		struct hot_key *key = find_or_add_key(out, list->elements[i], by_bytes);
 
 		if (key)
-			*(of_bytes ? &key->bytes : &key->cpu_us) = number_of(list->elements[i + 1]);
+			*(by_bytes ? &key->bytes : &key->cpu_us) = number_of(list->elements[i + 1]);
 	}
 }
 
-static void take_session(struct hot_keys_facts *out, const struct reply *map)
+static void parse_session(struct hot_keys_facts *out, const struct reply *map)
 {
 	out->has_session = true;
 	out->is_active = number_of(reply_value(map, "tracking-active")) == 1;
@@ -48,8 +48,8 @@ static void take_session(struct hot_keys_facts *out, const struct reply *map)
 	out->duration_ms = number_of(reply_value(map, "collection-duration-ms"));
 	out->all_us = number_of(reply_value(map, "all-commands-all-slots-us"));
 	out->all_bytes = number_of(reply_value(map, "net-bytes-all-commands-all-slots"));
-	take_ranking(out, reply_value(map, "by-cpu-time-us"), false);
-	take_ranking(out, reply_value(map, "by-net-bytes"), true);
+	parse_ranking(out, reply_value(map, "by-cpu-time-us"), false);
+	parse_ranking(out, reply_value(map, "by-net-bytes"), true);
 }
 
 void hot_keys_parse(struct hot_keys_facts *out, const struct reply *reply)
@@ -59,16 +59,16 @@ void hot_keys_parse(struct hot_keys_facts *out, const struct reply *reply)
 				       .all_us = FACT_UNKNOWN,
 				       .all_bytes = FACT_UNKNOWN};
 	if (reply_value(reply, "tracking-active")) {
-		take_session(out, reply);
+		parse_session(out, reply);
 		return;
 	}
 	for (size_t i = 0; i < reply->element_count && !out->has_session; i++) {
 		const struct reply *map = reply->elements[i];
-		struct hot_key *key = item_of(out, reply_value(map, "key"), false);
+		struct hot_key *key = find_or_add_key(out, reply_value(map, "key"), false);
 
 		if (key)
 			key->per_second = number_of(reply_value(map, "qps"));
 		else if (reply_value(map, "tracking-active"))
-			take_session(out, map);
+			parse_session(out, map);
 	}
 }

@@ -23,7 +23,7 @@ static const struct field fields[] = {
     {"slot_ranges", FIELD_SPECIAL, SPECIAL_RANGES, 0},
 };
 
-/* Redis counts in ms, and its end_time is -1 until a migration is over. */
+/* Redis reports times in milliseconds, and end_time is -1 until the migration ends. */
 static const struct field redis_fields[] = {
     FIELD_MEMBER(migration_facts, "id", FIELD_ID, name),
     FIELD_MEMBER(migration_facts, "source", FIELD_ID, source),
@@ -54,8 +54,8 @@ static void range_add(struct migration_facts *m, const char *s, size_t len)
 		    (struct slot_range){.first = (uint16_t)first, .last = (uint16_t)last};
 }
 
-/* "0-999 1500-1600" */
-static void take_ranges(struct migration_facts *m, const char *s, size_t len)
+/* Parses slot ranges such as "0-999 1500-1600". */
+static void parse_ranges(struct migration_facts *m, const char *s, size_t len)
 {
 	const char *end = s + len;
 
@@ -73,8 +73,8 @@ static bool is_text(const struct reply *r)
 	return r->type == REPLY_STRING || r->type == REPLY_STATUS;
 }
 
-static void take_value(struct field_table *t, struct migration_facts *m, const struct reply *name,
-		       const struct reply *value)
+static void parse_field(struct field_table *t, struct migration_facts *m, const struct reply *name,
+			const struct reply *value)
 {
 	const struct field *f = is_text(name) ? field_find(t, name->str, name->len) : NULL;
 	int64_t *number;
@@ -83,7 +83,7 @@ static void take_value(struct field_table *t, struct migration_facts *m, const s
 		number = (int64_t *)(void *)((char *)m + f->offset);
 		*number = value->integer >= 0 ? value->integer : FACT_UNKNOWN;
 	} else if (f && is_text(value) && f->kind == FIELD_SPECIAL) {
-		take_ranges(m, value->str, value->len);
+		parse_ranges(m, value->str, value->len);
 	} else if (f && is_text(value)) {
 		field_store(f, m, value->str, value->len);
 	}
@@ -102,8 +102,9 @@ static int64_t seconds_of(int64_t ms)
 	return ms == FACT_UNKNOWN ? ms : ms / 1000;
 }
 
-/* A target tries a failed import again until somebody cancels it, and keeps the error of the last try. */
-static void finish_redis(struct migration_facts *m, bool is_import)
+/* The target node retries a failed import until it is cancelled, and keeps reporting the last
+ * error. */
+static void normalize_redis_fields(struct migration_facts *m, bool is_import)
 {
 	m->created_s = seconds_of(m->created_s);
 	m->updated_s = seconds_of(m->updated_s);
@@ -113,7 +114,7 @@ static void finish_redis(struct migration_facts *m, bool is_import)
 		m->message[0] = '\0';
 }
 
-static bool take_one(struct migration_facts *m, const struct reply *map)
+static bool parse_migration(struct migration_facts *m, const struct reply *map)
 {
 	bool is_import, is_redis;
 
@@ -125,15 +126,15 @@ static bool take_one(struct migration_facts *m, const struct reply *map)
 	is_import = has_operation(map, "import");
 	is_redis = is_import || has_operation(map, "migrate");
 	for (size_t i = 0; i + 1 < map->element_count; i += 2)
-		take_value(is_redis ? &redis_table : &table, m, map->elements[i],
-			   map->elements[i + 1]);
+		parse_field(is_redis ? &redis_table : &table, m, map->elements[i],
+			    map->elements[i + 1]);
 	if (is_redis)
-		finish_redis(m, is_import);
+		normalize_redis_fields(m, is_import);
 	return m->name[0] && m->slots > 0;
 }
 
-/* What runs, else what ended last. */
-static bool matters_more(const struct migration_facts *a, const struct migration_facts *b)
+/* Running migrations rank first, then the most recently ended. */
+static bool is_more_relevant(const struct migration_facts *a, const struct migration_facts *b)
 {
 	bool ended = migration_has_ended(a);
 
@@ -142,16 +143,16 @@ static bool matters_more(const struct migration_facts *a, const struct migration
 	return ended && a->updated_s > b->updated_s;
 }
 
-/* Servers keep a thousand that are over. */
-static void keep(struct migrations_facts *out, const struct migration_facts *m)
+/* Servers list up to 1,000 ended migrations, so a full table drops the least relevant entry. */
+static void keep_if_relevant(struct migrations_facts *out, const struct migration_facts *m)
 {
 	size_t least = 0;
 
 	for (size_t i = 1; out->count == MIGRATIONS_MAX && i < out->count; i++)
-		if (!matters_more(&out->items[i], &out->items[least]))
+		if (!is_more_relevant(&out->items[i], &out->items[least]))
 			least = i;
 	if (out->count == MIGRATIONS_MAX) {
-		if (!matters_more(m, &out->items[least]))
+		if (!is_more_relevant(m, &out->items[least]))
 			return;
 		out->count--;
 		memmove(&out->items[least], &out->items[least + 1],
@@ -160,7 +161,7 @@ static void keep(struct migrations_facts *out, const struct migration_facts *m)
 	out->items[out->count++] = *m;
 }
 
-/* A Redis source lists each try under the same name, the latest first. */
+/* A Redis source node lists every attempt under the same name, newest first. */
 static bool has_name(const struct migrations_facts *list, const char *name)
 {
 	for (size_t i = 0; i < list->count; i++)
@@ -177,7 +178,7 @@ bool migrations_parse(struct migrations_facts *out, const struct reply *r)
 	if (r->type != REPLY_ARRAY)
 		return false;
 	for (size_t i = 0; i < r->element_count; i++)
-		if (take_one(&m, r->elements[i]) && !has_name(out, m.name))
-			keep(out, &m);
+		if (parse_migration(&m, r->elements[i]) && !has_name(out, m.name))
+			keep_if_relevant(out, &m);
 	return out->count > 0 || r->element_count == 0;
 }

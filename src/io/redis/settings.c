@@ -5,13 +5,13 @@
 #include "base/number.h"
 #include "model/facts.h"
 
-/* A word of a value that has several. */
+/* A substring of a reply; not NUL-terminated. */
 struct token {
 	const char *at;
 	size_t len;
 };
 
-/* *rest is what is left behind it; false: nothing is. */
+/* Stores the next word in *out and advances *rest. Returns false at the end. */
 static bool next_word(struct token *rest, struct token *out)
 {
 	const char *blank;
@@ -34,7 +34,7 @@ static bool begins_with(const struct token *w, const char *text)
 	return w->len >= len && memcmp(w->at, text, len) == 0;
 }
 
-static bool is(const struct token *w, const char *text)
+static bool equals(const struct token *w, const char *text)
 {
 	return w->len == strlen(text) && begins_with(w, text);
 }
@@ -43,39 +43,42 @@ static int64_t number_of(const struct token *w)
 {
 	int64_t value = FACT_UNKNOWN;
 
-	if (is(w, "yes") || is(w, "no"))
-		return is(w, "yes");
+	if (equals(w, "yes") || equals(w, "no"))
+		return equals(w, "yes");
 	number_parse(w->at, w->len, INT64_MIN + 1, INT64_MAX, &value);
 	return value;
 }
 
-/* "normal 0 0 0 slave 268435456 67108864 60 pubsub ...": of replicas, the number at that place. */
-static int64_t limit_of_replicas(struct token rest, unsigned place)
+/* Returns one of the three replica limits in "normal 0 0 0 slave 268435456 67108864 60 pubsub
+ * ...". */
+static int64_t replica_buffer_limit(struct token rest, unsigned position)
 {
 	struct token word;
 
 	while (next_word(&rest, &word)) {
-		if (!is(&word, "slave") && !is(&word, "replica"))
+		if (!equals(&word, "slave") && !equals(&word, "replica"))
 			continue;
 		while (next_word(&rest, &word))
-			if (place-- == 0)
+			if (position-- == 0)
 				return number_of(&word);
 	}
 	return FACT_UNKNOWN;
 }
 
-/* 1: addresses of one's own machine, and nothing else; 2: none at all, which is every address. */
-static int64_t loopback_of(struct token rest)
+/* Returns 1 if `bind` has only loopback addresses, 2 if it is empty (all interfaces), and otherwise
+ * 0. */
+static int64_t classify_bind(struct token rest)
 {
 	struct token word;
 	bool any = false;
 
 	for (; next_word(&rest, &word); any = true) {
-		if (*word.at == '-') { /* may be missing */
+		if (*word.at == '-') { /* "-" marks an optional address */
 			word.at++;
 			word.len--;
 		}
-		if (!begins_with(&word, "127.") && !is(&word, "::1") && !is(&word, "localhost"))
+		if (!begins_with(&word, "127.") && !equals(&word, "::1") &&
+		    !equals(&word, "localhost"))
 			return 0;
 	}
 	return any ? 1 : 2;
@@ -87,18 +90,18 @@ static int64_t read_value(enum server_config c, struct token value)
 	case CONFIG_BUFFER_HARD:
 	case CONFIG_BUFFER_SOFT:
 	case CONFIG_BUFFER_SOFT_S:
-		return limit_of_replicas(value, c - CONFIG_BUFFER_HARD);
+		return replica_buffer_limit(value, c - CONFIG_BUFFER_HARD);
 	case CONFIG_ENDPOINTS:
 		return value.len == strlen("hostname") && begins_with(&value, "hostname");
 	case CONFIG_FSYNC_ALWAYS:
-		return is(&value, "always");
-	case CONFIG_NOTIFIES: /* the other letters only choose among the events */
+		return equals(&value, "always");
+	case CONFIG_NOTIFIES: /* no event is published without K or E */
 		return value.len > 0 &&
 		       (memchr(value.at, 'K', value.len) || memchr(value.at, 'E', value.len));
 	case CONFIG_SAVES:
 		return value.len > 0;
 	case CONFIG_LOOPBACK:
-		return loopback_of(value);
+		return classify_bind(value);
 	default:
 		return number_of(&value);
 	}
@@ -113,14 +116,14 @@ void settings_clear(int64_t values[CONFIG_COUNT])
 void settings_parse_value(int64_t values[CONFIG_COUNT], const char *name, size_t name_len,
 			  const char *value, size_t value_len)
 {
-	const struct token asked = {name, name_len};
+	const struct token setting_name = {name, name_len};
 
 	for (unsigned c = 0; c < CONFIG_COUNT; c++)
-		if (is(&asked, server_config_name(c)))
+		if (equals(&setting_name, server_config_name(c)))
 			values[c] = read_value(c, (struct token){value, value_len});
 }
 
-/* --- settings and users as text ------------------------------------------------------------------- */
+/* --- settings and users as text --------------------------------------------------------------- */
 
 static bool is_list_of_strings(const struct reply *r)
 {
@@ -130,8 +133,9 @@ static bool is_list_of_strings(const struct reply *r)
 	return r->type == REPLY_ARRAY;
 }
 
-/* A semicolon separates the values of a stored line. */
-static size_t take_text(char *out, size_t size, const struct reply *r)
+/* Replaces semicolons with commas, because semicolons separate the settings when they are
+ * stored. */
+static size_t copy_text(char *out, size_t size, const struct reply *r)
 {
 	size_t len = text_clean(out, size, r->str, r->len);
 
@@ -152,13 +156,13 @@ bool settings_parse(struct node_settings *out, const struct reply *r)
 		if (!value)
 			continue;
 		text_format(s->name, sizeof(s->name), "%s", settings_name(i));
-		take_text(s->value, sizeof(s->value), value);
+		copy_text(s->value, sizeof(s->value), value);
 		out->count++;
 	}
 	return true;
 }
 
-/* A list that does not fit is left out whole: a part of it would name users as lost that are there. */
+/* Stores no users if the list is too long: a truncated list would make existing users look lost. */
 bool settings_parse_users(struct node_settings *out, const struct reply *r)
 {
 	size_t len = 0;
@@ -168,7 +172,7 @@ bool settings_parse_users(struct node_settings *out, const struct reply *r)
 		return false;
 	for (size_t i = 0; i < r->element_count; i++) {
 		char name[SETTING_VALUE_BYTES];
-		size_t more = take_text(name, sizeof(name), r->elements[i]) + (len > 0);
+		size_t more = copy_text(name, sizeof(name), r->elements[i]) + (len > 0);
 
 		if (len + more >= sizeof(out->users)) {
 			out->users[0] = '\0';
@@ -181,17 +185,17 @@ bool settings_parse_users(struct node_settings *out, const struct reply *r)
 	return true;
 }
 
-/* --- CONFIG REWRITE ------------------------------------------------------------------------------- */
+/* --- CONFIG REWRITE --------------------------------------------------------------------------- */
 
-/* Takes what stands before the separator off *rest. */
+/* Returns the text before the next separator, and advances *rest past the separator. */
 static struct token next_part(struct token *rest, char separator)
 {
 	const char *end = memchr(rest->at, separator, rest->len);
 	const struct token part = {rest->at, end ? (size_t)(end - rest->at) : rest->len};
-	size_t taken = part.len + (end != NULL);
+	size_t consumed = part.len + (end != NULL);
 
-	rest->at += taken;
-	rest->len -= taken;
+	rest->at += consumed;
+	rest->len -= consumed;
 	return part;
 }
 
@@ -202,7 +206,7 @@ static int64_t count_of(struct token counts, const char *name)
 		struct token value = next_part(&counts, ',');
 		const struct token key = next_part(&value, '=');
 
-		if (is(&key, name))
+		if (equals(&key, name))
 			return number_of(&value);
 	}
 	return FACT_UNKNOWN;
@@ -215,7 +219,7 @@ static struct token counts_of(struct token rest, const char *command)
 		struct token line = next_part(&rest, '\n');
 		const struct token name = next_part(&line, ':');
 
-		if (is(&name, command))
+		if (equals(&name, command))
 			return next_part(&line, '\r');
 	}
 	return rest;
@@ -237,7 +241,8 @@ static int64_t successes_of(struct token all, const char *command)
 	return failed >= 0 && calls > failed && calls <= INT32_MAX ? calls - failed : 0;
 }
 
-/* The counts do not tell which came last, so one written file is taken to have all. */
+/* The counters do not show the order of commands, so any successful save is assumed to cover all
+ * changes. */
 void settings_parse_unwritten(struct node_settings *out, const char *text, size_t len)
 {
 	const struct token all = {text, len};

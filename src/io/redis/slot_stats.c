@@ -4,26 +4,26 @@
 
 #include <string.h>
 
-static bool is(const struct reply *r, const char *word)
+static bool equals(const struct reply *r, const char *word)
 {
 	return (r->type == REPLY_STRING || r->type == REPLY_STATUS) && r->len == strlen(word) &&
 	       memcmp(r->str, word, r->len) == 0;
 }
 
-static void take_figure(struct slot_stat *s, const struct reply *name, const struct reply *value)
+static void parse_metric(struct slot_stat *s, const struct reply *name, const struct reply *value)
 {
 	if (value->type != REPLY_INTEGER || value->integer < 0 || value->integer > SLOT_FIGURE_MAX)
 		return;
-	if (is(name, "key-count"))
+	if (equals(name, "key-count"))
 		s->keys = value->integer;
-	else if (is(name, "cpu-usec"))
+	else if (equals(name, "cpu-usec"))
 		s->cpu_us = value->integer;
 }
 
-/* [slot, [name, value, ...]] */
-static bool take_slot(struct slot_stat *s, const struct reply *r)
+/* Parses one entry of the form [slot, [name, value, ...]]. */
+static bool parse_slot(struct slot_stat *s, const struct reply *r)
 {
-	const struct reply *figures;
+	const struct reply *metrics;
 
 	if (r->type != REPLY_ARRAY || r->element_count != 2 ||
 	    r->elements[0]->type != REPLY_INTEGER || r->elements[1]->type != REPLY_ARRAY ||
@@ -32,9 +32,9 @@ static bool take_slot(struct slot_stat *s, const struct reply *r)
 	*s = (struct slot_stat){.slot = (uint16_t)r->elements[0]->integer,
 				.keys = FACT_UNKNOWN,
 				.cpu_us = FACT_UNKNOWN};
-	figures = r->elements[1];
-	for (size_t i = 0; i + 1 < figures->element_count; i += 2)
-		take_figure(s, figures->elements[i], figures->elements[i + 1]);
+	metrics = r->elements[1];
+	for (size_t i = 0; i + 1 < metrics->element_count; i += 2)
+		parse_metric(s, metrics->elements[i], metrics->elements[i + 1]);
 	return true;
 }
 
@@ -44,6 +44,6 @@ bool slot_stats_parse(struct slot_stats_facts *out, const struct reply *r)
 	if (r->type != REPLY_ARRAY)
 		return false;
 	for (size_t i = 0; i < r->element_count && out->count < SLOT_STATS_MAX; i++)
-		out->count += take_slot(&out->items[out->count], r->elements[i]);
+		out->count += parse_slot(&out->items[out->count], r->elements[i]);
 	return out->count > 0 || r->element_count == 0;
 }

@@ -10,7 +10,7 @@
 #include "tests/unit/helpers/captured.h"
 #include "io/redis/client_list_parse.h"
 
-#define SHOP 3 /* connections of a pool, of which two write */
+#define POOL_SIZE 3 /* connections of a pool, of which two write */
 
 static const struct client_entry *find(const struct client_list_reply *c, const char *name,
 				       const char *command)
@@ -22,29 +22,29 @@ static const struct client_entry *find(const struct client_list_reply *c, const 
 	return NULL;
 }
 
-static size_t count_held(const struct client_list_reply *c, const char *name)
+static size_t count_paused(const struct client_list_reply *c, const char *name)
 {
-	size_t held = 0;
+	size_t paused = 0;
 
 	for (size_t i = 0; i < c->count; i++)
-		held += strcmp(c->clients[i].name, name) == 0 &&
-			c->clients[i].wait == CLIENT_BLOCKED_BY_PAUSE;
-	return held;
+		paused += strcmp(c->clients[i].name, name) == 0 &&
+			  c->clients[i].wait == CLIENT_BLOCKED_BY_PAUSE;
+	return paused;
 }
 
-/* --- lists of real servers, while writes are held --------------------------------------------- */
+/* --- lists captured from real servers during a write pause ------------------------------------ */
 
-static void check_held(const struct client_list_reply *c, const char *library)
+static void check_paused_clients(const struct client_list_reply *c, const char *library)
 {
 	const struct client_entry *web = find(c, "web", "set");
 
-	/* A pool, a writer, and a program that waits in three ways and sends to itself. */
-	assert_int_equal(c->count, SHOP + 1 + 4);
+	/* The pool, one writer, and a program with three consumers and one producer. */
+	assert_int_equal(c->count, POOL_SIZE + 1 + 4);
 	assert_int_equal(c->left_out, 0);
 	assert_int_equal(c->replicas, 1);
 	assert_int_equal(c->sentinels, 2);
 	assert_int_equal(c->redoubts, 1);
-	assert_int_equal(count_held(c, "shop"), SHOP - 1);
+	assert_int_equal(count_paused(c, "shop"), POOL_SIZE - 1);
 	assert_non_null(web);
 	assert_true(web->wait == CLIENT_BLOCKED_BY_PAUSE && web->writes && !web->greets);
 	assert_string_equal(web->host, "127.0.0.1");
@@ -71,13 +71,13 @@ static void check_file(const char *file, const char *library)
 	if (captured_read(reader, bytes.data, bytes.len, 0, &reply) != 1)
 		fail_msg("%s is no reply", file);
 	assert_true(reply && client_list_parse(&c, reply->str, reply->len));
-	check_held(&c, library);
+	check_paused_clients(&c, library);
 	client_list_done(&c);
 	reader_free(reader);
 	buf_free(&bytes);
 }
 
-static void lists_of_servers(void **state)
+static void captured_lists_of_all_server_versions_are_parsed(void **state)
 {
 	(void)state;
 	check_file("census-6.2.6-held.resp", "");
@@ -105,7 +105,7 @@ static struct client_entry parse_line(const char *line)
 	return first;
 }
 
-static void addresses(void **state)
+static void address_is_split_into_host_and_port(void **state)
 {
 	struct client_entry c = parse_line("id=1 addr=[fe80::1]:5000 laddr=b:2 flags=N");
 
@@ -120,7 +120,7 @@ static void addresses(void **state)
 	assert_string_equal(parse_line("id=1 flags=N").host, "");
 }
 
-static void foreign_text(void **state)
+static void control_characters_are_escaped_and_bad_numbers_ignored(void **state)
 {
 	struct client_entry c = parse_line(
 	    "id=1 addr=a:1 name=\x1b[2J\xe2\x80\xae age=-1 idle=x flags=N lib-name=\x07");
@@ -131,7 +131,7 @@ static void foreign_text(void **state)
 	assert_true(c.age_s == FACT_UNKNOWN && c.idle_s == FACT_UNKNOWN);
 }
 
-static void commands(void **state)
+static void commands_are_classified_as_write_handshake_or_blocking(void **state)
 {
 	(void)state;
 	assert_true(parse_line("id=1 flags=N cmd=zunionstore").writes);
@@ -145,7 +145,7 @@ static void commands(void **state)
 			 CLIENT_BLOCKED_BY_COMMAND);
 }
 
-static void whose_they_are(void **state)
+static void sentinels_replicas_and_redoubt_are_counted_but_not_listed(void **state)
 {
 	const char *text = "id=9 name=redoubt-anna-failover flags=N cmd=set\n"
 			   "id=3 name=sentinel-1-cmd flags=N cmd=ping\n"
@@ -163,7 +163,7 @@ static void whose_they_are(void **state)
 	assert_false(client_list_parse(&c, "", 0));
 }
 
-static void more_than_are_kept(void **state)
+static void clients_beyond_limit_are_only_counted(void **state)
 {
 	struct buf all = BUF_INIT;
 	struct client_list_reply c;
@@ -182,9 +182,12 @@ static void more_than_are_kept(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(lists_of_servers), cmocka_unit_test(addresses),
-	    cmocka_unit_test(foreign_text),     cmocka_unit_test(commands),
-	    cmocka_unit_test(whose_they_are),   cmocka_unit_test(more_than_are_kept),
+	    cmocka_unit_test(captured_lists_of_all_server_versions_are_parsed),
+	    cmocka_unit_test(address_is_split_into_host_and_port),
+	    cmocka_unit_test(control_characters_are_escaped_and_bad_numbers_ignored),
+	    cmocka_unit_test(commands_are_classified_as_write_handshake_or_blocking),
+	    cmocka_unit_test(sentinels_replicas_and_redoubt_are_counted_but_not_listed),
+	    cmocka_unit_test(clients_beyond_limit_are_only_counted),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
