@@ -26,7 +26,7 @@ bool acl_users_contain(const char *list, const char *user)
 	return false;
 }
 
-/* Returns "" while its present process has not told them. */
+/* Returns n's ACL user names, or "" if they have not been read since n's last restart. */
 static const char *users_of(const struct node *n)
 {
 	return n && n->settings && strcmp(n->settings->run_id, n->info.run_id) == 0
@@ -47,7 +47,8 @@ bool acl_users_need_poll(const struct model *m, const struct node *n)
 	return users_of(master)[0] && strcmp(users_of(master), "default") != 0;
 }
 
-/* Sentinels, replicas and redoubt have their own ways to tell of a refused login. */
+/* Finds an application that is logged in as `user`. Login failures of Sentinels, replicas and
+ * redoubt are reported elsewhere. */
 static const struct application *client_of(const struct node *master, const char *user)
 {
 	const struct clients *c = node_clients(master);

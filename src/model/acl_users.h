@@ -1,8 +1,6 @@
-/*
- * Compares the ACL users of a master and its replicas. Users are not replicated, so a replica that
- * lacks one rejects that user's clients once it is promoted. model/maintenance/node_settings.h stores the
- * names.
- */
+/* Compares the ACL users of a master and its replicas. Users are not replicated, so a replica that
+ * lacks one rejects that user's clients once it is promoted. model/maintenance/node_settings.h
+ * stores the names. */
 #ifndef MODEL_ACL_USERS_H
 #define MODEL_ACL_USERS_H
 

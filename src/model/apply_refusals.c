@@ -1,15 +1,15 @@
-/* What the answers of data nodes say of commands that they refuse. */
+/* Tracks the commands that data nodes refuse, and write pauses, from their replies. */
 #include <string.h>
 
 #include "model/store.h"
 
-#define TRIES_AGAIN_MS   1200   /* a client that waited in vain */
-#define CLIENTS_EVERY_MS 800    /* CLIENT LIST */
-#define BARRED_MS        600000 /* each refusal is an entry in the ACL LOG there */
-/* redoubt tries about so many optional commands at a server when it starts. */
-#define OPTIONAL_COMMANDS_MOST 8
+#define CLIENT_RETRY_MS 1200   /* time for a timed-out client to retry */
+#define CLIENT_LIST_MS  800    /* minimum interval of CLIENT LIST */
+#define DENIED_RETRY_MS 600000 /* each denial adds to the server's ACL LOG */
+/* Approximately how many optional commands redoubt tries on each server at startup. */
+#define MAX_OPTIONAL_COMMANDS 8
 
-/* The server counts what it refuses to us as well. */
+/* True for errors that refused_rate must subtract when redoubt's own commands caused them. */
 static bool is_counted(enum server_error e)
 {
 	return e == ERROR_BUSY || e == ERROR_MISCONF || e == ERROR_LOADING || e == ERROR_MASTERDOWN;
@@ -21,22 +21,22 @@ void denials_answer(struct node *n, const struct observation *obs)
 	n->denials.own += refused && is_counted(obs->error);
 	n->denials.own_forbidden += refused && obs->error == ERROR_NOPERM;
 	n->denials.own_forbidden_ever += refused && obs->error == ERROR_NOPERM &&
-					 n->denials.own_forbidden_ever < OPTIONAL_COMMANDS_MOST;
+					 n->denials.own_forbidden_ever < MAX_OPTIONAL_COMMANDS;
 	if (obs->question == ASK_PING) {
 		n->denials.ping = refused ? obs->error : ERROR_NONE;
 		n->denials.ping_ms = obs->recv_ms;
 	}
 	if (obs->question == ASK_CLIENTS && refused)
-		n->denials.clients_ms = obs->recv_ms + BARRED_MS;
+		n->denials.clients_ms = obs->recv_ms + DENIED_RETRY_MS;
 }
 
-/* After a restart or CONFIG RESETSTAT it counts from 0 again. */
+/* Returns a counter's increase, or 0 if a restart or CONFIG RESETSTAT has reset the counter. */
 static int64_t growth(int64_t now, int64_t before)
 {
 	return now != FACT_UNKNOWN && before != FACT_UNKNOWN && now > before ? now - before : 0;
 }
 
-static void note_growth(int64_t *at_ms, int64_t now, int64_t before, int64_t now_ms)
+static void record_growth(int64_t *at_ms, int64_t now, int64_t before, int64_t now_ms)
 {
 	if (growth(now, before) > 0)
 		*at_ms = now_ms;
@@ -58,8 +58,8 @@ static double refused_rate(const struct node *n, const struct info_facts *f, int
 	return sum > 0 ? (double)sum * 1000. / (double)span_ms : 0;
 }
 
-/* The actions are Valkey's own copy, which outlives the pause for a moment; the reason does not. */
-static bool says_paused(const struct info_facts *f)
+/* Also checks paused_reason, because Valkey's paused_actions stays set briefly after a pause. */
+static bool reports_pause(const struct info_facts *f)
 {
 	if (f->role != ROLE_MASTER)
 		return false;
@@ -70,16 +70,16 @@ static bool says_paused(const struct info_facts *f)
 	       (strcmp(f->paused_actions, "write") == 0 || strcmp(f->paused_actions, "all") == 0);
 }
 
-static void paused_now(struct node_denials *d, int64_t now_ms)
+static void mark_paused(struct node_denials *d, int64_t now_ms)
 {
 	if (d->paused_ms == 0)
 		d->paused_ms = now_ms;
 	d->paused_seen_ms = now_ms;
 }
 
-/* Where INFO has no word on it, it lasts until somebody writes, or nobody waits any more: one that
- * gives up tries again. */
-static void note_pause(struct node *n, const struct info_facts *f, int64_t now_ms)
+/* If INFO does not report pauses, a pause ends when a write succeeds, or when no client is blocked
+ * and timed-out clients have had time to retry. */
+static void update_pause(struct node *n, const struct info_facts *f, int64_t now_ms)
 {
 	struct node_denials *d = &n->denials;
 	bool writes =
@@ -89,52 +89,53 @@ static void note_pause(struct node *n, const struct info_facts *f, int64_t now_m
 	d->moved |= writes;
 	if (blocked < d->waiting)
 		d->waiting = blocked;
-	if (says_paused(f))
-		paused_now(d, now_ms);
+	if (reports_pause(f))
+		mark_paused(d, now_ms);
 	else if (f->paused_reason[0] != '\0' || n->info.paused_reason[0] != '\0' ||
 		 f->role != ROLE_MASTER || writes ||
-		 (blocked == 0 && now_ms - d->paused_seen_ms > TRIES_AGAIN_MS))
+		 (blocked == 0 && now_ms - d->paused_seen_ms > CLIENT_RETRY_MS))
 		d->paused_ms = 0;
 }
 
-/* A long list is asked for less often. */
+/* The more clients a server has, the later the next CLIENT LIST is requested. */
 void apply_clients(struct model *m, const struct observation *obs, struct node *n)
 {
 	const struct clients_facts *f = obs->u.clients;
 	struct node_denials *d = &n->denials;
 	int64_t clients = n->info.connected_clients;
-	d->clients_ms =
-	    m->now_ms + (clients > CLIENTS_EVERY_MS / 2 ? 2 * clients : CLIENTS_EVERY_MS);
+	d->clients_ms = m->now_ms + (clients > CLIENT_LIST_MS / 2 ? 2 * clients : CLIENT_LIST_MS);
 	d->moved = false;
 	if (f->postponed > 0) {
-		paused_now(d, m->now_ms);
+		mark_paused(d, m->now_ms);
 		return;
 	}
 	d->paused_ms = 0;
 	d->waiting = f->blocked;
 }
 
-/* f is newer than n->info. */
+/* Call before the new INFO reply f replaces n->info. */
 void denials_info(struct node *n, const struct info_facts *f, int64_t now_ms)
 {
 	struct node_denials *d = &n->denials;
 	const struct info_facts *b = &n->info;
 	if (n->info_at_ms != 0) {
 		d->per_s = refused_rate(n, f, now_ms);
-		note_growth(&d->oom_ms, f->errors_oom, b->errors_oom, now_ms);
-		note_growth(&d->misconf_ms, f->errors_misconf, b->errors_misconf, now_ms);
-		note_growth(&d->noreplicas_ms, f->errors_noreplicas, b->errors_noreplicas, now_ms);
-		note_growth(&d->turned_away_ms, f->rejected_connections, b->rejected_connections,
-			    now_ms);
-		note_growth(&d->aborted_ms, f->errors_execabort, b->errors_execabort, now_ms);
-		note_growth(&d->no_login_ms, f->errors_noauth, b->errors_noauth, now_ms);
-		note_growth(&d->no_login_ms, f->errors_wrongpass, b->errors_wrongpass, now_ms);
+		record_growth(&d->oom_ms, f->errors_oom, b->errors_oom, now_ms);
+		record_growth(&d->misconf_ms, f->errors_misconf, b->errors_misconf, now_ms);
+		record_growth(&d->noreplicas_ms, f->errors_noreplicas, b->errors_noreplicas,
+			      now_ms);
+		record_growth(&d->turned_away_ms, f->rejected_connections, b->rejected_connections,
+			      now_ms);
+		record_growth(&d->aborted_ms, f->errors_execabort, b->errors_execabort, now_ms);
+		record_growth(&d->no_login_ms, f->errors_noauth, b->errors_noauth, now_ms);
+		record_growth(&d->no_login_ms, f->errors_wrongpass, b->errors_wrongpass, now_ms);
 	}
 	d->own = 0;
-	note_pause(n, f, now_ms);
+	update_pause(n, f, now_ms);
 	if (f->good_replicas == FACT_UNKNOWN)
 		n->config[CONFIG_MIN_REPLICAS] = FACT_UNKNOWN;
-	/* An answer from the last time that something was wrong says nothing of the next time. */
+	/* Forget the PING result once the server is healthy, so that a later failure does not reuse
+	 * it. */
 	if (strcmp(f->rdb_last_bgsave_status, "err") != 0 &&
 	    strcmp(f->aof_last_write_status, "err") != 0 && f->master_link_up != 0) {
 		d->ping = ERROR_NONE;

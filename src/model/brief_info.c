@@ -53,7 +53,8 @@ static bool has_same_errors(const struct info_facts *known, const struct info_fa
 	return same;
 }
 
-/* SHUTDOWN pauses writes, but only the server section names it. It shows as blocked clients. */
+/* Only INFO's server section reports a SHUTDOWN in progress. A brief INFO shows its write pause as
+ * more blocked clients and no new writes. */
 static bool has_same_master_state(const struct info_facts *known, const struct info_facts *brief)
 {
 	return brief->loading == 0 && brief->aof_enabled == known->aof_enabled &&

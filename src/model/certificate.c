@@ -2,14 +2,14 @@
 
 #include "model/store.h"
 
-#define SOON_S       (INT64_C(14) * 24 * 3600)
-#define SOON_OF_LIFE 4
+#define WARNING_PERIOD_S (INT64_C(14) * 24 * 3600)
+#define LIFETIME_DIVISOR 4
 
-/* Between two handshakes. */
-#define USUAL_MS   600000
-#define SOON_MS    60000
-#define EXPIRED_MS 5000
-#define SPREAD     16 /* nodes were connected at one moment, and are looked at in so many groups */
+/* Intervals between handshakes, by the state of the certificate. */
+#define VALID_MS    600000
+#define EXPIRING_MS 60000
+#define EXPIRED_MS  5000
+#define SPREAD      16 /* the nodes' handshakes are staggered in this many groups */
 
 void apply_certificate(struct model *m, const struct observation *obs, struct node *n)
 {
@@ -30,9 +30,9 @@ int64_t certificate_left_s(const struct model *m, const struct certificate_dates
 
 const struct certificate_dates *certificate_of(const struct node *n)
 {
-	bool is_there = n->link.state == LINK_UP || n->link.error == ERROR_TLS;
+	bool is_reachable = n->link.state == LINK_UP || n->link.error == ERROR_TLS;
 
-	return is_there && n->certificate.server.until_s != 0 ? &n->certificate.server : NULL;
+	return is_reachable && n->certificate.server.until_s != 0 ? &n->certificate.server : NULL;
 }
 
 bool certificate_ends_soon(const struct model *m, const struct certificate_dates *dates,
@@ -40,8 +40,8 @@ bool certificate_ends_soon(const struct model *m, const struct certificate_dates
 {
 	int64_t left_s = certificate_left_s(m, dates, now_ms);
 
-	return left_s != FACT_UNKNOWN && left_s <= SOON_S &&
-	       left_s <= (dates->until_s - dates->from_s) / SOON_OF_LIFE;
+	return left_s != FACT_UNKNOWN && left_s <= WARNING_PERIOD_S &&
+	       left_s <= (dates->until_s - dates->from_s) / LIFETIME_DIVISOR;
 }
 
 bool certificate_has_expired(const struct node *n)
@@ -54,15 +54,15 @@ bool certificate_is_due(const struct model *m, const struct node *n, int64_t las
 			int64_t now_ms)
 {
 	const struct certificate_dates *dates = certificate_of(n);
-	int64_t left_s = certificate_left_s(m, dates, now_ms), every_ms = USUAL_MS;
-	bool is_over = dates && left_s <= 0;
+	int64_t left_s = certificate_left_s(m, dates, now_ms), interval_ms = VALID_MS;
+	bool is_expired = dates && left_s <= 0;
 
 	/* The certificate may have been renewed at the last moment. */
-	if (is_over && certificate_left_s(m, dates, last_ms) > 0)
+	if (is_expired && certificate_left_s(m, dates, last_ms) > 0)
 		return true;
-	if (is_over && n->certificate.verified)
-		every_ms = EXPIRED_MS;
+	if (is_expired && n->certificate.verified)
+		interval_ms = EXPIRED_MS;
 	else if (n->certificate.refused || certificate_ends_soon(m, dates, now_ms))
-		every_ms = SOON_MS;
-	return now_ms - last_ms >= every_ms - every_ms / 4 * (n->id % SPREAD) / SPREAD;
+		interval_ms = EXPIRING_MS;
+	return now_ms - last_ms >= interval_ms - interval_ms / 4 * (n->id % SPREAD) / SPREAD;
 }

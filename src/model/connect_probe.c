@@ -4,10 +4,10 @@
 #include "model/store.h"
 
 #define QUIET_MS 4000
-/* A short stall of the server or the network can make a single knock fail. */
-#define FAILED_LEAST 2
+/* A short stall of the server or the network can make a single probe fail. */
+#define MIN_FAILURES 2
 
-/* A full server would count the knock as a client that it turned away. */
+/* Skips a server near maxclients, which would count the probe as a rejected connection. */
 bool connect_probe_is_due(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	return node_answers(n) && node_is_master_of(m, n, model_group(m, n->group_id)) &&
@@ -20,7 +20,7 @@ bool node_accepts_no_connections(const struct node *n)
 	return n->knocks.is_shut && node_answers(n);
 }
 
-static void note_connection(struct model *m, struct node *n)
+static void record_connection(struct model *m, struct node *n)
 {
 	if (n->knocks.is_shut)
 		m->changed |= TOPIC_HEALTH;
@@ -32,8 +32,8 @@ void connect_probe_observe_info(struct model *m, struct node *n, const struct in
 	if (n->info_at_ms == 0 || f->role != ROLE_MASTER || clients_near_maxclients(f) ||
 	    f->connections_received != n->info.connections_received ||
 	    f->rejected_connections != n->info.rejected_connections) {
-		note_connection(m, n);
-	} else if (n->knocks.failed >= FAILED_LEAST && !n->knocks.is_shut) {
+		record_connection(m, n);
+	} else if (n->knocks.failed >= MIN_FAILURES && !n->knocks.is_shut) {
 		n->knocks.is_shut = true;
 		m->changed |= TOPIC_HEALTH;
 	}
@@ -42,10 +42,10 @@ void connect_probe_observe_info(struct model *m, struct node *n, const struct in
 void apply_connect_probe(struct model *m, const struct observation *obs, struct node *n)
 {
 	if (obs->answer == ANSWER_OK) {
-		note_connection(m, n);
+		record_connection(m, n);
 		return;
 	}
 	if (n->knocks.failed == 0)
 		n->knocks.failed_ms = m->now_ms;
-	n->knocks.failed += n->knocks.failed < FAILED_LEAST;
+	n->knocks.failed += n->knocks.failed < MIN_FAILURES;
 }

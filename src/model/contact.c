@@ -7,8 +7,8 @@
 #include "model/store.h"
 #include "model/poll/poll_lag.h"
 
-#define SERVERS_LEAST 2
-/* A reply may come this much later than its poll interval without being missed. */
+#define MIN_SERVERS 2
+/* A reply may exceed the poll interval by this much before it counts as late. */
 #define JITTER_MS 500
 /* Connection timeouts and backoff delay the last reconnection by some seconds. */
 #define RECONNECT_MS 10000
@@ -25,8 +25,7 @@ static bool has_timed_out(const struct node_link *l)
 	       (l->error == ERROR_NONE || l->error == ERROR_OTHER);
 }
 
-/* True if the server was still in reach at that time. */
-static bool was_in_reach(const struct node *n, int64_t at_ms)
+static bool was_reachable(const struct node *n, int64_t at_ms)
 {
 	return n->link.last_reply_ms != 0 && (n->link.lost_ms == 0 || n->link.lost_ms >= at_ms);
 }
@@ -66,14 +65,14 @@ bool contact_is_silent(const struct model *m, const struct deployment *d, int64_
 	for (size_t i = 0; i < d->member_count; i++) {
 		const struct node *n = member_at(m, d, i);
 
-		if (!was_in_reach(n, heard_ms))
+		if (!was_reachable(n, heard_ms))
 			continue;
 		if (n->link.lost_ms != 0 && !has_timed_out(&n->link))
 			return false;
 		is_overdue |= n->link.lost_ms != 0 || node_late_ms(m, n, now_ms) > 0;
 		count++;
 	}
-	return is_overdue && count >= SERVERS_LEAST;
+	return is_overdue && count >= MIN_SERVERS;
 }
 
 size_t contact_count_servers(const struct model *m, const struct deployment *d, bool *share_host)
@@ -85,7 +84,7 @@ size_t contact_count_servers(const struct model *m, const struct deployment *d, 
 	for (size_t i = 0; i < d->member_count; i++) {
 		const struct node *n = member_at(m, d, i);
 
-		if (!was_in_reach(n, d->contact.since_ms))
+		if (!was_reachable(n, d->contact.since_ms))
 			continue;
 		first = first ? first : n;
 		*share_host &= strcmp(n->addr.host, first->addr.host) == 0;
@@ -102,7 +101,7 @@ static void log_event(struct model *m, const struct deployment *d, enum event_ki
 		   .kind = kind, .deployment_id = d->id, .subject = d->name, .detail = detail});
 }
 
-static void log_begin(struct model *m, struct deployment *d)
+static void log_contact_loss(struct model *m, struct deployment *d)
 {
 	char detail[80];
 	bool share_host;
@@ -113,13 +112,13 @@ static void log_begin(struct model *m, struct deployment *d)
 	d->contact.is_logged = true;
 }
 
-/* Servers that have not come back are lost in their own right from now on. */
-static void end(struct model *m, struct deployment *d)
+/* Also logs +link-lost for each server that is still disconnected. */
+static void end_contact_loss(struct model *m, struct deployment *d)
 {
-	char detail[UNITS_BYTES + 8], lasted[UNITS_BYTES];
+	char detail[UNITS_BYTES + 8], duration[UNITS_BYTES];
 
 	text_format(detail, sizeof(detail), "after %s",
-		    units_age(d->contact.back_ms - d->contact.since_ms, lasted));
+		    units_age(d->contact.back_ms - d->contact.since_ms, duration));
 	if (d->contact.is_logged)
 		log_event(m, d, EVENT_NO_CONTACT_OVER, detail);
 	d->contact = (struct contact){0};
@@ -133,14 +132,14 @@ static void end(struct model *m, struct deployment *d)
 	}
 }
 
-/* A refused connection is a sign of life from the network, too. */
+/* A refused connection also proves that the network works. */
 static bool has_sign_of_life(const struct model *m, const struct deployment *d)
 {
 	for (size_t i = 0; i < d->member_count; i++) {
 		const struct node *n = member_at(m, d, i);
 
 		if (n->link.last_reply_ms > d->contact.heard_ms ||
-		    (was_in_reach(n, d->contact.heard_ms) && n->link.lost_ms != 0 &&
+		    (was_reachable(n, d->contact.heard_ms) && n->link.lost_ms != 0 &&
 		     n->link.state != LINK_LOST && !n->link.woke && !has_timed_out(&n->link)))
 			return true;
 	}
@@ -149,7 +148,7 @@ static bool has_sign_of_life(const struct model *m, const struct deployment *d)
 
 static bool is_awaited(const struct deployment *d, const struct node *n)
 {
-	if (!was_in_reach(n, d->contact.since_ms) || n->said_down)
+	if (!was_reachable(n, d->contact.since_ms) || n->said_down)
 		return false;
 	if (n->link.lost_ms != 0)
 		return n->link.woke || has_timed_out(&n->link);
@@ -191,7 +190,7 @@ void contact_update(struct model *m, struct deployment *d)
 		m->changed |= TOPIC_HEALTH;
 	}
 	if (c->back_ms != 0 && (m->now_ms - c->back_ms > RECONNECT_MS || !awaits_servers(m, d)))
-		end(m, d);
+		end_contact_loss(m, d);
 }
 
 bool contact_absorbs_event(struct model *m, struct deployment *d, struct node *n)
@@ -205,7 +204,7 @@ bool contact_absorbs_event(struct model *m, struct deployment *d, struct node *n
 	if (!d->contact.is_lost || !has_timed_out(&n->link))
 		return false;
 	if (!d->contact.is_logged)
-		log_begin(m, d);
+		log_contact_loss(m, d);
 	n->link.is_unlogged = n->link.lost_with_all = true;
 	return true;
 }

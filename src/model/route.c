@@ -1,9 +1,10 @@
-/* Ways to members whose announced addresses lead nowhere from here: containers, port-forwards, tunnels. A target that
- * leads to one is known by the run id that the Sentinels list with the address.
+/* Routes to members whose announced addresses are unreachable from here (containers, port
+ * forwarding, tunnels). A target is matched to a member by the run id that the Sentinels list.
  *
- * A new run id is a restart, unless that process was already running while the old one still answered, or the Sentinels see
- * another one at the address. Then the way leads elsewhere, and the target is opened anew. In a plain set, and right after
- * a restart, nobody lists the id: src/io/poll/watch_address.c asks for the address. */
+ * A new run id means a restart, unless that process was already running while the old process still
+ * replied, or the Sentinels see a different process at the address. Then the route leads to another
+ * server, and the target is added again. With standalone replication, and right after a restart, no
+ * Sentinel lists the run id, so io/poll/watch_address.c queries the server's address. */
 #include <stdio.h>
 #include <string.h>
 
@@ -11,10 +12,10 @@
 #include "model/route.h"
 #include "model/store.h"
 
-#define LISTED                                                                                     \
-	"listed:" /* prefix of keys: the run id with which Sentinels list the server at its address */
+#define LISTED "listed:" /* prefix of the node key with the run id that Sentinels list */
 
-/* INFO gives the age of a process in whole seconds, and a Sentinel's list was on its way. */
+/* Tolerance for start times: INFO has the uptime in whole seconds, and replies take time to
+ * arrive. */
 #define START_SLACK_MS 2000
 
 static bool has_run_id(const struct node *n, const char *run_id)
@@ -22,8 +23,8 @@ static bool has_run_id(const struct node *n, const char *run_id)
 	return strcmp(n->run_id, run_id) == 0;
 }
 
-/* "": none lists it. */
-static const char *listed_run(const struct node *n)
+/* Returns the run id that the Sentinels list for n, or "". */
+static const char *listed_run_id(const struct node *n)
 {
 	for (const struct node_key *key = n->keys; key != NULL; key = key->next) {
 		const char *at = strstr(key->text, "/" LISTED);
@@ -38,28 +39,27 @@ static void forget_listed(struct model *m, struct node *n)
 {
 	char before[ID_BYTES];
 
-	text_format(before, sizeof(before), "%s", listed_run(n));
+	text_format(before, sizeof(before), "%s", listed_run_id(n));
 	if (before[0] != '\0')
 		node_drop_key(m, n, LISTED, before);
 }
 
-static void note_listed(struct model *m, struct node *n, const char *run_id)
+static void record_listed(struct model *m, struct node *n, const char *run_id)
 {
-	if (strcmp(listed_run(n), run_id) == 0)
+	if (strcmp(listed_run_id(n), run_id) == 0)
 		return;
 	forget_listed(m, n);
 	node_add_key(m, n, LISTED, run_id);
 }
 
-/* --- the way in --------------------------------------------------------------------------------------- */
+/* --- matching targets to members -------------------------------------------------------------- */
 
-/* Nobody lists it where it was written: what it is to the others is not known yet. */
-static bool is_unplaced_target(const struct node *n)
+/* True for a target that has not been matched to a member's announced address yet. */
+static bool is_unmatched_target(const struct node *n)
 {
-	return n->is_target && !endpoint_is_set(&n->dial) && listed_run(n)[0] == '\0';
+	return n->is_target && !endpoint_is_set(&n->dial) && listed_run_id(n)[0] == '\0';
 }
 
-/* At the member's own address nothing answers, or a server that only has the same address here. */
 void route_forget_identity(struct model *m, struct node *member)
 {
 	if (member->run_id[0] != '\0')
@@ -71,19 +71,19 @@ void route_forget_identity(struct model *m, struct node *member)
 
 struct node *route_merge_nodes(struct model *m, struct node *a, struct node *b)
 {
-	const bool is_news = (a->link.lost_ms != 0 && b->link.state == LINK_UP) ||
-			     (b->link.lost_ms != 0 && a->link.state == LINK_UP);
+	const bool is_reconnected = (a->link.lost_ms != 0 && b->link.state == LINK_UP) ||
+				    (b->link.lost_ms != 0 && a->link.state == LINK_UP);
 	struct node *n = node_merge(m, a, b);
 
-	if (is_news)
+	if (is_reconnected)
 		model_node_event(m, EVENT_LINK_BACK, n, NULL);
 	return n;
 }
 
-static struct node *join(struct model *m, struct node *member, struct node *target)
+static struct node *merge_target(struct model *m, struct node *member, struct node *target)
 {
 	const struct endpoint addr = member->addr, dial = target->addr;
-	const bool was_answered = member->link.state == LINK_UP,
+	const bool was_connected = member->link.state == LINK_UP,
 		   was_lost = member->link.lost_ms != 0;
 	struct node_link link = target->link;
 
@@ -91,12 +91,12 @@ static struct node *join(struct model *m, struct node *member, struct node *targ
 
 	struct node *n = node_merge(m, member, target);
 
-	if (n == member && was_answered)
-		link.state = LINK_CONNECTING; /* by the other way */
+	if (n == member && was_connected)
+		link.state = LINK_CONNECTING; /* reconnects through the target's address */
 	n->link = link;
 	n->addr = addr;
 	n->dial = dial;
-	note_listed(m, n, n->run_id);
+	record_listed(m, n, n->run_id);
 	if (was_lost && link.lost_ms == 0)
 		model_node_event(m, EVENT_LINK_BACK, n, NULL);
 	return n;
@@ -106,22 +106,24 @@ struct node *way_by_run_id(struct model *m, struct node *n)
 {
 	struct node *member = node_by_key(m, LISTED, n->run_id);
 
-	return member != NULL && member != n && is_unplaced_target(n) ? join(m, member, n) : n;
+	return member != NULL && member != n && is_unmatched_target(n) ? merge_target(m, member, n)
+								       : n;
 }
 
-/* --- by its own address: in plain sets, and right after a restart -------------------------------- */
+/* --- matching by address: standalone replication, or right after a restart -------------------- */
 
-static bool has_no_way(const struct node *n)
+static bool is_unreachable(const struct node *n)
 {
 	return n != NULL && n->link.state == LINK_FAILED && n->info_at_ms == 0;
 }
 
-/* Out of reach where it announces itself, or met elsewhere. */
-static bool is_far(const struct model *m, const struct node *of, const struct endpoint *addr)
+/* True if the node at `addr` is unreachable there, or is reached through another address. */
+static bool needs_indirect_route(const struct model *m, const struct node *of,
+				 const struct endpoint *addr)
 {
 	const struct node *n = model_find_node(m, of->deployment_id, addr);
 
-	return has_no_way(n) || (n != NULL && n != of && endpoint_is_set(&n->dial));
+	return is_unreachable(n) || (n != NULL && n != of && endpoint_is_set(&n->dial));
 }
 
 bool route_needs_own_address(const struct model *m, const struct node *n)
@@ -129,17 +131,18 @@ bool route_needs_own_address(const struct model *m, const struct node *n)
 	const struct deployment *d = deployment_get(m, n->deployment_id);
 
 	if (d == NULL || d->kind == KIND_CLUSTER || n->is_sentinel || n->listed_by != 0 ||
-	    !is_unplaced_target(n) || !node_answers(n))
+	    !is_unmatched_target(n) || !node_answers(n))
 		return false;
 	if (n->info.role == ROLE_REPLICA)
-		return n->info.master_link_up == 1 && is_far(m, n, &n->info.master);
+		return n->info.master_link_up == 1 && needs_indirect_route(m, n, &n->info.master);
 	for (size_t i = 0; i < n->info.replica_count; i++)
-		if (is_far(m, n, &n->info.replicas[i].addr))
+		if (needs_indirect_route(m, n, &n->info.replicas[i].addr))
 			return true;
 	return false;
 }
 
-/* A link through a local proxy, or between loopback addresses, starts at an address that identifies no server. */
+/* A link through a local proxy, or between loopback addresses, starts at an address that identifies
+ * no server. */
 static bool is_only_source_address(const struct node *n, const struct endpoint *own)
 {
 	return n->info.role == ROLE_REPLICA && strcmp(own->host, n->info.master.host) != 0 &&
@@ -150,33 +153,36 @@ void route_apply_own_address(struct model *m, const struct observation *obs, str
 {
 	struct endpoint own;
 
-	if (!is_unplaced_target(n) || !endpoint_parse(&own, obs->u.addrs, 0) || own.port == 0 ||
+	if (!is_unmatched_target(n) || !endpoint_parse(&own, obs->u.addrs, 0) || own.port == 0 ||
 	    endpoint_equal(&own, &n->addr))
 		return;
 
 	struct node *member = node_by_addr(m, &own);
 
-	if (member == NULL && !is_only_source_address(n, &own)) /* it will be listed there */
+	if (member == NULL &&
+	    !is_only_source_address(n, &own)) /* its peers will list this address */
 		member = node_new(m, n->deployment_id, &own);
 	if (member != NULL && member != n && member->info_at_ms == 0)
-		join(m, member, n);
+		merge_target(m, member, n);
 }
 
-/* --- and with Sentinels ----------------------------------------------------------------------------------- */
+/* --- matching by the Sentinels' lists --------------------------------------------------------- */
 
-/* Both processes were there when the Sentinel last asked the one at the address. */
-static bool is_led_astray(const struct model *m, const struct node *n,
-			  const struct sentinel_instance *f)
+/* Call when the run ids differ. True if the process that redoubt reaches was running when the
+ * Sentinel last read INFO from the address, so a restart cannot explain the difference. */
+static bool reaches_other_server(const struct model *m, const struct node *n,
+				 const struct sentinel_instance *f)
 {
-	const int64_t asked_ms = f->info_refresh_ms > 0 ? m->now_ms - f->info_refresh_ms : 0;
+	const int64_t refreshed_ms = f->info_refresh_ms > 0 ? m->now_ms - f->info_refresh_ms : 0;
 
 	return endpoint_is_set(&n->dial) && node_answers(n) && n->run_id[0] != '\0' &&
-	       n->info.uptime_s != FACT_UNKNOWN && asked_ms > 0 &&
-	       asked_ms + START_SLACK_MS < n->info_at_ms &&
-	       asked_ms > n->info_at_ms - n->info.uptime_s * 1000 + START_SLACK_MS;
+	       n->info.uptime_s != FACT_UNKNOWN && refreshed_ms > 0 &&
+	       refreshed_ms + START_SLACK_MS < n->info_at_ms &&
+	       refreshed_ms > n->info_at_ms - n->info.uptime_s * 1000 + START_SLACK_MS;
 }
 
-/* By another Sentinel: then the two see two networks, in which the address is not the same server. */
+/* True if any Sentinel lists n with the run id that redoubt sees. A Sentinel that disagrees is then
+ * in another network that uses the same address. */
 static bool is_confirmed(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -199,7 +205,7 @@ void route_report_conflict(struct model *m, struct node *sentinel, const struct 
 	char text[WITH_ADDRESSES(1, 128)], addr[ENDPOINT_TEXT_BYTES];
 
 	if (n == NULL || f->run_id[0] == '\0' || has_run_id(n, f->run_id) ||
-	    !is_led_astray(m, n, f) || !is_confirmed(m, n))
+	    !reaches_other_server(m, n, f) || !is_confirmed(m, n))
 		return;
 	text_format(text, sizeof(text),
 		    "another server at %s: deployments with the same addresses need a section each",
@@ -209,16 +215,18 @@ void route_report_conflict(struct model *m, struct node *sentinel, const struct 
 	    sentinel);
 }
 
-/* One that is reached by a way of its own is not given up for a list that is older than its restart. */
-static bool holds_its_way(const struct model *m, const struct node *n,
-			  const struct sentinel_instance *f)
+/* True if n's route stays valid although f lists another run id, for example from before a
+ * restart. */
+static bool keeps_route(const struct model *m, const struct node *n,
+			const struct sentinel_instance *f)
 {
 	return endpoint_is_set(&n->dial) && node_answers(n) &&
-	       (!is_led_astray(m, n, f) || is_confirmed(m, n));
+	       (!reaches_other_server(m, n, f) || is_confirmed(m, n));
 }
 
-/* True for a replica that has the address of its own socket, at which neither its master nor a Sentinel lists it. */
-static bool is_misplaced_target(const struct model *m, const struct node *n)
+/* True for a replica that was matched by its socket's source address, although neither its master
+ * nor a Sentinel lists that address. */
+static bool is_mismatched_target(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 
@@ -228,7 +236,7 @@ static bool is_misplaced_target(const struct model *m, const struct node *n)
 	return g == NULL || (!node_is_master_of(m, n, g) && group_replica_view(g, n->id) == NULL);
 }
 
-static void unplace(struct model *m, struct node *n)
+static void unmatch_target(struct model *m, struct node *n)
 {
 	char text[ENDPOINT_TEXT_BYTES];
 
@@ -243,23 +251,24 @@ struct node *way_listed(struct model *m, struct node *n, const struct sentinel_i
 	if (n == NULL || f->run_id[0] == '\0' || !endpoint_is_set(&f->addr))
 		return n;
 	if (!has_run_id(n, f->run_id)) {
-		if (holds_its_way(m, n, f))
+		if (keeps_route(m, n, f))
 			return n;
-		if (is_led_astray(m, n, f))
+		if (reaches_other_server(m, n, f))
 			way_lost(m, n);
 
 		struct node *same = node_by_key(m, "run:", f->run_id);
 
-		if (same != NULL && same != n && n->info_at_ms == 0 && is_misplaced_target(m, same))
-			unplace(m, same);
-		if (same != NULL && same != n && is_unplaced_target(same))
-			return join(m, n, same);
+		if (same != NULL && same != n && n->info_at_ms == 0 &&
+		    is_mismatched_target(m, same))
+			unmatch_target(m, same);
+		if (same != NULL && same != n && is_unmatched_target(same))
+			return merge_target(m, n, same);
 	}
-	note_listed(m, n, f->run_id);
+	record_listed(m, n, f->run_id);
 	return n;
 }
 
-/* --- and out of it ------------------------------------------------------------------------------------ */
+/* --- losing a route --------------------------------------------------------------------------- */
 
 bool way_leads_elsewhere(const struct model *m, const struct node *n, const struct info_facts *f)
 {
@@ -271,7 +280,7 @@ bool way_leads_elsewhere(const struct model *m, const struct node *n, const stru
 
 	if ((same != NULL && same != n) || (listed != NULL && listed != n))
 		return true;
-	/* One that restarted has not run for longer than the other one is gone. */
+	/* It is no restart if the new process started before the old process last replied. */
 	return f->uptime_s != FACT_UNKNOWN &&
 	       m->now_ms - f->uptime_s * 1000 + START_SLACK_MS < n->info_at_ms;
 }
@@ -296,11 +305,11 @@ void way_lost(struct model *m, struct node *n)
 	m->changed |= TOPIC_NODES | TOPIC_HEALTH;
 }
 
-/* One that was not tried yet may be a copy with the same id. */
+/* Merges only after connecting to n has failed: n could be a cloned Sentinel with the same id. */
 void route_apply_hello(struct model *m, struct node *n, const char *sentinel_id)
 {
 	struct node *same = node_by_key(m, "sentinel:", sentinel_id);
 
-	if (has_no_way(n) && same != NULL && same != n && is_unplaced_target(same))
-		join(m, n, same);
+	if (is_unreachable(n) && same != NULL && same != n && is_unmatched_target(same))
+		merge_target(m, n, same);
 }

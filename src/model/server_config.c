@@ -10,9 +10,9 @@
 
 static const struct {
 	const char *name;
-	int64_t standard;
+	int64_t default_value;
 } configs[] = {
-#define X(id, name, part, standard) {name, standard},
+#define X(id, name, part, default_value) {name, default_value},
     SERVER_CONFIG(X)
 #undef X
 };
@@ -22,22 +22,22 @@ const char *server_config_name(enum server_config c)
 	return (unsigned)c < CONFIG_COUNT ? configs[c].name : "?";
 }
 
-int64_t server_config_of(const struct node *n, enum server_config c, bool *told)
+int64_t server_config_of(const struct node *n, enum server_config c, bool *is_reported)
 {
 	bool known = n->config[c] != FACT_UNKNOWN;
-	if (told != NULL)
-		*told = known;
-	return known ? n->config[c] : configs[c].standard;
+	if (is_reported != NULL)
+		*is_reported = known;
+	return known ? n->config[c] : configs[c].default_value;
 }
 
-#define PING_LATE_S 2
+#define PING_SLACK_S 2
 
 int64_t server_config_silence_s(const struct node *master)
 {
-	bool told;
-	int64_t ping_s = server_config_of(master, CONFIG_REPL_PING_PERIOD, &told);
+	bool is_reported;
+	int64_t ping_s = server_config_of(master, CONFIG_REPL_PING_PERIOD, &is_reported);
 
-	return told ? ping_s + PING_LATE_S : FACT_UNKNOWN;
+	return is_reported ? ping_s + PING_SLACK_S : FACT_UNKNOWN;
 }
 
 void node_forget_config(struct node *n)
@@ -51,15 +51,15 @@ bool server_config_gets_multiple(const struct node *n)
 	return strtol(n->info.version, NULL, 10) >= 7;
 }
 
-/* For how long it may do without its master decides whether it can be elected. */
+/* Such a replica can be elected only for a limited time, which depends on its settings. */
 static bool has_lost_its_master(const struct node *n)
 {
 	return n->info.mode == MODE_CLUSTER && n->info.role == ROLE_REPLICA &&
 	       n->info.master_link_up == 0;
 }
 
-/* Once it is silent, it cannot be asked any more how often it pings its replicas. */
-static bool may_be_replaced_by_hand(const struct model *m, const struct node *n)
+/* Such a master's ping period is read in advance, because it cannot be read after a failure. */
+static bool may_need_manual_failover(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 
@@ -67,7 +67,8 @@ static bool may_be_replaced_by_hand(const struct model *m, const struct node *n)
 	       n->info.replica_count > 0;
 }
 
-/* Whether it would take writes as a master; from 7.0 on its answer to PING tells. */
+/* Such a replica may refuse writes once promoted. Since 7.0 its reply to PING shows that, so its
+ * settings are not needed. */
 static bool cannot_save(const struct node *n)
 {
 	return n->info.role == ROLE_REPLICA && !node_version_from(n, 7, 0) &&
@@ -81,7 +82,7 @@ static bool may_buffer_at_replica(const struct node *n)
 	       (n->info.role == ROLE_REPLICA || n->info.connected_slaves > 0);
 }
 
-/* Redis and Valkey each have a name of their own for that. */
+/* Returns the setting that enables a separate channel for full resyncs in Redis or Valkey. */
 static enum server_config channel_setting(const struct node *n)
 {
 	return n->info.valkey ? CONFIG_DUAL_CHANNEL : CONFIG_RDB_CHANNEL;
@@ -92,12 +93,12 @@ static bool is_cluster_master(const struct node *n)
 	return n->info.mode == MODE_CLUSTER && n->info.role == ROLE_MASTER;
 }
 
-static bool has_stood_still_in_cluster(const struct node *n)
+static bool has_stalled_in_cluster(const struct node *n)
 {
 	return n->info.mode == MODE_CLUSTER && n->load_past && n->load_past->stop_count > 0;
 }
 
-#define NEW_FILE_MOST_S 900
+#define NEW_AOF_MAX_UPTIME_S 900
 
 bool server_started_with_empty_aof(const struct node *n)
 {
@@ -105,7 +106,7 @@ bool server_started_with_empty_aof(const struct node *n)
 
 	return f->role == ROLE_MASTER && f->connected_slaves == 0 && f->mode != MODE_CLUSTER &&
 	       f->aof_enabled == 1 && f->aof_base_bytes == 0 && f->aof_rewrite_in_progress == 0 &&
-	       f->rdb_saves <= 0 && f->uptime_s >= 0 && f->uptime_s <= NEW_FILE_MOST_S;
+	       f->rdb_saves <= 0 && f->uptime_s >= 0 && f->uptime_s <= NEW_AOF_MAX_UPTIME_S;
 }
 
 /* These settings decide what a switchover means for clients. */
@@ -113,7 +114,7 @@ static bool is_compared(const struct node *n, enum server_config c)
 {
 	const struct info_facts *f = &n->info;
 
-	/* INFO has this one only once the master is demoted. */
+	/* INFO reports replica-read-only only after the master is demoted. */
 	if (c == CONFIG_READ_ONLY)
 		return f->role == ROLE_MASTER && f->mode != MODE_CLUSTER && f->connected_slaves > 0;
 	if (c == CONFIG_DATABASES)
@@ -128,15 +129,15 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		return false;
 	switch (c) {
 	case CONFIG_NODE_TIMEOUT:
-		return has_lost_its_master(n) || has_stood_still_in_cluster(n);
+		return has_lost_its_master(n) || has_stalled_in_cluster(n);
 	case CONFIG_VALIDITY_FACTOR:
 		return has_lost_its_master(n);
 	case CONFIG_SLOW_LOG_US:
 	case CONFIG_LATENCY_MS:
 		return n->info.role == ROLE_MASTER;
 	case CONFIG_REPL_PING_PERIOD:
-		return has_lost_its_master(n) || may_be_replaced_by_hand(m, n);
-	case CONFIG_MIN_REPLICAS: /* none is too few for any bound */
+		return has_lost_its_master(n) || may_need_manual_failover(m, n);
+	case CONFIG_MIN_REPLICAS: /* a master with no good replica fails any minimum */
 		return n->info.role == ROLE_REPLICA ? n->info.good_replicas != FACT_UNKNOWN
 						    : n->info.good_replicas > 0;
 	case CONFIG_STOP_WRITES:
@@ -224,15 +225,15 @@ static bool misses_notifications(const struct model *m, const struct node *n)
 	return server_lacks_notifications(n, model_node(m, n->upstream_id));
 }
 
-/* More than there are besides it. */
-static bool wants_too_many(const struct model *m, const struct node *n)
+/* True if min-replicas-to-write exceeds the number of other members in n's group. */
+static bool requires_too_many_replicas(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 	return g && n->config[CONFIG_MIN_REPLICAS] >= (int64_t)g->member_count;
 }
 
-/* Watches for redirections to "?" at a cost that does not grow with the cluster: at the first master, at one more in turn,
- * and at those that have them. */
+/* Selects the masters to check often for redirections to "?" (a missing host name). To keep the
+ * cost constant: the first master, one more in rotation, and those known to be affected. */
 static bool may_redirect_nowhere(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
@@ -243,19 +244,22 @@ static bool may_redirect_nowhere(const struct model *m, const struct node *n)
 	       d->groups[(size_t)(model_now_ms(m) / 1000) % d->group_count]->id == n->group_id;
 }
 
-/* Who cannot write at 3 a.m., or may not fail over, changes one of these and looks whether it helped. */
+/* Polls every second for settings that an operator may be fixing, so that the result shows
+ * promptly. */
 int64_t server_config_poll_interval_ms(const struct model *m, const struct node *n,
 				       enum server_config c)
 {
-	bool hurries =
-	    c == CONFIG_STOP_WRITES || (c == CONFIG_NOTIFIES && misses_notifications(m, n)) ||
-	    (c == CONFIG_READ_ONLY && n->config[c] == 0) ||
-	    (c == CONFIG_ENDPOINTS && may_redirect_nowhere(m, n)) ||
-	    (c == CONFIG_MIN_REPLICAS && (n->info.role == ROLE_MASTER || wants_too_many(m, n)));
-	return hurries ? 900 : 60000;
+	bool is_urgent = c == CONFIG_STOP_WRITES ||
+			 (c == CONFIG_NOTIFIES && misses_notifications(m, n)) ||
+			 (c == CONFIG_READ_ONLY && n->config[c] == 0) ||
+			 (c == CONFIG_ENDPOINTS && may_redirect_nowhere(m, n)) ||
+			 (c == CONFIG_MIN_REPLICAS &&
+			  (n->info.role == ROLE_MASTER || requires_too_many_replicas(m, n)));
+	return is_urgent ? 900 : 60000;
 }
 
-/* Busy or loading says nothing of what it may be asked. */
+/* Records whether CONFIG GET is forbidden. Temporary errors such as BUSY and LOADING are
+ * ignored. */
 void config_answer(struct model *m, const struct observation *obs, struct node *n)
 {
 	enum server_error refused = ERROR_NONE;
@@ -281,7 +285,7 @@ void apply_config(struct model *m, const struct observation *obs, struct node *n
 	}
 }
 
-/* --- the configuration file ----------------------------------------------------------------------- */
+/* --- the configuration file ------------------------------------------------------------------- */
 
 static bool keeps_role_in_file(const struct node *n)
 {
@@ -297,7 +301,7 @@ const char *server_role_persistence_error(const struct node *n)
 	return n->rewrites_fail ? "it cannot write its configuration file" : NULL;
 }
 
-/* A failed CONFIG REWRITE is counted as ERR. Before 7.0 all of CONFIG is counted as one command. */
+/* A failed CONFIG REWRITE increments the ERR count. Only 7.0+ has commandstats for subcommands. */
 bool server_config_needs_rewrite_check(const struct node *n, int64_t errors)
 {
 	if (n->rewrites_fail)

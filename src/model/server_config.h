@@ -9,11 +9,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/*
- * Lists the settings that redoubt reads with CONFIG GET. Each row is X(enum value, name, part,
- * server default). io/redis/settings.c parses the values; yes is 1 and no is 0. A setting with several
- * values has consecutive rows that differ in `part`. Never list a password or another secret.
- */
+/* Lists the settings that redoubt reads with CONFIG GET. Each row is X(enum value, name, part,
+ * server default). io/redis/settings.c parses the values; yes is 1 and no is 0. A setting with
+ * several values has consecutive rows that differ in `part`. Never list a password or another
+ * secret. */
 #define SERVER_CONFIG(X)                                                                           \
 	X(CONFIG_NODE_TIMEOUT, "cluster-node-timeout", "", 15000)            /* ms */              \
 	X(CONFIG_VALIDITY_FACTOR, "cluster-replica-validity-factor", "", 10) /* 0: no limit */     \
@@ -41,7 +40,7 @@
 	X(CONFIG_IGNORES_MAXMEMORY, "replica-ignore-maxmemory", "", 1)                             \
 	X(CONFIG_SLOW_LOG_US, "slowlog-log-slower-than", "", 10000) /* negative: off */            \
 	X(CONFIG_LATENCY_MS, "latency-monitor-threshold", "", 0)    /* 0: off */                   \
-	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* size of dump.rdb; see io/poll/watch_rdb_file.c */      \
+	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* size of dump.rdb; see io/poll/watch_rdb_file.c */   \
 	/* settings that health checks need; they are requested last */                            \
 	X(CONFIG_DATABASES, "databases", "", 16)                                                   \
 	X(CONFIG_NOTIFIES, "notify-keyspace-events", "", 0)           /* 1: any events */          \
@@ -71,11 +70,9 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
  */
 int64_t server_config_poll_interval_ms(const struct model *m, const struct node *n,
 				       enum server_config c);
-/*
- * Returns the value of setting c that n last reported, or else the server default. Sets *told to
- * true if n reported the value. told may be NULL.
- */
-int64_t server_config_of(const struct node *n, enum server_config c, bool *told);
+/* Returns the value of setting c that n last reported, or else the server default. Sets
+ * *is_reported to true if n reported the value. is_reported may be NULL. */
+int64_t server_config_of(const struct node *n, enum server_config c, bool *is_reported);
 /*
  * True if redoubt's login shows that the server requires a password. False with TLS or a Unix
  * socket, where that is unknown.

@@ -17,7 +17,7 @@ static const struct {
 
 static const struct {
 	const char *name;
-	const char *domains[4]; /* up to a NULL */
+	const char *domains[4]; /* NULL-terminated */
 } providers[PROVIDER_COUNT] = {
     [PROVIDER_ELASTICACHE] = {"ElastiCache", {".cache.amazonaws.com"}},
     [PROVIDER_MEMORYDB] = {"MemoryDB", {NULL}},
@@ -73,7 +73,8 @@ static const char *provider_of_host(const char *host)
 	return NULL;
 }
 
-/* Returns the first member that has answered; NULL also under Sentinels, which do the failovers. */
+/* Returns the first member that has replied, or NULL. Always NULL for a Sentinel deployment,
+ * because the Sentinels perform its failovers. */
 static const struct node *representative(const struct model *m, const struct deployment *d)
 {
 	if (!d || d->kind == KIND_SENTINEL)

@@ -7,8 +7,8 @@
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
 
-/* The common part of the text is all that is needed: it is the same whatever a server's port is. */
-static void take_host(const struct node *n, struct short_names *out)
+/* Stores n's formatted address without the port number, such as "127.0.0.1:". */
+static void store_host_prefix(const struct node *n, struct short_names *out)
 {
 	char text[ENDPOINT_TEXT_BYTES];
 	const char *port = strrchr(endpoint_format(&n->addr, text), ':');
@@ -36,37 +36,38 @@ void short_names_of(const struct model *m, const struct deployment *d, struct sh
 			first = n;
 	}
 	if (first && one_host)
-		take_host(first, out);
+		store_host_prefix(first, out);
 	else if (first && one_port && !first->is_sentinel)
 		snprintf(out->port, sizeof(out->port), ":%u", (unsigned)first->addr.port);
 }
 
-static bool in_address(char c)
+static bool is_address_char(char c)
 {
 	return isalnum((unsigned char)c) || (c && strchr(".:-_[]", c));
 }
 
-/* How many bytes of an address at s can go. */
-static size_t spare(const struct short_names *s, char last, const char *at)
+/* Returns the length of the shared host or port at `at`, or 0. `last` is the preceding
+ * character. */
+static size_t removable_length(const struct short_names *s, char last, const char *at)
 {
 	size_t host = strlen(s->host), port = strlen(s->port);
 
 	if (host > 0 && strncmp(at, s->host, host) == 0 && isdigit((unsigned char)at[host]) &&
-	    !in_address(last))
+	    !is_address_char(last))
 		return host;
 	if (port > 0 && strncmp(at, s->port, port) == 0 && !isdigit((unsigned char)at[port]) &&
-	    in_address(last))
+	    is_address_char(last))
 		return port;
 	return 0;
 }
 
 void short_names_apply(const struct short_names *s, char *text, size_t size)
 {
-	char last = '\0', *to = text; /* last: of the text as it was */
+	char last = '\0', *to = text; /* last: the previous character of the original text */
 
 	node_names_apply(s->model, s->deployment_id, text, size);
 	for (const char *at = text; *at; last = *at++) {
-		at += spare(s, last, at);
+		at += removable_length(s, last, at);
 		if (!*at)
 			break;
 		*to++ = *at;

@@ -18,10 +18,8 @@ struct short_names {
 };
 
 void short_names_of(const struct model *m, const struct deployment *d, struct short_names *out);
-/*
- * Replaces every address in text by the node's name, or else removes the shared host or port. A name
- * can be longer than the address, so `size` is that of the buffer.
- */
+/* Replaces every address in text by the node's name, or else removes the shared host or port. A
+ * name can be longer than the address, so `size` is that of the buffer. */
 void short_names_apply(const struct short_names *s, char *text, size_t size);
 
 #endif

@@ -6,12 +6,12 @@
 #include "base/number.h"
 #include "base/text.h"
 
-#define PART_MOST 999
+#define PART_MAX 999
 
 static const char *const product_names[] = {
     [PRODUCT_EITHER] = "", [PRODUCT_REDIS] = "Redis", [PRODUCT_VALKEY] = "Valkey"};
 
-static enum product take_product(const char **text)
+static enum product parse_product(const char **text)
 {
 	for (enum product p = PRODUCT_REDIS; p <= PRODUCT_VALKEY; p++) {
 		size_t len = strlen(product_names[p]);
@@ -24,8 +24,9 @@ static enum product take_product(const char **text)
 	return PRODUCT_EITHER;
 }
 
-/* Takes up to three numbers with dots between them. Returns the rest of the text; NULL: a number is missing. */
-static const char *take_numbers(const char *text, struct version *out)
+/* Parses up to three dot-separated numbers. Returns the rest of the text, or NULL if a number is
+ * missing. */
+static const char *parse_numbers(const char *text, struct version *out)
 {
 	int *const parts[] = {&out->major, &out->minor, &out->patch};
 
@@ -34,7 +35,7 @@ static const char *take_numbers(const char *text, struct version *out)
 		size_t len = strspn(text, "0123456789");
 		int64_t value;
 
-		if (!number_parse(text, len, i == 0, PART_MOST, &value))
+		if (!number_parse(text, len, i == 0, PART_MAX, &value))
 			return NULL;
 		*parts[i] = (int)value;
 		if (i == 2 || text[len] != '.')
@@ -49,8 +50,8 @@ bool version_parse(const char *text, struct version *out)
 
 	*out = v;
 	text += strspn(text, " ");
-	v.product = take_product(&text);
-	text = take_numbers(text + (*text == 'v'), &v);
+	v.product = parse_product(&text);
+	text = parse_numbers(text + (*text == 'v'), &v);
 	if (!text || text[strspn(text, " ")] != '\0')
 		return false;
 	*out = v;
@@ -62,7 +63,7 @@ struct version version_of(const struct node *n)
 	struct version v = {.product = n->info.valkey ? PRODUCT_VALKEY : PRODUCT_REDIS};
 
 	if (n->info_at_ms == 0 || program_counts_records(n->info.program) ||
-	    !take_numbers(n->info.version, &v))
+	    !parse_numbers(n->info.version, &v))
 		return (struct version){0};
 	return v;
 }

@@ -10,7 +10,7 @@
 static const int all_ports[] = {21001, 21002, 21003, 26001, 26002, 26003};
 #define SERVERS (sizeof(all_ports) / sizeof(all_ports[0]))
 
-static void answer(struct world *w, int port)
+static void reply_to_poll(struct world *w, int port)
 {
 	if (node_at(w, port)->link.state != LINK_UP)
 		link_up(w, port);
@@ -34,7 +34,7 @@ static struct world silent_world(size_t count)
 	for (int second = 0; second < 26; second++) {
 		tick(&w, 1000);
 		for (size_t i = second < 3 ? 0 : count; i < SERVERS; i++)
-			answer(&w, all_ports[i]);
+			reply_to_poll(&w, all_ports[i]);
 		for (size_t i = 0; second == 5 && i < count; i++)
 			link_state(&w, id_at(&w, all_ports[i]), LINK_SILENT, "no reply within 2 s");
 	}
@@ -47,7 +47,7 @@ static void count_alert(void *owner, const struct active_alert *t)
 	++*(int *)owner;
 }
 
-static void silence_of_all_is_no_outage(void **state)
+static void timeout_of_all_servers_is_not_reported_as_outage(void **state)
 {
 	struct world w = silent_world(SERVERS);
 	struct readiness ready;
@@ -68,7 +68,7 @@ static void silence_of_all_is_no_outage(void **state)
 	world_end(&w);
 }
 
-static void servers_that_reconnect_one_by_one_leave_no_trace(void **state)
+static void staggered_reconnects_log_no_link_events_or_outage(void **state)
 {
 	struct world w = silent_world(SERVERS);
 	struct outages outages;
@@ -76,7 +76,7 @@ static void servers_that_reconnect_one_by_one_leave_no_trace(void **state)
 	(void)state;
 	for (size_t i = SERVERS; i-- > 0;) {
 		assert_int_equal(line_of(&w).health, HEALTH_UNKNOWN);
-		answer(&w, all_ports[i]);
+		reply_to_poll(&w, all_ports[i]);
 		tick(&w, 200);
 	}
 	assert_string_equal(line_of(&w).state, "OK");
@@ -88,14 +88,14 @@ static void servers_that_reconnect_one_by_one_leave_no_trace(void **state)
 	world_end(&w);
 }
 
-static void a_master_that_stays_silent_is_reported_afterwards(void **state)
+static void silent_master_is_reported_after_contact_returns(void **state)
 {
 	struct world w = silent_world(SERVERS);
 
 	(void)state;
 	for (int second = 0; second < 12; second++) {
 		for (size_t i = 1; i < SERVERS; i++)
-			answer(&w, all_ports[i]);
+			reply_to_poll(&w, all_ports[i]);
 		tick(&w, 1000);
 	}
 	assert_string_equal(line_of(&w).state, "NO ANSWER");
@@ -103,13 +103,13 @@ static void a_master_that_stays_silent_is_reported_afterwards(void **state)
 	world_end(&w);
 }
 
-static void a_master_that_restarted_meanwhile_had_an_outage(void **state)
+static void master_restart_during_contact_loss_is_reported(void **state)
 {
 	struct world w = silent_world(SERVERS);
 
 	(void)state;
 	for (size_t i = 1; i < SERVERS; i++)
-		answer(&w, all_ports[i]);
+		reply_to_poll(&w, all_ports[i]);
 	link_up(&w, 21001);
 	info_master_as(&w, id_at(&w, 21001), "standalone", 1, 5000,
 		       LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
@@ -119,12 +119,12 @@ static void a_master_that_restarted_meanwhile_had_an_outage(void **state)
 	world_end(&w);
 }
 
-static void the_outage_of_a_failover_meanwhile_has_no_known_length(void **state)
+static void failover_during_contact_loss_has_unknown_downtime(void **state)
 {
 	struct world w = silent_world(SERVERS);
 
 	(void)state;
-	answer(&w, 26001);
+	reply_to_poll(&w, 26001);
 	message(&w, 26001, "+odown", ABOUT_MASTER);
 	message(&w, 26001, "+try-failover", ABOUT_MASTER);
 	message(&w, 26001, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
@@ -136,7 +136,7 @@ static void the_outage_of_a_failover_meanwhile_has_no_known_length(void **state)
 	world_end(&w);
 }
 
-static void one_server_that_answers_proves_the_network(void **state)
+static void one_responding_server_rules_out_contact_loss(void **state)
 {
 	struct world w = silent_world(SERVERS - 1);
 
@@ -146,7 +146,7 @@ static void one_server_that_answers_proves_the_network(void **state)
 	world_end(&w);
 }
 
-static void refused_connections_prove_the_network(void **state)
+static void refused_connections_end_contact_loss(void **state)
 {
 	struct world w = silent_world(SERVERS);
 
@@ -159,7 +159,7 @@ static void refused_connections_prove_the_network(void **state)
 	world_end(&w);
 }
 
-static void a_single_server_proves_nothing(void **state)
+static void timeout_of_only_server_is_not_contact_loss(void **state)
 {
 	struct world w = world_new();
 
@@ -215,7 +215,7 @@ static void a_stall_of_redoubt_does_not_hide_a_hung_master(void **state)
 	world_end(&w);
 }
 
-static void a_master_is_not_late_while_its_poll_is(void **state)
+static void poll_lag_does_not_make_master_overdue(void **state)
 {
 	struct world w = silent_world(0);
 
@@ -223,14 +223,14 @@ static void a_master_is_not_late_while_its_poll_is(void **state)
 	report_poll_lag(&w, "2000");
 	tick(&w, 3000);
 	for (size_t i = 1; i < SERVERS; i++)
-		answer(&w, all_ports[i]);
+		reply_to_poll(&w, all_ports[i]);
 	assert_string_equal(line_of(&w).state, "OK");
 	report_poll_lag(&w, "0");
 	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
 	world_end(&w);
 }
 
-/* Far from the servers, the first Sentinel's peers are listed and polled some round trips after its masters. */
+/* With high latency, the other Sentinels are polled noticeably later than the first. */
 static void sentinels_that_were_not_polled_yet_are_not_missing(void **state)
 {
 	struct world w = world_new();
@@ -250,8 +250,8 @@ static void sentinels_that_were_not_polled_yet_are_not_missing(void **state)
 	world_end(&w);
 }
 
-/* Far from the servers, the master's first INFO is on the screen before the replicas have answered. */
-static void replicas_that_were_not_polled_yet_are_no_warning(void **state)
+/* With high latency, the master's first INFO is displayed before the replicas have replied. */
+static void replicas_not_yet_polled_cause_no_warning(void **state)
 {
 	struct world w = world_new();
 
@@ -266,19 +266,19 @@ static void replicas_that_were_not_polled_yet_are_no_warning(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(silence_of_all_is_no_outage),
-	    cmocka_unit_test(servers_that_reconnect_one_by_one_leave_no_trace),
-	    cmocka_unit_test(a_master_that_stays_silent_is_reported_afterwards),
-	    cmocka_unit_test(a_master_that_restarted_meanwhile_had_an_outage),
-	    cmocka_unit_test(the_outage_of_a_failover_meanwhile_has_no_known_length),
-	    cmocka_unit_test(one_server_that_answers_proves_the_network),
-	    cmocka_unit_test(refused_connections_prove_the_network),
-	    cmocka_unit_test(a_single_server_proves_nothing),
+	    cmocka_unit_test(timeout_of_all_servers_is_not_reported_as_outage),
+	    cmocka_unit_test(staggered_reconnects_log_no_link_events_or_outage),
+	    cmocka_unit_test(silent_master_is_reported_after_contact_returns),
+	    cmocka_unit_test(master_restart_during_contact_loss_is_reported),
+	    cmocka_unit_test(failover_during_contact_loss_has_unknown_downtime),
+	    cmocka_unit_test(one_responding_server_rules_out_contact_loss),
+	    cmocka_unit_test(refused_connections_end_contact_loss),
+	    cmocka_unit_test(timeout_of_only_server_is_not_contact_loss),
 	    cmocka_unit_test(a_stall_of_redoubt_is_no_loss_of_contact),
 	    cmocka_unit_test(a_stall_of_redoubt_does_not_hide_a_hung_master),
-	    cmocka_unit_test(a_master_is_not_late_while_its_poll_is),
+	    cmocka_unit_test(poll_lag_does_not_make_master_overdue),
 	    cmocka_unit_test(sentinels_that_were_not_polled_yet_are_not_missing),
-	    cmocka_unit_test(replicas_that_were_not_polled_yet_are_no_warning),
+	    cmocka_unit_test(replicas_not_yet_polled_cause_no_warning),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

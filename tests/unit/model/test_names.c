@@ -1,13 +1,13 @@
-/* Identity is a node, not a text: servers that go by a host name here and by an address there, and
- * entries of lists that have no address at all. */
+/* Tests node identity for servers that are known by both host name and IP address, and for Sentinel
+ * entries without an address. */
 #include "config.h"
 
 #include "analysis/failover/forecast.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "tests/unit/helpers/observe.h"
 
-/* The Sentinel names the master by its host name, and the others by its address. */
-static void names_master(struct world *w, int sentinel_port, const char *host, uint32_t flags)
+/* Makes one Sentinel report the master at `host`. */
+static void report_master_at(struct world *w, int sentinel_port, const char *host, uint32_t flags)
 {
 	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER | flags);
 
@@ -15,13 +15,13 @@ static void names_master(struct world *w, int sentinel_port, const char *host, u
 	listed(w, ASK_SENTINEL_MASTERS, id_at(w, sentinel_port), NULL, &item, 1);
 }
 
-/* The master has answered under both of them. */
+/* Returns a world in which the master has replied at both its host name and its IP address. */
 static struct world two_names_world(void)
 {
 	struct world w = sentinel_world();
 	uint32_t id;
 
-	names_master(&w, 26002, "db1", 0);
+	report_master_at(&w, 26002, "db1", 0);
 	id = find_at(&w, "db1", 21001)->id;
 	link_state(&w, id, LINK_UP, NULL);
 	info_master_as(&w, id, "standalone", 21001, 5000,
@@ -29,7 +29,7 @@ static struct world two_names_world(void)
 	return w;
 }
 
-static void one_master_under_two_names(void **state)
+static void master_known_by_name_and_address_is_one_node(void **state)
 {
 	struct world w = two_names_world();
 	struct endpoint name = at_host("db1", 21001), addr = at_host(HOST, 21001),
@@ -48,20 +48,21 @@ static void one_master_under_two_names(void **state)
 	world_end(&w);
 }
 
-static void down_is_counted_whatever_it_is_called(void **state)
+static void down_votes_are_counted_across_name_and_address(void **state)
 {
 	struct world w = two_names_world();
 
 	(void)state;
 	for (int port = 26001; port <= 26003; port++)
-		names_master(&w, port, port == 26002 ? "db1" : HOST, SFLAG_S_DOWN | SFLAG_O_DOWN);
+		report_master_at(&w, port, port == 26002 ? "db1" : HOST,
+				 SFLAG_S_DOWN | SFLAG_O_DOWN);
 	assert_int_equal(group_sdown_count(w.m, group_of(&w, 21001)), 3);
 	assert_int_equal(group_odown_count(w.m, group_of(&w, 21001)), 3);
 	world_end(&w);
 }
 
-/* One Sentinel lists a replica by name and by address: there is nobody else to choose. */
-static void listed_twice_is_one_candidate(void **state)
+/* The Sentinels list the only replica twice: by name and by address. */
+static void replica_listed_twice_is_one_candidate(void **state)
 {
 	struct world w = sentinel_world();
 	struct sentinel_instance list[2] = {instance("a", 21002, SFLAG_SLAVE),
@@ -83,7 +84,7 @@ static void listed_twice_is_one_candidate(void **state)
 	assert_int_equal(f.count, 1);
 	assert_string_equal(f.text, "the only one that can be promoted");
 	assert_int_equal(f.candidate_id, id_at(&w, 21002));
-	/* The next list says the same. */
+	/* The next poll gives the same result. */
 	w.now += 1000;
 	for (int port = 26001; port <= 26003; port++)
 		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", list, 2);
@@ -95,10 +96,9 @@ static void listed_twice_is_one_candidate(void **state)
 	world_end(&w);
 }
 
-/* --- entries without an address
- * ------------------------------------------------------------------- */
+/* --- entries without an address --------------------------------------------------------------- */
 
-static void a_replica_whose_name_is_gone(void **state)
+static void unresolvable_replica_is_shown_but_not_eligible(void **state)
 {
 	struct world w = sentinel_world();
 	struct sentinel_instance list[3] = {unresolved(":6379", SFLAG_SLAVE),
@@ -106,7 +106,7 @@ static void a_replica_whose_name_is_gone(void **state)
 					    instance("b", 21003, SFLAG_SLAVE)};
 	const struct group *g = group_of(&w, 21001);
 	const struct node *n = NULL;
-	char words[FORECAST_REASONS_BYTES];
+	char text[FORECAST_REASONS_BYTES];
 	struct forecast f;
 	struct verdict v;
 
@@ -131,19 +131,19 @@ static void a_replica_whose_name_is_gone(void **state)
 	assert_true(f.known);
 	assert_int_equal(f.eligible, 2);
 	assert_int_equal(f.replicas[2].node_id, n->id);
-	assert_string_equal(forecast_reasons(&f.replicas[2], words),
+	assert_string_equal(forecast_reasons(&f.replicas[2], text),
 			    "its name does not resolve at the Sentinel");
 	world_end(&w);
 }
 
-static void lists_masters(struct world *w, int port, struct sentinel_instance *list, size_t count)
+static void report_masters(struct world *w, int port, struct sentinel_instance *list, size_t count)
 {
 	listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, list, count);
 }
 
-/* Two masters, of which one has no address: both are shown, and when its name resolves it is that
- * server. */
-static void a_master_whose_name_is_gone(void **state)
+/* One of two masters has no address. Both are shown, and the placeholder becomes the real server
+ * once its name resolves. */
+static void unresolvable_master_is_critical_and_merged_once_resolved(void **state)
 {
 	struct world w = sentinel_world();
 	struct sentinel_instance list[2] = {instance("mymaster", 21001, SFLAG_MASTER),
@@ -156,7 +156,7 @@ static void a_master_whose_name_is_gone(void **state)
 
 	(void)state;
 	for (int port = 26001; port <= 26003; port++)
-		lists_masters(&w, port, list, 2);
+		report_masters(&w, port, list, 2);
 	assert_int_equal(d->group_count, 2);
 	g = d->groups[1];
 	assert_string_equal(g->name, "old");
@@ -169,10 +169,10 @@ static void a_master_whose_name_is_gone(void **state)
 	assert_string_equal(group_status(w.m, g), "sdown");
 	health_group(w.m, d->groups[0], w.now, &v);
 	assert_int_equal(v.health, HEALTH_OK);
-	/* One of them knows the address: the others say nothing against it. */
+	/* One Sentinel resolves the name; the others do not count as disagreeing. */
 	w.now += 1000;
 	list[1] = instance("old", 21009, SFLAG_MASTER);
-	lists_masters(&w, 26001, list, 2);
+	report_masters(&w, 26001, list, 2);
 	assert_int_equal(model_node_resolve(w.m, id), id_at(&w, 21009));
 	assert_int_equal(model_node_resolve(w.m, g->master_id), id_at(&w, 21009));
 	assert_int_equal(node_at(&w, 21009)->link.state, LINK_NONE);
@@ -183,7 +183,7 @@ static void a_master_whose_name_is_gone(void **state)
 	world_end(&w);
 }
 
-static void a_sentinel_whose_name_is_gone(void **state)
+static void unresolvable_sentinel_is_counted_once(void **state)
 {
 	struct world w = sentinel_world();
 	struct sentinel_instance peer = unresolved("", SFLAG_SENTINEL);
@@ -203,15 +203,13 @@ static void a_sentinel_whose_name_is_gone(void **state)
 	world_end(&w);
 }
 
-/* --- host names in a cluster
- * ---------------------------------------------------------------------- */
+/* --- host names in a cluster ------------------------------------------------------------------ */
 
 #define LINE_NAMED(id, port, my, name, slots)                                                      \
 	id " 127.0.0.1:" #port "@1" #port "," name " " my "master - 0 0 1 connected " slots "\n"
 
-/* MOVED may name it by either, and a target that was written by its name and is dead is one of
- * them. */
-static void a_cluster_node_has_two_names(void **state)
+/* MOVED may use the host name or the IP address. A dead target given by name is matched too. */
+static void cluster_node_is_found_by_host_name_and_address(void **state)
 {
 	struct world w = world_new();
 	uint32_t dead = target_host(&w, "n2", 7002);
@@ -236,9 +234,9 @@ static void a_cluster_node_has_two_names(void **state)
 	n = node_at(&w, 7002);
 	assert_int_equal(n->id, dead);
 	assert_string_equal(n->addr.host, HOST);
-	/* It is still tried where the operator said that it is. */
+	/* redoubt still connects to the name that the operator gave. */
 	assert_string_equal(n->dial.host, "n2");
-	/* Another name: the old one is nobody's. */
+	/* After a rename, the old host name matches no node. */
 	cluster_nodes(&w, 7001,
 		      LINE_NAMED(CID1, 7001, "myself,", "n1", "0-5460")
 			  LINE_NAMED(CID3, 7003, "", "m3", "10923-16383"));
@@ -247,8 +245,7 @@ static void a_cluster_node_has_two_names(void **state)
 	world_end(&w);
 }
 
-/* --- a name and an address of which neither answers
- * ------------------------------------------------ */
+/* --- a dead server known by name and by address ----------------------------------------------- */
 
 static void resolved(struct world *w, uint32_t id, const char *addrs)
 {
@@ -258,7 +255,7 @@ static void resolved(struct world *w, uint32_t id, const char *addrs)
 	apply(w, &o);
 }
 
-static void dead_under_two_names(void **state)
+static void dead_node_is_merged_only_if_name_resolves_unambiguously(void **state)
 {
 	static const struct {
 		const char *addrs;
@@ -272,7 +269,7 @@ static void dead_under_two_names(void **state)
 
 		target(&w, 21002);
 		link_up(&w, 21002);
-		/* Its replica names it by address, the operator by name. */
+		/* The replica knows the master by address; the operator gives its host name. */
 		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 10, "");
 		named = target_host(&w, "db1", 21001);
 		if (i % 2)
@@ -290,14 +287,14 @@ static void dead_under_two_names(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(one_master_under_two_names),
-	    cmocka_unit_test(down_is_counted_whatever_it_is_called),
-	    cmocka_unit_test(listed_twice_is_one_candidate),
-	    cmocka_unit_test(a_replica_whose_name_is_gone),
-	    cmocka_unit_test(a_master_whose_name_is_gone),
-	    cmocka_unit_test(a_sentinel_whose_name_is_gone),
-	    cmocka_unit_test(a_cluster_node_has_two_names),
-	    cmocka_unit_test(dead_under_two_names),
+	    cmocka_unit_test(master_known_by_name_and_address_is_one_node),
+	    cmocka_unit_test(down_votes_are_counted_across_name_and_address),
+	    cmocka_unit_test(replica_listed_twice_is_one_candidate),
+	    cmocka_unit_test(unresolvable_replica_is_shown_but_not_eligible),
+	    cmocka_unit_test(unresolvable_master_is_critical_and_merged_once_resolved),
+	    cmocka_unit_test(unresolvable_sentinel_is_counted_once),
+	    cmocka_unit_test(cluster_node_is_found_by_host_name_and_address),
+	    cmocka_unit_test(dead_node_is_merged_only_if_name_resolves_unambiguously),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -30,7 +30,7 @@ static struct headline headline(const struct world *w)
 	return h;
 }
 
-static void providers(void **state)
+static void provider_is_detected_from_info_or_host_name(void **state)
 {
 	static const char *const cases[][3] = {
 	    {HOST, "os:Amazon MemoryDB\r\n", "MemoryDB"},
@@ -49,7 +49,7 @@ static void providers(void **state)
 	}
 }
 
-static void a_providers_replica_may_be_unreachable(void **state)
+static void unreachable_replica_of_managed_service_causes_no_warning(void **state)
 {
 	struct world w = master_at(HOST, MANAGED);
 
@@ -74,7 +74,7 @@ static struct headline after_crash(const char *more)
 	return h;
 }
 
-static void no_failover_is_advised(void **state)
+static void failover_is_not_advised_for_managed_or_untested_servers(void **state)
 {
 	struct headline managed = after_crash(MANAGED);
 
@@ -86,7 +86,7 @@ static void no_failover_is_advised(void **state)
 	assert_string_equal(managed.todo, "check the ElastiCache console");
 }
 
-static void no_untested_action_opens(void **state)
+static void modifying_actions_are_blocked_on_untested_servers(void **state)
 {
 	struct world w = master_at(HOST, "kvrocks_version:2.13.0\r\n");
 	const struct action_context on = {.deployment_id = only_deployment(&w)->id,
@@ -112,10 +112,10 @@ static void no_untested_action_opens(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(providers),
-	    cmocka_unit_test(a_providers_replica_may_be_unreachable),
-	    cmocka_unit_test(no_failover_is_advised),
-	    cmocka_unit_test(no_untested_action_opens),
+	    cmocka_unit_test(provider_is_detected_from_info_or_host_name),
+	    cmocka_unit_test(unreachable_replica_of_managed_service_causes_no_warning),
+	    cmocka_unit_test(failover_is_not_advised_for_managed_or_untested_servers),
+	    cmocka_unit_test(modifying_actions_are_blocked_on_untested_servers),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
