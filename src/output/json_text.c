@@ -6,15 +6,15 @@
 
 #include "base/number.h"
 
-static int add_piece(const char *piece, size_t len, void *out)
+static int add_chunk(const char *chunk, size_t len, void *out)
 {
-	buf_add(out, piece, len);
+	buf_add(out, chunk, len);
 	return 0;
 }
 
 static void add_by_jansson(const json_t *value, struct buf *out)
 {
-	json_dump_callback(value, add_piece, out, JSON_ENCODE_ANY | JSON_REAL_PRECISION(10));
+	json_dump_callback(value, add_chunk, out, JSON_ENCODE_ANY | JSON_REAL_PRECISION(10));
 }
 
 static void add_string(const char *s, size_t len, struct buf *out)
@@ -35,13 +35,13 @@ static void add_string(const char *s, size_t len, struct buf *out)
 	buf_addch(out, '"');
 }
 
-static void add_line(size_t blanks, struct buf *out)
+static void add_newline(size_t blanks, struct buf *out)
 {
 	static const char line[] = "\n                ";
-	const size_t most = sizeof(line) - 2;
+	const size_t max = sizeof(line) - 2;
 
-	buf_add(out, line, 1 + (blanks < most ? blanks : most));
-	for (; blanks > most; blanks--)
+	buf_add(out, line, 1 + (blanks < max ? blanks : max));
+	for (; blanks > max; blanks--)
 		buf_addch(out, ' ');
 }
 
@@ -54,18 +54,19 @@ static void begin_item(struct level at, size_t index, struct buf *out)
 	if (index > 0)
 		buf_addch(out, ',');
 	if (at.indent > 0)
-		add_line(at.blanks, out);
+		add_newline(at.blanks, out);
 }
 
 static void add_value(json_t *value, struct level at, struct buf *out);
 
-static void add_items(json_t *all, struct level at, struct buf *out)
+static void add_items(json_t *container, struct level at, struct buf *out)
 {
 	const struct level inside = {at.indent, at.blanks + at.indent};
 	size_t count = 0;
 
-	buf_addch(out, json_is_array(all) ? '[' : '{');
-	for (void *it = json_object_iter(all); it; it = json_object_iter_next(all, it)) {
+	buf_addch(out, json_is_array(container) ? '[' : '{');
+	for (void *it = json_object_iter(container); it;
+	     it = json_object_iter_next(container, it)) {
 		const char *key = json_object_iter_key(it);
 
 		begin_item(inside, count++, out);
@@ -73,13 +74,13 @@ static void add_items(json_t *all, struct level at, struct buf *out)
 		buf_add(out, ": ", at.indent > 0 ? 2 : 1);
 		add_value(json_object_iter_value(it), inside, out);
 	}
-	for (; count < json_array_size(all); count++) {
+	for (; count < json_array_size(container); count++) {
 		begin_item(inside, count, out);
-		add_value(json_array_get(all, count), inside, out);
+		add_value(json_array_get(container, count), inside, out);
 	}
 	if (count > 0)
 		begin_item(at, 0, out);
-	buf_addch(out, json_is_array(all) ? ']' : '}');
+	buf_addch(out, json_is_array(container) ? ']' : '}');
 }
 
 static void add_value(json_t *value, struct level at, struct buf *out)

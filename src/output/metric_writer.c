@@ -7,24 +7,25 @@
 #include "base/mem.h"
 #include "base/text.h"
 
-struct called {
+struct deployment_label {
 	const struct deployment *d;
-	size_t nth; /* of those with this name */
+	size_t nth; /* 1-based position among deployments with the same name */
 };
 
-/* --- deployments by name ------------------------------------------------------------------------- */
+/* --- deployments by name ---------------------------------------------------------------------- */
 
 static int by_id(const void *a, const void *b)
 {
-	uint32_t x = ((const struct called *)a)->d->id, y = ((const struct called *)b)->d->id;
+	uint32_t x = ((const struct deployment_label *)a)->d->id,
+		 y = ((const struct deployment_label *)b)->d->id;
 
 	return (x > y) - (x < y);
 }
 
 static int by_name(const void *a, const void *b)
 {
-	int order =
-	    strcmp(((const struct called *)a)->d->name, ((const struct called *)b)->d->name);
+	int order = strcmp(((const struct deployment_label *)a)->d->name,
+			   ((const struct deployment_label *)b)->d->name);
 
 	return order ? order : by_id(a, b);
 }
@@ -35,25 +36,25 @@ void metrics_disambiguate(struct metrics *w)
 	size_t cursor = 0, cap = 0;
 
 	while ((d = model_next_deployment(w->m, &cursor))) {
-		w->called = mem_grow(w->called, &cap, w->count + 1, sizeof(*w->called));
-		w->called[w->count++] = (struct called){.d = d, .nth = 1};
+		w->labels = mem_grow(w->labels, &cap, w->count + 1, sizeof(*w->labels));
+		w->labels[w->count++] = (struct deployment_label){.d = d, .nth = 1};
 	}
 	if (w->count == 0)
 		return;
-	qsort(w->called, w->count, sizeof(*w->called), by_name);
+	qsort(w->labels, w->count, sizeof(*w->labels), by_name);
 	for (size_t i = 1; i < w->count; i++)
-		if (strcmp(w->called[i].d->name, w->called[i - 1].d->name) == 0)
-			w->called[i].nth = w->called[i - 1].nth + 1;
-	qsort(w->called, w->count, sizeof(*w->called), by_id);
+		if (strcmp(w->labels[i].d->name, w->labels[i - 1].d->name) == 0)
+			w->labels[i].nth = w->labels[i - 1].nth + 1;
+	qsort(w->labels, w->count, sizeof(*w->labels), by_id);
 }
 
-static const char *called(const struct metrics *w, const struct deployment *d, char *out,
-			  size_t size)
+static const char *unique_name(const struct metrics *w, const struct deployment *d, char *out,
+			       size_t size)
 {
-	const struct called key = {.d = d}, *found = NULL;
+	const struct deployment_label key = {.d = d}, *found = NULL;
 
-	if (w->called)
-		found = bsearch(&key, w->called, w->count, sizeof(key), by_id);
+	if (w->labels)
+		found = bsearch(&key, w->labels, w->count, sizeof(key), by_id);
 	if (!found || found->nth == 1)
 		return d->name;
 	text_format(out, size, "%s #%zu", d->name, found->nth);
@@ -62,10 +63,10 @@ static const char *called(const struct metrics *w, const struct deployment *d, c
 
 void metrics_end(struct metrics *w)
 {
-	free(w->called);
+	free(w->labels);
 }
 
-/* --- lines ------------------------------------------------------------------------------------- */
+/* --- lines ------------------------------------------------------------------------------------ */
 
 void metric_begin(struct metrics *w, const char *name, const char *type, const char *help)
 {
@@ -92,7 +93,7 @@ void metric_of_deployment(struct metrics *w, const struct deployment *d)
 	char name[NAME_BYTES + 12];
 
 	buf_addf(w->out, "%s{", w->name);
-	put_label(w, "deployment", called(w, d, name, sizeof(name)));
+	put_label(w, "deployment", unique_name(w, d, name, sizeof(name)));
 }
 
 void metric_label(struct metrics *w, const char *name, const char *value)

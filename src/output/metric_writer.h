@@ -11,7 +11,7 @@ struct metrics {
 	int64_t now_ms;
 	struct buf *out;
 	const char *name;
-	struct called *called; /* deployments sorted by id; owned */
+	struct deployment_label *labels; /* deployments sorted by id; owned */
 	size_t count;
 };
 

@@ -8,7 +8,8 @@
 
 void output_endpoints_text(const struct model *m, const struct deployment *d, struct buf *out);
 json_t *endpoints_json(const struct model *m, const struct deployment *d, int64_t now_ms);
-/* Marks writes as refused if the servers accept them, but the clients of an endpoint cannot write. */
+/* Marks writes as refused if the servers accept them, but the clients of an endpoint cannot
+ * write. */
 void endpoints_limit_writes(const struct model *m, const struct deployment *d,
 			    struct availability *writes);
 void output_metrics_endpoints(struct metrics *w);

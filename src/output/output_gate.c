@@ -47,7 +47,7 @@ static void add_nodes(const struct model *m, const uint32_t *ids, size_t count, 
 	}
 }
 
-/* --- may they stop? --------------------------------------------------------------------------- */
+/* --- output of --ok-to-stop ------------------------------------------------------------------- */
 
 json_t *output_stop_reasons(const struct model *m, const struct stop_verdict *v)
 {
@@ -98,10 +98,10 @@ void output_stop_text(const struct model *m, const uint32_t *ids, size_t count,
 		buf_addf(out, "  and %zu more\n", v->more);
 }
 
-/* --- is it ready? ----------------------------------------------------------------------------- */
+/* --- output of --wait-ready ------------------------------------------------------------------- */
 
 static const struct {
-	const char *name, *words;
+	const char *name, *text;
 } outcomes[] = {
     [WAITING_CONTINUES] = {"", "waiting"},
     [WAITING_READY] = {"ready", "ready"},
@@ -112,11 +112,11 @@ static const struct {
 
 static void add_detail(const struct model *m, const struct waiting_line *line, struct buf *out)
 {
-	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], text[REJOIN_TEXT_BYTES];
 
 	if (line->node)
 		buf_addf(out, "%s %s", endpoint_format(&line->node->addr, addr),
-			 rejoin_text(m, line->node, line->goal, &line->how, words));
+			 rejoin_text(m, line->node, line->goal, &line->how, text));
 	else if (line->outcome == WAITING_READY)
 		add_nodes(m, line->ids, line->count, out);
 	else if (line->unreached)
@@ -131,7 +131,7 @@ void output_waiting_text(const struct model *m, const struct waiting_line *line,
 	char iso[CLOCK_ISO_BYTES];
 
 	buf_addf(out, "%s  %s: ", clock_format_iso(line->wall_ms, iso),
-		 outcomes[line->outcome].words);
+		 outcomes[line->outcome].text);
 	add_detail(m, line, out);
 	buf_addstr(out, "\n");
 }

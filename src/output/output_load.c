@@ -11,7 +11,7 @@
 
 #define COMMANDS_LISTED 10
 
-/* "slow-command" is the cause "command". */
+/* Returns the problem's name without the prefix "slow-": "slow-command" becomes "command". */
 static const char *cause_id(const struct problem *p)
 {
 	const struct problem_row *row = problem_row(p->kind);
@@ -22,12 +22,12 @@ static const char *cause_id(const struct problem *p)
 		   : row->name;
 }
 
-/* --- text ---------------------------------------------------------------------------------------- */
+/* --- text ------------------------------------------------------------------------------------- */
 
 void output_text_slow(const struct model *m, const struct group *g, int64_t now_ms, struct buf *out)
 {
 	const struct format_ctx s = {.m = m, .now_ms = now_ms, .without_ages = true};
-	char words[PROBLEM_TEXT_BYTES], age[UNITS_FOR_BYTES];
+	char text[PROBLEM_TEXT_BYTES], age[UNITS_FOR_BYTES];
 	struct slow_causes c;
 
 	if (!slow_master_of(m, g, now_ms, &c))
@@ -35,13 +35,13 @@ void output_text_slow(const struct model *m, const struct group *g, int64_t now_
 	for (size_t i = 0; i < c.count; i++) {
 		bool has_age = i == 0 && c.items[i].since_ms != 0;
 
-		slow_cause_text(&s, &c.items[i], words, sizeof(words));
-		buf_addf(out, "  %-10s %s%s%s\n", i == 0 ? "slow" : "", words, has_age ? "," : "",
+		slow_cause_text(&s, &c.items[i], text, sizeof(text));
+		buf_addf(out, "  %-10s %s%s%s\n", i == 0 ? "slow" : "", text, has_age ? "," : "",
 			 has_age ? units_for(now_ms, c.items[i].since_ms, age) : "");
 	}
 }
 
-/* --- JSON ---------------------------------------------------------------------------------------- */
+/* --- JSON ------------------------------------------------------------------------------------- */
 
 static json_t *advice_json(const struct format_ctx *s, const struct problem *p)
 {
@@ -142,7 +142,7 @@ json_t *load_json(const struct node *n, int64_t now_ms)
 	return o;
 }
 
-/* --- metrics ------------------------------------------------------------------------------------- */
+/* --- metrics ---------------------------------------------------------------------------------- */
 
 /* The master that a series is about. */
 struct subject {
@@ -151,7 +151,7 @@ struct subject {
 	const struct node *n;
 };
 
-static void is_slow(struct metrics *w, const struct subject *s)
+static void write_slow(struct metrics *w, const struct subject *s)
 {
 	struct slow_causes c;
 	bool slow = slow_master_of(w->m, s->g, w->now_ms, &c);
@@ -160,7 +160,7 @@ static void is_slow(struct metrics *w, const struct subject *s)
 	metric_value(w, slow);
 }
 
-static void shares(struct metrics *w, const struct subject *s)
+static void write_cause_shares(struct metrics *w, const struct subject *s)
 {
 	struct slow_causes c;
 
@@ -175,7 +175,7 @@ static void shares(struct metrics *w, const struct subject *s)
 	}
 }
 
-static void longest_stop(struct metrics *w, const struct subject *s)
+static void write_longest_stall(struct metrics *w, const struct subject *s)
 {
 	struct slow_causes c;
 
@@ -185,15 +185,17 @@ static void longest_stop(struct metrics *w, const struct subject *s)
 	metric_real(w, (double)c.longest_stop_ms / 1000);
 }
 
-/* Begins a series with the command as commandstats spell it. False: it is one of those that a calm master does not keep. */
-static bool of_command(struct metrics *w, const struct subject *s, const struct command_stat *c)
+/* Starts a series labelled with the command's name in commandstats. Returns false for a duplicate,
+ * or for a command that used too little time to be tracked permanently. */
+static bool begin_command_series(struct metrics *w, const struct subject *s,
+				 const struct command_stat *c)
 {
 	char name[COMMAND_NAME_BYTES];
 
 	if (c->us < LOAD_COMMAND_LEAST_US || !endpoint_is_set(&s->n->addr))
 		return false;
 	for (const struct command_stat *before = s->n->load->commands; before < c; before++)
-		if (strcmp(before->name, c->name) == 0) /* long names are cut */
+		if (strcmp(before->name, c->name) == 0) /* truncated names can collide */
 			return false;
 	for (size_t i = 0; i < sizeof(name); i++) {
 		unsigned char byte = (unsigned char)c->name[i];
@@ -205,21 +207,21 @@ static bool of_command(struct metrics *w, const struct subject *s, const struct 
 	return true;
 }
 
-static void calls(struct metrics *w, const struct subject *s)
+static void write_calls(struct metrics *w, const struct subject *s)
 {
 	for (size_t i = 0; i < s->n->load->command_count; i++)
-		if (of_command(w, s, &s->n->load->commands[i]))
+		if (begin_command_series(w, s, &s->n->load->commands[i]))
 			metric_value(w, s->n->load->commands[i].calls);
 }
 
-static void durations(struct metrics *w, const struct subject *s)
+static void write_durations(struct metrics *w, const struct subject *s)
 {
 	for (size_t i = 0; i < s->n->load->command_count; i++)
-		if (of_command(w, s, &s->n->load->commands[i]))
+		if (begin_command_series(w, s, &s->n->load->commands[i]))
 			metric_seconds(w, (double)s->n->load->commands[i].us / 1e6);
 }
 
-static void cpu_seconds(struct metrics *w, const struct subject *s, double seconds)
+static void write_cpu_seconds(struct metrics *w, const struct subject *s, double seconds)
 {
 	if (seconds < 0 || !endpoint_is_set(&s->n->addr))
 		return;
@@ -227,35 +229,36 @@ static void cpu_seconds(struct metrics *w, const struct subject *s, double secon
 	metric_seconds(w, seconds);
 }
 
-static void cpu_user(struct metrics *w, const struct subject *s)
+static void write_cpu_user(struct metrics *w, const struct subject *s)
 {
-	cpu_seconds(w, s, s->n->info.cpu_user_s);
+	write_cpu_seconds(w, s, s->n->info.cpu_user_s);
 }
 
-static void cpu_system(struct metrics *w, const struct subject *s)
+static void write_cpu_system(struct metrics *w, const struct subject *s)
 {
-	cpu_seconds(w, s, s->n->info.cpu_system_s);
+	write_cpu_seconds(w, s, s->n->info.cpu_system_s);
 }
 
 static const struct {
 	const char *name, *type, *help;
-	void (*lines)(struct metrics *w, const struct subject *s);
+	void (*write_series)(struct metrics *w, const struct subject *s);
 } load_metrics[] = {
-    {"redoubt_slow", "gauge", "1 when the master answers, but lets its clients wait", is_slow},
+    {"redoubt_slow", "gauge", "1 when the master answers, but lets its clients wait", write_slow},
     {"redoubt_slow_share", "gauge", "The part of a slow master's time that a cause explains",
-     shares},
+     write_cause_shares},
     {"redoubt_longest_stop_seconds", "gauge", "The longest recent stall of a slow master",
-     longest_stop},
-    {"redis_commands_total", "counter", "Calls of a command at a master", calls},
+     write_longest_stall},
+    {"redis_commands_total", "counter", "Calls of a command at a master", write_calls},
     {"redis_commands_duration_seconds_total", "counter", "Time of a command at a master",
-     durations},
+     write_durations},
     {"redis_cpu_user_main_thread_seconds_total", "counter",
-     "User CPU time of a master's main thread", cpu_user},
+     "User CPU time of a master's main thread", write_cpu_user},
     {"redis_cpu_sys_main_thread_seconds_total", "counter",
-     "System CPU time of a master's main thread", cpu_system},
+     "System CPU time of a master's main thread", write_cpu_system},
 };
 
-static void each_master(struct metrics *w, void (*lines)(struct metrics *, const struct subject *))
+static void each_master(struct metrics *w,
+			void (*write_series)(struct metrics *, const struct subject *))
 {
 	struct subject s;
 	size_t cursor = 0;
@@ -265,7 +268,7 @@ static void each_master(struct metrics *w, void (*lines)(struct metrics *, const
 			s.g = s.d->groups[i];
 			s.n = model_node(w->m, s.g->master_id);
 			if (s.n && s.n->group_id == s.g->id && s.n->load && node_answers(s.n))
-				lines(w, &s);
+				write_series(w, &s);
 		}
 }
 
@@ -273,6 +276,6 @@ void output_metrics_load(struct metrics *w)
 {
 	for (size_t i = 0; i < sizeof(load_metrics) / sizeof(load_metrics[0]); i++) {
 		metric_begin(w, load_metrics[i].name, load_metrics[i].type, load_metrics[i].help);
-		each_master(w, load_metrics[i].lines);
+		each_master(w, load_metrics[i].write_series);
 	}
 }

@@ -1,6 +1,6 @@
-/* A snapshot as Prometheus reads it. What redis_exporter has as well has its names and meaning, so that dashboards go on
- * working; what only redoubt knows begins with redoubt_. Each name is written once, with all that have a value: an absent
- * one is left out, never 0. */
+/* Writes a snapshot as Prometheus metrics. Metrics that redis_exporter also has keep its names and
+ * meaning, so existing dashboards work; the others start with redoubt_. All series of a metric are
+ * written together. An unknown value is omitted, never written as 0. */
 #include "output/output_metrics.h"
 
 #include <stdlib.h>
@@ -20,9 +20,9 @@
 #include "output/output_metrics_servers.h"
 #include "analysis/sentinel/agreement_verdict.h"
 
-/* --- masters: what only redoubt knows -------------------------------------------------------------- */
+/* --- metrics per master ----------------------------------------------------------------------- */
 
-static void writes(struct metrics *w, const struct deployment *d, const struct group *g)
+static void write_writable(struct metrics *w, const struct deployment *d, const struct group *g)
 {
 	struct availability s;
 
@@ -33,11 +33,12 @@ static void writes(struct metrics *w, const struct deployment *d, const struct g
 	metric_value(w, s.state != AVAILABILITY_REFUSED);
 }
 
-static void ready(struct metrics *w, const struct deployment *d, const struct group *g)
+static void write_failover_possible(struct metrics *w, const struct deployment *d,
+				    const struct group *g)
 {
 	struct readiness r;
 
-	/* In a plain set nobody ever does. */
+	/* Standalone replication has no automatic failover. */
 	if (d->kind == KIND_REPLICATION)
 		return;
 	readiness_of(w->m, g, w->now_ms, &r);
@@ -47,7 +48,7 @@ static void ready(struct metrics *w, const struct deployment *d, const struct gr
 	metric_value(w, r.verdict != READY_NO && !r.by_hand);
 }
 
-static void candidate(struct metrics *w, const struct deployment *d, const struct group *g)
+static void write_candidate(struct metrics *w, const struct deployment *d, const struct group *g)
 {
 	struct forecast f;
 	const struct node *n;
@@ -62,7 +63,8 @@ static void candidate(struct metrics *w, const struct deployment *d, const struc
 	metric_value(w, 1);
 }
 
-static void at_risk(struct metrics *w, const struct deployment *d, const struct group *g)
+static void write_bytes_at_risk(struct metrics *w, const struct deployment *d,
+				const struct group *g)
 {
 	struct forecast f;
 
@@ -73,7 +75,7 @@ static void at_risk(struct metrics *w, const struct deployment *d, const struct 
 	metric_value(w, f.loss_bytes);
 }
 
-static void agree(struct metrics *w, const struct deployment *d, const struct group *g)
+static void write_agreement(struct metrics *w, const struct deployment *d, const struct group *g)
 {
 	struct agreement a;
 
@@ -86,8 +88,8 @@ static void agree(struct metrics *w, const struct deployment *d, const struct gr
 	metric_value(w, a.agree);
 }
 
-/* So that a query can ask for the servers of one master. */
-static void members(struct metrics *w, const struct deployment *d, const struct group *g)
+/* Maps instances to their master, so that a query can select the servers of one group. */
+static void write_members(struct metrics *w, const struct deployment *d, const struct group *g)
 {
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(w->m, g->member_ids[i]);
@@ -101,8 +103,9 @@ static void members(struct metrics *w, const struct deployment *d, const struct 
 	}
 }
 
-static void sentinels(struct metrics *w, const struct deployment *d, const struct group *g,
-		      size_t (*count)(const struct model *, const struct group *))
+static void write_sentinel_count(struct metrics *w, const struct deployment *d,
+				 const struct group *g,
+				 size_t (*count)(const struct model *, const struct group *))
 {
 	if (g->view_count == 0)
 		return;
@@ -110,8 +113,8 @@ static void sentinels(struct metrics *w, const struct deployment *d, const struc
 	metric_value(w, (int64_t)count(w->m, g));
 }
 
-/* The latest one that made a replica master. Of two Sentinels that tried at once the one that was not elected has a
- * record as well, and so has an attempt that failed: it counts only as long as there is nothing else. */
+/* Returns the latest failover that promoted a replica, or else the latest attempt. Failed attempts
+ * have records too, including that of a Sentinel that lost the election. */
 static const struct failover_record *latest_failover(const struct model *m, const struct group *g)
 {
 	const struct failover_record *attempt = NULL;
@@ -129,7 +132,8 @@ static const struct failover_record *latest_failover(const struct model *m, cons
 	return attempt;
 }
 
-static void last_begun(struct metrics *w, const struct deployment *d, const struct group *g)
+static void write_failover_start(struct metrics *w, const struct deployment *d,
+				 const struct group *g)
 {
 	const struct failover_record *f = latest_failover(w->m, g);
 
@@ -139,7 +143,8 @@ static void last_begun(struct metrics *w, const struct deployment *d, const stru
 	metric_value(w, f->wall_ms / 1000);
 }
 
-static void last_steps(struct metrics *w, const struct deployment *d, const struct group *g)
+static void write_failover_steps(struct metrics *w, const struct deployment *d,
+				 const struct group *g)
 {
 	const struct failover_record *f = latest_failover(w->m, g);
 
@@ -152,7 +157,8 @@ static void last_steps(struct metrics *w, const struct deployment *d, const stru
 	}
 }
 
-static void last_outage(struct metrics *w, const struct deployment *d, const struct group *g)
+static void write_failover_outage(struct metrics *w, const struct deployment *d,
+				  const struct group *g)
 {
 	const struct failover_record *f = latest_failover(w->m, g);
 	int64_t gap_ms = f ? failover_unwritable_ms(f) : FACT_UNKNOWN;
@@ -163,7 +169,7 @@ static void last_outage(struct metrics *w, const struct deployment *d, const str
 	metric_real(w, (double)gap_ms / 1000.0);
 }
 
-static void count_lost_writes(struct metrics *w, const struct deployment *d, const struct group *g)
+static void write_kept_writes(struct metrics *w, const struct deployment *d, const struct group *g)
 {
 	int64_t sum = 0;
 
@@ -177,8 +183,8 @@ static void count_lost_writes(struct metrics *w, const struct deployment *d, con
 	metric_value(w, sum);
 }
 
-/* Until somebody has said that he knows; left out while it is not known how much. */
-static void lost_bytes(struct metrics *w, const struct deployment *d, const struct group *g)
+/* Sums the lost bytes that no operator has dismissed yet. Omitted if any amount is unknown. */
+static void write_lost_bytes(struct metrics *w, const struct deployment *d, const struct group *g)
 {
 	int64_t sum = 0;
 
@@ -200,36 +206,37 @@ static void lost_bytes(struct metrics *w, const struct deployment *d, const stru
 
 static const struct master_metric {
 	const char *name, *help;
-	void (*line)(struct metrics *, const struct deployment *, const struct group *);
-	size_t (*sentinels)(const struct model *, const struct group *); /* instead of line */
+	void (*write)(struct metrics *, const struct deployment *, const struct group *);
+	size_t (*sentinels)(const struct model *, const struct group *); /* replaces `write` */
 } master_metrics[] = {
-    {"redoubt_master_writable", "1 when clients can write to the master", .line = writes},
-    {"redoubt_member", "1 for the master and each of its replicas", .line = members},
+    {"redoubt_master_writable", "1 when clients can write to the master", .write = write_writable},
+    {"redoubt_member", "1 for the master and each of its replicas", .write = write_members},
     {"redoubt_failover_possible", "1 when a replica would be promoted automatically",
-     .line = ready},
-    {"redoubt_failover_candidate", "The replica that would be promoted", .line = candidate},
+     .write = write_failover_possible},
+    {"redoubt_failover_candidate", "The replica that would be promoted", .write = write_candidate},
     {"redoubt_failover_loss_bytes", "Writes that would be lost if the master died now",
-     .line = at_risk},
+     .write = write_bytes_at_risk},
     {"redoubt_sentinels_agree", "1 when all Sentinels agree on the master and its settings",
-     .line = agree},
+     .write = write_agreement},
     {"redoubt_sentinels_reachable", "Sentinels of the master that are up",
      .sentinels = group_sentinels_reachable},
     {"redoubt_sentinels_known", "Sentinels of the master", .sentinels = group_sentinels_known},
     {"redoubt_last_failover_timestamp_seconds", "When the master's latest failover started",
-     .line = last_begun},
+     .write = write_failover_start},
     {"redoubt_last_failover_step_seconds",
      "When each step of the master's latest failover happened, from its first one on",
-     .line = last_steps},
+     .write = write_failover_steps},
     {"redoubt_last_failover_outage_seconds",
-     "How long the master's latest failover left clients without a master", .line = last_outage},
+     "How long the master's latest failover left clients without a master",
+     .write = write_failover_outage},
     {"redoubt_kept_writes",
      "Writes that old masters accepted after a failover, kept until somebody decides",
-     .line = count_lost_writes},
+     .write = write_kept_writes},
     {"redoubt_lost_write_bytes",
      "Writes that old masters accepted after a failover and that are gone, until somebody "
      "dismisses "
      "them",
-     .line = lost_bytes},
+     .write = write_lost_bytes},
 };
 
 static void each_master(struct metrics *w, const struct master_metric *metric)
@@ -240,13 +247,13 @@ static void each_master(struct metrics *w, const struct master_metric *metric)
 	while ((d = model_next_deployment(w->m, &cursor)))
 		for (size_t i = 0; i < d->group_count; i++) {
 			if (metric->sentinels)
-				sentinels(w, d, d->groups[i], metric->sentinels);
+				write_sentinel_count(w, d, d->groups[i], metric->sentinels);
 			else
-				metric->line(w, d, d->groups[i]);
+				metric->write(w, d, d->groups[i]);
 		}
 }
 
-static void masters(struct metrics *w)
+static void write_masters(struct metrics *w)
 {
 	for (size_t i = 0; i < sizeof(master_metrics) / sizeof(master_metrics[0]); i++) {
 		metric_begin(w, master_metrics[i].name, "gauge", master_metrics[i].help);
@@ -254,9 +261,9 @@ static void masters(struct metrics *w)
 	}
 }
 
-/* --- deployments --------------------------------------------------------------------------------- */
+/* --- deployments ------------------------------------------------------------------------------ */
 
-static void health(struct metrics *w)
+static void write_health(struct metrics *w)
 {
 	static const int status[] = {
 	    [HEALTH_OK] = 0, [HEALTH_WARNING] = 1, [HEALTH_CRITICAL] = 2, [HEALTH_UNKNOWN] = 3};
@@ -274,7 +281,7 @@ static void health(struct metrics *w)
 	}
 }
 
-static void slots(struct metrics *w)
+static void write_uncovered_slots(struct metrics *w)
 {
 	const struct deployment *d;
 	size_t cursor = 0;
@@ -300,7 +307,7 @@ static void put_subject(struct metrics *w, const struct alert_subject *s)
 		     n && !endpoint_is_set(&n->addr) && n->sentinel_id[0] ? n->sentinel_id : text);
 }
 
-static void alert(void *owner, const struct active_alert *t)
+static void write_alert(void *owner, const struct active_alert *t)
 {
 	struct metrics *w = owner;
 
@@ -313,7 +320,7 @@ static void alert(void *owner, const struct active_alert *t)
 	metric_value(w, !ack_covers(ack_of(w->m, t), t));
 }
 
-static void alerts(struct metrics *w)
+static void write_alerts(struct metrics *w)
 {
 	const struct deployment *d;
 	size_t cursor = 0;
@@ -321,10 +328,10 @@ static void alerts(struct metrics *w)
 	metric_begin(w, "redoubt_alert", "gauge",
 		     "1 for each thing that is wrong, 0 once somebody has acknowledged it");
 	while ((d = model_next_deployment(w->m, &cursor)))
-		active_alerts_each(w->m, d, w->now_ms, alert, w);
+		active_alerts_each(w->m, d, w->now_ms, write_alert, w);
 }
 
-static void doctor(struct metrics *w, const char *muted)
+static void write_findings(struct metrics *w, const char *muted)
 {
 	struct findings *found = mem_alloc(sizeof(*found));
 	const struct deployment *d;
@@ -351,12 +358,12 @@ void output_metrics(const struct model *m, int64_t now_ms, const char *muted, st
 	struct metrics w = {.m = m, .now_ms = now_ms, .out = out};
 
 	metrics_disambiguate(&w);
-	health(&w);
-	masters(&w);
+	write_health(&w);
+	write_masters(&w);
 	output_metrics_endpoints(&w);
-	slots(&w);
-	alerts(&w);
-	doctor(&w, muted);
+	write_uncovered_slots(&w);
+	write_alerts(&w);
+	write_findings(&w, muted);
 	output_metrics_servers(&w);
 	output_metrics_load(&w);
 	metrics_end(&w);

@@ -48,16 +48,17 @@ static const struct info_metric {
     FACT("redis_commands_processed_total", "counter", commands_processed, "Commands executed"),
     FACT("redis_net_input_bytes_total", "counter", net_input_bytes, "Bytes received"),
     FACT("redis_net_output_bytes_total", "counter", net_output_bytes, "Bytes sent"),
-    /* Names of our own: the exporter counts keys for each database, and has no rate. */
+    /* redis_exporter has no equivalent: it counts keys per database, and has no rate. */
     FACT("redoubt_keys", "gauge", keys, "Keys in all databases"),
     FACT("redoubt_commands_per_second", "gauge", ops_per_sec, "Commands per second"),
 #undef FACT
 };
 
-/* Calls line for each member of each deployment that has an address: without one they are all of one name. */
+/* Calls write_series for every node with an address. The other nodes would have identical
+ * labels. */
 static void each_node(struct metrics *w,
-		      void (*line)(struct metrics *w, const struct deployment *d,
-				   const struct node *n, const void *arg),
+		      void (*write_series)(struct metrics *w, const struct deployment *d,
+					   const struct node *n, const void *arg),
 		      const void *arg)
 {
 	const struct deployment *d;
@@ -69,11 +70,12 @@ static void each_node(struct metrics *w,
 
 		while ((n = model_next_member(w->m, d->id, &members)))
 			if (endpoint_is_set(&n->addr))
-				line(w, d, n, arg);
+				write_series(w, d, n, arg);
 	}
 }
 
-static void up(struct metrics *w, const struct deployment *d, const struct node *n, const void *arg)
+static void write_up(struct metrics *w, const struct deployment *d, const struct node *n,
+		     const void *arg)
 {
 	enum node_status status = node_status(n);
 
@@ -82,8 +84,8 @@ static void up(struct metrics *w, const struct deployment *d, const struct node 
 	metric_value(w, status == STATUS_UP || status == STATUS_LOADING);
 }
 
-static void info(struct metrics *w, const struct deployment *d, const struct node *n,
-		 const void *arg)
+static void write_instance_info(struct metrics *w, const struct deployment *d, const struct node *n,
+				const void *arg)
 {
 	(void)arg;
 	if (!node_answers(n))
@@ -99,8 +101,8 @@ static void info(struct metrics *w, const struct deployment *d, const struct nod
 	metric_value(w, 1);
 }
 
-static void fact(struct metrics *w, const struct deployment *d, const struct node *n,
-		 const void *arg)
+static void write_info_field(struct metrics *w, const struct deployment *d, const struct node *n,
+			     const void *arg)
 {
 	const struct info_metric *metric = arg;
 	int64_t number;
@@ -112,8 +114,8 @@ static void fact(struct metrics *w, const struct deployment *d, const struct nod
 	metric_value(w, number);
 }
 
-static void status(struct metrics *w, const struct deployment *d, const struct node *n,
-		   const void *arg)
+static void write_persistence_status(struct metrics *w, const struct deployment *d,
+				     const struct node *n, const void *arg)
 {
 	const char *text = strcmp(arg, "rdb") == 0 ? n->info.rdb_last_bgsave_status
 						   : n->info.aof_last_write_status;
@@ -124,8 +126,8 @@ static void status(struct metrics *w, const struct deployment *d, const struct n
 	metric_value(w, strcmp(text, "ok") == 0);
 }
 
-static void master_link(struct metrics *w, const struct deployment *d, const struct node *n,
-			const void *arg)
+static void write_master_link(struct metrics *w, const struct deployment *d, const struct node *n,
+			      const void *arg)
 {
 	char port[12];
 
@@ -140,8 +142,8 @@ static void master_link(struct metrics *w, const struct deployment *d, const str
 	metric_value(w, n->info.master_link_up);
 }
 
-static void lag_bytes(struct metrics *w, const struct deployment *d, const struct node *n,
-		      const void *arg)
+static void write_lag_bytes(struct metrics *w, const struct deployment *d, const struct node *n,
+			    const void *arg)
 {
 	struct lag lag;
 
@@ -155,8 +157,8 @@ static void lag_bytes(struct metrics *w, const struct deployment *d, const struc
 	metric_value(w, lag.bytes);
 }
 
-static void lag_records(struct metrics *w, const struct deployment *d, const struct node *n,
-			const void *arg)
+static void write_lag_records(struct metrics *w, const struct deployment *d, const struct node *n,
+			      const void *arg)
 {
 	int64_t records = lag_records_of(w->m, n);
 
@@ -167,8 +169,8 @@ static void lag_records(struct metrics *w, const struct deployment *d, const str
 	metric_value(w, records);
 }
 
-static void certificate_expiry(struct metrics *w, const struct deployment *d, const struct node *n,
-			       const void *arg)
+static void write_certificate_expiry(struct metrics *w, const struct deployment *d,
+				     const struct node *n, const void *arg)
 {
 	(void)arg;
 	if (!certificate_of(n))
@@ -180,28 +182,28 @@ static void certificate_expiry(struct metrics *w, const struct deployment *d, co
 void output_metrics_servers(struct metrics *w)
 {
 	metric_begin(w, "redis_up", "gauge", "1 when the server answers");
-	each_node(w, up, NULL);
+	each_node(w, write_up, NULL);
 	metric_begin(w, "redis_instance_info", "gauge", "Role and version");
-	each_node(w, info, NULL);
+	each_node(w, write_instance_info, NULL);
 	for (size_t i = 0; i < sizeof(info_metrics) / sizeof(info_metrics[0]); i++) {
 		metric_begin(w, info_metrics[i].name, info_metrics[i].type, info_metrics[i].help);
-		each_node(w, fact, &info_metrics[i]);
+		each_node(w, write_info_field, &info_metrics[i]);
 	}
 	metric_begin(w, "redis_rdb_last_bgsave_status", "gauge", "1 when the last save went well");
-	each_node(w, status, "rdb");
+	each_node(w, write_persistence_status, "rdb");
 	metric_begin(w, "redis_aof_last_write_status", "gauge",
 		     "1 when the append-only file can be written");
-	each_node(w, status, "aof");
+	each_node(w, write_persistence_status, "aof");
 	metric_begin(w, "redis_master_link_up", "gauge",
 		     "1 when a replica is linked to its master");
-	each_node(w, master_link, NULL);
+	each_node(w, write_master_link, NULL);
 	metric_begin(w, "redoubt_replica_lag_bytes", "gauge",
 		     "Writes that a replica has not got yet");
-	each_node(w, lag_bytes, NULL);
+	each_node(w, write_lag_bytes, NULL);
 	metric_begin(w, "redoubt_replica_lag_records", "gauge",
 		     "Replication lag of Dragonfly and Kvrocks");
-	each_node(w, lag_records, NULL);
+	each_node(w, write_lag_records, NULL);
 	metric_begin(w, "redoubt_certificate_expiry_timestamp_seconds", "gauge",
 		     "When the TLS certificate of the server expires, or that of its CA");
-	each_node(w, certificate_expiry, NULL);
+	each_node(w, write_certificate_expiry, NULL);
 }

@@ -21,7 +21,7 @@ int output_roll_status(const struct roll_plan *p)
 					  : 2;
 }
 
-/* --- text ----------------------------------------------------------------------------------------- */
+/* --- text ------------------------------------------------------------------------------------- */
 
 static int wider(int width, const char *text)
 {
@@ -30,7 +30,7 @@ static int wider(int width, const char *text)
 
 static void add_rows(const struct roll_plan *p, struct buf *out)
 {
-	char name[ENDPOINT_TEXT_BYTES], roles[ROLL_SHORT_TEXT_BYTES], words[ROLL_TEXT_BYTES];
+	char name[ENDPOINT_TEXT_BYTES], roles[ROLL_SHORT_TEXT_BYTES], text[ROLL_TEXT_BYTES];
 	const struct roll_step *end = p->steps + p->step_count;
 	int names = 0, role = 0;
 
@@ -39,10 +39,10 @@ static void add_rows(const struct roll_plan *p, struct buf *out)
 		role = wider(role, roll_step_roles(p, s, roles));
 	}
 	for (const struct roll_step *s = p->steps; s < end; s++) {
-		roll_step_text(p, s, words);
+		roll_step_text(p, s, text);
 		buf_addf(out, "  %-9s  %-*s  %-*s  %-*s%s%s\n", roll_state_name(s->state), names,
 			 roll_step_name(p, s, name), role, roll_step_roles(p, s, roles),
-			 words[0] ? 7 : 0, roll_step_version(s), words[0] ? "  " : "", words);
+			 text[0] ? 7 : 0, roll_step_version(s), text[0] ? "  " : "", text);
 	}
 }
 
@@ -66,7 +66,7 @@ void output_roll_text(const struct roll_plan *p, const char *restart_command, in
 	free(advice);
 }
 
-/* --- JSON ----------------------------------------------------------------------------------------- */
+/* --- JSON ------------------------------------------------------------------------------------- */
 
 static void set(json_t *object, const char *key, json_t *value)
 {
@@ -141,7 +141,7 @@ static json_t *cost_json(const struct roll_plan *p)
 static void add_next(json_t *o, const struct roll_plan *p, const char *restart_command)
 {
 	const struct roll_next *next = &p->next;
-	enum rollback_state way_back = p->way_back.state;
+	enum rollback_state rollback = p->way_back.state;
 	char command[ROLL_TEXT_BYTES];
 
 	roll_command(p, next->step, restart_command, command);
@@ -155,8 +155,8 @@ static void add_next(json_t *o, const struct roll_plan *p, const char *restart_c
 	set(o, "reasons", output_stop_reasons(p->model, &next->verdict));
 	set(o, "cost", cost_json(p));
 	set(o, "way_back",
-	    way_back == ROLLBACK_NOT_APPLICABLE ? json_null()
-						: json_boolean(way_back != ROLLBACK_CLOSED));
+	    rollback == ROLLBACK_NOT_APPLICABLE ? json_null()
+						: json_boolean(rollback != ROLLBACK_CLOSED));
 }
 
 static json_t *host_json(const struct roll_plan *p, const struct roll_step *s)

@@ -5,7 +5,7 @@
 #include "analysis/load/slow_causes.h"
 #include "output/report_private.h"
 
-static void cause_row(struct report *r, const struct problem *p)
+static void add_cause_row(struct report *r, const struct problem *p)
 {
 	const struct format_ctx s = {.m = r->m, .now_ms = r->o->now_ms};
 	const char *todo = problem_row(p->kind)->todo;
@@ -20,7 +20,7 @@ static void cause_row(struct report *r, const struct problem *p)
 	buf_addf(r->out, " | %s |\n", slow_survives_failover(p->kind) ? "yes" : "no");
 }
 
-static void slow_master(struct report *r, const struct node *n, const struct slow_causes *c)
+static void add_slow_master(struct report *r, const struct node *n, const struct slow_causes *c)
 {
 	char text[ENDPOINT_TEXT_BYTES + PROBLEM_TEXT_BYTES], age[UNITS_FOR_BYTES];
 
@@ -39,7 +39,7 @@ static void slow_master(struct report *r, const struct node *n, const struct slo
 	buf_addstr(r->out,
 		   "\n\n| Cause | To do | Goes on after a failover |\n| --- | --- | --- |\n");
 	for (size_t i = 0; i < c->count; i++)
-		cause_row(r, &c->items[i]);
+		add_cause_row(r, &c->items[i]);
 }
 
 void report_load(struct report *r)
@@ -54,6 +54,6 @@ void report_load(struct report *r)
 			continue;
 		buf_addstr(r->out, heading);
 		heading = "";
-		slow_master(r, n, &c);
+		add_slow_master(r, n, &c);
 	}
 }

@@ -1,13 +1,13 @@
-/* Adds to the incident report the writes that old masters took after they were replaced. Nobody may close the ticket before
- * it is decided what becomes of them. */
+/* The incident report's section on writes that old masters accepted after they were replaced. The
+ * incident stays open until an operator decides what to do with these writes. */
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/lost_writes/lost_writes.h"
 #include "output/report_private.h"
 
-/* True if writes were lost and nobody kept them. Only the growth of the old master's stream is known then, Sentinels'
- * messages included. */
+/* True if writes were lost and not captured. Only the growth of the old master's replication offset
+ * is known then, which includes the Sentinels' messages. */
 static bool is_lost(const struct report *r, const struct failover_record *f)
 {
 	return report_tells(r, f) && f->stray_bytes != FACT_UNKNOWN && f->stray_bytes > 0 &&
@@ -32,9 +32,9 @@ void report_judge_lost(const struct report *r, struct verdict *v)
 	}
 }
 
-static void row(struct report *r, const struct group *g, const struct kept_writes *k)
+static void add_row(struct report *r, const struct group *g, const struct kept_writes *k)
 {
-	char words[LOST_WRITES_TEXT_BYTES], at[16];
+	char text[LOST_WRITES_TEXT_BYTES], at[16];
 	const struct kept_facts *f = &k->facts;
 	bool is_open = lost_writes_entry_is_open(k);
 
@@ -43,10 +43,10 @@ static void row(struct report *r, const struct group *g, const struct kept_write
 	buf_addf(r->out, " | %s | ",
 		 f->since_ms != 0 ? report_time(report_wall(r, f->since_ms), at) : "?");
 	if (is_open)
-		lost_writes_text(f, k->old_master, words);
+		lost_writes_text(f, k->old_master, text);
 	else
-		lost_writes_decision_text(f, k->old_master, words);
-	report_text(r, words);
+		lost_writes_decision_text(f, k->old_master, text);
+	report_text(r, text);
 	buf_addstr(r->out, is_open ? " | **to be decided** |\n" : " | done |\n");
 }
 
@@ -66,7 +66,7 @@ void report_kept(struct report *r)
 					   "master had been replaced.\n\n| Master | Since | What "
 					   "became of them | |\n| --- | --- | --- | --- |\n");
 			any = true;
-			row(r, g, &g->kept[k]);
+			add_row(r, g, &g->kept[k]);
 		}
 	}
 }

@@ -1,4 +1,4 @@
-/* What a report begins with: four numbers, and a paragraph for the ticket. */
+/* The summary of an incident report: a table of four totals, and a paragraph for the ticket. */
 #include "base/clock.h"
 #include "base/units.h"
 #include "analysis/health/outages.h"
@@ -8,15 +8,15 @@
 
 #define OUTAGES_LISTED 50
 
-struct sums {
+struct totals {
 	size_t failovers;
 	int64_t unwritable_ms, lost_bytes;
-	bool unwritable_known, lost_known; /* of each */
+	bool unwritable_known, lost_known; /* the value is known for every failover */
 };
 
-static void add_up(const struct report *r, struct sums *s)
+static void sum_failovers(const struct report *r, struct totals *s)
 {
-	*s = (struct sums){.unwritable_known = true, .lost_known = true};
+	*s = (struct totals){.unwritable_known = true, .lost_known = true};
 	for (size_t i = 0; i < model_failover_count(r->m); i++) {
 		const struct failover_record *f = model_failover_at(r->m, i);
 		int64_t ms = failover_unwritable_ms(f), bytes = lost_writes_bytes_gone(r->m, f);
@@ -25,10 +25,10 @@ static void add_up(const struct report *r, struct sums *s)
 			continue;
 		s->failovers++;
 		s->unwritable_known &= ms != FACT_UNKNOWN;
-		/* The others are outages. */
+		/* sum_outages counts the downtime of the other failovers. */
 		if (ms > 0 && (f->waited_ms != FACT_UNKNOWN || failover_unwritable_is_limit(f)))
 			s->unwritable_ms += ms;
-		/* Of one that was handed over, and was there all the time, none is known to be lost. */
+		/* Assume no loss after a switchover whose old master stayed reachable. */
 		s->lost_known &= bytes != FACT_UNKNOWN ||
 				 (f->step_ms[STEP_LOST] == 0 && f->cause != CAUSE_CRASH);
 		s->lost_known &= f->stray_bytes > 0 || !failover_discarded(r->m, f);
@@ -36,8 +36,8 @@ static void add_up(const struct report *r, struct sums *s)
 	}
 }
 
-/* A master that came back without a failover was away as well, and shards that are away together count once. */
-static void add_up_outages(const struct outages *all, struct sums *s)
+/* Includes outages that ended without a failover. Simultaneous outages of shards count once. */
+static void sum_outages(const struct outages *all, struct totals *s)
 {
 	int64_t ms = 0;
 
@@ -47,7 +47,7 @@ static void add_up_outages(const struct outages *all, struct sums *s)
 	s->unwritable_ms += ms;
 }
 
-static void numbers(struct report *r, const struct sums *s, size_t open)
+static void add_totals_table(struct report *r, const struct totals *s, size_t open)
 {
 	char gap[UNITS_BYTES], bytes[UNITS_BYTES];
 
@@ -69,8 +69,9 @@ static void numbers(struct report *r, const struct sums *s, size_t open)
 	buf_addf(r->out, " | %zu |\n\n", open);
 }
 
-/* Told by the cause: redoubt's own link to it may have held, or been closed when it was demoted. */
-static const char *what_happened(const struct failover_record *f)
+/* Checks the cause first: redoubt's connection to the old master can survive a failure, or be
+ * closed by a normal demotion. */
+static const char *old_master_fate_text(const struct failover_record *f)
 {
 	bool was_lost = f->step_ms[STEP_LOST] != 0;
 	enum old_fate fate = failover_old_fate(f);
@@ -86,7 +87,7 @@ static const char *what_happened(const struct failover_record *f)
 	return f->cause == CAUSE_CRASH ? " was called down" : " was replaced";
 }
 
-static void story(struct report *r)
+static void list_failovers(struct report *r)
 {
 	char at[16];
 
@@ -97,7 +98,7 @@ static void story(struct report *r)
 			continue;
 		buf_addf(r->out, "%s: ", report_time(report_wall(r, failover_begin_ms(f)), at));
 		report_text(r, f->old_master);
-		buf_addstr(r->out, what_happened(f));
+		buf_addstr(r->out, old_master_fate_text(f));
 		buf_addf(r->out,
 			 "; %s: ", report_time(report_wall(r, f->step_ms[STEP_ROLE_MASTER]), at));
 		report_text(r, f->new_master);
@@ -105,10 +106,10 @@ static void story(struct report *r)
 	}
 }
 
-/* Also those that ended without a failover. */
+/* Includes outages that ended without a failover. */
 static void list_outages(struct report *r, const struct outages *all)
 {
-	char at[16], words[OUTAGE_TEXT_BYTES], total[UNITS_BYTES];
+	char at[16], text[OUTAGE_TEXT_BYTES], total[UNITS_BYTES];
 
 	if (all->count > 0)
 		buf_addf(r->out, "**%zu outage%s, %s in all**%s\n\n", all->count,
@@ -116,9 +117,9 @@ static void list_outages(struct report *r, const struct outages *all)
 			 all->count > OUTAGES_LISTED ? "; the latest:" : ":");
 	for (size_t i = all->count > OUTAGES_LISTED ? all->count - OUTAGES_LISTED : 0;
 	     i < all->count; i++) {
-		outage_describe(r->m, &all->items[i], words);
+		outage_describe(r->m, &all->items[i], text);
 		buf_addf(r->out, "- %s: ", report_time(report_wall(r, all->items[i].from_ms), at));
-		report_text(r, words);
+		report_text(r, text);
 		buf_addstr(r->out, i + 1 < all->count ? "\n" : "\n\n");
 	}
 }
@@ -129,19 +130,19 @@ void report_summary(struct report *r)
 	struct headline h;
 	struct verdict v;
 	struct outages outages;
-	struct sums sums;
+	struct totals totals;
 
 	headline_todos_of(r->m, r->d, r->o->now_ms, &todos);
 	health_deployment(r->m, r->d, r->o->now_ms, &v);
 	headline_of(r->m, r->d, &v, r->o->now_ms, false, &h);
 	outages_of(r->m, r->d, r->from_ms, r->o->now_ms, &outages);
-	add_up(r, &sums);
-	add_up_outages(&outages, &sums);
+	sum_failovers(r, &totals);
+	sum_outages(&outages, &totals);
 	buf_addstr(r->out, "\n## Summary\n\n");
-	numbers(r, &sums, todos.count);
+	add_totals_table(r, &totals, todos.count);
 	list_outages(r, &outages);
 	outages_free(&outages);
-	story(r);
+	list_failovers(r);
 	buf_addstr(r->out, "Now: ");
 	report_text(r, h.state);
 	buf_addstr(r->out, h.text[0] ? ", " : "");

@@ -1,5 +1,5 @@
-/* No output cuts an address. The golden recordings are played with a host name of 253 characters in the place of
- * 127.0.0.1, and a switchover is made between such hosts. */
+/* No output cuts an address. The golden recordings are played with a host name of 253 characters in
+ * the place of 127.0.0.1, and a switchover is made between such hosts. */
 #include "config.h"
 
 #include <glob.h>
@@ -19,16 +19,16 @@
 #include "tui/prompt.h"
 
 #define RECORDED_HOST "127.0.0.1"
-#define MOMENTS       8  /* of each recording */
-#define NODES_TRIED   3  /* at each moment, on which every action is opened */
-#define DRAWN_ONE_IN  7  /* of those turns: drawing is slow */
-#define FOLLOW_ROUNDS 12 /* of 20 s each, after which every action has timed out */
+#define CHECKPOINTS   8  /* per recording */
+#define NODES_TRIED   3  /* nodes per checkpoint on which every action is opened */
+#define DRAWN_ONE_IN  7  /* only some dialogs are drawn, because drawing is slow */
+#define FOLLOW_ROUNDS 12 /* 20 s each; enough for every action to time out */
 
-struct playing {
+struct playback {
 	struct model *m;
 	struct parser *parser;
 	struct screen *screen;
-	struct alert_state *alert_book;
+	struct alert_state *alert_state;
 	struct event_stream text_log, json_log;
 	int64_t now_ms, wall_ms;
 	size_t turn;
@@ -75,7 +75,7 @@ static void free_reply(struct reply *r)
 	free(r);
 }
 
-/* Other replies name only clients, and their addresses are always numbers. */
+/* True for replies with server addresses. Other replies have only numeric client addresses. */
 static bool names_servers(enum question q)
 {
 	return q == ASK_INFO || q == ASK_ROLE || q == ASK_SENTINEL_MASTERS ||
@@ -85,7 +85,7 @@ static bool names_servers(enum question q)
 
 static unsigned on_observe(const struct observation *recorded, void *owner)
 {
-	struct playing *p = owner;
+	struct playback *p = owner;
 	struct observation obs = *recorded;
 	struct target_facts renamed;
 	struct reply *reply = NULL;
@@ -107,27 +107,27 @@ static unsigned on_observe(const struct observation *recorded, void *owner)
 
 static void on_tick(int64_t now_ms, int64_t wall_ms, void *owner)
 {
-	struct playing *p = owner;
+	struct playback *p = owner;
 
 	model_tick(p->m, now_ms, wall_ms);
 }
 
 static void on_interval(int64_t interval_ms, void *owner)
 {
-	struct playing *p = owner;
+	struct playback *p = owner;
 
 	model_set_interval(p->m, interval_ms);
 }
 
-/* --- what is said at one moment -------------------------------------------------------------- */
+/* --- checking all outputs at one checkpoint --------------------------------------------------- */
 
-static void check_output(const struct playing *p, const char *what, struct buf *out)
+static void check_output(const struct playback *p, const char *what, struct buf *out)
 {
 	check_text(p->m, what, buf_str(out));
 	buf_free(out);
 }
 
-static void check_outputs(struct playing *p)
+static void check_outputs(struct playback *p)
 {
 	struct buf out = BUF_INIT;
 	const struct deployment *d;
@@ -153,23 +153,23 @@ static void check_outputs(struct playing *p)
 	}
 }
 
-static void check_alerts(struct playing *p)
+static void check_alerts(struct playback *p)
 {
 	struct alert_message message;
 
-	alert_state_update(p->alert_book, p->m, p->now_ms);
-	while (alert_state_next_message(p->alert_book, p->m, p->now_ms, &message)) {
+	alert_state_update(p->alert_state, p->m, p->now_ms);
+	while (alert_state_next_message(p->alert_state, p->m, p->now_ms, &message)) {
 		const char *const texts[] = {message.deployment, message.subject, message.addr,
 					     message.text,       message.todo,    message.held};
 
 		for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
 			check_text(p->m, "on-alert", texts[i]);
-		alert_state_message_done(p->alert_book, message.number, true, p->now_ms);
+		alert_state_message_done(p->alert_state, message.number, true, p->now_ms);
 	}
 }
 
-/* Sends it to servers that all give this answer and change nothing. */
-static void check_sent(const struct playing *p, struct action *a, enum answer answer)
+/* Runs the action against servers that all give this reply and never change state. */
+static void check_sent(const struct playback *p, struct action *a, enum answer answer)
 {
 	const char *text = answer == ANSWER_OK ? "OK" : "ERR no";
 	struct action_command c;
@@ -191,7 +191,7 @@ static void check_sent(const struct playing *p, struct action *a, enum answer an
 		check_dialog(p->screen, p->m, a);
 }
 
-static void check_kind(struct playing *p, const struct action_kind *kind,
+static void check_kind(struct playback *p, const struct action_kind *kind,
 		       const struct action_context *on)
 {
 	struct action *a = action_open(kind, on, p->m, NULL, p->now_ms);
@@ -208,8 +208,8 @@ static void check_kind(struct playing *p, const struct action_kind *kind,
 	action_free(a);
 }
 
-/* The nodes, the forms of a command and the answers take turns. */
-static void check_actions(struct playing *p)
+/* Rotates through nodes, command variants and replies, instead of testing every combination. */
+static void check_actions(struct playback *p)
 {
 	for (int i = 0; i < NODES_TRIED && model_node_count(p->m) > 0; i++, p->turn++) {
 		const struct node *n = NULL;
@@ -230,14 +230,14 @@ static void check_actions(struct playing *p)
 	}
 }
 
-static void check_events(const struct playing *p)
+static void check_events(const struct playback *p)
 {
 	const struct event_log *log = model_events(p->m);
-	char words[EVENT_DESCRIPTION_BYTES];
+	char text[EVENT_DESCRIPTION_BYTES];
 
 	for (size_t i = 0; i < event_log_count(log); i++) {
-		event_describe(p->m, event_log_at(log, i), words);
-		check_text(p->m, "an event", words);
+		event_describe(p->m, event_log_at(log, i), text);
+		check_text(p->m, "an event", text);
 	}
 }
 
@@ -246,7 +246,7 @@ static void play(const char *path, struct screen *screen)
 	struct alerts rules = ALERTS_DEFAULT;
 	struct buf err = BUF_INIT;
 	struct player *player = player_open(path, &err);
-	struct playing p = {.parser = parser_new(), .screen = screen};
+	struct playback p = {.parser = parser_new(), .screen = screen};
 	const struct player_sink sink = {on_observe, on_tick, on_interval, &p};
 
 	if (!player)
@@ -254,11 +254,11 @@ static void play(const char *path, struct screen *screen)
 	const int64_t begin_ms = player_begin_ms(player), end_ms = player_end_ms(player);
 
 	rules.critical_for_s = rules.warning_for_s = 1;
-	p.alert_book = alert_state_new(&rules);
+	p.alert_state = alert_state_new(&rules);
 	p.m = player_seek(player, begin_ms, &err);
 	assert_non_null(p.m);
-	for (int i = 1; i <= MOMENTS; i++) {
-		p.now_ms = begin_ms + (end_ms - begin_ms) * i / MOMENTS;
+	for (int i = 1; i <= CHECKPOINTS; i++) {
+		p.now_ms = begin_ms + (end_ms - begin_ms) * i / CHECKPOINTS;
 		p.wall_ms = player_wall_ms(player, p.now_ms);
 		player_advance(player, p.now_ms, 0, &sink);
 		check_outputs(&p);
@@ -266,7 +266,7 @@ static void play(const char *path, struct screen *screen)
 		check_actions(&p);
 	}
 	check_events(&p);
-	alert_state_free(p.alert_book);
+	alert_state_free(p.alert_state);
 	model_free(p.m);
 	parser_free(p.parser);
 	player_free(player);
@@ -275,16 +275,16 @@ static void play(const char *path, struct screen *screen)
 
 /* --- the tests ------------------------------------------------------------------------------- */
 
-static void recordings_keep_addresses_whole(void **state)
+static void no_output_truncates_long_addresses(void **state)
 {
-	const char *folder = getenv("REDOUBT_SRCDIR");
+	const char *directory = getenv("REDOUBT_SRCDIR");
 	struct screen *screen = open_headless(80, 40, true);
 	char pattern[1024];
 	glob_t golden;
 
 	(void)state;
 	addresses_cut = 0;
-	snprintf(pattern, sizeof(pattern), "%s/tests/golden/*.rec", folder ? folder : ".");
+	snprintf(pattern, sizeof(pattern), "%s/tests/golden/*.rec", directory ? directory : ".");
 	assert_int_equal(glob(pattern, 0, NULL, &golden), 0);
 	for (size_t i = 0; i < golden.gl_pathc; i++) {
 		addresses_seen = 0;
@@ -317,7 +317,7 @@ static void a_switchover_sends_and_names_whole_addresses(void **state)
 	screen_close(screen);
 }
 
-static void the_command_to_type_is_whole(void **state)
+static void suggested_manual_command_has_full_address(void **state)
 {
 	struct run r = begin_with_failover(plain_world(), OLD);
 
@@ -341,9 +341,9 @@ static void the_command_to_type_is_whole(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(recordings_keep_addresses_whole),
+	    cmocka_unit_test(no_output_truncates_long_addresses),
 	    cmocka_unit_test(a_switchover_sends_and_names_whole_addresses),
-	    cmocka_unit_test(the_command_to_type_is_whole),
+	    cmocka_unit_test(suggested_manual_command_has_full_address),
 	};
 
 	if (!headless_ready())

@@ -1,4 +1,4 @@
-/* What Prometheus reads: each series once, absent values left out, text of servers kept inside its quotes. */
+/* Tests the Prometheus output: unique series, omitted unknown values, and escaped labels. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -24,8 +24,8 @@ static int compare(const void *a, const void *b)
 	return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-/* A name with its labels twice would spoil the whole scrape. */
-static void assert_each_once(char *text)
+/* A duplicate series would invalidate the whole scrape. */
+static void assert_unique_series(char *text)
 {
 	char *lines[2000];
 	size_t count = 0;
@@ -43,7 +43,7 @@ static void assert_each_once(char *text)
 		assert_string_not_equal(lines[i], lines[i - 1]);
 }
 
-static void a_set(void **state)
+static void sentinel_deployment_exports_only_known_values(void **state)
 {
 	struct world w = listed_world();
 	char *text = metrics(&w);
@@ -60,7 +60,7 @@ static void a_set(void **state)
 		   "redis_master_link_up{deployment=\"mymaster\",instance=\"127.0.0.1:21002\","
 		   "master_host=\"127.0.0.1\",master_port=\"21001\"} 1\n");
 	assert_null(strstr(text, "} -"));
-	assert_each_once(text);
+	assert_unique_series(text);
 	free(text);
 	link_lost(&w, 21003);
 	text = metrics(&w);
@@ -71,7 +71,7 @@ static void a_set(void **state)
 	world_end(&w);
 }
 
-static void sets_of_one_name(void **state)
+static void deployments_with_same_name_get_distinct_labels(void **state)
 {
 	struct world w = world_new();
 	struct sentinel_instance s = instance("a\"b\\c", 21001, SFLAG_MASTER);
@@ -89,13 +89,14 @@ static void sets_of_one_name(void **state)
 	text = metrics(&w);
 	assert_has(text, "redoubt_health{deployment=\"a\\\"b\\\\c\"} ");
 	assert_has(text, "redoubt_health{deployment=\"a\\\"b\\\\c #2\"} ");
-	assert_each_once(text);
+	assert_unique_series(text);
 	free(text);
 	world_end(&w);
 }
 
-/* The Sentinel that was not elected has a record of the failover, too, in which nothing was promoted. */
-static void two_tried(void **state)
+/* The Sentinel that was not elected has a record of the failover, too, in which nothing was
+ * promoted. */
+static void failover_metrics_ignore_attempt_of_unelected_sentinel(void **state)
 {
 	struct world w = sentinel_world();
 	char *text;
@@ -112,13 +113,13 @@ static void two_tried(void **state)
 	text = metrics(&w);
 	assert_has(text, "master=\"mymaster\",step=\"writable\"} 2\n");
 	assert_has(text, "\nredoubt_last_failover_outage_seconds{deployment=\"mymaster\",");
-	assert_each_once(text);
+	assert_unique_series(text);
 	free(text);
 	world_end(&w);
 }
 
-/* Of whom nobody knows the address no series could be told from another's. */
-static void names_that_do_not_resolve(void **state)
+/* Nodes without an address would all have the same instance label. */
+static void unresolvable_nodes_produce_no_duplicate_series(void **state)
 {
 	struct sentinel_instance masters[3] = {instance("mymaster", 21001, SFLAG_MASTER),
 					       unresolved("old", SFLAG_MASTER),
@@ -147,12 +148,12 @@ static void names_that_do_not_resolve(void **state)
 			 "instance=\"127.0.0.1:21001\"} 1\n");
 	assert_null(strstr(text, "instance=\"?"));
 	assert_has(text, "subject=\"0000000000000000000000000000000000000078\",id=\"sentinel\"");
-	assert_each_once(text);
+	assert_unique_series(text);
 	free(text);
 	world_end(&w);
 }
 
-static void a_cluster(void **state)
+static void cluster_exports_slot_and_finding_metrics(void **state)
 {
 	struct world w = cluster_world();
 	char *text = metrics(&w);
@@ -160,12 +161,12 @@ static void a_cluster(void **state)
 	(void)state;
 	assert_has(text, "redoubt_cluster_slots_uncovered{");
 	assert_has(text, "redoubt_finding{");
-	assert_each_once(text);
+	assert_unique_series(text);
 	free(text);
 	world_end(&w);
 }
 
-static void json_is_written_as_jansson_does(void **state)
+static void json_text_matches_jansson_output(void **state)
 {
 	json_t *all = json_loads(
 	    "{\"a\":[],\"b\":{},\"c\\n\":[0,-7,9223372036854775807,0.1234567890123,2.0,1e30],"
@@ -191,12 +192,12 @@ static void json_is_written_as_jansson_does(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(json_is_written_as_jansson_does),
-	    cmocka_unit_test(a_set),
-	    cmocka_unit_test(sets_of_one_name),
-	    cmocka_unit_test(two_tried),
-	    cmocka_unit_test(names_that_do_not_resolve),
-	    cmocka_unit_test(a_cluster),
+	    cmocka_unit_test(json_text_matches_jansson_output),
+	    cmocka_unit_test(sentinel_deployment_exports_only_known_values),
+	    cmocka_unit_test(deployments_with_same_name_get_distinct_labels),
+	    cmocka_unit_test(failover_metrics_ignore_attempt_of_unelected_sentinel),
+	    cmocka_unit_test(unresolvable_nodes_produce_no_duplicate_series),
+	    cmocka_unit_test(cluster_exports_slot_and_finding_metrics),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,7 +1,7 @@
-/* All outputs say the same of one moment: which server is meant, how bad it is, since when, why, and what to do. Plays
- * the golden screens' recordings; with files as arguments, those.
+/* Tests that all outputs agree at each moment on the affected server, severity, start time, cause
+ * and advice. Replays the golden recordings, or the files given as arguments.
  *
- *   test_outputs_agree [FILE.rec...] */
+ * Usage: test_outputs_agree [FILE.rec...] */
 #include "config.h"
 
 #include <glob.h>
@@ -34,11 +34,11 @@ static void check_all(const struct moment *m)
 	}
 }
 
-static char **recordings; /* of the command line; NULL at the end */
+static char **recordings; /* command-line arguments, NULL-terminated */
 
 static int play_all(void **state)
 {
-	const char *folder = getenv("REDOUBT_SRCDIR");
+	const char *directory = getenv("REDOUBT_SRCDIR");
 	char pattern[1024];
 	glob_t golden;
 
@@ -47,7 +47,7 @@ static int play_all(void **state)
 		statements_play(*path, check_all);
 	if (*recordings)
 		return 0;
-	snprintf(pattern, sizeof(pattern), "%s/tests/golden/*.rec", folder ? folder : ".");
+	snprintf(pattern, sizeof(pattern), "%s/tests/golden/*.rec", directory ? directory : ".");
 	assert_int_equal(glob(pattern, 0, NULL, &golden), 0);
 	for (size_t i = 0; i < golden.gl_pathc; i++)
 		statements_play(golden.gl_pathv[i], check_all);
@@ -55,7 +55,7 @@ static int play_all(void **state)
 	return 0;
 }
 
-static void holds(void **state)
+static void rule_finds_no_contradiction(void **state)
 {
 	const struct output_rule *rule = *state;
 	size_t count = contradictions_print(rule->name);
@@ -80,7 +80,8 @@ int main(int argc, char **argv)
 	add_rules(rules_of_advice);
 	advice_set_checker(dry_run_advice, NULL);
 	for (size_t i = 0; i < rule_count; i++)
-		tests[i] = (struct CMUnitTest){
-		    .name = rules[i].name, .test_func = holds, .initial_state = &rules[i]};
-	return cmocka_run_group_tests(tests, play_all, NULL); /* those without a name are none */
+		tests[i] = (struct CMUnitTest){.name = rules[i].name,
+					       .test_func = rule_finds_no_contradiction,
+					       .initial_state = &rules[i]};
+	return cmocka_run_group_tests(tests, play_all, NULL); /* cmocka skips unnamed entries */
 }
