@@ -1,4 +1,4 @@
-/* configure --disable-demo. */
+/* Stubs for builds with configure --disable-demo. */
 #include "config.h"
 
 #include "demo/demo.h"

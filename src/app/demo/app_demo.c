@@ -13,8 +13,8 @@
 #define DOWN    (1u << DEMO_STATE_DOWN)
 
 static const struct operation {
-	const char *name; /* the guard's command */
-	unsigned states;  /* in which it is offered */
+	const char *name; /* command for the demo's supervisor process */
+	unsigned states;  /* server states in which the menu offers the operation */
 	const char *label, *effect, *help;
 } operations[] = {
     {"kill", RUNNING | HUNG, "Demo: kill server", "SIGKILL to",
