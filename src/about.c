@@ -16,7 +16,8 @@
 #include "io/net/tls.h"
 #include "tui/screen.h"
 
-/* Made by scripts/embed from docs/redoubt.1 and, in the order of enum completion_shell, completions/. */
+/* Made by scripts/embed from docs/redoubt.1 and, in the order of enum completion_shell,
+ * completions/. */
 extern const char *const manual_texts[], *const completion_texts[];
 
 static void print_build(void)
@@ -24,13 +25,13 @@ static void print_build(void)
 	printf("build %s", port_is_static() ? "static" : "dynamic");
 #ifdef __GLIBC__
 	printf(", glibc %s", gnu_get_libc_version());
-#elif defined(__DEFINED_size_t) /* musl has no name for itself; this is how its headers work */
+#elif defined(__DEFINED_size_t) /* musl defines no macro with its name */
 	printf(", musl");
 #endif
 	printf("%s%s\n", COMMIT[0] != '\0' ? ", commit " : "", COMMIT);
 }
 
-/* Scripts read these lines by their places: new ones come last. */
+/* Scripts depend on the order of these lines: add new lines at the end. */
 void about_print_version(void)
 {
 	printf("redoubt %s\nhiredis %d.%d.%d\nlibev %d.%d\n%s\njansson %s\nzstd %s\nTLS %s\n",

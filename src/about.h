@@ -1,12 +1,12 @@
-/* What the program prints about itself, to standard output: for who has this one file only. */
+/* Prints the version, manual page and shell completions that are embedded in the binary. */
 #ifndef ABOUT_H
 #define ABOUT_H
 
 #include "config/options.h"
 
-/* Its version on the first line, then a line each for its libraries and for how it was built. */
+/* Prints redoubt's version, then one line for each library and one for the build type. */
 void about_print_version(void);
-/* The manual page as man reads it. */
+/* Prints the manual page as roff source. */
 void about_print_man(void);
 void about_print_completion(enum completion_shell shell);
 
