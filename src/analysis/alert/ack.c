@@ -11,15 +11,15 @@
 #include "model/hooks.h"
 #include "model/store.h"
 
-/* What flaps is not over at once. */
-#define CALM_MS 60000
+/* An acknowledgement outlives its alert by this long, in case the alert flaps. */
+#define RESOLVE_DELAY_MS 60000
 
 static struct alert_subject subject_of(const struct ack *a)
 {
 	return (struct alert_subject){a->deployment_id, a->group_id, a->node_id};
 }
 
-static struct ack *find(const struct model *m, const struct active_alert *t)
+static struct ack *find_ack(const struct model *m, const struct active_alert *t)
 {
 	for (size_t i = 0; i < m->ack_count; i++) {
 		const struct alert_subject of = subject_of(&m->acks[i]);
@@ -33,7 +33,7 @@ static struct ack *find(const struct model *m, const struct active_alert *t)
 
 const struct ack *ack_of(const struct model *m, const struct active_alert *t)
 {
-	return find(m, t);
+	return find_ack(m, t);
 }
 
 bool ack_covers(const struct ack *a, const struct active_alert *t)
@@ -62,14 +62,15 @@ char *ack_expiry_text(const struct ack *a, int64_t now_ms, char out[static ACK_U
 		clock_format_hms(a->until_wall_ms, text);
 	else
 		clock_format_day_hms(a->until_wall_ms, text);
-	/* Nobody needs the seconds. */
+	/* Drops the seconds. */
 	text_format(out, ACK_UNTIL_BYTES, "%.*s", (int)strlen(text) - 3, text);
 	return out;
 }
 
 /* --- events -------------------------------------------------------------------------------------- */
 
-static void tell(struct model *m, enum event_kind kind, const struct ack *a, const char *detail)
+static void log_ack_event(struct model *m, enum event_kind kind, const struct ack *a,
+			  const char *detail)
 {
 	const struct alert_subject of = subject_of(a);
 	char subject[NAME_BYTES], text[ALERT_TEXT_BYTES + sizeof(a->by) + 80];
@@ -85,17 +86,17 @@ static void tell(struct model *m, enum event_kind kind, const struct ack *a, con
 	m->changed |= TOPIC_HEALTH;
 }
 
-static void end(struct model *m, size_t i, const char *why)
+static void end_ack(struct model *m, size_t i, const char *why)
 {
 	struct ack a = m->acks[i];
 
 	m->acks[i] = m->acks[--m->ack_count];
-	tell(m, EVENT_ACK_OVER, &a, why);
+	log_ack_event(m, EVENT_ACK_OVER, &a, why);
 }
 
-/* --- taken and given back ------------------------------------------------------------------------ */
+/* --- adding and withdrawing acknowledgements -------------------------------------------------- */
 
-struct noting {
+struct ack_request {
 	struct model *m;
 	int64_t seconds;
 	const char *by;
@@ -103,7 +104,7 @@ struct noting {
 
 static struct ack *find_or_add(struct model *m, const struct active_alert *t)
 {
-	struct ack *a = find(m, t);
+	struct ack *a = find_ack(m, t);
 
 	if (a)
 		return a;
@@ -111,9 +112,9 @@ static struct ack *find_or_add(struct model *m, const struct active_alert *t)
 	return &m->acks[m->ack_count++];
 }
 
-static void note_one(void *owner, const struct active_alert *t)
+static void acknowledge_alert(void *owner, const struct active_alert *t)
 {
-	const struct noting *n = owner;
+	const struct ack_request *n = owner;
 	struct model *m = n->m;
 	struct ack *a;
 	char detail[ALERT_TEXT_BYTES + sizeof(a->by) + 40], until[ACK_UNTIL_BYTES];
@@ -133,45 +134,45 @@ static void note_one(void *owner, const struct active_alert *t)
 	text_format(a->by, sizeof(a->by), "%s", n->by);
 	text_format(detail, sizeof(detail), "by %s until %s", a->by,
 		    ack_expiry_text(a, m->now_ms, until));
-	tell(m, EVENT_ACK, a, detail);
+	log_ack_event(m, EVENT_ACK, a, detail);
 }
 
-struct keeping {
+struct ack_restore {
 	struct model *m;
-	struct saved_ack kept;
+	struct saved_ack saved;
 };
 
-/* Of a session before: that it was noted is in its log. */
-static void keep_one(void *owner, const struct active_alert *t)
+/* Restores an earlier session's acknowledgement. That session has already logged the event. */
+static void restore_ack(void *owner, const struct active_alert *t)
 {
-	const struct keeping *k = owner;
+	const struct ack_restore *k = owner;
 	struct model *m = k->m;
 	struct ack *a;
 
-	if (!saved_ack_matches(m, &k->kept, t))
+	if (!saved_ack_matches(m, &k->saved, t))
 		return;
 	a = find_or_add(m, t);
 	*a = (struct ack){.deployment_id = t->of.deployment_id,
 			  .group_id = t->of.group_id,
 			  .node_id = t->of.node_id,
-			  .health = k->kept.health,
+			  .health = k->saved.health,
 			  .seen_ms = m->now_ms,
-			  .noted_wall_ms = k->kept.noted_wall_ms,
-			  .until_ms = m->now_ms + k->kept.until_wall_ms - m->wall_ms,
-			  .until_wall_ms = k->kept.until_wall_ms};
+			  .noted_wall_ms = k->saved.noted_wall_ms,
+			  .until_ms = m->now_ms + k->saved.until_wall_ms - m->wall_ms,
+			  .until_wall_ms = k->saved.until_wall_ms};
 	snprintf(a->kind, sizeof(a->kind), "%s", alert_kind_name(t->kind));
-	text_format(a->by, sizeof(a->by), "%s", k->kept.by);
+	text_format(a->by, sizeof(a->by), "%s", k->saved.by);
 	m->changed |= TOPIC_HEALTH;
 }
 
-static void take_back(struct model *m, uint32_t deployment_id, const char *by)
+static void withdraw_acks(struct model *m, uint32_t deployment_id, const char *by)
 {
 	char why[sizeof(((struct ack *)0)->by) + 20];
 
 	text_format(why, sizeof(why), "taken back by %s", by);
 	for (size_t i = m->ack_count; i-- > 0;)
 		if (m->acks[i].deployment_id == deployment_id)
-			end(m, i, why);
+			end_ack(m, i, why);
 }
 
 void acks_observe(struct model *m, const struct observation *obs)
@@ -179,28 +180,28 @@ void acks_observe(struct model *m, const struct observation *obs)
 	const struct action_facts *a = obs->question == ASK_ACTION ? obs->u.action : NULL;
 	const struct node *n = model_node(m, obs->node_id);
 	const struct deployment *d = n ? model_deployment(m, n->deployment_id) : NULL;
-	struct noting noting = {.m = m};
-	struct keeping keeping = {.m = m};
+	struct ack_request ack_request = {.m = m};
+	struct ack_restore ack_restore = {.m = m};
 
 	if (!a || !d || strcmp(a->name, ACTION_ACK) != 0)
 		return;
-	if (saved_ack_parse(a->command, &keeping.kept)) {
-		active_alerts_each(m, d, m->now_ms, keep_one, &keeping);
+	if (saved_ack_parse(a->command, &ack_restore.saved)) {
+		active_alerts_each(m, d, m->now_ms, restore_ack, &ack_restore);
 		return;
 	}
-	if (!number_parse(a->command, strlen(a->command), 0, ACK_SECONDS_MAX, &noting.seconds))
+	if (!number_parse(a->command, strlen(a->command), 0, ACK_SECONDS_MAX, &ack_request.seconds))
 		return;
-	noting.by = a->operator_name;
-	if (noting.seconds == 0)
-		take_back(m, d->id, a->operator_name);
+	ack_request.by = a->operator_name;
+	if (ack_request.seconds == 0)
+		withdraw_acks(m, d->id, a->operator_name);
 	else
-		active_alerts_each(m, d, m->now_ms, note_one, &noting);
+		active_alerts_each(m, d, m->now_ms, acknowledge_alert, &ack_request);
 }
 
-/* --- their end ----------------------------------------------------------------------------------- */
+/* --- expiry ----------------------------------------------------------------------------------- */
 
-/* Of those of its deployment: whatever may still be there. */
-static void look_at(void *owner, const struct active_alert *t)
+/* Updates seen_ms of each acknowledgement whose alert is t, or may be masked by t. */
+static void refresh_acks_for_alert(void *owner, const struct active_alert *t)
 {
 	struct model *m = owner;
 
@@ -213,15 +214,15 @@ static void look_at(void *owner, const struct active_alert *t)
 	}
 }
 
-static void look(struct model *m)
+static void refresh_acks(struct model *m)
 {
 	const struct deployment *d;
-	size_t cursor = 0, any;
+	size_t cursor = 0, ack_cursor;
 
 	while ((d = model_next_deployment(m, &cursor))) {
-		any = 0;
-		if (ack_next(m, d->id, &any))
-			active_alerts_each(m, d, m->now_ms, look_at, m);
+		ack_cursor = 0;
+		if (ack_next(m, d->id, &ack_cursor))
+			active_alerts_each(m, d, m->now_ms, refresh_acks_for_alert, m);
 	}
 }
 
@@ -229,11 +230,11 @@ void acks_expire(struct model *m)
 {
 	if (m->ack_count == 0)
 		return;
-	look(m);
+	refresh_acks(m);
 	for (size_t i = m->ack_count; i-- > 0;) {
-		if (m->now_ms - m->acks[i].seen_ms >= CALM_MS)
-			end(m, i, "it is over");
+		if (m->now_ms - m->acks[i].seen_ms >= RESOLVE_DELAY_MS)
+			end_ack(m, i, "it is over");
 		else if (m->now_ms >= m->acks[i].until_ms)
-			end(m, i, "its time is over");
+			end_ack(m, i, "its time is over");
 	}
 }

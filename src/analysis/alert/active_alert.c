@@ -52,13 +52,13 @@ bool active_alert_hides(const struct active_alert *t, const struct alert_subject
 		return false;
 	if (t->kind == ALERT_UNKNOWN || t->kind == kind)
 		return true;
-	/* These are told beside whatever else is wrong. */
+	/* A lost-writes alert neither masks other alerts nor is masked by them. */
 	if (t->kind == ALERT_LOST_WRITES || kind == ALERT_LOST_WRITES)
 		return false;
 	return t->health >= health && kind > ALERT_OUTAGE;
 }
 
-/* --- words ------------------------------------------------------------------------------------- */
+/* --- text ------------------------------------------------------------------------------------- */
 
 void alert_subject_text(const struct model *m, const struct alert_subject *s, char *out,
 			size_t size)
@@ -81,7 +81,7 @@ void alert_headline_text(const struct headline *h, char out[static ALERT_TEXT_BY
 		    h->outage[0] ? "  " : "", h->outage);
 }
 
-/* --- its kind ---------------------------------------------------------------------------------- */
+/* --- converting a verdict to an alert --------------------------------------------------------- */
 
 static enum alert_kind kind_of(const struct model *m, const struct verdict *v,
 			       const struct headline *h)
@@ -115,110 +115,112 @@ void active_alert_of(const struct model *m, const struct deployment *d, const st
 	out->health = out->headline.health;
 	out->kind = kind_of(m, v, &out->headline);
 	out->event = out->headline.unprotected ? EVENT_UNKNOWN : problem_row(v->lead.kind)->event;
-	/* "no automatic failover: 2 of 3 Sentinels are down" is said of their only master, not of each of them. */
+	/* "no automatic failover: 2 of 3 Sentinels are down" is one alert for the only master, not
+	 * one for each Sentinel. */
 	if (out->headline.unprotected && !g)
 		out->of = (struct alert_subject){d->id, d->groups[0]->id, 0};
 	if (out->about_id == 0)
 		out->about_id = endpoint_problem_server(m, &v->lead);
 	if (out->about_id == 0 && g)
 		out->about_id = g->master_id;
-	/* All that is said of its parts then. */
+	/* A cluster-down alert applies to the whole deployment. */
 	if (out->kind == ALERT_CLUSTER_DOWN)
 		out->of.group_id = out->of.node_id = 0;
 }
 
-/* --- all of them ------------------------------------------------------------------------------- */
+/* --- listing a deployment's alerts ------------------------------------------------------------ */
 
-struct looking {
+struct alert_scan {
 	const struct model *m;
 	const struct deployment *d;
 	int64_t now_ms;
-	void (*take)(void *owner, const struct active_alert *t);
+	void (*visit)(void *owner, const struct active_alert *t);
 	void *owner;
-	bool said_unprotected;
+	bool no_failover_reported;
 };
 
-static void say(struct looking *l, const struct verdict *v)
+static void report_verdict(struct alert_scan *scan, const struct verdict *v)
 {
 	struct active_alert t;
 
 	if (v->health == HEALTH_OK)
 		return;
-	active_alert_of(l->m, l->d, v, l->now_ms, &t);
-	if (t.kind != ALERT_NO_FAILOVER || l->d->group_count > 1 || !l->said_unprotected)
-		l->take(l->owner, &t);
-	l->said_unprotected |= t.kind == ALERT_NO_FAILOVER;
+	active_alert_of(scan->m, scan->d, v, scan->now_ms, &t);
+	if (t.kind != ALERT_NO_FAILOVER || scan->d->group_count > 1 || !scan->no_failover_reported)
+		scan->visit(scan->owner, &t);
+	scan->no_failover_reported |= t.kind == ALERT_NO_FAILOVER;
 }
 
-static void say_kept(struct looking *l, const struct group *g, const struct kept_writes *k)
+static void report_lost_writes(struct alert_scan *scan, const struct group *g,
+			       const struct kept_writes *k)
 {
 	struct verdict v = {.health = HEALTH_WARNING,
 			    .lead = {.kind = PROBLEM_WRITES_KEPT,
 				     .health = HEALTH_WARNING,
-				     .deployment_id = l->d->id,
+				     .deployment_id = scan->d->id,
 				     .group_id = g->id,
 				     .since_ms = k->facts.since_ms}};
 	struct active_alert t;
 
-	active_alert_of(l->m, l->d, &v, l->now_ms, &t);
-	t.about_id = model_node_resolve(l->m, k->facts.old_master_id);
-	l->take(l->owner, &t);
+	active_alert_of(scan->m, scan->d, &v, scan->now_ms, &t);
+	t.about_id = model_node_resolve(scan->m, k->facts.old_master_id);
+	scan->visit(scan->owner, &t);
 }
 
-static void say_parts(struct looking *l)
+static void report_groups_and_nodes(struct alert_scan *scan)
 {
 	const struct node *n;
 	struct verdict v;
 
-	for (size_t i = 0; i < l->d->group_count; i++) {
-		const struct kept_writes *k = lost_writes_latest_open(l->d->groups[i], NULL);
+	for (size_t i = 0; i < scan->d->group_count; i++) {
+		const struct kept_writes *k = lost_writes_latest_open(scan->d->groups[i], NULL);
 
-		health_group(l->m, l->d->groups[i], l->now_ms, &v);
+		health_group(scan->m, scan->d->groups[i], scan->now_ms, &v);
 		if (v.lead.kind != PROBLEM_WRITES_KEPT)
-			say(l, &v);
+			report_verdict(scan, &v);
 		if (k)
-			say_kept(l, l->d->groups[i], k);
+			report_lost_writes(scan, scan->d->groups[i], k);
 	}
-	for (size_t cursor = 0; (n = model_next_member(l->m, l->d->id, &cursor));)
+	for (size_t cursor = 0; (n = model_next_member(scan->m, scan->d->id, &cursor));)
 		if (n->group_id == 0) {
-			health_ungrouped_node(l->m, n, l->now_ms, &v);
-			say(l, &v);
+			health_ungrouped_node(scan->m, n, scan->now_ms, &v);
+			report_verdict(scan, &v);
 		}
 }
 
 void active_alerts_each(const struct model *m, const struct deployment *d, int64_t now_ms,
-			void (*take)(void *owner, const struct active_alert *t), void *owner)
+			void (*visit)(void *owner, const struct active_alert *t), void *owner)
 {
-	struct looking l = {.m = m, .d = d, .now_ms = now_ms, .take = take, .owner = owner};
-	bool has_told = health_any_member_reported(m, d) && !contact_is_lost(d);
+	struct alert_scan scan = {.m = m, .d = d, .now_ms = now_ms, .visit = visit, .owner = owner};
+	bool has_replies = health_any_member_reported(m, d) && !contact_is_lost(d);
 	struct verdict whole;
 	struct active_alert t;
 
-	if (has_told) {
+	if (has_replies) {
 		health_cluster(m, d, now_ms, &whole);
-	} else { /* that is the deployment's trouble, whoever it begins with */
+	} else { /* no node replies: one alert for the whole deployment */
 		health_deployment(m, d, now_ms, &whole);
 		whole.lead.group_id = 0;
 	}
 	if (whole.health != HEALTH_OK) {
 		active_alert_of(m, d, &whole, now_ms, &t);
 		t.of.node_id = 0;
-		t.about_id = has_told ? t.about_id : 0;
-		take(owner, &t);
+		t.about_id = has_replies ? t.about_id : 0;
+		visit(owner, &t);
 	}
-	if (has_told && !(d->cluster && d->cluster->down))
-		say_parts(&l);
+	if (has_replies && !(d->cluster && d->cluster->down))
+		report_groups_and_nodes(&scan);
 }
 
-/* --- what there is to do ------------------------------------------------------------------------ */
+/* --- advice ----------------------------------------------------------------------------------- */
 
-struct collecting {
+struct todo_collector {
 	const struct model *m;
 	const struct deployment *d;
 	struct headline_todos *todos;
 };
 
-static void add_todo(const struct collecting *c, const struct headline *h, uint32_t group_id)
+static void add_todo(const struct todo_collector *c, const struct headline *h, uint32_t group_id)
 {
 	const struct group *g =
 	    h->todo_names_it || c->d->group_count < 2 ? NULL : model_group(c->m, group_id);
@@ -246,13 +248,13 @@ static void add_todo_of(void *owner, const struct active_alert *t)
 void headline_todos_of(const struct model *m, const struct deployment *d, int64_t now_ms,
 		       struct headline_todos *out)
 {
-	struct collecting c = {m, d, out};
+	struct todo_collector c = {m, d, out};
 	struct verdict v;
 	struct headline h;
 
 	out->count = 0;
 	health_deployment(m, d, now_ms, &v);
-	v.bad_groups = 0; /* each has an alert of its own */
+	v.bad_groups = 0; /* each unhealthy group has its own alert */
 	headline_of(m, d, &v, now_ms, false, &h);
 	add_todo(&c, &h, v.lead.group_id);
 	active_alerts_each(m, d, now_ms, add_todo_of, &c);

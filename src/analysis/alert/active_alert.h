@@ -42,11 +42,11 @@ void alert_headline_text(const struct headline *h, char out[static ALERT_TEXT_BY
 void active_alert_of(const struct model *m, const struct deployment *d, const struct verdict *v,
 		     int64_t now_ms, struct active_alert *out);
 
-/* Calls `take` with an alert for each group, node or whole deployment that is not healthy. One that
- * cannot be evaluated now is passed with HEALTH_UNKNOWN. HEALTH_UNKNOWN counts as an alert only for
- * the whole deployment (active_alert_is_real). */
+/* Calls `visit` with an alert for each group, node or whole deployment that is not healthy. One
+ * that cannot be evaluated now is passed with HEALTH_UNKNOWN. HEALTH_UNKNOWN counts as an alert
+ * only for the whole deployment (active_alert_is_real). */
 void active_alerts_each(const struct model *m, const struct deployment *d, int64_t now_ms,
-			void (*take)(void *owner, const struct active_alert *t), void *owner);
+			void (*visit)(void *owner, const struct active_alert *t), void *owner);
 bool active_alert_is_real(const struct active_alert *t);
 /* True if the current alert t may be masking an earlier alert, which is described by `of`, `kind`
  * and `health`. Only the worst alert of each subject is reported, so a masked alert must not be

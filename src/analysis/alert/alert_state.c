@@ -9,28 +9,32 @@
 #include "analysis/health/health_checks.h"
 
 #define MINUTE_MS 60000
-/* So long it must be gone, and four times as long each time it comes back within the hour. */
-#define CALM_MS     10000
-#define CALM_MAX_MS 3600000
-#define TRIES_MAX   3
-/* A deployment is pieced together from the answers of many: until then anything may look wrong. */
+/* An alert is resolved after being inactive for this long. The delay quadruples each time the alert
+ * fires again within an hour. */
+#define RESOLVE_DELAY_MS     10000
+#define RESOLVE_DELAY_MAX_MS 3600000
+#define RETRIES_MAX          3
+/* No message is sent for this long after the start: a half-discovered deployment may look
+ * unhealthy. */
 #define GRACE_MS 5000
 
 struct alert {
 	struct alert_subject of;
-	struct alert_message words; /* as it was seen last */
+	struct alert_message content; /* as of the last update that found the alert */
 	enum health health;
-	int64_t since_ms[HEALTH_CRITICAL +
-			 1];   /* at least so bad since, as far as we saw; 0: it is not */
-	uint64_t seen, hidden; /* the last look that did, or that it may be hidden from */
-	int64_t gone_ms;       /* 0: it is there */
-	enum health known;     /* as bad as it was acknowledged */
-	/* what was told */
-	enum health told; /* HEALTH_OK: that it fires is yet to be told, or to be told again */
-	bool open;        /* it was, and that it is over was not */
-	int64_t told_ms, calm_ms;
-	size_t returns; /* it was gone and came back, untold */
-	/* how that went */
+	/* For each severity, since when the alert has been at least that severe; else 0. */
+	int64_t since_ms[HEALTH_CRITICAL + 1];
+	/* The last update in which the alert was active, and the last in which it may have been
+	 * masked. */
+	uint64_t seen_round, masked_round;
+	int64_t gone_ms;          /* when the alert became inactive; 0: still active */
+	enum health acked_health; /* acknowledged severity; HEALTH_OK: not acknowledged */
+	/* notifications */
+	enum health notified_health; /* last severity sent; HEALTH_OK: none, or send again */
+	bool open;                   /* "firing" was sent, and "resolved" not yet */
+	int64_t notified_ms, resolve_delay_ms;
+	size_t flap_count; /* times the alert came back since its last message */
+	/* delivery of the last message */
 	uint32_t message;
 	unsigned failures;
 	int64_t not_before_ms;
@@ -42,56 +46,59 @@ struct alert_state {
 	size_t count, cap;
 	uint64_t round;
 	uint32_t last_message;
-	int64_t first_look_ms;
-	int64_t minute_ms; /* since when these were told */
-	int64_t told;
-	bool holds_back; /* more was due than could be told */
+	int64_t first_update_ms;
+	int64_t minute_ms; /* start of the minute that sent_count covers */
+	int64_t sent_count;
+	bool rate_limited; /* the rate limit has delayed a message */
 };
 
 struct alert_state *alert_state_new(const struct alerts *rules)
 {
-	struct alert_state *b = mem_alloc(sizeof(*b));
+	struct alert_state *state = mem_alloc(sizeof(*state));
 
-	b->rules = rules;
-	return b;
+	state->rules = rules;
+	return state;
 }
 
-void alert_state_free(struct alert_state *b)
+void alert_state_free(struct alert_state *state)
 {
-	if (!b)
+	if (!state)
 		return;
-	free(b->alerts);
-	free(b);
+	free(state->alerts);
+	free(state);
 }
 
-/* --- what is there ------------------------------------------------------------------------------- */
+/* --- tracking active alerts ------------------------------------------------------------------- */
 
-struct look {
-	struct alert_state *book;
+struct update_ctx {
+	struct alert_state *state;
 	const struct model *m;
 	int64_t now_ms;
 };
 
-static struct alert *obtain(struct alert_state *b, const struct active_alert *t)
+static struct alert *find_or_add_alert(struct alert_state *state, const struct active_alert *t)
 {
-	for (size_t i = 0; i < b->count; i++)
-		if (b->alerts[i].words.kind == t->kind &&
-		    alert_same_subject(&b->alerts[i].of, &t->of))
-			return &b->alerts[i];
-	b->alerts = mem_grow(b->alerts, &b->cap, b->count + 1, sizeof(*b->alerts));
-	b->alerts[b->count] = (struct alert){.of = t->of, .words.kind = t->kind};
-	return &b->alerts[b->count++];
+	for (size_t i = 0; i < state->count; i++)
+		if (state->alerts[i].content.kind == t->kind &&
+		    alert_same_subject(&state->alerts[i].of, &t->of))
+			return &state->alerts[i];
+	state->alerts =
+	    mem_grow(state->alerts, &state->cap, state->count + 1, sizeof(*state->alerts));
+	state->alerts[state->count] = (struct alert){.of = t->of, .content.kind = t->kind};
+	return &state->alerts[state->count++];
 }
 
-static void take_words(struct alert *a, const struct model *m, const struct active_alert *t)
+static void update_content(struct alert *a, const struct model *m, const struct active_alert *t)
 {
 	const struct node *n = model_node(m, t->about_id);
-	struct alert_message *w = &a->words;
+	struct alert_message *w = &a->content;
 
 	w->since_ms = t->headline.since_ms;
 	alert_headline_text(&t->headline, w->text);
 	headline_todo(&t->headline, NULL, w->todo, sizeof(w->todo));
-	if (a->open) /* a shard is called as its master, which may be another one by now */
+	/* Keeps the names of a firing alert: a shard is named after its master, which may
+	 * change. */
+	if (a->open)
 		return;
 	text_format(w->deployment, sizeof(w->deployment), "%s",
 		    model_deployment(m, t->of.deployment_id)->name);
@@ -101,8 +108,8 @@ static void take_words(struct alert *a, const struct model *m, const struct acti
 		endpoint_format(&n->addr, w->addr);
 }
 
-/* Its severity, and since when it is at least so bad. */
-static void take_health(struct alert *a, enum health health, int64_t now_ms)
+/* Records the alert's severity, and when each severity level was reached. */
+static void update_health(struct alert *a, enum health health, int64_t now_ms)
 {
 	a->health = health;
 	for (enum health h = HEALTH_UNKNOWN; h <= HEALTH_CRITICAL; h++)
@@ -112,84 +119,85 @@ static void take_health(struct alert *a, enum health health, int64_t now_ms)
 			a->since_ms[h] = now_ms;
 }
 
-static void take_ack(struct alert *a, const struct ack *ack)
+static void update_ack(struct alert *a, const struct ack *ack)
 {
-	/* Its time is over, and the thing is not. */
-	if (!ack && a->known != HEALTH_OK)
-		a->told = HEALTH_OK;
-	a->known = ack ? ack->health : HEALTH_OK;
+	/* The acknowledgement ended while the alert is still active: notify again. */
+	if (!ack && a->acked_health != HEALTH_OK)
+		a->notified_health = HEALTH_OK;
+	a->acked_health = ack ? ack->health : HEALTH_OK;
 }
 
-/* What was not seen may be hidden behind something as bad. */
-static void look_behind(struct alert_state *b, const struct active_alert *t)
+/* Marks the alerts that t may mask, so that they do not count as resolved. */
+static void mark_masked_alerts(struct alert_state *state, const struct active_alert *t)
 {
-	for (size_t i = 0; i < b->count; i++)
-		if (active_alert_hides(t, &b->alerts[i].of, b->alerts[i].words.kind,
-				       b->alerts[i].health))
-			b->alerts[i].hidden = b->round;
+	for (size_t i = 0; i < state->count; i++)
+		if (active_alert_hides(t, &state->alerts[i].of, state->alerts[i].content.kind,
+				       state->alerts[i].health))
+			state->alerts[i].masked_round = state->round;
 }
 
-static void see(void *owner, const struct active_alert *t)
+static void update_alert(void *owner, const struct active_alert *t)
 {
-	const struct look *l = owner;
+	const struct update_ctx *ctx = owner;
 	struct alert *a;
 
-	look_behind(l->book, t);
+	mark_masked_alerts(ctx->state, t);
 	if (!active_alert_is_real(t))
 		return;
-	a = obtain(l->book, t);
-	take_words(a, l->m, t);
-	take_health(a, t->health, l->now_ms);
-	take_ack(a, ack_of(l->m, t));
-	a->seen = l->book->round;
-	a->returns += a->gone_ms != 0 && a->open;
+	a = find_or_add_alert(ctx->state, t);
+	update_content(a, ctx->m, t);
+	update_health(a, t->health, ctx->now_ms);
+	update_ack(a, ack_of(ctx->m, t));
+	a->seen_round = ctx->state->round;
+	a->flap_count += a->gone_ms != 0 && a->open;
 	a->gone_ms = 0;
 }
 
-/* How often it comes back is remembered for an hour. */
-static bool is_forgotten(const struct alert *a, int64_t now_ms)
+/* An alert that fired is kept for an hour after its end, to detect flapping. */
+static bool can_be_dropped(const struct alert *a, int64_t now_ms)
 {
 	return a->gone_ms != 0 && !a->open &&
-	       (a->told_ms == 0 || now_ms - a->gone_ms >= CALM_MAX_MS);
+	       (a->notified_ms == 0 || now_ms - a->gone_ms >= RESOLVE_DELAY_MAX_MS);
 }
 
-static void look_for_gone(struct alert_state *b, int64_t now_ms)
+static void update_inactive_alerts(struct alert_state *state, int64_t now_ms)
 {
-	for (size_t i = b->count; i-- > 0;) {
-		struct alert *a = &b->alerts[i];
+	for (size_t i = state->count; i-- > 0;) {
+		struct alert *a = &state->alerts[i];
 
-		if (a->seen == b->round || a->hidden == b->round)
+		if (a->seen_round == state->round || a->masked_round == state->round)
 			continue;
 		memset(a->since_ms, 0, sizeof(a->since_ms));
 		a->gone_ms = a->gone_ms != 0 ? a->gone_ms : now_ms;
-		if (is_forgotten(a, now_ms))
-			*a = b->alerts[--b->count];
+		if (can_be_dropped(a, now_ms))
+			*a = state->alerts[--state->count];
 	}
 }
 
-void alert_state_update(struct alert_state *b, const struct model *m, int64_t now_ms)
+void alert_state_update(struct alert_state *state, const struct model *m, int64_t now_ms)
 {
-	struct look l = {b, m, now_ms};
+	struct update_ctx ctx = {state, m, now_ms};
 	const struct deployment *d;
 	size_t cursor = 0;
 
-	if (b->round++ == 0)
-		b->first_look_ms = now_ms;
+	if (state->round++ == 0)
+		state->first_update_ms = now_ms;
 	while ((d = model_next_deployment(m, &cursor)))
-		active_alerts_each(m, d, now_ms, see, &l);
-	look_for_gone(b, now_ms);
+		active_alerts_each(m, d, now_ms, update_alert, &ctx);
+	update_inactive_alerts(state, now_ms);
 }
 
-/* --- what is due --------------------------------------------------------------------------------- */
+/* --- deciding which message is due ------------------------------------------------------------ */
 
-/* The worst of what has lasted. */
-static enum health lasted(const struct alert_state *b, const struct alert *a, int64_t now_ms)
+/* Returns the highest severity that has lasted for its configured `for` time. */
+static enum health sustained_health(const struct alert_state *state, const struct alert *a,
+				    int64_t now_ms)
 {
-	enum health h = a->seen == b->round ? a->health : HEALTH_OK;
+	enum health h = a->seen_round == state->round ? a->health : HEALTH_OK;
 
 	for (; h > HEALTH_OK; h--) {
-		int64_t least_s =
-		    h == HEALTH_CRITICAL ? b->rules->critical_for_s : b->rules->warning_for_s;
+		int64_t least_s = h == HEALTH_CRITICAL ? state->rules->critical_for_s
+						       : state->rules->warning_for_s;
 
 		if (now_ms - a->since_ms[h] >= least_s * 1000)
 			break;
@@ -197,100 +205,102 @@ static enum health lasted(const struct alert_state *b, const struct alert *a, in
 	return h;
 }
 
-static bool is_over(const struct alert *a, int64_t now_ms)
+static bool is_resolved(const struct alert *a, int64_t now_ms)
 {
-	return a->open && a->gone_ms != 0 && now_ms - a->gone_ms >= a->calm_ms;
+	return a->open && a->gone_ms != 0 && now_ms - a->gone_ms >= a->resolve_delay_ms;
 }
 
-static bool is_due(const struct alert_state *b, const struct alert *a, int64_t now_ms)
+static bool is_due(const struct alert_state *state, const struct alert *a, int64_t now_ms)
 {
-	enum health health = lasted(b, a, now_ms), told = a->told;
+	enum health health = sustained_health(state, a, now_ms),
+		    notified_health = a->notified_health;
 
 	if (now_ms < a->not_before_ms)
 		return false;
-	if (b->rules->repeat_s > 0 && now_ms - a->told_ms >= b->rules->repeat_s * 1000)
-		told = HEALTH_OK;
-	return is_over(a, now_ms) || (health > told && health > a->known);
+	if (state->rules->repeat_s > 0 && now_ms - a->notified_ms >= state->rules->repeat_s * 1000)
+		notified_health = HEALTH_OK;
+	return is_resolved(a, now_ms) || (health > notified_health && health > a->acked_health);
 }
 
-static struct alert *worst_due(struct alert_state *b, int64_t now_ms)
+static struct alert *worst_due(struct alert_state *state, int64_t now_ms)
 {
 	struct alert *worst = NULL;
 
-	for (size_t i = 0; i < b->count; i++) {
-		struct alert *a = &b->alerts[i];
+	for (size_t i = 0; i < state->count; i++) {
+		struct alert *a = &state->alerts[i];
 
-		if (is_due(b, a, now_ms) &&
-		    (!worst || lasted(b, a, now_ms) > lasted(b, worst, now_ms)))
+		if (is_due(state, a, now_ms) &&
+		    (!worst ||
+		     sustained_health(state, a, now_ms) > sustained_health(state, worst, now_ms)))
 			worst = a;
 	}
 	return worst;
 }
 
-/* --- telling it ---------------------------------------------------------------------------------- */
+/* --- building messages ------------------------------------------------------------------------ */
 
 static void fire(struct alert *a, enum health health, int64_t now_ms)
 {
 	if (!a->open) {
-		bool again = a->told_ms != 0;
+		bool again = a->notified_ms != 0;
 
-		a->calm_ms = again ? a->calm_ms * 4 : CALM_MS;
-		if (a->calm_ms > CALM_MAX_MS)
-			a->calm_ms = CALM_MAX_MS;
+		a->resolve_delay_ms = again ? a->resolve_delay_ms * 4 : RESOLVE_DELAY_MS;
+		if (a->resolve_delay_ms > RESOLVE_DELAY_MAX_MS)
+			a->resolve_delay_ms = RESOLVE_DELAY_MAX_MS;
 		a->failures = 0;
 	}
 	a->open = true;
-	a->told = a->words.health = health;
-	a->told_ms = now_ms;
+	a->notified_health = a->content.health = health;
+	a->notified_ms = now_ms;
 }
 
-/* It counts as told; what the message says is in a->words. */
-static bool tell(struct alert_state *b, struct alert *a, int64_t now_ms)
+/* Marks the alert as notified and updates a->content. Returns true if the alert is resolved. */
+static bool mark_notified(struct alert_state *state, struct alert *a, int64_t now_ms)
 {
-	bool over = is_over(a, now_ms);
+	bool resolved = is_resolved(a, now_ms);
 
-	if (over) {
+	if (resolved) {
 		a->open = false;
-		a->told = HEALTH_OK;
+		a->notified_health = HEALTH_OK;
 	} else {
-		fire(a, lasted(b, a, now_ms), now_ms);
+		fire(a, sustained_health(state, a, now_ms), now_ms);
 	}
-	a->words.resolved = over;
-	a->message = b->last_message;
-	return over;
+	a->content.resolved = resolved;
+	a->message = state->last_message;
+	return resolved;
 }
 
-static void hold(struct alert_message *out, const struct alert *a, size_t *more)
+static void append_held_alert(struct alert_message *out, const struct alert *a, size_t *more)
 {
 	size_t len = strlen(out->held);
 
-	if (len + 2 * sizeof(a->words.subject) > sizeof(out->held))
+	if (len + 2 * sizeof(a->content.subject) > sizeof(out->held))
 		++*more;
 	else
 		text_format(out->held + len, sizeof(out->held) - len, "%s%s %s %s", len ? ", " : "",
-			    a->words.resolved ? "over:" : "firing:", a->words.subject,
-			    alert_kind_name(a->words.kind));
+			    a->content.resolved ? "over:" : "firing:", a->content.subject,
+			    alert_kind_name(a->content.kind));
 }
 
-/* All that had to wait goes with the first one that need not. */
-static void tell_held_back(struct alert_state *b, int64_t now_ms, struct alert_message *out)
+/* Lists all alerts that the rate limit has delayed in the message `out`. */
+static void append_held_alerts(struct alert_state *state, int64_t now_ms, struct alert_message *out)
 {
 	struct alert *a;
 	size_t more = 0, len;
 
-	while (b->holds_back && (a = worst_due(b, now_ms))) {
-		tell(b, a, now_ms);
-		hold(out, a, &more);
+	while (state->rate_limited && (a = worst_due(state, now_ms))) {
+		mark_notified(state, a, now_ms);
+		append_held_alert(out, a, &more);
 	}
 	len = strlen(out->held);
 	if (more > 0)
 		text_format(out->held + len, sizeof(out->held) - len, " and %zu more", more);
-	b->holds_back = false;
+	state->rate_limited = false;
 }
 
-/* How its subject is now. */
-static void say_over(const struct model *m, const struct alert *a, int64_t now_ms,
-		     struct alert_message *out)
+/* Writes the current status of the resolved alert's subject into the message. */
+static void format_resolution(const struct model *m, const struct alert *a, int64_t now_ms,
+			      struct alert_message *out)
 {
 	const struct deployment *d = model_deployment(m, a->of.deployment_id);
 	const struct group *g = model_group(m, a->of.group_id);
@@ -313,62 +323,63 @@ static void say_over(const struct model *m, const struct alert *a, int64_t now_m
 	headline_todo(&h, NULL, out->todo, sizeof(out->todo));
 }
 
-static bool has_room(struct alert_state *b, int64_t now_ms)
+static bool rate_limit_allows(struct alert_state *state, int64_t now_ms)
 {
-	if (b->minute_ms == 0 || now_ms - b->minute_ms >= MINUTE_MS) {
-		b->minute_ms = now_ms;
-		b->told = 0;
+	if (state->minute_ms == 0 || now_ms - state->minute_ms >= MINUTE_MS) {
+		state->minute_ms = now_ms;
+		state->sent_count = 0;
 	}
-	return b->told < b->rules->per_minute;
+	return state->sent_count < state->rules->per_minute;
 }
 
-bool alert_state_next_message(struct alert_state *b, const struct model *m, int64_t now_ms,
+bool alert_state_next_message(struct alert_state *state, const struct model *m, int64_t now_ms,
 			      struct alert_message *out)
 {
-	struct alert *a = worst_due(b, now_ms);
+	struct alert *a = worst_due(state, now_ms);
 
-	if (!a || now_ms - b->first_look_ms < GRACE_MS)
+	if (!a || now_ms - state->first_update_ms < GRACE_MS)
 		return false;
-	if (!has_room(b, now_ms)) {
-		b->holds_back = true;
+	if (!rate_limit_allows(state, now_ms)) {
+		state->rate_limited = true;
 		return false;
 	}
-	b->told++;
-	b->last_message++;
-	bool over = tell(b, a, now_ms);
-	*out = a->words;
-	out->number = b->last_message;
-	if (over)
-		say_over(m, a, now_ms, out);
-	if (a->returns > 0)
+	state->sent_count++;
+	state->last_message++;
+	bool resolved = mark_notified(state, a, now_ms);
+	*out = a->content;
+	out->number = state->last_message;
+	if (resolved)
+		format_resolution(m, a, now_ms, out);
+	if (a->flap_count > 0)
 		text_format(out->held, sizeof(out->held), "it was gone and came back %zu time%s",
-			    a->returns, a->returns == 1 ? "" : "s");
-	a->returns = 0;
-	tell_held_back(b, now_ms, out);
+			    a->flap_count, a->flap_count == 1 ? "" : "s");
+	a->flap_count = 0;
+	append_held_alerts(state, now_ms, out);
 	return true;
 }
 
-/* --- what became of it --------------------------------------------------------------------------- */
+/* --- delivery results ------------------------------------------------------------------------- */
 
-static void untell(struct alert *a, int64_t now_ms)
+static void schedule_retry(struct alert *a, int64_t now_ms)
 {
-	if (a->failures++ >= TRIES_MAX)
+	if (a->failures++ >= RETRIES_MAX)
 		return;
 	a->not_before_ms = now_ms + MINUTE_MS;
-	a->told = HEALTH_OK;
+	a->notified_health = HEALTH_OK;
 	a->open = true;
 }
 
-void alert_state_message_done(struct alert_state *b, uint32_t number, bool arrived, int64_t now_ms)
+void alert_state_message_done(struct alert_state *state, uint32_t number, bool delivered,
+			      int64_t now_ms)
 {
-	for (size_t i = 0; i < b->count; i++) {
-		struct alert *a = &b->alerts[i];
+	for (size_t i = 0; i < state->count; i++) {
+		struct alert *a = &state->alerts[i];
 
 		if (a->message != number)
 			continue;
-		if (arrived)
+		if (delivered)
 			a->failures = 0;
 		else
-			untell(a, now_ms);
+			schedule_retry(a, now_ms);
 	}
 }

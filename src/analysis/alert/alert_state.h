@@ -27,20 +27,21 @@ struct alert_message {
 
 struct alert_state;
 struct alert_state *alert_state_new(const struct alerts *rules); /* rules is borrowed */
-void alert_state_free(struct alert_state *b);
+void alert_state_free(struct alert_state *state);
 
 /* Updates the alerts from the model. Call once a second. */
-void alert_state_update(struct alert_state *b, const struct model *m, int64_t now_ms);
+void alert_state_update(struct alert_state *state, const struct model *m, int64_t now_ms);
 /*
  * Fills in the most severe message that is due, and marks it as sent. Returns false if none is due,
  * or the limit per minute is reached.
  */
-bool alert_state_next_message(struct alert_state *b, const struct model *m, int64_t now_ms,
+bool alert_state_next_message(struct alert_state *state, const struct model *m, int64_t now_ms,
 			      struct alert_message *out);
 /*
  * Records whether a message was delivered. A failed one is retried a minute later, up to three
  * times.
  */
-void alert_state_message_done(struct alert_state *b, uint32_t number, bool arrived, int64_t now_ms);
+void alert_state_message_done(struct alert_state *state, uint32_t number, bool delivered,
+			      int64_t now_ms);
 
 #endif

@@ -26,17 +26,17 @@ void saved_acks_format(const struct model *m, struct buf *out)
 		const struct ack *a = &m->acks[i];
 		const struct alert_subject of = {a->deployment_id, a->group_id, a->node_id};
 		const struct deployment *d = model_deployment(m, a->deployment_id);
-		struct saved_ack kept = {.noted_wall_ms = a->noted_wall_ms,
-					 .until_wall_ms = a->until_wall_ms,
-					 .health = a->health,
-					 .kind = alert_kind_by_name(a->kind)};
+		struct saved_ack saved = {.noted_wall_ms = a->noted_wall_ms,
+					  .until_wall_ms = a->until_wall_ms,
+					  .health = a->health,
+					  .kind = alert_kind_by_name(a->kind)};
 
-		if (!d || kept.kind == ALERT_COUNT)
+		if (!d || saved.kind == ALERT_COUNT)
 			continue;
-		text_format(kept.deployment, sizeof(kept.deployment), "%s", d->name);
-		alert_subject_text(m, &of, kept.subject, sizeof(kept.subject));
-		text_format(kept.by, sizeof(kept.by), "%s", a->by);
-		saved_ack_format(&kept, out);
+		text_format(saved.deployment, sizeof(saved.deployment), "%s", d->name);
+		alert_subject_text(m, &of, saved.subject, sizeof(saved.subject));
+		text_format(saved.by, sizeof(saved.by), "%s", a->by);
+		saved_ack_format(&saved, out);
 	}
 }
 
@@ -63,12 +63,13 @@ static bool split(char *line, char *fields[static FIELDS])
 	return count == FIELDS;
 }
 
-static void take_text(const char *field, char *out, size_t size)
+static void copy_field(const char *field, char *out, size_t size)
 {
 	text_clean(out, size, field, strlen(field));
 }
 
-/* It is written again: what differs, such as a control character or a name that is too long, is refused. */
+/* True if formatting `a` reproduces the line. This rejects control characters and overlong
+ * names. */
 static bool is_canonical(const char *line, const struct saved_ack *a)
 {
 	struct buf again = BUF_INIT;
@@ -93,9 +94,9 @@ bool saved_ack_parse(const char *line, struct saved_ack *out)
 	    !parse_health(fields[2], &out->health))
 		return false;
 	out->kind = alert_kind_by_name(fields[3]);
-	take_text(fields[4], out->deployment, sizeof(out->deployment));
-	take_text(fields[5], out->subject, sizeof(out->subject));
-	take_text(fields[6], out->by, sizeof(out->by));
+	copy_field(fields[4], out->deployment, sizeof(out->deployment));
+	copy_field(fields[5], out->subject, sizeof(out->subject));
+	copy_field(fields[6], out->by, sizeof(out->by));
 	return out->kind != ALERT_COUNT && out->until_wall_ms > out->noted_wall_ms &&
 	       out->until_wall_ms - out->noted_wall_ms <= ACK_SECONDS_MAX * INT64_C(1000) &&
 	       is_canonical(line, out);
@@ -122,16 +123,16 @@ bool saved_acks_parse(const char *text, struct saved_ack *out, size_t *count)
 	return true;
 }
 
-/* --- what it was about ---------------------------------------------------------------------------- */
+/* --- matching saved acknowledgements to alerts ------------------------------------------------ */
 
-static bool is_called(const struct deployment *d, const char *name)
+static bool has_name(const struct deployment *d, const char *name)
 {
 	return strcmp(d->name, name) == 0;
 }
 
 bool saved_ack_may_concern(const struct saved_ack *a, const struct deployment *d)
 {
-	return is_called(d, a->deployment) || (!d->named && d->kind != KIND_SENTINEL);
+	return has_name(d, a->deployment) || (!d->named && d->kind != KIND_SENTINEL);
 }
 
 bool saved_ack_matches(const struct model *m, const struct saved_ack *a,
@@ -143,45 +144,46 @@ bool saved_ack_matches(const struct model *m, const struct saved_ack *a,
 
 	alert_subject_text(m, &t->of, subject, sizeof(subject));
 	return d && t->kind == a->kind && strcmp(subject, a->subject) == 0 &&
-	       (whole ? is_called(d, a->deployment) : saved_ack_may_concern(a, d));
+	       (whole ? has_name(d, a->deployment) : saved_ack_may_concern(a, d));
 }
 
-struct looking {
+struct alert_search {
 	const struct model *m;
 	const struct saved_ack *a;
 	int64_t started_wall_ms;
 	bool found;
 };
 
-/* A server's word on when it began is a little off. */
-#define ABOUT_MS 2000
-/* What nobody can date began when it was seen first: soon after the start. */
-#define FIRST_MS 60000
+/* An alert's start time is inexact if it comes from a server's report. */
+#define START_TOLERANCE_MS 2000
+/* An alert dated this soon after redoubt's start may really have begun earlier. */
+#define STARTUP_WINDOW_MS 60000
 
-static bool is_another(const struct looking *l, const struct active_alert *t)
+static bool is_new_incident(const struct alert_search *search, const struct active_alert *t)
 {
 	int64_t since_ms = t->headline.since_ms,
-		since_wall_ms = l->m->wall_ms - (l->m->now_ms - since_ms);
-	bool from_the_start = since_wall_ms >= l->started_wall_ms - ABOUT_MS &&
-			      since_wall_ms <= l->started_wall_ms + FIRST_MS;
+		since_wall_ms = search->m->wall_ms - (search->m->now_ms - since_ms);
+	bool seen_at_startup = since_wall_ms >= search->started_wall_ms - START_TOLERANCE_MS &&
+			       since_wall_ms <= search->started_wall_ms + STARTUP_WINDOW_MS;
 
-	return since_ms != 0 && since_wall_ms > l->a->noted_wall_ms + ABOUT_MS && !from_the_start;
+	return since_ms != 0 && since_wall_ms > search->a->noted_wall_ms + START_TOLERANCE_MS &&
+	       !seen_at_startup;
 }
 
-static void compare(void *owner, const struct active_alert *t)
+static void match_alert(void *owner, const struct active_alert *t)
 {
-	struct looking *l = owner;
+	struct alert_search *search = owner;
 
-	l->found |= active_alert_is_real(t) && t->health <= l->a->health &&
-		    saved_ack_matches(l->m, l->a, t) && !is_another(l, t);
+	search->found |= active_alert_is_real(t) && t->health <= search->a->health &&
+			 saved_ack_matches(search->m, search->a, t) && !is_new_incident(search, t);
 }
 
 bool saved_ack_still_applies(const struct model *m, const struct deployment *d,
 			     const struct saved_ack *a, int64_t started_wall_ms)
 {
-	struct looking l = {.m = m, .a = a, .started_wall_ms = started_wall_ms};
+	struct alert_search search = {.m = m, .a = a, .started_wall_ms = started_wall_ms};
 
 	if (saved_ack_may_concern(a, d))
-		active_alerts_each(m, d, m->now_ms, compare, &l);
-	return l.found;
+		active_alerts_each(m, d, m->now_ms, match_alert, &search);
+	return search.found;
 }

@@ -20,17 +20,17 @@
 #include "base/writer.h"
 #include "app/history/history_store.h"
 
-#define LOOK_MS  1000
-#define AT_ONCE  20
-#define CLOSE_MS 2000
+#define CHECK_INTERVAL_MS 1000
+#define BATCH_SIZE        20
+#define CLOSE_MS          2000
 /* Room for the longest lines, so that every file that is written can be read. */
 #define FILE_BYTES (SAVED_ACKS_MAX * 2 * sizeof(struct saved_ack))
-/* After so long with nothing of it, it is over. */
-#define OVER_MS 60000
+/* A saved acknowledgement is dropped if its alert is not found this long after discovery. */
+#define RESOLVED_AFTER_MS 60000
 
 /* One update of the file, made by a background job. */
 struct change {
-	struct ack_store *keeper; /* not for the job's thread */
+	struct ack_store *store; /* must not be used in the job's thread */
 	char path[HISTORY_PATH_BYTES];
 	struct buf added, removed;
 	struct buf lines; /* all lines of this session after the update */
@@ -42,14 +42,15 @@ struct ack_store {
 	char path[HISTORY_PATH_BYTES];
 	struct background_job *job; /* NULL: no update is running */
 	int error;                  /* errno of the last update, or 0 */
-	int said;                   /* the error that was last shown */
-	int64_t started_wall_ms, looked_ms;
-	size_t count, at;                         /* of those that wait; which is looked at next */
-	struct saved_ack waiting[SAVED_ACKS_MAX]; /* of a session before, not found again yet */
-	struct buf lines;                         /* as the file has them */
+	int reported_error;         /* the error that was last shown */
+	int64_t started_wall_ms, checked_ms;
+	size_t count, check_index; /* number of entries in `pending`; the entry checked last */
+	/* Acknowledgements of an earlier session whose alerts have not been found yet. */
+	struct saved_ack pending[SAVED_ACKS_MAX];
+	struct buf lines; /* this session's lines, as last read or saved */
 };
 
-static const char not_kept[] = "acknowledgements are not kept";
+static const char save_failed_text[] = "acknowledgements are not kept";
 
 /* --- the file, in a background job ----------------------------------------------------------------- */
 
@@ -61,7 +62,7 @@ static bool has_line(const char *lines, const char *line, size_t len)
 	return false;
 }
 
-/* Appends the lines of `from` that `without` has not. */
+/* Appends the lines of `from` that are not in `without`. */
 static void add_lines(struct buf *out, const char *from, const char *without)
 {
 	for (size_t len; *from; from += len) {
@@ -71,8 +72,8 @@ static void add_lines(struct buf *out, const char *from, const char *without)
 	}
 }
 
-/* What is more than a file may have is not kept. */
-static void cut(struct buf *text)
+/* Truncates the text to the header and SAVED_ACKS_MAX lines. */
+static void truncate_lines(struct buf *text)
 {
 	char *end = text->data;
 
@@ -82,7 +83,7 @@ static void cut(struct buf *text)
 	text->len = (size_t)(end - text->data);
 }
 
-/* Appends the file's lines; a damaged one has none. */
+/* Appends the file's lines. Returns false if the file is unreadable, damaged or not private. */
 static bool read_lines(const char *path, struct saved_ack *acks, size_t *count, struct buf *out)
 {
 	struct buf text = BUF_INIT;
@@ -110,7 +111,7 @@ static int merge_change(int fd, void *data)
 	buf_addstr(&after, SAVED_ACKS_HEADER);
 	add_lines(&after, buf_str(&before), buf_str(&c->removed));
 	add_lines(&after, buf_str(&c->added), buf_str(&before));
-	cut(&after);
+	truncate_lines(&after);
 	if (after.len > strlen(SAVED_ACKS_HEADER))
 		result = writer_put(fd, &after, &written);
 	buf_free(&before);
@@ -136,164 +137,168 @@ static void free_change(void *data)
 	free(c);
 }
 
-/* --- what holds again ------------------------------------------------------------------------------ */
+/* --- restoring acknowledgements --------------------------------------------------------------- */
 
-/* All that it may have been about is known, and nothing of it was found. */
-static bool is_over(const struct ack_store *k, const struct saved_ack *a, int64_t now_ms)
+/* True if all deployments that `a` may belong to were discovered at least RESOLVED_AFTER_MS ago. */
+static bool is_resolved(const struct ack_store *store, const struct saved_ack *a, int64_t now_ms)
 {
 	const struct deployment *d;
 	size_t cursor = 0, known = 0;
 
-	while ((d = model_next_deployment(k->app->model, &cursor))) {
+	while ((d = model_next_deployment(store->app->model, &cursor))) {
 		if (!saved_ack_may_concern(a, d))
 			continue;
-		if (d->complete_ms == 0 || now_ms - d->complete_ms < OVER_MS)
+		if (d->complete_ms == 0 || now_ms - d->complete_ms < RESOLVED_AFTER_MS)
 			return false;
 		known++;
 	}
 	return known > 0;
 }
 
-static bool holds_again(const struct ack_store *k, const struct saved_ack *a)
+static bool try_restore(const struct ack_store *store, const struct saved_ack *a)
 {
-	const struct model *m = k->app->model;
+	const struct model *m = store->app->model;
 	const struct deployment *d;
 	const struct node *member;
 	struct buf line = BUF_INIT;
 	size_t cursor = 0, first = 0;
 
 	while ((d = model_next_deployment(m, &cursor)))
-		if (saved_ack_still_applies(m, d, a, k->started_wall_ms))
+		if (saved_ack_still_applies(m, d, a, store->started_wall_ms))
 			break;
 	member = d ? model_next_member(m, d->id, &first) : NULL;
 	if (!member)
 		return false;
 	saved_ack_format(a, &line);
 	line.data[line.len - 1] = '\0';
-	app_keep_ack(k->app, member->id, line.data);
+	app_keep_ack(store->app, member->id, line.data);
 	buf_free(&line);
 	return true;
 }
 
-/* A few at a time: each goes through all that is wrong. */
-static void look(struct ack_store *k, int64_t now_ms)
+/* Restores or drops pending acknowledgements, in batches, because each check scans all alerts. */
+static void check_pending(struct ack_store *store, int64_t now_ms)
 {
-	size_t some = k->count < AT_ONCE ? k->count : AT_ONCE;
+	size_t remaining = store->count < BATCH_SIZE ? store->count : BATCH_SIZE;
 
-	while (some-- > 0) {
+	while (remaining-- > 0) {
 		const struct saved_ack *a;
 
-		k->at = k->at > 0 && k->at <= k->count ? k->at - 1 : k->count - 1;
-		a = &k->waiting[k->at];
-		if (clock_wall_ms() >= a->until_wall_ms || is_over(k, a, now_ms) ||
-		    holds_again(k, a))
-			k->waiting[k->at] = k->waiting[--k->count];
+		store->check_index = store->check_index > 0 && store->check_index <= store->count
+					 ? store->check_index - 1
+					 : store->count - 1;
+		a = &store->pending[store->check_index];
+		if (clock_wall_ms() >= a->until_wall_ms || is_resolved(store, a, now_ms) ||
+		    try_restore(store, a))
+			store->pending[store->check_index] = store->pending[--store->count];
 	}
 }
 
-/* --- what has changed ------------------------------------------------------------------------------ */
+/* --- saving changes --------------------------------------------------------------------------- */
 
 /* A failed update leaves the file as it was, and the next save() repeats it. */
 static void end_change(void *data)
 {
 	struct change *c = data;
-	struct ack_store *k = c->keeper;
+	struct ack_store *store = c->store;
 
-	k->job = NULL;
-	k->error = c->error;
+	store->job = NULL;
+	store->error = c->error;
 	if (c->error == 0) {
-		buf_reset(&k->lines);
-		buf_addstr(&k->lines, buf_str(&c->lines));
+		buf_reset(&store->lines);
+		buf_addstr(&store->lines, buf_str(&c->lines));
 	}
 	free_change(c);
 }
 
-static void start_change(struct ack_store *k, const char *lines)
+static void start_change(struct ack_store *store, const char *lines)
 {
 	struct change *c = mem_alloc(sizeof(*c));
 
-	c->keeper = k;
-	memcpy(c->path, k->path, sizeof(c->path));
-	add_lines(&c->added, lines, buf_str(&k->lines));
-	add_lines(&c->removed, buf_str(&k->lines), lines);
+	c->store = store;
+	memcpy(c->path, store->path, sizeof(c->path));
+	add_lines(&c->added, lines, buf_str(&store->lines));
+	add_lines(&c->removed, buf_str(&store->lines), lines);
 	buf_addstr(&c->lines, lines);
-	k->job = background_job_start(k->app->loop, write_change, end_change, c);
+	store->job = background_job_start(store->app->loop, write_change, end_change, c);
 }
 
-static void save(struct ack_store *k)
+static void save(struct ack_store *store)
 {
 	struct buf lines = BUF_INIT;
 
-	if (k->job)
+	if (store->job)
 		return;
-	saved_acks_format(k->app->model, &lines);
-	for (size_t i = 0; i < k->count; i++)
-		saved_ack_format(&k->waiting[i], &lines);
-	if (strcmp(buf_str(&lines), buf_str(&k->lines)) != 0)
-		start_change(k, buf_str(&lines));
+	saved_acks_format(store->app->model, &lines);
+	for (size_t i = 0; i < store->count; i++)
+		saved_ack_format(&store->pending[i], &lines);
+	if (strcmp(buf_str(&lines), buf_str(&store->lines)) != 0)
+		start_change(store, buf_str(&lines));
 	buf_free(&lines);
 }
 
-/* Once, until it works again. */
-static void say_trouble(struct ack_store *k)
+/* Reports a write error once, until the error changes or a write succeeds. */
+static void report_error(struct ack_store *store)
 {
-	int error = k->error;
+	int error = store->error;
 
-	if (error != 0 && error != k->said)
-		app_say_trouble(k->app, not_kept, strerror(error));
-	k->said = error;
+	if (error != 0 && error != store->reported_error)
+		app_say_trouble(store->app, save_failed_text, strerror(error));
+	store->reported_error = error;
 }
 
-void ack_store_tick(struct ack_store *k)
+void ack_store_tick(struct ack_store *store)
 {
 	int64_t now_ms = clock_mono_ms();
 
-	if (!k || now_ms - k->looked_ms < LOOK_MS)
+	if (!store || now_ms - store->checked_ms < CHECK_INTERVAL_MS)
 		return;
-	k->looked_ms = now_ms;
-	look(k, now_ms);
-	save(k);
-	say_trouble(k);
+	store->checked_ms = now_ms;
+	check_pending(store, now_ms);
+	save(store);
+	report_error(store);
 }
 
-/* --- life ------------------------------------------------------------------------------------------ */
+/* --- opening and closing ---------------------------------------------------------------------- */
 
-static void take_file(struct ack_store *k)
+static void load_file(struct ack_store *store)
 {
-	if (access(k->path, F_OK) != 0 || read_lines(k->path, k->waiting, &k->count, &k->lines))
+	if (access(store->path, F_OK) != 0 ||
+	    read_lines(store->path, store->pending, &store->count, &store->lines))
 		return;
-	k->count = 0;
-	app_say_trouble(k->app,
+	store->count = 0;
+	app_say_trouble(store->app,
 			"earlier acknowledgements are not used, damaged or readable by others",
-			k->path);
+			store->path);
 }
 
 struct ack_store *ack_store_new(struct app *app, const char *targets)
 {
-	char folder[HISTORY_PATH_BYTES / 2], key[HISTORY_KEY_BYTES];
+	char dir[HISTORY_PATH_BYTES / 2], key[HISTORY_KEY_BYTES];
 	struct buf err = BUF_INIT;
-	struct ack_store *k;
+	struct ack_store *store;
 
-	if (!state_dir(folder, sizeof(folder), &err)) {
-		app_say_trouble(app, not_kept, buf_str(&err));
+	if (!state_dir(dir, sizeof(dir), &err)) {
+		app_say_trouble(app, save_failed_text, buf_str(&err));
 		buf_free(&err);
 		return NULL;
 	}
-	k = mem_alloc(sizeof(*k));
-	k->app = app;
-	k->started_wall_ms = clock_wall_ms();
-	snprintf(k->path, sizeof(k->path), "%s/%s.acks", folder, history_store_key(targets, key));
-	take_file(k);
-	return k;
+	store = mem_alloc(sizeof(*store));
+	store->app = app;
+	store->started_wall_ms = clock_wall_ms();
+	snprintf(store->path, sizeof(store->path), "%s/%s.acks", dir,
+		 history_store_key(targets, key));
+	load_file(store);
+	return store;
 }
 
-void ack_store_free(struct ack_store *k)
+void ack_store_free(struct ack_store *store)
 {
-	if (!k)
+	if (!store)
 		return;
-	if (background_job_wait(k->job, CLOSE_MS))
-		save(k);
-	background_job_cancel(k->job, CLOSE_MS, free_change);
-	buf_free(&k->lines);
-	free(k);
+	if (background_job_wait(store->job, CLOSE_MS))
+		save(store);
+	background_job_cancel(store->job, CLOSE_MS, free_change);
+	buf_free(&store->lines);
+	free(store);
 }

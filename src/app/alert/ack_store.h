@@ -13,8 +13,8 @@ struct ack_store;
  * shown to the operator. */
 struct ack_store *ack_store_new(struct app *app, const char *targets);
 /* Saves the acknowledgements in a background job if they have changed. Accepts NULL. */
-void ack_store_tick(struct ack_store *k);
+void ack_store_tick(struct ack_store *store);
 /* Saves the last changes, waiting a few seconds at most. Accepts NULL. */
-void ack_store_free(struct ack_store *k);
+void ack_store_free(struct ack_store *store);
 
 #endif

@@ -24,10 +24,10 @@ static void add(struct env *env, const char *text)
 	env->list[env->count] = NULL;
 }
 
-/* --- what is redoubt's own ----------------------------------------------------------------------- */
+/* --- variables hidden from the command -------------------------------------------------------- */
 
-/* "NAME=value" of that name. */
-static bool is(const char *variable, const char *name)
+/* True if `variable`, a "NAME=value" string, has this name. */
+static bool has_name(const char *variable, const char *name)
 {
 	size_t len = name ? strlen(name) : 0;
 
@@ -36,27 +36,28 @@ static bool is(const char *variable, const char *name)
 
 static bool is_password_of(const char *variable, const struct settings *s)
 {
-	bool found = is(variable, s->pass_env) || is(variable, s->sentinel_pass_env);
+	bool found = has_name(variable, s->pass_env) || has_name(variable, s->sentinel_pass_env);
 
 	for (size_t i = 0; !found && i < s->master_count; i++)
-		found = is(variable, s->masters[i].pass_env);
+		found = has_name(variable, s->masters[i].pass_env);
 	return found;
 }
 
-static bool is_own(const char *variable, const struct options *o)
+static bool is_private_variable(const char *variable, const struct options *o)
 {
-	bool own = is(variable, "REDISCLI_AUTH") || strncmp(variable, "REDOUBT_", 8) == 0 ||
-		   is_password_of(variable, &o->cli);
+	bool is_private = has_name(variable, "REDISCLI_AUTH") ||
+			  strncmp(variable, "REDOUBT_", 8) == 0 ||
+			  is_password_of(variable, &o->cli);
 
-	for (size_t i = 0; !own && i < o->config.deployment_count; i++)
-		own = is_password_of(variable, &o->config.deployments[i]);
-	return own;
+	for (size_t i = 0; !is_private && i < o->config.deployment_count; i++)
+		is_private = is_password_of(variable, &o->config.deployments[i]);
+	return is_private;
 }
 
 /* --- the message --------------------------------------------------------------------------------- */
 
-/* Clean where it came in, and once more: a mail or a chat may act on what a terminal would. */
-static void say(struct env *env, const char *name, const char *value)
+/* Sanitizes the value again, because a mail or chat program may interpret control characters. */
+static void add_alert_variable(struct env *env, const char *name, const char *value)
 {
 	char clean[SENTENCE_BYTES];
 	struct buf text = BUF_INIT;
@@ -74,20 +75,20 @@ char **alert_env_new(const struct alert_message *message, int64_t since_wall_ms,
 	char since[CLOCK_ISO_BYTES] = "";
 
 	for (char **variable = environ; *variable; variable++)
-		if (!is_own(*variable, o))
+		if (!is_private_variable(*variable, o))
 			add(&env, *variable);
 	if (since_wall_ms != 0)
 		clock_format_iso(since_wall_ms, since);
-	say(&env, "ID", alert_kind_name(message->kind));
-	say(&env, "STATE", message->resolved ? "resolved" : "firing");
-	say(&env, "SEVERITY", health_name(message->health));
-	say(&env, "DEPLOYMENT", message->deployment);
-	say(&env, "SUBJECT", message->subject);
-	say(&env, "ADDRESS", message->addr);
-	say(&env, "TEXT", message->text);
-	say(&env, "TODO", message->todo);
-	say(&env, "SINCE", since);
-	say(&env, "HELD_BACK", message->held);
+	add_alert_variable(&env, "ID", alert_kind_name(message->kind));
+	add_alert_variable(&env, "STATE", message->resolved ? "resolved" : "firing");
+	add_alert_variable(&env, "SEVERITY", health_name(message->health));
+	add_alert_variable(&env, "DEPLOYMENT", message->deployment);
+	add_alert_variable(&env, "SUBJECT", message->subject);
+	add_alert_variable(&env, "ADDRESS", message->addr);
+	add_alert_variable(&env, "TEXT", message->text);
+	add_alert_variable(&env, "TODO", message->todo);
+	add_alert_variable(&env, "SINCE", since);
+	add_alert_variable(&env, "HELD_BACK", message->held);
 	return env.list;
 }
 

@@ -18,18 +18,18 @@
 #include "base/process.h"
 #include "base/text.h"
 
-#define AT_ONCE    4
-#define LAST_MS    2000
-#define LINE_BYTES 160
+#define RUNS_MAX         4
+#define SHUTDOWN_WAIT_MS 2000
+#define LINE_BYTES       160
 
 struct run {
 	struct alert_runner *runner;
 	uint32_t number;
-	pid_t pid; /* 0: free */
+	pid_t pid; /* 0: this slot is free */
 	int output;
-	bool late;
-	char line[LINE_BYTES],
-	    last[LINE_BYTES]; /* that it prints; the last one that is not empty */
+	bool timed_out;
+	/* The command's current output line, and its last non-empty line. */
+	char line[LINE_BYTES], last[LINE_BYTES];
 	size_t len;
 	ev_child child;
 	ev_io readable;
@@ -41,35 +41,35 @@ struct alert_runner {
 	int64_t timeout_s;
 	alert_ended *ended;
 	void *owner;
-	struct run runs[AT_ONCE];
+	struct run runs[RUNS_MAX];
 };
 
-/* --- what it prints ------------------------------------------------------------------------------ */
+/* --- the command's output --------------------------------------------------------------------- */
 
-static void keep_line(struct run *r)
+static void finish_line(struct run *r)
 {
 	if (r->len > 0)
 		text_clean(r->last, sizeof(r->last), r->line, r->len);
 	r->len = 0;
 }
 
-static void take_output(struct run *r, const char *data, size_t len)
+static void append_output(struct run *r, const char *data, size_t len)
 {
 	for (size_t i = 0; i < len; i++)
 		if (data[i] == '\n')
-			keep_line(r);
+			finish_line(r);
 		else if (r->len < sizeof(r->line))
 			r->line[r->len++] = data[i];
 }
 
-/* Returns what read does. */
+/* Returns the result of read(). */
 static ssize_t read_some(struct run *r)
 {
 	char data[4096];
 	ssize_t got = read(r->output, data, sizeof(data));
 
 	if (got > 0)
-		take_output(r, data, (size_t)got);
+		append_output(r, data, (size_t)got);
 	return got;
 }
 
@@ -78,12 +78,12 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int events)
 	ssize_t got = read_some(w->data);
 
 	(void)events;
-	/* The end is no error: errno is of something else then. */
+	/* At end of file errno is stale, so it is checked only after an error. */
 	if (got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR))
 		ev_io_stop(loop, w);
 }
 
-/* --- its end ------------------------------------------------------------------------------------- */
+/* --- the command's exit ----------------------------------------------------------------------- */
 
 static void release(struct run *r)
 {
@@ -98,16 +98,17 @@ static void release(struct run *r)
 
 static const char *failure_of(const struct run *r, int status, char *out, size_t size)
 {
-	const char *between = r->last[0] ? ": " : "";
+	const char *separator = r->last[0] ? ": " : "";
 
-	if (r->late)
+	if (r->timed_out)
 		text_format(out, size, "killed after %lld s%s%s", (long long)r->runner->timeout_s,
-			    between, r->last);
+			    separator, r->last);
 	else if (WIFSIGNALED(status))
-		text_format(out, size, "killed by signal %d%s%s", WTERMSIG(status), between,
+		text_format(out, size, "killed by signal %d%s%s", WTERMSIG(status), separator,
 			    r->last);
 	else if (WEXITSTATUS(status) != 0)
-		text_format(out, size, "exit status %d%s%s", WEXITSTATUS(status), between, r->last);
+		text_format(out, size, "exit status %d%s%s", WEXITSTATUS(status), separator,
+			    r->last);
 	else
 		return NULL;
 	return out;
@@ -120,10 +121,10 @@ static void on_end(struct ev_loop *loop, ev_child *w, int events)
 	const char *failure;
 
 	(void)loop, (void)events;
-	/* What it left behind may print for ever. */
+	/* Limits the reads, because a surviving child of the command may print forever. */
 	for (int i = 0; i < 16 && read_some(r) > 0; i++)
 		;
-	keep_line(r);
+	finish_line(r);
 	failure = failure_of(r, w->rstatus, why, sizeof(why));
 	release(r);
 	r->runner->ended(r->runner->owner, r->number, failure);
@@ -134,7 +135,7 @@ static void on_timeout(struct ev_loop *loop, ev_timer *w, int events)
 	struct run *r = w->data;
 
 	(void)loop, (void)events;
-	r->late = true;
+	r->timed_out = true;
 	kill(-r->pid, SIGKILL);
 }
 
@@ -150,9 +151,9 @@ struct alert_runner *alert_runner_new(struct ev_loop *loop, int64_t timeout_s, a
 	return r;
 }
 
-static struct run *free_run(const struct alert_runner *r)
+static struct run *find_free_slot(const struct alert_runner *r)
 {
-	for (size_t i = 0; i < AT_ONCE; i++)
+	for (size_t i = 0; i < RUNS_MAX; i++)
 		if (r->runs[i].pid == 0)
 			return (struct run *)&r->runs[i];
 	return NULL;
@@ -160,10 +161,10 @@ static struct run *free_run(const struct alert_runner *r)
 
 bool alert_runner_has_room(const struct alert_runner *r)
 {
-	return free_run(r) != NULL;
+	return find_free_slot(r) != NULL;
 }
 
-static void watch(struct run *r)
+static void start_watchers(struct run *r)
 {
 	struct ev_loop *loop = r->runner->loop;
 
@@ -179,7 +180,7 @@ static void watch(struct run *r)
 bool alert_runner_start(struct alert_runner *runner, uint32_t number, const char *path,
 			char *const *argv, char *const *env)
 {
-	struct run *r = free_run(runner);
+	struct run *r = find_free_slot(runner);
 	int fds[2];
 
 	if (!port_pipe(fds))
@@ -189,7 +190,7 @@ bool alert_runner_start(struct alert_runner *runner, uint32_t number, const char
 	close(fds[1]);
 	if (r->pid > 0) {
 		fcntl(fds[0], F_SETFL, O_NONBLOCK);
-		watch(r);
+		start_watchers(r);
 		return true;
 	}
 	r->pid = 0;
@@ -201,7 +202,7 @@ static size_t reap(struct alert_runner *r)
 {
 	size_t running = 0;
 
-	for (size_t i = 0; i < AT_ONCE; i++)
+	for (size_t i = 0; i < RUNS_MAX; i++)
 		if (r->runs[i].pid != 0 && waitpid(r->runs[i].pid, NULL, WNOHANG) != 0)
 			release(&r->runs[i]);
 		else
@@ -211,13 +212,13 @@ static size_t reap(struct alert_runner *r)
 
 void alert_runner_free(struct alert_runner *r)
 {
-	int64_t deadline_ms = clock_mono_ms() + LAST_MS;
+	int64_t deadline_ms = clock_mono_ms() + SHUTDOWN_WAIT_MS;
 
 	if (!r)
 		return;
 	while (reap(r) > 0 && clock_mono_ms() < deadline_ms)
 		poll(NULL, 0, 10);
-	for (size_t i = 0; i < AT_ONCE; i++) {
+	for (size_t i = 0; i < RUNS_MAX; i++) {
 		if (r->runs[i].pid == 0)
 			continue;
 		kill(-r->runs[i].pid, SIGKILL);

@@ -1,4 +1,4 @@
-/* Alerts: what fires when, what it says, and that a command is told each thing once. */
+/* Tests when alerts fire and resolve, their text, and that each change is notified once. */
 #include "config.h"
 
 #include <stdio.h>
@@ -7,31 +7,31 @@
 #include "analysis/alert/alert_state.h"
 #include "tests/unit/helpers/worlds.h"
 
-struct scene {
+struct fixture {
 	struct world w;
 	struct alerts rules;
-	struct alert_state *book;
+	struct alert_state *alerts;
 	struct alert_message last;
-	size_t fired, over;
-	/* as a pager has it: by deployment, subject and kind */
+	size_t fired, resolved;
+	/* The firing alerts, keyed as in a pager: by deployment, subject and kind. */
 	char open[16][2 * NAME_BYTES + 44];
 	size_t open_count;
 };
 
-static void scene_new(struct scene *s)
+static void fixture_init(struct fixture *s)
 {
-	*s = (struct scene){.w = sentinel_world(), .rules = ALERTS_DEFAULT};
-	s->book = alert_state_new(&s->rules);
+	*s = (struct fixture){.w = sentinel_world(), .rules = ALERTS_DEFAULT};
+	s->alerts = alert_state_new(&s->rules);
 }
 
-static void scene_end(struct scene *s)
+static void fixture_free(struct fixture *s)
 {
-	alert_state_free(s->book);
+	alert_state_free(s->alerts);
 	world_end(&s->w);
 }
 
-/* The servers that are up say so. */
-static void hear(struct scene *s)
+/* Simulates a reply from every node that is up. */
+static void poll_nodes(struct fixture *s)
 {
 	for (int port = 21001; port <= 21003; port++) {
 		if (node_at(&s->w, port)->link.state != LINK_UP)
@@ -52,14 +52,14 @@ static void hear(struct scene *s)
 		}
 }
 
-static void take(struct scene *s, const struct alert_message *message)
+static void record_message(struct fixture *s, const struct alert_message *message)
 {
 	char name[sizeof(s->open[0])];
 	size_t i = 0;
 
 	s->last = *message;
 	s->fired += !message->resolved;
-	s->over += message->resolved;
+	s->resolved += message->resolved;
 	snprintf(name, sizeof(name), "%s/%s/%s", message->deployment, message->subject,
 		 alert_kind_name(message->kind));
 	while (i < s->open_count && strcmp(s->open[i], name) != 0)
@@ -73,23 +73,23 @@ static void take(struct scene *s, const struct alert_message *message)
 	}
 }
 
-/* So many seconds go by. How many messages came. */
-static size_t after(struct scene *s, int seconds)
+/* Advances the time, and returns the number of messages sent. */
+static size_t run_seconds(struct fixture *s, int seconds)
 {
 	struct alert_message message;
 	size_t count = 0;
 
 	for (; seconds > 0; seconds--) {
-		hear(s);
+		poll_nodes(s);
 		tick(&s->w, 1000);
-		alert_state_update(s->book, s->w.m, s->w.now);
-		for (; alert_state_next_message(s->book, s->w.m, s->w.now, &message); count++)
-			take(s, &message);
+		alert_state_update(s->alerts, s->w.m, s->w.now);
+		for (; alert_state_next_message(s->alerts, s->w.m, s->w.now, &message); count++)
+			record_message(s, &message);
 	}
 	return count;
 }
 
-static void ack_for(struct scene *s, const char *seconds)
+static void ack_for(struct fixture *s, const char *seconds)
 {
 	struct action_facts facts = {
 	    .name = ACTION_ACK, .command = seconds, .operator_name = "ada", .outcome = ""};
@@ -99,16 +99,16 @@ static void ack_for(struct scene *s, const char *seconds)
 	apply(&s->w, &o);
 }
 
-static void test_once_and_over(void **state)
+static void alert_fires_once_and_resolves(void **state)
 {
-	struct scene s;
+	struct fixture s;
 
 	(void)state;
-	scene_new(&s);
-	assert_int_equal(after(&s, 30), 0);
+	fixture_init(&s);
+	assert_int_equal(run_seconds(&s, 30), 0);
 	link_lost(&s.w, 21001);
-	assert_int_equal(after(&s, 10), 0);
-	assert_int_equal(after(&s, 1), 1);
+	assert_int_equal(run_seconds(&s, 10), 0);
+	assert_int_equal(run_seconds(&s, 1), 1);
 	assert_false(s.last.resolved);
 	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	assert_int_equal(s.last.health, HEALTH_CRITICAL);
@@ -117,144 +117,145 @@ static void test_once_and_over(void **state)
 	assert_int_equal(s.last.since_ms, s.w.now - 11000);
 	assert_has(s.last.text, "NO ");
 	assert_string_equal(s.last.held, "");
-	assert_int_equal(after(&s, 600), 0);
+	assert_int_equal(run_seconds(&s, 600), 0);
 	link_up(&s.w, 21001);
-	assert_int_equal(after(&s, 10), 0);
-	assert_int_equal(after(&s, 600), 1);
+	assert_int_equal(run_seconds(&s, 10), 0);
+	assert_int_equal(run_seconds(&s, 600), 1);
 	assert_true(s.last.resolved);
 	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	assert_string_equal(s.last.subject, "mymaster");
 	assert_has(s.last.text, "RECOVERING  127.0.0.1:21001 accepts writes");
-	scene_end(&s);
+	fixture_free(&s);
 }
 
-static void test_a_sentinel_beside_its_master(void **state)
+static void sentinel_and_master_alert_separately(void **state)
 {
-	struct scene s;
+	struct fixture s;
 
 	(void)state;
-	scene_new(&s);
-	after(&s, 30);
+	fixture_init(&s);
+	run_seconds(&s, 30);
 	link_lost(&s.w, 26003);
-	assert_int_equal(after(&s, 600), 1);
+	assert_int_equal(run_seconds(&s, 600), 1);
 	assert_string_equal(alert_kind_name(s.last.kind), "sentinel");
 	assert_has(s.last.text, "WARNING  Sentinel 127.0.0.1:26003 lost");
 	link_lost(&s.w, 21001);
-	assert_int_equal(after(&s, 600), 1);
+	assert_int_equal(run_seconds(&s, 600), 1);
 	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	assert_string_equal(s.last.subject, "mymaster");
-	scene_end(&s);
+	fixture_free(&s);
 }
 
-/* redoubt is started while it is down. */
-static void test_wrong_from_the_start(void **state)
+/* The master is already down when redoubt starts. */
+static void alert_at_startup_waits_for_grace_period(void **state)
 {
-	struct scene s;
+	struct fixture s;
 
 	(void)state;
-	scene_new(&s);
+	fixture_init(&s);
 	s.rules.critical_for_s = 0;
 	link_lost(&s.w, 21001);
-	assert_int_equal(after(&s, 5), 0);
-	assert_int_equal(after(&s, 60), 1);
-	scene_end(&s);
+	assert_int_equal(run_seconds(&s, 5), 0);
+	assert_int_equal(run_seconds(&s, 60), 1);
+	fixture_free(&s);
 }
 
-static void test_a_blip(void **state)
+static void short_outages_fire_no_alert(void **state)
 {
-	struct scene s;
+	struct fixture s;
 
 	(void)state;
-	scene_new(&s);
+	fixture_init(&s);
 	for (int i = 0; i < 50; i++) {
 		link_lost(&s.w, 21001);
-		assert_int_equal(after(&s, 9), 0);
+		assert_int_equal(run_seconds(&s, 9), 0);
 		link_up(&s.w, 21001);
-		assert_int_equal(after(&s, 3), 0);
+		assert_int_equal(run_seconds(&s, 3), 0);
 	}
-	scene_end(&s);
+	fixture_free(&s);
 }
 
-/* Up and down for an hour, at any pace: few messages, and the last word is not that all is well. */
-static void test_flapping(void **state)
+/* The master flaps for an hour, at several rates. While it is down, the last message is never
+ * "resolved". */
+static void flapping_master_causes_few_messages(void **state)
 {
 	(void)state;
 	for (int pace = 12; pace <= 300; pace += 72) {
-		struct scene s;
+		struct fixture s;
 
-		scene_new(&s);
+		fixture_init(&s);
 		for (int second = 0; second < 3600; second += 2 * pace) {
 			link_lost(&s.w, 21001);
-			after(&s, pace);
+			run_seconds(&s, pace);
 			assert_false(s.last.resolved);
 			link_up(&s.w, 21001);
-			after(&s, pace);
+			run_seconds(&s, pace);
 		}
 		assert_in_range(s.fired, 1, 9);
-		assert_in_range(s.over, 0, s.fired);
-		after(&s, 3700);
-		assert_int_equal(s.over, s.fired);
+		assert_in_range(s.resolved, 0, s.fired);
+		run_seconds(&s, 3700);
+		assert_int_equal(s.resolved, s.fired);
 		if (pace < 40)
 			assert_has(s.last.held, "it was gone and came back ");
-		scene_end(&s);
+		fixture_free(&s);
 	}
 }
 
-/* A replica, then the master as well: what is behind it is not over, and not told either. */
-static void test_behind_something_worse(void **state)
+/* The master's alert masks the replica's, which is neither resolved nor sent again. */
+static void masked_alert_is_not_resolved(void **state)
 {
-	struct scene s;
+	struct fixture s;
 
 	(void)state;
-	scene_new(&s);
+	fixture_init(&s);
 	link_lost(&s.w, 21002);
-	assert_int_equal(after(&s, 60), 0);
-	assert_int_equal(after(&s, 1), 1);
+	assert_int_equal(run_seconds(&s, 60), 0);
+	assert_int_equal(run_seconds(&s, 1), 1);
 	assert_string_equal(alert_kind_name(s.last.kind), "replica");
 	assert_int_equal(s.last.health, HEALTH_WARNING);
 	assert_string_equal(s.last.addr, "127.0.0.1:21002");
 	link_lost(&s.w, 21001);
-	assert_int_equal(after(&s, 300), 1);
+	assert_int_equal(run_seconds(&s, 300), 1);
 	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	link_up(&s.w, 21001);
-	assert_int_equal(after(&s, 300), 1);
+	assert_int_equal(run_seconds(&s, 300), 1);
 	assert_true(s.last.resolved);
 	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	link_up(&s.w, 21002);
-	assert_int_equal(after(&s, 300), 1);
+	assert_int_equal(run_seconds(&s, 300), 1);
 	assert_true(s.last.resolved);
 	assert_string_equal(alert_kind_name(s.last.kind), "replica");
-	scene_end(&s);
+	fixture_free(&s);
 }
 
-static void test_repeats_if_configured(void **state)
+static void alert_repeats_if_configured(void **state)
 {
-	struct scene s;
+	struct fixture s;
 
 	(void)state;
-	scene_new(&s);
+	fixture_init(&s);
 	s.rules.repeat_s = 300;
 	link_lost(&s.w, 21001);
-	assert_int_equal(after(&s, 11 + 3 * 300), 4);
+	assert_int_equal(run_seconds(&s, 11 + 3 * 300), 4);
 	ack_for(&s, "3600");
-	assert_int_equal(after(&s, 3599), 0);
-	assert_int_equal(after(&s, 2), 1);
+	assert_int_equal(run_seconds(&s, 3599), 0);
+	assert_int_equal(run_seconds(&s, 2), 1);
 	link_up(&s.w, 21001);
-	assert_int_equal(after(&s, 3600), 1);
-	scene_end(&s);
+	assert_int_equal(run_seconds(&s, 3600), 1);
+	fixture_free(&s);
 }
 
-static void test_acknowledged(void **state)
+static void ack_silences_alert_until_expiry(void **state)
 {
-	struct scene s;
+	struct fixture s;
 	const struct ack *ack;
 	char until[ACK_UNTIL_BYTES];
 	size_t cursor = 0;
 
 	(void)state;
-	scene_new(&s);
+	fixture_init(&s);
 	link_lost(&s.w, 21002);
-	after(&s, 30);
+	run_seconds(&s, 30);
 	ack_for(&s, "3600");
 	ack = ack_next(s.w.m, node_at(&s.w, 21002)->deployment_id, &cursor);
 	assert_non_null(ack);
@@ -262,89 +263,88 @@ static void test_acknowledged(void **state)
 	assert_string_equal(ack->kind, "replica");
 	assert_int_equal(ack->until_ms, s.w.now + 3600000);
 	assert_int_equal(strlen(ack_expiry_text(ack, s.w.now, until)), 5);
-	assert_int_equal(after(&s, 600), 0);
-	/* Something worse is news. */
+	assert_int_equal(run_seconds(&s, 600), 0);
+	/* A more severe alert fires despite the acknowledgement. */
 	link_lost(&s.w, 21001);
-	assert_int_equal(after(&s, 20), 1);
+	assert_int_equal(run_seconds(&s, 20), 1);
 	link_up(&s.w, 21001);
-	assert_int_equal(after(&s, 60), 1);
-	/* Its time is over, and the replica is down still. */
-	assert_int_equal(after(&s, 3600), 1);
+	assert_int_equal(run_seconds(&s, 60), 1);
+	/* The acknowledgement expires while the replica is still down. */
+	assert_int_equal(run_seconds(&s, 3600), 1);
 	assert_string_equal(alert_kind_name(s.last.kind), "replica");
 	cursor = 0;
 	assert_null(ack_next(s.w.m, node_at(&s.w, 21002)->deployment_id, &cursor));
-	scene_end(&s);
+	fixture_free(&s);
 }
 
-static void test_acknowledgement_ends_with_the_thing(void **state)
+static void ack_ends_when_alert_resolves(void **state)
 {
-	struct scene s;
+	struct fixture s;
 	size_t cursor = 0;
 
 	(void)state;
-	scene_new(&s);
+	fixture_init(&s);
 	link_lost(&s.w, 21001);
-	after(&s, 20);
+	run_seconds(&s, 20);
 	ack_for(&s, "36000");
 	link_up(&s.w, 21001);
-	assert_int_equal(after(&s, 90), 1);
+	assert_int_equal(run_seconds(&s, 90), 1);
 	assert_true(s.last.resolved);
 	assert_null(ack_next(s.w.m, node_at(&s.w, 21001)->deployment_id, &cursor));
 	link_lost(&s.w, 21001);
-	assert_int_equal(after(&s, 20), 1);
-	scene_end(&s);
+	assert_int_equal(run_seconds(&s, 20), 1);
+	fixture_free(&s);
 }
 
-static void test_taken_back(void **state)
+static void withdrawn_ack_lets_alert_fire(void **state)
 {
-	struct scene s;
+	struct fixture s;
 
 	(void)state;
-	scene_new(&s);
+	fixture_init(&s);
 	link_lost(&s.w, 21001);
-	after(&s, 5);
+	run_seconds(&s, 5);
 	ack_for(&s, "3600");
-	assert_int_equal(after(&s, 60), 0);
+	assert_int_equal(run_seconds(&s, 60), 0);
 	ack_for(&s, "0");
-	assert_int_equal(after(&s, 60), 1);
-	scene_end(&s);
+	assert_int_equal(run_seconds(&s, 60), 1);
+	fixture_free(&s);
 }
 
-/* A message that did not arrive is told again, not for ever. */
-static void test_not_arrived(void **state)
+static void undelivered_message_is_retried(void **state)
 {
-	struct scene s;
+	struct fixture s;
 
 	(void)state;
-	scene_new(&s);
+	fixture_init(&s);
 	link_lost(&s.w, 21001);
-	after(&s, 11);
+	run_seconds(&s, 11);
 	assert_int_equal(s.fired, 1);
-	alert_state_message_done(s.book, s.last.number, false, s.w.now);
-	assert_int_equal(after(&s, 59), 0);
-	assert_int_equal(after(&s, 2), 1);
-	alert_state_message_done(s.book, s.last.number, true, s.w.now);
-	assert_int_equal(after(&s, 600), 0);
+	alert_state_message_done(s.alerts, s.last.number, false, s.w.now);
+	assert_int_equal(run_seconds(&s, 59), 0);
+	assert_int_equal(run_seconds(&s, 2), 1);
+	alert_state_message_done(s.alerts, s.last.number, true, s.w.now);
+	assert_int_equal(run_seconds(&s, 600), 0);
 	for (int i = 0; i < 10; i++)
-		alert_state_message_done(s.book, s.last.number, false, s.w.now);
-	assert_int_equal(after(&s, 600), 1);
-	scene_end(&s);
+		alert_state_message_done(s.alerts, s.last.number, false, s.w.now);
+	assert_int_equal(run_seconds(&s, 600), 1);
+	fixture_free(&s);
 }
 
-/* --- who knows of it ------------------------------------------------------------------------------ */
+/* --- acknowledgements on the screen ----------------------------------------------------------- */
 
-static void assert_drawn(const struct world *w, int width, const char *words)
+static void assert_drawn(const struct world *w, int width, const char *expected)
 {
 	struct view_context c = context(w);
 	char *text = draw_dashboard(&c, 30, width, false, "acknowledged");
 
-	assert_has(text, words);
+	assert_has(text, expected);
 	free(text);
 }
 
-static void test_on_the_screen(void **state)
+static void dashboard_shows_who_acknowledged(void **state)
 {
-	struct scene s = {.w = shown_set()};
+	struct fixture s = {.w = shown_set()};
 	struct action_facts facts = {.name = ACTION_ACK,
 				     .command = "3600",
 				     .operator_name = "ada from 10.0.0.7",
@@ -362,11 +362,11 @@ static void test_on_the_screen(void **state)
 	world_end(&s.w);
 }
 
-/* --- many at once -------------------------------------------------------------------------------- */
+/* --- rate limit ------------------------------------------------------------------------------- */
 
-#define SETS 40
+#define GROUPS 40
 
-/* "firing: a no-master, firing: b no-master and 7 more" */
+/* Counts the alerts in "firing: a no-master, firing: b no-master and 7 more". */
 static size_t count_held(const char *held)
 {
 	const char *more = strstr(held, " and ");
@@ -377,33 +377,33 @@ static size_t count_held(const char *held)
 	return count;
 }
 
-static void test_a_storm(void **state)
+static void alert_storm_is_rate_limited_without_loss(void **state)
 {
-	struct scene s = {.w = world_new(), .rules = ALERTS_DEFAULT};
+	struct fixture s = {.w = world_new(), .rules = ALERTS_DEFAULT};
 	struct alert_message message;
-	size_t told = 0, held = 0;
+	size_t sent = 0, held = 0;
 
 	(void)state;
-	s.book = alert_state_new(&s.rules);
-	for (int i = 0; i < SETS; i++) {
+	s.alerts = alert_state_new(&s.rules);
+	for (int i = 0; i < GROUPS; i++) {
 		target(&s.w, 22000 + i);
 		link_up(&s.w, 22000 + i);
 		info_master(&s.w, 22000 + i, 10, "");
 	}
-	for (int i = 0; i < SETS; i++)
+	for (int i = 0; i < GROUPS; i++)
 		link_lost(&s.w, 22000 + i);
 	for (int second = 0; second < 180; second++) {
 		tick(&s.w, 1000);
-		alert_state_update(s.book, s.w.m, s.w.now);
-		for (; alert_state_next_message(s.book, s.w.m, s.w.now, &message); told++)
+		alert_state_update(s.alerts, s.w.m, s.w.now);
+		for (; alert_state_next_message(s.alerts, s.w.m, s.w.now, &message); sent++)
 			held += count_held(message.held);
 	}
-	assert_int_equal(told, s.rules.per_minute + 1);
-	assert_int_equal(told + held, SETS);
-	scene_end(&s);
+	assert_int_equal(sent, s.rules.per_minute + 1);
+	assert_int_equal(sent + held, GROUPS);
+	fixture_free(&s);
 }
 
-/* --- whatever happens ---------------------------------------------------------------------------- */
+/* --- random faults ---------------------------------------------------------------------------- */
 
 static uint32_t next_random(uint32_t *seed)
 {
@@ -411,7 +411,7 @@ static uint32_t next_random(uint32_t *seed)
 	return *seed >> 16;
 }
 
-static void turn_one(struct scene *s, uint32_t *seed)
+static void apply_random_change(struct fixture *s, uint32_t *seed)
 {
 	static const int ports[] = {21001, 21002, 21003, 26001, 26002, 26003};
 	int port = ports[next_random(seed) % 6];
@@ -424,49 +424,49 @@ static void turn_one(struct scene *s, uint32_t *seed)
 		link_up(&s->w, port);
 }
 
-/* Each alert that fired is over once all has been well for long; take sees to it that no other is. */
-static void test_any_course(void **state)
+/* record_message also checks that only firing alerts are resolved. */
+static void all_alerts_resolve_after_random_faults(void **state)
 {
 	(void)state;
 	for (uint32_t run = 1; run <= 4; run++) {
 		uint32_t seed = run;
-		struct scene s;
+		struct fixture s;
 
-		scene_new(&s);
+		fixture_init(&s);
 		for (int step = 0; step < 60; step++) {
-			turn_one(&s, &seed);
-			after(&s, (int)(next_random(&seed) % 90));
+			apply_random_change(&s, &seed);
+			run_seconds(&s, (int)(next_random(&seed) % 90));
 		}
 		for (int port = 21001; port <= 21003; port++)
 			link_up(&s.w, port);
 		for (int port = 26001; port <= 26003; port++)
 			link_up(&s.w, port);
-		after(&s, 3700);
+		run_seconds(&s, 3700);
 		if (s.open_count > 0)
 			fail_msg("seed %u: %s is not over", run, s.open[0]);
 		assert_true(s.fired > 0);
-		assert_int_equal(after(&s, 600), 0);
-		scene_end(&s);
+		assert_int_equal(run_seconds(&s, 600), 0);
+		fixture_free(&s);
 	}
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(test_once_and_over),
-	    cmocka_unit_test(test_a_sentinel_beside_its_master),
-	    cmocka_unit_test(test_wrong_from_the_start),
-	    cmocka_unit_test(test_a_blip),
-	    cmocka_unit_test(test_flapping),
-	    cmocka_unit_test(test_behind_something_worse),
-	    cmocka_unit_test(test_repeats_if_configured),
-	    cmocka_unit_test(test_acknowledged),
-	    cmocka_unit_test(test_acknowledgement_ends_with_the_thing),
-	    cmocka_unit_test(test_taken_back),
-	    cmocka_unit_test(test_not_arrived),
-	    cmocka_unit_test(test_on_the_screen),
-	    cmocka_unit_test(test_a_storm),
-	    cmocka_unit_test(test_any_course),
+	    cmocka_unit_test(alert_fires_once_and_resolves),
+	    cmocka_unit_test(sentinel_and_master_alert_separately),
+	    cmocka_unit_test(alert_at_startup_waits_for_grace_period),
+	    cmocka_unit_test(short_outages_fire_no_alert),
+	    cmocka_unit_test(flapping_master_causes_few_messages),
+	    cmocka_unit_test(masked_alert_is_not_resolved),
+	    cmocka_unit_test(alert_repeats_if_configured),
+	    cmocka_unit_test(ack_silences_alert_until_expiry),
+	    cmocka_unit_test(ack_ends_when_alert_resolves),
+	    cmocka_unit_test(withdrawn_ack_lets_alert_fire),
+	    cmocka_unit_test(undelivered_message_is_retried),
+	    cmocka_unit_test(dashboard_shows_who_acknowledged),
+	    cmocka_unit_test(alert_storm_is_rate_limited_without_loss),
+	    cmocka_unit_test(all_alerts_resolve_after_random_faults),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

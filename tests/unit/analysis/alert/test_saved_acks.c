@@ -1,4 +1,4 @@
-/* Acknowledgements that outlive a restart: what is read is what was written, and only what it was about is known again. */
+/* Tests the file format of saved acknowledgements, and their restoration after a restart. */
 #include "config.h"
 
 #include <stdio.h>
@@ -11,38 +11,38 @@ static struct saved_ack acks[SAVED_ACKS_MAX];
 
 static uint32_t seed = 7;
 
-static unsigned below(unsigned limit)
+static unsigned random_below(unsigned limit)
 {
 	seed = seed * 1103515245 + 12345;
 	return (seed >> 16) % limit;
 }
 
-static void any_name(char *out, size_t size)
+static void random_name(char *out, size_t size)
 {
 	static const char *const parts[] = {"my", "master", " ",         "\"", "\\",
 					    "é",  ":",      "127.0.0.1", "#",  "0"};
 	size_t len = 0;
 
-	for (unsigned i = below(8); i > 0 && len + 10 < size; i--)
-		len += (size_t)snprintf(out + len, size - len, "%s", parts[below(10)]);
+	for (unsigned i = random_below(8); i > 0 && len + 10 < size; i--)
+		len += (size_t)snprintf(out + len, size - len, "%s", parts[random_below(10)]);
 	out[len] = '\0';
 }
 
-static struct saved_ack any_ack(void)
+static struct saved_ack random_ack(void)
 {
 	struct saved_ack a = {.noted_wall_ms =
-				  INT64_C(1795170667120) + below(30000) * INT64_C(86400007),
-			      .health = HEALTH_UNKNOWN + below(3),
-			      .kind = below(ALERT_COUNT)};
+				  INT64_C(1795170667120) + random_below(30000) * INT64_C(86400007),
+			      .health = HEALTH_UNKNOWN + random_below(3),
+			      .kind = random_below(ALERT_COUNT)};
 
-	a.until_wall_ms = a.noted_wall_ms + 1 + below(ACK_SECONDS_MAX) * INT64_C(1000);
-	any_name(a.deployment, sizeof(a.deployment));
-	any_name(a.subject, sizeof(a.subject));
-	any_name(a.by, sizeof(a.by));
+	a.until_wall_ms = a.noted_wall_ms + 1 + random_below(ACK_SECONDS_MAX) * INT64_C(1000);
+	random_name(a.deployment, sizeof(a.deployment));
+	random_name(a.subject, sizeof(a.subject));
+	random_name(a.by, sizeof(a.by));
 	return a;
 }
 
-static struct buf written(const struct saved_ack *from, size_t count)
+static struct buf format_file(const struct saved_ack *from, size_t count)
 {
 	struct buf text = BUF_INIT;
 
@@ -52,7 +52,7 @@ static struct buf written(const struct saved_ack *from, size_t count)
 	return text;
 }
 
-static void what_was_written_is_read(void **state)
+static void acks_survive_format_and_parse(void **state)
 {
 	struct saved_ack a;
 	struct buf text;
@@ -60,8 +60,8 @@ static void what_was_written_is_read(void **state)
 
 	(void)state;
 	for (int i = 0; i < 2000; i++) {
-		a = any_ack();
-		text = written(&a, 1);
+		a = random_ack();
+		text = format_file(&a, 1);
 		assert_true(saved_acks_parse(buf_str(&text), acks, &count));
 		assert_int_equal(count, 1);
 		assert_int_equal(acks[0].until_wall_ms, a.until_wall_ms);
@@ -71,32 +71,33 @@ static void what_was_written_is_read(void **state)
 	}
 }
 
-/* Whatever it takes, it would write the same. */
-static void damage_is_refused(void **state)
+/* Any file that the parser accepts must format back to the same text. */
+static void corrupted_file_is_rejected_or_round_trips(void **state)
 {
 	static const char bytes[] = "\t\n 09-:TZ\x1b\xff"
 				    "aé";
-	size_t taken = 0, count;
+	size_t accepted = 0, count;
 
 	(void)state;
 	for (int i = 0; i < 20000; i++) {
-		struct saved_ack some[2] = {any_ack(), any_ack()};
-		struct buf text = written(some, 2), again;
+		struct saved_ack some[2] = {random_ack(), random_ack()};
+		struct buf text = format_file(some, 2), again;
 
-		for (unsigned changes = 1 + below(3); changes > 0; changes--)
-			text.data[below((unsigned)text.len)] = bytes[below(sizeof(bytes) - 1)];
+		for (unsigned changes = 1 + random_below(3); changes > 0; changes--)
+			text.data[random_below((unsigned)text.len)] =
+			    bytes[random_below(sizeof(bytes) - 1)];
 		if (saved_acks_parse(buf_str(&text), acks, &count)) {
-			again = written(acks, count);
+			again = format_file(acks, count);
 			assert_string_equal(buf_str(&text), buf_str(&again));
 			buf_free(&again);
-			taken++;
+			accepted++;
 		}
 		buf_free(&text);
 	}
-	assert_in_range(taken, 1, 19000);
+	assert_in_range(accepted, 1, 19000);
 }
 
-static void single_lines(void **state)
+static void malformed_lines_are_rejected(void **state)
 {
 #define NOTED "2026-12-23T20:30:00.000Z\t"
 	static const char *const bad[] = {
@@ -122,7 +123,7 @@ static void single_lines(void **state)
 
 /* --- after a restart ----------------------------------------------------------------------------- */
 
-static struct saved_ack of_master(const struct world *w, int64_t noted_wall_ms)
+static struct saved_ack master_ack(const struct world *w, int64_t noted_wall_ms)
 {
 	struct saved_ack a = {.noted_wall_ms = noted_wall_ms,
 			      .until_wall_ms = noted_wall_ms + 3600000,
@@ -140,35 +141,36 @@ static int64_t wall(const struct world *w)
 	return observe(w, ASK_PING, 0).wall_ms;
 }
 
-static void only_what_it_was_about(void **state)
+static void saved_ack_applies_only_to_same_incident(void **state)
 {
 	struct world w = sentinel_world();
 	const struct deployment *d = only_deployment(&w);
 	int64_t started = wall(&w);
-	struct saved_ack a = of_master(&w, started - 60000);
+	struct saved_ack a = master_ack(&w, started - 60000);
 
 	(void)state;
 	assert_false(saved_ack_still_applies(w.m, d, &a, started));
 	link_lost(&w, 21001);
 	tick(&w, 3000);
 	assert_true(saved_ack_still_applies(w.m, d, &a, started));
-	/* It died while nobody watched, after the other time. */
+	/* The master failed after the acknowledgement and before redoubt started: a new
+	 * incident. */
 	assert_false(saved_ack_still_applies(w.m, d, &a, started + 30000));
 	a.kind = ALERT_DATA_LOSS;
 	assert_false(saved_ack_still_applies(w.m, d, &a, started));
-	a = of_master(&w, started - 60000);
-	a.health = HEALTH_WARNING; /* it is worse now */
+	a = master_ack(&w, started - 60000);
+	a.health = HEALTH_WARNING; /* the alert is now more severe than acknowledged */
 	assert_false(saved_ack_still_applies(w.m, d, &a, started));
-	a = of_master(&w, started - 60000);
+	a = master_ack(&w, started - 60000);
 	snprintf(a.deployment, sizeof(a.deployment), "another");
 	assert_false(saved_ack_still_applies(w.m, d, &a, started));
 	world_end(&w);
 }
 
-static void it_holds_again(void **state)
+static void saved_ack_is_restored_unchanged(void **state)
 {
 	struct world w = sentinel_world();
-	struct saved_ack a = of_master(&w, wall(&w) - 60000);
+	struct saved_ack a = master_ack(&w, wall(&w) - 60000);
 	struct action_facts facts = {.name = ACTION_ACK, .operator_name = "bob", .outcome = ""};
 	struct buf line = BUF_INIT, again = BUF_INIT;
 	struct observation o;
@@ -193,11 +195,11 @@ static void it_holds_again(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(what_was_written_is_read),
-	    cmocka_unit_test(damage_is_refused),
-	    cmocka_unit_test(single_lines),
-	    cmocka_unit_test(only_what_it_was_about),
-	    cmocka_unit_test(it_holds_again),
+	    cmocka_unit_test(acks_survive_format_and_parse),
+	    cmocka_unit_test(corrupted_file_is_rejected_or_round_trips),
+	    cmocka_unit_test(malformed_lines_are_rejected),
+	    cmocka_unit_test(saved_ack_applies_only_to_same_incident),
+	    cmocka_unit_test(saved_ack_is_restored_unchanged),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* on-alert: the words of its command, what it finds in its environment, and how it is waited for. */
+/* Tests the on-alert command: its parsing, its environment and its execution. */
 #include "config.h"
 
 #include <errno.h>
@@ -10,28 +10,28 @@
 #include "base/argv.h"
 #include "tests/unit/helpers/run_until.h"
 
-/* "[a] [b c]", or why it is refused. */
+/* Returns the arguments as "[a] [b c]", or the error message. */
 static const char *split(const char *text)
 {
 	static struct buf out;
 	struct buf err = BUF_INIT;
-	struct argv_list words;
+	struct argv_list args;
 
 	buf_reset(&out);
-	if (argv_split(text, &words, &err)) {
-		assert_null(words.argv[words.count]);
-		for (size_t i = 0; i < words.count; i++)
-			buf_addf(&out, "%s[%s]", i ? " " : "", words.argv[i]);
-		argv_free(&words);
+	if (argv_split(text, &args, &err)) {
+		assert_null(args.argv[args.count]);
+		for (size_t i = 0; i < args.count; i++)
+			buf_addf(&out, "%s[%s]", i ? " " : "", args.argv[i]);
+		argv_free(&args);
 	} else {
-		assert_null(words.argv);
+		assert_null(args.argv);
 		buf_addstr(&out, buf_str(&err));
 	}
 	buf_free(&err);
 	return buf_str(&out);
 }
 
-static void words_as_typed(void **state)
+static void command_is_split_at_unquoted_spaces(void **state)
 {
 	(void)state;
 	assert_string_equal(split("/bin/mail"), "[/bin/mail]");
@@ -41,13 +41,13 @@ static void words_as_typed(void **state)
 	assert_string_equal(split("sh -c 'echo \"$A\" | b; c #'"),
 			    "[sh] [-c] [echo \"$A\" | b; c #]");
 	assert_string_equal(split("a b#c d~e"), "[a] [b#c] [d~e]");
-	/* pasted from a web page */
+	/* a no-break space, as pasted from a web page */
 	assert_string_equal(split("a\xc2\xa0"
 				  "b"),
 			    "[a] [b]");
 }
 
-static void what_needs_a_shell(void **state)
+static void shell_syntax_in_command_is_rejected(void **state)
 {
 	static const char *const refused[] = {
 	    "a | b",    "a > b",       "a & b", "$HOME/a", "a $(b)", "a `b`", "a *.c", "a b\\ c",
@@ -71,7 +71,7 @@ static void what_needs_a_shell(void **state)
 	assert_string_equal(split(" "), "must name a command");
 }
 
-static void in_the_file(void **state)
+static void on_alert_is_parsed_from_config_file(void **state)
 {
 	static const char text[] = "[alerts]\non-alert = '/my mail' \"to me\" ; now\n";
 	static const char good[] = "[alerts]\non-alert = '/my mail' \"to me\"\n";
@@ -96,7 +96,7 @@ static void in_the_file(void **state)
 
 /* --- the environment ----------------------------------------------------------------------------- */
 
-/* NULL: there is none. */
+/* Returns NULL if the variable is not set. */
 static const char *value_of(char **env, const char *name)
 {
 	size_t len = strlen(name);
@@ -107,7 +107,7 @@ static const char *value_of(char **env, const char *name)
 	return NULL;
 }
 
-static void environment(void **state)
+static void environment_has_alert_but_no_secrets(void **state)
 {
 	static const char text[] = "[deployment a]\ntargets = 127.0.0.1:6379\npass-env = OF_A\n"
 				   "sentinel-pass-env = OF_SENTINELS\nmaster-pass-env = m=OF_M\n";
@@ -153,8 +153,8 @@ static void on_ended(void *owner, uint32_t number, const char *failure)
 	*(bool *)owner = true;
 }
 
-/* It goes on for a while after it closed its output, of which nothing more comes. */
-static void closed_output_keeps_no_loop_busy(void **state)
+/* The command keeps running for a second after closing its output. */
+static void closed_output_causes_no_busy_loop(void **state)
 {
 	char name[] = "sh", option[] = "-c", script[] = "exec >&- 2>&-; sleep 1";
 	char *const argv[] = {name, option, script, NULL}, *const env[] = {NULL};
@@ -165,7 +165,7 @@ static void closed_output_keeps_no_loop_busy(void **state)
 
 	(void)state;
 	assert_true(alert_runner_start(r, 1, "/bin/sh", argv, env));
-	errno = EAGAIN; /* of something else that was read before */
+	errno = EAGAIN; /* simulates a stale errno from an earlier read */
 	RUN_LOOP_UNTIL(loop, ended, print_message("it runs still\n"));
 	assert_in_range(ev_iteration(loop) - before, 1, 20);
 	alert_runner_free(r);
@@ -175,11 +175,11 @@ static void closed_output_keeps_no_loop_busy(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(words_as_typed),
-	    cmocka_unit_test(what_needs_a_shell),
-	    cmocka_unit_test(in_the_file),
-	    cmocka_unit_test(environment),
-	    cmocka_unit_test(closed_output_keeps_no_loop_busy),
+	    cmocka_unit_test(command_is_split_at_unquoted_spaces),
+	    cmocka_unit_test(shell_syntax_in_command_is_rejected),
+	    cmocka_unit_test(on_alert_is_parsed_from_config_file),
+	    cmocka_unit_test(environment_has_alert_but_no_secrets),
+	    cmocka_unit_test(closed_output_causes_no_busy_loop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
