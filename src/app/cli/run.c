@@ -9,7 +9,7 @@
 #include "app/cli/run_confirm.h"
 #include "analysis/failover/successor.h"
 
-/* --- what is printed ------------------------------------------------------------------------ */
+/* --- output ----------------------------------------------------------------------------------- */
 
 static void add_line(struct run *r, struct run_line line, uint32_t node_id)
 {
@@ -41,7 +41,7 @@ int run_end(struct run *r, int status, uint32_t node_id, const char *detail)
 	return status;
 }
 
-/* --- until it can be sent ------------------------------------------------------------------- */
+/* --- confirmation ----------------------------------------------------------------------------- */
 
 int run_stopped(struct run *r)
 {
@@ -63,18 +63,18 @@ void run_print_warnings(struct run *r, const struct sheet *s)
 	}
 }
 
-int run_confirmed(struct run *r, const struct sheet *sheet)
+int run_confirmed(struct run *r, const struct sheet *dialog)
 {
 	if (r->app->options->yes)
 		return 0;
-	switch (run_prompt(r->app, sheet)) {
+	switch (run_prompt(r->app, dialog)) {
 	case CONFIRM_STOPPED:
 		return run_stopped(r);
 	case CONFIRM_BLOCKED:
-		return run_end(r, EXIT_REFUSED, 0, sheet->outcome);
-	case CONFIRM_LATE:
+		return run_end(r, EXIT_REFUSED, 0, dialog->outcome);
+	case CONFIRM_TIMEOUT:
 		return run_end(r, EXIT_UNCONFIRMED, 0, "no answer for 5 minutes");
-	case CONFIRM_OTHER:
+	case CONFIRM_MISMATCH:
 		return run_end(r, EXIT_UNCONFIRMED, 0, "the name does not match");
 	case CONFIRM_YES:
 		break;
@@ -82,7 +82,7 @@ int run_confirmed(struct run *r, const struct sheet *sheet)
 	return 0;
 }
 
-/* --- until it is over ----------------------------------------------------------------------- */
+/* --- following the action --------------------------------------------------------------------- */
 
 static void on_signal(struct ev_loop *loop, ev_signal *w, int revents)
 {
@@ -111,11 +111,11 @@ bool run_should_continue(struct run *r, struct action *a)
 		return true;
 	if (r->signals > 1 || !a || !app_action_stop(r->app, a))
 		return false;
-	app_actions_follow(r->app); /* sends what takes it back */
+	app_actions_follow(r->app); /* sends the rollback commands */
 	return true;
 }
 
-static void say_start(struct run *r, const struct action *a)
+static void print_start(struct run *r, const struct action *a)
 {
 	const struct sheet *s = &a->sheet;
 	const char *form = s->form < s->form_count ? s->forms[s->form] : NULL;
@@ -134,20 +134,21 @@ static void say_start(struct run *r, const struct action *a)
 
 void run_print_progress(struct run *r, const struct action *a)
 {
-	/* One that is over may be open still when the next one has begun. */
+	/* A finished action may still be open after the next action has started. */
 	if (!a->kind->changes || a->stage == ACTION_NONE || a->id < r->action_id)
 		return;
-	/* A rescue demotes the emptied master while its failover goes on, which decides how the run ends. */
+	/* A rescue demotes the empty master during the failover. Only the failover determines the
+	 * exit status. */
 	if (a->kind == &action_demote) {
 		if (a->id != r->demote_id)
-			say_start(r, a);
+			print_start(r, a);
 		r->demote_id = a->id;
 		return;
 	}
 	if (a->id != r->action_id) {
 		r->action_id = a->id;
 		r->steps = 0;
-		say_start(r, a);
+		print_start(r, a);
 	}
 	for (; r->steps < a->step_count; r->steps++)
 		add_line(r,
@@ -180,11 +181,11 @@ int run_status_of(enum action_stage stage, bool has_moved)
 	}
 }
 
-/* --- all of it ------------------------------------------------------------------------------ */
+/* --- entry point ------------------------------------------------------------------------------ */
 
-#define SETTINGS_DEADLINES 3
+#define SETTINGS_TIMEOUTS 3
 
-static bool some_setting_is_asked(const struct model *m)
+static bool settings_are_pending(const struct model *m)
 {
 	const struct deployment *d;
 	size_t cursor = 0;
@@ -196,16 +197,16 @@ static bool some_setting_is_asked(const struct model *m)
 	return false;
 }
 
-/* Which replica can be master may depend on what the servers are asked after their first INFO. */
+/* The choice of replica may depend on settings that are requested after the first INFO. */
 static void wait_for_settings(const struct app *app)
 {
-	int64_t until_ms = clock_mono_ms() + SETTINGS_DEADLINES * app->options->timeout_ms;
+	int64_t until_ms = clock_mono_ms() + SETTINGS_TIMEOUTS * app->options->timeout_ms;
 
-	while (!app->quitting && clock_mono_ms() < until_ms && some_setting_is_asked(app->model))
+	while (!app->quitting && clock_mono_ms() < until_ms && settings_are_pending(app->model))
 		ev_run(app->loop, EVRUN_ONCE);
 }
 
-static int look_and_move(struct run *r, int (*move)(struct run *r))
+static int poll_and_execute(struct run *r, int (*execute)(struct run *r))
 {
 	const struct options *o = r->app->options;
 
@@ -220,10 +221,10 @@ static int look_and_move(struct run *r, int (*move)(struct run *r))
 		return run_stopped(r);
 	if (fleet_health(r->app->model, clock_mono_ms()) == HEALTH_UNKNOWN)
 		return run_end(r, EXIT_UNREACHED, 0, "no node could be queried");
-	return move(r);
+	return execute(r);
 }
 
-int run_main(struct app *app, const char *name, int (*move)(struct run *r))
+int run_main(struct app *app, const char *name, int (*execute)(struct run *r))
 {
 	struct run r = {.app = app};
 	int status;
@@ -233,9 +234,9 @@ int run_main(struct app *app, const char *name, int (*move)(struct run *r))
 	text_clean(r.name, sizeof(r.name), name, strlen(name));
 	memcpy(r.subject, r.name, sizeof(r.subject));
 	app->run = &r;
-	status = look_and_move(&r, move);
+	status = poll_and_execute(&r, execute);
 	app->run = NULL;
-	/* They know r. */
+	/* The signal watchers point to r, which goes out of scope. */
 	ev_signal_stop(app->loop, &app->on_int);
 	ev_signal_stop(app->loop, &app->on_term);
 	ev_signal_stop(app->loop, &app->on_hup);

@@ -28,9 +28,9 @@ struct run {
 };
 
 /* Runs a command-line action: opens the output, polls until the deployments are known, and calls
- * `move`, which does the work. `name` is the master or host from the command line. Returns the exit
- * status. */
-int run_main(struct app *app, const char *name, int (*move)(struct run *r));
+ * `execute`, which does the work. `name` is the master or host from the command line. Returns the
+ * exit status. */
+int run_main(struct app *app, const char *name, int (*execute)(struct run *r));
 
 void run_print(struct run *r, enum run_event event, uint32_t node_id, const char *detail);
 /* Prints the run's final line, with its outcome and `detail`. Returns `status`, the exit status. */
@@ -38,10 +38,10 @@ int run_end(struct run *r, int status, uint32_t node_id, const char *detail);
 /* Ends a run that a signal stopped before anything was sent. Returns the exit status. */
 int run_stopped(struct run *r);
 /* Prints the dialog's warnings, for a run in which the dialog is not shown. */
-void run_print_warnings(struct run *r, const struct sheet *sheet);
+void run_print_warnings(struct run *r, const struct sheet *dialog);
 /* Asks for confirmation on the terminal, unless --yes was given. Returns 0 to proceed; otherwise
  * the run has ended, and the result is its exit status. */
-int run_confirmed(struct run *r, const struct sheet *sheet);
+int run_confirmed(struct run *r, const struct sheet *dialog);
 
 /* Makes SIGINT, SIGTERM and SIGHUP increment r->signals instead of ending the program. Exiting in
  * the middle of a switchover could leave clients paused. */

@@ -9,14 +9,14 @@
 
 #include "base/clock.h"
 
-#define WAIT_MS    (5 * 60 * 1000)
-#define LINE_BYTES 512
-#define LONG_SHEET 12
+#define WAIT_MS           (5 * 60 * 1000)
+#define LINE_BYTES        512
+#define LONG_DIALOG_LINES 12
 
-/* A line that is typed. The terminal hands it over whole, so that reading it never waits. */
-struct typed {
+/* The operator's reply. The terminal delivers whole lines, so the read never blocks. */
+struct prompt_input {
 	char line[LINE_BYTES];
-	bool over;
+	bool done;
 };
 
 bool run_can_prompt(void)
@@ -24,15 +24,15 @@ bool run_can_prompt(void)
 	return isatty(STDIN_FILENO) && isatty(STDERR_FILENO);
 }
 
-static void on_typed(struct ev_loop *loop, ev_io *w, int revents)
+static void on_input(struct ev_loop *loop, ev_io *w, int revents)
 {
-	struct typed *t = w->data;
+	struct prompt_input *t = w->data;
 	ssize_t n = read(STDIN_FILENO, t->line, sizeof(t->line) - 1);
 
 	(void)revents;
 	t->line[n > 0 ? n : 0] = '\0';
 	t->line[strcspn(t->line, "\r\n")] = '\0';
-	t->over = true;
+	t->done = true;
 	ev_io_stop(loop, w);
 }
 
@@ -48,7 +48,7 @@ static void print_line(const struct sheet_line *line)
 	fprintf(stderr, "%-2s %-13s %s\n", marks[line->health], line->label, line->text);
 }
 
-/* The end of a long sheet is all that a terminal of 24 rows shows: what decides stands there again. */
+/* True for the key lines that are repeated after a long dialog, whose top may have scrolled off. */
 static bool is_decisive(const struct sheet_line *line)
 {
 	static const char *const labels[] = {"promoted", "writes", "at risk"};
@@ -59,7 +59,7 @@ static bool is_decisive(const struct sheet_line *line)
 	return line->health == HEALTH_CRITICAL;
 }
 
-static void print_sheet(const struct sheet *s)
+static void print_dialog(const struct sheet *s)
 {
 	fprintf(stderr, "%s\n", s->title);
 	if (s->command[0])
@@ -67,7 +67,7 @@ static void print_sheet(const struct sheet *s)
 			s->target);
 	for (size_t i = 0; i < s->line_count; i++)
 		print_line(&s->lines[i]);
-	if (s->line_count < LONG_SHEET)
+	if (s->line_count < LONG_DIALOG_LINES)
 		return;
 	fprintf(stderr, "\n%s\n", s->title);
 	for (size_t i = 0; i < s->line_count; i++)
@@ -75,30 +75,30 @@ static void print_sheet(const struct sheet *s)
 			print_line(&s->lines[i]);
 }
 
-enum confirm run_prompt(struct app *app, const struct sheet *sheet)
+enum confirm run_prompt(struct app *app, const struct sheet *dialog)
 {
-	struct typed typed = {.over = false};
+	struct prompt_input prompt_input = {.done = false};
 	int64_t deadline_ms = clock_mono_ms() + WAIT_MS;
 	ev_io io;
 
-	print_sheet(sheet);
-	/* What was typed before the question is no answer to it. */
+	print_dialog(dialog);
+	/* Discards input that was typed before the prompt. */
 	tcflush(STDIN_FILENO, TCIFLUSH);
-	fprintf(stderr, "Type %s to go ahead, Ctrl-C leaves: ", sheet->confirm);
-	ev_io_init(&io, on_typed, STDIN_FILENO, EV_READ);
-	io.data = &typed;
+	fprintf(stderr, "Type %s to go ahead, Ctrl-C leaves: ", dialog->confirm);
+	ev_io_init(&io, on_input, STDIN_FILENO, EV_READ);
+	io.data = &prompt_input;
 	ev_io_start(app->loop, &io);
-	while (!typed.over && !app->quitting && sheet->state == SHEET_CONFIRM &&
+	while (!prompt_input.done && !app->quitting && dialog->state == SHEET_CONFIRM &&
 	       clock_mono_ms() < deadline_ms)
 		ev_run(app->loop, EVRUN_ONCE);
 	ev_io_stop(app->loop, &io);
-	if (!typed.over)
+	if (!prompt_input.done)
 		fputc('\n', stderr);
 	if (app->quitting)
 		return CONFIRM_STOPPED;
-	if (sheet->state != SHEET_CONFIRM)
+	if (dialog->state != SHEET_CONFIRM)
 		return CONFIRM_BLOCKED;
-	if (!typed.over)
-		return CONFIRM_LATE;
-	return strcmp(typed.line, sheet->confirm) == 0 ? CONFIRM_YES : CONFIRM_OTHER;
+	if (!prompt_input.done)
+		return CONFIRM_TIMEOUT;
+	return strcmp(prompt_input.line, dialog->confirm) == 0 ? CONFIRM_YES : CONFIRM_MISMATCH;
 }

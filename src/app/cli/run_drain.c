@@ -1,4 +1,4 @@
-/* --drain: every master leaves a host. What is done is src/app/maintenance/drain.c's. */
+/* --drain: switches over all masters of a host, using src/app/maintenance/drain.c. */
 #include "config.h"
 
 #include "app/cli/run_commands.h"
@@ -12,46 +12,48 @@
 /* After a switchover the replicas reconnect, and each Sentinel polls them within 10 s. */
 #define SETTLE_MS 30000
 
-static void say_move(struct run *r, const struct drain_move *move, enum run_event event,
-		     const char *what, const char *words)
+static void print_switchover(struct run *r, const struct drain_switchover *switchover,
+			     enum run_event event, const char *prefix, const char *detail)
 {
-	const struct node *now = model_find_node(r->app->model, move->deployment_id, &move->to);
-	char text[sizeof(move->text) + 32];
+	const struct node *now =
+	    model_find_node(r->app->model, switchover->deployment_id, &switchover->to);
+	char text[sizeof(switchover->text) + 32];
 
-	r->deployment_id = move->deployment_id;
-	text_format(r->subject, sizeof(r->subject), "%s", move->name);
-	text_format(text, sizeof(text), "%s%s", what, words);
+	r->deployment_id = switchover->deployment_id;
+	text_format(r->subject, sizeof(r->subject), "%s", switchover->name);
+	text_format(text, sizeof(text), "%s%s", prefix, detail);
 	run_print(r, event, event == RUN_MOVED && now ? now->id : 0, text);
 }
 
-static void say_blocked(struct run *r, const struct drain *d)
+static void print_blocked(struct run *r, const struct drain *d)
 {
 	for (size_t i = 0; i < d->count; i++)
 		if (d->moves[i].stage == MOVE_BLOCKED)
-			say_move(r, &d->moves[i], RUN_WARNING,
-				 "cannot be moved: ", d->moves[i].text);
+			print_switchover(r, &d->moves[i], RUN_WARNING,
+					 "cannot be moved: ", d->moves[i].text);
 }
 
-/* They end in the order of the plan. */
-static void say_ended(struct run *r, const struct drain *d, size_t *told)
+/* Prints the newly finished switchovers, which finish in the order of the plan. */
+static void print_ended(struct run *r, const struct drain *d, size_t *printed)
 {
-	for (; *told < d->count; (*told)++) {
-		const struct drain_move *move = &d->moves[*told];
+	for (; *printed < d->count; (*printed)++) {
+		const struct drain_switchover *switchover = &d->moves[*printed];
 
-		if (move->stage == MOVE_WAITS || move->stage == MOVE_RUNS)
+		if (switchover->stage == MOVE_WAITS || switchover->stage == MOVE_RUNS)
 			return;
-		if (move->stage == MOVE_DONE)
-			say_move(r, move, RUN_MOVED, "", move->text);
-		else if (move->stage == MOVE_FAILED)
-			say_move(r, move, RUN_WARNING, "not moved: ", move->text);
-		else if (move->stage == MOVE_LEFT)
-			say_move(r, move, RUN_WARNING, "not tried", "");
-		if (move->warning[0])
-			say_move(r, move, RUN_WARNING, "", move->warning);
+		if (switchover->stage == MOVE_DONE)
+			print_switchover(r, switchover, RUN_MOVED, "", switchover->text);
+		else if (switchover->stage == MOVE_FAILED)
+			print_switchover(r, switchover, RUN_WARNING,
+					 "not moved: ", switchover->text);
+		else if (switchover->stage == MOVE_SKIPPED)
+			print_switchover(r, switchover, RUN_WARNING, "not tried", "");
+		if (switchover->warning[0])
+			print_switchover(r, switchover, RUN_WARNING, "", switchover->warning);
 	}
 }
 
-static struct action *running(const struct drain *d)
+static struct action *running_action(const struct drain *d)
 {
 	for (size_t i = 0; i < d->count; i++)
 		if (d->moves[i].stage == MOVE_RUNS)
@@ -59,10 +61,10 @@ static struct action *running(const struct drain *d)
 	return NULL;
 }
 
-static void follow(struct run *r, const struct drain *d)
+static void wait_for_drain(struct run *r, const struct drain *d)
 {
 	struct action *now;
-	size_t told = 0;
+	size_t printed = 0;
 
 	while (drain_is_moving(r->app)) {
 		if (r->signals > 0) {
@@ -71,21 +73,22 @@ static void follow(struct run *r, const struct drain *d)
 		}
 		if (!drain_is_moving(r->app))
 			break;
-		now = running(d);
+		now = running_action(d);
 		if (!run_should_continue(r, now)) {
-			/* One that was taken back is over, and with it the plan. */
+			/* Lets the drain end if its switchover was rolled back. */
 			if (now && action_is_over(now))
 				app_actions_follow(r->app);
 			break;
 		}
 		ev_run(r->app->loop, EVRUN_ONCE);
-		say_ended(r, d, &told);
+		print_ended(r, d, &printed);
 	}
-	say_ended(r, d, &told);
+	print_ended(r, d, &printed);
 }
 
-/* Polls as --ok-to-stop does; after switchovers as with its --within. */
-static void judge_reboot(struct run *r, const struct drain *d)
+/* Checks the host like --ok-to-stop. After a complete drain, waits up to SETTLE_MS for temporary
+ * obstacles to clear. */
+static void check_reboot(struct run *r, const struct drain *d)
 {
 	int64_t until_ms = clock_mono_ms() + (d->done > 0 && d->done == d->count ? SETTLE_MS : 0);
 
@@ -101,12 +104,12 @@ static void judge_reboot(struct run *r, const struct drain *d)
 
 static int status_of(const struct run *r, const struct drain *d)
 {
-	bool fit = d->verdict.here.masters == 0 && d->verdict.stop.answer <= STOP_LESS_SAFE;
-	int last = run_status(r); /* of the last move */
+	bool can_reboot = d->verdict.here.masters == 0 && d->verdict.stop.answer <= STOP_LESS_SAFE;
+	int last = run_status(r); /* status of the last switchover */
 
 	if (drain_is_moving(r->app))
 		return 128 + r->app->signal_number;
-	if (d->done == d->count && fit)
+	if (d->done == d->count && can_reboot)
 		return 0;
 	if (r->stage == ACTION_NONE)
 		return drain_would_be_worse(d) ? EXIT_WORSE : EXIT_REFUSED;
@@ -115,7 +118,7 @@ static int status_of(const struct run *r, const struct drain *d)
 	return d->done > 0 || last == 0 ? EXIT_PARTLY : last;
 }
 
-static int end(struct run *r, const struct drain *d)
+static int print_result(struct run *r, const struct drain *d)
 {
 	const struct stop_verdict *v = &d->verdict.stop;
 	char text[sizeof(d->outcome) + sizeof(d->verdict.answer) + STOP_TEXT_BYTES + 40];
@@ -132,32 +135,32 @@ static int end(struct run *r, const struct drain *d)
 	return run_end(r, status_of(r, d), 0, text);
 }
 
-static int move(struct run *r)
+static int execute_drain(struct run *r)
 {
 	char why[SENTENCE_BYTES];
 	const struct drain *d = drain_open(r->app, r->app->options->drain, why, sizeof(why));
-	struct sheet sheet = {.state = SHEET_CONFIRM};
+	struct sheet dialog = {.state = SHEET_CONFIRM};
 	int status;
 
 	if (!d)
 		return run_end(r, EXIT_REFUSED, 0, why);
 	r->several = true;
 	if (d->movable > 0) {
-		drain_fill_dialog(r->app, &sheet);
-		status = run_confirmed(r, &sheet);
+		drain_fill_dialog(r->app, &dialog);
+		status = run_confirmed(r, &dialog);
 		if (status != 0)
 			return status;
 	}
-	say_blocked(r, d);
+	print_blocked(r, d);
 	run_catch_signals(r);
 	if (d->movable > 0 && drain_start(r->app))
-		follow(r, d);
+		wait_for_drain(r, d);
 	if (!drain_is_moving(r->app))
-		judge_reboot(r, d);
-	return end(r, d);
+		check_reboot(r, d);
+	return print_result(r, d);
 }
 
 int run_drain(struct app *app)
 {
-	return run_main(app, app->options->drain, move);
+	return run_main(app, app->options->drain, execute_drain);
 }

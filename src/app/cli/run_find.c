@@ -8,12 +8,12 @@
 #include "config/target.h"
 #include "model/inventory/node_labels.h"
 
-#define LISTED 20 /* of what there is */
+#define LISTED_MAX 20 /* names listed in an error message */
 
-/* A name matches once, or nothing is done. */
+/* The matches for a name. A command runs only if there is exactly one. */
 struct search {
 	const struct group *group;
-	const struct node *node; /* at the address; NULL: found by the set's name */
+	const struct node *node; /* the node that matched; NULL: the group's name matched */
 	size_t count;
 };
 
@@ -32,7 +32,7 @@ static void add_group(const struct model *m, const struct group *g, struct buf *
 		buf_addf(out, " of %s", d->name);
 }
 
-/* only: groups of that name; NULL: all. */
+/* Lists the groups named `only`, or all groups if that is NULL. */
 static void add_groups(const struct model *m, const char *only, struct buf *out)
 {
 	const struct deployment *d;
@@ -42,14 +42,14 @@ static void add_groups(const struct model *m, const char *only, struct buf *out)
 		for (size_t i = 0; i < d->group_count; i++) {
 			if (only && strcmp(d->groups[i]->name, only) != 0)
 				continue;
-			if (++count > LISTED)
+			if (++count > LISTED_MAX)
 				continue;
 			buf_addstr(out, count > 1 ? ", " : "");
 			add_group(m, d->groups[i], out);
 		}
 	}
-	if (count > LISTED)
-		buf_addf(out, " and %zu more", count - LISTED);
+	if (count > LISTED_MAX)
+		buf_addf(out, " and %zu more", count - LISTED_MAX);
 	else if (count == 0)
 		buf_addstr(out, "no master");
 }
@@ -78,7 +78,7 @@ static void search_addresses(const struct model *m, const char *name, struct sea
 		const struct node *n = node_by_name_or_address(m, d->id, name, DEFAULT_PORT);
 		const struct group *g = n ? model_group(m, n->group_id) : NULL;
 
-		/* Deployments of one network share its addresses. */
+		/* The lookup may return a node of another deployment on the same network. */
 		if (!g || n->deployment_id != d->id)
 			continue;
 		s->group = g;
@@ -87,7 +87,7 @@ static void search_addresses(const struct model *m, const char *name, struct sea
 	}
 }
 
-static void list_replicas(const struct model *m, const struct group *g, struct buf *words)
+static void list_replicas(const struct model *m, const struct group *g, struct buf *message)
 {
 	char text[ENDPOINT_TEXT_BYTES];
 	size_t listed = 0;
@@ -95,51 +95,50 @@ static void list_replicas(const struct model *m, const struct group *g, struct b
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		if (!n || node_is_master_of(m, n, g) || ++listed > LISTED)
+		if (!n || node_is_master_of(m, n, g) || ++listed > LISTED_MAX)
 			continue;
-		buf_addf(words, "%s%s", listed > 1 ? ", " : "", node_display_name(n, text));
+		buf_addf(message, "%s%s", listed > 1 ? ", " : "", node_display_name(n, text));
 	}
-	if (listed > LISTED)
-		buf_addf(words, " and %zu more", listed - LISTED);
+	if (listed > LISTED_MAX)
+		buf_addf(message, " and %zu more", listed - LISTED_MAX);
 	else if (listed == 0)
-		buf_addstr(words, "none");
+		buf_addstr(message, "none");
 }
 
 static bool find_replica(const struct model *m, const struct group *g, const char *to,
-			 struct run_found *out, struct buf *words)
+			 struct run_found *out, struct buf *message)
 {
 	const struct node *n = node_by_name_or_address(m, g->deployment_id, to, DEFAULT_PORT);
 	char clean[ENDPOINT_TEXT_BYTES];
 
 	text_clean(clean, sizeof(clean), to, strlen(to));
 	if (!n || n->group_id != g->id) {
-		buf_addf(words, "--to %s: no replica of %s; there are: ", clean, g->name);
-		list_replicas(m, g, words);
+		buf_addf(message, "--to %s: no replica of %s; there are: ", clean, g->name);
+		list_replicas(m, g, message);
 		return false;
 	}
 	out->on.node_id = n->id;
 	out->already = node_is_master_of(m, n, g);
 	if (out->already)
-		buf_addf(words, "%s is already master", clean);
+		buf_addf(message, "%s is already master", clean);
 	return true;
 }
 
-/* An address is that of the master that is to hand over. A hook or a job that runs twice finds a
- * replica there. */
-static void say_no_master(const struct model *m, const struct search *s, const char *name,
-			  struct buf *words)
+/* Explains that the named node is not the master, as happens when a hook or job runs twice. */
+static void format_not_master(const struct model *m, const struct search *s, const char *name,
+			      struct buf *message)
 {
 	const struct node *master = model_node(m, s->group->master_id);
 	char text[ENDPOINT_TEXT_BYTES] = "not known";
 
 	if (master)
 		endpoint_format(&master->addr, text);
-	buf_addf(words, "%s is no master%s, the master is %s", name,
+	buf_addf(message, "%s is no master%s, the master is %s", name,
 		 node_says_master(s->node) ? " to the others, but runs as one" : "", text);
 }
 
 static bool search_group(const struct model *m, const char *name, struct search *s,
-			 struct action_context *on, struct buf *words)
+			 struct action_context *on, struct buf *message)
 {
 	char clean[ENDPOINT_TEXT_BYTES];
 
@@ -148,14 +147,14 @@ static bool search_group(const struct model *m, const char *name, struct search 
 	if (s->count == 0)
 		search_addresses(m, name, s);
 	if (s->count != 1) {
-		buf_addf(words,
+		buf_addf(message,
 			 s->count == 0 ? "there is no master %s; there are: "
 				       : "%s could be more than one: ",
 			 clean);
-		add_groups(m, s->count > 1 && !s->node ? name : NULL, words);
-		buf_addstr(words, s->count > 1
-				      ? "; give the master's address, or the targets of one only"
-				      : "");
+		add_groups(m, s->count > 1 && !s->node ? name : NULL, message);
+		buf_addstr(message, s->count > 1
+					? "; give the master's address, or the targets of one only"
+					: "");
 		return false;
 	}
 	*on = (struct action_context){.deployment_id = s->group->deployment_id,
@@ -164,28 +163,28 @@ static bool search_group(const struct model *m, const char *name, struct search 
 }
 
 bool run_find_group(const struct model *m, const char *name, struct action_context *on,
-		    struct buf *words)
+		    struct buf *message)
 {
 	struct search s = {NULL, NULL, 0};
 
-	return search_group(m, name, &s, on, words);
+	return search_group(m, name, &s, on, message);
 }
 
 bool run_find(const struct model *m, const char *name, const char *to, struct run_found *out,
-	      struct buf *words)
+	      struct buf *message)
 {
 	struct search s = {NULL, NULL, 0};
 	char clean[ENDPOINT_TEXT_BYTES];
 
 	*out = (struct run_found){.already = false};
 	text_clean(clean, sizeof(clean), name, strlen(name));
-	if (!search_group(m, name, &s, &out->on, words))
+	if (!search_group(m, name, &s, &out->on, message))
 		return false;
-	if (to && !find_replica(m, s.group, to, out, words))
+	if (to && !find_replica(m, s.group, to, out, message))
 		return false;
 	if (out->already || !s.node || node_is_master_of(m, s.node, s.group))
 		return true;
-	say_no_master(m, &s, clean, words);
+	format_not_master(m, &s, clean, message);
 	out->already = !to && !node_says_master(s.node);
 	return out->already;
 }

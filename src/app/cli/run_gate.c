@@ -10,26 +10,26 @@
 #include "io/poll/schedule.h"
 #include "app/recording/replay.h"
 
-/* Up to so many nodes are asked as often as in an incident. */
-#define HURRIED_NODES 100
-/* CLUSTER NODES has a line for each node: so many lines are asked for at one look. */
-#define LIST_LINES_MAX    20000
-#define PATIENCE_LEAST_MS 5000
-#define PATIENCE_LOOKS    12
+/* With at most this many nodes, polls are as frequent as during an incident. */
+#define FAST_POLL_NODES_MAX 100
+/* Limits the total lines of CLUSTER NODES (one per node) that are requested at a time. */
+#define LIST_LINES_MAX 20000
+#define WAIT_MIN_MS    5000
+#define WAIT_POLLS     12
 
 static int64_t pause_ms(const struct app *app)
 {
-	bool hurried =
-	    !app->options->low_bandwidth && model_node_count(app->model) <= HURRIED_NODES;
+	bool fast =
+	    !app->options->low_bandwidth && model_node_count(app->model) <= FAST_POLL_NODES_MAX;
 
-	return app->interval_ms / (hurried ? POLL_HURRY_FACTOR : 1);
+	return app->interval_ms / (fast ? POLL_HURRY_FACTOR : 1);
 }
 
 int64_t gate_wait_limit_ms(const struct app *app)
 {
-	int64_t ms = PATIENCE_LOOKS * pause_ms(app);
+	int64_t ms = WAIT_POLLS * pause_ms(app);
 
-	return ms > PATIENCE_LEAST_MS ? ms : PATIENCE_LEAST_MS;
+	return ms > WAIT_MIN_MS ? ms : WAIT_MIN_MS;
 }
 
 static void wake(struct ev_loop *loop, ev_timer *timer, int events)
@@ -48,8 +48,9 @@ static bool all_answered(const struct model *m, int64_t since_ms)
 	return true;
 }
 
-/* Turns the loop for so long, or until all have answered after asked_ms, unless that is 0. */
-static void turn(struct app *app, int64_t ms, int64_t asked_ms)
+/* Runs the event loop for `ms`. Unless polled_ms is 0, returns as soon as all reachable nodes have
+ * replied since then. */
+static void run_loop_for(struct app *app, int64_t ms, int64_t polled_ms)
 {
 	ev_timer timer;
 
@@ -57,19 +58,19 @@ static void turn(struct app *app, int64_t ms, int64_t asked_ms)
 	ev_timer_init(&timer, wake, (double)ms / 1000, 0);
 	ev_timer_start(app->loop, &timer);
 	while (!app->quitting && ev_is_active(&timer) &&
-	       !(asked_ms != 0 && all_answered(app->model, asked_ms)))
+	       !(polled_ms != 0 && all_answered(app->model, polled_ms)))
 		ev_run(app->loop, EVRUN_ONCE);
 	ev_timer_stop(app->loop, &timer);
 }
 
 void gate_poll_again(struct app *app)
 {
-	turn(app, pause_ms(app), 0);
-	int64_t asked_ms = clock_mono_ms();
+	run_loop_for(app, pause_ms(app), 0);
+	int64_t polled_ms = clock_mono_ms();
 
 	watch_poll_now(app->watch);
 	/* A node that hangs counts as down after one time-out. */
-	turn(app, 2 * app->options->timeout_ms, asked_ms);
+	run_loop_for(app, 2 * app->options->timeout_ms, polled_ms);
 	app_tick(app, clock_mono_ms(), clock_wall_ms());
 }
 
@@ -102,13 +103,13 @@ const struct stop_reason *gate_transient_reason(struct app *app, const struct st
 	return first;
 }
 
-/* True if another look may prove a node ready. */
-static bool ask_for_proofs(struct app *app)
+/* Returns true if another poll may prove a node ready. */
+static bool request_missing_replies(struct app *app)
 {
 	const struct rejoin_goal any = {.since_wall_ms = 0};
 	const struct node *n;
 	size_t cursor = 0;
-	/* A goal needs the list of every node of a large cluster. */
+	/* With a goal, even a large cluster needs CLUSTER NODES from every node. */
 	const struct rejoin_goal *goal = app->options->mode == RUN_ROLL ? &any : NULL;
 
 	while ((n = model_next_node(app->model, &cursor))) {
@@ -133,10 +134,10 @@ void gate_poll(struct app *app)
 	app_settle(app);
 	int64_t until_ms = clock_mono_ms() + gate_wait_limit_ms(app);
 
-	/* The rate of writes takes two answers. */
+	/* Polls at least once more, because the write rate needs two samples. */
 	do
 		gate_poll_again(app);
-	while (!app->quitting && clock_mono_ms() < until_ms && ask_for_proofs(app));
+	while (!app->quitting && clock_mono_ms() < until_ms && request_missing_replies(app));
 }
 
 const char *gate_unreachable_reason(const struct model *m, bool *refused)

@@ -19,10 +19,10 @@
 #include "app/lost_writes/control_socket.h"
 #include "io/net/local_socket.h"
 
-#define PATH_MAX_BYTES  4096
-#define POLL_MS         100 /* a signal that comes just before poll is noticed this much later */
-#define LIST_TIMEOUT_MS 5000
-#define NOT_HERE        (-1) /* the redoubt that was asked has none of the writes */
+#define PATH_MAX_BYTES   4096
+#define POLL_MS          100 /* a signal that comes just before poll is noticed this much later */
+#define LIST_TIMEOUT_MS  5000
+#define WRITES_NOT_FOUND (-1) /* the queried redoubt process does not have the writes */
 
 static volatile sig_atomic_t signals, last_signal;
 
@@ -33,7 +33,7 @@ static void on_signal(int number)
 }
 
 /* Lets signals interrupt a call that waits (no SA_RESTART), so that a give-back can be stopped. */
-static void take_signals(void)
+static void install_signal_handlers(void)
 {
 	static const int numbers[] = {SIGINT, SIGTERM, SIGHUP};
 	struct sigaction action = {.sa_handler = on_signal};
@@ -43,7 +43,7 @@ static void take_signals(void)
 	signal(SIGPIPE, SIG_IGN);
 }
 
-static int end(const struct options *o, int status, const char *why)
+static int print_result(const struct options *o, int status, const char *why)
 {
 	char name[NAME_BYTES];
 	struct buf out = BUF_INIT;
@@ -63,9 +63,9 @@ static int end(const struct options *o, int status, const char *why)
 	return status;
 }
 
-/* --- talking to one redoubt ---------------------------------------------------------------------- */
+/* --- a request to one redoubt process --------------------------------------------------------- */
 
-static bool is_agreed(const struct options *o, const char *name)
+static bool prompt_confirmation(const struct options *o, const char *name)
 {
 	char line[NAME_BYTES + 2] = "";
 
@@ -78,34 +78,34 @@ static bool is_agreed(const struct options *o, const char *name)
 	return strcmp(line, name) == 0;
 }
 
-struct conversation {
+struct control_session {
 	const struct options *options;
 	int fd;
 	struct buf in;
-	bool has_agreed, has_asked_to_stop, is_over;
+	bool confirmed, stop_sent, is_over;
 	int status;
 };
 
-static void conclude(struct conversation *c, int status)
+static void finish_session(struct control_session *c, int status)
 {
 	c->is_over = true;
 	c->status = status;
 }
 
-static void answer(struct conversation *c, const char *name)
+static void handle_prompt(struct control_session *c, const char *name)
 {
 	const struct options *o = c->options;
 
-	c->has_agreed = is_agreed(o, name) && signals == 0;
+	c->confirmed = prompt_confirmation(o, name) && signals == 0;
 	if (signals > 0)
-		conclude(c, end(o, 128 + last_signal, "nothing was given back"));
-	else if (!c->has_agreed)
-		conclude(c, end(o, EXIT_UNCONFIRMED, "the name does not match"));
+		finish_session(c, print_result(o, 128 + last_signal, "nothing was given back"));
+	else if (!c->confirmed)
+		finish_session(c, print_result(o, EXIT_UNCONFIRMED, "the name does not match"));
 	else
 		dprintf(c->fd, "yes\n");
 }
 
-static void read_line(struct conversation *c, const char *line)
+static void handle_line(struct control_session *c, const char *line)
 {
 	switch ((enum control_line)line[0]) {
 	case CONTROL_PRINT:
@@ -116,15 +116,15 @@ static void read_line(struct conversation *c, const char *line)
 			fprintf(stderr, "%s\n", line + 1);
 		break;
 	case CONTROL_PROMPT:
-		answer(c, line + 1);
+		handle_prompt(c, line + 1);
 		break;
 	case CONTROL_END:
-		conclude(c, (int)strtol(line + 1, NULL, 10));
+		finish_session(c, (int)strtol(line + 1, NULL, 10));
 		break;
 	}
 }
 
-static void receive(struct conversation *c)
+static void receive(struct control_session *c)
 {
 	char data[16384], *newline;
 	ssize_t got = read(c->fd, data, sizeof(data));
@@ -133,39 +133,41 @@ static void receive(struct conversation *c)
 	if (got < 0 && errno == EINTR)
 		return;
 	if (got <= 0) {
-		conclude(c,
-			 end(c->options, EXIT_UNKNOWN, "redoubt exited, or closed the connection"));
+		finish_session(c, print_result(c->options, EXIT_UNKNOWN,
+					       "redoubt exited, or closed the connection"));
 		return;
 	}
 	buf_add(&c->in, data, (size_t)got);
 	while (!c->is_over && (newline = memchr(c->in.data + used, '\n', c->in.len - used))) {
 		*newline = '\0';
-		read_line(c, c->in.data + used);
+		handle_line(c, c->in.data + used);
 		used = (size_t)(newline - c->in.data) + 1;
 	}
 	buf_consume(&c->in, used);
 	fflush(stdout);
 }
 
-/* The first signal asks a give-back that runs to stop, and its outcome is still awaited. Anything else ends at once. */
-static void handle_signals(struct conversation *c)
+/* The first signal asks a running give-back to stop, and waits for its outcome. A second signal, or
+ * a signal before the confirmation, exits immediately. */
+static void handle_signals(struct control_session *c)
 {
 	if (signals == 0)
 		return;
-	if (!c->has_agreed)
-		conclude(c, end(c->options, 128 + last_signal, "nothing was changed"));
+	if (!c->confirmed)
+		finish_session(c,
+			       print_result(c->options, 128 + last_signal, "nothing was changed"));
 	else if (signals > 1)
-		conclude(c,
-			 end(c->options, 128 + last_signal, "it stops between two transactions"));
-	else if (!c->has_asked_to_stop)
-		c->has_asked_to_stop = dprintf(c->fd, "stop\n") > 0;
+		finish_session(c, print_result(c->options, 128 + last_signal,
+					       "it stops between two transactions"));
+	else if (!c->stop_sent)
+		c->stop_sent = dprintf(c->fd, "stop\n") > 0;
 }
 
-static int talk(const struct options *o, int fd, const char *request)
+static int run_request(const struct options *o, int fd, const char *request)
 {
 	int64_t timeout_ms = o->timeout_ms > 0 ? o->timeout_ms : LIST_TIMEOUT_MS;
 	int64_t deadline_ms = o->lost_writes ? clock_mono_ms() + timeout_ms : INT64_MAX;
-	struct conversation c = {.options = o, .fd = fd};
+	struct control_session c = {.options = o, .fd = fd};
 	struct pollfd waiting = {.fd = fd, .events = POLLIN};
 
 	dprintf(fd, "%s", request); /* a failure shows when the reply is read */
@@ -175,41 +177,43 @@ static int talk(const struct options *o, int fd, const char *request)
 		if (!c.is_over)
 			handle_signals(&c);
 		if (!c.is_over && clock_mono_ms() >= deadline_ms)
-			conclude(&c, end(o, EXIT_UNKNOWN, "a running redoubt does not answer"));
+			finish_session(
+			    &c, print_result(o, EXIT_UNKNOWN, "a running redoubt does not answer"));
 	}
 	mem_wipe_free(c.in.data, c.in.cap);
 	close(fd);
 	return c.status;
 }
 
-/* --- asking all that run ------------------------------------------------------------------------- */
+/* --- querying all redoubt processes ----------------------------------------------------------- */
 
-/* Asks one redoubt after the other until one has the writes. For a list, all of them are asked. */
-static int ask_all(const struct options *o, const char *folder, const char *request, int *found)
+/* Queries each running redoubt until one has the writes. --lost-writes queries all of them. */
+static int query_processes(const struct options *o, const char *socket_dir, const char *request,
+			   int *found)
 {
-	DIR *dir = opendir(folder);
+	DIR *dir = opendir(socket_dir);
 	const struct dirent *entry;
 	char path[PATH_MAX_BYTES + 300];
-	int status = NOT_HERE;
+	int status = WRITES_NOT_FOUND;
 	bool is_incomplete = false;
 
-	while (dir && status == NOT_HERE && (entry = readdir(dir))) {
+	while (dir && status == WRITES_NOT_FOUND && (entry = readdir(dir))) {
 		int fd = -1;
 
-		snprintf(path, sizeof(path), "%s/%s", folder, entry->d_name);
+		snprintf(path, sizeof(path), "%s/%s", socket_dir, entry->d_name);
 		if (control_socket_name_matches(entry->d_name))
 			fd = local_socket_connect(path);
 		if (fd < 0)
 			continue;
 		(*found)++;
-		status = talk(o, fd, request);
+		status = run_request(o, fd, request);
 		is_incomplete |= o->lost_writes && status == EXIT_UNKNOWN;
 		if (o->lost_writes && (status == 0 || status == EXIT_UNKNOWN))
-			status = NOT_HERE;
+			status = WRITES_NOT_FOUND;
 	}
 	if (dir)
 		closedir(dir);
-	return status == NOT_HERE && is_incomplete ? EXIT_UNKNOWN : status;
+	return status == WRITES_NOT_FOUND && is_incomplete ? EXIT_UNKNOWN : status;
 }
 
 static void format_request(const struct options *o, const char *verb, struct buf *out)
@@ -230,34 +234,35 @@ static void format_request(const struct options *o, const char *verb, struct buf
 
 int run_lost_writes(const struct options *o)
 {
-	char folder[PATH_MAX_BYTES];
+	char socket_dir[PATH_MAX_BYTES];
 	struct buf request = BUF_INIT, err = BUF_INIT;
 	bool applies = o->give_back && !o->dry_run && !o->save;
 	const char *verb = applies ? "give" : o->dry_run ? "plan" : o->save ? "save" : "list";
 	int found = 0, status;
 
 	if (applies && o->read_only)
-		return end(o, EXIT_REFUSED, "read-only: nothing can be given back");
+		return print_result(o, EXIT_REFUSED, "read-only: nothing can be given back");
 	if (o->give_back && !o->dry_run && !o->yes && !run_can_prompt())
-		return end(o, EXIT_UNCONFIRMED, "there is no terminal for the prompt: needs --yes");
-	take_signals();
+		return print_result(o, EXIT_UNCONFIRMED,
+				    "there is no terminal for the prompt: needs --yes");
+	install_signal_handlers();
 	format_request(o, verb, &request);
-	status = local_socket_dir(folder, sizeof(folder), &err)
-		     ? ask_all(o, folder, buf_str(&request), &found)
-		     : NOT_HERE;
+	status = local_socket_dir(socket_dir, sizeof(socket_dir), &err)
+		     ? query_processes(o, socket_dir, buf_str(&request), &found)
+		     : WRITES_NOT_FOUND;
 	/* Only a person may dismiss a loss, so --yes does not. */
-	if (status == NOT_HERE && found > 0 && applies && !o->yes) {
+	if (status == WRITES_NOT_FOUND && found > 0 && applies && !o->yes) {
 		format_request(o, "dismiss", &request);
-		status = ask_all(o, folder, buf_str(&request), &found);
+		status = query_processes(o, socket_dir, buf_str(&request), &found);
 	}
 	buf_free(&request);
 	buf_free(&err);
-	if (status != NOT_HERE)
+	if (status != WRITES_NOT_FOUND)
 		return status;
 	if (found == 0) {
 		fprintf(stderr,
 			"redoubt: no redoubt runs for this user that could have kept any\n");
 		return EXIT_UNREACHED;
 	}
-	return o->give_back ? end(o, EXIT_REFUSED, "none of its writes are kept") : 0;
+	return o->give_back ? print_result(o, EXIT_REFUSED, "none of its writes are kept") : 0;
 }

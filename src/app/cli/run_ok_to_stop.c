@@ -1,4 +1,5 @@
-/* --ok-to-stop: asks analysis/maintenance/stop_check.h once, or with --within until waiting cannot help any more. */
+/* --ok-to-stop: runs the stop check once. With --within, repeats it while an obstacle is
+ * temporary. */
 #include "config.h"
 
 #include "app/cli/run_gate.h"
@@ -13,7 +14,7 @@
 #include "app/maintenance/gate_nodes.h"
 #include "output/output_gate.h"
 
-static void say_unknown(struct stop_verdict *v, const char *start, const char *rest)
+static void set_unknown(struct stop_verdict *v, const char *start, const char *rest)
 {
 	v->answer = STOP_UNKNOWN;
 	v->count = 1;
@@ -22,8 +23,8 @@ static void say_unknown(struct stop_verdict *v, const char *start, const char *r
 	text_format(v->reasons[0].text, sizeof(v->reasons[0].text), "%s%s", start, rest);
 }
 
-static void judge(struct app *app, const struct version *to, struct gate_nodes *nodes,
-		  struct stop_verdict *v)
+static void check_nodes(struct app *app, const struct version *to, struct gate_nodes *nodes,
+			struct stop_verdict *v)
 {
 	const struct model *m = app->model;
 	bool refused;
@@ -31,16 +32,17 @@ static void judge(struct app *app, const struct version *to, struct gate_nodes *
 
 	gate_nodes_find(m, app->options->ok_to_stop, nodes);
 	if (unreached)
-		say_unknown(v, "no node could be queried: ", unreached);
+		set_unknown(v, "no node could be queried: ", unreached);
 	else if (nodes->missing[0] != '\0')
-		say_unknown(v, nodes->missing, " is in none of the deployments");
+		set_unknown(v, nodes->missing, " is in none of the deployments");
 	else if (nodes->has_host)
 		stop_check_host(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
 	else
 		stop_check(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
 }
 
-static int answer(struct app *app, const struct gate_nodes *nodes, const struct stop_verdict *v)
+static int print_verdict(struct app *app, const struct gate_nodes *nodes,
+			 const struct stop_verdict *v)
 {
 	static const int statuses[] = {[STOP_YES] = GATE_YES,
 				       [STOP_LESS_SAFE] = GATE_LESS_SAFE,
@@ -63,7 +65,7 @@ int run_ok_to_stop(struct app *app)
 	int64_t until_ms = clock_mono_ms() + app->options->within_ms;
 	struct gate_nodes nodes = {.count = 0};
 	struct rejoin_goal goal;
-	const struct stop_reason *passing;
+	const struct stop_reason *transient;
 
 	if (!gate_parse_goal(app->options, &goal))
 		return EXIT_USAGE;
@@ -71,18 +73,19 @@ int run_ok_to_stop(struct app *app)
 	struct stop_verdict *v = mem_alloc(sizeof(*v));
 
 	gate_poll(app);
-	judge(app, to, &nodes, v);
-	/* A script gets the answer alone. */
-	for (bool says_why = isatty(STDERR_FILENO); !app->quitting && clock_mono_ms() < until_ms &&
-						    (passing = gate_transient_reason(app, v));
-	     says_why = false) {
-		if (says_why)
-			fprintf(stderr, "redoubt: waiting: %s\n", passing->text);
+	check_nodes(app, to, &nodes, v);
+	/* Prints the reason for waiting once, and only to a terminal. */
+	for (bool print_reason = isatty(STDERR_FILENO);
+	     !app->quitting && clock_mono_ms() < until_ms &&
+	     (transient = gate_transient_reason(app, v));
+	     print_reason = false) {
+		if (print_reason)
+			fprintf(stderr, "redoubt: waiting: %s\n", transient->text);
 		watch_want_settings(app->watch, 0);
 		gate_poll_again(app);
-		judge(app, to, &nodes, v);
+		check_nodes(app, to, &nodes, v);
 	}
-	int status = answer(app, &nodes, v);
+	int status = print_verdict(app, &nodes, v);
 
 	gate_nodes_free(&nodes);
 	free(v);

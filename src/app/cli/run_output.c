@@ -22,7 +22,7 @@ static const char *const event_names[] = {
 
 static const struct {
 	int status;
-	const char *name, *words;
+	const char *name, *text;
 } outcomes[] = {
     {0, "verified", "done"},
     {EXIT_UNREACHED, "unreached", "not sent"},
@@ -51,18 +51,18 @@ const char *run_outcome(int status)
 	return i < OUTCOME_COUNT ? outcomes[i].name : "stopped";
 }
 
-static const char *outcome_words(int status)
+static const char *outcome_text(int status)
 {
 	size_t i = outcome_of(status);
 
-	return i < OUTCOME_COUNT ? outcomes[i].words : "stopped";
+	return i < OUTCOME_COUNT ? outcomes[i].text : "stopped";
 }
 
 static void format_text(const struct run_line *line, const char *iso, struct buf *out)
 {
 	buf_addf(out, "%s  %s  ", iso, line->subject);
 	if (line->event == RUN_END)
-		buf_addf(out, "%s: ", outcome_words(line->status));
+		buf_addf(out, "%s: ", outcome_text(line->status));
 	else if (line->event != RUN_STEP)
 		buf_addf(out, "%s: ", event_names[line->event]);
 	buf_addf(out, "%s\n", line->detail);

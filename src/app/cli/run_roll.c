@@ -9,7 +9,7 @@
 #include "app/maintenance/roll_session.h"
 #include "output/output_roll.h"
 
-static struct roll_goal *kept_goal(const struct app *app, const struct deployment *d)
+static struct roll_goal *load_saved_goal(const struct app *app, const struct deployment *d)
 {
 	struct buf text = BUF_INIT;
 	struct roll_goal *g = NULL;
@@ -22,16 +22,18 @@ static struct roll_goal *kept_goal(const struct app *app, const struct deploymen
 
 /* Appends the deployment's plan, and returns its status. */
 static int add_plan(const struct app *app, const struct deployment *d,
-		    const struct roll_request *wish, struct buf *out)
+		    const struct roll_request *request, struct buf *out)
 {
 	const char *command = app_settings(app, d->id)->restart_command;
-	struct roll_goal wished, *kept = kept_goal(app, d);
+	struct roll_goal requested, *saved = load_saved_goal(app, d);
 	struct roll_plan *p;
 	int status;
 
-	roll_goal_make(app->model, d, wish->to, wish->since_wall_ms, clock_wall_ms(), &wished);
-	wished.by_hosts = wish->by_hosts;
-	p = roll_plan_new(app->model, d, roll_request_fits(wish, &wished, kept) ? kept : &wished,
+	roll_goal_make(app->model, d, request->to, request->since_wall_ms, clock_wall_ms(),
+		       &requested);
+	requested.by_hosts = request->by_hosts;
+	p = roll_plan_new(app->model, d,
+			  roll_request_fits(request, &requested, saved) ? saved : &requested,
 			  model_now_ms(app->model));
 	if (app->options->format == FORMAT_JSON)
 		output_roll_json(p, command, out);
@@ -39,17 +41,17 @@ static int add_plan(const struct app *app, const struct deployment *d,
 		output_roll_text(p, command, clock_wall_ms(), out);
 	status = output_roll_status(p);
 	roll_plan_free(p);
-	roll_goal_free(kept);
+	roll_goal_free(saved);
 	return status;
 }
 
-/* A step that is not safe weighs more than one that is not known. */
-static int worse(int a, int b)
+/* Status 2 (not safe) outranks status 3 (unknown). */
+static int worse_status(int a, int b)
 {
 	return a == 2 || b == 2 ? 2 : a > b ? a : b;
 }
 
-static int add_plans(const struct app *app, const struct roll_request *wish, struct buf *out)
+static int add_plans(const struct app *app, const struct roll_request *request, struct buf *out)
 {
 	const struct deployment *d;
 	size_t cursor = 0;
@@ -58,22 +60,23 @@ static int add_plans(const struct app *app, const struct roll_request *wish, str
 	while ((d = model_next_deployment(app->model, &cursor))) {
 		if (out->len > 0 && app->options->format != FORMAT_JSON)
 			buf_addch(out, '\n');
-		status = worse(status, add_plan(app, d, wish, out));
+		status = worse_status(status, add_plan(app, d, request, out));
 	}
 	return out->len > 0 ? status : GATE_UNKNOWN;
 }
 
 int run_roll(struct app *app)
 {
-	struct roll_request wish = {.to = app->options->to, .by_hosts = app->options->roll_hosts};
+	struct roll_request request = {.to = app->options->to,
+				       .by_hosts = app->options->roll_hosts};
 	struct buf out = BUF_INIT;
 	struct rejoin_goal goal;
 
 	if (!gate_parse_goal(app->options, &goal))
 		return EXIT_USAGE;
-	wish.since_wall_ms = goal.since_wall_ms;
+	request.since_wall_ms = goal.since_wall_ms;
 	gate_poll(app);
 	if (app->signal_number != 0)
 		return 128 + app->signal_number;
-	return gate_print(&out, add_plans(app, &wish, &out));
+	return gate_print(&out, add_plans(app, &request, &out));
 }

@@ -1,4 +1,4 @@
-/* --switchover: one master is moved to a replica. */
+/* --switchover: replaces one master with one of its replicas. */
 #include "config.h"
 
 #include "app/cli/run_commands.h"
@@ -10,28 +10,28 @@
 #include "analysis/endpoint/describe.h"
 #include "analysis/failover/promotion_plan.h"
 
-#define REPLICAS_DEADLINES 3
+#define REPLICAS_TIMEOUTS 3
 /* Kubernetes operators update a Service every 60 s at worst. */
 #define ENDPOINT_WAIT_MS 120000
 /* Without Sentinels, the caller may move the endpoint itself after redoubt has exited. */
 #define STANDALONE_ENDPOINT_WAIT_MS 5000
 #define HISTORY_WAIT_MS             10000
 
-/* Whether a plain set's master is dead: its replicas say that in their next answers. */
+/* In standalone replication, waits until the replicas' replies show whether the master is down. */
 static void wait_for_replicas(struct run *r, const struct action_context *on)
 {
 	const struct app *app = r->app;
 	const struct deployment *d = model_deployment(app->model, on->deployment_id);
-	int64_t until_ms = clock_mono_ms() + REPLICAS_DEADLINES * app->options->timeout_ms;
+	int64_t until_ms = clock_mono_ms() + REPLICAS_TIMEOUTS * app->options->timeout_ms;
 	bool first = true;
 
 	while (d && d->kind == KIND_REPLICATION && !app->quitting && clock_mono_ms() < until_ms) {
 		const struct group *g = model_group(app->model, on->group_id);
-		struct promotion_plan of = {.unsure = false};
+		struct promotion_plan plan = {.unsure = false};
 
 		if (g)
-			promotion_plan_of(app->model, g, on->node_id, clock_mono_ms(), &of);
-		if (!of.unsure)
+			promotion_plan_of(app->model, g, on->node_id, clock_mono_ms(), &plan);
+		if (!plan.unsure)
 			return;
 		if (first)
 			watch_poll_now(app->watch);
@@ -40,7 +40,7 @@ static void wait_for_replicas(struct run *r, const struct action_context *on)
 	}
 }
 
-/* The last delay of the endpoints is known once the history has been matched to the servers. */
+/* Waits until the history is imported: it has the endpoints' delay in the last switchover. */
 static void wait_for_history(struct run *r, const struct action_context *on)
 {
 	int64_t until_ms = clock_mono_ms() + HISTORY_WAIT_MS;
@@ -51,28 +51,29 @@ static void wait_for_history(struct run *r, const struct action_context *on)
 		ev_run(r->app->loop, EVRUN_ONCE);
 }
 
-/* The answers to what the sheet asks the servers: whether our user may. Each has its deadline. */
+/* Waits for the dialog's ACL checks. Each of those requests has its own timeout. */
 static void wait_for_permission(struct run *r, const struct action *a)
 {
 	while (!r->app->quitting && a->may.state == MAY_ASKED)
 		ev_run(r->app->loop, EVRUN_ONCE);
 }
 
-/* Who is asked by name is the one that is promoted, or nobody is. */
-static bool takes_that_replica(const struct run *r, const struct action *a)
+/* False if --to names a replica that the action would not promote. */
+static bool promotes_requested_replica(const struct run *r, const struct action *a)
 {
 	return a->on.node_id == 0 ||
 	       a->candidate_id == model_node_resolve(r->app->model, a->on.node_id);
 }
 
-/* Nobody reads the sheet, and it has not the form that loses nothing. A plain set has two of those. */
+/* True if --yes would confirm a mode that can lose writes, without --may-lose-writes. The fallback
+ * mode of standalone replication loses none. */
 static bool needs_consent(const struct run *r, const struct action *a)
 {
 	return (a->loses_writes || (a->instead[0] && !a->in_plain_set)) && r->app->options->yes &&
 	       !r->app->options->may_lose_writes;
 }
 
-/* 0: it can be sent. */
+/* Returns 0 if the switchover may start, else the exit status. */
 static int prepare(struct run *r, const struct action *a)
 {
 	char text[sizeof(a->sheet.command) + sizeof(a->instead) + 100];
@@ -84,7 +85,7 @@ static int prepare(struct run *r, const struct action *a)
 		return run_end(r, EXIT_WORSE, 0, a->worse);
 	if (a->sheet.state != SHEET_CONFIRM)
 		return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
-	if (!takes_that_replica(r, a)) {
+	if (!promotes_requested_replica(r, a)) {
 		text_format(text, sizeof(text),
 			    "the replica cannot be chosen here: %s%sleave --to out", a->instead,
 			    a->instead[0] ? "; " : "");
@@ -101,8 +102,8 @@ static int prepare(struct run *r, const struct action *a)
 	return run_confirmed(r, &a->sheet);
 }
 
-/* A planned move is followed by a restart. */
-static void write_role(struct run *r, const struct action_context *on)
+/* Saves the node's new role with CONFIG REWRITE, because a restart usually follows a switchover. */
+static void rewrite_config(struct run *r, const struct action_context *on)
 {
 	struct action *a = app_action_open(r->app, &action_rewrite, on);
 	char text[sizeof(a->sheet.outcome) + sizeof(a->subject) + 60];
@@ -121,23 +122,25 @@ static void write_role(struct run *r, const struct action_context *on)
 	app_action_close(r->app, a);
 }
 
-static void write_roles(struct run *r, const struct action *moved)
+static void rewrite_configs(struct run *r, const struct action *switchover)
 {
 	const struct model *m = r->app->model;
-	const struct endpoint *unwritten = moved->unwritten ? &moved->old_master.addr : NULL;
+	const struct endpoint *unwritten =
+	    switchover->unwritten ? &switchover->old_master.addr : NULL;
 	const struct group *g;
 
 	for (size_t i = 0; r->signals < 2; i++) {
 		const struct node *n;
 
-		g = model_group(m, moved->on.group_id);
+		g = model_group(m, switchover->on.group_id);
 		if (!g || i >= g->member_count)
 			return;
 		n = model_node(m, g->member_ids[i]);
 		if (n && rewrite_is_due(m, n, unwritten))
-			write_role(r, &(struct action_context){.deployment_id = n->deployment_id,
-							       .group_id = g->id,
-							       .node_id = n->id});
+			rewrite_config(r,
+				       &(struct action_context){.deployment_id = n->deployment_id,
+								.group_id = g->id,
+								.node_id = n->id});
 	}
 }
 
@@ -178,7 +181,7 @@ static int send_and_follow(struct run *r, struct action *a)
 		ev_run(r->app->loop, EVRUN_ONCE);
 	run_print_progress(r, a);
 	if (action_is_over(a) && a->new_master_id != 0)
-		write_roles(r, a);
+		rewrite_configs(r, a);
 	if (a->stage == ACTION_VERIFIED && a->new_master_id != 0)
 		wait_for_endpoints(r, a);
 	if (action_is_over(a))
@@ -187,19 +190,19 @@ static int send_and_follow(struct run *r, struct action *a)
 	return run_end(r, 128 + r->app->signal_number, a->new_master_id, text);
 }
 
-static int move(struct run *r)
+static int execute_switchover(struct run *r)
 {
 	const struct options *o = r->app->options;
 	struct run_found found;
-	struct buf words = BUF_INIT;
+	struct buf message = BUF_INIT;
 	struct action *a;
 	int status = 0;
-	bool ok = run_find(r->app->model, o->switchover, o->to, &found, &words);
+	bool ok = run_find(r->app->model, o->switchover, o->to, &found, &message);
 
 	r->deployment_id = found.on.deployment_id;
 	if (!ok || found.already)
-		status = run_end(r, ok ? 0 : EXIT_REFUSED, 0, buf_str(&words));
-	buf_free(&words);
+		status = run_end(r, ok ? 0 : EXIT_REFUSED, 0, buf_str(&message));
+	buf_free(&message);
 	if (!ok || found.already)
 		return status;
 	wait_for_history(r, &found.on);
@@ -217,5 +220,5 @@ static int move(struct run *r)
 
 int run_switchover(struct app *app)
 {
-	return run_main(app, app->options->switchover, move);
+	return run_main(app, app->options->switchover, execute_switchover);
 }

@@ -1,4 +1,4 @@
-/* --wait-ready: asks analysis/maintenance/rejoin.h after each look, and prints what is waited for. */
+/* --wait-ready: checks readiness (rejoin.h) after each poll, and prints what is still missing. */
 #include "config.h"
 
 #include "app/cli/run_gate.h"
@@ -8,30 +8,30 @@
 #include "output/output_gate.h"
 
 #define WITHIN_DEFAULT_MS 900000
-/* The answers of one look come one after the other, so a verdict has to hold for several. */
-#define READY_LOOKS 2
-#define STUCK_LOOKS 5
-/* The progress of one and the same wait is printed so often. */
+/* A poll's replies do not arrive together, so a result must hold for several polls. */
+#define READY_POLLS 2
+#define STUCK_POLLS 5
+/* While the reason for waiting is unchanged, progress is printed at this interval. */
 #define PROGRESS_MS 10000
 
-struct waiting {
+struct ready_wait {
 	struct app *app;
 	struct rejoin_goal goal;
 	int64_t began_wall_ms;
 	struct gate_nodes nodes;
-	/* the worst of the last look */
+	/* the least ready node of the last poll */
 	const struct node *node; /* NULL: all are ready, or one is missing */
 	struct rejoin worst;
-	const char *unreached; /* and refused: as gate_unreachable_reason tells them */
+	const char *unreached; /* this and `refused` come from gate_unreachable_reason */
 	bool refused;
-	size_t looks; /* in a row with that state */
-	/* the last line */
-	uint32_t said_id;
-	enum rejoin_wait said_wait;
-	int64_t said_ms;
+	size_t polls; /* consecutive polls with the same result */
+	/* the last line printed */
+	uint32_t printed_id;
+	enum rejoin_wait printed_wait;
+	int64_t printed_ms;
 };
 
-static void judge_node(struct waiting *w, const struct node *n)
+static void check_node(struct ready_wait *w, const struct node *n)
 {
 	const struct model *m = w->app->model;
 	struct rejoin r;
@@ -48,7 +48,7 @@ static void judge_node(struct waiting *w, const struct node *n)
 	}
 }
 
-static void judge(struct waiting *w)
+static void check_nodes(struct ready_wait *w)
 {
 	const struct model *m = w->app->model;
 	const struct rejoin before = w->worst;
@@ -60,26 +60,26 @@ static void judge(struct waiting *w)
 	if (w->nodes.missing[0] != '\0')
 		w->worst = (struct rejoin){.state = REJOIN_WAITS, .wait = WAIT_LISTING};
 	for (size_t i = 0; i < w->nodes.count; i++)
-		judge_node(w, model_node(m, w->nodes.ids[i]));
-	w->looks =
-	    before.state == w->worst.state && before.wait == w->worst.wait ? w->looks + 1 : 1;
+		check_node(w, model_node(m, w->nodes.ids[i]));
+	w->polls =
+	    before.state == w->worst.state && before.wait == w->worst.wait ? w->polls + 1 : 1;
 }
 
-/* Returns WAITING_CONTINUES, or how it ends. */
-static enum waiting_outcome outcome_of(const struct waiting *w, bool late)
+/* Returns the final outcome, or WAITING_CONTINUES. */
+static enum waiting_outcome outcome_of(const struct ready_wait *w, bool timed_out)
 {
 	if (w->worst.state == REJOIN_READY)
-		return w->looks >= READY_LOOKS ? WAITING_READY : WAITING_CONTINUES;
-	if (w->worst.state == REJOIN_STUCK && (late || w->looks >= STUCK_LOOKS))
+		return w->polls >= READY_POLLS ? WAITING_READY : WAITING_CONTINUES;
+	if (w->worst.state == REJOIN_STUCK && (timed_out || w->polls >= STUCK_POLLS))
 		return WAITING_STUCK;
-	if ((w->refused || w->worst.wait == WAIT_LOGIN) && w->looks >= STUCK_LOOKS)
+	if ((w->refused || w->worst.wait == WAIT_LOGIN) && w->polls >= STUCK_POLLS)
 		return WAITING_UNKNOWN;
-	if (!late)
+	if (!timed_out)
 		return WAITING_CONTINUES;
 	return w->worst.state == REJOIN_UNPROVED || w->unreached ? WAITING_UNKNOWN : WAITING_LATE;
 }
 
-static int say(struct waiting *w, enum waiting_outcome outcome)
+static int print_status(struct ready_wait *w, enum waiting_outcome outcome)
 {
 	static const int statuses[] = {
 	    [WAITING_LATE] = GATE_NO, [WAITING_STUCK] = GATE_NO, [WAITING_UNKNOWN] = GATE_UNKNOWN};
@@ -95,9 +95,9 @@ static int say(struct waiting *w, enum waiting_outcome outcome)
 					  .how = w->worst};
 	struct buf out = BUF_INIT;
 
-	w->said_id = w->node ? w->node->id : 0;
-	w->said_wait = w->worst.wait;
-	w->said_ms = clock_mono_ms();
+	w->printed_id = w->node ? w->node->id : 0;
+	w->printed_wait = w->worst.wait;
+	w->printed_ms = clock_mono_ms();
 	if (w->app->options->format == FORMAT_JSON)
 		output_waiting_json(w->app->model, &line, &out);
 	else
@@ -105,25 +105,25 @@ static int say(struct waiting *w, enum waiting_outcome outcome)
 	return gate_print(&out, line.status);
 }
 
-static bool has_news(const struct waiting *w)
+static bool progress_is_due(const struct ready_wait *w)
 {
 	if (w->worst.state == REJOIN_READY || w->worst.state == REJOIN_STUCK ||
-	    (w->worst.state == REJOIN_UNPROVED && w->looks < STUCK_LOOKS))
+	    (w->worst.state == REJOIN_UNPROVED && w->polls < STUCK_POLLS))
 		return false;
-	return w->said_wait != w->worst.wait || w->said_id != (w->node ? w->node->id : 0) ||
-	       clock_mono_ms() - w->said_ms >= PROGRESS_MS;
+	return w->printed_wait != w->worst.wait || w->printed_id != (w->node ? w->node->id : 0) ||
+	       clock_mono_ms() - w->printed_ms >= PROGRESS_MS;
 }
 
-static int wait_until(struct waiting *w, int64_t until_ms)
+static int wait_until(struct ready_wait *w, int64_t until_ms)
 {
 	app_settle(w->app);
 	while (!w->app->quitting) {
-		judge(w);
+		check_nodes(w);
 		enum waiting_outcome outcome = outcome_of(w, clock_mono_ms() >= until_ms);
 
 		if (outcome != WAITING_CONTINUES)
-			return say(w, outcome);
-		if (has_news(w) && say(w, outcome) != 0)
+			return print_status(w, outcome);
+		if (progress_is_due(w) && print_status(w, outcome) != 0)
 			return EXIT_OUTPUT;
 		gate_poll_again(w->app);
 	}
@@ -134,7 +134,7 @@ int run_wait_ready(struct app *app)
 {
 	int64_t within_ms =
 	    app->options->within_ms != 0 ? app->options->within_ms : WITHIN_DEFAULT_MS;
-	struct waiting w = {.app = app, .began_wall_ms = clock_wall_ms()};
+	struct ready_wait w = {.app = app, .began_wall_ms = clock_wall_ms()};
 
 	if (!gate_parse_goal(app->options, &w.goal))
 		return EXIT_USAGE;

@@ -24,7 +24,7 @@ static void snapshot(const struct app *app, struct buf *out)
 			     app->options->muted_findings, out);
 }
 
-/* Of redoubt itself: it answers. How the servers are stands behind it. */
+/* "ok" means only that redoubt responds. The deployments' health follows it. */
 static void healthz(const struct app *app, struct buf *out)
 {
 	buf_addf(out, "ok, deployments: %s\n",
@@ -40,7 +40,7 @@ static const struct page {
     {"/healthz", "text/plain; charset=utf-8", "redoubt works", healthz},
 };
 
-static const char *answer(const char *path, struct buf *out, void *owner)
+static const char *handle_request(const char *path, struct buf *out, void *owner)
 {
 	const struct app *app = owner;
 
@@ -55,7 +55,7 @@ static const char *answer(const char *path, struct buf *out, void *owner)
 	return out->len > 0 ? "text/plain; charset=utf-8" : NULL;
 }
 
-/* Who rotates the log and the recording has renamed them. */
+/* Reopens the log and the recording, which log rotation has renamed. */
 static void on_hup(struct ev_loop *loop, ev_signal *w, int revents)
 {
 	struct app *app = w->data;
@@ -71,7 +71,7 @@ int run_serve(struct app *app)
 	struct buf err = BUF_INIT;
 	char addr[ENDPOINT_TEXT_BYTES];
 	struct http_server *server =
-	    http_server_new(app->loop, &app->options->serve, answer, app, &err);
+	    http_server_new(app->loop, &app->options->serve, handle_request, app, &err);
 
 	if (!server) {
 		fprintf(stderr, "redoubt: --serve: %s\n", buf_str(&err));
@@ -83,7 +83,7 @@ int run_serve(struct app *app)
 		buf_free(&err);
 		return EXIT_UNAVAILABLE;
 	}
-	/* On a terminal it means that somebody has left. */
+	/* On a terminal, SIGHUP means a hangup and still ends the program. */
 	if (!isatty(STDIN_FILENO))
 		ev_set_cb(&app->on_hup, on_hup);
 	fprintf(stderr, "redoubt: http://%s/metrics\n",

@@ -1,4 +1,4 @@
-/* --switchover and --drain: what the command line may say, whom a name means, and the lines that are printed. */
+/* Tests --switchover and --drain: option parsing, master lookup and output lines. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -17,15 +17,15 @@
 
 /* --- the command line ----------------------------------------------------------------------- */
 
-/* Parses words; why: the error, NULL: there is none. */
-static void parses(char *words, const char *why)
+/* Parses a command line. `why` is the expected error, or NULL for success. */
+static void assert_parse(char *arguments, const char *why)
 {
 	char program[] = "redoubt", *argv[12] = {program};
 	int argc = 1;
 	struct options o;
 	struct buf err = BUF_INIT;
 
-	for (char *word = strtok(words, " "); word; word = strtok(NULL, " "))
+	for (char *word = strtok(arguments, " "); word; word = strtok(NULL, " "))
 		argv[argc++] = word;
 	assert_int_equal(options_parse(&o, argc, argv, &err), why == NULL);
 	assert_string_equal(buf_str(&err), why ? why : "");
@@ -37,13 +37,13 @@ static void parses(char *words, const char *why)
 	options_free(&o);
 }
 
-#define PARSES(words, why)                                                                         \
+#define PARSES(arguments, why)                                                                     \
 	do {                                                                                       \
-		char text[] = words;                                                               \
-		parses(text, why);                                                                 \
+		char text[] = arguments;                                                           \
+		assert_parse(text, why);                                                           \
 	} while (0)
 
-static void options_of_a_move(void **state)
+static void switchover_and_drain_options_are_validated(void **state)
 {
 	(void)state;
 	PARSES("--switchover mymaster h:1", NULL);
@@ -74,7 +74,7 @@ static void options_of_a_move(void **state)
 	PARSES("--switchover=", "--switchover: must not be empty");
 }
 
-static void options_of_kept_writes(void **state)
+static void lost_writes_options_are_validated(void **state)
 {
 	(void)state;
 	PARSES("--give-back mymaster --yes h:1", NULL);
@@ -85,7 +85,7 @@ static void options_of_kept_writes(void **state)
 	       "--give-back: cannot be used with --replay, nothing is sent");
 }
 
-static void where_it_serves(void **state)
+static void serve_address_is_distinguished_from_targets(void **state)
 {
 	static const struct {
 		const char *args[3];
@@ -105,15 +105,16 @@ static void where_it_serves(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		char words[3][32];
+		char arguments[3][32];
 		char program[] = "redoubt", *argv[5] = {program};
 		int argc = 1;
 		struct options o;
 		struct buf err = BUF_INIT;
 
 		for (; argc <= 3 && cases[i].args[argc - 1]; argc++) {
-			snprintf(words[argc - 1], sizeof(words[0]), "%s", cases[i].args[argc - 1]);
-			argv[argc] = words[argc - 1];
+			snprintf(arguments[argc - 1], sizeof(arguments[0]), "%s",
+				 cases[i].args[argc - 1]);
+			argv[argc] = arguments[argc - 1];
 		}
 		assert_true(options_parse(&o, argc, argv, &err));
 		assert_string_equal(o.serve.host, cases[i].host);
@@ -123,11 +124,11 @@ static void where_it_serves(void **state)
 	}
 }
 
-/* --- whom it means -------------------------------------------------------------------------- */
+/* --- master lookup ---------------------------------------------------------------------------- */
 
-/* ports of the master of the group that is found and of the replica; replica 0: none is named. */
-static void finds(const struct world *w, const char *name, const char *to, int master, int replica,
-		  const char *already)
+/* `master` and `replica` are the expected ports; replica 0: no replica is selected. */
+static void assert_found(const struct world *w, const char *name, const char *to, int master,
+			 int replica, const char *already)
 {
 	struct run_found found;
 	struct buf err = BUF_INIT;
@@ -142,7 +143,7 @@ static void finds(const struct world *w, const char *name, const char *to, int m
 	buf_free(&err);
 }
 
-static void refuses(const struct world *w, const char *name, const char *to, const char *why)
+static void assert_refused(const struct world *w, const char *name, const char *to, const char *why)
 {
 	struct run_found found;
 	struct buf err = BUF_INIT;
@@ -152,63 +153,66 @@ static void refuses(const struct world *w, const char *name, const char *to, con
 	buf_free(&err);
 }
 
-static void a_set_by_its_name(void **state)
+static void group_is_found_by_name_or_master_address(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	finds(&w, "mymaster", NULL, 21001, 0, NULL);
-	finds(&w, "127.0.0.1:21001", NULL, 21001, 0, NULL);
-	finds(&w, "mymaster", "127.0.0.1:21003", 21001, 21003, NULL);
-	finds(&w, "mymaster", "127.0.0.1:21001", 21001, 21001, "127.0.0.1:21001 is already master");
-	refuses(&w, "mymastre", NULL,
-		"there is no master mymastre; there are: mymaster (127.0.0.1:21001)");
-	refuses(&w, "\033[2J", NULL,
-		"there is no master \\x1b[2J; there are: mymaster (127.0.0.1:21001)");
-	refuses(&w, "mymaster", "127.0.0.1:9",
-		"--to 127.0.0.1:9: no replica of mymaster; there are: 127.0.0.1:21002, "
-		"127.0.0.1:21003");
-	refuses(&w, "mymaster", "127.0.0.1:26001",
-		"--to 127.0.0.1:26001: no replica of mymaster; there are: 127.0.0.1:21002, "
-		"127.0.0.1:21003");
+	assert_found(&w, "mymaster", NULL, 21001, 0, NULL);
+	assert_found(&w, "127.0.0.1:21001", NULL, 21001, 0, NULL);
+	assert_found(&w, "mymaster", "127.0.0.1:21003", 21001, 21003, NULL);
+	assert_found(&w, "mymaster", "127.0.0.1:21001", 21001, 21001,
+		     "127.0.0.1:21001 is already master");
+	assert_refused(&w, "mymastre", NULL,
+		       "there is no master mymastre; there are: mymaster (127.0.0.1:21001)");
+	assert_refused(&w, "\033[2J", NULL,
+		       "there is no master \\x1b[2J; there are: mymaster (127.0.0.1:21001)");
+	assert_refused(&w, "mymaster", "127.0.0.1:9",
+		       "--to 127.0.0.1:9: no replica of mymaster; there are: 127.0.0.1:21002, "
+		       "127.0.0.1:21003");
+	assert_refused(&w, "mymaster", "127.0.0.1:26001",
+		       "--to 127.0.0.1:26001: no replica of mymaster; there are: 127.0.0.1:21002, "
+		       "127.0.0.1:21003");
 	world_end(&w);
 }
 
-/* It stays a deployment of its own, at the same network. */
-static void beside_a_dead_target(void **state)
+/* The dead target remains a separate deployment on the same network. */
+static void dead_target_does_not_make_lookup_ambiguous(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
 	link_lost(&w, target(&w, 9) ? 9 : 0);
-	finds(&w, "127.0.0.1:21001", NULL, 21001, 0, NULL);
-	finds(&w, "mymaster", NULL, 21001, 0, NULL);
+	assert_found(&w, "127.0.0.1:21001", NULL, 21001, 0, NULL);
+	assert_found(&w, "mymaster", NULL, 21001, 0, NULL);
 	world_end(&w);
 }
 
-/* A second time after it was done: the address is a replica's by then. */
-static void a_shard_by_its_master(void **state)
+/* Includes a repeated run, in which the given address already belongs to a replica. */
+static void shard_is_found_by_master_address(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
-	finds(&w, "127.0.0.1:7002", NULL, 7002, 0, NULL);
-	finds(&w, "127.0.0.1:7001", "127.0.0.1:7004", 7001, 7004, NULL);
-	finds(&w, "127.0.0.1:7004", "127.0.0.1:7001", 7001, 7001,
-	      "127.0.0.1:7001 is already master");
-	finds(&w, "127.0.0.1:7004", NULL, 7001, 0,
-	      "127.0.0.1:7004 is no master, the master is 127.0.0.1:7001");
-	refuses(&w, "127.0.0.1:7004", "127.0.0.1:7004",
-		"127.0.0.1:7004 is no master, the master is 127.0.0.1:7001");
-	refuses(&w, "127.0.0.1:7001", "127.0.0.1:7005",
-		"--to 127.0.0.1:7005: no replica of 127.0.0.1:7001; there are: 127.0.0.1:7004");
-	refuses(&w, "A", NULL,
-		"there is no master A; there are: 127.0.0.1:7001, 127.0.0.1:7002, 127.0.0.1:7003");
+	assert_found(&w, "127.0.0.1:7002", NULL, 7002, 0, NULL);
+	assert_found(&w, "127.0.0.1:7001", "127.0.0.1:7004", 7001, 7004, NULL);
+	assert_found(&w, "127.0.0.1:7004", "127.0.0.1:7001", 7001, 7001,
+		     "127.0.0.1:7001 is already master");
+	assert_found(&w, "127.0.0.1:7004", NULL, 7001, 0,
+		     "127.0.0.1:7004 is no master, the master is 127.0.0.1:7001");
+	assert_refused(&w, "127.0.0.1:7004", "127.0.0.1:7004",
+		       "127.0.0.1:7004 is no master, the master is 127.0.0.1:7001");
+	assert_refused(
+	    &w, "127.0.0.1:7001", "127.0.0.1:7005",
+	    "--to 127.0.0.1:7005: no replica of 127.0.0.1:7001; there are: 127.0.0.1:7004");
+	assert_refused(
+	    &w, "A", NULL,
+	    "there is no master A; there are: 127.0.0.1:7001, 127.0.0.1:7002, 127.0.0.1:7003");
 	world_end(&w);
 }
 
-/* Two deployments may have a set of one name, behind two networks of the same addresses. */
-static void a_name_of_two(void **state)
+/* Two deployments each have a master named "mymaster". */
+static void ambiguous_master_name_is_refused(void **state)
 {
 	struct world w = world_new();
 
@@ -220,39 +224,40 @@ static void a_name_of_two(void **state)
 		info_sentinel(&w, id, 26001 + i);
 		masters(&w, 26001 + i, 21001 + i, 0, 0);
 	}
-	refuses(&w, "mymaster", NULL,
-		"mymaster could be more than one: mymaster (127.0.0.1:21001), mymaster "
-		"(127.0.0.1:21002); give the master's address, or the targets of one only");
+	assert_refused(&w, "mymaster", NULL,
+		       "mymaster could be more than one: mymaster (127.0.0.1:21001), mymaster "
+		       "(127.0.0.1:21002); give the master's address, or the targets of one only");
 	world_end(&w);
 }
 
 /* --- lines ---------------------------------------------------------------------------------- */
 
-static void prints(const struct run_line *line, enum output_format format, const char *text)
+static void assert_printed(const struct run_line *line, enum output_format format, const char *text)
 {
 	struct buf out = BUF_INIT;
 
 	run_line_format(line, format, &out);
-	/* behind the time */
+	/* Matches a substring, because the timestamp varies. */
 	assert_has(buf_str(&out), text);
 	assert_int_equal(buf_str(&out)[out.len - 1], '\n');
 	buf_free(&out);
 }
 
-static void a_line_for_each(void **state)
+static void progress_lines_are_formatted_as_text_and_json(void **state)
 {
 	struct run_line line = {RUN_STEP, 0, "prod", "mymaster", "", "writes paused", 0};
 
 	(void)state;
-	prints(&line, FORMAT_TEXT, "Z  mymaster  writes paused\n");
-	prints(&line, FORMAT_JSON,
-	       "\"deployment\":\"prod\",\"event\":\"step\",\"subject\":\"mymaster\",\"addr\":null,"
-	       "\"detail\":\"writes paused\",\"outcome\":null,\"status\":null}\n");
+	assert_printed(&line, FORMAT_TEXT, "Z  mymaster  writes paused\n");
+	assert_printed(
+	    &line, FORMAT_JSON,
+	    "\"deployment\":\"prod\",\"event\":\"step\",\"subject\":\"mymaster\",\"addr\":null,"
+	    "\"detail\":\"writes paused\",\"outcome\":null,\"status\":null}\n");
 	line = (struct run_line){RUN_END, 0, "", "a", "h:1", "no \"b\"", EXIT_REFUSED};
-	prints(&line, FORMAT_TEXT, "Z  a  not sent: no \"b\"\n");
-	prints(&line, FORMAT_JSON,
-	       "\"deployment\":null,\"event\":\"end\",\"subject\":\"a\",\"addr\":\"h:1\","
-	       "\"detail\":\"no \\\"b\\\"\",\"outcome\":\"refused\",\"status\":5}\n");
+	assert_printed(&line, FORMAT_TEXT, "Z  a  not sent: no \"b\"\n");
+	assert_printed(&line, FORMAT_JSON,
+		       "\"deployment\":null,\"event\":\"end\",\"subject\":\"a\",\"addr\":\"h:1\","
+		       "\"detail\":\"no \\\"b\\\"\",\"outcome\":\"refused\",\"status\":5}\n");
 	assert_string_equal(run_outcome(0), "verified");
 	assert_string_equal(run_outcome(143), "stopped");
 }
@@ -260,10 +265,14 @@ static void a_line_for_each(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(options_of_a_move),     cmocka_unit_test(options_of_kept_writes),
-	    cmocka_unit_test(where_it_serves),       cmocka_unit_test(a_set_by_its_name),
-	    cmocka_unit_test(a_shard_by_its_master), cmocka_unit_test(a_name_of_two),
-	    cmocka_unit_test(a_line_for_each),       cmocka_unit_test(beside_a_dead_target),
+	    cmocka_unit_test(switchover_and_drain_options_are_validated),
+	    cmocka_unit_test(lost_writes_options_are_validated),
+	    cmocka_unit_test(serve_address_is_distinguished_from_targets),
+	    cmocka_unit_test(group_is_found_by_name_or_master_address),
+	    cmocka_unit_test(shard_is_found_by_master_address),
+	    cmocka_unit_test(ambiguous_master_name_is_refused),
+	    cmocka_unit_test(progress_lines_are_formatted_as_text_and_json),
+	    cmocka_unit_test(dead_target_does_not_make_lookup_ambiguous),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
