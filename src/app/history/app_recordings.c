@@ -23,8 +23,8 @@
 #define CLOSE_MS           2000
 #define DEMO_HISTORY_BYTES (INT64_C(32) << 20) /* the demo's directory may be in memory */
 
-/* Without path and limit. */
-static struct recorder_config settings_of(struct app *app)
+/* The caller sets path and max_bytes. */
+static struct recorder_config base_recorder_config(struct app *app)
 {
 	if (!app->secrets)
 		app->secrets = mem_alloc(app->network->count * sizeof(const struct credentials *));
@@ -38,7 +38,7 @@ static struct recorder_config settings_of(struct app *app)
 
 /* --- --record ------------------------------------------------------------------------------------ */
 
-/* 0: it is not there. */
+/* Returns 0 if the file does not exist. */
 static uint64_t inode_of(const char *path)
 {
 	struct stat st;
@@ -49,7 +49,7 @@ static uint64_t inode_of(const char *path)
 bool app_record_open(struct app *app)
 {
 	const struct options *o = app->options;
-	struct recorder_config config = settings_of(app);
+	struct recorder_config config = base_recorder_config(app);
 	struct buf err = BUF_INIT;
 
 	config.path = o->record_file;
@@ -66,13 +66,13 @@ bool app_record_open(struct app *app)
 
 /* Two background jobs in a row: the first creates the new file, the second closes the old one. */
 struct record_reopening {
-	struct app *app; /* not for the job's thread */
+	struct app *app; /* must not be used in the job's thread */
 	struct background_job *job;
 	bool is_wanted_again; /* another SIGHUP came meanwhile */
 	char *path;
 	uint64_t inode;
 	bool was_renamed, is_created;
-	struct recorder *recorder; /* the new one, then the old one */
+	struct recorder *recorder; /* the new recorder in the first job, the old in the second */
 	struct buf err;
 };
 
@@ -152,7 +152,7 @@ void app_record_reopen(struct app *app)
 		r->is_wanted_again = true;
 	if (r || !app->recorder)
 		return;
-	config = settings_of(app);
+	config = base_recorder_config(app);
 	config.max_bytes = app->options->record_max_bytes;
 	r = app->record_reopening = mem_alloc(sizeof(*r));
 	r->app = app;
@@ -162,24 +162,24 @@ void app_record_reopen(struct app *app)
 	r->job = background_job_start(app->loop, create_new_file, switch_files, r);
 }
 
-/* The screen says it itself, as long as it lasts. */
-static void say_record_trouble(struct app *app)
+/* Reports a recording error once. The screen shows the error by itself, and only needs a redraw. */
+static void report_record_error(struct app *app)
 {
-	char words[200];
+	char error[200];
 
 	if (!app->recorder || app->record_trouble_said ||
-	    !recorder_trouble(app->recorder, words, sizeof(words)))
+	    !recorder_trouble(app->recorder, error, sizeof(error)))
 		return;
 	app->record_trouble_said = true;
 	if (!app->ui)
-		fprintf(stderr, "redoubt: --record: %s\n", words);
+		fprintf(stderr, "redoubt: --record: %s\n", error);
 	else
 		app_redraw(app);
 }
 
 /* --- the history --------------------------------------------------------------------------------- */
 
-static void name_targets(const struct app *app, struct buf *out)
+static void format_targets(const struct app *app, struct buf *out)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -192,7 +192,8 @@ static void name_targets(const struct app *app, struct buf *out)
 	}
 }
 
-/* --switchover warns with the last delay of the client endpoints, and measures the next one. */
+/* --switchover uses the history to read and save how long client endpoints take to follow a
+ * switchover. */
 static bool uses_history(const struct app *app)
 {
 	enum run_mode mode = app->options->mode;
@@ -203,8 +204,8 @@ static bool uses_history(const struct app *app)
 	return mode == RUN_SCREEN || mode == RUN_SERVE;
 }
 
-/* Why nothing is kept, though nothing went wrong; nothing in out: it is. */
-static void say_unwanted(const struct app *app, struct buf *out)
+/* Appends why the history is disabled; appends nothing if it is enabled. */
+static void format_disabled_reason(const struct app *app, struct buf *out)
 {
 	const struct options *o = app->options;
 
@@ -219,7 +220,7 @@ static void say_unwanted(const struct app *app, struct buf *out)
 }
 
 /* A service reads no shared history. Others read the service's default directory, unless configured otherwise. */
-static const char *shared_folder(const struct options *o)
+static const char *shared_directory(const struct options *o)
 {
 	if (o->mode == RUN_SERVE || (o->history_from && strcmp(o->history_from, "no") == 0))
 		return NULL;
@@ -235,38 +236,38 @@ static void confine_to_demo(struct history_store_config *config, const struct de
 		config->limits.bytes = DEMO_HISTORY_BYTES;
 }
 
-static void open_archive(struct app *app, bool keeps, struct buf *err)
+static void open_history_store(struct app *app, bool should_record, struct buf *err)
 {
 	const struct options *o = app->options;
 	struct history_store_config config = {.loop = app->loop,
-					      .keeps = keeps,
+					      .should_record = should_record,
 					      .is_service = o->mode == RUN_SERVE,
 					      .limits = o->history_limits,
 					      .group = o->history_group,
-					      .shared = shared_folder(o),
+					      .shared = shared_directory(o),
 					      .shared_is_named =
 						  o->from_file[UI_INDEX_history_from],
-					      .recorder = settings_of(app)};
+					      .recorder = base_recorder_config(app)};
 	struct buf targets = BUF_INIT;
 
 	if (app->demo)
 		confine_to_demo(&config, app->demo);
-	name_targets(app, &targets);
+	format_targets(app, &targets);
 	config.targets = buf_str(&targets);
 	app->history = history_store_open(&config, err);
 	history_store_interval(app->history, app->interval_ms, clock_mono_ms());
-	if (keeps && !app->demo)
+	if (should_record && !app->demo)
 		app->ack_store = ack_store_new(app, buf_str(&targets));
 	buf_free(&targets);
 }
 
 void app_history_open(struct app *app)
 {
-	struct buf unwanted = BUF_INIT, err = BUF_INIT;
+	struct buf disabled_reason = BUF_INIT, err = BUF_INIT;
 
-	say_unwanted(app, &unwanted);
+	format_disabled_reason(app, &disabled_reason);
 	if (uses_history(app)) {
-		open_archive(app, unwanted.len == 0, &err);
+		open_history_store(app, disabled_reason.len == 0, &err);
 		history_load(app);
 	}
 	if (err.len > 0)
@@ -277,12 +278,12 @@ void app_history_open(struct app *app)
 				buf_str(&err));
 	if (!app->history || !history_store_is_recording(app->history))
 		text_format(app->no_history, sizeof(app->no_history), "%s",
-			    unwanted.len > 0 ? buf_str(&unwanted) : buf_str(&err));
-	buf_free(&unwanted);
+			    disabled_reason.len > 0 ? buf_str(&disabled_reason) : buf_str(&err));
+	buf_free(&disabled_reason);
 	buf_free(&err);
 }
 
-static void say_history_trouble(struct app *app)
+static void report_history_error(struct app *app)
 {
 	const char *why = app->history ? history_store_error(app->history) : "";
 
@@ -291,19 +292,19 @@ static void say_history_trouble(struct app *app)
 	app->history_trouble_said = why[0] != '\0';
 }
 
-/* --- both ---------------------------------------------------------------------------------------- */
+/* --- both recordings -------------------------------------------------------------------------- */
 
 void app_recordings_tick(struct app *app)
 {
-	say_record_trouble(app);
-	say_history_trouble(app);
+	report_record_error(app);
+	report_history_error(app);
 }
 
 void app_recordings_close(struct app *app)
 {
 	if (app->recorder)
 		recorder_flush(app->recorder, app->model);
-	say_record_trouble(app);
+	report_record_error(app);
 	recorder_close(app->recorder, CLOSE_MS);
 	if (app->record_reopening)
 		background_job_cancel(app->record_reopening->job, CLOSE_MS, free_reopening);

@@ -12,25 +12,26 @@
 #include "base/mem.h"
 #include "io/recording/recording_writer.h"
 
-#define ARCHIVE_KEY_DIGITS 16
+#define KEY_DIGITS 16
 
-/* KEY-1795170667.rec: since when. */
-static bool is_history(const char *name)
+/* Matches KEY-1795170667.rec, where the number is the file's start time. */
+static bool is_history_file_name(const char *name)
 {
 	size_t len = strspn(name, "0123456789abcdef"), digits;
 
-	if (len != ARCHIVE_KEY_DIGITS || name[len] != '-')
+	if (len != KEY_DIGITS || name[len] != '-')
 		return false;
 	digits = strspn(name + len + 1, "0123456789");
 	return digits > 0 && strcmp(name + len + 1 + digits, ".rec") == 0;
 }
 
-static void add_file(struct history_files *f, const char *folder, const char *name, bool is_foreign)
+static void add_file(struct history_files *f, const char *directory, const char *name,
+		     bool is_foreign)
 {
 	struct buf path = BUF_INIT;
 	struct stat s;
 
-	buf_addf(&path, "%s/%s", folder, name);
+	buf_addf(&path, "%s/%s", directory, name);
 	if (lstat(buf_str(&path), &s) == 0 && S_ISREG(s.st_mode)) {
 		f->items = mem_grow(f->items, &f->cap, f->count + 1, sizeof(*f->items));
 		f->items[f->count++] =
@@ -43,15 +44,15 @@ static void add_file(struct history_files *f, const char *folder, const char *na
 	buf_free(&path);
 }
 
-void history_files_add(struct history_files *f, const char *folder, const char *key)
+void history_files_add(struct history_files *f, const char *directory, const char *key)
 {
-	DIR *dir = opendir(folder);
+	DIR *dir = opendir(directory);
 	struct dirent *entry;
 
 	while (dir && (entry = readdir(dir)))
-		if (is_history(entry->d_name))
-			add_file(f, folder, entry->d_name,
-				 !key || strncmp(entry->d_name, key, ARCHIVE_KEY_DIGITS) != 0);
+		if (is_history_file_name(entry->d_name))
+			add_file(f, directory, entry->d_name,
+				 !key || strncmp(entry->d_name, key, KEY_DIGITS) != 0);
 	if (dir)
 		closedir(dir);
 }
@@ -71,7 +72,7 @@ void history_files_free(struct history_files *f)
 	*f = (struct history_files){0};
 }
 
-static int by_begin(const void *a, const void *b)
+static int by_start_time(const void *a, const void *b)
 {
 	const struct history_file *x = a, *y = b;
 
@@ -83,18 +84,18 @@ static int by_begin(const void *a, const void *b)
 void history_files_sort(struct history_files *f)
 {
 	if (f->count > 0)
-		qsort(f->items, f->count, sizeof(f->items[0]), by_begin);
+		qsort(f->items, f->count, sizeof(f->items[0]), by_start_time);
 }
 
-/* Both began by then; best may be NULL. */
+/* True if `file` suits the time at_s better than `best` (may be NULL). Both began by at_s. */
 static bool is_better(const struct history_file *file, const struct history_file *best,
 		      int64_t at_s)
 {
-	bool has_it = file->ended_s >= at_s, best_has_it = best && best->ended_s >= at_s;
+	bool covers = file->ended_s >= at_s, best_covers = best && best->ended_s >= at_s;
 
-	if (!best || has_it != best_has_it)
-		return !best || has_it;
-	if (has_it)
+	if (!best || covers != best_covers)
+		return !best || covers;
+	if (covers)
 		return best->is_foreign && !file->is_foreign;
 	return file->ended_s > best->ended_s;
 }
@@ -122,20 +123,20 @@ const struct history_file *history_files_after(const struct history_files *f, in
 	return best;
 }
 
-const struct history_file *history_files_latest(const struct history_files *f, const char *but,
-						bool own)
+const struct history_file *history_files_latest(const struct history_files *f,
+						const char *skip_path, bool own)
 {
 	const struct history_file *best = NULL;
 
 	for (size_t i = 0; i < f->count; i++)
-		if (strcmp(f->items[i].path, but) != 0 && !(own && f->items[i].is_foreign) &&
+		if (strcmp(f->items[i].path, skip_path) != 0 && !(own && f->items[i].is_foreign) &&
 		    (!best || f->items[i].ended_s > best->ended_s))
 			best = &f->items[i];
 	return best;
 }
 
-/* Folder and key. */
-static bool are_of_one(const struct history_file *a, const struct history_file *b)
+/* True if the two files have the same directory and key. */
+static bool have_same_targets(const struct history_file *a, const struct history_file *b)
 {
 	size_t len = (size_t)(strrchr(a->path, '-') - a->path);
 
@@ -147,7 +148,7 @@ int64_t history_files_bytes(const struct history_files *f, const struct history_
 	int64_t sum = 0;
 
 	for (size_t i = 0; i < f->count; i++)
-		sum += are_of_one(&f->items[i], file) ? f->items[i].bytes : 0;
+		sum += have_same_targets(&f->items[i], file) ? f->items[i].bytes : 0;
 	return sum;
 }
 
@@ -155,7 +156,7 @@ bool history_files_are_in_use(const struct history_files *f, const struct histor
 {
 	const struct history_file *newest = f->items;
 
-	while (!are_of_one(newest, file))
+	while (!have_same_targets(newest, file))
 		newest++;
 	return file->is_foreign && recording_is_written(newest->path);
 }
@@ -168,13 +169,13 @@ static void drop(struct history_files *f, size_t i)
 }
 
 void history_files_exclude(struct history_files *f, const struct history_file *file,
-			   bool is_of_others)
+			   bool is_unrelated)
 {
-	size_t refused = (size_t)(file - f->items);
-	const struct history_file like = {.path = mem_strdup(file->path)};
+	size_t excluded = (size_t)(file - f->items);
+	const struct history_file reference = {.path = mem_strdup(file->path)};
 
 	for (size_t i = f->count; i-- > 0;)
-		if (i == refused || (is_of_others && are_of_one(&like, &f->items[i])))
+		if (i == excluded || (is_unrelated && have_same_targets(&reference, &f->items[i])))
 			drop(f, i);
-	free(like.path);
+	free(reference.path);
 }

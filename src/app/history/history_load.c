@@ -14,33 +14,34 @@
 #include "io/recording/recording_writer.h"
 #include "app/recording/replay.h"
 
-#define NEWS_MS       86400000
-#define ADOPT_TRIES   4
-#define FOREIGN_TRIES 6      /* before them, 2 ms each: one for all files of the same targets */
-#define AT_ONCE_BYTES 200000 /* are played before the first frame: 4 ms */
-#define STEP_US       5000   /* of the rest, before keys are looked for */
+#define UNSEEN_EVENTS_MS       86400000
+#define OWN_TRIES              4
+#define FOREIGN_TRIES          6 /* files of any targets that are tried first, about 2 ms each */
+#define IMMEDIATE_REPLAY_BYTES 200000 /* replayed before the first frame, in about 4 ms */
+#define STEP_US                5000   /* replay time between checks for key presses */
 
-/* An app that only plays. */
+/* A second app instance, which only replays a history file. */
 struct look_back {
 	struct app past;
 	struct options options;
-	bool is_written;    /* by another redoubt, which goes on watching */
-	bool must_have_all; /* the deployments of now */
+	bool is_written;    /* another redoubt process is still writing the file */
+	bool must_have_all; /* the file must cover all current deployments */
 };
 
 void history_load_free(struct app *app)
 {
-	struct look_back *b = app->history_load;
+	struct look_back *loader = app->history_load;
 
 	app->history_load = NULL;
-	if (!b)
+	if (!loader)
 		return;
-	replay_free(b->past.replay);
-	model_free(b->past.model);
-	free(b);
+	replay_free(loader->past.replay);
+	model_free(loader->past.model);
+	free(loader);
 }
 
-static bool adopt(struct app *app, struct model *old, int64_t old_now_ms, int64_t old_wall_ms)
+static bool import_model(struct app *app, struct model *old, int64_t old_now_ms,
+			 int64_t old_wall_ms)
 {
 	if (app->history_load->must_have_all && !model_has_all_deployments(old, app->model))
 		return false;
@@ -49,9 +50,11 @@ static bool adopt(struct app *app, struct model *old, int64_t old_now_ms, int64_
 		return false;
 	if (app->history_load->is_written)
 		history_import_set_running(app->model);
-	/* An ended session was somebody's screen. What a service saw in the last day is news. */
-	app->looked_ms = clock_mono_ms() - (app->history_load->is_written ? NEWS_MS : 0);
-	/* A redoubt that runs is asked itself (peer_poller.h). --switchover passes them on. */
+	/* Events of an ended session count as seen. Those of a running service's last day count as
+	 * unseen. */
+	app->looked_ms = clock_mono_ms() - (app->history_load->is_written ? UNSEEN_EVENTS_MS : 0);
+	/* Lost writes of a running redoubt come from peer_poller.h instead. --switchover keeps the
+	 * imported reports for the next session. */
 	if (app->history_load->is_written ||
 	    (!app->write_store && app->options->mode != RUN_SWITCHOVER))
 		history_import_drop_lost_writes(app->model);
@@ -61,20 +64,20 @@ static bool adopt(struct app *app, struct model *old, int64_t old_now_ms, int64_
 	return true;
 }
 
-/* As the last key frame has it, with all events. */
-static bool adopt_log(struct app *app, struct buf *err)
+/* Imports the state of the last key frame, with all events. */
+static bool import_last_keyframe(struct app *app, struct buf *err)
 {
 	struct player *p = app->history_load->past.replay->player;
 	int64_t end_ms = player_end_ms(p);
 	struct model *old = player_last_look(p, err);
-	bool ok = old && adopt(app, old, end_ms, player_wall_ms(p, end_ms));
+	bool ok = old && import_model(app, old, end_ms, player_wall_ms(p, end_ms));
 
 	model_free(old);
 	return ok;
 }
 
-/* False: nothing of it can be played, or it is of others. */
-static bool adopt_all(struct app *app, struct buf *err)
+/* Returns false if the file cannot be replayed, or covers only other deployments. */
+static bool replay_and_import(struct app *app, struct buf *err)
 {
 	struct app *past = &app->history_load->past;
 
@@ -88,75 +91,75 @@ static bool adopt_all(struct app *app, struct buf *err)
 		if (app->quitting)
 			return false;
 	}
-	return adopt(app, past->model, app_now_ms(past), app_wall_ms(past));
+	return import_model(app, past->model, app_now_ms(past), app_wall_ms(past));
 }
 
-/* What is there at once; the rest waits in memory for history_load_finish, which runs in the loop. */
-static bool begin(struct app *app, struct buf *err)
+/* Imports the file. A long replay is loaded into memory and postponed to history_load_finish. */
+static bool start_import(struct app *app, struct buf *err)
 {
 	struct player *p = app->history_load->past.replay->player;
 	bool ok;
 
-	if (player_bytes_after_last_state(p) > AT_ONCE_BYTES && player_load(p, err) &&
-	    adopt_log(app, err))
+	if (player_bytes_after_last_state(p) > IMMEDIATE_REPLAY_BYTES && player_load(p, err) &&
+	    import_last_keyframe(app, err))
 		return true;
 	buf_reset(err);
-	ok = adopt_all(app, err);
+	ok = replay_and_import(app, err);
 	history_load_free(app);
 	return ok;
 }
 
-static bool take_file(struct app *app, const struct history_file *file, bool must_have_all,
-		      bool *is_of_others)
+static bool load_file(struct app *app, const struct history_file *file, bool must_have_all,
+		      bool *is_unrelated)
 {
-	struct look_back *b = mem_alloc(sizeof(*b));
+	struct look_back *loader = mem_alloc(sizeof(*loader));
 	struct buf err = BUF_INIT;
 	bool ok;
 
-	b->options = *app->options;
-	b->options.replay_file = file->path;
-	b->past = (struct app){.options = &b->options,
-			       .network = app->network,
-			       .loop = app->loop,
-			       .interval_ms = app->interval_ms};
-	b->is_written = recording_is_written(file->path);
-	b->must_have_all = must_have_all;
-	app->history_load = b;
-	ok = replay_open(&b->past, &err);
-	b->options.replay_file = NULL; /* the list of files has it */
-	ok = ok && begin(app, &err);
-	*is_of_others = !ok && err.len == 0 && file->is_foreign;
+	loader->options = *app->options;
+	loader->options.replay_file = file->path;
+	loader->past = (struct app){.options = &loader->options,
+				    .network = app->network,
+				    .loop = app->loop,
+				    .interval_ms = app->interval_ms};
+	loader->is_written = recording_is_written(file->path);
+	loader->must_have_all = must_have_all;
+	app->history_load = loader;
+	ok = replay_open(&loader->past, &err);
+	loader->options.replay_file = NULL; /* the path is owned by the file list */
+	ok = ok && start_import(app, &err);
+	*is_unrelated = !ok && err.len == 0 && file->is_foreign;
 	buf_free(&err);
 	if (!ok)
 		history_load_free(app);
 	return ok;
 }
 
-static bool are_in_one_folder(const struct history_file *a, const struct history_file *b)
+static bool have_same_directory(const struct history_file *a, const struct history_file *loader)
 {
 	size_t len = (size_t)(strrchr(a->path, '/') - a->path);
 
-	return strncmp(a->path, b->path, len + 1) == 0 && !strchr(b->path + len + 1, '/');
+	return strncmp(a->path, loader->path, len + 1) == 0 && !strchr(loader->path + len + 1, '/');
 }
 
-/* One alone, whoever wrote it, so that nothing is there twice: the one that reaches nearest to now. A short look at one of
- * our deployments alone does not hide what the last session saw of all. */
-static void take_latest(struct app *app, struct buf *why)
+/* Imports only the most recent usable file, to avoid duplicates. If the same directory has a file
+ * of this session's targets, a file of other targets must cover all current deployments. */
+static void load_latest(struct app *app, struct buf *why)
 {
 	const char *current = history_store_path(app->history);
 	const struct history_file *file, *own;
 	struct history_files files;
-	bool is_of_others;
+	bool is_unrelated;
 
 	history_store_files(archive_location(app->history), &files, why);
-	for (int i = 0; i < FOREIGN_TRIES + ADOPT_TRIES; i++) {
+	for (int i = 0; i < FOREIGN_TRIES + OWN_TRIES; i++) {
 		own = history_files_latest(&files, current, true);
 		file = i < FOREIGN_TRIES ? history_files_latest(&files, current, false) : own;
 		if (!file ||
-		    take_file(app, file, own && file->is_foreign && are_in_one_folder(own, file),
-			      &is_of_others))
+		    load_file(app, file, own && file->is_foreign && have_same_directory(own, file),
+			      &is_unrelated))
 			break;
-		history_files_exclude(&files, file, is_of_others);
+		history_files_exclude(&files, file, is_unrelated);
 	}
 	history_files_free(&files);
 }
@@ -165,7 +168,7 @@ void history_load(struct app *app)
 {
 	struct buf why = BUF_INIT;
 
-	take_latest(app, &why);
+	load_latest(app, &why);
 	if (why.len > 0)
 		app_say_trouble(app, "a shared history is left out", buf_str(&why));
 	buf_free(&why);
@@ -176,7 +179,7 @@ void history_load_finish(struct app *app)
 	struct buf err = BUF_INIT;
 
 	if (app->history_load)
-		adopt_all(app, &err); /* if not, the log is there */
+		replay_and_import(app, &err); /* on failure, the imported events remain */
 	buf_free(&err);
 	history_load_free(app);
 }

@@ -7,31 +7,32 @@
 #include "model/events/event.h"
 #include "model/model.h"
 
-#define ONE_IN   5
-#define A_SECOND 100 /* of a large fleet: more tell no more */
-#define CALM_MS  30000
-#define FIRST_MS 10000
+#define RATIO_MIN          5
+#define REPLIES_PER_SECOND 100 /* recording rate to aim for in a large fleet */
+#define QUIET_MS           30000
+#define WARMUP_MS          10000
 
 int64_t history_sampling_ratio(size_t servers, int64_t interval_ms)
 {
-	int64_t one_in = interval_ms > 0 ? (int64_t)servers * 1000 / (A_SECOND * interval_ms) : 0;
+	int64_t ratio =
+	    interval_ms > 0 ? (int64_t)servers * 1000 / (REPLIES_PER_SECOND * interval_ms) : 0;
 
-	return one_in > ONE_IN ? one_in : ONE_IN;
+	return ratio > RATIO_MIN ? ratio : RATIO_MIN;
 }
 
-/* Nothing has happened for a while. What is wrong may last: it tells the same, too. */
-static bool is_calm(const struct model *m, const struct node *n, int64_t now_ms)
+/* True if the warm-up is over and no event was logged for QUIET_MS, even if a problem persists. */
+static bool is_quiet_period(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	const struct event_log *log = model_events(m);
 	const struct event *last =
 	    event_log_count(log) > 0 ? event_log_at(log, event_log_count(log) - 1) : NULL;
 
-	return d && d->complete_ms != 0 && now_ms - d->complete_ms >= FIRST_MS &&
-	       (!last || now_ms - last->last_ms >= CALM_MS);
+	return d && d->complete_ms != 0 && now_ms - d->complete_ms >= WARMUP_MS &&
+	       (!last || now_ms - last->last_ms >= QUIET_MS);
 }
 
-static bool tells_the_same(const struct info_facts *a, const struct info_facts *b)
+static bool has_same_state(const struct info_facts *a, const struct info_facts *b)
 {
 	return a->role == b->role && strcmp(a->run_id, b->run_id) == 0 &&
 	       endpoint_equal(&a->master, &b->master) && a->master_link_up == b->master_link_up &&
@@ -43,7 +44,7 @@ static bool tells_the_same(const struct info_facts *a, const struct info_facts *
 	       (b->keys == a->keys || b->keys >= a->keys / 2);
 }
 
-static bool is_news(const struct node *n, const struct observation *obs)
+static bool is_significant(const struct node *n, const struct observation *obs)
 {
 	if (obs->answer != ANSWER_OK)
 		return true;
@@ -52,7 +53,7 @@ static bool is_news(const struct node *n, const struct observation *obs)
 		       obs->u.info->slot_export_bytes > n->info.slot_export_bytes;
 	if (obs->question == ASK_INFO)
 		return n->info_at_ms == 0 || obs->follows_brief ||
-		       !tells_the_same(&n->info, obs->u.info);
+		       !has_same_state(&n->info, obs->u.info);
 	if (obs->question == ASK_CLUSTER_INFO)
 		return n->cluster_info_at_ms == 0 ||
 		       n->cluster_info.state_ok != obs->u.cluster_info->state_ok ||
@@ -63,10 +64,10 @@ static bool is_news(const struct node *n, const struct observation *obs)
 }
 
 bool history_sampling_skips(const struct model *m, const struct observation *obs,
-			    int64_t interval_ms, int64_t one_in)
+			    int64_t interval_ms, int64_t ratio)
 {
 	const struct node *n = model_node(m, obs->node_id);
 
-	return n && interval_ms > 0 && obs->recv_ms / interval_ms % one_in != 0 &&
-	       is_calm(m, n, obs->recv_ms) && !is_news(n, obs);
+	return n && interval_ms > 0 && obs->recv_ms / interval_ms % ratio != 0 &&
+	       is_quiet_period(m, n, obs->recv_ms) && !is_significant(n, obs);
 }

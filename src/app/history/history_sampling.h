@@ -16,6 +16,6 @@ int64_t history_sampling_ratio(size_t servers, int64_t interval_ms);
 /* True if the history may omit the observation. Call it before the observation is applied to the
  * model. */
 bool history_sampling_skips(const struct model *m, const struct observation *obs,
-			    int64_t interval_ms, int64_t one_in);
+			    int64_t interval_ms, int64_t ratio);
 
 #endif

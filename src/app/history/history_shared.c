@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static const char *why_not(const struct stat *s, uid_t owner)
+static const char *untrusted_reason(const struct stat *s, uid_t owner)
 {
 	if (s->st_mode & (S_IWGRP | S_IWOTH))
 		return "others can write it";
@@ -16,40 +16,42 @@ static const char *why_not(const struct stat *s, uid_t owner)
 	return NULL;
 }
 
-static void say(struct buf *why, const char *path, const char *what)
+static void set_first_error(struct buf *why, const char *path, const char *reason)
 {
 	if (why->len == 0)
-		buf_addf(why, "%s: %s", what, path); /* the end of it may be cut */
+		buf_addf(why, "%s: %s", reason, path); /* path last: it may get truncated */
 }
 
-void history_shared_add(struct history_files *f, const char *folder, bool is_named, struct buf *why)
+void history_shared_add(struct history_files *f, const char *directory, bool is_named,
+			struct buf *why)
 {
-	struct history_files there = {0};
+	struct history_files found = {0};
 	const char *reason;
-	struct stat home, s;
+	struct stat dir_stat, s;
 
-	if (stat(folder, &home) != 0 || access(folder, R_OK | X_OK) != 0) {
+	if (stat(directory, &dir_stat) != 0 || access(directory, R_OK | X_OK) != 0) {
 		if (is_named)
-			say(why, folder, strerror(errno));
+			set_first_error(why, directory, strerror(errno));
 		return;
 	}
-	reason = S_ISDIR(home.st_mode) ? why_not(&home, home.st_uid) : "is not a directory";
+	reason = S_ISDIR(dir_stat.st_mode) ? untrusted_reason(&dir_stat, dir_stat.st_uid)
+					   : "is not a directory";
 	if (reason) {
-		say(why, folder, reason);
+		set_first_error(why, directory, reason);
 		return;
 	}
-	history_files_add(&there, folder, NULL);
-	for (size_t i = 0; i < there.count; i++) {
-		struct history_file *file = &there.items[i];
+	history_files_add(&found, directory, NULL);
+	for (size_t i = 0; i < found.count; i++) {
+		struct history_file *file = &found.items[i];
 
-		/* One that only the service can read is of the time before it was told to share. */
+		/* Silently skips unreadable files, which date from before sharing was enabled. */
 		if (lstat(file->path, &s) != 0 || access(file->path, R_OK) != 0)
 			continue;
-		reason = why_not(&s, home.st_uid);
+		reason = untrusted_reason(&s, dir_stat.st_uid);
 		if (reason)
-			say(why, file->path, reason);
+			set_first_error(why, file->path, reason);
 		else
 			history_files_move(f, file);
 	}
-	history_files_free(&there);
+	history_files_free(&found);
 }

@@ -14,7 +14,7 @@
 /* Adds the recordings of a shared history directory to the list, if their permissions make them
  * trustworthy. Blocks. If a file or the directory is skipped, `why` receives the first reason. A
  * missing or unreadable directory is reported only if the user configured it (is_named). */
-void history_shared_add(struct history_files *f, const char *folder, bool is_named,
+void history_shared_add(struct history_files *f, const char *directory, bool is_named,
 			struct buf *why);
 
 #endif

@@ -20,13 +20,16 @@
 #include "app/history/history_shared.h"
 #include "io/recording/recording_writer.h"
 
-#define PARTS        12 /* of the limits, which a file at most has: the last one is read at the start */
-#define SAME_SECOND  10 /* so many may start at once */
-#define RETRY_MS     300000
-#define LEAST_MS     60000   /* of a file: each begins with a whole key frame */
-#define MOST_MS      3600000 /* so that it is open at once */
-#define FORGOTTEN_MS (90 * INT64_C(86400000))
-#define SURE_MS      10000 /* then what was tried again works */
+/* A file is rotated at 1/PARTS of the size or age limit, because the newest file is read at
+ * startup. */
+#define PARTS      12
+#define NAME_TRIES 10 /* allows this many sessions to start in the same second */
+#define RETRY_MS   300000
+/* Minimum age for rotation by size, because each file starts with a full key frame. */
+#define FILE_MIN_MS          60000
+#define FILE_MAX_MS          3600000 /* maximum time span of a file, so that it opens quickly */
+#define FOREIGN_RETENTION_MS (90 * INT64_C(86400000))
+#define ERROR_CLEAR_MS       10000 /* an error is cleared once a new file has worked this long */
 
 /* All that is needed to create and delete files. */
 struct store {
@@ -34,12 +37,12 @@ struct store {
 	struct history_limits limits;
 	bool in_state_dir;
 	bool has_group;
-	gid_t group; /* may read the files */
+	gid_t group; /* the Unix group that may read the files */
 };
 
 /* A file that a background job creates or closes. */
 struct file_job {
-	struct history_store *archive; /* not for the job's thread */
+	struct history_store *history; /* must not be used in the job's thread */
 	struct store store;
 	struct recorder *recorder;
 	char path[HISTORY_PATH_BYTES];
@@ -50,16 +53,16 @@ struct file_job {
 struct history_store {
 	struct ev_loop *loop;
 	struct store store;
-	bool keeps;
+	bool should_record;
 	struct recorder_config config;
-	struct recorder *recorder; /* NULL: there was trouble, and it is tried again later */
+	struct recorder *recorder; /* NULL after an error, until the retry */
 	/* One job at a time, so that a slow disk cannot pile up unwritten files. */
 	struct background_job *job;
-	struct file_job *next; /* created, and taken over by the next tick */
+	struct file_job *next; /* a newly created file, activated by the next tick */
 	char path[HISTORY_PATH_BYTES];
-	char trouble[160]; /* "": none */
+	char error[160]; /* why recording stopped; "": no error */
 	int64_t begun_ms, interval_ms, retry_ms;
-	int64_t one_in; /* moment of so many has all answers */
+	int64_t sampling_ratio; /* every Nth poll is recorded completely */
 };
 
 /* --- files --------------------------------------------------------------------------------------- */
@@ -67,8 +70,8 @@ struct history_store {
 static void own_files(const struct archive_location *where, struct history_files *out)
 {
 	*out = (struct history_files){0};
-	if (where->folder[0])
-		history_files_add(out, where->folder, where->key);
+	if (where->directory[0])
+		history_files_add(out, where->directory, where->key);
 	history_files_sort(out);
 }
 
@@ -78,7 +81,7 @@ void history_store_files(const struct archive_location *where, struct history_fi
 	struct buf unused = BUF_INIT;
 
 	own_files(where, out);
-	if (where->shared[0] && strcmp(where->shared, where->folder) != 0)
+	if (where->shared[0] && strcmp(where->shared, where->directory) != 0)
 		history_shared_add(out, where->shared, where->shared_is_named, why ? why : &unused);
 	history_files_sort(out);
 	buf_free(&unused);
@@ -91,7 +94,7 @@ static int64_t part_bytes(const struct store *s)
 	return bytes > RECORDING_LEAST_BYTES ? bytes : RECORDING_LEAST_BYTES;
 }
 
-/* With what a redoubt that was killed left of its own rewriting of it. */
+/* Also deletes the temporary file of an interrupted rewrite. */
 static void remove_file(const char *path)
 {
 	struct buf part = BUF_INIT;
@@ -102,24 +105,27 @@ static void remove_file(const char *path)
 	buf_free(&part);
 }
 
-/* Of other targets it may be all that there is, so it stays for longer. */
+/* Files of other targets are retained longer, because they may be those targets' only history. */
 static bool is_too_old(const struct store *s, const struct history_file *file)
 {
-	int64_t most_ms =
-	    file->is_foreign && s->limits.ms < FORGOTTEN_MS ? FORGOTTEN_MS : s->limits.ms;
+	int64_t max_age_ms = file->is_foreign && s->limits.ms < FOREIGN_RETENTION_MS
+				 ? FOREIGN_RETENTION_MS
+				 : s->limits.ms;
 
-	return file->ended_s < (clock_wall_ms() - most_ms) / 1000;
+	return file->ended_s < (clock_wall_ms() - max_age_ms) / 1000;
 }
 
-/* Of a stopped service, say: more than we may keep was within its own limits. */
+/* True if the files of other targets exceed this session's size limit. Their writer, such as a
+ * stopped service, must have had a larger limit. */
 static bool has_larger_limits(const struct store *s, const struct history_files *files,
 			      const struct history_file *file)
 {
 	return file->is_foreign && history_files_bytes(files, file) > s->limits.bytes;
 }
 
-/* Room for one more file: what is too old or, in the whole folder, too much goes. What another redoubt keeps is left to
- * that one, which may have other limits; nobody removes what is being written. */
+/* Deletes files that are too old or exceed the directory's size limit, to make room for a new file.
+ * Spares files that are being written, and those of other running processes, whose limits may
+ * differ. */
 static void make_room(const struct store *s)
 {
 	int64_t sum = part_bytes(s);
@@ -141,21 +147,21 @@ static void make_room(const struct store *s)
 	history_files_free(&files);
 }
 
-/* --- who may read it ----------------------------------------------------------------------------- */
+/* --- group access ----------------------------------------------------------------------------- */
 
-static bool let_in(const struct store *s, const char *path, mode_t mode)
+static bool grant_group_access(const struct store *s, const char *path, mode_t mode)
 {
 	return chown(path, (uid_t)-1, s->group) == 0 && chmod(path, mode) == 0;
 }
 
-/* Who cannot share it keeps it all the same. */
+/* Gives the group read access. A failure is reported, but does not stop the recording. */
 static void share(struct store *s, const char *group, struct buf *err)
 {
 	const char *why = NULL;
 
 	if (!user_group_find(group, &s->group))
 		why = "there is no such group";
-	else if (!let_in(s, s->where.folder, 0750))
+	else if (!grant_group_access(s, s->where.directory, 0750))
 		why = strerror(errno);
 	if (why)
 		buf_addf(err, "group %s cannot read it: %s", group, why);
@@ -164,20 +170,20 @@ static void share(struct store *s, const char *group, struct buf *err)
 
 /* --- the recorder -------------------------------------------------------------------------------- */
 
-static void tell_interval(const struct history_store *h, int64_t now_ms)
+static void record_interval(const struct history_store *h, int64_t now_ms)
 {
-	/* What is late is judged by it. */
+	/* A replay uses this interval to decide which replies are late. */
 	if (h->recorder && h->interval_ms != 0)
-		recorder_interval(h->recorder, h->interval_ms * h->one_in, now_ms);
+		recorder_interval(h->recorder, h->interval_ms * h->sampling_ratio, now_ms);
 }
 
-static void count_servers(struct history_store *h, const struct model *m, int64_t now_ms)
+static void update_sampling_ratio(struct history_store *h, const struct model *m, int64_t now_ms)
 {
-	int64_t before = h->one_in;
+	int64_t before = h->sampling_ratio;
 
-	h->one_in = history_sampling_ratio(model_node_count(m), h->interval_ms);
-	if (h->one_in != before)
-		tell_interval(h, now_ms);
+	h->sampling_ratio = history_sampling_ratio(model_node_count(m), h->interval_ms);
+	if (h->sampling_ratio != before)
+		record_interval(h, now_ms);
 }
 
 /* --- creating and closing a file: these block ---------------------------------------------------- */
@@ -187,9 +193,9 @@ static void create_with_free_name(struct file_job *f)
 	const struct archive_location *where = &f->store.where;
 	int64_t now_s = clock_wall_ms() / 1000;
 
-	for (int i = 0; i < SAME_SECOND && !f->is_empty; i++) {
-		snprintf(f->path, sizeof(f->path), "%s/%s-%012lld.rec", where->folder, where->key,
-			 (long long)now_s + i);
+	for (int i = 0; i < NAME_TRIES && !f->is_empty; i++) {
+		snprintf(f->path, sizeof(f->path), "%s/%s-%012lld.rec", where->directory,
+			 where->key, (long long)now_s + i);
 		if (access(f->path, F_OK) == 0)
 			continue;
 		buf_reset(&f->err);
@@ -200,7 +206,7 @@ static void create_with_free_name(struct file_job *f)
 /* Only the state directory is created on demand. */
 static bool prepare_directory(struct store *s, struct buf *err)
 {
-	return !s->in_state_dir || state_dir(s->where.folder, sizeof(s->where.folder), err);
+	return !s->in_state_dir || state_dir(s->where.directory, sizeof(s->where.directory), err);
 }
 
 static void create_file(void *data)
@@ -213,7 +219,7 @@ static void create_file(void *data)
 	make_room(s);
 	create_with_free_name(f);
 	if (f->is_empty && s->has_group)
-		let_in(s, f->path, 0640);
+		grant_group_access(s, f->path, 0640);
 }
 
 static void close_file(void *data)
@@ -243,7 +249,7 @@ static struct file_job *new_file_job(struct history_store *h)
 {
 	struct file_job *f = mem_alloc(sizeof(*f));
 
-	f->archive = h;
+	f->history = h;
 	f->store = h->store;
 	return f;
 }
@@ -256,14 +262,16 @@ static struct file_job *prepare_file(struct history_store *h)
 	return f;
 }
 
-/* Frees the job, and records into its file from now on. False with the reason in err: it has none. */
-static bool take_file(struct history_store *h, struct file_job *f, int64_t now_ms, struct buf *err)
+/* Starts recording into the job's file, and frees the job. Returns false, with the reason in err,
+ * if no file was created. */
+static bool activate_file(struct history_store *h, struct file_job *f, int64_t now_ms,
+			  struct buf *err)
 {
 	if (f->is_empty) {
 		h->recorder = f->recorder;
 		memcpy(h->path, f->path, sizeof(h->path));
 		h->begun_ms = now_ms;
-		tell_interval(h, now_ms);
+		record_interval(h, now_ms);
 		f->recorder = NULL;
 		f->is_empty = false;
 	}
@@ -277,7 +285,7 @@ static bool open_first_file(struct history_store *h, struct buf *err)
 	struct file_job *f = prepare_file(h);
 
 	create_file(f);
-	return take_file(h, f, clock_mono_ms(), err);
+	return activate_file(h, f, clock_mono_ms(), err);
 }
 
 char *history_store_key(const char *targets, char out[static HISTORY_KEY_BYTES])
@@ -287,13 +295,13 @@ char *history_store_key(const char *targets, char out[static HISTORY_KEY_BYTES])
 	return out;
 }
 
-static void name_files(struct history_store *h, const struct history_store_config *c)
+static void set_file_key(struct history_store *h, const struct history_store_config *c)
 {
-	struct buf whose = BUF_INIT;
+	struct buf identity = BUF_INIT;
 
-	buf_addf(&whose, "%s%s", c->is_service ? "serve " : "", c->targets);
-	history_store_key(buf_str(&whose), h->store.where.key);
-	buf_free(&whose);
+	buf_addf(&identity, "%s%s", c->is_service ? "serve " : "", c->targets);
+	history_store_key(buf_str(&identity), h->store.where.key);
+	buf_free(&identity);
 }
 
 struct history_store *history_store_open(const struct history_store_config *c, struct buf *err)
@@ -304,21 +312,21 @@ struct history_store *history_store_open(const struct history_store_config *c, s
 
 	h->loop = c->loop;
 	h->store.limits = c->limits;
-	h->one_in = history_sampling_ratio(0, 0);
+	h->sampling_ratio = history_sampling_ratio(0, 0);
 	h->config = c->recorder;
-	/* Twice the usual size, for a file that grows faster than LEAST_MS lets us see. */
+	/* Twice the rotation size, because a file may outgrow that before FILE_MIN_MS. */
 	h->config.max_bytes = 2 * part_bytes(&h->store);
 	text_format(where->shared, sizeof(where->shared), "%s", c->shared ? c->shared : "");
 	where->shared_is_named = c->shared_is_named;
-	name_files(h, c);
+	set_file_key(h, c);
 	h->store.in_state_dir = !c->directory;
-	if (c->keeps && c->directory)
-		text_format(where->folder, sizeof(where->folder), "%s", c->directory);
-	h->keeps = c->keeps && prepare_directory(&h->store, &why);
-	if (h->keeps && c->group && c->group[0])
+	if (c->should_record && c->directory)
+		text_format(where->directory, sizeof(where->directory), "%s", c->directory);
+	h->should_record = c->should_record && prepare_directory(&h->store, &why);
+	if (h->should_record && c->group && c->group[0])
 		share(&h->store, c->group, err);
-	h->keeps = h->keeps && open_first_file(h, &why);
-	if (c->keeps && !h->keeps) {
+	h->should_record = h->should_record && open_first_file(h, &why);
+	if (c->should_record && !h->should_record) {
 		buf_reset(err);
 		buf_addstr(err, buf_str(&why));
 	}
@@ -328,7 +336,7 @@ struct history_store *history_store_open(const struct history_store_config *c, s
 
 bool history_store_is_recording(const struct history_store *h)
 {
-	return h->keeps;
+	return h->should_record;
 }
 
 const char *history_store_path(const struct history_store *h)
@@ -344,15 +352,15 @@ const struct archive_location *archive_location(const struct history_store *h)
 void history_store_add(struct history_store *h, const struct model *m,
 		       const struct observation *obs)
 {
-	if (h && h->recorder && !history_sampling_skips(m, obs, h->interval_ms, h->one_in))
+	if (h && h->recorder && !history_sampling_skips(m, obs, h->interval_ms, h->sampling_ratio))
 		recorder_add(h->recorder, m, obs);
 }
 
 /* --- rotation ------------------------------------------------------------------------------------ */
 
-static void note_trouble(struct history_store *h, const char *why, int64_t now_ms)
+static void set_error(struct history_store *h, const char *why, int64_t now_ms)
 {
-	text_format(h->trouble, sizeof(h->trouble), "%s", why);
+	text_format(h->error, sizeof(h->error), "%s", why);
 	h->retry_ms = now_ms + RETRY_MS;
 }
 
@@ -360,7 +368,7 @@ static void on_closed(void *data)
 {
 	struct file_job *f = data;
 
-	f->archive->job = NULL;
+	f->history->job = NULL;
 	free_file_job(f);
 }
 
@@ -368,8 +376,8 @@ static void on_created(void *data)
 {
 	struct file_job *f = data;
 
-	f->archive->job = NULL;
-	f->archive->next = f;
+	f->history->job = NULL;
+	f->history->next = f;
 }
 
 static void end_current(struct history_store *h, const struct model *m, bool has_failed)
@@ -389,22 +397,22 @@ static void begin_next(struct history_store *h, int64_t now_ms)
 {
 	struct buf err = BUF_INIT;
 
-	if (!take_file(h, h->next, now_ms, &err))
-		note_trouble(h, buf_str(&err), now_ms);
+	if (!activate_file(h, h->next, now_ms, &err))
+		set_error(h, buf_str(&err), now_ms);
 	h->next = NULL;
 	buf_free(&err);
 }
 
 /* Returns true if the recorder has stopped. */
-static bool note_failure(struct history_store *h, int64_t now_ms)
+static bool check_recorder_error(struct history_store *h, int64_t now_ms)
 {
-	static const char known[] = "recording stopped: ";
-	char why[sizeof(h->trouble)];
+	static const char prefix[] = "recording stopped: ";
+	char why[sizeof(h->error)];
 
 	if (!h->recorder || !recorder_trouble(h->recorder, why, sizeof(why)))
 		return false;
-	note_trouble(h, why + (strncmp(why, known, strlen(known)) == 0 ? strlen(known) : 0),
-		     now_ms);
+	set_error(h, why + (strncmp(why, prefix, strlen(prefix)) == 0 ? strlen(prefix) : 0),
+		  now_ms);
 	return true;
 }
 
@@ -412,8 +420,8 @@ static bool is_full(const struct history_store *h, int64_t now_ms)
 {
 	int64_t age_ms = now_ms - h->begun_ms;
 
-	return age_ms >= h->store.limits.ms / PARTS || age_ms >= MOST_MS ||
-	       (age_ms >= LEAST_MS &&
+	return age_ms >= h->store.limits.ms / PARTS || age_ms >= FILE_MAX_MS ||
+	       (age_ms >= FILE_MIN_MS &&
 		(int64_t)recorder_bytes(h->recorder) >= part_bytes(&h->store));
 }
 
@@ -433,16 +441,16 @@ void history_store_tick(struct history_store *h, const struct model *m, int64_t 
 {
 	bool has_failed;
 
-	if (!h || !h->keeps)
+	if (!h || !h->should_record)
 		return;
-	has_failed = note_failure(h, now_ms);
-	if (h->recorder && !has_failed && now_ms - h->begun_ms >= SURE_MS)
-		h->trouble[0] = '\0';
+	has_failed = check_recorder_error(h, now_ms);
+	if (h->recorder && !has_failed && now_ms - h->begun_ms >= ERROR_CLEAR_MS)
+		h->error[0] = '\0';
 	if (!h->job)
 		rotate(h, m, now_ms, has_failed);
 	if (!h->recorder)
 		return;
-	count_servers(h, m, now_ms);
+	update_sampling_ratio(h, m, now_ms);
 	recorder_tick(h->recorder, m, now_ms, wall_ms);
 }
 
@@ -451,12 +459,12 @@ void history_store_interval(struct history_store *h, int64_t interval_ms, int64_
 	if (!h)
 		return;
 	h->interval_ms = interval_ms;
-	tell_interval(h, now_ms);
+	record_interval(h, now_ms);
 }
 
 const char *history_store_error(const struct history_store *h)
 {
-	return h->trouble;
+	return h->error;
 }
 
 void history_store_flush(struct history_store *h, const struct model *m)
@@ -470,7 +478,7 @@ void history_store_close(struct history_store *h, const struct model *m, int tim
 	if (!h)
 		return;
 	if (h->recorder)
-		recorder_last_state(h->recorder, m); /* the next session begins there */
+		recorder_last_state(h->recorder, m); /* the next session loads this state */
 	recorder_close(h->recorder, timeout_ms);
 	background_job_cancel(h->job, timeout_ms, free_file_job);
 	if (h->next)

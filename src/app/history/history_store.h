@@ -27,7 +27,7 @@ struct history_store_config {
 	/* The session runs as --serve. It then uses separate files, because a service retains its
 	 * history longer than an interactive session. */
 	bool is_service;
-	bool keeps; /* record this session; if false, only a shared history is read */
+	bool should_record; /* record this session; if false, only a shared history is read */
 	/* An existing directory for the files; NULL: the state directory. */
 	const char *directory;
 	struct history_limits limits;
@@ -43,7 +43,7 @@ struct history_store_config {
 /* Where the files of a history are. It has no pointers, so a background job can work on a copy. */
 struct archive_location {
 	/* The history's directory; "": this session is not recorded. */
-	char folder[HISTORY_PATH_BYTES / 2];
+	char directory[HISTORY_PATH_BYTES / 2];
 	char key[HISTORY_KEY_BYTES];
 	char shared[HISTORY_PATH_BYTES]; /* directory of a shared history; "": none */
 	bool shared_is_named;

@@ -6,14 +6,14 @@
 #include "model/model.h"
 
 /* Maps the previous session's deployments to current ones. Returns an array of current deployment
- * ids, indexed by old id; 0 means no match. Other functions take this array as `here`. Two
- * deployments match if they have the same name in the configuration file, or share a member
+ * ids, indexed by old id; 0 means no match. Other functions take this array as `deployment_map`.
+ * Two deployments match if they have the same name in the configuration file, or share a member
  * address. Returns NULL if none match. The caller frees the array. */
 uint32_t *import_map_deployments(const struct model *m, const struct model *old);
 
 /* The last ten minutes of each node's graphs from the previous session. */
 struct import_graphs;
-struct import_graphs *import_graphs_extract(struct model *old, const uint32_t *here,
+struct import_graphs *import_graphs_extract(struct model *old, const uint32_t *deployment_map,
 					    int64_t now_ms);
 /* Moves the previous session's graphs for n's address into n, up to until_ms. n may be NULL. */
 void import_graphs_apply(struct import_graphs *a, struct node *n, int64_t until_ms);
@@ -21,7 +21,8 @@ void import_graphs_free(struct import_graphs *a); /* accepts NULL */
 
 /* The ids and addresses of the previous session's nodes, used to recognize a deployment. */
 struct import_members;
-struct import_members *import_members_extract(const struct model *old, const uint32_t *here);
+struct import_members *import_members_extract(const struct model *old,
+					      const uint32_t *deployment_map);
 void import_members_free(struct import_members *a); /* accepts NULL */
 /* True if d is not the deployment that the previous session saw: no member matches by Sentinel id,
  * cluster id or address. Call it once all members are known. Always false if either session has no
@@ -54,7 +55,7 @@ struct import_node {
 	char run_id[ID_BYTES];
 };
 struct import_nodes;
-struct import_nodes *import_nodes_extract(const struct model *old, const uint32_t *here);
+struct import_nodes *import_nodes_extract(const struct model *old, const uint32_t *deployment_map);
 void import_nodes_free(struct import_nodes *a); /* accepts NULL */
 /* Moves the imported nodes of deployment `from` to deployment `to`, after the two were merged. */
 void import_nodes_move(struct import_nodes *a, uint32_t from, uint32_t to);
@@ -64,18 +65,19 @@ const struct import_node *import_node_at(const struct import_nodes *a, uint32_t 
 
 /* The slot owners as the previous session saw them. */
 struct import_slots;
-struct import_slots *import_slots_extract(const struct model *old, const uint32_t *here,
+struct import_slots *import_slots_extract(const struct model *old, const uint32_t *deployment_map,
 					  const struct import_nodes *nodes);
 void import_slots_free(struct import_slots *a); /* accepts NULL */
 
 /* The previous session's reports on lost writes, whether stored, gone or dismissed. */
 struct import_lost_writes;
-struct import_lost_writes *import_lost_writes_extract(const struct model *old, const uint32_t *here,
+struct import_lost_writes *import_lost_writes_extract(const struct model *old,
+						      const uint32_t *deployment_map,
 						      int64_t shift_ms, int64_t now_ms);
-/* Adds the previous session's reports on lost writes for the group `then` to the corresponding
+/* Adds the previous session's reports on lost writes for the group `old_group` to the corresponding
  * current group. `a` may be NULL. */
 void import_lost_writes_apply(const struct import_lost_writes *a, const struct model *m,
-			      const struct deployment *d, const struct import_group *then);
+			      const struct deployment *d, const struct import_group *old_group);
 void import_lost_writes_free(struct import_lost_writes *a); /* accepts NULL */
 
 /* Returns the id of the current member with this address, or 0. */
@@ -87,11 +89,13 @@ void import_log_change(struct model *m, const struct deployment *d, const struct
 /* Logs whether the group's master changed between the sessions, and how many failovers its config
  * epoch indicates. The epoch also reveals a master that moved away and back. */
 void import_log_group_changes(struct model *m, const struct deployment *d,
-			      const struct import_group *then);
-/* Logs how a cluster's masters, slots and epoch changed between the sessions. `then` may be any
- * shard of the previous session, because all shards share one epoch and have no stable names. */
+			      const struct import_group *old_group);
+/* Logs how a cluster's masters, slots and epoch changed between the sessions. `old_group` may be
+ * any shard of the previous session, because all shards share one epoch and have no stable
+ * names. */
 void import_log_cluster_changes(struct model *m, const struct deployment *d,
-				const struct import_group *then, const struct import_slots *slots);
+				const struct import_group *old_group,
+				const struct import_slots *slots);
 /* Logs the changes of slot owners between the sessions. Returns the number of masters that were
  * replaced. */
 size_t import_slots_log_changes(const struct import_slots *a, struct model *m,

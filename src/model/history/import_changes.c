@@ -1,4 +1,4 @@
-/* What is different since the session before, in the words of the log. */
+/* Logs the changes of masters and epochs since the previous session. */
 #include <stdio.h>
 
 #include "base/buf.h"
@@ -15,26 +15,26 @@ int64_t import_epoch(const struct deployment *d, const struct group *g)
 	return v && v->switched_ms == 0 ? v->facts.config_epoch : -1;
 }
 
-static int64_t epochs_since(const struct deployment *d, const struct import_group *then)
+static int64_t epochs_since(const struct deployment *d, const struct import_group *old_group)
 {
-	int64_t epoch = then->now ? import_epoch(d, then->now) : -1;
+	int64_t epoch = old_group->now ? import_epoch(d, old_group->now) : -1;
 
-	return then->epoch >= 0 && epoch > then->epoch ? epoch - then->epoch : 0;
+	return old_group->epoch >= 0 && epoch > old_group->epoch ? epoch - old_group->epoch : 0;
 }
 
 void import_log_group_changes(struct model *m, const struct deployment *d,
-			      const struct import_group *then)
+			      const struct import_group *old_group)
 {
-	const struct group *g = then->now;
+	const struct group *g = old_group->now;
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
-	long long epochs = d->kind == KIND_SENTINEL ? epochs_since(d, then) : 0;
+	long long epochs = d->kind == KIND_SENTINEL ? epochs_since(d, old_group) : 0;
 	char a[ENDPOINT_TEXT_BYTES], b[ENDPOINT_TEXT_BYTES];
 	struct buf what = BUF_INIT;
 
-	if (master && endpoint_is_set(&then->master) &&
-	    !endpoint_equal(&master->addr, &then->master))
-		buf_addf(&what, "the master moved from %s to %s", endpoint_format(&then->master, a),
-			 endpoint_format(&master->addr, b));
+	if (master && endpoint_is_set(&old_group->master) &&
+	    !endpoint_equal(&master->addr, &old_group->master))
+		buf_addf(&what, "the master moved from %s to %s",
+			 endpoint_format(&old_group->master, a), endpoint_format(&master->addr, b));
 	if (epochs > 0)
 		buf_addf(&what, "%s%lld failover%s by the epoch",
 			 what.len > 0  ? ", "
@@ -47,12 +47,13 @@ void import_log_group_changes(struct model *m, const struct deployment *d,
 }
 
 void import_log_cluster_changes(struct model *m, const struct deployment *d,
-				const struct import_group *then, const struct import_slots *slots)
+				const struct import_group *old_group,
+				const struct import_slots *slots)
 {
-	int64_t epochs = epochs_since(d, then);
+	int64_t epochs = epochs_since(d, old_group);
 	char what[SENTENCE_BYTES];
 
-	/* Each election is an epoch. */
+	/* Each replaced master accounts for one epoch. */
 	if (epochs <= (int64_t)import_slots_log_changes(slots, m, d))
 		return;
 	snprintf(what, sizeof(what), "the epoch grew by %lld: elections, or moved slots",

@@ -6,118 +6,122 @@
 #include "model/history/history_import_private.h"
 #include "model/store.h"
 
-/* Where a node of then was announced or reached. */
-struct place {
+/* An announced or dialled address of a node in the previous session. */
+struct address_entry {
 	const struct endpoint *addr;
 	uint32_t deployment_id;
 };
 
-struct places {
-	struct place *items;
+struct address_index {
+	struct address_entry *items;
 	size_t count, cap;
 };
 
 static int by_addr(const void *a, const void *b)
 {
-	const struct place *x = a, *y = b;
+	const struct address_entry *x = a, *y = b;
 
 	return endpoint_compare(x->addr, y->addr);
 }
 
-static void add_place(struct places *p, const struct endpoint *addr, uint32_t deployment_id)
+static void add_address(struct address_index *p, const struct endpoint *addr,
+			uint32_t deployment_id)
 {
 	if (!endpoint_is_set(addr))
 		return;
 	p->items = mem_grow(p->items, &p->cap, p->count + 1, sizeof(*p->items));
-	p->items[p->count++] = (struct place){addr, deployment_id};
+	p->items[p->count++] = (struct address_entry){addr, deployment_id};
 }
 
-static struct places places_of(const struct model *old)
+static struct address_index index_addresses(const struct model *old)
 {
-	struct places p = {0};
+	struct address_index p = {0};
 
 	for (size_t i = 0; i < old->node_count; i++) {
 		const struct node *n = old->nodes[i];
 
 		if (!n)
 			continue;
-		add_place(&p, &n->addr, n->deployment_id);
-		add_place(&p, &n->dial, n->deployment_id);
+		add_address(&p, &n->addr, n->deployment_id);
+		add_address(&p, &n->dial, n->deployment_id);
 	}
 	if (p.count > 0)
 		qsort(p.items, p.count, sizeof(*p.items), by_addr);
 	return p;
 }
 
-static void match_addr(const struct places *p, const struct endpoint *addr, uint32_t now_id,
-		       uint32_t *here)
+static void match_addr(const struct address_index *p, const struct endpoint *addr,
+		       uint32_t current_id, uint32_t *deployment_map)
 {
-	const struct place key = {.addr = addr};
-	const struct place *found =
+	const struct address_entry key = {.addr = addr};
+	const struct address_entry *found =
 	    p->count > 0 ? bsearch(&key, p->items, p->count, sizeof(key), by_addr) : NULL;
 
-	if (found && here[found->deployment_id] == 0)
-		here[found->deployment_id] = now_id;
+	if (found && deployment_map[found->deployment_id] == 0)
+		deployment_map[found->deployment_id] = current_id;
 }
 
-static bool match_name(const struct deployment *d, const struct model *old, uint32_t *here)
+static bool match_name(const struct deployment *d, const struct model *old,
+		       uint32_t *deployment_map)
 {
-	const struct deployment *then;
+	const struct deployment *old_deployment;
 	size_t cursor = 0;
 
-	while (d->named && (then = model_next_deployment(old, &cursor)))
-		if (then->named && here[then->id] == 0 && strcmp(then->name, d->name) == 0) {
-			here[then->id] = d->id;
+	while (d->named && (old_deployment = model_next_deployment(old, &cursor)))
+		if (old_deployment->named && deployment_map[old_deployment->id] == 0 &&
+		    strcmp(old_deployment->name, d->name) == 0) {
+			deployment_map[old_deployment->id] = d->id;
 			return true;
 		}
 	return false;
 }
 
 static void match(const struct model *m, const struct deployment *d, const struct model *old,
-		  const struct places *p, uint32_t *here)
+		  const struct address_index *p, uint32_t *deployment_map)
 {
-	if (!match_name(d, old, here))
+	if (!match_name(d, old, deployment_map))
 		for (size_t i = 0; i < d->member_count; i++)
-			match_addr(p, &member_at(m, d, i)->addr, d->id, here);
+			match_addr(p, &member_at(m, d, i)->addr, d->id, deployment_map);
 }
 
-static uint32_t *nothing_here(const struct model *old)
+static uint32_t *new_deployment_map(const struct model *old)
 {
 	return mem_alloc((old->deployment_count + 1) * sizeof(uint32_t));
 }
 
-static bool has_any(const struct model *old, const uint32_t *here)
+static bool has_any(const struct model *old, const uint32_t *deployment_map)
 {
 	for (size_t i = 0; i <= old->deployment_count; i++)
-		if (here[i] != 0)
+		if (deployment_map[i] != 0)
 			return true;
 	return false;
 }
 
 uint32_t *import_map_deployments(const struct model *m, const struct model *old)
 {
-	uint32_t *here = nothing_here(old);
-	struct places p = places_of(old);
+	uint32_t *deployment_map = new_deployment_map(old);
+	struct address_index p = index_addresses(old);
 	const struct deployment *d;
 	size_t cursor = 0;
 
 	while ((d = model_next_deployment(m, &cursor)))
-		match(m, d, old, &p, here);
+		match(m, d, old, &p, deployment_map);
 	free(p.items);
-	if (has_any(old, here))
-		return here;
-	free(here);
+	if (has_any(old, deployment_map))
+		return deployment_map;
+	free(deployment_map);
 	return NULL;
 }
 
 uint32_t model_deployment_in(const struct model *other, const struct model *m,
 			     uint32_t deployment_id)
 {
-	uint32_t *here = deployment_id != 0 ? import_map_deployments(m, other) : NULL, found = 0;
+	uint32_t *deployment_map = deployment_id != 0 ? import_map_deployments(m, other) : NULL,
+		 found = 0;
 
-	for (uint32_t id = 1; here && found == 0 && id <= other->deployment_count; id++)
-		found = here[id] == deployment_id ? id : 0;
-	free(here);
+	for (uint32_t id = 1; deployment_map && found == 0 && id <= other->deployment_count; id++)
+		found = deployment_map[id] == deployment_id ? id : 0;
+	free(deployment_map);
 	return found;
 }
 
@@ -125,33 +129,33 @@ uint32_t model_node_in(const struct model *other, uint32_t deployment_id, const 
 		       uint32_t node_id)
 {
 	const struct node *n = model_node(m, node_id);
-	const struct node *there = n ? model_find_node(other, deployment_id, &n->addr) : NULL;
+	const struct node *found = n ? model_find_node(other, deployment_id, &n->addr) : NULL;
 
-	return there ? there->id : 0;
+	return found ? found->id : 0;
 }
 
 bool model_shares_deployment(const struct model *other, const struct model *m)
 {
-	uint32_t *here = import_map_deployments(m, other);
+	uint32_t *deployment_map = import_map_deployments(m, other);
 
-	free(here);
-	return here != NULL;
+	free(deployment_map);
+	return deployment_map != NULL;
 }
 
-/* Two targets of m may be one deployment there. */
+/* Matches each deployment separately, because two targets of m may be one deployment in `other`. */
 bool model_has_all_deployments(const struct model *other, const struct model *m)
 {
-	struct places p = places_of(other);
+	struct address_index p = index_addresses(other);
 	const struct deployment *d;
 	size_t cursor = 0;
 	bool ok = true;
 
 	while (ok && (d = model_next_deployment(m, &cursor))) {
-		uint32_t *here = nothing_here(other);
+		uint32_t *deployment_map = new_deployment_map(other);
 
-		match(m, d, other, &p, here);
-		ok = has_any(other, here);
-		free(here);
+		match(m, d, other, &p, deployment_map);
+		ok = has_any(other, deployment_map);
+		free(deployment_map);
 	}
 	free(p.items);
 	return ok;

@@ -8,12 +8,12 @@
 
 struct graph {
 	struct endpoint addr;
-	uint32_t deployment_id; /* of today */
+	uint32_t deployment_id; /* id in the current session */
 	struct series *series;
 };
 
 struct import_graphs {
-	struct graph *items; /* by address */
+	struct graph *items; /* sorted by address */
 	size_t count, cap;
 };
 
@@ -24,7 +24,7 @@ static int by_addr(const void *a, const void *b)
 	return endpoint_compare(&x->addr, &y->addr);
 }
 
-static void take(struct import_graphs *a, struct node *n, uint32_t deployment_id)
+static void move_graph(struct import_graphs *a, struct node *n, uint32_t deployment_id)
 {
 	a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
 	a->items[a->count++] =
@@ -32,18 +32,19 @@ static void take(struct import_graphs *a, struct node *n, uint32_t deployment_id
 	n->series = NULL;
 }
 
-struct import_graphs *import_graphs_extract(struct model *old, const uint32_t *here, int64_t now_ms)
+struct import_graphs *import_graphs_extract(struct model *old, const uint32_t *deployment_map,
+					    int64_t now_ms)
 {
 	struct import_graphs *a = mem_alloc(sizeof(*a));
 
 	for (size_t i = 0; i < old->node_count; i++) {
 		struct node *n = old->nodes[i];
 
-		if (!n || !n->series || here[n->deployment_id] == 0 ||
+		if (!n || !n->series || deployment_map[n->deployment_id] == 0 ||
 		    !series_is_recent(n->series, now_ms))
 			continue;
 		series_fill(n->series, old->late_after_ms);
-		take(a, n, here[n->deployment_id]);
+		move_graph(a, n, deployment_map[n->deployment_id]);
 	}
 	if (a->count > 0)
 		qsort(a->items, a->count, sizeof(*a->items), by_addr);

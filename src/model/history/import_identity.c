@@ -1,5 +1,6 @@
-/* One forwarded port leads to staging today and to production tomorrow: what was taken over for its address is then the
- * past of another deployment. That shows when all members are known; until then the log had it. */
+/* Detects and drops imported history that belongs to another deployment, as when a forwarded port
+ * leads to staging one day and to production the next. This is possible only once all members are
+ * known. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,13 +12,13 @@
 #include "model/history/history_import_private.h"
 #include "model/store.h"
 
-#define ENOUGH 64 /* members of one deployment */
+#define COMPARED_MEMBERS_MAX 64 /* per deployment */
 
 struct member {
-	uint32_t deployment_id; /* of today */
-	const char *kind;       /* of its id */
-	char id[ID_BYTES];      /* which it keeps for life; "" none is known */
-	struct endpoint addr;   /* that it announced; unset: only that of a target is known */
+	uint32_t deployment_id; /* id in the current session */
+	const char *kind;       /* key prefix of `id`: "sentinel:" or "cluster:" */
+	char id[ID_BYTES];      /* Sentinel id or cluster node id; "": unknown */
+	struct endpoint addr;   /* announced address; unset if only the target address is known */
 };
 
 struct import_members {
@@ -25,12 +26,12 @@ struct import_members {
 	size_t count, cap;
 };
 
-static const char *lasting_id(const struct node *n)
+static const char *persistent_id(const struct node *n)
 {
 	return n->is_sentinel ? n->sentinel_id : n->cluster_id;
 }
 
-static void take(struct import_members *a, const struct node *n, uint32_t deployment_id)
+static void add_member(struct import_members *a, const struct node *n, uint32_t deployment_id)
 {
 	struct member *to;
 
@@ -38,20 +39,23 @@ static void take(struct import_members *a, const struct node *n, uint32_t deploy
 	to = &a->items[a->count++];
 	*to = (struct member){.deployment_id = deployment_id,
 			      .kind = n->is_sentinel ? "sentinel:" : "cluster:"};
-	text_format(to->id, sizeof(to->id), "%s", lasting_id(n));
+	text_format(to->id, sizeof(to->id), "%s", persistent_id(n));
 	if (!n->is_target || endpoint_is_set(&n->dial))
 		to->addr = n->addr;
 }
 
-struct import_members *import_members_extract(const struct model *old, const uint32_t *here)
+struct import_members *import_members_extract(const struct model *old,
+					      const uint32_t *deployment_map)
 {
 	struct import_members *a = mem_alloc(sizeof(*a));
 	const struct deployment *d;
 	size_t cursor = 0;
 
 	while ((d = model_next_deployment(old, &cursor)))
-		for (size_t i = 0; here[d->id] != 0 && i < d->member_count && i < ENOUGH; i++)
-			take(a, member_at(old, d, i), here[d->id]);
+		for (size_t i = 0;
+		     deployment_map[d->id] != 0 && i < d->member_count && i < COMPARED_MEMBERS_MAX;
+		     i++)
+			add_member(a, member_at(old, d, i), deployment_map[d->id]);
 	return a;
 }
 
@@ -62,19 +66,21 @@ void import_members_free(struct import_members *a)
 	free(a);
 }
 
-static bool is_there(const struct model *m, const struct deployment *d, const struct member *then)
+static bool is_current_member(const struct model *m, const struct deployment *d,
+			      const struct member *old_member)
 {
-	const struct node *n = then->id[0] ? node_by_key(m, then->kind, then->id) : NULL;
+	const struct node *n =
+	    old_member->id[0] ? node_by_key(m, old_member->kind, old_member->id) : NULL;
 
-	if (!n && endpoint_is_set(&then->addr))
-		n = model_find_node(m, d->id, &then->addr);
+	if (!n && endpoint_is_set(&old_member->addr))
+		n = model_find_node(m, d->id, &old_member->addr);
 	return n && n->deployment_id == d->id;
 }
 
-static bool has_lasting_ids(const struct model *m, const struct deployment *d)
+static bool has_persistent_ids(const struct model *m, const struct deployment *d)
 {
 	for (size_t i = 0; i < d->member_count; i++)
-		if (lasting_id(member_at(m, d, i))[0])
+		if (persistent_id(member_at(m, d, i))[0])
 			return true;
 	return false;
 }
@@ -85,32 +91,33 @@ bool import_members_are_unrelated(const struct import_members *a, const struct m
 	bool had_ids = false;
 
 	for (size_t i = 0; i < a->count; i++) {
-		const struct member *then = &a->items[i];
+		const struct member *old_member = &a->items[i];
 
-		if (then->deployment_id != d->id)
+		if (old_member->deployment_id != d->id)
 			continue;
-		if (is_there(m, d, then))
+		if (is_current_member(m, d, old_member))
 			return false;
-		had_ids = had_ids || then->id[0];
+		had_ids = had_ids || old_member->id[0];
 	}
-	return had_ids && has_lasting_ids(m, d);
+	return had_ids && has_persistent_ids(m, d);
 }
 
-/* --- what vanishes ------------------------------------------------------------------------------- */
+/* --- dropping imported events and failovers --------------------------------------------------- */
 
-static struct event *at(struct event_log *log, size_t index)
+static struct event *event_at(struct event_log *log, size_t index)
 {
 	return &log->ring[(log->first + index) % log->capacity];
 }
 
-/* The log has no gaps: what stays moves up to the newest. seqs: by the numbers of before, from the oldest on. */
+/* Removes the imported events, and renumbers the older survivors to close the gaps. seqs receives
+ * the new sequence numbers, indexed by old position. */
 static void drop_events(struct event_log *log, const struct import_range *past, uint64_t *seqs)
 {
 	size_t to = log->count;
 
 	log->generation++;
 	for (size_t i = log->count; i-- > 0;) {
-		struct event *e = at(log, i);
+		struct event *e = event_at(log, i);
 
 		if (e->seq <= past->last_seq && (e->deployment_id == past->deployment_id ||
 						 (past->is_all && e->deployment_id == 0))) {
@@ -118,19 +125,19 @@ static void drop_events(struct event_log *log, const struct import_range *past, 
 			continue;
 		}
 		if (--to != i) {
-			*at(log, to) = *e;
+			*event_at(log, to) = *e;
 			memset(e, 0, sizeof(*e));
-			at(log, to)->seq = log->last_seq - (log->count - 1 - to);
-			at(log, to)->generation = log->generation;
+			event_at(log, to)->seq = log->last_seq - (log->count - 1 - to);
+			event_at(log, to)->generation = log->generation;
 		}
-		seqs[i] = at(log, to)->seq;
+		seqs[i] = event_at(log, to)->seq;
 	}
 	log->first = (log->first + to) % log->capacity;
 	log->count -= to;
 	log->cuts++;
 }
 
-static uint64_t seq_now(const uint64_t *seqs, size_t count, uint64_t oldest, uint64_t seq)
+static uint64_t map_seq(const uint64_t *seqs, size_t count, uint64_t oldest, uint64_t seq)
 {
 	return seq >= oldest && seq - oldest < count ? seqs[seq - oldest] : seq;
 }
@@ -148,8 +155,8 @@ void import_drop(struct model *m, const struct import_range *past)
 			import_drop_failover(m, age);
 			continue;
 		}
-		f->first_seq = seq_now(seqs, count, oldest, f->first_seq);
-		f->last_seq = seq_now(seqs, count, oldest, f->last_seq);
+		f->first_seq = map_seq(seqs, count, oldest, f->first_seq);
+		f->last_seq = map_seq(seqs, count, oldest, f->last_seq);
 		age++;
 	}
 	free(seqs);

@@ -16,15 +16,15 @@ struct import_lost_writes {
 	size_t count, cap;
 };
 
-/* Turns a time of the last session into one of this session's clock. 0: it is from before the machine was started, or the
- * clock was set back. */
+/* Converts a time of the previous session to this session's clock. Returns 0 if it predates the
+ * machine's boot or lies in the future. */
 static int64_t shifted(int64_t ms, int64_t shift_ms, int64_t now_ms)
 {
 	return ms > 0 && ms + shift_ms > 0 && ms + shift_ms <= now_ms ? ms + shift_ms : 0;
 }
 
-static void take(struct import_lost_writes *a, const struct group *g, int64_t shift_ms,
-		 int64_t now_ms)
+static void copy_group_reports(struct import_lost_writes *a, const struct group *g,
+			       int64_t shift_ms, int64_t now_ms)
 {
 	for (size_t i = 0; i < g->kept_count; i++) {
 		struct item *to;
@@ -43,7 +43,8 @@ static void take(struct import_lost_writes *a, const struct group *g, int64_t sh
 	}
 }
 
-struct import_lost_writes *import_lost_writes_extract(const struct model *old, const uint32_t *here,
+struct import_lost_writes *import_lost_writes_extract(const struct model *old,
+						      const uint32_t *deployment_map,
 						      int64_t shift_ms, int64_t now_ms)
 {
 	struct import_lost_writes *a = mem_alloc(sizeof(*a));
@@ -51,22 +52,22 @@ struct import_lost_writes *import_lost_writes_extract(const struct model *old, c
 	size_t cursor = 0;
 
 	while ((d = model_next_deployment(old, &cursor)))
-		for (size_t i = 0; here[d->id] != 0 && i < d->group_count; i++)
-			take(a, d->groups[i], shift_ms, now_ms);
+		for (size_t i = 0; deployment_map[d->id] != 0 && i < d->group_count; i++)
+			copy_group_reports(a, d->groups[i], shift_ms, now_ms);
 	return a;
 }
 
 void import_lost_writes_apply(const struct import_lost_writes *a, const struct model *m,
-			      const struct deployment *d, const struct import_group *then)
+			      const struct deployment *d, const struct import_group *old_group)
 {
-	for (size_t i = 0; a && then->now && i < a->count; i++) {
+	for (size_t i = 0; a && old_group->now && i < a->count; i++) {
 		struct kept_writes k = a->items[i].kept;
 
-		if (a->items[i].group_id != then->id)
+		if (a->items[i].group_id != old_group->id)
 			continue;
 		k.facts.old_master_id = import_member_id(m, d, k.old_master);
 		k.facts.new_master_id = import_member_id(m, d, k.new_master);
-		kept_adopt(m, then->now->id, &k);
+		kept_adopt(m, old_group->now->id, &k);
 	}
 }
 

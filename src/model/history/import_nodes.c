@@ -10,7 +10,7 @@ struct import_nodes {
 	size_t count, cap;
 };
 
-static int by_place(const void *a, const void *b)
+static int by_address(const void *a, const void *b)
 {
 	const struct import_node *x = a, *y = b;
 	int order = endpoint_compare(&x->addr, &y->addr);
@@ -20,7 +20,7 @@ static int by_place(const void *a, const void *b)
 	return (x->deployment_id > y->deployment_id) - (x->deployment_id < y->deployment_id);
 }
 
-static void take(struct import_nodes *a, const struct node *n, uint32_t deployment_id)
+static void add_node(struct import_nodes *a, const struct node *n, uint32_t deployment_id)
 {
 	struct import_node *to;
 
@@ -31,17 +31,17 @@ static void take(struct import_nodes *a, const struct node *n, uint32_t deployme
 	memcpy(to->run_id, n->run_id, sizeof(to->run_id));
 }
 
-struct import_nodes *import_nodes_extract(const struct model *old, const uint32_t *here)
+struct import_nodes *import_nodes_extract(const struct model *old, const uint32_t *deployment_map)
 {
 	struct import_nodes *a = mem_alloc(sizeof(*a));
 	const struct node *n;
 	size_t cursor = 0;
 
 	while ((n = model_next_node(old, &cursor)))
-		if (here[n->deployment_id] != 0)
-			take(a, n, here[n->deployment_id]);
+		if (deployment_map[n->deployment_id] != 0)
+			add_node(a, n, deployment_map[n->deployment_id]);
 	if (a->count > 0)
-		qsort(a->items, a->count, sizeof(*a->items), by_place);
+		qsort(a->items, a->count, sizeof(*a->items), by_address);
 	return a;
 }
 
@@ -52,7 +52,8 @@ void import_nodes_free(struct import_nodes *a)
 	free(a);
 }
 
-/* In place, since others point to them: they stay in order as long as no address is in both. */
+/* Does not sort again, because slot ranges point to the items. The order holds unless both
+ * deployments share an address. */
 void import_nodes_move(struct import_nodes *a, uint32_t from, uint32_t to)
 {
 	for (size_t i = 0; a && from != to && i < a->count; i++)
@@ -65,5 +66,5 @@ const struct import_node *import_node_at(const struct import_nodes *a, uint32_t 
 {
 	const struct import_node key = {.deployment_id = deployment_id, .addr = *addr};
 
-	return a->count > 0 ? bsearch(&key, a->items, a->count, sizeof(key), by_place) : NULL;
+	return a->count > 0 ? bsearch(&key, a->items, a->count, sizeof(key), by_address) : NULL;
 }

@@ -1,4 +1,5 @@
-/* The slots of a cluster, then and now. Of a master that another member of its shard replaced, they did not move. */
+/* Compares a cluster's slot owners with the previous session's. A failover within a shard does not
+ * count as moved slots. */
 #include <stdlib.h>
 
 #include "base/buf.h"
@@ -8,7 +9,7 @@
 #include "model/history/history_import_private.h"
 #include "model/store.h"
 
-#define SHOWN 4 /* ranges */
+#define SHOWN_RANGES_MAX 4
 
 struct range {
 	const struct import_node *owner;
@@ -21,22 +22,22 @@ struct import_slots {
 	size_t count, cap;
 };
 
-struct handover {
+struct promotion {
 	const struct import_node *from;
 	const struct node *to;
 };
 
 struct slot_changes {
-	struct handover *handovers;
+	struct promotion *promotions;
 	size_t count, cap;
 	struct slot_range *moved;
 	size_t moved_count, moved_cap;
-	unsigned slots; /* in these */
+	unsigned slots; /* total number of slots in `moved` */
 };
 
-/* --- taking it ----------------------------------------------------------------------------------- */
+/* --- copying from the previous session -------------------------------------------------------- */
 
-/* The first slot from there on that has another owner, up to end. */
+/* Returns the first slot after `slot` that has a different owner, or `end`. */
 static unsigned next_owner(const struct deployment *d, unsigned slot, unsigned end)
 {
 	uint32_t owner = slot_owner(d, slot);
@@ -46,8 +47,8 @@ static unsigned next_owner(const struct deployment *d, unsigned slot, unsigned e
 	return slot;
 }
 
-static void take(struct import_slots *a, const struct model *old, const struct deployment *d,
-		 uint32_t deployment_id)
+static void copy_slot_ranges(struct import_slots *a, const struct model *old,
+			     const struct deployment *d, uint32_t deployment_id)
 {
 	for (unsigned slot = 0, next; slot < SLOT_COUNT; slot = next) {
 		const struct node *n = model_node(old, slot_owner(d, slot));
@@ -63,7 +64,7 @@ static void take(struct import_slots *a, const struct model *old, const struct d
 	}
 }
 
-struct import_slots *import_slots_extract(const struct model *old, const uint32_t *here,
+struct import_slots *import_slots_extract(const struct model *old, const uint32_t *deployment_map,
 					  const struct import_nodes *nodes)
 {
 	struct import_slots *a = mem_alloc(sizeof(*a));
@@ -72,8 +73,8 @@ struct import_slots *import_slots_extract(const struct model *old, const uint32_
 
 	a->nodes = nodes;
 	while ((d = model_next_deployment(old, &cursor)))
-		if (here[d->id] != 0 && d->cluster)
-			take(a, old, d, here[d->id]);
+		if (deployment_map[d->id] != 0 && d->cluster)
+			copy_slot_ranges(a, old, d, deployment_map[d->id]);
 	return a;
 }
 
@@ -84,31 +85,31 @@ void import_slots_free(struct import_slots *a)
 	free(a);
 }
 
-/* --- what changed -------------------------------------------------------------------------------- */
+/* --- finding changes -------------------------------------------------------------------------- */
 
-static bool took_over(const struct import_slots *a, const struct model *m,
-		      const struct import_node *from, const struct node *to)
+static bool was_promoted(const struct import_slots *a, const struct model *m,
+			 const struct import_node *from, const struct node *to)
 {
-	const struct import_node *then = import_node_at(a->nodes, to->deployment_id, &to->addr);
+	const struct import_node *previous = import_node_at(a->nodes, to->deployment_id, &to->addr);
 	const struct node *old_master;
 
-	if (then)
-		return then->group_id == from->group_id;
+	if (previous)
+		return previous->group_id == from->group_id;
 	old_master = model_find_node(m, to->deployment_id, &from->addr);
 	return !old_master || old_master->group_id == to->group_id;
 }
 
-static void note_handover(struct slot_changes *c, const struct import_node *from,
-			  const struct node *to)
+static void record_promotion(struct slot_changes *c, const struct import_node *from,
+			     const struct node *to)
 {
 	for (size_t i = 0; i < c->count; i++)
-		if (c->handovers[i].from == from && c->handovers[i].to == to)
+		if (c->promotions[i].from == from && c->promotions[i].to == to)
 			return;
-	c->handovers = mem_grow(c->handovers, &c->cap, c->count + 1, sizeof(*c->handovers));
-	c->handovers[c->count++] = (struct handover){.from = from, .to = to};
+	c->promotions = mem_grow(c->promotions, &c->cap, c->count + 1, sizeof(*c->promotions));
+	c->promotions[c->count++] = (struct promotion){.from = from, .to = to};
 }
 
-static void note_moved(struct slot_changes *c, unsigned first, unsigned last)
+static void record_moved_slots(struct slot_changes *c, unsigned first, unsigned last)
 {
 	c->slots += last - first + 1;
 	if (c->moved_count > 0 && c->moved[c->moved_count - 1].last + 1u == first) {
@@ -120,25 +121,26 @@ static void note_moved(struct slot_changes *c, unsigned first, unsigned last)
 	    (struct slot_range){.first = (uint16_t)first, .last = (uint16_t)last};
 }
 
-static void compare(const struct import_slots *a, const struct model *m, const struct deployment *d,
-		    const struct range *then, struct slot_changes *c)
+static void compare_owners(const struct import_slots *a, const struct model *m,
+			   const struct deployment *d, const struct range *previous,
+			   struct slot_changes *c)
 {
-	for (unsigned slot = then->first, next; slot <= then->last; slot = next) {
+	for (unsigned slot = previous->first, next; slot <= previous->last; slot = next) {
 		const struct node *to = model_node(m, slot_owner(d, slot));
 
-		next = next_owner(d, slot, then->last + 1);
-		if (!to || node_is_at(m, to, &then->owner->addr))
+		next = next_owner(d, slot, previous->last + 1);
+		if (!to || node_is_at(m, to, &previous->owner->addr))
 			continue;
-		if (took_over(a, m, then->owner, to))
-			note_handover(c, then->owner, to);
+		if (was_promoted(a, m, previous->owner, to))
+			record_promotion(c, previous->owner, to);
 		else
-			note_moved(c, slot, next - 1);
+			record_moved_slots(c, slot, next - 1);
 	}
 }
 
-/* --- telling it ---------------------------------------------------------------------------------- */
+/* --- logging changes -------------------------------------------------------------------------- */
 
-static void tell_handover(struct model *m, const struct deployment *d, const struct handover *h)
+static void log_promotion(struct model *m, const struct deployment *d, const struct promotion *h)
 {
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES], what[2 * ENDPOINT_TEXT_BYTES + 40];
 
@@ -147,17 +149,18 @@ static void tell_handover(struct model *m, const struct deployment *d, const str
 	import_log_change(m, d, model_group(m, h->to->group_id), what);
 }
 
-static void tell_moved(struct model *m, const struct deployment *d, const struct slot_changes *c)
+static void log_moved_slots(struct model *m, const struct deployment *d,
+			    const struct slot_changes *c)
 {
 	struct buf what = BUF_INIT;
 
 	buf_addf(&what, "%u slot%s got another owner", c->slots, c->slots == 1 ? "" : "s");
-	for (size_t i = 0; i < c->moved_count && i < SHOWN; i++) {
+	for (size_t i = 0; i < c->moved_count && i < SHOWN_RANGES_MAX; i++) {
 		buf_addf(&what, "%s%u", i == 0 ? ": " : ", ", c->moved[i].first);
 		if (c->moved[i].last != c->moved[i].first)
 			buf_addf(&what, "-%u", c->moved[i].last);
 	}
-	if (c->moved_count > SHOWN)
+	if (c->moved_count > SHOWN_RANGES_MAX)
 		buf_addstr(&what, " and others");
 	import_log_change(m, d, NULL, buf_str(&what));
 	buf_free(&what);
@@ -170,12 +173,12 @@ size_t import_slots_log_changes(const struct import_slots *a, struct model *m,
 
 	for (size_t i = 0; i < a->count; i++)
 		if (a->items[i].owner->deployment_id == d->id)
-			compare(a, m, d, &a->items[i], &c);
+			compare_owners(a, m, d, &a->items[i], &c);
 	for (size_t i = 0; i < c.count; i++)
-		tell_handover(m, d, &c.handovers[i]);
+		log_promotion(m, d, &c.promotions[i]);
 	if (c.slots > 0)
-		tell_moved(m, d, &c);
-	free(c.handovers);
+		log_moved_slots(m, d, &c);
+	free(c.promotions);
 	free(c.moved);
 	return c.count;
 }

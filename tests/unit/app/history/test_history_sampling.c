@@ -1,4 +1,4 @@
-/* What the history leaves out: answers of a calm time that tell the same, never news. */
+/* Tests that the history omits only unchanged replies, and only in quiet periods. */
 #include "config.h"
 
 #include "app/history/history_sampling.h"
@@ -6,8 +6,8 @@
 
 #define INTERVAL_MS 1000
 
-/* INFO of a replica, as it would come now. */
-static bool spare(struct world *w, const char *role, int64_t offset)
+/* True if the history would skip an INFO from the replica with this role and offset. */
+static bool info_is_skipped(struct world *w, const char *role, int64_t offset)
 {
 	const struct node *n = node_at(w, 21002);
 	struct info_facts facts = n->info;
@@ -20,7 +20,7 @@ static bool spare(struct world *w, const char *role, int64_t offset)
 				      history_sampling_ratio(node_count(w), INTERVAL_MS));
 }
 
-static void calm_times_tell_the_same(void **state)
+static void only_unchanged_replies_in_quiet_periods_are_skipped(void **state)
 {
 	struct world w = sentinel_world();
 	struct observation o;
@@ -28,12 +28,12 @@ static void calm_times_tell_the_same(void **state)
 
 	(void)state;
 	tick(&w, INTERVAL_MS);
-	assert_false(spare(&w, "slave", 6000)); /* we have just come */
+	assert_false(info_is_skipped(&w, "slave", 6000)); /* still in the warm-up */
 	for (int i = 0; i < 60; i++)
 		tick(&w, INTERVAL_MS);
 	for (int i = 0; i < 20; i++, tick(&w, INTERVAL_MS)) {
-		kept += !spare(&w, "slave", 6000 + i);
-		assert_false(spare(&w, "master", 6000));
+		kept += !info_is_skipped(&w, "slave", 6000 + i);
+		assert_false(info_is_skipped(&w, "master", 6000));
 		o = observe(&w, ASK_INFO, id_at(&w, 21002));
 		o.answer = ANSWER_TIMEOUT;
 		assert_false(history_sampling_skips(w.m, &o, INTERVAL_MS, 5));
@@ -41,11 +41,11 @@ static void calm_times_tell_the_same(void **state)
 	assert_int_equal(kept, 4);
 	message(&w, 26001, "+sdown", ABOUT_REPLICA);
 	for (int i = 0; i < 10; i++, tick(&w, INTERVAL_MS))
-		assert_false(spare(&w, "slave", 7000));
+		assert_false(info_is_skipped(&w, "slave", 7000));
 	world_end(&w);
 }
 
-static void large_fleets_as_much_as_others(void **state)
+static void sampling_ratio_grows_with_fleet_size(void **state)
 {
 	(void)state;
 	assert_int_equal(history_sampling_ratio(0, 0), 5);
@@ -59,8 +59,8 @@ static void large_fleets_as_much_as_others(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(calm_times_tell_the_same),
-	    cmocka_unit_test(large_fleets_as_much_as_others),
+	    cmocka_unit_test(only_unchanged_replies_in_quiet_periods_are_skipped),
+	    cmocka_unit_test(sampling_ratio_grows_with_fleet_size),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* The files of the history: which ones stay, which one has a moment, and what follows trouble. */
+/* Tests the history's files: selection by time, retention, rotation and error recovery. */
 #include "config.h"
 
 #include <ev.h>
@@ -19,11 +19,11 @@
 #define MINUTE_MS 60000
 #define TARGETS   "[] 127.0.0.1:26379"
 
-/* --- which one has a moment ---------------------------------------------------------------------- */
+/* --- selecting a file ------------------------------------------------------------------------- */
 
-static void by_time(void **state)
+static void history_file_is_selected_by_time(void **state)
 {
-	/* Two sessions at once, a gap, and one more. */
+	/* Files b and c overlap, and a gap precedes d. */
 	struct history_file items[] = {
 	    {.path = (char *)"d", .begun_s = 500, .ended_s = 600},
 	    {.path = (char *)"c", .begun_s = 300, .ended_s = 350},
@@ -44,8 +44,8 @@ static void by_time(void **state)
 	assert_null(history_files_after(&f, 600));
 }
 
-/* A service that watches others has a file every hour: all of them are known by one. */
-static void of_others(void **state)
+/* A service for other deployments writes a file every hour; checking one rules them all out. */
+static void unrelated_file_excludes_all_files_of_its_targets(void **state)
 {
 	static const char *const paths[] = {"/s/aaaa-900.rec", "/s/aaaa-800.rec", "/s/bbbb-700.rec",
 					    "/s/aaaa-600.rec", "/s/bbbb-500.rec"};
@@ -63,14 +63,14 @@ static void of_others(void **state)
 	history_files_free(&f);
 }
 
-/* --- which ones stay ----------------------------------------------------------------------------- */
+/* --- retention -------------------------------------------------------------------------------- */
 
 static struct history_store *open_for(struct run *run, const char *targets, int64_t bytes)
 {
 	const struct history_store_config config = {
 	    .loop = ev_default_loop(0),
 	    .targets = targets,
-	    .keeps = true,
+	    .should_record = true,
 	    .limits = {.bytes = bytes, .ms = 12 * (int64_t)MINUTE_MS},
 	    .recorder = {.secrets = run->secrets,
 			 .secret_count = 1,
@@ -85,7 +85,7 @@ static struct history_store *open_for(struct run *run, const char *targets, int6
 	return h;
 }
 
-static struct history_store *open_archive(struct run *run, int64_t bytes)
+static struct history_store *open_store(struct run *run, int64_t bytes)
 {
 	return open_for(run, TARGETS, bytes);
 }
@@ -111,8 +111,8 @@ static size_t count_files(const struct history_store *h)
 	return count;
 }
 
-/* Of other targets: one that ended long ago, and one of now. */
-static void what_nobody_watches_goes(void **state)
+/* Other targets have two files: an expired one and a recent one. */
+static void expired_files_of_other_targets_are_deleted(void **state)
 {
 	const struct timespec times[2] = {{.tv_sec = 2000}, {.tv_sec = 2000}};
 	struct history_store *h;
@@ -121,14 +121,14 @@ static void what_nobody_watches_goes(void **state)
 	(void)state;
 	setenv("XDG_STATE_HOME", path_of("others"), 1);
 	run_begin(&run, path_of("run"), 0);
-	history_store_close(open_archive(&run, 100 << 20), run.m, 5000);
+	history_store_close(open_store(&run, 100 << 20), run.m, 5000);
 	put_file(path_of("others/redoubt/00000000000000aa-000000001000.rec"), "old", 3);
 	put_file(path_of("others/redoubt/00000000000000aa-000000002000.rec"), "new", 3);
 	assert_int_equal(utimensat(AT_FDCWD,
 				   path_of("others/redoubt/00000000000000aa-000000001000.rec"),
 				   times, 0),
 			 0);
-	h = open_archive(&run, 100 << 20);
+	h = open_store(&run, 100 << 20);
 	assert_int_not_equal(
 	    access(path_of("others/redoubt/00000000000000aa-000000001000.rec"), F_OK), 0);
 	assert_int_equal(access(path_of("others/redoubt/00000000000000aa-000000002000.rec"), F_OK),
@@ -138,7 +138,7 @@ static void what_nobody_watches_goes(void **state)
 	run_end(&run);
 }
 
-/* A recording of 60 MB for other targets, which began in that second. */
+/* Creates a 60 MB recording for `targets`, with the start time began_s. */
 static const char *put_large(const char *targets, int began_s)
 {
 	char key[HISTORY_KEY_BYTES], name[80];
@@ -152,13 +152,13 @@ static const char *put_large(const char *targets, int began_s)
 	return path;
 }
 
-static bool is_there(const char *path)
+static bool file_exists(const char *path)
 {
 	return access(path, F_OK) == 0;
 }
 
-/* 100 MB are for all that were ever watched, not for each of them. */
-static void the_folder_has_one_limit(void **state)
+/* The 100 MB limit applies to all targets together. */
+static void size_limit_covers_whole_directory(void **state)
 {
 	const char *first, *second, *running;
 	struct history_store *h, *other;
@@ -171,21 +171,21 @@ static void the_folder_has_one_limit(void **state)
 	first = put_large("first", 1000);
 	second = put_large("second", 2000);
 	running = put_large("running", 500);
-	h = open_archive(&run, 100 << 20);
-	assert_false(is_there(first));
-	assert_true(is_there(second));
-	assert_true(is_there(running)); /* its own limit is 200 */
+	h = open_store(&run, 100 << 20);
+	assert_false(file_exists(first));
+	assert_true(file_exists(second));
+	assert_true(file_exists(running)); /* its running session has a limit of 200 MB */
 	history_store_close(other, run.m, 5000);
 	history_store_close(h, run.m, 5000);
-	history_store_close(open_archive(&run, 100 << 20), run.m, 5000);
-	assert_true(is_there(second));
-	assert_false(is_there(running));
+	history_store_close(open_store(&run, 100 << 20), run.m, 5000);
+	assert_true(file_exists(second));
+	assert_false(file_exists(running));
 	run_close(&run);
 	run_end(&run);
 }
 
-/* The same set may have been watched by another Sentinel. */
-static void those_of_other_targets_are_listed(void **state)
+/* The same deployment may have been monitored through another Sentinel. */
+static void files_of_other_targets_are_listed(void **state)
 {
 	struct history_files files;
 	struct history_store *h;
@@ -195,7 +195,7 @@ static void those_of_other_targets_are_listed(void **state)
 	setenv("XDG_STATE_HOME", path_of("another"), 1);
 	run_begin(&run, path_of("run"), 0);
 	history_store_close(open_for(&run, "[] 127.0.0.1:26380", 100 << 20), run.m, 5000);
-	h = open_archive(&run, 100 << 20);
+	h = open_store(&run, 100 << 20);
 	history_store_files(archive_location(h), &files, NULL);
 	assert_int_equal(files.count, 2);
 	assert_true(history_files_latest(&files, history_store_path(h), false)->is_foreign);
@@ -206,8 +206,8 @@ static void those_of_other_targets_are_listed(void **state)
 	run_end(&run);
 }
 
-/* A hundred looks of a second each, an hour ago. */
-static void put_old_ones(const struct history_store *h)
+/* Creates 100 expired files for the store's targets. */
+static void put_expired_files(const struct history_store *h)
 {
 	struct history_files files;
 	char path[HISTORY_PATH_BYTES];
@@ -225,7 +225,7 @@ static void put_old_ones(const struct history_store *h)
 	history_files_free(&files);
 }
 
-static void what_others_write_stays(void **state)
+static void file_being_written_is_not_deleted(void **state)
 {
 	int64_t now_ms = clock_mono_ms();
 	struct run run;
@@ -234,10 +234,10 @@ static void what_others_write_stays(void **state)
 	(void)state;
 	setenv("XDG_STATE_HOME", path_of("two"), 1);
 	run_begin(&run, path_of("run"), 0);
-	one = open_archive(&run, 1);
-	other = open_archive(&run, 1);
+	one = open_store(&run, 1);
+	other = open_store(&run, 1);
 	assert_int_equal(count_files(one), 2);
-	put_old_ones(one);
+	put_expired_files(one);
 	assert_int_equal(count_files(one), 102);
 	settled_tick(one, run.m, now_ms, WALL);
 	settled_tick(one, run.m, now_ms + 2 * MINUTE_MS, WALL);
@@ -272,7 +272,8 @@ static int64_t play_ticks(const struct history_files *files, int64_t first_ms)
 
 		assert_non_null(p);
 		assert_true(player_load(p, &err));
-		assert_int_equal(truncate(files->items[i].path, 0), 0); /* it is in memory */
+		/* Already loaded into memory. */
+		assert_int_equal(truncate(files->items[i].path, 0), 0);
 		player_advance(p, INT64_MAX, 0, &sink);
 		assert_string_equal(player_damage(p), "");
 		player_free(p);
@@ -292,7 +293,7 @@ static void rotation_loses_and_reorders_nothing(void **state)
 	(void)state;
 	setenv("XDG_STATE_HOME", path_of("rotation"), 1);
 	run_begin(&run, path_of("run"), 0);
-	h = open_archive(&run, 100 << 20);
+	h = open_store(&run, 100 << 20);
 	where = *archive_location(h);
 	first_ms = now_ms = clock_mono_ms();
 	for (int i = 1; i <= 220; i++, now_ms += 1000) {
@@ -309,17 +310,17 @@ static void rotation_loses_and_reorders_nothing(void **state)
 	run_end(&run);
 }
 
-/* --- trouble ------------------------------------------------------------------------------------- */
+/* --- errors ----------------------------------------------------------------------------------- */
 
-/* Ticks of a second; now_ms goes along. */
+/* Advances *now_ms in one-second ticks until the store reports the expected error. */
 static void tick_until(struct history_store *h, const struct run *run, int64_t *now_ms,
-		       const char *words)
+		       const char *expected_error)
 {
 	int64_t deadline_ms = clock_mono_ms() + 120000;
 
-	while (strcmp(history_store_error(h), words) != 0) {
+	while (strcmp(history_store_error(h), expected_error) != 0) {
 		if (clock_mono_ms() > deadline_ms)
-			fail_msg("no \"%s\" but \"%s\"", words, history_store_error(h));
+			fail_msg("no \"%s\" but \"%s\"", expected_error, history_store_error(h));
 		*now_ms += 1000;
 		settled_tick(h, run->m, *now_ms, WALL);
 		nanosleep(&(struct timespec){.tv_nsec = 1000000}, NULL);
@@ -336,7 +337,7 @@ static void remove_files(const struct history_store *h)
 	history_files_free(&files);
 }
 
-static void it_goes_on_after_trouble(void **state)
+static void recording_resumes_after_write_errors(void **state)
 {
 	int64_t now_ms = clock_mono_ms();
 	struct rlimit before, small;
@@ -347,7 +348,7 @@ static void it_goes_on_after_trouble(void **state)
 	signal(SIGXFSZ, SIG_IGN);
 	setenv("XDG_STATE_HOME", path_of("trouble"), 1);
 	run_begin(&run, path_of("run"), 0);
-	h = open_archive(&run, 100 << 20);
+	h = open_store(&run, 100 << 20);
 	remove_files(h);
 	tick_until(h, &run, &now_ms, "the file is gone");
 	tick_until(h, &run, &now_ms, "");
@@ -359,7 +360,7 @@ static void it_goes_on_after_trouble(void **state)
 	remove_files(h);
 	assert_int_equal(setrlimit(RLIMIT_FSIZE, &small), 0);
 	tick_until(h, &run, &now_ms, "File too large");
-	/* Tried again, it fails again: no file without a key frame is left. */
+	/* The retry fails too, and must not leave a file without a key frame. */
 	now_ms += 10 * MINUTE_MS;
 	settled_tick(h, run.m, now_ms, WALL);
 	assert_string_equal(history_store_error(h), "File too large");
@@ -374,14 +375,14 @@ static void it_goes_on_after_trouble(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(by_time),
-	    cmocka_unit_test(of_others),
-	    cmocka_unit_test(what_others_write_stays),
-	    cmocka_unit_test(what_nobody_watches_goes),
-	    cmocka_unit_test(the_folder_has_one_limit),
-	    cmocka_unit_test(those_of_other_targets_are_listed),
+	    cmocka_unit_test(history_file_is_selected_by_time),
+	    cmocka_unit_test(unrelated_file_excludes_all_files_of_its_targets),
+	    cmocka_unit_test(file_being_written_is_not_deleted),
+	    cmocka_unit_test(expired_files_of_other_targets_are_deleted),
+	    cmocka_unit_test(size_limit_covers_whole_directory),
+	    cmocka_unit_test(files_of_other_targets_are_listed),
 	    cmocka_unit_test(rotation_loses_and_reorders_nothing),
-	    cmocka_unit_test(it_goes_on_after_trouble),
+	    cmocka_unit_test(recording_resumes_after_write_errors),
 	};
 
 	return cmocka_run_group_tests(tests, recorded_make_folder, recorded_remove_folder);

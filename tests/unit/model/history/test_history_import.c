@@ -1,4 +1,5 @@
-/* A session goes on where the one before ended: its log and failovers are there, its values are not. */
+/* Tests that the previous session's events, failovers and graphs are imported, but not its live
+ * values. */
 #include "config.h"
 
 #include <math.h>
@@ -20,8 +21,8 @@ static const struct event *last_of(const struct world *w, enum event_kind kind)
 	return e;
 }
 
-/* The master is replaced; then redoubt ends. */
-static struct world before(void)
+/* Returns a session that ends after a failover. */
+static struct world previous_session(void)
 {
 	struct world w = sentinel_world();
 
@@ -31,14 +32,15 @@ static struct world before(void)
 	return w;
 }
 
-/* An hour later, when all have told of themselves. other_clock_ms: how far the old monotonic clock was ahead of this. */
-static struct world after(struct world *old, int64_t other_clock_ms)
+/* Returns a session that starts an hour later, imports `old` and polls all nodes. other_clock_ms is
+ * how far the old monotonic clock was ahead. */
+static struct world next_session(struct world *old, int64_t other_clock_ms)
 {
 	struct world w = {.m = model_new(1000), .now = old->now + GAP_MS};
-	int64_t then = WALL + old->now - T0 - other_clock_ms;
+	int64_t previous = WALL + old->now - T0 - other_clock_ms;
 
 	target(&w, 26001);
-	assert_true(history_import(w.m, old->m, old->now, then, w.now, WALL + w.now - T0));
+	assert_true(history_import(w.m, old->m, old->now, previous, w.now, WALL + w.now - T0));
 	assert_int_equal(event_log_count(model_events(w.m)), event_log_count(model_events(old->m)));
 	assert_int_equal(node_count(&w), 1);
 	w = sentinel_world_in(w);
@@ -47,9 +49,9 @@ static struct world after(struct world *old, int64_t other_clock_ms)
 	return w;
 }
 
-static void the_log_goes_on(void **state)
+static void events_and_failovers_are_imported(void **state)
 {
-	struct world old = before(), w = after(&old, 0);
+	struct world old = previous_session(), w = next_session(&old, 0);
 	const struct event *e = NULL;
 
 	(void)state;
@@ -67,21 +69,22 @@ static void the_log_goes_on(void **state)
 	world_end(&w);
 }
 
-/* The first frame has what was known at once; what was played since takes its place. */
-static void a_quick_look_first(void **state)
+/* The first frame uses a quick partial import, which the full replay then replaces. */
+static void second_import_replaces_first(void **state)
 {
-	struct world early = sentinel_world(), old = before(),
+	struct world early = sentinel_world(), old = previous_session(),
 		     w = {.m = model_new(1000), .now = old.now + GAP_MS};
-	int64_t then = WALL + old.now - T0;
+	int64_t previous = WALL + old.now - T0;
 	size_t early_events = event_log_count(model_events(early.m));
 
 	(void)state;
 	target(&w, 26001);
-	assert_true(history_import(w.m, early.m, old.now, then, w.now, WALL + w.now - T0));
+	assert_true(history_import(w.m, early.m, old.now, previous, w.now, WALL + w.now - T0));
 	assert_int_equal(event_log_count(model_events(w.m)), early_events);
 	assert_int_equal(model_failover_count(w.m), 0);
 	for (int i = 0; i < 2; i++) {
-		assert_true(history_import(w.m, old.m, old.now, then, w.now, WALL + w.now - T0));
+		assert_true(
+		    history_import(w.m, old.m, old.now, previous, w.now, WALL + w.now - T0));
 		assert_true(event_log_count(model_events(old.m)) > early_events);
 		assert_int_equal(event_log_count(model_events(w.m)),
 				 event_log_count(model_events(old.m)));
@@ -94,22 +97,22 @@ static void a_quick_look_first(void **state)
 	world_end(&w);
 }
 
-/* Our first answers may be slow: nothing was missed as long as a service watches. */
-static void who_watches_for_us(void **state)
+/* Slow first replies cause no gap in the history while a service is recording. */
+static void no_gap_is_logged_if_imported_session_still_runs(void **state)
 {
 	(void)state;
-	for (int goes_on = 0; goes_on <= 1; goes_on++) {
+	for (int is_running = 0; is_running <= 1; is_running++) {
 		struct world old = sentinel_world(),
 			     w = {.m = model_new(1000), .now = old.now + 10000};
 
 		target(&w, 26001);
 		assert_true(history_import(w.m, old.m, old.now, WALL, w.now, WALL + 10000));
-		if (goes_on)
+		if (is_running)
 			history_import_set_running(w.m);
 		w = sentinel_world_in(w);
 		for (int i = 0; i < 5; i++)
 			tick(&w, 1000);
-		assert_int_equal(count_events(&w, EVENT_UNWATCHED, NULL), !goes_on);
+		assert_int_equal(count_events(&w, EVENT_UNWATCHED, NULL), !is_running);
 		world_end(&old);
 		world_end(&w);
 	}
@@ -117,8 +120,8 @@ static void who_watches_for_us(void **state)
 
 /* --- another deployment behind the same port ------------------------------------------------------- */
 
-/* What 26001 leads to now: another master of that name, with other Sentinels. */
-static void elsewhere(struct world *w)
+/* Makes port 26001 lead to another deployment with the same master name. */
+static void discover_other_deployment(struct world *w)
 {
 	link_up(w, 26001);
 	info_sentinel(w, id_at(w, 26001), 27001);
@@ -129,15 +132,15 @@ static void elsewhere(struct world *w)
 		tick(w, 1000);
 }
 
-static void recorded(struct event_log *reader, struct buf *bytes)
+static void restore_log(struct event_log *reader, struct buf *bytes)
 {
 	assert_true(event_log_restore(reader, bytes->data, bytes->len));
 	buf_free(bytes);
 }
 
-static void another_deployment_has_its_own_past(void **state)
+static void history_of_unrelated_deployment_is_dropped(void **state)
 {
-	struct world old = before(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
+	struct world old = previous_session(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
 	struct event_log *reader = event_log_new(1000);
 	struct buf bytes = BUF_INIT;
 	unsigned cuts = 0;
@@ -149,22 +152,22 @@ static void another_deployment_has_its_own_past(void **state)
 	assert_int_equal(events_of(&w, EVENT_SWITCH_MASTER), 1);
 	assert_false(event_log_save_cut(model_events(w.m), &cuts, &bytes));
 	event_log_save(model_events(w.m), 0, &bytes);
-	recorded(reader, &bytes);
-	elsewhere(&w);
+	restore_log(reader, &bytes);
+	discover_other_deployment(&w);
 	assert_int_equal(events_of(&w, EVENT_SWITCH_MASTER), 0);
 	assert_int_equal(events_of(&w, EVENT_UNWATCHED), 0);
 	assert_int_equal(model_failover_count(w.m), 0);
-	/* What was seen since is still there, and numbered as before. */
+	/* This session's events remain, with consecutive sequence numbers. */
 	message(&w, 26001, "+sdown", "master mymaster 127.0.0.1 22001");
 	assert_int_equal(events_of(&w, EVENT_SDOWN), 1);
 	assert_int_equal(event_log_at(model_events(w.m), 0)->seq,
 			 event_log_last_seq(model_events(w.m)) -
 			     event_log_count(model_events(w.m)) + 1);
-	/* Whoever opens the recording finds the same. */
+	/* A reader of the recording gets the same event log. */
 	assert_true(event_log_save_cut(model_events(w.m), &cuts, &bytes));
-	recorded(reader, &bytes);
+	restore_log(reader, &bytes);
 	event_log_save(model_events(w.m), 0, &bytes);
-	recorded(reader, &bytes);
+	restore_log(reader, &bytes);
 	assert_int_equal(event_log_count(reader), event_log_count(model_events(w.m)));
 	assert_int_equal(event_log_last_seq(reader), event_log_last_seq(model_events(w.m)));
 	event_log_free(reader);
@@ -172,18 +175,18 @@ static void another_deployment_has_its_own_past(void **state)
 	world_end(&w);
 }
 
-/* Nodes are numbered in the order in which they are found: then's numbers are those of others now, or of none. */
-static void members_of_a_failover(void **state)
+/* Node ids follow the order of discovery, so the previous session's ids are invalid. */
+static void failover_observers_get_current_node_ids(void **state)
 {
-	struct world old = before(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
-	const struct failover_record *then = model_failover_at(old.m, 0), *f;
+	struct world old = previous_session(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
+	const struct failover_record *previous = model_failover_at(old.m, 0), *f;
 
 	(void)state;
 	target_host(&w, "elsewhere", 1);
 	target(&w, 26001);
 	history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now, WALL + w.now - T0);
 	f = model_failover_at(w.m, 0);
-	assert_int_equal(f->observer_count, then->observer_count);
+	assert_int_equal(f->observer_count, previous->observer_count);
 	assert_true(f->observer_count > 0);
 	for (size_t i = 0; i < f->observer_count; i++)
 		assert_int_equal(f->observers[i].node_id, 0);
@@ -195,13 +198,12 @@ static void members_of_a_failover(void **state)
 	f = model_failover_at(w.m, 0);
 	for (size_t i = 0; i < f->observer_count; i++)
 		assert_string_equal(model_node(w.m, f->observers[i].node_id)->sentinel_id,
-				    model_node(old.m, then->observers[i].node_id)->sentinel_id);
+				    model_node(old.m, previous->observers[i].node_id)->sentinel_id);
 	world_end(&old);
 	world_end(&w);
 }
 
-/* It began before this session and ended in it: one record has both halves. */
-static void a_failover_in_two_halves(void **state)
+static void failover_spanning_two_sessions_is_merged(void **state)
 {
 	struct world old = sentinel_world(), w;
 	const struct failover_record *f;
@@ -229,14 +231,14 @@ static void a_failover_in_two_halves(void **state)
 	world_end(&w);
 }
 
-/* Nobody saw the end of that one, and this one is another. */
-static void an_hour_between_two_failovers(void **state)
+/* The first failover's end was never observed. */
+static void failovers_an_hour_apart_are_not_merged(void **state)
 {
 	struct world old = sentinel_world(), w;
 
 	(void)state;
 	message(&old, 26001, "+try-failover", "master mymaster 127.0.0.1 21001");
-	w = after(&old, 0);
+	w = next_session(&old, 0);
 	message(&w, 26001, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
 	tick(&w, 1000);
 	assert_int_equal(model_failover_count(w.m), 2);
@@ -246,10 +248,10 @@ static void an_hour_between_two_failovers(void **state)
 	world_end(&w);
 }
 
-/* The machine was restarted, and its clock with it: moments of then are told by the wall clock. */
-static void after_a_reboot(void **state)
+/* A reboot resets the monotonic clock, so old times are converted through the wall clock. */
+static void reboot_shifts_events_and_drops_failovers(void **state)
 {
-	struct world old = before(), w = after(&old, 600000);
+	struct world old = previous_session(), w = next_session(&old, 600000);
 	const struct event *e = last_of(&w, EVENT_SWITCH_MASTER);
 
 	(void)state;
@@ -271,7 +273,7 @@ static float value_at(const struct world *w, const struct node *n, int64_t at_ms
 	return value;
 }
 
-/* The same server with so many commands a second, each second. */
+/* Makes the master report `ops` commands per second for this many seconds. */
 static void busy_seconds(struct world *w, int seconds, int ops)
 {
 	char more[100];
@@ -283,7 +285,7 @@ static void busy_seconds(struct world *w, int seconds, int ops)
 	}
 }
 
-static void graphs_go_on_after_a_gap(void **state)
+static void imported_graphs_continue_after_gap(void **state)
 {
 	struct world old = sentinel_world(), w;
 	const struct node *n;
@@ -308,8 +310,8 @@ static void graphs_go_on_after_a_gap(void **state)
 	world_end(&w);
 }
 
-/* Begun anew at once, what has no value yet has none of then either. */
-static void old_values_are_not_of_now(void **state)
+/* Even after an immediate restart of redoubt, a graph has no current value until one is polled. */
+static void imported_graph_values_do_not_appear_current(void **state)
 {
 	struct world old = sentinel_world(), w;
 	const struct node *n;
@@ -340,12 +342,11 @@ static void old_values_are_not_of_now(void **state)
 	world_end(&w);
 }
 
-/* --- many ---------------------------------------------------------------------------------------- */
+/* --- several deployments ---------------------------------------------------------------------- */
 
-/* Somebody else's deployments are left out. */
-static void only_what_is_watched(void **state)
+static void unmonitored_deployments_are_not_imported(void **state)
 {
-	struct world old = before(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
+	struct world old = previous_session(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
 
 	(void)state;
 	target(&w, 7001);
@@ -356,10 +357,10 @@ static void only_what_is_watched(void **state)
 	world_end(&w);
 }
 
-/* A look at one of them is not the past of both; two Sentinels of one set are. */
-static void a_past_of_all(void **state)
+/* The old session covers both Sentinels of its deployment, but not the added target. */
+static void history_lacking_a_deployment_is_detected(void **state)
 {
-	struct world old = before(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
+	struct world old = previous_session(), w = {.m = model_new(1000), .now = old.now + GAP_MS};
 
 	(void)state;
 	target(&w, 26001);
@@ -372,7 +373,7 @@ static void a_past_of_all(void **state)
 	world_end(&w);
 }
 
-static void keep(struct world *w, enum lost_writes_state state, int64_t since_ms)
+static void report_lost_writes(struct world *w, enum lost_writes_state state, int64_t since_ms)
 {
 	const struct kept_facts facts = {.state = state,
 					 .parting = since_ms,
@@ -387,17 +388,17 @@ static void keep(struct world *w, enum lost_writes_state state, int64_t since_ms
 	apply(w, &o);
 }
 
-/* Nobody has decided about an old master's writes: whoever comes later is told, and by no second event. */
-static void undecided_writes_stay(void **state)
+/* The next session shows the unresolved lost writes without logging a second event. */
+static void unresolved_lost_writes_are_imported(void **state)
 {
-	struct world old = before(), w;
+	struct world old = previous_session(), w;
 	const struct group *g;
 	const struct event *e = NULL;
 
 	(void)state;
-	keep(&old, LOST_WRITES_SAVED, old.now - 300000);
-	keep(&old, LOST_WRITES_ALL_KEPT, old.now - 5000);
-	w = after(&old, 0);
+	report_lost_writes(&old, LOST_WRITES_SAVED, old.now - 300000);
+	report_lost_writes(&old, LOST_WRITES_ALL_KEPT, old.now - 5000);
+	w = next_session(&old, 0);
 	g = only_deployment(&w)->groups[0];
 	assert_int_equal(g->kept_count, 1);
 	assert_int_equal(g->kept[0].facts.state, LOST_WRITES_ALL_KEPT);
@@ -405,7 +406,7 @@ static void undecided_writes_stay(void **state)
 	assert_int_equal(g->kept[0].facts.since_ms, old.now - 5000);
 	assert_int_equal(g->kept[0].facts.old_master_id, id_at(&w, 21001));
 	assert_int_equal(count_events(&w, EVENT_WRITES_KEPT, &e), 1);
-	keep(&w, LOST_WRITES_DISMISSED, old.now - 5000);
+	report_lost_writes(&w, LOST_WRITES_DISMISSED, old.now - 5000);
 	assert_int_equal(g->kept_count, 1);
 	assert_int_equal(g->kept[0].facts.state, LOST_WRITES_DISMISSED);
 	world_end(&old);
@@ -415,19 +416,19 @@ static void undecided_writes_stay(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_log_goes_on),
-	    cmocka_unit_test(a_quick_look_first),
-	    cmocka_unit_test(who_watches_for_us),
-	    cmocka_unit_test(another_deployment_has_its_own_past),
-	    cmocka_unit_test(members_of_a_failover),
-	    cmocka_unit_test(a_failover_in_two_halves),
-	    cmocka_unit_test(an_hour_between_two_failovers),
-	    cmocka_unit_test(after_a_reboot),
-	    cmocka_unit_test(graphs_go_on_after_a_gap),
-	    cmocka_unit_test(old_values_are_not_of_now),
-	    cmocka_unit_test(only_what_is_watched),
-	    cmocka_unit_test(a_past_of_all),
-	    cmocka_unit_test(undecided_writes_stay),
+	    cmocka_unit_test(events_and_failovers_are_imported),
+	    cmocka_unit_test(second_import_replaces_first),
+	    cmocka_unit_test(no_gap_is_logged_if_imported_session_still_runs),
+	    cmocka_unit_test(history_of_unrelated_deployment_is_dropped),
+	    cmocka_unit_test(failover_observers_get_current_node_ids),
+	    cmocka_unit_test(failover_spanning_two_sessions_is_merged),
+	    cmocka_unit_test(failovers_an_hour_apart_are_not_merged),
+	    cmocka_unit_test(reboot_shifts_events_and_drops_failovers),
+	    cmocka_unit_test(imported_graphs_continue_after_gap),
+	    cmocka_unit_test(imported_graph_values_do_not_appear_current),
+	    cmocka_unit_test(unmonitored_deployments_are_not_imported),
+	    cmocka_unit_test(history_lacking_a_deployment_is_detected),
+	    cmocka_unit_test(unresolved_lost_writes_are_imported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

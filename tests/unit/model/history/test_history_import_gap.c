@@ -1,4 +1,4 @@
-/* What is told of the six hours in which nobody watched. */
+/* Tests what is logged about a six-hour gap between two sessions. */
 #include "config.h"
 
 #include "base/clock.h"
@@ -9,10 +9,10 @@
 #define HOUR_MS 3600000
 #define GAP_MS  (6 * HOUR_MS)
 
-/* An hour before the session ended: all were started then. */
+/* The uptime of all servers at the end of the previous session. */
 #define STARTED_S 3600
 
-static void says(struct world *w, int port, int run, int64_t uptime_s)
+static void reply_info(struct world *w, int port, int run, int64_t uptime_s)
 {
 	bool is_master = port == 21001;
 
@@ -24,7 +24,7 @@ static void says(struct world *w, int port, int run, int64_t uptime_s)
 			: "master_host:127.0.0.1\r\nmaster_port:21001\r\n" INFO_LINKED);
 }
 
-static struct world later(struct world *old, int target_port)
+static struct world next_session(struct world *old, int target_port)
 {
 	struct world w = {.m = model_new(1000), .now = old->now + GAP_MS};
 
@@ -40,12 +40,12 @@ static void settle(struct world *w)
 		tick(w, 1000);
 }
 
-/* All that changed, in the order of the log. */
-static void changed(const struct world *w, const char *expected)
+/* Asserts that the log has one gap, and the expected changes in this order. */
+static void assert_changes(const struct world *w, const char *expected)
 {
 	const struct event_log *log = model_events(w->m);
 	struct buf all = BUF_INIT;
-	char words[EVENT_DESCRIPTION_BYTES];
+	char text[EVENT_DESCRIPTION_BYTES];
 	size_t gaps = 0;
 
 	for (size_t i = 0; i < event_log_count(log); i++) {
@@ -53,11 +53,11 @@ static void changed(const struct world *w, const char *expected)
 
 		if (e->kind != EVENT_UNWATCHED)
 			continue;
-		event_describe(w->m, e, words);
-		if (strncmp(words, "not watched from ", 17) == 0)
+		event_describe(w->m, e, text);
+		if (strncmp(text, "not watched from ", 17) == 0)
 			gaps++;
 		else
-			buf_addf(&all, "%s\n", words);
+			buf_addf(&all, "%s\n", text);
 	}
 	assert_int_equal(gaps, 1);
 	assert_string_equal(buf_str(&all), expected);
@@ -66,8 +66,8 @@ static void changed(const struct world *w, const char *expected)
 
 #define MEANWHILE "meanwhile "
 
-/* The n-th that is told: port, and so long ago. */
-static void started(const struct world *w, size_t n, int port, int64_t ago_s)
+/* Asserts that the n-th logged restart is that of `port`, ago_s seconds ago. */
+static void assert_restart_logged(const struct world *w, size_t n, int port, int64_t ago_s)
 {
 	const struct event_log *log = model_events(w->m);
 	char addr[40], wall[CLOCK_ISO_BYTES];
@@ -87,35 +87,35 @@ static void started(const struct world *w, size_t n, int port, int64_t ago_s)
 	fail_msg("%d is not told", port);
 }
 
-/* Hours ago, and more than one: 21003 at first, then the master. 21002 went on. */
-static void every_restart(void **state)
+/* 21003 restarted five hours ago, the master two hours ago, and 21002 not at all. */
+static void restarts_during_gap_are_logged_in_order(void **state)
 {
 	struct world old = sentinel_world(), w;
 
 	(void)state;
 	for (int port = 21001; port <= 21003; port++)
-		says(&old, port, port, STARTED_S);
-	w = sentinel_world_in(later(&old, 26001));
-	says(&w, 21001, 31001, 2 * HOUR_MS / 1000);
-	says(&w, 21002, 21002, STARTED_S + GAP_MS / 1000);
-	says(&w, 21003, 31003, 5 * HOUR_MS / 1000);
+		reply_info(&old, port, port, STARTED_S);
+	w = sentinel_world_in(next_session(&old, 26001));
+	reply_info(&w, 21001, 31001, 2 * HOUR_MS / 1000);
+	reply_info(&w, 21002, 21002, STARTED_S + GAP_MS / 1000);
+	reply_info(&w, 21003, 31003, 5 * HOUR_MS / 1000);
 	settle(&w);
 	assert_int_equal(count_events(&w, EVENT_BEFORE, NULL), 2);
-	started(&w, 0, 21003, 5 * HOUR_MS / 1000);
-	started(&w, 1, 21001, 2 * HOUR_MS / 1000);
+	assert_restart_logged(&w, 0, 21003, 5 * HOUR_MS / 1000);
+	assert_restart_logged(&w, 1, 21001, 2 * HOUR_MS / 1000);
 	world_end(&old);
 	world_end(&w);
 }
 
-static void away_and_back(void **state)
+static void epoch_reveals_failovers_when_master_is_unchanged(void **state)
 {
-	struct world old = sentinel_world(), w = sentinel_world_in(later(&old, 26001));
+	struct world old = sentinel_world(), w = sentinel_world_in(next_session(&old, 26001));
 
 	(void)state;
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 2, 0);
 	settle(&w);
-	changed(&w, MEANWHILE "there were 2 failovers by the epoch\n");
+	assert_changes(&w, MEANWHILE "there were 2 failovers by the epoch\n");
 	world_end(&old);
 	world_end(&w);
 }
@@ -124,7 +124,7 @@ static void away_and_back(void **state)
 
 static struct world cluster_later(struct world *old, const char *nodes, int64_t epoch)
 {
-	struct world w = later(old, 7001);
+	struct world w = next_session(old, 7001);
 
 	link_up(&w, 7001);
 	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
@@ -135,7 +135,7 @@ static struct world cluster_later(struct world *old, const char *nodes, int64_t 
 }
 
 /* 7005 has replaced its master, 7002; 7003 gave a hundred slots to 7001. */
-static void masters_and_slots(void **state)
+static void promotion_and_moved_slots_during_gap_are_logged(void **state)
 {
 	struct world old = cluster_world(),
 		     w = cluster_later(
@@ -149,15 +149,16 @@ static void masters_and_slots(void **state)
 			 5);
 
 	(void)state;
-	changed(&w, MEANWHILE "the master moved from 127.0.0.1:7002 to 127.0.0.1:7005\n" MEANWHILE
-			      "100 slots got another owner: 10923-11022\n" MEANWHILE
-			      "the epoch grew by 2: elections, or moved slots\n");
+	assert_changes(&w, MEANWHILE
+		       "the master moved from 127.0.0.1:7002 to 127.0.0.1:7005\n" MEANWHILE
+		       "100 slots got another owner: 10923-11022\n" MEANWHILE
+		       "the epoch grew by 2: elections, or moved slots\n");
 	world_end(&old);
 	world_end(&w);
 }
 
-/* Emptied, it follows the master that took its slots: that one has not replaced it. */
-static void a_shard_that_was_given_up(void **state)
+/* 7002 gave all its slots to 7001 and became its replica, which is not a failover. */
+static void emptied_shard_is_logged_as_moved_slots(void **state)
 {
 	struct world old = cluster_world(),
 		     w = cluster_later(&old,
@@ -170,12 +171,12 @@ static void a_shard_that_was_given_up(void **state)
 				       3);
 
 	(void)state;
-	changed(&w, MEANWHILE "5462 slots got another owner: 5461-10922\n");
+	assert_changes(&w, MEANWHILE "5462 slots got another owner: 5461-10922\n");
 	world_end(&old);
 	world_end(&w);
 }
 
-static void nothing_changed(void **state)
+static void unchanged_cluster_logs_only_the_gap(void **state)
 {
 	struct world old = cluster_world(),
 		     w = cluster_later(&old,
@@ -185,7 +186,7 @@ static void nothing_changed(void **state)
 				       3);
 
 	(void)state;
-	changed(&w, "");
+	assert_changes(&w, "");
 	world_end(&old);
 	world_end(&w);
 }
@@ -193,9 +194,11 @@ static void nothing_changed(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(every_restart),     cmocka_unit_test(away_and_back),
-	    cmocka_unit_test(masters_and_slots), cmocka_unit_test(a_shard_that_was_given_up),
-	    cmocka_unit_test(nothing_changed),
+	    cmocka_unit_test(restarts_during_gap_are_logged_in_order),
+	    cmocka_unit_test(epoch_reveals_failovers_when_master_is_unchanged),
+	    cmocka_unit_test(promotion_and_moved_slots_during_gap_are_logged),
+	    cmocka_unit_test(emptied_shard_is_logged_as_moved_slots),
+	    cmocka_unit_test(unchanged_cluster_logs_only_the_gap),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
