@@ -12,7 +12,7 @@
 
 /* --- zones ------------------------------------------------------------------------------------- */
 
-static bool is_in(const struct zone *z, const struct host *named)
+static bool zone_contains(const struct zone *z, const struct host *named)
 {
 	for (size_t i = 0; i < named->name_count; i++)
 		if (address_pattern_matches(z->pattern, named->names[i]))
@@ -31,7 +31,7 @@ static const char *zone_by_pattern(const struct model *m, const struct node *n)
 		return NULL;
 	host_names_of(n, &named);
 	for (size_t i = 0; i < count; i++)
-		if (zones[i].profile == d->profile && is_in(&zones[i], &named))
+		if (zones[i].profile == d->profile && zone_contains(&zones[i], &named))
 			return zones[i].name;
 	return NULL;
 }
@@ -45,7 +45,7 @@ const char *zone_of(const struct model *m, const struct node *n)
 	return zone || !n->info.availability_zone[0] ? zone : n->info.availability_zone;
 }
 
-/* --- what is lost ------------------------------------------------------------------------------ */
+/* --- impact of losing a fault domain ---------------------------------------------------------- */
 
 const char *fault_domain_impact_at(const struct fault_domain *d, size_t i)
 {
@@ -72,22 +72,22 @@ struct domains {
 static void add_domain(struct domains *all, const char *name, bool is_zone, const struct host *h)
 {
 	struct stop_verdict crash;
-	struct fault_domain *one;
+	struct fault_domain *domain;
 
 	if (h->count == 0)
 		return;
 	all->items = mem_grow(all->items, &all->cap, all->count + 1, sizeof(*all->items));
-	one = &all->items[all->count++];
-	*one = (struct fault_domain){.is_zone = is_zone, .node_id = h->ids[0]};
-	text_format(one->name, sizeof(one->name), "%s", name);
-	host_count(all->m, h, all->now_ms, &one->here);
+	domain = &all->items[all->count++];
+	*domain = (struct fault_domain){.is_zone = is_zone, .node_id = h->ids[0]};
+	text_format(domain->name, sizeof(domain->name), "%s", name);
+	host_count(all->m, h, all->now_ms, &domain->here);
 	stop_check_crash(all->m, h->ids, h->count, all->now_ms, &crash);
 	for (size_t i = 0; i < crash.count; i++) {
 		node_names_apply(all->m, all->d->id, crash.reasons[i].text,
 				 sizeof(crash.reasons[i].text));
-		one->effects[i] = mem_strdup(crash.reasons[i].text);
+		domain->effects[i] = mem_strdup(crash.reasons[i].text);
 	}
-	one->loss = stop_answer_health(crash.answer);
+	domain->loss = stop_answer_health(crash.answer);
 }
 
 static void add_node(struct host *h, uint32_t id)
@@ -96,7 +96,7 @@ static void add_node(struct host *h, uint32_t id)
 	h->ids[h->count++] = id;
 }
 
-/* --- each zone, each host ---------------------------------------------------------------------- */
+/* --- listing zones and hosts ------------------------------------------------------------------ */
 
 static bool is_listed(const struct domains *all, const char *name)
 {
@@ -137,7 +137,7 @@ static void add_zones(struct domains *all)
 		add_zone(all, zone_of(all->m, n));
 }
 
-/* Of a machine's nodes those of this deployment; each is marked in seen. */
+/* Removes the nodes of other deployments from h, and adds the remaining nodes to `seen`. */
 static void keep_members(const struct domains *all, struct host *h, struct host *seen)
 {
 	size_t kept = 0;

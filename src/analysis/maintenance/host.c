@@ -1,4 +1,4 @@
-/* Which nodes run on a machine, by whatever names they are announced. */
+/* Finds the nodes that run on a host, under any of the host's names. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +13,7 @@
 
 /* --- names ------------------------------------------------------------------------------------ */
 
-static bool goes_by(const struct host *h, const char *name, size_t len)
+static bool has_name(const struct host *h, const char *name, size_t len)
 {
 	for (size_t i = 0; i < h->name_count; i++)
 		if (strncasecmp(h->names[i], name, len) == 0 && h->names[i][len] == '\0')
@@ -23,31 +23,31 @@ static bool goes_by(const struct host *h, const char *name, size_t len)
 
 bool host_has_name(const struct host *h, const char *name)
 {
-	return goes_by(h, name, strlen(name));
+	return has_name(h, name, strlen(name));
 }
 
 static void add_name(struct host *h, const char *name, size_t len)
 {
 	if (len == 0 || len >= sizeof(h->names[0]) || h->name_count == HOST_NAMES_MAX ||
-	    goes_by(h, name, len))
+	    has_name(h, name, len))
 		return;
 	memcpy(h->names[h->name_count], name, len);
 	h->names[h->name_count++][len] = '\0';
 }
 
-/* What the node is announced by, and what that stands for. How a target was written says nothing:
- * one forwarding host may lead to many machines. */
+/* Visits the node's announced host names and their resolved addresses, until `visit` returns true.
+ * The dialled address is skipped, because one forwarding host may lead to many machines. */
 static bool each_name(const struct node *n, struct host *h,
-		      bool (*look)(struct host *, const char *, size_t))
+		      bool (*visit)(struct host *, const char *, size_t))
 {
 	const char *at = endpoint_is_set(&n->dial) ? "" : n->host_addrs;
-	if (look(h, n->addr.host, strlen(n->addr.host)))
+	if (visit(h, n->addr.host, strlen(n->addr.host)))
 		return true;
-	if (n->member && look(h, n->member->hostname, strlen(n->member->hostname)))
+	if (n->member && visit(h, n->member->hostname, strlen(n->member->hostname)))
 		return true;
 	for (size_t len; *at != '\0'; at += len, at += *at == ' ') {
 		len = strcspn(at, " ");
-		if (look(h, at, len))
+		if (visit(h, at, len))
 			return true;
 	}
 	return false;
@@ -55,7 +55,7 @@ static bool each_name(const struct node *n, struct host *h,
 
 static bool is_known_name(struct host *h, const char *name, size_t len)
 {
-	return len > 0 && goes_by(h, name, len);
+	return len > 0 && has_name(h, name, len);
 }
 
 static bool learn_name(struct host *h, const char *name, size_t len)
@@ -99,8 +99,8 @@ void host_names_of(const struct node *n, struct host *out)
 	each_name(n, out, learn_name);
 }
 
-/* Each name that is new may lead to more nodes, and these to more names: mostly there is one. */
-static void gather(const struct model *m, struct host *h)
+/* Collects the host's nodes. Repeats while they add new host names, which may match more nodes. */
+static void collect_nodes(const struct model *m, struct host *h)
 {
 	size_t known = 0;
 	while (known != h->name_count) {
@@ -123,15 +123,15 @@ bool host_of(const struct model *m, const struct node *n, struct host *out)
 	memset(out, 0, sizeof(*out));
 	text_format(out->name, sizeof(out->name), "%s", n->addr.host);
 	host_names_of(n, out);
-	gather(m, out);
+	collect_nodes(m, out);
 	return out->count > 0;
 }
 
-/* By a host label or an announced host; else by a node's name, or as a target was written. */
-static const struct node *node_typed(const struct model *m, const char *typed)
+/* Matches a host label or an announced host first, else a node's name or dialled host. */
+static const struct node *find_node_by_host_name(const struct model *m, const char *typed)
 {
 	struct host wanted = {.count = 0};
-	const struct node *n, *written = NULL;
+	const struct node *n, *fallback = NULL;
 	struct endpoint ep;
 	size_t cursor = 0;
 	add_name(&wanted, typed, strlen(typed));
@@ -142,14 +142,14 @@ static const struct node *node_typed(const struct model *m, const char *typed)
 			return n;
 		if (node_has_name(n, typed) ||
 		    is_known_name(&wanted, n->dial.host, strlen(n->dial.host)))
-			written = n;
+			fallback = n;
 	}
-	return written;
+	return fallback;
 }
 
 bool host_by_name(const struct model *m, const char *typed, struct host *out)
 {
-	const struct node *n = node_typed(m, typed);
+	const struct node *n = find_node_by_host_name(m, typed);
 	memset(out, 0, sizeof(*out));
 	return n && host_of(m, n, out);
 }
@@ -163,29 +163,30 @@ void host_free(struct host *h)
 
 /* --- after a reboot --------------------------------------------------------------------------- */
 
-size_t host_count_ready_nodes(const struct model *m, const struct host *h, char *waits, size_t size)
+size_t host_count_ready_nodes(const struct model *m, const struct host *h, char *wait_text,
+			      size_t size)
 {
-	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_TEXT_BYTES];
-	size_t back = 0;
-	waits[0] = '\0';
+	char addr[ENDPOINT_TEXT_BYTES], text[REJOIN_TEXT_BYTES];
+	size_t ready = 0;
+	wait_text[0] = '\0';
 	for (size_t i = 0; i < h->count; i++) {
 		const struct node *n = model_node(m, h->ids[i]);
 		struct rejoin r;
 		if (!n)
 			continue;
 		rejoin_of(m, n, NULL, &r);
-		back += r.state == REJOIN_READY;
-		if (r.state != REJOIN_READY && waits[0] == '\0')
-			text_format(waits, size, "%s %s", endpoint_format(&n->addr, addr),
-				    rejoin_text(m, n, NULL, &r, words));
+		ready += r.state == REJOIN_READY;
+		if (r.state != REJOIN_READY && wait_text[0] == '\0')
+			text_format(wait_text, size, "%s %s", endpoint_format(&n->addr, addr),
+				    rejoin_text(m, n, NULL, &r, text));
 	}
-	return back;
+	return ready;
 }
 
 /* --- the verdict on a reboot ------------------------------------------------------------------ */
 
-/* INFO counts all connections but those of replicas: a Sentinel has two, a replica one to its
- * master, and redoubt is a client as well. */
+/* Estimates the application clients: connected_clients minus two connections per Sentinel, a
+ * replica's link to its master, and redoubt's own connections. */
 static int64_t clients_of(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -215,9 +216,9 @@ static void count_nodes(const struct model *m, const struct host *h, int64_t now
 		v->sentinels += n->is_sentinel;
 		if (n->is_sentinel)
 			continue;
-		bool leads = node_is_serving_master(m, model_group(m, n->group_id), n);
-		v->masters += leads;
-		v->replicas += !leads;
+		bool is_master = node_is_serving_master(m, model_group(m, n->group_id), n);
+		v->masters += is_master;
+		v->replicas += !is_master;
 		clients = clients_of(m, n, now_ms);
 		if (clients != FACT_UNKNOWN)
 			v->clients = v->clients == FACT_UNKNOWN ? clients : v->clients + clients;

@@ -85,8 +85,8 @@ size_t host_plan_switchovers(const struct model *m, const struct host *h, int64_
 bool host_replica_is_ready(const struct model *m, const struct node *n, char *why, size_t size);
 
 /* Returns the number of the host's nodes that are ready after a restart (rejoin.h). Describes the
- * first node that is not ready in the buffer `waits`. */
-size_t host_count_ready_nodes(const struct model *m, const struct host *h, char *waits,
+ * first node that is not ready in the buffer `wait_text`. */
+size_t host_count_ready_nodes(const struct model *m, const struct host *h, char *wait_text,
 			      size_t size);
 
 #endif

@@ -1,4 +1,4 @@
-/* Which masters of a machine can be moved to another one, and to which replica. */
+/* Chooses a replica on another host for each master of a host. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -31,9 +31,9 @@ bool node_is_serving_master(const struct model *m, const struct group *g, const 
 	return node_is_master_of(m, n, g) && !node_is_former_master(n);
 }
 
-/* The rules' reasons go before ours: they are what the server will say. */
-static bool can_take_over(const struct model *m, const struct forecast_replica *r,
-			  const struct node *n, char *why, size_t size)
+/* True if the replica is ready and the failover rules allow it. Otherwise writes the reason. */
+static bool can_be_promoted(const struct model *m, const struct forecast_replica *r,
+			    const struct node *n, char *why, size_t size)
 {
 	char reasons[FORECAST_REASONS_BYTES], addr[ENDPOINT_TEXT_BYTES], state[SENTENCE_BYTES];
 	bool ready = host_replica_is_ready(m, n, state, sizeof(state));
@@ -48,9 +48,9 @@ static bool can_take_over(const struct model *m, const struct forecast_replica *
 	return false;
 }
 
-/* A replica of a replica there loses its master's data with it. */
-static bool is_fed_through(const struct model *m, const struct host *h, const struct group *g,
-			   const struct node *n, char *why, size_t size)
+/* True if n replicates from a replica on host h, and so is cut off when h stops. */
+static bool replicates_via_host(const struct model *m, const struct host *h, const struct group *g,
+				const struct node *n, char *why, size_t size)
 {
 	const struct node *up = model_node(m, n->upstream_id);
 	char addr[ENDPOINT_TEXT_BYTES];
@@ -61,9 +61,10 @@ static bool is_fed_through(const struct model *m, const struct host *h, const st
 	return true;
 }
 
-/* A crash does not ask for it. */
-static bool is_no_worse(const struct model *m, const struct group *g, const struct node *n,
-			enum forecast_case which, struct successor *s, char *why, size_t size)
+/* False if a switchover to n would harm clients. A failover after a crash has no such check. */
+static bool is_safe_for_clients(const struct model *m, const struct group *g, const struct node *n,
+				enum forecast_case which, struct successor *s, char *why,
+				size_t size)
 {
 	*s = (struct successor){.state = SUCCESSOR_FINE};
 	if (which == FORECAST_MANUAL)
@@ -78,7 +79,7 @@ const struct node *host_replica_elsewhere(const struct model *m, const struct ho
 					  int64_t now_ms, bool *worse, char *why, size_t size)
 {
 	struct forecast *f = mem_alloc(sizeof(*f));
-	const struct node *found = NULL, *costs = NULL;
+	const struct node *found = NULL, *fallback = NULL;
 	size_t here = 0;
 	bool any_worse = false;
 	why[0] = '\0';
@@ -91,21 +92,22 @@ const struct node *host_replica_elsewhere(const struct model *m, const struct ho
 			here += n != NULL;
 			continue;
 		}
-		bool goes_too =
-		    which == FORECAST_CRASH && is_fed_through(m, h, g, n, reason, sizeof(reason));
-		if (!goes_too && can_take_over(m, &f->replicas[i], n, reason, sizeof(reason)) &&
-		    is_no_worse(m, g, n, which, &s, reason, sizeof(reason))) {
+		bool loses_upstream = which == FORECAST_CRASH &&
+				      replicates_via_host(m, h, g, n, reason, sizeof(reason));
+		if (!loses_upstream &&
+		    can_be_promoted(m, &f->replicas[i], n, reason, sizeof(reason)) &&
+		    is_safe_for_clients(m, g, n, which, &s, reason, sizeof(reason))) {
 			if (s.state != SUCCESSOR_HAS_DRAWBACK)
 				found = n;
-			else if (!costs)
-				costs = n;
+			else if (!fallback)
+				fallback = n;
 		} else if (why[0] == '\0' || (s.state == SUCCESSOR_WORSE && !any_worse)) {
-			/* What has to be changed there is more use than which others are down. */
+			/* Prefers a reason that the operator can fix to "replica is down". */
 			text_format(why, size, "%s", reason);
 		}
 		any_worse |= s.state == SUCCESSOR_WORSE;
 	}
-	found = found ? found : costs;
+	found = found ? found : fallback;
 	if (found && which == FORECAST_MANUAL) {
 		bool writable = successor_leaves_writable(m, g, why, size);
 		any_worse |= writable;
@@ -122,8 +124,8 @@ const struct node *host_replica_elsewhere(const struct model *m, const struct ho
 	return found;
 }
 
-/* Whichever the Sentinels take, no client is worse off. */
-static bool all_are_fit(const struct model *m, const struct group *g)
+/* True if clients are unharmed whichever replica the Sentinels promote. */
+static bool all_replicas_are_suitable(const struct model *m, const struct group *g)
 {
 	for (size_t i = 0; i < g->member_count; i++) {
 		struct successor s;
@@ -139,7 +141,7 @@ static size_t count_choices(const struct model *m, const struct host *h, const s
 	size_t here = 0;
 	for (size_t i = 0; i < g->member_count; i++)
 		here += host_has(h, model_node_resolve(m, g->member_ids[i]));
-	return here == 1 && all_are_fit(m, g) ? g->member_count - 1 : 0;
+	return here == 1 && all_replicas_are_suitable(m, g) ? g->member_count - 1 : 0;
 }
 
 static bool is_nearest(const struct model *m, const struct host *h, const struct group *g,
@@ -150,14 +152,14 @@ static bool is_nearest(const struct model *m, const struct host *h, const struct
 	return nearby_farther_equal(m, g, &f, to, h) != NULL;
 }
 
-static void tell_price(const struct model *m, const struct group *g, const struct node *to,
-		       struct host_switchover *move)
+static void describe_drawback(const struct model *m, const struct group *g, const struct node *to,
+			      struct host_switchover *switchover)
 {
 	struct successor s;
 	successor_of(m, g, to, true, &s);
-	move->why[0] = '\0';
+	switchover->why[0] = '\0';
 	if (s.state != SUCCESSOR_WORSE && s.cure[0] != '\0')
-		successor_text(to, &s, move->why, sizeof(move->why));
+		successor_text(to, &s, switchover->why, sizeof(switchover->why));
 }
 
 size_t host_plan_switchovers(const struct model *m, const struct host *h, int64_t now_ms,
@@ -171,17 +173,18 @@ size_t host_plan_switchovers(const struct model *m, const struct host *h, int64_
 		if (!n || !node_is_serving_master(m, g, n))
 			continue;
 		*out = mem_grow(*out, &cap, count + 1, sizeof(**out));
-		struct host_switchover *move = &(*out)[count++];
-		*move = (struct host_switchover){
+		struct host_switchover *switchover = &(*out)[count++];
+		*switchover = (struct host_switchover){
 		    .deployment_id = g->deployment_id, .group_id = g->id, .from_id = n->id};
-		memcpy(move->name, g->name, sizeof(move->name));
-		const struct node *to = host_replica_elsewhere(
-		    m, h, g, FORECAST_MANUAL, now_ms, &move->worse, move->why, sizeof(move->why));
-		move->to_id = to ? to->id : 0;
-		move->choices = to ? count_choices(m, h, g) : 0;
-		move->nearest = to && is_nearest(m, h, g, to, now_ms);
+		memcpy(switchover->name, g->name, sizeof(switchover->name));
+		const struct node *to =
+		    host_replica_elsewhere(m, h, g, FORECAST_MANUAL, now_ms, &switchover->worse,
+					   switchover->why, sizeof(switchover->why));
+		switchover->to_id = to ? to->id : 0;
+		switchover->choices = to ? count_choices(m, h, g) : 0;
+		switchover->nearest = to && is_nearest(m, h, g, to, now_ms);
 		if (to)
-			tell_price(m, g, to, move);
+			describe_drawback(m, g, to, switchover);
 	}
 	return count;
 }

@@ -10,19 +10,19 @@
 
 /* --- distance --------------------------------------------------------------------------------- */
 
-/* The operator's word that two servers share a zone counts more than a measurement. */
+/* A zone shared with the master takes precedence over the measured round-trip time. */
 static enum distance distance_of(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct node *master = model_node(m, g->master_id);
 
 	if (!master || !node_answers(master))
 		return DISTANCE_UNKNOWN;
-	const char *home = zone_of(m, master), *own = zone_of(m, n);
+	const char *master_zone = zone_of(m, master), *own = zone_of(m, n);
 	enum distance measured = distance_measured(master, n);
 
-	if (!home || !own)
+	if (!master_zone || !own)
 		return measured;
-	if (strcmp(home, own) == 0)
+	if (strcmp(master_zone, own) == 0)
 		return DISTANCE_NEAR;
 	return measured == DISTANCE_FAR ? DISTANCE_FAR : DISTANCE_OTHER_ZONE;
 }

@@ -9,8 +9,9 @@
 #include "model/acl_users.h"
 #include "model/version.h"
 
-/* A stored line is "app default;0;noeviction;?;": the users, then each value. The parser lets no semicolon into them. */
-#define NOT_TOLD "?"
+/* A stored line is "app default;0;noeviction;?;": the users, then each setting's value. The parser
+ * ensures that no value contains a semicolon. */
+#define NOT_REPORTED "?"
 
 bool settings_serialize(const struct node *n, char out[static SETTINGS_LINE_BYTES])
 {
@@ -21,12 +22,13 @@ bool settings_serialize(const struct node *n, char out[static SETTINGS_LINE_BYTE
 		const char *value = settings_value(n, settings_name(i));
 		size_t len = strlen(out);
 
-		text_format(out + len, SETTINGS_LINE_BYTES - len, "%s;", value ? value : NOT_TOLD);
+		text_format(out + len, SETTINGS_LINE_BYTES - len, "%s;",
+			    value ? value : NOT_REPORTED);
 	}
 	return true;
 }
 
-/* Takes the next value off a stored line. One without its end was cut, and is not taken. */
+/* Reads the next value of a stored line. A value without its ';' is truncated, and rejected. */
 static bool next_stored(const char **line, char *out, size_t size)
 {
 	const char *end = strchr(*line, ';');
@@ -38,8 +40,8 @@ static bool next_stored(const char **line, char *out, size_t size)
 	return true;
 }
 
-static void add(struct setting_changes *out, enum setting_change_kind kind, const char *name,
-		const char *before, const char *now)
+static void add_change(struct setting_changes *out, enum setting_change_kind kind, const char *name,
+		       const char *before, const char *now)
 {
 	struct setting_change *c;
 
@@ -61,10 +63,10 @@ static void add_users_missing(struct setting_changes *out, enum setting_change_k
 
 	while (in[0] && acl_users_next(&list, name))
 		if (!acl_users_contain(in, name))
-			add(out, kind, name, "", "");
+			add_change(out, kind, name, "", "");
 }
 
-/* A cluster ignores `databases`: Redis 8 reports 1 there, and older ones what their file says. */
+/* A cluster ignores `databases`: Redis 8 reports 1, older versions the configured value. */
 static bool has_effect(const struct node *n, const char *name)
 {
 	return n->info.mode != MODE_CLUSTER || strcmp(name, "databases") != 0;
@@ -84,16 +86,16 @@ void settings_compare(const char *stored, const struct node *n, struct setting_c
 	     (name = settings_name(i)) && next_stored(&stored, before, sizeof(before)); i++) {
 		const char *now = settings_value(n, name);
 
-		if (now && has_effect(n, name) && strcmp(before, NOT_TOLD) != 0 &&
+		if (now && has_effect(n, name) && strcmp(before, NOT_REPORTED) != 0 &&
 		    strcmp(before, now) != 0)
-			add(out, SETTING_CHANGED, name, before, now);
+			add_change(out, SETTING_CHANGED, name, before, now);
 	}
 	add_users_missing(out, SETTING_USER_NEW, n->settings->users, users);
 }
 
-/* --- against the other members -------------------------------------------------------------------- */
+/* --- comparison with the other members -------------------------------------------------------- */
 
-/* Returns the next other member of its set whose settings were read. */
+/* Returns the next other member of n's group whose settings have been read. */
 static const struct node *next_peer(const struct model *m, const struct node *n, size_t *at)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -107,7 +109,8 @@ static const struct node *next_peer(const struct model *m, const struct node *n,
 	return NULL;
 }
 
-/* Releases differ in these defaults: config.c of Redis 6.2, 7.0 and Valkey 8.0. */
+/* True if a and b run different releases, and the setting's default varies between releases
+ * (config.c of Redis 6.2, 7.0 and Valkey 8.0). */
 static bool differs_by_release(const struct node *a, const struct node *b, const char *name)
 {
 	struct version release = version_of(a);
@@ -118,7 +121,8 @@ static bool differs_by_release(const struct node *a, const struct node *b, const
 		strncmp(name, "lazyfree-", strlen("lazyfree-")) == 0);
 }
 
-/* Returns the value at another member; NULL if one has the same, or none has told. */
+/* Returns another member's differing value; NULL if any member has n's value, or none reported the
+ * setting. */
 static const char *value_elsewhere(const struct model *m, const struct node *n, const char *name)
 {
 	const char *own = settings_value(n, name), *other = NULL;
@@ -138,14 +142,14 @@ static const char *value_elsewhere(const struct model *m, const struct node *n, 
 static bool user_is_only_here(const struct model *m, const struct node *n, const char *user)
 {
 	const struct node *peer;
-	bool told = false;
+	bool users_known = false;
 
 	for (size_t at = 0; (peer = next_peer(m, n, &at));) {
 		if (acl_users_contain(peer->settings->users, user))
 			return false;
-		told |= peer->settings->users[0] != '\0';
+		users_known |= peer->settings->users[0] != '\0';
 	}
-	return told;
+	return users_known;
 }
 
 static void add_unwritten(struct setting_changes *out, const char *command, int64_t count)
@@ -155,7 +159,7 @@ static void add_unwritten(struct setting_changes *out, const char *command, int6
 	if (count > 1)
 		text_format(times, sizeof(times), "%s times", units_count(count, number));
 	if (count > 0)
-		add(out, SETTING_UNWRITTEN, command, "", times);
+		add_change(out, SETTING_UNWRITTEN, command, "", times);
 }
 
 void settings_unique_to_node(const struct model *m, const struct node *n,
@@ -170,13 +174,13 @@ void settings_unique_to_node(const struct model *m, const struct node *n,
 		return;
 	for (const char *list = n->settings->users; acl_users_next(&list, user);)
 		if (user_is_only_here(m, n, user))
-			add(out, SETTING_USER_ONLY_HERE, user, "", "");
+			add_change(out, SETTING_USER_ONLY_HERE, user, "", "");
 	users = out->count;
 	for (size_t i = 0; (name = settings_name(i)); i++) {
 		const char *other = value_elsewhere(m, n, name);
 
 		if (other && has_effect(n, name))
-			add(out, SETTING_ONLY_HERE, name, other, settings_value(n, name));
+			add_change(out, SETTING_ONLY_HERE, name, other, settings_value(n, name));
 	}
 	if (out->count == users)
 		add_unwritten(out, "CONFIG SET", n->settings->sets);
@@ -184,9 +188,9 @@ void settings_unique_to_node(const struct model *m, const struct node *n,
 		add_unwritten(out, "ACL SETUSER or DELUSER", n->settings->user_sets);
 }
 
-/* --- words ---------------------------------------------------------------------------------------- */
+/* --- text ------------------------------------------------------------------------------------- */
 
-#define SAY(...) text_format(out, SETTING_TEXT_BYTES, __VA_ARGS__)
+#define FORMAT_OUT(...) text_format(out, SETTING_TEXT_BYTES, __VA_ARGS__)
 
 static bool counts_bytes(const char *name)
 {
@@ -220,18 +224,19 @@ const char *setting_change_text(const struct setting_change *c, char out[static 
 		now = c->now;
 	}
 	if (c->kind == SETTING_CHANGED)
-		SAY("came back with another %s: %s before, %s now", c->name, before, now);
+		FORMAT_OUT("came back with another %s: %s before, %s now", c->name, before, now);
 	else if (c->kind == SETTING_USER_LOST)
-		SAY("came back without the user %s", c->name);
+		FORMAT_OUT("came back without the user %s", c->name);
 	else if (c->kind == SETTING_USER_NEW)
-		SAY("came back with a new user %s", c->name);
+		FORMAT_OUT("came back with a new user %s", c->name);
 	else if (c->kind == SETTING_UNWRITTEN)
-		SAY("ran %s %s and never wrote its file: a restart can undo that", c->name, c->now);
+		FORMAT_OUT("ran %s %s and never wrote its file: a restart can undo that", c->name,
+			   c->now);
 	else if (c->kind == SETTING_ONLY_HERE)
-		SAY("has its own %s (%s, elsewhere %s), which may be in no file", c->name, now,
-		    before);
+		FORMAT_OUT("has its own %s (%s, elsewhere %s), which may be in no file", c->name,
+			   now, before);
 	else
-		SAY("alone has the user %s, which may be in no file", c->name);
+		FORMAT_OUT("alone has the user %s, which may be in no file", c->name);
 	return out;
 }
 
@@ -241,12 +246,12 @@ const char *settings_limit_text(const struct node *n, char out[static SETTING_TE
 	if (n->is_sentinel || n->info_at_ms == 0)
 		return out;
 	if (settings_are_read(n) && n->settings->count == 0)
-		SAY("refuses CONFIG GET: its settings cannot be compared");
+		FORMAT_OUT("refuses CONFIG GET: its settings cannot be compared");
 	else if (n->info.has_config_file == 0)
-		SAY("has no configuration file: a restart loses every CONFIG SET");
+		FORMAT_OUT("has no configuration file: a restart loses every CONFIG SET");
 	else if (n->rewrites_fail)
-		SAY("cannot write its configuration file: a restart loses every CONFIG SET");
+		FORMAT_OUT("cannot write its configuration file: a restart loses every CONFIG SET");
 	else if (settings_are_read(n) && !n->settings->users[0])
-		SAY("does not list its users: they cannot be compared");
+		FORMAT_OUT("does not list its users: they cannot be compared");
 	return out;
 }

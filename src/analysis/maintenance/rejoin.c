@@ -12,10 +12,10 @@
 #include "model/replication/full_resync.h"
 #include "analysis/replication/lag.h"
 
-/* The start of a process is known to a second, and a reply takes its time. */
+/* Allows for the one-second resolution of the uptime, and for the reply's latency. */
 #define START_SLACK_MS 900
-/* The count of failed commands has to stand still for so long. */
-#define ERRORS_STILL_MS 3000
+/* A replica is ready only once its count of failed commands has not changed for this long. */
+#define ERRORS_STABLE_MS 3000
 
 void rejoin_record_wait(struct rejoin *r, enum rejoin_state state, enum rejoin_wait wait,
 			const struct node *other)
@@ -79,11 +79,11 @@ static void check_data(const struct model *m, const struct node *n, const struct
 	else if (!catch_up_is_proved(n, master))
 		rejoin_record_wait(r, s->behind ? REJOIN_WAITS : REJOIN_UNPROVED, WAIT_OFFSET,
 				   master);
-	/* Keys that expire may be gone between the two answers. */
+	/* Ignores keys with a TTL, which may expire between the two INFO replies. */
 	if (n->info.keys == 0 && master->info.keys > 0 &&
 	    master->info.keys > master->info.volatile_keys)
 		rejoin_record_wait(r, REJOIN_WAITS, WAIT_DATA, master);
-	if (s->errors_ms != 0 && n->info_at_ms - s->errors_ms < ERRORS_STILL_MS)
+	if (s->errors_ms != 0 && n->info_at_ms - s->errors_ms < ERRORS_STABLE_MS)
 		rejoin_record_wait(r, s->errors_grew ? REJOIN_WAITS : REJOIN_UNPROVED,
 				   WAIT_COMMANDS, master);
 }
@@ -92,16 +92,17 @@ static void check_replica(const struct model *m, const struct node *n, const str
 			  struct rejoin *r)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	/* Sentinels and clusters turn a server to the master by themselves. */
-	enum rejoin_state astray = d && d->kind == KIND_REPLICATION ? REJOIN_STUCK : REJOIN_WAITS;
+	/* Sentinels and clusters repoint a server to the master automatically. */
+	enum rejoin_state wrong_role_state =
+	    d && d->kind == KIND_REPLICATION ? REJOIN_STUCK : REJOIN_WAITS;
 	if (!master || !node_answers(master))
 		rejoin_record_wait(
 		    r, master && peer_report_is_up(m, master) ? REJOIN_UNPROVED : REJOIN_WAITS,
 		    WAIT_MASTER, master);
 	else if (n->info.role != ROLE_REPLICA)
-		rejoin_record_wait(r, astray, WAIT_DEMOTION, master);
+		rejoin_record_wait(r, wrong_role_state, WAIT_DEMOTION, master);
 	else if (model_node_resolve(m, n->upstream_id) != master->id)
-		rejoin_record_wait(r, astray, WAIT_FOLLOWING, master);
+		rejoin_record_wait(r, wrong_role_state, WAIT_FOLLOWING, master);
 	else if (n->info.master_link_up != 1 || n->info.sync_in_progress == 1)
 		check_link(m, n, master, r);
 	else
@@ -121,17 +122,18 @@ static void check_master(const struct model *m, const struct group *g, const str
 		rejoin_record_wait(r, REJOIN_STUCK, WAIT_DATA, NULL);
 }
 
-/* A master that starts from a replica's file keeps the id of that history as its second one. */
-static bool has_parted_from(const struct node *n, const struct node *other)
+/* A master that starts from a replica's RDB file has the old replication id as replid2. */
+static bool has_diverged_from(const struct node *n, const struct node *other)
 {
 	return n->info.second_repl_offset > 0 &&
 	       (strcmp(n->info.replid2, other->info.replid) == 0 ||
 		strcmp(n->info.replid2, other->info.replid2) == 0);
 }
 
-/* Nobody lists a plain set's replica that was started without replicaof: it looks like a set of its own. */
-static void check_loner(const struct model *m, const struct deployment *own, const struct node *n,
-			struct rejoin *r)
+/* Detects a standalone replica that was restarted without replicaof. No master lists such a server,
+ * so it looks like a separate deployment. */
+static void check_lone_master(const struct model *m, const struct deployment *own,
+			      const struct node *n, struct rejoin *r)
 {
 	const struct deployment *d;
 	size_t cursor = 0;
@@ -142,7 +144,7 @@ static void check_loner(const struct model *m, const struct deployment *own, con
 		    !other || !node_answers(other) ||
 		    rejoin_started_ms(other) > rejoin_started_ms(n))
 			continue;
-		if (has_parted_from(n, other))
+		if (has_diverged_from(n, other))
 			rejoin_record_wait(r, REJOIN_STUCK, WAIT_DEMOTION, other);
 		else if (n->info.keys == 0 && other->info.keys > 0)
 			rejoin_record_wait(r, REJOIN_STUCK, WAIT_DATA, other);
@@ -153,14 +155,14 @@ static void check_loner(const struct model *m, const struct deployment *own, con
 
 /* --- a cluster -------------------------------------------------------------------------------- */
 
-/* True if the list was read before n started, and so describes its old process. */
-static bool list_is_older(const struct node *by, const struct node *n)
+/* True if the CLUSTER NODES reply of `by` is missing, or predates its reconnect or n's start. */
+static bool node_list_is_stale(const struct node *by, const struct node *n)
 {
 	return by->member->self_ms == 0 || by->member->self_ms < by->link.since_ms ||
 	       by->member->self_ms < rejoin_started_ms(n);
 }
 
-static bool lists_it_well(const struct model *m, const struct node *by, const struct node *n)
+static bool lists_as_connected(const struct model *m, const struct node *by, const struct node *n)
 {
 	return node_listing_of(m, by, n) == LISTED_REACHED &&
 	       !(by->member->unlinked & CLUSTER_UNLINKED_BIT(n->id));
@@ -169,11 +171,11 @@ static bool lists_it_well(const struct model *m, const struct node *by, const st
 bool rejoin_needs_cluster_nodes(const struct model *m, const struct node *by, const struct node *n)
 {
 	return by != n && cluster_node_responds(by) &&
-	       (list_is_older(by, n) || !lists_it_well(m, by, n));
+	       (node_list_is_stale(by, n) || !lists_as_connected(m, by, n));
 }
 
 static void check_cluster(const struct model *m, const struct deployment *d, const struct node *n,
-			  bool of_all, struct rejoin *r)
+			  bool needs_all_peers, struct rejoin *r)
 {
 	const struct node *by;
 	size_t cursor = 0;
@@ -185,12 +187,12 @@ static void check_cluster(const struct model *m, const struct deployment *d, con
 		if (by == n || !by->member)
 			continue;
 		if (!cluster_node_responds(by)) {
-			if (of_all && node_is_out_of_reach(by) && peer_report_is_up(m, by))
+			if (needs_all_peers && node_is_out_of_reach(by) && peer_report_is_up(m, by))
 				rejoin_record_wait(r, REJOIN_UNPROVED, WAIT_CLUSTER_NODES, by);
-		} else if (list_is_older(by, n)) {
-			if (of_all)
+		} else if (node_list_is_stale(by, n)) {
+			if (needs_all_peers)
 				rejoin_record_wait(r, REJOIN_UNPROVED, WAIT_CLUSTER_NODES, by);
-		} else if (!lists_it_well(m, by, n)) {
+		} else if (!lists_as_connected(m, by, n)) {
 			rejoin_record_wait(r, REJOIN_WAITS, WAIT_CLUSTER_NODES, by);
 		}
 	}
@@ -217,7 +219,7 @@ static void check_server(const struct model *m, const struct deployment *d, cons
 	else if (d->kind == KIND_CLUSTER)
 		check_cluster(m, d, n, goal || d->member_count <= CLAIMS_KEPT_NODES, r);
 	else if (goal && master == n && d->member_count == 1)
-		check_loner(m, d, n, r);
+		check_lone_master(m, d, n, r);
 	r->group_id = n->group_id;
 }
 
@@ -238,7 +240,7 @@ static void check_sentinel(const struct model *m, const struct deployment *d, co
 	}
 }
 
-static bool refuses_us(const struct node *n)
+static bool rejects_login(const struct node *n)
 {
 	enum server_error e = n->link.error;
 	return e == ERROR_NOAUTH || e == ERROR_WRONGPASS || e == ERROR_NO_PASSWORD_SET ||
@@ -253,7 +255,7 @@ void rejoin_of(const struct model *m, const struct node *n, const struct rejoin_
 	const struct node *stale;
 	*out = (struct rejoin){.state = REJOIN_READY};
 	if (!d || !node_answers(n)) {
-		if (refuses_us(n))
+		if (rejects_login(n))
 			rejoin_record_wait(out, REJOIN_UNPROVED, WAIT_LOGIN, NULL);
 		else if (node_is_out_of_reach(n) && peer_report_is_up(m, n))
 			rejoin_record_wait(out, REJOIN_UNPROVED, WAIT_ACCESS, NULL);

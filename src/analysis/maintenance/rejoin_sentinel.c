@@ -10,15 +10,17 @@
 #define ANSWER_FRESH_MS 2000
 #define DOWN_FLAGS      ((uint32_t)SFLAG_S_DOWN | SFLAG_O_DOWN | SFLAG_DISCONNECTED)
 
-/* A list that came by an earlier connection to either of the two may be of an earlier process. */
-static bool is_of_now(int64_t at_ms, const struct node *by, const struct node *about)
+/* True if a reply at at_ms is no older than redoubt's connections to both nodes. An older reply may
+ * describe an earlier process. */
+static bool is_current(int64_t at_ms, const struct node *by, const struct node *about)
 {
 	return at_ms != 0 && at_ms >= by->link.since_ms && at_ms >= about->link.since_ms;
 }
 
-/* Notes a Sentinel that runs, but cannot be asked. One that is down has no say. */
-static void check_unasked(const struct model *m, const struct group *g, enum rejoin_wait wait,
-			  struct rejoin *r)
+/* A Sentinel that is up but never replied to redoubt leaves readiness unproved. Sentinels that are
+ * down are ignored. */
+static void check_unqueried_sentinels(const struct model *m, const struct group *g,
+				      enum rejoin_wait wait, struct rejoin *r)
 {
 	for (size_t i = 0; i < g->peer_count; i++) {
 		const struct node *peer = model_node(m, g->peers[i].node_id);
@@ -34,21 +36,21 @@ static bool knows_process(const struct listed_facts *f, const struct node *n)
 	return !(f->flags & DOWN_FLAGS) && strcmp(f->run_id, n->run_id) == 0;
 }
 
-static enum rejoin_state listing_of(const struct model *m, const struct group *g,
-				    const struct sentinel_view *v, const struct node *by,
-				    const struct node *n)
+static enum rejoin_state listing_state(const struct model *m, const struct group *g,
+				       const struct sentinel_view *v, const struct node *by,
+				       const struct node *n)
 {
-	bool leads = node_is_master_of(m, n, g);
+	bool is_master = node_is_master_of(m, n, g);
 	const struct member_view *listed = member_view_find(v->replicas, v->replica_count, n->id);
 	const struct listed_facts master = listed_facts_of(&v->facts);
-	const struct listed_facts *f = leads ? &master : listed ? &listed->facts : NULL;
+	const struct listed_facts *f = is_master ? &master : listed ? &listed->facts : NULL;
 	/* Sentinels leave a replica with replica-announced no out of their answers. */
-	if (!leads && n->info.replica_announced == 0)
+	if (!is_master && n->info.replica_announced == 0)
 		return REJOIN_READY;
 	if (f && knows_process(f, n))
 		return REJOIN_READY;
-	return is_of_now(leads ? v->at_ms : v->replicas_at_ms, by, n) ? REJOIN_WAITS
-								      : REJOIN_UNPROVED;
+	return is_current(is_master ? v->at_ms : v->replicas_at_ms, by, n) ? REJOIN_WAITS
+									   : REJOIN_UNPROVED;
 }
 
 void rejoin_check_listed(const struct model *m, const struct group *g, const struct node *n,
@@ -61,16 +63,17 @@ void rejoin_check_listed(const struct model *m, const struct group *g, const str
 		if (!by || !group_view_answers(m, v))
 			continue;
 		answering++;
-		rejoin_record_wait(r, listing_of(m, g, v, by, n), WAIT_SENTINELS, by);
+		rejoin_record_wait(r, listing_state(m, g, v, by, n), WAIT_SENTINELS, by);
 	}
 	if (answering == 0)
 		rejoin_record_wait(r, REJOIN_WAITS, WAIT_SENTINELS, NULL);
-	check_unasked(m, g, WAIT_SENTINELS, r);
+	check_unqueried_sentinels(m, g, WAIT_SENTINELS, r);
 }
 
 /* --- a Sentinel ------------------------------------------------------------------------------- */
 
-/* A new link has equal times of ping and reply (sentinel.c:createInstanceLink), so those prove no answer. */
+/* Equal ping and reply times do not prove a reply: every new link starts that way
+ * (sentinel.c:createInstanceLink). */
 static bool has_answered(const struct listed_facts *f)
 {
 	return !(f->flags & DOWN_FLAGS) && f->last_ok_ping_reply_ms >= 0 &&
@@ -78,21 +81,22 @@ static bool has_answered(const struct listed_facts *f)
 	       (f->last_ping_sent_ms <= 0 || f->last_ping_sent_ms < f->last_ok_ping_reply_ms);
 }
 
-static enum rejoin_state hearing_of(const struct sentinel_view *v, const struct node *by,
-				    const struct node *about)
+static enum rejoin_state peer_link_state(const struct sentinel_view *v, const struct node *by,
+					 const struct node *about)
 {
 	const struct member_view *listed = member_view_find(v->peers, v->peer_count, about->id);
-	if (!is_of_now(v->peers_at_ms, by, about))
+	if (!is_current(v->peers_at_ms, by, about))
 		return REJOIN_UNPROVED;
 	bool same_id = listed && (about->sentinel_id[0] == '\0' ||
 				  strcmp(listed->facts.run_id, about->sentinel_id) == 0);
 	return same_id && has_answered(&listed->facts) ? REJOIN_READY : REJOIN_WAITS;
 }
 
-/* A Sentinel learns of members only while they run. So one that lost its file never knows a dead one, such as its former self. */
-static void check_knows(const struct model *m, const struct node *n, struct member_view *own,
-			size_t own_count, const struct member_view *theirs, size_t count,
-			struct rejoin *r)
+/* Checks that Sentinel n knows every member that a peer lists. Sentinels discover only running
+ * members, so after losing its file n never learns of a dead member. */
+static void check_known_members(const struct model *m, const struct node *n,
+				struct member_view *own, size_t own_count,
+				const struct member_view *theirs, size_t count, struct rejoin *r)
 {
 	for (size_t i = 0; i < count; i++) {
 		const struct node *member = model_node(m, theirs[i].node_id);
@@ -114,18 +118,18 @@ static void check_pair(const struct model *m, const struct group *g, const struc
 		rejoin_record_wait(r, REJOIN_WAITS, WAIT_AGREEMENT, peer);
 		return;
 	}
-	if (!is_of_now(own->replicas_at_ms, n, n) || !is_of_now(own->peers_at_ms, n, n) ||
-	    !is_of_now(v->replicas_at_ms, peer, peer)) {
+	if (!is_current(own->replicas_at_ms, n, n) || !is_current(own->peers_at_ms, n, n) ||
+	    !is_current(v->replicas_at_ms, peer, peer)) {
 		rejoin_record_wait(r, REJOIN_UNPROVED, WAIT_PEERS, peer);
 		return;
 	}
-	/* A peer that lags lists the replicas of an earlier master. */
+	/* A peer with an older epoch lists the replicas of an earlier master. */
 	if (own->facts.config_epoch == v->facts.config_epoch)
-		check_knows(m, n, own->replicas, own->replica_count, v->replicas, v->replica_count,
-			    r);
-	check_knows(m, n, own->peers, own->peer_count, v->peers, v->peer_count, r);
-	rejoin_record_wait(r, hearing_of(own, n, peer), WAIT_PEERS, peer);
-	rejoin_record_wait(r, hearing_of(v, peer, n), WAIT_PEERS, peer);
+		check_known_members(m, n, own->replicas, own->replica_count, v->replicas,
+				    v->replica_count, r);
+	check_known_members(m, n, own->peers, own->peer_count, v->peers, v->peer_count, r);
+	rejoin_record_wait(r, peer_link_state(own, n, peer), WAIT_PEERS, peer);
+	rejoin_record_wait(r, peer_link_state(v, peer, n), WAIT_PEERS, peer);
 }
 
 static bool is_listed_by_peers(const struct model *m, const struct group *g, const struct node *n)
@@ -143,7 +147,7 @@ void rejoin_check_sentinel(const struct model *m, const struct group *g, const s
 	if (!own || own->at_ms < n->link.since_ms) {
 		if (is_listed_by_peers(m, g, n))
 			rejoin_record_wait(
-			    r, is_of_now(n->masters_at_ms, n, n) ? REJOIN_STUCK : REJOIN_UNPROVED,
+			    r, is_current(n->masters_at_ms, n, n) ? REJOIN_STUCK : REJOIN_UNPROVED,
 			    WAIT_SETS, NULL);
 		return;
 	}
@@ -154,5 +158,5 @@ void rejoin_check_sentinel(const struct model *m, const struct group *g, const s
 	}
 	if (own->facts.flags & DOWN_FLAGS)
 		rejoin_record_wait(r, REJOIN_WAITS, WAIT_MASTER, group_named(m, g, own));
-	check_unasked(m, g, WAIT_PEERS, r);
+	check_unqueried_sentinels(m, g, WAIT_PEERS, r);
 }

@@ -7,14 +7,15 @@
 #include "base/units.h"
 #include "model/maintenance/node_settings.h"
 
-/* Servers do not tell how fast they copy or load. This is usual for small keys on a fast network. */
+/* Assumed sync and load speed, typical of small keys on a fast network. Servers do not report
+ * it. */
 #define BYTES_PER_MS 100000
 #define START_MS     1000
-/* A backlog that lasts longer is as good as endless. */
-#define WITHIN_MOST_MS 3600000
+/* A backlog that lasts longer than this counts as unlimited. */
+#define BACKLOG_DURATION_MAX_MS 3600000
 /* The default of repl-diskless-sync-delay. */
-#define SYNC_DELAY_S 5
-#define DELAY_MOST_S 86400
+#define SYNC_DELAY_S     5
+#define SYNC_DELAY_MAX_S 86400
 
 /* After CONFIG SET appendonly yes there is no file until the first rewrite has succeeded. */
 static bool aof_is_incomplete(const struct info_facts *f)
@@ -27,12 +28,12 @@ static bool aof_is_incomplete(const struct info_facts *f)
 }
 
 /* server.c:prepareForShutdown saves where there are save points, unless shutdown-on-sigterm says otherwise. */
-static enum restart_persistence store_of(const struct node *n)
+static enum restart_persistence persistence_of(const struct node *n)
 {
 	const char *points = settings_value(n, "save");
 	const char *at_signal = settings_value(n, "shutdown-on-sigterm");
-	bool told;
-	bool saves = server_config_of(n, CONFIG_SAVES, &told) != 0;
+	bool reported;
+	bool saves = server_config_of(n, CONFIG_SAVES, &reported) != 0;
 
 	if (n->info.aof_enabled == 1)
 		return aof_is_incomplete(&n->info) ? STORE_AOF_FAILS : STORE_AOF;
@@ -42,7 +43,7 @@ static enum restart_persistence store_of(const struct node *n)
 		return strstr(at_signal, "nosave") ? STORE_NOTHING : STORE_RDB;
 	if (points)
 		return points[0] ? STORE_RDB : STORE_NOTHING;
-	if (!told)
+	if (!reported)
 		return STORE_UNKNOWN;
 	return saves ? STORE_RDB : STORE_NOTHING;
 }
@@ -56,11 +57,11 @@ static int64_t sync_delay_ms(const struct node *master)
 	if (diskless ? strcmp(diskless, "yes") != 0 : !node_version_from(master, 7, 0))
 		return 0;
 	if (delay)
-		number_parse(delay, strlen(delay), 0, DELAY_MOST_S, &seconds);
+		number_parse(delay, strlen(delay), 0, SYNC_DELAY_MAX_S, &seconds);
 	return seconds * 1000;
 }
 
-static void note_size(const struct node *master, struct restart_cost *c)
+static void estimate_full_resync(const struct node *master, struct restart_cost *c)
 {
 	const struct info_facts *f = &master->info;
 
@@ -80,10 +81,11 @@ static int64_t backlog_lasts_ms(const struct node *master)
 	if (master->repl_rate_bytes_s <= 0 || master->info.backlog_size_bytes < 0)
 		return FACT_UNKNOWN;
 	ms = (double)master->info.backlog_size_bytes * 1000 / master->repl_rate_bytes_s;
-	return ms < WITHIN_MOST_MS ? units_calm((int64_t)ms) : FACT_UNKNOWN;
+	return ms < BACKLOG_DURATION_MAX_MS ? units_calm((int64_t)ms) : FACT_UNKNOWN;
 }
 
-/* Only an RDB file has the replication id and offset, and a master takes them from it since 7.0. */
+/* A partial resync needs the replication id and offset, which only an RDB file stores. A master
+ * restores them only since 7.0. */
 static enum resync resync_of(const struct node *n, const struct restart_cost *c)
 {
 	if (c->store == STORE_UNKNOWN || (c->as_master && c->replicas == 0))
@@ -111,7 +113,7 @@ static void count_others(const struct model *m, const struct group *g, const str
 	}
 }
 
-void restart_cost_of(const struct model *m, const struct node *n, bool moved_first,
+void restart_cost_of(const struct model *m, const struct node *n, bool after_switchover,
 		     struct restart_cost *out)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -122,13 +124,13 @@ void restart_cost_of(const struct model *m, const struct node *n, bool moved_fir
 	out->keys = out->functions = FACT_UNKNOWN;
 	if (n->is_sentinel || n->info_at_ms == 0)
 		return;
-	out->store = store_of(n);
-	out->as_master = !moved_first && (master ? master == n : n->info.role == ROLE_MASTER);
+	out->store = persistence_of(n);
+	out->as_master = !after_switchover && (master ? master == n : n->info.role == ROLE_MASTER);
 	out->only_copy = true;
 	out->keys = n->info.keys;
 	out->functions = n->info.functions;
 	count_others(m, g, n, out);
-	note_size(master ? master : n, out);
+	estimate_full_resync(master ? master : n, out);
 	if (master && !out->as_master)
 		out->within_ms = backlog_lasts_ms(master);
 	out->resync = resync_of(n, out);
@@ -143,13 +145,13 @@ enum health restart_loss(const struct restart_cost *c)
 	return c->store == STORE_AOF || c->store == STORE_RDB ? HEALTH_OK : HEALTH_CRITICAL;
 }
 
-/* --- words ---------------------------------------------------------------------------------------- */
+/* --- text ------------------------------------------------------------------------------------- */
 
-#define SAY(...) text_format(out, RESTART_TEXT_BYTES, __VA_ARGS__)
-/* A shorter stop is not noticed. */
-#define FORK_FELT_MS 100
+#define FORMAT_OUT(...) text_format(out, RESTART_TEXT_BYTES, __VA_ARGS__)
+/* A shorter fork stall is not worth reporting. */
+#define FORK_NOTICEABLE_MS 100
 
-static const char *why_full(const struct restart_cost *c)
+static const char *full_resync_reason(const struct restart_cost *c)
 {
 	if (c->store == STORE_AOF || c->store == STORE_AOF_FAILS)
 		return "it has an append-only file";
@@ -160,15 +162,16 @@ static const char *why_full(const struct restart_cost *c)
 	return c->as_master ? "it is older than 7.0" : "the backlog is too small for its restart";
 }
 
-static void say_full(const struct restart_cost *c, const char *size, char *out)
+static void format_full_resync(const struct restart_cost *c, const char *size, char *out)
 {
-	char stop[UNITS_BYTES], fork[80] = "";
+	char stall[UNITS_BYTES], fork[80] = "";
 
-	if (c->fork_ms >= FORK_FELT_MS)
+	if (c->fork_ms >= FORK_NOTICEABLE_MS)
 		text_format(fork, sizeof(fork), "; the fork stalls the master for %s",
-			    units_duration(c->fork_ms, stop));
-	SAY("%sa full resync of %s%s: %s%s", c->store == STORE_AOF || c->as_master ? "" : "likely ",
-	    size, c->as_master ? ", for each replica" : "", why_full(c), fork);
+			    units_duration(c->fork_ms, stall));
+	FORMAT_OUT("%sa full resync of %s%s: %s%s",
+		   c->store == STORE_AOF || c->as_master ? "" : "likely ", size,
+		   c->as_master ? ", for each replica" : "", full_resync_reason(c), fork);
 }
 
 const char *restart_cost_text(const struct restart_cost *c, char out[static RESTART_TEXT_BYTES])
@@ -180,16 +183,17 @@ const char *restart_cost_text(const struct restart_cost *c, char out[static REST
 	if (c->bytes == FACT_UNKNOWN || (c->as_master && c->replicas == 0))
 		out[0] = '\0';
 	else if (c->resync == RESYNC_FULL)
-		say_full(c, size, out);
+		format_full_resync(c, size, out);
 	else if (c->resync == RESYNC_UNKNOWN)
-		SAY("at worst a full resync of %s", size);
+		FORMAT_OUT("at worst a full resync of %s", size);
 	else if (c->as_master)
-		SAY("a partial resync of its replicas, if it has the time to save when it stops");
+		FORMAT_OUT(
+		    "a partial resync of its replicas, if it has the time to save when it stops");
 	else if (c->within_ms == FACT_UNKNOWN)
-		SAY("a partial resync, as long as little is written");
+		FORMAT_OUT("a partial resync, as long as little is written");
 	else
-		SAY("a partial resync if it is back within %s, else a full one of %s",
-		    units_age(c->within_ms, time), bytes);
+		FORMAT_OUT("a partial resync if it is back within %s, else a full one of %s",
+			   units_age(c->within_ms, time), bytes);
 	return out;
 }
 
@@ -204,20 +208,23 @@ const char *restart_loss_text(const struct restart_cost *c, char out[static REST
 	if (restart_loss(c) == HEALTH_OK)
 		out[0] = '\0';
 	else if (c->store == STORE_RDB_FAILS)
-		SAY("its last save failed, so a restart can lose its %s key%s%s: repair its disk, "
+		FORMAT_OUT(
+		    "its last save failed, so a restart can lose its %s key%s%s: repair its disk, "
 		    "and "
 		    "run BGSAVE first",
 		    count, c->keys == 1 ? "" : "s", functions);
 	else if (c->store == STORE_AOF_FAILS)
-		SAY("its append-only file is incomplete, so a restart can lose its %s key%s%s: "
+		FORMAT_OUT(
+		    "its append-only file is incomplete, so a restart can lose its %s key%s%s: "
 		    "check "
 		    "its disk, and let BGREWRITEAOF finish first",
 		    count, c->keys == 1 ? "" : "s", functions);
 	else if (c->store == STORE_UNKNOWN)
-		SAY("it may save nothing, and lose %s key%s%s: stop it with SHUTDOWN SAVE", count,
-		    c->keys == 1 ? "" : "s", functions);
+		FORMAT_OUT("it may save nothing, and lose %s key%s%s: stop it with SHUTDOWN SAVE",
+			   count, c->keys == 1 ? "" : "s", functions);
 	else
-		SAY("it saves nothing of its %s key%s%s, and comes back empty or with an old "
+		FORMAT_OUT(
+		    "it saves nothing of its %s key%s%s, and comes back empty or with an old "
 		    "file%s: "
 		    "stop it with SHUTDOWN SAVE",
 		    count, c->keys == 1 ? "" : "s", functions,

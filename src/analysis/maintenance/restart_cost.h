@@ -41,9 +41,9 @@ struct restart_cost {
 	int64_t keys, functions;
 };
 
-/* Estimates the cost of restarting n. moved_first is true if a switchover precedes the restart, so
- * that a master comes back as a replica. */
-void restart_cost_of(const struct model *m, const struct node *n, bool moved_first,
+/* Estimates the cost of restarting n. after_switchover is true if a switchover precedes the
+ * restart, so that a master comes back as a replica. */
+void restart_cost_of(const struct model *m, const struct node *n, bool after_switchover,
 		     struct restart_cost *out);
 /*
  * Returns HEALTH_CRITICAL if the restart would lose data, HEALTH_WARNING if it might because the

@@ -1,4 +1,4 @@
-/* How far each member of a rolling restart is, and where the plan stands. */
+/* Computes the state of each member of a rolling restart, and the status of the plan. */
 #include "analysis/maintenance/roll_private.h"
 
 #include <stdlib.h>
@@ -9,9 +9,10 @@
 #include "analysis/maintenance/host_private.h"
 #include "model/replication/second_master.h"
 
-/* To prove a cluster node ready takes the word of every other one. In a large cluster only so many get that proof. */
-#define PROVED_MAX 8
-#define DEPTH_MAX  8
+/* A cluster node is ready only when every other node confirms it. In a large cluster, only this
+ * many recently started nodes get that check, plus nodes that look unhealthy. */
+#define READY_CHECKS_MAX 8
+#define DEPTH_MAX        8
 
 /* --- the goal ------------------------------------------------------------------------------------- */
 
@@ -22,20 +23,21 @@ struct version roll_target_version(const struct roll_goal *g)
 	return version_parse(g->to, &v) ? v : (struct version){0};
 }
 
-static bool runs_wanted(const struct roll_goal *g, const struct node *n)
+static bool runs_target_version(const struct roll_goal *g, const struct node *n)
 {
 	struct version wanted = roll_target_version(g);
 
 	return g->to[0] == '\0' || (wanted.major != 0 && version_is_run_by(&wanted, n));
 }
 
-static void note_from(const struct model *m, const struct deployment *d, struct roll_goal *g)
+static void record_source_version(const struct model *m, const struct deployment *d,
+				  struct roll_goal *g)
 {
 	for (size_t i = 0; i < d->group_count && g->from[0] == '\0'; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);
 		struct version own = n ? version_of(n) : (struct version){0};
 
-		if (own.major != 0 && !runs_wanted(g, n))
+		if (own.major != 0 && !runs_target_version(g, n))
 			version_text(&own, g->from);
 	}
 }
@@ -54,16 +56,16 @@ bool roll_goal_make(const struct model *m, const struct deployment *d, const cha
 		return false;
 	wanted = version_resolve_product(m, d->id, &wanted);
 	version_text(&wanted, out->to);
-	note_from(m, d, out);
+	record_source_version(m, d, out);
 	return true;
 }
 
-/* A start time is known to a second only, so a run id from before decides where there is one. */
+/* Prefers comparing run ids, because a start time is accurate only to a second. */
 bool roll_goal_is_met(const struct model *m, const struct roll_goal *goal, const struct node *n)
 {
 	const struct roll_mark *mark = roll_mark_of(goal, n);
 
-	if (n->info_at_ms == 0 || !runs_wanted(goal, n))
+	if (n->info_at_ms == 0 || !runs_target_version(goal, n))
 		return false;
 	if (goal->since_wall_ms == 0)
 		return true;
@@ -93,15 +95,16 @@ static unsigned depth_of(const struct model *m, const struct node *n)
 	return depth;
 }
 
-static bool lacks_data(const struct model *m, const struct node *n)
+static bool is_unsynced_replica(const struct model *m, const struct node *n)
 {
 	char why[SENTENCE_BYTES];
 
 	return n->info.role == ROLE_REPLICA && !host_replica_is_ready(m, n, why, sizeof(why));
 }
 
-/* A stop would lose the writes that a second master has taken, and it would come back as master again. */
-static void hold_second_master(const struct model *m, struct roll_member *member)
+/* Makes the plan wait for a second master's demotion. A restart would lose its writes, and it would
+ * come back as a master. */
+static void check_second_master(const struct model *m, struct roll_member *member)
 {
 	const struct node *n = member->node, *master = NULL;
 
@@ -130,12 +133,12 @@ static struct roll_member member_of(const struct roll_plan *p, const struct node
 		    : !node_answers(n)                ? ROLL_AWAY
 		    : roll_goal_is_met(m, p->goal, n) ? ROLL_DONE
 						      : ROLL_WAITS;
-	out.is_astray = node_answers(n) && lacks_data(m, n);
+	out.is_unsynced = node_answers(n) && is_unsynced_replica(m, n);
 	out.depth = n->info.role == ROLE_REPLICA ? depth_of(m, n) : 0;
 	if (out.state == ROLL_AWAY)
 		rejoin_of(m, n, NULL, &out.rejoin);
 	else if (out.state != ROLL_SKIPPED)
-		hold_second_master(m, &out);
+		check_second_master(m, &out);
 	return out;
 }
 
@@ -173,69 +176,71 @@ static void add_members(struct roll_plan *p)
 		add_unlisted(p);
 }
 
-/* --- ready ---------------------------------------------------------------------------------------- */
+/* --- readiness -------------------------------------------------------------------------------- */
 
 /* A process that was proved ready once need not be confirmed by every node again. */
-static void prove(const struct roll_plan *p, struct roll_member *member)
+static void check_member_ready(const struct roll_plan *p, struct roll_member *member)
 {
 	const struct rejoin_goal any_process = {0};
-	bool is_news = !member->mark || strcmp(member->mark->run_done, member->node->run_id) != 0;
+	bool is_new_process =
+	    !member->mark || strcmp(member->mark->run_done, member->node->run_id) != 0;
 
-	rejoin_of(p->model, member->node, is_news ? &any_process : NULL, &member->rejoin);
+	rejoin_of(p->model, member->node, is_new_process ? &any_process : NULL, &member->rejoin);
 	if (member->rejoin.state != REJOIN_READY)
 		member->state = ROLL_RETURNING;
 }
 
-static struct roll_member *youngest_done(const struct roll_plan *p, const bool *proved)
+static struct roll_member *latest_unchecked_member(const struct roll_plan *p, const bool *checked)
 {
 	struct roll_member *found = NULL;
 
 	for (size_t i = 0; i < p->member_count; i++) {
 		struct roll_member *member = &p->members[i];
 
-		if (member->state == ROLL_DONE && !proved[i] &&
+		if (member->state == ROLL_DONE && !checked[i] &&
 		    (!found || member->node->info.uptime_s < found->node->info.uptime_s))
 			found = member;
 	}
 	return found;
 }
 
-static bool shows_trouble(const struct roll_member *member)
+static bool looks_unhealthy(const struct roll_member *member)
 {
 	const struct node *n = member->node;
 
-	return member->is_astray || n->info.loading == 1 || !n->cluster_info.state_ok;
+	return member->is_unsynced || n->info.loading == 1 || !n->cluster_info.state_ok;
 }
 
-static void prove_some(const struct roll_plan *p)
+static void check_sample_ready(const struct roll_plan *p)
 {
-	bool *proved = mem_alloc(p->member_count + 1);
+	bool *checked = mem_alloc(p->member_count + 1);
 	struct roll_member *member;
 
-	for (size_t i = 0; i < PROVED_MAX && (member = youngest_done(p, proved)); i++) {
-		proved[member - p->members] = true;
-		prove(p, member);
+	for (size_t i = 0; i < READY_CHECKS_MAX && (member = latest_unchecked_member(p, checked));
+	     i++) {
+		checked[member - p->members] = true;
+		check_member_ready(p, member);
 	}
 	for (size_t i = 0; i < p->member_count; i++)
-		if (p->members[i].state == ROLL_DONE && shows_trouble(&p->members[i]))
-			prove(p, &p->members[i]);
-	free(proved);
+		if (p->members[i].state == ROLL_DONE && looks_unhealthy(&p->members[i]))
+			check_member_ready(p, &p->members[i]);
+	free(checked);
 }
 
-static void prove_done(const struct roll_plan *p)
+static void check_restarted_members(const struct roll_plan *p)
 {
 	if (p->deployment->kind == KIND_CLUSTER && p->member_count > CLAIMS_KEPT_NODES) {
-		prove_some(p);
+		check_sample_ready(p);
 		return;
 	}
 	for (size_t i = 0; i < p->member_count; i++)
 		if (p->members[i].state == ROLL_DONE)
-			prove(p, &p->members[i]);
+			check_member_ready(p, &p->members[i]);
 }
 
-/* --- the whole ------------------------------------------------------------------------------------ */
+/* --- the plan --------------------------------------------------------------------------------- */
 
-static void judge_versions(struct roll_plan *p)
+static void check_versions(struct roll_plan *p)
 {
 	struct version to, from;
 	bool has_from = version_parse(p->goal->from, &from);
@@ -246,8 +251,8 @@ static void judge_versions(struct roll_plan *p)
 	rollback_of(p->model, p->deployment->id, &to, has_from ? &from : NULL, &p->way_back);
 }
 
-/* True if nothing speaks against the nodes that are waited for, but redoubt lacks an answer. */
-static bool only_lacks_answers(const struct roll_plan *p)
+/* True if each awaited node may be ready, and only a confirming reply is missing. */
+static bool only_lacks_replies(const struct roll_plan *p)
 {
 	for (size_t i = 0; i < p->member_count; i++) {
 		const struct roll_member *member = &p->members[i];
@@ -259,7 +264,7 @@ static bool only_lacks_answers(const struct roll_plan *p)
 	return true;
 }
 
-static enum roll_status take_next(struct roll_plan *p, struct roll_step *s, int64_t now_ms)
+static enum roll_status evaluate_next_step(struct roll_plan *p, struct roll_step *s, int64_t now_ms)
 {
 	enum stop_answer answer;
 
@@ -271,7 +276,7 @@ static enum roll_status take_next(struct roll_plan *p, struct roll_step *s, int6
 	return s->state == ROLL_NEXT ? ROLL_GO : answer == STOP_NO ? ROLL_REFUSED : ROLL_UNSURE;
 }
 
-static enum roll_status find_stance(struct roll_plan *p, int64_t now_ms)
+static enum roll_status compute_status(struct roll_plan *p, int64_t now_ms)
 {
 	size_t counts[ROLL_WAITS + 1] = {0};
 
@@ -280,11 +285,11 @@ static enum roll_status find_stance(struct roll_plan *p, int64_t now_ms)
 	p->done = counts[ROLL_DONE];
 	p->skipped = counts[ROLL_SKIPPED];
 	if (counts[ROLL_AWAY] + counts[ROLL_RETURNING] > 0)
-		return only_lacks_answers(p) || p->deployment->complete_ms == 0 ? ROLL_UNSURE
+		return only_lacks_replies(p) || p->deployment->complete_ms == 0 ? ROLL_UNSURE
 		       : counts[ROLL_AWAY] > 1                                  ? ROLL_SEVERAL_AWAY
-										: ROLL_ONE_AWAY;
+										: ROLL_ONE_DOWN;
 	if (counts[ROLL_WAITS] > 0)
-		return take_next(p, &p->steps[p->done + p->skipped], now_ms);
+		return evaluate_next_step(p, &p->steps[p->done + p->skipped], now_ms);
 	return p->step_count > 0 ? ROLL_ALL_DONE : ROLL_UNSURE;
 }
 
@@ -297,10 +302,10 @@ struct roll_plan *roll_plan_new(const struct model *m, const struct deployment *
 	p->deployment = d;
 	p->goal = goal;
 	add_members(p);
-	prove_done(p);
+	check_restarted_members(p);
 	roll_order(p);
-	judge_versions(p);
-	p->stance = find_stance(p, now_ms);
+	check_versions(p);
+	p->stance = compute_status(p, now_ms);
 	return p;
 }
 

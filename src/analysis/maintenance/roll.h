@@ -39,7 +39,7 @@ struct roll_member {
 	enum roll_phase phase;
 	/* What the node is waiting for, if its state is ROLL_AWAY or ROLL_RETURNING. */
 	struct rejoin rejoin;
-	bool is_astray; /* the node is a replica that is not in sync with its master */
+	bool is_unsynced; /* the node is a replica that is not in sync with its master */
 	/* For a chained replica, the number of replicas between it and the master. */
 	unsigned depth;
 };
@@ -64,7 +64,7 @@ struct roll_next {
 	enum roll_action action;
 	const struct node *node, *to;
 	/* The replica `to` still needs its own restart, so a second switchover will follow. */
-	bool moves_again;
+	bool switches_again;
 	struct stop_verdict verdict;
 };
 
@@ -75,7 +75,7 @@ enum roll_status {
 	/* A reply is missing, so it is unknown whether the restart can go on. */
 	ROLL_UNSURE,
 	/* Waiting for one step's nodes to respond, or for restarted nodes to become ready. */
-	ROLL_ONE_AWAY,
+	ROLL_ONE_DOWN,
 	ROLL_SEVERAL_AWAY, /* the nodes of several steps do not respond */
 	ROLL_HELD,
 };
@@ -152,7 +152,7 @@ struct roll_advice_options {
 };
 /* Adds the advice on a rolling restart to `out`: what to do now, what that costs, and what the plan
  * is waiting for. Each of those lines has a label. Warnings follow without a label. */
-void roll_advise(const struct roll_plan *p, const struct roll_advice_options *reader,
+void roll_advise(const struct roll_plan *p, const struct roll_advice_options *options,
 		 struct sheet *out);
 
 enum roll_command_kind { ROLL_OWN_COMMAND, ROLL_ON_HOST, ROLL_DELETES_POD };

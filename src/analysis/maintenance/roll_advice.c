@@ -7,16 +7,16 @@
 #include "analysis/health/restart_advice.h"
 #include "model/replication/rdb_version.h"
 
-#define NAMED_MAX 3 /* nodes or findings of one kind; further ones are counted */
+#define NAMED_MAX 3 /* warnings or nodes listed per kind; the rest are only counted */
 
 struct advice {
 	const struct roll_plan *plan;
-	const struct roll_advice_options *reader;
+	const struct roll_advice_options *options;
 	struct sheet *out;
 };
 
 static void __attribute__((format(printf, 4, 5)))
-say(const struct advice *a, enum health health, const char *label, const char *format, ...)
+add_line(const struct advice *a, enum health health, const char *label, const char *format, ...)
 {
 	char text[2 * ROLL_TEXT_BYTES];
 	va_list args;
@@ -24,7 +24,7 @@ say(const struct advice *a, enum health health, const char *label, const char *f
 	va_start(args, format);
 	text_vformat(text, sizeof(text), format, args);
 	va_end(args);
-	short_names_apply(&a->reader->names, text, sizeof(text));
+	short_names_apply(&a->options->names, text, sizeof(text));
 	sheet_line_add(a->out, health, label, "%s", text);
 }
 
@@ -38,13 +38,13 @@ static bool has_sentinel(const struct roll_step *s)
 	return false;
 }
 
-static void say_command(const struct advice *a, const char *label)
+static void advise_command(const struct advice *a, const char *label)
 {
 	const struct roll_plan *p = a->plan;
 	char command[ROLL_TEXT_BYTES], where[ENDPOINT_TEXT_BYTES + 8] = "";
 	char first[ROLL_TO_BYTES + 24] = "";
 	enum roll_command_kind kind =
-	    roll_command(p, p->next.step, a->reader->restart_command, command);
+	    roll_command(p, p->next.step, a->options->restart_command, command);
 	bool is_pod = kind == ROLL_DELETES_POD;
 
 	if (kind == ROLL_ON_HOST)
@@ -55,44 +55,45 @@ static void say_command(const struct advice *a, const char *label)
 			    is_pod ? "set the image to" : "install", p->goal->to);
 	sheet_line_add(a->out, HEALTH_OK, label, "%s%s%s", where, first, command);
 	if (has_sentinel(p->next.step))
-		say(a, HEALTH_OK, "keep", "the Sentinel's file: without it, it is counted twice");
+		add_line(a, HEALTH_OK, "keep",
+			 "the Sentinel's file: without it, it is counted twice");
 	if (is_pod)
-		say(a, HEALTH_WARNING, "not",
-		    "kubectl rollout restart: it does not wait for replicas to sync");
+		add_line(a, HEALTH_WARNING, "not",
+			 "kubectl rollout restart: it does not wait for replicas to sync");
 }
 
-static void say_move(const struct advice *a)
+static void advise_switchover(const struct advice *a)
 {
 	const struct roll_next *next = &a->plan->next;
-	bool by_key = a->reader->has_keys && !a->reader->cannot_act;
+	bool by_key = a->options->has_keys && !a->options->cannot_act;
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
 
-	say(a, HEALTH_OK, "now", "%s master %s to %s: writes wait briefly, none is lost",
-	    by_key ? "Enter switches" : "switch", endpoint_format(&next->node->addr, from),
-	    endpoint_format(&next->to->addr, to));
-	if (a->reader->cannot_act)
-		say(a, HEALTH_UNKNOWN, "not here", "%s", a->reader->cannot_act);
+	add_line(a, HEALTH_OK, "now", "%s master %s to %s: writes wait briefly, none is lost",
+		 by_key ? "Enter switches" : "switch", endpoint_format(&next->node->addr, from),
+		 endpoint_format(&next->to->addr, to));
+	if (a->options->cannot_act)
+		add_line(a, HEALTH_UNKNOWN, "not here", "%s", a->options->cannot_act);
 	if (!rdb_can_load(next->node, next->to))
-		say(a, HEALTH_WARNING, "hurry",
-		    "upgrade %s right after it: a full resync would empty it", from);
-	if (next->moves_again)
-		say(a, HEALTH_OK, "later",
-		    "it is switched over again when the host of %s has its turn", to);
+		add_line(a, HEALTH_WARNING, "hurry",
+			 "upgrade %s right after it: a full resync would empty it", from);
+	if (next->switches_again)
+		add_line(a, HEALTH_OK, "later",
+			 "it is switched over again when the host of %s has its turn", to);
 }
 
-static void say_write(const struct advice *a)
+static void advise_config_rewrite(const struct advice *a)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	say(a, HEALTH_OK, "now", "%s of %s (CONFIG REWRITE), or it comes back in its old role",
-	    a->reader->has_keys && !a->reader->cannot_act ? "Enter writes the file"
-							  : "write the file",
-	    endpoint_format(&a->plan->next.node->addr, addr));
+	add_line(a, HEALTH_OK, "now", "%s of %s (CONFIG REWRITE), or it comes back in its old role",
+		 a->options->has_keys && !a->options->cannot_act ? "Enter writes the file"
+								 : "write the file",
+		 endpoint_format(&a->plan->next.node->addr, addr));
 }
 
-static const char *why_now(const struct roll_member *member)
+static const char *restart_reason(const struct roll_member *member)
 {
-	if (member->is_astray)
+	if (member->is_unsynced)
 		return "it is not in sync anyway";
 	if (member->phase == ROLL_SENTINELS)
 		return "all data nodes have had their turn";
@@ -102,7 +103,7 @@ static const char *why_now(const struct roll_member *member)
 							: "replicas go first";
 }
 
-static void say_restart(const struct advice *a)
+static void advise_restart(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
 	const struct roll_step *s = p->next.step;
@@ -110,64 +111,67 @@ static void say_restart(const struct advice *a)
 
 	roll_step_name(p, s, name);
 	if (p->goal->by_hosts)
-		say(a, HEALTH_OK, "now", "reboot %s%s", name,
-		    s->masters > 0 || stop_reason_of(&p->next.verdict, STOP_MASTER_STAYS)
-			? ""
-			: ": no master runs there");
+		add_line(a, HEALTH_OK, "now", "reboot %s%s", name,
+			 s->masters > 0 || stop_reason_of(&p->next.verdict, STOP_MASTER_STAYS)
+			     ? ""
+			     : ": no master runs there");
 	else
-		say(a, HEALTH_OK, "now", "restart %s: %s", name, why_now(s->members));
+		add_line(a, HEALTH_OK, "now", "restart %s: %s", name, restart_reason(s->members));
 }
 
-/* Where a reason stands among the lines. Costs and the way back have words of their own. */
-enum place { BARS, BEFORE, MEANWHILE, ELSEWHERE };
+/* The part of the advice that shows a stop reason. Resync cost and rollback have their own lines,
+ * and get SECTION_NONE. */
+enum reason_section { SECTION_BLOCKERS, SECTION_PREPARATION, SECTION_RISKS, SECTION_NONE };
 
-static enum place place_of(const struct stop_reason *r)
+static enum reason_section section_of(const struct stop_reason *r)
 {
 	if (r->answer > STOP_LESS_SAFE)
-		return BARS;
+		return SECTION_BLOCKERS;
 	if (r->kind == STOP_FULL_RESYNC || r->kind == STOP_ENDS_ROLLBACK)
-		return ELSEWHERE;
+		return SECTION_NONE;
 	return r->kind == STOP_OWN_SETTINGS || r->kind == STOP_NOTHING_SAVED ||
 		       r->kind == STOP_VERSION_JUMP || r->kind == STOP_CANNOT_COPY
-		   ? BEFORE
-		   : MEANWHILE;
+		   ? SECTION_PREPARATION
+		   : SECTION_RISKS;
 }
 
-/* Returns how many lines it has added. */
-static size_t say_reasons(const struct advice *a, enum place place, const char *label)
+/* Returns the number of lines added. */
+static size_t advise_reasons(const struct advice *a, enum reason_section section, const char *label)
 {
 	static const enum health healths[] = {HEALTH_OK, HEALTH_WARNING, HEALTH_UNKNOWN,
 					      HEALTH_CRITICAL};
 	const struct stop_verdict *v = &a->plan->next.verdict;
-	bool has_w = a->reader->has_keys && !a->reader->cannot_act && !a->plan->goal->by_hosts;
+	bool has_rewrite_key =
+	    a->options->has_keys && !a->options->cannot_act && !a->plan->goal->by_hosts;
 	size_t count = 0;
 
 	for (const struct stop_reason *r = v->reasons; r < v->reasons + v->count; r++) {
-		if (place_of(r) != place)
+		if (section_of(r) != section)
 			continue;
-		say(a, healths[r->answer], label, "%s%s", r->text,
-		    r->kind == STOP_OWN_SETTINGS && has_w ? "; w writes its file" : "");
+		add_line(a, healths[r->answer], label, "%s%s", r->text,
+			 r->kind == STOP_OWN_SETTINGS && has_rewrite_key ? "; w writes its file"
+									 : "");
 		count++;
 	}
 	return count;
 }
 
-static void say_safety(const struct advice *a)
+static void advise_safety(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
 	const struct roll_step *s = p->next.step;
 	const struct roll_member *first = s->members;
 
-	if (say_reasons(a, MEANWHILE, "risk") > 0 || p->next.action == ROLL_SWITCHOVER)
+	if (advise_reasons(a, SECTION_RISKS, "risk") > 0 || p->next.action == ROLL_SWITCHOVER)
 		return;
-	say(a, HEALTH_OK, "meanwhile", "%s%s",
-	    s->phase == ROLL_SENTINELS                       ? "enough Sentinels are left"
-	    : first->group && first->group->member_count > 1 ? "another replica has all data"
-							     : "no data is at stake",
-	    p->deployment->kind == KIND_REPLICATION ? "" : "; a failover works");
+	add_line(a, HEALTH_OK, "meanwhile", "%s%s",
+		 s->phase == ROLL_SENTINELS                       ? "enough Sentinels are left"
+		 : first->group && first->group->member_count > 1 ? "another replica has all data"
+								  : "no data is at stake",
+		 p->deployment->kind == KIND_REPLICATION ? "" : "; a failover works");
 }
 
-static void say_costs(const struct advice *a)
+static void advise_costs(const struct advice *a)
 {
 	char text[RESTART_TEXT_BYTES], addr[ENDPOINT_TEXT_BYTES] = "";
 	struct restart_cost cost;
@@ -177,11 +181,11 @@ static void say_costs(const struct advice *a)
 		return;
 	if (a->plan->goal->by_hosts)
 		endpoint_format(&n->addr, addr);
-	say(a, HEALTH_OK, "costs", "%s%s%s", addr, addr[0] ? ": " : "", text);
+	add_line(a, HEALTH_OK, "costs", "%s%s%s", addr, addr[0] ? ": " : "", text);
 }
 
-/* Only a running plan has the settings read, a second after it is opened. */
-static void say_unread(const struct advice *a)
+/* Settings are read only for a running plan, about a second after it is opened. */
+static void advise_unread_settings(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
 	const struct node *n = p->next.step->members->node;
@@ -191,34 +195,35 @@ static void say_unread(const struct advice *a)
 		return;
 	endpoint_format(&n->addr, addr);
 	if (!settings_are_read(n) && p->goal == p->deployment->roll)
-		say(a, HEALTH_UNKNOWN, "but first", "let redoubt read the settings of %s", addr);
+		add_line(a, HEALTH_UNKNOWN, "but first", "let redoubt read the settings of %s",
+			 addr);
 	else if (settings_limit_text(n, text)[0] != '\0')
-		say(a, HEALTH_OK, "note", "%s %s", addr, text);
+		add_line(a, HEALTH_OK, "note", "%s %s", addr, text);
 }
 
-static void say_next(const struct advice *a)
+static void advise_next(const struct advice *a)
 {
 	enum roll_action action = a->plan->next.action;
 
 	if (action == ROLL_SWITCHOVER)
-		say_move(a);
+		advise_switchover(a);
 	else if (action == ROLL_REWRITE_CONFIG)
-		say_write(a);
+		advise_config_rewrite(a);
 	else
-		say_restart(a);
-	say_reasons(a, BEFORE, "first");
-	say_command(a, action == ROLL_RESTART ? "type" : "then");
-	say_safety(a);
-	say_costs(a);
-	say_unread(a);
+		advise_restart(a);
+	advise_reasons(a, SECTION_PREPARATION, "first");
+	advise_command(a, action == ROLL_RESTART ? "type" : "then");
+	advise_safety(a);
+	advise_costs(a);
+	advise_unread_settings(a);
 }
 
 /* --- no next step --------------------------------------------------------------------------------- */
 
-static void say_waits(const struct advice *a)
+static void advise_waits(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
-	char addr[ENDPOINT_TEXT_BYTES], words[REJOIN_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], text[REJOIN_TEXT_BYTES];
 	size_t count = 0;
 
 	for (size_t i = 0; i < p->step_count; i++)
@@ -228,16 +233,16 @@ static void say_waits(const struct advice *a)
 
 			if ((member->state == ROLL_AWAY || member->state == ROLL_RETURNING) &&
 			    count++ < NAMED_MAX)
-				say(a, is_stuck ? HEALTH_CRITICAL : HEALTH_OK,
-				    is_stuck ? "stuck" : "waits for", "%s %s",
-				    roll_member_name(member, addr),
-				    roll_wait_text(p, member, words));
+				add_line(a, is_stuck ? HEALTH_CRITICAL : HEALTH_OK,
+					 is_stuck ? "stuck" : "waits for", "%s %s",
+					 roll_member_name(member, addr),
+					 roll_wait_text(p, member, text));
 		}
 	if (count > NAMED_MAX)
-		say(a, HEALTH_OK, "waits for", "%zu more", count - NAMED_MAX);
+		add_line(a, HEALTH_OK, "waits for", "%zu more", count - NAMED_MAX);
 }
 
-static void say_away(const struct advice *a)
+static void advise_nodes_down(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
 	size_t away = 0;
@@ -245,40 +250,41 @@ static void say_away(const struct advice *a)
 	for (size_t i = 0; i < p->step_count; i++)
 		away += p->steps[i].state == ROLL_AWAY;
 	if (p->stance == ROLL_SEVERAL_AWAY)
-		say(a, HEALTH_CRITICAL, "now",
-		    "STOP: %zu %s are down together; restart nothing else", away,
-		    p->goal->by_hosts ? "hosts" : "nodes");
+		add_line(a, HEALTH_CRITICAL, "now",
+			 "STOP: %zu %s are down together; restart nothing else", away,
+			 p->goal->by_hosts ? "hosts" : "nodes");
 	else if (p->stance == ROLL_UNSURE && away > 0)
-		say(a, HEALTH_UNKNOWN, "now",
-		    "no next step is known: not every node can be queried");
+		add_line(a, HEALTH_UNKNOWN, "now",
+			 "no next step is known: not every node can be queried");
 	else
-		say(a, HEALTH_OK, "now", "wait: restart nothing else");
-	say_waits(a);
+		add_line(a, HEALTH_OK, "now", "wait: restart nothing else");
+	advise_waits(a);
 }
 
-static void say_stance(const struct advice *a)
+static void advise_status(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
 
 	if (p->stance == ROLL_GO)
-		say_next(a);
+		advise_next(a);
 	else if (p->next.step)
-		say_reasons(a, BARS, p->stance == ROLL_REFUSED ? "not now" : "not yet");
+		advise_reasons(a, SECTION_BLOCKERS,
+			       p->stance == ROLL_REFUSED ? "not now" : "not yet");
 	else if (p->stance == ROLL_HELD)
-		say(a, HEALTH_OK, "now", "the masters are held%s",
-		    a->reader->has_keys ? ": m lets them go" : "");
+		add_line(a, HEALTH_OK, "now", "the masters are held%s",
+			 a->options->has_keys ? ": m lets them go" : "");
 	else if (p->stance != ROLL_ALL_DONE)
-		say_away(a);
+		advise_nodes_down(a);
 	else if (p->skipped > 0)
-		say(a, HEALTH_WARNING, "now", "done, except for %zu skipped", p->skipped);
+		add_line(a, HEALTH_WARNING, "now", "done, except for %zu skipped", p->skipped);
 	else
-		say(a, HEALTH_OK, "now", "all done: every node %s%s and is ready",
-		    p->goal->to[0] ? "runs " : "was restarted", p->goal->to);
+		add_line(a, HEALTH_OK, "now", "all done: every node %s%s and is ready",
+			 p->goal->to[0] ? "runs " : "was restarted", p->goal->to);
 }
 
 /* --- versions ------------------------------------------------------------------------------------- */
 
-static void say_versions(const struct advice *a)
+static void advise_versions(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
 	const struct rollback *w = &p->way_back;
@@ -289,15 +295,15 @@ static void say_versions(const struct advice *a)
 	if (p->stance != ROLL_GO && p->stance != ROLL_HELD && p->stance != ROLL_ALL_DONE)
 		return;
 	if (rollback_text(p->model, w, text)[0] != '\0')
-		say(a, is_last ? HEALTH_WARNING : HEALTH_OK, "rollback", "%s", text);
+		add_line(a, is_last ? HEALTH_WARNING : HEALTH_OK, "rollback", "%s", text);
 	for (size_t i = 0; p->done == 0 && i < p->path.count; i++)
-		say(a, upgrade_finding_health(p->path.items[i].kind), "versions", "%s",
-		    upgrade_finding_text(&p->path.items[i], text));
+		add_line(a, upgrade_finding_health(p->path.items[i].kind), "versions", "%s",
+			 upgrade_finding_text(&p->path.items[i], text));
 }
 
 /* --- settings ------------------------------------------------------------------------------------- */
 
-static void name_changes(const struct advice *a, const struct roll_changes *c, size_t from)
+static void list_change_names(const struct advice *a, const struct roll_changes *c, size_t from)
 {
 	struct buf names = BUF_INIT;
 
@@ -305,8 +311,8 @@ static void name_changes(const struct advice *a, const struct roll_changes *c, s
 		buf_addf(&names, "%s%s%s", i > from ? ", " : "",
 			 c->items[i].change.kind == SETTING_CHANGED ? "" : "user ",
 			 c->items[i].change.name);
-	say(a, HEALTH_WARNING, "", "also changed: %s%s", buf_str(&names),
-	    c->has_more ? ", and more" : "");
+	add_line(a, HEALTH_WARNING, "", "also changed: %s%s", buf_str(&names),
+		 c->has_more ? ", and more" : "");
 	buf_free(&names);
 }
 
@@ -318,16 +324,16 @@ static void warn_of_settings(const struct advice *a)
 	roll_changes_of(a->plan, &c);
 	for (size_t i = 0; i < c.count && i < NAMED_MAX; i++) {
 		text_format(more, sizeof(more), " and %zu more", c.items[i].nodes - 1);
-		say(a, HEALTH_WARNING, "", "%s%s %s",
-		    endpoint_format(&c.items[i].first->addr, addr),
-		    c.items[i].nodes > 1 ? more : "",
-		    setting_change_text(&c.items[i].change, text));
+		add_line(a, HEALTH_WARNING, "", "%s%s %s",
+			 endpoint_format(&c.items[i].first->addr, addr),
+			 c.items[i].nodes > 1 ? more : "",
+			 setting_change_text(&c.items[i].change, text));
 	}
 	if (c.count > NAMED_MAX)
-		name_changes(a, &c, NAMED_MAX);
+		list_change_names(a, &c, NAMED_MAX);
 }
 
-/* --- warnings: each function returns how many it has, and says the first `room` of them ----------- */
+/* --- warnings: each function returns its count, and adds at most `room` lines ----------------- */
 
 static size_t warn_of_version(const struct advice *a, const struct roll_member *member, size_t room)
 {
@@ -339,8 +345,9 @@ static size_t warn_of_version(const struct advice *a, const struct roll_member *
 	    strcmp(member->mark->run_before, n->run_id) == 0)
 		return 0;
 	if (room > 0)
-		say(a, HEALTH_WARNING, "", "%s was restarted with %s, not %s",
-		    roll_member_name(member, addr), version_text(&version, own), a->plan->goal->to);
+		add_line(a, HEALTH_WARNING, "", "%s was restarted with %s, not %s",
+			 roll_member_name(member, addr), version_text(&version, own),
+			 a->plan->goal->to);
 	return 1;
 }
 
@@ -348,26 +355,26 @@ static size_t warn_of_file(const struct advice *a, const struct roll_member *mem
 {
 	const struct roll_next *next = &a->plan->next;
 	const struct node *up = model_node(a->plan->model, member->node->upstream_id);
-	const char *unkept = server_role_persistence_error(member->node);
-	char addr[ENDPOINT_TEXT_BYTES], way[RESTART_REPLICAOF_BYTES];
+	const char *persist_error = server_role_persistence_error(member->node);
+	char addr[ENDPOINT_TEXT_BYTES], replicaof[RESTART_REPLICAOF_BYTES];
 
 	if (!roll_file_is_stale(a->plan, member) ||
 	    (next->step && next->action == ROLL_REWRITE_CONFIG && next->node == member->node))
 		return 0;
 	roll_member_name(member, addr);
-	if (room > 0 && unkept && up)
-		say(a, HEALTH_WARNING, "", "%s must be started with %s", addr,
-		    restart_replicaof_text(up, way));
+	if (room > 0 && persist_error && up)
+		add_line(a, HEALTH_WARNING, "", "%s must be started with %s", addr,
+			 restart_replicaof_text(up, replicaof));
 	else if (room > 0)
-		say(a, HEALTH_WARNING, "", "%s would come back in its old role: %s", addr,
-		    unkept                ? unkept
-		    : a->reader->has_keys ? "select it, and w writes its file"
-					  : "run CONFIG REWRITE there");
+		add_line(a, HEALTH_WARNING, "", "%s would come back in its old role: %s", addr,
+			 persist_error          ? persist_error
+			 : a->options->has_keys ? "select it, and w writes its file"
+						: "run CONFIG REWRITE there");
 	return 1;
 }
 
 static void warn(const struct advice *a,
-		 size_t (*of)(const struct advice *, const struct roll_member *, size_t))
+		 size_t (*warn_member)(const struct advice *, const struct roll_member *, size_t))
 {
 	const struct roll_plan *p = a->plan;
 	size_t count = 0;
@@ -377,22 +384,23 @@ static void warn(const struct advice *a,
 			const struct roll_member *member = &p->steps[i].members[k];
 
 			if (member->mark && member->node && node_answers(member->node))
-				count += of(a, member, count < NAMED_MAX ? NAMED_MAX - count : 0);
+				count += warn_member(a, member,
+						     count < NAMED_MAX ? NAMED_MAX - count : 0);
 		}
 	if (count > NAMED_MAX)
-		say(a, HEALTH_WARNING, "", "and %zu more like these", count - NAMED_MAX);
+		add_line(a, HEALTH_WARNING, "", "and %zu more like these", count - NAMED_MAX);
 }
 
-void roll_advise(const struct roll_plan *p, const struct roll_advice_options *reader,
+void roll_advise(const struct roll_plan *p, const struct roll_advice_options *options,
 		 struct sheet *out)
 {
-	const struct advice a = {p, reader, out};
+	const struct advice a = {p, options, out};
 
-	say_stance(&a);
-	say_versions(&a);
+	advise_status(&a);
+	advise_versions(&a);
 	warn(&a, warn_of_version);
 	warn_of_settings(&a);
 	warn(&a, warn_of_file);
 	if (p->goal->others[0])
-		say(&a, HEALTH_WARNING, "", "%s", p->goal->others);
+		add_line(&a, HEALTH_WARNING, "", "%s", p->goal->others);
 }

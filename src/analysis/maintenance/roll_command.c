@@ -7,13 +7,15 @@
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/host.h"
 
-#define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._:-"
+#define SHELL_SAFE_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._:-"
 
-/* A server chooses its own name, so nothing that a shell would act on is passed on. */
-static void add_plain(struct buf *out, const char *text, size_t len)
+/* Replaces shell metacharacters with '_', because host names come from untrusted servers. */
+static void add_shell_safe(struct buf *out, const char *text, size_t len)
 {
 	for (size_t i = 0; i < len; i++)
-		buf_addch(out, strchr(PLAIN, text[i]) && (i > 0 || text[i] != '-') ? text[i] : '_');
+		buf_addch(out, strchr(SHELL_SAFE_CHARS, text[i]) && (i > 0 || text[i] != '-')
+				   ? text[i]
+				   : '_');
 }
 
 static const char *host_name(const struct node *n)
@@ -26,43 +28,44 @@ static void add_name(struct buf *out, const struct node *n)
 	const char *host = host_name(n);
 	bool is_address = host == n->addr.host && endpoint_is_numeric(&n->addr);
 
-	add_plain(out, host, is_address ? strlen(host) : strcspn(host, "."));
+	add_shell_safe(out, host, is_address ? strlen(host) : strcspn(host, "."));
 }
 
-static bool takes(const char **at, const char *word)
+static bool skip_prefix(const char **at, const char *word)
 {
-	bool is_there = strncmp(*at, word, strlen(word)) == 0;
+	bool matches = strncmp(*at, word, strlen(word)) == 0;
 
-	*at += is_there ? strlen(word) : 0;
-	return is_there;
+	*at += matches ? strlen(word) : 0;
+	return matches;
 }
 
-static void fill_in(struct buf *out, const char *at, const struct node *n)
+static void expand_template(struct buf *out, const char *at, const struct node *n)
 {
 	while (*at != '\0')
-		if (takes(&at, "{host}"))
-			add_plain(out, n->addr.host, strlen(n->addr.host));
-		else if (takes(&at, "{port}"))
+		if (skip_prefix(&at, "{host}"))
+			add_shell_safe(out, n->addr.host, strlen(n->addr.host));
+		else if (skip_prefix(&at, "{port}"))
 			buf_addf(out, "%u", n->addr.port);
-		else if (takes(&at, "{name}"))
+		else if (skip_prefix(&at, "{name}"))
 			add_name(out, n);
-		else if (takes(&at, "{kind}"))
+		else if (skip_prefix(&at, "{kind}"))
 			buf_addstr(out, n->is_sentinel ? "sentinel" : "server");
 		else
 			buf_addch(out, *at++);
 }
 
-/* A pod of a StatefulSet is POD.SERVICE.NAMESPACE.svc, mostly with a domain behind. Returns the namespace; NULL: it is no pod. */
+/* Returns the namespace in a StatefulSet pod's name, POD.SERVICE.NAMESPACE.svc[.DOMAIN]; NULL for
+ * any other name. */
 static const char *pod_namespace(const char *host)
 {
 	const char *at = strchr(host, '.'), *end;
 
 	at = at ? strchr(at + 1, '.') : NULL;
 	end = at ? strchr(at + 1, '.') : NULL;
-	return end && takes(&end, ".svc") && (*end == '\0' || *end == '.') ? at + 1 : NULL;
+	return end && skip_prefix(&end, ".svc") && (*end == '\0' || *end == '.') ? at + 1 : NULL;
 }
 
-/* Fedora and its relatives name the unit without "-server", and their kernels tell them apart. */
+/* Fedora and RHEL, recognized by their kernel version, name the systemd unit without "-server". */
 static void add_unit(struct buf *out, const struct roll_goal *g, const struct node *n)
 {
 	struct version to;
@@ -75,7 +78,8 @@ static void add_unit(struct buf *out, const struct roll_goal *g, const struct no
 				: "-server");
 }
 
-/* True if a usual command could stop a node that was not judged: any other in its pod, or one of its kind on its host. */
+/* True if the default restart command could also stop another node: any node in n's pod, or a node
+ * of the same kind on n's host. */
 static bool has_neighbour(const struct model *m, const struct node *n, bool is_pod)
 {
 	struct host h;
@@ -97,21 +101,21 @@ enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll
 				    const char *restart_command, char out[static ROLL_TEXT_BYTES])
 {
 	const struct node *n = s->members->node;
-	const char *space = pod_namespace(host_name(n));
-	/* A command for one port restarts no whole machine. */
+	const char *pod_ns = pod_namespace(host_name(n));
+	/* A command with {port} restarts one process, so it does not suit a host-by-host plan. */
 	bool is_own =
 	    restart_command && !(p->goal->by_hosts && text_contains(restart_command, "{port}"));
 	struct buf text = BUF_INIT;
 
 	if (is_own) {
-		fill_in(&text, restart_command, n);
-	} else if (!p->goal->by_hosts && has_neighbour(p->model, n, space != NULL)) {
+		expand_template(&text, restart_command, n);
+	} else if (!p->goal->by_hosts && has_neighbour(p->model, n, pod_ns != NULL)) {
 		buf_addf(&text, "restart only the process at port %u%s", n->addr.port,
-			 space ? "; to delete whole pods, use :roll hosts" : "");
-		space = NULL;
-	} else if (space) {
-		fill_in(&text, "kubectl delete pod {name} -n ", n);
-		add_plain(&text, space, strcspn(space, "."));
+			 pod_ns ? "; to delete whole pods, use :roll hosts" : "");
+		pod_ns = NULL;
+	} else if (pod_ns) {
+		expand_template(&text, "kubectl delete pod {name} -n ", n);
+		add_shell_safe(&text, pod_ns, strcspn(pod_ns, "."));
 	} else if (p->goal->by_hosts) {
 		buf_addstr(&text, "systemctl reboot");
 	} else {
@@ -119,5 +123,5 @@ enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll
 	}
 	text_clean(out, ROLL_TEXT_BYTES, buf_str(&text), text.len);
 	buf_free(&text);
-	return is_own ? ROLL_OWN_COMMAND : space ? ROLL_DELETES_POD : ROLL_ON_HOST;
+	return is_own ? ROLL_OWN_COMMAND : pod_ns ? ROLL_DELETES_POD : ROLL_ON_HOST;
 }

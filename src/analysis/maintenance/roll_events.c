@@ -1,4 +1,4 @@
-/* Takes the lines of a rolling restart into the model, and logs what they change. */
+/* Applies the plan lines of a rolling restart (roll_goal.h) to the model, and logs the changes. */
 #include <string.h>
 
 #include "base/text.h"
@@ -32,8 +32,8 @@ char *roll_restart_result_text(const struct roll_mark *mark, const struct node *
 	return out;
 }
 
-static void tell(struct model *m, const struct deployment *d, enum event_kind kind,
-		 const char *subject, const char *detail)
+static void log_event(struct model *m, const struct deployment *d, enum event_kind kind,
+		      const char *subject, const char *detail)
 {
 	model_event(
 	    m, &(struct event_args){
@@ -51,36 +51,36 @@ static const struct node *node_of(const struct model *m, const struct deployment
 	return NULL;
 }
 
-static void tell_began(struct model *m, const struct deployment *d)
+static void log_started(struct model *m, const struct deployment *d)
 {
 	char detail[DETAIL_BYTES], goal[ROLL_SHORT_TEXT_BYTES];
 
 	roll_goal_text(d->roll, goal);
 	text_format(detail, sizeof(detail), "rolling restart%s%s: begun by %s", goal[0] ? " " : "",
 		    goal, d->roll->by);
-	tell(m, d, EVENT_ROLL, d->name, detail);
+	log_event(m, d, EVENT_ROLL, d->name, detail);
 }
 
-static void tell_step(struct model *m, const struct deployment *d, const struct roll_mark *mark,
-		      enum roll_change change)
+static void log_step(struct model *m, const struct deployment *d, const struct roll_mark *mark,
+		     enum roll_change change)
 {
 	const struct node *n = node_of(m, d, mark);
-	char detail[DETAIL_BYTES], back[ROLL_SHORT_TEXT_BYTES] = "";
+	char detail[DETAIL_BYTES], result[ROLL_SHORT_TEXT_BYTES] = "";
 
 	if (n)
-		roll_restart_result_text(mark, n, back);
+		roll_restart_result_text(mark, n, result);
 	if (change == ROLL_LINE_SKIPPED)
 		text_format(detail, sizeof(detail), "is %sskipped",
 			    mark->skipped ? "" : "no longer ");
 	else
-		text_format(detail, sizeof(detail), "is done%s%s", back[0] ? ": " : "", back);
+		text_format(detail, sizeof(detail), "is done%s%s", result[0] ? ": " : "", result);
 	if (n)
 		model_node_event(m, EVENT_ROLL_STEP, n, detail);
 	else
-		tell(m, d, EVENT_ROLL_STEP, mark->key, detail);
+		log_event(m, d, EVENT_ROLL_STEP, mark->key, detail);
 }
 
-static void tell_over(struct model *m, const struct deployment *d)
+static void log_finished(struct model *m, const struct deployment *d)
 {
 	char detail[DETAIL_BYTES], time[UNITS_BYTES];
 	size_t skipped = 0;
@@ -90,32 +90,34 @@ static void tell_over(struct model *m, const struct deployment *d)
 	text_format(detail, sizeof(detail), "rolling restart done after %s%s",
 		    units_age(d->roll->over_wall_ms - d->roll->began_wall_ms, time),
 		    skipped > 0 ? ", except for skipped nodes" : "");
-	tell(m, d, EVENT_ROLL_OVER, d->name, detail);
+	log_event(m, d, EVENT_ROLL_OVER, d->name, detail);
 }
 
-static void take_line(struct model *m, struct deployment *d, const struct action_facts *a)
+static void apply_line(struct model *m, struct deployment *d, const struct action_facts *a)
 {
-	bool went_on = d->roll && d->roll->over_wall_ms == 0;
+	bool was_running = d->roll && d->roll->over_wall_ms == 0;
 	const struct roll_mark *mark;
 	enum roll_change change = roll_line_apply(&d->roll, a->command, &mark);
 
 	m->changed |= TOPIC_TOPOLOGY;
 	if (a->stage != ACTION_VERIFIED)
 		return;
-	if (went_on && (change == ROLL_LINE_ENDED || change == ROLL_LINE_BEGAN))
-		tell(m, d, EVENT_ROLL_OVER, d->name, "rolling restart ended before all was done");
+	if (was_running && (change == ROLL_LINE_ENDED || change == ROLL_LINE_BEGAN))
+		log_event(m, d, EVENT_ROLL_OVER, d->name,
+			  "rolling restart ended before all was done");
 	if (change == ROLL_LINE_BEGAN)
-		tell_began(m, d);
+		log_started(m, d);
 	else if (change == ROLL_LINE_HELD)
-		tell(m, d, EVENT_ROLL_STEP, d->name,
-		     d->roll->holds_masters ? "holds its masters" : "no longer holds its masters");
+		log_event(m, d, EVENT_ROLL_STEP, d->name,
+			  d->roll->holds_masters ? "holds its masters"
+						 : "no longer holds its masters");
 	else if (change == ROLL_LINE_SKIPPED || change == ROLL_LINE_DONE)
-		tell_step(m, d, mark, change);
+		log_step(m, d, mark, change);
 	else if (change == ROLL_LINE_OVER)
-		tell_over(m, d);
+		log_finished(m, d);
 }
 
-static void note_rewrite(const struct roll_goal *g, const struct node *n)
+static void record_rewrite(const struct roll_goal *g, const struct node *n)
 {
 	const struct roll_mark *found = roll_mark_of(g, n);
 
@@ -130,7 +132,7 @@ void roll_observe(struct model *m, const struct observation *obs)
 	struct deployment *d = n ? deployment_get(m, n->deployment_id) : NULL;
 
 	if (d && strcmp(a->name, ACTION_ROLL) == 0)
-		take_line(m, d, a);
+		apply_line(m, d, a);
 	else if (d && d->roll && a->stage == ACTION_VERIFIED && strcmp(a->name, "rewrite") == 0)
-		note_rewrite(d->roll, n);
+		record_rewrite(d->roll, n);
 }

@@ -1,4 +1,4 @@
-/* The rows of a rolling restart's plan in words. */
+/* Formats the rows of a rolling restart's plan. */
 #include "analysis/maintenance/roll_private.h"
 
 #include <string.h>
@@ -25,7 +25,7 @@ const char *roll_action_name(enum roll_action action)
 					       : "restart";
 }
 
-/* A target that never answered may be anything. */
+/* The role of a target that never replied is unknown. */
 static bool has_role(const struct roll_member *member)
 {
 	const struct node *n = member->node;
@@ -93,7 +93,7 @@ char *roll_step_roles(const struct roll_plan *p, const struct roll_step *s,
 	return out;
 }
 
-/* A node that is away may come back with any version. */
+/* A node that is down has no known version: it may restart with another one. */
 const char *roll_step_version(const struct roll_step *s)
 {
 	const char *version = NULL;
@@ -123,20 +123,20 @@ char *roll_wait_text(const struct roll_plan *p, const struct roll_member *member
 	return out;
 }
 
-static void say_waited_for(const struct roll_plan *p, const struct roll_step *s, char *out)
+static void format_waited_for(const struct roll_plan *p, const struct roll_step *s, char *out)
 {
 	const struct roll_member *member = s->members;
-	char addr[ENDPOINT_TEXT_BYTES] = "", words[REJOIN_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES] = "", text[REJOIN_TEXT_BYTES];
 
 	while (member->state != s->state)
 		member++;
 	if (s->count > 1)
 		roll_member_name(member, addr);
 	text_format(out, ROLL_TEXT_BYTES, "%s%s%s", addr, addr[0] ? " " : "",
-		    roll_wait_text(p, member, words));
+		    roll_wait_text(p, member, text));
 }
 
-static void say_done(const struct roll_step *s, char *out)
+static void format_done(const struct roll_step *s, char *out)
 {
 	const struct roll_member *slowest = s->members;
 
@@ -149,7 +149,7 @@ static void say_done(const struct roll_step *s, char *out)
 		text_format(out, ROLL_TEXT_BYTES, "done");
 }
 
-static void say_next(const struct roll_plan *p, char *out)
+static void format_next(const struct roll_plan *p, char *out)
 {
 	const struct roll_next *next = &p->next;
 	char to[ENDPOINT_TEXT_BYTES];
@@ -171,11 +171,11 @@ char *roll_step_text(const struct roll_plan *p, const struct roll_step *s,
 {
 	out[0] = '\0';
 	if (s->state == ROLL_DONE)
-		say_done(s, out);
+		format_done(s, out);
 	else if (s->state == ROLL_AWAY || s->state == ROLL_RETURNING)
-		say_waited_for(p, s, out);
+		format_waited_for(p, s, out);
 	else if (s->state == ROLL_NEXT)
-		say_next(p, out);
+		format_next(p, out);
 	else if (s->state == ROLL_BLOCKED)
 		text_format(out, ROLL_TEXT_BYTES, "next, but not %s",
 			    p->stance == ROLL_REFUSED ? "safe now" : "yet");

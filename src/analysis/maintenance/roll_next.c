@@ -1,4 +1,4 @@
-/* Finds the next step of a rolling restart, a move or a restart, and judges whether it is safe now. */
+/* Finds the next action of a rolling restart, and checks whether it is safe now. */
 #include "analysis/maintenance/roll_private.h"
 
 #include <stdlib.h>
@@ -9,17 +9,17 @@
 #include "analysis/maintenance/host_private.h"
 #include "analysis/maintenance/nearby.h"
 
-#define TRIED_MAX 8 /* replicas of one set */
+#define TRIED_MAX 8 /* promotion candidates checked per replication group */
 
 struct step {
 	struct roll_plan *plan;
-	struct host nodes; /* that stop, of all deployments */
+	struct host nodes; /* the nodes that this step stops, in all deployments */
 	struct version wanted;
 	int64_t now_ms;
-	char why[SENTENCE_BYTES]; /* of the first replica that cannot take over */
+	char why[SENTENCE_BYTES]; /* why the first rejected replica cannot be promoted */
 };
 
-/* --- who takes over ------------------------------------------------------------------------------- */
+/* --- choosing the replica to promote ---------------------------------------------------------- */
 
 static int by_id(const void *a, const void *b)
 {
@@ -29,7 +29,7 @@ static int by_id(const void *a, const void *b)
 }
 
 /* Tests one replica by treating all other members as stopping. */
-static bool can_take_over(struct step *s, const struct group *g, const struct node *n)
+static bool can_be_promoted(struct step *s, const struct group *g, const struct node *n)
 {
 	const struct model *m = s->plan->model;
 	struct host others = {.ids = mem_alloc((g->member_count + 1) * sizeof(uint32_t))};
@@ -48,7 +48,7 @@ static bool can_take_over(struct step *s, const struct group *g, const struct no
 	return can;
 }
 
-/* The plan has no say in other deployments on the same machine. */
+/* Nodes of other deployments are outside the plan, and count as upgraded. */
 static bool is_upgraded(const struct step *s, const struct node *n)
 {
 	return n->deployment_id != s->plan->deployment->id ||
@@ -64,15 +64,15 @@ static bool is_candidate(const struct step *s, const struct node *n, bool upgrad
 }
 
 /* The lowest priority goes first, as at the Sentinels; then the nearest replica; ties go by address. */
-static bool goes_before(const struct step *s, const struct group *g, const struct node *n,
-			const struct node *best)
+static bool is_preferred(const struct step *s, const struct group *g, const struct node *n,
+			 const struct node *best)
 {
 	if (n->info.priority != best->info.priority)
 		return n->info.priority < best->info.priority;
 	return nearby_is_nearer(s->plan->model, g, n, best);
 }
 
-static const struct node *pick(struct step *s, const struct group *g, bool upgraded)
+static const struct node *choose_replica(struct step *s, const struct group *g, bool upgraded)
 {
 	const struct node *best = NULL;
 	size_t tried = 0;
@@ -80,10 +80,10 @@ static const struct node *pick(struct step *s, const struct group *g, bool upgra
 	for (size_t i = 0; i < g->member_count && tried < TRIED_MAX; i++) {
 		const struct node *n = model_node(s->plan->model, g->member_ids[i]);
 
-		if (!is_candidate(s, n, upgraded) || (best && !goes_before(s, g, n, best)))
+		if (!is_candidate(s, n, upgraded) || (best && !is_preferred(s, g, n, best)))
 			continue;
 		tried++;
-		if (can_take_over(s, g, n))
+		if (can_be_promoted(s, g, n))
 			best = n;
 	}
 	return best;
@@ -97,18 +97,19 @@ static bool has_candidate(const struct step *s, const struct group *g, bool upgr
 	return false;
 }
 
-/* Where every machine has masters, some must go to a replica whose turn is still to come. An upgrade prefers such an old
- * replica, because it may be unable to copy a new master. */
+/* Chooses the replica to promote. In a host-by-host plan, this may be a replica that still awaits
+ * its restart. An upgrade prefers such a replica, because the old version may be unable to
+ * replicate from an upgraded master. */
 static const struct node *successor(struct step *s, const struct group *g)
 {
 	const struct roll_goal *goal = s->plan->goal;
 	bool to_old = goal->by_hosts && has_candidate(s, g, false) &&
 		      (goal->to[0] || !has_candidate(s, g, true));
 
-	return pick(s, g, !to_old);
+	return choose_replica(s, g, !to_old);
 }
 
-static bool find_move(struct step *s, struct roll_next *next)
+static bool find_switchover(struct step *s, struct roll_next *next)
 {
 	const struct model *m = s->plan->model;
 
@@ -120,7 +121,7 @@ static bool find_move(struct step *s, struct roll_next *next)
 			continue;
 		next->action = ROLL_SWITCHOVER;
 		next->node = n;
-		next->moves_again = !is_upgraded(s, next->to);
+		next->switches_again = !is_upgraded(s, next->to);
 		return true;
 	}
 	return false;
@@ -128,29 +129,31 @@ static bool find_move(struct step *s, struct roll_next *next)
 
 /* --- the verdict ---------------------------------------------------------------------------------- */
 
-static bool bars_move(enum stop_kind kind)
+static bool blocks_switchover(enum stop_kind kind)
 {
 	return kind == STOP_MEMBER_NOT_READY || kind == STOP_FAILOVER || kind == STOP_SLOTS_MOVE ||
 	       kind == STOP_SLOT_HALF_OPEN || kind == STOP_NOT_POLLED || kind == STOP_MIXED_CLUSTER;
 }
 
-/* A move stops nothing. The rest is judged when the master has become a replica. */
-static void judge_move(const struct step *s, struct roll_next *next)
+/* Keeps only the reasons that block a switchover. The others are checked once the master is a
+ * replica. */
+static void check_switchover(const struct step *s, struct roll_next *next)
 {
 	struct stop_verdict *v = &next->verdict;
 	size_t kept = 0;
 
 	stop_check(s->plan->model, &next->node->id, 1, &s->wanted, s->now_ms, v);
 	for (size_t i = 0; i < v->count; i++)
-		if (bars_move(v->reasons[i].kind))
+		if (blocks_switchover(v->reasons[i].kind))
 			v->reasons[kept++] = v->reasons[i];
 	v->count = kept;
 	v->more = 0;
 	v->answer = kept > 0 ? v->reasons[0].answer : STOP_YES;
 }
 
-/* The gate would have a master moved to any replica, the plan only to one that is done. */
-static void judge_stop(const struct step *s, struct roll_next *next)
+/* stop_check suggests a switchover to any replica. The plan accepts only a restarted replica, so
+ * that reason is reworded. */
+static void check_stop(const struct step *s, struct roll_next *next)
 {
 	struct stop_verdict *v = &next->verdict;
 	const struct model *m = s->plan->model;
@@ -171,7 +174,7 @@ static void judge_stop(const struct step *s, struct roll_next *next)
 	}
 }
 
-static bool is_given_up(const struct roll_plan *p, const struct node *n)
+static bool is_skipped_and_down(const struct roll_plan *p, const struct node *n)
 {
 	const struct roll_mark *mark = n ? roll_mark_of(p->goal, n) : NULL;
 
@@ -179,8 +182,8 @@ static bool is_given_up(const struct roll_plan *p, const struct node *n)
 	       !node_is_serving_master(p->model, model_group(p->model, n->group_id), n);
 }
 
-/* The operator has skipped a replica that is down: its set must not wait for it for ever. */
-static void excuse_skipped(const struct roll_plan *p, struct stop_verdict *v)
+/* A skipped replica that is down causes only a warning, or it would block its group forever. */
+static void tolerate_skipped_replicas(const struct roll_plan *p, struct stop_verdict *v)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -188,7 +191,7 @@ static void excuse_skipped(const struct roll_plan *p, struct stop_verdict *v)
 		struct stop_reason r = v->reasons[i];
 		const struct node *other = model_node(p->model, r.other_id);
 
-		if (r.kind != STOP_MEMBER_NOT_READY || !is_given_up(p, other))
+		if (r.kind != STOP_MEMBER_NOT_READY || !is_skipped_and_down(p, other))
 			continue;
 		r.answer = STOP_LESS_SAFE;
 		text_format(r.text, sizeof(r.text),
@@ -200,8 +203,8 @@ static void excuse_skipped(const struct roll_plan *p, struct stop_verdict *v)
 	}
 }
 
-/* A way that cannot be gone to its end is refused at its first step. */
-static void judge_path(const struct upgrade_path *path, struct roll_next *next)
+/* Refuses even the first step of an upgrade that cannot be completed. */
+static void check_upgrade_path(const struct upgrade_path *path, struct roll_next *next)
 {
 	struct stop_verdict *v = &next->verdict;
 	const struct upgrade_finding *worst = path->items;
@@ -220,7 +223,7 @@ static void judge_path(const struct upgrade_path *path, struct roll_next *next)
 	upgrade_finding_text(worst, v->reasons[0].text);
 }
 
-static void find_write(const struct roll_plan *p, struct roll_next *next)
+static void find_config_rewrite(const struct roll_plan *p, struct roll_next *next)
 {
 	for (size_t i = 0; i < next->step->count; i++) {
 		const struct roll_member *member = &next->step->members[i];
@@ -233,7 +236,7 @@ static void find_write(const struct roll_plan *p, struct roll_next *next)
 	}
 }
 
-static bool is_dearer(const struct restart_cost *a, const struct restart_cost *b)
+static bool costs_more(const struct restart_cost *a, const struct restart_cost *b)
 {
 	if ((a->resync == RESYNC_FULL) != (b->resync == RESYNC_FULL))
 		return a->resync == RESYNC_FULL;
@@ -242,7 +245,7 @@ static bool is_dearer(const struct restart_cost *a, const struct restart_cost *b
 
 const struct node *roll_cost(const struct roll_plan *p, struct restart_cost *out)
 {
-	const struct node *dearest = NULL;
+	const struct node *costliest = NULL;
 
 	for (size_t i = 0; i < p->next.step->count; i++) {
 		const struct node *n = p->next.step->members[i].node;
@@ -251,15 +254,15 @@ const struct node *roll_cost(const struct roll_plan *p, struct restart_cost *out
 		if (!n || n->is_sentinel)
 			continue;
 		restart_cost_of(p->model, n, p->next.action == ROLL_SWITCHOVER, &cost);
-		if (!dearest || is_dearer(&cost, out)) {
-			dearest = n;
+		if (!costliest || costs_more(&cost, out)) {
+			costliest = n;
 			*out = cost;
 		}
 	}
-	return dearest;
+	return costliest;
 }
 
-static void gather(struct step *s, const struct node *n)
+static void collect_step_nodes(struct step *s, const struct node *n)
 {
 	if (s->plan->goal->by_hosts) {
 		host_of(s->plan->model, n, &s->nodes);
@@ -276,14 +279,14 @@ void roll_check_next(struct roll_plan *p, const struct roll_step *step, int64_t 
 
 	next->step = step;
 	next->node = step->members->node;
-	gather(&s, next->node);
-	if (find_move(&s, next)) {
-		judge_move(&s, next);
+	collect_step_nodes(&s, next->node);
+	if (find_switchover(&s, next)) {
+		check_switchover(&s, next);
 	} else {
-		judge_stop(&s, next);
-		find_write(p, next);
+		check_stop(&s, next);
+		find_config_rewrite(p, next);
 	}
-	excuse_skipped(p, &next->verdict);
-	judge_path(&p->path, next);
+	tolerate_skipped_replicas(p, &next->verdict);
+	check_upgrade_path(&p->path, next);
 	host_free(&s.nodes);
 }

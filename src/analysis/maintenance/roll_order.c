@@ -1,5 +1,5 @@
-/* The order of a rolling restart. It goes only by what stays the same from one poll to the next, never by offsets or by the
- * order in which nodes were found: every redoubt has to name the same next step. */
+/* Orders the steps of a rolling restart. The order never depends on offsets or discovery order, so
+ * that every redoubt process names the same next step. */
 #include "analysis/maintenance/roll_private.h"
 
 #include <stdlib.h>
@@ -13,7 +13,7 @@ static int order(int64_t a, int64_t b)
 	return (a > b) - (a < b);
 }
 
-/* A name and its address are one machine. */
+/* Prefers the resolved address, so that a host name and its address count as one host. */
 char *roll_host_of(const struct node *n, char out[static ENDPOINT_HOST_BYTES])
 {
 	const char *host =
@@ -30,7 +30,7 @@ static int by_address(const struct roll_member *a, const struct roll_member *b)
 	return a->node || b->node ? order(!a->node, !b->node) : strcmp(a->mark->key, b->mark->key);
 }
 
-static int by_set(const struct group *a, const struct group *b)
+static int by_group(const struct group *a, const struct group *b)
 {
 	if (!a || !b || a == b)
 		return order(!a, !b);
@@ -43,38 +43,39 @@ static int64_t distance_from_promotion(const struct node *n)
 	return n->info.priority > 0 ? n->info.priority : INT64_MAX;
 }
 
-/* The replica that a crash would promote comes last, since all can copy an old master. Sentinels take the lowest priority, and
- * with equal data the lowest run id. */
+/* The replica that a failover would promote restarts last, because every version can replicate from
+ * an old master. Sentinels choose the lowest priority, then, at equal offsets, the lowest run
+ * id. */
 static int by_promotion(const struct roll_member *a, const struct roll_member *b)
 {
-	int by = order(distance_from_promotion(b->node), distance_from_promotion(a->node));
+	int cmp = order(distance_from_promotion(b->node), distance_from_promotion(a->node));
 
-	if (by == 0 && a->group && a->group->view_count > 0)
-		by = strcmp(b->node->run_id, a->node->run_id);
-	return by;
+	if (cmp == 0 && a->group && a->group->view_count > 0)
+		cmp = strcmp(b->node->run_id, a->node->run_id);
+	return cmp;
 }
 
-/* A replica without its data comes first: it costs no copy, and the others have to wait for it. */
-static int by_turn(const struct roll_member *a, const struct roll_member *b)
+/* An unsynced replica restarts first: no redundancy is lost, and it would block the others. */
+static int by_restart_order(const struct roll_member *a, const struct roll_member *b)
 {
-	int by = order(a->phase, b->phase);
+	int cmp = order(a->phase, b->phase);
 
-	by = by != 0 ? by : order(b->is_astray, a->is_astray);
-	by = by != 0 ? by : by_set(a->group, b->group);
-	by = by != 0 ? by : order(b->depth, a->depth);
-	return by != 0 ? by : by_promotion(a, b);
+	cmp = cmp != 0 ? cmp : order(b->is_unsynced, a->is_unsynced);
+	cmp = cmp != 0 ? cmp : by_group(a->group, b->group);
+	cmp = cmp != 0 ? cmp : order(b->depth, a->depth);
+	return cmp != 0 ? cmp : by_promotion(a, b);
 }
 
 static int compare_nodes(const void *x, const void *y)
 {
 	const struct roll_step *s = x, *t = y;
 	const struct roll_member *a = s->members, *b = t->members;
-	int by = order(s->state, t->state);
+	int cmp = order(s->state, t->state);
 
-	by = by != 0 ? by : order(a->phase == ROLL_SENTINELS, b->phase == ROLL_SENTINELS);
-	if (by == 0 && s->state == ROLL_WAITS)
-		by = by_turn(a, b);
-	return by != 0 ? by : by_address(a, b);
+	cmp = cmp != 0 ? cmp : order(a->phase == ROLL_SENTINELS, b->phase == ROLL_SENTINELS);
+	if (cmp == 0 && s->state == ROLL_WAITS)
+		cmp = by_restart_order(a, b);
+	return cmp != 0 ? cmp : by_address(a, b);
 }
 
 /* --- machines ------------------------------------------------------------------------------------- */
@@ -91,35 +92,36 @@ static int by_host(const struct roll_member *a, const struct roll_member *b)
 static int compare_members(const void *x, const void *y)
 {
 	const struct roll_member *a = x, *b = y;
-	int by = by_host(a, b);
+	int cmp = by_host(a, b);
 
-	by = by != 0 ? by : order(a->phase == ROLL_SENTINELS, b->phase == ROLL_SENTINELS);
-	return by != 0 ? by : by_address(a, b);
+	cmp = cmp != 0 ? cmp : order(a->phase == ROLL_SENTINELS, b->phase == ROLL_SENTINELS);
+	return cmp != 0 ? cmp : by_address(a, b);
 }
 
-static bool has_astray(const struct roll_step *s)
+static bool has_unsynced_replica(const struct roll_step *s)
 {
 	for (size_t i = 0; i < s->count; i++)
-		if (s->members[i].is_astray)
+		if (s->members[i].is_unsynced)
 			return true;
 	return false;
 }
 
-/* The fewest masters come first, so a machine stays next while its masters leave. */
+/* Hosts with fewer masters come first, so a host stays next while its masters are switched over. */
 static int compare_hosts(const void *x, const void *y)
 {
 	const struct roll_step *s = x, *t = y;
-	int by = order(s->state, t->state);
+	int cmp = order(s->state, t->state);
 
-	if (by == 0 && s->state == ROLL_WAITS)
-		by = s->masters != t->masters ? order((int64_t)s->masters, (int64_t)t->masters)
-					      : order(has_astray(t), has_astray(s));
-	return by != 0 ? by : by_address(s->members, t->members);
+	if (cmp == 0 && s->state == ROLL_WAITS)
+		cmp = s->masters != t->masters
+			  ? order((int64_t)s->masters, (int64_t)t->masters)
+			  : order(has_unsynced_replica(t), has_unsynced_replica(s));
+	return cmp != 0 ? cmp : by_address(s->members, t->members);
 }
 
 /* --- steps ---------------------------------------------------------------------------------------- */
 
-/* A machine is done when all on it are, and waited for as soon as one is. */
+/* A host's step is done when all its nodes are done, and awaited if any node is awaited. */
 static void add_to_step(struct roll_step *s, const struct roll_member *member)
 {
 	static const int weight[] = {[ROLL_SKIPPED] = 0,

@@ -8,12 +8,12 @@
 #include "base/text.h"
 #include "model/clients/clients.h"
 
-#define HEAD        "redoubt-roll:"
-#define WHO_BYTES   23
-#define SINCE_S_MAX (INT64_C(1) << 37)
+#define NAME_PREFIX    "redoubt-roll:"
+#define OPERATOR_BYTES 23
+#define SINCE_S_MAX    (INT64_C(1) << 37)
 
-/* A master is spared the list where another server will do. */
-static bool is_better_place(const struct node *n, const struct node *best)
+/* Prefers a non-master, to keep the cost of CLIENT LIST off masters. */
+static bool is_better_server(const struct node *n, const struct node *best)
 {
 	if (!best || node_says_master(n) != node_says_master(best))
 		return !best || !node_says_master(n);
@@ -27,37 +27,39 @@ const struct node *roll_peers_server(const struct model *m, const struct deploym
 
 	while ((n = model_next_member(m, d->id, &cursor)))
 		if (node_answers(n) && n->info.connected_clients <= CLIENTS_LISTED_MAX &&
-		    is_better_place(n, best))
+		    is_better_server(n, best))
 			best = n;
 	return best;
 }
 
-/* A server takes only printable ASCII without blanks in a name. */
-static void make_plain(char *text, char barred)
+/* CLIENT SETNAME accepts only printable ASCII without spaces. */
+static void sanitize_name(char *text, char forbidden)
 {
 	for (; *text != '\0'; text++)
-		if (*text < '!' || *text > '~' || *text == barred)
+		if (*text < '!' || *text > '~' || *text == forbidden)
 			*text = '_';
 }
 
 char *roll_client_name(const struct roll_goal *g, const char *user, const char *host,
 		       char out[static CLIENT_NAME_BYTES])
 {
-	char who[WHO_BYTES];
+	char operator_name[OPERATOR_BYTES];
 
-	text_format(who, sizeof(who), "%.*s@%.*s", (int)strcspn(user, " "), user,
-		    (int)strcspn(host, "."), host);
-	make_plain(who, ':');
-	text_format(out, CLIENT_NAME_BYTES, HEAD "%s:%" PRId64 ":%d:%s", who,
+	text_format(operator_name, sizeof(operator_name), "%.*s@%.*s", (int)strcspn(user, " "),
+		    user, (int)strcspn(host, "."), host);
+	sanitize_name(operator_name, ':');
+	text_format(out, CLIENT_NAME_BYTES, NAME_PREFIX "%s:%" PRId64 ":%d:%s", operator_name,
 		    g->since_wall_ms / 1000, g->by_hosts, g->to);
-	make_plain(out, ' ');
+	sanitize_name(out, ' ');
 	return out;
 }
 
-/* Returns the part behind the operator; NULL: it is no name of ours. */
+/* Returns the ":SINCE:HOSTS:TO" part of a client name; NULL if it is not from roll_client_name. */
 static const char *goal_in(const char *name)
 {
-	return strncmp(name, HEAD, strlen(HEAD)) == 0 ? strchr(name + strlen(HEAD), ':') : NULL;
+	return strncmp(name, NAME_PREFIX, strlen(NAME_PREFIX)) == 0
+		   ? strchr(name + strlen(NAME_PREFIX), ':')
+		   : NULL;
 }
 
 /* Writes the command that joins the plan of ":SINCE:HOSTS:TO". */
@@ -77,10 +79,10 @@ static void add_command(struct buf *out, const char *goal)
 		buf_addf(out, " since %s", clock_format_iso(since_s * 1000, time));
 }
 
-static void add_who(struct buf *out, const char *name, size_t more)
+static void add_operator(struct buf *out, const char *name, size_t more)
 {
 	buf_addstr(out, "another redoubt, ");
-	for (const char *at = name + strlen(HEAD); *at != ':'; at++)
+	for (const char *at = name + strlen(NAME_PREFIX); *at != ':'; at++)
 		if (*at == '@')
 			buf_addstr(out, " on ");
 		else
@@ -89,8 +91,8 @@ static void add_who(struct buf *out, const char *name, size_t more)
 		buf_addf(out, " (and %zu more)", more);
 }
 
-/* A redoubt with another goal comes first: its ticks differ from ours. */
-char *roll_peers_text(const struct client_list_reply *census, const char *own_name,
+/* Prefers to name a process with a different goal, because it counts other nodes as done. */
+char *roll_peers_text(const struct client_list_reply *client_list, const char *own_name,
 		      char out[static ROLL_PEERS_BYTES])
 {
 	const char *named = NULL, *other_goal = NULL, *own_goal = goal_in(own_name);
@@ -98,8 +100,8 @@ char *roll_peers_text(const struct client_list_reply *census, const char *own_na
 	bool has_own = false;
 	size_t count = 0;
 
-	for (size_t i = 0; own_goal && i < census->count; i++) {
-		const char *name = census->clients[i].name, *goal = goal_in(name);
+	for (size_t i = 0; own_goal && i < client_list->count; i++) {
+		const char *name = client_list->clients[i].name, *goal = goal_in(name);
 
 		if (!has_own && strcmp(name, own_name) == 0) {
 			has_own = true;
@@ -109,7 +111,7 @@ char *roll_peers_text(const struct client_list_reply *census, const char *own_na
 		}
 	}
 	if (named) {
-		add_who(&text, named, count - 1);
+		add_operator(&text, named, count - 1);
 		buf_addstr(&text, other_goal ? ", runs another plan" : ", runs this plan too");
 	}
 	if (other_goal)

@@ -17,9 +17,9 @@ const struct node *roll_peers_server(const struct model *m, const struct deploym
 char *roll_client_name(const struct roll_goal *g, const char *user, const char *host,
 		       char out[static CLIENT_NAME_BYTES]);
 /* Searches a CLIENT LIST reply for other redoubt processes that run a rolling restart. Writes
- * "another redoubt, anna on bastion2, follows this plan too", or "" if there is none. The first
+ * "another redoubt, anna on bastion2, runs this plan too", or "" if there is none. The first
  * client named own_name is taken to be this process. */
-char *roll_peers_text(const struct client_list_reply *census, const char *own_name,
+char *roll_peers_text(const struct client_list_reply *client_list, const char *own_name,
 		      char out[static ROLL_PEERS_BYTES]);
 
 #endif

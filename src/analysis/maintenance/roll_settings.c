@@ -1,5 +1,5 @@
-/* Which settings the nodes of a rolling restart came back without. A new version changes the same defaults on every node, and
- * those must not hide the one setting that was lost on a single node. */
+/* Lists the settings that changed during a rolling restart, rarest first. A new version changes the
+ * same defaults on every node, which must not hide a setting lost on a single node. */
 #include "analysis/maintenance/roll_private.h"
 
 #include <string.h>
@@ -10,7 +10,8 @@ static bool is_same(const struct setting_change *a, const struct setting_change 
 	       strcmp(a->before, b->before) == 0 && strcmp(a->now, b->now) == 0;
 }
 
-static void count(struct roll_changes *out, const struct node *n, const struct setting_change *c)
+static void count_change(struct roll_changes *out, const struct node *n,
+			 const struct setting_change *c)
 {
 	struct roll_changed *item = out->items;
 
@@ -49,7 +50,7 @@ static void add_member(const struct roll_member *member, struct roll_changes *ou
 	settings_compare(member->mark->settings, n, &changes);
 	out->has_more |= changes.more > 0;
 	for (size_t i = 0; i < changes.count; i++)
-		count(out, n, &changes.items[i]);
+		count_change(out, n, &changes.items[i]);
 }
 
 void roll_changes_of(const struct roll_plan *p, struct roll_changes *out)

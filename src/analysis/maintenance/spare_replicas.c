@@ -35,7 +35,7 @@ bool shard_lacks_replica(const struct model *m, const struct group *g)
 
 const struct group *largest_shard_without_replica(const struct model *m, const struct deployment *d)
 {
-	const struct group *barest = NULL;
+	const struct group *largest = NULL;
 	size_t most = 0;
 
 	for (size_t i = 0; i < d->group_count; i++) {
@@ -45,12 +45,12 @@ const struct group *largest_shard_without_replica(const struct model *m, const s
 		if (slots <= most)
 			continue;
 		most = slots;
-		barest = g;
+		largest = g;
 	}
-	return barest;
+	return largest;
 }
 
-static bool is_followed(const struct model *m, const struct group *g, const struct node *n)
+static bool has_replicas(const struct model *m, const struct group *g, const struct node *n)
 {
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *other = model_node(m, g->member_ids[i]);
@@ -65,14 +65,14 @@ static bool is_followed(const struct model *m, const struct group *g, const stru
 static bool is_idle_master(const struct model *m, const struct group *g, const struct node *n)
 {
 	return node_says_master(n) && node_is_former_master(n) && n->info.keys == 0 &&
-	       !is_followed(m, g, n);
+	       !has_replicas(m, g, n);
 }
 
-static bool can_leave(const struct model *m, const struct group *bare, const struct node *n,
-		      struct spare_replica *out)
+static bool can_be_reassigned(const struct model *m, const struct group *needy_shard,
+			      const struct node *n, struct spare_replica *out)
 {
 	const struct group *g = model_group(m, n->group_id);
-	const struct node *master = model_node(m, bare->master_id);
+	const struct node *master = model_node(m, needy_shard->master_id);
 	size_t up = g ? replicas_up(m, g) : 0;
 	char remedy[RESYNC_REMEDY_BYTES];
 
@@ -83,18 +83,18 @@ static bool can_leave(const struct model *m, const struct group *bare, const str
 		return true;
 	out->of = model_node(m, g->master_id);
 	out->left = up > 0 ? up - 1 : 0;
-	/* While its master is down, it may be the one to take over. */
-	return g != bare && out->of && node_answers(out->of) && node_says_master(out->of) &&
+	/* A replica whose master is down is not spare: it may have to be promoted. */
+	return g != needy_shard && out->of && node_answers(out->of) && node_says_master(out->of) &&
 	       node_says_replica(n) && up > 1;
 }
 
-bool spare_replica_check(const struct model *m, const struct group *bare, const struct node *n,
-			 struct spare_replica *out)
+bool spare_replica_check(const struct model *m, const struct group *needy_shard,
+			 const struct node *n, struct spare_replica *out)
 {
 	struct host host = {0};
-	bool can = can_leave(m, bare, n, out);
+	bool can = can_be_reassigned(m, needy_shard, n, out);
 
-	if (can && host_of(m, model_node(m, bare->master_id), &host))
+	if (can && host_of(m, model_node(m, needy_shard->master_id), &host))
 		out->same_host = host_has(&host, n->id);
 	host_free(&host);
 	return can;
@@ -109,7 +109,8 @@ static bool is_better(const struct spare_replica *a, const struct spare_replica 
 	return a->left > b->left;
 }
 
-bool spare_replica_find(const struct model *m, const struct group *bare, struct spare_replica *out)
+bool spare_replica_find(const struct model *m, const struct group *needy_shard,
+			struct spare_replica *out)
 {
 	struct host host = {0};
 	struct spare_replica s;
@@ -117,9 +118,9 @@ bool spare_replica_find(const struct model *m, const struct group *bare, struct 
 	const struct node *n;
 
 	*out = (struct spare_replica){0};
-	host_of(m, model_node(m, bare->master_id), &host);
-	while ((n = model_next_member(m, bare->deployment_id, &cursor))) {
-		if (!can_leave(m, bare, n, &s))
+	host_of(m, model_node(m, needy_shard->master_id), &host);
+	while ((n = model_next_member(m, needy_shard->deployment_id, &cursor))) {
+		if (!can_be_reassigned(m, needy_shard, n, &s))
 			continue;
 		s.same_host = host_has(&host, n->id);
 		if (!out->node || is_better(&s, out))

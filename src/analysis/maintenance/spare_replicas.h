@@ -22,12 +22,13 @@ bool shard_lacks_replica(const struct model *m, const struct group *g);
  * none. */
 const struct group *largest_shard_without_replica(const struct model *m,
 						  const struct deployment *d);
-/* True if n can become a replica of the shard `bare` without leaving its own master with no
+/* True if n can become a replica of the shard `needy_shard` without leaving its own master with no
  * replica. */
-bool spare_replica_check(const struct model *m, const struct group *bare, const struct node *n,
-			 struct spare_replica *out);
-/* Finds the best spare node to become a replica of the shard `bare`. A node on the same host as
- * that shard's master is the last choice. Returns false if there is no spare node. */
-bool spare_replica_find(const struct model *m, const struct group *bare, struct spare_replica *out);
+bool spare_replica_check(const struct model *m, const struct group *needy_shard,
+			 const struct node *n, struct spare_replica *out);
+/* Finds the best spare node to become a replica of the shard `needy_shard`. A node on the same host
+ * as that shard's master is the last choice. Returns false if there is no spare node. */
+bool spare_replica_find(const struct model *m, const struct group *needy_shard,
+			struct spare_replica *out);
 
 #endif

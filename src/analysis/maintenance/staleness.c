@@ -1,12 +1,13 @@
 #include "analysis/maintenance/staleness.h"
 
-/* When its last INFO was sent: the reply may have waited in the socket while redoubt was suspended. */
+/* Returns when the last INFO was sent. The reply may have waited in the socket while redoubt was
+ * suspended. */
 static int64_t node_polled_ms(const struct node *n)
 {
 	return n->info_at_ms - (n->link.rtt_us > 0 ? n->link.rtt_us / 1000 : 0);
 }
 
-/* A poll may take twice the node's best round trip, on top of the time after which any reply is late. */
+/* Allows the model's lateness threshold plus twice the node's best round-trip time. */
 static bool is_overdue(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	int64_t late_ms = model_late_after(m);

@@ -1,4 +1,4 @@
-/* Collects the reasons against a stop. */
+/* Collects the reasons why a set of nodes should not be stopped. */
 #include "analysis/maintenance/stop_private.h"
 
 #include <stdarg.h>
@@ -28,8 +28,8 @@ const char *stop_answer_name(enum stop_answer answer)
 
 const char *stop_answer_text(enum stop_answer answer)
 {
-	static const char *const words[] = {"yes", "yes, with less safety", "unknown", "NO"};
-	return words[answer];
+	static const char *const texts[] = {"yes", "yes, with less safety", "unknown", "NO"};
+	return texts[answer];
 }
 
 enum health stop_answer_health(enum stop_answer answer)
@@ -56,7 +56,8 @@ const struct stop_reason *stop_reason_of(const struct stop_verdict *v, enum stop
 	return NULL;
 }
 
-/* Sentinels may watch hundreds of sets, and mostly the same is true of all. */
+/* Finds the same reason for another group. Sentinels may monitor hundreds of groups, so such
+ * reasons are merged. */
 static struct stop_reason *same_reason(struct stop_verdict *v, const struct stop_reason *r)
 {
 	for (size_t i = 0; i < v->count; i++) {
@@ -69,7 +70,8 @@ static struct stop_reason *same_reason(struct stop_verdict *v, const struct stop
 	return NULL;
 }
 
-/* Returns the place for a reason; NULL: all that are kept are as bad. */
+/* Returns a slot for a new reason, in order of severity; NULL if the list is full and has no milder
+ * reason. */
 static struct stop_reason *make_room(struct stop_verdict *v, enum stop_answer answer)
 {
 	size_t at = v->count;
@@ -104,7 +106,7 @@ void stop_add_reason(struct stop_ctx *s, struct stop_reason reason, const char *
 	text_format(r->text, sizeof(r->text), "%s", text);
 }
 
-static void say_more_sets(struct stop_reason *r)
+static void append_group_count(struct stop_reason *r)
 {
 	if (r->more > 0)
 		text_append(r->text, sizeof(r->text), "; the same in %zu more group%s", r->more,
@@ -117,7 +119,7 @@ static int by_id(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-static void take_nodes(struct stop_ctx *s, const uint32_t *ids, size_t count)
+static void set_nodes(struct stop_ctx *s, const uint32_t *ids, size_t count)
 {
 	struct host *h = &s->nodes;
 	h->ids = mem_alloc((count + 1) * sizeof(*h->ids));
@@ -141,8 +143,8 @@ static const struct node *first_in(const struct stop_ctx *s, const struct deploy
 	return NULL;
 }
 
-/* One reason is enough: after a gap all nodes are stale. */
-static void judge_staleness(struct stop_ctx *s, const struct deployment *d)
+/* Reports only one stale node, because a gap in polling makes all nodes stale. */
+static void check_staleness(struct stop_ctx *s, const struct deployment *d)
 {
 	const struct node *stale = NULL;
 	char addr[ENDPOINT_TEXT_BYTES];
@@ -159,12 +161,12 @@ static void judge_staleness(struct stop_ctx *s, const struct deployment *d)
 		    "%s has not answered a recent poll", endpoint_format(&stale->addr, addr));
 }
 
-static void judge_deployment(struct stop_ctx *s, const struct deployment *d)
+static void check_deployment(struct stop_ctx *s, const struct deployment *d)
 {
 	const struct node *first = first_in(s, d, NULL);
 	if (!first)
 		return;
-	/* The loss of a whole cluster leads the list of what a crash costs. */
+	/* For a crash, an outage of the whole cluster is listed first. */
 	if (d->kind == KIND_CLUSTER && s->is_crash)
 		stop_check_cluster(s, d, first);
 	for (size_t i = 0; i < d->group_count; i++) {
@@ -177,11 +179,11 @@ static void judge_deployment(struct stop_ctx *s, const struct deployment *d)
 		return;
 	if (d->kind == KIND_CLUSTER)
 		stop_check_cluster(s, d, first);
-	judge_staleness(s, d);
+	check_staleness(s, d);
 }
 
-/* A master that has to hand over first is judged when it is a replica. */
-static bool must_hand_over(const struct stop_verdict *v, const struct node *n)
+/* The restart of a master that needs a switchover is checked later, once it is a replica. */
+static bool needs_switchover(const struct stop_verdict *v, const struct node *n)
 {
 	for (size_t i = 0; i < v->count; i++)
 		if (v->reasons[i].kind == STOP_SWITCH_OVER_FIRST && v->reasons[i].node_id == n->id)
@@ -189,7 +191,7 @@ static bool must_hand_over(const struct stop_verdict *v, const struct node *n)
 	return false;
 }
 
-/* Returns why nobody knows what the node's stop would cost; NULL: that is known. */
+/* Returns why the effect of stopping n is unknown, or NULL if it is known. */
 static const char *why_unknown(const struct model *m, const struct node *n)
 {
 	struct rejoin r;
@@ -198,15 +200,15 @@ static const char *why_unknown(const struct model *m, const struct node *n)
 	if (node_answers(n))
 		return n->is_sentinel && n->masters_at_ms == 0 ? "has not reported its masters"
 							       : NULL;
-	/* Its role may have changed since the timeout, and only redoubt has lost it. */
+	/* Peers still reach the node, and its role may have changed since redoubt's timeout. */
 	if (n->link.state != LINK_UP && n->link.fell_silent && peer_report_is_up(m, n))
 		return "runs, but does not answer redoubt";
 	rejoin_of(m, n, NULL, &r);
 	return r.state == REJOIN_UNPROVED ? "runs, but cannot be queried from here" : NULL;
 }
 
-/* Returns the master beside which n takes writes of its own; NULL: it is no second master. */
-static const struct node *first_master(const struct model *m, const struct node *n)
+/* If n is a second master (split brain), returns the other master; else NULL. */
+static const struct node *rival_master(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
@@ -217,9 +219,9 @@ static const struct node *first_master(const struct model *m, const struct node 
 	return left_behind_by(m, n, &master) ? master : NULL;
 }
 
-static void judge_node(struct stop_ctx *s, const struct node *n)
+static void check_node(struct stop_ctx *s, const struct node *n)
 {
-	const struct node *master = first_master(s->m, n);
+	const struct node *master = rival_master(s->m, n);
 	const char *why = s->is_crash ? NULL : why_unknown(s->m, n);
 	char addr[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
 	endpoint_format(&n->addr, addr);
@@ -239,7 +241,7 @@ static void judge_node(struct stop_ctx *s, const struct node *n)
 		    "%s is a second master beside %s, and may have writes of its own: "
 		    "demote it first",
 		    addr, endpoint_format(&master->addr, other));
-	else if (!s->is_crash && !n->is_sentinel && !must_hand_over(s->v, n) &&
+	else if (!s->is_crash && !n->is_sentinel && !needs_switchover(s->v, n) &&
 		 (n->info_at_ms != 0 || n->group_id != 0))
 		stop_check_server(s, n);
 }
@@ -269,38 +271,39 @@ static void exclude_unsupported(struct stop_ctx *s)
 	s->nodes.count = kept;
 }
 
-static void judge(struct stop_ctx *s, const uint32_t *ids, size_t count)
+static void run_checks(struct stop_ctx *s, const uint32_t *ids, size_t count)
 {
 	const struct deployment *d;
 	size_t cursor = 0;
 	s->v->answer = STOP_YES;
 	s->v->count = s->v->more = 0;
-	take_nodes(s, ids, count);
+	set_nodes(s, ids, count);
 	exclude_unsupported(s);
 	while ((d = model_next_deployment(s->m, &cursor)))
-		judge_deployment(s, d);
+		check_deployment(s, d);
 	for (size_t i = 0; i < s->nodes.count; i++)
-		judge_node(s, model_node(s->m, s->nodes.ids[i]));
+		check_node(s, model_node(s->m, s->nodes.ids[i]));
 	for (size_t i = 0; i < s->v->count; i++)
-		say_more_sets(&s->v->reasons[i]);
+		append_group_count(&s->v->reasons[i]);
 	host_free(&s->nodes);
 }
 
 void stop_check(const struct model *m, const uint32_t *ids, size_t count,
 		const struct version *version, int64_t now_ms, struct stop_verdict *out)
 {
-	judge(&(struct stop_ctx){.m = m, .version = version, .now_ms = now_ms, .v = out}, ids,
-	      count);
+	run_checks(&(struct stop_ctx){.m = m, .version = version, .now_ms = now_ms, .v = out}, ids,
+		   count);
 }
 
 void stop_check_crash(const struct model *m, const uint32_t *ids, size_t count, int64_t now_ms,
 		      struct stop_verdict *out)
 {
-	judge(&(struct stop_ctx){.m = m, .is_crash = true, .now_ms = now_ms, .v = out}, ids, count);
+	run_checks(&(struct stop_ctx){.m = m, .is_crash = true, .now_ms = now_ms, .v = out}, ids,
+		   count);
 }
 
 /* Returns a node of a deployment in which no node answers; NULL: there is none. */
-static const struct node *silent_deployment(const struct model *m)
+static const struct node *find_unreachable_deployment(const struct model *m)
 {
 	const struct deployment *d;
 	size_t deployments = 0;
@@ -321,7 +324,7 @@ void stop_check_host(const struct model *m, const uint32_t *ids, size_t count,
 	const struct node *silent;
 	char addr[ENDPOINT_TEXT_BYTES];
 	stop_check(m, ids, count, version, now_ms, out);
-	if (out->answer < STOP_UNKNOWN && (silent = silent_deployment(m)))
+	if (out->answer < STOP_UNKNOWN && (silent = find_unreachable_deployment(m)))
 		stop_add_reason(
 		    &(struct stop_ctx){.m = m, .v = out},
 		    (struct stop_reason){.kind = STOP_NOT_POLLED, .answer = STOP_UNKNOWN},

@@ -24,8 +24,8 @@ static enum stop_kind kind_of(enum upgrade_finding_kind kind)
 	}
 }
 
-static void against(struct stop_ctx *s, const struct node *n, enum stop_kind kind,
-		    enum health health, const char *joint, const char *text)
+static void add_reason(struct stop_ctx *s, const struct node *n, enum stop_kind kind,
+		       enum health health, const char *separator, const char *text)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 	struct stop_reason r = {.kind = kind,
@@ -33,21 +33,21 @@ static void against(struct stop_ctx *s, const struct node *n, enum stop_kind kin
 				.node_id = n->id,
 				.group_id = n->group_id};
 	if (health != HEALTH_OK)
-		stop_add_reason(s, r, "%s%s%s", endpoint_format(&n->addr, addr), joint, text);
+		stop_add_reason(s, r, "%s%s%s", endpoint_format(&n->addr, addr), separator, text);
 }
 
-static void judge_version(struct stop_ctx *s, const struct node *n)
+static void check_version(struct stop_ctx *s, const struct node *n)
 {
 	struct upgrade_path path;
 	char text[UPGRADE_TEXT_BYTES];
 	upgrade_step_of(s->m, n, s->version, &path);
 	for (size_t i = 0; i < path.count; i++)
-		against(s, n, kind_of(path.items[i].kind),
-			upgrade_finding_health(path.items[i].kind), ": ",
-			upgrade_finding_text(&path.items[i], text));
+		add_reason(s, n, kind_of(path.items[i].kind),
+			   upgrade_finding_health(path.items[i].kind), ": ",
+			   upgrade_finding_text(&path.items[i], text));
 }
 
-static void judge_settings(struct stop_ctx *s, const struct node *n)
+static void check_settings(struct stop_ctx *s, const struct node *n)
 {
 	struct setting_changes own;
 	char first[SETTING_TEXT_BYTES], text[SETTING_TEXT_BYTES + 32];
@@ -56,20 +56,20 @@ static void judge_settings(struct stop_ctx *s, const struct node *n)
 		return;
 	setting_change_text(&own.items[0], first);
 	text_format(text, sizeof(text), "%s (and %zu more)", first, own.count + own.more - 1);
-	against(s, n, STOP_OWN_SETTINGS, HEALTH_WARNING, " ", own.count > 1 ? text : first);
+	add_reason(s, n, STOP_OWN_SETTINGS, HEALTH_WARNING, " ", own.count > 1 ? text : first);
 }
 
 void stop_check_server(struct stop_ctx *s, const struct node *n)
 {
 	struct restart_cost cost;
 	char text[RESTART_TEXT_BYTES];
-	judge_version(s, n);
+	check_version(s, n);
 	if (!node_answers(n))
 		return;
 	restart_cost_of(s->m, n, false, &cost);
-	against(s, n, STOP_NOTHING_SAVED, restart_loss(&cost), ": ",
-		restart_loss_text(&cost, text));
+	add_reason(s, n, STOP_NOTHING_SAVED, restart_loss(&cost), ": ",
+		   restart_loss_text(&cost, text));
 	if (cost.resync == RESYNC_FULL && restart_cost_text(&cost, text)[0] != '\0')
-		against(s, n, STOP_FULL_RESYNC, HEALTH_WARNING, " needs ", text);
-	judge_settings(s, n);
+		add_reason(s, n, STOP_FULL_RESYNC, HEALTH_WARNING, " needs ", text);
+	check_settings(s, n);
 }

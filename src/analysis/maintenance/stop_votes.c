@@ -1,4 +1,5 @@
-/* Counts the voters that are left when nodes stop, and finds a cluster's unfinished work. */
+/* Counts the voters that remain when nodes stop, and finds running failovers and slot
+ * migrations. */
 #include "analysis/maintenance/stop_private.h"
 
 #include "analysis/cluster/open_slots.h"
@@ -12,14 +13,14 @@
 /* --- Sentinels -------------------------------------------------------------------------------- */
 
 struct tally {
-	const struct node *first; /* Sentinel that stops */
-	size_t ready, unproved;   /* of those that stay */
-	const struct node *late;  /* one of those that is not ready; NULL: all are */
-	struct rejoin how;
+	const struct node *first;   /* the first Sentinel that stops */
+	size_t ready, unproved;     /* numbers of remaining Sentinels in these states */
+	const struct node *unready; /* the least ready remaining Sentinel; NULL: all are ready */
+	struct rejoin unready_status;
 };
 
 /* Counts a Sentinel as a voter even if its lists lack dead members. */
-static void judge_voter(const struct model *m, const struct group *g, const struct node *n,
+static void check_voter(const struct model *m, const struct group *g, const struct node *n,
 			struct rejoin *r)
 {
 	*r = (struct rejoin){.state = REJOIN_READY, .group_id = g->id};
@@ -44,12 +45,12 @@ static void count_voter(const struct stop_ctx *s, const struct group *g, const s
 		t->first = t->first ? t->first : n;
 		return;
 	}
-	judge_voter(s->m, g, n, &r);
+	check_voter(s->m, g, n, &r);
 	t->ready += r.state == REJOIN_READY;
 	t->unproved += r.state == REJOIN_UNPROVED;
-	if (r.state > t->how.state) {
-		t->late = n;
-		t->how = r;
+	if (r.state > t->unready_status.state) {
+		t->unready = n;
+		t->unready_status = r;
 	}
 }
 
@@ -71,21 +72,21 @@ static void count_voters(const struct stop_ctx *s, const struct group *g, struct
 			count_voter(s, g, model_node(s->m, g->peers[i].node_id), t);
 }
 
-static void say_too_few(struct stop_ctx *s, const struct group *g, const struct tally *t,
-			struct stop_reason r)
+static void report_no_majority(struct stop_ctx *s, const struct group *g, const struct tally *t,
+			       struct stop_reason r)
 {
-	char addr[ENDPOINT_TEXT_BYTES] = "", words[REJOIN_TEXT_BYTES] = "";
-	if (t->late) {
-		r.other_id = t->late->id;
-		r.member = t->how;
-		endpoint_format(&t->late->addr, addr);
-		rejoin_text(s->m, t->late, NULL, &t->how, words);
+	char addr[ENDPOINT_TEXT_BYTES] = "", text[REJOIN_TEXT_BYTES] = "";
+	if (t->unready) {
+		r.other_id = t->unready->id;
+		r.member = t->unready_status;
+		endpoint_format(&t->unready->addr, addr);
+		rejoin_text(s->m, t->unready, NULL, &t->unready_status, text);
 	}
 	stop_add_reason(
 	    s, r, "%s automatic failover of %s: %lld of %lld Sentinels left, %lld needed%s%s%s%s",
 	    r.answer == STOP_UNKNOWN ? "perhaps no" : "no", g->name, (long long)r.count,
-	    (long long)r.of, (long long)r.needed, t->late ? "; " : "", addr, t->late ? " " : "",
-	    words);
+	    (long long)r.of, (long long)r.needed, t->unready ? "; " : "", addr,
+	    t->unready ? " " : "", text);
 }
 
 void stop_check_sentinels(struct stop_ctx *s, const struct group *g)
@@ -110,14 +111,14 @@ void stop_check_sentinels(struct stop_ctx *s, const struct group *g)
 		r.count += (int64_t)t.unproved;
 		r.answer = must_elect ? STOP_NO : STOP_LESS_SAFE;
 		if (r.count < r.needed)
-			say_too_few(s, g, &t, r);
+			report_no_majority(s, g, &t, r);
 	} else if (group_failover_running(s->m, g, s->now_ms)) {
 		r.kind = STOP_FAILOVER;
 		if (!stop_reason_of(s->v, STOP_FAILOVER))
 			stop_add_reason(s, r, "a failover of %s is running", g->name);
 	} else if (t.ready < votes.needed) {
 		r.answer = t.ready + t.unproved < votes.needed ? STOP_NO : STOP_UNKNOWN;
-		say_too_few(s, g, &t, r);
+		report_no_majority(s, g, &t, r);
 	} else if (t.ready == votes.needed) {
 		r.kind = STOP_BARE_MAJORITY;
 		r.answer = STOP_LESS_SAFE;
@@ -130,7 +131,7 @@ void stop_check_sentinels(struct stop_ctx *s, const struct group *g)
 
 /* --- a cluster -------------------------------------------------------------------------------- */
 
-static bool slots_move(const struct model *m, const struct deployment *d)
+static bool slots_are_migrating(const struct model *m, const struct deployment *d)
 {
 	const struct node *n;
 	size_t cursor = 0;
@@ -143,7 +144,7 @@ static bool slots_move(const struct model *m, const struct deployment *d)
 	return false;
 }
 
-static void judge_slots(struct stop_ctx *s, const struct deployment *d, struct stop_reason r)
+static void check_slots(struct stop_ctx *s, const struct deployment *d, struct stop_reason r)
 {
 	struct half_open_slot half;
 	char text[HALF_OPEN_BYTES];
@@ -151,18 +152,18 @@ static void judge_slots(struct stop_ctx *s, const struct deployment *d, struct s
 		r.kind = STOP_SLOT_HALF_OPEN;
 		stop_add_reason(s, r, "%s: close it first",
 				half_open_text(&half, text, sizeof(text)));
-	} else if (slots_move(s->m, d)) {
+	} else if (slots_are_migrating(s->m, d)) {
 		r.kind = STOP_SLOTS_MOVE;
 		stop_add_reason(s, r, "slots are being moved: let that finish first");
 	}
 }
 
-static void judge_unfinished(struct stop_ctx *s, const struct deployment *d, struct stop_reason r)
+static void check_unfinished(struct stop_ctx *s, const struct deployment *d, struct stop_reason r)
 {
 	for (size_t i = 0; i < d->group_count && !stop_reason_of(s->v, STOP_FAILOVER); i++)
 		if (group_failover_running(s->m, d->groups[i], s->now_ms))
 			stop_add_reason(s, r, "a failover of %s is running", d->groups[i]->name);
-	judge_slots(s, d, r);
+	check_slots(s, d, r);
 }
 
 /* Masters with slots vote: cluster_legacy.c:clusterHandleSlaveFailover. */
@@ -190,8 +191,9 @@ void stop_check_cluster(struct stop_ctx *s, const struct deployment *d, const st
 	struct stop_reason r = {.kind = STOP_FAILOVER, .answer = STOP_NO, .node_id = first->id};
 	const struct voters voters = count_masters(s, d);
 	if (!s->is_crash)
-		judge_unfinished(s, d, r);
-	/* The only master of a cluster has nobody to outvote, but after its crash nobody votes. */
+		check_unfinished(s, d, r);
+	/* A cluster's only master needs no majority for a planned stop, but its crash leaves no
+	 * voter. */
 	if (voters.stopping == 0 || (voters.all == 1 && !s->is_crash) ||
 	    voters.left > voters.all / 2)
 		return;

@@ -4,23 +4,25 @@
 #include "model/replication/rdb_version.h"
 
 /* Findings by kind while they are collected. */
-struct found {
-	struct upgrade_finding of[UPGRADE_FINDING_KINDS];
+struct findings {
+	struct upgrade_finding by_kind[UPGRADE_FINDING_KINDS];
 	struct version to;
 };
 
-static void note(struct found *f, enum upgrade_finding_kind kind, const struct node *other)
+static void add_finding(struct findings *f, enum upgrade_finding_kind kind,
+			const struct node *other)
 {
-	if (f->of[kind].other_id == 0)
-		f->of[kind] = (struct upgrade_finding){kind, other->id, f->to, version_of(other)};
+	if (f->by_kind[kind].other_id == 0)
+		f->by_kind[kind] =
+		    (struct upgrade_finding){kind, other->id, f->to, version_of(other)};
 }
 
-static void hand_over(const struct found *f, struct upgrade_path *out)
+static void copy_findings(const struct findings *f, struct upgrade_path *out)
 {
 	out->count = 0;
 	for (size_t i = 0; i < UPGRADE_FINDING_KINDS; i++)
-		if (f->of[i].other_id != 0)
-			out->items[out->count++] = f->of[i];
+		if (f->by_kind[i].other_id != 0)
+			out->items[out->count++] = f->by_kind[i];
 }
 
 static bool is_wanted(const struct version *v)
@@ -28,8 +30,8 @@ static bool is_wanted(const struct version *v)
 	return v && v->major != 0;
 }
 
-/* True for a data node whose version is known, and is not that one. */
-static bool runs_other(const struct node *n, const struct version *v)
+/* True for a data node whose version is known and differs from v. */
+static bool runs_other_version(const struct node *n, const struct version *v)
 {
 	return n && !n->is_sentinel && version_of(n).major != 0 && !version_is_run_by(v, n);
 }
@@ -41,26 +43,26 @@ bool versions_clash(const struct version *a, const struct version *b)
 	return a->major >= 8 && b->major >= 8 && a->product != b->product;
 }
 
-static void judge_bus(struct found *f, const struct node *other)
+static void check_cluster_bus(struct findings *f, const struct node *other)
 {
 	const struct version v = version_of(other);
 
 	if (other->info.mode != MODE_CLUSTER)
 		return;
 	if (versions_clash(&f->to, &v))
-		note(f, UPGRADE_CLUSTER_CLASH, other);
+		add_finding(f, UPGRADE_CLUSTER_CLASH, other);
 	if (!version_at_least(&v, 7, 0) && version_at_least(&f->to, 7, 2))
-		note(f, UPGRADE_SKIPS_7_0, other);
+		add_finding(f, UPGRADE_SKIPS_7_0, other);
 }
 
-/* --- the way back --------------------------------------------------------------------------------- */
+/* --- rollback --------------------------------------------------------------------------------- */
 
 static bool has_all_data(const struct node *n)
 {
 	return node_answers(n) && (n->info.role == ROLE_MASTER || n->info.master_link_up == 1);
 }
 
-/* Counts the members of another version that have the data of their set. *last is one of them. */
+/* Counts the group's in-sync members that do not run version `to`. *last is one of them. */
 static size_t old_copies(const struct model *m, const struct group *g, const struct version *to,
 			 const struct node **last)
 {
@@ -69,7 +71,7 @@ static size_t old_copies(const struct model *m, const struct group *g, const str
 	for (size_t i = 0; g && i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		if (runs_other(n, to) && has_all_data(n)) {
+		if (runs_other_version(n, to) && has_all_data(n)) {
 			*last = n;
 			count++;
 		}
@@ -86,14 +88,14 @@ static struct version oldest_other(const struct model *m, uint32_t deployment_id
 	for (size_t at = 0; (n = model_next_member(m, deployment_id, &at));) {
 		const struct version v = version_of(n);
 
-		if (runs_other(n, to) &&
+		if (runs_other_version(n, to) &&
 		    (oldest.major == 0 || !version_at_least(&v, oldest.major, oldest.minor)))
 			oldest = v;
 	}
 	return oldest;
 }
 
-/* A cluster's master without slots has no data to go back with. */
+/* A cluster master without slots has no data that a rollback would need. */
 static bool holds_data(const struct deployment *d, const struct group *g)
 {
 	return d->kind != KIND_CLUSTER || g->first_slot != SLOT_COUNT;
@@ -126,39 +128,40 @@ void rollback_of(const struct model *m, uint32_t deployment_id, const struct ver
 	}
 }
 
-static bool ends_way_back(const struct model *m, const struct node *n, const struct version *to)
+static bool ends_rollback(const struct model *m, const struct node *n, const struct version *to)
 {
 	const struct node *last = NULL;
-	struct rollback way;
+	struct rollback rollback;
 
 	if (old_copies(m, model_group(m, n->group_id), to, &last) != 1 || last != n)
 		return false;
-	rollback_of(m, n->deployment_id, to, NULL, &way);
-	return way.state == ROLLBACK_OPEN;
+	rollback_of(m, n->deployment_id, to, NULL, &rollback);
+	return rollback.state == ROLLBACK_OPEN;
 }
 
-/* --- the whole way, and one step ------------------------------------------------------------------ */
+/* --- checking a whole upgrade, or one restart ------------------------------------------------- */
 
-static void judge_copies(struct found *f, const struct node *n)
+static void check_sync_compatibility(struct findings *f, const struct node *n)
 {
 	const struct version own = version_of(n);
 
 	if (!rdb_version_can_load(&f->to, &own)) {
-		note(f, UPGRADE_CANNOT_SYNC, n);
+		add_finding(f, UPGRADE_CANNOT_SYNC, n);
 		return;
 	}
-	note(f,
-	     rdb_version_can_load(&own, &f->to) ? UPGRADE_SYNCS_BOTH_WAYS : UPGRADE_SYNCS_ONE_WAY,
-	     n);
+	add_finding(
+	    f, rdb_version_can_load(&own, &f->to) ? UPGRADE_SYNCS_BOTH_WAYS : UPGRADE_SYNCS_ONE_WAY,
+	    n);
 	if (!rdb_can_read_files(&f->to, &own))
-		note(f, UPGRADE_CANNOT_READ_FILES, n);
+		add_finding(f, UPGRADE_CANNOT_READ_FILES, n);
 	if (n->info.mode == MODE_CLUSTER &&
 	    !(rdb_can_read_files(&f->to, &own) && rdb_can_read_files(&own, &f->to)))
-		note(f, UPGRADE_NO_RESHARDING, n);
+		add_finding(f, UPGRADE_NO_RESHARDING, n);
 }
 
-/* A newer replica under a master of the wanted version gets its data from that master: this is the way back. */
-static bool copies_wanted(const struct model *m, const struct node *n, const struct version *to)
+/* True if n's master runs version `to`. A downgraded n can then resync from that master. */
+static bool master_runs_version(const struct model *m, const struct node *n,
+				const struct version *to)
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
@@ -169,7 +172,7 @@ static bool copies_wanted(const struct model *m, const struct node *n, const str
 void upgrade_path_of(const struct model *m, uint32_t deployment_id, const struct version *wanted,
 		     struct upgrade_path *out)
 {
-	struct found f = {0};
+	struct findings f = {0};
 	const struct node *n;
 
 	out->count = 0;
@@ -179,21 +182,22 @@ void upgrade_path_of(const struct model *m, uint32_t deployment_id, const struct
 	for (size_t at = 0; (n = model_next_member(m, deployment_id, &at));) {
 		const struct version own = version_of(n);
 
-		if (!runs_other(n, &f.to))
+		if (!runs_other_version(n, &f.to))
 			continue;
-		judge_bus(&f, n);
-		if (!rdb_version_can_load(&f.to, &own) && copies_wanted(m, n, &f.to))
-			note(&f, UPGRADE_CANNOT_READ_FILES, n);
+		check_cluster_bus(&f, n);
+		if (!rdb_version_can_load(&f.to, &own) && master_runs_version(m, n, &f.to))
+			add_finding(&f, UPGRADE_CANNOT_READ_FILES, n);
 		else
-			judge_copies(&f, n);
+			check_sync_compatibility(&f, n);
 	}
-	if (f.of[UPGRADE_SYNCS_ONE_WAY].other_id != 0 || f.of[UPGRADE_CANNOT_SYNC].other_id != 0 ||
-	    f.of[UPGRADE_CLUSTER_CLASH].other_id != 0)
-		f.of[UPGRADE_SYNCS_BOTH_WAYS].other_id = 0;
-	hand_over(&f, out);
+	if (f.by_kind[UPGRADE_SYNCS_ONE_WAY].other_id != 0 ||
+	    f.by_kind[UPGRADE_CANNOT_SYNC].other_id != 0 ||
+	    f.by_kind[UPGRADE_CLUSTER_CLASH].other_id != 0)
+		f.by_kind[UPGRADE_SYNCS_BOTH_WAYS].other_id = 0;
+	copy_findings(&f, out);
 }
 
-static void judge_set(struct found *f, const struct model *m, const struct node *n)
+static void check_group(struct findings *f, const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
@@ -206,9 +210,9 @@ static void judge_set(struct found *f, const struct model *m, const struct node 
 			continue;
 		v = version_of(other);
 		if (other == master && !rdb_version_can_load(&f->to, &v))
-			note(f, UPGRADE_CANNOT_SYNC, other);
+			add_finding(f, UPGRADE_CANNOT_SYNC, other);
 		if (n == master && !rdb_version_can_load(&v, &f->to))
-			note(f, UPGRADE_STRANDS_REPLICA, other);
+			add_finding(f, UPGRADE_STRANDS_REPLICA, other);
 	}
 }
 
@@ -216,7 +220,7 @@ void upgrade_step_of(const struct model *m, const struct node *n, const struct v
 		     struct upgrade_path *out)
 {
 	const struct version own = version_of(n);
-	struct found f = {.to = own};
+	struct findings f = {.to = own};
 	const struct node *other;
 
 	out->count = 0;
@@ -224,16 +228,16 @@ void upgrade_step_of(const struct model *m, const struct node *n, const struct v
 		f.to = version_resolve_product(m, n->deployment_id, wanted);
 	if (n->is_sentinel || f.to.major == 0)
 		return;
-	judge_set(&f, m, n);
+	check_group(&f, m, n);
 	for (size_t at = 0;
-	     runs_other(n, &f.to) && (other = model_next_member(m, n->deployment_id, &at));)
-		if (other != n && runs_other(other, &f.to))
-			judge_bus(&f, other);
+	     runs_other_version(n, &f.to) && (other = model_next_member(m, n->deployment_id, &at));)
+		if (other != n && runs_other_version(other, &f.to))
+			check_cluster_bus(&f, other);
 	if (!rdb_can_read_files(&f.to, &own))
-		note(&f, UPGRADE_CANNOT_READ_FILES, n);
-	if (ends_way_back(m, n, &f.to))
-		note(&f, UPGRADE_ENDS_ROLLBACK, n);
-	hand_over(&f, out);
+		add_finding(&f, UPGRADE_CANNOT_READ_FILES, n);
+	if (ends_rollback(m, n, &f.to))
+		add_finding(&f, UPGRADE_ENDS_ROLLBACK, n);
+	copy_findings(&f, out);
 }
 
 /* --- text ------------------------------------------------------------------------------------- */
@@ -263,7 +267,7 @@ const char *upgrade_finding_name(enum upgrade_finding_kind kind)
 	return kinds[kind].name;
 }
 
-#define SAY(...) text_format(out, UPGRADE_TEXT_BYTES, __VA_ARGS__)
+#define FORMAT_OUT(...) text_format(out, UPGRADE_TEXT_BYTES, __VA_ARGS__)
 
 const char *upgrade_finding_text(const struct upgrade_finding *f,
 				 char out[static UPGRADE_TEXT_BYTES])
@@ -274,35 +278,42 @@ const char *upgrade_finding_text(const struct upgrade_finding *f,
 	version_text(&f->other, other);
 	switch (f->kind) {
 	case UPGRADE_CLUSTER_CLASH:
-		SAY("%s and %s must never share a cluster: clients would be redirected to no "
+		FORMAT_OUT(
+		    "%s and %s must never share a cluster: clients would be redirected to no "
 		    "address",
 		    to, other);
 		break;
 	case UPGRADE_CANNOT_SYNC:
-		SAY("%s cannot load the data of %s: its full resync would never end", to, other);
+		FORMAT_OUT("%s cannot load the data of %s: its full resync would never end", to,
+			   other);
 		break;
 	case UPGRADE_STRANDS_REPLICA:
-		SAY("a replica on %s cannot load the data of %s: upgrade the replicas first", other,
-		    to);
+		FORMAT_OUT("a replica on %s cannot load the data of %s: upgrade the replicas first",
+			   other, to);
 		break;
 	case UPGRADE_SKIPS_7_0:
-		SAY("%s can mark the nodes on %s as failed: go to Redis 7.0 first", to, other);
+		FORMAT_OUT("%s can mark the nodes on %s as failed: go to Redis 7.0 first", to,
+			   other);
 		break;
 	case UPGRADE_CANNOT_READ_FILES:
-		SAY("%s does not start from the data files of %s: move them away first", to, other);
+		FORMAT_OUT("%s does not start from the data files of %s: move them away first", to,
+			   other);
 		break;
 	case UPGRADE_ENDS_ROLLBACK:
-		SAY("it is the last copy on %s: after this step there is no rollback", other);
+		FORMAT_OUT("it is the last copy on %s: after this step there is no rollback",
+			   other);
 		break;
 	case UPGRADE_SYNCS_ONE_WAY:
-		SAY("%s can copy %s, but not the other way round: replicas go first", to, other);
+		FORMAT_OUT("%s can copy %s, but not the other way round: replicas go first", to,
+			   other);
 		break;
 	case UPGRADE_SYNCS_BOTH_WAYS:
-		SAY("%s and %s can copy each other", to, other);
+		FORMAT_OUT("%s and %s can copy each other", to, other);
 		break;
 	case UPGRADE_NO_RESHARDING:
 	case UPGRADE_FINDING_KINDS:
-		SAY("no resharding until all run %s: keys cannot move to an older version", to);
+		FORMAT_OUT("no resharding until all run %s: keys cannot move to an older version",
+			   to);
 		break;
 	}
 	return out;
@@ -318,13 +329,13 @@ const char *rollback_text(const struct model *m, const struct rollback *w,
 	if (w->state == ROLLBACK_NOT_APPLICABLE)
 		out[0] = '\0';
 	else if (w->state == ROLLBACK_ALWAYS)
-		SAY("to %s also afterwards, unless newer kinds of data are written", to);
+		FORMAT_OUT("to %s also afterwards, unless newer kinds of data are written", to);
 	else if (w->state == ROLLBACK_CLOSED)
-		SAY("none to %s: a master has no copy on that version left", to);
+		FORMAT_OUT("none to %s: a master has no copy on that version left", to);
 	else if (last)
-		SAY("to %s until %s is upgraded, not after that", to,
-		    endpoint_format(&last->addr, addr));
+		FORMAT_OUT("to %s until %s is upgraded, not after that", to,
+			   endpoint_format(&last->addr, addr));
 	else
-		SAY("to %s while each master or one of its replicas runs it", to);
+		FORMAT_OUT("to %s while each master or one of its replicas runs it", to);
 	return out;
 }

@@ -1,4 +1,4 @@
-/* Carries a plan out, one move after the other, and looks after the machine until it is back. */
+/* Runs a drain's switchovers one at a time, and monitors the host until it is back. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,33 +10,35 @@
 #include "app/maintenance/drain_private.h"
 #include "analysis/maintenance/staleness.h"
 
-#define LOOK_EACH_MS 1000 /* whether the host is back */
-/* For this long after the plan or its end the verdict gets the servers' settings, as that of --ok-to-stop does. */
+#define HOST_CHECK_INTERVAL_MS 1000
+/* Server settings are polled for the reboot verdict until this long after a drain is planned or
+ * ends. */
 #define SETTINGS_FOR_MS 600000
 
-/* --- one move --------------------------------------------------------------------------------- */
+/* --- one switchover --------------------------------------------------------------------------- */
 
-static void leave_action(struct app *app, struct drain_move *move)
+static void close_action(struct app *app, struct drain_switchover *switchover)
 {
-	if (move->action)
-		app_action_close(app, move->action);
-	move->action = NULL;
+	if (switchover->action)
+		app_action_close(app, switchover->action);
+	switchover->action = NULL;
 }
 
-static void fail(struct app *app, struct drain_move *move, const char *why)
+static void fail_switchover(struct app *app, struct drain_switchover *switchover, const char *why)
 {
-	move->stage = MOVE_FAILED;
-	move->ended_ms = clock_mono_ms();
-	text_format(move->text, sizeof(move->text), "%s", why);
-	leave_action(app, move);
+	switchover->stage = MOVE_FAILED;
+	switchover->ended_ms = clock_mono_ms();
+	text_format(switchover->text, sizeof(switchover->text), "%s", why);
+	close_action(app, switchover);
 }
 
-/* The replica of the plan may have gone since. */
-static void plan_again(const struct app *app, const struct drain *d, struct drain_move *move)
+/* Chooses another replica if the planned replica is no longer ready. */
+static void replan_switchover(const struct app *app, const struct drain *d,
+			      struct drain_switchover *switchover)
 {
 	struct host h;
 	struct host_switchover *now = NULL;
-	const struct node *to = model_node(app->model, move->to_id);
+	const struct node *to = model_node(app->model, switchover->to_id);
 	char why[SENTENCE_BYTES];
 	if (d->homeward || (to && host_replica_is_ready(app->model, to, why, sizeof(why))))
 		return;
@@ -44,136 +46,146 @@ static void plan_again(const struct app *app, const struct drain *d, struct drai
 			   ? host_plan_switchovers(app->model, &h, app_now_ms(app), &now)
 			   : 0;
 	for (size_t i = 0; i < count; i++)
-		if (now[i].group_id == move->group_id && now[i].to_id != 0) {
-			move->to_id = now[i].to_id;
-			move->nearest = now[i].nearest;
-			move->choices = move->choices > 0 ? now[i].choices : 0;
+		if (now[i].group_id == switchover->group_id && now[i].to_id != 0) {
+			switchover->to_id = now[i].to_id;
+			switchover->nearest = now[i].nearest;
+			switchover->choices = switchover->choices > 0 ? now[i].choices : 0;
 		}
 	free(now);
 	host_free(&h);
-	drain_set_addresses(app, move);
+	drain_set_addresses(app, switchover);
 }
 
-static void begin(struct app *app, const struct drain *d, struct drain_move *move)
+static void open_failover(struct app *app, const struct drain *d,
+			  struct drain_switchover *switchover)
 {
-	plan_again(app, d, move);
-	const struct action_context on = drain_context(move);
-	move->stage = MOVE_RUNS;
-	move->action = app_action_open(app, &action_failover, &on);
-	if (!move->action)
-		fail(app, move, app->notice);
-	else if (drain_choose_safe(app, move->action))
-		app_action_ask(app, move->action);
+	replan_switchover(app, d, switchover);
+	const struct action_context on = drain_context(switchover);
+	switchover->stage = MOVE_RUNS;
+	switchover->action = app_action_open(app, &action_failover, &on);
+	if (!switchover->action)
+		fail_switchover(app, switchover, app->notice);
+	else if (drain_choose_graceful(app, switchover->action))
+		app_action_ask(app, switchover->action);
 }
 
-static void send_failover(struct app *app, const struct drain *d, struct drain_move *move)
+static void send_failover(struct app *app, const struct drain *d,
+			  struct drain_switchover *switchover)
 {
-	struct action *a = move->action;
+	struct action *a = switchover->action;
 	char why[SENTENCE_BYTES];
-	if (a->may.state == MAY_ASKED) /* whether our user may */
+	if (a->may.state == MAY_ASKED) /* the ACL check is still running */
 		return;
-	move->worse = a->worse[0] != '\0';
+	switchover->worse = a->worse[0] != '\0';
 	if (a->sheet.state != SHEET_CONFIRM)
-		fail(app, move, a->sheet.outcome);
-	else if (!drain_is_safe(app, move, a))
-		fail(app, move, a->instead[0] ? a->instead : "it would lose writes");
-	else if (!drain_target_is_valid(app, d, move, a, why, sizeof(why)))
-		fail(app, move, why);
+		fail_switchover(app, switchover, a->sheet.outcome);
+	else if (!drain_is_safe(app, switchover, a))
+		fail_switchover(app, switchover,
+				a->instead[0] ? a->instead : "it would lose writes");
+	else if (!drain_target_is_valid(app, d, switchover, a, why, sizeof(why)))
+		fail_switchover(app, switchover, why);
 	else
 		app_action_send(app, a);
-	if (move->action && a->stage == ACTION_NONE)
-		fail(app, move, a->sheet.outcome);
+	if (switchover->action && a->stage == ACTION_NONE)
+		fail_switchover(app, switchover, a->sheet.outcome);
 }
 
-/* It is verified that there is a new master; that it is where it should be is looked at here. */
-static void take_failover(struct app *app, const struct drain *d, struct drain_move *move)
+/* The action verifies only that there is a new master. This also checks the new master's host. */
+static void handle_failover_result(struct app *app, const struct drain *d,
+				   struct drain_switchover *switchover)
 {
-	const struct action *a = move->action;
-	/* A plain set's is the one that the command named. */
+	const struct action *a = switchover->action;
+	/* In standalone replication, the new master is the requested candidate. */
 	const struct node *now =
 	    model_node(app->model, a->new_master_id != 0 ? a->new_master_id : a->candidate_id);
 	struct host h;
 	bool here = host_by_name(app->model, d->host, &h) && now && host_has(&h, now->id);
 	host_free(&h);
 	if (now)
-		move->to = now->addr;
-	move->unwritten = a->unwritten;
-	text_format(move->text, sizeof(move->text), "%s", a->outcome);
+		switchover->to = now->addr;
+	switchover->unwritten = a->unwritten;
+	text_format(switchover->text, sizeof(switchover->text), "%s", a->outcome);
 	if (a->stage != ACTION_VERIFIED)
-		fail(app, move, a->outcome);
+		fail_switchover(app, switchover, a->outcome);
 	else if (!now || here != d->homeward)
-		fail(app, move,
-		     d->homeward ? "another one became master"
-				 : "the new master runs on the same host");
-	leave_action(app, move);
+		fail_switchover(app, switchover,
+				d->homeward ? "another one became master"
+					    : "the new master runs on the same host");
+	close_action(app, switchover);
 }
 
-/* False: all were told. */
-static bool write_next(struct app *app, struct drain_move *move)
+/* Sends CONFIG REWRITE to the next member that needs it. Returns false if none is left. */
+static bool start_next_rewrite(struct app *app, struct drain_switchover *switchover)
 {
-	const struct node *now = model_find_node(app->model, move->deployment_id, &move->to);
+	const struct node *now =
+	    model_find_node(app->model, switchover->deployment_id, &switchover->to);
 	const struct group *g = now ? model_group(app->model, now->group_id) : NULL;
-	while (g && !move->action && move->written < g->member_count) {
-		uint32_t id = g->member_ids[move->written++];
+	while (g && !switchover->action && switchover->written < g->member_count) {
+		uint32_t id = g->member_ids[switchover->written++];
 		const struct action_context on = {
 		    .deployment_id = g->deployment_id, .group_id = g->id, .node_id = id};
 		const struct node *n = model_node(app->model, id);
-		if (!n || !rewrite_is_due(app->model, n, move->unwritten ? &move->from : NULL))
+		if (!n || !rewrite_is_due(app->model, n,
+					  switchover->unwritten ? &switchover->from : NULL))
 			continue;
-		move->action = app_action_open(app, &action_rewrite, &on);
-		if (move->action)
-			app_action_send(app, move->action);
+		switchover->action = app_action_open(app, &action_rewrite, &on);
+		if (switchover->action)
+			app_action_send(app, switchover->action);
 	}
-	return move->action != NULL;
+	return switchover->action != NULL;
 }
 
-static void take_written(struct app *app, struct drain_move *move)
+static void handle_rewrite_result(struct app *app, struct drain_switchover *switchover)
 {
-	const struct action *a = move->action;
+	const struct action *a = switchover->action;
 	const struct node *n = model_node(app->model, a->on.node_id);
-	/* There is room for one: that of the host that will be rebooted. */
-	bool leaves = n && endpoint_equal(&n->addr, &move->from);
-	if (a->stage != ACTION_VERIFIED && (move->warning[0] == '\0' || leaves))
-		text_format(move->warning, sizeof(move->warning),
+	/* Only one warning is stored. The old master's has priority, as its host will be
+	 * rebooted. */
+	bool is_old_master = n && endpoint_equal(&n->addr, &switchover->from);
+	if (a->stage != ACTION_VERIFIED && (switchover->warning[0] == '\0' || is_old_master))
+		text_format(switchover->warning, sizeof(switchover->warning),
 			    "%s has its old role again after a restart: CONFIG REWRITE %s",
 			    a->subject, a->stage == ACTION_NONE ? a->sheet.outcome : a->outcome);
-	leave_action(app, move);
+	close_action(app, switchover);
 }
 
-static void end_move(struct drain *d, struct drain_move *move)
+static void finish_switchover(struct drain *d, struct drain_switchover *switchover)
 {
-	move->stage = MOVE_DONE;
-	move->ended_ms = clock_mono_ms();
+	switchover->stage = MOVE_DONE;
+	switchover->ended_ms = clock_mono_ms();
 	d->done++;
 	if (d->homeward)
-		drain_remove_moved(d, &move->to);
+		drain_remove_moved(d, &switchover->to);
 	else
-		drain_add_moved(d, move);
+		drain_add_moved(d, switchover);
 }
 
-static void follow(struct app *app, struct drain *d, struct drain_move *move)
+static void advance_switchover(struct app *app, struct drain *d,
+			       struct drain_switchover *switchover)
 {
-	const struct action *a = move->action;
-	bool writes = a->kind == &action_rewrite;
-	if (!writes && a->stage == ACTION_NONE) {
-		send_failover(app, d, move);
+	const struct action *a = switchover->action;
+	bool is_rewrite = a->kind == &action_rewrite;
+	if (!is_rewrite && a->stage == ACTION_NONE) {
+		send_failover(app, d, switchover);
 		return;
 	}
 	if (a->stage != ACTION_NONE && !action_is_over(a)) {
-		if (!writes)
-			text_format(move->text, sizeof(move->text), "%s", a->sheet.outcome);
+		if (!is_rewrite)
+			text_format(switchover->text, sizeof(switchover->text), "%s",
+				    a->sheet.outcome);
 		return;
 	}
-	if (writes)
-		take_written(app, move);
+	if (is_rewrite)
+		handle_rewrite_result(app, switchover);
 	else
-		take_failover(app, d, move);
-	if (move->stage == MOVE_RUNS && !write_next(app, move))
-		end_move(d, move);
+		handle_failover_result(app, d, switchover);
+	if (switchover->stage == MOVE_RUNS && !start_next_rewrite(app, switchover))
+		finish_switchover(d, switchover);
 }
 
-/* A failover since the plan may have done the work; a second one could bring the master back. */
-static void skip_moved(struct app *app, struct drain *d, struct drain_move *move,
+/* Handles a master that changed since planning. Sends nothing, because another switchover could
+ * undo that change. */
+static void skip_moved(struct app *app, struct drain *d, struct drain_switchover *switchover,
 		       const struct node *master)
 {
 	char addr[ENDPOINT_TEXT_BYTES], text[sizeof(addr) + 80];
@@ -183,23 +195,25 @@ static void skip_moved(struct app *app, struct drain *d, struct drain_move *move
 	text_format(text, sizeof(text), "%s has become master since the plan; nothing was sent",
 		    endpoint_format(&master->addr, addr));
 	if (here != d->homeward) {
-		fail(app, move, text);
+		fail_switchover(app, switchover, text);
 		return;
 	}
-	move->to = master->addr;
-	text_format(move->text, sizeof(move->text), "%s", text);
-	end_move(d, move);
+	switchover->to = master->addr;
+	text_format(switchover->text, sizeof(switchover->text), "%s", text);
+	finish_switchover(d, switchover);
 }
 
-static void wait_for_poll(struct app *app, struct drain_move *move)
+static void wait_for_poll(struct app *app, struct drain_switchover *switchover)
 {
-	if (move->due_ms == 0) {
-		move->due_ms = clock_mono_ms();
+	if (switchover->due_ms == 0) {
+		switchover->due_ms = clock_mono_ms();
 		if (app->watch)
 			watch_poll_now(app->watch);
 	}
-	if (clock_mono_ms() - move->due_ms >= gate_wait_limit_ms(app) + app->options->timeout_ms)
-		fail(app, move, "no recent poll confirms the roles of its nodes; nothing was sent");
+	if (clock_mono_ms() - switchover->due_ms >=
+	    gate_wait_limit_ms(app) + app->options->timeout_ms)
+		fail_switchover(app, switchover,
+				"no recent poll confirms the roles of its nodes; nothing was sent");
 }
 
 /* Returns the group's master if current polls of all its nodes confirm it; else NULL. */
@@ -213,26 +227,26 @@ static const struct node *confirmed_master(const struct model *m, uint32_t group
 }
 
 /* The plan may be minutes old: each switchover starts from the roles of a current poll. */
-static void take_turn(struct app *app, struct drain *d, struct drain_move *move)
+static void start_switchover(struct app *app, struct drain *d, struct drain_switchover *switchover)
 {
-	const struct node *master = confirmed_master(app->model, move->group_id);
-	move->began_ms = clock_mono_ms();
+	const struct node *master = confirmed_master(app->model, switchover->group_id);
+	switchover->began_ms = clock_mono_ms();
 	if (!master)
-		wait_for_poll(app, move);
-	else if (master->id != model_node_resolve(app->model, move->from_id))
-		skip_moved(app, d, move, master);
+		wait_for_poll(app, switchover);
+	else if (master->id != model_node_resolve(app->model, switchover->from_id))
+		skip_moved(app, d, switchover, master);
 	else
-		begin(app, d, move);
+		open_failover(app, d, switchover);
 }
 
-/* --- one after the other ---------------------------------------------------------------------- */
+/* --- the sequence of switchovers -------------------------------------------------------------- */
 
-static void end(struct app *app, struct drain *d, enum drain_state state)
+static void finish_drain(struct app *app, struct drain *d, enum drain_state state)
 {
 	d->state = state;
 	for (size_t i = 0; i < d->count; i++)
 		if (d->moves[i].stage == MOVE_WAITS)
-			d->moves[i].stage = MOVE_LEFT;
+			d->moves[i].stage = MOVE_SKIPPED;
 	text_format(d->outcome, sizeof(d->outcome), "%zu of %zu master%s moved %s %s%s", d->done,
 		    d->count, d->count == 1 ? "" : "s", d->homeward ? "back to" : "off", d->host,
 		    state == DRAIN_FAILED    ? ", then a switchover failed"
@@ -243,7 +257,7 @@ static void end(struct app *app, struct drain *d, enum drain_state state)
 	app_notice(app, d->done == d->count ? HEALTH_OK : HEALTH_WARNING, "%s", d->outcome);
 }
 
-static struct drain_move *at_stage(struct drain *d, enum drain_stage stage)
+static struct drain_switchover *find_by_stage(struct drain *d, enum drain_stage stage)
 {
 	for (size_t i = 0; i < d->count; i++)
 		if (d->moves[i].stage == stage)
@@ -251,17 +265,18 @@ static struct drain_move *at_stage(struct drain *d, enum drain_stage stage)
 	return NULL;
 }
 
-static void go_on(struct app *app, struct drain *d)
+static void advance_plan(struct app *app, struct drain *d)
 {
-	struct drain_move *now = at_stage(d, MOVE_RUNS), *next = at_stage(d, MOVE_WAITS);
+	struct drain_switchover *now = find_by_stage(d, MOVE_RUNS),
+				*next = find_by_stage(d, MOVE_WAITS);
 	if (now)
-		follow(app, d, now);
+		advance_switchover(app, d, now);
 	else if (!next || d->stopping)
-		end(app, d, next ? DRAIN_STOPPED : DRAIN_DONE);
+		finish_drain(app, d, next ? DRAIN_STOPPED : DRAIN_DONE);
 	else
-		take_turn(app, d, now = next);
+		start_switchover(app, d, now = next);
 	if (now && now->stage == MOVE_FAILED)
-		end(app, d, DRAIN_FAILED);
+		finish_drain(app, d, DRAIN_FAILED);
 }
 
 bool drain_start(struct app *app)
@@ -293,7 +308,7 @@ bool drain_is_moving(const struct app *app)
 	return app->drain && app->drain->state == DRAIN_MOVING;
 }
 
-/* Sending a command comes back here. */
+/* d->busy prevents recursion: sending a command calls this function again. */
 void drain_advance(struct app *app)
 {
 	struct drain *d = app->drain;
@@ -301,7 +316,7 @@ void drain_advance(struct app *app)
 		return;
 	d->busy = true;
 	if (d->state == DRAIN_MOVING)
-		go_on(app, d);
+		advance_plan(app, d);
 	drain_check_host(app);
 	d->busy = false;
 }
@@ -318,7 +333,7 @@ void drain_free(struct app *app)
 
 /* --- the host --------------------------------------------------------------------------------- */
 
-static void say_back(struct app *app, const struct drain *d)
+static void notify_host_back(struct app *app, const struct drain *d)
 {
 	size_t away = drain_count_moved(app, d->host);
 	if (away > 0)
@@ -329,17 +344,17 @@ static void say_back(struct app *app, const struct drain *d)
 		app_notice(app, HEALTH_OK, "%s is back, all %zu nodes in sync", d->host, d->nodes);
 }
 
-static void count_back(const struct app *app, const struct host *h, struct drain *d)
+static void count_ready_nodes(const struct app *app, const struct host *h, struct drain *d)
 {
 	char home[ENDPOINT_TEXT_BYTES], now[ENDPOINT_TEXT_BYTES];
-	d->nodes_back = host_count_ready_nodes(app->model, h, d->waits, sizeof(d->waits));
-	if (d->nodes_back == h->count && h->count < d->nodes)
+	d->nodes_ready = host_count_ready_nodes(app->model, h, d->waits, sizeof(d->waits));
+	if (d->nodes_ready == h->count && h->count < d->nodes)
 		text_format(d->waits, sizeof(d->waits), "the others are not back yet");
 	for (size_t i = 0; i < d->away_count; i++) {
 		const struct moved_master *away = &d->away[i];
 		if (strcmp(away->host, d->host) != 0 || !drain_is_second_master(app, away))
 			continue;
-		d->nodes_back -= d->nodes_back > 0;
+		d->nodes_ready -= d->nodes_ready > 0;
 		text_format(d->waits, sizeof(d->waits),
 			    "%s came back as a second master: REPLICAOF %s there",
 			    endpoint_format(&away->home, home), endpoint_format(&away->now, now));
@@ -362,9 +377,9 @@ static bool answers_without_restart(const struct app *app, const struct host *h,
 	return answering > 0;
 }
 
-static void ask_for_facts(struct app *app, const struct drain *d)
+static void request_verdict_data(struct app *app, const struct drain *d)
 {
-	if (!app->watch || d->homeward || d->was_away ||
+	if (!app->watch || d->homeward || d->was_down ||
 	    (d->state != DRAIN_MOVING && clock_mono_ms() - d->changed_ms > SETTINGS_FOR_MS))
 		return;
 	watch_want_settings(app->watch, 0);
@@ -373,7 +388,7 @@ static void ask_for_facts(struct app *app, const struct drain *d)
 
 void drain_check_host_now(struct app *app)
 {
-	app->drain->looked_ms = 0;
+	app->drain->checked_ms = 0;
 	drain_check_host(app);
 }
 
@@ -382,19 +397,19 @@ void drain_check_host(struct app *app)
 	struct drain *d = app->drain;
 	struct host h;
 	bool was_back = d->back;
-	if (d->looked_ms != 0 && clock_mono_ms() - d->looked_ms < LOOK_EACH_MS)
+	if (d->checked_ms != 0 && clock_mono_ms() - d->checked_ms < HOST_CHECK_INTERVAL_MS)
 		return;
-	d->looked_ms = clock_mono_ms();
+	d->checked_ms = clock_mono_ms();
 	if (host_by_name(app->model, d->host, &h))
 		host_check_reboot(app->model, &h, app_now_ms(app), &d->verdict);
-	ask_for_facts(app, d);
-	count_back(app, &h, d);
-	/* A reboot takes all of them; single links break and come back. */
-	d->was_away |= d->state > DRAIN_MOVING && d->verdict.here.silent >= h.count;
-	d->was_away &= !answers_without_restart(app, &h, d);
-	d->back = d->was_away && d->nodes_back >= d->nodes;
+	request_verdict_data(app, d);
+	count_ready_nodes(app, &h, d);
+	/* The host counts as down only if none of its nodes responds. */
+	d->was_down |= d->state > DRAIN_MOVING && d->verdict.here.silent >= h.count;
+	d->was_down &= !answers_without_restart(app, &h, d);
+	d->back = d->was_down && d->nodes_ready >= d->nodes;
 	host_free(&h);
 	if (d->back && !was_back)
-		say_back(app, d);
+		notify_host_back(app, d);
 	app_redraw(app);
 }

@@ -25,16 +25,16 @@ enum drain_state {
 
 enum drain_stage {
 	MOVE_WAITS,
-	/* This master cannot be switched over (drain_move.text has the reason); the drain continues
+	/* This master cannot be switched over (`text` has the reason); the drain continues
 	 * with the other masters. */
 	MOVE_BLOCKED,
 	MOVE_RUNS,
 	MOVE_DONE,
 	MOVE_FAILED,
-	MOVE_LEFT, /* skipped because the drain ended early */
+	MOVE_SKIPPED, /* skipped because the drain ended early */
 };
 
-struct drain_move {
+struct drain_switchover {
 	uint32_t deployment_id, group_id;
 	/* Node ids of the master and of the replica to promote; to_id 0: no candidate. */
 	uint32_t from_id, to_id;
@@ -77,7 +77,7 @@ struct drain {
 	bool homeward;
 	enum drain_state state;
 	bool stopping;
-	struct drain_move *moves;
+	struct drain_switchover *moves;
 	size_t count, movable, done;
 	/* Result, such as "3 of 4 masters moved"; "" until the drain ends. */
 	char outcome[SENTENCE_BYTES];
@@ -87,13 +87,13 @@ struct drain {
 	/* Whether the host can be rebooted now. Updated every second. */
 	struct host_verdict verdict;
 	/* Number of nodes expected on the host after its reboot, and how many of them are ready. */
-	size_t nodes, nodes_back;
+	size_t nodes, nodes_ready;
 	/* Names the host's first node that is not ready yet, and the reason. */
 	char waits[STOP_TEXT_BYTES];
-	/* was_away: the host went down after the drain. back: all of its nodes are ready again. */
-	bool was_away, back;
+	/* was_down: the host went down after the drain. back: all of its nodes are ready again. */
+	bool was_down, back;
 	int64_t changed_ms; /* when the drain was planned, or ended */
-	int64_t looked_ms;
+	int64_t checked_ms;
 	bool busy;
 };
 

@@ -1,4 +1,4 @@
-/* What the sheet of a host that is emptied says: what is moved where, how far it is, and whether the host can be
+/* Fills the drain dialog: the planned switchovers, their progress, and whether the host can be
  * rebooted. */
 #include "config.h"
 
@@ -17,51 +17,53 @@ static const struct {
 } stages[] = {
     [MOVE_WAITS] = {"to switch", HEALTH_UNKNOWN}, [MOVE_BLOCKED] = {"BLOCKED", HEALTH_WARNING},
     [MOVE_RUNS] = {"moving", HEALTH_WARNING},     [MOVE_DONE] = {"moved", HEALTH_OK},
-    [MOVE_FAILED] = {"FAILED", HEALTH_CRITICAL},  [MOVE_LEFT] = {"not moved", HEALTH_WARNING},
+    [MOVE_FAILED] = {"FAILED", HEALTH_CRITICAL},  [MOVE_SKIPPED] = {"not moved", HEALTH_WARNING},
 };
 
-static void say_move(struct sheet *s, const struct drain_move *move)
+static void describe_switchover(struct sheet *s, const struct drain_switchover *switchover)
 {
-	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES + 4] = "";
-	const char *name =
-	    strcmp(endpoint_format(&move->from, from), move->name) == 0 ? "" : move->name;
-	bool goes = endpoint_is_set(&move->to) && move->stage != MOVE_BLOCKED;
-	bool says =
-	    move->stage == MOVE_BLOCKED || move->stage == MOVE_FAILED || move->stage == MOVE_RUNS;
-	if (move->stage == MOVE_DONE) {
+	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES], suffix[UNITS_BYTES + 4] = "";
+	const char *name = strcmp(endpoint_format(&switchover->from, from), switchover->name) == 0
+			       ? ""
+			       : switchover->name;
+	bool has_target = endpoint_is_set(&switchover->to) && switchover->stage != MOVE_BLOCKED;
+	bool shows_text = switchover->stage == MOVE_BLOCKED || switchover->stage == MOVE_FAILED ||
+			  switchover->stage == MOVE_RUNS;
+	if (switchover->stage == MOVE_DONE) {
 		char text[UNITS_BYTES];
-		text_format(took, sizeof(took), "  %s",
-			    units_duration(move->ended_ms - move->began_ms, text));
+		text_format(suffix, sizeof(suffix), "  %s",
+			    units_duration(switchover->ended_ms - switchover->began_ms, text));
 	}
-	if (move->stage == MOVE_WAITS || move->stage == MOVE_RUNS)
-		text_format(took, sizeof(took), "%s",
-			    move->nearest       ? " (nearest)"
-			    : move->choices > 1 ? " or another"
-						: "");
-	sheet_line_add(s, stages[move->stage].health, stages[move->stage].label, "%s%s%s%s%s%s%s%s",
-		       name, name[0] ? "  " : "", from, goes ? " -> " : "",
-		       goes ? endpoint_format(&move->to, to) : "", took,
-		       says && move->text[0] ? ": " : "", says ? move->text : "");
+	if (switchover->stage == MOVE_WAITS || switchover->stage == MOVE_RUNS)
+		text_format(suffix, sizeof(suffix), "%s",
+			    switchover->nearest       ? " (nearest)"
+			    : switchover->choices > 1 ? " or another"
+						      : "");
+	sheet_line_add(
+	    s, stages[switchover->stage].health, stages[switchover->stage].label,
+	    "%s%s%s%s%s%s%s%s", name, name[0] ? "  " : "", from, has_target ? " -> " : "",
+	    has_target ? endpoint_format(&switchover->to, to) : "", suffix,
+	    shows_text && switchover->text[0] ? ": " : "", shows_text ? switchover->text : "");
 }
 
-static void say_moves(struct sheet *s, const struct drain *d)
+static void describe_switchovers(struct sheet *s, const struct drain *d)
 {
 	for (size_t i = 0; i < d->count; i++)
-		say_move(s, &d->moves[i]);
+		describe_switchover(s, &d->moves[i]);
 	for (size_t i = 0; i < d->count; i++)
 		if (d->moves[i].warning[0] != '\0')
 			sheet_line_add(s, HEALTH_WARNING, "to do", "%s", d->moves[i].warning);
 }
 
-/* Once it has gone down the question is another one: is it back? */
-static void say_host(struct sheet *s, const struct drain *d)
+/* Shows whether the host can be rebooted or, once it has gone down, whether it is back. */
+static void describe_host(struct sheet *s, const struct drain *d)
 {
 	const struct host_counts *here = &d->verdict.here;
 	const struct stop_verdict *v = &d->verdict.stop;
 	bool masters_below = here->masters > 0 && d->state <= DRAIN_MOVING;
-	if (d->was_away)
+	if (d->was_down)
 		sheet_line_add(s, d->back ? HEALTH_OK : HEALTH_WARNING, "back",
-			       "%zu of %zu nodes%s%s", d->nodes_back, d->nodes,
+			       "%zu of %zu nodes%s%s", d->nodes_ready, d->nodes,
 			       d->waits[0] ? "; " : "", d->waits);
 	else
 		sheet_line_add(s, stop_answer_health(v->answer), "reboot now?", "%s",
@@ -73,7 +75,7 @@ static void say_host(struct sheet *s, const struct drain *d)
 	for (size_t i = 0; i < v->count; i++)
 		sheet_line_add(s, stop_answer_health(v->reasons[i].answer),
 			       i > 0         ? ""
-			       : d->was_away ? "until then"
+			       : d->was_down ? "until then"
 					     : "because",
 			       "%s", v->reasons[i].text);
 	if (v->more > 0)
@@ -97,30 +99,30 @@ static enum sheet_state state_of(enum stop_answer answer)
 	return answer == STOP_YES ? SHEET_DONE : answer == STOP_NO ? SHEET_FAILED : SHEET_UNKNOWN;
 }
 
-static void say_end(const struct app *app, struct sheet *s, const struct drain *d)
+static void describe_end(const struct app *app, struct sheet *s, const struct drain *d)
 {
-	bool can_go_home = !d->homeward && drain_count_moved(app, d->host) > 0;
+	bool can_move_back = !d->homeward && drain_count_moved(app, d->host) > 0;
 	enum stop_answer answer = d->verdict.stop.answer;
 	if (d->homeward)
 		set_outcome(s, d->state == DRAIN_DONE ? SHEET_DONE : SHEET_FAILED, "%s.",
 			    d->outcome);
 	else if (d->back)
 		set_outcome(s, SHEET_DONE, "%s is back, all %zu nodes in sync.", d->host, d->nodes);
-	else if (d->was_away)
+	else if (d->was_down)
 		set_outcome(s, SHEET_UNKNOWN, "%s is not back yet.", d->host);
 	else
 		set_outcome(s, d->state == DRAIN_FAILED ? SHEET_FAILED : state_of(answer),
 			    "%s%s%s it now.", d->outcome, d->outcome[0] ? ". " : "",
 			    answer >= STOP_UNKNOWN ? "Do NOT reboot" : "You can reboot");
-	if (can_go_home)
+	if (can_move_back)
 		s->keys = "h: move the masters back";
 }
 
-static void say_plan(struct sheet *s, const struct drain *d)
+static void describe_plan(struct sheet *s, const struct drain *d)
 {
-	const char *wrong = s->confirm[0] != '\0' ? s->outcome : "";
+	const char *input_error = s->confirm[0] != '\0' ? s->outcome : "";
 	char before[SENTENCE_BYTES];
-	text_format(before, sizeof(before), "%s", wrong);
+	text_format(before, sizeof(before), "%s", input_error);
 	if (d->movable == 0) {
 		set_outcome(s, SHEET_BLOCKED, "None of its masters can be switched over.");
 		return;
@@ -135,7 +137,7 @@ static void say_plan(struct sheet *s, const struct drain *d)
 		    "writes pause briefly at each master; clients reconnect");
 }
 
-static void say_progress(struct sheet *s, const struct drain *d)
+static void describe_progress(struct sheet *s, const struct drain *d)
 {
 	size_t at = 0;
 	for (size_t i = 0; i < d->count; i++)
@@ -160,8 +162,8 @@ void drain_fill_dialog(const struct app *app, struct sheet *s)
 	s->line_count = 0;
 	s->summary = (struct sheet_summary){0};
 	if (!d->homeward)
-		say_host(s, d);
-	say_moves(s, d);
+		describe_host(s, d);
+	describe_switchovers(s, d);
 	for (size_t i = 0; d->state == DRAIN_PLANNED && i < d->count; i++)
 		if (d->moves[i].stage == MOVE_WAITS)
 			endpoint_warn_of_delay(s, app->model,
@@ -170,9 +172,9 @@ void drain_fill_dialog(const struct app *app, struct sheet *s)
 		if (operator_warning_add(s, app->model, d->moves[i].group_id, UNDOABLE_ROLES))
 			break;
 	if (d->state == DRAIN_MOVING)
-		say_progress(s, d);
+		describe_progress(s, d);
 	else if (d->state == DRAIN_PLANNED && d->count > 0)
-		say_plan(s, d);
+		describe_plan(s, d);
 	else
-		say_end(app, s, d);
+		describe_end(app, s, d);
 }

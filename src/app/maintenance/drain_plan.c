@@ -1,4 +1,4 @@
-/* Which masters leave a machine, or come back to it, and where to. Nothing is sent here. */
+/* Plans the switchovers that move masters off a host or back to it. Sends no commands. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,29 +11,30 @@
 
 /* --- the plan --------------------------------------------------------------------------------- */
 
-static void block(struct drain_move *move, const char *why)
+static void block_switchover(struct drain_switchover *switchover, const char *why)
 {
-	move->stage = MOVE_BLOCKED;
-	text_format(move->text, sizeof(move->text), "%s", why);
+	switchover->stage = MOVE_BLOCKED;
+	text_format(switchover->text, sizeof(switchover->text), "%s", why);
 }
 
-struct action_context drain_context(const struct drain_move *move)
+struct action_context drain_context(const struct drain_switchover *switchover)
 {
-	/* To make the Sentinels take a certain one costs up to 10 s. */
-	return (struct action_context){.deployment_id = move->deployment_id,
-				       .group_id = move->group_id,
-				       .node_id = move->choices > 0 ? 0 : move->to_id};
+	/* Names no replica if any will do: steering the Sentinels' choice takes up to 10 s. */
+	return (struct action_context){.deployment_id = switchover->deployment_id,
+				       .group_id = switchover->group_id,
+				       .node_id = switchover->choices > 0 ? 0 : switchover->to_id};
 }
 
-static enum deployment_kind drain_kind(const struct app *app, const struct drain_move *move)
+static enum deployment_kind drain_kind(const struct app *app,
+				       const struct drain_switchover *switchover)
 {
-	const struct deployment *d = model_deployment(app->model, move->deployment_id);
+	const struct deployment *d = model_deployment(app->model, switchover->deployment_id);
 	return d ? d->kind : KIND_UNKNOWN;
 }
 
-/* The form that loses no write. Under Sentinels it goes by several commands; elsewhere the server's
- * own command is one already. */
-bool drain_choose_safe(const struct app *app, struct action *a)
+/* The graceful mode loses no writes. Under Sentinels it takes several commands; elsewhere the
+ * server's own failover command suffices. */
+bool drain_choose_graceful(const struct app *app, struct action *a)
 {
 	for (size_t i = 0; i < a->sheet.form_count; i++)
 		if (strcmp(a->sheet.forms[i], MODE_GRACEFUL) == 0)
@@ -41,25 +42,26 @@ bool drain_choose_safe(const struct app *app, struct action *a)
 	return false;
 }
 
-bool drain_is_safe(const struct app *app, const struct drain_move *move, const struct action *a)
+bool drain_is_safe(const struct app *app, const struct drain_switchover *switchover,
+		   const struct action *a)
 {
-	return !a->loses_writes && (drain_kind(app, move) != KIND_SENTINEL || a->by_commands);
+	return !a->loses_writes && (drain_kind(app, switchover) != KIND_SENTINEL || a->by_commands);
 }
 
-/* Where the server chooses, its choice may be on the machine that is to be emptied. */
+/* If the Sentinels choose the replica, they may choose one on the host being drained. */
 bool drain_target_is_valid(const struct app *app, const struct drain *d,
-			   const struct drain_move *move, const struct action *a, char *why,
-			   size_t size)
+			   const struct drain_switchover *switchover, const struct action *a,
+			   char *why, size_t size)
 {
 	struct host here;
 	struct forecast f;
-	const struct group *g = model_group(app->model, move->group_id);
+	const struct group *g = model_group(app->model, switchover->group_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (a->candidate_id != 0 || !g)
 		return true;
 	forecast_group(app->model, g, FORECAST_MANUAL, app_now_ms(app), &f, NULL);
 	const struct node *next = model_node(app->model, f.candidate_id);
-	if (!next || next->id == move->to_id)
+	if (!next || next->id == switchover->to_id)
 		return true;
 	bool found = host_by_name(app->model, d->host, &here);
 	bool wrong = d->homeward || (found && host_has(&here, next->id));
@@ -70,54 +72,57 @@ bool drain_target_is_valid(const struct app *app, const struct drain *d,
 	return !wrong;
 }
 
-/* What the failover's own sheet would say: nothing is sent. */
-static void try_move(const struct app *app, const struct drain *d, struct drain_move *move)
+/* Runs the failover dialog's checks without sending anything, and blocks the switchover if one
+ * fails. */
+static void dry_run_switchover(const struct app *app, const struct drain *d,
+			       struct drain_switchover *switchover)
 {
-	const struct action_context on = drain_context(move);
-	char words[SENTENCE_BYTES];
-	const char *refusal = app_action_refusal(app, &action_failover, &on, words);
+	const struct action_context on = drain_context(switchover);
+	char reason[SENTENCE_BYTES];
+	const char *refusal = app_action_refusal(app, &action_failover, &on, reason);
 	struct action *a = action_open(&action_failover, &on, app->model, refusal, clock_mono_ms());
-	drain_choose_safe(app, a);
-	move->worse = a->worse[0] != '\0';
+	drain_choose_graceful(app, a);
+	switchover->worse = a->worse[0] != '\0';
 	if (refusal)
-		block(move, refusal);
+		block_switchover(switchover, refusal);
 	else if (a->sheet.state == SHEET_BLOCKED)
-		block(move, a->sheet.outcome);
-	else if (!drain_is_safe(app, move, a))
-		block(move, "only possible with lost writes: see its failover (f)");
-	else if (!drain_target_is_valid(app, d, move, a, words, sizeof(words)))
-		block(move, words);
+		block_switchover(switchover, a->sheet.outcome);
+	else if (!drain_is_safe(app, switchover, a))
+		block_switchover(switchover,
+				 "only possible with lost writes: see its failover (f)");
+	else if (!drain_target_is_valid(app, d, switchover, a, reason, sizeof(reason)))
+		block_switchover(switchover, reason);
 	action_free(a);
 }
 
-void drain_set_addresses(const struct app *app, struct drain_move *move)
+void drain_set_addresses(const struct app *app, struct drain_switchover *switchover)
 {
-	const struct node *from = model_node(app->model, move->from_id);
-	const struct node *to = model_node(app->model, move->to_id);
-	move->from = from ? from->addr : (struct endpoint){.port = 0};
-	move->to = to ? to->addr : (struct endpoint){.port = 0};
+	const struct node *from = model_node(app->model, switchover->from_id);
+	const struct node *to = model_node(app->model, switchover->to_id);
+	switchover->from = from ? from->addr : (struct endpoint){.port = 0};
+	switchover->to = to ? to->addr : (struct endpoint){.port = 0};
 }
 
-static void add_move(struct app *app, struct drain *d, const struct host_switchover *found)
+static void add_switchover(struct app *app, struct drain *d, const struct host_switchover *found)
 {
-	struct drain_move *move = &d->moves[d->count++];
-	*move = (struct drain_move){.deployment_id = found->deployment_id,
-				    .group_id = found->group_id,
-				    .from_id = found->from_id,
-				    .to_id = found->to_id,
-				    .nearest = found->nearest};
-	memcpy(move->name, found->name, sizeof(move->name));
-	if (drain_kind(app, move) == KIND_SENTINEL)
-		move->choices = found->choices;
-	drain_set_addresses(app, move);
+	struct drain_switchover *switchover = &d->moves[d->count++];
+	*switchover = (struct drain_switchover){.deployment_id = found->deployment_id,
+						.group_id = found->group_id,
+						.from_id = found->from_id,
+						.to_id = found->to_id,
+						.nearest = found->nearest};
+	memcpy(switchover->name, found->name, sizeof(switchover->name));
+	if (drain_kind(app, switchover) == KIND_SENTINEL)
+		switchover->choices = found->choices;
+	drain_set_addresses(app, switchover);
 	if (found->to_id == 0) {
-		move->worse = found->worse;
-		block(move, found->why);
+		switchover->worse = found->worse;
+		block_switchover(switchover, found->why);
 	} else {
-		text_format(move->warning, sizeof(move->warning), "%s", found->why);
-		try_move(app, d, move);
+		text_format(switchover->warning, sizeof(switchover->warning), "%s", found->why);
+		dry_run_switchover(app, d, switchover);
 	}
-	d->movable += move->stage == MOVE_WAITS;
+	d->movable += switchover->stage == MOVE_WAITS;
 }
 
 bool drain_would_be_worse(const struct drain *d)
@@ -144,7 +149,7 @@ static bool may_plan(const struct app *app, char *why, size_t size)
 	return false;
 }
 
-static struct drain *take(const char *host, size_t moves)
+static struct drain *new_drain(const char *host, size_t moves)
 {
 	struct drain *d = mem_alloc(sizeof(*d));
 	text_format(d->host, sizeof(d->host), "%s", host);
@@ -152,7 +157,7 @@ static struct drain *take(const char *host, size_t moves)
 	return d;
 }
 
-static struct drain *put(struct app *app, struct drain *d)
+static struct drain *install_drain(struct app *app, struct drain *d)
 {
 	if (app->drain) {
 		d->away = app->drain->away;
@@ -164,7 +169,7 @@ static struct drain *put(struct app *app, struct drain *d)
 	app->drain = d;
 	d->changed_ms = clock_mono_ms();
 	drain_check_host(app);
-	/* Who is down already is not waited for after the reboot. */
+	/* Nodes that are already down are not expected back after the reboot. */
 	d->nodes -= d->verdict.here.silent < d->nodes ? d->verdict.here.silent : d->nodes;
 	return d;
 }
@@ -177,7 +182,7 @@ size_t drain_count_moved(const struct app *app, const char *host)
 	return count;
 }
 
-/* The name under which masters were moved away from it, if it has several. */
+/* Returns the name that an earlier drain used for the host, else the host's main name. */
 static const char *known_name(const struct app *app, const struct host *h)
 {
 	for (size_t i = 0; app->drain && i < app->drain->away_count; i++)
@@ -198,32 +203,33 @@ struct drain *drain_open(struct app *app, const char *host, char *why, size_t si
 		return NULL;
 	}
 	size_t count = host_plan_switchovers(app->model, &h, app_now_ms(app), &moves);
-	struct drain *d = take(known_name(app, &h), count);
+	struct drain *d = new_drain(known_name(app, &h), count);
 	for (size_t i = 0; i < count; i++)
-		add_move(app, d, &moves[i]);
+		add_switchover(app, d, &moves[i]);
 	d->nodes = h.count;
 	free(moves);
 	host_free(&h);
-	return put(app, d);
+	return install_drain(app, d);
 }
 
-/* --- home again ------------------------------------------------------------------------------- */
+/* --- moving masters back ---------------------------------------------------------------------- */
 
-/* Its first home counts: the next host that is emptied may be the one that it was moved to. */
-void drain_add_moved(struct drain *d, const struct drain_move *move)
+/* A group that is switched over twice keeps its original address as `home`. */
+void drain_add_moved(struct drain *d, const struct drain_switchover *switchover)
 {
 	for (size_t i = 0; i < d->away_count; i++) {
-		if (d->away[i].group_id != move->group_id)
+		if (d->away[i].group_id != switchover->group_id)
 			continue;
-		d->away[i].now = move->to;
+		d->away[i].now = switchover->to;
 		return;
 	}
 	d->away = mem_grow(d->away, &d->away_cap, d->away_count + 1, sizeof(*d->away));
 	struct moved_master *away = &d->away[d->away_count++];
-	*away = (struct moved_master){
-	    .deployment_id = move->deployment_id, .group_id = move->group_id, .home = move->from};
+	*away = (struct moved_master){.deployment_id = switchover->deployment_id,
+				      .group_id = switchover->group_id,
+				      .home = switchover->from};
 	memcpy(away->host, d->host, sizeof(away->host));
-	memcpy(away->name, move->name, sizeof(away->name));
+	memcpy(away->name, switchover->name, sizeof(away->name));
 }
 
 void drain_remove_moved(struct drain *d, const struct endpoint *home)
@@ -242,9 +248,9 @@ bool drain_is_second_master(const struct app *app, const struct moved_master *aw
 	return home && now && home != now && node_says_master(home) && node_says_master(now);
 }
 
-/* Found by address: who was away long enough came back as another node. */
-static void plan_home(const struct app *app, const struct moved_master *away,
-		      struct host_switchover *out)
+/* Finds the original master by address, because a node gets a new id after a long downtime. */
+static void plan_return(const struct app *app, const struct moved_master *away,
+			struct host_switchover *out)
 {
 	const struct node *home = model_find_node(app->model, away->deployment_id, &away->home);
 	const struct group *g = home ? model_group(app->model, home->group_id) : NULL;
@@ -270,15 +276,15 @@ struct drain *drain_open_return(struct app *app, const char *host, char *why, si
 	bool found = host_by_name(app->model, host, &h);
 	const char *name = found ? known_name(app, &h) : host;
 	size_t count = drain_count_moved(app, name);
-	struct drain *d = count > 0 ? take(name, count) : NULL;
+	struct drain *d = count > 0 ? new_drain(name, count) : NULL;
 	if (d)
 		d->homeward = true;
 	for (size_t i = 0; d && i < app->drain->away_count; i++) {
-		struct host_switchover move;
+		struct host_switchover switchover;
 		if (strcmp(app->drain->away[i].host, d->host) != 0)
 			continue;
-		plan_home(app, &app->drain->away[i], &move);
-		add_move(app, d, &move);
+		plan_return(app, &app->drain->away[i], &switchover);
+		add_switchover(app, d, &switchover);
 	}
 	if (d)
 		d->nodes = h.count;
@@ -286,5 +292,5 @@ struct drain *drain_open_return(struct app *app, const char *host, char *why, si
 		text_format(why, size, "nothing was moved away from %s since redoubt started",
 			    host);
 	host_free(&h);
-	return d ? put(app, d) : NULL;
+	return d ? install_drain(app, d) : NULL;
 }

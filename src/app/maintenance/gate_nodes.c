@@ -50,7 +50,7 @@ static bool add_address(const struct model *m, const struct endpoint *addr,
 	return found;
 }
 
-/* port 0: any. */
+/* Adds the host's nodes with this port, or all its nodes if port is 0. */
 static bool add_host(const struct model *m, const char *name, uint16_t port,
 		     struct gate_nodes *nodes)
 {
@@ -93,7 +93,7 @@ static bool add_name(const struct model *m, const char *name, struct gate_nodes 
 
 	if (add_named_nodes(m, name, nodes))
 		return true;
-	/* Without a default port only a whole address is read. */
+	/* With default port 0, a host name without a port fails to parse. */
 	if (!endpoint_parse(&addr, name, 0)) {
 		nodes->has_host = true;
 		return add_host(m, name, 0, nodes);
@@ -102,8 +102,9 @@ static bool add_name(const struct model *m, const char *name, struct gate_nodes 
 	       (addr.port != 0 && add_host(m, addr.host, addr.port, nodes));
 }
 
-/* A plain set forgets a replica that is down. */
-static void miss_forgotten(const struct model *m, struct gate_nodes *nodes)
+/* Adds the nodes of earlier calls, or reports them missing: in standalone replication, a replica
+ * that is down leaves the model. */
+static void add_previously_seen(const struct model *m, struct gate_nodes *nodes)
 {
 	for (size_t i = 0; i < nodes->seen_count && nodes->missing[0] == '\0'; i++) {
 		const struct gate_seen seen = nodes->seen[i];
@@ -131,7 +132,7 @@ void gate_nodes_find(const struct model *m, const char *names, struct gate_nodes
 		more = names[len] != '\0';
 		names += len + more;
 	}
-	miss_forgotten(m, nodes);
+	add_previously_seen(m, nodes);
 }
 
 void gate_nodes_free(struct gate_nodes *nodes)

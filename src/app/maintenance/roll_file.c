@@ -20,9 +20,9 @@
 #include "app/history/history_store.h"
 #include "model/maintenance/roll_goal.h"
 
-#define FILE_BYTES (64 << 20)
-#define CLOSE_MS   2000
-#define ENDING     ".roll"
+#define FILE_BYTES  (64 << 20)
+#define CLOSE_MS    2000
+#define FILE_SUFFIX ".roll"
 
 enum change { APPEND, REPLACE, REMOVE };
 
@@ -33,7 +33,7 @@ struct saved_plan {
 
 /* The files of one section of the configuration. */
 struct listing {
-	char folder[HISTORY_PATH_BYTES / 2], key[HISTORY_KEY_BYTES];
+	char directory[HISTORY_PATH_BYTES / 2], key[HISTORY_KEY_BYTES];
 	struct saved_plan *plans;
 	size_t count, cap;
 	struct buf err;
@@ -55,9 +55,9 @@ struct roll_file {
 	struct listing listing;
 	struct update update;
 	bool is_selected;
-	bool has_result;   /* of an update, not yet passed on */
-	struct buf known;  /* the text as far as the model has it */
-	struct buf unsent; /* for the next update */
+	bool has_result;   /* an update has finished, and its result is not processed yet */
+	struct buf known;  /* the file contents already applied to the model */
+	struct buf unsent; /* lines that the next update will write */
 	enum change change;
 	int error;
 	char wanted_key[HISTORY_KEY_BYTES];
@@ -65,7 +65,7 @@ struct roll_file {
 	void *owner;
 };
 
-/* --- finding -------------------------------------------------------------------------------------- */
+/* --- finding saved plans ---------------------------------------------------------------------- */
 
 static bool read_text(const char *path, struct buf *text)
 {
@@ -75,15 +75,15 @@ static bool read_text(const char *path, struct buf *text)
 	return file_read(path, FILE_BYTES, text, &st) && file_is_private(path, &st);
 }
 
-static bool is_of(const struct model *m, const struct deployment *d, const char *text,
-		  int64_t wall_ms)
+static bool plan_belongs_to(const struct model *m, const struct deployment *d, const char *text,
+			    int64_t wall_ms)
 {
 	struct roll_goal *g = roll_goal_parse(text);
-	bool counts = g && !roll_goal_is_expired(g, wall_ms);
+	bool is_valid = g && !roll_goal_is_expired(g, wall_ms);
 	const struct node *n = NULL;
 	size_t cursor = 0;
 
-	while (counts && (n = model_next_member(m, d->id, &cursor)) && !roll_mark_of(g, n))
+	while (is_valid && (n = model_next_member(m, d->id, &cursor)) && !roll_mark_of(g, n))
 		;
 	roll_goal_free(g);
 	return n;
@@ -99,14 +99,14 @@ static bool is_candidate(const char *name, const char *key)
 {
 	const char *dot = strrchr(name, '.');
 
-	return dot && strcmp(dot, ENDING) == 0 && strncmp(name, key, strlen(key)) == 0;
+	return dot && strcmp(dot, FILE_SUFFIX) == 0 && strncmp(name, key, strlen(key)) == 0;
 }
 
 static void add_plan(struct listing *l, const char *name)
 {
 	struct buf path = BUF_INIT, text = BUF_INIT;
 
-	buf_addf(&path, "%s/%s", l->folder, name);
+	buf_addf(&path, "%s/%s", l->directory, name);
 	if (read_text(buf_str(&path), &text)) {
 		l->plans = mem_grow(l->plans, &l->cap, l->count + 1, sizeof(*l->plans));
 		l->plans[l->count++] = (struct saved_plan){mem_strdup(buf_str(&path)), text};
@@ -118,7 +118,7 @@ static void add_plan(struct listing *l, const char *name)
 
 static void read_plans(struct listing *l)
 {
-	DIR *dir = opendir(l->folder);
+	DIR *dir = opendir(l->directory);
 	const struct dirent *entry;
 
 	while (dir && (entry = readdir(dir)))
@@ -139,18 +139,18 @@ static void clear_listing(struct listing *l)
 	*l = (struct listing){0};
 }
 
-static const struct saved_plan *find(const struct listing *l, const struct model *m,
-				     const struct deployment *d, int64_t wall_ms)
+static const struct saved_plan *find_plan(const struct listing *l, const struct model *m,
+					  const struct deployment *d, int64_t wall_ms)
 {
 	for (size_t i = 0; i < l->count; i++)
-		if (is_of(m, d, buf_str(&l->plans[i].text), wall_ms))
+		if (plan_belongs_to(m, d, buf_str(&l->plans[i].text), wall_ms))
 			return &l->plans[i];
 	return NULL;
 }
 
-/* Two sessions that begin a plan at the same time come to the same name. */
-static void name_new(const struct model *m, const struct deployment *d, const char *folder,
-		     struct update *out)
+/* Derives the name from the lowest member key, so concurrent sessions choose the same file. */
+static void set_new_path(const struct model *m, const struct deployment *d, const char *directory,
+			 struct update *out)
 {
 	char least[ROLL_KEY_BYTES] = "", key[ROLL_KEY_BYTES];
 	char section[HISTORY_KEY_BYTES], member[HISTORY_KEY_BYTES];
@@ -160,7 +160,7 @@ static void name_new(const struct model *m, const struct deployment *d, const ch
 	while ((n = model_next_member(m, d->id, &cursor)))
 		if (strcmp(roll_key(n, key), least) < 0 || least[0] == '\0')
 			text_format(least, sizeof(least), "%s", key);
-	text_format(out->path, sizeof(out->path), "%s/%s-%s" ENDING, folder,
+	text_format(out->path, sizeof(out->path), "%s/%s-%s" FILE_SUFFIX, directory,
 		    section_key(d, section), history_store_key(least, member));
 }
 
@@ -172,9 +172,9 @@ bool roll_file_read(const struct model *m, const struct deployment *d, int64_t w
 	bool found;
 
 	section_key(d, l.key);
-	if (state_dir_path(l.folder, sizeof(l.folder)))
+	if (state_dir_path(l.directory, sizeof(l.directory)))
 		read_plans(&l);
-	plan = find(&l, m, d, wall_ms);
+	plan = find_plan(&l, m, d, wall_ms);
 	found = plan != NULL;
 	if (found)
 		buf_addstr(text, buf_str(&plan->text));
@@ -223,7 +223,7 @@ static void read_listing(void *data)
 {
 	struct listing *l = &((struct roll_file *)data)->listing;
 
-	if (state_dir(l->folder, sizeof(l->folder), &l->err))
+	if (state_dir(l->directory, sizeof(l->directory), &l->err))
 		read_plans(l);
 }
 
@@ -265,7 +265,8 @@ static void on_listed(void *data)
 	clear_listing(&f->listing);
 }
 
-/* While no file is selected: first the last changes of the previous one, then a listing. */
+/* While no file is selected, writes the previous file's pending changes, then starts a requested
+ * listing. */
 static void start_pending(struct roll_file *f)
 {
 	if (f->job || f->is_selected)
@@ -298,7 +299,7 @@ void roll_file_list(struct roll_file *f, const struct deployment *d, void (*list
 bool roll_file_select(struct roll_file *f, const struct model *m, const struct deployment *d,
 		      int64_t wall_ms, struct buf *text, struct buf *err)
 {
-	const struct saved_plan *plan = find(&f->listing, m, d, wall_ms);
+	const struct saved_plan *plan = find_plan(&f->listing, m, d, wall_ms);
 
 	if (f->listing.err.len > 0) {
 		buf_addstr(err, buf_str(&f->listing.err));
@@ -309,7 +310,7 @@ bool roll_file_select(struct roll_file *f, const struct model *m, const struct d
 		text_format(f->update.path, sizeof(f->update.path), "%s", plan->path);
 		buf_addstr(&f->known, buf_str(&plan->text));
 	} else {
-		name_new(m, d, f->listing.folder, &f->update);
+		set_new_path(m, d, f->listing.directory, &f->update);
 	}
 	buf_addstr(text, buf_str(&f->known));
 	f->is_selected = true;
@@ -347,11 +348,12 @@ static bool begins_with(const char *text, const struct buf *start)
 	return strncmp(text, buf_str(start), start->len) == 0;
 }
 
-/* Our own lines come again only where another session's stand between them. */
-static void take_news(struct roll_file *f, struct buf *lines)
+/* Appends the file's new lines. Skips this session's own lines, unless another session wrote before
+ * them. */
+static void collect_new_lines(struct roll_file *f, struct buf *lines)
 {
 	const char *text = buf_str(&f->update.text), *last = strrchr(text, '\n');
-	size_t whole = last ? (size_t)(last - text) + 1 : 0, from;
+	size_t complete_len = last ? (size_t)(last - text) + 1 : 0, from;
 
 	if (f->update.change != APPEND)
 		buf_reset(&f->known);
@@ -360,10 +362,10 @@ static void take_news(struct roll_file *f, struct buf *lines)
 	from = begins_with(text, &f->known) ? f->known.len : 0;
 	if (begins_with(text + from, &f->update.lines))
 		from += f->update.lines.len;
-	if (whole > from)
-		buf_add(lines, text + from, whole - from);
+	if (complete_len > from)
+		buf_add(lines, text + from, complete_len - from);
 	buf_reset(&f->known);
-	buf_add(&f->known, text, whole);
+	buf_add(&f->known, text, complete_len);
 }
 
 void roll_file_follow(struct roll_file *f, struct buf *lines)
@@ -371,7 +373,7 @@ void roll_file_follow(struct roll_file *f, struct buf *lines)
 	if (f->job)
 		return;
 	if (f->has_result && f->change == APPEND)
-		take_news(f, lines);
+		collect_new_lines(f, lines);
 	start_update(f);
 }
 
@@ -398,7 +400,7 @@ void roll_file_free(struct roll_file *f)
 		return;
 	f->listed = NULL;
 	roll_file_deselect(f);
-	background_job_wait(f->job, CLOSE_MS); /* its end starts the update with the last changes */
+	background_job_wait(f->job, CLOSE_MS); /* the job's callback starts the final update */
 	if (f->job)
 		background_job_cancel(f->job, CLOSE_MS, free_file);
 	else

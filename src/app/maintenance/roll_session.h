@@ -17,13 +17,13 @@ struct roll_request {
 	bool is_new; /* replace an existing plan, even one with the same goal */
 };
 
-/* True if the :roll arguments in `wish` refer to the existing plan with the goal g. `wished` is the
- * goal built from those arguments. A :roll without arguments matches any plan. */
-bool roll_request_fits(const struct roll_request *wish, const struct roll_goal *wished,
+/* True if the :roll arguments in `request` refer to the existing plan with the goal g. `requested`
+ * is the goal built from those arguments. A :roll without arguments matches any plan. */
+bool roll_request_fits(const struct roll_request *request, const struct roll_goal *requested,
 		       const struct roll_goal *g);
 /* Builds a goal from the arguments of :roll. On failure, returns false with the reason in err. */
 bool roll_request_goal(const struct model *m, const struct deployment *d,
-		       const struct roll_request *wish, int64_t wall_ms, struct roll_goal *out,
+		       const struct roll_request *request, int64_t wall_ms, struct roll_goal *out,
 		       struct buf *err);
 
 typedef void roll_command_fn(struct app *app, uint32_t deployment_id, const char *argument);
@@ -37,7 +37,7 @@ bool app_roll_defer(struct app *app, uint32_t deployment_id, roll_command_fn *co
 /* Resumes the deployment's rolling restart if it matches the :roll arguments, even if an earlier
  * session began it. Otherwise begins a new one. On failure, returns false with the reason in
  * err. */
-bool app_roll_begin(struct app *app, uint32_t deployment_id, const struct roll_request *wish,
+bool app_roll_begin(struct app *app, uint32_t deployment_id, const struct roll_request *request,
 		    struct buf *err);
 /* Applies an operator's change to the rolling restart, such as skipping a node. `lines` has the
  * format of the plan file (roll_goal.h). */

@@ -99,26 +99,27 @@ const char *settings_value(const struct node *n, const char *name)
 	return i < n->settings->count ? n->settings->items[i].value : NULL;
 }
 
-static void take_values(struct node_settings *s, const struct node_settings *told)
+static void merge_values(struct node_settings *s, const struct node_settings *reported)
 {
-	for (size_t i = 0; i < told->count; i++) {
-		size_t at = index_of(s, told->items[i].name);
+	for (size_t i = 0; i < reported->count; i++) {
+		size_t at = index_of(s, reported->items[i].name);
 
 		if (at == SETTINGS_MAX)
 			continue;
-		s->items[at] = told->items[i];
+		s->items[at] = reported->items[i];
 		s->count += at == s->count;
 	}
 }
 
-/* Users are asked for last, so their answer ends a round; they are also asked for alone. A server that is busy or loading is asked again. */
+/* ACL USERS is sent last, so its reply completes a read of the settings; it may also be sent alone.
+ * BUSY and LOADING errors are ignored, so that the request is repeated. */
 void apply_settings(struct model *m, const struct observation *obs, struct node *n)
 {
 	struct node_settings *s = n->settings;
-	bool barred = obs->answer == ANSWER_REFUSED && obs->error != ERROR_BUSY &&
-		      obs->error != ERROR_LOADING;
+	bool refused = obs->answer == ANSWER_REFUSED && obs->error != ERROR_BUSY &&
+		       obs->error != ERROR_LOADING;
 
-	if ((obs->answer != ANSWER_OK && !barred) || n->leads_to != 0)
+	if ((obs->answer != ANSWER_OK && !refused) || n->leads_to != 0)
 		return;
 	if (!s)
 		s = n->settings = mem_alloc(sizeof(*s));
@@ -128,16 +129,17 @@ void apply_settings(struct model *m, const struct observation *obs, struct node 
 	}
 	m->changed |= TOPIC_VALUES;
 	if (obs->question == ASK_USERS) {
-		text_format(s->users, sizeof(s->users), "%s", barred ? "" : obs->u.settings->users);
+		text_format(s->users, sizeof(s->users), "%s",
+			    refused ? "" : obs->u.settings->users);
 		s->at_ms = s->round_runs ? m->now_ms : s->at_ms;
 		m->changed |= TOPIC_HEALTH;
 	} else if (obs->question == ASK_UNWRITTEN) {
-		s->sets = barred ? 0 : obs->u.settings->sets;
-		s->user_sets = barred ? 0 : obs->u.settings->user_sets;
-	} else if (barred) {
+		s->sets = refused ? 0 : obs->u.settings->sets;
+		s->user_sets = refused ? 0 : obs->u.settings->user_sets;
+	} else if (refused) {
 		s->count = 0;
 	} else {
-		take_values(s, obs->u.settings);
+		merge_values(s, obs->u.settings);
 	}
 	s->round_runs = obs->question != ASK_USERS;
 }

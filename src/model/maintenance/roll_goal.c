@@ -9,7 +9,7 @@
 #include "base/text.h"
 
 #define WALL_MS_MAX (INT64_C(1) << 47) /* beyond the year 6000 */
-#define PAST_MS     3600000
+#define EXPIRY_MS   3600000
 #define MARKS_MAX   (2 * (size_t)MEMBERS_MAX)
 
 void roll_goal_free(struct roll_goal *g)
@@ -30,7 +30,7 @@ bool roll_goal_is_same(const struct roll_goal *a, const struct roll_goal *b)
 
 bool roll_goal_is_expired(const struct roll_goal *g, int64_t wall_ms)
 {
-	return g->over_wall_ms != 0 && wall_ms - g->over_wall_ms >= PAST_MS;
+	return g->over_wall_ms != 0 && wall_ms - g->over_wall_ms >= EXPIRY_MS;
 }
 
 const char *roll_resync_name(enum roll_resync r)
@@ -71,8 +71,8 @@ char *roll_role_text(const struct model *m, const struct node *n, char out[stati
 	return out;
 }
 
-/* Returns where the key is, or would be. */
-static size_t place_of(const struct roll_goal *g, const char *key)
+/* Returns the index of the mark with this key, or the index at which to insert it. */
+static size_t find_mark_index(const struct roll_goal *g, const char *key)
 {
 	size_t low = 0, high = g->mark_count;
 
@@ -95,15 +95,15 @@ static bool is_at(const struct roll_goal *g, size_t at, const char *key)
 const struct roll_mark *roll_mark_of(const struct roll_goal *g, const struct node *n)
 {
 	char key[ROLL_KEY_BYTES];
-	size_t at = place_of(g, roll_key(n, key));
+	size_t at = find_mark_index(g, roll_key(n, key));
 
 	return is_at(g, at, key) ? g->marks[at] : NULL;
 }
 
-/* Returns NULL if there are too many. */
-static struct roll_mark *obtain(struct roll_goal *g, const char *key)
+/* Returns NULL if a new mark would exceed MARKS_MAX. */
+static struct roll_mark *find_or_add_mark(struct roll_goal *g, const char *key)
 {
-	size_t at = place_of(g, key), size = sizeof(struct roll_mark *);
+	size_t at = find_mark_index(g, key), size = sizeof(struct roll_mark *);
 
 	if (is_at(g, at, key))
 		return g->marks[at];
@@ -190,12 +190,12 @@ void roll_line_over(int64_t wall_ms, struct buf *out)
 	buf_addf(out, "over %" PRId64 "\n", wall_ms);
 }
 
-void roll_line_others(const char *words, struct buf *out)
+void roll_line_others(const char *text, struct buf *out)
 {
-	buf_addf(out, "others %s\n", words);
+	buf_addf(out, "others %s\n", text);
 }
 
-/* --- reading lines: each function moves *at behind what it has read ------------------------------- */
+/* --- reading lines: the get_ functions advance *at past the parsed text ----------------------- */
 
 static bool get_word(const char **at, char *out, size_t size)
 {
@@ -208,15 +208,14 @@ static bool get_word(const char **at, char *out, size_t size)
 	return true;
 }
 
-static bool get_number(const char **at, int64_t least, int64_t most, int64_t *out)
+static bool get_number(const char **at, int64_t min, int64_t max, int64_t *out)
 {
 	char word[NUMBER_BYTES];
 
-	return get_word(at, word, sizeof(word)) &&
-	       number_parse(word, strlen(word), least, most, out);
+	return get_word(at, word, sizeof(word)) && number_parse(word, strlen(word), min, max, out);
 }
 
-static enum roll_change take_goal(struct roll_goal **goal, const char *at)
+static enum roll_change apply_goal(struct roll_goal **goal, const char *at)
 {
 	struct roll_goal g = {0};
 	int64_t by_hosts;
@@ -237,7 +236,7 @@ static enum roll_change take_goal(struct roll_goal **goal, const char *at)
 	return ROLL_LINE_BEGAN;
 }
 
-static enum roll_change take_flag(bool *flag, const char *at, enum roll_change change)
+static enum roll_change apply_flag(bool *flag, const char *at, enum roll_change change)
 {
 	int64_t value;
 
@@ -249,19 +248,19 @@ static enum roll_change take_flag(bool *flag, const char *at, enum roll_change c
 	return change;
 }
 
-static enum roll_change take_skip(struct roll_mark *mark, const char *at)
+static enum roll_change apply_skip(struct roll_mark *mark, const char *at)
 {
-	return take_flag(&mark->skipped, at, ROLL_LINE_SKIPPED);
+	return apply_flag(&mark->skipped, at, ROLL_LINE_SKIPPED);
 }
 
-static enum roll_change take_file(struct roll_mark *mark, const char *at)
+static enum roll_change apply_file(struct roll_mark *mark, const char *at)
 {
 	mark->rewritten = false;
 	return get_word(&at, mark->follows, sizeof(mark->follows)) ? ROLL_LINE_QUIET
 								   : ROLL_LINE_REFUSED;
 }
 
-static enum roll_change take_was(struct roll_mark *mark, const char *at)
+static enum roll_change apply_was(struct roll_mark *mark, const char *at)
 {
 	char run[ID_BYTES], follows[ROLL_KEY_BYTES];
 
@@ -273,14 +272,14 @@ static enum roll_change take_was(struct roll_mark *mark, const char *at)
 	return ROLL_LINE_QUIET;
 }
 
-static enum roll_change take_settings(struct roll_mark *mark, const char *at)
+static enum roll_change apply_settings(struct roll_mark *mark, const char *at)
 {
 	text_clean(mark->settings, sizeof(mark->settings), at, strlen(at));
 	return ROLL_LINE_QUIET;
 }
 
 /* Keeps the first "done" line for each run id, so that sessions that share the file agree. */
-static enum roll_change take_done(struct roll_mark *mark, const char *at)
+static enum roll_change apply_done(struct roll_mark *mark, const char *at)
 {
 	char run[ID_BYTES];
 	int64_t ms, resync;
@@ -296,7 +295,7 @@ static enum roll_change take_done(struct roll_mark *mark, const char *at)
 	return ROLL_LINE_DONE;
 }
 
-static enum roll_change take_over(struct roll_goal *g, const char *at)
+static enum roll_change apply_over(struct roll_goal *g, const char *at)
 {
 	bool was_over = g->over_wall_ms != 0;
 
@@ -305,25 +304,25 @@ static enum roll_change take_over(struct roll_goal *g, const char *at)
 	return was_over || g->over_wall_ms == 0 ? ROLL_LINE_QUIET : ROLL_LINE_OVER;
 }
 
-static enum roll_change take_of_node(struct roll_goal *g, const char *verb, const char *at,
-				     const struct roll_mark **about)
+static enum roll_change apply_node_line(struct roll_goal *g, const char *verb, const char *at,
+					const struct roll_mark **mark_out)
 {
 	static const struct {
 		const char *verb;
-		enum roll_change (*take)(struct roll_mark *mark, const char *at);
-	} verbs[] = {{"skip", take_skip},
-		     {"was", take_was},
-		     {"settings", take_settings},
-		     {"file", take_file},
-		     {"done", take_done}};
+		enum roll_change (*apply)(struct roll_mark *mark, const char *at);
+	} verbs[] = {{"skip", apply_skip},
+		     {"was", apply_was},
+		     {"settings", apply_settings},
+		     {"file", apply_file},
+		     {"done", apply_done}};
 	char key[ROLL_KEY_BYTES];
 	struct roll_mark *mark;
 
 	for (size_t i = 0; i < sizeof(verbs) / sizeof(verbs[0]); i++) {
 		if (strcmp(verbs[i].verb, verb) != 0 || !get_word(&at, key, sizeof(key)))
 			continue;
-		*about = mark = obtain(g, key);
-		return mark ? verbs[i].take(mark, at) : ROLL_LINE_REFUSED;
+		*mark_out = mark = find_or_add_mark(g, key);
+		return mark ? verbs[i].apply(mark, at) : ROLL_LINE_REFUSED;
 	}
 	return ROLL_LINE_REFUSED;
 }
@@ -338,19 +337,19 @@ enum roll_change roll_line_apply(struct roll_goal **goal, const char *line,
 	if (!get_word(&line, verb, sizeof(verb)))
 		return ROLL_LINE_REFUSED;
 	if (strcmp(verb, "goal") == 0)
-		return take_goal(goal, line);
+		return apply_goal(goal, line);
 	if (!g)
 		return ROLL_LINE_REFUSED;
 	if (strcmp(verb, "hold") == 0)
-		return take_flag(&g->holds_masters, line, ROLL_LINE_HELD);
+		return apply_flag(&g->holds_masters, line, ROLL_LINE_HELD);
 	if (strcmp(verb, "over") == 0)
-		return take_over(g, line);
+		return apply_over(g, line);
 	if (strcmp(verb, "others") == 0) {
 		text_clean(g->others, sizeof(g->others), line, strlen(line));
 		return ROLL_LINE_QUIET;
 	}
 	if (strcmp(verb, "end") != 0)
-		return take_of_node(g, verb, line, mark);
+		return apply_node_line(g, verb, line, mark);
 	roll_goal_free(g);
 	*goal = NULL;
 	return ROLL_LINE_ENDED;

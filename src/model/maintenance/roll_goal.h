@@ -104,7 +104,7 @@ void roll_line_file(const struct node *n, const char *follows, struct buf *out);
 void roll_line_done(const struct node *n, int64_t ready_after_ms, enum roll_resync resync,
 		    struct buf *out);
 void roll_line_over(int64_t wall_ms, struct buf *out);
-void roll_line_others(const char *words, struct buf *out);
+void roll_line_others(const char *text, struct buf *out);
 #define ROLL_LINE_END "end\n"
 
 enum roll_change {

@@ -9,7 +9,7 @@
 
 /* --- patterns ---------------------------------------------------------------------------------- */
 
-static void addresses_as_people_type_them(void **state)
+static void zone_patterns_match_cidr_and_wildcards(void **state)
 {
 	static const struct {
 		const char *pattern, *host;
@@ -17,7 +17,7 @@ static void addresses_as_people_type_them(void **state)
 	} rows[] = {
 	    {"10.1.0.0/16", "10.1.200.3", true},
 	    {"10.1.0.0/16", "10.2.0.3", false},
-	    {"10.1.7.9/16", "10.1.0.1", true}, /* an address of it will do */
+	    {"10.1.7.9/16", "10.1.0.1", true}, /* host bits are ignored */
 	    {"10.1.2.128/25", "10.1.2.127", false},
 	    {"10.1.2.128/25", "10.1.2.255", true},
 	    {"0.0.0.0/0", "10.1.2.3", true},
@@ -43,7 +43,7 @@ static void addresses_as_people_type_them(void **state)
 	}
 }
 
-static void what_no_zone_can_be(void **state)
+static void invalid_zone_definitions_are_rejected(void **state)
 {
 	static const char *const bad[] = {"",
 					  "a",
@@ -69,9 +69,9 @@ static void what_no_zone_can_be(void **state)
 	}
 }
 
-/* --- what is lost ------------------------------------------------------------------------------ */
+/* --- impact of losing a zone or host ---------------------------------------------------------- */
 
-static void zone(struct world *w, const char *value)
+static void add_zone(struct world *w, const char *value)
 {
 	struct zones z = {.items = NULL};
 	struct buf err = BUF_INIT;
@@ -83,7 +83,8 @@ static void zone(struct world *w, const char *value)
 	buf_free(&err);
 }
 
-static void lost_with(const struct world *w, const char *name, enum health loss, const char *text)
+static void assert_loss_impact(const struct world *w, const char *name, enum health loss,
+			       const char *text)
 {
 	struct fault_domain *all;
 	size_t count = fault_domains_of(w->m, only_deployment(w), w->now, &all), i = 0;
@@ -97,51 +98,51 @@ static void lost_with(const struct world *w, const char *name, enum health loss,
 	domains_free(all, count);
 }
 
-static void a_set_on_three_hosts(void **state)
+static void losing_zone_with_sentinel_majority_is_critical(void **state)
 {
 	static const struct places spread = {{A, B, C}, B, {A, C}};
 	struct world w = set_at(&spread);
 
 	(void)state;
-	lost_with(&w, A, HEALTH_OK, "service continues without it");
-	lost_with(&w, B, HEALTH_OK, "its masters fail over");
+	assert_loss_impact(&w, A, HEALTH_OK, "service continues without it");
+	assert_loss_impact(&w, B, HEALTH_OK, "its masters fail over");
 	is_quiet(&w, "sentinels-one-zone");
 	is_quiet(&w, "zone-missing");
-	zone(&w, "east = 10.0.0.1, 10.0.0.2");
+	add_zone(&w, "east = 10.0.0.1, 10.0.0.2");
 	says(&w, "zone-missing", "none of the zones");
-	zone(&w, "west = 10.0.0.3/32");
+	add_zone(&w, "west = 10.0.0.3/32");
 	is_quiet(&w, "zone-missing");
 	says(&w, "sentinels-one-zone", "2 of 3 Sentinels are in zone east, where the master is");
 	is_quiet(&w, "replicas-one-zone");
-	lost_with(&w, "east", HEALTH_CRITICAL,
-		  "no automatic failover of mymaster: 1 of 3 Sentinels left, 2 needed");
-	lost_with(&w, "west", HEALTH_OK, "service continues without it");
+	assert_loss_impact(&w, "east", HEALTH_CRITICAL,
+			   "no automatic failover of mymaster: 1 of 3 Sentinels left, 2 needed");
+	assert_loss_impact(&w, "west", HEALTH_OK, "service continues without it");
 	world_end(&w);
 }
 
-static void a_master_needs_the_sentinels_elsewhere(void **state)
+static void losing_master_host_without_quorum_is_critical(void **state)
 {
 	static const struct places p = {{A, A, C}, B, {A, C}};
 	struct world w = set_at(&p);
 
 	(void)state;
-	lost_with(&w, B, HEALTH_OK, "its masters fail over");
+	assert_loss_impact(&w, B, HEALTH_OK, "its masters fail over");
 	link_state(&w, id_in(&w, A, 26001), LINK_FAILED, "closed");
 	link_state(&w, id_in(&w, A, 26002), LINK_FAILED, "closed");
-	lost_with(&w, B, HEALTH_CRITICAL,
-		  "no automatic failover of mymaster: 1 of 3 Sentinels left");
+	assert_loss_impact(&w, B, HEALTH_CRITICAL,
+			   "no automatic failover of mymaster: 1 of 3 Sentinels left");
 	world_end(&w);
 }
 
-static void zones_that_bear_each_loss(void **state)
+static void three_balanced_zones_cause_no_finding(void **state)
 {
 	static const struct places spread = {{A, B, C}, B, {A, C}};
 	struct world w = set_at(&spread);
 
 	(void)state;
-	zone(&w, "a = " A);
-	zone(&w, "b = " B);
-	zone(&w, "c = " C);
+	add_zone(&w, "a = " A);
+	add_zone(&w, "b = " B);
+	add_zone(&w, "c = " C);
 	for (const char *const *id =
 		 (const char *const[]){"sentinels-one-zone", "replicas-one-zone",
 				       "masters-one-zone", "zone-missing", NULL};
@@ -150,20 +151,20 @@ static void zones_that_bear_each_loss(void **state)
 	world_end(&w);
 }
 
-static void all_replicas_with_their_master(void **state)
+static void all_replicas_in_master_zone_are_reported(void **state)
 {
 	static const struct places p = {{A, B, C}, B, {A, A}};
 	struct world w = set_at(&p);
 
 	(void)state;
-	zone(&w, "east = 10.0.0.1 10.0.0.2");
-	zone(&w, "west = 10.0.0.3");
+	add_zone(&w, "east = 10.0.0.1 10.0.0.2");
+	add_zone(&w, "west = 10.0.0.3");
 	says(&w, "replicas-one-zone", "master and replicas are in zone east");
-	lost_with(&w, A, HEALTH_WARNING, B ":21001 has the only copy meanwhile");
+	assert_loss_impact(&w, A, HEALTH_WARNING, B ":21001 has the only copy meanwhile");
 	world_end(&w);
 }
 
-static void most_masters_in_one_zone(void **state)
+static void master_majority_in_one_zone_is_reported(void **state)
 {
 	static const char *const hosts[6] = {A, B, C, A, B, C};
 	struct world w = cluster_at(NODE(CID1, A, 7001, "myself,", "master", "-", " 0-5460")
@@ -176,24 +177,25 @@ static void most_masters_in_one_zone(void **state)
 
 	(void)state;
 	is_quiet(&w, "masters-one-zone");
-	zone(&w, "west = " C);
+	add_zone(&w, "west = " C);
 	is_quiet(&w, "masters-one-zone");
-	zone(&w, "east = 10.0.0.*");
+	add_zone(&w, "east = 10.0.0.*");
 	says(&w, "masters-one-zone", "2 of 3 masters are in zone east");
-	lost_with(&w, "east", HEALTH_CRITICAL, "all keys would be refused: 1 of 3 masters left");
+	assert_loss_impact(&w, "east", HEALTH_CRITICAL,
+			   "all keys would be refused: 1 of 3 masters left");
 	world_end(&w);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(addresses_as_people_type_them),
-	    cmocka_unit_test(what_no_zone_can_be),
-	    cmocka_unit_test(a_set_on_three_hosts),
-	    cmocka_unit_test(a_master_needs_the_sentinels_elsewhere),
-	    cmocka_unit_test(zones_that_bear_each_loss),
-	    cmocka_unit_test(all_replicas_with_their_master),
-	    cmocka_unit_test(most_masters_in_one_zone),
+	    cmocka_unit_test(zone_patterns_match_cidr_and_wildcards),
+	    cmocka_unit_test(invalid_zone_definitions_are_rejected),
+	    cmocka_unit_test(losing_zone_with_sentinel_majority_is_critical),
+	    cmocka_unit_test(losing_master_host_without_quorum_is_critical),
+	    cmocka_unit_test(three_balanced_zones_cause_no_finding),
+	    cmocka_unit_test(all_replicas_in_master_zone_are_reported),
+	    cmocka_unit_test(master_majority_in_one_zone_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,11 +1,11 @@
-/* A machine: what runs on it, what can leave it, and whether it can be rebooted. */
+/* Tests which nodes run on a host, where its masters can go, and whether it can be rebooted. */
 #include <stdlib.h>
 
 #include "tests/unit/helpers/actions.h"
 #include "analysis/maintenance/host.h"
 #include "tests/unit/helpers/places.h"
 
-static struct host_verdict judged(const struct world *w, const char *host)
+static struct host_verdict reboot_verdict(const struct world *w, const char *host)
 {
 	struct host h;
 	struct host_verdict v;
@@ -16,11 +16,11 @@ static struct host_verdict judged(const struct world *w, const char *host)
 	return v;
 }
 
-/* The verdict, and one of its reasons. */
+/* Asserts the reboot verdict, and that one of its reasons contains `text`. */
 static void assert_reason(const struct world *w, const char *host, enum stop_answer answer,
 			  const char *text)
 {
-	struct host_verdict v = judged(w, host);
+	struct host_verdict v = reboot_verdict(w, host);
 	struct buf all = BUF_INIT;
 	for (size_t i = 0; i < v.stop.count; i++)
 		buf_addf(&all, "%s\n", v.stop.reasons[i].text);
@@ -29,30 +29,31 @@ static void assert_reason(const struct world *w, const char *host, enum stop_ans
 	buf_free(&all);
 }
 
-/* The one master there: where it can go, or why it cannot. */
-static void assert_move(const struct world *w, const char *host, const char *to, const char *why)
+/* Asserts the switchover target of the host's only master, or the reason why there is none. */
+static void assert_switchover(const struct world *w, const char *host, const char *to,
+			      const char *why)
 {
 	struct host h;
-	struct host_switchover *moves;
+	struct host_switchover *switchovers;
 	assert_true(host_by_name(w->m, host, &h));
-	assert_int_equal(host_plan_switchovers(w->m, &h, w->now, &moves), 1);
-	const struct node *n = model_node(w->m, moves[0].to_id);
+	assert_int_equal(host_plan_switchovers(w->m, &h, w->now, &switchovers), 1);
+	const struct node *n = model_node(w->m, switchovers[0].to_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 	assert_string_equal(n ? endpoint_format(&n->addr, addr) : "", to);
-	assert_string_equal(moves[0].why, why);
-	free(moves);
+	assert_string_equal(switchovers[0].why, why);
+	free(switchovers);
 	host_free(&h);
 }
 
-/* Among how many the Sentinels may choose; 0: one of them would be wrong. */
+/* Returns the number of replicas that the Sentinels may choose from; 0 if any is unsuitable. */
 static size_t choices(const struct world *w, const char *host)
 {
 	struct host h;
-	struct host_switchover *moves;
+	struct host_switchover *switchovers;
 	assert_true(host_by_name(w->m, host, &h));
-	assert_int_equal(host_plan_switchovers(w->m, &h, w->now, &moves), 1);
-	size_t count = moves[0].choices;
-	free(moves);
+	assert_int_equal(host_plan_switchovers(w->m, &h, w->now, &switchovers), 1);
+	size_t count = switchovers[0].choices;
+	free(switchovers);
 	host_free(&h);
 	return count;
 }
@@ -61,10 +62,10 @@ static size_t choices(const struct world *w, const char *host)
 
 static const struct places SPREAD = {{A, B, C}, B, {A, C}};
 
-static void spread_set(void **state)
+static void master_host_needs_switchover_before_reboot(void **state)
 {
 	struct world w = set_at(&SPREAD);
-	struct host_verdict v = judged(&w, B);
+	struct host_verdict v = reboot_verdict(&w, B);
 	(void)state;
 	assert_int_equal(v.stop.answer, STOP_NO);
 	assert_string_equal(v.answer, "NO: 1 master runs here");
@@ -72,64 +73,64 @@ static void spread_set(void **state)
 	assert_string_equal(v.here.text, "1 master, 1 Sentinel, 5 clients");
 	assert_reason(&w, B, STOP_NO, B ":21001 is master: switch over to " A ":21002 first");
 	assert_reason(&w, A, STOP_LESS_SAFE, "2 of 3 Sentinels left: one more failure");
-	v = judged(&w, A);
+	v = reboot_verdict(&w, A);
 	assert_string_equal(v.answer, "yes, with less safety until it is back");
 	assert_string_equal(v.here.text, "1 replica, 1 Sentinel");
-	assert_move(&w, B, A ":21002", "");
+	assert_switchover(&w, B, A ":21002", "");
 	assert_int_equal(choices(&w, B), 2);
 	world_end(&w);
 }
 
-static void last_majority(void **state)
+static void reboot_that_loses_sentinel_majority_is_refused(void **state)
 {
 	const struct places p = {{A, A, B}, B, {C, C}};
 	struct world w = set_at(&p);
 	(void)state;
 	assert_reason(&w, A, STOP_NO,
 		      "no automatic failover of mymaster: 1 of 3 Sentinels left, 2 needed");
-	assert_string_equal(judged(&w, C).answer, "yes, with less safety until it is back");
-	/* One that is down already is missing as well. */
+	assert_string_equal(reboot_verdict(&w, C).answer, "yes, with less safety until it is back");
+	/* A Sentinel that is already down does not count as a voter. */
 	link_state(&w, id_in(&w, A, 26002), LINK_LOST, "closed");
 	assert_reason(&w, B, STOP_NO,
 		      "no automatic failover of mymaster: 1 of 3 Sentinels left, 2 needed");
 	world_end(&w);
 }
 
-static void all_replicas_here(void **state)
+static void switchover_needs_replica_on_another_host(void **state)
 {
 	const struct places p = {{A, B, C}, B, {B, B}};
 	struct world w = set_at(&p);
 	(void)state;
-	assert_move(&w, B, "", "all its replicas run here");
+	assert_switchover(&w, B, "", "all its replicas run here");
 	assert_reason(&w, B, STOP_NO, "its replica: stop one at a time");
 	world_end(&w);
 }
 
-/* The other one runs beside the master. */
-static void only_one_elsewhere(void **state)
+/* One of the two replicas runs on the master's host. */
+static void only_remote_replica_is_chosen_if_ready(void **state)
 {
 	const struct places p = {{A, B, C}, B, {B, C}};
 	struct world w = set_at(&p);
 	(void)state;
-	assert_move(&w, B, C ":21003", "");
+	assert_switchover(&w, B, C ":21003", "");
 	assert_int_equal(choices(&w, B), 0);
-	assert_int_equal(judged(&w, C).stop.count, 1); /* its Sentinel */
+	assert_int_equal(reboot_verdict(&w, C).stop.count, 1); /* the only reason is C's Sentinel */
 	info_replica_as(&w, id_in(&w, C, 21003), "standalone", 21003, B, 21001, 10,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:3\r\n"
 			"master_sync_in_progress:0\r\n");
-	assert_move(&w, B, "", C ":21003 is not in sync: it has no link to its master");
+	assert_switchover(&w, B, "", C ":21003 is not in sync: it has no link to its master");
 	link_state(&w, id_in(&w, C, 21003), LINK_LOST, "closed");
-	assert_move(&w, B, "", C ":21003 does not answer");
+	assert_switchover(&w, B, "", C ":21003 does not answer");
 	world_end(&w);
 }
 
-static void writes_need_replicas(void **state)
+static void reboot_that_violates_min_replicas_is_refused(void **state)
 {
 	const struct places p = {{A, B, C}, A, {B, B}};
 	struct world w = set_at(&p);
 	(void)state;
 	data_nodes(&w, &p, 12, "min_slaves_good_slaves:2\r\n");
-	struct host_verdict v = judged(&w, B);
+	struct host_verdict v = reboot_verdict(&w, B);
 	assert_int_equal(v.stop.answer, STOP_NO);
 	assert_string_equal(v.answer, "NO");
 	assert_reason(&w, B, STOP_NO,
@@ -139,7 +140,7 @@ static void writes_need_replicas(void **state)
 
 /* --- clusters --------------------------------------------------------------------------------- */
 
-static void cluster_majority(void **state)
+static void reboot_that_loses_cluster_majority_is_refused(void **state)
 {
 	static const char *const hosts[6] = {A, A, B, B, C, C};
 	struct world w = cluster_at(NODE(CID1, A, 7001, "myself,", "master", "-", " 0-5460")
@@ -149,22 +150,22 @@ static void cluster_majority(void **state)
 						    NODE(CID5, C, 7005, "", "slave", CID2, "")
 							NODE(CID6, C, 7006, "", "slave", CID3, ""),
 				    hosts);
-	struct host_verdict v = judged(&w, A);
+	struct host_verdict v = reboot_verdict(&w, A);
 	(void)state;
 	assert_string_equal(v.answer, "NO: 2 masters run here");
 	assert_reason(&w, A, STOP_NO, "all keys would be refused: 1 of 3 masters left, 2 needed");
-	/* One master there: the other two elect its replica. */
-	assert_move(&w, B, C ":7006", "");
+	/* Host B has only one master, so the other two keep the majority. */
+	assert_switchover(&w, B, C ":7006", "");
 	assert_reason(&w, B, STOP_NO, B ":7003 is master: switch over to " C ":7006 first");
 	assert_reason(&w, B, STOP_NO, A ":7001 has the only copy meanwhile");
-	v = judged(&w, B);
+	v = reboot_verdict(&w, B);
 	assert_null(stop_reason_of(&v.stop, STOP_NO_MAJORITY));
 	world_end(&w);
 }
 
-/* --- plain sets, and who is who --------------------------------------------------------------- */
+/* --- standalone replication, and host names --------------------------------------------------- */
 
-static struct world plain_at(const char *master, const char *replica)
+static struct world standalone_at(const char *master, const char *replica)
 {
 	struct world w = world_new();
 	target_host(&w, master, 21001);
@@ -180,20 +181,20 @@ static struct world plain_at(const char *master, const char *replica)
 	return w;
 }
 
-static void plain_set(void **state)
+static void standalone_master_needs_switchover_before_reboot(void **state)
 {
-	struct world w = plain_at(A, B);
+	struct world w = standalone_at(A, B);
 	(void)state;
-	assert_move(&w, A, B ":21002", "");
+	assert_switchover(&w, A, B ":21002", "");
 	assert_reason(&w, A, STOP_NO, A ":21001 is master: switch over to " B ":21002 first");
-	assert_int_equal(judged(&w, B).stop.answer, STOP_LESS_SAFE);
+	assert_int_equal(reboot_verdict(&w, B).stop.answer, STOP_LESS_SAFE);
 	world_end(&w);
 }
 
-/* A third one gets its data through the replica, and loses it with that host. */
-static void replica_of_replica(void **state)
+/* The server on C replicates from the replica on B, and is cut off when B reboots. */
+static void replica_chained_through_host_is_no_failover_candidate(void **state)
 {
-	struct world w = plain_at(A, B);
+	struct world w = standalone_at(A, B);
 	(void)state;
 	infof(&w, id_in(&w, B, 21002),
 	      INFO_HEAD
@@ -217,9 +218,9 @@ static void resolved(struct world *w, uint32_t id, const char *addrs)
 }
 
 /* One deployment announces the machine's name, another one its address. */
-static void name_and_address(void **state)
+static void host_name_and_address_match_same_nodes(void **state)
 {
-	struct world w = plain_at("db1", B);
+	struct world w = standalone_at("db1", B);
 	struct host h;
 	(void)state;
 	target_host(&w, A, 21009);
@@ -240,9 +241,9 @@ static void name_and_address(void **state)
 	world_end(&w);
 }
 
-static void back_in_sync(void **state)
+static void replica_counts_as_ready_only_when_in_sync(void **state)
 {
-	struct world w = plain_at(A, B);
+	struct world w = standalone_at(A, B);
 	struct host h;
 	char waits[120];
 	(void)state;
@@ -264,16 +265,16 @@ static void back_in_sync(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(spread_set),
-	    cmocka_unit_test(last_majority),
-	    cmocka_unit_test(all_replicas_here),
-	    cmocka_unit_test(only_one_elsewhere),
-	    cmocka_unit_test(writes_need_replicas),
-	    cmocka_unit_test(cluster_majority),
-	    cmocka_unit_test(plain_set),
-	    cmocka_unit_test(replica_of_replica),
-	    cmocka_unit_test(name_and_address),
-	    cmocka_unit_test(back_in_sync),
+	    cmocka_unit_test(master_host_needs_switchover_before_reboot),
+	    cmocka_unit_test(reboot_that_loses_sentinel_majority_is_refused),
+	    cmocka_unit_test(switchover_needs_replica_on_another_host),
+	    cmocka_unit_test(only_remote_replica_is_chosen_if_ready),
+	    cmocka_unit_test(reboot_that_violates_min_replicas_is_refused),
+	    cmocka_unit_test(reboot_that_loses_cluster_majority_is_refused),
+	    cmocka_unit_test(standalone_master_needs_switchover_before_reboot),
+	    cmocka_unit_test(replica_chained_through_host_is_no_failover_candidate),
+	    cmocka_unit_test(host_name_and_address_match_same_nodes),
+	    cmocka_unit_test(replica_counts_as_ready_only_when_in_sync),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

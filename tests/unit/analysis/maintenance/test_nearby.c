@@ -57,7 +57,7 @@ static const char *dialog(const struct world *w, uint32_t selected_id)
 	return text;
 }
 
-static void the_dialog_names_the_reason(void **state)
+static void dialog_explains_choice_of_nearest_replica(void **state)
 {
 	struct world w = unmeasured();
 
@@ -69,7 +69,7 @@ static void the_dialog_names_the_reason(void **state)
 	world_end(&w);
 }
 
-static void near_redoubt_is_not_near_the_master(void **state)
+static void distance_is_relative_to_master_not_redoubt(void **state)
 {
 	struct world w = unmeasured();
 
@@ -79,7 +79,7 @@ static void near_redoubt_is_not_near_the_master(void **state)
 	world_end(&w);
 }
 
-static void noise_is_no_evidence(void **state)
+static void latency_spikes_do_not_affect_choice(void **state)
 {
 	struct world w = unmeasured();
 	const struct group *g = only_deployment(&w)->groups[0];
@@ -95,7 +95,7 @@ static void noise_is_no_evidence(void **state)
 	world_end(&w);
 }
 
-static void a_worse_replica_is_not_equal(void **state)
+static void nearer_replica_with_aof_error_is_not_chosen(void **state)
 {
 	struct world w = unmeasured();
 
@@ -110,10 +110,10 @@ static void a_worse_replica_is_not_equal(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_dialog_names_the_reason),
-	    cmocka_unit_test(near_redoubt_is_not_near_the_master),
-	    cmocka_unit_test(noise_is_no_evidence),
-	    cmocka_unit_test(a_worse_replica_is_not_equal),
+	    cmocka_unit_test(dialog_explains_choice_of_nearest_replica),
+	    cmocka_unit_test(distance_is_relative_to_master_not_redoubt),
+	    cmocka_unit_test(latency_spikes_do_not_affect_choice),
+	    cmocka_unit_test(nearer_replica_with_aof_error_is_not_chosen),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

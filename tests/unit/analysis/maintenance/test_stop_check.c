@@ -1,4 +1,5 @@
-/* May nodes stop, and is one ready again? Moments that real servers pass too quickly, or that need many of them. */
+/* Tests the stop and readiness checks in states that are too brief, or need too many servers, for
+ * live tests. */
 #include "analysis/maintenance/stop_check.h"
 #include "tests/unit/helpers/places.h"
 
@@ -19,7 +20,7 @@ static void assert_ready(const struct world *w, uint32_t id)
 	assert_waits(w, id, REJOIN_READY, WAIT_NOTHING);
 }
 
-/* text: of the worst reason. */
+/* `text` is the expected text of the worst reason. */
 static void assert_stop(const struct world *w, uint32_t id, enum stop_answer answer,
 			const char *text)
 {
@@ -29,7 +30,7 @@ static void assert_stop(const struct world *w, uint32_t id, enum stop_answer ans
 	assert_int_equal(v.answer, answer);
 }
 
-/* --- a plain set: 6379 and its replica 6380 --------------------------------------------------- */
+/* --- standalone replication: master 6379, replica 6380 ---------------------------------------- */
 
 static void master_at(struct world *w, int64_t offset)
 {
@@ -41,7 +42,7 @@ static void replica_at(struct world *w, int run, int64_t offset, const char *lin
 	info_replica_as(w, id_at(w, 6380), "standalone", run, HOST, 6379, offset, lines);
 }
 
-static struct world plain_set(void)
+static struct world standalone_world(void)
 {
 	struct world w = world_new();
 	target(&w, 6379);
@@ -52,23 +53,23 @@ static struct world plain_set(void)
 	return w;
 }
 
-static void a_link_that_is_up_proves_nothing(void **state)
+static void linked_replica_is_ready_only_after_catching_up(void **state)
 {
 	(void)state;
-	struct world w = plain_set();
+	struct world w = standalone_world();
 	uint32_t id = id_at(&w, 6380);
 	assert_ready(&w, id);
 	master_at(&w, 5000);
 	replica_at(&w, 2, 100, INFO_LINKED);
 	assert_waits(&w, id, REJOIN_UNPROVED, WAIT_OFFSET);
-	for (int look = 1; look <= 2; look++) {
+	for (int round = 1; round <= 2; round++) {
 		tick(&w, 1000);
-		master_at(&w, 5000 + look);
-		replica_at(&w, 2, 100 + look, INFO_LINKED);
+		master_at(&w, 5000 + round);
+		replica_at(&w, 2, 100 + round, INFO_LINKED);
 	}
 	assert_waits(&w, id, REJOIN_WAITS, WAIT_OFFSET);
 	assert_stop(&w, id_at(&w, 6379), STOP_NO, "127.0.0.1:6380 catching up, lag 4.9 kB");
-	/* Under writes it is always a little behind the master's latest answer. */
+	/* Under write load, a replica always lags slightly behind the master's latest offset. */
 	tick(&w, 1000);
 	master_at(&w, 6000);
 	replica_at(&w, 2, 5990, INFO_LINKED);
@@ -80,10 +81,10 @@ static void a_link_that_is_up_proves_nothing(void **state)
 	world_end(&w);
 }
 
-static void failed_commands_have_to_stand_still(void **state)
+static void replica_is_ready_once_error_count_is_stable(void **state)
 {
 	(void)state;
-	struct world w = plain_set();
+	struct world w = standalone_world();
 	replica_at(&w, 1, 100, INFO_LINKED "unexpected_error_replies:3\r\n");
 	assert_waits(&w, id_at(&w, 6380), REJOIN_WAITS, WAIT_COMMANDS);
 	tick(&w, 3000);
@@ -93,10 +94,10 @@ static void failed_commands_have_to_stand_still(void **state)
 	world_end(&w);
 }
 
-static void the_start_is_told_by_the_uptime(void **state)
+static void start_time_is_derived_from_uptime(void **state)
 {
 	(void)state;
-	struct world w = plain_set();
+	struct world w = standalone_world();
 	const struct node *n = node_at(&w, 6380);
 	int64_t wall_ms = model_wall_ms(w.m, w.now);
 	assert_false(rejoin_started_after(w.m, n, 1));
@@ -128,7 +129,7 @@ static void a_replica_started_as_an_empty_master_is_stuck(void **state)
 
 /* --- Sentinels -------------------------------------------------------------------------------- */
 
-static void sentinels_must_know_the_new_process(void **state)
+static void replica_is_not_ready_until_sentinels_list_its_run_id(void **state)
 {
 	(void)state;
 	struct world w = set_at(&apart);
@@ -154,7 +155,7 @@ static void a_second_master_may_not_stop(void **state)
 	world_end(&w);
 }
 
-static void what_cannot_be_asked_gets_no_yes(void **state)
+static void unqueried_node_gets_unknown_stop_verdict(void **state)
 {
 	(void)state;
 	struct world w = set_at(&apart);
@@ -174,8 +175,8 @@ static void what_cannot_be_asked_gets_no_yes(void **state)
 	world_end(&w);
 }
 
-/* The first Sentinel's list of peers, in which the second one has these times. */
-static void first_hears_second(struct world *w, int64_t ping_sent_ms, int64_t reply_ms)
+/* Makes the first Sentinel report these ping times for the second Sentinel. */
+static void report_peer_ping_times(struct world *w, int64_t ping_sent_ms, int64_t reply_ms)
 {
 	struct sentinel_instance items[2] = {at_place(B, 26002, SFLAG_SENTINEL),
 					     at_place(C, 26003, SFLAG_SENTINEL)};
@@ -184,22 +185,22 @@ static void first_hears_second(struct world *w, int64_t ping_sent_ms, int64_t re
 	listed(w, ASK_SENTINEL_SENTINELS, id_in(w, A, 26001), "mymaster", items, 2);
 }
 
-static void sentinels_must_hear_each_other(void **state)
+static void sentinel_is_ready_only_when_peers_reach_it(void **state)
 {
 	(void)state;
 	struct world w = set_at(&apart);
 	uint32_t second = id_in(&w, B, 26002);
 	assert_ready(&w, second);
-	first_hears_second(&w, 1500, 2500);
+	report_peer_ping_times(&w, 1500, 2500);
 	assert_waits(&w, second, REJOIN_WAITS, WAIT_PEERS);
 	assert_stop(&w, id_in(&w, C, 26003), STOP_NO,
 		    "no automatic failover of mymaster: 0 of 3 Sentinels left, 2 needed; "
 		    "10.0.0.1:26001 and 10.0.0.2:26002 do not hear each other yet");
-	first_hears_second(&w, 300, 300); /* as right after its start */
+	report_peer_ping_times(&w, 300, 300); /* equal times, as on a new link */
 	assert_waits(&w, second, REJOIN_WAITS, WAIT_PEERS);
-	first_hears_second(&w, 0, 300);
+	report_peer_ping_times(&w, 0, 300);
 	assert_ready(&w, second);
-	/* Its INFO comes before its list of masters. */
+	/* After a reconnect, the Sentinel's INFO arrives before its list of masters. */
 	link_state(&w, second, LINK_LOST, "closed");
 	tick(&w, 100);
 	link_state(&w, second, LINK_UP, NULL);
@@ -210,7 +211,7 @@ static void sentinels_must_hear_each_other(void **state)
 	world_end(&w);
 }
 
-static void the_same_of_many_sets_is_said_once(void **state)
+static void same_reason_for_several_groups_is_reported_once(void **state)
 {
 	(void)state;
 	struct world w = set_at(&apart);
@@ -234,7 +235,7 @@ static void the_same_of_many_sets_is_said_once(void **state)
 
 /* --- a cluster -------------------------------------------------------------------------------- */
 
-/* The CLUSTER NODES of one node; link: its word on 7004. */
+/* Applies a CLUSTER NODES reply from port `by`, with `link` as the link state of 7004. */
 static void cluster_list(struct world *w, int by, const char *link)
 {
 	static const char *const ids[] = {CID1, CID2, CID3, CID4, CID5, CID6};
@@ -250,7 +251,7 @@ static void cluster_list(struct world *w, int by, const char *link)
 	cluster_nodes(w, by, text);
 }
 
-static void every_node_of_a_cluster_must_reach_it(void **state)
+static void cluster_node_is_ready_only_when_all_peers_reach_it(void **state)
 {
 	(void)state;
 	struct world w = cluster_world();
@@ -270,16 +271,16 @@ static void every_node_of_a_cluster_must_reach_it(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_link_that_is_up_proves_nothing),
-	    cmocka_unit_test(failed_commands_have_to_stand_still),
-	    cmocka_unit_test(the_start_is_told_by_the_uptime),
+	    cmocka_unit_test(linked_replica_is_ready_only_after_catching_up),
+	    cmocka_unit_test(replica_is_ready_once_error_count_is_stable),
+	    cmocka_unit_test(start_time_is_derived_from_uptime),
 	    cmocka_unit_test(a_replica_started_as_an_empty_master_is_stuck),
-	    cmocka_unit_test(sentinels_must_know_the_new_process),
+	    cmocka_unit_test(replica_is_not_ready_until_sentinels_list_its_run_id),
 	    cmocka_unit_test(a_second_master_may_not_stop),
-	    cmocka_unit_test(what_cannot_be_asked_gets_no_yes),
-	    cmocka_unit_test(sentinels_must_hear_each_other),
-	    cmocka_unit_test(the_same_of_many_sets_is_said_once),
-	    cmocka_unit_test(every_node_of_a_cluster_must_reach_it),
+	    cmocka_unit_test(unqueried_node_gets_unknown_stop_verdict),
+	    cmocka_unit_test(sentinel_is_ready_only_when_peers_reach_it),
+	    cmocka_unit_test(same_reason_for_several_groups_is_reported_once),
+	    cmocka_unit_test(cluster_node_is_ready_only_when_all_peers_reach_it),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,5 @@
-/* Tests that no planned move goes to a replica with which clients would be worse off: what the sheet refuses, and what it
- * only warns of. */
+/* Tests that a switchover never promotes a replica that would harm clients: when the dialog
+ * refuses, and when it only warns. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -15,8 +15,8 @@
 #define WHY "127.0.0.1:21002 would refuse every write: its maxmemory is 20 MB"
 
 /* Gives a replica too little memory: as a master it would refuse every write. */
-static void shrinks(struct world *w, const char *host, int port, const char *mode,
-		    const char *master_host, int master_port)
+static void report_low_maxmemory(struct world *w, const char *host, int port, const char *mode,
+				 const char *master_host, int master_port)
 {
 	infof(w, id_in(w, host, port),
 	      INFO_HEAD
@@ -25,9 +25,9 @@ static void shrinks(struct world *w, const char *host, int port, const char *mod
 	      mode, port, master_host, master_port, INFO_LINKED, 1, SMALL);
 }
 
-static void is_small(struct world *w, int port)
+static void make_undersized(struct world *w, int port)
 {
-	shrinks(w, HOST, port, "standalone", HOST, 21001);
+	report_low_maxmemory(w, HOST, port, "standalone", HOST, 21001);
 }
 
 static struct world sentinels(void)
@@ -38,7 +38,7 @@ static struct world sentinels(void)
 	return w;
 }
 
-static void is_fine(const struct action *a)
+static void assert_allowed(const struct action *a)
 {
 	if (a->sheet.state != SHEET_CONFIRM)
 		fail_msg("%s", a->sheet.outcome);
@@ -47,20 +47,20 @@ static void is_fine(const struct action *a)
 
 /* --- Sentinels ------------------------------------------------------------------------------------ */
 
-static void the_fit_one_is_taken(void **state)
+static void undersized_replica_is_not_chosen(void **state)
 {
 	struct world w = sentinels();
 	struct action *a = open_on(&w, &action_failover, 21001);
 	(void)state;
-	is_fine(a);
+	assert_allowed(a);
 	assert_int_equal(a->candidate_id, 0);
-	/* The sheet was opened when either replica would do. */
-	is_small(&w, 21002);
+	/* The dialog was opened while both replicas were suitable. */
+	make_undersized(&w, 21002);
 	action_watch(a, w.m, w.now);
 	assert_has(a->sheet.outcome, "the facts in this dialog have changed");
 	action_free(a);
 	a = open_on(&w, &action_failover, 21001);
-	is_fine(a);
+	assert_allowed(a);
 	assert_int_equal(a->candidate_id, id_at(&w, 21003));
 	assert_true(has_line(a, "promoted", "127.0.0.1:21003: others would be worse for clients"));
 	assert_true(has_line(a, "not chosen", WHY));
@@ -69,12 +69,12 @@ static void the_fit_one_is_taken(void **state)
 	world_end(&w);
 }
 
-static void the_selected_one_is_refused(void **state)
+static void selected_undersized_replica_is_refused(void **state)
 {
 	struct world w = sentinels();
 	struct action *a;
 	(void)state;
-	is_small(&w, 21002);
+	make_undersized(&w, 21002);
 	blocked(&w, &action_failover, 21002, WHY);
 	a = open_on(&w, &action_failover, 21002);
 	assert_has(a->worse, WHY);
@@ -83,7 +83,7 @@ static void the_selected_one_is_refused(void **state)
 	assert_has(a->worse, WHY);
 	sent(a, &w);
 	action_free(a);
-	/* A failover that cannot wait is not refused, but the sheet says what is worse. */
+	/* An immediate failover is allowed, but the dialog warns of the harm. */
 	a = open_at_once(&w, 21002);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	assert_has(a->worse, WHY);
@@ -92,8 +92,8 @@ static void the_selected_one_is_refused(void **state)
 	world_end(&w);
 }
 
-/* The old master could not follow this replica, so the operator cannot insist on it. */
-static void nobody_could_follow(void **state)
+/* The old master could not replicate from this replica, so the refusal cannot be overridden. */
+static void replica_with_aof_error_cannot_be_forced(void **state)
 {
 	struct world w = sentinels();
 	struct action *a;
@@ -112,18 +112,18 @@ static void nobody_could_follow(void **state)
 	world_end(&w);
 }
 
-static void none_fits(void **state)
+static void undersized_replicas_are_refused_unless_master_is_down(void **state)
 {
 	struct world w = sentinels();
 	(void)state;
-	is_small(&w, 21002);
-	is_small(&w, 21003);
+	make_undersized(&w, 21002);
+	make_undersized(&w, 21003);
 	blocked(&w, &action_failover, 21001, "would refuse every write");
-	/* A worse master is not refused when the old one is gone. */
+	/* An undersized replica is accepted once the master is down. */
 	w.now += 1000;
 	link_lost(&w, 21001);
 	struct action *a = open_on(&w, &action_failover, 21001);
-	is_fine(a);
+	assert_allowed(a);
 	assert_true(has_line(a, "maybe master", WHY));
 	action_free(a);
 	world_end(&w);
@@ -131,11 +131,11 @@ static void none_fits(void **state)
 
 /* --- a cluster ------------------------------------------------------------------------------------ */
 
-static void in_a_cluster(void **state)
+static void undersized_cluster_replica_needs_force(void **state)
 {
 	struct world w = cluster_world();
 	(void)state;
-	shrinks(&w, HOST, 7004, "cluster", HOST, 7001);
+	report_low_maxmemory(&w, HOST, 7004, "cluster", HOST, 7001);
 	blocked(&w, &action_failover, 7001, "127.0.0.1:7004 would refuse every write");
 	struct action *a = open_form(&w, 7001, "FORCE");
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
@@ -144,8 +144,8 @@ static void in_a_cluster(void **state)
 	world_end(&w);
 }
 
-/* A shard with two replicas asks the one that is fit. */
-static void the_fit_one_of_a_shard(void **state)
+/* The shard has two replicas, which become undersized one after the other. */
+static void cluster_switchover_skips_undersized_replica(void **state)
 {
 	struct world w = cluster_world();
 	(void)state;
@@ -158,10 +158,10 @@ static void the_fit_one_of_a_shard(void **state)
 					  LINE_SLAVE(CID6, 7006, "", "", CID3, 3));
 	info_replica_as(&w, id_at(&w, 7005), "cluster", 7005, HOST, 7001, 100, INFO_LINKED);
 	for (int small = 7004; small <= 7005; small++) {
-		shrinks(&w, HOST, small, "cluster", HOST, 7001);
+		report_low_maxmemory(&w, HOST, small, "cluster", HOST, 7001);
 		struct action *a = open_on(&w, &action_failover, 7001);
 		if (small == 7004) {
-			is_fine(a);
+			assert_allowed(a);
 			assert_int_equal(a->candidate_id, id_at(&w, 7005));
 		} else {
 			assert_has(a->sheet.outcome, "would refuse every write");
@@ -171,9 +171,9 @@ static void the_fit_one_of_a_shard(void **state)
 	world_end(&w);
 }
 
-/* --- a plain set ---------------------------------------------------------------------------------- */
+/* --- standalone replication ------------------------------------------------------------------- */
 
-static void in_a_plain_set(void **state)
+static void standalone_switchover_skips_undersized_replica(void **state)
 {
 	struct world w = world_new();
 	struct action *a;
@@ -186,13 +186,13 @@ static void in_a_plain_set(void **state)
 		info_replica(&w, port, 21001, 5000);
 	}
 	a = open_on(&w, &action_failover, 21001);
-	is_fine(a);
+	assert_allowed(a);
 	uint32_t first = a->candidate_id;
 	int port = port_of(&w, first), other = port == 21002 ? 21003 : 21002;
 	action_free(a);
-	is_small(&w, port);
+	make_undersized(&w, port);
 	a = open_on(&w, &action_failover, 21001);
-	is_fine(a);
+	assert_allowed(a);
 	assert_int_equal(a->candidate_id, id_at(&w, other));
 	assert_true(has_line(a, "not chosen", "would refuse every write"));
 	action_free(a);
@@ -200,21 +200,21 @@ static void in_a_plain_set(void **state)
 	world_end(&w);
 }
 
-/* --- a host that is emptied ----------------------------------------------------------------------- */
+/* --- draining a host -------------------------------------------------------------------------- */
 
-static struct host_switchover move_off(const struct world *w, const char *host)
+static struct host_switchover plan_switchover_off(const struct world *w, const char *host)
 {
 	struct host h;
-	struct host_switchover *moves, only;
+	struct host_switchover *switchovers, only;
 	assert_true(host_by_name(w->m, host, &h));
-	assert_int_equal(host_plan_switchovers(w->m, &h, w->now, &moves), 1);
-	only = moves[0];
-	free(moves);
+	assert_int_equal(host_plan_switchovers(w->m, &h, w->now, &switchovers), 1);
+	only = switchovers[0];
+	free(switchovers);
 	host_free(&h);
 	return only;
 }
 
-static void nearly_fills(struct world *w, const char *host, int port)
+static void report_nearly_full(struct world *w, const char *host, int port)
 {
 	infof(w, id_in(w, host, port),
 	      INFO_HEAD "# Replication\r\nrole:slave\r\nmaster_host:" B "\r\nmaster_port:21001\r\n"
@@ -223,49 +223,54 @@ static void nearly_fills(struct world *w, const char *host, int port)
 	      "standalone", port, INFO_LINKED);
 }
 
-static void off_a_host(void **state)
+static void drain_skips_undersized_replica(void **state)
 {
 	static const struct places spread = {{A, B, C}, B, {A, C}};
 	struct world w = set_at(&spread);
-	struct host_switchover move = move_off(&w, B);
+	struct host_switchover switchover = plan_switchover_off(&w, B);
 	(void)state;
-	assert_int_equal(move.to_id, id_in(&w, A, 21002));
-	assert_int_equal(move.choices, 2);
+	assert_int_equal(switchover.to_id, id_in(&w, A, 21002));
+	assert_int_equal(switchover.choices, 2);
 	data_nodes(&w, &spread, 12, "used_memory:34000000\r\nmaxmemory:0\r\n");
-	shrinks(&w, A, 21002, "standalone", B, 21001);
-	move = move_off(&w, B);
-	assert_int_equal(move.to_id, id_in(&w, C, 21003));
-	assert_int_equal(move.choices, 0); /* that one, and no other */
-	assert_string_equal(move.why, "");
-	nearly_fills(&w, C, 21003);
-	move = move_off(&w, B);
-	assert_int_equal(move.to_id, id_in(&w, C, 21003));
-	assert_string_equal(move.why, C
+	report_low_maxmemory(&w, A, 21002, "standalone", B, 21001);
+	switchover = plan_switchover_off(&w, B);
+	assert_int_equal(switchover.to_id, id_in(&w, C, 21003));
+	assert_int_equal(switchover.choices, 0); /* the Sentinels may not choose */
+	assert_string_equal(switchover.why, "");
+	report_nearly_full(&w, C, 21003);
+	switchover = plan_switchover_off(&w, B);
+	assert_int_equal(switchover.to_id, id_in(&w, C, 21003));
+	assert_string_equal(switchover.why, C
 			    ":21003 has room for 1.0 MB more until it refuses writes: its "
 			    "maxmemory is 35 MB, the old master has no limit. Raise its maxmemory");
-	shrinks(&w, C, 21003, "standalone", B, 21001);
-	move = move_off(&w, B);
-	assert_int_equal(move.to_id, 0);
-	assert_has(move.why, A ":21002 would refuse every write: its maxmemory is 20 MB");
-	assert_true(move.worse);
-	/* The first replica is down. The sheet names what is wrong with the other one, as that can be mended. */
+	report_low_maxmemory(&w, C, 21003, "standalone", B, 21001);
+	switchover = plan_switchover_off(&w, B);
+	assert_int_equal(switchover.to_id, 0);
+	assert_has(switchover.why, A ":21002 would refuse every write: its maxmemory is 20 MB");
+	assert_true(switchover.worse);
+	/* The first replica is down. The reason names the second replica's problem, which can be
+	 * fixed. */
 	link_state(&w, id_in(&w, A, 21002), LINK_LOST, "gone");
-	move = move_off(&w, B);
-	assert_true(move.worse);
-	assert_has(move.why, C ":21003 would refuse every write");
+	switchover = plan_switchover_off(&w, B);
+	assert_true(switchover.worse);
+	assert_has(switchover.why, C ":21003 would refuse every write");
 	link_state(&w, id_in(&w, C, 21003), LINK_LOST, "gone");
-	move = move_off(&w, B);
-	assert_false(move.worse);
+	switchover = plan_switchover_off(&w, B);
+	assert_false(switchover.worse);
 	world_end(&w);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_fit_one_is_taken), cmocka_unit_test(the_selected_one_is_refused),
-	    cmocka_unit_test(nobody_could_follow),  cmocka_unit_test(none_fits),
-	    cmocka_unit_test(in_a_cluster),         cmocka_unit_test(the_fit_one_of_a_shard),
-	    cmocka_unit_test(in_a_plain_set),       cmocka_unit_test(off_a_host),
+	    cmocka_unit_test(undersized_replica_is_not_chosen),
+	    cmocka_unit_test(selected_undersized_replica_is_refused),
+	    cmocka_unit_test(replica_with_aof_error_cannot_be_forced),
+	    cmocka_unit_test(undersized_replicas_are_refused_unless_master_is_down),
+	    cmocka_unit_test(undersized_cluster_replica_needs_force),
+	    cmocka_unit_test(cluster_switchover_skips_undersized_replica),
+	    cmocka_unit_test(standalone_switchover_skips_undersized_replica),
+	    cmocka_unit_test(drain_skips_undersized_replica),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* Versions on the way to another one, the secret of a mixed cluster, and what a restart loses. */
+/* Tests upgrade paths, redaction of the cluster bus secret, and the cost of a restart. */
 #include "config.h"
 
 #include "tests/unit/helpers/config_said.h"
@@ -11,7 +11,7 @@
 #include "io/redis/bus_secret.h"
 #include "model/replication/full_resync.h"
 
-static struct version typed(const char *text)
+static struct version parse_version(const char *text)
 {
 	struct version v;
 
@@ -19,11 +19,12 @@ static struct version typed(const char *text)
 	return v;
 }
 
-/* A data node answers as that version. master: its port, or 0. run: tells its processes apart. */
-static void answers(struct world *w, int port, int run, const char *version, int master,
-		    const char *more)
+/* Applies an INFO reply with this version. `master` is the master's port, or 0. `run` varies the
+ * run id. */
+static void reply_info(struct world *w, int port, int run, const char *version, int master,
+		       const char *more)
 {
-	const struct version v = typed(version);
+	const struct version v = parse_version(version);
 	char role[160] = "role:master\r\n";
 
 	if (master)
@@ -36,16 +37,17 @@ static void answers(struct world *w, int port, int run, const char *version, int
 	      port < 21000 ? "cluster" : "standalone", port + run * 100000, 1, role, more);
 }
 
-static void runs(struct world *w, int port, const char *version, int master)
+static void set_version(struct world *w, int port, const char *version, int master)
 {
-	answers(w, port, 0, version, master, "");
+	reply_info(w, port, 0, version, master, "");
 }
 
-/* Returns the names of what is found for that node, or with port 0 for the whole way. */
-static const char *judged(const struct world *w, int port, const char *wanted)
+/* Returns the names of the findings for one node's restart or, with port 0, for the whole
+ * upgrade. */
+static const char *finding_names(const struct world *w, int port, const char *wanted)
 {
 	static char names[200];
-	const struct version v = wanted ? typed(wanted) : (struct version){0};
+	const struct version v = wanted ? parse_version(wanted) : (struct version){0};
 	struct upgrade_path path;
 
 	if (port)
@@ -59,9 +61,9 @@ static const char *judged(const struct world *w, int port, const char *wanted)
 	return names;
 }
 
-static void versions_as_typed(void **state)
+static void version_strings_are_parsed_and_resolved(void **state)
 {
-	static const char *const settled[][2] = {
+	static const char *const cases[][2] = {
 	    {"8.0.6", "Redis 8.0.6"},     {"9.1", "Valkey 9.1"},  {"8.1", "Valkey 8.1"},
 	    {"valkey 8.0", "Valkey 8.0"}, {"Redis-8", "Redis 8"}, {" v7.2 ", "Redis 7.2"}};
 	static const char *const wrong[] = {"",        "valkey", "8.",  "8.x", "0.1",
@@ -71,73 +73,73 @@ static void versions_as_typed(void **state)
 	struct version v;
 
 	(void)state;
-	for (size_t i = 0; i < sizeof(settled) / sizeof(settled[0]); i++) {
-		v = typed(settled[i][0]);
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		v = parse_version(cases[i][0]);
 		v = version_resolve_product(w.m, only_deployment(&w)->id, &v);
-		assert_string_equal(version_text(&v, text), settled[i][1]);
+		assert_string_equal(version_text(&v, text), cases[i][1]);
 	}
 	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
 		assert_false(version_parse(wrong[i], &v));
-	runs(&w, 21002, "valkey 8.0.1", 21001);
-	v = typed("8.0");
+	set_version(&w, 21002, "valkey 8.0.1", 21001);
+	v = parse_version("8.0");
 	assert_true(version_is_run_by(&v, node_at(&w, 21002)));
-	v = typed("redis 8.0");
+	v = parse_version("redis 8.0");
 	assert_false(version_is_run_by(&v, node_at(&w, 21002)));
 	world_end(&w);
 }
 
-static const char *way_back(const struct world *w, const char *wanted)
+static const char *rollback_advice(const struct world *w, const char *wanted)
 {
 	static char text[UPGRADE_TEXT_BYTES];
-	const struct version v = typed(wanted), from = typed("redis 7.0.15");
-	struct rollback way;
+	const struct version v = parse_version(wanted), from = parse_version("redis 7.0.15");
+	struct rollback rollback;
 
-	rollback_of(w->m, only_deployment(w)->id, &v, &from, &way);
-	return rollback_text(w->m, &way, text);
+	rollback_of(w->m, only_deployment(w)->id, &v, &from, &rollback);
+	return rollback_text(w->m, &rollback, text);
 }
 
-static void a_set_is_upgraded(void **state)
+static void group_upgrade_reports_sync_and_rollback_limits(void **state)
 {
 	struct world w = sentinel_world();
 
 	(void)state;
-	assert_string_equal(judged(&w, 0, "8.0"), "copies-one-way");
-	assert_string_equal(judged(&w, 0, "7.0.16"), "copies-both-ways");
-	assert_string_equal(judged(&w, 0, "6.2"), "cannot-copy");
-	assert_string_equal(judged(&w, 21002, "8.0"), "");
-	assert_string_equal(judged(&w, 21001, "8.0"), "strands-replica");
-	assert_has(way_back(&w, "7.0.16"), "also afterwards");
-	assert_has(way_back(&w, "8.0"), "to Redis 7.0.15 while");
-	runs(&w, 21002, "8.0.6", 21001);
-	runs(&w, 21003, "8.0.6", 21001);
-	assert_string_equal(judged(&w, 21001, "8.0"), "ends-way-back");
-	assert_has(way_back(&w, "8.0"), "until 127.0.0.1:21001 is upgraded");
-	assert_string_equal(judged(&w, 0, "7.0"), "cannot-read-files");
-	runs(&w, 21001, "8.0.6", 0);
-	assert_has(way_back(&w, "8.0"), "none to Redis 7.0.15");
-	assert_string_equal(judged(&w, 0, "9.1"), "cannot-copy");
-	runs(&w, 21003, "7.0.15", 21001);
-	assert_string_equal(judged(&w, 21003, NULL), "cannot-copy");
+	assert_string_equal(finding_names(&w, 0, "8.0"), "copies-one-way");
+	assert_string_equal(finding_names(&w, 0, "7.0.16"), "copies-both-ways");
+	assert_string_equal(finding_names(&w, 0, "6.2"), "cannot-copy");
+	assert_string_equal(finding_names(&w, 21002, "8.0"), "");
+	assert_string_equal(finding_names(&w, 21001, "8.0"), "strands-replica");
+	assert_has(rollback_advice(&w, "7.0.16"), "also afterwards");
+	assert_has(rollback_advice(&w, "8.0"), "to Redis 7.0.15 while");
+	set_version(&w, 21002, "8.0.6", 21001);
+	set_version(&w, 21003, "8.0.6", 21001);
+	assert_string_equal(finding_names(&w, 21001, "8.0"), "ends-way-back");
+	assert_has(rollback_advice(&w, "8.0"), "until 127.0.0.1:21001 is upgraded");
+	assert_string_equal(finding_names(&w, 0, "7.0"), "cannot-read-files");
+	set_version(&w, 21001, "8.0.6", 0);
+	assert_has(rollback_advice(&w, "8.0"), "none to Redis 7.0.15");
+	assert_string_equal(finding_names(&w, 0, "9.1"), "cannot-copy");
+	set_version(&w, 21003, "7.0.15", 21001);
+	assert_string_equal(finding_names(&w, 21003, NULL), "cannot-copy");
 	world_end(&w);
 }
 
-static void a_cluster_is_upgraded(void **state)
+static void cluster_upgrade_reports_incompatible_versions(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
-	assert_string_equal(judged(&w, 0, "9.1"), "copies-one-way no-resharding");
-	runs(&w, 7006, "6.2.6", 7003);
-	assert_string_equal(judged(&w, 7004, "7.2"), "needs-7.0-first");
-	assert_string_equal(judged(&w, 7006, "7.0"), "");
+	assert_string_equal(finding_names(&w, 0, "9.1"), "copies-one-way no-resharding");
+	set_version(&w, 7006, "6.2.6", 7003);
+	assert_string_equal(finding_names(&w, 7004, "7.2"), "needs-7.0-first");
+	assert_string_equal(finding_names(&w, 7006, "7.0"), "");
 	is_quiet(&w, "versions-far-apart");
-	runs(&w, 7005, "7.2.4", 7002);
+	set_version(&w, 7005, "7.2.4", 7002);
 	says(&w, "versions-far-apart", "Redis 6.2.6 and Redis 7.2.4 share this cluster");
-	runs(&w, 7006, "8.0.6", 7003);
-	assert_string_equal(judged(&w, 7004, "9.1"), "redis-with-valkey");
-	assert_string_equal(judged(&w, 7004, "valkey 7.2"), "");
+	set_version(&w, 7006, "8.0.6", 7003);
+	assert_string_equal(finding_names(&w, 7004, "9.1"), "redis-with-valkey");
+	assert_string_equal(finding_names(&w, 7004, "valkey 7.2"), "");
 	assert_int_not_equal(line_of(&w).health, HEALTH_CRITICAL);
-	runs(&w, 7004, "valkey 9.1.2", 7001);
+	set_version(&w, 7004, "valkey 9.1.2", 7001);
 	assert_int_equal(line_of(&w).health, HEALTH_CRITICAL);
 	assert_has(line_of(&w).text, "Valkey 9.1.2 and Redis 8.0.6 share this cluster");
 	world_end(&w);
@@ -145,15 +147,15 @@ static void a_cluster_is_upgraded(void **state)
 
 #define NO_LINK "master_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n"
 
-static void a_replica_tries_in_vain(void **state)
+static void replica_with_incompatible_rdb_is_reported_stuck(void **state)
 {
 	struct world w = sentinel_world();
 	const struct event *e = NULL;
 	char more[200];
 
 	(void)state;
-	answers(&w, 21001, 0, "valkey 9.1.2", 0, "sync_full:0\r\n");
-	answers(&w, 21002, 0, "7.0.15", 21001, NO_LINK);
+	reply_info(&w, 21001, 0, "valkey 9.1.2", 0, "sync_full:0\r\n");
+	reply_info(&w, 21002, 0, "7.0.15", 21001, NO_LINK);
 	assert_null(full_resync_incompatible_master(
 	    w.m, node_at(&w, 21002))); /* a partial resync will do */
 	for (int i = 1; i < 6; i++) {
@@ -162,16 +164,16 @@ static void a_replica_tries_in_vain(void **state)
 			    "sync_full:%d\r\nslave0:ip=" HOST
 			    ",port=21002,state=wait_bgsave,offset=0,lag=0\r\n",
 			    i);
-		answers(&w, 21001, 0, "valkey 9.1.2", 0, more);
-		answers(&w, 21002, 0, "7.0.15", 21001, NO_LINK);
+		reply_info(&w, 21001, 0, "valkey 9.1.2", 0, more);
+		reply_info(&w, 21002, 0, "7.0.15", 21001, NO_LINK);
 		assert_false(full_resync_is_running(w.m, node_at(&w, 21002)));
 		assert_has(line_of(&w).text, "Redis 7.0.15 cannot load the data of Valkey 9.1.2");
 	}
 	assert_int_equal(events_of(&w, EVENT_RESYNC), 0);
 	assert_int_equal(count_events(&w, EVENT_REPLICA_STUCK, &e), 1);
 	assert_has(e->detail, "cannot load the data of Valkey 9.1.2");
-	answers(&w, 21001, 0, "valkey 9.1.2", 0, "sync_full:5\r\n" LISTED(0, 21002, 5));
-	answers(&w, 21002, 1, "valkey 9.1.2", 21001, "");
+	reply_info(&w, 21001, 0, "valkey 9.1.2", 0, "sync_full:5\r\n" LISTED(0, 21002, 5));
+	reply_info(&w, 21002, 1, "valkey 9.1.2", 21001, "");
 	assert_int_equal(events_of(&w, EVENT_REPLICA_STUCK_OVER), 1);
 	world_end(&w);
 }
@@ -184,30 +186,30 @@ static const char *health_text_of(const struct world *w, int port)
 	return v.text;
 }
 
-static void a_replica_skips_commands(void **state)
+static void skipped_commands_are_reported_until_full_resync(void **state)
 {
 	struct world w = sentinel_world();
 
 	(void)state;
-	answers(&w, 21001, 0, "8.0.6", 0, "sync_full:0\r\n");
-	answers(&w, 21002, 0, "7.0.15", 21001, "unexpected_error_replies:2\r\n");
+	reply_info(&w, 21001, 0, "8.0.6", 0, "sync_full:0\r\n");
+	reply_info(&w, 21002, 0, "7.0.15", 21001, "unexpected_error_replies:2\r\n");
 	assert_has(health_text_of(&w, 21002), "Redis 7.0.15 skipped 2 commands of Redis 8.0.6");
-	answers(&w, 21002, 1, "8.0.6", 21001, "unexpected_error_replies:0\r\n");
+	reply_info(&w, 21002, 1, "8.0.6", 21001, "unexpected_error_replies:0\r\n");
 	assert_has(health_text_of(&w, 21002), "skipped 2 commands of its master");
-	answers(&w, 21001, 0, "8.0.6", 0,
-		"sync_full:1\r\nslave0:ip=" HOST
-		",port=21002,state=wait_bgsave,offset=0,lag=0\r\n");
+	reply_info(&w, 21001, 0, "8.0.6", 0,
+		   "sync_full:1\r\nslave0:ip=" HOST
+		   ",port=21002,state=wait_bgsave,offset=0,lag=0\r\n");
 	assert_null(strstr(health_text_of(&w, 21002), "skipped"));
 	world_end(&w);
 }
 
-/* --- the secret ----------------------------------------------------------------------------------- */
+/* --- the cluster bus secret ------------------------------------------------------------------- */
 
 #define SECRET          "2b5f7c1ec21fadc2995ea6f4cc0d3a1365388b8f"
 #define OWN_LINE        LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-8000")
 #define LISTED_AT(host) CID2 " " host ":7002@17002 master - 0 0 2 connected 8001-16383\n"
 
-static const char *hidden(enum question q, enum reply_type type, const char *text)
+static const char *redact(enum question q, enum reply_type type, const char *text)
 {
 	static char copy[1000];
 	struct reply r = {.type = type, .str = copy, .len = strlen(text)};
@@ -218,34 +220,34 @@ static const char *hidden(enum question q, enum reply_type type, const char *tex
 	return copy;
 }
 
-static const char *nodes_hidden(const char *text)
+static const char *redact_nodes(const char *text)
 {
-	return hidden(ASK_CLUSTER_NODES, REPLY_STRING, text);
+	return redact(ASK_CLUSTER_NODES, REPLY_STRING, text);
 }
 
-static void the_secret_is_hidden(void **state)
+static void cluster_bus_secret_is_redacted(void **state)
 {
 	struct world w = world_new();
 
 	(void)state;
-	assert_string_equal(hidden(ASK_ACTION, REPLY_ERROR, "MOVED 3300 " SECRET "ng:0"),
+	assert_string_equal(redact(ASK_ACTION, REPLY_ERROR, "MOVED 3300 " SECRET "ng:0"),
 			    "MOVED 3300 (hidden)");
-	assert_string_equal(hidden(ASK_ACTION, REPLY_ERROR, "ASK 1 " SECRET ":7"),
+	assert_string_equal(redact(ASK_ACTION, REPLY_ERROR, "ASK 1 " SECRET ":7"),
 			    "ASK 1 (hidden)");
-	assert_string_equal(hidden(ASK_ACTION, REPLY_ERROR, "MOVED 1 db:7"), "MOVED 1 db:7");
-	assert_string_equal(hidden(ASK_ACTION, REPLY_STRING, CID1 " " CID2), CID1 " " CID2);
-	assert_string_equal(nodes_hidden(OWN_LINE LISTED_AT("::1")), OWN_LINE LISTED_AT("::1"));
-	assert_string_equal(nodes_hidden(LISTED_AT(SECRET) OWN_LINE),
+	assert_string_equal(redact(ASK_ACTION, REPLY_ERROR, "MOVED 1 db:7"), "MOVED 1 db:7");
+	assert_string_equal(redact(ASK_ACTION, REPLY_STRING, CID1 " " CID2), CID1 " " CID2);
+	assert_string_equal(redact_nodes(OWN_LINE LISTED_AT("::1")), OWN_LINE LISTED_AT("::1"));
+	assert_string_equal(redact_nodes(LISTED_AT(SECRET) OWN_LINE),
 			    LISTED_AT("(hidden)") OWN_LINE);
-	assert_string_equal(nodes_hidden(OWN_LINE LISTED_AT(SECRET "ng:0\r\n\r\na value:1\r\n")),
+	assert_string_equal(redact_nodes(OWN_LINE LISTED_AT(SECRET "ng:0\r\n\r\na value:1\r\n")),
 			    OWN_LINE LISTED_AT("(hidden)"));
-	assert_string_equal(nodes_hidden(OWN_LINE LISTED_AT(SECRET "a:1@2 value")), "(hidden)");
-	assert_string_equal(nodes_hidden(OWN_LINE LISTED_AT(SECRET "a:1@2\nvalue")), "(hidden)");
-	assert_string_equal(nodes_hidden(CID2 " " SECRET), "(hidden)");
+	assert_string_equal(redact_nodes(OWN_LINE LISTED_AT(SECRET "a:1@2 value")), "(hidden)");
+	assert_string_equal(redact_nodes(OWN_LINE LISTED_AT(SECRET "a:1@2\nvalue")), "(hidden)");
+	assert_string_equal(redact_nodes(CID2 " " SECRET), "(hidden)");
 
 	link_state(&w, target(&w, 7001), LINK_UP, NULL);
-	runs(&w, 7001, "valkey 9.1.2", 0);
-	cluster_nodes(&w, 7001, nodes_hidden(OWN_LINE LISTED_AT(SECRET)));
+	set_version(&w, 7001, "valkey 9.1.2", 0);
+	cluster_nodes(&w, 7001, redact_nodes(OWN_LINE LISTED_AT(SECRET)));
 	assert_int_equal(node_count(&w), 1);
 	assert_has(line_of(&w).text, "Redis 8 and Valkey 9.1.2 share this cluster");
 	world_end(&w);
@@ -257,51 +259,51 @@ static void the_secret_is_hidden(void **state)
 	"used_memory:6000000000\r\nrepl_backlog_size:1000000\r\nnumber_of_functions:2\r\ndb0:"     \
 	"keys=5000\r\n"
 
-/* Returns what it costs, and behind a bar what it loses. */
-static const char *restart_of(const struct world *w, int port, bool moved_first)
+/* Returns the restart's cost and data loss as "COST|LOSS.". */
+static const char *restart_of(const struct world *w, int port, bool after_switchover)
 {
 	static char text[2 * RESTART_TEXT_BYTES + 1];
 	char cost[RESTART_TEXT_BYTES], loss[RESTART_TEXT_BYTES];
 	struct restart_cost c;
 
-	restart_cost_of(w->m, node_at(w, port), moved_first, &c);
+	restart_cost_of(w->m, node_at(w, port), after_switchover, &c);
 	text_format(text, sizeof(text), "%s|%s.", restart_cost_text(&c, cost),
 		    restart_loss_text(&c, loss));
 	return text;
 }
 
-static void what_a_restart_costs(void **state)
+static void restart_cost_depends_on_persistence_and_backlog(void **state)
 {
 	struct world w = sentinel_world();
 
 	(void)state;
-	answers(&w, 21001, 0, "7.0.15", 0, DATA "aof_enabled:0\r\nmaster_repl_offset:5000\r\n");
+	reply_info(&w, 21001, 0, "7.0.15", 0, DATA "aof_enabled:0\r\nmaster_repl_offset:5000\r\n");
 	assert_has(restart_of(&w, 21001, false), "|it may save nothing");
 	assert_has(restart_of(&w, 21002, false), "at worst a full resync of 6.0 GB");
 	config_said(&w, 21001, "save", "");
 	assert_has(restart_of(&w, 21001, false), "5.0k keys and 2 functions, and comes back empty "
 						 "or with an old file, which its replicas copy");
 	assert_has(restart_of(&w, 21001, true), "it saves nothing|.");
-	answers(&w, 21002, 0, "7.0.15", 21001, "aof_enabled:1\r\n");
+	reply_info(&w, 21002, 0, "7.0.15", 21001, "aof_enabled:1\r\n");
 	assert_string_equal(restart_of(&w, 21002, false),
 			    "a full resync of 6.0 GB, about 1 m 6 s: it has an append-only file|.");
 	config_said(&w, 21003, "save", "3600 1");
 	w.now += 1000;
-	answers(&w, 21001, 0, "7.0.15", 0, DATA "master_repl_offset:15000\r\n");
+	reply_info(&w, 21001, 0, "7.0.15", 0, DATA "master_repl_offset:15000\r\n");
 	assert_has(restart_of(&w, 21003, false), "a partial resync if it is back within ");
 	w.now += 1000;
-	answers(&w, 21001, 0, "7.0.15", 0, DATA "master_repl_offset:9000000\r\n");
+	reply_info(&w, 21001, 0, "7.0.15", 0, DATA "master_repl_offset:9000000\r\n");
 	assert_has(restart_of(&w, 21003, false), "the backlog is too small");
 	world_end(&w);
 }
 
-static void has(struct world *w, int port, const char *settings, const char *users)
+static void reply_settings(struct world *w, int port, const char *settings, const char *users)
 {
 	replies(w, port, ASK_SETTINGS, settings);
 	replies(w, port, ASK_USERS, users);
 }
 
-static void settings_before_and_after(void **state)
+static void settings_lost_in_restart_are_reported(void **state)
 {
 	struct world w = sentinel_world();
 	char line[SETTINGS_LINE_BYTES], text[SETTING_TEXT_BYTES];
@@ -310,8 +312,9 @@ static void settings_before_and_after(void **state)
 
 	(void)state;
 	assert_false(settings_serialize(n, line));
-	has(&w, 21001, "maxmemory,0,hz,10", "default");
-	has(&w, 21002, "maxmemory,12000000000,hz,10,requirepass,hush,timeout,5", "a;pp,default");
+	reply_settings(&w, 21001, "maxmemory,0,hz,10", "default");
+	reply_settings(&w, 21002, "maxmemory,12000000000,hz,10,requirepass,hush,timeout,5",
+		       "a;pp,default");
 	assert_true(settings_serialize(n, line));
 	assert_null(strstr(line, "hush"));
 	settings_unique_to_node(w.m, n, &c);
@@ -319,10 +322,10 @@ static void settings_before_and_after(void **state)
 	assert_has(setting_change_text(&c.items[1], text),
 		   "own maxmemory (12 GB, elsewhere no limit)");
 
-	answers(&w, 21002, 1, "8.0.6", 21001, "config_file:\r\n");
+	reply_info(&w, 21002, 1, "8.0.6", 21001, "config_file:\r\n");
 	settings_compare(line, n, &c);
-	assert_int_equal(c.count, 0); /* the new process was not asked yet */
-	has(&w, 21002, "maxmemory,0,hz,10,loglevel,notice", "default");
+	assert_int_equal(c.count, 0); /* the new process's settings are not read yet */
+	reply_settings(&w, 21002, "maxmemory,0,hz,10,loglevel,notice", "default");
 	settings_compare(line, n, &c);
 	assert_int_equal(c.count, 2);
 	assert_string_equal(setting_change_text(&c.items[0], text),
@@ -331,7 +334,7 @@ static void settings_before_and_after(void **state)
 			    "came back with another maxmemory: 12 GB before, no limit now");
 	assert_has(settings_limit_text(n, text), "no configuration file");
 
-	has(&w, 21002, NULL, NULL);
+	reply_settings(&w, 21002, NULL, NULL);
 	settings_compare(line, n, &c);
 	assert_int_equal(c.count, 0);
 	assert_has(settings_limit_text(n, text), "refuses CONFIG GET");
@@ -339,7 +342,7 @@ static void settings_before_and_after(void **state)
 	world_end(&w);
 }
 
-static void databases_mean_nothing_in_a_cluster(void **state)
+static void databases_setting_is_ignored_in_cluster(void **state)
 {
 	struct world w = cluster_world();
 	const struct node *n = node_at(&w, 7004);
@@ -347,12 +350,12 @@ static void databases_mean_nothing_in_a_cluster(void **state)
 	struct setting_changes c;
 
 	(void)state;
-	has(&w, 7001, "databases,1,hz,10", "default");
-	has(&w, 7004, "databases,16,hz,20", "default");
+	reply_settings(&w, 7001, "databases,1,hz,10", "default");
+	reply_settings(&w, 7004, "databases,16,hz,20", "default");
 	settings_unique_to_node(w.m, n, &c);
 	assert_int_equal(c.count, 1);
 	assert_true(settings_serialize(n, line));
-	has(&w, 7004, "databases,1,hz,20", "default");
+	reply_settings(&w, 7004, "databases,1,hz,20", "default");
 	settings_compare(line, n, &c);
 	assert_int_equal(c.count, 0);
 	world_end(&w);
@@ -374,15 +377,15 @@ static size_t unwritten(struct world *w, const char *stats, struct setting_chang
 	return c->count;
 }
 
-static void set_everywhere_and_never_written(void **state)
+static void unsaved_config_and_acl_changes_are_reported(void **state)
 {
 	struct world w = sentinel_world();
 	char text[SETTING_TEXT_BYTES];
 	struct setting_changes c;
 
 	(void)state;
-	has(&w, 21001, "hz,20", "default");
-	has(&w, 21002, "hz,20", "default");
+	reply_settings(&w, 21001, "hz,20", "default");
+	reply_settings(&w, 21002, "hz,20", "default");
 	assert_int_equal(unwritten(&w, STATS("config|set", 1, 1), &c), 0);
 	assert_int_equal(unwritten(&w, STATS("config|set", 3, 1) STATS("config|rewrite", 1, 1), &c),
 			 1);
@@ -398,16 +401,16 @@ static void set_everywhere_and_never_written(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(versions_as_typed),
-	    cmocka_unit_test(a_set_is_upgraded),
-	    cmocka_unit_test(a_cluster_is_upgraded),
-	    cmocka_unit_test(a_replica_tries_in_vain),
-	    cmocka_unit_test(a_replica_skips_commands),
-	    cmocka_unit_test(the_secret_is_hidden),
-	    cmocka_unit_test(what_a_restart_costs),
-	    cmocka_unit_test(settings_before_and_after),
-	    cmocka_unit_test(databases_mean_nothing_in_a_cluster),
-	    cmocka_unit_test(set_everywhere_and_never_written),
+	    cmocka_unit_test(version_strings_are_parsed_and_resolved),
+	    cmocka_unit_test(group_upgrade_reports_sync_and_rollback_limits),
+	    cmocka_unit_test(cluster_upgrade_reports_incompatible_versions),
+	    cmocka_unit_test(replica_with_incompatible_rdb_is_reported_stuck),
+	    cmocka_unit_test(skipped_commands_are_reported_until_full_resync),
+	    cmocka_unit_test(cluster_bus_secret_is_redacted),
+	    cmocka_unit_test(restart_cost_depends_on_persistence_and_backlog),
+	    cmocka_unit_test(settings_lost_in_restart_are_reported),
+	    cmocka_unit_test(databases_setting_is_ignored_in_cluster),
+	    cmocka_unit_test(unsaved_config_and_acl_changes_are_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

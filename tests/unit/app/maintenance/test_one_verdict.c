@@ -1,5 +1,5 @@
-/* Holds all answers to "may this host stop" against each other, and against the facts, in every combination of some layouts and
- * faults: --ok-to-stop, the dialog of :drain, :roll hosts, and the doctor's fault domains. */
+/* Tests that --ok-to-stop, :drain, :roll hosts and the doctor's fault domains agree on whether a
+ * host may stop, in every combination of several layouts and faults. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -85,8 +85,8 @@ static bool has_replica(const struct state *s, const char *host, enum replica_st
 	       (s->replicas[1] == state && strcmp(s->p->replicas[1], host) == 0);
 }
 
-static void hold_domain(const struct world *w, const struct state *s, const char *host,
-			enum stop_answer answer)
+static void check_domain(const struct world *w, const struct state *s, const char *host,
+			 enum stop_answer answer)
 {
 	struct fault_domain *all;
 	size_t count = fault_domains_of(w->m, only_deployment(w), w->now, &all);
@@ -104,7 +104,7 @@ static void hold_domain(const struct world *w, const struct state *s, const char
 	domains_free(all, count);
 }
 
-static enum stop_answer hold_host(const struct world *w, const struct state *s, const char *name)
+static enum stop_answer check_host(const struct world *w, const struct state *s, const char *name)
 {
 	static struct stop_verdict gate;
 	static struct host_verdict verdict;
@@ -119,19 +119,19 @@ static enum stop_answer hold_host(const struct world *w, const struct state *s, 
 	if (s->suspended || has_replica(s, name, PROMOTED) || has_replica(s, name, CLOSED) ||
 	    has_replica(s, name, RECONNECTED))
 		assert_false(allows(gate.answer));
-	hold_domain(w, s, name, gate.answer);
+	check_domain(w, s, name, gate.answer);
 	return gate.answer;
 }
 
 /* Returns whether the plan has a restart as its next step. */
-static bool hold_roll(const struct world *w, const struct state *s)
+static bool check_roll(const struct world *w, const struct state *s)
 {
 	const struct roll_goal goal = {.since_wall_ms = WALL + 1000, .by_hosts = true};
 	struct roll_plan *p = roll_plan_new(w->m, only_deployment(w), &goal, w->now);
 	bool restarts = p->next.step && p->next.action == ROLL_RESTART;
 
 	if (restarts)
-		assert_int_equal(p->next.verdict.answer, hold_host(w, s, p->next.node->addr.host));
+		assert_int_equal(p->next.verdict.answer, check_host(w, s, p->next.node->addr.host));
 	if (s->suspended)
 		assert_int_not_equal(p->stance, ROLL_GO);
 	roll_plan_free(p);
@@ -158,7 +158,7 @@ static struct state state_of(size_t number)
 	return s;
 }
 
-static void all_outputs_agree(void **state)
+static void all_commands_give_same_stop_verdict(void **state)
 {
 	size_t answers[STOP_NO + 1] = {0}, restarts = 0;
 
@@ -168,18 +168,18 @@ static void all_outputs_agree(void **state)
 		struct world w = world_in(&s);
 
 		for (size_t k = 0; k < COUNT(hosts); k++)
-			answers[hold_host(&w, &s, hosts[k])]++;
-		restarts += hold_roll(&w, &s);
+			answers[check_host(&w, &s, hosts[k])]++;
+		restarts += check_roll(&w, &s);
 		world_end(&w);
 	}
-	/* The states reach every answer. */
+	/* Each possible verdict must have occurred at least once. */
 	for (size_t i = 0; i < COUNT(answers); i++)
 		assert_int_not_equal(answers[i], 0);
 	assert_int_not_equal(restarts, 0);
 }
 
 /* The reply was sent before redoubt was suspended, and read after it. */
-static void a_late_reply_is_not_fresh(void **state)
+static void reply_delayed_by_suspension_counts_as_stale(void **state)
 {
 	const struct state healthy = {.p = &layouts[0]};
 	struct world w = world_in(&healthy);
@@ -194,7 +194,7 @@ static void a_late_reply_is_not_fresh(void **state)
 	data_nodes(&w, healthy.p, 12, "");
 	for (int i = 0; i < 3; i++)
 		info_sentinel(&w, id_in(&w, healthy.p->sentinels[i], 26001 + i), 26001 + i);
-	assert_true(allows(hold_host(&w, &healthy, B)));
+	assert_true(allows(check_host(&w, &healthy, B)));
 
 	struct info_facts facts = model_node(w.m, id)->info;
 	struct observation o = observe(&w, ASK_INFO, id);
@@ -203,7 +203,7 @@ static void a_late_reply_is_not_fresh(void **state)
 	o.sent_ms -= 60000;
 	o.rtt_us = 60000000;
 	apply(&w, &o);
-	assert_int_equal(hold_host(&w, &healthy, B), STOP_UNKNOWN);
+	assert_int_equal(check_host(&w, &healthy, B), STOP_UNKNOWN);
 	rejoin_of(w.m, model_node(w.m, id), &any, &r);
 	assert_int_equal(r.state, REJOIN_UNPROVED);
 	world_end(&w);
@@ -212,8 +212,8 @@ static void a_late_reply_is_not_fresh(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(all_outputs_agree),
-	    cmocka_unit_test(a_late_reply_is_not_fresh),
+	    cmocka_unit_test(all_commands_give_same_stop_verdict),
+	    cmocka_unit_test(reply_delayed_by_suspension_counts_as_stale),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
