@@ -10,12 +10,12 @@
 #include "actions/lost_writes/write_buffer.h"
 
 /* True if the argument equals `name`, ignoring case. */
-static inline bool word_is(const struct command_arg *w, const char *name)
+static inline bool arg_is(const struct command_arg *w, const char *name)
 {
 	return w->len == strlen(name) && strncasecmp(w->data, name, w->len) == 0;
 }
 
-static inline struct command_arg word_of(const char *text)
+static inline struct command_arg arg_of(const char *text)
 {
 	return (struct command_arg){text, strlen(text)};
 }

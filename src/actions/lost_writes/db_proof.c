@@ -5,9 +5,9 @@
 #include "base/number.h"
 #include "actions/lost_writes/command_words.h"
 
-/* A server replicates these only if their first key exists afterwards. One that removes the key instead, such as PEXPIREAT
- * with a past time, is replicated as DEL or UNLINK. */
-static const char *const leave_their_key[] = {
+/* Commands that are replicated only if their first key exists afterwards. A command that removes
+ * the key instead, such as PEXPIREAT with a past time, is replicated as DEL or UNLINK. */
+static const char *const key_preserving_commands[] = {
     "SET",    "SETEX",    "PSETEX", "SETNX",   "GETSET",   "MSET",      "MSETNX",
     "APPEND", "SETRANGE", "SETBIT", "INCR",    "INCRBY",   "DECR",      "DECRBY",
     "HSET",   "HMSET",    "HSETNX", "HINCRBY", "LPUSH",    "RPUSH",     "LPUSHX",
@@ -15,8 +15,9 @@ static const char *const leave_their_key[] = {
     "PFADD",  "XADD",     "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT", "PERSIST",
 };
 
-/* These remove no key but those among their arguments. Any other command might: FLUSHDB, SWAPDB, a script, a module's. */
-static const char *const name_their_keys[] = {
+/* Commands that can remove only keys named in their arguments. Other commands, such as FLUSHDB,
+ * SWAPDB, scripts and module commands, might remove any key. */
+static const char *const explicit_key_commands[] = {
     "DEL",
     "UNLINK",
     "RENAME",
@@ -68,14 +69,14 @@ static const char *const name_their_keys[] = {
 static bool is_one_of(const struct command_arg *w, const char *const *names, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
-		if (word_is(w, names[i]))
+		if (arg_is(w, names[i]))
 			return true;
 	return false;
 }
 
-#define IS_ONE_OF(word, names) is_one_of(word, names, sizeof(names) / sizeof(*(names)))
+#define IS_ONE_OF(arg, names) is_one_of(arg, names, sizeof(names) / sizeof(*(names)))
 
-/* FNV-1a. A collision only drops a witness too many. */
+/* FNV-1a hash of a key name. A collision is safe: it can only discard evidence. */
 static uint64_t hash_of(const struct command_arg *w)
 {
 	uint64_t hash = 14695981039346656037u;
@@ -85,7 +86,7 @@ static uint64_t hash_of(const struct command_arg *w)
 	return hash;
 }
 
-static size_t find(const struct db_proof *p, uint64_t key_hash)
+static size_t find_witness(const struct db_proof *p, uint64_t key_hash)
 {
 	size_t i = 0;
 
@@ -94,31 +95,31 @@ static size_t find(const struct db_proof *p, uint64_t key_hash)
 	return i;
 }
 
-static void add(struct db_proof *p, const struct command_arg *key, int64_t offset)
+static void add_witness(struct db_proof *p, const struct command_arg *key, int64_t offset)
 {
 	uint64_t key_hash = hash_of(key);
 
-	if (p->count < DB_PROOF_WITNESSES && find(p, key_hash) == p->count)
+	if (p->count < DB_PROOF_WITNESSES && find_witness(p, key_hash) == p->count)
 		p->witnesses[p->count++] = (struct db_witness){key_hash, offset};
 }
 
-static void drop(struct db_proof *p, const struct command_arg *key)
+static void drop_witness(struct db_proof *p, const struct command_arg *key)
 {
-	size_t i = find(p, hash_of(key));
+	size_t i = find_witness(p, hash_of(key));
 
 	if (i < p->count)
 		p->witnesses[i] = p->witnesses[--p->count];
 }
 
 void db_proof_add_write(struct db_proof *p, const struct command_arg *argv, size_t argc,
-			int64_t offset, bool is_in_question)
+			int64_t offset, bool is_unknown_db)
 {
-	if (argc > 1 && IS_ONE_OF(&argv[0], leave_their_key)) {
-		if (is_in_question)
-			add(p, &argv[1], offset);
-	} else if (IS_ONE_OF(&argv[0], name_their_keys)) {
+	if (argc > 1 && IS_ONE_OF(&argv[0], key_preserving_commands)) {
+		if (is_unknown_db)
+			add_witness(p, &argv[1], offset);
+	} else if (IS_ONE_OF(&argv[0], explicit_key_commands)) {
 		for (size_t i = 1; i < argc && p->count > 0; i++)
-			drop(p, &argv[i]);
+			drop_witness(p, &argv[i]);
 	} else {
 		p->count = 0;
 	}

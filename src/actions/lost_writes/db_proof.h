@@ -22,9 +22,9 @@ struct db_proof {
 };
 
 /* Updates the witnesses: the keys that are known to exist in the unknown database. Call it for each
- * write of the stream, in order. is_in_question is true if the write went to that database. */
+ * write of the stream, in order. is_unknown_db is true if the write went to that database. */
 void db_proof_add_write(struct db_proof *p, const struct command_arg *argv, size_t argc,
-			int64_t offset, bool is_in_question);
+			int64_t offset, bool is_unknown_db);
 /* True if a key of the unknown database is known to have existed at that replication offset.
  * db_proof_add_write must have seen all writes up to the offset. */
 bool db_proof_holds_at(const struct db_proof *p, int64_t offset);

@@ -2,9 +2,10 @@
 
 #include "actions/lost_writes/dump_payload.h"
 
-/* rdb.h. Type 22 is Valkey's hash with field expiry; in Redis, 22 and 23 belong to release candidates. */
+/* Value types from the server's rdb.h. Type 22 is Valkey's hash with field expiry. Redis used 22
+ * and 23 only in release candidates. */
 enum { TYPE_VALKEY_HASH = 22, TYPE_REDIS_HASH = 24, TYPE_REDIS_LISTPACK = 25 };
-enum { FIRST_VALKEY_VERSION = 80, FOOTER_BYTES = 10 }; /* the RDB version and a checksum */
+enum { FIRST_VALKEY_VERSION = 80, FOOTER_BYTES = 10 }; /* footer: RDB version and checksum */
 enum { ENCODED_LZF = 3 };
 
 struct cursor {
@@ -31,7 +32,7 @@ static uint64_t read_number(struct cursor *c, size_t bytes, bool is_big_endian)
 	return number;
 }
 
-/* rdb.c:rdbLoadLenByRef */
+/* Decodes an RDB length, like rdb.c:rdbLoadLenByRef in the server. */
 static uint64_t read_length(struct cursor *c, bool *is_encoding)
 {
 	uint64_t first = read_number(c, 1, true);
@@ -58,7 +59,8 @@ static void skip_string(struct cursor *c)
 	advance(c, len);
 }
 
-/* The number of fields; then name, value and expiry of each, which is -1 for none. */
+/* Returns the earliest field expiry of a Valkey hash, or 0 on a parse error. The format is the
+ * field count, then each field's name, value and expiry (-1 for none). */
 static int64_t read_valkey_hash(struct cursor *c)
 {
 	bool is_encoding;

@@ -17,12 +17,13 @@ static void read_time(struct effects *e, const struct buffered_write *w, size_t 
 		e->is_malformed = true;
 }
 
-/* Reads PXAT or EXAT with its time, and moves *at there. False: it is another option. */
+/* Parses a PXAT or EXAT option, and moves *at to its time argument. Returns false for any other
+ * option. */
 static bool read_time_option(struct effects *e, const struct buffered_write *w, size_t *at)
 {
-	bool is_seconds = word_is(&w->argv[*at], "EXAT");
+	bool is_seconds = arg_is(&w->argv[*at], "EXAT");
 
-	if (!is_seconds && !word_is(&w->argv[*at], "PXAT"))
+	if (!is_seconds && !arg_is(&w->argv[*at], "PXAT"))
 		return false;
 	read_time(e, w, ++*at);
 	if (is_seconds && e->time_ms > 0 && e->time_ms <= INT64_MAX / 1000)
@@ -30,7 +31,7 @@ static bool read_time_option(struct effects *e, const struct buffered_write *w, 
 	return true;
 }
 
-/* Returns the number at that index, if so many groups of `step` arguments follow it; else 0. */
+/* Parses the count in argv[at]. Returns 0 unless at least count * step arguments follow. */
 static size_t read_count(const struct buffered_write *w, size_t at, size_t step)
 {
 	int64_t count;
@@ -43,23 +44,23 @@ static size_t read_count(const struct buffered_write *w, size_t at, size_t step)
 
 static bool is_relative_time(const struct command_arg *option)
 {
-	return word_is(option, "EX") || word_is(option, "PX");
+	return arg_is(option, "EX") || arg_is(option, "PX");
 }
 
-/* --- keys ---------------------------------------------------------------------------------------- */
+/* --- keys ------------------------------------------------------------------------------------- */
 
 static void read_set_options(struct effects *e, const struct buffered_write *w, size_t first)
 {
 	for (size_t i = first; i < w->argc; i++) {
 		const struct command_arg *option = &w->argv[i];
 
-		if (word_is(option, "KEEPTTL")) {
+		if (arg_is(option, "KEEPTTL")) {
 			e->key = EFFECT_KEEPS;
 		} else if (!read_time_option(e, w, &i)) {
 			e->is_conditional = true;
 			e->is_malformed |= is_relative_time(option);
 			i += option->len > 2 &&
-			     strncasecmp(option->data, "IF", 2) == 0; /* IFEQ value */
+			     strncasecmp(option->data, "IF", 2) == 0; /* skip IFEQ's value */
 		}
 	}
 }
@@ -90,12 +91,12 @@ static void read_restore(struct effects *e, const struct buffered_write *w)
 	e->restores_fields = e->restored_ms != INT64_MAX;
 }
 
-static int64_t leading_number(const struct command_arg *word)
+static int64_t leading_number(const struct command_arg *arg)
 {
-	const char *dash = memchr(word->data, '-', word->len);
+	const char *dash = memchr(arg->data, '-', arg->len);
 	int64_t number = INT64_MAX;
 
-	number_parse(word->data, dash ? (size_t)(dash - word->data) : word->len, 0, INT64_MAX,
+	number_parse(arg->data, dash ? (size_t)(dash - arg->data) : arg->len, 0, INT64_MAX,
 		     &number);
 	return number;
 }
@@ -110,16 +111,15 @@ static size_t read_stream_options(struct effects *e, const struct buffered_write
 	     i++) {
 		const struct command_arg *option = &w->argv[i++];
 
-		if (word_is(option, "MAXLEN") || word_is(option, "MINID")) {
-			i += i + 1 < w->argc && word_is(&w->argv[i], "=");
-			*(word_is(option, "MINID") ? min_id : max_len) =
-			    leading_number(&w->argv[i]);
-		} else if (word_is(option, "LIMIT")) {
+		if (arg_is(option, "MAXLEN") || arg_is(option, "MINID")) {
+			i += i + 1 < w->argc && arg_is(&w->argv[i], "=");
+			*(arg_is(option, "MINID") ? min_id : max_len) = leading_number(&w->argv[i]);
+		} else if (arg_is(option, "LIMIT")) {
 			e->is_for_replicas |= e->limit_at != 0;
 			e->limit_at = i - 1;
-		} else if (word_is(option, "IDMP")) {
+		} else if (arg_is(option, "IDMP")) {
 			e->idmp_at = i++ - 1;
-		} else if (word_is(option, "IDMPAUTO")) {
+		} else if (arg_is(option, "IDMPAUTO")) {
 			e->is_for_replicas = true;
 		} else {
 			i--; /* an option without a value */
@@ -128,7 +128,8 @@ static size_t read_stream_options(struct effects *e, const struct buffered_write
 	return i;
 }
 
-/* An approximate trim is replicated as an exact one, but keeps its LIMIT, which only a replica accepts then. */
+/* An approximate XTRIM is replicated as an exact XTRIM that still has the LIMIT option. Only a
+ * replica accepts that combination. */
 static void read_xtrim(struct effects *e, const struct buffered_write *w)
 {
 	int64_t unused;
@@ -137,8 +138,10 @@ static void read_xtrim(struct effects *e, const struct buffered_write *w)
 	e->idmp_at = 0;
 }
 
-/* XADD key [options] id field value... Redis 8.8 replicates IDMP together with the id, which only a replica accepts. A client
- * can add the same record with XIDMPRECORD, unless the entry is trimmed at once or IDMPAUTO hides the record's name. */
+/* Parses XADD key [options] id field value...
+ * Redis 8.8 replicates IDMP together with an explicit id, which only a replica accepts. A client
+ * can recreate the idempotency record with XIDMPRECORD, unless the entry is trimmed immediately or
+ * IDMPAUTO generated the record's name. */
 static void read_xadd(struct effects *e, const struct buffered_write *w)
 {
 	int64_t min_id = -1, max_len = 1;
@@ -148,11 +151,12 @@ static void read_xadd(struct effects *e, const struct buffered_write *w)
 	if (e->idmp_at && (i >= w->argc || max_len == 0 || min_id >= leading_number(&w->argv[i])))
 		e->is_for_replicas = true;
 	/* A duplicate that the server has ignored is replicated too, without an id. */
-	if ((e->idmp_at || e->is_for_replicas) && i < w->argc && word_is(&w->argv[i], "*"))
+	if ((e->idmp_at || e->is_for_replicas) && i < w->argc && arg_is(&w->argv[i], "*"))
 		*e = (struct effects){.key = e->key, .is_void = true};
 }
 
-/* Servers replicate these as PEXPIREAT or SET, and ttl.c converts them for those that do not. */
+/* Marks as malformed an expiry command that should never be in the buffer. The server, or else
+ * ttl.c, converts such commands to forms with an absolute time. */
 static void read_unexpected(struct effects *e, const struct buffered_write *w)
 {
 	(void)w;
@@ -165,7 +169,7 @@ static void read_growth(struct effects *e, const struct buffered_write *w)
 	e->grows_string = true;
 }
 
-/* --- hash fields --------------------------------------------------------------------------------- */
+/* --- hash fields ------------------------------------------------------------------------------ */
 
 static void set_fields(struct effects *e, size_t first, size_t count, size_t step)
 {
@@ -186,16 +190,16 @@ static void read_names(struct effects *e, const struct buffered_write *w)
 
 static void read_field_option(struct effects *e, const struct command_arg *option)
 {
-	if (word_is(option, "KEEPTTL"))
+	if (arg_is(option, "KEEPTTL"))
 		e->fields = FIELDS_UPDATE;
 	else
 		e->is_conditional = true;
 	e->is_malformed |= is_relative_time(option);
-	e->conditions |= word_is(option, "NX")   ? IF_NO_EXPIRY
-			 : word_is(option, "XX") ? IF_EXPIRY
-			 : word_is(option, "GT") ? IF_LATER
-			 : word_is(option, "LT") ? IF_EARLIER
-						 : 0;
+	e->conditions |= arg_is(option, "NX")   ? IF_NO_EXPIRY
+			 : arg_is(option, "XX") ? IF_EXPIRY
+			 : arg_is(option, "GT") ? IF_LATER
+			 : arg_is(option, "LT") ? IF_EARLIER
+						: 0;
 }
 
 /* [options] FIELDS count field [value]... [options] */
@@ -203,7 +207,7 @@ static void read_field_list(struct effects *e, const struct buffered_write *w, s
 			    size_t step)
 {
 	for (size_t i = first; i < w->argc; i++) {
-		if (word_is(&w->argv[i], "FIELDS")) {
+		if (arg_is(&w->argv[i], "FIELDS")) {
 			set_fields(e, i + 2, read_count(w, i + 1, step), step);
 			i += 1 + e->field_count * step;
 		} else if (!read_time_option(e, w, &i)) {
@@ -229,14 +233,14 @@ static void read_hpexpireat(struct effects *e, const struct buffered_write *w)
 	read_field_list(e, w, 3, 1);
 }
 
-/* --- the table ----------------------------------------------------------------------------------- */
+/* --- command table ---------------------------------------------------------------------------- */
 
 #define COMMAND(name, key, fields, read)                                                           \
 	{                                                                                          \
 		name, sizeof(name) - 1, key, fields, read                                          \
 	}
 
-/* Any other command is EFFECT_OTHER, which is right as long as it sets no expiry. */
+/* Unlisted commands get EFFECT_OTHER, which is correct for any command that sets no expiry. */
 static const struct {
 	const char *name;
 	size_t len;
@@ -301,7 +305,7 @@ struct effects effects_of(const struct buffered_write *w)
 	struct effects e = {.key = EFFECT_OTHER};
 
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
-		if (w->argv[0].len != commands[i].len || !word_is(&w->argv[0], commands[i].name))
+		if (w->argv[0].len != commands[i].len || !arg_is(&w->argv[0], commands[i].name))
 			continue;
 		e.key = commands[i].key;
 		e.fields = commands[i].fields;

@@ -15,7 +15,7 @@ static void flush(struct exporter *e)
 
 static void put_name(struct exporter *e, const char *name)
 {
-	command_encode(&e->wire, 1, (struct command_arg[]){word_of(name)});
+	command_encode(&e->wire, 1, (struct command_arg[]){arg_of(name)});
 }
 
 static void put_select(struct exporter *e, int db)
@@ -31,7 +31,7 @@ static void put_select(struct exporter *e, int db)
 	else
 		command_encode(
 		    &e->wire, 2,
-		    (struct command_arg[]){word_of("SELECT"),
+		    (struct command_arg[]){arg_of("SELECT"),
 					   {number, number_format(number, (uint64_t)db)}});
 }
 
@@ -59,7 +59,8 @@ void export_group(struct exporter *e, const struct plan *p, const struct plan_gr
 	if (needs_transaction)
 		put_name(e, "EXEC");
 	flush(e);
-	/* A transaction that is refused selects nothing. */
+	/* A SELECT inside a rejected transaction has no effect, so the next group cannot rely on
+	 * it. */
 
 	e->has_db = e->db == db && db != STREAM_DB_UNKNOWN;
 }

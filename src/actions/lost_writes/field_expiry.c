@@ -7,40 +7,41 @@
 #include "base/mem.h"
 #include "actions/lost_writes/key_table.h"
 
-#define FIELDS_MAX 1000000 /* COPY multiplies them */
+#define FIELDS_MAX 1000000 /* limit on tracked fields; each COPY duplicates a hash's fields */
 
 struct field {
-	int64_t time_ms;    /* or FIELD_ABSENT, FIELD_NO_EXPIRY */
-	uint32_t next;      /* index of the hash's next field, plus one */
-	bool is_own;        /* the writes have set time_ms */
-	bool may_be_absent; /* it was not queried */
-	bool
-	    is_uncertain; /* whether it has an expiry: it was restored, or may have been absent when it got one */
-	bool
-	    may_be_expired; /* a command may have skipped it for that reason, or extended its life */
+	int64_t time_ms;       /* expiry time, FIELD_ABSENT or FIELD_NO_EXPIRY */
+	uint32_t next;         /* index of the hash's next field, plus one */
+	bool is_set_by_writes; /* time_ms comes from a lost write */
+	bool may_be_absent;    /* the field's existence was not checked on the new master */
+	/* Unknown whether the field has an expiry: the field came from RESTORE, or may have been
+	 * absent when the expiry was set. */
+	bool is_uncertain;
+	/* The field may already have expired when a command tried to change its expiry. */
+	bool may_be_expired;
 };
 
 struct hash {
-	uint32_t origin; /* the key that held it before the failover; NO_KEY: it is newer */
-	uint32_t first;  /* index of a field, plus one */
-	enum hash_content unlisted; /* its other fields */
+	uint32_t origin; /* the hash's key before the failover; NO_KEY if created later */
+	uint32_t first;  /* index of the hash's first field, plus one */
+	enum hash_content unlisted; /* what is known about fields that are not in the list */
 };
 
 struct field_expiry {
 	size_t key_count;
 	bool base_may_expire, is_exact;
-	uint32_t *hash_of; /* by key; an index into `hashes` */
+	uint32_t *hash_of; /* maps a key's index to an index in `hashes` */
 	struct hash *hashes;
 	size_t hash_count, hash_room;
-	struct key_table names; /* of `fields`; the index of the hash stands for the database */
+	struct key_table names; /* maps (hash index, field name) to an index in `fields` */
 	struct field *fields;
 	size_t field_room;
-	struct key_table base_names; /* of `base_times`; the key stands for the database */
+	struct key_table base_names; /* maps (key index, field name) to an index in `base_times` */
 	int64_t *base_times;
 	size_t base_room;
 };
 
-/* --- hashes and their fields --------------------------------------------------------------------- */
+/* --- hashes and their fields ------------------------------------------------------------------ */
 
 static uint32_t add_hash(struct field_expiry *f, uint32_t origin, enum hash_content unlisted)
 {
@@ -73,7 +74,8 @@ static int64_t base_time(struct field_expiry *f, uint32_t key, const struct comm
 	return f->base_times[at];
 }
 
-/* needs_state: the write depends on the field's earlier state. */
+/* Finds or adds a hash field. needs_state is true if the write depends on the field's earlier
+ * state. */
 static struct field *field_of(struct field_expiry *f, uint32_t hash, const struct command_arg *name,
 			      bool needs_state)
 {
@@ -94,12 +96,13 @@ static struct field *field_of(struct field_expiry *f, uint32_t hash, const struc
 
 static void set_state(struct field *field, int64_t time_ms)
 {
-	*field = (struct field){.time_ms = time_ms, .next = field->next, .is_own = time_ms >= 0};
+	*field = (struct field){
+	    .time_ms = time_ms, .next = field->next, .is_set_by_writes = time_ms >= 0};
 }
 
-/* --- commands ------------------------------------------------------------------------------------ */
+/* --- commands --------------------------------------------------------------------------------- */
 
-static bool meets(const struct field *field, const struct effects *e)
+static bool meets_conditions(const struct field *field, const struct effects *e)
 {
 	bool expires = field->time_ms >= 0;
 
@@ -109,7 +112,9 @@ static bool meets(const struct field *field, const struct effects *e)
 		 (e->conditions & IF_EARLIER && expires && e->time_ms >= field->time_ms));
 }
 
-/* Redis replicates only the fields that met the conditions, Valkey all that the client named. A single field has met them. */
+/* Sets the field's expiry if the field meets the NX, XX, GT or LT condition. Redis replicates only
+ * the fields that met the condition, but Valkey replicates all named fields. A command with a
+ * single field is replicated only if that field met the condition. */
 static bool expire(struct field_expiry *f, struct field *field, const struct effects *e)
 {
 	bool is_known_to_meet = e->conditions == 0 || e->field_count == 1;
@@ -117,10 +122,10 @@ static bool expire(struct field_expiry *f, struct field *field, const struct eff
 	if (field->time_ms == FIELD_ABSENT)
 		return false;
 	f->is_exact &= is_known_to_meet || !field->is_uncertain;
-	if (!is_known_to_meet && !meets(field, e))
+	if (!is_known_to_meet && !meets_conditions(field, e))
 		return false;
 	field->time_ms = e->time_ms;
-	field->is_own = true;
+	field->is_set_by_writes = true;
 	field->is_uncertain = false;
 	field->may_be_absent &= e->field_count > 1;
 	return true;
@@ -130,7 +135,7 @@ static void update(struct field *field)
 {
 	if (field->time_ms == FIELD_ABSENT)
 		set_state(field, FIELD_NO_EXPIRY);
-	field->is_uncertain |= field->may_be_absent && field->is_own;
+	field->is_uncertain |= field->may_be_absent && field->is_set_by_writes;
 	field->may_be_absent = false;
 }
 
@@ -139,7 +144,7 @@ static void persist(struct field *field)
 	if (field->time_ms == FIELD_ABSENT)
 		return;
 	field->time_ms = FIELD_NO_EXPIRY;
-	field->is_own = field->is_uncertain = false;
+	field->is_set_by_writes = field->is_uncertain = false;
 }
 
 bool field_expiry_apply(struct field_expiry *f, size_t key, const struct effects *e,
@@ -149,7 +154,8 @@ bool field_expiry_apply(struct field_expiry *f, size_t key, const struct effects
 	    e->is_conditional || (e->fields != FIELDS_REPLACE && e->fields != FIELDS_DELETE);
 	struct field *field = field_of(f, f->hash_of[key], name, needs_state);
 
-	/* A command with several fields is replicated whole if it has changed any. A later HDEL settles the doubt. */
+	/* A multi-field command is replicated whole if it changed any field, so this field may
+	 * already have expired. A later HDEL removes the uncertainty. */
 	if ((e->fields == FIELDS_EXPIRE || e->fields == FIELDS_PERSIST) && e->field_count > 1)
 		field->may_be_expired |= field->time_ms >= 0 && field->time_ms <= ran_by_ms;
 	if (e->fields == FIELDS_EXPIRE)
@@ -193,14 +199,14 @@ void field_expiry_move(struct field_expiry *f, size_t from, size_t to)
 	f->hash_of[from] = add_hash(f, NO_KEY, HASH_NONE);
 }
 
-/* --- results ------------------------------------------------------------------------------------- */
+/* --- results ---------------------------------------------------------------------------------- */
 
 bool field_expiry_next(const struct field_expiry *f, size_t key, uint32_t *cursor,
 		       struct command_arg *name, int64_t *time_ms)
 {
 	uint32_t at = *cursor ? f->fields[*cursor - 1].next : f->hashes[f->hash_of[key]].first;
 
-	while (at != 0 && !f->fields[at - 1].is_own)
+	while (at != 0 && !f->fields[at - 1].is_set_by_writes)
 		at = f->fields[at - 1].next;
 	if (at == 0)
 		return false;
@@ -235,7 +241,7 @@ bool field_expiry_is_exact(const struct field_expiry *f)
 	return f->is_exact;
 }
 
-/* --- life ---------------------------------------------------------------------------------------- */
+/* --- setup and cleanup ------------------------------------------------------------------------ */
 
 void field_expiry_rewind(struct field_expiry *f)
 {

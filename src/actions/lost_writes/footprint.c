@@ -8,7 +8,7 @@
 #include "base/number.h"
 #include "actions/lost_writes/command_words.h"
 
-static void add(struct footprint *f, int db, struct command_arg name)
+static void add_key(struct footprint *f, int db, struct command_arg name)
 {
 	f->keys = mem_grow(f->keys, &f->room, f->count + 1, sizeof(*f->keys));
 	f->keys[f->count++] = (struct key_ref){db, name};
@@ -24,72 +24,73 @@ static int db_at(const struct buffered_write *w, size_t at)
 	return (int)db;
 }
 
-/* COPY source destination [DB 2] [REPLACE]. The last DB counts. */
+/* Returns the target database of COPY source destination [DB 2] [REPLACE]. The last DB option
+ * wins. */
 static int copy_db(const struct buffered_write *w)
 {
 	int db = w->db;
 
 	for (size_t i = 3; i < w->argc; i++)
-		if (word_is(&w->argv[i], "DB"))
+		if (arg_is(&w->argv[i], "DB"))
 			db = db_at(w, ++i);
 	return db;
 }
 
-static enum footprint_kind add_databases(struct footprint *f, int one, int other)
+static enum footprint_kind add_databases(struct footprint *f, int first_db, int second_db)
 {
-	if (one == STREAM_DB_UNKNOWN || other == STREAM_DB_UNKNOWN)
+	if (first_db == STREAM_DB_UNKNOWN || second_db == STREAM_DB_UNKNOWN)
 		return FOOTPRINT_EVERYTHING;
-	add(f, one, word_of(""));
-	add(f, other, word_of(""));
+	add_key(f, first_db, arg_of(""));
+	add_key(f, second_db, arg_of(""));
 	return FOOTPRINT_DATABASES;
 }
 
 static enum footprint_kind find_without_keys(struct footprint *f, const struct buffered_write *w)
 {
-	if (word_is(&w->argv[0], "FLUSHDB"))
+	if (arg_is(&w->argv[0], "FLUSHDB"))
 		return add_databases(f, w->db, w->db);
-	if (word_is(&w->argv[0], "SWAPDB"))
+	if (arg_is(&w->argv[0], "SWAPDB"))
 		return add_databases(f, db_at(w, 1), db_at(w, 2));
-	if (word_is(&w->argv[0], "FUNCTION") || word_is(&w->argv[0], "SCRIPT") ||
+	if (arg_is(&w->argv[0], "FUNCTION") || arg_is(&w->argv[0], "SCRIPT") ||
 	    is_module_command(w))
 		return FOOTPRINT_NONE;
 	return FOOTPRINT_EVERYTHING;
 }
 
-/* SORT key BY pattern GET pattern STORE destination. The last STORE counts. */
+/* Adds the key after the last STORE option of a SORT. Returns false if there is no STORE. */
 static bool add_sort_destination(struct footprint *f, const struct buffered_write *w)
 {
 	size_t destination = 0;
 
 	for (size_t i = 2; i + 1 < w->argc; i++)
-		if (word_is(&w->argv[i], "STORE"))
+		if (arg_is(&w->argv[i], "STORE"))
 			destination = ++i;
-		else if (word_is(&w->argv[i], "BY") || word_is(&w->argv[i], "GET"))
+		else if (arg_is(&w->argv[i], "BY") || arg_is(&w->argv[i], "GET"))
 			i++;
 	if (destination)
-		add(f, w->db, w->argv[destination]);
+		add_key(f, w->db, w->argv[destination]);
 	return destination != 0;
 }
 
 static enum footprint_kind find_unknown(struct footprint *f, const struct buffered_write *w)
 {
-	if (word_is(&w->argv[0], "EVAL") || word_is(&w->argv[0], "EVALSHA") ||
-	    word_is(&w->argv[0], "FCALL"))
+	if (arg_is(&w->argv[0], "EVAL") || arg_is(&w->argv[0], "EVALSHA") ||
+	    arg_is(&w->argv[0], "FCALL"))
 		return FOOTPRINT_EVERYTHING;
-	if (word_is(&w->argv[0], "SORT") && add_sort_destination(f, w))
+	if (arg_is(&w->argv[0], "SORT") && add_sort_destination(f, w))
 		return FOOTPRINT_INDIRECT;
 	for (size_t i = 1; i < w->argc; i++)
-		add(f, w->db, w->argv[i]);
+		add_key(f, w->db, w->argv[i]);
 	return FOOTPRINT_ALL_ARGS;
 }
 
 static void add_known(struct footprint *f, const struct buffered_write *w, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
-		add(f, w->db, w->argv[f->indexes[i]]);
-	if (word_is(&w->argv[0], "MOVE"))
-		add(f, db_at(w, 2), f->keys[0].name);
-	else if (word_is(&w->argv[0], "COPY") && count == 2)
+		add_key(f, w->db, w->argv[f->indexes[i]]);
+	if (arg_is(&w->argv[0], "MOVE"))
+		add_key(f, db_at(w, 2), f->keys[0].name);
+	else if (arg_is(&w->argv[0], "COPY") && count == 2)
 		f->keys[1].db = copy_db(w);
 }
 

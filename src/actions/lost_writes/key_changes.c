@@ -11,9 +11,10 @@
 #include "io/redis/reply.h"
 
 #define FIRST_SLOTS 8
-#define SHARDS      256 /* each grows by itself, so that no growth stalls the event loop */
+#define SHARDS      256 /* sub-tables are resized separately, to avoid stalling the event loop */
 
-/* A slot of the table has a key's hash in its upper bits, and these in the lowest byte. 0: the slot is free. */
+/* Flags in the lowest byte of a table slot. The upper bits hold the key's hash. A free slot is
+ * 0. */
 enum { USED = 1, CHANGED = 2, DELETED = 4, GIVEN = 8, DAMAGED = 16, FLAG_BITS = 8 };
 
 struct shard {
@@ -28,18 +29,18 @@ struct key_changes {
 	struct shard shards[SHARDS];
 	size_t changed, bytes;
 	bool is_narrow, all_changed, has_unknown_db;
-	uint8_t *flushed; /* a bit for each database; NULL: none was flushed */
-	size_t given_of;
-	/* The position in the stream. */
+	uint8_t *flushed; /* bitmap of flushed databases; NULL if none was flushed */
+	size_t known_writes;
+	/* State of the replication stream parser. */
 	struct reply_reader *reader;
 	int db;
 	bool in_transaction, is_give_back;
-	struct command_arg *words;
-	size_t word_room;
+	struct command_arg *args;
+	size_t arg_room;
 	struct footprint footprint;
 };
 
-/* --- the table ----------------------------------------------------------------------------------- */
+/* --- hash table ------------------------------------------------------------------------------- */
 
 static uint64_t *slot_in(const struct shard *s, uint64_t hash)
 {
@@ -74,7 +75,8 @@ static void grow(struct key_changes *c, struct shard *s)
 	free(old.slots);
 }
 
-/* Returns the key's slot. NULL: the index is narrow, and does not track the key. */
+/* Finds or adds the key's slot. Returns NULL for a new key once key_changes_narrow has stopped the
+ * index from growing. */
 static uint64_t *entry_of(struct key_changes *c, const struct key_ref *key)
 {
 	uint64_t hash = hash_of(c, key->db, &key->name), *slot;
@@ -90,7 +92,7 @@ static uint64_t *entry_of(struct key_changes *c, const struct key_ref *key)
 	return *slot ? slot : NULL;
 }
 
-static void note(struct key_changes *c, const struct key_ref *key, unsigned flags)
+static void record_change(struct key_changes *c, const struct key_ref *key, unsigned flags)
 {
 	uint64_t *slot = entry_of(c, key);
 
@@ -124,7 +126,7 @@ enum key_change key_changes_of(const struct key_changes *c, const struct key_ref
 
 void key_changes_mark_damaged(struct key_changes *c, const struct key_ref *key)
 {
-	note(c, key, DAMAGED);
+	record_change(c, key, DAMAGED);
 }
 
 void key_changes_track(struct key_changes *c, const struct key_ref *key)
@@ -144,53 +146,54 @@ bool key_changes_is_full(const struct key_changes *c)
 
 size_t key_changes_known_writes(const struct key_changes *c)
 {
-	return c->given_of;
+	return c->known_writes;
 }
 
-/* --- the stream ---------------------------------------------------------------------------------- */
+/* --- parsing the replication stream ----------------------------------------------------------- */
 
-static void note_flush(struct key_changes *c, int db)
+static void record_flush(struct key_changes *c, int db)
 {
 	if (!c->flushed)
 		c->flushed = mem_alloc(STREAM_DB_MAX / 8 + 1);
 	c->flushed[db / 8] |= (uint8_t)(1u << db % 8);
 }
 
-static void note_write(struct key_changes *c, const struct buffered_write *w)
+static void record_write(struct key_changes *c, const struct buffered_write *w)
 {
 	struct footprint *f = &c->footprint;
 	unsigned flags = c->is_give_back ? GIVEN : 0;
 
-	if (word_is(&w->argv[0], "DEL") || word_is(&w->argv[0], "UNLINK"))
+	if (arg_is(&w->argv[0], "DEL") || arg_is(&w->argv[0], "UNLINK"))
 		flags |= DELETED;
 	footprint_find(f, c->rules, w);
 	c->all_changed |= f->kind == FOOTPRINT_EVERYTHING;
 	for (size_t i = 0; i < f->count; i++)
 		if (f->kind == FOOTPRINT_DATABASES)
-			note_flush(c, f->keys[i].db);
+			record_flush(c, f->keys[i].db);
 		else
-			note(c, &f->keys[i], flags);
+			record_change(c, &f->keys[i], flags);
 }
 
-/* SET marker number, where the number is how many lost writes that redoubt has. */
+/* Recognizes "SET marker count", the first command of a give-back transaction. The count is the
+ * number of lost writes that the sending redoubt had stored. */
 static bool read_marker(struct key_changes *c, const struct buffered_write *w)
 {
 	size_t len = strlen(c->marker);
 	int64_t writes;
 
-	if (!c->in_transaction || w->argc < 3 || !word_is(&w->argv[0], "SET") ||
+	if (!c->in_transaction || w->argc < 3 || !arg_is(&w->argv[0], "SET") ||
 	    w->argv[1].len < len || memcmp(w->argv[1].data, c->marker, len) != 0 ||
 	    !number_parse(w->argv[2].data, w->argv[2].len, 0, UINT32_MAX, &writes))
 		return false;
-	if ((size_t)writes < c->given_of)
-		c->given_of = (size_t)writes;
+	if ((size_t)writes < c->known_writes)
+		c->known_writes = (size_t)writes;
 	return true;
 }
 
-static bool is_no_write(const struct command_arg *name)
+static bool is_control_command(const struct command_arg *name)
 {
-	return word_is(name, "PING") || word_is(name, "REPLCONF") || word_is(name, "PUBLISH") ||
-	       word_is(name, "SPUBLISH");
+	return arg_is(name, "PING") || arg_is(name, "REPLCONF") || arg_is(name, "PUBLISH") ||
+	       arg_is(name, "SPUBLISH");
 }
 
 static bool read_command(struct key_changes *c, const struct reply *r)
@@ -200,26 +203,26 @@ static bool read_command(struct key_changes *c, const struct reply *r)
 
 	if (r->type != REPLY_ARRAY || w.argc == 0)
 		return false;
-	c->words = mem_grow(c->words, &c->word_room, w.argc, sizeof(*c->words));
+	c->args = mem_grow(c->args, &c->arg_room, w.argc, sizeof(*c->args));
 	for (size_t i = 0; i < w.argc; i++) {
 		if (r->elements[i]->type != REPLY_STRING)
 			return false;
-		c->words[i] = (struct command_arg){r->elements[i]->str, r->elements[i]->len};
+		c->args[i] = (struct command_arg){r->elements[i]->str, r->elements[i]->len};
 	}
-	w.argv = c->words;
-	if (word_is(&w.argv[0], "SELECT")) {
+	w.argv = c->args;
+	if (arg_is(&w.argv[0], "SELECT")) {
 		if (w.argc != 2 ||
 		    !number_parse(w.argv[1].data, w.argv[1].len, 0, STREAM_DB_MAX, &db))
 			return false;
 		c->db = (int)db;
-	} else if (word_is(&w.argv[0], "MULTI")) {
+	} else if (arg_is(&w.argv[0], "MULTI")) {
 		c->in_transaction = true;
-	} else if (word_is(&w.argv[0], "EXEC")) {
+	} else if (arg_is(&w.argv[0], "EXEC")) {
 		c->in_transaction = c->is_give_back = false;
 	} else if (read_marker(c, &w)) {
 		c->is_give_back = true;
-	} else if (!is_no_write(&w.argv[0])) {
-		note_write(c, &w);
+	} else if (!is_control_command(&w.argv[0])) {
+		record_write(c, &w);
 	}
 	return true;
 }
@@ -252,7 +255,7 @@ void key_changes_rewind(struct key_changes *c)
 			s->slots[i] &= ~(uint64_t)(DELETED | GIVEN);
 }
 
-/* --- life ---------------------------------------------------------------------------------------- */
+/* --- setup and cleanup ------------------------------------------------------------------------ */
 
 struct key_changes *key_changes_new(const struct key_rules *rules, const char *marker)
 {
@@ -260,7 +263,7 @@ struct key_changes *key_changes_new(const struct key_rules *rules, const char *m
 
 	c->rules = rules;
 	c->marker = mem_strdup(marker);
-	c->given_of = SIZE_MAX;
+	c->known_writes = SIZE_MAX;
 	for (size_t i = 0; i < SHARDS; i++)
 		grow(c, &c->shards[i]);
 	key_hash_seed(c->seed);
@@ -274,7 +277,7 @@ void key_changes_free(struct key_changes *c)
 		return;
 	reader_free(c->reader);
 	footprint_done(&c->footprint);
-	free(c->words);
+	free(c->args);
 	free(c->flushed);
 	for (size_t i = 0; i < SHARDS; i++)
 		free(c->shards[i].slots);

@@ -11,7 +11,8 @@
 
 #define NAME_BYTES 48
 
-/* Keys are each step-th word from first to last; a negative last counts from the end. first 0: there are none. */
+/* The key positions of one command: every step-th argument from `first` to `last`. A negative
+ * `last` counts from the end. `first` is 0 if no key has a fixed position. */
 struct rule {
 	char name[NAME_BYTES]; /* in lower case; "xgroup|create" for a subcommand */
 	int32_t first, last, step;
@@ -23,15 +24,15 @@ struct key_rules {
 	size_t count, room;
 };
 
-struct found {
+struct key_indexes {
 	size_t *keys;
 	size_t max, count;
 };
 
-/* --- COMMAND ------------------------------------------------------------------------------------ */
+/* --- parsing the reply to COMMAND ------------------------------------------------------------- */
 
-/* An entry of the reply: [name, arity, [flag...], first, last, step, ..., subcommands as the tenth] */
-enum { AT_NAME, AT_ARITY, AT_FLAGS, AT_FIRST, AT_LAST, AT_STEP, LEAST, AT_SUBCOMMANDS = 9 };
+/* Indexes into one entry of the COMMAND reply: [name, arity, flags, first, last, step, ...]. */
+enum { AT_NAME, AT_ARITY, AT_FLAGS, AT_FIRST, AT_LAST, AT_STEP, MIN_ELEMENTS, AT_SUBCOMMANDS = 9 };
 
 static bool is_text(const struct reply *r)
 {
@@ -47,7 +48,7 @@ static bool has_flag(const struct reply *flags, const char *name)
 	return false;
 }
 
-static bool take_place(const struct reply *r, int32_t *out)
+static bool parse_position(const struct reply *r, int32_t *out)
 {
 	if (r->type != REPLY_INTEGER || r->integer < -INT32_MAX || r->integer > INT32_MAX)
 		return false;
@@ -55,7 +56,7 @@ static bool take_place(const struct reply *r, int32_t *out)
 	return true;
 }
 
-static bool put_name(char name[NAME_BYTES], const char *text, size_t len)
+static bool copy_lowercase(char name[NAME_BYTES], const char *text, size_t len)
 {
 	if (len == 0 || len >= NAME_BYTES)
 		return false;
@@ -65,15 +66,15 @@ static bool put_name(char name[NAME_BYTES], const char *text, size_t len)
 	return true;
 }
 
-static bool take_rule(struct key_rules *rules, const struct reply *r)
+static bool parse_rule(struct key_rules *rules, const struct reply *r)
 {
 	struct rule rule = {.first = 0};
 
-	if (r->type != REPLY_ARRAY || r->element_count < LEAST || !is_text(r->elements[AT_NAME]) ||
-	    !take_place(r->elements[AT_FIRST], &rule.first) ||
-	    !take_place(r->elements[AT_LAST], &rule.last) ||
-	    !take_place(r->elements[AT_STEP], &rule.step) ||
-	    !put_name(rule.name, r->elements[AT_NAME]->str, r->elements[AT_NAME]->len))
+	if (r->type != REPLY_ARRAY || r->element_count < MIN_ELEMENTS ||
+	    !is_text(r->elements[AT_NAME]) || !parse_position(r->elements[AT_FIRST], &rule.first) ||
+	    !parse_position(r->elements[AT_LAST], &rule.last) ||
+	    !parse_position(r->elements[AT_STEP], &rule.step) ||
+	    !copy_lowercase(rule.name, r->elements[AT_NAME]->str, r->elements[AT_NAME]->len))
 		return false;
 	rule.movable = has_flag(r->elements[AT_FLAGS], "movablekeys");
 	if (r->element_count > AT_SUBCOMMANDS && r->elements[AT_SUBCOMMANDS]->type == REPLY_ARRAY)
@@ -93,13 +94,13 @@ struct key_rules *key_rules_new(const struct reply *command)
 	struct key_rules *r = mem_alloc(sizeof(*r));
 
 	for (size_t i = 0; command->type == REPLY_ARRAY && i < command->element_count; i++) {
-		const struct reply *one = command->elements[i], *inner;
+		const struct reply *entry = command->elements[i], *subcommands;
 
-		if (!take_rule(r, one) || !r->rules[r->count - 1].container)
+		if (!parse_rule(r, entry) || !r->rules[r->count - 1].container)
 			continue;
-		inner = one->elements[AT_SUBCOMMANDS];
-		for (size_t k = 0; k < inner->element_count; k++)
-			take_rule(r, inner->elements[k]);
+		subcommands = entry->elements[AT_SUBCOMMANDS];
+		for (size_t k = 0; k < subcommands->element_count; k++)
+			parse_rule(r, subcommands->elements[k]);
 	}
 	if (r->count == 0) {
 		key_rules_free(r);
@@ -123,12 +124,12 @@ static const struct rule *find_rule(const struct key_rules *r, const struct buff
 	const struct rule *rule;
 	size_t len = w->argv[0].len;
 
-	if (!put_name(wanted.name, w->argv[0].data, len))
+	if (!copy_lowercase(wanted.name, w->argv[0].data, len))
 		return NULL;
 	rule = bsearch(&wanted, r->rules, r->count, sizeof(wanted), compare_names);
 	if (!rule || !rule->container || w->argc < 2 || len + 1 >= NAME_BYTES ||
 	    w->argv[1].len >= NAME_BYTES - len - 1 ||
-	    !put_name(wanted.name + len + 1, w->argv[1].data, w->argv[1].len))
+	    !copy_lowercase(wanted.name + len + 1, w->argv[1].data, w->argv[1].len))
 		return rule;
 	wanted.name[len] = '|';
 	return bsearch(&wanted, r->rules, r->count, sizeof(wanted), compare_names);
@@ -151,16 +152,16 @@ const char *key_rules_name(const struct key_rules *r, size_t number)
 	return number < r->count ? r->rules[number].name : "";
 }
 
-/* --- keys --------------------------------------------------------------------------------------- */
+/* --- keys ------------------------------------------------------------------------------------- */
 
-static void add_key(struct found *f, size_t index)
+static void add_key(struct key_indexes *f, size_t index)
 {
 	if (f->count < f->max)
 		f->keys[f->count] = index;
 	f->count++;
 }
 
-static void add_range(struct found *f, const struct rule *rule, size_t argc)
+static void add_range(struct key_indexes *f, const struct rule *rule, size_t argc)
 {
 	int64_t last = rule->last < 0 ? (int64_t)argc + rule->last : rule->last;
 	int64_t step = rule->step > 0 ? rule->step : 1;
@@ -171,80 +172,84 @@ static void add_range(struct found *f, const struct rule *rule, size_t argc)
 		add_key(f, (size_t)i);
 }
 
-/* The word at `place` says how many keys follow it, `step` apart. */
-static bool add_counted(struct found *f, const struct buffered_write *w, size_t place, size_t step)
+/* Adds the keys that follow a key count in argv[position]. The keys are `step` arguments apart. */
+static bool add_counted(struct key_indexes *f, const struct buffered_write *w, size_t position,
+			size_t step)
 {
 	int64_t keys;
 
-	if (place >= w->argc || !number_parse(w->argv[place].data, w->argv[place].len, 1,
-					      (int64_t)((w->argc - place - 1) / step), &keys))
+	if (position >= w->argc || !number_parse(w->argv[position].data, w->argv[position].len, 1,
+						 (int64_t)((w->argc - position - 1) / step), &keys))
 		return false;
 	for (size_t i = 0; i < (size_t)keys; i++)
-		add_key(f, place + 1 + i * step);
+		add_key(f, position + 1 + i * step);
 	return true;
 }
 
-/* Adds the word behind `name`, from `place` on. If there are several, servers take the last one. */
-static void add_named(struct found *f, const struct buffered_write *w, size_t place,
-		      const char *name)
+/* Adds the key that follows the option `name`, searching from argv[position]. If the option is
+ * repeated, the last one wins, as on the server. */
+static void add_option_key(struct key_indexes *f, const struct buffered_write *w, size_t position,
+			   const char *name)
 {
 	size_t key = 0;
 
-	for (size_t i = place; i + 1 < w->argc; i++)
-		if (word_is(&w->argv[i], name))
+	for (size_t i = position; i + 1 < w->argc; i++)
+		if (arg_is(&w->argv[i], name))
 			key = ++i;
 	if (key)
 		add_key(f, key);
 }
 
 /* ZUNIONSTORE destination 2 key key [...] */
-static bool add_numkeys(struct found *f, const struct buffered_write *w)
+static bool add_numkeys(struct key_indexes *f, const struct buffered_write *w)
 {
 	return add_counted(f, w, 2, 1);
 }
 
 /* MSETEX 2 key value key value [...] */
-static bool add_msetex(struct found *f, const struct buffered_write *w)
+static bool add_msetex(struct key_indexes *f, const struct buffered_write *w)
 {
 	return add_counted(f, w, 1, 2);
 }
 
-/* SORT key [BY pattern] [GET pattern...] [STORE destination]: a pattern with * reads keys that the command does not name. */
-static bool add_sort(struct found *f, const struct buffered_write *w)
+/* SORT key [BY pattern] [GET pattern...] [STORE destination]: a pattern with * reads keys that the
+ * command does not name. */
+static bool add_sort(struct key_indexes *f, const struct buffered_write *w)
 {
 	for (size_t i = 2; i + 1 < w->argc; i++)
-		if ((word_is(&w->argv[i], "BY") || word_is(&w->argv[i], "GET")) &&
+		if ((arg_is(&w->argv[i], "BY") || arg_is(&w->argv[i], "GET")) &&
 		    memchr(w->argv[i + 1].data, '*', w->argv[i + 1].len))
 			return false;
-	add_named(f, w, 2, "STORE");
+	add_option_key(f, w, 2, "STORE");
 	return true;
 }
 
 /* GEORADIUS key longitude latitude radius unit [...] [STORE destination] [STOREDIST destination] */
-static bool add_georadius(struct found *f, const struct buffered_write *w)
+static bool add_georadius(struct key_indexes *f, const struct buffered_write *w)
 {
-	add_named(f, w, 5, "STORE");
-	add_named(f, w, 5, "STOREDIST");
+	add_option_key(f, w, 5, "STORE");
+	add_option_key(f, w, 5, "STOREDIST");
 	return true;
 }
 
-/* Commands with keys that COMMAND does not place, and the functions that find these. XREADGROUP, MIGRATE, ZMPOP and the like
- * are not here: servers replicate their effect, as XCLAIM, DEL and ZPOPMIN. */
+/* Parsers for commands whose key positions COMMAND does not report. XREADGROUP, MIGRATE, ZMPOP and
+ * the like need no parser, because they are replicated as XCLAIM, DEL and ZPOPMIN. */
 static const struct {
 	const char *name;
-	bool (*add)(struct found *f, const struct buffered_write *w);
-} movers[] = {
+	bool (*add)(struct key_indexes *f, const struct buffered_write *w);
+} movable_key_commands[] = {
     {"georadius", add_georadius}, {"georadiusbymember", add_georadius},
     {"msetex", add_msetex},       {"sort", add_sort},
     {"zdiffstore", add_numkeys},  {"zinterstore", add_numkeys},
     {"zunionstore", add_numkeys},
 };
 
-static bool add_movable(struct found *f, const struct rule *rule, const struct buffered_write *w)
+static bool add_movable(struct key_indexes *f, const struct rule *rule,
+			const struct buffered_write *w)
 {
-	for (size_t i = 0; i < sizeof(movers) / sizeof(movers[0]); i++)
-		if (strcmp(rule->name, movers[i].name) == 0)
-			return movers[i].add(f, w);
+	for (size_t i = 0; i < sizeof(movable_key_commands) / sizeof(movable_key_commands[0]); i++)
+		if (strcmp(rule->name, movable_key_commands[i].name) == 0)
+			return movable_key_commands[i].add(f, w);
 	return false;
 }
 
@@ -252,7 +257,7 @@ enum keys_known key_rules_find(const struct key_rules *r, const struct buffered_
 			       size_t *keys, size_t max, size_t *count)
 {
 	const struct rule *rule = find_rule(r, w);
-	struct found f = {.keys = keys, .max = max};
+	struct key_indexes f = {.keys = keys, .max = max};
 
 	*count = 0;
 	if (!rule)

@@ -8,9 +8,9 @@
 #include "base/mem.h"
 #include "base/port.h"
 
-#define FIRST_PLACES 16
+#define INITIAL_BUCKETS 16
 
-/* Without a secret number clients could choose keys that all fall into one place. */
+/* Without a secret seed, clients could choose keys that all hash to the same bucket. */
 void key_hash_seed(uint64_t seed[2])
 {
 	if (!port_random(seed, 2 * sizeof(*seed)))
@@ -19,149 +19,153 @@ void key_hash_seed(uint64_t seed[2])
 
 struct key_table key_table_new(void)
 {
-	struct key_table t = {.place_count = FIRST_PLACES};
+	struct key_table t = {.bucket_count = INITIAL_BUCKETS};
 
 	key_hash_seed(t.seed);
-	t.places = mem_alloc(t.place_count * sizeof(*t.places));
+	t.buckets = mem_alloc(t.bucket_count * sizeof(*t.buckets));
 	return t;
 }
 
 void key_table_done(struct key_table *t)
 {
 	free(t->keys);
-	free(t->places);
+	free(t->buckets);
 	*t = (struct key_table){0};
 }
 
-/* --- SipHash-1-3 -------------------------------------------------------------------------------- */
+/* --- SipHash-1-3 ------------------------------------------------------------------------------ */
 
-static uint64_t turn(uint64_t x, int bits)
+static uint64_t rotate_left(uint64_t x, int bits)
 {
 	return x << bits | x >> (64 - bits);
 }
 
-static void mix(uint64_t v[4])
+static void sip_round(uint64_t v[4])
 {
 	v[0] += v[1];
 	v[2] += v[3];
-	v[1] = turn(v[1], 13) ^ v[0];
-	v[3] = turn(v[3], 16) ^ v[2];
-	v[0] = turn(v[0], 32) + v[3];
+	v[1] = rotate_left(v[1], 13) ^ v[0];
+	v[3] = rotate_left(v[3], 16) ^ v[2];
+	v[0] = rotate_left(v[0], 32) + v[3];
 	v[2] += v[1];
-	v[3] = turn(v[3], 21) ^ v[0];
-	v[1] = turn(v[1], 17) ^ v[2];
-	v[2] = turn(v[2], 32);
+	v[3] = rotate_left(v[3], 21) ^ v[0];
+	v[1] = rotate_left(v[1], 17) ^ v[2];
+	v[2] = rotate_left(v[2], 32);
 }
 
-static void take_block(uint64_t v[4], uint64_t block)
+static void hash_block(uint64_t v[4], uint64_t block)
 {
 	v[3] ^= block;
-	mix(v);
+	sip_round(v);
 	v[0] ^= block;
 }
 
-uint64_t key_hash(const uint64_t seed[2], int db, const struct command_arg *word)
+uint64_t key_hash(const uint64_t seed[2], int db, const struct command_arg *name)
 {
 	uint64_t one = seed[0] ^ (uint32_t)db, other = seed[1], block;
 	uint64_t v[4] = {one ^ 0x736f6d6570736575u, other ^ 0x646f72616e646f6du,
 			 one ^ 0x6c7967656e657261u, other ^ 0x7465646279746573u};
-	size_t whole = word->len / 8 * 8;
+	size_t block_bytes = name->len / 8 * 8;
 
-	for (size_t i = 0; i < whole; i += 8) {
-		memcpy(&block, word->data + i, 8);
-		take_block(v, block);
+	for (size_t i = 0; i < block_bytes; i += 8) {
+		memcpy(&block, name->data + i, 8);
+		hash_block(v, block);
 	}
-	block = (uint64_t)word->len << 56;
-	for (size_t i = whole; i < word->len; i++)
-		block |= (uint64_t)(unsigned char)word->data[i] << (i - whole) * 8;
-	take_block(v, block);
+	block = (uint64_t)name->len << 56;
+	for (size_t i = block_bytes; i < name->len; i++)
+		block |= (uint64_t)(unsigned char)name->data[i] << (i - block_bytes) * 8;
+	hash_block(v, block);
 	v[2] ^= 0xff;
 	for (int i = 0; i < 3; i++)
-		mix(v);
+		sip_round(v);
 	return v[0] ^ v[1] ^ v[2] ^ v[3];
 }
 
-static uint32_t hash_of(const struct key_table *t, int db, const struct command_arg *word)
+static uint32_t hash_of(const struct key_table *t, int db, const struct command_arg *name)
 {
-	return (uint32_t)key_hash(t->seed, db, word);
+	return (uint32_t)key_hash(t->seed, db, name);
 }
 
-/* --- places: index of a key plus one, 0 is free --------------------------------------------------- */
+/* --- buckets: each holds a key's index plus one, or 0 if free --------------------------------- */
 
 static bool is_key(const struct table_key *key, uint32_t hash, int db,
-		   const struct command_arg *word)
+		   const struct command_arg *name)
 {
-	return key->hash == hash && key->db == db && key->len == word->len &&
-	       memcmp(key->data, word->data, word->len) == 0;
+	return key->hash == hash && key->db == db && key->len == name->len &&
+	       memcmp(key->data, name->data, name->len) == 0;
 }
 
-static uint32_t *place_of(const struct key_table *t, uint32_t hash, int db,
-			  const struct command_arg *word)
+static uint32_t *bucket_of(const struct key_table *t, uint32_t hash, int db,
+			   const struct command_arg *name)
 {
 	for (size_t at = hash;; at++) {
-		uint32_t *place = &t->places[at & (t->place_count - 1)];
+		uint32_t *bucket = &t->buckets[at & (t->bucket_count - 1)];
 
-		if (*place == 0 || is_key(&t->keys[*place - 1], hash, db, word))
-			return place;
+		if (*bucket == 0 || is_key(&t->keys[*bucket - 1], hash, db, name))
+			return bucket;
 	}
 }
 
-static void widen(struct key_table *t)
+static void grow_buckets(struct key_table *t)
 {
-	free(t->places);
-	t->place_count *= 2;
-	t->places = mem_alloc(t->place_count * sizeof(*t->places));
+	free(t->buckets);
+	t->bucket_count *= 2;
+	t->buckets = mem_alloc(t->bucket_count * sizeof(*t->buckets));
 	for (size_t i = 0; i < t->count; i++) {
 		size_t at = t->keys[i].hash;
 
-		while (t->places[at & (t->place_count - 1)])
+		while (t->buckets[at & (t->bucket_count - 1)])
 			at++;
-		t->places[at & (t->place_count - 1)] = (uint32_t)i + 1;
+		t->buckets[at & (t->bucket_count - 1)] = (uint32_t)i + 1;
 	}
 }
 
-uint32_t key_table_find(const struct key_table *t, int db, const struct command_arg *word)
+uint32_t key_table_find(const struct key_table *t, int db, const struct command_arg *name)
 {
-	uint32_t place = t->count ? *place_of(t, hash_of(t, db, word), db, word) : 0;
+	uint32_t bucket = t->count ? *bucket_of(t, hash_of(t, db, name), db, name) : 0;
 
-	return place ? place - 1 : NO_KEY;
+	return bucket ? bucket - 1 : NO_KEY;
 }
 
-uint32_t key_table_add(struct key_table *t, int db, const struct command_arg *word)
+uint32_t key_table_add(struct key_table *t, int db, const struct command_arg *name)
 {
-	uint32_t hash = hash_of(t, db, word), *place, index;
+	uint32_t hash = hash_of(t, db, name), *bucket, index;
 
-	if (t->count * 2 >= t->place_count)
-		widen(t);
+	if (t->count * 2 >= t->bucket_count)
+		grow_buckets(t);
 	t->keys = mem_grow(t->keys, &t->room, t->count + 1, sizeof(*t->keys));
-	place = place_of(t, hash, db, word);
-	if (*place)
-		return *place - 1;
+	bucket = bucket_of(t, hash, db, name);
+	if (*bucket)
+		return *bucket - 1;
 	index = (uint32_t)t->count++;
-	t->keys[index] = (struct table_key){
-	    .data = word->data, .len = (uint32_t)word->len, .db = db, .hash = hash, .above = index};
-	*place = index + 1;
+	t->keys[index] = (struct table_key){.data = name->data,
+					    .len = (uint32_t)name->len,
+					    .db = db,
+					    .hash = hash,
+					    .parent = index};
+	*bucket = index + 1;
 	return index;
 }
 
-/* --- keys that belong together -------------------------------------------------------------------- */
+/* --- union-find of key groups ----------------------------------------------------------------- */
 
 uint32_t key_table_root(struct key_table *t, uint32_t index)
 {
-	while (t->keys[index].above != index) {
-		t->keys[index].above = t->keys[t->keys[index].above].above;
-		index = t->keys[index].above;
+	while (t->keys[index].parent != index) {
+		t->keys[index].parent = t->keys[t->keys[index].parent].parent;
+		index = t->keys[index].parent;
 	}
 	return index;
 }
 
-/* Puts the newer key below the older one. Since key_table_root halves the paths, this is as good as linear. */
+/* Merges the groups of two keys; the older root becomes the parent. Path halving in key_table_root
+ * keeps the trees shallow. */
 void key_table_join(struct key_table *t, uint32_t one, uint32_t other)
 {
 	one = key_table_root(t, one);
 	other = key_table_root(t, other);
 	if (one < other)
-		t->keys[other].above = one;
+		t->keys[other].parent = one;
 	else
-		t->keys[one].above = other;
+		t->keys[one].parent = other;
 }

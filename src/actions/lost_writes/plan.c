@@ -1,4 +1,4 @@
-/* Builds the key groups, and finds those that the writes alone rule out. */
+/* Groups lost writes by the keys that they share, and checks which groups can be given back. */
 #include "config.h"
 
 #include "actions/lost_writes/plan.h"
@@ -9,7 +9,8 @@
 #include "actions/lost_writes/command_words.h"
 #include "actions/lost_writes/effects.h"
 
-/* Commands without keys are in the table under their name, in a range of databases of their own. */
+/* A command without keys is stored in the key table under its name. This offset is added to its
+ * database number, so that it cannot collide with a real key. */
 #define COMMAND_DBS (STREAM_DB_MAX + 2)
 
 enum { HAS_EXPIRY = 1, HAS_FIELDS = 2, GROWS_STRING = 4, IS_COMPOUND = 8 };
@@ -19,8 +20,8 @@ struct builder {
 	const struct plan_options *options;
 	struct footprint footprint;
 	uint32_t *key_of; /* for each write, one of its keys */
-	uint8_t *traits;  /* for each write */
-	uint8_t *flushed; /* a bit for each database */
+	uint8_t *traits;  /* flags of each write: HAS_EXPIRY and so on */
+	uint8_t *flushed; /* bitmap of flushed or swapped databases */
 	bool all_flushed, has_unknown_db;
 	size_t *command_counts;
 };
@@ -38,7 +39,7 @@ struct key_ref plan_member(const struct plan *p, const struct plan_group *g, siz
 	return plan_key_ref(p, p->members[g->first_key + rank]);
 }
 
-/* --- keys ---------------------------------------------------------------------------------------- */
+/* --- keys ------------------------------------------------------------------------------------- */
 
 static uint32_t add_key(struct plan *p, int db, const struct command_arg *name, uint32_t write)
 {
@@ -63,8 +64,8 @@ static int64_t gone_after(int64_t gone_ms, const struct effects *e)
 	return e->key == EFFECT_KEEPS && gone_ms > 0 ? gone_ms : INT64_MAX;
 }
 
-static void note_key(struct builder *b, struct plan_key *key, size_t position,
-		     const struct effects *e)
+static void update_key(struct builder *b, struct plan_key *key, size_t position,
+		       const struct effects *e)
 {
 	const struct footprint *f = &b->footprint;
 
@@ -100,7 +101,7 @@ static uint32_t add_keyless(struct builder *b, const struct buffered_write *w, u
 	return at;
 }
 
-/* Returns one of the write's keys, which are all joined. */
+/* Adds the write's keys, merges them into one group, and returns the index of the first key. */
 static uint32_t add_write(struct builder *b, const struct buffered_write *w, uint32_t index)
 {
 	struct plan *p = b->plan;
@@ -118,7 +119,7 @@ static uint32_t add_write(struct builder *b, const struct buffered_write *w, uin
 	for (size_t i = 0; i < f->count; i++) {
 		uint32_t at = add_key(p, f->keys[i].db, &f->keys[i].name, index);
 
-		note_key(b, &p->keys[at], i, &e);
+		update_key(b, &p->keys[at], i, &e);
 		if (first == NO_KEY)
 			first = at;
 		key_table_join(&p->table, first, at);
@@ -133,8 +134,8 @@ static unsigned slot_of(const struct builder *b, uint32_t key)
 	return b->options->slot_of ? b->options->slot_of(k->data, k->len) : 0;
 }
 
-/* A server wraps the expirations that one command causes, such as SCAN, in a transaction. If they span slots, no client's
- * transaction can be behind it. */
+/* True if the transaction only deletes keys, in several hash slots. A cluster client cannot send
+ * that. The server generates it when one command, such as SCAN, expires several keys. */
 static bool is_expiry_sweep(const struct builder *b, size_t from, size_t end)
 {
 	struct buffered_write w;
@@ -179,32 +180,34 @@ static void add_writes(struct builder *b, size_t count)
 	join_transaction(b, from, count);
 }
 
-/* A write in an unknown database may have changed any key of that name, and a flush any key at all. */
-static void spread_doubts(struct builder *b)
+/* Excludes keys whose state is uncertain. A write to an unknown database may have changed the key
+ * of that name in any database, and a flush affects every key of its database. */
+static void mark_uncertain_keys(struct builder *b)
 {
 	struct plan *p = b->plan;
 
 	for (uint32_t i = 0; i < p->table.count; i++) {
 		struct key_ref key = plan_key_ref(p, i);
-		uint32_t twin;
+		uint32_t same_name;
 
 		if (p->keys[i].is_command || key.db == STREAM_DB_UNKNOWN)
 			continue;
-		twin = b->has_unknown_db ? key_table_find(&p->table, STREAM_DB_UNKNOWN, &key.name)
-					 : NO_KEY;
-		if (twin != NO_KEY) {
+		same_name = b->has_unknown_db
+				? key_table_find(&p->table, STREAM_DB_UNKNOWN, &key.name)
+				: NO_KEY;
+		if (same_name != NO_KEY) {
 			p->keys[i].fixed = REASON_DATABASE;
-			key_table_join(&p->table, twin, i);
+			key_table_join(&p->table, same_name, i);
 		} else if (b->all_flushed || (b->flushed[key.db / 8] >> key.db % 8 & 1)) {
 			p->keys[i].fixed = REASON_FLUSHED;
 		}
 	}
 }
 
-/* --- groups -------------------------------------------------------------------------------------- */
+/* --- groups ----------------------------------------------------------------------------------- */
 
 struct ordering {
-	uint32_t slot_last, last, top;
+	uint32_t slot_last, last, root;
 };
 
 static int compare_ordering(const void *a, const void *b)
@@ -216,8 +219,8 @@ static int compare_ordering(const void *a, const void *b)
 	return one->last < other->last ? -1 : one->last > other->last;
 }
 
-/* Orders the groups by their last write, so that a queue comes after the data of its jobs. In a cluster the groups of one slot
- * stay together, since a transaction is limited to one slot. */
+/* Orders the groups by their last write, so that a queue comes after the data of its jobs. In a
+ * cluster the groups of one slot stay together, since a transaction is limited to one slot. */
 static void number_groups(struct builder *b, size_t writes)
 {
 	struct plan *p = b->plan;
@@ -226,23 +229,23 @@ static void number_groups(struct builder *b, size_t writes)
 	bool *seen = mem_alloc(p->table.count * sizeof(*seen));
 
 	for (size_t i = writes; i-- > 0;) {
-		uint32_t top = key_table_root(&p->table, b->key_of[i]);
+		uint32_t root = key_table_root(&p->table, b->key_of[i]);
 		unsigned slot;
 
-		if (seen[top])
+		if (seen[root])
 			continue;
-		seen[top] = true;
-		slot = slot_of(b, top);
+		seen[root] = true;
+		slot = slot_of(b, root);
 		if (slot_last[slot] == 0)
 			slot_last[slot] = (uint32_t)i + 1;
-		order[p->group_count++] = (struct ordering){slot_last[slot], (uint32_t)i, top};
+		order[p->group_count++] = (struct ordering){slot_last[slot], (uint32_t)i, root};
 	}
 	qsort(order, p->group_count, sizeof(*order), compare_ordering);
 	p->groups = mem_alloc(p->group_count * sizeof(*p->groups));
 	for (uint32_t i = 0; i < p->group_count; i++) {
-		p->keys[order[i].top].group = i;
+		p->keys[order[i].root].group = i;
 		p->groups[i].last_write = order[i].last;
-		p->groups[i].slot = (uint16_t)slot_of(b, order[i].top);
+		p->groups[i].slot = (uint16_t)slot_of(b, order[i].root);
 	}
 	free(seen);
 	free(slot_last);
@@ -282,7 +285,8 @@ static void list_members(struct builder *b, size_t writes)
 	p->members = mem_alloc(p->table.count * sizeof(*p->members));
 	for (size_t i = 0; i < p->group_count; i++) {
 		write_end += p->groups[i].write_count;
-		p->groups[i].first_write = write_end; /* counted down below */
+		p->groups[i].first_write =
+		    write_end; /* the next loop decrements this to the start */
 		p->groups[i].first_key = key_end;
 		key_end += p->groups[i].key_count;
 	}
@@ -292,8 +296,9 @@ static void list_members(struct builder *b, size_t writes)
 		p->members[p->groups[p->keys[i].group].first_key + p->keys[i].rank] = i;
 }
 
-/* A single write is applied whole or refused whole. */
-static void rule_out(struct plan_group *g, const struct plan_options *options)
+/* Excludes a group if writes are missing, the group is too large, or an older server might apply
+ * only part of it. */
+static void check_group_limits(struct plan_group *g, const struct plan_options *options)
 {
 	if (options->has_gap)
 		g->reason = REASON_GAP;
@@ -322,12 +327,12 @@ static void list_commands(struct plan *p, size_t *counts)
 	}
 }
 
-/* --- life ---------------------------------------------------------------------------------------- */
+/* --- setup and cleanup ------------------------------------------------------------------------ */
 
-struct plan *plan_new(const struct write_buffer *kept, const struct key_rules *rules,
+struct plan *plan_new(const struct write_buffer *buffer, const struct key_rules *rules,
 		      const struct plan_options *options)
 {
-	size_t writes = write_buffer_count(kept);
+	size_t writes = write_buffer_count(buffer);
 	struct plan *p = mem_alloc(sizeof(*p));
 	struct builder b = {
 	    .plan = p,
@@ -338,16 +343,16 @@ struct plan *plan_new(const struct write_buffer *kept, const struct key_rules *r
 	    .command_counts = mem_alloc(key_rules_count(rules) * sizeof(*b.command_counts)),
 	};
 
-	p->kept = kept;
+	p->kept = buffer;
 	p->rules = rules;
 	p->table = key_table_new();
 	add_writes(&b, writes);
-	spread_doubts(&b);
+	mark_uncertain_keys(&b);
 	number_groups(&b, writes);
 	count_members(&b, writes);
 	list_members(&b, writes);
 	for (size_t i = 0; i < p->group_count; i++)
-		rule_out(&p->groups[i], options);
+		check_group_limits(&p->groups[i], options);
 	list_commands(p, b.command_counts);
 	footprint_done(&b.footprint);
 	free(b.command_counts);
@@ -415,9 +420,10 @@ const char *plan_action_name(enum plan_action action)
 	return names[action];
 }
 
-/* --- checking ------------------------------------------------------------------------------------ */
+/* --- conflict checks -------------------------------------------------------------------------- */
 
-/* Both masters expire a key by themselves, so a deletion is no conflict if the old master lacks the key by now as well. */
+/* Checks one key for a conflict. A deletion on the new master is no conflict if the key would be
+ * deleted or expired on the old master by now, too. */
 static void check_key(struct plan_key *key, enum key_change change, int64_t now_ms)
 {
 	key->is_same = change == KEY_DELETED && key->fixed == REASON_NONE && !key->is_shared &&
@@ -469,7 +475,7 @@ void plan_leave(struct plan_group *g, enum plan_reason reason)
 		g->reason = (uint8_t)reason;
 }
 
-/* --- listing ------------------------------------------------------------------------------------- */
+/* --- listing ---------------------------------------------------------------------------------- */
 
 static enum plan_reason reason_of(const struct plan_key *key, const struct plan_group *g)
 {

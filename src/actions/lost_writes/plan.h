@@ -106,7 +106,8 @@ struct plan {
 	size_t key_room;
 	struct plan_group *groups; /* key groups, in the order in which they are applied */
 	size_t group_count;
-	/* Indexes of the writes in `kept`, and of the keys in `keys`. Both are sorted by group. */
+	/* Indexes of the writes in `buffer`, and of the keys in `keys`. Both are sorted by
+	 * group. */
 	uint32_t *writes, *members;
 	struct {
 		const char *name;
@@ -120,9 +121,9 @@ struct plan {
 	size_t row_count;
 };
 
-/* Sorts the lost writes in `kept` into groups that share keys. Takes time proportional to the
- * number of writes, so call it in a thread. `kept` and `rules` must outlive the plan. */
-struct plan *plan_new(const struct write_buffer *kept, const struct key_rules *rules,
+/* Sorts the lost writes in `buffer` into groups that share keys. Takes time proportional to the
+ * number of writes, so call it in a thread. `buffer` and `rules` must outlive the plan. */
+struct plan *plan_new(const struct write_buffer *buffer, const struct key_rules *rules,
 		      const struct plan_options *options);
 void plan_free(struct plan *p); /* accepts NULL */
 /* Returns the key at position `rank` in the key group g. */

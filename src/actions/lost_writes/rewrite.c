@@ -14,37 +14,37 @@
 
 struct key_state {
 	int64_t time_ms;
-	bool is_own;          /* the writes have set time_ms; else the key needs no correction */
-	bool may_lack_expiry; /* a later write may have removed it */
-	bool is_opaque;       /* restored with fields that may have expired by the time it is */
+	bool is_set_by_writes; /* time_ms comes from a lost write, and must be set at the end */
+	bool may_lack_expiry;  /* a later write may have removed the key's expiry */
+	bool is_opaque;        /* a hash from RESTORE whose fields may expire before the replay */
 };
 
 struct rewrite {
 	const struct plan *plan;
 	const struct plan_group *group;
 	struct rewrite_target target;
-	bool holds_back; /* false: the writes are passed as they are */
+	bool defers_expiry; /* real expiry times are set only after the last write */
 	bool is_exact, is_timed, has_run;
-	int64_t earliest_ms; /* of all expiry times in the writes */
+	int64_t earliest_ms; /* earliest expiry time in the writes */
 	struct key_state *keys;
 	struct field_expiry *fields;
-	/* The position: first in the writes, then in the keys and their fields. */
+	/* Iteration state: rewrite_next visits the writes first, then the keys and their fields. */
 	size_t next_write, next_key;
 	uint32_t field_cursor;
-	rewrite_output *output; /* NULL: only the state is followed */
+	rewrite_output *output; /* NULL: simulate without emitting commands */
 	void *owner;
 	struct footprint footprint;
-	struct command_arg *words;
-	size_t word_room;
+	struct command_arg *args;
+	size_t arg_room;
 };
 
-static void put(const struct rewrite *r, int db, size_t argc, const struct command_arg *argv)
+static void emit(const struct rewrite *r, int db, size_t argc, const struct command_arg *argv)
 {
 	if (r->output)
 		r->output(db, argc, argv, r->owner);
 }
 
-static struct command_arg number_word(char text[NUMBER_BYTES], int64_t number)
+static struct command_arg number_arg(char text[NUMBER_BYTES], int64_t number)
 {
 	return (struct command_arg){text, number_format(text, number > 1 ? (uint64_t)number : 1)};
 }
@@ -56,7 +56,7 @@ static const struct plan_key *key_at(const struct rewrite *r, size_t position)
 	return &r->plan->keys[key_table_find(&r->plan->table, ref->db, &ref->name)];
 }
 
-/* --- following the expiry ------------------------------------------------------------------------ */
+/* --- simulating expiry ------------------------------------------------------------------------ */
 
 static void transfer(struct rewrite *r, size_t from, size_t to, bool moves)
 {
@@ -69,15 +69,16 @@ static void transfer(struct rewrite *r, size_t from, size_t to, bool moves)
 		(moves ? field_expiry_move : field_expiry_copy)(r->fields, from, to);
 }
 
-/* True if the write gives the same result whether or not a restored hash has lost its fields by then. */
+/* True if the write's result is the same whether or not the fields of a restored hash have
+ * expired. */
 static bool ignores_value(const struct effects *e)
 {
 	return e->key == EFFECT_DELETES || e->key == EFFECT_EXPIRES || e->key == EFFECT_PERSISTS ||
 	       (e->key == EFFECT_REPLACES && !e->is_conditional) || e->fields == FIELDS_DELETE;
 }
 
-static void follow_key(struct rewrite *r, size_t rank, const struct buffered_write *w,
-		       const struct effects *e)
+static void simulate_key(struct rewrite *r, size_t rank, const struct buffered_write *w,
+			 const struct effects *e)
 {
 	struct key_state *key = &r->keys[rank];
 	bool only_expiry = e->key == EFFECT_EXPIRES || e->key == EFFECT_PERSISTS;
@@ -89,16 +90,17 @@ static void follow_key(struct rewrite *r, size_t rank, const struct buffered_wri
 	r->is_timed |= e->restores_fields && !is_opaque;
 	if (only_expiry || e->key == EFFECT_REPLACES || e->key == EFFECT_DELETES)
 		*key = (struct key_state){.time_ms = e->time_ms,
-					  .is_own = e->time_at != 0,
+					  .is_set_by_writes = e->time_at != 0,
 					  .is_opaque = only_expiry ? key->is_opaque : is_opaque};
 	else if (e->key == EFFECT_OTHER)
 		key->may_lack_expiry = true;
-	/* Any other command would have failed on a hash, or has overwritten it. */
+	/* A successful non-hash command shows that the key was not a hash, or was overwritten. */
 	if (r->fields && e->fields == FIELDS_NONE && !only_expiry && !is_module_command(w))
 		field_expiry_reset(r->fields, rank, content);
 }
 
-static void follow_keys(struct rewrite *r, const struct buffered_write *w, const struct effects *e)
+static void simulate_keys(struct rewrite *r, const struct buffered_write *w,
+			  const struct effects *e)
 {
 	bool transfers = (e->key == EFFECT_MOVES || e->key == EFFECT_COPIES);
 
@@ -107,56 +109,58 @@ static void follow_keys(struct rewrite *r, const struct buffered_write *w, const
 
 		r->is_exact &= !r->keys[rank].is_opaque || ignores_value(e);
 		if (!transfers)
-			follow_key(r, rank, w, e);
+			simulate_key(r, rank, w, e);
 	}
 	if (transfers && r->footprint.count == 2)
 		transfer(r, key_at(r, 0)->rank, key_at(r, 1)->rank, e->key == EFFECT_MOVES);
 }
 
-/* --- the writes ---------------------------------------------------------------------------------- */
+/* --- rewriting commands ----------------------------------------------------------------------- */
 
-static void put_with_time(struct rewrite *r, const struct buffered_write *w,
-			  const struct effects *e, int64_t time_ms)
+static void emit_with_time(struct rewrite *r, const struct buffered_write *w,
+			   const struct effects *e, int64_t time_ms)
 {
 	char number[NUMBER_BYTES];
 
-	r->words = mem_grow(r->words, &r->word_room, w->argc, sizeof(*r->words));
-	memcpy(r->words, w->argv, w->argc * sizeof(*r->words));
-	if (!r->target.has_pxat && word_is(&w->argv[0], "SET")) {
-		r->words[e->time_at - 1] = word_of("PX");
+	r->args = mem_grow(r->args, &r->arg_room, w->argc, sizeof(*r->args));
+	memcpy(r->args, w->argv, w->argc * sizeof(*r->args));
+	if (!r->target.has_pxat && arg_is(&w->argv[0], "SET")) {
+		r->args[e->time_at - 1] = arg_of("PX");
 		time_ms -= r->target.now_ms;
-	} else if (word_is(&w->argv[e->time_at - 1], "EXAT") && e->time_at > 2) {
-		r->words[e->time_at - 1] = word_of("PXAT");
+	} else if (arg_is(&w->argv[e->time_at - 1], "EXAT") && e->time_at > 2) {
+		r->args[e->time_at - 1] = arg_of("PXAT");
 	}
-	r->words[e->time_at] = number_word(number, time_ms);
-	/* PEXPIREAT is replicated only if its conditions were met. */
-	put(r, w->db, e->key == EFFECT_EXPIRES ? 3 : w->argc, r->words);
+	r->args[e->time_at] = number_arg(number, time_ms);
+	/* Drop the conditions of PEXPIREAT: the command is replicated only if they were met. */
+	emit(r, w->db, e->key == EFFECT_EXPIRES ? 3 : w->argc, r->args);
 }
 
-/* Leaves out what only a replica accepts: "LIMIT count" and "IDMP producer name". */
-static void put_write(struct rewrite *r, const struct buffered_write *w, const struct effects *e)
+/* Emits the write without the options that only a replica accepts, LIMIT and IDMP. IDMP becomes a
+ * separate XIDMPRECORD command. */
+static void emit_write(struct rewrite *r, const struct buffered_write *w, const struct effects *e)
 {
 	size_t at = e->idmp_at, argc = 0;
 
 	if ((at == 0 && e->limit_at == 0) || e->is_for_replicas) {
-		put(r, w->db, w->argc, w->argv);
+		emit(r, w->db, w->argc, w->argv);
 		return;
 	}
-	r->words = mem_grow(r->words, &r->word_room, w->argc, sizeof(*r->words));
+	r->args = mem_grow(r->args, &r->arg_room, w->argc, sizeof(*r->args));
 	for (size_t i = 0; i < w->argc; i++)
 		if (i > 0 && (i == at || i == e->limit_at))
 			i += i == at ? 2 : 1;
 		else
-			r->words[argc++] = w->argv[i];
-	put(r, w->db, argc, r->words);
+			r->args[argc++] = w->argv[i];
+	emit(r, w->db, argc, r->args);
 	if (at == 0)
 		return;
-	put(r, w->db, 5,
-	    (struct command_arg[]){word_of("XIDMPRECORD"), w->argv[1], w->argv[at + 1],
-				   w->argv[at + 2], w->argv[e->id_at]});
+	emit(r, w->db, 5,
+	     (struct command_arg[]){arg_of("XIDMPRECORD"), w->argv[1], w->argv[at + 1],
+				    w->argv[at + 2], w->argv[e->id_at]});
 }
 
-/* HPEXPIREAT key time FIELDS count field..., without conditions, for the fields that met them. */
+/* Emits an unconditional HPEXPIREAT with a far-future time, for the fields that met the original
+ * command's conditions. */
 static void expire_fields(struct rewrite *r, const struct buffered_write *w,
 			  const struct effects *e)
 {
@@ -164,23 +168,24 @@ static void expire_fields(struct rewrite *r, const struct buffered_write *w,
 	char time[NUMBER_BYTES], count[NUMBER_BYTES];
 	size_t rank = key_at(r, 0)->rank, argc = HEAD;
 
-	r->words = mem_grow(r->words, &r->word_room, HEAD + e->field_count, sizeof(*r->words));
+	r->args = mem_grow(r->args, &r->arg_room, HEAD + e->field_count, sizeof(*r->args));
 	for (size_t i = 0; i < e->field_count; i++)
 		if (field_expiry_apply(r->fields, rank, e, &w->argv[e->first_field + i],
 				       w->at_ms + r->target.clock_ahead_ms))
-			r->words[argc++] = w->argv[e->first_field + i];
-	r->words[0] = w->argv[0];
-	r->words[1] = w->argv[1];
-	r->words[2] = number_word(time, FAR_FUTURE_MS);
-	r->words[3] = word_of("FIELDS");
-	r->words[4] = number_word(count, (int64_t)(argc - HEAD));
+			r->args[argc++] = w->argv[e->first_field + i];
+	r->args[0] = w->argv[0];
+	r->args[1] = w->argv[1];
+	r->args[2] = number_arg(time, FAR_FUTURE_MS);
+	r->args[3] = arg_of("FIELDS");
+	r->args[4] = number_arg(count, (int64_t)(argc - HEAD));
 	if (argc > HEAD)
-		put(r, w->db, argc, r->words);
+		emit(r, w->db, argc, r->args);
 }
 
-static void hold_back(struct rewrite *r, const struct buffered_write *w, const struct effects *e)
+static void emit_deferring_expiry(struct rewrite *r, const struct buffered_write *w,
+				  const struct effects *e)
 {
-	follow_keys(r, w, e);
+	simulate_keys(r, w, e);
 	if (e->time_at && e->time_ms < r->earliest_ms)
 		r->earliest_ms = e->time_ms;
 	if (e->fields == FIELDS_EXPIRE) {
@@ -192,9 +197,9 @@ static void hold_back(struct rewrite *r, const struct buffered_write *w, const s
 				   &w->argv[e->first_field + i * e->field_step],
 				   w->at_ms + r->target.clock_ahead_ms);
 	if (e->time_at)
-		put_with_time(r, w, e, FAR_FUTURE_MS);
+		emit_with_time(r, w, e, FAR_FUTURE_MS);
 	else
-		put_write(r, w, e);
+		emit_write(r, w, e);
 }
 
 static void next_write(struct rewrite *r)
@@ -208,22 +213,22 @@ static void next_write(struct rewrite *r)
 			     r->plan->writes[r->group->first_write + r->next_write++], &w))
 		return;
 	footprint_find(&r->footprint, r->plan->rules, &w);
-	if (f->kind == FOOTPRINT_DATABASES || word_is(&w.argv[0], "FLUSHALL") ||
-	    word_is(&w.argv[0], "FLUSHDB") || (f->count == 1 && key_at(r, 0)->is_same))
+	if (f->kind == FOOTPRINT_DATABASES || arg_is(&w.argv[0], "FLUSHALL") ||
+	    arg_is(&w.argv[0], "FLUSHDB") || (f->count == 1 && key_at(r, 0)->is_same))
 		return;
 	e = effects_of(&w);
 	if (e.is_void)
 		return;
 	has_keys = f->kind == FOOTPRINT_KEYS || f->kind == FOOTPRINT_INDIRECT;
-	if (r->holds_back && has_keys && !e.is_malformed)
-		hold_back(r, &w, &e);
+	if (r->defers_expiry && has_keys && !e.is_malformed)
+		emit_deferring_expiry(r, &w, &e);
 	else if (e.time_at && !r->target.has_pxat)
-		put_with_time(r, &w, &e, e.time_ms);
+		emit_with_time(r, &w, &e, e.time_ms);
 	else
-		put_write(r, &w, &e);
+		emit_write(r, &w, &e);
 }
 
-/* --- the real expiry times ----------------------------------------------------------------------- */
+/* --- setting the real expiry times ------------------------------------------------------------ */
 
 static void next_correction(struct rewrite *r)
 {
@@ -235,16 +240,16 @@ static void next_correction(struct rewrite *r)
 
 	if (r->fields &&
 	    field_expiry_next(r->fields, r->next_key, &r->field_cursor, &field, &time_ms)) {
-		put(r, key.db, 7,
-		    (struct command_arg[]){word_of("HPEXPIREAT"), key.name,
-					   number_word(number, time_ms), word_of("XX"),
-					   word_of("FIELDS"), word_of("1"), field});
+		emit(r, key.db, 7,
+		     (struct command_arg[]){arg_of("HPEXPIREAT"), key.name,
+					    number_arg(number, time_ms), arg_of("XX"),
+					    arg_of("FIELDS"), arg_of("1"), field});
 		return;
 	}
-	if (state->is_own)
-		put(r, key.db, state->may_lack_expiry && r->target.has_xx ? 4 : 3,
-		    (struct command_arg[]){word_of("PEXPIREAT"), key.name,
-					   number_word(number, state->time_ms), word_of("XX")});
+	if (state->is_set_by_writes)
+		emit(r, key.db, state->may_lack_expiry && r->target.has_xx ? 4 : 3,
+		     (struct command_arg[]){arg_of("PEXPIREAT"), key.name,
+					    number_arg(number, state->time_ms), arg_of("XX")});
 	r->field_cursor = 0;
 	r->next_key++;
 }
@@ -255,14 +260,14 @@ bool rewrite_next(struct rewrite *r, rewrite_output *output, void *owner)
 	r->owner = owner;
 	if (r->next_write < r->group->write_count)
 		next_write(r);
-	else if (r->holds_back && r->next_key < r->group->key_count)
+	else if (r->defers_expiry && r->next_key < r->group->key_count)
 		next_correction(r);
 	else
 		return false;
 	return true;
 }
 
-/* --- life ---------------------------------------------------------------------------------------- */
+/* --- setup and cleanup ------------------------------------------------------------------------ */
 
 static void rewind_writes(struct rewrite *r)
 {
@@ -275,7 +280,7 @@ static void rewind_writes(struct rewrite *r)
 		field_expiry_rewind(r->fields);
 }
 
-static void follow_all(struct rewrite *r)
+static void simulate_all(struct rewrite *r)
 {
 	rewind_writes(r);
 	while (r->next_write < r->group->write_count)
@@ -286,7 +291,7 @@ static void follow_all(struct rewrite *r)
 static bool needs_xx(const struct rewrite *r)
 {
 	for (size_t i = 0; i < r->group->key_count; i++)
-		if (r->keys[i].is_own && r->keys[i].may_lack_expiry)
+		if (r->keys[i].is_set_by_writes && r->keys[i].may_lack_expiry)
 			return true;
 	return false;
 }
@@ -297,16 +302,17 @@ bool rewrite_start(struct rewrite *r)
 	bool is_exact = true;
 	size_t key;
 
-	if (r->holds_back) {
+	if (r->defers_expiry) {
 		if (!r->has_run || (r->fields && field_expiry_base(r->fields, 0, &key, &name)))
-			follow_all(r);
+			simulate_all(r);
 		is_exact = r->is_exact && (!r->fields || field_expiry_is_exact(r->fields));
 	}
-	/* Without XX the real times must be in place all along, which is harmless only if none of them has passed. */
-	if (r->holds_back && !r->target.has_xx && needs_xx(r)) {
-		r->holds_back = r->earliest_ms <= r->target.latest_ms;
-		r->is_timed = !r->holds_back;
-		is_exact &= !r->holds_back;
+	/* If the server lacks PEXPIREAT XX, expiry times cannot be deferred to the end. The result
+	 * is then exact only if no key expires before the commands run. */
+	if (r->defers_expiry && !r->target.has_xx && needs_xx(r)) {
+		r->defers_expiry = r->earliest_ms <= r->target.latest_ms;
+		r->is_timed = !r->defers_expiry;
+		is_exact &= !r->defers_expiry;
 	}
 	rewind_writes(r);
 	return is_exact;
@@ -332,13 +338,13 @@ struct rewrite *rewrite_new(const struct plan *p, const struct plan_group *g,
 	r->group = g;
 	r->target = *target;
 	r->earliest_ms = INT64_MAX;
-	r->holds_back = needs_base_fields || (g->has_expiry && g->write_count > 1);
-	if (r->holds_back)
+	r->defers_expiry = needs_base_fields || (g->has_expiry && g->write_count > 1);
+	if (r->defers_expiry)
 		r->keys = mem_alloc(g->key_count * sizeof(*r->keys));
-	if (r->holds_back && g->has_fields)
+	if (r->defers_expiry && g->has_fields)
 		r->fields = field_expiry_new(g->key_count, target->has_expiring_fields);
 	if (needs_base_fields)
-		follow_all(r);
+		simulate_all(r);
 	return r;
 }
 
@@ -348,7 +354,7 @@ void rewrite_free(struct rewrite *r)
 		return;
 	field_expiry_free(r->fields);
 	footprint_done(&r->footprint);
-	free(r->words);
+	free(r->args);
 	free(r->keys);
 	free(r);
 }

@@ -10,7 +10,7 @@
 /* A multiple of the page size on every system. */
 #define STEP ((size_t)256 * 1024)
 
-static size_t whole_steps(size_t bytes)
+static size_t round_up_to_step(size_t bytes)
 {
 	return (bytes + STEP - 1) / STEP * STEP;
 }
@@ -20,7 +20,7 @@ bool secure_pages_reserve(struct secure_pages *p, size_t bytes)
 	*p = (struct secure_pages){0};
 	if (bytes == 0 || bytes > SIZE_MAX - STEP)
 		return false;
-	bytes = whole_steps(bytes);
+	bytes = round_up_to_step(bytes);
 	void *data = mmap(NULL, bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 	if (data == MAP_FAILED)
 		return false;
@@ -39,7 +39,7 @@ bool secure_pages_commit(struct secure_pages *p, size_t bytes)
 		return true;
 	if (bytes > p->reserved)
 		return false;
-	bytes = whole_steps(bytes);
+	bytes = round_up_to_step(bytes);
 	if (mprotect(p->data + p->usable, bytes - p->usable, PROT_READ | PROT_WRITE) != 0)
 		return false;
 	p->usable = bytes;

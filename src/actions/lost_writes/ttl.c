@@ -4,85 +4,86 @@
 
 #include "actions/lost_writes/command_words.h"
 
-/* Replaces a lifetime by the time of its end. False: it is no number, or not above 0. */
-static bool put_end(struct command_arg *w, int64_t unit_ms, int64_t now_ms,
-		    char number[NUMBER_BYTES])
+/* Replaces a relative TTL with an absolute time. Returns false if the TTL is not a valid positive
+ * number. */
+static bool ttl_to_timestamp(struct command_arg *w, int64_t unit_ms, int64_t now_ms,
+			     char number[NUMBER_BYTES])
 {
-	int64_t lifetime, most = (INT64_MAX - now_ms) / unit_ms;
+	int64_t ttl, max_ttl = (INT64_MAX - now_ms) / unit_ms;
 
-	if (!number_parse(w->data, w->len, 1, most, &lifetime))
+	if (!number_parse(w->data, w->len, 1, max_ttl, &ttl))
 		return false;
-	*w = (struct command_arg){number,
-				  number_format(number, (uint64_t)(now_ms + lifetime * unit_ms))};
+	*w =
+	    (struct command_arg){number, number_format(number, (uint64_t)(now_ms + ttl * unit_ms))};
 	return true;
 }
 
 /* EXPIRE key seconds */
-static bool change_expire(struct command_arg *words, size_t count, int64_t unit_ms, int64_t now_ms,
-			  char *number)
+static bool convert_expire(struct command_arg *args, size_t count, int64_t unit_ms, int64_t now_ms,
+			   char *number)
 {
-	if (count != 3 || !put_end(&words[2], unit_ms, now_ms, number))
+	if (count != 3 || !ttl_to_timestamp(&args[2], unit_ms, now_ms, number))
 		return false;
-	words[0] = word_of("PEXPIREAT");
+	args[0] = arg_of("PEXPIREAT");
 	return true;
 }
 
 /* SETEX key seconds value */
-static bool change_setex(struct command_arg *words, size_t *count, int64_t unit_ms, int64_t now_ms,
-			 char *number)
+static bool convert_setex(struct command_arg *args, size_t *count, int64_t unit_ms, int64_t now_ms,
+			  char *number)
 {
-	if (*count != 4 || !put_end(&words[2], unit_ms, now_ms, number))
+	if (*count != 4 || !ttl_to_timestamp(&args[2], unit_ms, now_ms, number))
 		return false;
-	words[4] = words[2];
-	words[2] = words[3];
-	words[3] = word_of("PXAT");
-	words[0] = word_of("SET");
+	args[4] = args[2];
+	args[2] = args[3];
+	args[3] = arg_of("PXAT");
+	args[0] = arg_of("SET");
 	*count = 5;
 	return true;
 }
 
 /* SET key value [...] EX seconds|PX milliseconds [...] */
-static bool change_set(struct command_arg *words, size_t count, int64_t now_ms, char *number)
+static bool convert_set(struct command_arg *args, size_t count, int64_t now_ms, char *number)
 {
 	for (size_t i = 3; i + 1 < count; i++) {
-		bool seconds = word_is(&words[i], "EX");
+		bool seconds = arg_is(&args[i], "EX");
 
-		if (!seconds && !word_is(&words[i], "PX"))
+		if (!seconds && !arg_is(&args[i], "PX"))
 			continue;
-		if (!put_end(&words[i + 1], seconds ? 1000 : 1, now_ms, number))
+		if (!ttl_to_timestamp(&args[i + 1], seconds ? 1000 : 1, now_ms, number))
 			return false;
-		words[i] = word_of("PXAT");
+		args[i] = arg_of("PXAT");
 		return true;
 	}
 	return false;
 }
 
-/* RESTORE key milliseconds value [...]; 0 means for ever. */
-static bool change_restore(struct command_arg *words, size_t *count, int64_t now_ms, char *number)
+/* RESTORE key milliseconds value [...]; a TTL of 0 means no expiry. */
+static bool convert_restore(struct command_arg *args, size_t *count, int64_t now_ms, char *number)
 {
 	for (size_t i = 4; i < *count; i++)
-		if (word_is(&words[i], "ABSTTL"))
+		if (arg_is(&args[i], "ABSTTL"))
 			return false;
-	if (*count < 4 || !put_end(&words[2], 1, now_ms, number))
+	if (*count < 4 || !ttl_to_timestamp(&args[2], 1, now_ms, number))
 		return false;
-	words[(*count)++] = word_of("ABSTTL");
+	args[(*count)++] = arg_of("ABSTTL");
 	return true;
 }
 
-bool ttl_make_absolute(struct command_arg *words, size_t *count, int64_t now_ms,
+bool ttl_make_absolute(struct command_arg *args, size_t *count, int64_t now_ms,
 		       char number[NUMBER_BYTES])
 {
-	if (word_is(&words[0], "SET"))
-		return change_set(words, *count, now_ms, number);
-	if (word_is(&words[0], "EXPIRE"))
-		return change_expire(words, *count, 1000, now_ms, number);
-	if (word_is(&words[0], "PEXPIRE"))
-		return change_expire(words, *count, 1, now_ms, number);
-	if (word_is(&words[0], "SETEX"))
-		return change_setex(words, count, 1000, now_ms, number);
-	if (word_is(&words[0], "PSETEX"))
-		return change_setex(words, count, 1, now_ms, number);
-	if (word_is(&words[0], "RESTORE"))
-		return change_restore(words, count, now_ms, number);
+	if (arg_is(&args[0], "SET"))
+		return convert_set(args, *count, now_ms, number);
+	if (arg_is(&args[0], "EXPIRE"))
+		return convert_expire(args, *count, 1000, now_ms, number);
+	if (arg_is(&args[0], "PEXPIRE"))
+		return convert_expire(args, *count, 1, now_ms, number);
+	if (arg_is(&args[0], "SETEX"))
+		return convert_setex(args, count, 1000, now_ms, number);
+	if (arg_is(&args[0], "PSETEX"))
+		return convert_setex(args, count, 1, now_ms, number);
+	if (arg_is(&args[0], "RESTORE"))
+		return convert_restore(args, count, now_ms, number);
 	return false;
 }

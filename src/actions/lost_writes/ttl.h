@@ -10,10 +10,10 @@
 
 #define TTL_EXTRA_ARGS 1
 
-/* Replaces a relative TTL in the command `words` with an absolute time, counted from now_ms.
- * `words` must have room for TTL_EXTRA_ARGS more arguments. The new time is stored in `number`, and
+/* Replaces a relative TTL in the command `args` with an absolute time, counted from now_ms.
+ * `args` must have room for TTL_EXTRA_ARGS more arguments. The new time is stored in `number`, and
  * one argument points to it. Returns false if the command needed no change. */
-bool ttl_make_absolute(struct command_arg *words, size_t *count, int64_t now_ms,
+bool ttl_make_absolute(struct command_arg *args, size_t *count, int64_t now_ms,
 		       char number[NUMBER_BYTES]);
 
 #endif

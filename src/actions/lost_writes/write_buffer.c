@@ -17,15 +17,15 @@
 #define AT_MS_MAX      (((int64_t)1 << 44) - 1)
 #define DB_UNKNOWN     (STREAM_DB_MAX + 1)
 
-/* A write. Its bytes end where those of the next one begin. */
+/* Index entry of one stored write. The write's bytes end at the next entry's `start`. */
 struct entry {
-	int64_t offset; /* in the stream */
+	int64_t offset; /* replication offset */
 	uint64_t at_ms : 44, db : 20;
 	uint32_t start;
 	uint32_t transaction;
 };
 
-/* The words of one command. They point into the kept bytes. */
+/* The arguments of one command. They point into the buffer's bytes. */
 struct parsed_args {
 	struct command_arg *items;
 	size_t count, room;
@@ -35,23 +35,25 @@ struct write_buffer {
 	struct secure_pages bytes, entries;
 	size_t max_bytes;
 	size_t count;   /* entries that callers can see */
-	size_t pending; /* the same, with those of an open transaction */
+	size_t pending; /* `count` plus the entries of an open transaction */
 	size_t end;     /* where the last entry's bytes end */
-	size_t length;  /* where all bytes end, with what has come of the next command */
+	size_t length;  /* bytes in use, including an incomplete command */
 	size_t line;    /* where the current line begins */
-	size_t words_left, body_left;
-	struct parsed_args parsed; /* the command that has just come */
-	struct parsed_args *shown; /* the write that write_buffer_at returned last */
+	size_t args_left, body_left;
+	struct parsed_args parsed;    /* the command that was received last */
+	struct parsed_args *returned; /* the write that write_buffer_at returned last */
 	int64_t now_ms;
 	uint32_t db, transaction, transactions;
-	char trouble[32];
-	/* Offsets in the stream: the next byte, the current command, write_buffer_complete_offset, write_buffer_discard_before. */
-	int64_t offset, command_offset, whole_offset, first_offset;
-	/* The writes since the last gap that no SELECT precedes. */
-	size_t unproved; /* index of the first one */
+	char error[32];
+	/* Replication offsets of the next byte, the current command, the end of the last complete
+	 * command or transaction, and the first write to store. */
+	int64_t offset, command_offset, complete_offset, first_offset;
+	/* State for inferring the database of the writes that arrive before the first SELECT. */
+	size_t first_unproven; /* index of the first write whose database may be inferred */
 	struct db_proof proof;
-	int64_t
-	    only_db_offset; /* write_buffer_record_only_db for an offset that is still to come; 0: none */
+	/* Offset at which only_db was the only database with keys, saved until the stream gets
+	 * there; 0: none. */
+	int64_t only_db_offset;
 	int only_db;
 };
 
@@ -66,7 +68,7 @@ struct write_buffer *write_buffer_new(size_t max_bytes)
 
 	k->max_bytes = max_bytes < UINT32_MAX ? max_bytes : UINT32_MAX;
 	k->db = DB_UNKNOWN;
-	k->shown = mem_alloc(sizeof(*k->shown));
+	k->returned = mem_alloc(sizeof(*k->returned));
 	if (secure_pages_reserve(&k->bytes, k->max_bytes) &&
 	    secure_pages_reserve(&k->entries, k->max_bytes))
 		return k;
@@ -81,8 +83,8 @@ void write_buffer_free(struct write_buffer *k)
 	secure_pages_free(&k->bytes);
 	secure_pages_free(&k->entries);
 	free(k->parsed.items);
-	free(k->shown->items);
-	free(k->shown);
+	free(k->returned->items);
+	free(k->returned);
 	free(k);
 }
 
@@ -92,7 +94,7 @@ void write_buffer_set_first_db(struct write_buffer *k, int db)
 		k->db = (uint32_t)db;
 }
 
-/* --- storing ------------------------------------------------------------------------------------ */
+/* --- storing ---------------------------------------------------------------------------------- */
 
 static void drop_transaction(struct write_buffer *k)
 {
@@ -102,10 +104,10 @@ static void drop_transaction(struct write_buffer *k)
 	k->transaction = 0;
 }
 
-/* Takes no more bytes, and drops a command or transaction that is not complete. */
+/* Stops accepting input, and drops any incomplete command or transaction. */
 static void stop(struct write_buffer *k, const char *why)
 {
-	snprintf(k->trouble, sizeof(k->trouble), "%s", why);
+	snprintf(k->error, sizeof(k->error), "%s", why);
 	drop_transaction(k);
 	k->length = k->end;
 }
@@ -113,7 +115,7 @@ static void stop(struct write_buffer *k, const char *why)
 static bool has_room(struct write_buffer *k, size_t bytes, size_t entries)
 {
 	size_t index = (k->pending + entries) * sizeof(struct entry);
-	char full[sizeof(k->trouble)];
+	char full[sizeof(k->error)];
 
 	if (index + k->length > k->max_bytes || bytes > k->max_bytes - index - k->length) {
 		snprintf(full, sizeof(full), "more than %zu MB", k->max_bytes >> 20);
@@ -127,7 +129,7 @@ static bool has_room(struct write_buffer *k, size_t bytes, size_t entries)
 	return false;
 }
 
-static bool add(struct write_buffer *k, const char *data, size_t len)
+static bool append(struct write_buffer *k, const char *data, size_t len)
 {
 	if (!has_room(k, len, 0))
 		return false;
@@ -136,10 +138,10 @@ static bool add(struct write_buffer *k, const char *data, size_t len)
 	return true;
 }
 
-/* --- commands ----------------------------------------------------------------------------------- */
+/* --- commands --------------------------------------------------------------------------------- */
 
-/* Reads the number in a line such as "$12\r\n" and moves *at to the next line. Only for lines
- * that were checked when they came. */
+/* Parses the number in a line such as "$12\r\n", and moves *at to the next line. The line must
+ * already have been validated. */
 static size_t read_number(const char **at)
 {
 	size_t number = 0;
@@ -150,7 +152,7 @@ static size_t read_number(const char **at)
 	return number;
 }
 
-static void read_words(const char *at, struct parsed_args *out)
+static void parse_args(const char *at, struct parsed_args *out)
 {
 	out->count = read_number(&at);
 	out->items =
@@ -163,19 +165,21 @@ static void read_words(const char *at, struct parsed_args *out)
 	}
 }
 
-/* Replaces the last command by these words. They may point into it, so the new command is put behind it first. */
-static bool replace_command(struct write_buffer *k, const struct parsed_args *words)
+/* Replaces the last command with `args`. The arguments may point into the old command, so the new
+ * command is appended first and then moved into place. */
+static bool replace_command(struct write_buffer *k, const struct parsed_args *args)
 {
 	size_t old_end = k->length;
 	char line[LINE_MAX_BYTES + 1];
 
-	if (!add(k, line, (size_t)snprintf(line, sizeof(line), "*%zu\r\n", words->count)))
+	if (!append(k, line, (size_t)snprintf(line, sizeof(line), "*%zu\r\n", args->count)))
 		return false;
-	for (size_t i = 0; i < words->count; i++) {
-		const struct command_arg *w = &words->items[i];
+	for (size_t i = 0; i < args->count; i++) {
+		const struct command_arg *w = &args->items[i];
 		int len = snprintf(line, sizeof(line), "$%zu\r\n", w->len);
 
-		if (!add(k, line, (size_t)len) || !add(k, w->data, w->len) || !add(k, "\r\n", 2))
+		if (!append(k, line, (size_t)len) || !append(k, w->data, w->len) ||
+		    !append(k, "\r\n", 2))
 			return false;
 	}
 	memmove(k->bytes.data + k->end, k->bytes.data + old_end, k->length - old_end);
@@ -183,7 +187,7 @@ static bool replace_command(struct write_buffer *k, const struct parsed_args *wo
 	return true;
 }
 
-static void keep_command(struct write_buffer *k)
+static void store_command(struct write_buffer *k)
 {
 	char number[NUMBER_BYTES];
 
@@ -211,11 +215,11 @@ static void keep_command(struct write_buffer *k)
 
 static void select_db(struct write_buffer *k)
 {
-	const struct parsed_args *words = &k->parsed;
+	const struct parsed_args *args = &k->parsed;
 	int64_t db;
 
-	if (words->count == 2 &&
-	    number_parse(words->items[1].data, words->items[1].len, 0, STREAM_DB_MAX, &db))
+	if (args->count == 2 &&
+	    number_parse(args->items[1].data, args->items[1].len, 0, STREAM_DB_MAX, &db))
 		k->db = (uint32_t)db;
 	else
 		stop(k, "no stream of commands");
@@ -235,23 +239,24 @@ static void end_transaction(struct write_buffer *k)
 
 static void prove_db(struct write_buffer *k, int db)
 {
-	for (size_t i = k->unproved; i < k->pending && entries_of(k)[i].db == DB_UNKNOWN; i++)
+	for (size_t i = k->first_unproven; i < k->pending && entries_of(k)[i].db == DB_UNKNOWN; i++)
 		entries_of(k)[i].db = (uint32_t)db;
 	if (k->db == DB_UNKNOWN)
 		k->db = (uint32_t)db;
 	k->proof.count = 0;
 }
 
-/* Sentinels greet each other through database 0. If no SELECT came before a greeting, all earlier writes were there as well. */
-static void take_message(struct write_buffer *k)
+/* Sentinels publish their hello messages in database 0. If no SELECT precedes such a message, the
+ * earlier writes were in database 0, too. */
+static void handle_publish(struct write_buffer *k)
 {
 	if (k->db != DB_UNKNOWN || k->parsed.count < 2 ||
-	    !word_is(&k->parsed.items[1], "__sentinel__:hello"))
+	    !arg_is(&k->parsed.items[1], "__sentinel__:hello"))
 		return;
 	prove_db(k, 0);
 }
 
-static void pass_over(struct write_buffer *k)
+static void ignore_command(struct write_buffer *k)
 {
 	(void)k;
 }
@@ -259,32 +264,33 @@ static void pass_over(struct write_buffer *k)
 /* Commands in a stream that change no data, such as each Sentinel's PUBLISH every two seconds. */
 static const struct {
 	const char *name;
-	void (*take)(struct write_buffer *k);
+	void (*handle)(struct write_buffer *k);
 } controls[] = {
     {"SELECT", select_db},         {"MULTI", begin_transaction}, {"EXEC", end_transaction},
-    {"DISCARD", drop_transaction}, {"PING", pass_over},          {"REPLCONF", pass_over},
-    {"PUBLISH", take_message},     {"SPUBLISH", pass_over},
+    {"DISCARD", drop_transaction}, {"PING", ignore_command},     {"REPLCONF", ignore_command},
+    {"PUBLISH", handle_publish},   {"SPUBLISH", ignore_command},
 };
 
-static void take_command(struct write_buffer *k)
+static void handle_command(struct write_buffer *k)
 {
-	read_words(k->bytes.data + k->end, &k->parsed);
+	parse_args(k->bytes.data + k->end, &k->parsed);
 	for (size_t i = 0; i < sizeof(controls) / sizeof(controls[0]); i++) {
-		if (!word_is(&k->parsed.items[0], controls[i].name))
+		if (!arg_is(&k->parsed.items[0], controls[i].name))
 			continue;
-		controls[i].take(k);
+		controls[i].handle(k);
 		k->length = k->end;
 		return;
 	}
-	keep_command(k);
+	store_command(k);
 }
 
-/* --- bytes -------------------------------------------------------------------------------------- */
+/* --- RESP parsing ----------------------------------------------------------------------------- */
 
-/* "*2" begins a command, "$3" a word of it; between commands an empty line says that the server is alive. */
-static void take_line(struct write_buffer *k)
+/* Parses a RESP header line: "*2" begins a command, and "$3" an argument. An empty line between
+ * commands is a keepalive. */
+static void parse_line(struct write_buffer *k)
 {
-	bool begins = k->words_left == 0;
+	bool begins = k->args_left == 0;
 	const char *line = k->bytes.data + k->line;
 	size_t len = k->length - k->line - 1;
 	int64_t number;
@@ -301,7 +307,7 @@ static void take_line(struct write_buffer *k)
 		return;
 	}
 	if (begins)
-		k->words_left = (size_t)number;
+		k->args_left = (size_t)number;
 	else
 		k->body_left = (size_t)number + 2;
 	k->line = k->length;
@@ -310,32 +316,32 @@ static void take_line(struct write_buffer *k)
 static size_t feed_line(struct write_buffer *k, const char *data, size_t len)
 {
 	const char *end = memchr(data, '\n', len);
-	size_t piece = end ? (size_t)(end - data) + 1 : len;
+	size_t chunk = end ? (size_t)(end - data) + 1 : len;
 
-	if (k->words_left == 0 && k->length == k->end)
+	if (k->args_left == 0 && k->length == k->end)
 		k->line = k->end;
-	if (k->length - k->line + piece > LINE_MAX_BYTES)
+	if (k->length - k->line + chunk > LINE_MAX_BYTES)
 		stop(k, "no stream of commands");
-	else if (add(k, data, piece) && end)
-		take_line(k);
-	return piece;
+	else if (append(k, data, chunk) && end)
+		parse_line(k);
+	return chunk;
 }
 
 static size_t feed_body(struct write_buffer *k, const char *data, size_t len)
 {
-	size_t piece = len < k->body_left ? len : k->body_left;
+	size_t chunk = len < k->body_left ? len : k->body_left;
 
-	if (!add(k, data, piece))
-		return piece;
-	k->body_left -= piece;
+	if (!append(k, data, chunk))
+		return chunk;
+	k->body_left -= chunk;
 	if (k->body_left > 0)
-		return piece;
+		return chunk;
 	k->line = k->length;
 	if (memcmp(k->bytes.data + k->length - 2, "\r\n", 2) != 0)
 		stop(k, "no stream of commands");
-	else if (--k->words_left == 0)
-		take_command(k);
-	return piece;
+	else if (--k->args_left == 0)
+		handle_command(k);
+	return chunk;
 }
 
 static void at_boundary(struct write_buffer *k)
@@ -343,7 +349,7 @@ static void at_boundary(struct write_buffer *k)
 	k->command_offset = k->offset;
 	if (k->transaction)
 		return;
-	k->whole_offset = k->offset;
+	k->complete_offset = k->offset;
 	if (k->only_db_offset != 0 && k->only_db_offset < k->offset) {
 		if (db_proof_holds_at(&k->proof, k->only_db_offset))
 			prove_db(k, k->only_db);
@@ -354,38 +360,38 @@ static void at_boundary(struct write_buffer *k)
 bool write_buffer_feed(struct write_buffer *k, const char *data, size_t len, int64_t wall_ms)
 {
 	k->now_ms = wall_ms < 0 ? 0 : wall_ms > AT_MS_MAX ? AT_MS_MAX : wall_ms;
-	for (size_t at = 0; at < len && !k->trouble[0];) {
-		size_t piece = (k->body_left ? feed_body : feed_line)(k, data + at, len - at);
+	for (size_t at = 0; at < len && !k->error[0];) {
+		size_t chunk = (k->body_left ? feed_body : feed_line)(k, data + at, len - at);
 
-		at += piece;
-		k->offset += (int64_t)piece;
-		if (k->words_left == 0 && k->length == k->end && !k->trouble[0])
+		at += chunk;
+		k->offset += (int64_t)chunk;
+		if (k->args_left == 0 && k->length == k->end && !k->error[0])
 			at_boundary(k);
 	}
-	return !k->trouble[0];
+	return !k->error[0];
 }
 
 const char *write_buffer_error(const struct write_buffer *k)
 {
-	return k->trouble;
+	return k->error;
 }
 
-/* --- offsets ------------------------------------------------------------------------------------ */
+/* --- offsets ---------------------------------------------------------------------------------- */
 
 void write_buffer_resume_at(struct write_buffer *k, int64_t offset)
 {
 	drop_transaction(k);
 	k->length = k->line = k->end;
-	k->words_left = k->body_left = 0;
-	k->offset = k->command_offset = k->whole_offset = offset;
+	k->args_left = k->body_left = 0;
+	k->offset = k->command_offset = k->complete_offset = offset;
 	k->db = DB_UNKNOWN;
-	k->unproved = k->count;
+	k->first_unproven = k->count;
 	k->proof.count = 0;
 }
 
 int64_t write_buffer_complete_offset(const struct write_buffer *k)
 {
-	return k->whole_offset;
+	return k->complete_offset;
 }
 
 void write_buffer_discard_before(struct write_buffer *k, int64_t offset)
@@ -402,7 +408,7 @@ void write_buffer_discard_before(struct write_buffer *k, int64_t offset)
 	bytes = count < k->pending ? entries[count].start : k->end;
 	k->pending -= count;
 	k->count -= count < k->count ? count : k->count;
-	k->unproved -= count < k->unproved ? count : k->unproved;
+	k->first_unproven -= count < k->first_unproven ? count : k->first_unproven;
 	memmove(entries, entries + count, k->pending * sizeof(*entries));
 	for (size_t i = 0; i < k->pending; i++)
 		entries[i].start -= (uint32_t)bytes;
@@ -417,7 +423,7 @@ void write_buffer_record_only_db(struct write_buffer *k, int64_t offset, int db)
 {
 	if (db < 0 || db > STREAM_DB_MAX)
 		return;
-	if (offset < k->whole_offset) {
+	if (offset < k->complete_offset) {
 		if (db_proof_holds_at(&k->proof, offset))
 			prove_db(k, db);
 	} else if (k->only_db_offset == 0) {
@@ -426,7 +432,7 @@ void write_buffer_record_only_db(struct write_buffer *k, int64_t offset, int db)
 	}
 }
 
-/* --- reading ------------------------------------------------------------------------------------ */
+/* --- reading ---------------------------------------------------------------------------------- */
 
 size_t write_buffer_count(const struct write_buffer *k)
 {
@@ -457,11 +463,11 @@ bool write_buffer_at(const struct write_buffer *k, size_t index, struct buffered
 	if (index >= k->count)
 		return false;
 	const struct entry *e = &entries_of(k)[index];
-	read_words(k->bytes.data + e->start, k->shown);
+	parse_args(k->bytes.data + e->start, k->returned);
 	*out = (struct buffered_write){.db = e->db == DB_UNKNOWN ? STREAM_DB_UNKNOWN : (int)e->db,
 				       .at_ms = (int64_t)e->at_ms,
 				       .transaction = e->transaction,
-				       .argc = k->shown->count,
-				       .argv = k->shown->items};
+				       .argc = k->returned->count,
+				       .argv = k->returned->items};
 	return true;
 }

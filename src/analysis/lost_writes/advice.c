@@ -4,8 +4,8 @@
 #include "analysis/health/advice_check.h"
 #include "model/lost_writes/lost_writes.h"
 
-/* Advises to copy the old master's files first: it throws them away when it becomes a replica. */
-static void save_files(const char *old, enum lost_writes_aof file, char *out, size_t size)
+/* The old master's AOF must be copied first, because a resync as a replica overwrites it. */
+static void advise_copying_aof(const char *old, enum lost_writes_aof file, char *out, size_t size)
 {
 	if (file == LOST_WRITES_IN_AOF)
 		text_format(out, size,
@@ -19,8 +19,10 @@ static void save_files(const char *old, enum lost_writes_aof file, char *out, si
 			    old);
 }
 
-/* Sentinels end the connections of its clients, who ask them then. */
-static bool stop_growing(const struct format_ctx *s, const struct group *g, char *out, size_t size)
+/* Advises sending clients to the new master. Not needed with Sentinels, which disconnect the old
+ * master's clients themselves. */
+static bool advise_redirecting_clients(const struct format_ctx *s, const struct group *g, char *out,
+				       size_t size)
 {
 	char name[PROBLEM_NAME_BYTES];
 
@@ -42,12 +44,12 @@ bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char 
 		return false;
 	is_gone = k->facts.state == LOST_WRITES_PARTLY_GONE || k->facts.state == LOST_WRITES_GONE;
 	if (k->facts.state == LOST_WRITES_GROWING)
-		return stop_growing(s, g, out, size);
+		return advise_redirecting_clients(s, g, out, size);
 	text_format(old, sizeof(old), "%s", k->old_master[0] ? k->old_master : "the old master");
 	if (s->names)
 		short_names_apply(s->names, old, sizeof(old));
 	if (is_gone && lost_writes_in_aof(s->m, k) != LOST_WRITES_NOT_IN_AOF)
-		save_files(old, lost_writes_in_aof(s->m, k), out, size);
+		advise_copying_aof(old, lost_writes_in_aof(s->m, k), out, size);
 	else if (is_gone && k->facts.writes == 0)
 		text_format(out, size,
 			    "check what applications miss, then dismiss this (" LOST_WRITES_COMMAND

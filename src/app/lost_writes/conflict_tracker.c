@@ -17,7 +17,7 @@
 
 #define TIMEOUT_MS     5000
 #define RETRY_MS       1000
-#define QUICK_TRIES    2 /* at a high write rate a delay would lose the next byte */
+#define QUICK_TRIES    2 /* immediate retries, before a busy master overwrites its backlog */
 #define FREQUENT_TRIES 6
 #define RARE_RETRY_MS  30000
 #define EARLY_BYTES    ((size_t)64 * 1024 * 1024)
@@ -26,32 +26,32 @@
 struct conflict_tracker {
 	const struct write_set *set;
 	char marker[64];
-	void (*heard)(void *owner);
+	void (*on_update)(void *owner);
 	void *owner;
-	/* COMMAND */
+	/* State of the COMMAND request, whose reply shows which arguments are keys. */
 	struct resolver *resolver;
 	struct link *link;
 	struct key_rules *rules;
-	char rules_trouble[200];
-	/* The stream. */
+	char rules_error[200];
+	/* State of the new master's replication stream. */
 	struct key_changes *changes;
-	struct secure_pages early; /* bytes that came before the rules */
+	struct secure_pages early; /* stream bytes received before the reply to COMMAND */
 	size_t early_len;
 	struct tail *tail;
 	uint32_t master_id;
 	char replid[ID_BYTES];
 	int64_t next; /* offset of the next byte */
-	int failures; /* tails in a row that brought nothing */
+	int failures; /* consecutive connections that delivered no data */
 	int64_t retry_ms;
-	bool is_broken; /* for good */
-	char trouble[WITH_ADDRESSES(1, 200)];
-	size_t tracked; /* lost writes whose keys were passed to key_changes_track */
+	bool is_broken; /* tracking has failed permanently */
+	char error[WITH_ADDRESSES(1, 200)];
+	size_t tracked; /* number of lost writes whose keys were passed to key_changes_track */
 };
 
 static void notify(const struct conflict_tracker *f)
 {
-	if (f->heard)
-		f->heard(f->owner);
+	if (f->on_update)
+		f->on_update(f->owner);
 }
 
 static void close_tail(struct conflict_tracker *f)
@@ -63,7 +63,7 @@ static void close_tail(struct conflict_tracker *f)
 static void give_up(struct conflict_tracker *f, const char *why)
 {
 	f->is_broken = true;
-	text_format(f->trouble, sizeof(f->trouble), "%s", why);
+	text_format(f->error, sizeof(f->error), "%s", why);
 	close_tail(f);
 	secure_pages_free(&f->early);
 	f->early_len = 0;
@@ -83,7 +83,7 @@ static void feed(struct conflict_tracker *f, const char *data, size_t len)
 	}
 }
 
-/* --- which arguments are keys -------------------------------------------------------------------- */
+/* --- querying key positions with COMMAND ------------------------------------------------------ */
 
 static void use_rules(struct conflict_tracker *f)
 {
@@ -92,7 +92,7 @@ static void use_rules(struct conflict_tracker *f)
 		feed(f, f->early.data, f->early_len);
 	secure_pages_free(&f->early);
 	f->early_len = 0;
-	f->rules_trouble[0] = '\0';
+	f->rules_error[0] = '\0';
 }
 
 static void close_link(struct conflict_tracker *f)
@@ -117,8 +117,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	if (f->rules)
 		use_rules(f);
 	else
-		text_format(f->rules_trouble, sizeof(f->rules_trouble), "COMMAND failed: %s",
-			    error);
+		text_format(f->rules_error, sizeof(f->rules_error), "COMMAND failed: %s", error);
 	close_link(f);
 	notify(f);
 }
@@ -132,7 +131,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	if (state == LINK_UP)
 		link_ask_argv(l, 1, (const char *const[]){"COMMAND"}, 0);
 	else if (state >= LINK_FAILED)
-		text_format(f->rules_trouble, sizeof(f->rules_trouble), "%s",
+		text_format(f->rules_error, sizeof(f->rules_error), "%s",
 			    reason ? reason : "its connection was lost");
 }
 
@@ -158,13 +157,13 @@ static void query_rules(struct conflict_tracker *f)
 	if (f->rules || !master)
 		return;
 	close_link(f);
-	f->rules_trouble[0] = '\0';
+	f->rules_error[0] = '\0';
 	link_route_data_node(app->model, master, app->network->profiles, app->network->count,
 			     &config);
 	f->link = link_new(&config);
 }
 
-/* --- the stream ---------------------------------------------------------------------------------- */
+/* --- replication stream ----------------------------------------------------------------------- */
 
 static void open_tail(struct conflict_tracker *f);
 
@@ -173,7 +172,7 @@ static bool on_data(const char *data, size_t len, void *owner)
 	struct conflict_tracker *f = owner;
 
 	f->failures = 0;
-	f->trouble[0] = '\0';
+	f->error[0] = '\0';
 	f->next += (int64_t)len;
 	feed(f, data, len);
 	notify(f);
@@ -184,7 +183,8 @@ static void on_ended(const char *why, void *owner)
 {
 	struct conflict_tracker *f = owner;
 
-	text_format(f->trouble, sizeof(f->trouble), "%s", why); /* `why` belongs to the tail */
+	/* Copy `why` first, because close_tail frees it. */
+	text_format(f->error, sizeof(f->error), "%s", why);
 	close_tail(f);
 	f->retry_ms = clock_mono_ms() + (f->failures < FREQUENT_TRIES ? RETRY_MS : RARE_RETRY_MS);
 	if (f->failures < QUICK_TRIES)
@@ -192,26 +192,28 @@ static void on_ended(const char *why, void *owner)
 	notify(f);
 }
 
-/* The last poll may be older than the bytes that were read. The tail checks again. */
-static bool can_serve(struct conflict_tracker *f, const struct node *n, bool explains)
+/* True if n can continue the replication stream. The offset from n's last poll may be out of date,
+ * so the connection checks again. */
+static bool can_serve(struct conflict_tracker *f, const struct node *n, bool records_error)
 {
 	int64_t reached = n->info.master_repl_offset + 1;
-	char why[sizeof(f->trouble)];
+	char why[sizeof(f->error)];
 
 	if (tail_is_possible(n, f->replid, f->next < reached ? f->next : reached, why, sizeof(why)))
 		return true;
-	if (explains)
-		text_format(f->trouble, sizeof(f->trouble), "%s", why);
+	if (records_error)
+		text_format(f->error, sizeof(f->error), "%s", why);
 	return false;
 }
 
-/* Returns the master, or else a replica of it: it has the same bytes, may have a longer backlog, and does not count its
- * readers for min-replicas-to-write. NULL: no server can deliver the next byte. */
+/* Returns a server that can send the next byte of the stream, or NULL. Prefers the master. A
+ * replica is the fallback: it has the same stream, may have a larger backlog, and reading there
+ * does not affect min-replicas-to-write. */
 static const struct node *choose_source(struct conflict_tracker *f)
 {
 	const struct model *m = f->set->app->model;
 	const struct node *master = model_node(m, f->master_id);
-	const struct group *g = model_group(m, f->set->parting.group_id);
+	const struct group *g = model_group(m, f->set->divergence.group_id);
 
 	if (master && node_answers(master) && can_serve(f, master, true))
 		return master;
@@ -222,8 +224,8 @@ static const struct node *choose_source(struct conflict_tracker *f)
 		    can_serve(f, n, false))
 			return n;
 	}
-	if (f->trouble[0] == '\0')
-		text_format(f->trouble, sizeof(f->trouble), "it does not answer");
+	if (f->error[0] == '\0')
+		text_format(f->error, sizeof(f->error), "it does not answer");
 	return NULL;
 }
 
@@ -248,11 +250,12 @@ static void open_tail(struct conflict_tracker *f)
 	f->tail = tail_new(&config);
 }
 
-/* After another failover or a restart, the master continues the history under a new id, perhaps from an earlier offset. */
-static void follow_successor(struct conflict_tracker *f)
+/* Handles another failover or a restart, after which the stream continues under a new replication
+ * id, possibly from an earlier offset. */
+static void switch_to_new_master(struct conflict_tracker *f)
 {
 	const struct model *m = f->set->app->model;
-	const struct group *g = model_group(m, f->set->parting.group_id);
+	const struct group *g = model_group(m, f->set->divergence.group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
 	if (!master || !node_says_master(master) || master->info.second_repl_offset <= 0 ||
@@ -260,7 +263,7 @@ static void follow_successor(struct conflict_tracker *f)
 		return;
 	if (f->next > master->info.second_repl_offset) {
 		f->next = master->info.second_repl_offset;
-		if (f->changes && f->next >= f->set->parting.offset)
+		if (f->changes && f->next >= f->set->divergence.offset)
 			key_changes_rewind(f->changes);
 		else
 			give_up(f, "another failover has undone writes from before this one");
@@ -273,7 +276,8 @@ static void follow_successor(struct conflict_tracker *f)
 	query_rules(f);
 }
 
-/* Keeps the index from growing with a busy master's keys. Lost writes that arrive later count as unproven. */
+/* Limits memory use: adds the lost writes' keys to the index, then stops it from growing. Untracked
+ * keys of later lost writes cannot be checked for conflicts. */
 static void narrow_index(struct conflict_tracker *f)
 {
 	struct footprint footprint = {0};
@@ -298,23 +302,24 @@ void conflict_tracker_tick(struct conflict_tracker *f)
 		give_up(f, "some of the old master's writes are missing");
 		return;
 	}
-	follow_successor(f);
+	switch_to_new_master(f);
 	if (!f->tail && clock_mono_ms() >= f->retry_ms)
 		open_tail(f);
-	/* While the set is busy, a thread may be reading its writes. */
+	/* During a give-back (`busy`), another thread may be reading the write buffer. */
 	if (f->changes && key_changes_is_full(f->changes) && !f->set->busy)
 		narrow_index(f);
 }
 
-/* --- the interface ------------------------------------------------------------------------------- */
+/* --- public functions ------------------------------------------------------------------------- */
 
-void conflict_tracker_listen(struct conflict_tracker *f, void (*heard)(void *owner), void *owner)
+void conflict_tracker_listen(struct conflict_tracker *f, void (*on_update)(void *owner),
+			     void *owner)
 {
-	f->heard = heard;
+	f->on_update = on_update;
 	f->owner = owner;
-	if (!heard)
+	if (!on_update)
 		return;
-	if (f->rules_trouble[0])
+	if (f->rules_error[0])
 		query_rules(f);
 	if (!f->tail)
 		open_tail(f);
@@ -344,8 +349,8 @@ bool conflict_tracker_has_reached(const struct conflict_tracker *f, const char *
 const char *conflict_tracker_error(const struct conflict_tracker *f)
 {
 	if (!f->rules)
-		return f->rules_trouble[0] ? f->rules_trouble : NULL;
-	return f->tail || f->trouble[0] == '\0' ? NULL : f->trouble;
+		return f->rules_error[0] ? f->rules_error : NULL;
+	return f->tail || f->error[0] == '\0' ? NULL : f->error;
 }
 
 size_t conflict_tracker_bytes(const struct conflict_tracker *f)
@@ -358,13 +363,14 @@ struct conflict_tracker *conflict_tracker_new(const struct write_set *s)
 	struct conflict_tracker *f = mem_alloc(sizeof(*f));
 
 	f->set = s;
-	f->master_id = s->parting.new_id;
-	f->next = s->parting.offset;
+	f->master_id = s->divergence.new_id;
+	f->next = s->divergence.offset;
 	f->resolver = resolver_new(s->app->loop);
-	snprintf(f->replid, sizeof(f->replid), "%s", s->parting.new_replid);
-	/* Release 1.0 gave writes back one by one, under another name. Its transactions count as changes. */
+	snprintf(f->replid, sizeof(f->replid), "%s", s->divergence.new_replid);
+	/* Release 1.0 gave writes back one by one, under another name. Its transactions count as
+	 * changes. */
 	snprintf(f->marker, sizeof(f->marker),
-		 "redoubt:given:keys:%llx:", (unsigned long long)divergence_id(&s->parting));
+		 "redoubt:given:keys:%llx:", (unsigned long long)divergence_id(&s->divergence));
 	if (!secure_pages_reserve(&f->early, EARLY_BYTES))
 		give_up(f, "no memory left");
 	if (f->replid[0] == '\0')

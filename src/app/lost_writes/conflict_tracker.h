@@ -15,9 +15,10 @@ void conflict_tracker_free(struct conflict_tracker *f);
 void conflict_tracker_tick(struct conflict_tracker *f);
 size_t conflict_tracker_bytes(const struct conflict_tracker *f);
 
-/* Registers the callback `heard`, which runs when the tracker receives data or its stream ends.
+/* Registers the callback `on_update`, which runs when the tracker receives data or its stream ends.
  * NULL unregisters the callback. Registering one also retries a failed connection. */
-void conflict_tracker_listen(struct conflict_tracker *f, void (*heard)(void *owner), void *owner);
+void conflict_tracker_listen(struct conflict_tracker *f, void (*on_update)(void *owner),
+			     void *owner);
 
 /* Returns the name prefix of the marker key. Each transaction that gives lost writes back sets that
  * key, so that the transaction can be recognized in the replication stream. */

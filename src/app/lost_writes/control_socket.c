@@ -20,38 +20,37 @@
 #include "app/lost_writes/write_store.h"
 #include "io/net/local_socket.h"
 
-#define VISITORS_MAX 8
-#define WORDS_MAX    5
-#define ROWS_BYTES                                                                                 \
-	(64 * 1024) /* of the list of keys, added whenever the client has read the rest */
-#define IDLE_MS (6 * 60 * 1000)
-#define STEP_MS 1000
+#define CLIENTS_MAX      8
+#define REQUEST_ARGS_MAX 5
+#define ROWS_BYTES       (64 * 1024) /* chunk size for sending the key list */
+#define IDLE_MS          (6 * 60 * 1000)
+#define STEP_MS          1000
 
 enum request { REQUEST_GIVE, REQUEST_DISMISS, REQUEST_SAVE, REQUEST_PLAN };
 
-struct visitor {
+struct control_client {
 	enum request request;
 	bool is_listing;
-	size_t next_row; /* of the plan */
-	struct control_socket *door;
+	size_t next_row; /* next row of the plan to send */
+	struct control_socket *server;
 	int fd;
 	ev_io readable, writable;
 	struct buf in, out;
 	enum output_format format;
 	char name[NAME_BYTES];
-	uint32_t set_id;       /* the set that it gives back; 0: none */
-	enum give_stage stage; /* last one that it was told */
-	size_t told_given;
-	int64_t heard_ms, told_ms;
-	bool ends; /* closes when all is written */
+	uint32_t set_id;       /* id of the write set being given back; 0: none */
+	enum give_stage stage; /* the stage last reported to the client */
+	size_t reported_given;
+	int64_t active_ms, reported_ms;
+	bool is_closing; /* close the connection once `out` has been sent */
 };
 
 struct control_socket {
 	struct app *app;
 	int fd;
 	char path[4096];
-	ev_io guest;
-	struct visitor *visitors[VISITORS_MAX];
+	ev_io accept_watcher;
+	struct control_client *clients[CLIENTS_MAX];
 };
 
 bool control_socket_name_matches(const char *name)
@@ -62,69 +61,69 @@ bool control_socket_name_matches(const char *name)
 	       len > end_len && strcmp(name + len - end_len, CONTROL_SOCKET_SUFFIX) == 0;
 }
 
-/* --- answers ------------------------------------------------------------------------------------- */
+/* --- replies ---------------------------------------------------------------------------------- */
 
-static void say(struct visitor *v, enum control_line kind, const char *text)
+static void send_line(struct control_client *c, enum control_line kind, const char *text)
 {
-	buf_addch(&v->out, (char)kind);
-	buf_addstr(&v->out, text);
+	buf_addch(&c->out, (char)kind);
+	buf_addstr(&c->out, text);
 	if (text[0] == '\0' || text[strlen(text) - 1] != '\n')
-		buf_addch(&v->out, '\n');
-	ev_io_start(v->door->app->loop, &v->writable);
+		buf_addch(&c->out, '\n');
+	ev_io_start(c->server->app->loop, &c->writable);
 }
 
-static void say_line(struct visitor *v, struct run_line line)
+static void send_event(struct control_client *c, struct run_line line)
 {
-	const struct write_set *s = write_store_by_id(v->door->app->write_store, v->set_id);
+	const struct write_set *s = write_store_by_id(c->server->app->write_store, c->set_id);
 	const struct deployment *d =
-	    s ? model_deployment(v->door->app->model, s->parting.deployment_id) : NULL;
+	    s ? model_deployment(c->server->app->model, s->divergence.deployment_id) : NULL;
 	struct buf out = BUF_INIT;
 
 	line.mono_ms = clock_mono_ms();
-	line.subject = v->name;
+	line.subject = c->name;
 	line.deployment = d ? d->name : "";
 	if (!line.addr)
 		line.addr = "";
-	run_line_format(&line, v->format, &out);
-	say(v, CONTROL_PRINT, buf_str(&out));
+	run_line_format(&line, c->format, &out);
+	send_line(c, CONTROL_PRINT, buf_str(&out));
 	buf_free(&out);
 }
 
-static void end(struct visitor *v, int status, const char *why)
+static void finish_request(struct control_client *c, int status, const char *why)
 {
 	char number[16];
 
-	say_line(v, (struct run_line){.event = RUN_END, .detail = why, .status = status});
+	send_event(c, (struct run_line){.event = RUN_END, .detail = why, .status = status});
 	snprintf(number, sizeof(number), "%d", status);
-	say(v, CONTROL_END, number);
-	v->set_id = 0;
-	v->ends = true;
+	send_line(c, CONTROL_END, number);
+	c->set_id = 0;
+	c->is_closing = true;
 }
 
-/* --- giving back --------------------------------------------------------------------------------- */
+/* --- giving back ------------------------------------------------------------------------------ */
 
-static struct give_back *giving(const struct visitor *v)
+static struct give_back *give_back_of(const struct control_client *c)
 {
-	struct give_back *g = v->door->app->give_back;
+	struct give_back *g = c->server->app->give_back;
 
-	return g && v->set_id != 0 && g->set_id == v->set_id ? g : NULL;
+	return g && c->set_id != 0 && g->set_id == c->set_id ? g : NULL;
 }
 
-static void ask(struct visitor *v, const struct give_back *g)
+static void send_confirmation(struct control_client *c, const struct give_back *g)
 {
 	struct sheet *s = mem_alloc(sizeof(*s));
 	char line[SENTENCE_BYTES];
 
-	give_back_fill_dialog(v->door->app, s);
+	give_back_fill_dialog(c->server->app, s);
 	give_back_add_keys(g, s);
-	say(v, CONTROL_DIALOG, s->title);
+	send_line(c, CONTROL_DIALOG, s->title);
 	for (size_t i = 0; i < s->line_count; i++) {
 		text_format(line, sizeof(line), "%-2s %-13s %s",
 			    s->lines[i].health >= HEALTH_WARNING ? "!" : "", s->lines[i].label,
 			    s->lines[i].text);
-		say(v, CONTROL_DIALOG, line);
+		send_line(c, CONTROL_DIALOG, line);
 	}
-	say(v, CONTROL_PROMPT, g->name);
+	send_line(c, CONTROL_PROMPT, g->name);
 	mem_wipe_free(s, sizeof(*s));
 }
 
@@ -137,13 +136,13 @@ static int status_of(const struct give_back *g)
 	return g->given > 0 ? EXIT_PARTLY : EXIT_UNCHANGED;
 }
 
-static void conclude(struct visitor *v, const struct give_back *g)
+static void send_result(struct control_client *c, const struct give_back *g)
 {
 	struct buf text = BUF_INIT;
 
 	if (g->stage != GIVE_PLANNED)
 		buf_addstr(&text, buf_str(&g->outcome));
-	else if (v->request == REQUEST_PLAN)
+	else if (c->request == REQUEST_PLAN)
 		buf_addf(&text,
 			 "dry run: %zu writes would be given back, %zu left for the operator",
 			 g->planned, give_back_remaining(g));
@@ -152,267 +151,273 @@ static void conclude(struct visitor *v, const struct give_back *g)
 			   "none of the writes can be given back; --save writes them to a file");
 	if (g->plan && g->plan->totals.left_keys[REASON_UNPROVEN] > 0 && g->unproven[0])
 		buf_addf(&text, " (the new master's changes are not known: %s)", g->unproven);
-	end(v, status_of(g), buf_str(&text));
-	give_back_close(v->door->app); /* the give-back was opened for this visitor */
+	finish_request(c, status_of(g), buf_str(&text));
+	give_back_close(c->server->app);
 	buf_free(&text);
 }
 
-/* A dry run lists every key, any other run those that were neither applied nor saved for loading. */
-static bool is_listed(const struct visitor *v, const struct give_back *g, size_t row)
+/* True if this key is printed. A dry run prints every key. Other runs print the keys that were
+ * neither applied nor saved as safe to load. */
+static bool is_listed(const struct control_client *c, const struct give_back *g, size_t row)
 {
 	enum plan_action action = plan_row_at(g->plan, row).action;
 
-	return v->request == REQUEST_PLAN || action == PLAN_LEAVE ||
-	       (action == PLAN_GIVE && g->stage != GIVE_DONE && v->request == REQUEST_GIVE);
+	return c->request == REQUEST_PLAN || action == PLAN_LEAVE ||
+	       (action == PLAN_GIVE && g->stage != GIVE_DONE && c->request == REQUEST_GIVE);
 }
 
-static void list_keys(struct visitor *v, const struct give_back *g)
+static void list_keys(struct control_client *c, const struct give_back *g)
 {
 	struct buf line = BUF_INIT;
 
-	v->is_listing = true;
-	for (; g->plan && v->next_row < g->plan->row_count && v->out.len < ROWS_BYTES;
-	     v->next_row++) {
-		if (!is_listed(v, g, v->next_row))
+	c->is_listing = true;
+	for (; g->plan && c->next_row < g->plan->row_count && c->out.len < ROWS_BYTES;
+	     c->next_row++) {
+		if (!is_listed(c, g, c->next_row))
 			continue;
 		buf_reset(&line);
-		give_back_format_row(g, v->next_row, v->format, &line);
-		say(v, CONTROL_PRINT, line.data);
+		give_back_format_row(g, c->next_row, c->format, &line);
+		send_line(c, CONTROL_PRINT, line.data);
 	}
 	mem_wipe_free(line.data, line.cap);
-	if (!g->plan || v->next_row == g->plan->row_count)
-		conclude(v, g);
+	if (!g->plan || c->next_row == g->plan->row_count)
+		send_result(c, g);
 }
 
-static void offer(struct visitor *v, const struct give_back *g)
+static void present_plan(struct control_client *c, const struct give_back *g)
 {
-	if (v->request == REQUEST_PLAN || (v->request == REQUEST_GIVE && g->planned == 0)) {
-		list_keys(v, g);
+	if (c->request == REQUEST_PLAN || (c->request == REQUEST_GIVE && g->planned == 0)) {
+		list_keys(c, g);
 		return;
 	}
-	give_back_choose(v->door->app, v->request == REQUEST_SAVE ? GIVE_TO_FILE : GIVE_TO_MASTER);
-	ask(v, g);
+	give_back_choose(c->server->app,
+			 c->request == REQUEST_SAVE ? GIVE_TO_FILE : GIVE_TO_MASTER);
+	send_confirmation(c, g);
 }
 
-static void tell_progress(struct visitor *v, const struct give_back *g)
+static void report_progress(struct control_client *c, const struct give_back *g)
 {
 	int64_t now_ms = clock_mono_ms();
 	char text[100];
 
-	if (g->given == v->told_given || now_ms - v->told_ms < STEP_MS)
+	if (g->given == c->reported_given || now_ms - c->reported_ms < STEP_MS)
 		return;
-	v->told_given = g->given;
-	v->told_ms = v->heard_ms = now_ms;
+	c->reported_given = g->given;
+	c->reported_ms = c->active_ms = now_ms;
 	text_format(text, sizeof(text), "%zu of %zu writes given back", g->given, g->planned);
-	say_line(v, (struct run_line){.event = RUN_STEP, .detail = text});
+	send_event(c, (struct run_line){.event = RUN_STEP, .detail = text});
 }
 
-static void follow(struct visitor *v)
+static void update_client(struct control_client *c)
 {
-	const struct give_back *g = giving(v);
-	enum give_stage before = v->stage;
+	const struct give_back *g = give_back_of(c);
+	enum give_stage before = c->stage;
 
-	if (v->set_id == 0 || v->ends)
+	if (c->set_id == 0 || c->is_closing)
 		return;
 	if (!g) {
-		end(v, EXIT_UNKNOWN, "another redoubt is handling these writes");
+		finish_request(c, EXIT_UNKNOWN, "another redoubt is handling these writes");
 		return;
 	}
-	v->stage = g->stage;
+	c->stage = g->stage;
 	if (g->stage == GIVE_RUNS)
-		tell_progress(v, g);
+		report_progress(c, g);
 	else if (g->stage == GIVE_PLANNED && before != GIVE_PLANNED)
-		offer(v, g);
-	else if (v->is_listing || (g->stage != GIVE_CHECKING && g->stage != GIVE_PLANNED))
-		list_keys(v, g);
+		present_plan(c, g);
+	else if (c->is_listing || (g->stage != GIVE_CHECKING && g->stage != GIVE_PLANNED))
+		list_keys(c, g);
 }
 
-/* Opens the give-back; or, if no redoubt has the writes any more, has the visitor dismiss their loss. */
-static void give(struct visitor *v, enum request request, const char *const *words)
+/* Opens a give-back for the client's request. Dismissing is allowed only if no redoubt process
+ * stores the writes any more. */
+static void open_give_back(struct control_client *c, enum request request, const char *const *args)
 {
-	const char *name = words[2], *target = words[3];
+	const char *name = args[2], *target = args[3];
 	bool dismisses = request == REQUEST_DISMISS;
-	struct app *app = v->door->app;
+	struct app *app = c->server->app;
 	const struct write_set *s = write_list_find(app, name, target);
 	char why[SENTENCE_BYTES];
 
-	text_format(v->name, sizeof(v->name), "%s", name);
+	text_format(c->name, sizeof(c->name), "%s", name);
 	if (!s || (s->kept != NULL) == dismisses || (dismisses && s->facts.writes > 0)) {
-		say(v, CONTROL_END, "-1"); /* not here, but another redoubt may have them */
-		v->ends = true;
+		send_line(c, CONTROL_END,
+			  "-1"); /* not found; another redoubt may have the writes */
+		c->is_closing = true;
 	} else if ((request == REQUEST_GIVE || dismisses) &&
-		   app_is_read_only(app, s->parting.deployment_id)) {
-		end(v, EXIT_REFUSED, "read-only: nothing can be given back");
+		   app_is_read_only(app, s->divergence.deployment_id)) {
+		finish_request(c, EXIT_REFUSED, "read-only: nothing can be given back");
 	} else if (app->give_back) {
-		end(v, EXIT_REFUSED, "somebody else is deciding about kept writes right now");
+		finish_request(c, EXIT_REFUSED,
+			       "somebody else is deciding about kept writes right now");
 	} else if (!give_back_open(app, s, why, sizeof(why))) {
-		end(v, EXIT_REFUSED, why);
+		finish_request(c, EXIT_REFUSED, why);
 	} else {
-		if (words[4][0] == '/')
-			app->give_back->directory = mem_strdup(words[4]);
-		v->request = request;
-		v->set_id = s->id;
-		v->stage = GIVE_CHECKING;
-		follow(v);
+		if (args[4][0] == '/')
+			app->give_back->directory = mem_strdup(args[4]);
+		c->request = request;
+		c->set_id = s->id;
+		c->stage = GIVE_CHECKING;
+		update_client(c);
 	}
 }
 
-/* --- requests ------------------------------------------------------------------------------------ */
+/* --- requests --------------------------------------------------------------------------------- */
 
-static void say_lines(struct visitor *v, const struct buf *out)
+static void send_listing(struct control_client *c, const struct buf *out)
 {
 	for (const char *at = buf_str(out); *at; at += strcspn(at, "\n") + 1) {
 		char *line = mem_strdup(at);
 
 		line[strcspn(line, "\n")] = '\0';
-		say(v, CONTROL_PRINT, line);
+		send_line(c, CONTROL_PRINT, line);
 		free(line);
 	}
-	say(v, CONTROL_END, "0");
-	v->ends = true;
+	send_line(c, CONTROL_END, "0");
+	c->is_closing = true;
 }
 
-static void list(struct visitor *v, const char *target)
+static void handle_list(struct control_client *c, const char *target)
 {
 	struct buf out = BUF_INIT;
 
-	write_list_format(v->door->app, target, v->format, &out);
-	say_lines(v, &out);
+	write_list_format(c->server->app, target, c->format, &out);
+	send_listing(c, &out);
 	buf_free(&out);
 }
 
-static void tell_neighbour(struct visitor *v)
+static void handle_peer_request(struct control_client *c)
 {
 	struct buf out = BUF_INIT;
 
-	write_list_for_peer(v->door->app, &out);
-	say_lines(v, &out);
+	write_list_for_peer(c->server->app, &out);
+	send_listing(c, &out);
 	buf_free(&out);
 }
 
-static void take_request(struct visitor *v, char *line)
+static void handle_request(struct control_client *c, char *line)
 {
-	const char *words[WORDS_MAX] = {"", "", "", "", ""};
+	const char *args[REQUEST_ARGS_MAX] = {"", "", "", "", ""};
 	char *rest = line;
 
-	for (size_t i = 0; i < WORDS_MAX && rest; i++)
-		words[i] = i + 1 < WORDS_MAX ? strsep(&rest, "\t") : rest;
-	if (strcmp(words[0], "yes") == 0 && giving(v) && v->stage == GIVE_PLANNED &&
-	    !v->is_listing) {
-		if (!give_back_start(v->door->app)) {
-			end(v, EXIT_REFUSED, buf_str(&giving(v)->outcome));
-			give_back_close(v->door->app);
+	for (size_t i = 0; i < REQUEST_ARGS_MAX && rest; i++)
+		args[i] = i + 1 < REQUEST_ARGS_MAX ? strsep(&rest, "\t") : rest;
+	if (strcmp(args[0], "yes") == 0 && give_back_of(c) && c->stage == GIVE_PLANNED &&
+	    !c->is_listing) {
+		if (!give_back_start(c->server->app)) {
+			finish_request(c, EXIT_REFUSED, buf_str(&give_back_of(c)->outcome));
+			give_back_close(c->server->app);
 		}
-	} else if (strcmp(words[0], "stop") == 0 && giving(v)) {
-		give_back_stop(v->door->app);
-	} else if (v->set_id == 0) {
-		v->format = strcmp(words[1], "json") == 0 ? FORMAT_JSON : FORMAT_TEXT;
-		if (strcmp(words[0], "list") == 0)
-			list(v, words[2]);
-		else if (strcmp(words[0], "known") == 0)
-			tell_neighbour(v);
-		else if (strcmp(words[0], "give") == 0)
-			give(v, REQUEST_GIVE, words);
-		else if (strcmp(words[0], "save") == 0)
-			give(v, REQUEST_SAVE, words);
-		else if (strcmp(words[0], "plan") == 0)
-			give(v, REQUEST_PLAN, words);
-		else if (strcmp(words[0], "dismiss") == 0)
-			give(v, REQUEST_DISMISS, words);
+	} else if (strcmp(args[0], "stop") == 0 && give_back_of(c)) {
+		give_back_stop(c->server->app);
+	} else if (c->set_id == 0) {
+		c->format = strcmp(args[1], "json") == 0 ? FORMAT_JSON : FORMAT_TEXT;
+		if (strcmp(args[0], "list") == 0)
+			handle_list(c, args[2]);
+		else if (strcmp(args[0], "known") == 0)
+			handle_peer_request(c);
+		else if (strcmp(args[0], "give") == 0)
+			open_give_back(c, REQUEST_GIVE, args);
+		else if (strcmp(args[0], "save") == 0)
+			open_give_back(c, REQUEST_SAVE, args);
+		else if (strcmp(args[0], "plan") == 0)
+			open_give_back(c, REQUEST_PLAN, args);
+		else if (strcmp(args[0], "dismiss") == 0)
+			open_give_back(c, REQUEST_DISMISS, args);
 		else
-			say(v, CONTROL_END, "64"); /* EX_USAGE of sysexits.h */
-		v->ends |= v->set_id == 0;
+			send_line(c, CONTROL_END, "64"); /* EX_USAGE of sysexits.h */
+		c->is_closing |= c->set_id == 0;
 	}
 }
 
-/* --- connections --------------------------------------------------------------------------------- */
+/* --- connections ------------------------------------------------------------------------------ */
 
-static void send_away(struct visitor *v)
+static void close_client(struct control_client *c)
 {
-	struct app *app = v->door->app;
+	struct app *app = c->server->app;
 
-	for (size_t i = 0; i < VISITORS_MAX; i++)
-		if (v->door->visitors[i] == v)
-			v->door->visitors[i] = NULL;
-	if (giving(v)) {
+	for (size_t i = 0; i < CLIENTS_MAX; i++)
+		if (c->server->clients[i] == c)
+			c->server->clients[i] = NULL;
+	if (give_back_of(c)) {
 		give_back_stop(app);
 		give_back_close(app);
 	}
-	ev_io_stop(app->loop, &v->readable);
-	ev_io_stop(app->loop, &v->writable);
-	close(v->fd);
-	mem_wipe_free(v->in.data, v->in.cap);
-	mem_wipe_free(v->out.data, v->out.cap);
-	free(v);
+	ev_io_stop(app->loop, &c->readable);
+	ev_io_stop(app->loop, &c->writable);
+	close(c->fd);
+	mem_wipe_free(c->in.data, c->in.cap);
+	mem_wipe_free(c->out.data, c->out.cap);
+	free(c);
 }
 
 static void on_writable(struct ev_loop *loop, ev_io *w, int events)
 {
-	struct visitor *v = w->data;
-	ssize_t put = write(v->fd, v->out.data, v->out.len);
-	bool has_failed = put < 0 && errno != EAGAIN && errno != EINTR;
+	struct control_client *c = w->data;
+	ssize_t written = write(c->fd, c->out.data, c->out.len);
+	bool has_failed = written < 0 && errno != EAGAIN && errno != EINTR;
 
 	(void)events;
-	if (put > 0) {
-		buf_consume(&v->out, (size_t)put);
-		v->heard_ms = clock_mono_ms();
+	if (written > 0) {
+		buf_consume(&c->out, (size_t)written);
+		c->active_ms = clock_mono_ms();
 	}
-	if (v->out.len == 0 && v->is_listing)
-		follow(v);
-	if (v->out.len == 0)
+	if (c->out.len == 0 && c->is_listing)
+		update_client(c);
+	if (c->out.len == 0)
 		ev_io_stop(loop, w);
-	if (has_failed || (v->out.len == 0 && v->ends))
-		send_away(v);
+	if (has_failed || (c->out.len == 0 && c->is_closing))
+		close_client(c);
 }
 
 static void on_readable(struct ev_loop *loop, ev_io *w, int events)
 {
-	struct visitor *v = w->data;
+	struct control_client *c = w->data;
 	char data[CONTROL_SOCKET_LINE_BYTES], *end;
-	ssize_t got = read(v->fd, data, sizeof(data));
+	ssize_t got = read(c->fd, data, sizeof(data));
 
 	(void)loop;
 	(void)events;
 	if (got < 0 && (errno == EAGAIN || errno == EINTR))
 		return;
 	if (got > 0)
-		buf_add(&v->in, data, (size_t)got);
-	if (got <= 0 || v->in.len > CONTROL_SOCKET_LINE_BYTES) {
-		send_away(v);
+		buf_add(&c->in, data, (size_t)got);
+	if (got <= 0 || c->in.len > CONTROL_SOCKET_LINE_BYTES) {
+		close_client(c);
 		return;
 	}
-	v->heard_ms = clock_mono_ms();
-	while (!v->ends && (end = memchr(v->in.data, '\n', v->in.len))) {
+	c->active_ms = clock_mono_ms();
+	while (!c->is_closing && (end = memchr(c->in.data, '\n', c->in.len))) {
 		*end = '\0';
-		take_request(v, v->in.data);
-		buf_consume(&v->in, (size_t)(end - v->in.data) + 1);
+		handle_request(c, c->in.data);
+		buf_consume(&c->in, (size_t)(end - c->in.data) + 1);
 	}
 }
 
-static void on_guest(struct ev_loop *loop, ev_io *w, int events)
+static void on_accept(struct ev_loop *loop, ev_io *w, int events)
 {
 	struct control_socket *d = w->data;
 	int fd = local_socket_accept(d->fd);
-	size_t place = 0;
+	size_t slot = 0;
 
 	(void)events;
-	/* Without a free descriptor the connection stays in the queue, and the socket readable. The next tick tries again. */
+	/* If file descriptors run out, the socket stays readable. Pause until the next tick to
+	 * avoid a busy loop. */
 	if (fd < 0)
 		ev_io_stop(loop, w);
-	while (place < VISITORS_MAX && d->visitors[place])
-		place++;
-	if (fd >= 0 && place == VISITORS_MAX)
+	while (slot < CLIENTS_MAX && d->clients[slot])
+		slot++;
+	if (fd >= 0 && slot == CLIENTS_MAX)
 		close(fd);
-	if (fd < 0 || place == VISITORS_MAX)
+	if (fd < 0 || slot == CLIENTS_MAX)
 		return;
-	struct visitor *v = d->visitors[place] = mem_alloc(sizeof(*v));
-	v->door = d;
-	v->fd = fd;
-	v->heard_ms = clock_mono_ms();
-	ev_io_init(&v->readable, on_readable, fd, EV_READ);
-	ev_io_init(&v->writable, on_writable, fd, EV_WRITE);
-	v->readable.data = v->writable.data = v;
-	ev_io_start(loop, &v->readable);
+	struct control_client *c = d->clients[slot] = mem_alloc(sizeof(*c));
+	c->server = d;
+	c->fd = fd;
+	c->active_ms = clock_mono_ms();
+	ev_io_init(&c->readable, on_readable, fd, EV_READ);
+	ev_io_init(&c->writable, on_writable, fd, EV_WRITE);
+	c->readable.data = c->writable.data = c;
+	ev_io_start(loop, &c->readable);
 }
 
 void control_socket_tick(struct control_socket *d)
@@ -420,29 +425,29 @@ void control_socket_tick(struct control_socket *d)
 	int64_t now_ms = clock_mono_ms();
 
 	if (d)
-		ev_io_start(d->app->loop, &d->guest);
-	for (size_t i = 0; d && i < VISITORS_MAX; i++) {
-		struct visitor *v = d->visitors[i];
+		ev_io_start(d->app->loop, &d->accept_watcher);
+	for (size_t i = 0; d && i < CLIENTS_MAX; i++) {
+		struct control_client *c = d->clients[i];
 
-		if (v)
-			follow(v);
-		if (v && now_ms - v->heard_ms > IDLE_MS)
-			send_away(v);
+		if (c)
+			update_client(c);
+		if (c && now_ms - c->active_ms > IDLE_MS)
+			close_client(c);
 	}
 }
 
-/* --- life ---------------------------------------------------------------------------------------- */
+/* --- setup and cleanup ------------------------------------------------------------------------ */
 
 struct control_socket *control_socket_new(struct app *app, struct buf *err)
 {
 	struct control_socket *d = mem_alloc(sizeof(*d));
-	char folder[sizeof(d->path) - 40];
+	char directory[sizeof(d->path) - 40];
 
 	d->app = app;
 	d->fd = -1;
-	if (local_socket_dir(folder, sizeof(folder), err)) {
+	if (local_socket_dir(directory, sizeof(directory), err)) {
 		snprintf(d->path, sizeof(d->path),
-			 "%s/" CONTROL_SOCKET_PREFIX "%ld" CONTROL_SOCKET_SUFFIX, folder,
+			 "%s/" CONTROL_SOCKET_PREFIX "%ld" CONTROL_SOCKET_SUFFIX, directory,
 			 (long)getpid());
 		d->fd = local_socket_listen(d->path, err);
 	}
@@ -450,9 +455,9 @@ struct control_socket *control_socket_new(struct app *app, struct buf *err)
 		free(d);
 		return NULL;
 	}
-	ev_io_init(&d->guest, on_guest, d->fd, EV_READ);
-	d->guest.data = d;
-	ev_io_start(app->loop, &d->guest);
+	ev_io_init(&d->accept_watcher, on_accept, d->fd, EV_READ);
+	d->accept_watcher.data = d;
+	ev_io_start(app->loop, &d->accept_watcher);
 	return d;
 }
 
@@ -460,10 +465,10 @@ void control_socket_free(struct control_socket *d)
 {
 	if (!d)
 		return;
-	for (size_t i = 0; i < VISITORS_MAX; i++)
-		if (d->visitors[i])
-			send_away(d->visitors[i]);
-	ev_io_stop(d->app->loop, &d->guest);
+	for (size_t i = 0; i < CLIENTS_MAX; i++)
+		if (d->clients[i])
+			close_client(d->clients[i]);
+	ev_io_stop(d->app->loop, &d->accept_watcher);
 	close(d->fd);
 	unlink(d->path);
 	free(d);

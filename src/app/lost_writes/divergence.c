@@ -12,13 +12,13 @@
 #include "model/sentinel/reconcile.h"
 #include "model/sentinel/unlisted.h"
 
-struct finding {
+struct search {
 	const struct model *m;
 	void (*found)(const struct divergence *p, void *owner);
 	void *owner;
 };
 
-/* FNV-1a, in as many bits as a number in JSON has for everybody. */
+/* FNV-1a, truncated to 52 bits so that every JSON parser reads the number exactly. */
 int64_t divergence_id(const struct divergence *p)
 {
 	uint64_t hash = 14695981039346656037u;
@@ -49,8 +49,9 @@ bool divergence_master_is_away(const struct node *old, const char *replid)
 	       strcmp(old->info.replid, replid) == 0;
 }
 
-/* Returns the first byte that a promoted server wrote itself, if it continued the other one's history; else 0. A promotion
- * keeps the id of the history before it, with that offset: replication.c:shiftReplicationId. */
+/* Returns the offset at which `promoted` branched off the replication stream of `other`, or 0 if it
+ * did not. A promotion stores the previous replication id and this offset
+ * (replication.c:shiftReplicationId). */
 static int64_t first_own_byte(const struct node *promoted, const struct node *other)
 {
 	const struct info_facts *a = &promoted->info;
@@ -61,18 +62,20 @@ static int64_t first_own_byte(const struct node *promoted, const struct node *ot
 		   : 0;
 }
 
-static void look_at(const struct finding *f, const struct group *g, const struct node *old,
-		    const struct node *new)
+static void check_pair(const struct search *f, const struct group *g, const struct node *old,
+		       const struct node *new)
 {
 	int64_t offset = first_own_byte(new, old);
 	struct divergence p = {g->deployment_id, g->id, old->id, new->id, .offset = offset};
 
-	/* The master that the Sentinels name may be the older one of the two. */
+	/* Try the reverse, too: `old` may have been promoted while the Sentinels kept `new` as
+	 * master. */
 	if (offset == 0)
 		p.offset = first_own_byte(old, new);
 	if (p.offset == 0)
 		return;
-	/* In a graceful switchover, the old master's last INFO is only out of date. */
+	/* Ignore a graceful switchover, where only an outdated INFO still shows `old` as a
+	 * master. */
 	if (divergence_last_offset(old) < p.offset && old->info_at_ms <= new->role_ms &&
 	    !divergence_master_is_away(old, old->info.replid))
 		return;
@@ -81,10 +84,10 @@ static void look_at(const struct finding *f, const struct group *g, const struct
 	f->found(&p, f->owner);
 }
 
-/* --- sets that Sentinels watch, and plain ones ---------------------------------------------------- */
+/* --- Sentinel and standalone replication ------------------------------------------------------ */
 
-/* Returns a replica that was promoted, but that the Sentinels do not name as master yet. Until they do, the old master
- * does not count as a second one. */
+/* Returns a replica that was promoted, but that the Sentinels do not report as master yet.
+ * stray_master_of does not detect the two masters in this phase. */
 static const struct node *promoted_in(const struct model *m, const struct group *g)
 {
 	for (size_t i = 0; i < g->member_count; i++) {
@@ -96,7 +99,8 @@ static const struct node *promoted_in(const struct model *m, const struct group 
 	return NULL;
 }
 
-/* True if n is the master that replaced the old one, and no copy that was promoted while the old one still answered. */
+/* True if n has replaced `old` as master. A standalone replica that was detached while `old` still
+ * responded does not count. */
 static bool has_replaced(const struct model *m, const struct node *n, const struct node *old)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -110,7 +114,8 @@ static bool has_replaced(const struct model *m, const struct node *n, const stru
 	return n->role_ms >= old->info_at_ms || old->upstream_id == n->id;
 }
 
-static const struct node *heir_of(const struct model *m, const struct node *old, const char *replid)
+static const struct node *successor_of_master(const struct model *m, const struct node *old,
+					      const char *replid)
 {
 	const struct node *n;
 	size_t cursor = 0;
@@ -132,7 +137,7 @@ bool divergence_of_gone_master(const struct model *m, uint32_t old_id, const cha
 	if (!old || (old->link.cause != LINK_CAUSE_REFUSED && old->info.role == ROLE_MASTER &&
 		     strcmp(old->info.replid, replid) == 0))
 		return false;
-	new = heir_of(m, old, replid);
+	new = successor_of_master(m, old, replid);
 	if (!new)
 		return false;
 	*out = (struct divergence){old->deployment_id, new->group_id, old->id, new->id,
@@ -142,15 +147,15 @@ bool divergence_of_gone_master(const struct model *m, uint32_t old_id, const cha
 	return true;
 }
 
-static void look_for_away(const struct finding *f, const struct deployment *d)
+static void check_unreachable_masters(const struct search *f, const struct deployment *d)
 {
-	const struct node *n, *heir;
+	const struct node *n, *successor;
 	size_t cursor = 0;
 
 	while ((n = model_next_member(f->m, d->id, &cursor)))
 		if (divergence_master_is_away(n, n->info.replid) &&
-		    (heir = heir_of(f->m, n, n->info.replid)))
-			look_at(f, model_group(f->m, heir->group_id), n, heir);
+		    (successor = successor_of_master(f->m, n, n->info.replid)))
+			check_pair(f, model_group(f->m, successor->group_id), n, successor);
 }
 
 bool divergence_settle(const struct model *m, struct divergence *p)
@@ -165,7 +170,8 @@ bool divergence_settle(const struct model *m, struct divergence *p)
 		return false;
 	p->is_tentative = false;
 	p->new_id = master->id;
-	/* Conflicts can be tracked only in a stream that has the same history up to the offset. */
+	/* Conflicts can be tracked only if the new master shares the replication history up to
+	 * p->offset. */
 	if (strcmp(master->info.replid, p->shared_replid) == 0 ||
 	    (strcmp(master->info.replid2, p->shared_replid) == 0 &&
 	     master->info.second_repl_offset >= p->offset))
@@ -173,7 +179,7 @@ bool divergence_settle(const struct model *m, struct divergence *p)
 	return true;
 }
 
-/* Returns a master that was promoted without the Sentinels, and whose own master is gone. */
+/* Returns a node that was promoted manually, bypassing the Sentinels, while its master was down. */
 static const struct node *manually_promoted(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id), *n;
@@ -189,8 +195,9 @@ static const struct node *manually_promoted(const struct model *m, const struct 
 		   : NULL;
 }
 
-/* Sentinels may demote it within a second of their master's return, so reading starts before. */
-static void look_at_manual_promotion(const struct finding *f, const struct group *g)
+/* Reports a manually promoted node early, so that its writes are read in time. Sentinels may demote
+ * the node within a second of the original master's return. */
+static void check_manual_promotion(const struct search *f, const struct group *g)
 {
 	const struct node *n = manually_promoted(f->m, g);
 	struct divergence p = {g->deployment_id, g->id, .new_id = g->master_id,
@@ -205,86 +212,93 @@ static void look_at_manual_promotion(const struct finding *f, const struct group
 	f->found(&p, f->owner);
 }
 
-static void look_at_set(const struct finding *f, const struct group *g)
+static void check_group(const struct search *f, const struct group *g)
 {
 	const struct node *master = model_node(f->m, g->master_id), *promoted;
 	struct stray_master stray;
 
-	look_at_manual_promotion(f, g);
+	check_manual_promotion(f, g);
 	if (stray_master_of(f->m, g, &stray)) {
-		look_at(f, g, model_node(f->m, stray.node_id), model_node(f->m, stray.master_id));
+		check_pair(f, g, model_node(f->m, stray.node_id),
+			   model_node(f->m, stray.master_id));
 		return;
 	}
 	promoted = master && node_says_master(master) ? promoted_in(f->m, g) : NULL;
 	if (promoted && first_own_byte(promoted, master) > 0)
-		look_at(f, g, master, promoted);
+		check_pair(f, g, master, promoted);
 }
 
-/* --- clusters ------------------------------------------------------------------------------------- */
+/* --- clusters --------------------------------------------------------------------------------- */
 
-static int compare(const void *a, const void *b)
+static int compare_by_replid2(const void *a, const void *b)
 {
 	const struct node *const *one = a, *const *other = b;
 
 	return strcmp((*one)->info.replid2, (*other)->info.replid2);
 }
 
-static int compare_with(const void *replid, const void *item)
+static int compare_with_replid2(const void *replid, const void *item)
 {
 	const struct node *const *n = item;
 
 	return strcmp(replid, (*n)->info.replid2);
 }
 
-/* CLUSTER RESET makes a replica an empty master that continues the history, too. Later it may get slots of its own. */
-static bool has_only_left(const struct node *heir, const struct node *old)
+/* True if `successor` merely left the shard, and did not replace `old`. CLUSTER RESET also turns a
+ * replica into a master, which is empty and may get other slots later. */
+static bool has_left_shard(const struct node *successor, const struct node *old)
 {
-	if (!node_has_slots(heir))
-		return heir->was_reset || heir->info.keys == 0;
-	return node_has_slots(old) && !member_has_slot(heir->member, old->member->slots[0].first) &&
-	       !member_has_slot(old->member, heir->member->slots[0].first);
+	if (!node_has_slots(successor))
+		return successor->was_reset || successor->info.keys == 0;
+	return node_has_slots(old) &&
+	       !member_has_slot(successor->member, old->member->slots[0].first) &&
+	       !member_has_slot(old->member, successor->member->slots[0].first);
 }
 
-/* Apart from a reset, a cluster's replica becomes a master only by taking the slots of its own master. So whichever master continued another
- * one's history has replaced it, even if the nodes see the two in different shards by now. */
-static void look_at_cluster(const struct finding *f, const struct deployment *d)
+/* Finds replaced cluster masters by replication id, because the old and the new master may be
+ * listed in different shards by now. Apart from CLUSTER RESET, a replica becomes a master only by
+ * replacing its own master. */
+static void check_cluster(const struct search *f, const struct deployment *d)
 {
-	const struct node **heirs = mem_alloc((d->member_count + 1) * sizeof(const struct node *));
+	const struct node **successors =
+	    mem_alloc((d->member_count + 1) * sizeof(const struct node *));
 	const struct node *n;
 	size_t cursor = 0, count = 0;
 
 	while ((n = model_next_member(f->m, d->id, &cursor)))
 		if (node_says_master(n) && replid_is_set(n->info.replid2))
-			heirs[count++] = n;
-	qsort(heirs, count, sizeof(const struct node *), compare);
+			successors[count++] = n;
+	qsort(successors, count, sizeof(const struct node *), compare_by_replid2);
 	for (cursor = 0; count > 0 && (n = model_next_member(f->m, d->id, &cursor));) {
-		const struct node *const *heir;
+		const struct node *const *successor;
 		const struct group *g;
 
 		if (!node_says_master(n) && !divergence_master_is_away(n, n->info.replid))
 			continue;
-		heir = bsearch(n->info.replid, heirs, count, sizeof(const struct node *),
-			       compare_with);
-		g = heir && !has_only_left(*heir, n) ? model_group(f->m, (*heir)->group_id) : NULL;
+		successor = bsearch(n->info.replid, successors, count, sizeof(const struct node *),
+				    compare_with_replid2);
+		g = successor && !has_left_shard(*successor, n)
+			? model_group(f->m, (*successor)->group_id)
+			: NULL;
 		if (g)
-			look_at(f, g, n, *heir);
+			check_pair(f, g, n, *successor);
 	}
-	free(heirs);
+	free(successors);
 }
 
 void divergence_find(const struct model *m, void (*found)(const struct divergence *p, void *owner),
 		     void *owner)
 {
-	const struct finding f = {m, found, owner};
+	const struct search f = {m, found, owner};
 	const struct deployment *d;
 	size_t cursor = 0;
 
 	while ((d = model_next_deployment(m, &cursor))) {
 		if (d->kind == KIND_CLUSTER)
-			look_at_cluster(&f, d);
+			check_cluster(&f, d);
 		else
-			look_for_away(&f, d);
+			check_unreachable_masters(&f, d);
 		for (size_t i = 0; d->kind != KIND_CLUSTER && i < d->group_count; i++)
-			look_at_set(&f, d->groups[i]);
+			check_group(&f, d->groups[i]);
 	}
 }

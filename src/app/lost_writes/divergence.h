@@ -10,13 +10,13 @@ struct divergence {
 	uint32_t old_id, new_id;          /* node ids of the old and the new master */
 	char replid[ID_BYTES];            /* replication id of the old master */
 	char new_replid[ID_BYTES];        /* replication id of the new master */
-	char shared_replid[ID_BYTES];     /* of the history before `offset`, while is_tentative */
+	/* The replication id that both masters had before `offset`; set while is_tentative. */
+	char shared_replid[ID_BYTES];
 	/* Replication offset of the first byte that only the old master has. */
 	int64_t offset;
-	/*
-	 * The "old" master was promoted without the Sentinels, whose own master is down. Its writes
-	 * are lost only if they end up with another master: see divergence_settle.
-	 */
+	/* The "old" master is a replica that was promoted manually while the Sentinels' master was
+	 * down. Its writes are lost only if the Sentinels end up with a different master: see
+	 * divergence_settle. */
 	bool is_tentative;
 };
 

@@ -1,4 +1,5 @@
-/* The life of a give-back: its connection to the new master, and the operator's decisions. */
+/* Manages a give-back of lost writes: the connection to the new master, and the operator's
+ * decisions. */
 #include "config.h"
 
 #include "app/lost_writes/give_back.h"
@@ -21,10 +22,10 @@
 #include "io/net/resolver.h"
 #include "io/redis/info.h"
 
-#define JOB_WAIT_MS 5000  /* at exit */
-#define AWAY_MS     30000 /* how long a lost connection, or the follower, may take */
-#define TROUBLE_MS  2500  /* how long the follower may take to overcome an obstacle */
-#define LOSSES_MAX  5     /* connections in a row that were lost without progress */
+#define JOB_WAIT_MS         5000  /* wait for the background job at exit */
+#define WAIT_MAX_MS         30000 /* wait for a reconnect, or for the conflict tracker */
+#define TRACKER_RECOVERY_MS 2500  /* wait for the conflict tracker after an error */
+#define DISCONNECTS_MAX     5     /* consecutive disconnects without progress */
 
 struct write_set *give_set(const struct give_back *g)
 {
@@ -35,7 +36,7 @@ struct conflict_tracker *give_conflict_tracker(const struct give_back *g)
 {
 	const struct write_set *s = give_set(g);
 
-	return s ? s->follower : NULL;
+	return s ? s->tracker : NULL;
 }
 
 int64_t give_server_now_ms(const struct give_back *g)
@@ -48,10 +49,10 @@ size_t give_back_remaining(const struct give_back *g)
 	return g->plan ? g->plan->totals.writes[PLAN_LEAVE] : 0;
 }
 
-/* --- the outcome --------------------------------------------------------------------------------- */
+/* --- the outcome ------------------------------------------------------------------------------ */
 
-/* Logs what was done as an action of this operator. */
-static void tell(const struct give_back *g, enum action_stage stage)
+/* Logs the result of the give-back as an operator action. */
+static void log_action(const struct give_back *g, enum action_stage stage)
 {
 	static const char *const names[] = {[GIVE_TO_MASTER] = "give-back",
 					    [GIVE_TO_FILE] = "save-writes",
@@ -85,46 +86,46 @@ void give_end(struct give_back *g, enum give_stage stage, const char *fmt, ...)
 	if (stage == GIVE_FAILED) /* a transaction may be open */
 		give_disconnect(g);
 	if (ran)
-		tell(g, stage == GIVE_DONE ? ACTION_VERIFIED : ACTION_FAILED);
+		log_action(g, stage == GIVE_DONE ? ACTION_VERIFIED : ACTION_FAILED);
 	app_redraw(g->app);
 }
 
-/* --- waiting for the follower -------------------------------------------------------------------- */
+/* --- waiting for the conflict tracker --------------------------------------------------------- */
 
-/* Returns why the follower will not reach the offset; NULL: it may yet. */
-static const char *follower_obstacle(const struct give_back *g)
+/* Returns why the conflict tracker cannot catch up with the new master, or NULL to keep waiting. */
+static const char *tracker_failure(const struct give_back *g)
 {
-	const char *trouble = conflict_tracker_error(give_conflict_tracker(g));
+	const char *error = conflict_tracker_error(give_conflict_tracker(g));
 	int64_t waited_ms = clock_mono_ms() - g->work->waits_since_ms;
 
-	if (trouble && (waited_ms >= TROUBLE_MS || g->work->options.has_gap))
-		return trouble;
-	return waited_ms >= AWAY_MS ? "its replication stream does not arrive" : NULL;
+	if (error && (waited_ms >= TRACKER_RECOVERY_MS || g->work->options.has_gap))
+		return error;
+	return waited_ms >= WAIT_MAX_MS ? "its replication stream does not arrive" : NULL;
 }
 
-static void go_on(void *data)
+static void resume_if_caught_up(void *data)
 {
 	struct give_back *g = data;
 	struct give_back_work *w = g->work;
-	const char *obstacle = NULL;
+	const char *failure = NULL;
 
 	if (w->waits_since_ms == 0 || w->in_flight > 0)
 		return;
 	if (!conflict_tracker_has_reached(give_conflict_tracker(g), w->replid, w->offset)) {
-		obstacle = follower_obstacle(g);
-		if (!obstacle)
+		failure = tracker_failure(g);
+		if (!failure)
 			return;
 	}
 	w->waits_since_ms = 0;
 	if (g->stage == GIVE_CHECKING)
-		give_plan_build(g, obstacle);
-	else if (!obstacle)
+		give_plan_build(g, failure);
+	else if (!failure)
 		give_batch_commit(g);
 	else
 		give_end(
 		    g, GIVE_FAILED,
 		    "%zu writes were given back, then the stream of the new master was lost: %s",
-		    g->given, obstacle);
+		    g->given, failure);
 }
 
 static void read_info(struct give_back *g, const struct reply *reply)
@@ -154,27 +155,28 @@ static void read_info(struct give_back *g, const struct reply *reply)
 	info_done(&facts);
 }
 
-/* --- the connection ------------------------------------------------------------------------------ */
+/* --- the connection --------------------------------------------------------------------------- */
 
-void give_send(struct give_back *g, enum give_request piece, size_t entry, size_t argc,
+void give_send(struct give_back *g, enum give_request request, size_t entry, size_t argc,
 	       const struct command_arg *argv)
 {
 	struct give_back_work *w = g->work;
 
 	command_encode(&w->wire, argc, argv);
-	link_ask_wire(w->link, w->wire.data, w->wire.len, (uint32_t)(entry * PIECE_COUNT + piece));
+	link_ask_wire(w->link, w->wire.data, w->wire.len,
+		      (uint32_t)(entry * GIVE_REQ_COUNT + request));
 	w->in_flight++;
 	w->slice_bytes += w->wire.len;
 	mem_wipe(w->wire.data, w->wire.len);
 	buf_reset(&w->wire);
 }
 
-void give_select(struct give_back *g, enum give_request piece, size_t entry, int db)
+void give_select(struct give_back *g, enum give_request request, size_t entry, int db)
 {
 	char number[NUMBER_BYTES];
 
-	give_send(g, piece, entry, 2,
-		  (struct command_arg[]){word_of("SELECT"),
+	give_send(g, request, entry, 2,
+		  (struct command_arg[]){arg_of("SELECT"),
 					 {number, number_format(number, (uint64_t)db)}});
 	g->work->db = db;
 }
@@ -196,13 +198,13 @@ static void on_lost(struct give_back *g, const char *reason)
 {
 	struct give_back_work *w = g->work;
 
-	w->losses += w->lost_ms == 0 && uses_connection(g);
+	w->disconnects += w->lost_ms == 0 && uses_connection(g);
 	if (w->lost_ms == 0)
 		w->lost_ms = clock_mono_ms();
 	w->waits_since_ms = 0;
 	if (g->stage == GIVE_CHECKING)
 		give_end(g, GIVE_BLOCKED, "the new master cannot be reached: %s", reason);
-	else if (uses_connection(g) && w->losses >= LOSSES_MAX)
+	else if (uses_connection(g) && w->disconnects >= DISCONNECTS_MAX)
 		give_end(g, GIVE_FAILED,
 			 "%zu writes were given back, then the connection kept failing: %s",
 			 g->given, reason);
@@ -235,7 +237,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		     int64_t recv_us, void *owner)
 {
 	struct give_back *g = owner;
-	enum give_request piece = tag % PIECE_COUNT;
+	enum give_request request = tag % GIVE_REQ_COUNT;
 
 	(void)l, (void)q, (void)arg, (void)failure, (void)sent_us, (void)recv_us;
 	if (!reply) /* on_state handles the lost connection */
@@ -243,21 +245,21 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	g->work->in_flight--;
 	if (g->stage != GIVE_CHECKING && !uses_connection(g))
 		return;
-	if (piece == PIECE_INFO)
+	if (request == GIVE_REQ_INFO)
 		read_info(g, reply);
 	else
-		give_batch_reply(g, piece, tag / PIECE_COUNT, reply);
-	go_on(g);
+		give_batch_reply(g, request, tag / GIVE_REQ_COUNT, reply);
+	resume_if_caught_up(g);
 }
 
-static const char *master_of(void *owner)
+static const char *master_name(void *owner)
 {
 	const struct give_back *g = owner;
 
 	return g->name[0] != '\0' ? g->name : NULL;
 }
 
-static void dial(struct give_back *g)
+static void connect_to_master(struct give_back *g)
 {
 	struct give_back_work *w = g->work;
 	const struct node *n = model_node(g->app->model, w->node_id);
@@ -266,7 +268,7 @@ static void dial(struct give_back *g)
 	    .timeout_ms = GIVE_TIMEOUT_MS,
 	    .resolver = w->resolver,
 	    .is_bulk = true,
-	    .callbacks = {.state = on_state, .reply = on_reply, .master = master_of},
+	    .callbacks = {.state = on_state, .reply = on_reply, .master = master_name},
 	    .owner = g,
 	};
 
@@ -277,9 +279,10 @@ static void dial(struct give_back *g)
 	w->link = link_new(&config);
 }
 
-/* --- opening ------------------------------------------------------------------------------------- */
+/* --- opening ---------------------------------------------------------------------------------- */
 
-static const char *why_not(const struct app *app, const struct write_set *s, const struct node *to)
+static const char *refusal_reason(const struct app *app, const struct write_set *s,
+				  const struct node *to)
 {
 	if (app->give_back)
 		return "somebody else is deciding about kept writes right now";
@@ -296,9 +299,9 @@ static const char *why_not(const struct app *app, const struct write_set *s, con
 
 struct give_back *give_back_open(struct app *app, const struct write_set *s, char *why, size_t size)
 {
-	const struct group *group = model_group(app->model, s->parting.group_id);
+	const struct group *group = model_group(app->model, s->divergence.group_id);
 	const struct node *to = group ? model_node(app->model, group->master_id) : NULL;
-	const char *refusal = why_not(app, s, to);
+	const char *refusal = refusal_reason(app, s, to);
 	struct give_back *g = app->give_back;
 
 	if (g && g->set_id == s->id && (g->left || g->stage == GIVE_RUNS)) {
@@ -320,9 +323,9 @@ struct give_back *give_back_open(struct app *app, const struct write_set *s, cha
 	app->give_back = g;
 	if (write_set_is_undecided(s)) {
 		give_set(g)->busy = true;
-		conflict_tracker_listen(s->follower, go_on, g);
+		conflict_tracker_listen(s->tracker, resume_if_caught_up, g);
 		g->work->resolver = resolver_new(app->loop);
-		dial(g);
+		connect_to_master(g);
 		return g;
 	}
 	g->is_lost = true;
@@ -331,7 +334,7 @@ struct give_back *give_back_open(struct app *app, const struct write_set *s, cha
 	return g;
 }
 
-/* --- the operator's decisions -------------------------------------------------------------------- */
+/* --- the operator's decisions ----------------------------------------------------------------- */
 
 bool give_back_is_busy(const struct app *app)
 {
@@ -344,10 +347,10 @@ static bool is_waiting(const struct give_back *g)
 	       (g->stage == GIVE_PLANNED || g->stage == GIVE_STOPPED || g->stage == GIVE_FAILED);
 }
 
-void give_back_choose(struct app *app, enum give_mode form)
+void give_back_choose(struct app *app, enum give_mode mode)
 {
 	if (is_waiting(app->give_back) && !app->give_back->is_lost)
-		app->give_back->form = form;
+		app->give_back->form = mode;
 }
 
 static bool refuse(struct give_back *g, const char *why)
@@ -361,7 +364,7 @@ bool give_back_start(struct app *app)
 {
 	struct give_back *g = app->give_back;
 	struct write_set *s = g ? give_set(g) : NULL;
-	const struct group *group = s ? model_group(app->model, s->parting.group_id) : NULL;
+	const struct group *group = s ? model_group(app->model, s->divergence.group_id) : NULL;
 
 	if (!is_waiting(g) || !s || !(s->kept || g->is_lost))
 		return false;
@@ -377,11 +380,12 @@ bool give_back_start(struct app *app)
 		return refuse(g, "none of the writes can be given back");
 	g->stage = GIVE_RUNS;
 	g->work->next_group = 0;
-	g->work->losses = 0;
+	g->work->disconnects = 0;
 	buf_reset(&g->outcome);
 	if (g->form == GIVE_DISCARD) {
 		write_set_change_state(s, LOST_WRITES_DISMISSED, 0, "");
-		s->door[0] = '\0'; /* the others hear of it from here */
+		/* This process now reports the dismissal to the other redoubt processes. */
+		s->socket_name[0] = '\0';
 		give_end(g, GIVE_DONE,
 			 g->is_lost ? "The loss was dismissed" : "The writes were dismissed");
 	} else if (g->work->lost_ms == 0) {
@@ -414,15 +418,15 @@ void give_back_tick(struct app *app)
 		give_back_free(app);
 		return;
 	}
-	go_on(g);
+	resume_if_caught_up(g);
 	if (uses_connection(g) && !w->link)
-		dial(g);
-	if (uses_connection(g) && w->lost_ms != 0 && clock_mono_ms() - w->lost_ms > AWAY_MS)
+		connect_to_master(g);
+	if (uses_connection(g) && w->lost_ms != 0 && clock_mono_ms() - w->lost_ms > WAIT_MAX_MS)
 		give_end(g, GIVE_FAILED, "The new master cannot be reached, after %zu writes",
 			 g->given);
 }
 
-/* --- closing ------------------------------------------------------------------------------------- */
+/* --- closing ---------------------------------------------------------------------------------- */
 
 void give_back_free(struct app *app)
 {
@@ -435,8 +439,8 @@ void give_back_free(struct app *app)
 	/* A thread that hangs may still use `g`, so it is not freed. */
 	if (!background_job_cancel(g->work->job, JOB_WAIT_MS, NULL))
 		return;
-	if (s && s->follower)
-		conflict_tracker_listen(s->follower, NULL, NULL);
+	if (s && s->tracker)
+		conflict_tracker_listen(s->tracker, NULL, NULL);
 	if (s)
 		s->busy = false;
 	link_free(g->work->link);

@@ -65,7 +65,7 @@ struct give_back *give_back_open(struct app *app, const struct write_set *s, cha
 				 size_t size);
 /* Chooses whether the lost writes are given back, saved or discarded. Has no effect while the
  * give-back is running. */
-void give_back_choose(struct app *app, enum give_mode form);
+void give_back_choose(struct app *app, enum give_mode mode);
 /* Starts or resumes the give-back. Returns false if that is not possible now. */
 bool give_back_start(struct app *app);
 /* Stops a running give-back before its next transaction. */

@@ -1,11 +1,12 @@
-/* Applies whole key groups, a batch of them in each transaction.
+/* Applies lost writes to the new master, one batch of key groups per transaction:
  *
- *   WATCH the keys; other queries; INFO; MULTI      INFO gives the new master's offset
- *   ... the follower reads up to there, and groups whose keys have changed are left out
- *   the marker; the groups; EXEC                    only after MULTI was accepted
+ * 1. Send WATCH, the other key checks, INFO and MULTI. INFO has the new master's offset.
+ * 2. Wait until the conflict tracker reaches that offset. Skip groups whose keys have changed.
+ * 3. If MULTI was accepted, send the marker key, the groups' commands and EXEC.
  *
- * If a key changes after WATCH, EXEC does nothing, and a smaller batch is chosen. If the connection is lost, the next attempt
- * finds the marker in the stream, or its WATCH makes one of the two transactions fail. For a file only the checks run. */
+ * If a key changes after WATCH, EXEC does nothing, and a smaller batch is tried. After a disconnect
+ * no write is applied twice: the retry finds the marker in the replication stream, or WATCH aborts
+ * one of the two transactions. When saving to a file, only the checks run. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -19,17 +20,18 @@
 #include "actions/lost_writes/command_words.h"
 #include "app/lost_writes/give_back_private.h"
 
-/* A larger group is a batch by itself. The time that WATCH takes grows with the square of the keys. */
+/* Size limits of a batch; a larger key group forms its own batch. Batches are small because WATCH
+ * takes quadratic time in the number of keys. */
 #define BATCH_WRITES   200
 #define BATCH_BYTES    (1024 * 1024)
 #define BATCH_SCAN     20000 /* groups that are examined for one batch */
-#define SLICE_COMMANDS 4000  /* sent before their replies are awaited */
+#define SLICE_COMMANDS 4000  /* commands to pipeline before waiting for replies */
 #define SLICE_BYTES    (256 * 1024)
-#define ABORTS_MAX     5 /* of a single group whose keys show no change */
+#define ABORTS_MAX     5 /* aborted transactions before a key group is skipped */
 
-static void send_name(struct give_back *g, enum give_request piece, const char *name)
+static void send_name(struct give_back *g, enum give_request request, const char *name)
 {
-	give_send(g, piece, 0, 1, (struct command_arg[]){word_of(name)});
+	give_send(g, request, 0, 1, (struct command_arg[]){arg_of(name)});
 }
 
 void give_batch_clear(struct give_batch *b)
@@ -44,10 +46,10 @@ void give_batch_clear(struct give_batch *b)
 	*b = (struct give_batch){0};
 }
 
-/* --- choosing a batch ---------------------------------------------------------------------------- */
+/* --- choosing a batch ------------------------------------------------------------------------- */
 
-/* True if the group is still to be applied. */
-static bool check(struct give_back *g, struct plan_group *group)
+/* Checks the key group for conflicts again. Returns true if the group should still be applied. */
+static bool recheck_group(struct give_back *g, struct plan_group *group)
 {
 	if (group->action != PLAN_GIVE)
 		return false;
@@ -58,7 +60,7 @@ static bool check(struct give_back *g, struct plan_group *group)
 	return group->action == PLAN_GIVE;
 }
 
-static void choose(struct give_back *g)
+static void choose_batch(struct give_back *g)
 {
 	struct give_back_work *w = g->work;
 	struct give_batch *b = &w->batch;
@@ -69,7 +71,7 @@ static void choose(struct give_back *g)
 
 		if (group->action == PLAN_GIVE && scanned++ == BATCH_SCAN)
 			return;
-		if (!check(g, group))
+		if (!recheck_group(g, group))
 			continue;
 		writes +=
 		    group->write_count > group->key_count ? group->write_count : group->key_count;
@@ -84,20 +86,20 @@ static void choose(struct give_back *g)
 	}
 }
 
-/* Returns a number that, as a key, belongs to the slot. The first call finds one for every slot,
- * which takes some milliseconds. */
-static uint32_t number_in(unsigned slot)
+/* Returns a number whose decimal text hashes to `slot`. The first call fills a table for all slots,
+ * which takes a few milliseconds. */
+static uint32_t hash_tag_for_slot(unsigned slot)
 {
-	static uint32_t numbers[SLOT_COUNT]; /* each plus one; 0: not found yet */
+	static uint32_t numbers[SLOT_COUNT]; /* hash tag plus one; 0: not found yet */
 	static unsigned found;
 	char text[NUMBER_BYTES];
 
 	for (uint32_t n = 0; found < SLOT_COUNT; n++) {
-		unsigned of = slot_of_key(text, number_format(text, n));
+		unsigned key_slot = slot_of_key(text, number_format(text, n));
 
-		if (numbers[of] != 0)
+		if (numbers[key_slot] != 0)
 			continue;
-		numbers[of] = n + 1;
+		numbers[key_slot] = n + 1;
 		found++;
 	}
 	return numbers[slot] - 1;
@@ -128,18 +130,18 @@ static void send_checks(struct give_back *g)
 
 	buf_addstr(&b->marker, conflict_tracker_marker(give_conflict_tracker(g)));
 	if (w->options.slot_of && b->count > 0)
-		buf_addf(&b->marker, "{%u}", number_in(b->entries[0].group->slot));
+		buf_addf(&b->marker, "{%u}", hash_tag_for_slot(b->entries[0].group->slot));
 	w->db = STREAM_DB_UNKNOWN;
 	if (g->form == GIVE_TO_MASTER)
-		send_name(g, PIECE_OTHER, "UNWATCH");
+		send_name(g, GIVE_REQ_OTHER, "UNWATCH");
 	for (size_t i = 0; i < b->count; i++)
 		give_probe_send(g, i);
-	give_send(g, PIECE_INFO, 0, 2,
-		  (struct command_arg[]){word_of("INFO"), word_of("replication")});
+	give_send(g, GIVE_REQ_INFO, 0, 2,
+		  (struct command_arg[]){arg_of("INFO"), arg_of("replication")});
 	if (g->form == GIVE_TO_FILE)
 		return;
-	give_select(g, PIECE_OTHER, 0, 0);
-	send_name(g, PIECE_OTHER, "MULTI");
+	give_select(g, GIVE_REQ_OTHER, 0, 0);
+	send_name(g, GIVE_REQ_OTHER, "MULTI");
 }
 
 void give_batch_next(struct give_back *g)
@@ -157,7 +159,7 @@ void give_batch_next(struct give_back *g)
 	w->target.now_ms = give_server_now_ms(g);
 	w->target.latest_ms =
 	    g->form == GIVE_TO_FILE ? INT64_MAX : w->target.now_ms + GIVE_HORIZON_MS;
-	choose(g);
+	choose_batch(g);
 	if (w->batch.count > 0 || w->batch.end < g->plan->group_count)
 		send_checks(g);
 	else if (g->form == GIVE_TO_FILE)
@@ -171,7 +173,7 @@ static void advance(struct give_back *g)
 	struct give_back_work *w = g->work;
 
 	w->next_group = w->batch.end;
-	w->aborts = w->losses = 0;
+	w->aborts = w->disconnects = 0;
 	w->batch_limit = w->batch_limit < BATCH_WRITES / 2 ? w->batch_limit * 2 : BATCH_WRITES;
 	give_batch_next(g);
 }
@@ -182,7 +184,7 @@ static void retry(struct give_back *g)
 	struct plan_group *first = w->batch.entries[0].group;
 
 	w->batch_limit = (w->batch_limit + 1) / 2;
-	w->aborts = w->batch.count == 1 && check(g, first) ? w->aborts + 1 : 0;
+	w->aborts = w->batch.count == 1 && recheck_group(g, first) ? w->aborts + 1 : 0;
 	if (w->aborts == ABORTS_MAX) {
 		plan_leave(first, REASON_REFUSED);
 		w->aborts = 0;
@@ -190,7 +192,7 @@ static void retry(struct give_back *g)
 	give_batch_next(g);
 }
 
-/* --- the transaction ----------------------------------------------------------------------------- */
+/* --- the transaction -------------------------------------------------------------------------- */
 
 static void add_owner(struct give_batch *b, size_t entry)
 {
@@ -202,7 +204,7 @@ static void select_queued(struct give_back *g, int db)
 {
 	if (db == g->work->db)
 		return;
-	give_select(g, PIECE_OTHER, 0, db);
+	give_select(g, GIVE_REQ_OTHER, 0, db);
 	add_owner(&g->work->batch, SIZE_MAX);
 }
 
@@ -212,12 +214,13 @@ static void queue_command(int db, size_t argc, const struct command_arg *argv, v
 	struct give_batch *b = &g->work->batch;
 
 	select_queued(g, db);
-	give_send(g, PIECE_QUEUED, b->next_entry, argc, argv);
+	give_send(g, GIVE_REQ_QUEUED, b->next_entry, argc, argv);
 	add_owner(b, b->next_entry);
 	b->entries[b->next_entry].commands++;
 }
 
-/* The marker is deleted at once: it only has to appear in the stream. */
+/* Queues SET and DEL of the marker key, which identifies this transaction as a give-back in the
+ * replication stream. */
 static void queue_marker(struct give_back *g)
 {
 	struct give_batch *b = &g->work->batch;
@@ -225,16 +228,17 @@ static void queue_marker(struct give_back *g)
 	char writes[NUMBER_BYTES];
 	size_t len = number_format(writes, write_buffer_count(g->plan->kept));
 
-	give_send(g, PIECE_OTHER, 0, 3,
-		  (struct command_arg[]){word_of("SET"), marker, {writes, len}});
-	give_send(g, PIECE_OTHER, 0, 2, (struct command_arg[]){word_of("DEL"), marker});
+	give_send(g, GIVE_REQ_OTHER, 0, 3,
+		  (struct command_arg[]){arg_of("SET"), marker, {writes, len}});
+	give_send(g, GIVE_REQ_OTHER, 0, 2, (struct command_arg[]){arg_of("DEL"), marker});
 	add_owner(b, SIZE_MAX);
 	add_owner(b, SIZE_MAX);
 	b->is_sending = true;
 }
 
-/* A slow transfer may outlast the expiry times that were checked. True: some groups were left for that reason. */
-static bool leave_overdue(struct give_back *g)
+/* If sending took too long, excludes the groups whose keys or fields might expire before EXEC.
+ * Returns true if any group was excluded. */
+static bool exclude_overdue_groups(struct give_back *g)
 {
 	const struct give_back_work *w = g->work;
 	bool any = false;
@@ -267,10 +271,10 @@ static void send_slice(struct give_back *g)
 			b->next_entry++;
 	}
 	b->is_sending = false;
-	if (leave_overdue(g))
+	if (exclude_overdue_groups(g))
 		give_disconnect(g);
 	else
-		send_name(g, PIECE_EXEC, "EXEC");
+		send_name(g, GIVE_REQ_EXEC, "EXEC");
 }
 
 static void fail(struct give_back *g, const char *error)
@@ -291,7 +295,7 @@ void give_batch_commit(struct give_back *g)
 	for (size_t i = 0; i < b->count; i++) {
 		struct batch_entry *e = &b->entries[i];
 
-		if (check(g, e->group) && !rewrite_start(e->rewrite))
+		if (recheck_group(g, e->group) && !rewrite_start(e->rewrite))
 			plan_leave(e->group, REASON_EXPIRY);
 		any |= e->group->action == PLAN_GIVE;
 		if (e->group->action == PLAN_GIVE)
@@ -301,7 +305,7 @@ void give_batch_commit(struct give_back *g)
 	}
 	if (!any || g->form == GIVE_TO_FILE) {
 		if (g->form == GIVE_TO_MASTER)
-			send_name(g, PIECE_OTHER, "EXEC"); /* ends the empty transaction */
+			send_name(g, GIVE_REQ_OTHER, "EXEC"); /* ends the empty transaction */
 		advance(g);
 		return;
 	}
@@ -309,15 +313,15 @@ void give_batch_commit(struct give_back *g)
 	send_slice(g);
 }
 
-/* --- replies ------------------------------------------------------------------------------------- */
+/* --- replies ---------------------------------------------------------------------------------- */
 
-static void note_refusal(struct give_back *g, const struct reply *error)
+static void record_refusal(struct give_back *g, const struct reply *error)
 {
 	if (g->refused[0] == '\0')
 		text_clean(g->refused, sizeof(g->refused), error->str, error->len);
 }
 
-static void settle(struct give_back *g, const struct batch_entry *e)
+static void record_group_result(struct give_back *g, const struct batch_entry *e)
 {
 	if (!e->has_failed) {
 		e->group->action = PLAN_GIVEN;
@@ -342,11 +346,11 @@ static void read_exec(struct give_back *g, const struct reply *reply)
 			if (reply->elements[i]->type != REPLY_ERROR || b->owners[i] == SIZE_MAX)
 				continue;
 			b->entries[b->owners[i]].has_failed = true;
-			note_refusal(g, reply->elements[i]);
+			record_refusal(g, reply->elements[i]);
 		}
 		for (size_t i = 0; i < b->count; i++)
 			if (b->entries[i].rewrite)
-				settle(g, &b->entries[i]);
+				record_group_result(g, &b->entries[i]);
 		advance(g);
 	} else if (b->error[0]) {
 		fail(g, b->error);
@@ -363,42 +367,43 @@ static bool has_code(const struct reply *error, const char *code)
 	return strncmp(error->str, code, strlen(code)) == 0;
 }
 
-/* An error about a command or a key leaves one group. One about the server's state, such as OOM, ends the give-back. */
-static void read_error(struct give_back *g, enum give_request piece, size_t entry,
+/* Handles an error reply. An error about a command or key excludes only that key group. A
+ * server-wide error, such as OOM, ends the give-back. */
+static void read_error(struct give_back *g, enum give_request request, size_t entry,
 		       const struct reply *error)
 {
 	struct give_batch *b = &g->work->batch;
 	bool has_moved =
 	    has_code(error, "MOVED ") || has_code(error, "ASK ") || has_code(error, "TRYAGAIN ");
 	bool is_refused = has_code(error, "ERR ") || has_code(error, "WRONGTYPE ") ||
-			  (has_code(error, "NOPERM ") && piece != PIECE_WATCH);
+			  (has_code(error, "NOPERM ") && request != GIVE_REQ_WATCH);
 
-	if (piece != PIECE_OTHER && (has_moved || is_refused)) {
-		bool is_limit = piece == PIECE_LIMIT && has_code(error, "ERR ");
+	if (request != GIVE_REQ_OTHER && (has_moved || is_refused)) {
+		bool is_limit = request == GIVE_REQ_LIMIT && has_code(error, "ERR ");
 
 		plan_leave(b->entries[entry].group, has_moved  ? REASON_MOVED
 						    : is_limit ? REASON_LIMIT
 							       : REASON_REFUSED);
 		if (!has_moved && !is_limit)
-			note_refusal(g, error);
+			record_refusal(g, error);
 	} else if (!has_moved && b->error[0] == '\0') {
 		text_clean(b->error, sizeof(b->error), error->str, error->len);
 	}
 }
 
-void give_batch_reply(struct give_back *g, enum give_request piece, size_t entry,
+void give_batch_reply(struct give_back *g, enum give_request request, size_t entry,
 		      const struct reply *reply)
 {
 	struct give_batch *b = &g->work->batch;
 
-	if (piece == PIECE_EXEC) {
+	if (request == GIVE_REQ_EXEC) {
 		read_exec(g, reply);
 		return;
 	}
 	if (reply->type == REPLY_ERROR)
-		read_error(g, piece, entry, reply);
-	else if (piece != PIECE_OTHER && b->entries[entry].group->action == PLAN_GIVE)
-		give_probe_reply(g, piece, &b->entries[entry], reply);
+		read_error(g, request, entry, reply);
+	else if (request != GIVE_REQ_OTHER && b->entries[entry].group->action == PLAN_GIVE)
+		give_probe_reply(g, request, &b->entries[entry], reply);
 	if (b->is_sending && g->work->in_flight == 0)
 		send_slice(g);
 }

@@ -1,4 +1,5 @@
-/* Fills the sheet of a give-back: which writes are kept, which can go to the new master, and which need a person. */
+/* Fills the give-back dialog: which lost writes are stored, which can be applied to the new master,
+ * and which the operator must review. */
 #include "config.h"
 
 #include <string.h>
@@ -11,7 +12,7 @@
 #include "app/lost_writes/write_store.h"
 
 #define PAGE_KEYS     40
-#define WORD_BYTES    32
+#define ARG_BYTES     32
 #define COMMAND_BYTES 90
 
 static const char *plural(size_t count)
@@ -19,7 +20,7 @@ static const char *plural(size_t count)
 	return count == 1 ? "" : "s";
 }
 
-/* --- the writes ---------------------------------------------------------------------------------- */
+/* --- the writes ------------------------------------------------------------------------------- */
 
 static void add_loss(const struct write_set *s, struct sheet *out)
 {
@@ -33,10 +34,11 @@ static void add_loss(const struct write_set *s, struct sheet *out)
 		sheet_line_add(out, HEALTH_CRITICAL, "lost", "%s", s->facts.why);
 }
 
-static void say_kept(const struct give_back *g, const struct write_set *s, struct sheet *out)
+static void add_stored_writes(const struct give_back *g, const struct write_set *s,
+			      struct sheet *out)
 {
 	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], bytes[UNITS_BYTES];
-	const struct node *old = model_node(g->app->model, s->parting.old_id);
+	const struct node *old = model_node(g->app->model, s->divergence.old_id);
 	char commands[160] = "";
 
 	sheet_line_add(out, HEALTH_OK, "kept", "%zu writes (%s), %s to %s",
@@ -45,7 +47,7 @@ static void say_kept(const struct give_back *g, const struct write_set *s, struc
 		       clock_format_hms(s->last_wall_ms, to));
 	if (s->facts.state == LOST_WRITES_PARTLY_GONE)
 		add_loss(s, out);
-	else if (old && divergence_master_is_away(old, s->parting.replid))
+	else if (old && divergence_master_is_away(old, s->divergence.replid))
 		sheet_line_add(out, HEALTH_WARNING, "unreachable",
 			       "if the old master still runs, its later writes are not here");
 	for (size_t i = 0; g->plan && i < g->plan->command_count; i++)
@@ -55,15 +57,15 @@ static void say_kept(const struct give_back *g, const struct write_set *s, struc
 		sheet_line_add(out, HEALTH_OK, "commands", "%s", commands);
 }
 
-/* Writes "SET user:7 anna". Keys and values are shown on this sheet only. */
+/* Formats a write, such as "SET user:7 anna". This user data may appear only in the dialog. */
 static void format_write(const struct buffered_write *w, char *out, size_t size)
 {
-	char word[WORD_BYTES];
+	char arg[ARG_BYTES];
 
 	out[0] = '\0';
-	for (size_t i = 0; i < w->argc && strlen(out) + WORD_BYTES < size; i++) {
-		text_clean(word, sizeof(word), w->argv[i].data, w->argv[i].len);
-		text_append(out, size, "%s%s", i > 0 ? " " : "", word);
+	for (size_t i = 0; i < w->argc && strlen(out) + ARG_BYTES < size; i++) {
+		text_clean(arg, sizeof(arg), w->argv[i].data, w->argv[i].len);
+		text_append(out, size, "%s%s", i > 0 ? " " : "", arg);
 	}
 }
 
@@ -74,7 +76,7 @@ static void add_key(const struct give_back *g, size_t index, struct sheet *out)
 							 [PLAN_GIVEN] = "given back",
 							 [PLAN_SAME] = "already gone"};
 	struct plan_row row = plan_row_at(g->plan, index);
-	char key[WORD_BYTES * 3], db[16] = "", last[COMMAND_BYTES] = "";
+	char key[ARG_BYTES * 3], db[16] = "", last[COMMAND_BYTES] = "";
 	bool is_left = row.action == PLAN_LEAVE;
 	struct buffered_write w;
 
@@ -105,7 +107,8 @@ void give_back_add_keys(const struct give_back *g, struct sheet *out)
 {
 	size_t first = g->page * PAGE_KEYS, end = first + PAGE_KEYS;
 
-	/* While a thread saves the writes, nobody else may read them. */
+	/* While the give-back runs, a thread may be reading the write buffer, which is not
+	 * thread-safe. */
 	if (!g->plan || g->stage == GIVE_RUNS)
 		return;
 	if (end > g->plan->row_count)
@@ -118,7 +121,7 @@ void give_back_add_keys(const struct give_back *g, struct sheet *out)
 		add_key(g, i, out);
 }
 
-static void say_plan(const struct give_back *g, struct sheet *out)
+static void add_plan(const struct give_back *g, struct sheet *out)
 {
 	const struct plan_totals *t = &g->plan->totals;
 	size_t writes = t->writes[PLAN_GIVE] + t->writes[PLAN_SAME];
@@ -147,9 +150,9 @@ static void say_plan(const struct give_back *g, struct sheet *out)
 				       reason == REASON_UNPROVEN ? g->unproven : "");
 }
 
-/* --- the choices --------------------------------------------------------------------------------- */
+/* --- modes and state -------------------------------------------------------------------------- */
 
-static void say_forms(const struct give_back *g, struct sheet *out)
+static void add_modes(const struct give_back *g, struct sheet *out)
 {
 	static const char *const forms[GIVE_MODES] = {[GIVE_TO_MASTER] = "give back",
 						      [GIVE_TO_FILE] = "save to a file",
@@ -166,7 +169,7 @@ static void say_forms(const struct give_back *g, struct sheet *out)
 	text_format(out->command, sizeof(out->command), "%s", commands[g->form]);
 }
 
-static void say_lost(const struct write_set *s, struct sheet *out)
+static void add_dismissal(const struct write_set *s, struct sheet *out)
 {
 	add_loss(s, out);
 	sheet_line_add(out, HEALTH_OK, "dismiss", "once you know what your applications miss");
@@ -174,7 +177,7 @@ static void say_lost(const struct write_set *s, struct sheet *out)
 		    "nothing: the status line no longer shows them");
 }
 
-static void say_state(const struct give_back *g, struct sheet *out)
+static void set_state(const struct give_back *g, struct sheet *out)
 {
 	static const enum sheet_state states[] = {
 	    [GIVE_CHECKING] = SHEET_SENT,   [GIVE_BLOCKED] = SHEET_BLOCKED,
@@ -247,19 +250,19 @@ void give_back_fill_dialog(const struct app *app, struct sheet *s)
 	s->command[0] = s->target[0] = '\0';
 	s->form_count = 0;
 	summarize(g, &s->summary);
-	say_state(g, s);
+	set_state(g, s);
 	if (set && set->kept)
-		say_kept(g, set, s);
+		add_stored_writes(g, set, s);
 	if (g->plan)
-		say_plan(g, s);
+		add_plan(g, s);
 	if (g->refused[0])
 		sheet_line_add(s, HEALTH_CRITICAL, "refused", "%s", g->refused);
 	if (g->stage != GIVE_PLANNED)
 		return;
 	if (!g->is_lost)
-		say_forms(g, s);
+		add_modes(g, s);
 	else if (set)
-		say_lost(set, s);
+		add_dismissal(set, s);
 	text_format(s->confirm, sizeof(s->confirm), "%s", g->name);
 	s->confirm_what = "the master's name";
 	if (g->form == GIVE_TO_MASTER)

@@ -1,4 +1,5 @@
-/* Formats what happens to one key, as a line of text or a JSON object. The names of keys go only to the caller's output. */
+/* Formats the give-back result for one key as text or JSON. Key names are user data, and are never
+ * logged. */
 #include "config.h"
 
 #include <ctype.h>
@@ -11,7 +12,7 @@
 #include "app/lost_writes/give_back.h"
 #include "output/output_values.h"
 
-#define ESCAPE_BYTES 4 /* that text_clean needs for one byte at most */
+#define ESCAPE_BYTES 4 /* maximum length of one byte after text_clean has escaped it */
 
 static json_t *hex_value(const struct command_arg *name)
 {

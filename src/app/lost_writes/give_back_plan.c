@@ -1,4 +1,5 @@
-/* Makes the plan: learns what the new master can do, builds the key groups in a thread, and checks them. */
+/* Makes the give-back plan: reads the new master's capabilities, builds the key groups in a thread,
+ * and checks them for conflicts. */
 #include "config.h"
 
 #include <stdlib.h>
@@ -15,9 +16,9 @@
 
 #define KEYS_PER_TURN 20000
 
-/* --- the new master ------------------------------------------------------------------------------ */
+/* --- the new master --------------------------------------------------------------------------- */
 
-/* Returns the largest number that follows that name anywhere in INFO; 0: there is none. */
+/* Returns the largest number that follows `name` anywhere in the INFO text, or 0. */
 static int64_t largest_after(const char *info, const char *name)
 {
 	int64_t largest = 0, number;
@@ -31,7 +32,7 @@ static int64_t largest_after(const char *info, const char *name)
 	return largest;
 }
 
-/* Valkey has every command of Redis up to 7.2. */
+/* True if `target` may lack commands that `source` has. Valkey has all commands of Redis 7.2. */
 static bool is_older(const struct node *target, const struct node *source)
 {
 	struct version to = version_of(target), from = version_of(source);
@@ -45,9 +46,9 @@ void give_plan_parse_info(struct give_back *g, const char *info)
 {
 	const struct model *m = g->app->model;
 	const struct write_set *s = give_set(g);
-	const struct deployment *d = model_deployment(m, s->parting.deployment_id);
+	const struct deployment *d = model_deployment(m, s->divergence.deployment_id);
 	const struct node *target = model_node(m, g->work->node_id);
-	const struct node *source = model_node(m, s->parting.old_id);
+	const struct node *source = model_node(m, s->divergence.old_id);
 	int64_t server_ms = largest_after(info, "\nserver_time_usec:") / 1000;
 	struct give_back_work *w = g->work;
 
@@ -69,12 +70,12 @@ void give_plan_parse_info(struct give_back *g, const char *info)
 void give_plan_begin(struct give_back *g)
 {
 	if (!g->work->job && !g->work->draft)
-		give_send(g, PIECE_INFO, 0, 1, (struct command_arg[]){word_of("INFO")});
+		give_send(g, GIVE_REQ_INFO, 0, 1, (struct command_arg[]){arg_of("INFO")});
 }
 
-/* --- the groups ---------------------------------------------------------------------------------- */
+/* --- key groups ------------------------------------------------------------------------------- */
 
-static void present(struct give_back *g)
+static void present_plan(struct give_back *g)
 {
 	const struct plan_totals *t = &g->work->draft->totals;
 
@@ -115,15 +116,16 @@ static void check_more(struct ev_loop *loop, ev_timer *timer, int events)
 	if (w->checked < w->draft->group_count)
 		ev_timer_start(loop, timer);
 	else
-		present(g);
+		present_plan(g);
 }
 
-static void build(void *data)
+static void build_plan(void *data)
 {
 	struct give_back_work *w = ((struct give_back *)data)->work;
 
 	w->draft = plan_new(w->kept, w->rules, &w->options);
-	/* So that a dry run shows them. Each batch checks again, with the state of the base fields. */
+	/* Exclude groups whose expiry cannot be reproduced now, so that a dry run lists them. Each
+	 * batch checks again, with field expiry times from the new master. */
 	for (size_t i = 0; i < w->draft->group_count; i++) {
 		struct plan_group *group = &w->draft->groups[i];
 		struct rewrite *r =
@@ -135,7 +137,7 @@ static void build(void *data)
 	}
 }
 
-static void built(void *data)
+static void on_plan_built(void *data)
 {
 	struct give_back *g = data;
 
@@ -145,18 +147,19 @@ static void built(void *data)
 	ev_timer_start(g->app->loop, &g->work->check_more);
 }
 
-void give_plan_build(struct give_back *g, const char *trouble)
+void give_plan_build(struct give_back *g, const char *tracker_error)
 {
 	struct give_back_work *w = g->work;
 
 	w->kept = give_set(g)->kept;
 	w->rules = conflict_tracker_rules(give_conflict_tracker(g));
 	if (!w->rules) {
-		give_end(g, GIVE_BLOCKED, "the new master does not list its commands: %s", trouble);
+		give_end(g, GIVE_BLOCKED, "the new master does not list its commands: %s",
+			 tracker_error);
 		return;
 	}
-	text_format(g->unproven, sizeof(g->unproven), "%s", trouble ? trouble : "");
-	w->job = background_job_start(g->app->loop, build, built, g);
+	text_format(g->unproven, sizeof(g->unproven), "%s", tracker_error ? tracker_error : "");
+	w->job = background_job_start(g->app->loop, build_plan, on_plan_built, g);
 }
 
 void give_plan_free(struct give_back *g)

@@ -16,17 +16,17 @@
 /* The kind of a command sent to the new master. Each reply is tagged with this kind, and with the
  * index of the batch entry that the command was sent for. */
 enum give_request {
-	PIECE_INFO,
-	PIECE_OTHER,  /* a command for the batch as a whole; only an error reply matters */
-	PIECE_WATCH,  /* SELECT, WATCH and EXISTS */
-	PIECE_LIMIT,  /* BITFIELD, to test proto-max-bulk-len */
-	PIECE_TTL,    /* PTTL */
-	PIECE_FIELD,  /* HPEXPIRETIME */
-	PIECE_LENGTH, /* HLEN */
-	PIECE_SCAN,   /* HSCAN */
-	PIECE_QUEUED,
-	PIECE_EXEC,
-	PIECE_COUNT,
+	GIVE_REQ_INFO,
+	GIVE_REQ_OTHER,  /* a command for the batch as a whole; only an error reply matters */
+	GIVE_REQ_WATCH,  /* SELECT, WATCH and EXISTS */
+	GIVE_REQ_LIMIT,  /* BITFIELD, to test proto-max-bulk-len */
+	GIVE_REQ_TTL,    /* PTTL */
+	GIVE_REQ_FIELD,  /* HPEXPIRETIME */
+	GIVE_REQ_LENGTH, /* HLEN */
+	GIVE_REQ_SCAN,   /* HSCAN */
+	GIVE_REQ_QUEUED,
+	GIVE_REQ_EXEC,
+	GIVE_REQ_COUNT,
 };
 
 /* The state of one key group (lost writes that share keys) while its batch is checked and
@@ -39,7 +39,7 @@ struct batch_entry {
 	/* State of the queries for the expiry of hash fields on the new master
 	 * (give_back_probe.c). */
 	uint8_t *hashes; /* query flags for each key of the group, by plan_key.rank */
-	size_t fields_heard, next_hash;
+	size_t fields_received, next_hash;
 	int64_t hash_length;
 	bool has_expiring_field;
 };
@@ -88,7 +88,7 @@ struct give_back_work {
 	/* State for applying the plan. */
 	size_t next_group, batch_limit;
 	/* Numbers of aborted transactions in a row, and of lost connections in a row. */
-	int aborts, losses;
+	int aborts, disconnects;
 	struct give_batch batch;
 	struct background_job *job;
 	int save_error;
@@ -102,26 +102,26 @@ void give_end(struct give_back *g, enum give_stage stage, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 /* Sends one command with binary-safe arguments to the new master. A lost connection is reported
  * later, not by this call. */
-void give_send(struct give_back *g, enum give_request piece, size_t entry, size_t argc,
+void give_send(struct give_back *g, enum give_request request, size_t entry, size_t argc,
 	       const struct command_arg *argv);
 /* Resets the connection, which discards an open transaction. A running give-back continues on a new
  * connection. */
 void give_disconnect(struct give_back *g);
-void give_select(struct give_back *g, enum give_request piece, size_t entry, int db);
+void give_select(struct give_back *g, enum give_request request, size_t entry, int db);
 
 /* Starts to make the plan by sending INFO to the new master (give_back_plan.c). */
 void give_plan_begin(struct give_back *g);
 /* Parses the new master's INFO. */
 void give_plan_parse_info(struct give_back *g, const char *info);
 /* Builds the give-back plan. Call it once the conflict tracker has caught up with the new master,
- * with a NULL `trouble`. If the tracker cannot catch up, `trouble` is the reason. */
-void give_plan_build(struct give_back *g, const char *trouble);
+ * with a NULL `tracker_error`. If the tracker cannot catch up, `tracker_error` is the reason. */
+void give_plan_build(struct give_back *g, const char *tracker_error);
 void give_plan_free(struct give_back *g);
 
 /* Starts the next batch of lost writes, or finishes if none is left. A batch is applied to the new
  * master, or only checked if the writes go to a file (give_back_batch.c). */
 void give_batch_next(struct give_back *g);
-void give_batch_reply(struct give_back *g, enum give_request piece, size_t entry,
+void give_batch_reply(struct give_back *g, enum give_request request, size_t entry,
 		      const struct reply *reply);
 /* Sends the batch's transaction. Call it once the conflict tracker has caught up with the new
  * master. */
@@ -131,7 +131,7 @@ void give_batch_clear(struct give_batch *b);
 /* Queries the new master about the keys of one batch entry, for facts that the replication stream
  * does not show, such as expiry (give_back_probe.c). */
 void give_probe_send(struct give_back *g, size_t entry);
-void give_probe_reply(struct give_back *g, enum give_request piece, struct batch_entry *e,
+void give_probe_reply(struct give_back *g, enum give_request request, struct batch_entry *e,
 		      const struct reply *reply);
 
 /* Starts to save the lost writes to files (give_back_save.c). */

@@ -1,8 +1,8 @@
-/* Queries the new master for what its stream cannot tell about a key group.
+/* Queries the new master for facts about keys that its replication stream does not show.
  *
- * - A key that has expired stays in memory, without a DEL in the stream, until something touches it. EXISTS does.
- * - WATCH notices a key that expires before EXEC, but no field. So fields that the writes depend on must not expire soon.
- * - A file is loaded at any later time, so nothing that its writes depend on may expire at all.
+ * - An expired key causes no DEL in the stream until it is accessed. EXISTS forces that DEL.
+ * - WATCH detects expiring keys, but not fields. So fields that writes use must not expire soon.
+ * - A saved file may be loaded at any time, so the data that its writes use must never expire.
  * - A lowered proto-max-bulk-len could make a write fail after others of its group have run. */
 #include "config.h"
 
@@ -12,19 +12,20 @@
 #include "actions/lost_writes/command_words.h"
 #include "app/lost_writes/give_back_private.h"
 
-#define WATCH_KEYS  200          /* in one command */
-#define LAST_BIT    "4294967295" /* of a string of 512 MB, the default limit */
+#define WATCH_KEYS  200          /* maximum keys per WATCH command */
+#define LAST_BIT    "4294967295" /* last bit offset of a 512 MB string, the default limit */
 #define SCAN_FIELDS "1000"
 
 enum { HASH_IS_QUERIED = 1, HASH_LACKS_FIELD = 2 };
 
-/* --- requests ------------------------------------------------------------------------------------ */
+/* --- requests --------------------------------------------------------------------------------- */
 
-/* Each group selects for itself, so that the error for a missing database reaches every group that needs it. */
+/* Sends SELECT again for each key group, so that every group in a missing database gets the
+ * error. */
 static void select_db(struct give_back *g, size_t entry, int db, int *selected)
 {
 	if (db != *selected && (db != 0 || g->work->db != 0))
-		give_select(g, PIECE_WATCH, entry, db);
+		give_select(g, GIVE_REQ_WATCH, entry, db);
 	*selected = db;
 }
 
@@ -41,10 +42,10 @@ static void watch_keys(struct give_back *g, size_t entry, int *selected)
 		       plan_member(g->plan, group, rank).db == db)
 			argv[argc++] = plan_member(g->plan, group, rank++).name;
 		select_db(g, entry, db, selected);
-		argv[0] = word_of("WATCH");
-		give_send(g, PIECE_WATCH, entry, argc, argv);
-		argv[0] = word_of("EXISTS");
-		give_send(g, PIECE_WATCH, entry, argc, argv);
+		argv[0] = arg_of("WATCH");
+		give_send(g, GIVE_REQ_WATCH, entry, argc, argv);
+		argv[0] = arg_of("EXISTS");
+		give_send(g, GIVE_REQ_WATCH, entry, argc, argv);
 	}
 }
 
@@ -57,12 +58,13 @@ static void query_expiry(struct give_back *g, size_t entry, int *selected)
 
 		select_db(g, entry, key.db, selected);
 		if (g->plan->keys[g->plan->members[group->first_key + rank]].needs_base)
-			give_send(g, PIECE_TTL, entry, 2,
-				  (struct command_arg[]){word_of("PTTL"), key.name});
+			give_send(g, GIVE_REQ_TTL, entry, 2,
+				  (struct command_arg[]){arg_of("PTTL"), key.name});
 	}
 }
 
-/* HPEXPIRETIME reports an expired field that is still in memory as absent. HLEN counts such a field, and HSCAN does not. */
+/* Queries the expiry of hash fields. HPEXPIRETIME reports an expired field that is still in memory
+ * as absent. Such fields are detected by comparing HLEN, which counts them, with HSCAN. */
 static void query_fields(struct give_back *g, size_t entry, int *selected)
 {
 	struct batch_entry *e = &g->work->batch.entries[entry];
@@ -76,9 +78,9 @@ static void query_fields(struct give_back *g, size_t entry, int *selected)
 
 		e->hashes[rank] = HASH_IS_QUERIED;
 		select_db(g, entry, key.db, selected);
-		give_send(g, PIECE_FIELD, entry, 5,
-			  (struct command_arg[]){word_of("HPEXPIRETIME"), key.name,
-						 word_of("FIELDS"), word_of("1"), field});
+		give_send(g, GIVE_REQ_FIELD, entry, 5,
+			  (struct command_arg[]){arg_of("HPEXPIRETIME"), key.name, arg_of("FIELDS"),
+						 arg_of("1"), field});
 	}
 	for (rank = 0; rank < e->group->key_count; rank++) {
 		struct key_ref key = plan_member(g->plan, e->group, rank);
@@ -86,12 +88,12 @@ static void query_fields(struct give_back *g, size_t entry, int *selected)
 		if (!e->hashes[rank])
 			continue;
 		select_db(g, entry, key.db, selected);
-		give_send(g, PIECE_LENGTH, entry, 2,
-			  (struct command_arg[]){word_of("HLEN"), key.name});
-		give_send(g, PIECE_SCAN, entry, 6,
-			  (struct command_arg[]){word_of("HSCAN"), key.name, word_of("0"),
-						 word_of("COUNT"), word_of(SCAN_FIELDS),
-						 word_of("NOVALUES")});
+		give_send(g, GIVE_REQ_LENGTH, entry, 2,
+			  (struct command_arg[]){arg_of("HLEN"), key.name});
+		give_send(g, GIVE_REQ_SCAN, entry, 6,
+			  (struct command_arg[]){arg_of("HSCAN"), key.name, arg_of("0"),
+						 arg_of("COUNT"), arg_of(SCAN_FIELDS),
+						 arg_of("NOVALUES")});
 	}
 }
 
@@ -107,17 +109,18 @@ void give_probe_send(struct give_back *g, size_t entry)
 		watch_keys(g, entry, &selected);
 	if (rewrite_fields(e->rewrite))
 		query_fields(g, entry, &selected);
-	/* With GET alone it changes nothing, and it needs no permission beyond those for writing. */
+	/* Test proto-max-bulk-len with BITFIELD GET, which changes nothing and needs only write
+	 * permissions. */
 	if (e->group->grows_string && e->group->is_compound)
-		give_send(g, PIECE_LIMIT, entry, 5,
-			  (struct command_arg[]){word_of("BITFIELD"),
+		give_send(g, GIVE_REQ_LIMIT, entry, 5,
+			  (struct command_arg[]){arg_of("BITFIELD"),
 						 {b->marker.data, b->marker.len},
-						 word_of("GET"),
-						 word_of("u1"),
-						 word_of(LAST_BIT)});
+						 arg_of("GET"),
+						 arg_of("u1"),
+						 arg_of(LAST_BIT)});
 }
 
-/* --- replies ------------------------------------------------------------------------------------- */
+/* --- replies ---------------------------------------------------------------------------------- */
 
 static bool read_field(const struct give_back *g, struct batch_entry *e, const struct reply *reply)
 {
@@ -128,10 +131,10 @@ static bool read_field(const struct give_back *g, struct batch_entry *e, const s
 
 	if (reply->type != REPLY_ARRAY || reply->element_count != 1 ||
 	    reply->elements[0]->type != REPLY_INTEGER ||
-	    !field_expiry_base(fields, e->fields_heard, &rank, &field))
+	    !field_expiry_base(fields, e->fields_received, &rank, &field))
 		return false;
 	time_ms = reply->elements[0]->integer;
-	field_expiry_set_base(fields, e->fields_heard++, time_ms);
+	field_expiry_set_base(fields, e->fields_received++, time_ms);
 	e->has_expiring_field |= time_ms >= 0;
 	if (time_ms == FIELD_ABSENT)
 		e->hashes[rank] |= HASH_LACKS_FIELD;
@@ -150,18 +153,18 @@ static bool read_scan(struct batch_entry *e, const struct reply *reply)
 	       (int64_t)reply->elements[1]->element_count == e->hash_length;
 }
 
-void give_probe_reply(struct give_back *g, enum give_request piece, struct batch_entry *e,
+void give_probe_reply(struct give_back *g, enum give_request request, struct batch_entry *e,
 		      const struct reply *reply)
 {
 	bool is_safe = true;
 
-	if (piece == PIECE_TTL)
+	if (request == GIVE_REQ_TTL)
 		is_safe = reply->type == REPLY_INTEGER && reply->integer < 0;
-	else if (piece == PIECE_FIELD)
+	else if (request == GIVE_REQ_FIELD)
 		is_safe = read_field(g, e, reply);
-	else if (piece == PIECE_LENGTH)
+	else if (request == GIVE_REQ_LENGTH)
 		e->hash_length = reply->type == REPLY_INTEGER ? reply->integer : -1;
-	else if (piece == PIECE_SCAN)
+	else if (request == GIVE_REQ_SCAN)
 		is_safe = read_scan(e, reply);
 	if (!is_safe)
 		plan_leave(e->group, REASON_EXPIRY);

@@ -1,5 +1,5 @@
-/* Saves the writes to files that only their user can read: the groups that can be applied to one, all others to a second one
- * for review. */
+/* Saves lost writes to two files with mode 0600: one with the writes that are safe to apply, and
+ * one with the writes that need a review. */
 #include "config.h"
 
 #include <errno.h>
@@ -20,13 +20,13 @@
 
 #define OUT_BYTES (64 * 1024)
 
-struct saving {
+struct file_writer {
 	int fd, error;
 	size_t used;
 	char out[OUT_BYTES];
 };
 
-static bool flush(struct saving *s)
+static bool flush(struct file_writer *s)
 {
 	for (size_t at = 0; at < s->used && s->error == 0;) {
 		ssize_t put = write(s->fd, s->out + at, s->used - at);
@@ -42,15 +42,15 @@ static bool flush(struct saving *s)
 
 static bool put(const char *data, size_t len, void *owner)
 {
-	struct saving *s = owner;
+	struct file_writer *s = owner;
 
 	while (len > 0) {
-		size_t some = len < OUT_BYTES - s->used ? len : OUT_BYTES - s->used;
+		size_t chunk = len < OUT_BYTES - s->used ? len : OUT_BYTES - s->used;
 
-		memcpy(s->out + s->used, data, some);
-		s->used += some;
-		data += some;
-		len -= some;
+		memcpy(s->out + s->used, data, chunk);
+		s->used += chunk;
+		data += chunk;
+		len -= chunk;
 		if (s->used == OUT_BYTES && !flush(s))
 			return false;
 	}
@@ -93,12 +93,12 @@ static int open_file(struct give_back *g, const char *stem, bool for_review)
 	return fd;
 }
 
-static void export_groups(struct give_back *g, enum plan_action action, struct saving *s)
+static void export_groups(struct give_back *g, enum plan_action action, struct file_writer *s)
 {
 	struct exporter exporter = {.put = put, .owner = s};
 	struct rewrite_target target = g->work->target;
 
-	/* The checks have left every group that depends on an expiring field. */
+	/* The earlier checks have excluded every group that depends on an expiring field. */
 	target.has_expiring_fields = false;
 	target.latest_ms = INT64_MAX;
 	for (size_t i = 0; i < g->plan->group_count && !exporter.has_failed; i++) {
@@ -125,11 +125,11 @@ static bool has_groups(const struct plan *p, enum plan_action action)
 	return false;
 }
 
-/* Returns 0 or the error. */
+/* Returns 0 on success, or an errno value. */
 static int save_file(struct give_back *g, const char *stem, bool for_review)
 {
 	enum plan_action action = for_review ? PLAN_LEAVE : PLAN_GIVE;
-	struct saving *s;
+	struct file_writer *s;
 	int error;
 
 	if (!has_groups(g->plan, action))
@@ -178,7 +178,7 @@ static void add_path(struct buf *out, const char *before, const struct buf *path
 	buf_addf(out, "%s%s", before, clean);
 }
 
-static void saved(void *data)
+static void on_saved(void *data)
 {
 	struct give_back *g = data;
 	const struct buf *safe = &g->files[0], *review = &g->files[1];
@@ -205,5 +205,5 @@ static void saved(void *data)
 
 void give_save_begin(struct give_back *g)
 {
-	g->work->job = background_job_start(g->app->loop, save, saved, g);
+	g->work->job = background_job_start(g->app->loop, save, on_saved, g);
 }

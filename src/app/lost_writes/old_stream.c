@@ -14,7 +14,9 @@
 #include "app/lost_writes/write_store.h"
 #include "io/net/tail.h"
 
-#define LEAD_BYTES     ((int64_t)2 << 20) /* before the wanted byte; they may prove the database */
+/* How far before the wanted offset reading starts. Earlier commands may reveal the selected
+ * database. */
+#define LOOKBACK_BYTES ((int64_t)2 << 20)
 #define RETRY_MS       1000
 #define RARE_RETRY_MS  30000
 #define STUCK_FAILURES 3
@@ -26,7 +28,7 @@ static int64_t larger(int64_t a, int64_t b)
 	return a > b ? a : b;
 }
 
-/* --- what servers report ------------------------------------------------------------------------- */
+/* --- offsets reported by servers -------------------------------------------------------------- */
 
 void old_stream_record_offset(struct old_stream *s, int64_t offset)
 {
@@ -39,8 +41,9 @@ void old_stream_record_offset(struct old_stream *s, int64_t offset)
 	s->boundaries[s->boundary_count++ % OLD_STREAM_BOUNDARIES] = offset + 1;
 }
 
-/* A demoted master keeps its replication id, offset and keys until it loads the new master's data. */
-static void take_info(struct old_stream *s, const struct info_facts *f, int only_db)
+/* A demoted master keeps its replication id, offset and keys until it loads the new master's
+ * data. */
+static void handle_info(struct old_stream *s, const struct info_facts *f, int only_db)
 {
 	if (strcmp(f->replid2, s->replid) == 0 && f->second_repl_offset > s->reached) {
 		s->reached = f->second_repl_offset - 1;
@@ -57,29 +60,30 @@ static void take_info(struct old_stream *s, const struct info_facts *f, int only
 
 static void on_info(const struct tail_info *info, void *owner)
 {
-	take_info(owner, info->facts, db_proof_only_db(info->text, info->len));
+	handle_info(owner, info->facts, db_proof_only_db(info->text, info->len));
 }
 
-/* --- where to start ------------------------------------------------------------------------------ */
+/* --- choosing the start offset ---------------------------------------------------------------- */
 
-static int64_t lower_from(int64_t best, int64_t candidate, int64_t least)
+static int64_t lower_from(int64_t best, int64_t candidate, int64_t min_offset)
 {
-	return candidate >= least && (best == 0 || candidate < best) ? candidate : best;
+	return candidate >= min_offset && (best == 0 || candidate < best) ? candidate : best;
 }
 
-/* Returns the first known boundary from `least` on; 0: there is none. */
-static int64_t boundary_from(const struct old_stream *s, const struct info_facts *f, int64_t least)
+/* Returns the first known command boundary at or after min_offset, or 0. */
+static int64_t boundary_from(const struct old_stream *s, const struct info_facts *f,
+			     int64_t min_offset)
 {
-	int64_t best = lower_from(0, 1, least);
+	int64_t best = lower_from(0, 1, min_offset);
 
-	best = lower_from(best, f->second_repl_offset, least);
-	best = lower_from(best, s->diverged, least);
+	best = lower_from(best, f->second_repl_offset, min_offset);
+	best = lower_from(best, s->diverged, min_offset);
 	for (size_t i = 0; i < OLD_STREAM_BOUNDARIES; i++)
-		best = lower_from(best, s->boundaries[i], least);
+		best = lower_from(best, s->boundaries[i], min_offset);
 	return best;
 }
 
-/* Returns the last known boundary up to that offset, else the offset. */
+/* Returns the last known command boundary at or before `offset`, or else `offset` itself. */
 static int64_t boundary_until(const struct old_stream *s, int64_t offset)
 {
 	int64_t best = 0;
@@ -90,17 +94,19 @@ static int64_t boundary_until(const struct old_stream *s, int64_t offset)
 	return best > 0 ? best : offset;
 }
 
-/* The lead is optional, so it uses only half of the room that a full backlog leaves. */
-static int64_t lead_start(const struct old_stream *s, const struct info_facts *f, int64_t earliest)
+/* Returns the lowest offset to read from. Bytes before s->wanted are optional, so with a full
+ * backlog only the newer half of them is requested. */
+static int64_t lookback_start(const struct old_stream *s, const struct info_facts *f,
+			      int64_t earliest)
 {
 	if (s->next > 0 || s->wanted <= earliest)
 		return earliest;
 	if (earliest > f->backlog_first_byte_offset)
 		earliest += (s->wanted - earliest) / 2;
-	return larger(earliest, s->wanted - LEAD_BYTES);
+	return larger(earliest, s->wanted - LOOKBACK_BYTES);
 }
 
-static int64_t choose(const struct info_facts *f, int64_t earliest, void *owner)
+static int64_t choose_offset(const struct info_facts *f, int64_t earliest, void *owner)
 {
 	struct old_stream *s = owner;
 	int64_t offset;
@@ -111,12 +117,13 @@ static int64_t choose(const struct info_facts *f, int64_t earliest, void *owner)
 		return 0;
 	if (s->next > 0 && s->next >= earliest)
 		return s->next;
-	offset = boundary_from(s, f, larger(lead_start(s, f, earliest), 1));
-	return offset > 0 ? offset
-			  : f->master_repl_offset + 1; /* the tail says why that is unsafe */
+	offset = boundary_from(s, f, larger(lookback_start(s, f, earliest), 1));
+	/* Without a known boundary, use the current offset. The connection reports an error if that
+	 * is unsafe. */
+	return offset > 0 ? offset : f->master_repl_offset + 1;
 }
 
-/* --- bytes --------------------------------------------------------------------------------------- */
+/* --- receiving data --------------------------------------------------------------------------- */
 
 /* A cluster has only database 0, except from Valkey 9 on (cluster-databases). */
 static bool has_one_database(const struct old_stream *s)
@@ -132,7 +139,7 @@ static void add_gap(struct old_stream *s, int64_t end)
 		s->gaps[1].bytes += s->gaps[0].bytes;
 		memmove(s->gaps, s->gaps + 1, --s->gap_count * sizeof(*s->gaps));
 	}
-	s->gaps[s->gap_count++] = (struct stream_gap){end, end - s->whole};
+	s->gaps[s->gap_count++] = (struct stream_gap){end, end - s->complete};
 }
 
 static void jump_to(struct old_stream *s, int64_t offset)
@@ -141,7 +148,7 @@ static void jump_to(struct old_stream *s, int64_t offset)
 		add_gap(s, offset);
 	else
 		s->first = larger(s->first, offset);
-	s->whole = offset;
+	s->complete = offset;
 	write_buffer_resume_at(s->kept, offset);
 	if (has_one_database(s))
 		write_buffer_set_first_db(s->kept, 0);
@@ -160,7 +167,7 @@ static bool on_data(const char *data, size_t len, void *owner)
 	s->failures = 0;
 	s->is_full = len > write_store_free_bytes(s->app->write_store) ||
 		     !write_buffer_feed(s->kept, data, len, clock_wall_ms());
-	s->whole = write_buffer_complete_offset(s->kept);
+	s->complete = write_buffer_complete_offset(s->kept);
 	if (s->is_full)
 		text_format(s->why, sizeof(s->why), "%s",
 			    write_buffer_error(s->kept)[0] ? write_buffer_error(s->kept)
@@ -170,7 +177,7 @@ static bool on_data(const char *data, size_t len, void *owner)
 	return !s->is_full;
 }
 
-/* --- the connection ------------------------------------------------------------------------------ */
+/* --- the connection --------------------------------------------------------------------------- */
 
 static void on_ended(const char *why, void *owner)
 {
@@ -192,7 +199,7 @@ static void open_tail(struct old_stream *s)
 				     .data = on_data,
 				     .ended = on_ended,
 				     .info = on_info,
-				     .choose = choose,
+				     .choose = choose_offset,
 				     .is_standby = !s->kept,
 				     .owner = s};
 
@@ -217,7 +224,8 @@ void old_stream_stand_by(struct old_stream *s, bool is_wanted)
 		open_tail(s);
 }
 
-/* A connection waits at a master that hangs: a cluster demotes it within moments after it wakes up. */
+/* Reconnects with a backoff. A hung master is retried immediately, so that a connection is waiting
+ * when it resumes: a cluster demotes it moments later. */
 static void reconnect(struct old_stream *s, const struct node *n, int64_t now_ms)
 {
 	if (n->link.state == LINK_SILENT && divergence_master_is_away(n, s->replid))
@@ -236,8 +244,8 @@ void old_stream_tick(struct old_stream *s, int64_t now_ms)
 
 	if (n && n->info_at_ms != s->info_at_ms) {
 		s->info_at_ms = n->info_at_ms;
-		take_info(s, &n->info,
-			  n->info.keys > 0 && n->info.last_database == 0 ? 0 : STREAM_DB_UNKNOWN);
+		handle_info(s, &n->info,
+			    n->info.keys > 0 && n->info.last_database == 0 ? 0 : STREAM_DB_UNKNOWN);
 	}
 	if (s->has_ended || s->is_full)
 		old_stream_close(s);
@@ -247,11 +255,11 @@ void old_stream_tick(struct old_stream *s, int64_t now_ms)
 		reconnect(s, n, now_ms);
 }
 
-/* --- the interface ------------------------------------------------------------------------------- */
+/* --- public functions ------------------------------------------------------------------------- */
 
-void old_stream_read(struct old_stream *s, struct write_buffer *kept, int64_t wanted)
+void old_stream_read(struct old_stream *s, struct write_buffer *buffer, int64_t wanted)
 {
-	s->kept = kept;
+	s->kept = buffer;
 	s->wanted = boundary_until(s, wanted);
 	if (!s->tail) {
 		old_stream_tick(s, clock_mono_ms());
@@ -305,7 +313,7 @@ int64_t old_stream_skipped(const struct old_stream *s)
 
 int64_t old_stream_unread(const struct old_stream *s)
 {
-	int64_t bytes = s->reached + 1 - larger(s->whole, s->diverged);
+	int64_t bytes = s->reached + 1 - larger(s->complete, s->diverged);
 
 	return bytes > REPL_PING_BYTES ? bytes : 0;
 }

@@ -43,9 +43,9 @@ struct old_stream {
 	int64_t attach_after; /* no PSYNC until the master's offset exceeds this */
 	/* Offset of the first byte that was read and not discarded; 0: none yet. */
 	int64_t first;
-	/* `next` is the offset after the last byte read. `whole` is the offset after the last
+	/* `next` is the offset after the last byte read. `complete` is the offset after the last
 	 * complete write. */
-	int64_t next, whole;
+	int64_t next, complete;
 	int64_t read_ms; /* when bytes last arrived */
 	struct stream_gap gaps[OLD_STREAM_GAPS];
 	size_t gap_count;
@@ -65,9 +65,9 @@ void old_stream_record_offset(struct old_stream *s, int64_t offset);
  * effect while the stream is being read. */
 void old_stream_stand_by(struct old_stream *s, bool is_wanted);
 
-/* Starts to read the replication stream into the buffer `kept`, from the offset `wanted`. If that
+/* Starts to read the replication stream into the buffer `buffer`, from the offset `wanted`. If that
  * offset is no longer available, reading starts as soon after it as possible. */
-void old_stream_read(struct old_stream *s, struct write_buffer *kept, int64_t wanted);
+void old_stream_read(struct old_stream *s, struct write_buffer *buffer, int64_t wanted);
 /* Delays PSYNC until the master has accepted a write after `offset`. The reason: a graceful
  * switchover may have detached all replicas. With redoubt attached as a replica, the master would
  * add PINGs to its stream that no other server has. */

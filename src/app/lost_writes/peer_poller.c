@@ -22,28 +22,29 @@
 #include "app/lost_writes/peer_writes.h"
 #include "io/net/local_socket.h"
 
-#define FIRST_MS       2000 /* the model knows the masters by then */
-#define AGAIN_MS       10000
-#define PATIENCE_MS    3000
-#define NEIGHBOURS_MAX 16
-#define ANSWER_BYTES   (256 * 1024)
+#define FIRST_POLL_MS    2000 /* gives redoubt time to discover the masters */
+#define POLL_INTERVAL_MS 10000
+#define REPLY_TIMEOUT_MS 3000
+#define PEERS_MAX        16
+#define REPLY_MAX_BYTES  (256 * 1024)
 
-struct neighbour {
-	struct peer_poller *all;
-	char door[CONTROL_SOCKET_NAME_BYTES];
+struct peer_connection {
+	struct peer_poller *poller;
+	char socket_name[CONTROL_SOCKET_NAME_BYTES];
 	int fd;
 	ev_io readable;
 	struct buf in;
 };
 
 struct scan_result {
-	char door[CONTROL_SOCKET_NAME_BYTES];
-	int fd; /* -1: the redoubt may run, but cannot be reached now */
+	char socket_name[CONTROL_SOCKET_NAME_BYTES];
+	int fd; /* the socket; -1 if the process may be running, but is unreachable */
 };
 
-/* A background job lists the sockets and connects to them, because their directory may be on a slow disk. */
+/* A background job lists the sockets and connects to them, because their directory may be on a slow
+ * disk. */
 struct scan {
-	struct peer_poller *all; /* not for the job's thread */
+	struct peer_poller *poller; /* must not be used in the background thread */
 	bool is_listed;
 	struct scan_result *items;
 	size_t count, cap, connected;
@@ -51,15 +52,15 @@ struct scan {
 
 struct peer_poller {
 	struct app *app;
-	struct background_job *job;             /* NULL: no scan runs */
-	struct neighbour *open[NEIGHBOURS_MAX]; /* those that have not answered yet */
+	struct background_job *job;                 /* NULL: no scan runs */
+	struct peer_connection *pending[PEERS_MAX]; /* peers that have not replied yet */
 	size_t count;
 	uint32_t round;
-	int64_t next_ms, asked_ms;
-	bool have_answered;
+	int64_t next_ms, sent_ms;
+	bool all_replied;
 };
 
-/* --- answers ------------------------------------------------------------------------------------- */
+/* --- replies ---------------------------------------------------------------------------------- */
 
 static int64_t number_of(const json_t *o, const char *name)
 {
@@ -69,26 +70,26 @@ static int64_t number_of(const json_t *o, const char *name)
 	return number > 0 ? number : 0;
 }
 
-static void take_text(const json_t *o, const char *name, char *out, size_t size)
+static void parse_text(const json_t *o, const char *name, char *out, size_t size)
 {
 	const char *text = json_string_value(json_object_get(o, name));
 
 	text_clean(out, size, text ? text : "", text ? strlen(text) : 0);
 }
 
-static bool take_endpoint(const json_t *o, const char *name, struct endpoint *out)
+static bool parse_endpoint(const json_t *o, const char *name, struct endpoint *out)
 {
 	char text[ENDPOINT_TEXT_BYTES];
 
-	take_text(o, name, text, sizeof(text));
+	parse_text(o, name, text, sizeof(text));
 	return endpoint_parse(out, text, 0);
 }
 
-static bool take_state(const json_t *o, enum lost_writes_state *out)
+static bool parse_state(const json_t *o, enum lost_writes_state *out)
 {
 	char name[16];
 
-	take_text(o, "state", name, sizeof(name));
+	parse_text(o, "state", name, sizeof(name));
 	for (int state = LOST_WRITES_NONE; state <= LOST_WRITES_DISMISSED; state++)
 		if (strcmp(lost_writes_state_name((enum lost_writes_state)state), name) == 0) {
 			*out = (enum lost_writes_state)state;
@@ -97,11 +98,11 @@ static bool take_state(const json_t *o, enum lost_writes_state *out)
 	return false;
 }
 
-static void take_line(const struct neighbour *n, const char *line)
+static void parse_report(const struct peer_connection *peer, const char *line)
 {
 	json_t *o = json_loads(line, 0, NULL);
-	struct peer_writes_report r = {.door = n->door,
-				       .round = n->all->round,
+	struct peer_writes_report r = {.socket_name = peer->socket_name,
+				       .round = peer->poller->round,
 				       .facts = {.parting = number_of(o, "parting"),
 						 .writes = number_of(o, "writes"),
 						 .bytes = number_of(o, "bytes"),
@@ -111,108 +112,111 @@ static void take_line(const struct neighbour *n, const char *line)
 						 .until_ms = number_of(o, "until_ms")}};
 
 	r.facts.lost_at_least = json_is_true(json_object_get(o, "lost_at_least"));
-	take_text(o, "name", r.name, sizeof(r.name));
-	take_text(o, "reason", r.facts.why, sizeof(r.facts.why));
-	if (r.facts.parting != 0 && take_state(o, &r.facts.state) &&
-	    take_endpoint(o, "old_master", &r.old_master) &&
-	    take_endpoint(o, "new_master", &r.new_master))
-		peer_writes_handle_report(n->all->app, &r);
+	parse_text(o, "name", r.name, sizeof(r.name));
+	parse_text(o, "reason", r.facts.why, sizeof(r.facts.why));
+	if (r.facts.parting != 0 && parse_state(o, &r.facts.state) &&
+	    parse_endpoint(o, "old_master", &r.old_master) &&
+	    parse_endpoint(o, "new_master", &r.new_master))
+		peer_writes_handle_report(peer->poller->app, &r);
 	json_decref(o);
 }
 
-/* Takes the whole lines that have come. True: that was the end of the answer. */
-static bool take_lines(struct neighbour *n)
+/* Parses the complete lines received so far. Returns true at the end of the reply. */
+static bool parse_lines(struct peer_connection *peer)
 {
-	bool over = false;
+	bool is_complete = false;
 	char *end;
 
-	while (!over && n->in.len > 0 && (end = memchr(n->in.data, '\n', n->in.len))) {
+	while (!is_complete && peer->in.len > 0 &&
+	       (end = memchr(peer->in.data, '\n', peer->in.len))) {
 		*end = '\0';
-		over = n->in.data[0] == CONTROL_END;
-		if (n->in.data[0] == CONTROL_PRINT)
-			take_line(n, n->in.data + 1);
-		buf_consume(&n->in, (size_t)(end - n->in.data) + 1);
+		is_complete = peer->in.data[0] == CONTROL_END;
+		if (peer->in.data[0] == CONTROL_PRINT)
+			parse_report(peer, peer->in.data + 1);
+		buf_consume(&peer->in, (size_t)(end - peer->in.data) + 1);
 	}
-	return over;
+	return is_complete;
 }
 
-/* --- one round ----------------------------------------------------------------------------------- */
+/* --- polling ---------------------------------------------------------------------------------- */
 
-static void hang_up(struct neighbour *n)
+static void close_peer(struct peer_connection *peer)
 {
-	ev_io_stop(n->all->app->loop, &n->readable);
-	close(n->fd);
-	buf_free(&n->in);
-	free(n);
+	ev_io_stop(peer->poller->app->loop, &peer->readable);
+	close(peer->fd);
+	buf_free(&peer->in);
+	free(peer);
 }
 
-static void leave(struct neighbour *n)
+static void remove_peer(struct peer_connection *peer)
 {
-	struct peer_poller *all = n->all;
+	struct peer_poller *poller = peer->poller;
 
-	for (size_t i = 0; i < all->count; i++)
-		if (all->open[i] == n) {
-			all->open[i] = all->open[--all->count];
+	for (size_t i = 0; i < poller->count; i++)
+		if (poller->pending[i] == peer) {
+			poller->pending[i] = poller->pending[--poller->count];
 			break;
 		}
-	hang_up(n);
+	close_peer(peer);
 }
 
 static void on_readable(struct ev_loop *loop, ev_io *w, int events)
 {
-	struct neighbour *n = w->data;
+	struct peer_connection *peer = w->data;
 	char data[4096];
-	ssize_t got = read(n->fd, data, sizeof(data));
+	ssize_t got = read(peer->fd, data, sizeof(data));
 
 	(void)loop;
 	(void)events;
 	if (got < 0 && (errno == EAGAIN || errno == EINTR))
 		return;
 	if (got > 0)
-		buf_add(&n->in, data, (size_t)got);
-	if (got <= 0) /* it had no room for one more */
-		peer_writes_handle_timeout(n->all->app, n->door, n->all->round);
-	if (got <= 0 || take_lines(n) || n->in.len > ANSWER_BYTES)
-		leave(n);
+		buf_add(&peer->in, data, (size_t)got);
+	if (got <= 0) /* the peer closed the connection, for example at its client limit */
+		peer_writes_handle_timeout(peer->poller->app, peer->socket_name,
+					   peer->poller->round);
+	if (got <= 0 || parse_lines(peer) || peer->in.len > REPLY_MAX_BYTES)
+		remove_peer(peer);
 }
 
-static void ask(struct peer_poller *all, const char *door, int fd)
+static void send_request(struct peer_poller *poller, const char *socket_name, int fd)
 {
 	static const char request[] = "known\n";
-	struct neighbour *n;
+	struct peer_connection *peer;
 
 	if (fd < 0) {
-		peer_writes_handle_timeout(all->app, door, all->round);
+		peer_writes_handle_timeout(poller->app, socket_name, poller->round);
 		return;
 	}
-	n = mem_alloc(sizeof(*n));
-	n->all = all;
-	n->fd = fd;
-	snprintf(n->door, sizeof(n->door), "%.*s", CONTROL_SOCKET_NAME_BYTES - 1, door);
-	ev_io_init(&n->readable, on_readable, fd, EV_READ);
-	n->readable.data = n;
-	all->open[all->count++] = n;
+	peer = mem_alloc(sizeof(*peer));
+	peer->poller = poller;
+	peer->fd = fd;
+	snprintf(peer->socket_name, sizeof(peer->socket_name), "%.*s",
+		 CONTROL_SOCKET_NAME_BYTES - 1, socket_name);
+	ev_io_init(&peer->readable, on_readable, fd, EV_READ);
+	peer->readable.data = peer;
+	poller->pending[poller->count++] = peer;
 	if (fcntl(fd, F_SETFL, O_NONBLOCK) != 0 ||
 	    write(fd, request, sizeof(request) - 1) != sizeof(request) - 1) {
-		peer_writes_handle_timeout(all->app, door, all->round);
-		leave(n);
+		peer_writes_handle_timeout(poller->app, socket_name, poller->round);
+		remove_peer(peer);
 		return;
 	}
-	ev_io_start(all->app->loop, &n->readable);
+	ev_io_start(poller->app->loop, &peer->readable);
 }
 
-static void connect_to(struct scan *s, const char *folder, const char *door)
+static void connect_to(struct scan *s, const char *directory, const char *socket_name)
 {
 	char path[4096 + 300];
 	struct scan_result c;
 
-	snprintf(path, sizeof(path), "%s/%s", folder, door);
+	snprintf(path, sizeof(path), "%s/%s", directory, socket_name);
 	errno = 0;
-	c.fd = s->connected < NEIGHBOURS_MAX ? local_socket_connect(path) : -1;
-	/* Any other error may pass, and the redoubt may run. */
+	c.fd = s->connected < PEERS_MAX ? local_socket_connect(path) : -1;
+	/* These two errors mean that the process has exited. Other errors may be temporary. */
 	if (c.fd < 0 && (errno == ECONNREFUSED || errno == ENOENT))
 		return;
-	text_format(c.door, sizeof(c.door), "%s", door);
+	text_format(c.socket_name, sizeof(c.socket_name), "%s", socket_name);
 	s->connected += c.fd >= 0;
 	s->items = mem_grow(s->items, &s->cap, s->count + 1, sizeof(*s->items));
 	s->items[s->count++] = c;
@@ -222,9 +226,9 @@ static void connect_all(void *data)
 {
 	struct scan *s = data;
 	struct buf err = BUF_INIT;
-	char folder[4096], own[CONTROL_SOCKET_NAME_BYTES];
+	char directory[4096], own[CONTROL_SOCKET_NAME_BYTES];
 	const struct dirent *entry;
-	DIR *dir = local_socket_dir(folder, sizeof(folder), &err) ? opendir(folder) : NULL;
+	DIR *dir = local_socket_dir(directory, sizeof(directory), &err) ? opendir(directory) : NULL;
 
 	snprintf(own, sizeof(own), CONTROL_SOCKET_PREFIX "%ld" CONTROL_SOCKET_SUFFIX,
 		 (long)getpid());
@@ -232,7 +236,7 @@ static void connect_all(void *data)
 		if (control_socket_name_matches(entry->d_name) &&
 		    strlen(entry->d_name) < CONTROL_SOCKET_NAME_BYTES &&
 		    strcmp(entry->d_name, own) != 0)
-			connect_to(s, folder, entry->d_name);
+			connect_to(s, directory, entry->d_name);
 	s->is_listed = dir != NULL;
 	if (dir)
 		closedir(dir);
@@ -250,68 +254,69 @@ static void free_scan(void *data)
 	free(s);
 }
 
-static void ask_all(void *data)
+static void send_requests(void *data)
 {
 	struct scan *s = data;
-	struct peer_poller *all = s->all;
+	struct peer_poller *poller = s->poller;
 
-	all->job = NULL;
-	all->round++;
-	all->asked_ms = s->is_listed ? clock_mono_ms() : 0;
+	poller->job = NULL;
+	poller->round++;
+	poller->sent_ms = s->is_listed ? clock_mono_ms() : 0;
 	for (size_t i = 0; i < s->count; i++)
-		ask(all, s->items[i].door, s->items[i].fd);
+		send_request(poller, s->items[i].socket_name, s->items[i].fd);
 	s->count = 0;
 	free_scan(s);
 }
 
-void peer_poller_tick(struct peer_poller *all)
+void peer_poller_tick(struct peer_poller *poller)
 {
 	int64_t now_ms = clock_mono_ms();
 
-	if (!all)
+	if (!poller)
 		return;
-	if (!all->job && all->asked_ms == 0 && now_ms >= all->next_ms) {
+	if (!poller->job && poller->sent_ms == 0 && now_ms >= poller->next_ms) {
 		struct scan *s = mem_alloc(sizeof(*s));
 
-		s->all = all;
-		all->next_ms = now_ms + AGAIN_MS;
-		all->job = background_job_start(all->app->loop, connect_all, ask_all, s);
+		s->poller = poller;
+		poller->next_ms = now_ms + POLL_INTERVAL_MS;
+		poller->job =
+		    background_job_start(poller->app->loop, connect_all, send_requests, s);
 	}
-	while (all->count > 0 && now_ms - all->asked_ms > PATIENCE_MS) {
-		struct neighbour *n = all->open[--all->count];
+	while (poller->count > 0 && now_ms - poller->sent_ms > REPLY_TIMEOUT_MS) {
+		struct peer_connection *peer = poller->pending[--poller->count];
 
-		peer_writes_handle_timeout(all->app, n->door, all->round);
-		hang_up(n);
+		peer_writes_handle_timeout(poller->app, peer->socket_name, poller->round);
+		close_peer(peer);
 	}
-	if (all->asked_ms != 0 && all->count == 0) {
-		all->asked_ms = 0;
-		all->have_answered = true;
-		peer_writes_end_round(all->app, all->round);
+	if (poller->sent_ms != 0 && poller->count == 0) {
+		poller->sent_ms = 0;
+		poller->all_replied = true;
+		peer_writes_end_round(poller->app, poller->round);
 	}
 }
 
-/* --- life ---------------------------------------------------------------------------------------- */
+/* --- setup and cleanup ------------------------------------------------------------------------ */
 
-bool peer_poller_all_replied(const struct peer_poller *all)
+bool peer_poller_all_replied(const struct peer_poller *poller)
 {
-	return all && all->have_answered;
+	return poller && poller->all_replied;
 }
 
 struct peer_poller *peer_poller_new(struct app *app)
 {
-	struct peer_poller *all = mem_alloc(sizeof(*all));
+	struct peer_poller *poller = mem_alloc(sizeof(*poller));
 
-	all->app = app;
-	all->next_ms = clock_mono_ms() + FIRST_MS;
-	return all;
+	poller->app = app;
+	poller->next_ms = clock_mono_ms() + FIRST_POLL_MS;
+	return poller;
 }
 
-void peer_poller_free(struct peer_poller *all)
+void peer_poller_free(struct peer_poller *poller)
 {
-	if (!all)
+	if (!poller)
 		return;
-	background_job_cancel(all->job, 0, free_scan);
-	while (all->count > 0)
-		hang_up(all->open[--all->count]);
-	free(all);
+	background_job_cancel(poller->job, 0, free_scan);
+	while (poller->count > 0)
+		close_peer(poller->pending[--poller->count]);
+	free(poller);
 }

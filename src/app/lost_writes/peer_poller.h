@@ -11,9 +11,9 @@ struct peer_poller;
 
 struct peer_poller *peer_poller_new(struct app *app);
 /* The _tick, _all_replied and _free functions accept a NULL poller. */
-void peer_poller_tick(struct peer_poller *all);
+void peer_poller_tick(struct peer_poller *poller);
 /* True once every other redoubt process has replied at least once. */
-bool peer_poller_all_replied(const struct peer_poller *all);
-void peer_poller_free(struct peer_poller *all);
+bool peer_poller_all_replied(const struct peer_poller *poller);
+void peer_poller_free(struct peer_poller *poller);
 
 #endif

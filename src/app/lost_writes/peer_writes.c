@@ -10,7 +10,7 @@
 #include "app/lost_writes/peer_poller.h"
 #include "app/lost_writes/write_store.h"
 
-#define ENDED "the redoubt that kept them has ended"
+#define PEER_EXITED_TEXT "the redoubt that kept them has ended"
 
 static bool has_writes(const struct kept_facts *f)
 {
@@ -25,12 +25,12 @@ static bool is_decided(const struct kept_facts *f)
 
 bool write_set_is_remote(const struct write_set *s)
 {
-	return s->parting.replid[0] == '\0';
+	return s->divergence.replid[0] == '\0';
 }
 
-/* --- from the session before --------------------------------------------------------------------- */
+/* --- lost writes from the previous session ---------------------------------------------------- */
 
-static void recall(struct app *app, const struct group *g, const struct kept_writes *k)
+static void import_entry(struct app *app, const struct group *g, const struct kept_writes *k)
 {
 	struct kept_facts facts = k->facts;
 	struct write_set *s;
@@ -38,12 +38,12 @@ static void recall(struct app *app, const struct group *g, const struct kept_wri
 	facts.group_id = g->id;
 	s = write_set_new_remote(app, app->write_store, write_store_new_id(app->write_store),
 				 &facts);
-	if (!endpoint_is_set(&s->old_master)) /* the node has left */
+	if (!endpoint_is_set(&s->old_master)) /* the node is no longer in the model */
 		endpoint_parse(&s->old_master, k->old_master, 0);
-	s->told = s->facts;
-	s->is_told = true;
+	s->reported = s->facts;
+	s->is_reported = true;
 	if (has_writes(&facts))
-		lost_writes_mark_gone(&s->facts, ENDED);
+		lost_writes_mark_gone(&s->facts, PEER_EXITED_TEXT);
 	write_store_add(app->write_store, s);
 }
 
@@ -62,13 +62,14 @@ void peer_writes_import(struct app *app)
 				if (lost_writes_entry_is_open(&g->kept[j]) &&
 				    !write_store_by_divergence(app->write_store,
 							       g->kept[j].facts.parting))
-					recall(app, g, &g->kept[j]);
+					import_entry(app, g, &g->kept[j]);
 		}
 }
 
-/* --- from other redoubts ------------------------------------------------------------------------- */
+/* --- reports from other redoubt processes ----------------------------------------------------- */
 
-/* Finds the group by both masters and, if Sentinels name it, by its name: two deployments may use the same addresses. */
+/* Finds the report's group by the addresses of both masters. With Sentinels the master name must
+ * match too, because two deployments may use the same addresses. */
 static bool find_group(const struct app *app, const struct peer_writes_report *r,
 		       struct kept_facts *out)
 {
@@ -90,7 +91,7 @@ static bool find_group(const struct app *app, const struct peer_writes_report *r
 	return false;
 }
 
-static void take_facts(struct write_set *s, const struct peer_writes_report *r)
+static void adopt_report(struct write_set *s, const struct peer_writes_report *r)
 {
 	struct kept_facts facts = r->facts;
 
@@ -98,27 +99,29 @@ static void take_facts(struct write_set *s, const struct peer_writes_report *r)
 	facts.old_master_id = s->facts.old_master_id;
 	facts.new_master_id = s->facts.new_master_id;
 	s->facts = facts;
-	s->heard_round = r->round;
-	snprintf(s->door, sizeof(s->door), "%s", r->door);
+	s->peer_round = r->round;
+	snprintf(s->socket_name, sizeof(s->socket_name), "%s", r->socket_name);
 }
 
-static void add(struct app *app, const struct peer_writes_report *r)
+static void add_remote_set(struct app *app, const struct peer_writes_report *r)
 {
 	struct kept_facts facts = r->facts;
 	struct write_set *s;
 
-	/* This redoubt keeps the writes itself while the old master takes them. */
+	/* While the old master still accepts writes, this process reads them itself and needs no
+	 * report. */
 	if (facts.state == LOST_WRITES_GROWING || !lost_writes_are_undecided(&facts) ||
 	    !find_group(app, r, &facts))
 		return;
 	s = write_set_new_remote(app, app->write_store, write_store_new_id(app->write_store),
 				 &facts);
-	take_facts(s, r);
+	adopt_report(s, r);
 	write_store_add(app->write_store, s);
 }
 
-/* Takes over what an operator decided in another redoubt, unless that one had fewer writes or left more of them. */
-static void follow_decision(struct write_set *s, const struct peer_writes_report *r)
+/* Adopts an operator's decision from another redoubt process, unless that process stored fewer
+ * writes or left more writes unresolved. */
+static void adopt_decision(struct write_set *s, const struct peer_writes_report *r)
 {
 	const struct kept_facts *f = &s->facts;
 	bool has_more = r->facts.bytes + r->facts.bytes / 64 < f->bytes;
@@ -127,24 +130,26 @@ static void follow_decision(struct write_set *s, const struct peer_writes_report
 	    !lost_writes_are_undecided(f) || has_more ||
 	    (is_decided(f) && r->facts.left >= f->left))
 		return;
-	/* Only the redoubt that gave them knows which ones are left. */
+	/* Only the process that ran a give-back knows which writes remain, so keep the local
+	 * copy. */
 	if (s->kept && r->facts.left > 0 && is_decided(f))
 		return;
 	if (!s->kept || r->facts.left > 0) {
 		write_buffer_free(s->kept);
 		s->kept = NULL;
-		take_facts(s, r);
+		adopt_report(s, r);
 		return;
 	}
 	s->facts.writes = r->facts.writes;
 	write_set_change_state(s, r->facts.state, r->facts.left, "");
 }
 
-/* Follows the redoubt that has most of the writes. */
-static void take_news(struct write_set *s, const struct peer_writes_report *r)
+/* Adopts the report if it comes from the same process as before, or from one that stores more
+ * bytes. */
+static void adopt_if_best_source(struct write_set *s, const struct peer_writes_report *r)
 {
-	if (strcmp(s->door, r->door) == 0 || r->facts.bytes > s->facts.bytes)
-		take_facts(s, r);
+	if (strcmp(s->socket_name, r->socket_name) == 0 || r->facts.bytes > s->facts.bytes)
+		adopt_report(s, r);
 }
 
 void peer_writes_handle_report(struct app *app, const struct peer_writes_report *r)
@@ -152,26 +157,26 @@ void peer_writes_handle_report(struct app *app, const struct peer_writes_report 
 	struct write_set *s = write_store_by_divergence(app->write_store, r->facts.parting);
 
 	if (!s)
-		add(app, r);
-	else if (strcmp(s->door, r->door) == 0)
-		s->heard_round = r->round;
+		add_remote_set(app, r);
+	else if (strcmp(s->socket_name, r->socket_name) == 0)
+		s->peer_round = r->round;
 	else if (has_writes(&r->facts))
-		s->also_round = r->round;
+		s->other_peer_round = r->round;
 	if (s && is_decided(&r->facts))
-		follow_decision(s, r);
+		adopt_decision(s, r);
 	else if (s && !s->kept && !is_decided(&s->facts) &&
 		 (r->facts.state != LOST_WRITES_GROWING || s->facts.state == LOST_WRITES_GONE ||
-		  s->door[0]))
-		take_news(s, r);
+		  s->socket_name[0]))
+		adopt_if_best_source(s, r);
 }
 
-void peer_writes_handle_timeout(struct app *app, const char *door, uint32_t round)
+void peer_writes_handle_timeout(struct app *app, const char *socket_name, uint32_t round)
 {
 	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
 		struct write_set *s = write_store_at(app->write_store, i);
 
-		if (strcmp(s->door, door) == 0)
-			s->heard_round = round;
+		if (strcmp(s->socket_name, socket_name) == 0)
+			s->peer_round = round;
 	}
 }
 
@@ -180,14 +185,16 @@ void peer_writes_end_round(struct app *app, uint32_t round)
 	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
 		struct write_set *s = write_store_at(app->write_store, i);
 
-		if (s->kept || s->door[0] == '\0' || s->heard_round == round ||
+		if (s->kept || s->socket_name[0] == '\0' || s->peer_round == round ||
 		    !has_writes(&s->facts))
 			continue;
-		if (s->also_round == round) {
-			s->facts.bytes = 0; /* so that the next report of the other one is taken */
+		if (s->other_peer_round == round) {
+			/* Another process has the writes too. Reset the size, so that its next
+			 * report is adopted. */
+			s->facts.bytes = 0;
 			continue;
 		}
-		lost_writes_mark_gone(&s->facts, ENDED);
-		s->door[0] = '\0';
+		lost_writes_mark_gone(&s->facts, PEER_EXITED_TEXT);
+		s->socket_name[0] = '\0';
 	}
 }

@@ -13,8 +13,8 @@ struct peer_writes_report {
 	struct kept_facts facts;
 	char name[NAME_BYTES]; /* name of the replication group */
 	struct endpoint old_master, new_master;
-	const char *door; /* name of the reporting process's control socket */
-	uint32_t round;   /* number of the polling round (peer_poller.h) */
+	const char *socket_name; /* name of the reporting process's control socket */
+	uint32_t round;          /* number of the polling round (peer_poller.h) */
 };
 
 /* True if this process only has a report on the lost writes, and never read the old master's
@@ -24,9 +24,9 @@ bool write_set_is_remote(const struct write_set *s);
  * previous session. */
 void peer_writes_import(struct app *app);
 void peer_writes_handle_report(struct app *app, const struct peer_writes_report *r);
-/* Handles a redoubt process that is running but did not answer on its socket `door`. The lost
- * writes that it reported earlier are assumed to still exist. */
-void peer_writes_handle_timeout(struct app *app, const char *door, uint32_t round);
+/* Handles a redoubt process that is running but did not answer on its socket `socket_name`. The
+ * lost writes that it reported earlier are assumed to still exist. */
+void peer_writes_handle_timeout(struct app *app, const char *socket_name, uint32_t round);
 /* Ends a round of polling the other redoubt processes. Lost writes that another process had are
  * marked as gone if no process reported them in this round. */
 void peer_writes_end_round(struct app *app, uint32_t round);

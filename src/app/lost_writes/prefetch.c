@@ -1,4 +1,5 @@
-/* Offsets come from the model, and from ROLE where the backlog is too small for its poll interval. */
+/* A master that is watched for signs of a failover. Replication offsets come from the regular
+ * polls, and from faster ROLE polls if the backlog is small. */
 #include "config.h"
 
 #include "app/lost_writes/prefetch.h"
@@ -22,12 +23,12 @@ struct watched_master {
 	uint32_t group_id;
 	struct old_stream *stream;
 	struct progress progress;
-	int64_t seen_ms;       /* when it was last found to be its group's master */
+	int64_t seen_ms;       /* when the node was last seen as its group's master */
 	int64_t info_at_ms;    /* time of the last INFO that was processed */
 	int64_t failover_ms;   /* since when a failover has been imminent; 0: none is */
 	int64_t read_until_ms; /* reading stops then, unless a new sign of a failover appears */
 	int64_t started_ms;    /* when reading last started; 0: never */
-	ev_timer poll;         /* active while offsets are polled faster than the model does */
+	ev_timer poll;         /* timer of the fast ROLE polls */
 	int64_t poll_until_ms;
 	int pending; /* ROLE commands without a reply */
 	bool refuses_role;
@@ -41,26 +42,30 @@ struct prefetch {
 	struct watched_master *reading[16]; /* NULL marks a free slot */
 };
 
-#define SHORT_BACKLOG_POLLS 6 /* a backlog that lasts fewer poll intervals needs fast polls */
+/* Fast polls start if the backlog holds fewer than this many poll intervals of writes. */
+#define SHORT_BACKLOG_POLLS 6
 #define POLLS_PER_BACKLOG   10
 #define POLL_MIN_MS         40
-#define POLL_HOLD_MS        30000 /* after the write rate has dropped */
-#define POLLED_MAX          16    /* masters */
+#define POLL_HOLD_MS        30000 /* fast polls continue this long after the load drops */
+#define POLLED_MAX          16    /* maximum number of masters with fast polls */
 #define PENDING_MAX         4
 #define ACK_MS              1000
 
-/* How long a sign counts, in addition to the time in which the deployment detects a failure. */
+/* How long a sign of a failover, such as a stalled replica, stays valid. For replicas, down-after
+ * or the node timeout is added. */
 #define HOLD_MS       60000
-#define HOLD_ALONE_MS 300000 /* if no replica is current */
-/* How long reading goes on after the last sign. */
+#define HOLD_ALONE_MS 300000 /* replaces HOLD_MS if no replica is keeping up */
+/* How long the stream is still read after the last sign of a stall or a failover. */
 #define AFTER_STALL_MS    2000
 #define AFTER_FAILOVER_MS 10000 /* the new master's INFO may come late */
 
-/* A master counts each PSYNC like a replica that reconnects. If stalls recur, staying attached avoids a report of flapping. */
+/* A master counts each PSYNC as a replica reconnect. If stalls recur within this time, stay
+ * connected, so that the reconnects are not reported as flapping. */
 #define RECURRING_MS (RELINKS_GAP_MS + 5000)
 
-#define CATCH_UP_BYTES ((int64_t)32 << 20)     /* at most so much is read from the backlog */
-#define RESERVED_BYTES (WRITE_STORE_BYTES / 4) /* left for writes that are known to be lost */
+#define CATCH_UP_BYTES ((int64_t)32 << 20) /* maximum to read from the backlog */
+/* Memory that the prefetch leaves free for writes that are known to be lost. */
+#define RESERVED_BYTES (WRITE_STORE_BYTES / 4)
 #define READING_MAX(p) (sizeof((p)->reading) / sizeof(struct watched_master *))
 
 static void prefetch_decide(struct watched_master *w, int64_t now_ms);
@@ -70,14 +75,14 @@ static const struct model *model_of(const struct watched_master *w)
 	return w->prefetch->app->model;
 }
 
-/* --- offsets from the model ---------------------------------------------------------------------- */
+/* --- offsets from the model ------------------------------------------------------------------- */
 
-static bool has_history(const struct watched_master *w, const struct node *n)
+static bool has_same_replid(const struct watched_master *w, const struct node *n)
 {
 	return n->info_at_ms != 0 && strcmp(n->info.replid, w->stream->replid) == 0;
 }
 
-static void take_replica(struct watched_master *w, struct replica_progress *r, int64_t now_ms)
+static void update_replica(struct watched_master *w, struct replica_progress *r, int64_t now_ms)
 {
 	const struct node *n = model_node(model_of(w), r->node_id);
 
@@ -91,17 +96,19 @@ static void take_replica(struct watched_master *w, struct replica_progress *r, i
 		r->offset = r->promoted_at = n->info.second_repl_offset - 1;
 		old_stream_record_offset(w->stream, r->offset);
 	}
-	if (r->info_at_ms == n->info_at_ms || n->info.role != ROLE_REPLICA || !has_history(w, n))
+	if (r->info_at_ms == n->info_at_ms || n->info.role != ROLE_REPLICA ||
+	    !has_same_replid(w, n))
 		return;
 	r->info_at_ms = n->info_at_ms;
 	old_stream_record_offset(w->stream, n->info.master_repl_offset);
-	/* An INFO that is older than the master's offset would show a stall after each burst. */
+	/* An unchanged offset counts only if this INFO is not older than the master's. Otherwise
+	 * every write burst would look like a stall. */
 	if (n->info.master_repl_offset > r->offset ||
 	    (!ev_is_active(&w->poll) && n->info_at_ms >= w->info_at_ms))
 		replica_progress_reported(&w->progress, r, n->info.master_repl_offset, now_ms);
 }
 
-static void take_master(struct watched_master *w, const struct node *master)
+static void update_master(struct watched_master *w, const struct node *master)
 {
 	w->info_at_ms = master->info_at_ms;
 	w->progress.backlog_bytes = master->info.backlog_size_bytes;
@@ -118,7 +125,8 @@ static void take_master(struct watched_master *w, const struct node *master)
 				   master->info_at_ms);
 }
 
-/* A promoted replica may have left the group. It is forgotten once the prefetch has had its turn. */
+/* Stops tracking replicas that have left the group. A promoted replica stays until its promotion
+ * was noticed and reading has stopped. */
 static void forget_former_replicas(struct watched_master *w)
 {
 	struct progress *p = &w->progress;
@@ -143,12 +151,12 @@ static void prefetch_collect_offsets(struct watched_master *w, int64_t now_ms)
 		if (g->member_ids[i] != w->stream->node_id)
 			replica_progress_of(&w->progress, g->member_ids[i]);
 	for (size_t i = 0; i < w->progress.count; i++)
-		take_replica(w, &w->progress.replicas[i], now_ms);
-	if (master && master->info_at_ms != w->info_at_ms && has_history(w, master))
-		take_master(w, master);
+		update_replica(w, &w->progress.replicas[i], now_ms);
+	if (master && master->info_at_ms != w->info_at_ms && has_same_replid(w, master))
+		update_master(w, master);
 }
 
-/* --- fast polls ---------------------------------------------------------------------------------- */
+/* --- fast polls ------------------------------------------------------------------------------- */
 
 static bool has_offset(const struct reply *role, const char *name, size_t index)
 {
@@ -156,7 +164,8 @@ static bool has_offset(const struct reply *role, const char *name, size_t index)
 	       reply_is(role->elements[0], name) && role->elements[index]->type == REPLY_INTEGER;
 }
 
-/* ROLE has no replication id. The offset is of the history in the last INFO as long as the replica has the same master. */
+/* True if ROLE shows the same master as the replica's last INFO. ROLE has no replication id, so its
+ * offset is comparable only in that case. */
 static bool has_same_master(const struct node *n, const struct reply *role)
 {
 	struct endpoint master;
@@ -167,22 +176,25 @@ static bool has_same_master(const struct node *n, const struct reply *role)
 	       endpoint_equal(&master, &n->info.master);
 }
 
-static void take_replica_role(struct watched_master *w, const struct node *n,
-			      struct replica_progress *r, const struct reply *role, int64_t now_ms)
+static void handle_replica_role(struct watched_master *w, const struct node *n,
+				struct replica_progress *r, const struct reply *role,
+				int64_t now_ms)
 {
 	if (has_offset(role, "master", 1) && r->offset > 0 && !r->is_promoted) {
 		replica_progress_promoted(r, now_ms);
 		watch_poll_now(
 		    w->prefetch->app->watch); /* only INFO has the offset of the promotion */
-	} else if (has_offset(role, "slave", 4) && has_history(w, n) && has_same_master(n, role)) {
-		int64_t offset = role->elements[4]->integer; /* -1 while its link is down */
+	} else if (has_offset(role, "slave", 4) && has_same_replid(w, n) &&
+		   has_same_master(n, role)) {
+		/* The offset is -1 while the replication link is down. */
+		int64_t offset = role->elements[4]->integer;
 
 		old_stream_record_offset(w->stream, offset);
 		replica_progress_reported(&w->progress, r, offset < 0 ? r->offset : offset, now_ms);
 	}
 }
 
-static void take_master_role(struct watched_master *w, const struct reply *role, int64_t now_ms)
+static void handle_master_role(struct watched_master *w, const struct reply *role, int64_t now_ms)
 {
 	if (!has_offset(role, "master", 1) ||
 	    role->elements[1]->integer < w->progress.master_offset)
@@ -215,13 +227,13 @@ static void on_role(uint32_t node_id, const struct reply *role, const char *why,
 	if (!role)
 		return;
 	if (r)
-		take_replica_role(w, n, r, role, now_ms);
+		handle_replica_role(w, n, r, role, now_ms);
 	else if (node_id == w->stream->node_id)
-		take_master_role(w, role, now_ms);
+		handle_master_role(w, role, now_ms);
 	prefetch_decide(w, now_ms);
 }
 
-static void ask_role(const struct watched_master *w, uint32_t node_id, int *pending)
+static void send_role(const struct watched_master *w, uint32_t node_id, int *pending)
 {
 	struct app *app = w->prefetch->app;
 	struct buf command = BUF_INIT;
@@ -238,9 +250,9 @@ static void on_poll(struct ev_loop *loop, ev_timer *timer, int events)
 	struct watched_master *w = timer->data;
 
 	(void)loop, (void)events;
-	ask_role(w, w->stream->node_id, &w->pending);
+	send_role(w, w->stream->node_id, &w->pending);
 	for (size_t i = 0; i < w->progress.count; i++)
-		ask_role(w, w->progress.replicas[i].node_id, &w->progress.replicas[i].pending);
+		send_role(w, w->progress.replicas[i].node_id, &w->progress.replicas[i].pending);
 }
 
 static void prefetch_stop_polls(struct watched_master *w)
@@ -268,7 +280,7 @@ static void start_polls(struct watched_master *w, double seconds)
 	ev_timer_start(w->prefetch->app->loop, &w->poll);
 }
 
-/* Returns for how many milliseconds the backlog holds a byte; 0: nothing is written. */
+/* Returns how many milliseconds of writes fit in the backlog, or 0 if there are no writes. */
 static double backlog_ms(const struct node *master)
 {
 	return master && master->repl_rate_bytes_s > 0 && master->info.backlog_size_bytes > 0
@@ -297,10 +309,10 @@ static void prefetch_adjust_polls(struct watched_master *w, int64_t now_ms)
 	old_stream_stand_by(w->stream, ev_is_active(&w->poll));
 }
 
-/* --- reading ------------------------------------------------------------------------------------- */
+/* --- reading ---------------------------------------------------------------------------------- */
 
-/* Returns the place of that master among those that are read, or a free one for NULL. NULL: there is none. */
-static struct watched_master **place_of(struct prefetch *p, const struct watched_master *w)
+/* Returns the slot of p->reading that holds w, or NULL. Pass NULL for w to find a free slot. */
+static struct watched_master **find_reader_slot(struct prefetch *p, const struct watched_master *w)
 {
 	for (size_t i = 0; i < READING_MAX(p); i++)
 		if (p->reading[i] == w)
@@ -308,44 +320,44 @@ static struct watched_master **place_of(struct prefetch *p, const struct watched
 	return NULL;
 }
 
-static void leave_place(struct watched_master *w)
+static void release_reader_slot(struct watched_master *w)
 {
-	struct watched_master **place = place_of(w->prefetch, w);
+	struct watched_master **slot = find_reader_slot(w->prefetch, w);
 
-	if (place)
-		*place = NULL;
+	if (slot)
+		*slot = NULL;
 }
 
 static void stop_reading(struct watched_master *w)
 {
-	struct write_buffer *kept = w->stream->kept;
+	struct write_buffer *buffer = w->stream->kept;
 
-	if (!kept)
+	if (!buffer)
 		return;
-	leave_place(w);
+	release_reader_slot(w);
 	old_stream_reset(w->stream);
-	write_buffer_free(kept);
+	write_buffer_free(buffer);
 }
 
 static void start_reading(struct watched_master *w, int64_t least_offset, int64_t now_ms)
 {
-	struct watched_master **place = place_of(w->prefetch, NULL);
+	struct watched_master **slot = find_reader_slot(w->prefetch, NULL);
 	int64_t farthest = w->stream->reached - CATCH_UP_BYTES;
-	struct write_buffer *kept = place ? write_buffer_new(WRITE_STORE_BYTES) : NULL;
+	struct write_buffer *buffer = slot ? write_buffer_new(WRITE_STORE_BYTES) : NULL;
 
-	if (!kept)
+	if (!buffer)
 		return;
-	*place = w;
+	*slot = w;
 	if (w->started_ms != 0 && now_ms - w->started_ms < RECURRING_MS)
 		w->read_until_ms = now_ms + RECURRING_MS;
 	w->started_ms = now_ms;
 	if (least_offset == 0)
 		least_offset = w->stream->reached;
 	old_stream_await_write(w->stream, OLD_STREAM_NOW);
-	old_stream_read(w->stream, kept, (least_offset > farthest ? least_offset : farthest) + 1);
+	old_stream_read(w->stream, buffer, (least_offset > farthest ? least_offset : farthest) + 1);
 }
 
-/* --- signs of a failover ------------------------------------------------------------------------- */
+/* --- signs of a failover ---------------------------------------------------------------------- */
 
 static int64_t detection_ms(const struct group *g, const struct node *master)
 {
@@ -356,7 +368,8 @@ static int64_t detection_ms(const struct group *g, const struct node *master)
 		   : 0;
 }
 
-/* A failover starts anew the time for which the sign counts. */
+/* True while a failover runs, and for up to HOLD_MS while the master is flagged as down. A running
+ * failover restarts that period. */
 static bool is_being_replaced(struct watched_master *w, const struct group *g,
 			      const struct node *master, int64_t now_ms)
 {
@@ -376,7 +389,8 @@ static void read_until(struct watched_master *w, int64_t until_ms)
 		w->read_until_ms = until_ms;
 }
 
-static struct replica_progress_summary sum_up(const struct watched_master *w, int64_t since_ms)
+static struct replica_progress_summary summarize_replicas(const struct watched_master *w,
+							  int64_t since_ms)
 {
 	struct replica_progress_summary sum =
 	    replica_progress_summarize(&w->progress, since_ms - HOLD_MS);
@@ -396,7 +410,7 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms)
 	struct replica_progress_summary sum = {0};
 
 	if (is_master) {
-		sum = sum_up(w, now_ms - detection_ms(g, master));
+		sum = summarize_replicas(w, now_ms - detection_ms(g, master));
 		if (is_being_replaced(w, g, master, now_ms) || sum.has_promoted)
 			read_until(w, now_ms + AFTER_FAILOVER_MS);
 		if (sum.has_stalled)
@@ -418,7 +432,7 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms)
 		old_stream_await_write(w->stream, sum.promoted_at);
 }
 
-/* --- the masters --------------------------------------------------------------------------------- */
+/* --- the masters ------------------------------------------------------------------------------ */
 
 /* The caller frees the stream. */
 static struct old_stream *unwatch(struct watched_master *w)
@@ -426,7 +440,7 @@ static struct old_stream *unwatch(struct watched_master *w)
 	struct old_stream *stream = w->stream;
 
 	prefetch_stop_polls(w);
-	leave_place(w);
+	release_reader_slot(w);
 	w->prefetch->by_node[stream->node_id] = NULL;
 	free(w);
 	return stream;
@@ -473,7 +487,8 @@ static void tick_master(struct watched_master *w, int64_t now_ms)
 	prefetch_adjust_polls(w, now_ms);
 	prefetch_collect_offsets(w, now_ms);
 	prefetch_decide(w, now_ms);
-	/* A replaced master's command boundaries are needed until its kept set exists. */
+	/* Remember a replaced master for a while: its command boundaries are needed to read its
+	 * lost writes. */
 	if (!w->stream->kept && w->seen_ms != now_ms &&
 	    (now_ms - w->seen_ms >= AFTER_FAILOVER_MS || w->stream->is_final))
 		forget(w);
@@ -492,34 +507,35 @@ void prefetch_tick(struct prefetch *p, int64_t now_ms)
 			tick_master(p->by_node[i], now_ms);
 }
 
-/* --- after a failover ---------------------------------------------------------------------------- */
+/* --- after a failover ------------------------------------------------------------------------- */
 
 void prefetch_find_divergences(const struct prefetch *p,
-			       void (*found)(const struct divergence *parting, void *owner),
+			       void (*found)(const struct divergence *divergence, void *owner),
 			       void *owner)
 {
 	for (size_t i = 0; i < READING_MAX(p); i++) {
 		const struct old_stream *s = p->reading[i] ? p->reading[i]->stream : NULL;
-		struct divergence parting;
+		struct divergence divergence;
 
 		if (s &&
-		    divergence_of_gone_master(p->app->model, s->node_id, s->replid, &parting) &&
-		    s->whole > parting.offset + REPL_PING_BYTES)
-			found(&parting, owner);
+		    divergence_of_gone_master(p->app->model, s->node_id, s->replid, &divergence) &&
+		    s->complete > divergence.offset + REPL_PING_BYTES)
+			found(&divergence, owner);
 	}
 }
 
-struct old_stream *prefetch_take(struct prefetch *p, const struct divergence *parting)
+struct old_stream *prefetch_take(struct prefetch *p, const struct divergence *divergence)
 {
 	struct watched_master *w =
-	    parting->old_id < p->node_count ? p->by_node[parting->old_id] : NULL;
-	const struct node *old = model_node(p->app->model, parting->old_id);
+	    divergence->old_id < p->node_count ? p->by_node[divergence->old_id] : NULL;
+	const struct node *old = model_node(p->app->model, divergence->old_id);
 
-	if (!w || strcmp(w->stream->replid, parting->replid) != 0)
-		return old_stream_new(p->app, parting->old_id, parting->replid);
-	/* A replica that lagged was promoted, and a large backlog has more than the prefetch. */
-	if (old && node_says_master(old) && w->stream->first > parting->offset &&
-	    w->stream->reached - parting->offset < old->info.backlog_size_bytes / 2)
+	if (!w || strcmp(w->stream->replid, divergence->replid) != 0)
+		return old_stream_new(p->app, divergence->old_id, divergence->replid);
+	/* If a lagging replica was promoted, the prefetched data may start too late. Discard it if
+	 * the backlog still has all lost writes. */
+	if (old && node_says_master(old) && w->stream->first > divergence->offset &&
+	    w->stream->reached - divergence->offset < old->info.backlog_size_bytes / 2)
 		stop_reading(w);
 	return unwatch(w);
 }

@@ -23,10 +23,10 @@ size_t prefetch_bytes(const struct prefetch *p);
 /* Calls `found` for each replaced master with prefetched writes, even if it has since crashed or
  * been demoted. */
 void prefetch_find_divergences(const struct prefetch *p,
-			       void (*found)(const struct divergence *parting, void *owner),
+			       void (*found)(const struct divergence *divergence, void *owner),
 			       void *owner);
 /* Removes the reader of the old master's stream from the prefetch, and returns it. The caller frees
- * the reader, and the reader's write buffer (`kept`) if it has one. */
-struct old_stream *prefetch_take(struct prefetch *p, const struct divergence *parting);
+ * the reader, and the reader's write buffer (`buffer`) if it has one. */
+struct old_stream *prefetch_take(struct prefetch *p, const struct divergence *divergence);
 
 #endif

@@ -26,11 +26,11 @@ static void stall(struct replica_progress *r, int64_t now_ms)
 		r->stalled_ms = now_ms;
 }
 
-static void advance(struct replica_progress *r, int64_t offset, bool reports)
+static void advance(struct replica_progress *r, int64_t offset, bool is_self_reported)
 {
 	r->offset = offset;
-	r->reports = reports;
-	r->behind_ms = r->stalled_ms = r->promoted_at = 0;
+	r->is_self_reported = is_self_reported;
+	r->lag_since_ms = r->stalled_ms = r->promoted_at = 0;
 	r->is_promoted = false;
 }
 
@@ -41,9 +41,9 @@ void replica_progress_master_at(struct progress *p, int64_t offset, int64_t now_
 	for (struct replica_progress *r = p->replicas; r < p->replicas + p->count; r++) {
 		if (!lags(p, r))
 			continue;
-		if (r->behind_ms == 0)
-			r->behind_ms = now_ms;
-		if (now_ms - r->behind_ms >= (r->reports ? p->report_ms : p->ack_ms))
+		if (r->lag_since_ms == 0)
+			r->lag_since_ms = now_ms;
+		if (now_ms - r->lag_since_ms >= (r->is_self_reported ? p->report_ms : p->ack_ms))
 			stall(r, now_ms);
 	}
 }

@@ -16,12 +16,12 @@ struct replica_progress {
 	uint32_t node_id;
 	int64_t offset; /* the replica's replication offset; 0: not known */
 	/* Time since which the replica has lagged without progress; 0: no lag. */
-	int64_t behind_ms;
+	int64_t lag_since_ms;
 	/* Time since which the replica counts as stalled; 0: not stalled. */
 	int64_t stalled_ms;
 	int64_t promoted_at; /* the replica's offset when it was promoted; 0: not known */
 	/* `offset` came from the replica itself, not from its acknowledgement at the master. */
-	bool reports;
+	bool is_self_reported;
 	bool is_promoted, is_down;
 	int64_t info_at_ms; /* time of the last INFO that was processed */
 	int pending;        /* number of ROLE commands that await a reply */

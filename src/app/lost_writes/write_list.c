@@ -14,12 +14,13 @@
 #include "app/lost_writes/write_store.h"
 #include "output/output_values.h"
 
-static bool is_of(const struct app *app, const struct write_set *s, const char *target)
+static bool is_in_deployment(const struct app *app, const struct write_set *s, const char *target)
 {
 	struct endpoint addr;
 
-	return target[0] == '\0' || (endpoint_parse(&addr, target, DEFAULT_PORT) &&
-				     model_find_node(app->model, s->parting.deployment_id, &addr));
+	return target[0] == '\0' ||
+	       (endpoint_parse(&addr, target, DEFAULT_PORT) &&
+		model_find_node(app->model, s->divergence.deployment_id, &addr));
 }
 
 static int64_t lost_bytes(const struct write_set *s)
@@ -55,7 +56,7 @@ static json_t *time_value(int64_t wall_ms)
 
 static json_t *set_value(const struct app *app, const struct write_set *s)
 {
-	const struct deployment *d = model_deployment(app->model, s->parting.deployment_id);
+	const struct deployment *d = model_deployment(app->model, s->divergence.deployment_id);
 	char old[ENDPOINT_TEXT_BYTES], new[ENDPOINT_TEXT_BYTES];
 	json_t *o = json_object();
 
@@ -91,8 +92,8 @@ void write_list_format(const struct app *app, const char *target, enum output_fo
 	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
 		const struct write_set *s = write_store_at(app->write_store, i);
 
-		if (s->facts.state == LOST_WRITES_NONE || s->door[0] || s->parting.is_tentative ||
-		    !is_of(app, s, target) ||
+		if (s->facts.state == LOST_WRITES_NONE || s->socket_name[0] ||
+		    s->divergence.is_tentative || !is_in_deployment(app, s, target) ||
 		    (s->facts.state == LOST_WRITES_GROWING &&
 		     !lost_writes_are_undecided(&s->facts)))
 			continue;
@@ -109,7 +110,8 @@ void write_list_for_peer(const struct app *app, struct buf *out)
 		const struct write_set *s = write_store_at(app->write_store, i);
 		json_t *o;
 
-		if (s->facts.state == LOST_WRITES_NONE || s->door[0] || s->parting.is_tentative)
+		if (s->facts.state == LOST_WRITES_NONE || s->socket_name[0] ||
+		    s->divergence.is_tentative)
 			continue;
 		o = set_value(app, s);
 		json_object_set_new(o, "parting", json_integer(s->facts.parting));
@@ -119,19 +121,19 @@ void write_list_for_peer(const struct app *app, struct buf *out)
 	}
 }
 
-struct wanted {
+struct search {
 	const struct app *app;
 	const char *name, *target;
 };
 
-static bool is_wanted(const struct write_set *s, const void *what)
+static bool matches_search(const struct write_set *s, const void *context)
 {
-	const struct wanted *w = what;
-	const struct group *g = model_group(w->app->model, s->parting.group_id);
+	const struct search *w = context;
+	const struct group *g = model_group(w->app->model, s->divergence.group_id);
 	const char *name = w->name;
 	struct endpoint addr;
 
-	if (!is_of(w->app, s, w->target))
+	if (!is_in_deployment(w->app, s, w->target))
 		return false;
 	if (strcmp(s->name, name) == 0 || (g && strcmp(g->name, name) == 0))
 		return true;
@@ -141,5 +143,6 @@ static bool is_wanted(const struct write_set *s, const void *what)
 
 const struct write_set *write_list_find(const struct app *app, const char *name, const char *target)
 {
-	return write_store_find(app->write_store, is_wanted, &(struct wanted){app, name, target});
+	return write_store_find(app->write_store, matches_search,
+				&(struct search){app, name, target});
 }

@@ -15,9 +15,9 @@
 #include "app/lost_writes/prefetch.h"
 #include "app/lost_writes/write_store.h"
 
-#define DRAIN_MS 2000    /* for the last bytes of a demoted master */
-#define DOWN_MS  10000   /* an old master that is unreachable for so long counts as down */
-#define AWAY_MS  3600000 /* ... unless it hangs, or nothing of it was read yet */
+#define DRAIN_MS     2000    /* wait for the last bytes from a demoted master */
+#define DOWN_MS      10000   /* wait for an unreachable old master */
+#define LONG_WAIT_MS 3600000 /* wait if the old master hangs, or sent no writes yet */
 
 bool write_set_is_undecided(const struct write_set *s)
 {
@@ -30,14 +30,14 @@ bool write_set_is_undecided(const struct write_set *s)
 
 bool write_set_is_reportable(const struct write_set *s)
 {
-	if (s->parting.is_tentative)
+	if (s->divergence.is_tentative)
 		return false;
 	if (s->facts.state == LOST_WRITES_GROWING)
 		return lost_writes_are_undecided(&s->facts);
 	return s->facts.state != LOST_WRITES_NONE || (s->stream && s->stream->next > 0);
 }
 
-/* --- the stream ---------------------------------------------------------------------------------- */
+/* --- replication stream ----------------------------------------------------------------------- */
 
 static void count_writes(struct write_set *s)
 {
@@ -53,7 +53,8 @@ static void count_writes(struct write_set *s)
 	s->facts.bytes = (int64_t)write_buffer_bytes(s->kept);
 }
 
-/* is_over: unread bytes will not arrive any more. */
+/* Counts the bytes that are permanently lost. is_over is true if unread bytes can no longer
+ * arrive. */
 static void count_loss(struct write_set *s, bool is_over)
 {
 	const struct old_stream *stream = s->stream;
@@ -72,11 +73,11 @@ static void read_stream(struct write_set *s)
 		return;
 	}
 	if (!s->stream->kept)
-		old_stream_read(s->stream, s->kept, s->parting.offset);
-	old_stream_diverges_at(s->stream, s->parting.offset);
+		old_stream_read(s->stream, s->kept, s->divergence.offset);
+	old_stream_diverges_at(s->stream, s->divergence.offset);
 }
 
-/* --- the state of the set ------------------------------------------------------------------------ */
+/* --- state changes ---------------------------------------------------------------------------- */
 
 void write_set_change_state(struct write_set *s, enum lost_writes_state state, int64_t left,
 			    const char *why)
@@ -93,14 +94,14 @@ void write_set_change_state(struct write_set *s, enum lost_writes_state state, i
 	s->kept = NULL;
 }
 
-static void end(struct write_set *s, int64_t now_ms)
+static void finish_reading(struct write_set *s, int64_t now_ms)
 {
 	const char *why = s->stream->why;
 
 	count_loss(s, true);
 	/* An old master that left the deployment while it answered may still accept writes. */
 	if (s->facts.writes > 0 && s->facts.lost_bytes == 0 && !s->stream->is_final &&
-	    s->away_ms == now_ms && !model_node(s->app->model, s->parting.old_id)) {
+	    s->away_ms == now_ms && !model_node(s->app->model, s->divergence.old_id)) {
 		s->facts.lost_bytes = FACT_UNKNOWN;
 		write_set_change_state(s, LOST_WRITES_PARTLY_GONE, 0,
 				       "it left the deployment while it was a master");
@@ -118,39 +119,42 @@ static void end(struct write_set *s, int64_t now_ms)
 			       0, why);
 }
 
-static bool is_master_still(const struct write_set *s, const struct node *old)
+static bool is_still_master(const struct write_set *s, const struct node *old)
 {
-	return old && node_says_master(old) && strcmp(old->info.replid, s->parting.replid) == 0;
+	return old && node_says_master(old) && strcmp(old->info.replid, s->divergence.replid) == 0;
 }
 
-/* True if the promotion was undone: the promoted server replicates the old master's history again. */
+/* True if the promotion was undone: the promoted server replicates the old master's stream
+ * again. */
 static bool is_undone(const struct write_set *s, const struct node *old)
 {
-	const struct node *new = model_node(s->app->model, s->parting.new_id);
+	const struct node *new = model_node(s->app->model, s->divergence.new_id);
 
-	return is_master_still(s, old) && new &&node_says_replica(new) &&
-	       new->info.master_link_up == 1 && strcmp(new->info.replid, s->parting.replid) == 0 &&
+	return is_still_master(s, old) && new &&node_says_replica(new) &&
+	       new->info.master_link_up == 1 &&
+	       strcmp(new->info.replid, s->divergence.replid) == 0 &&
 	       new->info_at_ms > s->facts.since_ms;
 }
 
-/* Returns how long to wait for more bytes of a server that is not seen as master of that history. */
-static int64_t patience_ms(const struct write_set *s, const struct node *old)
+/* Returns how long to wait for more stream data after the old master was demoted or stopped
+ * responding. */
+static int64_t read_timeout_ms(const struct write_set *s, const struct node *old)
 {
 	const struct old_stream *stream = s->stream;
 
 	if (!old || (stream->is_final && old_stream_unread(stream) == 0))
 		return 0;
-	if (divergence_master_is_away(old, s->parting.replid) &&
+	if (divergence_master_is_away(old, s->divergence.replid) &&
 	    (old->link.state == LINK_SILENT || !lost_writes_are_undecided(&s->facts)))
-		return AWAY_MS;
+		return LONG_WAIT_MS;
 	if (!node_answers(old))
 		return DOWN_MS;
 	return stream->tail || old->info.role == ROLE_MASTER ? DRAIN_MS : 0;
 }
 
-static void grow(struct write_set *s, int64_t now_ms)
+static void continue_reading(struct write_set *s, int64_t now_ms)
 {
-	const struct node *old = model_node(s->app->model, s->parting.old_id);
+	const struct node *old = model_node(s->app->model, s->divergence.old_id);
 
 	old_stream_tick(s->stream, now_ms);
 	count_writes(s);
@@ -159,21 +163,21 @@ static void grow(struct write_set *s, int64_t now_ms)
 		s->facts.writes = s->facts.bytes = s->facts.lost_bytes = 0;
 		s->facts.lost_at_least = false;
 		write_set_change_state(s, LOST_WRITES_NONE, 0, "");
-	} else if (is_master_still(s, old)) {
+	} else if (is_still_master(s, old)) {
 		s->away_ms = 0;
 	} else {
 		if (s->away_ms < s->stream->read_ms || s->away_ms == 0)
 			s->away_ms = now_ms;
-		if (now_ms - s->away_ms >= patience_ms(s, old))
-			end(s, now_ms);
+		if (now_ms - s->away_ms >= read_timeout_ms(s, old))
+			finish_reading(s, now_ms);
 	}
 }
 
 void write_set_reopen(struct write_set *s)
 {
-	if (!s->stream || s->busy || s->door[0] ||
+	if (!s->stream || s->busy || s->socket_name[0] ||
 	    (s->facts.state != LOST_WRITES_NONE && s->facts.state != LOST_WRITES_ALL_KEPT) ||
-	    !is_master_still(s, model_node(s->app->model, s->parting.old_id)))
+	    !is_still_master(s, model_node(s->app->model, s->divergence.old_id)))
 		return;
 	s->facts.state = LOST_WRITES_GROWING;
 	s->away_ms = 0;
@@ -194,28 +198,29 @@ static void expire(struct write_set *s)
 	lost_writes_mark_gone(&s->facts, why);
 }
 
-/* Wipes decided writes once their give-back is closed, and follows the new master for as long as the writes are here. */
-static void tend_follower(struct write_set *s)
+/* Wipes the writes once the operator has decided and the give-back is closed. Runs the conflict
+ * tracker for as long as the writes are stored. */
+static void update_tracker(struct write_set *s)
 {
 	if (s->kept && !s->busy && !write_set_is_undecided(s)) {
 		write_buffer_free(s->kept);
 		s->kept = NULL;
 	}
-	if (s->kept && !s->follower && !s->parting.is_tentative)
-		s->follower = conflict_tracker_new(s);
+	if (s->kept && !s->tracker && !s->divergence.is_tentative)
+		s->tracker = conflict_tracker_new(s);
 	if (!s->kept) {
-		conflict_tracker_free(s->follower);
-		s->follower = NULL;
+		conflict_tracker_free(s->tracker);
+		s->tracker = NULL;
 	}
-	conflict_tracker_tick(s->follower);
+	conflict_tracker_tick(s->tracker);
 }
 
-static void name_it(struct write_set *s)
+static void copy_name_and_addresses(struct write_set *s)
 {
 	const struct model *m = s->app->model;
-	const struct group *g = model_group(m, s->parting.group_id);
-	const struct node *old = model_node(m, s->parting.old_id),
-			  *new = model_node(m, s->parting.new_id);
+	const struct group *g = model_group(m, s->divergence.group_id);
+	const struct node *old = model_node(m, s->divergence.old_id),
+			  *new = model_node(m, s->divergence.new_id);
 
 	if (g)
 		text_format(s->name, sizeof(s->name), "%s", g->name);
@@ -225,23 +230,23 @@ static void name_it(struct write_set *s)
 		s->new_master = new->addr;
 }
 
-static void settle(struct write_set *s, int64_t now_ms)
+static void resolve_tentative(struct write_set *s, int64_t now_ms)
 {
-	if (!divergence_settle(s->app->model, &s->parting)) {
+	if (!divergence_settle(s->app->model, &s->divergence)) {
 		s->facts.writes = s->facts.bytes = s->facts.lost_bytes = 0;
 		write_set_change_state(s, LOST_WRITES_NONE, 0, "");
-	} else if (!s->parting.is_tentative) {
-		s->facts.new_master_id = s->parting.new_id;
+	} else if (!s->divergence.is_tentative) {
+		s->facts.new_master_id = s->divergence.new_id;
 		s->facts.since_ms = now_ms;
-		name_it(s);
+		copy_name_and_addresses(s);
 	}
 }
 
 void write_set_tick(struct write_set *s, int64_t now_ms)
 {
-	if (s->parting.is_tentative && s->facts.state != LOST_WRITES_NONE)
-		settle(s, now_ms);
-	tend_follower(s);
+	if (s->divergence.is_tentative && s->facts.state != LOST_WRITES_NONE)
+		resolve_tentative(s, now_ms);
+	update_tracker(s);
 	if (!s->kept)
 		return;
 	if (s->facts.state != LOST_WRITES_GROWING) {
@@ -249,19 +254,19 @@ void write_set_tick(struct write_set *s, int64_t now_ms)
 			expire(s);
 		return;
 	}
-	grow(s, now_ms);
+	continue_reading(s, now_ms);
 }
 
-/* --- life ---------------------------------------------------------------------------------------- */
+/* --- setup and cleanup ------------------------------------------------------------------------ */
 
-struct write_set *write_set_new(struct app *app, struct write_store *keeper, uint32_t id,
+struct write_set *write_set_new(struct app *app, struct write_store *store, uint32_t id,
 				const struct divergence *p)
 {
 	struct write_set *s = mem_alloc(sizeof(*s));
 
 	s->app = app;
-	s->keeper = keeper;
-	s->parting = *p;
+	s->store = store;
+	s->divergence = *p;
 	s->id = id;
 	s->facts = (struct kept_facts){.state = LOST_WRITES_GROWING,
 				       .parting = divergence_id(p),
@@ -269,28 +274,28 @@ struct write_set *write_set_new(struct app *app, struct write_store *keeper, uin
 				       .group_id = p->group_id,
 				       .old_master_id = p->old_id,
 				       .new_master_id = p->new_id};
-	name_it(s);
-	s->stream = prefetch_take(write_store_prefetch(keeper), p);
+	copy_name_and_addresses(s);
+	s->stream = prefetch_take(write_store_prefetch(store), p);
 	read_stream(s);
-	tend_follower(s);
+	update_tracker(s);
 	return s;
 }
 
-struct write_set *write_set_new_remote(struct app *app, struct write_store *keeper, uint32_t id,
+struct write_set *write_set_new_remote(struct app *app, struct write_store *store, uint32_t id,
 				       const struct kept_facts *facts)
 {
 	const struct group *g = model_group(app->model, facts->group_id);
 	struct write_set *s = mem_alloc(sizeof(*s));
 
 	s->app = app;
-	s->keeper = keeper;
+	s->store = store;
 	s->id = id;
 	s->facts = *facts;
-	s->parting = (struct divergence){.deployment_id = g ? g->deployment_id : 0,
-					 .group_id = facts->group_id,
-					 .old_id = facts->old_master_id,
-					 .new_id = facts->new_master_id};
-	name_it(s);
+	s->divergence = (struct divergence){.deployment_id = g ? g->deployment_id : 0,
+					    .group_id = facts->group_id,
+					    .old_id = facts->old_master_id,
+					    .new_id = facts->new_master_id};
+	copy_name_and_addresses(s);
 	return s;
 }
 
@@ -300,10 +305,10 @@ void write_set_free(struct write_set *s)
 		return;
 	old_stream_free(s->stream);
 	s->stream = NULL;
-	/* A thread that hangs may still read them; the program ends. */
+	/* At exit, a hung thread may still be reading the writes, so do not free them. */
 	if (s->busy)
 		return;
-	conflict_tracker_free(s->follower);
+	conflict_tracker_free(s->tracker);
 	write_buffer_free(s->kept);
 	free(s);
 }

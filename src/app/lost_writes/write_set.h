@@ -17,24 +17,24 @@ struct old_stream;
 
 struct write_set {
 	struct app *app;
-	struct write_store *keeper;
+	struct write_store *store;
 	uint32_t id;
-	struct divergence parting; /* where the old and the new master diverged */
-	char name[NAME_BYTES];     /* the group's name; for a shard, its old master's address */
+	struct divergence divergence; /* where the old and the new master diverged */
+	char name[NAME_BYTES];        /* the group's name; for a shard, its old master's address */
 	/* The masters' addresses when this write set was created. */
 	struct endpoint old_master, new_master;
 	/* The lost writes; NULL if they were wiped, or were never stored in this process. */
 	struct write_buffer *kept;
 	/* Tracks the keys that the new master changes, as long as the writes are stored. */
-	struct conflict_tracker *follower;
+	struct conflict_tracker *tracker;
 	/* The control socket of another redoubt process that stores the writes (peer_writes.h), or
 	 * "". */
-	char door[CONTROL_SOCKET_NAME_BYTES];
-	/* Last polling round in which the process at `door` reported the writes. */
-	uint32_t heard_round;
-	/* Last polling round in which a process other than the one at `door` reported the
+	char socket_name[CONTROL_SOCKET_NAME_BYTES];
+	/* Last polling round in which the process at `socket_name` reported the writes. */
+	uint32_t peer_round;
+	/* Last polling round in which a process other than the one at `socket_name` reported the
 	 * writes. */
-	uint32_t also_round;
+	uint32_t other_peer_round;
 	struct kept_facts facts;
 	/* Arrival times of the first and the last write; 0: no writes. */
 	int64_t first_wall_ms, last_wall_ms;
@@ -44,9 +44,9 @@ struct write_set {
 	 * master. */
 	int64_t away_ms;
 	/* The facts that were last reported to the model. */
-	struct kept_facts told;
-	bool is_told;
-	int64_t told_ms;
+	struct kept_facts reported;
+	bool is_reported;
+	int64_t reported_ms;
 	/* Deadline for the operator's decision, at which the writes are wiped; 0: not set yet. */
 	int64_t decide_by_ms;
 	bool busy; /* the writes are being given back or saved, and must not be changed */
@@ -54,11 +54,11 @@ struct write_set {
 
 /* Creates a write set from the writes that were read in advance (prefetch.h), and continues to read
  * the old master's replication stream. */
-struct write_set *write_set_new(struct app *app, struct write_store *keeper, uint32_t id,
+struct write_set *write_set_new(struct app *app, struct write_store *store, uint32_t id,
 				const struct divergence *p);
 /* Creates a write set for lost writes that this process does not store. The set holds only the
  * status that another process or an earlier session reported. */
-struct write_set *write_set_new_remote(struct app *app, struct write_store *keeper, uint32_t id,
+struct write_set *write_set_new_remote(struct app *app, struct write_store *store, uint32_t id,
 				       const struct kept_facts *facts);
 /* Wipes the writes from memory and frees the write set, without notifying the model. */
 void write_set_free(struct write_set *s);

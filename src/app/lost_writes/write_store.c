@@ -15,22 +15,22 @@
 #include "app/lost_writes/peer_writes.h"
 #include "app/lost_writes/prefetch.h"
 
-#define LOOK_MS  1000 /* how often to look for old masters if the model has not changed */
-#define TELL_MS  1000
-#define SETS_MAX 64
-#define AGAIN_MS 40 /* changes of the model come in bursts */
+#define SCAN_INTERVAL_MS   1000 /* between scans for replaced masters */
+#define REPORT_INTERVAL_MS 1000
+#define SETS_MAX           64
+#define DEBOUNCE_MS        40 /* changes of the model come in bursts */
 
 struct write_store {
 	struct app *app;
-	struct write_set *sets[SETS_MAX]; /* in the order in which they came */
+	struct write_set *sets[SETS_MAX]; /* oldest first */
 	size_t count;
 	struct prefetch *prefetch;
 	uint32_t last_id;
-	ev_timer soon;
-	int64_t looked_ms;
+	ev_timer scan_timer;
+	int64_t scanned_ms;
 };
 
-/* --- masters that are being replaced -------------------------------------------------------------- */
+/* --- masters that are being replaced ---------------------------------------------------------- */
 
 struct prefetch *write_store_prefetch(const struct write_store *k)
 {
@@ -41,7 +41,7 @@ bool write_store_is_reading(const struct write_store *k, const char *replid)
 {
 	for (size_t i = 0; i < k->count; i++)
 		if (k->sets[i]->facts.state == LOST_WRITES_GROWING &&
-		    strcmp(k->sets[i]->parting.replid, replid) == 0)
+		    strcmp(k->sets[i]->divergence.replid, replid) == 0)
 			return true;
 	return false;
 }
@@ -57,12 +57,12 @@ bool write_store_is_switching_over(const struct write_store *k, uint32_t group_i
 	return false;
 }
 
-/* --- kept sets ----------------------------------------------------------------------------------- */
+/* --- write sets ------------------------------------------------------------------------------- */
 
-struct write_set *write_store_by_divergence(const struct write_store *k, int64_t parting)
+struct write_set *write_store_by_divergence(const struct write_store *k, int64_t id)
 {
 	for (size_t i = 0; i < write_store_count(k); i++)
-		if (k->sets[i]->facts.parting == parting)
+		if (k->sets[i]->facts.parting == id)
 			return k->sets[i];
 	return NULL;
 }
@@ -74,8 +74,9 @@ static void drop(struct write_store *k, size_t index)
 		(--k->count - index) * sizeof(struct write_set *));
 }
 
-/* Drops a set whose writes are elsewhere: the old master still takes writes, so this redoubt can keep them itself. */
-static struct write_set *drop_elsewhere(struct write_store *k, const struct write_set *s)
+/* Drops a write set that only mirrors another process's report, so that this process can read the
+ * writes itself. Always returns NULL. */
+static struct write_set *drop_remote_set(struct write_store *k, const struct write_set *s)
 {
 	for (size_t i = 0; i < k->count; i++)
 		if (k->sets[i] == s) {
@@ -85,8 +86,8 @@ static struct write_set *drop_elsewhere(struct write_store *k, const struct writ
 	return NULL;
 }
 
-/* Drops the oldest set that nobody needs any more, if there are too many. Decided sets stay until then, since divergence_find
- * would report them as new ones. */
+/* If the store is full, drops the oldest write set that needs no decision. Such sets are not
+ * dropped earlier, because divergence_find would report them as new. */
 static bool make_room(struct write_store *k)
 {
 	for (size_t i = 0; k->count == SETS_MAX && i < k->count; i++)
@@ -95,7 +96,7 @@ static bool make_room(struct write_store *k)
 	return k->count < SETS_MAX;
 }
 
-static void on_parting(const struct divergence *p, void *owner)
+static void on_divergence(const struct divergence *p, void *owner)
 {
 	struct write_store *k = owner;
 	const struct group *g = model_group(k->app->model, p->group_id);
@@ -107,7 +108,7 @@ static void on_parting(const struct divergence *p, void *owner)
 		return;
 	if (s && write_set_is_remote(s) && lost_writes_are_undecided(&s->facts) &&
 	    node_says_master(old))
-		s = drop_elsewhere(k, s);
+		s = drop_remote_set(k, s);
 	if (s)
 		write_set_reopen(s);
 	if (s || (g && lost_writes_were_dismissed(g, divergence_id(p))) || !make_room(k))
@@ -116,20 +117,21 @@ static void on_parting(const struct divergence *p, void *owner)
 	k->sets[k->count++] = s;
 }
 
-/* --- news for the model -------------------------------------------------------------------------- */
+/* --- reports to the model --------------------------------------------------------------------- */
 
-static bool is_news(const struct write_set *s, int64_t now_ms)
+static bool needs_report(const struct write_set *s, int64_t now_ms)
 {
-	/* A set that has no writes yet may turn out to be nothing: nobody is woken for it. */
-	if (!s->is_told)
+	/* Delay the first report until there are writes, to avoid a false alert. */
+	if (!s->is_reported)
 		return write_set_is_reportable(s);
-	if (s->facts.state != s->told.state || s->facts.left != s->told.left)
+	if (s->facts.state != s->reported.state || s->facts.left != s->reported.left)
 		return true;
-	return (s->facts.writes != s->told.writes || s->facts.lost_bytes != s->told.lost_bytes) &&
-	       now_ms - s->told_ms >= TELL_MS;
+	return (s->facts.writes != s->reported.writes ||
+		s->facts.lost_bytes != s->reported.lost_bytes) &&
+	       now_ms - s->reported_ms >= REPORT_INTERVAL_MS;
 }
 
-static void tell(struct write_store *k, struct write_set *s, int64_t now_ms)
+static void report_to_model(struct write_store *k, struct write_set *s, int64_t now_ms)
 {
 	const struct observation obs = {.question = ASK_KEPT,
 					.node_id = s->facts.old_master_id,
@@ -138,40 +140,41 @@ static void tell(struct write_store *k, struct write_set *s, int64_t now_ms)
 					.rtt_us = -1,
 					.u.kept = &s->facts};
 
-	s->told = s->facts;
-	s->is_told = true;
-	s->told_ms = now_ms;
+	s->reported = s->facts;
+	s->is_reported = true;
+	s->reported_ms = now_ms;
 	app_observe(k->app, &obs);
 }
 
-/* --- time ---------------------------------------------------------------------------------------- */
+/* --- timers ----------------------------------------------------------------------------------- */
 
-static void look(struct write_store *k, int64_t now_ms)
+static void scan(struct write_store *k, int64_t now_ms)
 {
-	k->looked_ms = now_ms;
-	divergence_find(k->app->model, on_parting, k);
-	prefetch_find_divergences(k->prefetch, on_parting, k);
+	k->scanned_ms = now_ms;
+	divergence_find(k->app->model, on_divergence, k);
+	prefetch_find_divergences(k->prefetch, on_divergence, k);
 	peer_writes_import(k->app);
 }
 
-/* Does not wait for the next tick: a busy master's backlog lasts only two or three of them. */
-static void on_soon(struct ev_loop *loop, ev_timer *timer, int events)
+/* Scans right after a model change. Waiting for the next tick is too slow: a busy master overwrites
+ * its backlog within two or three ticks. */
+static void on_scan_timer(struct ev_loop *loop, ev_timer *timer, int events)
 {
 	struct write_store *k = timer->data;
 	int64_t now_ms = clock_mono_ms();
 
 	(void)loop, (void)events;
-	look(k, now_ms);
+	scan(k, now_ms);
 	prefetch_tick(k->prefetch, now_ms);
 }
 
 void write_store_model_changed(struct write_store *k)
 {
-	if (!k || ev_is_active(&k->soon))
+	if (!k || ev_is_active(&k->scan_timer))
 		return;
-	ev_timer_set(&k->soon, clock_mono_ms() - k->looked_ms < AGAIN_MS ? AGAIN_MS / 1000. : 0.,
-		     0.);
-	ev_timer_start(k->app->loop, &k->soon);
+	ev_timer_set(&k->scan_timer,
+		     clock_mono_ms() - k->scanned_ms < DEBOUNCE_MS ? DEBOUNCE_MS / 1000. : 0., 0.);
+	ev_timer_start(k->app->loop, &k->scan_timer);
 }
 
 void write_store_tick(struct write_store *k)
@@ -180,17 +183,17 @@ void write_store_tick(struct write_store *k)
 
 	if (!k)
 		return;
-	if (prefetch_is_reading(k->prefetch) || now_ms - k->looked_ms >= LOOK_MS)
-		look(k, now_ms);
+	if (prefetch_is_reading(k->prefetch) || now_ms - k->scanned_ms >= SCAN_INTERVAL_MS)
+		scan(k, now_ms);
 	prefetch_tick(k->prefetch, now_ms);
 	for (size_t i = 0; i < k->count; i++)
 		write_set_tick(k->sets[i], now_ms);
 	for (size_t i = 0; i < k->count; i++)
-		if (is_news(k->sets[i], now_ms))
-			tell(k, k->sets[i], now_ms);
+		if (needs_report(k->sets[i], now_ms))
+			report_to_model(k, k->sets[i], now_ms);
 }
 
-/* --- the interface ------------------------------------------------------------------------------- */
+/* --- public functions ------------------------------------------------------------------------- */
 
 size_t write_store_count(const struct write_store *k)
 {
@@ -220,8 +223,8 @@ static int rank(const struct write_set *s)
 }
 
 struct write_set *write_store_find(const struct write_store *k,
-				   bool (*fits)(const struct write_set *s, const void *what),
-				   const void *what)
+				   bool (*matches)(const struct write_set *s, const void *context),
+				   const void *context)
 {
 	struct write_set *best = NULL;
 
@@ -229,7 +232,8 @@ struct write_set *write_store_find(const struct write_store *k,
 		struct write_set *s = k->sets[i];
 
 		if ((write_set_is_undecided(s) || lost_writes_are_undecided(&s->facts)) &&
-		    !s->parting.is_tentative && fits(s, what) && (!best || rank(s) < rank(best)))
+		    !s->divergence.is_tentative && matches(s, context) &&
+		    (!best || rank(s) < rank(best)))
 			best = s;
 	}
 	return best;
@@ -252,7 +256,7 @@ bool write_store_add(struct write_store *k, struct write_set *s)
 
 static bool is_of_group(const struct write_set *s, const void *group_id)
 {
-	return s->parting.group_id == *(const uint32_t *)group_id;
+	return s->divergence.group_id == *(const uint32_t *)group_id;
 }
 
 struct write_set *write_store_of_group(const struct write_store *k, uint32_t group_id)
@@ -266,7 +270,7 @@ size_t write_store_count_undecided(const struct write_store *k)
 
 	for (size_t i = 0; i < write_store_count(k); i++)
 		open += write_set_is_undecided(k->sets[i]) && k->sets[i]->facts.writes > 0 &&
-			!k->sets[i]->parting.is_tentative;
+			!k->sets[i]->divergence.is_tentative;
 	return open;
 }
 
@@ -278,7 +282,7 @@ void write_store_print_discarded(const struct write_store *k)
 		int64_t left = given ? s->facts.left : s->facts.writes;
 		char addr[ENDPOINT_TEXT_BYTES];
 
-		if (!write_set_is_undecided(s) || left == 0 || s->parting.is_tentative)
+		if (!write_set_is_undecided(s) || left == 0 || s->divergence.is_tentative)
 			continue;
 		fprintf(stderr,
 			"redoubt: %" PRId64 " write%s of %s kept here and not given back: gone\n",
@@ -292,7 +296,7 @@ size_t write_store_free_bytes(const struct write_store *k)
 
 	for (size_t i = 0; i < k->count; i++)
 		used += (k->sets[i]->kept ? write_buffer_bytes(k->sets[i]->kept) : 0) +
-			conflict_tracker_bytes(k->sets[i]->follower);
+			conflict_tracker_bytes(k->sets[i]->tracker);
 	return used < WRITE_STORE_BYTES ? WRITE_STORE_BYTES - used : 0;
 }
 
@@ -302,8 +306,8 @@ struct write_store *write_store_new(struct app *app)
 
 	k->app = app;
 	k->prefetch = prefetch_new(app);
-	ev_timer_init(&k->soon, on_soon, 0., 0.);
-	k->soon.data = k;
+	ev_timer_init(&k->scan_timer, on_scan_timer, 0., 0.);
+	k->scan_timer.data = k;
 	return k;
 }
 
@@ -311,7 +315,7 @@ void write_store_free(struct write_store *k)
 {
 	if (!k)
 		return;
-	ev_timer_stop(k->app->loop, &k->soon);
+	ev_timer_stop(k->app->loop, &k->scan_timer);
 	prefetch_free(k->prefetch);
 	while (k->count > 0)
 		drop(k, k->count - 1);

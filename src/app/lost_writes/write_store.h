@@ -32,17 +32,17 @@ bool write_store_is_switching_over(const struct write_store *k, uint32_t group_i
 size_t write_store_count(const struct write_store *k);
 struct write_set *write_store_at(const struct write_store *k, size_t index);
 struct write_set *write_store_by_id(const struct write_store *k, uint32_t id);
-struct write_set *write_store_by_divergence(const struct write_store *k, int64_t parting);
+struct write_set *write_store_by_divergence(const struct write_store *k, int64_t id);
 /* Adds a write set, whose id must come from write_store_new_id. If the store is full, frees the
  * write set and returns false. */
 bool write_store_add(struct write_store *k, struct write_set *s);
 uint32_t write_store_new_id(struct write_store *k);
-/* Returns a write set that awaits an operator's decision and for which `fits` returns true, or
+/* Returns a write set that awaits an operator's decision and for which `matches` returns true, or
  * NULL. Prefers writes that are stored in this process, and among those, writes that were not
  * partly given back yet. */
 struct write_set *write_store_find(const struct write_store *k,
-				   bool (*fits)(const struct write_set *s, const void *what),
-				   const void *what);
+				   bool (*matches)(const struct write_set *s, const void *context),
+				   const void *context);
 struct write_set *write_store_of_group(const struct write_store *k, uint32_t group_id);
 /* Counts the write sets whose writes would be lost if the program ended now. */
 size_t write_store_count_undecided(const struct write_store *k);

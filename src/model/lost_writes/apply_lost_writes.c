@@ -1,5 +1,6 @@
-/* Takes in what the keeper (src/app/lost_writes/write_store.h) says of the writes of old masters. The keeper reports each change of a
- * number; only what a person would want to be told again becomes an event. */
+/* Applies the write store's reports on lost writes to the model. The store
+ * (src/app/lost_writes/write_store.h) reports every change of a counter, but only significant
+ * changes become events. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,9 +9,9 @@
 #include "model/lost_writes/lost_writes.h"
 #include "model/store.h"
 
-#define TOLD_AGAIN_MS 10000
+#define EVENT_REPEAT_MS 10000
 
-/* --- the list of a group ------------------------------------------------------------------------- */
+/* --- a group's lost-writes entries ------------------------------------------------------------ */
 
 static struct group *group_of_node(const struct model *m, uint32_t node_id)
 {
@@ -27,16 +28,17 @@ static struct group *group_of(const struct model *m, const struct kept_facts *f)
 	return g ? g : group_of_node(m, f->old_master_id);
 }
 
-/* True if both ids mean the same node. A merged node has two ids, and one that has left is known by its id alone. */
+/* True if both ids refer to the same node. A merged node has two ids, and the id of a removed node
+ * no longer resolves. */
 static bool same_node(const struct model *m, uint32_t a, uint32_t b)
 {
-	uint32_t now = model_node_resolve(m, a);
+	uint32_t resolved = model_node_resolve(m, a);
 
-	return a == b || (now != 0 && now == model_node_resolve(m, b));
+	return a == b || (resolved != 0 && resolved == model_node_resolve(m, b));
 }
 
-static bool is_the_same(const struct model *m, const struct kept_writes *k,
-			const struct kept_facts *f)
+static bool is_same_entry(const struct model *m, const struct kept_writes *k,
+			  const struct kept_facts *f)
 {
 	if (k->facts.parting != 0 && f->parting != 0)
 		return k->facts.parting == f->parting;
@@ -44,22 +46,24 @@ static bool is_the_same(const struct model *m, const struct kept_writes *k,
 	       (k->facts.since_ms == f->since_ms || k->facts.since_ms == 0 || f->since_ms == 0);
 }
 
-/* Returns the index of the latest entry about the same writes; write_buffer_count: there is none. */
-static size_t find(const struct model *m, const struct group *g, const struct kept_facts *f)
+/* Returns the index of the latest entry about the same writes, or g->kept_count if there is
+ * none. */
+static size_t find_entry(const struct model *m, const struct group *g, const struct kept_facts *f)
 {
 	for (size_t i = g->kept_count; i-- > 0;)
-		if (is_the_same(m, &g->kept[i], f))
+		if (is_same_entry(m, &g->kept[i], f))
 			return i;
 	return g->kept_count;
 }
 
-static void drop(struct group *g, size_t at)
+static void drop_entry(struct group *g, size_t at)
 {
 	memmove(&g->kept[at], &g->kept[at + 1], (g->kept_count - at - 1) * sizeof(*g->kept));
 	g->kept_count--;
 }
 
-/* Drops an entry from a full list: the oldest one on which nobody has to decide, else the oldest. */
+/* If the list is full, drops the oldest entry that needs no operator decision, or else the oldest
+ * entry. */
 static void make_room(struct group *g)
 {
 	size_t at = 0;
@@ -68,10 +72,10 @@ static void make_room(struct group *g)
 		return;
 	while (at < g->kept_count && lost_writes_entry_is_open(&g->kept[at]))
 		at++;
-	drop(g, at < g->kept_count ? at : 0);
+	drop_entry(g, at < g->kept_count ? at : 0);
 }
 
-static struct kept_writes *add(struct group *g)
+static struct kept_writes *add_entry(struct group *g)
 {
 	struct kept_writes *list;
 
@@ -84,13 +88,13 @@ static struct kept_writes *add(struct group *g)
 	return &list[g->kept_count++];
 }
 
-static struct group *kept_heir(const struct model *m, const struct group *g)
+static struct group *successor_group(const struct model *m, const struct group *g)
 {
 	for (size_t i = g->kept_count; i-- > 0;) {
-		struct group *heir = group_of(m, &g->kept[i].facts);
+		struct group *successor = group_of(m, &g->kept[i].facts);
 
-		if (heir && heir != g)
-			return heir;
+		if (successor && successor != g)
+			return successor;
 	}
 	return NULL;
 }
@@ -98,12 +102,12 @@ static struct group *kept_heir(const struct model *m, const struct group *g)
 void kept_move(const struct model *m, struct group *from, struct group *to)
 {
 	if (!to)
-		to = kept_heir(m, from);
+		to = successor_group(m, from);
 	if (!to)
 		return;
 	for (size_t i = 0; i < from->kept_count; i++)
-		if (find(m, to, &from->kept[i].facts) == to->kept_count)
-			*add(to) = from->kept[i];
+		if (find_entry(m, to, &from->kept[i].facts) == to->kept_count)
+			*add_entry(to) = from->kept[i];
 	from->kept_count = 0;
 }
 
@@ -111,11 +115,11 @@ void kept_adopt(const struct model *m, uint32_t group_id, const struct kept_writ
 {
 	struct group *g = group_get(m, group_id);
 
-	if (g && find(m, g, &k->facts) == g->kept_count)
-		*add(g) = *k;
+	if (g && find_entry(m, g, &k->facts) == g->kept_count)
+		*add_entry(g) = *k;
 }
 
-/* --- events -------------------------------------------------------------------------------------- */
+/* --- events ----------------------------------------------------------------------------------- */
 
 static enum event_kind kind_of(const struct kept_facts *f)
 {
@@ -137,23 +141,24 @@ static bool is_decided(enum lost_writes_state s)
 	return s == LOST_WRITES_RESTORED || s == LOST_WRITES_SAVED || s == LOST_WRITES_DISMISSED;
 }
 
-static bool is_news(const struct model *m, const struct kept_writes *k)
+static bool needs_event(const struct model *m, const struct kept_writes *k)
 {
 	const struct kept_facts *f = &k->facts;
 
 	if (!is_decided(f->state) && !lost_writes_entry_is_open(k))
 		return false;
-	/* Writes that grow again after they were complete are told again only when they are many more. */
+	/* Log the first report and each state change. A return to GROWING is logged only once the
+	 * counts have doubled. */
 	if (k->told == LOST_WRITES_NONE || (f->state != k->told && f->state != LOST_WRITES_GROWING))
 		return true;
 	if (lost_writes_some_gone(f) && f->lost_bytes > 0 && k->told_lost == 0)
 		return true;
-	return m->now_ms - k->told_ms >= TOLD_AGAIN_MS &&
+	return m->now_ms - k->told_ms >= EVENT_REPEAT_MS &&
 	       (f->writes > 2 * k->told_writes ||
 		(f->lost_bytes > 0 && f->lost_bytes / 2 > k->told_lost));
 }
 
-static void tell(struct model *m, const struct group *g, struct kept_writes *k)
+static void log_event(struct model *m, const struct group *g, struct kept_writes *k)
 {
 	const struct kept_facts *f = &k->facts;
 	char detail[LOST_WRITES_TEXT_BYTES];
@@ -175,15 +180,15 @@ static void tell(struct model *m, const struct group *g, struct kept_writes *k)
 					    .detail = detail});
 }
 
-/* --- observations -------------------------------------------------------------------------------- */
+/* --- observations ----------------------------------------------------------------------------- */
 
-static void take_node(const struct model *m, uint32_t *node_id,
-		      char out[static ENDPOINT_TEXT_BYTES])
+static void copy_node_address(const struct model *m, uint32_t *node_id,
+			      char out[static ENDPOINT_TEXT_BYTES])
 {
 	const struct node *n = node_get(m, *node_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	/* A recording may have any number as an id. */
+	/* A damaged recording may contain an invalid node id. */
 	if (*node_id > m->node_count)
 		*node_id = 0;
 	if (n)
@@ -199,15 +204,15 @@ void apply_kept(struct model *m, const struct observation *obs)
 
 	if (!g)
 		return;
-	at = find(m, g, f);
-	k = at < g->kept_count ? &g->kept[at] : add(g);
+	at = find_entry(m, g, f);
+	k = at < g->kept_count ? &g->kept[at] : add_entry(g);
 	m->changed |= k->facts.state == f->state ? TOPIC_VALUES : TOPIC_HEALTH;
 	k->facts = *f;
 	k->facts.group_id = 0;
 	if (f->state == LOST_WRITES_ALL_KEPT)
 		k->facts.lost_bytes = 0;
-	take_node(m, &k->facts.old_master_id, k->old_master);
-	take_node(m, &k->facts.new_master_id, k->new_master);
-	if (is_news(m, k))
-		tell(m, g, k);
+	copy_node_address(m, &k->facts.old_master_id, k->old_master);
+	copy_node_address(m, &k->facts.new_master_id, k->new_master);
+	if (needs_event(m, k))
+		log_event(m, g, k);
 }

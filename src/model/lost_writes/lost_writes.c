@@ -46,16 +46,16 @@ bool lost_writes_entry_is_open(const struct kept_writes *k)
 	return lost_writes_are_undecided(&k->facts);
 }
 
-bool lost_writes_were_dismissed(const struct group *g, int64_t parting)
+bool lost_writes_were_dismissed(const struct group *g, int64_t divergence_id)
 {
 	for (size_t i = 0; i < g->kept_count; i++)
-		if (g->kept[i].facts.parting == parting &&
+		if (g->kept[i].facts.parting == divergence_id &&
 		    g->kept[i].facts.state == LOST_WRITES_DISMISSED)
 			return true;
 	return false;
 }
 
-/* After a give-back only the rest is lost, and nobody counted its bytes. */
+/* After a give-back or a save, only the remaining writes are lost, and their size is unknown. */
 void lost_writes_mark_gone(struct kept_facts *f, const char *why)
 {
 	bool is_rest = f->state == LOST_WRITES_RESTORED || f->state == LOST_WRITES_SAVED;
@@ -93,23 +93,23 @@ bool lost_writes_growing_at(const struct model *m, const struct group *g, uint32
 	return false;
 }
 
-/* --- words --------------------------------------------------------------------------------------- */
+/* --- text formatting -------------------------------------------------------------------------- */
 
-/* Writes "311 writes of 6382 are". */
-static void add_count(int64_t writes, const char *of_whom, const char *what, char *out)
+/* Formats the start of a sentence, such as "311 writes of 6382 are". */
+static void format_count(int64_t writes, const char *old_master, const char *verb, char *out)
 {
 	text_format(out, LOST_WRITES_TEXT_BYTES, "%lld write%s of %s %s", (long long)writes,
-		    writes == 1 ? "" : "s", of_whom, what);
+		    writes == 1 ? "" : "s", old_master, verb);
 }
 
-static void add_more(const char *more, char *out)
+static void append_text(const char *more, char *out)
 {
 	size_t len = strlen(out);
 
 	text_format(out + len, LOST_WRITES_TEXT_BYTES - len, "%s", more);
 }
 
-static void say_gone(const struct kept_facts *f, const char *of_whom, char *out)
+static void format_gone(const struct kept_facts *f, const char *old_master, char *out)
 {
 	char bytes[UNITS_BYTES], rest[60];
 	bool known = f->lost_bytes != FACT_UNKNOWN && f->lost_bytes > 0;
@@ -119,60 +119,60 @@ static void say_gone(const struct kept_facts *f, const char *of_whom, char *out)
 		    known                                 ? units_bytes(f->lost_bytes, bytes)
 		    : f->state == LOST_WRITES_PARTLY_GONE ? "some"
 							  : "the",
-		    known ? " of" : "", of_whom, f->why[0] ? ": " : "", f->why);
+		    known ? " of" : "", old_master, f->why[0] ? ": " : "", f->why);
 	snprintf(rest, sizeof(rest), "; %lld %s kept", (long long)f->writes,
 		 f->writes == 1 ? "is" : "are");
 	if (f->writes > 0)
-		add_more(rest, out);
+		append_text(rest, out);
 }
 
-static void say_left(const struct kept_facts *f, const char *of_whom, char *out)
+static void format_remaining(const struct kept_facts *f, const char *old_master, char *out)
 {
-	add_count(f->left, of_whom, f->left == 1 ? "is" : "are", out);
-	add_more(" still kept: left for the operator", out);
+	format_count(f->left, old_master, f->left == 1 ? "is" : "are", out);
+	append_text(" still kept: left for the operator", out);
 }
 
-void lost_writes_text(const struct kept_facts *f, const char *of_whom,
+void lost_writes_text(const struct kept_facts *f, const char *old_master,
 		      char out[static LOST_WRITES_TEXT_BYTES])
 {
 	if (lost_writes_some_gone(f)) {
-		say_gone(f, of_whom, out);
+		format_gone(f, old_master, out);
 	} else if (f->left > 0) {
-		say_left(f, of_whom, out);
+		format_remaining(f, old_master, out);
 	} else {
-		add_count(f->writes, of_whom, f->writes == 1 ? "is" : "are", out);
-		add_more(f->state == LOST_WRITES_GROWING ? " kept already" : " kept", out);
+		format_count(f->writes, old_master, f->writes == 1 ? "is" : "are", out);
+		append_text(f->state == LOST_WRITES_GROWING ? " kept already" : " kept", out);
 	}
 }
 
-void lost_writes_decision_text(const struct kept_facts *f, const char *of_whom,
+void lost_writes_decision_text(const struct kept_facts *f, const char *old_master,
 			       char out[static LOST_WRITES_TEXT_BYTES])
 {
-	static const char *const deeds[] = {[LOST_WRITES_RESTORED] =
-						" given back to the new master",
-					    [LOST_WRITES_SAVED] = " saved to a file",
-					    [LOST_WRITES_DISMISSED] = " thrown away"};
+	static const char *const decisions[] = {[LOST_WRITES_RESTORED] =
+						    " given back to the new master",
+						[LOST_WRITES_SAVED] = " saved to a file",
+						[LOST_WRITES_DISMISSED] = " thrown away"};
 	int64_t done = f->state == LOST_WRITES_DISMISSED ? f->writes : f->writes - f->left;
 	char left[80], bytes[UNITS_BYTES];
 
 	if (f->state == LOST_WRITES_DISMISSED && f->writes == 0) {
 		text_format(out, LOST_WRITES_TEXT_BYTES, "%s%s of writes to %s stay lost",
 			    f->lost_at_least ? "at least " : "", units_bytes(f->lost_bytes, bytes),
-			    of_whom);
+			    old_master);
 		return;
 	}
-	add_count(done, of_whom, done == 1 ? "was" : "were", out);
-	add_more(deeds[f->state], out);
+	format_count(done, old_master, done == 1 ? "was" : "were", out);
+	append_text(decisions[f->state], out);
 	snprintf(left, sizeof(left), "; %lld left for the operator", (long long)f->left);
 	if (f->left > 0 && f->state != LOST_WRITES_DISMISSED)
-		add_more(left, out);
+		append_text(left, out);
 }
 
 enum lost_writes_aof lost_writes_in_aof(const struct model *m, const struct kept_writes *k)
 {
 	const struct node *n = model_node(m, k->facts.old_master_id);
 
-	/* A replica has copied the new master's data, and written its files anew. */
+	/* Once the old master is a replica, the resync overwrites its AOF. */
 	if (!n || n->info_at_ms == 0 || n->info.role != ROLE_MASTER || node_says_replica(n) ||
 	    n->info.aof_enabled != 1 || strcmp(n->info.aof_last_write_status, "ok") != 0 ||
 	    k->facts.lost_bytes == 0)
@@ -180,10 +180,10 @@ enum lost_writes_aof lost_writes_in_aof(const struct model *m, const struct kept
 	return node_answers(n) ? LOST_WRITES_IN_AOF : LOST_WRITES_MAYBE_IN_AOF;
 }
 
-/* --- writes of a failover ------------------------------------------------------------------------ */
+/* --- writes of a failover --------------------------------------------------------------------- */
 
-/* The first write may have come a moment before the failover's first sign reached redoubt. */
-#define BEFORE_MS 2000
+/* The first lost write may precede redoubt's detection of the failover by this much. */
+#define DETECTION_SLACK_MS 2000
 
 const struct kept_writes *lost_writes_of_failover(const struct model *m,
 						  const struct failover_record *f)
@@ -192,8 +192,8 @@ const struct kept_writes *lost_writes_of_failover(const struct model *m,
 
 	for (size_t i = 0; g && i < g->kept_count; i++) {
 		const struct kept_writes *k = &g->kept[i];
-		bool is_later =
-		    k->facts.since_ms == 0 || k->facts.since_ms >= failover_begin_ms(f) - BEFORE_MS;
+		bool is_later = k->facts.since_ms == 0 ||
+				k->facts.since_ms >= failover_begin_ms(f) - DETECTION_SLACK_MS;
 
 		if (is_later && strcmp(k->old_master, f->old_master) == 0 &&
 		    strcmp(k->new_master, f->new_master) == 0)

@@ -29,8 +29,8 @@ bool lost_writes_are_undecided(const struct kept_facts *f);
 /* True if some or all of the writes are gone for good. */
 bool lost_writes_some_gone(const struct kept_facts *f);
 bool lost_writes_entry_is_open(const struct kept_writes *k);
-/* True if an operator has dismissed the lost writes whose divergence_id is `parting`. */
-bool lost_writes_were_dismissed(const struct group *g, int64_t parting);
+/* True if an operator has dismissed the lost writes with this divergence_id. */
+bool lost_writes_were_dismissed(const struct group *g, int64_t divergence_id);
 /* Marks the writes as lost for good, with the reason. */
 void lost_writes_mark_gone(struct kept_facts *f, const char *why);
 /* Returns the group's latest entry of lost writes that awaits an operator's decision, or NULL. Sets
@@ -42,11 +42,11 @@ const struct kept_writes *lost_writes_latest_open(const struct group *g, size_t 
 bool lost_writes_growing_at(const struct model *m, const struct group *g, uint32_t node_id);
 
 /* Describes the state of the lost writes: "311 writes of 6382 are kept", or "192 kB of writes to
- * 6382 are gone for good: ...". of_whom is the old master's name, here 6382. */
-void lost_writes_text(const struct kept_facts *f, const char *of_whom,
+ * 6382 are gone for good: ...". old_master is the old master's name, here 6382. */
+void lost_writes_text(const struct kept_facts *f, const char *old_master,
 		      char out[static LOST_WRITES_TEXT_BYTES]);
 /* Describes the operator's decision: "311 writes of 6382 were given back to the new master". */
-void lost_writes_decision_text(const struct kept_facts *f, const char *of_whom,
+void lost_writes_decision_text(const struct kept_facts *f, const char *old_master,
 			       char out[static LOST_WRITES_TEXT_BYTES]);
 
 /*

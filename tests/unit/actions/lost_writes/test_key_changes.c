@@ -17,10 +17,10 @@ static void feed(struct key_changes *c, const char *lines)
 
 static enum key_change change_of(const struct key_changes *c, int db, const char *name)
 {
-	return key_changes_of(c, &(struct key_ref){db, word_of(name)});
+	return key_changes_of(c, &(struct key_ref){db, arg_of(name)});
 }
 
-static void the_last_change_decides_on_deletion(void **state)
+static void key_is_deleted_only_if_last_change_deletes_it(void **state)
 {
 	struct key_changes *c = key_changes_new(rules, "marker:");
 
@@ -33,7 +33,7 @@ static void the_last_change_decides_on_deletion(void **state)
 	key_changes_free(c);
 }
 
-static void a_change_before_any_select_counts_everywhere(void **state)
+static void change_before_select_applies_to_all_databases(void **state)
 {
 	struct key_changes *c = key_changes_new(rules, "marker:");
 
@@ -44,7 +44,7 @@ static void a_change_before_any_select_counts_everywhere(void **state)
 	key_changes_free(c);
 }
 
-static void only_a_marked_transaction_gives_back(void **state)
+static void only_transaction_with_marker_counts_as_give_back(void **state)
 {
 	struct key_changes *c = key_changes_new(rules, "marker:");
 
@@ -56,12 +56,12 @@ static void only_a_marked_transaction_gives_back(void **state)
 	assert_int_equal(change_of(c, 0, "b"), KEY_CHANGED);
 	assert_int_equal(change_of(c, 0, "c"), KEY_CHANGED);
 	assert_int_equal(key_changes_known_writes(c), 9);
-	key_changes_mark_damaged(c, &(struct key_ref){0, word_of("a")});
+	key_changes_mark_damaged(c, &(struct key_ref){0, arg_of("a")});
 	assert_int_equal(change_of(c, 0, "a"), KEY_DAMAGED);
 	key_changes_free(c);
 }
 
-static void a_rewind_leaves_only_plain_changes(void **state)
+static void rewind_turns_deleted_and_given_keys_into_changed(void **state)
 {
 	struct key_changes *c = key_changes_new(rules, "marker:");
 
@@ -76,15 +76,15 @@ static void a_rewind_leaves_only_plain_changes(void **state)
 	key_changes_free(c);
 }
 
-static void a_narrow_index_proves_only_tracked_keys(void **state)
+static void restricted_index_reports_new_keys_as_unproven(void **state)
 {
 	struct key_changes *c = key_changes_new(rules, "marker:");
 	char line[40];
 	size_t bytes;
 
 	(void)state;
-	key_changes_track(c, &(struct key_ref){0, word_of("a")});
-	key_changes_track(c, &(struct key_ref){0, word_of("b")});
+	key_changes_track(c, &(struct key_ref){0, arg_of("a")});
+	key_changes_track(c, &(struct key_ref){0, arg_of("b")});
 	key_changes_narrow(c);
 	bytes = key_changes_bytes(c);
 	feed(c, "SELECT 0|SET b 1");
@@ -99,7 +99,7 @@ static void a_narrow_index_proves_only_tracked_keys(void **state)
 	key_changes_free(c);
 }
 
-static void anything_but_commands_is_refused(void **state)
+static void malformed_stream_is_rejected(void **state)
 {
 	static const char *const inputs[] = {"+OK\r\n", "*0\r\n", "*1\r\n:1\r\n", "hello\r\n",
 					     "*2\r\n$6\r\nSELECT\r\n$1\r\nx\r\n"};
@@ -116,12 +116,12 @@ static void anything_but_commands_is_refused(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_last_change_decides_on_deletion),
-	    cmocka_unit_test(a_change_before_any_select_counts_everywhere),
-	    cmocka_unit_test(only_a_marked_transaction_gives_back),
-	    cmocka_unit_test(a_rewind_leaves_only_plain_changes),
-	    cmocka_unit_test(a_narrow_index_proves_only_tracked_keys),
-	    cmocka_unit_test(anything_but_commands_is_refused),
+	    cmocka_unit_test(key_is_deleted_only_if_last_change_deletes_it),
+	    cmocka_unit_test(change_before_select_applies_to_all_databases),
+	    cmocka_unit_test(only_transaction_with_marker_counts_as_give_back),
+	    cmocka_unit_test(rewind_turns_deleted_and_given_keys_into_changed),
+	    cmocka_unit_test(restricted_index_reports_new_keys_as_unproven),
+	    cmocka_unit_test(malformed_stream_is_rejected),
 	};
 
 	return cmocka_run_group_tests(tests, load_rules, free_rules);

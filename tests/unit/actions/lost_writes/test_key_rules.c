@@ -24,13 +24,13 @@ static struct buf keys_text(const struct key_rules *rules, const struct buffered
 
 static void check_line(const struct key_rules *rules, const char *line, const char *expected)
 {
-	struct command_arg words[KEYS_MAX];
-	struct buffered_write w = {.argv = words};
+	struct command_arg args[KEYS_MAX];
+	struct buffered_write w = {.argv = args};
 	char *copy = strdup(line), *rest = NULL;
 	struct buf text;
 
-	for (char *word = strtok_r(copy, " ", &rest); word; word = strtok_r(NULL, " ", &rest))
-		words[w.argc++] = word_of(word);
+	for (char *arg = strtok_r(copy, " ", &rest); arg; arg = strtok_r(NULL, " ", &rest))
+		args[w.argc++] = arg_of(arg);
 	text = keys_text(rules, &w);
 	if (strcmp(text.data, expected) != 0)
 		fail_msg("%s: %s, not %s", line, text.data, expected);
@@ -38,7 +38,7 @@ static void check_line(const struct key_rules *rules, const char *line, const ch
 	free(copy);
 }
 
-/* --- as COMMAND GETKEYS has them ------------------------------------------------------------------ */
+/* --- comparison with COMMAND GETKEYS ---------------------------------------------------------- */
 
 static bool is_among(const struct reply *keys, const struct command_arg *key)
 {
@@ -49,8 +49,9 @@ static bool is_among(const struct reply *keys, const struct command_arg *key)
 	return false;
 }
 
-/* Compares the keys of one write with the answer to COMMAND GETKEYS. Two commands differ: GETKEYS ignores the pattern of
- * SORT, which reads keys that are not named, and COMMAND places the channel of SPUBLISH, which is no write, like a key. */
+/* Compares the keys of one write with the reply to COMMAND GETKEYS. Two differences are expected:
+ * GETKEYS ignores the keys that a SORT pattern reads, and COMMAND lists the channel of SPUBLISH as
+ * a key. */
 static void check_keys(const struct key_rules *rules, const struct buffered_write *w,
 		       const struct reply *expected)
 {
@@ -61,7 +62,7 @@ static void check_keys(const struct key_rules *rules, const struct buffered_writ
 	stream_write_text(w, &text);
 	if (strstr(text.data, "BY w_*"))
 		assert_int_equal(known, KEYS_UNKNOWN);
-	else if (word_is(&w->argv[0], "SPUBLISH"))
+	else if (arg_is(&w->argv[0], "SPUBLISH"))
 		known = KEYS_NONE;
 	else if ((known == KEYS_KNOWN) != (expected->type == REPLY_ARRAY) || known == KEYS_UNKNOWN)
 		fail_msg("%s: %d", text.data, known);
@@ -74,46 +75,46 @@ static void check_keys(const struct key_rules *rules, const struct buffered_writ
 	buf_free(&text);
 }
 
-/* Turns a command of a stream, which was read as a reply, into a write. That may be MULTI, too. */
-static struct buffered_write as_write(const struct reply *r, struct command_arg words[KEYS_MAX])
+/* Converts a parsed RESP array to a buffered_write, even for a command such as MULTI. */
+static struct buffered_write as_write(const struct reply *r, struct command_arg args[KEYS_MAX])
 {
 	assert_true(r->type == REPLY_ARRAY && r->element_count <= KEYS_MAX);
 	for (size_t i = 0; i < r->element_count; i++)
-		words[i] = (struct command_arg){r->elements[i]->str, r->elements[i]->len};
-	return (struct buffered_write){.argc = r->element_count, .argv = words};
+		args[i] = (struct command_arg){r->elements[i]->str, r->elements[i]->len};
+	return (struct buffered_write){.argc = r->element_count, .argv = args};
 }
 
-static void as_each_server_finds_them(void **state)
+static void keys_match_command_getkeys_of_each_server(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < STREAM_SERVERS; i++) {
 		struct key_rules *rules = stream_rules(stream_servers[i]);
 		struct buf stream = stream_load(stream_servers[i], "stream");
 		struct buf keys = stream_load(stream_servers[i], "keys");
-		struct reply_reader *commands = reader_new(), *answers = reader_new();
-		const struct reply *command, *answer;
-		struct command_arg words[KEYS_MAX];
+		struct reply_reader *commands = reader_new(), *replies = reader_new();
+		const struct reply *command, *getkeys;
+		struct command_arg args[KEYS_MAX];
 
 		reader_feed(commands, stream.data, stream.len);
-		reader_feed(answers, keys.data, keys.len);
+		reader_feed(replies, keys.data, keys.len);
 		while (reader_next(commands, &command) == 1) {
-			struct buffered_write w = as_write(command, words);
+			struct buffered_write w = as_write(command, args);
 
-			assert_int_equal(reader_next(answers, &answer), 1);
-			check_keys(rules, &w, answer);
+			assert_int_equal(reader_next(replies, &getkeys), 1);
+			check_keys(rules, &w, getkeys);
 		}
-		assert_true(reader_is_empty(commands) && reader_is_empty(answers));
+		assert_true(reader_is_empty(commands) && reader_is_empty(replies));
 		reader_free(commands);
-		reader_free(answers);
+		reader_free(replies);
 		buf_free(&stream);
 		buf_free(&keys);
 		key_rules_free(rules);
 	}
 }
 
-/* --- what streams rarely have --------------------------------------------------------------------- */
+/* --- rare commands and invalid replies -------------------------------------------------------- */
 
-static void movable_keys(void **state)
+static void movable_keys_are_found_or_reported_unknown(void **state)
 {
 	struct key_rules *rules = stream_rules("valkey-9.1.2");
 
@@ -134,7 +135,7 @@ static void movable_keys(void **state)
 	key_rules_free(rules);
 }
 
-static void names_of_two_words(void **state)
+static void subcommands_have_their_own_key_rules(void **state)
 {
 	struct key_rules *rules = stream_rules("7.0.15");
 
@@ -150,9 +151,9 @@ static void names_of_two_words(void **state)
 	key_rules_free(rules);
 }
 
-static void what_is_no_answer_to_command(void **state)
+static void invalid_command_reply_is_rejected(void **state)
 {
-	static const char *const answers[] = {
+	static const char *const replies[] = {
 	    "-NOPERM\r\n",
 	    "*0\r\n",
 	    "*1\r\n*-1\r\n",
@@ -162,11 +163,11 @@ static void what_is_no_answer_to_command(void **state)
 	};
 
 	(void)state;
-	for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
+	for (size_t i = 0; i < sizeof(replies) / sizeof(replies[0]); i++) {
 		struct reply_reader *reader = reader_new();
 		const struct reply *reply = NULL;
 
-		reader_feed(reader, answers[i], strlen(answers[i]));
+		reader_feed(reader, replies[i], strlen(replies[i]));
 		assert_int_equal(reader_next(reader, &reply), 1);
 		assert_null(key_rules_new(reply));
 		reader_free(reader);
@@ -177,10 +178,10 @@ static void what_is_no_answer_to_command(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(as_each_server_finds_them),
-	    cmocka_unit_test(movable_keys),
-	    cmocka_unit_test(names_of_two_words),
-	    cmocka_unit_test(what_is_no_answer_to_command),
+	    cmocka_unit_test(keys_match_command_getkeys_of_each_server),
+	    cmocka_unit_test(movable_keys_are_found_or_reported_unknown),
+	    cmocka_unit_test(subcommands_have_their_own_key_rules),
+	    cmocka_unit_test(invalid_command_reply_is_rejected),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

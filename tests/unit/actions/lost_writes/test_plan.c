@@ -8,51 +8,52 @@
 #define MARKER "marker:"
 #define NOW_MS 5000
 
-struct scene {
-	struct write_buffer *kept;
+struct fixture {
+	struct write_buffer *buffer;
 	struct key_changes *changes;
 	struct plan *plan;
 };
 
-static void check_all(struct scene *s, bool is_current)
+static void check_all(struct fixture *s, bool is_current)
 {
 	for (size_t i = 0; i < s->plan->group_count; i++)
 		plan_check(s->plan, &s->plan->groups[i], s->changes, is_current, NOW_MS);
 	plan_summarize(s->plan);
 }
 
-static struct scene scene_of(struct write_buffer *kept, const struct buf *newer,
-			     const struct plan_options *options)
+static struct fixture fixture_of(struct write_buffer *buffer, const struct buf *newer,
+				 const struct plan_options *options)
 {
-	struct scene s = {kept, key_changes_new(rules, MARKER), plan_new(kept, rules, options)};
+	struct fixture s = {buffer, key_changes_new(rules, MARKER),
+			    plan_new(buffer, rules, options)};
 
 	assert_true(key_changes_feed(s.changes, buf_str(newer), newer->len));
 	check_all(&s, true);
 	return s;
 }
 
-static struct scene scene_with(struct write_buffer *kept, const char *newer_lines,
-			       struct plan_options options)
+static struct fixture fixture_with(struct write_buffer *buffer, const char *newer_lines,
+				   struct plan_options options)
 {
 	struct buf newer = BUF_INIT;
-	struct scene s;
+	struct fixture s;
 
 	stream_add(&newer, "SELECT 0");
 	stream_add(&newer, newer_lines);
-	s = scene_of(kept, &newer, &options);
+	s = fixture_of(buffer, &newer, &options);
 	buf_free(&newer);
 	return s;
 }
 
-static void scene_done(struct scene *s)
+static void fixture_done(struct fixture *s)
 {
 	plan_free(s->plan);
 	key_changes_free(s->changes);
-	write_buffer_free(s->kept);
+	write_buffer_free(s->buffer);
 }
 
-/* Compares the rows with text such as "b changed, 2:a give-back", and frees the scene. */
-static void expect_rows(struct scene s, const char *expected)
+/* Compares the plan's rows with text such as "b changed, 2:a give-back", and frees the fixture. */
+static void expect_rows(struct fixture s, const char *expected)
 {
 	struct buf text = BUF_INIT;
 
@@ -68,10 +69,10 @@ static void expect_rows(struct scene s, const char *expected)
 	}
 	assert_string_equal(buf_str(&text), expected);
 	buf_free(&text);
-	scene_done(&s);
+	fixture_done(&s);
 }
 
-/* --- examples ------------------------------------------------------------------------------------- */
+/* --- examples --------------------------------------------------------------------------------- */
 
 static const struct {
 	const char *old, *newer, *rows;
@@ -109,94 +110,94 @@ static const struct {
     {"XADD s IDMPAUTO p 7-0 f v|XADD t MAXLEN 0 IDMP p i 7-0 f v|XADD u 7-0 IDMPAUTO v", "",
      "s command, t command, u give-back"},
     {"PEXPIREAT a soon|INCR a", "", "a expiry"},
-    /* An earlier give-back, by a redoubt that had all of the writes, or only the first. */
+    /* An earlier give-back counts only if its marker's write count covers all writes of the key. */
     {"INCR a|INCR b", "MULTI|SET marker: 2|DEL marker:|INCR a|EXEC|INCR a", "a given, b give-back"},
     {"INCR a|INCR a", "MULTI|SET marker: 1|DEL marker:|INCR a|EXEC", "a changed"},
 };
 
-static void examples_have_their_rows(void **state)
+static void example_streams_give_expected_plans(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < sizeof(examples) / sizeof(examples[0]); i++)
-		expect_rows(scene_with(stream_kept(examples[i].old), examples[i].newer,
-				       (struct plan_options){0}),
+		expect_rows(fixture_with(stream_kept(examples[i].old), examples[i].newer,
+					 (struct plan_options){0}),
 			    examples[i].rows);
 }
 
-static void nothing_is_given_back_without_proof(void **state)
+static void incomplete_stream_prevents_give_back(void **state)
 {
-	struct scene s = scene_with(stream_kept("SET a 1|DEL b|SET c 1"), "DEL b|SET c 2",
-				    (struct plan_options){0});
+	struct fixture s = fixture_with(stream_kept("SET a 1|DEL b|SET c 1"), "DEL b|SET c 2",
+					(struct plan_options){0});
 
 	(void)state;
 	check_all(&s, false);
 	expect_rows(s, "a unproven, b unproven, c changed");
-	expect_rows(scene_with(stream_kept("SET a 1|DEL b"), "DEL b",
-			       (struct plan_options){.has_gap = true}),
+	expect_rows(fixture_with(stream_kept("SET a 1|DEL b"), "DEL b",
+				 (struct plan_options){.has_gap = true}),
 		    "a gap, b gap");
 }
 
-static void an_unknown_database_leaves_keys_of_that_name(void **state)
+static void write_to_unknown_database_excludes_keys_of_same_name(void **state)
 {
-	struct write_buffer *kept = write_buffer_new(STREAM_ROOM);
+	struct write_buffer *buffer = write_buffer_new(STREAM_ROOM);
 	struct buf bytes = BUF_INIT;
 
 	(void)state;
 	stream_add(&bytes, "SET a 1|SELECT 3|SET a 1|SET b 1");
-	assert_true(write_buffer_feed(kept, bytes.data, bytes.len, STREAM_WALL_MS));
-	expect_rows(scene_with(kept, "", (struct plan_options){0}),
+	assert_true(write_buffer_feed(buffer, bytes.data, bytes.len, STREAM_WALL_MS));
+	expect_rows(fixture_with(buffer, "", (struct plan_options){0}),
 		    "-1:a database, 3:a database, 3:b give-back");
 	buf_free(&bytes);
 }
 
-static void an_older_master_gets_single_writes_only(void **state)
+static void older_new_master_gets_only_single_write_groups(void **state)
 {
 	(void)state;
-	expect_rows(scene_with(stream_kept("INCR a|INCR a|INCR b"), "",
-			       (struct plan_options){.target_is_older = true}),
+	expect_rows(fixture_with(stream_kept("INCR a|INCR a|INCR b"), "",
+				 (struct plan_options){.target_is_older = true}),
 		    "a version, b give-back");
 }
 
-static void a_group_must_stay_in_one_slot(void **state)
+static void cross_slot_group_is_not_given_back(void **state)
 {
 	(void)state;
-	expect_rows(scene_with(stream_kept("MULTI|SET a 1|SET b 1|EXEC|MSET {x}1 1 {x}2 1|"
-					   "MULTI|DEL c|DEL d|EXEC"),
-			       "", (struct plan_options){.slot_of = slot_of_key}),
+	expect_rows(fixture_with(stream_kept("MULTI|SET a 1|SET b 1|EXEC|MSET {x}1 1 {x}2 1|"
+					     "MULTI|DEL c|DEL d|EXEC"),
+				 "", (struct plan_options){.slot_of = slot_of_key}),
 		    "a slots, b slots, {x}1 give-back, {x}2 give-back, c give-back, d give-back");
 }
 
-static void a_group_must_fit_one_transaction(void **state)
+static void oversized_group_is_not_given_back(void **state)
 {
 	struct buf lines = BUF_INIT;
-	struct scene s;
+	struct fixture s;
 
 	(void)state;
 	for (int i = 0; i < GROUP_KEYS_MAX; i++)
 		buf_addf(&lines, "MSET all 1 k%d 1|", i);
 	buf_addstr(&lines, "SET other 1");
-	s = scene_with(stream_kept(lines.data), "", (struct plan_options){0});
+	s = fixture_with(stream_kept(lines.data), "", (struct plan_options){0});
 	assert_int_equal(s.plan->totals.left_keys[REASON_SIZE], GROUP_KEYS_MAX + 1);
 	assert_int_equal(s.plan->totals.writes[PLAN_GIVE], 1);
-	scene_done(&s);
+	fixture_done(&s);
 	buf_free(&lines);
 }
 
 /* A worker that pops a job must find the job's data. */
-static void a_queue_comes_after_its_jobs(void **state)
+static void queue_is_applied_after_its_job_data(void **state)
 {
-	struct scene s = scene_with(stream_kept("SET j1 x|RPUSH q j1|SET j2 x|RPUSH q j2"), "",
-				    (struct plan_options){0});
+	struct fixture s = fixture_with(stream_kept("SET j1 x|RPUSH q j1|SET j2 x|RPUSH q j2"), "",
+					(struct plan_options){0});
 
 	(void)state;
 	assert_int_equal(s.plan->group_count, 3);
 	assert_memory_equal(plan_member(s.plan, &s.plan->groups[2], 0).name.data, "q", 1);
 	assert_string_equal(s.plan->commands[0].name, "rpush");
 	assert_int_equal(s.plan->commands[0].count, 2);
-	scene_done(&s);
+	fixture_done(&s);
 }
 
-/* --- compared with a naive algorithm ----------------------------------------------------------------- */
+/* --- compared with a naive algorithm ---------------------------------------------------------- */
 
 #define RANDOM_WRITES 24
 #define RANDOM_KEYS   20
@@ -206,19 +207,20 @@ struct random_write {
 	unsigned transaction;
 };
 
-static unsigned roll(unsigned *seed, unsigned sides)
+static unsigned random_below(unsigned *seed, unsigned limit)
 {
 	*seed = *seed * 1103515245 + 12345;
-	return (*seed >> 16) % sides;
+	return (*seed >> 16) % limit;
 }
 
-static unsigned random_stream(unsigned *seed, struct random_write *writes, unsigned most,
+static unsigned random_stream(unsigned *seed, struct random_write *writes, unsigned max_writes,
 			      struct buf *bytes)
 {
-	unsigned count = roll(seed, most + 1), transaction = 0;
+	unsigned count = random_below(seed, max_writes + 1), transaction = 0;
 
 	for (unsigned i = 0; i < count; i++) {
-		unsigned keys = 1 + roll(seed, 2) * roll(seed, 3), change = roll(seed, 6);
+		unsigned keys = 1 + random_below(seed, 2) * random_below(seed, 3),
+			 change = random_below(seed, 6);
 
 		if (change == 0 && !transaction) {
 			transaction = i + 1;
@@ -230,7 +232,7 @@ static unsigned random_stream(unsigned *seed, struct random_write *writes, unsig
 		writes[i] = (struct random_write){.transaction = transaction};
 		buf_addf(bytes, "*%u\r\n$4\r\nMSET\r\n", 1 + 2 * keys);
 		for (unsigned k = 0; k < keys; k++) {
-			unsigned key = roll(seed, RANDOM_KEYS);
+			unsigned key = random_below(seed, RANDOM_KEYS);
 
 			writes[i].keys[key] = true;
 			buf_addf(bytes, "$1\r\n%c\r\n$1\r\nv\r\n", 'a' + (int)key);
@@ -249,9 +251,10 @@ static bool belong_together(const struct random_write *one, const struct random_
 	return one->transaction && one->transaction == other->transaction;
 }
 
-/* Goes over all pairs until nothing changes. */
-static void judge_naively(const struct random_write *old, unsigned count,
-			  const struct random_write *newer, unsigned newer_count, bool *collides)
+/* Reference algorithm: spreads conflicts between related writes until nothing changes. */
+static void find_conflicts_naively(const struct random_write *old, unsigned count,
+				   const struct random_write *newer, unsigned newer_count,
+				   bool *collides)
 {
 	for (unsigned i = 0; i < count; i++) {
 		collides[i] = false;
@@ -269,7 +272,7 @@ static void judge_naively(const struct random_write *old, unsigned count,
 	}
 }
 
-static struct write_buffer *keep(const struct buf *bytes)
+static struct write_buffer *buffer_of(const struct buf *bytes)
 {
 	struct write_buffer *k = write_buffer_new(STREAM_ROOM);
 
@@ -278,7 +281,7 @@ static struct write_buffer *keep(const struct buf *bytes)
 	return k;
 }
 
-static void as_a_naive_comparison(void **state)
+static void random_plans_match_naive_algorithm(void **state)
 {
 	struct random_write writes[RANDOM_WRITES], newer_writes[RANDOM_WRITES];
 	bool collides[RANDOM_WRITES];
@@ -290,10 +293,10 @@ static void as_a_naive_comparison(void **state)
 		struct buf bytes = BUF_INIT, newer = BUF_INIT;
 		unsigned count = random_stream(&seed, writes, RANDOM_WRITES, &bytes);
 		unsigned newer_count = random_stream(&seed, newer_writes, 4, &newer);
-		struct scene s = scene_of(keep(&bytes), &newer, &(struct plan_options){0});
+		struct fixture s = fixture_of(buffer_of(&bytes), &newer, &(struct plan_options){0});
 		const struct plan *p = s.plan;
 
-		judge_naively(writes, count, newer_writes, newer_count, collides);
+		find_conflicts_naively(writes, count, newer_writes, newer_count, collides);
 		assert_int_equal(p->totals.writes[PLAN_GIVE] + p->totals.writes[PLAN_LEAVE], count);
 		for (const struct plan_group *g = p->groups; g < p->groups + p->group_count; g++)
 			for (size_t i = g->first_write; i < g->first_write + g->write_count; i++)
@@ -302,7 +305,7 @@ static void as_a_naive_comparison(void **state)
 					fail_msg("round %u, write %u", round, p->writes[i]);
 		given += p->totals.writes[PLAN_GIVE];
 		left += p->totals.writes[PLAN_LEAVE];
-		scene_done(&s);
+		fixture_done(&s);
 		buf_free(&bytes);
 		buf_free(&newer);
 	}
@@ -312,14 +315,14 @@ static void as_a_naive_comparison(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(examples_have_their_rows),
-	    cmocka_unit_test(nothing_is_given_back_without_proof),
-	    cmocka_unit_test(an_unknown_database_leaves_keys_of_that_name),
-	    cmocka_unit_test(an_older_master_gets_single_writes_only),
-	    cmocka_unit_test(a_group_must_stay_in_one_slot),
-	    cmocka_unit_test(a_group_must_fit_one_transaction),
-	    cmocka_unit_test(a_queue_comes_after_its_jobs),
-	    cmocka_unit_test(as_a_naive_comparison),
+	    cmocka_unit_test(example_streams_give_expected_plans),
+	    cmocka_unit_test(incomplete_stream_prevents_give_back),
+	    cmocka_unit_test(write_to_unknown_database_excludes_keys_of_same_name),
+	    cmocka_unit_test(older_new_master_gets_only_single_write_groups),
+	    cmocka_unit_test(cross_slot_group_is_not_given_back),
+	    cmocka_unit_test(oversized_group_is_not_given_back),
+	    cmocka_unit_test(queue_is_applied_after_its_job_data),
+	    cmocka_unit_test(random_plans_match_naive_algorithm),
 	};
 
 	return cmocka_run_group_tests(tests, load_rules, free_rules);

@@ -1,4 +1,5 @@
-/* Tests the commands that a key group becomes. tests/differential holds their result against real servers. */
+/* Tests how lost writes are rewritten for replay. tests/differential checks the results against
+ * real servers. */
 #include "config.h"
 
 #include "actions/lost_writes/dump_payload.h"
@@ -7,7 +8,7 @@
 
 #define FAR "32503680000000"
 
-/* By its clock the writes came at 2 ms. */
+/* A current server version. On its clock, the test's writes arrived at 2 ms. */
 static const struct rewrite_target current = {
     .has_pxat = true, .has_xx = true, .latest_ms = 1000, .clock_ahead_ms = 2 - STREAM_WALL_MS};
 
@@ -22,12 +23,13 @@ static void add_command(int db, size_t argc, const struct command_arg *argv, voi
 		buf_addf(out, "%s%.*s", i > 0 ? " " : "", (int)argv[i].len, argv[i].data);
 }
 
-/* The lines must form one group. Every base field gets base_ms. expected NULL: no exact commands exist. */
+/* Checks the rewritten commands for `lines`, which must form one key group. base_ms is the expiry
+ * of every pre-existing hash field. `expected` is NULL if no exact rewrite should exist. */
 static void expect(const char *lines, const struct rewrite_target *target, int64_t base_ms,
 		   const char *expected)
 {
-	struct write_buffer *kept = stream_kept(lines);
-	struct plan *p = plan_new(kept, rules, &(struct plan_options){0});
+	struct write_buffer *buffer = stream_kept(lines);
+	struct plan *p = plan_new(buffer, rules, &(struct plan_options){0});
 	struct rewrite *r = rewrite_new(p, &p->groups[0], target);
 	struct field_expiry *fields = rewrite_fields(r);
 	struct buf text = BUF_INIT;
@@ -45,10 +47,10 @@ static void expect(const char *lines, const struct rewrite_target *target, int64
 	buf_free(&text);
 	rewrite_free(r);
 	plan_free(p);
-	write_buffer_free(kept);
+	write_buffer_free(buffer);
 }
 
-static void the_expiry_of_keys_comes_last(void **state)
+static void key_expiry_is_set_after_last_write(void **state)
 {
 	static const char *const examples[][2] = {
 	    {"SET a 1 PXAT 5", "SET a 1 PXAT 5"},
@@ -77,7 +79,7 @@ static void the_expiry_of_keys_comes_last(void **state)
 		expect(examples[i][0], &current, 0, examples[i][1]);
 }
 
-static void the_expiry_of_fields_comes_last(void **state)
+static void field_expiry_is_set_after_last_write(void **state)
 {
 	static const char *const examples[][2] = {
 	    {"HSETEX h PXAT 5 FIELDS 2 a 1 b 1|HSET h a 2|HINCRBY h b 1|RENAME h i",
@@ -88,9 +90,9 @@ static void the_expiry_of_fields_comes_last(void **state)
 	     " FIELDS 1 b|HDEL h a|HPEXPIREAT h 5 XX FIELDS 1 b"},
 	    {"HPEXPIREAT h 5 FIELDS 1 a|SUNIONSTORE h s",
 	     "HPEXPIREAT h " FAR " FIELDS 1 a|SUNIONSTORE h s"},
-	    /* Whether `a` existed decides whether NX applies to it. */
+	    /* No exact rewrite: the effect of NX depends on whether field `a` existed before. */
 	    {"HPEXPIREAT h 5 FIELDS 2 a b|HINCRBY h a 1|HPEXPIREAT h 9 NX FIELDS 2 a b", NULL},
-	    /* `a` had expired, or was just about to. */
+	    /* No exact rewrite: field `a` may have expired before HPERSIST ran. */
 	    {"HSETEX h PXAT 1 FIELDS 1 a 1|HPERSIST h FIELDS 2 a b", NULL},
 	    {"HSETEX h PXAT 1 FIELDS 1 a 1|HPERSIST h FIELDS 2 a b|HDEL h a",
 	     "HSETEX h PXAT " FAR " FIELDS 1 a 1|HPERSIST h FIELDS 2 a b|HDEL h a"},
@@ -102,7 +104,7 @@ static void the_expiry_of_fields_comes_last(void **state)
 		expect(examples[i][0], &current, 0, examples[i][1]);
 }
 
-static void conditions_use_the_base_fields(void **state)
+static void expiry_conditions_use_field_times_of_new_master(void **state)
 {
 	static const char lines[] = "HPEXPIREAT h 5000 GT FIELDS 2 a b|HDEL h a";
 	struct rewrite_target target = current;
@@ -114,7 +116,7 @@ static void conditions_use_the_base_fields(void **state)
 	       "HPEXPIREAT h " FAR " FIELDS 2 a b|HDEL h a|HPEXPIREAT h 5000 XX FIELDS 1 b");
 }
 
-static void older_servers_get_what_they_know(void **state)
+static void older_servers_get_only_supported_options(void **state)
 {
 	struct rewrite_target target = {.has_pxat = true, .now_ms = 100, .latest_ms = 1000};
 
@@ -125,7 +127,7 @@ static void older_servers_get_what_they_know(void **state)
 	expect("SET a 1 PXAT 500", &target, 0, "SET a 1 PX 400");
 }
 
-static void payloads_tell_their_first_field_expiry(void **state)
+static void earliest_field_expiry_is_parsed_from_dump(void **state)
 {
 #define PAYLOAD(bytes, version)                                                                    \
 	{                                                                                          \
@@ -157,9 +159,9 @@ static bool put(const char *data, size_t len, void *owner)
 	return true;
 }
 
-static struct buf export_all(struct write_buffer *kept)
+static struct buf export_all(struct write_buffer *buffer)
 {
-	struct plan *p = plan_new(kept, rules, &(struct plan_options){0});
+	struct plan *p = plan_new(buffer, rules, &(struct plan_options){0});
 	struct buf bytes = BUF_INIT;
 	struct exporter exporter = {.put = put, .owner = &bytes};
 
@@ -172,11 +174,11 @@ static struct buf export_all(struct write_buffer *kept)
 	}
 	export_done(&exporter);
 	plan_free(p);
-	write_buffer_free(kept);
+	write_buffer_free(buffer);
 	return bytes;
 }
 
-static void a_file_has_a_transaction_for_each_group(void **state)
+static void export_wraps_each_multi_write_group_in_transaction(void **state)
 {
 	struct buf file = export_all(stream_kept("RPUSH q j|SET a 1|LPOP q|FLUSHALL|MOVE b 2|"
 						 "SELECT 2|INCR b|INCR c|FUNCTION LOAD x"));
@@ -191,15 +193,15 @@ static void a_file_has_a_transaction_for_each_group(void **state)
 	buf_free(&file);
 }
 
-static void a_file_does_not_guess_the_database(void **state)
+static void export_marks_unknown_database(void **state)
 {
-	struct write_buffer *kept = write_buffer_new(STREAM_ROOM);
+	struct write_buffer *buffer = write_buffer_new(STREAM_ROOM);
 	struct buf bytes = BUF_INIT, file;
 
 	(void)state;
 	stream_add(&bytes, "INCR a");
-	assert_true(write_buffer_feed(kept, bytes.data, bytes.len, STREAM_WALL_MS));
-	file = export_all(kept);
+	assert_true(write_buffer_feed(buffer, bytes.data, bytes.len, STREAM_WALL_MS));
+	file = export_all(buffer);
 	assert_non_null(strstr(file.data, "MULTI\r\n" EXPORT_NO_DATABASE "\r\n*2\r\n$4\r\nINCR"));
 	buf_free(&file);
 	buf_free(&bytes);
@@ -208,13 +210,13 @@ static void a_file_does_not_guess_the_database(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_expiry_of_keys_comes_last),
-	    cmocka_unit_test(the_expiry_of_fields_comes_last),
-	    cmocka_unit_test(conditions_use_the_base_fields),
-	    cmocka_unit_test(older_servers_get_what_they_know),
-	    cmocka_unit_test(payloads_tell_their_first_field_expiry),
-	    cmocka_unit_test(a_file_has_a_transaction_for_each_group),
-	    cmocka_unit_test(a_file_does_not_guess_the_database),
+	    cmocka_unit_test(key_expiry_is_set_after_last_write),
+	    cmocka_unit_test(field_expiry_is_set_after_last_write),
+	    cmocka_unit_test(expiry_conditions_use_field_times_of_new_master),
+	    cmocka_unit_test(older_servers_get_only_supported_options),
+	    cmocka_unit_test(earliest_field_expiry_is_parsed_from_dump),
+	    cmocka_unit_test(export_wraps_each_multi_write_group_in_transaction),
+	    cmocka_unit_test(export_marks_unknown_database),
 	};
 
 	return cmocka_run_group_tests(tests, load_rules, free_rules);

@@ -1,4 +1,4 @@
-/* Tests how the writes of a replication stream are kept. */
+/* Tests how the writes of a replication stream are parsed and stored. */
 #include "config.h"
 
 #include "tests/unit/helpers/kept_streams.h"
@@ -22,37 +22,37 @@ static bool feed(struct write_buffer *k, const char *lines)
 	return more;
 }
 
-/* --- streams of real servers --------------------------------------------------------------------- */
+/* --- streams of real servers ------------------------------------------------------------------ */
 
-/* Feeds the stream in pieces of up to `most` bytes, their lengths from the seed; 0: all at once. */
-static struct write_buffer *keep_torn(const struct buf *bytes, size_t most, unsigned seed)
+/* Feeds the stream in random chunks of up to max_chunk bytes, or in one call if max_chunk is 0. */
+static struct write_buffer *feed_in_chunks(const struct buf *bytes, size_t max_chunk, unsigned seed)
 {
 	struct write_buffer *k = write_buffer_new(STREAM_ROOM);
 
-	for (size_t at = 0, piece; at < bytes->len; at += piece) {
+	for (size_t at = 0, chunk; at < bytes->len; at += chunk) {
 		seed = seed * 1103515245 + 12345;
-		piece = most ? 1 + (seed >> 16) % most : bytes->len;
-		piece = piece < bytes->len - at ? piece : bytes->len - at;
-		assert_true(write_buffer_feed(k, bytes->data + at, piece, STREAM_WALL_MS));
+		chunk = max_chunk ? 1 + (seed >> 16) % max_chunk : bytes->len;
+		chunk = chunk < bytes->len - at ? chunk : bytes->len - at;
+		assert_true(write_buffer_feed(k, bytes->data + at, chunk, STREAM_WALL_MS));
 	}
 	return k;
 }
 
-static void any_tearing_gives_the_same(void **state)
+static void chunk_boundaries_do_not_change_result(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < STREAM_SERVERS; i++) {
 		struct buf bytes = stream_load(stream_servers[i], "stream");
-		struct write_buffer *whole = keep_torn(&bytes, 0, 0);
+		struct write_buffer *whole = feed_in_chunks(&bytes, 0, 0);
 		struct buf expected = stream_text(whole);
 
 		assert_true(write_buffer_count(whole) > 90);
 		for (unsigned seed = 0; seed < 40; seed++) {
-			struct write_buffer *torn = keep_torn(&bytes, 1 + seed * 3, seed);
+			struct write_buffer *chunked = feed_in_chunks(&bytes, 1 + seed * 3, seed);
 
-			check_text(torn, expected.data);
-			assert_int_equal(write_buffer_bytes(torn), write_buffer_bytes(whole));
-			write_buffer_free(torn);
+			check_text(chunked, expected.data);
+			assert_int_equal(write_buffer_bytes(chunked), write_buffer_bytes(whole));
+			write_buffer_free(chunked);
 		}
 		write_buffer_free(whole);
 		buf_free(&expected);
@@ -66,12 +66,12 @@ static void check_has(const struct buf *text, const char *line)
 		fail_msg("missing: %s", line);
 }
 
-static void databases_and_transactions_of_each_server(void **state)
+static void captured_streams_keep_databases_and_transactions(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < STREAM_SERVERS; i++) {
 		struct buf bytes = stream_load(stream_servers[i], "stream");
-		struct write_buffer *k = keep_torn(&bytes, 0, 0);
+		struct write_buffer *k = feed_in_chunks(&bytes, 0, 0);
 		struct buf text = stream_text(k);
 		const char *in_three = strstr(text.data, "\n3/");
 
@@ -90,8 +90,8 @@ static void databases_and_transactions_of_each_server(void **state)
 	}
 }
 
-/* Redis 6.2 is the only one of these servers that replicates relative lifetimes. */
-static void no_server_leaves_a_relative_lifetime(void **state)
+/* Redis 6.2 is the only one of these servers that replicates relative TTLs. */
+static void captured_streams_are_stored_without_relative_ttls(void **state)
 {
 	static const char *const relative[] = {" PX ", " EX ", ": EXPIRE ", ": PEXPIRE ",
 					       ": SETEX "};
@@ -99,7 +99,7 @@ static void no_server_leaves_a_relative_lifetime(void **state)
 	(void)state;
 	for (size_t i = 0; i < STREAM_SERVERS; i++) {
 		struct buf bytes = stream_load(stream_servers[i], "stream");
-		struct write_buffer *k = keep_torn(&bytes, 0, 0);
+		struct write_buffer *k = feed_in_chunks(&bytes, 0, 0);
 		struct buf text = stream_text(k);
 
 		for (size_t r = 0; r < sizeof(relative) / sizeof(relative[0]); r++)
@@ -117,9 +117,9 @@ static void no_server_leaves_a_relative_lifetime(void **state)
 	}
 }
 
-/* --- lifetimes ---------------------------------------------------------------------------------- */
+/* --- TTLs ------------------------------------------------------------------------------------- */
 
-static void lifetimes_become_absolute(void **state)
+static void relative_ttls_become_absolute(void **state)
 {
 	struct write_buffer *k =
 	    stream_kept("SETEX k 10 v|psetex k 10 v|SET k v NX EX 10 GET|SET k v px 10|"
@@ -137,7 +137,7 @@ static void lifetimes_become_absolute(void **state)
 	write_buffer_free(k);
 }
 
-static void what_is_no_lifetime_stays(void **state)
+static void commands_without_valid_relative_ttl_are_unchanged(void **state)
 {
 	static const char lines[] =
 	    "SET EX 10|SET k EX|SET k EX 10|SET k v EX many|SET k v PXAT 10|"
@@ -157,9 +157,9 @@ static void what_is_no_lifetime_stays(void **state)
 	write_buffer_free(k);
 }
 
-/* --- commands that are no writes ----------------------------------------------------------------- */
+/* --- control commands ------------------------------------------------------------------------- */
 
-static void transactions_are_whole_or_not_there(void **state)
+static void transaction_is_visible_only_after_exec(void **state)
 {
 	struct write_buffer *k = stream_kept("INCR a|MULTI|INCR b|SELECT 2|INCR c");
 
@@ -176,7 +176,7 @@ static void transactions_are_whole_or_not_there(void **state)
 	write_buffer_free(k);
 }
 
-static void signs_of_life_are_no_writes(void **state)
+static void keepalives_and_publish_are_not_stored(void **state)
 {
 	struct write_buffer *k = stream_kept("PING|REPLCONF GETACK *|PUBLISH c m|spublish c m");
 
@@ -190,7 +190,7 @@ static void signs_of_life_are_no_writes(void **state)
 	write_buffer_free(k);
 }
 
-static void the_first_database_has_to_be_told(void **state)
+static void database_is_unknown_before_first_select(void **state)
 {
 	struct write_buffer *k = write_buffer_new(STREAM_ROOM);
 
@@ -200,7 +200,7 @@ static void the_first_database_has_to_be_told(void **state)
 	write_buffer_free(k);
 }
 
-static void a_greeting_of_sentinels_tells_it(void **state)
+static void sentinel_hello_implies_database_zero(void **state)
 {
 	struct write_buffer *k = write_buffer_new(STREAM_ROOM),
 			    *other = write_buffer_new(STREAM_ROOM);
@@ -218,7 +218,7 @@ static void a_greeting_of_sentinels_tells_it(void **state)
 	write_buffer_free(other);
 }
 
-static void any_bytes_are_kept(void **state)
+static void binary_arguments_are_preserved(void **state)
 {
 	static const char bytes[] = "*3\r\n$3\r\nSET\r\n$4\r\n\0\r\n*\r\n$0\r\n\r\n";
 	struct write_buffer *k = write_buffer_new(STREAM_ROOM);
@@ -237,9 +237,9 @@ static void any_bytes_are_kept(void **state)
 	write_buffer_free(k);
 }
 
-/* --- limits -------------------------------------------------------------------------------------- */
+/* --- limits ----------------------------------------------------------------------------------- */
 
-static void what_is_no_stream_is_refused(void **state)
+static void malformed_stream_is_rejected(void **state)
 {
 	static const char *const broken[] = {
 	    "+OK\r\n",
@@ -273,19 +273,18 @@ static void what_is_no_stream_is_refused(void **state)
 	}
 }
 
-/* Announced lengths take no memory before their bytes have come. */
-static void a_promise_costs_nothing(void **state)
+static void huge_declared_length_allocates_no_memory(void **state)
 {
-	static const char promise[] = "*4294967295\r\n$4294967295\r\nabc";
+	static const char huge_header[] = "*4294967295\r\n$4294967295\r\nabc";
 	struct write_buffer *k = stream_kept("INCR a");
 
 	(void)state;
-	assert_true(write_buffer_feed(k, promise, sizeof(promise) - 1, STREAM_WALL_MS));
+	assert_true(write_buffer_feed(k, huge_header, sizeof(huge_header) - 1, STREAM_WALL_MS));
 	check_text(k, "0: INCR a\n");
 	write_buffer_free(k);
 }
 
-static void a_full_one_ends_with_a_whole_write(void **state)
+static void full_buffer_ends_with_complete_write(void **state)
 {
 	struct write_buffer *k = write_buffer_new((size_t)1 << 20);
 	size_t fed = 0, count;
@@ -302,7 +301,7 @@ static void a_full_one_ends_with_a_whole_write(void **state)
 	write_buffer_free(k);
 }
 
-static void a_full_one_has_no_half_transaction(void **state)
+static void full_buffer_drops_incomplete_transaction(void **state)
 {
 	struct write_buffer *k = write_buffer_new((size_t)1 << 20);
 
@@ -314,7 +313,7 @@ static void a_full_one_has_no_half_transaction(void **state)
 	write_buffer_free(k);
 }
 
-static void impossible_sizes(void **state)
+static void zero_size_buffer_is_rejected(void **state)
 {
 	(void)state;
 	assert_null(write_buffer_new(0));
@@ -322,8 +321,8 @@ static void impossible_sizes(void **state)
 }
 
 #ifdef __linux__
-/* Kept writes are in memory with the flag "dd": it is left out of core dumps. */
-static void no_core_dump_has_them(void **state)
+/* In /proc/self/smaps, the flag "dd" marks memory that is excluded from core dumps. */
+static void writes_are_excluded_from_core_dumps(void **state)
 {
 	struct write_buffer *k = stream_kept("INCR a");
 	struct command_arg wire;
@@ -354,23 +353,23 @@ static void no_core_dump_has_them(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(any_tearing_gives_the_same),
-	    cmocka_unit_test(databases_and_transactions_of_each_server),
-	    cmocka_unit_test(no_server_leaves_a_relative_lifetime),
-	    cmocka_unit_test(lifetimes_become_absolute),
-	    cmocka_unit_test(what_is_no_lifetime_stays),
-	    cmocka_unit_test(transactions_are_whole_or_not_there),
-	    cmocka_unit_test(signs_of_life_are_no_writes),
-	    cmocka_unit_test(the_first_database_has_to_be_told),
-	    cmocka_unit_test(a_greeting_of_sentinels_tells_it),
-	    cmocka_unit_test(any_bytes_are_kept),
-	    cmocka_unit_test(what_is_no_stream_is_refused),
-	    cmocka_unit_test(a_promise_costs_nothing),
-	    cmocka_unit_test(a_full_one_ends_with_a_whole_write),
-	    cmocka_unit_test(a_full_one_has_no_half_transaction),
-	    cmocka_unit_test(impossible_sizes),
+	    cmocka_unit_test(chunk_boundaries_do_not_change_result),
+	    cmocka_unit_test(captured_streams_keep_databases_and_transactions),
+	    cmocka_unit_test(captured_streams_are_stored_without_relative_ttls),
+	    cmocka_unit_test(relative_ttls_become_absolute),
+	    cmocka_unit_test(commands_without_valid_relative_ttl_are_unchanged),
+	    cmocka_unit_test(transaction_is_visible_only_after_exec),
+	    cmocka_unit_test(keepalives_and_publish_are_not_stored),
+	    cmocka_unit_test(database_is_unknown_before_first_select),
+	    cmocka_unit_test(sentinel_hello_implies_database_zero),
+	    cmocka_unit_test(binary_arguments_are_preserved),
+	    cmocka_unit_test(malformed_stream_is_rejected),
+	    cmocka_unit_test(huge_declared_length_allocates_no_memory),
+	    cmocka_unit_test(full_buffer_ends_with_complete_write),
+	    cmocka_unit_test(full_buffer_drops_incomplete_transaction),
+	    cmocka_unit_test(zero_size_buffer_is_rejected),
 #ifdef __linux__
-	    cmocka_unit_test(no_core_dump_has_them),
+	    cmocka_unit_test(writes_are_excluded_from_core_dumps),
 #endif
 	};
 

@@ -1,4 +1,5 @@
-/* Tests kept writes by their offsets in the stream: discarding a lead, gaps, and the proofs of the database. */
+/* Tests the write buffer's use of replication offsets: discarding early writes, gaps, and inferring
+ * the database. */
 #include "config.h"
 
 #include "actions/lost_writes/db_proof.h"
@@ -6,7 +7,7 @@
 
 #define START 1001
 
-static struct write_buffer *begin(void)
+static struct write_buffer *new_buffer(void)
 {
 	struct write_buffer *k = write_buffer_new(STREAM_ROOM);
 
@@ -14,7 +15,8 @@ static struct write_buffer *begin(void)
 	return k;
 }
 
-/* Feeds all but the last `cut` bytes. Returns the offset that the server reports after the last whole command. */
+/* Feeds all but the last `cut` bytes. Returns the offset that the server reports after the last
+ * whole command. */
 static int64_t feed_cut(struct write_buffer *k, const char *lines, size_t cut)
 {
 	struct buf bytes = BUF_INIT;
@@ -30,7 +32,7 @@ static int64_t feed(struct write_buffer *k, const char *lines)
 	return feed_cut(k, lines, 0);
 }
 
-static void end_with(struct write_buffer *k, const char *expected)
+static void check_and_free(struct write_buffer *k, const char *expected)
 {
 	struct buf text = stream_text(k);
 
@@ -39,9 +41,9 @@ static void end_with(struct write_buffer *k, const char *expected)
 	write_buffer_free(k);
 }
 
-static void a_lead_selects_the_database_and_is_discarded(void **state)
+static void select_in_discarded_prefix_still_applies(void **state)
 {
-	struct write_buffer *k = begin();
+	struct write_buffer *k = new_buffer();
 	int64_t offset = feed(k, "SET a 1|SELECT 3|SET b 2");
 
 	(void)state;
@@ -49,42 +51,42 @@ static void a_lead_selects_the_database_and_is_discarded(void **state)
 	write_buffer_discard_before(k, offset + 1);
 	assert_true(write_buffer_feed(k, "5\r\n", 3, STREAM_WALL_MS));
 	feed(k, "EXEC");
-	end_with(k, "3: SET c 3\n3/1: SET d 4\n3/1: SET e 5\n");
+	check_and_free(k, "3: SET c 3\n3/1: SET d 4\n3/1: SET e 5\n");
 
-	k = begin();
+	k = new_buffer();
 	write_buffer_discard_before(k, offset + 1);
 	feed(k, "SET a 1|SELECT 3|SET b 2|SET c 3");
-	end_with(k, "3: SET c 3\n");
+	check_and_free(k, "3: SET c 3\n");
 }
 
-static void a_gap_drops_what_is_torn_and_the_database(void **state)
+static void gap_drops_incomplete_transaction_and_selected_database(void **state)
 {
-	struct write_buffer *k = begin();
+	struct write_buffer *k = new_buffer();
 	int64_t offset = feed(k, "SELECT 2|SET a 1");
 
 	(void)state;
 	assert_int_equal(feed_cut(k, "MULTI|SET b 2|SET c 3", 4), offset);
 	write_buffer_resume_at(k, 9000);
 	feed(k, "SET d 4");
-	end_with(k, "2: SET a 1\n-1: SET d 4\n");
+	check_and_free(k, "2: SET a 1\n-1: SET d 4\n");
 }
 
-static void a_proof_does_not_cross_a_gap(void **state)
+static void database_is_not_inferred_across_gap(void **state)
 {
-	struct write_buffer *k = begin();
+	struct write_buffer *k = new_buffer();
 
 	(void)state;
 	feed(k, "SET a 1");
 	write_buffer_resume_at(k, 9000);
 	write_buffer_record_only_db(k, feed(k, "DEL b"), 5);
 	feed(k, "PUBLISH __sentinel__:hello x");
-	end_with(k, "-1: SET a 1\n0: DEL b\n");
+	check_and_free(k, "-1: SET a 1\n0: DEL b\n");
 }
 
 /* Returns the database of the first write, if only database 5 had keys after these commands. */
-static int proved_by(const char *lines)
+static int inferred_db(const char *lines)
 {
-	struct write_buffer *late = begin(), *early = begin();
+	struct write_buffer *late = new_buffer(), *early = new_buffer();
 	int64_t offset = feed(late, lines);
 	struct buffered_write w = {0}, same = {0};
 
@@ -99,30 +101,30 @@ static int proved_by(const char *lines)
 	return w.db;
 }
 
-static void a_key_that_must_exist_proves_the_database(void **state)
+static void database_is_inferred_from_surviving_key(void **state)
 {
 	(void)state;
-	assert_int_equal(proved_by("SET a 1"), 5);
-	assert_int_equal(proved_by("DEL x|incr a|PEXPIREAT a 1|DEL b|LPOP c"), 5);
-	assert_int_equal(proved_by("SET a 1|SELECT 2|DEL b"), 5);
-	assert_int_equal(proved_by("DEL a"), STREAM_DB_UNKNOWN);
-	assert_int_equal(proved_by("MULTI|SET lock 1|DEL lock|EXEC"), STREAM_DB_UNKNOWN);
-	assert_int_equal(proved_by("RPUSH q 1|LPOP q"), STREAM_DB_UNKNOWN);
-	assert_int_equal(proved_by("SET a 1|MOVE a 5"), STREAM_DB_UNKNOWN);
-	assert_int_equal(proved_by("SET a 1|SELECT 2|SWAPDB 1 5"), STREAM_DB_UNKNOWN);
-	assert_int_equal(proved_by("SET a 1|SOME.MODULE b"), STREAM_DB_UNKNOWN);
-	assert_int_equal(proved_by("DEL a|SELECT 5|SET b 1"), STREAM_DB_UNKNOWN);
+	assert_int_equal(inferred_db("SET a 1"), 5);
+	assert_int_equal(inferred_db("DEL x|incr a|PEXPIREAT a 1|DEL b|LPOP c"), 5);
+	assert_int_equal(inferred_db("SET a 1|SELECT 2|DEL b"), 5);
+	assert_int_equal(inferred_db("DEL a"), STREAM_DB_UNKNOWN);
+	assert_int_equal(inferred_db("MULTI|SET lock 1|DEL lock|EXEC"), STREAM_DB_UNKNOWN);
+	assert_int_equal(inferred_db("RPUSH q 1|LPOP q"), STREAM_DB_UNKNOWN);
+	assert_int_equal(inferred_db("SET a 1|MOVE a 5"), STREAM_DB_UNKNOWN);
+	assert_int_equal(inferred_db("SET a 1|SELECT 2|SWAPDB 1 5"), STREAM_DB_UNKNOWN);
+	assert_int_equal(inferred_db("SET a 1|SOME.MODULE b"), STREAM_DB_UNKNOWN);
+	assert_int_equal(inferred_db("DEL a|SELECT 5|SET b 1"), STREAM_DB_UNKNOWN);
 }
 
-static void a_later_key_proves_nothing(void **state)
+static void key_written_after_info_does_not_reveal_database(void **state)
 {
-	struct write_buffer *k = begin();
+	struct write_buffer *k = new_buffer();
 	int64_t offset = feed(k, "DEL a");
 
 	(void)state;
 	feed(k, "SET a 1");
 	write_buffer_record_only_db(k, offset, 0);
-	end_with(k, "-1: DEL a\n-1: SET a 1\n");
+	check_and_free(k, "-1: DEL a\n-1: SET a 1\n");
 }
 
 static int only_db(const char *info)
@@ -130,7 +132,7 @@ static int only_db(const char *info)
 	return db_proof_only_db(info, strlen(info));
 }
 
-static void info_shows_the_only_database(void **state)
+static void only_nonempty_database_is_parsed_from_info(void **state)
 {
 	(void)state;
 	assert_int_equal(only_db("rdb_saves:1\r\ndbx:1\r\n# Keyspace\r\ndb12:keys=3\r\n"), 12);
@@ -141,12 +143,12 @@ static void info_shows_the_only_database(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_lead_selects_the_database_and_is_discarded),
-	    cmocka_unit_test(a_gap_drops_what_is_torn_and_the_database),
-	    cmocka_unit_test(a_proof_does_not_cross_a_gap),
-	    cmocka_unit_test(a_key_that_must_exist_proves_the_database),
-	    cmocka_unit_test(a_later_key_proves_nothing),
-	    cmocka_unit_test(info_shows_the_only_database),
+	    cmocka_unit_test(select_in_discarded_prefix_still_applies),
+	    cmocka_unit_test(gap_drops_incomplete_transaction_and_selected_database),
+	    cmocka_unit_test(database_is_not_inferred_across_gap),
+	    cmocka_unit_test(database_is_inferred_from_surviving_key),
+	    cmocka_unit_test(key_written_after_info_does_not_reveal_database),
+	    cmocka_unit_test(only_nonempty_database_is_parsed_from_info),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,5 @@
-/* Tests which old masters take writes that will be thrown away, and from which byte on. */
+/* Tests the detection of replaced masters whose writes will be lost, and of the offset at which
+ * they diverged. */
 #include "config.h"
 
 #include "app/lost_writes/divergence.h"
@@ -12,7 +13,7 @@ struct found {
 	struct divergence last;
 };
 
-static void take(const struct divergence *p, void *owner)
+static void collect(const struct divergence *p, void *owner)
 {
 	struct found *f = owner;
 
@@ -24,11 +25,11 @@ static struct found find(const struct world *w)
 {
 	struct found f = {0};
 
-	divergence_find(w->m, take, &f);
+	divergence_find(w->m, collect, &f);
 	return f;
 }
 
-/* Reports a server that was promoted at offset 5000, and went on with a history of its own. */
+/* Feeds the INFO of a server that was promoted at offset 5000 and has a new replication id. */
 static void promoted(struct world *w, int port, const char *mode)
 {
 	infof(w, id_at(w, port),
@@ -38,7 +39,7 @@ static void promoted(struct world *w, int port, const char *mode)
 	      mode, port, NEW_HISTORY, OLD_HISTORY);
 }
 
-static void assert_parted(const struct world *w, int old_port, int new_port)
+static void assert_diverged(const struct world *w, int old_port, int new_port)
 {
 	struct found f = find(w);
 
@@ -49,7 +50,7 @@ static void assert_parted(const struct world *w, int old_port, int new_port)
 	assert_int_equal(f.last.replid[ID_BYTES - 2], '0' + OLD_HISTORY);
 }
 
-static void all_is_well(void **state)
+static void healthy_deployments_have_no_divergence(void **state)
 {
 	struct world w = sentinel_world(), c = cluster_world();
 
@@ -60,7 +61,7 @@ static void all_is_well(void **state)
 	world_end(&c);
 }
 
-static void sentinels_replaced_it(void **state)
+static void old_master_diverges_after_sentinel_failover(void **state)
 {
 	struct world w = sentinel_world();
 
@@ -73,19 +74,19 @@ static void sentinels_replaced_it(void **state)
 		replicas(&w, port, 21001, 0, 21003, 0);
 	}
 	assert_int_equal(find(&w).count, 0);
-	/* Nothing was written to the old master since, but it can be. */
+	/* The old master has no new writes yet, but would accept them. */
 	w.now += 1000;
 	info_master(&w, 21001, 5000, "");
-	assert_parted(&w, 21001, 21002);
+	assert_diverged(&w, 21001, 21002);
 	w.now += 1000;
 	info_master(&w, 21001, 5100, "");
-	assert_parted(&w, 21001, 21002);
+	assert_diverged(&w, 21001, 21002);
 	info_replica(&w, 21001, 21002, 5300);
 	assert_int_equal(find(&w).count, 0);
 	world_end(&w);
 }
 
-static void cluster_replaced_it(void **state)
+static void old_master_diverges_after_cluster_failover(void **state)
 {
 	struct world w = cluster_world();
 
@@ -94,14 +95,14 @@ static void cluster_replaced_it(void **state)
 	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 5000, "");
 	promoted(&w, 7004, "cluster");
 	assert_int_equal(find(&w).count, 0);
-	/* The old master still takes writes: only the other nodes have lost it. */
+	/* The old master is cut off from the other nodes, but still accepts writes. */
 	w.now += 1000;
 	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 5100, "");
-	assert_parted(&w, 7001, 7004);
+	assert_diverged(&w, 7001, 7004);
 	world_end(&w);
 }
 
-static void a_replica_that_was_reset_replaces_nobody(void **state)
+static void cluster_reset_of_replica_is_no_divergence(void **state)
 {
 	struct world w = cluster_world();
 
@@ -115,7 +116,7 @@ static void a_replica_that_was_reset_replaces_nobody(void **state)
 	world_end(&w);
 }
 
-static void hung_one_of_a_cluster_is_waited_for(void **state)
+static void hung_cluster_master_diverges_until_known_dead(void **state)
 {
 	struct world w = cluster_world();
 
@@ -124,16 +125,16 @@ static void hung_one_of_a_cluster_is_waited_for(void **state)
 	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 5000, "");
 	promoted(&w, 7004, "cluster");
 	link_state(&w, id_at(&w, 7001), LINK_SILENT, "no reply");
-	assert_parted(&w, 7001, 7004);
+	assert_diverged(&w, 7001, 7004);
 	link_lost(&w, 7001);
-	assert_parted(&w, 7001, 7004);
-	/* A dead master takes no writes any more. */
+	assert_diverged(&w, 7001, 7004);
+	/* A dead master accepts no more writes. */
 	link_refused(&w, 7001);
 	assert_int_equal(find(&w).count, 0);
 	world_end(&w);
 }
 
-static void unreachable_one_under_sentinels_is_waited_for(void **state)
+static void unreachable_sentinel_master_diverges_until_known_dead(void **state)
 {
 	struct world w = sentinel_world();
 
@@ -149,14 +150,14 @@ static void unreachable_one_under_sentinels_is_waited_for(void **state)
 		masters(&w, port, 21002, 1, 0);
 		replicas(&w, port, 21001, 0, 21003, 0);
 	}
-	assert_parted(&w, 21001, 21002);
+	assert_diverged(&w, 21001, 21002);
 	link_refused(&w, 21001);
 	assert_int_equal(find(&w).count, 0);
 	world_end(&w);
 }
 
-/* A replica that somebody promoted to try something with a copy does not replace its master. */
-static void master_on_purpose_is_none(void **state)
+/* Promoting a replica to experiment with a copy of the data does not replace its master. */
+static void deliberately_detached_replica_is_no_divergence(void **state)
 {
 	struct world w = world_new();
 
@@ -179,13 +180,13 @@ static void master_on_purpose_is_none(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(all_is_well),
-	    cmocka_unit_test(sentinels_replaced_it),
-	    cmocka_unit_test(cluster_replaced_it),
-	    cmocka_unit_test(a_replica_that_was_reset_replaces_nobody),
-	    cmocka_unit_test(hung_one_of_a_cluster_is_waited_for),
-	    cmocka_unit_test(unreachable_one_under_sentinels_is_waited_for),
-	    cmocka_unit_test(master_on_purpose_is_none),
+	    cmocka_unit_test(healthy_deployments_have_no_divergence),
+	    cmocka_unit_test(old_master_diverges_after_sentinel_failover),
+	    cmocka_unit_test(old_master_diverges_after_cluster_failover),
+	    cmocka_unit_test(cluster_reset_of_replica_is_no_divergence),
+	    cmocka_unit_test(hung_cluster_master_diverges_until_known_dead),
+	    cmocka_unit_test(unreachable_sentinel_master_diverges_until_known_dead),
+	    cmocka_unit_test(deliberately_detached_replica_is_no_divergence),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
-/* Tests what text, JSON, metrics, report and screen say of the writes of an old master. */
+/* Tests how an old master's lost writes appear in text, JSON, metrics, the report and the
+ * screen. */
 #include "config.h"
 
 #include <jansson.h>
@@ -45,7 +46,7 @@ static void assert_text(const json_t *o, const char *name, const char *value)
 	assert_string_equal(json_string_value(json_object_get(o, name)), value);
 }
 
-static void json(void **state)
+static void json_lists_lost_writes_until_dismissed(void **state)
 {
 	struct world w = replaced_world();
 	json_t *o = kept_json(&w);
@@ -65,7 +66,7 @@ static void json(void **state)
 	assert_int_equal(json_integer_value(json_object_get(o, "lost_bytes")), 192000);
 	assert_has(json_string_value(json_object_get(o, "since")), "T");
 	json_decref(o);
-	/* Nobody has to decide on them any more. */
+	/* Dismissed writes are no longer listed. */
 	kept(&w, LOST_WRITES_DISMISSED, 20);
 	o = kept_json(&w);
 	assert_true(json_is_null(o));
@@ -73,7 +74,7 @@ static void json(void **state)
 	world_end(&w);
 }
 
-static void metrics(void **state)
+static void metrics_count_stored_and_lost_writes(void **state)
 {
 	struct world w = replaced_world();
 	struct buf out = BUF_INIT;
@@ -102,7 +103,7 @@ static void metrics(void **state)
 	world_end(&w);
 }
 
-static void text(void **state)
+static void text_snapshot_warns_of_lost_writes(void **state)
 {
 	struct world w = lost_world();
 	struct buf out = BUF_INIT;
@@ -111,7 +112,7 @@ static void text(void **state)
 	output_snapshot_text(w.m, w.now, WALL, NULL, &out);
 	assert_has(out.data, "mymaster  sentinel  warning: WRITES LOST  127.0.0.1:21002 is master");
 	assert_has(out.data, " to do      save the others to a file (:give-back)\n");
-	/* The writes are mentioned even where something else is wrong with the set. */
+	/* The writes are mentioned even if the group has another problem. */
 	link_lost(&w, 21003);
 	w.now += 9000;
 	buf_reset(&out);
@@ -122,7 +123,7 @@ static void text(void **state)
 	world_end(&w);
 }
 
-/* --- the report -------------------------------------------------------------------------------- */
+/* --- the report ------------------------------------------------------------------------------- */
 
 static void write_report(const struct world *w, struct buf *out)
 {
@@ -136,7 +137,7 @@ static void write_report(const struct world *w, struct buf *out)
 	report_write(w->m, &o, out);
 }
 
-static void no_report_says_ok(void **state)
+static void report_warns_until_writes_are_given_back(void **state)
 {
 	struct world w = replaced_world();
 	struct buf out = BUF_INIT;
@@ -158,8 +159,8 @@ static void no_report_says_ok(void **state)
 	world_end(&w);
 }
 
-/* Replication offsets tell how much was lost where nobody kept the writes. */
-static void nor_when_nobody_kept_them(void **state)
+/* If redoubt did not store the writes, the loss is estimated from replication offsets. */
+static void report_estimates_loss_if_writes_were_not_stored(void **state)
 {
 	struct world w = sentinel_world();
 	struct buf out = BUF_INIT;
@@ -198,9 +199,9 @@ static void nor_when_nobody_kept_them(void **state)
 	world_end(&w);
 }
 
-/* --- the screen -------------------------------------------------------------------------------- */
+/* --- the screen ------------------------------------------------------------------------------- */
 
-static void on_the_dashboard(void **state)
+static void dashboard_shows_stored_writes(void **state)
 {
 	struct world w = replaced_world();
 	char *drawn;
@@ -216,12 +217,12 @@ static void on_the_dashboard(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(json),
-	    cmocka_unit_test(metrics),
-	    cmocka_unit_test(text),
-	    cmocka_unit_test(no_report_says_ok),
-	    cmocka_unit_test(nor_when_nobody_kept_them),
-	    cmocka_unit_test(on_the_dashboard),
+	    cmocka_unit_test(json_lists_lost_writes_until_dismissed),
+	    cmocka_unit_test(metrics_count_stored_and_lost_writes),
+	    cmocka_unit_test(text_snapshot_warns_of_lost_writes),
+	    cmocka_unit_test(report_warns_until_writes_are_given_back),
+	    cmocka_unit_test(report_estimates_loss_if_writes_were_not_stored),
+	    cmocka_unit_test(dashboard_shows_stored_writes),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");

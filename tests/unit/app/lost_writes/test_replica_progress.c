@@ -4,8 +4,8 @@
 #include "app/lost_writes/replica_progress.h"
 #include "tests/unit/helpers/captured.h"
 
-/* Lag counts above 100 bytes. */
-static struct progress begin(void)
+/* With this backlog size, a replica counts as lagging above 100 bytes. */
+static struct progress new_progress(void)
 {
 	struct progress p = {.backlog_bytes = 1600, .report_ms = 100, .ack_ms = 2500};
 
@@ -19,9 +19,9 @@ static bool has_stalled(const struct progress *p)
 	return replica_progress_summarize(p, 0).has_stalled;
 }
 
-static void the_same_offset_twice_is_a_stall(void **state)
+static void lagging_replica_with_unchanged_offset_is_stalled(void **state)
 {
-	struct progress p = begin();
+	struct progress p = new_progress();
 
 	(void)state;
 	replica_progress_master_at(&p, 1100, 50);
@@ -35,9 +35,9 @@ static void the_same_offset_twice_is_a_stall(void **state)
 	assert_false(has_stalled(&p));
 }
 
-static void silence_is_a_stall_but_acknowledgements_are_slow(void **state)
+static void stall_timeout_is_longer_for_acknowledged_offsets(void **state)
 {
-	struct progress p = begin();
+	struct progress p = new_progress();
 
 	(void)state;
 	replica_progress_master_at(&p, 2000, 50);
@@ -51,9 +51,9 @@ static void silence_is_a_stall_but_acknowledgements_are_slow(void **state)
 	assert_true(has_stalled(&p));
 }
 
-static void an_old_stall_is_no_sign_any_more(void **state)
+static void summary_ignores_old_stall(void **state)
 {
-	struct progress p = begin();
+	struct progress p = new_progress();
 
 	(void)state;
 	replica_progress_master_at(&p, 2000, 50);
@@ -68,9 +68,9 @@ static void an_old_stall_is_no_sign_any_more(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_same_offset_twice_is_a_stall),
-	    cmocka_unit_test(silence_is_a_stall_but_acknowledgements_are_slow),
-	    cmocka_unit_test(an_old_stall_is_no_sign_any_more),
+	    cmocka_unit_test(lagging_replica_with_unchanged_offset_is_stalled),
+	    cmocka_unit_test(stall_timeout_is_longer_for_acknowledged_offsets),
+	    cmocka_unit_test(summary_ignores_old_stall),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,5 @@
-/* Tests what headline, events, alerts and recordings say of the writes that an old master took after it was replaced. */
+/* Tests how the headline, events, alerts and recordings report the writes that an old master
+ * accepted after it was replaced. */
 #include "tests/unit/helpers/kept_world.h"
 
 #include "analysis/alert/ack.h"
@@ -7,7 +8,7 @@
 #include "io/recording/recording_entry.h"
 #include "analysis/status_line/headline.h"
 
-static const char *said(const struct world *w, struct headline *h)
+static const char *status_line(const struct world *w, struct headline *h)
 {
 	static char out[3 * SENTENCE_BYTES];
 	const struct deployment *d = only_deployment(w);
@@ -21,11 +22,11 @@ static const char *said(const struct world *w, struct headline *h)
 	return out;
 }
 
-static void assert_said(const struct world *w, const char *words)
+static void assert_status_line(const struct world *w, const char *expected)
 {
 	struct headline h;
 
-	assert_string_equal(said(w, &h), words);
+	assert_string_equal(status_line(w, &h), expected);
 }
 
 static const struct event *latest(const struct world *w, enum event_kind kind)
@@ -36,42 +37,41 @@ static const struct event *latest(const struct world *w, enum event_kind kind)
 	return e;
 }
 
-static void hours_pass(struct world *w)
+static void advance_one_hour(struct world *w)
 {
 	tick(w, 3600000);
 	follows_new_master(w);
 }
 
-/* --- line 2 ------------------------------------------------------------------------------------ */
+/* --- status line ------------------------------------------------------------------------------ */
 
-#define WELL "OK | clients can write. 21002 is master; if it fails, 21001 is promoted |  | "
+#define HEALTHY_LINE "OK | clients can write. 21002 is master; if it fails, 21001 is promoted |  | "
 
-static void stands_until_decided(void **state)
+static void warning_stays_until_operator_decides(void **state)
 {
 	struct world w = replaced_world();
 	struct headline h;
 	struct verdict v;
 
 	(void)state;
-	assert_said(&w, WELL);
+	assert_status_line(&w, HEALTHY_LINE);
 	kept(&w, LOST_WRITES_NONE, 0);
-	assert_said(&w, WELL);
+	assert_status_line(&w, HEALTHY_LINE);
 	kept(&w, LOST_WRITES_ALL_KEPT, 311);
-	hours_pass(&w);
-	assert_has(said(&w, &h), "OK | 21002 is master since ");
-	assert_has(said(&w, &h),
+	advance_one_hour(&w);
+	assert_has(status_line(&w, &h), "OK | 21002 is master since ");
+	assert_has(status_line(&w, &h),
 		   "  311 writes of the old one are kept |  | give them back (:give-back)");
 	assert_string_equal(h.brief, "311 writes of 21001 are kept");
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_string_equal(v.text, "mymaster: 311 writes of 127.0.0.1:21001 are kept");
 	kept(&w, LOST_WRITES_RESTORED, 311);
-	assert_said(&w, WELL);
+	assert_status_line(&w, HEALTHY_LINE);
 	world_end(&w);
 }
 
-/* The headline of a recent outage mentions the kept writes, too. */
-static void right_after_the_outage(void **state)
+static void recovery_headline_mentions_stored_writes(void **state)
 {
 	struct world w = sentinel_world();
 	struct headline h;
@@ -87,15 +87,15 @@ static void right_after_the_outage(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21002, 1, 0);
 	w.now += 1000;
-	assert_has(said(&w, &h), "RECOVERED | ");
+	assert_has(status_line(&w, &h), "RECOVERED | ");
 	kept(&w, LOST_WRITES_ALL_KEPT, 1);
-	assert_has(said(&w, &h), "RECOVERED | 21002 is master since ");
-	assert_has(said(&w, &h), "  1 write of the old one is kept | no master for ");
-	assert_has(said(&w, &h), "give them back (:give-back); start 21001");
+	assert_has(status_line(&w, &h), "RECOVERED | 21002 is master since ");
+	assert_has(status_line(&w, &h), "  1 write of the old one is kept | no master for ");
+	assert_has(status_line(&w, &h), "give them back (:give-back); start 21001");
 	world_end(&w);
 }
 
-static void decisions_may_leave_some(void **state)
+static void partial_give_back_reports_remaining_writes(void **state)
 {
 	struct world w = replaced_world();
 	struct kept_facts f = facts_of(&w, LOST_WRITES_RESTORED, 311);
@@ -104,19 +104,20 @@ static void decisions_may_leave_some(void **state)
 	(void)state;
 	f.left = 4;
 	keep(&w, &f);
-	assert_has(said(&w, &h), "4 writes of the old one are still kept: left for the operator");
-	assert_has(said(&w, &h), "decide about them (:give-back)");
+	assert_has(status_line(&w, &h),
+		   "4 writes of the old one are still kept: left for the operator");
+	assert_has(status_line(&w, &h), "decide about them (:give-back)");
 	assert_string_equal(latest(&w, EVENT_WRITES_GIVEN_BACK)->detail,
 			    "307 writes of 127.0.0.1:21001 were given back to the new master; "
 			    "4 left for the operator");
 	f.state = LOST_WRITES_DISMISSED;
 	keep(&w, &f);
-	assert_said(&w, WELL);
+	assert_status_line(&w, HEALTHY_LINE);
 	assert_has(latest(&w, EVENT_WRITES_DISMISSED)->detail, "thrown away");
 	world_end(&w);
 }
 
-static void an_outage_comes_first(void **state)
+static void outage_hides_stored_writes_in_headline(void **state)
 {
 	struct world w = replaced_world();
 	struct headline h;
@@ -128,14 +129,14 @@ static void an_outage_comes_first(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21002, 1, SFLAG_S_DOWN | SFLAG_O_DOWN);
 	w.now += 3000;
-	said(&w, &h);
+	status_line(&w, &h);
 	assert_int_equal(h.health, HEALTH_CRITICAL);
 	assert_has(h.text, "21002 is down");
 	assert_null(strstr(h.text, "kept"));
 	world_end(&w);
 }
 
-static void smaller_news_come_behind(void **state)
+static void stored_writes_are_shown_before_minor_warnings(void **state)
 {
 	struct world w = replaced_world();
 	struct headline h;
@@ -145,14 +146,14 @@ static void smaller_news_come_behind(void **state)
 	w.now += 1000;
 	link_lost(&w, 21003);
 	w.now += 9000;
-	assert_has(said(&w, &h), "WARNING | 311 writes of 21001 are kept; ");
+	assert_has(status_line(&w, &h), "WARNING | 311 writes of 21001 are kept; ");
 	assert_has(h.text, "21003");
 	assert_has(h.todo, "give them back (:give-back); start 21003");
 	world_end(&w);
 }
 
-/* The next failure would be an outage: the headline says that first, and the writes behind it. */
-static void no_failover_comes_first(void **state)
+/* Without automatic failover the next failure is an outage, so that warning has priority. */
+static void failover_warning_is_shown_before_stored_writes(void **state)
 {
 	struct world w = replaced_world();
 	struct headline h;
@@ -162,15 +163,15 @@ static void no_failover_comes_first(void **state)
 	link_lost(&w, 26002);
 	link_lost(&w, 26003);
 	w.now += 9000;
-	assert_has(said(&w, &h), "WARNING | no automatic failover: ");
+	assert_has(status_line(&w, &h), "WARNING | no automatic failover: ");
 	assert_string_equal(h.outage, "writes of the old master are kept");
 	assert_has(h.todo, ":give-back");
 	world_end(&w);
 }
 
-/* --- lost writes ------------------------------------------------------------------------------- */
+/* --- lost writes ------------------------------------------------------------------------------ */
 
-static void old_master_says(struct world *w, const char *role, const char *more)
+static void old_master_info(struct world *w, const char *role, const char *more)
 {
 	infof(w, id_at(w, 21001),
 	      INFO_HEAD "# Persistence\r\naof_enabled:1\r\naof_last_write_status:ok\r\n"
@@ -178,7 +179,7 @@ static void old_master_says(struct world *w, const char *role, const char *more)
 	      "standalone", 21001, role, more, 7);
 }
 
-static void says_what_is_gone(void **state)
+static void headline_reports_permanently_lost_writes(void **state)
 {
 	struct world w = replaced_world();
 	struct kept_facts f = facts_of(&w, LOST_WRITES_GONE, 0);
@@ -188,7 +189,7 @@ static void says_what_is_gone(void **state)
 	f.lost_bytes = 192000;
 	snprintf(f.why, sizeof(f.why), "its backlog was too small");
 	keep(&w, &f);
-	assert_has(said(&w, &h), "WRITES LOST | 21002 is master since ");
+	assert_has(status_line(&w, &h), "WRITES LOST | 21002 is master since ");
 	assert_has(
 	    h.text,
 	    "192 kB of writes to the old one are permanently lost: its backlog was too small");
@@ -197,13 +198,14 @@ static void says_what_is_gone(void **state)
 	f.state = LOST_WRITES_PARTLY_GONE;
 	f.writes = 20;
 	keep(&w, &f);
-	assert_has(said(&w, &h), "its backlog was too small; 20 are kept");
+	assert_has(status_line(&w, &h), "its backlog was too small; 20 are kept");
 	assert_has(h.todo, "save the others to a file (:give-back)");
 	world_end(&w);
 }
 
-/* The old master's files have the writes only until it becomes a replica, which copies the new master's data. */
-static void its_own_files_may_have_them(void **state)
+/* The old master's files have the writes only until it becomes a replica, which copies the new
+ * master's data. */
+static void aof_has_lost_writes_until_master_is_demoted(void **state)
 {
 	struct world w = replaced_world();
 	struct kept_facts f = facts_of(&w, LOST_WRITES_GONE, 0);
@@ -213,36 +215,35 @@ static void its_own_files_may_have_them(void **state)
 	f.lost_bytes = 192000;
 	keep(&w, &f);
 	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_NOT_IN_AOF);
-	old_master_says(&w, "master", "connected_slaves:0\r\n");
+	old_master_info(&w, "master", "connected_slaves:0\r\n");
 	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_IN_AOF);
 	link_lost(&w, 21001);
 	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_MAYBE_IN_AOF);
 	link_up(&w, 21001);
-	old_master_says(&w, "slave", "master_host:127.0.0.1\r\nmaster_port:21002\r\n" INFO_LINKED);
+	old_master_info(&w, "slave", "master_host:127.0.0.1\r\nmaster_port:21002\r\n" INFO_LINKED);
 	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_NOT_IN_AOF);
 	world_end(&w);
 }
 
-/* The writes of a second master are not called lost while redoubt keeps them. */
-static void while_it_still_takes_writes(void **state)
+static void stored_writes_of_second_master_are_not_called_lost(void **state)
 {
 	struct world w = replaced_world();
 	struct headline h;
 
 	(void)state;
-	old_master_says(&w, "master", "connected_slaves:0\r\n");
-	assert_has(said(&w, &h), "DATA LOSS | 21001");
-	assert_has(said(&w, &h), "WILL BE LOST");
+	old_master_info(&w, "master", "connected_slaves:0\r\n");
+	assert_has(status_line(&w, &h), "DATA LOSS | 21001");
+	assert_has(status_line(&w, &h), "WILL BE LOST");
 	kept(&w, LOST_WRITES_GROWING, 12);
-	assert_has(said(&w, &h), "TWO MASTERS | 21001");
-	assert_has(said(&w, &h), "accepts writes that are kept here");
+	assert_has(status_line(&w, &h), "TWO MASTERS | 21001");
+	assert_has(status_line(&w, &h), "accepts writes that are kept here");
 	assert_int_equal(h.health, HEALTH_CRITICAL);
 	world_end(&w);
 }
 
-/* --- the log ----------------------------------------------------------------------------------- */
+/* --- the log ---------------------------------------------------------------------------------- */
 
-static void tells_what_is_news(void **state)
+static void only_significant_changes_are_logged(void **state)
 {
 	struct world w = replaced_world();
 
@@ -265,9 +266,9 @@ static void tells_what_is_news(void **state)
 	world_end(&w);
 }
 
-/* --- the list of a group ----------------------------------------------------------------------- */
+/* --- a group's lost-writes entries ------------------------------------------------------------ */
 
-static void each_failover_has_its_own(void **state)
+static void each_failover_has_its_own_entry(void **state)
 {
 	struct world w = replaced_world();
 	struct kept_facts f = facts_of(&w, LOST_WRITES_ALL_KEPT, 311);
@@ -295,7 +296,7 @@ static void each_failover_has_its_own(void **state)
 	world_end(&w);
 }
 
-static void outlives_the_old_master(void **state)
+static void entry_survives_removal_of_old_master(void **state)
 {
 	struct world w = replaced_world();
 	struct headline h;
@@ -315,35 +316,35 @@ static void outlives_the_old_master(void **state)
 		info_replica(&w, 21003, 21002, 6000);
 	}
 	assert_null(model_find_node(w.m, 0, &old));
-	assert_has(said(&w, &h), "311 writes of the old one are kept");
+	assert_has(status_line(&w, &h), "311 writes of the old one are kept");
 	assert_string_equal(h.brief, "311 writes of 21001 are kept");
 	world_end(&w);
 }
 
-/* --- alerts ------------------------------------------------------------------------------------ */
+/* --- alerts ----------------------------------------------------------------------------------- */
 
-struct told {
+struct collected_alerts {
 	size_t count;
 	struct active_alert of[ALERT_COUNT];
 };
 
-static void take(void *owner, const struct active_alert *t)
+static void collect_alert(void *owner, const struct active_alert *t)
 {
-	struct told *told = owner;
+	struct collected_alerts *alerts = owner;
 
 	if (active_alert_is_real(t))
-		told->of[told->count++] = *t;
+		alerts->of[alerts->count++] = *t;
 }
 
-static struct told troubles(const struct world *w)
+static struct collected_alerts alerts_of(const struct world *w)
 {
-	struct told told = {0};
+	struct collected_alerts alerts = {0};
 
-	active_alerts_each(w->m, only_deployment(w), w->now, take, &told);
-	return told;
+	active_alerts_each(w->m, only_deployment(w), w->now, collect_alert, &alerts);
+	return alerts;
 }
 
-static void has_an_alert_of_its_own(void **state)
+static void lost_writes_have_separate_alert(void **state)
 {
 	struct world w = replaced_world();
 	struct action_facts a = {.stage = ACTION_VERIFIED,
@@ -352,34 +353,34 @@ static void has_an_alert_of_its_own(void **state)
 				 .operator_name = "ada",
 				 .outcome = ""};
 	struct observation o = observe(&w, ASK_ACTION, id_at(&w, 21002));
-	struct told told;
+	struct collected_alerts alerts;
 
 	(void)state;
 	kept(&w, LOST_WRITES_ALL_KEPT, 311);
-	told = troubles(&w);
-	assert_int_equal(told.count, 1);
-	assert_string_equal(alert_kind_name(told.of[0].kind), "lost-writes");
-	assert_int_equal(told.of[0].health, HEALTH_WARNING);
-	assert_has(told.of[0].headline.text, "311 writes");
+	alerts = alerts_of(&w);
+	assert_int_equal(alerts.count, 1);
+	assert_string_equal(alert_kind_name(alerts.of[0].kind), "lost-writes");
+	assert_int_equal(alerts.of[0].health, HEALTH_WARNING);
+	assert_has(alerts.of[0].headline.text, "311 writes");
 	o.u.action = &a;
 	apply(&w, &o);
-	assert_true(ack_covers(ack_of(w.m, &told.of[0]), &told.of[0]));
+	assert_true(ack_covers(ack_of(w.m, &alerts.of[0]), &alerts.of[0]));
 	/* The new alert does not hide the first one, and is not acknowledged with it. */
 	link_lost(&w, 21003);
 	w.now += 9000;
-	told = troubles(&w);
-	assert_int_equal(told.count, 2);
-	assert_string_equal(alert_kind_name(told.of[0].kind), "replica");
-	assert_false(ack_covers(ack_of(w.m, &told.of[0]), &told.of[0]));
-	assert_true(ack_covers(ack_of(w.m, &told.of[1]), &told.of[1]));
+	alerts = alerts_of(&w);
+	assert_int_equal(alerts.count, 2);
+	assert_string_equal(alert_kind_name(alerts.of[0].kind), "replica");
+	assert_false(ack_covers(ack_of(w.m, &alerts.of[0]), &alerts.of[0]));
+	assert_true(ack_covers(ack_of(w.m, &alerts.of[1]), &alerts.of[1]));
 	assert_false(
-	    active_alert_hides(&told.of[1], &told.of[0].of, ALERT_REPLICA, HEALTH_WARNING));
+	    active_alert_hides(&alerts.of[1], &alerts.of[0].of, ALERT_REPLICA, HEALTH_WARNING));
 	world_end(&w);
 }
 
-/* --- recordings -------------------------------------------------------------------------------- */
+/* --- recordings ------------------------------------------------------------------------------- */
 
-static void is_recorded(void **state)
+static void lost_writes_observation_survives_recording(void **state)
 {
 	struct world w = replaced_world();
 	struct entry_writer *out = entry_writer_new();
@@ -412,7 +413,7 @@ static void is_recorded(void **state)
 	world_end(&w);
 }
 
-static void is_in_key_frames(void **state)
+static void lost_writes_entry_survives_key_frame(void **state)
 {
 	struct world w = replaced_world(), copy = w;
 	struct buf bytes = BUF_INIT, err = BUF_INIT;
@@ -424,8 +425,8 @@ static void is_in_key_frames(void **state)
 	copy.m = model_load(bytes.data, bytes.len, &err);
 	copy.now = w.now;
 	assert_non_null(copy.m);
-	assert_has(said(&copy, &h), "311 writes of the old one are kept");
-	/* The loaded model knows what the log has said already. */
+	assert_has(status_line(&copy, &h), "311 writes of the old one are kept");
+	/* The loaded model does not log the same event again. */
 	kept(&copy, LOST_WRITES_ALL_KEPT, 311);
 	assert_int_equal(events_of(&copy, EVENT_WRITES_KEPT), 0);
 	buf_free(&bytes);
@@ -437,21 +438,21 @@ static void is_in_key_frames(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(stands_until_decided),
-	    cmocka_unit_test(right_after_the_outage),
-	    cmocka_unit_test(decisions_may_leave_some),
-	    cmocka_unit_test(an_outage_comes_first),
-	    cmocka_unit_test(smaller_news_come_behind),
-	    cmocka_unit_test(no_failover_comes_first),
-	    cmocka_unit_test(says_what_is_gone),
-	    cmocka_unit_test(its_own_files_may_have_them),
-	    cmocka_unit_test(while_it_still_takes_writes),
-	    cmocka_unit_test(tells_what_is_news),
-	    cmocka_unit_test(each_failover_has_its_own),
-	    cmocka_unit_test(outlives_the_old_master),
-	    cmocka_unit_test(has_an_alert_of_its_own),
-	    cmocka_unit_test(is_recorded),
-	    cmocka_unit_test(is_in_key_frames),
+	    cmocka_unit_test(warning_stays_until_operator_decides),
+	    cmocka_unit_test(recovery_headline_mentions_stored_writes),
+	    cmocka_unit_test(partial_give_back_reports_remaining_writes),
+	    cmocka_unit_test(outage_hides_stored_writes_in_headline),
+	    cmocka_unit_test(stored_writes_are_shown_before_minor_warnings),
+	    cmocka_unit_test(failover_warning_is_shown_before_stored_writes),
+	    cmocka_unit_test(headline_reports_permanently_lost_writes),
+	    cmocka_unit_test(aof_has_lost_writes_until_master_is_demoted),
+	    cmocka_unit_test(stored_writes_of_second_master_are_not_called_lost),
+	    cmocka_unit_test(only_significant_changes_are_logged),
+	    cmocka_unit_test(each_failover_has_its_own_entry),
+	    cmocka_unit_test(entry_survives_removal_of_old_master),
+	    cmocka_unit_test(lost_writes_have_separate_alert),
+	    cmocka_unit_test(lost_writes_observation_survives_recording),
+	    cmocka_unit_test(lost_writes_entry_survives_key_frame),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
