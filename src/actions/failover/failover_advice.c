@@ -1,5 +1,5 @@
-/* Tells the operator whether to wait or to act. The advice comes from the group's problem records and
- * from the headline that the status line builds of them. */
+/* Advises the operator whether to wait or to fail over, based on the group's problems and its
+ * status line. */
 #include "config.h"
 
 #include "actions/failover/failover_summary_private.h"
@@ -14,7 +14,7 @@ static bool is_automatic(const struct readiness *r)
 	return !r->is_plain && !r->by_hand && !readiness_blocker(r);
 }
 
-static const char *obstacle(const struct readiness *r)
+static const char *blocker_text(const struct readiness *r)
 {
 	const struct readiness_reason *why = readiness_blocker(r);
 
@@ -42,7 +42,7 @@ static void advise_in_outage(const struct failover_situation *t, const struct he
 	if (is_automatic(r) && r->verdict != READY_YES)
 		ADVISE(s, WARNING,
 		       "CHECK FIRST: automatic failover is uncertain (%s). Act if none starts",
-		       obstacle(r));
+		       blocker_text(r));
 	else if (is_automatic(r))
 		ADVISE(s, WARNING, "WAIT: automatic failover %s",
 		       is_unconfirmed ? "starts if the master stays down" : "is about to start");
@@ -51,10 +51,10 @@ static void advise_in_outage(const struct failover_situation *t, const struct he
 		       "CHECK FIRST: the master does not respond to redoubt, but no server reports "
 		       "it as down");
 	else if (t->is_blocked || !t->candidate || t->candidate_is_empty || h->key_follows)
-		ADVISE(s, CRITICAL, "FIX FIRST: no automatic failover (%s)%s%s", obstacle(r),
+		ADVISE(s, CRITICAL, "FIX FIRST: no automatic failover (%s)%s%s", blocker_text(r),
 		       h->todo[0] ? "; " : "", h->todo);
 	else
-		ADVISE(s, CRITICAL, "ACT NOW: no automatic failover; %s%s", obstacle(r),
+		ADVISE(s, CRITICAL, "ACT NOW: no automatic failover; %s%s", blocker_text(r),
 		       t->d->kind == KIND_SENTINEL ? ". A manual one needs no quorum" : "");
 }
 

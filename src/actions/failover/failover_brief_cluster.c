@@ -1,5 +1,5 @@
-/* The sheet of a cluster's shard, where the safe form cannot do it or was not chosen: what the replica has,
- * and what FORCE and TAKEOVER risk. */
+/* The failover dialog's lines for a cluster shard when the failover is not graceful: what data the
+ * replica has, and the risks of FORCE and TAKEOVER. */
 #include <stdarg.h>
 #include <string.h>
 
@@ -8,8 +8,9 @@
 #include "actions/failover/failover.h"
 #include "actions/switchover/cluster_switchover.h"
 
-static void add(char *out, size_t size, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
-static void add(char *out, size_t size, const char *fmt, ...)
+static void append(char *out, size_t size, const char *fmt, ...)
+    __attribute__((format(printf, 3, 4)));
+static void append(char *out, size_t size, const char *fmt, ...)
 {
 	size_t len = strlen(out);
 	va_list ap;
@@ -18,27 +19,27 @@ static void add(char *out, size_t size, const char *fmt, ...)
 	va_end(ap);
 }
 
-/* "301 keys, its master had 305" */
+/* Appends a text such as "the candidate has 301 keys, its master had 305". */
 static void keys_text(const struct model *m, const struct group *g, const struct node *n, char *out,
 		      size_t size)
 {
-	int64_t had = manual_failover_master_keys(m, g);
+	int64_t master_keys = manual_failover_master_keys(m, g);
 	char text[UNITS_BYTES];
-	add(out, size, "the candidate has %s keys", failover_exact(n->info.keys, text));
-	/* The master's count is from an earlier poll, so a lower one is no evidence. */
-	if (had != FACT_UNKNOWN && had < n->info.keys)
+	append(out, size, "the candidate has %s keys", failover_exact(n->info.keys, text));
+	/* Omit the master's key count if it is lower, because it may only be out of date. */
+	if (master_keys != FACT_UNKNOWN && master_keys < n->info.keys)
 		return;
-	if (had != FACT_UNKNOWN)
-		add(out, size, ", its master %s %s",
-		    node_answers(model_node(m, g->master_id)) ? "has" : "had",
-		    failover_exact(had, text));
+	if (master_keys != FACT_UNKNOWN)
+		append(out, size, ", its master %s %s",
+		       node_answers(model_node(m, g->master_id)) ? "has" : "had",
+		       failover_exact(master_keys, text));
 	else
-		add(out, size, "; how many its master had is not known");
+		append(out, size, "; how many its master had is not known");
 }
 
-/* What it lacks by both offsets, which count one history; FACT_UNKNOWN. What the master wrote after its last
- * word is known to nobody. */
-static int64_t lacks(const struct node *master, const struct node *n)
+/* Returns how many bytes replica n lacks, or FACT_UNKNOWN if the offsets are not comparable. Writes
+ * after the master's last INFO are not counted. */
+static int64_t missing_bytes(const struct node *master, const struct node *n)
 {
 	if (!master || master->info_at_ms == 0 || master->info.role != ROLE_MASTER ||
 	    master->info.master_repl_offset == FACT_UNKNOWN ||
@@ -53,41 +54,43 @@ static void age_text(const struct model *m, const struct group *g, const struct 
 		     int64_t now_ms, char *out, size_t size)
 {
 	const struct node *master = model_node(m, g->master_id);
-	int64_t bytes = lacks(master, n), down_s = n->info.master_link_down_s;
+	int64_t bytes = missing_bytes(master, n), down_s = n->info.master_link_down_s;
 	char text[UNITS_BYTES];
 	if (master && node_answers(master) && n->info.master_link_up != 0)
-		return; /* it follows: "at risk" says how closely */
+		return; /* replication works; the dialog's "at risk" line shows the lag */
 	if (n->info.master_link_up != 0)
-		add(out, size, ". Its master is silent");
+		append(out, size, ". Its master is silent");
 	else if (down_s == FACT_UNKNOWN)
-		add(out, size, ". It has lost its master");
+		append(out, size, ". It has lost its master");
 	else if (down_s < 0)
-		add(out, size,
+		append(
+		    out, size,
 		    ". NOT SYNCHRONISED with its master since it started: its data may be stale");
 	else
-		add(out, size, ". It lost its master %s ago",
-		    units_age(down_s * 1000 + now_ms - n->info_at_ms, text));
+		append(out, size, ". It lost its master %s ago",
+		       units_age(down_s * 1000 + now_ms - n->info_at_ms, text));
 	if (bytes > 0)
-		add(out, size, "; %s of writes or more are missing", units_bytes(bytes, text));
+		append(out, size, "; %s of writes or more are missing", units_bytes(bytes, text));
 	else if (bytes == 0)
-		add(out, size, "; only the master's last moment can be missing");
+		append(out, size, "; only the master's last moment can be missing");
 	else if (down_s == FACT_UNKNOWN || down_s >= 0)
-		add(out, size, "; how much is missing is not known");
+		append(out, size, "; how much is missing is not known");
 }
 
-static void say_data(struct action *a, const struct model *m, const struct group *g,
-		     const struct node *n, int64_t now_ms)
+static void add_data_line(struct action *a, const struct model *m, const struct group *g,
+			  const struct node *n, int64_t now_ms)
 {
 	struct forecast f;
 	char text[sizeof(a->sheet.lines[0].text)] = "", addr[ENDPOINT_TEXT_BYTES],
 	     keys[UNITS_BYTES];
-	bool empty = manual_failover_replica_is_empty(m, g, n), late = n->info.master_link_up == 0;
+	bool empty = manual_failover_replica_is_empty(m, g, n),
+	     is_link_down = n->info.master_link_up == 0;
 	keys_text(m, g, n, text, sizeof(text));
 	age_text(m, g, n, now_ms, text, sizeof(text));
 	sheet_line_add(&a->sheet,
-		       empty || (late && n->info.master_link_down_s < 0) ? HEALTH_CRITICAL
-		       : late                                            ? HEALTH_WARNING
-									 : HEALTH_OK,
+		       empty || (is_link_down && n->info.master_link_down_s < 0) ? HEALTH_CRITICAL
+		       : is_link_down                                            ? HEALTH_WARNING
+										 : HEALTH_OK,
 		       "data", "%s", text);
 	if (!empty)
 		return;
@@ -102,8 +105,8 @@ static void say_data(struct action *a, const struct model *m, const struct group
 			       "ALL KEYS of this shard will be gone: start its master if you can");
 }
 
-static void say_form(struct action *a, const struct model *m, const struct group *g,
-		     const struct node *n)
+static void add_mode_warning(struct action *a, const struct model *m, const struct group *g,
+			     const struct node *n)
 {
 	static const char takeover[] =
 	    "%s takes the slots without a vote. If %s still runs behind a partition, TWO MASTERS "
@@ -126,8 +129,9 @@ static void say_form(struct action *a, const struct model *m, const struct group
 			       "its master works. Help the shards that lost theirs first");
 }
 
-/* Each shard that has a master again has a vote. */
-static void say_next(struct action *a, const struct model *m, const struct group *g)
+/* Adds a line about other shards whose master is down. This failover restores one vote, which may
+ * let those shards fail over automatically. */
+static void add_next_shard(struct action *a, const struct model *m, const struct group *g)
 {
 	const struct deployment *d = model_deployment(m, a->on.deployment_id);
 	const struct group *first;
@@ -152,10 +156,10 @@ void failover_brief_cluster(struct action *a, const struct model *m, const struc
 {
 	const struct node *n = model_node(m, a->candidate_id);
 	if (n && node_answers(n) && failover_cluster_form(a) != CLUSTER_SAFE) {
-		say_data(a, m, g, n, now_ms);
-		say_form(a, m, g, n);
+		add_data_line(a, m, g, n, now_ms);
+		add_mode_warning(a, m, g, n);
 	}
 	failover_hold_back(a, m, now_ms);
 	cluster_switchover_describe(a, m, g);
-	say_next(a, m, g);
+	add_next_shard(a, m, g);
 }

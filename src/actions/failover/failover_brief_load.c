@@ -1,4 +1,4 @@
-/* The sheet's line on a slow master: whether the cause follows to the new one. */
+/* The failover dialog's line about a slow master: whether the new master would be slow, too. */
 #include "actions/failover/failover.h"
 #include "analysis/load/slow_causes.h"
 
@@ -6,20 +6,20 @@ void failover_brief_load(struct action *a, const struct model *m, const struct g
 			 int64_t now_ms)
 {
 	const struct node *master = model_node(m, g->master_id);
-	const struct format_ctx speech = {.m = m, .now_ms = now_ms, .without_ages = true};
+	const struct format_ctx ctx = {.m = m, .now_ms = now_ms, .without_ages = true};
 	struct slow_causes causes;
 	char cause[PROBLEM_TEXT_BYTES];
-	bool follows;
+	bool persists;
 
 	if (!master)
 		return;
 	slow_causes_of(m, master, now_ms, &causes);
 	if (!causes.is_slow || causes.count == 0)
 		return;
-	slow_cause_name(&speech, &causes.items[0], cause, sizeof(cause));
-	follows = slow_survives_failover(causes.items[0].kind);
-	sheet_line_add(&a->sheet, follows ? HEALTH_WARNING : HEALTH_OK, "load",
+	slow_cause_name(&ctx, &causes.items[0], cause, sizeof(cause));
+	persists = slow_survives_failover(causes.items[0].kind);
+	sheet_line_add(&a->sheet, persists ? HEALTH_WARNING : HEALTH_OK, "load",
 		       "slow because of %s. %s", cause,
-		       follows ? "That goes on at the new master: end it first"
-			       : "A failover to another host can help");
+		       persists ? "That goes on at the new master: end it first"
+				: "A failover to another host can help");
 }

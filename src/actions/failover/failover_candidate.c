@@ -1,6 +1,6 @@
-/* Keeps planned moves away from replicas with which clients would be worse off: another replica is taken, or the move is
- * refused. Of equal replicas a nearby one is taken. A failover that cannot wait is not refused, but its sheet says what
- * clients would lose. */
+/* Avoids a switchover to a replica that would harm clients: chooses another replica, or refuses the
+ * switchover. Among equal replicas, prefers one near the master. An emergency failover is not
+ * refused, but its dialog shows the harm. */
 #include "config.h"
 
 #include "base/text.h"
@@ -8,31 +8,31 @@
 #include "analysis/failover/successor.h"
 #include "analysis/maintenance/nearby.h"
 
-static bool lives(const struct model *m, const struct group *g)
+static bool master_responds(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
 
 	return master && node_answers(master);
 }
 
-static void judge(const struct model *m, const struct group *g, const struct node *n,
-		  struct successor *out)
+static void evaluate(const struct model *m, const struct group *g, const struct node *n,
+		     struct successor *out)
 {
-	successor_of(m, g, n, lives(m, g), out);
+	successor_of(m, g, n, master_responds(m, g), out);
 }
 
 static bool is_worse(const struct model *m, const struct group *g, const struct node *n)
 {
 	struct successor s;
 
-	judge(m, g, n, &s);
+	evaluate(m, g, n, &s);
 	return s.state == SUCCESSOR_WORSE;
 }
 
-/* --- candidates ----------------------------------------------------------------------------------- */
+/* --- candidates ------------------------------------------------------------------------------- */
 
-/* Replicas of the same priority: a Sentinel chooses among them by their data at that moment. */
-struct equals {
+/* Replicas of equal priority. A Sentinel chooses among them by replication offset. */
+struct candidates {
 	size_t count;
 	const struct node *nodes[FORECAST_REPLICAS_MAX];
 };
@@ -42,7 +42,8 @@ static bool is_eligible(const struct forecast_replica *r)
 	return r->passed_over == 0 && !r->says_master;
 }
 
-static void find_equals(const struct model *m, const struct forecast *f, struct equals *out)
+static void find_best_priority(const struct model *m, const struct forecast *f,
+			       struct candidates *out)
 {
 	int64_t lowest = INT64_MAX;
 
@@ -70,7 +71,7 @@ static void forecast_of(const struct action *a, const struct model *m, const str
 }
 
 static void find_successors(const struct action *a, const struct model *m, const struct group *g,
-			    struct equals *out)
+			    struct candidates *out)
 {
 	struct forecast f;
 
@@ -81,10 +82,10 @@ static void find_successors(const struct action *a, const struct model *m, const
 		return;
 	}
 	forecast_of(a, m, g, &f);
-	find_equals(m, &f, out);
+	find_best_priority(m, &f, out);
 }
 
-/* --- another replica ------------------------------------------------------------------------------ */
+/* --- choosing another replica ----------------------------------------------------------------- */
 
 static bool has_selected(const struct action *a, const struct model *m, const struct group *g)
 {
@@ -96,15 +97,15 @@ static bool has_selected(const struct action *a, const struct model *m, const st
 uint32_t failover_fit_replica(const struct action *a, const struct model *m, const struct group *g)
 {
 	struct forecast f;
-	struct equals equals;
+	struct candidates candidates;
 	size_t worse = 0;
 
 	if (has_selected(a, m, g))
 		return a->on.node_id;
 	forecast_of(a, m, g, &f);
-	find_equals(m, &f, &equals);
-	for (size_t i = 0; i < equals.count; i++)
-		worse += is_worse(m, g, equals.nodes[i]);
+	find_best_priority(m, &f, &candidates);
+	for (size_t i = 0; i < candidates.count; i++)
+		worse += is_worse(m, g, candidates.nodes[i]);
 	for (size_t i = 0; worse > 0 && i < f.count; i++) {
 		const struct node *n = model_node(m, f.replicas[i].node_id);
 
@@ -119,19 +120,19 @@ const struct node *failover_nearby_replica(const struct action *a, const struct 
 					   const struct group *g)
 {
 	struct forecast f;
-	struct equals equals;
+	struct candidates candidates;
 
 	forecast_of(a, m, g, &f);
-	find_equals(m, &f, &equals);
-	if (equals.count < 2 || f.more > 0)
+	find_best_priority(m, &f, &candidates);
+	if (candidates.count < 2 || f.more > 0)
 		return NULL;
-	const struct node *n = nearby_choice(m, g, &f, equals.nodes[0], NULL);
+	const struct node *n = nearby_choice(m, g, &f, candidates.nodes[0], NULL);
 
 	return nearby_farther_equal(m, g, &f, n, NULL) ? n : NULL;
 }
 
-static bool hand_over_to(const struct model *m, const struct group *g, const struct node *n,
-			 int64_t now_ms, struct promotion_plan *t)
+static bool try_switchover_to(const struct model *m, const struct group *g, const struct node *n,
+			      int64_t now_ms, struct promotion_plan *t)
 {
 	struct promotion_plan other;
 
@@ -150,7 +151,7 @@ static void avoid_worse(const struct model *m, const struct group *g, int64_t no
 		if (!n || n->id == model_node_resolve(m, g->master_id) || !node_answers(n) ||
 		    n->info.master_link_up != 1 || is_worse(m, g, n))
 			continue;
-		if (hand_over_to(m, g, n, now_ms, t))
+		if (try_switchover_to(m, g, n, now_ms, t))
 			return;
 	}
 }
@@ -165,13 +166,13 @@ void failover_fit_takeover(const struct action *a, const struct model *m, const 
 	if (is_worse(m, g, model_node(m, t->candidate_id)))
 		avoid_worse(m, g, now_ms, t);
 	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
-	hand_over_to(m, g, nearby_choice(m, g, &f, model_node(m, t->candidate_id), NULL), now_ms,
-		     t);
+	try_switchover_to(m, g, nearby_choice(m, g, &f, model_node(m, t->candidate_id), NULL),
+			  now_ms, t);
 }
 
-/* --- the verdict ---------------------------------------------------------------------------------- */
+/* --- allowing or refusing the switchover ------------------------------------------------------ */
 
-/* True for a move in which the old master takes part, so that it could as well stay master. */
+/* True for a planned switchover, which is safe to refuse because the old master still works. */
 static bool is_planned(const struct action *a, const struct model *m, const struct group *g)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
@@ -183,32 +184,33 @@ static bool is_planned(const struct action *a, const struct model *m, const stru
 
 bool failover_successor_fits(struct action *a, const struct model *m, const struct group *g)
 {
-	struct equals equals;
+	struct candidates candidates;
 	struct successor s;
 	struct data_loss loss;
-	bool is_shut = false;
+	bool rejects_replicas = false;
 
-	if (!lives(m, g) || failover_is_rescue(m, g, &loss))
+	if (!master_responds(m, g) || failover_is_rescue(m, g, &loss))
 		return true;
-	find_successors(a, m, g, &equals);
-	for (size_t i = 0; i < equals.count; i++) {
-		judge(m, g, equals.nodes[i], &s);
-		if (s.state == SUCCESSOR_WORSE && (a->worse[0] == '\0' || (s.is_shut && !is_shut)))
-			successor_text(equals.nodes[i], &s, a->worse, sizeof(a->worse));
-		is_shut = is_shut || s.is_shut;
+	find_successors(a, m, g, &candidates);
+	for (size_t i = 0; i < candidates.count; i++) {
+		evaluate(m, g, candidates.nodes[i], &s);
+		if (s.state == SUCCESSOR_WORSE &&
+		    (a->worse[0] == '\0' || (s.rejects_replicas && !rejects_replicas)))
+			successor_text(candidates.nodes[i], &s, a->worse, sizeof(a->worse));
+		rejects_replicas = rejects_replicas || s.rejects_replicas;
 	}
 	if (a->worse[0] == '\0')
 		successor_leaves_writable(m, g, a->worse, sizeof(a->worse));
-	/* An operator may insist on a worse replica, but not on one that no other server can follow: the old master would
-	 * hand over, and clients would have no master at all. */
-	return a->worse[0] == '\0' || (a->anyway && !is_shut) || !is_planned(a, m, g) ||
+	/* An operator may override the refusal, unless the new master would reject its replicas.
+	 * The switchover would then leave clients without any master. */
+	return a->worse[0] == '\0' || (a->anyway && !rejects_replicas) || !is_planned(a, m, g) ||
 	       action_block(a, "%s", a->worse);
 }
 
-/* --- the sheet ------------------------------------------------------------------------------------ */
+/* --- dialog lines ----------------------------------------------------------------------------- */
 
-static void say(struct action *a, const struct node *n, const struct successor *s,
-		const char *label)
+static void add_candidate_line(struct action *a, const struct node *n, const struct successor *s,
+			       const char *label)
 {
 	static const enum health healths[] = {
 	    [SUCCESSOR_ROLE_NOT_PERSISTED] = HEALTH_WARNING,
@@ -223,12 +225,13 @@ static void say(struct action *a, const struct node *n, const struct successor *
 		       successor_text(n, s, text, sizeof(text)));
 }
 
-/* Without CONFIG GET the replicas are the only evidence: they usually share the master's configuration. */
+/* Guesses whether the master has replica-read-only no when CONFIG GET is unavailable. The guess
+ * uses the replicas, which usually share the master's configuration. */
 static bool may_leave_writable(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
 
-	if (!lives(m, g) || !server_config_matters(m, master, CONFIG_READ_ONLY) ||
+	if (!master_responds(m, g) || !server_config_matters(m, master, CONFIG_READ_ONLY) ||
 	    master->config[CONFIG_READ_ONLY] != FACT_UNKNOWN)
 		return false;
 	for (size_t i = 0; i < g->member_count; i++) {
@@ -240,7 +243,7 @@ static bool may_leave_writable(const struct model *m, const struct group *g)
 	return false;
 }
 
-static void say_old_master(struct action *a, const struct model *m, const struct group *g)
+static void add_old_master_warning(struct action *a, const struct model *m, const struct group *g)
 {
 	char text[SUCCESSOR_TEXT_BYTES];
 	bool is_writable = successor_leaves_writable(m, g, text, sizeof(text));
@@ -258,24 +261,24 @@ static void say_old_master(struct action *a, const struct model *m, const struct
 
 void failover_brief_successor(struct action *a, const struct model *m, const struct group *g)
 {
-	struct equals equals;
+	struct candidates candidates;
 	struct successor s;
 	const struct node *chosen = model_node(m, a->candidate_id);
 
-	say_old_master(a, m, g);
-	find_successors(a, m, g, &equals);
-	for (size_t i = 0; i < equals.count; i++) {
-		judge(m, g, equals.nodes[i], &s);
+	add_old_master_warning(a, m, g);
+	find_successors(a, m, g, &candidates);
+	for (size_t i = 0; i < candidates.count; i++) {
+		evaluate(m, g, candidates.nodes[i], &s);
 		if (s.state != SUCCESSOR_FINE)
-			say(a, equals.nodes[i], &s,
-			    equals.count > 1 ? "maybe master" : "new master");
+			add_candidate_line(a, candidates.nodes[i], &s,
+					   candidates.count > 1 ? "maybe master" : "new master");
 	}
 	/* Lists the replicas that were not chosen because they would be worse. */
 	for (size_t i = 0; chosen && !has_selected(a, m, g) && i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		judge(m, g, n, &s);
+		evaluate(m, g, n, &s);
 		if (n != chosen && s.state == SUCCESSOR_WORSE)
-			say(a, n, &s, "not chosen");
+			add_candidate_line(a, n, &s, "not chosen");
 	}
 }

@@ -3,8 +3,8 @@
 
 #include "actions/failover/failover.h"
 
-/* Only a graceful switchover can make a Sentinel promote a given replica. If a missing permission for
- * that choice has forced the immediate mode, the operator can still undo the choice. */
+/* Only a graceful switchover can make a Sentinel promote a given replica. If a missing permission
+ * for that choice has forced the immediate mode, the operator can still undo the choice. */
 static bool sentinel_accepts_choice(const struct action *a, uint32_t selected)
 {
 	return a->form == FORM_SAFE || (a->sheet.form_count > 0 && a->instead[0] && selected != 0);

@@ -1,17 +1,19 @@
-/* When a cluster's replica can be elected again. Two rules of cluster_legacy.c are in the way of a shard that is moved
- * there, back and there again:
+/* Delays CLUSTER FAILOVER until the replica can be elected again. Two rules in cluster_legacy.c
+ * block repeated switchovers of a shard:
  *
- *   clusterHandleSlaveFailover       a replica asks for votes again four node timeouts after its last election, and
- *                                    CLUSTER FAILOVER does not start that anew. Redis, and Valkey before 8.0
- *   clusterSendFailoverAuthIfNeeded  nobody votes twice about one master within two. Those, and Valkey 8.0
+ * clusterHandleSlaveFailover (Redis, and Valkey before 8.0): a replica requests votes again only
+ * four node timeouts after its last election. CLUSTER FAILOVER does not reset that timer.
  *
- * Until then the command does harm: writes wait for 5 s, and in Redis the votes of the last election may count once
- * more: the replica takes its master's place with an outdated epoch, and the others put it back.
+ * clusterSendFailoverAuthIfNeeded (also Valkey 8.0): a node does not vote twice about the same
+ * master within two node timeouts.
  *
- * And for seconds after a move those who vote may take the old master for one still ("it is a master node").
+ * Sent too early, the command pauses writes for 5 s. Redis may also count the last election's votes
+ * again: the replica is promoted with an outdated epoch, and the other nodes demote it. For some
+ * seconds after a switchover, voters may also still see the old master as a master ("it is a master
+ * node").
  *
- * No field tells when the last election was. Whoever won one and is a replica again has a link to its master that is
- * younger, and so has whoever lost one: its master was away. */
+ * No server field has the time of the last election, so the age of the replication link is used.
+ * Whether the replica won or lost, its current link was created after the election. */
 #include <stdio.h>
 #include <string.h>
 
@@ -21,11 +23,11 @@
 #include "actions/failover/failover.h"
 #include "model/server_config.h"
 
-#define TIMEOUTS_OF_REPLICA 4
-#define TIMEOUTS_OF_VOTERS  2
-#define LEAST_OF_REPLICA_MS 4000
-#define LONGEST_ANSWER_S    INT32_MAX
-#define LINKED_FROM_START_S 2
+#define REPLICA_WAIT_TIMEOUTS 4
+#define VOTER_WAIT_TIMEOUTS   2
+#define REPLICA_WAIT_MIN_MS   4000
+#define REPLY_VALUE_MAX       INT32_MAX
+#define LINKED_FROM_START_S   2
 
 static const char *const link_age[] = {"CLIENT", "LIST", "TYPE", "master"};
 static const char *const node_timeout[] = {"CONFIG", "GET", "cluster-node-timeout"};
@@ -35,11 +37,11 @@ static bool is_valkey_from(const struct node *n, int64_t major, int64_t minor)
 	return n->info.valkey && node_version_from(n, major, minor);
 }
 
-/* Most of those who vote do so at any time. */
-static bool voters_forget(const struct model *m, const struct node *candidate)
+/* True if most voting masters run Valkey 8.1 or later, which can vote again without waiting. */
+static bool majority_has_no_cooldown(const struct model *m, const struct node *candidate)
 {
 	const struct deployment *d = model_deployment(m, candidate->deployment_id);
-	size_t voters = 0, forget = 0;
+	size_t voters = 0, without_cooldown = 0;
 
 	for (size_t i = 0; d && i < d->group_count; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);
@@ -47,30 +49,32 @@ static bool voters_forget(const struct model *m, const struct node *candidate)
 		if (!n || n->info_at_ms == 0)
 			continue;
 		voters++;
-		forget += is_valkey_from(n, 8, 1);
+		without_cooldown += is_valkey_from(n, 8, 1);
 	}
-	return forget > voters / 2;
+	return without_cooldown > voters / 2;
 }
 
-/* So long after the last election; 0: at any time. */
-static int64_t apart_ms(const struct model *m, const struct node *candidate, int64_t timeout_ms)
+/* Returns the minimum time between two elections of the candidate; 0 if there is no limit. */
+static int64_t election_cooldown_ms(const struct model *m, const struct node *candidate,
+				    int64_t timeout_ms)
 {
-	int64_t replica_ms = TIMEOUTS_OF_REPLICA * timeout_ms;
+	int64_t replica_ms = REPLICA_WAIT_TIMEOUTS * timeout_ms;
 
 	if (!is_valkey_from(candidate, 8, 0))
-		return replica_ms > LEAST_OF_REPLICA_MS ? replica_ms : LEAST_OF_REPLICA_MS;
-	return voters_forget(m, candidate) ? 0 : TIMEOUTS_OF_VOTERS * timeout_ms;
+		return replica_ms > REPLICA_WAIT_MIN_MS ? replica_ms : REPLICA_WAIT_MIN_MS;
+	return majority_has_no_cooldown(m, candidate) ? 0 : VOTER_WAIT_TIMEOUTS * timeout_ms;
 }
 
 static bool may_have_to_wait(const struct action *a, const struct model *m, const struct node *n)
 {
-	return n && failover_cluster_form(a) != CLUSTER_TAKEOVER && apart_ms(m, n, 1) > 0;
+	return n && failover_cluster_form(a) != CLUSTER_TAKEOVER &&
+	       election_cooldown_ms(m, n, 1) > 0;
 }
 
-static int words(char argv[ACTION_ASK_ARGV][NAME_BYTES], const char *const *all, int argc)
+static int copy_argv(char argv[ACTION_ASK_ARGV][NAME_BYTES], const char *const *args, int argc)
 {
 	for (int i = 0; i < argc; i++)
-		snprintf(argv[i], NAME_BYTES, "%s", all[i]);
+		snprintf(argv[i], NAME_BYTES, "%s", args[i]);
 	return argc;
 }
 
@@ -83,18 +87,18 @@ size_t failover_election_questions(const struct action *a, const struct model *m
 
 int failover_election_ask(size_t question, char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
-	return question == 0 ? words(argv, link_age, 4) : words(argv, node_timeout, 3);
+	return question == 0 ? copy_argv(argv, link_age, 4) : copy_argv(argv, node_timeout, 3);
 }
 
-/* The number behind a word; false: there is none. */
-static bool number_behind(const char *text, const char *word, int64_t *out)
+/* Parses the number that follows `prefix` in `text`. Returns false if there is none. */
+static bool parse_number_after(const char *text, const char *prefix, int64_t *out)
 {
-	const char *at = strstr(text, word);
+	const char *at = strstr(text, prefix);
 
 	if (!at)
 		return false;
-	at += strlen(word);
-	return number_parse(at, strcspn(at, " "), 0, LONGEST_ANSWER_S, out);
+	at += strlen(prefix);
+	return number_parse(at, strcspn(at, " "), 0, REPLY_VALUE_MAX, out);
 }
 
 bool failover_election_heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
@@ -106,14 +110,14 @@ bool failover_election_heard(struct action *a, enum answer answer, const char *t
 		return false;
 	if (answer != ANSWER_OK)
 		return true;
-	if (is_link && number_behind(text, " age=", &value))
+	if (is_link && parse_number_after(text, " age=", &value))
 		a->linked_ms = now_ms - value * 1000;
-	else if (!is_link && number_behind(text, "cluster-node-timeout ", &value))
+	else if (!is_link && parse_number_after(text, "cluster-node-timeout ", &value))
 		a->node_timeout_ms = value;
 	return true;
 }
 
-/* By our own eyes; 0: not seen. */
+/* Returns when redoubt last saw n promoted, or 0. */
 static int64_t promoted_ms(const struct model *m, const struct node *n)
 {
 	for (size_t i = model_failover_count(m); i-- > 0;) {
@@ -131,7 +135,8 @@ static bool linked_from_start(const struct node *n, int64_t linked_ms)
 	       linked_ms <= n->info_at_ms - (n->info.uptime_s - LINKED_FROM_START_S) * 1000;
 }
 
-/* The latest moment at which it can have asked for votes; 0: it has not since it started, or that is not known. */
+/* Returns the latest time at which replica n can have requested votes. Returns 0 if unknown, or if
+ * n had no election since it started. */
 static int64_t elected_ms(const struct action *a, const struct model *m, const struct node *n)
 {
 	int64_t seen_ms = promoted_ms(m, n);
@@ -155,7 +160,7 @@ void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms)
 	last_ms = elected_ms(a, m, n);
 	if (last_ms == 0)
 		return;
-	a->held_until_ms = last_ms + apart_ms(m, n, timeout_ms);
+	a->held_until_ms = last_ms + election_cooldown_ms(m, n, timeout_ms);
 	if (a->held_until_ms > now_ms)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits",
 			       "%s, then the command is sent: %s may have been elected a moment "

@@ -1,5 +1,6 @@
-/* The master came back without its data, and a replica still has it: for seconds, until it has copied the
- * emptiness. Waiting for it to be level, or pausing writes, would be waiting for that. */
+/* Emergency failover after a master restarted empty. A replica keeps the data only for the seconds
+ * until its resync, so this failover neither pauses writes nor waits for the replica to catch
+ * up. */
 #include "config.h"
 
 #include "base/units.h"
@@ -31,15 +32,15 @@ bool failover_rescue_fits(struct action *a, const struct model *m, const struct 
 void failover_brief_rescue(struct action *a, const struct model *m, const struct group *g,
 			   const struct data_loss *loss)
 {
-	const struct node *has = model_node(m, a->candidate_id),
+	const struct node *replica = model_node(m, a->candidate_id),
 			  *master = model_node(m, g->master_id);
 	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES];
 
-	if (!data_loss_node_has_keys(m, g, has))
-		has = model_node(m, loss->still_has_id);
+	if (!data_loss_node_has_keys(m, g, replica))
+		replica = model_node(m, loss->still_has_id);
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "be quick",
 		       "%s still has %lld keys, its master %lld: it copies that within seconds",
-		       endpoint_format(&has->addr, addr), (long long)has->info.keys,
+		       endpoint_format(&replica->addr, addr), (long long)replica->info.keys,
 		       (long long)loss->now);
 	if (master)
 		sheet_detail_add(&a->sheet, HEALTH_WARNING, "lost", "writes to %s in the last %s",

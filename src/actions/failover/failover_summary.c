@@ -1,5 +1,5 @@
-/* Builds the summary of the failover dialog: old and new master, data loss, client impact and checks,
- * and after the confirmation the checklist. */
+/* Builds the summary of the failover dialog: old and new master, data loss, client impact and
+ * checks, and after the confirmation the checklist. */
 #include "config.h"
 
 #include "base/text.h"
@@ -26,7 +26,7 @@ static bool is_graceful(const struct action *a, const struct deployment *d)
 	return a->in_plain_set && standalone_switchover_is_graceful(a);
 }
 
-static void name_node(const struct node *n, const char *note, char *out, size_t size)
+static void format_node(const struct node *n, const char *note, char *out, size_t size)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -174,15 +174,15 @@ static void set_candidate(const struct failover_situation *t, struct sheet_summa
 		how = s->can_choose ? "try another replica" : "";
 	} else if (!t->candidate) {
 		text_format(s->to, sizeof(s->to), "no eligible replica is known");
-		name_node(model_node(t->m, t->ready.next_id), "once eligible", s->to,
-			  sizeof(s->to));
+		format_node(model_node(t->m, t->ready.next_id), "once eligible", s->to,
+			    sizeof(s->to));
 		how = "chosen by the Sentinel";
 	} else if (a->candidate_id == 0) {
-		name_node(t->candidate, "expected new master", s->to, sizeof(s->to));
+		format_node(t->candidate, "expected new master", s->to, sizeof(s->to));
 		how = a->effect.is_tie ? "ranks first; Sentinel may pick another"
 				       : "chosen by the Sentinel";
 	} else {
-		name_node(t->candidate, "new master", s->to, sizeof(s->to));
+		format_node(t->candidate, "new master", s->to, sizeof(s->to));
 		if (selected == t->candidate)
 			how = "selected by you";
 		else if (t->g->member_count == 2)
@@ -191,7 +191,7 @@ static void set_candidate(const struct failover_situation *t, struct sheet_summa
 	text_format(s->candidate, sizeof(s->candidate), "%s", how);
 }
 
-/* A failover that this dialog did not start is running, or has ended. */
+/* Describes a running or finished failover that was not started from this dialog. */
 static void describe_other_failover(const struct failover_situation *t, struct sheet_summary *s)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
@@ -199,13 +199,13 @@ static void describe_other_failover(const struct failover_situation *t, struct s
 
 	s->facts = SHOW_NO_FACTS;
 	text_format(s->to, sizeof(s->to), "a replica (election in progress)");
-	name_node(model_node(t->m, new_id), t->is_replaced ? "master now" : "being promoted", s->to,
-		  sizeof(s->to));
+	format_node(model_node(t->m, new_id), t->is_replaced ? "master now" : "being promoted",
+		    s->to, sizeof(s->to));
 	if (!t->ready.running)
 		return;
 	if (f && t->master && model_node(t->m, new_id) == t->master)
-		name_node(model_node(t->m, f->old_master_id), "old master", s->from,
-			  sizeof(s->from));
+		format_node(model_node(t->m, f->old_master_id), "old master", s->from,
+			    sizeof(s->from));
 	summary_set(s, SUMMARY_LOSS, HEALTH_WARNING,
 		    "the running failover may lose unreplicated writes");
 }
@@ -252,30 +252,30 @@ static void describe_progress(const struct failover_situation *t, struct sheet_s
 {
 	const struct action *a = t->a;
 	const struct node *old = failover_old_master(a, t->m, t->d->id);
-	const struct node *heir = model_node(t->m, a->new_master_id);
+	const struct node *new_master = model_node(t->m, a->new_master_id);
 
-	name_node(old, heir ? "old master" : "master", s->from, sizeof(s->from));
-	name_node(heir ? heir : t->candidate, heir ? "new master" : "candidate", s->to,
-		  sizeof(s->to));
+	format_node(old, new_master ? "old master" : "master", s->from, sizeof(s->from));
+	format_node(new_master ? new_master : t->candidate, new_master ? "new master" : "candidate",
+		    s->to, sizeof(s->to));
 	if (a->in_plain_set) {
 		standalone_switchover_checklist(a, s);
 	} else if (a->by_commands && !a->wrapped) {
 		sentinel_switchover_checklist(a, s);
 	} else {
 		summary_add_step(s, "Request the failover",
-				 heir || a->stage == ACTION_ACCEPTED ||
+				 new_master || a->stage == ACTION_ACCEPTED ||
 				     (a->replied_ms != 0 && a->stage != ACTION_REFUSED));
-		summary_add_step(s, "Promote the replica", heir != NULL);
+		summary_add_step(s, "Promote the replica", new_master != NULL);
 		summary_add_step(s, "Announce the new master",
 				 a->agreed_ms != 0 || a->stage == ACTION_VERIFIED);
 		if (old && node_answers(old))
 			summary_add_step(s, "Demote the old master",
-					 heir && node_says_replica(old));
+					 new_master && node_says_replica(old));
 	}
 	summary_add_step(s, "Verify the result", a->stage == ACTION_VERIFIED);
-	if (heir && group_pending_endpoint(t->m, t->g, heir->id))
+	if (new_master && group_pending_endpoint(t->m, t->g, new_master->id))
 		summary_add_step(s, "Wait for the endpoint", false);
-	else if (heir && group_endpoints_followed_ms(t->m, t->g, heir->id) != 0)
+	else if (new_master && group_endpoints_followed_ms(t->m, t->g, new_master->id) != 0)
 		summary_add_step(s, "Wait for the endpoint", true);
 }
 
@@ -302,11 +302,11 @@ void failover_summarize(const struct action *a, const struct model *m, int64_t n
 	}
 	assess(&t);
 	s->from_is_down = !t.master_responds;
-	name_node(t.master,
-		  t.is_replaced       ? "old master"
-		  : t.master_responds ? "master"
-				      : "master, no reply",
-		  s->from, sizeof(s->from));
+	format_node(t.master,
+		    t.is_replaced       ? "old master"
+		    : t.master_responds ? "master"
+					: "master, no reply",
+		    s->from, sizeof(s->from));
 	if (t.is_replaced || t.ready.running)
 		describe_other_failover(&t, s);
 	else

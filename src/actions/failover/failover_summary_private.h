@@ -11,14 +11,14 @@ struct failover_situation {
 	const struct deployment *d;
 	const struct group *g;
 	int64_t now_ms;
-	const struct node *master;    /* when the dialog opened; may be NULL */
+	const struct node *master;    /* the master when the dialog opened; may be NULL */
 	const struct node *candidate; /* may be NULL */
 	struct readiness ready;
 	bool master_responds;
 	bool is_graceful;
 	bool is_rescue;   /* the master restarted empty, and a replica still has the data */
 	bool is_replaced; /* another node has become master since the dialog opened */
-	bool is_blocked;  /* for another reason than read-only mode */
+	bool is_blocked;  /* the failover is refused, for a reason other than read-only mode */
 	bool candidate_is_empty;
 	bool candidate_lags;
 };

@@ -3,12 +3,14 @@
 #include <stdlib.h>
 #include <strings.h>
 
-/* A difference counts once it has held for this many round trips to both servers. */
+/* Round trips to each server that are needed before a latency difference is trusted. */
 #define ROUND_TRIPS_MIN 4
-/* The least difference between two sites, on top of a tenth of the shorter time for jitter. */
-#define APART_US 10000
-/* One address is usually one machine, which may be overloaded; it can also be a proxy in front of several sites. */
-#define APART_AT_ONE_ADDRESS_US 50000
+/* Minimum difference in round-trip time that indicates another site. A tenth of the shorter time is
+ * added for jitter. */
+#define FAR_MIN_US 10000
+/* A higher threshold for servers with the same host address. That is usually one machine, possibly
+ * overloaded, but can be a proxy for several sites. */
+#define FAR_MIN_SAME_HOST_US 50000
 
 static bool is_measured(const struct node *n)
 {
@@ -20,11 +22,11 @@ enum distance distance_measured(const struct node *master, const struct node *re
 	if (!is_measured(master) || !is_measured(replica))
 		return DISTANCE_UNKNOWN;
 	int64_t a = master->link.least_rtt_us, b = replica->link.least_rtt_us;
-	bool one_address = strcasecmp(master->addr.host, replica->addr.host) == 0;
-	int64_t apart_us =
-	    (one_address ? APART_AT_ONE_ADDRESS_US : APART_US) + (a < b ? a : b) / 10;
+	bool same_host = strcasecmp(master->addr.host, replica->addr.host) == 0;
+	int64_t threshold_us =
+	    (same_host ? FAR_MIN_SAME_HOST_US : FAR_MIN_US) + (a < b ? a : b) / 10;
 
-	if (llabs(a - b) < apart_us)
+	if (llabs(a - b) < threshold_us)
 		return DISTANCE_NEAR;
 	if (master->link.round_trips < ROUND_TRIPS_MIN ||
 	    replica->link.round_trips < ROUND_TRIPS_MIN)

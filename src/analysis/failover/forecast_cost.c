@@ -1,26 +1,28 @@
-/* What a promotion would cost: who can go on with a partial synchronisation, and what is lost. */
+/* Predicts the cost of a promotion: which replicas need a full resync, and how many writes are
+ * lost. */
 #include "analysis/failover/forecast_private.h"
 
 #include <string.h>
 
 #include "model/replication/rdb_version.h"
 
-/* Older than a year is no loss but a rate that stands still. */
+/* An estimated loss of more than a year of writes only means that the write rate is almost zero. */
 #define LOSS_MAX_S 31536000.0
 
-/* The candidate serves the others from its own backlog, under the old master's replication id up to
- * its own offset: replication.c:masterTryPartialResync. */
+/* Predicts whether replica n can resync partially from the promoted candidate. That needs the same
+ * replication id, and an offset within the candidate's backlog
+ * (replication.c:masterTryPartialResync). */
 enum resync forecast_resync(const struct node *candidate, const struct node *n)
 {
 	const struct info_facts *c = &candidate->info, *f = &n->info;
 	if (candidate->info_at_ms == 0 || n->info_at_ms == 0 || c->backlog_active == FACT_UNKNOWN ||
 	    f->slave_repl_offset == FACT_UNKNOWN || c->slave_repl_offset == FACT_UNKNOWN)
 		return RESYNC_UNKNOWN;
-	/* Ahead of the candidate: what it has beyond belongs to no history that the candidate knows. While
-	 * their links are up it is only that their words are of two moments. */
-	bool settled = c->master_link_up == 0 && f->master_link_up == 0;
+	/* A replica that is ahead of the candidate needs a full resync. Compare offsets only if
+	 * both links are down; otherwise they differ just because of the poll times. */
+	bool offsets_are_final = c->master_link_up == 0 && f->master_link_up == 0;
 	if (c->backlog_active != 1 || strcmp(c->replid, f->replid) != 0 ||
-	    (settled && f->slave_repl_offset > c->slave_repl_offset))
+	    (offsets_are_final && f->slave_repl_offset > c->slave_repl_offset))
 		return RESYNC_FULL;
 	if (c->backlog_first_byte_offset == FACT_UNKNOWN)
 		return RESYNC_UNKNOWN;
@@ -41,7 +43,8 @@ void forecast_cost(const struct model *m, const struct group *g, struct forecast
 			continue;
 		r->resync = forecast_resync(candidate, n);
 		r->cannot_load = !rdb_can_load(n, candidate);
-		/* Nor while both are taken at one moment, and one is known to lag. */
+		/* A replica also needs a full resync if both the forecast's offsets and INFO show
+		 * it ahead of the candidate. */
 		if (r->resync == RESYNC_PARTIAL && r->offset > out->replicas[0].offset &&
 		    n->info.slave_repl_offset > candidate->info.slave_repl_offset)
 			r->resync = RESYNC_FULL;
@@ -64,8 +67,9 @@ bool forecast_may_choose(const struct forecast *f, const struct forecast_replica
 						   r->offset == f->replicas[0].offset));
 }
 
-static void strands_of(const struct model *m, const struct group *g, const struct node *promoted,
-		       bool with_old_master, struct forecast_stranded *out)
+static void count_stranded(const struct model *m, const struct group *g,
+			   const struct node *promoted, bool with_old_master,
+			   struct forecast_stranded *out)
 {
 	uint32_t old_id = model_node_resolve(m, g->master_id);
 	for (size_t i = 0; i < g->member_count; i++) {
@@ -85,10 +89,10 @@ void forecast_strands(const struct model *m, const struct group *g, const struct
 	const struct node *promoted = model_node(m, promoted_id);
 	*out = (struct forecast_stranded){0};
 	if (promoted != NULL)
-		strands_of(m, g, promoted, with_old_master, out);
+		count_stranded(m, g, promoted, with_old_master, out);
 	for (size_t i = 0; promoted == NULL && i < f->count && out->count == 0; i++) {
 		const struct node *n = model_node(m, f->replicas[i].node_id);
 		if (n != NULL && forecast_may_choose(f, &f->replicas[i]))
-			strands_of(m, g, n, with_old_master, out);
+			count_stranded(m, g, n, with_old_master, out);
 	}
 }

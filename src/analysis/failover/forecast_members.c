@@ -1,5 +1,5 @@
-/* Forecasts of clusters and plain sets, by what the nodes say of themselves. Rules from
- * cluster_legacy.c:clusterHandleSlaveFailover and clusterGetSlaveRank. */
+/* Predicts which replica is promoted in a cluster or in standalone replication. The cluster rules
+ * are from cluster_legacy.c: clusterHandleSlaveFailover and clusterGetSlaveRank. */
 #include "analysis/failover/forecast_private.h"
 
 #include <string.h>
@@ -11,27 +11,28 @@
 
 #define AGE_MAX_MS (INT64_C(1) << 50) /* no limit */
 
-/* How long it may be without its master. The first node-timeout does not count: only after it is the
- * master held for failed. */
-static int64_t age_allowed(const struct node *n, bool master_failed, bool *by_default)
+/* Returns how long a replica may be disconnected from its master and still be elected. If the
+ * master has failed, the node timeout needed to detect that is added. */
+static int64_t max_data_age_ms(const struct node *n, bool master_failed, bool *by_default)
 {
-	bool told[3];
-	int64_t timeout_ms = server_config_of(n, CONFIG_NODE_TIMEOUT, &told[0]);
-	int64_t factor = server_config_of(n, CONFIG_VALIDITY_FACTOR, &told[1]);
-	int64_t ping_s = server_config_of(n, CONFIG_REPL_PING_PERIOD, &told[2]);
-	*by_default = !told[0] || !told[1] || !told[2];
+	bool is_known[3];
+	int64_t timeout_ms = server_config_of(n, CONFIG_NODE_TIMEOUT, &is_known[0]);
+	int64_t factor = server_config_of(n, CONFIG_VALIDITY_FACTOR, &is_known[1]);
+	int64_t ping_s = server_config_of(n, CONFIG_REPL_PING_PERIOD, &is_known[2]);
+	*by_default = !is_known[0] || !is_known[1] || !is_known[2];
 	if (factor <= 0 || timeout_ms <= 0 || factor > AGE_MAX_MS / timeout_ms ||
 	    ping_s > AGE_MAX_MS / 1000)
 		return AGE_MAX_MS;
 	return ping_s * 1000 + timeout_ms * factor + (master_failed ? timeout_ms : 0);
 }
 
-/* cluster_legacy.c:clusterHandleSlaveFailover asks for the age of the data, not whether the link is up. */
-static void judge_age(const struct node *n, bool master_failed, struct forecast_replica *r)
+/* Excludes a replica whose data is too old. Like cluster_legacy.c:clusterHandleSlaveFailover, this
+ * checks the age of the data, not whether the link is up. */
+static void check_data_age(const struct node *n, bool master_failed, struct forecast_replica *r)
 {
 	const struct info_facts *f = &n->info;
 	int64_t age_s = f->master_link_up == 1 ? f->master_last_io_s : f->master_link_down_s;
-	r->link_down_allowed_ms = age_allowed(n, master_failed, &r->by_default);
+	r->link_down_allowed_ms = max_data_age_ms(n, master_failed, &r->by_default);
 	if (r->link_down_allowed_ms == AGE_MAX_MS || f->master_link_up == FACT_UNKNOWN ||
 	    age_s == FACT_UNKNOWN)
 		return;
@@ -42,32 +43,33 @@ static void judge_age(const struct node *n, bool master_failed, struct forecast_
 		r->passed_over |= PASS_LINK_DOWN;
 }
 
-/* Whom it follows is a replica by its own word. */
-static bool follows_a_replica(const struct model *m, const struct group *g, const struct node *n)
+/* True if n replicates from another replica instead of the group's master. */
+static bool is_sub_replica(const struct model *m, const struct group *g, const struct node *n)
 {
-	const struct node *up = model_node(m, n->upstream_id);
-	return up != NULL && up->id != model_node_resolve(m, g->master_id) && up->info_at_ms != 0 &&
-	       up->info.role == ROLE_REPLICA;
+	const struct node *upstream = model_node(m, n->upstream_id);
+	return upstream != NULL && upstream->id != model_node_resolve(m, g->master_id) &&
+	       upstream->info_at_ms != 0 && upstream->info.role == ROLE_REPLICA;
 }
 
-/* An operator's command asks neither for the age nor for cluster-replica-no-failover. */
-static void judge_election(const struct model *m, const struct group *g, const struct node *n,
-			   enum forecast_case which, struct forecast_replica *r)
+/* Applies the cluster's election rules. A manual failover ignores the data age and
+ * cluster-replica-no-failover. */
+static void check_electable(const struct model *m, const struct group *g, const struct node *n,
+			    enum forecast_case which, struct forecast_replica *r)
 {
 	const struct node *master = model_node(m, g->master_id);
 	bool failed =
 	    master != NULL && master->member != NULL && master->member->flags & CFLAG_FAIL;
 	r->passed_over &= ~(unsigned)PASS_OFFLINE;
-	if (follows_a_replica(m, g, n))
+	if (is_sub_replica(m, g, n))
 		r->passed_over |= PASS_SUB_REPLICA;
 	if (which == FORECAST_MANUAL)
 		r->passed_over &= ~(unsigned)PASS_NOFAILOVER;
 	else if (node_answers(n) && n->info.role == ROLE_REPLICA)
-		judge_age(n, failed, r);
+		check_data_age(n, failed, r);
 }
 
-static void judge_member(const struct model *m, const struct node *n, bool is_cluster,
-			 int64_t now_ms, struct forecast_replica *r)
+static void evaluate_replica(const struct model *m, const struct node *n, bool is_cluster,
+			     int64_t now_ms, struct forecast_replica *r)
 {
 	struct lag lag;
 	lag_of(m, n, now_ms, &lag);
@@ -99,25 +101,26 @@ static void put_first(struct forecast *out, struct forecast_replica *best)
 	out->loss_bytes = out->replicas[0].loss_bytes;
 }
 
-/* From Valkey 9.2 on cluster-replica-priority ranks replicas as well. True if it cannot change their order. */
-static bool have_one_priority(const struct model *m, const struct forecast *f)
+/* True if the tied replicas are known to have the same cluster-replica-priority, which affects
+ * their rank from Valkey 9.2 on. */
+static bool have_same_priority(const struct model *m, const struct forecast *f)
 {
 	int64_t first = 0;
 	for (size_t i = 0; i < f->rivals; i++) {
 		const struct node *n = model_node(m, f->replicas[i].node_id);
-		bool told = true;
+		bool is_known = true;
 		int64_t priority = 0;
 		if (n != NULL && n->info.valkey && node_version_from(n, 9, 2))
-			priority = server_config_of(n, CONFIG_CLUSTER_PRIORITY, &told);
-		if (!told || (i > 0 && priority != first))
+			priority = server_config_of(n, CONFIG_CLUSTER_PRIORITY, &is_known);
+		if (!is_known || (i > 0 && priority != first))
 			return false;
 		first = priority;
 	}
 	return true;
 }
 
-/* Of equal ones the smallest node id goes first in Valkey, in Redis chance: cluster_legacy.c:
- * clusterGetReplicaRank. */
+/* Among replicas with equal offsets, Valkey prefers the lowest node id
+ * (cluster_legacy.c:clusterGetReplicaRank). In Redis the winner is random. */
 static void break_tie(const struct model *m, const struct group *g, struct forecast *out)
 {
 	struct forecast_replica *best = NULL;
@@ -134,7 +137,7 @@ static void break_tie(const struct model *m, const struct group *g, struct forec
 	}
 	if (best == NULL)
 		return;
-	if (!have_one_priority(m, out)) {
+	if (!have_same_priority(m, out)) {
 		text_format(out->text, sizeof(out->text),
 			    "a tie of %zu, cluster-replica-priority can decide", out->rivals);
 		return;
@@ -145,19 +148,18 @@ static void break_tie(const struct model *m, const struct group *g, struct forec
 	forecast_cost(m, g, out);
 }
 
-/* An operator's command takes one of those with equal data: of the lowest priority, but 0 last; then the first by
- * address. Who follows another replica comes after all of them. */
-static void name_first(const struct model *m, const struct group *g, struct forecast *out)
+/* Chooses among replicas with equal data for a manual failover: by lowest priority, then by
+ * address. Replicas with priority 0 and sub-replicas come last. */
+static void break_manual_tie(const struct model *m, const struct group *g, struct forecast *out)
 {
 	struct forecast_replica *best = NULL;
 	uint64_t best_priority = 0;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 		for (size_t k = 0; n != NULL && k < out->rivals; k++) {
-			/* 0 and what is not known are above all others. */
-			uint64_t priority = follows_a_replica(m, g, n)
-						? UINT64_MAX
-						: (uint64_t)n->info.priority - 1;
+			/* The unsigned subtraction ranks priority 0 and unknown priorities last. */
+			uint64_t priority =
+			    is_sub_replica(m, g, n) ? UINT64_MAX : (uint64_t)n->info.priority - 1;
 			if (out->replicas[k].node_id != n->id ||
 			    (best != NULL && priority >= best_priority))
 				continue;
@@ -173,17 +175,18 @@ static void name_first(const struct model *m, const struct group *g, struct fore
 	forecast_cost(m, g, out);
 }
 
-/* None is elected by itself. */
-static void name_by_hand(const struct model *m, const struct group *g, struct forecast *out)
+/* Names a replica for a manual failover when the cluster would elect none automatically. */
+static void suggest_manual_candidate(const struct model *m, const struct group *g,
+				     struct forecast *out)
 {
 	const struct node *n = manual_failover_candidate(m, g, out);
-	enum cluster_failover_mode form =
+	enum cluster_failover_mode mode =
 	    n != NULL ? cluster_failover_mode_for(m, g, n) : CLUSTER_SAFE;
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (n != NULL)
 		text_format(out->text, sizeof(out->text), "none automatically; %s manually%s%s%s",
-			    endpoint_format(&n->addr, addr), form != CLUSTER_SAFE ? ", with " : "",
-			    form != CLUSTER_SAFE ? cluster_failover_mode_name(form) : "",
+			    endpoint_format(&n->addr, addr), mode != CLUSTER_SAFE ? ", with " : "",
+			    mode != CLUSTER_SAFE ? cluster_failover_mode_name(mode) : "",
 			    manual_failover_replica_is_empty(m, g, n) ? ", but it has NO KEYS"
 								      : "");
 }
@@ -204,22 +207,24 @@ void forecast_members(const struct model *m, const struct group *g, bool is_clus
 			continue;
 		}
 		struct forecast_replica *r = &out->replicas[out->count++];
-		judge_member(m, n, is_cluster, now_ms, r);
+		evaluate_replica(m, n, is_cluster, now_ms, r);
 		if (is_cluster)
-			judge_election(m, g, n, which, r);
-		else if (!lost && follows_a_replica(m, g, n) &&
+			check_electable(m, g, n, which, r);
+		else if (!lost && is_sub_replica(m, g, n) &&
 			 node_answers(model_node(m, n->upstream_id)))
 			r->passed_over |= PASS_SUB_REPLICA;
-		if (lost) /* all of them have lost it: how long ago decides, which redoubt cannot know */
+		/* If the master is unreachable, every replica's link is down, so that excludes no
+		 * replica. */
+		if (lost)
 			r->passed_over &= ~(unsigned)PASS_OFFLINE;
 	}
 	forecast_choose(m, g, which, now_ms, out);
 	if (is_cluster && out->tie && which == FORECAST_CRASH)
 		break_tie(m, g, out);
 	if (is_cluster && out->known && out->eligible == 0)
-		name_by_hand(m, g, out);
+		suggest_manual_candidate(m, g, out);
 	if (!is_cluster && out->tie && which == FORECAST_MANUAL)
-		name_first(m, g, out);
+		break_manual_tie(m, g, out);
 	if (!is_cluster && out->known && out->eligible > 0 && which == FORECAST_CRASH) {
 		out->candidate_id = 0;
 		text_format(out->text, sizeof(out->text),

@@ -1,5 +1,5 @@
-/* Rules from cluster_legacy.c: clusterHandleReplicaFailover, clusterSendFailoverAuthIfNeeded and "failover" in
- * clusterCommandSpecial. */
+/* Rules from cluster_legacy.c: clusterHandleReplicaFailover, clusterSendFailoverAuthIfNeeded and
+ * "failover" in clusterCommandSpecial. */
 #include "analysis/failover/manual_failover.h"
 
 #include "base/text.h"
@@ -9,20 +9,20 @@
 
 #define SILENT_MS 2000
 
-const char *cluster_failover_mode_name(enum cluster_failover_mode form)
+const char *cluster_failover_mode_name(enum cluster_failover_mode mode)
 {
 	static const char *const names[] = {
 	    [CLUSTER_SAFE] = "safe",
 	    [CLUSTER_FORCE] = "FORCE",
 	    [CLUSTER_TAKEOVER] = "TAKEOVER",
 	};
-	return names[form];
+	return names[mode];
 }
 
 /* --- votes --------------------------------------------------------------------------------- */
 
-/* By its own word: then what it asks does not get there. */
-static bool calls_down(const struct node *by, const struct node *n)
+/* True if node `by` flags n as down, so that its vote request would not reach n. */
+static bool flags_as_down(const struct node *by, const struct node *n)
 {
 	for (size_t i = 0; i < n->member->claim_count; i++)
 		if (n->member->claims[i].by == by->id && n->member->claims[i].how == CLAIM_DOWN)
@@ -45,13 +45,13 @@ void cluster_votes_of(const struct model *m, const struct deployment *d, const s
 		if (!n)
 			continue;
 		out->voting++;
-		out->up += peer_report_is_up(m, n) && !(replica && calls_down(replica, n));
+		out->up += peer_report_is_up(m, n) && !(replica && flags_as_down(replica, n));
 	}
 	out->needed = out->voting / 2 + 1;
 }
 
-/* It answers neither us nor another node, and its replica hears nothing: it hangs. The connections to it
- * stand all the same, and a request to hand over would wait in one. */
+/* True if the master responds to neither redoubt, another node nor its replica. Its connections
+ * stay open, so a graceful failover request would just wait. */
 static bool hangs(const struct node *master, const struct node *replica)
 {
 	const struct cluster_member *cm = master->member;
@@ -61,8 +61,8 @@ static bool hangs(const struct node *master, const struct node *replica)
 	       replica->info.master_last_io_s * 1000 >= SILENT_MS;
 }
 
-/* Without its master the safe form is refused. That only we cannot reach the master is no reason to lose
- * writes. */
+/* True if the replica or the cluster has lost the master, so that a graceful failover cannot work.
+ * If only redoubt cannot reach the master, FORCE would risk writes needlessly. */
 static bool needs_force(const struct node *master, const struct node *replica)
 {
 	if (node_answers(replica) && replica->info.master_link_up == 0)
@@ -113,7 +113,8 @@ bool manual_failover_replica_is_empty(const struct model *m, const struct group 
 	return false;
 }
 
-/* What counts first comes first: data, then a link, by which nothing is lost, then what clients have. */
+/* Scores a replica for promotion. Having data counts most, then a working replication link, then
+ * not harming clients. */
 static int rank_of(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct node *master = model_node(m, g->master_id);
@@ -143,7 +144,7 @@ const struct node *manual_failover_candidate(const struct model *m, const struct
 
 /* --- the cluster as a whole ---------------------------------------------------------------- */
 
-static const struct node *replica_waiting(const struct model *m, const struct group *g)
+static const struct node *replica_of_down_master(const struct model *m, const struct group *g)
 {
 	const struct node *master = voter_of(m, g);
 	if (!master || peer_report_is_up(m, master))
@@ -157,12 +158,12 @@ static const struct node *replica_waiting(const struct model *m, const struct gr
 }
 
 size_t manual_failover_count_shards(const struct model *m, const struct deployment *d,
-				    const struct group *but, const struct group **first)
+				    const struct group *except, const struct group **first)
 {
 	size_t count = 0;
 	*first = NULL;
 	for (size_t i = 0; i < d->group_count; i++) {
-		if (d->groups[i] == but || !replica_waiting(m, d->groups[i]))
+		if (d->groups[i] == except || !replica_of_down_master(m, d->groups[i]))
 			continue;
 		if (count++ == 0)
 			*first = d->groups[i];
@@ -170,41 +171,42 @@ size_t manual_failover_count_shards(const struct model *m, const struct deployme
 	return count;
 }
 
-/* The majority has it for failed, and elects nobody in its place. */
-static bool is_left_alone(const struct model *m, const struct group *g, int64_t now_ms)
+/* True if the master is flagged as failed, and a replica can be promoted only manually. */
+static bool needs_manual_failover(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	const struct node *master = voter_of(m, g);
 	struct forecast f;
-	if (!master || !(master->member->flags & CFLAG_FAIL) || !replica_waiting(m, g))
+	if (!master || !(master->member->flags & CFLAG_FAIL) || !replica_of_down_master(m, g))
 		return false;
 	forecast_group(m, g, FORECAST_CRASH, now_ms, &f, NULL);
 	return f.known && f.eligible == 0 && manual_failover_candidate(m, g, &f);
 }
 
-/* A replica with data comes before an empty one, whose promotion would lose its shard's keys. */
+/* Scores how urgently a shard needs a manual failover. A shard with an empty candidate ranks lower,
+ * because promoting that replica would lose all keys. */
 static int urgency(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	const struct node *n;
 	struct forecast f;
-	if (!replica_waiting(m, g))
+	if (!replica_of_down_master(m, g))
 		return 0;
 	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
 	n = manual_failover_candidate(m, g, &f);
 	return 1 + (n && !manual_failover_replica_is_empty(m, g, n)) +
-	       2 * is_left_alone(m, g, now_ms);
+	       2 * needs_manual_failover(m, g, now_ms);
 }
 
 const struct group *manual_failover_first_shard(const struct model *m, const struct deployment *d,
 						int64_t now_ms)
 {
 	const struct group *first = NULL;
-	int most = 0;
+	int max_urgency = 0;
 	for (size_t i = 0; i < d->group_count; i++) {
-		int own = urgency(m, d->groups[i], now_ms);
-		if (own <= most)
+		int shard_urgency = urgency(m, d->groups[i], now_ms);
+		if (shard_urgency <= max_urgency)
 			continue;
 		first = d->groups[i];
-		most = own;
+		max_urgency = shard_urgency;
 	}
 	return first;
 }
@@ -233,7 +235,7 @@ void manual_failover_advice(const struct model *m, const struct deployment *d, i
 		return;
 	}
 	for (size_t i = 0; i < d->group_count; i++)
-		if (is_left_alone(m, d->groups[i], now_ms)) {
+		if (needs_manual_failover(m, d->groups[i], now_ms)) {
 			text_format(out, size, "Start it");
 			offer_mode(m, d, CLUSTER_FORCE, now_ms, out, size);
 			return;

@@ -13,7 +13,7 @@ enum cluster_failover_mode {
 	CLUSTER_TAKEOVER, /* TAKEOVER: the old master is not asked, and there is no vote */
 };
 /* Returns "safe", "FORCE" or "TAKEOVER". */
-const char *cluster_failover_mode_name(enum cluster_failover_mode form);
+const char *cluster_failover_mode_name(enum cluster_failover_mode mode);
 
 /* The votes for a cluster failover. `voting` is the number of masters with slots, `up` is how many
  * of them a vote request can reach, and `needed` is the size of a majority. */
@@ -39,10 +39,10 @@ int64_t manual_failover_master_keys(const struct model *m, const struct group *g
 bool manual_failover_replica_is_empty(const struct model *m, const struct group *g,
 				      const struct node *replica);
 
-/* Counts the shards whose master is down and that have a responding replica. Skips the shard `but`,
- * which may be NULL. Sets *first to the first shard counted, or to NULL. */
+/* Counts the shards whose master is down and that have a responding replica. Skips the shard
+ * `except`, which may be NULL. Sets *first to the first shard counted, or to NULL. */
 size_t manual_failover_count_shards(const struct model *m, const struct deployment *d,
-				    const struct group *but, const struct group **first);
+				    const struct group *except, const struct group **first);
 /*
  * Returns the shard that most needs a manual failover, or NULL. A shard in which the cluster will
  * not elect a master comes first.

@@ -9,9 +9,9 @@
 #include "model/server_config.h"
 #include "analysis/replication/data_loss.h"
 
-/* What a replica has heard from its master within so many seconds it has heard just now. */
-#define JUST_NOW_S 2
-/* Longer chains of replicas are none. */
+/* The master counts as alive if a replica received data from it within this many seconds. */
+#define RECENT_IO_S 2
+/* Maximum length of a replication chain that is searched for a loop. */
 #define CHAIN_MAX 16
 
 static bool refuse(struct promotion_plan *out, const char *fmt, ...)
@@ -27,7 +27,8 @@ static bool refuse(struct promotion_plan *out, const char *fmt, ...)
 	return false;
 }
 
-/* They would make the old master one again, or elect a third. */
+/* True if Sentinels monitor the group. They would undo a manual promotion, or elect another
+ * master. */
 static bool has_sentinels(const struct model *m, const struct group *g)
 {
 	size_t cursor = 0;
@@ -39,15 +40,15 @@ static bool has_sentinels(const struct model *m, const struct group *g)
 	return false;
 }
 
-static bool follows(const struct node *n, const struct node *master)
+static bool replicates_from(const struct node *n, const struct node *master)
 {
 	return n && n != master && n->upstream_id == master->id;
 }
 
-/* --- does the master live? -------------------------------------------------------------------- */
+/* --- checking whether the master is alive ----------------------------------------------------- */
 
-/* Who refuses a password, a client too many or what it is told is there. */
-static bool refuses_us(const struct node *master)
+/* True if the master is running but rejects redoubt's password, connection or commands. */
+static bool rejects_redoubt(const struct node *master)
 {
 	const struct node_link *l = &master->link;
 
@@ -55,15 +56,16 @@ static bool refuses_us(const struct node *master)
 	       (l->error != ERROR_NONE && l->error != ERROR_OTHER);
 }
 
-/* What its replicas say of it, since we lost it. */
-struct witnesses {
-	size_t linked, lost, silent_s, unasked;
-	size_t
-	    still_up; /* of the lost ones: their link is up, but the master has missed its pings */
+/* The state of the replicas' links to the master, polled after redoubt lost contact with the
+ * master. */
+struct replica_reports {
+	size_t linked, lost, silent_s, unpolled;
+	size_t still_up; /* replicas in `lost` whose link is up, but gets no pings */
 };
 
-/* Its link outlives a master that hangs, or whose machine is gone, by repl-timeout. */
-static bool has_lost(const struct info_facts *f, const struct node *master)
+/* True if the replica's link is down or has been silent for too long. The link to a hung or
+ * vanished master stays up until repl-timeout. */
+static bool has_lost_master(const struct info_facts *f, const struct node *master)
 {
 	int64_t silence_s = server_config_silence_s(master);
 
@@ -71,15 +73,16 @@ static bool has_lost(const struct info_facts *f, const struct node *master)
 	       (silence_s != FACT_UNKNOWN && f->master_last_io_s > silence_s);
 }
 
-static void ask_replica(struct witnesses *w, const struct node *n, const struct node *master)
+static void count_replica(struct replica_reports *w, const struct node *n,
+			  const struct node *master)
 {
 	const struct info_facts *f = &n->info;
 
 	if (!node_answers(n) || f->role != ROLE_REPLICA)
 		return;
 	if (n->info_at_ms <= master->link.lost_ms) {
-		w->unasked++;
-	} else if (has_lost(f, master)) {
+		w->unpolled++;
+	} else if (has_lost_master(f, master)) {
 		w->lost++;
 		w->still_up += f->master_link_up == 1;
 	} else {
@@ -89,28 +92,29 @@ static void ask_replica(struct witnesses *w, const struct node *n, const struct 
 	}
 }
 
-static struct witnesses ask_replicas(const struct model *m, const struct group *g,
-				     const struct node *master)
+static struct replica_reports collect_replica_reports(const struct model *m, const struct group *g,
+						      const struct node *master)
 {
-	struct witnesses w = {0};
+	struct replica_reports w = {0};
 
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		if (follows(n, master))
-			ask_replica(&w, n, master);
+		if (replicates_from(n, master))
+			count_replica(&w, n, master);
 	}
 	return w;
 }
 
-/* The links of replicas are up: it lives, or has been silent for too short a time. */
-static bool refuse_linked(const struct witnesses *w, const struct node *master,
+/* Refuses the promotion because replicas are still connected: the master is alive, or has not been
+ * silent for long enough. */
+static bool refuse_linked(const struct replica_reports *w, const struct node *master,
 			  struct promotion_plan *out)
 {
 	const char *are = w->linked == 1 ? " is" : "s are";
 	int64_t silence_s = server_config_silence_s(master);
 
-	if (w->silent_s <= JUST_NOW_S)
+	if (w->silent_s <= RECENT_IO_S)
 		return refuse(
 		    out,
 		    "the master is alive: %zu replica%s linked to it, only redoubt cannot reach it",
@@ -127,7 +131,8 @@ static bool refuse_linked(const struct witnesses *w, const struct node *master,
 		      w->linked, are, w->silent_s, (long long)silence_s);
 }
 
-/* Its host accepts our connections, so its process is still there, and can go on at any moment. */
+/* True if the master accepts connections but does not reply. Its process may resume at any
+ * moment. */
 static bool is_silent(const struct node *master)
 {
 	return master->link.state == LINK_SILENT;
@@ -148,31 +153,32 @@ static bool refuse_hanging(const struct node *master, int64_t now_ms, struct pro
 static bool is_dead(const struct model *m, const struct group *g, const struct node *master,
 		    int64_t now_ms, struct promotion_plan *out)
 {
-	struct witnesses w;
+	struct replica_reports w;
 
-	if (refuses_us(master))
+	if (rejects_redoubt(master))
 		return refuse(out, "the master is there, but does not answer redoubt: %s",
 			      master->link.reason[0] ? master->link.reason : "no INFO from it");
 	out->unsure = master->link.lost_ms == 0;
 	if (out->unsure)
 		return refuse(out, "it is not known yet whether the master answers");
-	w = ask_replicas(m, g, master);
+	w = collect_replica_reports(m, g, master);
 	out->lost_by = w.lost;
 	out->still_linked = w.still_up;
-	if (is_silent(master) && (w.linked > 0 ? w.silent_s > JUST_NOW_S : w.still_up > 0))
+	if (is_silent(master) && (w.linked > 0 ? w.silent_s > RECENT_IO_S : w.still_up > 0))
 		return refuse_hanging(master, now_ms, out);
 	if (w.linked > 0)
 		return refuse_linked(&w, master, out);
-	out->unsure = w.unasked > 0;
+	out->unsure = w.unpolled > 0;
 	if (out->unsure)
 		return refuse(out, "checking whether its replicas reach it: try again");
 	return true;
 }
 
-/* --- whom? ------------------------------------------------------------------------------------ */
+/* --- choosing the replica --------------------------------------------------------------------- */
 
-static const struct node *choose(const struct model *m, const struct group *g, uint32_t chosen_id,
-				 int64_t now_ms, struct promotion_plan *out)
+static const struct node *choose_candidate(const struct model *m, const struct group *g,
+					   uint32_t chosen_id, int64_t now_ms,
+					   struct promotion_plan *out)
 {
 	const struct node *chosen = model_node(m, chosen_id);
 	struct forecast f;
@@ -191,7 +197,8 @@ static const struct node *choose(const struct model *m, const struct group *g, u
 	return chosen;
 }
 
-/* What the master had by its last word, and could write until it was lost. */
+/* Estimates the most bytes that replica n can lack: its lag against the master's last INFO, plus
+ * the writes from then until the master became unreachable. */
 static int64_t loss_at_most(const struct node *master, const struct node *n)
 {
 	const struct info_facts *f = &master->info;
@@ -214,8 +221,8 @@ static bool is_listed(const struct model *m, const struct node *master, const st
 	return false;
 }
 
-static bool can_hand_over(const struct model *m, const struct node *master, const struct node *n,
-			  struct promotion_plan *out)
+static bool can_switch_over(const struct model *m, const struct node *master, const struct node *n,
+			    struct promotion_plan *out)
 {
 	if (!node_version_from(master, 6, 2))
 		return refuse(
@@ -230,7 +237,7 @@ static bool can_hand_over(const struct model *m, const struct node *master, cons
 	return true;
 }
 
-/* networking.c:unpauseClients left client_pause_end_time as it was. */
+/* In Redis 6.2.0 to 6.2.5, networking.c:unpauseClients does not reset client_pause_end_time. */
 bool client_pause_can_stick(const struct node *master)
 {
 	const char *version = master->info.version;
@@ -239,17 +246,17 @@ bool client_pause_can_stick(const struct node *master)
 	       version[4] <= '5' && (version[5] < '0' || version[5] > '9');
 }
 
-/* Through others, too, whose links may be up. A link to itself never is: who seems to have one has another master
- * behind an address that leads elsewhere from here. */
-static bool follows_itself(const struct model *m, const struct node *n)
+/* True if n replicates from itself, directly or through other replicas. A direct link to itself is
+ * never up. If it seems to be, the address means another server in n's network. */
+static bool is_in_replication_loop(const struct model *m, const struct node *n)
 {
-	const struct node *up = n;
+	const struct node *upstream = n;
 
 	for (int step = 0; step < CHAIN_MAX; step++) {
-		if (!up || !node_answers(up) || up->info.role != ROLE_REPLICA)
+		if (!upstream || !node_answers(upstream) || upstream->info.role != ROLE_REPLICA)
 			return false;
-		up = model_find_node(m, n->deployment_id, &up->info.master);
-		if (up == n)
+		upstream = model_find_node(m, n->deployment_id, &upstream->info.master);
+		if (upstream == n)
 			return step > 0 || n->info.master_link_up != 1;
 	}
 	return false;
@@ -260,7 +267,7 @@ bool group_has_only_replicas(const struct model *m, const struct group *g)
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	const struct node *top = model_node(m, g->master_id);
 
-	if (!d || d->kind != KIND_REPLICATION || !top || !follows_itself(m, top))
+	if (!d || d->kind != KIND_REPLICATION || !top || !is_in_replication_loop(m, top))
 		return false;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
@@ -271,9 +278,10 @@ bool group_has_only_replicas(const struct model *m, const struct group *g)
 	return true;
 }
 
-/* Its replicas copy that within seconds, so nothing is asked for that takes time. */
-static bool is_emptied(const struct model *m, const struct group *g, uint32_t chosen_id,
-		       int64_t now_ms, struct promotion_plan *out)
+/* If the master restarted empty, plans to promote a replica that still has the data. Slow checks
+ * are skipped, because the replicas resync within seconds. */
+static bool plan_rescue(const struct model *m, const struct group *g, uint32_t chosen_id,
+			int64_t now_ms, struct promotion_plan *out)
 {
 	const struct node *chosen = model_node(m, chosen_id);
 	struct data_loss loss;
@@ -292,7 +300,7 @@ void promotion_plan_of(const struct model *m, const struct group *g, uint32_t ch
 		       int64_t now_ms, struct promotion_plan *out)
 {
 	const struct node *master = model_node(m, g->master_id);
-	bool lives = master && node_answers(master);
+	bool master_responds = master && node_answers(master);
 	const struct node *n;
 
 	*out = (struct promotion_plan){.loss_bytes = FACT_UNKNOWN};
@@ -306,19 +314,20 @@ void promotion_plan_of(const struct model *m, const struct group *g, uint32_t ch
 		out->candidate_id = master->id;
 		return;
 	}
-	if (!master || (lives && master->info.role != ROLE_MASTER)) {
+	if (!master || (master_responds && master->info.role != ROLE_MASTER)) {
 		refuse(out, "the master is not known");
 		return;
 	}
-	if (is_emptied(m, g, chosen_id, now_ms, out))
+	if (plan_rescue(m, g, chosen_id, now_ms, out))
 		return;
-	if (lives ? !can_hand_over(m, master, NULL, out) : !is_dead(m, g, master, now_ms, out))
+	if (master_responds ? !can_switch_over(m, master, NULL, out)
+			    : !is_dead(m, g, master, now_ms, out))
 		return;
-	n = choose(m, g, chosen_id, now_ms, out);
-	if (!n || (lives && !can_hand_over(m, master, n, out)))
+	n = choose_candidate(m, g, chosen_id, now_ms, out);
+	if (!n || (master_responds && !can_switch_over(m, master, n, out)))
 		return;
-	out->how = lives ? PROMOTION_HANDOVER : PROMOTION_MASTER_DEAD;
+	out->how = master_responds ? PROMOTION_HANDOVER : PROMOTION_MASTER_DEAD;
 	out->candidate_id = n->id;
-	if (!lives)
+	if (!master_responds)
 		out->loss_bytes = loss_at_most(master, n);
 }

@@ -1,5 +1,5 @@
-/* Whether a failover gets its votes: those of the Sentinels, with quorum and what is left of their last try, or those of a
- * cluster's masters. */
+/* Checks whether a failover would get enough votes from the Sentinels or from a cluster's masters,
+ * and whether an earlier attempt delays it. */
 #include "analysis/failover/readiness_private.h"
 
 #include "base/text.h"
@@ -10,10 +10,10 @@
 #include "model/store.h"
 #include "analysis/sentinel/faults.h"
 
-/* A CKQUORUM older than this is no word of now. Each Sentinel's comes every five rounds times their
- * number, and what leaves does so after three rounds or more. */
-#define CKQUORUM_FRESH_MS 60000
-#define CKQUORUM_LEAVES   2
+/* Older CKQUORUM replies are ignored. With N Sentinels, each is queried every 5 * N polls, so the
+ * limit grows to 2 * N * leave_after_ms, which is at least 6 * N polls. */
+#define CKQUORUM_FRESH_MS     60000
+#define CKQUORUM_FRESH_FACTOR 2
 
 static bool is_among(const uint32_t *ids, size_t count, uint32_t id)
 {
@@ -22,16 +22,18 @@ static bool is_among(const uint32_t *ids, size_t count, uint32_t id)
 	return count > 0;
 }
 
-/* True if redoubt is not connected to that Sentinel, or still waits for its first list of masters. */
+/* True if redoubt is not connected to that Sentinel, or still waits for its first list of
+ * masters. */
 static bool is_unpolled(const struct node *n)
 {
 	return n->link.state != LINK_UP ||
 	       (n->masters_at_ms == 0 && !node_refusal(n, ASK_SENTINEL_MASTERS));
 }
 
-/* Who votes does not ask whether we reach it: the others' word counts. */
-static size_t heard_of(const struct model *m, const struct group *g, const uint32_t *gone,
-		       size_t gone_count)
+/* Counts the Sentinels that redoubt has not polled, but that their peers report as up. They can
+ * still vote. */
+static size_t count_up_by_peer_report(const struct model *m, const struct group *g,
+				      const uint32_t *gone, size_t gone_count)
 {
 	size_t count = 0;
 	for (size_t i = 0; i < g->peer_count; i++) {
@@ -42,8 +44,9 @@ static size_t heard_of(const struct model *m, const struct group *g, const uint3
 	return count;
 }
 
-/* When the last of those that are away was lost: an OK from before is no word on now. */
-static int64_t last_loss_ms(const struct model *m, const struct group *g)
+/* Returns the latest time at which a now unreachable Sentinel was lost. A CKQUORUM OK from before
+ * that time is out of date. */
+static int64_t last_disconnect_ms(const struct model *m, const struct group *g)
 {
 	int64_t last_ms = 0;
 	for (size_t i = 0; i < g->view_count; i++) {
@@ -57,8 +60,8 @@ static int64_t last_loss_ms(const struct model *m, const struct group *g)
 void readiness_count_votes(const struct model *m, const struct group *g, const uint32_t *gone,
 			   size_t gone_count, int64_t now_ms, struct votes *out)
 {
-	int64_t loss_ms = last_loss_ms(m, g);
-	int64_t fresh_ms = CKQUORUM_LEAVES * (int64_t)g->view_count * m->leave_after_ms;
+	int64_t disconnect_ms = last_disconnect_ms(m, g);
+	int64_t fresh_ms = CKQUORUM_FRESH_FACTOR * (int64_t)g->view_count * m->leave_after_ms;
 	if (fresh_ms < CKQUORUM_FRESH_MS)
 		fresh_ms = CKQUORUM_FRESH_MS;
 	*out = (struct votes){.known = group_sentinels_known(m, g), .quorum = FACT_UNKNOWN};
@@ -68,42 +71,44 @@ void readiness_count_votes(const struct model *m, const struct group *g, const u
 		int64_t voters = fact_add(v->facts.num_other_sentinels, 1);
 		if (n == NULL || n->link.state != LINK_UP || v->at_ms == 0)
 			continue;
-		/* Of several with one id the rest hear one. */
-		bool is_double = sentinel_has_duplicate_id(m, g, i);
+		/* Sentinels that share an id have only one vote together. */
+		bool is_duplicate = sentinel_has_duplicate_id(m, g, i);
 		if (voters != FACT_UNKNOWN && (uint64_t)voters > out->known)
 			out->known = (size_t)voters;
 		if (v->facts.quorum > out->quorum)
 			out->quorum = v->facts.quorum;
 		out->tilted += n->info.sentinel_tilt == 1;
-		out->usable +=
-		    n->info.sentinel_tilt != 1 && !is_double && !is_among(gone, gone_count, n->id);
+		out->usable += n->info.sentinel_tilt != 1 && !is_duplicate &&
+			       !is_among(gone, gone_count, n->id);
 		if (v->ckquorum_at_ms == 0 || now_ms - v->ckquorum_at_ms > fresh_ms)
 			continue;
-		/* A Sentinel counts on a dead peer until it calls it down. */
-		int64_t noticed_ms = loss_ms != 0 ? fact_add(loss_ms, v->facts.down_after_ms) : 0;
+		/* CKQUORUM counts a dead Sentinel as usable until down-after has passed. */
+		int64_t noticed_ms =
+		    disconnect_ms != 0 ? fact_add(disconnect_ms, v->facts.down_after_ms) : 0;
 		out->ckquorum_ok += v->ckquorum.ok && v->ckquorum_at_ms >= noticed_ms;
 		out->ckquorum_bad += !v->ckquorum.ok;
 		if (!v->ckquorum.ok)
 			out->bad = v;
 	}
-	out->usable += heard_of(m, g, gone, gone_count);
+	out->usable += count_up_by_peer_report(m, g, gone, gone_count);
 	out->needed = out->known / 2 + 1;
 	if (out->quorum > 0 && (uint64_t)out->quorum > out->needed)
 		out->needed = (size_t)out->quorum;
 }
 
-/* The words of the kind take of it what they need. */
-static void votes_against(struct readiness_ctx *w, const struct votes *v, enum problem_kind kind,
-			  size_t count)
+/* Adds a problem with all vote counts filled in. The message for each kind uses only some of
+ * them. */
+static void add_vote_problem(struct readiness_ctx *w, const struct votes *v, enum problem_kind kind,
+			     size_t count)
 {
-	struct problem p = {.kind = kind,
-			    .ready = v->usable > 0 ? READY_DOUBTFUL : READY_NO,
-			    .node_id = v->bad != NULL ? v->bad->sentinel_id : 0,
-			    .since_ms =
-				v->usable + v->tilted < v->needed ? last_loss_ms(w->m, w->g) : 0,
-			    .count = (int64_t)count,
-			    .of = (int64_t)v->known,
-			    .needed = (int64_t)v->needed};
+	struct problem p = {
+	    .kind = kind,
+	    .ready = v->usable > 0 ? READY_DOUBTFUL : READY_NO,
+	    .node_id = v->bad != NULL ? v->bad->sentinel_id : 0,
+	    .since_ms = v->usable + v->tilted < v->needed ? last_disconnect_ms(w->m, w->g) : 0,
+	    .count = (int64_t)count,
+	    .of = (int64_t)v->known,
+	    .needed = (int64_t)v->needed};
 	readiness_add_reason(w, p, NULL);
 }
 
@@ -112,24 +117,26 @@ void readiness_check_votes(struct readiness_ctx *w, const struct votes *v)
 	/* sentinel.c:sentinelFailoverWaitStart: SENTINEL FAILOVER asks for no votes. */
 	bool vetoed = v->ckquorum_bad > 0 && v->ckquorum_ok == 0;
 	size_t up = v->usable + v->tilted;
-	/* sentinel.c:sentinelCommand: one in TILT votes, but calls no master down. */
-	bool blind = v->tilted > 0 && v->quorum > 0 && v->usable < (uint64_t)v->quorum;
+	/* A Sentinel in TILT mode votes, but never reports a master as down
+	 * (sentinel.c:sentinelCommand). */
+	bool tilt_blocks_quorum = v->tilted > 0 && v->quorum > 0 && v->usable < (uint64_t)v->quorum;
 	if (up == 0) {
-		votes_against(w, v, PROBLEM_NO_SENTINEL, 0);
+		add_vote_problem(w, v, PROBLEM_NO_SENTINEL, 0);
 		return;
 	}
-	w->r->by_hand =
-	    v->usable > 0 && ((up < v->needed && v->ckquorum_ok == 0) || vetoed || blind);
+	w->r->by_hand = v->usable > 0 &&
+			((up < v->needed && v->ckquorum_ok == 0) || vetoed || tilt_blocks_quorum);
 	if (up < v->needed)
-		votes_against(w, v, PROBLEM_SENTINELS_FEW, up);
+		add_vote_problem(w, v, PROBLEM_SENTINELS_FEW, up);
 	if (v->tilted > 0)
-		votes_against(w, v, PROBLEM_SENTINELS_TILT, v->tilted);
+		add_vote_problem(w, v, PROBLEM_SENTINELS_TILT, v->tilted);
 	if (v->bad != NULL)
-		votes_against(w, v, PROBLEM_CKQUORUM_FAILS, v->ckquorum_bad);
+		add_vote_problem(w, v, PROBLEM_CKQUORUM_FAILS, v->ckquorum_bad);
 }
 
-/* Who switched begins anew (sentinel.c:sentinelResetMaster, "We can failover again ASAP"). */
-static bool last_one_switched(const struct model *m, const struct group *g)
+/* After a successful failover, Sentinels can start the next one without a delay
+ * (sentinel.c:sentinelResetMaster). */
+static bool last_failover_succeeded(const struct model *m, const struct group *g)
 {
 	const struct failover *f = &g->failover;
 	uint32_t selected = model_node_resolve(m, f->selected_id);
@@ -143,15 +150,17 @@ static int64_t voted_ms(const struct model *m, const struct failover_record *f,
 	for (size_t i = 0; i < f->observer_count; i++)
 		if (model_node_resolve(m, f->observers[i].node_id) == sentinel->id)
 			return f->observers[i].voted_ms;
-	/* Its messages do not come: it will have voted where they were asked for their votes. */
+	/* If redoubt is not receiving this Sentinel's events, assume that it voted in an automatic
+	 * failover. */
 	return sentinel->event_link.lost_ms != 0 && f->cause == CAUSE_CRASH ? f->step_ms[STEP_TRY]
 									    : 0;
 }
 
-/* When its wait began, with a try of its own or a vote for another's; 0: it may start one at once.
- * sentinel.c:sentinelStartFailover, sentinelVoteLeader; sentinelResetMaster ends it. */
-static int64_t waits_since(const struct model *m, const struct group *g,
-			   const struct sentinel_view *v)
+/* Returns when the Sentinel last started a failover or voted for one, which delays its next
+ * attempt; 0 if there is no delay. See sentinelStartFailover, sentinelVoteLeader and
+ * sentinelResetMaster in sentinel.c. */
+static int64_t retry_delay_start_ms(const struct model *m, const struct group *g,
+				    const struct sentinel_view *v)
 {
 	const struct node *sentinel = model_node(m, v->sentinel_id);
 	int64_t since_ms = 0;
@@ -169,34 +178,35 @@ static int64_t waits_since(const struct model *m, const struct group *g,
 	return since_ms > v->freed_ms ? since_ms : 0;
 }
 
-/* Each waits for twice its failover-timeout (sentinel.c:sentinelStartFailoverIfNeeded). After one by hand
- * that is only the Sentinel that was asked: the others start at once, and it votes for them. */
-static void judge_waits(struct readiness_ctx *w)
+/* Reports Sentinels that must wait twice their failover-timeout before another attempt
+ * (sentinel.c:sentinelStartFailoverIfNeeded). After a manual failover, only the Sentinel that
+ * received the command waits, and it still votes for the others. */
+static void check_retry_delays(struct readiness_ctx *w)
 {
 	struct problem p = {.kind = PROBLEM_LAST_FAILED_HERE,
 			    .since_ms = w->g->failover.started_ms,
 			    .needed = INT64_MAX};
-	size_t free = 0;
+	size_t ready_count = 0;
 	for (size_t i = 0; i < w->g->view_count; i++) {
 		const struct sentinel_view *v = &w->g->views[i];
 		if (!group_view_answers(w->m, v) || v->facts.failover_timeout_ms == FACT_UNKNOWN)
 			continue;
-		int64_t since_ms = waits_since(w->m, w->g, v);
+		int64_t since_ms = retry_delay_start_ms(w->m, w->g, v);
 		int64_t wait_ms =
 		    since_ms == 0 ? 0 : since_ms + 2 * v->facts.failover_timeout_ms - w->now_ms;
-		free += wait_ms <= 0;
+		ready_count += wait_ms <= 0;
 		if (wait_ms > 0 && p.count++ == 0)
 			p.node_id = v->sentinel_id;
 		if (wait_ms > 0 && wait_ms < p.needed)
 			p.needed = wait_ms;
 	}
-	if (free == 0)
+	if (ready_count == 0)
 		p.kind = PROBLEM_LAST_FAILED;
 	if (p.count > 0)
 		readiness_add_reason(w, p, NULL);
 }
 
-/* SENTINEL FAILOVER does not wait. */
+/* The retry delay applies only to automatic failovers, not to SENTINEL FAILOVER. */
 void readiness_check_last_failover(struct readiness_ctx *w)
 {
 	const struct sentinel_view *best = group_best_view(w->g);
@@ -209,24 +219,25 @@ void readiness_check_last_failover(struct readiness_ctx *w)
 	if (best == NULL || best->facts.failover_timeout_ms == FACT_UNKNOWN || f->started_ms == 0 ||
 	    f->started_ms + 2 * best->facts.failover_timeout_ms <= w->now_ms)
 		return;
-	if (last_one_switched(w->m, w->g))
+	if (last_failover_succeeded(w->m, w->g))
 		READINESS_REASON(w, NULL, PROBLEM_LAST_ENDED, .since_ms = f->ended_ms);
-	else if (best->replica_count == 0 ||
-		 sentinel_has_candidate(best)) /* else the next try fails as well */
-		judge_waits(w);
+	else if (best->replica_count == 0 || sentinel_has_candidate(best))
+		/* Without a candidate the delay is irrelevant: the next attempt would fail, too. */
+		check_retry_delays(w);
 }
 
-/* A majority of the masters with slots must vote, the lost one counted but unable to
- * (cluster_legacy.c:clusterHandleSlaveFailover). TAKEOVER asks for no votes. */
-void readiness_check_cluster(struct readiness_ctx *w, char *who, size_t size)
+/* A failover needs votes from a majority of the masters with slots. The failed master counts toward
+ * the total but cannot vote (cluster_legacy.c:clusterHandleSlaveFailover). TAKEOVER needs no
+ * votes. */
+void readiness_check_cluster(struct readiness_ctx *w, char *text, size_t size)
 {
-	const struct node *own = model_node(w->m, w->g->master_id);
-	bool is_up = node_has_slots(own) && peer_report_is_up(w->m, own);
+	const struct node *master = model_node(w->m, w->g->master_id);
+	bool is_up = node_has_slots(master) && peer_report_is_up(w->m, master);
 	struct cluster_votes v;
 	cluster_votes_of(w->m, w->d, NULL, &v);
-	text_format(who, size, "%zu of %zu others can vote", v.up - is_up,
+	text_format(text, size, "%zu of %zu others can vote", v.up - is_up,
 		    v.voting > 0 ? v.voting - 1 : 0);
-	if (!node_has_slots(own)) {
+	if (!node_has_slots(master)) {
 		READINESS_REASON(w, NULL, PROBLEM_NO_SLOTS);
 	} else if (v.up - is_up < v.needed) {
 		w->r->by_hand = v.up >= v.needed;

@@ -30,7 +30,7 @@ struct successor {
 	const char *harm;
 	/* As master, the replica would reject its own replicas, so a switchover would end without a
 	 * master. */
-	bool is_shut;
+	bool rejects_replicas;
 };
 
 #define SUCCESSOR_TEXT_BYTES WITH_ADDRESSES(4, 300)

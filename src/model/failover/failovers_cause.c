@@ -1,8 +1,8 @@
 /* Finds out why an old master was replaced: it crashed, it hung, or it was cut off. */
 #include "model/failover/failovers_store.h"
 
-#define UPTIME_ROUNDS_MS 1000
-/* A reply that took so long has waited for the server, not for the network. */
+#define UPTIME_ROUNDING_MS 1000
+/* A reply this slow indicates a server stall rather than network latency. */
 #define STALLED_US 500000
 
 static bool answers_promptly(const struct model *m, const struct node *n)
@@ -11,8 +11,9 @@ static bool answers_promptly(const struct model *m, const struct node *n)
 	       m->now_ms - n->info_at_ms <= m->late_after_ms;
 }
 
-/* The kernel accepts connections for a process that hangs, so a failed connection is no sign of a hang. */
-static void take_link(struct failover_record *f, const struct node *old)
+/* The kernel accepts connections for a process that hangs, so a failed connection is no sign of a
+ * hang. */
+static void record_link_state(struct failover_record *f, const struct node *old)
 {
 	f->old_locked |= old->link.state == LINK_AUTH_ERROR && old->info_at_ms != 0 &&
 			 f->step_ms[STEP_ROLE_MASTER] == 0;
@@ -29,15 +30,16 @@ void failover_fate_begin(const struct model *m, struct failover_record *f, const
 	f->old_heard = answers_promptly(m, old);
 	for (size_t i = 0; f->old_heard && g && i < g->view_count; i++)
 		f->old_refused |= group_view_is_refused(&g->views[i]);
-	take_link(f, old);
+	record_link_state(f, old);
 }
 
-/* The first answer after the promotion decides: a later restart is another matter. */
-static void take_life(struct failover_record *f, const struct node *old)
+/* Uses the uptime to determine whether the old master's process survived the failover. Once it is
+ * known to have survived, later restarts are ignored. */
+static void record_survival(struct failover_record *f, const struct node *old)
 {
 	int64_t started_ms = old->info_at_ms - old->info.uptime_s * 1000;
 
-	f->old_lived = started_ms < failover_begin_ms(f) - UPTIME_ROUNDS_MS;
+	f->old_lived = started_ms < failover_begin_ms(f) - UPTIME_ROUNDING_MS;
 	f->old_died = !f->old_lived;
 }
 
@@ -48,13 +50,14 @@ void failover_fate_settle(const struct model *m, struct failover_record *f)
 
 	if (!old || f->old_lived)
 		return;
-	take_link(f, old);
-	/* With a short down-after the last answer before a hang is still fresh: the next one decides. */
+	record_link_state(f, old);
+	/* With a short down-after, a hung master can still look responsive when the failover
+	 * begins. Correct that if the next reply is slow or missing. */
 	if (old->link.rtt_us >= STALLED_US ||
 	    (old->link.state != LINK_UP && old->info_at_ms <= failover_begin_ms(f)))
 		f->old_heard = false;
 	if (promoted_ms != 0 && old->info_at_ms > promoted_ms && old->info.uptime_s != FACT_UNKNOWN)
-		take_life(f, old);
+		record_survival(f, old);
 }
 
 enum old_fate failover_old_fate(const struct failover_record *f)

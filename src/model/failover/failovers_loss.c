@@ -1,4 +1,5 @@
-/* What a failover costs in writes: those that the new master never had, and those that the old one took beside it. */
+/* Estimates the writes lost in a failover: those that were never replicated, and those that the old
+ * master accepted after the promotion. */
 #include <string.h>
 
 #include "base/text.h"
@@ -7,13 +8,14 @@
 #include "model/lost_writes/lost_writes.h"
 #include "model/replication/second_master.h"
 
-/* A keeper that has the writes says so within this time. */
-#define KEEPER_TELLS_MS 2000
-/* Fewer bytes may be pings and the Sentinels' messages that were on their way. */
-#define MISSED_LEAST_BYTES 1000
+/* If the write store has captured lost writes, it reports them within this time. */
+#define STORE_REPORT_MS 2000
+/* A smaller offset difference may be only PINGs and Sentinel hello messages. */
+#define MISSED_MIN_BYTES 1000
 
-/* What was written to the old master after the new one began a history of its own. */
-static void take_stray(struct failover_record *f, const struct node *old, const struct node *now)
+/* Records how many bytes were written to the old master after the promotion. */
+static void update_stray_bytes(struct failover_record *f, const struct node *old,
+			       const struct node *promoted)
 {
 	int64_t bytes;
 
@@ -21,26 +23,26 @@ static void take_stray(struct failover_record *f, const struct node *old, const 
 	    f->discarded_ms != 0 || old->info_at_ms < f->step_ms[STEP_ROLE_MASTER] ||
 	    old->info.role != ROLE_MASTER)
 		return;
-	bytes = stray_bytes(old, now);
+	bytes = stray_bytes(old, promoted);
 	if (bytes > f->stray_bytes)
 		f->stray_bytes = bytes;
 }
 
-/* The old master's last word before it was lost, and what it could take until then, against the offset at which the new
- * one began (server.c: second_repl_offset). */
-static void take_crash(const struct group *g, struct failover_record *f, const struct node *old,
-		       const struct node *now)
+/* Estimates the unreplicated bytes: the old master's last known offset, plus its estimated writes
+ * until the crash, minus the offset of the promotion (second_repl_offset). */
+static void estimate_crash_loss(const struct group *g, struct failover_record *f,
+				const struct node *old, const struct node *promoted)
 {
 	int64_t lost_ms = f->step_ms[STEP_LOST], bytes;
-	const struct info_facts *was = &old->info, *is = &now->info;
+	const struct info_facts *old_info = &old->info, *new_info = &promoted->info;
 
 	if (lost_ms == 0 || f->crash_bytes != FACT_UNKNOWN || old->info_at_ms == 0 ||
-	    old->info_at_ms > lost_ms || was->master_repl_offset == FACT_UNKNOWN ||
-	    is->second_repl_offset <= 0 || strcmp(was->replid, is->replid2) != 0)
+	    old->info_at_ms > lost_ms || old_info->master_repl_offset == FACT_UNKNOWN ||
+	    new_info->second_repl_offset <= 0 || strcmp(old_info->replid, new_info->replid2) != 0)
 		return;
-	bytes = was->master_repl_offset - (is->second_repl_offset - 1);
-	if (bytes >= MISSED_LEAST_BYTES &&
-	    ((g && g->comeback.looks_before > 0) || (is->keys >= 0 && is->keys < was->keys)))
+	bytes = old_info->master_repl_offset - (new_info->second_repl_offset - 1);
+	if (bytes >= MISSED_MIN_BYTES && ((g && g->comeback.looks_before > 0) ||
+					  (new_info->keys >= 0 && new_info->keys < old_info->keys)))
 		f->missed_bytes = bytes;
 	if (old->repl_rate_bytes_s > 0)
 		bytes +=
@@ -51,12 +53,12 @@ static void take_crash(const struct group *g, struct failover_record *f, const s
 void failover_settle_loss(const struct model *m, struct failover_record *f)
 {
 	const struct node *old = node_get(m, f->old_master_id),
-			  *now = node_get(m, f->new_master_id);
+			  *promoted = node_get(m, f->new_master_id);
 
-	if (!old || !now || f->step_ms[STEP_ROLE_MASTER] == 0)
+	if (!old || !promoted || f->step_ms[STEP_ROLE_MASTER] == 0)
 		return;
-	take_stray(f, old, now);
-	take_crash(model_group(m, f->group_id), f, old, now);
+	update_stray_bytes(f, old, promoted);
+	estimate_crash_loss(model_group(m, f->group_id), f, old, promoted);
 }
 
 bool failover_missed_writes(const struct failover_record *f)
@@ -71,20 +73,24 @@ int64_t failover_lost_bytes(const struct failover_record *f)
 	return f->crash_bytes + (f->stray_bytes > 0 ? f->stray_bytes : 0);
 }
 
-/* --- writes that are thrown away ------------------------------------------------------------------ */
+/* --- writes discarded by the old master's resync ---------------------------------------------- */
 
-/* Only changed keys count here, not the Sentinels' messages. A new process starts its count with what it has loaded. */
-static void take_changes(struct failover_record *f, const struct node *old, const struct node *now)
+/* Detects writes by rdb_changes_since_last_save, which ignores Sentinel messages. After a restart
+ * that counter includes the loaded data, so the first value is only a baseline. */
+static void detect_old_master_writes(struct failover_record *f, const struct node *old,
+				     const struct node *promoted)
 {
 	int64_t changes = old->info.rdb_changes_since_last_save;
-	int64_t bytes = now ? stray_bytes(old, now) : FACT_UNKNOWN;
-	bool is_new = f->old_died && old->link.since_ms > f->old_changes_ms;
+	int64_t bytes = promoted ? stray_bytes(old, promoted) : FACT_UNKNOWN;
+	bool has_restarted = f->old_died && old->link.since_ms > f->old_changes_ms;
 
-	/* Writes from before the promotion have reached the new master, unless the old master's stream went further. */
-	if (!is_new && f->old_changes != FACT_UNKNOWN && changes > f->old_changes &&
+	/* The changes may date from before the promotion. They count as lost only if the old
+	 * master's stream went past the promotion's offset. */
+	if (!has_restarted && f->old_changes != FACT_UNKNOWN && changes > f->old_changes &&
 	    (bytes == FACT_UNKNOWN ? f->old_changes_ms != 0 : bytes > REPL_PING_BYTES))
 		f->old_wrote = true;
-	if (bytes == FACT_UNKNOWN && now && now->info_at_ms < f->step_ms[STEP_ROLE_MASTER])
+	if (bytes == FACT_UNKNOWN && promoted &&
+	    promoted->info_at_ms < f->step_ms[STEP_ROLE_MASTER])
 		return;
 	f->old_changes = old->info.loading == 1 ? FACT_UNKNOWN : changes;
 	f->old_changes_ms = old->info_at_ms;
@@ -93,18 +99,18 @@ static void take_changes(struct failover_record *f, const struct node *old, cons
 void failover_old_master_said(const struct model *m, struct failover_record *f,
 			      const struct node *old)
 {
-	const struct node *now = node_get(m, f->new_master_id);
+	const struct node *promoted = node_get(m, f->new_master_id);
 	const struct group *g = model_group(m, f->group_id);
 
 	if (f->step_ms[STEP_ROLE_MASTER] == 0 || f->discarded_ms != 0)
 		return;
 	if (old->info.role == ROLE_MASTER && f->over && g &&
 	    failover_same_node(m, g->master_id, old->id)) {
-		f->old_wrote = false; /* it is the master again, so its writes stay */
+		f->old_wrote = false; /* the old master is master again, so its writes are safe */
 		return;
 	}
 	if (old->info.role == ROLE_MASTER && f->demoted_ms == 0) {
-		take_changes(f, old, now);
+		detect_old_master_writes(f, old, promoted);
 		failover_settle_loss(m, f);
 		return;
 	}
@@ -131,7 +137,7 @@ char *failover_discarded_words(const struct failover_record *f,
 	return out;
 }
 
-static void say_lost(struct model *m, const struct failover_record *f, const char *detail)
+static void log_loss(struct model *m, const struct failover_record *f, const char *detail)
 {
 	model_event(m, &(struct event_args){.kind = EVENT_WRITES_LOST,
 					    .deployment_id = f->deployment_id,
@@ -145,23 +151,24 @@ static void say_lost(struct model *m, const struct failover_record *f, const cha
 
 void failover_tell_loss(struct model *m, struct failover_record *f)
 {
-	char words[FAILOVER_LOSS_BYTES], detail[FAILOVER_LOSS_BYTES + ENDPOINT_TEXT_BYTES + 60];
+	char amount[FAILOVER_LOSS_BYTES], detail[FAILOVER_LOSS_BYTES + ENDPOINT_TEXT_BYTES + 60];
 
 	if (failover_missed_writes(f) && !f->missed_told) {
 		f->missed_told = true;
 		text_format(detail, sizeof(detail),
 			    "about %s of writes to %s never reached the new master",
-			    units_bytes(f->missed_bytes, words), f->old_master);
-		say_lost(m, f, detail);
+			    units_bytes(f->missed_bytes, amount), f->old_master);
+		log_loss(m, f, detail);
 	}
-	if (f->loss_told || f->discarded_ms == 0 || m->now_ms - f->discarded_ms < KEEPER_TELLS_MS)
+	if (f->loss_told || f->discarded_ms == 0 || m->now_ms - f->discarded_ms < STORE_REPORT_MS)
 		return;
 	f->loss_told = true;
-	/* A keeper answers for them, also when its entry is gone. */
+	/* If the write store captured the writes, it reports them. Clear the flag, so that they are
+	 * not reported here after the store's entry is dropped. */
 	f->old_wrote = failover_discarded(m, f);
 	if (!f->old_wrote)
 		return;
-	text_format(detail, sizeof(detail), "%s to %s are lost", failover_discarded_words(f, words),
-		    f->old_master);
-	say_lost(m, f, detail);
+	text_format(detail, sizeof(detail), "%s to %s are lost",
+		    failover_discarded_words(f, amount), f->old_master);
+	log_loss(m, f, detail);
 }

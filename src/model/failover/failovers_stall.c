@@ -1,4 +1,4 @@
-/* Notes in a failover's record the command that kept the old master from answering. */
+/* Stores in a failover's record the slow command that stalled the old master. */
 #include <string.h>
 
 #include "base/text.h"
@@ -6,9 +6,10 @@
 #include "model/failover/failovers_store.h"
 #include "model/load/load.h"
 
-/* A record begins with the old master's last reply, up to a poll before the command did. */
-static bool began_in(const struct model *m, const struct failover_record *f,
-		     const struct load_stop *stop)
+/* True if the failover began during the stall. A failover's record starts at the old master's last
+ * reply, which can be one poll before the stall. */
+static bool began_during_stall(const struct model *m, const struct failover_record *f,
+			       const struct load_stop *stop)
 {
 	int64_t begin_ms = failover_begin_ms(f);
 
@@ -23,7 +24,7 @@ void failovers_note_stop(struct model *m, const struct node *n)
 
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
 		if (f->cause != CAUSE_CRASH || !failover_same_node(m, f->old_master_id, n->id) ||
-		    !began_in(m, f, stop))
+		    !began_during_stall(m, f, stop))
 			continue;
 		f->busy_ms = stop->ms;
 		memcpy(f->busy_with, stop->command, sizeof(f->busy_with));

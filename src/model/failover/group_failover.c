@@ -1,4 +1,4 @@
-/* Whether a failover of a group runs, and how many of its Sentinels call its master down. */
+/* Reports whether a group's failover is running, and how many Sentinels flag its master as down. */
 #include "model/failover/group_failover.h"
 
 #include <stdio.h>
@@ -8,14 +8,16 @@
 
 #define FAILOVER_MAX_MS 600000
 
-/* What a Sentinel that no longer answers said last may long be over. */
-static bool still_says(const struct model *m, const struct sentinel_view *v, uint32_t flag)
+/* True if a connected Sentinel reports the flag. The flags of a disconnected Sentinel may be
+ * stale. */
+static bool reports_flag(const struct model *m, const struct sentinel_view *v, uint32_t flag)
 {
 	const struct node *n = model_node(m, v->sentinel_id);
 	return (v->facts.flags & flag) && n != NULL && n->link.state == LINK_UP;
 }
 
-/* Its Sentinel may have died: a phase does not outlast any failover-timeout. */
+/* A phase expires after FAILOVER_MAX_MS, because the leading Sentinel may have died without
+ * announcing the end. */
 bool failover_phase_is_running(const struct failover *f, int64_t now_ms)
 {
 	return f->phase > PHASE_NONE && f->phase < PHASE_ENDED &&
@@ -29,10 +31,11 @@ bool group_failover_running(const struct model *m, const struct group *g, int64_
 		return true;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
-		/* Its message that it is over came after its last list. */
+		/* The leader's flags are stale if it announced the end of the failover after its
+		 * last poll. */
 		bool outdated =
 		    f->ended_ms != 0 && f->leader_id == v->sentinel_id && v->at_ms < f->ended_ms;
-		if (!outdated && still_says(m, v, SFLAG_FAILOVER_IN_PROGRESS))
+		if (!outdated && reports_flag(m, v, SFLAG_FAILOVER_IN_PROGRESS))
 			return true;
 	}
 	const struct node *master = model_node(m, g->master_id);
@@ -62,27 +65,28 @@ void group_failover_text(const struct group *g, int64_t now_ms, char *out, size_
 			 units_duration(now_ms - g->failover.phase_ms, text));
 }
 
-/* Views that flag the master of the day: one that has not switched yet speaks of the old one. */
-static size_t flagged_views(const struct model *m, const struct group *g, uint32_t flag)
+/* Counts the Sentinels that set this flag on the current master. Skips Sentinels that still report
+ * the old master. */
+static size_t count_flagging_sentinels(const struct model *m, const struct group *g, uint32_t flag)
 {
 	const struct sentinel_view *best = group_best_view(g);
 	size_t count = 0;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		count += model_same_node(m, g->deployment_id, &v->facts.addr, &best->facts.addr) &&
-			 still_says(m, v, flag);
+			 reports_flag(m, v, flag);
 	}
 	return count;
 }
 
 size_t group_sdown_count(const struct model *m, const struct group *g)
 {
-	return flagged_views(m, g, SFLAG_S_DOWN);
+	return count_flagging_sentinels(m, g, SFLAG_S_DOWN);
 }
 
 size_t group_odown_count(const struct model *m, const struct group *g)
 {
-	return flagged_views(m, g, SFLAG_O_DOWN);
+	return count_flagging_sentinels(m, g, SFLAG_O_DOWN);
 }
 
 bool group_master_is_named(const struct model *m, const struct group *g)
@@ -91,6 +95,7 @@ bool group_master_is_named(const struct model *m, const struct group *g)
 	if (best == NULL)
 		return false;
 	const struct node *named = group_named(m, g, best);
-	/* Promoted by its own word already: the flags are still about the old one. */
+	/* The model may already have the promoted replica as master, while the Sentinels still
+	 * report the old master. */
 	return named != NULL && named->id == model_node_resolve(m, g->master_id);
 }

@@ -1,4 +1,5 @@
-/* A cluster's replica that was in an election a moment ago: the command waits until it can win the next one. */
+/* Tests that CLUSTER FAILOVER is delayed until a recently elected replica can win another
+ * election. */
 #include "config.h"
 
 #include "tests/unit/helpers/actions.h"
@@ -6,9 +7,9 @@
 #define CLIENT                                                                                     \
 	"id=9 addr=127.0.0.1:7001 laddr=127.0.0.1:5102 fd=17 name= age=%d idle=0 flags=M db=0"
 
-/* What the sheet asks next, and its answer. */
-static void is_asked(const struct world *w, struct action *a, const char *command,
-		     enum answer answer, const char *text)
+/* Checks the dialog's next request, and feeds the given reply. */
+static void expect_request(const struct world *w, struct action *a, const char *command,
+			   enum answer answer, const char *text)
 {
 	char argv[ACTION_ASK_ARGV][NAME_BYTES];
 	struct action_facts facts;
@@ -20,34 +21,35 @@ static void is_asked(const struct world *w, struct action *a, const char *comman
 	action_brief_again(a, w->m, w->now);
 }
 
-/* None more about elections: the next one is whether clients may be listed at the master. */
-static void no_question(const struct world *w, struct action *a)
+/* Checks that the only remaining request is the permission test for CLIENT LIST. */
+static void expect_no_election_request(const struct world *w, struct action *a)
 {
 	char argv[ACTION_ASK_ARGV][NAME_BYTES];
 
-	is_asked(w, a, "CLIENT LIST redoubt-", ANSWER_REFUSED,
-		 "NOPERM this user has no permissions to run the 'client|list' command");
+	expect_request(w, a, "CLIENT LIST redoubt-", ANSWER_REFUSED,
+		       "NOPERM this user has no permissions to run the 'client|list' command");
 	assert_int_equal(action_ask(a, w->m, argv, w->now), 0);
 }
 
-/* The sheet for 7004, whose link to its master is so old. */
-static struct action *open_linked_for(const struct world *w, int seconds)
+/* Opens the failover dialog for replica 7004, whose replication link is `seconds` old. */
+static struct action *open_with_link_age(const struct world *w, int seconds)
 {
 	struct action *a = open_on(w, &action_failover, 7004);
 	char client[200];
 
 	snprintf(client, sizeof(client), CLIENT, seconds);
-	is_asked(w, a, "CLUSTER FAILOVER", ANSWER_REFUSED, "ERR syntax error");
-	is_asked(w, a, "CLIENT LIST TYPE master", ANSWER_OK, client);
-	is_asked(w, a, "CONFIG GET cluster-node-timeout", ANSWER_OK, "cluster-node-timeout 5000");
-	no_question(w, a);
+	expect_request(w, a, "CLUSTER FAILOVER", ANSWER_REFUSED, "ERR syntax error");
+	expect_request(w, a, "CLIENT LIST TYPE master", ANSWER_OK, client);
+	expect_request(w, a, "CONFIG GET cluster-node-timeout", ANSWER_OK,
+		       "cluster-node-timeout 5000");
+	expect_no_election_request(w, a);
 	return a;
 }
 
-static void waits_for_the_next_election(void **state)
+static void failover_waits_for_election_cooldown(void **state)
 {
 	struct world w = cluster_world();
-	struct action *a = open_linked_for(&w, 8);
+	struct action *a = open_with_link_age(&w, 8);
 
 	(void)state;
 	assert_true(has_line(a, "waits", "12 s, then the command is sent"));
@@ -64,10 +66,10 @@ static void waits_for_the_next_election(void **state)
 	world_end(&w);
 }
 
-static void who_is_stopped_while_it_waits_has_sent_nothing(void **state)
+static void stopping_during_cooldown_sends_nothing(void **state)
 {
 	struct world w = cluster_world();
-	struct action *a = open_linked_for(&w, 8);
+	struct action *a = open_with_link_age(&w, 8);
 
 	(void)state;
 	action_sent(a, w.now);
@@ -78,10 +80,10 @@ static void who_is_stopped_while_it_waits_has_sent_nothing(void **state)
 	world_end(&w);
 }
 
-static void another_master_ends_the_wait(void **state)
+static void epoch_change_cancels_delayed_failover(void **state)
 {
 	struct world w = cluster_world();
-	struct action *a = open_linked_for(&w, 0);
+	struct action *a = open_with_link_age(&w, 0);
 
 	(void)state;
 	action_sent(a, w.now);
@@ -95,10 +97,10 @@ static void another_master_ends_the_wait(void **state)
 	world_end(&w);
 }
 
-static void an_old_link_waits_for_nothing(void **state)
+static void old_replication_link_causes_no_delay(void **state)
 {
 	struct world w = cluster_world();
-	struct action *a = open_linked_for(&w, 3600);
+	struct action *a = open_with_link_age(&w, 3600);
 
 	(void)state;
 	assert_false(has_line(a, "waits", ""));
@@ -108,21 +110,21 @@ static void an_old_link_waits_for_nothing(void **state)
 	world_end(&w);
 }
 
-/* It started a moment ago, and follows its master since. */
-static void a_restarted_replica_was_in_no_election(void **state)
+/* The replication link is new only because the replica has just started. */
+static void restarted_replica_causes_no_delay(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
 	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100,
 			INFO_LINKED "uptime_in_seconds:9\r\n");
-	struct action *a = open_linked_for(&w, 8);
+	struct action *a = open_with_link_age(&w, 8);
 	assert_false(has_line(a, "waits", ""));
 	action_free(a);
 	world_end(&w);
 }
 
-/* All nodes of the cluster run that version. */
+/* Makes all masters and replica 7004 report this Valkey version. */
 static void runs_valkey(struct world *w, const char *version)
 {
 	char extra[80];
@@ -134,35 +136,35 @@ static void runs_valkey(struct world *w, const char *version)
 	info_replica_as(w, id_at(w, 7004), "cluster", 7004, HOST, 7001, 100, extra);
 }
 
-static void valkey_forgets_elections_from_8_1_on(void **state)
+static void valkey_8_1_has_no_election_cooldown(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
 	runs_valkey(&w, "8.1.0");
 	struct action *a = open_on(&w, &action_failover, 7004);
-	is_asked(&w, a, "CLUSTER FAILOVER", ANSWER_REFUSED, "ERR syntax error");
-	no_question(&w, a);
+	expect_request(&w, a, "CLUSTER FAILOVER", ANSWER_REFUSED, "ERR syntax error");
+	expect_no_election_request(&w, a);
 	assert_false(has_line(a, "waits", ""));
 	action_free(a);
 	world_end(&w);
 }
 
-/* The replica forgets, those who vote do not. */
-static void valkey_8_0_waits_half_as_long(void **state)
+/* In Valkey 8.0 only the voters have a cooldown, not the replica. */
+static void valkey_8_0_has_half_the_cooldown(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
 	runs_valkey(&w, "8.0.1");
-	struct action *a = open_linked_for(&w, 8);
+	struct action *a = open_with_link_age(&w, 8);
 	assert_true(has_line(a, "waits", "2.0 s, then the command is sent"));
 	action_free(a);
 	world_end(&w);
 }
 
-/* In the middle of an upgrade. */
-static void most_of_those_who_vote_decide(void **state)
+/* The masters run different versions, as during a rolling upgrade. */
+static void cooldown_depends_on_version_of_most_voters(void **state)
 {
 	struct world w = cluster_world();
 
@@ -170,27 +172,27 @@ static void most_of_those_who_vote_decide(void **state)
 	runs_valkey(&w, "8.1.0");
 	info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100, "valkey_version:8.0.1\r\n");
 	struct action *a = open_on(&w, &action_failover, 7004);
-	is_asked(&w, a, "CLUSTER FAILOVER", ANSWER_REFUSED, "ERR syntax error");
-	no_question(&w, a);
+	expect_request(&w, a, "CLUSTER FAILOVER", ANSWER_REFUSED, "ERR syntax error");
+	expect_no_election_request(&w, a);
 	action_free(a);
 	info_master_as(&w, id_at(&w, 7003), "cluster", 7003, 100, "");
-	a = open_linked_for(&w, 8);
+	a = open_with_link_age(&w, 8);
 	assert_true(has_line(a, "waits", "2.0 s, then the command is sent"));
 	action_free(a);
 	world_end(&w);
 }
 
-/* Nothing tells of an election then: the command goes out at once, as everywhere else. */
-static void a_denied_question_blocks_nothing(void **state)
+/* Without CLIENT LIST a recent election cannot be detected, so the command is not delayed. */
+static void denied_client_list_does_not_block_failover(void **state)
 {
 	struct world w = cluster_world();
 	struct action *a = open_on(&w, &action_failover, 7004);
 
 	(void)state;
-	is_asked(&w, a, "CLUSTER FAILOVER", ANSWER_REFUSED, "ERR syntax error");
-	is_asked(&w, a, "CLIENT LIST", ANSWER_REFUSED,
-		 "NOPERM this user has no permissions to run the 'client|list' command");
-	no_question(&w, a);
+	expect_request(&w, a, "CLUSTER FAILOVER", ANSWER_REFUSED, "ERR syntax error");
+	expect_request(&w, a, "CLIENT LIST", ANSWER_REFUSED,
+		       "NOPERM this user has no permissions to run the 'client|list' command");
+	expect_no_election_request(&w, a);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	assert_true(has_line(a, "permission", "yes"));
 	action_free(a);
@@ -200,15 +202,15 @@ static void a_denied_question_blocks_nothing(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(waits_for_the_next_election),
-	    cmocka_unit_test(who_is_stopped_while_it_waits_has_sent_nothing),
-	    cmocka_unit_test(another_master_ends_the_wait),
-	    cmocka_unit_test(an_old_link_waits_for_nothing),
-	    cmocka_unit_test(a_restarted_replica_was_in_no_election),
-	    cmocka_unit_test(valkey_forgets_elections_from_8_1_on),
-	    cmocka_unit_test(valkey_8_0_waits_half_as_long),
-	    cmocka_unit_test(most_of_those_who_vote_decide),
-	    cmocka_unit_test(a_denied_question_blocks_nothing),
+	    cmocka_unit_test(failover_waits_for_election_cooldown),
+	    cmocka_unit_test(stopping_during_cooldown_sends_nothing),
+	    cmocka_unit_test(epoch_change_cancels_delayed_failover),
+	    cmocka_unit_test(old_replication_link_causes_no_delay),
+	    cmocka_unit_test(restarted_replica_causes_no_delay),
+	    cmocka_unit_test(valkey_8_1_has_no_election_cooldown),
+	    cmocka_unit_test(valkey_8_0_has_half_the_cooldown),
+	    cmocka_unit_test(cooldown_depends_on_version_of_most_voters),
+	    cmocka_unit_test(denied_client_list_does_not_block_failover),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

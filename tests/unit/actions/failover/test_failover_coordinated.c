@@ -1,5 +1,5 @@
-/* SENTINEL FAILOVER COORDINATED: what the sheet tells of it, by the Sentinels' messages as captured and by
- * the master's own word. */
+/* Tests the dialog for SENTINEL FAILOVER COORDINATED, with captured Sentinel events and the
+ * master's INFO. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -35,24 +35,25 @@ static void finish(struct run *r)
 	world_end(&r->p.w);
 }
 
-static bool follow(struct run *r)
+static bool advance(struct run *r)
 {
 	return action_follow(r->a, r->p.w.m, r->p.w.now);
 }
 
-/* INFO of Valkey 9.1.2, as it was while all replicas were stopped, and without that. */
-static void master_says(struct run *r, int64_t after_ms, bool waits)
+/* Feeds the INFO of a Valkey 9.1.2 master. If is_paused, the master has paused writes and waits for
+ * a replica. */
+static void master_info(struct run *r, int64_t after_ms, bool is_paused)
 {
 	r->p.w.now += after_ms;
 	infof(&r->p.w, id_at(&r->p.w, MASTER),
 	      INFO_HEAD "# Clients\r\npaused_reason:%s\r\npaused_actions:%s\r\n"
 			"# Replication\r\nrole:master\r\nmaster_failover_state:%s\r\n"
 			"master_replid:%040d\r\nmaster_repl_offset:5000\r\n",
-	      "standalone", MASTER, waits ? "failover_in_progress" : "none",
-	      waits ? "write" : "none", waits ? "waiting-for-sync" : "no-failover", 1);
+	      "standalone", MASTER, is_paused ? "failover_in_progress" : "none",
+	      is_paused ? "write" : "none", is_paused ? "waiting-for-sync" : "no-failover", 1);
 }
 
-static void is_followed(void **state)
+static void coordinated_failover_is_tracked_to_success(void **state)
 {
 	struct run r = begin(PLAY(coordinated));
 
@@ -66,9 +67,9 @@ static void is_followed(void **state)
 			info_master(&r.p.w, 21003, 5000, LISTED(0, 21001, 5000));
 		}
 		if (r.p.next < r.p.end)
-			assert_false(follow(&r));
+			assert_false(advance(&r));
 	}
-	assert_true(follow(&r));
+	assert_true(advance(&r));
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
 	assert_has(r.a->outcome, "127.0.0.1:21003 is master after");
 	assert_true(has_line(r.a, "elected", "1052 ms (+44)  127.0.0.1:26001"));
@@ -77,22 +78,23 @@ static void is_followed(void **state)
 	finish(&r);
 }
 
-/* Clients wait meanwhile: how long, and what ends it; then who it was, and who is master still. */
-static void says_that_writes_wait(void **state)
+/* The dialog shows the length of the pause and how to end it. The outcome names the candidate and
+ * the unchanged master. */
+static void dialog_reports_paused_writes(void **state)
 {
 	struct run r = begin(PLAY(coordinated_aborted));
 
 	(void)state;
 	play_to(&r.p, 26001, "+failover-state-wait-promotion");
 	for (int i = 0; i < 5; i++)
-		master_says(&r, 1000, true);
-	assert_false(follow(&r));
+		master_info(&r, 1000, true);
+	assert_false(advance(&r));
 	assert_true(has_line(r.a, "writes",
 			     "paused for 4.0 s at 127.0.0.1:21001: end it by FAILOVER ABORT and "
 			     "CLIENT UNPAUSE"));
 	play_out(&r.p);
-	master_says(&r, 100, false);
-	assert_true(follow(&r));
+	master_info(&r, 100, false);
+	assert_true(advance(&r));
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_string_equal(
 	    r.a->outcome,
@@ -101,21 +103,22 @@ static void says_that_writes_wait(void **state)
 	finish(&r);
 }
 
-/* The Sentinels' user lacks +failover: the master refuses them, and nobody says so. */
-static void says_that_the_master_never_began(void **state)
+/* The Sentinels' user lacks +failover, so the master rejects their command, and no event reports
+ * that. */
+static void dialog_reports_that_master_never_started_failover(void **state)
 {
 	struct run r = begin(PLAY(coordinated_aborted));
 
 	(void)state;
 	play_to(&r.p, 26001, "+failover-state-wait-promotion");
-	master_says(&r, 1000, false);
-	assert_false(follow(&r));
-	assert_false(has_line(r.a, "master", "")); /* it may be about to */
-	master_says(&r, 1100, false);
-	assert_false(follow(&r));
+	master_info(&r, 1000, false);
+	assert_false(advance(&r));
+	assert_false(has_line(r.a, "master", "")); /* too early to report a problem */
+	master_info(&r, 1100, false);
+	assert_false(advance(&r));
 	assert_true(has_line(r.a, "master", "needs +failover and +client|pause"));
 	play_out(&r.p);
-	assert_true(follow(&r));
+	assert_true(advance(&r));
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_string_equal(r.a->outcome,
 			    "127.0.0.1:21001 is still master and never started it: the Sentinels' "
@@ -123,14 +126,14 @@ static void says_that_the_master_never_began(void **state)
 	finish(&r);
 }
 
-/* Who hangs has the command in its socket; who is dead has not. */
-static void a_master_that_hangs_may_do_it_yet(void **state)
+/* A hung master may still run the command that waits in its socket; a dead master cannot. */
+static void hung_master_makes_outcome_unknown(void **state)
 {
 	static const struct {
 		enum link_state state;
 		const char *reason;
 		enum action_stage stage;
-		const char *words;
+		const char *outcome;
 	} cases[] = {
 	    {LINK_SILENT, "no reply within 2 s", ACTION_UNKNOWN,
 	     "the Sentinels gave up, but 127.0.0.1:21001 hangs, and may still carry it out when it "
@@ -146,13 +149,13 @@ static void a_master_that_hangs_may_do_it_yet(void **state)
 		play_to(&r.p, 26001, "+failover-state-wait-promotion");
 		r.p.w.now += 2000;
 		link_state(&r.p.w, id_at(&r.p.w, MASTER), cases[i].state, cases[i].reason);
-		assert_false(follow(&r));
+		assert_false(advance(&r));
 		assert_int_equal(
 		    has_line(r.a, "master", "may still carry this out when it continues"), i == 0);
 		play_out(&r.p);
-		assert_true(follow(&r));
+		assert_true(advance(&r));
 		assert_int_equal(r.a->stage, cases[i].stage);
-		assert_string_equal(r.a->outcome, cases[i].words);
+		assert_string_equal(r.a->outcome, cases[i].outcome);
 		finish(&r);
 	}
 }
@@ -160,10 +163,10 @@ static void a_master_that_hangs_may_do_it_yet(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(is_followed),
-	    cmocka_unit_test(says_that_writes_wait),
-	    cmocka_unit_test(says_that_the_master_never_began),
-	    cmocka_unit_test(a_master_that_hangs_may_do_it_yet),
+	    cmocka_unit_test(coordinated_failover_is_tracked_to_success),
+	    cmocka_unit_test(dialog_reports_paused_writes),
+	    cmocka_unit_test(dialog_reports_that_master_never_started_failover),
+	    cmocka_unit_test(hung_master_makes_outcome_unknown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

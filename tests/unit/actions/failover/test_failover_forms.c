@@ -1,4 +1,5 @@
-/* The forms of a failover through Sentinels: which one the sheet opens with, and what takes it away. */
+/* Tests the modes of a Sentinel failover: the dialog's default, and when graceful mode is
+ * unavailable. */
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -12,12 +13,12 @@
 #define MASTER 21001
 #define NOPERM "NOPERM this user has no permissions to run the '%s' command"
 
-static const char *form_of(const struct action *a)
+static const char *mode_of(const struct action *a)
 {
 	return a->sheet.form < a->sheet.form_count ? a->sheet.forms[a->sheet.form] : "";
 }
 
-/* Of the first line with that text. */
+/* Returns the health of the first dialog line that contains `part`. */
 static enum health health_of(const struct action *a, const char *part)
 {
 	for (size_t i = 0; i < a->sheet.line_count; i++)
@@ -27,19 +28,19 @@ static enum health health_of(const struct action *a, const char *part)
 	return HEALTH_UNKNOWN;
 }
 
-static void the_safe_one_comes_first(void **state)
+static void graceful_mode_is_default(void **state)
 {
 	struct world w = listed_world();
 	struct action *a = open_on(&w, &action_failover, MASTER);
 
 	(void)state;
-	assert_string_equal(form_of(a), "graceful");
+	assert_string_equal(mode_of(a), "graceful");
 	assert_true(a->by_commands);
 	assert_false(has_line(a, "after it", ""));
 	assert_true(has_line(a, "writes", "none is lost"));
-	/* The next one says what it costs. */
+	/* Immediate mode warns about data loss. */
 	assert_true(action_choose(a, w.m, 1, w.now));
-	assert_string_equal(form_of(a), "immediate");
+	assert_string_equal(mode_of(a), "immediate");
 	assert_false(a->by_commands);
 	assert_int_equal(health_of(a, "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST"), HEALTH_CRITICAL);
 	assert_int_equal(health_of(a, "need a full resync, unless nothing is written"),
@@ -49,7 +50,7 @@ static void the_safe_one_comes_first(void **state)
 	world_end(&w);
 }
 
-static void a_silent_master_leaves_one_form(void **state)
+static void unreachable_master_allows_only_immediate_mode(void **state)
 {
 	struct world w = listed_world();
 	struct action *a;
@@ -61,21 +62,22 @@ static void a_silent_master_leaves_one_form(void **state)
 	assert_int_equal(a->sheet.form_count, 0);
 	assert_false(a->by_commands);
 	assert_false(has_line(a, "graceful mode", ""));
-	/* It is back: what is on the sheet can be sent still, and there is a choice again. */
+	/* When the master returns, immediate mode stays selected, and graceful mode is offered
+	 * again. */
 	link_up(&w, MASTER);
 	w.now += 100;
 	info_master(&w, MASTER, 5000, LISTED(0, 21002, 5000));
 	action_watch(a, w.m, w.now);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
-	assert_string_equal(form_of(a), "immediate");
+	assert_string_equal(mode_of(a), "immediate");
 	assert_true(action_choose(a, w.m, 0, w.now));
-	assert_string_equal(form_of(a), "graceful");
+	assert_string_equal(mode_of(a), "graceful");
 	action_free(a);
 	world_end(&w);
 }
 
-/* What was read on the sheet can't be done without it. */
-static void a_master_that_falls_silent_stops_the_safe_one(void **state)
+/* The graceful switchover that the dialog has described needs the master. */
+static void losing_master_blocks_open_graceful_dialog(void **state)
 {
 	struct world w = listed_world();
 	struct action *a = open_on(&w, &action_failover, MASTER);
@@ -89,7 +91,7 @@ static void a_master_that_falls_silent_stops_the_safe_one(void **state)
 	world_end(&w);
 }
 
-static void an_old_master_knows_no_pause(void **state)
+static void master_before_6_2_has_no_graceful_mode(void **state)
 {
 	struct world w = listed_world();
 	struct action *a;
@@ -110,8 +112,10 @@ static void an_old_master_knows_no_pause(void **state)
 /* --- a permission is missing ---------------------------------------------------------------------
  */
 
-/* The next question is that one; the answer is the server's refusal of a command, or of its words. */
-static void asked(struct action *a, const struct world *w, const char *first, const char *refused)
+/* Checks that the next request starts with `first`. Replies with NOPERM for the command `refused`,
+ * or, if that is NULL, with a syntax error, which means "permitted". */
+static void expect_permission_check(struct action *a, const struct world *w, const char *first,
+				    const char *refused)
 {
 	char argv[ACTION_ASK_ARGV][NAME_BYTES], text[120] = "ERR syntax error";
 	struct action_facts facts;
@@ -125,7 +129,7 @@ static void asked(struct action *a, const struct world *w, const char *first, co
 		action_brief_again(a, w->m, w->now);
 }
 
-static void a_missing_permission_leaves_the_quick_one(void **state)
+static void missing_permission_falls_back_to_immediate_mode(void **state)
 {
 	static const char *const missing[] = {"client|pause", "replicaof"};
 	struct world w = listed_world();
@@ -134,11 +138,11 @@ static void a_missing_permission_leaves_the_quick_one(void **state)
 	for (size_t i = 0; i < 2; i++) {
 		struct action *a = open_on(&w, &action_failover, MASTER);
 
-		asked(a, &w, "SENTINEL", NULL);
-		asked(a, &w, "CLIENT", i == 0 ? missing[i] : NULL);
+		expect_permission_check(a, &w, "SENTINEL", NULL);
+		expect_permission_check(a, &w, "CLIENT", i == 0 ? missing[i] : NULL);
 		if (i == 1)
-			asked(a, &w, "REPLICAOF", missing[i]);
-		assert_string_equal(form_of(a), "immediate");
+			expect_permission_check(a, &w, "REPLICAOF", missing[i]);
+		assert_string_equal(mode_of(a), "immediate");
 		assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 		assert_has(a->instead, missing[i]);
 		assert_int_equal(health_of(a, "not possible: the user lacks +"), HEALTH_CRITICAL);
@@ -147,8 +151,9 @@ static void a_missing_permission_leaves_the_quick_one(void **state)
 				     "+replicaof +config|rewrite on each"));
 		assert_int_equal(health_of(a, "CAN BE LOST"), HEALTH_CRITICAL);
 		assert_false(has_line(a, "after it", "Tab"));
-		/* Its own permission is asked for, and what it says stays. */
-		asked(a, &w, "SENTINEL", NULL);
+		/* The permission for immediate mode is checked next, and the note on graceful mode
+		 * stays. */
+		expect_permission_check(a, &w, "SENTINEL", NULL);
 		assert_true(has_line(a, "graceful mode", "127.0.0.1:21001"));
 		action_free(a);
 	}
@@ -158,11 +163,11 @@ static void a_missing_permission_leaves_the_quick_one(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_safe_one_comes_first),
-	    cmocka_unit_test(a_silent_master_leaves_one_form),
-	    cmocka_unit_test(a_master_that_falls_silent_stops_the_safe_one),
-	    cmocka_unit_test(an_old_master_knows_no_pause),
-	    cmocka_unit_test(a_missing_permission_leaves_the_quick_one),
+	    cmocka_unit_test(graceful_mode_is_default),
+	    cmocka_unit_test(unreachable_master_allows_only_immediate_mode),
+	    cmocka_unit_test(losing_master_blocks_open_graceful_dialog),
+	    cmocka_unit_test(master_before_6_2_has_no_graceful_mode),
+	    cmocka_unit_test(missing_permission_falls_back_to_immediate_mode),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -25,7 +25,7 @@ static struct world two_replicas(void)
 	return w;
 }
 
-static void the_mode_decides_what_is_lost(void **state)
+static void data_loss_row_depends_on_mode(void **state)
 {
 	struct world w = two_replicas();
 	struct action *a = open_on(&w, &action_failover, 21001);
@@ -45,7 +45,7 @@ static void the_mode_decides_what_is_lost(void **state)
 	model_free(w.m);
 }
 
-static void arrows_step_through_the_replicas(void **state)
+static void arrow_keys_cycle_through_candidates(void **state)
 {
 	struct world w = two_replicas();
 	struct action *a = open_on(&w, &action_failover, 21001);
@@ -68,7 +68,7 @@ static void arrows_step_through_the_replicas(void **state)
 	model_free(w.m);
 }
 
-static void no_step_is_ticked_before_it_has_run(void **state)
+static void checklist_starts_with_no_step_done(void **state)
 {
 	struct world w = two_replicas();
 	struct action *a = open_on(&w, &action_failover, 21001);
@@ -86,9 +86,9 @@ static void no_step_is_ticked_before_it_has_run(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_mode_decides_what_is_lost),
-	    cmocka_unit_test(arrows_step_through_the_replicas),
-	    cmocka_unit_test(no_step_is_ticked_before_it_has_run),
+	    cmocka_unit_test(data_loss_row_depends_on_mode),
+	    cmocka_unit_test(arrow_keys_cycle_through_candidates),
+	    cmocka_unit_test(checklist_starts_with_no_step_done),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

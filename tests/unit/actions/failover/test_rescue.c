@@ -1,9 +1,10 @@
-/* A master that came back empty: who still has the data leads at once, before it has copied that. */
+/* Tests the rescue after a master restarted empty: a replica with the data is promoted before it
+ * resyncs. */
 #include "config.h"
 
 #include "tests/unit/helpers/takeovers.h"
 
-static void with_keys(struct world *w, int port, int run, int uptime_s, int keys)
+static void master_with_keys(struct world *w, int port, int run, int uptime_s, int keys)
 {
 	infof(w, id_at(w, port),
 	      INFO_HEAD "uptime_in_seconds:%d\r\nloading:0\r\nrole:master\r\n%s# Keyspace\r\n"
@@ -12,7 +13,7 @@ static void with_keys(struct world *w, int port, int run, int uptime_s, int keys
 	      port == OLD ? LISTED(0, 21002, 10) LISTED(1, 21003, 10) : "", keys);
 }
 
-static void copy_with_keys(struct world *w, int port, int keys)
+static void replica_with_keys(struct world *w, int port, int keys)
 {
 	infof(w, id_at(w, port),
 	      INFO_HEAD
@@ -23,22 +24,22 @@ static void copy_with_keys(struct world *w, int port, int keys)
 	      "standalone", port, keys);
 }
 
-static void emptied(struct world *w)
+static void restart_master_empty(struct world *w)
 {
 	w->now += 6000;
-	with_keys(w, OLD, OLD, 900, 5000);
+	master_with_keys(w, OLD, OLD, 900, 5000);
 	w->now += 1000;
-	copy_with_keys(w, NEW, 0);
-	copy_with_keys(w, OTHER, 5000);
-	with_keys(w, OLD, 777, 1, 0);
+	replica_with_keys(w, NEW, 0);
+	replica_with_keys(w, OTHER, 5000);
+	master_with_keys(w, OLD, 777, 1, 0);
 }
 
-static void leads_at_once(void **state)
+static void replica_with_data_is_promoted_immediately(void **state)
 {
 	struct run r = {.w = plain_world()};
 
 	(void)state;
-	emptied(&r.w);
+	restart_master_empty(&r.w);
 	r.a = open_on(&r.w, &action_failover, OLD);
 	assert_true(has_line(r.a, "be quick", "127.0.0.1:21003 still has 5000 keys, its master 0"));
 	sent(r.a, &r.w);
@@ -51,26 +52,26 @@ static void leads_at_once(void **state)
 	finish(&r);
 }
 
-/* The emptied one has no data that it could wait for. */
-static void nobody_has_it_any_more(void **state)
+/* The last replica with data resyncs while the dialog is open. */
+static void rescue_is_refused_once_all_replicas_are_empty(void **state)
 {
 	struct run r = {.w = plain_world()};
 
 	(void)state;
-	emptied(&r.w);
+	restart_master_empty(&r.w);
 	r.a = open_on(&r.w, &action_failover, OLD);
-	copy_with_keys(&r.w, OTHER, 0);
+	replica_with_keys(&r.w, OTHER, 0);
 	assert_false(action_recheck(r.a, r.w.m, r.w.now));
 	finish(&r);
 }
 
-static void sentinels_choose(void **state)
+static void rescue_with_sentinels_uses_sentinel_failover(void **state)
 {
 	struct world w = sentinel_world();
 	struct action *a;
 
 	(void)state;
-	emptied(&w);
+	restart_master_empty(&w);
 	a = open_on(&w, &action_failover, OLD);
 	assert_string_equal(a->sheet.command, "SENTINEL FAILOVER mymaster");
 	assert_false(a->by_commands);
@@ -82,9 +83,9 @@ static void sentinels_choose(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(leads_at_once),
-	    cmocka_unit_test(nobody_has_it_any_more),
-	    cmocka_unit_test(sentinels_choose),
+	    cmocka_unit_test(replica_with_data_is_promoted_immediately),
+	    cmocka_unit_test(rescue_is_refused_once_all_replicas_are_empty),
+	    cmocka_unit_test(rescue_with_sentinels_uses_sentinel_failover),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* A replica that the Sentinels choose, and that refuses the commands by which they promote it. */
+/* Tests the detection of a replica that rejects the Sentinels' promotion commands. */
 #include "tests/unit/helpers/told.h"
 
 #include "tests/unit/helpers/findings.h"
@@ -6,7 +6,7 @@
 
 #define ERRORS(word, count) "errorstat_" word ":count=" #count "\r\n"
 
-/* The master is dead, and 21002 was sent its promotion 4 s ago. */
+/* The master is dead, and a Sentinel sent the promotion commands to 21002 four seconds ago. */
 static struct world promotion_is_overdue(const char *before, const char *errors)
 {
 	struct world w = one_candidate();
@@ -30,7 +30,7 @@ static struct world promotion_is_overdue(const char *before, const char *errors)
 	return w;
 }
 
-static void a_command_is_renamed_or_forbidden(void **state)
+static void replica_rejecting_promotion_is_reported(void **state)
 {
 	static const char *const errors[] = {ERRORS("ERR", 1) ERRORS("EXECABORT", 1),
 					     ERRORS("NOPERM", 1) ERRORS("EXECABORT", 1)};
@@ -47,7 +47,7 @@ static void a_command_is_renamed_or_forbidden(void **state)
 	}
 }
 
-static void nobody_is_promoted_beside_a_master_that_lives(void **state)
+static void manual_promotion_is_not_advised_while_master_is_up(void **state)
 {
 	struct world w = promotion_is_overdue("", ERRORS("NOPERM", 1) ERRORS("EXECABORT", 1));
 	struct readiness r;
@@ -65,7 +65,7 @@ static void nobody_is_promoted_beside_a_master_that_lives(void **state)
 	world_end(&w);
 }
 
-static void transactions_of_clients_prove_nothing(void **state)
+static void client_errors_are_not_mistaken_for_rejected_promotion(void **state)
 {
 	struct world w =
 	    promotion_is_overdue("", ERRORS("ERR", 1) ERRORS("READONLY", 5) ERRORS("EXECABORT", 5));
@@ -75,7 +75,7 @@ static void transactions_of_clients_prove_nothing(void **state)
 	world_end(&w);
 }
 
-static void an_old_aborted_transaction_proves_nothing(void **state)
+static void old_execabort_is_not_mistaken_for_rejected_promotion(void **state)
 {
 	static const char errors[] = ERRORS("ERR", 1) ERRORS("EXECABORT", 1);
 	struct world w = promotion_is_overdue(errors, errors);
@@ -85,7 +85,7 @@ static void an_old_aborted_transaction_proves_nothing(void **state)
 	world_end(&w);
 }
 
-static void no_takeover_is_promised_without_config(void **state)
+static void promotion_is_not_promised_if_config_is_renamed(void **state)
 {
 	struct world w = one_candidate();
 	struct observation refusal = observe(&w, ASK_CONFIG, id_at(&w, 21002));
@@ -110,11 +110,11 @@ static void no_takeover_is_promised_without_config(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_command_is_renamed_or_forbidden),
-	    cmocka_unit_test(nobody_is_promoted_beside_a_master_that_lives),
-	    cmocka_unit_test(transactions_of_clients_prove_nothing),
-	    cmocka_unit_test(an_old_aborted_transaction_proves_nothing),
-	    cmocka_unit_test(no_takeover_is_promised_without_config),
+	    cmocka_unit_test(replica_rejecting_promotion_is_reported),
+	    cmocka_unit_test(manual_promotion_is_not_advised_while_master_is_up),
+	    cmocka_unit_test(client_errors_are_not_mistaken_for_rejected_promotion),
+	    cmocka_unit_test(old_execabort_is_not_mistaken_for_rejected_promotion),
+	    cmocka_unit_test(promotion_is_not_promised_if_config_is_renamed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

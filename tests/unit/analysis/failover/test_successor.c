@@ -9,13 +9,13 @@
 
 /* Parts of the INFO of a master and its two replicas. */
 #define HEAD "# Server\r\nredis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"
-#define FULL(used, apart, most, policy)                                                            \
-	"used_memory:" #used "\r\nmem_not_counted_for_evict:" #apart "\r\nmaxmemory:" #most        \
+#define MEMORY_INFO(used, not_counted, limit, policy)                                              \
+	"used_memory:" #used "\r\nmem_not_counted_for_evict:" #not_counted "\r\nmaxmemory:" #limit \
 	"\r\nmaxmemory_policy:" policy "\r\n"
 #define KEYS(all, expire) "# Keyspace\r\ndb0:keys=" #all ",expires=" #expire ",avg_ttl=0\r\n"
 #define DATA              KEYS(30000, 0)
 
-static void master_says(struct world *w, int64_t offset, const char *more)
+static void master_info(struct world *w, int64_t offset, const char *more)
 {
 	infof(w, id_at(w, 21001),
 	      HEAD "# Replication\r\nrole:master\r\n" LISTED(0, 21002, 5000)
@@ -23,7 +23,7 @@ static void master_says(struct world *w, int64_t offset, const char *more)
 	      21001, 1, (long long)offset, more);
 }
 
-static void replica_says(struct world *w, int port, const char *link, const char *more)
+static void replica_info(struct world *w, int port, const char *link, const char *more)
 {
 	infof(w, id_at(w, port),
 	      HEAD "# Replication\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21001\r\n"
@@ -31,75 +31,76 @@ static void replica_says(struct world *w, int port, const char *link, const char
 	      port, link, more);
 }
 
-static struct world set_of_three(const char *master, const char *replica)
+static struct world group_of_three(const char *master, const char *replica)
 {
 	struct world w = world_new();
 	target(&w, 21001);
 	link_up(&w, 21001);
-	master_says(&w, 5000, master);
+	master_info(&w, 5000, master);
 	for (int port = 21002; port <= 21003; port++) {
 		link_up(&w, port);
-		replica_says(&w, port, INFO_LINKED, replica);
+		replica_info(&w, port, INFO_LINKED, replica);
 	}
 	return w;
 }
 
-static struct successor judged(const struct world *w, bool with_master)
+static struct successor evaluate(const struct world *w, bool with_master)
 {
 	struct successor s;
 	successor_of(w->m, only_deployment(w)->groups[0], node_at(w, 21002), with_master, &s);
 	return s;
 }
 
-static void is(const struct world *w, enum successor_state state, const char *text)
+static void assert_successor(const struct world *w, enum successor_state state, const char *text)
 {
-	struct successor s = judged(w, true);
+	struct successor s = evaluate(w, true);
 	assert_string_equal(s.text, text);
 	assert_int_equal(s.state, state);
 }
 
-static void becomes(const char *master, const char *replica, enum successor_state state,
-		    const char *text)
+static void assert_successor_for(const char *master, const char *replica,
+				 enum successor_state state, const char *text)
 {
-	struct world w = set_of_three(master, replica);
-	is(&w, state, text);
+	struct world w = group_of_three(master, replica);
+	assert_successor(&w, state, text);
 	world_end(&w);
 }
 
-static void connections(void **state)
+static void too_low_maxclients_is_reported(void **state)
 {
 	(void)state;
-	becomes("connected_clients:900\r\nmaxclients:10000\r\n", "maxclients:500\r\n",
-		SUCCESSOR_WORSE,
-		"would refuse clients: its maxclients is 500, and the master has 900 clients");
-	becomes("connected_clients:400\r\nmaxclients:10000\r\n", "maxclients:500\r\n",
-		SUCCESSOR_FINE, "");
-	becomes("connected_clients:900\r\nmaxclients:500\r\n", "maxclients:500\r\n", SUCCESSOR_FINE,
-		"");
+	assert_successor_for(
+	    "connected_clients:900\r\nmaxclients:10000\r\n", "maxclients:500\r\n", SUCCESSOR_WORSE,
+	    "would refuse clients: its maxclients is 500, and the master has 900 clients");
+	assert_successor_for("connected_clients:400\r\nmaxclients:10000\r\n", "maxclients:500\r\n",
+			     SUCCESSOR_FINE, "");
+	assert_successor_for("connected_clients:900\r\nmaxclients:500\r\n", "maxclients:500\r\n",
+			     SUCCESSOR_FINE, "");
 }
 
-static void a_password_and_keyspace_events(void **state)
+static void missing_password_and_keyspace_events_are_reported(void **state)
 {
-	struct world w = set_of_three("connected_clients:3\r\n", "");
+	struct world w = group_of_three("connected_clients:3\r\n", "");
 	const struct link_facts open = {.state = LINK_UP, .open = true};
 	struct observation o = observe(&w, ASK_LINK, id_at(&w, 21002));
 
 	(void)state;
 	config_said(&w, 21001, "notify-keyspace-events", "xE");
 	config_said(&w, 21002, "notify-keyspace-events", "");
-	is(&w, SUCCESSOR_HAS_DRAWBACK, "would send no keyspace events, unlike the master");
+	assert_successor(&w, SUCCESSOR_HAS_DRAWBACK,
+			 "would send no keyspace events, unlike the master");
 	link_lost(&w, 21002);
 	o.u.link = &open;
 	apply(&w, &o);
-	replica_says(&w, 21002, INFO_LINKED, "");
-	is(&w, SUCCESSOR_WORSE,
-	   "would refuse clients that send the master's password: it has none");
+	replica_info(&w, 21002, INFO_LINKED, "");
+	assert_successor(&w, SUCCESSOR_WORSE,
+			 "would refuse clients that send the master's password: it has none");
 	world_end(&w);
 }
 
-static void users(void **state)
+static void missing_acl_user_is_reported(void **state)
 {
-	struct world w = set_of_three("connected_clients:3\r\n", "");
+	struct world w = group_of_three("connected_clients:3\r\n", "");
 	struct buf list = BUF_INIT;
 
 	(void)state;
@@ -110,149 +111,170 @@ static void users(void **state)
 	assert_true(acl_users_need_poll(w.m, node_at(&w, 21002)));
 	assert_false(settings_are_read(node_at(&w, 21001)));
 	replies(&w, 21002, ASK_USERS, NULL);
-	is(&w, SUCCESSOR_FINE, "");
+	assert_successor(&w, SUCCESSOR_FINE, "");
 	replies(&w, 21002, ASK_USERS, "bill,default");
-	is(&w, SUCCESSOR_HAS_DRAWBACK,
-	   "lacks its master's user admin: a client with that user would be refused");
+	assert_successor(&w, SUCCESSOR_HAS_DRAWBACK,
+			 "lacks its master's user admin: a client with that user would be refused");
 	add_clients(&list, 1, 2, "invoices", "user=billing");
 	lists_all(&w, 21001, NULL, &list);
-	is(&w, SUCCESSOR_WORSE, "would refuse the logins of invoices: it has no user billing");
+	assert_successor(&w, SUCCESSOR_WORSE,
+			 "would refuse the logins of invoices: it has no user billing");
 	replies(&w, 21002, ASK_USERS, "admin,billing,default,extra");
-	is(&w, SUCCESSOR_FINE, "");
+	assert_successor(&w, SUCCESSOR_FINE, "");
 	world_end(&w);
 }
 
 /* --- memory ----------------------------------------------------------------------------------- */
 
-static void memory(void **state)
+static void data_above_maxmemory_is_reported(void **state)
 {
 	(void)state;
-	becomes(FULL(34000000, 0, 60000000, "noeviction") DATA,
-		FULL(34000000, 0, 60000000, "noeviction") DATA, SUCCESSOR_FINE, "");
-	becomes(FULL(34000000, 0, 60000000, "noeviction") DATA,
-		FULL(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_WORSE,
-		"would refuse every write: its maxmemory is 20 MB (noeviction), the data 34 MB");
-	/* Memory that the server does not count for maxmemory does not matter: evict.c:getMaxmemoryState. */
-	becomes(FULL(34000000, 0, 0, "noeviction") DATA,
-		FULL(34000000, 15000000, 30000000, "noeviction") DATA, SUCCESSOR_FINE, "");
+	assert_successor_for(MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA,
+			     MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA, SUCCESSOR_FINE,
+			     "");
+	assert_successor_for(
+	    MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA,
+	    MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_WORSE,
+	    "would refuse every write: its maxmemory is 20 MB (noeviction), the data 34 MB");
+	/* Memory that the server does not count for maxmemory does not matter:
+	 * evict.c:getMaxmemoryState. */
+	assert_successor_for(MEMORY_INFO(34000000, 0, 0, "noeviction") DATA,
+			     MEMORY_INFO(34000000, 15000000, 30000000, "noeviction") DATA,
+			     SUCCESSOR_FINE, "");
 	/* The replica has just copied the data, and still has the copy in a buffer. */
-	becomes(FULL(17000000, 0, 0, "noeviction") DATA,
-		FULL(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_FINE, "");
-	becomes(FULL(34000000, 0, 60000000, "allkeys-lru") DATA,
-		FULL(34000000, 0, 20000000, "allkeys-lru") DATA, SUCCESSOR_WORSE,
-		"would evict 14 MB, some 12k of 30k keys: its maxmemory is 20 MB, the data 34 "
-		"MB");
+	assert_successor_for(MEMORY_INFO(17000000, 0, 0, "noeviction") DATA,
+			     MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_FINE,
+			     "");
+	assert_successor_for(
+	    MEMORY_INFO(34000000, 0, 60000000, "allkeys-lru") DATA,
+	    MEMORY_INFO(34000000, 0, 20000000, "allkeys-lru") DATA, SUCCESSOR_WORSE,
+	    "would evict 14 MB, some 12k of 30k keys: its maxmemory is 20 MB, the data 34 "
+	    "MB");
 }
 
-static void memory_of_keys_that_expire(void **state)
+static void volatile_policy_evicts_only_keys_with_ttl(void **state)
 {
 	(void)state;
-	becomes(DATA, FULL(34000000, 0, 20000000, "volatile-lru") DATA, SUCCESSOR_WORSE,
-		"would refuse every write: its maxmemory is 20 MB (volatile-lru, no key expires), "
-		"the data 34 MB");
-	becomes(KEYS(30000, 20000), FULL(34000000, 0, 20000000, "volatile-lru") KEYS(30000, 20000),
-		SUCCESSOR_WORSE,
-		"would evict 14 MB, some 12k of 30k keys: its maxmemory is 20 MB, the data 34 "
-		"MB");
-	becomes(KEYS(30000, 3000), FULL(34000000, 0, 20000000, "volatile-lru") KEYS(30000, 3000),
-		SUCCESSOR_WORSE,
-		"would evict all 3.0k keys that expire, and refuse every write: its maxmemory "
-		"is 20 MB, the data 34 MB");
+	assert_successor_for(
+	    DATA, MEMORY_INFO(34000000, 0, 20000000, "volatile-lru") DATA, SUCCESSOR_WORSE,
+	    "would refuse every write: its maxmemory is 20 MB (volatile-lru, no key expires), "
+	    "the data 34 MB");
+	assert_successor_for(
+	    KEYS(30000, 20000),
+	    MEMORY_INFO(34000000, 0, 20000000, "volatile-lru") KEYS(30000, 20000), SUCCESSOR_WORSE,
+	    "would evict 14 MB, some 12k of 30k keys: its maxmemory is 20 MB, the data 34 "
+	    "MB");
+	assert_successor_for(
+	    KEYS(30000, 3000), MEMORY_INFO(34000000, 0, 20000000, "volatile-lru") KEYS(30000, 3000),
+	    SUCCESSOR_WORSE,
+	    "would evict all 3.0k keys that expire, and refuse every write: its maxmemory "
+	    "is 20 MB, the data 34 MB");
 }
 
-/* A smaller maxmemory is no reason to refuse a move while the data fits. */
-static void memory_is_short(void **state)
+/* A smaller maxmemory is no reason to refuse a switchover while the data fits. */
+static void nearly_full_replica_is_only_a_drawback(void **state)
 {
 	(void)state;
-	becomes(FULL(34000000, 0, 60000000, "noeviction") DATA,
-		FULL(34000000, 0, 36000000, "noeviction") DATA, SUCCESSOR_HAS_DRAWBACK,
-		"has room for 2.0 MB more until it refuses writes: its maxmemory is 36 MB, the old "
-		"master's 60 MB");
-	becomes(FULL(34000000, 0, 0, "noeviction") DATA,
-		FULL(34000000, 0, 36000000, "allkeys-lru") DATA, SUCCESSOR_HAS_DRAWBACK,
-		"has room for 2.0 MB more until it evicts keys: its maxmemory is 36 MB, the "
-		"old master has no limit");
-	becomes(FULL(34000000, 0, 60000000, "noeviction") DATA,
-		FULL(34000000, 0, 50000000, "noeviction") DATA, SUCCESSOR_FINE, "");
+	assert_successor_for(
+	    MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA,
+	    MEMORY_INFO(34000000, 0, 36000000, "noeviction") DATA, SUCCESSOR_HAS_DRAWBACK,
+	    "has room for 2.0 MB more until it refuses writes: its maxmemory is 36 MB, the old "
+	    "master's 60 MB");
+	assert_successor_for(
+	    MEMORY_INFO(34000000, 0, 0, "noeviction") DATA,
+	    MEMORY_INFO(34000000, 0, 36000000, "allkeys-lru") DATA, SUCCESSOR_HAS_DRAWBACK,
+	    "has room for 2.0 MB more until it evicts keys: its maxmemory is 36 MB, the "
+	    "old master has no limit");
+	assert_successor_for(MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA,
+			     MEMORY_INFO(34000000, 0, 50000000, "noeviction") DATA, SUCCESSOR_FINE,
+			     "");
 }
 
-/* A cache is always full, and its replica has a little more or less than it. */
-static void a_full_cache(void **state)
+/* A cache is always full, and its replica uses slightly more or less memory than the master. */
+static void full_cache_tolerates_small_memory_difference(void **state)
 {
 	(void)state;
-	becomes(FULL(60000000, 0, 60000000, "allkeys-lru") DATA,
-		FULL(61500000, 0, 60000000, "allkeys-lru") DATA, SUCCESSOR_FINE, "");
-	becomes(FULL(60000000, 0, 60000000, "allkeys-lru") DATA,
-		FULL(60000000, 0, 59800000, "allkeys-lru") DATA, SUCCESSOR_FINE, "");
-	becomes(FULL(60000000, 0, 60000000, "allkeys-lru") DATA,
-		FULL(60000000, 0, 50000000, "allkeys-lru") DATA, SUCCESSOR_WORSE,
-		"would evict 10 MB, some 5.0k of 30k keys: its maxmemory is 50 MB, the data "
-		"60 MB");
+	assert_successor_for(MEMORY_INFO(60000000, 0, 60000000, "allkeys-lru") DATA,
+			     MEMORY_INFO(61500000, 0, 60000000, "allkeys-lru") DATA, SUCCESSOR_FINE,
+			     "");
+	assert_successor_for(MEMORY_INFO(60000000, 0, 60000000, "allkeys-lru") DATA,
+			     MEMORY_INFO(60000000, 0, 59800000, "allkeys-lru") DATA, SUCCESSOR_FINE,
+			     "");
+	assert_successor_for(
+	    MEMORY_INFO(60000000, 0, 60000000, "allkeys-lru") DATA,
+	    MEMORY_INFO(60000000, 0, 50000000, "allkeys-lru") DATA, SUCCESSOR_WORSE,
+	    "would evict 10 MB, some 5.0k of 30k keys: its maxmemory is 50 MB, the data "
+	    "60 MB");
 }
 
 /* A replica that refuses writes is no worse than a master that does so already. */
-static void as_bad_as_the_master(void **state)
+static void refusing_writes_like_master_is_only_a_drawback(void **state)
 {
 	(void)state;
-	becomes(FULL(34000000, 0, 20000000, "noeviction") DATA,
-		FULL(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_HAS_DRAWBACK,
-		"would refuse every write, as the master does now: its maxmemory is 20 MB "
-		"(noeviction), the data 34 MB");
+	assert_successor_for(
+	    MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA,
+	    MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_HAS_DRAWBACK,
+	    "would refuse every write, as the master does now: its maxmemory is 20 MB "
+	    "(noeviction), the data 34 MB");
 }
 
 /* --- keys ------------------------------------------------------------------------------------- */
 
-static void missing_keys(void **state)
+static void missing_keys_are_reported(void **state)
 {
 	struct world w;
 	(void)state;
-	becomes(DATA, KEYS(20000, 0), SUCCESSOR_WORSE, "has only 20k of 30k keys");
-	becomes(DATA, "# Stats\r\nevicted_keys:10000\r\n" KEYS(20000, 0), SUCCESSOR_WORSE,
-		"has only 20k of 30k keys: it evicted 10k for its own maxmemory");
-	becomes(DATA, KEYS(0, 0), SUCCESSOR_WORSE, "has only 0 of 30k keys");
-	becomes(DATA, KEYS(29900, 0), SUCCESSOR_FINE, "");
-	becomes(DATA, KEYS(31000, 0), SUCCESSOR_FINE, "");
-	/* Keys that expire may be gone at one of the two alone, but evicted ones are missing. */
-	becomes(KEYS(30000, 15000), KEYS(20000, 5000), SUCCESSOR_FINE, "");
-	becomes(KEYS(30000, 15000), "# Stats\r\nevicted_keys:10000\r\n" KEYS(20000, 5000),
-		SUCCESSOR_WORSE, "has only 20k of 30k keys: it evicted 10k for its own maxmemory");
-	/* The missing keys were written between the two answers, or are still on their way. */
-	w = set_of_three(DATA, KEYS(20000, 0));
-	master_says(&w, 5000 + 10000 * 40, DATA);
-	is(&w, SUCCESSOR_FINE, "");
+	assert_successor_for(DATA, KEYS(20000, 0), SUCCESSOR_WORSE, "has only 20k of 30k keys");
+	assert_successor_for(DATA, "# Stats\r\nevicted_keys:10000\r\n" KEYS(20000, 0),
+			     SUCCESSOR_WORSE,
+			     "has only 20k of 30k keys: it evicted 10k for its own maxmemory");
+	assert_successor_for(DATA, KEYS(0, 0), SUCCESSOR_WORSE, "has only 0 of 30k keys");
+	assert_successor_for(DATA, KEYS(29900, 0), SUCCESSOR_FINE, "");
+	assert_successor_for(DATA, KEYS(31000, 0), SUCCESSOR_FINE, "");
+	/* A difference in keys with a TTL is ignored, unless the replica has evicted keys. */
+	assert_successor_for(KEYS(30000, 15000), KEYS(20000, 5000), SUCCESSOR_FINE, "");
+	assert_successor_for(KEYS(30000, 15000),
+			     "# Stats\r\nevicted_keys:10000\r\n" KEYS(20000, 5000), SUCCESSOR_WORSE,
+			     "has only 20k of 30k keys: it evicted 10k for its own maxmemory");
+	/* The missing keys were written between the two polls, or are not replicated yet. */
+	w = group_of_three(DATA, KEYS(20000, 0));
+	master_info(&w, 5000 + 10000 * 40, DATA);
+	assert_successor(&w, SUCCESSOR_FINE, "");
 	world_end(&w);
 }
 
-/* --- replicas of its own ------------------------------------------------------------------------ */
+/* --- min-replicas-to-write -------------------------------------------------------------------- */
 
-static void min_replicas(void **state)
+static void unmet_min_replicas_to_write_is_reported(void **state)
 {
-	struct world w = set_of_three("", "min_slaves_good_slaves:0\r\n");
+	struct world w = group_of_three("", "min_slaves_good_slaves:0\r\n");
 	(void)state;
 	assert_true(server_config_matters(w.m, node_at(&w, 21002), CONFIG_MIN_REPLICAS));
-	is(&w, SUCCESSOR_PENDING,
-	   "may refuse every write: its min-replicas-to-write is being read");
+	assert_successor(&w, SUCCESSOR_PENDING,
+			 "may refuse every write: its min-replicas-to-write is being read");
 	assert_true(successor_awaits_replies(w.m, only_deployment(&w)->groups[0]));
 	config_said(&w, 21002, "min-replicas-to-write", "2");
 	config_said(&w, 21003, "min-replicas-to-write", "1");
 	config_said(&w, 21001, "replica-read-only", "yes");
 	assert_false(successor_awaits_replies(w.m, only_deployment(&w)->groups[0]));
-	is(&w, SUCCESSOR_HAS_DRAWBACK,
-	   "would refuse writes for about a second: its min-replicas-to-write is 2, and at first "
-	   "only the old master replicates from it");
+	assert_successor(
+	    &w, SUCCESSOR_HAS_DRAWBACK,
+	    "would refuse writes for about a second: its min-replicas-to-write is 2, and at first "
+	    "only the old master replicates from it");
 	/* One replica is left without the old master. */
-	assert_int_equal(judged(&w, false).state, SUCCESSOR_WORSE);
+	assert_int_equal(evaluate(&w, false).state, SUCCESSOR_WORSE);
 	assert_string_equal(
-	    judged(&w, false).text,
+	    evaluate(&w, false).text,
 	    "would refuse every write: its min-replicas-to-write is 2, and 1 replica is left");
 	assert_int_equal(
 	    server_config_poll_interval_ms(w.m, node_at(&w, 21002), CONFIG_MIN_REPLICAS), 60000);
 	config_said(&w, 21002, "min-replicas-to-write", "1");
-	is(&w, SUCCESSOR_FINE, "");
+	assert_successor(&w, SUCCESSOR_FINE, "");
 	config_said(&w, 21002, "min-replicas-to-write", "3");
-	is(&w, SUCCESSOR_WORSE,
-	   "would refuse every write: its min-replicas-to-write is 3, and 2 replicas are left");
-	/* The setting is read often now, since somebody is about to mend it. */
+	assert_successor(
+	    &w, SUCCESSOR_WORSE,
+	    "would refuse every write: its min-replicas-to-write is 3, and 2 replicas are left");
+	/* The setting is now polled often, because an operator is likely to fix it soon. */
 	assert_true(server_config_poll_interval_ms(w.m, node_at(&w, 21002), CONFIG_MIN_REPLICAS) <
 		    1000);
 	world_end(&w);
@@ -267,24 +289,25 @@ static void config_refused(struct world *w, int port)
 	apply(w, &o);
 }
 
-static void settings_that_may_not_be_read(void **state)
+static void unreadable_setting_makes_result_unsure(void **state)
 {
-	struct world w = set_of_three("", "min_slaves_good_slaves:0\r\n");
+	struct world w = group_of_three("", "min_slaves_good_slaves:0\r\n");
 	(void)state;
 	config_refused(&w, 21002);
-	is(&w, SUCCESSOR_UNSURE,
-	   "may refuse every write: our user may not read its min-replicas-to-write, and 2 "
-	   "replicas are left");
+	assert_successor(
+	    &w, SUCCESSOR_UNSURE,
+	    "may refuse every write: our user may not read its min-replicas-to-write, and 2 "
+	    "replicas are left");
 	/* The value does not matter when no replica is left. */
 	link_lost(&w, 21003);
-	assert_int_equal(judged(&w, false).state, SUCCESSOR_WORSE);
-	assert_string_equal(judged(&w, false).text,
+	assert_int_equal(evaluate(&w, false).state, SUCCESSOR_WORSE);
+	assert_string_equal(evaluate(&w, false).text,
 			    "would refuse every write: its min-replicas-to-write is set, and no "
 			    "replica is left");
 	world_end(&w);
 }
 
-/* --- the disk ----------------------------------------------------------------------------------- */
+/* --- the disk --------------------------------------------------------------------------------- */
 
 static void pinged(struct world *w, enum server_error error)
 {
@@ -294,39 +317,41 @@ static void pinged(struct world *w, enum server_error error)
 	apply(w, &o);
 }
 
-#define ASKED                                                                                      \
+#define PENDING_TEXT                                                                               \
 	"may refuse every write: its last save failed, and whether that stops writes is being "    \
 	"read"
-#define BARRED                                                                                     \
+#define DENIED_TEXT                                                                                \
 	"may refuse every write: its last save failed, and our user may not read "                 \
 	"stop-writes-on-bgsave-error"
-#define FAILED "would refuse every write, and every replica: its last save to disk failed"
+#define FAILED_TEXT "would refuse every write, and every replica: its last save to disk failed"
 
-static void failed_save(void **state)
+static void failed_save_is_reported_if_ping_gets_misconf(void **state)
 {
-	struct world w = set_of_three("", "rdb_last_bgsave_status:err\r\naof_enabled:0\r\n");
+	struct world w = group_of_three("", "rdb_last_bgsave_status:err\r\naof_enabled:0\r\n");
 	(void)state;
-	is(&w, SUCCESSOR_PENDING, ASKED);
+	assert_successor(&w, SUCCESSOR_PENDING, PENDING_TEXT);
 	assert_true(availability_needs_ping(node_at(&w, 21002)));
 	assert_false(server_config_matters(w.m, node_at(&w, 21002), CONFIG_STOP_WRITES));
 	pinged(&w, ERROR_NONE);
-	is(&w, SUCCESSOR_FINE, "");
+	assert_successor(&w, SUCCESSOR_FINE, "");
 	pinged(&w, ERROR_MISCONF);
-	is(&w, SUCCESSOR_WORSE, FAILED);
-	assert_true(judged(&w, true).is_shut);
+	assert_successor(&w, SUCCESSOR_WORSE, FAILED_TEXT);
+	assert_true(evaluate(&w, true).rejects_replicas);
 	pinged(&w, ERROR_NOPERM);
-	is(&w, SUCCESSOR_UNSURE, BARRED);
+	assert_successor(&w, SUCCESSOR_UNSURE, DENIED_TEXT);
 	world_end(&w);
-	becomes("", "aof_enabled:1\r\naof_last_write_status:err\r\n", SUCCESSOR_WORSE,
-		"would refuse every write, and every replica: it cannot write its append-only "
-		"file");
-	becomes("", "aof_enabled:0\r\naof_last_write_status:err\r\n", SUCCESSOR_FINE, "");
+	assert_successor_for(
+	    "", "aof_enabled:1\r\naof_last_write_status:err\r\n", SUCCESSOR_WORSE,
+	    "would refuse every write, and every replica: it cannot write its append-only "
+	    "file");
+	assert_successor_for("", "aof_enabled:0\r\naof_last_write_status:err\r\n", SUCCESSOR_FINE,
+			     "");
 }
 
-/* A replica before 7.0 answers PING whatever its last save did. */
-static void failed_save_before_7(void **state)
+/* Before Redis 7.0, a replica accepts PING even after a failed save. */
+static void failed_save_before_redis_7_depends_on_settings(void **state)
 {
-	struct world w = set_of_three("", "");
+	struct world w = group_of_three("", "");
 	(void)state;
 	infof(&w, id_at(&w, 21002),
 	      "redis_version:6.2.6\r\nredis_mode:standalone\r\nrun_id:%040d\r\nrole:slave\r\n"
@@ -334,71 +359,72 @@ static void failed_save_before_7(void **state)
 	      "rdb_last_bgsave_status:err\r\n",
 	      21002);
 	pinged(&w, ERROR_NONE);
-	is(&w, SUCCESSOR_PENDING, ASKED);
+	assert_successor(&w, SUCCESSOR_PENDING, PENDING_TEXT);
 	assert_true(server_config_matters(w.m, node_at(&w, 21002), CONFIG_STOP_WRITES));
 	assert_true(server_config_matters(w.m, node_at(&w, 21002), CONFIG_SAVES));
 	assert_false(server_config_matters(w.m, node_at(&w, 21001), CONFIG_STOP_WRITES));
 	config_said(&w, 21002, "save", "3600 1");
 	config_said(&w, 21002, "stop-writes-on-bgsave-error", "yes");
-	is(&w, SUCCESSOR_WORSE, FAILED);
+	assert_successor(&w, SUCCESSOR_WORSE, FAILED_TEXT);
 	config_said(&w, 21002, "save", "");
-	is(&w, SUCCESSOR_FINE, "");
+	assert_successor(&w, SUCCESSOR_FINE, "");
 	config_said(&w, 21002, "save", "3600 1");
 	config_said(&w, 21002, "stop-writes-on-bgsave-error", "no");
-	is(&w, SUCCESSOR_FINE, "");
+	assert_successor(&w, SUCCESSOR_FINE, "");
 	world_end(&w);
 }
 
-/* --- not there yet ------------------------------------------------------------------------------ */
+/* --- replicas that are not ready -------------------------------------------------------------- */
 
-static void half_a_copy(void **state)
+static void syncing_or_loading_replica_is_not_ready(void **state)
 {
-	struct world w = set_of_three(DATA, DATA);
+	struct world w = group_of_three(DATA, DATA);
 	(void)state;
-	replica_says(&w, 21002,
+	replica_info(&w, 21002,
 		     "master_link_status:down\r\nmaster_sync_in_progress:1\r\n"
 		     "master_sync_total_bytes:1000\r\nmaster_sync_read_bytes:10\r\n",
 		     KEYS(0, 0));
-	is(&w, SUCCESSOR_WORSE, "still copies its master's data");
-	replica_says(&w, 21002, "master_link_status:down\r\nmaster_sync_in_progress:0\r\n",
+	assert_successor(&w, SUCCESSOR_WORSE, "still copies its master's data");
+	replica_info(&w, 21002, "master_link_status:down\r\nmaster_sync_in_progress:0\r\n",
 		     "loading:1\r\nloading_loaded_perc:40.00\r\nloading_eta_seconds:30\r\n");
-	is(&w, SUCCESSOR_WORSE, "still loads its data, 30 s left");
+	assert_successor(&w, SUCCESSOR_WORSE, "still loads its data, 30 s left");
 	world_end(&w);
 }
 
-static void words(void **state)
+static void text_has_address_problem_and_remedy(void **state)
 {
-	struct world w = set_of_three(DATA, FULL(34000000, 0, 20000000, "noeviction") DATA);
-	struct successor s = judged(&w, true);
+	struct world w =
+	    group_of_three(DATA, MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA);
+	struct successor s = evaluate(&w, true);
 	char text[SUCCESSOR_TEXT_BYTES];
 	(void)state;
 	assert_string_equal(successor_text(node_at(&w, 21002), &s, text, sizeof(text)),
 			    "127.0.0.1:21002 would refuse every write: its maxmemory is 20 MB "
 			    "(noeviction), the data 34 MB. Raise its maxmemory first");
-	/* A replica that does not answer is not judged. */
+	/* An unreachable replica is not evaluated. */
 	link_lost(&w, 21002);
-	is(&w, SUCCESSOR_FINE, "");
+	assert_successor(&w, SUCCESSOR_FINE, "");
 	world_end(&w);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(connections),
-	    cmocka_unit_test(a_password_and_keyspace_events),
-	    cmocka_unit_test(users),
-	    cmocka_unit_test(memory),
-	    cmocka_unit_test(memory_of_keys_that_expire),
-	    cmocka_unit_test(memory_is_short),
-	    cmocka_unit_test(a_full_cache),
-	    cmocka_unit_test(as_bad_as_the_master),
-	    cmocka_unit_test(missing_keys),
-	    cmocka_unit_test(min_replicas),
-	    cmocka_unit_test(settings_that_may_not_be_read),
-	    cmocka_unit_test(failed_save),
-	    cmocka_unit_test(failed_save_before_7),
-	    cmocka_unit_test(half_a_copy),
-	    cmocka_unit_test(words),
+	    cmocka_unit_test(too_low_maxclients_is_reported),
+	    cmocka_unit_test(missing_password_and_keyspace_events_are_reported),
+	    cmocka_unit_test(missing_acl_user_is_reported),
+	    cmocka_unit_test(data_above_maxmemory_is_reported),
+	    cmocka_unit_test(volatile_policy_evicts_only_keys_with_ttl),
+	    cmocka_unit_test(nearly_full_replica_is_only_a_drawback),
+	    cmocka_unit_test(full_cache_tolerates_small_memory_difference),
+	    cmocka_unit_test(refusing_writes_like_master_is_only_a_drawback),
+	    cmocka_unit_test(missing_keys_are_reported),
+	    cmocka_unit_test(unmet_min_replicas_to_write_is_reported),
+	    cmocka_unit_test(unreadable_setting_makes_result_unsure),
+	    cmocka_unit_test(failed_save_is_reported_if_ping_gets_misconf),
+	    cmocka_unit_test(failed_save_before_redis_7_depends_on_settings),
+	    cmocka_unit_test(syncing_or_loading_replica_is_not_ready),
+	    cmocka_unit_test(text_has_address_problem_and_remedy),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

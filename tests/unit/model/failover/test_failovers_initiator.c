@@ -1,5 +1,5 @@
-/* Who started a failover by hand: what servers list of their clients, which of them it was, and what is
- * said where nobody can be named. */
+/* Tests how the client that started a manual failover is identified from CLIENT LIST, and the
+ * messages if none is found. */
 #include "config.h"
 
 #include "model/failover/failovers.h"
@@ -8,10 +8,10 @@
 #define ANNA "127.0.0.1:5001"
 #define BEN  "127.0.0.1:5002"
 
-/* --- lists ---------------------------------------------------------------------------------------
- */
+/* --- parsing CLIENT LIST ---------------------------------------------------------------------- */
 
-static void is_starter(const char *file, const char *name, const char *library, const char *command)
+static void assert_captured_initiator(const char *file, const char *name, const char *library,
+				      const char *command)
 {
 	for (size_t step = 0; step < 2; step++) {
 		struct parser *p = parser_new();
@@ -29,41 +29,43 @@ static void is_starter(const char *file, const char *name, const char *library, 
 	}
 }
 
-static void lists_of_servers(void **state)
+static void initiator_is_parsed_from_captured_client_lists(void **state)
 {
 	(void)state;
-	is_starter("clients-7.0.15-sentinel.resp", "anna", "", "sentinel|failover");
-	is_starter("clients-7.0.15-failover.resp", "anna", "", "failover");
-	is_starter("clients-7.0.15-replicaof.resp", "", "", "replicaof");
-	is_starter("clients-8.0.6-sentinel.resp", "anna", "", "sentinel|failover");
-	is_starter("clients-8.0.6-failover.resp", "anna", "", "failover");
-	is_starter("clients-8.0.6-replicaof.resp", "", "redis-py(live)", "replicaof");
-	is_starter("clients-valkey-9.1.2-sentinel.resp", "anna", "", "sentinel|failover");
-	is_starter("clients-valkey-9.1.2-failover.resp", "anna", "", "failover");
-	is_starter("clients-valkey-9.1.2-replicaof.resp", "", "redis-py(live)", "replicaof");
+	assert_captured_initiator("clients-7.0.15-sentinel.resp", "anna", "", "sentinel|failover");
+	assert_captured_initiator("clients-7.0.15-failover.resp", "anna", "", "failover");
+	assert_captured_initiator("clients-7.0.15-replicaof.resp", "", "", "replicaof");
+	assert_captured_initiator("clients-8.0.6-sentinel.resp", "anna", "", "sentinel|failover");
+	assert_captured_initiator("clients-8.0.6-failover.resp", "anna", "", "failover");
+	assert_captured_initiator("clients-8.0.6-replicaof.resp", "", "redis-py(live)",
+				  "replicaof");
+	assert_captured_initiator("clients-valkey-9.1.2-sentinel.resp", "anna", "",
+				  "sentinel|failover");
+	assert_captured_initiator("clients-valkey-9.1.2-failover.resp", "anna", "", "failover");
+	assert_captured_initiator("clients-valkey-9.1.2-replicaof.resp", "", "redis-py(live)",
+				  "replicaof");
 }
 
-/* Of thousands a few lines are kept, and they say the same. */
-static void long_list(void **state)
+static void long_client_list_is_filtered_to_failover_commands(void **state)
 {
-	struct buf all = BUF_INIT, kept = BUF_INIT;
+	struct buf all = BUF_INIT, filtered = BUF_INIT;
 	struct starters_facts facts;
 
 	(void)state;
 	for (int i = 0; i < 10000; i++)
 		buf_addf(&all, "id=%d addr=10.0.0.1:%d name=a idle=0 cmd=%s user=u\n", i, i,
 			 i % 1000 == 7 ? "cluster|failover" : "get");
-	assert_true(starters_pick(&kept, all.data, all.len));
-	assert_true(kept.len < 1000);
-	starters_parse(&facts, kept.data, kept.len);
+	assert_true(starters_pick(&filtered, all.data, all.len));
+	assert_true(filtered.len < 1000);
+	starters_parse(&facts, filtered.data, filtered.len);
 	assert_int_equal(facts.count, STARTERS_MAX);
 	assert_string_equal(facts.items[1].addr, "10.0.0.1:1007");
-	buf_reset(&kept);
-	assert_true(starters_pick(&kept, "id=1 cmd=get idle=0", 19));
-	assert_int_equal(kept.len, 0);
-	assert_false(starters_pick(&kept, "what is this", 12));
+	buf_reset(&filtered);
+	assert_true(starters_pick(&filtered, "id=1 cmd=get idle=0", 19));
+	assert_int_equal(filtered.len, 0);
+	assert_false(starters_pick(&filtered, "what is this", 12));
 	buf_free(&all);
-	buf_free(&kept);
+	buf_free(&filtered);
 }
 
 static size_t parse_line(struct starters_facts *out, const char *line)
@@ -72,12 +74,13 @@ static size_t parse_line(struct starters_facts *out, const char *line)
 	return out->count;
 }
 
-static void lines(void **state)
+static void client_lines_are_validated_and_escaped(void **state)
 {
 	struct starters_facts f;
 
 	(void)state;
-	/* Up to 6.2 this may be any question to a Sentinel or a cluster. */
+	/* Up to Redis 6.2, CLIENT LIST omits the subcommand, so "sentinel" does not prove a
+	 * failover. */
 	assert_int_equal(parse_line(&f, "addr=a:1 idle=0 cmd=sentinel user=u\n"), 0);
 	assert_int_equal(parse_line(&f, "addr=a:1 idle=0 cmd=cluster|nodes\n"), 0);
 	assert_int_equal(parse_line(&f, "addr=a:1 idle=90000 cmd=failover\n"), 0);
@@ -90,8 +93,9 @@ static void lines(void **state)
 	assert_int_equal(f.items[0].idle_s, 3);
 }
 
-/* A redoubt that fails over says so in its name: by now it has asked something else. */
-static void other_redoubts(void **state)
+/* A redoubt that starts a failover shows that in its client name, because polling soon replaces its
+ * last command. */
+static void other_redoubt_is_recognized_by_client_name(void **state)
 {
 	char name[STARTER_NAME_BYTES], line[200];
 	struct starters_facts f;
@@ -117,8 +121,7 @@ static void other_redoubts(void **state)
 	assert_has(name, "xx-failover");
 }
 
-/* --- which of them -------------------------------------------------------------------------------
- */
+/* --- identifying the initiator ---------------------------------------------------------------- */
 
 static const struct failover_record *newest(const struct world *w)
 {
@@ -126,8 +129,8 @@ static const struct failover_record *newest(const struct world *w)
 	return model_failover_at(w->m, model_failover_count(w->m) - 1);
 }
 
-/* The nodes that are to be asked, by their ports; 0: none. */
-static void places_are(const struct world *w, int a, int b)
+/* Checks the ports of the nodes that still need a CLIENT LIST; 0 means no node. */
+static void assert_nodes_to_query(const struct world *w, int a, int b)
 {
 	uint32_t ids[STARTER_PLACES];
 	size_t count = failover_starter_places(w->m, newest(w), ids);
@@ -139,7 +142,7 @@ static void places_are(const struct world *w, int a, int b)
 		assert_int_equal(ids[1], id_at(w, b));
 }
 
-static void answers(struct world *w, int port, const char *text)
+static void reply_client_list(struct world *w, int port, const char *text)
 {
 	struct starters_facts facts;
 	struct observation o = observe(w, ASK_STARTERS, id_at(w, port));
@@ -149,7 +152,7 @@ static void answers(struct world *w, int port, const char *text)
 	apply(w, &o);
 }
 
-static void fails(struct world *w, int port, enum answer answer, enum server_error error)
+static void fail_client_list(struct world *w, int port, enum answer answer, enum server_error error)
 {
 	struct observation o = observe(w, ASK_STARTERS, id_at(w, port));
 
@@ -159,7 +162,7 @@ static void fails(struct world *w, int port, enum answer answer, enum server_err
 	apply(w, &o);
 }
 
-static void says(const struct world *w, const char *expected)
+static void assert_initiator_text(const struct world *w, const char *expected)
 {
 	char text[FAILOVER_STARTER_BYTES];
 
@@ -169,104 +172,108 @@ static void says(const struct world *w, const char *expected)
 
 #define LINE(addr, idle, cmd) "addr=" addr " name=anna user=ops idle=" #idle " cmd=" cmd "\n"
 
-static struct world tried_by_hand(void)
+static struct world manual_failover_world(void)
 {
 	struct world w = sentinel_world();
 
 	w.now += 100000;
 	message(&w, 26002, "+try-failover", ABOUT_MASTER);
 	assert_true(w.changed & TOPIC_STARTER);
-	places_are(&w, 26002, 0);
-	says(&w, "");
+	assert_nodes_to_query(&w, 26002, 0);
+	assert_initiator_text(&w, "");
 	return w;
 }
 
-static void through_sentinel(void **state)
+static void sentinel_failover_names_initiator_once(void **state)
 {
-	struct world w = tried_by_hand();
+	struct world w = manual_failover_world();
 	const struct event *e = NULL;
 
 	(void)state;
 	w.now += 3;
-	answers(&w, 26002,
-		LINE(BEN, 90, "sentinel|failover") LINE(ANNA, 1, "sentinel|failover")
-		    LINE(BEN, 0, "failover"));
-	says(&w, "started by " ANNA ", name anna, user ops");
+	reply_client_list(&w, 26002,
+			  LINE(BEN, 90, "sentinel|failover") LINE(ANNA, 1, "sentinel|failover")
+			      LINE(BEN, 0, "failover"));
+	assert_initiator_text(&w, "started by " ANNA ", name anna, user ops");
 	assert_int_equal(count_events(&w, EVENT_STARTED_BY, &e), 1);
 	assert_string_equal(e->detail, ANNA ", name anna, user ops");
 	assert_string_equal(e->addr, HOST ":26002");
 	assert_int_equal(newest(&w)->last_seq, e->seq);
-	places_are(&w, 0, 0);
-	/* Once. */
+	assert_nodes_to_query(&w, 0, 0);
+	/* The search is not repeated for the same failover. */
 	w.now += 1000;
 	message(&w, 26002, "+elected-leader", ABOUT_MASTER);
 	assert_false(w.changed & TOPIC_STARTER);
-	answers(&w, 26002, LINE(BEN, 0, "sentinel|failover"));
-	says(&w, "started by " ANNA ", name anna, user ops");
+	reply_client_list(&w, 26002, LINE(BEN, 0, "sentinel|failover"));
+	assert_initiator_text(&w, "started by " ANNA ", name anna, user ops");
 	world_end(&w);
 }
 
-/* The one that stays is an earlier failover's; this one's has left. */
-static void is_gone(void **state)
+/* The listed client sent its command before this failover; the real initiator has disconnected. */
+static void initiator_of_earlier_failover_is_ignored(void **state)
 {
-	struct world w = tried_by_hand();
+	struct world w = manual_failover_world();
 
 	(void)state;
-	answers(&w, 26002, LINE(BEN, 4, "sentinel|failover"));
+	reply_client_list(&w, 26002, LINE(BEN, 4, "sentinel|failover"));
 	assert_int_equal(newest(&w)->starter.state, STARTER_GONE);
-	says(&w, "started by a client that is gone or has sent other commands since");
+	assert_initiator_text(&w,
+			      "started by a client that is gone or has sent other commands since");
 	assert_int_equal(events_of(&w, EVENT_STARTED_BY), 0);
 	world_end(&w);
 }
 
-static void several(void **state)
+static void earliest_of_several_clients_is_named(void **state)
 {
-	struct world w = tried_by_hand();
+	struct world w = manual_failover_world();
 
 	(void)state;
 	w.now += 1000;
-	answers(&w, 26002, LINE(BEN, 0, "sentinel|failover") LINE(ANNA, 1, "sentinel|failover"));
-	says(&w, "started by " ANNA ", name anna, user ops, or 1 other");
+	reply_client_list(&w, 26002,
+			  LINE(BEN, 0, "sentinel|failover") LINE(ANNA, 1, "sentinel|failover"));
+	assert_initiator_text(&w, "started by " ANNA ", name anna, user ops, or 1 other");
 	world_end(&w);
 }
 
-static void by_another_redoubt(void **state)
+static void operator_of_other_redoubt_is_named(void **state)
 {
-	struct world w = tried_by_hand();
+	struct world w = manual_failover_world();
 
 	(void)state;
-	answers(&w, 26002, "addr=" BEN " name=redoubt-ben-failover user=redoubt idle=0 cmd=info\n");
-	says(&w, "started by ben, with another redoubt: " BEN ", user redoubt");
+	reply_client_list(&w, 26002,
+			  "addr=" BEN " name=redoubt-ben-failover user=redoubt idle=0 cmd=info\n");
+	assert_initiator_text(&w, "started by ben, with another redoubt: " BEN ", user redoubt");
 	world_end(&w);
 }
 
-/* It is no trouble of the node. */
-static void may_not_ask(void **state)
+/* The denied command is not reported as a problem of the node. */
+static void denied_client_list_leaves_initiator_unknown(void **state)
 {
-	struct world w = tried_by_hand();
+	struct world w = manual_failover_world();
 
 	(void)state;
-	fails(&w, 26002, ANSWER_REFUSED, ERROR_NOPERM);
-	says(&w, "started by an unknown client: " HOST ":26002 refuses CLIENT LIST");
+	fail_client_list(&w, 26002, ANSWER_REFUSED, ERROR_NOPERM);
+	assert_initiator_text(&w,
+			      "started by an unknown client: " HOST ":26002 refuses CLIENT LIST");
 	assert_int_equal(node_at(&w, 26002)->refused, ASK_NONE);
 	assert_int_equal(events_of(&w, EVENT_REFUSED), 0);
 	world_end(&w);
 }
 
-static void no_answer(void **state)
+static void initiator_search_times_out_without_reply(void **state)
 {
-	struct world w = tried_by_hand();
+	struct world w = manual_failover_world();
 
 	(void)state;
 	tick(&w, 9000);
 	assert_int_equal(newest(&w)->starter.state, STARTER_SOUGHT);
 	tick(&w, 2000);
 	assert_int_equal(newest(&w)->starter.state, STARTER_SILENT);
-	says(&w, "");
+	assert_initiator_text(&w, "");
 	world_end(&w);
 }
 
-static void after_a_crash(void **state)
+static void automatic_failover_has_no_initiator(void **state)
 {
 	struct world w = sentinel_world();
 
@@ -274,7 +281,7 @@ static void after_a_crash(void **state)
 	message(&w, 26001, "+odown", ABOUT_MASTER " #quorum 2/2");
 	message(&w, 26001, "+try-failover", ABOUT_MASTER);
 	assert_int_equal(newest(&w)->cause, CAUSE_CRASH);
-	places_are(&w, 0, 0);
+	assert_nodes_to_query(&w, 0, 0);
 	assert_int_equal(newest(&w)->starter.state, STARTER_NONE);
 	world_end(&w);
 }
@@ -282,7 +289,7 @@ static void after_a_crash(void **state)
 /* --- without Sentinels ---------------------------------------------------------------------------
  */
 
-static void in_a_cluster(void **state)
+static void cluster_initiator_is_found_on_promoted_node(void **state)
 {
 	struct world w = cluster_world();
 
@@ -290,14 +297,14 @@ static void in_a_cluster(void **state)
 	w.now += 1000;
 	info_replica_as(&w, id_at(&w, 7001), "cluster", 7001, HOST, 7004, 110, INFO_LINKED);
 	assert_int_equal(newest(&w)->cause, CAUSE_MANUAL);
-	places_are(&w, 7004, 0);
-	answers(&w, 7004, LINE(BEN, 0, "replicaof") LINE(ANNA, 2, "cluster|failover"));
-	says(&w, "started by " ANNA ", name anna, user ops");
+	assert_nodes_to_query(&w, 7004, 0);
+	reply_client_list(&w, 7004, LINE(BEN, 0, "replicaof") LINE(ANNA, 2, "cluster|failover"));
+	assert_initiator_text(&w, "started by " ANNA ", name anna, user ops");
 	world_end(&w);
 }
 
-/* 21001 and its replica 21002, which takes over. */
-static struct world plain_set(int64_t clients)
+/* Builds a standalone group in which replica 21002 has replaced master 21001. */
+static struct world standalone_failover_world(int64_t clients)
 {
 	struct world w = world_new();
 
@@ -315,38 +322,40 @@ static struct world plain_set(int64_t clients)
 	return w;
 }
 
-static void in_a_plain_set(void **state)
+static void standalone_initiator_is_searched_on_both_masters(void **state)
 {
-	struct world w = plain_set(3);
+	struct world w = standalone_failover_world(3);
 
 	(void)state;
-	places_are(&w, 21002, 21001);
-	/* FAILOVER went to the old one. */
-	answers(&w, 21002, LINE(BEN, 0, "failover"));
-	places_are(&w, 21001, 0);
-	answers(&w, 21001, LINE(ANNA, 20, "failover"));
-	says(&w, "started by " ANNA ", name anna, user ops");
+	assert_nodes_to_query(&w, 21002, 21001);
+	/* A FAILOVER command counts only on the old master. */
+	reply_client_list(&w, 21002, LINE(BEN, 0, "failover"));
+	assert_nodes_to_query(&w, 21001, 0);
+	reply_client_list(&w, 21001, LINE(ANNA, 20, "failover"));
+	assert_initiator_text(&w, "started by " ANNA ", name anna, user ops");
 	world_end(&w);
-	w = plain_set(3);
-	answers(&w, 21001, "");
-	answers(&w, 21002, LINE(ANNA, 1, "replicaof"));
-	says(&w, "started by " ANNA ", name anna, user ops");
+	w = standalone_failover_world(3);
+	reply_client_list(&w, 21001, "");
+	reply_client_list(&w, 21002, LINE(ANNA, 1, "replicaof"));
+	assert_initiator_text(&w, "started by " ANNA ", name anna, user ops");
 	world_end(&w);
-	w = plain_set(3);
-	answers(&w, 21002, "");
-	answers(&w, 21001, "");
-	says(&w, "started by a client that is gone; the log of " HOST ":21002 may name it");
+	w = standalone_failover_world(3);
+	reply_client_list(&w, 21002, "");
+	reply_client_list(&w, 21001, "");
+	assert_initiator_text(&w, "started by a client that is gone; the log of " HOST
+				  ":21002 may name it");
 	world_end(&w);
-	/* What one of them did not say may have been it. */
-	w = plain_set(3);
-	fails(&w, 21002, ANSWER_REFUSED, ERROR_NOPERM);
-	answers(&w, 21001, "");
-	says(&w, "started by an unknown client: " HOST ":21002 refuses CLIENT LIST");
+	/* The initiator may be connected to the node that refused CLIENT LIST. */
+	w = standalone_failover_world(3);
+	fail_client_list(&w, 21002, ANSWER_REFUSED, ERROR_NOPERM);
+	reply_client_list(&w, 21001, "");
+	assert_initiator_text(&w,
+			      "started by an unknown client: " HOST ":21002 refuses CLIENT LIST");
 	world_end(&w);
 }
 
-/* Nobody but an operator promotes there: whoever it was has not made the master crash. */
-static void after_a_crash_of_a_plain_set(void **state)
+/* The client did not cause the crash, so the text is "promoted by" instead of "started by". */
+static void promoting_client_is_named_after_standalone_crash(void **state)
 {
 	struct world w = world_new();
 
@@ -361,41 +370,41 @@ static void after_a_crash_of_a_plain_set(void **state)
 	w.now += 5000;
 	info_master(&w, 21002, 20, "");
 	assert_int_equal(newest(&w)->cause, CAUSE_CRASH);
-	places_are(&w, 21002, 0);
-	answers(&w, 21002, LINE(ANNA, 1, "replicaof"));
-	says(&w, "promoted by " ANNA ", name anna, user ops");
+	assert_nodes_to_query(&w, 21002, 0);
+	reply_client_list(&w, 21002, LINE(ANNA, 1, "replicaof"));
+	assert_initiator_text(&w, "promoted by " ANNA ", name anna, user ops");
 	world_end(&w);
 }
 
-static void too_many_clients(void **state)
+static void node_with_too_many_clients_is_not_queried(void **state)
 {
-	struct world w = plain_set(STARTER_CLIENTS_MAX + 1);
+	struct world w = standalone_failover_world(STARTER_CLIENTS_MAX + 1);
 
 	(void)state;
-	places_are(&w, 21001, 0);
-	answers(&w, 21001, "");
-	says(&w, "started by an unknown client: " HOST ":21002 has too many");
+	assert_nodes_to_query(&w, 21001, 0);
+	reply_client_list(&w, 21001, "");
+	assert_initiator_text(&w, "started by an unknown client: " HOST ":21002 has too many");
 	world_end(&w);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(lists_of_servers),
-	    cmocka_unit_test(long_list),
-	    cmocka_unit_test(lines),
-	    cmocka_unit_test(other_redoubts),
-	    cmocka_unit_test(through_sentinel),
-	    cmocka_unit_test(is_gone),
-	    cmocka_unit_test(several),
-	    cmocka_unit_test(by_another_redoubt),
-	    cmocka_unit_test(may_not_ask),
-	    cmocka_unit_test(no_answer),
-	    cmocka_unit_test(after_a_crash),
-	    cmocka_unit_test(in_a_cluster),
-	    cmocka_unit_test(in_a_plain_set),
-	    cmocka_unit_test(too_many_clients),
-	    cmocka_unit_test(after_a_crash_of_a_plain_set),
+	    cmocka_unit_test(initiator_is_parsed_from_captured_client_lists),
+	    cmocka_unit_test(long_client_list_is_filtered_to_failover_commands),
+	    cmocka_unit_test(client_lines_are_validated_and_escaped),
+	    cmocka_unit_test(other_redoubt_is_recognized_by_client_name),
+	    cmocka_unit_test(sentinel_failover_names_initiator_once),
+	    cmocka_unit_test(initiator_of_earlier_failover_is_ignored),
+	    cmocka_unit_test(earliest_of_several_clients_is_named),
+	    cmocka_unit_test(operator_of_other_redoubt_is_named),
+	    cmocka_unit_test(denied_client_list_leaves_initiator_unknown),
+	    cmocka_unit_test(initiator_search_times_out_without_reply),
+	    cmocka_unit_test(automatic_failover_has_no_initiator),
+	    cmocka_unit_test(cluster_initiator_is_found_on_promoted_node),
+	    cmocka_unit_test(standalone_initiator_is_searched_on_both_masters),
+	    cmocka_unit_test(node_with_too_many_clients_is_not_queried),
+	    cmocka_unit_test(promoting_client_is_named_after_standalone_crash),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
