@@ -1,5 +1,7 @@
-/* A script that makes the server answer BUSY: the refusal names the command that stops it, and FUNCTION STATS
- * the function. */
+/*
+ * Tracks a script that blocks a server. The BUSY error names the command that kills the script, and
+ * FUNCTION STATS names the function.
+ */
 #include "analysis/clients/client_checks.h"
 
 #include <string.h>
@@ -8,8 +10,8 @@
 #include "model/load/commandstats.h"
 #include "model/store.h"
 
-#define LIST_AGAIN_MS    60000
-#define SENDER_LISTED_MS 150000 /* before it began */
+#define LIST_INTERVAL_MS 60000
+#define LIST_MAX_AGE_MS  150000 /* maximum age of the client list when the script starts */
 
 enum problem_kind script_problem(const struct node *n)
 {
@@ -20,9 +22,9 @@ enum problem_kind script_problem(const struct node *n)
 	return s->is_unkillable ? PROBLEM_SCRIPT_UNKILLABLE : PROBLEM_SCRIPT_RUNS;
 }
 
-/* --- who sent it --------------------------------------------------------------------------------- */
+/* --- the script's sender ---------------------------------------------------------------------- */
 
-static bool sends_such_scripts(const struct clients *c, const struct application *a)
+static bool sends_same_script_kind(const struct clients *c, const struct application *a)
 {
 	size_t count;
 	const struct connection *listed = clients_connections(c, a, &count);
@@ -34,7 +36,7 @@ static bool sends_such_scripts(const struct clients *c, const struct application
 	return false;
 }
 
-/* The server lists no clients now. Those that sent scripts of that kind before are a hint, if they are few. */
+/* A blocked server refuses CLIENT LIST, so this guesses the senders from the previous list. */
 size_t script_senders(const struct node *n,
 		      const struct application *out[static SCRIPT_SENDERS_MAX])
 {
@@ -42,10 +44,10 @@ size_t script_senders(const struct node *n,
 	size_t count = 0;
 
 	if (!c || script_problem(n) == PROBLEM_BLOCKED ||
-	    n->info_at_ms - c->listed_ms > SENDER_LISTED_MS)
+	    n->info_at_ms - c->listed_ms > LIST_MAX_AGE_MS)
 		return 0;
 	for (size_t i = 0; i < c->application_count; i++) {
-		if (!sends_such_scripts(c, &c->applications[i]))
+		if (!sends_same_script_kind(c, &c->applications[i]))
 			continue;
 		if (count == SCRIPT_SENDERS_MAX)
 			return 0;
@@ -67,7 +69,7 @@ void script_senders_text(const struct node *n, char *out, size_t size)
 			    application_short_name(a[1]));
 }
 
-/* A server that runs scripts is listed ahead, while it still can be. */
+/* Lists the clients of a server that runs scripts in advance, before a script blocks it. */
 enum client_list_need client_list_need_for_scripts(const struct node *n)
 {
 	const struct clients *c = n->clients;
@@ -76,11 +78,13 @@ enum client_list_need client_list_need_for_scripts(const struct node *n)
 	    n->info.connected_clients > CLIENTS_LISTED_MAX ||
 	    n->info_at_ms - n->load->first_ms < LOAD_HELD_MS)
 		return NEEDS_NO_LIST;
-	return c->listed_ms == 0 || n->info_at_ms - c->listed_ms >= LIST_AGAIN_MS ? NEEDS_LIST_AGAIN
-										  : NEEDS_NO_LIST;
+	return c->listed_ms == 0 || n->info_at_ms - c->listed_ms >= LIST_INTERVAL_MS
+		   ? NEEDS_LIST_AGAIN
+		   : NEEDS_NO_LIST;
 }
 
-static void note_calls(const struct model *m, struct node *n, const struct commands_facts *f)
+static void record_script_calls(const struct model *m, struct node *n,
+				const struct commands_facts *f)
 {
 	int64_t calls = 0;
 
@@ -93,14 +97,14 @@ static void note_calls(const struct model *m, struct node *n, const struct comma
 	n->clients->scripts_grew_ms = m->now_ms;
 }
 
-/* --- what runs ----------------------------------------------------------------------------------- */
+/* --- the running script ----------------------------------------------------------------------- */
 
-static void note_busy(struct model *m, struct node *n, const char *words)
+static void record_busy_error(struct model *m, struct node *n, const char *error_text)
 {
 	struct script *s = &clients_obtain(n)->script;
-	enum script_kind kind = strstr(words, "FUNCTION KILL") ? SCRIPT_FUNCTION
-				: strstr(words, "SCRIPT KILL") ? SCRIPT_EVAL
-							       : SCRIPT_OTHER;
+	enum script_kind kind = strstr(error_text, "FUNCTION KILL") ? SCRIPT_FUNCTION
+				: strstr(error_text, "SCRIPT KILL") ? SCRIPT_EVAL
+								    : SCRIPT_OTHER;
 
 	if (s->kind == kind)
 		return;
@@ -120,9 +124,9 @@ void script_observe(struct model *m, const struct observation *obs, struct node 
 
 	if (obs->question == ASK_COMMANDS && obs->answer == ANSWER_OK &&
 	    model_node_count(m) <= LOAD_MANY_NODES)
-		note_calls(m, n, obs->u.commands);
+		record_script_calls(m, n, obs->u.commands);
 	if (obs->question == ASK_INFO && obs->error == ERROR_BUSY)
-		note_busy(m, n, obs->text ? obs->text : "");
+		record_busy_error(m, n, obs->text ? obs->text : "");
 	if (!node_script(n))
 		return;
 	s = &n->clients->script;

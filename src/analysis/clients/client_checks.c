@@ -7,21 +7,26 @@
 #include "model/hooks.h"
 #include "model/store.h"
 
-/* Buffers take this much of maxmemory where clients do not read their answers: the server throws keys away for them
- * (evict.c:getMaxmemoryState). */
+/*
+ * Client buffers are reported from this share of maxmemory, because the server evicts keys to make
+ * room for them (evict.c:getMaxmemoryState).
+ */
 #define BUFFERS_PERCENT 25
-/* A connection that reads its answers has less than this in its buffers. */
-#define BUFFERS_EACH  (64 << 10)
-#define BUFFERS_LEAST (4 << 20)
-/* Without maxmemory only the host's memory is at stake. */
+/* A client that reads its replies has smaller buffers than this. */
+#define BUFFER_PER_CLIENT (64 << 10)
+#define BUFFERS_MIN       (4 << 20)
+/* The minimum buffer size to report if maxmemory is not set, so that no keys are evicted. */
 #define BUFFERS_UNLIMITED (512 << 20)
-/* So much is told whatever its share, once it has stayed for longer than a large answer takes. */
-#define UNREAD_BYTES    100000000
-#define UNREAD_MS       2500
-#define UNREAD_FOUND_MS 800 /* at redoubt's start: --once has only two looks */
-#define USERS_LIST_MS   60000
+/*
+ * Buffers of this size are reported regardless of their share of memory, if they persist for longer
+ * than sending a large reply takes.
+ */
+#define UNREAD_BYTES         100000000
+#define UNREAD_MS            2500
+#define UNREAD_AT_STARTUP_MS 800 /* shorter, because --once polls only twice */
+#define USERS_LIST_MS        60000
 
-/* --- answers that nobody reads -------------------------------------------------------------------- */
+/* --- unread replies --------------------------------------------------------------------------- */
 
 static int64_t memory_of(const struct info_facts *f)
 {
@@ -31,18 +36,18 @@ static int64_t memory_of(const struct info_facts *f)
 static bool exceeds_usual(const struct info_facts *f)
 {
 	return memory_of(f) > 0 && f->client_buffers_bytes > 0 &&
-	       f->client_buffers_bytes / BUFFERS_EACH >= f->connected_clients;
+	       f->client_buffers_bytes / BUFFER_PER_CLIENT >= f->connected_clients;
 }
 
-static bool takes_a_share(const struct info_facts *f)
+static bool buffers_exceed_percent(const struct info_facts *f)
 {
 	return f->client_buffers_bytes >= memory_of(f) / 100 * BUFFERS_PERCENT &&
 	       f->client_buffers_bytes >=
-		   (f->maxmemory_bytes > 0 ? BUFFERS_LEAST : BUFFERS_UNLIMITED);
+		   (f->maxmemory_bytes > 0 ? BUFFERS_MIN : BUFFERS_UNLIMITED);
 }
 
-/* Valkey 9 counts an answer that only refers to a value, and takes no memory. */
-static bool takes_much(const struct node *n)
+/* used_memory must have grown too: Valkey 9 also counts zero-copy replies, which use no memory. */
+static bool buffers_exceed_bytes(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 
@@ -53,16 +58,17 @@ static bool takes_much(const struct node *n)
 
 static bool has_unread(const struct node *n)
 {
-	return exceeds_usual(&n->info) && (takes_a_share(&n->info) || takes_much(n));
+	return exceeds_usual(&n->info) &&
+	       (buffers_exceed_percent(&n->info) || buffers_exceed_bytes(n));
 }
 
-static bool unread_lasts(const struct node *n)
+static bool unread_persists(const struct node *n)
 {
 	int64_t since_ms = n->clients ? n->clients->unread.since_ms : 0;
 
 	return since_ms != 0 &&
 	       n->info_at_ms - since_ms >=
-		   (node_said_since(n, since_ms) != 0 ? UNREAD_MS : UNREAD_FOUND_MS);
+		   (node_said_since(n, since_ms) != 0 ? UNREAD_MS : UNREAD_AT_STARTUP_MS);
 }
 
 int node_buffers_percent(const struct node *n)
@@ -70,7 +76,7 @@ int node_buffers_percent(const struct node *n)
 	const struct info_facts *f = &n->info;
 	double percent;
 
-	if (!has_unread(n) || (!takes_a_share(f) && !unread_lasts(n)))
+	if (!has_unread(n) || (!buffers_exceed_percent(f) && !unread_persists(n)))
 		return 0;
 	percent = (double)f->client_buffers_bytes * 100 / (double)memory_of(f);
 	return percent >= 100 ? 100 : percent < 1 ? 1 : (int)percent;
@@ -81,7 +87,7 @@ bool client_checks_need_second_poll(const struct node *n)
 	return node_answers(n) && has_unread(n) && node_buffers_percent(n) == 0;
 }
 
-static void note_unread(struct model *m, struct node *n)
+static void update_unread(struct model *m, struct node *n)
 {
 	struct unread_answers *u = &n->clients->unread;
 
@@ -93,9 +99,9 @@ static void note_unread(struct model *m, struct node *n)
 		u->since_ms = m->now_ms;
 }
 
-/* --- users that a replica lacks --------------------------------------------------------------------- */
+/* --- users that a replica lacks --------------------------------------------------------------- */
 
-/* The master's list tells whether any client has such a user. */
+/* The master's CLIENT LIST shows whether any client uses an ACL user that a replica lacks. */
 enum client_list_need client_list_need_for_users(const struct model *m, const struct node *n)
 {
 	const struct clients *c = node_clients(n);
@@ -108,7 +114,7 @@ enum client_list_need client_list_need_for_users(const struct model *m, const st
 	return NEEDS_LIST_AGAIN;
 }
 
-/* --- all of them ---------------------------------------------------------------------------------- */
+/* --- entry points ----------------------------------------------------------------------------- */
 
 void client_checks_find_problems(const struct node *n, struct problems *list)
 {
@@ -129,16 +135,16 @@ void client_checks_find_problems(const struct node *n, struct problems *list)
 		    c->monitors.who.count;
 }
 
-static void note_info(struct model *m, struct node *n)
+static void handle_info(struct model *m, struct node *n)
 {
-	/* Another process has other clients. */
+	/* The server has restarted, so the stored client state is obsolete. */
 	if (n->clients && strcmp(n->clients->run_id, n->run_id) != 0 && n->clients->run_id[0]) {
 		clients_free(n->clients);
 		n->clients = NULL;
 	}
 	if (n->clients || has_unread(n)) {
 		memcpy(clients_obtain(n)->run_id, n->run_id, sizeof(n->run_id));
-		note_unread(m, n);
+		update_unread(m, n);
 	}
 	leak_observe_info(m, n);
 }
@@ -155,7 +161,7 @@ void client_checks_observe(struct model *m, const struct observation *obs)
 	if (!n || n->is_sentinel || n->leads_to != 0 || obs->answer > ANSWER_MALFORMED)
 		return;
 	if (q == ASK_INFO && obs->answer == ANSWER_OK && n->info_at_ms == m->now_ms)
-		note_info(m, n);
+		handle_info(m, n);
 	if (q == ASK_APPLICATIONS && !obs->arg && n->clients)
 		leak_observe_client_list(m, n);
 	monitors_observe(m, obs, n);

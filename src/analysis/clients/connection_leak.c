@@ -1,23 +1,29 @@
-/* An application that opens connections and never closes them. A pool that fills up looks the same for a while, so the slower
- * the growth, the longer it has to go on; and the list has to show that one application leaves them unused. */
+/*
+ * Detects an application that opens connections and never closes them. A filling pool looks the
+ * same at first, so slower growth must last longer, and CLIENT LIST must show that one application
+ * leaves its connections unused.
+ */
 #include "analysis/clients/client_checks.h"
 
 #include <string.h>
 
 #include "model/store.h"
 
-#define WATCHED_FROM      24 /* clients */
+#define CLIENTS_MIN       24 /* servers with fewer clients are not tracked */
 #define FULL_SOON_MINUTES 10
 #define FULL_MINUTES      90
-#define LONG_MS           60000  /* of growth */
-#define OVER_MS           60000  /* without growth, at least */
-#define BRIEF_OVER_MS     10000  /* the same after less than LONG_MS of it: that was a pool */
-#define SETTLE_MS         120000 /* after a failover everybody comes to the new master */
+#define LONG_GROWTH_MS    60000
+#define OVER_MS           60000  /* a leak ends after at least this long without growth */
+#define BRIEF_OVER_MS     10000  /* replaces OVER_MS after brief growth, which suggests a pool */
+#define SETTLE_MS         120000 /* growth is expected for this long after a role change */
 
-/* So many looks in a row each find more clients than the one before, and so many more in all. */
+/*
+ * Growth is steady if the client count rises in `steps` consecutive samples, taken step_ms apart,
+ * and by min_growth in total.
+ */
 static const struct {
-	int64_t step_ms, steps, more;
-} paces[LEAK_INTERVALS] = {{1750, 5, 20}, {15000, 4, 100}, {150000, 4, 100}};
+	int64_t step_ms, steps, min_growth;
+} intervals[LEAK_INTERVALS] = {{1750, 5, 20}, {15000, 4, 100}, {150000, 4, 100}};
 
 static int64_t clients_now(const struct node *n)
 {
@@ -31,7 +37,7 @@ static int64_t per_minute(const struct client_growth *g)
 	return g->at_ms > g->from_ms ? (g->clients - g->from) * 60000 / (g->at_ms - g->from_ms) : 0;
 }
 
-static void step(struct client_growth *g, int64_t clients, int64_t now_ms)
+static void add_sample(struct client_growth *g, int64_t clients, int64_t now_ms)
 {
 	if (g->at_ms == 0 || clients <= g->clients)
 		*g = (struct client_growth){.from = clients, .from_ms = now_ms};
@@ -43,30 +49,31 @@ static void step(struct client_growth *g, int64_t clients, int64_t now_ms)
 
 static bool fills_up(const struct node *n, const struct client_growth *g, int minutes)
 {
-	int64_t most = n->info.maxclients > 0 ? n->info.maxclients : 10000;
+	int64_t maxclients = n->info.maxclients > 0 ? n->info.maxclients : 10000;
 
-	return per_minute(g) * minutes >= most - g->clients;
+	return per_minute(g) * minutes >= maxclients - g->clients;
 }
 
-/* Some seconds of growth count only where the server would be full before long. */
-static bool is_steady(const struct node *n, size_t pace)
+/* At the shortest interval, growth counts only if it would reach maxclients within FULL_MINUTES. */
+static bool is_steady(const struct node *n, size_t interval)
 {
-	const struct client_growth *g = &n->clients->growth[pace];
+	const struct client_growth *g = &n->clients->growth[interval];
 
-	return g->steps >= paces[pace].steps && g->clients - g->from >= paces[pace].more &&
-	       (pace > 0 || fills_up(n, g, FULL_MINUTES));
+	return g->steps >= intervals[interval].steps &&
+	       g->clients - g->from >= intervals[interval].min_growth &&
+	       (interval > 0 || fills_up(n, g, FULL_MINUTES));
 }
 
-/* Returns the quickest pace at which the clients grow steadily; LEAK_INTERVALS: none. */
-static size_t steady_pace(const struct node *n)
+/* Returns the index of the shortest interval that shows steady growth; LEAK_INTERVALS: none. */
+static size_t steady_interval(const struct node *n)
 {
-	size_t pace = 0;
+	size_t interval = 0;
 
 	if (node_said_since(n, n->role_ms) != 0 && n->info_at_ms - n->role_ms < SETTLE_MS)
 		return LEAK_INTERVALS;
-	while (pace < LEAK_INTERVALS && !is_steady(n, pace))
-		pace++;
-	return pace;
+	while (interval < LEAK_INTERVALS && !is_steady(n, interval))
+		interval++;
+	return interval;
 }
 
 enum client_list_need client_list_need_for_growth(const struct node *n)
@@ -80,7 +87,7 @@ enum client_list_need client_list_need_for_growth(const struct node *n)
 	return c->leak.since_ms != 0 ? NEEDS_LIST_AGAIN : NEEDS_NO_LIST;
 }
 
-static void end(struct model *m, struct clients *c)
+static void end_leak(struct model *m, struct clients *c)
 {
 	c->leak = (struct leak){.since_ms = 0};
 	memset(c->growth, 0, sizeof(c->growth));
@@ -89,22 +96,22 @@ static void end(struct model *m, struct clients *c)
 
 static int64_t over_ms(const struct leak *l)
 {
-	if (l->pace == 0 && l->grew_ms - l->since_ms < LONG_MS)
+	if (l->pace == 0 && l->grew_ms - l->since_ms < LONG_GROWTH_MS)
 		return BRIEF_OVER_MS;
-	return 2 * paces[l->pace].step_ms > OVER_MS ? 2 * paces[l->pace].step_ms : OVER_MS;
+	return 2 * intervals[l->pace].step_ms > OVER_MS ? 2 * intervals[l->pace].step_ms : OVER_MS;
 }
 
-/* A leak that has filled the server cannot grow any more. */
-static void follow(struct model *m, struct node *n)
+/* Ends the leak if half of its connections are closed, or if growth stops well below maxclients. */
+static void check_leak_end(struct model *m, struct node *n)
 {
 	struct leak *l = &n->clients->leak;
-	int64_t clients = clients_now(n), most = n->info.maxclients;
+	int64_t clients = clients_now(n), maxclients = n->info.maxclients;
 
-	if (clients > l->most || (most > 0 && clients >= most - most / 10))
+	if (clients > l->most || (maxclients > 0 && clients >= maxclients - maxclients / 10))
 		l->grew_ms = m->now_ms;
 	l->most = clients > l->most ? clients : l->most;
 	if (clients <= (l->from + l->most) / 2 || m->now_ms - l->grew_ms >= over_ms(l))
-		end(m, n->clients);
+		end_leak(m, n->clients);
 }
 
 void leak_observe_info(struct model *m, struct node *n)
@@ -112,28 +119,28 @@ void leak_observe_info(struct model *m, struct node *n)
 	struct clients *c;
 	bool stepped[LEAK_INTERVALS + 1] = {false};
 
-	if (!n->clients && clients_now(n) < WATCHED_FROM)
+	if (!n->clients && clients_now(n) < CLIENTS_MIN)
 		return;
 	c = clients_obtain(n);
-	for (size_t pace = 0; pace < LEAK_INTERVALS; pace++) {
-		struct client_growth *g = &c->growth[pace];
+	for (size_t interval = 0; interval < LEAK_INTERVALS; interval++) {
+		struct client_growth *g = &c->growth[interval];
 
-		/* Growth is counted from the last look at which there was none. */
+		/* Growth is measured from the last poll that showed no growth. */
 		if (g->at_ms == 0 || (g->steps == 0 && clients_now(n) <= g->clients) ||
-		    m->now_ms - g->at_ms >= paces[pace].step_ms) {
-			step(g, clients_now(n), m->now_ms);
-			stepped[pace] = true;
+		    m->now_ms - g->at_ms >= intervals[interval].step_ms) {
+			add_sample(g, clients_now(n), m->now_ms);
+			stepped[interval] = true;
 		}
 	}
-	c->leak.is_due |= stepped[steady_pace(n)] && m->now_ms >= c->leak.cleared_until_ms;
+	c->leak.is_due |= stepped[steady_interval(n)] && m->now_ms >= c->leak.cleared_until_ms;
 	if (c->leak.since_ms != 0)
-		follow(m, n);
+		check_leak_end(m, n);
 	if (c->doubled[0] && m->now_ms > c->doubled_ms)
 		clients_log_doubled_event(m, n);
 }
 
-/* A pool opens a connection when all others are in use; a leak leaves all but its newest ones alone. */
-static bool uses_only_new_ones(const struct application *a, const struct client_growth *g)
+/* A pool grows when all its connections are busy; a leaking client uses only its newest ones. */
+static bool uses_only_newest_connections(const struct application *a, const struct client_growth *g)
 {
 	int64_t newest = per_minute(g) * (CLIENT_UNUSED_S + 1) / 60;
 
@@ -141,17 +148,20 @@ static bool uses_only_new_ones(const struct application *a, const struct client_
 	       a->youngest_s <= CLIENT_UNUSED_S;
 }
 
-static const struct application *leaking(const struct node *n, size_t pace)
+static const struct application *find_leaking_application(const struct node *n, size_t interval)
 {
-	const struct client_growth *g = &n->clients->growth[pace];
+	const struct client_growth *g = &n->clients->growth[interval];
 	const struct application *a = clients_largest(n->clients);
 
 	if (!a || a->count < (g->clients - g->from) * 3 / 4 || a->unused * 2 < a->count)
 		return NULL;
-	return pace > 0 || fills_up(n, g, FULL_SOON_MINUTES) || uses_only_new_ones(a, g) ? a : NULL;
+	return interval > 0 || fills_up(n, g, FULL_SOON_MINUTES) ||
+		       uses_only_newest_connections(a, g)
+		   ? a
+		   : NULL;
 }
 
-static void update(struct leak *l, const struct clients *c, int64_t rate)
+static void update_leak(struct leak *l, const struct clients *c, int64_t rate)
 {
 	const struct application *a = clients_largest(c);
 
@@ -163,25 +173,26 @@ static void update(struct leak *l, const struct clients *c, int64_t rate)
 void leak_observe_client_list(struct model *m, struct node *n)
 {
 	struct clients *c = n->clients;
-	size_t pace = steady_pace(n);
-	const struct client_growth *g = pace < LEAK_INTERVALS ? &c->growth[pace] : NULL;
-	const struct application *a = g && c->refused == ERROR_NONE ? leaking(n, pace) : NULL;
+	size_t interval = steady_interval(n);
+	const struct client_growth *g = interval < LEAK_INTERVALS ? &c->growth[interval] : NULL;
+	const struct application *a =
+	    g && c->refused == ERROR_NONE ? find_leaking_application(n, interval) : NULL;
 
 	if (c->doubled[0])
 		clients_log_doubled_event(m, n);
 	c->leak.is_due = false;
 	if (c->leak.since_ms != 0) {
-		update(&c->leak, c, g ? per_minute(g) : 0);
+		update_leak(&c->leak, c, g ? per_minute(g) : 0);
 	} else if (a) {
 		c->leak = (struct leak){.who = client_name_of(a),
 					.since_ms = g->from_ms,
 					.grew_ms = m->now_ms,
 					.from = g->from,
 					.most = g->clients,
-					.pace = (int64_t)pace,
+					.pace = (int64_t)interval,
 					.per_minute = per_minute(g)};
 		m->changed |= TOPIC_HEALTH;
 	} else if (g) {
-		c->leak.cleared_until_ms = m->now_ms + paces[1].step_ms;
+		c->leak.cleared_until_ms = m->now_ms + intervals[1].step_ms;
 	}
 }

@@ -1,5 +1,7 @@
-/* Clients that run MONITOR. commandstats count how often it was started; only the list of clients tells whether it still
- * runs. */
+/*
+ * Clients that run MONITOR. commandstats count how often it was started; only the list of clients
+ * tells whether it still runs.
+ */
 #include "analysis/clients/client_checks.h"
 
 #include "model/load/load.h"
@@ -24,8 +26,8 @@ enum client_list_need client_list_need_for_monitors(const struct node *n)
 								   : NEEDS_LIST_AGAIN;
 }
 
-/* A count that fell (CONFIG RESETSTAT) and is not 0 has grown since. */
-static void note_calls(struct node *n, int64_t calls)
+/* Any change to a nonzero count means a new MONITOR, even a decrease after CONFIG RESETSTAT. */
+static void record_monitor_calls(struct node *n, int64_t calls)
 {
 	struct monitors *o;
 
@@ -36,7 +38,7 @@ static void note_calls(struct node *n, int64_t calls)
 	o->calls = calls;
 }
 
-static void end(struct model *m, struct node *n)
+static void clear_monitors(struct model *m, struct node *n)
 {
 	if (n->clients->monitors.who.count == 0)
 		return;
@@ -44,8 +46,11 @@ static void end(struct model *m, struct node *n)
 	m->changed |= TOPIC_HEALTH;
 }
 
-/* The list does not tell since when a MONITOR runs. Of several applications none is named. */
-static void note_list(struct model *m, struct node *n, const struct applications_facts *f)
+/*
+ * CLIENT LIST has no start time for MONITOR, so the time of discovery is used. The client is named
+ * only if a single application runs MONITOR.
+ */
+static void handle_client_list(struct model *m, struct node *n, const struct applications_facts *f)
 {
 	struct monitors *o = &n->clients->monitors;
 	int64_t before = o->who.count, count = 0;
@@ -61,7 +66,7 @@ static void note_list(struct model *m, struct node *n, const struct applications
 	o->listed_ms = m->now_ms;
 	o->clients = n->info.connected_clients;
 	if (count == 0) {
-		end(m, n);
+		clear_monitors(m, n);
 		return;
 	}
 	o->who = applications == 1 ? client_name_of(f->applications) : (struct client_name){0};
@@ -74,14 +79,14 @@ static void note_list(struct model *m, struct node *n, const struct applications
 void monitors_observe(struct model *m, const struct observation *obs, struct node *n)
 {
 	if (obs->question == ASK_COMMANDS && obs->answer == ANSWER_OK)
-		note_calls(n, obs->u.commands->monitor_calls);
+		record_monitor_calls(n, obs->u.commands->monitor_calls);
 	if (obs->question != ASK_APPLICATIONS || !n->clients || obs->error == ERROR_BUSY)
 		return;
 	n->clients->monitors.is_due = false;
 	if (obs->answer == ANSWER_OK) {
-		note_list(m, n, obs->u.applications);
+		handle_client_list(m, n, obs->u.applications);
 		return;
 	}
 	n->clients->monitors.listed_ms = 0;
-	end(m, n);
+	clear_monitors(m, n);
 }

@@ -9,40 +9,53 @@
 #include "model/clients/clients.h"
 #include "model/store.h"
 
-/* A change of masters, or a slip at a prompt, gives a few errors within a moment. */
-#define LASTS_MS     900
-#define ERRORS_LEAST 3
-#define ERRORS_MANY  20
-/* A library loads its scripts, or asks for the slots, after its first such error. */
-#define MENDED_MS 4000
-/* Errors are over after three of their usual gaps, within these bounds. */
-#define OVER_LEAST_MS 2500
-#define OVER_MOST_MS  30000
-/* Errors of the first seconds that go on from before redoubt came count at once: --once has only two looks. */
-#define ARRIVAL_MS 3000
-/* A replica or Sentinel with an old password tries once a second, and gets up to four errors each time. */
-#define SHUT_OUT_PER_S 4
-/* Questions of redoubt that its user may not ask are counted too, but seldom. */
+/* Short bursts of errors, as from a failover or a mistyped command, are not reported. */
+#define MIN_DURATION_MS 900
+#define ERRORS_MIN      3
+#define ERRORS_MANY     20
+/* Time for a client library to reload its scripts or slot map after NOSCRIPT or MOVED. */
+#define LIBRARY_RECOVERY_MS 4000
+/* A series of errors ends after three times its average gap, within these bounds. */
+#define QUIET_MIN_MS 2500
+#define QUIET_MAX_MS 30000
+/*
+ * Errors that began before redoubt started, and recur within this time, are reported immediately,
+ * because --once polls only twice.
+ */
+#define STARTUP_MS 3000
+/*
+ * A replica or Sentinel with an old password tries once a second, and gets up to four errors each
+ * time.
+ */
+#define MEMBER_AUTH_ERRORS_PER_S 4
+/* redoubt's own optional commands cause about one NOPERM error in this many seconds. */
 #define OPTIONAL_EVERY_S 60
-/* How many other redoubts may start in a row, such as those of a script, without counting as a failing client. */
-#define OTHER_REDOUBTS_MOST 5
-/* A replica without masterauth gets up to so many errors on each connection (replication.c:syncWithMaster). */
-#define ERRORS_A_RETRY 7
-/* Libraries try so many optional commands on each new connection, and go on if a server does not know them. */
-#define GREETINGS_MOST 3
-/* Some applications live with ERR. It is told if it begins so soon after an outage, or is the answer to half of all commands, and if
- * the masters have not given it otherwise within the last hour. */
+/* This many other redoubt processes may start in a row before their NOPERM errors are reported. */
+#define OTHER_REDOUBTS_MAX 5
+/*
+ * A replica without masterauth gets up to this many errors per connection
+ * (replication.c:syncWithMaster).
+ */
+#define ERRORS_PER_RETRY 7
+/* Client libraries send up to this many optional commands on connect, and ignore their errors. */
+#define HANDSHAKE_ERRORS_MAX 3
+/*
+ * Some applications get ERR routinely. So ERR is reported only if it starts within AFTER_OUTAGE_MS
+ * of an outage or affects half of all commands, and the group had no routine errors within
+ * USUAL_MS.
+ */
 #define AFTER_OUTAGE_MS 900000
 #define USUAL_MS        3600000
 
 #define COUNTER(member) offsetof(struct info_facts, member)
 
 static const struct rule {
-	const char *verb, *whom; /* NULL: INFO does not count that fault */
+	const char *verb, *object; /* NULL: INFO does not count that fault */
 	size_t counter;
-	int64_t least_per_s; /* health checks and exporters get a few, and live with them */
-	int64_t many; /* after so many before redoubt came, one more is enough; 0: it never is */
-	int64_t grace_ms; /* libraries mend it by themselves within this time */
+	int64_t min_per_s; /* lower rates are ignored: health checks and exporters cause them */
+	/* If the counter is this high at startup, one new error is reported; 0: never. */
+	int64_t many;
+	int64_t grace_ms; /* client libraries recover by themselves within this time */
 	bool is_login;
 	bool is_traced; /* CLIENT LIST or ACL LOG names the client */
 } rules[FAULT_COUNT] = {
@@ -52,32 +65,33 @@ static const struct rule {
 			      COUNTER(errors_wrongpass), .many = ERRORS_MANY, .is_login = true,
 			      .is_traced = true},
     [FAULT_NO_PASSWORD] = {"refuses", "commands without a password (NOAUTH)",
-			   COUNTER(errors_noauth), .least_per_s = 2, .is_login = true},
+			   COUNTER(errors_noauth), .min_per_s = 2, .is_login = true},
     [FAULT_FORBIDDEN] = {"refuses", "commands without a permission (NOPERM)",
-			 COUNTER(errors_noperm), .least_per_s = 2, .is_traced = true},
+			 COUNTER(errors_noperm), .min_per_s = 2, .is_traced = true},
     [FAULT_TURNED_AWAY] = {"refuses", "connections", .counter = COUNTER(rejected_connections),
-			   .many = ERRORS_LEAST},
+			   .many = ERRORS_MIN},
     [FAULT_OUTPUT_LIMIT] = {"closes", "clients whose replies exceed client-output-buffer-limit",
-			    .counter = COUNTER(closed_for_output), .many = ERRORS_LEAST},
+			    .counter = COUNTER(closed_for_output), .many = ERRORS_MIN},
     [FAULT_QUERY_LIMIT] = {"closes", "clients whose commands exceed client-query-buffer-limit",
-			   .counter = COUNTER(closed_for_query), .many = ERRORS_LEAST},
+			   .counter = COUNTER(closed_for_query), .many = ERRORS_MIN},
     [FAULT_MEMORY_LIMIT] = {"closes", "clients to stay below maxmemory-clients",
-			    .counter = COUNTER(evicted_clients), .many = ERRORS_LEAST},
+			    .counter = COUNTER(evicted_clients), .many = ERRORS_MIN},
     [FAULT_UNKNOWN_SCRIPT] = {"refuses", "scripts that it does not have (NOSCRIPT)",
-			      COUNTER(errors_noscript), .least_per_s = 2, .grace_ms = MENDED_MS},
+			      COUNTER(errors_noscript), .min_per_s = 2,
+			      .grace_ms = LIBRARY_RECOVERY_MS},
     [FAULT_UNKNOWN_GROUP] = {"refuses", "reads of a consumer group that it does not have (NOGROUP)",
-			     COUNTER(errors_nogroup), .least_per_s = 1, .grace_ms = MENDED_MS / 2},
+			     COUNTER(errors_nogroup), .min_per_s = 1,
+			     .grace_ms = LIBRARY_RECOVERY_MS / 2},
     [FAULT_COMMAND_FAILS] = {"fails", "commands with an error (ERR)", COUNTER(errors_err),
-			     .least_per_s = 2, .grace_ms = MENDED_MS / 2},
+			     .min_per_s = 2, .grace_ms = LIBRARY_RECOVERY_MS / 2},
 };
 
 /* A cluster's replica redirects writes, and a Sentinel's INFO has no errorstats. */
 static const struct rule *rule_of(const struct info_facts *f, enum client_fault fault)
 {
 	static const struct rule redirected = {
-	    "redirects",           "commands to its master (MOVED)",
-	    COUNTER(errors_moved), .least_per_s = 2,
-	    .grace_ms = MENDED_MS, .is_traced = true};
+	    "redirects",    "commands to its master (MOVED)", COUNTER(errors_moved),
+	    .min_per_s = 2, .grace_ms = LIBRARY_RECOVERY_MS,  .is_traced = true};
 	static const struct rule at_sentinel = {
 	    "refuses", "logins with a wrong password (WRONGPASS)", COUNTER(denied_logins),
 	    .many = ERRORS_MANY, .is_login = true};
@@ -126,8 +140,8 @@ bool client_errors_need_second_poll(const struct node *n)
 		 (f->errors_readonly > 0 || f->errors_moved >= ERRORS_MANY)) ||
 		f->errors_noscript >= ERRORS_MANY || f->errors_nogroup >= ERRORS_MANY ||
 		counter_of(f, FAULT_WRONG_PASSWORD) > 0 || f->errors_noauth > 0 ||
-		f->rejected_connections >= ERRORS_LEAST || f->closed_for_output >= ERRORS_LEAST ||
-		f->closed_for_query >= ERRORS_LEAST || f->evicted_clients >= ERRORS_LEAST ||
+		f->rejected_connections >= ERRORS_MIN || f->closed_for_output >= ERRORS_MIN ||
+		f->closed_for_query >= ERRORS_MIN || f->evicted_clients >= ERRORS_MIN ||
 		(f->errors_noperm > 0 && f->errors_noperm > f->uptime_s / OPTIONAL_EVERY_S));
 }
 
@@ -156,25 +170,28 @@ bool node_is_writable_replica(const struct node *n)
 	       n->info.mode != MODE_CLUSTER;
 }
 
-/* Replicas are made writable on purpose for SINTERSTORE and its like. Scripts and transactions may only read. */
+/*
+ * Commands for temporary results, such as SINTERSTORE, are an intended use of writable replicas.
+ * Scripts and transactions are ignored because they might be read-only.
+ */
 bool client_writes_to_writable_replica(const struct node *n)
 {
-	static const char *const passed_over[] = {"sort", "del",  "unlink",  "expire", "pexpire",
-						  "exec", "eval", "evalsha", "fcall"};
+	static const char *const ignored[] = {"sort", "del",  "unlink",  "expire", "pexpire",
+					      "exec", "eval", "evalsha", "fcall"};
 	const struct culprit *c = culprit_of(n, FAULT_WRITES_TO_REPLICA);
 
 	if (!node_is_writable_replica(n) || !c || !c->addr[0] || strstr(c->command, "store"))
 		return false;
-	for (size_t i = 0; i < sizeof(passed_over) / sizeof(passed_over[0]); i++)
-		if (strcmp(c->command, passed_over[i]) == 0)
+	for (size_t i = 0; i < sizeof(ignored) / sizeof(ignored[0]); i++)
+		if (strcmp(c->command, ignored[i]) == 0)
 			return false;
 	return true;
 }
 
-/* --- counting ------------------------------------------------------------------------------------ */
+/* --- counting --------------------------------------------------------------------------------- */
 
-/* Counts the members of its set that may have an old password: their rows say so. */
-static int64_t members_shut_out(const struct model *m, const struct node *n)
+/* Counts the group's disconnected replicas and Sentinels, which may be using an old password. */
+static int64_t count_disconnected_members(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 	int64_t count = 0;
@@ -190,8 +207,11 @@ static int64_t members_shut_out(const struct model *m, const struct node *n)
 	return count;
 }
 
-/* True if some Sentinel does not get on with another one, maybe for its password. That is told as their fault. */
-static bool peers_are_shut_out(const struct model *m, const struct node *sentinel)
+/*
+ * True if another Sentinel flags this Sentinel as down or disconnected, perhaps because of a wrong
+ * password.
+ */
+static bool is_unreachable_for_a_peer(const struct model *m, const struct node *sentinel)
 {
 	const struct deployment *d = model_deployment(m, sentinel->deployment_id);
 	const struct group *g = d && d->group_count > 0 ? d->groups[0] : NULL;
@@ -226,40 +246,45 @@ static bool has_retrying_replica(const struct model *m, const struct node *n,
 	return unlinked > 0 && f->connected_slaves < replicas;
 }
 
-/* Sentinels without their channel or password do not find each other, and are told as that. A client whose login was
- * refused goes on without one. */
+/*
+ * True if the errors are routine, or follow from another problem: Sentinels that lack the password
+ * or access to the hello channel, or a client that gets NOAUTH after its login failed.
+ */
 static bool is_explained(const struct model *m, const struct node *n, enum client_fault fault)
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 	const struct error_run *logins = run_of(n, FAULT_WRONG_PASSWORD);
-	bool sentinels_apart = master && node_is_watched_master(m, master) &&
-			       g->views[0].facts.num_other_sentinels == 0 &&
-			       g->views[0].facts.quorum > 1;
+	bool sentinels_isolated = master && node_is_watched_master(m, master) &&
+				  g->views[0].facts.num_other_sentinels == 0 &&
+				  g->views[0].facts.quorum > 1;
 
 	if (fault == FAULT_COMMAND_FAILS)
 		return !g ||
 		       (g->usual_errors_ms != 0 && m->now_ms - g->usual_errors_ms <= USUAL_MS &&
 			!server_lacks_password(m, n));
 	if (n->is_sentinel)
-		return rule_of(&n->info, fault)->is_login && peers_are_shut_out(m, n);
+		return rule_of(&n->info, fault)->is_login && is_unreachable_for_a_peer(m, n);
 	if (fault == FAULT_FORBIDDEN)
-		return sentinels_apart;
-	if (rule_of(&n->info, fault)->is_login && sentinels_apart &&
+		return sentinels_isolated;
+	if (rule_of(&n->info, fault)->is_login && sentinels_isolated &&
 	    (g->views[0].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) != 0)
 		return true;
-	/* A single refused login is never told, so it must not hide the commands that follow it. */
+	/* A single failed login is never reported, so it must not hide later NOAUTH errors. */
 	return fault == FAULT_NO_PASSWORD && logins &&
-	       (logins->said || m->now_ms - logins->last_ms <= LASTS_MS ||
-		logins->count >= ERRORS_LEAST);
+	       (logins->said || m->now_ms - logins->last_ms <= MIN_DURATION_MS ||
+		logins->count >= ERRORS_MIN);
 }
 
-/* Another redoubt with the same user is refused the same optional commands as this one, once, when it starts. Only ACL LOG
- * could tell it from an application. One redoubt may start in each poll; an application's errors are more, or last longer. */
-static int64_t maybe_of_other_redoubts(const struct node *n, const struct error_run *r)
+/*
+ * Returns how many NOPERM errors other redoubt processes may have caused. At startup, each is
+ * denied the same optional commands as this process. Allows for one start per poll, unless ACL LOG
+ * has identified the client.
+ */
+static int64_t allowance_for_other_redoubts(const struct node *n, const struct error_run *r)
 {
 	const struct culprit *c = culprit_of(n, r->fault);
-	int64_t starts = r->looks < OTHER_REDOUBTS_MOST ? r->looks : OTHER_REDOUBTS_MOST;
+	int64_t starts = r->looks < OTHER_REDOUBTS_MAX ? r->looks : OTHER_REDOUBTS_MAX;
 
 	if (r->fault != FAULT_FORBIDDEN || (c && c->addr[0]))
 		return 0;
@@ -269,13 +294,15 @@ static int64_t maybe_of_other_redoubts(const struct node *n, const struct error_
 static bool is_problem(const struct model *m, const struct node *n, const struct error_run *r)
 {
 	const struct rule *rule = rule_of(&n->info, r->fault);
-	bool from_before = r->first_ms - n->joined_ms < ARRIVAL_MS &&
-			   counter_of(&n->info, r->fault) > r->count * (1 + rule->grace_ms / 1000);
-	/* A client that tries seldom has a single error between two looks. */
-	bool is_old = from_before && rule->many > 0 && counter_of(&n->info, r->fault) >= rule->many;
+	bool predates_start =
+	    r->first_ms - n->joined_ms < STARTUP_MS &&
+	    counter_of(&n->info, r->fault) > r->count * (1 + rule->grace_ms / 1000);
+	/* A client that rarely retries may cause only one error between two polls. */
+	bool is_old =
+	    predates_start && rule->many > 0 && counter_of(&n->info, r->fault) >= rule->many;
 
-	return (r->count >= ERRORS_LEAST + maybe_of_other_redoubts(n, r) || is_old) &&
-	       (from_before || r->last_ms - r->first_ms >= LASTS_MS + rule->grace_ms) &&
+	return (r->count >= ERRORS_MIN + allowance_for_other_redoubts(n, r) || is_old) &&
+	       (predates_start || r->last_ms - r->first_ms >= MIN_DURATION_MS + rule->grace_ms) &&
 	       !is_explained(m, n, r->fault);
 }
 
@@ -293,7 +320,7 @@ bool client_errors_await_culprit(const struct model *m, const struct node *n,
 	return r && !r->said && lacks_culprit(n, fault) && is_problem(m, n, r);
 }
 
-/* Libraries send their name first, and go on if that is forbidden. */
+/* Client libraries ignore a denied CLIENT SETNAME or CLIENT SETINFO. */
 static bool is_harmless(const struct culprit *c)
 {
 	return c && c->fault == FAULT_FORBIDDEN && strncmp(c->command, "client|set", 10) == 0;
@@ -327,7 +354,7 @@ void client_errors_log(struct model *m, struct node *n)
 	for (size_t i = 0; i < n->error_run_count; i++) {
 		struct error_run *r = &n->error_runs[i];
 		const struct culprit *c = culprit_of(n, r->fault);
-		char detail[200], who[120] = "";
+		char detail[200], client[120] = "";
 
 		if (r->said || lacks_culprit(n, r->fault) || is_harmless(c) || !is_problem(m, n, r))
 			continue;
@@ -336,9 +363,9 @@ void client_errors_log(struct model *m, struct node *n)
 		if (!has_events(n, r->fault))
 			continue;
 		if (c && c->addr[0])
-			culprit_text(c, who, sizeof(who));
+			culprit_text(c, client, sizeof(client));
 		text_format(detail, sizeof(detail), "%s %s%s%s", rule_of(&n->info, r->fault)->verb,
-			    rule_of(&n->info, r->fault)->whom, who[0] ? " of " : "", who);
+			    rule_of(&n->info, r->fault)->object, client[0] ? " of " : "", client);
 		model_node_event(m, EVENT_CLIENT_ERRORS, n, detail);
 	}
 }
@@ -347,9 +374,9 @@ static bool is_over(const struct node *n, const struct error_run *r, int64_t now
 {
 	int64_t quiet_ms = now_ms - r->last_ms;
 
-	if (quiet_ms <= OVER_LEAST_MS)
+	if (quiet_ms <= QUIET_MIN_MS)
 		return false;
-	if (quiet_ms > OVER_MOST_MS || rule_of(&n->info, r->fault)->least_per_s > 0)
+	if (quiet_ms > QUIET_MAX_MS || rule_of(&n->info, r->fault)->min_per_s > 0)
 		return true;
 	return r->looks > 1 ? quiet_ms > 3 * (r->last_ms - r->first_ms) / (r->looks - 1) : r->said;
 }
@@ -362,7 +389,7 @@ static void end_run(struct model *m, struct node *n, struct error_run *r)
 		m->changed |= TOPIC_HEALTH;
 	if (r->said && has_events(n, r->fault)) {
 		text_format(detail, sizeof(detail), "%s no more %s: %s in %s",
-			    rule_of(&n->info, r->fault)->verb, rule_of(&n->info, r->fault)->whom,
+			    rule_of(&n->info, r->fault)->verb, rule_of(&n->info, r->fault)->object,
 			    units_count(r->count, count),
 			    units_age(r->last_ms - r->begin_ms, took));
 		model_node_event(m, EVENT_CLIENT_ERRORS_OVER, n, detail);
@@ -384,18 +411,18 @@ static struct error_run *begin_run(struct node *n, enum client_fault fault, int6
 	return &n->error_runs[n->error_run_count++];
 }
 
-static void note_errors(struct model *m, struct node *n, enum client_fault fault, int64_t more)
+static void record_errors(struct model *m, struct node *n, enum client_fault fault, int64_t added)
 {
 	struct error_run *r = run_of(n, fault);
 
-	if (r && more <= 0 && is_over(n, r, m->now_ms))
+	if (r && added <= 0 && is_over(n, r, m->now_ms))
 		end_run(m, n, r);
-	if (more <= 0)
+	if (added <= 0)
 		return;
 	r = r ? r : begin_run(n, fault, m->now_ms);
 	r->last_ms = m->now_ms;
 	r->looks++;
-	r->count += more;
+	r->count += added;
 	bound_number(&r->count);
 	r->count = r->count > 0 ? r->count : 1;
 }
@@ -405,7 +432,10 @@ static int64_t growth(int64_t now, int64_t before)
 	return before >= 0 && now > before ? now - before : 0;
 }
 
-/* A replica sends PING before its password (replication.c:syncWithMaster), so each new link counts as NOAUTH. */
+/*
+ * A replica sends PING before its password (replication.c:syncWithMaster), so each new link counts
+ * as NOAUTH.
+ */
 static int64_t new_links(const struct info_facts *f, const struct info_facts *before)
 {
 	return growth(f->sync_full, before->sync_full) +
@@ -416,41 +446,45 @@ static int64_t retry_errors(const struct info_facts *f, const struct info_facts 
 {
 	if (f->connections_received == FACT_UNKNOWN)
 		return growth(f->errors_noauth, before->errors_noauth);
-	return ERRORS_A_RETRY * (1 + growth(f->connections_received, before->connections_received));
+	return ERRORS_PER_RETRY *
+	       (1 + growth(f->connections_received, before->connections_received));
 }
 
-/* Counts the errors since the last INFO that need not be those of a failing client. */
-static int64_t not_of_clients(const struct model *m, const struct node *n,
-			      const struct info_facts *f, enum client_fault fault)
+/* Estimates how many errors since the last INFO have another source than a failing client. */
+static int64_t non_client_errors(const struct model *m, const struct node *n,
+				 const struct info_facts *f, enum client_fault fault)
 {
 	const struct group *g = model_group(m, n->group_id);
 	int64_t count = 0;
 
 	if (fault == FAULT_FORBIDDEN)
 		return n->denials.own_forbidden;
-	/* redis-cli -c is redirected on each new connection, and follows. */
+	/* redis-cli -c gets one MOVED per connection, and follows the redirect. */
 	if (fault == FAULT_WRITES_TO_REPLICA && f->mode == MODE_CLUSTER)
 		return growth(f->connections_received, n->info.connections_received);
-	/* While no client gets a write through, its greeting may be what fails. */
+	/* While writes have not resumed after an outage, handshake errors may be the reason. */
 	if (fault == FAULT_COMMAND_FAILS)
 		return g && g->comeback.awaits_write
 			   ? 0
-			   : GREETINGS_MOST *
+			   : HANDSHAKE_ERRORS_MAX *
 				 growth(f->connections_received, n->info.connections_received);
 	if (fault == FAULT_OUTPUT_LIMIT)
-		return new_links(f, &n->info) + members_shut_out(m, n) +
+		return new_links(f, &n->info) + count_disconnected_members(m, n) +
 		       growth(n->info.connected_slaves, f->connected_slaves);
 	if (fault == FAULT_NO_PASSWORD)
 		count = has_retrying_replica(m, n, f) ? retry_errors(f, &n->info)
 						      : new_links(f, &n->info);
 	if (rule_of(&n->info, fault)->is_login)
-		count += SHUT_OUT_PER_S * members_shut_out(m, n) *
+		count += MEMBER_AUTH_ERRORS_PER_S * count_disconnected_members(m, n) *
 			 (1 + (m->now_ms - n->info_at_ms) / 1000);
 	return count;
 }
 
-/* A full data node is told as that; a master's READONLY is of scripts that may not write. */
-static bool is_another_matter(const struct info_facts *f, enum client_fault fault)
+/*
+ * A data node at maxclients is reported separately. READONLY counts only on replicas (on a master
+ * it comes from read-only scripts), and ERR only on masters.
+ */
+static bool has_other_cause(const struct info_facts *f, enum client_fault fault)
 {
 	return (fault == FAULT_TURNED_AWAY && f->mode != MODE_SENTINEL &&
 		clients_near_maxclients(f)) ||
@@ -461,19 +495,19 @@ static bool is_another_matter(const struct info_facts *f, enum client_fault faul
 static int64_t new_errors(const struct model *m, const struct node *n, const struct info_facts *f,
 			  enum client_fault fault)
 {
-	int64_t least_per_s = rule_of(&n->info, fault)->least_per_s;
-	int64_t more = rule_of(&n->info, fault)->verb
-			   ? growth(counter_of(f, fault), counter_of(&n->info, fault))
-			   : 0;
+	int64_t min_per_s = rule_of(&n->info, fault)->min_per_s;
+	int64_t added = rule_of(&n->info, fault)->verb
+			    ? growth(counter_of(f, fault), counter_of(&n->info, fault))
+			    : 0;
 
-	if (more == 0 || is_another_matter(f, fault))
+	if (added == 0 || has_other_cause(f, fault))
 		return 0;
-	more -= not_of_clients(m, n, f, fault);
-	return more < least_per_s || more < least_per_s * (m->now_ms - n->info_at_ms) / 1000 ? 0
-											     : more;
+	added -= non_client_errors(m, n, f, fault);
+	return added < min_per_s || added < min_per_s * (m->now_ms - n->info_at_ms) / 1000 ? 0
+											   : added;
 }
 
-static void note_usual(struct model *m, const struct node *n, const struct info_facts *f)
+static void record_usual_errors(struct model *m, const struct node *n, const struct info_facts *f)
 {
 	const struct error_run *r = run_of(n, FAULT_COMMAND_FAILS);
 	struct group *g =
@@ -491,7 +525,7 @@ static void note_usual(struct model *m, const struct node *n, const struct info_
 void client_errors_update(struct model *m, struct node *n, const struct info_facts *f)
 {
 	for (enum client_fault fault = 0; n->info_at_ms != 0 && fault < FAULT_COUNT; fault++)
-		note_errors(m, n, fault, new_errors(m, n, f, fault));
-	note_usual(m, n, f);
+		record_errors(m, n, fault, new_errors(m, n, f, fault));
+	record_usual_errors(m, n, f);
 	n->denials.own_forbidden = 0;
 }

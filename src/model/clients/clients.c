@@ -9,9 +9,9 @@
 #include "model/series.h"
 #include "model/store.h"
 
-#define PAUSE_MS_PER_CLIENT 20 /* a line takes 4 us of CPU, and up to 17 us on a busy host */
-#define PAUSE_MOST_MS       240000
-#define LIST_KEPT_MS        300000
+#define PAUSE_MS_PER_CLIENT 20 /* listing one client takes 4 us of CPU, or 17 us on a busy host */
+#define PAUSE_MAX_MS        240000
+#define LIST_TTL_MS         300000
 #define MEMORY_CELLS        (30000 / SERIES_STEP_MS)
 #define BUFFERS_SMALL_BYTES 10000000
 
@@ -20,8 +20,8 @@ const struct clients *node_clients(const struct node *n)
 	return n->clients && n->clients->listed_ms != 0 ? n->clients : NULL;
 }
 
-/* Returns the mean time of a list, by the server's clock; 0: not known. */
-static int64_t list_us(const struct load *l)
+/* Returns the mean duration of CLIENT LIST from commandstats; 0: unknown. */
+static int64_t mean_list_us(const struct load *l)
 {
 	for (size_t i = 0; l && i < l->command_count; i++)
 		if (l->commands[i].calls > 0 && strcmp(l->commands[i].name, "CLIENT LIST") == 0)
@@ -29,16 +29,19 @@ static int64_t list_us(const struct load *l)
 	return 0;
 }
 
-/* The pause pays for the last list. The average may be of times with more clients, so it only counts up to a limit. */
+/*
+ * The pause is proportional to the cost of CLIENT LIST. The measured average may date from a time
+ * with more clients, so it can at most triple the pause.
+ */
 int64_t clients_list_pause_ms(const struct node *n)
 {
-	int64_t count = load_clamp(n->info.connected_clients), least_ms, ms = list_us(n->load);
+	int64_t count = load_clamp(n->info.connected_clients), min_ms, ms = mean_list_us(n->load);
 
 	if (node_clients(n) && n->clients->total < count)
 		count = n->clients->total;
-	least_ms = PAUSE_MS_PER_CLIENT * count;
-	ms = ms < least_ms ? least_ms : ms < 3 * least_ms ? ms : 3 * least_ms;
-	return ms < PAUSE_MOST_MS ? ms : PAUSE_MOST_MS;
+	min_ms = PAUSE_MS_PER_CLIENT * count;
+	ms = ms < min_ms ? min_ms : ms < 3 * min_ms ? ms : 3 * min_ms;
+	return ms < PAUSE_MAX_MS ? ms : PAUSE_MAX_MS;
 }
 
 enum clients_state clients_state(const struct node *n)
@@ -55,7 +58,7 @@ enum clients_state clients_state(const struct node *n)
 
 const char *clients_why_unknown(enum clients_state state)
 {
-	static const char *const words[] = {
+	static const char *const reasons[] = {
 	    [CLIENTS_LISTED] = "",
 	    [CLIENTS_NOT_REQUESTED] = "not requested yet",
 	    [CLIENTS_MANY] = "over 2,000 clients: listed only on request",
@@ -63,7 +66,7 @@ const char *clients_why_unknown(enum clients_state state)
 	    [CLIENTS_REFUSED] = "the server refuses CLIENT LIST",
 	};
 
-	return words[state];
+	return reasons[state];
 }
 
 const struct connection *clients_connections(const struct clients *c, const struct application *a,
@@ -107,12 +110,12 @@ const struct application *clients_largest(const struct clients *c)
 
 struct client_name client_name_of(const struct application *a)
 {
-	struct client_name who = {.count = a->count};
+	struct client_name client = {.count = a->count};
 
-	memcpy(who.name, a->name, sizeof(who.name));
-	memcpy(who.host, a->host, sizeof(who.host));
-	memcpy(who.user, a->user, sizeof(who.user));
-	return who;
+	memcpy(client.name, a->name, sizeof(client.name));
+	memcpy(client.host, a->host, sizeof(client.host));
+	memcpy(client.user, a->user, sizeof(client.user));
+	return client;
 }
 
 void client_text(const char *name, const char *user, const char *host, char *out, size_t size)
@@ -173,7 +176,7 @@ static void *copy_of(const void *items, size_t bytes)
 	return bytes > 0 ? memcpy(mem_alloc(bytes), items, bytes) : NULL;
 }
 
-static void take_list(struct clients *c, const struct applications_facts *f, int64_t now_ms)
+static void store_list(struct clients *c, const struct applications_facts *f, int64_t now_ms)
 {
 	drop_list(c);
 	c->listed_ms = now_ms;
@@ -184,7 +187,7 @@ static void take_list(struct clients *c, const struct applications_facts *f, int
 	c->connections = copy_of(f->connections, f->connection_count * sizeof(*c->connections));
 }
 
-/* The list from before a script began tells who may have sent it, so BUSY does not drop it. */
+/* A BUSY error keeps the previous client list, which shows who may have sent the script. */
 void apply_applications(struct model *m, const struct observation *obs, struct node *n)
 {
 	struct clients *c = clients_obtain(n);
@@ -192,14 +195,17 @@ void apply_applications(struct model *m, const struct observation *obs, struct n
 	c->answered_ms = m->now_ms;
 	c->refused = obs->answer == ANSWER_MALFORMED ? ERROR_OTHER : obs->error;
 	if (obs->answer == ANSWER_OK && !obs->arg)
-		take_list(c, obs->u.applications, m->now_ms);
+		store_list(c, obs->u.applications, m->now_ms);
 	else if (obs->answer != ANSWER_OK && obs->error != ERROR_BUSY)
 		drop_list(c);
 	m->changed |= TOPIC_VALUES;
 }
 
-/* A server counts its clients' buffers a moment after it has filled them, so the last INFO may not be the one from before. */
-static int64_t least_memory_lately(const struct node *n)
+/*
+ * Returns the lowest used_memory of the last 30 s. INFO reports buffer sizes with a delay, so the
+ * last used_memory may already include the grown buffers.
+ */
+static int64_t recent_min_memory(const struct node *n)
 {
 	float cells[MEMORY_CELLS], least = (float)n->info.used_memory_bytes;
 
@@ -216,7 +222,7 @@ void clients_record_memory(struct node *n, const struct info_facts *f)
 	if (n->info_at_ms == 0)
 		clients_obtain(n);
 	else if (n->info.client_buffers_bytes < BUFFERS_SMALL_BYTES)
-		clients_obtain(n)->unread.memory_before_bytes = least_memory_lately(n);
+		clients_obtain(n)->unread.memory_before_bytes = recent_min_memory(n);
 }
 
 void clients_defer_doubled_event(struct model *m, struct node *n, const char *detail)
@@ -231,13 +237,13 @@ void clients_log_doubled_event(struct model *m, struct node *n)
 {
 	struct clients *c = n->clients;
 	const struct application *a = c->listed_ms >= c->doubled_ms ? clients_largest(c) : NULL;
-	char detail[240], who[160];
+	char detail[240], client[160];
 
 	text_format(detail, sizeof(detail), "%s", c->doubled);
 	if (a) {
-		client_text(a->name, a->user, a->host, who, sizeof(who));
+		client_text(a->name, a->user, a->host, client, sizeof(client));
 		text_format(detail, sizeof(detail), "%s; %lld are of %s", c->doubled,
-			    (long long)a->count, who);
+			    (long long)a->count, client);
 	}
 	c->doubled[0] = '\0';
 	model_node_event(m, EVENT_CLIENTS_DOUBLED, n, detail);
@@ -245,6 +251,6 @@ void clients_log_doubled_event(struct model *m, struct node *n)
 
 void clients_expire(const struct model *m, struct node *n)
 {
-	if (n->clients->listed_ms != 0 && m->now_ms - n->clients->listed_ms > LIST_KEPT_MS)
+	if (n->clients->listed_ms != 0 && m->now_ms - n->clients->listed_ms > LIST_TTL_MS)
 		drop_list(n->clients);
 }

@@ -65,7 +65,7 @@ struct client_name {
 };
 
 struct monitors {
-	struct client_name who; /* the client that runs MONITOR; who.count is 0 if none does */
+	struct client_name who; /* the client that runs MONITOR; its count is 0 if none does */
 	int64_t since_ms;
 	int64_t calls; /* MONITOR calls since the server's start */
 	bool is_due;   /* MONITOR was called since the last CLIENT LIST, so a new list is needed */

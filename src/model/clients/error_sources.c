@@ -35,7 +35,8 @@ bool client_list_is_long(const struct node *n)
 	return n->info.connected_clients > CLIENT_LIST_ENTRIES_MAX;
 }
 
-static const struct culprit *told_of(const struct observation *obs, enum client_fault fault)
+static const struct culprit *culprit_in_reply(const struct observation *obs,
+					      enum client_fault fault)
 {
 	for (size_t i = 0; obs->answer == ANSWER_OK && i < obs->u.culprits->count; i++)
 		if (obs->u.culprits->items[i].fault == fault)
@@ -43,19 +44,23 @@ static const struct culprit *told_of(const struct observation *obs, enum client_
 	return NULL;
 }
 
-/* An answer replaces what the same question told before. Errors whose client it does not name get an empty entry. */
+/*
+ * A reply replaces the earlier results of the same command. Growing errors for which it names no
+ * client get an empty entry.
+ */
 void apply_culprits(struct model *m, const struct observation *obs, struct node *n)
 {
 	struct culprit *all = mem_alloc(FAULT_COUNT * sizeof(*all));
 	size_t count = 0;
 
 	for (enum client_fault fault = 0; fault < FAULT_COUNT; fault++) {
-		bool is_asked = is_in_client_list(fault) == (obs->question == ASK_CULPRITS);
-		const struct culprit *c = is_asked ? told_of(obs, fault) : culprit_of(n, fault);
+		bool is_covered = is_in_client_list(fault) == (obs->question == ASK_CULPRITS);
+		const struct culprit *c =
+		    is_covered ? culprit_in_reply(obs, fault) : culprit_of(n, fault);
 
 		if (c)
 			all[count++] = *c;
-		else if (is_asked && client_errors_are_growing(n, fault))
+		else if (is_covered && client_errors_are_growing(n, fault))
 			all[count++].fault = fault;
 	}
 	if (obs->question == ASK_CULPRITS)

@@ -9,7 +9,7 @@
 	"id=7 addr=" addr " laddr=127.0.0.1:21002 fd=9 name=" name " age=50 idle=" idle            \
 	" flags=" flags " db=0 omem=" omem " events=r cmd=" command " user=default\n"
 
-static void counts(struct world *w, int port, const char *error, int count)
+static void report_error_count(struct world *w, int port, const char *error, int count)
 {
 	char lines[100];
 
@@ -20,7 +20,7 @@ static void counts(struct world *w, int port, const char *error, int count)
 		replica_adds(w, lines);
 }
 
-/* Redoubt has watched for a while, and then sees so many errors in each of three seconds. */
+/* Returns a world past startup whose server counted `each` errors per second for three seconds. */
 static struct world with_errors(int port, const char *error, int each)
 {
 	struct world w = listed_world();
@@ -28,12 +28,12 @@ static struct world with_errors(int port, const char *error, int each)
 	tick(&w, 5000);
 	for (int second = 0; second <= 3; second++) {
 		tick(&w, 1000);
-		counts(&w, port, error, second * each);
+		report_error_count(&w, port, error, second * each);
 	}
 	return w;
 }
 
-static void answer(struct world *w, int port, enum question q, struct buf *lines)
+static void apply_reply(struct world *w, int port, enum question q, struct buf *lines)
 {
 	const struct reply reply = {.type = REPLY_STRING, .str = buf_str(lines), .len = lines->len};
 	struct observation o = observe(w, q, id_at(w, port));
@@ -45,8 +45,8 @@ static void answer(struct world *w, int port, enum question q, struct buf *lines
 	buf_free(lines);
 }
 
-/* Our user may not ask that. */
-static void refuses(struct world *w, int port, enum question q)
+/* Replies to request q with NOPERM. */
+static void deny_request(struct world *w, int port, enum question q)
 {
 	struct observation o = observe(w, q, id_at(w, port));
 
@@ -61,11 +61,11 @@ static void lists_clients(struct world *w, int port, const char *text)
 	struct buf lines = BUF_INIT;
 
 	culprits_extract_clients(&lines, text, strlen(text));
-	answer(w, port, ASK_CULPRITS, &lines);
+	apply_reply(w, port, ASK_CULPRITS, &lines);
 }
 
-/* Picks from an ACL LOG with one entry. */
-static struct buf picked_of(const char *reason, const char *object, const char *user)
+/* Builds an ACL LOG reply with one entry, and returns what redoubt extracts from it. */
+static struct buf extract_acl_entry(const char *reason, const char *object, const char *user)
 {
 	const char *const texts[] = {
 	    "reason",      reason,
@@ -88,20 +88,20 @@ static struct buf picked_of(const char *reason, const char *object, const char *
 	return lines;
 }
 
-static void logs(struct world *w, const char *reason, const char *object, const char *user)
+static void reply_acl_log(struct world *w, const char *reason, const char *object, const char *user)
 {
-	struct buf lines = picked_of(reason, object, user);
+	struct buf lines = extract_acl_entry(reason, object, user);
 
-	answer(w, 21001, ASK_ACL_LOG, &lines);
+	apply_reply(w, 21001, ASK_ACL_LOG, &lines);
 }
 
-static void a_client_writes_to_a_replica(void **state)
+static void writes_to_replica_are_reported_with_client(void **state)
 {
 	struct world w = with_errors(21002, "READONLY", 10);
 
 	(void)state;
 	assert_true(client_errors_await_culprit(w.m, node_at(&w, 21002), FAULT_WRITES_TO_REPLICA));
-	refuses(&w, 21002, ASK_CULPRITS);
+	deny_request(&w, 21002, ASK_CULPRITS);
 	assert_told(&w, "replica 21002 refused 30 writes in 3 s: a client treats it as the master",
 		    "send it to 21001");
 	assert_string_equal(line_of(&w).outage, "");
@@ -113,19 +113,19 @@ static void a_client_writes_to_a_replica(void **state)
 	assert_string_equal(line_of(&w).todo, "send billing at 10.0.0.7 to 21001");
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 1);
 	tick(&w, 4000);
-	counts(&w, 21002, "READONLY", 30);
+	report_error_count(&w, 21002, "READONLY", 30);
 	assert_fine(&w);
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS_OVER), 1);
 	world_end(&w);
 }
 
-static void a_promotion_ends_those_errors(void **state)
+static void promotion_clears_readonly_problem(void **state)
 {
 	struct world w = with_errors(21002, "READONLY", 10);
 	struct problems list = {0};
 
 	(void)state;
-	refuses(&w, 21002, ASK_CULPRITS);
+	deny_request(&w, 21002, ASK_CULPRITS);
 	info_master(&w, 21002, 5000, "");
 	problems_of_node(w.m, node_at(&w, 21002), w.now, &list);
 	for (size_t i = 0; i < list.count; i++)
@@ -134,7 +134,7 @@ static void a_promotion_ends_those_errors(void **state)
 	world_end(&w);
 }
 
-static void a_replica_takes_a_clients_writes(void **state)
+static void writes_to_writable_replica_are_reported(void **state)
 {
 	struct world w = listed_world();
 
@@ -153,57 +153,57 @@ static void a_replica_takes_a_clients_writes(void **state)
 	world_end(&w);
 }
 
-static void one_burst_is_no_problem(void **state)
+static void single_error_burst_is_not_reported(void **state)
 {
 	struct world w = with_errors(21002, "READONLY", 0);
 
 	(void)state;
 	for (int second = 0; second < 40; second++) {
 		tick(&w, 1000);
-		counts(&w, 21002, "READONLY", 500);
-		refuses(&w, 21002, ASK_CULPRITS);
+		report_error_count(&w, 21002, "READONLY", 500);
+		deny_request(&w, 21002, ASK_CULPRITS);
 		assert_fine(&w);
 	}
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS_OVER), 0);
 	world_end(&w);
 }
 
-static void a_client_that_tries_seldom_is_one_problem(void **state)
+static void infrequent_login_failures_log_one_event(void **state)
 {
 	struct world w = with_errors(21001, "WRONGPASS", 0);
 
 	(void)state;
 	for (int second = 1; second <= 100; second++) {
 		tick(&w, 1000);
-		counts(&w, 21001, "WRONGPASS", second / 10);
+		report_error_count(&w, 21001, "WRONGPASS", second / 10);
 		if (client_errors_await_culprit(w.m, node_at(&w, 21001), FAULT_WRONG_PASSWORD))
-			refuses(&w, 21001, ASK_ACL_LOG);
+			deny_request(&w, 21001, ASK_ACL_LOG);
 	}
 	assert_has(line_of(&w).text, "has a wrong password");
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 1);
 	world_end(&w);
 }
 
-static void two_looks_are_enough_at_the_start(void **state)
+static void errors_at_startup_are_reported_after_two_polls(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
 	assert_false(client_errors_need_second_poll(node_at(&w, 21001)));
-	counts(&w, 21001, "WRONGPASS", 500);
+	report_error_count(&w, 21001, "WRONGPASS", 500);
 	assert_true(client_errors_need_second_poll(node_at(&w, 21001)));
 	assert_fine(&w);
 	tick(&w, 900);
-	counts(&w, 21001, "WRONGPASS", 509);
-	refuses(&w, 21001, ASK_ACL_LOG);
+	report_error_count(&w, 21001, "WRONGPASS", 509);
+	deny_request(&w, 21001, ASK_ACL_LOG);
 	assert_told(&w, "master 21001 refused 9 logins in 1 s: a client has a wrong password",
 		    "see ACL LOG there, which names the client");
-	logs(&w, "auth", "AUTH", "default");
+	reply_acl_log(&w, "auth", "AUTH", "default");
 	assert_string_equal(line_of(&w).todo, "correct the password of a client at 10.0.0.7");
 	world_end(&w);
 }
 
-static void health_checks_need_no_password(void **state)
+static void noauth_is_reported_only_above_health_check_rate(void **state)
 {
 	struct world w = with_errors(21001, "NOAUTH", 1);
 
@@ -215,7 +215,7 @@ static void health_checks_need_no_password(void **state)
 	world_end(&w);
 }
 
-static void replicas_that_link_anew_have_a_password(void **state)
+static void noauth_from_replica_reconnects_is_ignored(void **state)
 {
 	struct world w = with_errors(21001, "NOAUTH", 0);
 	char lines[100];
@@ -232,7 +232,7 @@ static void replicas_that_link_anew_have_a_password(void **state)
 	world_end(&w);
 }
 
-static void a_health_check_neither_hides_nor_prolongs(void **state)
+static void health_check_neither_hides_nor_prolongs_noauth_problem(void **state)
 {
 	struct world w = with_errors(21001, "NOAUTH", 0);
 	int count = 0;
@@ -243,7 +243,7 @@ static void a_health_check_neither_hides_nor_prolongs(void **state)
 
 		tick(&w, 1000);
 		count += fails ? 10 : 1;
-		counts(&w, 21001, "NOAUTH", count);
+		report_error_count(&w, 21001, "NOAUTH", count);
 		if (second == 902)
 			assert_has(line_of(&w).text, "a client has no password");
 		if (second == 900 || second == 914)
@@ -252,8 +252,7 @@ static void a_health_check_neither_hides_nor_prolongs(void **state)
 	world_end(&w);
 }
 
-/* What was counted there must go with the server that it led to. */
-static void an_address_with_errors_moves(void **state)
+static void errors_do_not_follow_moved_address_to_new_server(void **state)
 {
 	struct world w;
 	uint32_t vip = moving_world(&w);
@@ -272,8 +271,8 @@ static void an_address_with_errors_moves(void **state)
 	world_end(&w);
 }
 
-/* Its own row says what is wrong with it. */
-static void a_replica_without_the_password_is_no_client(void **state)
+/* The replica's broken link is reported separately. */
+static void replica_without_password_is_not_reported_as_client(void **state)
 {
 	struct world w = with_errors(21001, "NOAUTH", 0);
 
@@ -284,7 +283,7 @@ static void a_replica_without_the_password_is_no_client(void **state)
 		tick(&w, 1000);
 		if (second == 10)
 			replica_adds(&w, "");
-		counts(&w, 21001, "NOAUTH", 4 * second);
+		report_error_count(&w, 21001, "NOAUTH", 4 * second);
 	}
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
 	world_end(&w);
@@ -295,59 +294,59 @@ static void a_forbidden_command_is_named(void **state)
 	struct world w = with_errors(21001, "NOPERM", 10);
 
 	(void)state;
-	logs(&w, "command", "client|setinfo", "app");
+	reply_acl_log(&w, "command", "client|setinfo", "app");
 	assert_fine(&w);
-	logs(&w, "command", "lpush", "app");
+	reply_acl_log(&w, "command", "lpush", "app");
 	assert_has(line_of(&w).text, "app at 10.0.0.7 lacks a permission for lpush");
 	world_end(&w);
 }
 
-/* Two redoubts with one user start together, and each counts the optional commands of the other. */
-static void another_redoubt_is_no_failing_client(void **state)
+/* Two redoubt processes share an ACL user, so each sees the other's denied optional commands. */
+static void noperm_from_another_redoubt_is_ignored(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	counts(&w, 21001, "NOPERM", 1);
-	refuses(&w, 21001, ASK_CONFIG);
-	refuses(&w, 21001, ASK_COMMANDS);
-	refuses(&w, 21001, ASK_SLOW_LOG);
+	report_error_count(&w, 21001, "NOPERM", 1);
+	deny_request(&w, 21001, ASK_CONFIG);
+	deny_request(&w, 21001, ASK_COMMANDS);
+	deny_request(&w, 21001, ASK_SLOW_LOG);
 	tick(&w, 1000);
-	counts(&w, 21001, "NOPERM", 7);
-	refuses(&w, 21001, ASK_ACL_LOG);
+	report_error_count(&w, 21001, "NOPERM", 7);
+	deny_request(&w, 21001, ASK_ACL_LOG);
 	assert_fine(&w);
 	tick(&w, 1000);
-	counts(&w, 21001, "NOPERM", 17);
+	report_error_count(&w, 21001, "NOPERM", 17);
 	assert_has(line_of(&w).text, "lacks a permission");
 	world_end(&w);
 }
 
-static void redoubts_that_start_in_a_row_are_no_failing_client(void **state)
+static void noperm_from_five_redoubt_starts_is_ignored(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	counts(&w, 21001, "NOPERM", 1);
-	refuses(&w, 21001, ASK_CONFIG);
-	refuses(&w, 21001, ASK_COMMANDS);
-	refuses(&w, 21001, ASK_SLOW_LOG);
+	report_error_count(&w, 21001, "NOPERM", 1);
+	deny_request(&w, 21001, ASK_CONFIG);
+	deny_request(&w, 21001, ASK_COMMANDS);
+	deny_request(&w, 21001, ASK_SLOW_LOG);
 	for (int starts = 0; starts <= 10; starts++) {
 		tick(&w, 1000);
-		counts(&w, 21001, "NOPERM", 4 + 3 * starts + (starts > 1));
+		report_error_count(&w, 21001, "NOPERM", 4 + 3 * starts + (starts > 1));
 		if (starts == 1)
-			refuses(&w, 21001, ASK_ACL_LOG);
+			deny_request(&w, 21001, ASK_ACL_LOG);
 		if (starts <= 5)
 			assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
 	}
-	/* Errors that continue are those of an application. */
+	/* Errors that continue are attributed to an application. */
 	assert_has(line_of(&w).text, "lacks a permission");
 	world_end(&w);
 }
 
-static void keys_and_typed_names_stay_in_the_server(void **state)
+static void acl_log_extract_omits_keys_and_failed_user_names(void **state)
 {
-	struct buf of_key = picked_of("key", "session:secret", "app");
-	struct buf of_login = picked_of("auth", "AUTH", "secret");
+	struct buf of_key = extract_acl_entry("key", "session:secret", "app");
+	struct buf of_login = extract_acl_entry("auth", "AUTH", "secret");
 
 	(void)state;
 	assert_has(buf_str(&of_key), "user=app");
@@ -358,7 +357,7 @@ static void keys_and_typed_names_stay_in_the_server(void **state)
 	buf_free(&of_login);
 }
 
-static void a_forgotten_monitor_is_named(void **state)
+static void monitor_client_with_unread_replies_is_named(void **state)
 {
 	struct world w = listed_world();
 
@@ -391,28 +390,28 @@ static struct world lone_sentinel(uint32_t flags)
 	return w;
 }
 
-static void sentinels_without_their_channel(void **state)
+static void denied_hello_channel_gets_acl_advice(void **state)
 {
 	struct world w = lone_sentinel(0);
 
 	(void)state;
-	/* Those may be of anybody, long ago. */
-	counts(&w, 21001, "NOPERM", 10);
+	/* A counter that is not growing may be old, and is not blamed on the Sentinels. */
+	report_error_count(&w, 21001, "NOPERM", 10);
 	assert_has(line_of(&w).text, "the quorum is 2, but there is 1 Sentinel");
 	for (int second = 1; second <= 3; second++) {
 		tick(&w, 1000);
-		counts(&w, 21001, "NOPERM", 10 * second);
+		report_error_count(&w, 21001, "NOPERM", 10 * second);
 	}
 	assert_has(line_of(&w).todo, "If it is theirs: ACL SETUSER it &__sentinel__:hello");
 	assert_string_equal(line_of(&w).todo_brief, "check the ACL for &__sentinel__:hello");
-	logs(&w, "channel", SENTINEL_HELLO_CHANNEL, "sen");
+	reply_acl_log(&w, "channel", SENTINEL_HELLO_CHANNEL, "sen");
 	assert_string_equal(line_of(&w).todo,
 			    "ACL SETUSER sen &__sentinel__:hello at each data node");
 	world_end(&w);
 }
 
-/* Sentinels that are shut out do not find each other: more of them try than are known. */
-static void unknown_sentinels_are_no_clients(void **state)
+/* Sentinels that cannot log in do not discover each other, so unknown ones cause errors too. */
+static void auth_errors_of_undiscovered_sentinels_are_not_client_errors(void **state)
 {
 	static const char *const errors[] = {"NOAUTH", "WRONGPASS"};
 
@@ -421,18 +420,18 @@ static void unknown_sentinels_are_no_clients(void **state)
 		struct world w = lone_sentinel(SFLAG_S_DOWN | SFLAG_DISCONNECTED);
 
 		for (int second = 1; second <= 4; second++) {
-			counts(&w, 21001, errors[i], 30 * second);
+			report_error_count(&w, 21001, errors[i], 30 * second);
 			tick(&w, 1000);
 		}
-		logs(&w, "auth", "AUTH", "default");
+		reply_acl_log(&w, "auth", "AUTH", "default");
 		assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
 		assert_has(line_of(&w).text, "no automatic failover");
 		world_end(&w);
 	}
 }
 
-/* It has not heard of its peers, and calls the master down only after down-after. */
-static void a_sentinel_is_refused_from_its_start(void **state)
+/* The Sentinel knows no peers, and down-after has not expired yet. */
+static void wrong_sentinel_password_is_reported_before_sdown(void **state)
 {
 	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER);
 	struct world w = lone_sentinel(0);
@@ -447,8 +446,11 @@ static void a_sentinel_is_refused_from_its_start(void **state)
 	world_end(&w);
 }
 
-/* Each time that they connect anew they get more errors than are put down to them. */
-static void refused_sentinels_get_their_password_first(void **state)
+/*
+ * Reconnecting Sentinels can cause more errors than redoubt allows for, and then look like a
+ * client.
+ */
+static void sentinel_password_advice_outranks_client_advice(void **state)
 {
 	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER | SFLAG_S_DOWN);
 	struct world w = with_errors(21001, "NOAUTH", 100);
@@ -464,7 +466,7 @@ static void refused_sentinels_get_their_password_first(void **state)
 	world_end(&w);
 }
 
-static void sentinels_without_tls(void **state)
+static void disconnected_sentinel_gets_tls_advice(void **state)
 {
 	struct world w = lone_sentinel(SFLAG_S_DOWN | SFLAG_DISCONNECTED);
 
@@ -474,8 +476,8 @@ static void sentinels_without_tls(void **state)
 	world_end(&w);
 }
 
-/* The master closes each plain connection, which stands for a moment; and down-after may not be over yet. */
-static void a_sentinel_without_tls_is_between_two_tries(void **state)
+/* The master closes each non-TLS connection after a moment. down-after may not have expired yet. */
+static void sentinel_without_tls_is_reported_while_briefly_connected(void **state)
 {
 	for (int is_down = 0; is_down < 2; is_down++) {
 		struct sentinel_instance item =
@@ -495,28 +497,28 @@ static void a_sentinel_without_tls_is_between_two_tries(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_client_writes_to_a_replica),
-	    cmocka_unit_test(a_promotion_ends_those_errors),
-	    cmocka_unit_test(a_replica_takes_a_clients_writes),
-	    cmocka_unit_test(one_burst_is_no_problem),
-	    cmocka_unit_test(a_client_that_tries_seldom_is_one_problem),
-	    cmocka_unit_test(two_looks_are_enough_at_the_start),
-	    cmocka_unit_test(health_checks_need_no_password),
-	    cmocka_unit_test(replicas_that_link_anew_have_a_password),
-	    cmocka_unit_test(a_health_check_neither_hides_nor_prolongs),
-	    cmocka_unit_test(an_address_with_errors_moves),
-	    cmocka_unit_test(a_replica_without_the_password_is_no_client),
+	    cmocka_unit_test(writes_to_replica_are_reported_with_client),
+	    cmocka_unit_test(promotion_clears_readonly_problem),
+	    cmocka_unit_test(writes_to_writable_replica_are_reported),
+	    cmocka_unit_test(single_error_burst_is_not_reported),
+	    cmocka_unit_test(infrequent_login_failures_log_one_event),
+	    cmocka_unit_test(errors_at_startup_are_reported_after_two_polls),
+	    cmocka_unit_test(noauth_is_reported_only_above_health_check_rate),
+	    cmocka_unit_test(noauth_from_replica_reconnects_is_ignored),
+	    cmocka_unit_test(health_check_neither_hides_nor_prolongs_noauth_problem),
+	    cmocka_unit_test(errors_do_not_follow_moved_address_to_new_server),
+	    cmocka_unit_test(replica_without_password_is_not_reported_as_client),
 	    cmocka_unit_test(a_forbidden_command_is_named),
-	    cmocka_unit_test(another_redoubt_is_no_failing_client),
-	    cmocka_unit_test(redoubts_that_start_in_a_row_are_no_failing_client),
-	    cmocka_unit_test(keys_and_typed_names_stay_in_the_server),
-	    cmocka_unit_test(a_forgotten_monitor_is_named),
-	    cmocka_unit_test(sentinels_without_their_channel),
-	    cmocka_unit_test(unknown_sentinels_are_no_clients),
-	    cmocka_unit_test(a_sentinel_is_refused_from_its_start),
-	    cmocka_unit_test(refused_sentinels_get_their_password_first),
-	    cmocka_unit_test(sentinels_without_tls),
-	    cmocka_unit_test(a_sentinel_without_tls_is_between_two_tries),
+	    cmocka_unit_test(noperm_from_another_redoubt_is_ignored),
+	    cmocka_unit_test(noperm_from_five_redoubt_starts_is_ignored),
+	    cmocka_unit_test(acl_log_extract_omits_keys_and_failed_user_names),
+	    cmocka_unit_test(monitor_client_with_unread_replies_is_named),
+	    cmocka_unit_test(denied_hello_channel_gets_acl_advice),
+	    cmocka_unit_test(auth_errors_of_undiscovered_sentinels_are_not_client_errors),
+	    cmocka_unit_test(wrong_sentinel_password_is_reported_before_sdown),
+	    cmocka_unit_test(sentinel_password_advice_outranks_client_advice),
+	    cmocka_unit_test(disconnected_sentinel_gets_tls_advice),
+	    cmocka_unit_test(sentinel_without_tls_is_reported_while_briefly_connected),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

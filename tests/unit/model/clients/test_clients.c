@@ -45,7 +45,7 @@ static void clients_are_summed_up_by_application(void **state)
 	world_end(&w);
 }
 
-static void an_unknown_list_has_a_reason(void **state)
+static void missing_client_list_reports_reason(void **state)
 {
 	struct world w = listed_world();
 	struct buf list = BUF_INIT;
@@ -89,7 +89,7 @@ static void counts_monitors(struct world *w, const char *calls)
 	answers(w, 21001, ASK_COMMANDS, NULL, REPLY_STRING, text);
 }
 
-static void a_monitor_is_told_while_it_runs(void **state)
+static void monitor_is_reported_while_it_runs(void **state)
 {
 	struct world w = listed_world();
 	struct buf list = BUF_INIT;
@@ -114,7 +114,7 @@ static void a_monitor_is_told_while_it_runs(void **state)
 	world_end(&w);
 }
 
-static void has_memory(struct world *w, int seconds, int used_mb, int buffers_mb)
+static void report_memory(struct world *w, int seconds, int used_mb, int buffers_mb)
 {
 	char lines[100];
 
@@ -126,29 +126,31 @@ static void has_memory(struct world *w, int seconds, int used_mb, int buffers_mb
 	}
 }
 
-static void unread_answers_have_to_stay_and_take_memory(void **state)
+static void unread_replies_are_reported_only_if_they_persist_and_use_memory(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	has_memory(&w, 9, 4000, 0);
-	has_memory(&w, 9, 4000, 300);
+	report_memory(&w, 9, 4000, 0);
+	report_memory(&w, 9, 4000, 300);
 	assert_fine(&w);
-	has_memory(&w, 1, 4000, 0);
-	has_memory(&w, 1, 4300, 0); /* the server counts them late */
-	has_memory(&w, 2, 4300, 300);
+	report_memory(&w, 1, 4000, 0);
+	report_memory(&w, 1, 4300, 0); /* INFO reports the buffers one poll late */
+	report_memory(&w, 2, 4300, 300);
 	assert_fine(&w);
-	has_memory(&w, 3, 4300, 300);
+	report_memory(&w, 3, 4300, 300);
 	assert_has(line_of(&w).text, "6 % of its memory (300 MB) on replies that clients do not");
-	has_memory(&w, 1, 4000, 0);
+	report_memory(&w, 1, 4000, 0);
 	assert_fine(&w);
 	world_end(&w);
 }
 
-/* The master gets `each` more clients every so many seconds, and lists them when that is needed. Returns after how many seconds
- * a leak was told; 0: it was not. */
-static int grows(struct world *w, int *clients, int seconds, int each, int every_s,
-		 const char *more)
+/*
+ * Adds `each` clients every every_s seconds, and replies to CLIENT LIST when needed. Returns the
+ * seconds until a leak was reported; 0 if none was.
+ */
+static int grow_clients(struct world *w, int *clients, int seconds, int each, int every_s,
+			const char *more)
 {
 	for (int second = 1; second <= seconds; second++) {
 		struct buf list = BUF_INIT;
@@ -169,93 +171,95 @@ static int grows(struct world *w, int *clients, int seconds, int each, int every
 	return 0;
 }
 
-static int leak_is_told_after(int seconds, int each, int every_s, const char *more)
+static int seconds_until_leak(int seconds, int each, int every_s, const char *more)
 {
 	struct world w = listed_world();
 	int clients = 40, after;
 
-	grows(&w, &clients, 10, 0, 1, "");
-	after = grows(&w, &clients, seconds, each, every_s, more);
+	grow_clients(&w, &clients, 10, 0, 1, "");
+	after = grow_clients(&w, &clients, seconds, each, every_s, more);
 	world_end(&w);
 	return after;
 }
 
-static void the_slower_a_leak_the_later_it_is_told(void **state)
+static void slower_leak_is_reported_later(void **state)
 {
 	(void)state;
-	assert_in_range(leak_is_told_after(20, 47, 1, "idle=9"), 9, 12);
-	assert_in_range(leak_is_told_after(20, 3, 1, "idle=9 age=1"), 9, 12);
-	assert_in_range(leak_is_told_after(150, 1, 1, "idle=9"), 100, 120);
-	assert_in_range(leak_is_told_after(700, 1, 5, "idle=9"), 500, 610);
-	/* A pool that fills at once, one that is used, workers that wait, subscribers. */
-	assert_int_equal(leak_is_told_after(50, 200, 40, "idle=9"), 0);
-	assert_int_equal(leak_is_told_after(20, 47, 1, "idle=0"), 0);
-	assert_int_equal(leak_is_told_after(20, 47, 1, "idle=9 flags=b cmd=blpop"), 0);
-	assert_int_equal(leak_is_told_after(20, 47, 1, "idle=9 sub=1"), 0);
+	assert_in_range(seconds_until_leak(20, 47, 1, "idle=9"), 9, 12);
+	assert_in_range(seconds_until_leak(20, 3, 1, "idle=9 age=1"), 9, 12);
+	assert_in_range(seconds_until_leak(150, 1, 1, "idle=9"), 100, 120);
+	assert_in_range(seconds_until_leak(700, 1, 5, "idle=9"), 500, 610);
+	/*
+	 * Not leaks: a pool that fills at once, an active pool, blocked workers, and subscribers.
+	 */
+	assert_int_equal(seconds_until_leak(50, 200, 40, "idle=9"), 0);
+	assert_int_equal(seconds_until_leak(20, 47, 1, "idle=0"), 0);
+	assert_int_equal(seconds_until_leak(20, 47, 1, "idle=9 flags=b cmd=blpop"), 0);
+	assert_int_equal(seconds_until_leak(20, 47, 1, "idle=9 sub=1"), 0);
 }
 
-static void a_leak_is_named_until_it_is_closed(void **state)
+static void leak_is_reported_until_connections_close(void **state)
 {
 	struct world w = listed_world();
 	int clients = 40;
 
 	(void)state;
-	grows(&w, &clients, 10, 0, 1, "");
-	grows(&w, &clients, 20, 50, 1, "idle=9");
+	grow_clients(&w, &clients, 10, 0, 1, "");
+	grow_clients(&w, &clients, 20, 50, 1, "idle=9");
 	assert_has(line_of(&w).text, "cart-api at 10.0.0.7 has ");
 	assert_has(line_of(&w).text, "connections to 21001, 50 more each second");
 	assert_has(line_of(&w).todo, "restart cart-api");
 	for (int second = 0; second < 4; second++)
-		grows(&w, &clients, 1, 50, 1, "idle=9");
+		grow_clients(&w, &clients, 1, 50, 1, "idle=9");
 	assert_int_equal(events_of(&w, EVENT_PROBLEM), 1);
 	clients = 40;
-	grows(&w, &clients, 1, 0, 1, "");
+	grow_clients(&w, &clients, 1, 0, 1, "");
 	assert_fine(&w);
 	world_end(&w);
 }
 
-static void a_pool_that_has_filled_up_is_no_leak(void **state)
+static void leak_warning_clears_when_pool_stops_growing(void **state)
 {
 	struct world w = listed_world();
 	int clients = 40;
 
 	(void)state;
-	grows(&w, &clients, 10, 0, 1, "");
-	assert_int_not_equal(grows(&w, &clients, 20, 50, 1, "idle=9"), 0);
+	grow_clients(&w, &clients, 10, 0, 1, "");
+	assert_int_not_equal(grow_clients(&w, &clients, 20, 50, 1, "idle=9"), 0);
 	for (int second = 0; second < 11; second++)
-		grows(&w, &clients, 1, 0, 1, "");
+		grow_clients(&w, &clients, 1, 0, 1, "");
 	assert_fine(&w);
 	world_end(&w);
 }
 
-static void a_long_list_is_asked_for_rarely(void **state)
+static void long_client_list_is_polled_rarely(void **state)
 {
 	struct world w = listed_world();
 	int clients = 2000;
 
 	(void)state;
-	grows(&w, &clients, 1, 0, 1, "");
-	/* A busy host has taken 33 ms for such a list. */
+	grow_clients(&w, &clients, 1, 0, 1, "");
+	/* Listing 2,000 clients was measured at 33 ms on a busy host. */
 	assert_true(clients_list_pause_ms(master(&w)) >= 33000);
 	world_end(&w);
 }
 
-static void doubled_clients_get_a_name(void **state)
+static void clients_doubled_event_names_application(void **state)
 {
 	struct world w = listed_world();
 	const struct event *e = NULL;
 	int clients = 10;
 
 	(void)state;
-	grows(&w, &clients, 20, 0, 1, "");
+	grow_clients(&w, &clients, 20, 0, 1, "");
 	clients = 210;
-	grows(&w, &clients, 6, 0, 1, "idle=9");
+	grow_clients(&w, &clients, 6, 0, 1, "idle=9");
 	assert_int_equal(count_events(&w, EVENT_CLIENTS_DOUBLED, &e), 1);
 	assert_has(e ? e->detail : "", "; 210 are of cart-api at 10.0.0.7");
 	world_end(&w);
 }
 
-static void a_busy_server_tells_what_runs(void **state)
+static void busy_error_reports_script_and_likely_sender(void **state)
 {
 	struct world w = listed_world();
 	struct buf list = BUF_INIT;
@@ -283,13 +287,14 @@ static void a_busy_server_tells_what_runs(void **state)
 	world_end(&w);
 }
 
-/* --- actions ------------------------------------------------------------------------------------- */
+/* --- actions ---------------------------------------------------------------------------------- */
 
 static struct action *open_at(const struct world *w, const struct action_kind *kind,
-			      struct action_target aim)
+			      struct action_target selection)
 {
-	const struct action_context on = {
-	    .deployment_id = master(w)->deployment_id, .group_id = master(w)->group_id, .aim = aim};
+	const struct action_context on = {.deployment_id = master(w)->deployment_id,
+					  .group_id = master(w)->group_id,
+					  .aim = selection};
 
 	return action_open(kind, &on, w->m, NULL, w->now);
 }
@@ -303,7 +308,7 @@ static void sentinels_wait(struct world *w, int64_t for_ms)
 		listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, &item, 1);
 }
 
-static void a_script_is_not_stopped_under_a_failover(void **state)
+static void script_kill_is_blocked_when_failover_is_imminent(void **state)
 {
 	struct world w = listed_world();
 	struct action *a;
@@ -320,7 +325,7 @@ static void a_script_is_not_stopped_under_a_failover(void **state)
 	a->on.aim.cause = PROBLEM_SCRIPT_OVERTAKEN;
 	assert_ptr_equal(action_for_aim(w.m, &a->on), &action_stop_script);
 	action_free(a);
-	/* No failover has come of it. */
+	/* down-after has long expired without a failover. */
 	sentinels_wait(&w, 12000);
 	assert_todo(&w, "press a to stop it", "SCRIPT KILL");
 	for (int port = 26001; port <= 26003; port++) {
@@ -332,27 +337,28 @@ static void a_script_is_not_stopped_under_a_failover(void **state)
 	world_end(&w);
 }
 
-/* Its next inquiry begins with that word, and gets this answer. */
-static void tell(struct action *a, const struct world *w, const char *word, struct query_reply r)
+/* Asserts that the action's next query is `command`, and replies with r. */
+static void reply_to_query(struct action *a, const struct world *w, const char *command,
+			   struct query_reply r)
 {
 	struct action_query q;
 
 	assert_true(a->kind->inquire(a, w->m, w->now, &q));
-	assert_string_equal(q.words[0], word);
+	assert_string_equal(q.words[0], command);
 	r.len = r.bytes ? strlen(r.bytes) : 0;
 	a->kind->informed(a, w->m, &r, w->now);
 }
 
-static void tell_clients(struct action *a, const struct world *w, const char *name,
-			 const char *more)
+static void reply_client_list(struct action *a, const struct world *w, const char *name,
+			      const char *more)
 {
-	struct client_list_reply census;
+	struct client_list_reply clients;
 	struct buf list = BUF_INIT;
 
 	add_clients(&list, 7, 1, name, more);
-	client_list_parse_all(&census, buf_str(&list), list.len);
-	tell(a, w, "CLIENT", (struct query_reply){.clients = &census});
-	client_list_done(&census);
+	client_list_parse_all(&clients, buf_str(&list), list.len);
+	reply_to_query(a, w, "CLIENT", (struct query_reply){.clients = &clients});
+	client_list_done(&clients);
 	buf_free(&list);
 }
 
@@ -375,19 +381,19 @@ static void disconnect_checks_again_before_it_closes(void **state)
 		struct action_command command;
 		char info[80];
 
-		tell_clients(a, &w, "report", "");
+		reply_client_list(a, &w, "report", "");
 		assert_string_equal(a->sheet.command, "CLIENT KILL ID 7");
 		sent(a, &w);
 		assert_false(action_next(a, w.m, w.now, &command) || action_conflicts(a, &a->on));
-		tell_clients(a, &w, "report", cases[i].more);
+		reply_client_list(a, &w, "report", cases[i].more);
 		snprintf(info, sizeof(info), "# Server\r\nrun_id:%040d\r\n", cases[i].run);
 		if (!action_is_over(a))
-			tell(a, &w, "INFO", (struct query_reply){.bytes = info});
+			reply_to_query(a, &w, "INFO", (struct query_reply){.bytes = info});
 		assert_int_equal(action_next(a, w.m, w.now, &command), cases[i].closes);
 		if (cases[i].closes) {
 			action_replied(a, w.m, 0, ANSWER_OK, "1", w.now);
 			w.now += 10000;
-			tell_clients(a, &w, "report", "id=9 age=9");
+			reply_client_list(a, &w, "report", "id=9 age=9");
 		}
 		assert_has(a->outcome, cases[i].closes ? "but it is back" : "nothing was closed");
 		action_free(a);
@@ -395,7 +401,7 @@ static void disconnect_checks_again_before_it_closes(void **state)
 	world_end(&w);
 }
 
-static void only_a_name_leads_to_a_new_connection(void **state)
+static void disconnect_finds_reconnected_client_only_by_name(void **state)
 {
 	struct world w = listed_world();
 
@@ -406,7 +412,7 @@ static void only_a_name_leads_to_a_new_connection(void **state)
 		    open_at(&w, &action_disconnect,
 			    action_target_of_slow_call(1, false, "GET", name, "10.0.0.7:5"));
 
-		tell_clients(a, &w, name, "");
+		reply_client_list(a, &w, name, "");
 		assert_int_equal(a->sheet.state, is_named ? SHEET_CONFIRM : SHEET_BLOCKED);
 		assert_int_equal(has_line(a, "gone", "the same name"), is_named);
 		action_free(a);
@@ -427,7 +433,7 @@ static void members_are_never_disconnected(void **state)
 		    open_at(&w, &action_disconnect,
 			    action_target_of_slow_call(1, false, "GET", "", "10.0.0.7:7"));
 
-		tell_clients(a, &w, "", members[i]);
+		reply_client_list(a, &w, "", members[i]);
 		assert_int_equal(a->sheet.state, SHEET_BLOCKED);
 		assert_has(a->sheet.outcome, "never disconnected");
 		action_free(a);
@@ -435,7 +441,7 @@ static void members_are_never_disconnected(void **state)
 	world_end(&w);
 }
 
-static void an_error_that_quotes_a_key_stays_on_the_sheet(void **state)
+static void key_name_is_shown_in_dialog_but_not_in_outcome(void **state)
 {
 	struct world w = listed_world();
 	struct action *a =
@@ -444,18 +450,18 @@ static void an_error_that_quotes_a_key_stays_on_the_sheet(void **state)
 	(void)state;
 	assert_int_not_equal(a->target_ids[0], id_at(&w, 21001));
 	sent(a, &w);
-	tell(a, &w, "SLOWLOG", (struct query_reply){.bytes = "secret \"$(x)"});
-	tell(a, &w, "INFO", (struct query_reply){.bytes = ""});
-	tell(a, &w, "TYPE",
-	     (struct query_reply){.answer = ANSWER_REFUSED,
-				  .why = "ERR unknown command, with args: secret"});
+	reply_to_query(a, &w, "SLOWLOG", (struct query_reply){.bytes = "secret \"$(x)"});
+	reply_to_query(a, &w, "INFO", (struct query_reply){.bytes = ""});
+	reply_to_query(a, &w, "TYPE",
+		       (struct query_reply){.answer = ANSWER_REFUSED,
+					    .why = "ERR unknown command, with args: secret"});
 	assert_string_equal(a->outcome, "TYPE was refused");
 	assert_true(has_line(a, "to copy", "TYPE \"secret\\x20\\x22\\x24\\x28x\\x29\""));
 	action_free(a);
 	world_end(&w);
 }
 
-static void hot_keys_leave_another_session_alone(void **state)
+static void hotkeys_does_not_start_during_another_session(void **state)
 {
 	const struct hot_keys_facts none = {0}, other = {.has_session = true};
 	struct world w = listed_world();
@@ -465,9 +471,9 @@ static void hot_keys_leave_another_session_alone(void **state)
 	(void)state;
 	master_adds(&w, "redis_version:8.6.0\r\n");
 	a = open_at(&w, &action_hot_keys, (struct action_target){0});
-	tell(a, &w, "HOTKEYS", (struct query_reply){.hot_keys = &none});
+	reply_to_query(a, &w, "HOTKEYS", (struct query_reply){.hot_keys = &none});
 	sent(a, &w);
-	tell(a, &w, "HOTKEYS", (struct query_reply){.hot_keys = &other});
+	reply_to_query(a, &w, "HOTKEYS", (struct query_reply){.hot_keys = &other});
 	assert_has(a->outcome, "nothing was started");
 	assert_false(action_next(a, w.m, w.now, &command));
 	action_free(a);
@@ -478,21 +484,21 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(clients_are_summed_up_by_application),
-	    cmocka_unit_test(an_unknown_list_has_a_reason),
-	    cmocka_unit_test(a_monitor_is_told_while_it_runs),
-	    cmocka_unit_test(unread_answers_have_to_stay_and_take_memory),
-	    cmocka_unit_test(the_slower_a_leak_the_later_it_is_told),
-	    cmocka_unit_test(a_leak_is_named_until_it_is_closed),
-	    cmocka_unit_test(a_pool_that_has_filled_up_is_no_leak),
-	    cmocka_unit_test(a_long_list_is_asked_for_rarely),
-	    cmocka_unit_test(doubled_clients_get_a_name),
-	    cmocka_unit_test(a_busy_server_tells_what_runs),
-	    cmocka_unit_test(a_script_is_not_stopped_under_a_failover),
+	    cmocka_unit_test(missing_client_list_reports_reason),
+	    cmocka_unit_test(monitor_is_reported_while_it_runs),
+	    cmocka_unit_test(unread_replies_are_reported_only_if_they_persist_and_use_memory),
+	    cmocka_unit_test(slower_leak_is_reported_later),
+	    cmocka_unit_test(leak_is_reported_until_connections_close),
+	    cmocka_unit_test(leak_warning_clears_when_pool_stops_growing),
+	    cmocka_unit_test(long_client_list_is_polled_rarely),
+	    cmocka_unit_test(clients_doubled_event_names_application),
+	    cmocka_unit_test(busy_error_reports_script_and_likely_sender),
+	    cmocka_unit_test(script_kill_is_blocked_when_failover_is_imminent),
 	    cmocka_unit_test(disconnect_checks_again_before_it_closes),
-	    cmocka_unit_test(only_a_name_leads_to_a_new_connection),
+	    cmocka_unit_test(disconnect_finds_reconnected_client_only_by_name),
 	    cmocka_unit_test(members_are_never_disconnected),
-	    cmocka_unit_test(an_error_that_quotes_a_key_stays_on_the_sheet),
-	    cmocka_unit_test(hot_keys_leave_another_session_alone),
+	    cmocka_unit_test(key_name_is_shown_in_dialog_but_not_in_outcome),
+	    cmocka_unit_test(hotkeys_does_not_start_during_another_session),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,40 +1,43 @@
-/* Clients that a server or a Sentinel turns away or closes, while it serves redoubt and the others. */
+/*
+ * Tests reports of clients that a server or Sentinel rejects or disconnects while it serves others.
+ */
 #include "tests/unit/helpers/told.h"
 
 #include "model/clients/client_errors.h"
 
-/* A counter of the master grows by so many in each of three seconds. */
-static void grows(struct world *w, const char *counter, int each, const char *beside)
+/* Raises an INFO counter of the master by `each` in three polls, two seconds apart. */
+static void grow_counter(struct world *w, const char *counter, int each, const char *extra_info)
 {
 	char lines[200];
 
 	for (int second = 0; second <= 3; second++) {
 		tick(w, 2000);
-		snprintf(lines, sizeof(lines), "%s%s%d\r\n", beside, counter, second * each);
+		snprintf(lines, sizeof(lines), "%s%s%d\r\n", extra_info, counter, second * each);
 		master_adds(w, lines);
 	}
 }
 
-static void a_client_without_a_password_is_told_beside_such_a_replica(void **state)
+static void client_noauth_is_reported_despite_disconnected_replica(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			INFO_UNLINKED);
-	grows(&w, "# Errorstats\r\nerrorstat_NOAUTH:count=", 100,
-	      "total_connections_received:50\r\n");
+	grow_counter(&w, "# Errorstats\r\nerrorstat_NOAUTH:count=", 100,
+		     "total_connections_received:50\r\n");
 	assert_has(line_of(&w).text, "a client has no password");
 	world_end(&w);
 }
 
-static void connections_are_refused_below_maxclients(void **state)
+static void rejected_connections_are_reported_below_maxclients(void **state)
 {
 	struct world w = listed_world();
 	const struct event *refused;
 
 	(void)state;
-	grows(&w, "rejected_connections:", 10, "connected_clients:20\r\nmaxclients:1000\r\n");
+	grow_counter(&w, "rejected_connections:", 10,
+		     "connected_clients:20\r\nmaxclients:1000\r\n");
 	assert_told(&w, "master 21001 refused 30 connections in 6 s: maxclients was reached",
 		    "raise maxclients or close connections");
 	assert_string_equal(line_of(&w).outage, "");
@@ -43,7 +46,7 @@ static void connections_are_refused_below_maxclients(void **state)
 	world_end(&w);
 }
 
-static void protected_mode_refuses_connections(void **state)
+static void rejections_without_password_suggest_protected_mode(void **state)
 {
 	struct world w = listed_world();
 	struct observation open = observe(&w, ASK_LINK, id_at(&w, 21001));
@@ -54,14 +57,15 @@ static void protected_mode_refuses_connections(void **state)
 	open.u.link = &(struct link_facts){.state = LINK_UP, .open = true};
 	open.text = "";
 	apply(&w, &open);
-	grows(&w, "rejected_connections:", 10, "connected_clients:20\r\nmaxclients:1000\r\n");
+	grow_counter(&w, "rejected_connections:", 10,
+		     "connected_clients:20\r\nmaxclients:1000\r\n");
 	assert_has(line_of(&w).text, "protected mode likely keeps other hosts out");
 	assert_int_equal(count_events(&w, EVENT_CLIENTS_REFUSED, &refused), 1);
 	assert_has(refused->detail, "likely by protected mode");
 	world_end(&w);
 }
 
-static void clients_are_closed_at_a_limit(void **state)
+static void disconnections_are_reported_with_exceeded_limit(void **state)
 {
 	static const char *const limits[][2] = {
 	    {"client_output_buffer_limit_disconnections:", "client-output-buffer-limit"},
@@ -72,7 +76,7 @@ static void clients_are_closed_at_a_limit(void **state)
 	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
 		struct world w = listed_world();
 
-		grows(&w, limits[i][0], 2, "");
+		grow_counter(&w, limits[i][0], 2, "");
 		assert_has(line_of(&w).text, "master 21001 closed 6 connections in 6 s");
 		assert_has(line_of(&w).text, limits[i][1]);
 		assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 1);
@@ -80,7 +84,7 @@ static void clients_are_closed_at_a_limit(void **state)
 	}
 }
 
-static void one_more_closed_client_is_enough_at_the_start(void **state)
+static void one_new_client_eviction_is_reported_at_startup(void **state)
 {
 	struct world w = listed_world();
 
@@ -93,19 +97,19 @@ static void one_more_closed_client_is_enough_at_the_start(void **state)
 	world_end(&w);
 }
 
-static void a_replica_at_its_output_limit_is_no_client(void **state)
+static void replica_at_output_limit_is_not_reported_as_client(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			INFO_UNLINKED);
-	grows(&w, "client_output_buffer_limit_disconnections:", 1, "");
+	grow_counter(&w, "client_output_buffer_limit_disconnections:", 1, "");
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
 	world_end(&w);
 }
 
-static void a_sentinel_refuses_clients(void **state)
+static void clients_rejected_by_sentinel_are_reported(void **state)
 {
 	static const char *const counters[][2] = {
 	    {"acl_access_denied_auth", "Sentinel 26001 refused 30 logins in 3 s"},
@@ -126,7 +130,7 @@ static void a_sentinel_refuses_clients(void **state)
 	}
 }
 
-static void a_script_is_not_loaded_again(void **state)
+static void persistent_noscript_errors_are_reported(void **state)
 {
 	struct world w = listed_world();
 	char lines[80];
@@ -144,7 +148,7 @@ static void a_script_is_not_loaded_again(void **state)
 	world_end(&w);
 }
 
-/* A replica of a cluster redirects 10 commands a second, of clients that open so many connections. */
+/* A cluster replica returns 10 MOVED errors and accepts `connections` connections per second. */
 static struct world redirecting(int connections)
 {
 	struct world w = cluster_world();
@@ -169,7 +173,7 @@ static struct world redirecting(int connections)
 	return w;
 }
 
-static void a_client_stays_with_the_old_master_of_a_shard(void **state)
+static void client_that_ignores_moved_is_reported(void **state)
 {
 	struct world stays = redirecting(0), follows = redirecting(10);
 
@@ -185,15 +189,15 @@ static void a_client_stays_with_the_old_master_of_a_shard(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_client_without_a_password_is_told_beside_such_a_replica),
-	    cmocka_unit_test(connections_are_refused_below_maxclients),
-	    cmocka_unit_test(protected_mode_refuses_connections),
-	    cmocka_unit_test(clients_are_closed_at_a_limit),
-	    cmocka_unit_test(one_more_closed_client_is_enough_at_the_start),
-	    cmocka_unit_test(a_replica_at_its_output_limit_is_no_client),
-	    cmocka_unit_test(a_sentinel_refuses_clients),
-	    cmocka_unit_test(a_script_is_not_loaded_again),
-	    cmocka_unit_test(a_client_stays_with_the_old_master_of_a_shard),
+	    cmocka_unit_test(client_noauth_is_reported_despite_disconnected_replica),
+	    cmocka_unit_test(rejected_connections_are_reported_below_maxclients),
+	    cmocka_unit_test(rejections_without_password_suggest_protected_mode),
+	    cmocka_unit_test(disconnections_are_reported_with_exceeded_limit),
+	    cmocka_unit_test(one_new_client_eviction_is_reported_at_startup),
+	    cmocka_unit_test(replica_at_output_limit_is_not_reported_as_client),
+	    cmocka_unit_test(clients_rejected_by_sentinel_are_reported),
+	    cmocka_unit_test(persistent_noscript_errors_are_reported),
+	    cmocka_unit_test(client_that_ignores_moved_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
