@@ -16,7 +16,7 @@ static bool was_responsive(const struct node *n, int64_t at_ms)
 		n->link.since_ms - n->joined_ms < 1000);
 }
 
-/* The time of a ping is by the server's clock. */
+/* Ping timestamps in CLUSTER NODES use the server's clock. */
 static int64_t server_now_ms(const struct model *m, const struct node *n)
 {
 	if (n->info.server_time_us > 0)
@@ -37,7 +37,7 @@ static bool is_unanswered(const struct model *m, const struct node *by,
 	    line->ping_sent_ms > server_now_ms(m, by) - PONG_OVERDUE_MS ||
 	    !was_responsive(by, model_now_ms(m)))
 		return false;
-	/* Without the server's time, only its own verdict proves that the ping is old. */
+	/* If the server's time is unknown, only a failure flag proves that the ping is overdue. */
 	if (by->info.server_time_us <= 0 && !(line->flags & (CFLAG_PFAIL | CFLAG_FAIL)))
 		return false;
 	peer = model_find_node(m, by->deployment_id, &line->addr);
@@ -52,7 +52,7 @@ static bool is_current(const struct model *m, const struct bus_wait *w)
 	if (!n || !node_answers(n) || model_now_ms(m) - w->last_ms > EXPIRES_MS)
 		return false;
 	peer = model_find_node(m, n->deployment_id, &w->peer);
-	if (w->is_handshake) /* CLUSTER INFO shows sooner than CLUSTER NODES that it has timed out */
+	if (w->is_handshake) /* CLUSTER INFO shows a handshake timeout before CLUSTER NODES does */
 		return !(peer && peer->link.lost_ms != 0) &&
 		       (n->cluster_info_at_ms <= w->last_ms || n->cluster_info.known_nodes != 1);
 	return was_responsive(peer, w->last_ms) && endpoint_equal(&peer->addr, &w->peer);

@@ -1,5 +1,7 @@
-/* Finds nodes that do not reach each other on the cluster bus. The evidence comes from CLUSTER NODES:
- * redoubt never connects to a bus port, which may be closed to it on purpose. */
+/*
+ * Finds nodes that do not reach each other on the cluster bus. The evidence comes from CLUSTER
+ * NODES: redoubt never connects to a bus port, which may be closed to it on purpose.
+ */
 #ifndef CLUSTER_BUS_H
 #define CLUSTER_BUS_H
 
@@ -8,7 +10,8 @@
 enum bus_fault_kind {
 	BUS_NO_PONG,      /* the peer answers redoubt, but not the node's ping */
 	BUS_NO_HANDSHAKE, /* CLUSTER MEET does not complete */
-	BUS_NO_PEERS, /* the node has only some slots, and is alone; so it is after a handshake times out */
+	/* The node owns only some slots and knows no peer, as after a failed handshake. */
+	BUS_NO_PEERS,
 };
 
 struct bus_fault {

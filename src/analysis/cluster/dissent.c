@@ -5,10 +5,12 @@
 #include "base/text.h"
 #include "model/cluster/cluster_state.h"
 
-/* A node that joins or leaves is not known to all for a moment; slots make it urgent. */
-#define UNKNOWN_IS_NEWS_MS 10000
+/*
+ * Time for gossip to spread that a node has joined or left. Slot owners get no such grace period.
+ */
+#define GOSSIP_GRACE_MS 10000
 
-static size_t forgotten_by(const struct cluster_member *cm)
+static size_t count_missing_reports(const struct cluster_member *cm)
 {
 	size_t count = 0;
 
@@ -22,15 +24,15 @@ static bool owns_slots(const struct node *n)
 	return n->member->flags & CFLAG_MASTER && n->member->slot_count > 0;
 }
 
-/* What most say is told as the node's own state, or it is on its way out. */
-static bool is_odd(const struct node *n, const struct fail_claim *c, size_t forgotten,
-		   size_t answering, int64_t now_ms)
+/* True if report c is a minority view. A majority view means that n is really down or leaving. */
+static bool is_dissent(const struct node *n, const struct fail_claim *c, size_t forgotten,
+		       size_t answering, int64_t now_ms)
 {
 	if (c->how == CLAIM_DOWN)
 		return n->link.state == LINK_UP && !(n->member->flags & (CFLAG_FAIL | CFLAG_PFAIL));
 	if (c->how >= CLAIM_HANDSHAKE && forgotten * 2 > answering)
 		return false;
-	return owns_slots(n) || now_ms - c->since_ms >= UNKNOWN_IS_NEWS_MS;
+	return owns_slots(n) || now_ms - c->since_ms >= GOSSIP_GRACE_MS;
 }
 
 size_t cluster_find_dissents(const struct model *m, const struct deployment *d, int64_t now_ms,
@@ -44,14 +46,14 @@ size_t cluster_find_dissents(const struct model *m, const struct deployment *d, 
 	cursor = 0;
 	while ((n = model_next_member(m, d->id, &cursor))) {
 		size_t claims = n->member ? n->member->claim_count : 0;
-		size_t forgotten = claims > 0 ? forgotten_by(n->member) : 0;
+		size_t forgotten = claims > 0 ? count_missing_reports(n->member) : 0;
 
 		for (size_t i = 0; i < claims; i++) {
 			const struct fail_claim *c = &n->member->claims[i];
 			const struct node *by = model_node(m, c->by);
 
 			if (!by || by->link.state != LINK_UP ||
-			    !is_odd(n, c, forgotten, answering, now_ms))
+			    !is_dissent(n, c, forgotten, answering, now_ms))
 				continue;
 			if (count < max)
 				out[count] = (struct cluster_dissent){by, n, c};
@@ -63,29 +65,29 @@ size_t cluster_find_dissents(const struct model *m, const struct deployment *d, 
 
 const char *claim_flag_name(const struct fail_claim *c)
 {
-	static const char *const words[] = {[CLAIM_NOADDR] = "noaddr",
+	static const char *const names[] = {[CLAIM_NOADDR] = "noaddr",
 					    [CLAIM_HANDSHAKE] = "handshake",
 					    [CLAIM_MISSING] = "missing"};
 
 	if (c->how == CLAIM_DOWN)
 		return c->fail ? "fail" : "fail?";
-	return words[c->how];
+	return names[c->how];
 }
 
-const char *cluster_dissent_impact(const struct cluster_dissent *doubt)
+const char *cluster_dissent_impact(const struct cluster_dissent *dissent)
 {
-	if (doubt->claim->how == CLAIM_DOWN && !node_refuses_clients(doubt->by))
+	if (dissent->claim->how == CLAIM_DOWN && !node_refuses_clients(dissent->by))
 		return "no harm to clients while most masters reach it";
-	if (doubt->claim->how != CLAIM_DOWN && !owns_slots(doubt->about))
+	if (dissent->claim->how != CLAIM_DOWN && !owns_slots(dissent->about))
 		return "its clients do not find this one";
-	if (node_refuses_clients(doubt->by))
+	if (node_refuses_clients(dissent->by))
 		return "its clients are refused (CLUSTERDOWN)";
-	if (doubt->claim->how == CLAIM_NOADDR)
+	if (dissent->claim->how == CLAIM_NOADDR)
 		return "its clients are sent to an empty address";
 	return "its clients are not redirected";
 }
 
-char *cluster_dissent_text(const struct cluster_dissent *doubt, char *out, size_t size)
+char *cluster_dissent_text(const struct cluster_dissent *dissent, char *out, size_t size)
 {
 	static const char *const verbs[] = {[CLAIM_DOWN] = "calls",
 					    [CLAIM_NOADDR] = "has lost the address of",
@@ -93,10 +95,11 @@ char *cluster_dissent_text(const struct cluster_dissent *doubt, char *out, size_
 					    [CLAIM_MISSING] = "does not know"};
 	char by[ENDPOINT_TEXT_BYTES], about[ENDPOINT_TEXT_BYTES], down[40] = "";
 
-	if (doubt->claim->how == CLAIM_DOWN)
+	if (dissent->claim->how == CLAIM_DOWN)
 		snprintf(down, sizeof(down), " down (%s), which answers",
-			 claim_flag_name(doubt->claim));
-	text_format(out, size, "%s %s %s%s", endpoint_format(&doubt->by->addr, by),
-		    verbs[doubt->claim->how], endpoint_format(&doubt->about->addr, about), down);
+			 claim_flag_name(dissent->claim));
+	text_format(out, size, "%s %s %s%s", endpoint_format(&dissent->by->addr, by),
+		    verbs[dissent->claim->how], endpoint_format(&dissent->about->addr, about),
+		    down);
 	return out;
 }

@@ -27,10 +27,10 @@ size_t cluster_find_dissents(const struct model *m, const struct deployment *d, 
  */
 const char *claim_flag_name(const struct fail_claim *c);
 /* Describes the disagreement: "127.0.0.1:7001 does not know 127.0.0.1:7003". */
-char *cluster_dissent_text(const struct cluster_dissent *doubt, char *out, size_t size);
+char *cluster_dissent_text(const struct cluster_dissent *dissent, char *out, size_t size);
 /*
  * Returns the disagreement's effect on clients, such as "clients that ask it are not redirected".
  */
-const char *cluster_dissent_impact(const struct cluster_dissent *doubt);
+const char *cluster_dissent_impact(const struct cluster_dissent *dissent);
 
 #endif

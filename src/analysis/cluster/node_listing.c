@@ -18,10 +18,10 @@ bool cluster_node_responds(const struct node *n)
 	return n->link.state == LINK_UP && n->member && n->info.mode == MODE_CLUSTER;
 }
 
-/* By its claim on that one, if it has one. */
-static enum node_listing judge(const struct model *m, const struct deployment *d,
-			       const struct node *by, const struct node *about,
-			       const struct fail_claim *c)
+/* c is the failure report of node `by` on node `about`, or NULL if there is none. */
+static enum node_listing classify_listing(const struct model *m, const struct deployment *d,
+					  const struct node *by, const struct node *about,
+					  const struct fail_claim *c)
 {
 	if (!cluster_node_responds(by) || by->member->self_ms < by->link.since_ms)
 		return LISTED_UNKNOWN;
@@ -40,11 +40,12 @@ enum node_listing node_listing_of(const struct model *m, const struct node *by,
 {
 	const struct deployment *d = model_deployment(m, about->deployment_id);
 
-	return d && about->member ? judge(m, d, by, about, claim_of(m, by, about)) : LISTED_UNKNOWN;
+	return d && about->member ? classify_listing(m, d, by, about, claim_of(m, by, about))
+				  : LISTED_UNKNOWN;
 }
 
-/* member_ids are in order. */
-static size_t place_of(const struct deployment *d, uint32_t id)
+/* Binary search in the sorted member_ids. Returns member_count if id is not a member. */
+static size_t member_index(const struct deployment *d, uint32_t id)
 {
 	size_t low = 0, high = d->member_count;
 
@@ -67,15 +68,15 @@ enum node_listing *node_listing_by_all(const struct model *m, const struct deplo
 	for (size_t i = 0; about->member && i < d->member_count; i++) {
 		const struct node *by = model_node(m, d->member_ids[i]);
 
-		all[i] = by ? judge(m, d, by, about, NULL) : LISTED_UNKNOWN;
+		all[i] = by ? classify_listing(m, d, by, about, NULL) : LISTED_UNKNOWN;
 	}
 	for (size_t i = 0; about->member && i < about->member->claim_count; i++) {
 		const struct fail_claim *c = &about->member->claims[i];
 		const struct node *by = model_node(m, c->by);
-		size_t place = by ? place_of(d, by->id) : d->member_count;
+		size_t index = by ? member_index(d, by->id) : d->member_count;
 
-		if (place < d->member_count)
-			all[place] = judge(m, d, by, about, c);
+		if (index < d->member_count)
+			all[index] = classify_listing(m, d, by, about, c);
 	}
 	return all;
 }
@@ -83,9 +84,9 @@ enum node_listing *node_listing_by_all(const struct model *m, const struct deplo
 enum node_listing node_listing_at(const struct deployment *d, const enum node_listing *all,
 				  uint32_t id)
 {
-	size_t place = place_of(d, id);
+	size_t index = member_index(d, id);
 
-	return place < d->member_count ? all[place] : LISTED_UNKNOWN;
+	return index < d->member_count ? all[index] : LISTED_UNKNOWN;
 }
 
 const struct node *cluster_member_of_id(const struct model *m, const struct deployment *d,

@@ -5,9 +5,9 @@
 #include "base/text.h"
 #include "base/units.h"
 
-#define FIRST_LOOK_MS  3500
-#define COUNT_HOLDS_MS 10000 /* then its source is silent, or refuses */
-#define IDLE_FROM_MS   10000
+#define STARTUP_MS       3500
+#define COUNT_MAX_AGE_MS 10000 /* an older key count is stale */
+#define IDLE_FROM_MS     10000
 
 bool open_slots_need_poll(const struct node *n)
 {
@@ -18,7 +18,7 @@ bool open_slots_need_initial_poll(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 
-	return open_slots_need_poll(n) && d && model_now_ms(m) - d->complete_ms < FIRST_LOOK_MS;
+	return open_slots_need_poll(n) && d && model_now_ms(m) - d->complete_ms < STARTUP_MS;
 }
 
 static size_t find_half_open(const struct model *m, const struct deployment *d, bool importing,
@@ -47,13 +47,14 @@ static size_t find_half_open(const struct model *m, const struct deployment *d, 
 size_t half_open_slots(const struct model *m, const struct deployment *d,
 		       struct half_open_slot *out, size_t max)
 {
-	/* Those that cost clients something first. */
+	/* List migrating slots first: unlike importing slots, they cause client errors. */
 	size_t count = find_half_open(m, d, false, 0, out, max);
 
 	return find_half_open(m, d, true, count, out, max);
 }
 
-static const char *party(const struct node *n, const struct open_slot *o, char *out, size_t size)
+static const char *format_node(const struct node *n, const struct open_slot *o, char *out,
+			       size_t size)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -69,13 +70,15 @@ char *half_open_text(const struct half_open_slot *h, char *out, size_t size)
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
 
 	text_format(out, size, "slot %u is half-open from %s to %s", h->slot->slot,
-		    party(h->from, h->slot, from, sizeof(from)),
-		    party(h->to, h->slot, to, sizeof(to)));
+		    format_node(h->from, h->slot, from, sizeof(from)),
+		    format_node(h->to, h->slot, to, sizeof(to)));
 	return out;
 }
 
-/* cluster.c:getNodeByQuery: for a key that it does not have a migrating node sends clients on, and
- * who does not import the slot sends them back. */
+/*
+ * A migrating node redirects requests for missing keys to the target. A target that is not
+ * importing the slot redirects them back (cluster.c:getNodeByQuery).
+ */
 const char *half_open_impact(const struct half_open_slot *h)
 {
 	return h->slot->importing ? "clients are served, but no reshard can start"
@@ -92,7 +95,7 @@ char *half_open_remedy(const struct half_open_slot *h, char *out, size_t size)
 	char addr[ENDPOINT_TEXT_BYTES], target[ENDPOINT_TEXT_BYTES];
 
 	endpoint_format(&h->node->addr, addr);
-	/* Otherwise redis-cli would close the slot over the keys that were moved. */
+	/* Without IMPORTING, redis-cli would not see the moved keys, and would strand them. */
 	if (!h->slot->importing && h->to && hides_keys_of_other_slots(h->to))
 		text_format(
 		    out, size,
@@ -127,7 +130,7 @@ static double keys_per_s(const struct open_slot *o)
 
 int64_t open_keys_left(const struct open_slot *o, int64_t now_ms)
 {
-	return o->keys_ms != 0 && now_ms - o->keys_ms <= COUNT_HOLDS_MS ? o->keys : FACT_UNKNOWN;
+	return o->keys_ms != 0 && now_ms - o->keys_ms <= COUNT_MAX_AGE_MS ? o->keys : FACT_UNKNOWN;
 }
 
 int64_t open_keys_left_ms(const struct open_slot *o, int64_t now_ms)

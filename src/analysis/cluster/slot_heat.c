@@ -1,6 +1,6 @@
 #include "analysis/cluster/slot_heat.h"
 
-#define HOLDS_MS 60000 /* they are asked every 20 s, a piece at a time */
+#define MAX_AGE_MS 60000 /* slot statistics are polled every 20 s */
 
 bool slot_heat_is_supported(const struct node *n)
 {
@@ -15,7 +15,7 @@ unsigned slot_heat_next_owned(const struct node *n, unsigned from)
 	return SLOT_COUNT;
 }
 
-static bool anybody_counts(const struct model *m, const struct deployment *d)
+static bool any_owner_has_slot_stats(const struct model *m, const struct deployment *d)
 {
 	const struct node *n;
 	size_t cursor = 0;
@@ -30,10 +30,11 @@ static bool anybody_counts(const struct model *m, const struct deployment *d)
 int64_t slot_heat_figure(const struct slot_heat *h, enum heat_figure figure, unsigned slot,
 			 int64_t now_ms)
 {
-	int64_t told_ms = h->by_slot[HEAT_TOLD_MS][slot];
+	int64_t reported_ms = h->by_slot[HEAT_TOLD_MS][slot];
 
-	return told_ms != FACT_UNKNOWN && now_ms - told_ms < HOLDS_MS ? h->by_slot[figure][slot]
-								      : FACT_UNKNOWN;
+	return reported_ms != FACT_UNKNOWN && now_ms - reported_ms < MAX_AGE_MS
+		   ? h->by_slot[figure][slot]
+		   : FACT_UNKNOWN;
 }
 
 static bool is_known(const struct slot_heat *h, enum heat_figure figure, int64_t now_ms)
@@ -54,7 +55,7 @@ enum slot_heat_status slot_heat_status(const struct model *m, const struct deplo
 		return SLOT_HEAT_KNOWN;
 	if (h && h->refused == ERROR_NOPERM)
 		return SLOT_HEAT_FORBIDDEN;
-	if (h ? h->refused != ERROR_NONE : !anybody_counts(m, d))
+	if (h ? h->refused != ERROR_NONE : !any_owner_has_slot_stats(m, d))
 		return SLOT_HEAT_UNSUPPORTED;
 	return h && figure == HEAT_LOAD && is_known(h, HEAT_KEYS, now_ms) &&
 		       !is_known(h, HEAT_CPU, now_ms)

@@ -1,13 +1,13 @@
-/* The keys of open slots. */
+/* Stores how many keys remain in each migrating slot, to estimate the migration rate. */
 #include <string.h>
 
 #include "base/number.h"
 #include "model/cluster/cluster_store.h"
 
-#define RATE_OVER_MS 10000 /* and up to twice as long: a reshard moves keys by the dozen */
-#define OWN_WORD_MS  5000
+#define RATE_WINDOW_MS   10000 /* the rate spans one to two windows, as keys move in batches */
+#define NODES_MAX_AGE_MS 5000
 
-static struct open_slot *migrating(struct cluster_member *cm, int64_t slot)
+static struct open_slot *find_migrating_slot(struct cluster_member *cm, int64_t slot)
 {
 	for (size_t i = 0; cm && i < cm->open_count; i++)
 		if (cm->open[i].slot == slot && !cm->open[i].importing)
@@ -15,12 +15,12 @@ static struct open_slot *migrating(struct cluster_member *cm, int64_t slot)
 	return NULL;
 }
 
-static void take_count(struct open_slot *o, int64_t keys, int64_t now_ms)
+static void record_key_count(struct open_slot *o, int64_t keys, int64_t now_ms)
 {
-	if (o->keys_ms == 0 || keys > o->keys) { /* clients can still write what is left there */
+	if (o->keys_ms == 0 || keys > o->keys) { /* first count, or clients added keys */
 		o->from_keys = o->next_keys = keys;
 		o->from_ms = o->next_ms = now_ms;
-	} else if (now_ms - o->next_ms >= RATE_OVER_MS) {
+	} else if (now_ms - o->next_ms >= RATE_WINDOW_MS) {
 		o->from_keys = o->next_keys;
 		o->from_ms = o->next_ms;
 		o->next_keys = keys;
@@ -39,13 +39,13 @@ void apply_slot_keys(struct model *m, const struct observation *obs, struct node
 
 	if (!obs->arg || !number_parse(obs->arg, strlen(obs->arg), 0, SLOT_COUNT - 1, &slot))
 		return;
-	o = migrating(n->member, slot);
+	o = find_migrating_slot(n->member, slot);
 	if (!o)
 		return;
-	take_count(o, obs->u.slot_keys, m->now_ms);
+	record_key_count(o, obs->u.slot_keys, m->now_ms);
 	m->changed |= TOPIC_VALUES;
-	/* Whether it is still open: its turn in a large cluster comes round slowly. */
-	if (o->keys == 0 || m->now_ms - n->member->self_ms >= OWN_WORD_MS)
+	/* Request CLUSTER NODES to see if the slot is still open; large clusters poll it rarely. */
+	if (o->keys == 0 || m->now_ms - n->member->self_ms >= NODES_MAX_AGE_MS)
 		n->member->wanted_ms =
-		    m->now_ms + 1; /* its list may have come in this millisecond */
+		    m->now_ms + 1; /* + 1: newer than a reply in this millisecond */
 }

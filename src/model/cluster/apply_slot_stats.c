@@ -1,10 +1,10 @@
-/* CLUSTER SLOT-STATS, a piece at a time: the figures of each slot, by its owner's last word. */
+/* Stores per-slot statistics from CLUSTER SLOT-STATS. Each reply covers one range of slots. */
 #include <stdlib.h>
 
 #include "base/mem.h"
 #include "model/cluster/cluster_store.h"
 
-#define KEPT_MS 300000
+#define RETENTION_MS 300000
 
 static struct slot_heat *heat_of(struct model *m, const struct node *n)
 {
@@ -22,15 +22,19 @@ static struct slot_heat *heat_of(struct model *m, const struct node *n)
 	return d->cluster->heat;
 }
 
-/* The counter starts anew with the server, and with a new owner. */
+/*
+ * Returns the slot's CPU microseconds per second; unknown if a restart or a new owner reset the
+ * counter.
+ */
 static int64_t load_of(const struct slot_heat *h, const struct slot_stat *s, int64_t now_ms)
 {
-	int64_t before = h->by_slot[HEAT_CPU][s->slot], told_ms = h->by_slot[HEAT_TOLD_MS][s->slot];
+	int64_t before = h->by_slot[HEAT_CPU][s->slot],
+		reported_ms = h->by_slot[HEAT_TOLD_MS][s->slot];
 
 	if (s->cpu_us == FACT_UNKNOWN || before == FACT_UNKNOWN || before > s->cpu_us ||
-	    told_ms >= now_ms)
+	    reported_ms >= now_ms)
 		return FACT_UNKNOWN;
-	return (int64_t)((double)(s->cpu_us - before) * 1000. / (double)(now_ms - told_ms));
+	return (int64_t)((double)(s->cpu_us - before) * 1000. / (double)(now_ms - reported_ms));
 }
 
 void apply_slot_stats(struct model *m, const struct observation *obs, struct node *n)
@@ -63,7 +67,7 @@ void slot_stats_refused(struct model *m, const struct node *n, enum server_error
 
 void slot_heat_expire(const struct model *m, struct deployment *d)
 {
-	if (!d->cluster || !d->cluster->heat || m->now_ms - d->cluster->heat->at_ms < KEPT_MS)
+	if (!d->cluster || !d->cluster->heat || m->now_ms - d->cluster->heat->at_ms < RETENTION_MS)
 		return;
 	free(d->cluster->heat);
 	d->cluster->heat = NULL;

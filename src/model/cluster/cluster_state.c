@@ -5,11 +5,13 @@
 #include "model/cluster/cluster_store.h"
 #include "model/cluster/slots.h"
 
-/* Nodes are asked for their lists in turn. */
+/*
+ * How long a report of a wrong address stays valid. Nodes are polled for CLUSTER NODES in rotation.
+ */
 #define MISPLACED_MS 15000
 
-/* What it said before its link broke is no word on today. */
-static bool is_heard(const struct node *n)
+/* True if n is connected and has replied to CLUSTER INFO on the current connection. */
+static bool has_current_state(const struct node *n)
 {
 	return n->link.state == LINK_UP && n->cluster_info_at_ms != 0 &&
 	       n->cluster_info_at_ms >= n->link.since_ms;
@@ -17,18 +19,18 @@ static bool is_heard(const struct node *n)
 
 bool node_refuses_clients(const struct node *n)
 {
-	return is_heard(n) && !n->cluster_info.state_ok;
+	return has_current_state(n) && !n->cluster_info.state_ok;
 }
 
 bool cluster_node_is_alone(const struct deployment *d, const struct node *n)
 {
-	return is_heard(n) && n->cluster_info.known_nodes == 1 && d->member_count > 1 &&
+	return has_current_state(n) && n->cluster_info.known_nodes == 1 && d->member_count > 1 &&
 	       !n->was_reset;
 }
 
 bool cluster_node_has_moved(const struct node *n, int64_t now_ms)
 {
-	return is_heard(n) && n->member && n->member->misplaced_ms != 0 &&
+	return has_current_state(n) && n->member && n->member->misplaced_ms != 0 &&
 	       now_ms - n->member->misplaced_ms <= MISPLACED_MS;
 }
 
@@ -42,7 +44,7 @@ void cluster_state_count(const struct model *m, const struct deployment *d,
 	*out = (struct cluster_state_counts){.owners = c ? c->owner_count : 0};
 	for (size_t i = 0; i < out->owners; i++) {
 		n = model_node(m, c->owners[i]);
-		if (!n || !is_heard(n))
+		if (!n || !has_current_state(n))
 			continue;
 		out->owners_answering++;
 		out->owners_refusing += !n->cluster_info.state_ok;
@@ -50,11 +52,11 @@ void cluster_state_count(const struct model *m, const struct deployment *d,
 			out->witness = n;
 	}
 	while ((n = model_next_member(m, d->id, &cursor))) {
-		if (!is_heard(n)) {
+		if (!has_current_state(n)) {
 			out->waiting += n->link.lost_ms == 0;
 			continue;
 		}
-		/* Its state is that of another cluster. */
+		/* A node that knows only itself does not report this cluster's state. */
 		if (cluster_node_is_alone(d, n))
 			continue;
 		out->nodes++;
@@ -64,82 +66,85 @@ void cluster_state_count(const struct model *m, const struct deployment *d,
 	}
 }
 
-/* Most of the masters with slots refuse their clients, or all that can be asked from here. */
-static bool cluster_words_down(const struct cluster_state_counts *w)
+/* True if most slot-owning masters report cluster_state:fail, or all reachable ones do. */
+static bool counts_show_down(const struct cluster_state_counts *counts)
 {
-	if (w->owners_refusing * 2 > w->owners)
+	if (counts->owners_refusing * 2 > counts->owners)
 		return true;
-	/* The rest does not answer: it is dead, or on the other side of a partition. */
-	return w->refusing > 0 && w->waiting == 0 &&
-	       (w->owners_answering > 0 ? w->owners_refusing == w->owners_answering
-					: w->refusing == w->nodes);
+	/* The unreachable masters are dead, or on the other side of a partition. */
+	return counts->refusing > 0 && counts->waiting == 0 &&
+	       (counts->owners_answering > 0 ? counts->owners_refusing == counts->owners_answering
+					     : counts->refusing == counts->nodes);
 }
 
-static void down_text(const struct cluster_state_counts *w, char *out, size_t size)
+static void down_text(const struct cluster_state_counts *counts, char *out, size_t size)
 {
-	size_t silent = w->owners - w->owners_answering, len;
+	size_t silent = counts->owners - counts->owners_answering, len;
 
-	if (w->owners_answering == 0) {
+	if (counts->owners_answering == 0) {
 		snprintf(out, size, "no master answers, %zu replica%s cluster_state:fail",
-			 w->refusing, w->refusing == 1 ? " reports" : "s report");
+			 counts->refusing, counts->refusing == 1 ? " reports" : "s report");
 		return;
 	}
 	len = (size_t)snprintf(out, size, "%zu of %zu masters %s cluster_state:fail",
-			       w->owners_refusing, w->owners,
-			       w->owners_refusing == 1 ? "reports" : "report");
+			       counts->owners_refusing, counts->owners,
+			       counts->owners_refusing == 1 ? "reports" : "report");
 	if (silent > 0 && len < size)
 		snprintf(out + len, size - len, ", %zu %s not answer", silent,
 			 silent == 1 ? "does" : "do");
 }
 
-/* Writes what is still refused; nothing if all keys are served. */
+/* Writes which slots or nodes are still unavailable; nothing if all keys are served. */
 static void up_text(const struct model *m, const struct deployment *d,
-		    const struct cluster_state_counts *w, char *out, size_t size)
+		    const struct cluster_state_counts *counts, char *out, size_t size)
 {
 	size_t lost = SLOT_COUNT - d->cluster->assigned;
 
 	for (size_t i = 0; i < d->cluster->owner_count; i++) {
 		const struct node *n = model_node(m, d->cluster->owners[i]);
 
-		if (n && n->member && n->member->flags & CFLAG_FAIL && !is_heard(n))
+		if (n && n->member && n->member->flags & CFLAG_FAIL && !has_current_state(n))
 			lost += slot_count_of(d, n->id);
 	}
 	if (lost > 0)
 		snprintf(out, size, "but not those of %zu slots", lost);
-	else if (w->refusing > 0)
-		snprintf(out, size, "but not at %zu of %zu nodes yet", w->refusing, w->nodes);
+	else if (counts->refusing > 0)
+		snprintf(out, size, "but not at %zu of %zu nodes yet", counts->refusing,
+			 counts->nodes);
 }
 
 void cluster_judge_state(struct model *m, struct deployment *d)
 {
-	struct cluster_state_counts w;
+	struct cluster_state_counts counts;
 	char addr[ENDPOINT_TEXT_BYTES] = "", detail[SENTENCE_BYTES] = "";
 	bool down;
 
 	if (d->kind != KIND_CLUSTER)
 		return;
 	d->cluster->state_due = false;
-	/* Who the masters are shows with the first list of nodes. */
+	/* The slot owners are unknown until the first CLUSTER NODES reply. */
 	if (!d->cluster->mapped)
 		return;
-	cluster_state_count(m, d, &w);
-	down = cluster_words_down(&w);
-	/* When the last one that says fail dies, the cluster is not well for that: somebody who
-	 * answers must say so. */
-	if (down == d->cluster->down || (!down && w.refusing == w.nodes))
+	cluster_state_count(m, d, &counts);
+	down = counts_show_down(&counts);
+	/*
+	 * The cluster counts as up again only when a reachable node reports ok, not merely when the
+	 * last node that reported fail dies.
+	 */
+	if (down == d->cluster->down || (!down && counts.refusing == counts.nodes))
 		return;
 	d->cluster->down = down;
 	d->cluster->down_since_ms = down ? m->now_ms : 0;
 	m->changed |= TOPIC_HEALTH;
 	if (down) {
-		endpoint_format(&w.witness->addr, addr);
-		down_text(&w, detail, sizeof(detail));
+		endpoint_format(&counts.witness->addr, addr);
+		down_text(&counts, detail, sizeof(detail));
 	} else {
-		up_text(m, d, &w, detail, sizeof(detail));
+		up_text(m, d, &counts, detail, sizeof(detail));
 	}
 	model_event(m, &(struct event_args){.kind = down ? EVENT_CLUSTER_DOWN : EVENT_CLUSTER_UP,
 					    .deployment_id = d->id,
-					    .node_id = down ? w.witness->id : 0,
+					    .node_id = down ? counts.witness->id : 0,
 					    .subject = d->name,
 					    .addr = addr,
 					    .detail = detail});

@@ -1,11 +1,13 @@
-/* Who else in a cluster says what an event says: nodes are asked in turn, and the first one to say so is not the
- * only one. */
+/*
+ * Adds cluster nodes as further sources of a recent event when their replies confirm it. Nodes are
+ * polled in rotation, so they report the same change at different times.
+ */
 #include <stdlib.h>
 #include <string.h>
 
 #include "model/cluster/cluster_store.h"
 
-#define LOOK_BACK 512 /* events; bounds the search in a storm */
+#define SEARCH_EVENTS_MAX 512 /* bounds the search during a flood of events */
 
 static const struct cluster_node_line *line_of(const struct cluster_nodes_facts *f,
 					       const struct node *n)
@@ -16,8 +18,8 @@ static const struct cluster_node_line *line_of(const struct cluster_nodes_facts 
 	return NULL;
 }
 
-static bool line_says(const struct event *e, const struct node *n,
-		      const struct cluster_node_line *line)
+static bool line_confirms(const struct event *e, const struct node *n,
+			  const struct cluster_node_line *line)
 {
 	bool self = line->flags & CFLAG_MYSELF, down = line->flags & (CFLAG_PFAIL | CFLAG_FAIL);
 
@@ -41,36 +43,37 @@ static bool line_says(const struct event *e, const struct node *n,
 	}
 }
 
-static bool says_the_same(const struct model *m, const struct event *e, const struct node *by,
-			  const struct cluster_nodes_facts *f)
+static bool reply_confirms(const struct model *m, const struct event *e, const struct node *by,
+			   const struct cluster_nodes_facts *f)
 {
 	const struct node *n = model_node(m, e->node_id);
 	const struct cluster_node_line *line = f && n && n->member ? line_of(f, n) : NULL;
 
 	if (e->kind == EVENT_CLUSTER_EPOCH)
 		return by->cluster_info.current_epoch == e->n[EPOCH_NOW];
-	return line && line_says(e, n, line);
+	return line && line_confirms(e, n, line);
 }
 
-static bool says_down(enum event_kind kind)
+static bool is_failure_event(enum event_kind kind)
 {
 	return kind == EVENT_NODE_PFAIL || kind == EVENT_NODE_FAIL;
 }
 
-static bool says_well(enum event_kind kind)
+static bool is_recovery_event(enum event_kind kind)
 {
 	return kind == EVENT_NODE_PFAIL_OVER || kind == EVENT_NODE_FAIL_OVER;
 }
 
-/* The same was told of the node since, or the opposite: that is what is said today. */
+/* True if a later event about the same node repeats or reverses e. */
 static bool is_outdated(const struct event_log *log, const struct event *e)
 {
 	const struct event *later;
 
 	for (uint64_t seq = e->seq + 1; (later = event_log_from(log, seq)); seq++)
 		if (later->node_id == e->node_id &&
-		    (later->kind == e->kind || (says_down(later->kind) && says_well(e->kind)) ||
-		     (says_well(later->kind) && says_down(e->kind))))
+		    (later->kind == e->kind ||
+		     (is_failure_event(later->kind) && is_recovery_event(e->kind)) ||
+		     (is_recovery_event(later->kind) && is_failure_event(e->kind))))
 			return true;
 	return false;
 }
@@ -80,13 +83,13 @@ void cluster_add_event_sources(struct model *m, const struct deployment *d, cons
 {
 	size_t count = event_log_count(m->events);
 
-	for (size_t back = 1; back <= count && back <= LOOK_BACK; back++) {
+	for (size_t back = 1; back <= count && back <= SEARCH_EVENTS_MAX; back++) {
 		const struct event *e = event_log_at(m->events, count - back);
 
 		if (m->now_ms - e->mono_ms >= EVENT_SECONDED_MS)
 			return;
 		if (e->deployment_id == d->id && event_is_by_nodes(e) &&
-		    says_the_same(m, e, by, f) && !is_outdated(m->events, e))
+		    reply_confirms(m, e, by, f) && !is_outdated(m->events, e))
 			model_event_second(m, e->seq, by);
 	}
 }

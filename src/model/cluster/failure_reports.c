@@ -1,5 +1,7 @@
-/* What the nodes of a cluster say of each other: who calls whom down, and who has lost or forgotten
- * whom. Each is one node's opinion, kept with who has it. */
+/*
+ * Stores the reports (claims) of cluster nodes that another node is down, has no address, or is
+ * unknown to them. Each report is stored with the node that made it.
+ */
 #include "model/cluster/cluster_store.h"
 
 #include <string.h>
@@ -7,11 +9,13 @@
 #include "base/mem.h"
 #include "base/text.h"
 
-/* In a large cluster the turn comes round slowly: a claim that the others no longer share is
- * dropped after this. */
+/*
+ * In a large cluster each node is polled rarely, so a report that a node is down expires unless it
+ * is repeated within this time.
+ */
 #define CLAIM_STALE_MS 10000
 
-/* --- keeping them -------------------------------------------------------------------------- */
+/* --- storing reports -------------------------------------------------------------------------- */
 
 static struct fail_claim *claim_find(const struct cluster_member *cm, uint32_t by)
 {
@@ -89,17 +93,19 @@ void failure_reports_expire(struct model *m, struct cluster_member *cm, const st
 	}
 }
 
-/* --- who is down --------------------------------------------------------------------------- */
+/* --- deciding whether a node is down ---------------------------------------------------------- */
 
-static bool says_down(const struct fail_claim *c)
+static bool reports_down(const struct fail_claim *c)
 {
 	return c->how == CLAIM_DOWN || c->fail;
 }
 
-/* Of a node that does not answer here anybody's word will do. Of one that answers it takes most of
- * the masters with slots: a node that is cut off, or back with an old view, calls all others down.
+/*
+ * One report suffices if redoubt cannot reach n either. Otherwise most slot-owning masters must
+ * agree, because a partitioned or outdated node reports all others as down.
  */
-static bool claims_stand(const struct model *m, const struct deployment *d, const struct node *n)
+static bool reports_are_sufficient(const struct model *m, const struct deployment *d,
+				   const struct node *n)
 {
 	size_t masters = 0;
 
@@ -108,21 +114,21 @@ static bool claims_stand(const struct model *m, const struct deployment *d, cons
 	for (size_t i = 0; i < n->member->claim_count; i++) {
 		const struct node *by = node_get(m, n->member->claims[i].by);
 
-		masters += says_down(&n->member->claims[i]) && by && by->member &&
+		masters += reports_down(&n->member->claims[i]) && by && by->member &&
 			   by->member->flags & CFLAG_MASTER && by->member->slot_count > 0;
 	}
 	return masters * 2 > d->cluster->owner_count;
 }
 
-static void claims_detail(const struct model *m, const struct cluster_member *cm, char *out,
-			  size_t size)
+static void format_reporters(const struct model *m, const struct cluster_member *cm, char *out,
+			     size_t size)
 {
 	const struct node *by = NULL;
 	size_t count = 0;
 	char text[ENDPOINT_TEXT_BYTES];
 
 	for (size_t i = 0; i < cm->claim_count; i++) {
-		if (!says_down(&cm->claims[i]))
+		if (!reports_down(&cm->claims[i]))
 			continue;
 		if (count++ == 0)
 			by = node_get(m, cm->claims[i].by);
@@ -131,20 +137,21 @@ static void claims_detail(const struct model *m, const struct cluster_member *cm
 		    count > 1 ? " and others" : "");
 }
 
-static bool says_gone(const struct fail_claim *c)
+static bool reports_gone(const struct fail_claim *c)
 {
 	return c->how != CLAIM_DOWN;
 }
 
-/* By all whose claims say so. */
-static void tell_claimed(struct model *m, enum event_kind kind, const struct node *n,
-			 const char *detail, bool (*says)(const struct fail_claim *))
+/* Logs an event about n, with every node whose report matches as a source. */
+static void log_with_reporters(struct model *m, enum event_kind kind, const struct node *n,
+			       const char *detail, bool (*matches)(const struct fail_claim *))
 {
 	const struct cluster_member *cm = n->member;
 	uint64_t seq = 0;
 
 	for (size_t i = 0; cm && i < cm->claim_count; i++) {
-		const struct node *by = says(&cm->claims[i]) ? node_get(m, cm->claims[i].by) : NULL;
+		const struct node *by =
+		    matches(&cm->claims[i]) ? node_get(m, cm->claims[i].by) : NULL;
 
 		if (by && seq != 0)
 			model_event_second(m, seq, by);
@@ -157,30 +164,33 @@ static void tell_claimed(struct model *m, enum event_kind kind, const struct nod
 
 void claims_tell_left(struct model *m, const struct node *n)
 {
-	tell_claimed(m, EVENT_NODE_LEFT, n, "no longer listed", says_gone);
+	log_with_reporters(m, EVENT_NODE_LEFT, n, "no longer listed", reports_gone);
 }
 
-/* Whoever no longer says that it is down. Where that one still does, the node itself: it answers. */
-static const struct node *says_well(const struct model *m, const struct node *n)
+/*
+ * Returns the source for n's recovery event: the node whose reply is being applied, or n itself if
+ * that node still reports n as down.
+ */
+static const struct node *recovery_source(const struct model *m, const struct node *n)
 {
 	const struct fail_claim *c = claim_find(n->member, m->heard_id);
 
-	return c && says_down(c) ? n : model_heard(m);
+	return c && reports_down(c) ? n : model_heard(m);
 }
 
-static void say_changes(struct model *m, const struct node *n, uint32_t was, uint32_t now)
+static void log_flag_changes(struct model *m, const struct node *n, uint32_t was, uint32_t now)
 {
 	char detail[ENDPOINT_TEXT_BYTES + 32];
 
-	claims_detail(m, n->member, detail, sizeof(detail));
+	format_reporters(m, n->member, detail, sizeof(detail));
 	if (now == CFLAG_PFAIL && was == 0)
-		tell_claimed(m, EVENT_NODE_PFAIL, n, detail, says_down);
+		log_with_reporters(m, EVENT_NODE_PFAIL, n, detail, reports_down);
 	if (now == CFLAG_FAIL)
-		tell_claimed(m, EVENT_NODE_FAIL, n, detail, says_down);
+		log_with_reporters(m, EVENT_NODE_FAIL, n, detail, reports_down);
 	if (was == CFLAG_FAIL)
-		model_node_event_by(m, EVENT_NODE_FAIL_OVER, n, NULL, says_well(m, n));
+		model_node_event_by(m, EVENT_NODE_FAIL_OVER, n, NULL, recovery_source(m, n));
 	if (was == CFLAG_PFAIL && now == 0)
-		model_node_event_by(m, EVENT_NODE_PFAIL_OVER, n, NULL, says_well(m, n));
+		model_node_event_by(m, EVENT_NODE_PFAIL_OVER, n, NULL, recovery_source(m, n));
 }
 
 void failure_reports_evaluate(struct model *m, const struct deployment *d, struct node *n)
@@ -191,15 +201,15 @@ void failure_reports_evaluate(struct model *m, const struct deployment *d, struc
 
 	for (size_t i = 0; i < cm->claim_count; i++) {
 		fail |= cm->claims[i].fail;
-		any |= says_down(&cm->claims[i]);
+		any |= reports_down(&cm->claims[i]);
 	}
-	if (any && claims_stand(m, d, n))
+	if (any && reports_are_sufficient(m, d, n))
 		now = fail ? CFLAG_FAIL : CFLAG_PFAIL;
 	cm->flags &= ~(uint32_t)(CFLAG_FAIL | CFLAG_PFAIL);
 	cm->flags |= now;
 	if (now == was)
 		return;
-	say_changes(m, n, was, now);
+	log_flag_changes(m, n, was, now);
 	cm->fail_since_ms = now == CFLAG_FAIL ? m->now_ms : 0;
 	cm->pfail_since_ms = now == CFLAG_PFAIL ? m->now_ms : 0;
 	node_set_said_down(m, n, now != 0, 0);

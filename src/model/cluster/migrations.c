@@ -9,10 +9,12 @@
 #include "base/units.h"
 #include "model/cluster/cluster_store.h"
 
-#define KEPT_MS   600000 /* how long one that is over stays in the list */
-#define SILENT_MS 10000  /* without word from the leading side, the other one's counts */
+#define RETENTION_MS     600000 /* how long a finished migration stays in the list */
+#define LEADER_SILENT_MS 10000  /* after this long without the leader's report, use its peer's */
 
-/* Before that another save may run, whose keys are in the same field of INFO. */
+/*
+ * Only in this state does INFO's count of saved keys belong to the migration, not to another save.
+ */
 static bool is_snapshot(const char *state)
 {
 	return strcmp(state, "snapshotting") == 0;
@@ -23,15 +25,18 @@ bool migrations_are_imports(const struct node *n)
 	return !n->info.valkey && node_version_from(n, 8, 4);
 }
 
-/* Returns the side whose word counts. n: either side. */
+/*
+ * Returns the node that drives the migration: the target in Redis, the source in Valkey. n is
+ * either of the two.
+ */
 static uint32_t leader_of(const struct slot_migration *g, const struct node *n)
 {
 	return migrations_are_imports(n) ? g->to : g->from;
 }
 
-/* --- the list ------------------------------------------------------------------------------------ */
+/* --- the list --------------------------------------------------------------------------------- */
 
-static struct slot_migration *find(struct cluster *c, const char *name)
+static struct slot_migration *find_migration(struct cluster *c, const char *name)
 {
 	for (size_t i = 0; i < c->migration_count; i++)
 		if (strcmp(c->migrations[i].name, name) == 0)
@@ -46,10 +51,10 @@ static uint32_t member_id(const struct model *m, const char *cluster_id)
 	return n ? n->id : 0;
 }
 
-#define SERVER_S_MAX (INT64_C(1) << 40) /* beyond is no time of any clock */
+#define SERVER_S_MAX (INT64_C(1) << 40) /* larger timestamps are invalid */
 
-/* When that was by our clock; a server's own may be wrong. */
-static int64_t moment_of(const struct model *m, const struct node *n, int64_t server_s)
+/* Converts a server timestamp to redoubt's monotonic clock, correcting for clock skew. */
+static int64_t to_local_ms(const struct model *m, const struct node *n, int64_t server_s)
 {
 	int64_t server_now_ms = n->info.server_time_us / 1000 + m->now_ms - n->info_at_ms, ago_ms;
 
@@ -61,8 +66,8 @@ static int64_t moment_of(const struct model *m, const struct node *n, int64_t se
 	return m->now_ms > ago_ms ? m->now_ms - ago_ms : 1;
 }
 
-static struct slot_migration *add(struct model *m, struct cluster *c, const struct node *n,
-				  const struct migration_facts *f)
+static struct slot_migration *add_migration(struct model *m, struct cluster *c,
+					    const struct node *n, const struct migration_facts *f)
 {
 	struct slot_migration *g;
 
@@ -73,7 +78,7 @@ static struct slot_migration *add(struct model *m, struct cluster *c, const stru
 				     .to = member_id(m, f->target),
 				     .range_count = f->range_count,
 				     .slots = f->slots,
-				     .since_ms = moment_of(m, n, f->created_s)};
+				     .since_ms = to_local_ms(m, n, f->created_s)};
 	text_format(g->name, sizeof(g->name), "%s", f->name);
 	memcpy(g->ranges, f->ranges, sizeof(g->ranges));
 	return g;
@@ -86,15 +91,16 @@ static struct slot_summary all_slots(const struct slot_migration *g)
 
 char *migration_slots_text(const struct slot_migration *g, char out[static SLOTS_TEXT_BYTES])
 {
-	const struct slot_summary told = all_slots(g);
+	const struct slot_summary summary = all_slots(g);
 
 	if (g->range_count <= 1)
-		return slots_text(&told, out);
+		return slots_text(&summary, out);
 	snprintf(out, SLOTS_TEXT_BYTES, "%u slots, first %u", g->slots, g->ranges[0].first);
 	return out;
 }
 
-static void tell(struct model *m, const struct deployment *d, const struct slot_migration *g)
+static void log_migration(struct model *m, const struct deployment *d,
+			  const struct slot_migration *g)
 {
 	const struct node *from = model_node(m, g->from), *to = model_node(m, g->to);
 	char a[ENDPOINT_TEXT_BYTES] = "?", b[ENDPOINT_TEXT_BYTES] = "?", age[UNITS_BYTES];
@@ -102,7 +108,7 @@ static void tell(struct model *m, const struct deployment *d, const struct slot_
 	char detail[2 * ENDPOINT_TEXT_BYTES + SLOTS_TEXT_BYTES + 200];
 	bool failed = g->over_ms != 0 && strcmp(g->state, "success") != 0 &&
 		      strcmp(g->state, "completed") != 0;
-	const struct slot_summary told = all_slots(g);
+	const struct slot_summary summary = all_slots(g);
 	struct event_args args = {.kind = g->over_ms != 0 ? EVENT_MIGRATION_OVER : EVENT_MIGRATION,
 				  .use_severity = failed,
 				  .severity = SEVERITY_WARNING,
@@ -121,8 +127,9 @@ static void tell(struct model *m, const struct deployment *d, const struct slot_
 		text_format(end, sizeof(end), ": %s after %s%s%s", g->state,
 			    units_duration(g->over_ms - g->since_ms, age),
 			    g->message[0] ? ": " : "", g->message);
-	text_format(detail, sizeof(detail), "%s: %s -> %s%s", slots_text(&told, slots), a, b, end);
-	slots_text_cut(&told, args.n);
+	text_format(detail, sizeof(detail), "%s: %s -> %s%s", slots_text(&summary, slots), a, b,
+		    end);
+	slots_text_cut(&summary, args.n);
 	model_event(m, &args);
 	m->changed |= TOPIC_TOPOLOGY | TOPIC_HEALTH;
 }
@@ -131,11 +138,11 @@ static void finish(struct model *m, const struct deployment *d, struct slot_migr
 		   int64_t at_ms)
 {
 	g->over_ms = at_ms > g->since_ms ? at_ms : g->since_ms;
-	tell(m, d, g);
+	log_migration(m, d, g);
 }
 
-/* It grew between the look before and this one. */
-static void note_keys(struct slot_migration *g, const struct node *source)
+/* Records the snapshot's progress, dated halfway between the previous poll and this one. */
+static void record_snapshot_keys(struct slot_migration *g, const struct node *source)
 {
 	int64_t keys = source->info.save_keys_processed;
 	int64_t at_ms = (g->heard_ms + source->info_at_ms) / 2;
@@ -150,8 +157,12 @@ static void note_keys(struct slot_migration *g, const struct node *source)
 	g->first_keys_ms = at_ms;
 }
 
-/* A Redis source calls each try failed or canceled, though its target goes on with the next. */
-static bool is_one_try(const struct model *m, const struct node *n, const struct migration_facts *f)
+/*
+ * A Redis source reports each interrupted attempt as failed or canceled, although the target
+ * retries. So its report is ignored while the target is reachable.
+ */
+static bool reports_single_attempt(const struct model *m, const struct node *n,
+				   const struct migration_facts *f)
 {
 	const struct node *target = member_by_id(m, f->target);
 
@@ -159,34 +170,33 @@ static bool is_one_try(const struct model *m, const struct node *n, const struct
 	       target->link.state < LINK_FAILED;
 }
 
-static void take(struct model *m, struct deployment *d, const struct node *n,
-		 const struct migration_facts *f)
+static void apply_migration(struct model *m, struct deployment *d, const struct node *n,
+			    const struct migration_facts *f)
 {
-	struct slot_migration *g = find(d->cluster, f->name);
-	int64_t ended_ms = migration_has_ended(f) ? moment_of(m, n, f->updated_s) : 0;
+	struct slot_migration *g = find_migration(d->cluster, f->name);
+	int64_t ended_ms = migration_has_ended(f) ? to_local_ms(m, n, f->updated_s) : 0;
 	bool source = strcmp(f->source, n->cluster_id) == 0;
-	bool leads = migrations_are_imports(n) ? strcmp(f->target, n->cluster_id) == 0 : source;
+	bool is_leader = migrations_are_imports(n) ? strcmp(f->target, n->cluster_id) == 0 : source;
 	bool old = ended_ms != 0 && (d->complete_ms == 0 || ended_ms < d->complete_ms);
 
-	if (is_one_try(m, n, f) || (!g && old && m->now_ms - ended_ms >= KEPT_MS))
+	if (reports_single_attempt(m, n, f) || (!g && old && m->now_ms - ended_ms >= RETENTION_MS))
 		return;
 	if (!g) {
-		g = add(m, d->cluster, n, f);
+		g = add_migration(m, d->cluster, n, f);
 		if (ended_ms == 0)
-			tell(m, d, g);
-	} else if (g->over_ms != 0 || (!leads && m->now_ms - g->heard_ms < SILENT_MS)) {
+			log_migration(m, d, g);
+	} else if (g->over_ms != 0 || (!is_leader && m->now_ms - g->heard_ms < LEADER_SILENT_MS)) {
 		return;
 	}
-	if (leads &&
-	    member_id(m, f->source) != 0) /* an import goes on after a failover of its source */
+	if (is_leader && member_id(m, f->source) != 0) /* the source may have failed over */
 		g->from = member_id(m, f->source);
 	if (source && is_snapshot(g->state) && is_snapshot(f->state))
-		note_keys(g, n);
+		record_snapshot_keys(g, n);
 	text_format(g->state, sizeof(g->state), "%s", f->state);
 	text_format(g->message, sizeof(g->message), "%s", f->message);
 	g->remaining_bytes = f->remaining_bytes;
 	g->heard_ms = m->now_ms;
-	if (old) /* before anybody looked: no news */
+	if (old) /* it ended before redoubt started: log no event */
 		g->over_ms = ended_ms;
 	else if (ended_ms != 0)
 		finish(m, d, g, ended_ms);
@@ -200,8 +210,11 @@ static bool is_listed(const struct migrations_facts *f, const char *name)
 	return false;
 }
 
-/* What runs is read first: with an ended one in a full list, nothing else runs. */
-static bool may_be_left_out(const struct migrations_facts *f)
+/*
+ * True if the parser may have dropped running migrations. It prefers them to finished ones, so this
+ * requires a full list with no finished migration.
+ */
+static bool may_omit_running(const struct migrations_facts *f)
 {
 	for (size_t i = 0; i < f->count; i++)
 		if (migration_has_ended(&f->items[i]))
@@ -209,13 +222,13 @@ static bool may_be_left_out(const struct migrations_facts *f)
 	return f->count == MIGRATIONS_MAX;
 }
 
-/* A server that was restarted knows nothing of what it had begun. */
+/* Ends the migrations that their leader n no longer lists, for example after a restart. */
 static void end_forgotten(struct model *m, const struct deployment *d, const struct node *n,
 			  const struct migrations_facts *f)
 {
 	bool full = f->count == MIGRATIONS_MAX;
 
-	for (size_t i = 0; !may_be_left_out(f) && i < d->cluster->migration_count; i++) {
+	for (size_t i = 0; !may_omit_running(f) && i < d->cluster->migration_count; i++) {
 		struct slot_migration *g = &d->cluster->migrations[i];
 
 		if (g->over_ms != 0 || model_node_resolve(m, leader_of(g, n)) != n->id ||
@@ -236,9 +249,9 @@ void apply_migrations(struct model *m, const struct observation *obs, struct nod
 
 	if (!d || !d->cluster)
 		return;
-	/* The newest is the first of the list. */
+	/* The reply lists the newest migration first; apply the oldest first. */
 	for (size_t i = f->count; i-- > 0;)
-		take(m, d, n, &f->items[i]);
+		apply_migration(m, d, n, &f->items[i]);
 	end_forgotten(m, d, n, f);
 }
 
@@ -250,7 +263,7 @@ void migrations_expire(struct model *m, struct deployment *d)
 		const struct slot_migration *g = &c->migrations[i];
 		int64_t last_ms = g->over_ms != 0 ? g->over_ms : g->heard_ms;
 
-		if (m->now_ms - last_ms < KEPT_MS)
+		if (m->now_ms - last_ms < RETENTION_MS)
 			continue;
 		c->migration_count--;
 		memmove(&c->migrations[i], &c->migrations[i + 1],
@@ -258,8 +271,9 @@ void migrations_expire(struct model *m, struct deployment *d)
 	}
 }
 
-/* The leading side, or while that does not answer the other one. */
-static bool tells_of(const struct model *m, const struct slot_migration *g, const struct node *n)
+/* True if n is the migration's leader, or is either party while the leader does not respond. */
+static bool is_reporting_node(const struct model *m, const struct slot_migration *g,
+			      const struct node *n)
 {
 	const struct node *leader = model_node(m, leader_of(g, n));
 
@@ -285,12 +299,12 @@ bool migrations_need_poll(const struct model *m, const struct node *n, int64_t a
 		return true;
 	for (size_t i = 0; d && d->cluster && i < d->cluster->migration_count; i++)
 		if (d->cluster->migrations[i].over_ms == 0 &&
-		    tells_of(m, &d->cluster->migrations[i], n))
+		    is_reporting_node(m, &d->cluster->migrations[i], n))
 			return true;
 	return false;
 }
 
-/* --- verdicts ------------------------------------------------------------------------------------ */
+/* --- progress and warnings -------------------------------------------------------------------- */
 
 static size_t slots_of(const struct node *n)
 {
@@ -301,8 +315,8 @@ static size_t slots_of(const struct node *n)
 	return count;
 }
 
-/* How many keys the snapshot will have, by the share of its slots; 0: nobody knows. */
-static double keys_in_all(const struct model *m, const struct slot_migration *g)
+/* Estimates the number of keys in the snapshot from its share of the source's slots; 0: unknown. */
+static double estimate_total_keys(const struct model *m, const struct slot_migration *g)
 {
 	const struct node *from = model_node(m, g->from);
 	size_t owned = from ? slots_of(from) : 0;
@@ -315,7 +329,7 @@ static double keys_in_all(const struct model *m, const struct slot_migration *g)
 
 double migration_progress(const struct model *m, const struct slot_migration *g)
 {
-	double keys = keys_in_all(m, g);
+	double keys = estimate_total_keys(m, g);
 
 	if (g->over_ms != 0)
 		return 1;
@@ -324,10 +338,10 @@ double migration_progress(const struct model *m, const struct slot_migration *g)
 	return keys > (double)g->last_keys ? (double)g->last_keys / keys : 1;
 }
 
-/* The number grows by steps of a thousand or so: its rate is that between two of them. */
+/* INFO's key count rises in steps of about 1,000, so the rate is measured between two steps. */
 int64_t migration_left_ms(const struct model *m, const struct slot_migration *g, int64_t now_ms)
 {
-	double keys = keys_in_all(m, g), left;
+	double keys = estimate_total_keys(m, g), left;
 
 	if (g->over_ms != 0 || keys <= 0 || g->last_keys <= g->first_keys)
 		return FACT_UNKNOWN;
@@ -364,10 +378,10 @@ bool migrations_failover_warning(const struct model *m, const struct node *maste
 		if (g->over_ms != 0 || (model_node_resolve(m, g->from) != master->id &&
 					model_node_resolve(m, g->to) != master->id))
 			continue;
-		bool goes_on =
+		bool restarts =
 		    migrations_are_imports(master) && model_node_resolve(m, g->to) != master->id;
 		text_format(out, size, "a migration of %u slots runs: this %s", g->slots,
-			    goes_on ? "restarts it" : "ENDS it");
+			    restarts ? "restarts it" : "ENDS it");
 		return true;
 	}
 	return false;

@@ -2,21 +2,21 @@
 
 #include "model/cluster/cluster_store.h"
 
-/* Pings that wait, and who is heard, are known from what was read whole: at most so old. */
-#define SAID_FRESH_MS 500
+/* Ping times are updated only by a full parse, so a digest is reused for at most this long. */
+#define DIGEST_MAX_AGE_MS 500
 
 uint64_t nodes_digest_reusable(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct deployment *d = deployment_get(m, n->deployment_id);
 	const struct cluster *c = d ? d->cluster : NULL;
 
-	if (!c || now_ms - c->said_ms > SAID_FRESH_MS || d->member_count != c->said_members ||
+	if (!c || now_ms - c->said_ms > DIGEST_MAX_AGE_MS || d->member_count != c->said_members ||
 	    m->failovers_live > 0)
 		return 0;
 	return c->said;
 }
 
-/* Listed, with nobody's word against it, and master of its slots for longer than that is news. */
+/* True if n is a known member with no failure reports and no recent claim to new slots. */
 static bool is_settled(const struct node *n)
 {
 	const struct cluster_member *cm = n->member;
@@ -24,19 +24,19 @@ static bool is_settled(const struct node *n)
 	return cm && n->cluster_id[0] != '\0' && cm->claim_count == 0 && cm->claim_ms == 0;
 }
 
-static bool is_plain_line(const struct cluster_node_line *line)
+static bool is_healthy_line(const struct cluster_node_line *line)
 {
 	return !(line->flags & (CFLAG_PFAIL | CFLAG_FAIL | CFLAG_HANDSHAKE | CFLAG_NOADDR)) &&
 	       line->link_connected;
 }
 
-static bool adds_nothing(const struct model *m, const struct deployment *d,
-			 const struct cluster_nodes_facts *f)
+static bool matches_model(const struct model *m, const struct deployment *d,
+			  const struct cluster_nodes_facts *f)
 {
 	if (f->malformed > 0 || f->count != d->member_count || d->cluster->bus_wait.node_id != 0)
 		return false;
 	for (size_t i = 0; i < f->count; i++)
-		if (!is_plain_line(&f->lines[i]))
+		if (!is_healthy_line(&f->lines[i]))
 			return false;
 	for (size_t i = 0; i < d->member_count; i++)
 		if (!is_settled(member_at(m, d, i)))
@@ -49,13 +49,13 @@ void nodes_digest_record(const struct model *m, struct deployment *d, const stru
 {
 	struct cluster *c = d->cluster;
 
-	c->said = obs->digest != 0 && adds_nothing(m, d, obs->u.cluster_nodes) ? obs->digest : 0;
+	c->said = obs->digest != 0 && matches_model(m, d, obs->u.cluster_nodes) ? obs->digest : 0;
 	c->said_ms = m->now_ms;
 	c->said_by = by->id;
 	c->said_members = d->member_count;
 }
 
-/* Who said it first was not listed by another one then. */
+/* An identical reply from a second node confirms what the first sender reported about itself. */
 void nodes_digest_confirm(struct model *m, struct deployment *d, const struct node *by)
 {
 	struct node *first = node_get(m, d->cluster->said_by);

@@ -1,9 +1,10 @@
-/* The slot map, from answers that come one after the other while slots move.
+/*
+ * Builds the slot map from CLUSTER NODES replies, which can disagree while slots move.
  *
- * Each answer names an owner for every slot, as its node sees it. An owner's own word goes before
- * what others say of it; of two that claim a slot the higher config epoch has it; and a slot that
- * its owner gives up goes to whom that very answer names: the new owner's own word may be as many
- * rounds old as there are nodes. */
+ * A node's report about its own slots overrides the reports of other nodes. If two nodes claim a
+ * slot, the higher config epoch wins. When an owner gives up a slot, the new owner is taken from
+ * the same reply, because the new owner's last reply may be many polls old.
+ */
 #include "model/cluster/cluster_store.h"
 
 #include <stdio.h>
@@ -16,15 +17,15 @@
 #include "model/cluster/slot_text.h"
 
 #define OWNER_NONE 0xffff
-/* A node that was just given a slot may have answered right before it knew. */
-#define GIVEN_SETTLES_MS 1000
-/* Different (from, to) pairs that one change of the map reports one by one. */
+/* For this long after a slot moved, its new owner's reply may not show the slot yet. */
+#define HANDOVER_SETTLE_MS 1000
+/* The most (source, target) pairs that are logged for one change of the map. */
 #define MOVES_MAX 32
-/* A reshard is told when it begins and when it is over: no slot has moved for so long. */
+/* A resharding is logged at its start, and again when no slot has moved for this long. */
 #define MOVES_QUIET_MS  5000
 #define MOVES_FORGET_MS 60000
-/* Who joins an answering cluster first may see only a part of it. */
-#define FIRST_LOOK_MS 3000
+/* The first replies may show only part of the cluster, so new slot owners are not logged yet. */
+#define DISCOVERY_MS 3000
 
 void cluster_free(struct cluster *c)
 {
@@ -51,10 +52,10 @@ void slots_claim(struct model *m, struct node *n, const struct cluster_node_line
 {
 	struct cluster_member *cm = n->member;
 	bool self = line->flags & CFLAG_MYSELF;
-	bool own_word_stands = cm->self_claimed && n->link.state == LINK_UP;
+	bool has_own_report = cm->self_claimed && n->link.state == LINK_UP;
 
 	if (!self && (line->config_epoch < cm->config_epoch ||
-		      (line->config_epoch == cm->config_epoch && own_word_stands)))
+		      (line->config_epoch == cm->config_epoch && has_own_report)))
 		return;
 	cm->self_claimed = self;
 	if (self)
@@ -72,8 +73,8 @@ void slots_claim(struct model *m, struct node *n, const struct cluster_node_line
 
 /* --- moves --------------------------------------------------------------------------------- */
 
-static void moves_note(struct slot_move *moves, size_t *count, uint32_t from, uint32_t to,
-		       unsigned slot)
+static void moves_add_slot(struct slot_move *moves, size_t *count, uint32_t from, uint32_t to,
+			   unsigned slot)
 {
 	const struct slot_range one = {(uint16_t)slot, (uint16_t)slot};
 	size_t i = 0;
@@ -95,13 +96,14 @@ static void move_add(struct slot_move *mv, const struct slot_move *more)
 		slot_ranges_add(mv->ranges, &mv->range_count, MOVE_RANGES_MAX, more->ranges[i]);
 }
 
-static uint64_t move_tell(struct model *m, const struct deployment *d, struct slot_move *mv,
-			  const struct node *by)
+static uint64_t log_move(struct model *m, const struct deployment *d, struct slot_move *mv,
+			 const struct node *by)
 {
 	const struct node *from = node_get(m, mv->from), *to = node_get(m, mv->to);
 	const struct node *about = to ? to : from;
-	const struct slot_summary told = {mv->ranges, mv->range_count, mv->untold, mv->total > 0};
-	char a[ENDPOINT_TEXT_BYTES] = "", b[ENDPOINT_TEXT_BYTES] = "", in_all[64] = "";
+	const struct slot_summary summary = {mv->ranges, mv->range_count, mv->untold,
+					     mv->total > 0};
+	char a[ENDPOINT_TEXT_BYTES] = "", b[ENDPOINT_TEXT_BYTES] = "", total_text[64] = "";
 	char age[UNITS_BYTES], slots[SLOTS_TEXT_BYTES];
 	char detail[2 * ENDPOINT_TEXT_BYTES + SLOTS_TEXT_BYTES + 80];
 	struct event_args args = {.kind = EVENT_SLOTS_MOVED,
@@ -115,12 +117,12 @@ static uint64_t move_tell(struct model *m, const struct deployment *d, struct sl
 				  .by = by};
 
 	if (mv->total > 0)
-		snprintf(in_all, sizeof(in_all), "; %u within %s", mv->total + mv->untold,
+		snprintf(total_text, sizeof(total_text), "; %u within %s", mv->total + mv->untold,
 			 units_age(mv->last_ms - mv->since_ms, age));
-	text_format(detail, sizeof(detail), "%s: %s -> %s%s", slots_text(&told, slots),
+	text_format(detail, sizeof(detail), "%s: %s -> %s%s", slots_text(&summary, slots),
 		    from ? endpoint_format(&from->addr, a) : "no owner",
-		    to ? endpoint_format(&to->addr, b) : "no owner", in_all);
-	slots_text_cut(&told, args.n);
+		    to ? endpoint_format(&to->addr, b) : "no owner", total_text);
+	slots_text_cut(&summary, args.n);
 	mv->total += mv->untold;
 	mv->untold = 0;
 	mv->range_count = 0;
@@ -137,7 +139,7 @@ static struct slot_move *move_running(struct model *m, struct cluster *c,
 	return NULL;
 }
 
-/* The first slots from one to another are told at once, what follows them when it is over. */
+/* Logs the first slots that move between two nodes immediately, and the rest when the move ends. */
 static void moves_report(struct model *m, struct deployment *d, struct slot_move *moves,
 			 size_t count)
 {
@@ -146,7 +148,7 @@ static void moves_report(struct model *m, struct deployment *d, struct slot_move
 	for (size_t i = 0; i < count; i++) {
 		struct slot_move *mv = &moves[i], *running = move_running(m, c, mv);
 
-		if (mv->from == 0 && m->now_ms - d->complete_ms < FIRST_LOOK_MS)
+		if (mv->from == 0 && m->now_ms - d->complete_ms < DISCOVERY_MS)
 			continue;
 		if (running) {
 			move_add(running, mv);
@@ -154,7 +156,7 @@ static void moves_report(struct model *m, struct deployment *d, struct slot_move
 			continue;
 		}
 		mv->since_ms = mv->last_ms = m->now_ms;
-		move_tell(m, d, mv, model_heard(m));
+		log_move(m, d, mv, model_heard(m));
 		if (mv->from == 0 || mv->to == 0)
 			continue;
 		c->moves = mem_realloc(c->moves, (c->move_count + 1) * sizeof(*c->moves));
@@ -162,7 +164,9 @@ static void moves_report(struct model *m, struct deployment *d, struct slot_move
 	}
 }
 
-/* Both were asked since the last slot that is known to have moved, and no slot is open. */
+/*
+ * A move ends when both nodes were polled after the last slot moved, and neither has an open slot.
+ */
 static bool is_over(const struct model *m, const struct slot_move *mv)
 {
 	const struct node *both[] = {node_get(m, mv->from), node_get(m, mv->to)};
@@ -178,8 +182,8 @@ static bool is_over(const struct model *m, const struct slot_move *mv)
 	return true;
 }
 
-/* The slot that goes next shows in its source's own list, whose turn in a large cluster comes slowly. */
-static void want_source(const struct model *m, const struct slot_move *mv)
+/* Only the source's CLUSTER NODES shows the next migrating slot; large clusters poll it rarely. */
+static void request_source_poll(const struct model *m, const struct slot_move *mv)
 {
 	const struct node *from = node_get(m, mv->from);
 
@@ -187,8 +191,9 @@ static void want_source(const struct model *m, const struct slot_move *mv)
 		from->member->wanted_ms = m->now_ms;
 }
 
-/* Its own list has come since the last slot went. */
-static const struct node *has_told(const struct model *m, uint32_t id, const struct slot_move *mv)
+/* Returns the node if it has replied to CLUSTER NODES since the last slot moved; else NULL. */
+static const struct node *node_if_polled_since(const struct model *m, uint32_t id,
+					       const struct slot_move *mv)
 {
 	const struct node *n = node_get(m, id);
 
@@ -199,10 +204,11 @@ static void move_end(struct model *m, struct deployment *d, size_t at)
 {
 	struct cluster *c = d->cluster;
 	struct slot_move *mv = &c->moves[at];
-	const struct node *from = has_told(m, mv->from, mv), *to = has_told(m, mv->to, mv);
+	const struct node *from = node_if_polled_since(m, mv->from, mv),
+			  *to = node_if_polled_since(m, mv->to, mv);
 
 	if (mv->untold > 0) {
-		uint64_t seq = move_tell(m, d, mv, to ? to : from);
+		uint64_t seq = log_move(m, d, mv, to ? to : from);
 
 		if (from && to)
 			model_event_second(m, seq, from);
@@ -225,7 +231,7 @@ void cluster_moves_expire(struct model *m, struct deployment *d)
 
 	for (size_t i = c ? c->move_count : 0; i-- > 0;) {
 		if (!is_over(m, &c->moves[i])) {
-			want_source(m, &c->moves[i]);
+			request_source_poll(m, &c->moves[i]);
 			continue;
 		}
 		move_end(m, d, i);
@@ -251,7 +257,7 @@ static uint32_t *owners_by_slot(const struct model *m, const struct cluster *c)
 	return ids;
 }
 
-/* The place of a node among the map's owners, which it gets with its first slot. */
+/* Returns the node's index in c->owners, and appends the node if necessary. */
 static uint16_t owner_index(const struct deployment *d, struct cluster *c, uint16_t *index,
 			    uint32_t id)
 {
@@ -286,7 +292,7 @@ static void map_store(struct model *m, struct deployment *d, const uint32_t *bef
 		c->owner[slot] = at;
 		c->assigned += at != OWNER_NONE;
 		if (c->mapped && now[slot] != before[slot])
-			moves_note(moves, &move_count, before[slot], now[slot], slot);
+			moves_add_slot(moves, &move_count, before[slot], now[slot], slot);
 	}
 	free(index);
 	if (c->mapped)
@@ -296,10 +302,10 @@ static void map_store(struct model *m, struct deployment *d, const uint32_t *bef
 	c->mapped = true;
 }
 
-/* A node that owns slots by an answer. */
-struct party {
+/* A node that owns slots according to one CLUSTER NODES reply. */
+struct listed_owner {
 	const struct node *node;
-	bool backed; /* the best word on that node says so too */
+	bool is_confirmed; /* its stored slots and config epoch match this reply */
 };
 
 struct node *member_by_id(const struct model *m, const char *id)
@@ -309,29 +315,29 @@ struct node *member_by_id(const struct model *m, const char *id)
 	return n && n->member && strcmp(n->cluster_id, id) == 0 ? n : NULL;
 }
 
-/* Fills named[slot] with the place of its owner in the list that is returned, plus 1. */
-static struct party *read_answer(const struct model *m, const struct node *by,
-				 const struct cluster_nodes_facts *f, uint16_t *named)
+/* Returns an entry for each line of f, and sets named[slot] to the index of its owner plus 1. */
+static struct listed_owner *read_listed_owners(const struct model *m, const struct node *by,
+					       const struct cluster_nodes_facts *f, uint16_t *named)
 {
-	struct party *parties = mem_alloc((f->count + 1) * sizeof(*parties));
+	struct listed_owner *listed = mem_alloc((f->count + 1) * sizeof(*listed));
 
 	for (size_t i = 0; i < f->count && i < OWNER_NONE; i++) {
 		const struct cluster_node_line *line = &f->lines[i];
 
 		if (line->slot_count == 0)
 			continue;
-		/* In a handshake it is no member yet. */
-		parties[i].node = !(line->flags & CFLAG_MYSELF) ? member_by_id(m, line->id)
-				  : by->member                  ? by
-								: NULL;
-		parties[i].backed = parties[i].node &&
-				    parties[i].node->member->config_epoch == line->config_epoch &&
-				    slots_are_same(parties[i].node->member, line);
-		for (size_t k = 0; parties[i].node && k < line->slot_count; k++)
+		/* A node in handshake is not a member yet. */
+		listed[i].node = !(line->flags & CFLAG_MYSELF) ? member_by_id(m, line->id)
+				 : by->member                  ? by
+							       : NULL;
+		listed[i].is_confirmed =
+		    listed[i].node && listed[i].node->member->config_epoch == line->config_epoch &&
+		    slots_are_same(listed[i].node->member, line);
+		for (size_t k = 0; listed[i].node && k < line->slot_count; k++)
 			for (unsigned s = line->slots[k].first; s <= line->slots[k].last; s++)
 				named[s] = (uint16_t)(i + 1);
 	}
-	return parties;
+	return listed;
 }
 
 bool member_has_slot(const struct cluster_member *cm, unsigned slot)
@@ -342,28 +348,31 @@ bool member_has_slot(const struct cluster_member *cm, unsigned slot)
 	return false;
 }
 
-/* Decides who has a slot of which an answer names another owner. settled: the answer is newer than
- * the last move that a node other than the new owner has told. */
-static uint32_t owner_now(const struct node *by, const struct node *had, const struct party *p,
-			  unsigned slot, bool settled)
+/*
+ * Returns the owner of a slot on which the reply of `by` and the map disagree. `settled` means that
+ * the reply is recent enough to reflect the last handover of a slot.
+ */
+static uint32_t decide_owner(const struct node *by, const struct node *old_owner,
+			     const struct listed_owner *p, unsigned slot, bool settled)
 {
 	int64_t epoch = p && p->node->member ? p->node->member->config_epoch : 0;
 
-	if (!had || !had->member)
-		return p && p->backed ? p->node->id : 0;
+	if (!old_owner || !old_owner->member)
+		return p && p->is_confirmed ? p->node->id : 0;
 	/* cluster.c:clusterCommand, SETSLOT NODE: the old owner redirects clients to the new one.
 	 */
-	if (had == by && settled)
+	if (old_owner == by && settled)
 		return p ? p->node->id : 0;
-	/* cluster.c:clusterUpdateSlotsConfigWith: the higher epoch has it. */
-	if (had != by && p && p->backed &&
-	    (epoch > had->member->config_epoch ||
-	     (epoch == had->member->config_epoch && !member_has_slot(had->member, slot))))
+	/* The higher config epoch wins (cluster.c:clusterUpdateSlotsConfigWith). */
+	if (old_owner != by && p && p->is_confirmed &&
+	    (epoch > old_owner->member->config_epoch ||
+	     (epoch == old_owner->member->config_epoch &&
+	      !member_has_slot(old_owner->member, slot))))
 		return p->node->id;
-	return had->id;
+	return old_owner->id;
 }
 
-/* Of a line with slots: whether the map gives it all of them, whose number is added. */
+/* True if the map assigns all slots of the line to its node. Adds their number to *slots. */
 static bool owns_by_map(const struct model *m, const struct cluster *c,
 			const struct cluster_node_line *line, size_t *slots)
 {
@@ -381,7 +390,6 @@ static bool owns_by_map(const struct model *m, const struct cluster *c,
 	return true;
 }
 
-/* As nearly all answers do. */
 bool slot_map_confirms(const struct model *m, const struct cluster *c,
 		       const struct cluster_nodes_facts *f)
 {
@@ -402,17 +410,17 @@ bool slot_map_update(struct model *m, struct deployment *d, const struct node *b
 
 	uint16_t *named = mem_alloc(SLOT_COUNT * sizeof(*named));
 	uint32_t *before = owners_by_slot(m, c), *now = mem_alloc(SLOT_COUNT * sizeof(*now));
-	struct party *parties = read_answer(m, by, f, named);
+	struct listed_owner *listed = read_listed_owners(m, by, f, named);
 	bool changed = !c->mapped, given = false;
-	bool settled = asked_ms >= c->given_ms && m->now_ms - c->given_ms >= GIVEN_SETTLES_MS;
+	bool settled = asked_ms >= c->given_ms && m->now_ms - c->given_ms >= HANDOVER_SETTLE_MS;
 
 	for (unsigned slot = 0; slot < SLOT_COUNT; slot++) {
-		const struct party *p = named[slot] ? &parties[named[slot] - 1] : NULL;
+		const struct listed_owner *p = named[slot] ? &listed[named[slot] - 1] : NULL;
 
 		now[slot] = before[slot];
 		if ((p ? p->node->id : 0) == before[slot])
 			continue;
-		now[slot] = owner_now(by, node_get(m, before[slot]), p, slot, settled);
+		now[slot] = decide_owner(by, node_get(m, before[slot]), p, slot, settled);
 		changed |= now[slot] != before[slot];
 		given |= before[slot] != 0 && now[slot] != before[slot] && now[slot] != by->id &&
 			 now[slot] != 0;
@@ -421,14 +429,14 @@ bool slot_map_update(struct model *m, struct deployment *d, const struct node *b
 		map_store(m, d, before, now);
 	if (given)
 		c->given_ms = m->now_ms;
-	free(parties);
+	free(listed);
 	free(named);
 	free(before);
 	free(now);
 	return changed;
 }
 
-/* Whose owner has left goes to whoever else claims it, or to nobody. */
+/* Assigns each slot without an owner to the claimant with the highest config epoch, if any. */
 void cluster_map_rebuild(struct model *m, struct deployment *d)
 {
 	uint32_t *before = owners_by_slot(m, d->cluster);
@@ -451,7 +459,7 @@ void cluster_map_rebuild(struct model *m, struct deployment *d)
 	free(now);
 }
 
-/* --- letters ------------------------------------------------------------------------------- */
+/* --- shard letters ---------------------------------------------------------------------------- */
 
 void cluster_letter_shards(struct deployment *d)
 {

@@ -1,5 +1,7 @@
-/* What each owner has of the slots. All shares are counted in one pass when somebody asks for the first time after the
- * map has changed. */
+/*
+ * Caches the slot count and ranges (the share) of each owner. All shares are computed together, on
+ * first use after the slot map has changed.
+ */
 #include "config.h"
 
 #include <stdlib.h>
@@ -12,16 +14,16 @@
 struct share {
 	uint32_t node_id; /* 0: slots without an owner */
 	size_t slots, range_count;
-	size_t first; /* of its ranges */
+	size_t first; /* index of its first range in slot_shares.ranges */
 };
 
 struct slot_shares {
 	size_t count;
-	struct slot_range *ranges; /* of one share after the other; behind them in memory */
-	struct share of[];
+	struct slot_range *ranges; /* grouped by share; allocated directly after items[] */
+	struct share items[];
 };
 
-/* The last of the slots that follow this one and have its owner. */
+/* Returns the last slot of the range that starts at `slot` and has a single owner. */
 static unsigned run_end(const struct cluster *c, unsigned slot)
 {
 	uint16_t owner = c->owner[slot];
@@ -33,7 +35,7 @@ static unsigned run_end(const struct cluster *c, unsigned slot)
 
 static struct share *share_at(struct slot_shares *s, const struct cluster *c, unsigned slot)
 {
-	return &s->of[c->owner[slot] == OWNER_NONE ? 0 : c->owner[slot] + 1u];
+	return &s->items[c->owner[slot] == OWNER_NONE ? 0 : c->owner[slot] + 1u];
 }
 
 static struct slot_shares *shares_count(const struct cluster *c)
@@ -43,12 +45,12 @@ static struct slot_shares *shares_count(const struct cluster *c)
 
 	for (unsigned slot = 0; slot < SLOT_COUNT; slot = run_end(c, slot) + 1)
 		runs++;
-	head += (c->owner_count + 1) * sizeof(s->of[0]);
+	head += (c->owner_count + 1) * sizeof(s->items[0]);
 	s = mem_alloc(head + runs * sizeof(*s->ranges));
 	s->ranges = (struct slot_range *)(void *)((char *)s + head);
 	s->count = c->owner_count + 1;
 	for (size_t i = 0; i < c->owner_count; i++)
-		s->of[i + 1].node_id = c->owners[i];
+		s->items[i + 1].node_id = c->owners[i];
 	for (unsigned slot = 0; slot < SLOT_COUNT; slot = run_end(c, slot) + 1)
 		share_at(s, c, slot)->range_count++;
 	return s;
@@ -59,9 +61,9 @@ static void shares_fill(struct slot_shares *s, const struct cluster *c)
 	size_t next = 0;
 
 	for (size_t i = 0; i < s->count; i++) {
-		s->of[i].first = next;
-		next += s->of[i].range_count;
-		s->of[i].range_count = 0;
+		s->items[i].first = next;
+		next += s->items[i].range_count;
+		s->items[i].range_count = 0;
 	}
 	for (unsigned slot = 0, last; slot < SLOT_COUNT; slot = last + 1) {
 		struct share *share = share_at(s, c, slot);
@@ -90,9 +92,9 @@ static const struct share *share_of(const struct deployment *d, uint32_t node_id
 	if (!c->shares) {
 		c->shares = shares_count(c);
 		shares_fill(c->shares, c);
-		qsort(c->shares->of, c->shares->count, sizeof(wanted), by_node);
+		qsort(c->shares->items, c->shares->count, sizeof(wanted), by_node);
 	}
-	return bsearch(&wanted, c->shares->of, c->shares->count, sizeof(wanted), by_node);
+	return bsearch(&wanted, c->shares->items, c->shares->count, sizeof(wanted), by_node);
 }
 
 static size_t copy_ranges(const struct deployment *d, uint32_t node_id, struct slot_range *out,

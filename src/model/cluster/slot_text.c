@@ -12,7 +12,7 @@ static unsigned slots_in(struct slot_range r)
 	return r.last >= r.first ? r.last - r.first + 1u : 0;
 }
 
-/* --- the list ------------------------------------------------------------------------------------ */
+/* --- range lists ------------------------------------------------------------------------------ */
 
 static bool touch(struct slot_range a, struct slot_range b)
 {
@@ -45,7 +45,7 @@ void slot_ranges_add(struct slot_range *list, size_t *count, size_t max, struct 
 	(*count)++;
 }
 
-/* --- in words ------------------------------------------------------------------------------------ */
+/* --- formatting ------------------------------------------------------------------------------- */
 
 void slots_others_text(int64_t others, char *out, size_t size)
 {

@@ -1,4 +1,4 @@
-/* How many keys an open slot has left, and for how long. */
+/* Tests the remaining keys and the estimated remaining time of a migrating slot. */
 #include "config.h"
 
 #include "analysis/cluster/open_slots.h"
@@ -22,11 +22,11 @@ static const struct open_slot *open_at_1(const struct world *w)
 	return node_at(w, 7001)->member->open;
 }
 
-static void assert_says(const struct world *w, const char *text)
+static void assert_progress(const struct world *w, const char *text)
 {
-	char said[OPEN_KEYS_BYTES];
+	char actual[OPEN_KEYS_BYTES];
 
-	assert_string_equal(open_keys_text(open_at_1(w), w->now, said), text);
+	assert_string_equal(open_keys_text(open_at_1(w), w->now, actual), text);
 }
 
 static struct world resharded_world(void)
@@ -40,36 +40,35 @@ static struct world resharded_world(void)
 	return w;
 }
 
-static void followed(void **state)
+static void key_counts_give_rate_and_remaining_time(void **state)
 {
 	struct world w = resharded_world();
 
 	(void)state;
 	assert_int_equal(open_slots_next_to_count(node_at(&w, 7002)), -1);
 	assert_int_equal(open_slots_next_to_count(node_at(&w, 7001)), 42);
-	assert_says(&w, "");
+	assert_progress(&w, "");
 	keys_left(&w, "42", 100000);
-	assert_says(&w, ", 100k keys left");
+	assert_progress(&w, ", 100k keys left");
 	for (int64_t keys = 98000; keys >= 40000; keys -= 2000) {
 		w.now += 1000;
-		if (keys % 10000 == 0) /* its list of slots is read again meanwhile */
+		if (keys % 10000 == 0) /* a new CLUSTER NODES reply must not reset the rate */
 			cluster_nodes(&w, 7001, OPEN_AT_1);
 		keys_left(&w, "42", keys);
 		assert_int_equal(open_keys_left_ms(open_at_1(&w), w.now), keys / 2);
 	}
-	assert_says(&w, ", 40k keys left: about 20 s at 2.0k/s");
-	/* It goes on between two looks. */
+	assert_progress(&w, ", 40k keys left: about 20 s at 2.0k/s");
+	/* The estimate counts down between polls. */
 	w.now += 1500;
 	assert_int_equal(open_keys_left_ms(open_at_1(&w), w.now), 18500);
 	keys_left(&w, "42", 0);
-	assert_says(&w, ", no key left");
-	/* Its own word is due: is it closed? */
+	assert_progress(&w, ", no key left");
+	/* The source must be polled to see whether the slot is closed. */
 	assert_true(open_slots_need_poll(node_at(&w, 7001)));
 	world_end(&w);
 }
 
-/* The last speed counts, not that of the whole time. */
-static void slower(void **state)
+static void remaining_time_uses_recent_rate(void **state)
 {
 	struct world w = resharded_world();
 	int64_t keys = 100000;
@@ -81,11 +80,11 @@ static void slower(void **state)
 		keys -= s < 30 ? 2000 : 100;
 		keys_left(&w, "42", keys);
 	}
-	assert_says(&w, ", 37k keys left: about 6 m 10 s at 100/s");
+	assert_progress(&w, ", 37k keys left: about 6 m 10 s at 100/s");
 	world_end(&w);
 }
 
-static void stands_still(void **state)
+static void stalled_migration_shows_idle_time(void **state)
 {
 	struct world w = resharded_world();
 
@@ -97,16 +96,15 @@ static void stands_still(void **state)
 		w.now += 2000;
 		keys_left(&w, "42", 400);
 	}
-	assert_says(&w, ", 400 keys left, none moved for 40 s");
+	assert_progress(&w, ", 400 keys left, none moved for 40 s");
 	assert_int_equal(open_keys_left_ms(open_at_1(&w), w.now), FACT_UNKNOWN);
-	/* Who counts no more has nothing to say. */
+	/* A stale key count is not shown. */
 	w.now += 11000;
-	assert_says(&w, "");
+	assert_progress(&w, "");
 	world_end(&w);
 }
 
-/* Another slot, none, and what is no slot at all. */
-static void not_open(void **state)
+static void key_count_of_closed_or_invalid_slot_is_ignored(void **state)
 {
 	struct world w = resharded_world();
 
@@ -115,11 +113,11 @@ static void not_open(void **state)
 	keys_left(&w, "16384", 5);
 	keys_left(&w, "-", 5);
 	keys_left(&w, NULL, 5);
-	assert_says(&w, "");
+	assert_progress(&w, "");
 	world_end(&w);
 }
 
-static void a_count_in_the_same_millisecond_ends_no_wait(void **state)
+static void emptied_slot_requests_poll_despite_reply_in_same_millisecond(void **state)
 {
 	struct world w = cluster_world();
 
@@ -134,11 +132,11 @@ static void a_count_in_the_same_millisecond_ends_no_wait(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_count_in_the_same_millisecond_ends_no_wait),
-	    cmocka_unit_test(followed),
-	    cmocka_unit_test(slower),
-	    cmocka_unit_test(stands_still),
-	    cmocka_unit_test(not_open),
+	    cmocka_unit_test(emptied_slot_requests_poll_despite_reply_in_same_millisecond),
+	    cmocka_unit_test(key_counts_give_rate_and_remaining_time),
+	    cmocka_unit_test(remaining_time_uses_recent_rate),
+	    cmocka_unit_test(stalled_migration_shows_idle_time),
+	    cmocka_unit_test(key_count_of_closed_or_invalid_slot_is_ignored),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* What changes between two lists of a cluster's nodes, told once, whoever lists it first. */
+/* Each change in CLUSTER NODES is logged once, whichever node reports it first. */
 #include "config.h"
 
 #include "model/cluster/nodes_digest.h"
@@ -21,8 +21,8 @@ static const struct event *only_event(const struct world *w, enum event_kind kin
 	return NULL;
 }
 
-/* The ports of who said so, in order: all are at one address. */
-static void said_by(const struct world *w, enum event_kind kind, const char *ports)
+/* Asserts the ports of the event's sources, in order. */
+static void assert_sources(const struct world *w, enum event_kind kind, const char *ports)
 {
 	const struct event *e = only_event(w, kind);
 	struct buf text = BUF_INIT;
@@ -37,7 +37,7 @@ static void said_by(const struct world *w, enum event_kind kind, const char *por
 	buf_free(&text);
 }
 
-static void a_replica_follows_another_shard(void **state)
+static void replica_moving_to_another_shard_is_logged_once(void **state)
 {
 	struct world w = cluster_world();
 
@@ -53,13 +53,12 @@ static void a_replica_follows_another_shard(void **state)
 			      LINE_SLAVE(CID6, 7006, "", "", CID1, 1));
 	assert_string_equal(only_event(&w, EVENT_REPLICA_MOVED)->detail,
 			    "127.0.0.1:7001, not 127.0.0.1:7003");
-	said_by(&w, EVENT_REPLICA_MOVED, "7001 7002");
+	assert_sources(&w, EVENT_REPLICA_MOVED, "7001 7002");
 	assert_string_equal(only_event(&w, EVENT_REPLICA_MOVED)->addr, "127.0.0.1:7006");
 	world_end(&w);
 }
 
-/* Its failover tells that. */
-static void a_replica_follows_the_new_master_of_its_shard(void **state)
+static void failover_is_not_logged_as_replica_move(void **state)
 {
 	struct world w = cluster_world();
 
@@ -76,7 +75,7 @@ static void a_replica_follows_the_new_master_of_its_shard(void **state)
 	world_end(&w);
 }
 
-static void a_node_gets_another_address(void **state)
+static void address_change_is_logged_once(void **state)
 {
 	static const char *const lines[] = {
 	    MASTERS("myself,", "") LINE_SLAVE(CID4, 7014, "", "", CID1, 1),
@@ -91,11 +90,11 @@ static void a_node_gets_another_address(void **state)
 		cluster_nodes(&w, 7001 + i, lines[i]);
 	assert_string_equal(only_event(&w, EVENT_ADDRESS_CHANGED)->addr, "127.0.0.1:7014");
 	assert_string_equal(only_event(&w, EVENT_ADDRESS_CHANGED)->detail, "127.0.0.1:7004");
-	said_by(&w, EVENT_ADDRESS_CHANGED, "7001 7002");
+	assert_sources(&w, EVENT_ADDRESS_CHANGED, "7001 7002");
 	world_end(&w);
 }
 
-static void the_epoch_grows(void **state)
+static void new_epoch_is_logged_once_with_all_sources(void **state)
 {
 	struct world w = cluster_world();
 
@@ -104,64 +103,66 @@ static void the_epoch_grows(void **state)
 	for (int port = 7001; port <= 7003; port++)
 		cluster_info(&w, port, true, 4);
 	assert_string_equal(only_event(&w, EVENT_CLUSTER_EPOCH)->detail, "4");
-	said_by(&w, EVENT_CLUSTER_EPOCH, "7001 7002 7003");
+	assert_sources(&w, EVENT_CLUSTER_EPOCH, "7001 7002 7003");
 	assert_false(event_is_notable(only_event(&w, EVENT_CLUSTER_EPOCH)));
 	world_end(&w);
 }
 
-/* As node `my` of three masters and three replicas lists them. */
-static void lists(struct world *w, int my, const char *flags4)
+/*
+ * Applies the reporter's CLUSTER NODES: three masters and three replicas, with flags4 on node 7004.
+ */
+static void reply_nodes(struct world *w, int reporter, const char *flags4)
 {
 	static const char *const ids[] = {CID1, CID2, CID3};
 	struct buf text = BUF_INIT;
 
 	for (int i = 0; i < 3; i++)
 		buf_addf(&text, "%s 127.0.0.1:%d@1 %smaster - 0 0 %d connected %d-%d\n", ids[i],
-			 7001 + i, my == 7001 + i ? "myself," : "", i + 1,
+			 7001 + i, reporter == 7001 + i ? "myself," : "", i + 1,
 			 (int[]){0, 5461, 10923}[i], (int[]){5460, 10922, 16383}[i]);
 	buf_addf(&text, "%s 127.0.0.1:7004@1 slave%s %s 0 0 1 connected\n", CID4, flags4, CID1);
 	buf_addstr(&text, LINE_SLAVE(CID5, 7005, "", "", CID2, 2));
 	buf_addstr(&text, LINE_SLAVE(CID6, 7006, "", "", CID3, 3));
-	cluster_nodes(w, my, buf_str(&text));
+	cluster_nodes(w, reporter, buf_str(&text));
 	buf_free(&text);
 }
 
-/* Whoever says the same later joins; who says it twice does not, and who says another thing neither. */
-static void a_node_is_down_and_back(void **state)
+/* A node that confirms an event later is added as a source, once. A node that disagrees is not. */
+static void failure_and_recovery_events_list_reporting_nodes(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
 	tick(&w, 5000);
 	link_lost(&w, 7004);
-	lists(&w, 7001, ",fail?");
+	reply_nodes(&w, 7001, ",fail?");
 	tick(&w, 400);
-	lists(&w, 7002, "");
-	lists(&w, 7003, ",fail?");
-	said_by(&w, EVENT_NODE_PFAIL, "7001 7003");
+	reply_nodes(&w, 7002, "");
+	reply_nodes(&w, 7003, ",fail?");
+	assert_sources(&w, EVENT_NODE_PFAIL, "7001 7003");
 	tick(&w, 400);
-	lists(&w, 7001, ",fail");
-	said_by(&w, EVENT_NODE_FAIL, "7001 7003");
+	reply_nodes(&w, 7001, ",fail");
+	assert_sources(&w, EVENT_NODE_FAIL, "7001 7003");
 	tick(&w, 400);
-	lists(&w, 7002, ",fail");
-	lists(&w, 7002, ",fail");
-	said_by(&w, EVENT_NODE_FAIL, "7001 7003 7002");
+	reply_nodes(&w, 7002, ",fail");
+	reply_nodes(&w, 7002, ",fail");
+	assert_sources(&w, EVENT_NODE_FAIL, "7001 7003 7002");
 	for (int port = 7001; port <= 7003; port++)
-		lists(&w, port, "");
-	/* 7003 still suspected it when the second of the others took that back. */
-	said_by(&w, EVENT_NODE_FAIL_OVER, "7002 7003");
-	said_by(&w, EVENT_NODE_PFAIL_OVER, "7003");
+		reply_nodes(&w, port, "");
+	/* 7003 still reported fail? when 7002 withdrew the last fail flag. */
+	assert_sources(&w, EVENT_NODE_FAIL_OVER, "7002 7003");
+	assert_sources(&w, EVENT_NODE_PFAIL_OVER, "7003");
 	tick(&w, 1000);
-	lists(&w, 7001, "");
-	said_by(&w, EVENT_NODE_FAIL_OVER, "7002 7003 7001");
+	reply_nodes(&w, 7001, "");
+	assert_sources(&w, EVENT_NODE_FAIL_OVER, "7002 7003 7001");
 	tick(&w, EVENT_SECONDED_MS);
-	lists(&w, 7002, "");
-	said_by(&w, EVENT_NODE_PFAIL_OVER, "7003 7001");
-	said_by(&w, EVENT_NODE_FAIL, "7001 7003 7002");
+	reply_nodes(&w, 7002, "");
+	assert_sources(&w, EVENT_NODE_PFAIL_OVER, "7003 7001");
+	assert_sources(&w, EVENT_NODE_FAIL, "7001 7003 7002");
 	world_end(&w);
 }
 
-static void slots_move_and_a_node_is_met(void **state)
+static void slot_move_and_join_events_list_reporting_nodes(void **state)
 {
 	static const char moved[] = LINE_MASTER(CID1, 7001, "", "", 1, " 100-5460")
 	    LINE_MASTER(CID2, 7002, "", "", 4, " 0-99 5461-10922")
@@ -177,8 +178,8 @@ static void slots_move_and_a_node_is_met(void **state)
 	cluster_nodes(&w, 7003, moved);
 	tick(&w, 500);
 	cluster_nodes(&w, 7001, moved_too);
-	said_by(&w, EVENT_SLOTS_MOVED, "7003 7001");
-	said_by(&w, EVENT_NODE_JOINED, "7003 7001");
+	assert_sources(&w, EVENT_SLOTS_MOVED, "7003 7001");
+	assert_sources(&w, EVENT_NODE_JOINED, "7003 7001");
 	world_end(&w);
 }
 
@@ -206,8 +207,8 @@ static struct world many_masters(void)
 	return w;
 }
 
-/* Hundreds say so at once: they are counted at the next tick, and it is told once. */
-static void a_large_cluster_goes_down(void **state)
+/* In a large cluster, the nodes' states are evaluated at the next tick, not after each reply. */
+static void large_cluster_outage_is_logged_once(void **state)
 {
 	struct world w = many_masters();
 
@@ -224,12 +225,15 @@ static void a_large_cluster_goes_down(void **state)
 	world_end(&w);
 }
 
-/* --- answers that are alike -------------------------------------------------------------------- */
+/* --- identical replies ------------------------------------------------------------------------ */
 
-#define SAID 77
+#define DIGEST 77
 
-/* Of node `port`: all six, or its own line alone where others have just said the same. */
-static void cluster_says(struct world *w, int port, const char *text, bool again)
+/*
+ * Applies a CLUSTER NODES reply. With `again`, it repeats the last one, and text is only the
+ * sender's line.
+ */
+static void reply_with_digest(struct world *w, int port, const char *text, bool again)
 {
 	struct cluster_scratch scratch = {0};
 	struct cluster_nodes_facts facts = {0};
@@ -237,7 +241,7 @@ static void cluster_says(struct world *w, int port, const char *text, bool again
 
 	assert_true(cluster_nodes_parse(&facts, &scratch, text, strlen(text)));
 	o.u.cluster_nodes = &facts;
-	o.digest = SAID;
+	o.digest = DIGEST;
 	o.again = again;
 	apply(w, &o);
 	cluster_scratch_done(&scratch);
@@ -247,18 +251,18 @@ static void cluster_says(struct world *w, int port, const char *text, bool again
 	LINE_SLAVE(CID4, 7004, "", flags4, CID1, 1)                                                \
 	LINE_SLAVE(CID5, 7005, "", "", CID2, 2) LINE_SLAVE(CID6, 7006, "", "", CID3, 3)
 
-static void the_same_is_read_once(void **state)
+static void identical_cluster_nodes_reply_is_parsed_once(void **state)
 {
 	struct world w = cluster_world();
 	const struct node *first = node_at(&w, 7001), *second = node_at(&w, 7002);
 
 	(void)state;
-	cluster_says(&w, 7001, MASTERS("myself,", "") REPLICAS(""), false);
-	assert_int_equal(nodes_digest_reusable(w.m, second, w.now), SAID);
+	reply_with_digest(&w, 7001, MASTERS("myself,", "") REPLICAS(""), false);
+	assert_int_equal(nodes_digest_reusable(w.m, second, w.now), DIGEST);
 	assert_int_equal(nodes_digest_reusable(w.m, second, w.now + 600), 0);
 	tick(&w, 100);
-	cluster_says(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922"), true);
-	/* It lists the others as well: nobody is missing, and the first one is seconded. */
+	reply_with_digest(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922"), true);
+	/* The omitted lines still count: no node is missing, and the first sender is confirmed. */
 	assert_int_equal(first->member->claim_count, 0);
 	assert_int_equal(first->member->seconded_by, second->id);
 	assert_int_equal(first->claimed_ms, w.now);
@@ -267,24 +271,23 @@ static void the_same_is_read_once(void **state)
 	world_end(&w);
 }
 
-/* Who calls somebody down, or names another owner, is heard each time. */
-static void a_doubt_is_read_from_all(void **state)
+static void failing_or_missing_node_disables_digest_reuse(void **state)
 {
 	struct world w = cluster_world();
 	const struct node *n = node_at(&w, 7002);
 
 	(void)state;
-	cluster_says(&w, 7001, MASTERS("myself,", "") REPLICAS(",fail?"), false);
+	reply_with_digest(&w, 7001, MASTERS("myself,", "") REPLICAS(",fail?"), false);
 	assert_int_equal(nodes_digest_reusable(w.m, n, w.now), 0);
-	cluster_says(&w, 7001, MASTERS("myself,", "") REPLICAS(""), false);
-	assert_int_equal(nodes_digest_reusable(w.m, n, w.now), SAID);
-	cluster_says(&w, 7001, MASTERS("myself,", ""), false);
+	reply_with_digest(&w, 7001, MASTERS("myself,", "") REPLICAS(""), false);
+	assert_int_equal(nodes_digest_reusable(w.m, n, w.now), DIGEST);
+	reply_with_digest(&w, 7001, MASTERS("myself,", ""), false);
 	assert_int_equal(nodes_digest_reusable(w.m, n, w.now), 0);
 	world_end(&w);
 }
 
 /* redis-cli --cluster del-node: the others forget a replica, and it is reset. */
-static void a_replica_is_taken_out(void **state)
+static void deleted_replica_is_logged_and_removed(void **state)
 {
 	struct world w = cluster_world();
 	uint32_t id = id_at(&w, 7004);
@@ -305,24 +308,24 @@ static void a_replica_is_taken_out(void **state)
 	}
 	assert_null(model_node(w.m, id));
 	assert_string_equal(only_event(&w, EVENT_NODE_LEFT)->addr, "127.0.0.1:7004");
-	said_by(&w, EVENT_NODE_LEFT, "7001");
-	said_by(&w, EVENT_OWN_ROLE_CHANGED, "7004");
+	assert_sources(&w, EVENT_NODE_LEFT, "7001");
+	assert_sources(&w, EVENT_OWN_ROLE_CHANGED, "7004");
 	world_end(&w);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_replica_follows_another_shard),
-	    cmocka_unit_test(a_replica_follows_the_new_master_of_its_shard),
-	    cmocka_unit_test(a_node_gets_another_address),
-	    cmocka_unit_test(the_epoch_grows),
-	    cmocka_unit_test(a_node_is_down_and_back),
-	    cmocka_unit_test(slots_move_and_a_node_is_met),
-	    cmocka_unit_test(a_large_cluster_goes_down),
-	    cmocka_unit_test(the_same_is_read_once),
-	    cmocka_unit_test(a_doubt_is_read_from_all),
-	    cmocka_unit_test(a_replica_is_taken_out),
+	    cmocka_unit_test(replica_moving_to_another_shard_is_logged_once),
+	    cmocka_unit_test(failover_is_not_logged_as_replica_move),
+	    cmocka_unit_test(address_change_is_logged_once),
+	    cmocka_unit_test(new_epoch_is_logged_once_with_all_sources),
+	    cmocka_unit_test(failure_and_recovery_events_list_reporting_nodes),
+	    cmocka_unit_test(slot_move_and_join_events_list_reporting_nodes),
+	    cmocka_unit_test(large_cluster_outage_is_logged_once),
+	    cmocka_unit_test(identical_cluster_nodes_reply_is_parsed_once),
+	    cmocka_unit_test(failing_or_missing_node_disables_digest_reuse),
+	    cmocka_unit_test(deleted_replica_is_logged_and_removed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,6 @@
-/* Atomic slot migrations, from real replies of Valkey 9 to events, progress and what a sheet says. */
+/*
+ * Tests atomic slot migrations: parsing, events, progress, and the warning in the failover dialog.
+ */
 #include "config.h"
 
 #include "model/cluster/migrations.h"
@@ -9,7 +11,7 @@
 #define OVER    "cluster-valkey-9.1.2-migrations.resp"
 #define OVER3   "cluster-valkey-9.1.2-migrations-resp3.resp"
 
-static void reads_real_replies(void **state)
+static void captured_valkey_replies_are_parsed(void **state)
 {
 	struct parser *p = parser_new();
 
@@ -38,9 +40,10 @@ static void reads_real_replies(void **state)
 	parser_free(p);
 }
 
-/* --- a cluster in which 7001 sends 1000 slots to 7002 -------------------------------------------- */
+/* --- a cluster in which 7001 sends 1000 slots to 7002 ----------------------------------------- */
 
-static struct migration_facts moving(const struct world *w, const char *name, const char *how)
+static struct migration_facts make_migration(const struct world *w, const char *name,
+					     const char *status)
 {
 	struct migration_facts f = {.ranges = {{0, 999}},
 				    .range_count = 1,
@@ -52,7 +55,7 @@ static struct migration_facts moving(const struct world *w, const char *name, co
 	snprintf(f.name, sizeof(f.name), "%s", name);
 	snprintf(f.source, sizeof(f.source), "%s", node_at(w, 7001)->cluster_id);
 	snprintf(f.target, sizeof(f.target), "%s", node_at(w, 7002)->cluster_id);
-	snprintf(f.state, sizeof(f.state), "%s", how);
+	snprintf(f.state, sizeof(f.state), "%s", status);
 	return f;
 }
 
@@ -76,16 +79,16 @@ static void keys_sent(struct world *w, int keys)
 	      7001, keys, 100 + keys);
 }
 
-static const struct slot_migration *only_one(const struct world *w)
+static const struct slot_migration *only_migration(const struct world *w)
 {
 	assert_int_equal(only_deployment(w)->cluster->migration_count, 1);
 	return &only_deployment(w)->cluster->migrations[0];
 }
 
-static void is_followed(void **state)
+static void migration_progress_is_tracked_until_success(void **state)
 {
 	struct world w = cluster_world();
-	struct migration_facts f = moving(&w, "one", "snapshotting");
+	struct migration_facts f = make_migration(&w, "one", "snapshotting");
 	char text[MIGRATION_TEXT_BYTES];
 
 	(void)state;
@@ -93,26 +96,28 @@ static void is_followed(void **state)
 	keys_sent(&w, 1);
 	assert_true(migrations_need_poll(w.m, node_at(&w, 7001), 0));
 	listed_by(&w, 7001, &f);
-	assert_int_equal(migration_left_ms(w.m, only_one(&w), w.now), FACT_UNKNOWN);
+	assert_int_equal(migration_left_ms(w.m, only_migration(&w), w.now), FACT_UNKNOWN);
 	assert_int_equal(events_of(&w, EVENT_MIGRATION), 1);
 	assert_true(migrations_need_poll(w.m, node_at(&w, 7001), 101));
 	assert_false(migrations_need_poll(w.m, node_at(&w, 7002), 0));
 	assert_true(migrations_failover_warning(w.m, node_at(&w, 7002), text, sizeof(text)));
 	assert_has(text, "1000 slots runs: this ENDS it");
 	assert_false(migrations_failover_warning(w.m, node_at(&w, 7003), text, sizeof(text)));
-	/* 1000 keys a second of 10,000: what is left counts down between two answers, too. */
+	/*
+	 * 10,000 keys move at 1,000 per second. The remaining time also counts down between polls.
+	 */
 	for (int second = 1; second <= 5; second++) {
 		tick(&w, 1000);
 		keys_sent(&w, 1 + 1000 * second);
 		listed_by(&w, 7001, &f);
 	}
-	assert_in_range(100 * migration_progress(w.m, only_one(&w)), 49, 51);
-	assert_in_range(migration_left_ms(w.m, only_one(&w), w.now), 4400, 5600);
-	assert_in_range(migration_left_ms(w.m, only_one(&w), w.now + 2000), 2400, 3600);
-	/* The target's word is no news while the source answers. */
+	assert_in_range(100 * migration_progress(w.m, only_migration(&w)), 49, 51);
+	assert_in_range(migration_left_ms(w.m, only_migration(&w), w.now), 4400, 5600);
+	assert_in_range(migration_left_ms(w.m, only_migration(&w), w.now + 2000), 2400, 3600);
+	/* The target's report is ignored while the source responds. */
 	snprintf(f.state, sizeof(f.state), "receiving-snapshot");
 	listed_by(&w, 7002, &f);
-	assert_string_equal(only_one(&w)->state, "snapshotting");
+	assert_string_equal(only_migration(&w)->state, "snapshotting");
 	snprintf(f.state, sizeof(f.state), "success");
 	listed_by(&w, 7001, &f);
 	listed_by(&w, 7002, &f);
@@ -124,9 +129,9 @@ static void is_followed(void **state)
 	world_end(&w);
 }
 
-/* --- Redis, where the target leads ---------------------------------------------------------------- */
+/* --- Redis, where the target drives the migration --------------------------------------------- */
 
-static void reads_replies_of_redis(void **state)
+static void captured_redis_replies_are_parsed(void **state)
 {
 	struct parser *p = parser_new();
 	struct observation o =
@@ -153,11 +158,11 @@ static void reads_replies_of_redis(void **state)
 	parser_free(p);
 }
 
-static void an_import_outlives_a_failed_try(void **state)
+static void redis_import_survives_failed_attempt(void **state)
 {
 	struct world w = cluster_world();
-	struct migration_facts f = moving(&w, "one", "accumulate-buffer"),
-			       try = moving(&w, "one", "canceled");
+	struct migration_facts f = make_migration(&w, "one", "accumulate-buffer"),
+			       try = make_migration(&w, "one", "canceled");
 	const struct event *last = NULL;
 	char text[MIGRATION_TEXT_BYTES];
 
@@ -176,18 +181,18 @@ static void an_import_outlives_a_failed_try(void **state)
 	listed_by(&w, 7001, &try);
 	listed_by(&w, 7001, NULL);
 	assert_int_equal(events_of(&w, EVENT_MIGRATION_OVER), 0);
-	f = moving(&w, "one", "completed");
+	f = make_migration(&w, "one", "completed");
 	listed_by(&w, 7002, &f);
 	assert_int_equal(count_events(&w, EVENT_MIGRATION_OVER, &last), 1);
 	assert_true(last && last->severity != SEVERITY_WARNING);
 	world_end(&w);
 }
 
-/* It waits for a BGSAVE, whose keys are in the same field of INFO. */
-static void another_save_does_not_count(void **state)
+/* The migration waits for a BGSAVE, which reports its keys in the same INFO field. */
+static void unrelated_bgsave_is_not_counted_as_progress(void **state)
 {
 	struct world w = cluster_world();
-	struct migration_facts f = moving(&w, "one", "waiting-to-snapshot");
+	struct migration_facts f = make_migration(&w, "one", "waiting-to-snapshot");
 
 	(void)state;
 	for (int second = 1; second <= 3; second++) {
@@ -196,34 +201,34 @@ static void another_save_does_not_count(void **state)
 		listed_by(&w, 7001, &f);
 	}
 	snprintf(f.state, sizeof(f.state), "snapshotting");
-	/* That INFO was older than the answer. */
+	/* The last INFO predates the snapshot, so its key count is ignored. */
 	listed_by(&w, 7001, &f);
-	assert_true(migration_progress(w.m, only_one(&w)) < 0);
+	assert_true(migration_progress(w.m, only_migration(&w)) < 0);
 	for (int second = 1; second <= 5; second++) {
 		tick(&w, 1000);
 		keys_sent(&w, 1000 * second);
 		listed_by(&w, 7001, &f);
 	}
-	assert_in_range(100 * migration_progress(w.m, only_one(&w)), 49, 51);
-	assert_in_range(migration_left_ms(w.m, only_one(&w), w.now), 4400, 5600);
+	assert_in_range(100 * migration_progress(w.m, only_migration(&w)), 49, 51);
+	assert_in_range(migration_left_ms(w.m, only_migration(&w), w.now), 4400, 5600);
 	world_end(&w);
 }
 
-static void a_source_that_restarts_forgets_it(void **state)
+static void migration_ends_when_source_no_longer_lists_it(void **state)
 {
 	struct world w = cluster_world();
-	const struct migration_facts f = moving(&w, "one", "streaming");
+	const struct migration_facts f = make_migration(&w, "one", "streaming");
 
 	(void)state;
 	tick(&w, 10000);
 	listed_by(&w, 7001, &f);
 	listed_by(&w, 7001, NULL);
 	assert_int_equal(events_of(&w, EVENT_MIGRATION_OVER), 1);
-	assert_has(only_one(&w)->message, "no longer knows");
+	assert_has(only_migration(&w)->message, "no longer knows");
 	world_end(&w);
 }
 
-/* --- a source that lists many -------------------------------------------------------------------- */
+/* --- more migrations than MIGRATIONS_MAX ------------------------------------------------------ */
 
 #define MANY (MIGRATIONS_MAX + 8)
 
@@ -233,8 +238,10 @@ static void add_text(struct buf *text, const char *field, const char *value)
 		 value ? strlen(value) : 0, value ? value : "");
 }
 
-/* Jobs 0 to count - 1, the newest first as a server sends them; `how` is the state of each. */
-static void lists_many(struct world *w, const char *const how[], int count)
+/*
+ * Lists migrations 0 to count - 1, newest first as a server does. status[i] is the state of each.
+ */
+static void lists_many(struct world *w, const char *const status[], int count)
 {
 	struct parser *p = parser_new();
 	struct buf text = BUF_INIT;
@@ -249,9 +256,9 @@ static void lists_many(struct world *w, const char *const how[], int count)
 		add_text(&text, "source_node", node_at(w, 7001)->cluster_id);
 		add_text(&text, "target_node", node_at(w, 7002)->cluster_id);
 		add_text(&text, "slot_ranges", "7-7");
-		add_text(&text, "state", how[i]);
+		add_text(&text, "state", status[i]);
 		buf_addf(&text, "$16\r\nlast_update_time\r\n:%d\r\n",
-			 strcmp(how[i], "success") == 0 ? 100 + MANY - i : 100);
+			 strcmp(status[i], "success") == 0 ? 100 + MANY - i : 100);
 	}
 	o = captured_parse_text(p, buf_str(&text), ASK_MIGRATIONS);
 	o.node_id = id_at(w, 7001);
@@ -272,56 +279,55 @@ static size_t running(const struct world *w)
 	return count;
 }
 
-/* All together are more than we read: what runs is read before what is over. */
-static void an_old_one_that_runs_is_kept(void **state)
+/* When the list is too long, the parser prefers running migrations to finished ones. */
+static void running_migration_survives_list_truncation(void **state)
 {
 	struct world w = cluster_world();
 	const struct event *e = NULL;
-	const char *how[MANY];
+	const char *status[MANY];
 
 	(void)state;
 	tick(&w, 10000);
 	for (int i = 0; i < MANY; i++)
-		how[i] = i == 0 ? "replicating" : "cancelled";
-	lists_many(&w, how, MANY);
-	lists_many(&w, how, MANY);
+		status[i] = i == 0 ? "replicating" : "cancelled";
+	lists_many(&w, status, MANY);
+	lists_many(&w, status, MANY);
 	assert_int_equal(running(&w), 1);
-	how[0] = "success";
-	lists_many(&w, how, MANY);
+	status[0] = "success";
+	lists_many(&w, status, MANY);
 	assert_int_equal(running(&w), 0);
 	count_events(&w, EVENT_MIGRATION_OVER, &e);
 	assert_has(e->detail, "success");
 	world_end(&w);
 }
 
-static void more_run_than_are_read(void **state)
+static void migrations_beyond_list_limit_are_tracked_and_ended(void **state)
 {
 	struct world w = cluster_world();
 	const struct event *e = NULL;
-	const char *how[MANY];
+	const char *status[MANY];
 
 	(void)state;
 	tick(&w, 10000);
 	for (int i = 0; i < MANY; i++)
-		how[i] = "replicating";
-	lists_many(&w, how, 20);
-	lists_many(&w, how, MANY);
+		status[i] = "replicating";
+	lists_many(&w, status, 20);
+	lists_many(&w, status, MANY);
 	assert_int_equal(running(&w), MANY);
-	/* All are cancelled at once, and not each of them is read. */
+	/* All migrations are cancelled at once, including those that the parser drops. */
 	for (int i = 0; i < MANY; i++)
-		how[i] = "cancelled";
-	lists_many(&w, how, MANY);
+		status[i] = "cancelled";
+	lists_many(&w, status, MANY);
 	assert_int_equal(running(&w), 0);
 	assert_int_equal(count_events(&w, EVENT_MIGRATION_OVER, &e), MANY);
 	assert_has(e->detail, "its source lists newer ones only");
 	world_end(&w);
 }
 
-/* What was over before redoubt came is no news. */
-static void an_old_one_is_no_event(void **state)
+static void migration_finished_before_startup_logs_no_event(void **state)
 {
 	struct world w = cluster_world();
-	struct migration_facts f = moving(&w, "old", "success");
+	struct migration_facts f = make_migration(&w, "old", "success");
 
 	(void)state;
 	tick(&w, 10000);
@@ -331,11 +337,11 @@ static void an_old_one_is_no_event(void **state)
 	f.created_s = f.updated_s = 5000 - 3600;
 	listed_by(&w, 7001, &f);
 	assert_int_equal(only_deployment(&w)->cluster->migration_count, 0);
-	f.created_s = f.updated_s = INT64_MAX; /* whatever a server sends */
+	f.created_s = f.updated_s = INT64_MAX; /* an invalid timestamp must not overflow */
 	snprintf(f.name, sizeof(f.name), "odd");
 	snprintf(f.state, sizeof(f.state), "snapshotting");
 	listed_by(&w, 7001, &f);
-	assert_int_equal(only_one(&w)->since_ms, w.now);
+	assert_int_equal(only_migration(&w)->since_ms, w.now);
 	listed_by(&w, 7001, NULL);
 	world_end(&w);
 	w = cluster_world();
@@ -345,10 +351,10 @@ static void an_old_one_is_no_event(void **state)
 	      7001, 5000000000LL);
 	snprintf(f.name, sizeof(f.name), "old");
 	snprintf(f.state, sizeof(f.state), "success");
-	/* One of the last minutes is worth knowing, though. */
+	/* A migration that ended a minute ago is listed, but logs no event either. */
 	f.created_s = f.updated_s = 5000 - 60;
 	listed_by(&w, 7001, &f);
-	assert_string_equal(only_one(&w)->state, "success");
+	assert_string_equal(only_migration(&w)->state, "success");
 	assert_int_equal(events_of(&w, EVENT_MIGRATION_OVER), 0);
 	world_end(&w);
 }
@@ -356,15 +362,15 @@ static void an_old_one_is_no_event(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(reads_real_replies),
-	    cmocka_unit_test(is_followed),
-	    cmocka_unit_test(reads_replies_of_redis),
-	    cmocka_unit_test(an_import_outlives_a_failed_try),
-	    cmocka_unit_test(another_save_does_not_count),
-	    cmocka_unit_test(a_source_that_restarts_forgets_it),
-	    cmocka_unit_test(an_old_one_that_runs_is_kept),
-	    cmocka_unit_test(more_run_than_are_read),
-	    cmocka_unit_test(an_old_one_is_no_event),
+	    cmocka_unit_test(captured_valkey_replies_are_parsed),
+	    cmocka_unit_test(migration_progress_is_tracked_until_success),
+	    cmocka_unit_test(captured_redis_replies_are_parsed),
+	    cmocka_unit_test(redis_import_survives_failed_attempt),
+	    cmocka_unit_test(unrelated_bgsave_is_not_counted_as_progress),
+	    cmocka_unit_test(migration_ends_when_source_no_longer_lists_it),
+	    cmocka_unit_test(running_migration_survives_list_truncation),
+	    cmocka_unit_test(migrations_beyond_list_limit_are_tracked_and_ended),
+	    cmocka_unit_test(migration_finished_before_startup_logs_no_event),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

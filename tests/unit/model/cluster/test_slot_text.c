@@ -1,47 +1,48 @@
-/* Slots in words: whole, and short enough for a line of the screen. */
+/* Tests the formatting of slot ranges, in full and shortened for the screen. */
 #include "config.h"
 
 #include "tests/unit/helpers/observe.h"
 #include "model/cluster/slot_text.h"
 
-#define MOST 4
+#define RANGES_MAX 4
 
-static void adds(struct slot_range *list, size_t *count, uint16_t first, uint16_t last)
+static void add_range(struct slot_range *list, size_t *count, uint16_t first, uint16_t last)
 {
-	slot_ranges_add(list, count, MOST, (struct slot_range){first, last});
+	slot_ranges_add(list, count, RANGES_MAX, (struct slot_range){first, last});
 }
 
-static const char *told(const struct slot_range *list, size_t count, unsigned slots, char *out)
+static const char *format_slots(const struct slot_range *list, size_t count, unsigned slots,
+				char *out)
 {
 	return slots_text(&(struct slot_summary){list, count, slots, false}, out);
 }
 
-static void ranges_that_touch_are_one(void **state)
+static void adjacent_ranges_are_merged(void **state)
 {
-	struct slot_range list[MOST];
+	struct slot_range list[RANGES_MAX];
 	char text[SLOTS_TEXT_BYTES];
 	size_t count = 0;
 
 	(void)state;
-	adds(list, &count, 50, 50);
-	assert_string_equal(told(list, count, 1, text), "slot 50");
-	adds(list, &count, 10, 19);
-	adds(list, &count, 30, 39);
-	assert_string_equal(told(list, count, 21, text), "21 slots, 10-19, 30-39, 50");
-	adds(list, &count, 20, 29);
-	adds(list, &count, 40, 49);
-	assert_string_equal(told(list, count, 41, text), "41 slots, 10-50");
-	adds(list, &count, 16383, 16383);
-	adds(list, &count, 0, 0);
-	adds(list, &count, 100, 109);
-	adds(list, &count, 200, 209); /* finds no room */
-	assert_string_equal(told(list, count, 63, text),
+	add_range(list, &count, 50, 50);
+	assert_string_equal(format_slots(list, count, 1, text), "slot 50");
+	add_range(list, &count, 10, 19);
+	add_range(list, &count, 30, 39);
+	assert_string_equal(format_slots(list, count, 21, text), "21 slots, 10-19, 30-39, 50");
+	add_range(list, &count, 20, 29);
+	add_range(list, &count, 40, 49);
+	assert_string_equal(format_slots(list, count, 41, text), "41 slots, 10-50");
+	add_range(list, &count, 16383, 16383);
+	add_range(list, &count, 0, 0);
+	add_range(list, &count, 100, 109);
+	add_range(list, &count, 200, 209); /* dropped: the list is full */
+	assert_string_equal(format_slots(list, count, 63, text),
 			    "63 slots, 0, 10-50, 100-109, 16383 and 10 others");
-	adds(list, &count, 0, 16383);
-	assert_string_equal(told(list, count, 16384, text), "16384 slots, 0-16383");
+	add_range(list, &count, 0, 16383);
+	assert_string_equal(format_slots(list, count, 16384, text), "16384 slots, 0-16383");
 }
 
-static void says_where_to_cut(void **state)
+static void slot_text_is_cut_after_two_ranges(void **state)
 {
 	const struct slot_range list[4] = {{0, 0}, {10, 50}, {100, 109}, {16383, 16383}};
 	struct slot_summary s = {list, 4, 63, true};
@@ -59,8 +60,7 @@ static void says_where_to_cut(void **state)
 	assert_int_equal(uncut[CUT_OTHERS], 0);
 }
 
-/* The longest list fits. */
-static void long_lists(void **state)
+static void longest_range_list_fits_buffer(void **state)
 {
 	struct slot_range list[16];
 	char text[SLOTS_TEXT_BYTES];
@@ -78,9 +78,9 @@ static void long_lists(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(ranges_that_touch_are_one),
-	    cmocka_unit_test(says_where_to_cut),
-	    cmocka_unit_test(long_lists),
+	    cmocka_unit_test(adjacent_ranges_are_merged),
+	    cmocka_unit_test(slot_text_is_cut_after_two_ranges),
+	    cmocka_unit_test(longest_range_list_fits_buffer),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
