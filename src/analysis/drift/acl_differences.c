@@ -44,7 +44,7 @@ static enum part part_of(char first)
 		return PART_SELECTORS;
 	if (first == '&')
 		return PART_CHANNELS;
-	if (strchr("~%d", first)) /* "db=0,1" */
+	if (strchr("~%d", first)) /* 'd' starts a database rule, such as "db=0,1" */
 		return PART_KEYS;
 	return strchr("+-", first) ? PART_COMMANDS : PART_LOGIN;
 }

@@ -1,5 +1,7 @@
-/* Lists the modules, settings and ACL rules in which replicas differ from their master. A value that
- * is unknown on either side is no difference. No row has a password or a hash. */
+/*
+ * Lists the modules, settings and ACL rules in which replicas differ from their master. A value
+ * that is unknown on either side is no difference. No row has a password or a hash.
+ */
 #ifndef DRIFT_DIFFERENCES_H
 #define DRIFT_DIFFERENCES_H
 
@@ -22,7 +24,10 @@ struct differences {
 void differences_of_group(const struct model *m, const struct group *g, struct differences *out);
 void differences_of(const struct model *m, const struct deployment *d, struct differences *out);
 
-/* The table has the columns replica, item, value at the master and value at the replica. Line 0 has the titles. */
+/*
+ * The table has the columns replica, item, value at the master and value at the replica. Line 0 has
+ * the titles.
+ */
 #define DIFFERENCE_COLUMNS 4
 const char *differences_cell(const struct model *m, const struct differences *d, size_t line,
 			     size_t column, char addr[static ENDPOINT_TEXT_BYTES]);

@@ -27,7 +27,10 @@ static int64_t version_at(const struct node *n, const char *name)
 	return MODULE_ABSENT;
 }
 
-/* Valkey 9.1 lists its Lua engine, and Redis 8 its vector sets. Other releases cannot load these as modules. */
+/*
+ * Valkey 9.1 lists its Lua engine, and Redis 8 its vector sets. Other releases cannot load these as
+ * modules.
+ */
 static bool is_part_of_release(const char *name, const struct node *other)
 {
 	return strcmp(name, "lua") == 0 ||

@@ -11,8 +11,10 @@ struct module_difference {
 	int64_t version, other_version; /* the latter may be MODULE_ABSENT */
 };
 
-/* Iterates over the modules of n that `other` lacks, or has in another version. *cursor starts at 0.
- * Finds none if a list is unknown. */
+/*
+ * Iterates over the modules of n that `other` lacks, or has in another version. *cursor starts at
+ * 0. Finds none if a list is unknown.
+ */
 bool modules_next_difference(const struct node *n, const struct node *other, size_t *cursor,
 			     struct module_difference *out);
 /* Finds a module of the master that the replica lacks. master may be NULL. */

@@ -1,5 +1,7 @@
-/* Checks whether a replica can load its master's data. If it cannot, a full resync empties or crashes
- * it, so all advice to resync passes this check. */
+/*
+ * Checks whether a replica can load its master's data. If it cannot, a full resync empties or
+ * crashes it, so all advice to resync passes this check.
+ */
 #ifndef DRIFT_RESYNC_CHECK_H
 #define DRIFT_RESYNC_CHECK_H
 

@@ -10,8 +10,11 @@
 
 #define UNKNOWN "?"
 
-/* Settings that matter after a promotion, and that INFO lacks. The parser accepts only those of settings_name. Key frames
- * have the values in this order, each with a semicolon after it: add new names at the end. */
+/*
+ * Settings that matter after a promotion, and that INFO lacks. The parser accepts only those of
+ * settings_name. Key frames have the values in this order, each with a semicolon after it: add new
+ * names at the end.
+ */
 static const char *const names[] = {
     "save",
     "appendfsync",

@@ -28,7 +28,7 @@ static struct world pair(const char *master, const char *replica)
 	return w;
 }
 
-static void ends_with_table(struct world w, const char *expected)
+static void assert_table_and_free(struct world w, const char *expected)
 {
 	struct differences d;
 	char text[1000] = "";
@@ -42,19 +42,20 @@ static void ends_with_table(struct world w, const char *expected)
 	world_end(&w);
 }
 
-static void modules(void **state)
+static void module_differences_are_listed(void **state)
 {
 	(void)state;
-	ends_with_table(pair(MODULE("bf", 2), MODULE("json", 1)),
-			"module bf: version 2 | missing;module json: missing | version 1;");
-	ends_with_table(pair(MODULE("bf", 2), MODULE("bf", 1)),
-			"module bf: version 2 | version 1;");
-	ends_with_table(pair(MODULE("a", 1) MODULE("b", 1), MODULE("b", 1) MODULE("a", 1)), "");
-	ends_with_table(pair(MODULE("bf", 2), ""), "");
-	ends_with_table(pair(MODULE("lua", 1), NO_MODULE), "");
+	assert_table_and_free(pair(MODULE("bf", 2), MODULE("json", 1)),
+			      "module bf: version 2 | missing;module json: missing | version 1;");
+	assert_table_and_free(pair(MODULE("bf", 2), MODULE("bf", 1)),
+			      "module bf: version 2 | version 1;");
+	assert_table_and_free(pair(MODULE("a", 1) MODULE("b", 1), MODULE("b", 1) MODULE("a", 1)),
+			      "");
+	assert_table_and_free(pair(MODULE("bf", 2), ""), "");
+	assert_table_and_free(pair(MODULE("lua", 1), NO_MODULE), "");
 }
 
-static void settings(void **state)
+static void setting_differences_are_listed(void **state)
 {
 	struct world w = pair("maxmemory:0\r\n", "maxmemory:2000000\r\n");
 
@@ -62,8 +63,9 @@ static void settings(void **state)
 	replies(&w, 21001, ASK_COMPARED_SETTINGS, "save,,timeout,0,databases,16,requirepass,one");
 	replies(&w, 21002, ASK_COMPARED_SETTINGS, "save,60 1");
 	replies(&w, 21002, ASK_COMPARED_SETTINGS, "timeout,0,requirepass,two");
-	ends_with_table(w, "maxmemory: no limit | 2.0 MB;save: none | 60 1;");
-	ends_with_table(pair("maxclients:10\r\n", "maxclients:20\r\nslave_priority:0\r\n"), "");
+	assert_table_and_free(w, "maxmemory: no limit | 2.0 MB;save: none | 60 1;");
+	assert_table_and_free(pair("maxclients:10\r\n", "maxclients:20\r\nslave_priority:0\r\n"),
+			      "");
 }
 
 static struct world with_rules(const char *master, const char *replica)
@@ -90,24 +92,24 @@ static struct world with_rules(const char *master, const char *replica)
 	return w;
 }
 
-static void acl_rules(void **state)
+static void acl_differences_are_listed_without_passwords(void **state)
 {
 	(void)state;
-	ends_with_table(with_rules("user a on #beef1 #beef2 ~x %R~y +get +set",
-				   "user a on #beef2 #beef1 %R~y ~x alldbs +set +get"),
-			"");
-	ends_with_table(with_rules("user user on #beef1", "user user on >beef2 token=beef"),
-			"user user login: on password-1 | on password-2;");
-	ends_with_table(with_rules("user a on +get -@read", "user a on -@read +get"),
-			"user a commands: +get -@read | -@read +get;");
-	ends_with_table(with_rules("user a on ~* (~b +set)", "user a on ~a"),
-			"user a keys: ~* | ~a;user a selectors: (~b +set) | none;");
-	ends_with_table(with_rules("user a on", "user ab on"),
-			"user a: exists | missing;user ab: missing | exists;");
-	ends_with_table(with_rules("user a on", "nonsense"), "");
+	assert_table_and_free(with_rules("user a on #beef1 #beef2 ~x %R~y +get +set",
+					 "user a on #beef2 #beef1 %R~y ~x alldbs +set +get"),
+			      "");
+	assert_table_and_free(with_rules("user user on #beef1", "user user on >beef2 token=beef"),
+			      "user user login: on password-1 | on password-2;");
+	assert_table_and_free(with_rules("user a on +get -@read", "user a on -@read +get"),
+			      "user a commands: +get -@read | -@read +get;");
+	assert_table_and_free(with_rules("user a on ~* (~b +set)", "user a on ~a"),
+			      "user a keys: ~* | ~a;user a selectors: (~b +set) | none;");
+	assert_table_and_free(with_rules("user a on", "user ab on"),
+			      "user a: exists | missing;user ab: missing | exists;");
+	assert_table_and_free(with_rules("user a on", "nonsense"), "");
 }
 
-static void ends_with_verdict(struct world w, const char *expected)
+static void assert_verdict_and_free(struct world w, const char *expected)
 {
 	struct verdict v;
 
@@ -123,16 +125,16 @@ static void a_resync_is_advised_only_if_the_replica_can_load_it(void **state)
 
 	(void)state;
 	config_said(&w, 21002, "databases", "4");
-	ends_with_verdict(
+	assert_verdict_and_free(
 	    w, "raise databases in its file, and upgrade the module bf before any full resync");
-	ends_with_verdict(pair(KEYS(900), KEYS(500)), "; force a full resync");
-	ends_with_verdict(pair(KEYS(900) MODULE("bf", 2), KEYS(900) NO_MODULE), "");
-	ends_with_verdict(pair(KEYS(900) MODULE("bf", 2), KEYS(500) NO_MODULE),
-			  "lacks its master's module bf");
-	ends_with_verdict(pair(KEYS(900) MODULE("bf", 2), KEYS(500) MODULE("bf", 1)),
-			  "; upgrade the module bf before any full resync");
-	ends_with_verdict(pair(KEYS(900) "redis_version:8.0.6\r\n", KEYS(500)),
-			  "; upgrade it to Redis 8.0.6 before any full resync");
+	assert_verdict_and_free(pair(KEYS(900), KEYS(500)), "; force a full resync");
+	assert_verdict_and_free(pair(KEYS(900) MODULE("bf", 2), KEYS(900) NO_MODULE), "");
+	assert_verdict_and_free(pair(KEYS(900) MODULE("bf", 2), KEYS(500) NO_MODULE),
+				"lacks its master's module bf");
+	assert_verdict_and_free(pair(KEYS(900) MODULE("bf", 2), KEYS(500) MODULE("bf", 1)),
+				"; upgrade the module bf before any full resync");
+	assert_verdict_and_free(pair(KEYS(900) "redis_version:8.0.6\r\n", KEYS(500)),
+				"; upgrade it to Redis 8.0.6 before any full resync");
 }
 
 #define SERVED "connected_slaves:1\r\nsync_full:1\r\nsync_partial_ok:40\r\n"
@@ -141,24 +143,24 @@ static void a_resync_is_advised_only_if_the_replica_can_load_it(void **state)
 	"attempts:" #current "\r\ntotal_disconnect_time_sec:" #down_s                              \
 	"\r\nmaster_link_up_since_seconds:" #up_s "\r\n"
 
-static void one_long_outage_is_no_flapping_link(void **state)
+static void long_outage_is_not_reported_as_flapping(void **state)
 {
 	(void)state;
-	ends_with_verdict(pair(SERVED, ATTEMPTS(1, 0, 5)),
-			  "reconnected to its master at least 30 times");
-	ends_with_verdict(pair(SERVED, ATTEMPTS(1, 0, 300)), "");
-	ends_with_verdict(pair(SERVED, ATTEMPTS(1, 29, 5)), "");
-	ends_with_verdict(pair(SERVED, ATTEMPTS(31, 0, 5)), "");
+	assert_verdict_and_free(pair(SERVED, ATTEMPTS(1, 0, 5)),
+				"reconnected to its master at least 30 times");
+	assert_verdict_and_free(pair(SERVED, ATTEMPTS(1, 0, 300)), "");
+	assert_verdict_and_free(pair(SERVED, ATTEMPTS(1, 29, 5)), "");
+	assert_verdict_and_free(pair(SERVED, ATTEMPTS(31, 0, 5)), "");
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(modules),
-	    cmocka_unit_test(settings),
-	    cmocka_unit_test(acl_rules),
+	    cmocka_unit_test(module_differences_are_listed),
+	    cmocka_unit_test(setting_differences_are_listed),
+	    cmocka_unit_test(acl_differences_are_listed_without_passwords),
 	    cmocka_unit_test(a_resync_is_advised_only_if_the_replica_can_load_it),
-	    cmocka_unit_test(one_long_outage_is_no_flapping_link),
+	    cmocka_unit_test(long_outage_is_not_reported_as_flapping),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
