@@ -4,7 +4,10 @@
 
 #include "analysis/health/problem_format.h"
 
-/* Checks the endpoints of the list's group. Without a group, checks those of the deployment as a whole. */
+/*
+ * Checks the endpoints of the list's group. Without a group, checks those of the deployment as a
+ * whole.
+ */
 void find_endpoint_problems(const struct model *m, struct problems *list);
 /* Adds a problem and returns true if the target n is a proxy without INFO. */
 bool find_proxy_target(const struct model *m, const struct node *n, struct problems *list);

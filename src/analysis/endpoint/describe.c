@@ -37,7 +37,10 @@ static int compare_servers(const void *left, const void *right)
 	return (a->node_id > b->node_id) - (a->node_id < b->node_id);
 }
 
-/* Sorted, so that the text does not change with each sample. `role` overrides the sampled one, or is NULL. */
+/*
+ * Sorted, so that the text does not change with each sample. `role` overrides the sampled one, or
+ * is NULL.
+ */
 static void write_servers(const struct model *m, const struct client_endpoint *e, const char *role,
 			  char *out)
 {

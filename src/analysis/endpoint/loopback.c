@@ -1,4 +1,7 @@
-/* Finds Sentinels and cluster nodes that are reachable from other hosts, but announce a loopback address. */
+/*
+ * Finds Sentinels and cluster nodes that are reachable from other hosts, but announce a loopback
+ * address.
+ */
 #include <string.h>
 
 #include "base/loopback.h"

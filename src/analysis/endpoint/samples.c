@@ -11,10 +11,10 @@
 /* A failover causes two changes at most: old master, no server, new master. */
 #define MIXED_CHANGES 3
 #define STABLE_STREAK 8
-/* A balancer that chooses at random also produces runs. */
+/* Leaving the mixed state takes more samples, because a random balancer also produces streaks. */
 #define UNMIXED_STREAK 24
 #define FORGET_MS      15000
-/* A failure that took this long is not repeated before it is reported. */
+/* A failed sample that took this long is reported without a retry. */
 #define SLOW_MS 900
 
 /* Any node of a cluster serves its clients equally well, and so does any Sentinel. */
@@ -61,7 +61,7 @@ static void move_to_front(struct client_endpoint *e, const struct destination *d
 
 static void add_sample(struct client_endpoint *e, const struct destination *d, bool was_slow)
 {
-	/* Servers count and log each refused login, so it is not repeated either. */
+	/* A refused login is not retried, because servers count and log each one. */
 	bool is_final = d->kind == SAMPLE_DENIED || (d->kind == SAMPLE_FAILED && was_slow);
 	bool was_mixed = e->is_mixed, is_stable;
 

@@ -41,7 +41,10 @@ static const struct node *identify_all(struct model *m, struct client_endpoint *
 	return found;
 }
 
-/* Returns the group that the configuration names, or NULL. *first is the profile's first deployment. */
+/*
+ * Returns the group that the configuration names, or NULL. *first is the profile's first
+ * deployment.
+ */
 static const struct group *configured_group(const struct model *m, const struct client_endpoint *e,
 					    const struct deployment **first)
 {
@@ -85,7 +88,7 @@ static void assign(const struct model *m, struct client_endpoint *e, const struc
 	    e->spec.master[0] && !named && d && d->group_count > 0 && d->groups[0]->view_count > 0;
 }
 
-/* --- its state --- */
+/* --- the endpoint's state --- */
 
 /* An unknown run id may be n after a restart, unless both processes ran at the same time. */
 static bool is_other_process(const struct node *n, const struct destination *to)

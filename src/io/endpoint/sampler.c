@@ -21,7 +21,10 @@
 #define SLOW_ROUND_MAX  4
 #define PAUSE_MS        1000
 #define TARGET_PAUSE_MS 10000
-/* More frequent refused logins would be reported as an application's (model/clients/client_errors.c). */
+/*
+ * More frequent refused logins would be reported as an application's
+ * (model/clients/client_errors.c).
+ */
 #define REFUSALS_MAX     2
 #define REFUSED_PAUSE_MS 60000
 
@@ -35,7 +38,7 @@ struct source {
 	bool is_greeted;   /* the peer has answered on this connection */
 	bool needs_master; /* the login failed before the master, and so its password, was known */
 	unsigned refusals; /* consecutive refused logins */
-	unsigned total, in_round;       /* samples */
+	unsigned total, in_round;       /* numbers of samples: overall, and in this round */
 	int64_t round_ms, connected_ms; /* start of the round, and of the sample */
 };
 
@@ -214,11 +217,11 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 static void on_timer(struct ev_loop *loop, ev_timer *w, int events)
 {
 	struct source *s = w->data;
-	struct sampler *all = s->sampler;
+	struct sampler *sampler = s->sampler;
 	const struct node *n = target_node(s);
 	struct link_config config = {
 	    .loop = loop,
-	    .timeout_ms = all->config.timeout_ms,
+	    .timeout_ms = sampler->config.timeout_ms,
 	    .is_brief = true,
 	    .first_address = s->total++,
 	    .try_both_credentials = n && !n->mode_known,
@@ -227,12 +230,12 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int events)
 	};
 
 	(void)events;
-	if (!all->resolver) {
-		all->resolver = resolver_new(loop);
-		all->parser = parser_new();
+	if (!sampler->resolver) {
+		sampler->resolver = resolver_new(loop);
+		sampler->parser = parser_new();
 	}
-	config.resolver = all->resolver;
-	link_route_address(&s->spec.addr, &all->config.profiles[s->spec.profile],
+	config.resolver = sampler->resolver;
+	link_route_address(&s->spec.addr, &sampler->config.profiles[s->spec.profile],
 			   n && n->is_sentinel ? CREDENTIAL_SENTINEL : CREDENTIAL_DATA, &config);
 	s->is_greeted = s->needs_master = false;
 	s->connected_ms = clock_mono_ms();
@@ -271,35 +274,36 @@ static void activate(struct source *s)
 void sampler_tick(struct sampler *s, int64_t interval_ms)
 {
 	s->config.interval_ms = interval_ms;
-	for (struct source *one = s->sources; one; one = one->next)
-		if (one->is_active ? one->needs_master && master_of(one) : is_indirect(one))
-			activate(one);
+	for (struct source *source = s->sources; source; source = source->next)
+		if (source->is_active ? source->needs_master && master_of(source)
+				      : is_indirect(source))
+			activate(source);
 }
 
 bool sampler_settled(struct sampler *s)
 {
 	sampler_tick(s, s->config.interval_ms);
-	for (const struct source *one = s->sources; one; one = one->next)
-		if (one->is_active && !one->has_result)
+	for (const struct source *source = s->sources; source; source = source->next)
+		if (source->is_active && !source->has_result)
 			return false;
 	return true;
 }
 
 void sampler_add(struct sampler *s, const struct endpoint_spec *spec)
 {
-	struct source **last = &s->sources, *one;
+	struct source **last = &s->sources, *source;
 
 	for (; *last; last = &(*last)->next)
 		if ((*last)->spec.profile == spec->profile &&
 		    endpoint_equal(&(*last)->spec.addr, &spec->addr))
 			return;
-	one = *last = mem_alloc(sizeof(*one));
-	one->sampler = s;
-	one->spec = *spec;
-	ev_timer_init(&one->timer, on_timer, 0., 0.);
-	one->timer.data = one;
+	source = *last = mem_alloc(sizeof(*source));
+	source->sampler = s;
+	source->spec = *spec;
+	ev_timer_init(&source->timer, on_timer, 0., 0.);
+	source->timer.data = source;
 	if (!spec->is_target)
-		activate(one);
+		activate(source);
 }
 
 struct sampler *sampler_new(const struct watch_config *config)
@@ -314,11 +318,11 @@ void sampler_free(struct sampler *s)
 {
 	if (!s)
 		return;
-	for (struct source *one = s->sources, *next; one; one = next) {
-		next = one->next;
-		ev_timer_stop(s->config.loop, &one->timer);
-		link_free(one->link);
-		free(one);
+	for (struct source *source = s->sources, *next; source; source = next) {
+		next = source->next;
+		ev_timer_stop(s->config.loop, &source->timer);
+		link_free(source->link);
+		free(source);
 	}
 	if (s->resolver) {
 		resolver_free(s->resolver);

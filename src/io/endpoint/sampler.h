@@ -13,9 +13,12 @@ struct sampler;
 /* Uses the loop, model, profiles, timeout and sink of the configuration. */
 struct sampler *sampler_new(const struct watch_config *config);
 void sampler_free(struct sampler *s); /* s may be NULL */
-/* Ignores a known address. A target is sampled only once it turns out not to be a member's own address. */
+/*
+ * Ignores a known address. A target is sampled only once it turns out not to be a member's own
+ * address.
+ */
 void sampler_add(struct sampler *s, const struct endpoint_spec *spec);
-/* Starts to sample such targets. Call it regularly. */
+/* Starts to sample targets that are not a member's own address. Call it regularly. */
 void sampler_tick(struct sampler *s, int64_t interval_ms);
 /* True once each endpoint has a first result. */
 bool sampler_settled(struct sampler *s);

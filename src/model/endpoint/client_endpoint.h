@@ -49,22 +49,22 @@ struct client_endpoint {
 	int64_t declared_ms;
 
 	/* The sequence of samples. */
-	struct destination current;                  /* the last one that was confirmed */
+	struct destination current;                  /* the last confirmed destination */
 	struct destination recent[DESTINATIONS_MAX]; /* since the last stable run, newest first */
 	size_t recent_count;
 	uint32_t streak;    /* consecutive samples of recent[0] */
-	uint32_t changes;   /* of the destination, since the last stable run */
+	uint32_t changes;   /* number of destination changes since the last stable run */
 	bool is_mixed;      /* connections alternate between the recent destinations */
 	bool is_conclusive; /* no further sample is needed now */
 	int64_t arrived_ms; /* since when all connections arrive at `current` */
-	char reason[WITH_ADDRESSES(1, 160)]; /* of the last failure */
+	char reason[WITH_ADDRESSES(1, 160)]; /* error text of the last failed sample */
 
-	/* Its meaning in the topology. */
+	/* The endpoint's place and state in the topology. */
 	uint32_t deployment_id;
 	uint32_t group_id; /* 0: it belongs to a cluster, or its master is unknown */
 	bool lacks_master; /* the Sentinels do not monitor spec.master */
 	enum endpoint_state state;
-	int64_t since_ms;     /* of the state; 0: since before the first sample */
+	int64_t since_ms;     /* when `state` began; 0: before the first sample */
 	uint32_t server_id;   /* the last node that it led to */
 	uint32_t previous_id; /* the node before that */
 	enum endpoint_state logged;
@@ -72,7 +72,7 @@ struct client_endpoint {
 
 /* Iterates from *cursor = 0. Endpoints are never removed, so *cursor - 1 identifies the result. */
 const struct client_endpoint *model_next_endpoint(const struct model *m, size_t *cursor);
-/* The same for the configured endpoints that the clients of g use: its own, or its cluster's. */
+/* Iterates over the configured endpoints of group g, or of its cluster. */
 const struct client_endpoint *group_next_endpoint(const struct model *m, const struct group *g,
 						  size_t *cursor);
 const struct client_endpoint *model_find_endpoint(const struct model *m, uint32_t profile,
@@ -86,10 +86,16 @@ enum health client_endpoint_health(const struct client_endpoint *e);
 const struct destination *client_endpoint_destinations(const struct client_endpoint *e,
 						       size_t *count);
 
-/* Returns an endpoint of g that does not lead to master_id yet; NULL: none. Ignores those that redoubt cannot check. */
+/*
+ * Returns an endpoint of g that does not lead to master_id yet; NULL: none. Ignores those that
+ * redoubt cannot check.
+ */
 const struct client_endpoint *group_pending_endpoint(const struct model *m, const struct group *g,
 						     uint32_t master_id);
-/* Returns since when all endpoints of g lead to master_id; 0: one is pending, or none can be checked. */
+/*
+ * Returns since when all endpoints of g lead to master_id; 0: one is pending, or none can be
+ * checked.
+ */
 int64_t group_endpoints_followed_ms(const struct model *m, const struct group *g,
 				    uint32_t master_id);
 

@@ -66,7 +66,7 @@ static void promote(struct world *w)
 	}
 }
 
-static void each_destination_has_its_sentence(void **state)
+static void each_wrong_destination_gets_specific_message(void **state)
 {
 	struct world w = sentinel_world();
 
@@ -89,7 +89,7 @@ static void each_destination_has_its_sentence(void **state)
 	world_end(&w);
 }
 
-static void one_failure_or_a_restart_is_no_alarm(void **state)
+static void single_failure_or_restart_raises_no_alarm(void **state)
 {
 	struct world w = sentinel_world();
 
@@ -107,7 +107,7 @@ static void one_failure_or_a_restart_is_no_alarm(void **state)
 	world_end(&w);
 }
 
-static void a_random_balancer_is_one_event(void **state)
+static void random_balancer_logs_one_event(void **state)
 {
 	struct world w = sentinel_world();
 	uint32_t bits = 1;
@@ -157,7 +157,7 @@ static void a_target_warns_only_of_several_servers(void **state)
 	world_end(&w);
 }
 
-static void any_node_serves_a_cluster(void **state)
+static void cluster_endpoint_may_lead_to_any_node(void **state)
 {
 	struct world w = cluster_world();
 
@@ -182,7 +182,7 @@ static void a_mistyped_master_is_reported(void **state)
 	world_end(&w);
 }
 
-static void the_delay_survives_a_key_frame(void **state)
+static void endpoint_delay_is_measured_across_key_frame(void **state)
 {
 	struct world w = sentinel_world();
 	struct buf text = BUF_INIT, err = BUF_INIT;
@@ -210,7 +210,7 @@ static void the_delay_survives_a_key_frame(void **state)
 	world_end(&w);
 }
 
-/* For five seconds, the old master refuses that many writes a second. */
+/* For five seconds, the old master refuses `rate` writes per second. */
 static void refuses_writes(struct world *w, int *total, int rate)
 {
 	char lines[200];
@@ -226,7 +226,7 @@ static void refuses_writes(struct world *w, int *total, int rate)
 	}
 }
 
-static void errors_after_the_move_are_from_stuck_clients(void **state)
+static void errors_after_endpoint_moves_indicate_stuck_clients(void **state)
 {
 	struct world w = sentinel_world();
 	int total = 0;
@@ -244,7 +244,7 @@ static void errors_after_the_move_are_from_stuck_clients(void **state)
 	world_end(&w);
 }
 
-/* Opens the dialog while the old master has one such client. */
+/* Opens the dialog while the old master has one client with the given CLIENT LIST fields. */
 static struct action *open_with_client(const struct world *w, const char *fields)
 {
 	struct action *a = open_on(w, &action_disconnect_stuck, 21002);
@@ -288,7 +288,7 @@ static void only_stuck_clients_are_disconnected(void **state)
 	world_end(&w);
 }
 
-static void bad_values_are_not_repeated(void **state)
+static void invalid_endpoint_is_rejected_without_echoing_it(void **state)
 {
 	static const char *const bad[] = {
 	    "redis://:hush@db:1", "hush@db:1", "password=hush", "=db:1", "db:0", "6379", "b=db:1"};
@@ -310,17 +310,17 @@ static void bad_values_are_not_repeated(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test_setup(each_destination_has_its_sentence, reset),
-	    cmocka_unit_test_setup(one_failure_or_a_restart_is_no_alarm, reset),
-	    cmocka_unit_test_setup(a_random_balancer_is_one_event, reset),
+	    cmocka_unit_test_setup(each_wrong_destination_gets_specific_message, reset),
+	    cmocka_unit_test_setup(single_failure_or_restart_raises_no_alarm, reset),
+	    cmocka_unit_test_setup(random_balancer_logs_one_event, reset),
 	    cmocka_unit_test_setup(a_balancer_over_two_masters_keeps_its_group, reset),
 	    cmocka_unit_test_setup(a_target_warns_only_of_several_servers, reset),
-	    cmocka_unit_test_setup(any_node_serves_a_cluster, reset),
+	    cmocka_unit_test_setup(cluster_endpoint_may_lead_to_any_node, reset),
 	    cmocka_unit_test_setup(a_mistyped_master_is_reported, reset),
-	    cmocka_unit_test_setup(the_delay_survives_a_key_frame, reset),
-	    cmocka_unit_test_setup(errors_after_the_move_are_from_stuck_clients, reset),
+	    cmocka_unit_test_setup(endpoint_delay_is_measured_across_key_frame, reset),
+	    cmocka_unit_test_setup(errors_after_endpoint_moves_indicate_stuck_clients, reset),
 	    cmocka_unit_test_setup(only_stuck_clients_are_disconnected, reset),
-	    cmocka_unit_test_setup(bad_values_are_not_repeated, reset),
+	    cmocka_unit_test_setup(invalid_endpoint_is_rejected_without_echoing_it, reset),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
