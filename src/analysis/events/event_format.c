@@ -7,7 +7,7 @@
 #include "model/failover/failovers.h"
 #include "analysis/health/problem_format.h"
 
-/* Templates of problem_format.h. {who} is the server that it is about, {said} the event's detail. */
+/* Templates for problem_format.h. {who} is the event's server, and {said} is its detail. */
 static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_UNKNOWN] = "a message unknown to redoubt[: {said}]",
     [EVENT_SLAVE] = "replica {who} found",
@@ -134,7 +134,7 @@ static const char *const predicates[EVENT_KIND_COUNT] = {
     [EVENT_ABORT_NOT_ELECTED] = "aborted the failover: no majority of votes",
 };
 
-/* These go before the sentence of their kind. */
+/* Templates that override sentences[] for a specific `what`. */
 static const struct {
 	enum event_kind kind;
 	enum event_what what;
@@ -161,7 +161,7 @@ static const char *sentence_of(const struct event *e)
 	return sentences[e->kind];
 }
 
-/* "Sentinel 127.0.0.1:26380" */
+/* Writes the event's subject, such as "Sentinel 127.0.0.1:26380". */
 static void name_of(const struct model *m, const struct event *e, char *out, size_t size)
 {
 	const struct node *n = model_node(m, e->node_id);
@@ -183,16 +183,22 @@ static bool names_slots(const struct event *e)
 	       e->kind == EVENT_MIGRATION_OVER;
 }
 
-/* Behind so many bytes. A damaged recording may have fewer, or a character there. */
-static const char *skip(const char *s, int64_t bytes)
+/*
+ * Skips `bytes` bytes, but never stops past the end or inside a UTF-8 character: the offset may
+ * come from a damaged recording.
+ */
+static const char *skip_bytes(const char *s, int64_t bytes)
 {
 	while (*s && (bytes-- > 0 || ((unsigned char)*s & 0xc0) == 0x80))
 		s++;
 	return s;
 }
 
-/* The message of a failover's end names the old master alone. Returns NULL where the new one is not known. */
-static const char *change_of(const struct model *m, const struct event *e, char *out)
+/*
+ * Writes "old -> new" from the failover record, because +failover-end names only the old master.
+ * Returns NULL if the new master is unknown.
+ */
+static const char *format_master_change(const struct model *m, const struct event *e, char *out)
 {
 	for (size_t i = model_failover_count(m); i-- > 0;) {
 		const struct failover_record *f = model_failover_at(m, i);
@@ -206,31 +212,31 @@ static const char *change_of(const struct model *m, const struct event *e, char 
 	return NULL;
 }
 
-/* Returns the detail without the words that name its subject, and with few ranges of slots. */
+/* Returns the detail without the prefix that names its subject, and with slot lists shortened. */
 static const char *detail_of(const struct model *m, const struct event *e,
 			     char out[static EVENT_DESCRIPTION_BYTES])
 {
 	char others[32];
 
 	if (e->kind == EVENT_FAILOVER_END)
-		return change_of(m, e, out);
+		return format_master_change(m, e, out);
 	if (e->kind == EVENT_SWITCH_MASTER)
-		return skip(e->detail, strlen(EVENT_DETAIL_NEW_MASTER));
+		return skip_bytes(e->detail, strlen(EVENT_DETAIL_NEW_MASTER));
 	if (e->what == WHAT_LONE_SENTINEL)
-		return skip(e->detail, strlen(EVENT_DETAIL_LONE_SENTINEL));
+		return skip_bytes(e->detail, strlen(EVENT_DETAIL_LONE_SENTINEL));
 	if (e->what == WHAT_REPLICA)
-		return skip(e->detail, strlen("replica "));
+		return skip_bytes(e->detail, strlen("replica "));
 	if (e->what == WHAT_SENTINEL)
-		return skip(e->detail, strlen("sentinel "));
+		return skip_bytes(e->detail, strlen("sentinel "));
 	if (!names_slots(e) || e->n[CUT_OTHERS] <= 0)
 		return e->detail;
 	slots_others_text(e->n[CUT_OTHERS], others, sizeof(others));
 	text_format(out, EVENT_DESCRIPTION_BYTES, "%.*s%s%s", (int)e->n[CUT_AT], e->detail, others,
-		    skip(e->detail, e->n[CUT_END]));
+		    skip_bytes(e->detail, e->n[CUT_END]));
 	return out;
 }
 
-/* Returns the numbers of its sentence, as a problem has them. */
+/* Wraps the event's numbers in a struct problem, which template expansion requires. */
 static struct problem numbers_of(const struct event *e)
 {
 	int64_t needed = e->n[ODOWN_NEEDED] > 0 ? e->n[ODOWN_NEEDED] : FACT_UNKNOWN;
@@ -273,7 +279,7 @@ void event_describe(const struct model *m, const struct event *e,
 	if (e->servers > 1 &&
 	    problem_expand_template(&s, &all, sentence_of(e), out, EVENT_DESCRIPTION_BYTES))
 		return;
-	/* A sentence that cannot speak of several servers speaks of the first. */
+	/* If the template cannot describe several servers, describe the first and add a count. */
 	s.who = e->servers > 1 ? e->addr : name;
 	s.said = detail_of(m, e, detail);
 	problem_expand_template(&s, &one, sentence_of(e), out, EVENT_DESCRIPTION_BYTES);

@@ -12,8 +12,10 @@
 /* Describes the event in one sentence, with full addresses. short_names_apply can shorten them. */
 void event_describe(const struct model *m, const struct event *e,
 		    char out[static EVENT_DESCRIPTION_BYTES]);
-/* For a narrow row: only the subject, where the sentence names it last and the event's name says the
- * rest. False, with `out` unchanged, for other events. */
+/*
+ * Writes only the event's subject, for a narrow row that would cut it off the end of the sentence.
+ * Returns false, with `out` unchanged, for kinds that have no such short form.
+ */
 bool event_describe_subject(const struct model *m, const struct event *e,
 			    char out[static EVENT_DESCRIPTION_BYTES]);
 

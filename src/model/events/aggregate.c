@@ -1,60 +1,63 @@
-/* What happens to many servers of a large deployment at once is a few events, not hundreds: the first ones are
- * told one by one, and within a second the others of a kind become one event that counts them. */
+/*
+ * Aggregates events that affect many servers of a large deployment at once. The first few are
+ * logged individually; further events of one kind within a second merge into one event with a
+ * count.
+ */
 #include "model/events/event_ring.h"
 
 #include <string.h>
 
 #include "base/buf.h"
 
-#define WINDOW_MS    1000
-#define TOLD_ALONE   3    /* within the window, of all kinds below */
-#define LOOK_BACK    512  /* events; bounds the search in a storm */
-#define OTHERS_BYTES 4000 /* of the list of the others: some 200 addresses */
+#define WINDOW_MS         1000
+#define INDIVIDUAL_MAX    3    /* events logged individually per window, over all mergeable kinds */
+#define SEARCH_EVENTS_MAX 512  /* bounds the search during a flood of events */
+#define OTHERS_BYTES      4000 /* size limit of the list of merged servers: about 200 addresses */
 
-enum gathers {
+enum merge_rule {
 	NEVER,
-	SAME_WORDS, /* only what tells the same; details may differ in ages */
-	ANY_WORDS
+	SAME_VARIANT, /* merge only events with the same `what` and n[0] */
+	ANY_VARIANT
 };
 
-static const enum gathers gathers[EVENT_KIND_COUNT] = {
-    [EVENT_LINK_LOST] = ANY_WORDS,           [EVENT_LINK_BACK] = ANY_WORDS,
-    [EVENT_NODE_PFAIL] = ANY_WORDS,          [EVENT_NODE_PFAIL_OVER] = ANY_WORDS,
-    [EVENT_NODE_FAIL] = ANY_WORDS,           [EVENT_NODE_FAIL_OVER] = ANY_WORDS,
-    [EVENT_RESTARTED] = ANY_WORDS,           [EVENT_NODE_JOINED] = ANY_WORDS,
-    [EVENT_NODE_LEFT] = ANY_WORDS,           [EVENT_SLOTS_MOVED] = ANY_WORDS,
-    [EVENT_CLUSTER_EPOCH] = ANY_WORDS,       [EVENT_REPLICA_MOVED] = ANY_WORDS,
-    [EVENT_ADDRESS_CHANGED] = ANY_WORDS,     [EVENT_RESYNC] = ANY_WORDS,
-    [EVENT_OWN_ROLE_CHANGED] = SAME_WORDS,   [EVENT_REPLICA_STUCK] = SAME_WORDS,
-    [EVENT_REPLICA_STUCK_OVER] = SAME_WORDS, [EVENT_REFUSED] = SAME_WORDS,
-    [EVENT_REFUSED_OVER] = SAME_WORDS,
+static const enum merge_rule merge_rules[EVENT_KIND_COUNT] = {
+    [EVENT_LINK_LOST] = ANY_VARIANT,           [EVENT_LINK_BACK] = ANY_VARIANT,
+    [EVENT_NODE_PFAIL] = ANY_VARIANT,          [EVENT_NODE_PFAIL_OVER] = ANY_VARIANT,
+    [EVENT_NODE_FAIL] = ANY_VARIANT,           [EVENT_NODE_FAIL_OVER] = ANY_VARIANT,
+    [EVENT_RESTARTED] = ANY_VARIANT,           [EVENT_NODE_JOINED] = ANY_VARIANT,
+    [EVENT_NODE_LEFT] = ANY_VARIANT,           [EVENT_SLOTS_MOVED] = ANY_VARIANT,
+    [EVENT_CLUSTER_EPOCH] = ANY_VARIANT,       [EVENT_REPLICA_MOVED] = ANY_VARIANT,
+    [EVENT_ADDRESS_CHANGED] = ANY_VARIANT,     [EVENT_RESYNC] = ANY_VARIANT,
+    [EVENT_OWN_ROLE_CHANGED] = SAME_VARIANT,   [EVENT_REPLICA_STUCK] = SAME_VARIANT,
+    [EVENT_REPLICA_STUCK_OVER] = SAME_VARIANT, [EVENT_REFUSED] = SAME_VARIANT,
+    [EVENT_REFUSED_OVER] = SAME_VARIANT,
 };
 
-static bool takes(const struct event *e, const struct event_draft *d)
+static bool can_merge(const struct event *e, const struct event_draft *d)
 {
 	return e->servers > 0 && !e->brief && e->kind == d->kind && e->severity == d->severity &&
-	       (gathers[d->kind] == ANY_WORDS || (e->what == d->what && e->n[0] == d->n[0]));
+	       (merge_rules[d->kind] == ANY_VARIANT || (e->what == d->what && e->n[0] == d->n[0]));
 }
 
 struct event *event_crowd(struct event_log *log, const struct event_draft *d, bool *is_crowded)
 {
-	unsigned alone = 0;
+	unsigned individual = 0;
 
 	*is_crowded = false;
-	if (!d->of_many || gathers[d->kind] == NEVER)
+	if (!d->of_many || merge_rules[d->kind] == NEVER)
 		return NULL;
-	for (size_t back = 1; back <= log->count && back <= LOOK_BACK; back++) {
+	for (size_t back = 1; back <= log->count && back <= SEARCH_EVENTS_MAX; back++) {
 		struct event *e = &log->ring[(log->first + log->count - back) % log->capacity];
 
 		if (d->mono_ms - e->mono_ms >= WINDOW_MS)
 			break;
-		if (e->deployment_id != d->deployment_id || gathers[e->kind] == NEVER)
+		if (e->deployment_id != d->deployment_id || merge_rules[e->kind] == NEVER)
 			continue;
-		if (takes(e, d))
+		if (can_merge(e, d))
 			return e;
-		alone += e->servers == 0;
+		individual += e->servers == 0;
 	}
-	*is_crowded = alone >= TOLD_ALONE;
+	*is_crowded = individual >= INDIVIDUAL_MAX;
 	return NULL;
 }
 

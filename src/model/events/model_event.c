@@ -1,7 +1,7 @@
-/* How the model writes its own events. */
+/* Logs the events that the model itself detects. */
 #include "model/store.h"
 
-#define MANY_MEMBERS 50 /* fewer are told one by one, whatever happens */
+#define MANY_MEMBERS 50 /* events are aggregated only in deployments larger than this */
 
 const struct node *model_heard(const struct model *m)
 {

@@ -1,13 +1,15 @@
-/* Which events an operator wants to see first. One failover makes some thirty: most are steps of what
- * another one tells whole. A new kind is notable until it is listed here. */
+/*
+ * Decides which events are notable. A failover causes about thirty events, and most are steps that
+ * another event summarizes. A new kind is notable unless it is listed here.
+ */
 #include "model/events/event_ring.h"
 
-#define BRIEF_MS  1000
-#define LOOK_BACK 512 /* events; bounds the search in a storm */
+#define BRIEF_MS          1000
+#define SEARCH_EVENTS_MAX 512 /* bounds the search during a flood of events */
 
-/* false: notable. Grouped by the event that tells the same. */
+/* The kinds that are not notable, grouped by the event that summarizes them. */
 static const bool is_step[EVENT_KIND_COUNT] = {
-    /* +try-failover, +promoted-slave, +switch-master and +failover-end tell the failover */
+    /* summarized by +try-failover, +promoted-slave, +switch-master and +failover-end */
     [EVENT_NEW_EPOCH] = true,
     [EVENT_VOTE_FOR_LEADER] = true,
     [EVENT_ELECTED_LEADER] = true,
@@ -21,17 +23,17 @@ static const bool is_step[EVENT_KIND_COUNT] = {
     [EVENT_SLAVE_RECONF_INPROG] = true,
     [EVENT_SLAVE_RECONF_DONE] = true,
     [EVENT_CONFIG_UPDATE_FROM] = true,
-    /* +role-changed tells what a node became */
+    /* summarized by +role-changed */
     [EVENT_ROLE_CHANGE] = true,
     [EVENT_ROLE_CHANGE_BAD] = true,
     [EVENT_CONVERT_TO_SLAVE] = true,
-    /* -sdown */
+    /* summarized by -sdown */
     [EVENT_ODOWN_OVER] = true,
-    /* +link-lost and +node-fail */
+    /* summarized by +link-lost and +node-fail */
     [EVENT_CLUSTER_EPOCH] = true,
     [EVENT_NODE_PFAIL] = true,
     [EVENT_NODE_PFAIL_OVER] = true,
-    /* Sentinels get to know each other and the replicas, again after each failover */
+    /* discovery of Sentinels and replicas, which repeats after each failover */
     [EVENT_SLAVE] = true,
     [EVENT_SENTINEL] = true,
     [EVENT_SENTINEL_INVALID_ADDR] = true,
@@ -45,14 +47,17 @@ bool event_is_notable(const struct event *e)
 	return e->severity == SEVERITY_CRITICAL || (!is_step[e->kind] && !e->brief);
 }
 
-/* A server closes its connections when it gets another master: redoubt is back within milliseconds. */
+/*
+ * Marks a disconnect and its reconnect within BRIEF_MS as not notable. A server closes its
+ * connections whenever it is reconfigured for another master.
+ */
 void event_pair_brief(struct event_log *log, size_t index)
 {
 	struct event *end = &log->ring[(log->first + index) % log->capacity];
 
 	if (end->kind != EVENT_LINK_BACK || end->servers > 1)
 		return;
-	for (size_t back = 1; back <= index && back <= LOOK_BACK; back++) {
+	for (size_t back = 1; back <= index && back <= SEARCH_EVENTS_MAX; back++) {
 		struct event *e = &log->ring[(log->first + index - back) % log->capacity];
 
 		if (end->mono_ms - e->mono_ms > BRIEF_MS)

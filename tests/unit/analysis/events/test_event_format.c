@@ -1,4 +1,4 @@
-/* Events as an operator reads them, and addresses as short as they can be. */
+/* Tests event descriptions and the shortening of addresses. */
 #include "config.h"
 
 #include "analysis/events/event_format.h"
@@ -6,7 +6,7 @@
 #include "tests/unit/helpers/observe.h"
 #include "io/recording/legacy_fields.h"
 
-static const char *words(const struct event *e, char out[static EVENT_DESCRIPTION_BYTES])
+static const char *describe(const struct event *e, char out[static EVENT_DESCRIPTION_BYTES])
 {
 	struct model *m = model_new(10);
 
@@ -15,7 +15,7 @@ static const char *words(const struct event *e, char out[static EVENT_DESCRIPTIO
 	return out;
 }
 
-/* As a recording of 0.1.0 has it. */
+/* Builds an event as it is loaded from a recording of version 0.1.0. */
 static struct event event_of(enum event_kind kind, const char *detail)
 {
 	struct event e = {.kind = kind,
@@ -28,8 +28,8 @@ static struct event event_of(enum event_kind kind, const char *detail)
 	return e;
 }
 
-/* Whatever a server sends: no kind is without a sentence, and none shows the marks of its template. */
-static void every_kind_has_words(void **state)
+/* No description may contain template syntax, whatever the event's detail is. */
+static void every_event_kind_has_description(void **state)
 {
 	static const char *const details[] = {"", "quorum 2/2", "replica", "sentinel x"};
 	char text[EVENT_DESCRIPTION_BYTES];
@@ -39,14 +39,14 @@ static void every_kind_has_words(void **state)
 		for (size_t i = 0; i < 4; i++) {
 			const struct event e = event_of((enum event_kind)kind, details[i]);
 
-			words(&e, text);
+			describe(&e, text);
 			if (details[i][0])
 				assert_true(text[0] != '\0');
 			assert_null(strpbrk(text, "@=#[]"));
 		}
 }
 
-static void says_what_happened(void **state)
+static void event_descriptions_match_expected_text(void **state)
 {
 	static const struct {
 		enum event_kind kind;
@@ -75,25 +75,25 @@ static void says_what_happened(void **state)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		const struct event e = event_of(cases[i].kind, cases[i].detail);
 
-		assert_string_equal(words(&e, text), cases[i].want);
+		assert_string_equal(describe(&e, text), cases[i].want);
 	}
 }
 
-static void counts_the_sentinels(void **state)
+static void description_counts_reporting_sentinels(void **state)
 {
 	struct event e = event_of(EVENT_SDOWN, "");
 	char text[EVENT_DESCRIPTION_BYTES];
 
 	(void)state;
 	e.source_total = 1;
-	assert_string_equal(words(&e, text), "a Sentinel cannot reach 10.0.0.1:6379");
+	assert_string_equal(describe(&e, text), "a Sentinel cannot reach 10.0.0.1:6379");
 	e.source_total = 3;
-	assert_string_equal(words(&e, text), "3 Sentinels cannot reach 10.0.0.1:6379");
+	assert_string_equal(describe(&e, text), "3 Sentinels cannot reach 10.0.0.1:6379");
 	e.kind = EVENT_SDOWN_OVER;
-	assert_string_equal(words(&e, text), "3 Sentinels reach 10.0.0.1:6379 again");
+	assert_string_equal(describe(&e, text), "3 Sentinels reach 10.0.0.1:6379 again");
 }
 
-/* A detail longer than the room for it ends at a whole character. */
+/* A detail that exceeds the buffer is cut at a UTF-8 character boundary. */
 static void long_details_are_cut(void **state)
 {
 	char detail[3 * EVENT_DESCRIPTION_BYTES] = "", text[EVENT_DESCRIPTION_BYTES],
@@ -103,13 +103,13 @@ static void long_details_are_cut(void **state)
 	(void)state;
 	for (size_t i = 0; i + 2 < sizeof(detail); i += 2)
 		memcpy(detail + i, "\xc3\xa9", 3);
-	words(&e, text);
+	describe(&e, text);
 	assert_true(strlen(text) >= EVENT_DESCRIPTION_BYTES - 3);
 	text_clean(clean, sizeof(clean), text, strlen(text));
 	assert_string_equal(text, clean);
 }
 
-static void shorten_to(const struct short_names *s, const char *text, const char *want)
+static void assert_shortened(const struct short_names *s, const char *text, const char *want)
 {
 	char out[200];
 
@@ -118,27 +118,29 @@ static void shorten_to(const struct short_names *s, const char *text, const char
 	assert_string_equal(out, want);
 }
 
-static void shortens_addresses(void **state)
+static void common_host_or_port_is_removed_from_addresses(void **state)
 {
 	const struct short_names host = {.host = "127.0.0.1:"}, port = {.port = ":6379"},
 				 none = {0};
 
 	(void)state;
-	shorten_to(&host, "127.0.0.1:6391 -> 127.0.0.1:6392", "6391 -> 6392");
-	shorten_to(&host, "127.0.0.1:6391", "6391");
-	shorten_to(&host, "2127.0.0.1:6391, x127.0.0.1:1", "2127.0.0.1:6391, x127.0.0.1:1");
-	shorten_to(&host, "127.0.0.1:", "127.0.0.1:");
-	shorten_to(&port, "10.0.0.1:6379 and db.example:6379", "10.0.0.1 and db.example");
-	shorten_to(&port, "10.0.0.1:63791, at :6379", "10.0.0.1:63791, at :6379");
-	shorten_to(&none, "127.0.0.1:6391", "127.0.0.1:6391");
+	assert_shortened(&host, "127.0.0.1:6391 -> 127.0.0.1:6392", "6391 -> 6392");
+	assert_shortened(&host, "127.0.0.1:6391", "6391");
+	assert_shortened(&host, "2127.0.0.1:6391, x127.0.0.1:1", "2127.0.0.1:6391, x127.0.0.1:1");
+	assert_shortened(&host, "127.0.0.1:", "127.0.0.1:");
+	assert_shortened(&port, "10.0.0.1:6379 and db.example:6379", "10.0.0.1 and db.example");
+	assert_shortened(&port, "10.0.0.1:63791, at :6379", "10.0.0.1:63791, at :6379");
+	assert_shortened(&none, "127.0.0.1:6391", "127.0.0.1:6391");
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(every_kind_has_words), cmocka_unit_test(says_what_happened),
-	    cmocka_unit_test(counts_the_sentinels), cmocka_unit_test(long_details_are_cut),
-	    cmocka_unit_test(shortens_addresses),
+	    cmocka_unit_test(every_event_kind_has_description),
+	    cmocka_unit_test(event_descriptions_match_expected_text),
+	    cmocka_unit_test(description_counts_reporting_sentinels),
+	    cmocka_unit_test(long_details_are_cut),
+	    cmocka_unit_test(common_host_or_port_is_removed_from_addresses),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
