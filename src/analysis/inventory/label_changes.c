@@ -6,7 +6,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 
-struct wanted {
+struct node_label_plan {
 	uint32_t node_id;
 	bool is_sentinel;
 	bool is_retained; /* the node is down, and no line lists it */
@@ -57,14 +57,14 @@ const struct inventory_entry *inventory_entry_of(const struct inventory *inv, co
 	return e ? e : inventory_find(inv, n->dial.host, n->dial.port);
 }
 
-static struct wanted wanted_by(const struct label_sources *s, const struct node *n)
+static struct node_label_plan plan_labels(const struct label_sources *s, const struct node *n)
 {
 	const struct inventory_entry *const lines[] = {
 	    inventory_entry_of(s->file, n), find_announced(s->file, n, 0),
 	    inventory_entry_of(s->config, n), find_announced(s->config, n, 0)};
-	struct wanted w = {.node_id = n->id,
-			   .is_sentinel = n->is_sentinel,
-			   .is_retained = n->link.state != LINK_UP};
+	struct node_label_plan w = {.node_id = n->id,
+				    .is_sentinel = n->is_sentinel,
+				    .is_retained = n->link.state != LINK_UP};
 
 	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
 		w.is_retained &= !lines[i];
@@ -78,29 +78,30 @@ static struct wanted wanted_by(const struct label_sources *s, const struct node 
 	return w;
 }
 
-static void report(const struct receiver *r, const struct wanted *w, const char *name)
+static void report(const struct receiver *r, const struct node_label_plan *w, const char *name)
 {
 	for (enum node_label label = NODE_NAME; label < NODE_LABEL_COUNT; label++) {
 		const struct node *n = model_node(r->m, w->node_id);
-		const char *has = n ? node_label(n, label) : NULL;
+		const char *current = n ? node_label(n, label) : NULL;
 		const char *value = label == NODE_NAME ? name : w->labels[label];
 
-		if (strcmp(has ? has : "", value ? value : "") != 0)
+		if (strcmp(current ? current : "", value ? value : "") != 0)
 			r->change(r->owner, w->node_id, label, value ? value : "");
 	}
 }
 
 /* All `count` nodes have the same name, or none. */
-static void report_namesakes(const struct receiver *r, const struct wanted *all, size_t count)
+static void report_same_name(const struct receiver *r, const struct node_label_plan *all,
+			     size_t count)
 {
 	size_t listed = 0, data_nodes = 0;
 	char name[NODE_LABEL_MAX + 1], before[ENDPOINT_TEXT_BYTES];
 
-	for (const struct wanted *w = all; w < all + count; w++) {
+	for (const struct node_label_plan *w = all; w < all + count; w++) {
 		listed += !w->is_retained;
 		data_nodes += !w->is_retained && !w->is_sentinel;
 	}
-	for (const struct wanted *w = all; w < all + count; w++) {
+	for (const struct node_label_plan *w = all; w < all + count; w++) {
 		const struct node *n = model_node(r->m, w->node_id);
 
 		if (!n || (w->is_retained && (listed == 0 || !w->name[0] || node_was_replaced(n))))
@@ -118,27 +119,28 @@ static void report_namesakes(const struct receiver *r, const struct wanted *all,
 
 static int by_name(const void *a, const void *b)
 {
-	return strcmp(((const struct wanted *)a)->name, ((const struct wanted *)b)->name);
+	return strcmp(((const struct node_label_plan *)a)->name,
+		      ((const struct node_label_plan *)b)->name);
 }
 
 void label_changes_find(const struct model *m, const struct label_sources *sources,
 			label_change_fn *change, void *owner)
 {
 	const struct receiver r = {m, change, owner};
-	struct wanted *all = NULL;
+	struct node_label_plan *all = NULL;
 	const struct node *n;
 	size_t count = 0, cap = 0;
 
 	for (size_t cursor = 0; (n = profile_next_node(m, sources->profile, &cursor));) {
 		all = mem_grow(all, &cap, count + 1, sizeof(*all));
-		all[count++] = wanted_by(sources, n);
+		all[count++] = plan_labels(sources, n);
 	}
 	if (count > 0)
 		qsort(all, count, sizeof(*all), by_name);
 	for (size_t first = 0, end = 0; first < count; first = end) {
 		while (end < count && by_name(&all[first], &all[end]) == 0)
 			end++;
-		report_namesakes(&r, all + first, end - first);
+		report_same_name(&r, all + first, end - first);
 	}
 	free(all);
 }

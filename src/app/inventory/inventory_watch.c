@@ -20,12 +20,12 @@
 /* A new server gets this long to be announced by its deployment, before it becomes a target. */
 #define ANNOUNCE_MS 15000
 
-/* The background job uses only this. */
+/* The only state that the background job accesses. */
 struct reading {
 	char *path;
-	struct buf contents; /* the last valid ones */
+	struct buf contents; /* the last valid contents of the file */
 	bool has_changed;
-	struct inventory parsed; /* if has_changed */
+	struct inventory parsed; /* valid only if has_changed */
 	struct buf error;
 };
 
@@ -44,8 +44,8 @@ struct inventory_watch {
 
 /* --- labels and targets --- */
 
-static void tell(struct app *app, uint32_t node_id, const char *name, const char *key,
-		 const char *value)
+static void emit_change(struct app *app, uint32_t node_id, const char *name, const char *key,
+			const char *value)
 {
 	struct action_facts facts = {.stage = ACTION_VERIFIED, .command = value, .outcome = ""};
 
@@ -54,9 +54,9 @@ static void tell(struct app *app, uint32_t node_id, const char *name, const char
 	app_tell_action(app, node_id, &facts);
 }
 
-static void tell_label(void *app, uint32_t node_id, enum node_label label, const char *value)
+static void emit_label(void *app, uint32_t node_id, enum node_label label, const char *value)
 {
-	tell(app, node_id, ACTION_LABEL, node_label_key(label), value);
+	emit_change(app, node_id, ACTION_LABEL, node_label_key(label), value);
 }
 
 static void on_relabel(struct ev_loop *loop, ev_prepare *prepare, int events)
@@ -65,7 +65,7 @@ static void on_relabel(struct ev_loop *loop, ev_prepare *prepare, int events)
 
 	(void)events;
 	ev_prepare_stop(loop, prepare);
-	label_changes_find(w->app->model, &w->sources, tell_label, w->app);
+	label_changes_find(w->app->model, &w->sources, emit_label, w->app);
 }
 
 static bool is_target_in(const struct inventory *inv, const struct endpoint *addr)
@@ -84,7 +84,7 @@ static void drop_targets(struct inventory_watch *w, const struct inventory *next
 		const struct endpoint *addr = endpoint_is_set(&n->dial) ? &n->dial : &n->addr;
 
 		if (is_target_in(&w->file, addr) && !is_target_in(next, addr))
-			tell(w->app, n->id, ACTION_DROP_TARGET, "", "");
+			emit_change(w->app, n->id, ACTION_DROP_TARGET, "", "");
 	}
 	watch_nodes_changed(w->app->watch);
 }
@@ -106,8 +106,8 @@ static void add_targets(struct inventory_watch *w)
 	}
 	for (size_t i = 0; i < w->file.count; i++)
 		if (w->file.entries[i].is_target && !is_known[i])
-			tell(w->app, member_id, ACTION_ADD_TARGET, "",
-			     endpoint_format(&w->file.entries[i].first, addr));
+			emit_change(w->app, member_id, ACTION_ADD_TARGET, "",
+				    endpoint_format(&w->file.entries[i].first, addr));
 	free(is_known);
 	w->targets_due_ms = 0;
 	watch_nodes_changed(w->app->watch);
@@ -134,7 +134,7 @@ static void read_file(void *data)
 		r->contents = now;
 }
 
-static void take_file(void *data)
+static void apply_file(void *data)
 {
 	struct inventory_watch *w = data;
 	struct reading *r = &w->reading;
@@ -162,7 +162,7 @@ static void on_timer(struct ev_loop *loop, ev_timer *timer, int events)
 	if (w->targets_due_ms != 0 && clock_mono_ms() >= w->targets_due_ms)
 		add_targets(w);
 	if (w->reading.path && !w->job)
-		w->job = background_job_start(loop, read_file, take_file, w);
+		w->job = background_job_start(loop, read_file, apply_file, w);
 	ev_prepare_start(loop, &w->relabel);
 }
 
@@ -189,7 +189,7 @@ static bool start_profile(struct app *app, uint32_t profile, const struct settin
 	if (w->reading.error.len > 0)
 		return app_file_error(s->line > 0 ? "nodes-file" : "--nodes-file", s->nodes_file,
 				      &w->reading.error);
-	take_file(w);
+	apply_file(w);
 	add_targets(w);
 	return true;
 }

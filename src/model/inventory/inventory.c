@@ -84,7 +84,7 @@ const struct inventory_entry *inventory_find(const struct inventory *inv, const 
 	return e;
 }
 
-/* --- a line; these functions return the reason for an error, or NULL --- */
+/* --- line parsing; these functions return an error message, or NULL --- */
 
 static bool is_printable(const char *text)
 {
@@ -94,7 +94,7 @@ static bool is_printable(const char *text)
 	return strcmp(clean, text) == 0;
 }
 
-static const char *take_word(const char **at, const char *ends, char out[static WORD_BYTES])
+static const char *read_word(const char **at, const char *ends, char out[static WORD_BYTES])
 {
 	const char quote[] = {**at, '\0'};
 	bool is_quoted = **at == '"' || **at == '\'';
@@ -180,21 +180,21 @@ static const char *parse_line(struct inventory *inv, struct inventory_entry *e, 
 	bool has_value = false;
 
 	for (at += strspn(at, SEPARATORS); *at && *at != '#'; at += strspn(at, SEPARATORS)) {
-		const char *why = take_word(&at, SEPARATORS "=", word);
+		const char *reason = read_word(&at, SEPARATORS "=", word);
 
-		if (why)
-			return why;
+		if (reason)
+			return reason;
 		at += strspn(at, BLANKS);
 		if (*at == '=') {
 			at += 1 + strspn(at + 1, BLANKS);
-			why = take_word(&at, SEPARATORS, value);
-			why = why ? why : set_value(e, word, value);
+			reason = read_word(&at, SEPARATORS, value);
+			reason = reason ? reason : set_value(e, word, value);
 			has_value = true;
 		} else {
-			why = has_value ? usage : add_address(inv, e, word);
+			reason = has_value ? usage : add_address(inv, e, word);
 		}
-		if (why)
-			return why;
+		if (reason)
+			return reason;
 	}
 	if (e->is_target && (e->first.port == 0 || strchr(e->first.host, '*')))
 		return "with target=yes the first address must be HOST:PORT";
@@ -207,18 +207,18 @@ bool inventory_add(struct inventory *inv, const char *line, struct buf *err)
 	struct inventory_entry *e = &inv->entries[inv->count++];
 
 	*e = (struct inventory_entry){.line = mem_strdup(line)};
-	const char *why = parse_line(inv, e, line);
+	const char *reason = parse_line(inv, e, line);
 
-	if (why)
-		buf_addstr(err, why);
-	return !why;
+	if (reason)
+		buf_addstr(err, reason);
+	return !reason;
 }
 
-/* --- a file --- */
+/* --- file parsing --- */
 
 static bool add_lines(struct inventory *inv, char *line, struct buf *err)
 {
-	struct buf why = BUF_INIT;
+	struct buf reason = BUF_INIT;
 	bool ok = true;
 
 	for (size_t number = 1; ok && line; number++) {
@@ -227,12 +227,12 @@ static bool add_lines(struct inventory *inv, char *line, struct buf *err)
 		if (next)
 			*next++ = '\0';
 		line += strspn(line, BLANKS);
-		ok = !*line || *line == '#' || *line == ';' || inventory_add(inv, line, &why);
+		ok = !*line || *line == '#' || *line == ';' || inventory_add(inv, line, &reason);
 		if (!ok)
-			buf_addf(err, "line %zu: %s", number, buf_str(&why));
+			buf_addf(err, "line %zu: %s", number, buf_str(&reason));
 		line = next;
 	}
-	buf_free(&why);
+	buf_free(&reason);
 	return ok;
 }
 

@@ -27,7 +27,8 @@ static void load(struct world *w, const char *text)
 	inventory_done(&file);
 }
 
-static void shows(const struct world *w, const char *text, size_t size, const char *wanted)
+static void assert_displayed(const struct world *w, const char *text, size_t size,
+			     const char *wanted)
 {
 	char out[200];
 
@@ -36,7 +37,7 @@ static void shows(const struct world *w, const char *text, size_t size, const ch
 	assert_string_equal(out, wanted);
 }
 
-static void reads_files_as_people_save_them(void **state)
+static void nodes_file_accepts_bom_crlf_quotes_and_comments(void **state)
 {
 	static const char text[] = "\xef\xbb\xbf# pods\r\n\r\n\t[fd00::1]:1, Pod.svc.*:1  Name = "
 				   "\"a\", zone='eu 1' # b\r\ndb host=w";
@@ -53,7 +54,7 @@ static void reads_files_as_people_save_them(void **state)
 	inventory_done(&inv);
 }
 
-static void rejects_mistakes(void **state)
+static void invalid_lines_are_rejected_with_reason(void **state)
 {
 	static const char *const cases[][2] = {
 	    {"a:1 cache-1", "line 1: must be ADDRESS"},
@@ -86,14 +87,15 @@ static void names_replace_whole_addresses(void **state)
 
 	(void)state;
 	load(&w, "127.0.0.1:21001 name=a\n127.0.0.1:21002 name=longer-than-its-address");
-	shows(&w, "127.0.0.1:21001: down (127.0.0.1:21002).", 200,
-	      "a: down (longer-than-its-address).");
-	shows(&w, "127.0.0.1:21002", 20, "127.0.0.1:21002");
-	shows(&w, "127.0.0.1:2100 x127.0.0.1:21001", 200, "127.0.0.1:2100 x127.0.0.1:21001");
-	shows(&w, "redis-cli --cluster fix 127.0.0.1:21001; 127.0.0.1:21001", 200,
-	      "redis-cli --cluster fix 127.0.0.1:21001; a");
+	assert_displayed(&w, "127.0.0.1:21001: down (127.0.0.1:21002).", 200,
+			 "a: down (longer-than-its-address).");
+	assert_displayed(&w, "127.0.0.1:21002", 20, "127.0.0.1:21002");
+	assert_displayed(&w, "127.0.0.1:2100 x127.0.0.1:21001", 200,
+			 "127.0.0.1:2100 x127.0.0.1:21001");
+	assert_displayed(&w, "redis-cli --cluster fix 127.0.0.1:21001; 127.0.0.1:21001", 200,
+			 "redis-cli --cluster fix 127.0.0.1:21001; a");
 	load(&w, "127.0.0.1 name=db");
-	shows(&w, "127.0.0.1:21001", 200, "db:21001");
+	assert_displayed(&w, "127.0.0.1:21001", 200, "db:21001");
 	assert_null(node_by_name_or_address(w.m, only_deployment(&w)->id, "db", 6379));
 	load(&w, "");
 	assert_null(node_label(node_at(&w, 21001), NODE_NAME));
@@ -108,14 +110,14 @@ static void a_replaced_node_is_marked(void **state)
 	load(&w, "127.0.0.1:21002 name=a");
 	link_lost(&w, 21002);
 	load(&w, "");
-	shows(&w, "127.0.0.1:21002", 200, "a");
+	assert_displayed(&w, "127.0.0.1:21002", 200, "a");
 	for (int i = 0; i < 2; i++)
 		load(&w, "127.0.0.1:21003 name=a");
-	shows(&w, "127.0.0.1:21002 127.0.0.1:21003", 200, "a(old) a");
+	assert_displayed(&w, "127.0.0.1:21002 127.0.0.1:21003", 200, "a(old) a");
 	world_end(&w);
 }
 
-static void replaced_sentinels_lose_their_say(void **state)
+static void view_of_replaced_sentinel_is_ignored(void **state)
 {
 	struct world w = sentinel_world();
 
@@ -151,7 +153,7 @@ static void host_labels_override_addresses(void **state)
 	world_end(&w);
 }
 
-static void valkey_reports_its_zone(void **state)
+static void zone_label_overrides_valkey_availability_zone(void **state)
 {
 	struct world w = sentinel_world();
 
@@ -168,13 +170,13 @@ static void valkey_reports_its_zone(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(reads_files_as_people_save_them),
-	    cmocka_unit_test(rejects_mistakes),
+	    cmocka_unit_test(nodes_file_accepts_bom_crlf_quotes_and_comments),
+	    cmocka_unit_test(invalid_lines_are_rejected_with_reason),
 	    cmocka_unit_test(names_replace_whole_addresses),
 	    cmocka_unit_test(a_replaced_node_is_marked),
-	    cmocka_unit_test(replaced_sentinels_lose_their_say),
+	    cmocka_unit_test(view_of_replaced_sentinel_is_ignored),
 	    cmocka_unit_test(host_labels_override_addresses),
-	    cmocka_unit_test(valkey_reports_its_zone),
+	    cmocka_unit_test(zone_label_overrides_valkey_availability_zone),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
