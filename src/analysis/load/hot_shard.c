@@ -9,18 +9,18 @@
 #include "model/hooks.h"
 #include "model/store.h"
 
-#define HOT_PERCENT     50
-#define COOL_PERCENT    35 /* over below this */
-#define HOT_TIMES       3  /* the median of the others */
-#define COOL_TIMES      2
-#define CPU_PERCENT     15 /* with less on a CPU its host is the cause */
-#define COMMANDS_LEAST  200
-#define LATE_MS         250 /* long stops have causes of their own */
-#define SEEN_MS         7500
-#define SLOT_PERCENT    50
-#define SLOTS_SOUGHT_MS 5000
-#define SLOTS_AGAIN_MS  20000
-#define SLOTS_UNTOLD_MS 50000
+#define HOT_PERCENT       50
+#define COOL_PERCENT      35 /* a shard stops being hot below this load */
+#define HOT_FACTOR        3  /* minimum ratio to the median load of the other masters */
+#define COOL_FACTOR       2
+#define CPU_PERCENT       15 /* with less CPU use, the host is the cause, not the traffic */
+#define OPS_PER_S_MIN     200
+#define LATE_MS           250 /* higher latency indicates stalls, which are reported separately */
+#define MEASURED_MIN_MS   7500
+#define SLOT_PERCENT      50
+#define SLOTS_SEARCH_MS   5000
+#define SLOTS_REFRESH_MS  20000
+#define SLOTS_DISABLED_MS 50000
 
 static bool owns_slots(const struct node *n)
 {
@@ -32,7 +32,7 @@ static int by_value(const void *a, const void *b)
 	return *(const int *)a - *(const int *)b;
 }
 
-/* Returns the median busy share of the other masters; negative: none of them tells it. */
+/* Returns the median busy percentage of the other masters; negative if unknown. */
 static int others_busy(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
@@ -54,13 +54,13 @@ static int others_busy(const struct model *m, const struct node *n)
 	return median;
 }
 
-/* Without the clock's figure, a main thread that spins for its io-threads would look busy. */
+/* With active I/O threads the main thread spins, so only event loop time proves that it is busy. */
 static bool is_busy_with_traffic(const struct node *n, const struct load_point *now, int percent)
 {
-	return load_point_busy(now) >= percent && now->ms >= SEEN_MS && now->late_ms < LATE_MS &&
-	       (now->on_cpu < 0 || now->on_cpu >= CPU_PERCENT) &&
+	return load_point_busy(now) >= percent && now->ms >= MEASURED_MIN_MS &&
+	       now->late_ms < LATE_MS && (now->on_cpu < 0 || now->on_cpu >= CPU_PERCENT) &&
 	       (now->busy >= 0 || n->info.io_threads_active != 1) &&
-	       n->info.ops_per_sec >= COMMANDS_LEAST && !n->load->had_long_calls;
+	       n->info.ops_per_sec >= OPS_PER_S_MIN && !n->load->had_long_calls;
 }
 
 static bool is_hot(const struct model *m, const struct node *n, struct load_point *now)
@@ -74,7 +74,7 @@ static bool is_hot(const struct model *m, const struct node *n, struct load_poin
 		return false;
 	others = others_busy(m, n);
 	p->others_percent = others > 0 ? others : 0;
-	return others >= 0 && load_point_busy(now) >= others * (was_hot ? COOL_TIMES : HOT_TIMES);
+	return others >= 0 && load_point_busy(now) >= others * (was_hot ? COOL_FACTOR : HOT_FACTOR);
 }
 
 static const struct slot_heat *heat_of(const struct model *m, const struct node *n)
@@ -87,7 +87,7 @@ static const struct slot_heat *heat_of(const struct model *m, const struct node 
 bool hot_shard_top_slot(const struct model *m, const struct node *n, unsigned *slot, int *percent)
 {
 	const struct slot_heat *heat = heat_of(m, n);
-	double sum = 0, most = 0;
+	double sum = 0, max_load = 0;
 
 	for (unsigned at = slot_heat_next_owned(n, 0); heat && at < SLOT_COUNT;
 	     at = slot_heat_next_owned(n, at + 1)) {
@@ -96,14 +96,14 @@ bool hot_shard_top_slot(const struct model *m, const struct node *n, unsigned *s
 		if (load < 0)
 			return false;
 		sum += (double)load;
-		if ((double)load > most) {
-			most = (double)load;
+		if ((double)load > max_load) {
+			max_load = (double)load;
 			*slot = at;
 		}
 	}
-	if (most > 0)
-		*percent = (int)(most * 100 / sum);
-	return most > 0;
+	if (max_load > 0)
+		*percent = (int)(max_load * 100 / sum);
+	return max_load > 0;
 }
 
 void hot_shard_update(struct model *m, struct node *n)
@@ -136,18 +136,18 @@ int64_t hot_shard_poll_interval_ms(const struct model *m, const struct node *n)
 	heat = heat_of(m, n);
 	first = slot_heat_next_owned(n, 0);
 	if (!heat || first == SLOT_COUNT)
-		return SLOTS_SOUGHT_MS;
+		return SLOTS_SEARCH_MS;
 	if (slot_heat_figure(heat, HEAT_LOAD, first, now_ms) != FACT_UNKNOWN)
-		return SLOTS_AGAIN_MS;
+		return SLOTS_REFRESH_MS;
 	/* A server that counts keys, but no time, has cluster-slot-stats-enabled off. */
 	return slot_heat_figure(heat, HEAT_KEYS, first, now_ms) != FACT_UNKNOWN &&
 		       slot_heat_figure(heat, HEAT_CPU, first, now_ms) == FACT_UNKNOWN
-		   ? SLOTS_UNTOLD_MS
-		   : SLOTS_SOUGHT_MS;
+		   ? SLOTS_DISABLED_MS
+		   : SLOTS_SEARCH_MS;
 }
 
-/* Many small replies are traffic too; big ones are a cause of their own. */
-static bool comes_of_traffic(const struct node *n, enum problem_kind slow)
+/* Many small replies count as traffic; big replies are reported as a separate cause. */
+static bool is_caused_by_traffic(const struct node *n, enum problem_kind slow)
 {
 	return slow == PROBLEM_SLOW_LIMIT || slow == PROBLEM_SLOW_COMMAND ||
 	       (slow == PROBLEM_SLOW_REPLIES && !slow_replies_are_big(&n->load->told));
@@ -163,7 +163,7 @@ bool hot_shard_problem(const struct node *n, struct problem *out)
 	if (!p || p->hot_ms == 0 || !load_history_current(n, &now))
 		return false;
 	is_slow = slow_problem(n, &slow);
-	if (is_slow && !comes_of_traffic(n, slow.kind))
+	if (is_slow && !is_caused_by_traffic(n, slow.kind))
 		return false;
 	*out = (struct problem){
 	    .kind = is_slow ? PROBLEM_SLOW_SHARD : PROBLEM_HOT_SHARD,

@@ -5,21 +5,22 @@
 #include "model/load/commandstats.h"
 #include "model/poll/poll_lag.h"
 
-#define SPANS_LEAST       3
-#define VAGUE_SPANS_LEAST 4 /* no number of the server's own bears them out */
-#define STOPS_LEAST       2 /* each one is evidence by itself, and so is each late fsync */
+#define SPANS_MIN       3
+#define VAGUE_SPANS_MIN 4 /* for causes that no server counter confirms */
+#define STALLS_MIN      2 /* fewer suffice, as stalls and late fsyncs are strong evidence */
 
-#define MEAN_WAIT_GRAVE_MS 1000
-#define SUSPECT_MS         60000 /* a command that stopped the master may do so again */
-#define DELAYED_MS         10000
-#define DELAYED_ANSWERS    8
+#define MEAN_WAIT_CRITICAL_MS 1000
+/* How long a command that caused a stall is suspected of the next. */
+#define SUSPECT_MS      60000
+#define DELAYED_MS      10000
+#define DELAYED_REPLIES 8
 
-#define LOOK_LATE_MS 100
-#define LOOK_MOST_MS 20000
-#define LOOK_DISK_MS 4000 /* a late fsync is counted after 2 s: aof.c:flushAppendOnlyFile */
-#define FOUND_MS     3000 /* slow so soon after the first look: it may have begun before */
+#define ONCE_LATE_MS 100
+#define ONCE_MAX_MS  20000
+#define ONCE_DISK_MS 4000 /* a late fsync is counted after 2 s: aof.c:flushAppendOnlyFile */
+#define STARTUP_MS   3000 /* slowness this soon after the first poll has an unknown start */
 
-/* --- several spans ------------------------------------------------------------------------------- */
+/* --- summing measurement intervals ------------------------------------------------------------ */
 
 static void add(int64_t *sum, int64_t more)
 {
@@ -53,7 +54,7 @@ static void add_span(struct load_span *sum, const struct load_span *s)
 	sum->io_threads = s->io_threads;
 }
 
-/* The command that took most in the last span that had one with long calls; else in the last of all. */
+/* Returns the top command of the latest span that a command made slow, else of the latest span. */
 static const char *latest_command(const struct load *l)
 {
 	for (size_t i = l->span_count; i-- > 0;)
@@ -69,7 +70,7 @@ static bool is_one_call(const struct load_span *s)
 
 bool slow_is_sustained(const struct load *l, struct load_span *sum)
 {
-	size_t slow = 0, stops = 0;
+	size_t slow = 0, stalls = 0;
 	enum problem_kind cause;
 	bool is_vague;
 
@@ -80,14 +81,14 @@ bool slow_is_sustained(const struct load *l, struct load_span *sum)
 	for (const struct load_span *s = l->spans; s < l->spans + l->span_count; s++) {
 		add_span(sum, s);
 		slow += slow_cause(s) != PROBLEM_NONE;
-		stops += slow_has_stall(s) || s->grown[LOAD_LATE_FSYNCS] > 0;
+		stalls += slow_has_stall(s) || s->grown[LOAD_LATE_FSYNCS] > 0;
 	}
 	sum->mean_late_ms /= (int64_t)l->span_count;
 	cause = slow_cause(sum);
 	is_vague =
 	    cause == PROBLEM_SLOW_STOPS || (cause == PROBLEM_SLOW_LIMIT && slow_by_queue(sum));
 	return cause != PROBLEM_NONE &&
-	       (slow >= (is_vague ? VAGUE_SPANS_LEAST : SPANS_LEAST) || stops >= STOPS_LEAST ||
+	       (slow >= (is_vague ? VAGUE_SPANS_MIN : SPANS_MIN) || stalls >= STALLS_MIN ||
 		(sum->overdue && !is_one_call(sum)));
 }
 
@@ -103,7 +104,7 @@ bool slow_needs_more_replies(const struct node *n)
 				     (slow_cause(s) == PROBLEM_SLOW_LIMIT && slow_by_queue(s)));
 }
 
-/* --- whose calls --------------------------------------------------------------------------------- */
+/* --- the responsible client and key ----------------------------------------------------------- */
 
 void slow_find_source(const struct node *n, enum problem_kind kind, struct slow_call_source *out)
 {
@@ -124,37 +125,41 @@ void slow_find_source(const struct node *n, enum problem_kind kind, struct slow_
 
 const char *slow_command_of(const struct node *n, enum problem_kind kind)
 {
-	struct slow_call_source b;
+	struct slow_call_source source;
 
 	if (kind == PROBLEM_SLOW_COMMAND || kind == PROBLEM_SLOW_BIG_KEY)
 		return n->load->told.command;
 	if (kind == PROBLEM_SLOW_AGAIN)
 		return n->load->stop.command;
-	slow_find_source(n, kind, &b);
-	return b.key ? b.key->command : "";
+	slow_find_source(n, kind, &source);
+	return source.key ? source.key->command : "";
 }
 
 int64_t slow_longest_stall_ms(const struct node *n)
 {
 	int64_t ms = slow_wait_ms(&n->load->told);
-	struct slow_call_source b;
+	struct slow_call_source source;
 
-	slow_find_source(n, PROBLEM_SLOW_COMMAND, &b);
-	return slow_by_command(&n->load->told) && b.longest / 1000 > ms ? b.longest / 1000 : ms;
+	slow_find_source(n, PROBLEM_SLOW_COMMAND, &source);
+	return slow_by_command(&n->load->told) && source.longest / 1000 > ms ? source.longest / 1000
+									     : ms;
 }
 
-/* The time of KEYS, of a script and of a call with many keys does not depend on the size of their first argument. */
+/*
+ * True if one big key explains the slow calls. Excludes KEYS, scripts and multi-key calls, whose
+ * duration does not depend on the size of their first key.
+ */
 static bool is_about_one_key(const struct node *n)
 {
 	const char *command = n->load->told.command;
-	struct slow_call_source b;
+	struct slow_call_source source;
 
-	slow_find_source(n, PROBLEM_SLOW_COMMAND, &b);
-	return b.key && strcmp(command, "KEYS") != 0 && !command_is_script(command) &&
-	       !(command_takes_keys(command) && b.key->arguments > 1);
+	slow_find_source(n, PROBLEM_SLOW_COMMAND, &source);
+	return source.key && strcmp(command, "KEYS") != 0 && !command_is_script(command) &&
+	       !(command_takes_keys(command) && source.key->arguments > 1);
 }
 
-/* --- problems ------------------------------------------------------------------------------------ */
+/* --- problems --------------------------------------------------------------------------------- */
 
 static struct problem problem_of(const struct node *n, enum problem_kind kind, int64_t since_ms)
 {
@@ -170,7 +175,7 @@ static int64_t slow_since(const struct load *l)
 {
 	if (l->slow_ms == 0)
 		return l->told.from_ms;
-	return l->begin_is_logged || l->slow_ms - l->first_ms >= FOUND_MS ? l->slow_ms : 0;
+	return l->begin_is_logged || l->slow_ms - l->first_ms >= STARTUP_MS ? l->slow_ms : 0;
 }
 
 void slow_problem_for_rule(const struct node *n, const struct slow_rule *rule, struct problem *out)
@@ -180,7 +185,7 @@ void slow_problem_for_rule(const struct node *n, const struct slow_rule *rule, s
 
 	*out = problem_of(n, is_command && is_about_one_key(n) ? PROBLEM_SLOW_BIG_KEY : rule->kind,
 			  slow_since(n->load));
-	if (n->load->slow_ms != 0 && (s->overdue || slow_mean_wait_ms(s) >= MEAN_WAIT_GRAVE_MS))
+	if (n->load->slow_ms != 0 && (s->overdue || slow_mean_wait_ms(s) >= MEAN_WAIT_CRITICAL_MS))
 		out->health = HEALTH_CRITICAL;
 	out->share = (uint8_t)slow_percent(rule->took_ms(s), s->ms);
 	out->count = is_command || rule->kind == PROBLEM_SLOW_FORK
@@ -190,7 +195,7 @@ void slow_problem_for_rule(const struct node *n, const struct slow_rule *rule, s
 	out->needed = slow_per_second(s, rule->rate);
 }
 
-static bool told_problem(const struct node *n, struct problem *out)
+static bool reported_problem(const struct node *n, struct problem *out)
 {
 	const struct slow_rule *found[SLOW_RULES_MAX];
 
@@ -202,40 +207,40 @@ static bool told_problem(const struct node *n, struct problem *out)
 
 bool slow_problem(const struct node *n, struct problem *out)
 {
-	return n->load && n->load->slow_ms != 0 && told_problem(n, out);
+	return n->load && n->load->slow_ms != 0 && reported_problem(n, out);
 }
 
-static bool stopped_lately(const struct load *l, int64_t now_ms)
+static bool stalled_recently(const struct load *l, int64_t now_ms)
 {
 	return l->stop.command[0] && now_ms - l->stop.from_ms - l->stop.ms < SUSPECT_MS;
 }
 
 const char *slow_suspect(const struct node *n, int64_t now_ms)
 {
-	if (n->load && stopped_lately(n->load, now_ms))
+	if (n->load && stalled_recently(n->load, now_ms))
 		return n->load->stop.command;
 	return n->load && n->load->had_scripts ? "a script" : NULL;
 }
 
-static bool find_standstill(const struct model *m, const struct node *n, int64_t now_ms,
-			    struct problem *out)
+static bool find_ongoing_stall(const struct model *m, const struct node *n, int64_t now_ms,
+			       struct problem *out)
 {
 	if (node_late_ms(m, n, now_ms) == 0 || !slow_suspect(n, now_ms))
 		return false;
 	*out = problem_of(
-	    n, stopped_lately(n->load, now_ms) ? PROBLEM_SLOW_AGAIN : PROBLEM_SLOW_SCRIPT,
+	    n, stalled_recently(n->load, now_ms) ? PROBLEM_SLOW_AGAIN : PROBLEM_SLOW_SCRIPT,
 	    n->link.last_reply_ms);
 	return true;
 }
 
-/* A longer way adds the same time to each answer. A busy machine adds any time. */
+/* A slow network delays all replies equally, whereas an overloaded host delays them unevenly. */
 bool slow_find_network_delay(const struct node *n, struct problem *out)
 {
 	const struct load *l = n->load;
 	int64_t busy;
 
 	if (l->delayed_ms == 0 || n->info_at_ms - l->delayed_ms < DELAYED_MS ||
-	    l->delayed_answers < DELAYED_ANSWERS || l->even_answers * 4 < l->delayed_answers * 3)
+	    l->delayed_answers < DELAYED_REPLIES || l->even_answers * 4 < l->delayed_answers * 3)
 		return false;
 	busy = slow_percent(load_busy_ms(&l->told), l->told.ms);
 	if (l->told.crowded || l->told.grown[LOAD_CPU_MS] == 0 || busy >= 30)
@@ -264,29 +269,29 @@ bool slow_find(const struct model *m, const struct node *n, int64_t now_ms, stru
 	if (!l)
 		return false;
 	if (l->slow_ms != 0 || (l->stopped_ms != 0 && now_ms - l->stopped_ms < SLOW_STALL_SHOWN_MS))
-		return told_problem(n, out);
-	return find_standstill(m, n, now_ms, out) || find_fsync_waits(n, out) ||
+		return reported_problem(n, out);
+	return find_ongoing_stall(m, n, now_ms, out) || find_fsync_waits(n, out) ||
 	       slow_find_network_delay(n, out);
 }
 
-/* --- a snapshot ---------------------------------------------------------------------------------- */
+/* --- one-time runs (--once) ------------------------------------------------------------------- */
 
 static bool waits_for_disk(const struct info_facts *f)
 {
 	return f->late_fsyncs > 0 && f->pending_fsyncs > 0;
 }
 
-/* Commandstats count from the server's start; the slow log tells whether the long calls are of now. */
+/* Commandstats cover the whole uptime; the slow log shows whether the long calls are recent. */
 static bool has_long_calls(const struct model *m, const struct load *l)
 {
 	const struct load_log *log = slow_calls_of(l, ASK_SLOW_LOG);
 
 	return l->had_long_calls &&
-	       (log->count == 0 || model_now_ms(m) - log->calls[0].at_ms < LOOK_MOST_MS / 2);
+	       (log->count == 0 || model_now_ms(m) - log->calls[0].at_ms < ONCE_MAX_MS / 2);
 }
 
-/* What a single INFO and commandstats can show. */
-static bool has_signs(const struct model *m, const struct node *n)
+/* True if the first INFO and commandstats replies suggest that the master may be slow. */
+static bool has_symptoms(const struct model *m, const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 
@@ -295,7 +300,7 @@ static bool has_signs(const struct model *m, const struct node *n)
 		return true;
 	if (model_node_count(m) > LOAD_MANY_NODES)
 		return false;
-	return n->load->was_quickest_ms >= LOOK_LATE_MS || f->ops_per_sec >= 20000 ||
+	return n->load->was_quickest_ms >= ONCE_LATE_MS || f->ops_per_sec >= 20000 ||
 	       f->output_kbps >= 100000 ||
 	       (f->ops_per_sec >= 1000 && f->connections_received >= 10000 &&
 		f->connections_received >= f->commands_processed / 10);
@@ -305,14 +310,14 @@ bool slow_needs_another_poll(const struct model *m, const struct node *n)
 {
 	const struct load *l = n->load;
 
-	if (!l || !node_answers(n) || model_now_ms(m) - n->joined_ms > LOOK_MOST_MS)
+	if (!l || !node_answers(n) || model_now_ms(m) - n->joined_ms > ONCE_MAX_MS)
 		return false;
 	if (l->slow_ms != 0)
 		return load_lacks_counters(l);
-	if (waits_for_disk(&n->info) && model_now_ms(m) - n->joined_ms < LOOK_DISK_MS)
+	if (waits_for_disk(&n->info) && model_now_ms(m) - n->joined_ms < ONCE_DISK_MS)
 		return true;
 	if (l->counted_ms == l->first_ms)
-		return has_signs(m, n);
+		return has_symptoms(m, n);
 	for (size_t i = l->span_count > 2 ? l->span_count - 2 : 0; i < l->span_count; i++)
 		if (slow_cause(&l->spans[i]) != PROBLEM_NONE)
 			return true;

@@ -31,7 +31,7 @@ bool slow_find(const struct model *m, const struct node *n, int64_t now_ms, stru
 bool slow_find_network_delay(const struct node *n, struct problem *out);
 /*
  * Builds the problem for one cause of slowness. `rule` must match the reported measurements,
- * n->load->told.
+ * n->load->reported.
  */
 void slow_problem_for_rule(const struct node *n, const struct slow_rule *rule, struct problem *out);
 /*
@@ -49,7 +49,7 @@ void slow_find_source(const struct node *n, enum problem_kind kind, struct slow_
  * be NULL.
  */
 const char *slow_command_of(const struct node *n, enum problem_kind kind);
-/* Returns the duration of the longest stall in the reported measurements, n->load->told. */
+/* Returns the duration of the longest stall in the reported measurements, n->load->reported. */
 int64_t slow_longest_stall_ms(const struct node *n);
 /*
  * True if INFO requests seem to wait behind other clients' commands on master n. More INFO replies

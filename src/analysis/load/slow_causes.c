@@ -22,7 +22,7 @@ static bool has_cause(const struct slow_causes *c, enum problem_kind kind)
 	return false;
 }
 
-/* The first `fixed` ones keep their places. */
+/* Inserts p in order of decreasing share, but after the first `fixed` causes. */
 static void add_cause(struct slow_causes *c, size_t fixed, const struct problem *p)
 {
 	size_t at = c->count;
@@ -35,8 +35,10 @@ static void add_cause(struct slow_causes *c, size_t fixed, const struct problem 
 	c->count++;
 }
 
-/* A host's share is a part of the shares before it, so it is never told as the larger one. */
-static void add_told(const struct node *n, struct slow_causes *out)
+/*
+ * Caps each share at the previous one, because the time lost to the host overlaps the other causes.
+ */
+static void add_measured_causes(const struct node *n, struct slow_causes *out)
 {
 	const struct slow_rule *found[SLOW_RULES_MAX];
 	size_t count = slow_rules_of(&n->load->told, found);
@@ -52,7 +54,9 @@ static void add_told(const struct node *n, struct slow_causes *out)
 	out->longest_stop_ms = slow_longest_stall_ms(n);
 }
 
-/* A hot shard is the reason for its master's limit, and has other advice. */
+/*
+ * Makes p the main cause. Drops PROBLEM_SLOW_LIMIT, which a hot shard explains with better advice.
+ */
 static void put_first(struct slow_causes *c, const struct problem *p)
 {
 	struct slow_causes others = *c;
@@ -64,7 +68,7 @@ static void put_first(struct slow_causes *c, const struct problem *p)
 			add_cause(c, c->count, &others.items[i]);
 }
 
-/* The cause that line 2 tells is the first. */
+/* Adds the node's other load problems. The cause shown in the status line comes first. */
 static void add_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			 struct slow_causes *out)
 {
@@ -85,8 +89,10 @@ static void add_problems(const struct model *m, const struct node *n, int64_t no
 	problems_free(&list);
 }
 
-/* A master that has always been far away is no trouble, but that is where the time goes. */
-static void add_distance(const struct node *n, struct slow_causes *out)
+/*
+ * Lists a high base round-trip time as information: it is not a problem, but it explains latency.
+ */
+static void add_network_latency(const struct node *n, struct slow_causes *out)
 {
 	const struct load *l = n->load;
 	struct problem p = {.kind = PROBLEM_SLOW_NETWORK,
@@ -107,16 +113,16 @@ void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
 	struct problem p;
 
 	*out = (struct slow_causes){.mean_wait_ms = FACT_UNKNOWN, .longest_stop_ms = FACT_UNKNOWN};
-	/* A master that is gone is not slow any more; one that is silent may be. */
+	/* A disconnected master does not count as slow; a connected but unresponsive master may. */
 	out->is_slow = (n->link.state == LINK_UP || n->link.state == LINK_SILENT) &&
 		       slow_find(m, n, now_ms, &p) && problem_row(p.kind)->alert == ALERT_SLOW;
 	if (out->is_slow && (p.kind == PROBLEM_SLOW_SCRIPT || p.kind == PROBLEM_SLOW_AGAIN))
 		add_cause(out, 0, &p);
 	else if (out->is_slow)
-		add_told(n, out);
+		add_measured_causes(n, out);
 	add_problems(m, n, now_ms, out);
 	if (n->load)
-		add_distance(n, out);
+		add_network_latency(n, out);
 }
 
 const struct node *slow_master_of(const struct model *m, const struct group *g, int64_t now_ms,
@@ -151,9 +157,9 @@ void slow_cause_text(const struct format_ctx *s, const struct problem *p, char *
 		problem_format(s, p, SCOPE_NAME, NULL, out, size);
 }
 
-/* --- what is not a cause ------------------------------------------------------------------------- */
+/* --- causes that are ruled out ---------------------------------------------------------------- */
 
-static void add_word(char *out, size_t size, const char *word)
+static void append_item(char *out, size_t size, const char *word)
 {
 	size_t len = strlen(out);
 
@@ -169,10 +175,10 @@ static void add_network(const struct load *l, bool briefly, char *out, size_t si
 		return;
 	if (!briefly)
 		text_format(word, sizeof(word), "network (<%d ms)", (int)load_base_rtt_ms(l) + 1);
-	add_word(out, size, word);
+	append_item(out, size, word);
 }
 
-/* Each of them must be far below its rule: what is near it is neither a cause nor cleared. */
+/* A cause is ruled out only if its measurement is far below the threshold of its rule. */
 void slow_ruled_out_text(const struct node *n, const struct slow_causes *causes, bool briefly,
 			 char *out, size_t size)
 {
@@ -185,7 +191,7 @@ void slow_ruled_out_text(const struct node *n, const struct slow_causes *causes,
 	const struct {
 		const char *word;
 		enum problem_kind kind;
-		bool is_clear;
+		bool is_ruled_out;
 	} others[] = {
 	    {"saving", PROBLEM_SLOW_FORK, f->forks >= 0 && s->fork_ms < 50 && !s->syncs},
 	    {"disk", PROBLEM_SLOW_DISK,
@@ -208,16 +214,16 @@ void slow_ruled_out_text(const struct node *n, const struct slow_causes *causes,
 		 (!n->clients || n->clients->monitors.who.count == 0)},
 	};
 
-	/* While every answer is late nobody knows what the network takes. */
+	/* While every reply is late, the network latency cannot be measured. */
 	if (n->load->delayed_ms == 0 || n->info_at_ms - n->load->delayed_ms < 8000 ||
 	    slow_by_command(s))
 		add_network(n->load, briefly, out, size);
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
-		if (others[i].is_clear && !has_cause(causes, others[i].kind))
-			add_word(out, size, others[i].word);
+		if (others[i].is_ruled_out && !has_cause(causes, others[i].kind))
+			append_item(out, size, others[i].word);
 }
 
-/* --- times and commands -------------------------------------------------------------------------- */
+/* --- times and commands ----------------------------------------------------------------------- */
 
 static double part_of(int64_t part_ms, int64_t ms)
 {
@@ -250,22 +256,25 @@ int64_t slow_network_ms(const struct node *n)
 static void fill_row(struct command_row *row, const struct load *l, const struct command_stat *c,
 		     int64_t from_ms, int64_t ms)
 {
-	struct slow_call_source b;
+	struct slow_call_source source;
 
 	*row = (struct command_row){.share = part_of(c->us, ms * 1000),
 				    .per_second = (double)c->calls * 1000 / (double)ms,
 				    .each_ms =
 					c->calls > 0 ? (double)c->us / 1000 / (double)c->calls : 0};
 	memcpy(row->name, c->name, sizeof(row->name));
-	slow_calls_find_source(slow_calls_of(l, ASK_SLOW_LOG), c->name, from_ms, &b);
-	row->longest_us = b.longest;
-	if (b.client)
-		slow_call_client(b.client, row->client);
-	else if (b.clients > 1)
-		text_format(row->client, sizeof(row->client), "%zu clients", b.clients);
+	slow_calls_find_source(slow_calls_of(l, ASK_SLOW_LOG), c->name, from_ms, &source);
+	row->longest_us = source.longest;
+	if (source.client)
+		slow_call_client(source.client, row->client);
+	else if (source.clients > 1)
+		text_format(row->client, sizeof(row->client), "%zu clients", source.clients);
 }
 
-/* The command that makes the master slow has the figures of its cause, so that both say the same. */
+/*
+ * Moves the command that slows the master to the top, with the same figures as in the list of
+ * causes.
+ */
 static void put_cause_first(const struct load *l, struct command_table *t)
 {
 	struct command_stat c = {.calls = l->told.calls, .us = l->told.command_ms * 1000};

@@ -6,35 +6,37 @@
 #include "model/load/load_history.h"
 #include "analysis/load/slow.h"
 
-#define NEW_S        1
-#define NEW_LEAST    2 /* connections: a single new one may be anybody's */
-#define COPY_PERCENT 10
-#define SOUGHT_MS    20000
-#define HOT_AGAIN_MS 60000
-#define UNREAD_LEAST 100000 /* bytes; less is on its way */
+#define NEW_S               1
+#define NEW_CONNECTIONS_MIN 2 /* a single new connection is no evidence */
+#define COPY_PERCENT        10
+#define SEARCH_MS           20000
+#define HOT_REFRESH_MS      60000
+#define UNREAD_MIN_BYTES    100000 /* a smaller output buffer is normal for replies in transit */
 
-/* Its average since it connected is half of what the server does now, or more. */
-static bool has_half(int64_t count, const struct application *a, int64_t per_second)
+/*
+ * True if `count`, averaged over the age of a's oldest connection, is at least half of per_second.
+ */
+static bool has_half_of_rate(int64_t count, const struct application *a, int64_t per_second)
 {
 	return count > 0 && per_second > 0 && count / (a->oldest_s + 1) >= per_second / 2;
 }
 
-static bool keeps_none_open(const struct node *n, const struct application *a)
+static bool has_only_new_connections(const struct node *n, const struct application *a)
 {
 	(void)n;
-	return a->count >= NEW_LEAST && a->oldest_s <= NEW_S;
+	return a->count >= NEW_CONNECTIONS_MIN && a->oldest_s <= NEW_S;
 }
 
 static bool reads_most(const struct node *n, const struct application *a)
 {
 	if (a->sent_bytes != FACT_UNKNOWN &&
-	    has_half(a->sent_bytes, a, slow_per_second(&n->load->told, LOAD_SENT_BYTES)))
+	    has_half_of_rate(a->sent_bytes, a, slow_per_second(&n->load->told, LOAD_SENT_BYTES)))
 		return true;
-	return a->unread_bytes >= UNREAD_LEAST && a->unused < a->count;
+	return a->unread_bytes >= UNREAD_MIN_BYTES && a->unused < a->count;
 }
 
-/* A server that copies each reply spends that time in the command. */
-static bool sent_that_command(const struct node *n, const struct application *a)
+/* Copying big replies counts as command time, so the top command points to their recipient. */
+static bool sent_top_command(const struct node *n, const struct application *a)
 {
 	const struct load_span *s = &n->load->told;
 
@@ -44,7 +46,7 @@ static bool sent_that_command(const struct node *n, const struct application *a)
 
 static bool sends_most(const struct node *n, const struct application *a)
 {
-	return has_half(a->commands, a, slow_per_second(&n->load->told, LOAD_COMMANDS));
+	return has_half_of_rate(a->commands, a, slow_per_second(&n->load->told, LOAD_COMMANDS));
 }
 
 static bool is_hot_shard(enum problem_kind kind)
@@ -52,18 +54,18 @@ static bool is_hot_shard(enum problem_kind kind)
 	return kind == PROBLEM_HOT_SHARD || kind == PROBLEM_SLOW_SHARD;
 }
 
-typedef bool sign(const struct node *n, const struct application *a);
+typedef bool client_predicate(const struct node *n, const struct application *a);
 
-static sign *sign_of(enum problem_kind kind)
+static client_predicate *predicate_for(enum problem_kind kind)
 {
 	if (kind == PROBLEM_SLOW_CONNECTIONS)
-		return keeps_none_open;
+		return has_only_new_connections;
 	if (kind == PROBLEM_SLOW_REPLIES)
 		return reads_most;
 	return kind == PROBLEM_SLOW_LIMIT || is_hot_shard(kind) ? sends_most : NULL;
 }
 
-static const struct application *only_one(const struct node *n, sign *shows)
+static const struct application *find_only_match(const struct node *n, client_predicate *matches)
 {
 	const struct clients *list = n->clients;
 	const struct application *found = NULL;
@@ -71,7 +73,7 @@ static const struct application *only_one(const struct node *n, sign *shows)
 	for (size_t i = 0; i < list->application_count; i++) {
 		const struct application *a = &list->applications[i];
 
-		if (a->kind != CLIENT_APPLICATION || !shows(n, a))
+		if (a->kind != CLIENT_APPLICATION || !matches(n, a))
 			continue;
 		/* A connection that has not sent its name yet may be of the same application. */
 		if (found && ((found->name[0] && a->name[0]) || strcmp(found->host, a->host) != 0))
@@ -82,7 +84,9 @@ static const struct application *only_one(const struct node *n, sign *shows)
 	return found;
 }
 
-/* Writes the command that has taken half of the time in commands lately. False: there is none. */
+/*
+ * Writes the command that took at least half of the recent command time. Returns false if none did.
+ */
 static bool find_main_command(const struct node *n, char out[static COMMAND_NAME_BYTES])
 {
 	struct command_stat uses[COMMAND_STATS_MAX];
@@ -127,7 +131,7 @@ static const struct application *only_sender_of_main_command(const struct node *
 	return found;
 }
 
-/* 0: the node does not have that problem. */
+/* Returns when the problem began; 0 if the node does not have it. */
 static int64_t began_ms(const struct node *n, enum problem_kind kind)
 {
 	if (is_hot_shard(kind))
@@ -140,13 +144,13 @@ const struct application *slow_likely_client(const struct node *n, enum problem_
 	const struct clients *list = node_clients(n);
 	const struct application *a;
 
-	if (!sign_of(kind) || !list || !n->load || began_ms(n, kind) == 0 ||
+	if (!predicate_for(kind) || !list || !n->load || began_ms(n, kind) == 0 ||
 	    list->listed_ms < began_ms(n, kind))
 		return NULL;
-	a = only_one(n, sign_of(kind));
+	a = find_only_match(n, predicate_for(kind));
 	if (a || kind == PROBLEM_SLOW_CONNECTIONS)
 		return a;
-	return kind == PROBLEM_SLOW_REPLIES ? only_one(n, sent_that_command)
+	return kind == PROBLEM_SLOW_REPLIES ? find_only_match(n, sent_top_command)
 					    : only_sender_of_main_command(n);
 }
 
@@ -155,7 +159,7 @@ bool slow_client_sends_most(const struct node *n, const struct application *a)
 	return sends_most(n, a);
 }
 
-/* A shard may be hot for days, so it is listed less often than a slow master. */
+/* A shard may be hot for days, so its clients are listed less often than a slow master's. */
 static enum client_list_need need_for_hot_shard(const struct node *n)
 {
 	const struct clients *list = node_clients(n);
@@ -164,12 +168,15 @@ static enum client_list_need need_for_hot_shard(const struct node *n)
 	if (hot_ms == 0)
 		return NEEDS_NO_LIST;
 	if (!list || list->listed_ms < hot_ms ||
-	    (n->info_at_ms - hot_ms < SOUGHT_MS && !slow_likely_client(n, PROBLEM_HOT_SHARD)))
+	    (n->info_at_ms - hot_ms < SEARCH_MS && !slow_likely_client(n, PROBLEM_HOT_SHARD)))
 		return NEEDS_LIST_NOW;
-	return n->info_at_ms - list->listed_ms >= HOT_AGAIN_MS ? NEEDS_LIST_AGAIN : NEEDS_NO_LIST;
+	return n->info_at_ms - list->listed_ms >= HOT_REFRESH_MS ? NEEDS_LIST_AGAIN : NEEDS_NO_LIST;
 }
 
-/* The list is asked for one span before the verdict, so that its first words have the name. */
+/*
+ * Requests CLIENT LIST one span before slowness is reported, so the first message can name the
+ * client.
+ */
 enum client_list_need client_list_need_for_load(const struct node *n)
 {
 	const struct load *l = n->load;
@@ -179,12 +186,15 @@ enum client_list_need client_list_need_for_load(const struct node *n)
 	if (!l)
 		return NEEDS_NO_LIST;
 	kind = l->slow_ms == 0 && l->span_count < 2 ? PROBLEM_NONE : slow_cause(&l->told);
-	if (!sign_of(kind))
+	if (!predicate_for(kind))
 		return need_for_hot_shard(n);
 	if (!list || list->listed_ms < (l->slow_ms != 0 ? l->slow_ms : l->spans[0].from_ms))
 		return NEEDS_LIST_NOW;
-	/* A list is a single moment, at which the client may have had no connection or reply. */
-	if (l->slow_ms != 0 && n->info_at_ms - l->slow_ms < SOUGHT_MS &&
+	/*
+	 * Retry: CLIENT LIST is a snapshot, and may have missed the client's connections or
+	 * replies.
+	 */
+	if (l->slow_ms != 0 && n->info_at_ms - l->slow_ms < SEARCH_MS &&
 	    !slow_likely_client(n, kind))
 		return NEEDS_LIST_NOW;
 	return NEEDS_LIST_AGAIN;

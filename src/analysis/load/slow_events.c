@@ -1,4 +1,7 @@
-/* When a master begins to be slow and when that is over, with the events; and single stops that have a known cause. */
+/*
+ * Decides when a master starts and stops being slow, and logs those events. Also logs single stalls
+ * that have a known cause.
+ */
 #include <string.h>
 
 #include "base/text.h"
@@ -9,16 +12,16 @@
 #include "model/hooks.h"
 #include "model/store.h"
 
-#define OVER_MS  10000 /* without a slow span */
-#define STALE_MS 60000
-#define STOP_MS  2000
-#define FORK_MS  500
+#define OVER_MS        10000 /* slowness ends after this long without a slow span */
+#define STALE_MS       60000
+#define STALL_EVENT_MS 2000
+#define FORK_MS        500
 
 #define NEW_CAUSE_SPANS   3
 #define LONG_CALL_LATE_MS 30 /* shorter calls cannot make clients wait 15 ms on average */
-#define LOG_AGAIN_MS      5000
+#define LOG_INTERVAL_MS   5000
 
-static void say_slow(struct model *m, const struct node *n)
+static void log_slow(struct model *m, const struct node *n)
 {
 	const struct format_ctx s = {.m = m, .now_ms = m->now_ms, .without_ages = true};
 	char detail[PROBLEM_TEXT_BYTES];
@@ -30,21 +33,21 @@ static void say_slow(struct model *m, const struct node *n)
 	model_node_event(m, EVENT_SLOW, n, detail);
 }
 
-static void say_over(struct model *m, const struct node *n)
+static void log_slow_over(struct model *m, const struct node *n)
 {
 	const struct load *l = n->load;
 	const char *cause = l->detail ? l->detail->cause : "";
 	char detail[PROBLEM_TEXT_BYTES], lasted[UNITS_BYTES], longest[UNITS_BYTES];
-	bool had_stops = l->longest_ms >= 100;
+	bool had_stalls = l->longest_ms >= 100;
 
 	text_format(detail, sizeof(detail), "after %s%s%s%s%s",
 		    units_age(l->confirmed_ms - l->slow_ms, lasted), cause[0] ? ": " : "", cause,
-		    had_stops ? ", longest stall " : "",
-		    had_stops ? units_duration(l->longest_ms, longest) : "");
+		    had_stalls ? ", longest stall " : "",
+		    had_stalls ? units_duration(l->longest_ms, longest) : "");
 	model_node_event(m, EVENT_SLOW_OVER, n, detail);
 }
 
-static void keep_cause(const struct model *m, const struct node *n)
+static void store_cause(const struct model *m, const struct node *n)
 {
 	const struct format_ctx s = {.m = m, .now_ms = m->now_ms};
 	struct load_detail *d = load_obtain_detail(n->load, m->now_ms);
@@ -61,13 +64,13 @@ static void end_slow(struct model *m, const struct node *n)
 	l->stopped_ms = 0;
 	if (l->slow_ms == 0)
 		return;
-	say_over(m, n);
+	log_slow_over(m, n);
 	l->slow_ms = 0;
 	load_drop_spans(l, l->span_count);
 	m->changed |= TOPIC_HEALTH;
 }
 
-static void say_stop(struct model *m, const struct node *n, int64_t ms, const char *cause)
+static void log_stall(struct model *m, const struct node *n, int64_t ms, const char *cause)
 {
 	char detail[UNITS_BYTES + COMMAND_NAME_BYTES + 32], took[UNITS_BYTES];
 
@@ -77,17 +80,17 @@ static void say_stop(struct model *m, const struct node *n, int64_t ms, const ch
 	model_node_event(m, EVENT_STOOD_STILL, n, detail);
 }
 
-/* Spans count from the first slow one on. */
-static void drop_calm_spans(const struct model *m, struct load *l)
+/* Drops leading spans that are stale or not slow, so that the list starts with a slow span. */
+static void drop_normal_spans(const struct model *m, struct load *l)
 {
 	int64_t stale_ms = STALE_MS + 2 * model_late_after(m);
-	size_t calm = 0;
+	size_t count = 0;
 
-	while (calm < l->span_count &&
-	       (slow_cause(&l->spans[calm]) == PROBLEM_NONE ||
-		m->now_ms - l->spans[calm].from_ms - l->spans[calm].ms > stale_ms))
-		calm++;
-	load_drop_spans(l, calm);
+	while (count < l->span_count &&
+	       (slow_cause(&l->spans[count]) == PROBLEM_NONE ||
+		m->now_ms - l->spans[count].from_ms - l->spans[count].ms > stale_ms))
+		count++;
+	load_drop_spans(l, count);
 }
 
 static bool has_cause(const struct load_span *s, enum problem_kind kind)
@@ -100,22 +103,25 @@ static bool has_cause(const struct load_span *s, enum problem_kind kind)
 	return false;
 }
 
-/* Where the last spans are slow without the cause that is told, the older ones would keep it for long. */
+/* If the latest spans are slow for a new reason, drops the older spans, which would mask it. */
 static void drop_old_cause(struct load *l)
 {
-	enum problem_kind told = slow_cause(&l->told);
+	enum problem_kind reported = slow_cause(&l->told);
 
 	if (l->slow_ms == 0 || l->span_count <= NEW_CAUSE_SPANS)
 		return;
 	for (size_t i = l->span_count - NEW_CAUSE_SPANS; i < l->span_count; i++)
-		if (slow_cause(&l->spans[i]) == PROBLEM_NONE || has_cause(&l->spans[i], told))
+		if (slow_cause(&l->spans[i]) == PROBLEM_NONE || has_cause(&l->spans[i], reported))
 			return;
 	load_drop_spans(l, l->span_count - NEW_CAUSE_SPANS);
 }
 
-/* run: the same calls in the slow log, or NULL. A cause that shows for a moment is not the one that the end is told with. */
+/*
+ * Marks the master as slow. `series` is the matching series in the slow log, or NULL. A changed
+ * cause is stored for the end event only once it has been seen twice in a row.
+ */
 static void confirm(struct model *m, const struct node *n, const struct load_span *sum,
-		    const struct slow_call_series *run)
+		    const struct slow_call_series *series)
 {
 	struct load *l = n->load;
 	bool begins = l->slow_ms == 0, is_same = slow_cause(sum) == slow_cause(&l->told);
@@ -127,21 +133,21 @@ static void confirm(struct model *m, const struct node *n, const struct load_spa
 	if (begins || slow_longest_stall_ms(n) > l->longest_ms)
 		l->longest_ms = slow_longest_stall_ms(n);
 	if (begins) {
-		l->slow_ms = run ? run->began_ms : sum->from_ms;
-		l->begin_is_logged = run && run->begin_is_logged;
-		say_slow(m, n);
+		l->slow_ms = series ? series->began_ms : sum->from_ms;
+		l->begin_is_logged = series && series->begin_is_logged;
+		log_slow(m, n);
 	}
 	if (begins || is_same)
-		keep_cause(m, n);
+		store_cause(m, n);
 }
 
-static bool is_logged(const struct model *m, const struct load *l, struct slow_call_series *run)
+static bool is_logged(const struct model *m, const struct load *l, struct slow_call_series *series)
 {
-	return slow_calls_find_series(l, m->now_ms, run) && slow_by_command(&run->span);
+	return slow_calls_find_series(l, m->now_ms, series) && slow_by_command(&series->span);
 }
 
-/* The log shows long calls that the averages of commandstats hide, and those from before the first look. */
-static void take_command(struct load_span *s, const struct load_span *logged)
+/* The slow log shows long calls that commandstats average out, or that predate the first poll. */
+static void copy_logged_command(struct load_span *s, const struct load_span *logged)
 {
 	if (s->ms == 0)
 		s->ms = logged->ms;
@@ -156,24 +162,25 @@ static void take_command(struct load_span *s, const struct load_span *logged)
 static bool confirm_if_slow(struct model *m, const struct node *n, const struct load_span *last,
 			    bool log_is_new)
 {
-	struct slow_call_series run;
+	struct slow_call_series series;
 	struct load_span sum;
-	bool logged = is_logged(m, n->load, &run);
-	bool lasts = slow_cause(last) != PROBLEM_NONE && slow_is_sustained(n->load, &sum);
+	bool logged = is_logged(m, n->load, &series);
+	bool is_sustained = slow_cause(last) != PROBLEM_NONE && slow_is_sustained(n->load, &sum);
 	bool adds_counters = n->load->slow_ms != 0 && last->from_ms == n->load->first_ms;
 
-	if (!lasts && !(logged && (log_is_new || adds_counters)))
+	if (!is_sustained && !(logged && (log_is_new || adds_counters)))
 		return false;
-	if (!lasts)
+	if (!is_sustained)
 		sum = *last;
-	if (logged && !(lasts && slow_by_command(&sum)))
-		take_command(&sum, &run.span);
-	confirm(m, n, &sum, logged && strcmp(sum.command, run.span.command) == 0 ? &run : NULL);
+	if (logged && !(is_sustained && slow_by_command(&sum)))
+		copy_logged_command(&sum, &series.span);
+	confirm(m, n, &sum,
+		logged && strcmp(sum.command, series.span.command) == 0 ? &series : NULL);
 	return true;
 }
 
-/* A single stop is shown at once and for a moment, without the events of a slow master. */
-static void keep_last(struct model *m, struct load *l, const struct load_span *last)
+/* Shows a single stall immediately, for SLOW_STALL_SHOWN_MS, without marking the master as slow. */
+static void show_last_span(struct model *m, struct load *l, const struct load_span *last)
 {
 	if (slow_has_stall(last)) {
 		l->stopped_ms = m->now_ms;
@@ -189,7 +196,7 @@ static void keep_last(struct model *m, struct load *l, const struct load_span *l
 	m->changed |= TOPIC_HEALTH;
 }
 
-static void judge(struct model *m, const struct node *n, bool log_is_new)
+static void evaluate_load(struct model *m, const struct node *n, bool log_is_new)
 {
 	struct load *l = n->load;
 	struct load_span last;
@@ -202,38 +209,38 @@ static void judge(struct model *m, const struct node *n, bool log_is_new)
 	}
 	last = *load_pending_span(l);
 	l->unjudged = false;
-	drop_calm_spans(m, l);
+	drop_normal_spans(m, l);
 	drop_old_cause(l);
 	if (!confirm_if_slow(m, n, &last, log_is_new) && l->slow_ms != 0 &&
 	    m->now_ms - l->confirmed_ms >= OVER_MS)
 		end_slow(m, n);
 	if (l->slow_ms == 0)
-		keep_last(m, l, &last);
+		show_last_span(m, l, &last);
 	if (last.fork_stopped && last.fork_ms >= FORK_MS)
-		say_stop(m, n, last.fork_ms, "a fork, to save or resync");
+		log_stall(m, n, last.fork_ms, "a fork, to save or resync");
 }
 
-static void tell_stop(struct model *m, const struct node *n)
+static void report_stall(struct model *m, const struct node *n)
 {
-	struct load_stop *stop = &n->load->stop;
+	struct load_stop *stall = &n->load->stop;
 
-	if (stop->is_told || stop->is_open || stop->ms == 0)
+	if (stall->is_told || stall->is_open || stall->ms == 0)
 		return;
-	stop->is_told = true;
-	if (stop->command[0] == '\0')
+	stall->is_told = true;
+	if (stall->command[0] == '\0')
 		return;
 	failovers_note_stop(m, n);
-	if (stop->ms >= STOP_MS)
-		say_stop(m, n, stop->ms, stop->command);
+	if (stall->ms >= STALL_EVENT_MS)
+		log_stall(m, n, stall->ms, stall->command);
 }
 
-/* --- when the logs are read ---------------------------------------------------------------------- */
+/* --- when the logs are read ------------------------------------------------------------------- */
 
-static void want_log(const struct model *m, struct load *l, enum question q, int64_t again_ms)
+static void request_log(const struct model *m, struct load *l, enum question q, int64_t max_age_ms)
 {
 	struct load_detail *d;
 
-	if (!slow_calls_are_older(slow_calls_of(l, q), m->now_ms, again_ms))
+	if (!slow_calls_are_older(slow_calls_of(l, q), m->now_ms, max_age_ms))
 		return;
 	d = load_obtain_detail(l, m->now_ms);
 	(q == ASK_SLOW_LOG ? &d->slow_log : &d->large_replies)->is_due = true;
@@ -244,70 +251,73 @@ static bool may_hide_long_calls(const struct load_span *s)
 	return s->late_ms >= LONG_CALL_LATE_MS && slow_percent(s->command_ms, s->measured_ms) >= 25;
 }
 
-/* The slow log is read every 5 s while calls are long, and sooner until it has named who stops the master. */
-static void want_logs(const struct model *m, const struct node *n)
+/*
+ * Reads the slow log every 5 s while calls are long, and every second for a new stall or slow
+ * command.
+ */
+static void request_logs(const struct model *m, const struct node *n)
 {
 	struct load *l = n->load;
 	const struct load_span *s = load_pending_span(l);
 
 	if (l->stop.is_open || (s && l->slow_ms == 0 && slow_by_command(s)))
-		want_log(m, l, ASK_SLOW_LOG, LOAD_STALL_MS);
+		request_log(m, l, ASK_SLOW_LOG, LOAD_STALL_MS);
 	else if ((l->had_long_calls && (s || l->told.ms == 0)) ||
 		 (s && (l->slow_ms != 0 || may_hide_long_calls(s))))
-		want_log(m, l, ASK_SLOW_LOG, LOG_AGAIN_MS);
+		request_log(m, l, ASK_SLOW_LOG, LOG_INTERVAL_MS);
 	if (s && n->info.valkey && slow_by_replies(s) && node_version_from(n, 8, 1))
-		want_log(m, l, ASK_LARGE_REPLIES, LOG_AGAIN_MS);
+		request_log(m, l, ASK_LARGE_REPLIES, LOG_INTERVAL_MS);
 }
 
-static bool waits_for_answers(const struct load *l)
+static bool has_pending_requests(const struct load *l)
 {
 	return l->commands_due || slow_calls_of(l, ASK_SLOW_LOG)->is_due ||
 	       slow_calls_of(l, ASK_LARGE_REPLIES)->is_due;
 }
 
-/* What was to be asked after the last INFO did not come. */
+/* Evaluates without the replies that are still missing since the previous INFO. */
 static void stop_waiting(struct model *m, const struct node *n)
 {
 	struct load_detail *d = n->load->detail;
 
 	if (d)
 		d->slow_log.is_due = d->large_replies.is_due = false;
-	judge(m, n, false);
-	tell_stop(m, n);
+	evaluate_load(m, n, false);
+	report_stall(m, n);
 }
 
-/* --- observations -------------------------------------------------------------------------------- */
+/* --- observations ----------------------------------------------------------------------------- */
 
-static void forget(struct model *m, struct node *n)
+static void drop_load(struct model *m, struct node *n)
 {
 	end_slow(m, n);
 	load_free(n->load);
 	n->load = NULL;
 }
 
-/* A master that was replaced during a stop is still asked what it did. */
-static void take_info(struct model *m, const struct observation *obs, struct node *n)
+/* A master that was demoted during a stall is still polled for commandstats, to find the cause. */
+static void handle_info(struct model *m, const struct observation *obs, struct node *n)
 {
-	bool leads = !n->is_sentinel && n->info.role == ROLE_MASTER && n->info.loading != 1;
+	bool is_master = !n->is_sentinel && n->info.role == ROLE_MASTER && n->info.loading != 1;
 
 	if (n->load &&
-	    (strcmp(n->load->run_id, n->run_id) != 0 || (!leads && !n->load->stop.is_open)))
-		forget(m, n);
-	if (n->load && !leads) {
+	    (strcmp(n->load->run_id, n->run_id) != 0 || (!is_master && !n->load->stop.is_open)))
+		drop_load(m, n);
+	if (n->load && !is_master) {
 		end_slow(m, n);
 		n->load->commands_due = true;
 		return;
 	}
 	if (n->load)
 		stop_waiting(m, n);
-	if (leads)
+	if (is_master)
 		load_observe_info(m, obs, n);
 }
 
 void slow_observe(struct model *m, const struct observation *obs)
 {
 	bool is_log = obs->question == ASK_SLOW_LOG || obs->question == ASK_LARGE_REPLIES;
-	bool is_answer = obs->answer == ANSWER_OK;
+	bool is_ok = obs->answer == ANSWER_OK;
 	struct node *n;
 
 	if (obs->question != ASK_INFO && obs->question != ASK_COMMANDS && !is_log)
@@ -317,20 +327,20 @@ void slow_observe(struct model *m, const struct observation *obs)
 		return;
 	if (is_log)
 		slow_calls_observe(m, obs, n);
-	else if (is_answer && obs->question == ASK_COMMANDS)
+	else if (is_ok && obs->question == ASK_COMMANDS)
 		commandstats_observe(m, obs, n);
-	else if (is_answer && n->info_at_ms == m->now_ms)
-		take_info(m, obs, n);
+	else if (is_ok && n->info_at_ms == m->now_ms)
+		handle_info(m, obs, n);
 	if (!n->load)
 		return;
-	if (is_answer && obs->question != ASK_INFO)
+	if (is_ok && obs->question != ASK_INFO)
 		m->changed |= TOPIC_VALUES;
-	if (is_answer && !is_log && n->info.role == ROLE_MASTER &&
+	if (is_ok && !is_log && n->info.role == ROLE_MASTER &&
 	    (n->load->commands_due || obs->question == ASK_COMMANDS))
-		want_logs(m, n);
-	if (waits_for_answers(n->load))
+		request_logs(m, n);
+	if (has_pending_requests(n->load))
 		return;
 	if (n->info.role == ROLE_MASTER)
-		judge(m, n, is_answer && obs->question == ASK_SLOW_LOG);
-	tell_stop(m, n);
+		evaluate_load(m, n, is_ok && obs->question == ASK_SLOW_LOG);
+	report_stall(m, n);
 }

@@ -1,4 +1,4 @@
-/* The figures and names in sentences about a slow master. */
+/* Expands the placeholders in messages about a slow master. */
 #include "analysis/load/slow.h"
 
 #include <string.h>
@@ -7,16 +7,16 @@
 #include "base/units.h"
 #include "analysis/load/slow_clients.h"
 
-#define WAIT_LEAST_MS  20 /* less is within what a busy machine adds */
+#define WAIT_MIN_MS    20 /* shorter waits are scheduling noise, and are not shown */
 #define CLIENT_COLUMNS 24
 
-/* What the words are written from. Each writer leaves `out` empty where there is nothing to say. */
+/* The context of the placeholder writers. A writer leaves `out` empty if it has no value. */
 struct slow_ctx {
 	const struct format_ctx *s;
 	const struct problem *p;
 	const struct node *n;
 	const struct load_span *told;
-	struct slow_call_source blame;
+	struct slow_call_source source;
 	char *out;
 	size_t size;
 };
@@ -32,7 +32,7 @@ static void put_time(const struct slow_ctx *t, int64_t ms)
 
 	if (ms >= 100)
 		put(t, units_duration(ms, text));
-	else if (ms >= WAIT_LEAST_MS)
+	else if (ms >= WAIT_MIN_MS)
 		text_format(t->out, t->size, "%d ms", (int)(ms / 10 * 10));
 }
 
@@ -45,10 +45,10 @@ static void write_call(const struct slow_ctx *t)
 {
 	int64_t mean_ms = t->told->calls > 0 ? t->told->command_ms / t->told->calls : 0;
 
-	put_time(t, t->blame.longest / 1000 > mean_ms ? t->blame.longest / 1000 : mean_ms);
+	put_time(t, t->source.longest / 1000 > mean_ms ? t->source.longest / 1000 : mean_ms);
 }
 
-static void write_way(const struct slow_ctx *t)
+static void write_delay(const struct slow_ctx *t)
 {
 	put_time(t, t->p->needed);
 }
@@ -67,13 +67,13 @@ static void write_speed(const struct slow_ctx *t)
 	put(t, units_speed((double)units_calm(t->p->needed), text));
 }
 
-/* Other clients' small replies are in the average, and not in the log. */
+/* Takes the size from the log of large replies; an average would include small replies too. */
 static void write_reply(const struct slow_ctx *t)
 {
 	char text[UNITS_BYTES];
 
-	if (t->blame.calls > 0)
-		put(t, units_bytes(t->blame.longest, text));
+	if (t->source.calls > 0)
+		put(t, units_bytes(t->source.longest, text));
 }
 
 static void write_swapped(const struct slow_ctx *t)
@@ -97,34 +97,34 @@ static void put_name(const struct slow_ctx *t, const char *name)
 
 static void write_name(const struct slow_ctx *t)
 {
-	put_name(t, t->blame.client ? t->blame.client->client : "");
+	put_name(t, t->source.client ? t->source.client->client : "");
 }
 
 static void write_client(const struct slow_ctx *t)
 {
 	char text[SLOW_ADDR_BYTES];
 
-	if (t->blame.client && t->blame.client->client[0])
+	if (t->source.client && t->source.client->client[0])
 		write_name(t);
-	else if (t->blame.client)
-		put(t, slow_call_client(t->blame.client, text));
-	else if (t->blame.clients > 1)
-		text_format(t->out, t->size, "%zu clients", t->blame.clients);
+	else if (t->source.client)
+		put(t, slow_call_client(t->source.client, text));
+	else if (t->source.clients > 1)
+		text_format(t->out, t->size, "%zu clients", t->source.clients);
 }
 
 static void write_addr(const struct slow_ctx *t)
 {
-	if (t->blame.client)
-		put(t, t->blame.client->addr);
+	if (t->source.client)
+		put(t, t->source.client->addr);
 }
 
 static void write_key(const struct slow_ctx *t)
 {
-	if (t->blame.key)
-		put(t, t->blame.key->key);
+	if (t->source.key)
+		put(t, t->source.key->key);
 }
 
-static void write_instead(const struct slow_ctx *t)
+static void write_alternative(const struct slow_ctx *t)
 {
 	static const char *const better[][2] = {
 	    {"KEYS", "SCAN"},   {"DEL", "UNLINK"},     {"HGETALL", "HSCAN"}, {"HKEYS", "HSCAN"},
@@ -149,7 +149,7 @@ static void write_replica(const struct slow_ctx *t)
 	}
 }
 
-/* A fork of a server with an append-only file may be for its rewrite. */
+/* With AOF enabled, a fork may be for an AOF rewrite instead of a save. */
 static void write_or_rewrites(const struct slow_ctx *t)
 {
 	put(t, t->told->appends ? "or AOF rewrites" : "");
@@ -171,21 +171,21 @@ static void write_both(const struct slow_ctx *t)
 }
 
 /* Where the log names the client, no guess is needed. */
-static void write_likely(const struct slow_ctx *t)
+static void write_likely_client(const struct slow_ctx *t)
 {
 	const struct application *a = slow_likely_client(t->n, t->p->kind);
 
-	if (a && !t->blame.client)
+	if (a && !t->source.client)
 		put_name(t, application_short_name(a));
 }
 
-/* So few connections are only a cause where each takes as long as a TLS handshake. */
+/* A low connection rate slows a master only if each connection is costly, as with TLS. */
 static void write_costly(const struct slow_ctx *t)
 {
 	put(t, t->p->needed < SLOW_PLAIN_CONNECTIONS ? "costly" : "");
 }
 
-static void write_mostly(const struct slow_ctx *t)
+static void write_dominant_command(const struct slow_ctx *t)
 {
 	if (t->told->measured_ms > 0 && t->told->calls * 1000 / t->told->measured_ms * 2 >
 					    slow_per_second(t->told, LOAD_COMMANDS))
@@ -204,7 +204,7 @@ static const struct {
 } writers[] = {
     {"wait", write_wait},
     {"call", write_call},
-    {"way", write_way},
+    {"way", write_delay},
     {"rate", write_rate},
     {"speed", write_speed},
     {"reply", write_reply},
@@ -214,11 +214,11 @@ static const struct {
     {"sender", write_client},
     {"addr", write_addr},
     {"key", write_key},
-    {"instead", write_instead},
+    {"instead", write_alternative},
     {"taker", write_replica},
-    {"likely by", write_likely},
+    {"likely by", write_likely_client},
     {"costly", write_costly},
-    {"mostly", write_mostly},
+    {"mostly", write_dominant_command},
     {"cpu given", write_cpu_given},
     {"both", write_both},
     {"or disk", write_or_disk},
@@ -226,14 +226,14 @@ static const struct {
     {"and rewrite", write_and_rewrite},
 };
 
-static bool is_ours(enum problem_kind kind)
+static bool is_load_problem(enum problem_kind kind)
 {
 	return problem_row(kind)->alert == ALERT_SLOW || kind == PROBLEM_SLOW_NETWORK ||
 	       kind == PROBLEM_SLOW_DISK_LIKELY || kind == PROBLEM_HOT_SHARD;
 }
 
-static enum placeholder_result write_lasted(const struct format_ctx *s, const struct problem *p,
-					    char *out, size_t size)
+static enum placeholder_result write_duration(const struct format_ctx *s, const struct problem *p,
+					      char *out, size_t size)
 {
 	char text[UNITS_BYTES];
 
@@ -249,10 +249,10 @@ enum placeholder_result slow_placeholder(const struct format_ctx *s, const struc
 {
 	struct slow_ctx t = {.s = s, .p = p, .out = out, .size = size};
 
-	if (!is_ours(p->kind))
+	if (!is_load_problem(p->kind))
 		return PLACEHOLDER_UNKNOWN;
 	if (strcmp(word, "lasted") == 0)
-		return write_lasted(s, p, out, size);
+		return write_duration(s, p, out, size);
 	t.n = s->m ? model_node(s->m, p->node_id) : NULL;
 	for (size_t i = 0; i < sizeof(writers) / sizeof(writers[0]); i++) {
 		if (strcmp(word, writers[i].word) != 0)
@@ -261,7 +261,7 @@ enum placeholder_result slow_placeholder(const struct format_ctx *s, const struc
 		if (!t.n || !t.n->load)
 			return PLACEHOLDER_MISSING;
 		t.told = &t.n->load->told;
-		slow_find_source(t.n, p->kind, &t.blame);
+		slow_find_source(t.n, p->kind, &t.source);
 		writers[i].write(&t);
 		return out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
 	}

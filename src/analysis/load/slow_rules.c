@@ -1,23 +1,25 @@
-/* A busy machine delays answers and stretches each time that a server takes by the clock. So no rule goes by lateness
- * alone below a second. */
+/*
+ * An overloaded host delays replies and inflates the server's own timings. So no rule relies on
+ * latency alone, unless it reaches one second.
+ */
 #include "analysis/load/slow_rules.h"
 
 #include <string.h>
 
 #include "model/load/commandstats.h"
 
-#define MEAN_WAIT_MS    15
-#define QUEUE_MS        30 /* late, while the main thread has no break */
-#define SAMPLE_ANSWERS  6
-#define LATE_MS         250
-#define FORK_MS         200
-#define SWAPPED_CALL_MS 100
-#define KEYS_A_SECOND   10000
-#define BYTES_A_SECOND  100000000
-#define FEW_COMMANDS    1000 /* a second */
-#define REPLY_BYTES     100000
+#define MEAN_WAIT_MS       15
+#define QUEUE_MS           30 /* latency that indicates queueing if the main thread is saturated */
+#define SAMPLE_REPLIES     6
+#define LATE_MS            250
+#define FORK_MS            200
+#define SWAPPED_CALL_MS    100
+#define KEYS_PER_S         10000
+#define BYTES_PER_S        100000000
+#define FEW_COMMANDS_PER_S 1000
+#define REPLY_BYTES        100000
 
-static bool takes(int64_t part_ms, int64_t ms, int percent)
+static bool reaches_percent(int64_t part_ms, int64_t ms, int percent)
 {
 	return ms > 0 && part_ms * 100 >= ms * percent;
 }
@@ -34,7 +36,7 @@ int64_t slow_per_second(const struct load_span *s, enum load_counter counter)
 
 static bool is_busy(const struct load_span *s, int percent)
 {
-	return takes(load_busy_ms(s), s->ms, percent);
+	return reaches_percent(load_busy_ms(s), s->ms, percent);
 }
 
 static int64_t call_ms(const struct load_span *s)
@@ -48,13 +50,18 @@ static int64_t wait_for_calls_ms(const struct load_span *s)
 	return slow_percent(s->command_ms, s->measured_ms) * call_ms(s) / 200;
 }
 
-/* Our own questions are a sample of what clients wait, but a small one. */
+/*
+ * Prefers the estimate from call durations, because redoubt's own requests are only a small sample.
+ */
 int64_t slow_mean_wait_ms(const struct load_span *s)
 {
 	return wait_for_calls_ms(s) >= MEAN_WAIT_MS ? wait_for_calls_ms(s) : s->mean_late_ms;
 }
 
-/* Among long calls a client waits for the one that runs and the next. Our own wait may span several connections. */
+/*
+ * A client waits for at most two long calls: the running one and the next. redoubt's own wait is
+ * capped at that, because it may span reconnects.
+ */
 int64_t slow_wait_ms(const struct load_span *s)
 {
 	int64_t ms = slow_by_command(s) ? call_ms(s) : 0;
@@ -66,7 +73,7 @@ int64_t slow_wait_ms(const struct load_span *s)
 	return ms > s->late_ms ? ms : s->late_ms;
 }
 
-/* --- the time that a cause explains -------------------------------------------------------------- */
+/* --- the time that a cause explains ----------------------------------------------------------- */
 
 static int64_t in_forks(const struct load_span *s)
 {
@@ -83,7 +90,7 @@ static int64_t in_expiry(const struct load_span *s)
 	return s->grown[LOAD_EXPIRY_MS];
 }
 
-static int64_t around_commands(const struct load_span *s)
+static int64_t outside_commands(const struct load_span *s)
 {
 	return load_clamp(load_busy_ms(s) - s->grown[LOAD_COMMANDS_MS] - in_expiry(s));
 }
@@ -94,54 +101,60 @@ static int64_t off_cpu(const struct load_span *s)
 }
 
 /* Before Redis 7.2 no counter has the time that the main thread waits. */
-static int64_t at_disk(const struct load_span *s)
+static int64_t in_disk_wait(const struct load_span *s)
 {
 	return off_cpu(s) > s->late_ms ? off_cpu(s) : s->late_ms;
 }
 
-/* --- the causes ---------------------------------------------------------------------------------- */
+/* --- the causes ------------------------------------------------------------------------------- */
 
 static bool lacks_cpu(const struct load_span *s)
 {
-	return is_busy(s, 30) && takes(off_cpu(s), load_busy_ms(s), 50);
+	return is_busy(s, 30) && reaches_percent(off_cpu(s), load_busy_ms(s), 50);
 }
 
 static bool is_at_limit(const struct load_span *s)
 {
-	return (takes(s->grown[LOAD_CPU_MS], s->ms, 85) ||
-		(takes(s->grown[LOAD_BUSY_MS], s->ms, 90) && !lacks_cpu(s))) &&
+	return (reaches_percent(s->grown[LOAD_CPU_MS], s->ms, 85) ||
+		(reaches_percent(s->grown[LOAD_BUSY_MS], s->ms, 90) && !lacks_cpu(s))) &&
 	       (!s->io_threads || s->late_ms >= QUEUE_MS);
 }
 
 bool slow_may_queue(const struct load_span *s)
 {
-	return takes(s->queued, s->answers, 75) && takes(s->grown[LOAD_CPU_MS], s->ms, 25) &&
+	return reaches_percent(s->queued, s->answers, 75) &&
+	       reaches_percent(s->grown[LOAD_CPU_MS], s->ms, 25) &&
 	       slow_per_second(s, LOAD_COMMANDS) >= LOAD_MANY_COMMANDS;
 }
 
-/* Before Redis 7.2 no counter has the time that the main thread waits for a CPU. The share of our questions that find it at
- * work is a sample of its busy time. */
+/*
+ * Before Redis 7.2, no counter shows how long the main thread waits for a CPU. The share of
+ * redoubt's requests that had to queue estimates its busy time instead.
+ */
 bool slow_by_queue(const struct load_span *s)
 {
-	return slow_may_queue(s) && s->answers >= SAMPLE_ANSWERS &&
-	       takes(s->queued, s->answers, 85) && !is_at_limit(s);
+	return slow_may_queue(s) && s->answers >= SAMPLE_REPLIES &&
+	       reaches_percent(s->queued, s->answers, 85) && !is_at_limit(s);
 }
 
-/* A server that is out of open files tries to accept a connection without a pause. Fewer commands would not help it. */
-static bool idles_at_full_speed(const struct load_span *s)
+/*
+ * A server without free file descriptors spins in accept(). That CPU use is not caused by traffic.
+ */
+static bool spins_without_work(const struct load_span *s)
 {
-	return s->grown[LOAD_COMMANDS] > 0 && slow_per_second(s, LOAD_COMMANDS) < FEW_COMMANDS &&
-	       s->measured_ms > 0 && !takes(s->command_ms, s->measured_ms, 2);
+	return s->grown[LOAD_COMMANDS] > 0 &&
+	       slow_per_second(s, LOAD_COMMANDS) < FEW_COMMANDS_PER_S && s->measured_ms > 0 &&
+	       !reaches_percent(s->command_ms, s->measured_ms, 2);
 }
 
 static bool by_limit(const struct load_span *s)
 {
-	return (is_at_limit(s) && !idles_at_full_speed(s)) || slow_by_queue(s);
+	return (is_at_limit(s) && !spins_without_work(s)) || slow_by_queue(s);
 }
 
 static bool has_long_forks(const struct load_span *s)
 {
-	return s->fork_stopped || (s->fork_ms >= FORK_MS && takes(s->fork_ms, s->ms, 10));
+	return s->fork_stopped || (s->fork_ms >= FORK_MS && reaches_percent(s->fork_ms, s->ms, 10));
 }
 
 static bool by_fork(const struct load_span *s)
@@ -151,12 +164,14 @@ static bool by_fork(const struct load_span *s)
 
 static bool by_sync(const struct load_span *s)
 {
-	return s->syncs && (has_long_forks(s) || (takes(around_commands(s), s->ms, 25) &&
+	return s->syncs && (has_long_forks(s) || (reaches_percent(outside_commands(s), s->ms, 25) &&
 						  (s->late_ms >= 2 * QUEUE_MS || is_at_limit(s))));
 }
 
-/* One long call among many short ones is not in their average, but in our own wait. The time of a module's command
- * (FT.SEARCH) includes what its own threads did. */
+/*
+ * The average hides one long call among many short ones, so reply latency is checked too. A module
+ * command (FT.SEARCH) requires late replies, because its time includes other threads.
+ */
 bool slow_by_command(const struct load_span *s)
 {
 	bool is_late = s->late_ms >= LATE_MS;
@@ -165,9 +180,9 @@ bool slow_by_command(const struct load_span *s)
 		return false;
 	if (s->command_stopped)
 		return true;
-	return takes(s->command_ms, s->measured_ms, 25) &&
+	return reaches_percent(s->command_ms, s->measured_ms, 25) &&
 	       (wait_for_calls_ms(s) >= MEAN_WAIT_MS ||
-		(takes(s->command_ms, s->measured_ms, 50) &&
+		(reaches_percent(s->command_ms, s->measured_ms, 50) &&
 		 (is_late || (is_at_limit(s) && call_ms(s) > 0))));
 }
 
@@ -176,12 +191,15 @@ static bool by_late_fsync(const struct load_span *s)
 	return s->grown[LOAD_LATE_FSYNCS] > 0;
 }
 
-/* With appendfsync always no counter moves: the main thread waits, outside commands and off the CPU. */
+/*
+ * With appendfsync always, no counter shows fsyncs. The main thread is busy, but neither in
+ * commands nor on the CPU.
+ */
 static bool by_each_fsync(const struct load_span *s)
 {
 	return s->appends && !by_late_fsync(s) && is_busy(s, 80) && s->late_ms >= QUEUE_MS &&
-	       !takes(s->grown[LOAD_CPU_MS], s->ms, 10) &&
-	       !takes(s->grown[LOAD_COMMANDS_MS], s->ms, 10);
+	       !reaches_percent(s->grown[LOAD_CPU_MS], s->ms, 10) &&
+	       !reaches_percent(s->grown[LOAD_COMMANDS_MS], s->ms, 10);
 }
 
 bool slow_hides_disk(const struct load_span *s)
@@ -192,7 +210,7 @@ bool slow_hides_disk(const struct load_span *s)
 /* A cache that is merely full evicts about one key for each write. */
 static bool by_eviction(const struct load_span *s)
 {
-	return slow_per_second(s, LOAD_EVICTED) >= KEYS_A_SECOND &&
+	return slow_per_second(s, LOAD_EVICTED) >= KEYS_PER_S &&
 	       (s->above_maxmemory || is_busy(s, 30)) &&
 	       s->grown[LOAD_EVICTED] >= 3 * s->grown[LOAD_COMMANDS];
 }
@@ -200,23 +218,29 @@ static bool by_eviction(const struct load_span *s)
 /* expire.c gives its cycle a quarter of the time at most. */
 static bool by_expiry(const struct load_span *s)
 {
-	return slow_per_second(s, LOAD_EXPIRED) >= KEYS_A_SECOND && takes(in_expiry(s), s->ms, 20);
+	return slow_per_second(s, LOAD_EXPIRED) >= KEYS_PER_S &&
+	       reaches_percent(in_expiry(s), s->ms, 20);
 }
 
-/* Beside other clients' commands, handshakes show as CPU time around commands that neither these nor their replies explain. A
- * command takes up to 40 us there, and a handshake up to 25 ms: RSA with 4,096 bits needs 8 to 12 ms. */
+/*
+ * Detects TLS handshakes from CPU time outside commands that other traffic does not explain. Each
+ * command adds up to 40 us of such time, and a handshake up to 25 ms (RSA-4096 needs 8 to 12 ms).
+ */
 static bool by_handshakes(const struct load_span *s)
 {
 	int64_t ms = s->grown[LOAD_CPU_MS] - s->grown[LOAD_COMMANDS_MS] - in_expiry(s);
 
-	return slow_per_second(s, LOAD_CONNECTIONS) >= 25 && takes(ms, s->ms, 30) &&
+	return slow_per_second(s, LOAD_CONNECTIONS) >= 25 && reaches_percent(ms, s->ms, 30) &&
 	       ms <= 25 * s->grown[LOAD_CONNECTIONS] && s->grown[LOAD_COMMANDS] / 25 <= ms / 2 &&
-	       slow_per_second(s, LOAD_SENT_BYTES) < BYTES_A_SECOND / 10 &&
-	       slow_per_second(s, LOAD_EVICTED) < KEYS_A_SECOND && !s->io_threads && !s->syncs &&
+	       slow_per_second(s, LOAD_SENT_BYTES) < BYTES_PER_S / 10 &&
+	       slow_per_second(s, LOAD_EVICTED) < KEYS_PER_S && !s->io_threads && !s->syncs &&
 	       s->fork_ms == 0;
 }
 
-/* With TLS a connection costs a hundred times more, so no number of them is the limit: it is that they do little else. */
+/*
+ * A TLS connection costs a hundred times more than a plain one, so no fixed rate fits both. The
+ * rule checks instead whether connecting is the server's main work.
+ */
 static bool by_connections(const struct load_span *s)
 {
 	int64_t rate = slow_per_second(s, LOAD_CONNECTIONS);
@@ -225,12 +249,13 @@ static bool by_connections(const struct load_span *s)
 
 	if (by_handshakes(s))
 		return true;
-	/* Each takes 0.05 ms or more. */
-	if (rate >= SLOW_PLAIN_CONNECTIONS && takes(around_commands(s), s->ms, 25) &&
-	    takes(s->grown[LOAD_CONNECTIONS] / 20, around_commands(s), 50))
+	/* Accepting a connection takes at least 0.05 ms. */
+	if (rate >= SLOW_PLAIN_CONNECTIONS && reaches_percent(outside_commands(s), s->ms, 25) &&
+	    reaches_percent(s->grown[LOAD_CONNECTIONS] / 20, outside_commands(s), 50))
 		return true;
-	return is_main_work && !takes(s->command_ms, s->measured_ms, 25) &&
-	       (takes(s->grown[LOAD_CPU_MS], s->ms, 40) || (is_busy(s, 40) && rate >= 1000));
+	return is_main_work && !reaches_percent(s->command_ms, s->measured_ms, 25) &&
+	       (reaches_percent(s->grown[LOAD_CPU_MS], s->ms, 40) ||
+		(is_busy(s, 40) && rate >= 1000));
 }
 
 bool slow_replies_are_big(const struct load_span *s)
@@ -240,35 +265,35 @@ bool slow_replies_are_big(const struct load_span *s)
 
 bool slow_by_replies(const struct load_span *s)
 {
-	if (slow_per_second(s, LOAD_SENT_BYTES) < BYTES_A_SECOND || s->syncs || slow_by_command(s))
+	if (slow_per_second(s, LOAD_SENT_BYTES) < BYTES_PER_S || s->syncs || slow_by_command(s))
 		return false;
 	return is_at_limit(s) || (slow_replies_are_big(s) && is_busy(s, 25));
 }
 
 /* DEBUG SLEEP, a fork and a slow disk keep the main thread off the CPU, too. */
-static bool is_held_up(const struct load_span *s)
+static bool is_starved(const struct load_span *s)
 {
 	return lacks_cpu(s) && !by_late_fsync(s) && !by_each_fsync(s) && !has_long_forks(s) &&
 	       strcmp(s->command, "DEBUG") != 0;
 }
 
-static bool is_held_long(const struct load_span *s)
+static bool is_badly_starved(const struct load_span *s)
 {
-	return is_held_up(s) && ((s->late_ms >= LATE_MS && is_busy(s, 50)) ||
+	return is_starved(s) && ((s->late_ms >= LATE_MS && is_busy(s, 50)) ||
 				 (s->late_ms >= QUEUE_MS && is_busy(s, 90)));
 }
 
 static bool by_swap(const struct load_span *s)
 {
-	return s->swapped_bytes > 0 && is_held_long(s);
+	return s->swapped_bytes > 0 && is_badly_starved(s);
 }
 
 static bool with_swap(const struct load_span *s)
 {
-	return s->swapped_bytes > 0 && is_held_up(s);
+	return s->swapped_bytes > 0 && is_starved(s);
 }
 
-/* A command that waits for its pages is not at fault, unless its calls are very long. */
+/* While the server swaps, a command is blamed only if its calls are very long. */
 static bool by_command(const struct load_span *s)
 {
 	return slow_by_command(s) && !(by_swap(s) && call_ms(s) < SWAPPED_CALL_MS);
@@ -276,45 +301,48 @@ static bool by_command(const struct load_span *s)
 
 static bool by_host(const struct load_span *s)
 {
-	return s->swapped_bytes == 0 && is_held_long(s);
+	return s->swapped_bytes == 0 && is_badly_starved(s);
 }
 
 static bool with_host(const struct load_span *s)
 {
-	return s->swapped_bytes == 0 && is_held_up(s);
+	return s->swapped_bytes == 0 && is_starved(s);
 }
 
-static bool stood_still(const struct load_span *s)
+static bool has_stalled(const struct load_span *s)
 {
 	return s->late_ms >= LOAD_STALL_MS && !s->crowded;
 }
 
 static bool by_work(const struct load_span *s)
 {
-	return (s->late_ms >= LATE_MS && is_busy(s, 50)) || (stood_still(s) && is_busy(s, 15));
+	return (s->late_ms >= LATE_MS && is_busy(s, 50)) || (has_stalled(s) && is_busy(s, 15));
 }
 
 static const struct slow_rule rules[] = {
     {PROBLEM_SLOW_FORK, by_fork, NULL, in_forks, LOAD_FORKS, false},
     {PROBLEM_SLOW_COMMAND, by_command, NULL, in_command, LOAD_COMMANDS, false},
-    {PROBLEM_SLOW_FSYNC, by_late_fsync, NULL, at_disk, LOAD_LATE_FSYNCS, false},
+    {PROBLEM_SLOW_FSYNC, by_late_fsync, NULL, in_disk_wait, LOAD_LATE_FSYNCS, false},
     {PROBLEM_SLOW_DISK, by_each_fsync, NULL, load_busy_ms, LOAD_COMMANDS, false},
-    {PROBLEM_SLOW_EVICTION, by_eviction, NULL, around_commands, LOAD_EVICTED, false},
+    {PROBLEM_SLOW_EVICTION, by_eviction, NULL, outside_commands, LOAD_EVICTED, false},
     {PROBLEM_SLOW_EXPIRY, by_expiry, NULL, in_expiry, LOAD_EXPIRED, false},
-    {PROBLEM_SLOW_CONNECTIONS, by_connections, NULL, around_commands, LOAD_CONNECTIONS, false},
+    {PROBLEM_SLOW_CONNECTIONS, by_connections, NULL, outside_commands, LOAD_CONNECTIONS, false},
     {PROBLEM_SLOW_REPLIES, slow_by_replies, NULL, load_busy_ms, LOAD_SENT_BYTES, false},
-    {PROBLEM_SLOW_SYNC, by_sync, NULL, around_commands, LOAD_COMMANDS, false},
+    {PROBLEM_SLOW_SYNC, by_sync, NULL, outside_commands, LOAD_COMMANDS, false},
     {PROBLEM_SLOW_SWAP, by_swap, with_swap, off_cpu, LOAD_COMMANDS, false},
     {PROBLEM_SLOW_HOST, by_host, with_host, off_cpu, LOAD_COMMANDS, false},
     {PROBLEM_SLOW_BUSY, by_work, NULL, load_busy_ms, LOAD_COMMANDS, true},
     {PROBLEM_SLOW_LIMIT, by_limit, NULL, load_busy_ms, LOAD_COMMANDS, true},
-    {PROBLEM_SLOW_STOPS, stood_still, NULL, load_busy_ms, LOAD_COMMANDS, true},
+    {PROBLEM_SLOW_STOPS, has_stalled, NULL, load_busy_ms, LOAD_COMMANDS, true},
 };
 #define RULE_COUNT (sizeof(rules) / sizeof(rules[0]))
 
-/* A host that lacks CPU only stretches the work of the other causes: they stay before it. */
-static size_t rank(const struct load_span *s, const struct slow_rule *rule,
-		   const struct slow_rule **list, size_t count)
+/*
+ * Inserts the rule in order of decreasing time. PROBLEM_SLOW_HOST goes last, because a lack of CPU
+ * only prolongs the other causes.
+ */
+static size_t insert_ranked(const struct load_span *s, const struct slow_rule *rule,
+			    const struct slow_rule **list, size_t count)
 {
 	size_t at = count;
 
@@ -332,14 +360,14 @@ size_t slow_rules_of(const struct load_span *s, const struct slow_rule *out[stat
 {
 	size_t count = 0;
 
-	/* Each rule needs one of these, and most spans have none. */
+	/* Fast path: every rule requires one of these symptoms, and most spans have none. */
 	if (!is_busy(s, 15) && s->late_ms < LATE_MS && s->command_ms == 0 && s->fork_ms == 0 &&
 	    !by_late_fsync(s) && !by_expiry(s) && !s->above_maxmemory && !s->command_stopped)
 		return 0;
 	for (const struct slow_rule *r = rules; r < rules + RULE_COUNT; r++)
 		if ((count == 0 || !r->is_vague) &&
 		    (r->holds(s) || (count > 0 && r->adds && r->adds(s))))
-			count = rank(s, r, out, count);
+			count = insert_ranked(s, r, out, count);
 	return count;
 }
 
@@ -352,5 +380,5 @@ enum problem_kind slow_cause(const struct load_span *s)
 
 bool slow_has_stall(const struct load_span *s)
 {
-	return s->command_stopped || s->fork_stopped || (by_late_fsync(s) && stood_still(s));
+	return s->command_stopped || s->fork_stopped || (by_late_fsync(s) && has_stalled(s));
 }

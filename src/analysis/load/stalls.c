@@ -7,27 +7,27 @@
 #include "analysis/load/slow.h"
 #include "model/hooks.h"
 
-#define GAPS        4
-#define GAP_PERCENT 5
-#define GAP_BLUR_MS 1500 /* a stop is seen up to a poll after it began */
-#define FRESH_MS    60000
+#define GAPS         4
+#define GAP_PERCENT  5
+#define GAP_SLACK_MS 1500 /* a stall is detected up to one poll after it began */
+#define FRESH_MS     60000
 
 void stalls_update(const struct node *n)
 {
 	const struct load *l = n ? n->load : NULL;
-	struct past_stop stop;
+	struct past_stop stall;
 
 	if (!l || l->slow_ms == 0 || slow_longest_stall_ms(n) < STALL_MIN_MS ||
 	    slow_cause(&l->told) == PROBLEM_SLOW_STOPS)
 		return;
-	stop = (struct past_stop){
+	stall = (struct past_stop){
 	    .from_ms = l->slow_ms, .until_ms = l->confirmed_ms, .ms = slow_longest_stall_ms(n)};
 	if (slow_by_command(&l->told))
-		memcpy(stop.command, l->told.command, sizeof(stop.command));
-	load_history_add_stall(n->load_past, &stop);
+		memcpy(stall.command, l->told.command, sizeof(stall.command));
+	load_history_add_stall(n->load_past, &stall);
 }
 
-static size_t count_of(const struct node *n)
+static size_t stall_count(const struct node *n)
 {
 	return n && n->load_past ? n->load_past->stop_count : 0;
 }
@@ -36,55 +36,57 @@ const struct past_stop *stalls_longest(const struct node *n)
 {
 	const struct past_stop *longest = NULL;
 
-	for (size_t i = 0; i < count_of(n); i++)
+	for (size_t i = 0; i < stall_count(n); i++)
 		if (!longest || n->load_past->stops[i].ms >= longest->ms)
 			longest = &n->load_past->stops[i];
 	return longest;
 }
 
 const struct past_stop *stalls_longest_in_group(const struct model *m, const struct group *g,
-						const struct node **who)
+						const struct node **member)
 {
 	const struct past_stop *longest = NULL;
 
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		const struct past_stop *stop = stalls_longest(n);
+		const struct past_stop *stall = stalls_longest(n);
 
-		if (stop && (!longest || stop->ms > longest->ms)) {
-			longest = stop;
-			*who = n;
+		if (stall && (!longest || stall->ms > longest->ms)) {
+			longest = stall;
+			*member = n;
 		}
 	}
 	return longest;
 }
 
-static const char *const occasions[] = {[FORK_SAVE] = "save",
-					[FORK_REWRITE] = "AOF rewrite",
-					[FORK_RESYNC] = "full resync",
-					[FORK_OTHER] = "fork"};
+static const char *const fork_reasons[] = {[FORK_SAVE] = "save",
+					   [FORK_REWRITE] = "AOF rewrite",
+					   [FORK_RESYNC] = "full resync",
+					   [FORK_OTHER] = "fork"};
 
-char *stall_cause_text(const struct past_stop *stop, char out[static STALL_TEXT_BYTES])
+char *stall_cause_text(const struct past_stop *stall, char out[static STALL_TEXT_BYTES])
 {
 	out[0] = '\0';
-	if (stop->command[0])
-		text_format(out, STALL_TEXT_BYTES, " with %s", stop->command);
-	else if (stop->fork != FORK_NONE)
+	if (stall->command[0])
+		text_format(out, STALL_TEXT_BYTES, " with %s", stall->command);
+	else if (stall->fork != FORK_NONE)
 		text_format(out, STALL_TEXT_BYTES, " at %s %s",
-			    stop->fork == FORK_REWRITE ? "an" : "a", occasions[stop->fork]);
+			    stall->fork == FORK_REWRITE ? "an" : "a", fork_reasons[stall->fork]);
 	return out;
 }
 
-/* --- rhythm -------------------------------------------------------------------------------------- */
+/* --- periodic stalls -------------------------------------------------------------------------- */
 
-/* Not each stop of a command gets its name. */
+/* A stall's command is not always identified, so an unknown command matches any other. */
 static bool are_alike(const struct past_stop *a, const struct past_stop *b)
 {
 	return (a->fork != FORK_NONE) == (b->fork != FORK_NONE) &&
 	       (!a->command[0] || !b->command[0] || strcmp(a->command, b->command) == 0);
 }
 
-/* Collects the last stop and those before it that are like it, newest first. Returns how many. */
+/*
+ * Collects the last stall and earlier stalls with the same cause, newest first. Returns the count.
+ */
 static size_t latest_alike(const struct load_past *p, const struct past_stop *out[static GAPS + 1])
 {
 	size_t count = 0;
@@ -95,19 +97,19 @@ static size_t latest_alike(const struct load_past *p, const struct past_stop *ou
 	return count;
 }
 
-/* Returns the usual gap between these stops; 0: they have none. */
-static int64_t even_gap_ms(const struct past_stop *const stops[static GAPS + 1])
+/* Returns the mean gap between the stalls; 0 if the gaps are irregular. */
+static int64_t regular_gap_ms(const struct past_stop *const stalls[static GAPS + 1])
 {
-	int64_t mean_ms = (stops[0]->from_ms - stops[GAPS]->from_ms) / GAPS;
+	int64_t mean_ms = (stalls[0]->from_ms - stalls[GAPS]->from_ms) / GAPS;
 
 	for (size_t i = 0; i < GAPS; i++)
-		if (llabs(stops[i]->from_ms - stops[i + 1]->from_ms - mean_ms) >
-		    mean_ms * GAP_PERCENT / 100 + GAP_BLUR_MS)
+		if (llabs(stalls[i]->from_ms - stalls[i + 1]->from_ms - mean_ms) >
+		    mean_ms * GAP_PERCENT / 100 + GAP_SLACK_MS)
 			return 0;
 	return mean_ms;
 }
 
-/* A save begins a period after the last one has ended, so whole minutes and hours are only nearly met. */
+/* Rounds to whole minutes or hours within 10 %, because each save's duration adds to its period. */
 static void write_period(int64_t ms, char *out, size_t size)
 {
 	static const struct {
@@ -131,28 +133,28 @@ static void write_period(int64_t ms, char *out, size_t size)
 
 bool stalls_period_text(const struct model *m, const struct node *n, char *out, size_t size)
 {
-	const struct past_stop *stops[GAPS + 1];
-	size_t count = count_of(n) > 0 ? latest_alike(n->load_past, stops) : 0;
-	int64_t gap_ms = count > GAPS ? even_gap_ms(stops) : 0, ago_ms;
+	const struct past_stop *stalls[GAPS + 1];
+	size_t count = stall_count(n) > 0 ? latest_alike(n->load_past, stalls) : 0;
+	int64_t gap_ms = count > GAPS ? regular_gap_ms(stalls) : 0, ago_ms;
 	char period[40] = "";
 
 	out[0] = '\0';
 	if (count < 2)
 		return false;
-	ago_ms = model_now_ms(m) - stops[0]->until_ms;
-	if (ago_ms > 2 * (stops[0]->from_ms - stops[1]->from_ms) + FRESH_MS)
+	ago_ms = model_now_ms(m) - stalls[0]->until_ms;
+	if (ago_ms > 2 * (stalls[0]->from_ms - stalls[1]->from_ms) + FRESH_MS)
 		return false;
 	if (gap_ms > 0)
 		write_period(gap_ms, period, sizeof(period));
-	if (stops[0]->fork != FORK_NONE && stops[0]->fork == stops[1]->fork)
+	if (stalls[0]->fork != FORK_NONE && stalls[0]->fork == stalls[1]->fork)
 		text_format(out, size, "%s%sat the %s", period, period[0] ? ", " : "",
-			    occasions[stops[0]->fork]);
+			    fork_reasons[stalls[0]->fork]);
 	else
 		text_format(out, size, "%s", period);
 	return out[0] != '\0';
 }
 
-/* --- when a stop is taken for a crash ------------------------------------------------------------ */
+/* --- the failure timeout ---------------------------------------------------------------------- */
 
 static int64_t node_timeout_ms(const struct model *m, const struct group *g)
 {

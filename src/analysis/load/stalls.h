@@ -13,14 +13,14 @@
 
 /* Returns the node's longest stall of the last 24 hours; NULL if it had none. */
 const struct past_stop *stalls_longest(const struct node *n);
-/* Returns the longest stall of any member of the group, and sets *who to that member. */
+/* Returns the longest stall of any member of the group, and sets *member to that node. */
 const struct past_stop *stalls_longest_in_group(const struct model *m, const struct group *g,
-						const struct node **who);
+						const struct node **member);
 /*
  * Writes the cause of a stall as a suffix for a sentence: " with KEYS" or " at a save"; "" if the
  * cause is unknown. Returns out.
  */
-char *stall_cause_text(const struct past_stop *stop, char out[static STALL_TEXT_BYTES]);
+char *stall_cause_text(const struct past_stop *stall, char out[static STALL_TEXT_BYTES]);
 /*
  * Describes when n's stalls recur: "every 10 minutes", "at the save", or both. Writes "" and
  * returns false if the latest stalls show no pattern.

@@ -6,31 +6,32 @@
 
 #include "base/mem.h"
 
-#define LONG_CALL_US   10000
-#define LONG_CALLS_US  100000 /* in all */
-#define STOP_PERCENT   70     /* a command that ran for so much of a stop was its cause */
-#define FELT_MS        250    /* a question that comes during a stop waits for a part of it only */
-#define SPAN_SLACK_MS  1750
-#define DETAIL_PERCENT 5
-#define SURE_US        (INT64_C(5) * LOAD_COMMAND_LEAST_US)
+#define LONG_CALL_US        10000
+#define LONG_CALLS_US       100000 /* minimum total time of the long calls */
+#define STALL_CAUSE_PERCENT 70     /* a command that ran for this share of a stall caused it */
+/* A request sent during a stall sees only part of the delay. */
+#define STALL_LATENCY_MIN_MS 250
+#define SPAN_SLACK_MS        1750
+#define DETAIL_PERCENT       5
+#define RELIABLE_DELTA_US    (INT64_C(5) * LOAD_COMMAND_LEAST_US)
 
-/* What the commands grew by since the last commandstats. */
-struct growth {
+/* The increase of each command's counters since the previous commandstats reply. */
+struct stats_delta {
 	struct command_stat
-	    items[COMMAND_STATS_MAX]; /* the largest first; `share` is the one before */
+	    items[COMMAND_STATS_MAX]; /* most time first; `share` is from the previous reply */
 	size_t count;
-	struct command_stat transactions; /* EXEC repeats the time of its commands */
+	struct command_stat transactions; /* EXEC, whose time includes that of its commands */
 	int64_t ms;
 };
 
-struct keeping {
-	int64_t step_ms; /* stretches are joined until they are so long */
-	int64_t for_ms;
-	size_t commands;     /* of one stretch */
-	int64_t least_share; /* thousandths */
+struct retention {
+	int64_t step_ms; /* intervals are merged up to this length */
+	int64_t max_age_ms;
+	size_t commands;   /* the most commands stored per interval */
+	int64_t min_share; /* in thousandths of the interval */
 };
 
-static void command_history_add(struct load_detail *d, const struct command_stat *grown,
+static void command_history_add(struct load_detail *d, const struct command_stat *delta,
 				size_t count, int64_t now_ms, int64_t ms);
 
 static bool is_one_of(const char *name, const char *const *list)
@@ -67,23 +68,23 @@ bool command_forks(const char *name)
 	return is_one_of(name, forks);
 }
 
-static struct command_stat growth_of(const struct load *l, const struct command_stat *now)
+static struct command_stat delta_of(const struct load *l, const struct command_stat *now)
 {
-	struct command_stat grown = *now;
+	struct command_stat delta = *now;
 	size_t i = 0;
 
 	while (i < l->command_count && strcmp(l->commands[i].name, now->name) != 0)
 		i++;
 	if (i < l->command_count) {
-		grown.calls -= l->commands[i].calls;
-		grown.us -= l->commands[i].us;
-		grown.share = l->commands[i].share;
+		delta.calls -= l->commands[i].calls;
+		delta.us -= l->commands[i].us;
+		delta.share = l->commands[i].share;
 	} else if (!l->commands_whole && now->us < LOAD_COMMAND_LEAST_US) {
-		grown.calls = 0;
+		delta.calls = 0;
 	}
-	grown.calls = load_clamp(grown.calls);
-	grown.us = grown.calls > 0 ? load_clamp(grown.us) : 0;
-	return grown;
+	delta.calls = load_clamp(delta.calls);
+	delta.us = delta.calls > 0 ? load_clamp(delta.us) : 0;
+	return delta;
 }
 
 static int by_time(const void *a, const void *b)
@@ -93,10 +94,10 @@ static int by_time(const void *a, const void *b)
 	return x->us != y->us ? (x->us < y->us ? 1 : -1) : strcmp(x->name, y->name);
 }
 
-static void measure(const struct load *l, const struct commands_facts *f, struct growth *out)
+static void measure(const struct load *l, const struct commands_facts *f, struct stats_delta *out)
 {
 	for (size_t i = 0; i < f->count; i++) {
-		struct command_stat c = growth_of(l, &f->items[i]);
+		struct command_stat c = delta_of(l, &f->items[i]);
 
 		if (strcmp(c.name, "EXEC") == 0)
 			out->transactions = c;
@@ -111,8 +112,11 @@ static bool has_long_calls(const struct command_stat *c)
 	return c->us >= LONG_CALLS_US && c->us >= c->calls * LONG_CALL_US;
 }
 
-/* Long calls let clients wait, many short ones do not. A script's time includes that of its commands. */
-static struct command_stat heaviest(const struct growth *g)
+/*
+ * Returns the costliest command, but prefers one with long calls: these delay clients, whereas many
+ * short calls do not.
+ */
+static struct command_stat heaviest(const struct stats_delta *g)
 {
 	for (size_t i = 0; i < g->count; i++)
 		if (has_long_calls(&g->items[i]) && g->items[i].us * 3 > g->items[0].us)
@@ -120,8 +124,11 @@ static struct command_stat heaviest(const struct growth *g)
 	return g->items[0];
 }
 
-/* Scripts count twice, and a module's command (FT.SEARCH) counts what its own threads did: this is the least it can be. */
-static int64_t in_commands_ms(const struct growth *g)
+/*
+ * Returns a lower bound of the time in commands. A script's time overlaps that of its commands, and
+ * module commands (FT.SEARCH) are skipped because they include time in other threads.
+ */
+static int64_t in_commands_ms(const struct stats_delta *g)
 {
 	int64_t scripts = 0, others = 0;
 
@@ -132,7 +139,7 @@ static int64_t in_commands_ms(const struct growth *g)
 	return (scripts > others ? scripts : others) / 1000;
 }
 
-static void name_command(struct load_span *s, const struct command_stat *c, int64_t measured_ms)
+static void set_span_command(struct load_span *s, const struct command_stat *c, int64_t measured_ms)
 {
 	s->measured_ms = measured_ms;
 	s->command_ms = c->us / 1000 < measured_ms ? c->us / 1000 : measured_ms;
@@ -140,18 +147,19 @@ static void name_command(struct load_span *s, const struct command_stat *c, int6
 	memcpy(s->command, c->name, sizeof(s->command));
 }
 
-static void explain_span(struct load_span *s, const struct growth *g, const struct command_stat *c)
+static void explain_span(struct load_span *s, const struct stats_delta *g,
+			 const struct command_stat *c)
 {
 	int64_t ms = in_commands_ms(g);
 
 	if (g->ms <= 0 || g->ms > 2 * s->ms + SPAN_SLACK_MS)
 		return;
-	name_command(s, c, g->ms);
+	set_span_command(s, c, g->ms);
 	if (s->grown[LOAD_BUSY_MS] == 0)
 		s->grown[LOAD_COMMANDS_MS] = ms >= g->ms ? s->ms : ms * 1000 / g->ms * s->ms / 1000;
 }
 
-/* --- stops --------------------------------------------------------------------------------------- */
+/* --- stalls ----------------------------------------------------------------------------------- */
 
 void load_set_stall_cause(const struct model *m, struct load *l, const struct command_stat *calls)
 {
@@ -160,20 +168,25 @@ void load_set_stall_cause(const struct model *m, struct load *l, const struct co
 
 	if (s) {
 		if (s->measured_ms == 0 || strcmp(s->command, calls->name) != 0)
-			name_command(s, calls, s->ms);
+			set_span_command(s, calls, s->ms);
 		s->command_stopped = true;
 	}
-	if (l->stop.is_told || l->stop.ms == 0 || ms * 100 < l->stop.ms * STOP_PERCENT)
+	if (l->stop.is_told || l->stop.ms == 0 || ms * 100 < l->stop.ms * STALL_CAUSE_PERCENT)
 		return;
 	memcpy(l->stop.command, calls->name, sizeof(l->stop.command));
-	/* It began before our question was sent. */
+	/*
+	 * The stall may have begun before redoubt's request, so the call's duration is more exact.
+	 */
 	if (calls->calls == 1 && ms <= l->stop.ms + model_late_after(m))
 		l->stop.ms = ms;
 }
 
-/* Leaves out what the command took before the last `ms`, at the rate that it had: a calm master's commandstats are up to a
- * minute apart. */
-static struct command_stat within(const struct growth *g, struct command_stat c, int64_t ms)
+/*
+ * Estimates the command's time within the last `ms`, by subtracting its previous rate for the rest
+ * of the interval. Commandstats of an idle master are up to a minute apart.
+ */
+static struct command_stat limit_to_recent(const struct stats_delta *g, struct command_stat c,
+					   int64_t ms)
 {
 	int64_t before_us = g->ms > ms ? c.share * (g->ms - ms) : 0;
 
@@ -181,50 +194,50 @@ static struct command_stat within(const struct growth *g, struct command_stat c,
 	return c;
 }
 
-/* Short calls hold clients up only together, in a transaction. */
-static void look_for_stop(const struct model *m, struct load *l, const struct growth *g,
-			  const struct command_stat *most)
+/* Attributes a stall to the top command if its calls were long, or ran in a long transaction. */
+static void find_stall_cause(const struct model *m, struct load *l, const struct stats_delta *g,
+			     const struct command_stat *top)
 {
 	const struct load_span *s = load_pending_span(l);
 	int64_t late_ms = l->stop.is_open ? l->stop.ms : s ? s->late_ms : 0;
-	int64_t least_us = 1000 * (l->stop.is_open ? late_ms * STOP_PERCENT / 100 : LOAD_STALL_MS);
+	int64_t min_us =
+	    1000 * (l->stop.is_open ? late_ms * STALL_CAUSE_PERCENT / 100 : LOAD_STALL_MS);
 	int64_t ms = s ? s->ms : late_ms;
-	struct command_stat c = within(g, *most, ms);
-	int64_t together_us = within(g, g->transactions, ms).us;
+	struct command_stat c = limit_to_recent(g, *top, ms);
+	int64_t exec_us = limit_to_recent(g, g->transactions, ms).us;
 
-	if (late_ms < FELT_MS)
+	if (late_ms < STALL_LATENCY_MIN_MS)
 		return;
-	if (has_long_calls(most) ? c.us >= least_us
-				 : together_us >= least_us && c.us * 2 >= together_us)
+	if (has_long_calls(top) ? c.us >= min_us : exec_us >= min_us && c.us * 2 >= exec_us)
 		load_set_stall_cause(m, l, &c);
 }
 
-/* --- the reply ----------------------------------------------------------------------------------- */
+/* --- the reply -------------------------------------------------------------------------------- */
 
 static int64_t thousandths(int64_t us, int64_t ms)
 {
 	return ms <= 0 ? 0 : us / ms < 1000 ? us / ms : 1000;
 }
 
-static void keep_commands(struct load *l, const struct commands_facts *f, int64_t ms, bool whole)
+static void store_commands(struct load *l, const struct commands_facts *f, int64_t ms, bool whole)
 {
-	struct command_stat kept[COMMAND_STATS_MAX];
+	struct command_stat stored[COMMAND_STATS_MAX];
 	size_t count = 0;
 
 	for (size_t i = 0; i < f->count; i++)
 		if (whole || f->items[i].us >= LOAD_COMMAND_LEAST_US) {
-			kept[count] = f->items[i];
-			kept[count++].share = thousandths(growth_of(l, &f->items[i]).us, ms);
+			stored[count] = f->items[i];
+			stored[count++].share = thousandths(delta_of(l, &f->items[i]).us, ms);
 		}
 	free(l->commands);
-	l->commands = count > 0
-			  ? memcpy(mem_alloc(count * sizeof(*kept)), kept, count * sizeof(*kept))
-			  : NULL;
+	l->commands =
+	    count > 0 ? memcpy(mem_alloc(count * sizeof(*stored)), stored, count * sizeof(*stored))
+		      : NULL;
 	l->command_count = count;
 	l->commands_whole = whole;
 }
 
-static bool was_kept(const struct load *l, const char *name)
+static bool was_stored(const struct load *l, const char *name)
 {
 	for (size_t i = 0; i < l->command_count; i++)
 		if (strcmp(l->commands[i].name, name) == 0)
@@ -232,84 +245,90 @@ static bool was_kept(const struct load *l, const char *name)
 	return l->commands_whole;
 }
 
-/* The growth of a command that was too small to be kept includes calls from before, which only a large one can hide. */
-static void note_uses(const struct model *m, struct load *l, const struct growth *g)
+/*
+ * A command that was not stored has no baseline, so its delta includes older calls. It is recorded
+ * only if the delta is large enough to make that error small.
+ */
+static void record_history(const struct model *m, struct load *l, const struct stats_delta *g)
 {
-	struct command_stat sure[COMMAND_STATS_MAX];
+	struct command_stat reliable[COMMAND_STATS_MAX];
 	size_t count = 0;
 
 	for (size_t i = 0; i < g->count; i++)
-		if (g->items[i].us >= SURE_US || was_kept(l, g->items[i].name))
-			sure[count++] = g->items[i];
+		if (g->items[i].us >= RELIABLE_DELTA_US || was_stored(l, g->items[i].name))
+			reliable[count++] = g->items[i];
 	if (count > 0 || l->commands_whole)
-		command_history_add(l->detail, sure, count, model_now_ms(m), g->ms);
+		command_history_add(l->detail, reliable, count, model_now_ms(m), g->ms);
 }
 
-static void compare(const struct model *m, struct load *l, const struct growth *g,
-		    const struct command_stat *most)
+static void apply_delta(const struct model *m, struct load *l, const struct stats_delta *g,
+			const struct command_stat *top)
 {
 	struct load_span *s = load_pending_span(l);
 
 	if (s)
-		explain_span(s, g, most);
-	look_for_stop(m, l, g, most);
+		explain_span(s, g, top);
+	find_stall_cause(m, l, g, top);
 	if (model_node_count(m) <= LOAD_MANY_NODES &&
-	    thousandths(most->us, g->ms) >= DETAIL_PERCENT * 10)
+	    thousandths(top->us, g->ms) >= DETAIL_PERCENT * 10)
 		load_obtain_detail(l, model_now_ms(m));
 	if (l->detail && g->ms > 0)
-		note_uses(m, l, g);
+		record_history(m, l, g);
 }
 
 void commandstats_observe(const struct model *m, const struct observation *obs, struct node *n)
 {
 	struct load *l = n->load;
 	int64_t now_ms = model_now_ms(m);
-	struct growth g = {0};
-	struct command_stat most;
+	struct stats_delta g = {0};
+	struct command_stat top;
 
 	if (!l)
 		return;
 	g.ms = l->commands_ms != 0 ? load_clamp(now_ms - l->commands_ms)
 				   : load_clamp(load_clamp(n->info.uptime_s) * 1000);
 	measure(l, obs->u.commands, &g);
-	most = heaviest(&g);
-	/* The first ones count from the server's start: a reason to look again, and no more. */
+	top = heaviest(&g);
+	/* The first reply covers the whole uptime, so its long calls only trigger another poll. */
 	l->had_long_calls =
-	    has_long_calls(&most) && (l->commands_ms != 0 || most.us >= LOAD_STALL_MS * 1000);
-	l->had_scripts = command_is_script(most.name);
+	    has_long_calls(&top) && (l->commands_ms != 0 || top.us >= LOAD_STALL_MS * 1000);
+	l->had_scripts = command_is_script(top.name);
 	if (l->had_long_calls || (obs->arg && strcmp(obs->arg, COMMANDSTATS_KEEP_ALL) == 0))
 		load_obtain_detail(l, now_ms);
 	if (l->commands_ms != 0)
-		compare(m, l, &g, &most);
+		apply_delta(m, l, &g, &top);
 	l->stop.is_open = false;
 	l->commands_ms = now_ms;
-	keep_commands(l, obs->u.commands, g.ms, l->detail != NULL);
+	store_commands(l, obs->u.commands, g.ms, l->detail != NULL);
 }
 
 /* --- the last ten seconds and ten minutes ----------------------------------------------------- */
 
-static const struct keeping recent = {0, 11000, 32, 0}, past = {10000, 600000, 4, 5};
-/* Without a screen a busy master's commandstats come every 6 s, a calm one's once a minute. */
+static const struct retention recent = {0, 11000, 32, 0}, past = {10000, 600000, 4, 5};
+/*
+ * Unless it is on screen, a busy master's commandstats are polled every 6 s, an idle one's every
+ * minute.
+ */
 #define RECENT_STALE_MS 70000
 
-static bool is_head(const struct command_use *u)
+static bool is_header(const struct command_use *u)
 {
 	return u->name[0] == '\0';
 }
 
-static size_t next_head(const struct command_uses *list, size_t at)
+static size_t next_header(const struct command_uses *list, size_t at)
 {
 	do
 		at++;
-	while (at < list->count && !is_head(&list->items[at]));
+	while (at < list->count && !is_header(&list->items[at]));
 	return at;
 }
 
-static size_t last_head(const struct command_uses *list)
+static size_t last_header(const struct command_uses *list)
 {
 	size_t at = list->count - 1;
 
-	while (at > 0 && !is_head(&list->items[at]))
+	while (at > 0 && !is_header(&list->items[at]))
 		at--;
 	return at;
 }
@@ -325,72 +344,73 @@ static struct command_use *append(struct command_uses *list, const char *name)
 	return u;
 }
 
-static struct command_use *row_of(struct command_uses *list, size_t head, const char *name)
+static struct command_use *row_of(struct command_uses *list, size_t header, const char *name)
 {
-	for (size_t i = head + 1; i < list->count; i++)
+	for (size_t i = header + 1; i < list->count; i++)
 		if (strcmp(list->items[i].name, name) == 0)
 			return &list->items[i];
 	return append(list, name);
 }
 
-/* Returns the head of the stretch that the last `ms` belong to. */
-static size_t extend(struct command_uses *list, const struct keeping *k, int64_t now_ms, int64_t ms)
+/*
+ * Adds `ms` to the newest interval, or starts a new interval. Returns the index of its header row.
+ */
+static size_t extend(struct command_uses *list, const struct retention *k, int64_t now_ms,
+		     int64_t ms)
 {
-	size_t head = list->count > 0 ? last_head(list) : 0;
+	size_t header = list->count > 0 ? last_header(list) : 0;
 
-	if (list->count == 0 || list->items[head].ms + ms > k->step_ms + k->step_ms / 10 ||
-	    list->items[head].until_ms != now_ms - ms) {
+	if (list->count == 0 || list->items[header].ms + ms > k->step_ms + k->step_ms / 10 ||
+	    list->items[header].until_ms != now_ms - ms) {
 		append(list, "");
-		head = list->count - 1;
+		header = list->count - 1;
 	}
-	list->items[head].until_ms = now_ms;
-	list->items[head].ms += ms;
-	return head;
+	list->items[header].until_ms = now_ms;
+	list->items[header].ms += ms;
+	return header;
 }
 
-/* The newest stretch stays, however long it is. */
-static void drop_old(struct command_uses *list, const struct keeping *k, int64_t now_ms)
+/* Drops expired intervals, but always keeps the newest. */
+static void drop_old(struct command_uses *list, const struct retention *k, int64_t now_ms)
 {
 	size_t at = 0;
 
-	while (at < last_head(list) &&
-	       (now_ms - list->items[at].until_ms + list->items[at].ms > k->for_ms ||
+	while (at < last_header(list) &&
+	       (now_ms - list->items[at].until_ms + list->items[at].ms > k->max_age_ms ||
 		list->count - at > LOAD_USES_MAX))
-		at = next_head(list, at);
+		at = next_header(list, at);
 	list->count -= at;
 	memmove(list->items, list->items + at, list->count * sizeof(*list->items));
 	if (list->count > LOAD_USES_MAX)
 		list->count = LOAD_USES_MAX;
 }
 
-static void note(struct command_uses *list, const struct keeping *k,
-		 const struct command_stat *grown, size_t count, int64_t now_ms, int64_t ms)
+static void add_to_history(struct command_uses *list, const struct retention *k,
+			   const struct command_stat *delta, size_t count, int64_t now_ms,
+			   int64_t ms)
 {
-	size_t head = extend(list, k, now_ms, ms);
+	size_t header = extend(list, k, now_ms, ms);
 
-	for (size_t i = 0; i < count && i < k->commands && grown[i].us >= k->least_share * ms;
-	     i++) {
-		struct command_use *u = row_of(list, head, grown[i].name);
+	for (size_t i = 0; i < count && i < k->commands && delta[i].us >= k->min_share * ms; i++) {
+		struct command_use *u = row_of(list, header, delta[i].name);
 
-		u->calls = load_clamp(u->calls + grown[i].calls);
-		u->us = load_clamp(u->us + grown[i].us);
+		u->calls = load_clamp(u->calls + delta[i].calls);
+		u->us = load_clamp(u->us + delta[i].us);
 	}
 	drop_old(list, k, now_ms);
 }
 
-/*
- * Stores the growth of commandstats over the last `ms`. `grown` is sorted by time, largest first.
- */
-static void command_history_add(struct load_detail *d, const struct command_stat *grown,
+/* Stores the commandstats deltas of the last `ms`. `delta` is sorted by time, largest first. */
+static void command_history_add(struct load_detail *d, const struct command_stat *delta,
 				size_t count, int64_t now_ms, int64_t ms)
 {
-	note(&d->recent, &recent, grown, count, now_ms, ms);
-	note(&d->past, &past, grown, count, now_ms, ms);
+	add_to_history(&d->recent, &recent, delta, count, now_ms, ms);
+	add_to_history(&d->past, &past, delta, count, now_ms, ms);
 }
 
-/* --- reading ------------------------------------------------------------------------------------- */
+/* --- reading ---------------------------------------------------------------------------------- */
 
-/* Keeps the largest first. Returns the new count. */
+/* Adds u to `sums`, which stays sorted by time, largest first. Returns the new count. */
 static size_t add_use(struct command_stat *sums, size_t count, const struct command_use *u)
 {
 	struct command_stat sum = {0};
@@ -423,7 +443,7 @@ size_t command_history_recent(const struct load *l, int64_t now_ms,
 	if (!list || now_ms - l->commands_ms > RECENT_STALE_MS)
 		return 0;
 	for (size_t i = 0; i < list->count; i++)
-		if (is_head(&list->items[i]))
+		if (is_header(&list->items[i]))
 			*ms += list->items[i].ms;
 		else
 			count = add_use(out, count, &list->items[i]);
@@ -432,12 +452,12 @@ size_t command_history_recent(const struct load *l, int64_t now_ms,
 
 static float share_at(const struct command_uses *list, const char *name, int64_t at_ms)
 {
-	for (size_t head = 0; head < list->count; head = next_head(list, head)) {
-		const struct command_use *h = &list->items[head];
+	for (size_t header = 0; header < list->count; header = next_header(list, header)) {
+		const struct command_use *h = &list->items[header];
 
 		if (at_ms > h->until_ms || at_ms <= h->until_ms - h->ms)
 			continue;
-		for (size_t i = head + 1; i < next_head(list, head); i++)
+		for (size_t i = header + 1; i < next_header(list, header); i++)
 			if (strcmp(list->items[i].name, name) == 0)
 				return list->items[i].us >= h->ms * 1000
 					   ? 100

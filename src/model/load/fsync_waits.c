@@ -2,17 +2,20 @@
 
 #define LATE_MS         5
 #define MEAN_MS         15
-#define LASTS_MS        10000
-#define LATE_ANSWERS    8
+#define MIN_DURATION_MS 10000
+#define LATE_REPLIES    8
 #define PROMPT_IN_A_ROW 4
-#define WITNESSES       2
+#define OTHER_NODES_MIN 2
 
 bool fsync_waits_are_uncounted(const struct node *n)
 {
 	return n->info.role == ROLE_MASTER && n->info.aof_enabled == 1 && n->info.busy_us <= 0;
 }
 
-/* A busy machine delays a master more than its idle neighbours, so each of them must have answered in a quarter of the time. */
+/*
+ * True if all other nodes replied in about a quarter of the time. The margin is wide because an
+ * overloaded host also delays a master more than its idle neighbours.
+ */
 static bool all_others_are_prompt(const struct model *m, const struct node *n, int64_t ms)
 {
 	const struct node *other;
@@ -27,10 +30,10 @@ static bool all_others_are_prompt(const struct model *m, const struct node *n, i
 			return false;
 		others++;
 	}
-	return others >= WITNESSES;
+	return others >= OTHER_NODES_MIN;
 }
 
-static void add_answer(struct fsync_waits *w, int64_t late_ms, bool is_late)
+static void add_reply(struct fsync_waits *w, int64_t late_ms, bool is_late)
 {
 	w->least_ms = w->answers == 0 || late_ms < w->least_ms ? late_ms : w->least_ms;
 	w->answers = load_clamp(w->answers + 1);
@@ -42,12 +45,15 @@ static void add_answer(struct fsync_waits *w, int64_t late_ms, bool is_late)
 	w->most_ms = late_ms > w->most_ms ? late_ms : w->most_ms;
 }
 
-/* Answers that all take the same time may as well have a longer way. None waits for more than two fsyncs. */
+/*
+ * The delays must vary, since a constant delay suggests the network. They must have no outliers,
+ * since a reply waits for at most two fsyncs.
+ */
 static bool points_to_disk(const struct fsync_waits *w, int64_t now_ms)
 {
 	int64_t mean_ms = w->sum_ms / w->answers;
 
-	return now_ms - w->from_ms >= LASTS_MS && w->late_answers >= LATE_ANSWERS &&
+	return now_ms - w->from_ms >= MIN_DURATION_MS && w->late_answers >= LATE_REPLIES &&
 	       w->late_answers * 3 >= w->answers * 2 && mean_ms >= MEAN_MS &&
 	       w->most_ms * 2 <= mean_ms * 5 && (w->most_ms - w->least_ms) * 3 >= mean_ms;
 }
@@ -67,7 +73,7 @@ void fsync_waits_observe(const struct model *m, struct node *n, int64_t ms)
 	}
 	if (w->from_ms == 0)
 		w->from_ms = model_now_ms(m);
-	add_answer(w, load_clamp(ms - load_base_rtt_ms(n->load)), is_late);
+	add_reply(w, load_clamp(ms - load_base_rtt_ms(n->load)), is_late);
 	w->is_told |= points_to_disk(w, model_now_ms(m));
 	if (!applies || w->prompt_in_a_row >= PROMPT_IN_A_ROW || w->late_answers * 3 < w->answers)
 		*w = (struct fsync_waits){0};

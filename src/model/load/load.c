@@ -6,25 +6,25 @@
 #include "base/mem.h"
 #include "model/load/fsync_waits.h"
 
-#define SPAN_MS       1750 /* two polls, also where the first was answered a little late */
-#define QUICKEST_MS   300000
-#define DELAY_MS      50
-#define DISK_DELAY_MS 25
-#define QUEUED_MS     2
-#define DETAIL_MS     600000
+#define SPAN_MS            1750 /* two polls, even if the first reply was slightly late */
+#define BASE_RTT_WINDOW_MS 300000
+#define DELAY_MS           50
+#define DISK_DELAY_MS      25
+#define QUEUED_MS          2
+#define DETAIL_MS          600000
 
-/* When commandstats are asked for. */
-#define LATE_MS       100
-#define QUEUE_MS      20
-#define QUEUE_PERCENT 10
-#define BUSY_PERCENT  15
-#define BUSY_AGAIN_MS 5000
-#define CALM_AGAIN_MS 60000
+/* Thresholds and intervals for requesting commandstats. */
+#define LATE_MS          100
+#define QUEUE_MS         20
+#define QUEUE_PERCENT    10
+#define BUSY_PERCENT     15
+#define BUSY_INTERVAL_MS 5000
+#define IDLE_INTERVAL_MS 60000
 
-#define FORK_MS    200
-#define FORK_BYTES 100000000 /* the fork of a smaller server is only slow on a busy machine */
-#define ABOVE_MS   250
-#define SWAP_BYTES 100000000
+#define FORK_MS            200
+#define FORK_BYTES         100000000 /* a smaller server forks slowly only on a busy host */
+#define ABOVE_MAXMEMORY_MS 250
+#define SWAP_BYTES         100000000
 
 static void free_detail(struct load *l)
 {
@@ -84,9 +84,9 @@ int64_t load_clamp(int64_t figure)
 	return figure < 0 ? 0 : figure < LOAD_FIGURE_MAX ? figure : LOAD_FIGURE_MAX;
 }
 
-/* --- how late it answers ------------------------------------------------------------------------- */
+/* --- reply latency ---------------------------------------------------------------------------- */
 
-static void note_late(struct load *l, int64_t late_ms, int64_t now_ms)
+static void record_latency(struct load *l, int64_t late_ms, int64_t now_ms)
 {
 	late_ms = load_clamp(late_ms);
 	if (late_ms > l->late_ms)
@@ -96,7 +96,9 @@ static void note_late(struct load *l, int64_t late_ms, int64_t now_ms)
 		    (struct load_stop){.from_ms = now_ms - late_ms, .ms = late_ms, .is_open = true};
 }
 
-/* A prompt answer of another server shows that neither redoubt nor its own network took that time. */
+/*
+ * A fast reply from another server rules out redoubt and its own network as the cause of a delay.
+ */
 static bool others_are_prompt(const struct model *m, const struct node *n, int64_t ms)
 {
 	const struct node *other;
@@ -111,28 +113,31 @@ static bool others_are_prompt(const struct model *m, const struct node *n, int64
 	return false;
 }
 
-/* With appendfsync always an answer waits for one fsync or two. Before Redis 7.2 no counter shows that. */
+/*
+ * With appendfsync always, a reply waits for up to two fsyncs. No counter shows that before Redis
+ * 7.2.
+ */
 static bool may_be_disk(const struct model *m, const struct node *n, int64_t ms)
 {
-	bool told;
+	bool is_known;
 
 	return ms >= load_base_rtt_ms(n->load) + DISK_DELAY_MS && fsync_waits_are_uncounted(n) &&
-	       (server_config_of(n, CONFIG_FSYNC_ALWAYS, &told) == 1 || !told) &&
+	       (server_config_of(n, CONFIG_FSYNC_ALWAYS, &is_known) == 1 || !is_known) &&
 	       others_are_prompt(m, n, ms);
 }
 
-static bool is_about(int64_t ms, int64_t least_ms, bool is_disk)
+static bool is_near_minimum(int64_t ms, int64_t min_ms, bool is_disk)
 {
-	return ms <= (is_disk ? 2 : 1) * (least_ms + least_ms / 4);
+	return ms <= (is_disk ? 2 : 1) * (min_ms + min_ms / 4);
 }
 
-static void note_delay(struct load *l, int64_t ms, int64_t now_ms, bool is_disk)
+static void record_delay(struct load *l, int64_t ms, int64_t now_ms, bool is_disk)
 {
 	if ((!is_disk && ms < load_base_rtt_ms(l) + DELAY_MS) || ms < 2 * load_base_rtt_ms(l)) {
 		l->delayed_ms = l->delay_ms = 0;
 		return;
 	}
-	if (l->delayed_ms == 0 || !is_about(l->delay_ms, ms, is_disk)) {
+	if (l->delayed_ms == 0 || !is_near_minimum(l->delay_ms, ms, is_disk)) {
 		l->delayed_ms = now_ms;
 		l->delay_ms = ms;
 		l->delayed_answers = l->even_answers = 0;
@@ -140,24 +145,26 @@ static void note_delay(struct load *l, int64_t ms, int64_t now_ms, bool is_disk)
 	if (ms < l->delay_ms)
 		l->delay_ms = ms;
 	l->delayed_answers = load_clamp(l->delayed_answers + 1);
-	l->even_answers = load_clamp(l->even_answers + is_about(ms, l->delay_ms, is_disk));
+	l->even_answers = load_clamp(l->even_answers + is_near_minimum(ms, l->delay_ms, is_disk));
 }
 
-/* A far server is not slow: only what an answer takes beyond the quickest one counts. */
-static void note_round_trip(struct load *l, int64_t ms, int64_t now_ms, bool is_disk)
+/*
+ * Only latency above the base round-trip time counts, so that a distant server is not called slow.
+ */
+static void record_round_trip(struct load *l, int64_t ms, int64_t now_ms, bool is_disk)
 {
-	if (now_ms - l->quickest_from_ms >= QUICKEST_MS) {
+	if (now_ms - l->quickest_from_ms >= BASE_RTT_WINDOW_MS) {
 		l->was_quickest_ms = l->quickest_ms;
 		l->quickest_ms = ms;
 		l->quickest_from_ms = now_ms;
 	}
 	if (ms < l->quickest_ms)
 		l->quickest_ms = ms;
-	note_delay(l, ms, now_ms, is_disk);
+	record_delay(l, ms, now_ms, is_disk);
 	ms -= load_base_rtt_ms(l);
 	l->late_sum_ms = load_clamp(l->late_sum_ms + ms);
 	l->answers = load_clamp(l->answers + 1);
-	note_late(l, ms, now_ms);
+	record_latency(l, ms, now_ms);
 }
 
 static bool has_waited_in_queue(const struct model *m, const struct node *n, int64_t ms)
@@ -166,7 +173,7 @@ static bool has_waited_in_queue(const struct model *m, const struct node *n, int
 	       ms >= 2 * load_base_rtt_ms(n->load) + QUEUED_MS && others_are_prompt(m, n, ms);
 }
 
-static void note_timeout(struct load *l, const struct observation *obs, int64_t now_ms)
+static void record_timeout(struct load *l, const struct observation *obs, int64_t now_ms)
 {
 	if (l->owed_ms == 0)
 		l->owed_ms = obs->sent_ms;
@@ -181,17 +188,17 @@ void load_observe_reply(const struct model *m, const struct observation *obs, st
 {
 	struct load *l = n->load;
 	int64_t now_ms = model_now_ms(m);
-	bool was_given_up;
+	bool had_timed_out;
 
 	if (!l || obs->answer == ANSWER_LOST || obs->sent_ms == 0)
 		return;
 	if (obs->answer == ANSWER_TIMEOUT) {
-		note_timeout(l, obs, now_ms);
+		record_timeout(l, obs, now_ms);
 		return;
 	}
-	/* The link hands on an answer after its time-out where the one before was as late. */
-	was_given_up = obs->sent_ms < l->timeout_ms;
-	if (obs->question == ASK_INFO && !was_given_up)
+	/* After consecutive timeouts, the link still delivers the reply to a timed-out request. */
+	had_timed_out = obs->sent_ms < l->timeout_ms;
+	if (obs->question == ASK_INFO && !had_timed_out)
 		l->timeouts = 0;
 	if (obs->question == ASK_COMMANDS) {
 		l->asked_ms = now_ms;
@@ -199,11 +206,11 @@ void load_observe_reply(const struct model *m, const struct observation *obs, st
 		l->stop.is_open &= obs->answer == ANSWER_OK;
 	}
 	if (l->owed_ms != 0)
-		note_late(l, now_ms - (was_given_up ? obs->sent_ms : l->owed_ms), now_ms);
+		record_latency(l, now_ms - (had_timed_out ? obs->sent_ms : l->owed_ms), now_ms);
 	l->owed_ms = 0;
 }
 
-/* --- counters ------------------------------------------------------------------------------------ */
+/* --- counters --------------------------------------------------------------------------------- */
 
 static int64_t cpu_ms(const struct info_facts *f)
 {
@@ -259,7 +266,7 @@ static bool serves_full_sync(const struct info_facts *f)
 	return false;
 }
 
-/* mem_fragmentation_bytes is the resident memory less the used one. */
+/* mem_fragmentation_bytes is resident minus used memory, so a negative value suggests swapping. */
 static int64_t swapped_bytes(const struct info_facts *f)
 {
 	int64_t bytes = f->fragmentation_bytes != FACT_UNKNOWN ? -f->fragmentation_bytes : 0;
@@ -267,7 +274,9 @@ static int64_t swapped_bytes(const struct info_facts *f)
 	return bytes >= SWAP_BYTES && bytes >= f->used_memory_bytes / 10 ? load_clamp(bytes) : 0;
 }
 
-/* Older recordings do not have the count of bytes. */
+/*
+ * Returns the bytes sent, minus replication traffic; 0 for older recordings without that counter.
+ */
 static int64_t sent_to_clients(const struct load *l, const struct load_span *s, size_t replicas)
 {
 	if (l->counts[LOAD_SENT_BYTES] == 0)
@@ -277,7 +286,7 @@ static int64_t sent_to_clients(const struct load *l, const struct load_span *s, 
 			      (int64_t)(replicas < 1000 ? replicas : 1000));
 }
 
-/* A counter that fell (CONFIG RESETSTAT) has not grown. */
+/* Closes the measurement interval. A counter that fell (CONFIG RESETSTAT) gets a delta of 0. */
 static const struct load_span *end_span(const struct model *m, struct load *l,
 					const struct info_facts *f)
 {
@@ -290,7 +299,7 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
 			      .queued = l->queued,
 			      .swapped_bytes = swapped_bytes(f),
 			      .syncs = serves_full_sync(f),
-			      .above_maxmemory = f->above_maxmemory_ms >= ABOVE_MS,
+			      .above_maxmemory = f->above_maxmemory_ms >= ABOVE_MAXMEMORY_MS,
 			      .overdue = l->overdue,
 			      .crowded = model_node_count(m) > LOAD_MANY_NODES,
 			      .appends = f->aof_enabled == 1,
@@ -311,26 +320,32 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
 	return &l->spans[l->span_count - 1];
 }
 
-/* Before Redis 7.2 only commandstats show that a server with little CPU time is in commands all the while. */
+/*
+ * Before Redis 7.2, only commandstats reveal a server that is busy in commands but gets little CPU.
+ */
 static bool may_hide_work(const struct load_span *s)
 {
 	return s->grown[LOAD_BUSY_MS] == 0 && s->mean_late_ms >= QUEUE_MS &&
 	       s->grown[LOAD_CPU_MS] * 100 >= s->ms * QUEUE_PERCENT;
 }
 
-/* Before Redis 7.2 a command that waits takes no time by INFO, and stops in a rhythm can fall between all looks. So a few
- * such masters are asked as often as busy ones. */
-static int64_t calm_again_ms(const struct model *m, const struct load *l)
+/*
+ * Returns the commandstats interval for an idle master. Before Redis 7.2, INFO omits the time that
+ * commands spend off the CPU, and periodic stalls can fall between polls. So such masters are
+ * polled more often if there are few nodes.
+ */
+static int64_t idle_interval_ms(const struct model *m, const struct load *l)
 {
-	int64_t ms = (int64_t)model_node_count(m) * CALM_AGAIN_MS / LOAD_MANY_NODES;
+	int64_t ms = (int64_t)model_node_count(m) * IDLE_INTERVAL_MS / LOAD_MANY_NODES;
 
-	if (l->counts[LOAD_BUSY_MS] > 0 || ms > CALM_AGAIN_MS)
-		return CALM_AGAIN_MS;
-	return ms > BUSY_AGAIN_MS ? ms : BUSY_AGAIN_MS;
+	if (l->counts[LOAD_BUSY_MS] > 0 || ms > IDLE_INTERVAL_MS)
+		return IDLE_INTERVAL_MS;
+	return ms > BUSY_INTERVAL_MS ? ms : BUSY_INTERVAL_MS;
 }
 
-/* A calm master is asked once a minute, so that there is something to compare with after a stop. */
-static bool wants_commands(const struct model *m, const struct load *l, const struct load_span *s)
+/* Even an idle master is polled regularly, to have a baseline for explaining a stall. */
+static bool needs_commandstats(const struct model *m, const struct load *l,
+			       const struct load_span *s)
 {
 	int64_t ago_ms = model_now_ms(m) - l->asked_ms;
 	bool is_busy = load_busy_ms(s) * 100 >= s->ms * BUSY_PERCENT;
@@ -338,11 +353,11 @@ static bool wants_commands(const struct model *m, const struct load *l, const st
 	if (l->span_count > 1 || l->had_long_calls ||
 	    ((s->late_ms >= LATE_MS || may_hide_work(s)) && !s->crowded))
 		return true;
-	return ago_ms >= (is_busy ? BUSY_AGAIN_MS : calm_again_ms(m, l));
+	return ago_ms >= (is_busy ? BUSY_INTERVAL_MS : idle_interval_ms(m, l));
 }
 
-/* Gives each master its own turn in the minute, where there are many. */
-static void begin(const struct model *m, const struct observation *obs, struct node *n)
+/* Allocates n->load. The commandstats polls of different masters are staggered over a minute. */
+static void start_measuring(const struct model *m, const struct observation *obs, struct node *n)
 {
 	int64_t now_ms = model_now_ms(m);
 	struct load *l = n->load = mem_alloc(sizeof(*n->load));
@@ -350,7 +365,7 @@ static void begin(const struct model *m, const struct observation *obs, struct n
 	memcpy(l->run_id, n->run_id, sizeof(l->run_id));
 	l->first_ms = l->quickest_from_ms = now_ms;
 	l->quickest_ms = l->was_quickest_ms = load_clamp(obs->rtt_us / 1000);
-	l->asked_ms = now_ms - (int64_t)n->id * 1000 % CALM_AGAIN_MS;
+	l->asked_ms = now_ms - (int64_t)n->id * 1000 % IDLE_INTERVAL_MS;
 	l->commands_due = model_node_count(m) <= LOAD_MANY_NODES;
 	begin_span(l, &n->info, now_ms);
 }
@@ -361,12 +376,12 @@ void load_observe_info(const struct model *m, const struct observation *obs, str
 	struct load *l = n->load;
 
 	if (!l) {
-		begin(m, obs, n);
+		start_measuring(m, obs, n);
 		return;
 	}
 	if (obs->rtt_us >= 0) {
-		note_round_trip(l, obs->rtt_us / 1000, now_ms,
-				may_be_disk(m, n, obs->rtt_us / 1000));
+		record_round_trip(l, obs->rtt_us / 1000, now_ms,
+				  may_be_disk(m, n, obs->rtt_us / 1000));
 		fsync_waits_observe(m, n, obs->rtt_us / 1000);
 	}
 	if (has_waited_in_queue(m, n, obs->rtt_us / 1000))
@@ -375,6 +390,6 @@ void load_observe_info(const struct model *m, const struct observation *obs, str
 		free_detail(l);
 	if (now_ms - l->counted_ms >= (load_lacks_counters(l) ? LOAD_HELD_MS : SPAN_MS) ||
 	    (l->late_ms >= LOAD_HELD_MS && now_ms > l->counted_ms))
-		l->commands_due |= wants_commands(m, l, end_span(m, l, &n->info));
+		l->commands_due |= needs_commandstats(m, l, end_span(m, l, &n->info));
 	l->commands_due |= l->stop.is_open;
 }

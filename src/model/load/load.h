@@ -48,7 +48,7 @@ struct load_span {
 	int64_t late_ms; /* highest reply latency, minus the link's base round-trip time */
 	int64_t mean_late_ms;
 	/*
-	 * answers counts the INFO replies in the interval. queued counts those that waited behind
+	 * replies counts the INFO replies in the interval. queued counts those that waited behind
 	 * other clients' commands (only before Redis 7.2).
 	 */
 	int64_t answers, queued;
@@ -169,7 +169,7 @@ struct load {
 	 */
 	int64_t delayed_ms, delay_ms;
 	/*
-	 * delayed_answers counts the consecutive late replies. even_answers counts those whose
+	 * delayed_replies counts the consecutive late replies. even_replies counts those whose
 	 * round-trip time is close to the lowest one (delay_ms).
 	 */
 	int64_t delayed_answers, even_answers;

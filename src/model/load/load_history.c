@@ -6,9 +6,9 @@
 #include "base/mem.h"
 #include "model/store.h"
 
-#define POINTS_FEW   6 /* of a calm master among very many nodes */
-#define CALM_PERCENT 15
-#define BURST_MS     10000 /* stops closer than this are one entry */
+#define POINTS_FEW   6 /* samples kept for an idle master when there are many nodes */
+#define IDLE_PERCENT 15
+#define BURST_MS     10000 /* stalls closer than this are merged into one entry */
 #define AT_FORK_MS   2000
 
 void load_history_free(struct load_past *p)
@@ -20,21 +20,21 @@ void load_history_free(struct load_past *p)
 	free(p);
 }
 
-/* --- the main thread ----------------------------------------------------------------------------- */
+/* --- the main thread -------------------------------------------------------------------------- */
 
 int load_point_busy(const struct load_point *p)
 {
 	return p->busy != LOAD_PERCENT_UNKNOWN ? p->busy : p->on_cpu;
 }
 
-static int32_t narrow(int64_t ms)
+static int32_t clamp_ms(int64_t ms)
 {
 	return ms < 0 ? 0 : ms < STALLS_RETENTION_MS ? (int32_t)ms : STALLS_RETENTION_MS;
 }
 
-static int8_t percent_of(int64_t part_ms, int64_t ms, bool is_told)
+static int8_t percent_of(int64_t part_ms, int64_t ms, bool is_known)
 {
-	if (!is_told || ms <= 0)
+	if (!is_known || ms <= 0)
 		return LOAD_PERCENT_UNKNOWN;
 	return (int8_t)(part_ms <= 0 ? 0 : part_ms >= ms ? 100 : (part_ms * 100 + ms / 2) / ms);
 }
@@ -48,12 +48,12 @@ static void begin_point(struct load_past *p, const struct load *l)
 	p->late_ms = 0;
 }
 
-static void keep_points(struct load_past *p, size_t most)
+static void trim_points(struct load_past *p, size_t max)
 {
-	if (p->point_count <= most)
+	if (p->point_count <= max)
 		return;
-	memmove(p->points, p->points + p->point_count - most, most * sizeof(*p->points));
-	p->point_count = most;
+	memmove(p->points, p->points + p->point_count - max, max * sizeof(*p->points));
+	p->point_count = max;
 }
 
 static void end_point(const struct model *m, const struct node *n)
@@ -61,17 +61,17 @@ static void end_point(const struct model *m, const struct node *n)
 	struct load_past *p = n->load_past;
 	const int64_t *counts = n->load->counts;
 	int64_t ms = n->load->counted_ms - p->counted_ms;
-	bool has_clock = n->info.busy_us != FACT_UNKNOWN;
+	bool has_loop_time = n->info.busy_us != FACT_UNKNOWN;
 	const struct load_point point = {
-	    .ms = narrow(ms),
-	    .late_ms = narrow(p->late_ms),
-	    .busy = percent_of(counts[LOAD_BUSY_MS] - p->busy_ms, ms, has_clock),
-	    .in_commands = percent_of(counts[LOAD_COMMANDS_MS] - p->commands_ms, ms, has_clock),
+	    .ms = clamp_ms(ms),
+	    .late_ms = clamp_ms(p->late_ms),
+	    .busy = percent_of(counts[LOAD_BUSY_MS] - p->busy_ms, ms, has_loop_time),
+	    .in_commands = percent_of(counts[LOAD_COMMANDS_MS] - p->commands_ms, ms, has_loop_time),
 	    .on_cpu = percent_of(counts[LOAD_CPU_MS] - p->cpu_ms, ms, n->info.cpu_user_s > 0)};
 	bool is_few = model_node_count(m) > LOAD_MANY_NODES && n->load->slow_ms == 0 &&
-		      load_point_busy(&point) < CALM_PERCENT;
+		      load_point_busy(&point) < IDLE_PERCENT;
 
-	keep_points(p, (is_few ? POINTS_FEW : LOAD_POINTS_MAX) - 1);
+	trim_points(p, (is_few ? POINTS_FEW : LOAD_POINTS_MAX) - 1);
 	p->points = mem_realloc(p->points, (p->point_count + 1) * sizeof(*p->points));
 	p->points[p->point_count++] = point;
 	begin_point(p, n->load);
@@ -95,16 +95,16 @@ bool load_history_current(const struct node *n, struct load_point *out)
 		if (point->late_ms > out->late_ms)
 			out->late_ms = point->late_ms;
 	}
-	out->ms = narrow(ms);
+	out->ms = clamp_ms(ms);
 	out->busy = percent_of(busy / 100, ms, out->busy >= 0);
 	out->in_commands = percent_of(in_commands / 100, ms, out->in_commands >= 0);
 	out->on_cpu = percent_of(on_cpu / 100, ms, out->on_cpu >= 0);
 	return true;
 }
 
-/* --- stops --------------------------------------------------------------------------------------- */
+/* --- stalls ----------------------------------------------------------------------------------- */
 
-static void drop_stop(struct load_past *p, size_t at)
+static void drop_stall(struct load_past *p, size_t at)
 {
 	p->stop_count--;
 	memmove(p->stops + at, p->stops + at + 1, (p->stop_count - at) * sizeof(*p->stops));
@@ -114,7 +114,9 @@ static void drop_stop(struct load_past *p, size_t at)
 	p->stops = NULL;
 }
 
-/* The newer half shows the rhythm; of the older half the longest are worth keeping. */
+/*
+ * Drops the shortest stall of the older half. The newer half is needed to detect periodic stalls.
+ */
 static void make_room(struct load_past *p)
 {
 	size_t shortest = 0;
@@ -124,32 +126,33 @@ static void make_room(struct load_past *p)
 	for (size_t i = 1; i < STALLS_MAX / 2; i++)
 		if (p->stops[i].ms < p->stops[shortest].ms)
 			shortest = i;
-	drop_stop(p, shortest);
+	drop_stall(p, shortest);
 }
 
-static void join(struct past_stop *burst, const struct past_stop *stop)
+static void merge_stall(struct past_stop *burst, const struct past_stop *stall)
 {
-	if (stop->from_ms < burst->from_ms)
-		burst->from_ms = stop->from_ms;
-	if (stop->until_ms > burst->until_ms)
-		burst->until_ms = stop->until_ms;
-	if (stop->command[0] && (stop->ms >= burst->ms || !burst->command[0]))
-		memcpy(burst->command, stop->command, sizeof(burst->command));
-	if (stop->ms > burst->ms)
-		burst->ms = stop->ms;
-	if (stop->fork != FORK_NONE)
-		burst->fork = stop->fork;
+	if (stall->from_ms < burst->from_ms)
+		burst->from_ms = stall->from_ms;
+	if (stall->until_ms > burst->until_ms)
+		burst->until_ms = stall->until_ms;
+	if (stall->command[0] && (stall->ms >= burst->ms || !burst->command[0]))
+		memcpy(burst->command, stall->command, sizeof(burst->command));
+	if (stall->ms > burst->ms)
+		burst->ms = stall->ms;
+	if (stall->fork != FORK_NONE)
+		burst->fork = stall->fork;
 }
 
-void load_history_add_stall(struct load_past *p, const struct past_stop *stop)
+void load_history_add_stall(struct load_past *p, const struct past_stop *stall)
 {
-	if (p->stop_count > 0 && stop->from_ms - p->stops[p->stop_count - 1].until_ms <= BURST_MS) {
-		join(&p->stops[p->stop_count - 1], stop);
+	if (p->stop_count > 0 &&
+	    stall->from_ms - p->stops[p->stop_count - 1].until_ms <= BURST_MS) {
+		merge_stall(&p->stops[p->stop_count - 1], stall);
 		return;
 	}
 	make_room(p);
 	p->stops = mem_realloc(p->stops, (p->stop_count + 1) * sizeof(*p->stops));
-	p->stops[p->stop_count++] = *stop;
+	p->stops[p->stop_count++] = *stall;
 }
 
 static enum stall_fork fork_of(const struct info_facts *f)
@@ -162,12 +165,15 @@ static enum stall_fork fork_of(const struct info_facts *f)
 	return f->rdb_bgsave_in_progress == 1 ? FORK_SAVE : FORK_OTHER;
 }
 
-/* A short fork is no stop, but may be the occasion of one: what it writes holds up the disk. */
-static void note_fork(const struct model *m, const struct node *n)
+/*
+ * Records a long fork as a stall. A short fork is attached to a stall that just ended, because the
+ * child's disk writes may have caused it.
+ */
+static void record_fork(const struct model *m, const struct node *n)
 {
 	struct load_past *p = n->load_past;
 	struct past_stop *last = p->stop_count > 0 ? &p->stops[p->stop_count - 1] : NULL;
-	int64_t ms = narrow(n->info.fork_us / 1000), before = p->forks;
+	int64_t ms = clamp_ms(n->info.fork_us / 1000), before = p->forks;
 
 	p->forks = n->info.forks > 0 ? n->info.forks : 0;
 	if (p->forks <= before)
@@ -181,55 +187,59 @@ static void note_fork(const struct model *m, const struct node *n)
 		last->fork = fork_of(&n->info);
 }
 
-/* True if another server answered promptly meanwhile: then neither redoubt nor its own network stood still. */
-static bool has_witness(const struct model *m, const struct node *n, const struct load_stop *stop)
+/*
+ * True if another server replied quickly during the stall, which rules out redoubt and its network.
+ */
+static bool other_node_was_responsive(const struct model *m, const struct node *n,
+				      const struct load_stop *stall)
 {
 	const struct node *other;
 	size_t cursor = 0;
 
 	while ((other = model_next_member(m, n->deployment_id, &cursor)))
-		if (other != n && other->info_at_ms > stop->from_ms + stop->ms / 3 &&
-		    other->link.since_ms < stop->from_ms &&
+		if (other != n && other->info_at_ms > stall->from_ms + stall->ms / 3 &&
+		    other->link.since_ms < stall->from_ms &&
 		    other->link.rtt_us / 1000 < STALL_MIN_MS)
 			return true;
 	return false;
 }
 
-/* A stop is taken when it ends, and again when commandstats have named its command. */
-static void note_long_stop(const struct model *m, const struct node *n)
+/* A stall is recorded when it ends, and updated when commandstats identify its command. */
+static void record_long_stall(const struct model *m, const struct node *n)
 {
 	struct load_past *p = n->load_past;
-	const struct load_stop *stop = &n->load->stop;
-	bool is_named = stop->command[0] != '\0', is_new = stop->from_ms != p->taken_ms;
-	struct past_stop taken = {
-	    .from_ms = stop->from_ms, .until_ms = stop->from_ms + stop->ms, .ms = stop->ms};
+	const struct load_stop *stall = &n->load->stop;
+	bool is_named = stall->command[0] != '\0', is_new = stall->from_ms != p->taken_ms;
+	struct past_stop entry = {
+	    .from_ms = stall->from_ms, .until_ms = stall->from_ms + stall->ms, .ms = stall->ms};
 
-	if (stop->ms == 0 || (!is_new && is_named == p->taken_named))
+	if (stall->ms == 0 || (!is_new && is_named == p->taken_named))
 		return;
-	p->taken_ms = stop->from_ms;
+	p->taken_ms = stall->from_ms;
 	p->taken_named = is_named;
-	if (is_new && stop->ms > p->late_ms)
-		p->late_ms = stop->ms;
-	memcpy(taken.command, stop->command, sizeof(taken.command));
-	if (is_named || (model_node_count(m) <= LOAD_MANY_NODES && has_witness(m, n, stop)))
-		load_history_add_stall(p, &taken);
+	if (is_new && stall->ms > p->late_ms)
+		p->late_ms = stall->ms;
+	memcpy(entry.command, stall->command, sizeof(entry.command));
+	if (is_named ||
+	    (model_node_count(m) <= LOAD_MANY_NODES && other_node_was_responsive(m, n, stall)))
+		load_history_add_stall(p, &entry);
 }
 
-static void note_answer(const struct node *n, int64_t rtt_ms)
+static void record_latency(const struct node *n, int64_t rtt_ms)
 {
 	struct load_past *p = n->load_past;
 	const struct load *l = n->load;
-	int64_t late_ms = narrow(
+	int64_t late_ms = clamp_ms(
 	    rtt_ms - (l->quickest_ms < l->was_quickest_ms ? l->quickest_ms : l->was_quickest_ms));
 
 	if (late_ms > p->late_ms)
 		p->late_ms = late_ms;
 }
 
-/* --- an observation ------------------------------------------------------------------------------ */
+/* --- observations ----------------------------------------------------------------------------- */
 
-/* Stops outlast the role: the longest may have been the reason for a failover. */
-static void retire(struct node *n)
+/* Drops the samples after a demotion or restart. Keeps the stalls, which may explain a failover. */
+static void end_sampling(struct node *n)
 {
 	struct load_past *p = n->load_past;
 
@@ -243,7 +253,7 @@ static void retire(struct node *n)
 	n->load_past = NULL;
 }
 
-static void begin(const struct model *m, struct node *n)
+static void start_sampling(const struct model *m, struct node *n)
 {
 	if (!n->load_past) {
 		n->load_past = mem_alloc(sizeof(*n->load_past));
@@ -253,10 +263,10 @@ static void begin(const struct model *m, struct node *n)
 	begin_point(n->load_past, n->load);
 }
 
-static bool take_info(const struct model *m, const struct observation *obs, struct node *n)
+static bool handle_info(const struct model *m, const struct observation *obs, struct node *n)
 {
-	note_answer(n, obs->rtt_us / 1000);
-	note_fork(m, n);
+	record_latency(n, obs->rtt_us / 1000);
+	record_fork(m, n);
 	if (n->load->counted_ms == n->load_past->counted_ms)
 		return false;
 	end_point(m, n);
@@ -273,15 +283,15 @@ struct node *load_history_observe(struct model *m, const struct observation *obs
 	if (!n || obs->answer != ANSWER_OK)
 		return NULL;
 	while (p && p->stop_count > 0 && m->now_ms - p->stops[0].until_ms > STALLS_RETENTION_MS)
-		drop_stop(p, 0);
+		drop_stall(p, 0);
 	if (p && (!n->load || n->load->first_ms > p->counted_ms))
-		retire(n);
+		end_sampling(n);
 	if (!n->load)
 		return NULL;
 	if (!n->load_past || n->load_past->counted_ms == 0) {
-		begin(m, n);
+		start_sampling(m, n);
 		return NULL;
 	}
-	note_long_stop(m, n);
-	return is_info && n->info_at_ms == m->now_ms && take_info(m, obs, n) ? n : NULL;
+	record_long_stall(m, n);
+	return is_info && n->info_at_ms == m->now_ms && handle_info(m, obs, n) ? n : NULL;
 }

@@ -95,7 +95,7 @@ struct node *load_history_observe(struct model *m, const struct observation *obs
  * Adds a stall to the history. A stall that starts at most 10 s after the previous entry ended is
  * merged into that entry.
  */
-void load_history_add_stall(struct load_past *p, const struct past_stop *stop);
+void load_history_add_stall(struct load_past *p, const struct past_stop *stall);
 /*
  * Computes the node's average load over the last LOAD_NOW_MS. out->late_ms is the maximum instead
  * of the average. Returns false if there is no sample yet.

@@ -7,13 +7,13 @@
 #include "base/text.h"
 #include "model/load/commandstats.h"
 
-#define BARRED_MS    600000 /* each refusal is an entry in the ACL LOG there */
-#define LONG_CALL_US 10000  /* the default of slowlog-log-slower-than */
-#define WINDOW_MS    10000
-#define FRESH_MS     7000
-#define ROUNDING_MS  1000 /* the log has whole seconds */
-#define RUN_LEAST_MS 2500
-#define RUN_CALLS    3
+#define DENIED_RETRY_MS 600000 /* each denied request adds to the server's ACL LOG */
+#define LONG_CALL_US    10000  /* the default of slowlog-log-slower-than */
+#define WINDOW_MS       10000
+#define FRESH_MS        7000
+#define ROUNDING_MS     1000 /* the log has whole seconds */
+#define SERIES_MIN_MS   2500
+#define SERIES_CALLS    3
 
 const struct load_log *slow_calls_of(const struct load *l, enum question q)
 {
@@ -26,13 +26,13 @@ const struct load_log *slow_calls_of(const struct load *l, enum question q)
 
 bool slow_calls_are_older(const struct load_log *log, int64_t now_ms, int64_t ms)
 {
-	bool is_barred = log->refused != ERROR_NONE && log->refused != ERROR_BUSY &&
+	bool is_denied = log->refused != ERROR_NONE && log->refused != ERROR_BUSY &&
 			 log->refused != ERROR_LOADING;
 
-	return log->at_ms == 0 || now_ms - log->at_ms >= (is_barred ? BARRED_MS : ms);
+	return log->at_ms == 0 || now_ms - log->at_ms >= (is_denied ? DENIED_RETRY_MS : ms);
 }
 
-/* --- whose --------------------------------------------------------------------------------------- */
+/* --- the responsible client and key ----------------------------------------------------------- */
 
 char *slow_call_client(const struct slow_call *c, char out[static SLOW_ADDR_BYTES])
 {
@@ -57,18 +57,21 @@ static bool same_key(const struct slow_call *a, const struct slow_call *b)
 	return a->key_number != 0 && a->key_number == b->key_number;
 }
 
-static size_t count_like(const struct slow_call *const *calls, size_t count,
-			 const struct slow_call *c,
-			 bool (*same)(const struct slow_call *, const struct slow_call *))
+static size_t count_matching(const struct slow_call *const *calls, size_t count,
+			     const struct slow_call *c,
+			     bool (*same)(const struct slow_call *, const struct slow_call *))
 {
-	size_t like = 0;
+	size_t matching = 0;
 
 	for (size_t i = 0; i < count; i++)
-		like += same(calls[i], c);
-	return like;
+		matching += same(calls[i], c);
+	return matching;
 }
 
-/* With a low threshold the log has a command's ordinary calls, too: those far below the longest do not count. */
+/*
+ * Selects the command's calls since from_ms. Skips those far shorter than the longest, because a
+ * slow log with a low threshold also has ordinary calls.
+ */
 static size_t pick_calls(const struct load_log *log, const char *command, int64_t from_ms,
 			 const struct slow_call *out[static SLOW_CALLS_MAX], int64_t *longest)
 {
@@ -97,15 +100,15 @@ void slow_calls_find_source(const struct load_log *log, const char *command, int
 	*out = (struct slow_call_source){0};
 	out->calls = pick_calls(log, command, from_ms, calls, &out->longest);
 	for (size_t i = out->calls; i-- > 0;) {
-		out->clients += count_like(calls, i, calls[i], same_client) == 0;
-		if (count_like(calls, out->calls, calls[i], same_client) * 4 >= out->calls * 3)
+		out->clients += count_matching(calls, i, calls[i], same_client) == 0;
+		if (count_matching(calls, out->calls, calls[i], same_client) * 4 >= out->calls * 3)
 			out->client = calls[i];
-		if (count_like(calls, out->calls, calls[i], same_key) * 4 >= out->calls * 3)
+		if (count_matching(calls, out->calls, calls[i], same_key) * 4 >= out->calls * 3)
 			out->key = calls[i];
 	}
 }
 
-/* --- how much ------------------------------------------------------------------------------------ */
+/* --- series of slow calls --------------------------------------------------------------------- */
 
 static int64_t began_ms(const struct slow_call *c)
 {
@@ -117,10 +120,10 @@ static bool is_long_call(const struct slow_call *c, const char *command)
 	return c->amount >= LONG_CALL_US && strcmp(c->command, command) == 0;
 }
 
-/* Returns the long calls since then of the command that took most with them. */
+/* Sums the long calls since from_ms by command, and returns the command with the most time. */
 static struct command_stat heaviest(const struct load_log *log, int64_t from_ms)
 {
-	struct command_stat most = {0};
+	struct command_stat top = {0};
 
 	for (size_t i = 0; i < log->count; i++) {
 		struct command_stat sum = {0};
@@ -131,14 +134,17 @@ static struct command_stat heaviest(const struct load_log *log, int64_t from_ms)
 				sum.calls++;
 				sum.us = load_clamp(sum.us + log->calls[k].amount);
 			}
-		if (sum.us > most.us && strcmp(sum.name, "?") != 0)
-			most = sum;
+		if (sum.us > top.us && strcmp(sum.name, "?") != 0)
+			top = sum;
 	}
-	return most;
+	return top;
 }
 
-/* On a host without free CPU any call can be long. So the command's calls must be long as a rule, or with one key. */
-static bool is_long_by_itself(const struct load *l, const char *command, int64_t from_ms)
+/*
+ * On an overloaded host any call can be slow. So a command is blamed only if it is slow on average,
+ * or if its slow calls mostly use one key.
+ */
+static bool is_inherently_slow(const struct load *l, const char *command, int64_t from_ms)
 {
 	struct slow_call_source b;
 
@@ -150,28 +156,30 @@ static bool is_long_by_itself(const struct load *l, const char *command, int64_t
 	return b.key != NULL;
 }
 
-/* Goes back from call to call while they are less than a window apart. Returns when the newest one ended. */
-static int64_t trace_run(const struct load_log *log, struct slow_call_series *run)
+/*
+ * Walks back through the calls until a gap exceeds WINDOW_MS. Returns the end of the newest call.
+ */
+static int64_t find_series_start(const struct load_log *log, struct slow_call_series *series)
 {
 	int64_t newest_ms = 0;
 	bool found = false;
 
-	run->began_ms = run->span.from_ms = log->at_ms;
-	run->begin_is_logged = log->count < SLOW_CALLS_MAX;
+	series->began_ms = series->span.from_ms = log->at_ms;
+	series->begin_is_logged = log->count < SLOW_CALLS_MAX;
 	for (size_t i = 0; i < log->count; i++) {
 		const struct slow_call *c = &log->calls[i];
 
-		if (run->began_ms - c->at_ms > WINDOW_MS) {
-			run->begin_is_logged = true;
+		if (series->began_ms - c->at_ms > WINDOW_MS) {
+			series->begin_is_logged = true;
 			break;
 		}
-		if (!is_long_call(c, run->span.command))
+		if (!is_long_call(c, series->span.command))
 			continue;
 		newest_ms = found ? newest_ms : c->at_ms;
 		found = true;
-		run->began_ms = began_ms(c) < run->began_ms ? began_ms(c) : run->began_ms;
+		series->began_ms = began_ms(c) < series->began_ms ? began_ms(c) : series->began_ms;
 		if (c->at_ms >= log->at_ms - WINDOW_MS)
-			run->span.from_ms = run->began_ms;
+			series->span.from_ms = series->began_ms;
 	}
 	return newest_ms;
 }
@@ -179,34 +187,34 @@ static int64_t trace_run(const struct load_log *log, struct slow_call_series *ru
 bool slow_calls_find_series(const struct load *l, int64_t now_ms, struct slow_call_series *out)
 {
 	const struct load_log *log = slow_calls_of(l, ASK_SLOW_LOG);
-	struct command_stat most = heaviest(log, log->at_ms - WINDOW_MS);
+	struct command_stat top = heaviest(log, log->at_ms - WINDOW_MS);
 	struct load_span *s = &out->span;
 	int64_t newest_ms;
 
-	if (now_ms - log->at_ms > FRESH_MS || most.calls < RUN_CALLS)
+	if (now_ms - log->at_ms > FRESH_MS || top.calls < SERIES_CALLS)
 		return false;
-	*out = (struct slow_call_series){.span.calls = most.calls};
-	memcpy(s->command, most.name, sizeof(s->command));
-	newest_ms = trace_run(log, out);
+	*out = (struct slow_call_series){.span.calls = top.calls};
+	memcpy(s->command, top.name, sizeof(s->command));
+	newest_ms = find_series_start(log, out);
 	s->ms = s->measured_ms = load_clamp(log->at_ms - s->from_ms);
-	s->command_ms = most.us / 1000 < s->ms ? most.us / 1000 : s->ms;
-	return s->ms >= RUN_LEAST_MS && out->began_ms > 0 &&
+	s->command_ms = top.us / 1000 < s->ms ? top.us / 1000 : s->ms;
+	return s->ms >= SERIES_MIN_MS && out->began_ms > 0 &&
 	       log->at_ms - newest_ms <= s->ms / s->calls + ROUNDING_MS &&
-	       is_long_by_itself(l, s->command, s->from_ms);
+	       is_inherently_slow(l, s->command, s->from_ms);
 }
 
-/* --- the answer ---------------------------------------------------------------------------------- */
+/* --- storing the reply ------------------------------------------------------------------------ */
 
 /* The server's clock may differ from ours. */
 static int64_t server_wall_ms(const struct model *m, const struct node *n)
 {
-	int64_t now_ms = model_now_ms(m), told_ms = n->info.server_time_us / 1000;
+	int64_t now_ms = model_now_ms(m), reported_ms = n->info.server_time_us / 1000;
 
-	return told_ms > 0 ? told_ms + now_ms - n->info_at_ms : model_wall_ms(m, now_ms);
+	return reported_ms > 0 ? reported_ms + now_ms - n->info_at_ms : model_wall_ms(m, now_ms);
 }
 
-static void keep_calls(const struct model *m, const struct node *n, const struct slow_log_facts *f,
-		       struct load_log *log)
+static void store_calls(const struct model *m, const struct node *n, const struct slow_log_facts *f,
+			struct load_log *log)
 {
 	int64_t wall_ms = server_wall_ms(m, n);
 
@@ -220,14 +228,17 @@ static void keep_calls(const struct model *m, const struct node *n, const struct
 	}
 }
 
-/* One long call among thousands of short ones is not in their average. */
-static void explain_stop(const struct model *m, struct load *l, const struct load_log *log)
+/*
+ * Finds the cause of a stall in the slow log. Commandstats hide one long call among many short
+ * ones.
+ */
+static void explain_stall(const struct model *m, struct load *l, const struct load_log *log)
 {
-	struct command_stat most = heaviest(log, l->stop.from_ms - ROUNDING_MS / 2);
+	struct command_stat top = heaviest(log, l->stop.from_ms - ROUNDING_MS / 2);
 
 	if (l->stop.ms != 0 && !l->stop.is_told && !l->stop.command[0] &&
-	    most.us >= l->stop.ms * 1000 && most.calls <= RUN_CALLS)
-		load_set_stall_cause(m, l, &most);
+	    top.us >= l->stop.ms * 1000 && top.calls <= SERIES_CALLS)
+		load_set_stall_cause(m, l, &top);
 }
 
 void slow_calls_observe(const struct model *m, const struct observation *obs, struct node *n)
@@ -244,7 +255,7 @@ void slow_calls_observe(const struct model *m, const struct observation *obs, st
 	log->refused = obs->answer == ANSWER_MALFORMED ? ERROR_OTHER : obs->error;
 	if (obs->answer != ANSWER_OK)
 		return;
-	keep_calls(m, n, obs->u.slow_log, log);
+	store_calls(m, n, obs->u.slow_log, log);
 	if (obs->question == ASK_SLOW_LOG)
-		explain_stop(m, n->load, log);
+		explain_stall(m, n->load, log);
 }

@@ -1,6 +1,6 @@
 /*
- * Holds the entries of a server's slow log without user data, which io/redis/slow_log.h removes when
- * it parses the reply.
+ * Holds the entries of a server's slow log without user data, which io/redis/slow_log.h removes
+ * when it parses the reply.
  */
 #ifndef LOAD_SLOW_LOG_FACTS_H
 #define LOAD_SLOW_LOG_FACTS_H

@@ -1,12 +1,12 @@
-/* A master that answers, and lets its clients wait: each cause, what is none, and the one clock of a stop. */
+/* Tests the detection of a slow master: each cause, false alarms, and the duration of stalls. */
 #include "tests/unit/helpers/slow_stage.h"
 
 #include "tests/unit/helpers/client_lines.h"
 #include "analysis/load/slow_clients.h"
 
-/* --- causes -------------------------------------------------------------------------------------- */
+/* --- causes ----------------------------------------------------------------------------------- */
 
-static void a_command_from_its_start_to_its_end(void **state)
+static void slow_command_is_reported_until_it_ends(void **state)
 {
 	struct stage s = stage_new();
 	struct active_alert t;
@@ -34,7 +34,7 @@ static void a_command_from_its_start_to_its_end(void **state)
 
 static const struct {
 	struct second second;
-	const char *says;
+	const char *expected;
 } causes[] = {
     {{.cpu = 300, .command = "keys", .calls = 2, .command_ms = 280}, "KEYS blocks 21001 28 %"},
     {{.cpu = 800, .command = "evalsha", .calls = 4, .command_ms = 800},
@@ -104,7 +104,7 @@ static const struct {
     {{.late = 1000, .cpu = 5}, "21001 answers late again and again; clients wait up to 1.0 s"},
 };
 
-static void each_cause_is_named(void **state)
+static void each_slowness_cause_is_named_in_status_line(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < sizeof(causes) / sizeof(causes[0]); i++) {
@@ -113,9 +113,9 @@ static void each_cause_is_named(void **state)
 
 		run(&s, &causes[i].second, 14);
 		h = line_of(&s);
-		assert_has(h.text, causes[i].says);
+		assert_has(h.text, causes[i].expected);
 		assert_string_equal(h.state, "SLOW");
-		/* At 80 columns the age may have to go, never the cause or the advice. */
+		/* The cause and the advice must fit in 80 columns; the duration may be dropped. */
 		assert_has(h.brief, "  for 1");
 		if (strlen(h.brief) - strlen("  for 12 s") + strlen(h.todo_brief) >
 		    80 - strlen(" SLOW    to do: "))
@@ -124,7 +124,7 @@ static void each_cause_is_named(void **state)
 	}
 }
 
-static void our_own_waits_tell_without_commandstats(void **state)
+static void latency_reveals_slowness_without_commandstats(void **state)
 {
 	struct stage s = stage_new();
 
@@ -135,9 +135,11 @@ static void our_own_waits_tell_without_commandstats(void **state)
 	world_end(&s.w);
 }
 
-/* Returns after how many seconds the master is slow, or 0. It answers five times a second where the watch would ask so often;
- * of ten answers `queued` are 9 ms late. */
-static int queues(struct stage *s, int queued, int seconds)
+/*
+ * Simulates a master where `queued` of ten replies are 9 ms late, polled five times a second when
+ * redoubt needs more samples. Returns the seconds until it is reported as slow, or 0.
+ */
+static int run_with_queueing(struct stage *s, int queued, int seconds)
 {
 	for (int ms = 0, answers = 0; ms < seconds * 1000; answers++) {
 		int step = slow_needs_more_replies(node_at(&s->w, MASTER)) ? 200 : 1000;
@@ -153,17 +155,17 @@ static int queues(struct stage *s, int queued, int seconds)
 	return 0;
 }
 
-static void an_old_server_with_half_a_cpu_is_at_its_limit(void **state)
+static void queued_replies_reveal_saturation_of_old_server(void **state)
 {
 	struct stage s = stage_new();
 
 	(void)state;
 	info_replica(&s.w, 21002, MASTER, 5000);
-	assert_int_equal(queues(&s, 0, 20), 0);
+	assert_int_equal(run_with_queueing(&s, 0, 20), 0);
 	assert_false(slow_needs_more_replies(node_at(&s.w, MASTER)));
-	assert_int_equal(queues(&s, 7, 60), 0);
-	assert_int_equal(queues(&s, 0, 20), 0);
-	assert_in_range(queues(&s, 10, 20), 8, 13);
+	assert_int_equal(run_with_queueing(&s, 7, 60), 0);
+	assert_int_equal(run_with_queueing(&s, 0, 20), 0);
+	assert_in_range(run_with_queueing(&s, 10, 20), 8, 13);
 	assert_has(line_of(&s).text,
 		   "at its limit: 280k commands/s queue, and it gets 50 % of a CPU");
 	run(&s, &calm, 14);
@@ -171,7 +173,7 @@ static void an_old_server_with_half_a_cpu_is_at_its_limit(void **state)
 	world_end(&s.w);
 }
 
-static void an_old_server_waits_for_one_fsync_or_two(void **state)
+static void delays_of_old_server_with_aof_suggest_disk(void **state)
 {
 	(void)state;
 	for (int appends = 0; appends < 2; appends++) {
@@ -188,7 +190,7 @@ static void an_old_server_waits_for_one_fsync_or_two(void **state)
 	}
 }
 
-static void the_list_of_clients_gives_a_hint(void **state)
+static void advice_names_likely_client_from_client_list(void **state)
 {
 	static const struct {
 		struct second second;
@@ -228,9 +230,9 @@ static void the_list_of_clients_gives_a_hint(void **state)
 	}
 }
 
-/* --- what is not slow ---------------------------------------------------------------------------- */
+/* --- what is not slow ------------------------------------------------------------------------- */
 
-static void hard_work_and_a_busy_machine_are_not_slow(void **state)
+static void high_load_or_busy_host_is_not_reported_as_slow(void **state)
 {
 	static const struct second fine[] = {
 	    {.late = 700, .busy = 300, .cpu = 50},
@@ -264,7 +266,7 @@ static void hard_work_and_a_busy_machine_are_not_slow(void **state)
 	}
 }
 
-static void in_a_large_fleet_lateness_alone_may_be_our_own(void **state)
+static void latency_alone_is_ignored_in_large_fleet(void **state)
 {
 	struct stage s = stage_new();
 
@@ -278,7 +280,7 @@ static void in_a_large_fleet_lateness_alone_may_be_our_own(void **state)
 	world_end(&s.w);
 }
 
-static void a_far_master_is_not_slow(void **state)
+static void distant_master_is_not_reported_as_slow(void **state)
 {
 	struct stage s = {.w = listed_world()};
 
@@ -290,7 +292,7 @@ static void a_far_master_is_not_slow(void **state)
 	world_end(&s.w);
 }
 
-static void counters_that_fall_have_not_grown(void **state)
+static void counter_reset_is_not_reported_as_slow(void **state)
 {
 	struct stage s = stage_new();
 
@@ -302,12 +304,12 @@ static void counters_that_fall_have_not_grown(void **state)
 	world_end(&s.w);
 }
 
-static void a_calm_master_is_asked_once_a_minute(void **state)
+static void idle_master_is_polled_for_commandstats_once_a_minute(void **state)
 {
 	struct stage s = stage_new();
 
 	(void)state;
-	run(&s, &(struct second){.busy = 20, .cpu = 20}, 4); /* from Redis 7.2 on */
+	run(&s, &(struct second){.busy = 20, .cpu = 20}, 4); /* event loop time: Redis 7.2+ */
 	s.asked = 0;
 	run(&s, &calm, 300);
 	assert_int_equal(s.asked, 5);
@@ -316,10 +318,10 @@ static void a_calm_master_is_asked_once_a_minute(void **state)
 	world_end(&s.w);
 }
 
-/* --- stops --------------------------------------------------------------------------------------- */
+/* --- stalls ----------------------------------------------------------------------------------- */
 
 /* An INFO is sent, and times out after 2 s. */
-static void falls_silent(struct stage *s)
+static void time_out_info(struct stage *s)
 {
 	struct observation o = observe(&s->w, ASK_INFO, id_at(&s->w, MASTER));
 
@@ -330,15 +332,15 @@ static void falls_silent(struct stage *s)
 	apply(&s->w, &o);
 }
 
-static void one_long_command_is_an_event(void **state)
+static void single_long_command_logs_stall_event(void **state)
 {
 	struct stage s = stage_new();
 
 	(void)state;
 	passes(&s, 1000);
-	falls_silent(&s);
+	time_out_info(&s);
 	link_up(&s.w, MASTER);
-	falls_silent(&s);
+	time_out_info(&s);
 	passes(&s, 4500);
 	link_up(&s.w, MASTER);
 	answer(&s, &(struct second){.command = "debug", .calls = 1, .command_ms = 8500});
@@ -352,14 +354,14 @@ static void one_long_command_is_an_event(void **state)
 	world_end(&s.w);
 }
 
-static void a_failover_names_the_command(void **state)
+static void failover_record_names_blocking_command(void **state)
 {
 	struct stage s = stage_new();
 	char text[80];
 
 	(void)state;
 	passes(&s, 1000);
-	falls_silent(&s);
+	time_out_info(&s);
 	passes(&s, 3000);
 	message(&s.w, 26001, "+odown", ABOUT_MASTER);
 	message(&s.w, 26001, "+try-failover", ABOUT_MASTER);
@@ -379,7 +381,7 @@ static void a_failover_names_the_command(void **state)
 	world_end(&s.w);
 }
 
-static void one_long_fork_is_an_event(void **state)
+static void single_long_fork_logs_stall_event(void **state)
 {
 	struct stage s = stage_new();
 
@@ -391,26 +393,26 @@ static void one_long_fork_is_an_event(void **state)
 	world_end(&s.w);
 }
 
-static void a_stop_has_one_clock(void **state)
+static void stall_duration_continues_across_reconnects(void **state)
 {
 	struct stage s = stage_new();
 	struct verdict row;
 
 	(void)state;
 	passes(&s, 1000);
-	falls_silent(&s);
+	time_out_info(&s);
 	assert_has(line_of(&s).text, "from master 21001 for 3 s");
 	for (int i = 0; i < 3; i++) {
 		link_up(&s.w, MASTER);
 		assert_int_equal(line_of(&s).health, HEALTH_CRITICAL);
-		falls_silent(&s);
+		time_out_info(&s);
 	}
 	assert_string_equal(line_of(&s).text,
 			    "from master 21001 for 9 s: it runs, but each answer comes too late");
 	health_node(s.w.m, node_at(&s.w, MASTER), s.w.now, &row);
 	assert_string_equal(row.text, "no reply for 9 s");
 	assert_int_equal(events_of(&s.w, EVENT_LINK_LOST), 1);
-	/* Stops that follow each other are no single one. */
+	/* Consecutive stalls count as lasting slowness, not as a single stall. */
 	link_up(&s.w, MASTER);
 	answer(&s,
 	       &(struct second){.cpu = 8000, .command = "keys", .calls = 4, .command_ms = 8800});
@@ -420,14 +422,14 @@ static void a_stop_has_one_clock(void **state)
 	world_end(&s.w);
 }
 
-static void the_sentinels_count_down(void **state)
+static void stall_message_shows_sentinel_timeout(void **state)
 {
 	struct stage s = stage_new();
 	struct sentinel_instance item = instance("mymaster", MASTER, SFLAG_MASTER);
 
 	(void)state;
 	passes(&s, 2000);
-	falls_silent(&s);
+	time_out_info(&s);
 	assert_string_equal(line_of(&s).text, "from master 21001 for 4 s: no reply within 2 s");
 	item.last_ping_sent_ms = 3000;
 	for (int port = 26001; port <= 26003; port++) {
@@ -439,9 +441,9 @@ static void the_sentinels_count_down(void **state)
 	world_end(&s.w);
 }
 
-/* --- the reply ----------------------------------------------------------------------------------- */
+/* --- parsing commandstats --------------------------------------------------------------------- */
 
-static void commandstats_are_read(void **state)
+static void commandstats_parser_keeps_costliest_valid_entries(void **state)
 {
 	static const char text[] =
 	    "# Commandstats\r\n"
@@ -470,23 +472,23 @@ static void commandstats_are_read(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_command_from_its_start_to_its_end),
-	    cmocka_unit_test(each_cause_is_named),
-	    cmocka_unit_test(our_own_waits_tell_without_commandstats),
-	    cmocka_unit_test(an_old_server_with_half_a_cpu_is_at_its_limit),
-	    cmocka_unit_test(the_list_of_clients_gives_a_hint),
-	    cmocka_unit_test(an_old_server_waits_for_one_fsync_or_two),
-	    cmocka_unit_test(hard_work_and_a_busy_machine_are_not_slow),
-	    cmocka_unit_test(in_a_large_fleet_lateness_alone_may_be_our_own),
-	    cmocka_unit_test(a_far_master_is_not_slow),
-	    cmocka_unit_test(counters_that_fall_have_not_grown),
-	    cmocka_unit_test(a_calm_master_is_asked_once_a_minute),
-	    cmocka_unit_test(one_long_command_is_an_event),
-	    cmocka_unit_test(a_failover_names_the_command),
-	    cmocka_unit_test(one_long_fork_is_an_event),
-	    cmocka_unit_test(a_stop_has_one_clock),
-	    cmocka_unit_test(the_sentinels_count_down),
-	    cmocka_unit_test(commandstats_are_read),
+	    cmocka_unit_test(slow_command_is_reported_until_it_ends),
+	    cmocka_unit_test(each_slowness_cause_is_named_in_status_line),
+	    cmocka_unit_test(latency_reveals_slowness_without_commandstats),
+	    cmocka_unit_test(queued_replies_reveal_saturation_of_old_server),
+	    cmocka_unit_test(advice_names_likely_client_from_client_list),
+	    cmocka_unit_test(delays_of_old_server_with_aof_suggest_disk),
+	    cmocka_unit_test(high_load_or_busy_host_is_not_reported_as_slow),
+	    cmocka_unit_test(latency_alone_is_ignored_in_large_fleet),
+	    cmocka_unit_test(distant_master_is_not_reported_as_slow),
+	    cmocka_unit_test(counter_reset_is_not_reported_as_slow),
+	    cmocka_unit_test(idle_master_is_polled_for_commandstats_once_a_minute),
+	    cmocka_unit_test(single_long_command_logs_stall_event),
+	    cmocka_unit_test(failover_record_names_blocking_command),
+	    cmocka_unit_test(single_long_fork_logs_stall_event),
+	    cmocka_unit_test(stall_duration_continues_across_reconnects),
+	    cmocka_unit_test(stall_message_shows_sentinel_timeout),
+	    cmocka_unit_test(commandstats_parser_keeps_costliest_valid_entries),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

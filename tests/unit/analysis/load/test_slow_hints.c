@@ -1,4 +1,7 @@
-/* What only hints tell of a slow master: the client behind short commands or a script, and causes that an old server hides. */
+/*
+ * Tests indirect evidence on a slow master: which client sends short commands or scripts, and
+ * causes for which old servers have no counter.
+ */
 #include "tests/unit/helpers/slow_stage.h"
 
 #include "tests/unit/helpers/client_lines.h"
@@ -29,7 +32,7 @@ static void the_only_sender_of_the_top_command_is_named(void **state)
 	}
 }
 
-/* Returns how many lists were asked for. */
+/* Returns the number of CLIENT LIST requests. */
 static int run_with_lists(struct stage *s, const struct second *d, int seconds)
 {
 	int lists = 0;
@@ -48,7 +51,7 @@ static int run_with_lists(struct stage *s, const struct second *d, int seconds)
 	return lists;
 }
 
-static void a_server_with_scripts_is_listed_ahead(void **state)
+static void clients_are_listed_before_script_blocks_server(void **state)
 {
 	const struct second scripts = {.cpu = 20, .commands = 400, .command = "eval", .calls = 1};
 	struct stage s = stage_new();
@@ -62,7 +65,7 @@ static void a_server_with_scripts_is_listed_ahead(void **state)
 	world_end(&s.w);
 }
 
-static void others_answer(struct stage *s, int late_ms)
+static void set_replica_latency(struct stage *s, int late_ms)
 {
 	for (int port = 21002; port <= 21003; port++)
 		info_replica(&s->w, port, MASTER, 5000);
@@ -72,11 +75,11 @@ static void others_answer(struct stage *s, int late_ms)
 
 static void uneven_waits_point_to_the_disk(void **state)
 {
-	static const int lates[] = {35, 12, 2, 39, 21, 30, 8, 27, 1, 33, 38, 16};
+	static const int delays[] = {35, 12, 2, 39, 21, 30, 8, 27, 1, 33, 38, 16};
 	static const struct {
 		const char *appendfsync;
 		int others_late, stall;
-		const char *says;
+		const char *expected;
 	} cases[] = {{"always", 0, 0, "21001 likely waits for its disk, up to 30 ms"},
 		     {"always", 30, 0, "clients can write"},
 		     {"always", 0, 600, "clients can write"},
@@ -87,21 +90,21 @@ static void uneven_waits_point_to_the_disk(void **state)
 		struct stage s = stage_new();
 
 		config_said(&s.w, MASTER, "appendfsync", cases[i].appendfsync);
-		others_answer(&s, cases[i].others_late);
-		for (size_t k = 0; k < sizeof(lates) / sizeof(lates[0]); k++)
+		set_replica_latency(&s, cases[i].others_late);
+		for (size_t k = 0; k < sizeof(delays) / sizeof(delays[0]); k++)
 			run(&s,
-			    &(struct second){.late = lates[k] + (k == 3 ? cases[i].stall : 0),
+			    &(struct second){.late = delays[k] + (k == 3 ? cases[i].stall : 0),
 					     .cpu = 9,
 					     .appends = true},
 			    1);
-		assert_has(line_of(&s).text, cases[i].says);
+		assert_has(line_of(&s).text, cases[i].expected);
 		run(&s, &(struct second){.cpu = 9, .appends = true}, 4);
 		assert_has(line_of(&s).text, "clients can write");
 		world_end(&s.w);
 	}
 }
 
-static void short_commands_show_a_host_without_cpu(void **state)
+static void command_time_without_cpu_time_reveals_starved_host(void **state)
 {
 	const struct second starved = {.late = 60,
 				       .cpu = 220,
@@ -118,7 +121,7 @@ static void short_commands_show_a_host_without_cpu(void **state)
 }
 
 /* Applications send many short calls of the same command, so its average is 4 ms. */
-static void a_big_key_hides_among_small_ones(void **state)
+static void big_key_is_found_among_many_short_calls(void **state)
 {
 	const struct second big = {.late = 60,
 				   .cpu = 550,
@@ -137,8 +140,8 @@ static void a_big_key_hides_among_small_ones(void **state)
 	world_end(&s.w);
 }
 
-/* Each look falls between two calls, which take no CPU time. */
-static void stops_have_the_rhythm_of_the_looks(void **state)
+/* Each poll falls between two calls, which take no CPU time. */
+static void stalls_between_polls_are_detected(void **state)
 {
 	const struct second sleeps = {
 	    .cpu = 20, .commands = 400, .command = "debug", .calls = 2, .command_ms = 600};
@@ -153,12 +156,12 @@ static void stops_have_the_rhythm_of_the_looks(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(stops_have_the_rhythm_of_the_looks),
-	    cmocka_unit_test(a_big_key_hides_among_small_ones),
+	    cmocka_unit_test(stalls_between_polls_are_detected),
+	    cmocka_unit_test(big_key_is_found_among_many_short_calls),
 	    cmocka_unit_test(the_only_sender_of_the_top_command_is_named),
-	    cmocka_unit_test(a_server_with_scripts_is_listed_ahead),
+	    cmocka_unit_test(clients_are_listed_before_script_blocks_server),
 	    cmocka_unit_test(uneven_waits_point_to_the_disk),
-	    cmocka_unit_test(short_commands_show_a_host_without_cpu),
+	    cmocka_unit_test(command_time_without_cpu_time_reveals_starved_host),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* The past of a master's load: its stops, their rhythm, what the doctor makes of them, and a hot shard. */
+/* Tests a master's load history: stalls, their period, the doctor's findings, and hot shards. */
 #include "tests/unit/helpers/candidates.h"
 #include "tests/unit/helpers/client_lines.h"
 #include "tests/unit/helpers/config_said.h"
@@ -13,10 +13,10 @@
 #define MASTER  21001
 #define REPLICA 21002
 
-/* What a master has counted; times are milliseconds. */
+/* A simulated master's counters; times are in milliseconds. */
 struct counts {
 	int port, busy, forks, fork, keys, keys_ms;
-	int sent_kb; /* in each busy millisecond, for 100 commands */
+	int sent_kb; /* kB sent per busy millisecond, in replies to 100 commands */
 	bool saves, reads_ranges;
 };
 
@@ -35,7 +35,7 @@ static void commandstats(struct world *w, const struct counts *c)
 	apply(w, &o);
 }
 
-static void answers_info(struct world *w, const struct counts *c, int late_ms)
+static void reply_info(struct world *w, const struct counts *c, int late_ms)
 {
 	struct observation o = observe(w, ASK_INFO, id_at(w, c->port));
 	struct info_facts facts = {0};
@@ -61,11 +61,11 @@ static void answers_info(struct world *w, const struct counts *c, int late_ms)
 		commandstats(w, c);
 }
 
-static void rests(struct world *w, const struct counts *c, int seconds)
+static void run_idle(struct world *w, const struct counts *c, int seconds)
 {
 	for (int i = 0; i < 4; i++) {
 		tick(w, seconds * 250);
-		answers_info(w, c, 0);
+		reply_info(w, c, 0);
 	}
 }
 
@@ -74,7 +74,7 @@ static void runs_keys(struct world *w, struct counts *c, int ms)
 	tick(w, ms);
 	c->keys++;
 	c->keys_ms += ms;
-	answers_info(w, c, ms);
+	reply_info(w, c, ms);
 }
 
 static void saves(struct world *w, struct counts *c, int fork_ms)
@@ -83,11 +83,11 @@ static void saves(struct world *w, struct counts *c, int fork_ms)
 	c->forks++;
 	c->fork = fork_ms;
 	c->saves = true;
-	answers_info(w, c, 0);
+	reply_info(w, c, 0);
 	c->saves = false;
 }
 
-static const char *rhythm(const struct world *w)
+static const char *period_text(const struct world *w)
 {
 	static char text[STALL_TEXT_BYTES];
 
@@ -95,59 +95,59 @@ static const char *rhythm(const struct world *w)
 	return text;
 }
 
-/* --- stops --------------------------------------------------------------------------------------- */
+/* --- stalls ----------------------------------------------------------------------------------- */
 
-static void saves_have_a_rhythm(void **state)
+static void periodic_save_stalls_are_detected(void **state)
 {
 	struct world w = listed_world();
 	struct counts c = {.port = MASTER};
 
 	(void)state;
 	for (int i = 0; i < 5; i++) {
-		rests(&w, &c, 601 + 2 * i);
+		run_idle(&w, &c, 601 + 2 * i);
 		saves(&w, &c, 800);
-		assert_string_equal(rhythm(&w), i == 0  ? ""
-						: i < 4 ? "at the save"
-							: "every 10 minutes, at the save");
+		assert_string_equal(period_text(&w), i == 0  ? ""
+						     : i < 4 ? "at the save"
+							     : "every 10 minutes, at the save");
 	}
-	rests(&w, &c, 1400);
-	assert_string_equal(rhythm(&w), "");
+	run_idle(&w, &c, 1400);
+	assert_string_equal(period_text(&w), "");
 	world_end(&w);
 }
 
-static void bursts_of_a_command_have_a_rhythm(void **state)
+static void periodic_command_bursts_are_detected(void **state)
 {
 	struct world w = listed_world();
 	struct counts c = {.port = MASTER};
 
 	(void)state;
 	for (int i = 0; i < 5; i++) {
-		rests(&w, &c, 35);
+		run_idle(&w, &c, 35);
 		runs_keys(&w, &c, 1500);
-		rests(&w, &c, 2);
+		run_idle(&w, &c, 2);
 		runs_keys(&w, &c, 1500);
 	}
 	assert_int_equal(node_at(&w, MASTER)->load_past->stop_count, 5);
-	assert_string_equal(rhythm(&w), "every 40 s");
-	rests(&w, &c, 25);
+	assert_string_equal(period_text(&w), "every 40 s");
+	run_idle(&w, &c, 25);
 	runs_keys(&w, &c, 1500);
-	assert_string_equal(rhythm(&w), "");
+	assert_string_equal(period_text(&w), "");
 	world_end(&w);
 }
 
-static void the_longest_stop_is_kept_for_a_day(void **state)
+static void longest_stall_is_kept_for_a_day(void **state)
 {
 	struct world w = listed_world();
 	struct counts c = {.port = MASTER};
 
 	(void)state;
-	rests(&w, &c, 10);
+	run_idle(&w, &c, 10);
 	runs_keys(&w, &c, 2400);
 	is_quiet(&w, "stops-long");
-	rests(&w, &c, 20);
+	run_idle(&w, &c, 20);
 	runs_keys(&w, &c, 3100);
 	for (int i = 0; i < 2 * STALLS_MAX; i++) {
-		rests(&w, &c, 20);
+		run_idle(&w, &c, 20);
 		saves(&w, &c, 300);
 	}
 	assert_int_equal(node_at(&w, MASTER)->load_past->stop_count, STALLS_MAX);
@@ -160,25 +160,25 @@ static void the_longest_stop_is_kept_for_a_day(void **state)
 	world_end(&w);
 }
 
-static void a_late_answer_needs_a_witness(void **state)
+static void late_reply_is_a_stall_only_if_another_node_responded(void **state)
 {
 	struct world w = listed_world();
 	struct counts c = {.port = MASTER};
 
 	(void)state;
-	rests(&w, &c, 10);
+	run_idle(&w, &c, 10);
 	config_said(&w, MASTER, "latency-monitor-threshold", "0");
 	runs_keys(&w, &c, 1200);
 	is_quiet(&w, "latency-monitor-off");
-	rests(&w, &c, 20);
+	run_idle(&w, &c, 20);
 	tick(&w, 60000); /* redoubt itself was suspended */
-	answers_info(&w, &c, 60000);
+	reply_info(&w, &c, 60000);
 	is_quiet(&w, "stops-long");
-	rests(&w, &c, 20);
+	run_idle(&w, &c, 20);
 	tick(&w, 3000);
 	info_replica(&w, REPLICA, MASTER, 5000);
 	tick(&w, 1000);
-	answers_info(&w, &c, 4000);
+	reply_info(&w, &c, 4000);
 	says(&w, "stops-long", "stalled for 4.0 s (down-after");
 	says(&w, "latency-monitor-off", "4.0 s without a long command");
 	config_said(&w, MASTER, "latency-monitor-threshold", "100");
@@ -186,17 +186,17 @@ static void a_late_answer_needs_a_witness(void **state)
 	world_end(&w);
 }
 
-static void a_fork_before_the_start_counts(void **state)
+static void long_fork_before_startup_is_reported(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	answers_info(&w, &(struct counts){.port = MASTER, .fork = 2600}, 0);
+	reply_info(&w, &(struct counts){.port = MASTER, .fork = 2600}, 0);
 	says(&w, "stops-long", "its last fork stalled it for 2.6 s");
 	world_end(&w);
 }
 
-static void settings_that_hide_causes(void **state)
+static void doctor_reports_disabled_or_coarse_slow_log(void **state)
 {
 	struct world w = listed_world();
 
@@ -210,7 +210,7 @@ static void settings_that_hide_causes(void **state)
 	world_end(&w);
 }
 
-/* --- a hot shard --------------------------------------------------------------------------------- */
+/* --- a hot shard ------------------------------------------------------------------------------ */
 
 struct shards {
 	struct world w;
@@ -231,7 +231,7 @@ static struct headline work(struct shards *s, int seconds, int others, int third
 		tick(&s->w, 1000);
 		for (size_t k = 0; k < 3; k++) {
 			s->of[k].busy += 10 * (k == 2 ? third : others);
-			answers_info(&s->w, &s->of[k], 0);
+			reply_info(&s->w, &s->of[k], 0);
 		}
 	}
 	health_deployment(s->w.m, only_deployment(&s->w), s->w.now, &v);
@@ -239,7 +239,7 @@ static struct headline work(struct shards *s, int seconds, int others, int third
 	return h;
 }
 
-static void slots_tell(struct world *w, int64_t hot_us)
+static void report_slot_stats(struct world *w, int64_t hot_us)
 {
 	static struct slot_stats_facts f;
 	struct observation o = observe(w, ASK_SLOT_STATS, id_at(w, 7003));
@@ -255,7 +255,7 @@ static void slots_tell(struct world *w, int64_t hot_us)
 	}
 }
 
-static void a_hot_shard_and_its_slot(void **state)
+static void hot_shard_is_reported_with_busiest_slot(void **state)
 {
 	struct shards s = shards_new();
 	struct slow_causes causes;
@@ -265,9 +265,9 @@ static void a_hot_shard_and_its_slot(void **state)
 	assert_int_equal(hot_shard_poll_interval_ms(s.w.m, node_at(&s.w, 7003)), 0);
 	assert_has(work(&s, 12, 5, 60).text, "60 % busy versus 5 % on the others");
 	assert_int_equal(hot_shard_poll_interval_ms(s.w.m, node_at(&s.w, 7003)), 5000);
-	slots_tell(&s.w, 0);
+	report_slot_stats(&s.w, 0);
 	work(&s, 5, 5, 60);
-	slots_tell(&s.w, 2000000);
+	report_slot_stats(&s.w, 2000000);
 	assert_string_equal(work(&s, 2, 5, 60).brief, "7003 is 60 % busy with slot 16382");
 	assert_string_equal(work(&s, 14, 5, 97).state, "SLOW");
 	assert_has(work(&s, 1, 5, 97).brief, "slot 16382 overloads 7003");
@@ -278,7 +278,7 @@ static void a_hot_shard_and_its_slot(void **state)
 	world_end(&s.w);
 }
 
-static void a_hot_shard_and_its_client(void **state)
+static void hot_shard_advice_names_client(void **state)
 {
 	struct shards s = shards_new();
 	struct buf list = BUF_INIT;
@@ -297,7 +297,7 @@ static void a_hot_shard_and_its_client(void **state)
 	world_end(&s.w);
 }
 
-static void a_hot_shard_sends_many_small_replies(void **state)
+static void many_small_replies_are_reported_as_hot_shard(void **state)
 {
 	struct shards s = shards_new();
 
@@ -307,7 +307,7 @@ static void a_hot_shard_sends_many_small_replies(void **state)
 	world_end(&s.w);
 }
 
-static void a_shard_s_stop_stands_beside_the_node_timeout(void **state)
+static void shard_stall_is_compared_with_node_timeout(void **state)
 {
 	struct shards s = shards_new();
 
@@ -324,16 +324,16 @@ static void a_shard_s_stop_stands_beside_the_node_timeout(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(saves_have_a_rhythm),
-	    cmocka_unit_test(bursts_of_a_command_have_a_rhythm),
-	    cmocka_unit_test(the_longest_stop_is_kept_for_a_day),
-	    cmocka_unit_test(a_late_answer_needs_a_witness),
-	    cmocka_unit_test(a_fork_before_the_start_counts),
-	    cmocka_unit_test(settings_that_hide_causes),
-	    cmocka_unit_test(a_hot_shard_and_its_slot),
-	    cmocka_unit_test(a_hot_shard_and_its_client),
-	    cmocka_unit_test(a_hot_shard_sends_many_small_replies),
-	    cmocka_unit_test(a_shard_s_stop_stands_beside_the_node_timeout),
+	    cmocka_unit_test(periodic_save_stalls_are_detected),
+	    cmocka_unit_test(periodic_command_bursts_are_detected),
+	    cmocka_unit_test(longest_stall_is_kept_for_a_day),
+	    cmocka_unit_test(late_reply_is_a_stall_only_if_another_node_responded),
+	    cmocka_unit_test(long_fork_before_startup_is_reported),
+	    cmocka_unit_test(doctor_reports_disabled_or_coarse_slow_log),
+	    cmocka_unit_test(hot_shard_is_reported_with_busiest_slot),
+	    cmocka_unit_test(hot_shard_advice_names_client),
+	    cmocka_unit_test(many_small_replies_are_reported_as_hot_shard),
+	    cmocka_unit_test(shard_stall_is_compared_with_node_timeout),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* The slow log: what is left of its entries, and what they tell. Stops, and the list of a master's causes. */
+/* Tests the redaction and analysis of the slow log, stalls, and the list of causes of slowness. */
 #include "tests/unit/helpers/slow_stage.h"
 
 #include <math.h>
@@ -16,9 +16,9 @@ static const struct second report = {.late = 200,
 				     .command_ms = 620,
 				     .client = "report"};
 
-/* --- stripping ----------------------------------------------------------------------------------- */
+/* --- removing user data ----------------------------------------------------------------------- */
 
-/* Strips a log of one entry for each command, whose words are parted by blanks. */
+/* Builds a slow log with one entry per command (arguments separated by spaces), and redacts it. */
 static void strip(const char *const *commands, size_t count, struct slow_log_facts *out)
 {
 	static const struct command_stat known[] = {{.name = "SET"},    {.name = "DEL"},
@@ -55,7 +55,7 @@ static void strip(const char *const *commands, size_t count, struct slow_log_fac
 	reader_free(reader);
 }
 
-static void only_the_start_of_a_key_is_left(void **state)
+static void slow_log_keeps_only_key_prefixes(void **state)
 {
 	static const char *const commands[] = {"set user:17:secret secret",
 					       "SET secret secret:",
@@ -68,7 +68,7 @@ static void only_the_start_of_a_key_is_left(void **state)
 					       "set a-secret-that-is-too-long-for-a-prefix:1 x",
 					       ("del 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 "
 						"4 5 6 7 8 9 0 ..._(50_more_arguments)")};
-	static const char *const left[] = {
+	static const char *const expected[] = {
 	    "SET user: 14 2 #1", "SET  6 2 #2",  "SET user: 14 2 #1",          "EVAL cart: 11 4 #4",
 	    "EVAL  0 3 #0",      "ECHO  0 1 #0", "MEMORY USAGE cart: 11 1 #4", "?  0 1 #0",
 	    "SET  40 2 #9",      "DEL  1 80 #10"};
@@ -76,18 +76,18 @@ static void only_the_start_of_a_key_is_left(void **state)
 	char text[100];
 
 	(void)state;
-	strip(commands, sizeof(left) / sizeof(left[0]), &f);
+	strip(commands, sizeof(expected) / sizeof(expected[0]), &f);
 	for (const struct slow_call *c = f.items; c < f.items + f.count; c++) {
 		text_format(text, sizeof(text), "%s %s %d %d #%d", c->command, c->key,
 			    (int)c->key_bytes, (int)c->arguments, (int)c->key_number);
-		assert_string_equal(text, left[c->id]);
+		assert_string_equal(text, expected[c->id]);
 		assert_string_equal(c->client, "w \\x1bb");
 	}
 }
 
-/* --- who, and since when ------------------------------------------------------------------------- */
+/* --- the responsible client and the start time ------------------------------------------------ */
 
-static void the_client_is_named(void **state)
+static void client_of_slow_calls_is_named(void **state)
 {
 	struct stage s = stage_new();
 	struct second other = report;
@@ -112,7 +112,7 @@ static void the_client_is_named(void **state)
 	world_end(&s.w);
 }
 
-static void a_refused_log_is_left_alone(void **state)
+static void denied_slow_log_is_not_polled_again_soon(void **state)
 {
 	struct stage s = stage_new();
 
@@ -125,8 +125,8 @@ static void a_refused_log_is_left_alone(void **state)
 	world_end(&s.w);
 }
 
-/* The first answers of a master whose calls went on for 12 s, until so many seconds ago. */
-static struct stage first_look(int ago_s)
+/* Applies the first poll of a master that ran slow calls for 12 s, ending ago_s seconds ago. */
+static struct stage first_poll(int ago_s)
 {
 	struct stage s = {.w = listed_world()};
 
@@ -138,32 +138,32 @@ static struct stage first_look(int ago_s)
 	return s;
 }
 
-static void the_log_tells_of_the_time_before_the_first_look(void **state)
+static void slow_log_reveals_slowness_before_first_poll(void **state)
 {
-	struct stage s = first_look(0);
+	struct stage s = first_poll(0);
 
 	(void)state;
 	assert_has(line_of(&s).text, "for 11 s: KEYS by report blocks 21001 6");
-	/* One more look, a second later, adds the main thread's times. */
+	/* A second poll adds the main thread's times. */
 	assert_true(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	run(&s, &report, 1);
 	assert_false(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	assert_true(slow_times_of(node_at(&s.w, MASTER)).on_cpu > .5);
 	assert_has(line_of(&s).text, "for 12 s: KEYS by report blocks 21001 6");
 	world_end(&s.w);
-	s = first_look(4);
+	s = first_poll(4);
 	assert_string_equal(line_of(&s).state, "OK");
 	world_end(&s.w);
-	s = first_look(30);
+	s = first_poll(30);
 	assert_false(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	world_end(&s.w);
 }
 
-/* --- stops --------------------------------------------------------------------------------------- */
+/* --- stalls ----------------------------------------------------------------------------------- */
 
-static void a_stop_that_is_borne_out_ends_the_ok_at_once(void **state)
+static void confirmed_stall_shows_slow_state_immediately(void **state)
 {
-	static const struct second stops[] = {
+	static const struct second stalls[] = {
 	    {.late = 1200, .command = "keys", .calls = 1, .command_ms = 1400},
 	    {.late = 1200, .command = "keys", .calls = 9000, .command_ms = 1400, .exec_ms = 1400},
 	    {.late = 1200,
@@ -175,12 +175,12 @@ static void a_stop_that_is_borne_out_ends_the_ok_at_once(void **state)
 	};
 
 	(void)state;
-	for (size_t i = 0; i < sizeof(stops) / sizeof(stops[0]); i++) {
+	for (size_t i = 0; i < sizeof(stalls) / sizeof(stalls[0]); i++) {
 		struct stage s = stage_new();
 
 		run(&s, &calm, 31);
 		passes(&s, 1200);
-		run(&s, &stops[i], 1);
+		run(&s, &stalls[i], 1);
 		assert_string_equal(line_of(&s).state, "SLOW");
 		assert_has(line_of(&s).text, ": KEYS b");
 		run(&s, &calm, 3);
@@ -188,13 +188,13 @@ static void a_stop_that_is_borne_out_ends_the_ok_at_once(void **state)
 		assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
 		passes(&s, 2100);
 		assert_has(line_of(&s).text, "21001 stalled for 2 s, likely KEYS");
-		answer(&s, &stops[i]);
+		answer(&s, &stalls[i]);
 		assert_int_equal(events_of(&s.w, EVENT_SLOW), 1);
 		world_end(&s.w);
 	}
 }
 
-static void a_stop_is_not_put_down_to_ordinary_work(void **state)
+static void stall_is_not_attributed_to_ordinary_commands(void **state)
 {
 	static const struct second work[] = {
 	    {.cpu = 50, .command = "keys", .calls = 1, .command_ms = 40},
@@ -215,7 +215,7 @@ static void a_stop_is_not_put_down_to_ordinary_work(void **state)
 	}
 }
 
-static void a_master_that_ran_scripts_likely_runs_one(void **state)
+static void stall_after_scripts_is_attributed_to_a_script(void **state)
 {
 	struct stage s = stage_new();
 
@@ -231,9 +231,9 @@ static void a_master_that_ran_scripts_likely_runs_one(void **state)
 	world_end(&s.w);
 }
 
-/* --- the list of causes -------------------------------------------------------------------------- */
+/* --- the list of causes ----------------------------------------------------------------------- */
 
-static const char *cause_words(const struct stage *s, const struct problem *p)
+static const char *cause_text(const struct stage *s, const struct problem *p)
 {
 	static char text[PROBLEM_TEXT_BYTES];
 
@@ -242,7 +242,7 @@ static const char *cause_words(const struct stage *s, const struct problem *p)
 	return text;
 }
 
-static void causes_go_by_the_time_that_they_explain(void **state)
+static void causes_are_sorted_by_share_of_time(void **state)
 {
 	struct stage s = stage_new();
 	const struct node *n = node_at(&s.w, MASTER);
@@ -259,10 +259,10 @@ static void causes_go_by_the_time_that_they_explain(void **state)
 	slow_causes_of(s.w.m, n, s.w.now, &c);
 	assert_int_equal(c.count, 3);
 	assert_string_equal(
-	    cause_words(&s, &c.items[0]),
+	    cause_text(&s, &c.items[0]),
 	    "KEYS by report (10.0.0.7:36866): 62 % of the time, up to 0.6 s a call");
-	assert_has(cause_words(&s, &c.items[1]), "expiry: 300k keys");
-	assert_has(cause_words(&s, &c.items[2]), "busy for 95 % of the time, and ran for 21 %");
+	assert_has(cause_text(&s, &c.items[1]), "expiry: 300k keys");
+	assert_has(cause_text(&s, &c.items[2]), "busy for 95 % of the time, and ran for 21 %");
 	assert_true(slow_survives_failover(c.items[0].kind) &&
 		    !slow_survives_failover(c.items[2].kind));
 	assert_int_equal(c.mean_wait_ms, 192);
@@ -272,7 +272,7 @@ static void causes_go_by_the_time_that_they_explain(void **state)
 	world_end(&s.w);
 }
 
-static void a_new_cause_takes_the_place_of_the_old_one(void **state)
+static void new_slowness_cause_replaces_old_cause(void **state)
 {
 	struct stage s = stage_new();
 
@@ -283,7 +283,7 @@ static void a_new_cause_takes_the_place_of_the_old_one(void **state)
 	world_end(&s.w);
 }
 
-static void commands_have_a_table_and_a_past(void **state)
+static void command_table_and_history_show_slow_command(void **state)
 {
 	struct stage s = stage_new();
 	const struct node *n = node_at(&s.w, MASTER);
@@ -318,17 +318,17 @@ static void a_network_that_becomes_slow_is_a_warning(void **state)
 	run(&s, &far, 1);
 	assert_string_equal(line_of(&s).state, "WARNING");
 	assert_string_equal(line_of(&s).brief, "the network to 21001 takes 80 ms");
-	/* After ten minutes that is its distance. */
+	/* After ten minutes, the delay counts as the base round-trip time. */
 	run(&s, &far, 620);
 	assert_string_equal(line_of(&s).state, "OK");
 	slow_causes_of(s.w.m, node_at(&s.w, MASTER), s.w.now, &c);
 	assert_int_equal(c.count, 1);
-	assert_has(cause_words(&s, &c.items[0]), "network: each answer takes 80 ms");
+	assert_has(cause_text(&s, &c.items[0]), "network: each answer takes 80 ms");
 	world_end(&s.w);
 }
 
-/* The times of a master on loopback, on a machine with a load of 14. */
-static void a_busy_machine_is_no_slow_network(void **state)
+/* These latencies were measured over loopback, on a host with a load average of 14. */
+static void overloaded_host_is_not_reported_as_slow_network(void **state)
 {
 	static const int late[] = {348, 252, 330, 82, 515, 248, 101, 214, 209, 95};
 	struct stage s = stage_new();
@@ -341,7 +341,7 @@ static void a_busy_machine_is_no_slow_network(void **state)
 	world_end(&s.w);
 }
 
-static void the_outputs_tell_it_after_a_key_frame(void **state)
+static void outputs_report_slowness_after_key_frame_reload(void **state)
 {
 	struct stage s = stage_new();
 	struct buf saved = BUF_INIT, out = BUF_INIT;
@@ -379,19 +379,19 @@ static void the_outputs_tell_it_after_a_key_frame(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(only_the_start_of_a_key_is_left),
-	    cmocka_unit_test(the_client_is_named),
-	    cmocka_unit_test(a_refused_log_is_left_alone),
-	    cmocka_unit_test(the_log_tells_of_the_time_before_the_first_look),
-	    cmocka_unit_test(a_stop_that_is_borne_out_ends_the_ok_at_once),
-	    cmocka_unit_test(a_stop_is_not_put_down_to_ordinary_work),
-	    cmocka_unit_test(a_master_that_ran_scripts_likely_runs_one),
-	    cmocka_unit_test(causes_go_by_the_time_that_they_explain),
-	    cmocka_unit_test(a_new_cause_takes_the_place_of_the_old_one),
-	    cmocka_unit_test(commands_have_a_table_and_a_past),
+	    cmocka_unit_test(slow_log_keeps_only_key_prefixes),
+	    cmocka_unit_test(client_of_slow_calls_is_named),
+	    cmocka_unit_test(denied_slow_log_is_not_polled_again_soon),
+	    cmocka_unit_test(slow_log_reveals_slowness_before_first_poll),
+	    cmocka_unit_test(confirmed_stall_shows_slow_state_immediately),
+	    cmocka_unit_test(stall_is_not_attributed_to_ordinary_commands),
+	    cmocka_unit_test(stall_after_scripts_is_attributed_to_a_script),
+	    cmocka_unit_test(causes_are_sorted_by_share_of_time),
+	    cmocka_unit_test(new_slowness_cause_replaces_old_cause),
+	    cmocka_unit_test(command_table_and_history_show_slow_command),
 	    cmocka_unit_test(a_network_that_becomes_slow_is_a_warning),
-	    cmocka_unit_test(a_busy_machine_is_no_slow_network),
-	    cmocka_unit_test(the_outputs_tell_it_after_a_key_frame),
+	    cmocka_unit_test(overloaded_host_is_not_reported_as_slow_network),
+	    cmocka_unit_test(outputs_report_slowness_after_key_frame_reload),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
