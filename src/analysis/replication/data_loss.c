@@ -9,27 +9,30 @@
 #include "model/hooks.h"
 #include "model/store.h"
 
-/* Whoever has not brought the data back by then has to live without it: it stays in the log. */
-#define STANDS_MS 3600000
-/* A flush was wanted, or is found out soon. */
-#define DELETED_STANDS_MS 300000
-/* Between the promotion and the poll that shows the missing keys. */
+/* How long a data loss is shown as a problem. Afterwards it remains only in the event log. */
+#define SHOWN_MS 3600000
+/* A flush is shown only briefly: it is either intended or soon noticed. */
+#define DELETED_SHOWN_MS 300000
+/* The longest time between a promotion and the poll that shows the missing keys. */
 #define SAME_FAILOVER_MS 60000
-/* Fewer come and go with the work of every day. */
+/* Minimum key counts for reporting a flush and a partial loss. Smaller changes are normal. */
 #define FLUSHED_KEYS 100
 #define SOME_KEYS    10
-/* Until all members have answered for the first time. */
-#define FIRST_LOOK_MS 5000
-/* Buffers and the backlog come and go as well: less memory proves no data. */
+/* Time for all members to reply to their first poll. */
+#define DISCOVERY_MS 5000
+/* A smaller drop from peak memory does not suggest lost data: buffers and the backlog vary too. */
 #define HINT_BYTES (16 << 20)
-/* Some full resyncs without a key, of about 260 bytes each. */
-#define EMPTY_COPIES_BYTES 4096
-/* The most that a replica gets for each of its commands while only pings and the Sentinels' hellos come. */
+/* Allowance for several full resyncs of an empty data set, about 260 bytes each. */
+#define EMPTY_RESYNCS_BYTES 4096
+/* Maximum bytes per command in a replication stream of only pings and Sentinel hello messages. */
 #define KEYLESS_COMMAND_BYTES 100
-/* A replica counts the errors that its master answers to a refused login as replication, too. */
-#define REFUSAL_BYTES_MOST 200
-/* A change takes at least this in a replication stream, where the shortest argument has 7 bytes. */
-#define CHANGE_BYTES_LEAST 4
+/*
+ * Maximum size of a master's error reply to a failed login. The replica counts it as replicated
+ * bytes.
+ */
+#define REFUSAL_BYTES_MAX 200
+/* A lower bound on the replication bytes per change; the shortest RESP argument has 7 bytes. */
+#define CHANGE_BYTES_MIN 4
 /* An hour of pings, by the default repl-ping-replica-period. */
 #define YOUNG_STREAM_BYTES 5040
 
@@ -39,8 +42,7 @@ const char *loss_cause_name(enum loss_cause c)
 	return names[c];
 }
 
-/* --- what stands -------------------------------------------------------------------------------
- */
+/* --- the current data loss -------------------------------------------------------------------- */
 
 bool data_loss_node_has_keys(const struct model *m, const struct group *g, const struct node *n)
 {
@@ -50,8 +52,10 @@ bool data_loss_node_has_keys(const struct model *m, const struct group *g, const
 	       n->info.keys - now >= (before - now) / 2;
 }
 
-/* A demoted master waits for a full resync, which discards the writes that it accepted after the failover. Promoting it again
- * would discard those of the new master instead. */
+/*
+ * A demoted master waits for a full resync, which discards the writes that it accepted after the
+ * failover. Promoting it again would discard those of the new master instead.
+ */
 static bool awaits_resync(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct node *master = model_node(m, g->master_id);
@@ -59,7 +63,7 @@ static bool awaits_resync(const struct model *m, const struct group *g, const st
 	       n->info.replid[0] != '\0' && strcmp(n->info.replid, master->info.replid2) == 0;
 }
 
-static const struct node *still_has(const struct model *m, const struct group *g)
+static const struct node *find_node_with_keys(const struct model *m, const struct group *g)
 {
 	const struct node *best = NULL;
 	for (size_t i = 0; i < g->member_count; i++) {
@@ -71,8 +75,11 @@ static const struct node *still_has(const struct model *m, const struct group *g
 	return best;
 }
 
-/* A server with an append-only file reads only that one (server.c:loadDataFromDisk). Its RDB file stays until it saves. */
-static bool dump_is_there(const struct model *m, const struct group *g)
+/*
+ * With AOF enabled, a server ignores its RDB file at startup (server.c:loadDataFromDisk). The file
+ * keeps the old data until the next save.
+ */
+static bool dump_is_intact(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
 	return g->loss.dump_unread && master != NULL && master->info.rdb_saves <= 0 &&
@@ -81,7 +88,7 @@ static bool dump_is_there(const struct model *m, const struct group *g)
 
 static void write_text(const struct model *m, const char *age, struct data_loss *out)
 {
-	const struct node *has = model_node(m, out->still_has_id);
+	const struct node *holder = model_node(m, out->still_has_id);
 	char addr[ENDPOINT_TEXT_BYTES], kept[ENDPOINT_TEXT_BYTES + 60];
 	if (out->cause == LOSS_HINT) {
 		text_format(out->what, sizeof(out->what),
@@ -97,9 +104,9 @@ static void write_text(const struct model *m, const char *age, struct data_loss 
 		    age, (long long)out->before, (long long)out->now);
 		return;
 	}
-	if (has != NULL)
+	if (holder != NULL)
 		text_format(kept, sizeof(kept), "%s still has %lld: %s NOW",
-			    endpoint_format(&has->addr, addr), (long long)has->info.keys,
+			    endpoint_format(&holder->addr, addr), (long long)holder->info.keys,
 			    out->at_master ? "back up its data" : "fail over to it");
 	else if (out->in_dump)
 		text_format(kept, sizeof(kept), "back up its dump.rdb NOW, before the next save");
@@ -115,8 +122,11 @@ static void write_text(const struct model *m, const char *age, struct data_loss 
 		    (long long)out->before, (long long)out->now, how, kept);
 }
 
-/* True if the keys that the new master lacks are the old master's lost writes, and redoubt has all of those. */
-static bool is_in_kept_writes(const struct model *m, const struct group *g)
+/*
+ * True if the keys that the new master lacks are the old master's lost writes, and redoubt has all
+ * of those.
+ */
+static bool is_in_buffered_writes(const struct model *m, const struct group *g)
 {
 	for (size_t i = 0; i < g->kept_count; i++) {
 		const struct kept_facts *f = &g->kept[i].facts;
@@ -139,41 +149,47 @@ bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
 	const struct loss *l = &g->loss;
 	char age[UNITS_BYTES];
 	*out = (struct data_loss){.before = FACT_UNKNOWN, .now = FACT_UNKNOWN};
-	if (l->since_ms == 0 ||
-	    (l->cause == LOSS_FAILOVER && is_in_kept_writes(m, g) && still_has(m, g) == NULL))
+	if (l->since_ms == 0 || (l->cause == LOSS_FAILOVER && is_in_buffered_writes(m, g) &&
+				 find_node_with_keys(m, g) == NULL))
 		return false;
 	out->cause = l->cause;
 	out->since_ms = l->since_ms;
 	out->before = l->before;
 	out->now = l->keys;
-	out->in_dump = l->cause == LOSS_RESTART && dump_is_there(m, g);
-	const struct node *has =
-	    l->cause == LOSS_RESTART || l->cause == LOSS_FAILOVER ? still_has(m, g) : NULL;
-	out->still_has_id = has != NULL ? has->id : 0;
-	out->at_master = has != NULL && node_says_master(has);
+	out->in_dump = l->cause == LOSS_RESTART && dump_is_intact(m, g);
+	const struct node *holder = l->cause == LOSS_RESTART || l->cause == LOSS_FAILOVER
+					? find_node_with_keys(m, g)
+					: NULL;
+	out->still_has_id = holder != NULL ? holder->id : 0;
+	out->at_master = holder != NULL && node_says_master(holder);
 	write_text(m, units_age(now_ms > l->since_ms ? now_ms - l->since_ms : 0, age), out);
 	return true;
 }
 
-/* Who has not copied the emptiness by then cannot follow at all, and the master has new data that counts. */
-#define AT_STAKE_MS 300000
+/*
+ * After this time a failover is no longer urgent: a replica that has not resynced yet is unable to,
+ * and the master has new writes.
+ */
+#define IMMINENT_MS 300000
 
 bool data_loss_is_imminent(const struct model *m, const struct group *g, int64_t now_ms,
 			   struct data_loss *out)
 {
 	const struct node *master = model_node(m, g->master_id);
-	return g->loss.since_ms != 0 && now_ms - g->loss.since_ms < AT_STAKE_MS && master != NULL &&
+	return g->loss.since_ms != 0 && now_ms - g->loss.since_ms < IMMINENT_MS && master != NULL &&
 	       node_answers(master) && data_loss_of(m, g, now_ms, out) && out->still_has_id != 0 &&
 	       !out->at_master;
 }
 
-/* True if a replica has made more changes than its replication can have brought: clients made them while it was master.
- * Commands that it read from an append-only file are counted too, so with one nothing is proved. */
-static bool took_own_writes(const struct info_facts *f)
+/*
+ * True if a replica counts more changes than replication can explain, so it accepted writes as a
+ * master. With AOF this proves nothing, because replayed commands count as changes too.
+ */
+static bool accepted_client_writes(const struct info_facts *f)
 {
 	return f->role == ROLE_REPLICA && f->aof_enabled != 1 && f->read_only != 0 &&
 	       f->keys == 0 && f->replicated_bytes != FACT_UNKNOWN &&
-	       f->rdb_changes_since_last_save > f->replicated_bytes / CHANGE_BYTES_LEAST;
+	       f->rdb_changes_since_last_save > f->replicated_bytes / CHANGE_BYTES_MIN;
 }
 
 const struct node *data_loss_former_master(const struct model *m, const struct group *g)
@@ -187,17 +203,16 @@ const struct node *data_loss_former_master(const struct model *m, const struct g
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 		if (n != NULL && node_answers(n) && n->capture.since_ms == 0 &&
-		    node_said_since(n, n->role_ms) == 0 && took_own_writes(&n->info))
+		    node_said_since(n, n->role_ms) == 0 && accepted_client_writes(&n->info))
 			return n;
 	}
 	return NULL;
 }
 
-/* --- watching ----------------------------------------------------------------------------------
- */
+/* --- detection -------------------------------------------------------------------------------- */
 
-static void begin(struct model *m, struct group *g, const struct node *master,
-		  enum loss_cause cause, int64_t before, int64_t since_ms)
+static void begin_loss(struct model *m, struct group *g, const struct node *master,
+		       enum loss_cause cause, int64_t before, int64_t since_ms)
 {
 	struct data_loss loss;
 	enum event_kind kind = cause == LOSS_DELETED ? EVENT_FLUSHED : EVENT_DATA_LOST;
@@ -205,37 +220,38 @@ static void begin(struct model *m, struct group *g, const struct node *master,
 	g->loss.before = before;
 	g->loss.since_ms = since_ms;
 	m->changed |= TOPIC_HEALTH;
-	/* A hint is none of the things that happened. */
+	/* A hint is only a suspicion, so it gets no event. */
 	if (cause != LOSS_HINT && data_loss_of(m, g, m->now_ms, &loss))
 		model_node_event(m, kind, master, loss.text);
 }
 
-static void end(struct model *m, struct group *g, const struct node *master, const char *why)
+static void end_loss(struct model *m, struct group *g, const struct node *master,
+		     const char *reason)
 {
 	char text[SENTENCE_BYTES];
-	bool was_said = g->loss.cause == LOSS_RESTART || g->loss.cause == LOSS_FAILOVER;
-	text_format(text, sizeof(text), "%s: %lld keys now", why, (long long)master->info.keys);
+	bool was_logged = g->loss.cause == LOSS_RESTART || g->loss.cause == LOSS_FAILOVER;
+	text_format(text, sizeof(text), "%s: %lld keys now", reason, (long long)master->info.keys);
 	g->loss.since_ms = 0;
 	m->changed |= TOPIC_HEALTH;
-	if (was_said)
+	if (was_logged)
 		model_node_event(m, EVENT_DATA_BACK, master, text);
 }
 
-static void judge_end(struct model *m, struct group *g, const struct node *master)
+static void check_loss_end(struct model *m, struct group *g, const struct node *master)
 {
 	const struct loss *l = &g->loss;
-	int64_t stands_ms = l->cause == LOSS_DELETED ? DELETED_STANDS_MS : STANDS_MS;
+	int64_t shown_ms = l->cause == LOSS_DELETED ? DELETED_SHOWN_MS : SHOWN_MS;
 	if (l->since_ms == 0)
 		return;
 	if (l->cause == LOSS_HINT ? master->info.keys > 0
 				  : master->info.keys >= l->before - l->before / 10)
-		end(m, g, master, "as many as before");
-	else if (m->now_ms - l->since_ms > stands_ms)
-		end(m, g, master, "not restored, and no longer shown");
+		end_loss(m, g, master, "as many as before");
+	else if (m->now_ms - l->since_ms > shown_ms)
+		end_loss(m, g, master, "not restored, and no longer shown");
 }
 
-/* Of those that it had, how many cannot have expired since. */
-static int64_t lasting(const struct loss *l, int64_t now_ms)
+/* Returns how many keys from the previous poll should not have expired by now. */
+static int64_t count_unexpired_keys(const struct loss *l, int64_t now_ms)
 {
 	if (l->expiring <= 0 || l->ttl_ms > 4 * (now_ms - l->at_ms))
 		return l->keys;
@@ -248,22 +264,22 @@ static bool is_lost(int64_t before, int64_t now)
 	return now == 0 ? gone > 0 : gone >= SOME_KEYS && gone >= before / 4;
 }
 
-static int64_t gone_by_itself(const struct info_facts *f)
+static int64_t expired_or_evicted(const struct info_facts *f)
 {
 	return f->expired_keys == FACT_UNKNOWN || f->evicted_keys == FACT_UNKNOWN
 		   ? FACT_UNKNOWN
 		   : f->expired_keys + f->evicted_keys;
 }
 
-/* One process: keys that neither expired nor were evicted were deleted by a command. */
+/* True if the same process lost 90 % of its keys, and expiry and eviction do not explain that. */
 static bool was_flushed(const struct loss *l, const struct info_facts *f)
 {
-	int64_t fell = l->keys - f->keys, gone = gone_by_itself(f);
+	int64_t decrease = l->keys - f->keys, gone = expired_or_evicted(f);
 	if (l->keys < FLUSHED_KEYS || f->keys > l->keys / 10)
 		return false;
 	if (gone == FACT_UNKNOWN || l->gone == FACT_UNKNOWN || gone < l->gone)
 		return l->expiring < l->keys / 2;
-	return gone - l->gone < fell / 2;
+	return gone - l->gone < decrease / 2;
 }
 
 static int64_t slots_of(const struct node *n)
@@ -274,7 +290,7 @@ static int64_t slots_of(const struct node *n)
 	return slots;
 }
 
-static bool gives_slot_away(const struct node *n)
+static bool has_migrating_slot(const struct node *n)
 {
 	for (size_t i = 0; n->member != NULL && i < n->member->open_count; i++)
 		if (!n->member->open[i].importing)
@@ -282,8 +298,10 @@ static bool gives_slot_away(const struct node *n)
 	return false;
 }
 
-/* In a cluster the keys may have gone with their slots, which its next CLUSTER NODES shows. */
-static void judge_drop(struct model *m, struct group *g, const struct node *master)
+/*
+ * In a cluster, waits for the next CLUSTER NODES, because the keys may have moved with their slots.
+ */
+static void check_key_drop(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
 	if (l->drop_ms == 0 && l->since_ms == 0 && was_flushed(l, &master->info)) {
@@ -292,14 +310,14 @@ static void judge_drop(struct model *m, struct group *g, const struct node *mast
 	}
 	if (l->drop_ms == 0 || (master->member != NULL && master->member->self_ms <= l->drop_ms))
 		return;
-	if (slots_of(master) >= l->drop_slots && !gives_slot_away(master) && l->since_ms == 0) {
+	if (slots_of(master) >= l->drop_slots && !has_migrating_slot(master) && l->since_ms == 0) {
 		l->keys = master->info.keys;
-		begin(m, g, master, LOSS_DELETED, l->before, l->drop_ms);
+		begin_loss(m, g, master, LOSS_DELETED, l->before, l->drop_ms);
 	}
 	l->drop_ms = 0;
 }
 
-static void take(struct loss *l, const struct node *master, int64_t now_ms)
+static void store_baseline(struct loss *l, const struct node *master, int64_t now_ms)
 {
 	const struct info_facts *f = &master->info;
 	l->master_id = master->id;
@@ -309,15 +327,18 @@ static void take(struct loss *l, const struct node *master, int64_t now_ms)
 	l->keys = f->keys;
 	l->expiring = f->volatile_keys;
 	l->ttl_ms = f->keys_ttl_ms;
-	l->gone = gone_by_itself(f);
+	l->gone = expired_or_evicted(f);
 	if (l->drop_ms == 0)
 		l->drop_slots = slots_of(master);
 	l->dumps_only = f->aof_enabled == 0 &&
 			(f->rdb_saves > 0 || server_config_of(master, CONFIG_SAVES, NULL) != 0);
 }
 
-/* A full resync counts no changes, but its bytes: more than pings and published messages explain, whether by the replica's
- * count of commands or by the rate of the master's stream. */
+/*
+ * True if replica c once received data in a full resync, which counts as bytes but not as changes.
+ * The bytes must exceed what pings and Pub/Sub explain, judged both by the replica's command count
+ * and by the master's stream rate.
+ */
 static bool copied_data(const struct info_facts *c, const struct info_facts *master)
 {
 	if (c->master_link_up != 1 || c->replicated_bytes == FACT_UNKNOWN ||
@@ -325,14 +346,17 @@ static bool copied_data(const struct info_facts *c, const struct info_facts *mas
 		return false;
 	int64_t refusals = (master->errors_noauth > 0 ? master->errors_noauth : 0) +
 			   (master->errors_wrongpass > 0 ? master->errors_wrongpass : 0);
-	int64_t bytes = c->replicated_bytes - EMPTY_COPIES_BYTES;
-	if (bytes / REFUSAL_BYTES_MOST <= refusals)
+	int64_t bytes = c->replicated_bytes - EMPTY_RESYNCS_BYTES;
+	if (bytes / REFUSAL_BYTES_MAX <= refusals)
 		return false;
 	return bytes / KEYLESS_COMMAND_BYTES > c->commands_processed &&
 	       bytes / (c->uptime_s + 1) / 2 > master->master_repl_offset / (master->uptime_s + 1);
 }
 
-/* Its changes or its copy are from before the master's restart, which has no changes; or its memory shows them. */
+/*
+ * True if the empty replica c once had data: it shows changes, saves or a resync although the
+ * restarted master has no changes, or its peak memory was much higher.
+ */
 static bool held_data(const struct info_facts *c, const struct info_facts *master)
 {
 	if (master->rdb_changes_since_last_save == 0 &&
@@ -343,31 +367,34 @@ static bool held_data(const struct info_facts *c, const struct info_facts *maste
 	       c->used_memory_bytes < c->peak_memory_bytes / 4;
 }
 
-/* When we came, the master was empty and younger than its replica. What that has, while it is cut
- * off since the same time, is what was lost; has it copied the emptiness, only traces tell. */
-static void look_at_copy(struct model *m, struct group *g, const struct node *master,
-			 const struct node *copy)
+/*
+ * Detects a loss from before redoubt started: the master is empty and younger than its replica. A
+ * replica that has been disconnected since the restart still has the lost keys. If it has already
+ * resynced, its counters give only a hint.
+ */
+static void infer_loss_from_replica(struct model *m, struct group *g, const struct node *master,
+				    const struct node *replica)
 {
-	const struct info_facts *f = &master->info, *c = &copy->info;
+	const struct info_facts *f = &master->info, *c = &replica->info;
 	if (g->loss.since_ms != 0 || f->keys != 0 || f->loading == 1 || c->loading == 1 ||
-	    f->uptime_s < 0 || !node_answers(copy) || c->role != ROLE_REPLICA ||
+	    f->uptime_s < 0 || !node_answers(replica) || c->role != ROLE_REPLICA ||
 	    c->keys == FACT_UNKNOWN || c->uptime_s <= f->uptime_s)
 		return;
 	int64_t since_ms = m->now_ms - f->uptime_s * 1000;
-	g->loss.keys = 0; /* not noted yet if it came back as a replica */
+	g->loss.keys = 0; /* not set yet if the master restarted as a replica */
 	if (c->keys > 0 && c->master_link_up == 0 && c->master_link_down_s + 3 >= f->uptime_s)
-		begin(m, g, master, LOSS_RESTART, c->keys, since_ms);
-	else if (c->keys == 0 && f->uptime_s * 1000 < STANDS_MS && held_data(c, f) &&
-		 copy->capture.since_ms == 0 && data_loss_former_master(m, g) != copy)
-		begin(m, g, master, LOSS_HINT, FACT_UNKNOWN, since_ms);
+		begin_loss(m, g, master, LOSS_RESTART, c->keys, since_ms);
+	else if (c->keys == 0 && f->uptime_s * 1000 < SHOWN_MS && held_data(c, f) &&
+		 replica->capture.since_ms == 0 && data_loss_former_master(m, g) != replica)
+		begin_loss(m, g, master, LOSS_HINT, FACT_UNKNOWN, since_ms);
 }
 
-static void first_look(struct model *m, struct group *g, const struct node *master)
+static void check_at_startup(struct model *m, struct group *g, const struct node *master)
 {
 	for (size_t i = 0; master->info.keys == 0 && i < g->member_count; i++) {
 		const struct node *n = node_get(m, g->member_ids[i]);
 		if (n != NULL && n != master && n->info_at_ms != 0)
-			look_at_copy(m, g, master, n);
+			infer_loss_from_replica(m, g, master, n);
 	}
 }
 
@@ -386,27 +413,27 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 	struct loss *l = &g->loss;
 	const struct node *master = node_get(m, g->master_id);
 	if (master != n) {
-		if (l->at_ms != 0 && master != NULL && m->now_ms - l->first_ms < FIRST_LOOK_MS)
-			look_at_copy(m, g, master, n);
+		if (l->at_ms != 0 && master != NULL && m->now_ms - l->first_ms < DISCOVERY_MS)
+			infer_loss_from_replica(m, g, master, n);
 		return;
 	}
 	if (f->role != ROLE_MASTER)
 		return;
 	bool first = l->at_ms == 0,
-	     same = l->master_id == n->id && strcmp(l->run_id, f->run_id) == 0;
-	int64_t before = l->keys, lasted = first ? 0 : lasting(l, m->now_ms);
+	     same_process = l->master_id == n->id && strcmp(l->run_id, f->run_id) == 0;
+	int64_t before = l->keys, unexpired = first ? 0 : count_unexpired_keys(l, m->now_ms);
 	enum loss_cause cause = l->master_id == n->id ? LOSS_RESTART : LOSS_FAILOVER;
-	if (!same) {
+	if (!same_process) {
 		l->dump_unread = cause == LOSS_RESTART && l->dumps_only && f->aof_enabled == 1;
 		l->dump_saved_s = f->rdb_last_save_time;
 		bound_number(&l->dump_saved_s);
 	}
-	if (!first && same)
-		judge_drop(m, g, n);
-	take(l, n, m->now_ms);
+	if (!first && same_process)
+		check_key_drop(m, g, n);
+	store_baseline(l, n, m->now_ms);
 	if (first)
-		first_look(m, g, n);
-	else if (!same && l->since_ms == 0 && is_lost(lasted, f->keys))
-		begin(m, g, n, cause, before, m->now_ms);
-	judge_end(m, g, n);
+		check_at_startup(m, g, n);
+	else if (!same_process && l->since_ms == 0 && is_lost(unexpired, f->keys))
+		begin_loss(m, g, n, cause, before, m->now_ms);
+	check_loss_end(m, g, n);
 }

@@ -28,7 +28,7 @@ bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
 		  struct data_loss *out);
 /*
  * True if the master is up without its data, and a replica that still has the data is about to copy
- * the empty data set. out->still_has_id is that replica. This is the most urgent problem.
+ * the empty data set. out->holder_id is that replica. This is the most urgent problem.
  */
 bool data_loss_is_imminent(const struct model *m, const struct group *g, int64_t now_ms,
 			   struct data_loss *out);

@@ -2,11 +2,13 @@
 
 #include "analysis/health/health.h"
 
-#define SOON_MS           (60 * 60 * 1000) /* what is farther away is no forecast */
-#define CATCH_UP_LEAST_MS 1000
+#define HORIZON_MS      (60 * 60 * 1000) /* forecasts further ahead are not shown */
+#define CATCH_UP_MIN_MS 1000
 
-/* What is in flight on a healthy link wobbles by the second: forecasts begin where the lag is a
- * twentieth of the backlog, or the link is down. */
+/*
+ * A small lag fluctuates even on a healthy link. So a forecast requires a lag above 5 % of the
+ * backlog, or a link that is down.
+ */
 static bool is_notable(const struct lag *lag)
 {
 	if (lag->link_known && !lag->link_up)
@@ -18,10 +20,10 @@ static bool is_notable(const struct lag *lag)
 
 static bool is_soon(int64_t ms)
 {
-	return ms != FACT_UNKNOWN && ms < SOON_MS;
+	return ms != FACT_UNKNOWN && ms < HORIZON_MS;
 }
 
-/* A master that is down writes nothing: its backlog waits. */
+/* The backlog does not advance while the master is down. */
 static bool backlog_moves(const struct model *m, const struct node *replica)
 {
 	const struct node *upstream = model_node(m, replica->upstream_id);
@@ -34,7 +36,9 @@ bool lag_forecast_is_resync(const struct lag_forecast *o)
 	return o->kind >= LAG_FORECAST_RESYNC_IF_LINK_DROPS;
 }
 
-/* Falling off the backlog comes before catching up, since it costs a full resync. */
+/*
+ * A forecast of leaving the backlog has priority over catching up, because it means a full resync.
+ */
 void lag_forecast_of(const struct model *m, const struct node *replica, const struct lag *lag,
 		     struct lag_forecast *out)
 {
@@ -43,7 +47,7 @@ void lag_forecast_of(const struct model *m, const struct node *replica, const st
 					    : LAG_FORECAST_RESYNC_AT_RECONNECT;
 
 	*out = (struct lag_forecast){LAG_FORECAST_NONE, 0};
-	/* A replica that loads has not told its offset yet; its master may still list an old one. */
+	/* A loading replica has not reported its offset yet; its master may list a stale one. */
 	if (node_status(replica) == STATUS_LOADING)
 		return;
 	if (lag->off_backlog)
@@ -52,7 +56,7 @@ void lag_forecast_of(const struct model *m, const struct node *replica, const st
 		return;
 	else if (is_soon(lag->backlog_off_ms) && backlog_moves(m, replica))
 		*out = (struct lag_forecast){resync, lag->backlog_off_ms};
-	else if (lag->link_up && is_soon(lag->catch_up_ms) && lag->catch_up_ms >= CATCH_UP_LEAST_MS)
+	else if (lag->link_up && is_soon(lag->catch_up_ms) && lag->catch_up_ms >= CATCH_UP_MIN_MS)
 		*out = (struct lag_forecast){LAG_FORECAST_CATCHES_UP, lag->catch_up_ms};
 }
 

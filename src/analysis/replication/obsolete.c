@@ -3,7 +3,7 @@
 #include "analysis/health/peer_report.h"
 #include "model/store.h"
 
-#define COMPARED_MAX 64   /* members of one group */
+#define COMPARED_MAX 64   /* larger groups are not checked */
 #define SLACK_MS     2000 /* uptimes and pings have a resolution of one second */
 #define NEVER        INT64_MAX
 
@@ -35,7 +35,7 @@ static int64_t listed_since(const struct member_view *entry)
 		   : NEVER;
 }
 
-/* Uses the times of that Sentinel, or those of redoubt if v is NULL. */
+/* Uses the timestamps in the Sentinel view v, or redoubt's own if v is NULL. */
 static struct lifetime lifetime_of(const struct sentinel_view *v, const struct node *n)
 {
 	const struct member_view *entry;
@@ -106,7 +106,9 @@ static bool is_phantom(const struct model *m, const struct group *g, const struc
 {
 	bool is_discovered = false;
 
-	/* redis-cli --rdb and similar tools announce no port. Otherwise, the name does not resolve. */
+	/*
+	 * redis-cli --rdb and similar tools announce no port. Otherwise, the name does not resolve.
+	 */
 	if (!endpoint_is_set(&n->addr))
 		return n->addr.port == 0 && !n->is_sentinel && g->view_count > 0;
 	for (size_t i = 0; i < g->view_count; i++) {

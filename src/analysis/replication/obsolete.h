@@ -8,8 +8,8 @@
 #include "model/model.h"
 
 enum obsolete {
-	OBSOLETE_NO,       /* or there is no evidence */
-	OBSOLETE_REPLACED, /* as many new servers have joined as have gone down since */
+	OBSOLETE_NO,       /* not obsolete, or no evidence that it is */
+	OBSOLETE_REPLACED, /* new servers have restored the group's size since it went down */
 	OBSOLETE_PHANTOM,  /* the Sentinels discovered it, but it never answered anybody */
 };
 

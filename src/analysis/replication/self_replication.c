@@ -1,6 +1,6 @@
 #include "analysis/replication/self_replication.h"
 
-/* A link to itself never comes up. A node that seems to have one reaches another server at that address. */
+/* A node cannot sync with itself. If its link is up, the address leads to another server. */
 bool node_replicates_from_itself(const struct model *m, const struct node *n)
 {
 	return n && node_answers(n) && node_says_replica(n) && n->info.role == ROLE_REPLICA &&

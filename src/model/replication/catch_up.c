@@ -4,11 +4,11 @@
 
 #include "model/store.h"
 
-/* A write may be on its way for so long, also between continents. */
-#define ON_ITS_WAY_MS 250
+/* The longest normal transit time of a write, even between continents. */
+#define IN_FLIGHT_MS 250
 
 /* Behind NAT a cluster's master lists a replica by an address that no member has. */
-static bool lists_unknown_one(const struct model *m, const struct node *master)
+static bool lists_unknown_replica(const struct model *m, const struct node *master)
 {
 	bool online = false;
 	for (size_t i = 0; i < master->info.replica_count; i++) {
@@ -27,7 +27,7 @@ bool catch_up_is_listed_online(const struct model *m, const struct node *n,
 {
 	if (n->lag_at_ms != 0 && n->lag_at_ms == master->info_at_ms)
 		return n->lag_now_bytes != FACT_UNKNOWN;
-	return lists_unknown_one(m, master);
+	return lists_unknown_replica(m, master);
 }
 
 static bool has_reached(const struct info_facts *f, const struct node *master, int64_t offset)
@@ -43,20 +43,24 @@ bool catch_up_is_proved(const struct node *n, const struct node *master)
 	return has_reached(&n->info, master, master->info.master_repl_offset);
 }
 
-static void note_errors(struct node *n, const struct info_facts *f, bool same, int64_t now_ms)
+static void record_errors(struct node *n, const struct info_facts *f, bool same_process,
+			  int64_t now_ms)
 {
 	struct in_step *s = &n->in_step;
 	if (f->unexpected_errors <= 0) {
 		s->errors_ms = 0;
-	} else if (!same || f->unexpected_errors != n->info.unexpected_errors) {
+	} else if (!same_process || f->unexpected_errors != n->info.unexpected_errors) {
 		s->errors_ms = now_ms;
-		s->errors_grew = same;
+		s->errors_grew = same_process;
 	}
 }
 
-/* Measures in time how far the replica is behind: by the last look that found it short of an older offset of its master. */
-static void note_lateness(struct in_step *s, const struct info_facts *f, const struct node *master,
-			  int64_t now_ms)
+/*
+ * Measures the lag as a time: the age of a saved master offset at the last poll in which the
+ * replica had not reached it.
+ */
+static void update_lag_time(struct in_step *s, const struct info_facts *f,
+			    const struct node *master, int64_t now_ms)
 {
 	if (s->owed_ms != 0 && !has_reached(f, master, s->owed)) {
 		s->short_ms = now_ms - s->owed_ms;
@@ -71,26 +75,29 @@ static void note_lateness(struct in_step *s, const struct info_facts *f, const s
 	s->owed_ms = s->owed != FACT_UNKNOWN ? master->info_at_ms : 0;
 }
 
-/* Remembers the master's offset until the replica has had time to reach it: the two are never asked at one moment. */
+/*
+ * Master and replica are never polled at the same instant, so the master's offset is saved until
+ * the replica has had time to reach it.
+ */
 void catch_up_update(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct in_step *s = &n->in_step;
 	const struct node *master = f->master_link_up == 1 ? node_get(m, n->upstream_id) : NULL;
-	bool same = n->info_at_ms != 0 && strcmp(n->info.run_id, f->run_id) == 0;
-	note_errors(n, f, same, m->now_ms);
-	if (!master || !same || !catch_up_is_listed_online(m, n, master)) {
+	bool same_process = n->info_at_ms != 0 && strcmp(n->info.run_id, f->run_id) == 0;
+	record_errors(n, f, same_process, m->now_ms);
+	if (!master || !same_process || !catch_up_is_listed_online(m, n, master)) {
 		s->kept = s->behind = false;
 		s->mark_ms = s->owed_ms = s->late_ms = 0;
 		return;
 	}
 	if (f->slave_repl_offset != FACT_UNKNOWN && strcmp(f->replid, master->info.replid) == 0)
-		note_lateness(s, f, master, m->now_ms);
+		update_lag_time(s, f, master, m->now_ms);
 	else
 		s->owed_ms = s->late_ms = 0;
 	bool marked = s->mark_ms != 0;
 	bool reached = has_reached(f, master, master->info.master_repl_offset) ||
 		       (marked && has_reached(f, master, s->mark));
-	if (!reached && marked && m->now_ms - s->mark_ms <= ON_ITS_WAY_MS)
+	if (!reached && marked && m->now_ms - s->mark_ms <= IN_FLIGHT_MS)
 		return;
 	s->kept = reached;
 	s->behind = !reached && marked;

@@ -29,8 +29,8 @@ struct replication_fault {
 	char text[REPLICATION_FAULT_BYTES];
 	const char *advice; /* what the operator should do, or "" */
 };
-/* Writes a message that replica n cannot load the RDB format of its master `up`. */
-void full_resync_format_incompatible(const struct node *n, const struct node *up, char *text);
+/* Writes a message that replica n cannot load the RDB format of its master. */
+void full_resync_format_incompatible(const struct node *n, const struct node *master, char *text);
 /*
  * Finds out why replica n is not replicating. Returns false if n is replicating or is receiving a
  * full resync.

@@ -6,25 +6,28 @@
 #include "model/replication/full_resync.h"
 #include "model/replication/rdb_version.h"
 
-/* So many in a row, and it will not succeed by itself. */
-#define FAILS_AGAIN 3
-/* A link that holds for so long after a synchronisation is no part of a loop any more. */
-#define HOLDS_MS 10000
-/* A failover or a restart cuts a replica off for some seconds: that is no news of its own. */
-#define CUT_OFF_MS 10000
-/* Master and replica are asked at nearly the same time: both have said their part by then. */
-#define BOTH_SAID_MS 3000
-#define ROUNDED_MS   2000
+/* This many consecutive failed full resyncs are reported as a loop. */
+#define RESYNC_LOOP_FAILURES 3
+/* A resync loop has ended if the link is up this long after the last resync. */
+#define LINK_STABLE_MS 10000
+/* A shorter link outage is not logged: failovers and restarts routinely cause one. */
+#define LINK_DOWN_GRACE_MS 10000
+/* Within this time, both the master and the replica have been polled. */
+#define BOTH_POLLED_MS 3000
+#define ROUNDING_MS    2000
 
-/* Begun since its last INFO. CONFIG RESETSTAT and a restart begin at 0. */
-static int64_t counted_since(const struct node *n, const struct info_facts *f, int64_t now_ms)
+/*
+ * Returns the full resyncs started since n's last INFO. A restart or CONFIG RESETSTAT resets
+ * sync_full.
+ */
+static int64_t count_new_resyncs(const struct node *n, const struct info_facts *f, int64_t now_ms)
 {
 	const struct info_facts *before = &n->info;
 	if (n->info_at_ms == 0 || f->sync_full == FACT_UNKNOWN)
 		return 0;
 	if (strcmp(before->run_id, f->run_id) != 0)
 		return f->uptime_s != FACT_UNKNOWN &&
-			       f->uptime_s * 1000 <= now_ms - n->info_at_ms + ROUNDED_MS
+			       f->uptime_s * 1000 <= now_ms - n->info_at_ms + ROUNDING_MS
 			   ? f->sync_full
 			   : 0;
 	if (before->sync_full == FACT_UNKNOWN)
@@ -32,15 +35,16 @@ static int64_t counted_since(const struct node *n, const struct info_facts *f, i
 	return f->sync_full >= before->sync_full ? f->sync_full - before->sync_full : f->sync_full;
 }
 
-static void say_stuck(struct model *m, struct node *n, const char *why)
+static void log_stuck(struct model *m, struct node *n, const char *reason)
 {
 	n->sync.stuck_ms = m->now_ms;
 	model_node_event_what(m, EVENT_REPLICA_STUCK,
-			      full_resync_failures(n) > 0 ? WHAT_FAILED_SYNCS : WHAT_ELSE, n, why);
+			      full_resync_failures(n) > 0 ? WHAT_FAILED_SYNCS : WHAT_ELSE, n,
+			      reason);
 	m->changed |= TOPIC_HEALTH;
 }
 
-static void tell(struct model *m, const struct node *master, struct node *n, int64_t count)
+static void record_resync(struct model *m, const struct node *master, struct node *n, int64_t count)
 {
 	struct sync_state *s = &n->sync;
 	char addr[ENDPOINT_TEXT_BYTES], text[REPLICATION_FAULT_BYTES];
@@ -54,12 +58,12 @@ static void tell(struct model *m, const struct node *master, struct node *n, int
 		return;
 	if (master != NULL && node_answers(n) && !rdb_can_load(n, master)) {
 		full_resync_format_incompatible(n, master, text);
-		say_stuck(m, n, text);
+		log_stuck(m, n, text);
 		return;
 	}
 	if (full_resync_failures(n) > 0 &&
 	    replication_fault_text(m, n, m->now_ms, text, &since_ms)) {
-		say_stuck(m, n, text);
+		log_stuck(m, n, text);
 		return;
 	}
 	text_format(text, sizeof(text), "full resync from %s%s",
@@ -68,32 +72,40 @@ static void tell(struct model *m, const struct node *master, struct node *n, int
 	model_node_event(m, EVENT_RESYNC, n, text);
 }
 
-/* How likely it is that one which the master counted was this replica's; 0: not. */
-enum claim { CLAIM_NONE, CLAIM_CUT_OFF, CLAIM_AGAIN, CLAIM_TOOK, CLAIM_SERVED };
+/* Evidence that a full resync counted by the master went to a given replica, weakest first. */
+enum evidence {
+	EVIDENCE_NONE,
+	EVIDENCE_LINK_DOWN,
+	EVIDENCE_RETRYING,
+	EVIDENCE_RECEIVED,
+	EVIDENCE_LISTED
+};
 
-static enum claim claim_of(const struct model *m, const struct node *n)
+static enum evidence evidence_of(const struct model *m, const struct node *n)
 {
 	const struct sync_state *s = &n->sync;
 	bool served = s->listed_busy && n->lag_at_ms == m->now_ms;
 	if (served && !s->told)
-		return CLAIM_SERVED;
+		return EVIDENCE_LISTED;
 	if (s->took_ms != 0)
-		return CLAIM_TOOK;
+		return EVIDENCE_RECEIVED;
 	if (n->info_at_ms == 0 || n->info.role != ROLE_REPLICA || n->info.master_link_up != 0)
-		return served ? CLAIM_AGAIN : CLAIM_NONE;
-	return served || s->tries > 0 ? CLAIM_AGAIN : CLAIM_CUT_OFF;
+		return served ? EVIDENCE_RETRYING : EVIDENCE_NONE;
+	return served || s->tries > 0 ? EVIDENCE_RETRYING : EVIDENCE_LINK_DOWN;
 }
 
-/* Those who follow it and have such a claim; *last is one of them. */
-static int64_t claimants(const struct model *m, const struct node *master, enum claim least,
-			 struct node **last)
+/*
+ * Counts the master's replicas with at least the `minimum` evidence. Sets *last to the last match.
+ */
+static int64_t count_candidates(const struct model *m, const struct node *master,
+				enum evidence minimum, struct node **last)
 {
 	const struct group *g = model_group(m, master->group_id);
 	int64_t count = 0;
 	for (size_t i = 0; g != NULL && i < g->member_count; i++) {
 		struct node *n = node_get(m, g->member_ids[i]);
 		if (n == NULL || model_node_resolve(m, n->upstream_id) != master->id ||
-		    claim_of(m, n) < least)
+		    evidence_of(m, n) < minimum)
 			continue;
 		*last = n;
 		count++;
@@ -101,41 +113,48 @@ static int64_t claimants(const struct model *m, const struct node *master, enum 
 	return count;
 }
 
-static void tell_claimants(struct model *m, struct node *master, enum claim least, int64_t each)
+static void attribute_to_candidates(struct model *m, struct node *master, enum evidence minimum,
+				    int64_t each)
 {
 	const struct group *g = model_group(m, master->group_id);
 	int64_t *due = &master->sync.due;
 	for (size_t i = 0; g != NULL && *due > 0 && i < g->member_count; i++) {
 		struct node *n = node_get(m, g->member_ids[i]);
 		if (n == NULL || model_node_resolve(m, n->upstream_id) != master->id ||
-		    claim_of(m, n) < least)
+		    evidence_of(m, n) < minimum)
 			continue;
 		int64_t count = each < *due ? each : *due;
-		tell(m, master, n, count);
+		record_resync(m, master, n, count);
 		*due -= count;
 	}
 }
 
-/* listed: replicas in the master's own list, which may have one that nobody knows to follow it yet. */
-static void tell_due(struct model *m, struct node *master, size_t listed)
+/*
+ * Attributes the master's counted resyncs to replicas. `listed` is the number of replicas in the
+ * master's INFO, which may include one that the model does not know yet.
+ */
+static void attribute_pending(struct model *m, struct node *master, size_t listed)
 {
 	struct sync_state *s = &master->sync;
-	struct node *one = NULL;
-	if (listed <= 1 && claimants(m, master, CLAIM_NONE, &one) == 1) {
-		tell(m, master, one, s->due);
+	struct node *replica = NULL;
+	if (listed <= 1 && count_candidates(m, master, EVIDENCE_NONE, &replica) == 1) {
+		record_resync(m, master, replica, s->due);
 		s->due = 0;
 	}
-	tell_claimants(m, master, CLAIM_SERVED, 1);
-	tell_claimants(m, master, CLAIM_TOOK, 1);
-	/* What is left over is of those that try again within a round: nobody says who how often.
+	attribute_to_candidates(m, master, EVIDENCE_LISTED, 1);
+	attribute_to_candidates(m, master, EVIDENCE_RECEIVED, 1);
+	/*
+	 * Divide the remaining resyncs evenly among retrying replicas; INFO has no count per
+	 * replica.
 	 */
-	if (s->due > 0 && m->now_ms - s->due_ms >= BOTH_SAID_MS) {
-		enum claim least =
-		    claimants(m, master, CLAIM_AGAIN, &one) > 0 ? CLAIM_AGAIN : CLAIM_CUT_OFF;
-		int64_t count = claimants(m, master, least, &one);
+	if (s->due > 0 && m->now_ms - s->due_ms >= BOTH_POLLED_MS) {
+		enum evidence minimum = count_candidates(m, master, EVIDENCE_RETRYING, &replica) > 0
+					    ? EVIDENCE_RETRYING
+					    : EVIDENCE_LINK_DOWN;
+		int64_t count = count_candidates(m, master, minimum, &replica);
 		if (count > 0)
-			tell_claimants(m, master, least, (s->due + count - 1) / count);
-		else /* gone again, or no replica at all: redis-cli --rdb takes one as well */
+			attribute_to_candidates(m, master, minimum, (s->due + count - 1) / count);
+		else /* the replica has left, or it was a tool such as redis-cli --rdb */
 			model_node_event_what(m, EVENT_RESYNC, WHAT_SERVED, master,
 					      "served a full resync to an unknown replica");
 		s->due = 0;
@@ -144,15 +163,15 @@ static void tell_due(struct model *m, struct node *master, size_t listed)
 		s->due_ms = 0;
 }
 
-static void note_served(struct model *m, struct node *n, const struct info_facts *f)
+static void track_served_resyncs(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct sync_state *s = &n->sync;
-	int64_t count = counted_since(n, f, m->now_ms);
+	int64_t count = count_new_resyncs(n, f, m->now_ms);
 	if (count > 0 && s->due == 0)
 		s->due_ms = m->now_ms;
 	s->due += count;
 	if (s->due > 0)
-		tell_due(m, n, f->replica_count);
+		attribute_pending(m, n, f->replica_count);
 }
 
 void sync_listed(struct node *n, bool online, int64_t now_ms)
@@ -165,11 +184,13 @@ void sync_listed(struct node *n, bool online, int64_t now_ms)
 	}
 }
 
-/* A full one gives a replica the history of its master with nothing before it, and a new backlog
- * (replication.c:readSyncBulkPayload); a partial one keeps what was there as the second id. */
-static bool shows_full_one(const struct info_facts *before, const struct info_facts *f)
+/*
+ * A full resync clears the replica's replid2 and starts a new backlog
+ * (replication.c:readSyncBulkPayload). A partial resync keeps the old id as replid2.
+ */
+static bool shows_full_resync(const struct info_facts *before, const struct info_facts *f)
 {
-	/* One that was master until then as well. */
+	/* The previous role may be master: a demoted master resyncs too. */
 	if (before->role == ROLE_UNKNOWN || f->master_link_up != 1 || before->replid[0] == '\0' ||
 	    strcmp(before->run_id, f->run_id) != 0)
 		return false;
@@ -181,30 +202,33 @@ static bool shows_full_one(const struct info_facts *before, const struct info_fa
 	       before->backlog_first_byte_offset != FACT_UNKNOWN;
 }
 
-static void note_taken(struct model *m, struct node *n, const struct info_facts *f)
+static void track_received_resync(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct sync_state *s = &n->sync;
-	struct node *up = node_by_addr(m, &f->master); /* known from this INFO on */
-	if (up == NULL)
-		up = node_get(m, n->upstream_id);
-	if (s->took_ms != 0 && m->now_ms - s->took_ms > BOTH_SAID_MS)
+	/* Upstream_id may not be updated yet. */
+	struct node *upstream = node_by_addr(m, &f->master);
+	if (upstream == NULL)
+		upstream = node_get(m, n->upstream_id);
+	if (s->took_ms != 0 && m->now_ms - s->took_ms > BOTH_POLLED_MS)
 		s->took_ms = 0;
-	if (n->info_at_ms == 0 || s->told || m->now_ms - s->told_ms < BOTH_SAID_MS ||
-	    !shows_full_one(&n->info, f))
+	if (n->info_at_ms == 0 || s->told || m->now_ms - s->told_ms < BOTH_POLLED_MS ||
+	    !shows_full_resync(&n->info, f))
 		return;
-	if (up == NULL || up->info_at_ms == 0) {
-		tell(m, up, n, 1); /* nobody else will count it */
-	} else if (up->sync.due > 0) {
-		tell(m, up, n, 1);
-		up->sync.due--;
+	if (upstream == NULL || upstream->info_at_ms == 0) {
+		record_resync(m, upstream, n, 1); /* the master's sync_full is not available */
+	} else if (upstream->sync.due > 0) {
+		record_resync(m, upstream, n, 1);
+		upstream->sync.due--;
 	} else {
 		s->took_ms = m->now_ms;
 	}
 }
 
-/* replication.c:readSyncBulkPayload empties the replica before it reads what may turn out useless.
+/*
+ * A failed full resync can leave the replica empty, because it flushes its data before loading the
+ * snapshot (replication.c:readSyncBulkPayload).
  */
-static void note_emptied(struct model *m, struct node *n, const struct info_facts *f)
+static void track_emptied_replica(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct sync_state *s = &n->sync;
 	char text[SENTENCE_BYTES];
@@ -227,16 +251,16 @@ static void note_emptied(struct model *m, struct node *n, const struct info_fact
 					   .detail = text});
 }
 
-static void note_link(struct model *m, struct node *n, const struct info_facts *f)
+static void track_link(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct sync_state *s = &n->sync;
-	const struct node *up = node_get(m, n->upstream_id);
+	const struct node *upstream = node_get(m, n->upstream_id);
 	char text[REPLICATION_FAULT_BYTES];
 	int64_t since_ms;
-	bool follows = f->role != ROLE_REPLICA || f->master_link_up == 1;
-	if (follows && m->now_ms - s->told_ms >= HOLDS_MS)
+	bool link_ok = f->role != ROLE_REPLICA || f->master_link_up == 1;
+	if (link_ok && m->now_ms - s->told_ms >= LINK_STABLE_MS)
 		s->tries = 0;
-	if (follows && s->tries <= FAILS_AGAIN && s->stuck_ms != 0) {
+	if (link_ok && s->tries <= RESYNC_LOOP_FAILURES && s->stuck_ms != 0) {
 		s->stuck_ms = 0;
 		if (f->role == ROLE_REPLICA)
 			model_node_event(m, EVENT_REPLICA_STUCK_OVER, n, "linked to its master");
@@ -245,7 +269,7 @@ static void note_link(struct model *m, struct node *n, const struct info_facts *
 					      "no longer a replica");
 		m->changed |= TOPIC_HEALTH;
 	}
-	if (follows) {
+	if (link_ok) {
 		s->down_ms = 0;
 		return;
 	}
@@ -253,15 +277,17 @@ static void note_link(struct model *m, struct node *n, const struct info_facts *
 		s->down_ms = m->now_ms;
 	int64_t down_ms =
 	    f->master_link_down_s > 0 ? f->master_link_down_s * 1000 : m->now_ms - s->down_ms;
-	/* One look before: the words are made of what is known already. */
-	if (s->stuck_ms == 0 && down_ms >= CUT_OFF_MS && up != NULL && node_answers(up) &&
-	    replication_fault_text(m, n, m->now_ms, text, &since_ms))
-		say_stuck(m, n, text);
+	/* The text is based on the previous poll, because f has not replaced n->info yet. */
+	if (s->stuck_ms == 0 && down_ms >= LINK_DOWN_GRACE_MS && upstream != NULL &&
+	    node_answers(upstream) && replication_fault_text(m, n, m->now_ms, text, &since_ms))
+		log_stuck(m, n, text);
 }
 
-/* networking.c:afterErrorReply counts the commands of its master that failed. A partial resync after a restart does not
- * bring them back, so only a full one ends the count. */
-static void note_skipped(struct model *m, struct node *n, const struct info_facts *f)
+/*
+ * Counts replicated commands that failed on the replica (networking.c:afterErrorReply). The count
+ * survives a restart, because only a full resync repairs the data.
+ */
+static void track_skipped_commands(struct model *m, struct node *n, const struct info_facts *f)
 {
 	bool same = n->info_at_ms != 0 && strcmp(n->info.run_id, f->run_id) == 0;
 	int64_t before = same && n->info.unexpected_errors > 0 ? n->info.unexpected_errors : 0;
@@ -283,11 +309,11 @@ void sync_note(struct model *m, struct node *n, const struct info_facts *f)
 	if (n->is_sentinel)
 		return;
 	if (n->sync.tries > 0 && strcmp(n->info.version, f->version) != 0)
-		n->sync.tries = 0; /* those were another program's */
-	note_served(m, n, f);
+		n->sync.tries = 0; /* the failed attempts were made by another version */
+	track_served_resyncs(m, n, f);
 	if (f->role == ROLE_REPLICA)
-		note_taken(m, n, f);
-	note_skipped(m, n, f);
-	note_emptied(m, n, f);
-	note_link(m, n, f);
+		track_received_resync(m, n, f);
+	track_skipped_commands(m, n, f);
+	track_emptied_replica(m, n, f);
+	track_link(m, n, f);
 }

@@ -6,10 +6,10 @@
 #include "model/store.h"
 
 #define FIRST_PERIOD_MS     1000  /* assumed until the master was polled twice */
-#define SAMPLE_VALID_MS     2000  /* at least; longer with a long poll interval */
+#define SAMPLE_VALID_MS     2000  /* minimum; a long poll interval extends it */
 #define EXTRAPOLATED_MAX_MS 60000 /* before the oldest mark, the write rate is a guess */
 
-/* When the master was at `offset`, on the line through two marks. */
+/* Estimates when the master was at `offset`, by linear interpolation between two marks. */
 static double time_at(const struct offset_mark *a, const struct offset_mark *b, int64_t offset)
 {
 	if (b->offset == a->offset)
@@ -25,11 +25,14 @@ static void drop_mark(struct lag_meter *s, size_t index)
 		(s->mark_count - index) * sizeof(s->marks[0]));
 }
 
-/* The mark that its neighbours predict best. Those at which the write rate changed remain. */
+/*
+ * Returns the mark that is best interpolated from its neighbours, so marks at rate changes are
+ * kept.
+ */
 static size_t least_useful_mark(const struct lag_meter *s, const struct offset_mark *next)
 {
 	size_t best = 1;
-	double least = 0;
+	double min_error = 0;
 
 	for (size_t i = 1; i < s->mark_count; i++) {
 		const struct offset_mark *mark = &s->marks[i];
@@ -38,8 +41,8 @@ static size_t least_useful_mark(const struct lag_meter *s, const struct offset_m
 
 		if (after->offset == mark[-1].offset)
 			return i;
-		if (i == 1 || error * error < least) {
-			least = error * error;
+		if (i == 1 || error * error < min_error) {
+			min_error = error * error;
 			best = i;
 		}
 	}
@@ -115,7 +118,7 @@ static double corrected_bytes(const struct node *n, const struct node *master)
 
 	if (bytes <= 0)
 		return 0;
-	if (n->info.master_link_up == 0) /* its offset is the same at both times */
+	if (n->info.master_link_up == 0) /* a disconnected replica's offset does not move */
 		return bytes;
 	bytes += per_ms * skew_ms;
 	/* Uneven writes explain a small difference, and more if the replica was sampled first. */
@@ -124,16 +127,16 @@ static double corrected_bytes(const struct node *n, const struct node *master)
 
 static void measure(struct node *n, const struct node *master, int64_t now_ms)
 {
-	int64_t most = unacknowledged_bytes(n, master);
+	int64_t max_bytes = unacknowledged_bytes(n, master);
 	double bytes = corrected_bytes(n, master);
 
-	if (most == FACT_UNKNOWN)
-		most = master->info.master_repl_offset;
+	if (max_bytes == FACT_UNKNOWN)
+		max_bytes = master->info.master_repl_offset;
 	n->lag_meter.sampled_ms = n->info_at_ms;
-	record(n, master, bytes < (double)most ? (int64_t)bytes : most, now_ms);
+	record(n, master, bytes < (double)max_bytes ? (int64_t)bytes : max_bytes, now_ms);
 }
 
-/* Without a recent sample of the replica: the highest offset that it is known to have reached. */
+/* Estimates the lag of a replica without a recent sample, from its highest known offset. */
 static void estimate(struct node *n, const struct node *master, int64_t now_ms)
 {
 	int64_t bytes = unacknowledged_bytes(n, master);
@@ -164,7 +167,9 @@ static void master_sampled(const struct model *m, struct node *n, const struct n
 		measure(n, master, m->now_ms);
 }
 
-/* A sample that is nearer to the master's next one waits for that. */
+/*
+ * If the master's next sample will be closer in time than its last, the measurement waits for it.
+ */
 static void replica_sampled(const struct model *m, struct node *n, const struct node *master)
 {
 	add_mark(&n->lag_meter, master);

@@ -1,13 +1,16 @@
-/* Which of two masters of a plain set went on with the other's data, where nobody saw that happen. A promotion keeps the
- * id of the history before it as the second one (replication.c:shiftReplicationId), and so does a master that is
- * restarted with its data file from Redis 7.0 on. */
+/*
+ * Infers from replication ids which of two standalone masters replaced the other, if redoubt did
+ * not see the failover. A promotion keeps the previous id as replid2
+ * (replication.c:shiftReplicationId). From Redis 7.0 on, so does a master that restarts with its
+ * data file.
+ */
 #include <string.h>
 
 #include "model/failover/failovers.h"
 #include "model/store.h"
 #include "model/replication/second_master.h"
 
-static bool is_id(const char *replid)
+static bool is_nonzero_id(const char *replid)
 {
 	return replid[strspn(replid, "0")] != '\0';
 }
@@ -18,17 +21,20 @@ bool succession_changes(const struct info_facts *a, const struct info_facts *b)
 	       strcmp(a->replid, b->replid) != 0 || strcmp(a->replid2, b->replid2) != 0;
 }
 
-/* A replica that was made a master on purpose went on as well: it counts where the replicas are. */
-static bool went_on(const struct node *next, const struct node *old)
+/*
+ * True if `next` continues the history of `old`, and only `next` has replicas. The second condition
+ * excludes a replica that was detached on purpose.
+ */
+static bool is_successor(const struct node *next, const struct node *old)
 {
 	const struct info_facts *a = &next->info, *b = &old->info;
 
 	return a->role == ROLE_MASTER && b->role == ROLE_MASTER && a->replica_count > 0 &&
-	       b->replica_count == 0 && is_id(a->replid2) &&
+	       b->replica_count == 0 && is_nonzero_id(a->replid2) &&
 	       (strcmp(a->replid2, b->replid) == 0 || strcmp(a->replid2, b->replid2) == 0);
 }
 
-static void succeed(struct model *m, struct node *old, const struct node *next)
+static void set_successor(struct model *m, struct node *old, const struct node *next)
 {
 	old->successor_id = next->id;
 	deployment_merge(m, old->deployment_id, next->deployment_id);
@@ -49,17 +55,20 @@ void node_note_succession(struct model *m, struct node *n)
 
 		if (!d || d->kind != KIND_REPLICATION || d->profile != own->profile || other == n)
 			continue;
-		if (went_on(other, n))
-			succeed(m, n, other);
-		else if (went_on(n, other))
-			succeed(m, other, n);
+		if (is_successor(other, n))
+			set_successor(m, n, other);
+		else if (is_successor(n, other))
+			set_successor(m, other, n);
 		own = deployment_get(m, n->deployment_id);
 	}
 }
 
-/* --- who stays behind ------------------------------------------------------------------------- */
+/* --- replaced masters ------------------------------------------------------------------------- */
 
-/* The one that took over may have been replaced as well since: by the records from that place on, in order. */
+/*
+ * Follows the failover records from index `from` on, because the successor may have been replaced
+ * too.
+ */
 static const struct node *last_successor(const struct model *m, uint32_t id, size_t from)
 {
 	id = model_node_resolve(m, id);
@@ -73,8 +82,9 @@ static const struct node *last_successor(const struct model *m, uint32_t id, siz
 	return model_node(m, id);
 }
 
-/* Nobody saw it, but their histories tell. */
-static bool is_outlived(const struct model *m, const struct node *n, const struct node **master)
+/* True if the replication ids show that n was replaced, in a failover that redoubt did not see. */
+static bool has_inferred_successor(const struct model *m, const struct node *n,
+				   const struct node **master)
 {
 	*master = last_successor(m, n->successor_id, 0);
 	return *master && *master != n && node_says_master(*master);
@@ -91,15 +101,15 @@ bool left_behind_by(const struct model *m, const struct node *n, const struct no
 
 		if (f->deployment_id != d->id || f->step_ms[STEP_ROLE_MASTER] == 0)
 			continue;
-		/* It took over itself since. */
+		/* n was promoted more recently than it was replaced. */
 		if (model_node_resolve(m, f->new_master_id) == n->id)
 			return false;
 		if (model_node_resolve(m, f->old_master_id) != n->id)
 			continue;
 		*master = last_successor(m, f->new_master_id, i + 1);
-		/* A replica since, however late: as a master after that it was made one on purpose. */
+		/* If n has been a replica since that failover, it is now a master on purpose. */
 		return f->demoted_ms == 0 && n->role_ms <= f->step_ms[STEP_ROLE_MASTER] &&
 		       *master && *master != n;
 	}
-	return is_outlived(m, n, master);
+	return has_inferred_successor(m, n, master);
 }

@@ -16,14 +16,18 @@ static const struct {
     {7, 4, 12, false}, {7, 2, 11, false}, {7, 0, 10, false}, {5, 0, 9, false},  {4, 0, 8, false},
 };
 
-/* Valkey refuses these, of Redis from 7.4 on: rdb.h:RDB_FOREIGN_VERSION_MIN and _MAX. */
+/*
+ * Valkey rejects these RDB versions, used by Redis 7.4+ (rdb.h:RDB_FOREIGN_VERSION_MIN and _MAX).
+ */
 #define FOREIGN_FIRST 12
 #define FOREIGN_LAST  79
-/* From 9.1 on Valkey sends this version to replicas that are not Valkey 9: replication.c:replicaRdbVersion.
- * Valkey 9.0 always sends its own. */
-#define COMMON 11
+/*
+ * From 9.1 on Valkey sends this version to replicas that are not Valkey 9:
+ * replication.c:replicaRdbVersion. Valkey 9.0 always sends its own.
+ */
+#define FALLBACK_VERSION 11
 
-/* 0: not known. */
+/* Returns 0 for an unknown release. */
 static int rdb_version_of(const struct version *v)
 {
 	for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++)
@@ -43,15 +47,15 @@ static struct version release_of(const struct version *v)
 	return release;
 }
 
-static bool can_read(const struct version *reader, const struct version *writer, bool is_sent)
+static bool can_read(const struct version *reader, const struct version *writer, bool is_resync)
 {
 	const struct version reads = release_of(reader), writes = release_of(writer);
 	int own = rdb_version_of(&reads), written = rdb_version_of(&writes);
 
 	if (own == 0 || written == 0)
 		return true;
-	if (is_sent && written > FOREIGN_LAST && version_at_least(&writes, 9, 1))
-		written = own > FOREIGN_LAST ? own : COMMON;
+	if (is_resync && written > FOREIGN_LAST && version_at_least(&writes, 9, 1))
+		written = own > FOREIGN_LAST ? own : FALLBACK_VERSION;
 	if (reader->product == PRODUCT_VALKEY && written >= FOREIGN_FIRST &&
 	    written <= FOREIGN_LAST)
 		return false;

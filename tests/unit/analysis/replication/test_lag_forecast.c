@@ -1,11 +1,11 @@
-/* A full resync ahead, or catching up. */
+/* Tests the forecast of whether a replica catches up or needs a full resync. */
 #include "config.h"
 
 #include "analysis/replication/lag_forecast.h"
 #include "tests/unit/helpers/observe.h"
 
-/* 10 MB behind, with as much of the backlog left. */
-static struct lag behind(bool link_up)
+/* Returns a lag of 10 MB, with 10 MB of backlog headroom. */
+static struct lag make_lag(bool link_up)
 {
 	return (struct lag){.bytes = 10000000,
 			    .backlog_headroom_bytes = 10000000,
@@ -15,7 +15,7 @@ static struct lag behind(bool link_up)
 			    .link_up = link_up};
 }
 
-static void outlook_is(const struct lag *lag, enum lag_forecast_kind kind, int64_t in_ms)
+static void assert_forecast(const struct lag *lag, enum lag_forecast_kind kind, int64_t in_ms)
 {
 	struct world w = world_new();
 	struct lag_forecast o;
@@ -32,25 +32,25 @@ static void outlook_is(const struct lag *lag, enum lag_forecast_kind kind, int64
 	world_end(&w);
 }
 
-static void test_a_full_resync_lies_ahead(void **state)
+static void leaving_backlog_predicts_full_resync(void **state)
 {
-	struct lag up = behind(true), down = behind(false);
+	struct lag up = make_lag(true), down = make_lag(false);
 
 	(void)state;
-	outlook_is(&up, LAG_FORECAST_NONE, 0);
-	outlook_is(&down, LAG_FORECAST_NONE, 0);
+	assert_forecast(&up, LAG_FORECAST_NONE, 0);
+	assert_forecast(&down, LAG_FORECAST_NONE, 0);
 	up.backlog_off_ms = down.backlog_off_ms = 20000;
-	outlook_is(&up, LAG_FORECAST_RESYNC_IF_LINK_DROPS, 20000);
-	outlook_is(&down, LAG_FORECAST_RESYNC_AT_RECONNECT, 20000);
+	assert_forecast(&up, LAG_FORECAST_RESYNC_IF_LINK_DROPS, 20000);
+	assert_forecast(&down, LAG_FORECAST_RESYNC_AT_RECONNECT, 20000);
 	up.off_backlog = down.off_backlog = true;
-	outlook_is(&up, LAG_FORECAST_RESYNC_IF_LINK_DROPS, 0);
-	outlook_is(&down, LAG_FORECAST_RESYNC_AT_RECONNECT, 0);
+	assert_forecast(&up, LAG_FORECAST_RESYNC_IF_LINK_DROPS, 0);
+	assert_forecast(&down, LAG_FORECAST_RESYNC_AT_RECONNECT, 0);
 }
 
-static void test_nothing_is_said_while_it_loads(void **state)
+static void loading_replica_has_no_forecast(void **state)
 {
 	struct world w = sentinel_world();
-	struct lag lag = behind(false);
+	struct lag lag = make_lag(false);
 	struct lag_forecast o;
 
 	(void)state;
@@ -61,37 +61,36 @@ static void test_nothing_is_said_while_it_loads(void **state)
 	world_end(&w);
 }
 
-static void test_it_catches_up(void **state)
+static void catch_up_is_predicted_unless_under_a_second(void **state)
 {
-	struct lag lag = behind(true);
+	struct lag lag = make_lag(true);
 
 	(void)state;
 	lag.catch_up_ms = 5000;
-	outlook_is(&lag, LAG_FORECAST_CATCHES_UP, 5000);
+	assert_forecast(&lag, LAG_FORECAST_CATCHES_UP, 5000);
 	lag.catch_up_ms = 500;
-	outlook_is(&lag, LAG_FORECAST_NONE, 0);
+	assert_forecast(&lag, LAG_FORECAST_NONE, 0);
 }
 
-/* What is in flight is no lag, and what is days away no forecast. */
-static void test_nothing_is_said_of_noise(void **state)
+static void small_lag_or_distant_resync_has_no_forecast(void **state)
 {
-	struct lag lag = behind(true);
+	struct lag lag = make_lag(true);
 
 	(void)state;
 	lag.backlog_off_ms = (int64_t)2 * 3600 * 1000;
-	outlook_is(&lag, LAG_FORECAST_NONE, 0);
+	assert_forecast(&lag, LAG_FORECAST_NONE, 0);
 	lag.backlog_off_ms = 20000;
 	lag.bytes = 1000;
-	outlook_is(&lag, LAG_FORECAST_NONE, 0);
+	assert_forecast(&lag, LAG_FORECAST_NONE, 0);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(test_a_full_resync_lies_ahead),
-	    cmocka_unit_test(test_nothing_is_said_while_it_loads),
-	    cmocka_unit_test(test_it_catches_up),
-	    cmocka_unit_test(test_nothing_is_said_of_noise),
+	    cmocka_unit_test(leaving_backlog_predicts_full_resync),
+	    cmocka_unit_test(loading_replica_has_no_forecast),
+	    cmocka_unit_test(catch_up_is_predicted_unless_under_a_second),
+	    cmocka_unit_test(small_lag_or_distant_resync_has_no_forecast),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -46,7 +46,7 @@ static struct world steady(int64_t delay_ms, int64_t skew_ms)
 	return w;
 }
 
-static void skew_does_not_change_the_result(void **state)
+static void poll_skew_does_not_change_measured_lag(void **state)
 {
 	static const int64_t skews[] = {0, 20, 400, 600, 995}, delays[] = {0, 700, 2500, 12000};
 
@@ -64,7 +64,7 @@ static void skew_does_not_change_the_result(void **state)
 		}
 }
 
-static void safety_checks_keep_the_upper_bound(void **state)
+static void safety_checks_use_upper_bound_of_lag(void **state)
 {
 	struct world w = steady(0, 20);
 	struct lag lag;
@@ -91,7 +91,7 @@ static void delay_grows_after_a_burst(void **state)
 	world_end(&w);
 }
 
-static void silent_replica_has_an_upper_bound(void **state)
+static void lag_of_unresponsive_replica_is_upper_bound(void **state)
 {
 	struct world w = steady(0, 0);
 
@@ -110,7 +110,7 @@ static void replicas_of_a_dead_master_are_compared(void **state)
 
 	(void)state;
 	link_lost(&w, 21001);
-	assert_int_equal(shown(&w, 21002).bytes, FACT_UNKNOWN); /* its offset still moves */
+	assert_int_equal(shown(&w, 21002).bytes, FACT_UNKNOWN); /* the offset is not final yet */
 	w.now += 1000;
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, end - 13000,
 			LINK_DOWN);
@@ -128,10 +128,10 @@ static void replicas_of_a_dead_master_are_compared(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(skew_does_not_change_the_result),
-	    cmocka_unit_test(safety_checks_keep_the_upper_bound),
+	    cmocka_unit_test(poll_skew_does_not_change_measured_lag),
+	    cmocka_unit_test(safety_checks_use_upper_bound_of_lag),
 	    cmocka_unit_test(delay_grows_after_a_burst),
-	    cmocka_unit_test(silent_replica_has_an_upper_bound),
+	    cmocka_unit_test(lag_of_unresponsive_replica_is_upper_bound),
 	    cmocka_unit_test(replicas_of_a_dead_master_are_compared),
 	};
 

@@ -1,5 +1,7 @@
-/* A plain set's old master that comes back as a second one: whom it has to follow, and how a redoubt that was started later
- * knows it. */
+/*
+ * In standalone replication, an old master returns as a second master. Tests which node it should
+ * replicate from, even if redoubt started after the failover.
+ */
 #include "config.h"
 
 #include "model/replication/second_master.h"
@@ -9,14 +11,14 @@
 	"master_replid:%040d\r\nmaster_replid2:%040d\r\nmaster_repl_offset:%d\r\n"                 \
 	"second_repl_offset:%d\r\n"
 
-/* Its own history, the one that it went on with, and from where. */
-static void leads(struct world *w, int port, const char *replicas, int own, int before, int from)
+static void report_master(struct world *w, int port, const char *replicas, int replid, int replid2,
+			  int second_offset)
 {
 	infof(w, id_at(w, port), INFO_HEAD "role:master\r\n%s" HISTORY, "standalone", port,
-	      replicas, own, before, 5400, from);
+	      replicas, replid, replid2, 5400, second_offset);
 }
 
-static void to_follow(const struct world *w, int port, const char *command)
+static void assert_demote_command(const struct world *w, int port, const char *command)
 {
 	struct action *a = open_on(w, &action_demote, port);
 
@@ -25,16 +27,16 @@ static void to_follow(const struct world *w, int port, const char *command)
 	action_free(a);
 }
 
-/* --- seen ------------------------------------------------------------------------------------- */
+/* --- failovers that redoubt observed ---------------------------------------------------------- */
 
-static void dies(struct world *w, int port)
+static void lose_node(struct world *w, int port)
 {
 	w->now += 1000;
 	link_lost(w, port);
 	w->now += 1000;
 }
 
-static void follows_the_last_of_two(void **state)
+static void old_master_is_pointed_at_latest_master_after_two_failovers(void **state)
 {
 	struct world w = dead_world();
 	struct stray_master stray;
@@ -42,7 +44,7 @@ static void follows_the_last_of_two(void **state)
 	(void)state;
 	info_master(&w, NEW, 5100, LISTED(0, 21003, 5100));
 	info_replica(&w, OTHER, NEW, 5100);
-	dies(&w, NEW);
+	lose_node(&w, NEW);
 	info_master(&w, OTHER, 5200, "");
 	assert_int_equal(group_of(&w, OTHER)->master_id, id_at(&w, OTHER));
 	w.now += 5000;
@@ -53,11 +55,11 @@ static void follows_the_last_of_two(void **state)
 	info_master(&w, OLD, 5200, "");
 	assert_true(stray_master_of(w.m, group_of(&w, OTHER), &stray));
 	assert_int_equal(stray.node_id, id_at(&w, OLD));
-	to_follow(&w, OLD, "REPLICAOF 127.0.0.1 21003");
+	assert_demote_command(&w, OLD, "REPLICAOF 127.0.0.1 21003");
 	world_end(&w);
 }
 
-/* --- by their histories ----------------------------------------------------------------------- */
+/* --- failovers inferred from replication ids -------------------------------------------------- */
 
 /* Both are targets, and neither lists the other. */
 static struct world two_masters(void)
@@ -71,7 +73,7 @@ static struct world two_masters(void)
 	return w;
 }
 
-static void is_second(struct world *w, int64_t bytes)
+static void assert_second_master(struct world *w, int64_t bytes)
 {
 	struct stray_master stray;
 
@@ -82,35 +84,35 @@ static void is_second(struct world *w, int64_t bytes)
 	assert_int_equal(stray.node_id, id_at(w, OLD));
 	assert_int_equal(stray.since_ms, 0);
 	assert_true(stray.bytes == bytes);
-	to_follow(w, OLD, "REPLICAOF 127.0.0.1 21002");
+	assert_demote_command(w, OLD, "REPLICAOF 127.0.0.1 21002");
 }
 
-/* NEW went on with its history at 5100, and has the replica. In either order. */
-static void known_by_its_history(void **state)
+/* NEW was promoted at offset 5100 and has the replica. Either master may be polled first. */
+static void old_master_is_recognized_by_replication_id(void **state)
 {
 	(void)state;
 	for (int first = 0; first < 2; first++) {
 		struct world w = two_masters();
 
 		if (first == 0)
-			leads(&w, OLD, "", 1, 0, -1);
-		leads(&w, NEW, LISTED(0, 21003, 5400), 2, 1, 5101);
+			report_master(&w, OLD, "", 1, 0, -1);
+		report_master(&w, NEW, LISTED(0, 21003, 5400), 2, 1, 5101);
 		if (first == 1)
-			leads(&w, OLD, "", 1, 0, -1);
-		is_second(&w, 300);
+			report_master(&w, OLD, "", 1, 0, -1);
+		assert_second_master(&w, 300);
 		world_end(&w);
 	}
 }
 
-/* A restart gives it another id, and its file the one of before. */
-static void known_after_its_restart(void **state)
+/* After a restart, OLD has a new replication id, and restores the previous one as replid2. */
+static void restarted_old_master_is_recognized_by_replid2(void **state)
 {
 	struct world w = two_masters();
 
 	(void)state;
-	leads(&w, NEW, LISTED(0, 21003, 5400), 2, 1, 5101);
-	leads(&w, OLD, "", 7, 1, 5001);
-	is_second(&w, FACT_UNKNOWN);
+	report_master(&w, NEW, LISTED(0, 21003, 5400), 2, 1, 5101);
+	report_master(&w, OLD, "", 7, 1, 5001);
+	assert_second_master(&w, FACT_UNKNOWN);
 	link_up(&w, 21003);
 	info_replica(&w, 21003, NEW, 5400);
 	info_replica(&w, OLD, NEW, 5400);
@@ -119,19 +121,19 @@ static void known_after_its_restart(void **state)
 	world_end(&w);
 }
 
-/* A replica that was made a master of its own, and servers that never had another master. */
-static void others_are_sets_of_their_own(void **state)
+/* Two cases: a replica that was detached on purpose, and masters without a common history. */
+static void independent_masters_stay_separate_deployments(void **state)
 {
 	struct world w = two_masters();
 
 	(void)state;
-	leads(&w, OLD, LISTED(0, 21003, 5400), 1, 0, -1);
-	leads(&w, NEW, "", 2, 1, 5101);
+	report_master(&w, OLD, LISTED(0, 21003, 5400), 1, 0, -1);
+	report_master(&w, NEW, "", 2, 1, 5101);
 	assert_int_equal(model_deployment_count(w.m), 2);
 	world_end(&w);
 	w = two_masters();
-	leads(&w, OLD, "", 1, 0, -1);
-	leads(&w, NEW, LISTED(0, 21003, 5400), 2, 0, -1);
+	report_master(&w, OLD, "", 1, 0, -1);
+	report_master(&w, NEW, LISTED(0, 21003, 5400), 2, 0, -1);
 	assert_int_equal(model_deployment_count(w.m), 2);
 	world_end(&w);
 }
@@ -139,10 +141,10 @@ static void others_are_sets_of_their_own(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(follows_the_last_of_two),
-	    cmocka_unit_test(known_by_its_history),
-	    cmocka_unit_test(known_after_its_restart),
-	    cmocka_unit_test(others_are_sets_of_their_own),
+	    cmocka_unit_test(old_master_is_pointed_at_latest_master_after_two_failovers),
+	    cmocka_unit_test(old_master_is_recognized_by_replication_id),
+	    cmocka_unit_test(restarted_old_master_is_recognized_by_replid2),
+	    cmocka_unit_test(independent_masters_stay_separate_deployments),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
