@@ -9,18 +9,21 @@
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/fault_domains.h"
 
-/* Who cannot log in is the cause of what others find. */
+/* Access rules come first, because failed logins cause many of the other findings. */
 static const struct rule_file *const files[] = {
     &access_rules, &tls_rules,    &sentinel_rules, &replication_rules, &successor_rules,
     &node_rules,   &memory_rules, &load_rules,     &cluster_rules,     &host_rules,
     &zone_rules,   &drift_rules,  &counter_rules};
 
-/* Only these rules apply where failovers are external. The others assume self-hosted Redis or Valkey. */
+/*
+ * Only these rules apply where failovers are external. The others assume self-hosted Redis or
+ * Valkey.
+ */
 static const char general_rules[] =
     "lag-high memory-short clients-refused clients-many hit-rate-low queue-evicted cache-refuses "
     "load-uneven slots-uneven certificate-ends own-certificate-ends";
 
-#define NODE_PLACE "<node>"
+#define NODE_PLACEHOLDER "<node>"
 
 #define FILES (sizeof(files) / sizeof(files[0]))
 
@@ -58,11 +61,11 @@ bool doctor_same_host(const struct node *a, const struct node *b)
 	return !endpoint_is_unix(&a->addr) && strcasecmp(a->addr.host, b->addr.host) == 0;
 }
 
-/* --- one rule ---------------------------------------------------------------------------------- */
+/* --- one rule --------------------------------------------------------------------------------- */
 
-/* The first one is described, the others are counted. */
-static void take(struct finding *f, const char *subject, const char *text, uint32_t group_id,
-		 uint32_t node_id)
+/* Describes the first affected node or group in the finding, and only counts further ones. */
+static void add_match(struct finding *f, const char *subject, const char *text, uint32_t group_id,
+		      uint32_t node_id)
 {
 	if (f->subject[0]) {
 		f->more++;
@@ -74,7 +77,7 @@ static void take(struct finding *f, const char *subject, const char *text, uint3
 	f->node_id = node_id;
 }
 
-static void look_at_groups(const struct doctor_ctx *e, struct finding *f)
+static void check_groups(const struct doctor_ctx *e, struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES];
 
@@ -82,11 +85,11 @@ static void look_at_groups(const struct doctor_ctx *e, struct finding *f)
 		const struct group *g = e->d->groups[i];
 
 		if (f->rule->of_group(e, g, text))
-			take(f, g->name, text, g->id, g->master_id);
+			add_match(f, g->name, text, g->id, g->master_id);
 	}
 }
 
-static void look_at_nodes(const struct doctor_ctx *e, struct finding *f)
+static void check_nodes(const struct doctor_ctx *e, struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES], addr[ENDPOINT_TEXT_BYTES];
 	const struct node *n;
@@ -94,11 +97,11 @@ static void look_at_nodes(const struct doctor_ctx *e, struct finding *f)
 
 	while ((n = model_next_member(e->m, e->d->id, &cursor)))
 		if (f->rule->of_node(e, n, text))
-			take(f, endpoint_format(&n->addr, addr), text, n->group_id, n->id);
+			add_match(f, endpoint_format(&n->addr, addr), text, n->group_id, n->id);
 }
 
-/* The one that it is about, if that answers; else any other. */
-static const struct node *node_to_ask(const struct doctor_ctx *e, uint32_t node_id)
+/* Returns the affected node if it is a responding data node; else any such node, or NULL. */
+static const struct node *node_for_advice(const struct doctor_ctx *e, uint32_t node_id)
 {
 	const struct node *n = model_node(e->m, node_id);
 	size_t cursor = 0;
@@ -110,39 +113,39 @@ static const struct node *node_to_ask(const struct doctor_ctx *e, uint32_t node_
 	return n;
 }
 
-static void advise(const struct doctor_ctx *e, struct finding *f)
+static void format_advice(const struct doctor_ctx *e, struct finding *f)
 {
-	const char *advice = f->rule->advice, *place = strstr(advice, NODE_PLACE);
-	const struct node *n = place ? node_to_ask(e, f->node_id) : NULL;
+	const char *advice = f->rule->advice, *placeholder = strstr(advice, NODE_PLACEHOLDER);
+	const struct node *n = placeholder ? node_for_advice(e, f->node_id) : NULL;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (n)
-		text_format(f->advice, sizeof(f->advice), "%.*s%s%s", (int)(place - advice), advice,
-			    endpoint_format(&n->addr, addr), place + strlen(NODE_PLACE));
+		text_format(f->advice, sizeof(f->advice), "%.*s%s%s", (int)(placeholder - advice),
+			    advice, endpoint_format(&n->addr, addr),
+			    placeholder + strlen(NODE_PLACEHOLDER));
 	else
 		text_format(f->advice, sizeof(f->advice), "%s", advice);
 }
 
-static bool rule_holds(const struct doctor_ctx *e, const struct doctor_rule *rule,
-		       struct finding *f)
+static bool run_rule(const struct doctor_ctx *e, const struct doctor_rule *rule, struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES];
 
 	*f = (struct finding){.rule = rule};
 	if (rule->of_group)
-		look_at_groups(e, f);
+		check_groups(e, f);
 	else if (rule->of_node)
-		look_at_nodes(e, f);
+		check_nodes(e, f);
 	else if (rule->of_all(e, text))
-		take(f, e->d->name, text, 0, 0);
+		add_match(f, e->d->name, text, 0, 0);
 	if (f->subject[0])
-		advise(e, f);
+		format_advice(e, f);
 	return f->subject[0];
 }
 
-/* --- all of them ------------------------------------------------------------------------------- */
+/* --- all rules -------------------------------------------------------------------------------- */
 
-/* The worst first; of equal ones, as in the documentation. */
+/* Sorts the worst findings first, and equal ones in the order of the documentation. */
 static int by_severity(const void *a, const void *b)
 {
 	const struct finding *x = a, *y = b;
@@ -217,7 +220,7 @@ void doctor_examine(const struct model *m, const struct deployment *d, int64_t n
 	out->count = 0;
 	for (size_t i = 0; out->count < FINDINGS_MAX && (rule = doctor_rule_at(i, &subject)); i++)
 		if (!is_listed(rule, muted) && (!is_external || is_listed(rule, general_rules)) &&
-		    rule_holds(&e, rule, &out->items[out->count]))
+		    run_rule(&e, rule, &out->items[out->count]))
 			out->items[out->count++].order = i;
 	qsort(out->items, out->count, sizeof(out->items[0]), by_severity);
 }

@@ -1,4 +1,4 @@
-/* What is in one place: rules on hosts and on zones ask the same. */
+/* Finds nodes that share a location. Used by the rules on hosts and on zones. */
 #include "analysis/doctor/doctor_private.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* Rules on passwords: who is let in, and who is not. No password is ever read: what servers count tells. */
+/* Rules on authentication. They use the servers' error counters, and never read a password. */
 #include "analysis/doctor/doctor_private.h"
 
 #include <string.h>
@@ -9,9 +9,11 @@
 
 #define STILL_REFUSED_MS 15000
 
-/* It counts those that gave no password or a wrong one: replicas and Sentinels try each second. Of a first INFO all
- * that there is is the count. */
-static bool turns_logins_away(const struct node *n)
+/*
+ * True if n recently counted NOAUTH or WRONGPASS errors. After the first INFO no rate is known, so
+ * any count above 0 qualifies.
+ */
+static bool refuses_logins(const struct node *n)
 {
 	const struct node_denials *d = &n->denials;
 
@@ -22,8 +24,11 @@ static bool turns_logins_away(const struct node *n)
 	return d->per_s < 0 && (n->info.errors_noauth > 0 || n->info.errors_wrongpass > 0);
 }
 
-/* A replica tries each second. Each login that succeeded counts as one refused, too: a few may be of long ago. */
-static bool tried_all_the_time(const struct node *master, const struct node *replica)
+/*
+ * True if the master's login errors can come from a replica that retries once a second. A small
+ * count proves nothing, because a successful handshake also causes one NOAUTH.
+ */
+static bool errors_match_retries(const struct node *master, const struct node *replica)
 {
 	int64_t noauth = master->info.errors_noauth, wrong = master->info.errors_wrongpass,
 		down_s = replica->info.master_link_down_s;
@@ -43,7 +48,7 @@ static bool cannot_log_in(const struct doctor_ctx *e, const struct node *n, char
 
 	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA ||
 	    n->info.master_link_up != 0 || n->info.sync_read_bytes > 0 || !master ||
-	    !turns_logins_away(master) || !tried_all_the_time(master, n) ||
+	    !refuses_logins(master) || !errors_match_retries(master, n) ||
 	    full_resync_is_running(e->m, n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
@@ -58,38 +63,39 @@ static bool sentinels_cannot_log_in(const struct doctor_ctx *e, const struct nod
 	    text, FINDING_TEXT_BYTES,
 	    "Sentinels report it down, but it answers, and refuses logins: their auth-pass is "
 	    "missing or wrong");
-	return e->d->kind == KIND_SENTINEL && n->said_down && turns_logins_away(n);
+	return e->d->kind == KIND_SENTINEL && n->said_down && refuses_logins(n);
 }
 
-/* CONFIG is for those who may do everything: that it answered is the proof. */
-static bool lets_anybody_in(const struct doctor_ctx *e, const struct node *n, char *text)
+/* A reply to CONFIG GET without a login shows that anonymous clients have admin rights. */
+static bool lacks_password(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	bool told, bind_told, is_off = server_config_of(n, CONFIG_PROTECTED, &told) == 0;
-	int64_t bound = server_config_of(n, CONFIG_LOOPBACK, &bind_told);
-	/* Before 7.0 protected mode counts only where no address is named: networking.c:acceptCommonHandler. */
-	bool is_void = bind_told && bound == 0 && !node_version_from(n, 7, 0);
+	bool is_known, bind_known, is_off = server_config_of(n, CONFIG_PROTECTED, &is_known) == 0;
+	int64_t bound = server_config_of(n, CONFIG_LOOPBACK, &bind_known);
+	/* Before 7.0, setting bind disables protected mode (networking.c:acceptCommonHandler). */
+	bool is_ineffective = bind_known && bound == 0 && !node_version_from(n, 7, 0);
 
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "no password, and protected mode %s: anyone who reaches it can do everything",
 		    is_off ? "is off" : "does not count before 7.0 where bind is set");
-	return doctor_is_data_node(n) && n->link.open && told && bound != 1 && (is_off || is_void);
+	return doctor_is_data_node(n) && n->link.open && is_known && bound != 1 &&
+	       (is_off || is_ineffective);
 }
 
-static bool is_own_machine(const char *host)
+static bool is_loopback(const char *host)
 {
 	return strncmp(host, "127.", 4) == 0 || strcmp(host, "::1") == 0 ||
 	       strcasecmp(host, "localhost") == 0;
 }
 
-static bool sentinel_lets_anybody_in(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool sentinel_lacks_password(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
 	text_format(
 	    text, FINDING_TEXT_BYTES,
 	    "neither a password nor TLS: anyone who reaches it can fail over and change it");
 	return n->is_sentinel && n->link.state == LINK_UP && n->link.open &&
-	       !is_own_machine(n->addr.host);
+	       !is_loopback(n->addr.host);
 }
 
 static bool settings_hidden(const struct doctor_ctx *e, const struct node *n, char *text)
@@ -130,7 +136,7 @@ static const struct doctor_rule rules[] = {
 	 "on all CONFIG SET requirepass <password> and CONFIG REWRITE. Or CONFIG SET "
 	 "protected-mode yes where clients, replicas and Sentinels all run on its host",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/security/",
-     .of_node = lets_anybody_in},
+     .of_node = lacks_password},
     {.id = "sentinel-no-password",
      .severity = FINDING_WARNING,
      .what = "a Sentinel that others reach requires neither a password nor TLS",
@@ -140,7 +146,7 @@ static const struct doctor_rule rules[] = {
 	       "sentinel-pass <password>; then on each ACL SETUSER default \"><password>\" "
 	       "and SENTINEL FLUSHCONFIG",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
-     .of_node = sentinel_lets_anybody_in},
+     .of_node = sentinel_lacks_password},
     {.id = "settings-hidden",
      .severity = FINDING_INFO,
      .what = "the settings of a server cannot be read",

@@ -1,4 +1,4 @@
-/* Rules on clusters: slots, and who stands in for a master. */
+/* Rules on clusters: slot distribution, load, and masters without replicas. */
 #include "analysis/doctor/doctor_private.h"
 
 #include "base/text.h"
@@ -11,10 +11,10 @@
 #define MOST_PERCENT 90
 #define UNEVEN       2
 #define LOAD_UNEVEN  3
-#define KEYS_LEAST   10000 /* below, chance decides */
+#define KEYS_LEAST   10000 /* with fewer keys, an imbalance may be random */
 #define OPS_LEAST    1000
 
-static bool uncovered(const struct doctor_ctx *e, char *text)
+static bool slots_uncovered(const struct doctor_ctx *e, char *text)
 {
 	const struct cluster *c = e->d->cluster;
 
@@ -25,7 +25,7 @@ static bool uncovered(const struct doctor_ctx *e, char *text)
 	return true;
 }
 
-static bool alone(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool lacks_replica(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	if (!e->d->cluster || g->member_count != 1)
 		return false;
@@ -34,7 +34,7 @@ static bool alone(const struct doctor_ctx *e, const struct group *g, char *text)
 	return slot_count_of(e->d, g->master_id) > 0;
 }
 
-static bool open_long(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool slot_open_too_long(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct cluster_member *cm = n->member;
 	char age[UNITS_BYTES];
@@ -62,7 +62,7 @@ static bool nodes_disagree(const struct doctor_ctx *e, char *text)
 }
 
 /* Returns the master that has nearly all slots; NULL: none has. */
-static const struct node *holder_of_most(const struct doctor_ctx *e)
+static const struct node *dominant_master(const struct doctor_ctx *e)
 {
 	for (size_t i = 0; e->d->cluster && i < e->d->group_count; i++)
 		if (slot_count_of(e->d, e->d->groups[i]->master_id) * 100 >=
@@ -71,9 +71,9 @@ static const struct node *holder_of_most(const struct doctor_ctx *e)
 	return NULL;
 }
 
-static bool one_has_most(const struct doctor_ctx *e, char *text)
+static bool one_master_dominates(const struct doctor_ctx *e, char *text)
 {
-	const struct node *n = holder_of_most(e);
+	const struct node *n = dominant_master(e);
 	size_t slots = n ? slot_count_of(e->d, n->id) : 0;
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -91,7 +91,9 @@ static bool one_has_most(const struct doctor_ctx *e, char *text)
 	return true;
 }
 
-/* An old master that comes back has no slots for a moment either, but it has keys, or claims its old slots. */
+/*
+ * Excludes a returning old master, which briefly has no slots but still has keys or claims slots.
+ */
 static bool has_no_slots(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *n = e->d->cluster ? doctor_master_of(e, g) : NULL;
@@ -103,7 +105,7 @@ static bool has_no_slots(const struct doctor_ctx *e, const struct group *g, char
 	       e->d->cluster->assigned == SLOT_COUNT && slot_count_of(e->d, n->id) == 0;
 }
 
-static bool uneven(const struct doctor_ctx *e, char *text)
+static bool slots_uneven(const struct doctor_ctx *e, char *text)
 {
 	size_t least = SLOT_COUNT, most = 0;
 
@@ -116,14 +118,17 @@ static bool uneven(const struct doctor_ctx *e, char *text)
 		most = slots > most ? slots : most;
 	}
 	text_format(text, FINDING_TEXT_BYTES, "one master has %zu slots, another %zu", most, least);
-	return most > UNEVEN * least && !holder_of_most(e);
+	return most > UNEVEN * least && !dominant_master(e);
 }
 
-/* --- load -------------------------------------------------------------------------------------- */
+/* --- load ------------------------------------------------------------------------------------- */
 
-/* The master with most of it, if that is more than three times what the others have on average; NULL: none is. */
-static const struct node *crowded_master(const struct doctor_ctx *e,
-					 int64_t (*load)(const struct node *), int64_t least)
+/*
+ * Returns the most loaded master if its load exceeds three times the average of the others; else
+ * NULL. A load below `least` is ignored.
+ */
+static const struct node *overloaded_master(const struct doctor_ctx *e,
+					    int64_t (*load)(const struct node *), int64_t least)
 {
 	const struct node *most = NULL;
 	int64_t sum = 0, masters = 0;
@@ -155,8 +160,8 @@ static int64_t ops_of(const struct node *n)
 
 static bool load_uneven(const struct doctor_ctx *e, char *text)
 {
-	const struct node *keys = crowded_master(e, keys_of, KEYS_LEAST),
-			  *ops = crowded_master(e, ops_of, OPS_LEAST), *n = keys ? keys : ops;
+	const struct node *keys = overloaded_master(e, keys_of, KEYS_LEAST),
+			  *ops = overloaded_master(e, ops_of, OPS_LEAST), *n = keys ? keys : ops;
 	char addr[ENDPOINT_TEXT_BYTES], count[UNITS_BYTES];
 
 	if (!n)
@@ -169,9 +174,9 @@ static bool load_uneven(const struct doctor_ctx *e, char *text)
 	return true;
 }
 
-/* --- a shard that has nobody in reserve --------------------------------------------------------- */
+/* --- shards without a replica ----------------------------------------------------------------- */
 
-static const struct group *bare_shard(const struct doctor_ctx *e)
+static const struct group *shard_without_replica(const struct doctor_ctx *e)
 {
 	for (size_t i = 0; e->d->cluster && i < e->d->group_count; i++)
 		if (e->d->groups[i]->member_count == 1 &&
@@ -180,57 +185,59 @@ static const struct group *bare_shard(const struct doctor_ctx *e)
 	return NULL;
 }
 
-static bool all_or_nothing(const struct doctor_ctx *e, char *text)
+static bool full_coverage_at_risk(const struct doctor_ctx *e, char *text)
 {
-	const struct group *bare = bare_shard(e);
+	const struct group *unreplicated = shard_without_replica(e);
 	const struct node *n = NULL;
 	size_t cursor = 0;
-	bool told = false;
+	bool is_known = false;
 
-	/* Each node refuses by its own setting. */
-	while (bare && (n = model_next_member(e->m, e->d->id, &cursor)))
-		if (server_config_of(n, CONFIG_FULL_COVERAGE, &told) == 1 && told)
+	/* cluster-require-full-coverage applies per node, so look for any node that has it on. */
+	while (unreplicated && (n = model_next_member(e->m, e->d->id, &cursor)))
+		if (server_config_of(n, CONFIG_FULL_COVERAGE, &is_known) == 1 && is_known)
 			break;
 	if (!n)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "when %s dies, all keys are refused, not only those of its %zu slots",
-		    bare->name, slot_count_of(e->d, bare->master_id));
+		    unreplicated->name, slot_count_of(e->d, unreplicated->master_id));
 	return true;
 }
 
-/* cluster_legacy.c:clusterHandleSlaveMigration: each replica goes by its own settings. */
-static bool would_move(const struct node *n, int64_t replicas)
+/* Each replica decides by its own settings (cluster_legacy.c:clusterHandleSlaveMigration). */
+static bool would_migrate(const struct node *n, int64_t replicas)
 {
 	return server_config_of(n, CONFIG_MIGRATION, NULL) == 1 &&
 	       replicas > server_config_of(n, CONFIG_MIGRATION_BARRIER, NULL);
 }
 
-static bool keeps_spares(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool migration_disabled(const struct doctor_ctx *e, const struct group *g, char *text)
 {
-	const struct group *bare;
+	const struct group *unreplicated;
 	const struct node *n = NULL;
-	bool told = false;
+	bool is_known = false;
 
 	if (!e->d->cluster || g->member_count < 3)
 		return false;
 	for (size_t i = 1; i < g->member_count; i++) {
 		n = model_node(e->m, g->member_ids[i]);
-		if (!n || would_move(n, (int64_t)g->member_count - 1))
+		if (!n || would_migrate(n, (int64_t)g->member_count - 1))
 			return false;
 	}
-	bare = bare_shard(e);
-	if (!bare)
+	unreplicated = shard_without_replica(e);
+	if (!unreplicated)
 		return false;
-	/* Before 6.2.2 there is only the barrier. */
-	server_config_of(n, CONFIG_MIGRATION_BARRIER, &told);
-	told = told || server_config_of(n, CONFIG_MIGRATION, NULL) == 0;
+	/*
+	 * Before 6.2.2, cluster-allow-replica-migration does not exist; only the barrier applies.
+	 */
+	server_config_of(n, CONFIG_MIGRATION_BARRIER, &is_known);
+	is_known = is_known || server_config_of(n, CONFIG_MIGRATION, NULL) == 0;
 	text_format(text, FINDING_TEXT_BYTES, "it has %zu replicas and keeps them, and %s has none",
-		    g->member_count - 1, bare->name);
-	return told;
+		    g->member_count - 1, unreplicated->name);
+	return is_known;
 }
 
-static bool far_apart(const struct doctor_ctx *e, char *text)
+static bool versions_incompatible(const struct doctor_ctx *e, char *text)
 {
 	const struct node *n, *old = NULL, *new = NULL;
 	char a[SERVER_TEXT_BYTES], b[SERVER_TEXT_BYTES];
@@ -259,7 +266,7 @@ static const struct doctor_rule rules[] = {
      .advice = "start masters that are down first, or their keys can be lost; then redis-cli "
 	       "--cluster fix <node>",
      .source = "cluster_legacy.c:clusterUpdateState",
-     .of_all = uncovered},
+     .of_all = slots_uncovered},
     {.id = "versions-far-apart",
      .severity = FINDING_WARNING,
      .what = "a cluster has nodes from before 7.0, and nodes of 7.2 or later",
@@ -267,14 +274,14 @@ static const struct doctor_rule rules[] = {
 	    "messages, and then each side marks the other as failed.",
      .advice = "run Redis 7.0 at the newer nodes, upgrade all others to it, and only then go on",
      .source = "cluster_legacy.c:clusterProcessPacket",
-     .of_all = far_apart},
+     .of_all = versions_incompatible},
     {.id = "master-alone",
      .severity = FINDING_WARNING,
      .what = "a master without a replica",
      .why = "When it dies its keys are gone, and by default the whole cluster refuses all keys.",
      .advice = "redis-cli --cluster add-node <new> <node> --cluster-slave --cluster-master-id <id>",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
-     .of_group = alone},
+     .of_group = lacks_replica},
     {.id = "slots-on-one",
      .severity = FINDING_WARNING,
      .what = "one master has 90 % of the slots or more",
@@ -283,7 +290,7 @@ static const struct doctor_rule rules[] = {
      .advice = "with three masters or more, redis-cli --cluster rebalance <node> "
 	       "--cluster-use-empty-masters",
      .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",
-     .of_all = one_has_most},
+     .of_all = one_master_dominates},
     {.id = "slots-open",
      .severity = FINDING_WARNING,
      .what = "a slot has been moving for more than ten minutes",
@@ -293,7 +300,7 @@ static const struct doctor_rule rules[] = {
      .advice = "start masters that are down first, or their keys can be lost; then redis-cli "
 	       "--cluster fix <node>",
      .source = "cluster.c:getNodeByQuery",
-     .of_node = open_long},
+     .of_node = slot_open_too_long},
     {.id = "nodes-disagree",
      .severity = FINDING_WARNING,
      .what = "a node disagrees with the others about another one",
@@ -317,7 +324,7 @@ static const struct doctor_rule rules[] = {
      .advice = "CONFIG SET cluster-migration-barrier 1 on all nodes; from 6.2.2 on also CONFIG SET "
 	       "cluster-allow-replica-migration yes",
      .source = "cluster_legacy.c:clusterHandleSlaveMigration",
-     .of_group = keeps_spares},
+     .of_group = migration_disabled},
     {.id = "full-coverage",
      .severity = FINDING_INFO,
      .what = "a master without a replica can stop the whole cluster",
@@ -325,7 +332,7 @@ static const struct doctor_rule rules[] = {
      .advice = "CONFIG SET cluster-require-full-coverage no on all nodes, if half of the keys are "
 	       "better than none",
      .source = "cluster_legacy.c:clusterUpdateState",
-     .of_all = all_or_nothing},
+     .of_all = full_coverage_at_risk},
     {.id = "load-uneven",
      .severity = FINDING_INFO,
      .what = "one master has more than three times the keys or the commands of the others",
@@ -340,7 +347,7 @@ static const struct doctor_rule rules[] = {
      .why = "It has more keys and more load, and is full first.",
      .advice = "redis-cli --cluster rebalance <node>",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
-     .of_all = uneven},
+     .of_all = slots_uneven},
 };
 
 const struct rule_file cluster_rules = {

@@ -1,4 +1,4 @@
-/* Rules on hosts: what is lost together. */
+/* Rules on nodes that share a host, and would therefore fail together. */
 #include "analysis/doctor/doctor_private.h"
 
 #include "base/text.h"
@@ -16,7 +16,8 @@ static const char *host_place(const struct doctor_ctx *e, const struct node *n)
 	return node_host(n);
 }
 
-static bool goes_with_its_master(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool replicas_share_master_host(const struct doctor_ctx *e, const struct group *g,
+				       char *text)
 {
 	text_format(text, FINDING_TEXT_BYTES, "master and replicas run on one host");
 	return !e->one_host && doctor_replicas_share_location(e, g, host_place);
@@ -50,7 +51,7 @@ static const struct doctor_rule rules[] = {
      .why = "When that host dies, no copy of the data is left.",
      .advice = "run one of them elsewhere",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
-     .of_group = goes_with_its_master},
+     .of_group = replicas_share_master_host},
     {.id = "masters-together",
      .severity = FINDING_WARNING,
      .what = "so many of a cluster's masters run on one host that the others have no majority",

@@ -1,4 +1,6 @@
-/* Rules on stops of a master: whether they can be taken for a crash, and whether the server notes their causes. */
+/*
+ * Rules on master stalls: whether they can trigger a failover, and whether their causes are logged.
+ */
 #include "analysis/doctor/doctor_private.h"
 
 #include <inttypes.h>
@@ -11,10 +13,10 @@
 #define SLOW_LOG_MOST_US   100000
 #define LATE_FSYNC_EVERY_S 3600
 #define FAILOVERS_LEAST    2
-#define FAILOVERS_TOLD_MS  3600000 /* after the last of them */
+#define FAILOVERS_SHOWN_MS 3600000 /* how long the finding stays after the last failover */
 
-/* INFO tells of the last fork also where it was before redoubt's start. */
-static bool forks_long(const struct node *master, const struct failure_timeout *p, char *text)
+/* INFO reports the duration of the last fork, even of one from before redoubt started. */
+static bool has_long_fork(const struct node *master, const struct failure_timeout *p, char *text)
 {
 	char took[UNITS_BYTES], limit[UNITS_BYTES];
 
@@ -26,24 +28,24 @@ static bool forks_long(const struct node *master, const struct failure_timeout *
 	return true;
 }
 
-static bool stops_long(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool has_long_stall(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *n = NULL;
-	const struct past_stop *stop = stalls_longest_in_group(e->m, g, &n);
+	const struct past_stop *stall = stalls_longest_in_group(e->m, g, &n);
 	char took[UNITS_BYTES], ago[UNITS_BYTES], limit[UNITS_BYTES], cause[STALL_TEXT_BYTES],
-	    rhythm[STALL_TEXT_BYTES];
+	    period[STALL_TEXT_BYTES];
 	struct failure_timeout p;
 
 	if (!failure_timeout_of(e->m, g, &p))
 		return false;
-	if (!stop || stop->ms <= p.ms / 2)
-		return forks_long(doctor_master_of(e, g), &p, text);
-	stalls_period_text(e->m, n, rhythm, sizeof(rhythm));
+	if (!stall || stall->ms <= p.ms / 2)
+		return has_long_fork(doctor_master_of(e, g), &p, text);
+	stalls_period_text(e->m, n, period, sizeof(period));
 	text_format(text, FINDING_TEXT_BYTES, "stalled for %s%s (%s %s), %s ago%s%s",
-		    units_duration(stop->ms, took), stall_cause_text(stop, cause), p.brief,
+		    units_duration(stall->ms, took), stall_cause_text(stall, cause), p.brief,
 		    failure_timeout_text(&p, limit),
-		    units_age(e->now_ms > stop->until_ms ? e->now_ms - stop->until_ms : 0, ago),
-		    rhythm[0] ? "; it stalls " : "", rhythm);
+		    units_age(e->now_ms > stall->until_ms ? e->now_ms - stall->until_ms : 0, ago),
+		    period[0] ? "; it stalls " : "", period);
 	return true;
 }
 
@@ -58,7 +60,7 @@ static int count_needless(const struct doctor_ctx *e, const struct group *g, int
 		int64_t begin_ms = failover_begin_ms(f);
 
 		if (count > 0 ? next_ms - begin_ms > FAILOVERS_GAP_MS
-			      : e->now_ms - begin_ms > FAILOVERS_TOLD_MS)
+			      : e->now_ms - begin_ms > FAILOVERS_SHOWN_MS)
 			break;
 		if (f->group_id != g->id || f->cause != CAUSE_CRASH || !f->old_lived ||
 		    f->step_ms[STEP_ROLE_MASTER] == 0)
@@ -71,13 +73,13 @@ static int count_needless(const struct doctor_ctx *e, const struct group *g, int
 	return count;
 }
 
-static bool fails_over_in_vain(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool has_needless_failovers(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	int64_t within_ms;
 	int count = count_needless(e, g, &within_ms);
 	char within[UNITS_BYTES], took[UNITS_BYTES], cause[STALL_TEXT_BYTES], setting[60] = "",
 									      longest[180] = "";
-	const struct past_stop *stop;
+	const struct past_stop *stall;
 	const struct node *n;
 	struct failure_timeout p;
 
@@ -85,16 +87,16 @@ static bool fails_over_in_vain(const struct doctor_ctx *e, const struct group *g
 		return false;
 	if (failure_timeout_of(e->m, g, &p))
 		text_format(setting, sizeof(setting), ": %s is %" PRId64, p.setting, p.ms);
-	stop = stalls_longest_in_group(e->m, g, &n);
-	if (stop)
+	stall = stalls_longest_in_group(e->m, g, &n);
+	if (stall)
 		text_format(longest, sizeof(longest), "; the longest stall was %s%s",
-			    units_duration(stop->ms, took), stall_cause_text(stop, cause));
+			    units_duration(stall->ms, took), stall_cause_text(stall, cause));
 	text_format(text, FINDING_TEXT_BYTES, "%d failovers in %s without a crash%s%s", count,
 		    units_age(within_ms, within), setting, longest);
 	return true;
 }
 
-/* Returns FACT_UNKNOWN unless the master has told it. */
+/* Returns the master's value of the setting, or FACT_UNKNOWN. */
 static int64_t setting_of(const struct doctor_ctx *e, const struct group *g, enum server_config c)
 {
 	const struct node *master = doctor_master_of(e, g);
@@ -117,7 +119,7 @@ static bool slow_log_off(const struct doctor_ctx *e, const struct group *g, char
 	return true;
 }
 
-static const struct past_stop *unexplained_stop(const struct node *n)
+static const struct past_stop *unexplained_stall(const struct node *n)
 {
 	const struct load_past *p = n ? n->load_past : NULL;
 
@@ -127,21 +129,21 @@ static const struct past_stop *unexplained_stop(const struct node *n)
 	return NULL;
 }
 
-/* The monitor is off by default, and is only missed where it would have told something. */
+/* The latency monitor is off by default, so that is reported only after an unexplained stall. */
 static bool latency_monitor_off(const struct doctor_ctx *e, const struct group *g, char *text)
 {
-	const struct past_stop *stop = unexplained_stop(doctor_master_of(e, g));
+	const struct past_stop *stall = unexplained_stall(doctor_master_of(e, g));
 	char took[UNITS_BYTES];
 
-	if (!stop || setting_of(e, g, CONFIG_LATENCY_MS) != 0)
+	if (!stall || setting_of(e, g, CONFIG_LATENCY_MS) != 0)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "stalled for %s without a long command, and the latency monitor is off",
-		    units_duration(stop->ms, took));
+		    units_duration(stall->ms, took));
 	return true;
 }
 
-/* The count is from the server's start on, so a few on a bad day are outgrown. */
+/* The counter is cumulative, so it is compared with the uptime: old incidents stop counting. */
 static bool fsyncs_late(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct info_facts *f = &n->info;
@@ -168,7 +170,7 @@ static const struct doctor_rule rules[] = {
      .advice = "fix the cause of the stalls (press L); until then raise that setting above the "
 	       "longest stall, on each Sentinel or cluster node",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
-     .of_group = fails_over_in_vain},
+     .of_group = has_needless_failovers},
     {.id = "stops-long",
      .severity = FINDING_WARNING,
      .what = "the longest stall of the last 24 hours took more than half of "
@@ -180,7 +182,7 @@ static const struct doctor_rule rules[] = {
      .advice = "fix the cause of the stalls (press L); else raise that setting to twice the "
 	       "longest stall",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
-     .of_group = stops_long},
+     .of_group = has_long_stall},
     {.id = "fsync-late",
      .severity = FINDING_WARNING,
      .what = "an fsync of the append-only file exceeds 2 s, once an hour or more often",

@@ -1,4 +1,4 @@
-/* Rules on memory: what a server does when it is full, against what its data are for, and what it wastes. */
+/* Rules on memory: eviction policies that do not suit the workload, and wasted memory. */
 #include "analysis/doctor/doctor_private.h"
 
 #include <string.h>
@@ -12,7 +12,10 @@
 #define FRAGMENTED       1.5
 #define FRAGMENTED_BYTES (100 * 1000 * 1000)
 
-/* Workers wait for entries of lists or streams. Before 7.2 only their number is told, and a pause has some too. */
+/*
+ * True if clients block on lists or streams. Before 7.2, INFO has only blocked_clients, which also
+ * counts paused clients.
+ */
 static bool is_queue(const struct node *n)
 {
 	if (n->info.blocking_keys != FACT_UNKNOWN)
@@ -31,7 +34,7 @@ static bool evicts_queue(const struct doctor_ctx *e, const struct node *n, char 
 	       strncmp(n->info.maxmemory_policy, "allkeys-", 8) == 0 && is_queue(n);
 }
 
-static bool keeps_cache(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool cache_never_evicts(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	double keys = (double)n->info.keys, expire = (double)n->info.volatile_keys;
 
@@ -75,14 +78,15 @@ static bool copies_huge_pages(const struct node *n)
 	return major < 5 || (major == 5 && minor < 8);
 }
 
-static bool takes_huge_pages(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool uses_huge_pages(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	bool told;
+	bool is_known;
 
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES, "disable-thp is no: it uses transparent huge pages");
-	return doctor_is_data_node(n) && server_config_of(n, CONFIG_NO_HUGE_PAGES, &told) == 0 &&
-	       told && copies_huge_pages(n);
+	return doctor_is_data_node(n) &&
+	       server_config_of(n, CONFIG_NO_HUGE_PAGES, &is_known) == 0 && is_known &&
+	       copies_huge_pages(n);
 }
 
 static const struct doctor_rule rules[] = {
@@ -101,7 +105,7 @@ static const struct doctor_rule rules[] = {
      .why = "A cache can go on by deleting what expires soonest.",
      .advice = "CONFIG SET maxmemory-policy volatile-ttl, if all these keys can be rebuilt",
      .source = "https://redis.io/docs/latest/develop/reference/eviction/",
-     .of_node = keeps_cache},
+     .of_node = cache_never_evicts},
     {.id = "fragmentation",
      .severity = FINDING_INFO,
      .what = "a server takes more than 1.5 times the memory of its data, and 100 MB more",
@@ -118,7 +122,7 @@ static const struct doctor_rule rules[] = {
 	 "a master",
      .source =
 	 "https://redis.io/docs/latest/operate/oss_and_stack/management/optimization/latency/",
-     .of_node = takes_huge_pages},
+     .of_node = uses_huge_pages},
 };
 
 const struct rule_file memory_rules = {

@@ -24,7 +24,7 @@ static bool memory_short(const struct doctor_ctx *e, const struct node *n, char 
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES, "%d %% of maxmemory is used, and nothing is evicted",
 		    percent);
-	/* A replica ignores its maxmemory: successor-worse says what too much data means there. */
+	/* A replica ignores maxmemory; the rule successor-worse reports usage above 100 %. */
 	return percent > 0 && (n->info.role != ROLE_REPLICA || percent <= 100);
 }
 
@@ -40,7 +40,7 @@ static bool memory_unlimited(const struct doctor_ctx *e, const struct node *n, c
 	return true;
 }
 
-static bool hits_rarely(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool hit_rate_low(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	double hits = (double)n->info.keyspace_hits, reads = hits + (double)n->info.keyspace_misses,
 	       percent;
@@ -50,13 +50,13 @@ static bool hits_rarely(const struct doctor_ctx *e, const struct node *n, char *
 	    reads < READS_LEAST || 100 * hits >= HIT_RATE_LEAST * reads)
 		return false;
 	percent = units_percent(hits, reads);
-	/* Rounded, 79.6 would be none of "fewer than 80". */
+	/* Do not round 79.6 up to 80: the rule is about rates below 80 %. */
 	text_format(text, FINDING_TEXT_BYTES, "%.0f %% of reads find their key",
 		    percent > HIT_RATE_LEAST - 1 ? HIT_RATE_LEAST - 1 : percent);
 	return true;
 }
 
-static bool turned_away(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool rejected_connections(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES,
@@ -67,7 +67,7 @@ static bool turned_away(const struct doctor_ctx *e, const struct node *n, char *
 	return doctor_is_data_node(n) && n->info.rejected_connections > 0;
 }
 
-static bool nearly_full(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool near_maxclients(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES,
@@ -94,20 +94,25 @@ static bool cannot_save(const struct doctor_ctx *e, const struct node *n, char *
 	return doctor_is_data_node(n) && (rdb || aof);
 }
 
-/* By its settings; without them, by what it did in an hour. */
+/*
+ * True if both AOF and RDB saves are off. If the save setting is unreadable, an hour of uptime with
+ * changes but no save counts as off.
+ */
 static bool never_saves(const struct node *n)
 {
-	bool told, saves = server_config_of(n, CONFIG_SAVES, &told) != 0;
+	bool is_known, saves = server_config_of(n, CONFIG_SAVES, &is_known) != 0;
 
-	if (n->info.aof_enabled != 0 || told)
+	if (n->info.aof_enabled != 0 || is_known)
 		return n->info.aof_enabled == 0 && !saves;
 	return n->info.rdb_saves == 0 && n->info.uptime_s >= UNSAVED_LEAST_S &&
 	       n->info.rdb_changes_since_last_save > 0;
 }
 
-/* No server tells whether there is a dump.rdb, so one that is really new has this finding too. Where there are replicas,
- * data_loss.c has better evidence. */
-static bool began_new_file(const struct doctor_ctx *e, const struct node *n, char *text)
+/*
+ * INFO does not show whether a dump.rdb exists, so a new server gets this finding too. For masters
+ * with replicas, data_loss.c has better evidence.
+ */
+static bool started_with_new_aof(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct info_facts *f = &n->info;
 	char age[UNITS_BYTES];
@@ -122,7 +127,7 @@ static bool began_new_file(const struct doctor_ctx *e, const struct node *n, cha
 	return true;
 }
 
-/* Its replicas copy what it comes back with. */
+/* A master without persistence loses its data in a restart, and its replicas copy that loss. */
 static bool saves_nothing(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *n = doctor_master_of(e, g);
@@ -154,8 +159,8 @@ static bool versions_apart(const struct doctor_ctx *e, const struct group *g, ch
 	return false;
 }
 
-/* What its clock is ahead of ours, which is the same for all. */
-static int64_t ahead_ms(const struct node *n)
+/* Returns the offset of n's clock from redoubt's; only differences between nodes are meaningful. */
+static int64_t clock_offset_ms(const struct node *n)
 {
 	return n->info.server_time_us / 1000 - n->info_at_ms;
 }
@@ -169,16 +174,16 @@ static bool clocks_apart(const struct doctor_ctx *e, char *text)
 	while ((n = model_next_member(e->m, e->d->id, &cursor))) {
 		if (!node_answers(n) || n->info.server_time_us <= 0)
 			continue;
-		if (!least || ahead_ms(n) < ahead_ms(least))
+		if (!least || clock_offset_ms(n) < clock_offset_ms(least))
 			least = n;
-		if (!most || ahead_ms(n) > ahead_ms(most))
+		if (!most || clock_offset_ms(n) > clock_offset_ms(most))
 			most = n;
 	}
-	if (!most || ahead_ms(most) - ahead_ms(least) <= CLOCKS_APART_MS)
+	if (!most || clock_offset_ms(most) - clock_offset_ms(least) <= CLOCKS_APART_MS)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "the clock of %s is %s ahead of that of %s",
 		    endpoint_format(&most->addr, a),
-		    units_duration(ahead_ms(most) - ahead_ms(least), apart),
+		    units_duration(clock_offset_ms(most) - clock_offset_ms(least), apart),
 		    endpoint_format(&least->addr, b));
 	return true;
 }
@@ -206,14 +211,14 @@ static const struct doctor_rule rules[] = {
      .why = "Applications see errors, often only some of them.",
      .advice = "CONFIG SET maxclients <more>, and look for clients that never close (CLIENT LIST)",
      .source = "networking.c:acceptCommonHandler",
-     .of_node = turned_away},
+     .of_node = rejected_connections},
     {.id = "clients-many",
      .severity = FINDING_WARNING,
      .what = "more than 90 % of maxclients are connected",
      .why = "Further clients are refused, and so are Sentinels and replicas.",
      .advice = "CONFIG SET maxclients <more>, and look for clients that never close (CLIENT LIST)",
      .source = "networking.c:acceptCommonHandler",
-     .of_node = nearly_full},
+     .of_node = near_maxclients},
     {.id = "nothing-saved",
      .severity = FINDING_WARNING,
      .what = "a master saves nothing",
@@ -234,7 +239,7 @@ static const struct doctor_rule rules[] = {
      .advice = "if it had keys before, back up dump.rdb now; start it from that file with "
 	       "appendonly no, then CONFIG SET appendonly yes",
      .source = "server.c:loadDataFromDisk",
-     .of_node = began_new_file},
+     .of_node = started_with_new_aof},
     {.id = "clocks-apart",
      .severity = FINDING_WARNING,
      .what = "the clocks of two servers are more than 1 s apart",
@@ -255,7 +260,7 @@ static const struct doctor_rule rules[] = {
      .why = "A cache that misses often costs more than it saves.",
      .advice = "check how long keys live and whether they are evicted (INFO stats: evicted_keys)",
      .source = "https://redis.io/docs/latest/commands/info/",
-     .of_node = hits_rarely},
+     .of_node = hit_rate_low},
     {.id = "versions-apart",
      .severity = FINDING_INFO,
      .what = "a master and its replicas run different versions",

@@ -1,4 +1,4 @@
-/* Rules on replication: how far replicas are behind, and what a lost link costs. */
+/* Rules on replication: replica lag, and the cost of a broken link. */
 #include "analysis/doctor/doctor_private.h"
 
 #include <inttypes.h>
@@ -10,32 +10,32 @@
 #include "analysis/replication/lag.h"
 #include "model/replication/rdb_version.h"
 
-#define BEHIND_BYTES    (10 * 1000 * 1000)
-#define BEHIND_S        10
-#define BEHIND_RECORDS  100000
+#define LAG_BYTES       (10 * 1000 * 1000)
+#define LAG_S           10
+#define LAG_RECORDS     100000
 #define BACKLOG_LEAST_S 60
 
-static bool behind(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool lag_high(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	struct lag lag;
 	char bytes[UNITS_BYTES];
 
 	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA)
 		return false;
-	if (lag_records_of(e->m, n) > BEHIND_RECORDS) {
+	if (lag_records_of(e->m, n) > LAG_RECORDS) {
 		text_format(text, FINDING_TEXT_BYTES, "lags its master by %s records",
 			    units_count(lag_records_of(e->m, n), bytes));
 		return true;
 	}
 	lag_shown(e->m, n, e->now_ms, &lag);
-	if (lag.bytes > BEHIND_BYTES) {
+	if (lag.bytes > LAG_BYTES) {
 		text_format(text, FINDING_TEXT_BYTES, "lags its master by %s",
 			    units_bytes(lag.bytes, bytes));
 		return true;
 	}
 	text_format(text, FINDING_TEXT_BYTES,
 		    "its master has heard nothing of it for %" PRId64 " s", lag.seconds);
-	return lag.link_up && lag.seconds > BEHIND_S;
+	return lag.link_up && lag.seconds > LAG_S;
 }
 
 static bool cannot_load(const struct doctor_ctx *e, const struct node *n, char *text)
@@ -52,7 +52,7 @@ static bool cannot_load(const struct doctor_ctx *e, const struct node *n, char *
 	return true;
 }
 
-static bool copies_again(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool resync_loops(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	int64_t failures = n->is_sentinel ? 0 : full_resync_failures(n);
 
@@ -78,14 +78,17 @@ static bool backlog_short(const struct doctor_ctx *e, const struct group *g, cha
 	return lasts_s < BACKLOG_LEAST_S;
 }
 
-static bool writes_alone(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool min_replicas_unset(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *master = doctor_master_of(e, g);
 
 	text_format(text, FINDING_TEXT_BYTES,
 		    "it would accept writes even if it were cut off from all replicas");
-	/* INFO counts good replicas only where some are asked for. On one host nothing cuts it off. With one
-	 * replica it would cost more: whichever takes over has none, and refuses writes until the other is back. */
+	/*
+	 * INFO has good_replicas only if min-replicas-to-write is set. The setting is not advised
+	 * on one host, which cannot be partitioned, or with one replica, which would refuse writes
+	 * after its promotion.
+	 */
 	return master && !e->one_host && g->member_count > 2 &&
 	       master->info.good_replicas == FACT_UNKNOWN;
 }
@@ -98,17 +101,17 @@ static bool is_writable(const struct doctor_ctx *e, const struct node *n, char *
 	return doctor_is_data_node(n) && n->info.role == ROLE_REPLICA && n->info.read_only == 0;
 }
 
-/* INFO has the number of good replicas only where some are asked for. */
-static bool wants_many(const struct doctor_ctx *e, const struct group *g, char *text)
+/* INFO has good_replicas only if min-replicas-to-write is set. */
+static bool min_replicas_too_high(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *master = doctor_master_of(e, g);
 	int64_t replicas = (int64_t)g->member_count - 1, wanted;
-	bool told;
+	bool is_known;
 
 	if (!master || master->info.good_replicas == FACT_UNKNOWN)
 		return false;
-	wanted = server_config_of(master, CONFIG_MIN_REPLICAS, &told);
-	if (!told) {
+	wanted = server_config_of(master, CONFIG_MIN_REPLICAS, &is_known);
+	if (!is_known) {
 		text_format(
 		    text, FINDING_TEXT_BYTES,
 		    "min-replicas-to-write is set, and it has no replica: it refuses writes");
@@ -121,8 +124,10 @@ static bool wants_many(const struct doctor_ctx *e, const struct group *g, char *
 	return wanted > replicas || (wanted == replicas && replicas > 1);
 }
 
-/* For so long a replica may take to copy the data: the writes of that time wait for it.
- * networking.c:checkClientOutputBufferLimits. 0: no limit. */
+/*
+ * Returns how long a full resync may take before the replica's output buffer overflows; 0: no limit
+ * (networking.c:checkClientOutputBufferLimits).
+ */
 static double buffer_lasts_s(const struct node *master)
 {
 	double rate = master->repl_rate_bytes_s;
@@ -146,22 +151,24 @@ static bool has_second_channel(const struct node *n)
 				NULL) == 1;
 }
 
-/* From 8.0 on the writes can come on a second connection, and wait at the replica. The master's buffer fills only when
- * that one is full. INFINITY: the replica has no limit. */
-static double replica_room_bytes(const struct node *master, const struct node *n)
+/*
+ * Returns how many bytes of writes the replica itself buffers during a full resync, over the second
+ * channel of 8.0 and later. The master's buffer fills only after that. INFINITY: no limit.
+ */
+static double replica_buffer_bytes(const struct node *master, const struct node *n)
 {
-	int64_t room = server_config_of(n, CONFIG_SYNC_BUFFER, NULL);
+	int64_t limit = server_config_of(n, CONFIG_SYNC_BUFFER, NULL);
 
 	if (!has_second_channel(master) || !has_second_channel(n) ||
 	    master->info.valkey != n->info.valkey ||
 	    server_config_of(master, CONFIG_DISKLESS, NULL) != 1)
 		return 0;
-	if (room <= 0)
-		room = server_config_of(n, CONFIG_BUFFER_HARD, NULL);
-	return room > 0 ? (double)room : INFINITY;
+	if (limit <= 0)
+		limit = server_config_of(n, CONFIG_BUFFER_HARD, NULL);
+	return limit > 0 ? (double)limit : INFINITY;
 }
 
-static double least_room_bytes(const struct doctor_ctx *e, const struct group *g,
+static double min_buffer_bytes(const struct doctor_ctx *e, const struct group *g,
 			       const struct node *master)
 {
 	double least = INFINITY;
@@ -169,8 +176,9 @@ static double least_room_bytes(const struct doctor_ctx *e, const struct group *g
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(e->m, g->member_ids[i]);
 
-		if (n && n != master && n->info_at_ms != 0 && replica_room_bytes(master, n) < least)
-			least = replica_room_bytes(master, n);
+		if (n && n != master && n->info_at_ms != 0 &&
+		    replica_buffer_bytes(master, n) < least)
+			least = replica_buffer_bytes(master, n);
 	}
 	return has_second_channel(master) ? least : 0;
 }
@@ -178,18 +186,18 @@ static double least_room_bytes(const struct doctor_ctx *e, const struct group *g
 static bool buffer_short(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *master = doctor_master_of(e, g);
-	bool told;
+	bool is_known;
 	double lasts_s;
 
 	if (!master || !doctor_master_has_replicas(g, master) || master->repl_rate_bytes_s <= 0)
 		return false;
-	server_config_of(master, CONFIG_BUFFER_HARD, &told);
+	server_config_of(master, CONFIG_BUFFER_HARD, &is_known);
 	lasts_s = buffer_lasts_s(master);
 	if (lasts_s > 0)
-		lasts_s += least_room_bytes(e, g, master) / master->repl_rate_bytes_s;
+		lasts_s += min_buffer_bytes(e, g, master) / master->repl_rate_bytes_s;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "a replica that copies its data for more than %.0f s is cut off", lasts_s);
-	return told && lasts_s > 0 && lasts_s < BACKLOG_LEAST_S;
+	return is_known && lasts_s > 0 && lasts_s < BACKLOG_LEAST_S;
 }
 
 static const struct doctor_rule rules[] = {
@@ -211,14 +219,14 @@ static const struct doctor_rule rules[] = {
 	       "free, until "
 	       "the replica is in sync",
      .source = "replication.c:syncCommand",
-     .of_node = copies_again},
+     .of_node = resync_loops},
     {.id = "lag-high",
      .severity = FINDING_WARNING,
      .what = "a replica lags by more than 10 MB or 10 s",
      .why = "If it is promoted now, the writes that it lacks are lost.",
      .advice = "look for slow commands (SLOWLOG GET 10), a full network or a busy disk on its host",
      .source = "replication.c:replicationCron",
-     .of_node = behind},
+     .of_node = lag_high},
     {.id = "backlog-short",
      .severity = FINDING_WARNING,
      .what = "the replication backlog holds less than a minute of writes",
@@ -251,7 +259,7 @@ static const struct doctor_rule rules[] = {
      .why = "When one of them restarts, the master refuses writes.",
      .advice = "CONFIG SET min-replicas-to-write 1, or add a replica",
      .source = "replication.c:checkGoodReplicasStatus",
-     .of_group = wants_many},
+     .of_group = min_replicas_too_high},
     {.id = "min-replicas-unset",
      .severity = FINDING_INFO,
      .what = "min-replicas-to-write is not set",
@@ -262,7 +270,7 @@ static const struct doctor_rule rules[] = {
      .advice =
 	 "CONFIG SET min-replicas-to-write 1, where losing writes is worse than refusing them",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
-     .of_group = writes_alone},
+     .of_group = min_replicas_unset},
 };
 
 const struct rule_file replication_rules = {

@@ -1,4 +1,4 @@
-/* Rules on Sentinels: their number, their settings, and whether they have somebody to promote. */
+/* Rules on Sentinels: their number, their settings, and whether they can promote a replica. */
 #include "analysis/doctor/doctor_private.h"
 
 #include <inttypes.h>
@@ -10,11 +10,11 @@
 #include "analysis/sentinel/faults.h"
 #include "model/sentinel/reconcile.h"
 
-#define NOTICED_LATE_MS    30000
-#define NOTICED_HASTILY_MS 1000
-#define TRIED_AGAIN_MS     600000
+#define DOWN_AFTER_MAX_MS       30000
+#define DOWN_AFTER_MIN_MS       1000
+#define FAILOVER_TIMEOUT_MAX_MS 600000
 
-/* As the first Sentinel that answers has it; NULL: no Sentinels watch it. */
+/* Returns the master's settings at the first responding Sentinel; NULL if none responds. */
 static const struct sentinel_instance *settings_of(const struct doctor_ctx *e,
 						   const struct group *g)
 {
@@ -24,23 +24,26 @@ static const struct sentinel_instance *settings_of(const struct doctor_ctx *e,
 	return NULL;
 }
 
-/* True if a fault of their set-up keeps the Sentinels from hearing of each other and of replicas. Then more may run than
- * are known, and health names the cause and its cure. */
-static bool are_kept_apart(const struct doctor_ctx *e, const struct group *g)
+/*
+ * True if a fault keeps the Sentinels from discovering peers and replicas. Their counts are then
+ * unreliable, and the health checks report the cause.
+ */
+static bool are_isolated(const struct doctor_ctx *e, const struct group *g)
 {
 	struct problems faults = {.deployment_id = e->d->id, .group_id = g->id};
-	bool apart = reconcile_lists_are_empty(e->m, g);
+	bool isolated = reconcile_lists_are_empty(e->m, g);
 
 	sentinels_find_faults(e->m, g, &faults);
 	for (size_t i = 0; i < faults.count; i++) {
 		enum problem_kind kind = faults.items[i].kind;
 
-		apart |= kind == PROBLEM_SENTINELS_CUT_OFF || kind == PROBLEM_CHANNEL_FORBIDDEN ||
-			 kind == PROBLEM_CHANNEL_DOUBTED || kind == PROBLEM_SAME_ID ||
-			 (kind == PROBLEM_SENTINEL_PASSWORD && faults.items[i].ready == READY_NO);
+		isolated |=
+		    kind == PROBLEM_SENTINELS_CUT_OFF || kind == PROBLEM_CHANNEL_FORBIDDEN ||
+		    kind == PROBLEM_CHANNEL_DOUBTED || kind == PROBLEM_SAME_ID ||
+		    (kind == PROBLEM_SENTINEL_PASSWORD && faults.items[i].ready == READY_NO);
 	}
 	problems_free(&faults);
-	return apart;
+	return isolated;
 }
 
 static size_t majority(size_t count)
@@ -48,7 +51,7 @@ static size_t majority(size_t count)
 	return count / 2 + 1;
 }
 
-static bool few(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool too_few_sentinels(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	size_t known = group_sentinels_known(e->m, g);
 
@@ -56,16 +59,16 @@ static bool few(const struct doctor_ctx *e, const struct group *g, char *text)
 		    known == 1 ? "1 Sentinel: nothing fails over without it"
 			       : "%zu Sentinels: no majority is left when one is down",
 		    known);
-	return settings_of(e, g) && known < 3 && !are_kept_apart(e, g);
+	return settings_of(e, g) && known < 3 && !are_isolated(e, g);
 }
 
-static bool even(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool even_sentinel_count(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	size_t known = group_sentinels_known(e->m, g);
 
 	text_format(text, FINDING_TEXT_BYTES, "%zu Sentinels tolerate no more failures than %zu",
 		    known, known - 1);
-	return settings_of(e, g) && known > 3 && known % 2 == 0 && !are_kept_apart(e, g);
+	return settings_of(e, g) && known > 3 && known % 2 == 0 && !are_isolated(e, g);
 }
 
 static bool quorum_out_of_reach(const struct doctor_ctx *e, const struct group *g, char *text)
@@ -73,7 +76,7 @@ static bool quorum_out_of_reach(const struct doctor_ctx *e, const struct group *
 	const struct sentinel_instance *s = settings_of(e, g);
 	size_t known = group_sentinels_known(e->m, g);
 
-	if (!s || s->quorum <= (int64_t)known || are_kept_apart(e, g))
+	if (!s || s->quorum <= (int64_t)known || are_isolated(e, g))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "quorum %" PRId64 " of %zu Sentinels: it never fails over", s->quorum, known);
@@ -86,7 +89,7 @@ static bool quorum_no_majority(const struct doctor_ctx *e, const struct group *g
 	size_t known = group_sentinels_known(e->m, g), needed = majority(known);
 
 	if (!s || known < 3 || s->quorum == FACT_UNKNOWN || s->quorum == (int64_t)needed ||
-	    s->quorum > (int64_t)known || are_kept_apart(e, g))
+	    s->quorum > (int64_t)known || are_isolated(e, g))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "quorum %" PRId64 " of %zu Sentinels, a majority is %zu", s->quorum, known,
@@ -94,37 +97,37 @@ static bool quorum_no_majority(const struct doctor_ctx *e, const struct group *g
 	return true;
 }
 
-static bool noticed_late(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool down_after_long(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
 	char wait[UNITS_BYTES];
 
-	if (!s || s->down_after_ms <= NOTICED_LATE_MS)
+	if (!s || s->down_after_ms <= DOWN_AFTER_MAX_MS)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "a dead master is noticed after %s",
 		    units_duration(s->down_after_ms, wait));
 	return true;
 }
 
-static bool noticed_hastily(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool down_after_short(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
 
-	if (!s || s->down_after_ms == FACT_UNKNOWN || s->down_after_ms >= NOTICED_HASTILY_MS)
+	if (!s || s->down_after_ms == FACT_UNKNOWN || s->down_after_ms >= DOWN_AFTER_MIN_MS)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "a master that is busy for %" PRId64 " ms is replaced", s->down_after_ms);
 	return true;
 }
 
-static bool tried_again_odd(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool failover_timeout_unusual(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
 	char timeout[UNITS_BYTES], down[UNITS_BYTES];
 
 	if (!s || s->failover_timeout_ms == FACT_UNKNOWN ||
 	    (s->failover_timeout_ms >= s->down_after_ms &&
-	     s->failover_timeout_ms <= TRIED_AGAIN_MS))
+	     s->failover_timeout_ms <= FAILOVER_TIMEOUT_MAX_MS))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "failover-timeout %s, down-after-milliseconds %s",
 		    units_duration(s->failover_timeout_ms, timeout),
@@ -132,13 +135,13 @@ static bool tried_again_odd(const struct doctor_ctx *e, const struct group *g, c
 	return true;
 }
 
-static bool all_load_at_once(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool all_sync_in_parallel(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
-	/* One of them becomes master. */
-	int64_t follow = (int64_t)g->member_count - 2;
+	/* Excludes the old master and the promoted replica. */
+	int64_t other_replicas = (int64_t)g->member_count - 2;
 
-	if (!s || follow < 2 || s->parallel_syncs < follow)
+	if (!s || other_replicas < 2 || s->parallel_syncs < other_replicas)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "parallel-syncs %" PRId64 ": no replica can be read while all copy the data",
@@ -146,7 +149,7 @@ static bool all_load_at_once(const struct doctor_ctx *e, const struct group *g, 
 	return true;
 }
 
-static bool nobody_follows(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool parallel_syncs_zero(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct sentinel_instance *s = settings_of(e, g);
 
@@ -167,7 +170,7 @@ static bool settings_differ(const struct doctor_ctx *e, const struct group *g, c
 	return a.known && !a.agree && !a.passing;
 }
 
-static bool nobody_to_promote(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool has_no_candidate(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	struct forecast f;
 
@@ -175,28 +178,29 @@ static bool nobody_to_promote(const struct doctor_ctx *e, const struct group *g,
 		return false;
 	if (g->member_count < 2) {
 		text_format(text, FINDING_TEXT_BYTES, "it has no replica");
-		return !are_kept_apart(e, g);
+		return !are_isolated(e, g);
 	}
 	forecast_group(e->m, g, FORECAST_CRASH, e->now_ms, &f, NULL);
 	text_format(text, FINDING_TEXT_BYTES, "none of its %zu replicas can be promoted",
 		    g->member_count - 1);
-	return f.known && f.eligible == 0 && !are_kept_apart(e, g);
+	return f.known && f.eligible == 0 && !are_isolated(e, g);
 }
 
-static bool beside_the_master(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool sentinels_share_master_host(const struct doctor_ctx *e, const struct group *g,
+					char *text)
 {
 	const struct node *master = model_node(e->m, g->master_id);
-	size_t known = group_sentinels_known(e->m, g), beside = 0;
+	size_t known = group_sentinels_known(e->m, g), colocated = 0;
 
 	for (size_t i = 0; master && i < g->view_count; i++) {
 		const struct node *s = model_node(e->m, g->views[i].sentinel_id);
 
-		beside += s && doctor_same_host(s, master);
+		colocated += s && doctor_same_host(s, master);
 	}
 	text_format(text, FINDING_TEXT_BYTES, "%zu of %zu Sentinels run on the master's host",
-		    beside, known);
-	return !e->one_host && beside > 0 && known - beside < majority(known) &&
-	       !are_kept_apart(e, g);
+		    colocated, known);
+	return !e->one_host && colocated > 0 && known - colocated < majority(known) &&
+	       !are_isolated(e, g);
 }
 
 static bool lacks_config(const struct doctor_ctx *e, const struct node *n, char *text)
@@ -227,7 +231,7 @@ static const struct doctor_rule rules[] = {
      .why = "When it dies, no server is promoted.",
      .advice = "add a replica, or see Quorum (6) for what is wrong with those that are there",
      .source = "sentinel.c:sentinelSelectSlave",
-     .of_group = nobody_to_promote},
+     .of_group = has_no_candidate},
     {.id = "config-renamed",
      .severity = FINDING_WARNING,
      .what = "CONFIG is renamed or switched off at a server that Sentinels watch",
@@ -244,14 +248,14 @@ static const struct doctor_rule rules[] = {
      .why = "A failover needs the votes of most of them: with two Sentinels, both must be up.",
      .advice = "run three, each on a host of its own",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
-     .of_group = few},
+     .of_group = too_few_sentinels},
     {.id = "sentinels-with-master",
      .severity = FINDING_WARNING,
      .what = "too many Sentinels run on the master's host",
      .why = "When that host dies the others have no majority, and the master is not replaced.",
      .advice = "move Sentinels to other hosts",
      .source = "sentinel.c:sentinelGetLeader",
-     .of_group = beside_the_master},
+     .of_group = sentinels_share_master_host},
     {.id = "settings-differ",
      .severity = FINDING_WARNING,
      .what = "Sentinels disagree on the master or have different settings",
@@ -265,7 +269,7 @@ static const struct doctor_rule rules[] = {
      .why = "Clients have no master for at least that long.",
      .advice = "SENTINEL SET <name> down-after-milliseconds 5000 on each Sentinel",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown",
-     .of_group = noticed_late},
+     .of_group = down_after_long},
     {.id = "down-after-short",
      .severity = FINDING_WARNING,
      .what = "down-after-milliseconds is below 1 s",
@@ -273,7 +277,7 @@ static const struct doctor_rule rules[] = {
 	    "writes.",
      .advice = "SENTINEL SET <name> down-after-milliseconds 5000 on each Sentinel",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown",
-     .of_group = noticed_hastily},
+     .of_group = down_after_short},
     {.id = "parallel-syncs-none",
      .severity = FINDING_WARNING,
      .what = "parallel-syncs is 0",
@@ -281,7 +285,7 @@ static const struct doctor_rule rules[] = {
 	    "time.",
      .advice = "SENTINEL SET <name> parallel-syncs 1 on each Sentinel",
      .source = "sentinel.c:sentinelFailoverReconfNextSlave",
-     .of_group = nobody_follows},
+     .of_group = parallel_syncs_zero},
     {.id = "failover-timeout",
      .severity = FINDING_INFO,
      .what = "failover-timeout is below down-after-milliseconds, or above 10 min",
@@ -290,7 +294,7 @@ static const struct doctor_rule rules[] = {
 	    "twice that time is over.",
      .advice = "SENTINEL SET <name> failover-timeout 60000 on each Sentinel",
      .source = "sentinel.c:sentinelStartFailoverIfNeeded",
-     .of_group = tried_again_odd},
+     .of_group = failover_timeout_unusual},
     {.id = "quorum-no-majority",
      .severity = FINDING_INFO,
      .what = "the quorum is not a majority of the Sentinels",
@@ -305,14 +309,14 @@ static const struct doctor_rule rules[] = {
      .why = "The last one adds a host that can fail, but no safety.",
      .advice = "add one or remove one",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
-     .of_group = even},
+     .of_group = even_sentinel_count},
     {.id = "parallel-syncs-all",
      .severity = FINDING_INFO,
      .what = "all replicas copy the new master's data at the same time after a failover",
      .why = "Until they have it none of them can be read.",
      .advice = "SENTINEL SET <name> parallel-syncs 1 on each Sentinel",
      .source = "sentinel.c:sentinelFailoverReconfNextSlave",
-     .of_group = all_load_at_once},
+     .of_group = all_sync_in_parallel},
 };
 
 const struct rule_file sentinel_rules = {

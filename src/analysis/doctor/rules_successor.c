@@ -11,8 +11,8 @@
 
 #define SMALLER_PERCENT 97 /* "1gb" and "1050m" are meant to be the same */
 
-/* Returns the group of a replica that its settings allow to take over; NULL: it is none. */
-static const struct group *may_take_over(const struct doctor_ctx *e, const struct node *n)
+/* Returns n's group if n is a replica whose settings allow its promotion; else NULL. */
+static const struct group *group_if_promotable(const struct doctor_ctx *e, const struct node *n)
 {
 	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA)
 		return NULL;
@@ -21,8 +21,8 @@ static const struct group *may_take_over(const struct doctor_ctx *e, const struc
 	return model_group(e->m, n->group_id);
 }
 
-/* Waiting does not help there, and the rules on replication say what does. */
-static bool never_gets_data(const struct doctor_ctx *e, const struct node *n)
+/* True if the replica cannot complete a full resync. The replication rules report that case. */
+static bool cannot_sync(const struct doctor_ctx *e, const struct node *n)
 {
 	const struct node *up = model_node(e->m, n->upstream_id);
 
@@ -32,10 +32,10 @@ static bool never_gets_data(const struct doctor_ctx *e, const struct node *n)
 
 static bool would_be_worse(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	const struct group *g = may_take_over(e, n);
+	const struct group *g = group_if_promotable(e, n);
 	struct successor s;
 
-	if (!g || never_gets_data(e, n))
+	if (!g || cannot_sync(e, n))
 		return false;
 	successor_of(e->m, g, n, false, &s);
 	text_format(text, FINDING_TEXT_BYTES, "it may be promoted, but %s%s%s", s.text,
@@ -43,37 +43,40 @@ static bool would_be_worse(const struct doctor_ctx *e, const struct node *n, cha
 	return s.state == SUCCESSOR_WORSE;
 }
 
-static bool has_less_room(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool has_smaller_maxmemory(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	const struct group *g = may_take_over(e, n);
+	const struct group *g = group_if_promotable(e, n);
 	const struct node *master = g ? doctor_master_of(e, g) : NULL;
 	int64_t own = n->info.maxmemory_bytes, other = master ? master->info.maxmemory_bytes : 0;
-	char room[UNITS_BYTES], now[UNITS_BYTES];
+	char limit[UNITS_BYTES], now[UNITS_BYTES];
 
 	if (!master || own <= 0 || other == FACT_UNKNOWN ||
 	    (other > 0 && own >= other / 100 * SMALLER_PERCENT) || would_be_worse(e, n, text))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "its maxmemory is %s, its master%s%s",
-		    units_bytes(own, room), other > 0 ? "'s " : " has no limit",
+		    units_bytes(own, limit), other > 0 ? "'s " : " has no limit",
 		    other > 0 ? units_bytes(other, now) : "");
 	return true;
 }
 
 static bool evicts_by_itself(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	char room[UNITS_BYTES];
+	char limit[UNITS_BYTES];
 
 	text_format(text, FINDING_TEXT_BYTES,
 		    "replica-ignore-maxmemory is no: above %s it evicts keys that its master has",
-		    units_bytes(n->info.maxmemory_bytes, room));
-	return may_take_over(e, n) && n->info.maxmemory_bytes > 0 &&
+		    units_bytes(n->info.maxmemory_bytes, limit));
+	return group_if_promotable(e, n) && n->info.maxmemory_bytes > 0 &&
 	       strcmp(n->info.maxmemory_policy, "noeviction") != 0 &&
 	       server_config_of(n, CONFIG_IGNORES_MAXMEMORY, NULL) == 0;
 }
 
-/* --- roles over a restart ------------------------------------------------------------------------- */
+/* --- roles after a restart -------------------------------------------------------------------- */
 
-/* From 7.0 on a master that loads an RDB file has a second replication id too, as after a promotion. */
+/*
+ * From 7.0 on a master that loads an RDB file has a second replication id too, as after a
+ * promotion.
+ */
 static bool was_promoted(const struct node *n)
 {
 	if (n->info.role != ROLE_MASTER || n->info.second_repl_offset <= 0)
@@ -81,7 +84,7 @@ static bool was_promoted(const struct node *n)
 	return n->info.replicated_bytes > 0 || !node_version_from(n, 7, 0);
 }
 
-static bool would_follow_again(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool promotion_not_persisted(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const char *why = server_role_persistence_error(n);
 
@@ -95,7 +98,7 @@ static bool would_follow_again(const struct doctor_ctx *e, const struct node *n,
 	return true;
 }
 
-static bool forgets_its_role(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool role_not_persisted(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct group *g = model_group(e->m, n->group_id);
 	const char *why = server_role_persistence_error(n);
@@ -135,7 +138,7 @@ static const struct doctor_rule rules[] = {
 	       "master in those of the others. If it has a file, make that and its directory "
 	       "writable, then CONFIG REWRITE",
      .source = "config.c:configRewriteCommand",
-     .of_node = would_follow_again},
+     .of_node = promotion_not_persisted},
     {.id = "maxmemory-smaller",
      .severity = FINDING_INFO,
      .what = "a replica has a smaller maxmemory than its master",
@@ -144,7 +147,7 @@ static const struct doctor_rule rules[] = {
      .advice = "CONFIG SET maxmemory <bytes> to that of its master, if its host has room, then "
 	       "CONFIG REWRITE",
      .source = "evict.c:isSafeToPerformEvictions",
-     .of_node = has_less_room},
+     .of_node = has_smaller_maxmemory},
     {.id = "role-not-kept",
      .severity = FINDING_INFO,
      .what = "a server of a replication group has no configuration file, or cannot write it",
@@ -153,7 +156,7 @@ static const struct doctor_rule rules[] = {
 	 "start it with a configuration file that it can write, and with replicaof there, not on "
 	 "its command line; or mute this finding if a program sets the roles at each start",
      .source = "sentinel.c:sentinelSendSlaveOf",
-     .of_node = forgets_its_role},
+     .of_node = role_not_persisted},
 };
 
 const struct rule_file successor_rules = {

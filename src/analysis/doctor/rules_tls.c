@@ -1,12 +1,14 @@
-/* Rules on TLS certificates. One that clients refuse already is a problem: analysis/health/check_refusals.c. */
+/*
+ * Rules on expiring TLS certificates. check_refusals.c reports those that clients already reject.
+ */
 #include "analysis/doctor/doctor_private.h"
 
 #include "base/text.h"
 #include "base/units.h"
 #include "model/certificate.h"
 
-static bool ends_soon(const struct doctor_ctx *e, const char *whose,
-		      const struct certificate_dates *dates, char *text)
+static bool expires_soon(const struct doctor_ctx *e, const char *label,
+			 const struct certificate_dates *dates, char *text)
 {
 	int64_t left_s = certificate_left_s(e->m, dates, e->now_ms);
 	char time[UNITS_BYTES];
@@ -14,27 +16,27 @@ static bool ends_soon(const struct doctor_ctx *e, const char *whose,
 	if (!certificate_ends_soon(e->m, dates, e->now_ms))
 		return false;
 	if (left_s > 0)
-		text_format(text, FINDING_TEXT_BYTES, "%s expires in %s", whose,
+		text_format(text, FINDING_TEXT_BYTES, "%s expires in %s", label,
 			    units_age(left_s * 1000, time));
 	else
-		text_format(text, FINDING_TEXT_BYTES, "%s expired %s ago", whose,
+		text_format(text, FINDING_TEXT_BYTES, "%s expired %s ago", label,
 			    units_age(-left_s * 1000, time));
 	return true;
 }
 
-static bool server_ends(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool server_certificate_expires(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	return ends_soon(e, n->certificate.of_issuer ? "its CA certificate" : "its certificate",
-			 certificate_of(n), text);
+	return expires_soon(e, n->certificate.of_issuer ? "its CA certificate" : "its certificate",
+			    certificate_of(n), text);
 }
 
-static bool own_ends(const struct doctor_ctx *e, char *text)
+static bool own_certificate_expires(const struct doctor_ctx *e, char *text)
 {
 	const struct node *n;
 	size_t cursor = 0;
 
 	while ((n = model_next_member(e->m, e->d->id, &cursor)))
-		if (ends_soon(e, "redoubt's client certificate", &n->certificate.own, text))
+		if (expires_soon(e, "redoubt's client certificate", &n->certificate.own, text))
 			return true;
 	return false;
 }
@@ -49,7 +51,7 @@ static const struct doctor_rule rules[] = {
      .advice = "replace its files, then CONFIG SET tls-cert-file <path> with the same path, which "
 	       "reloads them. A Sentinel must be restarted",
      .source = "tls.c:tlsConfigure",
-     .of_node = server_ends},
+     .of_node = server_certificate_expires},
     {.id = "own-certificate-ends",
      .severity = FINDING_WARNING,
      .what = "the client certificate of redoubt expires within 14 days, and is in the last quarter "
@@ -58,7 +60,7 @@ static const struct doctor_rule rules[] = {
 	 "Servers that require it refuse redoubt's next connection, such as that after a failover.",
      .advice = "renew the file of --cert, then restart redoubt",
      .source = "docs/connecting.md",
-     .of_all = own_ends},
+     .of_all = own_certificate_expires},
 };
 
 const struct rule_file tls_rules = {

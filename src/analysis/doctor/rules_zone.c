@@ -1,4 +1,4 @@
-/* Rules on the zones that the operator named: what is lost with a data centre. On one host they say nothing new. */
+/* Rules on what fails together with a zone. They are skipped if all nodes share one host. */
 #include "analysis/doctor/doctor_private.h"
 
 #include <string.h>
@@ -24,7 +24,10 @@ static size_t sentinels_in(const struct doctor_ctx *e, const struct group *g, co
 	return count;
 }
 
-/* With two zones one has most of them. That counts where it has the master too, or all of them. */
+/*
+ * With two zones, one usually has most Sentinels. That is reported only if this zone also has the
+ * master, or all Sentinels.
+ */
 static bool sentinels_together(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	const struct node *master = model_node(e->m, g->master_id),
@@ -79,7 +82,7 @@ static bool has_zones(const struct doctor_ctx *e)
 	return e->has_zoned_node;
 }
 
-static bool nowhere(const struct doctor_ctx *e, const struct node *n, char *text)
+static bool lacks_zone(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	text_format(text, FINDING_TEXT_BYTES, "none of the zones has this address");
 	return has_zones(e) && !zone_place(e, n);
@@ -115,7 +118,7 @@ static const struct doctor_rule rules[] = {
      .why = "The loss of a zone can then be worse than redoubt reports.",
      .advice = "add its address to a zone = NAME=PATTERN, or add zone=NAME to its node line",
      .source = "docs/config.md",
-     .of_node = nowhere},
+     .of_node = lacks_zone},
 };
 
 const struct rule_file zone_rules = {

@@ -1,4 +1,4 @@
-/* Each rule of the doctor: what makes it speak, and that a good set-up makes none but "one host". */
+/* Tests what triggers the doctor's rules, and that a healthy deployment gets only "one-host". */
 #include "config.h"
 
 #include <regex.h>
@@ -7,17 +7,17 @@
 #include "tests/unit/helpers/captured.h"
 #include "tests/unit/helpers/findings.h"
 
-/* --- Sentinels --------------------------------------------------------------------------------- */
+/* --- Sentinels -------------------------------------------------------------------------------- */
 
-/* All Sentinels have it so. */
-static void all_say(struct world *w, struct sentinel_instance s)
+/* Makes all three Sentinels report s as their master. */
+static void all_sentinels_report(struct world *w, struct sentinel_instance s)
 {
 	s.num_other_sentinels = 2;
 	for (int port = 26001; port <= 26003; port++)
 		listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, &s, 1);
 }
 
-static void a_good_set_has_one_host_only(void **state)
+static void healthy_group_gets_only_one_host_finding(void **state)
 {
 	struct world w = listed_world();
 	const struct findings *all = examined(&w, "memory-unlimited, min-replicas-unset");
@@ -29,34 +29,34 @@ static void a_good_set_has_one_host_only(void **state)
 	world_end(&w);
 }
 
-static void settings_of_sentinels(void **state)
+static void bad_quorum_and_timeouts_are_reported(void **state)
 {
 	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER);
 	struct world w = listed_world();
 
 	(void)state;
 	s.quorum = 4;
-	all_say(&w, s);
+	all_sentinels_report(&w, s);
 	says(&w, "quorum-out-of-reach", "quorum 4 of 3 Sentinels");
 	is_quiet(&w, "quorum-no-majority");
 	s.quorum = 1;
-	all_say(&w, s);
+	all_sentinels_report(&w, s);
 	says(&w, "quorum-no-majority", "quorum 1 of 3 Sentinels, a majority is 2");
 	s.quorum = 2;
 	s.down_after_ms = 60000;
 	s.failover_timeout_ms = 180000;
-	all_say(&w, s);
+	all_sentinels_report(&w, s);
 	says(&w, "down-after-long", "after 1 m 0 s");
 	s.down_after_ms = 200;
 	s.failover_timeout_ms = 100;
-	all_say(&w, s);
+	all_sentinels_report(&w, s);
 	says(&w, "down-after-short", "200 ms");
 	says(&w, "failover-timeout", "failover-timeout 0.1 s");
 	is_quiet(&w, "parallel-syncs-all");
 	world_end(&w);
 }
 
-/* The one that is asked lists so many others. */
+/* Returns a world with one polled Sentinel, which lists `others` peers. */
 static struct world sentinels(int others)
 {
 	struct world w = world_new();
@@ -75,7 +75,7 @@ static struct world sentinels(int others)
 	return w;
 }
 
-static void number_of_sentinels(void **state)
+static void low_or_even_sentinel_count_is_reported(void **state)
 {
 	struct world w = sentinels(1);
 
@@ -92,7 +92,7 @@ static void number_of_sentinels(void **state)
 	world_end(&w);
 }
 
-static void replicas_that_load_together(void **state)
+static void high_parallel_syncs_is_reported(void **state)
 {
 	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER),
 				 three[3] = {good(21002), good(21003), good(21004)};
@@ -103,12 +103,12 @@ static void replicas_that_load_together(void **state)
 		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", three, 3);
 	is_quiet(&w, "parallel-syncs-all");
 	s.parallel_syncs = 5;
-	all_say(&w, s);
+	all_sentinels_report(&w, s);
 	says(&w, "parallel-syncs-all", "parallel-syncs 5");
 	world_end(&w);
 }
 
-static void sentinels_that_differ(void **state)
+static void differing_sentinel_quorums_are_reported(void **state)
 {
 	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER);
 	struct world w = listed_world();
@@ -122,7 +122,7 @@ static void sentinels_that_differ(void **state)
 	world_end(&w);
 }
 
-static void nobody_to_promote(void **state)
+static void zero_priorities_leave_no_candidate(void **state)
 {
 	struct world w = listed_world();
 	struct sentinel_instance a = good(21002), b = good(21003);
@@ -136,8 +136,8 @@ static void nobody_to_promote(void **state)
 	world_end(&w);
 }
 
-/* Two on the master's host, one elsewhere. */
-static void sentinels_beside_their_master(void **state)
+/* Two Sentinels run on the master's host, and one elsewhere. */
+static void sentinel_majority_on_master_host_is_reported(void **state)
 {
 	struct world w = world_new();
 	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER), others[2];
@@ -164,21 +164,21 @@ static void sentinels_beside_their_master(void **state)
 	world_end(&w);
 }
 
-/* --- replication and servers -------------------------------------------------------------------- */
+/* --- replication and servers ------------------------------------------------------------------ */
 
 #define MASTER_INFO                                                                                \
 	INFO_HEAD                                                                                  \
 	"%s# Replication\r\nrole:master\r\nconnected_slaves:2\r\nmaster_replid:%040d\r\n"          \
 	"master_repl_offset:%lld\r\n" INFO_BACKLOG
 
-/* What the master's INFO says beside the usual. */
-static void master_says(struct world *w, int64_t offset, const char *more)
+/* Applies the master's INFO, with the extra lines `more`. */
+static void apply_master_info(struct world *w, int64_t offset, const char *more)
 {
 	infof(w, id_at(w, 21001), MASTER_INFO, "standalone", 21001, more, 1, (long long)offset,
 	      (long long)offset - 1048575);
 }
 
-static void what_info_tells(void **state)
+static void info_fields_trigger_their_rules(void **state)
 {
 	static const struct {
 		const char *id, *info, *text;
@@ -206,28 +206,28 @@ static void what_info_tells(void **state)
 
 		if (strcmp(rows[i].id, "memory-unlimited") != 0)
 			is_quiet(&w, rows[i].id);
-		master_says(&w, 5000, rows[i].info);
+		apply_master_info(&w, 5000, rows[i].info);
 		says(&w, rows[i].id, rows[i].text);
 		world_end(&w);
 	}
 }
 
-/* "more than 90 %" is not said of 90. */
-static void at_the_threshold(void **state)
+/* Exactly 90 % is not "more than 90 %". */
+static void value_exactly_at_threshold_is_not_reported(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	master_says(&w, 5000, "connected_clients:90\r\nmaxclients:100\r\n");
+	apply_master_info(&w, 5000, "connected_clients:90\r\nmaxclients:100\r\n");
 	is_quiet(&w, "clients-many");
-	master_says(&w, 5000, "connected_clients:91\r\nmaxclients:100\r\n");
+	apply_master_info(&w, 5000, "connected_clients:91\r\nmaxclients:100\r\n");
 	says(&w, "clients-many", "91 of 100 clients");
-	master_says(&w, 5000, "keyspace_hits:80000\r\nkeyspace_misses:20000\r\n");
+	apply_master_info(&w, 5000, "keyspace_hits:80000\r\nkeyspace_misses:20000\r\n");
 	is_quiet(&w, "hit-rate-low");
 	world_end(&w);
 }
 
-static void replicas_that_are_behind(void **state)
+static void high_replica_lag_is_reported(void **state)
 {
 	struct world w = listed_world();
 
@@ -240,19 +240,19 @@ static void replicas_that_are_behind(void **state)
 	world_end(&w);
 }
 
-static void a_backlog_of_seconds(void **state)
+static void small_backlog_is_reported(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	master_says(&w, 5000, "");
+	apply_master_info(&w, 5000, "");
 	w.now += 1000;
-	master_says(&w, 105000, "");
+	apply_master_info(&w, 105000, "");
 	says(&w, "backlog-short", "1.0 MB holds the writes of 10 s");
 	world_end(&w);
 }
 
-static void versions_that_differ(void **state)
+static void version_mismatch_is_reported(void **state)
 {
 	struct world w = listed_world();
 
@@ -268,12 +268,12 @@ static void versions_that_differ(void **state)
 	world_end(&w);
 }
 
-static void clocks_that_differ(void **state)
+static void clock_skew_is_reported(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	master_says(&w, 5000, "server_time_usec:1795170667120000\r\n");
+	apply_master_info(&w, 5000, "server_time_usec:1795170667120000\r\n");
 	is_quiet(&w, "clocks-apart");
 	infof(&w, id_at(&w, 21002), INFO_HEAD "server_time_usec:1795170672120000\r\n", "standalone",
 	      21002);
@@ -281,7 +281,7 @@ static void clocks_that_differ(void **state)
 	world_end(&w);
 }
 
-/* --- clusters ---------------------------------------------------------------------------------- */
+/* --- clusters --------------------------------------------------------------------------------- */
 
 static void advice_for_a_cluster_names_no_sentinels(void **state)
 {
@@ -296,7 +296,7 @@ static void advice_for_a_cluster_names_no_sentinels(void **state)
 	world_end(&w);
 }
 
-static void slots_of_a_cluster(void **state)
+static void uncovered_and_uneven_slots_are_reported(void **state)
 {
 	struct world w = cluster_world();
 
@@ -306,7 +306,7 @@ static void slots_of_a_cluster(void **state)
 	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 4, " 0-1000"));
 	says(&w, "slots-uncovered", "4460 of 16384 slots");
 	says(&w, "slots-uneven", "5462 slots, another 1001");
-	/* A command to copy names a node that answers. */
+	/* The advised command names a responding node. */
 	assert_string_equal(found(&w, "slots-uneven")->advice,
 			    "redis-cli --cluster rebalance " HOST ":7001");
 	link_lost(&w, 7001);
@@ -315,7 +315,7 @@ static void slots_of_a_cluster(void **state)
 	world_end(&w);
 }
 
-static void a_slot_that_stays_open(void **state)
+static void long_open_slot_is_reported(void **state)
 {
 	struct world w = cluster_world();
 
@@ -331,7 +331,7 @@ static void a_slot_that_stays_open(void **state)
 #define LINE_AT(id, host, port, my, slots)                                                         \
 	id " " host ":" #port "@1" #port " " my "master - 0 0 1 connected" slots "\n"
 
-static void masters_on_one_host(void **state)
+static void master_majority_on_one_host_is_reported(void **state)
 {
 	struct world w = world_new();
 
@@ -349,9 +349,9 @@ static void masters_on_one_host(void **state)
 	world_end(&w);
 }
 
-/* --- all --------------------------------------------------------------------------------------- */
+/* --- all rules -------------------------------------------------------------------------------- */
 
-static void ids_are_unique_and_known(void **state)
+static void rule_ids_are_unique_and_known(void **state)
 {
 	const struct doctor_rule *a, *b;
 	const char *subject;
@@ -369,63 +369,67 @@ static void ids_are_unique_and_known(void **state)
 	assert_false(doctor_has_rule("one", 3));
 }
 
-/* As tests/live/doctor/findings.sh has it: `found ID...`, or "ID is found" where it is looked at otherwise. */
-static bool makes(const char *script, const char *id)
+/*
+ * True if the live test script checks rule `id`, with `found ID...` or "ID is found" (see
+ * tests/live/doctor/findings.sh).
+ */
+static bool script_checks_rule(const char *script, const char *id)
 {
 	struct buf text = captured_load(script), pattern = BUF_INIT;
 	regex_t regex;
-	bool made;
+	bool matches;
 
 	buf_addf(&pattern, "((rule|names|found)( [a-z-]+)* %s|%s is found)([^a-z-]|$)", id, id);
 	assert_int_equal(regcomp(&regex, buf_str(&pattern), REG_EXTENDED | REG_NOSUB), 0);
-	made = regexec(&regex, buf_str(&text), 0, NULL, 0) == 0;
+	matches = regexec(&regex, buf_str(&text), 0, NULL, 0) == 0;
 	regfree(&regex);
 	buf_free(&pattern);
 	buf_free(&text);
-	return made;
+	return matches;
 }
 
-static void real_servers_make_each_condition(void **state)
+static void every_rule_has_a_live_test(void **state)
 {
 	const struct doctor_rule *rule;
 	const char *subject;
 
 	(void)state;
 	for (size_t i = 0; (rule = doctor_rule_at(i, &subject)); i++)
-		if (!makes("../live/doctor.sh", rule->id) &&
-		    !makes("../live/doctor_rules.sh", rule->id) &&
-		    !makes("../live/doctor_ahead.sh", rule->id) &&
-		    !makes("../live/load.sh", rule->id) && !makes("../live/drift.sh", rule->id) &&
-		    !makes("../live/counters.sh", rule->id) &&
-		    !makes("../live/mistakes.sh", rule->id) &&
-		    !makes("../live/certificates.sh", rule->id) &&
-		    !makes("../live/data.sh", rule->id))
+		if (!script_checks_rule("../live/doctor.sh", rule->id) &&
+		    !script_checks_rule("../live/doctor_rules.sh", rule->id) &&
+		    !script_checks_rule("../live/doctor_ahead.sh", rule->id) &&
+		    !script_checks_rule("../live/load.sh", rule->id) &&
+		    !script_checks_rule("../live/drift.sh", rule->id) &&
+		    !script_checks_rule("../live/counters.sh", rule->id) &&
+		    !script_checks_rule("../live/mistakes.sh", rule->id) &&
+		    !script_checks_rule("../live/certificates.sh", rule->id) &&
+		    !script_checks_rule("../live/data.sh", rule->id))
 			fail_msg("%s: no live test makes its condition", rule->id);
-	assert_false(makes("../live/doctor_rules.sh", "slots"));
+	assert_false(script_checks_rule("../live/doctor_rules.sh", "slots"));
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_good_set_has_one_host_only),
-	    cmocka_unit_test(settings_of_sentinels),
-	    cmocka_unit_test(number_of_sentinels),
-	    cmocka_unit_test(replicas_that_load_together),
-	    cmocka_unit_test(sentinels_that_differ),
-	    cmocka_unit_test(nobody_to_promote),
-	    cmocka_unit_test(sentinels_beside_their_master),
-	    cmocka_unit_test(what_info_tells),
-	    cmocka_unit_test(at_the_threshold),
-	    cmocka_unit_test(replicas_that_are_behind),
-	    cmocka_unit_test(a_backlog_of_seconds),
-	    cmocka_unit_test(versions_that_differ),
-	    cmocka_unit_test(clocks_that_differ),
+	    cmocka_unit_test(healthy_group_gets_only_one_host_finding),
+	    cmocka_unit_test(bad_quorum_and_timeouts_are_reported),
+	    cmocka_unit_test(low_or_even_sentinel_count_is_reported),
+	    cmocka_unit_test(high_parallel_syncs_is_reported),
+	    cmocka_unit_test(differing_sentinel_quorums_are_reported),
+	    cmocka_unit_test(zero_priorities_leave_no_candidate),
+	    cmocka_unit_test(sentinel_majority_on_master_host_is_reported),
+	    cmocka_unit_test(info_fields_trigger_their_rules),
+	    cmocka_unit_test(value_exactly_at_threshold_is_not_reported),
+	    cmocka_unit_test(high_replica_lag_is_reported),
+	    cmocka_unit_test(small_backlog_is_reported),
+	    cmocka_unit_test(version_mismatch_is_reported),
+	    cmocka_unit_test(clock_skew_is_reported),
 	    cmocka_unit_test(advice_for_a_cluster_names_no_sentinels),
-	    cmocka_unit_test(slots_of_a_cluster),
-	    cmocka_unit_test(a_slot_that_stays_open),
-	    cmocka_unit_test(masters_on_one_host),
-	    cmocka_unit_test(ids_are_unique_and_known),
-	    cmocka_unit_test(real_servers_make_each_condition),
+	    cmocka_unit_test(uncovered_and_uneven_slots_are_reported),
+	    cmocka_unit_test(long_open_slot_is_reported),
+	    cmocka_unit_test(master_majority_on_one_host_is_reported),
+	    cmocka_unit_test(rule_ids_are_unique_and_known),
+	    cmocka_unit_test(every_rule_has_a_live_test),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

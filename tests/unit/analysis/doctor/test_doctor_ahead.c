@@ -1,4 +1,7 @@
-/* What lies ahead: the master after a failover, roles after a restart, certificates, and rules that depend on versions. */
+/*
+ * Tests the doctor's rules on failover candidates, roles after a restart, certificates and
+ * versions.
+ */
 #include "config.h"
 
 #include "tests/unit/helpers/candidates.h"
@@ -15,8 +18,8 @@
 #define NO_FILE "config_file:\r\n"
 #define A_FILE  "config_file:/etc/redis.conf\r\n"
 
-/* Later lines override those of the head. */
-static void master_says(struct world *w, int64_t offset, const char *more)
+/* Lines in `more` override those of INFO_HEAD. */
+static void apply_master_info(struct world *w, int64_t offset, const char *more)
 {
 	infof(w, id_at(w, 21001),
 	      INFO_HEAD "role:master\r\nconnected_slaves:1\r\n" LISTED(
@@ -24,7 +27,7 @@ static void master_says(struct world *w, int64_t offset, const char *more)
 	      "standalone", 21001, (long long)offset, more);
 }
 
-static void replica_says(struct world *w, const char *more)
+static void apply_replica_info(struct world *w, const char *more)
 {
 	infof(w, id_at(w, 21002),
 	      INFO_HEAD "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21001\r\n" INFO_LINKED
@@ -38,15 +41,15 @@ static struct world pair(const char *master, const char *replica)
 
 	target(&w, 21001);
 	link_up(&w, 21001);
-	master_says(&w, 5000, master);
+	apply_master_info(&w, 5000, master);
 	link_up(&w, 21002);
-	replica_says(&w, replica);
+	apply_replica_info(&w, replica);
 	return w;
 }
 
-/* --- the next master ------------------------------------------------------------------------------ */
+/* --- the next master -------------------------------------------------------------------------- */
 
-static void a_successor_that_is_worse(void **state)
+static void unfit_candidate_is_reported(void **state)
 {
 	struct world w = pair(MEMORY(34000000, 60000000, "noeviction"),
 			      MEMORY(34000000, 60000000, "noeviction"));
@@ -54,26 +57,26 @@ static void a_successor_that_is_worse(void **state)
 	(void)state;
 	is_quiet(&w, "successor-worse");
 	is_quiet(&w, "maxmemory-smaller");
-	replica_says(&w, MEMORY(34000000, 50000000, "noeviction"));
+	apply_replica_info(&w, MEMORY(34000000, 50000000, "noeviction"));
 	says(&w, "maxmemory-smaller", "its maxmemory is 50 MB, its master's 60 MB");
-	replica_says(&w, MEMORY(34000000, 20000000, "noeviction"));
+	apply_replica_info(&w, MEMORY(34000000, 20000000, "noeviction"));
 	says(&w, "successor-worse", "would refuse every write: its maxmemory is 20 MB");
 	is_quiet(&w, "maxmemory-smaller");
 	is_quiet(&w, "memory-short");
-	replica_says(&w, MEMORY(34000000, 20000000, "noeviction") "slave_priority:0\r\n");
+	apply_replica_info(&w, MEMORY(34000000, 20000000, "noeviction") "slave_priority:0\r\n");
 	is_quiet(&w, "successor-worse");
-	replica_says(&w, "min_slaves_good_slaves:0\r\n");
+	apply_replica_info(&w, "min_slaves_good_slaves:0\r\n");
 	says(&w, "successor-worse", "min-replicas-to-write is set, and no replica is left");
-	replica_says(&w, "loading:1\r\n");
+	apply_replica_info(&w, "loading:1\r\n");
 	says(&w, "successor-worse", "still loads its data");
-	replica_says(&w, MEMORY(1000000, 60000000, "allkeys-lru"));
+	apply_replica_info(&w, MEMORY(1000000, 60000000, "allkeys-lru"));
 	is_quiet(&w, "replica-evicts");
 	config_said(&w, 21002, "replica-ignore-maxmemory", "no");
 	says(&w, "replica-evicts", "above 60 MB");
 	world_end(&w);
 }
 
-static void the_forecast_names_drawbacks(void **state)
+static void forecast_lists_undersized_candidate(void **state)
 {
 	struct world w = listed_world();
 	struct successor s;
@@ -83,7 +86,7 @@ static void the_forecast_names_drawbacks(void **state)
 	(void)state;
 	f = of_all(&w, FORECAST_CRASH, NULL);
 	assert_null(successor_next_drawback(w.m, group_of(&w, 21001), &f, &cursor, &s));
-	replica_says(&w, MEMORY(34000000, 20000000, "noeviction"));
+	apply_replica_info(&w, MEMORY(34000000, 20000000, "noeviction"));
 	f = of_all(&w, FORECAST_CRASH, NULL);
 	cursor = 0;
 	assert_ptr_equal(successor_next_drawback(w.m, group_of(&w, 21001), &f, &cursor, &s),
@@ -93,7 +96,7 @@ static void the_forecast_names_drawbacks(void **state)
 	world_end(&w);
 }
 
-/* --- roles over a restart ------------------------------------------------------------------------- */
+/* --- roles after a restart -------------------------------------------------------------------- */
 
 static enum successor_state verdict(const struct world *w)
 {
@@ -103,26 +106,27 @@ static enum successor_state verdict(const struct world *w)
 	return s.state;
 }
 
-static void without_a_file(void **state)
+static void missing_config_file_is_reported(void **state)
 {
 	struct world w = pair(A_FILE, A_FILE);
 
 	(void)state;
 	is_quiet(&w, "role-not-kept");
 	assert_int_equal(verdict(&w), SUCCESSOR_FINE);
-	replica_says(&w, NO_FILE);
+	apply_replica_info(&w, NO_FILE);
 	says(&w, "role-not-kept", "it has no configuration file");
 	assert_int_equal(verdict(&w), SUCCESSOR_ROLE_NOT_PERSISTED);
-	/* A planned move still waits for a setting that may refuse it. */
-	replica_says(&w, NO_FILE "min_slaves_good_slaves:0\r\n");
+	/* A switchover still waits for the value of min-replicas-to-write, which may block it. */
+	apply_replica_info(&w, NO_FILE "min_slaves_good_slaves:0\r\n");
 	assert_int_equal(verdict(&w), SUCCESSOR_PENDING);
 	/* A master that was restarted with its RDB file has a second id, too. */
-	master_says(&w, 5000, NO_FILE "second_repl_offset:15\r\ntotal_net_repl_input_bytes:0\r\n");
+	apply_master_info(&w, 5000,
+			  NO_FILE "second_repl_offset:15\r\ntotal_net_repl_input_bytes:0\r\n");
 	is_quiet(&w, "promotion-not-kept");
-	master_says(&w, 5000,
-		    NO_FILE "second_repl_offset:15\r\ntotal_net_repl_input_bytes:200\r\n");
+	apply_master_info(&w, 5000,
+			  NO_FILE "second_repl_offset:15\r\ntotal_net_repl_input_bytes:200\r\n");
 	says(&w, "promotion-not-kept", "replicate from its old master again");
-	master_says(&w, 5000, NO_FILE REDIS("6.2.14") "second_repl_offset:15\r\n");
+	apply_master_info(&w, 5000, NO_FILE REDIS("6.2.14") "second_repl_offset:15\r\n");
 	says(&w, "promotion-not-kept", "it has no configuration file");
 	world_end(&w);
 }
@@ -136,7 +140,7 @@ static bool rewrites_fail(const char *text)
 	"# Commandstats\r\ncmdstat_config|rewrite:calls=" #calls                                   \
 	",usec=9,rejected_calls=0,failed_calls=" #failed "\r\n"
 
-static void with_a_file_that_cannot_be_written(void **state)
+static void unwritable_config_file_is_reported(void **state)
 {
 	struct world w = pair(A_FILE, A_FILE "errorstat_ERR:count=1\r\n");
 	struct observation o = observe(&w, ASK_REWRITES, id_at(&w, 21002));
@@ -155,18 +159,18 @@ static void with_a_file_that_cannot_be_written(void **state)
 	world_end(&w);
 }
 
-/* --- certificates --------------------------------------------------------------------------------- */
+/* --- certificates ----------------------------------------------------------------------------- */
 
 #define DAY_S INT64_C(86400)
 
-static struct certificate_facts lasting(int64_t life_s, int64_t left_s)
+static struct certificate_facts certificate_lasting(int64_t life_s, int64_t left_s)
 {
 	int64_t until_s = WALL / 1000 + left_s;
 
 	return (struct certificate_facts){.server = {until_s - life_s, until_s}, .verified = true};
 }
 
-static void shows(struct world *w, int port, struct certificate_facts facts)
+static void apply_certificate(struct world *w, int port, struct certificate_facts facts)
 {
 	struct observation o = observe(w, ASK_CERTIFICATE, id_at(w, port));
 
@@ -182,46 +186,46 @@ static struct verdict health_at(const struct world *w, int port)
 	return v;
 }
 
-static void a_certificate_near_its_end(void **state)
+static void expiring_certificate_is_reported(void **state)
 {
 	struct world w = pair("", "");
-	struct certificate_facts own = lasting(365 * DAY_S, 100 * DAY_S);
+	struct certificate_facts own = certificate_lasting(365 * DAY_S, 100 * DAY_S);
 
 	(void)state;
-	shows(&w, 21001, lasting(365 * DAY_S, 15 * DAY_S));
+	apply_certificate(&w, 21001, certificate_lasting(365 * DAY_S, 15 * DAY_S));
 	is_quiet(&w, "certificate-ends");
 	assert_false(certificate_is_due(w.m, node_at(&w, 21001), w.now, w.now + 400000));
 	assert_true(certificate_is_due(w.m, node_at(&w, 21001), w.now, w.now + 600000));
-	shows(&w, 21001, lasting(DAY_S, DAY_S / 3));
+	apply_certificate(&w, 21001, certificate_lasting(DAY_S, DAY_S / 3));
 	is_quiet(&w, "certificate-ends");
-	shows(&w, 21001, lasting(365 * DAY_S, 13 * DAY_S));
+	apply_certificate(&w, 21001, certificate_lasting(365 * DAY_S, 13 * DAY_S));
 	says(&w, "certificate-ends", "its certificate expires in 13 d");
 	assert_true(certificate_is_due(w.m, node_at(&w, 21001), w.now, w.now + 60000));
 	is_quiet(&w, "own-certificate-ends");
-	own.own = lasting(365 * DAY_S, DAY_S).server;
-	shows(&w, 21001, own);
+	own.own = certificate_lasting(365 * DAY_S, DAY_S).server;
+	apply_certificate(&w, 21001, own);
 	says(&w, "own-certificate-ends", "client certificate expires in");
 	world_end(&w);
 }
 
-static void a_certificate_that_expires(void **state)
+static void expired_master_certificate_is_critical(void **state)
 {
 	struct world w = pair("", "");
-	struct certificate_facts old = lasting(365 * DAY_S, 2);
+	struct certificate_facts old = certificate_lasting(365 * DAY_S, 2);
 
 	(void)state;
-	shows(&w, 21001, old);
+	apply_certificate(&w, 21001, old);
 	tick(&w, 3000);
-	/* It may have been renewed: only a new handshake tells. */
+	/* The certificate may have been renewed; only a new handshake shows that. */
 	assert_int_equal(health_at(&w, 21001).health, HEALTH_OK);
 	assert_true(certificate_is_due(w.m, node_at(&w, 21001), T0, w.now));
-	shows(&w, 21001, old);
-	shows(&w, 21002, old);
+	apply_certificate(&w, 21001, old);
+	apply_certificate(&w, 21002, old);
 	assert_int_equal(health_at(&w, 21001).lead.kind, PROBLEM_CERTIFICATE_EXPIRED);
 	assert_int_equal(health_at(&w, 21001).health, HEALTH_CRITICAL);
 	assert_int_equal(health_at(&w, 21002).health, HEALTH_WARNING);
 	old.verified = false;
-	shows(&w, 21001, old);
+	apply_certificate(&w, 21001, old);
 	assert_int_equal(health_at(&w, 21001).health, HEALTH_OK);
 	says(&w, "certificate-ends", "expired 1 s ago");
 	link_refused(&w, 21002);
@@ -229,23 +233,23 @@ static void a_certificate_that_expires(void **state)
 	world_end(&w);
 }
 
-static void all_sentinels_expire(void **state)
+static void expiry_of_all_sentinel_certificates_is_critical(void **state)
 {
 	struct world w = listed_world();
 	struct verdict v;
 
 	(void)state;
 	for (int port = 26001; port <= 26003; port++) {
-		shows(&w, port, lasting(365 * DAY_S, -5));
+		apply_certificate(&w, port, certificate_lasting(365 * DAY_S, -5));
 		health_deployment(w.m, only_deployment(&w), w.now, &v);
 		assert_int_equal(v.health, port < 26003 ? HEALTH_WARNING : HEALTH_CRITICAL);
 	}
 	world_end(&w);
 }
 
-/* --- versions ------------------------------------------------------------------------------------- */
+/* --- versions --------------------------------------------------------------------------------- */
 
-static void versions_that_clash(void **state)
+static void incompatible_versions_suppress_related_findings(void **state)
 {
 	struct world w = pair(REDIS("8.0.6"), VALKEY("9.1.2") "master_link_status:down\r\n");
 
@@ -255,8 +259,8 @@ static void versions_that_clash(void **state)
 
 		w.now += 5000;
 		snprintf(more, sizeof(more), REDIS("8.0.6") "sync_full:%d\r\n", i);
-		master_says(&w, 5000, more);
-		replica_says(
+		apply_master_info(&w, 5000, more);
+		apply_replica_info(
 		    &w, VALKEY("9.1.2") "master_link_status:down\r\nmaster_sync_in_progress:1\r\n");
 	}
 	says(&w, "versions-clash", "Valkey 9.1.2 cannot load the data of Redis 8.0.6");
@@ -266,20 +270,20 @@ static void versions_that_clash(void **state)
 	world_end(&w);
 }
 
-/* 1 MB a second, into a buffer of 5 MB. */
-static struct world written_to(const char *version)
+/* The master gets 1 MB/s of writes, and its replica output buffer holds 5 MB. */
+static struct world pair_under_load(const char *version)
 {
 	struct world w = pair(version, version);
 
 	config_said(&w, 21001, "client-output-buffer-limit", "slave 5000000 0 0");
 	w.now += 1000;
-	master_says(&w, 1005000, version);
+	apply_master_info(&w, 1005000, version);
 	return w;
 }
 
-static void buffers_at_the_replica(void **state)
+static void replica_sync_buffer_adds_to_output_buffer(void **state)
 {
-	struct world w = written_to(REDIS("8.0.6"));
+	struct world w = pair_under_load(REDIS("8.0.6"));
 
 	(void)state;
 	is_quiet(&w, "buffer-short");
@@ -288,7 +292,7 @@ static void buffers_at_the_replica(void **state)
 	config_said(&w, 21002, "repl-rdb-channel", "no");
 	says(&w, "buffer-short", "more than 5 s");
 	world_end(&w);
-	w = written_to(VALKEY("8.1.1"));
+	w = pair_under_load(VALKEY("8.1.1"));
 	says(&w, "buffer-short", "more than 5 s");
 	config_said(&w, 21001, "dual-channel-replication-enabled", "yes");
 	config_said(&w, 21002, "dual-channel-replication-enabled", "yes");
@@ -298,18 +302,18 @@ static void buffers_at_the_replica(void **state)
 	world_end(&w);
 }
 
-static void huge_pages_by_kernel(void **state)
+static void huge_pages_are_reported_only_before_linux_5_8(void **state)
 {
 	struct world w = pair("os:Linux 5.4.0-216-generic x86_64\r\n", "");
 
 	(void)state;
 	config_said(&w, 21001, "disable-thp", "no");
 	says(&w, "huge-pages", "disable-thp is no");
-	master_says(&w, 5000, "os:Linux 5.8.0 x86_64\r\n");
+	apply_master_info(&w, 5000, "os:Linux 5.8.0 x86_64\r\n");
 	is_quiet(&w, "huge-pages");
-	master_says(&w, 5000, "os:Linux 5.15.0-1051-aws x86_64\r\n");
+	apply_master_info(&w, 5000, "os:Linux 5.15.0-1051-aws x86_64\r\n");
 	is_quiet(&w, "huge-pages");
-	master_says(&w, 5000, "os:Darwin 23.1.0 arm64\r\n");
+	apply_master_info(&w, 5000, "os:Darwin 23.1.0 arm64\r\n");
 	is_quiet(&w, "huge-pages");
 	world_end(&w);
 }
@@ -328,7 +332,7 @@ static int64_t info_age(const char *run_id, const char *age)
 	return ms;
 }
 
-static void a_replica_never_heard_of(void **state)
+static void info_refresh_is_zero_without_run_id(void **state)
 {
 	(void)state;
 	assert_int_equal(info_age("", "1798223494490"), 0);
@@ -337,9 +341,9 @@ static void a_replica_never_heard_of(void **state)
 	assert_int_equal(info_age(CID1, "4200"), 4200);
 }
 
-/* --- Sentinels that are kept apart ---------------------------------------------------------------- */
+/* --- isolated Sentinels ----------------------------------------------------------------------- */
 
-static void one_sentinel_is_known(void **state)
+static void isolated_sentinel_suppresses_count_findings(void **state)
 {
 	struct sentinel_instance alone = instance("mymaster", 21001, SFLAG_MASTER);
 	struct world w = world_new();
@@ -351,27 +355,28 @@ static void one_sentinel_is_known(void **state)
 	alone.num_other_sentinels = 0;
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &alone, 1);
 	link_up(&w, 21001);
-	master_says(&w, 5000, "");
+	apply_master_info(&w, 5000, "");
 	says(&w, "quorum-out-of-reach", "quorum 2 of 1");
 	says(&w, "sentinels-few", "1 Sentinel");
-	master_says(&w, 5000,
-		    "acl_access_denied_channel:9\r\n# Errorstats\r\nerrorstat_NOPERM:count=9\r\n");
+	apply_master_info(
+	    &w, 5000,
+	    "acl_access_denied_channel:9\r\n# Errorstats\r\nerrorstat_NOPERM:count=9\r\n");
 	w.now += 1000;
-	master_says(
+	apply_master_info(
 	    &w, 5000,
 	    "acl_access_denied_channel:15\r\n# Errorstats\r\nerrorstat_NOPERM:count=15\r\n");
 	is_quiet(&w, "quorum-out-of-reach");
 	is_quiet(&w, "sentinels-few");
 	masters(&w, 26001, 21001, 0, SFLAG_S_DOWN | SFLAG_DISCONNECTED);
 	w.now += 1000;
-	master_says(&w, 5000, "");
+	apply_master_info(&w, 5000, "");
 	is_quiet(&w, "quorum-out-of-reach");
 	is_quiet(&w, "sentinels-few");
 	is_quiet(&w, "no-candidate");
 	world_end(&w);
 }
 
-/* --- clusters ------------------------------------------------------------------------------------- */
+/* --- clusters --------------------------------------------------------------------------------- */
 
 static struct world cluster_of(const char *nodes, int count)
 {
@@ -388,7 +393,7 @@ static struct world cluster_of(const char *nodes, int count)
 	return w;
 }
 
-static void slots_on_one_master(void **state)
+static void master_with_nearly_all_slots_is_reported(void **state)
 {
 	struct world w = cluster_world();
 
@@ -437,7 +442,7 @@ static int next_port(const struct world *w)
 	return port_of(w, f.candidate_id);
 }
 
-static void priorities_in_a_cluster(void **state)
+static void cluster_candidate_needs_known_equal_priorities(void **state)
 {
 	struct world w = two_replicas(INFO_LINKED VALKEY("9.2.0"));
 
@@ -451,7 +456,7 @@ static void priorities_in_a_cluster(void **state)
 	world_end(&w);
 }
 
-static void a_barrier_before_6_2_2(void **state)
+static void migration_barrier_is_reported_before_6_2_2(void **state)
 {
 	struct world w = two_replicas(INFO_LINKED REDIS("6.0.20"));
 
@@ -468,21 +473,21 @@ static void a_barrier_before_6_2_2(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_successor_that_is_worse),
-	    cmocka_unit_test(the_forecast_names_drawbacks),
-	    cmocka_unit_test(without_a_file),
-	    cmocka_unit_test(with_a_file_that_cannot_be_written),
-	    cmocka_unit_test(a_certificate_near_its_end),
-	    cmocka_unit_test(a_certificate_that_expires),
-	    cmocka_unit_test(all_sentinels_expire),
-	    cmocka_unit_test(versions_that_clash),
-	    cmocka_unit_test(buffers_at_the_replica),
-	    cmocka_unit_test(huge_pages_by_kernel),
-	    cmocka_unit_test(a_replica_never_heard_of),
-	    cmocka_unit_test(one_sentinel_is_known),
-	    cmocka_unit_test(slots_on_one_master),
-	    cmocka_unit_test(priorities_in_a_cluster),
-	    cmocka_unit_test(a_barrier_before_6_2_2),
+	    cmocka_unit_test(unfit_candidate_is_reported),
+	    cmocka_unit_test(forecast_lists_undersized_candidate),
+	    cmocka_unit_test(missing_config_file_is_reported),
+	    cmocka_unit_test(unwritable_config_file_is_reported),
+	    cmocka_unit_test(expiring_certificate_is_reported),
+	    cmocka_unit_test(expired_master_certificate_is_critical),
+	    cmocka_unit_test(expiry_of_all_sentinel_certificates_is_critical),
+	    cmocka_unit_test(incompatible_versions_suppress_related_findings),
+	    cmocka_unit_test(replica_sync_buffer_adds_to_output_buffer),
+	    cmocka_unit_test(huge_pages_are_reported_only_before_linux_5_8),
+	    cmocka_unit_test(info_refresh_is_zero_without_run_id),
+	    cmocka_unit_test(isolated_sentinel_suppresses_count_findings),
+	    cmocka_unit_test(master_with_nearly_all_slots_is_reported),
+	    cmocka_unit_test(cluster_candidate_needs_known_equal_priorities),
+	    cmocka_unit_test(migration_barrier_is_reported_before_6_2_2),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,13 +1,13 @@
-/* Rules of the doctor on what servers are told to do: who is let in, and settings that CONFIG GET shows. */
+/* Tests the doctor's rules on authentication and on settings from CONFIG GET. */
 #include "config.h"
 
 #include "tests/unit/helpers/candidates.h"
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/findings.h"
 
-/* --- passwords --------------------------------------------------------------------------------- */
+/* --- passwords -------------------------------------------------------------------------------- */
 
-/* Its link came up; open: for anybody. */
+/* Reports a working connection; open: the server required no password. */
 static void comes_up(struct world *w, int port, bool open)
 {
 	const struct link_facts facts = {.state = LINK_UP, .open = open};
@@ -29,16 +29,16 @@ static void master_counts(struct world *w, const char *errors)
 	      "standalone", 21001, errors, 1);
 }
 
-static void a_replica_without_masterauth(void **state)
+static void missing_masterauth_is_reported(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	for (int looks = 0; looks < 2; looks++)
+	for (int polls = 0; polls < 2; polls++)
 		master_counts(&w, ERRORS("NOAUTH", "5"));
 	is_quiet(&w, "masterauth");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100, INFO_UNLINKED);
-	is_quiet(&w, "masterauth"); /* the count stands still: it is something else */
+	is_quiet(&w, "masterauth"); /* NOAUTH is not growing, so the cause is different */
 	master_counts(&w, ERRORS("NOAUTH", "6"));
 	says(&w, "masterauth", "127.0.0.1:21001, which refuses logins");
 	assert_string_equal(found(&w, "masterauth")->subject, "127.0.0.1:21002");
@@ -52,8 +52,8 @@ static void a_replica_without_masterauth(void **state)
 	world_end(&w);
 }
 
-/* At a first look: the refusals are those of logins long ago. */
-static void a_replica_that_is_cut_off(void **state)
+/* At the first poll, fewer NOAUTH errors than seconds of downtime may come from old logins. */
+static void old_login_errors_do_not_imply_missing_masterauth(void **state)
 {
 	struct world w = listed_world();
 
@@ -72,8 +72,8 @@ static void a_replica_that_is_cut_off(void **state)
 	world_end(&w);
 }
 
-/* The PING with which each replica starts is counted, too: of those that have logged in since the master has a list. */
-static void a_replica_that_waits_for_its_data(void **state)
+/* A replica's first PING also counts as NOAUTH. A replica that the master lists has logged in. */
+static void replica_awaiting_bgsave_is_not_a_login_failure(void **state)
 {
 	struct world w = listed_world();
 
@@ -91,7 +91,7 @@ static void a_replica_that_waits_for_its_data(void **state)
 	world_end(&w);
 }
 
-static void sentinels_without_auth_pass(void **state)
+static void missing_sentinel_auth_pass_is_reported(void **state)
 {
 	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER | SFLAG_S_DOWN);
 	struct world w = listed_world();
@@ -106,8 +106,8 @@ static void sentinels_without_auth_pass(void **state)
 	world_end(&w);
 }
 
-/* The rule's advice has these words, in this order. */
-static void advises(const struct world *w, const char *id, const char *const *steps)
+/* Asserts that the rule's advice contains the steps in this order. */
+static void assert_advice_order(const struct world *w, const char *id, const char *const *steps)
 {
 	const char *advice = found(w, id)->rule->advice, *at = advice;
 
@@ -120,27 +120,28 @@ static void advises(const struct world *w, const char *id, const char *const *st
 	}
 }
 
-static void a_server_for_everybody(void **state)
+static void exposed_server_without_password_is_reported(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
 	config_said(&w, 21001, "protected-mode", "no");
 	config_said(&w, 21001, "bind", "* -::*");
-	is_quiet(&w, "no-password"); /* it wanted ours */
+	is_quiet(&w, "no-password"); /* the server required a password */
 	comes_up(&w, 21001, true);
 	says(&w, "no-password", "anyone who reaches it can do everything");
-	/* Another order locks out clients, Sentinels or replicas: tried with real ones. */
-	advises(&w, "no-password",
-		(const char *const[]){"clients", "auth-pass", "masteruser default", "masterauth",
-				      "requirepass", "CONFIG REWRITE", NULL});
+	/* Any other order locks out clients, Sentinels or replicas (tested on real servers). */
+	assert_advice_order(&w, "no-password",
+			    (const char *const[]){"clients", "auth-pass", "masteruser default",
+						  "masterauth", "requirepass", "CONFIG REWRITE",
+						  NULL});
 	config_said(&w, 21001, "bind", "127.0.0.1 -::1");
 	is_quiet(&w, "no-password");
 	config_said(&w, 21001, "bind", "127.0.0.1 10.0.0.1");
 	says(&w, "no-password", "protected mode is off");
 	config_said(&w, 21001, "protected-mode", "yes");
 	is_quiet(&w, "no-password");
-	/* Before 7.0 that counts only where no address is named. */
+	/* Before 7.0, protected mode applies only if bind is not set. */
 	infof(&w, id_at(&w, 21001),
 	      "redis_version:6.2.14\r\nredis_mode:standalone\r\nrun_id:%040d\r\nrole:master\r\n",
 	      21001);
@@ -148,11 +149,11 @@ static void a_server_for_everybody(void **state)
 	config_said(&w, 21001, "bind", "");
 	is_quiet(&w, "no-password");
 	comes_up(&w, 26001, true);
-	is_quiet(&w, "sentinel-no-password"); /* 127.0.0.1: others do not reach it */
+	is_quiet(&w, "sentinel-no-password"); /* loopback is unreachable for other hosts */
 	world_end(&w);
 }
 
-static void a_sentinel_for_everybody(void **state)
+static void exposed_sentinel_without_password_is_reported(void **state)
 {
 	const struct link_facts facts = {.state = LINK_UP, .open = true};
 	struct world w = world_new();
@@ -165,10 +166,13 @@ static void a_sentinel_for_everybody(void **state)
 	apply(&w, &o);
 	info_sentinel(&w, o.node_id, 26379);
 	says(&w, "sentinel-no-password", "neither a password nor TLS");
-	/* requirepass does nothing there: the file has a line "user default on nopass", which a Sentinel writes. */
-	advises(&w, "sentinel-no-password",
-		(const char *const[]){"clients", "sentinel-pass", "ACL SETUSER default",
-				      "FLUSHCONFIG", NULL});
+	/*
+	 * requirepass has no effect, because a Sentinel writes "user default on nopass" to its
+	 * file.
+	 */
+	assert_advice_order(&w, "sentinel-no-password",
+			    (const char *const[]){"clients", "sentinel-pass", "ACL SETUSER default",
+						  "FLUSHCONFIG", NULL});
 	world_end(&w);
 }
 
@@ -182,8 +186,8 @@ static void refuses_config(struct world *w, int port, enum server_error error)
 	apply(w, &o);
 }
 
-/* That it may not look is said once, and nothing is worse for it. */
-static void settings_that_nobody_may_see(void **state)
+/* A refused CONFIG GET yields one informational finding for all servers. */
+static void unreadable_settings_are_reported_once(void **state)
 {
 	struct world w = listed_world();
 	size_t before = examined(&w, NULL)->count;
@@ -202,9 +206,9 @@ static void settings_that_nobody_may_see(void **state)
 	world_end(&w);
 }
 
-/* --- replication ------------------------------------------------------------------------------- */
+/* --- replication ------------------------------------------------------------------------------ */
 
-static void writes_at(struct world *w, int64_t offset, const char *more)
+static void apply_master_info(struct world *w, int64_t offset, const char *more)
 {
 	infof(w, id_at(w, 21001),
 	      INFO_HEAD
@@ -213,15 +217,15 @@ static void writes_at(struct world *w, int64_t offset, const char *more)
 	      "standalone", 21001, more, 1, (long long)offset, (long long)offset - 1048575);
 }
 
-static void a_buffer_of_seconds(void **state)
+static void small_replica_output_buffer_is_reported(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	writes_at(&w, 5000, "");
+	apply_master_info(&w, 5000, "");
 	w.now += 1000;
-	writes_at(&w, 2005000, "");   /* 2 MB/s */
-	is_quiet(&w, "buffer-short"); /* not told */
+	apply_master_info(&w, 2005000, ""); /* 2 MB/s */
+	is_quiet(&w, "buffer-short");       /* the limit is not known yet */
 	config_said(&w, 21001, "client-output-buffer-limit",
 		    "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60");
 	is_quiet(&w, "buffer-short");
@@ -235,7 +239,7 @@ static void a_buffer_of_seconds(void **state)
 	world_end(&w);
 }
 
-static void a_replica_that_takes_writes(void **state)
+static void writable_replica_is_reported(void **state)
 {
 	struct world w = listed_world();
 
@@ -249,13 +253,13 @@ static void a_replica_that_takes_writes(void **state)
 	world_end(&w);
 }
 
-static void replicas_that_cannot_be_spared(void **state)
+static void too_high_min_replicas_is_reported(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
 	is_quiet(&w, "min-replicas-many");
-	writes_at(&w, 5000, "# Replication\r\nmin_slaves_good_slaves:2\r\n");
+	apply_master_info(&w, 5000, "# Replication\r\nmin_slaves_good_slaves:2\r\n");
 	config_said(&w, 21001, "min-replicas-to-write", "1");
 	is_quiet(&w, "min-replicas-many");
 	config_said(&w, 21001, "min-replicas-to-write", "2");
@@ -266,27 +270,27 @@ static void replicas_that_cannot_be_spared(void **state)
 	world_end(&w);
 }
 
-/* --- servers ----------------------------------------------------------------------------------- */
+/* --- servers ---------------------------------------------------------------------------------- */
 
 #define KEYS(keys, expire) "# Keyspace\r\ndb0:keys=" keys ",expires=" expire ",avg_ttl=0\r\n"
 
-static void data_that_are_not_saved(void **state)
+static void master_without_persistence_is_reported(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	writes_at(&w, 5000, "aof_enabled:0\r\n" KEYS("12", "0"));
+	apply_master_info(&w, 5000, "aof_enabled:0\r\n" KEYS("12", "0"));
 	is_quiet(&w, "nothing-saved");
 	config_said(&w, 21001, "save", "3600 1");
 	is_quiet(&w, "nothing-saved");
 	config_said(&w, 21001, "save", "");
 	says(&w, "nothing-saved", "12 keys, and nothing is saved");
-	writes_at(&w, 5000, "aof_enabled:1\r\n" KEYS("12", "0"));
+	apply_master_info(&w, 5000, "aof_enabled:1\r\n" KEYS("12", "0"));
 	is_quiet(&w, "nothing-saved");
 	world_end(&w);
 }
 
-static void memory_against_its_use(void **state)
+static void wrong_eviction_policy_and_fragmentation_are_reported(void **state)
 {
 	static const struct {
 		const char *id, *quiet, *info, *text;
@@ -317,15 +321,15 @@ static void memory_against_its_use(void **state)
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		struct world w = listed_world();
 
-		writes_at(&w, 5000, rows[i].quiet);
+		apply_master_info(&w, 5000, rows[i].quiet);
 		is_quiet(&w, rows[i].id);
-		writes_at(&w, 5000, rows[i].info);
+		apply_master_info(&w, 5000, rows[i].info);
 		says(&w, rows[i].id, rows[i].text);
 		world_end(&w);
 	}
 }
 
-static void huge_pages(void **state)
+static void enabled_huge_pages_are_reported(void **state)
 {
 	struct world w = listed_world();
 
@@ -337,7 +341,7 @@ static void huge_pages(void **state)
 	world_end(&w);
 }
 
-static void replicas_that_are_never_told(void **state)
+static void zero_parallel_syncs_is_reported(void **state)
 {
 	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER);
 	struct world w = listed_world();
@@ -351,7 +355,7 @@ static void replicas_that_are_never_told(void **state)
 	world_end(&w);
 }
 
-/* --- clusters ---------------------------------------------------------------------------------- */
+/* --- clusters --------------------------------------------------------------------------------- */
 
 #define SLAVE_OF(id, port, master)                                                                 \
 	id " 127.0.0.1:" #port "@1" #port " slave " master " 0 0 1 connected\n"
@@ -376,7 +380,7 @@ static struct world lopsided_cluster(void)
 	return w;
 }
 
-static void a_shard_without_reserve(void **state)
+static void shard_without_replica_is_reported(void **state)
 {
 	struct world w = lopsided_cluster();
 
@@ -400,7 +404,7 @@ static void a_shard_without_reserve(void **state)
 	world_end(&w);
 }
 
-static void a_busy_shard(void **state)
+static void uneven_shard_load_is_reported(void **state)
 {
 	struct world w = cluster_world();
 
@@ -418,22 +422,22 @@ static void a_busy_shard(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_replica_without_masterauth),
-	    cmocka_unit_test(a_replica_that_waits_for_its_data),
-	    cmocka_unit_test(a_replica_that_is_cut_off),
-	    cmocka_unit_test(sentinels_without_auth_pass),
-	    cmocka_unit_test(a_server_for_everybody),
-	    cmocka_unit_test(a_sentinel_for_everybody),
-	    cmocka_unit_test(settings_that_nobody_may_see),
-	    cmocka_unit_test(a_buffer_of_seconds),
-	    cmocka_unit_test(a_replica_that_takes_writes),
-	    cmocka_unit_test(replicas_that_cannot_be_spared),
-	    cmocka_unit_test(data_that_are_not_saved),
-	    cmocka_unit_test(memory_against_its_use),
-	    cmocka_unit_test(huge_pages),
-	    cmocka_unit_test(replicas_that_are_never_told),
-	    cmocka_unit_test(a_shard_without_reserve),
-	    cmocka_unit_test(a_busy_shard),
+	    cmocka_unit_test(missing_masterauth_is_reported),
+	    cmocka_unit_test(replica_awaiting_bgsave_is_not_a_login_failure),
+	    cmocka_unit_test(old_login_errors_do_not_imply_missing_masterauth),
+	    cmocka_unit_test(missing_sentinel_auth_pass_is_reported),
+	    cmocka_unit_test(exposed_server_without_password_is_reported),
+	    cmocka_unit_test(exposed_sentinel_without_password_is_reported),
+	    cmocka_unit_test(unreadable_settings_are_reported_once),
+	    cmocka_unit_test(small_replica_output_buffer_is_reported),
+	    cmocka_unit_test(writable_replica_is_reported),
+	    cmocka_unit_test(too_high_min_replicas_is_reported),
+	    cmocka_unit_test(master_without_persistence_is_reported),
+	    cmocka_unit_test(wrong_eviction_policy_and_fragmentation_are_reported),
+	    cmocka_unit_test(enabled_huge_pages_are_reported),
+	    cmocka_unit_test(zero_parallel_syncs_is_reported),
+	    cmocka_unit_test(shard_without_replica_is_reported),
+	    cmocka_unit_test(uneven_shard_load_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
