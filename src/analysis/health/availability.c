@@ -11,14 +11,11 @@
 #include "model/certificate.h"
 #include "analysis/sentinel/faults.h"
 
-/* A failover by hand pauses writes for a moment: what is over by the next look is no incident. */
+/* A manual failover pauses writes briefly, so a shorter pause is not an outage. */
 #define PAUSE_BLIP_MS             800
 #define CLUSTER_FAILOVER_PAUSE_MS 10000
-/* One refused write a second is not in every INFO's count. */
+/* An error stays current this long, because some polls miss a client that retries once a second. */
 #define ERRORS_HOLD_MS 1500
-/* Our user gets the parameter one day: not asked for at each look, since each refusal is logged
- * there. */
-#define BARRED_MS 600000
 
 const char *denial_error(enum denial why)
 {
@@ -36,8 +33,8 @@ static void refuse(struct availability *s, enum denial why)
 	s->why = why;
 }
 
-/* Where it depends on more than why they are refused: problem_kinds.h has the others. */
-static void refuse_until(struct availability *s, enum denial why, const char *cure)
+/* For advice that depends on more than `why`. The fixed advice is in problem_kinds.h. */
+static void refuse_with_advice(struct availability *s, enum denial why, const char *cure)
 {
 	refuse(s, why);
 	text_format(s->cure, sizeof(s->cure), "%s", cure);
@@ -45,15 +42,14 @@ static void refuse_until(struct availability *s, enum denial why, const char *cu
 
 #define REASON(s, ...) text_format((s)->reason, sizeof((s)->reason), __VA_ARGS__)
 
-/* --- one thing that may be wrong each: true when it is -------------------------------------------
- */
+/* --- checks: each returns true and fills in s if its condition applies ------------------------ */
 
 static bool is_recent(const struct node *n, int64_t at_ms)
 {
 	return at_ms != 0 && n->info_at_ms - at_ms <= ERRORS_HOLD_MS;
 }
 
-/* A script answers for the server: BUSY to all but a few commands, INFO not among them. */
+/* True if INFO got the error BUSY, which means that a script blocks the server. */
 static bool is_blocked(const struct node *n)
 {
 	for (size_t i = 0; i < n->refusal_count; i++)
@@ -73,14 +69,14 @@ static bool blocked(const struct node *n, struct availability *s)
 	return true;
 }
 
-/* evict.c:getMaxmemoryState */
+/* Computed as in the server's evict.c:getMaxmemoryState. */
 int64_t maxmemory_counted_bytes(const struct info_facts *f)
 {
 	return fact_add(f->used_memory_bytes,
 			f->not_evicted_bytes != FACT_UNKNOWN ? -f->not_evicted_bytes : 0);
 }
 
-/* FACT_UNKNOWN: it is not limited, or nothing is known. */
+/* Returns FACT_UNKNOWN if maxmemory is not set or not known. */
 static int64_t memory_used(const struct info_facts *f)
 {
 	return f->maxmemory_bytes > 0 ? maxmemory_counted_bytes(f) : FACT_UNKNOWN;
@@ -91,7 +87,7 @@ static bool evicts_volatile_only(const struct info_facts *f)
 	return strncmp(f->maxmemory_policy, "volatile-", 9) == 0;
 }
 
-/* evict.c:performEvictions */
+/* Follows the server's evict.c:performEvictions. */
 bool maxmemory_evicts_nothing(const struct info_facts *f)
 {
 	return strcmp(f->maxmemory_policy, "noeviction") == 0 ||
@@ -101,16 +97,16 @@ bool maxmemory_evicts_nothing(const struct info_facts *f)
 static bool out_of_memory(const struct node *n, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
-	int64_t used = memory_used(f), most = f->maxmemory_bytes;
+	int64_t used = memory_used(f), limit = f->maxmemory_bytes;
 	char bytes[UNITS_BYTES];
 	if (used == FACT_UNKNOWN)
 		return false;
-	/* At the brim each client that comes or goes decides: then its count of errors tells. */
-	bool refuses = is_recent(n, n->denials.oom_ms) && used >= most - most / 20;
-	if (!refuses && !(used > most && maxmemory_evicts_nothing(f)))
+	/* Near maxmemory, usage fluctuates around the limit, so recent OOM errors decide. */
+	bool refuses = is_recent(n, n->denials.oom_ms) && used >= limit - limit / 20;
+	if (!refuses && !(used > limit && maxmemory_evicts_nothing(f)))
 		return false;
 	refuse(s, DENIED_MEMORY);
-	REASON(s, "out of memory (maxmemory %s, %s%s)", units_bytes(most, bytes),
+	REASON(s, "out of memory (maxmemory %s, %s%s)", units_bytes(limit, bytes),
 	       f->maxmemory_policy, evicts_volatile_only(f) ? ", no key expires" : "");
 	return true;
 }
@@ -135,46 +131,52 @@ static bool save_fails(const struct info_facts *f)
 	return strcmp(f->rdb_last_bgsave_status, "err") == 0;
 }
 
-/* server.c:writeCommandsDeniedByDiskError. Whether a failed save counts depends on two settings, on
- * which the answer to PING does as well. */
+/*
+ * Two settings decide whether a failed save blocks writes
+ * (server.c:writeCommandsDeniedByDiskError). PING fails under the same conditions, so its reply
+ * shows the result.
+ */
 static bool cannot_save(const struct node *n, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
 	const struct node_denials *d = &n->denials;
-	bool appends = !append_only_fails(f), pinged = d->ping_ms != 0 && d->ping != ERROR_NOPERM;
-	if (appends && !save_fails(f))
+	bool aof_works = !append_only_fails(f), pinged = d->ping_ms != 0 && d->ping != ERROR_NOPERM;
+	if (aof_works && !save_fails(f))
 		return false;
-	if (pinged ? d->ping != ERROR_MISCONF : appends && !is_recent(n, d->misconf_ms)) {
+	if (pinged ? d->ping != ERROR_MISCONF : aof_works && !is_recent(n, d->misconf_ms)) {
 		if (!pinged)
 			s->state = AVAILABILITY_UNKNOWN;
 		return false;
 	}
-	/* The append-only file is written again by itself; the next save can be an hour away. */
-	refuse_until(s, DENIED_DISK,
-		     appends ? "make room on its disk, then BGSAVE" : "make room on its disk");
+	/* The server retries AOF writes by itself, but the next RDB save can be an hour away. */
+	refuse_with_advice(s, DENIED_DISK,
+			   aof_works ? "make room on its disk, then BGSAVE"
+				     : "make room on its disk");
 	REASON(s,
-	       appends ? "its last save to disk failed" : "it cannot write its append-only file");
+	       aof_works ? "its last save to disk failed" : "it cannot write its append-only file");
 	return true;
 }
 
-/* replication.c:checkGoodReplicasStatus. The bound is no part of INFO. */
+/*
+ * INFO lacks min-replicas-to-write, so it may be unknown (replication.c:checkGoodReplicasStatus).
+ */
 static bool too_few_replicas(const struct node *n, struct availability *s)
 {
-	bool told;
+	bool is_known;
 	int64_t good = n->info.good_replicas;
-	int64_t wanted = server_config_of(n, CONFIG_MIN_REPLICAS, &told);
+	int64_t wanted = server_config_of(n, CONFIG_MIN_REPLICAS, &is_known);
 	if (good == FACT_UNKNOWN)
 		return false;
-	if (good > 0 && !told && !is_recent(n, n->denials.noreplicas_ms)) {
+	if (good > 0 && !is_known && !is_recent(n, n->denials.noreplicas_ms)) {
 		s->state = AVAILABILITY_UNKNOWN;
 		REASON(s, "%lld replicas in time; unknown whether min-replicas-to-write needs more",
 		       (long long)good);
 		return false;
 	}
-	if (good > 0 && told && good >= wanted)
+	if (good > 0 && is_known && good >= wanted)
 		return false;
 	refuse(s, DENIED_REPLICAS);
-	if (!told)
+	if (!is_known)
 		REASON(s, "too few replicas: %lld in time, min-replicas-to-write needs more",
 		       (long long)good);
 	else
@@ -183,22 +185,26 @@ static bool too_few_replicas(const struct node *n, struct availability *s)
 	return true;
 }
 
-/* A cluster's master pauses writes for the replica that is to take over, and Redis does not say so. CLIENT UNPAUSE has no
- * effect on that since 7.0; before, the writes that it lets through are lost. Such a pause is over in time
- * (cluster_legacy.c: CLUSTER_MF_TIMEOUT, CLUSTER_MF_PAUSE_MULT), whatever becomes of the failover. */
-static bool may_be_handing_over(const struct node *n)
+/*
+ * True if the pause may come from CLUSTER FAILOVER; Redis does not report the reason. Such a pause
+ * times out (cluster_legacy.c: CLUSTER_MF_TIMEOUT, CLUSTER_MF_PAUSE_MULT). CLIENT UNPAUSE does not
+ * end it since 7.0, and loses writes in earlier versions.
+ */
+static bool may_be_cluster_failover(const struct node *n)
 {
 	return n->info.mode == MODE_CLUSTER && n->info.paused_reason[0] == '\0' &&
 	       n->denials.paused_seen_ms - n->denials.paused_ms <= CLUSTER_FAILOVER_PAUSE_MS;
 }
 
-/* Who pauses them, and how it ends: networking.c:getPausedReason of Valkey; replication.c:failoverCommand
- * pauses in all versions. */
-static void tell_pause(const struct node *n, bool watched, struct availability *s)
+/*
+ * Describes why writes are paused and how to end the pause. Only Valkey reports a reason
+ * (networking.c:getPausedReason); FAILOVER is recognized by its state in INFO.
+ */
+static void describe_pause(const struct node *n, bool has_sentinels, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
 	static const struct {
-		const char *paused_reason, *words, *cure;
+		const char *paused_reason, *text, *cure;
 	} others[] = {
 	    {"failover_in_progress", "paused by a failover of the cluster",
 	     "wait, it ends by itself"},
@@ -209,50 +215,50 @@ static void tell_pause(const struct node *n, bool watched, struct availability *
 	if (f->failover_state[0] != '\0' && strcmp(f->failover_state, "no-failover") != 0) {
 		REASON(s, "paused by FAILOVER, which waits for a replica");
 		/* Valkey's Sentinels send CLIENT PAUSE as well. */
-		refuse_until(s, DENIED_PAUSE,
-			     watched ? "end it by FAILOVER ABORT and CLIENT UNPAUSE"
-				     : "end it by FAILOVER ABORT");
+		refuse_with_advice(s, DENIED_PAUSE,
+				   has_sentinels ? "end it by FAILOVER ABORT and CLIENT UNPAUSE"
+						 : "end it by FAILOVER ABORT");
 		return;
 	}
-	if (may_be_handing_over(n)) {
+	if (may_be_cluster_failover(n)) {
 		REASON(s, "paused by CLUSTER FAILOVER, or by CLIENT PAUSE");
-		refuse_until(s, DENIED_PAUSE, "wait 10 s, a failover ends it by itself");
+		refuse_with_advice(s, DENIED_PAUSE, "wait 10 s, a failover ends it by itself");
 		return;
 	}
 	REASON(s, "paused by CLIENT PAUSE");
-	refuse_until(s, DENIED_PAUSE, "end it by CLIENT UNPAUSE");
+	refuse_with_advice(s, DENIED_PAUSE, "end it by CLIENT UNPAUSE");
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
 		if (strcmp(f->paused_reason, others[i].paused_reason) == 0) {
-			REASON(s, "%s", others[i].words);
-			refuse_until(s, DENIED_PAUSE, others[i].cure);
+			REASON(s, "%s", others[i].text);
+			refuse_with_advice(s, DENIED_PAUSE, others[i].cure);
 		}
 }
 
-static bool writes_paused(const struct node *n, bool watched, struct availability *s)
+static bool writes_paused(const struct node *n, bool has_sentinels, struct availability *s)
 {
 	if (n->denials.paused_ms == 0)
 		return false;
-	tell_pause(n, watched, s);
+	describe_pause(n, has_sentinels, s);
 	if (n->denials.paused_seen_ms - n->denials.paused_ms < PAUSE_BLIP_MS)
 		s->state = AVAILABILITY_DEGRADED;
 	return true;
 }
 
-/* networking.c:acceptCommonHandler. Who is connected is served. */
-static bool no_room(const struct node *n, struct availability *s)
+/* At maxclients, only new connections are refused (networking.c:acceptCommonHandler). */
+static bool at_maxclients(const struct node *n, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
-	int64_t most = f->maxclients;
+	int64_t limit = f->maxclients;
 	if (!clients_near_maxclients(f))
 		return false;
-	/* One that went may have made room for the next one that is turned away. */
+	/* The count may dip below maxclients between refusals, so recent refusals count too. */
 	bool refuses = is_recent(n, n->denials.turned_away_ms);
-	if (!refuses && clients_counted_for_maxclients(f) < most)
+	if (!refuses && clients_counted_for_maxclients(f) < limit)
 		return false;
 	refuse(s, DENIED_FULL);
 	if (!refuses)
 		s->state = AVAILABILITY_DEGRADED;
-	REASON(s, "full: all %lld connections of maxclients are taken", (long long)most);
+	REASON(s, "full: all %lld connections of maxclients are taken", (long long)limit);
 	return true;
 }
 
@@ -266,8 +272,8 @@ static bool certificate_expired(const struct node *n, struct availability *s)
 	return true;
 }
 
-/* It told us so when we came. */
-static bool full_for_us(const struct node *n, struct availability *s)
+/* True if the server rejected redoubt's own connection because of maxclients. */
+static bool rejected_by_maxclients(const struct node *n, struct availability *s)
 {
 	if (n->link.lost_ms == 0 || n->link.error != ERROR_MAXCLIENTS)
 		return false;
@@ -285,32 +291,34 @@ bool node_rejects_our_password(const struct node *n)
 /* --- a master ------------------------------------------------------------------------------------
  */
 
-/* Nothing can be asked of it. */
-static void judge_silent(const struct model *m, const struct group *g, const struct node *n,
-			 struct availability *s)
+/* Checks a master to which redoubt has no working connection. */
+static void check_disconnected(const struct model *m, const struct group *g, const struct node *n,
+			       struct availability *s)
 {
 	if (n->link.state == LINK_SILENT && n->link.error == ERROR_PAUSED) {
-		/* CLIENT UNPAUSE would wait as well, and after a restart the master may be empty. */
-		refuse_until(s, DENIED_PAUSE, "wait");
+		/*
+		 * CLIENT UNPAUSE would wait as well, and after a restart the master may be empty.
+		 */
+		refuse_with_advice(s, DENIED_PAUSE, "wait");
 		s->reads_too = true;
 		REASON(s, "all commands are paused by CLIENT PAUSE ALL");
 		return;
 	}
-	/* The Sentinels call it down where they have no password either; clients may have one. */
+	/* Sentinels without the password report the master down, but clients may still log in. */
 	if (g->view_count > 0 && node_rejects_our_password(n)) {
 		REASON(s, "the master refuses our password");
 		return;
 	}
-	if (!full_for_us(n, s) && !certificate_expired(n, s) &&
+	if (!rejected_by_maxclients(n, s) && !certificate_expired(n, s) &&
 	    (n->said_down || (n->link.lost_ms != 0 && node_is_lost_by_peers(m, n)))) {
 		refuse(s, DENIED_DOWN);
 		REASON(s, "the master is down");
 	}
 }
 
-/* What keeps reads and writes away alike. */
-static bool judge_both(const struct model *m, const struct group *g, const struct node *n,
-		       struct availability *s)
+/* Checks the conditions that block both reads and writes. Returns true if s is final. */
+static bool check_common(const struct model *m, const struct group *g, const struct node *n,
+			 struct availability *s)
 {
 	if (n == NULL) {
 		refuse(s, DENIED_NO_MASTER);
@@ -318,7 +326,7 @@ static bool judge_both(const struct model *m, const struct group *g, const struc
 		return true;
 	}
 	if (n->link.state != LINK_UP) {
-		judge_silent(m, g, n, s);
+		check_disconnected(m, g, n, s);
 		return true;
 	}
 	if (blocked(n, s) || !node_answers(n))
@@ -344,7 +352,7 @@ static bool cluster_down(const struct node *n, struct availability *s)
 	return true;
 }
 
-/* A master that lost them, and has not heard of it yet: no client asks it for a key. */
+/* True if the slot map gives n no slots, so that no client is sent to it. */
 static bool has_no_slots(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
@@ -352,14 +360,14 @@ static bool has_no_slots(const struct model *m, const struct node *n)
 	       slot_count_of(d, n->id) == 0;
 }
 
-static void judge_writes(const struct model *m, const struct group *g, struct availability *s)
+static void check_writes(const struct model *m, const struct group *g, struct availability *s)
 {
 	const struct node *n = model_node(m, g->master_id);
 	if (n != NULL && node_answers(n) && n->info.loading == 1 && has_no_slots(m, n)) {
 		s->state = AVAILABILITY_OK;
 		return;
 	}
-	if (judge_both(m, g, n, s) || cluster_down(n, s))
+	if (check_common(m, g, n, s) || cluster_down(n, s))
 		return;
 	if (n->info.role == ROLE_REPLICA || sentinels_misdirect(m, g)) {
 		refuse(s, DENIED_REPLICA);
@@ -368,13 +376,13 @@ static void judge_writes(const struct model *m, const struct group *g, struct av
 	}
 	if (!out_of_memory(n, s) && !cannot_save(n, s) && !too_few_replicas(n, s) &&
 	    !writes_paused(n, g->view_count > 0, s) && !certificate_expired(n, s))
-		no_room(n, s);
+		at_maxclients(n, s);
 	if (s->state == AVAILABILITY_REFUSED && has_no_slots(m, n))
 		*s = (struct availability){.state = AVAILABILITY_OK,
 					   .refused_per_s = s->refused_per_s};
 }
 
-/* What others tell of the same outage as well has their time. */
+/* Returns when the refusal began, consistent with other reports of the same outage; 0: unknown. */
 static int64_t refused_since(const struct model *m, const struct group *g, enum denial why)
 {
 	const struct node *master = model_node(m, g->master_id);
@@ -383,7 +391,7 @@ static int64_t refused_since(const struct model *m, const struct group *g, enum 
 		return node_down_since(m, master);
 	if (why == DENIED_CLUSTER && d != NULL && d->cluster != NULL && d->cluster->down)
 		return cluster_down_since(m, d);
-	/* A script has run since the last answer, whatever else was told of that silence. */
+	/* A blocking script is dated from the last INFO reply, even if the outage began earlier. */
 	if (why == DENIED_BUSY && master != NULL && g->writes.refused && g->writes.since_ms != 0)
 		return master->info_at_ms;
 	return g->writes.refused ? g->writes.since_ms : 0;
@@ -394,19 +402,19 @@ void availability_of_writes(const struct model *m, const struct group *g, int64_
 {
 	(void)now_ms;
 	*out = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
-	judge_writes(m, g, out);
+	check_writes(m, g, out);
 	if (out->state == AVAILABILITY_REFUSED)
 		out->since_ms = refused_since(m, g, out->why);
 }
 
-/* cluster.c:getNodeByQuery: where cluster-allow-reads-when-down is set, keys can be read on. */
-static void judge_reads_when_down(const struct node *n, struct availability *s)
+/* With cluster-allow-reads-when-down, reads still succeed (cluster.c:getNodeByQuery). */
+static void check_reads_when_down(const struct node *n, struct availability *s)
 {
-	bool told;
-	if (server_config_of(n, CONFIG_READS_WHEN_DOWN, &told) == 1)
+	bool is_known;
+	if (server_config_of(n, CONFIG_READS_WHEN_DOWN, &is_known) == 1)
 		*s = (struct availability){.state = AVAILABILITY_OK,
 					   .refused_per_s = s->refused_per_s};
-	else if (!told)
+	else if (!is_known)
 		s->state = AVAILABILITY_UNKNOWN;
 }
 
@@ -416,11 +424,11 @@ void availability_of_reads(const struct model *m, const struct group *g, int64_t
 	const struct node *n = model_node(m, g->master_id);
 	(void)now_ms;
 	*out = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
-	if (!judge_both(m, g, n, out)) {
+	if (!check_common(m, g, n, out)) {
 		if (cluster_down(n, out))
-			judge_reads_when_down(n, out);
+			check_reads_when_down(n, out);
 		else if (!certificate_expired(n, out))
-			no_room(n, out);
+			at_maxclients(n, out);
 	}
 	if (out->state == AVAILABILITY_REFUSED)
 		out->since_ms = refused_since(m, g, out->why);
@@ -429,9 +437,10 @@ void availability_of_reads(const struct model *m, const struct group *g, int64_t
 void availability_of_replica_reads(const struct node *n, struct availability *out)
 {
 	*out = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
-	if (full_for_us(n, out) || n->link.state != LINK_UP || blocked(n, out) || !node_answers(n))
+	if (rejected_by_maxclients(n, out) || n->link.state != LINK_UP || blocked(n, out) ||
+	    !node_answers(n))
 		return;
-	/* How many is not known: most errors of a replica are writes that went to the wrong server. */
+	/* The refusal rate stays unknown: most errors at a replica are misdirected writes. */
 	out->state = AVAILABILITY_OK;
 	if (n->info.loading == 1) {
 		refuse(out, DENIED_LOADING);
@@ -440,7 +449,7 @@ void availability_of_replica_reads(const struct node *n, struct availability *ou
 		refuse(out, DENIED_STALE);
 		REASON(out, "its master is lost, replica-serve-stale-data is no");
 	} else if (cluster_down(n, out)) {
-		judge_reads_when_down(n, out);
+		check_reads_when_down(n, out);
 	}
 }
 
@@ -452,9 +461,9 @@ bool node_refuses_all_clients(const struct node *n)
 	       s.state == AVAILABILITY_REFUSED;
 }
 
-/* No master is known: who turns everybody away may be one. */
-static void judge_strangers(const struct model *m, const struct deployment *d,
-			    struct availability *out)
+/* While no master is known, a node that refuses all clients may be the master. */
+static void check_ungrouped_nodes(const struct model *m, const struct deployment *d,
+				  struct availability *out)
 {
 	const struct node *n;
 	size_t cursor = 0;
@@ -484,7 +493,7 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 		out->refused_per_s = sum;
 	}
 	if (d->group_count == 0)
-		judge_strangers(m, d, out);
+		check_ungrouped_nodes(m, d, out);
 	if (refused == 0 || d->group_count == 1)
 		return;
 	char reason[sizeof(out->reason)];
@@ -492,8 +501,7 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 	REASON(out, "%zu of %zu masters: %s", refused, d->group_count, reason);
 }
 
-/* --- what else is to be asked --------------------------------------------------------------------
- */
+/* --- when further requests are needed --------------------------------------------------------- */
 
 bool availability_needs_ping(const struct node *n)
 {
@@ -521,10 +529,13 @@ bool availability_needs_second_poll(const struct node *n)
 	const struct info_facts *f = &n->info;
 	if (!node_answers(n) || n->is_sentinel || f->role != ROLE_MASTER)
 		return false;
-	if (writes_paused(n, false, &s) || no_room(n, &s))
+	if (writes_paused(n, false, &s) || at_maxclients(n, &s))
 		return s.state == AVAILABILITY_DEGRADED;
-	/* It refused some since its start: now as well? */
-	bool brimful = f->maxmemory_bytes > 0 &&
-		       f->used_memory_bytes >= f->maxmemory_bytes - f->maxmemory_bytes / 20;
-	return (f->errors_oom > 0 && brimful) || (f->errors_noreplicas > 0 && f->good_replicas > 0);
+	/*
+	 * The error counters are cumulative, so only a second poll shows whether errors continue.
+	 */
+	bool nearly_full = f->maxmemory_bytes > 0 &&
+			   f->used_memory_bytes >= f->maxmemory_bytes - f->maxmemory_bytes / 20;
+	return (f->errors_oom > 0 && nearly_full) ||
+	       (f->errors_noreplicas > 0 && f->good_replicas > 0);
 }

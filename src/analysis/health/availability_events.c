@@ -1,4 +1,4 @@
-/* Since when a master refuses writes, and the events of that. */
+/* Tracks since when a master refuses writes, and logs the start and end as events. */
 #include "base/text.h"
 #include "base/units.h"
 #include "analysis/clients/client_recovery.h"
@@ -7,20 +7,20 @@
 #include "model/hooks.h"
 #include "model/store.h"
 
-/* Of the others there is an event already. */
+/* False for the causes that another event already reports. */
 static bool has_own_event(enum denial why)
 {
 	return why != DENIED_NO_MASTER && why != DENIED_DOWN && why != DENIED_REPLICA &&
 	       why != DENIED_CLUSTER && why != DENIED_CERTIFICATE;
 }
 
-/* Each cause is told once in an outage. Key frames of older releases do not have the causes. */
-static bool is_news(const struct group_writes *w, enum denial why)
+/* Each cause is logged once per outage. Key frames of older releases do not store the causes. */
+static bool is_new_cause(const struct group_writes *w, enum denial why)
 {
 	return !w->said || (w->said_causes != 0 && !(w->said_causes & 1 << why));
 }
 
-static void say_refused(struct model *m, struct group *g, const struct availability *s)
+static void log_refusal_start(struct model *m, struct group *g, const struct availability *s)
 {
 	char detail[sizeof(s->reason) + 48], rate[UNITS_BYTES];
 	text_format(detail, sizeof(detail), "%s", s->reason);
@@ -38,7 +38,7 @@ static void say_refused(struct model *m, struct group *g, const struct availabil
 	g->writes.said = true;
 }
 
-static void say_over(struct model *m, struct group *g)
+static void log_refusal_end(struct model *m, struct group *g)
 {
 	char detail[UNITS_BYTES + 8], age[UNITS_BYTES];
 	text_format(detail, sizeof(detail), "after %s",
@@ -61,7 +61,7 @@ void availability_update_group(struct model *m, struct group *g)
 		return;
 	if (refused != w->refused) {
 		const struct node *n = model_node(m, g->master_id);
-		/* A script has run since the last answer, long before the server says BUSY. */
+		/* A script blocks from the last reply on, long before the first BUSY error. */
 		int64_t since_ms = s.why == DENIED_BUSY        ? n->info_at_ms
 				   : s.why != DENIED_PAUSE     ? m->now_ms
 				   : n->denials.paused_ms != 0 ? n->denials.paused_ms
@@ -71,10 +71,10 @@ void availability_update_group(struct model *m, struct group *g)
 		m->changed |= TOPIC_HEALTH;
 	}
 	w->looked = true;
-	if (refused && is_news(w, s.why) && has_own_event(s.why))
-		say_refused(m, g, &s);
+	if (refused && is_new_cause(w, s.why) && has_own_event(s.why))
+		log_refusal_start(m, g, &s);
 	else if (s.state == AVAILABILITY_OK && w->said)
-		say_over(m, g);
+		log_refusal_end(m, g);
 }
 
 void availability_update_node(struct model *m, uint32_t node_id)

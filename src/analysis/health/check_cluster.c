@@ -1,4 +1,4 @@
-/* What is wrong with a cluster as a whole: its slots, its state, and what its nodes say of each other. */
+/* Checks a cluster as a whole: its slots, its state, and what its nodes report about each other. */
 #include "analysis/health/health_checks.h"
 
 #include <string.h>
@@ -12,8 +12,10 @@
 #include "model/server_kind.h"
 #include "model/replication/rdb_version.h"
 
-/* The other nodes do not hear of CLUSTER DELSLOTS, and go on sending clients there. Returns the number of slots without an
- * owner if the node counts as many, else 0. */
+/*
+ * Detects CLUSTER DELSLOTS, which is not gossiped, so peers keep redirecting clients to n. Returns
+ * the number of unowned slots if n reports the same number; else 0.
+ */
 static int64_t dropped_slots(const struct deployment *d, const struct node *n)
 {
 	int64_t unowned = (int64_t)(SLOT_COUNT - d->cluster->assigned);
@@ -21,29 +23,32 @@ static int64_t dropped_slots(const struct deployment *d, const struct node *n)
 	return n->cluster_info.slots_assigned == SLOT_COUNT - unowned ? unowned : 0;
 }
 
-/* What a few say is told as theirs: the others serve. */
+/* Reports individual nodes with cluster_state:fail while the rest of the cluster is up. */
 static void find_refusing_nodes(const struct model *m, const struct deployment *d,
 				struct problems *list)
 {
-	struct cluster_state_counts w;
+	struct cluster_state_counts counts;
 	struct problem *p;
 
-	cluster_state_count(m, d, &w);
-	if (w.refusing == 0)
+	cluster_state_count(m, d, &counts);
+	if (counts.refusing == 0)
 		return;
-	if (w.refusing == 1 && w.owners_refusing == 1 && dropped_slots(d, w.witness) > 0) {
-		problem_add(list, PROBLEM_SLOTS_DROPPED, w.witness, 0)->count =
-		    dropped_slots(d, w.witness);
+	if (counts.refusing == 1 && counts.owners_refusing == 1 &&
+	    dropped_slots(d, counts.witness) > 0) {
+		problem_add(list, PROBLEM_SLOTS_DROPPED, counts.witness, 0)->count =
+		    dropped_slots(d, counts.witness);
 		return;
 	}
-	p = problem_add(list, PROBLEM_NODES_REFUSE, w.witness, 0);
-	p->count = (int64_t)w.refusing;
-	p->of = (int64_t)w.nodes;
-	p->health = w.owners_refusing > 0 ? HEALTH_CRITICAL : HEALTH_WARNING;
+	p = problem_add(list, PROBLEM_NODES_REFUSE, counts.witness, 0);
+	p->count = (int64_t)counts.refusing;
+	p->of = (int64_t)counts.nodes;
+	p->health = counts.owners_refusing > 0 ? HEALTH_CRITICAL : HEALTH_WARNING;
 }
 
-/* cluster.c:clusterUpdateState: with cluster-require-full-coverage no, the slots of a failed master are lost and
- * the others served. A node that counts them as failed and says ok is the proof. */
+/*
+ * With cluster-require-full-coverage no, only a failed master's slots are unavailable. Nodes then
+ * report both failed slots and cluster_state:ok (cluster.c:clusterUpdateState).
+ */
 static void find_lost_slots(const struct model *m, const struct deployment *d,
 			    struct problems *list)
 {
@@ -59,10 +64,13 @@ static void find_lost_slots(const struct model *m, const struct deployment *d,
 		}
 }
 
-/* Looks at the masters with slots. One without the name that it prefers sends clients to "?"
- * (cluster_legacy.c:getPreferredEndpoint); of two the one that is left is no majority (clusterHandleSlaveFailover). */
-static void find_in_masters(const struct model *m, const struct deployment *d,
-			    struct problems *list)
+/*
+ * Checks the masters with slots. A master that prefers host names but has none redirects clients to
+ * "?" (cluster_legacy.c:getPreferredEndpoint). Fewer than three masters have no majority after a
+ * failure (clusterHandleSlaveFailover).
+ */
+static void find_master_problems(const struct model *m, const struct deployment *d,
+				 struct problems *list)
 {
 	const struct node *first = NULL;
 	int64_t nameless = 0, voting = 0, replicas = 0;
@@ -84,7 +92,10 @@ static void find_in_masters(const struct model *m, const struct deployment *d,
 		problem_add(list, PROBLEM_NO_ELECTION, NULL, 0)->count = voting;
 }
 
-/* A Redis 8 that only Valkey nodes list has no address, so it is no member. */
+/*
+ * Finds Redis 8 and Valkey in one cluster. Valkey lists Redis 8 nodes without an address, so they
+ * may be missing from the model.
+ */
 static void find_version_clash(const struct model *m, const struct deployment *d,
 			       struct problems *list)
 {
@@ -103,11 +114,11 @@ static void find_version_clash(const struct model *m, const struct deployment *d
 	}
 }
 
-/* The nodes look for each other at the addresses in their nodes.conf, and all of those are old. */
+/* Finds masters with new addresses, which their peers still seek at the old ones in nodes.conf. */
 static bool find_moved(const struct model *m, const struct deployment *d, int64_t now_ms,
 		       struct problems *list)
 {
-	const struct node *stays = NULL, *first = NULL;
+	const struct node *unmoved = NULL, *first = NULL;
 	int64_t count = 0;
 
 	for (size_t i = 0; i < d->group_count; i++) {
@@ -116,16 +127,16 @@ static bool find_moved(const struct model *m, const struct deployment *d, int64_
 		if (n && cluster_node_has_moved(n, now_ms))
 			first = count++ == 0 ? n : first;
 		else if (n && node_answers(n))
-			stays = n;
+			unmoved = n;
 	}
-	if (count < (stays ? 1 : 2))
+	if (count < (unmoved ? 1 : 2))
 		return false;
 	problem_add(list, PROBLEM_NODES_MOVED, NULL, cluster_down_since(m, d))->other_id =
-	    stays ? stays->id : first->id;
+	    unmoved ? unmoved->id : first->id;
 	return true;
 }
 
-/* The others list the old id without an address, so no row shows it. */
+/* Finds a replica that was replaced by a new node; peers list its old id without an address. */
 static void find_replaced_replica(const struct model *m, const struct deployment *d,
 				  struct problems *list)
 {
@@ -136,7 +147,10 @@ static void find_replaced_replica(const struct model *m, const struct deployment
 		problem_add(list, PROBLEM_REPLICA_REPLACED, master, 0);
 }
 
-/* Names the replica of that master with the most keys: it may have copied the new node's emptiness. */
+/*
+ * Finds slots whose master was replaced by a new node. Names the replica with the most keys,
+ * because other replicas may have synced from the new, empty node.
+ */
 static void find_replaced_owner(const struct model *m, const struct deployment *d,
 				struct problems *list)
 {
@@ -160,9 +174,12 @@ static void find_replaced_owner(const struct model *m, const struct deployment *
 	p->of = best ? best->info.keys : FACT_UNKNOWN;
 }
 
-/* Of who refuses its clients that is told, and why stands below it. */
-static void find_doubt(const struct model *m, const struct deployment *d, int64_t now_ms,
-		       struct problems *list)
+/*
+ * Reports the first node that disagrees with its peers. Skips nodes that refuse their clients,
+ * which are reported separately.
+ */
+static void find_dissent(const struct model *m, const struct deployment *d, int64_t now_ms,
+			 struct problems *list)
 {
 	struct cluster_dissent found[DISSENTS_CHECKED_MAX];
 	size_t count = cluster_find_dissents(m, d, now_ms, found, DISSENTS_CHECKED_MAX);
@@ -196,13 +213,13 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 		    (int64_t)(SLOT_COUNT - c->assigned);
 	find_version_clash(m, d, list);
 	find_bus_fault(m, d, list);
-	find_in_masters(m, d, list);
+	find_master_problems(m, d, list);
 	find_replaced_replica(m, d, list);
 	find_replaced_owner(m, d, list);
 	if (half_open_slots(m, d, &open, 1) > 0)
 		problem_add(list, PROBLEM_SLOT_HALF_OPEN, NULL, open.slot->since_ms)->count =
 		    open.slot->slot;
-	find_doubt(m, d, now_ms, list);
+	find_dissent(m, d, now_ms, list);
 }
 
 void find_cluster_refusal(const struct model *m, const struct node *n, bool is_master,
@@ -210,7 +227,7 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 
-	/* While the cluster is down all say so, and it is told once. */
+	/* If the whole cluster is down, that is reported once instead of for each node. */
 	if (!d || !d->cluster || d->cluster->down || !node_refuses_clients(n))
 		return;
 	if (cluster_node_is_alone(d, n))

@@ -1,4 +1,4 @@
-/* A node that does not answer us: what that means. */
+/* Classifies a node that does not respond to redoubt. */
 #include "analysis/health/health_checks.h"
 
 #include "model/failover/group_failover.h"
@@ -9,11 +9,13 @@
 #include "model/contact.h"
 #include "analysis/replication/obsolete.h"
 
-/* A server that closes its clients and lives (a promotion, CLIENT KILL) takes a new connection at once, one
- * that died refuses it. Until one of the two is known clients may be served. */
+/*
+ * A live server may close its connections (promotion, CLIENT KILL). A lost link to a master is
+ * therefore only a warning for this long, while redoubt reconnects.
+ */
 #define RECONNECT_MS 1000
 
-/* Without a master clients are worse off than without a replica. */
+/* Adds the problem as critical for a master, and as a warning for other nodes. */
 static struct problem *add_loss(struct problems *list, enum problem_kind kind, const struct node *n,
 				bool is_master, int64_t since_ms)
 {
@@ -24,7 +26,7 @@ static struct problem *add_loss(struct problems *list, enum problem_kind kind, c
 	return p;
 }
 
-static size_t announced_there(const struct node *upstream, const struct node *n)
+static size_t count_at_same_address(const struct node *upstream, const struct node *n)
 {
 	size_t count = 0;
 
@@ -39,14 +41,16 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	bool may_be_back = n->link.state == LINK_LOST && now_ms - n->link.since_ms < RECONNECT_MS;
 	int64_t lost_ms = node_unresponsive_since(n);
 	enum obsolete obsolete = obsolete_of(m, n);
-	struct peer_report h;
+	struct peer_report report;
 
-	peer_report_of(m, n, &h);
-	/* A replica behind a gateway: its master sees it at an address that leads nowhere. It follows, and no Sentinel
-	 * can promote it. */
-	if (h.word == PEER_REPORT_DOWN && h.is_fed && node_is_out_of_reach(n))
+	peer_report_of(m, n, &report);
+	/*
+	 * A replica behind NAT replicates normally, but is listed at an unreachable address, so no
+	 * Sentinel can promote it.
+	 */
+	if (report.word == PEER_REPORT_DOWN && report.is_fed && node_is_out_of_reach(n))
 		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
-		    (int64_t)announced_there(model_node(m, n->upstream_id), n);
+		    (int64_t)count_at_same_address(model_node(m, n->upstream_id), n);
 	else if (obsolete != OBSOLETE_NO)
 		problem_add(list,
 			    obsolete == OBSOLETE_REPLACED ? PROBLEM_ENTRY_REPLACED
@@ -60,21 +64,24 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	else if (lost_ms != 0)
 		add_loss(list, PROBLEM_LOST, n, is_master && !may_be_back, lost_ms)->of_master =
 		    is_master;
-	else if (h.word == PEER_REPORT_DOWN)
-		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, h.since_ms);
+	else if (report.word == PEER_REPORT_DOWN)
+		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, report.since_ms);
 	else if (n->link.error == ERROR_TLS)
 		problem_add(list, PROBLEM_TLS_FAILS, n, 0);
-	else { /* it never answered here, and the others have not lost it */
-		if (h.link_down)
-			problem_add(list, PROBLEM_LINK_DOWN, n, h.link_since_ms);
+	else { /* redoubt never reached n, and no peer reports it down */
+		if (report.link_down)
+			problem_add(list, PROBLEM_LINK_DOWN, n, report.link_since_ms);
 		problem_add(list, PROBLEM_OUT_OF_REACH, n, 0)->health =
 		    node_is_up_but_out_of_reach(m, n) ? HEALTH_OK : HEALTH_WARNING;
 	}
 }
 
-/* Clients that have the password are served, until the Sentinels replace a master that does not let them in. */
-static enum problem_kind refusal_of(const struct model *m, const struct node *n, bool is_master,
-				    int64_t now_ms)
+/*
+ * Classifies a failed login. It is critical only if the Sentinels also report the master down,
+ * because they may then replace it.
+ */
+static enum problem_kind login_problem(const struct model *m, const struct node *n, bool is_master,
+				       int64_t now_ms)
 {
 	const struct group *g = model_group(m, n->group_id);
 
@@ -86,8 +93,10 @@ static enum problem_kind refusal_of(const struct model *m, const struct node *n,
 						: PROBLEM_LOGIN_FAILS;
 }
 
-/* Returns when n was replaced as master and not demoted, or 0. Of a failover that redoubt did not see, that is a member which
- * the Sentinels have not read since. */
+/*
+ * Returns when n was replaced as master without being demoted, or 0. If redoubt missed the
+ * failover, n qualifies if the Sentinels list it but have never read its INFO.
+ */
 static int64_t replaced_ms(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct failover_record *f = failover_latest(m, g);
@@ -104,18 +113,21 @@ static int64_t replaced_ms(const struct model *m, const struct group *g, const s
 	return past.master_since_ms;
 }
 
-/* Nobody can demote an old master without its password, and clients that are logged in go on writing. */
+/*
+ * Nobody can demote an old master without its password, and clients that are logged in go on
+ * writing.
+ */
 static void find_locked_master(const struct model *m, const struct node *n, struct problems *list)
 {
 	const struct group *g = model_group(m, n->group_id);
-	struct peer_report h;
+	struct peer_report report;
 	int64_t since_ms;
 
 	if (!g || node_is_master_of(m, n, g) || !node_rejects_our_password(n))
 		return;
 	since_ms = replaced_ms(m, g, n);
-	peer_report_of(m, n, &h);
-	if (since_ms != 0 && !h.is_fed && h.word == PEER_REPORT_DOWN)
+	peer_report_of(m, n, &report);
+	if (since_ms != 0 && !report.is_fed && report.word == PEER_REPORT_DOWN)
 		problem_add(list, PROBLEM_OLD_MASTER_LOCKED, n, since_ms)->other_id = g->master_id;
 }
 
@@ -125,7 +137,7 @@ void find_link_problems(const struct model *m, const struct node *n, bool is_mas
 	enum link_state state = n->link.state;
 
 	if (state == LINK_AUTH_ERROR) {
-		problem_add(list, refusal_of(m, n, is_master, now_ms), n, node_lost_since(n));
+		problem_add(list, login_problem(m, n, is_master, now_ms), n, node_lost_since(n));
 		find_locked_master(m, n, list);
 	} else if (state == LINK_PROTOCOL) {
 		problem_add(list, PROBLEM_NOT_REDIS, n, node_lost_since(n));

@@ -1,14 +1,16 @@
-/* Writes that succeed and never reach the master: at a replica that allows them, or at one that was promoted beside it. Every
- * replica takes messages, and passes none on to its master. */
+/*
+ * Finds writes that succeed but never reach the master: at a writable replica, at a second master,
+ * or by PUBLISH at a replica.
+ */
 #include "analysis/health/health_checks.h"
 
 #include "model/clients/client_errors.h"
 #include "analysis/clients/client_recovery.h"
 #include "model/replication/second_master.h"
 
-/* CLIENT LIST shows an idle connection with the last write that it sent while the server was master. */
+/* Grace period after a demotion: CLIENT LIST still shows the last write of idle connections. */
 #define DEMOTED_MS 35000
-/* A split that is left alone for this long was meant. */
+/* A split into two masters that lasts this long is assumed to be intentional. */
 #define SPLIT_MS 900000
 
 void find_writes_at_replica(const struct model *m, const struct group *g, const struct node *n,
@@ -41,7 +43,7 @@ void find_messages_at_replica(const struct model *m, const struct group *g, cons
 	const struct culprit *c = culprit_of(n, FAULT_PUBLISHES);
 	struct problem *p;
 
-	/* Its last message must be from after the demotion. */
+	/* The client's last PUBLISH must be from after the demotion. */
 	if (!g || !c || n->culprits_ms - (c->idle_s + 1) * 1000 < n->role_ms ||
 	    !may_keep_publishers(m, n, now_ms))
 		return;

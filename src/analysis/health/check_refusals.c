@@ -1,4 +1,4 @@
-/* A server that answers, and yet refuses what clients want of it. */
+/* Checks for a server that responds, but refuses its clients' commands or connections. */
 #include "analysis/health/health_checks.h"
 
 #include <string.h>
@@ -12,7 +12,7 @@
 #include "model/certificate.h"
 #include "model/connect_probe.h"
 
-/* PROBLEM_NONE: others say more of it. */
+/* Maps a denial to its problem. PROBLEM_NONE: another check reports it. */
 static const enum problem_kind kinds[] = {
     [DENIED_BUSY] = PROBLEM_BLOCKED,
     [DENIED_LOADING] = PROBLEM_LOADING,
@@ -49,7 +49,7 @@ static void find_replica_refusals(const struct node *n, struct problems *list)
 
 	availability_of_replica_reads(n, &s);
 	if (s.why == DENIED_BUSY || s.why == DENIED_FULL)
-		/* Who never answered INFO may well be the master. */
+		/* A node that has never returned INFO may be the master. */
 		problem_add(list, kind_of(n, s.why), n, s.since_ms)->health =
 		    node_refuses_all_clients(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
 	else if (s.why == DENIED_STALE)
@@ -57,7 +57,9 @@ static void find_replica_refusals(const struct node *n, struct problems *list)
 	find_loading(n, 0, HEALTH_WARNING, list);
 }
 
-/* Whoever has just taken over, and refuses writes as yet: clients are without since the old master's end. */
+/*
+ * If a new master has refused writes since its promotion, the outage began when the old one failed.
+ */
 static int64_t no_writes_since(const struct model *m, const struct group *g,
 			       const struct availability *s)
 {
@@ -83,7 +85,9 @@ static void find_missing_clients(const struct group *g, const struct node *n, st
 	p->other_id = g->comeback.left_id;
 }
 
-/* The master is without something that clients had before its outage. */
+/*
+ * Finds a database or keyspace notifications that the master had before the outage and lacks now.
+ */
 static void find_lost_settings(const struct group *g, const struct node *n, int64_t now_ms,
 			       struct problems *list)
 {
@@ -135,7 +139,10 @@ static bool some_sentinel_serves(const struct model *m, uint32_t deployment_id)
 	return false;
 }
 
-/* A server whose certificate has expired, or was replaced by a wrong one, serves the connections that it has; new ones fail. */
+/*
+ * A server whose certificate has expired, or was replaced by a wrong one, serves the connections
+ * that it has; new ones fail.
+ */
 static void find_bad_certificate(const struct model *m, const struct node *n, bool is_master,
 				 int64_t now_ms, struct problems *list)
 {
@@ -150,7 +157,7 @@ static void find_bad_certificate(const struct model *m, const struct node *n, bo
 						 : PROBLEM_CERTIFICATE_EXPIRED,
 			n, 0);
 	p->needed = -1000 * certificate_left_s(m, certificate_of(n), now_ms);
-	/* A server that never got to tell its role may be the master. */
+	/* A server whose role is unknown may be the master, so it stays critical. */
 	if (n->is_sentinel ? some_sentinel_serves(m, n->deployment_id)
 			   : !is_master && n->group_id != 0)
 		p->health = HEALTH_WARNING;
@@ -168,9 +175,9 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 	find_bad_certificate(m, n, is_master, now_ms, list);
 }
 
-/* Returns the kind that names the cause of such errors, where the server shows one. */
-static enum problem_kind with_its_cause(const struct model *m, const struct group *g,
-					const struct node *n, enum problem_kind kind)
+/* Returns a more specific problem kind if the cause of the errors is known; else `kind`. */
+static enum problem_kind refine_by_cause(const struct model *m, const struct group *g,
+					 const struct node *n, enum problem_kind kind)
 {
 	if (kind == PROBLEM_TURNS_AWAY && clients_refused_by_protected_mode(n))
 		return PROBLEM_PROTECTED;
@@ -207,11 +214,11 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 		enum problem_kind kind = of_fault[r->fault];
 		struct problem *p;
 
-		/* The client that took it for the master is right by now. */
+		/* Writes to a replica are no longer a problem once it has been promoted. */
 		if (!r->said || kind == PROBLEM_NONE ||
 		    (kind == PROBLEM_WRITES_TO_REPLICA && n->info.role == ROLE_MASTER))
 			continue;
-		p = problem_add(list, with_its_cause(m, g, n, kind), n,
+		p = problem_add(list, refine_by_cause(m, g, n, kind), n,
 				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);
 		p->what = (uint8_t)r->fault;
 		p->count = r->count;

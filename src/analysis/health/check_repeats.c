@@ -1,4 +1,4 @@
-/* What is small once and a trouble when it happens again and again. */
+/* Checks for repeated restarts, reconnections, failed saves and failovers. */
 #include "analysis/health/health_checks.h"
 
 #include "model/failover/failovers.h"
@@ -9,7 +9,7 @@
 #define FAILOVERS_LEAST 3
 #define YOUNG_S         600
 #define YOUNG_GAP_S     20
-#define RELAPSES_LEAST  3 /* of saves, with good ones in between */
+#define RELAPSES_LEAST  3 /* failed saves, with successful ones in between */
 
 static void add(struct problems *list, enum problem_kind kind, const struct node *n,
 		const struct streak *s)
@@ -17,8 +17,8 @@ static void add(struct problems *list, enum problem_kind kind, const struct node
 	problem_add(list, kind, n, s->first_ms)->count = s->count;
 }
 
-/* They are over once the server has run for some of their usual gaps, or stayed away as long. */
-static bool restarts(const struct node *n, int64_t now_ms)
+/* A restart loop counts as ended after GAPS_OVER average intervals without a restart. */
+static bool is_restart_loop(const struct node *n, int64_t now_ms)
 {
 	const struct streak *s = &n->restarts;
 
@@ -28,7 +28,7 @@ static bool restarts(const struct node *n, int64_t now_ms)
 
 void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list)
 {
-	if (restarts(n, now_ms))
+	if (is_restart_loop(n, now_ms))
 		add(list, PROBLEM_RESTARTS, n, &n->restarts);
 	if (link_is_flapping(&n->relinks, now_ms))
 		add(list, PROBLEM_RELINKS, n, &n->relinks);
@@ -37,9 +37,9 @@ void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *li
 		add(list, PROBLEM_SAVES_FAIL, n, &n->failed_saves);
 }
 
-/* Counts the calls in the master's slow log that outlasted down-after, without a long gap up to until_ms. */
-static struct streak stops_before(const struct load_log *log, int64_t down_after_ms,
-				  int64_t until_ms)
+/* Counts the latest series of slow log entries before until_ms that exceeded down-after. */
+static struct streak stalls_before(const struct load_log *log, int64_t down_after_ms,
+				   int64_t until_ms)
 {
 	struct streak s = {.first_ms = until_ms};
 
@@ -49,15 +49,17 @@ static struct streak stops_before(const struct load_log *log, int64_t down_after
 		if (c->at_ms > until_ms || s.first_ms - c->at_ms > FAILOVERS_GAP_MS ||
 		    c->amount / 1000 <= down_after_ms)
 			continue;
-		/* A transaction or a script is logged beside its commands. */
+		/* A transaction or script is logged in addition to its commands; count it once. */
 		s.count += s.count == 0 || s.first_ms - c->at_ms > down_after_ms;
 		s.first_ms = c->at_ms - c->amount / 1000;
 	}
 	return s;
 }
 
-/* Finds failovers that redoubt has not seen. Each such call before the master's last promotion likely cost it its role, and it
- * took another failover to get that back. */
+/*
+ * Infers earlier failovers from the slow log. Each stall above down-after before the master's last
+ * promotion implies two: one that replaced this master, and one that promoted it again.
+ */
 static void find_failovers_before(const struct model *m, const struct group *g, int64_t now_ms,
 				  struct problems *list)
 {
@@ -74,7 +76,7 @@ static void find_failovers_before(const struct model *m, const struct group *g, 
 	promoted_ms = v->at_ms - v->facts.role_reported_time_ms;
 	if (now_ms - promoted_ms > FAILOVERS_GAP_MS)
 		return;
-	s = stops_before(log, v->facts.down_after_ms, promoted_ms);
+	s = stalls_before(log, v->facts.down_after_ms, promoted_ms);
 	if (2 * s.count < FAILOVERS_LEAST || 2 * s.count > v->facts.config_epoch)
 		return;
 	p = problem_add(list, PROBLEM_FAILOVERS_BEFORE, master, s.first_ms);
@@ -82,7 +84,7 @@ static void find_failovers_before(const struct model *m, const struct group *g, 
 	p->of = s.count;
 }
 
-/* Returns the replica that started long after its master, and within the last gaps; or NULL. */
+/* Returns a replica that started long after its master and at most 2 * gap_s ago, or NULL. */
 static const struct node *restarted_replica(const struct model *m, const struct group *g,
 					    const struct node *master, int64_t gap_s)
 {
@@ -96,8 +98,11 @@ static const struct node *restarted_replica(const struct model *m, const struct 
 	return NULL;
 }
 
-/* Finds lost links that redoubt has not seen. The counts of resyncs have no times, so they tell only of a young master that never
- * was a replica, and only until redoubt has watched for some of their gaps. */
+/*
+ * Infers earlier link failures from the resync counters. These have no timestamps, so they are used
+ * only for a recently started master that was never a replica, and only shortly after its
+ * discovery.
+ */
 static void find_relinks_before(const struct model *m, const struct group *g, int64_t now_ms,
 				struct problems *list)
 {

@@ -1,4 +1,4 @@
-/* What a data node says of its role and its replication, against what its deployment says it is. */
+/* Checks a data node's replication, and compares its reported role with the expected one. */
 #include "analysis/health/health_checks.h"
 
 #include <string.h>
@@ -20,16 +20,16 @@
 #include "model/sentinel/agreement.h"
 #include "model/sentinel/reconcile.h"
 
-/* A change of masters goes through this. */
-#define ORPHANED_IS_NEWS_MS 2000
+/* A group has no master for a moment during a switchover; report that only after this time. */
+#define ORPHANED_GRACE_MS 2000
 /* A switchover may fence its old master by making it a replica of itself, for this long at most. */
 #define FENCED_MS 5000
-/* A replica is that far behind only if something holds it up. */
+/* From this lag on, a replica is reported as stale. */
 #define STALE_MS 5000
-/* As long as lost keys are shown. */
-#define CAPTURE_STANDS_MS 3600000
+/* How long replication from a foreign master is reported; the same as for lost keys. */
+#define CAPTURE_SHOWN_MS 3600000
 
-/* One that runs already is told as that. */
+/* Skips a running resync, which find_replica_problems reports. */
 void find_resync_risk(const struct model *m, const struct node *n, int64_t now_ms,
 		      struct problems *list)
 {
@@ -52,7 +52,7 @@ static void find_capture(const struct model *m, const struct node *n, int64_t no
 	struct problem *p;
 	bool is_intact;
 
-	if (!c->said || now_ms - c->since_ms > CAPTURE_STANDS_MS || !up)
+	if (!c->said || now_ms - c->since_ms > CAPTURE_SHOWN_MS || !up)
 		return;
 	is_intact = up->info_at_ms == 0 && n->info.master_link_up == 0 && n->info.keys > 0 &&
 		    !full_resync_is_transferring(&n->info) &&
@@ -62,7 +62,10 @@ static void find_capture(const struct model *m, const struct node *n, int64_t no
 	p->count = c->keys;
 }
 
-/* True if the master is older than n, was never a replica, and has served one full resync per replica. */
+/*
+ * True if the master is older than n, was never a replica, and has served one full resync per
+ * replica.
+ */
 static bool has_synced_only_once(const struct node *n, const struct node *master)
 {
 	const struct info_facts *f = &master->info;
@@ -72,8 +75,10 @@ static bool has_synced_only_once(const struct node *n, const struct node *master
 	       n->info.uptime_s >= 0 && f->uptime_s + 1 >= n->info.uptime_s;
 }
 
-/* A count from before the first poll may be older than the last full resync. It is trusted only under a newer master, or if
- * there was no second resync. */
+/*
+ * Errors counted before the first poll may predate the last full resync. They are reported only if
+ * the master runs a newer version or another product, or if there was no second resync.
+ */
 static void find_skipped_commands(const struct model *m, const struct node *n,
 				  struct problems *list)
 {
@@ -108,15 +113,17 @@ static void find_missing_database(const struct model *m, const struct node *n,
 	p->of = up->info.last_database;
 }
 
-/* A first poll cannot tell since when; it trusts the running failover. */
+/* At the first poll the role's age is unknown, so a running failover is sufficient evidence. */
 static bool is_fenced_by_switchover(const struct model *m, const struct group *g,
 				    const struct node *n, int64_t now_ms)
 {
 	return now_ms - n->role_ms < FENCED_MS && agreement_is_switching(m, g, now_ms);
 }
 
-/* Returns true if n replicates from itself, which explains its role and its broken link. A standalone master that does so
- * is reported as orphaned. */
+/*
+ * Returns true if n replicates from itself, which explains its role and its broken link. A
+ * standalone master that does so is reported as orphaned.
+ */
 static bool find_self_replication(const struct model *m, const struct node *n, int64_t now_ms,
 				  struct problems *list)
 {
@@ -138,12 +145,12 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 			   struct problems *list)
 {
 	const struct node *newer = full_resync_incompatible_master(m, n);
-	struct replication_fault t;
+	struct replication_fault fault;
 
 	if (find_self_replication(m, n, now_ms, list))
 		return;
 	find_capture(m, n, now_ms, list);
-	if (newer) { /* explains all else that is wrong with its replication */
+	if (newer) { /* this explains any other replication problem */
 		problem_add(list, PROBLEM_CANNOT_LOAD, n, 0)->other_id = newer->id;
 		return;
 	}
@@ -155,10 +162,10 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 	find_skipped_commands(m, n, list);
 	if (n->in_step.late_ms >= STALE_MS)
 		problem_add(list, PROBLEM_STALE, n, 0)->needed = n->in_step.late_ms;
-	if (replication_fault_of(m, n, now_ms, &t))
+	if (replication_fault_of(m, n, now_ms, &fault))
 		problem_add(list,
 			    full_resync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_CUT_OFF, n,
-			    t.since_ms);
+			    fault.since_ms);
 	else if (full_resync_is_running(m, n))
 		problem_add(list, PROBLEM_RESYNC_RUNS, n, 0);
 }
@@ -201,7 +208,7 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 		problem_add(list, kind, master, loss.since_ms)->other_id = loss.still_has_id;
 }
 
-/* A node whose own word contradicts what its deployment says it is. */
+/* Reports n, which has the master role although another node is the group's master. */
 static void find_second_master(const struct model *m, const struct group *g, const struct node *n,
 			       struct problems *list)
 {
@@ -224,33 +231,38 @@ static void find_second_master(const struct model *m, const struct group *g, con
 	p->count = stray.bytes;
 }
 
-/* A cluster's replica that was just elected says master in INFO before its next CLUSTER NODES does. */
+/*
+ * A newly elected replica shows its role in INFO first, so an older CLUSTER NODES reply is ignored.
+ */
 static bool is_listed_as_replica(const struct node *n)
 {
 	return n->member->flags & CFLAG_SLAVE &&
 	       (n->member->self_ms == 0 || n->member->self_ms >= n->role_ms);
 }
 
-/* True if n has all that the other one has. A restart may have left it with less. */
-static bool has_all_of(const struct node *n, const struct node *other)
+/* True if n has all the data of `other`. After a restart, n may have less. */
+static bool has_all_data_of(const struct node *n, const struct node *other)
 {
 	return n->info.loading != 1 && strcmp(n->info.replid, other->info.replid) == 0 &&
 	       n->info.slave_repl_offset >= other->info.slave_repl_offset;
 }
 
-/* Promoting it again is safe only while no other server is master, is about to be, or has more data. */
+/*
+ * Reports a master that has become a replica. Promoting it again is advised only if no other server
+ * is master, is being promoted, or has more data.
+ */
 static void find_demoted_master(const struct model *m, const struct group *g, const struct node *n,
 				int64_t now_ms, struct problems *list)
 {
 	const struct node *up = model_find_node(m, n->deployment_id, &n->info.master);
 	bool is_loop = up && node_says_replica(up) && model_node(m, up->upstream_id) == n &&
-		       now_ms - node_said_since(n, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
+		       now_ms - node_said_since(n, n->role_ms) >= ORPHANED_GRACE_MS &&
 		       !group_failover_running(m, g, now_ms);
 
 	for (size_t i = 0; is_loop && i < g->member_count; i++) {
 		const struct node *other = model_node(m, g->member_ids[i]);
 
-		is_loop = !other || (other->info.role == ROLE_REPLICA && has_all_of(n, other));
+		is_loop = !other || (other->info.role == ROLE_REPLICA && has_all_data_of(n, other));
 	}
 	if (is_loop)
 		problem_add(list, PROBLEM_FOLLOWS_ITS_REPLICA, n, 0)->other_id = up->id;
@@ -270,7 +282,7 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
 	    !node_replicates_from_itself(m, n))
 		find_demoted_master(m, g, n, now_ms, list);
-	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_IS_NEWS_MS &&
+	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_GRACE_MS &&
 	    group_has_only_replicas(m, g))
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
 	if (is_master || n->info.role != ROLE_MASTER || n->info_at_ms < n->link.since_ms ||

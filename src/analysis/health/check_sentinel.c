@@ -1,13 +1,13 @@
-/* What the Sentinels of a master say of it, and whether they can do their work. */
+/* Checks what the Sentinels report about a master, and whether they can fail over. */
 #include "analysis/health/health_checks.h"
 
 #include "model/failover/group_failover.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/faults.h"
 
-/* Sentinels say hello every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
+/* Covers five hello messages, which are sent every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
 #define RIVALS_SILENT_MS 10000
-/* A replica that takes the Sentinels' commands is master within a second or two. */
+/* A replica that accepts the Sentinels' commands is promoted within this time. */
 #define PROMOTED_WITHIN_MS 3000
 
 bool health_down_report_is_critical(const struct model *m, const struct group *g)
@@ -16,9 +16,9 @@ bool health_down_report_is_critical(const struct model *m, const struct group *g
 	       sentinels_may_replace_master(m, g);
 }
 
-/* Its master is down for some of them, or for all. */
-static void find_called_down(const struct model *m, const struct group *g, int64_t now_ms,
-			     struct problems *list)
+/* Reports a master that at least one Sentinel flags as s_down or o_down. */
+static void find_reported_down(const struct model *m, const struct group *g, int64_t now_ms,
+			       struct problems *list)
 {
 	size_t sdown = group_sdown_count(m, g), odown = group_odown_count(m, g);
 	const struct node *master = model_node(m, g->master_id);
@@ -41,7 +41,7 @@ static void find_called_down(const struct model *m, const struct group *g, int64
 	p->of = (int64_t)g->view_count;
 }
 
-/* Of two masters one loses its writes, and nothing else need look wrong. */
+/* Reports Sentinels that name different masters; one of the two will lose its writes. */
 static void find_split_brain(const struct model *m, const struct group *g, int64_t since_ms,
 			     struct problems *list)
 {
@@ -64,7 +64,7 @@ static void find_split_brain(const struct model *m, const struct group *g, int64
 	p->of = (int64_t)g->view_count;
 }
 
-/* Each name is failed over by itself, and the first takes the other's master away. */
+/* Each master name fails over independently, so one failover demotes the other name's master. */
 void find_duplicate_monitoring(const struct model *m, const struct group *g, int64_t now_ms,
 			       struct problems *list)
 {
@@ -85,18 +85,20 @@ void find_sentinel_problems(const struct model *m, const struct group *g, int64_
 	if (a.two_named)
 		find_split_brain(m, g, a.split_since_ms, list);
 	sentinels_find_faults(m, g, list);
-	find_called_down(m, g, now_ms, list);
+	find_reported_down(m, g, now_ms, list);
 	find_duplicate_monitoring(m, g, now_ms, list);
 	if (g->ckquorum_at_ms != 0 && !g->ckquorum.ok)
 		problem_add(list, PROBLEM_CKQUORUM_FAILS, model_node(m, g->ckquorum_from), 0);
 	if (g->view_count > 0 && group_sentinels_reachable(m, g) == 0)
 		problem_add(list, PROBLEM_NO_SENTINEL, NULL, 0);
-	/* A time-out or quorum that differs bites at the next failover. */
+	/* A different timeout or quorum causes trouble at the next failover. */
 	if (a.dissenting > 0 && !a.passing && !a.split_brain)
 		problem_add(list, PROBLEM_DISAGREEMENT, model_node(m, a.sentinel_id), a.since_ms);
 }
 
-/* True if transactions were aborted for a command that the server does not know or allow, and not for its state. */
+/*
+ * True if transactions were aborted by an unknown or forbidden command, not by the server's state.
+ */
 static bool aborts_for_commands(const struct info_facts *f)
 {
 	if (f->errors_readonly < 0 || f->errors_oom < 0 || f->errors_loading < 0 ||
@@ -107,7 +109,9 @@ static bool aborts_for_commands(const struct info_facts *f)
 		   f->errors_readonly + f->errors_oom + f->errors_loading + f->errors_busy;
 }
 
-/* A first look has only the counts since the server's start. */
+/*
+ * True if `next` aborted the promotion's transaction. The first poll has only cumulative counters.
+ */
 static bool aborted_promotion(const struct failover *f, const struct node *next, int64_t now_ms)
 {
 	bool is_overdue = f->phase == PHASE_ABORTED || (f->phase == PHASE_PROMOTION &&
@@ -121,7 +125,7 @@ static bool aborted_promotion(const struct failover *f, const struct node *next,
 	       next->denials.aborted_ms >= f->started_ms;
 }
 
-/* A replica that is promoted by hand beside a master that lives is a second one. */
+/* A manual promotion is safe only if the master is down; otherwise there would be two masters. */
 static bool master_is_gone(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
@@ -129,8 +133,10 @@ static bool master_is_gone(const struct model *m, const struct group *g)
 	return master && !node_answers(master) && group_sdown_count(m, g) > 0;
 }
 
-/* Sentinels promote a replica by one transaction, with CONFIG REWRITE and CLIENT KILL in it, and do not read the answer
- * (sentinel.c:sentinelSendSlaveOf). */
+/*
+ * Sentinels promote a replica by one transaction, with CONFIG REWRITE and CLIENT KILL in it, and do
+ * not read the answer (sentinel.c:sentinelSendSlaveOf).
+ */
 void find_promotion_obstacle(const struct model *m, const struct group *g, const struct node *next,
 			     int64_t now_ms, struct problems *list)
 {

@@ -1,10 +1,10 @@
-/* Finds what is wrong with one shard of a cluster, though each of its nodes runs. */
+/* Checks for problems of a cluster shard whose nodes are all running. */
 #include "analysis/health/health_checks.h"
 
 #include "analysis/health/peer_report.h"
 #include "model/server_kind.h"
 
-/* A replica that follows a new master is linked to it by then. */
+/* Time that a replica may need to connect to a new master. */
 #define UNLINKED_S   2
 #define FIRST_LINK_S 15
 /* A replica with a wrong password tries once a second. */
@@ -29,8 +29,11 @@ static void find_barred_replicas(const struct model *m, const struct group *g,
 		problem_add(list, PROBLEM_REPLICAS_BARRED, first, 0)->count = count;
 }
 
-/* A replica that was never linked counts no seconds, and waits for repl-diskless-sync-delay at first. */
-static bool has_just_begun(const struct model *m, const struct node *replica)
+/*
+ * True if the replica may still be connecting. Before its first link it reports no downtime, and
+ * waits for repl-diskless-sync-delay.
+ */
+static bool may_be_connecting(const struct model *m, const struct node *replica)
 {
 	int64_t role_ms = node_said_since(replica, replica->role_ms);
 
@@ -51,15 +54,15 @@ static bool replicas_are_cut_off(const struct model *m, const struct group *g)
 		if (!n || !node_answers(n) || n->info.role != ROLE_REPLICA)
 			continue;
 		if (n->info.master_link_up != 0 || n->info.sync_in_progress == 1 ||
-		    n->info.loading == 1 || has_just_begun(m, n))
+		    n->info.loading == 1 || may_be_connecting(m, n))
 			return false;
 		found = true;
 	}
 	return found;
 }
 
-/* True if we reach it at another port than it announces, and no replica arrives there. */
-static bool answers_elsewhere(const struct node *master)
+/* True if the master responds at another port than it announces, and no replica connects to it. */
+static bool responds_at_other_port(const struct node *master)
 {
 	return node_answers(master) && endpoint_is_set(&master->dial) &&
 	       master->dial.port != master->addr.port && master->info.connected_slaves == 0 &&
@@ -67,17 +70,17 @@ static bool answers_elsewhere(const struct node *master)
 		master->info_at_ms - master->denials.no_login_ms > LOGIN_GAP_MS);
 }
 
-/* The nodes talk to each other on a port of their own, so they do not notice that the port for clients is wrong. */
+/* Nodes communicate over the cluster bus port, so they do not notice a wrong client port. */
 static void find_wrong_port(const struct model *m, const struct group *g, const struct node *master,
 			    struct problems *list)
 {
-	bool is_tried =
+	bool is_unreachable =
 	    node_is_out_of_reach(master) && !model_is_seen_from_outside(m, g->deployment_id);
 
-	if ((is_tried || answers_elsewhere(master)) && master->member->link_connected &&
+	if ((is_unreachable || responds_at_other_port(master)) && master->member->link_connected &&
 	    !(master->member->flags & (CFLAG_PFAIL | CFLAG_FAIL)) && replicas_are_cut_off(m, g))
 		problem_add(list, PROBLEM_ANNOUNCES_WRONG, master, 0)->health =
-		    is_tried ? HEALTH_CRITICAL : HEALTH_WARNING;
+		    is_unreachable ? HEALTH_CRITICAL : HEALTH_WARNING;
 }
 
 void find_shard_problems(const struct model *m, const struct group *g, struct problems *list)

@@ -1,4 +1,4 @@
-/* What a data node's memory and disk do to it while it still serves its clients. */
+/* Checks for memory and disk problems of a data node that still serves its clients. */
 #include "analysis/health/health_checks.h"
 
 #include "model/sentinel/agreement.h"
@@ -18,7 +18,10 @@ static bool is_replica_without_disk(const struct info_facts *f)
 	       (failed(f->aof_last_write_status) || failed(f->rdb_last_bgsave_status));
 }
 
-/* Its answer to PING is MISCONF, which Sentinels take for none (sentinel.c:sentinelPingReplyCallback). */
+/*
+ * Such a replica replies MISCONF to PING, which Sentinels treat as no reply
+ * (sentinel.c:sentinelPingReplyCallback).
+ */
 bool node_is_down_by_disk_error(const struct node *n)
 {
 	return n && node_answers(n) && n->said_down && n->info.mode != MODE_CLUSTER &&
@@ -33,12 +36,12 @@ static void find_full_disk(const struct node *n, struct problems *list)
 		problem_add(list, PROBLEM_DISK_BARS, n, 0);
 	else if (is_replica_without_disk(f))
 		problem_add(list, PROBLEM_REPLICA_DISK, n, 0);
-	/* The file grows until the disk is full. */
+	/* Without rewrites, the AOF grows until the disk is full. */
 	if (f->aof_enabled == 1 && failed(f->aof_last_bgrewrite_status))
 		problem_add(list, PROBLEM_REWRITE_FAILS, n, 0)->count = f->aof_size_bytes;
 }
 
-/* Where redoubt saw the restart, data_loss.c tells it with the number of keys. */
+/* Skipped if redoubt saw the restart: data_loss.c then reports the number of lost keys. */
 static void find_unread_dump(const struct group *g, const struct node *n, struct problems *list)
 {
 	int64_t bytes = server_config_of(n, CONFIG_UNREAD_DUMP, NULL);
@@ -82,13 +85,19 @@ static bool has_worse_replica(const struct model *m, const struct group *g)
 	return false;
 }
 
-/* True if the replica has min-replicas-to-write and its master has not. A switchover sets it on the old master as a fence. */
+/*
+ * True if the replica has min-replicas-to-write and its master has not. A switchover sets it on the
+ * old master as a fence.
+ */
 static bool has_own_min_replicas(const struct node *master, const struct node *n)
 {
 	return n->info.good_replicas != FACT_UNKNOWN && master->info.good_replicas == FACT_UNKNOWN;
 }
 
-/* A leftover fence is reported also where another replica is the candidate: the offsets decide that anew at each crash. */
+/*
+ * Reports a leftover min-replicas-to-write on any eligible replica, not only on the current
+ * candidate: the offsets at the time of the crash decide which one is promoted.
+ */
 static void find_leftover_fence(const struct model *m, const struct group *g,
 				const struct forecast *f, struct problems *list)
 {
@@ -109,7 +118,7 @@ static void find_leftover_fence(const struct model *m, const struct group *g,
 	}
 }
 
-/* In a plain set an operator chooses, and the sheet tells. */
+/* Skips standalone replication, where the operator chooses the replica and the dialog warns. */
 void find_unfit_candidate(const struct model *m, const struct group *g, int64_t now_ms,
 			  struct problems *list)
 {

@@ -4,10 +4,10 @@
 
 bool node_is_lost_by_peers(const struct model *m, const struct node *n)
 {
-	struct peer_report h;
+	struct peer_report report;
 
-	peer_report_of(m, n, &h);
-	return h.word == PEER_REPORT_DOWN;
+	peer_report_of(m, n, &report);
+	return report.word == PEER_REPORT_DOWN;
 }
 
 int64_t node_unresponsive_since(const struct node *n)
@@ -22,38 +22,39 @@ int64_t node_unresponsive_since(const struct node *n)
 
 int64_t node_down_since(const struct model *m, const struct node *n)
 {
-	struct peer_report h;
+	struct peer_report report;
 	int64_t lost_ms = node_unresponsive_since(n);
 
 	if (lost_ms != 0 && !n->link.lost_with_all)
 		return lost_ms;
-	peer_report_of(m, n, &h);
-	return h.since_ms;
+	peer_report_of(m, n, &report);
+	return report.since_ms;
 }
 
-/* The others flag a master after cluster-node-timeout without an answer, and then the cluster goes down
- * (cluster_legacy.c:clusterCron, clusterUpdateState). Its replicas are asked for that setting. */
+/*
+ * Estimates when peers flagged the master as failed: cluster-node-timeout after the unanswered ping
+ * (cluster_legacy.c:clusterCron). The setting comes from any member of the shard. 0: unknown.
+ */
 static int64_t flagged_since(const struct model *m, const struct group *g, const struct node *owner)
 {
 	for (size_t i = 0; owner->member->ping_ms != 0 && i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		bool told = false;
-		int64_t timeout_ms = n ? server_config_of(n, CONFIG_NODE_TIMEOUT, &told) : 0;
+		bool is_known = false;
+		int64_t timeout_ms = n ? server_config_of(n, CONFIG_NODE_TIMEOUT, &is_known) : 0;
 
-		if (told)
+		if (is_known)
 			return owner->member->ping_ms + timeout_ms;
 	}
 	return 0;
 }
 
-static void take_earlier(int64_t *first_ms, int64_t since_ms)
+static void keep_earliest(int64_t *first_ms, int64_t since_ms)
 {
 	if (since_ms != 0 && (*first_ms == 0 || since_ms < *first_ms))
 		*first_ms = since_ms;
 }
 
-/* An outage has one age: since the first master failed, as we saw it or as the servers' clocks have it. It does not begin
- * anew when the other masters refuse their clients as well. 0: not known. */
+/* Dates the outage from the first master's failure, not from the later cluster_state:fail. */
 int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 {
 	int64_t first_ms = deployment_saw_since(d, d->cluster->down_since_ms);
@@ -64,9 +65,9 @@ int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 
 		if (!n || !n->member || n->member->fail_since_ms == 0)
 			continue;
-		take_earlier(&first_ms, node_down_since(m, n));
+		keep_earliest(&first_ms, node_down_since(m, n));
 		if (!seen && n->member->slot_count > 0)
-			take_earlier(&first_ms, flagged_since(m, d->groups[i], n));
+			keep_earliest(&first_ms, flagged_since(m, d->groups[i], n));
 	}
 	return first_ms;
 }

@@ -9,24 +9,24 @@
 #include "model/failover/failovers.h"
 #include "model/probe/probe.h"
 
-/* A master closes its connections when its role changes, and redoubt is back at once. */
-#define LEAST_MS 1000
-/* A restart is noticed with the first INFO behind the new connection. */
+/* A shorter loss of the connection is not an outage: a role change also closes connections. */
+#define OUTAGE_MIN_MS 1000
+/* The first INFO after a reconnection reveals a restart within this time. */
 #define RESTART_SEEN_MS 3000
 
 /* An outage whose end has not been read yet. */
-struct begun {
+struct open_outage {
 	struct outage outage;
-	enum event_kind by;
+	enum event_kind opened_by;
 	uint32_t node_id;
-	bool is_sure; /* not only redoubt's own connection says so */
+	bool is_confirmed; /* false: only redoubt's own connection may have failed */
 };
 
-struct reading {
+struct outage_scan {
 	const struct model *m;
 	const struct deployment *d;
 	struct outages *out;
-	struct begun *open; /* owned */
+	struct open_outage *open; /* owned */
 	size_t count, cap;
 };
 
@@ -38,9 +38,9 @@ static void add(struct outages *list, const struct outage *o)
 	list->items[list->count++] = *o;
 }
 
-/* --- failovers ----------------------------------------------------------------------------------- */
+/* --- failovers -------------------------------------------------------------------------------- */
 
-static void read_failovers(const struct reading *r)
+static void read_failovers(const struct outage_scan *r)
 {
 	for (size_t i = 0; i < model_failover_count(r->m); i++) {
 		const struct failover_record *f = model_failover_at(r->m, i);
@@ -55,7 +55,10 @@ static void read_failovers(const struct reading *r)
 	}
 }
 
-/* Returns the first failover of the group that promoted a replica after that moment; NULL: none did. */
+/*
+ * Returns the first failover of the group that promoted a replica after that moment; NULL: none
+ * did.
+ */
 static const struct failover_record *promotion_after(const struct model *m, uint32_t group_id,
 						     int64_t at_ms)
 {
@@ -79,41 +82,45 @@ static bool was_master(const struct model *m, const struct event *e)
 	       id == model_node_resolve(m, next ? next->old_master_id : g->master_id);
 }
 
-/* --- events -------------------------------------------------------------------------------------- */
+/* --- events ----------------------------------------------------------------------------------- */
 
-static struct begun *find(const struct reading *r, enum event_kind by, const struct event *e)
+static struct open_outage *find(const struct outage_scan *r, enum event_kind opened_by,
+				const struct event *e)
 {
 	for (size_t i = 0; i < r->count; i++) {
-		struct begun *b = &r->open[i];
-		bool is_same = by == EVENT_LINK_LOST ? b->node_id == e->node_id
-						     : b->outage.group_id == e->group_id;
+		struct open_outage *b = &r->open[i];
+		bool is_same = opened_by == EVENT_LINK_LOST ? b->node_id == e->node_id
+							    : b->outage.group_id == e->group_id;
 
-		if (b->by == by && is_same)
+		if (b->opened_by == opened_by && is_same)
 			return b;
 	}
 	return NULL;
 }
 
-/* One that begins again without an end was begun in the session before, and is left out. */
-static void begin(struct reading *r, const struct event *e, enum outage_kind kind, bool is_sure)
+/*
+ * Opens an outage. An unfinished one of the same kind is from the previous session, and is dropped.
+ */
+static void begin(struct outage_scan *r, const struct event *e, enum outage_kind kind,
+		  bool is_confirmed)
 {
-	struct begun *b = find(r, e->kind, e);
+	struct open_outage *b = find(r, e->kind, e);
 
 	if (!b) {
 		r->open = mem_grow(r->open, &r->cap, r->count + 1, sizeof(*r->open));
 		b = &r->open[r->count++];
 	}
-	*b =
-	    (struct begun){.outage = {.kind = kind, .from_ms = e->mono_ms, .group_id = e->group_id},
-			   .by = e->kind,
-			   .node_id = e->node_id,
-			   .is_sure = is_sure};
+	*b = (struct open_outage){
+	    .outage = {.kind = kind, .from_ms = e->mono_ms, .group_id = e->group_id},
+	    .opened_by = e->kind,
+	    .node_id = e->node_id,
+	    .is_confirmed = is_confirmed};
 }
 
 /* The outage of a lost master ends with the promotion of another one at the latest. */
-static void finish(struct reading *r, struct begun *b, int64_t at_ms, bool goes_on)
+static void finish(struct outage_scan *r, struct open_outage *b, int64_t at_ms, bool goes_on)
 {
-	bool is_lost = b->by == EVENT_LINK_LOST;
+	bool is_lost = b->opened_by == EVENT_LINK_LOST;
 	const struct failover_record *f =
 	    is_lost ? promotion_after(r->m, b->outage.group_id, b->outage.from_ms) : NULL;
 
@@ -123,31 +130,31 @@ static void finish(struct reading *r, struct begun *b, int64_t at_ms, bool goes_
 		b->outage.to_ms = failover_replaced_ms(f);
 		b->outage.goes_on = false;
 	}
-	if (b->is_sure && (!is_lost || b->outage.to_ms - b->outage.from_ms >= LEAST_MS))
+	if (b->is_confirmed && (!is_lost || b->outage.to_ms - b->outage.from_ms >= OUTAGE_MIN_MS))
 		add(r->out, &b->outage);
 	memmove(b, b + 1, (--r->count - (size_t)(b - r->open)) * sizeof(*b));
 }
 
-static void end(struct reading *r, enum event_kind by, const struct event *e)
+static void end(struct outage_scan *r, enum event_kind opened_by, const struct event *e)
 {
-	struct begun *b = find(r, by, e);
+	struct open_outage *b = find(r, opened_by, e);
 
 	if (b)
 		finish(r, b, e->mono_ms, false);
 }
 
-static void confirm(const struct reading *r, const struct event *e)
+static void confirm(const struct outage_scan *r, const struct event *e)
 {
-	struct begun *b = find(r, EVENT_LINK_LOST, e);
+	struct open_outage *b = find(r, EVENT_LINK_LOST, e);
 
 	if (!b)
 		return;
-	b->is_sure = true;
+	b->is_confirmed = true;
 	b->outage.kind = OUTAGE_NO_MASTER;
 }
 
-/* A master that is back before anybody calls it down was gone all the same, if it has restarted. */
-static void confirm_by_restart(const struct reading *r, const struct event *back)
+/* A restart confirms the outage, even if the master returned before any peer reported it down. */
+static void confirm_by_restart(const struct outage_scan *r, const struct event *back)
 {
 	const struct event *e = back;
 
@@ -157,12 +164,12 @@ static void confirm_by_restart(const struct reading *r, const struct event *back
 			confirm(r, back);
 }
 
-static void read_event(struct reading *r, const struct event *e)
+static void read_event(struct outage_scan *r, const struct event *e)
 {
-	bool is_plain = r->d->kind == KIND_REPLICATION;
+	bool is_standalone = r->d->kind == KIND_REPLICATION;
 
 	if (e->kind == EVENT_LINK_LOST && !e->brief && was_master(r->m, e))
-		begin(r, e, OUTAGE_NO_ANSWER, is_plain);
+		begin(r, e, OUTAGE_NO_ANSWER, is_standalone);
 	else if (e->kind == EVENT_SDOWN || e->kind == EVENT_NODE_PFAIL ||
 		 e->kind == EVENT_NODE_FAIL)
 		confirm(r, e);
@@ -184,20 +191,21 @@ static void read_event(struct reading *r, const struct event *e)
 		end(r, EVENT_CLIENT_OUTAGE, e);
 }
 
-/* False for one that the session before saw begin: its end is in no log, and nobody knows its length. */
-static bool is_still_so(const struct reading *r, const struct begun *b)
+/* False for an outage from the previous session whose end was never logged. */
+static bool is_ongoing(const struct outage_scan *r, const struct open_outage *b)
 {
 	const struct group *g = model_group(r->m, b->outage.group_id);
 	const struct node *n = model_node(r->m, b->node_id);
 
-	if (b->by == EVENT_LINK_LOST)
+	if (b->opened_by == EVENT_LINK_LOST)
 		return n && n->link.lost_ms != 0;
-	if (b->by == EVENT_CLUSTER_DOWN)
+	if (b->opened_by == EVENT_CLUSTER_DOWN)
 		return r->d->cluster && r->d->cluster->down;
-	return g && (b->by == EVENT_WRITES_REFUSED ? g->writes.said : probe_outage_now(g) != NULL);
+	return g && (b->opened_by == EVENT_WRITES_REFUSED ? g->writes.said
+							  : probe_outage_now(g) != NULL);
 }
 
-static void read_events(struct reading *r, int64_t now_ms)
+static void read_events(struct outage_scan *r, int64_t now_ms)
 {
 	const struct event_log *log = model_events(r->m);
 
@@ -208,12 +216,12 @@ static void read_events(struct reading *r, int64_t now_ms)
 			read_event(r, e);
 	}
 	while (r->count > 0) {
-		r->open[0].is_sure = r->open[0].is_sure && is_still_so(r, &r->open[0]);
+		r->open[0].is_confirmed = r->open[0].is_confirmed && is_ongoing(r, &r->open[0]);
 		finish(r, &r->open[0], now_ms, true);
 	}
 }
 
-/* --- all of them --------------------------------------------------------------------------------- */
+/* --- merging and filtering -------------------------------------------------------------------- */
 
 static int by_begin(const void *a, const void *b)
 {
@@ -263,7 +271,7 @@ static void keep_since(struct outages *list, int64_t since_ms, int64_t now_ms)
 void outages_of(const struct model *m, const struct deployment *d, int64_t since_ms, int64_t now_ms,
 		struct outages *out)
 {
-	struct reading r = {.m = m, .d = d, .out = out};
+	struct outage_scan r = {.m = m, .d = d, .out = out};
 
 	*out = (struct outages){0};
 	read_failovers(&r);
@@ -282,7 +290,7 @@ void outages_free(struct outages *list)
 void outage_describe(const struct model *m, const struct outage *o,
 		     char out[static OUTAGE_TEXT_BYTES])
 {
-	static const char *const words[] = {
+	static const char *const labels[] = {
 	    [OUTAGE_PROBE] = "writes of the probe failed",
 	    [OUTAGE_NO_ANSWER] = "no answer from the master",
 	    [OUTAGE_REFUSED] = "writes refused",
@@ -296,6 +304,6 @@ void outage_describe(const struct model *m, const struct outage *o,
 
 	text_format(out, OUTAGE_TEXT_BYTES, "%s%s%s%s for %s%s",
 		    is_named && d->kind == KIND_CLUSTER ? "shard of " : "", is_named ? g->name : "",
-		    is_named ? ": " : "", words[o->kind],
+		    is_named ? ": " : "", labels[o->kind],
 		    units_duration(o->to_ms - o->from_ms, length), o->goes_on ? ", not over" : "");
 }

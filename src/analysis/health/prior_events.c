@@ -9,13 +9,13 @@
 #include "model/hooks.h"
 #include "model/store.h"
 
-/* Servers of one set are started one after the other; who started after the promotion came back. */
+/* Servers that started within this time of each other count as started together, not restarted. */
 #define STARTED_TOGETHER_MS 60000
-/* Older ones explain nothing of today. */
+/* Promotions and restarts that are older than this are not logged. */
 #define PAST_MS 3600000
-/* Until then every member that answers has told of itself. */
+/* Time for every responding member to complete its first poll. */
 #define SETTLED_MS 2000
-/* Two answers of one Sentinel were on their way for nearly as long. */
+/* Tolerance when comparing times from two replies of one Sentinel. */
 #define SAME_MOMENT_MS 100
 
 static int64_t started_ms(const struct node *n)
@@ -24,7 +24,7 @@ static int64_t started_ms(const struct node *n)
 							  : 0;
 }
 
-/* server.c:genRedisInfoString: the id of before a promotion stays as the second one. */
+/* A promoted replica keeps its previous replication id as replid2 (server.c:genRedisInfoString). */
 static bool was_replica(const struct node *n)
 {
 	return n->info_at_ms != 0 && n->info.role == ROLE_MASTER &&
@@ -32,15 +32,18 @@ static bool was_replica(const struct node *n)
 	       strspn(n->info.replid2, "0") != strlen(n->info.replid2);
 }
 
-/* By a Sentinel's list; 0: it does not say. */
+/* Converts a Sentinel's role-reported-time into a timestamp; 0: unknown. */
 static int64_t role_since(int64_t at_ms, int64_t age_ms)
 {
 	return at_ms != 0 && age_ms > 0 ? at_ms - age_ms : 0;
 }
 
-/* sentinel.c:sentinelResetMasterAndChangeAddress lists the replicas anew in the same moment. After SENTINEL RESET they are
- * found with the master's next INFO, up to ten seconds later. */
-static bool took_over_another(const struct model *m, const struct sentinel_view *v)
+/*
+ * Distinguishes a failover from SENTINEL RESET. A failover recreates the replica entries
+ * immediately (sentinel.c:sentinelResetMasterAndChangeAddress); after a reset they appear up to 10
+ * s later.
+ */
+static bool switched_master(const struct model *m, const struct sentinel_view *v)
 {
 	int64_t since_ms = role_since(v->at_ms, v->facts.role_reported_time_ms);
 	bool any = false;
@@ -50,7 +53,7 @@ static bool took_over_another(const struct model *m, const struct sentinel_view 
 		const struct node *n = model_node(m, r->node_id);
 		int64_t listed_ms = role_since(r->at_ms, r->facts.role_reported_time_ms);
 
-		/* One that is back since has another role since then: the old master, most likely. */
+		/* Skip a node that restarted later, likely the old master: its role is newer. */
 		if (listed_ms == 0 || (n && started_ms(n) > since_ms))
 			continue;
 		any = true;
@@ -60,8 +63,11 @@ static bool took_over_another(const struct model *m, const struct sentinel_view 
 	return !any;
 }
 
-/* sentinel.c:sentinelResetMaster sets role_reported_time when a Sentinel takes over another master. One that was started or
- * reset since knows less: the longest counts. */
+/*
+ * Returns when the master was promoted, or 0. A Sentinel resets role-reported-time when it switches
+ * masters (sentinel.c:sentinelResetMaster), but also on a restart or reset, so the earliest time
+ * counts.
+ */
 static int64_t master_since(const struct model *m, const struct group *g)
 {
 	const struct sentinel_view *first = NULL;
@@ -82,7 +88,7 @@ static int64_t master_since(const struct model *m, const struct group *g)
 		first = v;
 		first_ms = since_ms;
 	}
-	return first && took_over_another(m, first) ? first_ms : 0;
+	return first && switched_master(m, first) ? first_ms : 0;
 }
 
 static void find_restart(const struct model *m, const struct group *g, struct prior_events *out)
@@ -117,9 +123,9 @@ void prior_events_of(const struct model *m, const struct group *g, struct prior_
 	find_restart(m, g, out);
 }
 
-/* --- the first entries of the log ---------------------------------------------------------------- */
+/* --- the first entries of the log ------------------------------------------------------------- */
 
-static void tell(struct model *m, const struct node *n, int64_t at_ms, const char *what)
+static void log_prior_event(struct model *m, const struct node *n, int64_t at_ms, const char *what)
 {
 	char detail[SENTENCE_BYTES], wall[CLOCK_ISO_BYTES];
 
@@ -128,8 +134,8 @@ static void tell(struct model *m, const struct node *n, int64_t at_ms, const cha
 	model_node_event(m, EVENT_BEFORE, n, detail);
 }
 
-/* since_ms: what the session before saw is in the log, and all that came later is news; INT64_MIN: there was none. */
-static void tell_group(struct model *m, const struct group *g, int64_t since_ms)
+/* since_ms is the end of the previous session, whose events are already logged; INT64_MIN: none. */
+static void log_group_events(struct model *m, const struct group *g, int64_t since_ms)
 {
 	const struct node *master = model_node(m, g->master_id);
 	bool was_watched = since_ms != INT64_MIN;
@@ -138,9 +144,9 @@ static void tell_group(struct model *m, const struct group *g, int64_t since_ms)
 	prior_events_of(m, g, &p);
 	if (p.master_since_ms != 0 && p.master_since_ms > since_ms &&
 	    (was_watched || m->now_ms - p.master_since_ms < PAST_MS))
-		tell(m, master, p.master_since_ms, "was promoted");
+		log_prior_event(m, master, p.master_since_ms, "was promoted");
 	if (!was_watched && p.restarted_id != 0 && m->now_ms - p.restarted_ms < PAST_MS)
-		tell(m, model_node(m, p.restarted_id), p.restarted_ms, "was started");
+		log_prior_event(m, model_node(m, p.restarted_id), p.restarted_ms, "was started");
 }
 
 struct start {
@@ -155,8 +161,8 @@ static int by_time(const void *a, const void *b)
 	return (x->at_ms > y->at_ms) - (x->at_ms < y->at_ms);
 }
 
-/* While nobody watched. */
-static void tell_starts(struct model *m, const struct deployment *d)
+/* Logs the restarts since the previous session, oldest first. */
+static void log_restarts(struct model *m, const struct deployment *d)
 {
 	struct start *starts = mem_alloc((d->member_count + 1) * sizeof(*starts));
 	size_t count = 0;
@@ -170,7 +176,7 @@ static void tell_starts(struct model *m, const struct deployment *d)
 	if (count > 0)
 		qsort(starts, count, sizeof(*starts), by_time);
 	for (size_t i = 0; i < count; i++)
-		tell(m, starts[i].node, starts[i].at_ms, "was started");
+		log_prior_event(m, starts[i].node, starts[i].at_ms, "was started");
 	free(starts);
 }
 
@@ -184,7 +190,7 @@ void prior_events_log(struct model *m, struct deployment *d)
 	history_import_resolve(m, d);
 	since_ms = history_import_watched_until(m, d);
 	for (size_t i = 0; i < d->group_count; i++)
-		tell_group(m, d->groups[i], since_ms);
+		log_group_events(m, d->groups[i], since_ms);
 	if (since_ms != INT64_MIN)
-		tell_starts(m, d);
+		log_restarts(m, d);
 }

@@ -50,7 +50,7 @@ void problem_add_copy(struct problems *list, const struct problem *p)
 	*problem_add(list, p->kind, NULL, 0) = *p;
 }
 
-/* That a master is down comes before what it may follow from, and behind what a server says of itself. */
+/* A lower rank has priority. An unresponsive master ranks directly before PROBLEM_SECOND_MASTER. */
 static int rank_of(const struct problem *p)
 {
 	bool is_outage = p->of_master && p->health == HEALTH_CRITICAL;
@@ -64,7 +64,7 @@ bool problem_outranks(const struct problem *p, const struct problem *other)
 
 	if (p->health != other->health)
 		return p->health > other->health;
-	/* Any other warning would go on with "clients can write". */
+	/* Prefer a warning that affects clients; any other is shown with "clients can write". */
 	if (p->health == HEALTH_WARNING && hurts != rows[other->kind].hurts)
 		return hurts;
 	return rank_of(p) < rank_of(other);

@@ -1,4 +1,4 @@
-/* Details that sentences add to a problem: they are read from the model when the sentence is written. */
+/* Expands the placeholders of problem texts whose values come from the model. */
 #include "analysis/health/problem_format.h"
 
 #include <string.h>
@@ -33,7 +33,7 @@
 #include "analysis/sentinel/faults.h"
 #include "analysis/sentinel/list_advice.h"
 
-/* The subject of the problem. Each may be NULL, except where the table at the end says that the word needs it. */
+/* The context for one placeholder. n, other and g may be NULL unless `details` requires them. */
 struct detail {
 	const char *word;
 	const struct format_ctx *s;
@@ -47,7 +47,7 @@ struct detail {
 	size_t size;
 };
 
-/* Adds to the word. One that stays empty is missing. */
+/* Appends to the placeholder's value. An empty value counts as missing. */
 #define WRITE(d, ...) text_append((d)->out, (d)->size, __VA_ARGS__)
 #define NAME(d, n)    problem_node_name((d)->s, n, (char[PROBLEM_NAME_BYTES]){0})
 
@@ -56,10 +56,10 @@ static bool is(const struct detail *d, const char *word)
 	return d->word[0] == word[0] && strcmp(d->word, word) == 0;
 }
 
-/* --- links ----------------------------------------------------------------------------------------- */
+/* --- links ------------------------------------------------------------------------------------ */
 
-/* Writes the words that the node has, or that say what it is. */
-static void of_node(const struct detail *d)
+/* Writes the placeholders for a node's connection errors and role. */
+static void node_field(const struct detail *d)
 {
 	static const char *const options[] = {[ROLE_UNKNOWN] =
 						  "--pass-file or --sentinel-pass-file",
@@ -91,20 +91,22 @@ static void version(const struct detail *d)
 	WRITE(d, "%s", server_version_text(is(d, "version") ? d->n : d->other, text));
 }
 
-/* Since when it hangs nobody knows of one that never answered us: for how long we have waited, we do. */
+/* Writes the time since the last reply, or since the link was lost if the node never replied. */
 static void waited(const struct detail *d)
 {
 	const struct node_link *link = &d->n->link;
-	int64_t heard_ms = link->last_reply_ms != 0 ? link->last_reply_ms : link->lost_ms;
+	int64_t since_ms = link->last_reply_ms != 0 ? link->last_reply_ms : link->lost_ms;
 	char age[UNITS_BYTES];
 
-	if (d->now_ms - heard_ms >= 1000 && !d->s->without_ages)
-		WRITE(d, " for %s", units_age(d->now_ms - heard_ms, age));
+	if (d->now_ms - since_ms >= 1000 && !d->s->without_ages)
+		WRITE(d, " for %s", units_age(d->now_ms - since_ms, age));
 }
 
-/* The option that would help where a deployment announces addresses that mean nothing here (NAT, containers), while the
- * member that led to it answers: the same port on that one's host. */
-static void way(const struct detail *d)
+/*
+ * Suggests a --map option for an unreachable announced address (NAT, containers). The guess is the
+ * same port on the host of the seed node.
+ */
+static void map_hint(const struct detail *d)
 {
 	const struct node *n = d->n, *seed = model_seed(d->m, n->deployment_id, n->addr.host);
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
@@ -118,7 +120,7 @@ static void way(const struct detail *d)
 	endpoint_format(&n->addr, from);
 	if (!model_find_node(d->m, n->deployment_id, &guess))
 		WRITE(d, "behind NAT? --map %s=%s", from, endpoint_format(&guess, to));
-	else /* that one leads to another member */
+	else /* the guessed address belongs to another member */
 		WRITE(d, "name a port that leads to it as a target, or --map %s=HOST:PORT", from);
 }
 
@@ -136,9 +138,9 @@ static void out_of_reach(const struct detail *d)
 			WRITE(d, "%s%s", d->out[0] ? " and " : "", endpoint_format(&n->addr, addr));
 }
 
-/* --- what clients get ------------------------------------------------------------------------------- */
+/* --- effects on clients ----------------------------------------------------------------------- */
 
-static void service(const struct detail *d)
+static void refusal(const struct detail *d)
 {
 	struct availability s;
 
@@ -152,7 +154,7 @@ static void service(const struct detail *d)
 		WRITE(d, "%s", is(d, "refusal") ? s.reason : s.cure);
 }
 
-/* The client that has the problem's fault. */
+/* Describes the client that causes the problem. */
 static void client(const struct detail *d)
 {
 	const struct culprit *c =
@@ -178,7 +180,7 @@ static void probe(const struct detail *d)
 	WRITE(d, "%s", o ? o->reason : "");
 }
 
-/* --- data ------------------------------------------------------------------------------------------- */
+/* --- data ------------------------------------------------------------------------------------- */
 
 static void data_loss(const struct detail *d)
 {
@@ -188,7 +190,7 @@ static void data_loss(const struct detail *d)
 		WRITE(d, "%s", is(d, "loss") ? loss.text : loss.what);
 }
 
-static void sync_words(const struct detail *d)
+static void sync_fault(const struct detail *d)
 {
 	struct replication_fault t;
 
@@ -262,7 +264,7 @@ static void failed_saves(const struct detail *d)
 		      units_age(s->last_ms - s->first_ms, took));
 }
 
-static void kept(const struct detail *d)
+static void lost_writes(const struct detail *d)
 {
 	const struct kept_writes *k = lost_writes_latest_open(d->g, NULL);
 
@@ -272,13 +274,13 @@ static void kept(const struct detail *d)
 		lost_writes_text(&k->facts, k->old_master, d->out);
 }
 
-/* --- a second master -------------------------------------------------------------------------------- */
+/* --- a second master -------------------------------------------------------------------------- */
 
-/* By then they have demoted it: sentinel.c:sentinelRefreshInstanceInfo. */
+/* Sentinels demote a second master within this time (sentinel.c:sentinelRefreshInstanceInfo). */
 #define DEMOTED_WITHIN_MS 25000
 
-/* Why the Sentinels do not stop it; NULL: they are about to. */
-static const char *who_fails_to_stop_it(const struct detail *d)
+/* Returns why the Sentinels have not demoted the second master; NULL if they are about to. */
+static const char *why_not_demoted(const struct detail *d)
 {
 	const struct member_view *v = group_replica_answering(d->m, d->g, d->n->id);
 	bool late = d->p->since_ms != 0 && d->now_ms - d->p->since_ms > DEMOTED_WITHIN_MS;
@@ -291,10 +293,10 @@ static const char *who_fails_to_stop_it(const struct detail *d)
 	return late ? "the Sentinels have not stopped it" : NULL;
 }
 
-static void stopper(const struct detail *d)
+static void demotion_status(const struct detail *d)
 {
 	bool refuses = d->p->kind == PROBLEM_SECOND_MASTER_REFUSES;
-	const char *why = who_fails_to_stop_it(d);
+	const char *why = why_not_demoted(d);
 
 	if (d->d->kind == KIND_SENTINEL)
 		WRITE(d, "%s",
@@ -303,21 +305,24 @@ static void stopper(const struct detail *d)
 				: "the Sentinels stop it within 20 s");
 }
 
-/* Clients ask the Sentinels where to go, once it has closed their connections. */
-static void its_clients(const struct detail *d)
+/*
+ * Advises where to send a second master's clients. With Sentinels that is usually unnecessary: the
+ * demotion disconnects the clients, which then look up the master again.
+ */
+static void redirect_advice(const struct detail *d)
 {
 	bool has_sentinels = d->d->kind == KIND_SENTINEL;
 
 	if (has_sentinels && d->p->kind != PROBLEM_SECOND_MASTER_REFUSES)
 		return;
-	if (has_sentinels && who_fails_to_stop_it(d))
+	if (has_sentinels && why_not_demoted(d))
 		WRITE(d, "stop %s, or send its clients to %s", NAME(d, d->n), NAME(d, d->other));
 	else
 		WRITE(d, "send clients to %s", NAME(d, d->other));
 }
 
-/* Since the promotion: else it was there all the time. */
-static void back(const struct detail *d)
+/* Writes " is back and" if redoubt reconnected to the old master after the promotion. */
+static void has_returned(const struct detail *d)
 {
 	const struct failover_record *f = failover_latest(d->m, d->g);
 
@@ -326,9 +331,9 @@ static void back(const struct detail *d)
 		WRITE(d, " is back and");
 }
 
-/* --- a master and its Sentinels --------------------------------------------------------------------- */
+/* --- a master and its Sentinels --------------------------------------------------------------- */
 
-static void of_set(const struct detail *d)
+static void group_field(const struct detail *d)
 {
 	if (is(d, "master"))
 		problem_node_name(d->s, model_node(d->m, d->g->master_id), d->out);
@@ -366,8 +371,8 @@ static void are_down(const struct detail *d)
 		WRITE(d, silent > 0 ? "do not answer" : "are down");
 }
 
-/* A replica that follows its master, and that only its priority keeps from being promoted. */
-static void barred(const struct detail *d)
+/* Writes the node's name if it is up and has replica-priority 0. */
+static void zero_priority_replica(const struct detail *d)
 {
 	if (node_answers(d->n) && !d->n->said_down && d->n->info.priority == 0)
 		WRITE(d, "%s", NAME(d, d->n));
@@ -393,10 +398,10 @@ static void why_no_failover(const struct detail *d)
 
 static void to_start(const struct detail *d)
 {
-	struct start_selection who = {is(d, "start Sentinels") ? START_SENTINELS : START_MEMBERS,
-				      d->p->group_id};
+	struct start_selection selection = {
+	    is(d, "start Sentinels") ? START_SENTINELS : START_MEMBERS, d->p->group_id};
 
-	start_advice_text(d->s, d->d, who, d->out, d->size);
+	start_advice_text(d->s, d->d, selection, d->out, d->size);
 }
 
 static void correct_lists(const struct detail *d)
@@ -407,15 +412,15 @@ static void correct_lists(const struct detail *d)
 		list_advice_remove(d->s, d->n, d->out, d->size);
 }
 
-/* --- whom an operator promotes ---------------------------------------------------------------------- */
+/* --- manual promotion ------------------------------------------------------------------------- */
 
 static void next_master(const struct detail *d)
 {
-	struct promotion_plan take;
+	struct promotion_plan plan;
 
-	promotion_plan_of(d->m, d->g, 0, d->now_ms, &take);
-	if (take.candidate_id != 0)
-		WRITE(d, "%s", NAME(d, model_node(d->m, take.candidate_id)));
+	promotion_plan_of(d->m, d->g, 0, d->now_ms, &plan);
+	if (plan.candidate_id != 0)
+		WRITE(d, "%s", NAME(d, model_node(d->m, plan.candidate_id)));
 }
 
 static void cluster_form(const struct detail *d)
@@ -427,9 +432,9 @@ static void cluster_form(const struct detail *d)
 		      advice_is_accepted(d->m, "failover", d->p, d->now_ms) ? " (f)" : "");
 }
 
-/* --- a cluster -------------------------------------------------------------------------------------- */
+/* --- a cluster -------------------------------------------------------------------------------- */
 
-/* ": master 127.0.0.1:7000 failed": the first that owns slots. */
+/* Names the first failed master that owns slots: ": master 127.0.0.1:7000 failed". */
 static void failed_owner(const struct detail *d)
 {
 	size_t failed = 0;
@@ -444,7 +449,7 @@ static void failed_owner(const struct detail *d)
 		WRITE(d, ", and %zu more", failed - 1);
 }
 
-/* Why it is down, as far as that shows, and what helps where the cluster does not help itself. */
+/* Writes why the cluster is down, if known, and advice if it will not recover by itself. */
 static void cluster_cause(const struct detail *d)
 {
 	size_t uncovered = d->d->cluster ? SLOT_COUNT - d->d->cluster->assigned : 0;
@@ -469,7 +474,7 @@ static void cluster_cause(const struct detail *d)
 }
 
 /* Writes the commands that give a node the new addresses of the other masters. */
-static void meet_them(const struct detail *d)
+static void meet_commands(const struct detail *d)
 {
 	size_t named = 0, most = d->s->briefly ? 1 : 3;
 
@@ -484,7 +489,9 @@ static void meet_them(const struct detail *d)
 		WRITE(d, ", ...");
 }
 
-/* On the screen a slot is closed by an action, which says when only redis-cli can. */
+/*
+ * The screen advises :close-slot if that action is possible; other outputs get the manual remedy.
+ */
 static void half_open_slot(const struct detail *d)
 {
 	struct half_open_slot first;
@@ -504,7 +511,7 @@ static void half_open_slot(const struct detail *d)
 	}
 }
 
-static void doubt(const struct detail *d)
+static void dissent(const struct detail *d)
 {
 	struct cluster_dissent found[DISSENTS_CHECKED_MAX];
 	size_t count = cluster_find_dissents(d->m, d->d, d->now_ms, found, DISSENTS_CHECKED_MAX);
@@ -519,57 +526,57 @@ static void doubt(const struct detail *d)
 		}
 }
 
-/* ---------------------------------------------------------------------------------------------------- */
+/* --- the table of placeholders ---------------------------------------------------------------- */
 
-/* A word is missing without these: a server may have left since. The deployment is always needed. */
-enum { NODE = 1, OTHER = 2, SET = 4 };
+/* The objects that a placeholder needs besides the deployment. If one is gone, it has no value. */
+enum { NODE = 1, OTHER = 2, GROUP = 4 };
 
 static const struct {
 	void (*write)(const struct detail *);
 	unsigned needs;
-	const char *words[8]; /* up to a NULL */
+	const char *words[8]; /* NULL-terminated */
 } details[] = {
-    {of_node,
+    {node_field,
      NODE,
      {"reason", "event reason", "denied", "link", "kind of", "password option", "former"}},
-    {of_set, SET, {"master", "phase", "rival", "rival name", "replacement"}},
+    {group_field, GROUP, {"master", "phase", "rival", "rival name", "replacement"}},
     {version, NODE, {"version"}},
     {version, OTHER, {"other version"}},
     {waited, NODE, {"waited"}},
-    {way, NODE, {"way"}},
+    {map_hint, NODE, {"way"}},
     {out_of_reach, 0, {"out of reach"}},
-    {service, NODE, {"refusal", "cure", "what waits"}},
+    {refusal, NODE, {"refusal", "cure", "what waits"}},
     {client, NODE, {"client", "client address", "its command", "monitor", "their user"}},
-    {probe, SET, {"probe"}},
-    {data_loss, SET, {"loss", "lost"}},
-    {sync_words, NODE, {"sync", "sync advice"}},
-    {missing_keys, NODE | SET, {"missing keys", "cure of that"}},
+    {probe, GROUP, {"probe"}},
+    {data_loss, GROUP, {"loss", "lost"}},
+    {sync_fault, NODE, {"sync", "sync advice"}},
+    {missing_keys, NODE | GROUP, {"missing keys", "cure of that"}},
     {missing_module, NODE | OTHER, {"module"}},
     {before_resync, NODE, {"before resync"}},
     {bus_peer, 0, {"bus peer"}},
-    {worse_master, NODE | SET, {"its flaw", "harm", "its cure"}},
+    {worse_master, NODE | GROUP, {"its flaw", "harm", "its cure"}},
     {restart_cause, NODE, {"why it ends", "what keeps it up"}},
     {failed_saves, NODE, {"failed saves"}},
-    {kept, SET, {"kept writes", "kept advice"}},
-    {stopper, NODE | SET, {"stopper"}},
-    {its_clients, NODE | OTHER | SET, {"its clients"}},
-    {back, NODE | SET, {"back"}},
-    {agreement, SET, {"agreement"}},
-    {are_down, SET, {"are down"}},
-    {barred, NODE, {"barred"}},
-    {ckquorum, SET, {"ckquorum"}},
-    {why_no_failover, SET, {"why"}},
+    {lost_writes, GROUP, {"kept writes", "kept advice"}},
+    {demotion_status, NODE | GROUP, {"stopper"}},
+    {redirect_advice, NODE | OTHER | GROUP, {"its clients"}},
+    {has_returned, NODE | GROUP, {"back"}},
+    {agreement, GROUP, {"agreement"}},
+    {are_down, GROUP, {"are down"}},
+    {zero_priority_replica, NODE, {"barred"}},
+    {ckquorum, GROUP, {"ckquorum"}},
+    {why_no_failover, GROUP, {"why"}},
     {to_start, 0, {"start Sentinels"}},
-    {to_start, SET, {"start members"}},
-    {correct_lists, SET, {"repoint"}},
+    {to_start, GROUP, {"start members"}},
+    {correct_lists, GROUP, {"repoint"}},
     {correct_lists, NODE, {"remove entry"}},
-    {next_master, SET, {"next"}},
+    {next_master, GROUP, {"next"}},
     {cluster_form, 0, {"form", "takeover command"}},
     {failed_owner, 0, {"owner"}},
     {cluster_cause, 0, {"cause"}},
-    {meet_them, OTHER, {"meet them"}},
+    {meet_commands, OTHER, {"meet them"}},
     {half_open_slot, 0, {"half-open slot", "its remedy"}},
-    {doubt, 0, {"doubt"}},
+    {dissent, 0, {"doubt"}},
 };
 
 static enum placeholder_result write_detail(struct detail *d, size_t row)
@@ -580,7 +587,8 @@ static enum placeholder_result write_detail(struct detail *d, size_t row)
 	d->n = model_node(d->m, d->p->node_id);
 	d->other = model_node(d->m, d->p->other_id);
 	d->g = model_group(d->m, d->p->group_id);
-	if (!(details[row].needs & ((d->n ? 0 : NODE) | (d->other ? 0 : OTHER) | (d->g ? 0 : SET))))
+	if (!(details[row].needs &
+	      ((d->n ? 0 : NODE) | (d->other ? 0 : OTHER) | (d->g ? 0 : GROUP))))
 		details[row].write(d);
 	return d->out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
 }

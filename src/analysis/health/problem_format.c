@@ -11,10 +11,10 @@
 #include "analysis/load/slow.h"
 #include "analysis/load/stalls.h"
 
-struct writing {
+struct expansion {
 	const struct format_ctx *s;
 	const struct problem *p;
-	const char *at; /* in the template */
+	const char *at; /* the current position in the template */
 	/* Longer than any destination, so that text_format decides where an overlong text ends. */
 	char text[SENTENCE_BYTES + 1];
 	size_t len;
@@ -38,22 +38,22 @@ char *problem_node_name(const struct format_ctx *s, const struct node *n,
 					 PROBLEM_NAME_BYTES);
 }
 
-/* --- words that the problem itself knows ----------------------------------------------------------- */
+/* --- placeholders for the fields of struct problem -------------------------------------------- */
 
 static bool is(const char *word, const char *name)
 {
 	return word[0] == name[0] && strcmp(word, name) == 0;
 }
 
-static enum placeholder_result name_word(const struct format_ctx *s, const struct problem *p,
-					 const char *word, char *out, size_t size)
+static enum placeholder_result name_placeholder(const struct format_ctx *s, const struct problem *p,
+						const char *word, char *out, size_t size)
 {
 	const struct {
 		const char *word;
 		uint32_t node_id, group_id;
 	} names[] = {{"node", p->node_id, 0},
 		     {"other", p->other_id, 0},
-		     {"one", p->count == 1 ? p->node_id : 0, 0}, /* of several nobody is named */
+		     {"one", p->count == 1 ? p->node_id : 0, 0}, /* only if count is 1 */
 		     {"group", 0, p->group_id},
 		     {"other set", 0, p->other_id}};
 
@@ -71,19 +71,22 @@ static enum placeholder_result name_word(const struct format_ctx *s, const struc
 	return PLACEHOLDER_UNKNOWN;
 }
 
-/* {age} and {for} are " 8 s" and " for 8 s", and nothing while nobody knows since when; {duration} is missing then, and {time}
- * is "0 s". */
-static enum placeholder_result number_word(const struct format_ctx *s, const struct problem *p,
-					   const char *word, char *out, size_t size)
+/*
+ * {age} is " 8 s", and {for} is " for 8 s". If the start time is unknown, both are empty,
+ * {duration} is missing, and {time} is "0 s".
+ */
+static enum placeholder_result number_placeholder(const struct format_ctx *s,
+						  const struct problem *p, const char *word,
+						  char *out, size_t size)
 {
 	int64_t known = p->count != FACT_UNKNOWN ? p->count : 0;
 	int64_t time_ms = p->since_ms != 0 && s->now_ms > p->since_ms ? s->now_ms - p->since_ms : 0;
 	int64_t age_ms = p->since_ms != 0 && !s->without_ages ? time_ms : FACT_UNKNOWN;
 	const struct {
 		const char *word;
-		int64_t value, least; /* smaller ones are not said */
+		int64_t value, least; /* a value below `least` is omitted */
 		char *(*unit)(int64_t, char *);
-		const char *before; /* a word that has this is never missing */
+		const char *before; /* a prefix; with one, the placeholder is never missing */
 	} numbers[] = {{"count", p->count, 0, NULL, NULL},
 		       {"several", known, 2, NULL, NULL},
 		       {"others", known - 1, 1, NULL, NULL},
@@ -113,10 +116,13 @@ static enum placeholder_result number_word(const struct format_ctx *s, const str
 	return PLACEHOLDER_UNKNOWN;
 }
 
-/* The speaker wants these words, or leaves them out. "in full" is nothing in itself: where there is little room, the part
- * that has it goes. */
-static enum placeholder_result wanted_word(const struct format_ctx *s, const struct problem *p,
-					   const char *word, char *out, size_t size)
+/*
+ * Expands the placeholders that depend on format_ctx. {in full} is empty; in brief texts it is
+ * missing, which drops the enclosing alternative.
+ */
+static enum placeholder_result context_placeholder(const struct format_ctx *s,
+						   const struct problem *p, const char *word,
+						   char *out, size_t size)
 {
 	const struct problem_row *row = problem_row(p->kind);
 	struct format_ctx plain = *s;
@@ -139,8 +145,9 @@ static enum placeholder_result wanted_word(const struct format_ctx *s, const str
 }
 
 /* {can ACTION} is empty, and has no value unless that action's dialog would accept. */
-static enum placeholder_result action_word(const struct format_ctx *s, const struct problem *p,
-					   const char *word, char *out, size_t size)
+static enum placeholder_result action_placeholder(const struct format_ctx *s,
+						  const struct problem *p, const char *word,
+						  char *out, size_t size)
 {
 	char prefix[sizeof("can ")];
 	int len = sizeof(prefix) - 1;
@@ -153,9 +160,9 @@ static enum placeholder_result action_word(const struct format_ctx *s, const str
 								  : PLACEHOLDER_MISSING;
 }
 
-/* --- templates ------------------------------------------------------------------------------------- */
+/* --- templates -------------------------------------------------------------------------------- */
 
-static void append(struct writing *w, const char *text, size_t len)
+static void append(struct expansion *w, const char *text, size_t len)
 {
 	size_t room = sizeof(w->text) - 1 - w->len;
 
@@ -165,8 +172,8 @@ static void append(struct writing *w, const char *text, size_t len)
 	w->text[w->len] = '\0';
 }
 
-/* "{slot has|slots have}" */
-static void append_form(struct writing *w, const char *forms, size_t len)
+/* Appends the singular or plural of "{slot has|slots have}", by the problem's count. */
+static void append_form(struct expansion *w, const char *forms, size_t len)
 {
 	const char *many = memchr(forms, '|', len);
 
@@ -176,13 +183,13 @@ static void append_form(struct writing *w, const char *forms, size_t len)
 		append(w, many + 1, (size_t)(forms + len - many - 1));
 }
 
-/* At its brace. False: the word is missing. */
-static bool append_word(struct writing *w)
+/* Expands the placeholder whose "{" is at w->at. Returns false if it has no value. */
+static bool append_placeholder(struct expansion *w)
 {
 	static enum placeholder_result (*const writers[])(
 	    const struct format_ctx *, const struct problem *, const char *, char *,
-	    size_t) = {name_word,          number_word,          wanted_word,
-		       action_word,        stalls_placeholder,   slow_placeholder,
+	    size_t) = {name_placeholder,   number_placeholder,   context_placeholder,
+		       action_placeholder, stalls_placeholder,   slow_placeholder,
 		       client_placeholder, endpoint_placeholder, problem_detail_placeholder};
 	const char *begin = ++w->at;
 	size_t len = strcspn(begin, "}");
@@ -198,17 +205,17 @@ static bool append_word(struct writing *w)
 	for (size_t i = 0; found == PLACEHOLDER_UNKNOWN && i < sizeof(writers) / sizeof(writers[0]);
 	     i++)
 		found = writers[i](w->s, w->p, word, text, sizeof(text));
-	if (found == PLACEHOLDER_UNKNOWN) /* a slip in the table is seen */
+	if (found == PLACEHOLDER_UNKNOWN) /* keep a misspelled placeholder visible */
 		text_format(text, sizeof(text), "{%s}", word);
 	if (found != PLACEHOLDER_MISSING)
 		append(w, text, strlen(text));
 	return found != PLACEHOLDER_MISSING;
 }
 
-static bool append_part(struct writing *w);
+static bool append_part(struct expansion *w);
 
-/* At its bracket: the first alternative that is known. */
-static void append_choice(struct writing *w)
+/* Expands the "[a|b]" at w->at to the first alternative whose placeholders all have values. */
+static void append_choice(struct expansion *w)
 {
 	bool found = false;
 
@@ -226,8 +233,8 @@ static void append_choice(struct writing *w)
 	}
 }
 
-/* Up to the end of the template or of an alternative. */
-static bool append_part(struct writing *w)
+/* Expands up to the end of the template or alternative. Returns false if a value is missing. */
+static bool append_part(struct expansion *w)
 {
 	bool known = true;
 
@@ -237,7 +244,7 @@ static bool append_part(struct writing *w)
 		append(w, w->at, plain);
 		w->at += plain;
 		if (*w->at == '{')
-			known = append_word(w) && known;
+			known = append_placeholder(w) && known;
 		else if (*w->at == '[')
 			append_choice(w);
 	}
@@ -247,14 +254,14 @@ static bool append_part(struct writing *w)
 bool problem_expand_template(const struct format_ctx *s, const struct problem *p,
 			     const char *template, char *out, size_t size)
 {
-	struct writing w = {.s = s, .p = p, .at = template ? template : ""};
+	struct expansion w = {.s = s, .p = p, .at = template ? template : ""};
 	bool known = append_part(&w);
 
 	text_format(out, size, "%s", w.text);
 	return known;
 }
 
-/* --- whom it is about ------------------------------------------------------------------------------- */
+/* --- the subject of the sentence -------------------------------------------------------------- */
 
 static const char *role_of(const struct model *m, const struct group *g, const struct node *n)
 {
@@ -262,11 +269,13 @@ static const char *role_of(const struct model *m, const struct group *g, const s
 		return n->is_sentinel ? "Sentinel " : "";
 	if (node_is_master_of(m, n, g))
 		return "master ";
-	/* One that says that it is no replica is called as its sentence calls it. */
+	/* A second master gets no prefix, because the problem's text names its role. */
 	return n->link.state == LINK_UP && n->info.role == ROLE_MASTER ? "" : "replica ";
 }
 
-/* "replica 6381 of 6380 ": a shard and a plain set have the name of their master. */
+/*
+ * Writes a subject such as "replica 6381 of 6380 ". Without Sentinels, groups are named by master.
+ */
 static void write_subject(const struct format_ctx *s, const struct problem *p,
 			  enum problem_scope scope, char *out, size_t size)
 {
@@ -274,20 +283,20 @@ static void write_subject(const struct format_ctx *s, const struct problem *p,
 	const struct group *g = model_group(s->m, p->group_id);
 	const struct deployment *d = g ? model_deployment(s->m, g->deployment_id) : NULL;
 	bool has_name = scope == SCOPE_ALL && d && d->kind == KIND_SENTINEL;
-	char name[PROBLEM_NAME_BYTES], set[NAME_BYTES] = "";
+	char name[PROBLEM_NAME_BYTES], group_name[NAME_BYTES] = "";
 
 	if (has_name)
 		text_format(out, size, "%s: ", g->name);
 	else if (g && scope == SCOPE_ALL)
-		problem_shorten_addresses(s, g->name, set, sizeof(set));
+		problem_shorten_addresses(s, g->name, group_name, sizeof(group_name));
 	if (n && problem_row(p->kind)->of_node) {
 		text_append(out, size, "%s%s ", scope == SCOPE_NAME ? "" : role_of(s->m, g, n),
 			    problem_node_name(s, n, name));
-		if (set[0] && !node_is_master_of(s->m, n, g))
-			text_append(out, size, "of %s ", set);
-	} else if (set[0] &&
-		   p->other_id != g->master_id) { /* else its words begin with that master */
-		text_format(out, size, "%s: ", set);
+		if (group_name[0] && !node_is_master_of(s->m, n, g))
+			text_append(out, size, "of %s ", group_name);
+	} else if (group_name[0] &&
+		   p->other_id != g->master_id) { /* else the text names the master */
+		text_format(out, size, "%s: ", group_name);
 	}
 }
 

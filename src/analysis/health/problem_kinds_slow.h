@@ -26,12 +26,12 @@
  * - told: the text for the status line, which names the server.
  * - briefly: a single clause that fits into 80 columns.
  */
-#define SLOW(id, row_name, is, told, briefly, advice, ...)                                         \
+#define SLOW(id, row_name, is, status_text, briefly, advice, ...)                                  \
 	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .event = EVENT_SLOW, .state = "SLOW",    \
 		     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .hurts = true,                \
 		     .words = "is slow{for}: " is WAITS "[; {todo}]",                              \
-		     .line = "[for {lasted}: ]" told WAITS, .brief = briefly "[  for {lasted}]",   \
-		     .todo = (advice), __VA_ARGS__)
+		     .line = "[for {lasted}: ]" status_text WAITS,                                 \
+		     .brief = briefly "[  for {lasted}]", .todo = (advice), __VA_ARGS__)
 
 SLOW(COMMAND, "command", "{command}" BY " takes {count} % of its time",
      "{command}" BY " blocks {node} {count} % of the time",

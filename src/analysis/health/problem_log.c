@@ -1,4 +1,4 @@
-/* The events +problem and -problem, for lasting problems that no other event begins (is_logged in problem_kinds.h). */
+/* Logs +problem and -problem for lasting problems without an event of their own (is_logged). */
 #include <string.h>
 
 #include "base/mem.h"
@@ -9,8 +9,8 @@
 #include "model/hooks.h"
 #include "model/store.h"
 
-#define PATIENCE_MS   2000 /* before either event */
-#define GROUPS_A_TURN 4    /* keeps the cost of a second the same for any number of masters */
+#define DEBOUNCE_MS     2000 /* delay before a start or end is logged */
+#define GROUPS_PER_TICK 4    /* bounds the work per second for any number of masters */
 
 static struct logged_problem *entry_of(const struct model *m, const struct problem_log *log,
 				       const struct problem *p)
@@ -22,47 +22,47 @@ static struct logged_problem *entry_of(const struct model *m, const struct probl
 	return NULL;
 }
 
-static void say(struct model *m, const struct problems *of, const struct node *n,
-		struct event_args args)
+static void log_event(struct model *m, const struct problems *list, const struct node *n,
+		      struct event_args args)
 {
-	const struct group *g = model_group(m, of->group_id);
+	const struct group *g = model_group(m, list->group_id);
 
 	if (n) {
 		model_event_of(m, n, args);
 		return;
 	}
-	args.deployment_id = of->deployment_id;
-	args.group_id = of->group_id;
+	args.deployment_id = list->deployment_id;
+	args.group_id = list->group_id;
 	args.subject = g ? g->name : NULL;
 	model_event(m, &args);
 }
 
-static void say_begin(struct model *m, const struct problems *of, const struct problem *p)
+static void log_start(struct model *m, const struct problems *list, const struct problem *p)
 {
 	const struct format_ctx s = {
 	    .m = m, .now_ms = m->now_ms, .without_ages = true, .with_means = true};
 	char detail[PROBLEM_TEXT_BYTES];
 
 	problem_format(&s, p, SCOPE_ROLE, NULL, detail, sizeof(detail));
-	say(m, of, model_node(m, p->node_id),
-	    (struct event_args){.kind = EVENT_PROBLEM,
-				.severity = SEVERITY_CRITICAL,
-				.use_severity = p->health == HEALTH_CRITICAL,
-				.detail = detail});
+	log_event(m, list, model_node(m, p->node_id),
+		  (struct event_args){.kind = EVENT_PROBLEM,
+				      .severity = SEVERITY_CRITICAL,
+				      .use_severity = p->health == HEALTH_CRITICAL,
+				      .detail = detail});
 }
 
-static void say_end(struct model *m, const struct problems *of, const struct logged_problem *e)
+static void log_end(struct model *m, const struct problems *list, const struct logged_problem *e)
 {
 	char detail[sizeof(e->name) + UNITS_BYTES + 32], lasted[UNITS_BYTES];
 
 	text_format(detail, sizeof(detail), "%s is over after %s", e->name,
 		    units_age(e->last_ms - e->first_ms, lasted));
-	say(m, of, model_node(m, e->node_id),
-	    (struct event_args){.kind = EVENT_PROBLEM_OVER, .detail = detail});
+	log_event(m, list, model_node(m, e->node_id),
+		  (struct event_args){.kind = EVENT_PROBLEM_OVER, .detail = detail});
 }
 
-static void note_found(struct model *m, struct problem_log *log, const struct problems *found,
-		       const struct problem *p)
+static void record_problem(struct model *m, struct problem_log *log, const struct problems *found,
+			   const struct problem *p)
 {
 	struct logged_problem *e = entry_of(m, log, p);
 
@@ -75,20 +75,20 @@ static void note_found(struct model *m, struct problem_log *log, const struct pr
 		text_format(e->name, sizeof(e->name), "%s", problem_row(p->kind)->name);
 	}
 	e->last_ms = m->now_ms;
-	if (e->is_told || m->now_ms - e->first_ms < PATIENCE_MS)
+	if (e->is_told || m->now_ms - e->first_ms < DEBOUNCE_MS)
 		return;
 	e->is_told = true;
-	say_begin(m, found, p);
+	log_start(m, found, p);
 }
 
-/* A server that does not answer hides its problems, and has not lost them. */
+/* A logged problem does not end while its server is unresponsive, because it cannot be checked. */
 static bool is_over(const struct model *m, const struct logged_problem *e)
 {
 	const struct node *n = model_node(m, e->node_id);
 
 	if (!e->is_told)
 		return e->last_ms != m->now_ms;
-	return m->now_ms - e->last_ms >= PATIENCE_MS && (!n || node_answers(n));
+	return m->now_ms - e->last_ms >= DEBOUNCE_MS && (!n || node_answers(n));
 }
 
 /* Compares what was found with the log, and frees the list. */
@@ -99,18 +99,18 @@ static void update(struct model *m, struct problem_log *log, struct problems *fo
 	for (size_t i = 0; i < found->count; i++)
 		if (problem_row(found->items[i].kind)->is_logged &&
 		    found->items[i].health >= HEALTH_WARNING)
-			note_found(m, log, found, &found->items[i]);
+			record_problem(m, log, found, &found->items[i]);
 	for (size_t i = 0; i < log->count; i++) {
 		if (!is_over(m, &log->items[i]))
 			log->items[kept++] = log->items[i];
 		else if (log->items[i].is_told)
-			say_end(m, found, &log->items[i]);
+			log_end(m, found, &log->items[i]);
 	}
 	log->count = kept;
 	problems_free(found);
 }
 
-static void note_whole(struct model *m, struct deployment *d)
+static void update_deployment_log(struct model *m, struct deployment *d)
 {
 	struct problems found = {.deployment_id = d->id};
 	const struct node *n;
@@ -126,12 +126,12 @@ static void note_whole(struct model *m, struct deployment *d)
 
 void problem_log_update(struct model *m, struct deployment *d)
 {
-	size_t turns = d->group_count > 0 ? (d->group_count - 1) / GROUPS_A_TURN + 1 : 1;
-	size_t first = (size_t)(m->now_ms / 1000) % turns * GROUPS_A_TURN;
+	size_t turns = d->group_count > 0 ? (d->group_count - 1) / GROUPS_PER_TICK + 1 : 1;
+	size_t first = (size_t)(m->now_ms / 1000) % turns * GROUPS_PER_TICK;
 
 	if (first == 0)
-		note_whole(m, d);
-	for (size_t i = first; i < d->group_count && i < first + GROUPS_A_TURN; i++) {
+		update_deployment_log(m, d);
+	for (size_t i = first; i < d->group_count && i < first + GROUPS_PER_TICK; i++) {
 		struct problems found = {.deployment_id = d->id, .group_id = d->groups[i]->id};
 
 		find_group_problems(m, d->groups[i], m->now_ms, &found);

@@ -4,9 +4,11 @@
 #include "model/failover/failovers.h"
 #include "analysis/health/peer_report.h"
 
-/* Returns the group of a server. A replaced master is in none until the Sentinels list it again, so its last failover
- * tells. */
-static const struct group *set_of(const struct model *m, const struct node *n)
+/*
+ * Returns n's group. A replaced master has none until the Sentinels list it again, so the group
+ * comes from its last failover.
+ */
+static const struct group *group_of_server(const struct model *m, const struct node *n)
 {
 	for (size_t i = model_failover_count(m); n->group_id == 0 && i-- > 0;) {
 		const struct failover_record *f = model_failover_at(m, i);
@@ -20,7 +22,7 @@ static const struct group *set_of(const struct model *m, const struct node *n)
 const struct node *restart_needs_replicaof(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	const struct group *g = set_of(m, n);
+	const struct group *g = group_of_server(m, n);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
 	/* A replica's configuration file names its master already. */
@@ -42,9 +44,9 @@ bool restart_drops_writes(const struct model *m, const struct node *n)
 	return false;
 }
 
-char *restart_replicaof_text(const struct node *below, char out[static RESTART_REPLICAOF_BYTES])
+char *restart_replicaof_text(const struct node *master, char out[static RESTART_REPLICAOF_BYTES])
 {
-	const struct endpoint *e = &below->addr;
+	const struct endpoint *e = &master->addr;
 
 	text_format(out, RESTART_REPLICAOF_BYTES,
 		    "replicaof %s %u in its configuration file, or --replicaof %s %u on its "

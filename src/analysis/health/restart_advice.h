@@ -16,10 +16,10 @@ const struct node *restart_needs_replicaof(const struct model *m, const struct n
 /* The buffer size for restart_replicaof_text. */
 #define RESTART_REPLICAOF_BYTES WITH_ADDRESSES(2, 200)
 /*
- * Writes how to start a server as a replica of the master `below`: "replicaof 127.0.0.1 6380 in its
+ * Writes how to start a server as a replica of `master`: "replicaof 127.0.0.1 6380 in its
  * configuration file, or --replicaof 127.0.0.1 6380 on its command line".
  */
-char *restart_replicaof_text(const struct node *below, char out[static RESTART_REPLICAOF_BYTES]);
+char *restart_replicaof_text(const struct node *master, char out[static RESTART_REPLICAOF_BYTES]);
 /*
  * True if n is a failed master whose AOF has writes that the new master lacks. Starting n as a
  * replica would discard those writes.

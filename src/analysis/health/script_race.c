@@ -4,12 +4,17 @@
 #include "analysis/health/restart_advice.h"
 #include "analysis/sentinel/faults.h"
 
-/* A Sentinel learns that the master is back with its next PING: a second, and a tick of its timer. */
+/*
+ * A Sentinel learns that the master is back with its next PING: a second, and a tick of its timer.
+ */
 #define NEXT_PING_MS 1200
-/* Sentinels that have not begun by then will not soon, and the script has to be stopped. */
+/* If no failover has started this long after down-after, killing the script is advised again. */
 #define BEGUN_MS 6000
 
-/* BUSY is no valid reply, so last-ping-sent counts from the script's begin (sentinel.c:sentinelPingReplyCallback). */
+/*
+ * BUSY is no valid reply, so last-ping-sent counts from the script's begin
+ * (sentinel.c:sentinelPingReplyCallback).
+ */
 static bool is_due(const struct sentinel_view *v, int64_t now_ms)
 {
 	int64_t over_ms;
@@ -41,7 +46,9 @@ bool script_kill_is_too_late(const struct model *m, const struct node *n, int64_
 				  2 * answering > best->facts.num_other_sentinels + 1));
 }
 
-/* A master that was blocked all along has told its role neither to us nor, since its failover, to the Sentinels. */
+/*
+ * If n never returned INFO, it counts as the old master if the Sentinels list it without a run id.
+ */
 static bool was_master(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);

@@ -8,7 +8,7 @@
 #include "analysis/replication/obsolete.h"
 #include "model/sentinel/reconcile.h"
 
-/* A server that only closed its connections is back at once, and one that hangs is not started. */
+/* Advise a start only after this time, because the server may only have closed its connections. */
 #define DOWN_LEAST_MS 2000
 #define NAMED_MOST    3
 
@@ -25,14 +25,14 @@ static bool would_undo_promotion(const struct model *m, const struct node *n)
 
 bool start_is_needed(const struct model *m, const struct node *n, int64_t now_ms)
 {
-	struct peer_report h;
+	struct peer_report report;
 
 	if (n->link.state == LINK_UP || n->link.state == LINK_SILENT ||
 	    n->link.error > ERROR_OTHER || !endpoint_is_set(&n->addr))
 		return false;
-	/* It runs where nobody can start it from here: behind a gateway, or out of our reach alone. */
-	peer_report_of(m, n, &h);
-	if (h.is_fed || peer_report_is_up(m, n) || obsolete_of(m, n) != OBSOLETE_NO ||
+	/* The server may be running although redoubt cannot reach it, for example behind NAT. */
+	peer_report_of(m, n, &report);
+	if (report.is_fed || peer_report_is_up(m, n) || obsolete_of(m, n) != OBSOLETE_NO ||
 	    would_undo_promotion(m, n))
 		return false;
 	return n->said_down || (n->member && n->member->fail_since_ms != 0) ||
@@ -60,7 +60,9 @@ size_t start_replicas_up(const struct model *m, const struct group *g)
 	return count;
 }
 
-/* A replica that hangs keeps its data, and copies its master's when it wakes up. One that has never answered may have some. */
+/*
+ * A hung replica keeps its data until it resyncs. A replica that never replied may have data too.
+ */
 static bool a_replica_hangs_with_data(const struct model *m, const struct group *g)
 {
 	for (size_t i = 0; i < g->member_count; i++) {
@@ -73,9 +75,12 @@ static bool a_replica_hangs_with_data(const struct model *m, const struct group 
 	return false;
 }
 
-/* A master that has not saved everything comes back without it, and its replicas copy that: false while one of them has the
- * data. A save from before the last writes is none. */
-static bool is_safe(const struct model *m, const struct group *g, const struct node *master)
+/*
+ * True if starting the master cannot wipe data on its replicas: the master has persisted all
+ * writes, or no running replica has data.
+ */
+static bool is_safe_to_start(const struct model *m, const struct group *g,
+			     const struct node *master)
 {
 	const struct info_facts *f = &master->info;
 
@@ -89,9 +94,11 @@ static bool is_gone(const struct node *n)
 	       n->link.lost_ms != 0;
 }
 
-/* A master and a replica that are started together become two masters: the Sentinels promote the replica meanwhile. So the
- * master is started alone, unless only a replica has an append-only file. While a replica runs with data that the master
- * would wipe, nobody is started. */
+/*
+ * A master and a replica that are started together become two masters: the Sentinels promote the
+ * replica meanwhile. So the master is started alone, unless only a replica has an append-only file.
+ * While a replica runs with data that the master would wipe, nobody is started.
+ */
 static bool is_first_to_start(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
@@ -99,7 +106,7 @@ static bool is_first_to_start(const struct model *m, const struct group *g, cons
 
 	if (!is_gone(master))
 		return true;
-	if (!is_safe(m, g, master))
+	if (!is_safe_to_start(m, g, master))
 		return n->link.state == LINK_SILENT;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *other = model_node(m, g->member_ids[i]);
@@ -119,49 +126,51 @@ static bool is_being_replaced(const struct model *m, const struct group *g)
 	return r.verdict != READY_NO && !r.by_hand && r.has_next;
 }
 
-static bool is_wanted(const struct model *m, const struct node *n, struct start_selection who)
+static bool is_selected(const struct model *m, const struct node *n,
+			struct start_selection selection)
 {
 	const struct group *g = model_group(m, n->group_id);
 	bool is_master = node_is_master_of(m, n, g);
 
-	switch (who.which) {
+	switch (selection.which) {
 	case START_ALL:
-		return !is_master || is_safe(m, g, n);
+		return !is_master || is_safe_to_start(m, g, n);
 	case START_NODE:
-		return n->id == who.id;
+		return n->id == selection.id;
 	case START_SENTINELS:
 		return n->is_sentinel;
 	case START_MEMBERS:
-		return n->group_id == who.id && is_first_to_start(m, g, n);
+		return n->group_id == selection.id && is_first_to_start(m, g, n);
 	case START_MASTER:
-		return is_master && g->id == who.id && is_safe(m, g, n);
+		return is_master && g->id == selection.id && is_safe_to_start(m, g, n);
 	case START_MASTERS:
-		return is_master && n->link.state != LINK_UP && is_safe(m, g, n) &&
+		return is_master && n->link.state != LINK_UP && is_safe_to_start(m, g, n) &&
 		       !is_being_replaced(m, g);
 	case START_FAILED:
-		/* A replica brings no slots back: after a restart it has no data of an age that it could be elected
-		 * with (cluster_legacy.c:clusterHandleSlaveFailover). */
+		/*
+		 * Only masters help: a restarted replica's data counts as too old for an election
+		 * (cluster_legacy.c:clusterHandleSlaveFailover).
+		 */
 		return is_master && node_has_slots(n) &&
 		       (n->member->fail_since_ms != 0 || n->member->pfail_since_ms != 0) &&
-		       is_safe(m, g, n) && !is_being_replaced(m, g);
+		       is_safe_to_start(m, g, n) && !is_being_replaced(m, g);
 	}
 	return false;
 }
 
-struct found {
+struct server_list {
 	size_t count;
 	char names[NAMED_MOST][PROBLEM_NAME_BYTES];
-	const struct node *first,
-	    *below; /* below: whose replicas some of them must be started as */
-	size_t below_count;
-	const struct node *old;       /* the last of those */
-	const struct node *only_copy; /* its file has writes that a start would drop */
+	const struct node *first, *new_master; /* old masters must replicate from new_master */
+	size_t old_count;
+	const struct node *old;       /* the last old master found */
+	const struct node *only_copy; /* its AOF has writes that a start would discard */
 	size_t only_copies;
-	bool differs; /* they belong to several masters */
+	bool differs; /* the old masters have different new masters */
 	int64_t since_ms;
 };
 
-static void add_found(const struct format_ctx *s, const struct node *n, struct found *out)
+static void add_server(const struct format_ctx *s, const struct node *n, struct server_list *out)
 {
 	out->first = out->first ? out->first : n;
 	if (node_lost_since(n) > out->since_ms)
@@ -171,57 +180,59 @@ static void add_found(const struct format_ctx *s, const struct node *n, struct f
 	out->count++;
 }
 
-/* hung: those that no start helps */
-static void find(const struct format_ctx *s, const struct deployment *d, struct start_selection who,
-		 struct found *out, struct found *hung)
+/* Collects the selected servers that are down in `out`, and those that hang in `hung`. */
+static void find_servers(const struct format_ctx *s, const struct deployment *d,
+			 struct start_selection selection, struct server_list *out,
+			 struct server_list *hung)
 {
-	const struct node *n, *below;
+	const struct node *n, *new_master;
 	size_t cursor = 0;
 
-	*out = *hung = (struct found){0};
+	*out = *hung = (struct server_list){0};
 	while ((n = model_next_member(s->m, d->id, &cursor))) {
-		if (!is_wanted(s->m, n, who))
+		if (!is_selected(s->m, n, selection))
 			continue;
 		if (n->link.state == LINK_SILENT)
-			add_found(s, n, hung);
+			add_server(s, n, hung);
 		if (!start_is_needed(s->m, n, s->now_ms))
 			continue;
-		below = restart_needs_replicaof(s->m, n);
-		out->differs |= below && out->below && out->below != below;
-		out->below = below ? below : out->below;
-		out->old = below ? n : out->old;
-		out->below_count += below != NULL;
+		new_master = restart_needs_replicaof(s->m, n);
+		out->differs |= new_master && out->new_master && out->new_master != new_master;
+		out->new_master = new_master ? new_master : out->new_master;
+		out->old = new_master ? n : out->old;
+		out->old_count += new_master != NULL;
 		if (restart_drops_writes(s->m, n)) {
 			out->only_copy = n;
 			out->only_copies++;
 		}
-		add_found(s, n, out);
+		add_server(s, n, out);
 	}
 }
 
-/* Adds "6380 or 6381", "6380, 6381, ..." */
-static void add_two_names(const struct found *f, const char *last_gap, char *out, size_t size)
+/* Appends up to two names: "6380 or 6381", or "6380, 6381, ...". */
+static void add_two_names(const struct server_list *f, const char *conjunction, char *out,
+			  size_t size)
 {
 	text_append(out, size, "%s", f->names[0]);
 	if (f->count > 1)
 		text_append(out, size, f->count > 2 ? "%s%s, ..." : "%s%s",
-			    f->count > 2 ? ", " : last_gap, f->names[1]);
+			    f->count > 2 ? ", " : conjunction, f->names[1]);
 }
 
-/* Adds " as a replica of 6380", for those that would come back as masters. */
-static void add_role(const struct format_ctx *s, const struct found *f, bool many, char *out,
+/* Appends " as a replica of 6380" if any of the servers would restart as a master. */
+static void add_role(const struct format_ctx *s, const struct server_list *f, bool many, char *out,
 		     size_t size)
 {
-	char name[PROBLEM_NAME_BYTES], way[RESTART_REPLICAOF_BYTES] = "";
-	bool of_some = f->below_count < f->count; /* only the old masters among them are meant */
+	char name[PROBLEM_NAME_BYTES], replicaof[RESTART_REPLICAOF_BYTES] = "";
+	bool of_some = f->old_count < f->count; /* not all are old masters */
 
-	if (!f->below)
+	if (!f->new_master)
 		return;
-	/* The screen has no room for it. */
+	/* The screen (short names) has no room for the replicaof instructions. */
 	if (!s->names)
-		restart_replicaof_text(f->below, way);
+		restart_replicaof_text(f->new_master, replicaof);
 	if (of_some) {
-		many = f->below_count > 1;
+		many = f->old_count > 1;
 		text_append(out, size, " (%s",
 			    many ? "old masters" : problem_node_name(s, f->old, name));
 	}
@@ -229,13 +240,15 @@ static void add_role(const struct format_ctx *s, const struct found *f, bool man
 		text_append(out, size, " as replicas");
 	else
 		text_append(out, size, " as %s of %s%s%s", many ? "replicas" : "a replica",
-			    problem_node_name(s, f->below, name), way[0] ? ": " : "", way);
+			    problem_node_name(s, f->new_master, name), replicaof[0] ? ": " : "",
+			    replicaof);
 	if (of_some)
 		text_append(out, size, ")");
 }
 
-/* Writes "start ", behind what must be done before. */
-static void write_start(const struct format_ctx *s, const struct found *f, char *out, size_t size)
+/* Writes "start ", preceded by the advice to back up AOFs if that is needed. */
+static void write_start(const struct format_ctx *s, const struct server_list *f, char *out,
+			size_t size)
 {
 	char name[PROBLEM_NAME_BYTES];
 
@@ -248,7 +261,7 @@ static void write_start(const struct format_ctx *s, const struct found *f, char 
 	text_append(out, size, "start ");
 }
 
-/* A client without a time-out waits at a master that hangs, also after its failover. */
+/* Clients without a timeout keep waiting on a hung master, even after it was replaced. */
 static bool is_replaced_master(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -257,14 +270,14 @@ static bool is_replaced_master(const struct model *m, const struct node *n)
 }
 
 bool start_advice_text(const struct format_ctx *s, const struct deployment *d,
-		       struct start_selection who, char *out, size_t size)
+		       struct start_selection selection, char *out, size_t size)
 {
-	/* One Sentinel more is enough, and one master of several that hold the same slots. */
-	bool all = who.which == START_MEMBERS;
-	struct found f, hung;
+	/* All members of a group are to be started ("and"); otherwise one server helps ("or"). */
+	bool all = selection.which == START_MEMBERS;
+	struct server_list f, hung;
 
 	out[0] = '\0';
-	find(s, d, who, &f, &hung);
+	find_servers(s, d, selection, &f, &hung);
 	if (f.count > 0) {
 		write_start(s, &f, out, size);
 		text_append(out, size, "%s", f.first->is_sentinel ? "Sentinel " : "");
@@ -282,9 +295,9 @@ bool start_advice_text(const struct format_ctx *s, const struct deployment *d,
 size_t start_advice_all_text(const struct format_ctx *s, const struct deployment *d,
 			     int64_t *since_ms, char *out, size_t size)
 {
-	struct found f, hung;
+	struct server_list f, hung;
 
-	find(s, d, (struct start_selection){START_ALL, 0}, &f, &hung);
+	find_servers(s, d, (struct start_selection){START_ALL, 0}, &f, &hung);
 	*since_ms = f.since_ms;
 	write_start(s, &f, out, size);
 	text_append(out, size, "%s", f.names[0]);

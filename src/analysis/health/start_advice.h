@@ -32,7 +32,7 @@ struct start_selection {
  * down or hung.
  */
 bool start_advice_text(const struct format_ctx *s, const struct deployment *d,
-		       struct start_selection who, char *out, size_t size);
+		       struct start_selection selection, char *out, size_t size);
 /*
  * Writes "start 14207, 14210 and 4 more" for all servers that are down, and returns their number.
  * Sets *since_ms to the time at which the last of them was lost.

@@ -23,8 +23,8 @@
 #define HOT_PERCENT    50
 #define HOT_TIMES      2
 
-/* Returns for how long after its discovery a node is worth polling; 0: it shows no sign. */
-typedef int64_t sign(const struct model *m, const struct node *n);
+/* Returns for how long after its discovery a node is worth polling; 0: nothing is suspicious. */
+typedef int64_t symptom_fn(const struct model *m, const struct node *n);
 
 /* A counter has no timestamps, so its average rate tells how soon it would grow again. */
 static int64_t next_increment_ms(const struct node *n, int64_t count)
@@ -162,14 +162,14 @@ static int64_t disagreement(const struct model *m, const struct node *n)
 	return a.dissenting > 0 ? FEW_POLLS_MS : 0;
 }
 
-static bool shows_sign(const struct model *m, const struct node *n)
+static bool has_symptom(const struct model *m, const struct node *n)
 {
-	static sign *const signs[] = {
+	static symptom_fn *const symptoms[] = {
 	    growing_errors, refused_writes,  refused_clients, failed_commands, lag,
 	    resyncs,        connection_leak, hot_shard,       disagreement};
 
-	for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++) {
-		int64_t ms = signs[i](m, n);
+	for (size_t i = 0; i < sizeof(symptoms) / sizeof(symptoms[0]); i++) {
+		int64_t ms = symptoms[i](m, n);
 
 		if (ms > 0 && n->info_at_ms - n->joined_ms < ms)
 			return true;
@@ -203,7 +203,7 @@ bool suspicion_remains(const struct model *m, const struct deployment *d, int64_
 	size_t cursor = 0;
 
 	while ((n = model_next_member(m, d->id, &cursor)))
-		if (node_answers(n) && shows_sign(m, n) && looks_healthy(m, n, now_ms))
+		if (node_answers(n) && has_symptom(m, n) && looks_healthy(m, n, now_ms))
 			return health_of(m, d, now_ms) != HEALTH_CRITICAL;
 	/* A replica that some nodes do not know is reported once gossip has had its time. */
 	return d->kind == KIND_CLUSTER &&

@@ -1,13 +1,13 @@
 /*
- * Finds signs of the problems that take several polls to prove. A snapshot keeps polling while
- * there is such a sign, so that the ordinary checks reach the verdict of a running screen.
+ * Finds symptoms of problems that take several polls to prove. A snapshot keeps polling while there
+ * is a symptom, so that it reaches the same verdict as the interactive screen.
  */
 #ifndef HEALTH_SUSPICION_H
 #define HEALTH_SUSPICION_H
 
 #include "model/model.h"
 
-/* No sign is followed for longer. */
+/* The longest time that a snapshot keeps polling because of a symptom. */
 #define SUSPICION_MAX_MS 12000
 
 /* True if a linked replica has not yet been seen at its master's offset. */

@@ -1,12 +1,12 @@
-/* Counts what a server goes through again and again: restarts, lost replicas, failed saves. check_repeats.c judges it. */
+/* Counts a server's restarts, replica reconnections and failed saves, for check_repeats.c. */
 #include <string.h>
 
 #include "base/text.h"
 #include "base/units.h"
 #include "model/store.h"
 
-/* A role that was seen within this time of the first look is no promotion. */
-#define FIRST_LOOK_MS 3000
+/* A role that is seen this soon after the node's discovery does not count as a promotion. */
+#define FIRST_POLL_MS 3000
 
 static bool failed(const char *status)
 {
@@ -22,7 +22,7 @@ void repeats_note_restart(struct model *m, struct node *n)
 		n->restart_cause = RESTART_DISK;
 	else if (last->loading == 1)
 		n->restart_cause = RESTART_LOADING;
-	/* A disk may have failed again after the last look. */
+	/* Keep RESTART_DISK within a series: the disk may have failed again after the last poll. */
 	else if (n->restarts.count == 1 || n->restart_cause == RESTART_LOADING)
 		n->restart_cause = RESTART_UNKNOWN;
 }
@@ -41,10 +41,10 @@ static bool has_restarted_member(const struct model *m, const struct node *maste
 	return false;
 }
 
-/* Each replica asks a new master once, which is no lost link. */
+/* Counts partial resyncs as reconnections, except after a promotion, when every replica resyncs. */
 static void note_relinks(struct model *m, struct node *n, const struct info_facts *f)
 {
-	bool was_promoted = n->role_ms - n->joined_ms > FIRST_LOOK_MS;
+	bool was_promoted = n->role_ms - n->joined_ms > FIRST_POLL_MS;
 	bool flapped = link_is_flapping(&n->relinks, m->now_ms);
 	char detail[80], took[UNITS_BYTES];
 
@@ -60,7 +60,10 @@ static void note_relinks(struct model *m, struct node *n, const struct info_fact
 	model_node_event(m, EVENT_LINK_FLAPS, n, detail);
 }
 
-/* rdb_saves counts each try as it begins (rdb.c:rdbSaveBackground); before 7.0 only tries that INFO shows are counted. */
+/*
+ * rdb_saves counts each try as it begins (rdb.c:rdbSaveBackground); before 7.0 only tries that INFO
+ * shows are counted.
+ */
 static void note_saves(struct model *m, struct node *n, const struct info_facts *f)
 {
 	const struct info_facts *last = &n->info;
@@ -75,8 +78,7 @@ static void note_saves(struct model *m, struct node *n, const struct info_facts 
 	streak_add(&n->failed_saves, SAVES_GAP_MS, m->now_ms);
 	n->save_relapses += begins;
 	if (n->restart_cause == RESTART_UNKNOWN)
-		n->restart_cause =
-		    RESTART_DISK; /* earlier runs may have ended before we saw this */
+		n->restart_cause = RESTART_DISK; /* may explain earlier restarts too */
 	if (begins)
 		model_node_event(m, EVENT_SAVE_FAILED, n, "could not save to disk");
 }

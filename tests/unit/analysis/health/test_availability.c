@@ -1,4 +1,4 @@
-/* Can clients write? What a master says of itself, and each thing that only looks like it. */
+/* Tests the detection of refused writes and reads, and similar states that are harmless. */
 #include "config.h"
 
 #include "analysis/health/availability.h"
@@ -11,7 +11,7 @@
 	"# Server\r\nredis_version:7.0.15\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"            \
 	"# Replication\r\nrole:master\r\n" LISTED(0, 21002, 10) "master_repl_offset:10\r\n%s"
 
-static struct world plain_world(void)
+static struct world standalone_world(void)
 {
 	struct world w = world_new();
 	target(&w, 21001);
@@ -22,7 +22,7 @@ static struct world plain_world(void)
 	return w;
 }
 
-static void says(struct world *w, const char *more)
+static void apply_master_info(struct world *w, const char *more)
 {
 	w->now += 1000;
 	infof(w, id_at(w, 21001), MASTER, 21001, more);
@@ -42,7 +42,7 @@ static struct verdict health(const struct world *w)
 	return v;
 }
 
-static void is_refused(const struct world *w, enum denial why, const char *text)
+static void assert_refused(const struct world *w, enum denial why, const char *text)
 {
 	struct availability s = writes(w);
 	struct verdict v = health(w);
@@ -52,7 +52,7 @@ static void is_refused(const struct world *w, enum denial why, const char *text)
 	assert_int_equal(v.health, HEALTH_CRITICAL);
 }
 
-static void is_served(const struct world *w)
+static void assert_served(const struct world *w)
 {
 	assert_int_equal(writes(w).state, AVAILABILITY_OK);
 	assert_string_equal(health(w).text, "");
@@ -67,7 +67,7 @@ static void ping(struct world *w, int port, enum server_error error)
 	apply(w, &o);
 }
 
-static void config_says(struct world *w, int port, const char *name, int64_t value)
+static void apply_config(struct world *w, int port, const char *name, int64_t value)
 {
 	struct observation o = observe(w, ASK_CONFIG, id_at(w, port));
 	int64_t values[CONFIG_COUNT];
@@ -84,13 +84,13 @@ static bool config_matters(const struct world *w)
 	return server_config_matters(w->m, node_at(w, 21001), CONFIG_MIN_REPLICAS);
 }
 
-static void refuses_question(struct world *w, int port, enum question q, enum server_error error,
-			     const char *words)
+static void refuse_request(struct world *w, int port, enum question q, enum server_error error,
+			   const char *phrase)
 {
 	struct observation o = observe(w, q, id_at(w, port));
 	o.answer = ANSWER_REFUSED;
 	o.error = error;
-	o.text = words;
+	o.text = phrase;
 	apply(w, &o);
 }
 
@@ -101,51 +101,54 @@ static void refuses_question(struct world *w, int port, enum question q, enum se
 	"used_memory:" #used "\r\nmem_not_counted_for_evict:" #apart "\r\nmaxmemory:1000000\r\n"   \
 	"maxmemory_policy:" policy "\r\n" more
 
-static void memory_full(void **state)
+static void full_memory_refuses_writes(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	const struct event *e = NULL;
 	(void)state;
-	says(&w, FULL(800000, 0, "noeviction", "# Errorstats\r\n"));
-	is_served(&w);
-	says(&w, FULL(1000001, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));
-	is_refused(&w, DENIED_MEMORY,
-		   "refuses writes 0 s: out of memory (maxmemory 1.0 MB, noeviction)");
+	apply_master_info(&w, FULL(800000, 0, "noeviction", "# Errorstats\r\n"));
+	assert_served(&w);
+	apply_master_info(
+	    &w, FULL(1000001, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));
+	assert_refused(&w, DENIED_MEMORY,
+		       "refuses writes 0 s: out of memory (maxmemory 1.0 MB, noeviction)");
 	assert_true(writes(&w).refused_per_s > 6.9 && writes(&w).refused_per_s < 7.1);
 	assert_int_equal(writes(&w).since_ms, w.now);
 	assert_int_equal(count_events(&w, EVENT_WRITES_REFUSED, &e), 1);
 	assert_has(e->detail,
 		   "out of memory (maxmemory 1.0 MB, noeviction); 7 commands refused per second");
 	assert_int_equal(e->severity, SEVERITY_CRITICAL);
-	says(&w, FULL(1000001, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));
-	is_refused(&w, DENIED_MEMORY, "refuses writes 1 s");
+	apply_master_info(
+	    &w, FULL(1000001, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));
+	assert_refused(&w, DENIED_MEMORY, "refuses writes 1 s");
 	assert_true(writes(&w).refused_per_s == 0);
 	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 1);
-	says(&w, FULL(500000, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));
-	is_served(&w);
+	apply_master_info(
+	    &w, FULL(500000, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));
+	assert_served(&w);
 	assert_int_equal(count_events(&w, EVENT_WRITES_REFUSED_OVER, &e), 1);
 	assert_string_equal(e->detail, "after 2.0 s");
 	world_end(&w);
 }
 
-/* Before it refuses writes; a cache that evicts is always full. */
-static void memory_nearly_full(void **state)
+/* A cache that evicts keys is always full, so it gets no warning. */
+static void nearly_full_memory_warns_only_without_eviction(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	struct verdict v;
 	(void)state;
-	says(&w, FULL(950000, 0, "noeviction", "# Errorstats\r\n"));
+	apply_master_info(&w, FULL(950000, 0, "noeviction", "# Errorstats\r\n"));
 	health_group(w.m, only_deployment(&w)->groups[0], w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_has(v.text, "95 % of maxmemory used: writes are refused when it is full");
-	says(&w, FULL(950000, 0, "allkeys-lru", "# Errorstats\r\n"));
+	apply_master_info(&w, FULL(950000, 0, "allkeys-lru", "# Errorstats\r\n"));
 	health_group(w.m, only_deployment(&w)->groups[0], w.now, &v);
 	assert_true(strstr(v.text, "maxmemory") == NULL);
 	world_end(&w);
 }
 
-/* evict.c:getMaxmemoryState: replicas' buffers are not counted; keys that may go make room. */
-static void memory_not_full(void **state)
+/* Replica buffers do not count (evict.c:getMaxmemoryState), and eviction frees memory. */
+static void evictable_or_uncounted_memory_allows_writes(void **state)
 {
 	static const char *const fine[] = {
 	    FULL(1200000, 400000, "noeviction", "# Errorstats\r\n"),
@@ -153,40 +156,42 @@ static void memory_not_full(void **state)
 	    FULL(1000001, 0, "volatile-lru",
 		 "# Errorstats\r\n# Keyspace\r\ndb0:keys=9,expires=3,avg_ttl=0\r\n"),
 	    "used_memory:1000001\r\nmaxmemory:0\r\nmaxmemory_policy:noeviction\r\n",
-	    /* an error of a script's own making */
+	    /* an OOM error that a script returned by itself */
 	    FULL(300000, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=9\r\n"),
 	};
 	(void)state;
 	for (size_t i = 0; i < sizeof(fine) / sizeof(fine[0]); i++) {
-		struct world w = plain_world();
-		says(&w, fine[i]);
-		is_served(&w);
+		struct world w = standalone_world();
+		apply_master_info(&w, fine[i]);
+		assert_served(&w);
 		assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 0);
 		world_end(&w);
 	}
 }
 
-static void memory_without_keys_that_expire(void **state)
+static void volatile_policy_without_ttl_keys_refuses_writes(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
-	says(&w,
-	     FULL(1000001, 0, "volatile-lru", "# Keyspace\r\ndb0:keys=9,expires=0,avg_ttl=0\r\n"));
-	is_refused(&w, DENIED_MEMORY, "volatile-lru, no key expires");
+	apply_master_info(&w, FULL(1000001, 0, "volatile-lru",
+				   "# Keyspace\r\ndb0:keys=9,expires=0,avg_ttl=0\r\n"));
+	assert_refused(&w, DENIED_MEMORY, "volatile-lru, no key expires");
 	world_end(&w);
 }
 
-/* The client that was refused has gone, and took some bytes with it. */
-static void memory_at_the_brim(void **state)
+/* The refused client has disconnected, which brings usage just below maxmemory. */
+static void oom_errors_near_maxmemory_mean_refused_writes(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
-	says(&w, FULL(990000, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=1\r\n"));
-	is_refused(&w, DENIED_MEMORY, "out of memory");
-	says(&w, FULL(990000, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=1\r\n"));
-	is_refused(&w, DENIED_MEMORY,
-		   "out of memory"); /* one try a second is in every other INFO */
-	says(&w, FULL(990000, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=1\r\n"));
+	apply_master_info(
+	    &w, FULL(990000, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=1\r\n"));
+	assert_refused(&w, DENIED_MEMORY, "out of memory");
+	apply_master_info(
+	    &w, FULL(990000, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=1\r\n"));
+	assert_refused(&w, DENIED_MEMORY, "out of memory"); /* still reported for one more poll */
+	apply_master_info(
+	    &w, FULL(990000, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=1\r\n"));
 	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
 	world_end(&w);
 }
@@ -194,76 +199,79 @@ static void memory_at_the_brim(void **state)
 /* --- disk ---------------------------------------------------------------------------------------
  */
 
-/* server.c:writeCommandsDeniedByDiskError: only with save points and stop-writes-on-bgsave-error.
- */
-static void failed_save(void **state)
+/* A failed save blocks writes only with save points and stop-writes-on-bgsave-error. */
+static void ping_shows_whether_failed_save_blocks_writes(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
-	says(&w, "rdb_last_bgsave_status:err\r\naof_enabled:0\r\naof_last_write_status:ok\r\n");
+	apply_master_info(
+	    &w, "rdb_last_bgsave_status:err\r\naof_enabled:0\r\naof_last_write_status:ok\r\n");
 	assert_true(availability_needs_ping(node_at(&w, 21001)));
 	assert_int_equal(writes(&w).state, AVAILABILITY_UNKNOWN);
 	assert_int_equal(health(&w).health, HEALTH_OK);
 	ping(&w, 21001, ERROR_MISCONF);
-	is_refused(&w, DENIED_DISK,
-		   "refuses writes 0 s: its last save to disk failed: make room on its disk, then "
-		   "BGSAVE");
+	assert_refused(
+	    &w, DENIED_DISK,
+	    "refuses writes 0 s: its last save to disk failed: make room on its disk, then "
+	    "BGSAVE");
 	assert_int_equal(node_at(&w, 21001)->refused, ASK_NONE);
 	ping(&w, 21001, ERROR_NONE);
 	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
 	assert_int_equal(health(&w).health, HEALTH_WARNING);
 	assert_has(health(&w).text, "last save to disk failed; it accepts writes");
-	says(&w, "rdb_last_bgsave_status:ok\r\n");
-	is_served(&w);
+	apply_master_info(&w, "rdb_last_bgsave_status:ok\r\n");
+	assert_served(&w);
 	assert_false(availability_needs_ping(node_at(&w, 21001)));
-	/* the answer from before says nothing of the next time */
-	says(&w, "rdb_last_bgsave_status:err\r\n");
+	/* The earlier PING reply does not apply to a new failure. */
+	apply_master_info(&w, "rdb_last_bgsave_status:err\r\n");
 	assert_int_equal(writes(&w).state, AVAILABILITY_UNKNOWN);
 	world_end(&w);
 }
 
-static void append_only_file(void **state)
+static void aof_write_error_refuses_writes(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
-	says(&w, "aof_enabled:0\r\naof_last_write_status:err\r\n");
-	is_served(&w);
-	says(&w, "aof_enabled:1\r\naof_last_write_status:err\r\n");
-	is_refused(&w, DENIED_DISK, "it cannot write its append-only file: make room on its disk");
+	apply_master_info(&w, "aof_enabled:0\r\naof_last_write_status:err\r\n");
+	assert_served(&w);
+	apply_master_info(&w, "aof_enabled:1\r\naof_last_write_status:err\r\n");
+	assert_refused(&w, DENIED_DISK,
+		       "it cannot write its append-only file: make room on its disk");
 	world_end(&w);
 }
 
 /* --- replicas -----------------------------------------------------------------------------------
  */
 
-static void too_few_replicas(void **state)
+static void unmet_min_replicas_refuses_writes(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
 	assert_false(config_matters(&w));
-	says(&w, "min_slaves_good_slaves:0\r\n");
-	is_refused(&w, DENIED_REPLICAS,
-		   "too few replicas: 0 in time, min-replicas-to-write needs more");
-	says(&w, "min_slaves_good_slaves:1\r\n");
+	apply_master_info(&w, "min_slaves_good_slaves:0\r\n");
+	assert_refused(&w, DENIED_REPLICAS,
+		       "too few replicas: 0 in time, min-replicas-to-write needs more");
+	apply_master_info(&w, "min_slaves_good_slaves:1\r\n");
 	assert_true(config_matters(&w));
-	config_says(&w, 21001, "min-replicas-to-write", 1);
-	is_served(&w);
-	config_says(&w, 21001, "min-replicas-to-write", 2);
-	is_refused(&w, DENIED_REPLICAS, "too few replicas: 1 in time, min-replicas-to-write is 2");
+	apply_config(&w, 21001, "min-replicas-to-write", 1);
+	assert_served(&w);
+	apply_config(&w, 21001, "min-replicas-to-write", 2);
+	assert_refused(&w, DENIED_REPLICAS,
+		       "too few replicas: 1 in time, min-replicas-to-write is 2");
 	world_end(&w);
 }
 
-static void each_cause_of_an_outage_is_told_once(void **state)
+static void each_outage_cause_is_logged_once(void **state)
 {
 	static const char disk[] = "aof_enabled:1\r\naof_last_write_status:err\r\n";
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	int64_t began_ms;
 	(void)state;
-	says(&w, disk);
+	apply_master_info(&w, disk);
 	began_ms = group_of(&w, 21001)->writes.said_ms;
 	for (int i = 0; i < 2; i++) {
-		says(&w, "min_slaves_good_slaves:0\r\n");
-		says(&w, disk);
+		apply_master_info(&w, "min_slaves_good_slaves:0\r\n");
+		apply_master_info(&w, disk);
 	}
 	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 2);
 	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED_OVER), 0);
@@ -271,85 +279,89 @@ static void each_cause_of_an_outage_is_told_once(void **state)
 	world_end(&w);
 }
 
-/* Without the permission the count of errors proves it, and nothing is taken for granted. */
-static void bound_not_known(void **state)
+/* If CONFIG GET is forbidden, only a growing NOREPLICAS counter proves that writes are refused. */
+static void error_counter_decides_if_min_replicas_is_unknown(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
-	says(&w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=5\r\n");
-	refuses_question(&w, 21001, ASK_CONFIG, ERROR_NOPERM, "NOPERM no");
-	says(&w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=5\r\n");
-	says(&w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=5\r\n");
+	apply_master_info(
+	    &w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=5\r\n");
+	refuse_request(&w, 21001, ASK_CONFIG, ERROR_NOPERM, "NOPERM no");
+	apply_master_info(
+	    &w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=5\r\n");
+	apply_master_info(
+	    &w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=5\r\n");
 	assert_int_equal(writes(&w).state, AVAILABILITY_UNKNOWN);
 	assert_has(writes(&w).reason, "1 replicas in time; unknown");
 	assert_int_equal(health(&w).health, HEALTH_OK);
 	assert_int_equal(events_of(&w, EVENT_REFUSED), 0);
-	says(&w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=6\r\n");
-	is_refused(&w, DENIED_REPLICAS, "1 in time, min-replicas-to-write needs more");
+	apply_master_info(
+	    &w, "min_slaves_good_slaves:1\r\n# Errorstats\r\nerrorstat_NOREPLICAS:count=6\r\n");
+	assert_refused(&w, DENIED_REPLICAS, "1 in time, min-replicas-to-write needs more");
 	world_end(&w);
 }
 
-/* --- a script, a pause, no room -----------------------------------------------------------------
- */
+/* --- scripts, pauses and maxclients ----------------------------------------------------------- */
 
-static void script_blocks(void **state)
+static void busy_script_on_master_refuses_writes(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
 	w.now += 1000;
-	refuses_question(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
-	is_refused(&w, DENIED_BUSY, "serves no client 1 s: a script blocks it");
+	refuse_request(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
+	assert_refused(&w, DENIED_BUSY, "serves no client 1 s: a script blocks it");
 	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 1);
-	says(&w, "# Errorstats\r\nerrorstat_BUSY:count=1\r\n"); /* that was our own question */
-	is_served(&w);
+	apply_master_info(
+	    &w, "# Errorstats\r\nerrorstat_BUSY:count=1\r\n"); /* caused by redoubt's own INFO */
+	assert_served(&w);
 	assert_true(writes(&w).refused_per_s == 0);
-	/* of a replica it takes nothing from who writes */
-	refuses_question(&w, 21002, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
+	/* A blocked replica does not affect writes. */
+	refuse_request(&w, 21002, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
 	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
 	assert_int_equal(health(&w).health, HEALTH_WARNING);
 	world_end(&w);
 }
 
-/* The stop has one clock, also if writes counted as refused for another reason just before BUSY. */
-static void a_script_counts_from_the_last_answer(void **state)
+/* The stall is dated from the last reply, even if writes were already paused before BUSY. */
+static void script_outage_starts_at_last_reply(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
 	for (int i = 0; i < 3; i++)
-		says(&w, "paused_reason:client_pause\r\npaused_actions:write\r\n");
+		apply_master_info(&w, "paused_reason:client_pause\r\npaused_actions:write\r\n");
 	assert_int_equal(writes(&w).state, AVAILABILITY_REFUSED);
 	w.now += 1000;
-	refuses_question(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
-	is_refused(&w, DENIED_BUSY, "serves no client 1 s: a script blocks it");
+	refuse_request(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
+	assert_refused(&w, DENIED_BUSY, "serves no client 1 s: a script blocks it");
 	world_end(&w);
 }
 
-static void paused(void **state)
+static void only_lasting_pause_is_an_outage(void **state)
 {
 	static const char client[] = "paused_reason:client_pause\r\npaused_actions:write\r\n";
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
-	says(&w, client);
+	apply_master_info(&w, client);
 	assert_int_equal(health(&w).health, HEALTH_WARNING);
-	says(&w, "paused_reason:none\r\npaused_actions:none\r\n");
-	is_served(&w);
-	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 0); /* a failover's moment */
-	says(&w, client);
-	says(&w, client);
-	is_refused(&w, DENIED_PAUSE, "writes paused 1 s: end it by CLIENT UNPAUSE");
-	says(&w, "master_failover_state:waiting-for-sync\r\n");
-	is_refused(&w, DENIED_PAUSE, "writes paused 2 s: end it by FAILOVER ABORT");
+	apply_master_info(&w, "paused_reason:none\r\npaused_actions:none\r\n");
+	assert_served(&w);
+	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 0); /* too short to be logged */
+	apply_master_info(&w, client);
+	apply_master_info(&w, client);
+	assert_refused(&w, DENIED_PAUSE, "writes paused 1 s: end it by CLIENT UNPAUSE");
+	apply_master_info(&w, "master_failover_state:waiting-for-sync\r\n");
+	assert_refused(&w, DENIED_PAUSE, "writes paused 2 s: end it by FAILOVER ABORT");
 	world_end(&w);
 }
 
 /* CLIENT PAUSE ALL: not even INFO is answered, nor CLIENT UNPAUSE. */
-static void all_commands_are_paused(void **state)
+static void pause_all_blocks_reads_and_writes(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	struct link_facts silent = {.state = LINK_SILENT};
 	struct observation o;
 	(void)state;
-	says(&w, "");
+	apply_master_info(&w, "");
 	w.now += 3000;
 	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply within 2 s");
 	assert_has(health(&w).text, "no reply for 3 s");
@@ -359,19 +371,19 @@ static void all_commands_are_paused(void **state)
 	o.text = "no reply to any command: CLIENT PAUSE ALL";
 	o.u.link = &silent;
 	apply(&w, &o);
-	is_refused(&w, DENIED_PAUSE, "reads and writes paused 4 s: wait");
+	assert_refused(&w, DENIED_PAUSE, "reads and writes paused 4 s: wait");
 	world_end(&w);
 }
 
-/* CLIENT UNPAUSE ends one's own pauses only. */
-static void who_pauses_ends_it(void **state)
+/* CLIENT UNPAUSE ends only a pause from CLIENT PAUSE. */
+static void pause_advice_depends_on_pause_reason(void **state)
 {
 	static const struct {
-		const char *info, *words;
+		const char *info, *phrase;
 	} cases[] = {
 	    {"paused_reason:shutdown_in_progress\r\n",
 	     "writes paused 1 s: end it by SHUTDOWN ABORT"},
-	    /* Redis has no reason there. */
+	    /* Redis reports no paused_reason. */
 	    {"shutdown_in_milliseconds:7400\r\n", "writes paused 1 s: end it by SHUTDOWN ABORT"},
 	    {"paused_reason:slot_migration_in_progress\r\n",
 	     "writes paused 1 s: wait, it ends by itself"},
@@ -380,19 +392,19 @@ static void who_pauses_ends_it(void **state)
 	};
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		struct world w = plain_world();
+		struct world w = standalone_world();
 		char info[120];
 		snprintf(info, sizeof(info), "%spaused_actions:write\r\n", cases[i].info);
-		says(&w, info);
-		says(&w, info);
-		is_refused(&w, DENIED_PAUSE, cases[i].words);
-		says(&w, "");
-		is_served(&w);
+		apply_master_info(&w, info);
+		apply_master_info(&w, info);
+		assert_refused(&w, DENIED_PAUSE, cases[i].phrase);
+		apply_master_info(&w, "");
+		assert_served(&w);
 		world_end(&w);
 	}
 }
 
-/* CLIENT LIST of a server whose INFO has no word on pauses, through the real parser. */
+/* Applies a CLIENT LIST reply through the real parser. */
 static void client_list(struct world *w, const char *text)
 {
 	struct parser *parser = parser_new();
@@ -409,54 +421,54 @@ static void client_list(struct world *w, const char *text)
 #define BLOCKED(blocked, changes)                                                                  \
 	"blocked_clients:" #blocked "\r\nrdb_changes_since_last_save:" #changes "\r\n"
 
-static bool asks_for_clients(const struct world *w)
+static bool needs_client_list(const struct world *w)
 {
 	return availability_needs_client_list(node_at(w, 21001), w->now);
 }
 
-static void paused_and_info_does_not_say(void **state)
+static void client_list_reveals_pause(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
-	says(&w, BLOCKED(0, 10));
-	assert_false(asks_for_clients(&w));
-	says(&w, BLOCKED(1, 10));
-	assert_true(asks_for_clients(&w));
+	apply_master_info(&w, BLOCKED(0, 10));
+	assert_false(needs_client_list(&w));
+	apply_master_info(&w, BLOCKED(1, 10));
+	assert_true(needs_client_list(&w));
 	client_list(&w, CLIENT("N", "client|list") CLIENT("b", "set"));
 	assert_int_equal(health(&w).health, HEALTH_WARNING);
-	says(&w, BLOCKED(1, 10));
+	apply_master_info(&w, BLOCKED(1, 10));
 	client_list(&w, CLIENT("N", "client|list") CLIENT("b", "set"));
-	is_refused(&w, DENIED_PAUSE, "writes paused 1 s: end it by CLIENT UNPAUSE");
-	says(&w, BLOCKED(0, 10)); /* it gave up, and tries again */
-	is_refused(&w, DENIED_PAUSE, "writes paused 2 s");
-	says(&w, BLOCKED(1, 11));
-	is_served(&w);
+	assert_refused(&w, DENIED_PAUSE, "writes paused 1 s: end it by CLIENT UNPAUSE");
+	apply_master_info(&w, BLOCKED(0, 10)); /* the client timed out, and will retry */
+	assert_refused(&w, DENIED_PAUSE, "writes paused 2 s");
+	apply_master_info(&w, BLOCKED(1, 11));
+	assert_served(&w);
 	world_end(&w);
 }
 
-/* Workers wait for jobs all day: that is looked at once, and again when writes stand still. */
-static void clients_that_wait_by_themselves(void **state)
+/* Blocked workers are normal. CLIENT LIST is sent once, and again only when writes stop. */
+static void blocking_commands_are_not_a_pause(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
-	says(&w, BLOCKED(3, 10));
-	assert_true(asks_for_clients(&w));
+	apply_master_info(&w, BLOCKED(3, 10));
+	assert_true(needs_client_list(&w));
 	client_list(&w, CLIENT("b", "blpop") CLIENT("b", "xreadgroup") CLIENT("b", "ft.search"));
 	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
-	/* Valkey 8.0: until its replicas have it */
+	/* In Valkey 8.0, CLUSTER SETSLOT blocks until it is replicated. */
 	client_list(&w,
 		    CLIENT("b", "blpop") CLIENT("b", "ft.search") CLIENT("b", "cluster|setslot"));
-	says(&w, BLOCKED(3, 10));
-	assert_false(asks_for_clients(&w));
-	says(&w, BLOCKED(3, 15));
-	assert_false(asks_for_clients(&w));
-	says(&w, BLOCKED(3, 15));
-	assert_true(asks_for_clients(&w));
-	is_served(&w);
-	refuses_question(&w, 21001, ASK_CLIENTS, ERROR_NOPERM, "NOPERM no");
-	says(&w, BLOCKED(9, 15));
-	assert_false(asks_for_clients(&w));
-	is_served(&w);
+	apply_master_info(&w, BLOCKED(3, 10));
+	assert_false(needs_client_list(&w));
+	apply_master_info(&w, BLOCKED(3, 15));
+	assert_false(needs_client_list(&w));
+	apply_master_info(&w, BLOCKED(3, 15));
+	assert_true(needs_client_list(&w));
+	assert_served(&w);
+	refuse_request(&w, 21001, ASK_CLIENTS, ERROR_NOPERM, "NOPERM no");
+	apply_master_info(&w, BLOCKED(9, 15));
+	assert_false(needs_client_list(&w));
+	assert_served(&w);
 	world_end(&w);
 }
 
@@ -464,80 +476,81 @@ static void clients_that_wait_by_themselves(void **state)
 	"connected_clients:" #clients "\r\nconnected_slaves:1\r\nmaxclients:100\r\n"               \
 	"rejected_connections:" #rejected "\r\n"
 
-static void no_room(void **state)
+static void maxclients_refuses_new_clients(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
-	says(&w, CLIENTS(98, 3));
-	is_served(&w);
-	says(&w, CLIENTS(99, 3));
+	apply_master_info(&w, CLIENTS(98, 3));
+	assert_served(&w);
+	apply_master_info(&w, CLIENTS(99, 3));
 	assert_int_equal(health(&w).health, HEALTH_WARNING);
-	says(&w, CLIENTS(99, 4));
-	is_refused(&w, DENIED_FULL, "refuses new clients 0 s: full");
-	says(&w, CLIENTS(40, 4));
-	is_served(&w);
-	says(&w, CLIENTS(40, 9)); /* protected mode turns clients away, too */
-	is_served(&w);
+	apply_master_info(&w, CLIENTS(99, 4));
+	assert_refused(&w, DENIED_FULL, "refuses new clients 0 s: full");
+	apply_master_info(&w, CLIENTS(40, 4));
+	assert_served(&w);
+	apply_master_info(&w, CLIENTS(40, 9)); /* protected mode turns clients away, too */
+	assert_served(&w);
 	world_end(&w);
 }
 
-static void no_room_for_us(void **state)
+static void own_rejected_connection_reveals_maxclients(void **state)
 {
 	struct link_facts facts = {.state = LINK_FAILED};
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	struct observation o = observe(&w, ASK_LINK, id_at(&w, 21001));
 	(void)state;
 	o.u.link = &facts;
 	o.error = ERROR_MAXCLIENTS;
 	o.text = "ERR max number of clients reached";
 	apply(&w, &o);
-	is_refused(&w, DENIED_FULL, "refuses new clients 0 s: full: maxclients reached");
+	assert_refused(&w, DENIED_FULL, "refuses new clients 0 s: full: maxclients reached");
 	world_end(&w);
 }
 
 /* --- no refusal at all --------------------------------------------------------------------------
  */
 
-/* Clients with wrong commands, and a replica that does what replicas do. */
-static void errors_of_others(void **state)
+/* Errors from bad commands, and READONLY at a replica, are not an outage. */
+static void unrelated_errors_are_not_an_outage(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	(void)state;
-	says(&w, "# Errorstats\r\nerrorstat_ERR:count=900\r\nerrorstat_WRONGTYPE:count=10\r\n"
-		 "errorstat_READONLY:count=3\r\nerrorstat_NOREPLICAS:count=3\r\n");
-	is_served(&w);
+	apply_master_info(
+	    &w, "# Errorstats\r\nerrorstat_ERR:count=900\r\nerrorstat_WRONGTYPE:count=10\r\n"
+		"errorstat_READONLY:count=3\r\nerrorstat_NOREPLICAS:count=3\r\n");
+	assert_served(&w);
 	infof(&w, id_at(&w, 21002),
 	      INFO_HEAD "# "
 			"Replication\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:"
 			"21001\r\n" INFO_LINKED "# Errorstats\r\nerrorstat_READONLY:count=70\r\n",
 	      "standalone", 21002);
-	is_served(&w);
+	assert_served(&w);
 	world_end(&w);
 }
 
-static void first_look(void **state)
+static void outage_at_first_poll_has_no_start_time(void **state)
 {
 	struct world w = world_new();
 	(void)state;
 	target(&w, 21001);
 	link_up(&w, 21001);
 	infof(&w, id_at(&w, 21001), MASTER, 21001, FULL(1000001, 0, "noeviction", ""));
-	/* nobody knows since when */
-	is_refused(&w, DENIED_MEMORY, "refuses writes: out of memory");
+	/* The start of the outage is unknown. */
+	assert_refused(&w, DENIED_MEMORY, "refuses writes: out of memory");
 	assert_int_equal(writes(&w).since_ms, 0);
 	assert_true(writes(&w).refused_per_s < 0);
 	world_end(&w);
 }
 
-/* Nothing is known of it but that. */
-static void first_look_at_a_blocked_one(void **state)
+/* The BUSY error is all that is known about the server. */
+static void busy_server_at_first_poll_is_critical(void **state)
 {
 	struct world w = world_new();
 	struct availability s;
 	(void)state;
 	target(&w, 21001);
 	link_up(&w, 21001);
-	refuses_question(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
+	refuse_request(&w, 21001, ASK_INFO, ERROR_BUSY, "BUSY Redis is busy running a script.");
 	assert_int_equal(health(&w).health, HEALTH_CRITICAL);
 	assert_has(health(&w).text, "serves no client: a script blocks it");
 	assert_true(node_refuses_all_clients(node_at(&w, 21001)));
@@ -549,9 +562,9 @@ static void first_look_at_a_blocked_one(void **state)
 /* --- reads --------------------------------------------------------------------------------------
  */
 
-static void stale_replica(void **state)
+static void masterdown_reply_means_refused_reads(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	struct availability s;
 	(void)state;
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 10,
@@ -568,7 +581,7 @@ static void stale_replica(void **state)
 	world_end(&w);
 }
 
-static void cluster_reads(void **state)
+static void reads_in_down_cluster_depend_on_setting(void **state)
 {
 	struct world w = cluster_world();
 	struct availability s;
@@ -580,10 +593,10 @@ static void cluster_reads(void **state)
 	assert_int_equal(s.why, DENIED_CLUSTER);
 	availability_of_reads(w.m, group_of(&w, 7002), w.now, &s);
 	assert_int_equal(s.state, AVAILABILITY_UNKNOWN);
-	config_says(&w, 7002, "cluster-allow-reads-when-down", 0);
+	apply_config(&w, 7002, "cluster-allow-reads-when-down", 0);
 	availability_of_reads(w.m, group_of(&w, 7002), w.now, &s);
 	assert_int_equal(s.state, AVAILABILITY_REFUSED);
-	config_says(&w, 7002, "cluster-allow-reads-when-down", 1);
+	apply_config(&w, 7002, "cluster-allow-reads-when-down", 1);
 	availability_of_reads(w.m, group_of(&w, 7002), w.now, &s);
 	assert_int_equal(s.state, AVAILABILITY_OK);
 	availability_of_writes(w.m, group_of(&w, 7001), w.now, &s);
@@ -594,8 +607,8 @@ static void cluster_reads(void **state)
 	world_end(&w);
 }
 
-/* What it refuses concerns nobody: its keys are another one's, and it has not heard of that yet. */
-static void a_master_that_lost_its_slots(void **state)
+/* Another master owns the slots now, so no client is affected by this master's refusals. */
+static void full_master_without_slots_is_not_critical(void **state)
 {
 	struct world w = cluster_world();
 	(void)state;
@@ -615,8 +628,8 @@ static void a_master_that_lost_its_slots(void **state)
 	world_end(&w);
 }
 
-/* cluster-require-full-coverage no: a node says ok, and counts slots of a failed master. */
-static void lost_slots(void **state)
+/* With cluster-require-full-coverage no, a node reports both state ok and failed slots. */
+static void failed_slots_are_critical_despite_state_ok(void **state)
 {
 	struct world w = cluster_world();
 	struct cluster_info_facts facts = {
@@ -634,32 +647,32 @@ static void lost_slots(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(memory_full),
-	    cmocka_unit_test(memory_nearly_full),
-	    cmocka_unit_test(memory_not_full),
-	    cmocka_unit_test(memory_without_keys_that_expire),
-	    cmocka_unit_test(memory_at_the_brim),
-	    cmocka_unit_test(failed_save),
-	    cmocka_unit_test(append_only_file),
-	    cmocka_unit_test(too_few_replicas),
-	    cmocka_unit_test(each_cause_of_an_outage_is_told_once),
-	    cmocka_unit_test(bound_not_known),
-	    cmocka_unit_test(script_blocks),
-	    cmocka_unit_test(a_script_counts_from_the_last_answer),
-	    cmocka_unit_test(paused),
-	    cmocka_unit_test(who_pauses_ends_it),
-	    cmocka_unit_test(all_commands_are_paused),
-	    cmocka_unit_test(no_room),
-	    cmocka_unit_test(no_room_for_us),
-	    cmocka_unit_test(errors_of_others),
-	    cmocka_unit_test(first_look),
-	    cmocka_unit_test(stale_replica),
-	    cmocka_unit_test(cluster_reads),
-	    cmocka_unit_test(a_master_that_lost_its_slots),
-	    cmocka_unit_test(lost_slots),
-	    cmocka_unit_test(paused_and_info_does_not_say),
-	    cmocka_unit_test(clients_that_wait_by_themselves),
-	    cmocka_unit_test(first_look_at_a_blocked_one),
+	    cmocka_unit_test(full_memory_refuses_writes),
+	    cmocka_unit_test(nearly_full_memory_warns_only_without_eviction),
+	    cmocka_unit_test(evictable_or_uncounted_memory_allows_writes),
+	    cmocka_unit_test(volatile_policy_without_ttl_keys_refuses_writes),
+	    cmocka_unit_test(oom_errors_near_maxmemory_mean_refused_writes),
+	    cmocka_unit_test(ping_shows_whether_failed_save_blocks_writes),
+	    cmocka_unit_test(aof_write_error_refuses_writes),
+	    cmocka_unit_test(unmet_min_replicas_refuses_writes),
+	    cmocka_unit_test(each_outage_cause_is_logged_once),
+	    cmocka_unit_test(error_counter_decides_if_min_replicas_is_unknown),
+	    cmocka_unit_test(busy_script_on_master_refuses_writes),
+	    cmocka_unit_test(script_outage_starts_at_last_reply),
+	    cmocka_unit_test(only_lasting_pause_is_an_outage),
+	    cmocka_unit_test(pause_advice_depends_on_pause_reason),
+	    cmocka_unit_test(pause_all_blocks_reads_and_writes),
+	    cmocka_unit_test(maxclients_refuses_new_clients),
+	    cmocka_unit_test(own_rejected_connection_reveals_maxclients),
+	    cmocka_unit_test(unrelated_errors_are_not_an_outage),
+	    cmocka_unit_test(outage_at_first_poll_has_no_start_time),
+	    cmocka_unit_test(masterdown_reply_means_refused_reads),
+	    cmocka_unit_test(reads_in_down_cluster_depend_on_setting),
+	    cmocka_unit_test(full_master_without_slots_is_not_critical),
+	    cmocka_unit_test(failed_slots_are_critical_despite_state_ok),
+	    cmocka_unit_test(client_list_reveals_pause),
+	    cmocka_unit_test(blocking_commands_are_not_a_pause),
+	    cmocka_unit_test(busy_server_at_first_poll_is_critical),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

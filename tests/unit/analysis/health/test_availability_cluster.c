@@ -1,17 +1,17 @@
-/* Tests what is said of writes that a cluster's master pauses for the replica that is to take over. */
+/* Tests how the write pause of CLUSTER FAILOVER is reported. */
 #include "config.h"
 
 #include "analysis/health/availability.h"
 #include "tests/unit/helpers/observe.h"
 
-static void says(struct world *w, const char *more)
+static void apply_master_info(struct world *w, const char *more)
 {
 	infof(w, id_at(w, 7001),
 	      INFO_HEAD "role:master\r\nmaster_repl_offset:100\r\nblocked_clients:1\r\n%s",
 	      "cluster", 7001, more);
 }
 
-/* Reports a held client, as CLIENT LIST shows it. INFO says nothing about pauses here. */
+/* Reports a paused client, as CLIENT LIST shows it. INFO has no pause fields here. */
 static void clients_wait(struct world *w)
 {
 	struct clients_facts facts = {.blocked = 1, .postponed = 1};
@@ -29,16 +29,16 @@ static struct availability writes(const struct world *w)
 	return s;
 }
 
-/* CLIENT UNPAUSE is no advice here: it would not end the pause, or would let writes through that are lost. */
-static void a_failover_by_hand_is_no_forgotten_pause(void **state)
+/* CLIENT UNPAUSE must not be advised: it would either have no effect or lose writes. */
+static void unpause_is_not_advised_during_cluster_failover(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
-	says(&w, "");
+	apply_master_info(&w, "");
 	for (int second = 0; second <= 10; second++) {
 		clients_wait(&w);
-		says(&w, "");
+		apply_master_info(&w, "");
 		assert_int_equal(writes(&w).why, DENIED_PAUSE);
 		assert_has(writes(&w).reason, "CLUSTER FAILOVER");
 		assert_null(strstr(writes(&w).cure, "UNPAUSE"));
@@ -51,12 +51,12 @@ static void a_failover_by_hand_is_no_forgotten_pause(void **state)
 }
 
 /* Valkey 8.1 and later say in INFO why they pause. */
-static void the_server_knows_best(void **state)
+static void pause_reason_from_info_is_preferred(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
-	says(&w, "paused_reason:client_pause\r\npaused_actions:write\r\n");
+	apply_master_info(&w, "paused_reason:client_pause\r\npaused_actions:write\r\n");
 	assert_string_equal(writes(&w).reason, "paused by CLIENT PAUSE");
 	world_end(&w);
 }
@@ -64,8 +64,8 @@ static void the_server_knows_best(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_failover_by_hand_is_no_forgotten_pause),
-	    cmocka_unit_test(the_server_knows_best),
+	    cmocka_unit_test(unpause_is_not_advised_during_cluster_failover),
+	    cmocka_unit_test(pause_reason_from_info_is_preferred),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

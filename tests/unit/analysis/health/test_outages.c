@@ -1,5 +1,4 @@
-/* What is told of outages afterwards: why the master was replaced, which writes were lost, how many there were, and that it
- * stays on the screen. */
+/* Tests the reports after an outage: its cause, the lost writes, and the summary on the screen. */
 #include "config.h"
 
 #include "tests/unit/helpers/failover_records.h"
@@ -10,13 +9,13 @@
 
 #define OLD 21001
 
-static int heir(const struct world *w)
+static int new_master_port(const struct world *w)
 {
 	return model_node(w->m, record(w, 0)->new_master_id)->addr.port;
 }
 
-/* The old master's history is number 1; the promoted one left it at 5000. */
-static void old_says(struct world *w, int uptime_s, int offset, int changes)
+/* The old master has replication id 1; the new master diverged from it at offset 5000. */
+static void apply_old_master_info(struct world *w, int uptime_s, int offset, int changes)
 {
 	infof(w, id_at(w, OLD),
 	      INFO_HEAD "uptime_in_seconds:%d\r\nrdb_changes_since_last_save:%d\r\nrole:master\r\n"
@@ -24,22 +23,22 @@ static void old_says(struct world *w, int uptime_s, int offset, int changes)
 	      "standalone", OLD, uptime_s, changes, 1, offset);
 }
 
-static void heir_says(struct world *w)
+static void apply_new_master_info(struct world *w)
 {
-	infof(w, id_at(w, heir(w)),
+	infof(w, id_at(w, new_master_port(w)),
 	      INFO_HEAD "role:master\r\nmaster_replid:%040d\r\nmaster_replid2:%040d\r\n"
 			"master_repl_offset:5100\r\nsecond_repl_offset:5001\r\n",
-	      "standalone", heir(w), 2, 1);
+	      "standalone", new_master_port(w), 2, 1);
 }
 
 static void fails_over(struct play *p)
 {
 	play_to(p, 0, "+promoted-slave");
-	heir_says(&p->w);
+	apply_new_master_info(&p->w);
 	play_out(p);
 	for (int port = 26001; port <= 26003; port++) {
-		masters(&p->w, port, heir(&p->w), 1, 0);
-		replicas(&p->w, port, OLD, 0, heir(&p->w) == 21002 ? 21003 : 21002, 0);
+		masters(&p->w, port, new_master_port(&p->w), 1, 0);
+		replicas(&p->w, port, OLD, 0, new_master_port(&p->w) == 21002 ? 21003 : 21002, 0);
 	}
 }
 
@@ -47,18 +46,18 @@ static void comes_back(struct world *w, int uptime_s)
 {
 	tick(w, 200000);
 	link_up(w, OLD);
-	old_says(w, uptime_s, 5000, 0);
+	apply_old_master_info(w, uptime_s, 5000, 0);
 }
 
-static void cause_is(const struct world *w, const char *word)
+static void assert_cause(const struct world *w, const char *word)
 {
 	assert_string_equal(failover_cause_words(record(w, 0)), word);
 }
 
-/* --- why ----------------------------------------------------------------------------------------- */
+/* --- the cause of a failover ------------------------------------------------------------------ */
 
-/* Also when it is back long after the failover. */
-static void a_silent_master_is_judged_when_it_is_back(void **state)
+/* The cause is corrected even if the master returns long after the failover. */
+static void uptime_on_return_distinguishes_hang_from_crash(void **state)
 {
 	(void)state;
 	for (int lived = 0; lived < 2; lived++) {
@@ -66,42 +65,42 @@ static void a_silent_master_is_judged_when_it_is_back(void **state)
 
 		link_state(&p.w, id_at(&p.w, OLD), LINK_SILENT, "no reply");
 		fails_over(&p);
-		cause_is(&p.w, "down");
+		assert_cause(&p.w, "down");
 		comes_back(&p.w, lived ? 9000 : 3);
-		cause_is(&p.w, lived ? "hang" : "crash");
+		assert_cause(&p.w, lived ? "hang" : "crash");
 		world_end(&p.w);
 	}
 }
 
-/* With a short down-after its last answer is still fresh when the Sentinels begin. */
-static void a_short_hang_is_no_partition(void **state)
+/* With a short down-after, the master's last reply is still recent when the failover starts. */
+static void short_hang_is_not_reported_as_partition(void **state)
 {
 	struct play p = PLAY(kill9);
 
 	(void)state;
 	model_set_interval(p.w.m, 5000);
-	old_says(&p.w, 9000, 5000, 0);
+	apply_old_master_info(&p.w, 9000, 5000, 0);
 	fails_over(&p);
 	link_state(&p.w, id_at(&p.w, OLD), LINK_SILENT, "no reply");
 	comes_back(&p.w, 9000);
-	cause_is(&p.w, "hang");
+	assert_cause(&p.w, "hang");
 	world_end(&p.w);
 }
 
-static void a_closed_port_is_a_crash_unless_the_process_ran_on(void **state)
+static void closed_port_is_a_crash_unless_process_survived(void **state)
 {
 	struct play p = PLAY(kill9);
 
 	(void)state;
 	link_refused(&p.w, OLD);
 	fails_over(&p);
-	cause_is(&p.w, "crash");
+	assert_cause(&p.w, "crash");
 	comes_back(&p.w, 9000);
-	cause_is(&p.w, "partition");
+	assert_cause(&p.w, "partition");
 	world_end(&p.w);
 }
 
-static void a_changed_password_is_no_hang(void **state)
+static void changed_password_is_not_reported_as_hang(void **state)
 {
 	struct play p = PLAY(kill9);
 
@@ -109,11 +108,11 @@ static void a_changed_password_is_no_hang(void **state)
 	link_state(&p.w, id_at(&p.w, OLD), LINK_AUTH_ERROR, "wrong password");
 	fails_over(&p);
 	comes_back(&p.w, 9000);
-	cause_is(&p.w, "password");
+	assert_cause(&p.w, "password");
 	world_end(&p.w);
 }
 
-static void a_lost_election_is_no_failover(void **state)
+static void lost_election_is_not_counted_as_failover(void **state)
 {
 	struct play p = PLAY(kill9);
 	char *text;
@@ -130,7 +129,7 @@ static void a_lost_election_is_no_failover(void **state)
 	world_end(&p.w);
 }
 
-/* --- a partition --------------------------------------------------------------------------------- */
+/* --- a partition ------------------------------------------------------------------------------ */
 
 /* The old master answers redoubt all the time, and is made a replica after ten minutes. */
 static struct world after_partition(int changes)
@@ -138,18 +137,18 @@ static struct world after_partition(int changes)
 	struct play p = PLAY(kill9);
 
 	play_to(&p, 0, "+odown");
-	old_says(&p.w, 9000, 5000, 10);
+	apply_old_master_info(&p.w, 9000, 5000, 10);
 	fails_over(&p);
 	tick(&p.w, 600000);
-	old_says(&p.w, 9600, 10600, 10 + changes);
+	apply_old_master_info(&p.w, 9600, 10600, 10 + changes);
 	tick(&p.w, 1000);
-	info_replica(&p.w, OLD, heir(&p.w), 5100);
+	info_replica(&p.w, OLD, new_master_port(&p.w), 5100);
 	tick(&p.w, 3000);
 	tick(&p.w, 3000);
 	return p.w;
 }
 
-static void lost_writes_are_told_once(void **state)
+static void lost_writes_are_logged_once(void **state)
 {
 	struct world w = after_partition(311);
 	const struct verdict well = {.health = HEALTH_OK};
@@ -157,7 +156,7 @@ static void lost_writes_are_told_once(void **state)
 	struct headline h;
 
 	(void)state;
-	cause_is(&w, "partition");
+	assert_cause(&w, "partition");
 	assert_int_equal(count_events(&w, EVENT_WRITES_LOST, &e), 1);
 	assert_has(e->detail, "up to 5.6 kB of writes to 127.0.0.1:21001 are lost");
 	headline_of(w.m, only_deployment(&w), &well, w.now, true, &h);
@@ -165,7 +164,7 @@ static void lost_writes_are_told_once(void **state)
 	world_end(&w);
 }
 
-static void messages_of_sentinels_are_no_writes(void **state)
+static void sentinel_messages_are_not_lost_writes(void **state)
 {
 	struct world w = after_partition(0);
 
@@ -174,10 +173,10 @@ static void messages_of_sentinels_are_no_writes(void **state)
 	world_end(&w);
 }
 
-/* --- since somebody looked ----------------------------------------------------------------------- */
+/* --- the summary of unseen outages ------------------------------------------------------------ */
 
-/* The master is back before anybody replaces it. */
-static void is_away(struct world *w, int64_t ms, bool for_all)
+/* Disconnects the master for `ms` without a failover; for_all: a Sentinel also reports it down. */
+static void disconnect_master(struct world *w, int64_t ms, bool for_all)
 {
 	tick(w, 60000);
 	link_lost(w, OLD);
@@ -192,13 +191,13 @@ static void is_away(struct world *w, int64_t ms, bool for_all)
 }
 
 /* Two outages; the third time only redoubt had lost the master. Many small events follow. */
-static struct world after_a_night(void)
+static struct world after_two_outages(void)
 {
 	struct world w = sentinel_world();
 
-	is_away(&w, 6000, true);
-	is_away(&w, 9000, true);
-	is_away(&w, 20000, false);
+	disconnect_master(&w, 6000, true);
+	disconnect_master(&w, 9000, true);
+	disconnect_master(&w, 20000, false);
 	for (int i = 0; i < 20; i++) {
 		link_lost(&w, 21003);
 		tick(&w, 2000);
@@ -207,9 +206,9 @@ static struct world after_a_night(void)
 	return w;
 }
 
-static void the_report_adds_them_up(void **state)
+static void report_sums_outage_durations(void **state)
 {
-	struct world w = after_a_night();
+	struct world w = after_two_outages();
 	const struct report_options o = {.deployment_id = only_deployment(&w)->id,
 					 .now_ms = w.now,
 					 .wall_ms = WALL,
@@ -226,8 +225,8 @@ static void the_report_adds_them_up(void **state)
 	world_end(&w);
 }
 
-static void shows(struct view *v, const struct world *w, int height, const char *part,
-		  bool is_there)
+static void assert_shown(struct view *v, const struct world *w, int height, const char *part,
+			 bool is_there)
 {
 	struct view_context c = context(w);
 	char *text;
@@ -241,21 +240,22 @@ static void shows(struct view *v, const struct world *w, int height, const char 
 	free(text);
 }
 
-static void they_stay_until_they_are_seen(void **state)
+static void outages_stay_on_screen_until_seen(void **state)
 {
-	struct world w = after_a_night();
+	struct world w = after_two_outages();
 	struct view *v = view_new(&events_view);
 
 	(void)state;
-	shows(v, &w, 6, "since you last looked: 2 outages, 15 s; 2 critical (press 5)", true);
-	shows(v, &w, 6, "+odown", true);
-	shows(v, &w, 20, "outage: no master for 6.0 s", true);
-	shows(v, &w, 20, "outage: no master for 9.0 s", true);
+	assert_shown(v, &w, 6, "since you last looked: 2 outages, 15 s; 2 critical (press 5)",
+		     true);
+	assert_shown(v, &w, 6, "+odown", true);
+	assert_shown(v, &w, 20, "outage: no master for 6.0 s", true);
+	assert_shown(v, &w, 20, "outage: no master for 9.0 s", true);
 	events_view_seen(v);
-	shows(v, &w, 6, "+odown", false);
-	shows(v, &w, 20, "outage", false);
-	is_away(&w, 7000, true);
-	shows(v, &w, 6, "1 outage of 7.0 s", true);
+	assert_shown(v, &w, 6, "+odown", false);
+	assert_shown(v, &w, 20, "outage", false);
+	disconnect_master(&w, 7000, true);
+	assert_shown(v, &w, 6, "1 outage of 7.0 s", true);
 	view_free(v);
 	world_end(&w);
 }
@@ -263,15 +263,15 @@ static void they_stay_until_they_are_seen(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_silent_master_is_judged_when_it_is_back),
-	    cmocka_unit_test(a_short_hang_is_no_partition),
-	    cmocka_unit_test(a_closed_port_is_a_crash_unless_the_process_ran_on),
-	    cmocka_unit_test(a_changed_password_is_no_hang),
-	    cmocka_unit_test(a_lost_election_is_no_failover),
-	    cmocka_unit_test(lost_writes_are_told_once),
-	    cmocka_unit_test(messages_of_sentinels_are_no_writes),
-	    cmocka_unit_test(the_report_adds_them_up),
-	    cmocka_unit_test(they_stay_until_they_are_seen),
+	    cmocka_unit_test(uptime_on_return_distinguishes_hang_from_crash),
+	    cmocka_unit_test(short_hang_is_not_reported_as_partition),
+	    cmocka_unit_test(closed_port_is_a_crash_unless_process_survived),
+	    cmocka_unit_test(changed_password_is_not_reported_as_hang),
+	    cmocka_unit_test(lost_election_is_not_counted_as_failover),
+	    cmocka_unit_test(lost_writes_are_logged_once),
+	    cmocka_unit_test(sentinel_messages_are_not_lost_writes),
+	    cmocka_unit_test(report_sums_outage_durations),
+	    cmocka_unit_test(outages_stay_on_screen_until_seen),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

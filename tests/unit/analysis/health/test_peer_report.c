@@ -1,5 +1,4 @@
-/* What the others say of members that cannot be reached from here: through a forwarded port that is all
- * there is, and what is well by their word is not called down. */
+/* Tests peer reports on members that redoubt cannot reach, as through a forwarded port. */
 #include "config.h"
 
 #include "analysis/failover/readiness.h"
@@ -52,14 +51,14 @@ static struct world one_cluster_node(const char *nodes)
 	return w;
 }
 
-static struct verdict whole(const struct world *w)
+static struct verdict deployment_verdict(const struct world *w)
 {
 	struct verdict v;
 	health_deployment(w->m, only_deployment(w), w->now, &v);
 	return v;
 }
 
-static struct verdict of_node(const struct world *w, int port)
+static struct verdict node_verdict(const struct world *w, int port)
 {
 	struct verdict v;
 	health_node(w->m, node_at(w, port), w->now, &v);
@@ -73,30 +72,30 @@ static struct readiness ready(const struct world *w, int port)
 	return r;
 }
 
-static void well_behind_one_sentinel(void **state)
+static void nodes_reported_up_by_sentinel_are_healthy(void **state)
 {
 	struct world w = one_sentinel();
 	(void)state;
-	assert_has(whole(&w).text, "1 of 6 members report that all is well");
-	assert_has(whole(&w).text, "--map");
-	assert_int_equal(of_node(&w, 21001).health, HEALTH_OK);
-	assert_has(of_node(&w, 21001).text, "not reachable from here: Connection refused");
+	assert_has(deployment_verdict(&w).text, "1 of 6 members report that all is well");
+	assert_has(deployment_verdict(&w).text, "--map");
+	assert_int_equal(node_verdict(&w, 21001).health, HEALTH_OK);
+	assert_has(node_verdict(&w, 21001).text, "not reachable from here: Connection refused");
 	assert_int_equal(ready(&w, 21001).verdict, READY_YES);
 	assert_has(ready(&w, 21001).text, "failover ok: 3 of 3 Sentinels up, 2 needed");
 	assert_string_equal(group_status(w.m, group_of(&w, 21001)), "ok");
-	/* one Sentinel has not heard of another for a while: it is no vote to count on */
+	/* A Sentinel whose last reply to its peer is old does not count as a vote. */
 	struct sentinel_instance items[2] = {instance("a", 26002, SFLAG_SENTINEL),
 					     instance("b", 26003, SFLAG_SENTINEL)};
 	items[0].last_ok_ping_reply_ms = 8000;
 	items[1].flags |= SFLAG_S_DOWN;
 	listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, 26001), "mymaster", items, 2);
 	assert_int_equal(ready(&w, 21001).verdict, READY_DOUBTFUL);
-	assert_int_equal(whole(&w).health, HEALTH_WARNING);
+	assert_int_equal(deployment_verdict(&w).health, HEALTH_WARNING);
 	world_end(&w);
 }
 
-/* The same look, and the master is dead: no hint on NAT, and its age is the Sentinel's. */
-static void dead_behind_one_sentinel(void **state)
+/* A dead master gets no NAT hint, and its downtime comes from the Sentinel. */
+static void master_reported_down_by_sentinel_is_critical(void **state)
 {
 	struct world w = one_sentinel();
 	struct sentinel_instance item =
@@ -104,32 +103,32 @@ static void dead_behind_one_sentinel(void **state)
 	(void)state;
 	item.s_down_time_ms = 40000;
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
-	assert_int_equal(whole(&w).health, HEALTH_CRITICAL);
-	assert_has(whole(&w).text, "down 40 s, 1 of 1 Sentinels agree");
-	assert_string_equal(of_node(&w, 21001).text, "down 40 s: Connection refused");
+	assert_int_equal(deployment_verdict(&w).health, HEALTH_CRITICAL);
+	assert_has(deployment_verdict(&w).text, "down 40 s, 1 of 1 Sentinels agree");
+	assert_string_equal(node_verdict(&w, 21001).text, "down 40 s: Connection refused");
 	assert_string_equal(group_status(w.m, group_of(&w, 21001)), "odown");
 	world_end(&w);
 }
 
-/* Where others that nobody named answer, one that does not is no matter of the place. */
-static void one_is_closed(void **state)
+/* If other discovered nodes respond, redoubt's location does not explain an unreachable node. */
+static void unreachable_node_warns_if_others_are_reachable(void **state)
 {
 	struct world w = one_sentinel();
 	(void)state;
 	link_up(&w, 21002);
 	info_replica(&w, 21002, 21001, 10);
-	assert_int_equal(of_node(&w, 21001).health, HEALTH_WARNING);
-	assert_has(of_node(&w, 21001).text, "not reachable from here");
-	assert_int_equal(whole(&w).health, HEALTH_WARNING);
+	assert_int_equal(node_verdict(&w, 21001).health, HEALTH_WARNING);
+	assert_has(node_verdict(&w, 21001).text, "not reachable from here");
+	assert_int_equal(deployment_verdict(&w).health, HEALTH_WARNING);
 	world_end(&w);
 }
 
-static void well_behind_one_node(void **state)
+static void nodes_reported_up_by_cluster_peer_are_healthy(void **state)
 {
 	struct world w = one_cluster_node(OF_THREE);
 	(void)state;
-	assert_int_equal(whole(&w).health, HEALTH_OK);
-	assert_has(whole(&w).text, "1 of 4 members report that all is well");
+	assert_int_equal(deployment_verdict(&w).health, HEALTH_OK);
+	assert_has(deployment_verdict(&w).text, "1 of 4 members report that all is well");
 	for (int port = 7001; port <= 7003; port++)
 		assert_string_equal(group_status(w.m, group_of(&w, port)), "ok");
 	assert_string_equal(ready(&w, 7001).text,
@@ -137,28 +136,30 @@ static void well_behind_one_node(void **state)
 	world_end(&w);
 }
 
-/* With the times of the last ping and the last pong. */
-#define LINE_HEARD(id, port, flags, times, rest)                                                   \
+/* A CLUSTER NODES line with the times of the last ping and pong. */
+#define LINE_TIMED(id, port, flags, times, rest)                                                   \
 	id " 127.0.0.1:" #port "@1" #port " " flags " - " times " " rest "\n"
 
-/* Flagged, or silent for some seconds before that: the other node's clock says since when. */
-static void dead_behind_one_node(void **state)
+/*
+ * 7002 is flagged as failed, and 7003 is only late. The downtime comes from the peer's pong time.
+ */
+static void master_reported_failed_by_cluster_peer_is_critical(void **state)
 {
 	struct world w = one_cluster_node(
-	    LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460") LINE_HEARD(
+	    LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460") LINE_TIMED(
 		CID2, 7002, "master,fail", "1700000041000 1700000040000", "2 connected 5461-10922")
-		LINE_HEARD(CID3, 7003, "master", "1700000095000 1700000094000",
+		LINE_TIMED(CID3, 7003, "master", "1700000095000 1700000094000",
 			   "3 connected 10923-16383") LINE_SLAVE(CID4, 7004, "", "", CID1, 1));
 	(void)state;
-	assert_string_equal(of_node(&w, 7002).text, "down 1 m 0 s: Connection refused");
-	assert_int_equal(of_node(&w, 7002).health, HEALTH_CRITICAL);
-	assert_int_equal(of_node(&w, 7003).health, HEALTH_WARNING);
+	assert_string_equal(node_verdict(&w, 7002).text, "down 1 m 0 s: Connection refused");
+	assert_int_equal(node_verdict(&w, 7002).health, HEALTH_CRITICAL);
+	assert_int_equal(node_verdict(&w, 7003).health, HEALTH_WARNING);
 	assert_int_equal(ready(&w, 7001).verdict, READY_NO);
 	world_end(&w);
 }
 
-/* What was said before the connection broke is no word on now; what is said after, is. */
-static void lost_from_here(void **state)
+/* Only a report from after the loss of the connection counts. */
+static void report_from_before_disconnect_is_ignored(void **state)
 {
 	struct world w = sentinel_world();
 	(void)state;
@@ -170,8 +171,8 @@ static void lost_from_here(void **state)
 	world_end(&w);
 }
 
-/* After a failover a Sentinel takes the dead master for a replica that has just answered. */
-static void never_asked(void **state)
+/* After a failover, a Sentinel lists the dead master as a replica that has just replied. */
+static void new_sentinel_entry_does_not_prove_node_is_up(void **state)
 {
 	struct sentinel_instance s = instance("a", 21002, SFLAG_SLAVE);
 	struct world w = sentinel_world();
@@ -187,18 +188,18 @@ static void never_asked(void **state)
 	world_end(&w);
 }
 
-/* Behind a gateway: the master sees them at an address where nobody finds them. */
-static void announced_nowhere(void **state)
+/* Behind NAT, the master lists both replicas at one unreachable address. */
+static void unreachable_announced_address_is_reported(void **state)
 {
 	struct world w = one_sentinel();
 	(void)state;
 	link_up(&w, 21001);
 	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) LISTED(1, 21002, 5000));
 	replicas(&w, 26001, 21002, SFLAG_S_DOWN, 21003, 0);
-	assert_int_equal(of_node(&w, 21002).health, HEALTH_WARNING);
-	assert_has(of_node(&w, 21002).text,
+	assert_int_equal(node_verdict(&w, 21002).health, HEALTH_WARNING);
+	assert_has(node_verdict(&w, 21002).text,
 		   "not reachable at this address, which 2 replicas announce");
-	assert_has(of_node(&w, 21002).text, "replica-announce-ip");
+	assert_has(node_verdict(&w, 21002).text, "replica-announce-ip");
 	for (int second = 0; second < 4; second++)
 		tick(&w, 1000);
 	assert_int_equal(events_of(&w, EVENT_PROBLEM), 1);
@@ -208,14 +209,14 @@ static void announced_nowhere(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(well_behind_one_sentinel),
-	    cmocka_unit_test(dead_behind_one_sentinel),
-	    cmocka_unit_test(one_is_closed),
-	    cmocka_unit_test(well_behind_one_node),
-	    cmocka_unit_test(dead_behind_one_node),
-	    cmocka_unit_test(lost_from_here),
-	    cmocka_unit_test(never_asked),
-	    cmocka_unit_test(announced_nowhere),
+	    cmocka_unit_test(nodes_reported_up_by_sentinel_are_healthy),
+	    cmocka_unit_test(master_reported_down_by_sentinel_is_critical),
+	    cmocka_unit_test(unreachable_node_warns_if_others_are_reachable),
+	    cmocka_unit_test(nodes_reported_up_by_cluster_peer_are_healthy),
+	    cmocka_unit_test(master_reported_failed_by_cluster_peer_is_critical),
+	    cmocka_unit_test(report_from_before_disconnect_is_ignored),
+	    cmocka_unit_test(new_sentinel_entry_does_not_prove_node_is_up),
+	    cmocka_unit_test(unreachable_announced_address_is_reported),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

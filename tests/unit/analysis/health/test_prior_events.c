@@ -1,4 +1,4 @@
-/* What happened before redoubt looked: only what the servers know for certain. */
+/* Tests the reconstruction of events from before redoubt started. */
 #include "config.h"
 
 #include "analysis/health/prior_events.h"
@@ -8,7 +8,7 @@
 
 #define AGO_MS 200000
 
-static void server_says(struct world *w, int port, const char *mode, int uptime_s, const char *more)
+static void apply_info(struct world *w, int port, const char *mode, int uptime_s, const char *more)
 {
 	infof(w, id_at(w, port),
 	      INFO_HEAD "uptime_in_seconds:%d\r\n# Replication\r\n%s"
@@ -16,12 +16,12 @@ static void server_says(struct world *w, int port, const char *mode, int uptime_
 	      mode, port, uptime_s, more);
 }
 
-static void sentinel_says(struct world *w, int port, int64_t ago_ms, int64_t replicas_later_ms,
-			  int replicas)
+static void apply_sentinel_lists(struct world *w, int port, int64_t ago_ms,
+				 int64_t replicas_later_ms, int replicas)
 {
 	struct sentinel_instance items[2] = {instance("mymaster", 21001, SFLAG_MASTER)};
 
-	server_says(w, port, "sentinel", 90000, "");
+	apply_info(w, port, "sentinel", 90000, "");
 	items[0].role_reported_time_ms = ago_ms;
 	listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, items, 1);
 	for (int i = 0; i < replicas; i++) {
@@ -31,19 +31,21 @@ static void sentinel_says(struct world *w, int port, int64_t ago_ms, int64_t rep
 	listed(w, ASK_SENTINEL_REPLICAS, id_at(w, port), "mymaster", items, (size_t)replicas);
 }
 
-/* 21001 was promoted so long ago, and 21002 was restarted two minutes ago. The Sentinels have reported the master's role
- * for a while, and listed its replicas so much later. */
-static struct world later_by(int64_t ago_ms, int64_t replicas_later_ms, int replicas)
+/*
+ * 21001 was promoted ago_ms ago, and 21002 was restarted two minutes ago. The Sentinels' replica
+ * entries are replicas_later_ms newer than their master entry.
+ */
+static struct world promoted_world(int64_t ago_ms, int64_t replicas_later_ms, int replicas)
 {
 	struct world w = sentinel_world();
 
 	for (int port = 26001; port <= 26003; port++)
-		sentinel_says(&w, port, ago_ms, replicas_later_ms, replicas);
-	server_says(&w, 21001, "standalone", 90000,
-		    "role:master\r\nmaster_replid2:00000000000000000000000000000000000000aa\r\n"
-		    "second_repl_offset:70\r\n" LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+		apply_sentinel_lists(&w, port, ago_ms, replicas_later_ms, replicas);
+	apply_info(&w, 21001, "standalone", 90000,
+		   "role:master\r\nmaster_replid2:00000000000000000000000000000000000000aa\r\n"
+		   "second_repl_offset:70\r\n" LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
 	for (int port = 21002; port <= 21003; port++)
-		server_says(
+		apply_info(
 		    &w, port, "standalone", port == 21002 ? 120 : 90000,
 		    "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21001\r\n" INFO_LINKED);
 	tick(&w, 3000);
@@ -61,32 +63,32 @@ static struct headline headline(const struct world *w)
 	return h;
 }
 
-static size_t told(const struct world *w, const char *words)
+static size_t count_logged(const struct world *w, const char *phrase)
 {
 	const struct event_log *log = model_events(w->m);
 	size_t count = 0;
 
 	for (size_t i = 0; i < event_log_count(log); i++)
-		count += strstr(event_log_at(log, i)->detail, words) != NULL;
+		count += strstr(event_log_at(log, i)->detail, phrase) != NULL;
 	return count;
 }
 
-/* A Sentinel lists the replicas anew in the moment in which it takes over another master. */
-static void a_promotion_is_told(void **state)
+/* A Sentinel recreates its replica entries at the moment it switches masters. */
+static void prior_promotion_is_reported(void **state)
 {
-	struct world w = later_by(AGO_MS, 6, 2);
+	struct world w = promoted_world(AGO_MS, 6, 2);
 
 	(void)state;
-	assert_int_equal(told(&w, "was promoted at"), 1);
-	assert_int_equal(told(&w, "was started at"), 1);
+	assert_int_equal(count_logged(&w, "was promoted at"), 1);
+	assert_int_equal(count_logged(&w, "was started at"), 1);
 	assert_has(headline(&w).text, "was promoted 3 m");
 	world_end(&w);
 }
 
-/* That two Sentinels died in the same minute matters more than who took over. */
-static void no_failover_is_no_news(void **state)
+/* The loss of two Sentinels matters more than a recent promotion. */
+static void lost_quorum_outranks_prior_promotion(void **state)
 {
-	struct world w = later_by(30000, 6, 2);
+	struct world w = promoted_world(30000, 6, 2);
 
 	(void)state;
 	link_lost(&w, 26001);
@@ -96,31 +98,31 @@ static void no_failover_is_no_news(void **state)
 	world_end(&w);
 }
 
-/* SENTINEL RESET at all of them, to drop a dead replica: they find the others with the next INFO. */
-static void a_reset_is_none(void **state)
+/* After SENTINEL RESET, the replicas reappear only with the master's next INFO. */
+static void reset_is_not_reported_as_promotion(void **state)
 {
-	struct world w = later_by(AGO_MS, 7400, 2);
+	struct world w = promoted_world(AGO_MS, 7400, 2);
 
 	(void)state;
-	assert_int_equal(told(&w, "was promoted at"), 0);
-	assert_int_equal(told(&w, "was started at"), 1);
+	assert_int_equal(count_logged(&w, "was promoted at"), 0);
+	assert_int_equal(count_logged(&w, "was started at"), 1);
 	assert_null(strstr(headline(&w).text, "was promoted"));
 	world_end(&w);
 }
 
-/* The only replica is the old master, which said master once more when it came back: it tells nothing of a reset. */
-static void the_old_master_is_the_only_replica(void **state)
+/* The only replica is the restarted old master, so its newer role time does not imply a reset. */
+static void promotion_is_found_if_old_master_is_only_replica(void **state)
 {
-	struct world w = later_by(AGO_MS, 80000, 1);
+	struct world w = promoted_world(AGO_MS, 80000, 1);
 
 	(void)state;
-	assert_int_equal(told(&w, "was promoted at"), 1);
+	assert_int_equal(count_logged(&w, "was promoted at"), 1);
 	world_end(&w);
 }
 
-static void failovers_are_told_by_the_slow_log(void **state)
+static void prior_failovers_are_inferred_from_slow_log(void **state)
 {
-	struct world w = later_by(10000, 0, 2);
+	struct world w = promoted_world(10000, 0, 2);
 	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER);
 	struct observation o = observe(&w, ASK_SLOW_LOG, id_at(&w, 21001));
 	struct slow_log_facts log = {.count = 2};
@@ -131,7 +133,7 @@ static void failovers_are_told_by_the_slow_log(void **state)
 						  .amount = 8000000};
 	o.u.slow_log = &log;
 	apply(&w, &o);
-	/* The epoch says that the calls cost no failover. */
+	/* The epoch is too low for the slow calls to have caused failovers. */
 	assert_int_equal(headline(&w).health, HEALTH_OK);
 	item.role_reported_time_ms = 13000;
 	item.config_epoch = 4;
@@ -145,11 +147,11 @@ static void failovers_are_told_by_the_slow_log(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_promotion_is_told),
-	    cmocka_unit_test(failovers_are_told_by_the_slow_log),
-	    cmocka_unit_test(no_failover_is_no_news),
-	    cmocka_unit_test(a_reset_is_none),
-	    cmocka_unit_test(the_old_master_is_the_only_replica),
+	    cmocka_unit_test(prior_promotion_is_reported),
+	    cmocka_unit_test(prior_failovers_are_inferred_from_slow_log),
+	    cmocka_unit_test(lost_quorum_outranks_prior_promotion),
+	    cmocka_unit_test(reset_is_not_reported_as_promotion),
+	    cmocka_unit_test(promotion_is_found_if_old_master_is_only_replica),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

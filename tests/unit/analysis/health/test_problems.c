@@ -1,4 +1,4 @@
-/* The table of problems, the writer of its sentences, and which of several problems leads. */
+/* Tests the table of problems, the template expansion, and the priority of problems. */
 #include "tests/unit/helpers/candidates.h"
 
 #include "analysis/alert/active_alert.h"
@@ -6,22 +6,22 @@
 #include "analysis/health/problem_format.h"
 #include "analysis/status_line/headline_private.h"
 
-/* --- the table ---------------------------------------------------------------------------------- */
+/* --- the table -------------------------------------------------------------------------------- */
 
 static void check_template(const struct world *w, const struct problem *p, const char *template)
 {
-	const struct format_ctx speech = {
+	const struct format_ctx format = {
 	    .m = w->m, .now_ms = w->now, .said = "a reason", .with_means = true, .with_todo = true};
 	char text[PROBLEM_TEXT_BYTES];
 
 	if (!template)
 		return;
-	problem_expand_template(&speech, p, template, text, sizeof(text));
+	problem_expand_template(&format, p, template, text, sizeof(text));
 	assert_null(strpbrk(text, "{}[]|"));
 }
 
-/* Whatever is unknown of it, each sentence comes out whole, without a word that nobody knows. */
-static void every_row_can_be_said(void **state)
+/* No template leaves syntax or an unknown placeholder in its text, with or without values. */
+static void every_problem_template_expands(void **state)
 {
 	struct world w = listed_world();
 	const struct node *master = node_at(&w, 21001);
@@ -53,14 +53,14 @@ static void every_row_can_be_said(void **state)
 	world_end(&w);
 }
 
-/* Returns the text of that row of line 2, of which each form is whole. */
-static const char *line_said(struct world *w, enum headline_sentence_id id)
+/* Formats a status line sentence, asserts that all its forms are fully expanded, and returns it. */
+static const char *format_line(struct world *w, enum headline_sentence_id id)
 {
 	static struct headline h;
 	const struct node *master = node_at(w, 21001);
 	const struct verdict verdict = {0};
 	struct headline_ctx t = {.verdict = &verdict,
-				 .speech = {.m = w->m, .now_ms = w->now, .said = "X"},
+				 .format = {.m = w->m, .now_ms = w->now, .said = "X"},
 				 .about = {.deployment_id = master->deployment_id,
 					   .group_id = master->group_id,
 					   .node_id = master->id,
@@ -77,15 +77,15 @@ static const char *line_said(struct world *w, enum headline_sentence_id id)
 	return h.text;
 }
 
-/* Line 2 has room for the cause or for the cure behind "no automatic failover". */
+/* Either the cause or the advice must fit in the status line after "no automatic failover". */
 static void a_fault_of_the_sentinels_fits_80_columns(void **state)
 {
 	const size_t room = 80 - strlen(" WARNING  no automatic failover");
 	struct world w = listed_world();
 	struct short_names names;
-	const struct format_ctx speech = {
+	const struct format_ctx format = {
 	    .m = w.m, .now_ms = w.now, .names = &names, .briefly = true};
-	char cause[PROBLEM_TEXT_BYTES], cure[PROBLEM_TEXT_BYTES];
+	char cause[PROBLEM_TEXT_BYTES], advice[PROBLEM_TEXT_BYTES];
 
 	(void)state;
 	short_names_of(w.m, only_deployment(&w), &names);
@@ -99,69 +99,68 @@ static void a_fault_of_the_sentinels_fits_80_columns(void **state)
 					  .of = FACT_UNKNOWN,
 					  .needed = 4};
 
-		problem_expand_template(&speech, &p, row->words, cause, sizeof(cause));
-		problem_expand_template(&speech, &p, row->todo, cure, sizeof(cure));
+		problem_expand_template(&format, &p, row->words, cause, sizeof(cause));
+		problem_expand_template(&format, &p, row->todo, advice, sizeof(advice));
 		if (row->means[0] && strlen(": ") + strlen(cause) > room &&
-		    strlen("  to do: ") + strlen(cure) > room)
-			fail_msg("neither \"%s\" nor \"%s\" fits", cause, cure);
+		    strlen("  to do: ") + strlen(advice) > room)
+			fail_msg("neither \"%s\" nor \"%s\" fits", cause, advice);
 	}
 	world_end(&w);
 }
 
-static void every_line_can_be_said(void **state)
+static void every_headline_template_expands(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
 	for (enum headline_sentence_id id = 0; id < LINE_COUNT; id++)
-		assert_true(line_said(&w, id)[0] != '\0');
-	assert_string_equal(line_said(&w, LINE_MASTERS_WELL),
+		assert_true(format_line(&w, id)[0] != '\0');
+	assert_string_equal(format_line(&w, LINE_MASTERS_WELL),
 			    "clients can write to all 12 masters");
-	assert_string_equal(line_said(&w, LINE_REPLICAS_ACT),
+	assert_string_equal(format_line(&w, LINE_REPLICAS_ACT),
 			    "for 8 s: 12 masters are down, failovers are about to start");
-	assert_string_equal(line_said(&w, LINE_CLUSTER_GONE),
+	assert_string_equal(format_line(&w, LINE_CLUSTER_GONE),
 			    "for 8 s, all keys refused: no answer from 12 of 30 serversX");
-	assert_string_equal(line_said(&w, LINE_STANDS_STILL_BY),
+	assert_string_equal(format_line(&w, LINE_STANDS_STILL_BY),
 			    "127.0.0.1:21001 stalled for 8 s; after 5 s the Sentinels replace "
 			    "it; the cause is likely X");
 	world_end(&w);
 }
 
-/* --- the writer --------------------------------------------------------------------------------- */
+/* --- template expansion ----------------------------------------------------------------------- */
 
-static const char *written(const struct problem *p, const char *template)
+static const char *expand(const struct problem *p, const char *template)
 {
 	static char text[PROBLEM_TEXT_BYTES];
-	const struct format_ctx speech = {.now_ms = 20000};
+	const struct format_ctx format = {.now_ms = 20000};
 
-	problem_expand_template(&speech, p, template, text, sizeof(text));
+	problem_expand_template(&format, p, template, text, sizeof(text));
 	return text;
 }
 
-static void parts_that_are_not_known_are_left_out(void **state)
+static void template_omits_parts_without_values(void **state)
 {
 	struct problem p = {.count = 1, .of = FACT_UNKNOWN, .needed = FACT_UNKNOWN};
 
 	(void)state;
-	assert_string_equal(written(&p, "{count} {slot has|slots have} no owner"),
+	assert_string_equal(expand(&p, "{count} {slot has|slots have} no owner"),
 			    "1 slot has no owner");
-	assert_string_equal(written(&p, "down{age}[, {of} agree]"), "down");
-	assert_string_equal(written(&p, "[{of} of them|some|{count}] left"), "some left");
-	assert_string_equal(written(&p, "a[ b[ {count}] {of}] c"), "a c");
+	assert_string_equal(expand(&p, "down{age}[, {of} agree]"), "down");
+	assert_string_equal(expand(&p, "[{of} of them|some|{count}] left"), "some left");
+	assert_string_equal(expand(&p, "a[ b[ {count}] {of}] c"), "a c");
 	p.count = 2;
 	p.of = 3;
 	p.since_ms = 12000;
-	assert_string_equal(written(&p, "{count} {slot has|slots have} no owner"),
+	assert_string_equal(expand(&p, "{count} {slot has|slots have} no owner"),
 			    "2 slots have no owner");
-	assert_string_equal(written(&p, "down{age}[, {of} agree]"), "down 8 s, 3 agree");
-	assert_string_equal(written(&p, "down{for}[ and {others} more]"),
-			    "down for 8 s and 1 more");
-	assert_string_equal(written(&p, "a {slip}"), "a {slip}");
+	assert_string_equal(expand(&p, "down{age}[, {of} agree]"), "down 8 s, 3 agree");
+	assert_string_equal(expand(&p, "down{for}[ and {others} more]"), "down for 8 s and 1 more");
+	assert_string_equal(expand(&p, "a {slip}"), "a {slip}");
 }
 
-/* --- which of them -------------------------------------------------------------------------------- */
+/* --- priority --------------------------------------------------------------------------------- */
 
-static void the_worst_leads(void **state)
+static void most_severe_problem_has_priority(void **state)
 {
 	struct problems list = {0};
 
@@ -172,21 +171,21 @@ static void the_worst_leads(void **state)
 	assert_int_equal(problems_worst(&list)->kind, PROBLEM_SAME_ID);
 	problem_add(&list, PROBLEM_DATA_LOST, NULL, 0);
 	assert_int_equal(problems_worst(&list)->kind, PROBLEM_DATA_LOST);
-	/* That there is no master comes first. */
+	/* A lost master has priority. */
 	problem_add(&list, PROBLEM_LOST, NULL, 0)->of_master = true;
 	assert_int_equal(problems_worst(&list)->kind, PROBLEM_LOST);
 	problems_free(&list);
 }
 
-/* --- one problem, in all outputs -------------------------------------------------------------------- */
+/* --- one problem, in all outputs -------------------------------------------------------------- */
 
 static void note_kind(void *owner, const struct active_alert *t)
 {
 	*(enum alert_kind *)owner = t->kind;
 }
 
-/* It follows its master all the same, and may refuse writes once it is promoted. */
-static void the_disk_of_a_replica_is_full(void **state)
+/* The replica still replicates, but may refuse writes once it is promoted. */
+static void full_replica_disk_appears_in_all_outputs(void **state)
 {
 	struct world w = listed_world();
 	const struct deployment *d = only_deployment(&w);
@@ -218,12 +217,12 @@ static void the_disk_of_a_replica_is_full(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(every_row_can_be_said),
+	    cmocka_unit_test(every_problem_template_expands),
 	    cmocka_unit_test(a_fault_of_the_sentinels_fits_80_columns),
-	    cmocka_unit_test(every_line_can_be_said),
-	    cmocka_unit_test(parts_that_are_not_known_are_left_out),
-	    cmocka_unit_test(the_worst_leads),
-	    cmocka_unit_test(the_disk_of_a_replica_is_full),
+	    cmocka_unit_test(every_headline_template_expands),
+	    cmocka_unit_test(template_omits_parts_without_values),
+	    cmocka_unit_test(most_severe_problem_has_priority),
+	    cmocka_unit_test(full_replica_disk_appears_in_all_outputs),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

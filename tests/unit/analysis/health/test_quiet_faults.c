@@ -1,4 +1,4 @@
-/* Faults with which every server answers, and takes writes: only its numbers tell. */
+/* Tests faults that show only in the counters, while all servers respond and accept writes. */
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/findings.h"
 #include "tests/unit/helpers/told.h"
@@ -7,9 +7,9 @@
 #include "model/failover/failovers.h"
 #include "analysis/failover/readiness.h"
 
-/* --- memory and disk ---------------------------------------------------------------------------- */
+/* --- memory and disk -------------------------------------------------------------------------- */
 
-static void a_file_that_cannot_be_rewritten(void **state)
+static void failed_aof_rewrite_is_reported(void **state)
 {
 	struct world w = listed_world();
 
@@ -17,7 +17,7 @@ static void a_file_that_cannot_be_rewritten(void **state)
 	master_adds(
 	    &w, "aof_enabled:1\r\naof_last_bgrewrite_status:ok\r\naof_current_size:5000000\r\n");
 	assert_fine(&w);
-	/* Without that file the last try does not matter. */
+	/* With AOF off, a failed rewrite does not matter. */
 	master_adds(&w, "aof_enabled:0\r\naof_last_bgrewrite_status:err\r\n");
 	assert_fine(&w);
 	master_adds(
@@ -49,7 +49,7 @@ static void a_lasting_problem_is_in_the_log(void **state)
 		rewrites_end_with(&w, "err");
 	assert_int_equal(count_events(&w, EVENT_PROBLEM, &e), 1);
 	assert_has(e->detail, "master 127.0.0.1:21001 cannot rewrite its append-only file");
-	/* Silence is no cure. */
+	/* The problem does not end just because the server stops responding. */
 	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply");
 	tick(&w, 5000);
 	link_up(&w, 21001);
@@ -63,7 +63,7 @@ static void a_lasting_problem_is_in_the_log(void **state)
 	world_end(&w);
 }
 
-static void a_full_disk_is_why_no_failover_comes(void **state)
+static void full_disk_is_named_as_failover_blocker(void **state)
 {
 	struct world w = listed_world();
 
@@ -77,16 +77,16 @@ static void a_full_disk_is_why_no_failover_comes(void **state)
 	world_end(&w);
 }
 
-static void assert_drawn(const struct world *w, int width, const char *words)
+static void assert_drawn(const struct world *w, int width, const char *phrase)
 {
 	struct view_context c = context(w);
 	char *text = draw_dashboard(&c, 24, width, false, "no master");
 
-	assert_has(text, words);
+	assert_has(text, phrase);
 	free(text);
 }
 
-static void a_narrow_line_keeps_that_no_failover_comes(void **state)
+static void narrow_status_line_keeps_no_failover_warning(void **state)
 {
 	struct world w = listed_world();
 
@@ -104,7 +104,7 @@ static void a_narrow_line_keeps_that_no_failover_comes(void **state)
 	world_end(&w);
 }
 
-static void no_next_try_is_promised_without_a_replica(void **state)
+static void failover_retry_is_not_announced_without_replica(void **state)
 {
 	struct world w = listed_world();
 	struct readiness r;
@@ -126,7 +126,7 @@ static void no_next_try_is_promised_without_a_replica(void **state)
 	world_end(&w);
 }
 
-static void memory_that_clients_take(void **state)
+static void large_client_buffers_are_reported(void **state)
 {
 	struct world w = listed_world();
 
@@ -151,7 +151,7 @@ static void memory_that_clients_take(void **state)
 	world_end(&w);
 }
 
-static void a_replica_that_evicts(void **state)
+static void keys_evicted_by_replica_are_reported(void **state)
 {
 	struct world w = listed_world();
 
@@ -166,7 +166,7 @@ static void a_replica_that_evicts(void **state)
 	world_end(&w);
 }
 
-/* --- again and again ----------------------------------------------------------------------------- */
+/* --- repeated failures ------------------------------------------------------------------------ */
 
 static void restart(struct world *w, int port, int run)
 {
@@ -190,7 +190,7 @@ static void restarts_are_counted(void **state)
 	restart(&w, 21002, 3);
 	tick(&w, 1000);
 	assert_told(&w, "replica 21002 restarted 3 times in 17 s", "find out what kills it");
-	/* It has held since. */
+	/* The warning ends once the replica has stayed up. */
 	tick(&w, RESTARTS_GAP_MS);
 	restart(&w, 21002, 3);
 	assert_fine(&w);
@@ -209,7 +209,7 @@ static void restarts_have_their_likely_cause(void **state)
 	}
 	assert_told(&w, "replica 21002 restarted 3 times in 16 s: it cannot write to its disk",
 		    "make room on its disk");
-	/* A server can fail to save and end between two looks. */
+	/* A server can fail to save and exit between two polls. */
 	for (int run = 4; run <= 5; run++) {
 		tick(&w, 8000);
 		restart(&w, 21002, run);
@@ -275,7 +275,7 @@ static void lost_links_are_counted(void **state)
 	world_end(&w);
 }
 
-/* It hangs for longer than down-after, wakes up, and is demoted. Two Sentinels try, and one of them is elected. */
+/* The master hangs beyond down-after, resumes, and is demoted. Two Sentinels compete for leader. */
 static void master_hangs(struct world *w, int old, int new, int epoch)
 {
 	char about[60], switched[80];
@@ -305,7 +305,7 @@ static void master_hangs(struct world *w, int old, int new, int epoch)
 	tick(w, 10000);
 }
 
-static void a_master_that_never_crashed(void **state)
+static void repeated_failovers_without_crash_are_reported(void **state)
 {
 	struct world w = listed_world();
 
@@ -323,7 +323,7 @@ static void a_master_that_never_crashed(void **state)
 	world_end(&w);
 }
 
-static void a_dump_that_was_left_before_we_came(void **state)
+static void unloaded_dump_is_reported_at_first_poll(void **state)
 {
 	static const char started[] =
 	    "connected_slaves:0\r\nuptime_in_seconds:20\r\naof_enabled:1\r\n"
@@ -346,7 +346,7 @@ static void a_dump_that_was_left_before_we_came(void **state)
 	world_end(&w);
 }
 
-static void a_raised_priority_counts_at_once(void **state)
+static void raised_replica_priority_applies_immediately(void **state)
 {
 	struct world w = listed_world();
 	struct sentinel_instance a = good(21002), b = good(21003);
@@ -363,7 +363,7 @@ static void a_raised_priority_counts_at_once(void **state)
 	world_end(&w);
 }
 
-static void lost_links_before_we_came(void **state)
+static void prior_link_failures_are_inferred_from_counters(void **state)
 {
 	struct world w = listed_world();
 
@@ -379,7 +379,7 @@ static void lost_links_before_we_came(void **state)
 	world_end(&w);
 }
 
-static void a_replica_without_masterauth_is_no_client(void **state)
+static void replica_login_errors_are_not_client_errors(void **state)
 {
 	struct world w = listed_world();
 	char lines[80];
@@ -397,7 +397,7 @@ static void a_replica_without_masterauth_is_no_client(void **state)
 	world_end(&w);
 }
 
-static void tilt_is_in_the_log_though_nobody_listened(void **state)
+static void tilt_is_logged_from_info_alone(void **state)
 {
 	struct world w = listed_world();
 
@@ -408,7 +408,7 @@ static void tilt_is_in_the_log_though_nobody_listened(void **state)
 	world_end(&w);
 }
 
-static void one_refused_login_hides_nothing(void **state)
+static void single_wrongpass_does_not_hide_noauth_errors(void **state)
 {
 	struct world w = listed_world();
 	char lines[80];
@@ -428,25 +428,25 @@ static void one_refused_login_hides_nothing(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_file_that_cannot_be_rewritten),
+	    cmocka_unit_test(failed_aof_rewrite_is_reported),
 	    cmocka_unit_test(a_lasting_problem_is_in_the_log),
-	    cmocka_unit_test(a_full_disk_is_why_no_failover_comes),
-	    cmocka_unit_test(a_narrow_line_keeps_that_no_failover_comes),
-	    cmocka_unit_test(no_next_try_is_promised_without_a_replica),
-	    cmocka_unit_test(memory_that_clients_take),
-	    cmocka_unit_test(a_replica_that_evicts),
+	    cmocka_unit_test(full_disk_is_named_as_failover_blocker),
+	    cmocka_unit_test(narrow_status_line_keeps_no_failover_warning),
+	    cmocka_unit_test(failover_retry_is_not_announced_without_replica),
+	    cmocka_unit_test(large_client_buffers_are_reported),
+	    cmocka_unit_test(keys_evicted_by_replica_are_reported),
 	    cmocka_unit_test(restarts_are_counted),
 	    cmocka_unit_test(restarts_have_their_likely_cause),
 	    cmocka_unit_test(a_save_that_fails_later_explains_the_restarts),
 	    cmocka_unit_test(failed_saves_are_counted),
 	    cmocka_unit_test(lost_links_are_counted),
-	    cmocka_unit_test(a_master_that_never_crashed),
-	    cmocka_unit_test(one_refused_login_hides_nothing),
-	    cmocka_unit_test(lost_links_before_we_came),
-	    cmocka_unit_test(a_replica_without_masterauth_is_no_client),
-	    cmocka_unit_test(tilt_is_in_the_log_though_nobody_listened),
-	    cmocka_unit_test(a_dump_that_was_left_before_we_came),
-	    cmocka_unit_test(a_raised_priority_counts_at_once),
+	    cmocka_unit_test(repeated_failovers_without_crash_are_reported),
+	    cmocka_unit_test(single_wrongpass_does_not_hide_noauth_errors),
+	    cmocka_unit_test(prior_link_failures_are_inferred_from_counters),
+	    cmocka_unit_test(replica_login_errors_are_not_client_errors),
+	    cmocka_unit_test(tilt_is_logged_from_info_alone),
+	    cmocka_unit_test(unloaded_dump_is_reported_at_first_poll),
+	    cmocka_unit_test(raised_replica_priority_applies_immediately),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,7 @@
-/* Tests the advice on how to start a server that is down: a replaced master must not come back as one. */
+/*
+ * Tests the advice on how to start a server that is down: a replaced master must not come back as
+ * one.
+ */
 #include "config.h"
 
 #include "analysis/health/restart_advice.h"
@@ -18,7 +21,7 @@ static const char *todo(struct world *w)
 	return text;
 }
 
-/* 21001 died, and 21002 is master by the word of all Sentinels. */
+/* 21001 has died, and all Sentinels report 21002 as the master. */
 static struct world replaced(bool listed_yet)
 {
 	struct world w = sentinel_world();
@@ -39,13 +42,13 @@ static struct world replaced(bool listed_yet)
 	return w;
 }
 
-static void a_replaced_master_comes_back_below_the_new_one(void **state)
+static void replaced_master_must_restart_as_replica(void **state)
 {
 	(void)state;
 	for (int listed_yet = 0; listed_yet < 2; listed_yet++) {
 		struct world w = replaced(listed_yet == 1);
 		struct headline_todos todos;
-		char way[RESTART_REPLICAOF_BYTES];
+		char replicaof[RESTART_REPLICAOF_BYTES];
 
 		assert_string_equal(todo(&w), "start 21001 as a replica of 21002");
 		headline_todos_of(w.m, only_deployment(&w), w.now, &todos);
@@ -55,15 +58,15 @@ static void a_replaced_master_comes_back_below_the_new_one(void **state)
 		    "start 127.0.0.1:21001 as a replica of 127.0.0.1:21002: replicaof 127.0.0.1 "
 		    "21002 in its configuration file, or --replicaof 127.0.0.1 21002 on its "
 		    "command line");
-		assert_has(
-		    restart_replicaof_text(restart_needs_replicaof(w.m, node_at(&w, 21001)), way),
-		    "--replicaof 127.0.0.1 21002 ");
+		assert_has(restart_replicaof_text(restart_needs_replicaof(w.m, node_at(&w, 21001)),
+						  replicaof),
+			   "--replicaof 127.0.0.1 21002 ");
 		world_end(&w);
 	}
 }
 
 /* A replica's configuration file names its master already. */
-static void a_replica_is_started_as_it_is(void **state)
+static void replica_restart_needs_no_replicaof(void **state)
 {
 	struct world w = replaced(true);
 
@@ -75,13 +78,13 @@ static void a_replica_is_started_as_it_is(void **state)
 	tick(&w, 4000);
 	info_master(&w, 21002, 5100, "");
 	assert_string_equal(todo(&w), "start 21001 and 21003 (21001 as a replica of 21002)");
-	/* No master is left that could be followed. */
+	/* No master is left to replicate from. */
 	link_lost(&w, 21002);
 	assert_null(restart_needs_replicaof(w.m, node_at(&w, 21001)));
 	world_end(&w);
 }
 
-static void a_cluster_needs_no_help(void **state)
+static void cluster_node_restart_needs_no_replicaof(void **state)
 {
 	struct world w = cluster_world();
 
@@ -96,9 +99,9 @@ static void a_cluster_needs_no_help(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_replaced_master_comes_back_below_the_new_one),
-	    cmocka_unit_test(a_replica_is_started_as_it_is),
-	    cmocka_unit_test(a_cluster_needs_no_help),
+	    cmocka_unit_test(replaced_master_must_restart_as_replica),
+	    cmocka_unit_test(replica_restart_needs_no_replicaof),
+	    cmocka_unit_test(cluster_node_restart_needs_no_replicaof),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -12,7 +12,7 @@
 	"master_link_status:down\r\nmaster_sync_in_progress:0\r\n"                                 \
 	"master_link_down_since_seconds:5\r\n"
 
-static void a_shard_has_no_replica_that_may_take_over(void **state)
+static void shard_with_only_nofailover_replica_is_reported(void **state)
 {
 	struct world w = cluster_world();
 
@@ -26,7 +26,7 @@ static void a_shard_has_no_replica_that_may_take_over(void **state)
 	world_end(&w);
 }
 
-static void one_replica_that_may_take_over_is_enough(void **state)
+static void shard_with_one_promotable_replica_is_healthy(void **state)
 {
 	struct world w = cluster_world();
 
@@ -41,7 +41,7 @@ static void one_replica_that_may_take_over_is_enough(void **state)
 	world_end(&w);
 }
 
-static void a_master_came_back_without_its_file(void **state)
+static void master_without_nodes_conf_needs_forced_failover(void **state)
 {
 	struct world w = cluster_world();
 
@@ -60,7 +60,7 @@ static void a_master_came_back_without_its_file(void **state)
 	cluster_nodes(&w, 7003, LINE_MASTER(CID("7777"), 7003, "myself,", "", 0, ""));
 	assert_has(line_of(&w).todo, "CLUSTER FAILOVER FORCE at 7006");
 	assert_lacks(line_of(&w).text, "; no automatic failover");
-	/* Valkey calls such a master failed, and its replica is elected. */
+	/* Valkey flags such a master as failed, so its replica is elected automatically. */
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C(",fail") REPLICA_C(""));
 	assert_lacks(line_of(&w).todo, "FORCE");
 	world_end(&w);
@@ -77,7 +77,7 @@ static void a_node_that_refuses_its_clients_is_not_called_writable(void **state)
 	world_end(&w);
 }
 
-static void a_master_begins_to_announce_a_wrong_port(void **state)
+static void change_to_wrong_announced_port_is_reported(void **state)
 {
 	struct world w = cluster_world();
 	uint32_t master = id_at(&w, 7001);
@@ -92,7 +92,7 @@ static void a_master_begins_to_announce_a_wrong_port(void **state)
 	world_end(&w);
 }
 
-static void a_master_is_found_at_a_wrong_port(void **state)
+static void wrong_announced_port_at_discovery_is_critical(void **state)
 {
 	struct world w = world_new();
 
@@ -112,12 +112,12 @@ static void a_master_is_found_at_a_wrong_port(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_shard_has_no_replica_that_may_take_over),
-	    cmocka_unit_test(one_replica_that_may_take_over_is_enough),
-	    cmocka_unit_test(a_master_came_back_without_its_file),
+	    cmocka_unit_test(shard_with_only_nofailover_replica_is_reported),
+	    cmocka_unit_test(shard_with_one_promotable_replica_is_healthy),
+	    cmocka_unit_test(master_without_nodes_conf_needs_forced_failover),
 	    cmocka_unit_test(a_node_that_refuses_its_clients_is_not_called_writable),
-	    cmocka_unit_test(a_master_begins_to_announce_a_wrong_port),
-	    cmocka_unit_test(a_master_is_found_at_a_wrong_port),
+	    cmocka_unit_test(change_to_wrong_announced_port_is_reported),
+	    cmocka_unit_test(wrong_announced_port_at_discovery_is_critical),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

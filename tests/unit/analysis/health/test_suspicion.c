@@ -4,7 +4,7 @@
 #include "analysis/health/suspicion.h"
 
 struct counter {
-	void (*answer)(struct world *w, const char *lines);
+	void (*apply_info)(struct world *w, const char *lines);
 	const char *field;
 	int uptime_s, first;
 	int step, every_s;
@@ -22,7 +22,7 @@ static int snapshot(struct counter c, enum problem_kind expected)
 		snprintf(lines, sizeof(lines),
 			 "connected_slaves:2\r\nuptime_in_seconds:%d\r\n# Errorstats\r\n%s%d\r\n",
 			 c.uptime_s + s, c.field, c.first + s / c.every_s * c.step);
-		c.answer(&w, lines);
+		c.apply_info(&w, lines);
 		if (!suspicion_remains(w.m, only_deployment(&w), w.now))
 			break;
 		assert_true(s < SUSPICION_MAX_MS / 1000);
@@ -38,7 +38,7 @@ static int snapshot(struct counter c, enum problem_kind expected)
 #define RESYNCS  "sync_partial_ok:"
 #define DAY_S    86400
 
-static void rare_events_cost_no_time(void **state)
+static void rare_errors_do_not_delay_snapshot(void **state)
 {
 	(void)state;
 	assert_int_equal(
@@ -60,7 +60,7 @@ static void a_client_that_seldom_retries_is_found(void **state)
 	snapshot((struct counter){master_adds, REJECTED, 4000, 1000, 1, 4}, PROBLEM_TURNS_AWAY);
 }
 
-static void a_flapping_link_of_an_old_master_is_found(void **state)
+static void flapping_link_is_found_despite_long_uptime(void **state)
 {
 	(void)state;
 	snapshot((struct counter){master_adds, RESYNCS, DAY_S, 200, 2, 2}, PROBLEM_RELINKS);
@@ -76,10 +76,10 @@ static void a_replica_that_skips_commands_is_found(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(rare_events_cost_no_time),
+	    cmocka_unit_test(rare_errors_do_not_delay_snapshot),
 	    cmocka_unit_test(a_counter_that_has_stopped_is_no_problem),
 	    cmocka_unit_test(a_client_that_seldom_retries_is_found),
-	    cmocka_unit_test(a_flapping_link_of_an_old_master_is_found),
+	    cmocka_unit_test(flapping_link_is_found_despite_long_uptime),
 	    cmocka_unit_test(a_replica_that_skips_commands_is_found),
 	};
 

@@ -1,4 +1,4 @@
-/* What suddenly grows: evictions, refused clients, clients. Each is told once, with its numbers. */
+/* Tests that surges of evictions, refused connections and clients are each logged once. */
 #include "config.h"
 
 #include "tests/unit/helpers/observe.h"
@@ -15,7 +15,7 @@ struct numbers {
 	int clients, evicted, rejected;
 };
 
-static void says(struct world *w, const struct numbers *n)
+static void apply_info(struct world *w, const struct numbers *n)
 {
 	infof(w, id_at(w, 21001), MASTER, 21001, n->clients, n->evicted, n->rejected);
 }
@@ -26,23 +26,23 @@ static struct world master_with(const struct numbers *n)
 
 	target(&w, 21001);
 	link_up(&w, 21001);
-	says(&w, n);
+	apply_info(&w, n);
 	return w;
 }
 
-/* A poll a second, in each of which so many more come. */
-static void goes_on(struct world *w, struct numbers *n, int seconds, const struct numbers *more)
+/* Polls once a second, and adds `more` to the counters each time. */
+static void run_polls(struct world *w, struct numbers *n, int seconds, const struct numbers *more)
 {
 	for (int i = 0; i < seconds; i++) {
 		w->now += 1000;
 		n->clients += more->clients;
 		n->evicted += more->evicted;
 		n->rejected += more->rejected;
-		says(w, n);
+		apply_info(w, n);
 	}
 }
 
-static void told_once(const struct world *w, enum event_kind kind, const char *detail)
+static void assert_logged_once(const struct world *w, enum event_kind kind, const char *detail)
 {
 	const struct event *e = NULL;
 
@@ -50,137 +50,138 @@ static void told_once(const struct world *w, enum event_kind kind, const char *d
 	assert_string_equal(e->detail, detail);
 }
 
-static void evictions(void **state)
+static void eviction_surge_is_logged_once(void **state)
 {
 	struct numbers n = {10, 0, 0};
 	struct world w = master_with(&n);
 
 	(void)state;
-	goes_on(&w, &n, 20, &(struct numbers){.evicted = 20});
+	run_polls(&w, &n, 20, &(struct numbers){.evicted = 20});
 	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 0);
-	goes_on(&w, &n, 30, &(struct numbers){.evicted = 1200});
-	told_once(&w, EVENT_EVICTIONS, "evicts 1.2k keys/s, usually 20: maxmemory 100 MB is full");
-	/* It comes and goes: one story. */
+	run_polls(&w, &n, 30, &(struct numbers){.evicted = 1200});
+	assert_logged_once(&w, EVENT_EVICTIONS,
+			   "evicts 1.2k keys/s, usually 20: maxmemory 100 MB is full");
+	/* Intermittent evictions belong to the same surge. */
 	for (int i = 0; i < 5; i++) {
-		goes_on(&w, &n, 10, &(struct numbers){0});
-		goes_on(&w, &n, 10, &(struct numbers){.evicted = 1200});
+		run_polls(&w, &n, 10, &(struct numbers){0});
+		run_polls(&w, &n, 10, &(struct numbers){.evicted = 1200});
 	}
 	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 1);
 	assert_int_equal(events_of(&w, EVENT_EVICTIONS_OVER), 0);
-	goes_on(&w, &n, 40, &(struct numbers){0});
-	told_once(&w, EVENT_EVICTIONS_OVER, "after 2 m 10 s: 96k keys evicted");
+	run_polls(&w, &n, 40, &(struct numbers){0});
+	assert_logged_once(&w, EVENT_EVICTIONS_OVER, "after 2 m 10 s: 96k keys evicted");
 	assert_int_equal(world_end(&w), 0);
 }
 
-/* A cache that is always full is no news, ten times its usual rate is. */
-static void usual_evictions(void **state)
+/* A full cache's steady eviction rate is not a surge; a much higher rate is. */
+static void steady_evictions_are_not_a_surge(void **state)
 {
 	struct numbers n = {10, 500000, 0};
 	struct world w = master_with(&n);
 
 	(void)state;
-	goes_on(&w, &n, 120, &(struct numbers){.evicted = 600});
+	run_polls(&w, &n, 120, &(struct numbers){.evicted = 600});
 	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 0);
-	goes_on(&w, &n, 10, &(struct numbers){.evicted = 5000});
+	run_polls(&w, &n, 10, &(struct numbers){.evicted = 5000});
 	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 1);
 	assert_int_equal(world_end(&w), 0);
 }
 
-/* CONFIG RESETSTAT: its counters say nothing of what is usual. */
-static void usual_evictions_after_a_reset(void **state)
+/* After CONFIG RESETSTAT, the counter does not show the usual rate. */
+static void counter_reset_does_not_start_a_surge(void **state)
 {
 	struct numbers n = {10, 600, 0};
 	struct world w = master_with(&n);
 
 	(void)state;
-	goes_on(&w, &n, 60, &(struct numbers){.evicted = 600});
+	run_polls(&w, &n, 60, &(struct numbers){.evicted = 600});
 	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 0);
 	n.evicted = 0;
-	goes_on(&w, &n, 60, &(struct numbers){.evicted = 600});
+	run_polls(&w, &n, 60, &(struct numbers){.evicted = 600});
 	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 0);
-	goes_on(&w, &n, 10, &(struct numbers){.evicted = 5000});
+	run_polls(&w, &n, 10, &(struct numbers){.evicted = 5000});
 	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 1);
 	assert_int_equal(world_end(&w), 0);
 }
 
-/* What was told to have begun has an end. */
-static void a_reset_ends_surges(void **state)
+/* Each logged surge also gets an end event. */
+static void counter_reset_ends_surges(void **state)
 {
 	struct numbers n = {10, 0, 0};
 	struct world w = master_with(&n);
 
 	(void)state;
-	goes_on(&w, &n, 10, &(struct numbers){0});
-	goes_on(&w, &n, 20, &(struct numbers){.evicted = 1200, .rejected = 35});
+	run_polls(&w, &n, 10, &(struct numbers){0});
+	run_polls(&w, &n, 20, &(struct numbers){.evicted = 1200, .rejected = 35});
 	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 1);
 	assert_int_equal(events_of(&w, EVENT_CLIENTS_REFUSED), 1);
 	n.evicted = n.rejected = 0;
-	goes_on(&w, &n, 60, &(struct numbers){0});
-	told_once(&w, EVENT_EVICTIONS_OVER, "after 20 s: 24k keys evicted");
-	told_once(&w, EVENT_CLIENTS_REFUSED_OVER, "after 20 s: 700 clients refused");
+	run_polls(&w, &n, 60, &(struct numbers){0});
+	assert_logged_once(&w, EVENT_EVICTIONS_OVER, "after 20 s: 24k keys evicted");
+	assert_logged_once(&w, EVENT_CLIENTS_REFUSED_OVER, "after 20 s: 700 clients refused");
 	assert_int_equal(world_end(&w), 0);
 }
 
-static void refused_clients(void **state)
+static void refused_clients_are_logged_once(void **state)
 {
 	struct numbers n = {10, 0, 70};
 	struct world w = master_with(&n);
 
 	(void)state;
-	goes_on(&w, &n, 10, &(struct numbers){0});
+	run_polls(&w, &n, 10, &(struct numbers){0});
 	assert_int_equal(events_of(&w, EVENT_CLIENTS_REFUSED), 0);
-	goes_on(&w, &n, 20, &(struct numbers){.rejected = 35});
-	told_once(&w, EVENT_CLIENTS_REFUSED,
-		  "refused 175 new clients in 5.0 s: maxclients is 1000");
-	goes_on(&w, &n, 35, &(struct numbers){0});
-	told_once(&w, EVENT_CLIENTS_REFUSED_OVER, "after 20 s: 700 clients refused");
+	run_polls(&w, &n, 20, &(struct numbers){.rejected = 35});
+	assert_logged_once(&w, EVENT_CLIENTS_REFUSED,
+			   "refused 175 new clients in 5.0 s: maxclients is 1000");
+	run_polls(&w, &n, 35, &(struct numbers){0});
+	assert_logged_once(&w, EVENT_CLIENTS_REFUSED_OVER, "after 20 s: 700 clients refused");
 	assert_int_equal(world_end(&w), 0);
 }
 
-static void doubled_clients(void **state)
+static void doubled_client_count_is_logged_once(void **state)
 {
 	struct numbers n = {400, 0, 0};
 	struct world w = master_with(&n);
 
 	(void)state;
-	goes_on(&w, &n, 120, &(struct numbers){0});
-	goes_on(&w, &n, 50, &(struct numbers){.clients = 10});
-	told_once(&w, EVENT_CLIENTS_DOUBLED, "clients 400 -> 800 in 60 s");
-	/* They stay, and some come and go. */
-	goes_on(&w, &n, 60, &(struct numbers){0});
-	goes_on(&w, &n, 60, &(struct numbers){.clients = -5});
-	goes_on(&w, &n, 30, &(struct numbers){.clients = 10});
+	run_polls(&w, &n, 120, &(struct numbers){0});
+	run_polls(&w, &n, 50, &(struct numbers){.clients = 10});
+	assert_logged_once(&w, EVENT_CLIENTS_DOUBLED, "clients 400 -> 800 in 60 s");
+	/* Fluctuation at the higher level causes no second event. */
+	run_polls(&w, &n, 60, &(struct numbers){0});
+	run_polls(&w, &n, 60, &(struct numbers){.clients = -5});
+	run_polls(&w, &n, 30, &(struct numbers){.clients = 10});
 	assert_int_equal(events_of(&w, EVENT_CLIENTS_DOUBLED), 1);
 	assert_int_equal(world_end(&w), 0);
 }
 
-static void no_doubled_clients(void **state)
+static void small_or_slow_client_growth_is_not_logged(void **state)
 {
 	struct numbers few = {2, 0, 0}, slow = {400, 0, 0}, back = {400, 0, 0};
 	struct world w = master_with(&few);
 
 	(void)state;
-	goes_on(&w, &few, 60, &(struct numbers){.clients = 0});
-	goes_on(&w, &few, 10, &(struct numbers){.clients = 1});
+	run_polls(&w, &few, 60, &(struct numbers){.clients = 0});
+	run_polls(&w, &few, 10, &(struct numbers){.clients = 1});
 	assert_int_equal(events_of(&w, EVENT_CLIENTS_DOUBLED), 0);
 	world_end(&w);
 	w = master_with(&slow);
-	goes_on(&w, &slow, 500, &(struct numbers){.clients = 1});
+	run_polls(&w, &slow, 500, &(struct numbers){.clients = 1});
 	assert_int_equal(events_of(&w, EVENT_CLIENTS_DOUBLED), 0);
 	world_end(&w);
-	/* All were cut off, and came back. */
+	/* Nearly all clients disconnect, and then reconnect. */
 	w = master_with(&back);
-	goes_on(&w, &back, 120, &(struct numbers){0});
-	goes_on(&w, &back, 1, &(struct numbers){.clients = -390});
-	goes_on(&w, &back, 70, &(struct numbers){0});
-	goes_on(&w, &back, 1, &(struct numbers){.clients = 390});
-	goes_on(&w, &back, 20, &(struct numbers){0});
+	run_polls(&w, &back, 120, &(struct numbers){0});
+	run_polls(&w, &back, 1, &(struct numbers){.clients = -390});
+	run_polls(&w, &back, 70, &(struct numbers){0});
+	run_polls(&w, &back, 1, &(struct numbers){.clients = 390});
+	run_polls(&w, &back, 20, &(struct numbers){0});
 	assert_int_equal(events_of(&w, EVENT_CLIENTS_DOUBLED), 0);
 	assert_int_equal(world_end(&w), 0);
 }
 
-/* What a frozen screen and a recording keep can be read again. */
-static void impossible_numbers(void **state)
+/* The saved model, as used for frozen screens and recordings, must still load. */
+static void negative_counters_keep_saved_model_loadable(void **state)
 {
 	struct numbers n = {-400, -1, -1};
 	struct world w = master_with(&n);
@@ -188,7 +189,7 @@ static void impossible_numbers(void **state)
 	struct model *again;
 
 	(void)state;
-	goes_on(&w, &n, 20, &(struct numbers){.evicted = -5000, .rejected = -7});
+	run_polls(&w, &n, 20, &(struct numbers){.evicted = -5000, .rejected = -7});
 	model_save(w.m, &saved);
 	again = model_load(saved.data, saved.len, &err);
 	assert_string_equal(buf_str(&err), "");
@@ -203,14 +204,14 @@ static void impossible_numbers(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(evictions),
-	    cmocka_unit_test(usual_evictions),
-	    cmocka_unit_test(refused_clients),
-	    cmocka_unit_test(doubled_clients),
-	    cmocka_unit_test(no_doubled_clients),
-	    cmocka_unit_test(impossible_numbers),
-	    cmocka_unit_test(usual_evictions_after_a_reset),
-	    cmocka_unit_test(a_reset_ends_surges),
+	    cmocka_unit_test(eviction_surge_is_logged_once),
+	    cmocka_unit_test(steady_evictions_are_not_a_surge),
+	    cmocka_unit_test(refused_clients_are_logged_once),
+	    cmocka_unit_test(doubled_client_count_is_logged_once),
+	    cmocka_unit_test(small_or_slow_client_growth_is_not_logged),
+	    cmocka_unit_test(negative_counters_keep_saved_model_loadable),
+	    cmocka_unit_test(counter_reset_does_not_start_a_surge),
+	    cmocka_unit_test(counter_reset_ends_surges),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
