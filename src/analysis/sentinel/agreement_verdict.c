@@ -8,10 +8,10 @@
 #include "model/replication/second_master.h"
 #include "model/sentinel/agreement_cells.h"
 
-/* --- the verdict --------------------------------------------------------------------------------- */
+/* --- the verdict ------------------------------------------------------------------------------ */
 
-/* The view of whom most believe, against one that stands alone. */
-static const struct sentinel_view *in_line(const struct model *m, const struct group *g)
+/* Returns the view of a responding Sentinel that does not dissent on the master, or NULL. */
+static const struct sentinel_view *majority_view(const struct model *m, const struct group *g)
 {
 	for (size_t i = 0; i < g->view_count; i++)
 		if (group_view_answers(m, &g->views[i]) &&
@@ -20,35 +20,40 @@ static const struct sentinel_view *in_line(const struct model *m, const struct g
 	return NULL;
 }
 
-static void say_two_named(const struct model *m, const struct group *g,
-			  const struct sentinel_view *v, int64_t now_ms, struct agreement *out)
+static void describe_two_masters(const struct model *m, const struct group *g,
+				 const struct sentinel_view *v, int64_t now_ms,
+				 struct agreement *out)
 {
-	const struct sentinel_view *most = in_line(m, g);
+	const struct sentinel_view *majority = majority_view(m, g);
 	const struct node *n = model_node(m, v->sentinel_id);
-	char ours[ENDPOINT_TEXT_BYTES] = "?", theirs[ENDPOINT_TEXT_BYTES], who[ENDPOINT_TEXT_BYTES];
+	char ours[ENDPOINT_TEXT_BYTES] = "?", theirs[ENDPOINT_TEXT_BYTES],
+	     sentinel[ENDPOINT_TEXT_BYTES];
 	char age[UNITS_FOR_BYTES];
 	int64_t since_ms = agreement_dissent_since(m, v, AGREE_MASTER);
 	if (out->split_brain && out->split_since_ms <= since_ms)
 		return;
 	out->split_brain = out->two_named = true;
 	out->split_since_ms = out->since_ms = since_ms;
-	if (most != NULL)
-		endpoint_format(&most->facts.addr, ours);
+	if (majority != NULL)
+		endpoint_format(&majority->facts.addr, ours);
 	text_format(out->text, sizeof(out->text), "two masters%s: %s, but %s for Sentinel %s",
 		    units_for(now_ms, out->split_since_ms, age), ours,
-		    endpoint_format(&v->facts.addr, theirs), endpoint_format(&n->addr, who));
+		    endpoint_format(&v->facts.addr, theirs), endpoint_format(&n->addr, sentinel));
 }
 
-/* While a failover runs the one that it promotes says so before anybody names it. */
-static void say_split(const struct model *m, const struct group *g, bool switching, int64_t now_ms,
-		      struct agreement *out)
+/*
+ * Detects a split brain. A second master is ignored during a failover, because the promoted replica
+ * reports its role before the Sentinels do.
+ */
+static void detect_split_brain(const struct model *m, const struct group *g, bool switching,
+			       int64_t now_ms, struct agreement *out)
 {
 	struct stray_master stray;
 	char age[UNITS_FOR_BYTES], named[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
 	for (size_t i = 0; i < g->view_count; i++)
 		if (agreement_dissents(m, &g->views[i], AGREE_MASTER) &&
 		    !agreement_is_transient(&g->views[i], AGREE_MASTER, switching, now_ms))
-			say_two_named(m, g, &g->views[i], now_ms, out);
+			describe_two_masters(m, g, &g->views[i], now_ms, out);
 	if (out->split_brain || switching || !stray_master_of(m, g, &stray))
 		return;
 	out->split_brain = true;
@@ -60,24 +65,24 @@ static void say_split(const struct model *m, const struct group *g, bool switchi
 		    endpoint_format(&model_node(m, stray.node_id)->addr, other));
 }
 
-/* The first to switch stands alone with the new master, the last with the old one. */
-static void say_switching(const struct model *m, const struct group *g,
-			  const struct sentinel_view *v, enum agreement_field f,
-			  struct agreement *out)
+/* Describes a Sentinel that differs during a failover because it switched first, or not yet. */
+static void describe_switching(const struct model *m, const struct group *g,
+			       const struct sentinel_view *v, enum agreement_field f,
+			       struct agreement *out)
 {
 	const struct sentinel_view *best = group_best_view(g);
 	const struct node *n = model_node(m, v->sentinel_id);
 	bool ahead = best != NULL &&
 		     model_same_node(m, g->deployment_id, &best->facts.addr, &v->facts.addr) &&
 		     best->facts.config_epoch <= v->facts.config_epoch;
-	char who[ENDPOINT_TEXT_BYTES], what[ENDPOINT_TEXT_BYTES];
-	agreement_cell_text(m, g, v, f, what, sizeof(what));
+	char sentinel[ENDPOINT_TEXT_BYTES], value[ENDPOINT_TEXT_BYTES];
+	agreement_cell_text(m, g, v, f, value, sizeof(value));
 	text_format(out->text, sizeof(out->text), "switching: Sentinel %s %s %s %s",
-		    endpoint_format(&n->addr, who), ahead ? "already has" : "still has",
-		    agreement_title(f), what);
+		    endpoint_format(&n->addr, sentinel), ahead ? "already has" : "still has",
+		    agreement_title(f), value);
 }
 
-/* Says the first thing in which a Sentinel stands alone; what passes only if there is nothing else. */
+/* Returns true if Sentinel v dissents. Describes the first difference, preferring a lasting one. */
 static bool note_dissent(const struct model *m, const struct group *g,
 			 const struct sentinel_view *v, bool switching, int64_t now_ms,
 			 struct agreement *out)
@@ -96,7 +101,7 @@ static bool note_dissent(const struct model *m, const struct group *g,
 		out->sentinel_id = v->sentinel_id;
 		out->since_ms = agreement_dissent_since(m, v, f);
 		if (passing)
-			say_switching(m, g, v, f, out);
+			describe_switching(m, g, v, f, out);
 		else
 			text_format(out->text, sizeof(out->text), "Sentinel %s has a different %s",
 				    endpoint_format(&n->addr, addr), agreement_title(f));
@@ -117,32 +122,32 @@ void agreement_of(const struct model *m, const struct group *g, int64_t now_ms,
 		out->dissenting += note_dissent(m, g, &g->views[i], switching, now_ms, out);
 	}
 	out->agree = out->dissenting == 0;
-	say_split(m, g, switching, now_ms, out);
+	detect_split_brain(m, g, switching, now_ms, out);
 	if (out->split_brain)
 		out->agree = out->passing = false;
 }
 
-/* --- ghosts -------------------------------------------------------------------------------------- */
+/* --- stale entries ---------------------------------------------------------------------------- */
 
-struct ghosts {
+struct stale_list {
 	struct stale_entry *out;
 	size_t found, max;
 };
 
-/* Since when nobody reaches it, as far as redoubt and this Sentinel know; 0: somebody does. */
+/* Returns since when n is unreachable; 0 if redoubt or this Sentinel still reaches it. */
 static int64_t unreachable_since(const struct node *n, const struct member_view *v)
 {
 	int64_t since_ms = n->link.lost_ms, down_ms = v->facts.s_down_time_ms;
 	if (n->link.state == LINK_UP || since_ms == 0 ||
 	    !(v->facts.flags & (SFLAG_S_DOWN | SFLAG_O_DOWN)))
 		return 0;
-	/* A Sentinel may know for longer than redoubt runs. */
+	/* The Sentinel may have flagged the node before redoubt started. */
 	if (down_ms > 0 && v->at_ms - down_ms < since_ms)
 		since_ms = v->at_ms - down_ms;
 	return since_ms != 0 ? since_ms : -1;
 }
 
-static struct stale_entry *ghost_obtain(struct ghosts *all, uint32_t node_id)
+static struct stale_entry *stale_entry_obtain(struct stale_list *all, uint32_t node_id)
 {
 	for (size_t i = 0; i < all->found; i++)
 		if (all->out[i].node_id == node_id)
@@ -153,8 +158,9 @@ static struct stale_entry *ghost_obtain(struct ghosts *all, uint32_t node_id)
 	return &all->out[all->found++];
 }
 
-static void ghost_listing(const struct model *m, const struct member_view *list, size_t count,
-			  bool is_sentinel, int64_t now_ms, struct ghosts *all)
+static void collect_stale_entries(const struct model *m, const struct member_view *list,
+				  size_t count, bool is_sentinel, int64_t now_ms,
+				  struct stale_list *all)
 {
 	for (size_t i = 0; i < count; i++) {
 		const struct node *n = model_node(m, list[i].node_id);
@@ -162,28 +168,28 @@ static void ghost_listing(const struct model *m, const struct member_view *list,
 		if (since_ms == 0 ||
 		    (now_ms - since_ms < STALE_ENTRY_AFTER_MS && obsolete_of(m, n) == OBSOLETE_NO))
 			continue;
-		struct stale_entry *ghost = ghost_obtain(all, n->id);
-		if (ghost == NULL)
+		struct stale_entry *entry = stale_entry_obtain(all, n->id);
+		if (entry == NULL)
 			continue;
-		ghost->is_sentinel = is_sentinel;
-		if (ghost->listed_count == 0 || since_ms < ghost->since_ms)
-			ghost->since_ms = since_ms;
-		if (ghost->listed_count < sizeof(ghost->listed_by) / sizeof(ghost->listed_by[0]))
-			ghost->listed_by[ghost->listed_count] = list[i].sentinel_id;
-		ghost->listed_count++;
+		entry->is_sentinel = is_sentinel;
+		if (entry->listed_count == 0 || since_ms < entry->since_ms)
+			entry->since_ms = since_ms;
+		if (entry->listed_count < sizeof(entry->listed_by) / sizeof(entry->listed_by[0]))
+			entry->listed_by[entry->listed_count] = list[i].sentinel_id;
+		entry->listed_count++;
 	}
 }
 
 size_t agreement_stale_entries(const struct model *m, const struct group *g, int64_t now_ms,
 			       struct stale_entry *out, size_t max)
 {
-	struct ghosts all = {.out = out, .max = max};
+	struct stale_list all = {.out = out, .max = max};
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		if (!group_view_answers(m, v))
 			continue;
-		ghost_listing(m, v->peers, v->peer_count, true, now_ms, &all);
-		ghost_listing(m, v->replicas, v->replica_count, false, now_ms, &all);
+		collect_stale_entries(m, v->peers, v->peer_count, true, now_ms, &all);
+		collect_stale_entries(m, v->replicas, v->replica_count, false, now_ms, &all);
 	}
 	return all.found;
 }

@@ -1,4 +1,4 @@
-/* Sentinels that cannot do their work: what the servers' own rules make of how they are set up. */
+/* Finds configuration and network faults that keep Sentinels from failing over. */
 #include "analysis/sentinel/faults.h"
 
 #include <string.h>
@@ -11,29 +11,32 @@
 #include "model/sentinel/agreement.h"
 #include "model/sentinel/reconcile.h"
 
-/* Ids are compared each with each; more Sentinels than this watch no master. */
+/* Limits the pairwise comparison of Sentinel ids; real deployments have far fewer. */
 #define IDS_COMPARED_MAX 64
-/* sentinel.c: sentinel_ask_period is 1 s. By then they have heard from each other, or never will. */
+/*
+ * Sentinels query each other once a second (sentinel_ask_period), so they agree within this time.
+ */
 #define AGREED_AFTER_MS 4000
 
-/* --- a master that is called down, and answers ---------------------------------------------------- */
+/* --- a master that is reported down, but responds --------------------------------------------- */
 
-/* By the Sentinel's clock where it says since when, else by when redoubt heard of it. */
-static int64_t called_down_ms(const struct node *master, const struct sentinel_view *v)
+/* Returns when s_down was set: from s-down-time if reported, else when redoubt learned of it. */
+static int64_t reported_down_ms(const struct node *master, const struct sentinel_view *v)
 {
 	int64_t ago_ms = v->facts.s_down_time_ms;
 	return ago_ms != FACT_UNKNOWN && ago_ms >= 0 ? v->at_ms - ago_ms : master->said_down_ms;
 }
 
-/* That it did not answer since is what a Sentinel claims with it, give or take a ping: half of the time is
- * sure. */
+/*
+ * Returns a time at which the Sentinel certainly got no replies: half of down-after before s_down.
+ */
 static int64_t claimed_silent_ms(const struct node *master, const struct sentinel_view *v)
 {
 	int64_t after_ms = v->facts.down_after_ms;
-	return called_down_ms(master, v) - (after_ms > 0 ? after_ms / 2 : 0);
+	return reported_down_ms(master, v) - (after_ms > 0 ? after_ms / 2 : 0);
 }
 
-static bool is_called_down(const struct model *m, const struct sentinel_view *v)
+static bool is_reported_down(const struct model *m, const struct sentinel_view *v)
 {
 	return group_view_answers(m, v) && (v->facts.flags & (SFLAG_S_DOWN | SFLAG_O_DOWN));
 }
@@ -45,7 +48,7 @@ bool sentinels_master_is_reachable(const struct model *m, const struct group *g)
 	    master->info.loading == 1 || master->leads_to != 0)
 		return false;
 	for (size_t i = 0; i < g->view_count; i++)
-		if (is_called_down(m, &g->views[i]) &&
+		if (is_reported_down(m, &g->views[i]) &&
 		    master->info_at_ms <= claimed_silent_ms(master, &g->views[i]))
 			return false;
 	return true;
@@ -81,18 +84,18 @@ bool sentinels_stuck(const struct model *m, const struct group *g, int64_t now_m
 			continue;
 		if (!(v->facts.flags & SFLAG_S_DOWN) ||
 		    (v->facts.flags & (SFLAG_O_DOWN | SFLAG_FAILOVER_IN_PROGRESS)) ||
-		    now_ms - called_down_ms(master, v) < AGREED_AFTER_MS)
+		    now_ms - reported_down_ms(master, v) < AGREED_AFTER_MS)
 			return false;
 		answering++;
 	}
 	return answering > 0;
 }
 
-/* --- the faults ----------------------------------------------------------------------------------- */
+/* --- the faults ------------------------------------------------------------------------------- */
 
-/* The other set that has it, as the Sentinels of one of the two say now. */
-static const struct group *second_set(const struct model *m, const struct group *g,
-				      const struct node *n)
+/* Returns the other group if the Sentinels currently list n in two groups; else NULL. */
+static const struct group *second_group(const struct model *m, const struct group *g,
+					const struct node *n)
 {
 	const struct group *listed = n != NULL ? model_group(m, n->also_listed_in) : NULL;
 	if (listed == NULL || group_replica_answering(m, listed, n->id) == NULL)
@@ -100,15 +103,17 @@ static const struct group *second_set(const struct model *m, const struct group 
 	return listed != g ? listed : model_group(m, n->group_id);
 }
 
-/* Two sets of Sentinels make it follow their own master, each as soon as it follows the other one
- * (sentinel.c:sentinelRefreshInstanceInfo, +fix-slave-config and +convert-to-slave). */
+/*
+ * Finds a replica in two groups. Each group's Sentinels keep pointing it back at their own master
+ * (sentinel.c:sentinelRefreshInstanceInfo, +fix-slave-config and +convert-to-slave).
+ */
 static void find_shared_replica(const struct model *m, const struct group *g, struct problems *list)
 {
 	for (size_t i = 0; i < g->member_count + g->replica_count; i++) {
 		uint32_t id = i < g->member_count ? g->member_ids[i]
 						  : g->replicas[i - g->member_count].node_id;
 		const struct node *n = model_node(m, id);
-		const struct group *other = second_set(m, g, n);
+		const struct group *other = second_group(m, g, n);
 		if (other != NULL && other != g) {
 			problem_add(list, PROBLEM_SHARED_REPLICA, n, 0)->other_id = other->id;
 			return;
@@ -116,8 +121,10 @@ static void find_shared_replica(const struct model *m, const struct group *g, st
 	}
 }
 
-/* They call such a master down for its role (sentinel.c:sentinelCheckSubjectivelyDown), and clients
- * that ask them are sent to a replica. list: NULL where only that is of interest. */
+/*
+ * True if the Sentinels monitor a replica as their master, and so send clients there. They flag it
+ * down for its role (sentinel.c:sentinelCheckSubjectivelyDown). list may be NULL.
+ */
 static bool find_replica_watched(const struct model *m, const struct group *g,
 				 struct problems *list)
 {
@@ -137,15 +144,15 @@ bool sentinels_misdirect(const struct model *m, const struct group *g)
 	return g->view_count > 0 && find_replica_watched(m, g, NULL);
 }
 
-/* The Sentinels' word is some seconds old: by then the disk may have room again. */
+/* Sentinel reports lag by some seconds, so a disk error that has just ended may explain them. */
 static bool refused_pings_lately(const struct node *master)
 {
 	return master->denials.misconf_ms != 0 &&
 	       master->info_at_ms - master->denials.misconf_ms <= SENTINEL_REPLIES_MS;
 }
 
-/* Such a Sentinel calls the master down only after down-after, 30 s by default. */
-static bool was_never_let_in(const struct model *m, const struct sentinel_view *v)
+/* Detects a refused Sentinel early; it flags the master only after down-after (default: 30 s). */
+static bool never_authenticated(const struct model *m, const struct sentinel_view *v)
 {
 	return group_view_answers(m, v) && v->facts.info_refresh_ms == 0 &&
 	       group_view_is_refused(v);
@@ -167,7 +174,7 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		answering += group_view_answers(m, v);
-		if (!(is_called_down(m, v) || was_never_let_in(m, v)) ||
+		if (!(is_reported_down(m, v) || never_authenticated(m, v)) ||
 		    model_find_node(m, g->deployment_id, &v->facts.addr) != master)
 			continue;
 		down++;
@@ -176,25 +183,29 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 	}
 	if (refused == 0 || refused < down)
 		return false;
-	bool depose = sentinels_may_replace_master(m, g);
+	bool will_replace = sentinels_may_replace_master(m, g);
 	struct problem *p = problem_add(list, PROBLEM_SENTINEL_PASSWORD, first, 0);
 	p->other_id = master->id;
 	p->count = refused == 1 && answering > 1 ? 1 : FACT_UNKNOWN;
-	p->what = depose ? WILL_BE_REPLACED : refused < answering ? LACKS_A_VOTE : HAS_NO_FAILOVER;
-	p->health = depose ? HEALTH_CRITICAL : HEALTH_WARNING;
+	p->what = will_replace          ? WILL_BE_REPLACED
+		  : refused < answering ? LACKS_A_VOTE
+					: HAS_NO_FAILOVER;
+	p->health = will_replace ? HEALTH_CRITICAL : HEALTH_WARNING;
 	p->ready = p->what == HAS_NO_FAILOVER ? READY_NO : READY_DOUBTFUL;
 	return true;
 }
 
-/* Of each view the Sentinel, if it answers and has told its id; else NULL. Returns how many there are. */
-static size_t with_ids(const struct model *m, const struct group *g,
-		       const struct node *out[static IDS_COMPARED_MAX])
+/*
+ * Stores each view's Sentinel, or NULL if it is down or its id is unknown. Returns the entry count.
+ */
+static size_t sentinels_with_ids(const struct model *m, const struct group *g,
+				 const struct node *out[static IDS_COMPARED_MAX])
 {
 	size_t count = g->view_count < IDS_COMPARED_MAX ? g->view_count : IDS_COMPARED_MAX;
 	for (size_t i = 0; i < count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
-		bool told = n != NULL && n->sentinel_id[0] != '\0';
-		out[i] = told && group_view_answers(m, &g->views[i]) ? n : NULL;
+		bool is_known = n != NULL && n->sentinel_id[0] != '\0';
+		out[i] = is_known && group_view_answers(m, &g->views[i]) ? n : NULL;
 	}
 	return count;
 }
@@ -207,18 +218,18 @@ static bool is_same_id(const struct node *x, const struct node *y)
 bool sentinel_has_duplicate_id(const struct model *m, const struct group *g, size_t at)
 {
 	const struct node *all[IDS_COMPARED_MAX];
-	size_t count = with_ids(m, g, all);
+	size_t count = sentinels_with_ids(m, g, all);
 	for (size_t i = 0; i < at && at < count; i++)
 		if (is_same_id(all[i], all[at]))
 			return true;
 	return false;
 }
 
-/* sentinel.c:sentinelReceiveHelloMessages: "We are not interested in meeting ourselves". */
+/* A Sentinel ignores hello messages with its own id (sentinel.c:sentinelReceiveHelloMessages). */
 static bool find_same_id(const struct model *m, const struct group *g, struct problems *list)
 {
 	const struct node *all[IDS_COMPARED_MAX], *first = NULL;
-	size_t most = 1, count = with_ids(m, g, all);
+	size_t most = 1, count = sentinels_with_ids(m, g, all);
 	for (size_t i = 0; i < count; i++) {
 		size_t same = 1;
 		for (size_t k = i + 1; k < count; k++)
@@ -236,17 +247,22 @@ static bool find_same_id(const struct model *m, const struct group *g, struct pr
 	return true;
 }
 
-/* --- no quorum ------------------------------------------------------------------------------------ */
+/* --- no quorum -------------------------------------------------------------------------------- */
 
-/* They find each other through the data nodes (sentinel.c:sentinelSendHello), and a user that was made with Redis 7 or
- * later has no channels. */
+/*
+ * Sentinels discover each other through a channel on the data nodes (sentinel.c:sentinelSendHello).
+ * Since Redis 7, a new ACL user has no channel permissions.
+ */
 static bool find_channel_forbidden(const struct model *m, const struct group *g,
 				   struct problems *list)
 {
 	const struct node *master = model_node(m, g->master_id);
 	if (master == NULL || !node_answers(master))
 		return false;
-	/* The counts are of all users since its start, and Redis 7.0 has none of channels. */
+	/*
+	 * The counters are cumulative and cover all users. Redis 7.0 does not count channel
+	 * denials.
+	 */
 	bool refuses = client_errors_are_growing(master, FAULT_FORBIDDEN);
 	if (culprit_of(master, FAULT_NO_HELLO) != NULL ||
 	    (refuses && master->info.denied_channels > 0))
@@ -258,7 +274,9 @@ static bool find_channel_forbidden(const struct model *m, const struct group *g,
 	return true;
 }
 
-/* A server that wants TLS closes each plain connection, so the flag "disconnected" comes and goes. */
+/*
+ * A server that wants TLS closes each plain connection, so the flag "disconnected" comes and goes.
+ */
 static bool is_cut_off(const struct sentinel_view *v)
 {
 	if ((v->facts.flags & SFLAG_DISCONNECTED) && (v->facts.flags & SFLAG_S_DOWN))
@@ -266,7 +284,7 @@ static bool is_cut_off(const struct sentinel_view *v)
 	return v->facts.info_refresh_ms == 0 && v->facts.last_ping_reply_ms > SENTINEL_REPLIES_MS;
 }
 
-/* Nor do they hear of each other then: the hello channel is the master's. */
+/* Finds Sentinels that cannot reach the master, and therefore miss each other's hello messages. */
 static bool find_cut_off(const struct model *m, const struct group *g, struct problems *list)
 {
 	const struct node *master = model_node(m, g->master_id);
@@ -286,12 +304,14 @@ static bool find_cut_off(const struct model *m, const struct group *g, struct pr
 	return true;
 }
 
-/* Why they cannot agree, though each of them runs; those that are away are counted elsewhere. */
+/*
+ * Finds why running Sentinels cannot reach their quorum. Stopped Sentinels are reported elsewhere.
+ */
 static void find_no_quorum(const struct model *m, const struct group *g, struct problems *list)
 {
 	size_t answering = 0, bad = 0, known = group_sentinels_known(m, g);
-	int64_t wanted = FACT_UNKNOWN; /* the lowest quorum of them */
-	bool hears_nobody = true;
+	int64_t quorum = FACT_UNKNOWN; /* the lowest configured quorum */
+	bool knows_no_peers = true;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		if (!group_view_answers(m, v))
@@ -301,34 +321,38 @@ static void find_no_quorum(const struct model *m, const struct group *g, struct 
 		bad += v->ckquorum_at_ms != 0 && !v->ckquorum.ok &&
 		       (v->freed_ms == 0 || v->ckquorum_at_ms <= v->freed_ms ||
 			v->ckquorum_at_ms > v->freed_ms + AGREED_AFTER_MS);
-		hears_nobody &= v->facts.num_other_sentinels == 0;
-		/* At the start, the list of its peers comes a round trip later than their number. */
+		knows_no_peers &= v->facts.num_other_sentinels == 0;
+		/*
+		 * At startup, a Sentinel's peer list arrives one round trip after its peer count.
+		 */
 		if (v->facts.num_other_sentinels >= (int64_t)known)
 			known = (size_t)fact_add(v->facts.num_other_sentinels, 1);
 		if (v->facts.quorum != FACT_UNKNOWN &&
-		    (wanted == FACT_UNKNOWN || v->facts.quorum < wanted))
-			wanted = v->facts.quorum;
+		    (quorum == FACT_UNKNOWN || v->facts.quorum < quorum))
+			quorum = v->facts.quorum;
 	}
-	if (answering == 0 || wanted == FACT_UNKNOWN)
+	if (answering == 0 || quorum == FACT_UNKNOWN)
 		return;
-	/* Sentinels that know their peers had the channel: those are down, or cut off. */
-	if (hears_nobody && (wanted > (int64_t)known || bad == answering) &&
+	/* A Sentinel that knows peers has had access to the hello channel. */
+	if (knows_no_peers && (quorum > (int64_t)known || bad == answering) &&
 	    find_channel_forbidden(m, g, list))
 		return;
-	if (wanted > (int64_t)known) {
+	if (quorum > (int64_t)known) {
 		struct problem *p = problem_add(list, PROBLEM_QUORUM_TOO_HIGH, NULL, 0);
-		p->needed = wanted;
+		p->needed = quorum;
 		p->count = (int64_t)known;
-		/* Of fewer than three none may be lost. */
+		/* With fewer than three Sentinels, advise adding some instead of a lower quorum. */
 		p->of = known >= 3 ? (int64_t)known / 2 + 1 : FACT_UNKNOWN;
-	} else if (bad == answering && answering >= 2 && answering >= (size_t)wanted &&
+	} else if (bad == answering && answering >= 2 && answering >= (size_t)quorum &&
 		   answering > known / 2) {
 		problem_add(list, PROBLEM_SENTINELS_APART, NULL, 0);
 	}
 }
 
-/* The others go on counting it, but it has no vote on a master that it does not know
- * (sentinel.c:sentinelCommand, IS-MASTER-DOWN-BY-ADDR). */
+/*
+ * Finds Sentinels that do not monitor this master. Their peers still count them, but they cannot
+ * vote (sentinel.c:sentinelCommand, IS-MASTER-DOWN-BY-ADDR).
+ */
 static void find_not_watching(const struct model *m, const struct group *g, struct problems *list)
 {
 	const struct node *first = NULL;
@@ -348,10 +372,13 @@ static void find_not_watching(const struct model *m, const struct group *g, stru
 	p->count = (int64_t)count;
 }
 
-/* --- failover-timeout ----------------------------------------------------------------------------- */
+/* --- failover-timeout ------------------------------------------------------------------------- */
 
-/* The leader sees a promotion in the replica's INFO, which it reads once a second during a failover, and aborts when the
- * timeout passes first (sentinel.c:sentinelSendPeriodicCommands, sentinelFailoverWaitPromotion). */
+/*
+ * The leader sees a promotion in the replica's INFO, which it reads once a second during a
+ * failover, and aborts when the timeout passes first (sentinel.c:sentinelSendPeriodicCommands,
+ * sentinelFailoverWaitPromotion).
+ */
 #define TIMEOUT_WORKS_MS 1000
 /* A switchover shortens the timeout of one Sentinel to this value or less, and then restores it. */
 #define TIMEOUT_OF_SWITCHOVER_MS 2000
@@ -383,9 +410,9 @@ static void find_short_timeout(const struct model *m, const struct group *g, str
 	p->needed = longest_ms >= TIMEOUT_WORKS_MS ? longest_ms : TIMEOUT_DEFAULT_MS;
 }
 
-/* --- whom they could promote ---------------------------------------------------------------------- */
+/* --- candidates for promotion ----------------------------------------------------------------- */
 
-/* The two answers may have been on their way for different times. */
+/* Margin for network delay when comparing redoubt's INFO with the Sentinel's. */
 #define SURELY_NEWER_MS 2000
 
 bool priority_was_raised(const struct node *n, const struct member_view *v)
@@ -395,7 +422,7 @@ bool priority_was_raised(const struct node *n, const struct member_view *v)
 	       n->info_at_ms - v->at_ms > SURELY_NEWER_MS - v->facts.info_refresh_ms;
 }
 
-/* Who is not announced is not listed, and may be chosen all the same. */
+/* Prefers the Sentinels' value. An unannounced replica is not listed, but can still be promoted. */
 static int64_t priority_of(const struct group *g, const struct node *n)
 {
 	const struct member_view *v = group_replica_view(g, n->id);
@@ -404,7 +431,7 @@ static int64_t priority_of(const struct group *g, const struct node *n)
 		   : n->info.priority;
 }
 
-/* Names the one with the most data: who is promoted is up to whoever follows the advice. */
+/* Reports that all replicas have priority 0. The advice names the replica with the most data. */
 static void find_no_candidate(const struct model *m, const struct group *g, struct problems *list)
 {
 	const struct node *freshest = NULL;
@@ -448,7 +475,7 @@ void sentinels_find_faults(const struct model *m, const struct group *g, struct 
 	find_shared_replica(m, g, list);
 	find_replica_watched(m, g, list);
 	find_mismatch(m, g, list);
-	/* What these explain is no news of its own. */
+	/* A missing quorum is not reported separately if one of these faults explains it. */
 	bool explained = find_password_refused(m, g, list);
 	explained |= find_same_id(m, g, list);
 	explained = explained || find_cut_off(m, g, list) || reconcile_lists_are_empty(m, g);

@@ -10,7 +10,7 @@
 #include "analysis/sentinel/repoint_plan.h"
 
 #define STALE_MAX       16
-#define RESET_SENTINELS 3 /* :reset needs so many */
+#define RESET_SENTINELS 3 /* the minimum that :reset requires */
 
 #define MONITOR             "SENTINEL REMOVE, then MONITOR {other}"
 #define PROMOTE_AND_MONITOR "REPLICAOF NO ONE at {other}, then " MONITOR

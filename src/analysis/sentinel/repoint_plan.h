@@ -12,7 +12,7 @@
 
 #include "model/sentinel/reconcile.h"
 
-#define REPOINT_SERVERS_MAX 16 /* Sentinels, and replicas */
+#define REPOINT_SERVERS_MAX 16 /* limit for Sentinels, and separately for replicas */
 
 /* Why a plan must not be carried out. */
 enum repoint_obstacle {
@@ -48,7 +48,7 @@ void repoint_plan_of(const struct model *m, const struct group *g, struct repoin
 /* Writes the hello message for one Sentinel. Returns false if none can be formed. */
 bool repoint_hello(const struct model *m, const struct group *g, const struct repoint_plan *p,
 		   uint32_t sentinel_id, char out[static NAME_BYTES]);
-/* True if a server has reported the address of n, so that it is not only the operator's word. */
+/* True if a server has reported the address of n; false if only the operator gave it. */
 bool repoint_address_is_announced(const struct model *m, const struct group *g,
 				  const struct node *n);
 

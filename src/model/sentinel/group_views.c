@@ -1,7 +1,8 @@
-/* Keeps each Sentinel's view of a group, and picks the one to believe.
- *
- * The best view has announced a switch, else has the highest epoch, else leads no failover: a leader holds the new epoch,
- * but names the old master until the end. */
+/*
+ * Keeps each Sentinel's view of a group, and picks the one to believe. The best view has announced
+ * a switch, else has the highest epoch, else leads no failover: a leader holds the new epoch, but
+ * names the old master until the end.
+ */
 #include "config.h"
 
 #include <stdio.h>
@@ -53,7 +54,9 @@ static bool view_is_better(const struct sentinel_view *a, const struct sentinel_
 	bool b_running = b->facts.flags & SFLAG_FAILOVER_IN_PROGRESS;
 	if (a_running != b_running)
 		return b_running;
-	/* One that was told of another master by hand has the same epoch as the rest. */
+	/*
+	 * A manually re-pointed Sentinel can have the same epoch; prefer one that does not dissent.
+	 */
 	if ((a->dissent_ms[AGREE_MASTER] != 0) != (b->dissent_ms[AGREE_MASTER] != 0))
 		return b->dissent_ms[AGREE_MASTER] != 0;
 	return a->at_ms > b->at_ms;
@@ -143,8 +146,7 @@ const struct member_view *group_replica_answering(const struct model *m, const s
 	return latest;
 }
 
-/* What follows the number is fixed, and longer than a line: "Not enough available Sentinels to reach the
- * specified quorum for this master. ..." */
+/* Keeps only the first sentence of the CKQUORUM reply; the rest is long boilerplate. */
 const char *ckquorum_words(const struct ckquorum_facts *f, char out[static CKQUORUM_WORDS_BYTES])
 {
 	const char *end = strstr(f->message, ". ");
@@ -172,7 +174,7 @@ size_t group_sentinels_known(const struct model *m, const struct group *g)
 		known += model_node(m, g->views[i].sentinel_id) != NULL;
 	for (size_t i = 0; i < g->peer_count; i++) {
 		const struct node *n = model_node(m, g->peers[i].node_id);
-		/* Merged: its list has it under the id that stays, or will. */
+		/* Skip a merged node: it is, or will be, listed under its surviving id. */
 		bool viewed = n == NULL || n->id != g->peers[i].node_id;
 		for (size_t k = 0; !viewed && k < g->view_count; k++)
 			viewed = model_node_resolve(m, g->views[k].sentinel_id) == n->id;
@@ -224,16 +226,19 @@ bool sentinels_may_have_rivals(const struct model *m, const struct node *n, int6
 	       n->watchers - own > fact_add(g->views[0].facts.num_other_sentinels, 1);
 }
 
-/* sentinel.c:sentinelPingReplyCallback: an error (NOAUTH, NOPERM) is a reply, but no sign of life. */
+/*
+ * True if the master replies to the Sentinel's PING only with errors, such as NOAUTH or NOPERM
+ * (sentinel.c:sentinelPingReplyCallback).
+ */
 bool group_view_is_refused(const struct sentinel_view *v)
 {
 	int64_t any_ms = v->facts.last_ping_reply_ms, good_ms = v->facts.last_ok_ping_reply_ms;
 	return any_ms != FACT_UNKNOWN && any_ms <= SENTINEL_REPLIES_MS && good_ms > any_ms + 1000;
 }
 
-/* Orders views by their Sentinels' addresses, as they are listed. */
-static bool is_behind(const struct model *m, const struct sentinel_view *v,
-		      const struct node *sentinel)
+/* Views are sorted by their Sentinels' addresses. True if v belongs after `sentinel`. */
+static bool sorts_after(const struct model *m, const struct sentinel_view *v,
+			const struct node *sentinel)
 {
 	const struct node *n = model_node(m, v->sentinel_id);
 	char ours[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
@@ -248,7 +253,7 @@ struct sentinel_view *group_view_obtain(const struct model *m, struct group *g,
 	size_t at = 0;
 	if (known != NULL)
 		return known;
-	while (at < g->view_count && !is_behind(m, &g->views[at], sentinel))
+	while (at < g->view_count && !sorts_after(m, &g->views[at], sentinel))
 		at++;
 	g->views = mem_grow(g->views, &g->view_cap, g->view_count + 1, sizeof(*g->views));
 	struct sentinel_view *v = &g->views[at];
@@ -259,11 +264,12 @@ struct sentinel_view *group_view_obtain(const struct model *m, struct group *g,
 	return v;
 }
 
-/* --- two deployments turn out to be one ------------------------------------------------------- */
+/* --- merging two deployments ------------------------------------------------------------------ */
 
-/* Lists of members are by node id; the shorter way is to take them whole where there are none yet:
- * the next answer has them all. */
-static void take_list(struct member_view **to, size_t *to_count, size_t *to_cap,
+/*
+ * Moves a member list if the destination is empty. Merging is unnecessary: the next poll fills it.
+ */
+static void move_list(struct member_view **to, size_t *to_count, size_t *to_cap,
 		      struct member_view **from, size_t *from_count, size_t *from_cap)
 {
 	if (*to_count > 0 || *from_count == 0)
@@ -276,7 +282,7 @@ static void take_list(struct member_view **to, size_t *to_count, size_t *to_cap,
 	*from_count = *from_cap = 0;
 }
 
-static void take_views(struct model *m, struct group *to, struct group *from)
+static void move_views(struct model *m, struct group *to, struct group *from)
 {
 	for (size_t i = 0; i < from->view_count; i++) {
 		const struct node *sentinel = node_get(m, from->views[i].sentinel_id);
@@ -295,10 +301,10 @@ void deployment_take_groups(struct model *m, struct deployment *keep, struct dep
 		return;
 	for (size_t i = 0; i < drop->group_count; i++) {
 		struct group *from = drop->groups[i], *to = group_obtain(m, keep, from->name);
-		take_views(m, to, from);
-		take_list(&to->replicas, &to->replica_count, &to->replica_cap, &from->replicas,
+		move_views(m, to, from);
+		move_list(&to->replicas, &to->replica_count, &to->replica_cap, &from->replicas,
 			  &from->replica_count, &from->replica_cap);
-		take_list(&to->peers, &to->peer_count, &to->peer_cap, &from->peers,
+		move_list(&to->peers, &to->peer_count, &to->peer_cap, &from->peers,
 			  &from->peer_count, &from->peer_cap);
 		m->listener->group_goes(m, from, to);
 		if (to->ckquorum_at_ms < from->ckquorum_at_ms) {

@@ -1,11 +1,11 @@
-/* Shortens a Sentinel's word on a replica or a peer to what the model keeps: struct listed_facts. */
+/* Reduces a Sentinel's report on a replica or peer to the fields that the model stores. */
 #include "config.h"
 
 #include <string.h>
 
 #include "model/model.h"
 
-/* FNV-1a, of 63 bits. Key frames have it, so it must stay as it is. */
+/* A 63-bit FNV-1a hash. Key frames store it, so it must not change. */
 int64_t listed_digest(const struct endpoint *addr)
 {
 	const uint64_t prime = UINT64_C(0x100000001b3);

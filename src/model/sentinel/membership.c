@@ -1,23 +1,26 @@
-/* Which node is in which of the sets that Sentinels watch, by what they list. */
+/* Assigns nodes to replication groups according to the Sentinels' lists. */
 #include "model/store.h"
 
 /* The Sentinels name a promoted replica this long after the end of the failover at the latest. */
-#define EARLY_STANDS_MS 5000
+#define SWITCH_WITHIN_MS 5000
 
-/* The master that a failover is about to give: its own word comes before any +switch-master. */
+/*
+ * Returns the id of the selected replica once it reports the master role, even before
+ * +switch-master; else 0.
+ */
 static uint32_t promoted_early(const struct model *m, const struct group *g)
 {
 	const struct failover *f = &g->failover;
 	/* +failover-end comes before the leader's own +switch-master. */
-	bool just_ended = f->phase == PHASE_ENDED && m->now_ms - f->ended_ms < EARLY_STANDS_MS;
+	bool just_ended = f->phase == PHASE_ENDED && m->now_ms - f->ended_ms < SWITCH_WITHIN_MS;
 	if (f->role_master_ms == 0 || f->phase < PHASE_SELECTED ||
 	    (f->phase > PHASE_RECONF && !just_ended))
 		return 0;
 	return model_node_resolve(m, f->selected_id);
 }
 
-/* Listed in two sets; but one master may be watched under two names. */
-static void note_second_set(const struct model *m, const struct group *g, struct node *n)
+/* Marks n as listed in two groups, unless both are names for the same master. */
+static void mark_second_group(const struct model *m, const struct group *g, struct node *n)
 {
 	const struct group *other = model_group(m, n->group_id);
 	if (other != NULL && other->master_id != g->master_id && g->master_id != 0)
@@ -27,7 +30,7 @@ static void note_second_set(const struct model *m, const struct group *g, struct
 const struct node *group_real_master(const struct model *m, const struct sentinel_view *best,
 				     const struct node *named)
 {
-	/* Right after a switch its last INFO is of before. */
+	/* An INFO reply from before the switch still shows the old role. */
 	if (!node_says_replica(named) || named->info_at_ms <= best->freed_ms)
 		return named;
 	const struct node *up = model_find_node(m, named->deployment_id, &named->info.master);
@@ -36,7 +39,9 @@ const struct node *group_real_master(const struct model *m, const struct sentine
 		   : named;
 }
 
-/* Unless another set has that one. */
+/*
+ * If the Sentinels monitor a replica, uses its master instead, unless that is already in a group.
+ */
 static void place_real_master(struct model *m, struct group *g)
 {
 	const struct sentinel_view *best = group_best_view(g);
@@ -51,8 +56,8 @@ static void place_real_master(struct model *m, struct group *g)
 	group_member_add(m, g, real);
 }
 
-/* Who of them is right may follow from what the nodes have said since. */
-static void judge_names(struct model *m, struct group *g)
+/* If Sentinels name different masters, compares them again: newer INFO may show which is right. */
+static void recheck_disagreement(struct model *m, struct group *g)
 {
 	for (size_t i = 1; i < g->view_count; i++)
 		if (!endpoint_equal(&g->views[i].facts.addr, &g->views[0].facts.addr)) {
@@ -63,13 +68,13 @@ static void judge_names(struct model *m, struct group *g)
 
 static void place_master(struct model *m, const struct deployment *d, struct group *g)
 {
-	judge_names(m, g);
+	recheck_disagreement(m, g);
 	const struct sentinel_view *best = group_best_view(g);
 	struct node *master = best != NULL ? group_master_by(m, g, best) : NULL;
 	uint32_t early = promoted_early(m, g);
 	if (early != 0)
 		master = node_get(m, early);
-	/* Left, and back as another deployment's: the next MASTERS makes them one. */
+	/* The node has rejoined in another deployment; the next SENTINEL MASTERS merges the two. */
 	if (master != NULL && master->deployment_id != d->id)
 		master = NULL;
 	g->master_id = master != NULL ? master->id : 0;
@@ -85,11 +90,11 @@ static void place_replicas(struct model *m, const struct deployment *d, struct g
 		if (n != NULL && n->group_id == 0 && n->deployment_id == d->id)
 			group_member_add(m, g, n);
 		else if (n != NULL && n->group_id != g->id)
-			note_second_set(m, g, n);
+			mark_second_group(m, g, n);
 	}
 	for (size_t k = 0; k < g->member_count; k++) {
 		struct node *n = node_get(m, g->member_ids[k]);
-		/* Silent since ever: take the Sentinels' word for whom it follows. */
+		/* If a member has not reported its master, assume the Sentinels' master. */
 		if (n->id != g->master_id && n->upstream_id == 0 && !node_says_master(n))
 			n->upstream_id = g->master_id;
 	}
@@ -97,7 +102,7 @@ static void place_replicas(struct model *m, const struct deployment *d, struct g
 		master->upstream_id = 0;
 }
 
-/* Masters first: whom a set calls its master is no other one's replica, whatever that lists. */
+/* Places masters first, so that a master is never assigned to another group as a replica. */
 void groups_place_listed(struct model *m, struct deployment *d)
 {
 	for (size_t i = 0; i < d->group_count; i++)

@@ -37,7 +37,7 @@ bool node_promoted_before_restart(const struct group *g, const struct node *n,
 	       (master->info_at_ms - master_since(g, n)) / 1000 > master->info.uptime_s;
 }
 
-static bool may_stand_in(const struct model *m, const struct group *g, const struct node *n)
+static bool may_replace_master(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct node *master = g && g->view_count > 0 ? model_node(m, g->master_id) : NULL;
 
@@ -102,15 +102,16 @@ void groups_place_unlisted(struct model *m, struct deployment *d, const uint32_t
 
 		g = g ? g : group_of_origin(m, d, n);
 		/* The master that a failover has just replaced is not its own successor. */
-		if (g && n->group_id == 0 && n->id != g->led_by && may_stand_in(m, g, n))
+		if (g && n->group_id == 0 && n->id != g->led_by && may_replace_master(m, g, n))
 			group_member_add(m, g, n);
 		else if (g && upstream && upstream->group_id == 0 && upstream->id != g->led_by &&
-			 may_stand_in(m, g, upstream))
+			 may_replace_master(m, g, upstream))
 			group_member_add(m, g, upstream);
 	}
 }
 
 bool node_stands_in(const struct model *m, const struct node *n)
 {
-	return n->link.state != LINK_FAILED && may_stand_in(m, model_group(m, n->group_id), n);
+	return n->link.state != LINK_FAILED &&
+	       may_replace_master(m, model_group(m, n->group_id), n);
 }

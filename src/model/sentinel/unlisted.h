@@ -15,11 +15,16 @@ static inline bool replid_is_set(const char *replid)
 /* True if n was promoted, and `master` was restarted after that. */
 bool node_promoted_before_restart(const struct group *g, const struct node *n,
 				  const struct node *master);
-/* Moves such a master that was named as a target into its deployment. True: it moved one. */
+/*
+ * Merges a promoted, unlisted target into its Sentinel deployment. Returns true if it merged one.
+ */
 bool deployments_merge_promoted(struct model *m);
-/* Adds such masters to their groups. old_groups has the previous group id of each member of d. */
+/*
+ * Adds unlisted replacement masters to their groups. old_groups has each member's previous group
+ * id.
+ */
 void groups_place_unlisted(struct model *m, struct deployment *d, const uint32_t *old_groups);
-/* True if n is such a master and responds, so that it must stay in the model. */
+/* True if n responds and may replace the Sentinels' master, so that it must stay in the model. */
 bool node_stands_in(const struct model *m, const struct node *n);
 
 #endif

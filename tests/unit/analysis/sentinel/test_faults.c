@@ -1,4 +1,4 @@
-/* Sentinels that cannot do their work: each is named for what it is, with what it means. */
+/* Tests that each Sentinel fault is reported with its cause and its effect. */
 #include "tests/unit/helpers/candidates.h"
 #include "tests/unit/helpers/told.h"
 
@@ -8,14 +8,14 @@
 
 #define ONE_ID "1234567890123456789012345678901234567890"
 
-static void says_id(struct world *w, int port, const char *id)
+static void apply_myid(struct world *w, int port, const char *id)
 {
 	struct observation o = observe(w, ASK_SENTINEL_MYID, id_at(w, port));
 	o.u.myid = id;
 	apply(w, &o);
 }
 
-/* Three targets, each a deployment of its own until the master that they watch makes them one. */
+/* Three targets start as separate deployments, and are merged because they monitor one master. */
 static struct world same_id_world(void)
 {
 	struct world w = world_new();
@@ -26,16 +26,16 @@ static struct world same_id_world(void)
 		link_up(&w, port);
 		info_sentinel(&w, id_at(&w, port), port);
 	}
-	/* The first one's deployment is the one that stays: it answers last. */
+	/* The first target's deployment survives the merge, so let that target reply last. */
 	for (int port = 26003; port >= 26001; port--) {
-		says_id(&w, port, ONE_ID);
+		apply_myid(&w, port, ONE_ID);
 		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &s, 1);
 	}
 	return w;
 }
 
-/* What each of them had said before they turned out to be of one deployment still stands. */
-static void all_targets_count(void **state)
+/* The views from before the merge of the deployments are preserved. */
+static void merged_deployment_keeps_all_sentinel_views(void **state)
 {
 	struct world w = same_id_world();
 	const struct group *g = only_deployment(&w)->groups[0];
@@ -47,7 +47,7 @@ static void all_targets_count(void **state)
 	world_end(&w);
 }
 
-/* --- what is said ---------------------------------------------------------------------------- */
+/* --- reported faults -------------------------------------------------------------------------- */
 
 static const struct group *mymaster(const struct world *w)
 {
@@ -66,14 +66,14 @@ static struct problems faults_of(const struct world *w, const struct group *g)
 	return faults;
 }
 
-/* Of that kind, with what it means; health says both first. */
+/* Asserts that the fault is found, and that the group's verdict shows its text and effect. */
 static void assert_fault(const struct world *w, enum problem_kind kind, enum health health,
 			 const char *means, const char *text)
 {
-	const struct format_ctx speech = {.m = w->m, .now_ms = w->now};
+	const struct format_ctx format = {.m = w->m, .now_ms = w->now};
 	struct problems faults = faults_of(w, mymaster(w));
 	const struct problem *p = NULL;
-	char words[PROBLEM_TEXT_BYTES];
+	char expanded[PROBLEM_TEXT_BYTES];
 	struct verdict v;
 	for (size_t i = 0; i < faults.count; i++)
 		p = faults.items[i].kind == kind ? &faults.items[i] : p;
@@ -81,9 +81,9 @@ static void assert_fault(const struct world *w, enum problem_kind kind, enum hea
 		fail_msg("no %s among %zu", problem_row(kind)->name, faults.count);
 		return;
 	}
-	problem_expand_template(&speech, p, problem_row(kind)->words, words, sizeof(words));
+	problem_expand_template(&format, p, problem_row(kind)->words, expanded, sizeof(expanded));
 	assert_string_equal(problem_row(kind)->means[p->what], means);
-	assert_string_equal(words, text);
+	assert_string_equal(expanded, text);
 	assert_int_equal(p->health, health);
 	health_group(w->m, mymaster(w), w->now, &v);
 	assert_has(v.text, text);
@@ -113,7 +113,7 @@ static struct verdict health_of(const struct world *w)
 	return v;
 }
 
-static void all_well(void **state)
+static void healthy_sentinels_have_no_fault(void **state)
 {
 	struct world w = listed_world();
 	(void)state;
@@ -122,7 +122,7 @@ static void all_well(void **state)
 	world_end(&w);
 }
 
-static void same_id(void **state)
+static void id_shared_by_all_sentinels_prevents_failover(void **state)
 {
 	struct world w = same_id_world();
 	struct readiness r;
@@ -135,27 +135,27 @@ static void same_id(void **state)
 	world_end(&w);
 }
 
-/* Two of three have one: the third is enough for a vote, and both may win it. */
-static void two_of_one_id(void **state)
+/* Two Sentinels share an id, so both may count the third one's vote as their own. */
+static void id_shared_by_two_sentinels_risks_double_failover(void **state)
 {
 	struct world w = listed_world();
 	(void)state;
-	says_id(&w, 26001, ONE_ID);
-	says_id(&w, 26002, ONE_ID);
+	apply_myid(&w, 26001, ONE_ID);
+	apply_myid(&w, 26002, ONE_ID);
 	assert_fault(&w, PROBLEM_SAME_ID, HEALTH_WARNING,
 		     "two Sentinels may fail over concurrently",
 		     "2 Sentinels have the same id and ignore each other");
 	world_end(&w);
 }
 
-/* --- a master that is called down ------------------------------------------------------------ */
+/* --- a master that is reported down ----------------------------------------------------------- */
 
-struct claim {
+struct master_report {
 	uint32_t flags;
 	int64_t any_reply_ms, good_reply_ms, down_ms;
 };
 
-static void claims(struct world *w, int port, struct claim c)
+static void sentinel_reports(struct world *w, int port, struct master_report c)
 {
 	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER | c.flags);
 	s.config_epoch = 0;
@@ -165,13 +165,13 @@ static void claims(struct world *w, int port, struct claim c)
 	listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, &s, 1);
 }
 
-static void all_claim(struct world *w, struct claim c)
+static void all_report(struct world *w, struct master_report c)
 {
 	for (int port = 26001; port <= 26003; port++)
-		claims(w, port, c);
+		sentinel_reports(w, port, c);
 }
 
-static void lost_to_all(struct world *w, uint32_t flags)
+static void flag_replicas(struct world *w, uint32_t flags)
 {
 	struct sentinel_instance a = good(21002), b = good(21003);
 	a.flags |= flags;
@@ -180,55 +180,55 @@ static void lost_to_all(struct world *w, uint32_t flags)
 		lists(w, port, a, b);
 }
 
-/* Errors come in answer to the pings: clients work. */
-static void password_refused(void **state)
+/* The Sentinels' pings get error replies, while clients are served. */
+static void refused_sentinel_password_is_reported(void **state)
 {
-	const struct claim refused = {SFLAG_S_DOWN, 700, 9000, 4000};
-	const struct claim agreed = {SFLAG_S_DOWN | SFLAG_O_DOWN, 700, 9000, 4000};
+	const struct master_report refused = {SFLAG_S_DOWN, 700, 9000, 4000};
+	const struct master_report agreed = {SFLAG_S_DOWN | SFLAG_O_DOWN, 700, 9000, 4000};
 	struct world w = listed_world();
 	(void)state;
-	lost_to_all(&w, SFLAG_S_DOWN);
-	all_claim(&w, refused);
+	flag_replicas(&w, SFLAG_S_DOWN);
+	all_report(&w, refused);
 	assert_fault(&w, PROBLEM_SENTINEL_PASSWORD, HEALTH_WARNING, "no automatic failover",
 		     "127.0.0.1:21001 refuses the Sentinels' password");
 	assert_int_equal(ready_of(&w).verdict, READY_NO);
-	/* They knew each other before: they agree, and find nobody to promote. */
-	all_claim(&w, agreed);
+	/* The Sentinels reach o_down, but have no replica to promote. */
+	all_report(&w, agreed);
 	assert_int_equal(health_of(&w).health, HEALTH_WARNING);
-	/* But where a replica lets them in they will take the master's place away. */
-	lost_to_all(&w, 0);
+	/* If a replica accepts their password, the Sentinels will replace the working master. */
+	flag_replicas(&w, 0);
 	assert_fault(&w, PROBLEM_SENTINEL_PASSWORD, HEALTH_CRITICAL,
 		     "a master that works will be replaced",
 		     "127.0.0.1:21001 refuses the Sentinels' password");
 	world_end(&w);
 }
 
-/* No reply at all is no refusal. */
-static void hangs(void **state)
+/* Unanswered pings do not indicate a wrong password. */
+static void hung_master_is_reported_as_down(void **state)
 {
-	const struct claim silent = {SFLAG_S_DOWN | SFLAG_O_DOWN, 9000, 9000, 4000};
+	const struct master_report silent = {SFLAG_S_DOWN | SFLAG_O_DOWN, 9000, 9000, 4000};
 	struct world w = listed_world();
 	(void)state;
 	tick(&w, 9000);
-	all_claim(&w, silent);
+	all_report(&w, silent);
 	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL);
 	assert_has(health_of(&w).text, "3 of 3 Sentinels report it down for 4 s");
 	world_end(&w);
 }
 
-/* Cut off from one or all of them, but not from clients. */
-static void only_they_lost_it(void **state)
+/* The master is cut off from one or all Sentinels, but not from clients. */
+static void reachable_master_is_critical_only_at_odown(void **state)
 {
-	const struct claim silent = {SFLAG_S_DOWN, 9000, 9000, 4000};
+	const struct master_report silent = {SFLAG_S_DOWN, 9000, 9000, 4000};
 	struct world w = listed_world();
 	(void)state;
-	claims(&w, 26003, silent);
+	sentinel_reports(&w, 26003, silent);
 	assert_int_equal(health_of(&w).health, HEALTH_WARNING);
 	assert_has(health_of(&w).text, "1 of 3 Sentinels report it down");
-	all_claim(&w, silent);
+	all_report(&w, silent);
 	assert_int_equal(health_of(&w).health, HEALTH_WARNING);
-	all_claim(&w, (struct claim){SFLAG_S_DOWN | SFLAG_O_DOWN, 9000, 9000, 4000});
-	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL); /* they are about to replace it */
+	all_report(&w, (struct master_report){SFLAG_S_DOWN | SFLAG_O_DOWN, 9000, 9000, 4000});
+	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL); /* a failover is imminent */
 	world_end(&w);
 }
 
@@ -242,8 +242,8 @@ static void ckquorum_fails(struct world *w, int port)
 	apply(w, &o);
 }
 
-/* All say down, none hears that from the others: nothing will happen. */
-static void cannot_agree(void **state)
+/* All Sentinels report s_down but cannot reach each other, so no failover starts. */
+static void isolated_sentinels_prevent_failover(void **state)
 {
 	struct world w = listed_world();
 	(void)state;
@@ -253,9 +253,9 @@ static void cannot_agree(void **state)
 		     "the Sentinels do not reach each other");
 	tick(&w, 6000);
 	link_lost(&w, 21001);
-	all_claim(&w, (struct claim){SFLAG_S_DOWN, 6000, 6000, 1000});
+	all_report(&w, (struct master_report){SFLAG_S_DOWN, 6000, 6000, 1000});
 	assert_has(health_of(&w).text,
-		   "3 of 3 Sentinels report it down for 0 s"); /* they may yet */
+		   "3 of 3 Sentinels report it down for 0 s"); /* o_down may still follow */
 	tick(&w, 3000);
 	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL);
 	assert_has(health_of(&w).text,
@@ -263,7 +263,7 @@ static void cannot_agree(void **state)
 	world_end(&w);
 }
 
-static void peers_that_run_are_not_called_down(void **state)
+static void silent_or_locked_sentinels_are_not_reported_down(void **state)
 {
 	struct link_facts locked = {.state = LINK_AUTH_ERROR, .cause = LINK_CAUSE_OTHER};
 	struct world w = listed_world();
@@ -284,7 +284,7 @@ static void peers_that_run_are_not_called_down(void **state)
 	world_end(&w);
 }
 
-static void quorum_above_their_number(void **state)
+static void quorum_above_sentinel_count_is_reported(void **state)
 {
 	struct world w = listed_world();
 	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER);
@@ -298,10 +298,10 @@ static void quorum_above_their_number(void **state)
 	world_end(&w);
 }
 
-/* --- what they watch ------------------------------------------------------------------------- */
+/* --- monitored masters ------------------------------------------------------------------------ */
 
-/* After SENTINEL REMOVE at one of them; the others count it all the same. */
-static void not_watching(void **state)
+/* After SENTINEL REMOVE at one Sentinel, its peers still count it. */
+static void sentinel_not_monitoring_master_is_reported(void **state)
 {
 	struct world w = listed_world();
 	(void)state;
@@ -310,8 +310,8 @@ static void not_watching(void **state)
 	assert_fault(&w, PROBLEM_NOT_WATCHING, HEALTH_WARNING, "a vote is missing",
 		     "Sentinel 127.0.0.1:26003 does not watch mymaster");
 	assert_int_equal(group_sentinels_known(w.m, mymaster(&w)), 3);
-	assert_int_equal(ready_of(&w).verdict, READY_YES); /* two are enough */
-	/* Before it was asked nobody knows. */
+	assert_int_equal(ready_of(&w).verdict, READY_YES); /* two votes are enough */
+	/* After a reconnection, no fault is reported until the Sentinel is polled again. */
 	link_lost(&w, 26003);
 	tick(&w, 1000);
 	link_up(&w, 26003);
@@ -319,8 +319,8 @@ static void not_watching(void **state)
 	world_end(&w);
 }
 
-/* An emptied configuration: nothing is watched at all. */
-static void watches_nothing(void **state)
+/* The Sentinel's configuration was emptied. */
+static void sentinel_without_masters_is_reported(void **state)
 {
 	struct world w = world_new();
 	struct verdict v;
@@ -330,7 +330,7 @@ static void watches_nothing(void **state)
 	info_sentinel(&w, id_at(&w, 26001), 26001);
 	tick(&w, 10);
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
-	assert_int_equal(v.health, HEALTH_OK); /* not asked yet */
+	assert_int_equal(v.health, HEALTH_OK); /* not polled yet */
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, NULL, 0);
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
@@ -338,7 +338,7 @@ static void watches_nothing(void **state)
 	world_end(&w);
 }
 
-static void replica_watched(void **state)
+static void replica_monitored_as_master_is_critical(void **state)
 {
 	struct world w = listed_world();
 	(void)state;
@@ -351,7 +351,7 @@ static void replica_watched(void **state)
 	tick(&w, 1000);
 	assert_fault(&w, PROBLEM_REPLICA_WATCHED, HEALTH_CRITICAL, "no writes",
 		     "the Sentinels send clients to 127.0.0.1:21002, a replica of 127.0.0.1:21001");
-	/* Line 2 says the cause once. */
+	/* The status line names the cause only once. */
 	assert_string_equal(
 	    line_of(&w).text,
 	    "the Sentinels send clients to 21002, a replica of 21001; no automatic failover");
@@ -361,9 +361,10 @@ static void replica_watched(void **state)
 	world_end(&w);
 }
 
-/* The one that says master and is followed, whoever was heard last, and however many say otherwise.
+/*
+ * The node that has the master role and replicas wins, whatever the order or majority of reports.
  */
-static void three_masters(void **state)
+static void real_master_wins_when_sentinels_disagree(void **state)
 {
 	static const int orders[][3] = {{21001, 21002, 21003},
 					{21003, 21001, 21002},
@@ -381,8 +382,8 @@ static void three_masters(void **state)
 	}
 }
 
-/* Another set was given the address of a replica that this one still lists. */
-static void in_two_sets(void **state)
+/* A second group lists a replica that mymaster still lists. */
+static void replica_in_two_groups_is_critical(void **state)
 {
 	struct world w = listed_world();
 	struct sentinel_instance both[2] = {instance("mymaster", 21001, SFLAG_MASTER),
@@ -398,12 +399,12 @@ static void in_two_sets(void **state)
 	assert_fault(&w, PROBLEM_SHARED_REPLICA, HEALTH_CRITICAL, "data can be lost",
 		     "127.0.0.1:21003 is listed in other as well, and both reconfigure it");
 	assert_int_equal(ready_of(&w).verdict, READY_NO);
-	/* What it would bring may be the other master's data. */
+	/* The shared replica is no candidate, because it may have the other master's data. */
 	tick(&w, 1);
 	for (int port = 26001; port <= 26003; port++)
 		lists(&w, port, replica, replica);
 	assert_int_equal(of_all(&w, FORECAST_CRASH, &differ).candidate_id, 0);
-	/* One master under two names is another matter. */
+	/* One master under two names does not count as this fault. */
 	both[1] = instance("other", 21001, SFLAG_MASTER);
 	both[1].config_epoch = 0;
 	for (int port = 26001; port <= 26003; port++)
@@ -412,7 +413,7 @@ static void in_two_sets(void **state)
 	world_end(&w);
 }
 
-static void no_priority(void **state)
+static void zero_priority_on_all_replicas_is_reported(void **state)
 {
 	struct world w = listed_world();
 	struct sentinel_instance a = good(21002), b = good(21003);
@@ -429,14 +430,14 @@ static void no_priority(void **state)
 	world_end(&w);
 }
 
-/* Until the failover is over they still speak of the one that it replaces. */
-static void refused_by_the_old_master(void **state)
+/* Until the failover ends, the Sentinels' reports still refer to the old master. */
+static void old_master_refusal_is_not_blamed_on_new_master(void **state)
 {
 	struct world w = listed_world();
 	struct problems faults;
 	(void)state;
 	tick(&w, 9000);
-	all_claim(&w, (struct claim){SFLAG_S_DOWN | SFLAG_O_DOWN, 700, 9000, 4000});
+	all_report(&w, (struct master_report){SFLAG_S_DOWN | SFLAG_O_DOWN, 700, 9000, 4000});
 	message(&w, 26001, "+try-failover", ABOUT_MASTER);
 	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
 	tick(&w, 100);
@@ -452,23 +453,23 @@ static void refused_by_the_old_master(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(all_targets_count),
-	    cmocka_unit_test(all_well),
-	    cmocka_unit_test(same_id),
-	    cmocka_unit_test(two_of_one_id),
-	    cmocka_unit_test(password_refused),
-	    cmocka_unit_test(refused_by_the_old_master),
-	    cmocka_unit_test(hangs),
-	    cmocka_unit_test(only_they_lost_it),
-	    cmocka_unit_test(cannot_agree),
-	    cmocka_unit_test(peers_that_run_are_not_called_down),
-	    cmocka_unit_test(quorum_above_their_number),
-	    cmocka_unit_test(not_watching),
-	    cmocka_unit_test(watches_nothing),
-	    cmocka_unit_test(replica_watched),
-	    cmocka_unit_test(three_masters),
-	    cmocka_unit_test(in_two_sets),
-	    cmocka_unit_test(no_priority),
+	    cmocka_unit_test(merged_deployment_keeps_all_sentinel_views),
+	    cmocka_unit_test(healthy_sentinels_have_no_fault),
+	    cmocka_unit_test(id_shared_by_all_sentinels_prevents_failover),
+	    cmocka_unit_test(id_shared_by_two_sentinels_risks_double_failover),
+	    cmocka_unit_test(refused_sentinel_password_is_reported),
+	    cmocka_unit_test(old_master_refusal_is_not_blamed_on_new_master),
+	    cmocka_unit_test(hung_master_is_reported_as_down),
+	    cmocka_unit_test(reachable_master_is_critical_only_at_odown),
+	    cmocka_unit_test(isolated_sentinels_prevent_failover),
+	    cmocka_unit_test(silent_or_locked_sentinels_are_not_reported_down),
+	    cmocka_unit_test(quorum_above_sentinel_count_is_reported),
+	    cmocka_unit_test(sentinel_not_monitoring_master_is_reported),
+	    cmocka_unit_test(sentinel_without_masters_is_reported),
+	    cmocka_unit_test(replica_monitored_as_master_is_critical),
+	    cmocka_unit_test(real_master_wins_when_sentinels_disagree),
+	    cmocka_unit_test(replica_in_two_groups_is_critical),
+	    cmocka_unit_test(zero_priority_on_all_replicas_is_reported),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -6,7 +6,7 @@
 #include "tests/unit/helpers/sentinel_sim.h"
 #include "tests/unit/helpers/told.h"
 
-static void forgotten_replicas(void **state)
+static void forgotten_replicas_advise_repoint(void **state)
 {
 	struct sim s = sim_new(3);
 
@@ -38,7 +38,7 @@ static void forgotten_replicas(void **state)
 	world_end(&s.w);
 }
 
-static void manual_promotion(void **state)
+static void manual_promotion_advises_repoint(void **state)
 {
 	struct sim s = sim_new(3);
 	struct action *a;
@@ -74,7 +74,7 @@ static void fail_over(struct sim *s)
 		sim_hello(&s->sentinels[i], 1, 8);
 }
 
-static void a_former_master_is_no_successor(void **state)
+static void returning_old_master_is_not_treated_as_promoted(void **state)
 {
 	struct sim s = sim_new(3);
 
@@ -90,7 +90,7 @@ static void a_former_master_is_no_successor(void **state)
 	world_end(&s.w);
 }
 
-static void stranded_replica(void **state)
+static void stranded_replica_advises_repoint(void **state)
 {
 	struct sim s = sim_new(4);
 
@@ -178,7 +178,7 @@ static void add_replica(struct sim *s)
 	sim_run(s, 3);
 }
 
-static void replaced_replica(void **state)
+static void replaced_replica_advises_sentinel_reset(void **state)
 {
 	struct sim s = sim_new(3);
 
@@ -199,7 +199,7 @@ static void replaced_replica(void **state)
 	world_end(&s.w);
 }
 
-static void one_server_does_not_replace_two(void **state)
+static void one_new_replica_does_not_make_two_entries_stale(void **state)
 {
 	struct sim s = sim_new(3);
 
@@ -237,15 +237,15 @@ static void an_alert_names_only_its_own_shard(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(forgotten_replicas),
-	    cmocka_unit_test(manual_promotion),
-	    cmocka_unit_test(a_former_master_is_no_successor),
-	    cmocka_unit_test(stranded_replica),
+	    cmocka_unit_test(forgotten_replicas_advise_repoint),
+	    cmocka_unit_test(manual_promotion_advises_repoint),
+	    cmocka_unit_test(returning_old_master_is_not_treated_as_promoted),
+	    cmocka_unit_test(stranded_replica_advises_repoint),
 	    cmocka_unit_test(a_former_master_does_not_outrank_its_restarted_successor),
 	    cmocka_unit_test(a_replica_that_skipped_commands_is_second_choice),
 	    cmocka_unit_test(the_dialog_warns_of_a_kubernetes_operator),
-	    cmocka_unit_test(replaced_replica),
-	    cmocka_unit_test(one_server_does_not_replace_two),
+	    cmocka_unit_test(replaced_replica_advises_sentinel_reset),
+	    cmocka_unit_test(one_new_replica_does_not_make_two_entries_stale),
 	    cmocka_unit_test(an_alert_names_only_its_own_shard),
 	};
 
