@@ -6,14 +6,14 @@
 #include "model/replication/second_master.h"
 #include "analysis/sentinel/list_advice.h"
 
-/* --- the writer ------------------------------------------------------------------------------------ */
+/* --- formatting ------------------------------------------------------------------------------- */
 
 static const struct line {
-	const char *state; /* NULL: the word for the health */
-	enum health least; /* the verdict may be worse */
+	const char *state; /* NULL: the name of the severity */
+	enum health least; /* the minimum severity; the verdict may raise it */
 	enum headline_topic topic;
-	const char *brief, *more; /* the text is both of them, */
-	const char *text;         /* unless it has words of its own */
+	const char *brief, *more; /* the short text, and the rest of the full text */
+	const char *text;         /* if set, replaces brief + more as the full text */
 	const char *outage, *todo;
 } lines[] = {
 #define LINE(id, ...) [LINE_##id] = {__VA_ARGS__},
@@ -22,13 +22,13 @@ static const struct line {
 };
 
 #define WRITE(t, template, text)                                                                   \
-	problem_expand_template(&(t)->speech, &(t)->about, template, text, sizeof(text))
+	problem_expand_template(&(t)->format, &(t)->about, template, text, sizeof(text))
 
 void headline_set_state(struct headline *h, const char *state, enum health health)
 {
-	static const char *const words[] = {"OK", "UNKNOWN", "WARNING", "CRITICAL"};
+	static const char *const names[] = {"OK", "UNKNOWN", "WARNING", "CRITICAL"};
 
-	PUT(h->state, "%s", state ? state : words[health]);
+	PUT(h->state, "%s", state ? state : names[health]);
 	h->health = health;
 	h->is_health = !state;
 }
@@ -54,7 +54,7 @@ bool headline_advise_start(struct headline_ctx *t, enum start_scope which, uint3
 {
 	struct headline *h = t->h;
 
-	h->todo_names_it = start_advice_text(&t->speech, t->d, (struct start_selection){which, id},
+	h->todo_names_it = start_advice_text(&t->format, t->d, (struct start_selection){which, id},
 					     h->todo, sizeof(h->todo));
 	return h->todo_names_it;
 }
@@ -84,15 +84,15 @@ void headline_add_writable(struct headline_ctx *t)
 
 const struct readiness *headline_readiness(struct headline_ctx *t, const struct group *g)
 {
-	if (t->weighed != g)
+	if (t->ready_group != g)
 		readiness_of(t->m, g, t->now_ms, &t->ready);
-	t->weighed = g;
+	t->ready_group = g;
 	return &t->ready;
 }
 
-/* --- all is well ------------------------------------------------------------------------------------ */
+/* --- a healthy deployment --------------------------------------------------------------------- */
 
-static bool all_well(struct headline_ctx *t)
+static bool report_healthy(struct headline_ctx *t)
 {
 	const struct deployment *d = t->d;
 	const struct readiness *r;
@@ -101,8 +101,8 @@ static bool all_well(struct headline_ctx *t)
 	if (t->verdict->health != HEALTH_OK)
 		return false;
 	availability_of_all_writes(t->m, d, t->now_ms, &writes);
-	PUT(t->said, "%s", t->verdict->text);
-	if (t->said[0] || writes.state != AVAILABILITY_OK || d->group_count == 0)
+	PUT(t->detail, "%s", t->verdict->text);
+	if (t->detail[0] || writes.state != AVAILABILITY_OK || d->group_count == 0)
 		return headline_format(t, LINE_ALL_WELL);
 	/* A cluster's master without slots serves no key. */
 	t->about.count =
@@ -120,53 +120,53 @@ static bool all_well(struct headline_ctx *t)
 				      : LINE_MASTER_WELL);
 }
 
-/* --- a problem, in the words of its kind ------------------------------------------------------------ */
+/* --- a problem, with the templates of its kind ------------------------------------------------ */
 
 void headline_advise(struct headline_ctx *t, const struct problem *p)
 {
 	const struct problem_row *row = problem_advice(t->m, p);
-	struct format_ctx brief = t->speech;
+	struct format_ctx brief = t->format;
 	struct headline *h = t->h;
 
 	brief.briefly = true;
 	if (row->todo) {
-		problem_expand_template(&t->speech, p, row->todo, h->todo, sizeof(h->todo));
+		problem_expand_template(&t->format, p, row->todo, h->todo, sizeof(h->todo));
 		problem_expand_template(&brief, p, row->todo, h->todo_brief, sizeof(h->todo_brief));
 	} else if (p->health >= HEALTH_WARNING && row->of_node) {
 		headline_advise_start(t, START_NODE, p->node_id);
 	}
 	if (row->key != HEADLINE_NO_KEY &&
-	    problem_expand_template(&t->speech, p, row->key_does, h->key_does, sizeof(h->key_does)))
+	    problem_expand_template(&t->format, p, row->key_does, h->key_does, sizeof(h->key_does)))
 		h->key = row->key;
 	h->key_is_todo = row->key_is_todo && h->key == row->key;
 }
 
-static void say_problem(struct headline_ctx *t)
+static void report_problem(struct headline_ctx *t)
 {
 	const struct problem *p = &t->verdict->lead;
 	const struct problem_row *row = problem_row(p->kind);
-	/* A cluster has many masters, and no other name for them. */
+	/* In a cluster, also name the shard by its master. */
 	enum problem_scope scope = t->d->kind == KIND_CLUSTER ? SCOPE_ALL : SCOPE_ROLE;
 	bool has_state = t->verdict->health == row->health || row->alert == ALERT_SLOW;
 	struct headline *h = t->h;
 
 	headline_set_state(h, has_state ? row->state : NULL, t->verdict->health);
-	problem_format(&t->speech, p, row->line ? SCOPE_ROW : scope, row->line, h->text,
+	problem_format(&t->format, p, row->line ? SCOPE_ROW : scope, row->line, h->text,
 		       sizeof(h->text));
-	/* The role of a server is worth less than what to do. */
+	/* The brief form omits the server's role to leave room for the advice. */
 	if (row->brief)
-		problem_format_brief(&t->speech, p, row->todo ? SCOPE_NAME : SCOPE_ROLE, h->brief,
+		problem_format_brief(&t->format, p, row->todo ? SCOPE_NAME : SCOPE_ROLE, h->brief,
 				     sizeof(h->brief));
 	headline_advise(t, p);
 }
 
-/* Sentinels do not replace a master that loads. Its replicas have the newer data until it is done. */
-static void say_loading(struct headline_ctx *t)
+/* Sentinels do not replace a loading master. Until it has loaded, its replicas have newer data. */
+static void report_loading(struct headline_ctx *t)
 {
 	struct headline *h = t->h;
 	struct forecast f;
 
-	say_problem(t);
+	report_problem(t);
 	WRITE(t, "wait[ {left}]", h->todo);
 	if (t->d->kind != KIND_SENTINEL)
 		return;
@@ -175,16 +175,16 @@ static void say_loading(struct headline_ctx *t)
 	forecast_group(t->m, t->g, FORECAST_MANUAL, t->now_ms, &f, NULL);
 	if (f.eligible == 0)
 		return;
-	/* Else it would be a second master once it has loaded. */
+	/* The master must be stopped before a promotion, or it becomes a second master. */
 	WRITE(t, "wait[ {left}], or stop {node}", h->todo);
 	h->key_follows = true;
 	t->about.other_id = f.candidate_id;
 	headline_offer_failover(t, "[promote {other}]");
 }
 
-/* --- which of them ------------------------------------------------------------------------------------ */
+/* --- choosing the headline -------------------------------------------------------------------- */
 
-/* Returns the master that the verdict is about; when all is well, the one that was changed last. */
+/* Returns the group that the verdict is about; if healthy, the group with the latest failover. */
 static const struct group *subject_of(const struct model *m, const struct deployment *d,
 				      const struct verdict *v)
 {
@@ -196,7 +196,7 @@ static const struct group *subject_of(const struct model *m, const struct deploy
 	return g || d->group_count != 1 ? g : d->groups[0];
 }
 
-/* Says which of several masters is meant: "cache: for 8 s, ...". */
+/* Prefixes the master's name if the Sentinels monitor several: "cache: for 8 s, ...". */
 static void name_master(const struct headline_ctx *t, char *text, size_t size)
 {
 	char rest[sizeof(t->h->text)];
@@ -208,7 +208,7 @@ static void name_master(const struct headline_ctx *t, char *text, size_t size)
 	text_format(text, size, "%s: %s", t->g->name, rest);
 }
 
-/* Data at stake and outages come first, then the news, then what else is wrong. */
+/* Priority: data loss and outages, then recent failovers, then other problems. */
 static void choose(struct headline_ctx *t, bool with_news)
 {
 	const struct verdict *v = t->verdict;
@@ -216,7 +216,7 @@ static void choose(struct headline_ctx *t, bool with_news)
 	bool of_data = row->alert == ALERT_DATA_LOSS || row->alert == ALERT_SPLIT_BRAIN;
 
 	if (row->event == EVENT_NO_CONTACT)
-		say_problem(t);
+		report_problem(t);
 	else if (v->lead.kind == PROBLEM_CLUSTER_DOWN)
 		headline_cluster_down(t);
 	else if (v->health >= HEALTH_WARNING && !of_data && headline_many_down(t))
@@ -224,20 +224,20 @@ static void choose(struct headline_ctx *t, bool with_news)
 	else if (t->g && v->lead.of_master)
 		headline_master_down(t);
 	else if (v->lead.kind == PROBLEM_LOADING && v->health == HEALTH_CRITICAL && t->g)
-		say_loading(t);
+		report_loading(t);
 	else if (of_data || row->hurts || v->lead.kind == PROBLEM_REPLICA_WATCHED ||
 		 v->lead.kind == PROBLEM_SWITCHOVER_UNFINISHED ||
 		 v->lead.kind == PROBLEM_REPLICA_OF_ITSELF ||
 		 (v->health == HEALTH_CRITICAL && row->state))
-		say_problem(t);
+		report_problem(t);
 	else if (!headline_failover_running(t) &&
 		 !(with_news && (headline_quiet(t) || headline_recovered(t) ||
 				 headline_recovering(t) || headline_prior_failover(t))) &&
-		 !headline_no_failover(t) && !all_well(t) && !headline_several_down(t))
-		say_problem(t);
+		 !headline_no_failover(t) && !report_healthy(t) && !headline_several_down(t))
+		report_problem(t);
 }
 
-/* Clients that never left the old master write on there while the new one serves nobody. */
+/* Mentions an old master that still accepts writes while the new master is unavailable. */
 static void add_second_master(struct headline_ctx *t)
 {
 	const struct problem *lead = &t->verdict->lead;
@@ -250,7 +250,7 @@ static void add_second_master(struct headline_ctx *t)
 	    !node_says_master(old) || node_is_master_of(t->m, old, t->g) ||
 	    group_promotes(t->m, t->g, old))
 		return;
-	problem_node_name(&t->speech, old, name);
+	problem_node_name(&t->format, old, name);
 	ADD(t->h->text, "; %s is a second master", name);
 	if (t->h->brief[0])
 		ADD(t->h->brief, "; %s is a second master", name);
@@ -270,7 +270,7 @@ static void add_entry_removal(struct headline_ctx *t)
 	if (n && n->info.role == ROLE_MASTER && n->link.state == LINK_SILENT)
 		return;
 	if (lead->kind != PROBLEM_DOWN || !n || !h->todo[0] || h->unprotected ||
-	    !list_advice_remove(&t->speech, n, removal, sizeof(removal)))
+	    !list_advice_remove(&t->format, n, removal, sizeof(removal)))
 		return;
 	if (!h->todo_brief[0])
 		PUT(h->todo_brief, "%s", h->todo);
@@ -298,15 +298,15 @@ static void check_key(struct headline_ctx *t, bool is_alert)
 		headline_advise_start(t, START_MASTER, t->g->id);
 }
 
-/* Takes m, d, verdict, now_ms, the speech's names and h from t, and fills in the rest. */
-static void tell(struct headline_ctx *t, bool with_news)
+/* Builds the headline t->h. The caller sets m, d, verdict, now_ms, format.names and h. */
+static void build_headline(struct headline_ctx *t, bool with_news)
 {
 	const struct problem *lead = &t->verdict->lead;
 	struct headline *h = t->h;
 
 	t->g = subject_of(t->m, t->d, t->verdict);
-	t->speech = (struct format_ctx){
-	    .m = t->m, .now_ms = t->now_ms, .names = t->speech.names, .said = t->said};
+	t->format = (struct format_ctx){
+	    .m = t->m, .now_ms = t->now_ms, .names = t->format.names, .said = t->detail};
 	t->is_of_group = !with_news;
 	t->about = *lead;
 	t->about.deployment_id = t->d->id;
@@ -318,7 +318,7 @@ static void tell(struct headline_ctx *t, bool with_news)
 	add_entry_removal(t);
 	headline_add_bus_fault(t);
 	headline_limit_advice(t);
-	/* A warning alone leaves the reader to guess. */
+	/* A warning also states whether clients can still write. */
 	if (h->health == HEALTH_WARNING && h->topic == HEADLINE_PROBLEM && !h->outage[0] &&
 	    !problem_row(lead->kind)->hurts && lead->kind != PROBLEM_LOADING)
 		headline_add_writable(t);
@@ -329,17 +329,17 @@ static void tell(struct headline_ctx *t, bool with_news)
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
 		 int64_t now_ms, bool short_names, struct headline *out)
 {
-	const struct verdict well = {.lead.group_id = verdict->lead.group_id};
+	const struct verdict healthy = {.lead.group_id = verdict->lead.group_id};
 	struct headline_ctx t = {.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out};
 	struct short_names names;
 
 	if (verdict->lead.kind == PROBLEM_WRITES_KEPT)
-		t.verdict = &well;
+		t.verdict = &healthy;
 	if (short_names) {
 		short_names_of(m, d, &names);
-		t.speech.names = &names;
+		t.format.names = &names;
 	}
-	tell(&t, true);
+	build_headline(&t, true);
 	headline_add_no_failover(&t);
 	headline_add_lost_writes(&t, model_group(m, verdict->kept_group_id));
 }
@@ -347,13 +347,14 @@ void headline_of(const struct model *m, const struct deployment *d, const struct
 void headline_of_alert(const struct model *m, const struct deployment *d,
 		       const struct verdict *verdict, int64_t now_ms, struct headline *out)
 {
-	tell(&(struct headline_ctx){.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out},
-	     false);
+	build_headline(
+	    &(struct headline_ctx){.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out},
+	    false);
 }
 
-/* --- what to do, with its key ------------------------------------------------------------------------- */
+/* --- the advice and its keyboard shortcut ----------------------------------------------------- */
 
-static const char *key_link(const struct headline *h)
+static const char *key_conjunction(const struct headline *h)
 {
 	return h->todo[0] == '\0' ? "" : h->key_follows ? ", then " : ", or ";
 }
@@ -366,7 +367,7 @@ static bool names_action(const struct headline *h)
 
 void headline_todo(const struct headline *h, const char *key_name, char *out, size_t size)
 {
-	const char *link = key_link(h);
+	const char *link = key_conjunction(h);
 
 	if (!names_action(h) || (h->key_is_todo && !key_name))
 		text_format(out, size, "%s", h->todo);
@@ -383,7 +384,7 @@ void headline_todo(const struct headline *h, const char *key_name, char *out, si
 size_t headline_todo_forms(const struct headline *h, const char *key_name,
 			   char out[static HEADLINE_FORMS][HEADLINE_TODO_BYTES])
 {
-	/* What the menu of actions would do is not to be guessed. */
+	/* A bare "press KEY" is used only where the key's effect is obvious. */
 	bool known =
 	    (h->key == HEADLINE_FAILOVER || h->key_is_todo) && h->key_result == ADVICE_ACCEPTED;
 	bool both = h->todo[0] != '\0' && !h->key_is_todo;
@@ -396,8 +397,8 @@ size_t headline_todo_forms(const struct headline *h, const char *key_name,
 	if (!names_action(h) || !key_name)
 		return count;
 	if (known && both)
-		text_format(out[count++], HEADLINE_TODO_BYTES, "%s%spress %s", h->todo, key_link(h),
-			    key_name);
+		text_format(out[count++], HEADLINE_TODO_BYTES, "%s%spress %s", h->todo,
+			    key_conjunction(h), key_name);
 	else if (both && h->key_result != ADVICE_ACCEPTED)
 		text_format(out[count++], HEADLINE_TODO_BYTES, "%s", h->todo);
 	if (h->key_follows)

@@ -77,7 +77,7 @@ void headline_of_alert(const struct model *m, const struct deployment *d,
 		       const struct verdict *verdict, int64_t now_ms, struct headline *out);
 /*
  * Writes the headline's advice together with its keyboard shortcut: "start 26380 or 26381, or press
- * f". If key_name is NULL, the action is named instead: "..., or fail over by hand". Writes "" if
+ * f". If key_name is NULL, the action is named instead: "..., or fail over manually". Writes "" if
  * there is nothing to do.
  */
 void headline_todo(const struct headline *h, const char *key_name, char *out, size_t size);

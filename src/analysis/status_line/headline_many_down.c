@@ -1,4 +1,4 @@
-/* Servers that are down at the same time: their number says more than the name of one. A rack or a switch takes many. */
+/* Headlines for several servers that are down at once, as after a rack or switch failure. */
 #include "analysis/status_line/headline_private.h"
 
 #include <string.h>
@@ -10,7 +10,7 @@
 #include "model/server_kind.h"
 
 #define MANY_LEAST 10
-#define SHARE      20   /* one in so many of all members, and MANY_LEAST */
+#define SHARE      20   /* at least 1 in 20 members must be down */
 #define STARTED_MS 1100 /* INFO counts whole seconds */
 
 static bool does_not_answer(const struct node *n)
@@ -18,12 +18,14 @@ static bool does_not_answer(const struct node *n)
 	bool failed = n->link.state == LINK_FAILED || n->link.state == LINK_LOST ||
 		      n->link.state == LINK_SILENT;
 
-	/* One that never answered may only be out of our reach. */
+	/* A node that never replied may only be unreachable from this host. */
 	return failed && (node_lost_since(n) != 0 || n->said_down);
 }
 
-/* Keeps the earliest ones in order: the last of them is when it became many. */
-static void note_time(int64_t since[static MANY_LEAST], size_t count, int64_t at_ms)
+/*
+ * Keeps the MANY_LEAST earliest failure times sorted; the last is when the threshold was reached.
+ */
+static void insert_failure_time(int64_t since[static MANY_LEAST], size_t count, int64_t at_ms)
 {
 	size_t at = count < MANY_LEAST ? count : MANY_LEAST - 1;
 
@@ -34,8 +36,8 @@ static void note_time(int64_t since[static MANY_LEAST], size_t count, int64_t at
 	since[at] = at_ms;
 }
 
-/* What the addresses of all have in common, by whole numbers: "10.0.2." */
-static void narrow(char *prefix, const char *host)
+/* Shortens prefix to the whole octets that it shares with host, such as "10.0.2.". */
+static void narrow_prefix(char *prefix, const char *host)
 {
 	size_t same = 0;
 
@@ -47,20 +49,22 @@ static void narrow(char *prefix, const char *host)
 	prefix[same] = '\0';
 }
 
-/* Writes where all are, if others are elsewhere. */
-static void say_where(struct headline_ctx *t, const char *prefix)
+/* Writes the failed servers' common address prefix, unless all members share it. */
+static void describe_network(struct headline_ctx *t, const char *prefix)
 {
 	const struct node *n;
 	size_t cursor = 0, len = strlen(prefix);
 
-	while (len > 0 && !t->said[0] && (n = model_next_member(t->m, t->d->id, &cursor)))
+	while (len > 0 && !t->detail[0] && (n = model_next_member(t->m, t->d->id, &cursor)))
 		if (strncmp(n->addr.host, prefix, len) != 0)
-			PUT(t->said, " at %s%s", prefix, prefix[len - 1] == '.' ? "*" : "");
+			PUT(t->detail, " at %s%s", prefix, prefix[len - 1] == '.' ? "*" : "");
 }
 
-/* True if many do not answer. Then t->about counts them, all members and the masters among them, and t->said has the zone
- * or the network that they have in common. */
-static bool count_gone(struct headline_ctx *t)
+/*
+ * True if many servers are unresponsive. Then t->about has their number, the member count and the
+ * number of masters among them, and t->detail has their common zone or network.
+ */
+static bool count_unresponsive(struct headline_ctx *t)
 {
 	int64_t since[MANY_LEAST] = {0}, gone = 0, members = 0, masters = 0;
 	char prefix[ENDPOINT_HOST_BYTES] = "";
@@ -74,8 +78,8 @@ static bool count_gone(struct headline_ctx *t)
 		zone = own && (gone == 0 || strcmp(own, zone) == 0) ? own : NULL;
 		if (gone == 0)
 			PUT(prefix, "%s", n->addr.host);
-		narrow(prefix, n->addr.host);
-		note_time(since, gone++, node_down_since(t->m, n));
+		narrow_prefix(prefix, n->addr.host);
+		insert_failure_time(since, gone++, node_down_since(t->m, n));
 		masters += node_is_master_of(t->m, n, model_group(t->m, n->group_id));
 	}
 	if (gone < MANY_LEAST || gone * SHARE < members)
@@ -85,15 +89,15 @@ static bool count_gone(struct headline_ctx *t)
 				    .needed = masters > 0 ? masters : FACT_UNKNOWN,
 				    .since_ms = since[MANY_LEAST - 1]};
 	if (zone)
-		PUT(t->said, " in %s", zone);
+		PUT(t->detail, " in %s", zone);
 	else
-		say_where(t, prefix);
+		describe_network(t, prefix);
 	return true;
 }
 
 bool headline_many_down(struct headline_ctx *t)
 {
-	if (!count_gone(t))
+	if (!count_unresponsive(t))
 		return false;
 	headline_format(t, LINE_MANY_GONE);
 	headline_add_writable(t);
@@ -107,15 +111,15 @@ bool headline_several_down(struct headline_ctx *t)
 	if (t->verdict->health != HEALTH_WARNING || t->verdict->bad_groups == 0 || !n ||
 	    !start_is_needed(t->m, n, t->now_ms))
 		return false;
-	t->about.count =
-	    start_advice_all_text(&t->speech, t->d, &t->about.since_ms, t->said, sizeof(t->said));
+	t->about.count = start_advice_all_text(&t->format, t->d, &t->about.since_ms, t->detail,
+					       sizeof(t->detail));
 	if (t->about.count < 2)
 		return false;
 	t->h->since_ms = t->about.since_ms;
 	return headline_format(t, LINE_SEVERAL_DOWN);
 }
 
-/* --- a cluster -------------------------------------------------------------------------------------- */
+/* --- a cluster -------------------------------------------------------------------------------- */
 
 static bool a_replica_waits(const struct headline_ctx *t)
 {
@@ -125,7 +129,10 @@ static bool a_replica_waits(const struct headline_ctx *t)
 	       manual_failover_count_shards(t->m, t->d, NULL, &first) > 0;
 }
 
-/* Promoting an empty replica would serve the slots again, without the keys that its master may still have on disk. */
+/*
+ * Promoting an empty replica would serve the slots again, without the keys that its master may
+ * still have on disk.
+ */
 static bool only_an_empty_replica_waits(const struct headline_ctx *t)
 {
 	const struct group *first;
@@ -134,7 +141,7 @@ static bool only_an_empty_replica_waits(const struct headline_ctx *t)
 	       start_replicas_up(t->m, first) == 0;
 }
 
-/* A cluster's masters are replaced one by one, at much the same time. */
+/* Each shard fails over independently, so count the shards that cannot do so automatically. */
 bool headline_masters_down(struct headline_ctx *t)
 {
 	int64_t down = 0, lost = 0;
@@ -165,7 +172,7 @@ bool headline_masters_down(struct headline_ctx *t)
 					      : LINE_REPLICAS_NONE);
 }
 
-/* Returns FACT_UNKNOWN for none, so that it is left unsaid. */
+/* Returns FACT_UNKNOWN instead of 0, so that the template omits the number. */
 static int64_t slots_without_master(const struct headline_ctx *t)
 {
 	int64_t count = SLOT_COUNT - t->d->cluster->assigned;
@@ -179,8 +186,11 @@ static int64_t slots_without_master(const struct headline_ctx *t)
 	return count > 0 ? count : FACT_UNKNOWN;
 }
 
-/* True if a node that answers has heard of no lost master since its own start: all were restarted, perhaps elsewhere. A node
- * takes its start for the time of their last answer (cluster_legacy.c:clusterLoadConfig). */
+/*
+ * True if a node has had no pong from a lost master since its own start: all nodes may have
+ * restarted at new addresses. Pong times are initialized at startup
+ * (cluster_legacy.c:clusterLoadConfig).
+ */
 static bool may_have_moved(const struct headline_ctx *t)
 {
 	for (size_t i = 0; i < t->d->group_count; i++) {
@@ -195,8 +205,10 @@ static bool may_have_moved(const struct headline_ctx *t)
 	return false;
 }
 
-/* Advises to start a failed master that redoubt has never seen, and whose replica has an append-only file. Without one of its
- * own it would come back empty, and empty that replica. */
+/*
+ * Advises starting a failed master that redoubt has never seen, if its replica uses AOF. The advice
+ * is conditional: without its own AOF, the master would start empty and wipe the replica.
+ */
 static void advise_unseen_master(struct headline_ctx *t)
 {
 	const struct node *n;
@@ -210,7 +222,7 @@ static void advise_unseen_master(struct headline_ctx *t)
 		if (n->info.aof_enabled == 1 && master && master->info_at_ms == 0 &&
 		    node_has_slots(master) && start_is_needed(t->m, master, t->now_ms)) {
 			PUT(t->h->todo, "start %s if it has AOF",
-			    problem_node_name(&t->speech, master, name));
+			    problem_node_name(&t->format, master, name));
 			return;
 		}
 	}
@@ -218,19 +230,19 @@ static void advise_unseen_master(struct headline_ctx *t)
 
 void headline_cluster_down(struct headline_ctx *t)
 {
-	bool waits = a_replica_waits(t), many = count_gone(t), mends;
+	bool waits = a_replica_waits(t), many = count_unresponsive(t), will_recover;
 	struct headline *h = t->h;
 	char advice[SENTENCE_BYTES];
 
 	manual_failover_advice(t->m, t->d, t->now_ms, advice, sizeof(advice));
-	mends = waits && !advice[0];
+	will_recover = waits && !advice[0];
 	t->about.since_ms = h->since_ms;
 	if (!many)
 		t->about.count = slots_without_master(t);
-	headline_format(t, many    ? LINE_CLUSTER_GONE
-			   : mends ? LINE_CLUSTER_MENDS
-				   : LINE_CLUSTER_DOWN);
-	if (mends || (many && !waits))
+	headline_format(t, many           ? LINE_CLUSTER_GONE
+			   : will_recover ? LINE_CLUSTER_MENDS
+					  : LINE_CLUSTER_DOWN);
+	if (will_recover || (many && !waits))
 		return;
 	if (headline_advise_start(t, START_FAILED, 0) && may_have_moved(t)) {
 		PUT(h->todo_brief, "%s, or CLUSTER MEET", h->todo);

@@ -1,5 +1,7 @@
-/* News: a change of masters, while it goes on and for some minutes after it; also one that redoubt did not see, as far as the
- * servers remember it; and the writes of its old master, until somebody has decided what becomes of them. */
+/*
+ * Headlines for a running or recent failover, including one from before redoubt started, and for
+ * the old master's lost writes.
+ */
 #include "analysis/status_line/headline_private.h"
 
 #include <stdlib.h>
@@ -14,20 +16,22 @@
 #include "analysis/lost_writes/advice.h"
 #include "model/lost_writes/lost_writes.h"
 
-#define RECOVERED_MS    300000 /* so long an outage is the first thing to know, if nothing worse is */
-#define ONE_INCIDENT_MS 60000 /* a crash, its failover and the restart are within this */
+#define RECOVERED_MS    300000 /* how long a completed failover stays in the headline */
+#define ONE_INCIDENT_MS 60000  /* events this close together belong to one incident */
 #define HALF_A_DAY_MS   43200000
 
-/* --- before redoubt was started ---------------------------------------------------------------------- */
+/* --- before redoubt was started --------------------------------------------------------------- */
 
-/* The only trouble is a member that went down when the master was promoted. The Sentinels count from then on: they begin
- * anew with the new master. */
-static bool says_who_is_down(struct headline_ctx *t, const struct prior_events *p)
+/*
+ * Reports an earlier failover if the leading problem is a member that went down at about the time
+ * of the promotion. Sentinels restart their down timers when they switch masters.
+ */
+static bool report_prior_failure(struct headline_ctx *t, const struct prior_events *p)
 {
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
 	int64_t down_ms = n ? node_down_since(t->m, n) : 0;
 
-	/* The Sentinels take their time to find it back. */
+	/* A node that responds again may still be flagged down by the Sentinels. */
 	if (down_ms == 0 || n->is_sentinel || node_answers(n) ||
 	    llabs(p->master_since_ms - down_ms) > ONE_INCIDENT_MS ||
 	    t->verdict->health > HEALTH_WARNING || t->verdict->bad_groups > 1)
@@ -36,7 +40,7 @@ static bool says_who_is_down(struct headline_ctx *t, const struct prior_events *
 	return headline_format(t, LINE_CHANGED_BEFORE);
 }
 
-static bool says_who_is_back(struct headline_ctx *t, const struct prior_events *p)
+static bool report_prior_restart(struct headline_ctx *t, const struct prior_events *p)
 {
 	const struct node *n = model_node(t->m, p->restarted_id);
 
@@ -44,7 +48,7 @@ static bool says_who_is_back(struct headline_ctx *t, const struct prior_events *
 	    p->restarted_ms < p->master_since_ms - ONE_INCIDENT_MS)
 		return false;
 	t->about.node_id = n->id;
-	units_age(t->now_ms - p->restarted_ms, t->said);
+	units_age(t->now_ms - p->restarted_ms, t->detail);
 	return headline_format(t, LINE_RESTARTED_BEFORE);
 }
 
@@ -57,10 +61,10 @@ bool headline_prior_failover(struct headline_ctx *t)
 	prior_events_of(t->m, t->g, &p);
 	t->about.since_ms = p.master_since_ms;
 	return p.master_since_ms != 0 && t->now_ms - p.master_since_ms <= RECOVERED_MS &&
-	       (says_who_is_down(t, &p) || says_who_is_back(t, &p));
+	       (report_prior_failure(t, &p) || report_prior_restart(t, &p));
 }
 
-/* --- what redoubt saw ------------------------------------------------------------------------------- */
+/* --- what redoubt saw ------------------------------------------------------------------------- */
 
 static const char *state_of_change(const struct failover_record *f)
 {
@@ -80,7 +84,7 @@ bool headline_failover_running(struct headline_ctx *t)
 	return true;
 }
 
-/* True if all that is wrong follows from the failover: its end, or its old master. */
+/* True if the group is healthy, or only warns of the failover's last phase or its old master. */
 static bool is_its_aftermath(const struct headline_ctx *t, const struct failover_record *f)
 {
 	const struct verdict *v = t->verdict;
@@ -91,7 +95,9 @@ static bool is_its_aftermath(const struct headline_ctx *t, const struct failover
 		 v->lead.node_id == model_node_resolve(t->m, f->old_master_id)));
 }
 
-/* True while the clients of that master, or with NULL of any, may not be back. Then t->about counts them. */
+/*
+ * True while clients of g (NULL: any group) may be reconnecting. Stores their counts in t->about.
+ */
 static bool awaits_clients(struct headline_ctx *t, const struct group *g)
 {
 	struct client_recovery clients;
@@ -132,18 +138,18 @@ bool headline_quiet(struct headline_ctx *t)
 }
 
 static const char *state_after_change(const struct failover_record *f, bool was_outage,
-				      bool is_well, bool is_unsettled)
+				      bool is_healthy, bool is_unsettled)
 {
 	if (was_outage)
 		return is_unsettled ? "RECOVERING" : "RECOVERED";
-	return is_well && !is_unsettled ? "OK" : state_of_change(f);
+	return is_healthy && !is_unsettled ? "OK" : state_of_change(f);
 }
 
 bool headline_recovered(struct headline_ctx *t)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
 	int64_t at_ms = f ? f->step_ms[STEP_ROLE_MASTER] : 0, gap_ms;
-	bool is_well = t->verdict->health == HEALTH_OK,
+	bool is_healthy = t->verdict->health == HEALTH_OK,
 	     discarded = at_ms != 0 && failover_discarded(t->m, f);
 	char gap[UNITS_BYTES], lost[FAILOVER_LOSS_BYTES];
 	struct headline *h = t->h;
@@ -153,23 +159,24 @@ bool headline_recovered(struct headline_ctx *t)
 	    !is_its_aftermath(t, f) ||
 	    model_node_resolve(t->m, f->new_master_id) != model_node_resolve(t->m, t->g->master_id))
 		return false;
-	/* A master that was moved, or handed over, was away for a moment at most: that is no outage. */
+	/* The short write pause of a switchover does not count as an outage. */
 	gap_ms = f->waited_ms != FACT_UNKNOWN || failover_unwritable_is_limit(f)
 		     ? 0
 		     : failover_unwritable_ms(f);
-	if (gap_ms <= 0 && !is_well && t->verdict->lead.kind != PROBLEM_FAILOVER_ENDS)
+	if (gap_ms <= 0 && !is_healthy && t->verdict->lead.kind != PROBLEM_FAILOVER_ENDS)
 		return false;
 	/* Another master's outage is newer. */
 	if (!awaits_clients(t, t->g) && headline_recovering(t))
 		return true;
 	t->about.other_id = f->old_master_id;
-	clock_format_hms(f->wall_ms + at_ms - failover_begin_ms(f), t->said);
+	clock_format_hms(f->wall_ms + at_ms - failover_begin_ms(f), t->detail);
 	if (h->is_unsettled && gap_ms <= 0 && failover_is_switchover(f))
 		headline_format(t, LINE_SWITCHED_NOW);
 	else
 		headline_format(t, h->is_unsettled ? LINE_CHANGED_NOW : LINE_CHANGED);
 	headline_set_state(
-	    h, state_after_change(f, gap_ms > 0 || discarded, is_well, h->is_unsettled), h->health);
+	    h, state_after_change(f, gap_ms > 0 || discarded, is_healthy, h->is_unsettled),
+	    h->health);
 	if (gap_ms > 0)
 		PUT(h->outage, "no %s for %s%s", f->served_ms != 0 ? "writes" : "master",
 		    units_duration(gap_ms, gap),
@@ -180,9 +187,9 @@ bool headline_recovered(struct headline_ctx *t)
 	return true;
 }
 
-/* --- writes of the old master: outages come before them, and smaller news behind them ---------------- */
+/* --- the old master's lost writes: ranked below outages, above other warnings ----------------- */
 
-/* Adds " since 09:42": when the new master first said that it is one, else when the first write came that it did not get. */
+/* Appends " since 09:42": the time of the promotion if known, else that of the first lost write. */
 static void add_since(struct headline_ctx *t, const struct group *g, int64_t write_ms)
 {
 	const struct failover_record *f = failover_latest(t->m, g);
@@ -200,33 +207,34 @@ static void add_since(struct headline_ctx *t, const struct group *g, int64_t wri
 	ADD(t->h->text, " since %.*s", (int)strlen(at) - 3, at);
 }
 
-static void say_kept_first(struct headline_ctx *t, const struct group *g,
-			   const struct kept_writes *k)
+static void lead_with_lost_writes(struct headline_ctx *t, const struct group *g,
+				  const struct kept_writes *k)
 {
 	struct headline *h = t->h;
-	char words[LOST_WRITES_TEXT_BYTES], name[PROBLEM_NAME_BYTES],
-	    set[WITH_ADDRESSES(1, 64)] = "";
+	char text[LOST_WRITES_TEXT_BYTES], name[PROBLEM_NAME_BYTES],
+	    prefix[WITH_ADDRESSES(1, 64)] = "";
 
 	if (t->d->kind == KIND_SENTINEL && t->d->group_count > 1)
-		PUT(set, "%s: ", g->name);
-	PUT(t->said, "%s", h->brief[0] ? h->brief : h->text);
-	problem_shorten_addresses(&t->speech, k->old_master[0] ? k->old_master : "the old master",
+		PUT(prefix, "%s: ", g->name);
+	PUT(t->detail, "%s", h->brief[0] ? h->brief : h->text);
+	problem_shorten_addresses(&t->format, k->old_master[0] ? k->old_master : "the old master",
 				  name, sizeof(name));
-	lost_writes_text(&k->facts, name, words);
-	PUT(h->brief, "%s%s", set, words);
-	PUT(h->text, "%s%s; %s", set, words, t->said);
+	lost_writes_text(&k->facts, name, text);
+	PUT(h->brief, "%s%s", prefix, text);
+	PUT(h->text, "%s%s; %s", prefix, text, t->detail);
 	if (h->topic == HEADLINE_HEALTHY) {
-		PUT(h->text, "%s%s is master", set,
-		    problem_node_name(&t->speech, model_node(t->m, g->master_id), name));
+		PUT(h->text, "%s%s is master", prefix,
+		    problem_node_name(&t->format, model_node(t->m, g->master_id), name));
 		add_since(t, g, k->facts.since_ms);
-		lost_writes_text(&k->facts, "the old one", words);
-		ADD(h->text, "  %s", words);
+		lost_writes_text(&k->facts, "the old one", text);
+		ADD(h->text, "  %s", text);
 	}
 	/* The earlier advice comes second. */
-	PUT(t->said, "%s", h->todo);
+	PUT(t->detail, "%s", h->todo);
 	h->todo_brief[0] = '\0';
-	lost_writes_advice(&t->speech, g, h->todo_brief, sizeof(h->todo_brief));
-	PUT(h->todo, "%s%s%s", h->todo_brief, h->todo_brief[0] && t->said[0] ? "; " : "", t->said);
+	lost_writes_advice(&t->format, g, h->todo_brief, sizeof(h->todo_brief));
+	PUT(h->todo, "%s%s%s", h->todo_brief, h->todo_brief[0] && t->detail[0] ? "; " : "",
+	    t->detail);
 	if (k->facts.state == LOST_WRITES_PARTLY_GONE || k->facts.state == LOST_WRITES_GONE)
 		headline_set_state(h, "WRITES LOST", HEALTH_WARNING);
 	h->health = HEALTH_WARNING;
@@ -242,10 +250,10 @@ void headline_add_lost_writes(struct headline_ctx *t, const struct group *g)
 	if (!k || h->health > HEALTH_WARNING || h->topic == HEADLINE_CHANGE)
 		return;
 	if (!h->unprotected) {
-		say_kept_first(t, g, k);
+		lead_with_lost_writes(t, g, k);
 		return;
 	}
-	/* The next failure would be an outage, which is the greater worry. */
+	/* The missing automatic failover is more urgent, so it stays the main text. */
 	PUT(h->outage, "writes of the old master are %s",
 	    k->facts.state == LOST_WRITES_GONE ? "lost" : "kept");
 	PUT(h->todo_brief, "%s", h->todo);

@@ -25,12 +25,13 @@ struct headline_ctx {
 	const struct verdict *verdict;
 	int64_t now_ms;
 	bool is_of_group; /* the text is for one group's alert, not for the whole deployment */
-	struct format_ctx speech;
+	struct format_ctx format;
 	/* Supplies the values for the placeholders; initially the most severe problem. */
 	struct problem about;
-	char said[SENTENCE_BYTES]; /* the text that replaces the placeholder {said} */
+	char detail[SENTENCE_BYTES]; /* the text that replaces the placeholder {said} */
 	struct headline *h;
-	const struct group *weighed; /* the group whose failover readiness is cached in `ready` */
+	const struct group
+	    *ready_group; /* the group whose failover readiness is cached in `ready` */
 	struct readiness ready;
 };
 

@@ -7,7 +7,7 @@
  * headline_private.h, and for the rows in headline.c.
  */
 
-/* --- all is well --- */
+/* --- a healthy deployment --- */
 
 #define WELL(id, ...) LINE(id, .topic = HEADLINE_HEALTHY, __VA_ARGS__)
 #define NEXT          "[{other}|a replica]"

@@ -69,11 +69,11 @@ void headline_add_bus_fault(struct headline_ctx *t)
 	find_bus_fault(t->m, t->d, &found);
 	if (found.count == 0)
 		return;
-	problem_format(&t->speech, found.items, SCOPE_ROW, NULL, cause, sizeof(cause));
+	problem_format(&t->format, found.items, SCOPE_ROW, NULL, cause, sizeof(cause));
 	if (!h->brief[0])
 		PUT(h->brief, "%s", h->text);
 	ADD(h->text, "; %s", cause);
-	/* A server that is down comes first. */
+	/* The advice to start a server has priority. */
 	if (!h->todo_names_it) {
 		clear_todo(h);
 		headline_advise(t, found.items);

@@ -1,4 +1,4 @@
-/* Situations in which the obvious advice does harm, or nothing: line 2 names the real cause. */
+/* Tests the status line in situations where the obvious advice would be harmful or useless. */
 #include "tests/unit/helpers/kept_world.h"
 #include "analysis/replication/data_loss.h"
 #include "tests/unit/helpers/told.h"
@@ -18,9 +18,9 @@ static struct readiness ready_of(const struct world *w)
 	return r;
 }
 
-/* --- what would come of a failover ----------------------------------------------------------------- */
+/* --- consequences of a failover --------------------------------------------------------------- */
 
-static void the_next_master_is_too_small(void **state)
+static void undersized_candidate_is_reported(void **state)
 {
 	struct world w = one_candidate();
 
@@ -38,7 +38,7 @@ static void the_next_master_is_too_small(void **state)
 
 #define SOME_KEYS_HELD "# Keyspace\r\ndb0:keys=300,expires=0,avg_ttl=0\r\n"
 
-static void master_dies_without_a_file(struct world *w)
+static void master_dies_without_aof(struct world *w)
 {
 	master_adds(w, "aof_enabled:0\r\n" SOME_KEYS_HELD);
 	link_refused(w, 21001);
@@ -47,14 +47,14 @@ static void master_dies_without_a_file(struct world *w)
 		masters(w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
 }
 
-static void a_master_is_not_started_to_wipe_its_replicas(void **state)
+static void start_is_not_advised_if_it_would_wipe_replicas(void **state)
 {
 	struct sentinel_instance first = good(21002), second = good(21003);
 	struct world w = one_candidate();
 
 	(void)state;
 	replica_adds(&w, SOME_KEYS_HELD);
-	master_dies_without_a_file(&w);
+	master_dies_without_aof(&w);
 	first.flags |= SFLAG_DISCONNECTED;
 	second.flags |= SFLAG_DISCONNECTED;
 	for (int port = 26001; port <= 26003; port++)
@@ -75,7 +75,7 @@ static void a_master_is_not_started_to_wipe_its_replicas(void **state)
 	world_end(&w);
 }
 
-static void a_first_look_does_not_start_it_either(void **state)
+static void start_is_not_advised_while_unseen_replica_hangs(void **state)
 {
 	struct world w = world_new();
 
@@ -93,7 +93,7 @@ static void a_first_look_does_not_start_it_either(void **state)
 	world_end(&w);
 }
 
-static void the_next_master_loads(void **state)
+static void loading_candidate_blocks_failover(void **state)
 {
 	struct world w = one_candidate();
 
@@ -106,7 +106,7 @@ static void the_next_master_loads(void **state)
 	world_end(&w);
 }
 
-static void the_master_loads(void **state)
+static void loading_master_gets_advice_to_wait_or_stop(void **state)
 {
 	struct world w = one_candidate();
 	struct verdict v;
@@ -126,7 +126,7 @@ static void the_master_loads(void **state)
 	world_end(&w);
 }
 
-static void no_failover_stands_beside_a_smaller_problem(void **state)
+static void no_failover_warning_is_appended_to_other_problem(void **state)
 {
 	struct world w = listed_world();
 
@@ -148,7 +148,7 @@ static void no_failover_stands_beside_a_smaller_problem(void **state)
 	world_end(&w);
 }
 
-static void no_failover_is_told_of_a_shard(void **state)
+static void no_failover_warning_names_the_shard(void **state)
 {
 	struct world w = cluster_world();
 
@@ -174,7 +174,7 @@ static void a_dead_master_is_started_before_its_replicas(void **state)
 	world_end(&w);
 }
 
-static void other_sentinels_watch_it_too(void **state)
+static void foreign_sentinels_are_reported_but_not_contacted(void **state)
 {
 	struct world w = listed_world();
 	struct sentinel_hello hello = {.sentinel = at_host(HOST, 26009),
@@ -190,12 +190,12 @@ static void other_sentinels_watch_it_too(void **state)
 	apply(&w, &o);
 	assert_has(line_of(&w).text, "other Sentinels watch 21001 too, as old instead of mymaster");
 	assert_has(line_of(&w).todo, "SENTINEL REMOVE it at the others (old is at 26009)");
-	/* They are not given our password. */
+	/* redoubt does not connect to foreign Sentinels, which must not get its password. */
 	assert_null(find_at(&w, HOST, 26009));
 	world_end(&w);
 }
 
-static void an_old_master_behind_another_password(void **state)
+static void old_master_with_changed_password_is_critical(void **state)
 {
 	struct link_facts facts = {.state = LINK_AUTH_ERROR, .cause = LINK_CAUSE_OTHER};
 	struct world w = listed_world();
@@ -222,7 +222,7 @@ static void an_old_master_behind_another_password(void **state)
 	world_end(&w);
 }
 
-static void only_the_old_master_has_the_keys(void **state)
+static void backup_is_advised_if_only_old_master_has_keys(void **state)
 {
 	struct world w = listed_world();
 
@@ -240,7 +240,7 @@ static void only_the_old_master_has_the_keys(void **state)
 	world_end(&w);
 }
 
-static void no_failover_back_to_a_master_that_is_resynchronized(void **state)
+static void failback_to_resyncing_old_master_is_not_offered(void **state)
 {
 	struct world w = listed_world();
 
@@ -272,7 +272,7 @@ static void no_failover_back_to_a_master_that_is_resynchronized(void **state)
 	world_end(&w);
 }
 
-/* --- a plain set ----------------------------------------------------------------------------------- */
+/* --- standalone replication ------------------------------------------------------------------- */
 
 static struct world lone_master(const char *lines)
 {
@@ -294,7 +294,7 @@ static struct world with_replica(void)
 	return w;
 }
 
-static void a_master_that_hangs_is_not_replaced(void **state)
+static void promotion_is_not_offered_while_master_hangs(void **state)
 {
 	struct world w = with_replica();
 
@@ -314,7 +314,7 @@ static void a_master_that_hangs_is_not_replaced(void **state)
 	world_end(&w);
 }
 
-static void follows_elsewhere(struct world *w, const char *lines)
+static void replicate_from_foreign(struct world *w, const char *lines)
 {
 	for (int second = 0; second < 3; second++) {
 		tick(w, 1000);
@@ -322,30 +322,30 @@ static void follows_elsewhere(struct world *w, const char *lines)
 	}
 }
 
-static void a_master_follows_a_stranger(void **state)
+static void replication_from_foreign_master_is_data_loss(void **state)
 {
 	struct world w = lone_master(KEYS(500));
 
 	(void)state;
-	follows_elsewhere(&w, "");
+	replicate_from_foreign(&w, "");
 	assert_critical(&w, "DATA LOSS",
 			"21001 was master with 500 keys, and replicates from 21009",
 			"REPLICAOF NO ONE at 21001");
 	assert_int_equal(events_of(&w, EVENT_CAPTURED), 1);
 	world_end(&w);
-	/* That is how a new server joins a set. */
+	/* An empty master that becomes a replica is just a new server joining a group. */
 	w = lone_master("# Keyspace\r\n");
-	follows_elsewhere(&w, "");
+	replicate_from_foreign(&w, "");
 	assert_int_equal(events_of(&w, EVENT_CAPTURED), 0);
 	world_end(&w);
-	/* Its former replica, by a name that redoubt does not know. */
+	/* The new master is the former replica, under an address that redoubt does not know. */
 	w = lone_master("master_replid:" CID5 "\r\n" KEYS(500));
-	follows_elsewhere(&w, "master_replid2:" CID5 "\r\n");
+	replicate_from_foreign(&w, "master_replid2:" CID5 "\r\n");
 	assert_int_equal(events_of(&w, EVENT_CAPTURED), 0);
 	world_end(&w);
 }
 
-static void follows_with_history(struct world *w, const char *replid)
+static void replicate_with_replid(struct world *w, const char *replid)
 {
 	for (int second = 0; second < 3; second++) {
 		tick(w, 1000);
@@ -357,15 +357,15 @@ static void follows_with_history(struct world *w, const char *replid)
 	}
 }
 
-static void a_stranger_that_does_not_answer_has_taken_nothing(void **state)
+static void unreachable_foreign_master_is_not_yet_data_loss(void **state)
 {
 	struct world w = lone_master("master_replid:" CID5 "\r\n" KEYS(500));
 
 	(void)state;
-	follows_with_history(&w, CID5);
+	replicate_with_replid(&w, CID5);
 	assert_critical(&w, "NO WRITES", "its 500 keys go once that works",
 			"REPLICAOF NO ONE at 21001");
-	follows_with_history(&w, CID4);
+	replicate_with_replid(&w, CID4);
 	assert_string_equal(line_of(&w).state, "DATA LOSS");
 	link_refused(&w, 21009);
 	for (int second = 0; second < 5; second++) {
@@ -376,7 +376,7 @@ static void a_stranger_that_does_not_answer_has_taken_nothing(void **state)
 	world_end(&w);
 }
 
-static void a_master_comes_back_as_an_empty_replica(void **state)
+static void master_restarted_as_empty_replica_reports_lost_keys(void **state)
 {
 	struct world w = listed_world();
 
@@ -391,7 +391,7 @@ static void a_master_comes_back_as_an_empty_replica(void **state)
 	world_end(&w);
 }
 
-static void a_master_follows_its_own_replica(void **state)
+static void replication_loop_advises_promotion_only_if_safe(void **state)
 {
 	struct world w = listed_world();
 
@@ -442,7 +442,7 @@ static void a_server_at_the_port_of_a_dropped_replica_is_left_alone(void **state
 	world_end(&w);
 }
 
-static void a_master_has_given_up_a_slot(void **state)
+static void deleted_slot_advises_cluster_fix(void **state)
 {
 	struct cluster_info_facts facts = {
 	    .slots_assigned = SLOT_COUNT - 1, .size = 3, .current_epoch = 3};
@@ -469,7 +469,7 @@ static void restarts_with(struct world *w, const char *lines)
 	      "standalone", 7, lines);
 }
 
-static void the_dump_was_not_loaded(void **state)
+static void unloaded_dump_advises_backup(void **state)
 {
 	struct world w = lone_master("aof_enabled:0\r\nrdb_saves:1\r\n" KEYS(5000));
 
@@ -482,7 +482,7 @@ static void the_dump_was_not_loaded(void **state)
 	world_end(&w);
 }
 
-static void a_replica_cannot_load_newer_data(void **state)
+static void incompatible_replica_gets_upgrade_advice(void **state)
 {
 	struct world w = with_replica();
 
@@ -495,7 +495,7 @@ static void a_replica_cannot_load_newer_data(void **state)
 	world_end(&w);
 }
 
-/* --- a cluster ------------------------------------------------------------------------------------- */
+/* --- a cluster -------------------------------------------------------------------------------- */
 
 #define MASTER_A(my) LINE_MASTER(CID1, 7001, my, "", 1, " 0-5460")
 #define MASTER_B(my) LINE_MASTER(CID2, 7002, my, "", 2, " 5461-10922")
@@ -518,7 +518,7 @@ static struct world cluster_of(int count, const char *lines)
 	return w;
 }
 
-static void all_nodes_have_new_addresses(void **state)
+static void changed_addresses_advise_cluster_meet(void **state)
 {
 	struct world w = cluster_of(3, MASTER_A("myself,") MASTER_B("") MASTER_C(""));
 
@@ -540,8 +540,8 @@ static void all_nodes_have_new_addresses(void **state)
 	world_end(&w);
 }
 
-/* Each target tells its state while it is still taken for a cluster of its own. */
-static void moved_nodes_are_heard_in_any_order(void **state)
+/* Each target reports its state before the targets are merged into one cluster. */
+static void changed_addresses_are_found_in_any_reply_order(void **state)
 {
 #define AWAY(id, port, epoch, slots) LINE_MASTER(id, port, "", ",fail?", epoch, slots)
 	static const char *const lines[] = {
@@ -568,7 +568,9 @@ static void moved_nodes_are_heard_in_any_order(void **state)
 	}
 }
 
-/* The end of a reshard: the emptied master follows the other one, and an older word gives it its last slot back. */
+/*
+ * After a reshard the emptied master becomes a replica; then a stale reply gives it a slot again.
+ */
 static void a_master_with_slots_keeps_its_shard(void **state)
 {
 	struct world w = cluster_of(2, LINE_SLAVE(CID1, 7001, "myself,", "", CID2, 2)
@@ -585,7 +587,7 @@ static void a_master_with_slots_keeps_its_shard(void **state)
 	world_end(&w);
 }
 
-static void masters_that_are_only_suspected_are_to_be_started(void **state)
+static void start_is_advised_for_pfail_masters(void **state)
 {
 	struct world w = cluster_of(3, MASTER_A("myself,") MASTER_B("") MASTER_C(""));
 
@@ -601,7 +603,7 @@ static void masters_that_are_only_suspected_are_to_be_started(void **state)
 	world_end(&w);
 }
 
-static void an_empty_replica_is_not_offered_for_a_master_that_can_start(void **state)
+static void restart_is_preferred_to_promoting_empty_replica(void **state)
 {
 	struct world w = cluster_world();
 
@@ -623,7 +625,7 @@ static void an_empty_replica_is_not_offered_for_a_master_that_can_start(void **s
 	world_end(&w);
 }
 
-static void an_old_master_is_not_offered_for_one_that_can_start(void **state)
+static void restart_is_preferred_to_promoting_old_master(void **state)
 {
 	struct sentinel_instance old = good(21002), other = good(21003);
 	struct world w = one_candidate();
@@ -649,7 +651,7 @@ static void an_old_master_is_not_offered_for_one_that_can_start(void **state)
 	world_end(&w);
 }
 
-static void keys_are_served_again_but_not_all(void **state)
+static void cluster_up_event_counts_unserved_slots(void **state)
 {
 	struct world w = cluster_of(3, MASTER_A("myself,") MASTER_B("") MASTER_C(""));
 	const struct event *up = NULL;
@@ -678,7 +680,7 @@ static void a_replaced_master_that_loads_is_no_outage(void **state)
 	world_end(&w);
 }
 
-static void clients_are_redirected_to_nowhere(void **state)
+static void missing_announced_hostname_is_critical(void **state)
 {
 	struct world w = cluster_world();
 
@@ -688,7 +690,7 @@ static void clients_are_redirected_to_nowhere(void **state)
 	config_said(&w, 7002, "cluster-preferred-endpoint-type", "hostname");
 	assert_critical(&w, "CRITICAL", "clients are redirected to \"?\": 7002",
 			"cluster-announce-hostname");
-	/* The cure is seen within a second, whoever's turn it is. */
+	/* The affected node's setting is polled every second, so that a fix shows quickly. */
 	for (int i = 0; i < 3; i++) {
 		tick(&w, 1000);
 		assert_in_range(
@@ -698,7 +700,7 @@ static void clients_are_redirected_to_nowhere(void **state)
 	world_end(&w);
 }
 
-static void one_master_has_all_slots(void **state)
+static void single_voting_master_has_no_automatic_failover(void **state)
 {
 	struct world w = cluster_of(2, LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-16383")
 					   LINE_MASTER(CID2, 7002, "", "", 2, ""));
@@ -714,7 +716,7 @@ static void one_master_has_all_slots(void **state)
 	world_end(&w);
 }
 
-static void a_replica_came_back_without_its_file(void **state)
+static void replica_without_nodes_conf_is_reported(void **state)
 {
 	struct world w = cluster_of(3, MASTER_A("myself,") MASTER_B("") MASTER_C("") CID4
 				    " :0@0 slave,noaddr " CID1 " 0 0 1 disconnected\n");
@@ -727,38 +729,38 @@ static void a_replica_came_back_without_its_file(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_next_master_is_too_small),
-	    cmocka_unit_test(a_master_is_not_started_to_wipe_its_replicas),
-	    cmocka_unit_test(a_first_look_does_not_start_it_either),
-	    cmocka_unit_test(the_next_master_loads),
-	    cmocka_unit_test(an_empty_replica_is_not_offered_for_a_master_that_can_start),
-	    cmocka_unit_test(an_old_master_is_not_offered_for_one_that_can_start),
-	    cmocka_unit_test(the_master_loads),
-	    cmocka_unit_test(no_failover_stands_beside_a_smaller_problem),
-	    cmocka_unit_test(no_failover_is_told_of_a_shard),
+	    cmocka_unit_test(undersized_candidate_is_reported),
+	    cmocka_unit_test(start_is_not_advised_if_it_would_wipe_replicas),
+	    cmocka_unit_test(start_is_not_advised_while_unseen_replica_hangs),
+	    cmocka_unit_test(loading_candidate_blocks_failover),
+	    cmocka_unit_test(restart_is_preferred_to_promoting_empty_replica),
+	    cmocka_unit_test(restart_is_preferred_to_promoting_old_master),
+	    cmocka_unit_test(loading_master_gets_advice_to_wait_or_stop),
+	    cmocka_unit_test(no_failover_warning_is_appended_to_other_problem),
+	    cmocka_unit_test(no_failover_warning_names_the_shard),
 	    cmocka_unit_test(a_dead_master_is_started_before_its_replicas),
-	    cmocka_unit_test(other_sentinels_watch_it_too),
-	    cmocka_unit_test(an_old_master_behind_another_password),
-	    cmocka_unit_test(only_the_old_master_has_the_keys),
-	    cmocka_unit_test(no_failover_back_to_a_master_that_is_resynchronized),
-	    cmocka_unit_test(a_master_that_hangs_is_not_replaced),
-	    cmocka_unit_test(a_master_follows_a_stranger),
-	    cmocka_unit_test(a_stranger_that_does_not_answer_has_taken_nothing),
-	    cmocka_unit_test(a_master_comes_back_as_an_empty_replica),
-	    cmocka_unit_test(a_master_follows_its_own_replica),
+	    cmocka_unit_test(foreign_sentinels_are_reported_but_not_contacted),
+	    cmocka_unit_test(old_master_with_changed_password_is_critical),
+	    cmocka_unit_test(backup_is_advised_if_only_old_master_has_keys),
+	    cmocka_unit_test(failback_to_resyncing_old_master_is_not_offered),
+	    cmocka_unit_test(promotion_is_not_offered_while_master_hangs),
+	    cmocka_unit_test(replication_from_foreign_master_is_data_loss),
+	    cmocka_unit_test(unreachable_foreign_master_is_not_yet_data_loss),
+	    cmocka_unit_test(master_restarted_as_empty_replica_reports_lost_keys),
+	    cmocka_unit_test(replication_loop_advises_promotion_only_if_safe),
 	    cmocka_unit_test(a_server_at_the_port_of_a_dropped_replica_is_left_alone),
-	    cmocka_unit_test(a_master_has_given_up_a_slot),
-	    cmocka_unit_test(the_dump_was_not_loaded),
-	    cmocka_unit_test(a_replica_cannot_load_newer_data),
-	    cmocka_unit_test(all_nodes_have_new_addresses),
-	    cmocka_unit_test(moved_nodes_are_heard_in_any_order),
+	    cmocka_unit_test(deleted_slot_advises_cluster_fix),
+	    cmocka_unit_test(unloaded_dump_advises_backup),
+	    cmocka_unit_test(incompatible_replica_gets_upgrade_advice),
+	    cmocka_unit_test(changed_addresses_advise_cluster_meet),
+	    cmocka_unit_test(changed_addresses_are_found_in_any_reply_order),
 	    cmocka_unit_test(a_master_with_slots_keeps_its_shard),
-	    cmocka_unit_test(masters_that_are_only_suspected_are_to_be_started),
-	    cmocka_unit_test(keys_are_served_again_but_not_all),
+	    cmocka_unit_test(start_is_advised_for_pfail_masters),
+	    cmocka_unit_test(cluster_up_event_counts_unserved_slots),
 	    cmocka_unit_test(a_replaced_master_that_loads_is_no_outage),
-	    cmocka_unit_test(clients_are_redirected_to_nowhere),
-	    cmocka_unit_test(one_master_has_all_slots),
-	    cmocka_unit_test(a_replica_came_back_without_its_file),
+	    cmocka_unit_test(missing_announced_hostname_is_critical),
+	    cmocka_unit_test(single_voting_master_has_no_automatic_failover),
+	    cmocka_unit_test(replica_without_nodes_conf_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

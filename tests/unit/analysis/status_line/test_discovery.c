@@ -26,7 +26,7 @@ static struct world first_reply(void)
 	return w;
 }
 
-static void it_lasts_until_the_members_are_listed(void **state)
+static void discovery_lasts_until_members_are_listed(void **state)
 {
 	struct world w = first_reply();
 
@@ -43,7 +43,7 @@ static void it_lasts_until_the_members_are_listed(void **state)
 	world_end(&w);
 }
 
-static void it_never_hides_an_outage(void **state)
+static void discovery_never_hides_an_outage(void **state)
 {
 	struct headline critical = {.health = HEALTH_CRITICAL};
 	struct world w = first_reply();
@@ -56,7 +56,7 @@ static void it_never_hides_an_outage(void **state)
 	world_end(&w);
 }
 
-static void an_unreachable_target_ends_it(void **state)
+static void unreachable_target_ends_discovery(void **state)
 {
 	struct world w = world_new();
 
@@ -70,9 +70,9 @@ static void an_unreachable_target_ends_it(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(it_lasts_until_the_members_are_listed),
-	    cmocka_unit_test(it_never_hides_an_outage),
-	    cmocka_unit_test(an_unreachable_target_ends_it),
+	    cmocka_unit_test(discovery_lasts_until_members_are_listed),
+	    cmocka_unit_test(discovery_never_hides_an_outage),
+	    cmocka_unit_test(unreachable_target_ends_discovery),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* What a redoubt finds that is started in the middle of an incident: it has only the traces that servers keep. */
+/* Tests what redoubt detects when it is started in the middle of an incident. */
 #include "tests/unit/helpers/told.h"
 
 #define EMPTY "# Keyspace\r\n"
@@ -9,18 +9,20 @@ static void settle(struct world *w)
 		tick(w, 1000);
 }
 
-static void assert_logged(struct world *w, const char *words)
+static void assert_logged(struct world *w, const char *phrase)
 {
 	const struct event *e = NULL;
 
 	settle(w);
 	assert_int_equal(count_events(w, EVENT_PROBLEM, &e), 1);
-	assert_has(e ? e->detail : "", words);
+	assert_has(e ? e->detail : "", phrase);
 }
 
-/* --- an empty master ------------------------------------------------------------------------------ */
+/* --- an empty master -------------------------------------------------------------------------- */
 
-/* A plain set whose master has run for master_uptime_s, and whose replica for a minute. Neither has a key. */
+/*
+ * A standalone master that has run for master_uptime_s, and a replica for a minute. Both are empty.
+ */
 static struct world emptied(int master_uptime_s, int master_offset, int changes,
 			    int replicated_bytes)
 {
@@ -43,7 +45,7 @@ static struct world emptied(int master_uptime_s, int master_offset, int changes,
 	return w;
 }
 
-static void a_replica_got_its_keys_in_a_full_resync(void **state)
+static void replicated_bytes_reveal_earlier_data_loss(void **state)
 {
 	struct world w = emptied(20, 1400, 0, 58000);
 
@@ -53,7 +55,7 @@ static void a_replica_got_its_keys_in_a_full_resync(void **state)
 	world_end(&w);
 }
 
-static void pings_and_messages_are_no_data(void **state)
+static void pings_and_messages_do_not_imply_data_loss(void **state)
 {
 	struct world w = emptied(20, 0, 0, 9000);
 
@@ -65,12 +67,12 @@ static void pings_and_messages_are_no_data(void **state)
 	world_end(&w);
 }
 
-static void refused_logins_are_no_data(void **state)
+static void refused_logins_do_not_imply_data_loss(void **state)
 {
 	static const char young[] =
 	    LISTED(0, 21002, 0) "uptime_in_seconds:20\r\nmaster_repl_offset:0\r\n"
 				"rdb_changes_since_last_save:0\r\n" EMPTY;
-	static const char knocked[] =
+	static const char refused_replica[] =
 	    "uptime_in_seconds:60\r\nrdb_changes_since_last_save:0\r\n"
 	    "total_commands_processed:20\r\ntotal_net_repl_input_bytes:58000\r\n" EMPTY;
 	char lines[400];
@@ -86,14 +88,14 @@ static void refused_logins_are_no_data(void **state)
 		master_adds(&w, lines);
 		link_up(&w, 21002);
 		snprintf(lines, sizeof(lines), "master_link_status:%s\r\n%s",
-			 is_linked ? "up" : "down", knocked);
+			 is_linked ? "up" : "down", refused_replica);
 		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 0, lines);
 		assert_int_equal(group_of(&w, 21001)->loss.since_ms, 0);
 		world_end(&w);
 	}
 }
 
-static void a_master_was_made_to_follow_an_empty_one(void **state)
+static void former_master_replicating_empty_node_is_data_loss(void **state)
 {
 	struct world w = emptied(20, 14, 500, 273);
 
@@ -107,17 +109,17 @@ static void a_master_was_made_to_follow_an_empty_one(void **state)
 	w = emptied(90000, 14, 500, 273);
 	assert_has(line_of(&w).text, "accepted 500 writes as master");
 	world_end(&w);
-	/* It has followed for hours. */
+	/* The node has been a replica for hours. */
 	w = emptied(90000, 20000, 50000, 20259);
 	assert_fine(&w);
 	world_end(&w);
-	/* These writes came from its master. */
+	/* These writes arrived through replication. */
 	w = emptied(20, 14, 500, 17000);
 	assert_has(line_of(&w).text, "its older replica had data");
 	world_end(&w);
 }
 
-/* --- a master that is out of reach ------------------------------------------------------------------ */
+/* --- a master that is out of reach ------------------------------------------------------------ */
 
 static void the_sentinels_promoted_21002(struct world *w)
 {
@@ -141,7 +143,7 @@ static void the_sentinels_promoted_21002(struct world *w)
 	      "standalone", 21002);
 }
 
-static void the_old_master_refuses_our_password(void **state)
+static void old_master_refusing_password_is_critical(void **state)
 {
 	struct link_facts facts = {.state = LINK_AUTH_ERROR, .cause = LINK_CAUSE_OTHER};
 	struct world w = world_new();
@@ -185,7 +187,7 @@ static struct world two_masters_dead(const char *replica_lines)
 	return w;
 }
 
-static void a_dead_master_may_have_its_data_on_disk(void **state)
+static void start_of_unseen_master_is_advised_only_with_aof(void **state)
 {
 	struct world w = two_masters_dead(INFO_UNLINKED "aof_enabled:1\r\n");
 
@@ -197,7 +199,7 @@ static void a_dead_master_may_have_its_data_on_disk(void **state)
 	world_end(&w);
 }
 
-/* --- what lasts is in the log ------------------------------------------------------------------------ */
+/* --- lasting problems are logged -------------------------------------------------------------- */
 
 static void links_that_were_lost_are_in_the_log(void **state)
 {
@@ -251,12 +253,12 @@ static void a_node_that_refuses_its_clients_is_in_the_log(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_replica_got_its_keys_in_a_full_resync),
-	    cmocka_unit_test(refused_logins_are_no_data),
-	    cmocka_unit_test(pings_and_messages_are_no_data),
-	    cmocka_unit_test(a_master_was_made_to_follow_an_empty_one),
-	    cmocka_unit_test(the_old_master_refuses_our_password),
-	    cmocka_unit_test(a_dead_master_may_have_its_data_on_disk),
+	    cmocka_unit_test(replicated_bytes_reveal_earlier_data_loss),
+	    cmocka_unit_test(refused_logins_do_not_imply_data_loss),
+	    cmocka_unit_test(pings_and_messages_do_not_imply_data_loss),
+	    cmocka_unit_test(former_master_replicating_empty_node_is_data_loss),
+	    cmocka_unit_test(old_master_refusing_password_is_critical),
+	    cmocka_unit_test(start_of_unseen_master_is_advised_only_with_aof),
 	    cmocka_unit_test(links_that_were_lost_are_in_the_log),
 	    cmocka_unit_test(a_full_disk_is_in_the_log),
 	    cmocka_unit_test(a_half_open_slot_is_in_the_log),

@@ -1,12 +1,12 @@
-/* What an operator reads first: the state, what it means, and what to do. */
+/* Tests the headline: its state, its effect on clients, and its advice. */
 #include "tests/unit/helpers/candidates.h"
 #include "tests/unit/helpers/config_said.h"
 
 #include "analysis/status_line/headline.h"
 #include "tests/unit/helpers/worlds.h"
 
-/* "NO MASTER | for 8 s | no master for 8 s | start 6380" */
-static const char *said(const struct world *w, bool short_names)
+/* Returns the headline as "state | text | outage | advice". */
+static const char *rendered(const struct world *w, bool short_names)
 {
 	static char out[3 * SENTENCE_BYTES];
 	const struct deployment *d = only_deployment(w);
@@ -21,15 +21,15 @@ static const char *said(const struct world *w, bool short_names)
 	return out;
 }
 
-static void assert_said(const struct world *w, const char *words)
+static void assert_headline(const struct world *w, const char *phrase)
 {
-	assert_string_equal(said(w, true), words);
+	assert_string_equal(rendered(w, true), phrase);
 }
 
 #define SMALL "used_memory:34000000\r\nmaxmemory:20000000\r\nmaxmemory_policy:noeviction\r\n"
 
-/* It has less memory than its data needs. */
-static void short_replica(struct world *w, uint32_t id, int run, const char *master, int port)
+/* Applies the INFO of a replica whose data exceeds its maxmemory. */
+static void undersized_replica(struct world *w, uint32_t id, int run, const char *master, int port)
 {
 	infof(w, id,
 	      INFO_HEAD
@@ -38,8 +38,8 @@ static void short_replica(struct world *w, uint32_t id, int run, const char *mas
 	      "standalone", run, master, port);
 }
 
-/* The words for 80 columns, of which the state takes 7. */
-static void assert_brief(const struct world *w, bool short_names, const char *words)
+/* Asserts the brief text, and that it fits into 80 columns beside a state of 7. */
+static void assert_brief(const struct world *w, bool short_names, const char *phrase)
 {
 	const struct deployment *d = only_deployment(w);
 	struct verdict v;
@@ -47,56 +47,57 @@ static void assert_brief(const struct world *w, bool short_names, const char *wo
 
 	health_deployment(w->m, d, w->now, &v);
 	headline_of(w->m, d, &v, w->now, short_names, &h);
-	assert_string_equal(h.brief, words);
+	assert_string_equal(h.brief, phrase);
 	assert_in_range(strlen(h.brief), 1, 73);
 }
 
-/* Whoever takes over would be no master for its clients. */
-static void next_master_is_worse(void **state)
+/* The candidate would refuse writes after its promotion. */
+static void only_undersized_candidate_causes_warning(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	short_replica(&w, id_at(&w, 21002), 21002, HOST, 21001);
-	assert_has(said(&w, true),
+	undersized_replica(&w, id_at(&w, 21002), 21002, HOST, 21001);
+	assert_has(rendered(&w, true),
 		   "WARNING | if 21001 fails, 21002 is promoted, but would refuse every write");
 	assert_brief(&w, true, "next master 21002 would refuse writes");
-	/* The other one is not chosen, so its memory does not matter. */
+	/* 21003 is not the candidate, so its memory does not matter. */
 	info_replica(&w, 21002, 21001, 5000);
-	short_replica(&w, id_at(&w, 21003), 21003, HOST, 21001);
-	assert_said(
+	undersized_replica(&w, id_at(&w, 21003), 21003, HOST, 21001);
+	assert_headline(
 	    &w, "OK | clients can write. 21001 is master; if it fails, 21002 is promoted |  | ");
 	world_end(&w);
 }
 
-static void all_is_well(void **state)
+static void healthy_headline_names_master_and_candidate(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
-	assert_said(
+	assert_headline(
 	    &w, "OK | clients can write. 21001 is master; if it fails, 21002 is promoted |  | ");
-	assert_has(said(&w, false), "127.0.0.1:21001 is master");
+	assert_has(rendered(&w, false), "127.0.0.1:21001 is master");
 	world_end(&w);
-	/* Each has a host of its own, and all one port: the host says who is meant. */
+	/* If all nodes share a port, they are named by their hosts. */
 	w = shown_set();
 	data_nodes_say(&w, 5880000, 0);
-	assert_has(said(&w, true), "clients can write. 10.0.0.1 is master");
+	assert_has(rendered(&w, true), "clients can write. 10.0.0.1 is master");
 	model_free(w.m);
 }
 
-static void the_sentinels_take_over(void **state)
+static void running_failover_names_promoted_replica(void **state)
 {
 	struct world w = shown_set();
 
 	(void)state;
 	kill_master(&w);
-	assert_said(&w, "FAILOVER | 10.0.0.1 is down, promoting 10.0.0.2 | no master for 6 s | ");
+	assert_headline(&w,
+			"FAILOVER | 10.0.0.1 is down, promoting 10.0.0.2 | no master for 6 s | ");
 	model_free(w.m);
 }
 
-/* With min-replicas-to-write, until the others follow it. */
-static void the_new_master_waits(void **state)
+/* With min-replicas-to-write, the new master refuses writes until replicas connect. */
+static void outage_continues_while_new_master_lacks_replicas(void **state)
 {
 	struct world w = shown_set();
 
@@ -108,12 +109,13 @@ static void the_new_master_waits(void **state)
 	w.now += 1000;
 	shown_master(&w, id_of(&w, "10.0.0.2", 6379), "standalone", 2, 5880000,
 		     "min_slaves_good_slaves:0\r\n");
-	assert_has(said(&w, true), "NO WRITES | 10.0.0.2 refuses writes for 7 s: too few replicas");
+	assert_has(rendered(&w, true),
+		   "NO WRITES | 10.0.0.2 refuses writes for 7 s: too few replicas");
 	model_free(w.m);
 }
 
-/* The next crash would be an outage without end: the good news is not all. */
-static void the_new_master_is_alone(void **state)
+/* Without a replica the next crash has no failover, so RECOVERED alone would mislead. */
+static void recovery_without_replica_warns_of_no_failover(void **state)
 {
 	struct world w = listed_world();
 
@@ -128,11 +130,11 @@ static void the_new_master_is_alone(void **state)
 	}
 	info_master(&w, 21002, 5100, "");
 	tick(&w, 1000);
-	assert_has(said(&w, true), "RECOVERED | 21002 is master since ");
+	assert_has(rendered(&w, true), "RECOVERED | 21002 is master since ");
 	link_lost(&w, 21003);
 	tick(&w, 3000);
-	assert_has(said(&w, true), "RECOVERED | 21002 is master (was 21001); no automatic "
-				   "failover: no replica is up | no master for ");
+	assert_has(rendered(&w, true), "RECOVERED | 21002 is master (was 21001); no automatic "
+				       "failover: no replica is up | no master for ");
 	world_end(&w);
 }
 
@@ -151,27 +153,26 @@ static void clients_may_hang_on_the_replaced_master(void **state)
 	}
 	info_master(&w, 21002, 5100, "");
 	tick(&w, 1000);
-	assert_has(said(&w, true), "RECOVERING | ");
-	assert_has(said(&w, true), "| check 21001: clients may hang on it");
+	assert_has(rendered(&w, true), "RECOVERING | ");
+	assert_has(rendered(&w, true), "| check 21001: clients may hang on it");
 	world_end(&w);
 }
 
-static void a_late_master_goes_before_other_warnings(void **state)
+static void late_master_reply_outranks_other_warnings(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
 	model_set_interval(w.m, 1000);
 	link_lost(&w, 21003);
-	assert_has(said(&w, true), "clients can write");
+	assert_has(rendered(&w, true), "clients can write");
 	w.now += 2001;
-	assert_has(said(&w, true), "no reply for 2 s");
-	assert_lacks(said(&w, true), "clients can write");
+	assert_has(rendered(&w, true), "no reply for 2 s");
+	assert_lacks(rendered(&w, true), "clients can write");
 	world_end(&w);
 }
 
-/* It cannot take over from itself. */
-static void the_new_master_dies_as_well(void **state)
+static void dead_new_master_is_not_its_own_successor(void **state)
 {
 	struct world w = shown_set();
 	struct sentinel_instance down;
@@ -186,15 +187,15 @@ static void the_new_master_dies_as_well(void **state)
 	link_state(&w, id, LINK_LOST, "connection closed by the server");
 	link_state(&w, id, LINK_FAILED, "Connection refused");
 	w.now += 3000;
-	/* The one that leads is still at it. */
+	/* The leading Sentinel has not finished the failover yet. */
 	down = shown_instance("mymaster", "10.0.0.2", 6379, SFLAG_MASTER | SFLAG_S_DOWN);
 	listed(&w, ASK_SENTINEL_MASTERS, id_of(&w, "10.0.0.9", 26380), "mymaster", &down, 1);
-	assert_has(said(&w, true), "10.0.0.2 is down");
-	assert_null(strstr(said(&w, true), "10.0.0.2 is promoted"));
+	assert_has(rendered(&w, true), "10.0.0.2 is down");
+	assert_null(strstr(rendered(&w, true), "10.0.0.2 is promoted"));
 	model_free(w.m);
 }
 
-/* The old master is back, without replicas. good: what INFO has of them where min-replicas-to-write is set. */
+/* The old master returns without replicas. `good` is its min_slaves_good_slaves line, or "". */
 static void comes_back(struct world *w, const char *good)
 {
 	infof(w, id_at(w, 21001),
@@ -203,7 +204,7 @@ static void comes_back(struct world *w, const char *good)
 	      "standalone", 9, good, 9);
 }
 
-static void the_old_master_comes_back(void **state)
+static void returning_old_master_is_reported_as_second_master(void **state)
 {
 	struct world w = sentinel_world();
 
@@ -214,33 +215,33 @@ static void the_old_master_comes_back(void **state)
 	info_master(&w, 21002, 5100, "");
 	w.now += 5000;
 	comes_back(&w, "");
-	assert_has(said(&w, true), "DATA LOSS | 21001");
-	assert_has(said(&w, true), "(the Sentinels stop it within 20 s)");
+	assert_has(rendered(&w, true), "DATA LOSS | 21001");
+	assert_has(rendered(&w, true), "(the Sentinels stop it within 20 s)");
 	comes_back(&w, "min_slaves_good_slaves:0\r\n");
-	assert_said(&w,
-		    "WARNING | 21001 is a second master, and refuses writes: 21002 is master "
-		    "(the Sentinels "
-		    "demote the other within 20 s) | clients can write | send clients to 21002");
-	/* They do not reach it: redoubt does, and so do the clients on its side. */
+	assert_headline(
+	    &w, "WARNING | 21001 is a second master, and refuses writes: 21002 is master "
+		"(the Sentinels "
+		"demote the other within 20 s) | clients can write | send clients to 21002");
+	/* The Sentinels cannot reach the old master, but redoubt and some clients can. */
 	w.now += 60000;
 	comes_back(&w, "");
-	assert_has(said(&w, true), "21002 is master (the Sentinels have not stopped it) |");
+	assert_has(rendered(&w, true), "21002 is master (the Sentinels have not stopped it) |");
 	for (int port = 26001; port <= 26003; port++)
 		replicas(&w, port, 21001, SFLAG_S_DOWN | SFLAG_DISCONNECTED, 21003, 0);
-	assert_has(said(&w, true), "21002 is master (the Sentinels do not reach it) |");
-	assert_has(said(&w, true), "| press f to make 21001 a replica");
+	assert_has(rendered(&w, true), "21002 is master (the Sentinels do not reach it) |");
+	assert_has(rendered(&w, true), "| press f to make 21001 a replica");
 	comes_back(&w, "min_slaves_good_slaves:0\r\n");
-	assert_has(said(&w, true), "21002 is master (the Sentinels do not reach it) |");
+	assert_has(rendered(&w, true), "21002 is master (the Sentinels do not reach it) |");
 	comes_back(&w, "");
 	for (int port = 26001; port <= 26003; port++)
 		link_lost(&w, port);
-	assert_has(said(&w, true),
+	assert_has(rendered(&w, true),
 		   "21002 is master (no Sentinel is up to stop it); no automatic failover");
 	world_end(&w);
 }
 
-/* A forwarded port ends, and the master does not. */
-static void only_our_way_is_gone(void **state)
+/* A port forward closes while the master keeps running. */
+static void master_reached_by_peers_advises_network_check(void **state)
 {
 	struct world w = sentinel_world();
 
@@ -253,17 +254,17 @@ static void only_our_way_is_gone(void **state)
 		for (int port = 26001; port <= 26003; port++)
 			masters(&w, port, 21001, 0, 0);
 		if (i == 2)
-			assert_has(said(&w, true),
+			assert_has(rendered(&w, true),
 				   "NO ANSWER | from master 21001 for 3 s: Connection refused |");
 	}
-	assert_said(
+	assert_headline(
 	    &w,
 	    "NO ANSWER | from master 21001 for 8 s, but others reach it: Connection refused |  | "
 	    "check the network from here to 21001");
 	world_end(&w);
 }
 
-static void call_it_down(struct world *w, int sentinel)
+static void report_master_down(struct world *w, int sentinel)
 {
 	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER | SFLAG_S_DOWN);
 
@@ -271,8 +272,8 @@ static void call_it_down(struct world *w, int sentinel)
 	listed(w, ASK_SENTINEL_MASTERS, id_at(w, sentinel), NULL, &s, 1);
 }
 
-/* Two of three Sentinels are gone, then the master: nothing happens by itself. */
-static void nobody_takes_over(void **state)
+/* Two of three Sentinels fail, and then the master. */
+static void lost_quorum_offers_manual_failover(void **state)
 {
 	struct world w = listed_world();
 
@@ -281,16 +282,17 @@ static void nobody_takes_over(void **state)
 	link_lost(&w, 26003);
 	w.now += 10000;
 	link_lost(&w, 21001);
-	call_it_down(&w, 26001);
+	report_master_down(&w, 26001);
 	w.now += 8000;
-	assert_said(&w, "NO MASTER | for 8 s, and no automatic failover: 2 of 3 Sentinels are down "
+	assert_headline(&w,
+			"NO MASTER | for 8 s, and no automatic failover: 2 of 3 Sentinels are down "
 			"|  | start Sentinel 26002 or "
 			"26003, or press f to fail over");
 	world_end(&w);
 }
 
-/* What CKQUORUM said while all were there is no word on now. */
-static void an_old_ckquorum_promises_nothing(void **state)
+/* A CKQUORUM reply from before the Sentinels failed is outdated. */
+static void outdated_ckquorum_reply_is_ignored(void **state)
 {
 	struct world w = shown_set();
 
@@ -302,7 +304,7 @@ static void an_old_ckquorum_promises_nothing(void **state)
 	link_state(&w, id_of(&w, "10.0.0.1", 6379), LINK_LOST, "connection refused");
 	sentinels_say(&w, SFLAG_S_DOWN);
 	w.now += 4000;
-	assert_has(said(&w, true), "no automatic failover: 2 of 3 Sentinels are down");
+	assert_has(rendered(&w, true), "no automatic failover: 2 of 3 Sentinels are down");
 	world_end(&w);
 }
 
@@ -315,21 +317,22 @@ static void shard_loses_its_master(struct world *w)
 	w->now += 2000;
 }
 
-static void a_cluster_replaces_its_master(void **state)
+static void failed_shard_announces_promotion(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
 	shard_loses_its_master(&w);
-	assert_said(&w, "NO MASTER | for 2 s: 7001 is down, 7004 is about to be promoted |  | ");
-	/* Without it nobody does. */
+	assert_headline(&w,
+			"NO MASTER | for 2 s: 7001 is down, 7004 is about to be promoted |  | ");
+	/* Without the replica there is no failover. */
 	link_lost(&w, 7004);
-	assert_has(said(&w, true), "7001 is down |  | start 7001");
+	assert_has(rendered(&w, true), "7001 is down |  | start 7001");
 	world_end(&w);
 }
 
-/* One outage, one age: it does not begin anew when the other masters refuse as well. */
-static void a_cluster_down_is_as_old_as_its_outage(void **state)
+/* The outage's age does not restart when the other masters report cluster_state:fail. */
+static void cluster_down_is_dated_from_master_failure(void **state)
 {
 	struct world w = cluster_world();
 
@@ -337,18 +340,18 @@ static void a_cluster_down_is_as_old_as_its_outage(void **state)
 	link_lost(&w, 7004);
 	shard_loses_its_master(&w);
 	w.now += 5000;
-	assert_has(said(&w, true), "NO MASTER | for 7 s");
+	assert_has(rendered(&w, true), "NO MASTER | for 7 s");
 	for (int port = 7002; port <= 7003; port++)
 		cluster_info(&w, port, false, 3);
 	w.now += 1000;
 	/* The replica is down, too, but it would not be elected after a restart. */
-	assert_has(said(&w, true), "CLUSTER DOWN | for 8 s, all keys refused");
-	assert_has(said(&w, true), "| start 7001");
-	assert_lacks(said(&w, true), "7004");
+	assert_has(rendered(&w, true), "CLUSTER DOWN | for 8 s, all keys refused");
+	assert_has(rendered(&w, true), "| start 7001");
+	assert_lacks(rendered(&w, true), "7004");
 	world_end(&w);
 }
 
-static void there_is_nobody_to_promote(void **state)
+static void outage_without_replicas_advises_starting_master(void **state)
 {
 	struct world w = listed_world();
 
@@ -356,14 +359,14 @@ static void there_is_nobody_to_promote(void **state)
 	link_lost(&w, 21002);
 	link_lost(&w, 21003);
 	link_lost(&w, 21001);
-	call_it_down(&w, 26001);
+	report_master_down(&w, 26001);
 	w.now += 8000;
-	assert_said(&w, "NO MASTER | for 8 s, and no automatic failover: no replica is up |  | "
-			"start 21001");
+	assert_headline(&w, "NO MASTER | for 8 s, and no automatic failover: no replica is up |  | "
+			    "start 21001");
 	world_end(&w);
 }
 
-static struct world plain_set(void)
+static struct world standalone_world(void)
 {
 	struct world w = world_new();
 
@@ -377,23 +380,23 @@ static struct world plain_set(void)
 	return w;
 }
 
-static void nobody_ever_does_in_a_plain_set(void **state)
+static void standalone_outage_offers_manual_promotion(void **state)
 {
-	struct world w = plain_set();
+	struct world w = standalone_world();
 
 	(void)state;
-	assert_said(&w, "OK | clients can write. 21001 is master |  | ");
+	assert_headline(&w, "OK | clients can write. 21001 is master |  | ");
 	link_lost(&w, 21001);
 	w.now += 5000;
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			INFO_UNLINKED);
-	assert_said(&w, "NO MASTER | for 5 s: 21001 is down |  | press f to promote 21002");
+	assert_headline(&w, "NO MASTER | for 5 s: 21001 is down |  | press f to promote 21002");
 	world_end(&w);
 }
 
-static void memory_is_full(void **state)
+static void full_memory_advises_raising_maxmemory(void **state)
 {
-	struct world w = plain_set();
+	struct world w = standalone_world();
 
 	(void)state;
 	infof(
@@ -403,9 +406,9 @@ static void memory_is_full(void **state)
 	    "Memory\r\nused_memory:1000001\r\nmaxmemory:1000000\r\nmaxmemory_policy:noeviction\r\n"
 	    "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n",
 	    "standalone", 1);
-	assert_has(said(&w, true), "NO WRITES | 21001 refuses writes");
+	assert_has(rendered(&w, true), "NO WRITES | 21001 refuses writes");
 	assert_has(
-	    said(&w, true),
+	    rendered(&w, true),
 	    "out of memory (maxmemory 1.0 MB, noeviction) |  | raise maxmemory or delete keys");
 	world_end(&w);
 }
@@ -421,50 +424,52 @@ static void refuses_us(struct world *w, int port, enum server_error error)
 	apply(w, &o);
 }
 
-/* And clients are served, which a warning says as well. */
-static void nothing_to_do(const struct world *w)
+/* Asserts that the headline ends with "clients can write" and has no advice. */
+static void assert_no_advice(const struct world *w)
 {
-	const char *end = "| clients can write | ", *line = said(w, true);
+	const char *end = "| clients can write | ", *line = rendered(w, true);
 
 	assert_string_equal(line + strlen(line) - strlen(end), end);
 }
 
-/* It is named until it is back: neither before it had the time for that, nor when a process hangs. */
-static void what_to_start(void **state)
+/*
+ * A start is advised only after a grace period, and not for a server that hangs or refuses logins.
+ */
+static void advice_for_lost_replica_depends_on_link_state(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
 	link_lost(&w, 21003);
-	assert_has(said(&w, true), "WARNING | replica 21003 ");
-	nothing_to_do(&w);
+	assert_has(rendered(&w, true), "WARNING | replica 21003 ");
+	assert_no_advice(&w);
 	w.now += 4000;
-	assert_has(said(&w, true), "| start 21003");
+	assert_has(rendered(&w, true), "| start 21003");
 	link_state(&w, id_at(&w, 21003), LINK_SILENT, "no reply within 2 s");
-	assert_has(said(&w, true), "| check the host of 21003");
+	assert_has(rendered(&w, true), "| check the host of 21003");
 	refuses_us(&w, 21003, ERROR_WRONGPASS);
-	assert_has(said(&w, true), "| check the password");
+	assert_has(rendered(&w, true), "| check the password");
 	world_end(&w);
 }
 
-/* The first thing that many a newcomer sees. */
-static void which_option_has_the_password(void **state)
+/* This is often the first message that a new user sees. */
+static void missing_password_advice_names_the_option(void **state)
 {
 	struct world w = world_new();
 
 	(void)state;
 	target(&w, 26001);
 	refuses_us(&w, 26001, ERROR_NOAUTH);
-	assert_has(said(&w, true), "needs a password");
-	assert_has(said(&w, true), "| use --pass-file or --sentinel-pass-file");
+	assert_has(rendered(&w, true), "needs a password");
+	assert_has(rendered(&w, true), "| use --pass-file or --sentinel-pass-file");
 	world_end(&w);
 	w = listed_world();
 	refuses_us(&w, 21003, ERROR_NOAUTH);
-	assert_has(said(&w, true), "| use --pass-file");
+	assert_has(rendered(&w, true), "| use --pass-file");
 	world_end(&w);
 }
 
-static void for_the_whole_deployment(void **state)
+static void advice_list_covers_all_down_servers(void **state)
 {
 	struct world w = listed_world();
 	struct headline_todos todos;
@@ -482,8 +487,8 @@ static void for_the_whole_deployment(void **state)
 	world_end(&w);
 }
 
-/* Their number first: the name of one would be taken for all that is wrong. */
-static void several_are_down(void **state)
+/* The headline gives the count, because one name would suggest that only one server is down. */
+static void headline_counts_several_down_servers(void **state)
 {
 	struct world w = cluster_world();
 
@@ -491,32 +496,34 @@ static void several_are_down(void **state)
 	link_lost(&w, 7005);
 	link_lost(&w, 7006);
 	tick(&w, 3000);
-	assert_said(&w, "WARNING | 2 servers are down for 3 s; no automatic failover of 7002: no "
+	assert_headline(&w,
+			"WARNING | 2 servers are down for 3 s; no automatic failover of 7002: no "
 			"replica is up | clients can write | start 7005 and 7006");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
-	assert_has(said(&w, true), "| start 7004, 7005 and 7006");
+	assert_has(rendered(&w, true), "| start 7004, 7005 and 7006");
 	world_end(&w);
 }
 
-/* Each alone would be a small matter. */
-static void no_replica_is_left(void **state)
+/* Losing one replica is minor; losing both prevents a failover. */
+static void loss_of_all_replicas_warns_of_no_failover(void **state)
 {
 	struct world w = listed_world();
 
 	(void)state;
 	link_lost(&w, 21002);
 	tick(&w, 5000);
-	assert_has(said(&w, true), "WARNING | replica 21002 lost 5 s");
+	assert_has(rendered(&w, true), "WARNING | replica 21002 lost 5 s");
 	link_lost(&w, 21003);
 	tick(&w, 5000);
-	assert_said(&w, "WARNING | no automatic failover: no replica is up | clients can write | "
+	assert_headline(&w,
+			"WARNING | no automatic failover: no replica is up | clients can write | "
 			"start 21002 and 21003");
 	world_end(&w);
 }
 
 /* Sentinels that split their votes: each waits twice its failover-timeout before the next try. */
-static void the_last_try_failed(void **state)
+static void failed_failover_shows_time_until_retry(void **state)
 {
 	struct world w = listed_world();
 
@@ -525,22 +532,23 @@ static void the_last_try_failed(void **state)
 	link_lost(&w, 21001);
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
-	assert_has(said(&w, true), "21001 is down, the Sentinels are about to replace it |  | ");
+	assert_has(rendered(&w, true),
+		   "21001 is down, the Sentinels are about to replace it |  | ");
 	message(&w, 26001, "+try-failover", ABOUT_MASTER);
 	for (int port = 26001; port <= 26003; port++)
 		message(&w, port, "+vote-for-leader", "0000000000000000000000000000000000026001 1");
-	assert_has(said(&w, true), "FAILOVER | 21001 is down, promoting a replica");
+	assert_has(rendered(&w, true), "FAILOVER | 21001 is down, promoting a replica");
 	tick(&w, 5000);
 	message(&w, 26001, "-failover-abort-not-elected", ABOUT_MASTER);
-	assert_said(&w,
-		    "NO MASTER | for 5 s, and no automatic failover: the last one failed, the next "
-		    "can start in 15 s |  | press f to fail over");
+	assert_headline(
+	    &w, "NO MASTER | for 5 s, and no automatic failover: the last one failed, the next "
+		"can start in 15 s |  | press f to fail over");
 	tick(&w, 15000);
-	assert_has(said(&w, true), "the Sentinels are about to replace it");
+	assert_has(rendered(&w, true), "the Sentinels are about to replace it");
 	world_end(&w);
 }
 
-static void all_sentinels_are_in_tilt(void **state)
+static void tilt_on_all_sentinels_blocks_failover(void **state)
 {
 	struct world w = listed_world();
 
@@ -552,13 +560,13 @@ static void all_sentinels_are_in_tilt(void **state)
 		      "sentinel", port);
 	}
 	w.now += 3000;
-	assert_said(
+	assert_headline(
 	    &w, "NO MASTER | for 3 s, and no automatic failover: 3 of 3 Sentinels pause for 30 s "
 		"after a hang or a jump of the clock |  | ");
 	world_end(&w);
 }
 
-static void no_sentinel_is_up(void **state)
+static void loss_of_all_sentinels_blocks_failover(void **state)
 {
 	struct world w = listed_world();
 
@@ -569,12 +577,12 @@ static void no_sentinel_is_up(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		link_lost(&w, port);
 	w.now += 3000;
-	assert_has(said(&w, true), "no automatic failover: 3 of 3 Sentinels are down");
+	assert_has(rendered(&w, true), "no automatic failover: 3 of 3 Sentinels are down");
 	world_end(&w);
 }
 
-/* They died first: nobody is left to call the master down. */
-static void no_sentinel_is_left(void **state)
+/* The Sentinels die first, so none is left to report the master down. */
+static void master_failure_is_detected_without_sentinels(void **state)
 {
 	struct world w = listed_world();
 
@@ -582,25 +590,26 @@ static void no_sentinel_is_left(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		link_lost(&w, port);
 	tick(&w, 8000);
-	assert_said(&w, "WARNING | no automatic failover: 3 of 3 Sentinels are down | master "
-			"writable | start Sentinel 26001, 26002, ...");
+	assert_headline(&w, "WARNING | no automatic failover: 3 of 3 Sentinels are down | master "
+			    "writable | start Sentinel 26001, 26002, ...");
 	link_lost(&w, 21001);
 	tick(&w, 3000);
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			INFO_UNLINKED);
-	assert_said(&w, "NO MASTER | for 3 s, and no automatic failover: 3 of 3 Sentinels are down "
+	assert_headline(&w,
+			"NO MASTER | for 3 s, and no automatic failover: 3 of 3 Sentinels are down "
 			"|  | start Sentinel 26001, 26002, ...");
 	world_end(&w);
 }
 
-/* INFO of a master that saves in this way. */
+/* Applies a master's INFO with the persistence fields in `how`. */
 static void saves(struct world *w, int port, const char *mode, const char *how)
 {
 	infof(w, id_at(w, port), INFO_HEAD "%s# Replication\r\nrole:master\r\n", mode, port, how);
 }
 
-/* It would come back empty, and its replicas copy that. */
-static void who_saves_nothing_is_not_started(void **state)
+/* A master without persistence would restart empty, and wipe its replicas. */
+static void start_is_not_advised_without_persistence(void **state)
 {
 	struct world w = cluster_world();
 
@@ -613,16 +622,16 @@ static void who_saves_nothing_is_not_started(void **state)
 			  LINE_MASTER(CID1, 7001, "", ",fail?", 1, " 0-5460")
 			      LINE_MASTER(CID2, 7002, "", ",fail?", 2, " 5461-10922"));
 	tick(&w, 3000);
-	assert_said(
+	assert_headline(
 	    &w, "NO MASTER | for 3 s: 2 masters are down, and no replica is promoted automatically "
 		"|  | start 7002, or press f to promote a replica");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
-	assert_has(said(&w, true), "| start 7001 or 7002, or press f to promote a replica");
+	assert_has(rendered(&w, true), "| start 7001 or 7002, or press f to promote a replica");
 	world_end(&w);
 }
 
-static void no_replica_has_a_priority(void **state)
+static void zero_priorities_advise_raising_one(void **state)
 {
 	struct world w = listed_world();
 
@@ -635,17 +644,17 @@ static void no_replica_has_a_priority(void **state)
 		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", items, 2);
 	}
 	link_lost(&w, 21001);
-	call_it_down(&w, 26001);
+	report_master_down(&w, 26001);
 	tick(&w, 3000);
-	assert_said(&w, "NO MASTER | for 3 s, and no automatic failover: all replicas have "
-			"replica-priority 0 |  | CONFIG SET replica-priority 100 at 21002");
+	assert_headline(&w, "NO MASTER | for 3 s, and no automatic failover: all replicas have "
+			    "replica-priority 0 |  | CONFIG SET replica-priority 100 at 21002");
 	world_end(&w);
 }
 
-/* Started again, it would be a second master. */
-static void an_old_master_comes_back_as_a_replica(void **state)
+/* Restarted unchanged, the old master would be a second master. */
+static void old_master_is_advised_to_start_as_replica(void **state)
 {
-	struct world w = plain_set();
+	struct world w = standalone_world();
 
 	(void)state;
 	tick(&w, 1000);
@@ -654,8 +663,8 @@ static void an_old_master_comes_back_as_a_replica(void **state)
 	info_master(&w, 21002, 5100, "");
 	tick(&w, 1000);
 	info_master(&w, 21002, 5100, "");
-	assert_has(said(&w, true), "RECOVERED | 21002 is master");
-	assert_has(said(&w, true), "| start 21001 as a replica of 21002");
+	assert_has(rendered(&w, true), "RECOVERED | 21002 is master");
+	assert_has(rendered(&w, true), "| start 21001 as a replica of 21002");
 	world_end(&w);
 }
 
@@ -674,8 +683,8 @@ static void without_a_master_for(struct world *w, int64_t down_ms)
 	}
 }
 
-/* Sentinels that were started long after the master died pass all replicas over, for ever. */
-static void the_sentinels_came_too_late(void **state)
+/* Sentinels that start long after the master died reject all replicas as outdated. */
+static void late_sentinel_start_advises_higher_down_after(void **state)
 {
 	struct world w = listed_world();
 
@@ -683,20 +692,20 @@ static void the_sentinels_came_too_late(void **state)
 	link_lost(&w, 21001);
 	tick(&w, 65000);
 	without_a_master_for(&w, 65000);
-	assert_said(&w,
-		    "NO MASTER | for 1 m 5 s, and no automatic failover: the replicas have been "
-		    "without a master for too long |  | type :set down-after 60000, then press "
-		    "f to fail over");
-	/* They had lost it long before: what they have is old. */
+	assert_headline(
+	    &w, "NO MASTER | for 1 m 5 s, and no automatic failover: the replicas have been "
+		"without a master for too long |  | type :set down-after 60000, then press "
+		"f to fail over");
+	/* The replicas lost their link long before the master died, so their data really is old. */
 	without_a_master_for(&w, 3600000);
-	assert_null(strstr(said(&w, true), "without a master for too long"));
+	assert_null(strstr(rendered(&w, true), "without a master for too long"));
 	world_end(&w);
 }
 
-/* Its replicas keep the link for a minute, but hear nothing: no network is to be checked. */
-static void a_master_that_hangs(void **state)
+/* The replica's link stays up but is idle, which must not count as reaching the master. */
+static void hung_master_is_not_reported_as_network_fault(void **state)
 {
-	struct world w = plain_set();
+	struct world w = standalone_world();
 
 	(void)state;
 	config_said(&w, 21001, "repl-ping-replica-period", "10");
@@ -709,9 +718,10 @@ static void a_master_that_hangs(void **state)
 		snprintf(link, sizeof(link), INFO_LINKED "master_last_io_seconds_ago:%d\r\n",
 			 silent_s);
 		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000, link);
-		assert_lacks(said(&w, true), "others reach it");
+		assert_lacks(rendered(&w, true), "others reach it");
 	}
-	assert_said(&w, "NO ANSWER | master 21001 hangs for 14 s; its replicas are still linked to "
+	assert_headline(&w,
+			"NO ANSWER | master 21001 hangs for 14 s; its replicas are still linked to "
 			"it |  | wait, or stop it before you promote");
 	world_end(&w);
 }
@@ -724,29 +734,31 @@ static void has_keys(struct world *w, int port, int run, const char *role, int k
 	      "standalone", run, run == port ? 900 : 1, role, keys);
 }
 
-/* The master restarts empty, and one replica has not copied that yet: the only thing that matters. */
-static void who_still_has_the_data(void **state)
+/* The master restarts empty, and one replica has not resynced yet. */
+static void empty_restart_offers_failover_to_replica_with_data(void **state)
 {
-	const char *follows = "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21001\r\n"
-			      "master_link_status:down\r\nmaster_link_down_since_seconds:1\r\n";
+	const char *replica_info =
+	    "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21001\r\n"
+	    "master_link_status:down\r\nmaster_link_down_since_seconds:1\r\n";
 	struct world w = sentinel_world();
 
 	(void)state;
 	has_keys(&w, 21001, 21001, "role:master\r\n", 5000);
-	has_keys(&w, 21002, 21002, follows, 5000);
-	has_keys(&w, 21003, 21003, follows, 0);
+	has_keys(&w, 21002, 21002, replica_info, 5000);
+	has_keys(&w, 21003, 21003, replica_info, 0);
 	w.now += 2000;
 	has_keys(&w, 21001, 777, "role:master\r\n", 0);
 	w.now += 2000;
-	assert_said(&w, "DATA LOSS | 2 s ago: 5000 keys before, 0 now, master restarted without "
+	assert_headline(&w,
+			"DATA LOSS | 2 s ago: 5000 keys before, 0 now, master restarted without "
 			"them |  | press f to fail over NOW: 21002 has the data");
-	has_keys(&w, 21002, 21002, follows, 0);
-	assert_has(said(&w, true), "| restore a backup");
+	has_keys(&w, 21002, 21002, replica_info, 0);
+	assert_has(rendered(&w, true), "| restore a backup");
 	world_end(&w);
 }
 
-/* Restarted with a new password, which neither the Sentinels nor redoubt have: clients that do are served. */
-static void who_refuses_a_password_is_not_down(void **state)
+/* The master restarts with a password that the Sentinels and redoubt lack; clients may have it. */
+static void master_refusing_password_is_not_reported_dead(void **state)
 {
 	struct world w = listed_world();
 
@@ -756,13 +768,13 @@ static void who_refuses_a_password_is_not_down(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN);
 	w.now += 3000;
-	assert_has(said(&w, true),
+	assert_has(rendered(&w, true),
 		   "CRITICAL | 21001 refuses our password, and the Sentinels report it down |");
-	assert_has(said(&w, true), "| check the password that redoubt and the Sentinels have");
+	assert_has(rendered(&w, true), "| check the password that redoubt and the Sentinels have");
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
 	assert_has(
-	    said(&w, true),
+	    rendered(&w, true),
 	    "21001 refuses our password, and the Sentinels report it down: they will replace it |");
 	world_end(&w);
 }
@@ -770,39 +782,39 @@ static void who_refuses_a_password_is_not_down(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(all_is_well),
-	    cmocka_unit_test(next_master_is_worse),
-	    cmocka_unit_test(the_sentinels_take_over),
-	    cmocka_unit_test(the_new_master_waits),
-	    cmocka_unit_test(the_new_master_is_alone),
-	    cmocka_unit_test(a_late_master_goes_before_other_warnings),
+	    cmocka_unit_test(healthy_headline_names_master_and_candidate),
+	    cmocka_unit_test(only_undersized_candidate_causes_warning),
+	    cmocka_unit_test(running_failover_names_promoted_replica),
+	    cmocka_unit_test(outage_continues_while_new_master_lacks_replicas),
+	    cmocka_unit_test(recovery_without_replica_warns_of_no_failover),
+	    cmocka_unit_test(late_master_reply_outranks_other_warnings),
 	    cmocka_unit_test(clients_may_hang_on_the_replaced_master),
-	    cmocka_unit_test(no_replica_is_left),
-	    cmocka_unit_test(the_new_master_dies_as_well),
-	    cmocka_unit_test(the_old_master_comes_back),
-	    cmocka_unit_test(who_still_has_the_data),
-	    cmocka_unit_test(only_our_way_is_gone),
-	    cmocka_unit_test(nobody_takes_over),
-	    cmocka_unit_test(no_sentinel_is_up),
-	    cmocka_unit_test(no_sentinel_is_left),
-	    cmocka_unit_test(who_saves_nothing_is_not_started),
-	    cmocka_unit_test(no_replica_has_a_priority),
-	    cmocka_unit_test(an_old_master_comes_back_as_a_replica),
-	    cmocka_unit_test(the_sentinels_came_too_late),
-	    cmocka_unit_test(a_master_that_hangs),
-	    cmocka_unit_test(all_sentinels_are_in_tilt),
-	    cmocka_unit_test(the_last_try_failed),
-	    cmocka_unit_test(an_old_ckquorum_promises_nothing),
-	    cmocka_unit_test(a_cluster_replaces_its_master),
-	    cmocka_unit_test(a_cluster_down_is_as_old_as_its_outage),
-	    cmocka_unit_test(there_is_nobody_to_promote),
-	    cmocka_unit_test(nobody_ever_does_in_a_plain_set),
-	    cmocka_unit_test(memory_is_full),
-	    cmocka_unit_test(what_to_start),
-	    cmocka_unit_test(who_refuses_a_password_is_not_down),
-	    cmocka_unit_test(which_option_has_the_password),
-	    cmocka_unit_test(for_the_whole_deployment),
-	    cmocka_unit_test(several_are_down),
+	    cmocka_unit_test(loss_of_all_replicas_warns_of_no_failover),
+	    cmocka_unit_test(dead_new_master_is_not_its_own_successor),
+	    cmocka_unit_test(returning_old_master_is_reported_as_second_master),
+	    cmocka_unit_test(empty_restart_offers_failover_to_replica_with_data),
+	    cmocka_unit_test(master_reached_by_peers_advises_network_check),
+	    cmocka_unit_test(lost_quorum_offers_manual_failover),
+	    cmocka_unit_test(loss_of_all_sentinels_blocks_failover),
+	    cmocka_unit_test(master_failure_is_detected_without_sentinels),
+	    cmocka_unit_test(start_is_not_advised_without_persistence),
+	    cmocka_unit_test(zero_priorities_advise_raising_one),
+	    cmocka_unit_test(old_master_is_advised_to_start_as_replica),
+	    cmocka_unit_test(late_sentinel_start_advises_higher_down_after),
+	    cmocka_unit_test(hung_master_is_not_reported_as_network_fault),
+	    cmocka_unit_test(tilt_on_all_sentinels_blocks_failover),
+	    cmocka_unit_test(failed_failover_shows_time_until_retry),
+	    cmocka_unit_test(outdated_ckquorum_reply_is_ignored),
+	    cmocka_unit_test(failed_shard_announces_promotion),
+	    cmocka_unit_test(cluster_down_is_dated_from_master_failure),
+	    cmocka_unit_test(outage_without_replicas_advises_starting_master),
+	    cmocka_unit_test(standalone_outage_offers_manual_promotion),
+	    cmocka_unit_test(full_memory_advises_raising_maxmemory),
+	    cmocka_unit_test(advice_for_lost_replica_depends_on_link_state),
+	    cmocka_unit_test(master_refusing_password_is_not_reported_dead),
+	    cmocka_unit_test(missing_password_advice_names_the_option),
+	    cmocka_unit_test(advice_list_covers_all_down_servers),
+	    cmocka_unit_test(headline_counts_several_down_servers),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

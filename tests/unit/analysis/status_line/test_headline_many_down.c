@@ -55,11 +55,11 @@ static struct headline headline(const struct world *w)
 	return h;
 }
 
-static void are_few_events(void **state)
+static void mass_failure_is_merged_into_few_events(void **state)
 {
 	struct world w = two_racks();
 	const struct event *last = NULL;
-	char words[EVENT_DESCRIPTION_BYTES];
+	char description[EVENT_DESCRIPTION_BYTES];
 
 	(void)state;
 	change_rack(&w, 1, RACK, LINK_UP);
@@ -69,9 +69,9 @@ static void are_few_events(void **state)
 	assert_string_equal(last->addr, "10.0.1.4:6379");
 	assert_has(last->others, "10.0.1.5:6379 10.0.1.6:6379");
 	assert_has(last->others, "10.0.1.40:6379");
-	event_describe(w.m, last, words);
-	assert_string_equal(words, "37 servers (10.0.1.4:6379, ...) lost");
-	/* A second later it is news again. */
+	event_describe(w.m, last, description);
+	assert_string_equal(description, "37 servers (10.0.1.4:6379, ...) lost");
+	/* One second later, a new batch of events begins. */
 	w.now += 1000;
 	change_rack(&w, 1, RACK, LINK_UP);
 	assert_int_equal(count_events(&w, EVENT_LINK_BACK, &last), 4);
@@ -79,8 +79,7 @@ static void are_few_events(void **state)
 	world_end(&w);
 }
 
-/* Each kind, when it happens to many. */
-static void have_words(void **state)
+static void merged_event_description_includes_count(void **state)
 {
 	static const struct {
 		enum event_kind kind;
@@ -95,7 +94,7 @@ static void have_words(void **state)
 	    {EVENT_REPLICA_MOVED, WHAT_ELSE, "b", "10.0.0.1:1 now replicates from b, and 8 more"},
 	};
 	struct model *m = model_new(1);
-	char words[EVENT_DESCRIPTION_BYTES];
+	char description[EVENT_DESCRIPTION_BYTES];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -106,8 +105,8 @@ static void have_words(void **state)
 					.what = cases[i].what,
 					.detail = cases[i].detail};
 
-		event_describe(m, &e, words);
-		assert_string_equal(words, cases[i].want);
+		event_describe(m, &e, description);
+		assert_string_equal(description, cases[i].want);
 	}
 	model_free(m);
 }
@@ -125,8 +124,8 @@ static void stuck(struct event_log *log, enum event_what what, const char *detai
 						 .detail = detail});
 }
 
-/* Their details have ages, which are no difference. */
-static void what_is_the_same_is_counted(void **state)
+/* Events whose details differ only in a duration are merged. */
+static void only_events_with_same_cause_are_merged(void **state)
 {
 	struct event_log *log = event_log_new(20);
 
@@ -142,8 +141,7 @@ static void what_is_the_same_is_counted(void **state)
 	event_log_free(log);
 }
 
-/* Of few servers each is told, whatever happens to them. */
-static void a_small_cluster_is_told_whole(void **state)
+static void small_cluster_events_are_not_merged(void **state)
 {
 	struct world w = cluster_world();
 	size_t count = node_count(&w);
@@ -157,7 +155,7 @@ static void a_small_cluster_is_told_whole(void **state)
 	world_end(&w);
 }
 
-static void have_one_headline(void **state)
+static void mass_failure_headline_names_network_or_zone(void **state)
 {
 	struct world w = two_racks();
 	struct headline h;
@@ -172,7 +170,7 @@ static void have_one_headline(void **state)
 	h = headline(&w);
 	assert_string_equal(h.state, "NO ANSWER");
 	assert_string_equal(h.brief, "from 40 of 81 servers at 10.0.1.* for 4 s");
-	/* As the operator calls it. */
+	/* A configured zone name replaces the address prefix. */
 	model_add_zone(w.m, &(struct zone){.name = "rack-b", .pattern = "10.0.1.*"});
 	assert_has(headline(&w).text, "from 40 of 81 servers in rack-b for 4 s");
 	change_rack(&w, 0, 1, LINK_LOST);
@@ -180,8 +178,8 @@ static void have_one_headline(void **state)
 	world_end(&w);
 }
 
-/* Through one forwarded port nearly all are out of reach from here, and well. */
-static void out_of_reach_is_not_gone(void **state)
+/* Through one forwarded port, nearly all nodes are unreachable although they are healthy. */
+static void never_reached_nodes_are_not_a_mass_failure(void **state)
 {
 	struct world w = two_racks();
 	struct headline h;
@@ -200,12 +198,12 @@ static void out_of_reach_is_not_gone(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(are_few_events),
-	    cmocka_unit_test(have_words),
-	    cmocka_unit_test(what_is_the_same_is_counted),
-	    cmocka_unit_test(a_small_cluster_is_told_whole),
-	    cmocka_unit_test(have_one_headline),
-	    cmocka_unit_test(out_of_reach_is_not_gone),
+	    cmocka_unit_test(mass_failure_is_merged_into_few_events),
+	    cmocka_unit_test(merged_event_description_includes_count),
+	    cmocka_unit_test(only_events_with_same_cause_are_merged),
+	    cmocka_unit_test(small_cluster_events_are_not_merged),
+	    cmocka_unit_test(mass_failure_headline_names_network_or_zone),
+	    cmocka_unit_test(never_reached_nodes_are_not_a_mass_failure),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
