@@ -16,24 +16,24 @@
 #include "actions/switchover/steps.h"
 
 /* With more clients than this, CLIENT LIST is not sent: it costs the master 4 us per client. */
-#define MOVE_CLIENTS_MAX CLIENT_LIST_ENTRIES_MAX
-#define MOVE_CLOSED_MAX  1000
-#define MOVE_AGAIN_MAX   2500 /* with more clients, MOVE_LOOK_AGAIN is skipped */
+#define LISTED_CLIENTS_MAX   CLIENT_LIST_ENTRIES_MAX
+#define CLOSED_CLIENTS_MAX   1000
+#define RELISTED_CLIENTS_MAX 2500 /* with more clients, SHARD_LIST_AGAIN is skipped */
 
 enum cluster_switchover_step {
-	MOVE_LOOK,
-	MOVE_CLOSE,
-	MOVE_LOOK_AGAIN,
-	MOVE_CLOSE_REST,
-	MOVE_HAND_OVER,
-	MOVE_MASTER,
-	MOVE_RELEASE,
-	MOVE_END
+	SHARD_LIST,
+	SHARD_CLOSE,
+	SHARD_LIST_AGAIN,
+	SHARD_CLOSE_REST,
+	SHARD_FAILOVER,
+	SHARD_DEMOTION,
+	SHARD_UNPAUSE,
+	SHARD_END
 };
 
 /* Client connections to close, with one CLIENT KILL each. */
 struct clients_to_close {
-	int64_t ids[MOVE_CLOSED_MAX];
+	int64_t ids[CLOSED_CLIENTS_MAX];
 	size_t count, sent;
 	size_t left_out; /* clients that did not fit into `ids` */
 };
@@ -43,21 +43,22 @@ struct cluster_switchover {
 	struct steps run;
 	size_t first;            /* index of the step's first command; earlier replies are stale */
 	size_t sent, unanswered; /* commands of this step */
-	size_t looks;
-	bool looks_again;
-	bool holds; /* writes are paused, and blocked clients disconnected first */
-	bool moved; /* the old master reports that it is a replica */
-	struct clients_to_close blocked, listeners;
+	size_t attempts;
+	bool lists_again;
+	bool pauses_writes; /* writes are paused, and blocked clients disconnected first */
+	bool demoted;       /* the old master reports that it is a replica */
+	struct clients_to_close blocked, subscribers;
 	bool refused; /* the replica refused CLUSTER FAILOVER */
 };
 
 #define PAUSE_BASE_MS     80
 #define PAUSE_ROUND_TRIPS 3
 
-#define PAUSE_MS       1000
-#define LOOKS_MAX      3    /* the first one, and one after each pause that ran out */
-#define CLOSED_AT_ONCE 64   /* commands without an answer; a connection takes a few more */
-#define GIVEN_UP_MS    1000 /* added to the server's own limit, which it checks every 0.1 s */
+#define PAUSE_MS          1000
+#define ATTEMPTS_MAX      3  /* the first attempt, plus retries after an expired pause */
+#define PENDING_KILLS_MAX 64 /* below a connection's limit of pending commands */
+/* Added to the server's failover timeout, which is checked every 0.1 s. */
+#define TIMEOUT_MARGIN_MS 1000
 
 /* --- preconditions and dialog ----------------------------------------------------------------- */
 
@@ -67,9 +68,11 @@ static bool cluster_switchover_redirects(const struct node *master)
 	return master->info.valkey && node_version_from(master, 9, 0);
 }
 
-/* True if CLIENT UNPAUSE clears the end of a pause. Before 6.2.6 the server remembers it, and the next pause lasts until
- * then if that is later. */
-static bool ends_pauses(const struct node *master)
+/*
+ * True if CLIENT UNPAUSE resets the pause deadline. Before 6.2.6 the server keeps the old deadline,
+ * which can prolong the next pause.
+ */
+static bool has_reliable_unpause(const struct node *master)
 {
 	const char *patch = strrchr(master->info.version, '.');
 
@@ -77,17 +80,21 @@ static bool ends_pauses(const struct node *master)
 	       (node_version_from(master, 6, 2) && patch && strtol(patch + 1, NULL, 10) >= 6);
 }
 
-/* Returns the master if the other commands can help there, else NULL. *why: the reason, if there is one to tell. */
-static const struct node *master_of(const struct action *a, const struct model *m, const char **why)
+/*
+ * Returns the master if redoubt can pause and disconnect its clients. Otherwise returns NULL, and
+ * may set *why to a reason for the dialog.
+ */
+static const struct node *eligible_master(const struct action *a, const struct model *m,
+					  const char **why)
 {
 	const struct node *master = model_node(m, a->old_master_id);
 
 	*why = NULL;
 	if (!master || !node_answers(master) || failover_cluster_form(a) != CLUSTER_SAFE)
 		return NULL;
-	if (!ends_pauses(master))
+	if (!has_reliable_unpause(master))
 		*why = "Redis before 6.2.6 may not end a pause of writes";
-	else if (master->info.connected_clients > MOVE_CLIENTS_MAX)
+	else if (master->info.connected_clients > LISTED_CLIENTS_MAX)
 		*why = "there are too many clients to look for them";
 	return *why ? NULL : master;
 }
@@ -95,29 +102,29 @@ static const struct node *master_of(const struct action *a, const struct model *
 /* --- permissions ------------------------------------------------------------------------------ */
 
 int cluster_switchover_permission_check(const struct action *a, const struct model *m,
-					size_t questions, const char *word, uint32_t *node_id,
+					size_t checks_sent, const char *word, uint32_t *node_id,
 					char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
-	static const char *const asked[] = {"LIST", "KILL", "PAUSE"};
+	static const char *const subcommands[] = {"LIST", "KILL", "PAUSE"};
 	const char *why;
-	const struct node *master = master_of(a, m, &why);
+	const struct node *master = eligible_master(a, m, &why);
 
 	if (!master || a->close_lacks[0] != '\0' ||
-	    questions >= (cluster_switchover_redirects(master) ? 2 : 3))
+	    checks_sent >= (cluster_switchover_redirects(master) ? 2 : 3))
 		return 0;
 	*node_id = master->id;
 	snprintf(argv[0], NAME_BYTES, "CLIENT");
-	snprintf(argv[1], NAME_BYTES, "%s", asked[questions]);
+	snprintf(argv[1], NAME_BYTES, "%s", subcommands[checks_sent]);
 	snprintf(argv[2], NAME_BYTES, "%s", word);
 	return 3;
 }
 
 bool cluster_switchover_permission_replied(struct action *a, enum answer answer, const char *text)
 {
-	bool is_its = a->variant > 0 && a->may.node_id == a->old_master_id &&
-		      strncmp(a->may.command, "CLIENT ", strlen("CLIENT ")) == 0;
+	bool is_client_check = a->variant > 0 && a->may.node_id == a->old_master_id &&
+			       strncmp(a->may.command, "CLIENT ", strlen("CLIENT ")) == 0;
 
-	if (!is_its)
+	if (!is_client_check)
 		return false;
 	if (answer != ANSWER_REFUSED)
 		return true;
@@ -128,9 +135,9 @@ bool cluster_switchover_permission_replied(struct action *a, enum answer answer,
 	return true;
 }
 
-/* --- the sheet before the move ---------------------------------------------------------------- */
+/* --- confirmation dialog ---------------------------------------------------------------------- */
 
-static void say_commands(struct action *a, const struct node *master)
+static void describe_commands(struct action *a, const struct node *master)
 {
 	char addr[ENDPOINT_TEXT_BYTES], blocked[UNITS_BYTES];
 
@@ -152,8 +159,8 @@ static void say_commands(struct action *a, const struct node *master)
 		       addr);
 }
 
-/* Says what clients notice if CLUSTER FAILOVER is sent alone, and why it is. */
-static void say_cost(struct action *a, const struct node *master, const char *why)
+/* Describes the errors that clients get if only CLUSTER FAILOVER is sent, and the reason. */
+static void describe_client_errors(struct action *a, const struct node *master, const char *why)
 {
 	bool redirects = cluster_switchover_redirects(master);
 	enum health health =
@@ -167,9 +174,9 @@ static void say_cost(struct action *a, const struct node *master, const char *wh
 	sheet_line_add(&a->sheet, health, "", "%s", why);
 }
 
-/* Writes also wait while redoubt looks for blocked clients and disconnects them. */
-static void say_pause(struct action *a, const struct model *m, const struct group *g,
-		      const struct node *master)
+/* Shows the expected write pause, including the time to find and disconnect blocked clients. */
+static void describe_pause(struct action *a, const struct model *m, const struct group *g,
+			   const struct node *master)
 {
 	bool pauses = a->close_lacks[0] == '\0' && !cluster_switchover_redirects(master);
 	int round_trips = !pauses ? 0 : PAUSE_ROUND_TRIPS + (master->info.blocked_clients > 0);
@@ -182,40 +189,41 @@ static void say_pause(struct action *a, const struct model *m, const struct grou
 void cluster_switchover_describe(struct action *a, const struct model *m, const struct group *g)
 {
 	const char *why;
-	const struct node *master = master_of(a, m, &why);
+	const struct node *master = eligible_master(a, m, &why);
 	char text[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
 	a->wrapped = master && a->close_answers >= (cluster_switchover_redirects(master) ? 2 : 3);
 	if (master)
-		say_pause(a, m, g, master);
+		describe_pause(a, m, g, master);
 	if (a->wrapped) {
 		size_t first = a->sheet.line_count;
 
-		say_commands(a, master);
+		describe_commands(a, master);
 		sheet_mark_commands(&a->sheet, first, SHEET_EXTRA_COMMAND);
 	} else if (master && a->close_lacks[0] != '\0') {
 		text_format(
 		    text, sizeof(text),
 		    "the user lacks %s at %s; to avoid it, allow " CLUSTER_SWITCHOVER_PERMISSIONS,
 		    a->close_lacks, endpoint_format(&master->addr, addr));
-		say_cost(a, master, text);
+		describe_client_errors(a, master, text);
 	} else if (why) {
 		snprintf(text, sizeof(text), "it cannot be avoided: %s", why);
-		say_cost(a, model_node(m, g->master_id), text);
+		describe_client_errors(a, model_node(m, g->master_id), text);
 	}
 }
 
-/* --- the sheet after the move ----------------------------------------------------------------- */
+/* --- result dialog ---------------------------------------------------------------------------- */
 
-static void say_closed(struct action *a, const struct clients_to_close *c, const char *whom,
-		       const char *others)
+static void describe_closed(struct action *a, const struct clients_to_close *c, const char *clients,
+			    const char *consequence)
 {
 	if (c->sent > 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "clients",
 			       "%zu %s disconnected, so that they retry on the new master", c->sent,
-			       whom);
+			       clients);
 	if (c->left_out > 0)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%zu more %s", c->left_out, others);
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%zu more %s", c->left_out,
+			       consequence);
 }
 
 void cluster_switchover_describe_result(struct action *a)
@@ -224,8 +232,8 @@ void cluster_switchover_describe_result(struct action *a)
 
 	if (!v)
 		return;
-	say_closed(a, &v->blocked, "blocked ones", "got the error UNBLOCKED");
-	say_closed(a, &v->listeners, "with SSUBSCRIBE", "may hear nothing more");
+	describe_closed(a, &v->blocked, "blocked ones", "got the error UNBLOCKED");
+	describe_closed(a, &v->subscribers, "with SSUBSCRIBE", "may hear nothing more");
 }
 
 /* --- steps ------------------------------------------------------------------------------------ */
@@ -239,21 +247,21 @@ static void enter(struct action *a, enum cluster_switchover_step step, int64_t n
 	v->sent = v->unanswered = 0;
 }
 
-static void look(struct action *a, int64_t now_ms)
+static void start_attempt(struct action *a, int64_t now_ms)
 {
 	struct cluster_switchover *v = a->plan;
 
-	v->looks++;
+	v->attempts++;
 	v->run.paused_ms = 0;
 	v->blocked.count = v->blocked.sent = v->blocked.left_out = 0;
-	v->listeners.count = v->listeners.sent = v->listeners.left_out = 0;
-	enter(a, MOVE_LOOK, now_ms);
+	v->subscribers.count = v->subscribers.sent = v->subscribers.left_out = 0;
+	enter(a, SHARD_LIST, now_ms);
 }
 
-/* Lets writes go on before the action ends. */
-static void go_back(struct action *a, int64_t now_ms)
+/* Resumes writes before the action ends. */
+static void roll_back(struct action *a, int64_t now_ms)
 {
-	enter(a, MOVE_RELEASE, now_ms);
+	enter(a, SHARD_UNPAUSE, now_ms);
 }
 
 static void begin(struct action *a, const struct model *m, int64_t now_ms)
@@ -261,45 +269,46 @@ static void begin(struct action *a, const struct model *m, int64_t now_ms)
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
 	struct cluster_switchover *v = mem_alloc(sizeof(*v));
 
-	*v = (struct cluster_switchover){.holds = old && !cluster_switchover_redirects(old)};
-	steps_init(&v->run, old, PAUSE_MS, go_back);
+	*v =
+	    (struct cluster_switchover){.pauses_writes = old && !cluster_switchover_redirects(old)};
+	steps_init(&v->run, old, PAUSE_MS, roll_back);
 	a->plan = v;
-	look(a, now_ms);
+	start_attempt(a, now_ms);
 }
 
 static void finish(struct action *a, int64_t now_ms)
 {
 	struct cluster_switchover *v = a->plan;
 
-	enter(a, MOVE_END, now_ms);
+	enter(a, SHARD_END, now_ms);
 	if (v->run.why[0] != '\0')
 		action_end(a, v->refused ? ACTION_REFUSED : ACTION_FAILED, "%s", v->run.why);
 }
 
-/* True if the old master has said since then that it is a replica. */
+/* True if the old master has reported the replica role after since_ms. */
 static bool stepped_down(const struct node *old, int64_t since_ms)
 {
 	return (old->role_fast_at_ms > since_ms && old->role_fast.role == ROLE_REPLICA) ||
 	       (old->info_at_ms > since_ms && old->info.role == ROLE_REPLICA);
 }
 
-/* Waits until the old master has become a replica: before that it would take writes that are lost. */
+/* Waits until the old master is a replica. Ending the pause earlier would lose writes. */
 static void wait_for_master(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct cluster_switchover *v = a->plan;
 	const struct node *new = failover_bound_node(m, a->on.deployment_id, &a->candidate);
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
 	int64_t limit_ms =
-	    failover_hand_over_ms(m, a->candidate_id, a->old_master_id) + GIVEN_UP_MS;
+	    failover_hand_over_ms(m, a->candidate_id, a->old_master_id) + TIMEOUT_MARGIN_MS;
 	bool promoted = failover_says_master_since(new, a->sent_ms);
-	/* A replica that did not answer may still begin the failover, so it is not given up. */
+	/* The timeout applies only after a reply: a silent replica may still start the failover. */
 	bool gave_up = !promoted && a->replied_ms != 0 && now_ms - a->replied_ms > limit_ms;
 
-	v->moved = old && stepped_down(old, v->run.since_ms);
-	if (v->moved)
+	v->demoted = old && stepped_down(old, v->run.since_ms);
+	if (v->demoted)
 		client_impact_disconnected(a, now_ms);
-	if (v->moved || gave_up)
-		enter(a, MOVE_RELEASE, now_ms);
+	if (v->demoted || gave_up)
+		enter(a, SHARD_UNPAUSE, now_ms);
 	else if ((promoted && (!old || old->link.state != LINK_UP)) ||
 		 now_ms - a->sent_ms >= a->deadline_ms)
 		finish(a, now_ms);
@@ -307,7 +316,10 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 
 /* --- commands --------------------------------------------------------------------------------- */
 
-/* Counts the command that was just written. Unlike the steps of other moves, one step here may have thousands. */
+/*
+ * Counts a sent command. steps_record_command is not used, because a step here can send thousands
+ * of commands.
+ */
 static bool count_sent(struct action *a)
 {
 	struct cluster_switchover *v = a->plan;
@@ -324,7 +336,7 @@ static bool close_next(struct action *a, uint32_t node_id, struct clients_to_clo
 	const struct cluster_switchover *v = a->plan;
 	char id[24];
 
-	if (c->sent == c->count || v->unanswered >= CLOSED_AT_ONCE)
+	if (c->sent == c->count || v->unanswered >= PENDING_KILLS_MAX)
 		return false;
 	snprintf(id, sizeof(id), "%" PRId64, c->ids[c->sent++]);
 	STEPS_COMMAND(out, node_id, "CLIENT", "KILL", "ID", id);
@@ -338,24 +350,29 @@ static bool list_clients(struct action *a, uint32_t node_id, struct action_comma
 	return count_sent(a);
 }
 
-/* Sends CLIENT LIST and CLIENT PAUSE in one write, so that the list shows no client that the pause holds. */
-static bool look_next(struct action *a, int64_t now_ms, struct action_command *out)
+/*
+ * Sends CLIENT LIST and CLIENT PAUSE in one write, so that no listed client is blocked by the
+ * pause.
+ */
+static bool next_list_or_pause(struct action *a, int64_t now_ms, struct action_command *out)
 {
 	struct cluster_switchover *v = a->plan;
 
 	if (v->sent == 0)
 		return list_clients(a, v->run.old_id, out);
-	if (v->sent > 1 || !v->holds)
+	if (v->sent > 1 || !v->pauses_writes)
 		return false;
 	steps_pause_command(&v->run, out);
 	v->run.renewed_ms = now_ms;
 	return count_sent(a);
 }
 
-/* Hands out CLUSTER FAILOVER. False: it was sent already, the move was given up, or the clients have to be looked at
- * again. */
-static bool hand_over(struct action *a, const struct model *m, int64_t now_ms,
-		      struct action_command *out)
+/*
+ * Writes CLUSTER FAILOVER to *out. Returns false if it was already sent, the switchover was
+ * aborted, or the clients must be listed again.
+ */
+static bool next_failover(struct action *a, const struct model *m, int64_t now_ms,
+			  struct action_command *out)
 {
 	struct cluster_switchover *v = a->plan;
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
@@ -369,12 +386,12 @@ static bool hand_over(struct action *a, const struct model *m, int64_t now_ms,
 				: "not sent: the replica is gone");
 		return false;
 	}
-	/* redoubt was too slow: the pause ran out, and clients that were disconnected are blocked again. */
-	if (v->run.paused_ms != 0 && now_ms >= v->run.held_until_ms && v->looks < LOOKS_MAX) {
-		look(a, now_ms);
+	/* The pause has expired, so disconnected clients may be blocked again: start over. */
+	if (v->run.paused_ms != 0 && now_ms >= v->run.held_until_ms && v->attempts < ATTEMPTS_MAX) {
+		start_attempt(a, now_ms);
 		return false;
 	}
-	/* The master holds writes by itself from this command on. */
+	/* CLUSTER FAILOVER makes the master pause writes, even without CLIENT PAUSE. */
 	if (old) {
 		client_impact_begin(a, m, old, v->run.paused_ms != 0 ? v->run.paused_ms : now_ms,
 				    true);
@@ -384,12 +401,12 @@ static bool hand_over(struct action *a, const struct model *m, int64_t now_ms,
 	return count_sent(a);
 }
 
-static bool release_next(struct action *a, uint32_t node_id, struct action_command *out)
+static bool next_unpause(struct action *a, uint32_t node_id, struct action_command *out)
 {
 	struct cluster_switchover *v = a->plan;
 
-	if (v->moved && v->listeners.sent < v->listeners.count)
-		return close_next(a, node_id, &v->listeners, out);
+	if (v->demoted && v->subscribers.sent < v->subscribers.count)
+		return close_next(a, node_id, &v->subscribers, out);
 	if (v->run.paused_ms == 0)
 		return false;
 	v->run.paused_ms = 0;
@@ -405,17 +422,17 @@ static bool step_next(struct action *a, const struct model *m, int64_t now_ms,
 	uint32_t old_id = v->run.old_id = old ? old->id : 0;
 
 	switch (v->run.step) {
-	case MOVE_LOOK:
-		return look_next(a, now_ms, out);
-	case MOVE_LOOK_AGAIN:
-		return v->looks_again && v->sent == 0 && list_clients(a, old_id, out);
-	case MOVE_CLOSE:
-	case MOVE_CLOSE_REST:
+	case SHARD_LIST:
+		return next_list_or_pause(a, now_ms, out);
+	case SHARD_LIST_AGAIN:
+		return v->lists_again && v->sent == 0 && list_clients(a, old_id, out);
+	case SHARD_CLOSE:
+	case SHARD_CLOSE_REST:
 		return close_next(a, old_id, &v->blocked, out);
-	case MOVE_HAND_OVER:
-		return hand_over(a, m, now_ms, out);
-	case MOVE_RELEASE:
-		return release_next(a, old_id, out);
+	case SHARD_FAILOVER:
+		return next_failover(a, m, now_ms, out);
+	case SHARD_UNPAUSE:
+		return next_unpause(a, old_id, out);
 	default:
 		return false;
 	}
@@ -429,7 +446,7 @@ bool cluster_switchover_next(struct action *a, const struct model *m, int64_t no
 	if (!a->plan)
 		begin(a, m, now_ms);
 	v = a->plan;
-	if (v->run.step == MOVE_MASTER)
+	if (v->run.step == SHARD_DEMOTION)
 		wait_for_master(a, m, now_ms);
 	for (;;) {
 		int before = v->run.step;
@@ -438,21 +455,21 @@ bool cluster_switchover_next(struct action *a, const struct model *m, int64_t no
 			return true;
 		if (v->run.step != before)
 			continue;
-		if (v->unanswered > 0 || v->run.step == MOVE_MASTER || v->run.step == MOVE_END)
+		if (v->unanswered > 0 || v->run.step == SHARD_DEMOTION || v->run.step == SHARD_END)
 			return false;
-		if (v->run.step == MOVE_RELEASE)
+		if (v->run.step == SHARD_UNPAUSE)
 			finish(a, now_ms);
 		else
 			enter(a, v->run.step + 1, now_ms);
 	}
 }
 
-/* Stops the move if the replica was not asked yet; after that it goes on to its end. Returns whether it goes on. */
+/* Aborts the switchover unless CLUSTER FAILOVER was already sent. Returns true if steps remain. */
 bool cluster_switchover_stop(struct action *a, int64_t now_ms)
 {
 	struct cluster_switchover *v = a->plan;
 
-	if (!v || v->run.step < MOVE_HAND_OVER || (v->run.step == MOVE_HAND_OVER && v->sent == 0)) {
+	if (!v || v->run.step < SHARD_FAILOVER || (v->run.step == SHARD_FAILOVER && v->sent == 0)) {
 		if (v && v->run.paused_ms != 0)
 			steps_abort(a, now_ms,
 				    "not sent: stopped before the replica got the command");
@@ -467,21 +484,21 @@ bool cluster_switchover_failover_is_pending(const struct action *a)
 {
 	const struct cluster_switchover *v = a->plan;
 
-	return v && v->run.step == MOVE_HAND_OVER && v->sent > 0;
+	return v && v->run.step == SHARD_FAILOVER && v->sent > 0;
 }
 
 bool cluster_switchover_is_done(const struct action *a)
 {
 	const struct cluster_switchover *v = a->plan;
 
-	return !a->by_commands || (v && v->run.step == MOVE_END);
+	return !a->by_commands || (v && v->run.step == SHARD_END);
 }
 
-/* --- answers ---------------------------------------------------------------------------------- */
+/* --- replies ---------------------------------------------------------------------------------- */
 
-static void take_client(struct clients_to_close *c, int64_t id)
+static void add_client(struct clients_to_close *c, int64_t id)
 {
-	if (c->count < MOVE_CLOSED_MAX)
+	if (c->count < CLOSED_CLIENTS_MAX)
 		c->ids[c->count++] = id;
 	else
 		c->left_out++;
@@ -493,44 +510,48 @@ static bool is_in_wait(const struct client_entry *c)
 	return c->wait == CLIENT_BLOCKED_BY_COMMAND && strncmp(c->command, "wait", 4) == 0;
 }
 
-static bool is_answer_of(const struct action *a, size_t index, enum cluster_switchover_step step)
+static bool is_reply_to_step(const struct action *a, size_t index,
+			     enum cluster_switchover_step step)
 {
 	const struct cluster_switchover *v = a->plan;
 
 	return v && v->run.step == (int)step && index >= v->first;
 }
 
-/* CLIENT LIST shows held and blocked clients alike, so the blocked ones are taken from the first look, before any is held. */
-static void take_first_look(struct cluster_switchover *v, const struct client_list_reply *census)
+/*
+ * Collects the clients to disconnect from the list taken before the pause. Later lists do not
+ * distinguish blocked clients from paused ones.
+ */
+static void handle_first_list(struct cluster_switchover *v, const struct client_list_reply *list)
 {
-	for (size_t i = 0; i < census->count; i++) {
-		const struct client_entry *c = &census->clients[i];
+	for (size_t i = 0; i < list->count; i++) {
+		const struct client_entry *c = &list->clients[i];
 
-		if (c->wait == CLIENT_BLOCKED_BY_COMMAND && v->holds && !is_in_wait(c))
-			take_client(&v->blocked, c->id);
+		if (c->wait == CLIENT_BLOCKED_BY_COMMAND && v->pauses_writes && !is_in_wait(c))
+			add_client(&v->blocked, c->id);
 		else if (c->shard_channels > 0)
-			take_client(&v->listeners, c->id);
+			add_client(&v->subscribers, c->id);
 	}
-	v->looks_again = v->holds && census->count <= MOVE_AGAIN_MAX;
+	v->lists_again = v->pauses_writes && list->count <= RELISTED_CLIENTS_MAX;
 }
 
-void cluster_switchover_listed(struct action *a, size_t index,
-			       const struct client_list_reply *census)
+void cluster_switchover_listed(struct action *a, size_t index, const struct client_list_reply *list)
 {
 	struct cluster_switchover *v = a->plan;
 
-	if (is_answer_of(a, index, MOVE_LOOK)) {
+	if (is_reply_to_step(a, index, SHARD_LIST)) {
 		v->unanswered--;
-		take_first_look(v, census);
-	} else if (is_answer_of(a, index, MOVE_LOOK_AGAIN)) {
+		handle_first_list(v, list);
+	} else if (is_reply_to_step(a, index, SHARD_LIST_AGAIN)) {
 		v->unanswered--;
-		for (size_t i = 0; i < census->count; i++)
-			if (is_in_wait(&census->clients[i]))
-				take_client(&v->blocked, census->clients[i].id);
+		for (size_t i = 0; i < list->count; i++)
+			if (is_in_wait(&list->clients[i]))
+				add_client(&v->blocked, list->clients[i].id);
 	}
 }
 
-static void handed_over(struct action *a, enum answer answer, const char *text, int64_t now_ms)
+static void handle_failover_reply(struct action *a, enum answer answer, const char *text,
+				  int64_t now_ms)
 {
 	struct cluster_switchover *v = a->plan;
 	char lacks[200];
@@ -542,7 +563,7 @@ static void handed_over(struct action *a, enum answer answer, const char *text, 
 		steps_abort(a, now_ms, "refused: %s", a->refused == ERROR_NOPERM ? lacks : text);
 		return;
 	}
-	enter(a, MOVE_MASTER, now_ms);
+	enter(a, SHARD_DEMOTION, now_ms);
 	if (answer == ANSWER_OK) {
 		a->replied_ms = now_ms;
 		action_go_on(a, ACTION_ACCEPTED, "%s", text);
@@ -554,20 +575,20 @@ void cluster_switchover_replied(struct action *a, size_t index, enum answer answ
 {
 	struct cluster_switchover *v = a->plan;
 
-	if (is_answer_of(a, index, MOVE_HAND_OVER)) {
+	if (is_reply_to_step(a, index, SHARD_FAILOVER)) {
 		v->unanswered--;
-		handed_over(a, answer, text, now_ms);
+		handle_failover_reply(a, answer, text, now_ms);
 		return;
 	}
-	/* The move goes on without the other commands, so their refusal is not the action's. */
+	/* The CLIENT commands are optional, so their errors do not fail the action. */
 	a->refused = ERROR_NONE;
 	if (!v || index < v->first)
 		return;
 	v->unanswered--;
-	if (v->run.step != MOVE_LOOK || index == v->first)
+	if (v->run.step != SHARD_LIST || index == v->first)
 		return;
 	steps_pause_replied(&v->run, true, answer, now_ms);
 	/* Without a pause a disconnected client would block again at once. */
 	if (answer != ANSWER_OK)
-		v->blocked.count = v->looks_again = 0;
+		v->blocked.count = v->lists_again = 0;
 }

@@ -7,15 +7,15 @@
  * not notice that, and receive no more messages. Every library handles a closed connection, so
  * redoubt disconnects these clients, in these steps:
  *
- *   LOOK        Send CLIENT LIST and CLIENT PAUSE WRITE to the master. Later writes and blocking
+ *   LIST        Send CLIENT LIST and CLIENT PAUSE WRITE to the master. Later writes and blocking
  *               commands are held, and then redirected to the new master.
  *   CLOSE       Send CLIENT KILL ID for each blocked client.
- *   LOOK_AGAIN  Send CLIENT LIST again to find clients in WAIT. The pause does not hold WAIT, and a
+ *   LIST_AGAIN  Send CLIENT LIST again to find clients in WAIT. The pause does not hold WAIT, and a
  *               paused master does not request the acknowledgements that would end it.
  *   CLOSE_REST  Send CLIENT KILL ID for each client in WAIT.
- *   HAND_OVER   Send CLUSTER FAILOVER to the replica. The master now holds writes by itself.
- *   MASTER      Wait until the old master reports that it is a replica.
- *   RELEASE     Send CLIENT KILL ID for each shard channel subscriber, then CLIENT UNPAUSE.
+ *   FAILOVER    Send CLUSTER FAILOVER to the replica. The master now holds writes by itself.
+ *   DEMOTION    Wait until the old master reports that it is a replica.
+ *   UNPAUSE     Send CLIENT KILL ID for each shard channel subscriber, then CLIENT UNPAUSE.
  *
  * The pause is short and never renewed, so the master accepts writes again even if redoubt is
  * killed. In Redis 6.2, CLIENT PAUSE and CLUSTER FAILOVER share one pause: ending it before the old
@@ -33,13 +33,18 @@
 #define CLUSTER_SWITCHOVER_PERMISSIONS                                                             \
 	"+client|id +client|list +client|pause +client|unpause +client|kill"
 
-/* Builds the next command that tests whether redoubt's user may send the switchover's CLIENT
+/*
+ * Builds the next command that tests whether redoubt's user may send the switchover's CLIENT
  * commands to the master. `word` is an argument that no server accepts, so the test changes
- * nothing. Implements the callback `ask` of struct action_kind. */
+ * nothing. Implements the callback `ask` of struct action_kind.
+ */
 int cluster_switchover_permission_check(const struct action *a, const struct model *m,
-					size_t questions, const char *word, uint32_t *node_id,
+					size_t checks_sent, const char *word, uint32_t *node_id,
 					char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-/* Handles the reply to a permission test. Implements the callback `heard` of struct action_kind. */
+/*
+ * Handles the reply to a permission test. Implements the callback `heard` of struct
+ * action_kind.
+ */
 bool cluster_switchover_permission_replied(struct action *a, enum answer answer, const char *text);
 /* Decides whether redoubt pauses and disconnects clients around CLUSTER FAILOVER. If so, lists the
  * CLIENT commands in the dialog. Otherwise the dialog describes what clients will see. */
@@ -49,7 +54,7 @@ void cluster_switchover_describe(struct action *a, const struct model *m, const 
 bool cluster_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
 			     struct action_command *out);
 void cluster_switchover_listed(struct action *a, size_t index,
-			       const struct client_list_reply *census);
+			       const struct client_list_reply *list);
 void cluster_switchover_replied(struct action *a, size_t index, enum answer answer,
 				const char *text, int64_t now_ms);
 bool cluster_switchover_stop(struct action *a, int64_t now_ms);

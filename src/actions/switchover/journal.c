@@ -121,7 +121,10 @@ static const struct node *member_at(const struct model *m, const struct deployme
 	return n && n->deployment_id == d->id ? n : NULL;
 }
 
-/* Deployments in different networks can have the same addresses, so one of the processes must still be running. */
+/*
+ * True if a server of the journal still runs in d. Run ids are compared, because deployments in
+ * different networks can have the same addresses.
+ */
 static bool is_of_deployment(const struct journal *j, const struct model *m,
 			     const struct deployment *d)
 {

@@ -45,12 +45,13 @@ struct journal_progress {
 	uint64_t asked; /* bit i: journal.nodes[i] is a Sentinel that was sent SENTINEL FAILOVER */
 	bool paused;    /* CLIENT PAUSE was sent */
 	bool roles;     /* a command was sent that changes a server's role, immediately or later */
-	bool ordered;   /* the old master has queued its own demotion, to run when the pause ends */
-	bool held;      /* it is proved that the old master acknowledged no write after `offset` */
-	bool saw_two;   /* two different replicas were seen promoted */
+	/* The old master has queued its own demotion, to run when the pause ends. */
+	bool demotion_queued;
+	bool held; /* it is proved that the old master acknowledged no write after `offset` */
+	bool saw_two_promoted; /* two different replicas were seen promoted */
 	int64_t offset; /* the old master's replication offset while paused, or FACT_UNKNOWN */
 	/* CLIENT ID of the connection on which the old master's demotion is queued; 0: none. */
-	int64_t order_id;
+	int64_t demotion_client_id;
 };
 
 struct journal {

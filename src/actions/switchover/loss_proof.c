@@ -1,7 +1,10 @@
-/* A promoted replica keeps its master's replication id as replid2, and the first offset of its own history as
- * second_repl_offset. It accepts a partial resync only from a server that has no byte beyond that offset, and the server then
- * keeps the old id as replid2 too; a full resync clears it (replication.c: masterTryPartialResynchronization,
- * slaveTryPartialResynchronization, readSyncBulkPayload). */
+/*
+ * A promoted replica keeps its master's replication id as replid2, and the first offset of its own
+ * history as second_repl_offset. It accepts a partial resync only from a server that has no byte
+ * beyond that offset, and the server then keeps the old id as replid2 too; a full resync clears it
+ * (replication.c: masterTryPartialResynchronization, slaveTryPartialResynchronization,
+ * readSyncBulkPayload).
+ */
 #include "config.h"
 
 #include "actions/switchover/loss_proof.h"
@@ -24,14 +27,14 @@ bool loss_proof_continues(const struct info_facts *info, const char *replid)
 struct loss_proof loss_proof_of_switchover(const struct loss_proof_facts *f)
 {
 	const struct info_facts *old = f->old;
-	int64_t taken;
+	int64_t promotion_offset;
 
 	if (old && old->role == ROLE_REPLICA && old->read_only == 0 && !f->redirects)
 		return (struct loss_proof){.kind = PROOF_WRITABLE};
 	if (!f->new || !is_id(f->new->replid2, f->replid) || f->new->second_repl_offset <= 0)
 		return (struct loss_proof){.kind = PROOF_UNKNOWN};
-	taken = f->new->second_repl_offset - 1;
-	if (f->rejoined || (f->held && f->offset != FACT_UNKNOWN && taken >= f->offset))
+	promotion_offset = f->new->second_repl_offset - 1;
+	if (f->rejoined || (f->held && f->offset != FACT_UNKNOWN && promotion_offset >= f->offset))
 		return (struct loss_proof){.kind = PROOF_NO_LOSS};
 	if (!old || old->role != ROLE_REPLICA)
 		return (struct loss_proof){.kind = PROOF_UNKNOWN};
@@ -39,9 +42,10 @@ struct loss_proof loss_proof_of_switchover(const struct loss_proof_facts *f)
 		return (struct loss_proof){.kind = PROOF_NO_LOSS};
 	if (!is_id(old->replid, f->replid) || old->master_repl_offset == FACT_UNKNOWN)
 		return (struct loss_proof){.kind = PROOF_UNKNOWN};
-	if (old->master_repl_offset <= taken)
+	if (old->master_repl_offset <= promotion_offset)
 		return (struct loss_proof){.kind = PROOF_NO_LOSS};
-	return (struct loss_proof){.kind = PROOF_AT_MOST, .bytes = old->master_repl_offset - taken};
+	return (struct loss_proof){.kind = PROOF_AT_MOST,
+				   .bytes = old->master_repl_offset - promotion_offset};
 }
 
 const char *loss_proof_text(struct loss_proof loss, char out[PROOF_TEXT_BYTES])

@@ -9,13 +9,16 @@
 #include "base/units.h"
 
 #define GROUPS_MAX (RECONNECTS_GROUPS / 4 * 3)
-/* Times in whole seconds are off by up to one, and by how far the clock of an idle server is behind. */
-#define SECONDS_OFF_MS 1100
-/* A younger connection may only have come to ask who is master, and leave again. */
-#define STAYS_S 2
+/*
+ * Largest error of `age` and `idle` in CLIENT LIST: they are whole seconds, and the server's cached
+ * clock lags.
+ */
+#define AGE_ERROR_MS 1100
+/* A younger connection may only be querying the server's role, and does not count as staying. */
+#define STAYING_AGE_S 2
 
-#define CLAUSE_BYTES 120 /* of a list of clients in a closing line */
-#define OTHERS_BYTES 24  /* " and 12345 others" */
+#define CLAUSE_BYTES 120 /* room for a list of clients in the final message */
+#define OTHERS_BYTES 24  /* room for " and 12345 others" */
 
 /* --- groups ----------------------------------------------------------------------------------- */
 
@@ -35,8 +38,8 @@ static uint64_t key_of(const struct client_entry *c)
 	return h ? h : 1;
 }
 
-/* Returns the place of the group with that key, or the free place where it belongs. */
-static struct reconnects_group *place_of(struct reconnects *r, uint64_t key)
+/* Returns the hash table slot of the group with this key, or the free slot for inserting it. */
+static struct reconnects_group *find_slot(struct reconnects *r, uint64_t key)
 {
 	size_t i = key % RECONNECTS_GROUPS;
 
@@ -45,11 +48,11 @@ static struct reconnects_group *place_of(struct reconnects *r, uint64_t key)
 	return &r->groups[i];
 }
 
-static void say_who(struct reconnects_group *g, const struct client_entry *c)
+static void format_label(struct reconnects_group *g, const struct client_entry *c)
 {
 	const char *name = c->name[0] || strcmp(c->user, "default") == 0 ? c->name : c->user;
 
-	text_format(g->who, sizeof(g->who), "%s%s%s%s%s%s", c->host, name[0] ? " " : "", name,
+	text_format(g->label, sizeof(g->label), "%s%s%s%s%s%s", c->host, name[0] ? " " : "", name,
 		    c->library[0] ? " (" : "", c->library, c->library[0] ? ")" : "");
 }
 
@@ -57,7 +60,7 @@ static void say_who(struct reconnects_group *g, const struct client_entry *c)
 static struct reconnects_group *group_of(struct reconnects *r, const struct client_entry *c)
 {
 	uint64_t key = key_of(c);
-	struct reconnects_group *g = place_of(r, key);
+	struct reconnects_group *g = find_slot(r, key);
 
 	if (g->key == key)
 		return g;
@@ -67,7 +70,7 @@ static struct reconnects_group *group_of(struct reconnects *r, const struct clie
 	}
 	r->group_count++;
 	g->key = key;
-	say_who(g, c);
+	format_label(g, c);
 	return g;
 }
 
@@ -91,14 +94,16 @@ void reconnects_record_replica(struct reconnects *r, const struct client_list_re
 	}
 }
 
-/* Moves first_ms back if this client's write may have come before it. */
-static void note_first(struct reconnects *r, const struct client_entry *c, int64_t now_ms)
+/*
+ * Estimates when this client's write was blocked, and keeps the earliest such time in r->first_ms.
+ */
+static void record_first_write(struct reconnects *r, const struct client_entry *c, int64_t now_ms)
 {
 	int64_t at_ms = r->paused_ms;
-	bool may_be_retry = r->had_writes && c->age_s <= (now_ms - at_ms + SECONDS_OFF_MS) / 1000;
+	bool may_be_retry = r->had_writes && c->age_s <= (now_ms - at_ms + AGE_ERROR_MS) / 1000;
 
 	if (!may_be_retry && c->idle_s != FACT_UNKNOWN && c->idle_s < (now_ms - at_ms) / 1000)
-		at_ms = now_ms - c->idle_s * 1000 - SECONDS_OFF_MS;
+		at_ms = now_ms - c->idle_s * 1000 - AGE_ERROR_MS;
 	if (at_ms < r->paused_ms)
 		at_ms = r->paused_ms;
 	if (r->first_ms == 0 || at_ms < r->first_ms)
@@ -118,7 +123,7 @@ void reconnects_record_paused(struct reconnects *r, const struct client_list_rep
 			continue;
 		g = group_of(r, &c->clients[i]);
 		if (c->clients[i].wait == CLIENT_BLOCKED_BY_PAUSE)
-			note_first(r, &c->clients[i], now_ms);
+			record_first_write(r, &c->clients[i], now_ms);
 		if (!g)
 			continue;
 		g->before++;
@@ -128,83 +133,89 @@ void reconnects_record_paused(struct reconnects *r, const struct client_list_rep
 
 /* --- at the new master ------------------------------------------------------------------------ */
 
-static void note_look(struct reconnects *r, int64_t newest_id, int64_t now_ms)
+static void record_poll(struct reconnects *r, int64_t newest_id, int64_t now_ms)
 {
-	if (r->look_count == RECONNECTS_POLLS)
-		memmove(&r->looks[0], &r->looks[1], --r->look_count * sizeof(r->looks[0]));
-	r->looks[r->look_count].newest_id = newest_id;
-	r->looks[r->look_count++].at_ms = now_ms;
+	if (r->poll_count == RECONNECTS_POLLS)
+		memmove(&r->polls[0], &r->polls[1], --r->poll_count * sizeof(r->polls[0]));
+	r->polls[r->poll_count].newest_id = newest_id;
+	r->polls[r->poll_count++].at_ms = now_ms;
 }
 
-/* Returns when a client connected: at the first look that showed it or a later connection, or earlier if its age says so,
- * but not before the last look that did not show it. */
+/*
+ * Estimates when a client connected: at the first poll that reached its client id, or earlier
+ * according to its `age`, but not before the preceding poll.
+ */
 static int64_t connected_ms(const struct reconnects *r, const struct client_entry *c,
 			    int64_t now_ms)
 {
 	size_t i = 0;
 	int64_t by_age_ms, before_ms;
 
-	while (i + 1 < r->look_count && r->looks[i].newest_id < c->id)
+	while (i + 1 < r->poll_count && r->polls[i].newest_id < c->id)
 		i++;
 	if (c->age_s == FACT_UNKNOWN || c->age_s > (now_ms - r->left_ms) / 1000)
-		return r->looks[i].at_ms;
-	by_age_ms = now_ms - c->age_s * 1000 + SECONDS_OFF_MS;
-	before_ms = i > 0 ? r->looks[i - 1].at_ms : r->left_ms;
-	if (by_age_ms >= r->looks[i].at_ms)
-		return r->looks[i].at_ms;
+		return r->polls[i].at_ms;
+	by_age_ms = now_ms - c->age_s * 1000 + AGE_ERROR_MS;
+	before_ms = i > 0 ? r->polls[i - 1].at_ms : r->left_ms;
+	if (by_age_ms >= r->polls[i].at_ms)
+		return r->polls[i].at_ms;
 	return by_age_ms > before_ms ? by_age_ms : before_ms;
 }
 
-/* True for a connection that came after the move, or one that writes: a cluster's clients keep their connections to a
- * replica that becomes master. */
+/*
+ * True if the connection was opened after the switchover, or writes. Cluster clients reuse their
+ * existing connections to the promoted replica.
+ */
 static bool is_new(const struct reconnects *r, const struct client_entry *c, int64_t now_ms)
 {
 	if (c->writes)
 		return true;
 	if (r->replica_id != 0)
 		return c->id > r->replica_id;
-	return c->age_s == FACT_UNKNOWN || c->age_s * 1000 <= now_ms - r->left_ms + SECONDS_OFF_MS;
+	return c->age_s == FACT_UNKNOWN || c->age_s * 1000 <= now_ms - r->left_ms + AGE_ERROR_MS;
 }
 
-/* Returns the later one of since_ms and the last time that the group was seen at the old master, if that was not after
- * at_ms. */
-static int64_t last_sign_ms(const struct reconnects_group *g, int64_t since_ms, int64_t at_ms)
+/*
+ * Returns when the group last tried to write to the old master, if that was between since_ms and
+ * at_ms. Otherwise returns since_ms.
+ */
+static int64_t last_seen_ms(const struct reconnects_group *g, int64_t since_ms, int64_t at_ms)
 {
 	return g->stuck_ms > since_ms && g->stuck_ms <= at_ms ? g->stuck_ms : since_ms;
 }
 
-static void come_back(struct reconnects_group *g, int64_t at_ms)
+static void record_reconnect(struct reconnects_group *g, int64_t at_ms)
 {
-	if (g->back == 0)
+	if (g->reconnected == 0)
 		g->first_ms = g->burst_ms = at_ms;
-	if (at_ms - last_sign_ms(g, g->first_ms, at_ms) > RECONNECTS_WITHIN_MS)
+	if (at_ms - last_seen_ms(g, g->first_ms, at_ms) > RECONNECTS_WITHIN_MS)
 		return;
-	g->back++;
-	if (at_ms > g->back_ms)
-		g->back_ms = at_ms;
+	g->reconnected++;
+	if (at_ms > g->reconnected_ms)
+		g->reconnected_ms = at_ms;
 	if (at_ms > g->burst_ms &&
-	    at_ms - last_sign_ms(g, g->burst_ms, at_ms) <= RECONNECTS_APART_MS)
+	    at_ms - last_seen_ms(g, g->burst_ms, at_ms) <= RECONNECTS_APART_MS)
 		g->burst_ms = at_ms;
 }
 
 void reconnects_record_new_master(struct reconnects *r, const struct client_list_reply *c,
 				  int64_t now_ms)
 {
-	int64_t before_id = r->look_count > 0 ? r->looks[r->look_count - 1].newest_id : 0;
+	int64_t before_id = r->poll_count > 0 ? r->polls[r->poll_count - 1].newest_id : 0;
 
-	note_look(r, c->newest_id, now_ms);
+	record_poll(r, c->newest_id, now_ms);
 	for (size_t i = 0; i < RECONNECTS_GROUPS; i++)
 		r->groups[i].present = 0;
 	for (size_t i = 0; i < c->count; i++) {
 		const struct client_entry *k = &c->clients[i];
-		struct reconnects_group *g = place_of(r, key_of(k));
+		struct reconnects_group *g = find_slot(r, key_of(k));
 
 		/* A client that has just connected may not have sent its name and user yet. */
 		if (g->key == 0 || g->waited == 0 || !is_new(r, k, now_ms) ||
 		    (k->greets && k->id > before_id))
 			continue;
-		if (++g->present > g->back && g->back < g->waited)
-			come_back(g, connected_ms(r, k, now_ms));
+		if (++g->present > g->reconnected && g->reconnected < g->waited)
+			record_reconnect(g, connected_ms(r, k, now_ms));
 	}
 }
 
@@ -216,8 +227,8 @@ static bool wants_to_write(const struct reconnects *r, const struct client_entry
 	       (!r->redirects && c->writes && c->idle_s != FACT_UNKNOWN && c->idle_s <= 1);
 }
 
-/* True for an exporter or another redoubt, which ask every second and never write. */
-static bool only_watches(const struct client_entry *c)
+/* True for an exporter or another redoubt: they poll every second and never write. */
+static bool is_monitoring_tool(const struct client_entry *c)
 {
 	return c->greets && c->idle_s != FACT_UNKNOWN && c->idle_s <= 1;
 }
@@ -225,8 +236,8 @@ static bool only_watches(const struct client_entry *c)
 static bool stays(const struct reconnects *r, const struct reconnects_group *g,
 		  const struct client_entry *c)
 {
-	return !r->redirects && g->before > 0 && !g->reads_replicas && !only_watches(c) &&
-	       (c->age_s == FACT_UNKNOWN || c->age_s >= STAYS_S);
+	return !r->redirects && g->before > 0 && !g->reads_replicas && !is_monitoring_tool(c) &&
+	       (c->age_s == FACT_UNKNOWN || c->age_s >= STAYING_AGE_S);
 }
 
 void reconnects_record_old_master(struct reconnects *r, const struct client_list_reply *c,
@@ -237,7 +248,7 @@ void reconnects_record_old_master(struct reconnects *r, const struct client_list
 	for (size_t i = 0; i < c->count; i++) {
 		const struct client_entry *k = &c->clients[i];
 		bool wants = wants_to_write(r, k);
-		struct reconnects_group *g = wants ? group_of(r, k) : place_of(r, key_of(k));
+		struct reconnects_group *g = wants ? group_of(r, k) : find_slot(r, key_of(k));
 
 		if (!g || g->key == 0)
 			continue;
@@ -250,8 +261,8 @@ void reconnects_record_old_master(struct reconnects *r, const struct client_list
 		if (g->stuck == 0)
 			continue;
 		g->stuck_ms = now_ms;
-		if (g->waited < g->back + g->stuck)
-			g->waited = g->back + g->stuck;
+		if (g->waited < g->reconnected + g->stuck)
+			g->waited = g->reconnected + g->stuck;
 		if (r->first_ms == 0)
 			r->first_ms = r->left_ms;
 	}
@@ -259,13 +270,14 @@ void reconnects_record_old_master(struct reconnects *r, const struct client_list
 
 /* --- results ---------------------------------------------------------------------------------- */
 
-static bool is_back(const struct reconnects *r, const struct reconnects_group *g, int64_t now_ms)
+static bool is_group_settled(const struct reconnects *r, const struct reconnects_group *g,
+			     int64_t now_ms)
 {
 	if (g->stuck > 0 && g->stuck_ms - r->left_ms >= RECONNECTS_SETTLED_MS)
-		return true; /* it stays with the old master */
-	return g->back >= g->waited ||
-	       (g->back > 0 &&
-		now_ms - last_sign_ms(g, g->first_ms, now_ms) > RECONNECTS_WITHIN_MS);
+		return true; /* the group is stuck on the old master */
+	return g->reconnected >= g->waited ||
+	       (g->reconnected > 0 &&
+		now_ms - last_seen_ms(g, g->first_ms, now_ms) > RECONNECTS_WITHIN_MS);
 }
 
 bool reconnects_is_over(const struct reconnects *r, int64_t now_ms)
@@ -273,18 +285,21 @@ bool reconnects_is_over(const struct reconnects *r, int64_t now_ms)
 	if (now_ms - r->left_ms >= RECONNECTS_LIMIT_MS)
 		return true;
 	for (size_t i = 0; i < RECONNECTS_GROUPS; i++)
-		if (!is_back(r, &r->groups[i], now_ms))
+		if (!is_group_settled(r, &r->groups[i], now_ms))
 			return false;
 	return true;
 }
 
-/* Returns when the group's wait ended. If its last client left the old master without a new connection, it uses one that
- * was there already. */
+/*
+ * Returns when the group's wait ended. A client that left the old master after the last reconnect
+ * is assumed to reuse a pooled connection.
+ */
 static int64_t end_ms(const struct reconnects_group *g)
 {
-	int64_t back_ms = g->back >= g->waited ? g->back_ms : g->burst_ms;
+	int64_t reconnected_ms = g->reconnected >= g->waited ? g->reconnected_ms : g->burst_ms;
 
-	return g->back > 0 && g->stuck == 0 && g->stuck_ms > back_ms ? g->stuck_ms : back_ms;
+	return g->reconnected > 0 && g->stuck == 0 && g->stuck_ms > reconnected_ms ? g->stuck_ms
+										   : reconnected_ms;
 }
 
 /* Returns the group that reconnected last, or NULL if none has. */
@@ -311,7 +326,7 @@ int64_t reconnects_waited_ms(const struct reconnects *r)
 
 static size_t reconnects_missing_of(const struct reconnects_group *g)
 {
-	return g->back == 0 && g->staying == 0 ? g->waited : 0;
+	return g->reconnected == 0 && g->staying == 0 ? g->waited : 0;
 }
 
 static size_t reconnects_staying_of(const struct reconnects_group *g)
@@ -319,12 +334,13 @@ static size_t reconnects_staying_of(const struct reconnects_group *g)
 	return g->staying;
 }
 
-static size_t count_all(const struct reconnects *r, size_t (*of)(const struct reconnects_group *g))
+static size_t count_all(const struct reconnects *r,
+			size_t (*count_in)(const struct reconnects_group *g))
 {
 	size_t count = 0;
 
 	for (size_t i = 0; i < RECONNECTS_GROUPS; i++)
-		count += of(&r->groups[i]);
+		count += count_in(&r->groups[i]);
 	return count;
 }
 
@@ -340,59 +356,63 @@ size_t reconnects_staying(const struct reconnects *r)
 
 /* --- text ------------------------------------------------------------------------------------- */
 
-typedef size_t count_of(const struct reconnects_group *g);
+typedef size_t count_fn(const struct reconnects_group *g);
 
 /* Puts larger groups first, then sorts them by name. */
-static bool comes_before(count_of *of, const struct reconnects_group *a,
+static bool comes_before(count_fn *count_in, const struct reconnects_group *a,
 			 const struct reconnects_group *b)
 {
-	int names = strcmp(a->who, b->who);
+	int names = strcmp(a->label, b->label);
 
-	if (of(a) != of(b))
-		return of(a) > of(b);
+	if (count_in(a) != count_in(b))
+		return count_in(a) > count_in(b);
 	return names != 0 ? names < 0 : a < b;
 }
 
 /* Returns the group that comes after `last`; NULL as `last`: the first one. */
-static const struct reconnects_group *next_of(const struct reconnects *r, count_of *of,
-					      const struct reconnects_group *last)
+static const struct reconnects_group *next_group(const struct reconnects *r, count_fn *count_in,
+						 const struct reconnects_group *last)
 {
 	const struct reconnects_group *next = NULL;
 
 	for (size_t i = 0; i < RECONNECTS_GROUPS; i++) {
 		const struct reconnects_group *g = &r->groups[i];
 
-		if (of(g) > 0 && (!last || comes_before(of, last, g)) &&
-		    (!next || comes_before(of, g, next)))
+		if (count_in(g) > 0 && (!last || comes_before(count_in, last, g)) &&
+		    (!next || comes_before(count_in, g, next)))
 			next = g;
 	}
 	return next;
 }
 
-/* Writes "10.0.0.9 web (jedis) x2, 10.0.0.7 job and 3 others", with as many names as there is room for. */
-static void list(const struct reconnects *r, count_of *of, size_t all, char *out, size_t size)
+/*
+ * Writes "10.0.0.9 web (jedis) x2, 10.0.0.7 job and 3 others", with as many names as there is room
+ * for.
+ */
+static void format_groups(const struct reconnects *r, count_fn *count_in, size_t all, char *out,
+			  size_t size)
 {
 	const struct reconnects_group *g = NULL;
 	size_t len = 0, listed = 0;
 
 	out[0] = '\0';
-	while ((g = next_of(r, of, g)) != NULL) {
-		char one[sizeof(g->who) + 16], times[16] = "";
+	while ((g = next_group(r, count_in, g)) != NULL) {
+		char entry[sizeof(g->label) + 16], times[16] = "";
 
-		if (of(g) > 1)
-			snprintf(times, sizeof(times), " x%zu", of(g));
-		text_format(one, sizeof(one), "%s%s%s", listed ? ", " : "", g->who, times);
-		if (len + strlen(one) + OTHERS_BYTES >= size)
+		if (count_in(g) > 1)
+			snprintf(times, sizeof(times), " x%zu", count_in(g));
+		text_format(entry, sizeof(entry), "%s%s%s", listed ? ", " : "", g->label, times);
+		if (len + strlen(entry) + OTHERS_BYTES >= size)
 			break;
-		memcpy(out + len, one, strlen(one) + 1);
-		len += strlen(one);
-		listed += of(g);
+		memcpy(out + len, entry, strlen(entry) + 1);
+		len += strlen(entry);
+		listed += count_in(g);
 	}
 	if (listed > 0 && listed < all)
 		snprintf(out + len, size - len, " and %zu others", all - listed);
 }
 
-static void say_waited(const struct reconnects *r, char *out, size_t size)
+static void format_wait(const struct reconnects *r, char *out, size_t size)
 {
 	int64_t waited_ms = reconnects_waited_ms(r);
 	char took[UNITS_BYTES];
@@ -404,9 +424,12 @@ static void say_waited(const struct reconnects *r, char *out, size_t size)
 		text_format(out, size, "writes waited %s", units_duration(waited_ms, took));
 }
 
-/* Writes "2 clients are still connected to 6379: ...", or "" if none is. meaning: adds what that means for them. */
-static void say_staying(const struct reconnects *r, const char *old, bool meaning, char *out,
-			size_t size)
+/*
+ * Writes "2 clients are still connected to 6379: ...", or "" if there are none. `explain` adds that
+ * the server refuses their writes.
+ */
+static void format_staying(const struct reconnects *r, const char *old, bool explain, char *out,
+			   size_t size)
 {
 	size_t count = reconnects_staying(r), len;
 
@@ -414,16 +437,15 @@ static void say_staying(const struct reconnects *r, const char *old, bool meanin
 	if (count == 0)
 		return;
 	text_format(out, size, "%zu client%s still connected to %s%s%s: ", count,
-		    count == 1 ? " is" : "s are", old,
-		    meaning ? ", which refuses " : "", /* a replica takes no writes */
-		    !meaning     ? ""
+		    count == 1 ? " is" : "s are", old, explain ? ", which refuses " : "",
+		    !explain     ? ""
 		    : count == 1 ? "its writes"
 				 : "their writes");
 	len = strlen(out);
-	list(r, reconnects_staying_of, count, out + len, size - len);
+	format_groups(r, reconnects_staying_of, count, out + len, size - len);
 }
 
-static void say_missing(const struct reconnects *r, char *out, size_t size)
+static void format_missing(const struct reconnects *r, char *out, size_t size)
 {
 	size_t count = reconnects_missing(r), len;
 
@@ -433,7 +455,7 @@ static void say_missing(const struct reconnects *r, char *out, size_t size)
 	text_format(out, size, "%zu client%s not reconnected: ", count,
 		    count == 1 ? " has" : "s have");
 	len = strlen(out);
-	list(r, reconnects_missing_of, count, out + len, size - len);
+	format_groups(r, reconnects_missing_of, count, out + len, size - len);
 }
 
 static void append(char *out, size_t size, const char *text)
@@ -448,16 +470,16 @@ void reconnects_format(const struct reconnects *r, const char *old, char *out, s
 {
 	char text[WITH_ADDRESSES(1, CLAUSE_BYTES)];
 
-	say_waited(r, out, size);
-	say_staying(r, old, false, text, CLAUSE_BYTES + strnlen(old, ENDPOINT_TEXT_BYTES));
+	format_wait(r, out, size);
+	format_staying(r, old, false, text, CLAUSE_BYTES + strnlen(old, ENDPOINT_TEXT_BYTES));
 	append(out, size, text);
-	say_missing(r, text, CLAUSE_BYTES);
+	format_missing(r, text, CLAUSE_BYTES);
 	append(out, size, text);
 }
 
 void reconnects_format_staying(const struct reconnects *r, const char *old, char *out, size_t size)
 {
-	say_staying(r, old, false, out, size);
+	format_staying(r, old, false, out, size);
 }
 
 void reconnects_describe(const struct reconnects *r, const char *old, struct sheet *s)
@@ -465,14 +487,14 @@ void reconnects_describe(const struct reconnects *r, const char *old, struct she
 	const struct reconnects_group *last = reconnects_last_group(r);
 	char text[sizeof(s->lines[0].text)];
 
-	say_waited(r, text, sizeof(text));
+	format_wait(r, text, sizeof(text));
 	if (text[0] != '\0')
 		sheet_line_add(s, HEALTH_OK, "clients", "%s%s%s", text,
-			       last ? ", the last to reconnect was " : "", last ? last->who : "");
-	say_staying(r, old, true, text, sizeof(text));
+			       last ? ", the last to reconnect was " : "", last ? last->label : "");
+	format_staying(r, old, true, text, sizeof(text));
 	if (text[0] != '\0')
 		sheet_line_add(s, HEALTH_WARNING, "clients", "%s", text);
-	say_missing(r, text, sizeof(text));
+	format_missing(r, text, sizeof(text));
 	if (text[0] != '\0')
 		sheet_line_add(s, HEALTH_WARNING, "clients", "%s", text);
 }

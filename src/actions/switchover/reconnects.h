@@ -52,19 +52,20 @@
 
 struct reconnects_group {
 	uint64_t key;     /* hash of host, user, name and library; 0: free slot */
-	char who[80];     /* the clients' host, name and library: "10.0.0.9 web (jedis)" */
+	char label[80];   /* the clients' host, name and library: "10.0.0.9 web (jedis)" */
 	uint32_t before;  /* number of connections to the old master before they were closed */
 	uint32_t waited;  /* number of connections whose write had to wait at the old master */
 	uint32_t present; /* number of new connections to the new master at the last poll */
-	uint32_t back; /* number of waiting connections that have reconnected to the new master */
+	/* Number of waiting connections that have reconnected to the new master. */
+	uint32_t reconnected;
 	uint32_t staying; /* number of connections still on the old master at the last poll */
 	uint32_t stuck;   /* number of connections still on the old master that try to write */
 	int64_t first_ms; /* when the group's first client reconnected to the new master */
 	/* When the group's first burst of reconnects ended. A gap of more than RECONNECTS_APART_MS
 	 * ends a burst. */
 	int64_t burst_ms;
-	int64_t back_ms;  /* when the latest of the group's waiting clients reconnected */
-	int64_t stuck_ms; /* when a writer was last seen at the old master */
+	int64_t reconnected_ms; /* when the latest of the group's waiting clients reconnected */
+	int64_t stuck_ms;       /* when a writer was last seen at the old master */
 	bool reads_replicas;
 };
 
@@ -80,8 +81,8 @@ struct reconnects {
 	int64_t replica_id; /* highest client id at the replica before its promotion; 0: unknown */
 	struct {
 		int64_t newest_id, at_ms;
-	} looks[RECONNECTS_POLLS]; /* recent polls of the new master: highest client id, and time */
-	size_t look_count;
+	} polls[RECONNECTS_POLLS]; /* recent polls of the new master: highest client id, and time */
+	size_t poll_count;
 	/* group_count: used slots of `groups`. left_out: number of clients that did not fit. */
 	size_t group_count, left_out;
 	struct reconnects_group groups[RECONNECTS_GROUPS];

@@ -1,4 +1,4 @@
-/* The rounds of a recovery: when it is over, and what it has proved. */
+/* Runs the rounds of a recovery, decides when it ends, and determines whether writes were lost. */
 #include "config.h"
 
 #include <stdarg.h>
@@ -9,15 +9,18 @@
 #include "actions/switchover/recovery_private.h"
 #include "actions/switchover/steps.h"
 
-#define ATTEMPTS_MAX 4      /* refused commands, after which a node is sent no more */
-#define LIMIT_MS     600000 /* of a whole recovery */
-#define RESYNC_MS    3000   /* for replicas to ask the new master for a resync */
+#define ATTEMPTS_MAX 4      /* a node gets no more commands after refusing this many */
+#define LIMIT_MS     600000 /* time limit for the whole recovery */
+#define RESYNC_MS    3000   /* longest wait for replicas to connect to the new master */
 
-/* How long recovery waits while no server answers, while the roles are undecided, and for a server with a setting. A minute
- * covers the failover that the Sentinels start by themselves. Where redoubt gives up, the guard goes on. */
+/*
+ * How long recovery waits for any server to answer, for consistent roles, and for restored
+ * settings. A minute covers an automatic Sentinel failover. If redoubt times out, the guard
+ * continues.
+ */
 static const struct {
 	int64_t silent_ms, roles_ms, settings_ms;
-} patience[] = {
+} timeouts[] = {
     [RECOVERY_CHECK] = {300000, 3000, 3000},
     [RECOVERY_RESUME] = {300000, 60000, 10000},
     [RECOVERY_GUARD] = {300000, 60000, 60000},
@@ -37,7 +40,7 @@ struct recovery *recovery_new(const struct journal *j, enum recovery_purpose pur
 	return r;
 }
 
-/* --- for the parts ---------------------------------------------------------------------------- */
+/* --- helpers for the other recovery files ----------------------------------------------------- */
 
 struct recovery_command *recovery_send(struct recovery *r, size_t node, enum recovery_target target,
 				       const char *const *words)
@@ -93,9 +96,9 @@ bool recovery_is_same_process(const struct recovery *r, size_t node)
 	       strcmp(r->nodes[node].info.run_id, r->journal->nodes[node].run_id) == 0;
 }
 
-/* --- the proof -------------------------------------------------------------------------------- */
+/* --- evidence about lost writes --------------------------------------------------------------- */
 
-static void note_evidence(struct recovery *r)
+static void record_evidence(struct recovery *r)
 {
 	const struct journal *j = r->journal;
 
@@ -103,13 +106,17 @@ static void note_evidence(struct recovery *r)
 		if (recovery_has_role(r, i, ROLE_MASTER) &&
 		    loss_proof_continues(&r->nodes[i].info, j->replid))
 			r->other_masters |= NODE_BIT(i);
-	/* A restart ends the pause, and the server's file may say master. */
+	/*
+	 * A restart ends the pause, and the configuration file may make the server a master again.
+	 */
 	r->old_was_writable |= r->nodes[JOURNAL_OLD_MASTER].reach == REACH_ANSWERED &&
 			       !recovery_is_same_process(r, JOURNAL_OLD_MASTER);
-	/* Only the standing order parks a server, and it runs as the pause ends. */
-	r->saw_order_carried_out |= j->progress.ordered &&
-				    recovery_is_same_process(r, JOURNAL_OLD_MASTER) &&
-				    recovery_points_at(r, JOURNAL_OLD_MASTER, JOURNAL_OLD_MASTER);
+	/*
+	 * If the old master is a replica of itself, its queued demotion ran when the pause ended.
+	 */
+	r->saw_queued_demotion_run |= j->progress.demotion_queued &&
+				      recovery_is_same_process(r, JOURNAL_OLD_MASTER) &&
+				      recovery_points_at(r, JOURNAL_OLD_MASTER, JOURNAL_OLD_MASTER);
 }
 
 static bool has_expected_epoch(const struct recovery *r, size_t master)
@@ -123,7 +130,9 @@ static bool has_expected_epoch(const struct recovery *r, size_t master)
 	return true;
 }
 
-/* True if every replica of the start answers, and has followed one history without a full resync. */
+/*
+ * True if every replica in the journal answers, and continues the old master's replication history.
+ */
 static bool all_replicas_continue(const struct recovery *r)
 {
 	const struct journal *j = r->journal;
@@ -136,28 +145,35 @@ static bool all_replicas_continue(const struct recovery *r)
 	return true;
 }
 
-/* True if clients may have written to a node other than the old master and `master`. Sentinels send clients to a node only
- * with a new epoch. Without them, a candidate that is gone may have been promoted before. */
+/*
+ * True if clients may have written to a node other than the old master and `master`. Sentinels send
+ * clients to a node only with a new epoch. Without them, a candidate that is gone may have been
+ * promoted before.
+ */
 static bool may_have_had_third_master(const struct recovery *r, size_t master)
 {
 	const struct journal *j = r->journal;
-	bool saw_one = (r->other_masters & ~NODE_BIT(master)) != 0;
-	bool went_back =
+	bool saw_third_master = (r->other_masters & ~NODE_BIT(master)) != 0;
+	bool rolled_back =
 	    master == JOURNAL_OLD_MASTER && j->progress.roles && !recovery_never_stepped_down(r);
 
 	if (j->kind != KIND_SENTINEL)
-		return saw_one || (went_back && j->candidate != JOURNAL_NONE &&
-				   !recovery_is_same_process(r, j->candidate));
-	if (j->progress.saw_two)
+		return saw_third_master || (rolled_back && j->candidate != JOURNAL_NONE &&
+					    !recovery_is_same_process(r, j->candidate));
+	if (j->progress.saw_two_promoted)
 		return true;
-	/* An aborted failover of the past makes the epoch jump. Where no poll was missed, the polls decide. */
-	if (r->purpose == RECOVERY_CHECK && !went_back)
-		return saw_one && !has_expected_epoch(r, master);
+	/*
+	 * An earlier aborted failover also raises the epoch. The final check has missed no poll, so
+	 * it also requires that a third master was seen.
+	 */
+	if (r->purpose == RECOVERY_CHECK && !rolled_back)
+		return saw_third_master && !has_expected_epoch(r, master);
 	return !has_expected_epoch(r, master) &&
-	       (saw_one || went_back || r->purpose == RECOVERY_REPAIR || !all_replicas_continue(r));
+	       (saw_third_master || rolled_back || r->purpose == RECOVERY_REPAIR ||
+		!all_replicas_continue(r));
 }
 
-static struct loss_proof prove(const struct recovery *r, size_t master)
+static struct loss_proof evaluate_loss(const struct recovery *r, size_t master)
 {
 	const struct journal *j = r->journal;
 	const struct info_facts *old = recovery_is_same_process(r, JOURNAL_OLD_MASTER)
@@ -166,7 +182,7 @@ static struct loss_proof prove(const struct recovery *r, size_t master)
 	const struct loss_proof_facts facts = {
 	    .replid = j->replid,
 	    .offset = j->progress.offset,
-	    .held = (j->progress.held || r->saw_order_carried_out) && !r->old_was_writable,
+	    .held = (j->progress.held || r->saw_queued_demotion_run) && !r->old_was_writable,
 	    .redirects = j->kind == KIND_CLUSTER,
 	    .old = old,
 	    .new = recovery_is_same_process(r, master) ? &r->nodes[master].info : NULL,
@@ -179,13 +195,13 @@ static struct loss_proof prove(const struct recovery *r, size_t master)
 }
 
 /* A full resync erases the old master's offsets, so the evidence of an earlier round is kept. */
-static void note_loss(struct recovery *r, size_t previous_master)
+static void record_loss(struct recovery *r, size_t previous_master)
 {
 	size_t master = r->result.master;
 	struct loss_proof loss = {.kind = PROOF_UNKNOWN};
 
 	if (master != JOURNAL_NONE)
-		loss = prove(r, master);
+		loss = evaluate_loss(r, master);
 	if (loss.kind != PROOF_UNKNOWN || master != previous_master ||
 	    master == JOURNAL_OLD_MASTER || r->old_was_writable)
 		r->loss = loss;
@@ -194,7 +210,7 @@ static void note_loss(struct recovery *r, size_t previous_master)
 		r->result.loss.kind = PROOF_UNKNOWN;
 }
 
-/* Counts the full resyncs. False: a replica has yet to ask the master for a resync. */
+/* Counts the full resyncs. Returns false while a replica has not yet connected to the master. */
 static bool count_resyncs(struct recovery *r)
 {
 	const struct journal *j = r->journal;
@@ -234,7 +250,7 @@ static bool wait_for_contact(struct recovery *r)
 	r->contact_ms = r->pending_ms = r->idle_ms = r->settled_ms = 0;
 	r->purpose = r->purpose == RECOVERY_CHECK ? RECOVERY_RESUME : r->purpose;
 	recovery_mark_incomplete(r, "no server answers");
-	return r->now_ms - r->silent_ms > patience[r->purpose].silent_ms;
+	return r->now_ms - r->silent_ms > timeouts[r->purpose].silent_ms;
 }
 
 bool recovery_decide(struct recovery *r, int64_t now_ms)
@@ -253,10 +269,10 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 		return wait_for_contact(r);
 	r->contact_ms = r->contact_ms != 0 ? r->contact_ms : now_ms;
 	r->result.master = JOURNAL_NONE;
-	note_evidence(r);
+	record_evidence(r);
 	roles_are_right = recovery_fix_roles(r);
 	all_right = recovery_restore_settings(r, roles_are_right) && roles_are_right;
-	note_loss(r, previous_master);
+	record_loss(r, previous_master);
 	if (all_right && r->command_count == 0) {
 		r->settled_ms = r->settled_ms != 0 ? r->settled_ms : now_ms;
 		r->result.is_complete = true;
@@ -265,13 +281,16 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	r->settled_ms = 0;
 	if (r->refusal[0] != '\0')
 		text_append(r->result.left, sizeof(r->result.left), " (%s)", r->refusal);
-	/* A Sentinel ends its failover after failover-timeout, and the fence has to be lowered then. */
+	/*
+	 * The guard keeps waiting until the Sentinel's failover ends, because min-replicas-to-write
+	 * must be restored then.
+	 */
 	if (r->purpose == RECOVERY_GUARD && recovery_sentinel_is_busy(r))
 		r->contact_ms = now_ms;
 	if (r->command_count > 0)
 		return false;
 	return now_ms - r->contact_ms >
-	       (roles_are_right ? patience[r->purpose].settings_ms : patience[r->purpose].roles_ms);
+	       (roles_are_right ? timeouts[r->purpose].settings_ms : timeouts[r->purpose].roles_ms);
 }
 
 /* --- replies ---------------------------------------------------------------------------------- */
@@ -281,8 +300,11 @@ static bool starts_with(const char *text, const char *start)
 	return strncmp(text, start, strlen(start)) == 0;
 }
 
-/* A file that nobody can write has not received a temporary value either. */
-static bool take_file_error(struct recovery *r, size_t node, const char *text)
+/*
+ * True if this CONFIG REWRITE error is harmless: a missing or unwritable file cannot hold a
+ * temporary value.
+ */
+static bool accept_rewrite_error(struct recovery *r, size_t node, const char *text)
 {
 	if (starts_with(text, "NOPERM") || strstr(text, "unknown "))
 		return false;
@@ -300,7 +322,7 @@ void recovery_replied(struct recovery *r, size_t index, enum answer answer, cons
 	    starts_with(text, "BUSY") || starts_with(text, "LOADING"))
 		return;
 	if (c->target == RECOVERY_FILE &&
-	    (answer == ANSWER_OK || take_file_error(r, c->node, text))) {
+	    (answer == ANSWER_OK || accept_rewrite_error(r, c->node, text))) {
 		r->stale_files &= ~NODE_BIT(c->node);
 		r->fresh_files |= NODE_BIT(c->node);
 	} else if (answer == ANSWER_REFUSED) {

@@ -104,7 +104,7 @@ struct recovery {
 	uint64_t other_masters; /* bit mask of the nodes, besides the old master, seen as master */
 	uint8_t attempts[JOURNAL_NODES_MAX]; /* number of refused commands per node */
 	char refusal[120]; /* the latest error reply to a recovery command, or "" */
-	bool saw_order_carried_out;
+	bool saw_queued_demotion_run;
 	/* True if the old master may have accepted writes after its pause, because it was restarted
 	 * or made master again. */
 	bool old_was_writable;

@@ -1,4 +1,4 @@
-/* The closing line of a recovery, and the dialog of a repair. */
+/* Formats the final message of a recovery, and the dialog of a repair. */
 #include "config.h"
 
 #include "base/clock.h"
@@ -6,7 +6,10 @@
 #include "base/units.h"
 #include "actions/switchover/recovery_private.h"
 
-/* A repair succeeds when nothing is left. It comes too late to answer for the writes. */
+/*
+ * A repair succeeds once roles and settings are correct. It runs too late to require proof that no
+ * write was lost.
+ */
 static enum action_stage repair_outcome(const struct recovery *r, char *out, size_t size)
 {
 	const struct recovery_result *result = &r->result;
@@ -60,7 +63,7 @@ enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t s
 		   : ACTION_FAILED;
 }
 
-/* True if the action's own closing line says nothing that the servers contradict. */
+/* True if the recovery's result agrees with the action's own final message. */
 static bool is_confirmed(const struct recovery *r, const struct action *a, enum action_stage stage)
 {
 	const struct recovery_result *result = &r->result;
@@ -69,7 +72,7 @@ static bool is_confirmed(const struct recovery *r, const struct action *a, enum 
 
 	if (stage == ACTION_NONE || !result->is_complete)
 		return false;
-	if (a->new_master_id == 0) /* it failed, or was overtaken */
+	if (a->new_master_id == 0) /* the switchover failed, or another failover came first */
 		return (!has_moved || !r->journal->progress.roles) &&
 		       (a->claim != CLAIM_NO_LOSS || is_proved);
 	if (!has_moved || r->journal->nodes[result->master].node_id != a->new_master_id ||

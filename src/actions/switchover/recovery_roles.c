@@ -1,5 +1,7 @@
-/* Decides the roles after an interrupted switchover of standalone replication or of a cluster's shard, and holds the two
- * endings that all deployments share: a promotion is completed, or the old master goes on. */
+/*
+ * Corrects the roles after an interrupted standalone or cluster switchover. Also implements
+ * completing a promotion and rolling back, which the Sentinel recovery uses too.
+ */
 #include "config.h"
 
 #include <stdio.h>
@@ -9,13 +11,19 @@
 
 #define OLD JOURNAL_OLD_MASTER
 
-/* A proxy can deliver a command of the interrupted switchover just before our first poll is answered. */
+/* Time to wait for commands of the interrupted switchover that a proxy may deliver late. */
 #define LATE_COMMAND_MS 500
-/* A refused connection may only be a port-forward that has ended. If the candidate runs as master, the old master, which
- * tries once a second, has its new replication id by then. */
+/*
+ * Time to wait if the candidate refuses connections, which may only mean a closed port-forward. The
+ * old master reconnects every second, so it gets a promoted candidate's replication id within this
+ * time.
+ */
 #define RELINK_MS 2500
-/* A cluster gives up a manual failover after 5 s, and pauses writes for twice as long (cluster.h: CLUSTER_MF_TIMEOUT). */
-#define CLUSTER_GIVES_UP_MS 11000
+/*
+ * A cluster gives up a manual failover after 5 s, and pauses writes for twice as long (cluster.h:
+ * CLUSTER_MF_TIMEOUT).
+ */
+#define CLUSTER_TIMEOUT_MS 11000
 
 bool recovery_is_idle_for(struct recovery *r, int64_t ms)
 {
@@ -23,23 +31,26 @@ bool recovery_is_idle_for(struct recovery *r, int64_t ms)
 	return r->purpose == RECOVERY_CHECK || r->now_ms - r->idle_ms >= ms;
 }
 
-static void cancel_order(struct recovery *r)
+static void cancel_queued_demotion(struct recovery *r)
 {
 	char id[24];
 
-	snprintf(id, sizeof(id), "%lld", (long long)r->journal->progress.order_id);
-	if (r->journal->progress.order_id != 0 && recovery_is_same_process(r, OLD))
+	snprintf(id, sizeof(id), "%lld", (long long)r->journal->progress.demotion_client_id);
+	if (r->journal->progress.demotion_client_id != 0 && recovery_is_same_process(r, OLD))
 		RECOVERY_SEND(r, OLD, RECOVERY_RELEASE, "CLIENT", "KILL", "ID", id);
 }
 
-/* Ends the standing order and the pause, which would both end by themselves, but later. True: that was done before. */
-static bool release(struct recovery *r)
+/*
+ * Cancels the queued demotion, then ends the write pause early. Returns true if nothing is left to
+ * send.
+ */
+static bool resume_writes(struct recovery *r)
 {
 	if (r->is_released || r->purpose == RECOVERY_CHECK || !r->journal->progress.paused ||
 	    !recovery_is_same_process(r, OLD))
 		return true;
-	if (r->journal->progress.order_id != 0 && !r->is_cancelled) {
-		cancel_order(r);
+	if (r->journal->progress.demotion_client_id != 0 && !r->is_cancelled) {
+		cancel_queued_demotion(r);
 		return recovery_mark_incomplete(r, "%s may still step down", RECOVERY_ADDR(r, OLD));
 	}
 	r->is_released = true;
@@ -59,7 +70,10 @@ static void repoint(struct recovery *r, size_t node, size_t master)
 		r->stale_files |= NODE_BIT(node);
 }
 
-/* Not together with REPLICAOF, which may be refused: closing its connections also cancels a master's standing order. */
+/*
+ * Disconnects the old master's clients only after REPLICAOF has succeeded, because CLIENT KILL also
+ * cancels the queued demotion.
+ */
 static void disconnect_clients(struct recovery *r)
 {
 	if (!r->must_disconnect)
@@ -69,7 +83,7 @@ static void disconnect_clients(struct recovery *r)
 	RECOVERY_SEND(r, OLD, RECOVERY_OPTIONAL, "CLIENT", "KILL", "TYPE", "pubsub");
 }
 
-static bool has_first_history(const struct recovery *r)
+static bool has_original_replid(const struct recovery *r)
 {
 	return strcmp(r->nodes[OLD].info.replid, r->journal->replid) == 0;
 }
@@ -77,7 +91,7 @@ static bool has_first_history(const struct recovery *r)
 bool recovery_never_stepped_down(const struct recovery *r)
 {
 	return r->journal->kind == KIND_REPLICATION && recovery_is_same_process(r, OLD) &&
-	       recovery_has_role(r, OLD, ROLE_MASTER) && has_first_history(r);
+	       recovery_has_role(r, OLD, ROLE_MASTER) && has_original_replid(r);
 }
 
 static bool would_lose_its_data(const struct recovery *r, size_t node, size_t master)
@@ -98,8 +112,8 @@ bool recovery_complete_promotion(struct recovery *r, size_t master)
 		if (!recovery_points_at(r, i, OLD) &&
 		    !(i == OLD && recovery_has_role(r, OLD, ROLE_MASTER)))
 			continue;
-		/* It has become master anew since, by somebody's decision. */
-		if (i == OLD && recovery_has_role(r, OLD, ROLE_MASTER) && !has_first_history(r))
+		/* A new replication id means that someone has promoted the old master again. */
+		if (i == OLD && recovery_has_role(r, OLD, ROLE_MASTER) && !has_original_replid(r))
 			return recovery_mark_incomplete(r, "%s and %s are both masters: demote one",
 							RECOVERY_ADDR(r, OLD),
 							RECOVERY_ADDR(r, master));
@@ -114,7 +128,7 @@ bool recovery_complete_promotion(struct recovery *r, size_t master)
 	if (!is_done || !recovery_has_role(r, OLD, ROLE_REPLICA))
 		return is_done;
 	disconnect_clients(r);
-	return release(r);
+	return resume_writes(r);
 }
 
 bool recovery_roll_back(struct recovery *r)
@@ -126,16 +140,16 @@ bool recovery_roll_back(struct recovery *r)
 		return recovery_mark_incomplete(r, "no replica was promoted");
 	if (recovery_has_role(r, OLD, ROLE_MASTER)) {
 		r->result.master = OLD;
-		return release(r);
+		return resume_writes(r);
 	}
 	if (!r->journal->progress.roles)
-		return true; /* somebody else's change */
-	if (!has_first_history(r))
+		return true; /* this switchover did not demote the old master */
+	if (!has_original_replid(r))
 		return r->nodes[OLD].info.master_link_up == 1 ||
 		       recovery_mark_incomplete(r, "%s has replicated from another master since",
 						RECOVERY_ADDR(r, OLD));
 	r->old_was_writable = true;
-	cancel_order(r);
+	cancel_queued_demotion(r);
 	RECOVERY_SEND(r, OLD, RECOVERY_ROLE, "REPLICAOF", "NO", "ONE");
 	return recovery_mark_incomplete(r, "%s is a replica, and no server is master",
 					RECOVERY_ADDR(r, OLD));
@@ -143,7 +157,10 @@ bool recovery_roll_back(struct recovery *r)
 
 /* --- standalone replication ------------------------------------------------------------------- */
 
-/* The old master steps down before the replica is promoted. Between the two, each replicates from the other. */
+/*
+ * Handles an interruption between the demotion and the promotion, when the old master and the
+ * candidate replicate from each other.
+ */
 static bool decide_without_master(struct recovery *r, size_t candidate)
 {
 	const struct info_facts *old = &r->nodes[OLD].info, *new = &r->nodes[candidate].info;
@@ -174,7 +191,7 @@ static size_t find_new_master(const struct recovery *r)
 }
 
 /* True while the old master carries out FAILOVER, which ends by itself. */
-static bool is_handing_over(const struct recovery *r)
+static bool is_running_failover(const struct recovery *r)
 {
 	const char *state = r->nodes[OLD].info.failover_state;
 
@@ -186,7 +203,7 @@ static bool standalone_roles(struct recovery *r)
 {
 	size_t candidate = r->journal->candidate, master = find_new_master(r);
 
-	if (is_handing_over(r))
+	if (is_running_failover(r))
 		return recovery_mark_incomplete(r, "%s is still handing over",
 						RECOVERY_ADDR(r, OLD));
 	if (master != JOURNAL_NONE && recovery_has_role(r, OLD, ROLE_MASTER))
@@ -204,7 +221,7 @@ static bool standalone_roles(struct recovery *r)
 		return recovery_mark_incomplete(r, "%s does not answer, and may have been promoted",
 						RECOVERY_ADDR(r, candidate));
 	if (recovery_has_role(r, OLD, ROLE_REPLICA) && !recovery_points_at(r, OLD, candidate))
-		return true; /* it was given a master outside this journal since */
+		return true; /* the old master has since been pointed at another master */
 	if (recovery_has_role(r, candidate, ROLE_REPLICA) && !recovery_points_at(r, candidate, OLD))
 		return true;
 	return recovery_has_role(r, OLD, ROLE_MASTER) ? recovery_roll_back(r)
@@ -213,7 +230,10 @@ static bool standalone_roles(struct recovery *r)
 
 /* --- cluster ---------------------------------------------------------------------------------- */
 
-/* A cluster completes or abandons its failover by itself, and our pause is over in a second. Nothing is sent. */
+/*
+ * Only checks the roles: a cluster completes or aborts its failover by itself, and the write pause
+ * expires after a second.
+ */
 static bool cluster_roles(struct recovery *r)
 {
 	size_t master = find_new_master(r);
@@ -224,7 +244,7 @@ static bool cluster_roles(struct recovery *r)
 	if (master == JOURNAL_NONE && !recovery_has_role(r, OLD, ROLE_MASTER))
 		return recovery_mark_incomplete(r, "no master of the shard answers");
 	if (master == JOURNAL_NONE && r->journal->progress.roles &&
-	    !recovery_is_idle_for(r, CLUSTER_GIVES_UP_MS))
+	    !recovery_is_idle_for(r, CLUSTER_TIMEOUT_MS))
 		return recovery_mark_incomplete(r, "the cluster may still promote the replica");
 	r->result.master = master != JOURNAL_NONE ? master : OLD;
 	return true;

@@ -1,4 +1,7 @@
-/* Decides the roles after an interrupted switchover under Sentinels: the Sentinel with the highest epoch is right. */
+/*
+ * Corrects the roles after an interrupted Sentinel switchover. The Sentinel with the highest epoch
+ * determines the master.
+ */
 #include "config.h"
 
 #include <string.h>
@@ -7,8 +10,8 @@
 
 #define OLD JOURNAL_OLD_MASTER
 
-#define PROMOTION_MS   5000  /* after that, the Sentinel is made to abort its failover */
-#define INFO_PERIOD_MS 10000 /* a Sentinel reads a master's role so often (sentinel.c) */
+#define PROMOTION_MS   5000  /* a failover without a promotion is aborted after this time */
+#define INFO_PERIOD_MS 10000 /* interval at which a Sentinel polls INFO (sentinel.c) */
 #define MARGIN_MS      3000
 
 static bool has_view(const struct recovery *r, size_t node)
@@ -22,7 +25,7 @@ static bool is_failing_over(const struct recovery *r, size_t node)
 	return has_view(r, node) && (r->nodes[node].master.flags & SFLAG_FAILOVER_IN_PROGRESS);
 }
 
-static bool was_asked(const struct recovery *r, size_t node)
+static bool was_sent_failover(const struct recovery *r, size_t node)
 {
 	const struct journal *j = r->journal;
 
@@ -38,8 +41,10 @@ bool recovery_sentinel_is_busy(const struct recovery *r)
 	return false;
 }
 
-/* Returns the view with the highest epoch; NULL: none is final. The Sentinel that leads a failover has the new epoch and the
- * old address until its end. */
+/*
+ * Returns the Sentinel view with the highest epoch, or NULL. Skips a Sentinel that is still failing
+ * over: it reports the new epoch with the old address.
+ */
 static const struct sentinel_instance *newest_view(const struct recovery *r)
 {
 	const struct sentinel_instance *newest = NULL;
@@ -58,8 +63,11 @@ static const struct sentinel_instance *newest_view(const struct recovery *r)
 	return newest;
 }
 
-/* Returns the node that a view names. The Sentinels may know it by another address than redoubt does. */
-static size_t named_by(const struct recovery *r, const struct sentinel_instance *v)
+/*
+ * Returns the journal index of the master that a Sentinel reports. Falls back to the run id,
+ * because the Sentinel may use another address.
+ */
+static size_t reported_master(const struct recovery *r, const struct sentinel_instance *v)
 {
 	size_t node = journal_find_addr(r->journal, &v->addr);
 
@@ -69,7 +77,10 @@ static size_t named_by(const struct recovery *r, const struct sentinel_instance 
 	return node;
 }
 
-/* Clients cannot write while a Sentinel waits for a replica that hangs, which it does for failover-timeout. */
+/*
+ * Shortens failover-timeout at a Sentinel that waits for a hung replica, because clients cannot
+ * write until that failover ends.
+ */
 static void abort_stuck_failover(struct recovery *r)
 {
 	const struct journal *j = r->journal;
@@ -80,16 +91,19 @@ static void abort_stuck_failover(struct recovery *r)
 	for (size_t i = 0; i < j->setting_count; i++) {
 		size_t node = j->settings[i].node;
 
-		if (j->settings[i].key == SETTING_TIMEOUT && was_asked(r, node) &&
+		if (j->settings[i].key == SETTING_TIMEOUT && was_sent_failover(r, node) &&
 		    is_failing_over(r, node) &&
 		    r->nodes[node].master.failover_timeout_ms > JOURNAL_TIMEOUT_ABORT_MS)
 			recovery_set(r, i, JOURNAL_TIMEOUT_ABORT_MS);
 	}
 }
 
-/* A Sentinel calls a master down that has reported the role of a replica for down-after and two INFO periods
- * (sentinel.c:sentinelCheckSubjectivelyDown). It would learn too late that the server is master again, and would replace a
- * master that accepts writes. If no failover has started a while after that limit, none is coming. */
+/*
+ * True if the Sentinel will soon replace the demoted master, so that a rollback would lose writes.
+ * A Sentinel marks a master as down once it has reported the replica role for down-after plus two
+ * INFO periods (sentinel.c:sentinelCheckSubjectivelyDown). Well after that limit, no failover is
+ * expected.
+ */
 static bool is_about_to_fail_over(const struct recovery *r, size_t node)
 {
 	const struct sentinel_instance *v = &r->nodes[node].master;
@@ -102,8 +116,8 @@ static bool is_about_to_fail_over(const struct recovery *r, size_t node)
 	return left_ms < INFO_PERIOD_MS + MARGIN_MS && left_ms > -(INFO_PERIOD_MS + MARGIN_MS);
 }
 
-/* A Sentinel whose process is gone counts: it does nothing. */
-static bool most_answer(struct recovery *r)
+/* A dead Sentinel counts as having answered, because it cannot start a failover. */
+static bool majority_answers(struct recovery *r)
 {
 	const struct journal *j = r->journal;
 	size_t sentinels = 0, answered = 0;
@@ -116,7 +130,10 @@ static bool most_answer(struct recovery *r)
 	       recovery_mark_incomplete(r, "most Sentinels do not answer");
 }
 
-/* True if no Sentinel can still promote a replica. An operator who repairs later does not wait for a host that is gone. */
+/*
+ * True if no Sentinel can still promote a replica. A manual repair does not wait for a single
+ * unreachable Sentinel.
+ */
 static bool no_failover_is_coming(struct recovery *r)
 {
 	bool is_repair = r->purpose == RECOVERY_REPAIR;
@@ -125,12 +142,15 @@ static bool no_failover_is_coming(struct recovery *r)
 	for (size_t i = 0; i < r->journal->node_count; i++) {
 		enum reach reach = r->nodes[i].reach;
 
-		if (was_asked(r, i) && reach == REACH_SILENT && !is_repair)
+		if (was_sent_failover(r, i) && reach == REACH_SILENT && !is_repair)
 			return recovery_mark_incomplete(
 			    r, "Sentinel %s does not answer, and may still fail over",
 			    RECOVERY_ADDR(r, i));
-		/* It has written the promotion into its file, and announces it when it is started. */
-		if (was_asked(r, i) && reach == REACH_DEAD && r->other_masters != 0 &&
+		/*
+		 * The dead Sentinel may have saved the promotion, and would announce it after a
+		 * restart.
+		 */
+		if (was_sent_failover(r, i) && reach == REACH_DEAD && r->other_masters != 0 &&
 		    (is_parked || !is_repair))
 			return recovery_mark_incomplete(
 			    r, "Sentinel %s died after it had promoted a replica",
@@ -139,7 +159,7 @@ static bool no_failover_is_coming(struct recovery *r)
 			return recovery_mark_incomplete(r, "the Sentinels are about to replace %s",
 							RECOVERY_ADDR(r, OLD));
 	}
-	return most_answer(r);
+	return majority_answers(r);
 }
 
 static bool any_sentinel_answers(const struct recovery *r)
@@ -152,10 +172,12 @@ static bool any_sentinel_answers(const struct recovery *r)
 
 static bool follow_sentinels(struct recovery *r, const struct sentinel_instance *v)
 {
-	size_t master = named_by(r, v);
+	size_t master = reported_master(r, v);
 
-	/* Long after the switchover, the few that answer may have missed later failovers. */
-	if (r->purpose == RECOVERY_REPAIR && !most_answer(r))
+	/*
+	 * A repair can run much later, so a minority of Sentinels may have missed newer failovers.
+	 */
+	if (r->purpose == RECOVERY_REPAIR && !majority_answers(r))
 		return false;
 	if (r->purpose == RECOVERY_REPAIR && recovery_sentinel_is_busy(r))
 		return recovery_mark_incomplete(r, "a Sentinel is failing over");
@@ -163,12 +185,15 @@ static bool follow_sentinels(struct recovery *r, const struct sentinel_instance 
 		return recovery_complete_promotion(r, master);
 	if (!r->journal->progress.roles ||
 	    (recovery_has_role(r, OLD, ROLE_REPLICA) && !recovery_points_at(r, OLD, OLD)))
-		return true; /* nothing of the switchover is left in the roles */
+		return true; /* the switchover left no role to correct */
 	return recovery_mark_incomplete(r, "the Sentinels name %s, which does not answer as master",
 					endpoint_format(&v->addr, (char[ENDPOINT_TEXT_BYTES]){0}));
 }
 
-/* The group was removed from the Sentinels: a replica that they promoted before is master. */
+/*
+ * Handles a group that the Sentinels no longer monitor: completes the promotion if the old master
+ * replicates from a new master, else rolls back.
+ */
 static bool decide_without_sentinels(struct recovery *r)
 {
 	for (size_t i = OLD + 1; i < r->journal->node_count; i++)
@@ -181,7 +206,7 @@ bool recovery_fix_sentinel_roles(struct recovery *r)
 {
 	const struct sentinel_instance *v = newest_view(r);
 
-	if (v && named_by(r, v) != OLD)
+	if (v && reported_master(r, v) != OLD)
 		return follow_sentinels(r, v);
 	if (!r->journal->progress.roles)
 		return recovery_roll_back(r);

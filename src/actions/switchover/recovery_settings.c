@@ -1,7 +1,10 @@
-/* Restores the journalled settings, in memory and in the configuration files.
+/*
+ * Restores the journalled settings, in memory and in the configuration files.
  *
- * A reply proves nothing: a Sentinel that cannot write its file changes the value and answers with an error
- * (sentinel.c:sentinelSetCommand). So each value is read back. An OK counts only where our user may not read the value. */
+ * A reply proves nothing: a Sentinel that cannot write its file changes the value and answers with
+ * an error (sentinel.c:sentinelSetCommand). So each value is read back. An OK counts only where our
+ * user may not read the value.
+ */
 #include "config.h"
 
 #include <stdio.h>
@@ -43,11 +46,14 @@ static int64_t value_of(const struct recovery *r, size_t setting)
 	if (s->key == SETTING_TIMEOUT)
 		return n->monitors ? n->master.failover_timeout_ms : s->before;
 	if (r->values[setting] == FACT_UNKNOWN && s->key == SETTING_PRIORITY)
-		return n->info.priority; /* only a replica reports it */
+		return n->info.priority; /* only a replica's INFO has the priority */
 	return r->values[setting];
 }
 
-/* Sentinels have a data node rewrite its file whenever they change its role or its master. */
+/*
+ * True if the configuration file may hold the temporary value. Sentinels send CONFIG REWRITE
+ * whenever they change a node's role or master.
+ */
 static bool file_may_have_value(const struct recovery *r, size_t setting)
 {
 	const struct journal *j = r->journal;
@@ -57,7 +63,10 @@ static bool file_may_have_value(const struct recovery *r, size_t setting)
 	       (j->progress.asked != 0 || r->result.master != JOURNAL_OLD_MASTER);
 }
 
-/* True if the setting has its original value. may_restore: nothing depends on the temporary one any more. */
+/*
+ * Restores the setting if may_restore is set. Returns true if the setting no longer has a temporary
+ * value.
+ */
 static bool restore(struct recovery *r, size_t setting, bool may_restore)
 {
 	const struct journal_setting *s = &r->journal->settings[setting];
@@ -84,7 +93,10 @@ static bool restore(struct recovery *r, size_t setting, bool may_restore)
 	    (long long)(value != FACT_UNKNOWN ? value : s->during), (long long)s->before);
 }
 
-/* unready: nodes that still have a temporary value. */
+/*
+ * Sends CONFIG REWRITE where needed, except to the nodes in `unready`, which still have a temporary
+ * value.
+ */
 static bool rewrite_files(struct recovery *r, uint64_t unready)
 {
 	for (size_t i = 0; i < r->journal->node_count; i++) {
@@ -105,7 +117,10 @@ bool recovery_restore_settings(struct recovery *r, bool roles_are_right)
 
 	for (size_t i = 0; i < j->setting_count; i++) {
 		const struct journal_setting *s = &j->settings[i];
-		/* The fence protects writes until the roles are decided. */
+		/*
+		 * min-replicas-to-write prevents lost writes, so it stays raised until the roles
+		 * are correct.
+		 */
 		bool may_restore = roles_are_right || (s->key != SETTING_FENCE && !is_busy);
 
 		if (!recovery_wants_value(r, i))

@@ -1,7 +1,9 @@
-/* repair: finishes a switchover that an earlier process left unfinished, or rolls it back.
- *
- * The work is recovery.h's, which src/app/switchover/supervisor.h runs with the stored journal. Without a journal, as on another
- * bastion host, only the roles can be repaired: the original settings are not known. */
+/*
+ * repair: finishes or rolls back a switchover that an earlier process left unfinished. The
+ * supervisor (src/app/switchover/supervisor.h) runs the recovery (recovery.h) with the stored
+ * journal. Without a journal, as on another host, only the roles can be repaired, because the
+ * original settings are unknown.
+ */
 #include "config.h"
 
 #include "actions/action/action.h"
@@ -43,7 +45,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return true;
 }
 
-static void brief(struct action *a, const struct model *m, int64_t now_ms)
+static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = model_group(m, a->on.group_id);
 
@@ -66,7 +68,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		    "replica-priority and failover-timeout between the servers");
 }
 
-/* The journal for a repair without a stored one. */
+/* Builds a journal from the model, for a repair that has no journal file. */
 static bool journal(struct action *a, const struct model *m, int64_t now_ms, struct journal *j)
 {
 	const struct group *g = model_group(m, a->on.group_id);
@@ -90,6 +92,6 @@ const struct action_kind action_repair = {
     .changes = true,
     .applies = applies,
     .prepare = prepare,
-    .brief = brief,
+    .brief = describe,
     .journal = journal,
 };

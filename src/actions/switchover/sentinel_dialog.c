@@ -1,4 +1,4 @@
-/* What is said of a switchover: each command beforehand, each step, and what is proved at the end. */
+/* The dialog of a Sentinel switchover: planned commands, progress and result. */
 #include "config.h"
 
 #include <stdio.h>
@@ -9,13 +9,13 @@
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/sentinel_switchover_private.h"
 
-#define PAUSE_BASE_MS     470 /* the Sentinel's timer, and its next poll of the replica */
+#define PAUSE_BASE_MS     470 /* time for the Sentinel to promote the replica and poll it again */
 #define PAUSE_ROUND_TRIPS 4
 
 /* --- before anything is sent ---------------------------------------------------------------------
  */
 
-static void say_priorities(struct action *a, const struct model *m, bool back)
+static void describe_priorities(struct action *a, const struct model *m, bool is_restore)
 {
 	const struct sentinel_switchover *s = a->plan;
 
@@ -23,13 +23,13 @@ static void say_priorities(struct action *a, const struct model *m, bool back)
 		const struct priority_change *p = &s->target.changes[i];
 		struct action_command c;
 
-		sentinel_priority_command(p, back ? p->before : p->during, &c);
-		steps_describe_command(a, m, &c, back ? "  (back)" : "  (for a moment)");
+		sentinel_priority_command(p, is_restore ? p->before : p->during, &c);
+		steps_describe_command(a, m, &c, is_restore ? "  (back)" : "  (for a moment)");
 	}
 }
 
-static void say_stage(struct action *a, const struct model *m, enum sentinel_stage stage,
-		      const char *note)
+static void describe_stage(struct action *a, const struct model *m, enum sentinel_stage stage,
+			   const char *note)
 {
 	struct action_command c;
 
@@ -37,21 +37,24 @@ static void say_stage(struct action *a, const struct model *m, enum sentinel_sta
 	steps_describe_command(a, m, &c, note);
 }
 
-static void say_timeout(struct action *a, const struct model *m)
+static void describe_timeout(struct action *a, const struct model *m)
 {
 	const struct sentinel_switchover *s = a->plan;
 	struct action_command c;
 
-	if (s->recall.before == 0)
+	if (s->timeout.before == 0)
 		return;
 	sentinel_timeout_command(a, JOURNAL_TIMEOUT_END_MS, &c);
 	steps_describe_command(a, m, &c, "  (for a moment)");
-	sentinel_timeout_command(a, s->recall.before, &c);
+	sentinel_timeout_command(a, s->timeout.before, &c);
 	steps_describe_command(a, m, &c, "  (back)");
 }
 
-/* Follows the line about writes, whose promise needs a condition if the next line warns that there is no fence. */
-static void brief_fence(struct action *a, const struct model *m)
+/*
+ * Adds the dialog line about the fence. Without a fence, also adds a condition to the preceding
+ * line, which promises that no write is lost.
+ */
+static void describe_fence(struct action *a, const struct model *m)
 {
 	struct sheet_line *lines = a->sheet.lines;
 	size_t at = a->sheet.line_count;
@@ -77,24 +80,24 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 	sheet_line_add(&a->sheet, HEALTH_OK, "writes",
 		       "wait %.1f s (%.1f s at most if redoubt dies); none is lost",
 		       (double)a->effect.pause_ms / 1000., (double)s->run.limit_ms / 1000.);
-	brief_fence(a, m);
+	describe_fence(a, m);
 	sheet_line_add(&a->sheet, HEALTH_OK, "clients",
 		       "see one closed connection, and query the Sentinels again");
 	sheet_line_add(&a->sheet, HEALTH_OK, "start", "within 10 s; writes continue until then");
 	first = a->sheet.line_count;
-	say_priorities(a, m, false);
-	say_stage(a, m, SWITCH_PAUSE, "");
+	describe_priorities(a, m, false);
+	describe_stage(a, m, SWITCH_PAUSE, "");
 	sentinel_fence_describe_command(a, m, false);
-	say_stage(a, m, SWITCH_ASK, "  (or one with fewer clients)");
-	say_priorities(a, m, true);
+	describe_stage(a, m, SWITCH_FAILOVER, "  (or one with fewer clients)");
+	describe_priorities(a, m, true);
 	sheet_line_add(&a->sheet, HEALTH_OK, "", "other replicas  REPLICAOF NEW-MASTER PORT");
-	say_timeout(a, m);
+	describe_timeout(a, m);
 	chosen = model_node(m, s->target.id);
 	steps_describe_step_down(
 	    a, m, chosen ? &chosen->addr : &(struct endpoint){.host = STEP_DOWN_UNKNOWN_HOST});
 	sentinel_fence_describe_command(a, m, true);
-	say_stage(a, m, SWITCH_RELEASE, "");
-	say_stage(a, m, SWITCH_WRITE, "");
+	describe_stage(a, m, SWITCH_UNPAUSE, "");
+	describe_stage(a, m, SWITCH_REWRITE, "");
 	if (s->target.id == 0)
 		sheet_line_add(
 		    &a->sheet, HEALTH_OK, "",
@@ -104,59 +107,58 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 	sheet_mark_commands(&a->sheet, first, SHEET_COMMAND);
 }
 
-/* --- on its way ----------------------------------------------------------------------------------
- */
+/* --- progress --------------------------------------------------------------------------------- */
 
-static const char *const stage_words[STEPS_MAX] = {
+static const char *const stage_texts[STEPS_MAX] = {
     [SWITCH_CHOOSE] = "replica-priority set",
     [SWITCH_SEEN] = "the Sentinel has read it",
-    [SWITCH_LEVEL] = "replicas have caught up",
-    [SWITCH_MOMENT] = "timed for the shortest pause",
+    [SWITCH_CATCH_UP] = "replicas have caught up",
+    [SWITCH_TIMING] = "timed for the shortest pause",
     [SWITCH_PAUSE] = "writes paused",
     [SWITCH_DRAIN] = "replicas have every write",
     [SWITCH_ARM] = "old master is safe without redoubt",
-    [SWITCH_ASK] = "failover requested",
+    [SWITCH_FAILOVER] = "failover requested",
     [SWITCH_PROMOTION] = "replica promoted",
-    [SWITCH_RECALL] = "no replica promoted, making the Sentinel abort",
-    [SWITCH_ASK_OTHER] = "the Sentinel does not answer, trying another one",
-    [SWITCH_FREEZE] = "old master is read-only",
-    [SWITCH_NAMED] = "Sentinels name the new master",
+    [SWITCH_EXPIRE] = "no replica promoted, making the Sentinel abort",
+    [SWITCH_REASSIGN] = "the Sentinel does not answer, trying another one",
+    [SWITCH_READ_ONLY] = "old master is read-only",
+    [SWITCH_ANNOUNCE] = "Sentinels name the new master",
     [SWITCH_STEP_DOWN] =
 	"old master replicates from the new one, its clients' connections are closed",
-    [SWITCH_RELEASE] = "writes resumed",
-    [SWITCH_SEND_AWAY] = "old connections closed",
-    [SWITCH_WRITE] = "old master's file has the replica role",
+    [SWITCH_UNPAUSE] = "writes resumed",
+    [SWITCH_DISCONNECT] = "old connections closed",
+    [SWITCH_REWRITE] = "old master's file has the replica role",
     [SWITCH_HOLD] = "old master demoted by the Sentinels",
 };
 
-static void say_steps(struct action *a)
+static void describe_steps(struct action *a)
 {
 	const struct sentinel_switchover *s = a->plan;
-	const char *words[STEPS_MAX];
+	const char *texts[STEPS_MAX];
 
-	memcpy(words, stage_words, sizeof(words));
+	memcpy(texts, stage_texts, sizeof(texts));
 	if (s->fence == FENCE_NONE)
-		words[SWITCH_ARM] = "old master prepared; no fence was raised";
-	steps_describe_done(a, s->target.count > 0 ? SWITCH_CHOOSE : SWITCH_LEVEL, words);
+		texts[SWITCH_ARM] = "old master prepared; no fence was raised";
+	steps_describe_done(a, s->target.count > 0 ? SWITCH_CHOOSE : SWITCH_CATCH_UP, texts);
 }
 
 void sentinel_switchover_checklist(const struct action *a, struct sheet_summary *out)
 {
 	const struct sentinel_switchover *s = a->plan;
-	const int64_t *over_ms = s->run.over_ms;
+	const int64_t *done_ms = s->run.done_ms;
 
 	summary_add_step(out, "Wait for the replicas and the Sentinel's next poll",
 			 s->run.paused_ms != 0);
-	summary_add_step(out, "Pause writes and sync the replicas", over_ms[SWITCH_DRAIN] != 0);
+	summary_add_step(out, "Pause writes and sync the replicas", done_ms[SWITCH_DRAIN] != 0);
 	summary_add_step(out, "Promote the replica",
-			 over_ms[SWITCH_PROMOTION] != 0 || a->new_master_id != 0);
+			 done_ms[SWITCH_PROMOTION] != 0 || a->new_master_id != 0);
 	summary_add_step(out, "Demote the old master",
-			 over_ms[SWITCH_STEP_DOWN] != 0 || over_ms[SWITCH_HOLD] != 0);
+			 done_ms[SWITCH_STEP_DOWN] != 0 || done_ms[SWITCH_HOLD] != 0);
 	summary_add_step(out, "Resume writes",
-			 over_ms[SWITCH_RELEASE] != 0 || s->run.released_ms != 0);
+			 done_ms[SWITCH_UNPAUSE] != 0 || s->run.released_ms != 0);
 }
 
-/* All others follow the new master by their own word. */
+/* True if all other members of the group report a working replication link to `master`. */
 static bool all_linked(const struct model *m, const struct group *g, const struct node *master)
 {
 	for (size_t i = 0; i < g->member_count; i++) {
@@ -170,7 +172,10 @@ static bool all_linked(const struct model *m, const struct group *g, const struc
 	return true;
 }
 
-/* The new master counts them: known by its first INFO after everybody was linked. */
+/*
+ * Reads the number of full resyncs from the new master's first INFO after all replicas have
+ * connected.
+ */
 static void count_full_syncs(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct sentinel_switchover *s = a->plan;
@@ -202,7 +207,7 @@ void sentinel_switchover_format_unrestored(const struct action *a, const struct 
 void sentinel_switchover_describe_progress(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct sentinel_switchover *s = a->plan;
-	char left[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
+	char unrestored[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
 	count_full_syncs(a, m, now_ms);
 	if (s->run.full_syncs > 0)
@@ -210,35 +215,34 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 			       "%lld replicas needed a full resync", (long long)s->run.full_syncs);
 	else if (s->run.full_syncs == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "resync", "no replica needed a full resync");
-	sentinel_switchover_format_unrestored(a, m, left, sizeof(left));
-	if (s->run.step >= SWITCH_TIDY && left[0] != '\0')
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "settings", "%s", left + 2);
-	if (s->recall.cannot_save)
+	sentinel_switchover_format_unrestored(a, m, unrestored, sizeof(unrestored));
+	if (s->run.step >= SWITCH_CLEANUP && unrestored[0] != '\0')
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "settings", "%s", unrestored + 2);
+	if (s->timeout.cannot_save)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "file",
 			       "make the configuration directory of Sentinel %s writable, then run "
 			       "SENTINEL FLUSHCONFIG on every Sentinel",
-			       steps_addr(m, s->recall.sentinel_id, addr));
+			       steps_addr(m, s->timeout.sentinel_id, addr));
 	if (s->unwritten[0] != '\0')
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "file",
 		    "after a restart the old master is master again, unless you run CONFIG REWRITE "
 		    "there: %s",
 		    s->unwritten);
-	if (s->asked_ms != 0 && !s->ordered)
+	if (s->requested_ms != 0 && !s->demotion_queued)
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "clients",
 		    "got the error READONLY while they waited: on each data node redoubt "
 		    "needs " SWITCHOVER_QUIET_PERMISSIONS " (%s)",
 		    a->order.why);
 	client_impact_describe(a, m);
-	say_steps(a);
+	describe_steps(a);
 	if (sentinel_switchover_holds_writes(s))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
 			       (double)(now_ms - s->run.paused_ms) / 1000.);
 }
 
-/* --- at the end ----------------------------------------------------------------------------------
- */
+/* --- result ----------------------------------------------------------------------------------- */
 
 int64_t sentinel_switchover_waited_ms(const struct action *a)
 {
@@ -251,13 +255,13 @@ int64_t sentinel_switchover_waited_ms(const struct action *a)
 		return !s->in_doubt && s->run.paused_ms != 0 && s->run.released_ms != 0
 			   ? s->run.released_ms - s->run.paused_ms
 			   : FACT_UNKNOWN;
-	/* Where nobody may look at the clients: until they could find the new master. */
-	if (!client_impact_wait_ms(a, &ms) && s->run.over_ms[SWITCH_RELEASE] != 0)
-		ms = s->run.over_ms[SWITCH_RELEASE] - s->run.over_ms[SWITCH_PAUSE];
+	/* If the clients could not be measured, use the duration of the write pause. */
+	if (!client_impact_wait_ms(a, &ms) && s->run.done_ms[SWITCH_UNPAUSE] != 0)
+		ms = s->run.done_ms[SWITCH_UNPAUSE] - s->run.done_ms[SWITCH_PAUSE];
 	return ms;
 }
 
-static void say_waited(const struct action *a, const struct model *m, char *out, size_t size)
+static void format_wait(const struct action *a, const struct model *m, char *out, size_t size)
 {
 	int64_t ms = sentinel_switchover_waited_ms(a);
 	char took[UNITS_BYTES];
@@ -274,7 +278,7 @@ bool sentinel_switchover_format_mismatch(const struct action *a, const struct mo
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	out[0] = '\0';
-	if (s->target.id == 0 || s->target.is_ours || n == master)
+	if (s->target.id == 0 || s->target.is_automatic || n == master)
 		return false;
 	text_format(out, size, ", not %s as chosen",
 		    n != NULL ? endpoint_format(&n->addr, addr) : "?");
@@ -286,17 +290,17 @@ bool sentinel_switchover_format_outcome(struct action *a, const struct model *m,
 {
 	const struct sentinel_switchover *s = a->plan;
 	bool is_proved = steps_format_loss(a, m, out, size);
-	char waited[SENTENCE_BYTES] = "", left[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
+	char waited[SENTENCE_BYTES] = "", unrestored[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
-	say_waited(a, m, waited, sizeof(waited));
-	sentinel_switchover_format_unrestored(a, m, left, sizeof(left));
+	format_wait(a, m, waited, sizeof(waited));
+	sentinel_switchover_format_unrestored(a, m, unrestored, sizeof(unrestored));
 	if (s->run.full_syncs == 0)
 		loss_proof_append_resyncs(0, out, size);
-	text_append(out, size, "%s%s%s", waited[0] != '\0' ? ", " : "", waited, left);
-	if (s->recall.cannot_save)
+	text_append(out, size, "%s%s%s", waited[0] != '\0' ? ", " : "", waited, unrestored);
+	if (s->timeout.cannot_save)
 		text_append(out, size,
 			    "; Sentinel %s cannot save its configuration, and will forget the new "
 			    "master at a restart",
-			    steps_addr(m, s->recall.sentinel_id, addr));
+			    steps_addr(m, s->timeout.sentinel_id, addr));
 	return is_proved;
 }

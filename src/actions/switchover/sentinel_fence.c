@@ -1,13 +1,18 @@
-/* The fence: min-replicas-to-write at the old master, raised to the number of its replicas before a Sentinel is asked.
+/*
+ * The fence: min-replicas-to-write at the old master, raised to the number of its replicas before a
+ * Sentinel is asked.
  *
- * The standing order protects writes only while its connection is open. The fence needs none: once a replica has left to
- * become master, the old master refuses writes, and if none leaves it goes on as before. A server checks this setting before
- * it checks the pause (server.c:processCommand), so clients would get NOREPLICAS in every switchover. Therefore redoubt
- * attaches as many placeholder replicas (src/app/switchover/placeholder_replicas.h). They keep the fence open for as long as redoubt's
- * connections are, and so for as long as the standing order holds.
+ * The queued demotion protects writes only while its connection is open. The fence needs none: once
+ * a replica has left to become master, the old master refuses writes, and if none leaves it goes on
+ * as before. A server checks this setting before it checks the pause (server.c:processCommand), so
+ * clients would get NOREPLICAS in every switchover. Therefore redoubt attaches as many placeholder
+ * replicas (src/app/switchover/placeholder_replicas.h). They keep the fence open for as long as
+ * redoubt's connections are, and so for as long as the queued demotion holds.
  *
- * The master counts a tail (src/io/net/tail.h) of any redoubt as a replica, too. The fence does not, so it cannot close when the
- * tail leaves; and the tail leaves at its redoubt's next poll, which comes before the pause expires. */
+ * The master counts a tail (src/io/net/tail.h) of any redoubt as a replica, too. The fence does
+ * not, so it cannot close when the tail leaves; and the tail leaves at its redoubt's next poll,
+ * which comes before the pause expires.
+ */
 #include "config.h"
 
 #include <stdio.h>
@@ -20,16 +25,19 @@
 #define FENCE_SETTING   "min-replicas-to-write"
 #define MAX_LAG_SETTING "min-replicas-max-lag"
 
-/* --- is it possible? -------------------------------------------------------------------------- */
+/* --- preconditions ---------------------------------------------------------------------------- */
 
-/* Only the last one is carried out. It is repeated after the confirmation, for a fresh value. */
+/*
+ * The first two commands are invalid, and only test permissions. The last one reads the settings,
+ * and is repeated after the confirmation.
+ */
 static const char *const probes[FENCE_PROBES][ACTION_ASK_ARGV + 1] = {
     {"CONFIG", "SET", "redoubt-asks-permission", "1"},
     {"REPLCONF", "redoubt-asks-permission"},
     {"CONFIG", "GET", "min-replicas-*"},
 };
 
-/* Scripts ignore the setting before 6.2.7 (scripting.c:luaRedisGenericCommand). */
+/* Scripts ignore min-replicas-to-write before 6.2.7 (scripting.c:luaRedisGenericCommand). */
 static bool fences_scripts(const struct node *n)
 {
 	const char *patch = strrchr(n->info.version, '.');
@@ -56,16 +64,16 @@ int sentinel_fence_probe(const struct action *a, const struct model *m, uint32_t
 
 static bool is_probe(const struct action *a)
 {
-	char words[sizeof(a->may.command)] = "";
+	char command[sizeof(a->may.command)] = "";
 
 	if (a->fence.probes >= FENCE_PROBES)
 		return false;
 	for (const char *const *word = probes[a->fence.probes]; *word; word++)
-		text_append(words, sizeof(words), "%s%s", words[0] ? " " : "", *word);
-	return strcmp(words, a->may.command) == 0;
+		text_append(command, sizeof(command), "%s%s", command[0] ? " " : "", *word);
+	return strcmp(command, a->may.command) == 0;
 }
 
-/* text: names and values with spaces between them. */
+/* Parses one setting from a CONFIG GET reply, given as space-separated names and values. */
 static bool read_value(const char *text, const char *name, int64_t *value)
 {
 	const char *at = strstr(text, name);
@@ -76,7 +84,7 @@ static bool read_value(const char *text, const char *name, int64_t *value)
 	return number_parse(at, strcspn(at, " "), 0, INT32_MAX, value);
 }
 
-static void take_settings(struct action_fence *f, const char *text)
+static void parse_settings(struct action_fence *f, const char *text)
 {
 	if (!read_value(text, FENCE_SETTING, &f->before) ||
 	    !read_value(text, MAX_LAG_SETTING, &f->max_lag_s))
@@ -93,7 +101,7 @@ bool sentinel_fence_probe_replied(struct action *a, enum answer answer, const ch
 		return false;
 	f->probes++;
 	if (f->probes == FENCE_PROBES && answer == ANSWER_OK)
-		take_settings(f, text);
+		parse_settings(f, text);
 	else if (strncmp(text, "NOPERM", strlen("NOPERM")) == 0)
 		text_format(f->why, sizeof(f->why), "your user needs " FENCE_PERMISSIONS);
 	else if (f->probes == FENCE_PROBES || answer != ANSWER_REFUSED ||
@@ -102,7 +110,7 @@ bool sentinel_fence_probe_replied(struct action *a, enum answer answer, const ch
 	return true;
 }
 
-/* Counts the replicas that the master counts (replication.c:refreshGoodSlavesCount). */
+/* Counts the replicas that satisfy min-replicas-to-write (replication.c:refreshGoodSlavesCount). */
 static int64_t good_replicas(const struct action *a, const struct node *old)
 {
 	int64_t count = 0;
@@ -136,7 +144,7 @@ void sentinel_fence_describe(struct action *a, const struct model *m)
 {
 	const char *why = obstacle(a, model_node(m, a->old_master_id));
 
-	if (a->refusal) /* nothing is asked */
+	if (a->refusal) /* a refused action sends no probes */
 		return;
 	if (!why)
 		sheet_line_add(
@@ -158,18 +166,18 @@ static void fence_command(const struct action *a, int64_t value, struct action_c
 	STEPS_COMMAND(out, a->old_master_id, "CONFIG", "SET", FENCE_SETTING, text);
 }
 
-void sentinel_fence_describe_command(struct action *a, const struct model *m, bool back)
+void sentinel_fence_describe_command(struct action *a, const struct model *m, bool is_restore)
 {
 	const struct node *old = model_node(m, a->old_master_id);
 	struct action_command c;
 
 	if (obstacle(a, old) || good_replicas(a, old) <= a->fence.before)
 		return;
-	fence_command(a, back ? a->fence.before : good_replicas(a, old), &c);
-	steps_describe_command(a, m, &c, back ? "  (back)" : "  (for a moment), PSYNC");
+	fence_command(a, is_restore ? a->fence.before : good_replicas(a, old), &c);
+	steps_describe_command(a, m, &c, is_restore ? "  (back)" : "  (for a moment), PSYNC");
 }
 
-/* --- up and down ------------------------------------------------------------------------------ */
+/* --- raising and restoring min-replicas-to-write ---------------------------------------------- */
 
 void sentinel_fence_plan(struct action *a, const struct model *m)
 {
@@ -188,13 +196,15 @@ bool sentinel_fence_still_fits(const struct action *a, const struct model *m)
 	       a->fence.replicas == good_replicas(a, model_node(m, a->old_master_id));
 }
 
-/* It is lowered right before the pause ends at a master, and before a replica rewrites its file. It stays where a Sentinel
- * may still promote a replica. */
+/*
+ * The fence is lowered just before CLIENT UNPAUSE, and thus before CONFIG REWRITE. It stays raised
+ * while a Sentinel may still promote a replica.
+ */
 static bool must_be_lowered(const struct sentinel_switchover *s)
 {
 	if (s->run.step == SWITCH_ABORT)
 		return !s->keeps_fence;
-	return s->run.step == SWITCH_RELEASE;
+	return s->run.step == SWITCH_UNPAUSE;
 }
 
 bool sentinel_fence_next(struct action *a, struct action_command *out)

@@ -1,4 +1,7 @@
-/* The journal of a switchover under Sentinels: which settings it may change, and how far it has come. */
+/*
+ * Fills the journal of a Sentinel switchover with the settings that may change, and with the
+ * progress.
+ */
 #include "config.h"
 
 #include <string.h>
@@ -6,7 +9,10 @@
 #include "base/number.h"
 #include "actions/switchover/sentinel_switchover_private.h"
 
-/* Any Sentinel that answers may lead: the choice is made just before the pause. */
+/*
+ * Records the failover-timeout of every reachable Sentinel, because the leader is chosen only just
+ * before the pause.
+ */
 static void add_timeouts(struct journal *j, const struct model *m, const struct group *g)
 {
 	for (size_t i = 0; i < g->view_count; i++) {
@@ -37,21 +43,21 @@ void sentinel_switchover_journal(struct action *a, const struct model *m, const 
 	add_timeouts(j, m, g);
 }
 
-static void note_settings(const struct action *a, struct journal *j)
+static void record_settings(const struct action *a, struct journal *j)
 {
 	const struct sentinel_switchover *s = a->plan;
-	bool has_rewritten = s->run.over_ms[SWITCH_WRITE] != 0;
+	bool has_rewritten = s->run.done_ms[SWITCH_REWRITE] != 0;
 
 	for (size_t i = 0; i < s->target.count; i++) {
 		const struct priority_change *c = &s->target.changes[i];
 
 		if (c->state != PRIORITY_PLANNED)
 			journal_record_setting(j, c->node_id, SETTING_PRIORITY,
-					       c->state == PRIORITY_OVER);
+					       c->state == PRIORITY_DONE);
 	}
-	if (s->recall.during != 0)
-		journal_record_setting(j, s->recall.sentinel_id, SETTING_TIMEOUT,
-				       !s->recall.changed);
+	if (s->timeout.during != 0)
+		journal_record_setting(j, s->timeout.sentinel_id, SETTING_TIMEOUT,
+				       !s->timeout.changed);
 	if (s->fence >= FENCE_RAISING)
 		journal_record_setting(j, a->old_master_id, SETTING_FENCE,
 				       s->fence == FENCE_LOWERED &&
@@ -64,18 +70,19 @@ void sentinel_switchover_progress(const struct action *a, struct journal *j)
 	struct journal_progress *p = &j->progress;
 	size_t leader = journal_find_node(j, s->sentinel_id);
 
-	if ((s->run.step == SWITCH_ASK || s->run.step == SWITCH_ASK_OTHER) && s->run.sent &&
+	if ((s->run.step == SWITCH_FAILOVER || s->run.step == SWITCH_REASSIGN) && s->run.sent &&
 	    leader != JOURNAL_NONE)
 		p->asked |= UINT64_C(1) << leader;
 	steps_progress(&s->run, p);
-	p->saw_two = s->saw_two;
-	p->roles |= s->ordered || p->asked != 0;
+	p->saw_two_promoted = s->saw_two_promoted;
+	p->roles |= s->demotion_queued || p->asked != 0;
 	if (!a->suspended && a->order.state != ORDER_CARRIED_OUT)
-		p->ordered = a->order.state == ORDER_PLACED;
-	/* The order can report during a recovery, when no step is running. */
-	p->held |= p->ordered && a->order.state == ORDER_CARRIED_OUT && s->run.why[0] == '\0';
-	if (s->ordered)
+		p->demotion_queued = a->order.state == ORDER_PLACED;
+	/* The queued demotion can also run during a recovery, when no step records it. */
+	p->held |=
+	    p->demotion_queued && a->order.state == ORDER_CARRIED_OUT && s->run.why[0] == '\0';
+	if (s->demotion_queued)
 		number_parse(a->order.client_id, strlen(a->order.client_id), 1, INT64_MAX,
-			     &p->order_id);
-	note_settings(a, j);
+			     &p->demotion_client_id);
+	record_settings(a, j);
 }

@@ -1,11 +1,13 @@
-/* Which replica becomes master, where the operator chose one. SENTINEL FAILOVER takes no address: the
- * Sentinel takes the lowest replica-priority, then the most data, then the lowest run id
- * (sentinel.c:sentinelSelectSlave), and 0 never. So the chosen one gets the lowest for the moment, or
- * those that have 1 get 2, whichever touches fewest nodes. The Sentinel reads it within 10 s.
+/*
+ * Makes the Sentinel promote a chosen replica. SENTINEL FAILOVER takes no address: the Sentinel
+ * prefers the lowest non-zero replica-priority, then the highest offset, then the lowest run id
+ * (sentinel.c:sentinelSelectSlave). So, where needed, the chosen replica temporarily gets priority
+ * 1, and other replicas with priority 1 get 2. The Sentinel reads the change within 10 s.
  *
- * All is put back once the Sentinel has made its choice. It has a node write its configuration file
- * when it gives it another role or master: who was given one before his priority was back has to write
- * it again. */
+ * The priorities are restored once the Sentinel has selected a replica. The Sentinel sends CONFIG
+ * REWRITE when it reconfigures a node, so a node that still had its temporary priority then must
+ * rewrite its file again.
+ */
 #include "config.h"
 
 #include <stdio.h>
@@ -15,9 +17,9 @@
 #include "actions/failover/failover.h"
 #include "actions/switchover/sentinel_switchover_private.h"
 
-#define LOWEST   1
-#define RETRY_MS 500
-#define APART_MS 40 /* of one round of looks they are within some ms */
+#define LOWEST         1
+#define RETRY_MS       500
+#define POLL_SPREAD_MS 40 /* a Sentinel's polls within this time belong to one round */
 
 /* --- the plan ------------------------------------------------------------------------------------
  */
@@ -52,7 +54,7 @@ static bool was_last_read_as_master(const struct model *m, const struct sentinel
 
 /* A master's INFO has no priority, so the Sentinel lists a former master with the default until its
  * next INFO. The server's own value counts then, unless it is one that a switchover sets. */
-static void take_own_priority(const struct model *m, struct forecast_replica *r)
+static void use_server_priority(const struct model *m, struct forecast_replica *r)
 {
 	const struct node *n = model_node(m, r->node_id);
 
@@ -75,7 +77,7 @@ static void forecast_of(const struct action *a, const struct model *m, const str
 	forecast_by_sentinel(m, g, v, FORECAST_MANUAL, model_now_ms(m), f);
 	for (size_t i = 0; i < f->count; i++)
 		if (was_last_read_as_master(m, v, f->replicas[i].node_id))
-			take_own_priority(m, &f->replicas[i]);
+			use_server_priority(m, &f->replicas[i]);
 }
 
 static bool can_be_promoted(struct action *a, const struct model *m, const struct node *n,
@@ -102,9 +104,11 @@ static bool can_be_promoted(struct action *a, const struct model *m, const struc
 	return true;
 }
 
-/* A value that the Sentinel does not know yet was set a moment ago: somebody else's choice, maybe,
- * and what would be put back later. */
-static bool is_at_rest(struct action *a, const struct model *m, const struct forecast *f)
+/*
+ * Blocks the action if the Sentinel has not yet read a replica's current priority. The value may be
+ * a temporary one from another switchover.
+ */
+static bool priorities_are_stable(struct action *a, const struct model *m, const struct forecast *f)
 {
 	for (size_t i = 0; i < f->count; i++) {
 		const struct forecast_replica *r = &f->replicas[i];
@@ -144,7 +148,9 @@ static bool add_change(struct action *a, const struct model *m, struct priority_
 	return true;
 }
 
-/* The lowest of the others, of those that are passed over now as well. */
+/*
+ * Returns the lowest non-zero priority of the other replicas, including currently ineligible ones.
+ */
 static int64_t lowest_other(const struct forecast *f, const struct forecast_replica *chosen)
 {
 	int64_t lowest = INT64_MAX;
@@ -158,7 +164,7 @@ static int64_t lowest_other(const struct forecast *f, const struct forecast_repl
 	return lowest;
 }
 
-/* What has to change so that no other one is taken. */
+/* Plans the priority changes that give the chosen replica alone the lowest priority. */
 static bool plan_changes(struct action *a, const struct model *m, struct priority_plan *t,
 			 const struct forecast *f)
 {
@@ -187,13 +193,13 @@ bool sentinel_priority_plan(struct action *a, const struct model *m, const struc
 		return true;
 	t->id = a->candidate_id = n->id;
 	forecast_of(a, m, g, &f);
-	return is_at_rest(a, m, &f) && can_be_promoted(a, m, n, &f) && plan_changes(a, m, t, &f);
+	return priorities_are_stable(a, m, &f) && can_be_promoted(a, m, n, &f) &&
+	       plan_changes(a, m, t, &f);
 }
 
-/* --- one of our own choice -----------------------------------------------------------------------
- */
+/* --- automatic choice of the replica ---------------------------------------------------------- */
 
-static int64_t looked_ms(const struct model *m, const struct sentinel_view *v, uint32_t node_id)
+static int64_t last_poll_ms(const struct model *m, const struct sentinel_view *v, uint32_t node_id)
 {
 	for (size_t i = 0; i < v->replica_count; i++)
 		if (model_node_resolve(m, v->replicas[i].node_id) ==
@@ -214,12 +220,12 @@ bool sentinel_priority_poll_times(const struct model *m, const struct group *g,
 	*last_ms = INT64_MIN;
 	forecast_by_sentinel(m, g, v, FORECAST_MANUAL, model_now_ms(m), &f);
 	for (size_t i = 0; i < f.count; i++) {
-		int64_t at_ms = looked_ms(m, v, f.replicas[i].node_id);
-		bool is_one = id != 0 ? model_node_resolve(m, f.replicas[i].node_id) == id
-				      : f.replicas[i].passed_over == 0 &&
-					    f.replicas[i].priority == f.replicas[0].priority;
+		int64_t at_ms = last_poll_ms(m, v, f.replicas[i].node_id);
+		bool is_candidate = id != 0 ? model_node_resolve(m, f.replicas[i].node_id) == id
+					    : f.replicas[i].passed_over == 0 &&
+						  f.replicas[i].priority == f.replicas[0].priority;
 
-		if (!is_one || at_ms == FACT_UNKNOWN)
+		if (!is_candidate || at_ms == FACT_UNKNOWN)
 			continue;
 		*first_ms = at_ms < *first_ms ? at_ms : *first_ms;
 		*last_ms = at_ms > *last_ms ? at_ms : *last_ms;
@@ -227,29 +233,29 @@ bool sentinel_priority_poll_times(const struct model *m, const struct group *g,
 	return *first_ms <= *last_ms;
 }
 
-static bool looks_apart(const struct model *m, const struct group *g, const struct sentinel_view *v,
-			const struct priority_plan *t)
+static bool polls_are_staggered(const struct model *m, const struct group *g,
+				const struct sentinel_view *v, const struct priority_plan *t)
 {
 	int64_t first_ms, last_ms;
 
 	return sentinel_priority_poll_times(m, g, v, t, &first_ms, &last_ms) &&
-	       last_ms - first_ms > APART_MS;
+	       last_ms - first_ms > POLL_SPREAD_MS;
 }
 
 void sentinel_priority_choose(struct action *a, const struct model *m, const struct group *g)
 {
 	struct sentinel_switchover *s = a->plan;
 	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[0]);
-	struct priority_plan t = {.is_ours = true};
+	struct priority_plan t = {.is_automatic = true};
 	const struct node *nearby = failover_nearby_replica(a, m, g);
 	struct forecast f;
 
 	forecast_of(a, m, g, &f);
 	if (s->target.id != 0 || v == NULL || !f.known || f.count < 2 ||
-	    (nearby == NULL && !looks_apart(m, g, v, &s->target)))
+	    (nearby == NULL && !polls_are_staggered(m, g, v, &s->target)))
 		return;
 	t.id = nearby != NULL ? nearby->id : model_node_resolve(m, f.replicas[0].node_id);
-	if (is_at_rest(a, m, &f) && can_be_promoted(a, m, model_node(m, t.id), &f) &&
+	if (priorities_are_stable(a, m, &f) && can_be_promoted(a, m, model_node(m, t.id), &f) &&
 	    plan_changes(a, m, &t, &f))
 		s->target = t;
 }
@@ -291,8 +297,7 @@ bool sentinel_priority_is_seen(const struct action *a, const struct model *m, co
 	return v != NULL && sentinel_priority_is_seen_by(m, g, v, t);
 }
 
-/* --- there and back ------------------------------------------------------------------------------
- */
+/* --- changing and restoring priorities -------------------------------------------------------- */
 
 void sentinel_priority_command(const struct priority_change *c, int64_t priority,
 			       struct action_command *out)
@@ -309,34 +314,34 @@ void sentinel_priority_check_files(struct priority_plan *t, const struct model *
 		struct priority_change *c = &t->changes[i];
 		const struct node *n = model_node(m, c->node_id);
 
-		if (c->state == PRIORITY_BACK && n != NULL && n->role_fast_at_ms > c->since_ms)
+		if (c->state == PRIORITY_RESTORED && n != NULL && n->role_fast_at_ms > c->since_ms)
 			c->state = action_file_is_stale(&c->upstream, &n->role_fast)
 				       ? PRIORITY_STALE
-				       : PRIORITY_OVER;
+				       : PRIORITY_DONE;
 	}
 }
 
-static bool next_of(struct priority_plan *t, struct priority_change *c, int64_t now_ms,
-		    struct action_command *out, enum sentinel_stage *stage)
+static bool next_command(struct priority_plan *t, struct priority_change *c, int64_t now_ms,
+			 struct action_command *out, enum sentinel_stage *stage)
 {
 	if (now_ms < c->retry_ms)
 		return false;
-	if (c->state == PRIORITY_PLANNED && t->back_ms == 0) {
+	if (c->state == PRIORITY_PLANNED && t->restore_ms == 0) {
 		*stage = SWITCH_CHOOSE;
 		sentinel_priority_command(c, c->during, out);
-		c->state = PRIORITY_ASKED;
+		c->state = PRIORITY_CHANGING;
 		return true;
 	}
-	if ((c->state == PRIORITY_ASKED || c->state == PRIORITY_CHANGED) && t->back_ms != 0) {
+	if ((c->state == PRIORITY_CHANGING || c->state == PRIORITY_CHANGED) && t->restore_ms != 0) {
 		*stage = SWITCH_RESTORE_PRIORITY;
 		sentinel_priority_command(c, c->before, out);
-		c->state = PRIORITY_ASKED_BACK;
+		c->state = PRIORITY_RESTORING;
 		return true;
 	}
 	if (c->state == PRIORITY_STALE) {
-		*stage = SWITCH_FILE;
+		*stage = SWITCH_REWRITE_REPLICA;
 		STEPS_COMMAND(out, c->node_id, "CONFIG", "REWRITE");
-		c->state = PRIORITY_ASKED_FILE;
+		c->state = PRIORITY_REWRITING;
 		return true;
 	}
 	return false;
@@ -346,7 +351,7 @@ bool sentinel_priority_next(struct priority_plan *t, int64_t now_ms, struct acti
 			    enum sentinel_stage *stage, size_t *change)
 {
 	for (size_t i = 0; i < t->count; i++) {
-		if (!next_of(t, &t->changes[i], now_ms, out, stage))
+		if (!next_command(t, &t->changes[i], now_ms, out, stage))
 			continue;
 		*change = i;
 		return true;
@@ -354,18 +359,22 @@ bool sentinel_priority_next(struct priority_plan *t, int64_t now_ms, struct acti
 	return false;
 }
 
-/* What the change is after the answer to its way back. A server without a file has none to write. */
-static void back_answered(struct priority_plan *t, struct priority_change *c,
-			  enum sentinel_stage stage, enum answer answer, const char *text,
-			  int64_t now_ms)
+/*
+ * Handles the reply to a restoring CONFIG SET or CONFIG REWRITE. A missing configuration file is
+ * not an error.
+ */
+static void handle_restore_reply(struct priority_plan *t, struct priority_change *c,
+				 enum sentinel_stage stage, enum answer answer, const char *text,
+				 int64_t now_ms)
 {
 	c->since_ms = now_ms;
 	if (answer == ANSWER_OK) {
-		c->state = stage == SWITCH_RESTORE_PRIORITY ? PRIORITY_BACK : PRIORITY_OVER;
+		c->state = stage == SWITCH_RESTORE_PRIORITY ? PRIORITY_RESTORED : PRIORITY_DONE;
 		return;
 	}
-	if (stage == SWITCH_FILE && answer == ANSWER_REFUSED && strstr(text, "without a config")) {
-		c->state = PRIORITY_OVER;
+	if (stage == SWITCH_REWRITE_REPLICA && answer == ANSWER_REFUSED &&
+	    strstr(text, "without a config")) {
+		c->state = PRIORITY_DONE;
 		return;
 	}
 	c->state = stage == SWITCH_RESTORE_PRIORITY ? PRIORITY_CHANGED : PRIORITY_STALE;
@@ -374,7 +383,10 @@ static void back_answered(struct priority_plan *t, struct priority_change *c,
 		text_format(t->refusal, sizeof(t->refusal), "%s", text);
 }
 
-/* Any other error leaves open whether the value was changed. */
+/*
+ * True if the error proves that the command did not run. After other errors, the value may have
+ * changed.
+ */
 static bool was_not_run(const char *text)
 {
 	return strncmp(text, "NOPERM", strlen("NOPERM")) == 0 || strstr(text, "unknown command");
@@ -386,13 +398,13 @@ bool sentinel_priority_replied(struct priority_plan *t, enum sentinel_stage stag
 	struct priority_change *c = &t->changes[change];
 
 	if (stage != SWITCH_CHOOSE) {
-		back_answered(t, c, stage, answer, text, now_ms);
+		handle_restore_reply(t, c, stage, answer, text, now_ms);
 		return true;
 	}
-	if (c->state != PRIORITY_ASKED) /* on its way back already */
+	if (c->state != PRIORITY_CHANGING) /* the priority is already being restored */
 		return true;
 	c->since_ms = now_ms;
-	c->state = answer == ANSWER_REFUSED && was_not_run(text) ? PRIORITY_OVER : PRIORITY_CHANGED;
+	c->state = answer == ANSWER_REFUSED && was_not_run(text) ? PRIORITY_DONE : PRIORITY_CHANGED;
 	return answer == ANSWER_OK;
 }
 
@@ -406,29 +418,29 @@ bool sentinel_priority_is_set(const struct priority_plan *t)
 
 void sentinel_priority_restore(struct priority_plan *t, int64_t now_ms)
 {
-	if (t->back_ms == 0)
-		t->back_ms = now_ms;
+	if (t->restore_ms == 0)
+		t->restore_ms = now_ms;
 }
 
 bool sentinel_priority_is_restored(const struct priority_plan *t)
 {
 	for (size_t i = 0; i < t->count; i++)
-		if (t->changes[i].state != PRIORITY_OVER && t->changes[i].state != PRIORITY_PLANNED)
+		if (t->changes[i].state != PRIORITY_DONE && t->changes[i].state != PRIORITY_PLANNED)
 			return false;
 	return true;
 }
 
-int sentinel_switchover_permission_check(const struct action *a, size_t question, uint32_t *node_id,
+int sentinel_switchover_permission_check(const struct action *a, size_t index, uint32_t *node_id,
 					 char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
-	static const char *const words[] = {"CONFIG", "SET", "redoubt-asks-permission", "0"};
+	static const char *const probe[] = {"CONFIG", "SET", "redoubt-asks-permission", "0"};
 	const struct sentinel_switchover *s = a->plan;
 
-	if (s == NULL || question >= s->target.count)
+	if (s == NULL || index >= s->target.count)
 		return 0;
-	*node_id = s->target.changes[question].node_id;
+	*node_id = s->target.changes[index].node_id;
 	for (int i = 0; i < ACTION_ASK_ARGV; i++)
-		snprintf(argv[i], NAME_BYTES, "%s", words[i]);
+		snprintf(argv[i], NAME_BYTES, "%s", probe[i]);
 	return ACTION_ASK_ARGV;
 }
 
@@ -441,12 +453,12 @@ void sentinel_priority_format_unrestored(const struct priority_plan *t, const st
 		const struct node *n = model_node(m, c->node_id);
 		char addr[ENDPOINT_TEXT_BYTES];
 
-		if (c->state == PRIORITY_OVER || c->state == PRIORITY_PLANNED)
+		if (c->state == PRIORITY_DONE || c->state == PRIORITY_PLANNED)
 			continue;
 		text_format(out, size, "; %s%s replica-priority %lld, it was %lld%s%s",
 			    n != NULL ? endpoint_format(&n->addr, addr) : "?",
-			    c->state < PRIORITY_BACK ? " may still have"
-						     : ": its configuration file may have",
+			    c->state < PRIORITY_RESTORED ? " may still have"
+							 : ": its configuration file may have",
 			    (long long)c->during, (long long)c->before,
 			    t->refusal[0] != '\0' ? ": " : "", t->refusal);
 		return;

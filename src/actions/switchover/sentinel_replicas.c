@@ -1,5 +1,8 @@
-/* Points the replicas that are not promoted at the new master. The Sentinels do that too, but later: until then a ping of
- * the old master would put them ahead of the new one's history, and they would need a full resync. */
+/*
+ * Points the replicas that are not promoted at the new master. The Sentinels do that too, but
+ * later: until then a ping of the old master would put them ahead of the new one's history, and
+ * they would need a full resync.
+ */
 #include "config.h"
 
 #include "actions/switchover/sentinel_switchover_private.h"
@@ -17,13 +20,15 @@ void sentinel_replicas_list(struct sentinel_switchover *s, const struct model *m
 	}
 }
 
-/* Returns the master that a replica has to follow: the new one, or the old one again if the move was given up. 0: it
- * follows the right one. */
+/*
+ * Returns the id of the master that the replica must replicate from: the new master, or the old one
+ * after an abort. Returns 0 if no change is needed.
+ */
 static uint32_t upstream_of(const struct sentinel_switchover *s, const struct other_replica *o)
 {
 	if (s->run.why[0] != '\0')
-		return o->told_id != 0 ? s->run.old_id : 0;
-	return s->run.step >= SWITCH_NAMED ? s->run.new_id : 0;
+		return o->sent_master_id != 0 ? s->run.old_id : 0;
+	return s->run.step >= SWITCH_ANNOUNCE ? s->run.new_id : 0;
 }
 
 bool sentinel_replicas_next(struct sentinel_switchover *s, const struct model *m,
@@ -33,9 +38,9 @@ bool sentinel_replicas_next(struct sentinel_switchover *s, const struct model *m
 		struct other_replica *o = &s->others[i];
 		const struct node *to = model_node(m, upstream_of(s, o));
 
-		if (to == NULL || to->id == o->told_id || to->id == o->id)
+		if (to == NULL || to->id == o->sent_master_id || to->id == o->id)
 			continue;
-		o->told_id = to->id;
+		o->sent_master_id = to->id;
 		steps_replicaof_command(out, o->id, &to->addr);
 		return true;
 	}

@@ -11,11 +11,11 @@
 #include "analysis/failover/promotion_plan.h"
 #include "actions/switchover/sentinel_switchover_private.h"
 
-/* A pause also holds back the Sentinels' hellos, so it is a good deal shorter than down-after. */
+/* A write pause also blocks the Sentinels' hello messages, so it must be well below down-after. */
 #define PAUSE_MIN_MS 600
 #define PAUSE_MAX_MS 3000
 
-static bool answers(const struct node *n)
+static bool is_reachable(const struct node *n)
 {
 	return n != NULL && n->link.state == LINK_UP && n->info_at_ms != 0;
 }
@@ -36,7 +36,7 @@ bool sentinel_switchover_possible(const struct model *m, const struct group *g, 
 	const struct node *master = model_node(m, g->master_id);
 
 	why[0] = '\0';
-	if (!answers(master) || !node_says_master(master))
+	if (!is_reachable(master) || !node_says_master(master))
 		snprintf(why, size, "the master does not answer");
 	else if (master->info.loading == 1)
 		snprintf(why, size, "the master loads its data, and accepts no writes");
@@ -52,17 +52,17 @@ bool sentinel_switchover_possible(const struct model *m, const struct group *g, 
 	return why[0] == '\0';
 }
 
-static void go_back(struct action *a, int64_t now_ms)
+static void roll_back(struct action *a, int64_t now_ms)
 {
 	struct sentinel_switchover *s = a->plan;
 	bool may_pause = s->run.paused_ms != 0 || (s->run.step == SWITCH_PAUSE && s->run.sent);
 
 	sentinel_priority_restore(&s->target, now_ms);
 	steps_enter(&s->run,
-		    s->ordered      ? SWITCH_CANCEL_DEMOTION
-		    : s->run.frozen ? SWITCH_RESTORE_MASTER
-		    : may_pause     ? SWITCH_ABORT
-				    : SWITCH_TIDY,
+		    s->demotion_queued     ? SWITCH_CANCEL_DEMOTION
+		    : s->run.maybe_demoted ? SWITCH_RESTORE_MASTER
+		    : may_pause            ? SWITCH_ABORT
+					   : SWITCH_CLEANUP,
 		    now_ms);
 }
 
@@ -71,10 +71,10 @@ bool sentinel_switchover_plan(struct action *a, const struct model *m, const str
 	struct sentinel_switchover *s = mem_alloc(sizeof(*s));
 
 	*s = (struct sentinel_switchover){.sentinel_id = a->target_ids[0]};
-	steps_init(&s->run, model_node(m, a->old_master_id), pause_limit(g), go_back);
+	steps_init(&s->run, model_node(m, a->old_master_id), pause_limit(g), roll_back);
 	a->plan = s;
 	a->by_commands = true;
-	sentinel_timeout_plan(&s->recall, group_view_of(m, g, a->target_ids[0]));
+	sentinel_timeout_plan(&s->timeout, group_view_of(m, g, a->target_ids[0]));
 	s->planned = sentinel_priority_plan(a, m, g, &s->target);
 	return s->planned;
 }
@@ -99,28 +99,27 @@ bool sentinel_switchover_command(const struct action *a, const struct model *m,
 
 	if (stage == SWITCH_PAUSE)
 		steps_pause_command(&s->run, out);
-	else if (stage == SWITCH_ASK || stage == SWITCH_ASK_OTHER)
+	else if (stage == SWITCH_FAILOVER || stage == SWITCH_REASSIGN)
 		STEPS_COMMAND(out, s->sentinel_id, "SENTINEL", "FAILOVER", a->subject);
-	else if (stage == SWITCH_FREEZE)
+	else if (stage == SWITCH_READ_ONLY)
 		steps_replicaof_command(out, s->run.old_id, &parking);
 	else if (stage == SWITCH_RESTORE_MASTER)
 		STEPS_COMMAND(out, s->run.old_id, "REPLICAOF", "NO", "ONE");
 	else if (stage == SWITCH_CANCEL_DEMOTION)
 		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "ID", a->order.client_id);
-	else if (stage == SWITCH_SEND_AWAY)
+	else if (stage == SWITCH_DISCONNECT)
 		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "TYPE", "normal", "SKIPME",
 			      "yes");
-	else if (stage == SWITCH_WRITE)
+	else if (stage == SWITCH_REWRITE)
 		STEPS_COMMAND(out, s->run.old_id, "CONFIG", "REWRITE");
-	else if (stage == SWITCH_RELEASE || stage == SWITCH_ABORT)
+	else if (stage == SWITCH_UNPAUSE || stage == SWITCH_ABORT)
 		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "UNPAUSE");
 	else
 		return false;
 	return true;
 }
 
-/* --- the engine ---------------------------------------------------------------------------------
- */
+/* --- choosing the next command ---------------------------------------------------------------- */
 
 bool sentinel_switchover_holds_writes(const struct sentinel_switchover *s)
 {
@@ -128,8 +127,8 @@ bool sentinel_switchover_holds_writes(const struct sentinel_switchover *s)
 	       s->run.step <= SWITCH_HOLD;
 }
 
-static bool next_of_stage(struct action *a, const struct model *m, int64_t now_ms,
-			  struct action_command *out)
+static bool next_stage_command(struct action *a, const struct model *m, int64_t now_ms,
+			       struct action_command *out)
 {
 	struct sentinel_switchover *s = a->plan;
 	enum sentinel_stage stage = s->run.step;
@@ -140,28 +139,30 @@ static bool next_of_stage(struct action *a, const struct model *m, int64_t now_m
 	       steps_send(a, stage, stage == SWITCH_PAUSE, now_ms);
 }
 
-/* Writes wait for it, or it is on its way back. */
-static bool next_of_recall(struct action *a, int64_t now_ms, struct action_command *out)
+/* Changes of failover-timeout are urgent, and may use all command slots but the last. */
+static bool next_timeout_command(struct action *a, int64_t now_ms, struct action_command *out)
 {
 	return a->command_count < ACTION_COMMANDS_MAX - 1 &&
 	       sentinel_timeout_next(a, now_ms, out) && steps_record_command(a, SWITCH_TIMEOUT, 0);
 }
 
-/* What is sent to a replica must not take the last places from what clients wait for. */
-static bool next_of_others(struct action *a, const struct model *m, struct action_command *out)
+/* REPLICAOF for the other replicas may use only the first half of the command slots. */
+static bool next_repoint_command(struct action *a, const struct model *m,
+				 struct action_command *out)
 {
 	return a->command_count < ACTION_COMMANDS_MAX / 2 &&
-	       sentinel_replicas_next(a->plan, m, out) && steps_record_command(a, SWITCH_OTHERS, 0);
+	       sentinel_replicas_next(a->plan, m, out) &&
+	       steps_record_command(a, SWITCH_REPOINT, 0);
 }
 
-/* Beside the stages: they wait for the changes, and for nothing of their way back but at the end. */
-static bool next_of_target(struct action *a, int64_t now_ms, struct action_command *out)
+/* Priority commands are sent in parallel to the stages. */
+static bool next_priority_command(struct action *a, int64_t now_ms, struct action_command *out)
 {
 	struct sentinel_switchover *s = a->plan;
 	enum sentinel_stage stage;
 	size_t change;
 
-	/* Never at the cost of those that clients wait for. */
+	/* Priority changes may use only the first quarter of the command slots. */
 	return a->command_count < ACTION_COMMANDS_MAX / 4 &&
 	       sentinel_priority_next(&s->target, now_ms, out, &stage, &change) &&
 	       steps_record_command(a, stage, change);
@@ -176,7 +177,7 @@ bool sentinel_switchover_next(struct action *a, const struct model *m, int64_t n
 
 	if (action_is_over(a) || s->run.step == SWITCH_DONE)
 		return false;
-	if (s->run.down.under_way)
+	if (s->run.down.in_progress)
 		return steps_step_down(a, SWITCH_STEP_DOWN, NULL, now_ms, out);
 	sentinel_switchover_check_demotion(a, now_ms);
 	sentinel_priority_check_files(&s->target, m);
@@ -187,13 +188,12 @@ bool sentinel_switchover_next(struct action *a, const struct model *m, int64_t n
 	if (sentinel_switchover_holds_writes(s) && steps_renew_pause(a, SWITCH_PAUSE, now_ms, out))
 		return true;
 	return !action_is_over(a) &&
-	       (sentinel_fence_next(a, out) || next_of_stage(a, m, now_ms, out) ||
-		next_of_recall(a, now_ms, out) || next_of_others(a, m, out) ||
-		next_of_target(a, now_ms, out));
+	       (sentinel_fence_next(a, out) || next_stage_command(a, m, now_ms, out) ||
+		next_timeout_command(a, now_ms, out) || next_repoint_command(a, m, out) ||
+		next_priority_command(a, now_ms, out));
 }
 
-/* --- its end ------------------------------------------------------------------------------------
- */
+/* --- stopping and completion ------------------------------------------------------------------ */
 
 bool sentinel_switchover_stop(struct action *a, int64_t now_ms)
 {
@@ -205,7 +205,7 @@ bool sentinel_switchover_stop(struct action *a, int64_t now_ms)
 		    s->run.step < SWITCH_PAUSE
 			? "nothing was changed: stopped before writes were paused"
 			: "nothing was changed: stopped before the Sentinel got the command");
-	if (s->run.step == SWITCH_TIDY && s->run.why[0] != '\0' &&
+	if (s->run.step == SWITCH_CLEANUP && s->run.why[0] != '\0' &&
 	    sentinel_switchover_is_restored(s))
 		action_end(a, ACTION_FAILED, "%s", s->run.why);
 	return !action_is_over(a) &&
@@ -225,22 +225,25 @@ uint32_t switchover_promoted_id(const struct action *a, int64_t *named_ms)
 {
 	const struct sentinel_switchover *s = a->plan;
 
-	*named_ms = s->run.over_ms[SWITCH_NAMED];
+	*named_ms = s->run.done_ms[SWITCH_ANNOUNCE];
 	return s->run.new_id;
 }
 
 bool sentinel_switchover_is_restored(const struct sentinel_switchover *s)
 {
-	return sentinel_priority_is_restored(&s->target) && !s->recall.changed;
+	return sentinel_priority_is_restored(&s->target) && !s->timeout.changed;
 }
 
-/* It is asked for before writes are paused, since a connection takes its time. */
+/*
+ * The connection for the queued demotion is requested before the pause, because connecting takes
+ * time.
+ */
 enum order_wish sentinel_switchover_wants_demotion(const struct action *a, uint32_t *node_id)
 {
 	const struct sentinel_switchover *s = a->plan;
 
 	*node_id = s->run.old_id;
-	if (s->run.step < SWITCH_LEVEL || s->run.step > SWITCH_CANCEL_DEMOTION)
+	if (s->run.step < SWITCH_CATCH_UP || s->run.step > SWITCH_CANCEL_DEMOTION)
 		return ORDER_UNWANTED;
-	return s->ordered ? ORDER_NOW : ORDER_SOON;
+	return s->demotion_queued ? ORDER_NOW : ORDER_SOON;
 }

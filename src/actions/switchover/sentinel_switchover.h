@@ -4,8 +4,8 @@
  *   CHOOSE     Set replica-priority if a replica was chosen (sentinel_priority.c).
  *   SEEN       Wait until the leading Sentinel, which will get SENTINEL FAILOVER, has read the new
  *              priority.
- *   LEVEL      Wait until the candidates have nearly caught up, so that the pause is short.
- *   MOMENT     Wait until the Sentinel's next poll of the replica would come just after the
+ *   CATCH_UP   Wait until the candidates have nearly caught up, so that the pause is short.
+ *   TIMING     Wait until the Sentinel's next poll of the replica would come just after the
  *              promotion (sentinel_timing.c).
  *   PAUSE      Send CLIENT PAUSE to the master: reads continue, writes wait. The pause is short and
  *              is renewed, so the master resumes by itself if redoubt dies.
@@ -15,26 +15,26 @@
  *              (queued_demotion.h), and raise its min-replicas-to-write (the "fence",
  *              sentinel_fence.c). Once it confirms both, it accepts no write that would be lost,
  *              even if redoubt dies.
- *   ASK        Send SENTINEL FAILOVER.
- *   FREEZE     Without a queued demotion, send REPLICAOF with port 0 to the old master. It has no
+ *   FAILOVER   Send SENTINEL FAILOVER.
+ *   READ_ONLY  Without a queued demotion, send REPLICAOF with port 0 to the old master. It has no
  *              master yet, but refuses writes with READONLY.
  *   PROMOTION  Wait until a replica reports that it is master. Point the other replicas at it
  *              immediately: a PING from the old master would put them ahead of the new one, and
  *              force a full resync (sentinel_replicas.c).
- *   RECALL     If no replica is promoted, shorten failover-timeout and wait until the Sentinel
+ *   EXPIRE     If no replica is promoted, shorten failover-timeout and wait until the Sentinel
  *              aborts; then restore the old master. An earlier rollback would lose writes, because
  *              the Sentinel would promote the replica as soon as it answers.
- *   NAMED      Wait until every Sentinel directs clients to the new master, whichever command they
+ *   ANNOUNCE   Wait until every Sentinel directs clients to the new master, whichever command they
  *              use. The leader would list the old master for at least a second longer than the
  *              others; a short failover-timeout ends its failover immediately.
- *   ASK_OTHER  Send SENTINEL FAILOVER to another Sentinel if the leader stops before then.
+ *   REASSIGN   Send SENTINEL FAILOVER to another Sentinel if the leader stops before then.
  *   STEP_DOWN  Make the old master a replica and disconnect its clients in one transaction
  *              (step_down.h). No client gets READONLY or UNBLOCKED.
- *   RELEASE    Lower the fence and send CLIENT UNPAUSE.
- *   WRITE      Send CONFIG REWRITE to the old master, or a restart would make it master again.
- *   SEND_AWAY  If the old master refuses to step down, disconnect its clients and keep writes
+ *   UNPAUSE    Lower the fence and send CLIENT UNPAUSE.
+ *   REWRITE    Send CONFIG REWRITE to the old master, or a restart would make it master again.
+ *   DISCONNECT If the old master refuses to step down, disconnect its clients and keep writes
  *              paused until the Sentinels demote it.
- *   TIDY       Wait until every setting is restored.
+ *   CLEANUP    Wait until every setting is restored.
  *
  * These functions do no I/O. They receive replies and the model, and return the next command. */
 #ifndef SWITCHOVER_SENTINEL_SWITCHOVER_H
@@ -73,10 +73,11 @@ void sentinel_switchover_checklist(const struct action *a, struct sheet_summary 
  * the failover modes other than the graceful switchover. */
 void sentinel_switchover_describe_selected(struct action *a, const struct model *m,
 					   const struct group *g);
-/* Builds a harmless CONFIG SET that tests whether redoubt's user may change a replica's priority.
- * `question` is the index of the planned change. Returns argc, or 0 if there is no further
- * change. */
-int sentinel_switchover_permission_check(const struct action *a, size_t question, uint32_t *node_id,
+/*
+ * Builds a harmless CONFIG SET that tests whether redoubt's user may change a replica's priority.
+ * `index` is the index of the planned change. Returns argc, or 0 if there is no further change.
+ */
+int sentinel_switchover_permission_check(const struct action *a, size_t index, uint32_t *node_id,
 					 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 /* Builds the next command that tests whether the old master can be fenced with
  * min-replicas-to-write. Returns argc, or 0 if no test is left. */

@@ -10,34 +10,34 @@
 enum sentinel_stage {
 	SWITCH_CHOOSE,
 	SWITCH_SEEN,
-	SWITCH_LEVEL,
-	SWITCH_MOMENT,
+	SWITCH_CATCH_UP,
+	SWITCH_TIMING,
 	SWITCH_PAUSE,
 	SWITCH_DRAIN,
 	SWITCH_ARM,
-	SWITCH_ASK,
-	SWITCH_FREEZE,
+	SWITCH_FAILOVER,
+	SWITCH_READ_ONLY,
 	SWITCH_PROMOTION,
-	SWITCH_RECALL,    /* no replica was promoted: wait until the Sentinel aborts its failover */
-	SWITCH_ASK_OTHER, /* the Sentinel that got SENTINEL FAILOVER is gone: ask another one */
-	SWITCH_NAMED,
+	SWITCH_EXPIRE,   /* no replica was promoted: wait until the Sentinel aborts its failover */
+	SWITCH_REASSIGN, /* the Sentinel that got SENTINEL FAILOVER is gone: ask another one */
+	SWITCH_ANNOUNCE,
 	SWITCH_STEP_DOWN,
-	SWITCH_RELEASE,
-	SWITCH_SEND_AWAY,
+	SWITCH_UNPAUSE,
+	SWITCH_DISCONNECT,
 	SWITCH_HOLD,            /* the old master refused to step down: wait for the Sentinels */
 	SWITCH_CANCEL_DEMOTION, /* rollback: cancel the demotion queued at the old master */
 	SWITCH_RESTORE_MASTER,  /* rollback: make the old master a master again */
 	SWITCH_ABORT,           /* rollback: CLIENT UNPAUSE */
-	SWITCH_WRITE,
-	SWITCH_TIDY, /* wait until every setting is restored; then report the abort, if any */
+	SWITCH_REWRITE,
+	SWITCH_CLEANUP, /* wait until every setting is restored; then report the abort, if any */
 	SWITCH_DONE,
 	SWITCH_STAGES,
 	/* The remaining values are not stages. They identify commands that are sent in parallel to
 	 * the stages, so that each reply reaches the right handler. */
 	SWITCH_RESTORE_PRIORITY = SWITCH_STAGES,
-	SWITCH_FILE,
+	SWITCH_REWRITE_REPLICA,
 	SWITCH_TIMEOUT,
-	SWITCH_OTHERS,
+	SWITCH_REPOINT,
 	SWITCH_FENCE,
 };
 
@@ -50,16 +50,16 @@ struct priority_change {
 	struct endpoint upstream; /* the replica's master when the change was planned */
 	enum {
 		PRIORITY_PLANNED,
-		PRIORITY_ASKED,
+		PRIORITY_CHANGING,
 		PRIORITY_CHANGED,
-		PRIORITY_ASKED_BACK,
+		PRIORITY_RESTORING,
 		/* The priority is restored. The next ROLE reply shows whether a Sentinel
 		 * reconfigured the replica, and so saved the temporary value to its file. */
-		PRIORITY_BACK,
+		PRIORITY_RESTORED,
 		/* The replica's configuration file may have the temporary priority. */
 		PRIORITY_STALE,
-		PRIORITY_ASKED_FILE,
-		PRIORITY_OVER,
+		PRIORITY_REWRITING,
+		PRIORITY_DONE,
 	} state;
 	int64_t since_ms, retry_ms;
 };
@@ -70,10 +70,10 @@ struct priority_change {
 struct priority_plan {
 	uint32_t id; /* node id of the replica to promote; 0: the Sentinel chooses */
 	/* redoubt chose the replica, not the operator, so another one is acceptable. */
-	bool is_ours;
+	bool is_automatic;
 	size_t count;
 	struct priority_change changes[SWITCH_CHANGES_MAX];
-	int64_t back_ms; /* when restoring the priorities began; 0: not yet */
+	int64_t restore_ms; /* when restoring the priorities began; 0: not yet */
 	char refusal[120];
 };
 
@@ -83,8 +83,9 @@ struct timeout_change {
 	int64_t before, during;
 	bool wanted;  /* the temporary timeout (`during`) still has to be sent */
 	bool changed; /* the Sentinel's timeout may differ from the original (`before`) */
-	bool asked;   /* a SENTINEL SET failover-timeout has no reply yet */
-	bool is_back; /* the last SENTINEL SET was the one that restores the original timeout */
+	bool pending; /* a SENTINEL SET failover-timeout has no reply yet */
+	/* The last SENTINEL SET was the one that restores the original timeout. */
+	bool is_restoring;
 	bool refused;
 	bool cannot_save; /* the Sentinel replied that it failed to write its configuration file */
 	int64_t retry_ms;
@@ -95,16 +96,18 @@ struct timeout_change {
 struct leader_candidate {
 	uint32_t id;
 	bool is_known;
-	/* Numbers of the Sentinel's clients: `asking` query its list of masters, and `hearing`
-	 * subscribe to its events. */
-	size_t asking, hearing;
+	/*
+	 * Numbers of the Sentinel's clients: `querying` query its list of masters, and `subscribed`
+	 * subscribe to its events.
+	 */
+	size_t querying, subscribed;
 };
 
 /* A replica that is not promoted, and must be pointed at the new master. */
 struct other_replica {
 	uint32_t id;
 	/* Node id of the master in the last REPLICAOF sent to it; 0: none was sent. */
-	uint32_t told_id;
+	uint32_t sent_master_id;
 };
 
 enum fence_state {
@@ -119,16 +122,18 @@ enum fence_state {
 struct sentinel_switchover {
 	struct steps run; /* state common to all switchovers; must be the first member */
 	uint32_t sentinel_id;
-	bool ordered; /* a demotion may be queued at the old master, to run when the pause ends */
+	/* A demotion may be queued at the old master, to run when the pause ends. */
+	bool demotion_queued;
 	size_t unpauses; /* attempts at CLIENT UNPAUSE during the rollback, answered or not */
 	/* Node ids of the replicas that received all of the old master's writes during the
 	 * pause. */
-	uint32_t whole_ids[FORECAST_REPLICAS_MAX];
-	size_t whole_count;
+	uint32_t synced_ids[FORECAST_REPLICAS_MAX];
+	size_t synced_count;
 	/* When all nodes were first seen replicating from the new master; 0: not yet. */
 	int64_t linked_ms;
-	int64_t taken_ms; /* when a Sentinel first reported the promotion; 0: not yet */
-	bool led;         /* the Sentinel that runs the failover now lists the new master */
+	int64_t announced_ms; /* when a Sentinel first reported the promotion; 0: not yet */
+	/* The Sentinel that runs the failover now lists the new master. */
+	bool leader_switched;
 	struct leader_candidate leaders[SWITCH_LEADERS_MAX];
 	size_t leader_count;
 	struct other_replica others[FORECAST_REPLICAS_MAX];
@@ -137,15 +142,16 @@ struct sentinel_switchover {
 	bool planned;
 	struct priority_plan target;
 	char unwritten[120]; /* why CONFIG REWRITE failed at the old master */
-	struct timeout_change recall;
-	int64_t asked_ms; /* when SENTINEL FAILOVER was last answered, or timed out */
-	bool saw_two;     /* two different replicas were seen promoted */
-	bool ask_unheard; /* SENTINEL FAILOVER had no reply, and may still run */
-	bool orphaned; /* the Sentinel that ran the failover is gone, and no other has taken over */
+	struct timeout_change timeout;
+	int64_t requested_ms;      /* when SENTINEL FAILOVER was last answered, or timed out */
+	bool saw_two_promoted;     /* two different replicas were seen promoted */
+	bool failover_unconfirmed; /* SENTINEL FAILOVER had no reply, and may still run */
+	/* The Sentinel that ran the failover is gone, and no other has taken over. */
+	bool leader_is_gone;
 	/* Node id of a Sentinel that got SENTINEL FAILOVER earlier and then hung. It may still
 	 * resume its failover. 0: none. */
 	uint32_t hung_id;
-	int64_t other_asked_ms;
+	int64_t reassigned_ms;
 	bool in_doubt; /* the switchover was aborted, but the master may still change */
 	enum fence_state fence;
 	/* min-replicas-to-write stays raised after an abort, because a Sentinel may still promote a
@@ -169,7 +175,7 @@ bool sentinel_switchover_is_restored(const struct sentinel_switchover *s);
 
 /* --- sentinel_fence.c --- */
 void sentinel_fence_describe(struct action *a, const struct model *m);
-void sentinel_fence_describe_command(struct action *a, const struct model *m, bool back);
+void sentinel_fence_describe_command(struct action *a, const struct model *m, bool is_restore);
 /* Decides whether to fence the old master by raising its min-replicas-to-write, and to which
  * value. */
 void sentinel_fence_plan(struct action *a, const struct model *m);

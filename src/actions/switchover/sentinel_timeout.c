@@ -1,11 +1,15 @@
-/* The failover-timeout of the Sentinel that was asked, shorter for the moment:
+/*
+ * Temporarily shortens the failover-timeout of the leading Sentinel, in two cases.
  *
- * - where no replica becomes master it has to give up, for which there is no command; but it does so by itself after that
- *   time (sentinel.c:sentinelFailoverWaitPromotion). A replica that carries out the promotion later is made one again by
- *   the Sentinels: nothing is lost then by writes that go on at the old master;
- * - where one did it has to come to its end. It lists the old master until all other replicas follow the new one by their
- *   INFO, a second or more for each, or until that time is over (sentinel.c:sentinelFailoverDetectEnd). They follow already,
- *   and clients that ask for SENTINEL MASTERS would wait for nothing. */
+ * No replica is promoted: there is no command to abort a failover, but the Sentinel aborts after
+ * the timeout (sentinel.c:sentinelFailoverWaitPromotion). The Sentinels undo a late promotion, so
+ * writes can safely resume at the old master.
+ *
+ * A replica was promoted: the Sentinel lists the old master until it has seen every replica
+ * reconfigured, a second or more each, or until the timeout (sentinel.c:sentinelFailoverDetectEnd).
+ * redoubt has already reconfigured the replicas, so clients that use SENTINEL MASTERS would wait
+ * needlessly.
+ */
 #include "config.h"
 
 #include <stdio.h>
@@ -24,8 +28,8 @@ void sentinel_timeout_plan(struct timeout_change *r, const struct sentinel_view 
 					     .before = v->facts.failover_timeout_ms};
 }
 
-/* Another Sentinel may have been asked by now. */
-static void want(struct timeout_change *r, const struct sentinel_view *v, int64_t during)
+/* Schedules a shorter failover-timeout. Plans again if another Sentinel has become the leader. */
+static void request_timeout(struct timeout_change *r, const struct sentinel_view *v, int64_t during)
 {
 	if (!r->changed && v != NULL && v->sentinel_id != r->sentinel_id)
 		sentinel_timeout_plan(r, v);
@@ -37,12 +41,12 @@ static void want(struct timeout_change *r, const struct sentinel_view *v, int64_
 
 void sentinel_timeout_abort_soon(struct timeout_change *r, const struct sentinel_view *v)
 {
-	want(r, v, JOURNAL_TIMEOUT_ABORT_MS);
+	request_timeout(r, v, JOURNAL_TIMEOUT_ABORT_MS);
 }
 
 void sentinel_timeout_end_soon(struct timeout_change *r, const struct sentinel_view *v)
 {
-	want(r, v, JOURNAL_TIMEOUT_END_MS);
+	request_timeout(r, v, JOURNAL_TIMEOUT_END_MS);
 }
 
 void sentinel_timeout_command(const struct action *a, int64_t timeout_ms,
@@ -52,45 +56,48 @@ void sentinel_timeout_command(const struct action *a, int64_t timeout_ms,
 	char value[24];
 
 	snprintf(value, sizeof(value), "%lld", (long long)timeout_ms);
-	STEPS_COMMAND(out, s->recall.sentinel_id, "SENTINEL", "SET", a->subject, "failover-timeout",
-		      value);
+	STEPS_COMMAND(out, s->timeout.sentinel_id, "SENTINEL", "SET", a->subject,
+		      "failover-timeout", value);
 }
 
-/* Until it lists the new master. */
+/* True after the promotion until the leader lists the new master, for at most END_WAIT_MS. */
 static bool is_ending(const struct sentinel_switchover *s, int64_t now_ms)
 {
-	return s->taken_ms != 0 && !s->led && now_ms - s->taken_ms < END_WAIT_MS;
+	return s->announced_ms != 0 && !s->leader_switched &&
+	       now_ms - s->announced_ms < END_WAIT_MS;
 }
 
 bool sentinel_timeout_next(struct action *a, int64_t now_ms, struct action_command *out)
 {
 	struct sentinel_switchover *s = a->plan;
-	struct timeout_change *r = &s->recall;
+	struct timeout_change *r = &s->timeout;
 	bool is_needed = r->during == JOURNAL_TIMEOUT_END_MS ? is_ending(s, now_ms)
-							     : s->run.step == SWITCH_RECALL;
+							     : s->run.step == SWITCH_EXPIRE;
 
-	if (r->asked || now_ms < r->retry_ms || (is_needed ? !r->wanted : !r->changed))
+	if (r->pending || now_ms < r->retry_ms || (is_needed ? !r->wanted : !r->changed))
 		return false;
-	r->asked = true;
+	r->pending = true;
 	r->changed = true;
 	r->wanted = false;
-	r->is_back = !is_needed;
+	r->is_restoring = !is_needed;
 	sentinel_timeout_command(a, is_needed ? r->during : r->before, out);
 	return true;
 }
 
-/* Only a missing permission proves that the value is unchanged: a Sentinel that cannot write its file sets it, and answers
- * with an error. The final check reads the value back. */
+/*
+ * Only a missing permission proves that the value is unchanged: a Sentinel that cannot write its
+ * file sets it, and answers with an error. The final check reads the value back.
+ */
 void sentinel_timeout_replied(struct timeout_change *r, enum answer answer, const char *text,
 			      int64_t now_ms)
 {
 	bool is_denied = answer == ANSWER_REFUSED && strncmp(text, "NOPERM", strlen("NOPERM")) == 0;
 
-	r->asked = false;
+	r->pending = false;
 	r->refused |= is_denied;
-	if (is_denied || (r->is_back && !steps_reply_is_missing(answer)))
+	if (is_denied || (r->is_restoring && !steps_reply_is_missing(answer)))
 		r->changed = false;
-	if (r->is_back)
+	if (r->is_restoring)
 		r->retry_ms = now_ms + RETRY_MS;
 }
 
@@ -101,8 +108,8 @@ void sentinel_timeout_format_unrestored(const struct action *a, const struct mod
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	out[0] = '\0';
-	if (s->recall.changed)
+	if (s->timeout.changed)
 		text_format(out, size, "; %s may still have failover-timeout %lld, it was %lld",
-			    steps_addr(m, s->recall.sentinel_id, addr), (long long)s->recall.during,
-			    (long long)s->recall.before);
+			    steps_addr(m, s->timeout.sentinel_id, addr),
+			    (long long)s->timeout.during, (long long)s->timeout.before);
 }

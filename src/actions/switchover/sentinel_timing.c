@@ -1,28 +1,33 @@
-/* Finds the right moment to ask a Sentinel for a failover.
+/*
+ * Times SENTINEL FAILOVER so that the write pause is as short as possible.
  *
- * A Sentinel promotes a replica some 0.2 s after it was asked, and learns from the replica's INFO that this is done. It reads
- * INFO every 10 s, and once a second while a failover runs (sentinel.c:sentinelSendPeriodicCommands). If it is asked 0.7 to
- * 0.8 s after its last look, the next one comes right after the promotion. If it is asked later, that look comes too early,
- * and writes wait a second longer, for the one after it. Clients notice nothing while redoubt waits for this moment. */
+ * A Sentinel promotes a replica about 0.2 s after the command, and confirms the promotion from the
+ * replica's INFO. It polls INFO every 10 s, and every second during a failover
+ * (sentinel.c:sentinelSendPeriodicCommands). If the command arrives 0.7 to 0.8 s after a poll, the
+ * next poll directly follows the promotion. If it arrives later, that poll is too early, and writes
+ * wait another second. Clients are not affected while redoubt waits for this window.
+ */
 #include "config.h"
 
 #include <stdio.h>
 
 #include "actions/switchover/sentinel_switchover_private.h"
 
-#define ASKED_FROM_MS  715 /* after the last look */
-#define ASKED_UNTIL_MS 765
-#define DRAIN_MS                                                                                   \
-	5 /* from the answer to CLIENT PAUSE until all replicas have said how far they are */
-#define LOOK_PERIOD_MS 10040 /* 10 s, and half a turn of its timer */
-#define MOMENT_MS      12000
-#define OUTDATED_MS    15000 /* longest wait for a Sentinel's next look */
-#define ORDER_MS                                                                                   \
-	4000 /* longest wait for the connections of the standing order and the placeholders */
+#define WINDOW_START_MS 715 /* counted from the Sentinel's last poll of the replica */
+#define WINDOW_END_MS   765
+/* Time from the CLIENT PAUSE reply until all replicas have reported their offsets. */
+#define DRAIN_MS       5
+#define POLL_PERIOD_MS 10040 /* 10 s, plus half a period of the Sentinel's timer */
+#define WAIT_MAX_MS    12000
+#define OUTDATED_MS    15000 /* longest wait for a Sentinel's next poll */
+/* Longest wait for the connections of the queued demotion and the placeholders. */
+#define CONNECT_MS 4000
 
-/* Returns how long ago the Sentinel looked at the replicas that it may promote; the oldest look counts. FACT_UNKNOWN: it
- * has not looked, or does not say. */
-static int64_t look_age_ms(const struct action *a, const struct model *m, const struct group *g,
+/*
+ * Returns the time since the Sentinel polled the candidates (the oldest poll counts), or
+ * FACT_UNKNOWN.
+ */
+static int64_t poll_age_ms(const struct action *a, const struct model *m, const struct group *g,
 			   int64_t now_ms)
 {
 	const struct sentinel_switchover *s = a->plan;
@@ -34,8 +39,11 @@ static int64_t look_age_ms(const struct action *a, const struct model *m, const 
 		   : FACT_UNKNOWN;
 }
 
-/* Returns how long it takes from now until the Sentinel has the command: a round trip for the pause and the offsets, one
- * to arm the old master, and half of one to the Sentinel. Its report of the last look was another half on its way. */
+/*
+ * Estimates the delay until SENTINEL FAILOVER arrives: one round trip for the pause, one for the
+ * old master's safeguards, and half a round trip each for the command and for the Sentinel's last
+ * report.
+ */
 static int64_t lead_ms(const struct action *a, const struct model *m)
 {
 	const struct sentinel_switchover *s = a->plan;
@@ -46,8 +54,11 @@ static int64_t lead_ms(const struct action *a, const struct model *m)
 	return DRAIN_MS + rtt_us * (arms ? 3 : 2) / 1000;
 }
 
-/* A Sentinel demotes a replica that it has known as a master for 8 s (sentinel.c:sentinelRefreshInstanceInfo). If it has not
- * read an old master since its demotion, a new promotion of that node looks like no change, and the Sentinel undoes it. */
+/*
+ * A Sentinel demotes a replica that it has known as a master for 8 s
+ * (sentinel.c:sentinelRefreshInstanceInfo). If it has not read an old master since its demotion, a
+ * new promotion of that node looks like no change, and the Sentinel undoes it.
+ */
 static bool has_outdated_role(const struct model *m, const struct member_view *listed)
 {
 	const struct node *sentinel = model_node(m, listed->sentinel_id);
@@ -100,22 +111,25 @@ void sentinel_timing_wait(struct action *a, const struct model *m, const struct 
 	struct sentinel_switchover *s = a->plan;
 	const struct member_view *outdated = find_outdated_role(s, m, g);
 	int64_t from_ms = s->outdated_ms != 0 ? s->outdated_ms : s->run.since_ms;
-	int64_t waited_ms = now_ms - from_ms, age_ms, asked_ms;
+	int64_t waited_ms = now_ms - from_ms, age_ms, arrival_ms;
 
 	if (outdated != NULL) {
 		wait_for_current_role(a, m, outdated, now_ms);
 		return;
 	}
-	if (waited_ms < ORDER_MS && (a->order.state == ORDER_NONE ||
-				     (s->fence != FENCE_NONE && a->order.state == ORDER_READY &&
-				      a->fence.placeholders == ORDER_NONE)))
+	if (waited_ms < CONNECT_MS && (a->order.state == ORDER_NONE ||
+				       (s->fence != FENCE_NONE && a->order.state == ORDER_READY &&
+					a->fence.placeholders == ORDER_NONE)))
 		return;
 	sentinel_leader_choose(a, m, g);
-	age_ms = look_age_ms(a, m, g, now_ms);
-	/* Over a long distance the pause has to start before the look that it aims at is reported. */
-	asked_ms = age_ms != FACT_UNKNOWN ? (age_ms + lead_ms(a, m)) % LOOK_PERIOD_MS : 0;
-	if (age_ms == FACT_UNKNOWN || waited_ms > MOMENT_MS ||
-	    (asked_ms >= ASKED_FROM_MS && asked_ms <= ASKED_UNTIL_MS)) {
+	age_ms = poll_age_ms(a, m, g, now_ms);
+	/*
+	 * With high latency, the pause must start before the targeted poll is reported, hence the
+	 * modulo.
+	 */
+	arrival_ms = age_ms != FACT_UNKNOWN ? (age_ms + lead_ms(a, m)) % POLL_PERIOD_MS : 0;
+	if (age_ms == FACT_UNKNOWN || waited_ms > WAIT_MAX_MS ||
+	    (arrival_ms >= WINDOW_START_MS && arrival_ms <= WINDOW_END_MS)) {
 		steps_done(&s->run, SWITCH_PAUSE, now_ms);
 		return;
 	}

@@ -1,4 +1,4 @@
-/* What is said of a takeover: each command beforehand, each step as it happens, and what came of it. */
+/* The dialog of a standalone promotion: planned commands, progress and result. */
 #include "config.h"
 
 #include <stdio.h>
@@ -12,12 +12,13 @@
 
 #define PAUSE_BASE_MS     80
 #define PAUSE_ROUND_TRIPS 2
-#define HAND_OVER_MS                                                                               \
+#define FAILOVER_PAUSE_MS                                                                          \
 	500 /* FAILOVER waits for the replica's acknowledgement, which comes once a second */
 
-/* --- before ----------------------------------------------------------------------------------- */
+/* --- confirmation dialog ---------------------------------------------------------------------- */
 
-static void say_others(struct action *a, const struct model *m, const struct endpoint *to)
+static void describe_repoint_commands(struct action *a, const struct model *m,
+				      const struct endpoint *to)
 {
 	const struct standalone_switchover *t = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES];
@@ -41,7 +42,7 @@ static void say_others(struct action *a, const struct model *m, const struct end
 			       "%zu more replicas must be reconfigured manually", t->more);
 }
 
-static void say_loss(struct action *a, const struct standalone_switchover *t)
+static void describe_loss(struct action *a, const struct standalone_switchover *t)
 {
 	char bytes[UNITS_BYTES];
 
@@ -59,9 +60,9 @@ static void say_loss(struct action *a, const struct standalone_switchover *t)
 				 units_bytes(t->loss_bytes, bytes));
 }
 
-static void say_instead(struct action *a, const struct standalone_switchover *t)
+static void describe_fallback(struct action *a, const struct standalone_switchover *t)
 {
-	if (a->instead[0] && t->way == METHOD_HANDOVER)
+	if (a->instead[0] && t->method == METHOD_HANDOVER)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "short pause",
 			       "%s. FAILOVER instead: writes wait longer", a->instead);
 	else if (a->instead[0])
@@ -69,17 +70,17 @@ static void say_instead(struct action *a, const struct standalone_switchover *t)
 			       "%s. Writes are paused instead", a->instead);
 }
 
-/* While the master answers. */
-static void say_clients(struct action *a, const struct model *m, const struct group *g)
+/* Describes the effect of a graceful switchover on clients. */
+static void describe_clients(struct action *a, const struct model *m, const struct group *g)
 {
 	const struct standalone_switchover *t = a->plan;
 
-	a->effect.pause_ms = t->way == METHOD_PAUSE
+	a->effect.pause_ms = t->method == METHOD_PAUSE
 				 ? steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS)
-				 : HAND_OVER_MS;
+				 : FAILOVER_PAUSE_MS;
 	double pause_s = (double)a->effect.pause_ms / 1000.;
 
-	if (t->way == METHOD_PAUSE && t->run.down.how != STEP_DOWN_BARE)
+	if (t->method == METHOD_PAUSE && t->run.down.how != STEP_DOWN_BARE)
 		sheet_line_add(&a->sheet, HEALTH_OK, "writes",
 			       "wait %.1f s; none is lost. Clients see one closed connection",
 			       pause_s);
@@ -89,42 +90,44 @@ static void say_clients(struct action *a, const struct model *m, const struct gr
 			       pause_s);
 }
 
-/* Nobody tells applications in a plain set. */
-static void say_address(struct action *a, const struct model *m)
+/* In standalone replication, the operator must point the applications at the new master. */
+static void describe_address_change(struct action *a, const struct model *m)
 {
 	const struct standalone_switchover *t = a->plan;
-	bool answers = t->way == METHOD_PAUSE || t->way == METHOD_HANDOVER;
+	bool is_graceful = t->method == METHOD_PAUSE || t->method == METHOD_HANDOVER;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	sheet_detail_add(&a->sheet, HEALTH_WARNING, "to do",
 			 "point DNS, proxy, virtual IP or applications at %s%s",
 			 steps_addr(m, t->run.new_id, addr),
-			 answers ? ". Until then they can only read" : "");
+			 is_graceful ? ". Until then they can only read" : "");
 }
 
-static void say_dead(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
+static void describe_dead_master(struct action *a, const struct model *m, const struct group *g,
+				 int64_t now_ms)
 {
 	struct standalone_switchover *t = a->plan;
 	const struct node *old = model_node(m, t->run.old_id);
-	struct promotion_plan of;
+	struct promotion_plan promotion;
 
-	promotion_plan_of(m, g, t->run.new_id, now_ms, &of);
-	t->loss_bytes = of.loss_bytes;
+	promotion_plan_of(m, g, t->run.new_id, now_ms, &promotion);
+	t->loss_bytes = promotion.loss_bytes;
 	if (old && old->link.state == LINK_SILENT)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not dead",
 			       "the master accepts connections, so it only hangs. When it goes on, "
 			       "there are TWO MASTERS: stop it before you promote");
-	say_loss(a, t);
+	describe_loss(a, t);
 	if (old && old->link.state == LINK_SILENT)
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "dead?",
 		       "redoubt can't reach it, %s %zu of its replicas%s. If only the network "
 		       "failed, the master still accepts writes: stop it first if you can",
-		       of.still_linked > 0 ? "and" : "nor can", of.lost_by,
-		       of.still_linked > 0 ? " hear nothing on links that are still up" : "");
+		       promotion.still_linked > 0 ? "and" : "nor can", promotion.lost_by,
+		       promotion.still_linked > 0 ? " hear nothing on links that are still up"
+						  : "");
 }
 
-static void say_orphaned(struct action *a)
+static void describe_no_master(struct action *a)
 {
 	sheet_detail_add(
 	    &a->sheet, HEALTH_OK, "lost",
@@ -134,17 +137,17 @@ static void say_orphaned(struct action *a)
 		       "would be a second master");
 }
 
-static void say_commands(struct action *a, const struct model *m, const struct endpoint *to)
+static void describe_commands(struct action *a, const struct model *m, const struct endpoint *to)
 {
 	const struct standalone_switchover *t = a->plan;
 	struct action_command c;
 	size_t first = a->sheet.line_count;
 
-	for (const enum standalone_switchover_step *step = standalone_method_steps(t->way);
-	     *step != TAKE_END; step++)
-		if (*step == TAKE_OTHERS)
-			say_others(a, m, to);
-		else if (*step == TAKE_FREEZE)
+	for (const enum standalone_switchover_step *step = standalone_method_steps(t->method);
+	     *step != STANDALONE_END; step++)
+		if (*step == STANDALONE_REPOINT)
+			describe_repoint_commands(a, m, to);
+		else if (*step == STANDALONE_DEMOTE)
 			steps_describe_step_down(a, m, to);
 		else if (standalone_step_command(t, *step, to, &c))
 			steps_describe_command(a, m, &c, "");
@@ -161,50 +164,51 @@ void standalone_switchover_describe(struct action *a, const struct model *m, int
 	if (!g || !new || !old)
 		return;
 	standalone_list_replicas(t, m, g);
-	if (t->way == METHOD_ORPHANED)
-		say_orphaned(a);
-	else if (t->way == METHOD_DEAD)
-		say_dead(a, m, g, now_ms);
-	else if (t->way != METHOD_EMPTIED) /* the sheet begins with that */
-		say_clients(a, m, g);
-	if (t->way != METHOD_ORPHANED)
-		say_address(a, m);
-	say_instead(a, t);
-	say_commands(a, m, &new->addr);
+	if (t->method == METHOD_ORPHANED)
+		describe_no_master(a);
+	else if (t->method == METHOD_DEAD)
+		describe_dead_master(a, m, g, now_ms);
+	/* An empty master is described at the top of the dialog. */
+	else if (t->method != METHOD_EMPTIED)
+		describe_clients(a, m, g);
+	if (t->method != METHOD_ORPHANED)
+		describe_address_change(a, m);
+	describe_fallback(a, t);
+	describe_commands(a, m, &new->addr);
 }
 
-/* --- as it happens ---------------------------------------------------------------------------- */
+/* --- progress --------------------------------------------------------------------------------- */
 
-static const char *const step_words[STEPS_MAX] = {
-    [TAKE_CHECK] = "checked again: no replica hears from the master",
-    [TAKE_LEVEL] = "replica has caught up",
-    [TAKE_HAND_OVER] = "master hands over",
-    [TAKE_PAUSE] = "writes paused",
-    [TAKE_DRAIN] = "replica has every write",
-    [TAKE_FREEZE] = "old master replicates from it, its clients were disconnected",
-    [TAKE_PROMOTE] = "promotion sent to the replica",
-    [TAKE_MASTER] = "it is master",
-    [TAKE_RELEASE] = "pause ended",
+static const char *const step_texts[STEPS_MAX] = {
+    [STANDALONE_CHECK] = "checked again: no replica hears from the master",
+    [STANDALONE_CATCH_UP] = "replica has caught up",
+    [STANDALONE_FAILOVER] = "master hands over",
+    [STANDALONE_PAUSE] = "writes paused",
+    [STANDALONE_DRAIN] = "replica has every write",
+    [STANDALONE_DEMOTE] = "old master replicates from it, its clients were disconnected",
+    [STANDALONE_PROMOTE] = "promotion sent to the replica",
+    [STANDALONE_AWAIT_MASTER] = "it is master",
+    [STANDALONE_UNPAUSE] = "pause ended",
 };
 
 void standalone_switchover_checklist(const struct action *a, struct sheet_summary *out)
 {
 	static const char *const tasks[STEPS_MAX] = {
-	    [TAKE_CHECK] = "Confirm that the master is down",
-	    [TAKE_LEVEL] = "Wait for the replica to catch up",
-	    [TAKE_HAND_OVER] = "Request the failover",
-	    [TAKE_DRAIN] = "Pause writes and sync the replica",
-	    [TAKE_FREEZE] = "Demote the old master",
-	    [TAKE_MASTER] = "Promote the replica",
-	    [TAKE_RELEASE] = "Resume writes",
+	    [STANDALONE_CHECK] = "Confirm that the master is down",
+	    [STANDALONE_CATCH_UP] = "Wait for the replica to catch up",
+	    [STANDALONE_FAILOVER] = "Request the failover",
+	    [STANDALONE_DRAIN] = "Pause writes and sync the replica",
+	    [STANDALONE_DEMOTE] = "Demote the old master",
+	    [STANDALONE_AWAIT_MASTER] = "Promote the replica",
+	    [STANDALONE_UNPAUSE] = "Resume writes",
 	};
 	const struct standalone_switchover *t = a->plan;
 	size_t linked = 0;
 
-	for (const enum standalone_switchover_step *step = standalone_method_steps(t->way);
-	     *step != TAKE_END; step++)
+	for (const enum standalone_switchover_step *step = standalone_method_steps(t->method);
+	     *step != STANDALONE_END; step++)
 		if (tasks[*step])
-			summary_add_step(out, tasks[*step], t->run.over_ms[*step] != 0);
+			summary_add_step(out, tasks[*step], t->run.done_ms[*step] != 0);
 	for (size_t i = 0; i < t->other_count; i++)
 		linked += t->others[i].linked_ms != 0;
 	if (t->other_count > 0)
@@ -212,9 +216,9 @@ void standalone_switchover_checklist(const struct action *a, struct sheet_summar
 				 linked == t->other_count + t->more);
 }
 
-/* What is left to be typed there. */
-static const char *follow_text(const struct standalone_switchover *t, const struct model *m,
-			       char out[SENTENCE_BYTES])
+/* Formats the REPLICAOF command that the operator must send to a remaining replica. */
+static const char *replicaof_text(const struct standalone_switchover *t, const struct model *m,
+				  char out[SENTENCE_BYTES])
 {
 	const struct node *new = model_node(m, t->run.new_id);
 	struct action_command c;
@@ -225,16 +229,17 @@ static const char *follow_text(const struct standalone_switchover *t, const stru
 	return action_words(c.argc, c.argv, out, SENTENCE_BYTES);
 }
 
-static void say_other(struct action *a, const struct model *m, const struct standalone_replica *o)
+static void describe_replica(struct action *a, const struct model *m,
+			     const struct standalone_replica *o)
 {
 	const struct standalone_switchover *t = a->plan;
 	const struct node *n = model_node(m, o->id);
 	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
 	steps_addr(m, o->id, addr);
-	if (o->linked_ms == 0 && t->run.step == TAKE_END)
+	if (o->linked_ms == 0 && t->run.step == STANDALONE_END)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "to do", "type at %s: %s", addr,
-			       follow_text(t, m, text));
+			       replicaof_text(t, m, text));
 	if (o->linked_ms != 0) {
 		action_step(a, o->linked_ms, "%s replicates from it", addr);
 		sheet_line_add(&a->sheet, HEALTH_OK, "", "%5lld ms  %s replicates from it",
@@ -246,25 +251,26 @@ static void say_other(struct action *a, const struct model *m, const struct stan
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%s does not answer", addr);
 	} else if (strcmp(n->role_fast.state, "sync") == 0) {
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%s does a full resync", addr);
-	} else if (o->told_ms != 0) {
+	} else if (o->sent_ms != 0) {
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%s is not linked to it yet", addr);
 	}
 }
 
-/* --- the end ---------------------------------------------------------------------------------- */
+/* --- result ----------------------------------------------------------------------------------- */
 
-/* By the clients, where they may be looked at; else until there was another master. */
+/* Uses the wait measured with CLIENT LIST if available, else the time until the promotion. */
 int64_t standalone_switchover_waited_ms(const struct action *a)
 {
 	const struct standalone_switchover *t = a->plan;
 	int64_t ms;
 
-	if (!t || (t->way != METHOD_HANDOVER && t->way != METHOD_PAUSE) ||
-	    t->run.over_ms[TAKE_MASTER] == 0)
+	if (!t || (t->method != METHOD_HANDOVER && t->method != METHOD_PAUSE) ||
+	    t->run.done_ms[STANDALONE_AWAIT_MASTER] == 0)
 		return FACT_UNKNOWN;
 	if (!client_impact_wait_ms(a, &ms))
-		ms = t->run.over_ms[TAKE_MASTER] -
-		     t->run.over_ms[t->way == METHOD_HANDOVER ? TAKE_LEVEL : TAKE_PAUSE];
+		ms = t->run.done_ms[STANDALONE_AWAIT_MASTER] -
+		     t->run.done_ms[t->method == METHOD_HANDOVER ? STANDALONE_CATCH_UP
+								 : STANDALONE_PAUSE];
 	return ms;
 }
 
@@ -282,11 +288,11 @@ static void writes_text(struct action *a, const struct model *m, char *out, size
 	const struct standalone_switchover *t = a->plan;
 	char bytes[UNITS_BYTES], waited[SENTENCE_BYTES];
 
-	if (t->way == METHOD_ORPHANED)
+	if (t->method == METHOD_ORPHANED)
 		snprintf(out, size, "nothing was lost");
-	else if (t->way == METHOD_EMPTIED)
+	else if (t->method == METHOD_EMPTIED)
 		snprintf(out, size, "the data is saved, and writes to the empty master are LOST");
-	else if (t->way != METHOD_DEAD) {
+	else if (t->method != METHOD_DEAD) {
 		waited_text(a, m, waited, sizeof(waited));
 		steps_format_loss(a, m, out, size);
 		text_append(out, size, ", %s", waited);
@@ -298,33 +304,36 @@ static void writes_text(struct action *a, const struct model *m, char *out, size
 		snprintf(out, size, "at most %s of writes LOST", units_bytes(t->loss_bytes, bytes));
 }
 
-/* ", and at 127.0.0.1:6381 type REPLICAOF 127.0.0.1 6380 (1 more likewise)"; "": all follow. */
+/*
+ * Formats ", and at 127.0.0.1:6381 type REPLICAOF 127.0.0.1 6380 (1 more likewise)", or "" if all
+ * replicas are linked to the new master.
+ */
 static void todo_text(const struct standalone_switchover *t, const struct model *m, char *out,
 		      size_t size)
 {
 	const struct standalone_replica *first = NULL;
-	size_t behind = t->more;
+	size_t unlinked = t->more;
 	char addr[ENDPOINT_TEXT_BYTES], command[SENTENCE_BYTES], more[48] = "";
 
 	for (size_t i = 0; i < t->other_count; i++) {
-		behind += t->others[i].linked_ms == 0;
+		unlinked += t->others[i].linked_ms == 0;
 		if (t->others[i].linked_ms == 0 && !first)
 			first = &t->others[i];
 	}
 	out[0] = '\0';
 	if (!first)
 		return;
-	if (behind > 1)
-		snprintf(more, sizeof(more), " (%zu more likewise)", behind - 1);
+	if (unlinked > 1)
+		snprintf(more, sizeof(more), " (%zu more likewise)", unlinked - 1);
 	text_format(out, size, ", and at %s type %s%s", steps_addr(m, first->id, addr),
-		    follow_text(t, m, command), more);
+		    replicaof_text(t, m, command), more);
 }
 
 static void end(struct action *a, const struct model *m)
 {
 	const struct standalone_switchover *t = a->plan;
 	const struct node *new = model_node(m, t->run.new_id);
-	size_t linked = 0, of = t->other_count + t->more;
+	size_t linked = 0, total = t->other_count + t->more;
 	char addr[ENDPOINT_TEXT_BYTES], writes[SENTENCE_BYTES], others[80] = "";
 	char todo[sizeof(a->outcome)];
 
@@ -336,24 +345,27 @@ static void end(struct action *a, const struct model *m)
 		return;
 	}
 	writes_text(a, m, writes, sizeof(writes));
-	if (of > 0)
+	if (total > 0)
 		snprintf(others, sizeof(others), ", %zu of %zu others replicate from it", linked,
-			 of);
+			 total);
 	todo_text(t, m, todo, sizeof(todo));
-	action_end(
-	    a, a->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,
-	    "%s is master%s; %s%s%s", steps_addr(m, t->run.new_id, addr), others, writes,
-	    t->way != METHOD_ORPHANED ? ". Point DNS, proxy, virtual IP or applications at it" : "",
-	    todo);
+	action_end(a, a->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,
+		   "%s is master%s; %s%s%s", steps_addr(m, t->run.new_id, addr), others, writes,
+		   t->method != METHOD_ORPHANED
+		       ? ". Point DNS, proxy, virtual IP or applications at it"
+		       : "",
+		   todo);
 }
 
-/* They keep their connection, wherever their address leads by then. */
-static void say_who_came_back(struct action *a, const struct model *m)
+/*
+ * Clients that reconnected to the old master stay there, even after DNS or the proxy has changed.
+ */
+static void describe_reconnect_advice(struct action *a, const struct model *m)
 {
 	const struct standalone_switchover *t = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (t->way == METHOD_PAUSE || t->way == METHOD_HANDOVER)
+	if (t->method == METHOD_PAUSE || t->method == METHOD_HANDOVER)
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "reconnect",
 		    "once your applications' address leads to the new master, send CLIENT "
@@ -366,19 +378,19 @@ void standalone_switchover_follow(struct action *a, const struct model *m, int64
 	const struct standalone_switchover *t = a->plan;
 
 	a->sheet.line_count = 0;
-	steps_describe_done(a, standalone_method_steps(t->way)[0], step_words);
-	if (t->run.over_ms[TAKE_MASTER] != 0)
+	steps_describe_done(a, standalone_method_steps(t->method)[0], step_texts);
+	if (t->run.done_ms[STANDALONE_AWAIT_MASTER] != 0)
 		for (size_t i = 0; i < t->other_count; i++)
-			say_other(a, m, &t->others[i]);
+			describe_replica(a, m, &t->others[i]);
 	if (t->run.paused_ms != 0 && t->run.released_ms == 0)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "wait for %.1f s",
 			       (double)(now_ms - t->run.paused_ms) / 1000.);
 	client_impact_describe(a, m);
-	if (t->run.step != TAKE_END || !client_impact_is_over(a, now_ms))
+	if (t->run.step != STANDALONE_END || !client_impact_is_over(a, now_ms))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "restart",
 		       "each comes back in its old role until its file is written: CONFIG REWRITE, "
 		       "in the menu of each node");
-	say_who_came_back(a, m);
+	describe_reconnect_advice(a, m);
 	end(a, m);
 }

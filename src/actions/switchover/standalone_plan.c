@@ -1,4 +1,7 @@
-/* What a takeover is going to send: the steps of each way, their commands, and who must be told. */
+/*
+ * Plans a standalone promotion: the steps of each method, their commands, and the replicas to
+ * reconfigure.
+ */
 #include "config.h"
 
 #include <stdio.h>
@@ -9,21 +12,27 @@
 #include "actions/failover/failover.h"
 #include "actions/switchover/standalone_switchover_private.h"
 
-/* --- the ways --------------------------------------------------------------------------------- */
+/* --- methods ---------------------------------------------------------------------------------- */
 
-const enum standalone_switchover_step *standalone_method_steps(enum standalone_method way)
+const enum standalone_switchover_step *standalone_method_steps(enum standalone_method method)
 {
 	static const enum standalone_switchover_step steps[STANDALONE_METHODS][12] = {
-	    [METHOD_HANDOVER] = {TAKE_LEVEL, TAKE_HAND_OVER, TAKE_MASTER, TAKE_OTHERS},
-	    /* The old one follows before there is a new one: so it finds it if redoubt dies here. */
-	    [METHOD_PAUSE] = {TAKE_LEVEL, TAKE_PAUSE, TAKE_DRAIN, TAKE_FREEZE, TAKE_PROMOTE,
-			      TAKE_MASTER, TAKE_RELEASE, TAKE_OTHERS},
-	    [METHOD_DEAD] = {TAKE_CHECK, TAKE_PROMOTE, TAKE_MASTER, TAKE_OTHERS},
-	    [METHOD_ORPHANED] = {TAKE_PROMOTE, TAKE_MASTER, TAKE_OTHERS},
-	    [METHOD_EMPTIED] = {TAKE_PROMOTE, TAKE_MASTER, TAKE_OTHERS},
+	    [METHOD_HANDOVER] = {STANDALONE_CATCH_UP, STANDALONE_FAILOVER, STANDALONE_AWAIT_MASTER,
+				 STANDALONE_REPOINT},
+	    /*
+	     * Demote first, so that the old master already replicates from the candidate if redoubt
+	     * dies after the promotion.
+	     */
+	    [METHOD_PAUSE] = {STANDALONE_CATCH_UP, STANDALONE_PAUSE, STANDALONE_DRAIN,
+			      STANDALONE_DEMOTE, STANDALONE_PROMOTE, STANDALONE_AWAIT_MASTER,
+			      STANDALONE_UNPAUSE, STANDALONE_REPOINT},
+	    [METHOD_DEAD] = {STANDALONE_CHECK, STANDALONE_PROMOTE, STANDALONE_AWAIT_MASTER,
+			     STANDALONE_REPOINT},
+	    [METHOD_ORPHANED] = {STANDALONE_PROMOTE, STANDALONE_AWAIT_MASTER, STANDALONE_REPOINT},
+	    [METHOD_EMPTIED] = {STANDALONE_PROMOTE, STANDALONE_AWAIT_MASTER, STANDALONE_REPOINT},
 	};
 
-	return steps[way];
+	return steps[method];
 }
 
 bool standalone_step_command(const struct standalone_switchover *t,
@@ -33,16 +42,16 @@ bool standalone_step_command(const struct standalone_switchover *t,
 	char port[8];
 
 	snprintf(port, sizeof(port), "%u", to->port);
-	if (step == TAKE_HAND_OVER)
+	if (step == STANDALONE_FAILOVER)
 		STEPS_COMMAND(out, t->run.old_id, "FAILOVER", "TO", to->host, port, "TIMEOUT",
 			      FAILOVER_PLAIN_TIMEOUT_TEXT);
-	else if (step == TAKE_PAUSE)
+	else if (step == STANDALONE_PAUSE)
 		steps_pause_command(&t->run, out);
-	else if (step == TAKE_PROMOTE)
+	else if (step == STANDALONE_PROMOTE)
 		STEPS_COMMAND(out, t->run.new_id, "REPLICAOF", "NO", "ONE");
-	else if (step == TAKE_RESTORE_MASTER)
+	else if (step == STANDALONE_RESTORE_MASTER)
 		STEPS_COMMAND(out, t->run.old_id, "REPLICAOF", "NO", "ONE");
-	else if (step == TAKE_RELEASE || step == TAKE_ABORT)
+	else if (step == STANDALONE_UNPAUSE || step == STANDALONE_ABORT)
 		STEPS_COMMAND(out, t->run.old_id, "CLIENT", "UNPAUSE");
 	else
 		return false;
@@ -53,17 +62,21 @@ void standalone_list_replicas(struct standalone_switchover *t, const struct mode
 			      const struct group *g)
 {
 	t->other_count = t->more = 0;
-	for (size_t i = 0; i < g->member_count && t->way != METHOD_ORPHANED; i++) {
+	for (size_t i = 0; i < g->member_count && t->method != METHOD_ORPHANED; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		bool old = n && n->id == t->run.old_id && t->way != METHOD_DEAD;
-		/* Nothing else makes an emptied one follow. */
-		bool is_old = old && t->way != METHOD_EMPTIED;
+		bool old = n && n->id == t->run.old_id && t->method != METHOD_DEAD;
+		/*
+		 * No step demotes a master that restarted empty, so it is treated like a replica.
+		 */
+		bool is_old = old && t->method != METHOD_EMPTIED;
 
 		if (!n || n->id == t->run.new_id || (!old && n->upstream_id != t->run.old_id))
 			continue;
 		if (t->other_count < STANDALONE_REPLICAS_MAX)
-			t->others[t->other_count++] = (struct standalone_replica){
-			    .id = n->id, .is_old = is_old, .answered = n->link.state == LINK_UP};
+			t->others[t->other_count++] =
+			    (struct standalone_replica){.id = n->id,
+							.is_old = is_old,
+							.was_reachable = n->link.state == LINK_UP};
 		else
 			t->more++;
 	}
@@ -82,8 +95,8 @@ void standalone_find_masters(struct action *a, const struct model *m)
 			t->others[i].id = t->run.old_id;
 }
 
-/* Which of the ways while the master answers, and what is left if the user may not go it. */
-static enum standalone_method choose_way(struct action *a, const struct node *master)
+/* Chooses the method for a reachable master, and the fallback for missing permissions. */
+static enum standalone_method choose_method(struct action *a, const struct node *master)
 {
 	if (a->form == FORM_QUIET && client_pause_can_stick(master)) {
 		a->form = FORM_HAND_OVER;
@@ -98,61 +111,66 @@ static enum standalone_method choose_way(struct action *a, const struct node *ma
 	return a->form == FORM_HAND_OVER ? METHOD_HANDOVER : METHOD_PAUSE;
 }
 
-static void go_back(struct action *a, int64_t now_ms)
+static void roll_back(struct action *a, int64_t now_ms)
 {
 	struct steps *r = a->plan;
 
 	if (r->paused_ms == 0)
 		action_end(a, ACTION_FAILED, "%s", r->why);
 	else
-		steps_enter(r, r->frozen ? TAKE_RESTORE_MASTER : TAKE_ABORT, now_ms);
+		steps_enter(r, r->maybe_demoted ? STANDALONE_RESTORE_MASTER : STANDALONE_ABORT,
+			    now_ms);
 }
 
 void standalone_switchover_plan(struct action *a, const struct model *m, const struct group *g,
-				const struct promotion_plan *of)
+				const struct promotion_plan *promotion)
 {
 	struct standalone_switchover *t = mem_alloc(sizeof(*t));
 	const struct node *master = model_node(m, g->master_id),
-			  *new = model_node(m, of->candidate_id);
+			  *new = model_node(m, promotion->candidate_id);
 	struct action_command c;
 	const char *argv[ACTION_ARGV_MAX];
 
 	a->simple_form = a->form;
 	*t = (struct standalone_switchover){
-	    .way = of->how == PROMOTION_MASTER_DEAD    ? METHOD_DEAD
-		   : of->how == PROMOTION_NO_MASTER    ? METHOD_ORPHANED
-		   : of->how == PROMOTION_MASTER_EMPTY ? METHOD_EMPTIED
-						       : choose_way(a, master),
-	    .run.down.how = a->form == FORM_BARE ? STEP_DOWN_BARE : STEP_DOWN_WHOLE,
+	    .method = promotion->how == PROMOTION_MASTER_DEAD    ? METHOD_DEAD
+		      : promotion->how == PROMOTION_NO_MASTER    ? METHOD_ORPHANED
+		      : promotion->how == PROMOTION_MASTER_EMPTY ? METHOD_EMPTIED
+								 : choose_method(a, master),
+	    .run.down.how = a->form == FORM_BARE ? STEP_DOWN_BARE : STEP_DOWN_TRANSACTION,
 	    .run.new_id = new->id,
-	    .loss_bytes = of->loss_bytes,
+	    .loss_bytes = promotion->loss_bytes,
 	};
-	steps_init(&t->run, master, STANDALONE_PAUSE_MS, go_back);
-	t->run.step = standalone_method_steps(t->way)[0];
+	steps_init(&t->run, master, STANDALONE_PAUSE_MS, roll_back);
+	t->run.step = standalone_method_steps(t->method)[0];
 	standalone_list_replicas(t, m, g);
-	/* What stands at the head of the sheet: the one that decides. */
-	standalone_step_command(t, t->way == METHOD_HANDOVER ? TAKE_HAND_OVER : TAKE_PROMOTE,
-				&new->addr, &c);
+	/* The dialog's header shows the command that causes the promotion. */
+	standalone_step_command(
+	    t, t->method == METHOD_HANDOVER ? STANDALONE_FAILOVER : STANDALONE_PROMOTE, &new->addr,
+	    &c);
 	for (int i = 0; i < c.argc; i++)
 		argv[i] = c.argv[i];
 	action_set_argv(a, c.argc, argv);
 	a->target_ids[a->target_count++] = c.node_id;
 	a->candidate_id = new->id;
-	a->fingerprint = t->way + 1; /* several ways end with the same command */
+	a->fingerprint = t->method + 1; /* several methods have the same main command */
 	a->plan = t;
 	a->by_commands = a->in_plain_set = true;
-	a->loses_writes = t->way == METHOD_DEAD || t->way == METHOD_EMPTIED;
+	a->loses_writes = t->method == METHOD_DEAD || t->method == METHOD_EMPTIED;
 }
 
-/* Each way has its questions; the replicas that are told later need not take it from us. */
-int standalone_switchover_permission_check(const struct action *a, size_t questions,
+/*
+ * Tests the method's commands at the old master and the candidate. Permissions at the other
+ * replicas are optional.
+ */
+int standalone_switchover_permission_check(const struct action *a, size_t checks_sent,
 					   const char *word, uint32_t *node_id,
 					   char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
 	static const struct {
-		bool of_new;
-		const char *words[3];
-	} asked[STANDALONE_METHODS][5] = {
+		bool at_candidate;
+		const char *args[3];
+	} checks[STANDALONE_METHODS][5] = {
 	    [METHOD_HANDOVER] = {{false, {"FAILOVER"}}},
 	    [METHOD_PAUSE] = {{false, {"CLIENT", "PAUSE"}},
 			      {false, {"REPLICAOF"}},
@@ -163,17 +181,17 @@ int standalone_switchover_permission_check(const struct action *a, size_t questi
 	    [METHOD_EMPTIED] = {{true, {"REPLICAOF"}}},
 	};
 	const struct standalone_switchover *t = a->plan;
-	const char *const *words = questions < 5 ? asked[t->way][questions].words : NULL;
+	const char *const *args = checks_sent < 5 ? checks[t->method][checks_sent].args : NULL;
 	int argc = 0;
 
-	if (!words || !words[0] || (words[2] && t->run.down.how == STEP_DOWN_BARE))
+	if (!args || !args[0] || (args[2] && t->run.down.how == STEP_DOWN_BARE))
 		return 0;
-	*node_id = asked[t->way][questions].of_new ? t->run.new_id : t->run.old_id;
-	for (; argc < 3 && words[argc]; argc++)
-		snprintf(argv[argc], NAME_BYTES, "%s", words[argc]);
+	*node_id = checks[t->method][checks_sent].at_candidate ? t->run.new_id : t->run.old_id;
+	for (; argc < 3 && args[argc]; argc++)
+		snprintf(argv[argc], NAME_BYTES, "%s", args[argc]);
 	snprintf(argv[argc++], NAME_BYTES, "%s", word);
-	/* Of two, the port is looked at first. */
-	if (strcmp(words[0], "REPLICAOF") == 0)
+	/* REPLICAOF needs a second argument; an invalid port makes it fail harmlessly. */
+	if (strcmp(args[0], "REPLICAOF") == 0)
 		snprintf(argv[argc++], NAME_BYTES, "%s", word);
 	return argc;
 }
@@ -182,7 +200,7 @@ bool standalone_switchover_is_graceful(const struct action *a)
 {
 	const struct standalone_switchover *t = a->plan;
 
-	return t->way == METHOD_PAUSE || t->way == METHOD_HANDOVER;
+	return t->method == METHOD_PAUSE || t->method == METHOD_HANDOVER;
 }
 
 void standalone_switchover_progress(const struct action *a, struct journal *j)
@@ -191,5 +209,5 @@ void standalone_switchover_progress(const struct action *a, struct journal *j)
 
 	steps_progress(&t->run, &j->progress);
 	j->progress.roles |=
-	    t->run.sent && (t->run.step == TAKE_FREEZE || t->run.step == TAKE_HAND_OVER);
+	    t->run.sent && (t->run.step == STANDALONE_DEMOTE || t->run.step == STANDALONE_FAILOVER);
 }

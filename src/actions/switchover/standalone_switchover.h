@@ -28,14 +28,14 @@
 /* Chooses how to promote the replica, depending on the master's state, and stores the plan in
  * a->plan. */
 void standalone_switchover_plan(struct action *a, const struct model *m, const struct group *g,
-				const struct promotion_plan *of);
+				const struct promotion_plan *promotion);
 /* Adds each command with its node, and the effect on writes, to the dialog. */
 void standalone_switchover_describe(struct action *a, const struct model *m, int64_t now_ms);
 /* Adds the main steps, completed or not, to the summary. */
 void standalone_switchover_checklist(const struct action *a, struct sheet_summary *out);
 /* The next five functions are the callbacks of struct action_kind for a standalone promotion: test
  * permissions, return the next command, handle a reply, stop early, and update the journal. */
-int standalone_switchover_permission_check(const struct action *a, size_t questions,
+int standalone_switchover_permission_check(const struct action *a, size_t checks_sent,
 					   const char *word, uint32_t *node_id,
 					   char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 bool standalone_switchover_next(struct action *a, const struct model *m, int64_t now_ms,

@@ -20,20 +20,20 @@ enum standalone_method {
 
 /* The steps of a standalone promotion. Each standalone_method uses some of them, in this order. */
 enum standalone_switchover_step {
-	TAKE_END, /* terminates a method's list of steps */
-	TAKE_CHECK,
-	TAKE_LEVEL,
-	TAKE_HAND_OVER,
-	TAKE_PAUSE,
-	TAKE_DRAIN,
-	TAKE_FREEZE,
-	TAKE_PROMOTE,
-	TAKE_MASTER, /* wait until the replica reports that it is master */
-	TAKE_RELEASE,
-	TAKE_OTHERS,
+	STANDALONE_END, /* terminates a method's list of steps */
+	STANDALONE_CHECK,
+	STANDALONE_CATCH_UP,
+	STANDALONE_FAILOVER,
+	STANDALONE_PAUSE,
+	STANDALONE_DRAIN,
+	STANDALONE_DEMOTE,
+	STANDALONE_PROMOTE,
+	STANDALONE_AWAIT_MASTER, /* wait until the replica reports that it is master */
+	STANDALONE_UNPAUSE,
+	STANDALONE_REPOINT,
 	/* Rollback: make the old master a master again, then end its pause. */
-	TAKE_RESTORE_MASTER,
-	TAKE_ABORT,
+	STANDALONE_RESTORE_MASTER,
+	STANDALONE_ABORT,
 };
 
 /* A node that must replicate from the new master after the promotion. */
@@ -44,29 +44,32 @@ struct standalone_replica {
 	bool is_old;
 	/* The node was reachable at the start, so the switchover waits for it even if it stops
 	 * answering. */
-	bool answered;
-	int64_t told_ms, linked_ms;
-	bool unheard; /* the node may not have run REPLICAOF, so the command is sent again */
+	bool was_reachable;
+	int64_t sent_ms, linked_ms;
+	bool unconfirmed; /* the node may not have run REPLICAOF, so the command is sent again */
 	int64_t retry_ms;
-	bool copied; /* the node needed a full resync */
+	bool resynced; /* the node needed a full resync */
 	bool refused;
 	char why[120]; /* the node's error reply to REPLICAOF */
 };
 
 struct standalone_switchover {
 	struct steps run; /* state common to all switchovers; must be the first member */
-	enum standalone_method way;
-	size_t at;          /* index of the current step in standalone_method_steps(way) */
+	enum standalone_method method;
+	/* Index of the current step in standalone_method_steps(method). */
+	size_t step_index;
 	int64_t loss_bytes; /* if the master is dead: the most bytes of writes that can be lost */
-	bool lead_unheard;  /* the command that promotes the replica had no reply */
+	bool promotion_unconfirmed; /* the command that promotes the replica had no reply */
 	struct standalone_replica others[STANDALONE_REPLICAS_MAX];
 	size_t other_count, more;
 };
 
-/* Returns the method's steps, terminated by TAKE_END. */
-const enum standalone_switchover_step *standalone_method_steps(enum standalone_method way);
-/* Writes the command of a step. `to` is the new master's address, for a command that names it.
- * Returns false if the step has no command, or several (TAKE_FREEZE, TAKE_OTHERS). */
+/* Returns the method's steps, terminated by STANDALONE_END. */
+const enum standalone_switchover_step *standalone_method_steps(enum standalone_method method);
+/*
+ * Writes the command of a step. `to` is the new master's address, for a command that names it.
+ * Returns false if the step has no command, or several (STANDALONE_DEMOTE, STANDALONE_REPOINT).
+ */
 bool standalone_step_command(const struct standalone_switchover *t,
 			     enum standalone_switchover_step step, const struct endpoint *to,
 			     struct action_command *out);

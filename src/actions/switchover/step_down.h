@@ -15,10 +15,10 @@
 #define STEP_DOWN_EXEC     4
 
 enum step_down_method {
-	STEP_DOWN_WHOLE, /* REPLICAOF and CLIENT KILL in one transaction */
+	STEP_DOWN_TRANSACTION, /* REPLICAOF and CLIENT KILL in one transaction */
 	/* REPLICAOF and CLIENT KILL without a transaction, because redoubt's user may not send
 	 * EXEC. */
-	STEP_DOWN_SINGLY,
+	STEP_DOWN_SEPARATE,
 	STEP_DOWN_BARE, /* REPLICAOF alone */
 };
 
@@ -27,17 +27,17 @@ struct step_down {
 	struct endpoint to;
 	size_t next;
 	/* The demotion's commands are partly sent; no other command may come between. */
-	bool under_way;
+	bool in_progress;
 	bool discards; /* DISCARD must be sent first, to close a transaction that was left open */
 	bool queued;   /* the server has queued REPLICAOF in a transaction */
 };
 
 enum step_down_result {
-	STEP_DOWN_OPEN, /* no result yet: a later reply tells whether the master was demoted */
-	STEP_DOWN_YES,
-	STEP_DOWN_NO,
-	STEP_DOWN_PERHAPS, /* there was no reply, so the master may or may not be demoted */
-	STEP_DOWN_AGAIN,   /* EXEC was denied: send the commands again, without a transaction */
+	STEP_DOWN_PENDING, /* no result yet: a later reply tells whether the master was demoted */
+	STEP_DOWN_DONE,
+	STEP_DOWN_REFUSED,
+	STEP_DOWN_UNCONFIRMED, /* there was no reply, so the master may or may not be demoted */
+	STEP_DOWN_RETRY,       /* EXEC was denied: send the commands again, without a transaction */
 };
 
 /* The host name that a dialog shows while the new master is not known yet. */
@@ -51,8 +51,10 @@ struct endpoint step_down_parking_address(const struct endpoint *own);
  * `to`. */
 void step_down_command(uint32_t node_id, const struct endpoint *to, size_t index,
 		       struct action_command *out);
-/* Writes the next command of the demotion to *out. Returns the command's index, which the caller
- * passes to step_down_replied. Call until d->under_way is false. */
+/*
+ * Writes the next command of the demotion to *out. Returns the command's index, which the caller
+ * passes to step_down_replied. Call until d->in_progress is false.
+ */
 size_t step_down_next(struct step_down *d, uint32_t node_id, const struct endpoint *to,
 		      struct action_command *out);
 enum step_down_result step_down_replied(struct step_down *d, size_t index, enum answer answer,

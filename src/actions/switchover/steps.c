@@ -9,16 +9,16 @@
 #include "base/units.h"
 #include "analysis/replication/lag.h"
 
-#define LEVEL_BYTES (1024 * 1024)
-#define WAY_BACK_MS 15000
+#define CAUGHT_UP_BYTES (1024 * 1024)
+#define ROLLBACK_MS     15000
 
 void steps_init(struct steps *r, const struct node *old, int64_t limit_ms,
-		steps_rollback_fn *go_back)
+		steps_rollback_fn *roll_back)
 {
 	r->old_id = old ? old->id : 0;
 	snprintf(r->replid, sizeof(r->replid), "%s", old ? old->info.replid : "");
 	r->limit_ms = limit_ms;
-	r->go_back = go_back;
+	r->roll_back = roll_back;
 	r->offset = r->full_syncs_before = r->full_syncs = FACT_UNKNOWN;
 }
 
@@ -31,7 +31,7 @@ void steps_enter(struct steps *r, int step, int64_t now_ms)
 
 void steps_done(struct steps *r, int next, int64_t now_ms)
 {
-	r->over_ms[r->step] = now_ms;
+	r->done_ms[r->step] = now_ms;
 	steps_enter(r, next, now_ms);
 }
 
@@ -43,8 +43,8 @@ void steps_abort(struct action *a, int64_t now_ms, const char *fmt, ...)
 	va_start(ap, fmt);
 	vsnprintf(r->why, sizeof(r->why), fmt, ap);
 	va_end(ap);
-	r->given_up_ms = now_ms;
-	r->go_back(a, now_ms);
+	r->aborted_ms = now_ms;
+	r->roll_back(a, now_ms);
 }
 
 void steps_command(struct action_command *out, uint32_t node_id, const char *const *words)
@@ -69,8 +69,8 @@ bool steps_record_command(struct action *a, int step, size_t part)
 
 	if (a->command_count == ACTION_COMMANDS_MAX)
 		return false;
-	r->asked[a->command_count].step = (uint8_t)step;
-	r->asked[a->command_count++].part = (uint8_t)part;
+	r->commands[a->command_count].step = (uint8_t)step;
+	r->commands[a->command_count++].part = (uint8_t)part;
 	return true;
 }
 
@@ -106,9 +106,9 @@ bool steps_step_down(struct action *a, int step, const struct node *to, int64_t 
 	struct steps *r = a->plan;
 	bool has_room = a->command_count + STEP_DOWN_COMMANDS < ACTION_COMMANDS_MAX;
 
-	if (!r->down.under_way && (!to || !steps_is_due(r, now_ms) || !has_room))
+	if (!r->down.in_progress && (!to || !steps_is_due(r, now_ms) || !has_room))
 		return false;
-	r->sent |= !r->down.under_way;
+	r->sent |= !r->down.in_progress;
 	return steps_record_command(
 	    a, step, step_down_next(&r->down, r->old_id, to ? &to->addr : NULL, out));
 }
@@ -127,65 +127,66 @@ bool steps_renew_pause(struct action *a, int step, int64_t now_ms, struct action
 {
 	struct steps *r = a->plan;
 
-	if (r->renews || now_ms - r->renewed_ms <= r->limit_ms / 2 ||
+	if (r->renewal_pending || now_ms - r->renewed_ms <= r->limit_ms / 2 ||
 	    !steps_record_command(a, step, 0))
 		return false;
 	r->renewed_ms = now_ms;
-	r->renews = true;
+	r->renewal_pending = true;
 	steps_pause_command(r, out);
 	return true;
 }
 
-static void note_lapse(struct steps *r, int64_t now_ms)
+static void check_pause_expiry(struct steps *r, int64_t now_ms)
 {
-	r->lapsed |=
-	    !r->read_only && !r->order_holds && r->held_until_ms != 0 && now_ms > r->held_until_ms;
+	r->lapsed |= !r->read_only && !r->demotion_is_queued && r->held_until_ms != 0 &&
+		     now_ms > r->held_until_ms;
 }
 
 void steps_pause_replied(struct steps *r, bool is_first, enum answer answer, int64_t now_ms)
 {
-	r->pause_unheard = steps_reply_is_missing(answer);
-	r->renews = false;
+	r->pause_unconfirmed = steps_reply_is_missing(answer);
+	r->renewal_pending = false;
 	if (answer != ANSWER_OK)
 		return;
 	if (is_first)
 		r->paused_ms = now_ms;
-	note_lapse(r, now_ms);
-	r->held_until_ms = r->renewed_ms + r->limit_ms; /* it began after it was sent */
+	check_pause_expiry(r, now_ms);
+	/* The pause cannot have begun before the command was sent. */
+	r->held_until_ms = r->renewed_ms + r->limit_ms;
 }
 
 void steps_record_read_only(struct steps *r, int64_t now_ms)
 {
-	note_lapse(r, now_ms);
+	check_pause_expiry(r, now_ms);
 	r->read_only = true;
 }
 
-/* --- level and drain -------------------------------------------------------------------------- */
+/* --- catching up and draining ----------------------------------------------------------------- */
 
 bool steps_has_caught_up(const struct steps *r, const struct model *m, const struct node *n)
 {
 	int64_t bytes = n ? lag_bytes_since(m, n, r->since_ms) : FACT_UNKNOWN;
 
-	return bytes != FACT_UNKNOWN && bytes <= LEVEL_BYTES;
+	return bytes != FACT_UNKNOWN && bytes <= CAUGHT_UP_BYTES;
 }
 
 void steps_wait_for_catch_up(struct action *a, const struct model *m, const struct node *n,
 			     int64_t now_ms)
 {
 	const struct steps *r = a->plan;
-	char addr[ENDPOINT_TEXT_BYTES] = "?", behind[UNITS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES] = "?", lag[UNITS_BYTES];
 
 	if (n)
 		endpoint_format(&n->addr, addr);
-	units_bytes(n ? lag_bytes_since(m, n, r->since_ms) : FACT_UNKNOWN, behind);
+	units_bytes(n ? lag_bytes_since(m, n, r->since_ms) : FACT_UNKNOWN, lag);
 	if (now_ms - r->since_ms > STEPS_CATCH_UP_MS)
-		steps_abort(a, now_ms, "nothing was changed: %s lags by %s", addr, behind);
+		steps_abort(a, now_ms, "nothing was changed: %s lags by %s", addr, lag);
 	else
 		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %s, lag %s",
-			    addr, behind);
+			    addr, lag);
 }
 
-static bool says_in_pause(const struct steps *r, const struct node *n, enum role role)
+static bool reported_role_in_pause(const struct steps *r, const struct node *n, enum role role)
 {
 	return n && n->role_fast_at_ms > r->paused_ms && n->role_fast.role == role;
 }
@@ -194,21 +195,21 @@ void steps_record_offset(struct steps *r, const struct model *m)
 {
 	const struct node *old = model_node(m, r->old_id);
 
-	if (says_in_pause(r, old, ROLE_MASTER))
+	if (reported_role_in_pause(r, old, ROLE_MASTER))
 		r->offset = old->role_fast.offset;
 }
 
 bool steps_has_all_writes(const struct steps *r, const struct node *n)
 {
-	return r->offset != FACT_UNKNOWN && says_in_pause(r, n, ROLE_REPLICA) &&
+	return r->offset != FACT_UNKNOWN && reported_role_in_pause(r, n, ROLE_REPLICA) &&
 	       n->role_fast.offset >= r->offset;
 }
 
-/* --- the way back ----------------------------------------------------------------------------- */
+/* --- rollback --------------------------------------------------------------------------------- */
 
 bool steps_retry(struct steps *r, int64_t since_ms, int64_t now_ms)
 {
-	if (now_ms - since_ms >= WAY_BACK_MS)
+	if (now_ms - since_ms >= ROLLBACK_MS)
 		return false;
 	steps_resend_at(r, now_ms + STEPS_RETRY_MS);
 	return true;
@@ -216,12 +217,15 @@ bool steps_retry(struct steps *r, int64_t since_ms, int64_t now_ms)
 
 enum unpause steps_unpause_replied(struct steps *r, enum answer answer, int64_t now_ms)
 {
-	if (!r->pause_unheard && (answer == ANSWER_OK || now_ms - r->renewed_ms >= r->limit_ms))
+	if (!r->pause_unconfirmed && (answer == ANSWER_OK || now_ms - r->renewed_ms >= r->limit_ms))
 		return UNPAUSE_OVER;
 	if (answer != ANSWER_OK)
-		return steps_retry(r, r->given_up_ms, now_ms) ? UNPAUSE_AGAIN : UNPAUSE_UNKNOWN;
-	/* A master that hung may have read the pause after this command. It will read another one after both. */
-	r->pause_unheard = r->sent = false;
+		return steps_retry(r, r->aborted_ms, now_ms) ? UNPAUSE_AGAIN : UNPAUSE_UNKNOWN;
+	/*
+	 * A hung master may have read CLIENT PAUSE after this CLIENT UNPAUSE, so send CLIENT
+	 * UNPAUSE once more.
+	 */
+	r->pause_unconfirmed = r->sent = false;
 	return UNPAUSE_AGAIN;
 }
 

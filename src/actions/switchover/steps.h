@@ -26,15 +26,15 @@ struct steps {
 	int64_t since_ms; /* when the step began */
 	bool sent;        /* the step's command has no reply yet */
 	int64_t retry_ms; /* earliest time to send the step's command again */
-	int64_t over_ms[STEPS_MAX]; /* when each step was completed; 0: not completed */
+	int64_t done_ms[STEPS_MAX]; /* when each step was completed; 0: not completed */
 	/* For each command sent: its step, and its index within that step. */
 	struct {
 		uint8_t step, part;
-	} asked[ACTION_COMMANDS_MAX];
+	} commands[ACTION_COMMANDS_MAX];
 
 	uint32_t old_id, new_id; /* node ids of the old and the new master */
 	struct step_down down;
-	bool frozen; /* the old master may have been demoted, so a rollback must undo that */
+	bool maybe_demoted; /* the old master may have been demoted, so a rollback must undo that */
 
 	int64_t limit_ms; /* duration of one CLIENT PAUSE */
 	/* paused_ms: when the first CLIENT PAUSE was answered. released_ms: when CLIENT UNPAUSE was
@@ -42,10 +42,11 @@ struct steps {
 	int64_t paused_ms, released_ms;
 	int64_t renewed_ms;    /* when the last pause was sent */
 	int64_t held_until_ms; /* when the last confirmed pause expires */
-	bool renews;           /* a renewal of the pause has no reply yet */
-	bool pause_unheard;    /* the last CLIENT PAUSE had no reply, and may still take effect */
+	bool renewal_pending;  /* a renewal of the pause has no reply yet */
+	/* The last CLIENT PAUSE had no reply, and may still take effect. */
+	bool pause_unconfirmed;
 	/* A demotion is queued, so the old master refuses writes after the pause. */
-	bool order_holds;
+	bool demotion_is_queued;
 	bool read_only; /* the old master has confirmed that it is read-only */
 	/* The write pause expired before the old master became read-only, so the old master may
 	 * have accepted writes. */
@@ -59,15 +60,15 @@ struct steps {
 	int64_t full_syncs;
 	bool rejoined; /* the old master now replicates from the new one */
 
-	steps_rollback_fn *go_back;
-	int64_t given_up_ms;
+	steps_rollback_fn *roll_back;
+	int64_t aborted_ms;
 	char why[SENTENCE_BYTES]; /* why the switchover was aborted; "" if it was not */
 };
 
 /* --- transitions --- */
 
 void steps_init(struct steps *r, const struct node *old, int64_t limit_ms,
-		steps_rollback_fn *go_back);
+		steps_rollback_fn *roll_back);
 /* Enters a step without marking the current one as completed. */
 void steps_enter(struct steps *r, int step, int64_t now_ms);
 /* Marks the current step as completed, so that the dialog lists it, and enters the next one. */
@@ -96,8 +97,10 @@ bool steps_send(struct action *a, int step, bool is_pause, int64_t now_ms);
 void steps_resend_at(struct steps *r, int64_t at_ms);
 /* True if the reply was lost or timed out, so that the command may or may not have run. */
 bool steps_reply_is_missing(enum answer answer);
-/* Writes the next command that makes the old master a replica of `to`. No other command may be sent
- * while down.under_way is true. */
+/*
+ * Writes the next command that makes the old master a replica of `to`. No other command may be sent
+ * while down.in_progress is true.
+ */
 bool steps_step_down(struct action *a, int step, const struct node *to, int64_t now_ms,
 		     struct action_command *out);
 

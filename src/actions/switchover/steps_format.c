@@ -1,4 +1,4 @@
-/* Proves and reports the outcome of any planned move. */
+/* Determines and formats the outcome of a switchover of any kind. */
 #include "config.h"
 
 #include <stdio.h>
@@ -105,7 +105,7 @@ void steps_describe_done(struct action *a, int first, const char *const words[ST
 	int64_t before = a->sent_ms;
 
 	for (int step = first; step < STEPS_MAX; step++) {
-		int64_t at_ms = r->over_ms[step];
+		int64_t at_ms = r->done_ms[step];
 
 		if (at_ms == 0 || !words[step])
 			continue;

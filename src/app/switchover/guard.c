@@ -1,4 +1,4 @@
-/* redoubt's side of the guard. */
+/* Starts the guard process, and sends it the progress of the switchover. */
 #include "config.h"
 
 #include "app/switchover/guard.h"
@@ -15,28 +15,30 @@
 #include "base/text.h"
 #include "app/switchover/guard_protocol.h"
 
-#define START_S 8. /* it may wait some seconds for another guard, and for the disk */
+#define START_S 8. /* start timeout; the guard may wait for another guard and for the disk */
 
 struct guard {
 	struct ev_loop *loop;
-	int fd;         /* -1: it does not run */
+	int fd;         /* connection to the guard; -1 if the guard is not running */
 	struct buf job; /* the first message; holds passwords */
 	size_t job_sent;
 	ev_io io;
-	ev_timer late;
+	ev_timer start_timer;
 	struct guard_reply reply;
 	size_t reply_read;
 	void (*ready)(void *owner);
 	void *owner;
 	struct guard_update last;
 	int64_t last_ms;
-	bool has_order;
+	bool has_demotion_fd;
 };
 
-static char program_path[4096]; /* "": not found */
+static char program_path[4096]; /* path of redoubt's executable; "" if not found */
 
-/* The running program comes first: its file may have been replaced by an upgrade. The search is done at the start, because the
- * program may be on a slow disk. */
+/*
+ * Prefers /proc/self/exe, because an upgrade may have replaced the file. The path is resolved at
+ * startup, because the disk may be slow.
+ */
 void guard_set_program(const char *argv0)
 {
 	const char *const names[] = {"/proc/self/exe", argv0};
@@ -58,7 +60,7 @@ static bool start_process(int input)
 static void disconnect(struct guard *g)
 {
 	ev_io_stop(g->loop, &g->io);
-	ev_timer_stop(g->loop, &g->late);
+	ev_timer_stop(g->loop, &g->start_timer);
 	if (g->fd >= 0)
 		close(g->fd);
 	g->fd = -1;
@@ -77,7 +79,7 @@ static void report_failure(struct guard *g, const char *why)
 	g->ready(g->owner);
 }
 
-static void on_late(struct ev_loop *loop, ev_timer *t, int events)
+static void on_start_timeout(struct ev_loop *loop, ev_timer *t, int events)
 {
 	struct guard *g = t->data;
 
@@ -111,13 +113,13 @@ static ssize_t read_reply(struct guard *g)
 static void on_io(struct ev_loop *loop, ev_io *w, int events)
 {
 	struct guard *g = w->data;
-	ssize_t moved = events & EV_WRITE ? send_job(g) : read_reply(g);
+	ssize_t transferred = events & EV_WRITE ? send_job(g) : read_reply(g);
 
-	if (moved == 0 || (moved < 0 && errno != EAGAIN && errno != EINTR)) {
+	if (transferred == 0 || (transferred < 0 && errno != EAGAIN && errno != EINTR)) {
 		report_failure(g, "it exited immediately");
 	} else if (g->reply_read == sizeof(g->reply)) {
 		ev_io_stop(loop, &g->io);
-		ev_timer_stop(loop, &g->late);
+		ev_timer_stop(loop, &g->start_timer);
 		g->ready(g->owner);
 	}
 }
@@ -140,15 +142,15 @@ struct guard *guard_start(struct ev_loop *loop, const struct guard_job *job,
 
 	*g = (struct guard){.loop = loop, .fd = -1, .ready = ready, .owner = owner};
 	ev_init(&g->io, on_io);
-	ev_init(&g->late, on_late);
-	g->io.data = g->late.data = g;
+	ev_init(&g->start_timer, on_start_timeout);
+	g->io.data = g->start_timer.data = g;
 	if (channel_open(&g->fd, &child_fd)) {
 		if (!start_process(child_fd))
 			disconnect(g);
 		close(child_fd);
 	}
-	ev_timer_set(&g->late, g->fd >= 0 ? START_S : 0., 0.);
-	ev_timer_start(loop, &g->late);
+	ev_timer_set(&g->start_timer, g->fd >= 0 ? START_S : 0., 0.);
+	ev_timer_start(loop, &g->start_timer);
 	if (g->fd >= 0) {
 		encode_job(g, job);
 		ev_io_set(&g->io, g->fd, EV_WRITE);
@@ -175,25 +177,26 @@ static bool is_listening(const struct guard *g)
 static bool is_same_progress(const struct journal_progress *a, const struct journal_progress *b)
 {
 	return a->changed == b->changed && a->restored == b->restored && a->asked == b->asked &&
-	       a->paused == b->paused && a->roles == b->roles && a->ordered == b->ordered &&
-	       a->held == b->held && a->saw_two == b->saw_two && a->offset == b->offset &&
-	       a->order_id == b->order_id;
+	       a->paused == b->paused && a->roles == b->roles &&
+	       a->demotion_queued == b->demotion_queued && a->held == b->held &&
+	       a->saw_two_promoted == b->saw_two_promoted && a->offset == b->offset &&
+	       a->demotion_client_id == b->demotion_client_id;
 }
 
-void guard_update(struct guard *g, const struct journal_progress *progress, bool order_holds,
-		  int order_fd)
+void guard_update(struct guard *g, const struct journal_progress *progress, bool demotion_is_queued,
+		  int demotion_fd)
 {
-	int passed_fd = order_holds && !g->has_order ? order_fd : -1;
+	int passed_fd = demotion_is_queued && !g->has_demotion_fd ? demotion_fd : -1;
 	int64_t now_ms = clock_mono_ms();
 
-	if (!is_listening(g) ||
-	    (is_same_progress(progress, &g->last.progress) && order_holds == g->last.order_holds &&
-	     passed_fd < 0 && now_ms - g->last_ms < GUARD_HEARTBEAT_MS))
+	if (!is_listening(g) || (is_same_progress(progress, &g->last.progress) &&
+				 demotion_is_queued == g->last.demotion_is_queued &&
+				 passed_fd < 0 && now_ms - g->last_ms < GUARD_HEARTBEAT_MS))
 		return;
 	g->last.progress = *progress;
-	g->last.order_holds = order_holds;
+	g->last.demotion_is_queued = demotion_is_queued;
 	g->last_ms = now_ms;
-	g->has_order |= passed_fd >= 0;
+	g->has_demotion_fd |= passed_fd >= 0;
 	if (channel_send(g->fd, &g->last, sizeof(g->last), passed_fd) != (ssize_t)sizeof(g->last))
 		fail(g, "it has ended");
 }

@@ -57,11 +57,13 @@ struct guard *guard_start(struct ev_loop *loop, const struct guard_job *job,
 enum guard_state guard_state(const struct guard *g);
 /* Returns the reason for a state other than GUARD_READY. */
 const char *guard_error(const struct guard *g);
-/* Sends the switchover's progress to the guard if it has changed, and at least once a second.
- * order_holds is true while a demotion is queued at the old master, to run when the write pause
- * ends. order_fd is the connection on which it is queued, or -1. */
-void guard_update(struct guard *g, const struct journal_progress *progress, bool order_holds,
-		  int order_fd);
+/*
+ * Sends the switchover's progress to the guard if it has changed, and at least once a second.
+ * demotion_is_queued is true while a demotion is queued at the old master, to run when the write
+ * pause ends. demotion_fd is the connection on which it is queued, or -1.
+ */
+void guard_update(struct guard *g, const struct journal_progress *progress, bool demotion_is_queued,
+		  int demotion_fd);
 /* Tells the guard process what to do from now on (`verdict`), disconnects from it, and frees g.
  * Accepts NULL. */
 void guard_end(struct guard *g, enum guard_verdict verdict);

@@ -1,4 +1,4 @@
-/* The guard's process. It may block: it has nothing else to do. */
+/* The guard process. Unlike redoubt's event loop, this code may block. */
 #include "config.h"
 
 #include <errno.h>
@@ -20,14 +20,15 @@
 #include "app/switchover/recovery_run.h"
 
 #define JOB_MAX        (16u * 1024 * 1024)
-#define OTHER_GUARD_MS 4000   /* for another guard of the same servers to end */
-#define ORDER_MS       300000 /* for an old master that hangs */
-#define LOG_MS         5000
+#define OTHER_GUARD_MS 4000 /* longest wait for another guard of the same servers to exit */
+/* Longest wait for a hung old master to run its queued demotion. */
+#define DEMOTION_WAIT_MS 300000
+#define LOG_MS           5000
 
 struct process {
 	struct guard_setup setup;
-	char path[JOURNAL_PATH_BYTES]; /* of the journal */
-	int lock_fd, order_fd;
+	char path[JOURNAL_PATH_BYTES]; /* path of the journal file */
+	int lock_fd, demotion_fd;
 	bool was_updated; /* redoubt got the reply, and may have sent commands */
 };
 
@@ -57,7 +58,7 @@ static bool another_guard_works(const struct process *p)
 	return works;
 }
 
-static enum guard_state take_journal(struct process *p, struct buf *why)
+static enum guard_state acquire_journal(struct process *p, struct buf *why)
 {
 	const char *stored = p->setup.job.stored_path;
 	int64_t until_ms = clock_mono_ms() + OTHER_GUARD_MS;
@@ -91,7 +92,7 @@ static void release_journal(struct process *p, bool is_finished)
 	close(p->lock_fd);
 }
 
-/* --- while redoubt works ---------------------------------------------------------------------- */
+/* --- while redoubt runs the switchover -------------------------------------------------------- */
 
 static enum guard_verdict wait_for_verdict(struct process *p)
 {
@@ -99,20 +100,20 @@ static enum guard_verdict wait_for_verdict(struct process *p)
 
 	while (update.verdict == GUARD_WAIT) {
 		if (!channel_receive(STDIN_FILENO, &update, sizeof(update), GUARD_SILENCE_MS,
-				     &p->order_fd))
+				     &p->demotion_fd))
 			return GUARD_TAKE_OVER;
 		p->was_updated |= update.verdict == GUARD_WAIT;
 		if (update.verdict == GUARD_WAIT)
 			p->setup.journal.progress = update.progress;
-		if (!update.order_holds && p->order_fd >= 0) {
-			close(p->order_fd);
-			p->order_fd = -1;
+		if (!update.demotion_is_queued && p->demotion_fd >= 0) {
+			close(p->demotion_fd);
+			p->demotion_fd = -1;
 		}
 	}
 	return update.verdict;
 }
 
-/* --- without redoubt -------------------------------------------------------------------------- */
+/* --- recovery after redoubt has stopped ------------------------------------------------------- */
 
 static void log_outcome(const struct process *p, const struct recovery *r)
 {
@@ -144,7 +145,7 @@ static void on_decided(bool is_over, void *loop)
 		ev_break(loop, EVBREAK_ALL);
 }
 
-/* True if nothing is left. */
+/* Runs the recovery and logs its outcome. Returns true if the recovery is complete. */
 static bool recover(struct process *p)
 {
 	const struct guard_job *job = &p->setup.job;
@@ -173,16 +174,19 @@ static bool recover(struct process *p)
 static void guard(struct process *p)
 {
 	enum guard_verdict verdict = wait_for_verdict(p);
-	struct pollfd order = {.fd = p->order_fd, .events = POLLIN};
+	struct pollfd demotion = {.fd = p->demotion_fd, .events = POLLIN};
 
 	close(STDIN_FILENO);
 	if (verdict == GUARD_TAKE_OVER && p->was_updated)
 		release_journal(p, recover(p));
 	else
 		release_journal(p, p->setup.job.stored_path ? verdict == GUARD_FINISHED : true);
-	/* The server answers when it has carried out the order, and closes the connection when the order is cancelled. */
-	if (p->order_fd >= 0)
-		poll(&order, 1, ORDER_MS);
+	/*
+	 * Keep the queued demotion's connection open until the server runs the demotion or closes
+	 * the connection.
+	 */
+	if (p->demotion_fd >= 0)
+		poll(&demotion, 1, DEMOTION_WAIT_MS);
 }
 
 /* --- the start -------------------------------------------------------------------------------- */
@@ -194,7 +198,7 @@ static void serve(struct process *p, const char *job, size_t len)
 
 	memset(&reply, 0, sizeof(reply));
 	reply.state =
-	    guard_setup_decode(&p->setup, job, len, &why) ? take_journal(p, &why) : GUARD_FAILED;
+	    guard_setup_decode(&p->setup, job, len, &why) ? acquire_journal(p, &why) : GUARD_FAILED;
 	text_clean(reply.why, sizeof(reply.why), buf_str(&why), why.len);
 	buf_free(&why);
 	channel_send(STDIN_FILENO, &reply, sizeof(reply), -1);
@@ -212,13 +216,13 @@ int guard_main(void)
 
 	for (size_t i = 0; i < sizeof(ignored) / sizeof(ignored[0]); i++)
 		signal(ignored[i], SIG_IGN);
-	p.lock_fd = p.order_fd = -1;
+	p.lock_fd = p.demotion_fd = -1;
 	port_name_process(GUARD_NAME);
-	if (!channel_receive(STDIN_FILENO, &len, sizeof(len), GUARD_SILENCE_MS, &p.order_fd) ||
+	if (!channel_receive(STDIN_FILENO, &len, sizeof(len), GUARD_SILENCE_MS, &p.demotion_fd) ||
 	    len > JOB_MAX)
 		return EXIT_FAILURE;
 	job = mem_alloc(len + 1);
-	if (channel_receive(STDIN_FILENO, job, len, GUARD_SILENCE_MS, &p.order_fd))
+	if (channel_receive(STDIN_FILENO, job, len, GUARD_SILENCE_MS, &p.demotion_fd))
 		serve(&p, job, len);
 	mem_wipe_free(job, len);
 	return EXIT_SUCCESS;

@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-#define CANDIDATES 2 /* the target's own password, and that of its kind or group */
+#define CANDIDATES 2 /* credentials per node: its own, and those of its server kind or group */
 
-/* The parts of a route that are plain values. */
+/* The pointer-free members of struct link_config, which are sent as raw bytes. */
 struct route {
 	struct endpoint addr, identity, proxy;
 	char hostname[ENDPOINT_HOST_BYTES];

@@ -45,7 +45,7 @@ struct guard_update {
 	struct journal_progress progress;
 	/* True while the guard must keep open the connection on which the old master's demotion is
 	 * queued. The connection's descriptor is passed along with one update. */
-	bool order_holds;
+	bool demotion_is_queued;
 };
 
 #endif

@@ -19,10 +19,10 @@
 #include "base/text.h"
 #include "base/writer.h"
 
-#define DIRECTORY "switchovers"
-#define SUFFIX    ".json"
-#define FILE_MAX  (256 * 1024)
-#define KEPT_MS   (INT64_C(30) * 24 * 3600 * 1000)
+#define DIRECTORY    "switchovers"
+#define SUFFIX       ".json"
+#define FILE_MAX     (256 * 1024)
+#define RETENTION_MS (INT64_C(30) * 24 * 3600 * 1000)
 
 /* --- the format ------------------------------------------------------------------------------- */
 
@@ -240,7 +240,7 @@ int journal_file_lock(const char *path)
 	return open_locked(path, LOCK_EX);
 }
 
-/* The lock is tested after the read: a guard deletes its file before it lets go. */
+/* The lock is tested after the read, because a guard deletes its file before releasing the lock. */
 static bool read_stored(struct stored_journal *s)
 {
 	struct buf text = BUF_INIT;
@@ -293,7 +293,8 @@ void journal_file_prune(int64_t now_wall_ms)
 	size_t count = journal_file_list(&all);
 
 	for (size_t i = 0; i < count; i++)
-		if (!all[i].is_locked && now_wall_ms - all[i].journal.started_wall_ms > KEPT_MS)
+		if (!all[i].is_locked &&
+		    now_wall_ms - all[i].journal.started_wall_ms > RETENTION_MS)
 			unlink(all[i].path);
 	free(all);
 }

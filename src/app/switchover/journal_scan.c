@@ -13,8 +13,8 @@
 #include "actions/switchover/recovery.h"
 #include "app/switchover/unfinished_report.h"
 
-#define EVERY_MS 5000
-#define CLOSE_MS 1000
+#define SCAN_INTERVAL_MS 5000
+#define CLOSE_MS         1000
 
 struct listing {
 	struct stored_journal *items;
@@ -24,12 +24,14 @@ struct listing {
 struct journal_scan {
 	struct app *app;
 	struct listing known;
-	struct listing read;           /* the thread's */
-	struct background_job *reader; /* NULL: none runs */
+	struct listing read;           /* written by the background job */
+	struct background_job *reader; /* NULL if no scan is running */
 	bool has_read;
 	int64_t read_ms;
-	char repaired[JOURNAL_PATH_BYTES];    /* the guard may not have deleted this one yet */
-	uint32_t reported[JOURNAL_FILES_MAX]; /* nodes */
+	/* A repaired journal that the guard may not have deleted yet. */
+	char repaired[JOURNAL_PATH_BYTES];
+	/* Ids of the nodes with a reported unfinished switchover. */
+	uint32_t reported[JOURNAL_FILES_MAX];
 	size_t reported_count;
 };
 
@@ -40,7 +42,7 @@ static void read_directory(void *data)
 	s->read.count = journal_file_list(&s->read.items);
 }
 
-static void take_listing(void *data)
+static void on_listing_read(void *data)
 {
 	struct journal_scan *s = data;
 
@@ -54,7 +56,7 @@ static void take_listing(void *data)
 static void start_reading(struct journal_scan *s)
 {
 	s->read_ms = clock_mono_ms();
-	s->reader = background_job_start(s->app->loop, read_directory, take_listing, s);
+	s->reader = background_job_start(s->app->loop, read_directory, on_listing_read, s);
 }
 
 struct journal_scan *journal_scan_new(struct app *app)
@@ -156,7 +158,7 @@ void journal_scan_tick(struct journal_scan *s)
 {
 	if (!s)
 		return;
-	if (!s->reader && clock_mono_ms() - s->read_ms > EVERY_MS)
+	if (!s->reader && clock_mono_ms() - s->read_ms > SCAN_INTERVAL_MS)
 		start_reading(s);
 	report(s);
 }

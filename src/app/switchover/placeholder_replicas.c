@@ -28,7 +28,7 @@ struct placeholder_replicas {
 	bool has_sent_psync;
 };
 
-/* The fence holds without placeholders; clients may then get NOREPLICAS for a moment. */
+/* Closing the placeholders loses no writes, but clients may briefly get NOREPLICAS. */
 static void close_all(struct placeholder_replicas *p)
 {
 	for (size_t i = 0; i < FENCE_REPLICAS_MAX; i++) {
@@ -68,7 +68,8 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		link_take_bytes(l);
 		if (++p->attached == p->fence->replicas)
 			p->fence->placeholders = ORDER_PLACED;
-		watch_ask_roles_soon(p->watch); /* their replies move the action on */
+		/* The ROLE replies trigger the action's next step. */
+		watch_ask_roles_soon(p->watch);
 	}
 }
 

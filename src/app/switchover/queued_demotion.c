@@ -16,22 +16,29 @@
 #define TIMEOUT_MS                                                                                 \
 	600000 /* EXEC is answered only when the pause ends, and the network may be down then */
 
-/* The purpose of a command. Its answer comes back with it. */
-enum piece { PIECE_ID, PIECE_TRIAL, PIECE_TRIED, PIECE_QUEUED, PIECE_LAST, PIECE_EXEC };
+/* Tags each command, so that its reply can be identified. */
+enum request {
+	REQUEST_ID,
+	REQUEST_PROBE,
+	REQUEST_PROBE_END,
+	REQUEST_QUEUED,
+	REQUEST_LAST_QUEUED,
+	REQUEST_EXEC
+};
 
 struct queued_demotion {
 	struct app *app;
 	uint32_t action_id;
-	struct endpoint addr; /* parks the node */
+	struct endpoint addr; /* the REPLICAOF target: the node's own host with port 0 */
 	uint32_t node_id;
 	struct resolver *resolver;
 	struct link *link;
-	char master[NAME_BYTES]; /* name of the set, by which credentials are found; "": none */
+	char master[NAME_BYTES]; /* group name for looking up credentials, or "" */
 	char client_id[24];
 	enum order_state state;
 };
 
-static void tell(struct queued_demotion *o, enum order_state state, const char *why)
+static void report_state(struct queued_demotion *o, enum order_state state, const char *why)
 {
 	if (o->state == ORDER_IMPOSSIBLE || o->state == ORDER_CARRIED_OUT)
 		return;
@@ -39,30 +46,30 @@ static void tell(struct queued_demotion *o, enum order_state state, const char *
 	app_action_order(o->app, o->action_id, state, o->client_id, why);
 }
 
-static void send_words(struct queued_demotion *o, enum piece piece, int argc,
-		       const char *const *argv)
+static void send_command(struct queued_demotion *o, enum request request, int argc,
+			 const char *const *argv)
 {
-	if (!link_ask_argv(o->link, argc, argv, piece))
-		tell(o, ORDER_IMPOSSIBLE, "its connection was lost");
+	if (!link_ask_argv(o->link, argc, argv, request))
+		report_state(o, ORDER_IMPOSSIBLE, "its connection was lost");
 }
 
-static void publish(struct queued_demotion *o, enum piece piece)
+static void publish(struct queued_demotion *o, enum request request)
 {
 	const char *const argv[] = {"PUBLISH", ORDER_CHANNEL, ""};
 
-	send_words(o, piece, 3, argv);
+	send_command(o, request, 3, argv);
 }
 
-/* Finds out whether our user may do it, by a transaction that is discarded. */
-static void try_it(struct queued_demotion *o)
+/* Tests the user's permissions with a transaction that is then discarded. */
+static void check_permissions(struct queued_demotion *o)
 {
 	const char *const id[] = {"CLIENT", "ID"}, *const multi[] = {"MULTI"},
 			  *const discard[] = {"DISCARD"};
 
-	send_words(o, PIECE_ID, 2, id);
-	send_words(o, PIECE_TRIAL, 1, multi);
-	publish(o, PIECE_TRIAL);
-	send_words(o, PIECE_TRIED, 1, discard);
+	send_command(o, REQUEST_ID, 2, id);
+	send_command(o, REQUEST_PROBE, 1, multi);
+	publish(o, REQUEST_PROBE);
+	send_command(o, REQUEST_PROBE_END, 1, discard);
 }
 
 void queued_demotion_place(struct queued_demotion *o)
@@ -79,12 +86,13 @@ void queued_demotion_place(struct queued_demotion *o)
 		for (int word = 0; word < c.argc; word++)
 			argv[word] = c.argv[word];
 		if (i == STEP_DOWN_EXEC)
-			publish(o, PIECE_QUEUED); /* waits for the pause to end */
-		send_words(o,
-			   i == STEP_DOWN_EXEC       ? PIECE_EXEC
-			   : i == STEP_DOWN_EXEC - 1 ? PIECE_LAST
-						     : PIECE_QUEUED,
-			   c.argc, argv);
+			/* PUBLISH makes EXEC wait for the end of the pause. */
+			publish(o, REQUEST_QUEUED);
+		send_command(o,
+			     i == STEP_DOWN_EXEC       ? REQUEST_EXEC
+			     : i == STEP_DOWN_EXEC - 1 ? REQUEST_LAST_QUEUED
+						       : REQUEST_QUEUED,
+			     c.argc, argv);
 	}
 }
 
@@ -96,9 +104,9 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	(void)l;
 	(void)error;
 	if (state == LINK_UP && o->state == ORDER_NONE)
-		try_it(o);
+		check_permissions(o);
 	else if (state >= LINK_FAILED)
-		tell(o, ORDER_IMPOSSIBLE, reason ? reason : "its connection was lost");
+		report_state(o, ORDER_IMPOSSIBLE, reason ? reason : "its connection was lost");
 }
 
 static void on_reply(struct link *l, enum question q, const char *arg, uint32_t tag,
@@ -115,22 +123,22 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	(void)sent_us;
 	(void)recv_us;
 	if (!reply) {
-		tell(o, ORDER_IMPOSSIBLE, "its connection was lost");
+		report_state(o, ORDER_IMPOSSIBLE, "its connection was lost");
 	} else if (reply->type == REPLY_ERROR) {
 		text_clean(why, sizeof(why), reply->str, reply->len);
-		tell(o, ORDER_IMPOSSIBLE, why);
-	} else if (tag == PIECE_ID && reply->type == REPLY_INTEGER) {
+		report_state(o, ORDER_IMPOSSIBLE, why);
+	} else if (tag == REQUEST_ID && reply->type == REPLY_INTEGER) {
 		snprintf(o->client_id, sizeof(o->client_id), "%lld", (long long)reply->integer);
-	} else if (tag == PIECE_TRIED) {
-		tell(o, ORDER_READY, "");
-	} else if (tag == PIECE_LAST) {
-		tell(o, ORDER_PLACED, "");
-	} else if (tag == PIECE_EXEC) {
-		tell(o, ORDER_CARRIED_OUT, "");
+	} else if (tag == REQUEST_PROBE_END) {
+		report_state(o, ORDER_READY, "");
+	} else if (tag == REQUEST_LAST_QUEUED) {
+		report_state(o, ORDER_PLACED, "");
+	} else if (tag == REQUEST_EXEC) {
+		report_state(o, ORDER_CARRIED_OUT, "");
 	}
 }
 
-static const char *master_of(void *owner)
+static const char *group_name(void *owner)
 {
 	const struct queued_demotion *o = owner;
 
@@ -145,7 +153,7 @@ struct queued_demotion *queued_demotion_new(struct app *app, uint32_t action_id,
 	struct link_config config = {
 	    .loop = app->loop,
 	    .timeout_ms = TIMEOUT_MS,
-	    .callbacks = {.state = on_state, .reply = on_reply, .master = master_of},
+	    .callbacks = {.state = on_state, .reply = on_reply, .master = group_name},
 	    .owner = o,
 	};
 

@@ -17,15 +17,15 @@
 #define TIMEOUT_MIN_MS 2000
 #define TIMEOUT_MAX_MS 5000
 #define DISCARDED_MAX  5
-#define CONNECTING_S   0.02 /* between checks whether the connections are up */
-#define ROUND_S        0.2  /* between rounds that send nothing */
+#define CONNECTING_S   0.02 /* interval for checking whether the connections are up */
+#define ROUND_S        0.2  /* delay after a round that sent no command */
 
 struct peer {
 	struct recovery_run *run;
 	size_t node;
 	struct link *link; /* NULL: the node has no address */
 	bool is_up, is_refused;
-	int64_t awaited_until_ms; /* a round waits so long for its connection */
+	int64_t awaited_until_ms; /* polling waits for this node's connection until this time */
 };
 
 struct recovery_run {
@@ -35,9 +35,9 @@ struct recovery_run {
 	size_t peer_count;
 	ev_timer timer;
 	enum { CONNECTING, POLLING, SENDING } phase;
-	size_t pending; /* replies */
+	size_t pending; /* number of outstanding replies */
 	int64_t polled_ms;
-	int discarded; /* rounds in a row that were not fresh */
+	int discarded; /* consecutive rounds discarded because of stale replies */
 };
 
 static void wake_in(struct recovery_run *run, double seconds)
@@ -57,7 +57,10 @@ static bool any_is_up(const struct recovery_run *run)
 	return false;
 }
 
-/* The network is back: the other servers get time for a failed attempt and a new one. */
+/*
+ * Reconnects to all servers after a network outage, allowing time for one failed attempt and a
+ * retry.
+ */
 static void await_all(struct recovery_run *run)
 {
 	for (size_t i = 0; i < run->peer_count; i++) {
@@ -132,7 +135,7 @@ static void poll_all(struct recovery_run *run)
 		poll_setting(run, i);
 }
 
-static void take_info(struct recovery_node *n, const struct reply *reply)
+static void parse_info(struct recovery_node *n, const struct reply *reply)
 {
 	info_reset(&n->info);
 	if (reply->type == REPLY_STRING && info_parse(&n->info, reply->str, reply->len))
@@ -140,7 +143,7 @@ static void take_info(struct recovery_node *n, const struct reply *reply)
 	info_done(&n->info);
 }
 
-static void take_masters(struct recovery_node *n, const char *name, const struct reply *reply)
+static void parse_masters(struct recovery_node *n, const char *name, const struct reply *reply)
 {
 	if (reply->type == REPLY_ARRAY)
 		n->reach = REACH_ANSWERED;
@@ -149,7 +152,7 @@ static void take_masters(struct recovery_node *n, const char *name, const struct
 			      strcmp(n->master.name, name) == 0;
 }
 
-static void take_value(struct recovery *r, size_t setting, const struct reply *reply)
+static void parse_setting(struct recovery *r, size_t setting, const struct reply *reply)
 {
 	const struct reply *value = reply->element_count == 2 ? reply->elements[1] : NULL;
 
@@ -178,7 +181,7 @@ static void send_all(struct recovery_run *run)
 	}
 }
 
-static void take_reply(struct recovery *r, size_t index, const struct reply *reply)
+static void handle_command_reply(struct recovery *r, size_t index, const struct reply *reply)
 {
 	char text[200] = "";
 
@@ -199,27 +202,29 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	if (!reply && failure == ANSWER_LOST)
 		run->polled_ms = -1; /* the round is incomplete */
 	else if (reply && q == ASK_INFO)
-		take_info(&r->nodes[p->node], reply);
+		parse_info(&r->nodes[p->node], reply);
 	else if (reply && q == ASK_SENTINEL_MASTERS)
-		take_masters(&r->nodes[p->node], r->journal->name, reply);
+		parse_masters(&r->nodes[p->node], r->journal->name, reply);
 	else if (reply && run->phase == POLLING)
-		take_value(r, tag, reply);
+		parse_setting(r, tag, reply);
 	else if (reply)
-		take_reply(r, tag, reply);
+		handle_command_reply(r, tag, reply);
 	if (--run->pending == 0)
 		wake_in(run, CONNECTING_S / 4);
 }
 
 /* --- rounds ----------------------------------------------------------------------------------- */
 
-/* Replies that waited for a silent server, or for this process, are too old to act on. */
+/* False if the round lost a reply, or took so long that its first replies are too old to act on. */
 static bool is_fresh(const struct recovery_run *run)
 {
 	return run->polled_ms > 0 &&
 	       clock_mono_ms() - run->polled_ms < run->config.timeout_ms * 3 / 4;
 }
 
-/* A network on which no round is fresh counts as a silent one, so that the recovery ends in time. */
+/*
+ * Treats all servers as silent after too many stale rounds, so that the recovery's timeout applies.
+ */
 static void forget_replies(struct recovery_run *run)
 {
 	for (size_t i = 0; i < run->peer_count; i++)

@@ -14,8 +14,9 @@
 #include "app/switchover/journal_scan.h"
 #include "app/switchover/recovery_run.h"
 
-#define FRESH_MS   2500 /* of a server's last reply, before the first command */
-#define SILENCE_MS 1500 /* of all servers, which are polled fifty times a second */
+#define FRESH_MS 2500 /* maximum age of each server's last reply when the action starts */
+/* Contact is lost if no server replies for this long, at 50 polls per second. */
+#define SILENCE_MS 1500
 
 enum phase { HELD, PREPARING, GUARDING, RUNNING, RECOVERING, OVER };
 
@@ -23,17 +24,17 @@ struct supervisor {
 	struct app *app;
 	struct action *action;
 	enum phase phase;
-	int64_t since_ms;   /* of the phase */
-	bool was_stale;     /* the servers had to be read again */
-	int64_t contact_ms; /* the last reply of any server */
+	int64_t since_ms;   /* when the current phase began */
+	bool was_stale;     /* the servers had to be polled again before the start */
+	int64_t contact_ms; /* when any server last replied */
 	struct journal journal;
-	char stored_path[JOURNAL_PATH_BYTES]; /* of the journal that is repaired; "" */
+	char stored_path[JOURNAL_PATH_BYTES]; /* the journal file being repaired, or "" */
 	struct link_config routes[JOURNAL_NODES_MAX];
 	struct guard *guard;
 	char warning[GUARD_ERROR_BYTES + 80];
 	struct recovery *recovery;
 	struct recovery_run *run;
-	enum action_stage ended_as; /* by its own steps; ACTION_NONE: they were abandoned */
+	enum action_stage ended_as; /* the action's own result; ACTION_NONE if it was interrupted */
 	char ended_with[sizeof(((struct action *)NULL)->outcome)];
 };
 
@@ -75,7 +76,7 @@ static void end_unsent(struct supervisor *s, const char *why)
 
 /* --- the recovery ----------------------------------------------------------------------------- */
 
-static void say_progress(struct supervisor *s)
+static void describe_progress(struct supervisor *s)
 {
 	struct sheet *sheet = &s->action->sheet;
 	const struct recovery *r = s->recovery;
@@ -87,24 +88,25 @@ static void say_progress(struct supervisor *s)
 }
 
 /* Lists what the recovery sends, as steps of the action. */
-static void say_commands(struct supervisor *s)
+static void describe_commands(struct supervisor *s)
 {
 	const struct recovery *r = s->recovery;
-	char addr[ENDPOINT_TEXT_BYTES], words[SENTENCE_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], command[SENTENCE_BYTES];
 
 	for (const struct recovery_command *c = r->commands; c < r->commands + r->command_count;
 	     c++) {
 		size_t steps = s->action->step_count;
 
 		endpoint_format(&s->journal.nodes[c->node].addr, addr);
-		action_words(c->command.argc, c->command.argv, words, sizeof(words));
-		action_step(s->action, clock_mono_ms(), "%s  %s", addr, words);
+		action_words(c->command.argc, c->command.argv, command, sizeof(command));
+		action_step(s->action, clock_mono_ms(), "%s  %s", addr, command);
 		if (s->action->step_count > steps)
-			sheet_line_add(&s->action->sheet, HEALTH_OK, "sent", "%s  %s", addr, words);
+			sheet_line_add(&s->action->sheet, HEALTH_OK, "sent", "%s  %s", addr,
+				       command);
 	}
 }
 
-static void say_who_continues(struct supervisor *s)
+static void describe_guard_handoff(struct supervisor *s)
 {
 	const char *text = supervisor_has_guard(s) ? GUARD_NAME
 			       " continues for a minute or more; after that, use :repair"
@@ -114,7 +116,7 @@ static void say_who_continues(struct supervisor *s)
 	action_step(s->action, clock_mono_ms(), "%s", text);
 }
 
-static void take_result(struct supervisor *s)
+static void apply_result(struct supervisor *s)
 {
 	const struct recovery_result *result = &s->recovery->result;
 	struct action *a = s->action;
@@ -146,20 +148,20 @@ static void on_decided(bool is_over, void *owner)
 	bool is_complete = s->recovery->result.is_complete;
 
 	if (!is_over) {
-		say_commands(s);
-		say_progress(s);
+		describe_commands(s);
+		describe_progress(s);
 	} else {
 		recovery_run_free(s->run);
 		s->run = NULL;
 		if (!is_complete && !is_repair(s))
-			say_who_continues(s);
+			describe_guard_handoff(s);
 		end_guard(s, is_complete    ? GUARD_FINISHED
 			     : is_repair(s) ? GUARD_LEAVE
 					    : GUARD_TAKE_OVER);
 		if (is_complete && is_repair(s))
 			journal_scan_forget(app->journals, s->stored_path);
 		enter(s, OVER);
-		take_result(s);
+		apply_result(s);
 		if (s->recovery->purpose != RECOVERY_CHECK)
 			watch_poll_now(app->watch);
 	}
@@ -180,7 +182,7 @@ static void start_recovery(struct supervisor *s, enum recovery_purpose purpose)
 	    .owner = s,
 	});
 	s->action->sheet.state = SHEET_SENT;
-	say_progress(s);
+	describe_progress(s);
 }
 
 void supervisor_check_end(struct supervisor *s, enum action_stage before)
@@ -233,7 +235,10 @@ void supervisor_watch_contact(struct supervisor *s)
 			rtt_ms = n->link.rtt_us / 1000;
 		}
 	}
-	/* By the contact before this turn of the loop: replies that waited in the sockets do not hide a gap. */
+	/*
+	 * Compare with the previous contact time, so that replies buffered in the sockets do not
+	 * hide a gap.
+	 */
 	if (clock_mono_ms() - s->contact_ms <= SILENCE_MS + (rtt_ms < 500 ? 2 * rtt_ms : 1000)) {
 		s->contact_ms = last_ms > s->contact_ms ? last_ms : s->contact_ms;
 		return;
@@ -241,14 +246,14 @@ void supervisor_watch_contact(struct supervisor *s)
 	handle_lost_contact(s);
 }
 
-void supervisor_report_progress(struct supervisor *s, int order_fd)
+void supervisor_report_progress(struct supervisor *s, int demotion_fd)
 {
 	if (!s || (s->phase != RUNNING && s->phase != RECOVERING))
 		return;
 	if (s->action->kind->progress)
 		s->action->kind->progress(s->action, &s->journal);
 	guard_update(s->guard, &s->journal.progress, s->action->order.state == ORDER_PLACED,
-		     order_fd);
+		     demotion_fd);
 	warn_of_guard(s);
 }
 
@@ -331,7 +336,10 @@ static bool any_is_stale(const struct model *m, const struct group *g)
 	return any;
 }
 
-/* After the timeout, a server that has not answered counts as silent, and one that is busy stays so. */
+/*
+ * True while a permission check is pending, or a server's state is stale. The wait for stale
+ * servers ends after the timeout.
+ */
 static bool must_wait(struct supervisor *s)
 {
 	const struct app *app = s->app;
@@ -370,7 +378,7 @@ void supervisor_prepare(struct supervisor *s)
 	app_action_changed(s->app, s->action, before);
 }
 
-/* --- life ------------------------------------------------------------------------------------- */
+/* --- lifecycle -------------------------------------------------------------------------------- */
 
 struct supervisor *supervisor_new(struct app *app, struct action *a)
 {

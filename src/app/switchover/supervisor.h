@@ -25,9 +25,11 @@ void supervisor_free(struct supervisor *s);
 void supervisor_prepare(struct supervisor *s);
 /* Starts the recovery if contact with the servers was lost. Call before the action takes a step. */
 void supervisor_watch_contact(struct supervisor *s);
-/* Sends the action's progress to the guard process. order_fd is the connection on which the old
- * master's demotion is queued, or -1. */
-void supervisor_report_progress(struct supervisor *s, int order_fd);
+/*
+ * Sends the action's progress to the guard process. demotion_fd is the connection on which the old
+ * master's demotion is queued, or -1.
+ */
+void supervisor_report_progress(struct supervisor *s, int demotion_fd);
 /* Starts the final check of the servers if the action has just ended after changing something.
  * Until the check is done, the action is put back into its previous stage, `before`. */
 void supervisor_check_end(struct supervisor *s, enum action_stage before);

@@ -1,5 +1,7 @@
-/* The report is stored in every member of the group, because single nodes leave it: under Sentinels the old master belongs
- * to no group until they list it as a replica. */
+/*
+ * The report is stored in every member of the group, because single nodes leave it: under Sentinels
+ * the old master belongs to no group until they list it as a replica.
+ */
 #include "model/switchover/unfinished_switchover.h"
 
 #include <string.h>
@@ -25,7 +27,7 @@ bool group_has_unfinished_switchover(const struct model *m, const struct group *
 	return group_unfinished_switchover_wall_ms(m, g) != 0;
 }
 
-/* True if both are in one group now, or were when the report came. */
+/* True if both nodes are in the same group now, or were when the report arrived. */
 static bool shares_report(const struct node *n, const struct node *other)
 {
 	return n == other || (n->group_id != 0 && n->group_id == other->group_id) ||

@@ -1,5 +1,7 @@
-/* Tests the safe failover of a cluster's shard: which commands go before and after CLUSTER FAILOVER, and that writes go on
- * whatever happens. */
+/*
+ * Tests the graceful switchover of a cluster shard: the commands around CLUSTER FAILOVER, and that
+ * writes always resume.
+ */
 #include "config.h"
 
 #include "actions/switchover/cluster_switchover.h"
@@ -12,8 +14,10 @@
 static const char no_pause[] =
     "NOPERM this user has no permissions to run the 'client|pause' command";
 
-/* The clients of the master: one in BLPOP, one in WAIT, one that listens to a shard's channel, and one that does
- * nothing. */
+/*
+ * The clients of the master: one in BLPOP, one in WAIT, one that listens to a shard's channel, and
+ * one that does nothing.
+ */
 static const struct client_entry clients[] = {
     {.id = 11, .wait = CLIENT_BLOCKED_BY_COMMAND, .command = "blpop", .writes = true},
     {.id = 12, .wait = CLIENT_BLOCKED_BY_COMMAND, .command = "wait"},
@@ -21,20 +25,20 @@ static const struct client_entry clients[] = {
     {.id = 14, .command = "get"},
 };
 
-static size_t next_is(struct run *r, int port, const char *words)
+static size_t expect_command(struct run *r, int port, const char *expected)
 {
 	struct action_command c;
 	char text[256];
 
 	if (!action_next(r->a, r->w.m, r->w.now, &c))
-		fail_msg("nothing was sent, but should be: %s; %s", words, r->a->outcome);
-	assert_string_equal(action_words(c.argc, c.argv, text, sizeof(text)), words);
+		fail_msg("nothing was sent, but should be: %s; %s", expected, r->a->outcome);
+	assert_string_equal(action_words(c.argc, c.argv, text, sizeof(text)), expected);
 	assert_int_equal(node_at(&r->w, port)->id, c.node_id);
-	assert_int_equal(c.lists_clients, strcmp(words, "CLIENT LIST") == 0);
+	assert_int_equal(c.lists_clients, strcmp(expected, "CLIENT LIST") == 0);
 	return r->a->command_count - 1;
 }
 
-static void answered(struct run *r, size_t index, enum answer answer, const char *text)
+static void reply_to(struct run *r, size_t index, enum answer answer, const char *text)
 {
 	r->w.now += 5;
 	if (answer == ANSWER_REFUSED)
@@ -44,16 +48,19 @@ static void answered(struct run *r, size_t index, enum answer answer, const char
 		action_replied(r->a, r->w.m, index, answer, text, r->w.now);
 }
 
-static void censused(struct run *r, size_t index)
+static void reply_client_list(struct run *r, size_t index)
 {
 	struct client_entry copy[4];
-	const struct client_list_reply census = {.clients = copy, .count = 4};
+	const struct client_list_reply reply = {.clients = copy, .count = 4};
 
 	memcpy(copy, clients, sizeof(copy));
-	action_listed(r->a, index, &census);
+	action_listed(r->a, index, &reply);
 }
 
-/* Opens the sheet, and answers its questions about permissions. pause: the answer to the last one, about CLIENT PAUSE. */
+/*
+ * Opens the dialog, and replies to its permission checks. `pause` is the reply to the CLIENT PAUSE
+ * check.
+ */
 static struct run opened(struct world w, const char *pause)
 {
 	struct run r = {.w = w};
@@ -78,23 +85,23 @@ static struct run begun(void)
 	return r;
 }
 
-/* Runs a move up to the point where CLUSTER FAILOVER is due. */
+/* Runs a switchover until CLUSTER FAILOVER is due. */
 static struct run paused(void)
 {
 	struct run r = begun();
-	size_t list = next_is(&r, MASTER, "CLIENT LIST");
-	size_t pause = next_is(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
+	size_t list = expect_command(&r, MASTER, "CLIENT LIST");
+	size_t pause = expect_command(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
 
 	no_command(&r);
-	censused(&r, list);
-	answered(&r, pause, ANSWER_OK, "OK");
+	reply_client_list(&r, list);
+	reply_to(&r, pause, ANSWER_OK, "OK");
 	command_is(&r, MASTER, "CLIENT KILL ID 11", ANSWER_OK, "1");
-	censused(&r, next_is(&r, MASTER, "CLIENT LIST"));
+	reply_client_list(&r, expect_command(&r, MASTER, "CLIENT LIST"));
 	command_is(&r, MASTER, "CLIENT KILL ID 12", ANSWER_OK, "1");
 	return r;
 }
 
-static void moves_clients_along(void **state)
+static void switchover_disconnects_blocked_clients_and_subscribers(void **state)
 {
 	struct run r = paused();
 	size_t kill;
@@ -108,7 +115,7 @@ static void moves_clients_along(void **state)
 	cluster_nodes(&r.w, REPLICA,
 		      LINE_MASTER(CID4, 7004, "myself,", "", 7, " 0-5460")
 			  LINE_SLAVE(CID1, 7001, "", "", CID4, 7));
-	/* The old master has not heard of the new one yet, and would take writes that are lost. */
+	/* The old master has not stepped down yet, so ending the pause would lose writes. */
 	role_at(&r, MASTER, ROLE_MASTER, 0, 200);
 	no_command(&r);
 	r.w.now += 1;
@@ -118,9 +125,9 @@ static void moves_clients_along(void **state)
 		cluster_info(&r.w, port, true, 7);
 	/* All nodes agree, but writes are still held at the old master. */
 	assert_false(action_follow(r.a, r.w.m, r.w.now));
-	kill = next_is(&r, MASTER, "CLIENT KILL ID 13");
+	kill = expect_command(&r, MASTER, "CLIENT KILL ID 13");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
-	answered(&r, kill, ANSWER_OK, "1");
+	reply_to(&r, kill, ANSWER_OK, "1");
 	no_command(&r);
 	assert_true(action_follow(r.a, r.w.m, r.w.now));
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
@@ -128,8 +135,8 @@ static void moves_clients_along(void **state)
 	finish(&r);
 }
 
-/* The old master died right after it had handed over. */
-static void a_dead_master_has_no_pause_to_end(void **state)
+/* The old master dies right after the promotion. */
+static void dead_master_gets_no_unpause(void **state)
 {
 	struct run r = paused();
 
@@ -143,12 +150,12 @@ static void a_dead_master_has_no_pause_to_end(void **state)
 	finish(&r);
 }
 
-static void a_refusal_ends_the_pause_first(void **state)
+static void refused_failover_unpauses_before_ending(void **state)
 {
 	struct run r = paused();
 
 	(void)state;
-	answered(&r, next_is(&r, REPLICA, "CLUSTER FAILOVER"), ANSWER_REFUSED,
+	reply_to(&r, expect_command(&r, REPLICA, "CLUSTER FAILOVER"), ANSWER_REFUSED,
 		 "ERR Master is down or failed");
 	assert_false(action_is_over(r.a));
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
@@ -158,8 +165,11 @@ static void a_refusal_ends_the_pause_first(void **state)
 	finish(&r);
 }
 
-/* Redis 6.2 has one pause for CLIENT PAUSE and CLUSTER FAILOVER: it may not end while the replica can still take over. */
-static void an_attempt_that_fails_ends_the_pause_last(void **state)
+/*
+ * In Redis 6.2, CLIENT PAUSE and CLUSTER FAILOVER share one pause, which must last while the
+ * replica can still be promoted.
+ */
+static void failed_failover_unpauses_only_after_its_timeout(void **state)
 {
 	struct run r = paused();
 
@@ -174,13 +184,13 @@ static void an_attempt_that_fails_ends_the_pause_last(void **state)
 	finish(&r);
 }
 
-/* The replica may still begin when it wakes up, and then the master needs its pause. */
-static void a_silent_replica_leaves_the_pause_to_the_master(void **state)
+/* A hung replica may still start the failover, and CLIENT UNPAUSE could then lose writes. */
+static void unanswered_failover_sends_no_unpause(void **state)
 {
 	struct run r = paused();
 
 	(void)state;
-	answered(&r, next_is(&r, REPLICA, "CLUSTER FAILOVER"), ANSWER_TIMEOUT, "");
+	reply_to(&r, expect_command(&r, REPLICA, "CLUSTER FAILOVER"), ANSWER_TIMEOUT, "");
 	r.w.now += 14000;
 	no_command(&r);
 	assert_false(action_follow(r.a, r.w.m, r.w.now));
@@ -191,61 +201,61 @@ static void a_silent_replica_leaves_the_pause_to_the_master(void **state)
 	finish(&r);
 }
 
-static void a_refused_pause_closes_nobody(void **state)
+static void refused_pause_disconnects_no_client(void **state)
 {
 	struct run r = begun();
-	size_t list = next_is(&r, MASTER, "CLIENT LIST");
-	size_t pause = next_is(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
+	size_t list = expect_command(&r, MASTER, "CLIENT LIST");
+	size_t pause = expect_command(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
 
 	(void)state;
-	censused(&r, list);
-	answered(&r, pause, ANSWER_REFUSED, no_pause);
+	reply_client_list(&r, list);
+	reply_to(&r, pause, ANSWER_REFUSED, no_pause);
 	command_is(&r, REPLICA, "CLUSTER FAILOVER", ANSWER_OK, "OK");
 	assert_int_equal(r.a->refused, ERROR_NONE);
 	finish(&r);
 }
 
-static void a_silent_master_is_no_reason_to_wait(void **state)
+static void silent_master_does_not_delay_the_failover(void **state)
 {
 	struct run r = begun();
-	size_t list = next_is(&r, MASTER, "CLIENT LIST");
-	size_t pause = next_is(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
+	size_t list = expect_command(&r, MASTER, "CLIENT LIST");
+	size_t pause = expect_command(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
 
 	(void)state;
-	answered(&r, list, ANSWER_TIMEOUT, "");
-	answered(&r, pause, ANSWER_TIMEOUT, "");
+	reply_to(&r, list, ANSWER_TIMEOUT, "");
+	reply_to(&r, pause, ANSWER_TIMEOUT, "");
 	command_is(&r, REPLICA, "CLUSTER FAILOVER", ANSWER_OK, "OK");
 	finish(&r);
 }
 
-/* redoubt stood still for a second: clients that were disconnected are blocked again. */
-static void a_pause_that_ran_out_begins_anew(void **state)
+/* redoubt stalls for a second, so the disconnected clients are blocked again. */
+static void expired_pause_restarts_the_switchover(void **state)
 {
 	struct run r = paused();
 
 	(void)state;
 	r.w.now += 1000;
-	next_is(&r, MASTER, "CLIENT LIST");
-	next_is(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
+	expect_command(&r, MASTER, "CLIENT LIST");
+	expect_command(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
 	finish(&r);
 }
 
 /* The pause began when the master read it, however late redoubt has read the answer. */
-static void a_pause_counts_from_when_it_was_sent(void **state)
+static void pause_expiry_counts_from_the_send_time(void **state)
 {
 	struct run r = begun();
-	size_t list = next_is(&r, MASTER, "CLIENT LIST");
-	size_t pause = next_is(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
+	size_t list = expect_command(&r, MASTER, "CLIENT LIST");
+	size_t pause = expect_command(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
 
 	(void)state;
 	r.w.now += 1000;
-	answered(&r, list, ANSWER_REFUSED, "ERR no list");
-	answered(&r, pause, ANSWER_OK, "OK");
-	next_is(&r, MASTER, "CLIENT LIST");
+	reply_to(&r, list, ANSWER_REFUSED, "ERR no list");
+	reply_to(&r, pause, ANSWER_OK, "OK");
+	expect_command(&r, MASTER, "CLIENT LIST");
 	finish(&r);
 }
 
-static void somebody_else_was_faster(void **state)
+static void concurrent_failover_aborts_the_switchover(void **state)
 {
 	struct run r = paused();
 
@@ -258,7 +268,7 @@ static void somebody_else_was_faster(void **state)
 	finish(&r);
 }
 
-static void whoever_leaves_early_changes_nothing(void **state)
+static void stop_aborts_only_before_cluster_failover(void **state)
 {
 	struct run r = paused();
 
@@ -278,7 +288,7 @@ static void whoever_leaves_early_changes_nothing(void **state)
 
 /* --- CLUSTER FAILOVER alone ------------------------------------------------------------------- */
 
-static void goes_alone(struct run *r)
+static void expect_plain_failover(struct run *r)
 {
 	assert_int_equal(r->a->sheet.state, SHEET_CONFIRM);
 	sent(r->a, &r->w);
@@ -287,7 +297,7 @@ static void goes_alone(struct run *r)
 	finish(r);
 }
 
-static void a_missing_permission_is_no_obstacle(void **state)
+static void missing_permission_falls_back_to_plain_failover(void **state)
 {
 	struct run r = opened(cluster_world(), no_pause);
 
@@ -296,7 +306,7 @@ static void a_missing_permission_is_no_obstacle(void **state)
 	assert_true(has_line(r.a, "",
 			     "the user lacks +client|pause at 127.0.0.1:7001; to avoid it, allow"));
 	assert_true(has_line(r.a, "", CLUSTER_SWITCHOVER_PERMISSIONS));
-	goes_alone(&r);
+	expect_plain_failover(&r);
 }
 
 static struct run opened_at(const char *info)
@@ -312,22 +322,22 @@ static struct run opened_at(const char *info)
 	return r;
 }
 
-static void a_pause_that_may_not_end_is_not_begun(void **state)
+static void redis_before_6_2_6_is_not_paused(void **state)
 {
 	struct run r = opened_at("redis_version:6.2.5\r\n");
 
 	(void)state;
 	assert_true(has_line(r.a, "", "Redis before 6.2.6"));
-	goes_alone(&r);
+	expect_plain_failover(&r);
 }
 
-static void a_list_of_very_many_clients_costs_too_much(void **state)
+static void too_many_clients_fall_back_to_plain_failover(void **state)
 {
 	struct run r = opened_at("connected_clients:10001\r\n");
 
 	(void)state;
 	assert_true(has_line(r.a, "", "too many clients"));
-	goes_alone(&r);
+	expect_plain_failover(&r);
 }
 
 /* Valkey 9 redirects blocked clients to the new master by itself. */
@@ -340,7 +350,7 @@ static void valkey_9_is_not_paused(void **state)
 	asked(&r, "CLIENT KILL", ANSWER_REFUSED, "ERR No such client");
 	action_brief_again(r.a, r.w.m, r.w.now);
 	sent(r.a, &r.w);
-	censused(&r, next_is(&r, MASTER, "CLIENT LIST"));
+	reply_client_list(&r, expect_command(&r, MASTER, "CLIENT LIST"));
 	command_is(&r, REPLICA, "CLUSTER FAILOVER", ANSWER_OK, "OK");
 	r.w.now += 5;
 	role_at(&r, MASTER, ROLE_REPLICA, REPLICA, 200);
@@ -352,20 +362,20 @@ static void valkey_9_is_not_paused(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(moves_clients_along),
-	    cmocka_unit_test(a_dead_master_has_no_pause_to_end),
-	    cmocka_unit_test(a_refusal_ends_the_pause_first),
-	    cmocka_unit_test(an_attempt_that_fails_ends_the_pause_last),
-	    cmocka_unit_test(a_silent_replica_leaves_the_pause_to_the_master),
-	    cmocka_unit_test(a_refused_pause_closes_nobody),
-	    cmocka_unit_test(a_silent_master_is_no_reason_to_wait),
-	    cmocka_unit_test(a_pause_that_ran_out_begins_anew),
-	    cmocka_unit_test(a_pause_counts_from_when_it_was_sent),
-	    cmocka_unit_test(somebody_else_was_faster),
-	    cmocka_unit_test(whoever_leaves_early_changes_nothing),
-	    cmocka_unit_test(a_missing_permission_is_no_obstacle),
-	    cmocka_unit_test(a_pause_that_may_not_end_is_not_begun),
-	    cmocka_unit_test(a_list_of_very_many_clients_costs_too_much),
+	    cmocka_unit_test(switchover_disconnects_blocked_clients_and_subscribers),
+	    cmocka_unit_test(dead_master_gets_no_unpause),
+	    cmocka_unit_test(refused_failover_unpauses_before_ending),
+	    cmocka_unit_test(failed_failover_unpauses_only_after_its_timeout),
+	    cmocka_unit_test(unanswered_failover_sends_no_unpause),
+	    cmocka_unit_test(refused_pause_disconnects_no_client),
+	    cmocka_unit_test(silent_master_does_not_delay_the_failover),
+	    cmocka_unit_test(expired_pause_restarts_the_switchover),
+	    cmocka_unit_test(pause_expiry_counts_from_the_send_time),
+	    cmocka_unit_test(concurrent_failover_aborts_the_switchover),
+	    cmocka_unit_test(stop_aborts_only_before_cluster_failover),
+	    cmocka_unit_test(missing_permission_falls_back_to_plain_failover),
+	    cmocka_unit_test(redis_before_6_2_6_is_not_paused),
+	    cmocka_unit_test(too_many_clients_fall_back_to_plain_failover),
 	    cmocka_unit_test(valkey_9_is_not_paused),
 	};
 

@@ -10,7 +10,7 @@
 
 #include "actions/switchover/loss_proof.h"
 
-/* The new master took 1000 bytes of the history "first". */
+/* The new master was promoted at offset 1000 of the replication id "first". */
 static const struct info_facts promoted = {
     .role = ROLE_MASTER, .replid = "second", .replid2 = "first", .second_repl_offset = 1001};
 
@@ -29,7 +29,7 @@ static struct loss_proof_facts facts_with(const struct info_facts *old)
 #define assert_proof(facts, expected)                                                              \
 	assert_int_equal(loss_proof_of_switchover(&(facts)).kind, expected)
 
-static void a_held_offset_must_have_been_taken(void **state)
+static void no_loss_requires_new_master_to_reach_paused_offset(void **state)
 {
 	struct loss_proof_facts f = facts_with(NULL);
 
@@ -45,7 +45,7 @@ static void a_held_offset_must_have_been_taken(void **state)
 	assert_proof(f, PROOF_UNKNOWN);
 }
 
-static void the_new_master_must_continue_the_history(void **state)
+static void no_loss_requires_the_same_replication_history(void **state)
 {
 	struct info_facts old = demoted_at(1000), new = promoted;
 	struct loss_proof_facts f = facts_with(&old);
@@ -66,7 +66,7 @@ static void the_new_master_must_continue_the_history(void **state)
 	assert_proof(f, PROOF_UNKNOWN);
 }
 
-static void a_demoted_master_tells_its_last_offset(void **state)
+static void demoted_master_offset_bounds_the_loss(void **state)
 {
 	struct info_facts old = demoted_at(1000);
 	struct loss_proof_facts f = facts_with(&old);
@@ -83,7 +83,7 @@ static void a_demoted_master_tells_its_last_offset(void **state)
 	assert_proof(f, PROOF_UNKNOWN);
 }
 
-static void only_a_partial_resync_is_a_proof(void **state)
+static void only_a_partial_resync_proves_no_loss(void **state)
 {
 	struct info_facts old = {
 	    .role = ROLE_REPLICA, .read_only = 1, .replid = "second", .replid2 = "first"};
@@ -108,7 +108,7 @@ static void a_writable_replica_voids_the_proof_outside_a_cluster(void **state)
 	assert_proof(f, PROOF_NO_LOSS);
 }
 
-static void a_history_is_continued_under_either_id(void **state)
+static void history_matches_replid_or_replid2(void **state)
 {
 	const struct info_facts unknown = {.role = ROLE_MASTER};
 
@@ -119,7 +119,7 @@ static void a_history_is_continued_under_either_id(void **state)
 	assert_false(loss_proof_continues(&unknown, ""));
 }
 
-static void only_a_proof_says_that_no_write_was_lost(void **state)
+static void text_claims_no_loss_only_with_proof(void **state)
 {
 	char text[PROOF_TEXT_BYTES];
 
@@ -148,13 +148,13 @@ static void full_resyncs_are_counted(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_held_offset_must_have_been_taken),
-	    cmocka_unit_test(the_new_master_must_continue_the_history),
-	    cmocka_unit_test(a_demoted_master_tells_its_last_offset),
-	    cmocka_unit_test(only_a_partial_resync_is_a_proof),
+	    cmocka_unit_test(no_loss_requires_new_master_to_reach_paused_offset),
+	    cmocka_unit_test(no_loss_requires_the_same_replication_history),
+	    cmocka_unit_test(demoted_master_offset_bounds_the_loss),
+	    cmocka_unit_test(only_a_partial_resync_proves_no_loss),
 	    cmocka_unit_test(a_writable_replica_voids_the_proof_outside_a_cluster),
-	    cmocka_unit_test(a_history_is_continued_under_either_id),
-	    cmocka_unit_test(only_a_proof_says_that_no_write_was_lost),
+	    cmocka_unit_test(history_matches_replid_or_replid2),
+	    cmocka_unit_test(text_claims_no_loss_only_with_proof),
 	    cmocka_unit_test(full_resyncs_are_counted),
 	};
 

@@ -1,5 +1,8 @@
-/* Runs the recovery against the servers of recovery_servers.h, from every point at which a switchover can be interrupted. All
- * tests check the same invariants; each adds one kind of trouble. A failure names its seed. */
+/*
+ * Runs the recovery against the servers of recovery_servers.h, from every point at which a
+ * switchover can be interrupted. Each test is named after the fault that it injects, and all check
+ * the same invariants. A failure prints its seed.
+ */
 #include "config.h"
 
 #include <setjmp.h>
@@ -15,19 +18,19 @@
 #include "actions/switchover/recovery.h"
 #include "tests/unit/helpers/recovery_servers.h"
 
-#define SEEDS         40
-#define BASE_PORT     7000
-#define ORDER_ID      77
-#define FOREIGN_VALUE 55555
-#define LIMIT_MS      (INT64_C(20) * 60 * 1000)
+#define SEEDS              40
+#define BASE_PORT          7000
+#define DEMOTION_CLIENT_ID 77
+#define FOREIGN_VALUE      55555
+#define LIMIT_MS           (INT64_C(20) * 60 * 1000)
 
 /* The points of interruption. A deployment skips the steps that it does not have. */
 enum step {
 	SET_PRIORITY,
 	PAUSE,
-	PLACE_ORDER,
+	QUEUE_DEMOTION,
 	RAISE_FENCE,
-	ASK,
+	REQUEST_FAILOVER,
 	PROMOTION,
 	RESTORE_PRIORITY,
 	ANNOUNCEMENT,
@@ -47,17 +50,18 @@ struct trial {
 	enum step last;
 	unsigned seed;
 	uint64_t random;
-	bool has_fence, uses_order;
+	bool has_fence, queues_demotion;
 	unsigned lost_percent, refused_percent;
-	uint32_t unreadable, foreign; /* settings */
+	/* Bit masks of settings that cannot be read, or that someone else changed. */
+	uint32_t unreadable, foreign;
 	bool may_stay_incomplete;
 	void (*each_round)(struct trial *t);
 };
 
-struct disturbance {
+struct fault_case {
 	unsigned kinds;
 	enum step first, last;
-	void (*happen)(struct trial *t);
+	void (*inject)(struct trial *t);
 };
 
 #define KIND(kind) (1u << (kind))
@@ -65,7 +69,7 @@ struct disturbance {
 #define STANDALONE KIND(KIND_REPLICATION)
 #define ALL_KINDS  (SENTINELS | STANDALONE | KIND(KIND_CLUSTER))
 
-static unsigned below(struct trial *t, unsigned limit)
+static unsigned random_below(struct trial *t, unsigned limit)
 {
 	t->random = t->random * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
 	return (unsigned)(t->random >> 33) % limit;
@@ -122,14 +126,15 @@ static void write_journal(struct trial *t)
 		journal_add_setting(j, OLD + 1, SETTING_FENCE, 0, 2);
 }
 
-/* False: a Sentinel has set the value, and could not save it. */
+/* Returns false if a Sentinel set the value but could not save it. */
 static bool set_value(struct servers *w, int i, enum setting_key key, int64_t value)
 {
 	w->at[i].memory[key] = value;
 	return !is_sentinel(i) || save(&w->at[i]);
 }
 
-static void change(struct trial *t, int i, enum setting_key key, int64_t value, bool arrives)
+static void change_setting(struct trial *t, int i, enum setting_key key, int64_t value,
+			   bool arrives)
 {
 	if (key == SETTING_FENCE && !t->has_fence)
 		return;
@@ -138,10 +143,10 @@ static void change(struct trial *t, int i, enum setting_key key, int64_t value, 
 		set_value(&t->w, i, key, value);
 }
 
-/* The original value is confirmed, also for the file. */
-static void confirm(struct trial *t, int i, enum setting_key key, bool arrives)
+/* Restores the original value, both in memory and in the configuration file. */
+static void restore_setting(struct trial *t, int i, enum setting_key key, bool arrives)
 {
-	change(t, i, key, original_value(key), arrives);
+	change_setting(t, i, key, original_value(key), arrives);
 	if (!arrives)
 		return;
 	save(&t->w.at[i]);
@@ -157,7 +162,7 @@ static void pause_writes(struct trial *t, bool arrives)
 	t->j.progress.offset = t->w.at[OLD].offset;
 }
 
-static void ask(struct trial *t, bool arrives)
+static void request_failover(struct trial *t, bool arrives)
 {
 	t->j.progress.roles = true;
 	t->w.failover = arrives ? SELECTED : IDLE;
@@ -180,47 +185,47 @@ static void sentinel_step(struct trial *t, enum step step, bool arrives)
 
 	switch (step) {
 	case SET_PRIORITY:
-		change(t, CANDIDATE, SETTING_PRIORITY, 1, arrives);
+		change_setting(t, CANDIDATE, SETTING_PRIORITY, 1, arrives);
 		break;
 	case PAUSE:
 		pause_writes(t, arrives);
 		break;
-	case PLACE_ORDER:
-		p->roles = t->uses_order;
-		p->order_id = t->uses_order ? ORDER_ID : 0;
-		p->ordered = t->w.has_order = t->uses_order && arrives;
+	case QUEUE_DEMOTION:
+		p->roles = t->queues_demotion;
+		p->demotion_client_id = t->queues_demotion ? DEMOTION_CLIENT_ID : 0;
+		p->demotion_queued = t->w.has_order = t->queues_demotion && arrives;
 		break;
 	case RAISE_FENCE:
-		change(t, OLD, SETTING_FENCE, 2, arrives);
+		change_setting(t, OLD, SETTING_FENCE, 2, arrives);
 		break;
-	case ASK:
+	case REQUEST_FAILOVER:
 		p->asked = UINT64_C(1) << LEADER;
-		ask(t, arrives);
+		request_failover(t, arrives);
 		break;
 	case PROMOTION:
 	case ANNOUNCEMENT:
 		step_failover(&t->w);
 		break;
 	case RESTORE_PRIORITY:
-		confirm(t, CANDIDATE, SETTING_PRIORITY, arrives);
+		restore_setting(t, CANDIDATE, SETTING_PRIORITY, arrives);
 		break;
 	case SHORTEN_TIMEOUT:
-		change(t, LEADER, SETTING_TIMEOUT, JOURNAL_TIMEOUT_END_MS, arrives);
+		change_setting(t, LEADER, SETTING_TIMEOUT, JOURNAL_TIMEOUT_END_MS, arrives);
 		step_failover(&t->w);
 		break;
 	case STEP_DOWN:
 		step_down(t, arrives);
 		break;
 	case RELEASE:
-		change(t, OLD, SETTING_FENCE, 0, arrives);
+		change_setting(t, OLD, SETTING_FENCE, 0, arrives);
 		if (arrives)
 			end_pause(&t->w);
 		break;
 	case REWRITE:
-		confirm(t, OLD, SETTING_FENCE, arrives);
+		restore_setting(t, OLD, SETTING_FENCE, arrives);
 		break;
 	default:
-		confirm(t, LEADER, SETTING_TIMEOUT, arrives);
+		restore_setting(t, LEADER, SETTING_TIMEOUT, arrives);
 		break;
 	}
 }
@@ -229,7 +234,7 @@ static void standalone_step(struct trial *t, enum step step, bool arrives)
 {
 	if (step == PAUSE)
 		pause_writes(t, arrives);
-	else if (step == ASK)
+	else if (step == REQUEST_FAILOVER)
 		step_down(t, arrives);
 	else if (step == PROMOTION && arrives)
 		promote(&t->w, CANDIDATE);
@@ -241,8 +246,8 @@ static void standalone_step(struct trial *t, enum step step, bool arrives)
 
 static void cluster_step(struct trial *t, enum step step, bool arrives)
 {
-	if (step == ASK)
-		ask(t, arrives);
+	if (step == REQUEST_FAILOVER)
+		request_failover(t, arrives);
 	else if (step == PROMOTION)
 		run_for(&t->w, 1000);
 }
@@ -251,7 +256,7 @@ static void cluster_step(struct trial *t, enum step step, bool arrives)
 static void switch_over(struct trial *t)
 {
 	for (enum step step = 0; step <= t->last; step++) {
-		bool arrives = step < t->last || below(t, 2);
+		bool arrives = step < t->last || random_below(t, 2);
 
 		if (t->w.kind == KIND_SENTINEL)
 			sentinel_step(t, step, arrives);
@@ -329,8 +334,11 @@ static bool is_command(const struct action_command *c, const char *first, const 
 	return strcmp(c->argv[0], first) == 0 && (!second || strcmp(c->argv[1], second) == 0);
 }
 
-/* Where Sentinels have elected the master, they would discard the same writes. */
-static void take_replicaof(struct trial *t, int i, const struct action_command *c)
+/*
+ * REPLICAOF may discard writes only if the Sentinels elected its target, because they would discard
+ * the same writes.
+ */
+static void execute_replicaof(struct trial *t, int i, const struct action_command *c)
 {
 	struct servers *w = &t->w;
 	int to = (int)strtol(c->argv[2], NULL, 10) - BASE_PORT;
@@ -360,7 +368,7 @@ static const char *execute(struct trial *t, int i, const struct action_command *
 	struct servers *w = &t->w;
 
 	if (is_command(c, "REPLICAOF", NULL)) {
-		take_replicaof(t, i, c);
+		execute_replicaof(t, i, c);
 	} else if (is_command(c, "CONFIG", "SET") || is_command(c, "SENTINEL", "SET")) {
 		if (!set_value(w, i, key_named(c->argv[c->argc - 2]),
 			       strtoll(c->argv[c->argc - 1], NULL, 10)))
@@ -392,11 +400,12 @@ static void send_commands(struct trial *t)
 			"it sent to a node that it had not read");
 		if (is_broken[node])
 			continue;
-		is_broken[node] = below(t, 100) < t->lost_percent;
-		if (is_broken[node] && below(t, 2))
+		is_broken[node] = random_below(t, 100) < t->lost_percent;
+		if (is_broken[node] && random_below(t, 2))
 			continue;
-		if (below(t, 100) < t->refused_percent)
-			error = below(t, 2) ? "NOPERM no permissions" : "BUSY running a script";
+		if (random_below(t, 100) < t->refused_percent)
+			error =
+			    random_below(t, 2) ? "NOPERM no permissions" : "BUSY running a script";
 		else
 			error = execute(t, node, &c->command);
 		if (!is_broken[node])
@@ -444,7 +453,7 @@ static void check_result(struct trial *t)
 	require(t, result->is_complete || t->may_stay_incomplete, "it gave up without need");
 	if (!result->is_complete)
 		return;
-	run_for(&t->w, 2 * PAUSE_MS); /* nothing may be pending either */
+	run_for(&t->w, 2 * PAUSE_MS); /* let any pending demotion or failover take effect */
 	for (int i = 0; i < SERVERS; i++)
 		masters += serves(&t->w, i);
 	/* Sentinels replace a dead master by themselves, which the model leaves out. */
@@ -473,20 +482,20 @@ static void recover(struct trial *t)
 	free(t->r);
 }
 
-static void run_trial(const struct disturbance *trouble, enum deployment_kind kind, enum step last,
+static void run_trial(const struct fault_case *fault, enum deployment_kind kind, enum step last,
 		      unsigned seed)
 {
 	static struct trial t;
 
 	t = (struct trial){.last = last, .seed = seed, .random = seed * 1000003u + last};
-	t.purpose = (enum recovery_purpose)(RECOVERY_RESUME + below(&t, 3));
-	t.has_fence = below(&t, 4) != 0;
-	t.uses_order = below(&t, 4) != 0;
+	t.purpose = (enum recovery_purpose)(RECOVERY_RESUME + random_below(&t, 3));
+	t.has_fence = random_below(&t, 4) != 0;
+	t.queues_demotion = random_below(&t, 4) != 0;
 	servers_start(&t.w, kind);
 	write_journal(&t);
 	switch_over(&t);
-	t.w.has_order &= below(&t, 4) != 0; /* its connection may close */
-	trouble->happen(&t);
+	t.w.has_order &= random_below(&t, 4) != 0; /* the queued demotion's connection may close */
+	fault->inject(&t);
 	if (t.purpose == RECOVERY_REPAIR) {
 		run_for(&t.w, 2 * PAUSE_MS);
 		journal_assume_all_sent(&t.j);
@@ -497,25 +506,25 @@ static void run_trial(const struct disturbance *trouble, enum deployment_kind ki
 static void run_trials(void **state)
 {
 	static const enum deployment_kind kinds[] = {KIND_SENTINEL, KIND_REPLICATION, KIND_CLUSTER};
-	const struct disturbance *trouble = *state;
+	const struct fault_case *fault = *state;
 
 	for (size_t k = 0; k < sizeof(kinds) / sizeof(kinds[0]); k++)
-		for (enum step last = trouble->first; last <= trouble->last; last++)
-			for (unsigned seed = 0; seed < SEEDS && trouble->kinds & KIND(kinds[k]);
+		for (enum step last = fault->first; last <= fault->last; last++)
+			for (unsigned seed = 0; seed < SEEDS && fault->kinds & KIND(kinds[k]);
 			     seed++)
-				run_trial(trouble, kinds[k], last, seed);
+				run_trial(fault, kinds[k], last, seed);
 }
 
-/* --- trouble during the switchover ------------------------------------------------------------ */
+/* --- faults during the switchover ------------------------------------------------------------- */
 
 static int any_node(struct trial *t)
 {
-	return (int)below(t, (unsigned)t->j.node_count);
+	return (int)random_below(t, (unsigned)t->j.node_count);
 }
 
 static void only_a_delay(struct trial *t)
 {
-	run_for(&t->w, (int64_t)below(t, 3) * 2000);
+	run_for(&t->w, (int64_t)random_below(t, 3) * 2000);
 }
 
 static void replies_are_lost(struct trial *t)
@@ -525,7 +534,7 @@ static void replies_are_lost(struct trial *t)
 
 static void commands_are_refused(struct trial *t)
 {
-	t->refused_percent = 20 + 40 * below(t, 3);
+	t->refused_percent = 20 + 40 * random_below(t, 3);
 	t->may_stay_incomplete = true;
 }
 
@@ -589,7 +598,7 @@ static void settings_are_unreadable(struct trial *t)
 
 static void somebody_sets_a_value(struct trial *t)
 {
-	size_t i = below(t, (unsigned)t->j.setting_count);
+	size_t i = random_below(t, (unsigned)t->j.setting_count);
 
 	set_value(&t->w, (int)t->j.settings[i].node, t->j.settings[i].key, FOREIGN_VALUE);
 	t->foreign = UINT32_C(1) << i;
@@ -614,7 +623,7 @@ static void the_leader_dies_with_the_short_timeout(struct trial *t)
 	t->may_stay_incomplete = true;
 }
 
-/* Its write has reached no replica. */
+/* The new master accepts a write, and dies before replicating it. */
 static void the_new_master_dies(struct trial *t)
 {
 	write_to(&t->w, CANDIDATE);
@@ -645,8 +654,8 @@ static void much_later(struct trial *t)
 static void later_failovers(struct trial *t)
 {
 	much_later(t);
-	for (unsigned count = 1 + below(t, 3); count > 0; count--)
-		make_master(&t->w, (int)below(t, LEADER));
+	for (unsigned count = 1 + random_below(t, 3); count > 0; count--)
+		make_master(&t->w, (int)random_below(t, LEADER));
 }
 
 static void the_master_is_a_new_server(struct trial *t)
@@ -680,7 +689,10 @@ static void the_sentinels_replace_the_new_master(struct trial *t)
 	make_master(&t->w, OLD);
 }
 
-/* The majority went back to the old master. redoubt reaches only a Sentinel that was cut off with the candidate. */
+/*
+ * The majority went back to the old master. redoubt reaches only a Sentinel that was cut off with
+ * the candidate.
+ */
 static void only_a_stale_sentinel_answers(struct trial *t)
 {
 	much_later(t);
@@ -702,12 +714,12 @@ static void a_replica_is_reused(struct trial *t)
 	t->w.at[OLD].is_silent = true;
 }
 
-#define TEST(happen, kinds, first, last)                                                           \
+#define TEST(inject, kinds, first, last)                                                           \
 	{                                                                                          \
-		.name = #happen, .test_func = run_trials,                                          \
-		.initial_state = &(struct disturbance){kinds, first, last, happen},                \
+		.name = #inject, .test_func = run_trials,                                          \
+		.initial_state = &(struct fault_case){kinds, first, last, inject},                 \
 	}
-#define TEST_EVERY_STEP(happen, kinds) TEST(happen, kinds, SET_PRIORITY, STEPS - 1)
+#define TEST_EVERY_STEP(inject, kinds) TEST(inject, kinds, SET_PRIORITY, STEPS - 1)
 
 int main(void)
 {
@@ -718,12 +730,13 @@ int main(void)
 	    TEST_EVERY_STEP(a_node_is_silent, ALL_KINDS),
 	    TEST_EVERY_STEP(a_node_is_dead, ALL_KINDS),
 	    TEST_EVERY_STEP(the_network_is_cut, ALL_KINDS),
-	    TEST(the_network_flaps, SENTINELS | STANDALONE, ASK, PROMOTION),
+	    TEST(the_network_flaps, SENTINELS | STANDALONE, REQUEST_FAILOVER, PROMOTION),
 	    TEST_EVERY_STEP(files_cannot_be_saved, SENTINELS),
 	    TEST_EVERY_STEP(settings_are_unreadable, SENTINELS),
 	    TEST_EVERY_STEP(somebody_sets_a_value, SENTINELS),
-	    TEST(the_promotion_is_stuck, ALL_KINDS, ASK, ASK),
-	    TEST(the_leader_dies_with_the_short_timeout, SENTINELS, ASK, ASK),
+	    TEST(the_promotion_is_stuck, ALL_KINDS, REQUEST_FAILOVER, REQUEST_FAILOVER),
+	    TEST(the_leader_dies_with_the_short_timeout, SENTINELS, REQUEST_FAILOVER,
+		 REQUEST_FAILOVER),
 	    TEST(the_new_master_dies, STANDALONE, PROMOTION, STEPS - 1),
 	    TEST_EVERY_STEP(later_failovers, ALL_KINDS),
 	    TEST_EVERY_STEP(the_master_is_a_new_server, ALL_KINDS),

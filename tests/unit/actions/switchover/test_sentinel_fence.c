@@ -1,4 +1,7 @@
-/* A switchover that must stay safe without redoubt: the fence, the order of arming and asking, and no second failover. */
+/*
+ * Tests that a switchover stays safe if redoubt dies: min-replicas-to-write (the fence) is raised
+ * before SENTINEL FAILOVER, and no second failover starts.
+ */
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -13,7 +16,10 @@
 #define FAILOVER "SENTINEL FAILOVER mymaster"
 #define SETTINGS "min-replicas-to-write 0 min-replicas-max-lag 10"
 
-/* Answers the dialog's probes. denied: the first word of a command that our user may not send, or NULL. */
+/*
+ * Answers the dialog's probes. denied: the first word of a command that our user may not send, or
+ * NULL.
+ */
 static void answer_probes(struct run *r, const char *settings, const char *denied)
 {
 	char argv[ACTION_ASK_ARGV][NAME_BYTES];
@@ -79,7 +85,7 @@ static struct run armed(void)
 	return r;
 }
 
-static void the_dialog_says_whether_there_is_a_fence(void **state)
+static void dialog_shows_whether_the_master_is_fenced(void **state)
 {
 	struct run r = dialog(SETTINGS, NULL);
 
@@ -96,7 +102,7 @@ static void the_dialog_says_whether_there_is_a_fence(void **state)
 	r = dialog("min-replicas-to-write 0 min-replicas-max-lag 0", NULL);
 	assert_true(has_line(r.a, "no fence", "min-replicas-max-lag 0"));
 	finish(&r);
-	/* The master's own setting is a fence already. */
+	/* The master's min-replicas-to-write is already high enough. */
 	r = dialog("min-replicas-max-lag 10 min-replicas-to-write 2", NULL);
 	assert_true(has_line(r.a, "fence", "even without redoubt"));
 	assert_false(has_line(r.a, "", "CONFIG SET min-replicas-to-write"));
@@ -118,7 +124,7 @@ static void an_unfenced_master_is_not_called_safe(void **state)
 	finish(&r);
 }
 
-static void the_fence_is_lowered_before_the_file_is_written(void **state)
+static void fence_is_lowered_before_config_rewrite(void **state)
 {
 	struct run r = armed();
 
@@ -139,7 +145,7 @@ static void the_fence_is_lowered_before_the_file_is_written(void **state)
 }
 
 /* An error does not mean that the value is unchanged. */
-static void a_refused_fence_is_lowered_and_nobody_is_asked(void **state)
+static void refused_fence_is_restored_and_no_failover_is_sent(void **state)
 {
 	struct run r = confirmed();
 
@@ -154,7 +160,7 @@ static void a_refused_fence_is_lowered_and_nobody_is_asked(void **state)
 	finish(&r);
 }
 
-static void nobody_is_asked_after_the_pause_has_ended(void **state)
+static void no_failover_is_sent_after_the_pause_expired(void **state)
 {
 	struct run r = armed();
 
@@ -165,7 +171,7 @@ static void nobody_is_asked_after_the_pause_has_ended(void **state)
 	finish(&r);
 }
 
-/* A fence for two replicas would refuse all writes. */
+/* With one replica left, min-replicas-to-write 2 would refuse all writes. */
 static void a_replica_that_leaves_stops_the_switchover(void **state)
 {
 	struct run r = confirmed();
@@ -177,8 +183,8 @@ static void a_replica_that_leaves_stops_the_switchover(void **state)
 	finish(&r);
 }
 
-/* The Sentinel promotes the replica whenever that wakes up. */
-static void the_fence_stays_while_a_promotion_can_come(void **state)
+/* The Sentinel will promote the hung replica as soon as it responds. */
+static void fence_stays_while_a_promotion_is_possible(void **state)
 {
 	struct run r = armed();
 
@@ -216,7 +222,7 @@ static void a_timeout_is_restored_after_an_error(void **state)
 }
 
 /* redoubt lost its network, and the second Sentinel is the first one to answer again. */
-static void no_sentinel_is_asked_after_a_reconnect(void **state)
+static void no_second_failover_is_sent_after_a_reconnect(void **state)
 {
 	struct run r = begin();
 
@@ -233,8 +239,8 @@ static void no_sentinel_is_asked_after_a_reconnect(void **state)
 	finish(&r);
 }
 
-/* It would read the command when it wakes up. */
-static void no_sentinel_is_asked_beside_an_unanswered_one(void **state)
+/* The hung Sentinel would still run the first SENTINEL FAILOVER when it resumes. */
+static void no_second_failover_is_sent_while_first_is_unanswered(void **state)
 {
 	struct run r = begin();
 
@@ -252,16 +258,16 @@ static void no_sentinel_is_asked_beside_an_unanswered_one(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_dialog_says_whether_there_is_a_fence),
+	    cmocka_unit_test(dialog_shows_whether_the_master_is_fenced),
 	    cmocka_unit_test(an_unfenced_master_is_not_called_safe),
-	    cmocka_unit_test(the_fence_is_lowered_before_the_file_is_written),
-	    cmocka_unit_test(a_refused_fence_is_lowered_and_nobody_is_asked),
-	    cmocka_unit_test(nobody_is_asked_after_the_pause_has_ended),
+	    cmocka_unit_test(fence_is_lowered_before_config_rewrite),
+	    cmocka_unit_test(refused_fence_is_restored_and_no_failover_is_sent),
+	    cmocka_unit_test(no_failover_is_sent_after_the_pause_expired),
 	    cmocka_unit_test(a_replica_that_leaves_stops_the_switchover),
-	    cmocka_unit_test(the_fence_stays_while_a_promotion_can_come),
+	    cmocka_unit_test(fence_stays_while_a_promotion_is_possible),
 	    cmocka_unit_test(a_timeout_is_restored_after_an_error),
-	    cmocka_unit_test(no_sentinel_is_asked_after_a_reconnect),
-	    cmocka_unit_test(no_sentinel_is_asked_beside_an_unanswered_one),
+	    cmocka_unit_test(no_second_failover_is_sent_after_a_reconnect),
+	    cmocka_unit_test(no_second_failover_is_sent_while_first_is_unanswered),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,7 @@
-/* A switchover in which more than one node could be taken for the promoted replica: the old master is told to follow
- * whoever is, and loses all that the other one lacks. */
+/*
+ * Tests that the switchover identifies the promoted replica correctly. Pointing the old master at
+ * the wrong node would lose data.
+ */
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -9,8 +11,8 @@
 
 #include "tests/unit/helpers/switchovers.h"
 
-/* 26003 has missed the last failover: it names 21002 as it did before. */
-static struct run begin_with_an_old_word(void)
+/* Sentinel 26003 has missed the last failover, and still reports 21002 as master. */
+static struct run begin_with_stale_sentinel(void)
 {
 	struct run r = {.w = listed_world()};
 
@@ -30,10 +32,10 @@ static void send_failover(struct run *r)
 	sent(r->a, &r->w);
 }
 
-/* Its host died with the master of then, and its peers list it still. */
-static void a_dead_sentinel_names_nobody(void **state)
+/* Sentinel 26003 died together with the previous master, but its peers still list it. */
+static void dead_sentinel_report_is_not_a_promotion(void **state)
 {
-	struct run r = begin_with_an_old_word();
+	struct run r = begin_with_stale_sentinel();
 
 	(void)state;
 	link_refused(&r.w, 26003);
@@ -45,14 +47,14 @@ static void a_dead_sentinel_names_nobody(void **state)
 	finish(&r);
 }
 
-static void a_sentinel_that_dissents_names_nobody(void **state)
+static void stale_sentinel_report_is_not_a_promotion(void **state)
 {
-	struct run r = begin_with_an_old_word();
+	struct run r = begin_with_stale_sentinel();
 
 	(void)state;
 	send_failover(&r);
 	frozen(&r);
-	masters(&r.w, 26003, 21002, 0, 0); /* again */
+	masters(&r.w, 26003, 21002, 0, 0); /* the same stale report again */
 	no_command(&r);
 	message(&r.w, 26002, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21003");
 	command_is_first(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 1");
@@ -60,10 +62,10 @@ static void a_sentinel_that_dissents_names_nobody(void **state)
 	finish(&r);
 }
 
-/* What it would fail over has another master: that one's replicas are not this one's. */
-static void a_sentinel_that_dissents_is_not_asked(void **state)
+/* The stale Sentinel would fail over a different master. */
+static void stale_sentinel_gets_no_failover_command(void **state)
 {
-	struct run r = begin_with_an_old_word();
+	struct run r = begin_with_stale_sentinel();
 
 	(void)state;
 	send_failover(&r);
@@ -76,10 +78,13 @@ static void a_sentinel_that_dissents_is_not_asked(void **state)
 	finish(&r);
 }
 
-/* Its process runs, and may still promote one: the word "refused" alone proves no death. */
+/*
+ * "certificate refused" is not a refused connection: the Sentinel runs, and may still promote a
+ * replica.
+ */
 static void a_sentinel_with_a_wrong_certificate_is_waited_for(void **state)
 {
-	struct run r = begin_with_an_old_word();
+	struct run r = begin_with_stale_sentinel();
 
 	(void)state;
 	send_failover(&r);
@@ -92,8 +97,8 @@ static void a_sentinel_with_a_wrong_certificate_is_waited_for(void **state)
 	finish(&r);
 }
 
-/* It would fail over the new master, whose writes nobody has paused. It tells the third one by itself. */
-static void a_sentinel_that_has_switched_is_not_asked(void **state)
+/* 26002 would fail over the new master, whose writes are not paused. It informs 26003 by itself. */
+static void switched_sentinel_gets_no_failover_command(void **state)
 {
 	struct run r = begin();
 
@@ -109,8 +114,8 @@ static void a_sentinel_that_has_switched_is_not_asked(void **state)
 	finish(&r);
 }
 
-/* A crashed master of before is back, and no Sentinel has demoted it yet. */
-static void a_second_master_is_not_the_promoted_one(void **state)
+/* A former master has returned after a crash, and no Sentinel has demoted it yet. */
+static void second_master_is_not_mistaken_for_promoted_replica(void **state)
 {
 	struct run r = begin_with(21003, 1, 100);
 
@@ -135,8 +140,8 @@ static void a_second_master_is_not_the_promoted_one(void **state)
 	finish(&r);
 }
 
-/* Without its file it starts as a master, and has nothing. */
-static void a_replica_that_restarts_is_not_the_promoted_one(void **state)
+/* A replica without a configuration file restarts as an empty master. */
+static void restarted_replica_is_not_mistaken_for_promoted_replica(void **state)
 {
 	struct run r = begin();
 
@@ -152,13 +157,13 @@ static void a_replica_that_restarts_is_not_the_promoted_one(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_dead_sentinel_names_nobody),
-	    cmocka_unit_test(a_sentinel_that_dissents_names_nobody),
-	    cmocka_unit_test(a_sentinel_that_dissents_is_not_asked),
+	    cmocka_unit_test(dead_sentinel_report_is_not_a_promotion),
+	    cmocka_unit_test(stale_sentinel_report_is_not_a_promotion),
+	    cmocka_unit_test(stale_sentinel_gets_no_failover_command),
 	    cmocka_unit_test(a_sentinel_with_a_wrong_certificate_is_waited_for),
-	    cmocka_unit_test(a_sentinel_that_has_switched_is_not_asked),
-	    cmocka_unit_test(a_second_master_is_not_the_promoted_one),
-	    cmocka_unit_test(a_replica_that_restarts_is_not_the_promoted_one),
+	    cmocka_unit_test(switched_sentinel_gets_no_failover_command),
+	    cmocka_unit_test(second_master_is_not_mistaken_for_promoted_replica),
+	    cmocka_unit_test(restarted_replica_is_not_mistaken_for_promoted_replica),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

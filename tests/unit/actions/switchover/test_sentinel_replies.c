@@ -1,4 +1,7 @@
-/* A switchover whose commands are refused, or have no answer: who is master then, and what is said of it. */
+/*
+ * Tests the roles and the final message of a Sentinel switchover whose commands are refused or get
+ * no reply.
+ */
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -8,8 +11,8 @@
 
 #include "tests/unit/helpers/switchovers.h"
 
-/* "All have every write" is no reason where there is none of them. */
-static void nobody_to_promote_changes_nothing(void **state)
+/* An empty list of candidates must not count as "all candidates have every write". */
+static void switchover_aborts_without_an_eligible_replica(void **state)
 {
 	struct run r = begin();
 	struct sentinel_instance a = good(21002), b = good(21003);
@@ -28,8 +31,11 @@ static void nobody_to_promote_changes_nothing(void **state)
 	finish(&r);
 }
 
-/* The Sentinels were asked and died: the old master is one again, before writes go on there. */
-static void without_a_new_master_the_old_one_goes_on(void **state)
+/*
+ * The Sentinels die after SENTINEL FAILOVER. The old master gets its role back before writes
+ * resume.
+ */
+static void old_master_is_restored_if_all_sentinels_die(void **state)
 {
 	struct run r = begin();
 
@@ -61,8 +67,8 @@ static bool has_step(struct run *r, const char *words)
 	return false;
 }
 
-/* The reply to what makes it read-only is lost: it may be so all the same, and nobody would be master. */
-static void the_way_back_is_sent_until_it_is_taken(void **state)
+/* The demotion gets no reply but may have run, which would leave the group without a master. */
+static void rollback_is_retried_until_confirmed(void **state)
 {
 	struct run r = begin();
 
@@ -72,7 +78,7 @@ static void the_way_back_is_sent_until_it_is_taken(void **state)
 	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_TIMEOUT, NULL);
 	message(&r.w, SENTINEL, "-failover-abort-no-good-slave", ABOUT_MASTER);
 	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
-	no_command(&r); /* not at once */
+	no_command(&r); /* the retry is delayed */
 	assert_false(has_step(&r, "replica promoted"));
 	assert_false(has_step(&r, "old master is read-only"));
 	r.w.now += 600;
@@ -92,8 +98,8 @@ static void the_way_back_is_sent_until_it_is_taken(void **state)
 	finish(&r);
 }
 
-/* It closed our connection, and we do not get another one: the Sentinel has read that it is master. */
-static void promoted_by_the_sentinels_word(void **state)
+/* redoubt cannot reconnect to the promoted replica, but the Sentinel has seen the promotion. */
+static void promoted_slave_event_confirms_the_promotion(void **state)
 {
 	const char *replica = "slave 127.0.0.1:21003 127.0.0.1 21003 @ mymaster 127.0.0.1 21001";
 	struct run r = begin();
@@ -104,7 +110,10 @@ static void promoted_by_the_sentinels_word(void **state)
 	message(&r.w, SENTINEL, "+selected-slave", replica);
 	no_command(&r);
 	message(&r.w, SENTINEL, "+promoted-slave", replica);
-	/* It would list the old master until all have followed by its own looks. */
+	/*
+	 * Without the short timeout, the Sentinel lists the old master until it has polled all
+	 * replicas.
+	 */
 	command_is_first(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 1");
 	command_is(&r, 21002, "REPLICAOF 127.0.0.1 21003", ANSWER_OK, "OK");
 	action_replied(r.a, r.w.m, r.a->command_count - 2, ANSWER_OK, "OK", r.w.now);
@@ -113,8 +122,8 @@ static void promoted_by_the_sentinels_word(void **state)
 	finish(&r);
 }
 
-/* It would take writes that are lost: they wait there until the Sentinels have demoted it. */
-static void who_is_not_demoted_gets_no_writes(void **state)
+/* The old master refuses REPLICAOF, so any write that it accepted would be lost. */
+static void writes_stay_paused_until_sentinels_demote_old_master(void **state)
 {
 	struct run r = begin();
 
@@ -139,7 +148,10 @@ static void who_is_not_demoted_gets_no_writes(void **state)
 	finish(&r);
 }
 
-/* Nor do the Sentinels demote it: it takes writes again as soon as the pause is not renewed. */
+/*
+ * Neither redoubt nor the Sentinels demote the old master, so it accepts writes when the pause
+ * expires.
+ */
 static void never_demoted(int64_t deadline_ms)
 {
 	struct run r = begin();
@@ -164,8 +176,8 @@ static void never_demoted(int64_t deadline_ms)
 	finish(&r);
 }
 
-/* By failover-timeout, of 10 s and of 180 s. */
-static void who_is_never_demoted_takes_writes_that_are_lost(void **state)
+/* The two deadlines correspond to a failover-timeout of 10 s and of 180 s. */
+static void undemoted_old_master_is_reported_as_losing_writes(void **state)
 {
 	(void)state;
 	never_demoted(25000);
@@ -175,12 +187,12 @@ static void who_is_never_demoted_takes_writes_that_are_lost(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(nobody_to_promote_changes_nothing),
-	    cmocka_unit_test(without_a_new_master_the_old_one_goes_on),
-	    cmocka_unit_test(the_way_back_is_sent_until_it_is_taken),
-	    cmocka_unit_test(promoted_by_the_sentinels_word),
-	    cmocka_unit_test(who_is_not_demoted_gets_no_writes),
-	    cmocka_unit_test(who_is_never_demoted_takes_writes_that_are_lost),
+	    cmocka_unit_test(switchover_aborts_without_an_eligible_replica),
+	    cmocka_unit_test(old_master_is_restored_if_all_sentinels_die),
+	    cmocka_unit_test(rollback_is_retried_until_confirmed),
+	    cmocka_unit_test(promoted_slave_event_confirms_the_promotion),
+	    cmocka_unit_test(writes_stay_paused_until_sentinels_demote_old_master),
+	    cmocka_unit_test(undemoted_old_master_is_reported_as_losing_writes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,7 @@
-/* The safe switchover under Sentinels: which command goes where, when, and what becomes of it when a
- * step fails. */
+/*
+ * Tests the graceful Sentinel switchover: the order and recipients of its commands, and the
+ * handling of failed steps.
+ */
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -9,7 +11,7 @@
 
 #include "tests/unit/helpers/switchovers.h"
 
-static void goes_step_by_step(void **state)
+static void switchover_sends_its_commands_in_order(void **state)
 {
 	struct run r = begin();
 
@@ -17,21 +19,23 @@ static void goes_step_by_step(void **state)
 	frozen(&r);
 	r.w.now += 300;
 	promoted_at(&r, 21003);
-	no_command(&r); /* clients would be told of the old master again */
+	no_command(&r); /* the Sentinels would still direct clients to the old master */
 	named_at(&r, 21003);
 	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
 	assert_true(r.a->unwritten);
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	command_is(&r, MASTER, "CONFIG REWRITE", ANSWER_OK, "OK");
-	assert_false(r.a->unwritten); /* or it would be sent once more */
+	assert_false(r.a->unwritten); /* otherwise CONFIG REWRITE would be sent again */
 	assert_true(sentinel_switchover_is_done(r.a));
 	no_command(&r);
 	finish(&r);
 }
 
-/* A second failover restores the old master before the last step is done. Waiting for the Sentinels to name the
- * promoted replica would take twice their failover-timeout. */
-static void a_failover_back_ends_it(void **state)
+/*
+ * A second failover restores the old master before the last step is done. Waiting for the Sentinels
+ * to name the promoted replica would take twice their failover-timeout.
+ */
+static void failover_back_to_old_master_fails_the_switchover(void **state)
 {
 	struct run r = begin();
 
@@ -57,8 +61,7 @@ static void a_failover_back_ends_it(void **state)
 	finish(&r);
 }
 
-/* Each command with its node before anything is sent. */
-static void says_every_command(void **state)
+static void dialog_lists_every_command(void **state)
 {
 	struct world w = listed_world();
 	struct action *a = open_on(&w, &action_failover, MASTER);
@@ -74,7 +77,7 @@ static void says_every_command(void **state)
 	world_end(&w);
 }
 
-static void a_replica_that_lags_changes_nothing(void **state)
+static void lagging_replica_aborts_the_switchover(void **state)
 {
 	struct run r = begin();
 
@@ -86,8 +89,8 @@ static void a_replica_that_lags_changes_nothing(void **state)
 		no_command(&r);
 	}
 	r.w.now += 100;
-	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK,
-		   "OK"); /* renewed at half of it */
+	/* The pause is renewed at half its duration. */
+	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
 	r.w.now += 1000;
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
@@ -95,13 +98,13 @@ static void a_replica_that_lags_changes_nothing(void **state)
 	finish(&r);
 }
 
-static void a_refusal_changes_nothing(void **state)
+static void refused_command_aborts_the_switchover(void **state)
 {
 	struct run r = begin();
 
 	(void)state;
 	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_REFUSED, "NOPERM no permission");
-	no_command(&r); /* nor is a pause ended that somebody else may have made */
+	no_command(&r); /* CLIENT UNPAUSE could end another client's pause */
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_has(r.a->outcome, "nothing was changed: the master does not pause writes");
 	finish(&r);
@@ -115,8 +118,8 @@ static void a_refusal_changes_nothing(void **state)
 	finish(&r);
 }
 
-/* Who wants to leave may, as soon as nobody waits for a command any more. */
-static void stopped_before_the_sentinel_is_asked(void **state)
+/* action_stop returns false, which lets redoubt quit, once writes are no longer paused. */
+static void stop_before_sentinel_failover_rolls_back(void **state)
 {
 	struct run r = begin();
 
@@ -136,7 +139,7 @@ static void stopped_before_the_sentinel_is_asked(void **state)
 	finish(&r);
 }
 
-static void stopped_later_it_is_finished(void **state)
+static void stop_after_sentinel_failover_completes_the_switchover(void **state)
 {
 	struct run r = begin();
 
@@ -155,8 +158,8 @@ static void stopped_later_it_is_finished(void **state)
 	finish(&r);
 }
 
-/* In order and once, however often the sheet is written. */
-static void notes_each_step_once(void **state)
+/* Refreshing the dialog must not duplicate or reorder the steps. */
+static void each_step_is_recorded_once(void **state)
 {
 	struct run r = begin();
 
@@ -170,8 +173,11 @@ static void notes_each_step_once(void **state)
 	finish(&r);
 }
 
-/* Its next look at the replicas would come just before the promotion, and the one after it a second later. */
-static void waits_for_the_right_moment(void **state)
+/*
+ * At first, the Sentinel's next poll would just miss the promotion, which would prolong the pause
+ * by a second.
+ */
+static void pause_is_timed_to_the_sentinel_poll(void **state)
 {
 	struct run r = {.w = listed_world()};
 
@@ -191,8 +197,8 @@ static void waits_for_the_right_moment(void **state)
 	finish(&r);
 }
 
-/* A Sentinel that never looks is asked all the same. */
-static void waits_no_longer_than_for_one_look(void **state)
+/* The switchover starts even if the Sentinel never polls the replicas. */
+static void wait_for_sentinel_poll_times_out(void **state)
 {
 	struct run r = {.w = listed_world()};
 
@@ -207,10 +213,9 @@ static void waits_no_longer_than_for_one_look(void **state)
 	finish(&r);
 }
 
-/* --- the standing order --------------------------------------------------------------------------
- */
+/* --- the queued demotion ---------------------------------------------------------------------- */
 
-static enum order_wish wish_of(const struct run *r)
+static enum order_wish demotion_request(const struct run *r)
 {
 	uint32_t node_id = 0;
 	enum order_wish wish = action_order_wish(r->a, &node_id);
@@ -219,48 +224,48 @@ static enum order_wish wish_of(const struct run *r)
 	return wish;
 }
 
-static void order_becomes(struct run *r, enum order_state state)
+static void set_demotion_state(struct run *r, enum order_state state)
 {
 	r->a->order.state = state;
 	snprintf(r->a->order.client_id, sizeof(r->a->order.client_id), "77");
 }
 
-/* The Sentinel is asked once the old master has confirmed it. */
-static struct run ordered(void)
+/* SENTINEL FAILOVER is sent once the old master has confirmed the queued demotion. */
+static struct run begin_with_queued_demotion(void)
 {
 	struct run r = begin();
 
-	order_becomes(&r, ORDER_READY);
+	set_demotion_state(&r, ORDER_READY);
 	drained(&r);
-	assert_int_equal(wish_of(&r), ORDER_SOON);
+	assert_int_equal(demotion_request(&r), ORDER_SOON);
 	no_command(&r);
-	assert_int_equal(wish_of(&r), ORDER_NOW);
-	order_becomes(&r, ORDER_PLACED);
+	assert_int_equal(demotion_request(&r), ORDER_NOW);
+	set_demotion_state(&r, ORDER_PLACED);
 	command_is_first(&r, SENTINEL, "SENTINEL FAILOVER mymaster");
 	return r;
 }
 
-static void clients_are_told_nothing_before_they_can_go(void **state)
+static void queued_demotion_defers_replicaof_until_announcement(void **state)
 {
-	struct run r = ordered();
+	struct run r = begin_with_queued_demotion();
 
 	(void)state;
 	action_replied(r.a, r.w.m, r.a->command_count - 1, ANSWER_OK, "OK", r.w.now += 5);
-	no_command(&r); /* it stays a master that holds writes */
+	no_command(&r); /* the old master keeps its role, with writes paused */
 	r.w.now += 200;
 	promoted_at(&r, 21003);
-	assert_int_equal(wish_of(&r), ORDER_NOW);
+	assert_int_equal(demotion_request(&r), ORDER_NOW);
 	named_at(&r, 21003);
 	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
-	assert_int_equal(wish_of(&r), ORDER_UNWANTED);
+	assert_int_equal(demotion_request(&r), ORDER_UNWANTED);
 	finish(&r);
 }
 
-/* It would step down as soon as writes go on. */
-static void the_order_is_taken_back_first(void **state)
+/* Otherwise the old master would step down as soon as writes resume. */
+static void rollback_cancels_the_queued_demotion_first(void **state)
 {
-	struct run r = ordered();
+	struct run r = begin_with_queued_demotion();
 
 	(void)state;
 	action_replied(r.a, r.w.m, r.a->command_count - 1, ANSWER_REFUSED, "INPROG", r.w.now += 5);
@@ -274,21 +279,21 @@ static void the_order_is_taken_back_first(void **state)
 	finish(&r);
 }
 
-/* The server may not know the command, or our user may not send it: as before there were standing orders. */
-static void without_an_order_the_old_master_is_made_read_only(void **state)
+/* Queuing the demotion fails if one of its commands is unknown or denied. */
+static void old_master_is_made_read_only_without_queued_demotion(void **state)
 {
-	struct run r = ordered();
+	struct run r = begin_with_queued_demotion();
 
 	(void)state;
-	order_becomes(&r, ORDER_IMPOSSIBLE);
+	set_demotion_state(&r, ORDER_IMPOSSIBLE);
 	action_replied(r.a, r.w.m, r.a->command_count - 1, ANSWER_OK, "OK", r.w.now += 5);
 	r.w.now += 250;
 	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_OK, "OK");
 	finish(&r);
 }
 
-/* A user without MULTI is told of REPLICAOF at once, and of EXEC that there is no transaction. */
-static void steps_down_without_a_transaction(void **state)
+/* If MULTI is denied, REPLICAOF runs immediately, and only EXEC fails. */
+static void demotion_succeeds_if_multi_is_denied(void **state)
 {
 	struct run r = begin();
 	size_t first;
@@ -313,8 +318,8 @@ static void steps_down_without_a_transaction(void **state)
 	finish(&r);
 }
 
-/* The transaction is thrown away where one of its commands is refused. */
-static void steps_down_by_replicaof_alone(void **state)
+/* The server discards a transaction if it refuses one of the commands. */
+static void aborted_transaction_falls_back_to_replicaof(void **state)
 {
 	struct run r = begin();
 
@@ -331,10 +336,10 @@ static void steps_down_by_replicaof_alone(void **state)
 /* --- the selected replica ------------------------------------------------------------------------
  */
 
-/* The chosen one is 21003, the other one has every write as well. */
-static void seen_and_asked(struct run *r)
+/* 21003 is the chosen replica; the other replica also has every write. */
+static void run_until_failover_sent(struct run *r)
 {
-	no_command(r); /* until the Sentinel has read it */
+	no_command(r); /* waits until the Sentinel has read the new priority */
 	r->w.now += 4000;
 	priority_at(&r->w, 21003, 1, true);
 	drained(r);
@@ -359,8 +364,11 @@ static void the_selected_replica_becomes_master(void **state)
 	assert_int_equal(unrestored(&r), 0);
 	command_is(&r, 21003, "CONFIG SET replica-priority 1", ANSWER_OK, "OK");
 	assert_int_equal(unrestored(&r), 1);
-	seen_and_asked(&r);
-	/* As soon as the Sentinel has chosen; it is a replica still, so its file never has the other value. */
+	run_until_failover_sent(&r);
+	/*
+	 * The priority is restored before the promotion, so the replica's file never gets the
+	 * temporary value.
+	 */
 	message(&r.w, SENTINEL, "+try-failover", ABOUT_MASTER);
 	message(&r.w, SENTINEL, "+selected-slave",
 		"slave 127.0.0.1:21003 127.0.0.1 21003 @ mymaster 127.0.0.1 21001");
@@ -376,15 +384,15 @@ static void the_selected_replica_becomes_master(void **state)
 	finish(&r);
 }
 
-/* The Sentinel had it write its file when it became master. */
-static void a_file_that_was_written_is_written_again(void **state)
+/* The Sentinel sends CONFIG REWRITE with the promotion, which saves the temporary priority. */
+static void file_with_temporary_priority_is_rewritten(void **state)
 {
 	struct run r = begin_with(21003, 100, 100);
 
 	(void)state;
 	sent(r.a, &r.w);
 	command_is(&r, 21003, "CONFIG SET replica-priority 1", ANSWER_OK, "OK");
-	seen_and_asked(&r);
+	run_until_failover_sent(&r);
 	r.w.now += 300;
 	role_at(&r.w, 21003, ROLE_MASTER, 7000);
 	command_is_first(&r, 21002, "REPLICAOF 127.0.0.1 21003");
@@ -396,8 +404,7 @@ static void a_file_that_was_written_is_written_again(void **state)
 	finish(&r);
 }
 
-/* Whatever touches fewest nodes. */
-static void changes_no_more_than_it_must(void **state)
+static void only_necessary_priorities_are_changed(void **state)
 {
 	struct run r = begin_with(21003, 1, 1);
 
@@ -412,7 +419,7 @@ static void changes_no_more_than_it_must(void **state)
 }
 
 /* The Sentinels list the last master with the default priority for up to 10 s. */
-static void a_move_can_follow_the_last_one_at_once(void **state)
+static void second_switchover_can_start_immediately(void **state)
 {
 	struct run r = begin_with(21003, 20, 20);
 	struct sentinel_instance former = good(21002), chosen = good(21003);
@@ -430,7 +437,7 @@ static void a_move_can_follow_the_last_one_at_once(void **state)
 	finish(&r);
 }
 
-static void refuses_whom_no_sentinel_would_take(void **state)
+static void ineligible_replica_blocks_the_switchover(void **state)
 {
 	struct run r = begin_with(21003, 0, 100);
 
@@ -439,14 +446,17 @@ static void refuses_whom_no_sentinel_would_take(void **state)
 	assert_has(r.a->sheet.outcome, "127.0.0.1:21003 cannot be promoted: replica-priority 0");
 	assert_false(has_line(r.a, "promoted", "21003"));
 	action_free(r.a);
-	/* The Sentinels do not know that value yet: it would be put back to what is there for a moment. */
+	/*
+	 * A priority that the Sentinels have not read yet may be another switchover's temporary
+	 * value.
+	 */
 	priority_at(&r.w, 21003, 1, false);
 	blocked(&r.w, &action_failover, 21003,
 		"replica-priority of 127.0.0.1:21003 has just changed");
 	world_end(&r.w);
 }
 
-static void puts_back_what_a_refusal_leaves(void **state)
+static void priority_is_restored_if_sentinel_never_reads_it(void **state)
 {
 	struct run r = begin_with(21003, 100, 100);
 
@@ -469,8 +479,8 @@ static void puts_back_what_a_refusal_leaves(void **state)
 	finish(&r);
 }
 
-/* A second operator, or a crash, while the Sentinel had not read it yet. */
-static void another_failover_goes_first(void **state)
+/* Another failover starts before the Sentinel has read the new priority. */
+static void concurrent_failover_aborts_the_switchover(void **state)
 {
 	struct run r = begin_with(21003, 100, 100);
 
@@ -490,28 +500,28 @@ static void another_failover_goes_first(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(goes_step_by_step),
-	    cmocka_unit_test(a_failover_back_ends_it),
-	    cmocka_unit_test(says_every_command),
-	    cmocka_unit_test(a_replica_that_lags_changes_nothing),
-	    cmocka_unit_test(a_refusal_changes_nothing),
-	    cmocka_unit_test(stopped_before_the_sentinel_is_asked),
-	    cmocka_unit_test(stopped_later_it_is_finished),
-	    cmocka_unit_test(notes_each_step_once),
-	    cmocka_unit_test(waits_for_the_right_moment),
-	    cmocka_unit_test(waits_no_longer_than_for_one_look),
-	    cmocka_unit_test(clients_are_told_nothing_before_they_can_go),
-	    cmocka_unit_test(the_order_is_taken_back_first),
-	    cmocka_unit_test(without_an_order_the_old_master_is_made_read_only),
-	    cmocka_unit_test(steps_down_without_a_transaction),
-	    cmocka_unit_test(steps_down_by_replicaof_alone),
+	    cmocka_unit_test(switchover_sends_its_commands_in_order),
+	    cmocka_unit_test(failover_back_to_old_master_fails_the_switchover),
+	    cmocka_unit_test(dialog_lists_every_command),
+	    cmocka_unit_test(lagging_replica_aborts_the_switchover),
+	    cmocka_unit_test(refused_command_aborts_the_switchover),
+	    cmocka_unit_test(stop_before_sentinel_failover_rolls_back),
+	    cmocka_unit_test(stop_after_sentinel_failover_completes_the_switchover),
+	    cmocka_unit_test(each_step_is_recorded_once),
+	    cmocka_unit_test(pause_is_timed_to_the_sentinel_poll),
+	    cmocka_unit_test(wait_for_sentinel_poll_times_out),
+	    cmocka_unit_test(queued_demotion_defers_replicaof_until_announcement),
+	    cmocka_unit_test(rollback_cancels_the_queued_demotion_first),
+	    cmocka_unit_test(old_master_is_made_read_only_without_queued_demotion),
+	    cmocka_unit_test(demotion_succeeds_if_multi_is_denied),
+	    cmocka_unit_test(aborted_transaction_falls_back_to_replicaof),
 	    cmocka_unit_test(the_selected_replica_becomes_master),
-	    cmocka_unit_test(a_file_that_was_written_is_written_again),
-	    cmocka_unit_test(changes_no_more_than_it_must),
-	    cmocka_unit_test(a_move_can_follow_the_last_one_at_once),
-	    cmocka_unit_test(refuses_whom_no_sentinel_would_take),
-	    cmocka_unit_test(puts_back_what_a_refusal_leaves),
-	    cmocka_unit_test(another_failover_goes_first),
+	    cmocka_unit_test(file_with_temporary_priority_is_rewritten),
+	    cmocka_unit_test(only_necessary_priorities_are_changed),
+	    cmocka_unit_test(second_switchover_can_start_immediately),
+	    cmocka_unit_test(ineligible_replica_blocks_the_switchover),
+	    cmocka_unit_test(priority_is_restored_if_sentinel_never_reads_it),
+	    cmocka_unit_test(concurrent_failover_aborts_the_switchover),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

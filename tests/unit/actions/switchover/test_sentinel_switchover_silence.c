@@ -1,5 +1,7 @@
-/* A switchover in which somebody falls silent: writes wait as long as a promotion may still come, and not longer; and what
- * is not proved is not said. */
+/*
+ * Tests a Sentinel switchover in which a server stops answering. Writes stay paused only while a
+ * promotion is possible, and the result claims only what is proved.
+ */
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -9,10 +11,13 @@
 
 #include "tests/unit/helpers/switchovers.h"
 
-#define SHORT "SENTINEL SET mymaster failover-timeout 2000"
-#define BACK  "SENTINEL SET mymaster failover-timeout 10000"
+#define SHORTEN_TIMEOUT "SENTINEL SET mymaster failover-timeout 2000"
+#define RESTORE_TIMEOUT "SENTINEL SET mymaster failover-timeout 10000"
 
-/* The Sentinel would promote it whenever it answers again, and writes of until then would be lost. */
+/*
+ * The Sentinel would promote the silent replica once it responds, so resuming writes now could lose
+ * them.
+ */
 static struct run with_a_silent_replica(enum answer answer)
 {
 	struct run r = begin();
@@ -21,28 +26,30 @@ static struct run with_a_silent_replica(enum answer answer)
 	frozen(&r);
 	waits(&r, 5000);
 	r.w.now += 100;
-	command_is(&r, SENTINEL, SHORT, answer, answer == ANSWER_REFUSED ? "NOPERM" : "OK");
+	command_is(&r, SENTINEL, SHORTEN_TIMEOUT, answer,
+		   answer == ANSWER_REFUSED ? "NOPERM" : "OK");
 	return r;
 }
 
-static void goes_back(struct run *r)
+static void expect_rollback(struct run *r)
 {
 	command_is(r, MASTER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is(r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 }
 
-static void the_sentinel_is_made_to_give_up(void **state)
+static void short_timeout_makes_the_sentinel_abort(void **state)
 {
 	struct run r = with_a_silent_replica(ANSWER_OK);
 
 	(void)state;
 	assert_int_equal(unrestored(&r), 1);
 	assert_int_equal(journalled(&r, SENTINEL, SETTING_TIMEOUT), 10000);
-	role_at(&r.w, 21002, ROLE_MASTER, 7000); /* too late, maybe: the Sentinel decides */
+	/* A late promotion counts only if the Sentinel confirms it. */
+	role_at(&r.w, 21002, ROLE_MASTER, 7000);
 	no_command(&r);
 	message(&r.w, SENTINEL, "-failover-abort-slave-timeout", ABOUT_MASTER);
 	command_is_first(&r, MASTER, "REPLICAOF NO ONE");
-	command_is(&r, SENTINEL, BACK, ANSWER_OK, "OK");
+	command_is(&r, SENTINEL, RESTORE_TIMEOUT, ANSWER_OK, "OK");
 	action_replied(r.a, r.w.m, r.a->command_count - 2, ANSWER_OK, "OK", r.w.now);
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(unrestored(&r), 0);
@@ -54,8 +61,8 @@ static void the_sentinel_is_made_to_give_up(void **state)
 	finish(&r);
 }
 
-/* Its messages do not reach us. */
-static void it_has_given_up_by_its_list(void **state)
+/* The Sentinel's events do not reach redoubt. */
+static void abort_is_detected_from_sentinel_masters(void **state)
 {
 	struct run r = with_a_silent_replica(ANSWER_REFUSED);
 
@@ -63,29 +70,32 @@ static void it_has_given_up_by_its_list(void **state)
 	masters(&r.w, SENTINEL, MASTER, 0, SFLAG_FAILOVER_IN_PROGRESS);
 	waits(&r, 1000);
 	masters(&r.w, SENTINEL, MASTER, 0, 0);
-	goes_back(&r);
+	expect_rollback(&r);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_has(r.a->outcome, "no write was lost");
 	finish(&r);
 }
 
-/* Our user may not make it give up, and it does not: clients cannot wait for minutes. */
-static void what_may_still_come_is_said(void **state)
+/*
+ * SENTINEL SET is denied, so the failover keeps running. Writes resume anyway, because clients
+ * cannot wait for minutes.
+ */
+static void result_warns_of_a_possible_late_promotion(void **state)
 {
 	struct run r = with_a_silent_replica(ANSWER_REFUSED);
 
 	(void)state;
 	waits(&r, 14500);
 	r.w.now += 600;
-	goes_back(&r);
+	expect_rollback(&r);
 	assert_int_equal(r.a->stage, ACTION_UNKNOWN);
 	assert_has(r.a->outcome, "WILL BE LOST if Sentinel 127.0.0.1:26001 still promotes one");
 	assert_null(strstr(r.a->outcome, "no write was lost"));
 	finish(&r);
 }
 
-/* A Sentinel that hangs was replaced by another one, which gave up: the first one may go on. */
-static void a_sentinel_that_hangs_may_go_on(void **state)
+/* The second Sentinel aborts its failover, but the hung first Sentinel may still resume its own. */
+static void result_warns_that_hung_sentinel_may_still_promote(void **state)
 {
 	struct run r = begin();
 
@@ -98,14 +108,14 @@ static void a_sentinel_that_hangs_may_go_on(void **state)
 	command_is(&r, 26002, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
 	message(&r.w, 26002, "+try-failover", ABOUT_MASTER);
 	message(&r.w, 26002, "-failover-abort-no-good-slave", ABOUT_MASTER);
-	goes_back(&r);
+	expect_rollback(&r);
 	assert_int_equal(r.a->stage, ACTION_UNKNOWN);
 	assert_has(r.a->outcome, "WILL BE LOST if Sentinel 127.0.0.1:26001 still promotes one");
 	finish(&r);
 }
 
-/* What it had taken and no replica has may be gone. */
-static void of_a_master_that_died_nothing_is_promised(void **state)
+/* The dead master may have acknowledged writes that no replica received. */
+static void result_claims_no_safety_after_master_dies(void **state)
 {
 	struct run r = begin();
 
@@ -131,8 +141,8 @@ static struct run promoted(void)
 	return r;
 }
 
-/* To the others the new master is a replica, and clients are sent to the old one. */
-static void another_sentinel_goes_on_for_a_dead_one(void **state)
+/* The other Sentinels do not know of the promotion, and still direct clients to the old master. */
+static void dead_leader_is_replaced_by_another_sentinel(void **state)
 {
 	struct run r = promoted();
 
@@ -143,7 +153,7 @@ static void another_sentinel_goes_on_for_a_dead_one(void **state)
 	polled(&r, 26002);
 	command_is(&r, 26002, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
 	no_command(&r);
-	/* It takes another replica. */
+	/* The second Sentinel promotes a different replica. */
 	masters(&r.w, 26002, 21002, 1, 0);
 	masters(&r.w, 26003, 21002, 1, 0);
 	command_is_first(&r, MASTER, "MULTI");
@@ -151,8 +161,8 @@ static void another_sentinel_goes_on_for_a_dead_one(void **state)
 	finish(&r);
 }
 
-/* No Sentinel has read that it is master, and none sends clients there: the old one is master again. */
-static void a_new_master_that_hangs_unseen_is_none(void **state)
+/* The new master hangs before a Sentinel sees its promotion, so no client was directed to it. */
+static void promotion_unseen_by_sentinels_is_rolled_back(void **state)
 {
 	struct run r = promoted();
 
@@ -160,11 +170,12 @@ static void a_new_master_that_hangs_unseen_is_none(void **state)
 	link_state(&r.w, id_at(&r.w, 21003), LINK_SILENT, "no reply for 2 s");
 	waits(&r, 1000);
 	r.w.now += 100;
-	command_is(&r, SENTINEL, SHORT, ANSWER_OK, "OK");
+	command_is(&r, SENTINEL, SHORTEN_TIMEOUT, ANSWER_OK, "OK");
 	message(&r.w, SENTINEL, "-failover-abort-slave-timeout", ABOUT_MASTER);
 	command_is_first(&r, MASTER, "REPLICAOF NO ONE");
-	command_is_first(&r, SENTINEL, BACK);
-	command_is(&r, 21002, "REPLICAOF 127.0.0.1 21001", ANSWER_OK, "OK"); /* as before */
+	command_is_first(&r, SENTINEL, RESTORE_TIMEOUT);
+	/* Back to the old master. */
+	command_is(&r, 21002, "REPLICAOF 127.0.0.1 21001", ANSWER_OK, "OK");
 	action_replied(r.a, r.w.m, r.a->command_count - 2, ANSWER_OK, "OK", r.w.now);
 	action_replied(r.a, r.w.m, r.a->command_count - 3, ANSWER_OK, "OK", r.w.now);
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
@@ -173,10 +184,9 @@ static void a_new_master_that_hangs_unseen_is_none(void **state)
 	finish(&r);
 }
 
-/* --- the group ------------------------------------------------------------------------------------
- */
+/* --- removal of the group --------------------------------------------------------------------- */
 
-static void nobody_watches_it(struct world *w)
+static void remove_from_sentinels(struct world *w)
 {
 	for (int port = 26001; port <= 26003; port++)
 		listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, NULL, 0);
@@ -184,21 +194,21 @@ static void nobody_watches_it(struct world *w)
 	assert_int_equal(only_deployment(w)->group_count, 0);
 }
 
-static void writes_go_on_when_the_set_is_removed(void **state)
+static void writes_resume_when_the_group_is_removed(void **state)
 {
 	struct run r = begin();
 
 	(void)state;
 	frozen(&r);
-	nobody_watches_it(&r.w);
+	remove_from_sentinels(&r.w);
 	action_follow(r.a, r.w.m, r.w.now);
 	assert_false(action_is_over(r.a));
-	goes_back(&r);
+	expect_rollback(&r);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_has(r.a->outcome, "the Sentinels no longer watch mymaster, its master is as before");
 	finish(&r);
 	r = promoted();
-	nobody_watches_it(&r.w);
+	remove_from_sentinels(&r.w);
 	action_follow(r.a, r.w.m, r.w.now);
 	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
@@ -209,10 +219,9 @@ static void writes_go_on_when_the_set_is_removed(void **state)
 	finish(&r);
 }
 
-/* --- what is proved ------------------------------------------------------------------------------
- */
+/* --- proof that no write was lost ------------------------------------------------------------- */
 
-/* The pause is renewed first. */
+/* Completes the promotion after the pause has expired, which first causes a new CLIENT PAUSE. */
 static void promoted_after_a_lapse(struct run *r)
 {
 	role_at(&r->w, 21003, ROLE_MASTER, 7000);
@@ -236,8 +245,11 @@ static bool is_proved(struct run *r)
 	return sentinel_switchover_format_outcome(r->a, r->w.m, proof, sizeof(proof));
 }
 
-/* The pause ended before the old master was read-only: it may have taken writes that no replica has. */
-static void a_pause_that_lapsed_proves_nothing(void **state)
+/*
+ * The pause ended before the old master was read-only: it may have taken writes that no replica
+ * has.
+ */
+static void expired_pause_voids_the_no_loss_proof(void **state)
 {
 	struct run r = promoted();
 
@@ -256,7 +268,7 @@ static void a_pause_that_lapsed_proves_nothing(void **state)
 	finish(&r);
 }
 
-static void the_end_of_a_pause_is_sent_until_it_is_answered(void **state)
+static void unpause_is_retried_until_answered(void **state)
 {
 	struct run r = begin();
 
@@ -264,11 +276,11 @@ static void the_end_of_a_pause_is_sent_until_it_is_answered(void **state)
 	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
 	assert_true(action_stop(r.a, r.w.now));
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
-	no_command(&r); /* not at once */
+	no_command(&r); /* the retry is delayed */
 	r.w.now += 600;
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_null(strstr(r.a->outcome, "no write was lost")); /* it may have restarted */
+	assert_null(strstr(r.a->outcome, "no write was lost")); /* the master may have restarted */
 	finish(&r);
 	/* A master that hung may read the pause after the first CLIENT UNPAUSE. */
 	r = begin();
@@ -277,7 +289,7 @@ static void the_end_of_a_pause_is_sent_until_it_is_answered(void **state)
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	finish(&r);
-	/* A master that never answers is not waited for without end. */
+	/* The retries end if the master never answers. */
 	r = begin();
 	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_TIMEOUT, NULL);
 	r.w.now += 14000;
@@ -291,16 +303,16 @@ static void the_end_of_a_pause_is_sent_until_it_is_answered(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_sentinel_is_made_to_give_up),
-	    cmocka_unit_test(it_has_given_up_by_its_list),
-	    cmocka_unit_test(what_may_still_come_is_said),
-	    cmocka_unit_test(a_sentinel_that_hangs_may_go_on),
-	    cmocka_unit_test(of_a_master_that_died_nothing_is_promised),
-	    cmocka_unit_test(another_sentinel_goes_on_for_a_dead_one),
-	    cmocka_unit_test(a_new_master_that_hangs_unseen_is_none),
-	    cmocka_unit_test(writes_go_on_when_the_set_is_removed),
-	    cmocka_unit_test(a_pause_that_lapsed_proves_nothing),
-	    cmocka_unit_test(the_end_of_a_pause_is_sent_until_it_is_answered),
+	    cmocka_unit_test(short_timeout_makes_the_sentinel_abort),
+	    cmocka_unit_test(abort_is_detected_from_sentinel_masters),
+	    cmocka_unit_test(result_warns_of_a_possible_late_promotion),
+	    cmocka_unit_test(result_warns_that_hung_sentinel_may_still_promote),
+	    cmocka_unit_test(result_claims_no_safety_after_master_dies),
+	    cmocka_unit_test(dead_leader_is_replaced_by_another_sentinel),
+	    cmocka_unit_test(promotion_unseen_by_sentinels_is_rolled_back),
+	    cmocka_unit_test(writes_resume_when_the_group_is_removed),
+	    cmocka_unit_test(expired_pause_voids_the_no_loss_proof),
+	    cmocka_unit_test(unpause_is_retried_until_answered),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

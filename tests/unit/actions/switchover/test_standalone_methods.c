@@ -1,13 +1,15 @@
-/* Tests which commands a takeover uses while the master answers: our user's permissions there and the version decide. */
+/* Tests how permissions and the server version select the method of a standalone switchover. */
 #include "config.h"
 
 #include "tests/unit/helpers/takeovers.h"
 
 #define NOT_A_NUMBER "ERR value is not an integer or out of range"
 
-/* A user with the three permissions that were enough for earlier versions of redoubt, but without +client|kill, can still
- * move the master as they did. */
-static void without_client_kill_and_failover_the_old_master_follows_alone(void **state)
+/*
+ * An ACL written for earlier redoubt versions lacks +client|kill, and must still allow a
+ * switchover.
+ */
+static void denied_client_kill_and_failover_fall_back_to_replicaof(void **state)
 {
 	struct run r = {.w = plain_world()};
 
@@ -44,8 +46,8 @@ static struct action *opened_on_version(struct world *w, const char *version)
 	return open_on(w, &action_failover, OLD);
 }
 
-/* Before 6.2.6 a pause lasts until the latest end that any pause of this server ever had. */
-static void no_pause_where_it_may_never_end(void **state)
+/* Before 6.2.6, a pause lasts until the latest deadline of any earlier pause on that server. */
+static void redis_before_6_2_6_uses_failover_instead_of_pause(void **state)
 {
 	static const struct {
 		const char *version;
@@ -67,7 +69,7 @@ static void no_pause_where_it_may_never_end(void **state)
 }
 
 /* A user who may send MULTI, but not EXEC, would have every later command queued. */
-static void a_transaction_that_may_not_end_is_discarded(void **state)
+static void transaction_is_discarded_if_exec_is_denied(void **state)
 {
 	struct run r = begin_with_pause();
 
@@ -83,7 +85,7 @@ static void a_transaction_that_may_not_end_is_discarded(void **state)
 }
 
 /* Without MULTI each command is carried out by itself, and the answer to REPLICAOF counts. */
-static void steps_down_without_the_permission_for_multi(void **state)
+static void demotion_succeeds_if_multi_is_denied(void **state)
 {
 	static const char no_multi[] =
 	    "NOPERM this user has no permissions to run the 'multi' command";
@@ -99,7 +101,7 @@ static void steps_down_without_the_permission_for_multi(void **state)
 	finish(&r);
 }
 
-static void who_does_not_step_down_stays_master(void **state)
+static void refused_demotion_aborts_the_switchover(void **state)
 {
 	struct run r = begin_with_pause();
 
@@ -113,7 +115,7 @@ static void who_does_not_step_down_stays_master(void **state)
 	finish(&r);
 }
 
-static void waits_for_the_answer_to_a_repeated_promotion(void **state)
+static void rollback_waits_for_reply_to_repeated_promotion(void **state)
 {
 	struct run r = begin_with_pause();
 	struct action_command c;
@@ -139,12 +141,12 @@ static void waits_for_the_answer_to_a_repeated_promotion(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(waits_for_the_answer_to_a_repeated_promotion),
-	    cmocka_unit_test(without_client_kill_and_failover_the_old_master_follows_alone),
-	    cmocka_unit_test(no_pause_where_it_may_never_end),
-	    cmocka_unit_test(a_transaction_that_may_not_end_is_discarded),
-	    cmocka_unit_test(steps_down_without_the_permission_for_multi),
-	    cmocka_unit_test(who_does_not_step_down_stays_master),
+	    cmocka_unit_test(rollback_waits_for_reply_to_repeated_promotion),
+	    cmocka_unit_test(denied_client_kill_and_failover_fall_back_to_replicaof),
+	    cmocka_unit_test(redis_before_6_2_6_uses_failover_instead_of_pause),
+	    cmocka_unit_test(transaction_is_discarded_if_exec_is_denied),
+	    cmocka_unit_test(demotion_succeeds_if_multi_is_denied),
+	    cmocka_unit_test(refused_demotion_aborts_the_switchover),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

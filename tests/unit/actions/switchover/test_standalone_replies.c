@@ -1,11 +1,13 @@
-/* A takeover whose commands are refused, or have no answer, and whose replica goes: the old master is one again. */
+/*
+ * Tests a standalone switchover whose commands are refused or get no reply, or whose replicas fail.
+ */
 #include "config.h"
 
 #include "analysis/failover/readiness.h"
 #include "tests/unit/helpers/takeovers.h"
 
-/* The replica dies meanwhile: the old master is one again before writes go on there. */
-static void without_a_new_master_the_old_one_goes_on(void **state)
+/* The candidate dies. The old master gets its role back before writes resume. */
+static void old_master_is_restored_if_promotion_fails(void **state)
 {
 	struct run r = begin_with_pause();
 
@@ -13,7 +15,8 @@ static void without_a_new_master_the_old_one_goes_on(void **state)
 	steps_down(&r, ANSWER_OK, "OK 4 1");
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
 	r.w.now += 1600;
-	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK"); /* renewed at half of it */
+	/* The pause is renewed at half its duration. */
+	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
 	r.w.now += 6500;
 	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
 	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_OK, "OK");
@@ -23,15 +26,15 @@ static void without_a_new_master_the_old_one_goes_on(void **state)
 	finish(&r);
 }
 
-/* Nobody would be master, and "writes go on" would be false. */
-static void the_way_back_is_sent_until_it_is_taken(void **state)
+/* A lost REPLICAOF NO ONE would leave the group without a master. */
+static void rollback_is_retried_until_confirmed(void **state)
 {
 	struct run r = begin_with_pause();
 
 	(void)state;
 	steps_down(&r, ANSWER_TIMEOUT, NULL);
 	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
-	no_command(&r); /* not at once */
+	no_command(&r); /* the retry is delayed */
 	r.w.now += 600;
 	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
@@ -48,8 +51,8 @@ static void the_way_back_is_sent_until_it_is_taken(void **state)
 	finish(&r);
 }
 
-/* It is taken from the lists while this goes on. */
-static void goes_back_when_the_replica_is_gone(void **state)
+/* The candidate is removed from the model during the switchover. */
+static void switchover_rolls_back_if_candidate_disappears(void **state)
 {
 	struct run r = begin(dead_world(), OLD);
 
@@ -70,8 +73,8 @@ static void goes_back_when_the_replica_is_gone(void **state)
 	finish(&r);
 }
 
-/* The new one leads, and OTHER is asked to follow it. */
-static struct run other_asked(enum answer answer, const char *text)
+/* Promotes NEW, and gives this reply to the REPLICAOF that is sent to OTHER. */
+static struct run run_until_repoint(enum answer answer, const char *text)
 {
 	struct run r = begin_with_failover(plain_world(), OLD);
 
@@ -84,8 +87,8 @@ static struct run other_asked(enum answer answer, const char *text)
 	return r;
 }
 
-/* Its INFO counts full synchronisations, so the end waits for that. */
-static void ends(struct run *r)
+/* The action ends only after the new master's INFO, which has the number of full resyncs. */
+static void expect_verified(struct run *r)
 {
 	no_command(r);
 	r->w.now += 100;
@@ -99,19 +102,19 @@ static void ends(struct run *r)
 	assert_int_equal(r->a->stage, ACTION_VERIFIED);
 }
 
-/* The connection is closed with the command on it. Nobody else would point that replica at the new master. */
-static void who_may_not_have_heard_is_told_again(void **state)
+/* The replica may not have run REPLICAOF, and only redoubt can point it at the new master. */
+static void unconfirmed_replicaof_is_resent(void **state)
 {
 	static const struct {
 		enum answer answer;
 		const char *text;
-	} silences[] = {{ANSWER_LOST, NULL},
+	} failures[] = {{ANSWER_LOST, NULL},
 			{ANSWER_TIMEOUT, NULL},
 			{ANSWER_REFUSED, "LOADING Redis is loading the dataset in memory"}};
 
 	(void)state;
-	for (size_t i = 0; i < sizeof(silences) / sizeof(silences[0]); i++) {
-		struct run r = other_asked(silences[i].answer, silences[i].text);
+	for (size_t i = 0; i < sizeof(failures) / sizeof(failures[0]); i++) {
+		struct run r = run_until_repoint(failures[i].answer, failures[i].text);
 
 		link_lost(&r.w, OTHER);
 		info_master(&r.w, NEW, 5100, LISTED(0, 21001, 5100));
@@ -121,30 +124,30 @@ static void who_may_not_have_heard_is_told_again(void **state)
 		command_is(&r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
 		r.w.now += 100;
 		role_at(&r, OTHER, ROLE_REPLICA, NEW, 5100);
-		ends(&r);
+		expect_verified(&r);
 		assert_has(r.a->outcome, "2 of 2 others replicate from it");
 		finish(&r);
 	}
 }
 
-static void who_stays_behind_is_named_with_the_command(void **state)
+static void result_gives_the_command_for_an_unlinked_replica(void **state)
 {
-	struct run r = other_asked(ANSWER_LOST, NULL);
+	struct run r = run_until_repoint(ANSWER_LOST, NULL);
 
 	(void)state;
 	link_lost(&r.w, OTHER);
 	r.w.now += 21000;
-	ends(&r);
+	expect_verified(&r);
 	assert_has(r.a->outcome, "1 of 2 others replicate from it");
 	assert_has(r.a->outcome, "at 127.0.0.1:21003 type REPLICAOF 127.0.0.1 21002");
 	finish(&r);
-	r = other_asked(ANSWER_REFUSED, "NOPERM no replicaof");
-	ends(&r);
+	r = run_until_repoint(ANSWER_REFUSED, "NOPERM no replicaof");
+	expect_verified(&r);
 	assert_has(r.a->outcome, "at 127.0.0.1:21003 type REPLICAOF 127.0.0.1 21002");
 	finish(&r);
 }
 
-static void says_sync(struct run *r)
+static void report_syncing(struct run *r)
 {
 	struct role_facts facts = {
 	    .role = ROLE_REPLICA, .master = at_host(HOST, NEW), .state = "sync"};
@@ -154,58 +157,58 @@ static void says_sync(struct run *r)
 	apply(&r->w, &o);
 }
 
-static struct run other_copies(const char *version)
+static struct run run_until_resync(const char *version)
 {
-	struct run r = other_asked(ANSWER_OK, "OK");
+	struct run r = run_until_repoint(ANSWER_OK, "OK");
 
 	infof(&r.w, id_at(&r.w, NEW),
 	      "# Server\r\nredis_version:%s\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"
 	      "# Replication\r\nrole:master\r\nmaster_repl_offset:5100\r\n",
 	      version, NEW);
-	says_sync(&r);
+	report_syncing(&r);
 	r.w.now += 100;
 	no_command(&r);
 	return r;
 }
 
-/* Its last word is of the middle of the full synchronisation. */
-static void who_dies_while_it_copies_is_not_waited_for(void **state)
+/* The dead replica's last ROLE reply still shows a running full resync. */
+static void replica_that_dies_during_resync_is_not_awaited(void **state)
 {
-	struct run r = other_copies("7.0.15");
+	struct run r = run_until_resync("7.0.15");
 
 	(void)state;
 	r.w.now += 60000;
-	says_sync(&r);
+	report_syncing(&r);
 	no_command(&r);
 	action_follow(r.a, r.w.m, r.w.now);
-	assert_false(action_is_over(r.a)); /* as long as it takes */
+	assert_false(action_is_over(r.a)); /* a running resync has no time limit */
 	link_lost(&r.w, OTHER);
 	r.w.now += 10000;
 	no_command(&r);
 	r.w.now += 10100;
-	ends(&r);
+	expect_verified(&r);
 	assert_has(r.a->outcome, "1 of 2 others replicate from it");
 	finish(&r);
 }
 
-/* It begins again and again. */
-static void who_cannot_load_the_data_is_not_waited_for(void **state)
+/* The replica's version is too old, so its full resync restarts forever. */
+static void replica_that_cannot_load_the_rdb_is_not_awaited(void **state)
 {
-	struct run r = other_copies("8.0.0");
+	struct run r = run_until_resync("8.0.0");
 
 	(void)state;
 	for (int i = 0; i < 21; i++) {
 		r.w.now += 1000;
-		says_sync(&r);
+		report_syncing(&r);
 		no_command(&r);
 	}
-	ends(&r);
+	expect_verified(&r);
 	assert_has(r.a->outcome, "1 of 2 others replicate from it");
 	finish(&r);
 }
 
-/* It says that it is a replica, and was told to lead: it has not heard that. */
-static void the_new_master_is_told_again(void **state)
+/* The candidate still reports the replica role, so REPLICAOF NO ONE did not arrive. */
+static void unconfirmed_promotion_is_resent(void **state)
 {
 	struct run r = begin_with_pause();
 
@@ -233,14 +236,15 @@ static struct run pause_unanswered(void)
 	return r;
 }
 
-/* It may have taken the command: then clients wait. */
-static void a_pause_without_an_answer_is_ended(void **state)
+/* The master may have run CLIENT PAUSE, which would keep clients waiting. */
+static void unanswered_pause_is_followed_by_unpause(void **state)
 {
 	struct run r = pause_unanswered();
 
 	(void)state;
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
-	assert_false(action_is_over(r.a)); /* the pause may have been read after it */
+	/* The server may read CLIENT PAUSE after the first CLIENT UNPAUSE. */
+	assert_false(action_is_over(r.a));
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_has(r.a->outcome,
@@ -256,8 +260,11 @@ static void a_pause_without_an_answer_is_ended(void **state)
 	finish(&r);
 }
 
-/* A stopped process or a suspended laptop: the answers that it reads then are of before, and writes went on. */
-static void a_pause_that_ran_out_changes_nothing(void **state)
+/*
+ * redoubt was suspended for longer than the pause, so writes have resumed and the buffered replies
+ * are stale.
+ */
+static void expired_pause_aborts_the_switchover(void **state)
 {
 	struct run r = begin_with_pause();
 
@@ -271,8 +278,8 @@ static void a_pause_that_ran_out_changes_nothing(void **state)
 	finish(&r);
 }
 
-/* A permission that was missing for one way is missing for the last one, too: the one between would take +failover. */
-static void names_the_permission_that_is_missing(void **state)
+/* The first and the third method need +client|pause, and the second needs +failover. */
+static void dialog_names_the_missing_permissions(void **state)
 {
 	static const char no_pause[] =
 	    "NOPERM User ops has no permissions to run the 'client|pause' command";
@@ -312,8 +319,10 @@ static void names_the_permission_that_is_missing(void **state)
 	finish(&r);
 }
 
-/* The master may never have read the second pause, and takes writes again when the first one ends. */
-static void a_renewal_without_an_answer_holds_nothing(void **state)
+/*
+ * The master may never have read the second pause, and takes writes again when the first one ends.
+ */
+static void unanswered_renewal_does_not_extend_the_pause(void **state)
 {
 	struct run r = begin(plain_world(), OLD);
 	struct action_command c;
@@ -334,16 +343,16 @@ static void a_renewal_without_an_answer_holds_nothing(void **state)
 	finish(&r);
 }
 
-static void ends_with(struct run *r, int full_syncs, const char *words)
+static void expect_outcome(struct run *r, int full_syncs, const char *expected)
 {
 	command_is(r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
 	all_follow_after(r, true, full_syncs);
-	assert_has(r->a->outcome, words);
+	assert_has(r->a->outcome, expected);
 	finish(r);
 }
 
-/* late_ms: so long the old master takes to step down. */
-static struct run moved_with_pause(int64_t late_ms)
+/* late_ms is the time that the old master takes to confirm its demotion. */
+static struct run switch_with_pause(int64_t late_ms)
 {
 	struct run r = begin_with_pause();
 	struct action_command c;
@@ -360,39 +369,42 @@ static struct run moved_with_pause(int64_t late_ms)
 	return r;
 }
 
-/* A small data set is copied between two polls. Only offsets that were read within a pause prove more. */
-static void a_full_resync_that_no_poll_saw_counts(void **state)
+/*
+ * A small full resync completes between two polls. Only offsets read during an unbroken pause can
+ * then prove that no write was lost.
+ */
+static void full_resync_makes_loss_unknown_unless_pause_held(void **state)
 {
 	struct run r = begin_with_failover(plain_world(), OLD);
 
 	(void)state;
 	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_OK, "OK");
 	new_leads(&r);
-	ends_with(&r, 1, "; lost writes: unknown");
-	r = moved_with_pause(3100);
-	ends_with(&r, 1, "; lost writes: unknown");
-	r = moved_with_pause(3100);
-	ends_with(&r, 0, "; no write was lost");
-	r = moved_with_pause(5);
-	ends_with(&r, 1, "; no write was lost");
+	expect_outcome(&r, 1, "; lost writes: unknown");
+	r = switch_with_pause(3100);
+	expect_outcome(&r, 1, "; lost writes: unknown");
+	r = switch_with_pause(3100);
+	expect_outcome(&r, 0, "; no write was lost");
+	r = switch_with_pause(5);
+	expect_outcome(&r, 1, "; no write was lost");
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(who_may_not_have_heard_is_told_again),
-	    cmocka_unit_test(who_stays_behind_is_named_with_the_command),
-	    cmocka_unit_test(who_dies_while_it_copies_is_not_waited_for),
-	    cmocka_unit_test(who_cannot_load_the_data_is_not_waited_for),
-	    cmocka_unit_test(the_new_master_is_told_again),
-	    cmocka_unit_test(a_pause_without_an_answer_is_ended),
-	    cmocka_unit_test(a_pause_that_ran_out_changes_nothing),
-	    cmocka_unit_test(names_the_permission_that_is_missing),
-	    cmocka_unit_test(without_a_new_master_the_old_one_goes_on),
-	    cmocka_unit_test(the_way_back_is_sent_until_it_is_taken),
-	    cmocka_unit_test(goes_back_when_the_replica_is_gone),
-	    cmocka_unit_test(a_renewal_without_an_answer_holds_nothing),
-	    cmocka_unit_test(a_full_resync_that_no_poll_saw_counts),
+	    cmocka_unit_test(unconfirmed_replicaof_is_resent),
+	    cmocka_unit_test(result_gives_the_command_for_an_unlinked_replica),
+	    cmocka_unit_test(replica_that_dies_during_resync_is_not_awaited),
+	    cmocka_unit_test(replica_that_cannot_load_the_rdb_is_not_awaited),
+	    cmocka_unit_test(unconfirmed_promotion_is_resent),
+	    cmocka_unit_test(unanswered_pause_is_followed_by_unpause),
+	    cmocka_unit_test(expired_pause_aborts_the_switchover),
+	    cmocka_unit_test(dialog_names_the_missing_permissions),
+	    cmocka_unit_test(old_master_is_restored_if_promotion_fails),
+	    cmocka_unit_test(rollback_is_retried_until_confirmed),
+	    cmocka_unit_test(switchover_rolls_back_if_candidate_disappears),
+	    cmocka_unit_test(unanswered_renewal_does_not_extend_the_pause),
+	    cmocka_unit_test(full_resync_makes_loss_unknown_unless_pause_held),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

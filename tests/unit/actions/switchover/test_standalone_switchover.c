@@ -1,4 +1,7 @@
-/* Another master for a plain set: which command goes where, when, and what becomes of it when a step fails. */
+/*
+ * Tests promotions in standalone replication: the order and recipients of the commands, and the
+ * handling of failed steps.
+ */
 #include "config.h"
 
 #include "analysis/failover/readiness.h"
@@ -9,7 +12,7 @@
 
 /* --- the master answers ----------------------------------------------------------------------- */
 
-static void hands_over(void **state)
+static void failover_command_switches_without_loss(void **state)
 {
 	struct run r = begin_with_failover(plain_world(), OLD);
 
@@ -32,7 +35,7 @@ static void hands_over(void **state)
 	finish(&r);
 }
 
-static void chosen_one_is_promoted(void **state)
+static void selected_replica_is_promoted(void **state)
 {
 	struct world w = plain_world();
 	struct action *a = open_on(&w, &action_failover, OTHER);
@@ -45,7 +48,7 @@ static void chosen_one_is_promoted(void **state)
 	world_end(&w);
 }
 
-static void given_up_by_the_master(void **state)
+static void failover_timeout_at_master_fails_the_switchover(void **state)
 {
 	struct run r = begin_with_failover(plain_world(), OLD);
 
@@ -63,7 +66,7 @@ static void given_up_by_the_master(void **state)
 	finish(&r);
 }
 
-static void refused_changes_nothing(void **state)
+static void refused_failover_changes_nothing(void **state)
 {
 	struct run r = begin_with_failover(plain_world(), OLD);
 
@@ -76,8 +79,8 @@ static void refused_changes_nothing(void **state)
 
 #define NOT_A_NUMBER "ERR value is not an integer or out of range"
 
-/* As usual, up to the moment at which the new one is asked to lead. */
-static struct run pausing(void)
+/* Runs a normal switchover until REPLICAOF NO ONE is due. */
+static struct run run_until_promotion(void)
 {
 	struct run r = {.w = plain_world()};
 
@@ -100,12 +103,17 @@ static struct run pausing(void)
 	role_at(&r, NEW, ROLE_REPLICA, OLD, 5000);
 	no_command(&r);
 	role_at(&r, NEW, ROLE_REPLICA, OLD, 5100);
-	/* Before there is a new master: if redoubt dies after the next command, it follows it by itself. */
+	/*
+	 * The demotion comes first, so the roles are correct even if redoubt dies right after the
+	 * promotion.
+	 */
 	steps_down(&r, ANSWER_OK, "OK 4 1");
 	return r;
 }
 
-/* It acknowledges once a second: by its master's list it is always megabytes behind one that writes as much. */
+/*
+ * Replicas acknowledge once a second, so the INFO of a busy master always shows megabytes of lag.
+ */
 static struct run under_load(void)
 {
 	struct run r = {.w = plain_world()};
@@ -118,7 +126,7 @@ static struct run under_load(void)
 	return r;
 }
 
-static void a_busy_master_hands_over(void **state)
+static void busy_master_is_paused_once_replica_has_caught_up(void **state)
 {
 	struct run r = under_load();
 
@@ -129,7 +137,7 @@ static void a_busy_master_hands_over(void **state)
 	finish(&r);
 }
 
-static void a_replica_far_behind_changes_nothing(void **state)
+static void lagging_replica_aborts_the_switchover(void **state)
 {
 	struct run r = under_load();
 
@@ -144,9 +152,9 @@ static void a_replica_far_behind_changes_nothing(void **state)
 	finish(&r);
 }
 
-static void steps_down_while_writes_are_paused(void **state)
+static void old_master_is_demoted_while_writes_are_paused(void **state)
 {
-	struct run r = pausing();
+	struct run r = run_until_promotion();
 
 	(void)state;
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
@@ -163,8 +171,11 @@ static void steps_down_while_writes_are_paused(void **state)
 
 #define CLIENT "fd=8 db=0 sub=0 psub=0 multi=-1 events=r user=default "
 
-/* Two clients are connected to the old master once it is a replica. One of them was at a replica before, and only reads there. */
-static void who_reads_from_replicas_does_not_stay_behind(void **state)
+/*
+ * Two clients reconnect to the demoted master. `reports` already read from a replica before, so it
+ * is not reported.
+ */
+static void replica_readers_are_not_reported_as_staying(void **state)
 {
 	struct run r = {.w = plain_world()};
 	char staying[200];
@@ -195,10 +206,13 @@ static void who_reads_from_replicas_does_not_stay_behind(void **state)
 	finish(&r);
 }
 
-/* It took the command that makes it master, and then redoubt lost sight of it: the old one stays a replica. */
-static void silent_after_its_promotion(void **state)
+/*
+ * The candidate confirms REPLICAOF NO ONE and then stops answering. The old master must stay a
+ * replica.
+ */
+static void confirmed_promotion_is_not_rolled_back_on_silence(void **state)
 {
-	struct run r = pausing();
+	struct run r = run_until_promotion();
 
 	(void)state;
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
@@ -207,7 +221,7 @@ static void silent_after_its_promotion(void **state)
 	finish(&r);
 }
 
-static void blocked_with_a_reason(void **state)
+static void blocked_switchover_shows_its_reason(void **state)
 {
 	struct world w = plain_world();
 	struct observation obs = observe(&w, ASK_SENTINEL_WATCHERS, id_at(&w, OLD));
@@ -233,18 +247,18 @@ static void blocked_with_a_reason(void **state)
 	world_end(&w);
 }
 
-/* --- it does not ------------------------------------------------------------------------------ */
+/* --- the master does not answer --------------------------------------------------------------- */
 
-static void dead_one_is_replaced(void **state)
+static void dead_master_is_replaced_by_the_best_replica(void **state)
 {
 	struct run r = begin(dead_world(), OLD);
 
 	(void)state;
 	assert_string_equal(r.a->sheet.command, "REPLICAOF NO ONE");
-	assert_has(r.a->sheet.target,
-		   "127.0.0.1:21002  (replica)"); /* the one with the most data */
+	/* The replica with the most data. */
+	assert_has(r.a->sheet.target, "127.0.0.1:21002  (replica)");
 	assert_true(has_line(r.a, "", "127.0.0.1:21003  REPLICAOF 127.0.0.1 21002"));
-	no_command(&r); /* until they were asked once more */
+	no_command(&r); /* waits until the replicas are polled again */
 	r.w.now += 100;
 	info_orphan(&r.w, NEW, 5100);
 	no_command(&r);
@@ -264,7 +278,7 @@ static void dead_one_is_replaced(void **state)
 #define SUB_MASTER 21004
 #define UNLINKED   "master_link_status:down\r\nmaster_link_down_since_seconds:1\r\n"
 
-/* 21002 follows 21004, which lags; 21003 has the most data. */
+/* 21002 replicates from 21004, which lags; 21003 has the most data. */
 static struct world chained_world(void)
 {
 	struct world w = world_new();
@@ -281,7 +295,7 @@ static struct world chained_world(void)
 	return w;
 }
 
-static void feeds(struct world *w, int64_t offset, const char *link)
+static void report_chain(struct world *w, int64_t offset, const char *link)
 {
 	infof(
 	    w, id_at(w, SUB_MASTER),
@@ -294,48 +308,51 @@ static void feeds(struct world *w, int64_t offset, const char *link)
 	info_replica(w, NEW, SUB_MASTER, offset);
 }
 
-static void target_is(struct world *w, const char *words)
+static void target_is(struct world *w, const char *expected)
 {
 	struct action *a = open_on(w, &action_failover, OLD);
 
-	assert_has(a->sheet.target, words);
+	assert_has(a->sheet.target, expected);
 	action_free(a);
 }
 
-/* Its link is up, but it has no more than the one that it follows. */
-static void a_replica_of_a_replica_has_no_more_data(void **state)
+/* A chained replica's link is up, but it has no more data than its upstream replica. */
+static void chained_replica_is_not_preferred_for_its_working_link(void **state)
 {
 	struct world w = chained_world();
 
 	(void)state;
-	feeds(&w, 4900, INFO_LINKED);
+	report_chain(&w, 4900, INFO_LINKED);
 	w.now += 1000;
 	link_lost(&w, OLD);
 	w.now += 1000;
 	info_orphan(&w, OTHER, 5100);
-	feeds(&w, 4900, UNLINKED);
+	report_chain(&w, 4900, UNLINKED);
 	target_is(&w, "127.0.0.1:21003  (replica)");
-	/* With equal data the one that the other follows goes first. */
+	/* With equal offsets, the upstream replica is preferred. */
 	info_orphan(&w, OTHER, 4000);
 	target_is(&w, "127.0.0.1:21004  (replica)");
 	world_end(&w);
 }
 
-static void a_master_hands_over_to_a_replica_of_its_own(void **state)
+static void switchover_chooses_a_direct_replica(void **state)
 {
 	struct world w = chained_world();
 	struct action *a;
 
 	(void)state;
-	feeds(&w, 5100, INFO_LINKED);
+	report_chain(&w, 5100, INFO_LINKED);
 	a = open_on(&w, &action_failover, OLD);
 	assert_has(a->sheet.target, "127.0.0.1:21003  (replica)");
 	action_free(a);
 	world_end(&w);
 }
 
-/* A change of masters that was broken off: the old one follows itself, and the others follow it. */
-static void who_follows_itself_leads_again(void **state)
+/*
+ * After an interrupted switchover, all nodes replicate from the old master, including the old
+ * master itself.
+ */
+static void self_replicating_master_is_promoted_again(void **state)
 {
 	struct world w = plain_world();
 	struct run r;
@@ -367,9 +384,11 @@ static void who_follows_itself_leads_again(void **state)
 	finish(&r);
 }
 
-/* A change that was broken off before redoubt was started: links are up, and no write is taken. The one that the most
- * follow was the master. */
-static void two_that_follow_each_other(void **state)
+/*
+ * A switchover was interrupted before redoubt started, and two nodes replicate from each other. The
+ * node with more replicas was the master.
+ */
+static void replication_loop_promotes_node_with_most_replicas(void **state)
 {
 	struct world w = world_new();
 	struct action *a;
@@ -391,7 +410,7 @@ static void two_that_follow_each_other(void **state)
 	world_end(&w);
 }
 
-static void says_what_is_lost(void **state)
+static void dialog_shows_the_maximum_data_loss(void **state)
 {
 	struct world w = dead_world();
 	struct action *a = open_on(&w, &action_failover, OTHER);
@@ -403,7 +422,7 @@ static void says_what_is_lost(void **state)
 	world_end(&w);
 }
 
-static void not_dead_while_a_replica_has_its_link(void **state)
+static void failover_is_blocked_while_unreachable_master_is_alive(void **state)
 {
 	struct world w = dead_world();
 
@@ -418,7 +437,7 @@ static void not_dead_while_a_replica_has_its_link(void **state)
 	world_end(&w);
 }
 
-static void back_at_the_last_moment(void **state)
+static void returning_master_aborts_the_failover(void **state)
 {
 	struct run r = begin(dead_world(), OLD);
 
@@ -434,8 +453,8 @@ static void back_at_the_last_moment(void **state)
 	finish(&r);
 }
 
-/* From the menu, with the other master selected. */
-static void made_a_replica(struct world *w)
+/* Runs the demote action while the new master is selected. */
+static void demote_old_master(struct world *w)
 {
 	struct run r = {.a = open_on(w, &action_demote, NEW)};
 	struct action *a = r.a;
@@ -449,7 +468,7 @@ static void made_a_replica(struct world *w)
 	no_command(&r);
 	action_sees_clients(a, id_at(w, OLD), NULL, r.w.now);
 	steps_down(&r, ANSWER_OK, "OK 4 1");
-	no_command(&r); /* its file is written by an action of its own */
+	no_command(&r); /* CONFIG REWRITE is a separate action */
 	*w = r.w;
 	action_follow(a, w->m, w->now);
 	assert_int_equal(a->stage, ACTION_ACCEPTED);
@@ -461,8 +480,8 @@ static void made_a_replica(struct world *w)
 	blocked(w, &action_demote, OLD, "it is not a second master");
 }
 
-/* 21002 was promoted, and leads; the dead one comes back and says that it is master. */
-static void who_comes_back_is_a_second_master(void **state)
+/* 21002 was promoted. The dead master then restarts with the master role. */
+static void returning_old_master_is_reported_and_can_be_demoted(void **state)
 {
 	struct world w = dead_world();
 	struct stray_master stray;
@@ -493,32 +512,32 @@ static void who_comes_back_is_a_second_master(void **state)
 	assert_int_equal(stray.node_id, id_at(&w, OLD));
 	health_node(w.m, node_at(&w, OLD), w.now, &v);
 	assert_has(v.text, "second master");
-	made_a_replica(&w);
+	demote_old_master(&w);
 	world_end(&w);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(hands_over),
-	    cmocka_unit_test(chosen_one_is_promoted),
-	    cmocka_unit_test(given_up_by_the_master),
-	    cmocka_unit_test(refused_changes_nothing),
-	    cmocka_unit_test(a_busy_master_hands_over),
-	    cmocka_unit_test(a_replica_far_behind_changes_nothing),
-	    cmocka_unit_test(steps_down_while_writes_are_paused),
-	    cmocka_unit_test(who_reads_from_replicas_does_not_stay_behind),
-	    cmocka_unit_test(silent_after_its_promotion),
-	    cmocka_unit_test(blocked_with_a_reason),
-	    cmocka_unit_test(dead_one_is_replaced),
-	    cmocka_unit_test(a_replica_of_a_replica_has_no_more_data),
-	    cmocka_unit_test(a_master_hands_over_to_a_replica_of_its_own),
-	    cmocka_unit_test(who_follows_itself_leads_again),
-	    cmocka_unit_test(two_that_follow_each_other),
-	    cmocka_unit_test(says_what_is_lost),
-	    cmocka_unit_test(not_dead_while_a_replica_has_its_link),
-	    cmocka_unit_test(back_at_the_last_moment),
-	    cmocka_unit_test(who_comes_back_is_a_second_master),
+	    cmocka_unit_test(failover_command_switches_without_loss),
+	    cmocka_unit_test(selected_replica_is_promoted),
+	    cmocka_unit_test(failover_timeout_at_master_fails_the_switchover),
+	    cmocka_unit_test(refused_failover_changes_nothing),
+	    cmocka_unit_test(busy_master_is_paused_once_replica_has_caught_up),
+	    cmocka_unit_test(lagging_replica_aborts_the_switchover),
+	    cmocka_unit_test(old_master_is_demoted_while_writes_are_paused),
+	    cmocka_unit_test(replica_readers_are_not_reported_as_staying),
+	    cmocka_unit_test(confirmed_promotion_is_not_rolled_back_on_silence),
+	    cmocka_unit_test(blocked_switchover_shows_its_reason),
+	    cmocka_unit_test(dead_master_is_replaced_by_the_best_replica),
+	    cmocka_unit_test(chained_replica_is_not_preferred_for_its_working_link),
+	    cmocka_unit_test(switchover_chooses_a_direct_replica),
+	    cmocka_unit_test(self_replicating_master_is_promoted_again),
+	    cmocka_unit_test(replication_loop_promotes_node_with_most_replicas),
+	    cmocka_unit_test(dialog_shows_the_maximum_data_loss),
+	    cmocka_unit_test(failover_is_blocked_while_unreachable_master_is_alive),
+	    cmocka_unit_test(returning_master_aborts_the_failover),
+	    cmocka_unit_test(returning_old_master_is_reported_and_can_be_demoted),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

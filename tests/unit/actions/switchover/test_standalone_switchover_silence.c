@@ -1,10 +1,13 @@
-/* Tests when a master that redoubt cannot reach counts as dead: by its replicas' links, and by how often it pings them. */
+/*
+ * Tests when a master that redoubt cannot reach counts as dead: by its replicas' links, and by how
+ * often it pings them.
+ */
 #include "config.h"
 
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/takeovers.h"
 
-/* Redoubt has lost the master; the replicas say for how long they have heard nothing from it. */
+/* redoubt cannot reach the master, and the replicas report `seconds` without data from it. */
 static struct world silent_for(int seconds, const char *ping_period)
 {
 	struct world w = plain_world();
@@ -33,7 +36,7 @@ static void is_blocked_after(int seconds, const char *ping_period, const char *w
 }
 
 /* An idle master that pings once a minute is not dead. */
-static void lives_as_long_as_its_links(void **state)
+static void master_is_alive_while_replica_links_are_up(void **state)
 {
 	(void)state;
 	is_blocked_after(0, NULL, "the master is alive: 2 replicas are linked to it");
@@ -41,8 +44,8 @@ static void lives_as_long_as_its_links(void **state)
 	is_blocked_after(30, NULL, "it counts as dead when these links are down (repl-timeout)");
 }
 
-/* A master whose machine is gone leaves the links as they are. */
-static void is_dead_when_it_misses_its_pings(void **state)
+/* When the master's machine disappears, the replicas still report their links as up. */
+static void master_is_dead_after_missing_its_ping_period(void **state)
 {
 	struct world w = silent_for(13, "10");
 	struct action *a = open_on(&w, &action_failover, NEW);
@@ -56,8 +59,8 @@ static void is_dead_when_it_misses_its_pings(void **state)
 	world_end(&w);
 }
 
-/* Its host accepts connections, so the process is there. */
-static void is_not_dead_while_it_hangs(void **state)
+/* The master still accepts connections, so its process exists. */
+static void hung_master_is_not_treated_as_dead(void **state)
 {
 	struct world w = silent_for(13, "10");
 	struct action *a;
@@ -75,8 +78,8 @@ static void is_not_dead_while_it_hangs(void **state)
 	world_end(&w);
 }
 
-/* The ping period is asked for while the master answers: afterwards it is too late. */
-static void is_asked_while_it_answers(void **state)
+/* The ping period must be read in advance, while the master still answers. */
+static void ping_period_is_polled_only_at_the_master(void **state)
 {
 	struct world w = plain_world();
 
@@ -89,10 +92,10 @@ static void is_asked_while_it_answers(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(lives_as_long_as_its_links),
-	    cmocka_unit_test(is_dead_when_it_misses_its_pings),
-	    cmocka_unit_test(is_not_dead_while_it_hangs),
-	    cmocka_unit_test(is_asked_while_it_answers),
+	    cmocka_unit_test(master_is_alive_while_replica_links_are_up),
+	    cmocka_unit_test(master_is_dead_after_missing_its_ping_period),
+	    cmocka_unit_test(hung_master_is_not_treated_as_dead),
+	    cmocka_unit_test(ping_period_is_polled_only_at_the_master),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -83,7 +83,8 @@ static void any_command_of_a_stored_journal_may_have_been_sent(void **state)
 
 	(void)state;
 	assert_true(p->roles && p->changed == UINT32_MAX && p->asked == UINT64_MAX);
-	assert_true(p->restored == 0 && !p->held && !p->ordered && p->offset == FACT_UNKNOWN);
+	assert_true(p->restored == 0 && !p->held && !p->demotion_queued &&
+		    p->offset == FACT_UNKNOWN);
 }
 
 static void every_kind_survives_a_round_trip(void **state)

@@ -1,4 +1,4 @@
-/* What an interrupted switchover leaves behind: the journal's report, and the traces in the servers. */
+/* Tests how an interrupted switchover is reported, from its journal and from the servers' state. */
 #include "tests/unit/helpers/told.h"
 
 #include "io/recording/keyframe.h"
@@ -41,7 +41,7 @@ static struct world standalone_world(void)
 	return w;
 }
 
-static void the_report_is_a_warning_until_it_is_withdrawn(void **state)
+static void unfinished_switchover_warns_until_withdrawn(void **state)
 {
 	struct world w = listed_world();
 
@@ -101,7 +101,7 @@ static void without_a_master_the_advice_is_to_repair(void **state)
 	world_end(&w);
 }
 
-static void a_named_master_that_replicates_from_itself(void **state)
+static void self_replicating_master_is_critical(void **state)
 {
 	struct world w = listed_world();
 
@@ -111,14 +111,14 @@ static void a_named_master_that_replicates_from_itself(void **state)
 	assert_ptr_equal(group_self_replicating_node(w.m, group_of(&w, 21001)), node_at(&w, 21001));
 	assert_critical(&w, "NO WRITES", "21001 should be master, but replicates from itself",
 			"type :repair");
-	/* The Sentinels call it down for its role. */
+	/* The Sentinels mark the master as down, because it reports the replica role. */
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN);
 	assert_critical(&w, "NO WRITES", "replicates from itself", "type :repair");
 	world_end(&w);
 }
 
-static void a_listed_replica_that_replicates_from_itself(void **state)
+static void self_replicating_replica_is_reported_as_stale(void **state)
 {
 	struct world w = listed_world();
 
@@ -152,7 +152,7 @@ static void has_timeout(struct world *w, int port, int64_t ms, uint32_t flags)
 	listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, &item, 1);
 }
 
-static void a_short_failover_timeout_at_one_sentinel(void **state)
+static void short_failover_timeout_at_one_sentinel_is_reported(void **state)
 {
 	struct world w = listed_world();
 
@@ -186,7 +186,7 @@ static void a_uniform_timeout_is_reported_only_if_it_cannot_work(void **state)
 }
 
 /* 21002 is the candidate. */
-static void a_fence_that_was_left_on_a_replica(void **state)
+static void leftover_min_replicas_on_a_replica_is_reported(void **state)
 {
 	struct world w = listed_world();
 	int64_t config[CONFIG_COUNT];
@@ -208,16 +208,16 @@ static void a_fence_that_was_left_on_a_replica(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(the_report_is_a_warning_until_it_is_withdrawn),
+	    cmocka_unit_test(unfinished_switchover_warns_until_withdrawn),
 	    cmocka_unit_test(the_report_survives_a_change_of_master),
 	    cmocka_unit_test(a_key_frame_keeps_the_report),
 	    cmocka_unit_test(without_a_master_the_advice_is_to_repair),
-	    cmocka_unit_test(a_named_master_that_replicates_from_itself),
-	    cmocka_unit_test(a_listed_replica_that_replicates_from_itself),
+	    cmocka_unit_test(self_replicating_master_is_critical),
+	    cmocka_unit_test(self_replicating_replica_is_reported_as_stale),
 	    cmocka_unit_test(a_running_switchover_may_fence_its_master_for_a_moment),
-	    cmocka_unit_test(a_short_failover_timeout_at_one_sentinel),
+	    cmocka_unit_test(short_failover_timeout_at_one_sentinel_is_reported),
 	    cmocka_unit_test(a_uniform_timeout_is_reported_only_if_it_cannot_work),
-	    cmocka_unit_test(a_fence_that_was_left_on_a_replica),
+	    cmocka_unit_test(leftover_min_replicas_on_a_replica_is_reported),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
