@@ -1,4 +1,4 @@
-/* An action from the moment its first command is sent to its end. */
+/* Runs an action, from its first command to its result. */
 #include "config.h"
 
 #include "actions/action/action.h"
@@ -27,8 +27,9 @@ void action_sent(struct action *a, int64_t now_ms)
 							     : a->target_count;
 	a->outcome[0] = '\0';
 	if (a->fence.probes == FENCE_PROBES)
-		a->fence.probes--; /* the settings are read again */
-	/* The event names only one node, so the outcome says how many were asked. */
+		/* Repeat the last probe, which reads the min-replicas settings. */
+		a->fence.probes--;
+	/* The event names only one node, so the outcome gives the number of recipients. */
 	if (a->due > 1)
 		snprintf(a->outcome, sizeof(a->outcome), "to %zu Sentinels", a->due);
 	a->sheet.state = SHEET_SENT;
@@ -80,12 +81,12 @@ void action_step(struct action *a, int64_t at_ms, const char *fmt, ...)
 
 bool action_stop(struct action *a, int64_t now_ms)
 {
-	bool on_its_way = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
+	bool is_running = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
 	if (action_is_held(a)) {
 		action_end(a, ACTION_FAILED, "nothing was sent: stopped while it waited");
 		return false;
 	}
-	return on_its_way && a->by_commands && a->kind->stop != NULL && a->kind->stop(a, now_ms);
+	return is_running && a->by_commands && a->kind->stop != NULL && a->kind->stop(a, now_ms);
 }
 
 uint32_t action_target_now(const struct action *a)
@@ -112,7 +113,7 @@ static void single_reply(struct action *a, enum answer answer, const char *text,
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "accepted (%s), waiting for the result", text);
 	} else {
-		/* The command may have been carried out all the same: keep looking for its result. */
+		/* The command may have run anyway, so keep polling for its result. */
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "no reply (%s): it may still happen, waiting for the result", text);
 	}
@@ -148,8 +149,10 @@ void action_refused(struct action *a, const struct model *m, size_t index, enum 
 		a->refused = error;
 		text_format(a->refused_words, sizeof(a->refused_words), "%s", text);
 	}
-	/* The sheet's command says which permission is missing. An action of several commands needs the server's own words
-	 * for that. */
+	/*
+	 * Derive the missing permission from the dialog's command. An action with several commands
+	 * gets the server's original error instead.
+	 */
 	if (!a->by_commands && error == ERROR_NOPERM) {
 		permission_format(lacks, sizeof(lacks), a->sheet.command, text);
 		text = lacks;
@@ -157,10 +160,10 @@ void action_refused(struct action *a, const struct model *m, size_t index, enum 
 	action_replied(a, m, index, ANSWER_REFUSED, text, now_ms);
 }
 
-void action_listed(struct action *a, size_t index, const struct client_list_reply *census)
+void action_listed(struct action *a, size_t index, const struct client_list_reply *list)
 {
 	if (!action_is_over(a) && !a->suspended)
-		a->kind->listed(a, index, census);
+		a->kind->listed(a, index, list);
 }
 
 bool action_next(struct action *a, const struct model *m, int64_t now_ms,
@@ -174,15 +177,15 @@ bool action_next(struct action *a, const struct model *m, int64_t now_ms,
 
 enum order_wish action_order_wish(const struct action *a, uint32_t *node_id)
 {
-	bool on_its_way = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
-	return on_its_way && a->by_commands && a->kind->order != NULL ? a->kind->order(a, node_id)
+	bool is_running = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
+	return is_running && a->by_commands && a->kind->order != NULL ? a->kind->order(a, node_id)
 								      : ORDER_UNWANTED;
 }
 
 uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t now_ms)
 {
-	bool on_its_way = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
-	return on_its_way && !a->suspended && a->kind->clients_of != NULL
+	bool is_running = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
+	return is_running && !a->suspended && a->kind->clients_of != NULL
 		   ? a->kind->clients_of(a, m, now_ms)
 		   : 0;
 }
@@ -204,8 +207,10 @@ bool action_is_held(const struct action *a)
 	return a->stage == ACTION_SENT && !a->by_commands && a->due == 0;
 }
 
-/* Ends the wait of a held action once its time has come, after a last check of what its sheet says. Returns whether the
- * wait is over. */
+/*
+ * Starts a delayed action when it is due, after repeating its checks. Returns true if the wait is
+ * over.
+ */
 static bool end_wait(struct action *a, const struct model *m, int64_t now_ms)
 {
 	char wait[UNITS_BYTES];

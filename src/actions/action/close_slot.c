@@ -1,13 +1,15 @@
-/* close-slot: CLUSTER SETSLOT STABLE of a slot that is half-open, which a reshard that broke off leaves behind.
+/*
+ * close-slot: sends CLUSTER SETSLOT STABLE for a slot that an interrupted reshard left half-open.
+ * It runs only if no key must be moved; otherwise the dialog suggests redis-cli --cluster fix.
  *
- * No key may be lost by it, so it is done only where closing is all there is to do; redis-cli --cluster fix
- * moves keys, and is what the sheet names otherwise.
- *   migrating alone   While it is open, its owner sends clients on for each key that it does not have. Keys that
- *                     were moved already would be written anew at the owner, and be there twice. They may be at
- *                     any master: whoever took over from the target has them, and does not know of the import.
- *   importing alone   What it has of that slot would never be asked for again.
- * So the keys of the slot are counted where none may be (redis-cli.c:clusterManagerFixOpenSlot looks for them
- * alike), when the sheet opens and again before anything is changed. */
+ * If the slot is only migrating, no other master may have keys of it: clients would recreate them
+ * at the owner. Any master can have such keys, because a replica that replaced the target does not
+ * know of the import. If the slot is only importing, the importing node may have no keys of it:
+ * they would become unreachable.
+ *
+ * The keys are counted at those nodes (like redis-cli.c:clusterManagerFixOpenSlot) when the dialog
+ * opens, and again before the change.
+ */
 #include "actions/action/cluster_common.h"
 
 #include <stdio.h>
@@ -21,49 +23,58 @@
 #include "model/cluster/slots.h"
 #include "actions/failover/failover.h"
 
-#define HALF_MAX 64
-/* A reshard opens one side right after the other. */
-#define HALF_SETTLES_MS 10000
-/* The list of its node is read in turn with those of the others. */
+#define HALF_OPEN_MAX 64
+/*
+ * A slot opened more recently may belong to a running reshard, which opens one side after the
+ * other.
+ */
+#define SETTLE_MS 10000
+/*
+ * The verification timeout grows with the cluster, because nodes are polled for CLUSTER NODES in
+ * turn.
+ */
 #define READ_BACK_MS      20000
 #define READ_BACK_NODE_MS 1500
 
-struct counted {
+struct key_count {
 	uint32_t id;
-	int64_t keys; /* FACT_UNKNOWN: not heard yet */
+	int64_t keys; /* FACT_UNKNOWN until the node replies */
 };
 
 struct plan {
 	uint16_t slot;
 	bool importing;
-	size_t count, sent,
-	    heard;        /* nodes at which none of its keys may be; counted again by now */
-	size_t questions; /* before the first count: of the permission */
+	/* Number of nodes to check; requests and replies of the second count. */
+	size_t count, sent, replies;
+	size_t permission_checks; /* number of permission checks sent before the first key count */
 	bool closing;
-	struct counted at[];
+	struct key_count nodes[];
 };
 
-/* --- whether it may be done ----------------------------------------------------------------- */
+/* --- preconditions ---------------------------------------------------------------------------- */
 
-static int nearness(const struct half_open_slot *h, const struct node *n)
+static int relevance(const struct half_open_slot *h, const struct node *n)
 {
 	if (h->node == n)
 		return 3;
 	return h->from == n || h->to == n ? 2 : 1;
 }
 
-/* The selected node's own, else one that is open towards it, else that of whichever node has one. */
-static int find_half(const struct model *m, const struct node *n, struct half_open_slot *out)
+/*
+ * Finds a half-open slot, preferring one that is open at n, then one that involves n. Returns its
+ * relevance, or 0 if there is none.
+ */
+static int find_half_open(const struct model *m, const struct node *n, struct half_open_slot *out)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	struct half_open_slot half[HALF_MAX];
-	size_t count = half_open_slots(m, d, half, HALF_MAX);
+	struct half_open_slot half[HALF_OPEN_MAX];
+	size_t count = half_open_slots(m, d, half, HALF_OPEN_MAX);
 	int best = 0;
 
-	for (size_t i = 0; i < count && i < HALF_MAX; i++) {
-		if (nearness(&half[i], n) <= best)
+	for (size_t i = 0; i < count && i < HALF_OPEN_MAX; i++) {
+		if (relevance(&half[i], n) <= best)
 			continue;
-		best = nearness(&half[i], n);
+		best = relevance(&half[i], n);
 		*out = half[i];
 	}
 	return best;
@@ -75,7 +86,7 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 	struct half_open_slot half;
 
 	(void)now_ms;
-	return n && (n->member->open_count > 0 || find_half(m, n, &half) > 1);
+	return n && (n->member->open_count > 0 || find_half_open(m, n, &half) > 1);
 }
 
 static bool is_counted(const struct half_open_slot *h, const struct node *n)
@@ -84,10 +95,10 @@ static bool is_counted(const struct half_open_slot *h, const struct node *n)
 				  : n != h->node && n->member && n->member->flags & CFLAG_MASTER;
 }
 
-static void take_counted(struct action *a, const struct model *m, const struct half_open_slot *h)
+static void plan_key_counts(struct action *a, const struct model *m, const struct half_open_slot *h)
 {
 	const struct deployment *d = model_deployment(m, h->node->deployment_id);
-	struct plan *p = mem_alloc(sizeof(*p) + d->member_count * sizeof(p->at[0]));
+	struct plan *p = mem_alloc(sizeof(*p) + d->member_count * sizeof(p->nodes[0]));
 	const struct node *n;
 	size_t cursor = 0;
 
@@ -96,7 +107,7 @@ static void take_counted(struct action *a, const struct model *m, const struct h
 	a->plan = p;
 	while ((n = model_next_member(m, d->id, &cursor)))
 		if (is_counted(h, n))
-			p->at[p->count++] = (struct counted){n->id, FACT_UNKNOWN};
+			p->nodes[p->count++] = (struct key_count){n->id, FACT_UNKNOWN};
 }
 
 static bool is_hidden(const struct plan *p, const struct node *n)
@@ -110,7 +121,7 @@ static bool can_count(struct action *a, const struct model *m)
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	for (size_t i = 0; i < p->count; i++) {
-		const struct node *n = model_node(m, p->at[i].id);
+		const struct node *n = model_node(m, p->nodes[i].id);
 
 		if (!cluster_node_responds(n))
 			return action_block(a, "%s does not answer: keys of slot %u may be there",
@@ -136,7 +147,7 @@ static bool may_close(struct action *a, const struct model *m, const struct half
 				    owner ? "has another owner by now" : "has no owner", fix);
 	if (!cluster_node_responds(h->node))
 		return action_block(a, "it does not answer");
-	if (now_ms - h->slot->since_ms < HALF_SETTLES_MS)
+	if (now_ms - h->slot->since_ms < SETTLE_MS)
 		return action_block(a, "it was opened a moment ago: a reshard may be starting");
 	return can_count(a, m);
 }
@@ -152,7 +163,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (!n)
 		return action_block(a, "select a node of a cluster first");
 	cluster_set_subject(a, n);
-	if (!find_half(m, n, &h))
+	if (!find_half_open(m, n, &h))
 		return action_block(
 		    a, "%s. If a reshard was interrupted, finish it: %s --cluster fix %s",
 		    n->member->open_count > 0 ? "its open slots are being moved"
@@ -163,48 +174,49 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	cluster_set_subject(a, h.node);
 	action_set_argv(a, 4, argv);
 	a->target_ids[a->target_count++] = h.node->id;
-	take_counted(a, m, &h);
+	plan_key_counts(a, m, &h);
 	return may_close(a, m, &h, now_ms);
 }
 
-/* --- the keys, when the sheet opens --------------------------------------------------------- */
+/* --- counting keys when the dialog opens ------------------------------------------------------ */
 
-static int ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
-	       char argv[ACTION_ASK_ARGV][NAME_BYTES])
+static int build_check(const struct action *a, const struct model *m, size_t checks_sent,
+		       uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
 	struct plan *p = a->plan;
-	int argc = p && questions == 0 ? cluster_permission_check(model_node(m, a->target_ids[0]),
-								  "SETSLOT", 2, argv)
-				       : 0;
+	int argc = p && checks_sent == 0 ? cluster_permission_check(model_node(m, a->target_ids[0]),
+								    "SETSLOT", 2, argv)
+					 : 0;
 
 	if (!p || argc > 0) {
 		if (p)
-			p->questions = 1;
+			p->permission_checks = 1;
 		return argc;
 	}
-	if (questions - p->questions >= p->count)
+	if (checks_sent - p->permission_checks >= p->count)
 		return 0;
-	*node_id = p->at[questions - p->questions].id;
+	*node_id = p->nodes[checks_sent - p->permission_checks].id;
 	snprintf(argv[0], NAME_BYTES, "CLUSTER");
 	snprintf(argv[1], NAME_BYTES, "COUNTKEYSINSLOT");
 	snprintf(argv[2], NAME_BYTES, "%u", p->slot);
 	return 3;
 }
 
-static bool take_count(struct counted *at, enum answer answer, const char *text)
+static bool parse_count(struct key_count *entry, enum answer answer, const char *text)
 {
-	return answer == ANSWER_OK && number_parse(text, strlen(text), 0, INT64_MAX, &at->keys);
+	return answer == ANSWER_OK && number_parse(text, strlen(text), 0, INT64_MAX, &entry->keys);
 }
 
-static bool heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
+static bool handle_check_reply(struct action *a, enum answer answer, const char *text,
+			       int64_t now_ms)
 {
 	struct plan *p = a->plan;
-	size_t index = a->may.questions - 1 - (p ? p->questions : 0);
+	size_t index = a->may.questions - 1 - (p ? p->permission_checks : 0);
 
 	(void)now_ms;
-	if (!p || index >= p->count || !take_count(&p->at[index], answer, text))
+	if (!p || index >= p->count || !parse_count(&p->nodes[index], answer, text))
 		return false;
-	if (p->at[index].keys > 0 && a->sheet.state == SHEET_CONFIRM) {
+	if (p->nodes[index].keys > 0 && a->sheet.state == SHEET_CONFIRM) {
 		a->sheet.state = SHEET_BLOCKED;
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "closing it would lose keys, which have to be moved first");
@@ -212,10 +224,10 @@ static bool heard(struct action *a, enum answer answer, const char *text, int64_
 	return true;
 }
 
-/* --- what is said before -------------------------------------------------------------------- */
+/* --- confirmation dialog ---------------------------------------------------------------------- */
 
 /* Returns whether keys were found, or may be hidden. */
-static bool say_keys(struct action *a, const struct model *m)
+static bool describe_keys(struct action *a, const struct model *m)
 {
 	const struct plan *p = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES], keys[UNITS_BYTES];
@@ -224,15 +236,16 @@ static bool say_keys(struct action *a, const struct model *m)
 	bool hidden = false;
 
 	for (size_t i = 0; i < p->count; i++) {
-		const struct node *n = model_node(m, p->at[i].id);
+		const struct node *n = model_node(m, p->nodes[i].id);
 
 		hidden |= is_hidden(p, n);
-		unknown += p->at[i].keys == FACT_UNKNOWN;
-		if (p->at[i].keys <= 0 || !n)
+		unknown += p->nodes[i].keys == FACT_UNKNOWN;
+		if (p->nodes[i].keys <= 0 || !n)
 			continue;
-		sum += p->at[i].keys;
+		sum += p->nodes[i].keys;
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "keys", "%s of this slot at %s",
-			       units_count(p->at[i].keys, keys), endpoint_format(&n->addr, addr));
+			       units_count(p->nodes[i].keys, keys),
+			       endpoint_format(&n->addr, addr));
 	}
 	if (hidden)
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "keys", "cannot be counted");
@@ -246,23 +259,23 @@ static bool say_keys(struct action *a, const struct model *m)
 	return sum > 0 || hidden;
 }
 
-static void brief(struct action *a, const struct model *m, int64_t now_ms)
+static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = cluster_selected_member(m, &a->on);
 	struct half_open_slot h;
 	char text[HALF_OPEN_BYTES], fix[HALF_OPEN_BYTES];
 
-	if (!n || !a->plan || !find_half(m, n, &h))
+	if (!n || !a->plan || !find_half_open(m, n, &h))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%s: %s",
 		       half_open_text(&h, text, sizeof(text)), half_open_impact(&h));
-	if (say_keys(a, m))
+	if (describe_keys(a, m))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "run instead", "%s",
 			       half_open_remedy(&h, fix, sizeof(fix)));
 	failover_brief_permission(a, m, now_ms);
 }
 
-/* --- on its way ----------------------------------------------------------------------------- */
+/* --- execution -------------------------------------------------------------------------------- */
 
 static bool next(struct action *a, const struct model *m, int64_t now_ms,
 		 struct action_command *out)
@@ -272,12 +285,12 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 	(void)m;
 	(void)now_ms;
 	if (p->sent < p->count) {
-		*out = (struct action_command){.node_id = p->at[p->sent].id,
+		*out = (struct action_command){.node_id = p->nodes[p->sent].id,
 					       .argc = 3,
 					       .argv = {"CLUSTER", "COUNTKEYSINSLOT"}};
 		snprintf(out->argv[2], NAME_BYTES, "%u", p->slot);
-		p->at[p->sent++].keys = FACT_UNKNOWN;
-	} else if (p->heard == p->count && !p->closing) {
+		p->nodes[p->sent++].keys = FACT_UNKNOWN;
+	} else if (p->replies == p->count && !p->closing) {
 		*out = (struct action_command){.node_id = a->target_ids[0], .argc = a->argc};
 		memcpy(out->argv, a->argv, sizeof(out->argv));
 		p->closing = true;
@@ -288,21 +301,21 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 	return true;
 }
 
-static void counted_again(struct action *a, const struct model *m, struct counted *at,
-			  enum answer answer, const char *text)
+static void handle_recount(struct action *a, const struct model *m, struct key_count *entry,
+			   enum answer answer, const char *text)
 {
-	const struct node *n = model_node(m, at->id);
+	const struct node *n = model_node(m, entry->id);
 	char addr[ENDPOINT_TEXT_BYTES] = "?", keys[UNITS_BYTES];
 
 	if (n)
 		endpoint_format(&n->addr, addr);
-	if (!take_count(at, answer, text))
+	if (!parse_count(entry, answer, text))
 		action_end(a, ACTION_FAILED,
 			   "nothing was changed: the keys at %s are not known: %s", addr, text);
-	else if (at->keys > 0)
+	else if (entry->keys > 0)
 		action_end(a, ACTION_FAILED,
 			   "nothing was changed: %s keys of this slot are at %s, and would be lost",
-			   units_count(at->keys, keys), addr);
+			   units_count(entry->keys, keys), addr);
 }
 
 static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
@@ -311,8 +324,8 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	struct plan *p = a->plan;
 
 	if (index < p->count) {
-		p->heard++;
-		counted_again(a, m, &p->at[index], answer, text);
+		p->replies++;
+		handle_recount(a, m, &p->nodes[index], answer, text);
 		return;
 	}
 	a->replied_ms = now_ms;
@@ -322,7 +335,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		action_go_on(a, ACTION_ACCEPTED, "%s, reading its list of slots", text);
 }
 
-static bool is_open_still(const struct node *n, const struct plan *p)
+static bool is_still_open(const struct node *n, const struct plan *p)
 {
 	for (size_t i = 0; i < n->member->open_count; i++)
 		if (n->member->open[i].slot == p->slot)
@@ -330,20 +343,21 @@ static bool is_open_still(const struct node *n, const struct plan *p)
 	return false;
 }
 
-static void follow(struct action *a, const struct model *m, int64_t now_ms)
+static void check_progress(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->target_ids[0]);
 	const struct deployment *d = model_deployment(m, a->on.deployment_id);
 	const struct plan *p = a->plan;
-	int64_t patience_ms = READ_BACK_MS + READ_BACK_NODE_MS * (d ? (int64_t)d->member_count : 0);
-	bool heard_of = n && n->member && a->replied_ms != 0 && n->member->self_ms > a->replied_ms;
+	int64_t timeout_ms = READ_BACK_MS + READ_BACK_NODE_MS * (d ? (int64_t)d->member_count : 0);
+	bool was_polled =
+	    n && n->member && a->replied_ms != 0 && n->member->self_ms > a->replied_ms;
 
-	if (heard_of && !is_open_still(n, p))
+	if (was_polled && !is_still_open(n, p))
 		action_end(a, ACTION_VERIFIED, "slot %u is closed, and no key was lost", p->slot);
-	else if (now_ms - a->sent_ms > patience_ms)
-		action_end(a, heard_of ? ACTION_FAILED : ACTION_UNKNOWN, "%s",
-			   heard_of ? "the slot is still open there"
-				    : "its list of slots was not read");
+	else if (now_ms - a->sent_ms > timeout_ms)
+		action_end(a, was_polled ? ACTION_FAILED : ACTION_UNKNOWN, "%s",
+			   was_polled ? "the slot is still open there"
+				      : "its list of slots was not read");
 }
 
 const struct action_kind action_close_slot = {
@@ -354,10 +368,10 @@ const struct action_kind action_close_slot = {
     .changes = true,
     .applies = applies,
     .prepare = prepare,
-    .ask = ask,
-    .heard = heard,
-    .brief = brief,
-    .follow = follow,
+    .ask = build_check,
+    .heard = handle_check_reply,
+    .brief = describe,
+    .follow = check_progress,
     .next = next,
     .command_replied = replied,
 };

@@ -4,7 +4,7 @@
 
 #include "actions/action/nodes.h"
 
-#define ASK_WORD "redoubt-asks-permission"
+#define INVALID_ARG "redoubt-asks-permission"
 
 const struct node *cluster_selected_member(const struct model *m, const struct action_context *on)
 {
@@ -23,8 +23,10 @@ void cluster_set_subject(struct action *a, const struct node *n)
 	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", addr);
 }
 
-/* The ACL is judged first (server.c:processCommand), then the arguments: an unknown node, a slot or a port that
- * is no number. */
+/*
+ * The server checks the ACL before the arguments (server.c:processCommand), so invalid arguments
+ * test the permission harmlessly.
+ */
 int cluster_permission_check(const struct node *n, const char *subcommand, size_t words,
 			     char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
@@ -35,6 +37,6 @@ int cluster_permission_check(const struct node *n, const char *subcommand, size_
 	snprintf(argv[argc++], NAME_BYTES, "CLUSTER");
 	snprintf(argv[argc++], NAME_BYTES, "%s", subcommand);
 	while (words-- > 0 && argc < ACTION_ASK_ARGV)
-		snprintf(argv[argc++], NAME_BYTES, ASK_WORD);
+		snprintf(argv[argc++], NAME_BYTES, INVALID_ARG);
 	return argc;
 }

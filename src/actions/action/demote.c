@@ -1,11 +1,13 @@
-/* demote: a master that another one replaced still takes writes, or does so again since it is back. It is made a replica
- * of the one that took over, and its clients' connections are closed in the same transaction: so they ask anew who is
- * master. Sentinels do the same some ten seconds later, and in a plain set nobody does. Not for a cluster, where the old
- * master follows as soon as it hears of the new one.
+/*
+ * demote: makes a replaced master that still accepts writes a replica of the new master. The same
+ * transaction disconnects its clients, so that they look up the master again. Sentinels would do
+ * this about ten seconds later; in standalone replication nothing else does. A cluster demotes its
+ * old master by itself.
  *
- * A Sentinel that leads the failover still takes no harm: it has no command for the old master until its failover is over,
- * and finds a replica of the new one then (sentinel.c:sentinelRefreshInstanceInfo). But it does not have its configuration
- * file written either, so that is done here. */
+ * A running Sentinel failover is not disturbed: the leader reconfigures the old master only
+ * afterwards, and then finds a replica (sentinel.c:sentinelRefreshInstanceInfo). The leader then
+ * also skips CONFIG REWRITE, so this action sends it.
+ */
 #include "config.h"
 
 #include <stdio.h>
@@ -23,10 +25,10 @@
 #include "actions/switchover/step_down.h"
 
 enum demote_step {
-	DEMOTE_LOOK, /* CLIENT LIST, to recognize clients that later stay on this server */
+	DEMOTE_LIST_CLIENTS, /* CLIENT LIST, to recognize clients that later stay on this server */
 	DEMOTE_STEP_DOWN,
-	DEMOTE_WRITE, /* CONFIG REWRITE: Sentinels send it only if they demote the server */
-	DEMOTE_FOLLOW,
+	DEMOTE_REWRITE, /* CONFIG REWRITE: Sentinels send it only if they demote the server */
+	DEMOTE_VERIFY,
 };
 
 #define DEMOTE_COMMANDS_MAX 16
@@ -35,17 +37,17 @@ struct demotion {
 	enum demote_step step;
 	struct step_down down;
 	bool sent;           /* the step's command was sent and has no reply yet */
-	int64_t linked_ms;   /* when it linked to the new master; 0: not yet */
+	int64_t linked_ms;   /* when the demoted server linked to the new master; 0: not yet */
 	bool by_sentinels;   /* Sentinels monitor the group, and clients ask them for the master */
 	char unwritten[120]; /* why CONFIG REWRITE failed */
 	struct {
 		enum demote_step step;
 		size_t part; /* index of the command within the step-down (step_down.h) */
-	} asked[DEMOTE_COMMANDS_MAX];
+	} commands[DEMOTE_COMMANDS_MAX];
 };
 
-#define ASK_WORD "redoubt-asks-permission"
-#define LOOK_MS  300 /* writes are lost meanwhile */
+#define INVALID_ARG         "redoubt-asks-permission"
+#define CLIENT_LIST_WAIT_MS 300 /* short, because writes are lost during the wait */
 
 static const struct node *demote_find_second_master(const struct model *m,
 						    const struct action_context *on,
@@ -53,10 +55,12 @@ static const struct node *demote_find_second_master(const struct model *m,
 
 /* --- the dialog ------------------------------------------------------------------------------- */
 
-/* Says how much is lost, by how far the server's replication stream went on after the two masters parted. A server that was
- * restarted since then has no offset in common with the other one. */
-static void say_lost(struct action *a, const struct model *m, const struct node *n,
-		     const struct node *master)
+/*
+ * Describes the lost writes, measured by the replication offset since the two masters diverged.
+ * After a restart, the offsets are not comparable.
+ */
+static void describe_loss(struct action *a, const struct model *m, const struct node *n,
+			  const struct node *master)
 {
 	const struct group *g = model_group(m, master->group_id);
 	int64_t bytes = stray_bytes(n, master), changes = n->info.rdb_changes_since_last_save;
@@ -79,16 +83,16 @@ static void say_lost(struct action *a, const struct model *m, const struct node 
 			       "what was written there since the failover (size unknown)");
 }
 
-static void say_data(struct action *a, const struct node *n, const struct node *master)
+static void describe_data(struct action *a, const struct node *n, const struct node *master)
 {
-	char addr[ENDPOINT_TEXT_BYTES], own[UNITS_BYTES], there[UNITS_BYTES],
+	char addr[ENDPOINT_TEXT_BYTES], own[UNITS_BYTES], master_keys[UNITS_BYTES],
 	    remedy[RESYNC_REMEDY_BYTES];
 
 	endpoint_format(&master->addr, addr);
 	sheet_line_add(&a->sheet, HEALTH_OK, "after it", "it is a replica of %s", addr);
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "keys",
 		       "its %s keys are replaced by the %s of %s", units_count(n->info.keys, own),
-		       units_count(master->info.keys, there), addr);
+		       units_count(master->info.keys, master_keys), addr);
 	if (!rdb_can_load(n, master))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "versions",
 			       "it cannot load that data: it would be EMPTIED and never get in "
@@ -98,7 +102,7 @@ static void say_data(struct action *a, const struct node *n, const struct node *
 			       "it may crash while it loads that data: %s", remedy);
 }
 
-static void say_clients(struct action *a, const struct node *n)
+static void describe_clients(struct action *a, const struct node *n)
 {
 	const struct demotion *d = a->plan;
 	char clients[UNITS_BYTES];
@@ -121,23 +125,26 @@ static void say_clients(struct action *a, const struct node *n)
 			       clients);
 }
 
-/* Warns of a Sentinel that has not heard of the new master yet, and still sends clients to the old one. */
-static void say_unheard(struct action *a, const struct model *m, const struct node *n,
-			const struct node *master)
+/*
+ * Warns of a Sentinel that has not heard of the new master yet, and still sends clients to the old
+ * one.
+ */
+static void describe_outdated_sentinel(struct action *a, const struct model *m,
+				       const struct node *n, const struct node *master)
 {
 	const struct group *g = model_group(m, master->group_id);
-	const struct sentinel_view *by;
+	const struct sentinel_view *view;
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (!g || stray_word_of(m, g, n, master, &by) != STRAY_UNHEARD)
+	if (!g || stray_word_of(m, g, n, master, &view) != STRAY_UNHEARD)
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "Sentinels",
 		       "%s still sends clients to the old master: it has not heard of the new "
 		       "one yet",
-		       endpoint_format(&model_node(m, by->sentinel_id)->addr, addr));
+		       endpoint_format(&model_node(m, view->sentinel_id)->addr, addr));
 }
 
-static void say_commands(struct action *a, const struct node *master)
+static void describe_commands(struct action *a, const struct node *master)
 {
 	const struct demotion *d = a->plan;
 	char text[SENTENCE_BYTES];
@@ -155,15 +162,15 @@ static void demote_describe(struct action *a, const struct model *m, int64_t now
 
 	if (!n || n->info_at_ms == 0)
 		return;
-	say_lost(a, m, n, master);
-	say_data(a, n, master);
-	say_clients(a, n);
-	say_unheard(a, m, n, master);
-	say_commands(a, master);
+	describe_loss(a, m, n, master);
+	describe_data(a, n, master);
+	describe_clients(a, n);
+	describe_outdated_sentinel(a, m, n, master);
+	describe_commands(a, master);
 	failover_brief_permission(a, m, now_ms);
 }
 
-/* --- whom ------------------------------------------------------------------------------------- */
+/* --- finding the second master ---------------------------------------------------------------- */
 
 static const struct node *stray_of(const struct model *m, const struct group *g,
 				   const struct node **master)
@@ -176,9 +183,12 @@ static const struct node *stray_of(const struct model *m, const struct group *g,
 	return model_node(m, stray.node_id);
 }
 
-/* Between two lists of the Sentinels it is in no group. */
-static const struct node *loose_stray(const struct model *m, const struct node *n,
-				      const struct node **master)
+/*
+ * A replaced master belongs to no group until the Sentinels list it as a replica, so search all
+ * groups.
+ */
+static const struct node *find_ungrouped_stray(const struct model *m, const struct node *n,
+					       const struct node **master)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 
@@ -199,7 +209,7 @@ static const struct node *demote_find_second_master(const struct model *m,
 	if (!n || left_behind_by(m, n, master))
 		return n;
 	stray = stray_of(m, model_group(m, on->group_id), master);
-	return stray || n->group_id != 0 ? stray : loose_stray(m, n, master);
+	return stray || n->group_id != 0 ? stray : find_ungrouped_stray(m, n, master);
 }
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
@@ -210,28 +220,28 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 	return demote_find_second_master(m, on, &master) != NULL;
 }
 
-/* --- may it be done? -------------------------------------------------------------------------- */
+/* --- preconditions ---------------------------------------------------------------------------- */
 
-/* The Sentinels decide which of the two is right. */
+/* Blocks the action if the Sentinels disagree about the master, or are replacing it. */
 static bool sentinels_agree(struct action *a, const struct model *m, const struct node *n,
 			    const struct node *master)
 {
 	const struct group *g = model_group(m, master->group_id);
-	const struct sentinel_view *by;
-	enum stray_word word = g ? stray_word_of(m, g, n, master, &by) : STRAY_AGREED;
+	const struct sentinel_view *view;
+	enum stray_word agreement = g ? stray_word_of(m, g, n, master, &view) : STRAY_AGREED;
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (word == STRAY_MOVING)
+	if (agreement == STRAY_MOVING)
 		return action_block(a, "%s is being replaced: wait until that is over",
 				    endpoint_format(&master->addr, addr));
-	if (word == STRAY_DISPUTED)
+	if (agreement == STRAY_DISPUTED)
 		return action_block(
 		    a, "the Sentinels disagree: for %s this one is the right master. Press 6",
-		    endpoint_format(&model_node(m, by->sentinel_id)->addr, addr));
+		    endpoint_format(&model_node(m, view->sentinel_id)->addr, addr));
 	return true;
 }
 
-static bool can_follow(struct action *a, const struct model *m, const struct node *n,
+static bool can_demote(struct action *a, const struct model *m, const struct node *n,
 		       const struct node *master)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
@@ -249,8 +259,8 @@ static bool can_follow(struct action *a, const struct model *m, const struct nod
 	return sentinels_agree(a, m, n, master);
 }
 
-/* The selected one: it says master, and whom its set follows is gone. */
-static bool is_none(struct action *a, const struct model *m)
+/* Blocks the action, and explains why there is no second master to demote. */
+static bool block_no_second_master(struct action *a, const struct model *m)
 {
 	const struct node *n = action_node(m, &a->on), *master;
 	const struct group *g = model_group(m, a->on.group_id);
@@ -279,7 +289,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (!action_node_prepare(a, m))
 		return false;
 	if (!n)
-		return is_none(a, m);
+		return block_no_second_master(a, m);
 	g = model_group(m, master->group_id);
 	a->on.group_id = g ? g->id : a->on.group_id;
 	d->by_sentinels = g && g->view_count > 0;
@@ -287,28 +297,29 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	const char *const argv[] = {"REPLICAOF", master->addr.host, port};
 	action_set_argv(a, 3, argv);
 	a->old_master_id = master->id;
-	return can_follow(a, m, n, master);
+	return can_demote(a, m, n, master);
 }
 
-/* REPLICAOF looks at the port before it does anything, and CLIENT KILL at the type: failover_ask.c. */
-static int ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
-	       char argv[ACTION_ASK_ARGV][NAME_BYTES])
+/* Tests permissions harmlessly: REPLICAOF gets an invalid port, and CLIENT KILL an invalid type. */
+static int build_check(const struct action *a, const struct model *m, size_t checks_sent,
+		       uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
-	static const char *const words[][3] = {{"REPLICAOF", ASK_WORD, ASK_WORD},
-					       {"CLIENT", "KILL", "TYPE"}};
+	static const char *const checks[][3] = {{"REPLICAOF", INVALID_ARG, INVALID_ARG},
+						{"CLIENT", "KILL", "TYPE"}};
 	const struct node *n = model_node(m, a->target_ids[0]);
 
 	(void)node_id;
-	if (questions > 1 || !n || !node_version_from(n, 6, 0))
+	if (checks_sent > 1 || !n || !node_version_from(n, 6, 0))
 		return 0;
 	for (int i = 0; i < 3; i++)
-		snprintf(argv[i], NAME_BYTES, "%s", words[questions][i]);
-	snprintf(argv[3], NAME_BYTES, "%s", ASK_WORD);
-	return questions == 0 ? 3 : 4;
+		snprintf(argv[i], NAME_BYTES, "%s", checks[checks_sent][i]);
+	snprintf(argv[3], NAME_BYTES, "%s", INVALID_ARG);
+	return checks_sent == 0 ? 3 : 4;
 }
 
-/* Without that permission it works as well, but clients are told READONLY. */
-static bool heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
+/* If CLIENT KILL is denied, falls back to REPLICAOF alone. Clients then get READONLY errors. */
+static bool handle_check_reply(struct action *a, enum answer answer, const char *text,
+			       int64_t now_ms)
 {
 	struct demotion *d = a->plan;
 
@@ -320,14 +331,14 @@ static bool heard(struct action *a, enum answer answer, const char *text, int64_
 	return true;
 }
 
-/* --- what is sent ----------------------------------------------------------------------------- */
+/* --- commands --------------------------------------------------------------------------------- */
 
-static bool note_command(struct action *a, enum demote_step step, size_t part)
+static bool record_command(struct action *a, enum demote_step step, size_t part)
 {
 	struct demotion *d = a->plan;
 
-	d->asked[a->command_count].step = step;
-	d->asked[a->command_count++].part = part;
+	d->commands[a->command_count].step = step;
+	d->commands[a->command_count++].part = part;
 	return true;
 }
 
@@ -337,15 +348,15 @@ static void enter(struct demotion *d, enum demote_step step)
 	d->sent = false;
 }
 
-/* Whoever is connected there afterwards is known by who was before. */
-static void look_at_clients(struct action *a, const struct model *m, const struct node *old,
-			    const struct node *master, int64_t now_ms)
+/* Lists the clients before the demotion, to recognize those that later return to the old master. */
+static void wait_for_client_list(struct action *a, const struct model *m, const struct node *old,
+				 const struct node *master, int64_t now_ms)
 {
 	if (!a->felt) {
 		client_impact_begin(a, m, old, now_ms, false);
 		client_impact_promoted(a, master->id, false);
 	}
-	if (client_impact_node_to_list(a, now_ms) == 0 || now_ms - a->sent_ms > LOOK_MS)
+	if (client_impact_node_to_list(a, now_ms) == 0 || now_ms - a->sent_ms > CLIENT_LIST_WAIT_MS)
 		enter(a->plan, DEMOTE_STEP_DOWN);
 }
 
@@ -355,8 +366,8 @@ static bool step_down(struct action *a, const struct node *old, const struct nod
 	struct demotion *d = a->plan;
 	size_t part = step_down_next(&d->down, old->id, &master->addr, out);
 
-	d->sent = !d->down.under_way;
-	return note_command(a, DEMOTE_STEP_DOWN, part);
+	d->sent = !d->down.in_progress;
+	return record_command(a, DEMOTE_STEP_DOWN, part);
 }
 
 static bool next(struct action *a, const struct model *m, int64_t now_ms,
@@ -369,44 +380,44 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 	if (!old || !master || d->sent ||
 	    a->command_count + STEP_DOWN_COMMANDS >= DEMOTE_COMMANDS_MAX)
 		return false;
-	if (d->step == DEMOTE_LOOK)
-		look_at_clients(a, m, old, master, now_ms);
+	if (d->step == DEMOTE_LIST_CLIENTS)
+		wait_for_client_list(a, m, old, master, now_ms);
 	if (d->step == DEMOTE_STEP_DOWN)
 		return step_down(a, old, master, out);
-	if (d->step != DEMOTE_WRITE)
+	if (d->step != DEMOTE_REWRITE)
 		return false;
 	*out =
 	    (struct action_command){.node_id = old->id, .argc = 2, .argv = {"CONFIG", "REWRITE"}};
 	d->sent = true;
-	return note_command(a, DEMOTE_WRITE, 0);
+	return record_command(a, DEMOTE_REWRITE, 0);
 }
 
-/* --- what comes of it ------------------------------------------------------------------------- */
+/* --- replies and result ----------------------------------------------------------------------- */
 
-static void step_down_answered(struct action *a, size_t part, enum answer answer, const char *text,
-			       int64_t now_ms)
+static void handle_step_down_reply(struct action *a, size_t part, enum answer answer,
+				   const char *text, int64_t now_ms)
 {
 	struct demotion *d = a->plan;
 
-	if (d->step != DEMOTE_STEP_DOWN) /* an answer before this one has decided */
+	if (d->step != DEMOTE_STEP_DOWN) /* an earlier reply has already ended the step */
 		return;
 	switch (step_down_replied(&d->down, part, answer, text)) {
-	case STEP_DOWN_YES:
+	case STEP_DOWN_DONE:
 		client_impact_disconnected(a, now_ms);
-		enter(d, d->by_sentinels ? DEMOTE_WRITE : DEMOTE_FOLLOW);
+		enter(d, d->by_sentinels ? DEMOTE_REWRITE : DEMOTE_VERIFY);
 		action_go_on(a, ACTION_ACCEPTED, "it no longer accepts writes");
 		break;
-	case STEP_DOWN_PERHAPS: /* its role will tell */
+	case STEP_DOWN_UNCONFIRMED: /* later polls show whether the demotion ran */
 		client_impact_disconnected(a, now_ms);
-		enter(d, d->by_sentinels ? DEMOTE_WRITE : DEMOTE_FOLLOW);
+		enter(d, d->by_sentinels ? DEMOTE_REWRITE : DEMOTE_VERIFY);
 		break;
-	case STEP_DOWN_AGAIN:
+	case STEP_DOWN_RETRY:
 		d->sent = false;
 		break;
-	case STEP_DOWN_NO:
+	case STEP_DOWN_REFUSED:
 		action_end(a, ACTION_REFUSED, "refused: %s", text);
 		break;
-	case STEP_DOWN_OPEN:
+	case STEP_DOWN_PENDING:
 		break;
 	}
 }
@@ -419,22 +430,22 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	(void)m;
 	if (index >= a->command_count)
 		return;
-	if (d->asked[index].step == DEMOTE_STEP_DOWN) {
-		step_down_answered(a, d->asked[index].part, answer, text, now_ms);
+	if (d->commands[index].step == DEMOTE_STEP_DOWN) {
+		handle_step_down_reply(a, d->commands[index].part, answer, text, now_ms);
 		return;
 	}
-	/* A server without a configuration file has nowhere to write it: that is no failure. */
+	/* A missing configuration file is not an error. */
 	a->unwritten = answer != ANSWER_OK && !strstr(text, "without a config file");
 	if (a->unwritten)
 		text_format(d->unwritten, sizeof(d->unwritten), "%s", text);
-	enter(d, DEMOTE_FOLLOW);
+	enter(d, DEMOTE_VERIFY);
 }
 
-/* Added to what is said of it, where there is room. */
-static void say_more(struct action *a, const struct model *m)
+/* Adds warnings about remaining clients and an outdated configuration file to the result. */
+static void append_warnings(struct action *a, const struct model *m)
 {
 	const struct demotion *d = a->plan;
-	char said[sizeof(a->outcome)], staying[SENTENCE_BYTES] = "";
+	char outcome[sizeof(a->outcome)], staying[SENTENCE_BYTES] = "";
 
 	if (client_impact_format_staying(a, m, staying, sizeof(staying)))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "clients", "%s", staying);
@@ -445,26 +456,26 @@ static void say_more(struct action *a, const struct model *m)
 	else if (!d->by_sentinels)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "restart",
 			       "it would be master again until its file is written: type :rewrite");
-	memcpy(said, a->outcome, sizeof(said));
-	text_format(a->outcome, sizeof(a->outcome), "%s%s%s", said, staying[0] ? "; " : "",
+	memcpy(outcome, a->outcome, sizeof(outcome));
+	text_format(a->outcome, sizeof(a->outcome), "%s%s%s", outcome, staying[0] ? "; " : "",
 		    staying);
 	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->outcome);
 }
 
-static void follow(struct action *a, const struct model *m, int64_t now_ms)
+static void check_progress(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct demotion *d = a->plan;
 
 	if (d->linked_ms == 0 && attached_is_linked(a, m))
 		d->linked_ms = now_ms;
-	if (d->step == DEMOTE_FOLLOW && !client_impact_is_over(a, now_ms))
+	if (d->step == DEMOTE_VERIFY && !client_impact_is_over(a, now_ms))
 		return;
 	attached_follow(a, m, d->linked_ms != 0 ? d->linked_ms : now_ms);
 	if (a->stage == ACTION_VERIFIED)
-		say_more(a, m);
+		append_warnings(a, m);
 }
 
-/* Nothing that was sent can be taken back, nor need it be followed. */
+/* redoubt can quit immediately: a demotion that was sent needs no rollback or completion. */
 static bool stop(struct action *a, int64_t now_ms)
 {
 	(void)now_ms;
@@ -492,10 +503,10 @@ const struct action_kind action_demote = {
     .live = true,
     .applies = applies,
     .prepare = prepare,
-    .ask = ask,
-    .heard = heard,
+    .ask = build_check,
+    .heard = handle_check_reply,
     .brief = demote_describe,
-    .follow = follow,
+    .follow = check_progress,
     .next = next,
     .command_replied = replied,
     .stop = stop,

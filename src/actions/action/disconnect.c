@@ -1,7 +1,9 @@
-/* disconnect, disconnect-stuck, end-monitor: CLIENT KILL ID of each connection that the aim names.
- *
- * The model's list may be old or cut short, so the server is asked when the sheet opens. Right before anything is closed it is
- * asked again, and then for its run id: ids of clients begin anew with each process. */
+/*
+ * disconnect, disconnect-stuck, end-monitor: send CLIENT KILL ID for each connection that matches
+ * the target. The model's client list may be stale or truncated, so CLIENT LIST is sent when the
+ * dialog opens, and again before closing. The run id is checked too, because a restarted server
+ * reuses client ids.
+ */
 #include "config.h"
 
 #include <inttypes.h>
@@ -42,86 +44,92 @@ struct disconnect {
 /* Formats "report at 10.0.0.7", or "3 clients" if they belong to different applications. */
 #define DISCONNECT_CLIENTS_BYTES 140
 
-#define AGE_SLACK_S 2 /* both ages are whole seconds */
+#define AGE_SLACK_S 2 /* the ages of connections and slow log entries are whole seconds */
 
 #define SHOWN_MAX 5
 
-#define PENDING_MAX 64 /* a link takes 128, and polling goes on */
+#define PENDING_MAX 64 /* half of a link's 128 pending commands; the rest is for polling */
 
 /* --- which clients ---------------------------------------------------------------------------- */
 
-static bool is_of_application(const struct action_target *aim, const struct client_entry *c)
+static bool is_of_application(const struct action_target *target, const struct client_entry *c)
 {
-	return strcmp(c->name, aim->name) == 0 &&
-	       (!aim->host[0] || strcmp(c->host, aim->host) == 0) &&
-	       (!aim->user[0] || strcmp(c->user, aim->user) == 0);
+	return strcmp(c->name, target->name) == 0 &&
+	       (!target->host[0] || strcmp(c->host, target->host) == 0) &&
+	       (!target->user[0] || strcmp(c->user, target->user) == 0);
 }
 
-static bool is_that_connection(const struct action_target *aim, const struct client_entry *c)
+static bool is_target_connection(const struct action_target *target, const struct client_entry *c)
 {
-	if (c->port != aim->port || strcmp(c->host, aim->host) != 0)
+	if (c->port != target->port || strcmp(c->host, target->host) != 0)
 		return false;
-	if (aim->client_id != 0)
-		return c->id == aim->client_id;
-	/* The slow log's copy of a name may be cut. Connections over a Unix socket have no port that tells them apart. */
-	return strncmp(c->name, aim->name, strlen(aim->name)) == 0 &&
-	       (aim->port != 0 || strcmp(c->name, aim->name) == 0);
+	if (target->client_id != 0)
+		return c->id == target->client_id;
+	/*
+	 * The slow log's copy of a name may be cut. Connections over a Unix socket have no port
+	 * that tells them apart.
+	 */
+	return strncmp(c->name, target->name, strlen(target->name)) == 0 &&
+	       (target->port != 0 || strcmp(c->name, target->name) == 0);
 }
 
-static bool sent_the_command(const struct action_target *aim, const struct client_entry *c)
+static bool sent_the_command(const struct action_target *target, const struct client_entry *c)
 {
 	char typed[COMMAND_NAME_BYTES];
 
 	command_display_name(typed, c->command, strlen(c->command));
-	return aim->command[0] && strcmp(typed, aim->command) == 0;
+	return target->command[0] && strcmp(typed, target->command) == 0;
 }
 
-/* A client of the slow log may have connected anew since. Without a name it cannot be told from others. */
-static bool is_its_successor(const struct action_target *aim, const struct client_entry *c)
+/* True if c looks like a new connection of the target client. This requires a client name. */
+static bool is_reconnected_target(const struct action_target *target, const struct client_entry *c)
 {
-	return aim->whom == ACTION_TARGET_CONNECTION && aim->name[0] && is_of_application(aim, c) &&
-	       sent_the_command(aim, c);
+	return target->whom == ACTION_TARGET_CONNECTION && target->name[0] &&
+	       is_of_application(target, c) && sent_the_command(target, c);
 }
 
-static bool is_aimed_at(const struct action_target *aim, const struct client_entry *c)
+static bool matches_target(const struct action_target *target, const struct client_entry *c)
 {
-	switch (aim->whom) {
+	switch (target->whom) {
 	case ACTION_TARGET_APPLICATION:
-		return c->kind == CLIENT_APPLICATION && is_of_application(aim, c);
+		return c->kind == CLIENT_APPLICATION && is_of_application(target, c);
 	case ACTION_TARGET_CONNECTION:
-		return is_that_connection(aim, c) &&
-		       (aim->port != 0 || aim->client_id != 0 || sent_the_command(aim, c));
+		return is_target_connection(target, c) &&
+		       (target->port != 0 || target->client_id != 0 || sent_the_command(target, c));
 	case ACTION_TARGET_MONITORS:
-		return c->kind == CLIENT_MONITOR && (!aim->host[0] || is_of_application(aim, c));
+		return c->kind == CLIENT_MONITOR &&
+		       (!target->host[0] || is_of_application(target, c));
 	case ACTION_TARGET_SLOW_READERS:
 		return c->unread_bytes >= CLIENT_UNREAD_BYTES;
 	case ACTION_TARGET_STUCK:
-		return c->kind == CLIENT_APPLICATION && c->age_s >= aim->min_age_s;
+		return c->kind == CLIENT_APPLICATION && c->age_s >= target->min_age_s;
 	case ACTION_TARGET_NONE:
 		break;
 	}
 	return false;
 }
 
-/* Another redoubt has no name either. Selected by itself, such a connection is closed all the same. */
-static bool may_be_redoubt(const struct action_target *aim, const struct client_entry *c)
+/*
+ * True for an unnamed client that polls INFO, as another redoubt does. It is closed only if
+ * selected individually.
+ */
+static bool may_be_redoubt(const struct action_target *target, const struct client_entry *c)
 {
-	return (aim->whom == ACTION_TARGET_APPLICATION || aim->whom == ACTION_TARGET_STUCK) &&
+	return (target->whom == ACTION_TARGET_APPLICATION || target->whom == ACTION_TARGET_STUCK) &&
 	       !c->name[0] &&
 	       (strcmp(c->command, "info") == 0 || strcmp(c->command, "cluster|info") == 0);
 }
 
-typedef bool client_test(const struct action_target *aim, const struct client_entry *c);
+typedef bool client_test(const struct action_target *target, const struct client_entry *c);
 
-static struct disconnect *gather(struct action *a, const struct client_list_reply *census,
-				 client_test *fits)
+static struct disconnect *collect_clients(struct action *a, const struct client_list_reply *list,
+					  client_test *matches)
 {
 	struct disconnect *d = a->plan;
 
-	d = a->plan = mem_realloc(d, sizeof(*d) + census->count * sizeof(d->clients[0]));
-	for (const struct client_entry *c = census->clients; c < census->clients + census->count;
-	     c++) {
-		if (!client_kind_may_be_closed(c->kind) || !fits(&a->on.aim, c))
+	d = a->plan = mem_realloc(d, sizeof(*d) + list->count * sizeof(d->clients[0]));
+	for (const struct client_entry *c = list->clients; c < list->clients + list->count; c++) {
+		if (!client_kind_may_be_closed(c->kind) || !matches(&a->on.aim, c))
 			continue;
 		if (may_be_redoubt(&a->on.aim, c))
 			d->spared++;
@@ -131,29 +139,29 @@ static struct disconnect *gather(struct action *a, const struct client_list_repl
 	return d;
 }
 
-static bool is_protected(const struct action_target *aim, const struct client_list_reply *census)
+static bool is_protected(const struct action_target *target, const struct client_list_reply *list)
 {
-	for (size_t i = 0; aim->whom <= ACTION_TARGET_CONNECTION && i < census->count; i++)
-		if (!client_kind_may_be_closed(census->clients[i].kind) &&
-		    (aim->whom == ACTION_TARGET_CONNECTION
-			 ? is_that_connection
-			 : is_of_application)(aim, &census->clients[i]))
+	for (size_t i = 0; target->whom <= ACTION_TARGET_CONNECTION && i < list->count; i++)
+		if (!client_kind_may_be_closed(list->clients[i].kind) &&
+		    (target->whom == ACTION_TARGET_CONNECTION
+			 ? is_target_connection
+			 : is_of_application)(target, &list->clients[i]))
 			return true;
 	return false;
 }
 
 static const char *disconnect_no_match_reason(const struct action *a,
-					      const struct client_list_reply *census)
+					      const struct client_list_reply *list)
 {
 	const struct disconnect *d = a->plan;
 
-	if (is_protected(&a->on.aim, census))
+	if (is_protected(&a->on.aim, list))
 		return "that is a replica, a Sentinel or redoubt: these are never disconnected";
-	if (a->on.aim.whom == ACTION_TARGET_STUCK && census->left_out == 0)
+	if (a->on.aim.whom == ACTION_TARGET_STUCK && list->left_out == 0)
 		return "no application is still connected from before the endpoint moved";
 	if (d->spared > 0)
 		return "they may be other redoubts: select a single connection";
-	if (census->left_out > 0)
+	if (list->left_out > 0)
 		return "it is not among the first 10,000 clients, and redoubt reads no more";
 	if (a->on.aim.whom == ACTION_TARGET_MONITORS)
 		return "no MONITOR runs there";
@@ -162,36 +170,40 @@ static const char *disconnect_no_match_reason(const struct action *a,
 		   : "that client is not connected now";
 }
 
-/* Returns how many seconds ago the slow log has the last call from the aim's address; 0: it has none. */
-static int64_t logged_ago_s(const struct node *n, const struct action_target *aim, int64_t now_ms)
+/*
+ * Returns the age in seconds of the latest slow log entry from the target's address, or 0 if there
+ * is none.
+ */
+static int64_t logged_ago_s(const struct node *n, const struct action_target *target,
+			    int64_t now_ms)
 {
 	const struct load_log *log = slow_calls_of(n ? n->load : NULL, ASK_SLOW_LOG);
 	char host[CLIENT_HOST_BYTES];
 
-	for (size_t i = 0; aim->command[0] && aim->port != 0 && i < log->count; i++) {
+	for (size_t i = 0; target->command[0] && target->port != 0 && i < log->count; i++) {
 		const struct slow_call *call = &log->calls[i];
 
-		if (client_address_split(call->addr, strlen(call->addr), host) == aim->port &&
-		    strcmp(host, aim->host) == 0)
+		if (client_address_split(call->addr, strlen(call->addr), host) == target->port &&
+		    strcmp(host, target->host) == 0)
 			return (now_ms - call->at_ms) / 1000;
 	}
 	return 0;
 }
 
-/* Stores the clients that match the action's aim in a->plan, which is reallocated. */
+/* Stores the clients that match the action's target in a->plan, which is reallocated. */
 static void disconnect_find(struct action *a, const struct model *m,
-			    const struct client_list_reply *census, int64_t now_ms)
+			    const struct client_list_reply *list, int64_t now_ms)
 {
-	const struct action_target *aim = &a->on.aim;
-	int64_t ago_s = logged_ago_s(model_node(m, a->target_ids[0]), aim, now_ms);
-	struct disconnect *d = gather(a, census, is_aimed_at);
+	const struct action_target *target = &a->on.aim;
+	int64_t ago_s = logged_ago_s(model_node(m, a->target_ids[0]), target, now_ms);
+	struct disconnect *d = collect_clients(a, list, matches_target);
 
-	/* An entry may be days old, and its port another client's by now. */
+	/* A connection that is younger than the slow log entry has only reused the port. */
 	if (d->count == 1 && d->clients[0].age_s < ago_s - AGE_SLACK_S)
 		d->count = 0;
-	if (d->count > 0 || is_protected(aim, census))
+	if (d->count > 0 || is_protected(target, list))
 		return;
-	d = gather(a, census, is_its_successor);
+	d = collect_clients(a, list, is_reconnected_target);
 	d->are_successors = d->count > 0;
 }
 
@@ -224,7 +236,7 @@ static char *seconds_text(int64_t seconds, char out[static UNITS_BYTES])
 	return units_age(seconds >= 0 && seconds < INT32_MAX ? seconds * 1000 : UNITS_UNKNOWN, out);
 }
 
-static void say_connection(struct sheet *s, const struct client_entry *c, bool with_owner)
+static void describe_connection(struct sheet *s, const struct client_entry *c, bool with_owner)
 {
 	char label[sizeof(s->lines[0].label)], owner[DISCONNECT_CLIENTS_BYTES] = "",
 					       unread[48] = "";
@@ -249,23 +261,23 @@ static void say_connection(struct sheet *s, const struct client_entry *c, bool w
 		       with_owner ? ", " : "", c->port, seconds_text(c->age_s, age), last, unread);
 }
 
-static void say_clients(struct sheet *s, const struct disconnect *d)
+static void describe_clients(struct sheet *s, const struct disconnect *d)
 {
 	const struct client_entry *c = d->clients;
-	bool is_one = disconnect_is_one_application(d);
-	char whom[DISCONNECT_CLIENTS_BYTES];
+	bool is_one_application = disconnect_is_one_application(d);
+	char clients_text[DISCONNECT_CLIENTS_BYTES];
 
 	if (d->are_successors)
 		sheet_line_add(s, HEALTH_WARNING, "gone",
 			       "the connection that sent it is closed; these have the same name, "
 			       "host and last command");
-	if (is_one)
+	if (is_one_application)
 		sheet_line_add(s, HEALTH_OK, "client", "%s: %zu connection%s%s%s%s%s",
-			       disconnect_format_clients(d, whom), d->count,
+			       disconnect_format_clients(d, clients_text), d->count,
 			       d->count == 1 ? "" : "s", c->user[0] ? ", user " : "", c->user,
 			       c->library[0] ? ", " : "", c->library);
 	for (size_t i = 0; i < d->count && i < SHOWN_MAX; i++)
-		say_connection(s, &c[i], !is_one);
+		describe_connection(s, &c[i], !is_one_application);
 	if (d->count > SHOWN_MAX)
 		sheet_line_add(s, HEALTH_WARNING, "", "and %zu more, which are closed too",
 			       d->count - SHOWN_MAX);
@@ -277,15 +289,15 @@ static void say_clients(struct sheet *s, const struct disconnect *d)
 static void disconnect_describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct disconnect *d = a->plan;
-	const struct action_target *aim = &a->on.aim;
-	bool monitors = aim->whom == ACTION_TARGET_MONITORS;
+	const struct action_target *target = &a->on.aim;
+	bool monitors = target->whom == ACTION_TARGET_MONITORS;
 
 	(void)m;
 	(void)now_ms;
 	if (!d || d->count == 0)
 		return;
-	say_clients(&a->sheet, d);
-	if (aim->whom == ACTION_TARGET_STUCK) {
+	describe_clients(&a->sheet, d);
+	if (target->whom == ACTION_TARGET_STUCK) {
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "then",
 			       "clients of the endpoint reconnect to the master; clients that read "
 			       "from this server on purpose must reconnect too");
@@ -295,34 +307,37 @@ static void disconnect_describe(struct action *a, const struct model *m, int64_t
 		       monitors ? "that program gets no more commands; no other client notices"
 				: "its running commands fail, and most programs connect again: "
 				  "stop the program too");
-	if (disconnect_is_one_application(d) && (monitors || aim->command[0]))
+	if (disconnect_is_one_application(d) && (monitors || target->command[0]))
 		suggest_acl_deny(&a->sheet, d->clients[0].user,
-				 monitors ? "MONITOR" : aim->command);
-	suggest_remedies(&a->sheet,
-			 aim->whom == ACTION_TARGET_SLOW_READERS ? PROBLEM_BUFFERS : aim->cause);
+				 monitors ? "MONITOR" : target->command);
+	suggest_remedies(&a->sheet, target->whom == ACTION_TARGET_SLOW_READERS ? PROBLEM_BUFFERS
+									       : target->cause);
 }
 
-/* Ends the action. `back` is the client's oldest new connection, or NULL if it has not
- * reconnected. */
-static void disconnect_finish(struct action *a, const struct client_entry *back, int64_t now_ms)
+/*
+ * Ends the action. `reconnected` is the client's oldest new connection, or NULL if it has not
+ * reconnected.
+ */
+static void disconnect_finish(struct action *a, const struct client_entry *reconnected,
+			      int64_t now_ms)
 {
 	const struct disconnect *d = a->plan;
-	char whom[DISCONNECT_CLIENTS_BYTES], closed[200], watched[UNITS_BYTES];
+	char clients_text[DISCONNECT_CLIENTS_BYTES], closed[200], watched[UNITS_BYTES];
 
 	text_format(closed, sizeof(closed), "closed %zu connection%s of %s", d->closed,
-		    d->closed == 1 ? "" : "s", disconnect_format_clients(d, whom));
-	if (!back) {
+		    d->closed == 1 ? "" : "s", disconnect_format_clients(d, clients_text));
+	if (!reconnected) {
 		action_end(a, ACTION_VERIFIED, "%s; not back after %s", closed,
 			   units_age(now_ms - d->step_ms, watched));
 		return;
 	}
 	action_end(a, ACTION_FAILED, "%s, but it is %sback: %s", closed,
-		   back->name[0] ? "" : "likely ",
+		   reconnected->name[0] ? "" : "likely ",
 		   a->on.aim.whom == ACTION_TARGET_STUCK
 		       ? "it caches the old address, or bypasses the endpoint"
 		       : "stop its program");
 	a->sheet.own_words = true;
-	say_connection(&a->sheet, back, true);
+	describe_connection(&a->sheet, reconnected, true);
 }
 
 /* --- while the dialog is open ----------------------------------------------------------------- */
@@ -350,18 +365,21 @@ static bool applies_to_monitors(const struct model *m, const struct action_conte
 		     (n->clients && n->clients->monitors.who.count > 0));
 }
 
-/* Builds the command from the aim alone, so that the check before sending prepares the same one. */
+/*
+ * Builds the command from the target alone, so that the check before sending builds the same
+ * command.
+ */
 static void write_command(struct action *a)
 {
-	const struct action_target *aim = &a->on.aim;
+	const struct action_target *target = &a->on.aim;
 	char id[24] = "<id>";
 
-	if (aim->client_id != 0)
-		text_format(id, sizeof(id), "%" PRId64, aim->client_id);
+	if (target->client_id != 0)
+		text_format(id, sizeof(id), "%" PRId64, target->client_id);
 	memset(a->argv, 0, sizeof(a->argv));
 	action_set_argv(a, 4, (const char *const[]){"CLIENT", "KILL", "ID", id});
-	if (aim->name[0]) {
-		text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", aim->name);
+	if (target->name[0]) {
+		text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", target->name);
 		a->sheet.confirm_what = "the client";
 	}
 }
@@ -392,16 +410,16 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return true;
 }
 
-static void found(struct action *a, const struct model *m, const struct client_list_reply *census,
-		  int64_t now_ms)
+static void handle_first_list(struct action *a, const struct model *m,
+			      const struct client_list_reply *list, int64_t now_ms)
 {
 	struct disconnect *d;
 
-	disconnect_find(a, m, census, now_ms);
+	disconnect_find(a, m, list, now_ms);
 	d = a->plan;
 	d->step = DISCONNECT_WAITS;
 	if (d->count == 0) {
-		targeted_block(a, "%s", disconnect_no_match_reason(a, census));
+		targeted_block(a, "%s", disconnect_no_match_reason(a, list));
 		return;
 	}
 	a->on.aim.client_id = d->count == 1 ? d->clients[0].id : 0;
@@ -413,7 +431,7 @@ static void found(struct action *a, const struct model *m, const struct client_l
 	targeted_resume(a);
 }
 
-/* --- once it is confirmed ------------------------------------------------------------------------ */
+/* --- after the confirmation ------------------------------------------------------------------- */
 
 static void enter(struct disconnect *d, enum disconnect_step step, int64_t now_ms)
 {
@@ -428,23 +446,22 @@ static int compare_id(const void *key, const void *item)
 	return (a->id > b->id) - (a->id < b->id);
 }
 
-static bool is_still_there(const struct client_entry *c, const struct client_list_reply *census)
+static bool is_still_connected(const struct client_entry *c, const struct client_list_reply *list)
 {
 	const struct client_entry *now =
-	    census->count > 0 ? bsearch(c, census->clients, census->count, sizeof(*c), compare_id)
-			      : NULL;
+	    list->count > 0 ? bsearch(c, list->clients, list->count, sizeof(*c), compare_id) : NULL;
 
 	return now && now->kind == c->kind && now->port == c->port &&
 	       strcmp(now->host, c->host) == 0 && strcmp(now->name, c->name) == 0;
 }
 
-static void check_clients(struct action *a, const struct client_list_reply *census, int64_t now_ms)
+static void check_clients(struct action *a, const struct client_list_reply *list, int64_t now_ms)
 {
 	struct disconnect *d = a->plan;
 	size_t kept = 0;
 
 	for (size_t i = 0; i < d->count; i++)
-		if (is_still_there(&d->clients[i], census))
+		if (is_still_connected(&d->clients[i], list))
 			d->clients[kept++] = d->clients[i];
 	d->count = kept;
 	if (kept == 0)
@@ -463,8 +480,11 @@ static void check_server(struct action *a, const struct query_reply *r, int64_t 
 	enter(a->plan, DISCONNECT_CLOSES, now_ms);
 }
 
-/* A connection that is younger than the last CLIENT KILL, of the same kind and owner as one that was closed. */
-static bool is_back(const struct disconnect *d, const struct client_entry *c, int64_t now_ms)
+/*
+ * True if c was opened after the last CLIENT KILL, and has the kind and owner of a closed
+ * connection.
+ */
+static bool is_reconnect(const struct disconnect *d, const struct client_entry *c, int64_t now_ms)
 {
 	if (c->id <= d->clients[d->count - 1].id || c->age_s > (now_ms - d->step_ms) / 1000 + 1)
 		return false;
@@ -476,22 +496,21 @@ static bool is_back(const struct disconnect *d, const struct client_entry *c, in
 	return false;
 }
 
-static void check_reconnect(struct action *a, const struct client_list_reply *census,
-			    int64_t now_ms)
+static void check_reconnect(struct action *a, const struct client_list_reply *list, int64_t now_ms)
 {
 	size_t i = 0;
 
 	/* Clients that read from a replica are expected to return. */
-	while (i < census->count &&
-	       (!is_back(a->plan, &census->clients[i], now_ms) ||
-		(a->on.aim.whom == ACTION_TARGET_STUCK && !census->clients[i].writes)))
+	while (i < list->count &&
+	       (!is_reconnect(a->plan, &list->clients[i], now_ms) ||
+		(a->on.aim.whom == ACTION_TARGET_STUCK && !list->clients[i].writes)))
 		i++;
-	if (i == census->count && census->left_out > 0)
+	if (i == list->count && list->left_out > 0)
 		action_end(a, ACTION_UNKNOWN,
 			   "it was disconnected, and may be back: redoubt reads only the first "
 			   "10,000 clients");
 	else
-		disconnect_finish(a, i < census->count ? &census->clients[i] : NULL, now_ms);
+		disconnect_finish(a, i < list->count ? &list->clients[i] : NULL, now_ms);
 }
 
 static bool is_due(const struct disconnect *d, int64_t now_ms)
@@ -501,8 +520,8 @@ static bool is_due(const struct disconnect *d, int64_t now_ms)
 	return d->step != DISCONNECT_WAITS && d->step != DISCONNECT_CLOSES;
 }
 
-static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
-		    struct action_query *out)
+static bool next_query(struct action *a, const struct model *m, int64_t now_ms,
+		       struct action_query *out)
 {
 	const struct node *n = model_node(m, a->target_ids[0]);
 	struct disconnect *d = a->plan;
@@ -529,10 +548,10 @@ static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
 	return true;
 }
 
-static void unanswered(struct action *a, const struct query_reply *r, int64_t now_ms)
+static void handle_query_failure(struct action *a, const struct query_reply *r, int64_t now_ms)
 {
 	struct disconnect *d = a->plan;
-	char why[TARGETED_ERROR_BYTES], whom[DISCONNECT_CLIENTS_BYTES];
+	char why[TARGETED_ERROR_BYTES], clients_text[DISCONNECT_CLIENTS_BYTES];
 
 	if (targeted_should_retry(
 		r, d->step_ms + (d->step == DISCONNECT_WATCHES ? DISCONNECT_WATCH_MS : 0), now_ms))
@@ -543,21 +562,21 @@ static void unanswered(struct action *a, const struct query_reply *r, int64_t no
 		d->step = DISCONNECT_WAITS;
 	} else if (d->step == DISCONNECT_WATCHES) {
 		action_end(a, ACTION_UNKNOWN, "%s was disconnected, and may be back: %s",
-			   disconnect_format_clients(d, whom), why);
+			   disconnect_format_clients(d, clients_text), why);
 	} else {
 		action_end(a, ACTION_FAILED, "nothing was closed, since the check failed: %s", why);
 	}
 }
 
-static void informed(struct action *a, const struct model *m, const struct query_reply *r,
-		     int64_t now_ms)
+static void handle_query_reply(struct action *a, const struct model *m, const struct query_reply *r,
+			       int64_t now_ms)
 {
 	const struct disconnect *d = a->plan;
 
 	if (r->answer != ANSWER_OK)
-		unanswered(a, r, now_ms);
+		handle_query_failure(a, r, now_ms);
 	else if (d->step == DISCONNECT_FINDS)
-		found(a, m, r->clients, now_ms);
+		handle_first_list(a, m, r->clients, now_ms);
 	else if (d->step == DISCONNECT_CHECKS_CLIENTS)
 		check_clients(a, r->clients, now_ms);
 	else if (d->step == DISCONNECT_CHECKS_SERVER)
@@ -586,7 +605,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		    const char *text, int64_t now_ms)
 {
 	struct disconnect *d = a->plan;
-	char why[TARGETED_ERROR_BYTES], whom[DISCONNECT_CLIENTS_BYTES];
+	char why[TARGETED_ERROR_BYTES], clients_text[DISCONNECT_CLIENTS_BYTES];
 
 	(void)m;
 	(void)index;
@@ -612,13 +631,14 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		action_go_on(
 		    a, ACTION_ACCEPTED,
 		    "closed %zu connection%s of %s; watching for 10 s whether it comes back",
-		    d->closed, d->closed == 1 ? "" : "s", disconnect_format_clients(d, whom));
+		    d->closed, d->closed == 1 ? "" : "s",
+		    disconnect_format_clients(d, clients_text));
 }
 
 #define DISCONNECTS                                                                                \
 	.needs_confirm = true, .changes = true, .yields = true, .prepare = prepare,                \
-	.brief = disconnect_describe, .inquire = inquire, .informed = informed, .next = next,      \
-	.command_replied = replied
+	.brief = disconnect_describe, .inquire = next_query, .informed = handle_query_reply,       \
+	.next = next, .command_replied = replied
 
 const struct action_kind action_disconnect = {
     .name = "disconnect",

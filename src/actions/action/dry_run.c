@@ -12,12 +12,15 @@
 const struct group *dry_run_group(const struct model *m, const struct deployment *d,
 				  const struct problem *p, int64_t now_ms)
 {
-	const struct group *needy = NULL;
+	const struct group *failed_shard = NULL;
 
-	/* The failed master that is reported may have no replica, or may need no help. */
+	/*
+	 * Prefer a shard that needs a manual failover. The reported master may have no replica, or
+	 * may be replaced automatically.
+	 */
 	if (d->kind == KIND_CLUSTER && (p->kind == PROBLEM_CLUSTER_DOWN || p->of_master))
-		needy = manual_failover_first_shard(m, d, now_ms);
-	return needy ? needy : model_group(m, p->group_id);
+		failed_shard = manual_failover_first_shard(m, d, now_ms);
+	return failed_shard ? failed_shard : model_group(m, p->group_id);
 }
 
 /* Uses earlier replies only: a new permission check would add an entry to the ACL LOG. */
@@ -67,21 +70,21 @@ static enum advice_result try_drain(const struct advice_query *q, const struct d
 {
 	const struct node *n = model_node(q->m, q->about->node_id);
 	enum advice_result result = ADVICE_REFUSED;
-	struct host_switchover *moves = NULL;
+	struct host_switchover *switchovers = NULL;
 	struct host h = {0};
 	size_t count = 0;
 
 	if (n && host_of(q->m, n, &h))
-		count = host_plan_switchovers(q->m, &h, q->now_ms, &moves);
+		count = host_plan_switchovers(q->m, &h, q->now_ms, &switchovers);
 	for (size_t i = 0; i < count && result == ADVICE_REFUSED; i++) {
-		const struct action_context on = {.deployment_id = moves[i].deployment_id,
-						  .group_id = moves[i].group_id,
-						  .node_id = moves[i].to_id};
+		const struct action_context on = {.deployment_id = switchovers[i].deployment_id,
+						  .group_id = switchovers[i].group_id,
+						  .node_id = switchovers[i].to_id};
 
 		if (on.node_id != 0)
 			result = try_action(q, s, &action_failover, &on);
 	}
-	free(moves);
+	free(switchovers);
 	host_free(&h);
 	return result;
 }

@@ -8,7 +8,7 @@
 /* The limits of the session in which the advice is shown. */
 struct dry_run_session {
 	bool is_read_only;
-	const struct action *const *actions; /* open or running */
+	const struct action *const *actions; /* the actions that are open or running */
 	size_t action_count;
 };
 

@@ -1,11 +1,12 @@
-/* forget: CLUSTER FORGET of a node that is gone, to every node that lists it, replicas too.
+/*
+ * forget: sends CLUSTER FORGET for a dead node to every node that lists it, including replicas. A
+ * node ignores gossip about a forgotten node for 60 s (cluster.c:clusterBlacklistAddNode;
+ * configurable in Valkey). After that, any node that still lists it adds it back everywhere. So the
+ * command goes to all nodes at once, is retried, and is verified with CLUSTER NODES.
  *
- * Who has forgotten a node does not take it from the others' gossip for 60 s (cluster.c:clusterBlacklistAddNode;
- * Valkey has a setting for it). Whoever still lists it then brings it back to all. So all are told at once, one
- * that did not answer is told again, and what counts are their lists.
- *
- * A new server at the address of a dead one has another id, and the old one stays in the lists. It has no node here:
- * where `gone` is NULL, it is meant. */
+ * A new server at a dead node's address has a new id, and the old id stays listed. The model has no
+ * node for such a stale id; `gone` is NULL then.
+ */
 #include "actions/action/cluster_common.h"
 
 #include <stdio.h>
@@ -18,41 +19,46 @@
 #include "analysis/cluster/node_listing.h"
 #include "actions/failover/failover.h"
 
-#define RETRY_MS          1000
-#define TELL_FOR_MS       40000 /* of the 60 s: later may be too late */
-#define READ_BACK_MS      15000
-#define READ_BACK_NODE_MS 1500
-#define JUST_DOWN_MS      60000 /* a restart takes no longer */
-#define ASKED_MAX         64
-#define MISSED_LISTED     8
-#define LEFT_NAMED_MAX    16
-#define NO_NODE_ID        "redoubt-asks-permission-to-forget-a-node" /* as long as an id, and none */
+#define RETRY_MS 1000
+/* Well within the 60 s for which a forgotten node is blacklisted. */
+#define RETRY_LIMIT_MS        40000
+#define READ_BACK_MS          15000
+#define READ_BACK_NODE_MS     1500
+#define JUST_DOWN_MS          60000 /* a node that is down for less time may only be restarting */
+#define PERMISSION_CHECKS_MAX 64
+#define MISSED_LISTED         8
+#define LEFT_NAMED_MAX        16
+/* Invalid, but as long as a node id. */
+#define NO_NODE_ID "redoubt-asks-permission-to-forget-a-node"
 
-struct told {
+struct recipient {
 	uint32_t id;
-	int64_t knew;   /* so many nodes */
-	size_t command; /* the last one to it */
-	bool heard, refused;
-	int64_t retry_ms; /* 0: there is an answer, or will be */
+	int64_t known_nodes; /* the node's cluster_known_nodes before the action */
+	size_t command;      /* index of the last command sent to this node */
+	bool replied, refused;
+	int64_t retry_ms; /* when to send the command again; 0: no retry is needed */
 };
 
 struct plan {
-	size_t count, at;  /* so many are told; at: whose turn comes first */
-	size_t heard;      /* who answered */
-	size_t unheard;    /* to be told again */
-	char refusal[120]; /* the first one */
-	struct told nodes[];
+	/* Number of recipients; index of the first that has not been sent the command. */
+	size_t count, next;
+	size_t replied;     /* number of nodes that have replied */
+	size_t retries_due; /* number of nodes that need the command again */
+	char refusal[120];  /* the first error reply */
+	struct recipient nodes[];
 };
 
-/* --- whether it may be done ----------------------------------------------------------------- */
+/* --- preconditions ---------------------------------------------------------------------------- */
 
 static bool is_former_member(const struct node *n)
 {
 	return n && n->link.state != LINK_UP && n->member->slot_count == 0;
 }
 
-/* The id to forget, and its node where it has one. "": there is nothing to forget, and *gone is who was
- * selected. */
+/*
+ * Returns the cluster id to forget, and sets *gone to its node, or to NULL for a stale id. If there
+ * is nothing to forget, returns "" and sets *gone to the selected node.
+ */
 static const char *find_gone(const struct model *m, const struct action_context *on,
 			     const struct node **gone)
 {
@@ -75,8 +81,8 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 	return find_gone(m, on, &gone)[0] != '\0';
 }
 
-static void take_listers(struct action *a, const struct model *m, const struct deployment *d,
-			 const struct node *gone)
+static void collect_recipients(struct action *a, const struct model *m, const struct deployment *d,
+			       const struct node *gone)
 {
 	struct plan *p = mem_alloc(sizeof(*p) + d->member_count * sizeof(p->nodes[0]));
 	const struct node *n;
@@ -90,15 +96,15 @@ static void take_listers(struct action *a, const struct model *m, const struct d
 		if (a->target_count < ACTION_TARGETS_MAX)
 			a->target_ids[a->target_count++] = n->id;
 		a->fingerprint = a->fingerprint * 31 + n->id;
-		p->nodes[p->count].knew = n->cluster_info.known_nodes;
+		p->nodes[p->count].known_nodes = n->cluster_info.known_nodes;
 		p->nodes[p->count++].id = n->id;
 	}
 	snprintf(a->whom, sizeof(a->whom), "%zu node%s: every one that %s", p->count,
 		 p->count == 1 ? "" : "s", gone ? "lists it" : "answers");
 }
 
-static bool lets_go(struct action *a, const struct model *m, const struct node *n,
-		    const struct node *gone)
+static bool can_forget(struct action *a, const struct model *m, const struct node *n,
+		       const struct node *gone)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -136,13 +142,13 @@ static bool is_gone(struct action *a, const struct model *m, const struct deploy
 				    "it owns slots, and they would have no owner: fail over to a "
 				    "replica first");
 	while ((n = model_next_member(m, d->id, &cursor)))
-		if (n != gone && !lets_go(a, m, n, gone))
+		if (n != gone && !can_forget(a, m, n, gone))
 			return false;
 	return p->count > 0 || action_block(a, "no node lists it any more");
 }
 
-/* Of an id alone its beginning is what is typed. */
-static void id_is_subject(struct action *a, const char *id)
+/* A stale id has no address, so the operator confirms with its first 8 characters. */
+static void set_id_as_subject(struct action *a, const char *id)
 {
 	snprintf(a->subject, sizeof(a->subject), "%.8s", id);
 	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%.8s", id);
@@ -163,34 +169,39 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (gone)
 		cluster_set_subject(a, gone);
 	else
-		id_is_subject(a, id);
+		set_id_as_subject(a, id);
 	action_set_argv(a, 3, argv);
-	take_listers(a, m, d, gone);
+	collect_recipients(a, m, d, gone);
 	if (argv[2][0] == '\0')
 		return action_block(a, "its id is not known");
 	return is_gone(a, m, d, gone);
 }
 
-/* Of each: one that refuses would bring it back. */
-static int ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
-	       char argv[ACTION_ASK_ARGV][NAME_BYTES])
+/*
+ * Tests the permission at each node, because a single node that refuses would add the dead node
+ * back.
+ */
+static int build_check(const struct action *a, const struct model *m, size_t checks_sent,
+		       uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
 	const struct plan *p = a->plan;
 
-	if (!p || questions >= p->count || questions >= ASKED_MAX)
+	if (!p || checks_sent >= p->count || checks_sent >= PERMISSION_CHECKS_MAX)
 		return 0;
-	*node_id = p->nodes[questions].id;
+	*node_id = p->nodes[checks_sent].id;
 	if (cluster_permission_check(model_node(m, *node_id), "FORGET", 1, argv) == 0)
 		return 0;
-	/* Since Redis 7.2 servers look an unknown one up by as many bytes as an id has, and read past the end of a shorter
-	 * word (cluster_legacy.c:clusterBlacklistExists). */
+	/*
+	 * The argument must be as long as a node id: since Redis 7.2, the server reads past the end
+	 * of a shorter one (cluster_legacy.c:clusterBlacklistExists).
+	 */
 	snprintf(argv[2], NAME_BYTES, "%s", NO_NODE_ID);
 	return 3;
 }
 
-/* --- what is said before -------------------------------------------------------------------- */
+/* --- confirmation dialog ---------------------------------------------------------------------- */
 
-static void say_down(struct action *a, const struct node *gone, int64_t now_ms)
+static void describe_downtime(struct action *a, const struct node *gone, int64_t now_ms)
 {
 	int64_t since_ms = node_lost_since(gone);
 	char age[UNITS_BYTES];
@@ -205,8 +216,8 @@ static void say_down(struct action *a, const struct node *gone, int64_t now_ms)
 			       since_ms != 0 ? units_age(now_ms - since_ms, age) : "");
 }
 
-static void say_missed(struct action *a, const struct model *m, const struct deployment *d,
-		       const struct node *gone)
+static void describe_unreachable(struct action *a, const struct model *m,
+				 const struct deployment *d, const struct node *gone)
 {
 	const struct node *n;
 	size_t cursor = 0, missed = 0;
@@ -226,7 +237,7 @@ static void say_missed(struct action *a, const struct model *m, const struct dep
 			       missed - MISSED_LISTED);
 }
 
-static void brief(struct action *a, const struct model *m, int64_t now_ms)
+static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct deployment *d = model_deployment(m, a->on.deployment_id);
 	const struct node *gone;
@@ -235,14 +246,14 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (!d || id[0] == '\0')
 		return;
 	if (gone)
-		say_down(a, gone, now_ms);
+		describe_downtime(a, gone, now_ms);
 	else
 		sheet_line_add(
 		    &a->sheet, HEALTH_OK, "which",
 		    "a dead member whose address is gone, or belongs to a new server by now");
 	sheet_line_add(&a->sheet, HEALTH_OK, "all at once",
 		       "a node that still lists it after 60 s would bring it back to all");
-	say_missed(a, m, d, gone);
+	describe_unreachable(a, m, d, gone);
 	if (gone)
 		sheet_line_add(
 		    &a->sheet, HEALTH_OK, "afterwards",
@@ -251,9 +262,9 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	failover_brief_permission(a, m, now_ms);
 }
 
-/* --- on its way ----------------------------------------------------------------------------- */
+/* --- execution -------------------------------------------------------------------------------- */
 
-static bool tell(struct action *a, struct told *t, struct action_command *out)
+static bool send_forget(struct action *a, struct recipient *t, struct action_command *out)
 {
 	*out = (struct action_command){.node_id = t->id, .argc = a->argc};
 	memcpy(out->argv, a->argv, sizeof(out->argv));
@@ -267,22 +278,22 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 {
 	struct plan *p = a->plan;
 
-	if (p->at < p->count)
-		return tell(a, &p->nodes[p->at++], out);
-	for (size_t i = 0; p->unheard > 0 && i < p->count; i++) {
+	if (p->next < p->count)
+		return send_forget(a, &p->nodes[p->next++], out);
+	for (size_t i = 0; p->retries_due > 0 && i < p->count; i++) {
 		const struct node *n = model_node(m, p->nodes[i].id);
 
 		if (p->nodes[i].retry_ms == 0 || now_ms < p->nodes[i].retry_ms || !n ||
-		    n->link.state != LINK_UP || now_ms - a->sent_ms > TELL_FOR_MS ||
+		    n->link.state != LINK_UP || now_ms - a->sent_ms > RETRY_LIMIT_MS ||
 		    a->command_count == ACTION_REPLIES_MAX)
 			continue;
-		p->unheard--;
-		return tell(a, &p->nodes[i], out);
+		p->retries_due--;
+		return send_forget(a, &p->nodes[i], out);
 	}
 	return false;
 }
 
-static struct told *told_by(struct plan *p, size_t command)
+static struct recipient *recipient_of(struct plan *p, size_t command)
 {
 	if (command < p->count && p->nodes[command].command == command)
 		return &p->nodes[command];
@@ -296,19 +307,19 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		    const char *text, int64_t now_ms)
 {
 	struct plan *p = a->plan;
-	struct told *t = told_by(p, index);
+	struct recipient *t = recipient_of(p, index);
 
 	(void)m;
-	if (!t || t->heard)
+	if (!t || t->replied)
 		return;
 	if (answer != ANSWER_OK && answer != ANSWER_REFUSED) {
 		t->retry_ms = now_ms + RETRY_MS;
-		p->unheard++;
+		p->retries_due++;
 		return;
 	}
-	t->heard = true;
-	p->heard++;
-	/* Since 7.2 nodes tell each other whom they have forgotten: one may have done it before it is told. */
+	t->replied = true;
+	p->replied++;
+	/* "Unknown node" counts as success: since 7.2, CLUSTER FORGET also spreads by gossip. */
 	t->refused = answer == ANSWER_REFUSED && strncmp(text, "ERR Unknown node", 16) != 0;
 	a->replied_ms = now_ms;
 	if (t->refused && p->refusal[0] == '\0')
@@ -317,73 +328,84 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		action_go_on(a, ACTION_ACCEPTED, "accepted, reading the lists of all nodes");
 }
 
-/* all: as what each lists it; NULL: it is an id without a node, which is off a list that was read after the last one
- * that had it. */
+/*
+ * True if the recipient no longer lists the dead node. `listings` holds each member's view of that
+ * node. It is NULL for a stale id; the recipient must then have been polled after the id was last
+ * seen.
+ */
 static bool has_forgotten(const struct action *a, const struct model *m, const struct deployment *d,
-			  const struct told *t, const enum node_listing *all)
+			  const struct recipient *t, const enum node_listing *listings)
 {
 	const struct node *n = model_node(m, t->id);
 
-	if (!t->heard || t->refused || !n || !cluster_node_responds(n))
+	if (!t->replied || t->refused || !n || !cluster_node_responds(n))
 		return false;
-	/* It is minutes until the lists of a large cluster were all read: there it counts one less. */
+	/*
+	 * Polling CLUSTER NODES across a large cluster takes minutes, so accept a drop in
+	 * cluster_known_nodes.
+	 */
 	if (d->member_count > CLAIMS_KEPT_NODES && n->cluster_info_at_ms > a->sent_ms &&
-	    n->cluster_info.known_nodes > 0 && n->cluster_info.known_nodes < t->knew)
+	    n->cluster_info.known_nodes > 0 && n->cluster_info.known_nodes < t->known_nodes)
 		return true;
-	if (all)
-		return node_listing_at(d, all, n->id) == LISTED_MISSING;
+	if (listings)
+		return node_listing_at(d, listings, n->id) == LISTED_MISSING;
 	return strcmp(d->cluster->dead_id, a->argv[2]) != 0 ||
 	       (n->member->self_ms > d->cluster->dead_id_ms && n->member->self_ms > a->sent_ms);
 }
 
-static void give_up(struct action *a, const struct model *m, size_t forgot, const uint32_t *left)
+static void end_incomplete(struct action *a, const struct model *m, size_t forgot,
+			   const uint32_t *remaining)
 {
 	const struct plan *p = a->plan;
 	size_t count = p->count - forgot;
 	char names[NODE_NAMES_BYTES];
 
-	node_names(m, left, count < LEFT_NAMED_MAX ? count : LEFT_NAMED_MAX, names, sizeof(names));
+	node_names(m, remaining, count < LEFT_NAMED_MAX ? count : LEFT_NAMED_MAX, names,
+		   sizeof(names));
 	action_end(a, forgot == 0 && p->refusal[0] != '\0' ? ACTION_REFUSED : ACTION_FAILED,
 		   "%zu of %zu nodes forgot it; not %s%s%s, which would bring it back: repeat this",
 		   forgot, p->count, names, p->refusal[0] != '\0' ? ": " : "", p->refusal);
 }
 
-/* Returns how many no longer list it; the first others are in left. */
+/*
+ * Returns how many nodes have forgotten the dead node. Stores the ids of the first few others in
+ * `remaining`.
+ */
 static size_t count_forgot(const struct action *a, const struct model *m,
-			   const struct deployment *d, uint32_t left[LEFT_NAMED_MAX])
+			   const struct deployment *d, uint32_t remaining[LEFT_NAMED_MAX])
 {
 	const struct node *gone = cluster_member_of_id(m, d, a->argv[2]);
-	enum node_listing *all = gone ? node_listing_by_all(m, d, gone) : NULL;
+	enum node_listing *listings = gone ? node_listing_by_all(m, d, gone) : NULL;
 	const struct plan *p = a->plan;
 	size_t forgot = 0;
 
 	for (size_t i = 0; i < p->count; i++) {
-		if (has_forgotten(a, m, d, &p->nodes[i], all))
+		if (has_forgotten(a, m, d, &p->nodes[i], listings))
 			forgot++;
 		else if (i - forgot < LEFT_NAMED_MAX)
-			left[i - forgot] = p->nodes[i].id;
+			remaining[i - forgot] = p->nodes[i].id;
 	}
-	free(all);
+	free(listings);
 	return forgot;
 }
 
-static void follow(struct action *a, const struct model *m, int64_t now_ms)
+static void check_progress(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct deployment *d = model_deployment(m, a->on.deployment_id);
 	const struct plan *p = a->plan;
-	uint32_t left[LEFT_NAMED_MAX] = {0};
-	size_t forgot = d && d->cluster ? count_forgot(a, m, d, left) : 0;
-	int64_t patience_ms = p->heard == p->count
-				  ? READ_BACK_MS + READ_BACK_NODE_MS * (int64_t)p->count
-				  : TELL_FOR_MS;
+	uint32_t remaining[LEFT_NAMED_MAX] = {0};
+	size_t forgot = d && d->cluster ? count_forgot(a, m, d, remaining) : 0;
+	int64_t timeout_ms = p->replied == p->count
+				 ? READ_BACK_MS + READ_BACK_NODE_MS * (int64_t)p->count
+				 : RETRY_LIMIT_MS;
 	char took[UNITS_BYTES];
 
 	units_duration(now_ms - a->sent_ms, took);
 	if (forgot == p->count)
 		action_end(a, ACTION_VERIFIED, "%zu of %zu nodes no longer list it after %s",
 			   forgot, p->count, took);
-	else if (now_ms - a->sent_ms > patience_ms)
-		give_up(a, m, forgot, left);
+	else if (now_ms - a->sent_ms > timeout_ms)
+		end_incomplete(a, m, forgot, remaining);
 	else
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "%zu of %zu nodes have forgotten it", forgot, p->count);
@@ -397,9 +419,9 @@ const struct action_kind action_forget = {
     .changes = true,
     .applies = applies,
     .prepare = prepare,
-    .ask = ask,
-    .brief = brief,
-    .follow = follow,
+    .ask = build_check,
+    .brief = describe,
+    .follow = check_progress,
     .next = next,
     .command_replied = replied,
 };

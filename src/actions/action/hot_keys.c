@@ -1,8 +1,9 @@
-/* hot-keys: which keys take a server's time.
- *
- * Redis 8.6 measures in one session at a time, whose result stays until it is reset. A session that is there when the sheet opens
- * is somebody else's: its result is shown, and nothing is started or reset. Valkey 9.2 measures all the time, where it is
- * turned on. Names of keys stand only in the lines of the sheet. */
+/*
+ * hot-keys: finds the keys that use the most server time. Redis 8.6 runs one HOTKEYS session at a
+ * time, and keeps its result until a reset. If another user's session exists, its result is shown,
+ * and nothing is started or reset. Valkey 9.2 measures continuously if enabled. Key names appear
+ * only in the dialog.
+ */
 #include "config.h"
 
 #include <string.h>
@@ -12,14 +13,14 @@
 #include "base/units.h"
 
 #define SESSION_MS 10000
-#define AGAIN_MS   300
+#define RETRY_MS   300
 
-enum step { LOOKS, WAITS, LOOKS_AGAIN, STARTS, STARTED, MEASURES, RESETS };
+enum step { CHECKING, CONFIRMING, RECHECKING, STARTING, STARTED, MEASURING, RESETTING };
 
 struct plan {
 	enum step step;
 	int64_t step_ms, due_ms;
-	int64_t started_wall_ms; /* of our session, by the server's clock */
+	int64_t started_wall_ms; /* start of redoubt's session, on the server's clock */
 	char result[160];
 };
 
@@ -59,7 +60,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return true;
 }
 
-static void brief(struct action *a, const struct model *m, int64_t now_ms)
+static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = targeted_node(m, &a->on);
 
@@ -78,15 +79,16 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 
 /* --- the keys ------------------------------------------------------------------------------------ */
 
-static char *share_text(int64_t part, int64_t all, const char *of, char out[static 40])
+static char *share_text(int64_t part, int64_t all, const char *suffix, char out[static 40])
 {
 	out[0] = '\0';
 	if (part != FACT_UNKNOWN && all > 0)
-		text_format(out, 40, "%.0f %% %s", units_percent((double)part, (double)all), of);
+		text_format(out, 40, "%.0f %% %s", units_percent((double)part, (double)all),
+			    suffix);
 	return out;
 }
 
-static void say_keys(struct sheet *s, const struct hot_keys_facts *f)
+static void describe_keys(struct sheet *s, const struct hot_keys_facts *f)
 {
 	s->line_count = 0;
 	for (const struct hot_key *k = f->items; k < f->items + f->count; k++) {
@@ -104,7 +106,7 @@ static void say_keys(struct sheet *s, const struct hot_keys_facts *f)
 
 static void show_valkey(struct action *a, const struct hot_keys_facts *f)
 {
-	say_keys(&a->sheet, f);
+	describe_keys(&a->sheet, f);
 	if (f->count == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "to copy", "CONFIG SET hotkeys-top-k 10");
 	a->sheet.state = f->count > 0 ? SHEET_DONE : SHEET_BLOCKED;
@@ -113,15 +115,16 @@ static void show_valkey(struct action *a, const struct hot_keys_facts *f)
 				 : "the server lists no hot key: likely it is turned off");
 }
 
-static void show_others(struct action *a, const struct hot_keys_facts *f)
+static void show_foreign_session(struct action *a, const struct hot_keys_facts *f)
 {
-	say_keys(&a->sheet, f);
+	describe_keys(&a->sheet, f);
 	if (!f->is_active)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "to copy",
 			       "HOTKEYS RESET  throws this result away, and allows a new session");
 }
 
-static void first_look(struct action *a, const struct model *m, const struct hot_keys_facts *f)
+static void handle_first_reply(struct action *a, const struct model *m,
+			       const struct hot_keys_facts *f)
 {
 	const struct node *n = model_node(m, a->target_ids[0]);
 	char took[UNITS_BYTES];
@@ -129,7 +132,7 @@ static void first_look(struct action *a, const struct model *m, const struct hot
 	if (n && n->info.valkey) {
 		show_valkey(a, f);
 	} else if (f->has_session) {
-		show_others(a, f);
+		show_foreign_session(a, f);
 		targeted_block(
 		    a, "these keys are of another session, which %s %s: redoubt leaves it alone",
 		    f->is_active ? "has run for" : "is over and took",
@@ -147,7 +150,7 @@ static void enter(struct plan *p, enum step step, int64_t due_ms)
 	p->step_ms = p->due_ms = due_ms;
 }
 
-static void take_result(struct action *a, const struct hot_keys_facts *f, int64_t now_ms)
+static void handle_result(struct action *a, const struct hot_keys_facts *f, int64_t now_ms)
 {
 	struct plan *p = a->plan;
 	char share[40];
@@ -158,45 +161,45 @@ static void take_result(struct action *a, const struct hot_keys_facts *f, int64_
 	} else if (f->is_active && now_ms - p->step_ms > TARGETED_RETRY_MS) {
 		action_end(a, ACTION_UNKNOWN, "the session does not end: HOTKEYS STOP ends it");
 	} else if (f->is_active) {
-		p->due_ms = now_ms + AGAIN_MS;
+		p->due_ms = now_ms + RETRY_MS;
 	} else {
-		say_keys(&a->sheet, f);
+		describe_keys(&a->sheet, f);
 		share_text(f->count > 0 ? f->items[0].cpu_us : FACT_UNKNOWN, f->all_us,
 			   "of the time in commands", share);
 		text_format(p->result, sizeof(p->result), "%s%s",
 			    share[0] ? "the hottest key took " : "no key was used", share);
-		enter(p, RESETS, now_ms);
+		enter(p, RESETTING, now_ms);
 	}
 }
 
-static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
-		    struct action_query *out)
+static bool next_query(struct action *a, const struct model *m, int64_t now_ms,
+		       struct action_query *out)
 {
 	struct plan *p = a->plan;
 
 	(void)m;
 	if (!p || action_is_over(a))
 		return false;
-	if (p->step == WAITS && a->stage == ACTION_SENT)
-		enter(p, LOOKS_AGAIN, now_ms);
-	if (p->step == LOOKS)
+	if (p->step == CONFIRMING && a->stage == ACTION_SENT)
+		enter(p, RECHECKING, now_ms);
+	if (p->step == CHECKING)
 		targeted_wait(a, "checking for a running HOTKEYS session");
 	*out = (struct action_query){.node_id = a->target_ids[0],
 				     .reads = READS_HOT_KEYS,
-				     .words = {"HOTKEYS", p->step == RESETS ? "RESET" : "GET"}};
-	return p->step != WAITS && p->step != STARTS && now_ms >= p->due_ms;
+				     .words = {"HOTKEYS", p->step == RESETTING ? "RESET" : "GET"}};
+	return p->step != CONFIRMING && p->step != STARTING && now_ms >= p->due_ms;
 }
 
-static void unanswered(struct action *a, const struct query_reply *r)
+static void handle_query_failure(struct action *a, const struct query_reply *r)
 {
 	struct plan *p = a->plan;
 	char why[TARGETED_ERROR_BYTES];
 
-	targeted_format_error(p->step == RESETS ? "HOTKEYS RESET" : "HOTKEYS GET", r, why);
-	if (p->step == LOOKS) {
+	targeted_format_error(p->step == RESETTING ? "HOTKEYS RESET" : "HOTKEYS GET", r, why);
+	if (p->step == CHECKING) {
 		targeted_block(a, "%s", why);
-		p->step = WAITS;
-	} else if (p->step == RESETS) {
+		p->step = CONFIRMING;
+	} else if (p->step == RESETTING) {
 		action_end(a, ACTION_VERIFIED, "%s; the result stays in the server: %s", p->result,
 			   why);
 	} else {
@@ -204,28 +207,28 @@ static void unanswered(struct action *a, const struct query_reply *r)
 	}
 }
 
-static void informed(struct action *a, const struct model *m, const struct query_reply *r,
-		     int64_t now_ms)
+static void handle_query_reply(struct action *a, const struct model *m, const struct query_reply *r,
+			       int64_t now_ms)
 {
 	struct plan *p = a->plan;
 
 	if (r->answer != ANSWER_OK) {
-		if (p->step == RESETS || !targeted_should_retry(r, p->step_ms, now_ms))
-			unanswered(a, r);
-	} else if (p->step == LOOKS) {
-		first_look(a, m, r->hot_keys);
-		p->step = WAITS;
-	} else if (p->step == LOOKS_AGAIN && r->hot_keys->has_session) {
-		show_others(a, r->hot_keys);
+		if (p->step == RESETTING || !targeted_should_retry(r, p->step_ms, now_ms))
+			handle_query_failure(a, r);
+	} else if (p->step == CHECKING) {
+		handle_first_reply(a, m, r->hot_keys);
+		p->step = CONFIRMING;
+	} else if (p->step == RECHECKING && r->hot_keys->has_session) {
+		show_foreign_session(a, r->hot_keys);
 		action_end(a, ACTION_FAILED,
 			   "nothing was started: these keys are of another session");
-	} else if (p->step == LOOKS_AGAIN) {
-		enter(p, STARTS, now_ms);
+	} else if (p->step == RECHECKING) {
+		enter(p, STARTING, now_ms);
 	} else if (p->step == STARTED) {
 		p->started_wall_ms = r->hot_keys->started_wall_ms;
-		enter(p, MEASURES, a->replied_ms + SESSION_MS);
-	} else if (p->step == MEASURES) {
-		take_result(a, r->hot_keys, now_ms);
+		enter(p, MEASURING, a->replied_ms + SESSION_MS);
+	} else if (p->step == MEASURING) {
+		handle_result(a, r->hot_keys, now_ms);
 	} else {
 		action_end(a, ACTION_VERIFIED, "%s", p->result);
 	}
@@ -238,7 +241,7 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 
 	(void)m;
 	(void)now_ms;
-	return p->step == STARTS && a->command_count == 0 && targeted_send(a, out);
+	return p->step == STARTING && a->command_count == 0 && targeted_send(a, out);
 }
 
 static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
@@ -272,9 +275,9 @@ const struct action_kind action_hot_keys = {
     .is_aimed = true,
     .applies = applies,
     .prepare = prepare,
-    .brief = brief,
-    .inquire = inquire,
-    .informed = informed,
+    .brief = describe,
+    .inquire = next_query,
+    .informed = handle_query_reply,
     .next = next,
     .command_replied = replied,
 };

@@ -1,7 +1,9 @@
-/* look-at-key: type, elements and memory of the key in an entry of the slow log, read at a replica.
- *
- * The model has only the key's prefix, so the entry is fetched again. The whole name stands in the plan and in the lines of the
- * sheet. It must not get into command, subject or outcome, which go to the log; nor may a server's error, which can quote it. */
+/*
+ * look-at-key: reads the type, length and memory of a slow log entry's key from a replica. The
+ * model has only the key's prefix, so the entry is fetched again. The full name appears only in the
+ * plan and the dialog. Keep the name, and server errors that may quote it, out of command, subject
+ * and outcome, which are logged.
+ */
 #include "config.h"
 
 #include <stdio.h>
@@ -30,14 +32,14 @@ static const struct type {
 struct plan {
 	enum step step;
 	int64_t step_ms;
-	uint32_t logged_at; /* the node whose slow log has the entry */
+	uint32_t log_node_id; /* the node whose slow log has the entry */
 	char key[KEY_BYTES];
 	size_t key_len;
-	char databases[DATABASES_MAX]
-		      [12]; /* that have keys: the slow log does not say which one it was */
+	/* The non-empty databases; the slow log does not record the key's database. */
+	char databases[DATABASES_MAX][12];
 	size_t database_count, database;
 	char type_name[24];
-	const struct type *type; /* NULL: a module's */
+	const struct type *type; /* NULL for a module type */
 	int64_t length;
 };
 
@@ -75,7 +77,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return action_block(
 		    a, "select an entry of the slow log that has a key, on the Load screen");
 	p = a->plan = mem_alloc(sizeof(*p));
-	p->logged_at = n->id;
+	p->log_node_id = n->id;
 	a->target_ids[0] = replica ? replica->id : n->id;
 	if (!replica)
 		text_format(a->whom, sizeof(a->whom),
@@ -83,7 +85,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return true;
 }
 
-static void brief(struct action *a, const struct model *m, int64_t now_ms)
+static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	(void)m;
 	(void)now_ms;
@@ -92,8 +94,8 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 			       "its name is fetched from the slow log, and is shown only here");
 }
 
-static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
-		    struct action_query *out)
+static bool next_query(struct action *a, const struct model *m, int64_t now_ms,
+		       struct action_query *out)
 {
 	struct plan *p = a->plan;
 
@@ -118,26 +120,26 @@ static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
 		out->words[0] = "COMMANDLOG";
 		out->words[3] = "large-reply";
 	}
-	out->node_id = p->step == FETCH ? p->logged_at : a->target_ids[0];
+	out->node_id = p->step == FETCH ? p->log_node_id : a->target_ids[0];
 	out->key = p->step >= TYPE ? p->key : NULL;
 	out->key_len = p->key_len;
 	return true;
 }
 
-/* --- the answers --------------------------------------------------------------------------------- */
+/* --- replies ---------------------------------------------------------------------------------- */
 
-static void say_to_copy(struct action *a)
+static void suggest_key_commands(struct action *a)
 {
 	const struct plan *p = a->plan;
-	char word[sizeof(a->sheet.lines[0].text) - 20];
+	char quoted[sizeof(a->sheet.lines[0].text) - 20];
 
-	if (!suggest_quote_arg(p->key, p->key_len, word, sizeof(word)))
+	if (!suggest_quote_arg(p->key, p->key_len, quoted, sizeof(quoted)))
 		return;
-	sheet_line_add(&a->sheet, HEALTH_OK, "to copy", "TYPE %s", word);
-	sheet_line_add(&a->sheet, HEALTH_OK, "to copy", "MEMORY USAGE %s", word);
+	sheet_line_add(&a->sheet, HEALTH_OK, "to copy", "TYPE %s", quoted);
+	sheet_line_add(&a->sheet, HEALTH_OK, "to copy", "MEMORY USAGE %s", quoted);
 }
 
-static void take_key(struct action *a, const struct query_reply *r)
+static void handle_key(struct action *a, const struct query_reply *r)
 {
 	struct plan *p = a->plan;
 	char name[sizeof(a->sheet.lines[0].text)];
@@ -157,14 +159,14 @@ static void take_key(struct action *a, const struct query_reply *r)
 	}
 	memcpy(p->key, r->bytes, r->len);
 	p->key_len = r->len;
-	if (a->target_ids[0] != p->logged_at || !a->whom[0])
+	if (a->target_ids[0] != p->log_node_id || !a->whom[0])
 		return;
-	say_to_copy(a);
+	suggest_key_commands(a);
 	action_end(a, ACTION_FAILED, "no replica is up, and redoubt reads no key at a master");
 }
 
-/* "db0:keys=1,expires=0" */
-static void take_databases(struct plan *p, const char *info)
+/* Collects the database numbers from INFO lines such as "db0:keys=1,expires=0". */
+static void parse_databases(struct plan *p, const char *info)
 {
 	for (const char *at = info;
 	     at && p->database_count < DATABASES_MAX && (at = strstr(at, "\ndb")); at++) {
@@ -175,7 +177,7 @@ static void take_databases(struct plan *p, const char *info)
 	}
 }
 
-static void take_type(struct plan *p, const struct query_reply *r)
+static void parse_type(struct plan *p, const struct query_reply *r)
 {
 	text_clean(p->type_name, sizeof(p->type_name), r->bytes ? r->bytes : "", r->len);
 	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
@@ -201,14 +203,14 @@ static void conclude(struct action *a, int64_t bytes)
 		   units_bytes(bytes, memory));
 }
 
-/* Returns the step behind the one that was answered. */
+/* Handles the reply to the current step, and returns the next step. */
 static enum step advance(struct action *a, const struct node *replica, const struct query_reply *r)
 {
 	struct plan *p = a->plan;
 
 	switch (p->step) {
 	case FETCH:
-		take_key(a, r);
+		handle_key(a, r);
 		if (replica && node_version_from(replica, 7, 2))
 			return NO_TOUCH;
 		/* fall through */
@@ -217,12 +219,12 @@ static enum step advance(struct action *a, const struct node *replica, const str
 	case READ_ONLY:
 		return KEYSPACE;
 	case KEYSPACE:
-		take_databases(p, r->bytes);
+		parse_databases(p, r->bytes);
 		return p->database_count > 0 ? SELECT : TYPE;
 	case SELECT:
 		return TYPE;
 	case TYPE:
-		take_type(p, r);
+		parse_type(p, r);
 		if (strcmp(p->type_name, "none") != 0)
 			return p->type ? LENGTH : MEMORY;
 		if (p->database + 1 < p->database_count)
@@ -239,18 +241,18 @@ static enum step advance(struct action *a, const struct node *replica, const str
 	return MEMORY;
 }
 
-static void give_up(struct action *a, const struct model *m, const struct query_reply *r,
-		    int64_t now_ms)
+static void end_with_error(struct action *a, const struct model *m, const struct query_reply *r,
+			   int64_t now_ms)
 {
 	const struct plan *p = a->plan;
 	char command[40], lacks[PERMISSION_BYTES];
 	struct action_query q = {.words = {""}};
 
-	inquire(a, m, now_ms, &q);
+	next_query(a, m, now_ms, &q);
 	text_format(command, sizeof(command), "%s %s", q.words[0], q.words[1] ? q.words[1] : "");
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "answer", "%s", r->why);
 	if (p->step != FETCH)
-		say_to_copy(a);
+		suggest_key_commands(a);
 	if (r->error == ERROR_NOPERM)
 		action_end(a, ACTION_FAILED, "the user lacks %s%s",
 			   permission_name(command, "", lacks),
@@ -260,26 +262,29 @@ static void give_up(struct action *a, const struct model *m, const struct query_
 			   r->answer == ANSWER_REFUSED ? "was refused" : "got no answer");
 }
 
-/* A user that may not send SELECT has never left database 0. */
-static bool can_do_without(const struct plan *p, const struct query_reply *r)
+/* CLIENT NO-TOUCH is optional, and so is SELECT 0, because connections start in database 0. */
+static bool is_harmless_refusal(const struct plan *p, const struct query_reply *r)
 {
 	return r->answer == ANSWER_REFUSED &&
 	       (p->step == NO_TOUCH ||
 		(p->step == SELECT && strcmp(p->databases[p->database], "0") == 0));
 }
 
-static void informed(struct action *a, const struct model *m, const struct query_reply *r,
-		     int64_t now_ms)
+static void handle_query_reply(struct action *a, const struct model *m, const struct query_reply *r,
+			       int64_t now_ms)
 {
 	struct plan *p = a->plan;
 
-	/* A new connection to the replica has neither the database nor READONLY. */
+	/*
+	 * Only the first step is retried: a new connection to the replica would lack SELECT and
+	 * READONLY.
+	 */
 	if (p->step == FETCH && targeted_should_retry(r, p->step_ms, now_ms))
 		return;
-	if (r->answer == ANSWER_OK || can_do_without(p, r))
+	if (r->answer == ANSWER_OK || is_harmless_refusal(p, r))
 		p->step = advance(a, model_node(m, a->target_ids[0]), r);
 	else
-		give_up(a, m, r, now_ms);
+		end_with_error(a, m, r, now_ms);
 }
 
 static bool next(struct action *a, const struct model *m, int64_t now_ms,
@@ -296,8 +301,8 @@ const struct action_kind action_look_at_key = {
     .is_aimed = true,
     .applies = applies,
     .prepare = prepare,
-    .brief = brief,
-    .inquire = inquire,
-    .informed = informed,
+    .brief = describe,
+    .inquire = next_query,
+    .informed = handle_query_reply,
     .next = next,
 };

@@ -1,4 +1,4 @@
-/* What makes a node a replica is over when it has its master's data. */
+/* Verifies the actions that make a node a replica: waits until the node has its master's data. */
 #include "actions/action/nodes.h"
 
 #include <stdio.h>
@@ -7,10 +7,10 @@
 #include "actions/failover/failover.h"
 #include "model/replication/full_resync.h"
 
-/* To be linked, or to begin to copy. */
+/* Time limit for the replica to connect, or to start a full resync. */
 #define LINK_MS 20000
 
-static bool is_heard(const struct action *a, const struct node *n)
+static bool is_polled_since_send(const struct action *a, const struct node *n)
 {
 	return n && node_answers(n) && n->info_at_ms > a->sent_ms;
 }
@@ -20,7 +20,7 @@ bool attached_is_linked(const struct action *a, const struct model *m)
 	const struct node *n = failover_bound_node(m, a->on.deployment_id, &a->targets[0]);
 	const struct node *master = failover_bound_node(m, a->on.deployment_id, &a->old_master);
 
-	return is_heard(a, n) && master && n->info.role == ROLE_REPLICA &&
+	return is_polled_since_send(a, n) && master && n->info.role == ROLE_REPLICA &&
 	       n->info.master_link_up == 1 &&
 	       model_find_node(m, n->deployment_id, &n->info.master) == master;
 }
@@ -33,7 +33,7 @@ void attached_follow(struct action *a, const struct model *m, int64_t now_ms)
 	    keys[UNITS_BYTES];
 	char why[REPLICATION_FAULT_BYTES] = "it is not linked";
 	int64_t since_ms;
-	bool heard = is_heard(a, n);
+	bool was_polled = is_polled_since_send(a, n);
 
 	units_duration(now_ms - a->sent_ms, took);
 	if (attached_is_linked(a, m)) {
@@ -43,17 +43,17 @@ void attached_follow(struct action *a, const struct model *m, int64_t now_ms)
 			   took, units_count(n->info.keys, keys));
 		return;
 	}
-	/* That takes as long as it takes. */
-	if (heard && full_resync_is_running(m, n)) {
+	/* A running full resync has no time limit. */
+	if (was_polled && full_resync_is_running(m, n)) {
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "full resync for %s", took);
 		return;
 	}
 	if (now_ms - a->sent_ms < LINK_MS)
 		return;
-	if (heard && n->info.role == ROLE_REPLICA) {
+	if (was_polled && n->info.role == ROLE_REPLICA) {
 		replication_fault_text(m, n, now_ms, why, &since_ms);
 		action_end(a, ACTION_FAILED, "it is a replica, but not linked yet: %s", why);
-	} else if (heard) {
+	} else if (was_polled) {
 		action_end(a, ACTION_FAILED, "it is still master after %s", took);
 	} else {
 		action_end(a, ACTION_UNKNOWN, "not known after %s: it does not answer", took);

@@ -1,5 +1,7 @@
-/* replicate: CLUSTER REPLICATE. A master without a replica gets one: an idle node, or a replica of a shard that
- * has several. */
+/*
+ * replicate: CLUSTER REPLICATE. A master without a replica gets one: an idle node, or a replica of
+ * a shard that has several.
+ */
 #include "actions/action/cluster_common.h"
 
 #include <stdio.h>
@@ -10,54 +12,57 @@
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/spare_replicas.h"
 
-/* The bare shard that the selection is about, and who is to help. False: `why` not. */
+/*
+ * Finds a shard without a replica, and a spare node for it, based on the selection. Returns false
+ * with the reason in *why.
+ */
 static bool choose(const struct model *m, const struct action_context *on,
-		   const struct group **bare, struct spare_replica *spare, const char **why)
+		   const struct group **shard, struct spare_replica *spare, const char **why)
 {
 	const struct node *n = cluster_selected_member(m, on);
 	const struct group *own = n ? model_group(m, n->group_id) : NULL;
 
-	*bare = own && shard_lacks_replica(m, own) ? own : NULL;
+	*shard = own && shard_lacks_replica(m, own) ? own : NULL;
 	if (!n) {
 		*why = "select a node of a cluster first";
 		return false;
 	}
-	if (*bare) {
+	if (*shard) {
 		*why =
 		    "no other shard has a replica to spare, and no empty node is there: start one";
-		return spare_replica_check(m, *bare, n, spare) ||
-		       spare_replica_find(m, *bare, spare);
+		return spare_replica_check(m, *shard, n, spare) ||
+		       spare_replica_find(m, *shard, spare);
 	}
-	*bare = largest_shard_without_replica(m, model_deployment(m, on->deployment_id));
-	*why = *bare ? "it cannot be spared: it is its master's only replica, or no replica at all"
-		     : "every master has a replica";
-	return *bare && spare_replica_check(m, *bare, n, spare);
+	*shard = largest_shard_without_replica(m, model_deployment(m, on->deployment_id));
+	*why = *shard ? "it cannot be spared: it is its master's only replica, or no replica at all"
+		      : "every master has a replica";
+	return *shard && spare_replica_check(m, *shard, n, spare);
 }
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
-	const struct group *bare;
+	const struct group *shard;
 	struct spare_replica spare;
 	const char *why;
 
 	(void)now_ms;
-	return choose(m, on, &bare, &spare, &why) ||
-	       (bare && cluster_selected_member(m, on)->group_id == bare->id);
+	return choose(m, on, &shard, &spare, &why) ||
+	       (shard && cluster_selected_member(m, on)->group_id == shard->id);
 }
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct group *bare;
+	const struct group *shard;
 	struct spare_replica spare;
 	const char *why;
-	bool can = choose(m, &a->on, &bare, &spare, &why);
-	const struct node *master = bare ? model_node(m, bare->master_id) : NULL;
+	bool is_possible = choose(m, &a->on, &shard, &spare, &why);
+	const struct node *master = shard ? model_node(m, shard->master_id) : NULL;
 
 	(void)now_ms;
 	a->sheet.confirm_what = "the new replica";
 	if (master)
 		cluster_set_subject(a, master);
-	if (!can || !master)
+	if (!is_possible || !master)
 		return action_block(a, "%s", why);
 	const char *const argv[] = {"CLUSTER", "REPLICATE", master->cluster_id};
 	cluster_set_subject(a, spare.node);
@@ -67,59 +72,60 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return true;
 }
 
-static int ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
-	       char argv[ACTION_ASK_ARGV][NAME_BYTES])
+static int build_check(const struct action *a, const struct model *m, size_t checks_sent,
+		       uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
 	(void)node_id;
-	return questions == 0 && a->target_count > 0
+	return checks_sent == 0 && a->target_count > 0
 		   ? cluster_permission_check(model_node(m, a->target_ids[0]), "REPLICATE", 1, argv)
 		   : 0;
 }
 
-/* --- what is said before -------------------------------------------------------------------- */
+/* --- confirmation dialog ---------------------------------------------------------------------- */
 
-static void say_own_replicas(struct action *a, const struct model *m, const struct group *bare)
+static void describe_down_replicas(struct action *a, const struct model *m,
+				   const struct group *shard)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	for (size_t i = 0; i < bare->member_count; i++) {
-		const struct node *n = model_node(m, bare->member_ids[i]);
+	for (size_t i = 0; i < shard->member_count; i++) {
+		const struct node *n = model_node(m, shard->member_ids[i]);
 
-		if (n && n->id != bare->master_id && !node_answers(n))
+		if (n && n->id != shard->master_id && !node_answers(n))
 			sheet_line_add(&a->sheet, HEALTH_WARNING, "or else",
 				       "%s is its replica and is down: start that one, if you can",
 				       endpoint_format(&n->addr, addr));
 	}
 }
 
-static void say_where_from(struct action *a, const struct spare_replica *s)
+static void describe_donor(struct action *a, const struct spare_replica *s)
 {
-	char of[ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (s->of)
 		sheet_line_add(&a->sheet, s->left > 1 ? HEALTH_OK : HEALTH_WARNING, "taken from",
-			       "%s, which keeps %zu replica%s", endpoint_format(&s->of->addr, of),
+			       "%s, which keeps %zu replica%s", endpoint_format(&s->of->addr, addr),
 			       s->left, s->left == 1 ? "" : "s");
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "taken from",
 			       "no other master: it has no slots and no keys");
 }
 
-static void brief(struct action *a, const struct model *m, int64_t now_ms)
+static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct group *bare;
+	const struct group *shard;
 	struct spare_replica s;
 	const char *why;
 	char addr[ENDPOINT_TEXT_BYTES], keys[UNITS_BYTES], size[UNITS_BYTES];
 
-	if (!choose(m, &a->on, &bare, &s, &why))
+	if (!choose(m, &a->on, &shard, &s, &why))
 		return;
-	const struct node *master = model_node(m, bare->master_id);
+	const struct node *master = model_node(m, shard->master_id);
 	endpoint_format(&master->addr, addr);
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "for what",
 		       "%s has no replica: when it fails, its slots are down", addr);
-	say_own_replicas(a, m, bare);
-	say_where_from(a, &s);
+	describe_down_replicas(a, m, shard);
+	describe_donor(a, &s);
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "full resync",
 		       "it drops its data and copies %s keys (%s in memory) from %s",
 		       units_count(master->info.keys, keys),
@@ -141,7 +147,7 @@ const struct action_kind action_replicate = {
     .changes = true,
     .applies = applies,
     .prepare = prepare,
-    .ask = ask,
-    .brief = brief,
+    .ask = build_check,
+    .brief = describe,
     .follow = attached_follow,
 };

@@ -1,7 +1,7 @@
 /*
- * repoint: points Sentinels and replicas at the real master (analysis/sentinel/repoint_plan.h). A step starts
- * only when a poll has confirmed the previous one. No step changes a setting, so an interruption
- * leaves nothing to restore, and a new :repoint continues from the servers' state.
+ * repoint: points Sentinels and replicas at the real master (analysis/sentinel/repoint_plan.h). A
+ * step starts only when a poll has confirmed the previous one. No step changes a setting, so an
+ * interruption leaves nothing to restore, and a new :repoint continues from the servers' state.
  */
 #include "config.h"
 
@@ -18,8 +18,12 @@
 
 /* --- before anything is sent ------------------------------------------------------------------ */
 
-/* The cursor may be on another group than the one that the status line is about. */
-static const struct group *group_in_need(const struct model *m, const struct action_context *on)
+/*
+ * Returns the selected group if it needs repointing, else the first group of the deployment that
+ * does.
+ */
+static const struct group *find_mismatched_group(const struct model *m,
+						 const struct action_context *on)
 {
 	const struct deployment *d = model_deployment(m, on->deployment_id);
 	const struct group *g = model_group(m, on->group_id);
@@ -34,7 +38,7 @@ static const struct group *group_in_need(const struct model *m, const struct act
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
-	const struct group *g = group_in_need(m, on);
+	const struct group *g = find_mismatched_group(m, on);
 
 	(void)now_ms;
 	return g && !reconcile_sentinels_promote(m, g);
@@ -64,7 +68,7 @@ static void set_main_command(struct action *a, const struct model *m)
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct group *g = group_in_need(m, &a->on);
+	const struct group *g = find_mismatched_group(m, &a->on);
 	struct repoint *r = mem_alloc(sizeof(*r));
 	const struct repoint_plan *p = &r->plan;
 
@@ -93,11 +97,11 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 
 /* --- commands --------------------------------------------------------------------------------- */
 
-static bool command(struct action_command *out, uint32_t node_id, const char *const *words)
+static bool command(struct action_command *out, uint32_t node_id, const char *const *args)
 {
 	*out = (struct action_command){.node_id = node_id};
-	for (; words[out->argc]; out->argc++)
-		text_format(out->argv[out->argc], NAME_BYTES, "%s", words[out->argc]);
+	for (; args[out->argc]; out->argc++)
+		text_format(out->argv[out->argc], NAME_BYTES, "%s", args[out->argc]);
 	return true;
 }
 
@@ -109,7 +113,7 @@ bool repoint_command(const struct action *a, const struct model *m, enum repoint
 	const struct repoint_plan *p = &((const struct repoint *)a->plan)->plan;
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *master = model_node(m, p->master_id);
-	char word[NAME_BYTES];
+	char arg[NAME_BYTES];
 
 	if (!g || !master)
 		return false;
@@ -122,12 +126,12 @@ bool repoint_command(const struct action *a, const struct model *m, enum repoint
 		       COMMAND(master->id, "REPLICAOF", "NO", "ONE");
 	case REPOINT_ANNOUNCE:
 		return index < p->sentinel_count &&
-		       repoint_hello(m, g, p, p->sentinels[index], word) &&
-		       COMMAND(p->sentinels[index], "PUBLISH", HELLO_CHANNEL, word);
+		       repoint_hello(m, g, p, p->sentinels[index], arg) &&
+		       COMMAND(p->sentinels[index], "PUBLISH", HELLO_CHANNEL, arg);
 	case REPOINT_ATTACH:
-		text_format(word, sizeof(word), "%u", master->addr.port);
+		text_format(arg, sizeof(arg), "%u", master->addr.port);
 		return index < p->replica_count &&
-		       COMMAND(p->replicas[index], "REPLICAOF", master->addr.host, word);
+		       COMMAND(p->replicas[index], "REPLICAOF", master->addr.host, arg);
 	case REPOINT_DISCONNECT:
 		return index < 2 && (p->kind == MISMATCH_RETURNED || p->kind == MISMATCH_DEMOTED) &&
 		       COMMAND(p->monitored_id, "CLIENT", "KILL", "TYPE",
@@ -162,7 +166,10 @@ static uint32_t awaited_sentinel(const struct repoint *r, const struct model *m,
 	return 0;
 }
 
-/* The same for replicas. A full resync may take long, so its start is enough. */
+/*
+ * Returns the id of a replica that has not confirmed the step, or 0. A started full resync counts
+ * as confirmation.
+ */
 static uint32_t awaited_replica(const struct repoint *r, const struct model *m)
 {
 	for (size_t i = 0; i < r->plan.replica_count; i++) {
@@ -221,12 +228,12 @@ static bool plan_still_holds(const struct action *a, const struct model *m, cons
 
 /* --- the steps -------------------------------------------------------------------------------- */
 
-static void give_up(struct action *a, const char *who, const char *why)
+static void end_failed(struct action *a, const char *subject, const char *why)
 {
 	const struct repoint *r = a->plan;
 
 	action_end(a, ACTION_FAILED, "%s: %s %s%s%s",
-		   r->is_changing ? "not finished" : "nothing was changed", who, why,
+		   r->is_changing ? "not finished" : "nothing was changed", subject, why,
 		   r->error[0] ? "; " : "", r->error);
 }
 
@@ -254,12 +261,12 @@ static bool advance(struct action *a, const struct model *m, const struct group 
 		return false;
 	if (awaited != 0) {
 		if (now_ms - r->step_ms > STEP_MS + model_late_after(m))
-			give_up(a, node_names(m, &awaited, 1, name, sizeof(name)),
-				"did not report the expected state in time");
+			end_failed(a, node_names(m, &awaited, 1, name, sizeof(name)),
+				   "did not report the expected state in time");
 		return false;
 	}
 	if (!plan_still_holds(a, m, g)) {
-		give_up(a, "the servers", "have changed since the confirmation");
+		end_failed(a, "the servers", "have changed since the confirmation");
 		return false;
 	}
 	r->sent = r->answered = 0;
@@ -280,7 +287,8 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 	if (r->step_ms == 0)
 		r->step_ms = now_ms;
 	if (!g || !master || strcmp(master->run_id, a->candidate.run_id) != 0) {
-		give_up(a, endpoint_format(&a->candidate.addr, addr), "was restarted or has left");
+		end_failed(a, endpoint_format(&a->candidate.addr, addr),
+			   "was restarted or has left");
 		return false;
 	}
 	while (!repoint_command(a, m, r->step, r->sent, out))
@@ -319,7 +327,7 @@ static bool stop(struct action *a, int64_t now_ms)
 
 	(void)now_ms;
 	if (!r->is_changing)
-		give_up(a, "redoubt", "was stopped");
+		end_failed(a, "redoubt", "was stopped");
 	return r->is_changing;
 }
 

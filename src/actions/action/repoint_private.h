@@ -13,7 +13,7 @@ enum repoint_step {
 	REPOINT_PROMOTE,
 	REPOINT_ANNOUNCE,
 	REPOINT_ATTACH,
-	REPOINT_DISCONNECT, /* the clients of a demoted master */
+	REPOINT_DISCONNECT, /* disconnects the clients of a demoted master */
 	REPOINT_PERSIST,
 	REPOINT_DONE,
 };

@@ -1,6 +1,8 @@
-/* rewrite: CONFIG REWRITE. Sentinels and a cluster's nodes write down who follows whom; a plain set does
- * not, so that a restart brings back the roles of before a failover. Before a planned restart it keeps
- * what CONFIG SET has changed, on any data node. */
+/*
+ * rewrite: sends CONFIG REWRITE. Sentinel and cluster deployments persist role changes; standalone
+ * replication does not, so a restart would undo a failover. On any data node, the action also
+ * preserves CONFIG SET changes across a restart.
+ */
 #include <stdio.h>
 
 #include "actions/action/nodes.h"
@@ -35,7 +37,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 
 #define OWN_SETTINGS_SHOWN 4
 
-static void brief_settings(struct action *a, const struct model *m, const struct node *n)
+static void describe_settings(struct action *a, const struct model *m, const struct node *n)
 {
 	struct setting_changes own;
 	char text[SETTING_TEXT_BYTES];
@@ -56,7 +58,7 @@ static void brief_settings(struct action *a, const struct model *m, const struct
 						: "has no configuration file");
 }
 
-static void brief(struct action *a, const struct model *m, int64_t now_ms)
+static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = action_node(m, &a->on);
 	char addr[ENDPOINT_TEXT_BYTES];
@@ -64,7 +66,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (!n)
 		return;
 	if (settings_are_read(n)) {
-		brief_settings(a, m, n);
+		describe_settings(a, m, n);
 		return;
 	}
 	sheet_line_add(&a->sheet, HEALTH_OK, "for what",
@@ -75,7 +77,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		       "writes every other setting changed since its start, too");
 }
 
-/* config.c answers after the new file has taken the place of the old one. */
+/* OK needs no verification: the server replies only after it has replaced the file (config.c). */
 static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
 		    const char *text, int64_t now_ms)
 {
@@ -96,6 +98,6 @@ const struct action_kind action_rewrite = {
     .changes = true,
     .applies = applies,
     .prepare = prepare,
-    .brief = brief,
+    .brief = describe,
     .replied = replied,
 };

@@ -1,4 +1,4 @@
-/* stop-script: SCRIPT KILL or FUNCTION KILL, whichever the server's BUSY names. It refuses the other one. */
+/* stop-script: sends SCRIPT KILL or FUNCTION KILL, whichever the server's BUSY error names. */
 #include "config.h"
 
 #include <string.h>
@@ -11,11 +11,11 @@
 #include "analysis/health/restart_advice.h"
 #include "analysis/health/script_race.h"
 
-#define ENDS_MS 10000
+#define STOP_TIMEOUT_MS 10000
 
 struct plan {
 	char script[80];
-	bool is_listed; /* the clients were asked for, after its end */
+	bool is_listed; /* CLIENT LIST was queried after the script ended */
 	char sender[160];
 };
 
@@ -24,7 +24,10 @@ static bool is_blocked(const struct node *n)
 	return n && node_script(n) && n->link.state == LINK_UP;
 }
 
-/* The selected server, else any of its deployment: the Sentinels may have replaced it, or it never told its role. */
+/*
+ * Returns the selected server if a script blocks it, else any blocked server of the deployment.
+ * That server may have been replaced, or may never have reported its role.
+ */
 static const struct node *blocked_node(const struct model *m, const struct action_context *on)
 {
 	const struct node *n = targeted_node(m, on);
@@ -82,7 +85,7 @@ static bool has_replica(const struct model *m, const struct node *n)
 	return false;
 }
 
-static void say_what_is_left(struct action *a, const struct model *m)
+static void describe_alternatives(struct action *a, const struct model *m)
 {
 	const struct deployment *d = model_deployment(m, a->on.deployment_id);
 
@@ -103,7 +106,7 @@ static void say_what_is_left(struct action *a, const struct model *m)
 }
 
 /* A replaced master that serves again is a second master until it is demoted. */
-static void say_failover(struct action *a, const struct model *m, const struct node *n)
+static void warn_if_replaced(struct action *a, const struct model *m, const struct node *n)
 {
 	if (n->info.role == ROLE_MASTER && restart_needs_replicaof(m, n))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "replaced",
@@ -111,29 +114,29 @@ static void say_failover(struct action *a, const struct model *m, const struct n
 			       ":demote immediately");
 }
 
-static void brief(struct action *a, const struct model *m, int64_t now_ms)
+static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->target_ids[0]);
 	const struct plan *p = a->plan;
-	char since[UNITS_FOR_BYTES], who[160];
+	char since[UNITS_FOR_BYTES], client[160];
 
 	if (!p || !n || !node_script(n))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "now", "%s blocks it%s: no client is served",
 		       p->script, units_for(now_ms, n->info_at_ms, since));
-	script_senders_text(n, who, sizeof(who));
-	if (who[0])
-		sheet_line_add(&a->sheet, HEALTH_OK, "sent by", "likely %s", who);
+	script_senders_text(n, client, sizeof(client));
+	if (client[0])
+		sheet_line_add(&a->sheet, HEALTH_OK, "sent by", "likely %s", client);
 	if (!node_script(n)->is_unkillable) {
 		sheet_line_add(&a->sheet, HEALTH_OK, "then",
 			       "its client gets an error. No data changes: the server refuses to "
 			       "stop a script that has written");
-		say_failover(a, m, n);
+		warn_if_replaced(a, m, n);
 		return;
 	}
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "UNKILLABLE",
 		       "the server has refused to stop it");
-	say_what_is_left(a, m);
+	describe_alternatives(a, m);
 }
 
 static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
@@ -151,7 +154,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		    a, ACTION_REFUSED,
 		    "it cannot be stopped (UNKILLABLE): it has written, or came from a master");
 		a->sheet.line_count = 0;
-		say_what_is_left(a, m);
+		describe_alternatives(a, m);
 	} else {
 		action_end(a, ACTION_REFUSED, "refused: %s", text);
 	}
@@ -162,9 +165,12 @@ static bool serves_again(const struct action *a, const struct node *n)
 	return n && a->replied_ms != 0 && node_answers(n) && n->info_at_ms >= a->replied_ms;
 }
 
-/* Right after the end the sender's last command is still the script. */
-static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
-		    struct action_query *out)
+/*
+ * Lists the clients right after the script has ended, while the script is still its sender's last
+ * command.
+ */
+static bool next_query(struct action *a, const struct model *m, int64_t now_ms,
+		       struct action_query *out)
 {
 	const struct plan *p = a->plan;
 	const struct node *n = model_node(m, a->target_ids[0]);
@@ -176,11 +182,11 @@ static bool inquire(struct action *a, const struct model *m, int64_t now_ms,
 	       !client_list_is_long(n);
 }
 
-static void informed(struct action *a, const struct model *m, const struct query_reply *r,
-		     int64_t now_ms)
+static void handle_query_reply(struct action *a, const struct model *m, const struct query_reply *r,
+			       int64_t now_ms)
 {
 	struct plan *p = a->plan;
-	char who[sizeof(p->sender)];
+	char client[sizeof(p->sender)];
 
 	(void)m;
 	(void)now_ms;
@@ -190,16 +196,16 @@ static void informed(struct action *a, const struct model *m, const struct query
 
 		if (!c->runs_script)
 			continue;
-		client_text(c->name, c->user, c->host, who, sizeof(who));
-		if (p->sender[0] && strcmp(p->sender, who) != 0) {
+		client_text(c->name, c->user, c->host, client, sizeof(client));
+		if (p->sender[0] && strcmp(p->sender, client) != 0) {
 			p->sender[0] = '\0';
 			return;
 		}
-		memcpy(p->sender, who, sizeof(who));
+		memcpy(p->sender, client, sizeof(client));
 	}
 }
 
-static void follow(struct action *a, const struct model *m, int64_t now_ms)
+static void check_progress(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->target_ids[0]);
 	const struct plan *p = a->plan;
@@ -208,10 +214,11 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 	    (p->is_listed || client_list_is_long(n) || a->stage == ACTION_SENT))
 		action_end(a, ACTION_VERIFIED, "%s has ended, and the server answers again%s%s",
 			   p->script, p->sender[0] ? "; likely sent by " : "", p->sender);
-	else if (now_ms - a->sent_ms > ENDS_MS && a->stage == ACTION_ACCEPTED && is_blocked(n))
+	else if (now_ms - a->sent_ms > STOP_TIMEOUT_MS && a->stage == ACTION_ACCEPTED &&
+		 is_blocked(n))
 		action_end(a, ACTION_FAILED,
 			   "a script blocks it again: stop the program that sends it");
-	else if (now_ms - a->sent_ms > 2 * ENDS_MS)
+	else if (now_ms - a->sent_ms > 2 * STOP_TIMEOUT_MS)
 		action_end(a, ACTION_UNKNOWN, "the server still does not answer");
 }
 
@@ -226,9 +233,9 @@ const struct action_kind action_stop_script = {
     .is_aimed = true,
     .applies = applies,
     .prepare = prepare,
-    .brief = brief,
+    .brief = describe,
     .replied = replied,
-    .follow = follow,
-    .inquire = inquire,
-    .informed = informed,
+    .follow = check_progress,
+    .inquire = next_query,
+    .informed = handle_query_reply,
 };

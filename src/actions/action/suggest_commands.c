@@ -1,5 +1,7 @@
-/* to-copy: commands against a cause that redoubt does not send itself. They change settings or permissions for good, and
- * only the operator can weigh that. */
+/*
+ * to-copy: suggests commands that fix a problem. redoubt does not send them, because they change
+ * settings or permissions permanently.
+ */
 #include "config.h"
 
 #include <string.h>
@@ -9,7 +11,7 @@
 
 static const struct remedy {
 	enum problem_kind cause;
-	const char *command, *means;
+	const char *command, *effect;
 } remedies[] = {
     {PROBLEM_SLOW_FORK, "CONFIG SET save \"\"",
      "ends its saves; let a replica save. If the master restarts without an append-only file, it "
@@ -42,24 +44,27 @@ static bool is_plain(char c)
 
 bool suggest_quote_arg(const char *bytes, size_t len, char *out, size_t size)
 {
-	size_t odd = 0, at = 0;
+	size_t escaped = 0, at = 0;
 
 	for (size_t i = 0; i < len; i++)
-		odd += !is_plain(bytes[i]);
-	if (len + 3 * odd + 3 > size)
+		escaped += !is_plain(bytes[i]);
+	if (len + 3 * escaped + 3 > size)
 		return false;
-	if (odd > 0 || len == 0)
+	if (escaped > 0 || len == 0)
 		out[at++] = '"';
 	for (size_t i = 0; i < len; i++) {
 		text_format(out + at, size - at, is_plain(bytes[i]) ? "%c" : "\\x%02x",
 			    (unsigned char)bytes[i]);
 		at += strlen(out + at);
 	}
-	text_format(out + at, size - at, "%s", odd > 0 || len == 0 ? "\"" : "");
+	text_format(out + at, size - at, "%s", escaped > 0 || len == 0 ? "\"" : "");
 	return true;
 }
 
-/* Writes "-keys" or "-client|list"; false: the name is none that an ACL has. */
+/*
+ * Writes an ACL rule such as "-keys" or "-client|list". Returns false if the command name is
+ * invalid in an ACL.
+ */
 static bool write_rule(const char *command, char out[static COMMAND_NAME_BYTES + 1])
 {
 	size_t len = strlen(command);
@@ -77,17 +82,20 @@ static bool write_rule(const char *command, char out[static COMMAND_NAME_BYTES +
 	return len > 0;
 }
 
-/* ACL SETUSER makes a user that is not there. So a name that cleaning may have changed or cut is left to the operator. */
+/*
+ * ACL SETUSER creates unknown users, so a name that may have been escaped or truncated is shown as
+ * <user>.
+ */
 void suggest_acl_deny(struct sheet *s, const char *user, const char *command)
 {
-	char rule[COMMAND_NAME_BYTES + 1], word[200] = "<user>";
+	char rule[COMMAND_NAME_BYTES + 1], quoted[200] = "<user>";
 	size_t len = strlen(user);
 
 	if (!write_rule(command, rule))
 		return;
 	if (len > 0 && len < 40 && !strchr(user, '\\'))
-		suggest_quote_arg(user, len, word, sizeof(word));
-	sheet_line_add(s, HEALTH_OK, "to copy", "ACL SETUSER %s %s", word, rule);
+		suggest_quote_arg(user, len, quoted, sizeof(quoted));
+	sheet_line_add(s, HEALTH_OK, "to copy", "ACL SETUSER %s %s", quoted, rule);
 	sheet_line_add(s, HEALTH_WARNING, "", "immediately denies %s to %s, on this server only",
 		       command,
 		       strcmp(user, "default") == 0 ? "EVERY client without a user of its own"
@@ -100,13 +108,13 @@ void suggest_remedies(struct sheet *s, enum problem_kind cause)
 		if (r->cause != cause)
 			continue;
 		sheet_line_add(s, HEALTH_OK, "to copy", "%s", r->command);
-		sheet_line_add(s, HEALTH_WARNING, "", "%s", r->means);
+		sheet_line_add(s, HEALTH_WARNING, "", "%s", r->effect);
 	}
 }
 
-static const char *command_of(const struct action_target *aim)
+static const char *command_of(const struct action_target *target)
 {
-	return aim->whom == ACTION_TARGET_MONITORS ? "MONITOR" : aim->command;
+	return target->whom == ACTION_TARGET_MONITORS ? "MONITOR" : target->command;
 }
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
@@ -128,16 +136,16 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return applies(m, &a->on, now_ms) || action_block(a, "select a cause on the Load screen");
 }
 
-static const char *user_of(const struct node *n, const struct action_target *aim)
+static const char *user_of(const struct node *n, const struct action_target *target)
 {
 	const struct clients *c = node_clients(n);
-	const char *user = aim->user;
+	const char *user = target->user;
 
-	for (size_t i = 0; c && !aim->user[0] && i < c->application_count; i++) {
+	for (size_t i = 0; c && !target->user[0] && i < c->application_count; i++) {
 		const struct application *a = &c->applications[i];
 
-		if (!client_kind_may_be_closed(a->kind) || strcmp(a->name, aim->name) != 0 ||
-		    strcmp(a->host, aim->host) != 0)
+		if (!client_kind_may_be_closed(a->kind) || strcmp(a->name, target->name) != 0 ||
+		    strcmp(a->host, target->host) != 0)
 			continue;
 		if (user[0] && strcmp(user, a->user) != 0)
 			return "";
@@ -146,7 +154,7 @@ static const char *user_of(const struct node *n, const struct action_target *aim
 	return user;
 }
 
-static void brief(struct action *a, const struct model *m, int64_t now_ms)
+static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = targeted_node(m, &a->on);
 
@@ -167,5 +175,5 @@ const struct action_kind action_to_copy = {
     .is_aimed = true,
     .applies = applies,
     .prepare = prepare,
-    .brief = brief,
+    .brief = describe,
 };

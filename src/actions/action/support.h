@@ -1,4 +1,7 @@
-/* Decides which actions are possible on managed services, and on servers other than Redis and Valkey. */
+/*
+ * Decides which actions are possible on managed services, and on servers other than Redis and
+ * Valkey.
+ */
 #ifndef ACTION_SUPPORT_H
 #define ACTION_SUPPORT_H
 

@@ -24,20 +24,24 @@ const struct node *targeted_prepare(struct action *a, const struct model *m)
 
 const struct action_kind *action_for_aim(const struct model *m, const struct action_context *on)
 {
-	const struct action_target *aim = &on->aim;
+	const struct action_target *target = &on->aim;
 
-	/* A reader who comes a moment too late must find why, and not a failover under the cursor. */
-	if (aim->cause == PROBLEM_SCRIPT_RUNS || aim->cause == PROBLEM_SCRIPT_OVERTAKEN)
+	/*
+	 * Preselect stop-script even if the script has just ended, so that the operator does not
+	 * open a failover by accident.
+	 */
+	if (target->cause == PROBLEM_SCRIPT_RUNS || target->cause == PROBLEM_SCRIPT_OVERTAKEN)
 		return &action_stop_script;
-	if (aim->cause == PROBLEM_HOT_SHARD)
+	if (target->cause == PROBLEM_HOT_SHARD)
 		return &action_hot_keys;
-	if (aim->whom == ACTION_TARGET_MONITORS)
+	if (target->whom == ACTION_TARGET_MONITORS)
 		return &action_end_monitor;
-	if (aim->whom == ACTION_TARGET_STUCK)
+	if (target->whom == ACTION_TARGET_STUCK)
 		return &action_disconnect_stuck;
-	if (aim->has_key && (aim->whom == ACTION_TARGET_NONE || aim->cause == PROBLEM_SLOW_BIG_KEY))
+	if (target->has_key &&
+	    (target->whom == ACTION_TARGET_NONE || target->cause == PROBLEM_SLOW_BIG_KEY))
 		return &action_look_at_key;
-	if (aim->whom != ACTION_TARGET_NONE)
+	if (target->whom != ACTION_TARGET_NONE)
 		return &action_disconnect;
 	return action_to_copy.applies(m, on, 0) ? &action_to_copy : NULL;
 }
@@ -57,12 +61,12 @@ char *targeted_format_error(const char *command, const struct query_reply *r,
 	return out;
 }
 
-void targeted_wait(struct action *a, const char *words)
+void targeted_wait(struct action *a, const char *text)
 {
 	if (a->sheet.state != SHEET_CONFIRM)
 		return;
 	a->sheet.state = SHEET_ASKS;
-	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", words);
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", text);
 }
 
 void targeted_resume(struct action *a)
@@ -73,7 +77,7 @@ void targeted_resume(struct action *a)
 	a->sheet.outcome[0] = '\0';
 }
 
-/* A sheet that is blocked already keeps its reason. */
+/* A dialog that is blocked already keeps its reason. */
 void targeted_block(struct action *a, const char *fmt, ...)
 {
 	va_list ap;

@@ -21,9 +21,10 @@ bool targeted_should_retry(const struct query_reply *r, int64_t since_ms, int64_
 /* Formats why a command failed: the missing ACL permission, or else the error text. Returns out. */
 char *targeted_format_error(const char *command, const struct query_reply *r,
 			    char out[static TARGETED_ERROR_BYTES]);
-/* Shows `words` in the action's dialog in place of the confirmation prompt, until
- * targeted_resume. */
-void targeted_wait(struct action *a, const char *words);
+/*
+ * Shows `text` in the action's dialog in place of the confirmation prompt, until targeted_resume.
+ */
+void targeted_wait(struct action *a, const char *text);
 /* Shows the dialog's confirmation prompt again after targeted_wait. */
 void targeted_resume(struct action *a);
 /* Refuses the action, and shows the reason in its dialog. An earlier reason is not replaced. */

@@ -35,7 +35,7 @@ struct action_target {
 	enum problem_kind cause; /* the problem that the operator selected, or PROBLEM_NONE */
 };
 
-bool action_target_is_empty(const struct action_target *aim);
+bool action_target_is_empty(const struct action_target *target);
 bool action_target_is_same(const struct action_target *a, const struct action_target *b);
 /* Returns the target for all connections of an application. The target is ACTION_TARGET_NONE for
  * Sentinels, replicas and redoubt itself, which must not be disconnected. */

@@ -11,10 +11,10 @@
 #include "io/redis/parse.h"
 #include "io/redis/slow_log.h"
 
-static void add_word(struct buf *wire, const char *word, size_t len)
+static void add_argument(struct buf *wire, const char *arg, size_t len)
 {
 	buf_addf(wire, "$%zu\r\n", len);
-	buf_add(wire, word, len);
+	buf_add(wire, arg, len);
 	buf_addstr(wire, "\r\n");
 }
 
@@ -26,12 +26,12 @@ static void write_command(struct buf *wire, const struct action_query *q)
 		count++;
 	buf_addf(wire, "*%zu\r\n", count + (q->key != NULL));
 	for (size_t i = 0; i < count; i++)
-		add_word(wire, q->words[i], strlen(q->words[i]));
+		add_argument(wire, q->words[i], strlen(q->words[i]));
 	if (q->key)
-		add_word(wire, q->key, q->key_len);
+		add_argument(wire, q->key, q->key_len);
 }
 
-static void take_value(struct query_reply *out, const struct reply *value)
+static void parse_value(struct query_reply *out, const struct reply *value)
 {
 	if (value && value->type == REPLY_INTEGER)
 		out->number = value->integer;
@@ -41,7 +41,7 @@ static void take_value(struct query_reply *out, const struct reply *value)
 	}
 }
 
-static void take_reply(struct app *app, struct app_action *slot, const struct reply *reply)
+static void handle_reply(struct app *app, struct app_action *slot, const struct reply *reply)
 {
 	const struct action_query *q = &slot->inquiry;
 	struct query_reply answer = {.answer = ANSWER_OK, .why = "", .number = FACT_UNKNOWN};
@@ -53,8 +53,9 @@ static void take_reply(struct app *app, struct app_action *slot, const struct re
 	if (q->reads == READS_HOT_KEYS) {
 		hot_keys_parse(&hot_keys, reply);
 	} else if (q->reads != READS_CLIENTS) {
-		take_value(&answer,
-			   q->reads == READS_VALUE ? reply : slow_log_whole_key(reply, q->slow_id));
+		parse_value(&answer, q->reads == READS_VALUE
+					 ? reply
+					 : slow_log_whole_key(reply, q->slow_id));
 	} else if (!watch_read_clients(app->watch, q->node_id, reply, &clients)) {
 		answer.answer = ANSWER_MALFORMED;
 		answer.why = "its reply is not a client list";
@@ -63,17 +64,17 @@ static void take_reply(struct app *app, struct app_action *slot, const struct re
 	client_list_done(&clients);
 }
 
-static void take_failure(struct app *app, struct app_action *slot, const struct reply *error,
-			 const char *why)
+static void handle_failure(struct app *app, struct app_action *slot, const struct reply *error,
+			   const char *why)
 {
 	struct query_reply answer = {.answer = ANSWER_LOST, .why = why, .number = FACT_UNKNOWN};
-	char words[200];
+	char text[200];
 
 	if (error) {
-		text_clean(words, sizeof(words), error->str, error->len);
+		text_clean(text, sizeof(text), error->str, error->len);
 		answer.answer = ANSWER_REFUSED;
 		answer.error = error_classify(error->str, error->len);
-		answer.why = words;
+		answer.why = text;
 	}
 	app_action_informed(app, slot, &answer);
 }
@@ -87,9 +88,9 @@ static void on_reply(uint32_t action_id, const struct reply *reply, const char *
 		return;
 	slot->inquires = false;
 	if (reply && reply->type != REPLY_ERROR)
-		take_reply(app, slot, reply);
+		handle_reply(app, slot, reply);
 	else
-		take_failure(app, slot, reply, why);
+		handle_failure(app, slot, reply, why);
 	app_actions_follow(app);
 }
 
@@ -106,5 +107,5 @@ void app_send_query(struct app *app, struct app_action *slot)
 	    watch_ask_reply(app->watch, slot->inquiry.node_id, &wire, a->id, on_reply, app);
 	buf_free(&wire);
 	if (!slot->inquires)
-		take_failure(app, slot, NULL, "it does not answer");
+		handle_failure(app, slot, NULL, "it does not answer");
 }

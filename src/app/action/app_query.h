@@ -1,5 +1,7 @@
-/* Sends the queries with which actions read data from a server (actions/action/query.h), and passes the
- * replies back to the actions. */
+/*
+ * Sends the queries with which actions read data from a server (actions/action/query.h), and passes
+ * the replies back to the actions.
+ */
 #ifndef ACTION_APP_QUERY_H
 #define ACTION_APP_QUERY_H
 

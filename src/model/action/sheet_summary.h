@@ -20,7 +20,8 @@ enum summary_row {
 enum summary_facts { SHOW_ALL_FACTS, SHOW_WARNINGS, SHOW_NO_FACTS };
 
 struct sheet_summary {
-	char from[WITH_ADDRESSES(1, 40)], to[WITH_ADDRESSES(2, 96)]; /* "": none */
+	/* The servers in the dialog's header; "" if absent. */
+	char from[WITH_ADDRESSES(1, 40)], to[WITH_ADDRESSES(2, 96)];
 	bool from_is_down;
 	struct {
 		enum health health;
@@ -31,13 +32,14 @@ struct sheet_summary {
 		char text[40];
 	} checks[SUMMARY_ITEMS_MAX];
 	struct {
-		const char *text; /* static */
+		const char *text; /* a static string */
 		bool is_done;
 	} steps[SUMMARY_ITEMS_MAX];
 	size_t check_count, step_count;
 	char candidate[96]; /* how the new master is chosen; "": no such row */
 	bool can_choose;    /* the arrow keys select another candidate */
-	const char *mode;   /* static; the only mode, if there is no choice; or NULL */
+	/* Name of the mode (a static string) if only one is available, else NULL. */
+	const char *mode;
 	enum summary_facts facts;
 };
 

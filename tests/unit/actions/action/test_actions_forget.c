@@ -1,9 +1,9 @@
-/* A dead node leaves the lists of all others: who is told, what stands against it, and by whose lists it came true. */
+/* Tests the forget action: its recipients, preconditions and verification. */
 #include "config.h"
 
 #include "tests/unit/helpers/members.h"
 
-/* The replica 7006 is gone, and all know it. */
+/* Returns a cluster in which all nodes have marked the replica 7006 as failed. */
 static struct world dead_replica(void)
 {
 	struct world w = cluster_world();
@@ -15,7 +15,7 @@ static struct world dead_replica(void)
 	return w;
 }
 
-static size_t tell_all(struct world *w, struct action *a)
+static size_t send_all(struct world *w, struct action *a)
 {
 	struct action_command c;
 	size_t count = 0;
@@ -29,7 +29,7 @@ static size_t tell_all(struct world *w, struct action *a)
 	return count;
 }
 
-static void forgets(void **state)
+static void forget_is_sent_to_all_nodes_and_verified(void **state)
 {
 	struct world w = dead_replica();
 	struct action *a = open_on(&w, &action_forget, 7006);
@@ -41,8 +41,8 @@ static void forgets(void **state)
 	assert_true(has_line(a, "down", "for 1 m"));
 	assert_true(has_line(a, "all at once", "after 60 s would bring it back"));
 	sent(a, &w);
-	assert_int_equal(tell_all(&w, a), 5);
-	for (size_t i = 0; i < 5; i++) /* one was told by the gossip of another */
+	assert_int_equal(send_all(&w, a), 5);
+	for (size_t i = 0; i < 5; i++) /* one node has already forgotten 7006 through gossip */
 		action_replied(a, w.m, i, i == 3 ? ANSWER_REFUSED : ANSWER_OK,
 			       i == 3 ? "ERR Unknown node " CID6 : "OK", w.now);
 	w.now += 500;
@@ -58,20 +58,20 @@ static void forgets(void **state)
 	world_end(&w);
 }
 
-/* One that did not answer is told again while the others still keep it out. */
-static void forgets_late(void **state)
+/* The retry must happen while the other nodes still blacklist the dead node. */
+static void forget_is_retried_after_a_timeout(void **state)
 {
 	struct world w = dead_replica();
 	struct action *a = open_on(&w, &action_forget, 7006);
 
 	(void)state;
 	sent(a, &w);
-	assert_int_equal(tell_all(&w, a), 5);
+	assert_int_equal(send_all(&w, a), 5);
 	for (size_t i = 0; i < 5; i++)
 		action_replied(a, w.m, i, i == 1 ? ANSWER_TIMEOUT : ANSWER_OK, "", w.now);
-	assert_int_equal(tell_all(&w, a), 0);
+	assert_int_equal(send_all(&w, a), 0);
 	w.now += 2000;
-	assert_int_equal(tell_all(&w, a), 1);
+	assert_int_equal(send_all(&w, a), 1);
 	action_replied(a, w.m, 5, ANSWER_REFUSED, "NOPERM no permissions", w.now);
 	all_list(&w, NULL);
 	lists(&w, 7002, ",fail");
@@ -84,7 +84,7 @@ static void forgets_late(void **state)
 	world_end(&w);
 }
 
-static void forgets_only_the_dead(void **state)
+static void forget_is_blocked_unless_node_is_dead_and_slotless(void **state)
 {
 	struct world w = dead_replica();
 
@@ -94,7 +94,7 @@ static void forgets_only_the_dead(void **state)
 	lists(&w, 7003, ",fail?");
 	blocked(&w, &action_forget, 7006, "127.0.0.1:7003 has not marked it as failed yet");
 	lists(&w, 7003, ",fail");
-	/* Up by the word of the others: it would not hear of it. */
+	/* 7005 is up, but redoubt cannot reach it to send CLUSTER FORGET. */
 	link_lost(&w, 7005);
 	blocked(&w, &action_forget, 7006, "127.0.0.1:7005 is up, but does not answer here");
 	link_up(&w, 7005);
@@ -108,8 +108,8 @@ static void forgets_only_the_dead(void **state)
 	world_end(&w);
 }
 
-/* A master that was replaced while it was down, and a replica that never heard of it. */
-static void forgets_no_master_of_others(void **state)
+/* The dead master 7001 was replaced, but 7005 still replicates from it. */
+static void forget_is_blocked_while_node_has_a_replica(void **state)
 {
 	struct world w = cluster_world();
 	const char *text = LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-16383")
@@ -130,8 +130,8 @@ static void forgets_no_master_of_others(void **state)
 	world_end(&w);
 }
 
-/* Another one is down as well: it keeps its list. */
-static void forgets_beside_another_dead_one(void **state)
+/* 7005 is down too, so it cannot forget 7006. */
+static void forget_warns_about_another_dead_node(void **state)
 {
 	struct world w = dead_replica();
 
@@ -150,9 +150,9 @@ static void forgets_beside_another_dead_one(void **state)
 	world_end(&w);
 }
 
-#define YOUNG(my) LINE_MASTER(CID("7777"), 7006, my, "", 0, "")
+#define NEW_NODE(my) LINE_MASTER(CID("7777"), 7006, my, "", 0, "")
 
-/* All but the new one, which knows no other id of its address. */
+/* Adds the lines `old` to the CLUSTER NODES reply of every node but the new server 7006. */
 static void all_list_id(struct world *w, const char *old)
 {
 	for (int port = 7001; port <= 7005; port++) {
@@ -160,35 +160,35 @@ static void all_list_id(struct world *w, const char *old)
 		lists_and(w, port, NULL, old);
 	}
 	w->now += 10;
-	cluster_nodes(w, 7006, YOUNG("myself,") MASTERS);
+	cluster_nodes(w, 7006, NEW_NODE("myself,") MASTERS);
 }
 
-/* A new server at the address of a dead one: the old id is still listed, and has no node here. */
-static void forgets_an_id(void **state)
+/* A new server has the address of a dead node, whose id is still listed. */
+static void forget_removes_stale_id_of_replaced_server(void **state)
 {
 	struct world w = dead_replica();
 	struct action_command c;
-	size_t told = 0;
+	size_t sent_count = 0;
 
 	(void)state;
 	link_up(&w, 7006);
 	info_master_as(&w, id_at(&w, 7006), "cluster", 77, 0, "# Keyspace\r\n# Replication\r\n");
-	cluster_nodes(&w, 7006, YOUNG("myself,") MASTERS);
-	all_list_id(&w, YOUNG("") CID6 " :0@0 slave,fail,noaddr " CID3 " 0 0 3 disconnected\n");
+	cluster_nodes(&w, 7006, NEW_NODE("myself,") MASTERS);
+	all_list_id(&w, NEW_NODE("") CID6 " :0@0 slave,fail,noaddr " CID3 " 0 0 3 disconnected\n");
 	struct action *a = open_on(&w, &action_forget, 7001);
 	assert_string_equal(a->sheet.command, "CLUSTER FORGET " CID6);
 	assert_string_equal(a->sheet.confirm, "66666666");
 	assert_string_equal(a->sheet.target, "6 nodes: every one that answers");
 	assert_true(has_line(a, "which", "a dead member whose address is gone"));
 	sent(a, &w);
-	for (; action_next(a, w.m, w.now, &c); told++)
+	for (; action_next(a, w.m, w.now, &c); sent_count++)
 		assert_string_equal(c.argv[2], CID6);
-	assert_int_equal(told, 6);
-	for (size_t i = 0; i < told; i++)
+	assert_int_equal(sent_count, 6);
+	for (size_t i = 0; i < sent_count; i++)
 		action_replied(a, w.m, i, i == 5 ? ANSWER_REFUSED : ANSWER_OK,
 			       i == 5 ? "ERR Unknown node " CID6 : "OK", w.now);
 	assert_false(action_follow(a, w.m, w.now));
-	all_list_id(&w, YOUNG(""));
+	all_list_id(&w, NEW_NODE(""));
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_VERIFIED);
 	action_free(a);
@@ -196,8 +196,7 @@ static void forgets_an_id(void **state)
 	world_end(&w);
 }
 
-/* Each is asked whether our user may, and one that refuses is enough. */
-static void asks_each(void **state)
+static void forget_is_blocked_if_one_node_denies_permission(void **state)
 {
 	struct world w = dead_replica();
 	struct action *a = open_on(&w, &action_forget, 7006);
@@ -207,7 +206,7 @@ static void asks_each(void **state)
 	(void)state;
 	for (int i = 0; i < 5; i++) {
 		assert_int_equal(action_ask(a, w.m, argv, w.now), 3);
-		/* as long as an id: servers read so many bytes of it */
+		/* Servers read a full node id from this argument, so it must have that length. */
 		assert_int_equal(strlen(argv[2]), ID_BYTES - 1);
 		action_asked(a, ANSWER_REFUSED, i == 4 ? ERROR_NOPERM : ERROR_OTHER,
 			     i == 4 ? "NOPERM no permissions" : "ERR Unknown node", w.now, &facts);
@@ -218,8 +217,8 @@ static void asks_each(void **state)
 	world_end(&w);
 }
 
-/* Replicas 8001 to 8069 and their master, by their CLUSTER INFO. */
-static void all_count(struct world *w, int64_t nodes)
+/* Replicas 8001 to 8069 and their master report this node count in CLUSTER INFO. */
+static void report_known_nodes(struct world *w, int64_t nodes)
 {
 	struct cluster_info_facts info = {.state_ok = true, .size = 3, .known_nodes = nodes};
 
@@ -232,13 +231,13 @@ static void all_count(struct world *w, int64_t nodes)
 	}
 }
 
-/* In a large cluster the lists are read in turn, a few a second: the counts of nodes tell before. */
-static void forgets_in_a_large_cluster(void **state)
+/* In a large cluster, CLUSTER INFO shows the result long before every CLUSTER NODES is polled. */
+static void large_cluster_verifies_forget_by_node_count(void **state)
 {
 	struct world w = world_new();
 	struct buf text = BUF_INIT;
 	struct action_command c;
-	size_t told = 0;
+	size_t sent_count = 0;
 
 	(void)state;
 	target(&w, 8001);
@@ -256,19 +255,19 @@ static void forgets_in_a_large_cluster(void **state)
 	}
 	link_up(&w, 7001);
 	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 1, "");
-	all_count(&w, 71);
+	report_known_nodes(&w, 71);
 	struct action *a = open_on(&w, &action_forget, 8070);
 	assert_string_equal(a->sheet.target, "70 nodes: every one that lists it");
 	sent(a, &w);
-	for (; action_next(a, w.m, w.now, &c); told++)
+	for (; action_next(a, w.m, w.now, &c); sent_count++)
 		;
-	assert_int_equal(told, 70);
-	for (size_t i = 0; i < told; i++)
+	assert_int_equal(sent_count, 70);
+	for (size_t i = 0; i < sent_count; i++)
 		action_replied(a, w.m, i, ANSWER_OK, "OK", w.now);
 	w.now += 500;
-	all_count(&w, 71);
+	report_known_nodes(&w, 71);
 	assert_false(action_follow(a, w.m, w.now));
-	all_count(&w, 70);
+	report_known_nodes(&w, 70);
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_VERIFIED);
 	action_free(a);
@@ -278,14 +277,14 @@ static void forgets_in_a_large_cluster(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(forgets),
-	    cmocka_unit_test(forgets_late),
-	    cmocka_unit_test(forgets_only_the_dead),
-	    cmocka_unit_test(forgets_no_master_of_others),
-	    cmocka_unit_test(forgets_beside_another_dead_one),
-	    cmocka_unit_test(forgets_an_id),
-	    cmocka_unit_test(asks_each),
-	    cmocka_unit_test(forgets_in_a_large_cluster),
+	    cmocka_unit_test(forget_is_sent_to_all_nodes_and_verified),
+	    cmocka_unit_test(forget_is_retried_after_a_timeout),
+	    cmocka_unit_test(forget_is_blocked_unless_node_is_dead_and_slotless),
+	    cmocka_unit_test(forget_is_blocked_while_node_has_a_replica),
+	    cmocka_unit_test(forget_warns_about_another_dead_node),
+	    cmocka_unit_test(forget_removes_stale_id_of_replaced_server),
+	    cmocka_unit_test(forget_is_blocked_if_one_node_denies_permission),
+	    cmocka_unit_test(large_cluster_verifies_forget_by_node_count),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

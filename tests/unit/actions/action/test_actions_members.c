@@ -1,12 +1,12 @@
-/* Actions on the nodes of a cluster: who is told what, what stands against it, and by whose lists it came true. */
+/* Tests the cluster actions replicate and meet: their commands, preconditions and verification. */
 #include "config.h"
 
 #include "tests/unit/helpers/members.h"
 
 /* --- replicate --------------------------------------------------------------------------------- */
 
-/* 7004 left 7001 for 7002, which has two then. */
-static struct world bare_master(void)
+/* 7004 now replicates from 7002, so 7001 has no replica and 7002 has two. */
+static struct world master_without_replica(void)
 {
 	struct world w = cluster_world();
 
@@ -16,9 +16,9 @@ static struct world bare_master(void)
 	return w;
 }
 
-static void gives_a_replica(void **state)
+static void replicate_assigns_a_spare_replica(void **state)
 {
-	struct world w = bare_master();
+	struct world w = master_without_replica();
 	struct action *a = open_on(&w, &action_replicate, 7001);
 
 	(void)state;
@@ -43,8 +43,8 @@ static void gives_a_replica(void **state)
 	world_end(&w);
 }
 
-/* A new server at the address of the replica that it replaces: it is in the group of that one still. */
-static void gives_back_its_own(void **state)
+/* A new, empty server has the address of a former replica, and is still in that replica's group. */
+static void replicate_reuses_new_server_at_old_replica_address(void **state)
 {
 	struct world w = cluster_world();
 
@@ -64,10 +64,10 @@ static void gives_back_its_own(void **state)
 	world_end(&w);
 }
 
-/* The selected one moves, not the best one. */
-static void gives_the_selected(void **state)
+/* The operator's selection overrides the automatic choice. */
+static void replicate_moves_selected_replica_only_if_spare(void **state)
 {
-	struct world w = bare_master();
+	struct world w = master_without_replica();
 	struct action *a = open_on(&w, &action_replicate, 7005);
 
 	(void)state;
@@ -89,9 +89,9 @@ static void gives_the_selected(void **state)
 }
 
 /* While a master is down, each of its replicas may be needed there. */
-static void gives_none_of_a_failing_shard(void **state)
+static void replicate_takes_no_replica_from_a_failing_shard(void **state)
 {
-	struct world w = bare_master();
+	struct world w = master_without_replica();
 	struct action *a = open_on(&w, &action_replicate, 7001);
 
 	(void)state;
@@ -101,10 +101,13 @@ static void gives_none_of_a_failing_shard(void **state)
 	world_end(&w);
 }
 
-/* An empty node goes first: it costs no shard anything. One with keys would refuse. */
-static void gives_an_empty_node(void **state)
+/*
+ * Using an empty node takes no replica from another shard. A master with keys would refuse CLUSTER
+ * REPLICATE.
+ */
+static void replicate_prefers_an_empty_node(void **state)
 {
-	struct world w = bare_master();
+	struct world w = master_without_replica();
 
 	(void)state;
 	info_master_as(&w, id_at(&w, 7006), "cluster", 7006, 0,
@@ -122,15 +125,15 @@ static void gives_an_empty_node(void **state)
 	world_end(&w);
 }
 
-static void is_replica(struct world *w, const char *host, int port, const char *of)
+static void report_replica(struct world *w, const char *host, int port, const char *master_host)
 {
 	uint32_t id = find_at(w, host, port)->id;
 
 	link_state(w, id, LINK_UP, NULL);
-	info_replica_as(w, id, "cluster", port, of, 7001, 100, INFO_LINKED);
+	info_replica_as(w, id, "cluster", port, master_host, 7001, 100, INFO_LINKED);
 }
 
-/* 10.0.0.1:7001 lacks one; 10.0.0.2:7001 has three, two of them on the host of the first. */
+/* 10.0.0.1:7001 has no replica. 10.0.0.2:7001 has three, two of which run on 10.0.0.1. */
 static struct world two_hosts(void)
 {
 	struct world w = world_new();
@@ -153,15 +156,15 @@ static struct world two_hosts(void)
 	other = find_at(&w, "10.0.0.2", 7001)->id;
 	link_state(&w, other, LINK_UP, NULL);
 	info_master_as(&w, other, "cluster", 2, 100, "");
-	is_replica(&w, "10.0.0.1", 7002, "10.0.0.2");
-	is_replica(&w, "10.0.0.1", 7003, "10.0.0.2");
-	is_replica(&w, "10.0.0.3", 7004, "10.0.0.2");
+	report_replica(&w, "10.0.0.1", 7002, "10.0.0.2");
+	report_replica(&w, "10.0.0.1", 7003, "10.0.0.2");
+	report_replica(&w, "10.0.0.3", 7004, "10.0.0.2");
 	tick(&w, 1000);
 	return w;
 }
 
-/* One that would fail together with its master is the last choice. */
-static void gives_one_of_another_host(void **state)
+/* A replica on the master's host would fail together with the master. */
+static void replicate_prefers_a_replica_on_another_host(void **state)
 {
 	struct world w = two_hosts();
 	const struct node *n = find_at(&w, "10.0.0.1", 7001);
@@ -185,7 +188,7 @@ static void gives_one_of_another_host(void **state)
 
 #define ALONE CID6 " 127.0.0.1:7006@%d myself,master - 0 0 0 connected%s\n"
 
-static void is_alone(struct world *w, int bus_port, const char *slots)
+static void report_isolated(struct world *w, int bus_port, const char *slots)
 {
 	char text[200];
 
@@ -199,11 +202,11 @@ static struct world lost_node(int bus_port)
 
 	all_list(&w, "");
 	info_master_as(&w, id_at(&w, 7006), "cluster", 7006, 0, "# Keyspace\r\n# Replication\r\n");
-	is_alone(&w, bus_port, "");
+	report_isolated(&w, bus_port, "");
 	return w;
 }
 
-/* The others do not answer it where it looks for them. */
+/* Makes the node report all other nodes as unreachable. */
 static void lists_only_itself(struct world *w, int port)
 {
 	struct buf text = BUF_INIT;
@@ -216,7 +219,7 @@ static void lists_only_itself(struct world *w, int port)
 	buf_free(&text);
 }
 
-static void meets(void **state)
+static void meet_succeeds_only_when_the_node_has_rejoined(void **state)
 {
 	struct world w = lost_node(17006);
 	struct action *a = open_on(&w, &action_meet, 7006);
@@ -251,13 +254,13 @@ static void meets(void **state)
 	world_end(&w);
 }
 
-/* Without its nodes.conf a master takes the slots of its keys for its own, and loses both when it is back. */
-static void meets_no_keys(void **state)
+/* A master without its nodes.conf claims the slots of its keys, and loses both when it rejoins. */
+static void meet_is_blocked_if_keys_would_be_lost(void **state)
 {
 	struct world w = lost_node(17006);
 
 	(void)state;
-	is_alone(&w, 17006, " 0-100");
+	report_isolated(&w, 17006, " 0-100");
 	struct action *a = open_on(&w, &action_meet, 7006);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	action_free(a);
@@ -267,8 +270,8 @@ static void meets_no_keys(void **state)
 	world_end(&w);
 }
 
-/* All have other addresses than before: they gather around one, node by node. */
-static void meets_one_by_one(void **state)
+/* All nodes have new addresses, so each must meet the same member. */
+static void meet_rejoins_isolated_nodes_one_by_one(void **state)
 {
 	struct world w = cluster_world();
 
@@ -294,8 +297,8 @@ static void meets_one_by_one(void **state)
 	world_end(&w);
 }
 
-/* It was alone when redoubt came: a cluster by itself, beside the one that it belongs to. */
-static void meets_from_outside(void **state)
+/* 7007 was already isolated when redoubt started, so the model shows it as a separate cluster. */
+static void meet_joins_a_lone_node_to_the_other_cluster(void **state)
 {
 	struct world w = cluster_world();
 
@@ -314,7 +317,7 @@ static void meets_from_outside(void **state)
 	assert_string_equal(a->sheet.command, "CLUSTER MEET 127.0.0.1 7007");
 	assert_string_equal(a->sheet.target, "127.0.0.1:7001  (master)");
 	action_free(a);
-	/* One with slots is a cluster of its own. */
+	/* A lone node with slots really is a separate cluster. */
 	cluster_nodes(
 	    &w, 7007,
 	    CID("7777") " 127.0.0.1:7007@17007 myself,master - 0 0 1 connected 0-16383\n");
@@ -325,16 +328,16 @@ static void meets_from_outside(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(gives_a_replica),
-	    cmocka_unit_test(gives_back_its_own),
-	    cmocka_unit_test(gives_the_selected),
-	    cmocka_unit_test(gives_none_of_a_failing_shard),
-	    cmocka_unit_test(gives_an_empty_node),
-	    cmocka_unit_test(gives_one_of_another_host),
-	    cmocka_unit_test(meets),
-	    cmocka_unit_test(meets_no_keys),
-	    cmocka_unit_test(meets_one_by_one),
-	    cmocka_unit_test(meets_from_outside),
+	    cmocka_unit_test(replicate_assigns_a_spare_replica),
+	    cmocka_unit_test(replicate_reuses_new_server_at_old_replica_address),
+	    cmocka_unit_test(replicate_moves_selected_replica_only_if_spare),
+	    cmocka_unit_test(replicate_takes_no_replica_from_a_failing_shard),
+	    cmocka_unit_test(replicate_prefers_an_empty_node),
+	    cmocka_unit_test(replicate_prefers_a_replica_on_another_host),
+	    cmocka_unit_test(meet_succeeds_only_when_the_node_has_rejoined),
+	    cmocka_unit_test(meet_is_blocked_if_keys_would_be_lost),
+	    cmocka_unit_test(meet_rejoins_isolated_nodes_one_by_one),
+	    cmocka_unit_test(meet_joins_a_lone_node_to_the_other_cluster),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

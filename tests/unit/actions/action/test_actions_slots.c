@@ -3,7 +3,7 @@
 
 #include "tests/unit/helpers/members.h"
 
-/* A slot of 7001 is open there alone, for long enough. */
+/* Returns a cluster in which a slot has been open for 16 s, only at 7001. */
 static struct world half_open(const char *open)
 {
 	struct world w = cluster_world();
@@ -20,8 +20,8 @@ static struct world half_open(const char *open)
 	return w;
 }
 
-/* The answers to COUNTKEYSINSLOT of the open sheet; the first question is of the permission. */
-static void counted(struct world *w, struct action *a, const char *keys)
+/* Replies to the dialog's permission check, then to its COUNTKEYSINSLOT requests. */
+static void reply_key_counts(struct world *w, struct action *a, const char *keys)
 {
 	char argv[ACTION_ASK_ARGV][NAME_BYTES];
 	struct action_facts facts;
@@ -38,7 +38,7 @@ static void counted(struct world *w, struct action *a, const char *keys)
 	assert_int_equal(action_ask(a, w->m, argv, w->now), 0);
 }
 
-static void closes(void **state)
+static void half_open_slot_is_closed_after_counting_keys(void **state)
 {
 	struct world w = half_open("[42->-" CID2 "]");
 	struct action *a = open_on(&w, &action_close_slot, 7001);
@@ -50,7 +50,7 @@ static void closes(void **state)
 	assert_true(
 	    has_line(a, "now", "slot 42 is half-open from 127.0.0.1:7001 to 127.0.0.1:7002"));
 	assert_true(has_line(a, "keys", "being counted"));
-	counted(&w, a, "0");
+	reply_key_counts(&w, a, "0");
 	assert_true(has_line(a, "keys", "none of this slot at another master"));
 	sent(a, &w);
 	for (size_t i = 0; i < 2; i++) {
@@ -74,23 +74,23 @@ static void closes(void **state)
 	world_end(&w);
 }
 
-/* Keys that were moved before it broke off. */
-static void closes_over_no_keys(void **state)
+/* Some keys were migrated before the reshard was interrupted. */
+static void slot_stays_open_if_keys_would_be_lost(void **state)
 {
 	struct world w = half_open("[42->-" CID2 "]");
 	struct action *a = open_on(&w, &action_close_slot, 7001);
 	struct action_command c;
 
 	(void)state;
-	counted(&w, a, "12");
+	reply_key_counts(&w, a, "12");
 	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
 	assert_has(a->sheet.outcome, "closing it would lose keys");
 	assert_true(has_line(a, "keys", "12 of this slot at 127.0.0.1:7002"));
 	assert_true(has_line(a, "run instead", "redis-cli --cluster fix 127.0.0.1:7001"));
 	action_free(a);
-	/* They came after the sheet was opened. */
+	/* The keys arrive after the dialog was opened. */
 	a = open_on(&w, &action_close_slot, 7001);
-	counted(&w, a, "0");
+	reply_key_counts(&w, a, "0");
 	sent(a, &w);
 	while (action_next(a, w.m, w.now, &c))
 		;
@@ -105,8 +105,8 @@ static void closes_over_no_keys(void **state)
 	world_end(&w);
 }
 
-/* Only the importing node can have keys that nobody asks for. */
-static void closes_an_import(void **state)
+/* Only keys at the importing node could become unreachable. */
+static void importing_slot_counts_keys_only_at_the_importer(void **state)
 {
 	struct world w = half_open("[6000-<-" CID2 "]");
 	struct action *a = open_on(&w, &action_close_slot, 7002);
@@ -124,7 +124,10 @@ static void closes_an_import(void **state)
 	action_asked(a, ANSWER_OK, ERROR_NONE, "0", w.now, &facts);
 	assert_int_equal(action_ask(a, w.m, argv, w.now), 0);
 	action_free(a);
-	/* Whichever node is selected: what is typed is the name of the one that has it open. */
+	/*
+	 * The operator confirms with the address of the node that has the open slot, whichever node
+	 * is selected.
+	 */
 	a = open_on(&w, &action_close_slot, 7003);
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:7001");
 	action_free(a);
@@ -136,9 +139,9 @@ static void closes_an_import(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(closes),
-	    cmocka_unit_test(closes_over_no_keys),
-	    cmocka_unit_test(closes_an_import),
+	    cmocka_unit_test(half_open_slot_is_closed_after_counting_keys),
+	    cmocka_unit_test(slot_stays_open_if_keys_would_be_lost),
+	    cmocka_unit_test(importing_slot_counts_keys_only_at_the_importer),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,10 +1,14 @@
-/* Tests how a second master is made a replica before the Sentinels do it: which one it is, when that is refused, and what
- * becomes of its clients. */
+/*
+ * Tests the demote action: finding the second master, the preconditions, and the effect on clients.
+ */
 #include "config.h"
 
 #include "tests/unit/helpers/takeovers.h"
 
-/* Makes a set as SENTINEL FAILOVER leaves it: all Sentinels name the new master, but the old one still takes writes. */
+/*
+ * Returns a group just after SENTINEL FAILOVER: all Sentinels report the new master, but the old
+ * one still accepts writes.
+ */
 static struct world failed_over(void)
 {
 	struct world w = sentinel_world();
@@ -22,29 +26,32 @@ static struct world failed_over(void)
 	return w;
 }
 
-/* Sends the action with the node at this port selected. Any node will do, since the menu can be opened from line 2. */
+/*
+ * Starts the action with the node at `port` selected. Any node works, because the menu can be
+ * opened from the status line.
+ */
 static struct run demoting(int port)
 {
 	struct run r = {.w = failed_over()};
 
 	r.a = open_on(&r.w, &action_demote, port);
 	sent(r.a, &r.w);
-	no_command(&r); /* until its clients are known */
+	no_command(&r); /* the action waits for CLIENT LIST */
 	census_is(&r, OLD,
 		  "id=7 addr=10.0.0.9:5001 fd=8 name=web age=90 idle=0 flags=N db=0 sub=0 "
 		  "psub=0 multi=-1 events=r cmd=set user=default\n");
 	return r;
 }
 
-static void follows_the_new_one(struct run *r)
+static void report_old_master_demoted(struct run *r)
 {
 	r->w.now += 1000;
 	info_replica(&r->w, OLD, NEW, 5200);
 	action_follow(r->a, r->w.m, r->w.now);
 }
 
-/* Nothing is lost that a keeper has. */
-static void a_sheet_says_what_is_kept(void **state)
+/* Writes that redoubt has buffered for :give-back are not reported as lost. */
+static void dialog_shows_buffered_writes_as_kept(void **state)
 {
 	struct world w = failed_over();
 	const struct kept_facts facts = {.state = LOST_WRITES_GROWING,
@@ -65,7 +72,7 @@ static void a_sheet_says_what_is_kept(void **state)
 	world_end(&w);
 }
 
-static void a_sheet_says_what_it_costs(void **state)
+static void dialog_shows_data_loss_and_client_impact(void **state)
 {
 	struct world w = failed_over();
 	struct action *a = open_on(&w, &action_demote, NEW);
@@ -82,7 +89,7 @@ static void a_sheet_says_what_it_costs(void **state)
 	world_end(&w);
 }
 
-static void demotes_within_one_transaction(void **state)
+static void demotion_uses_one_transaction(void **state)
 {
 	static const int selected[] = {OLD, NEW, OTHER, 26002};
 
@@ -94,8 +101,9 @@ static void demotes_within_one_transaction(void **state)
 		assert_int_equal(r.a->stage, ACTION_ACCEPTED);
 		command_is(&r, OLD, "CONFIG REWRITE", ANSWER_OK, "OK");
 		no_command(&r);
-		follows_the_new_one(&r);
-		assert_int_equal(r.a->stage, ACTION_ACCEPTED); /* some clients may stay */
+		report_old_master_demoted(&r);
+		/* The action still checks for remaining clients. */
+		assert_int_equal(r.a->stage, ACTION_ACCEPTED);
 		r.w.now += 3000;
 		census_is(&r, OLD,
 			  "id=20 addr=10.0.0.9:5010 fd=8 name= age=0 idle=0 flags=N db=0 "
@@ -109,14 +117,14 @@ static void demotes_within_one_transaction(void **state)
 	}
 }
 
-static void names_clients_that_stay(void **state)
+static void result_names_clients_still_on_the_old_master(void **state)
 {
 	struct run r = demoting(OLD);
 
 	(void)state;
 	steps_down(&r, ANSWER_OK, "OK 4 1");
 	command_is(&r, OLD, "CONFIG REWRITE", ANSWER_REFUSED, "NOPERM no permissions");
-	follows_the_new_one(&r);
+	report_old_master_demoted(&r);
 	r.w.now += 3000;
 	census_is(&r, OLD,
 		  "id=19 addr=10.0.0.9:5009 fd=8 name=web age=3 idle=0 flags=N db=0 sub=0 psub=0 "
@@ -130,8 +138,11 @@ static void names_clients_that_stay(void **state)
 	finish(&r);
 }
 
-/* The demotion does not wait for a list of clients that never comes, since writes are lost meanwhile. */
-static void waits_for_no_list(void **state)
+/*
+ * The demotion does not wait for a list of clients that never comes, since writes are lost
+ * meanwhile.
+ */
+static void demotion_proceeds_if_client_list_is_late(void **state)
 {
 	struct run r = {.w = failed_over()};
 
@@ -145,7 +156,7 @@ static void waits_for_no_list(void **state)
 	finish(&r);
 }
 
-static void without_the_permission_to_close_clients(void **state)
+static void demotion_needs_replicaof_but_not_client_kill(void **state)
 {
 	struct run r = {.w = failed_over()};
 
@@ -168,8 +179,8 @@ static void without_the_permission_to_close_clients(void **state)
 	finish(&r);
 }
 
-/* A failover that lost writes goes on until the old master is demoted. :demote brings that about, so it need not wait. */
-static void goes_beside_a_failover_that_loses_writes(void **state)
+/* An immediate failover runs until the old master is demoted, so :demote must not wait for it. */
+static void demotion_is_allowed_during_an_immediate_failover(void **state)
 {
 	struct world w = sentinel_world();
 	struct action *a = at_once_sent(&w, OLD);
@@ -186,10 +197,10 @@ static void goes_beside_a_failover_that_loses_writes(void **state)
 	world_end(&w);
 }
 
-/* --- what the Sentinels say ------------------------------------------------------------------- */
+/* --- the Sentinels' view ---------------------------------------------------------------------- */
 
-/* The newer epoch is right, and a Sentinel with an older one takes it over. */
-static void a_sentinel_that_has_not_heard(void **state)
+/* A Sentinel with an older epoch will adopt the newer configuration. */
+static void outdated_sentinel_causes_only_a_warning(void **state)
 {
 	struct world w = failed_over();
 	struct action *a;
@@ -204,7 +215,7 @@ static void a_sentinel_that_has_not_heard(void **state)
 	world_end(&w);
 }
 
-static void sentinels_that_disagree(void **state)
+static void disagreeing_sentinels_block_the_demotion(void **state)
 {
 	struct world w = failed_over();
 
@@ -215,8 +226,11 @@ static void sentinels_that_disagree(void **state)
 	world_end(&w);
 }
 
-/* The Sentinel that leads a failover has the new epoch, but names the old master until all replicas follow. */
-static void the_leader_is_not_through(void **state)
+/*
+ * The leading Sentinel has the new epoch, but lists the old master until all replicas are
+ * reconfigured.
+ */
+static void unfinished_leader_does_not_block_the_demotion(void **state)
 {
 	struct world w = failed_over();
 	struct action *a;
@@ -231,7 +245,7 @@ static void the_leader_is_not_through(void **state)
 	world_end(&w);
 }
 
-static void the_new_one_is_replaced_as_well(void **state)
+static void failover_of_new_master_blocks_the_demotion(void **state)
 {
 	struct world w = failed_over();
 
@@ -242,7 +256,7 @@ static void the_new_one_is_replaced_as_well(void **state)
 	world_end(&w);
 }
 
-static void looks_again_before_it_is_sent(void **state)
+static void preconditions_are_rechecked_before_sending(void **state)
 {
 	struct world w = failed_over();
 	struct action *a = open_on(&w, &action_demote, OLD);
@@ -261,18 +275,18 @@ static void looks_again_before_it_is_sent(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(a_sheet_says_what_is_kept),
-	    cmocka_unit_test(a_sheet_says_what_it_costs),
-	    cmocka_unit_test(demotes_within_one_transaction),
-	    cmocka_unit_test(names_clients_that_stay),
-	    cmocka_unit_test(waits_for_no_list),
-	    cmocka_unit_test(without_the_permission_to_close_clients),
-	    cmocka_unit_test(goes_beside_a_failover_that_loses_writes),
-	    cmocka_unit_test(a_sentinel_that_has_not_heard),
-	    cmocka_unit_test(sentinels_that_disagree),
-	    cmocka_unit_test(the_leader_is_not_through),
-	    cmocka_unit_test(the_new_one_is_replaced_as_well),
-	    cmocka_unit_test(looks_again_before_it_is_sent),
+	    cmocka_unit_test(dialog_shows_buffered_writes_as_kept),
+	    cmocka_unit_test(dialog_shows_data_loss_and_client_impact),
+	    cmocka_unit_test(demotion_uses_one_transaction),
+	    cmocka_unit_test(result_names_clients_still_on_the_old_master),
+	    cmocka_unit_test(demotion_proceeds_if_client_list_is_late),
+	    cmocka_unit_test(demotion_needs_replicaof_but_not_client_kill),
+	    cmocka_unit_test(demotion_is_allowed_during_an_immediate_failover),
+	    cmocka_unit_test(outdated_sentinel_causes_only_a_warning),
+	    cmocka_unit_test(disagreeing_sentinels_block_the_demotion),
+	    cmocka_unit_test(unfinished_leader_does_not_block_the_demotion),
+	    cmocka_unit_test(failover_of_new_master_blocks_the_demotion),
+	    cmocka_unit_test(preconditions_are_rechecked_before_sending),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -38,7 +38,7 @@ static struct world without_quorum(void)
 	return w;
 }
 
-static void read_only_names_the_step_without_its_key(void **state)
+static void read_only_advice_omits_the_key(void **state)
 {
 	struct world w = without_quorum();
 
@@ -48,7 +48,7 @@ static void read_only_names_the_step_without_its_key(void **state)
 	world_end(&w);
 }
 
-static void a_missing_permission_does_the_same(void **state)
+static void advice_omits_the_key_without_permission(void **state)
 {
 	struct world w = without_quorum();
 	struct action_facts facts = {
@@ -64,7 +64,7 @@ static void a_missing_permission_does_the_same(void **state)
 	world_end(&w);
 }
 
-static void nogoodslave_is_not_advised(void **state)
+static void failover_is_not_advised_without_a_good_replica(void **state)
 {
 	struct sentinel_instance first = good(21002), second = good(21003);
 	struct world w = without_quorum();
@@ -77,7 +77,7 @@ static void nogoodslave_is_not_advised(void **state)
 	world_end(&w);
 }
 
-static void a_running_action_excludes_another(void **state)
+static void failover_is_not_advised_during_another_action(void **state)
 {
 	static struct action running = {.kind = &action_reset, .stage = ACTION_SENT};
 	static const struct action *const actions[] = {&running};
@@ -90,7 +90,7 @@ static void a_running_action_excludes_another(void **state)
 	world_end(&w);
 }
 
-static void a_command_falls_back_to_that_of_the_server(void **state)
+static void read_only_advice_shows_the_server_command(void **state)
 {
 	struct world w = listed_world();
 	const struct format_ctx s = {.m = w.m, .now_ms = w.now};
@@ -121,7 +121,7 @@ static enum advice_result refuse(const struct advice_query *q, void *owner)
 	return ADVICE_REFUSED;
 }
 
-static void every_command_in_the_table_is_checked(void **state)
+static void every_advised_command_has_a_dry_run(void **state)
 {
 	struct world w = listed_world();
 	const struct format_ctx s = {.m = w.m, .now_ms = w.now};
@@ -141,12 +141,12 @@ static void every_command_in_the_table_is_checked(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test_setup(read_only_names_the_step_without_its_key, start_session),
-	    cmocka_unit_test_setup(a_missing_permission_does_the_same, start_session),
-	    cmocka_unit_test_setup(nogoodslave_is_not_advised, start_session),
-	    cmocka_unit_test_setup(a_running_action_excludes_another, start_session),
-	    cmocka_unit_test_setup(a_command_falls_back_to_that_of_the_server, start_session),
-	    cmocka_unit_test(every_command_in_the_table_is_checked),
+	    cmocka_unit_test_setup(read_only_advice_omits_the_key, start_session),
+	    cmocka_unit_test_setup(advice_omits_the_key_without_permission, start_session),
+	    cmocka_unit_test_setup(failover_is_not_advised_without_a_good_replica, start_session),
+	    cmocka_unit_test_setup(failover_is_not_advised_during_another_action, start_session),
+	    cmocka_unit_test_setup(read_only_advice_shows_the_server_command, start_session),
+	    cmocka_unit_test(every_advised_command_has_a_dry_run),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

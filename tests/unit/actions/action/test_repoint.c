@@ -11,10 +11,10 @@
 
 struct trial {
 	struct sim s;
-	unsigned seed, dice;
+	unsigned seed, rng_state;
 	bool has_faults, has_crashed;
 	int changes;   /* commands that changed a server */
-	int announced; /* the master of this run */
+	int announced; /* index of the master that this run's commands name, or NOBODY */
 };
 
 #define INVARIANT(t, condition)                                                                    \
@@ -23,10 +23,10 @@ struct trial {
 			fail_msg("seed %u: %s", (t)->seed, #condition);                            \
 	} while (0)
 
-static int roll(struct trial *t, int sides)
+static int random_below(struct trial *t, int sides)
 {
-	t->dice = t->dice * 1664525u + 1013904223u;
-	return (int)((t->dice >> 12) % (unsigned)sides);
+	t->rng_state = t->rng_state * 1664525u + 1013904223u;
+	return (int)((t->rng_state >> 12) % (unsigned)sides);
 }
 
 static bool is_master(const struct sim_node *n)
@@ -39,24 +39,27 @@ static void generate(struct trial *t)
 	struct sim *s = &t->s;
 
 	*s = sim_new(SIM_NODES);
-	s->nodes[0].is_down = roll(t, 8) != 0;
-	if (roll(t, 3) != 0)
+	s->nodes[0].is_down = random_below(t, 8) != 0;
+	if (random_below(t, 3) != 0)
 		sim_reset(s);
 	for (int i = 1; i < SIM_NODES; i++) {
-		s->nodes[i].offset -= roll(t, 3) * 100;
-		s->nodes[i].priority = roll(t, 6) * 20;
-		s->nodes[i].is_down = roll(t, 8) == 0;
-		if (roll(t, 12) == 0)
+		s->nodes[i].offset -= random_below(t, 3) * 100;
+		s->nodes[i].priority = random_below(t, 6) * 20;
+		s->nodes[i].is_down = random_below(t, 8) == 0;
+		if (random_below(t, 12) == 0)
 			s->nodes[i].keys = s->nodes[i].offset = 0;
-		if (!s->nodes[i].is_down && roll(t, 5) == 0)
+		if (!s->nodes[i].is_down && random_below(t, 5) == 0)
 			sim_promote(s, i);
 	}
 	for (int i = 0; i < SIM_SENTINELS; i++)
-		s->sentinels[i].is_down = roll(t, 6) == 0;
+		s->sentinels[i].is_down = random_below(t, 6) == 0;
 	sim_run(s, 4);
 }
 
-/* All commands of a run name one master, which is the only one, and empties nobody. */
+/*
+ * Checks that all commands name the same master, that no other master exists, and that no node with
+ * data is pointed at an empty master.
+ */
 static void check_master(struct trial *t, int index)
 {
 	INVARIANT(t, index >= 0 && index < SIM_NODES);
@@ -76,7 +79,7 @@ static void execute_at_sentinel(struct trial *t, int port, const struct action_c
 	long long field[8];
 	int count = 0;
 
-	/* No other command can preserve the passwords. */
+	/* Only a published hello message repoints a Sentinel without resetting its passwords. */
 	INVARIANT(t, strcmp(c->argv[0], "PUBLISH") == 0);
 	memcpy(copy, c->argv[2], sizeof(copy));
 	for (char *word = strtok_r(copy, ",", &rest); word && count < 8;
@@ -127,7 +130,7 @@ static bool deliver(struct trial *t, struct action *a, const struct action_comma
 	bool *is_down = port >= SIM_SENTINEL_PORT
 			    ? &t->s.sentinels[port - SIM_SENTINEL_PORT].is_down
 			    : &t->s.nodes[port - SIM_PORT].is_down;
-	int fault = t->has_faults ? roll(t, 50) : NO_FAULT;
+	int fault = t->has_faults ? random_below(t, 50) : NO_FAULT;
 	enum answer answer = fault == REFUSED ? ANSWER_REFUSED : ANSWER_LOST;
 
 	*is_down |= fault == SERVER_DIES;
@@ -139,7 +142,9 @@ static bool deliver(struct trial *t, struct action *a, const struct action_comma
 		else
 			execute_at_node(t, port - SIM_PORT, c);
 	}
-	/* After the first hello, a returning master is the Sentinels' to demote. */
+	/*
+	 * The old master returns only before the first hello; later, the Sentinels would demote it.
+	 */
 	if (fault == MASTER_RETURNS && !strchr(c->argv[2], ',') &&
 	    (t->changes == 0 || strcmp(c->argv[1], "NO") == 0)) {
 		sim_start(&t->s, 0);
@@ -169,19 +174,19 @@ static void check_result(const struct trial *t, int master)
 static enum action_stage run(struct trial *t)
 {
 	struct action *a = open_on(&t->s.w, &action_repoint, SIM_SENTINEL_PORT);
-	bool lives = a->sheet.state == SHEET_CONFIRM;
+	bool is_running = a->sheet.state == SHEET_CONFIRM;
 	struct action_command c;
 	enum action_stage stage;
 
-	INVARIANT(t, lives || !strstr(line_of(&t->s.w).todo, ":repoint"));
+	INVARIANT(t, is_running || !strstr(line_of(&t->s.w).todo, ":repoint"));
 	t->changes = 0;
-	if (lives)
+	if (is_running)
 		sent(a, &t->s.w);
-	for (int seconds = 0; lives && !action_is_over(a); seconds++) {
+	for (int seconds = 0; is_running && !action_is_over(a); seconds++) {
 		INVARIANT(t, seconds < 60);
 		sim_run(&t->s, 1);
-		while (lives && action_next(a, t->s.w.m, t->s.w.now, &c))
-			lives = deliver(t, a, &c);
+		while (is_running && action_next(a, t->s.w.m, t->s.w.now, &c))
+			is_running = deliver(t, a, &c);
 	}
 	INVARIANT(t, t->changes == 0 || !strstr(a->outcome, "nothing was changed"));
 	stage = a->stage;
@@ -196,7 +201,7 @@ static void invariants_hold_under_faults(void **state)
 	(void)state;
 	for (unsigned seed = 0; seed < TRIALS; seed++) {
 		struct trial t = {.seed = seed,
-				  .dice = seed * 2654435761u,
+				  .rng_state = seed * 2654435761u,
 				  .has_faults = true,
 				  .announced = NOBODY};
 		enum action_stage stage;
@@ -209,7 +214,7 @@ static void invariants_hold_under_faults(void **state)
 			verified++;
 		} else if (stage != ACTION_NONE && !t.has_crashed) {
 			t.has_faults = false;
-			sim_run(&t.s, roll(&t, 4) == 0 ? 40 : 4);
+			sim_run(&t.s, random_below(&t, 4) == 0 ? 40 : 4);
 			run(&t);
 			check_result(&t, t.announced);
 			resumed++;

@@ -1,4 +1,4 @@
-/* Which actions the running program sends. */
+/* Tests the checks that the application makes before it runs an action. */
 #include "config.h"
 
 #include "tests/unit/helpers/actions.h"
@@ -8,8 +8,8 @@
 #include "app/net/network.h"
 #include "tests/unit/helpers/places.h"
 
-/* A drain goes on behind an open sheet, and comes to the same set. */
-static void two_failovers_of_one_set_do_not_run_at_once(void **state)
+/* While a dialog is open, a background drain can start a failover of the same group. */
+static void second_failover_of_a_group_is_blocked(void **state)
 {
 	struct world w = sentinel_world();
 	struct action *running = at_once_sent(&w, 21001), *a = open_at_once(&w, 21002);
@@ -41,8 +41,8 @@ static void short_of_memory(struct world *w, const char *host, int port)
 	      "standalone", port, INFO_LINKED);
 }
 
-/* A master stays on its host for a worse replica, or because it has none that is up: scripts can tell. */
-static void a_drain_knows_what_a_master_stays_for(void **state)
+/* Scripts need to know why a master is not moved: its replicas are undersized, or none is up. */
+static void drain_distinguishes_worse_replica_from_no_replica(void **state)
 {
 	static const struct places spread = {{A, B, C}, B, {A, C}};
 	struct world w = set_at(&spread);
@@ -73,8 +73,8 @@ static void a_drain_knows_what_a_master_stays_for(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(two_failovers_of_one_set_do_not_run_at_once),
-	    cmocka_unit_test(a_drain_knows_what_a_master_stays_for),
+	    cmocka_unit_test(second_failover_of_a_group_is_blocked),
+	    cmocka_unit_test(drain_distinguishes_worse_replica_from_no_replica),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
