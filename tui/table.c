@@ -61,7 +61,7 @@ static void get_cell(const struct table *t, size_t row, size_t column, struct ta
 
 static int content_width(const struct fit *f, size_t i)
 {
-	int min = f->table->columns[i].least, need = min;
+	int min = f->table->columns[i].min_width, need = min;
 
 	for (size_t row = f->first; row < f->end; row++) {
 		struct table_cell cell;
@@ -77,19 +77,20 @@ static int content_width(const struct fit *f, size_t i)
 static int needed_width(struct fit *f, size_t i)
 {
 	const struct table_column *column = &f->table->columns[i];
-	int need = column->most;
+	int need = column->max_width;
 
 	if (f->need[i] != 0)
 		return f->need[i];
-	if (column->by_rows)
+	if (column->fits_content)
 		need = content_width(f, i);
-	return f->need[i] = need < column->most ? need : column->most;
+	return f->need[i] = need < column->max_width ? need : column->max_width;
 }
 
 /* Widens a text column before columns of higher rank are placed, up to 3/8 of the table. */
 static int claim_width(struct fit *f, size_t i, int room)
 {
-	int min = f->table->columns[i].least, max = f->width * 3 / 8, wanted = needed_width(f, i);
+	int min = f->table->columns[i].min_width, max = f->width * 3 / 8,
+	    wanted = needed_width(f, i);
 
 	wanted = wanted < max ? wanted : max;
 	if (wanted <= min || min <= 0)
@@ -105,14 +106,17 @@ static void choose_columns(struct fit *f, const size_t *order)
 		const struct table_column *column = &t->columns[order[i]];
 		int *width = &t->width[order[i]], room;
 
-		*width = column->least;
+		*width = column->min_width;
 		room = f->width - place_columns(t);
 		if (room >= 0) {
-			*width = column->claims ? claim_width(f, order[i], room) : column->least;
+			*width =
+			    column->claims ? claim_width(f, order[i], room) : column->min_width;
 			continue;
 		}
 		/* A column that does not fit is truncated if its rank is 0, and else hidden. */
-		*width = column->rank == 0 && column->least + room > 0 ? column->least + room : 0;
+		*width = column->rank == 0 && column->min_width + room > 0
+			     ? column->min_width + room
+			     : 0;
 		if (!t->dense)
 			return;
 	}
@@ -123,7 +127,7 @@ static void widen(struct fit *f, size_t i)
 	struct table *t = f->table;
 	int room, wanted;
 
-	if (t->width[i] <= 0 || t->width[i] >= t->columns[i].most)
+	if (t->width[i] <= 0 || t->width[i] >= t->columns[i].max_width)
 		return;
 	room = f->width - place_columns(t);
 	wanted = room > 0 ? needed_width(f, i) - t->width[i] : 0;
@@ -140,7 +144,7 @@ static void lay_out(struct fit *f)
 	choose_columns(f, order);
 	for (int rest = 0; rest < 2; rest++)
 		for (size_t i = t->count; i-- > 0;)
-			if ((t->columns[order[i]].most == TABLE_REST) == (rest == 1))
+			if ((t->columns[order[i]].max_width == TABLE_REST) == (rest == 1))
 				widen(f, order[i]);
 	place_columns(t);
 }
@@ -152,7 +156,7 @@ static void use_edge(struct table *t)
 
 	while (last > 0 && t->width[last - 1] <= 0)
 		last--;
-	if (last > 0 && t->columns[last - 1].most == TABLE_REST)
+	if (last > 0 && t->columns[last - 1].max_width == TABLE_REST)
 		t->width[last - 1]++;
 }
 
@@ -194,7 +198,7 @@ static void draw_title(const struct table *t, size_t i, const struct pane *p)
 	x = pane_text(p, 0, x, t->width[i] - sorted, sorted ? STYLE_TITLE : STYLE_DIM,
 		      column->title);
 	if (sorted)
-		pane_glyph(p, 0, x, STYLE_TITLE, t->falls ? GLYPH_MORE_DOWN : GLYPH_MORE_UP);
+		pane_glyph(p, 0, x, STYLE_TITLE, t->descending ? GLYPH_MORE_DOWN : GLYPH_MORE_UP);
 }
 
 static void draw_cell(const struct table *t, size_t row, size_t i, const struct pane *p)

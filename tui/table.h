@@ -27,12 +27,12 @@ struct table_column {
 	const char *title;
 	/* The column's minimum and maximum width, without the gap between columns. If min_width is
 	 * 0, the column is hidden. If max_width is 0, the width is fixed at min_width. */
-	int least, most;
+	int min_width, max_width;
 	/* If space is short, the column with the highest rank is hidden first; rank 0 is never
 	 * hidden. */
 	int rank;
-	bool right;   /* right-aligned */
-	bool by_rows; /* the column is only as wide as its visible cells need, rounded up */
+	bool right;        /* right-aligned */
+	bool fits_content; /* the column is only as wide as its visible cells need, rounded up */
 	/* With fits_content, the column gets the width it needs before columns of higher rank get
 	 * any. */
 	bool claims;
@@ -71,7 +71,7 @@ struct table {
 	 * rank. */
 	bool dense;
 	const struct table_column *sorted; /* the sort column, marked in the titles, or NULL */
-	bool falls;                        /* the sort order is descending */
+	bool descending;                   /* the sort order is descending */
 	/* Whether the title line is shown. table_layout sets this, and `x` and `width`. */
 	bool titled;
 	/* Position and width of each column; width 0: hidden. */

@@ -23,14 +23,14 @@ struct journal_scan;
 struct write_store;
 struct control_socket;
 struct peer_poller;
-struct look_back;
+struct history_loader;
 struct ack_store;
 struct history_store;
 struct prober;
 struct recorder;
 struct replay;
 struct report_save;
-struct roll_keeper;
+struct roll_session;
 struct run;
 struct sampler;
 struct ui;
@@ -64,7 +64,7 @@ struct app {
 	struct ack_store *ack_store; /* NULL: acknowledgements are not kept */
 	struct history_store *history;       /* the history; NULL: none is kept */
 	char no_history[300];          /* why */
-	struct look_back *history_load;   /* the session before, as long as something of it is still to be played */
+	struct history_loader *history_load;   /* the session before, as long as something of it is still to be played */
 	int64_t looked_ms; /* the history until then is no news; 0: there is none */
 	const struct credentials **secrets; /* that it keeps out */
 	struct replay *replay;         /* --replay; NULL live */
@@ -90,7 +90,7 @@ struct app {
 	struct inventory_watch *inventories; /* a list; NULL: no deployment has labels for its nodes */
 	struct app_alerts *alerts;     /* on-alert; NULL: there is none */
 	struct drain *drain;           /* the last host that was emptied, or is being; NULL none */
-	struct roll_keeper *rolls;     /* of rolling restarts, a list; NULL none */
+	struct roll_session *rolls;     /* of rolling restarts, a list; NULL none */
 	struct write_store *write_store;         /* of old masters' writes; NULL: none are kept */
 	struct give_back *give_back;   /* those that somebody decides on, or that go back; NULL none */
 	struct control_socket *control_socket;   /* where --give-back and --lost-writes ask; NULL: they cannot */

@@ -456,5 +456,5 @@ void apply_cluster_info(struct model *m, const struct observation *obs, struct n
 	if (d != NULL && news && d->member_count <= JUDGED_AT_ONCE)
 		cluster_judge_agreement(m, d);
 	if (d != NULL && turned)
-		cluster_state_heard(m, d);
+		cluster_state_received(m, d);
 }

@@ -70,7 +70,7 @@ static bool has_left(const struct model *m, const struct deployment *d, const st
 	if (group_is_outsider(m, g, n) || obsolete_is_removed(m, n))
 		return true;
 	return !n->is_target && d->listed_ms - n->claimed_ms > patience_ms &&
-	       !(plain && n->link.state == LINK_UP) && !node_stands_in(m, n);
+	       !(plain && n->link.state == LINK_UP) && !node_replaces_master(m, n);
 }
 
 static void sweep(struct model *m, struct deployment *d)
@@ -87,7 +87,7 @@ static void sweep(struct model *m, struct deployment *d)
 			continue;
 		}
 		cluster_moves_end(m, d, n);
-		claims_tell_left(m, n);
+		log_node_left(m, n);
 		m->scope = d->profile;
 		node_remove(m, n);
 	}
@@ -130,7 +130,7 @@ static void regroup_all(struct model *m)
 		if (m->merged)
 			deployment_settle_merges(m, d);
 		deployment_regroup(m, d);
-		cluster_state_heard(m, d); /* nodes that were merged in bring what they said before */
+		cluster_state_received(m, d); /* nodes that were merged in bring what they said before */
 		m->changed |= TOPIC_TOPOLOGY;
 	}
 	m->merged = false;

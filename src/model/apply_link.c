@@ -111,7 +111,7 @@ static void command_link_update(struct model *m, const struct observation *obs, 
 	if (d == NULL)
 		return;
 	d->regroup = true;
-	cluster_state_heard(m, d);
+	cluster_state_received(m, d);
 }
 
 void apply_link(struct model *m, const struct observation *obs, struct node *n)

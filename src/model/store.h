@@ -294,13 +294,13 @@ void node_list_replicas_again(struct model *m, struct node *master);
 /* Whether it is down for clients (cluster_state.c), with its events. Linear in the nodes. */
 void cluster_judge_state(struct model *m, struct deployment *d);
 /* The same because of what one node said, or that it fell silent: hundreds may do so at once. */
-void cluster_state_heard(struct model *m, struct deployment *d);
+void cluster_state_received(struct model *m, struct deployment *d);
 /* Who stands alone with what in CLUSTER INFO (agreement_cluster.c); linear in the nodes. */
 void cluster_judge_agreement(struct model *m, struct deployment *d);
 void cluster_member_free(struct cluster_member *cm);
 void cluster_free(struct cluster *c);
 /* It left: told by those who no longer list it. */
-void claims_tell_left(struct model *m, const struct node *n);
+void log_node_left(struct model *m, const struct node *n);
 void cluster_map_rebuild(struct model *m, struct deployment *d);
 /* Letters for shards that have none yet, by their first slot. */
 void cluster_letter_shards(struct deployment *d);

@@ -30,7 +30,7 @@ static void append(void *owner, const struct active_alert *t)
 
 	if (!active_alert_is_real(t))
 		return;
-	alert_subject_text(l->m, &t->of, subject, sizeof(subject));
+	alert_subject_text(l->m, &t->subject, subject, sizeof(subject));
 	alert_headline_text(&t->headline, text);
 	headline_todo(&t->headline, NULL, todo, sizeof(todo));
 	o = json_object();
@@ -38,9 +38,9 @@ static void append(void *owner, const struct active_alert *t)
 	json_object_set_new(o, "problem", value_string(problem_row(t->problem)->name));
 	json_object_set_new(o, "severity", value_string(health_name(t->health)));
 	json_object_set_new(o, "subject", value_string(subject));
-	json_object_set_new(o, "addr", value_node(l->m, t->about_id));
+	json_object_set_new(o, "addr", value_node(l->m, t->affected_node_id));
 	json_object_set_new(o, "message", value_string(text));
-	node_names_apply(l->m, t->of.deployment_id, todo, sizeof(todo));
+	node_names_apply(l->m, t->subject.deployment_id, todo, sizeof(todo));
 	json_object_set_new(o, "advice", value_text(todo));
 	json_object_set_new(o, "age_ms", value_age(l->now_ms, t->headline.since_ms));
 	json_object_set_new(

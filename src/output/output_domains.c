@@ -20,9 +20,9 @@ static json_t *domain_json(const struct fault_domain *d)
 	json_object_set_new(o, "loss", value_string(loss_name(d->loss)));
 	json_object_set_new(o, "message", value_string(fault_domain_impact(d)));
 	json_object_set_new(o, "reasons", reasons);
-	json_object_set_new(o, "masters", value_number((int64_t)d->here.masters));
-	json_object_set_new(o, "replicas", value_number((int64_t)d->here.replicas));
-	json_object_set_new(o, "sentinels", value_number((int64_t)d->here.sentinels));
+	json_object_set_new(o, "masters", value_number((int64_t)d->counts.masters));
+	json_object_set_new(o, "replicas", value_number((int64_t)d->counts.replicas));
+	json_object_set_new(o, "sentinels", value_number((int64_t)d->counts.sentinels));
 	return o;
 }
 

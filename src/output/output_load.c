@@ -95,7 +95,7 @@ json_t *slow_json(const struct model *m, const struct group *g, int64_t now_ms)
 	json_object_set_new(o, "advice", advice_json(&s, &c.items[0]));
 	json_object_set_new(o, "age_ms", value_age(now_ms, c.items[0].since_ms));
 	json_object_set_new(o, "mean_wait_ms", value_number(c.mean_wait_ms));
-	json_object_set_new(o, "longest_stop_ms", value_number(c.longest_stop_ms));
+	json_object_set_new(o, "longest_stop_ms", value_number(c.longest_stall_ms));
 	json_object_set_new(o, "follows", json_boolean(slow_survives_failover(c.items[0].kind)));
 	json_object_set_new(o, "causes", causes);
 	return o;
@@ -179,10 +179,10 @@ static void write_longest_stall(struct metrics *w, const struct subject *s)
 {
 	struct slow_causes c;
 
-	if (!slow_master_of(w->m, s->g, w->now_ms, &c) || c.longest_stop_ms == FACT_UNKNOWN)
+	if (!slow_master_of(w->m, s->g, w->now_ms, &c) || c.longest_stall_ms == FACT_UNKNOWN)
 		return;
 	metric_of_group(w, s->d, s->g);
-	metric_real(w, (double)c.longest_stop_ms / 1000);
+	metric_real(w, (double)c.longest_stall_ms / 1000);
 }
 
 /* Starts a series labelled with the command's name in commandstats. Returns false for a duplicate,

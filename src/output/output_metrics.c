@@ -313,8 +313,8 @@ static void write_alert(void *owner, const struct active_alert *t)
 
 	if (!active_alert_is_real(t))
 		return;
-	metric_of_deployment(w, model_deployment(w->m, t->of.deployment_id));
-	put_subject(w, &t->of);
+	metric_of_deployment(w, model_deployment(w->m, t->subject.deployment_id));
+	put_subject(w, &t->subject);
 	metric_label(w, "id", alert_kind_name(t->kind));
 	metric_label(w, "severity", health_name(t->health));
 	metric_value(w, !ack_covers(ack_of(w->m, t), t));

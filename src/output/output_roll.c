@@ -15,9 +15,9 @@
 
 int output_roll_status(const struct roll_plan *p)
 {
-	return p->stance == ROLL_ALL_DONE ? 0
-	       : p->stance == ROLL_GO     ? 1
-	       : p->stance == ROLL_UNSURE ? 3
+	return p->status == ROLL_ALL_DONE ? 0
+	       : p->status == ROLL_GO     ? 1
+	       : p->status == ROLL_UNSURE ? 3
 					  : 2;
 }
 
@@ -115,7 +115,7 @@ static json_t *member_json(const struct roll_member *member)
 	set(o, "state", value_text(roll_state_name(member->state)));
 	if (n && member->state == ROLL_DONE)
 		add_done(o, member);
-	if (member->state == ROLL_AWAY || member->state == ROLL_RETURNING) {
+	if (member->state == ROLL_DOWN || member->state == ROLL_RETURNING) {
 		set(o, "waits_for", value_text(rejoin_wait_name(member->rejoin.wait)));
 		set(o, "stuck", json_boolean(member->rejoin.state == REJOIN_STUCK));
 	}
@@ -141,7 +141,7 @@ static json_t *cost_json(const struct roll_plan *p)
 static void add_next(json_t *o, const struct roll_plan *p, const char *restart_command)
 {
 	const struct roll_next *next = &p->next;
-	enum rollback_state rollback = p->way_back.state;
+	enum rollback_state rollback = p->rollback.state;
 	char command[ROLL_TEXT_BYTES];
 
 	roll_command(p, next->step, restart_command, command);

@@ -350,7 +350,7 @@ json_t *data_lost_json(const struct model *m, const struct group *g, int64_t now
 	json_object_set_new(o, "age_ms", value_age(now_ms, loss.since_ms));
 	json_object_set_new(o, "keys_before", value_number(loss.before));
 	json_object_set_new(o, "keys_now", value_number(loss.now));
-	json_object_set_new(o, "still_has", value_node(m, loss.still_has_id));
+	json_object_set_new(o, "still_has", value_node(m, loss.holder_id));
 	return o;
 }
 

@@ -27,9 +27,9 @@ static void add_slow_master(struct report *r, const struct node *n, const struct
 	buf_addch(r->out, '\n');
 	report_text(r, endpoint_format(&n->addr, text));
 	buf_addf(r->out, " is slow%s.", units_for(r->o->now_ms, c->items[0].since_ms, age));
-	if (c->longest_stop_ms >= 100)
+	if (c->longest_stall_ms >= 100)
 		buf_addf(r->out, " Its longest stall was %s.",
-			 units_duration(c->longest_stop_ms, age));
+			 units_duration(c->longest_stall_ms, age));
 	slow_ruled_out_text(n, c, false, text, sizeof(text));
 	if (text[0]) {
 		buf_addstr(r->out, " Not the cause: ");

@@ -53,12 +53,12 @@ struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kin
  * a digit or a bracket. */
 static struct action_target parse_target(const char *typed)
 {
-	struct action_target target = {.whom = ACTION_TARGET_CONNECTION};
+	struct action_target target = {.kind = ACTION_TARGET_CONNECTION};
 
 	target.port = client_address_split(typed, strlen(typed), target.host);
 	if (target.port != 0 && strchr("0123456789[", typed[0]))
 		return target;
-	target = (struct action_target){.whom = ACTION_TARGET_APPLICATION};
+	target = (struct action_target){.kind = ACTION_TARGET_APPLICATION};
 	text_format(target.name, sizeof(target.name), "%s", typed);
 	return target;
 }

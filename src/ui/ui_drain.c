@@ -41,7 +41,8 @@ static bool reuses_last_drain(const struct app *app, const char *host)
 		return d && d->state != DRAIN_PLANNED;
 	bool same = host_by_name(app->model, host, &h) && host_has_name(&h, d->host);
 	host_free(&h);
-	return same && (d->state == DRAIN_MOVING || (!d->homeward && d->verdict.here.masters == 0));
+	return same &&
+	       (d->state == DRAIN_MOVING || (!d->is_return && d->verdict.counts.masters == 0));
 }
 
 bool ui_drain_open(struct ui *ui, const char *host, struct buf *err)

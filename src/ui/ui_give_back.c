@@ -124,7 +124,7 @@ static void choose_next_mode(struct ui *ui)
 {
 	const struct give_back *g = ui->app->give_back;
 
-	give_back_choose(ui->app, (enum give_mode)((g->form + 1) % GIVE_MODES));
+	give_back_choose(ui->app, (enum give_mode)((g->mode + 1) % GIVE_MODES));
 	prompt_clear(&ui->typed); /* the confirmation was for another mode */
 }
 

@@ -43,7 +43,7 @@ struct past_search {
 	/* The job uses the members below. */
 	enum search_kind kind;
 	int64_t second; /* latest start of the file; SEARCH_NEWER: earliest end */
-	struct archive_location location;
+	struct history_location location;
 	bool is_listed;
 	struct history_files files;
 	const struct history_file *file; /* NULL: none is left to try */
@@ -272,7 +272,7 @@ static void search(struct ui *ui, enum search_kind kind, int64_t second, int64_t
 	s->second = second;
 	s->wall_ms = wall_ms;
 	s->cmd = cmd;
-	s->location = *archive_location(ui->app->history);
+	s->location = *history_location(ui->app->history);
 	ev_timer_init(&s->slow, on_slow, SLOW_SEARCH_S, 1.);
 	s->slow.data = ui->app;
 	ev_timer_start(ui->app->loop, &s->slow);

@@ -203,7 +203,7 @@ static void open_switchover(struct ui *ui, const struct action_context *on)
 static void take_next_step(struct ui *ui, const struct deployment *d)
 {
 	struct roll_plan *p = roll_plan_new(ui->app->model, d, d->roll, app_now_ms(ui->app));
-	enum roll_status status = p->stance;
+	enum roll_status status = p->status;
 	enum roll_action action = p->next.action;
 	struct action_context on = {0};
 	struct buf err = BUF_INIT;

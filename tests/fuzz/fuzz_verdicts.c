@@ -38,7 +38,7 @@ static void check_agreement(const struct model *m, const struct group *g, int64_
 	FUZZ_ASSERT(a.agree == (a.dissenting == 0 && !a.split_brain));
 	FUZZ_ASSERT(a.agree == (a.text[0] == '\0'));
 	FUZZ_ASSERT(!a.passing || (!a.agree && !a.split_brain));
-	FUZZ_ASSERT(!a.two_named || a.split_brain);
+	FUZZ_ASSERT(!a.masters_differ || a.split_brain);
 	/* 0: it was so when we came, and nobody says since when. */
 	FUZZ_ASSERT(a.split_since_ms >= 0 && a.split_since_ms <= now_ms);
 	check_cells(m, g, now_ms);

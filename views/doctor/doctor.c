@@ -71,7 +71,7 @@ static const struct fault_domain *domain_at(const struct doctor *d, size_t row)
 
 static void domain_text(const struct fault_domain *d, char *out, size_t size)
 {
-	text_format(out, size, "if lost: %s (%s)", fault_domain_impact(d), d->here.text);
+	text_format(out, size, "if lost: %s (%s)", fault_domain_impact(d), d->counts.text);
 }
 
 static bool matches(const struct view *v, const struct finding *f)
@@ -165,11 +165,18 @@ static void paint_glyph(void *owner, size_t row, const struct pane *cell)
 }
 
 static const struct table_column columns[COLUMNS] = {
-    [COL_GLYPH] = {.title = "", .least = 1, .paint = paint_glyph},
-    [COL_SUBJECT] =
-	{.title = "where", .least = 10, .most = 24, .rank = 1, .by_rows = true, .text = addr_draw},
-    [COL_MORE] = {.title = "more", .least = 5, .rank = 2, .right = true},
-    [COL_TEXT] = {.title = "finding", .least = 10, .most = TABLE_REST, .text = sentence_draw},
+    [COL_GLYPH] = {.title = "", .min_width = 1, .paint = paint_glyph},
+    [COL_SUBJECT] = {.title = "where",
+		     .min_width = 10,
+		     .max_width = 24,
+		     .rank = 1,
+		     .fits_content = true,
+		     .text = addr_draw},
+    [COL_MORE] = {.title = "more", .min_width = 5, .rank = 2, .right = true},
+    [COL_TEXT] = {.title = "finding",
+		  .min_width = 10,
+		  .max_width = TABLE_REST,
+		  .text = sentence_draw},
 };
 
 static void put_domain(const struct fault_domain *d, size_t column, struct table_cell *out)
@@ -297,7 +304,7 @@ static void draw_domain(const struct pane *p, const struct view_context *c,
 	const char *text;
 	int y = draw_line(p, 0, d->is_zone ? "zone" : "host", STYLE_STRONG, d->name);
 
-	y = draw_line(p, y, "there", STYLE_TEXT, d->here.text);
+	y = draw_line(p, y, "there", STYLE_TEXT, d->counts.text);
 	if (!fault_domain_impact_at(d, 0))
 		y = draw_line(p, y, "if lost", STYLE_STRONG, fault_domain_impact(d));
 	for (size_t i = 0; (text = fault_domain_impact_at(d, i)); i++)

@@ -178,9 +178,9 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 }
 
 static const struct table_column all_columns[COLUMNS] = {
-    [COL_TIME] = {.title = "time", .least = 12},
-    [COL_SEVERITY] = {.title = "", .least = 1, .paint = paint_severity},
-    [COL_TEXT] = {.title = "", .least = 1, .most = TABLE_REST, .paint = paint_description},
+    [COL_TIME] = {.title = "time", .min_width = 12},
+    [COL_SEVERITY] = {.title = "", .min_width = 1, .paint = paint_severity},
+    [COL_TEXT] = {.title = "", .min_width = 1, .max_width = TABLE_REST, .paint = paint_description},
     [COL_SEEN] = {.title = "seen by", .text = addr_draw},
 };
 
@@ -216,7 +216,7 @@ static void measure(struct drawing *d, size_t first, size_t last, int width)
 	name = at_most(name, NAME_MAX_WIDTH);
 	d->brief = width - 15 - name - seen[0] < TEXT_GOOD_WIDTH;
 	d->name_width = name;
-	d->columns[COL_SEEN].least = at_most(seen[d->brief], SEEN_MAX_WIDTH);
+	d->columns[COL_SEEN].min_width = at_most(seen[d->brief], SEEN_MAX_WIDTH);
 }
 
 static void lay_out(struct drawing *d, struct list *l, int height, int width)
@@ -229,7 +229,7 @@ static void lay_out(struct drawing *d, struct list *l, int height, int width)
 	if (d->wide)
 		measure(d, first, last < l->count ? last : l->count, width);
 	if (width < MILLIS_WIDTH)
-		d->columns[COL_TIME].least = width < TIME_WIDTH ? 0 : 8;
+		d->columns[COL_TIME].min_width = width < TIME_WIDTH ? 0 : 8;
 	d->table = (struct table){.columns = d->columns,
 				  .count = COLUMNS,
 				  .owner = d,

@@ -68,7 +68,7 @@ void unseen_collect(struct unseen *u, const struct view_context *c)
 /* A single ongoing outage does not count: the status line already shows it. */
 static bool has_outages(const struct unseen *u)
 {
-	return u->outages.count > 1 || (u->outages.count == 1 && !u->outages.items[0].goes_on);
+	return u->outages.count > 1 || (u->outages.count == 1 && !u->outages.items[0].is_ongoing);
 }
 
 /* Returns how many of the events are above the last `rows` rows of the log. */

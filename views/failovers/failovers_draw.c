@@ -136,18 +136,18 @@ static int draw_name(const struct pane *p, int y, int x, int width, enum style_r
 
 /* COL_CHANGE and COL_OUTCOME share what is left. */
 static const struct table_column all_columns[COLUMNS] = {
-    [COL_GLYPH] = {.title = "", .least = 1, .paint = paint_glyph},
-    [COL_WHEN] = {.title = "when", .least = 8, .sort = BY_TIME + 1},
-    [COL_DEPLOYMENT] = {.title = "deployment", .least = 12, .rank = 4, .text = draw_name},
+    [COL_GLYPH] = {.title = "", .min_width = 1, .paint = paint_glyph},
+    [COL_WHEN] = {.title = "when", .min_width = 8, .sort = BY_TIME + 1},
+    [COL_DEPLOYMENT] = {.title = "deployment", .min_width = 12, .rank = 4, .text = draw_name},
     [COL_NAME] = {.title = "master", .text = draw_name},
-    [COL_CAUSE] = {.title = "cause", .least = 7, .rank = 2, .sort = BY_CAUSE + 1},
-    [COL_CHANGE] = {.title = "change", .most = TABLE_REST, .rank = 1, .sort = BY_WORST + 1,
+    [COL_CAUSE] = {.title = "cause", .min_width = 7, .rank = 2, .sort = BY_CAUSE + 1},
+    [COL_CHANGE] = {.title = "change", .max_width = TABLE_REST, .rank = 1, .sort = BY_WORST + 1,
 		    .paint = paint_change},
-    [COL_LEADER] = {.title = "led by", .least = ADDRESS_MOST, .rank = 5, .text = addr_draw},
-    [COL_TOTAL] = {.title = "took", .least = 8, .right = true, .sort = BY_DURATION + 1},
-    [COL_OUTAGE] = {.title = "no master", .least = 9, .rank = 3, .right = true,
+    [COL_LEADER] = {.title = "led by", .min_width = ADDRESS_MOST, .rank = 5, .text = addr_draw},
+    [COL_TOTAL] = {.title = "took", .min_width = 8, .right = true, .sort = BY_DURATION + 1},
+    [COL_OUTAGE] = {.title = "no master", .min_width = 9, .rank = 3, .right = true,
 		    .sort = BY_OUTAGE + 1},
-    [COL_OUTCOME] = {.title = "outcome", .most = TABLE_REST, .rank = 6, .sort = BY_WORST + 1},
+    [COL_OUTCOME] = {.title = "outcome", .max_width = TABLE_REST, .rank = 6, .sort = BY_WORST + 1},
 };
 
 static void put_outage(const struct failover_row *row, char *out)
@@ -244,24 +244,24 @@ static void choose_widths(struct table_column *columns, const struct failovers *
 	bool nameless = width >= CHANGE_FROM && is_nameless(f);
 	int change = nameless ? width / 2 : width / 3;
 
-	columns[COL_NAME].least = nameless ? 0 : name_width(f, width);
+	columns[COL_NAME].min_width = nameless ? 0 : name_width(f, width);
 	if (!f->several)
-		columns[COL_DEPLOYMENT].least = 0;
+		columns[COL_DEPLOYMENT].min_width = 0;
 	if (width >= CHANGE_FROM)
-		columns[COL_CHANGE].least = change < CHANGE_GOOD ? change : CHANGE_GOOD;
+		columns[COL_CHANGE].min_width = change < CHANGE_GOOD ? change : CHANGE_GOOD;
 	if (width >= DATE_FROM) {
-		columns[COL_WHEN].least = 19;
-		columns[COL_DEPLOYMENT].least = f->several ? 22 : 0;
+		columns[COL_WHEN].min_width = 19;
+		columns[COL_DEPLOYMENT].min_width = f->several ? 22 : 0;
 	}
 	if (width >= OUTCOME_FROM) {
-		columns[COL_CHANGE].most = 2 * ADDRESS_MOST + 3;
-		columns[COL_OUTCOME].least = 10;
+		columns[COL_CHANGE].max_width = 2 * ADDRESS_MOST + 3;
+		columns[COL_OUTCOME].min_width = 10;
 	}
 	for (size_t i = 0; i < f->count; i++)
-		if (text_width(f->rows[i].cause_words) > columns[COL_CAUSE].least)
-			columns[COL_CAUSE].least = text_width(f->rows[i].cause_words);
+		if (text_width(f->rows[i].cause_words) > columns[COL_CAUSE].min_width)
+			columns[COL_CAUSE].min_width = text_width(f->rows[i].cause_words);
 	if (width >= BY_WHOM_FROM)
-		columns[COL_CAUSE].least = CAUSE_WITH_USER;
+		columns[COL_CAUSE].min_width = CAUSE_WITH_USER;
 }
 
 static void draw_list(struct failovers *f, const struct pane *p, const struct view_context *c,

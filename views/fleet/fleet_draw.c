@@ -165,20 +165,20 @@ static void paint_badges(void *owner, size_t row, const struct pane *cell)
 }
 
 static const struct table_column all_columns[COLUMNS] = {
-    [COL_GLYPH] = {.title = "", .least = 1, .paint = paint_glyph},
-    [COL_HEALTH] = {.title = "health", .least = 8, .rank = 1, .sort = SORT_WORST + 1},
+    [COL_GLYPH] = {.title = "", .min_width = 1, .paint = paint_glyph},
+    [COL_HEALTH] = {.title = "health", .min_width = 8, .rank = 1, .sort = SORT_WORST + 1},
     [COL_NAME] = {.title = "deployment", .sort = SORT_NAME + 1},
     [COL_BADGE] = {.title = "", .paint = paint_badges},
-    [COL_KIND] = {.title = "kind", .least = 8, .rank = 7, .sort = SORT_KIND + 1},
-    [COL_GROUPS] = {.title = "masters ok", .least = 10, .rank = 2, .right = true},
-    [COL_NODES] = {.title = "nodes up", .least = 9, .rank = 3, .right = true, .sort = SORT_NODES + 1},
-    [COL_WATCH] = {.title = "up or served", .least = 13, .rank = 5, .right = true},
-    [COL_LAG] = {.title = "lag", .least = 7, .rank = 6, .right = true, .sort = SORT_LAG + 1},
-    [COL_EVENT] = {.title = "last event", .least = 11, .rank = 8, .right = true, .sort = SORT_EVENT + 1},
-    [COL_SINCE] = {.title = "since", .least = 5, .rank = 4, .right = true},
+    [COL_KIND] = {.title = "kind", .min_width = 8, .rank = 7, .sort = SORT_KIND + 1},
+    [COL_GROUPS] = {.title = "masters ok", .min_width = 10, .rank = 2, .right = true},
+    [COL_NODES] = {.title = "nodes up", .min_width = 9, .rank = 3, .right = true, .sort = SORT_NODES + 1},
+    [COL_WATCH] = {.title = "up or served", .min_width = 13, .rank = 5, .right = true},
+    [COL_LAG] = {.title = "lag", .min_width = 7, .rank = 6, .right = true, .sort = SORT_LAG + 1},
+    [COL_EVENT] = {.title = "last event", .min_width = 11, .rank = 8, .right = true, .sort = SORT_EVENT + 1},
+    [COL_SINCE] = {.title = "since", .min_width = 5, .rank = 4, .right = true},
     [COL_VERDICT] = {.title = "what",
-		     .least = VERDICT_LEAST,
-		     .most = TABLE_REST,
+		     .min_width = VERDICT_LEAST,
+		     .max_width = TABLE_REST,
 		     .text = sentence_draw},
 };
 
@@ -259,8 +259,8 @@ static int measure_names(struct drawing *d, int width)
 		name = bounded(text_width(row->name), name, NAME_MOST);
 		badge = bounded(badge_width(row), badge, BADGE_MOST + 3);
 	}
-	d->columns[COL_NAME].least = bounded(name, 10, bounded(width * 3 / 10, 12, NAME_MOST));
-	d->columns[COL_BADGE].least = width < 60 ? bounded(badge, 0, 2) : badge;
+	d->columns[COL_NAME].min_width = bounded(name, 10, bounded(width * 3 / 10, 12, NAME_MOST));
+	d->columns[COL_BADGE].min_width = width < 60 ? bounded(badge, 0, 2) : badge;
 	return name;
 }
 
@@ -279,7 +279,7 @@ static void lay_out(struct drawing *d, int height, int width)
 	memcpy(d->columns, all_columns, sizeof(d->columns));
 	name = measure_names(d, width);
 	if (width < 48) /* its sign and colour say it as well */
-		d->columns[COL_HEALTH].least = 0;
+		d->columns[COL_HEALTH].min_width = 0;
 	d->table = (struct table){.columns = d->columns,
 				  .count = COLUMNS,
 				  .owner = d,
@@ -292,8 +292,8 @@ static void lay_out(struct drawing *d, int height, int width)
 	d->verdict = d->table.width[COL_VERDICT];
 	if (!has_two_lines(d, height))
 		return;
-	d->columns[COL_VERDICT].least = d->columns[COL_VERDICT].most = 0;
-	d->columns[COL_NAME].most = name;
+	d->columns[COL_VERDICT].min_width = d->columns[COL_VERDICT].max_width = 0;
+	d->columns[COL_NAME].max_width = name;
 	d->table.lines = 2;
 	table_layout(&d->table, list, height, width);
 	d->verdict = width - 1 - d->table.x[COL_NAME];

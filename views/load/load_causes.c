@@ -81,10 +81,10 @@ static const char *action_hint_for(const struct problem *p, const struct action_
 {
 
 	if (p->kind == PROBLEM_SLOW_BIG_KEY)
-		return target->whom == ACTION_TARGET_NONE
+		return target->kind == ACTION_TARGET_NONE
 			   ? "inspect the key"
 			   : "inspect the key, or to disconnect the client";
-	return target->whom == ACTION_TARGET_NONE
+	return target->kind == ACTION_TARGET_NONE
 		   ? NULL
 		   : "disconnect the client; it can come back while its program runs";
 }
@@ -229,11 +229,11 @@ static void add_waits(const struct subject *s)
 {
 	char mean[UNITS_BYTES], longest[UNITS_BYTES];
 
-	if (s->causes.longest_stop_ms < WAIT_MIN_MS)
+	if (s->causes.longest_stall_ms < WAIT_MIN_MS)
 		return;
-	wait_text(s->causes.longest_stop_ms, longest);
+	wait_text(s->causes.longest_stall_ms, longest);
 	if (s->causes.mean_wait_ms >= WAIT_MIN_MS / 2 &&
-	    s->causes.mean_wait_ms < s->causes.longest_stop_ms)
+	    s->causes.mean_wait_ms < s->causes.longest_stall_ms)
 		load_line_add(s->lines, NULL, STYLE_TEXT,
 			      "clients wait %s on average, and up to %s",
 			      wait_text(s->causes.mean_wait_ms, mean), longest)
@@ -416,7 +416,7 @@ static enum load_pane evidence_for(const struct slow_causes *causes,
 	    kind == PROBLEM_SLOW_BUSY || kind == PROBLEM_SLOW_AGAIN || kind == PROBLEM_SLOW_SCRIPT)
 		return LOAD_COMMAND_LIST;
 	if (kind == PROBLEM_SLOW_CONNECTIONS || kind == PROBLEM_SLOW_REPLIES ||
-	    kind == PROBLEM_SLOW_LIMIT || is_hot_shard(kind) || target->whom != ACTION_TARGET_NONE)
+	    kind == PROBLEM_SLOW_LIMIT || is_hot_shard(kind) || target->kind != ACTION_TARGET_NONE)
 		return LOAD_CLIENTS;
 	return kind == PROBLEM_NONE ? LOAD_CAUSES : LOAD_THREAD;
 }

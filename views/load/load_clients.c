@@ -13,16 +13,21 @@ enum { GLYPH, NAME, FROM, COUNT, IDLE, LAST, AGE, UNREAD, COMMANDS, SENT, COLUMN
 
 static const struct table_column columns[COLUMNS] = {
     [GLYPH] = LOAD_GLYPH_COLUMN,
-    [NAME] = {.title = "name", .least = 10, .most = 32, .by_rows = true, .claims = true},
-    [FROM] =
-	{.title = "from", .least = 10, .most = 42, .rank = 2, .by_rows = true, .text = addr_draw},
-    [COUNT] = {.title = "conns", .least = 6, .rank = 1, .right = true},
-    [IDLE] = {.title = "idle", .least = 6, .rank = 6, .right = true},
-    [LAST] = {.title = "last", .least = 11, .most = 24, .rank = 3, .by_rows = true},
-    [AGE] = {.title = "newest", .least = 7, .rank = 5, .right = true},
-    [UNREAD] = {.title = "unread", .least = 7, .rank = 4, .right = true},
-    [COMMANDS] = {.title = "commands", .least = 9, .rank = 7, .right = true},
-    [SENT] = {.title = "sent", .least = 7, .rank = 8, .right = true},
+    [NAME] =
+	{.title = "name", .min_width = 10, .max_width = 32, .fits_content = true, .claims = true},
+    [FROM] = {.title = "from",
+	      .min_width = 10,
+	      .max_width = 42,
+	      .rank = 2,
+	      .fits_content = true,
+	      .text = addr_draw},
+    [COUNT] = {.title = "conns", .min_width = 6, .rank = 1, .right = true},
+    [IDLE] = {.title = "idle", .min_width = 6, .rank = 6, .right = true},
+    [LAST] = {.title = "last", .min_width = 11, .max_width = 24, .rank = 3, .fits_content = true},
+    [AGE] = {.title = "newest", .min_width = 7, .rank = 5, .right = true},
+    [UNREAD] = {.title = "unread", .min_width = 7, .rank = 4, .right = true},
+    [COMMANDS] = {.title = "commands", .min_width = 9, .rank = 7, .right = true},
+    [SENT] = {.title = "sent", .min_width = 7, .rank = 8, .right = true},
 };
 static const char *const column_names[] = {"name",   "from",   "conns",    "idle", "last",
 					   "newest", "unread", "commands", "sent", NULL};
@@ -63,11 +68,11 @@ static void put_counts(struct load_row *row, int64_t unread, int64_t commands, i
 
 static bool matches_target(const struct application *a, const struct action_target *target)
 {
-	if (target->whom == ACTION_TARGET_MONITORS)
+	if (target->kind == ACTION_TARGET_MONITORS)
 		return a->kind == CLIENT_MONITOR;
-	if (a->kind != CLIENT_APPLICATION || target->whom == ACTION_TARGET_NONE)
+	if (a->kind != CLIENT_APPLICATION || target->kind == ACTION_TARGET_NONE)
 		return false;
-	if (target->whom == ACTION_TARGET_SLOW_READERS)
+	if (target->kind == ACTION_TARGET_SLOW_READERS)
 		return a->unread_bytes >= UNREAD_MIN_BYTES;
 	return strcmp(a->name, target->name) == 0 && strcmp(a->host, target->host) == 0;
 }

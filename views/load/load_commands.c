@@ -21,13 +21,15 @@ static void paint_bar(void *owner, size_t row, const struct pane *cell)
 
 static const struct table_column columns[COLUMNS] = {
     [GLYPH] = LOAD_GLYPH_COLUMN,
-    [NAME] = {.title = "command", .least = 9, .most = 25, .by_rows = true, .claims = true},
-    [SHARE] = {.title = "time", .least = 6, .right = true},
-    [BAR] = {.title = "", .least = 8, .most = 16, .rank = 5, .paint = paint_bar},
-    [RATE] = {.title = "calls/s", .least = 8, .rank = 3, .right = true},
-    [EACH] = {.title = "each", .least = 7, .rank = 1, .right = true},
-    [LONGEST] = {.title = "longest", .least = 8, .rank = 4, .right = true},
-    [CLIENT] = {.title = "client", .least = 10, .most = 48, .rank = 2, .by_rows = true},
+    [NAME] =
+	{.title = "command", .min_width = 9, .max_width = 25, .fits_content = true, .claims = true},
+    [SHARE] = {.title = "time", .min_width = 6, .right = true},
+    [BAR] = {.title = "", .min_width = 8, .max_width = 16, .rank = 5, .paint = paint_bar},
+    [RATE] = {.title = "calls/s", .min_width = 8, .rank = 3, .right = true},
+    [EACH] = {.title = "each", .min_width = 7, .rank = 1, .right = true},
+    [LONGEST] = {.title = "longest", .min_width = 8, .rank = 4, .right = true},
+    [CLIENT] =
+	{.title = "client", .min_width = 10, .max_width = 48, .rank = 2, .fits_content = true},
 };
 static const char *const column_names[] = {"command", "time",    "bar",    "calls",
 					   "each",    "longest", "client", NULL};

@@ -20,14 +20,15 @@ static void paint_bar(void *owner, size_t row, const struct pane *cell)
 
 static const struct table_column columns[COLUMNS] = {
     [GLYPH] = LOAD_GLYPH_COLUMN,
-    [NAME] = {.title = "master", .least = 8, .most = 40, .by_rows = true, .claims = true},
-    [BUSY] = {.title = "busy", .least = 5, .right = true},
-    [BAR] = {.title = "", .least = 8, .most = 16, .rank = 4, .paint = paint_bar},
-    [RATE] = {.title = "ops/s", .least = 6, .rank = 2, .right = true},
-    [LATE] = {.title = "late", .least = 7, .rank = 3, .right = true},
-    [CLIENTS] = {.title = "clients", .least = 8, .rank = 6, .right = true},
-    [STALL] = {.title = "longest stall", .least = 13, .rank = 5, .right = true},
-    [STATE] = {.title = "", .least = 20, .most = TABLE_REST, .rank = 1},
+    [NAME] =
+	{.title = "master", .min_width = 8, .max_width = 40, .fits_content = true, .claims = true},
+    [BUSY] = {.title = "busy", .min_width = 5, .right = true},
+    [BAR] = {.title = "", .min_width = 8, .max_width = 16, .rank = 4, .paint = paint_bar},
+    [RATE] = {.title = "ops/s", .min_width = 6, .rank = 2, .right = true},
+    [LATE] = {.title = "late", .min_width = 7, .rank = 3, .right = true},
+    [CLIENTS] = {.title = "clients", .min_width = 8, .rank = 6, .right = true},
+    [STALL] = {.title = "longest stall", .min_width = 13, .rank = 5, .right = true},
+    [STATE] = {.title = "", .min_width = 20, .max_width = TABLE_REST, .rank = 1},
 };
 static const char *const column_names[] = {"master",  "busy", "bar",   "ops", "late",
 					   "clients", "stop", "state", NULL};

@@ -108,7 +108,7 @@ struct load_table {
 	uint32_t node_id;
 	struct selection master;
 	size_t sorted; /* the sort column; 0: the default order */
-	bool falls;
+	bool descending;
 	bool is_stale;          /* the master does not answer */
 	bool always_highlights; /* highlight the selected row even without the focus */
 	char extra[120], empty[200];
@@ -126,7 +126,7 @@ const struct load_row *load_table_selected(const struct load_table *t);
 void load_table_paint_glyph(void *owner, size_t row, const struct pane *cell);
 #define LOAD_GLYPH_COLUMN                                                                          \
 	{                                                                                          \
-		.title = "", .least = 1, .paint = load_table_paint_glyph                           \
+		.title = "", .min_width = 1, .paint = load_table_paint_glyph                       \
 	}
 
 extern const enum command load_table_commands[];

@@ -10,14 +10,20 @@ enum { GLYPH, WHEN, TOOK, REPLY, CALL, CLIENT, FROM, ARGUMENTS, COLUMNS };
 
 static const struct table_column columns[COLUMNS] = {
     [GLYPH] = LOAD_GLYPH_COLUMN,
-    [WHEN] = {.title = "ended", .least = 8, .rank = 2},
-    [TOOK] = {.title = "took", .least = 7, .right = true},
-    [REPLY] = {.title = "reply", .least = 7, .right = true},
-    [CALL] = {.title = "call", .least = 10, .most = 58, .by_rows = true, .claims = true},
-    [CLIENT] = {.title = "client", .least = 8, .most = 48, .rank = 1, .by_rows = true},
-    [FROM] =
-	{.title = "from", .least = 16, .most = 48, .rank = 3, .by_rows = true, .text = addr_draw},
-    [ARGUMENTS] = {.title = "args", .least = 5, .rank = 4, .right = true},
+    [WHEN] = {.title = "ended", .min_width = 8, .rank = 2},
+    [TOOK] = {.title = "took", .min_width = 7, .right = true},
+    [REPLY] = {.title = "reply", .min_width = 7, .right = true},
+    [CALL] =
+	{.title = "call", .min_width = 10, .max_width = 58, .fits_content = true, .claims = true},
+    [CLIENT] =
+	{.title = "client", .min_width = 8, .max_width = 48, .rank = 1, .fits_content = true},
+    [FROM] = {.title = "from",
+	      .min_width = 16,
+	      .max_width = 48,
+	      .rank = 3,
+	      .fits_content = true,
+	      .text = addr_draw},
+    [ARGUMENTS] = {.title = "args", .min_width = 5, .rank = 4, .right = true},
 };
 static const char *const column_names[] = {"ended",  "took", "reply", "call",
 					   "client", "from", "args",  NULL};

@@ -96,7 +96,7 @@ static int by_column(const void *a, const void *b)
 	if (order == 0 && !t->kind->columns[t->sorted].right)
 		order = strcasecmp(one->text, other->text);
 	if (order != 0)
-		return (order > 0) != t->falls ? 1 : -1;
+		return (order > 0) != t->descending ? 1 : -1;
 	return (x->row->order > y->row->order) - (x->row->order < y->row->order);
 }
 
@@ -190,13 +190,13 @@ static void draw_rows(struct load_table *t, const struct pane *p, bool focused)
 			      .cell = put_cell,
 			      .tint = tint,
 			      .sorted = t->sorted > 0 ? &columns[t->sorted] : NULL,
-			      .falls = t->falls};
+			      .descending = t->descending};
 
 	for (size_t i = 0; i < t->kind->count; i++) {
 		columns[i] = t->kind->columns[i];
 		columns[i].sort = (int)i;
 		if (i > 0 && i != t->sorted && is_blank(t, i))
-			columns[i].least = 0;
+			columns[i].min_width = 0;
 	}
 	table_layout(&table, &t->view.list, p->height, p->width);
 	table_draw(&table, &t->view.list, p, focused);
@@ -253,7 +253,7 @@ int load_table_height(const struct view *v, const struct view_context *c, int wi
 /* Numeric columns start in descending order. Choosing the same column again reverses it. */
 static void sort_by(struct load_table *t, size_t column)
 {
-	t->falls = column == t->sorted ? !t->falls : t->kind->columns[column].right;
+	t->descending = column == t->sorted ? !t->descending : t->kind->columns[column].right;
 	t->sorted = column;
 	t->view.stale = true;
 }

@@ -18,7 +18,7 @@ void facts_add_host(struct node_facts *f, const struct view_context *c, const st
 	if (host_of(c->model, n, &h)) {
 		host_check_reboot(c->model, &h, c->now_ms, &v);
 		facts_section(f, "Its host");
-		bool drain_first = v.here.masters > 0 && v.stop.answer >= STOP_UNKNOWN;
+		bool drain_first = v.counts.masters > 0 && v.stop.answer >= STOP_UNKNOWN;
 		const struct problem about = {.deployment_id = n->deployment_id, .node_id = n->id};
 		bool can_drain =
 		    drain_first && advice_is_accepted(c->model, ADVICE_DRAIN, &about, c->now_ms);
@@ -29,7 +29,7 @@ void facts_add_host(struct node_facts *f, const struct view_context *c, const st
 		/* Other reasons are omitted until the host's masters have been drained. */
 		if (!drain_first)
 			add_reasons(f, &v.stop);
-		facts_add(f, "runs there", STYLE_TEXT, "%s", v.here.text);
+		facts_add(f, "runs there", STYLE_TEXT, "%s", v.counts.text);
 	}
 	host_free(&h);
 }

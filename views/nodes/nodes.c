@@ -374,11 +374,11 @@ static void column_add(struct drawing *d, enum node_column column, int rank)
 
 	d->which[at] = column;
 	d->columns[at] = (struct table_column){.title = node_column_title(column),
-					       .least = info->min - 1,
-					       .most = info->max - 1,
+					       .min_width = info->min - 1,
+					       .max_width = info->max - 1,
 					       .rank = rank,
 					       .right = !info->left,
-					       .by_rows = info->min != info->max,
+					       .fits_content = info->min != info->max,
 					       .sort = (int)column + 1};
 	/* Trouble in words goes before numbers. */
 	d->columns[at].claims = column == COLUMN_STATE;
@@ -399,14 +399,14 @@ static void table_begin(struct drawing *d, int width)
 				  .owner = d,
 				  .cell = put_cell,
 				  .tint = tint,
-				  .falls = d->t->falls,
+				  .descending = d->t->falls,
 				  .dense = true};
-	d->columns[CELL_GLYPH] = (struct table_column){.title = "", .least = 1, .paint = paint_glyph};
+	d->columns[CELL_GLYPH] = (struct table_column){.title = "", .min_width = 1, .paint = paint_glyph};
 	column_add(d, COLUMN_ADDRESS, 0);
 	/* All rows count, not only those in sight: it stands still when they are scrolled. */
-	d->columns[CELL_ADDRESS].least = address < width / 2 ? address : width / 2;
-	d->columns[CELL_ADDRESS].by_rows = false;
-	d->columns[CELL_ADDRESS].most = 0;
+	d->columns[CELL_ADDRESS].min_width = address < width / 2 ? address : width / 2;
+	d->columns[CELL_ADDRESS].fits_content = false;
+	d->columns[CELL_ADDRESS].max_width = 0;
 	d->columns[CELL_ADDRESS].text = addr_draw;
 }
 

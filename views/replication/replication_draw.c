@@ -198,24 +198,24 @@ static bool draw_line(void *owner, size_t number, const struct pane *p)
 #define NUMBERS_FROM 140 /* width: offset, headroom and priority come last, and all three */
 
 static const struct table_column all_columns[REPL_COLUMNS] = {
-    [REPL_GLYPH] = {.title = "", .least = 1, .paint = paint_glyph},
+    [REPL_GLYPH] = {.title = "", .min_width = 1, .paint = paint_glyph},
     [REPL_NAME] = {.title = "replica", .text = addr_draw},
-    [REPL_DELAY] = {.title = "delay", .least = 6, .rank = 2, .right = true, .paint = paint_delay},
-    [REPL_BYTES] = {.title = "lag ", .least = 7, .right = true, .paint = paint_bytes},
+    [REPL_DELAY] = {.title = "delay", .min_width = 6, .rank = 2, .right = true, .paint = paint_delay},
+    [REPL_BYTES] = {.title = "lag ", .min_width = 7, .right = true, .paint = paint_bytes},
     [REPL_WORDS] = {.title = "link",
-		    .least = WORDS_LEAST,
-		    .most = 72,
+		    .min_width = WORDS_LEAST,
+		    .max_width = 72,
 		    .rank = 3,
-		    .by_rows = true,
+		    .fits_content = true,
 		    .claims = true,
 		    .text = sentence_draw},
-    [REPL_BAR] = {.title = "of backlog", .least = 10, .most = 27, .rank = 1, .paint = paint_bar},
-    [REPL_SILENCE] = {.title = "ack", .least = 5, .rank = 4, .right = true},
-    [REPL_HISTORY] = {.title = "trend", .least = 8, .rank = 5, .right = true, .paint = paint_history},
-    [REPL_TREND] = {.title = "change", .least = 10, .rank = 4, .right = true},
-    [REPL_OFFSET] = {.title = "offset", .least = 16, .rank = 6, .right = true},
-    [REPL_HEADROOM] = {.title = "headroom", .least = 9, .rank = 6, .right = true},
-    [REPL_PRIORITY] = {.title = "prio", .least = 5, .rank = 6, .right = true},
+    [REPL_BAR] = {.title = "of backlog", .min_width = 10, .max_width = 27, .rank = 1, .paint = paint_bar},
+    [REPL_SILENCE] = {.title = "ack", .min_width = 5, .rank = 4, .right = true},
+    [REPL_HISTORY] = {.title = "trend", .min_width = 8, .rank = 5, .right = true, .paint = paint_history},
+    [REPL_TREND] = {.title = "change", .min_width = 10, .rank = 4, .right = true},
+    [REPL_OFFSET] = {.title = "offset", .min_width = 16, .rank = 6, .right = true},
+    [REPL_HEADROOM] = {.title = "headroom", .min_width = 9, .rank = 6, .right = true},
+    [REPL_PRIORITY] = {.title = "prio", .min_width = 5, .rank = 6, .right = true},
 };
 
 bool replication_has_words(const struct repl_drawing *d)
@@ -229,10 +229,10 @@ void replication_lay_out(struct repl_drawing *d, struct list *l, int height, int
 
 	d->names = name_widths_for(&d->r->widths, d->context->model, width, &name);
 	memcpy(d->columns, all_columns, sizeof(d->columns));
-	d->columns[REPL_NAME].least = name + 2 < width / 2 ? name : width / 2 - 2;
-	d->columns[REPL_HISTORY].most = width / 8;
+	d->columns[REPL_NAME].min_width = name + 2 < width / 2 ? name : width / 2 - 2;
+	d->columns[REPL_HISTORY].max_width = width / 8;
 	for (int i = REPL_OFFSET; i < REPL_COLUMNS && width < NUMBERS_FROM; i++)
-		d->columns[i].least = 0;
+		d->columns[i].min_width = 0;
 	d->table = (struct table){.columns = d->columns,
 				  .count = REPL_COLUMNS,
 				  .owner = d,
@@ -244,6 +244,6 @@ void replication_lay_out(struct repl_drawing *d, struct list *l, int height, int
 	if (replication_has_words(d) && d->table.width[REPL_BAR] > 0)
 		return;
 	/* Words have rows of their own then, and the bar says most. */
-	d->columns[REPL_WORDS].least = d->columns[REPL_WORDS].most = 0;
+	d->columns[REPL_WORDS].min_width = d->columns[REPL_WORDS].max_width = 0;
 	table_layout(&d->table, l, height, width);
 }

@@ -86,9 +86,9 @@ static enum health health_of_step(const struct roll_plan *p, const struct roll_s
 	for (size_t i = 0; i < s->count; i++)
 		if (s->members[i].rejoin.state == REJOIN_STUCK)
 			return HEALTH_CRITICAL;
-	if (s->state == ROLL_AWAY && p->stance == ROLL_SEVERAL_AWAY)
+	if (s->state == ROLL_DOWN && p->status == ROLL_SEVERAL_DOWN)
 		return HEALTH_CRITICAL;
-	return s->state == ROLL_BLOCKED && p->stance == ROLL_REFUSED ? HEALTH_WARNING : HEALTH_OK;
+	return s->state == ROLL_BLOCKED && p->status == ROLL_REFUSED ? HEALTH_WARNING : HEALTH_OK;
 }
 
 static char *keys_of(const struct roll_step *s)
@@ -218,9 +218,9 @@ static void load_plan(struct roll *r, const struct view_context *c, const struct
 	text_format(r->progress, sizeof(r->progress), " %zu of %zu done, since %s ", p->done,
 		    p->step_count, roll_since_text(p->goal, c->shown_wall_ms, since));
 	r->holds_masters = p->goal->holds_masters;
-	if (p->stance == ROLL_ALL_DONE && !c->replay)
+	if (p->status == ROLL_ALL_DONE && !c->replay)
 		r->enter_hint = "end the plan";
-	else if (p->stance == ROLL_GO && p->next.action != ROLL_RESTART && !options.cannot_act)
+	else if (p->status == ROLL_GO && p->next.action != ROLL_RESTART && !options.cannot_act)
 		r->enter_hint = "next step";
 }
 
@@ -292,17 +292,20 @@ static void widen(struct table_column *column, const char *text)
 {
 	int width = text_width(text) < NAME_MAX_WIDTH ? text_width(text) : NAME_MAX_WIDTH;
 
-	column->most = width > column->most ? width : column->most;
+	column->max_width = width > column->max_width ? width : column->max_width;
 }
 
 static void draw_rows(struct roll *r, const struct pane *p, bool focused)
 {
 	struct table_column columns[COLUMNS] = {
-	    [COL_GLYPH] = {.title = "", .least = 1, .paint = paint_glyph},
-	    [COL_NAME] = {.title = "", .least = 9, .most = 9, .text = addr_draw},
-	    [COL_ROLES] = {.title = "", .most = 7, .rank = 1},
-	    [COL_VERSION] = {.title = "", .least = 7, .rank = 2},
-	    [COL_TEXT] = {.title = "", .least = 14, .most = TABLE_REST, .text = draw_description},
+	    [COL_GLYPH] = {.title = "", .min_width = 1, .paint = paint_glyph},
+	    [COL_NAME] = {.title = "", .min_width = 9, .max_width = 9, .text = addr_draw},
+	    [COL_ROLES] = {.title = "", .max_width = 7, .rank = 1},
+	    [COL_VERSION] = {.title = "", .min_width = 7, .rank = 2},
+	    [COL_TEXT] = {.title = "",
+			  .min_width = 14,
+			  .max_width = TABLE_REST,
+			  .text = draw_description},
 	};
 	struct table table = {.columns = columns,
 			      .count = COLUMNS,
@@ -315,9 +318,9 @@ static void draw_rows(struct roll *r, const struct pane *p, bool focused)
 		widen(&columns[COL_NAME], r->rows[i].name);
 		widen(&columns[COL_ROLES], r->rows[i].roles);
 	}
-	if (columns[COL_NAME].most <= p->width / 2)
-		columns[COL_NAME].least = columns[COL_NAME].most;
-	columns[COL_ROLES].least = columns[COL_ROLES].most;
+	if (columns[COL_NAME].max_width <= p->width / 2)
+		columns[COL_NAME].min_width = columns[COL_NAME].max_width;
+	columns[COL_ROLES].min_width = columns[COL_ROLES].max_width;
 	table_layout(&table, &r->view.list, p->height, p->width);
 	table_draw(&table, &r->view.list, p, focused);
 }

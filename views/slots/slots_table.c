@@ -165,23 +165,23 @@ static enum style_role tint(void *owner, size_t row)
 /* --- layout ---------------------------------------------------------------------------------- */
 
 static const struct table_column all_columns[COLUMNS] = {
-    [COL_LETTER] = {.title = "", .least = 1, .paint = paint_letter},
+    [COL_LETTER] = {.title = "", .min_width = 1, .paint = paint_letter},
     [COL_NAME] = {.title = "shard", .text = addr_draw},
-    [COL_SLOTS] = {.title = "slots", .least = 5, .right = true},
-    [COL_SHARE] = {.title = "share", .least = 6, .rank = 2, .right = true},
+    [COL_SLOTS] = {.title = "slots", .min_width = 5, .right = true},
+    [COL_SHARE] = {.title = "share", .min_width = 6, .rank = 2, .right = true},
     [COL_STATE] = {.title = "state",
-		   .least = STATE_MIN_WIDTH,
-		   .most = 72,
+		   .min_width = STATE_MIN_WIDTH,
+		   .max_width = 72,
 		   .rank = 1,
-		   .by_rows = true,
+		   .fits_content = true,
 		   .claims = true,
 		   .text = sentence_draw},
-    [COL_KEYS] = {.title = "keys", .least = 6, .rank = 2, .right = true},
-    [COL_OPS] = {.title = "ops/s", .least = 6, .rank = 2, .right = true},
-    [COL_MEMORY] = {.title = "memory", .least = 7, .rank = 3, .right = true},
-    [COL_NET] = {.title = "net", .least = 9, .rank = 4, .right = true},
-    [COL_REPLICAS] = {.title = "replicas", .least = 8, .rank = 3, .right = true},
-    [COL_RANGES] = {.title = "ranges", .least = 12, .most = TABLE_REST, .rank = 5},
+    [COL_KEYS] = {.title = "keys", .min_width = 6, .rank = 2, .right = true},
+    [COL_OPS] = {.title = "ops/s", .min_width = 6, .rank = 2, .right = true},
+    [COL_MEMORY] = {.title = "memory", .min_width = 7, .rank = 3, .right = true},
+    [COL_NET] = {.title = "net", .min_width = 9, .rank = 4, .right = true},
+    [COL_REPLICAS] = {.title = "replicas", .min_width = 8, .rank = 3, .right = true},
+    [COL_RANGES] = {.title = "ranges", .min_width = 12, .max_width = TABLE_REST, .rank = 5},
 };
 
 void slots_table_draw(struct slots *s, const struct view_context *c, const struct pane *p,
@@ -195,11 +195,11 @@ void slots_table_draw(struct slots *s, const struct view_context *c, const struc
 
 	d.names = name_widths_for(&s->widths, c->model, p->width, &name);
 	memcpy(d.columns, all_columns, sizeof(d.columns));
-	d.columns[COL_NAME].least = name < p->width / 2 ? name : p->width / 2;
+	d.columns[COL_NAME].min_width = name < p->width / 2 ? name : p->width / 2;
 	if (!titled)
-		d.columns[COL_SLOTS].least = (int)strlen("16384 slots");
+		d.columns[COL_SLOTS].min_width = (int)strlen("16384 slots");
 	for (size_t i = COL_KEYS; i < COLUMNS && !titled; i++)
-		d.columns[i].least = 0;
+		d.columns[i].min_width = 0;
 	d.table = (struct table){.columns = d.columns,
 				 .count = COLUMNS,
 				 .owner = &d,

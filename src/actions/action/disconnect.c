@@ -84,13 +84,13 @@ static bool sent_the_command(const struct action_target *target, const struct cl
 /* True if c looks like a new connection of the target client. This requires a client name. */
 static bool is_reconnected_target(const struct action_target *target, const struct client_entry *c)
 {
-	return target->whom == ACTION_TARGET_CONNECTION && target->name[0] &&
+	return target->kind == ACTION_TARGET_CONNECTION && target->name[0] &&
 	       is_of_application(target, c) && sent_the_command(target, c);
 }
 
 static bool matches_target(const struct action_target *target, const struct client_entry *c)
 {
-	switch (target->whom) {
+	switch (target->kind) {
 	case ACTION_TARGET_APPLICATION:
 		return c->kind == CLIENT_APPLICATION && is_of_application(target, c);
 	case ACTION_TARGET_CONNECTION:
@@ -115,7 +115,7 @@ static bool matches_target(const struct action_target *target, const struct clie
  */
 static bool may_be_redoubt(const struct action_target *target, const struct client_entry *c)
 {
-	return (target->whom == ACTION_TARGET_APPLICATION || target->whom == ACTION_TARGET_STUCK) &&
+	return (target->kind == ACTION_TARGET_APPLICATION || target->kind == ACTION_TARGET_STUCK) &&
 	       !c->name[0] &&
 	       (strcmp(c->command, "info") == 0 || strcmp(c->command, "cluster|info") == 0);
 }
@@ -141,9 +141,9 @@ static struct disconnect *collect_clients(struct action *a, const struct client_
 
 static bool is_protected(const struct action_target *target, const struct client_list_reply *list)
 {
-	for (size_t i = 0; target->whom <= ACTION_TARGET_CONNECTION && i < list->count; i++)
+	for (size_t i = 0; target->kind <= ACTION_TARGET_CONNECTION && i < list->count; i++)
 		if (!client_kind_may_be_closed(list->clients[i].kind) &&
-		    (target->whom == ACTION_TARGET_CONNECTION
+		    (target->kind == ACTION_TARGET_CONNECTION
 			 ? is_target_connection
 			 : is_of_application)(target, &list->clients[i]))
 			return true;
@@ -157,15 +157,15 @@ static const char *disconnect_no_match_reason(const struct action *a,
 
 	if (is_protected(&a->on.aim, list))
 		return "that is a replica, a Sentinel or redoubt: these are never disconnected";
-	if (a->on.aim.whom == ACTION_TARGET_STUCK && list->left_out == 0)
+	if (a->on.aim.kind == ACTION_TARGET_STUCK && list->left_out == 0)
 		return "no application is still connected from before the endpoint moved";
 	if (d->spared > 0)
 		return "they may be other redoubts: select a single connection";
 	if (list->left_out > 0)
 		return "it is not among the first 10,000 clients, and redoubt reads no more";
-	if (a->on.aim.whom == ACTION_TARGET_MONITORS)
+	if (a->on.aim.kind == ACTION_TARGET_MONITORS)
 		return "no MONITOR runs there";
-	return a->on.aim.whom == ACTION_TARGET_SLOW_READERS
+	return a->on.aim.kind == ACTION_TARGET_SLOW_READERS
 		   ? "no client has 2 MB of unread replies now"
 		   : "that client is not connected now";
 }
@@ -290,14 +290,14 @@ static void disconnect_describe(struct action *a, const struct model *m, int64_t
 {
 	const struct disconnect *d = a->plan;
 	const struct action_target *target = &a->on.aim;
-	bool monitors = target->whom == ACTION_TARGET_MONITORS;
+	bool monitors = target->kind == ACTION_TARGET_MONITORS;
 
 	(void)m;
 	(void)now_ms;
 	if (!d || d->count == 0)
 		return;
 	describe_clients(&a->sheet, d);
-	if (target->whom == ACTION_TARGET_STUCK) {
+	if (target->kind == ACTION_TARGET_STUCK) {
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "then",
 			       "clients of the endpoint reconnect to the master; clients that read "
 			       "from this server on purpose must reconnect too");
@@ -310,7 +310,7 @@ static void disconnect_describe(struct action *a, const struct model *m, int64_t
 	if (disconnect_is_one_application(d) && (monitors || target->command[0]))
 		suggest_acl_deny(&a->sheet, d->clients[0].user,
 				 monitors ? "MONITOR" : target->command);
-	suggest_remedies(&a->sheet, target->whom == ACTION_TARGET_SLOW_READERS ? PROBLEM_BUFFERS
+	suggest_remedies(&a->sheet, target->kind == ACTION_TARGET_SLOW_READERS ? PROBLEM_BUFFERS
 									       : target->cause);
 }
 
@@ -333,7 +333,7 @@ static void disconnect_finish(struct action *a, const struct client_entry *recon
 	}
 	action_end(a, ACTION_FAILED, "%s, but it is %sback: %s", closed,
 		   reconnected->name[0] ? "" : "likely ",
-		   a->on.aim.whom == ACTION_TARGET_STUCK
+		   a->on.aim.kind == ACTION_TARGET_STUCK
 		       ? "it caches the old address, or bypasses the endpoint"
 		       : "stop its program");
 	a->sheet.own_words = true;
@@ -345,8 +345,8 @@ static void disconnect_finish(struct action *a, const struct client_entry *recon
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
 	(void)now_ms;
-	return targeted_node(m, on) && on->aim.whom != ACTION_TARGET_NONE &&
-	       on->aim.whom != ACTION_TARGET_MONITORS && on->aim.whom != ACTION_TARGET_STUCK;
+	return targeted_node(m, on) && on->aim.kind != ACTION_TARGET_NONE &&
+	       on->aim.kind != ACTION_TARGET_MONITORS && on->aim.kind != ACTION_TARGET_STUCK;
 }
 
 static bool applies_to_stuck(const struct model *m, const struct action_context *on, int64_t now_ms)
@@ -361,7 +361,7 @@ static bool applies_to_monitors(const struct model *m, const struct action_conte
 	const struct node *n = targeted_node(m, on);
 
 	(void)now_ms;
-	return n && (on->aim.whom == ACTION_TARGET_MONITORS ||
+	return n && (on->aim.kind == ACTION_TARGET_MONITORS ||
 		     (n->clients && n->clients->monitors.who.count > 0));
 }
 
@@ -389,18 +389,18 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	const struct node *n;
 	struct disconnect *d;
 
-	if (a->kind == &action_disconnect_stuck && a->on.aim.whom != ACTION_TARGET_STUCK)
-		a->on.aim = (struct action_target){.whom = ACTION_TARGET_STUCK};
-	if (a->on.aim.whom == ACTION_TARGET_STUCK && !stuck_clients_prepare(a, m, now_ms))
+	if (a->kind == &action_disconnect_stuck && a->on.aim.kind != ACTION_TARGET_STUCK)
+		a->on.aim = (struct action_target){.kind = ACTION_TARGET_STUCK};
+	if (a->on.aim.kind == ACTION_TARGET_STUCK && !stuck_clients_prepare(a, m, now_ms))
 		return false;
 	n = targeted_prepare(a, m);
 	a->by_commands = true;
-	if (a->kind == &action_end_monitor && a->on.aim.whom != ACTION_TARGET_MONITORS)
-		a->on.aim = (struct action_target){.whom = ACTION_TARGET_MONITORS};
+	if (a->kind == &action_end_monitor && a->on.aim.kind != ACTION_TARGET_MONITORS)
+		a->on.aim = (struct action_target){.kind = ACTION_TARGET_MONITORS};
 	write_command(a);
 	if (!n)
 		return false;
-	if (a->on.aim.whom == ACTION_TARGET_NONE)
+	if (a->on.aim.kind == ACTION_TARGET_NONE)
 		return action_block(a,
 				    "select a client on the Load screen, or type :disconnect NAME");
 	if (node_script(n))
@@ -503,7 +503,7 @@ static void check_reconnect(struct action *a, const struct client_list_reply *li
 	/* Clients that read from a replica are expected to return. */
 	while (i < list->count &&
 	       (!is_reconnect(a->plan, &list->clients[i], now_ms) ||
-		(a->on.aim.whom == ACTION_TARGET_STUCK && !list->clients[i].writes)))
+		(a->on.aim.kind == ACTION_TARGET_STUCK && !list->clients[i].writes)))
 		i++;
 	if (i == list->count && list->left_out > 0)
 		action_end(a, ACTION_UNKNOWN,
@@ -533,17 +533,17 @@ static bool next_query(struct action *a, const struct model *m, int64_t now_ms,
 	if (!is_due(d, now_ms))
 		return false;
 	*out = (struct action_query){
-	    .node_id = a->target_ids[0], .reads = READS_CLIENTS, .words = {"CLIENT", "LIST"}};
+	    .node_id = a->target_ids[0], .parser = READS_CLIENTS, .argv = {"CLIENT", "LIST"}};
 	if (d->step == DISCONNECT_FINDS)
 		targeted_wait(a, "reading the client list");
 	if (d->step == DISCONNECT_CHECKS_SERVER)
 		*out =
-		    (struct action_query){.node_id = a->target_ids[0], .words = {"INFO", "server"}};
+		    (struct action_query){.node_id = a->target_ids[0], .argv = {"INFO", "server"}};
 	if (d->step == DISCONNECT_CHECKS_CLIENTS && d->count == 1 && n &&
 	    node_version_from(n, 6, 2)) {
 		text_format(d->id_text, sizeof(d->id_text), "%" PRId64, d->clients[0].id);
-		out->words[2] = "ID";
-		out->words[3] = d->id_text;
+		out->argv[2] = "ID";
+		out->argv[3] = d->id_text;
 	}
 	return true;
 }

@@ -185,8 +185,8 @@ static bool next_query(struct action *a, const struct model *m, int64_t now_ms,
 	if (p->step == CHECKING)
 		targeted_wait(a, "checking for a running HOTKEYS session");
 	*out = (struct action_query){.node_id = a->target_ids[0],
-				     .reads = READS_HOT_KEYS,
-				     .words = {"HOTKEYS", p->step == RESETTING ? "RESET" : "GET"}};
+				     .parser = READS_HOT_KEYS,
+				     .argv = {"HOTKEYS", p->step == RESETTING ? "RESET" : "GET"}};
 	return p->step != CONFIRMING && p->step != STARTING && now_ms >= p->due_ms;
 }
 

@@ -104,21 +104,21 @@ static bool next_query(struct action *a, const struct model *m, int64_t now_ms,
 		return false;
 	p->step_ms = p->step_ms != 0 ? p->step_ms : now_ms;
 	const struct action_query steps[] = {
-	    [FETCH] = {.reads = READS_SLOW_KEY,
-		       .words = {"SLOWLOG", "GET", "128"},
+	    [FETCH] = {.parser = READS_SLOW_KEY,
+		       .argv = {"SLOWLOG", "GET", "128"},
 		       .slow_id = a->on.aim.slow_id},
-	    [NO_TOUCH] = {.words = {"CLIENT", "NO-TOUCH", "ON"}},
-	    [READ_ONLY] = {.words = {"READONLY"}},
-	    [KEYSPACE] = {.words = {"INFO", "keyspace"}},
-	    [SELECT] = {.words = {"SELECT", p->databases[p->database]}},
-	    [TYPE] = {.words = {"TYPE"}},
-	    [LENGTH] = {.words = {p->type ? p->type->command : ""}},
-	    [MEMORY] = {.words = {"MEMORY", "USAGE"}},
+	    [NO_TOUCH] = {.argv = {"CLIENT", "NO-TOUCH", "ON"}},
+	    [READ_ONLY] = {.argv = {"READONLY"}},
+	    [KEYSPACE] = {.argv = {"INFO", "keyspace"}},
+	    [SELECT] = {.argv = {"SELECT", p->databases[p->database]}},
+	    [TYPE] = {.argv = {"TYPE"}},
+	    [LENGTH] = {.argv = {p->type ? p->type->command : ""}},
+	    [MEMORY] = {.argv = {"MEMORY", "USAGE"}},
 	};
 	*out = steps[p->step];
 	if (p->step == FETCH && a->on.aim.is_large_reply) {
-		out->words[0] = "COMMANDLOG";
-		out->words[3] = "large-reply";
+		out->argv[0] = "COMMANDLOG";
+		out->argv[3] = "large-reply";
 	}
 	out->node_id = p->step == FETCH ? p->log_node_id : a->target_ids[0];
 	out->key = p->step >= TYPE ? p->key : NULL;
@@ -246,10 +246,10 @@ static void end_with_error(struct action *a, const struct model *m, const struct
 {
 	const struct plan *p = a->plan;
 	char command[40], lacks[PERMISSION_BYTES];
-	struct action_query q = {.words = {""}};
+	struct action_query q = {.argv = {""}};
 
 	next_query(a, m, now_ms, &q);
-	text_format(command, sizeof(command), "%s %s", q.words[0], q.words[1] ? q.words[1] : "");
+	text_format(command, sizeof(command), "%s %s", q.argv[0], q.argv[1] ? q.argv[1] : "");
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "answer", "%s", r->why);
 	if (p->step != FETCH)
 		suggest_key_commands(a);
@@ -258,7 +258,7 @@ static void end_with_error(struct action *a, const struct model *m, const struct
 			   permission_name(command, "", lacks),
 			   q.key ? ", or may not read that key (%R~*)" : "");
 	else
-		action_end(a, ACTION_FAILED, "%s %s", q.words[0],
+		action_end(a, ACTION_FAILED, "%s %s", q.argv[0],
 			   r->answer == ANSWER_REFUSED ? "was refused" : "got no answer");
 }
 

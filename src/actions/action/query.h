@@ -16,9 +16,9 @@ enum query_parser { READS_VALUE, READS_CLIENTS, READS_SLOW_KEY, READS_HOT_KEYS }
 
 struct action_query {
 	uint32_t node_id;
-	enum query_parser reads;
-	const char *words[QUERY_ARGS_MAX]; /* the command; unused words are NULL */
-	const char *key;                   /* a binary-safe last argument, or NULL */
+	enum query_parser parser;
+	const char *argv[QUERY_ARGS_MAX]; /* the command; unused words are NULL */
+	const char *key;                  /* a binary-safe last argument, or NULL */
 	size_t key_len;
 	int64_t slow_id; /* for READS_SLOW_KEY: the id of the slow log entry */
 };

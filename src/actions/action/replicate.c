@@ -102,10 +102,11 @@ static void describe_donor(struct action *a, const struct spare_replica *s)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (s->of)
+	if (s->master)
 		sheet_line_add(&a->sheet, s->left > 1 ? HEALTH_OK : HEALTH_WARNING, "taken from",
-			       "%s, which keeps %zu replica%s", endpoint_format(&s->of->addr, addr),
-			       s->left, s->left == 1 ? "" : "s");
+			       "%s, which keeps %zu replica%s",
+			       endpoint_format(&s->master->addr, addr), s->left,
+			       s->left == 1 ? "" : "s");
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "taken from",
 			       "no other master: it has no slots and no keys");

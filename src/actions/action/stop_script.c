@@ -177,7 +177,7 @@ static bool next_query(struct action *a, const struct model *m, int64_t now_ms,
 
 	(void)now_ms;
 	*out = (struct action_query){
-	    .node_id = a->target_ids[0], .reads = READS_CLIENTS, .words = {"CLIENT", "LIST"}};
+	    .node_id = a->target_ids[0], .parser = READS_CLIENTS, .argv = {"CLIENT", "LIST"}};
 	return p && a->stage == ACTION_ACCEPTED && !p->is_listed && serves_again(a, n) &&
 	       !client_list_is_long(n);
 }

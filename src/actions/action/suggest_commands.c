@@ -114,7 +114,7 @@ void suggest_remedies(struct sheet *s, enum problem_kind cause)
 
 static const char *command_of(const struct action_target *target)
 {
-	return target->whom == ACTION_TARGET_MONITORS ? "MONITOR" : target->command;
+	return target->kind == ACTION_TARGET_MONITORS ? "MONITOR" : target->command;
 }
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)

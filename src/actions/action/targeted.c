@@ -34,14 +34,14 @@ const struct action_kind *action_for_aim(const struct model *m, const struct act
 		return &action_stop_script;
 	if (target->cause == PROBLEM_HOT_SHARD)
 		return &action_hot_keys;
-	if (target->whom == ACTION_TARGET_MONITORS)
+	if (target->kind == ACTION_TARGET_MONITORS)
 		return &action_end_monitor;
-	if (target->whom == ACTION_TARGET_STUCK)
+	if (target->kind == ACTION_TARGET_STUCK)
 		return &action_disconnect_stuck;
 	if (target->has_key &&
-	    (target->whom == ACTION_TARGET_NONE || target->cause == PROBLEM_SLOW_BIG_KEY))
+	    (target->kind == ACTION_TARGET_NONE || target->cause == PROBLEM_SLOW_BIG_KEY))
 		return &action_look_at_key;
-	if (target->whom != ACTION_TARGET_NONE)
+	if (target->kind != ACTION_TARGET_NONE)
 		return &action_disconnect;
 	return action_to_copy.applies(m, on, 0) ? &action_to_copy : NULL;
 }

@@ -73,7 +73,7 @@ static bool stop(struct action *a, int64_t now_ms)
 static bool heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
 {
 	return sentinel_fence_probe_replied(a, answer, text) || cluster_switchover_permission_replied(a, answer, text) ||
-	       failover_election_heard(a, answer, text, now_ms);
+	       failover_election_on_reply(a, answer, text, now_ms);
 }
 
 /* Its plan is one: under Sentinels, in the safe form. */

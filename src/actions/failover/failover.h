@@ -87,7 +87,7 @@ bool failover_next_candidate(const struct action *a, const struct model *m, bool
 /* Returns how many questions there are; an answer may add some. */
 size_t failover_election_questions(const struct action *a, const struct model *m);
 int failover_election_ask(size_t question, char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-bool failover_election_heard(struct action *a, enum answer answer, const char *text, int64_t now_ms);
+bool failover_election_on_reply(struct action *a, enum answer answer, const char *text, int64_t now_ms);
 /* With a line of the sheet. */
 void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms);
 
@@ -124,7 +124,7 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 /* --- failover_coordinated.c: what the master makes of it, which the Sentinels don't hear --- */
 #define COORDINATED_PERMISSIONS "+failover and +client|pause"
 /* A line of the sheet, where clients wait, or it does not go on. */
-void failover_say_coordinated(struct action *a, const struct model *m, const struct group *g,
+void failover_describe_coordinated(struct action *a, const struct model *m, const struct group *g,
 			      const struct failover_record *f, const struct node *old, int64_t now_ms);
 /* The Sentinels gave up: ends it where the master knows why. */
 bool failover_end_coordinated(struct action *a, const struct failover_record *f, const struct node *old,

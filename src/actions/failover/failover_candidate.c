@@ -137,9 +137,9 @@ static bool try_switchover_to(const struct model *m, const struct group *g, cons
 	struct promotion_plan other;
 
 	promotion_plan_of(m, g, n->id, now_ms, &other);
-	if (other.how == PROMOTION_HANDOVER)
+	if (other.method == PROMOTION_SWITCHOVER)
 		*t = other;
-	return other.how == PROMOTION_HANDOVER;
+	return other.method == PROMOTION_SWITCHOVER;
 }
 
 static void avoid_worse(const struct model *m, const struct group *g, int64_t now_ms,
@@ -161,7 +161,7 @@ void failover_fit_takeover(const struct action *a, const struct model *m, const 
 {
 	struct forecast f;
 
-	if (t->how != PROMOTION_HANDOVER || has_selected(a, m, g))
+	if (t->method != PROMOTION_SWITCHOVER || has_selected(a, m, g))
 		return;
 	if (is_worse(m, g, model_node(m, t->candidate_id)))
 		avoid_worse(m, g, now_ms, t);

@@ -56,9 +56,9 @@ static enum master_status check_master(struct action *a, const struct failover_r
 		   : MASTER_NO_PROBLEM;
 }
 
-void failover_say_coordinated(struct action *a, const struct model *m, const struct group *g,
-			      const struct failover_record *f, const struct node *old,
-			      int64_t now_ms)
+void failover_describe_coordinated(struct action *a, const struct model *m, const struct group *g,
+				   const struct failover_record *f, const struct node *old,
+				   int64_t now_ms)
 {
 	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES];
 	enum master_status master_status = check_master(a, f, old, now_ms);
@@ -71,7 +71,7 @@ void failover_say_coordinated(struct action *a, const struct model *m, const str
 	if (master_status == MASTER_PAUSED) {
 		availability_of_writes(m, g, now_ms, &s);
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "writes", "paused for %s at %s: %s",
-			       units_duration(c->paused_ms, age), addr, s.cure);
+			       units_duration(c->paused_ms, age), addr, s.advice);
 	} else if (master_status == MASTER_NEVER_STARTED) {
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "master",
 			       "%s does not start it: the Sentinels' own user there "

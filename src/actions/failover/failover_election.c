@@ -101,7 +101,8 @@ static bool parse_number_after(const char *text, const char *prefix, int64_t *ou
 	return number_parse(at, strcspn(at, " "), 0, REPLY_VALUE_MAX, out);
 }
 
-bool failover_election_heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
+bool failover_election_on_reply(struct action *a, enum answer answer, const char *text,
+				int64_t now_ms)
 {
 	bool is_link = strncmp(a->may.command, "CLIENT LIST", strlen("CLIENT LIST")) == 0;
 	int64_t value;

@@ -123,7 +123,7 @@ static void say_all(struct action *a, const struct model *m, const struct group 
 {
 	say_writes(a, p, now_ms);
 	if (a->form == FORM_COORDINATED && !p->promoted)
-		failover_say_coordinated(a, m, g, p->record, p->old, now_ms);
+		failover_describe_coordinated(a, m, g, p->record, p->old, now_ms);
 	say_master(a, p);
 	say_sentinels(a, m, g, p);
 	if (p->promoted)

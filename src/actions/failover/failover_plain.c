@@ -11,11 +11,11 @@ bool failover_prepare_plain(struct action *a, const struct model *m, const struc
 	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
 	promotion_plan_of(m, g, a->on.node_id, now_ms, &t);
 	failover_fit_takeover(a, m, g, now_ms, &t);
-	a->sheet.confirm_what = t.how == PROMOTION_MASTER_DEAD	   ? "the dead master" :
-				t.how == PROMOTION_NO_MASTER ? "the node that becomes master again" :
-				t.how == PROMOTION_MASTER_EMPTY  ? "the master that came back empty" :
+	a->sheet.confirm_what = t.method == PROMOTION_MASTER_DEAD	   ? "the dead master" :
+				t.method == PROMOTION_NO_MASTER ? "the node that becomes master again" :
+				t.method == PROMOTION_MASTER_EMPTY  ? "the master that came back empty" :
 							     "the present master";
-	if (t.how == PROMOTION_IMPOSSIBLE)
+	if (t.method == PROMOTION_IMPOSSIBLE)
 		return action_block(a, "%s", t.why);
 	standalone_switchover_plan(a, m, g, &t);
 	return true;

@@ -37,7 +37,7 @@ void failover_brief_rescue(struct action *a, const struct model *m, const struct
 	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES];
 
 	if (!data_loss_node_has_keys(m, g, replica))
-		replica = model_node(m, loss->still_has_id);
+		replica = model_node(m, loss->holder_id);
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "be quick",
 		       "%s still has %lld keys, its master %lld: it copies that within seconds",
 		       endpoint_format(&replica->addr, addr), (long long)replica->info.keys,

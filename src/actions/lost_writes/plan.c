@@ -142,7 +142,7 @@ static bool is_expiry_sweep(const struct builder *b, size_t from, size_t end)
 	bool spans_slots = false;
 
 	for (size_t i = from; b->options->slot_of && i < end; i++) {
-		if (!write_buffer_at(b->plan->kept, i, &w) || w.argc != 2 ||
+		if (!write_buffer_at(b->plan->buffer, i, &w) || w.argc != 2 ||
 		    effects_of(&w).key != EFFECT_DELETES)
 			return false;
 		spans_slots |= slot_of(b, b->key_of[i]) != slot_of(b, b->key_of[from]);
@@ -164,7 +164,7 @@ static void add_writes(struct builder *b, size_t count)
 	size_t from = 0, command;
 	struct buffered_write w;
 
-	for (size_t i = 0; i < count && write_buffer_at(b->plan->kept, i, &w); i++) {
+	for (size_t i = 0; i < count && write_buffer_at(b->plan->buffer, i, &w); i++) {
 		bool begins = w.transaction == 0 || w.transaction != transaction;
 
 		transaction = w.transaction;
@@ -265,7 +265,7 @@ static void count_members(struct builder *b, size_t writes)
 		if (key->fixed == REASON_NONE && slot_of(b, i) != p->groups[key->group].slot)
 			p->groups[key->group].reason = REASON_SLOTS;
 	}
-	for (size_t i = 0; i < writes && write_buffer_wire_at(p->kept, i, &wire); i++) {
+	for (size_t i = 0; i < writes && write_buffer_wire_at(p->buffer, i, &wire); i++) {
 		struct plan_group *g = &p->groups[p->keys[b->key_of[i]].group];
 
 		g->is_compound = ++g->write_count > 1 || (b->traits[i] & IS_COMPOUND);
@@ -343,7 +343,7 @@ struct plan *plan_new(const struct write_buffer *buffer, const struct key_rules 
 	    .command_counts = mem_alloc(key_rules_count(rules) * sizeof(*b.command_counts)),
 	};
 
-	p->kept = buffer;
+	p->buffer = buffer;
 	p->rules = rules;
 	p->table = key_table_new();
 	add_writes(&b, writes);

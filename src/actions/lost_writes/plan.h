@@ -99,7 +99,7 @@ struct plan_totals {
 #define PLAN_COMMANDS_MAX 8
 
 struct plan {
-	const struct write_buffer *kept;
+	const struct write_buffer *buffer;
 	const struct key_rules *rules;
 	struct key_table table;
 	struct plan_key *keys;

@@ -209,7 +209,7 @@ static void next_write(struct rewrite *r)
 	struct effects e;
 	bool has_keys;
 
-	if (!write_buffer_at(r->plan->kept,
+	if (!write_buffer_at(r->plan->buffer,
 			     r->plan->writes[r->group->first_write + r->next_write++], &w))
 		return;
 	footprint_find(&r->footprint, r->plan->rules, &w);

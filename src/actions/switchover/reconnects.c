@@ -212,7 +212,7 @@ void reconnects_record_new_master(struct reconnects *r, const struct client_list
 
 		/* A client that has just connected may not have sent its name and user yet. */
 		if (g->key == 0 || g->waited == 0 || !is_new(r, k, now_ms) ||
-		    (k->greets && k->id > before_id))
+		    (k->is_in_handshake && k->id > before_id))
 			continue;
 		if (++g->present > g->reconnected && g->reconnected < g->waited)
 			record_reconnect(g, connected_ms(r, k, now_ms));
@@ -230,7 +230,7 @@ static bool wants_to_write(const struct reconnects *r, const struct client_entry
 /* True for an exporter or another redoubt: they poll every second and never write. */
 static bool is_monitoring_tool(const struct client_entry *c)
 {
-	return c->greets && c->idle_s != FACT_UNKNOWN && c->idle_s <= 1;
+	return c->is_in_handshake && c->idle_s != FACT_UNKNOWN && c->idle_s <= 1;
 }
 
 static bool stays(const struct reconnects *r, const struct reconnects_group *g,

@@ -133,10 +133,10 @@ void standalone_switchover_plan(struct action *a, const struct model *m, const s
 
 	a->simple_form = a->form;
 	*t = (struct standalone_switchover){
-	    .method = promotion->how == PROMOTION_MASTER_DEAD    ? METHOD_DEAD
-		      : promotion->how == PROMOTION_NO_MASTER    ? METHOD_ORPHANED
-		      : promotion->how == PROMOTION_MASTER_EMPTY ? METHOD_EMPTIED
-								 : choose_method(a, master),
+	    .method = promotion->method == PROMOTION_MASTER_DEAD    ? METHOD_DEAD
+		      : promotion->method == PROMOTION_NO_MASTER    ? METHOD_ORPHANED
+		      : promotion->method == PROMOTION_MASTER_EMPTY ? METHOD_EMPTIED
+								    : choose_method(a, master),
 	    .run.down.how = a->form == FORM_BARE ? STEP_DOWN_BARE : STEP_DOWN_TRANSACTION,
 	    .run.new_id = new->id,
 	    .loss_bytes = promotion->loss_bytes,

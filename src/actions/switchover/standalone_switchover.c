@@ -53,11 +53,11 @@ static void wait_for_check(struct action *a, const struct model *m, const struct
 	struct promotion_plan current;
 
 	promotion_plan_of(m, g, t->run.new_id, now_ms, &current);
-	if (current.how == PROMOTION_HANDOVER) {
+	if (current.method == PROMOTION_SWITCHOVER) {
 		steps_abort(a, now_ms, "nothing was changed: the master answers again");
-	} else if (current.how == PROMOTION_IMPOSSIBLE) {
+	} else if (current.method == PROMOTION_IMPOSSIBLE) {
 		steps_abort(a, now_ms, "nothing was changed: %s", current.why);
-	} else if (current.how == PROMOTION_MASTER_EMPTY || all_polled(t, m) ||
+	} else if (current.method == PROMOTION_MASTER_EMPTY || all_polled(t, m) ||
 		   (now_ms - t->run.since_ms > CHECK_MS && n->info_at_ms > t->run.since_ms)) {
 		t->loss_bytes = current.loss_bytes;
 		standalone_step_done(t, now_ms);
@@ -65,7 +65,7 @@ static void wait_for_check(struct action *a, const struct model *m, const struct
 		 * The master has restarted without its data and accepts writes, so it needs
 		 * REPLICAOF too.
 		 */
-		if (current.how == PROMOTION_MASTER_EMPTY) {
+		if (current.method == PROMOTION_MASTER_EMPTY) {
 			t->method = METHOD_EMPTIED;
 			t->step_index = 0;
 			standalone_list_replicas(t, m, g);

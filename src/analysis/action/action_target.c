@@ -7,24 +7,24 @@
 
 bool action_target_is_empty(const struct action_target *target)
 {
-	return target->whom == ACTION_TARGET_NONE && target->cause == PROBLEM_NONE &&
+	return target->kind == ACTION_TARGET_NONE && target->cause == PROBLEM_NONE &&
 	       !target->has_key;
 }
 
 /* Ignores the slow log id, so that two entries from one client are the same target. */
 bool action_target_is_same(const struct action_target *a, const struct action_target *b)
 {
-	return a->whom == b->whom && a->port == b->port && strcmp(a->name, b->name) == 0 &&
+	return a->kind == b->kind && a->port == b->port && strcmp(a->name, b->name) == 0 &&
 	       strcmp(a->host, b->host) == 0 && a->cause == b->cause;
 }
 
 struct action_target action_target_of_application(const struct application *a)
 {
 	struct action_target target = {
-	    .whom = a->kind == CLIENT_MONITOR ? ACTION_TARGET_MONITORS : ACTION_TARGET_APPLICATION};
+	    .kind = a->kind == CLIENT_MONITOR ? ACTION_TARGET_MONITORS : ACTION_TARGET_APPLICATION};
 
 	if (!client_kind_may_be_closed(a->kind))
-		return (struct action_target){.whom = ACTION_TARGET_NONE};
+		return (struct action_target){.kind = ACTION_TARGET_NONE};
 	memcpy(target.name, a->name, sizeof(target.name));
 	memcpy(target.host, a->host, sizeof(target.host));
 	memcpy(target.user, a->user, sizeof(target.user));
@@ -36,9 +36,9 @@ struct action_target action_target_of_connection(const struct application *a,
 {
 	struct action_target target = action_target_of_application(a);
 
-	if (target.whom == ACTION_TARGET_NONE)
+	if (target.kind == ACTION_TARGET_NONE)
 		return target;
-	target.whom = ACTION_TARGET_CONNECTION;
+	target.kind = ACTION_TARGET_CONNECTION;
 	target.port = (uint16_t)c->port;
 	target.client_id = c->id;
 	return target;
@@ -47,7 +47,7 @@ struct action_target action_target_of_connection(const struct application *a,
 struct action_target action_target_of_slow_call(int64_t slow_id, bool has_key, const char *command,
 						const char *name, const char *addr)
 {
-	struct action_target target = {.whom =
+	struct action_target target = {.kind =
 					   addr[0] ? ACTION_TARGET_CONNECTION : ACTION_TARGET_NONE,
 				       .has_key = has_key,
 				       .slow_id = slow_id};
@@ -60,7 +60,7 @@ struct action_target action_target_of_slow_call(int64_t slow_id, bool has_key, c
 
 static struct action_target target_of_slow_source(const struct node *n, enum problem_kind kind)
 {
-	struct action_target target = {.whom = ACTION_TARGET_NONE};
+	struct action_target target = {.kind = ACTION_TARGET_NONE};
 	struct slow_call_source b;
 
 	slow_find_source(n, kind, &b);
@@ -78,16 +78,16 @@ static struct action_target target_of_slow_source(const struct node *n, enum pro
 struct action_target action_target_of_problem(const struct model *m, const struct problem *p)
 {
 	const struct node *n = model_node(m, p->node_id);
-	struct action_target target = {.whom = ACTION_TARGET_NONE};
+	struct action_target target = {.kind = ACTION_TARGET_NONE};
 
 	if (p->kind == PROBLEM_MONITORED) {
-		target.whom = ACTION_TARGET_MONITORS;
+		target.kind = ACTION_TARGET_MONITORS;
 	} else if (p->kind == PROBLEM_CLIENTS_STUCK) {
-		target.whom = ACTION_TARGET_STUCK;
+		target.kind = ACTION_TARGET_STUCK;
 	} else if (p->kind == PROBLEM_BUFFERS) {
-		target.whom = ACTION_TARGET_SLOW_READERS;
+		target.kind = ACTION_TARGET_SLOW_READERS;
 	} else if (p->kind == PROBLEM_LEAK && n && n->clients) {
-		target.whom = ACTION_TARGET_APPLICATION;
+		target.kind = ACTION_TARGET_APPLICATION;
 		memcpy(target.name, n->clients->leak.who.name, sizeof(target.name));
 		memcpy(target.host, n->clients->leak.who.host, sizeof(target.host));
 		memcpy(target.user, n->clients->leak.who.user, sizeof(target.user));

@@ -21,7 +21,7 @@ enum action_target_kind {
 };
 
 struct action_target {
-	enum action_target_kind whom;
+	enum action_target_kind kind;
 	char name[CLIENT_NAME_BYTES], host[CLIENT_HOST_BYTES], user[48];
 	uint16_t port;
 	int64_t client_id; /* the connection's CLIENT ID; 0: unknown */

@@ -24,7 +24,7 @@ static struct ack *find_ack(const struct model *m, const struct active_alert *t)
 	for (size_t i = 0; i < m->ack_count; i++) {
 		const struct alert_subject of = subject_of(&m->acks[i]);
 
-		if (alert_same_subject(&of, &t->of) &&
+		if (alert_same_subject(&of, &t->subject) &&
 		    strcmp(m->acks[i].kind, alert_kind_name(t->kind)) == 0)
 			return &m->acks[i];
 	}
@@ -122,9 +122,9 @@ static void acknowledge_alert(void *owner, const struct active_alert *t)
 	if (!active_alert_is_real(t))
 		return;
 	a = find_or_add(m, t);
-	*a = (struct ack){.deployment_id = t->of.deployment_id,
-			  .group_id = t->of.group_id,
-			  .node_id = t->of.node_id,
+	*a = (struct ack){.deployment_id = t->subject.deployment_id,
+			  .group_id = t->subject.group_id,
+			  .node_id = t->subject.node_id,
 			  .health = t->health,
 			  .seen_ms = m->now_ms,
 			  .noted_wall_ms = m->wall_ms,
@@ -152,9 +152,9 @@ static void restore_ack(void *owner, const struct active_alert *t)
 	if (!saved_ack_matches(m, &k->saved, t))
 		return;
 	a = find_or_add(m, t);
-	*a = (struct ack){.deployment_id = t->of.deployment_id,
-			  .group_id = t->of.group_id,
-			  .node_id = t->of.node_id,
+	*a = (struct ack){.deployment_id = t->subject.deployment_id,
+			  .group_id = t->subject.group_id,
+			  .node_id = t->subject.node_id,
 			  .health = k->saved.health,
 			  .seen_ms = m->now_ms,
 			  .noted_wall_ms = k->saved.noted_wall_ms,

@@ -38,17 +38,17 @@ bool alert_same_subject(const struct alert_subject *a, const struct alert_subjec
 bool active_alert_is_real(const struct active_alert *t)
 {
 	return t->health >= HEALTH_WARNING ||
-	       (t->health == HEALTH_UNKNOWN && t->of.group_id == 0 && t->of.node_id == 0);
+	       (t->health == HEALTH_UNKNOWN && t->subject.group_id == 0 && t->subject.node_id == 0);
 }
 
 bool active_alert_hides(const struct active_alert *t, const struct alert_subject *of,
 			enum alert_kind kind, enum health health)
 {
-	if (t->of.deployment_id != of->deployment_id)
+	if (t->subject.deployment_id != of->deployment_id)
 		return false;
 	if (t->kind == ALERT_CLUSTER_DOWN || (t->kind == ALERT_UNKNOWN && active_alert_is_real(t)))
 		return true;
-	if (!alert_same_subject(&t->of, of))
+	if (!alert_same_subject(&t->subject, of))
 		return false;
 	if (t->kind == ALERT_UNKNOWN || t->kind == kind)
 		return true;
@@ -108,8 +108,8 @@ void active_alert_of(const struct model *m, const struct deployment *d, const st
 {
 	const struct group *g = model_group(m, v->lead.group_id);
 
-	*out = (struct active_alert){.of = {d->id, g ? g->id : 0, g ? 0 : v->lead.node_id},
-				     .about_id = v->lead.node_id};
+	*out = (struct active_alert){.subject = {d->id, g ? g->id : 0, g ? 0 : v->lead.node_id},
+				     .affected_node_id = v->lead.node_id};
 	headline_of_alert(m, d, v, now_ms, &out->headline);
 	out->problem = v->lead.kind;
 	out->health = out->headline.health;
@@ -118,14 +118,14 @@ void active_alert_of(const struct model *m, const struct deployment *d, const st
 	/* "no automatic failover: 2 of 3 Sentinels are down" is one alert for the only master, not
 	 * one for each Sentinel. */
 	if (out->headline.unprotected && !g)
-		out->of = (struct alert_subject){d->id, d->groups[0]->id, 0};
-	if (out->about_id == 0)
-		out->about_id = endpoint_problem_server(m, &v->lead);
-	if (out->about_id == 0 && g)
-		out->about_id = g->master_id;
+		out->subject = (struct alert_subject){d->id, d->groups[0]->id, 0};
+	if (out->affected_node_id == 0)
+		out->affected_node_id = endpoint_problem_server(m, &v->lead);
+	if (out->affected_node_id == 0 && g)
+		out->affected_node_id = g->master_id;
 	/* A cluster-down alert applies to the whole deployment. */
 	if (out->kind == ALERT_CLUSTER_DOWN)
-		out->of.group_id = out->of.node_id = 0;
+		out->subject.group_id = out->subject.node_id = 0;
 }
 
 /* --- listing a deployment's alerts ------------------------------------------------------------ */
@@ -163,7 +163,7 @@ static void report_lost_writes(struct alert_scan *scan, const struct group *g,
 	struct active_alert t;
 
 	active_alert_of(scan->m, scan->d, &v, scan->now_ms, &t);
-	t.about_id = model_node_resolve(scan->m, k->facts.old_master_id);
+	t.affected_node_id = model_node_resolve(scan->m, k->facts.old_master_id);
 	scan->visit(scan->owner, &t);
 }
 
@@ -204,8 +204,8 @@ void active_alerts_each(const struct model *m, const struct deployment *d, int64
 	}
 	if (whole.health != HEALTH_OK) {
 		active_alert_of(m, d, &whole, now_ms, &t);
-		t.of.node_id = 0;
-		t.about_id = has_replies ? t.about_id : 0;
+		t.subject.node_id = 0;
+		t.affected_node_id = has_replies ? t.affected_node_id : 0;
 		visit(owner, &t);
 	}
 	if (has_replies && !(d->cluster && d->cluster->down))
@@ -223,7 +223,7 @@ struct todo_collector {
 static void add_todo(const struct todo_collector *c, const struct headline *h, uint32_t group_id)
 {
 	const struct group *g =
-	    h->todo_names_it || c->d->group_count < 2 ? NULL : model_group(c->m, group_id);
+	    h->todo_names_server || c->d->group_count < 2 ? NULL : model_group(c->m, group_id);
 	struct headline_todos *todos = c->todos;
 	char text[HEADLINE_TODO_BYTES], *out;
 
@@ -241,7 +241,7 @@ static void add_todo(const struct todo_collector *c, const struct headline *h, u
 static void add_todo_of(void *owner, const struct active_alert *t)
 {
 	if (t->health >= HEALTH_WARNING)
-		add_todo(owner, &t->headline, t->of.group_id);
+		add_todo(owner, &t->headline, t->subject.group_id);
 }
 
 /* Lists the advice of the headline, then that of each alert. */

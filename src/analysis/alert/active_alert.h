@@ -16,10 +16,10 @@ struct alert_subject {
 };
 
 struct active_alert {
-	struct alert_subject of;
+	struct alert_subject subject;
 	enum alert_kind kind;
 	enum health health;
-	uint32_t about_id; /* the affected node; 0: no single one */
+	uint32_t affected_node_id; /* the affected node; 0: no single one */
 	/* The kind of event that is logged when the alert starts; EVENT_UNKNOWN: none. */
 	enum event_kind event;
 	enum problem_kind problem;

@@ -80,17 +80,17 @@ static struct alert *find_or_add_alert(struct alert_state *state, const struct a
 {
 	for (size_t i = 0; i < state->count; i++)
 		if (state->alerts[i].content.kind == t->kind &&
-		    alert_same_subject(&state->alerts[i].of, &t->of))
+		    alert_same_subject(&state->alerts[i].of, &t->subject))
 			return &state->alerts[i];
 	state->alerts =
 	    mem_grow(state->alerts, &state->cap, state->count + 1, sizeof(*state->alerts));
-	state->alerts[state->count] = (struct alert){.of = t->of, .content.kind = t->kind};
+	state->alerts[state->count] = (struct alert){.of = t->subject, .content.kind = t->kind};
 	return &state->alerts[state->count++];
 }
 
 static void update_content(struct alert *a, const struct model *m, const struct active_alert *t)
 {
-	const struct node *n = model_node(m, t->about_id);
+	const struct node *n = model_node(m, t->affected_node_id);
 	struct alert_message *w = &a->content;
 
 	w->since_ms = t->headline.since_ms;
@@ -101,8 +101,8 @@ static void update_content(struct alert *a, const struct model *m, const struct 
 	if (a->open)
 		return;
 	text_format(w->deployment, sizeof(w->deployment), "%s",
-		    model_deployment(m, t->of.deployment_id)->name);
-	alert_subject_text(m, &t->of, w->subject, sizeof(w->subject));
+		    model_deployment(m, t->subject.deployment_id)->name);
+	alert_subject_text(m, &t->subject, w->subject, sizeof(w->subject));
 	w->addr[0] = '\0';
 	if (n)
 		endpoint_format(&n->addr, w->addr);

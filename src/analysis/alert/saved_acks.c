@@ -138,11 +138,11 @@ bool saved_ack_may_concern(const struct saved_ack *a, const struct deployment *d
 bool saved_ack_matches(const struct model *m, const struct saved_ack *a,
 		       const struct active_alert *t)
 {
-	const struct deployment *d = model_deployment(m, t->of.deployment_id);
-	bool whole = t->of.group_id == 0 && t->of.node_id == 0;
+	const struct deployment *d = model_deployment(m, t->subject.deployment_id);
+	bool whole = t->subject.group_id == 0 && t->subject.node_id == 0;
 	char subject[NAME_BYTES];
 
-	alert_subject_text(m, &t->of, subject, sizeof(subject));
+	alert_subject_text(m, &t->subject, subject, sizeof(subject));
 	return d && t->kind == a->kind && strcmp(subject, a->subject) == 0 &&
 	       (whole ? has_name(d, a->deployment) : saved_ack_may_concern(a, d));
 }

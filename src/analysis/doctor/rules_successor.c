@@ -39,7 +39,7 @@ static bool would_be_worse(const struct doctor_ctx *e, const struct node *n, cha
 		return false;
 	successor_of(e->m, g, n, false, &s);
 	text_format(text, FINDING_TEXT_BYTES, "it may be promoted, but %s%s%s", s.text,
-		    s.cure[0] ? "; " : "", s.cure);
+		    s.remedy[0] ? "; " : "", s.remedy);
 	return s.state == SUCCESSOR_WORSE;
 }
 

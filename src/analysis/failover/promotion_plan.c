@@ -23,7 +23,7 @@ static bool refuse(struct promotion_plan *out, const char *fmt, ...)
 	va_start(ap, fmt);
 	text_vformat(out->why, sizeof(out->why), fmt, ap);
 	va_end(ap);
-	out->how = PROMOTION_IMPOSSIBLE;
+	out->method = PROMOTION_IMPOSSIBLE;
 	return false;
 }
 
@@ -291,8 +291,8 @@ static bool plan_rescue(const struct model *m, const struct group *g, uint32_t c
 	if (!data_loss_is_imminent(m, g, now_ms, &loss) ||
 	    (is_chosen && !data_loss_node_has_keys(m, g, chosen)))
 		return false;
-	out->how = PROMOTION_MASTER_EMPTY;
-	out->candidate_id = is_chosen ? chosen->id : loss.still_has_id;
+	out->method = PROMOTION_MASTER_EMPTY;
+	out->candidate_id = is_chosen ? chosen->id : loss.holder_id;
 	return true;
 }
 
@@ -310,7 +310,7 @@ void promotion_plan_of(const struct model *m, const struct group *g, uint32_t ch
 		return;
 	}
 	if (master && group_has_only_replicas(m, g)) {
-		out->how = PROMOTION_NO_MASTER;
+		out->method = PROMOTION_NO_MASTER;
 		out->candidate_id = master->id;
 		return;
 	}
@@ -326,7 +326,7 @@ void promotion_plan_of(const struct model *m, const struct group *g, uint32_t ch
 	n = choose_candidate(m, g, chosen_id, now_ms, out);
 	if (!n || (master_responds && !can_switch_over(m, master, n, out)))
 		return;
-	out->how = master_responds ? PROMOTION_HANDOVER : PROMOTION_MASTER_DEAD;
+	out->method = master_responds ? PROMOTION_SWITCHOVER : PROMOTION_MASTER_DEAD;
 	out->candidate_id = n->id;
 	if (!master_responds)
 		out->loss_bytes = loss_at_most(master, n);

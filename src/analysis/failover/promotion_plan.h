@@ -7,7 +7,7 @@
 
 enum promotion_method {
 	PROMOTION_IMPOSSIBLE, /* no replica can be promoted; promotion_plan.why has the reason */
-	PROMOTION_HANDOVER,   /* the master responds: switch over gracefully */
+	PROMOTION_SWITCHOVER, /* the master responds: switch over gracefully */
 	/* Neither redoubt nor a replica reaches the master: promote without it. */
 	PROMOTION_MASTER_DEAD,
 	/* All nodes are replicas: promote the one that the others replicate from. */
@@ -16,7 +16,7 @@ enum promotion_method {
 };
 
 struct promotion_plan {
-	enum promotion_method how;
+	enum promotion_method method;
 	uint32_t candidate_id; /* the node to promote; 0: none */
 	/* For PROMOTION_MASTER_DEAD: the most bytes of writes that the promotion can lose, or
 	 * FACT_UNKNOWN. */

@@ -398,7 +398,7 @@ static void judge_plain(struct readiness_ctx *w)
 	promotion_plan_of(w->m, w->g, 0, w->now_ms, &t);
 	w->f.candidate_id = t.candidate_id;
 	w->r->by_hand = w->r->is_plain = true;
-	if (t.how == PROMOTION_IMPOSSIBLE && w->r->verdict != READY_NO)
+	if (t.method == PROMOTION_IMPOSSIBLE && w->r->verdict != READY_NO)
 		READINESS_REASON(w, t.why, PROBLEM_NO_TAKEOVER);
 }
 

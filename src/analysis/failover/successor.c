@@ -38,7 +38,7 @@ static bool report(struct successor *out, enum successor_state state, const char
 	va_start(ap, fmt);
 	text_vformat(out->text, sizeof(out->text), fmt, ap);
 	va_end(ap);
-	text_format(out->cure, sizeof(out->cure), "%s", cure);
+	text_format(out->remedy, sizeof(out->remedy), "%s", cure);
 	return true;
 }
 
@@ -546,9 +546,9 @@ char *successor_text(const struct node *replica, const struct successor *s, char
 
 	text_format(out, size, "%s %s", endpoint_format(&replica->addr, addr), s->text);
 	len = strlen(out);
-	if (s->cure[0] && len + strlen(s->cure) + sizeof(". ") <= size)
-		text_format(out + len, size - len, ". %c%s", toupper((unsigned char)s->cure[0]),
-			    s->cure + 1);
+	if (s->remedy[0] && len + strlen(s->remedy) + sizeof(". ") <= size)
+		text_format(out + len, size - len, ". %c%s", toupper((unsigned char)s->remedy[0]),
+			    s->remedy + 1);
 	return out;
 }
 

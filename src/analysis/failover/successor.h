@@ -24,7 +24,7 @@ struct successor {
 	/* The replica's worst problem as master, worded to follow its address in a sentence:
 	 * "would refuse every write: ...". */
 	char text[WITH_ADDRESSES(2, 150)];
-	char cure[WITH_ADDRESSES(1, 80)]; /* advice such as "raise its maxmemory", or "" */
+	char remedy[WITH_ADDRESSES(1, 80)]; /* advice such as "raise its maxmemory", or "" */
 	/* For SUCCESSOR_WORSE, the harm to clients as a short verb phrase, such as "refuse writes".
 	 * Otherwise "". */
 	const char *harm;

@@ -37,7 +37,7 @@ static void refuse(struct availability *s, enum denial why)
 static void refuse_with_advice(struct availability *s, enum denial why, const char *cure)
 {
 	refuse(s, why);
-	text_format(s->cure, sizeof(s->cure), "%s", cure);
+	text_format(s->advice, sizeof(s->advice), "%s", cure);
 }
 
 #define REASON(s, ...) text_format((s)->reason, sizeof((s)->reason), __VA_ARGS__)
@@ -369,7 +369,7 @@ static void check_writes(const struct model *m, const struct group *g, struct av
 	}
 	if (check_common(m, g, n, s) || cluster_down(n, s))
 		return;
-	if (n->info.role == ROLE_REPLICA || sentinels_misdirect(m, g)) {
+	if (n->info.role == ROLE_REPLICA || sentinels_monitor_replica(m, g)) {
 		refuse(s, DENIED_REPLICA);
 		REASON(s, "the node that should be master is a replica");
 		return;

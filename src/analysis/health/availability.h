@@ -53,7 +53,7 @@ struct availability {
 	 */
 	char reason[112];
 	/* Advice for a client pause or a full disk, such as "end it by CLIENT UNPAUSE"; else "". */
-	char cure[96];
+	char advice[96];
 	bool reads_too; /* the client pause blocks reads as well as writes */
 };
 

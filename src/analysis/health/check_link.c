@@ -48,7 +48,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	 * A replica behind NAT replicates normally, but is listed at an unreachable address, so no
 	 * Sentinel can promote it.
 	 */
-	if (report.word == PEER_REPORT_DOWN && report.is_fed && node_is_out_of_reach(n))
+	if (report.state == PEER_REPORT_DOWN && report.is_replicating && node_is_out_of_reach(n))
 		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
 		    (int64_t)count_at_same_address(model_node(m, n->upstream_id), n);
 	else if (obsolete != OBSOLETE_NO)
@@ -64,7 +64,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	else if (lost_ms != 0)
 		add_loss(list, PROBLEM_LOST, n, is_master && !may_be_back, lost_ms)->of_master =
 		    is_master;
-	else if (report.word == PEER_REPORT_DOWN)
+	else if (report.state == PEER_REPORT_DOWN)
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, report.since_ms);
 	else if (n->link.error == ERROR_TLS)
 		problem_add(list, PROBLEM_TLS_FAILS, n, 0);
@@ -127,7 +127,7 @@ static void find_locked_master(const struct model *m, const struct node *n, stru
 		return;
 	since_ms = replaced_ms(m, g, n);
 	peer_report_of(m, n, &report);
-	if (since_ms != 0 && !report.is_fed && report.word == PEER_REPORT_DOWN)
+	if (since_ms != 0 && !report.is_replicating && report.state == PEER_REPORT_DOWN)
 		problem_add(list, PROBLEM_OLD_MASTER_LOCKED, n, since_ms)->other_id = g->master_id;
 }
 

@@ -205,7 +205,7 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 	    restart_drops_writes(m, old))
 		problem_add(list, PROBLEM_DATA_IN_FILE, master, loss.since_ms)->other_id = old->id;
 	else
-		problem_add(list, kind, master, loss.since_ms)->other_id = loss.still_has_id;
+		problem_add(list, kind, master, loss.since_ms)->other_id = loss.holder_id;
 }
 
 /* Reports n, which has the master role although another node is the group's master. */

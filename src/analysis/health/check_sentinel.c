@@ -82,7 +82,7 @@ void find_sentinel_problems(const struct model *m, const struct group *g, int64_
 	struct agreement a;
 
 	agreement_of(m, g, now_ms, &a);
-	if (a.two_named)
+	if (a.masters_differ)
 		find_split_brain(m, g, a.split_since_ms, list);
 	sentinels_find_faults(m, g, list);
 	find_reported_down(m, g, now_ms, list);

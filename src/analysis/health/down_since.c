@@ -7,7 +7,7 @@ bool node_is_lost_by_peers(const struct model *m, const struct node *n)
 	struct peer_report report;
 
 	peer_report_of(m, n, &report);
-	return report.word == PEER_REPORT_DOWN;
+	return report.state == PEER_REPORT_DOWN;
 }
 
 int64_t node_unresponsive_since(const struct node *n)

@@ -125,10 +125,10 @@ static void finish(struct outage_scan *r, struct open_outage *b, int64_t at_ms, 
 	    is_lost ? promotion_after(r->m, b->outage.group_id, b->outage.from_ms) : NULL;
 
 	b->outage.to_ms = at_ms;
-	b->outage.goes_on = goes_on;
+	b->outage.is_ongoing = goes_on;
 	if (f && failover_replaced_ms(f) <= at_ms) {
 		b->outage.to_ms = failover_replaced_ms(f);
-		b->outage.goes_on = false;
+		b->outage.is_ongoing = false;
 	}
 	if (b->is_confirmed && (!is_lost || b->outage.to_ms - b->outage.from_ms >= OUTAGE_MIN_MS))
 		add(r->out, &b->outage);
@@ -234,7 +234,7 @@ static void join(struct outage *o, const struct outage *later)
 {
 	o->kind = later->kind > o->kind ? later->kind : o->kind;
 	o->group_id = later->group_id == o->group_id ? o->group_id : 0;
-	o->goes_on |= later->goes_on;
+	o->is_ongoing |= later->is_ongoing;
 	o->to_ms = later->to_ms > o->to_ms ? later->to_ms : o->to_ms;
 }
 
@@ -305,5 +305,6 @@ void outage_describe(const struct model *m, const struct outage *o,
 	text_format(out, OUTAGE_TEXT_BYTES, "%s%s%s%s for %s%s",
 		    is_named && d->kind == KIND_CLUSTER ? "shard of " : "", is_named ? g->name : "",
 		    is_named ? ": " : "", labels[o->kind],
-		    units_duration(o->to_ms - o->from_ms, length), o->goes_on ? ", not over" : "");
+		    units_duration(o->to_ms - o->from_ms, length),
+		    o->is_ongoing ? ", not over" : "");
 }

@@ -23,7 +23,7 @@ enum outage_kind {
 struct outage {
 	enum outage_kind kind;
 	int64_t from_ms, to_ms; /* start and end, on the monotonic clock */
-	bool goes_on;           /* the outage has not ended; to_ms is the current time */
+	bool is_ongoing;        /* the outage has not ended; to_ms is the current time */
 	/* The affected replication group; 0: several groups, or the whole deployment. */
 	uint32_t group_id;
 };

@@ -28,13 +28,13 @@ static void mark_down(struct peer_report *report, int64_t since_ms)
 {
 	if (since_ms != 0 && (report->since_ms == 0 || since_ms < report->since_ms))
 		report->since_ms = since_ms;
-	report->word = PEER_REPORT_DOWN;
+	report->state = PEER_REPORT_DOWN;
 }
 
 static void mark_up(struct peer_report *report)
 {
-	if (report->word == PEER_REPORT_NONE)
-		report->word = PEER_REPORT_UP;
+	if (report->state == PEER_REPORT_NONE)
+		report->state = PEER_REPORT_UP;
 }
 
 /* --- Sentinels -------------------------------------------------------------------------------- */
@@ -138,17 +138,17 @@ static void read_upstream(const struct model *m, const struct node *n, struct pe
 	const struct node *upstream = model_node(m, n->upstream_id);
 	if (upstream && node_answers(upstream) && n->lag_at_ms == upstream->info_at_ms &&
 	    n->lag_now_s <= ACK_LATE_S && is_current(n, n->lag_at_ms))
-		report->is_fed = true;
+		report->is_replicating = true;
 }
 
 void peer_report_of(const struct model *m, const struct node *n, struct peer_report *out)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	const struct group *g = model_group(m, n->group_id);
-	*out = (struct peer_report){.word = PEER_REPORT_NONE};
+	*out = (struct peer_report){.state = PEER_REPORT_NONE};
 	if (!d)
 		return;
-	for (size_t i = 0; n->is_sentinel && i < d->group_count && out->word == PEER_REPORT_NONE;
+	for (size_t i = 0; n->is_sentinel && i < d->group_count && out->state == PEER_REPORT_NONE;
 	     i++)
 		read_sentinel_views(m, d->groups[i], n, out);
 	if (g)
@@ -158,7 +158,7 @@ void peer_report_of(const struct model *m, const struct node *n, struct peer_rep
 		read_replicas(m, g, n, out);
 	else
 		read_upstream(m, n, out);
-	if (d->kind == KIND_REPLICATION && out->is_fed)
+	if (d->kind == KIND_REPLICATION && out->is_replicating)
 		mark_up(out);
 	/* Sentinel events and cluster failure reports are newer than the polled lists. */
 	if (n->said_down)
@@ -171,7 +171,7 @@ bool peer_report_is_up(const struct model *m, const struct node *n)
 	if (n->link.state == LINK_UP)
 		return !n->said_down;
 	peer_report_of(m, n, &report);
-	return report.word == PEER_REPORT_UP;
+	return report.state == PEER_REPORT_UP;
 }
 
 bool node_is_out_of_reach(const struct node *n)
@@ -187,5 +187,5 @@ bool node_is_up_but_out_of_reach(const struct model *m, const struct node *n)
 	    !model_is_seen_from_outside(m, n->deployment_id))
 		return false;
 	peer_report_of(m, n, &report);
-	return report.word == PEER_REPORT_UP;
+	return report.state == PEER_REPORT_UP;
 }

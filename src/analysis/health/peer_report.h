@@ -14,12 +14,12 @@ enum peer_report_state {
 };
 
 struct peer_report {
-	enum peer_report_state word;
+	enum peer_report_state state;
 	int64_t since_ms; /* when the node went down, according to the other servers; 0: unknown */
 	/*
 	 * The node's master lists it as a replica and has recently had an acknowledgement from it.
 	 */
-	bool is_fed;
+	bool is_replicating;
 	bool link_down; /* the node is a running replica, but its link to its master is down */
 	int64_t link_since_ms; /* when the replication link went down; 0: unknown */
 };

@@ -19,7 +19,7 @@ const struct problem_row *problem_row(enum problem_kind kind)
 
 const struct problem_row *problem_advice(const struct model *m, const struct problem *p)
 {
-	if (m && rows[p->kind].is_repaired &&
+	if (m && rows[p->kind].is_repairable &&
 	    group_has_unfinished_switchover(m, model_group(m, p->group_id)))
 		return &rows[PROBLEM_SWITCHOVER_UNFINISHED];
 	return &rows[p->kind];
@@ -60,12 +60,12 @@ static int rank_of(const struct problem *p)
 
 bool problem_outranks(const struct problem *p, const struct problem *other)
 {
-	bool hurts = rows[p->kind].hurts;
+	bool hurts = rows[p->kind].affects_clients;
 
 	if (p->health != other->health)
 		return p->health > other->health;
 	/* Prefer a warning that affects clients; any other is shown with "clients can write". */
-	if (p->health == HEALTH_WARNING && hurts != rows[other->kind].hurts)
+	if (p->health == HEALTH_WARNING && hurts != rows[other->kind].affects_clients)
 		return hurts;
 	return rank_of(p) < rank_of(other);
 }

@@ -54,9 +54,9 @@ struct problem_row {
 	 * Some clients fail although the master accepts writes; the status line shows this before a
 	 * recent failover or another warning.
 	 */
-	bool hurts;
+	bool affects_clients;
 	/* An unfinished switchover can cause the problem; the advice is then to run :repair. */
-	bool is_repaired;
+	bool is_repairable;
 	const char *words;
 	const char *line;  /* the problem's text for the status line, including the server's name */
 	const char *brief; /* a short form of the text, for narrow screens */

@@ -151,7 +151,7 @@ static void refusal(const struct detail *d)
 	if (is(d, "what waits"))
 		WRITE(d, s.reads_too ? "reads and writes" : "writes");
 	else
-		WRITE(d, "%s", is(d, "refusal") ? s.reason : s.cure);
+		WRITE(d, "%s", is(d, "refusal") ? s.reason : s.advice);
 }
 
 /* Describes the client that causes the problem. */
@@ -187,7 +187,7 @@ static void data_loss(const struct detail *d)
 	struct data_loss loss;
 
 	if (data_loss_of(d->m, d->g, d->now_ms, &loss))
-		WRITE(d, "%s", is(d, "loss") ? loss.text : loss.what);
+		WRITE(d, "%s", is(d, "loss") ? loss.text : loss.summary);
 }
 
 static void sync_fault(const struct detail *d)
@@ -231,7 +231,7 @@ static void missing_keys(const struct detail *d)
 	struct successor s;
 
 	if (successor_lacks_keys(d->m, d->g, d->n, &s))
-		WRITE(d, "%s", is(d, "missing keys") ? s.text : s.cure);
+		WRITE(d, "%s", is(d, "missing keys") ? s.text : s.remedy);
 }
 
 static void worse_master(const struct detail *d)
@@ -239,7 +239,7 @@ static void worse_master(const struct detail *d)
 	struct successor s;
 
 	successor_of(d->m, d->g, d->n, false, &s);
-	WRITE(d, "%s", is(d, "its flaw") ? s.text : is(d, "harm") ? s.harm : s.cure);
+	WRITE(d, "%s", is(d, "its flaw") ? s.text : is(d, "harm") ? s.harm : s.remedy);
 }
 
 static void restart_cause(const struct detail *d)

@@ -95,7 +95,7 @@ PROBLEM(
 	    "comes[; {other} has {of} keys]",
     .brief = "for {count} slots: nodes.conf lost",
     .todo = "[CLUSTER FAILOVER FORCE at {other}|restore that file, or run redis-cli --cluster fix]")
-PROBLEM(ORPHANED, .name = "orphaned", .is_repaired = true, .state = "NO MASTER",
+PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
 	.line = "all nodes are replicas, and refuse writes", .key = HEADLINE_FAILOVER,
@@ -113,13 +113,13 @@ NODE_PROBLEM(
     .brief = "{node} refuses our password",
     .todo = "check the password that redoubt and the Sentinels have")
 PROBLEM(
-    MASTER_UNMONITORED, .name = "master-unmonitored", .is_repaired = true, .is_logged = true,
+    MASTER_UNMONITORED, .name = "master-unmonitored", .is_repairable = true, .is_logged = true,
     .state = "WRONG MASTER", .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL, .ready = READY_NO,
     .words =
 	"{node} accepts writes, but the Sentinels send clients to {other}, which is down[; {todo}]",
     .brief = "{node} is master, but not for Sentinels", .means = {"writes can be lost"},
     .todo = "{repoint}")
-PROBLEM(MASTER_RETURNED, .name = "master-unmonitored", .is_repaired = true, .is_logged = true,
+PROBLEM(MASTER_RETURNED, .name = "master-unmonitored", .is_repairable = true, .is_logged = true,
 	.state = "WRONG MASTER", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	.words = "the Sentinels send clients to the restarted {other}, which lacks the writes of "
 		 "the promoted {node}[; {todo}]",
@@ -131,7 +131,7 @@ PROBLEM(
     .words = "{node} is down{for}, and the Sentinels have forgotten its live replicas[; {todo}]",
     .brief = "the Sentinels forgot the replicas", .means = {"no automatic failover"},
     .todo = "{repoint}")
-PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .is_repaired = true, .state = "NO MASTER",
+PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL, .words = "no master")
 #define PROBLEMS_OF_SCRIPTS
 #include "analysis/health/problem_kinds_clients.h"
@@ -157,13 +157,13 @@ NODE_PROBLEM(CANNOT_SAVE, .name = "cannot-save", .event = EVENT_WRITES_REFUSED,
 	     .words = "refuses writes{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses writes{for}: {refusal}", .brief = "{node}{for}: {refusal}",
 	     .todo = "{cure}")
-NODE_PROBLEM(REPLICAS_FEW, .name = "replicas-few", .is_repaired = true,
+NODE_PROBLEM(REPLICAS_FEW, .name = "replicas-few", .is_repairable = true,
 	     .event = EVENT_WRITES_REFUSED, .state = "NO WRITES", .alert = ALERT_NO_WRITES,
 	     .health = HEALTH_CRITICAL, .words = "refuses writes{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses writes{for}: {refusal}",
 	     .brief = "{node}{for}: too few replicas",
 	     .todo = "[{start members}|repair its replicas, or lower min-replicas-to-write]")
-NODE_PROBLEM(PAUSED, .name = "paused", .is_repaired = true, .event = EVENT_WRITES_REFUSED,
+NODE_PROBLEM(PAUSED, .name = "paused", .is_repairable = true, .event = EVENT_WRITES_REFUSED,
 	     .state = "PAUSED", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "{what waits} paused{age}: {cure}",
 	     .line = "{node} pauses writes{for}: {refusal}", .brief = "{what waits} wait{for}",
@@ -186,20 +186,20 @@ NODE_PROBLEM(AUTHORITY_EXPIRED, .name = "authority-expired", .is_logged = true, 
 	     .line = "{node} accepts no new clients: its CA certificate expired[ {left} ago]",
 	     .brief = "CA of {node} expired",
 	     .todo = "renew it[{in full} for servers and clients, and restart redoubt with it]")
-NODE_PROBLEM(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true, .hurts = true,
+NODE_PROBLEM(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true, .affects_clients = true,
 	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "is up, but its replica does not reach it at the port that it announces, "
 		      "where clients are sent too[; {todo}]",
 	     .brief = "announces a wrong port",
 	     .todo = "check cluster-announce-port[{in full} there, and the firewall]")
-NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .is_repaired = true, .state = "DATA LOSS",
+NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
 	     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "second master{age}: loses [{bytes} of|its] writes",
 	     .line = "{node}{back} accepts writes that WILL BE LOST[, {bytes} already]: {other} is "
 		     "master[ ({stopper})]",
 	     .brief = "writes to {node} WILL BE LOST", .todo = "{its clients}",
 	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
-NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repaired = true,
+NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	     .state = "TWO MASTERS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "second master{age}: its writes are kept here",
 	     .line =
@@ -208,7 +208,7 @@ NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repaired = tr
 	     .brief = "writes to {node} are kept here", .todo = "{its clients}",
 	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
 PROBLEM(
-    SPLIT_BRAIN, .name = "split-brain", .is_repaired = true, .event = EVENT_DISAGREEMENT,
+    SPLIT_BRAIN, .name = "split-brain", .is_repairable = true, .event = EVENT_DISAGREEMENT,
     .state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
     .words = "split brain: {agreement}",
     .line = "[two masters{for}: {node}, but {count} of {of} Sentinels report {other}|{agreement}]",
@@ -242,10 +242,10 @@ NODE_PROBLEM(
 PROBLEM(MASTER_DOWN, .name = "master-down", .event = EVENT_ODOWN, .alert = ALERT_NO_MASTER,
 	.health = HEALTH_CRITICAL, .words = "down{age}, {count} of {of} Sentinels agree",
 	.brief = "down")
-PROBLEM(MASTER_CALLED_DOWN, .name = "master-called-down", .is_repaired = true, .event = EVENT_SDOWN,
-	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
+PROBLEM(MASTER_CALLED_DOWN, .name = "master-called-down", .is_repairable = true,
+	.event = EVENT_SDOWN, .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "{count} of {of} Sentinels report it down{for}", .brief = "called down")
-PROBLEM(MASTER_STUCK, .name = "master-stuck", .is_repaired = true, .alert = ALERT_NO_MASTER,
+PROBLEM(MASTER_STUCK, .name = "master-stuck", .is_repairable = true, .alert = ALERT_NO_MASTER,
 	.health = HEALTH_CRITICAL, .words = "down{age}, and no automatic failover: {why}",
 	.brief = "down")
 PROBLEM(
@@ -257,13 +257,13 @@ PROBLEM(
     .todo = "name a Redis node as a target too: Valkey does not report its address")
 PROBLEM(SLOTS_LOST, .name = "slots-lost", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "keys of {count} slots are refused{owner}; the others are served")
-PROBLEM(SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .hurts = true,
+PROBLEM(SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
 	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "{node} reports cluster_state:fail, and refuses its clients: it knows no owner of "
 		 "{count} {slot|slots}[; {todo}]",
 	.brief = "{node} refuses its clients",
 	.todo = "redis-cli --cluster fix[{in full}, if CLUSTER DELSLOTS was a mistake]")
-PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .hurts = true,
+PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
 	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "{count} of {of} nodes ({node}[ and {others} more]) {reports|report} "
 		 "cluster_state:fail: {its|their} "
@@ -286,7 +286,7 @@ PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert
  * is busy. {of} is the median of the other masters, and {needed} is the number of the hot slot.
  */
 NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SLOW",
-	     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .hurts = true,
+	     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .affects_clients = true,
 	     .words = "is slow{for}: a hot shard, {count} % busy versus {of} % on the others"
 		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",
 	     .line = "[for {lasted}: ]{node} is a hot shard, {count} % busy versus {of} % on the "
@@ -308,7 +308,7 @@ PROBLEM(SWITCHOVER_UNFINISHED, .name = "switchover-unfinished", .is_logged = tru
 	.line = "a switchover was not finished[ (started {duration} ago)]",
 	.brief = "a switchover was not finished", .todo = REPAIR)
 NODE_PROBLEM(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .is_logged = true,
-	     .is_repaired = true, .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+	     .is_repairable = true, .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	     .words = "replicates from itself, so its data is stale[; {todo}]",
 	     .line = "{node} replicates from itself, so its data is stale",
 	     .brief = "{node} replicates from itself",
@@ -322,7 +322,7 @@ PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert
 	    "[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
 	.todo = "SENTINEL RESET the group that it left")
 PROBLEM(
-    REPLICA_WATCHED, .name = "replica-watched", .is_repaired = true, .is_logged = true,
+    REPLICA_WATCHED, .name = "replica-watched", .is_repairable = true, .is_logged = true,
     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
     .words = "[{means}: ]the Sentinels send clients to {node}, a replica[ of {other}][. {todo}]",
     .brief = "the Sentinels send clients to {node}, a replica",
@@ -366,7 +366,7 @@ PROBLEM(SENTINELS_APART, .name = "no-quorum", .is_logged = true, .health = HEALT
 	.words = "[{means}: ]the Sentinels do not reach each other[. {todo}]",
 	.todo = "Check sentinel-pass and the ports between them")
 PROBLEM(
-    TIMEOUT_SHORT, .name = "failover-timeout-short", .is_logged = true, .is_repaired = true,
+    TIMEOUT_SHORT, .name = "failover-timeout-short", .is_logged = true, .is_repairable = true,
     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL, .means = {"failovers may abort"},
     .words = "[{means}: ]Sentinel {node} has failover-timeout {count} ms[. {todo}]",
     .line = "Sentinel {node} has failover-timeout {count} ms: failovers may abort",
@@ -490,9 +490,10 @@ NODE_PROBLEM(NOT_ASKED, .name = "not-asked", .health = HEALTH_UNKNOWN, .words = 
 NODE_PROBLEM(NO_INFO, .name = "no-info", .health = HEALTH_UNKNOWN, .words = "no INFO yet")
 NODE_PROBLEM(NO_INFO_AGAIN, .name = "no-info-again", .health = HEALTH_WARNING,
 	     .words = "connected again, no INFO yet")
-NODE_PROBLEM(LATE, .name = "late", .hurts = true, .health = HEALTH_WARNING,
+NODE_PROBLEM(LATE, .name = "late", .affects_clients = true, .health = HEALTH_WARNING,
 	     .words = "no reply for {time}", .brief = "no reply")
-NODE_PROBLEM(ALONE, .name = "alone", .is_logged = true, .hurts = true, .health = HEALTH_WARNING,
+NODE_PROBLEM(ALONE, .name = "alone", .is_logged = true, .affects_clients = true,
+	     .health = HEALTH_WARNING,
 	     .words = "is alone in a new cluster of its own: its nodes.conf is lost[; {todo}]",
 	     .brief = "has lost its nodes.conf",
 	     .todo = "CLUSTER MEET another node there[{in full}, then CLUSTER REPLICATE, and "
@@ -500,20 +501,20 @@ NODE_PROBLEM(ALONE, .name = "alone", .is_logged = true, .hurts = true, .health =
 NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "reports cluster_state:fail: its clients are refused",
 	     .brief = "refuses its clients")
-NODE_PROBLEM(FOLLOWS_ITS_REPLICA, .name = "not-master", .is_repaired = true, .state = "NO WRITES",
+NODE_PROBLEM(FOLLOWS_ITS_REPLICA, .name = "not-master", .is_repairable = true, .state = "NO WRITES",
 	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "should be master, and replicates from its own replica {other}[; {todo}]",
 	     .line = "{node} should be master, and replicates from its own replica {other}",
 	     .brief = "{node} replicates from its own replica",
 	     .todo = "REPLICAOF NO ONE at {node}")
-NODE_PROBLEM(NOT_MASTER, .name = "not-master", .is_repaired = true, .alert = ALERT_CRITICAL,
+NODE_PROBLEM(NOT_MASTER, .name = "not-master", .is_repairable = true, .alert = ALERT_CRITICAL,
 	     .health = HEALTH_CRITICAL, .words = "is a replica, should be master")
 NODE_PROBLEM(
     DISK_BARS, .name = "disk-bars", .is_logged = true, .health = HEALTH_WARNING, .ready = READY_NO,
     .words = "cannot write to its disk[ ({failed saves})], and the Sentinels report it down",
     .line = "{node} cannot write to its disk[ ({failed saves})]",
     .todo = "[{start members}|{in full}make room on the disk of {node}|free the disk of {node}]")
-NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .is_repaired = true, .alert = ALERT_CRITICAL,
+NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .is_repairable = true, .alert = ALERT_CRITICAL,
 	     .health = HEALTH_CRITICAL, .words = "down for others{age}, but answers us",
 	     .brief = "is down for others")
 NODE_PROBLEM(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSED,

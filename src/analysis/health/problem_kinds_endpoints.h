@@ -3,7 +3,8 @@
  * {of} is its index in the model, and {other} is the master.
  */
 #define ENDPOINT_PROBLEM(id, effect, ...)                                                          \
-	PROBLEM(id, .event = EVENT_ENDPOINT_WRONG, .alert = ALERT_ENDPOINT, .hurts = true,         \
+	PROBLEM(id, .event = EVENT_ENDPOINT_WRONG, .alert = ALERT_ENDPOINT,                        \
+		.affects_clients = true,                                                           \
 		.words = "endpoint {endpoint} {leads}" effect "[; {todo}]",                        \
 		.line = "[for {duration}: ]endpoint {endpoint} {leads}" effect, __VA_ARGS__)
 #define REPOINT "point it at [{other}|this deployment]"
@@ -29,18 +30,18 @@ ENDPOINT_PROBLEM(ENDPOINT_UNCHECKED, "", .name = "endpoint-unchecked", .health =
 #undef ENDPOINT_PROBLEM
 #undef REPOINT
 PROBLEM(TARGET_SEVERAL, .name = "target-several", .event = EVENT_ENDPOINT_WRONG,
-	.alert = ALERT_ENDPOINT, .hurts = true, .health = HEALTH_WARNING,
+	.alert = ALERT_ENDPOINT, .affects_clients = true, .health = HEALTH_WARNING,
 	.words = "target {endpoint} {leads}[; {todo}]", .line = "target {endpoint} {leads}",
 	.brief = "target leads to several servers",
 	.todo = "use a server's own address[{in full}; applications must not write to this one]")
 NODE_PROBLEM(
-    PROXY_TARGET, .name = "proxy-target", .is_logged = true, .hurts = true,
+    PROXY_TARGET, .name = "proxy-target", .is_logged = true, .affects_clients = true,
     .health = HEALTH_WARNING,
     .words = "has no INFO: likely a proxy such as twemproxy or Envoy[; {todo}]",
     .brief = "is likely a proxy",
     .todo = "name a server behind it[{in full} as the target, and the proxy with --endpoint]")
 NODE_PROBLEM(CLIENTS_STUCK, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
-	     .hurts = true, .health = HEALTH_WARNING,
+	     .affects_clients = true, .health = HEALTH_WARNING,
 	     .words = "refused {count} writes in {time}: clients likely stayed there after the "
 		      "endpoint moved[; {todo}]",
 	     .brief = "likely has stuck clients",
@@ -51,12 +52,12 @@ NODE_PROBLEM(CLIENTS_STUCK, .name = "writes-to-replica", .event = EVENT_CLIENT_E
 	PROBLEM(id, .name = "announces-loopback", .is_logged = true, .health = HEALTH_WARNING,     \
 		__VA_ARGS__)
 LOOPBACK_PROBLEM(
-    LOOPBACK_MASTER, .hurts = true,
+    LOOPBACK_MASTER, .affects_clients = true,
     .words = "clients on other hosts cannot connect: the Sentinels announce {node} with a loopback "
 	     "address[; {todo}]",
     .brief = "Sentinels send clients to loopback",
     .todo = "monitor its real address[{in full} (sentinel monitor), and use that in replicaof]")
-LOOPBACK_PROBLEM(LOOPBACK_CLUSTER, .hurts = true,
+LOOPBACK_PROBLEM(LOOPBACK_CLUSTER, .affects_clients = true,
 		 .words = "clients on other hosts cannot connect: the cluster announces {node} "
 			  "with a loopback address[; {todo}]",
 		 .brief = "clients are redirected to loopback",

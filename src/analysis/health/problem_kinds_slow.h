@@ -28,7 +28,7 @@
  */
 #define SLOW(id, row_name, is, status_text, briefly, advice, ...)                                  \
 	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .event = EVENT_SLOW, .state = "SLOW",    \
-		     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .hurts = true,                \
+		     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .affects_clients = true,      \
 		     .words = "is slow{for}: " is WAITS "[; {todo}]",                              \
 		     .line = "[for {lasted}: ]" status_text WAITS,                                 \
 		     .brief = briefly "[  for {lasted}]", .todo = (advice), __VA_ARGS__)
@@ -133,18 +133,18 @@ SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late aga
  * the master's earlier activity.
  */
 #define STILL(id, row_name, suspect, advice)                                                       \
-	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .state = "SLOW", .alert = ALERT_SLOW,    \
-		     .health = HEALTH_WARNING, .hurts = true, .load = LOAD_SURVIVES_FAILOVER,      \
-		     .words = "stalled{for}, likely " suspect "[; {todo}]",                        \
-		     .line = "{node} stalled{for}, likely " suspect, .cause = (suspect),           \
-		     .todo = (advice))
+	NODE_PROBLEM(                                                                              \
+	    SLOW_##id, .name = "slow-" row_name, .state = "SLOW", .alert = ALERT_SLOW,             \
+	    .health = HEALTH_WARNING, .affects_clients = true, .load = LOAD_SURVIVES_FAILOVER,     \
+	    .words = "stalled{for}, likely " suspect "[; {todo}]",                                 \
+	    .line = "{node} stalled{for}, likely " suspect, .cause = (suspect), .todo = (advice))
 
 STILL(AGAIN, "again", "{command}[ by {name}]", STOP_THEM)
 STILL(SCRIPT, "script", "a script",
       "wait[{in full}: it can be stopped once the server answers BUSY]")
 
 NODE_PROBLEM(
-    SLOW_NETWORK, .name = "slow-network", .health = HEALTH_WARNING, .hurts = true,
+    SLOW_NETWORK, .name = "slow-network", .health = HEALTH_WARNING, .affects_clients = true,
     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "the network",
     .words =
 	"answers after {way}{for}, though it is {count} % busy: the network[ {or disk}][; {todo}]",
@@ -156,7 +156,7 @@ NODE_PROBLEM(
 
 /* Replies probably wait for fsync. problem.needed is the longest delay, in ms. */
 NODE_PROBLEM(
-    SLOW_DISK_LIKELY, .name = "slow-disk", .health = HEALTH_WARNING, .hurts = true,
+    SLOW_DISK_LIKELY, .name = "slow-disk", .health = HEALTH_WARNING, .affects_clients = true,
     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its disk",
     .words = "likely waits for its disk{for}, up to {way} at a time[; {todo}]",
     .line = "[for {lasted}: ]{node} likely waits for its disk, up to {way} at a time",

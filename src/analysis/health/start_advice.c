@@ -32,7 +32,7 @@ bool start_is_needed(const struct model *m, const struct node *n, int64_t now_ms
 		return false;
 	/* The server may be running although redoubt cannot reach it, for example behind NAT. */
 	peer_report_of(m, n, &report);
-	if (report.is_fed || peer_report_is_up(m, n) || obsolete_of(m, n) != OBSOLETE_NO ||
+	if (report.is_replicating || peer_report_is_up(m, n) || obsolete_of(m, n) != OBSOLETE_NO ||
 	    would_undo_promotion(m, n))
 		return false;
 	return n->said_down || (n->member && n->member->fail_since_ms != 0) ||

@@ -51,7 +51,7 @@ static void add_measured_causes(const struct node *n, struct slow_causes *out)
 		add_cause(out, out->count, &p);
 	}
 	out->mean_wait_ms = slow_mean_wait_ms(&n->load->told);
-	out->longest_stop_ms = slow_longest_stall_ms(n);
+	out->longest_stall_ms = slow_longest_stall_ms(n);
 }
 
 /*
@@ -112,7 +112,7 @@ void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
 {
 	struct problem p;
 
-	*out = (struct slow_causes){.mean_wait_ms = FACT_UNKNOWN, .longest_stop_ms = FACT_UNKNOWN};
+	*out = (struct slow_causes){.mean_wait_ms = FACT_UNKNOWN, .longest_stall_ms = FACT_UNKNOWN};
 	/* A disconnected master does not count as slow; a connected but unresponsive master may. */
 	out->is_slow = (n->link.state == LINK_UP || n->link.state == LINK_SILENT) &&
 		       slow_find(m, n, now_ms, &p) && problem_row(p.kind)->alert == ALERT_SLOW;

@@ -23,7 +23,7 @@ struct slow_causes {
 	 * A client's average wait, and the longest stall; both are FACT_UNKNOWN if the master is
 	 * not slow.
 	 */
-	int64_t mean_wait_ms, longest_stop_ms;
+	int64_t mean_wait_ms, longest_stall_ms;
 };
 void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
 		    struct slow_causes *out);

@@ -58,7 +58,7 @@ const char *fault_domain_impact(const struct fault_domain *d)
 
 	if (first)
 		return first;
-	return d->here.masters > 0 ? "its masters fail over" : "service continues without it";
+	return d->counts.masters > 0 ? "its masters fail over" : "service continues without it";
 }
 
 struct domains {
@@ -80,7 +80,7 @@ static void add_domain(struct domains *all, const char *name, bool is_zone, cons
 	domain = &all->items[all->count++];
 	*domain = (struct fault_domain){.is_zone = is_zone, .node_id = h->ids[0]};
 	text_format(domain->name, sizeof(domain->name), "%s", name);
-	host_count(all->m, h, all->now_ms, &domain->here);
+	host_count(all->m, h, all->now_ms, &domain->counts);
 	stop_check_crash(all->m, h->ids, h->count, all->now_ms, &crash);
 	for (size_t i = 0; i < crash.count; i++) {
 		node_names_apply(all->m, all->d->id, crash.reasons[i].text,

@@ -11,7 +11,7 @@ struct fault_domain {
 	bool is_zone;
 	char name[ENDPOINT_HOST_BYTES];
 	uint32_t node_id; /* id of the first node in this host or zone */
-	struct host_counts here;
+	struct host_counts counts;
 	/* Sentences that describe the effects of losing this host or zone, the worst first; owned.
 	 * Only the texts are stored, because a stop_verdict for each host would be too large. */
 	char *effects[STOP_REASONS_MAX];

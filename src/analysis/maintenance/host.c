@@ -251,9 +251,9 @@ void host_count(const struct model *m, const struct host *h, int64_t now_ms,
 void host_check_reboot(const struct model *m, const struct host *h, int64_t now_ms,
 		       struct host_verdict *out)
 {
-	host_count(m, h, now_ms, &out->here);
+	host_count(m, h, now_ms, &out->counts);
 	stop_check_host(m, h->ids, h->count, NULL, now_ms, &out->stop);
-	size_t masters = out->here.masters;
+	size_t masters = out->counts.masters;
 	text_format(out->answer, sizeof(out->answer), "%s", stop_answer_text(out->stop.answer));
 	if (out->stop.answer == STOP_LESS_SAFE)
 		text_append(out->answer, sizeof(out->answer), " until it is back");

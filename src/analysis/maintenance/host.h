@@ -46,7 +46,7 @@ void host_count(const struct model *m, const struct host *h, int64_t now_ms,
 
 /* Whether the host can be rebooted now, according to stop_check_host. */
 struct host_verdict {
-	struct host_counts here;
+	struct host_counts counts;
 	struct stop_verdict stop;
 	/* "yes", "yes, with less safety until it is back", "NO: 2 masters run here" */
 	char answer[80];

@@ -158,7 +158,7 @@ static void describe_drawback(const struct model *m, const struct group *g, cons
 	struct successor s;
 	successor_of(m, g, to, true, &s);
 	switchover->why[0] = '\0';
-	if (s.state != SUCCESSOR_WORSE && s.cure[0] != '\0')
+	if (s.state != SUCCESSOR_WORSE && s.remedy[0] != '\0')
 		successor_text(to, &s, switchover->why, sizeof(switchover->why));
 }
 

@@ -130,12 +130,12 @@ static struct roll_member member_of(const struct roll_plan *p, const struct node
 		    : node_is_serving_master(m, out.group, n) ? ROLL_MASTERS
 							      : ROLL_REPLICAS;
 	out.state = out.mark && out.mark->skipped     ? ROLL_SKIPPED
-		    : !node_answers(n)                ? ROLL_AWAY
+		    : !node_answers(n)                ? ROLL_DOWN
 		    : roll_goal_is_met(m, p->goal, n) ? ROLL_DONE
 						      : ROLL_WAITS;
 	out.is_unsynced = node_answers(n) && is_unsynced_replica(m, n);
 	out.depth = n->info.role == ROLE_REPLICA ? depth_of(m, n) : 0;
-	if (out.state == ROLL_AWAY)
+	if (out.state == ROLL_DOWN)
 		rejoin_of(m, n, NULL, &out.rejoin);
 	else if (out.state != ROLL_SKIPPED)
 		check_second_master(m, &out);
@@ -158,7 +158,7 @@ static void add_unlisted(struct roll_plan *p)
 		if (!is_listed(p, mark))
 			p->members[p->member_count++] = (struct roll_member){
 			    .mark = mark,
-			    .state = mark->skipped ? ROLL_SKIPPED : ROLL_AWAY,
+			    .state = mark->skipped ? ROLL_SKIPPED : ROLL_DOWN,
 			    .rejoin = {.state = REJOIN_WAITS, .wait = WAIT_ANSWER}};
 	}
 }
@@ -248,7 +248,7 @@ static void check_versions(struct roll_plan *p)
 	if (!version_parse(p->goal->to, &to))
 		return;
 	upgrade_path_of(p->model, p->deployment->id, &to, &p->path);
-	rollback_of(p->model, p->deployment->id, &to, has_from ? &from : NULL, &p->way_back);
+	rollback_of(p->model, p->deployment->id, &to, has_from ? &from : NULL, &p->rollback);
 }
 
 /* True if each awaited node may be ready, and only a confirming reply is missing. */
@@ -257,7 +257,7 @@ static bool only_lacks_replies(const struct roll_plan *p)
 	for (size_t i = 0; i < p->member_count; i++) {
 		const struct roll_member *member = &p->members[i];
 
-		if ((member->state == ROLL_AWAY || member->state == ROLL_RETURNING) &&
+		if ((member->state == ROLL_DOWN || member->state == ROLL_RETURNING) &&
 		    member->rejoin.state != REJOIN_UNPROVED)
 			return false;
 	}
@@ -284,9 +284,9 @@ static enum roll_status compute_status(struct roll_plan *p, int64_t now_ms)
 		counts[p->steps[i].state]++;
 	p->done = counts[ROLL_DONE];
 	p->skipped = counts[ROLL_SKIPPED];
-	if (counts[ROLL_AWAY] + counts[ROLL_RETURNING] > 0)
+	if (counts[ROLL_DOWN] + counts[ROLL_RETURNING] > 0)
 		return only_lacks_replies(p) || p->deployment->complete_ms == 0 ? ROLL_UNSURE
-		       : counts[ROLL_AWAY] > 1                                  ? ROLL_SEVERAL_AWAY
+		       : counts[ROLL_DOWN] > 1                                  ? ROLL_SEVERAL_DOWN
 										: ROLL_ONE_DOWN;
 	if (counts[ROLL_WAITS] > 0)
 		return evaluate_next_step(p, &p->steps[p->done + p->skipped], now_ms);
@@ -305,7 +305,7 @@ struct roll_plan *roll_plan_new(const struct model *m, const struct deployment *
 	check_restarted_members(p);
 	roll_order(p);
 	check_versions(p);
-	p->stance = compute_status(p, now_ms);
+	p->status = compute_status(p, now_ms);
 	return p;
 }
 

@@ -17,7 +17,7 @@
 enum roll_state {
 	ROLL_DONE,
 	ROLL_SKIPPED,
-	ROLL_AWAY, /* the node does not respond */
+	ROLL_DOWN, /* the node does not respond */
 	/* The node was restarted but is not ready yet, or it runs as a second master. */
 	ROLL_RETURNING,
 	ROLL_NEXT,
@@ -37,7 +37,7 @@ struct roll_member {
 	/* The node's state; never ROLL_NEXT or ROLL_BLOCKED, which apply only to steps. */
 	enum roll_state state;
 	enum roll_phase phase;
-	/* What the node is waiting for, if its state is ROLL_AWAY or ROLL_RETURNING. */
+	/* What the node is waiting for, if its state is ROLL_DOWN or ROLL_RETURNING. */
 	struct rejoin rejoin;
 	bool is_unsynced; /* the node is a replica that is not in sync with its master */
 	/* For a chained replica, the number of replicas between it and the master. */
@@ -76,7 +76,7 @@ enum roll_status {
 	ROLL_UNSURE,
 	/* Waiting for one step's nodes to respond, or for restarted nodes to become ready. */
 	ROLL_ONE_DOWN,
-	ROLL_SEVERAL_AWAY, /* the nodes of several steps do not respond */
+	ROLL_SEVERAL_DOWN, /* the nodes of several steps do not respond */
 	ROLL_HELD,
 };
 
@@ -88,10 +88,10 @@ struct roll_plan {
 	struct roll_member *members; /* owned */
 	struct roll_step *steps;     /* the steps, in the order of the plan; owned */
 	size_t member_count, step_count, done, skipped;
-	enum roll_status stance;
+	enum roll_status status;
 	struct roll_next next;
 	struct upgrade_path path;
-	struct rollback way_back;
+	struct rollback rollback;
 };
 
 /* Computes the plan of a rolling restart, in O(n log n) time for n members. Free it with

@@ -231,7 +231,7 @@ static void advise_waits(const struct advice *a)
 			const struct roll_member *member = &p->steps[i].members[k];
 			bool is_stuck = member->rejoin.state == REJOIN_STUCK;
 
-			if ((member->state == ROLL_AWAY || member->state == ROLL_RETURNING) &&
+			if ((member->state == ROLL_DOWN || member->state == ROLL_RETURNING) &&
 			    count++ < NAMED_MAX)
 				add_line(a, is_stuck ? HEALTH_CRITICAL : HEALTH_OK,
 					 is_stuck ? "stuck" : "waits for", "%s %s",
@@ -248,12 +248,12 @@ static void advise_nodes_down(const struct advice *a)
 	size_t away = 0;
 
 	for (size_t i = 0; i < p->step_count; i++)
-		away += p->steps[i].state == ROLL_AWAY;
-	if (p->stance == ROLL_SEVERAL_AWAY)
+		away += p->steps[i].state == ROLL_DOWN;
+	if (p->status == ROLL_SEVERAL_DOWN)
 		add_line(a, HEALTH_CRITICAL, "now",
 			 "STOP: %zu %s are down together; restart nothing else", away,
 			 p->goal->by_hosts ? "hosts" : "nodes");
-	else if (p->stance == ROLL_UNSURE && away > 0)
+	else if (p->status == ROLL_UNSURE && away > 0)
 		add_line(a, HEALTH_UNKNOWN, "now",
 			 "no next step is known: not every node can be queried");
 	else
@@ -265,15 +265,15 @@ static void advise_status(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
 
-	if (p->stance == ROLL_GO)
+	if (p->status == ROLL_GO)
 		advise_next(a);
 	else if (p->next.step)
 		advise_reasons(a, SECTION_BLOCKERS,
-			       p->stance == ROLL_REFUSED ? "not now" : "not yet");
-	else if (p->stance == ROLL_HELD)
+			       p->status == ROLL_REFUSED ? "not now" : "not yet");
+	else if (p->status == ROLL_HELD)
 		add_line(a, HEALTH_OK, "now", "the masters are held%s",
 			 a->options->has_keys ? ": m lets them go" : "");
-	else if (p->stance != ROLL_ALL_DONE)
+	else if (p->status != ROLL_ALL_DONE)
 		advise_nodes_down(a);
 	else if (p->skipped > 0)
 		add_line(a, HEALTH_WARNING, "now", "done, except for %zu skipped", p->skipped);
@@ -287,12 +287,12 @@ static void advise_status(const struct advice *a)
 static void advise_versions(const struct advice *a)
 {
 	const struct roll_plan *p = a->plan;
-	const struct rollback *w = &p->way_back;
+	const struct rollback *w = &p->rollback;
 	bool is_last = p->next.step && p->next.action != ROLL_SWITCHOVER &&
 		       stop_reason_of(&p->next.verdict, STOP_ENDS_ROLLBACK);
 	char text[UPGRADE_TEXT_BYTES];
 
-	if (p->stance != ROLL_GO && p->stance != ROLL_HELD && p->stance != ROLL_ALL_DONE)
+	if (p->status != ROLL_GO && p->status != ROLL_HELD && p->status != ROLL_ALL_DONE)
 		return;
 	if (rollback_text(p->model, w, text)[0] != '\0')
 		add_line(a, is_last ? HEALTH_WARNING : HEALTH_OK, "rollback", "%s", text);

@@ -172,13 +172,13 @@ char *roll_step_text(const struct roll_plan *p, const struct roll_step *s,
 	out[0] = '\0';
 	if (s->state == ROLL_DONE)
 		format_done(s, out);
-	else if (s->state == ROLL_AWAY || s->state == ROLL_RETURNING)
+	else if (s->state == ROLL_DOWN || s->state == ROLL_RETURNING)
 		format_waited_for(p, s, out);
 	else if (s->state == ROLL_NEXT)
 		format_next(p, out);
 	else if (s->state == ROLL_BLOCKED)
 		text_format(out, ROLL_TEXT_BYTES, "next, but not %s",
-			    p->stance == ROLL_REFUSED ? "safe now" : "yet");
+			    p->status == ROLL_REFUSED ? "safe now" : "yet");
 	else if (s->state == ROLL_SKIPPED)
 		text_format(out, ROLL_TEXT_BYTES, "skipped");
 	else if (s->masters > 0 && p->goal->holds_masters)

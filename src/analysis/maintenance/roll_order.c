@@ -128,7 +128,7 @@ static void add_to_step(struct roll_step *s, const struct roll_member *member)
 				     [ROLL_DONE] = 1,
 				     [ROLL_WAITS] = 2,
 				     [ROLL_RETURNING] = 3,
-				     [ROLL_AWAY] = 4};
+				     [ROLL_DOWN] = 4};
 
 	if (s->count++ == 0 || weight[member->state] > weight[s->state])
 		s->state = member->state;

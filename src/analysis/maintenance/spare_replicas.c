@@ -81,11 +81,11 @@ static bool can_be_reassigned(const struct model *m, const struct group *needy_s
 		return false;
 	if (is_idle_master(m, g, n))
 		return true;
-	out->of = model_node(m, g->master_id);
+	out->master = model_node(m, g->master_id);
 	out->left = up > 0 ? up - 1 : 0;
 	/* A replica whose master is down is not spare: it may have to be promoted. */
-	return g != needy_shard && out->of && node_answers(out->of) && node_says_master(out->of) &&
-	       node_says_replica(n) && up > 1;
+	return g != needy_shard && out->master && node_answers(out->master) &&
+	       node_says_master(out->master) && node_says_replica(n) && up > 1;
 }
 
 bool spare_replica_check(const struct model *m, const struct group *needy_shard,
@@ -104,8 +104,8 @@ static bool is_better(const struct spare_replica *a, const struct spare_replica 
 {
 	if (a->same_host != b->same_host)
 		return b->same_host;
-	if (!a->of != !b->of)
-		return !a->of;
+	if (!a->master != !b->master)
+		return !a->master;
 	return a->left > b->left;
 }
 

@@ -10,7 +10,7 @@
 struct spare_replica {
 	const struct node *node;
 	/* The spare node's current master; NULL if the node is an empty master without slots. */
-	const struct node *of;
+	const struct node *master;
 	size_t left; /* number of replicas that the current master would have left */
 	/* The spare node runs on the same host as the master that lacks a replica. */
 	bool same_host;

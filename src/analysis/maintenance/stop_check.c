@@ -64,7 +64,8 @@ static struct stop_reason *same_reason(struct stop_verdict *v, const struct stop
 		struct stop_reason *old = &v->reasons[i];
 		if (old->kind == r->kind && old->answer == r->answer &&
 		    old->node_id == r->node_id && old->other_id == r->other_id &&
-		    old->count == r->count && old->of == r->of && old->group_id != r->group_id)
+		    old->count == r->count && old->total == r->total &&
+		    old->group_id != r->group_id)
 			return old;
 	}
 	return NULL;

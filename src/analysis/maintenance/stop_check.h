@@ -55,7 +55,7 @@ struct stop_reason {
 	size_t more;       /* number of further groups with the same reason */
 	/* Voters that would be left, all voters, and voters needed for a failover. For
 	 * STOP_MIN_REPLICAS, `count` is the number of replicas that would be left. */
-	int64_t count, of, needed;
+	int64_t count, total, needed;
 	struct rejoin member;
 	char text[STOP_TEXT_BYTES]; /* the reason as a sentence, with full addresses */
 };

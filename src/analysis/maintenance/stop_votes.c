@@ -85,7 +85,7 @@ static void report_no_majority(struct stop_ctx *s, const struct group *g, const 
 	stop_add_reason(
 	    s, r, "%s automatic failover of %s: %lld of %lld Sentinels left, %lld needed%s%s%s%s",
 	    r.answer == STOP_UNKNOWN ? "perhaps no" : "no", g->name, (long long)r.count,
-	    (long long)r.of, (long long)r.needed, t->unready ? "; " : "", addr,
+	    (long long)r.total, (long long)r.needed, t->unready ? "; " : "", addr,
 	    t->unready ? " " : "", text);
 }
 
@@ -105,7 +105,7 @@ void stop_check_sentinels(struct stop_ctx *s, const struct group *g)
 				.node_id = t.first ? t.first->id : master->id,
 				.group_id = g->id,
 				.count = (int64_t)t.ready,
-				.of = (int64_t)votes.known,
+				.total = (int64_t)votes.known,
 				.needed = (int64_t)votes.needed};
 	if (s->is_crash) {
 		r.count += (int64_t)t.unproved;
@@ -199,8 +199,8 @@ void stop_check_cluster(struct stop_ctx *s, const struct deployment *d, const st
 		return;
 	r.kind = STOP_NO_MAJORITY;
 	r.count = (int64_t)voters.left;
-	r.of = (int64_t)voters.all;
-	r.needed = r.of / 2 + 1;
+	r.total = (int64_t)voters.all;
+	r.needed = r.total / 2 + 1;
 	stop_add_reason(s, r, "all keys would be refused: %zu of %zu masters left, %lld needed",
 			voters.left, voters.all, (long long)r.needed);
 }

@@ -88,13 +88,13 @@ static bool dump_is_intact(const struct model *m, const struct group *g)
 
 static void write_text(const struct model *m, const char *age, struct data_loss *out)
 {
-	const struct node *holder = model_node(m, out->still_has_id);
+	const struct node *holder = model_node(m, out->holder_id);
 	char addr[ENDPOINT_TEXT_BYTES], kept[ENDPOINT_TEXT_BYTES + 60];
 	if (out->cause == LOSS_HINT) {
-		text_format(out->what, sizeof(out->what),
+		text_format(out->summary, sizeof(out->summary),
 			    "empty since its start %s ago, and its older replica had data", age);
 		text_format(out->text, sizeof(out->text), "%s: check whether data is lost",
-			    out->what);
+			    out->summary);
 		return;
 	}
 	if (out->cause == LOSS_DELETED) {
@@ -115,8 +115,8 @@ static void write_text(const struct model *m, const char *age, struct data_loss 
 	const char *how = out->cause != LOSS_RESTART ? "new master did not have them"
 			  : out->in_dump ? "restarted with appendonly yes, dump.rdb was not loaded"
 					 : "master restarted without them";
-	text_format(out->what, sizeof(out->what), "%s ago: %lld keys before, %lld now, %s", age,
-		    (long long)out->before, (long long)out->now, how);
+	text_format(out->summary, sizeof(out->summary), "%s ago: %lld keys before, %lld now, %s",
+		    age, (long long)out->before, (long long)out->now, how);
 	text_format(out->text, sizeof(out->text),
 		    "DATA LOST %s ago, %lld keys before, %lld now: %s; %s", age,
 		    (long long)out->before, (long long)out->now, how, kept);
@@ -160,7 +160,7 @@ bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
 	const struct node *holder = l->cause == LOSS_RESTART || l->cause == LOSS_FAILOVER
 					? find_node_with_keys(m, g)
 					: NULL;
-	out->still_has_id = holder != NULL ? holder->id : 0;
+	out->holder_id = holder != NULL ? holder->id : 0;
 	out->at_master = holder != NULL && node_says_master(holder);
 	write_text(m, units_age(now_ms > l->since_ms ? now_ms - l->since_ms : 0, age), out);
 	return true;
@@ -177,7 +177,7 @@ bool data_loss_is_imminent(const struct model *m, const struct group *g, int64_t
 {
 	const struct node *master = model_node(m, g->master_id);
 	return g->loss.since_ms != 0 && now_ms - g->loss.since_ms < IMMINENT_MS && master != NULL &&
-	       node_answers(master) && data_loss_of(m, g, now_ms, out) && out->still_has_id != 0 &&
+	       node_answers(master) && data_loss_of(m, g, now_ms, out) && out->holder_id != 0 &&
 	       !out->at_master;
 }
 

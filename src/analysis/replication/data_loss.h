@@ -12,7 +12,7 @@ struct data_loss {
 	int64_t since_ms;
 	int64_t before, now; /* numbers of keys before the loss and now, or FACT_UNKNOWN */
 	/* Node id of a responding server that still has most of the missing keys; 0: none. */
-	uint32_t still_has_id;
+	uint32_t holder_id;
 	/*
 	 * The server that still has the keys is a second master, not a replica that could be
 	 * promoted.
@@ -20,7 +20,7 @@ struct data_loss {
 	bool at_master;
 	bool in_dump; /* the master's RDB file still has the keys */
 	char text[WITH_ADDRESSES(2, 240)];
-	char what[140]; /* describes the loss, without advice; empty for LOSS_DELETED */
+	char summary[140]; /* describes the loss, without advice; empty for LOSS_DELETED */
 };
 
 /* Fills in the group's current data loss. Returns false if none is known. */

@@ -135,7 +135,7 @@ enum obsolete obsolete_of(const struct model *m, const struct node *n)
 	if (!g || node_is_master_of(m, n, g))
 		return OBSOLETE_NO;
 	peer_report_of(m, n, &report);
-	if (report.is_fed || report.word == PEER_REPORT_UP)
+	if (report.is_replicating || report.state == PEER_REPORT_UP)
 		return OBSOLETE_NO;
 	if (n->link.last_reply_ms != 0)
 		return is_replaced(m, g, NULL, n) ? OBSOLETE_REPLACED : OBSOLETE_NO;

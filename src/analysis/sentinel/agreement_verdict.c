@@ -32,7 +32,7 @@ static void describe_two_masters(const struct model *m, const struct group *g,
 	int64_t since_ms = agreement_dissent_since(m, v, AGREE_MASTER);
 	if (out->split_brain && out->split_since_ms <= since_ms)
 		return;
-	out->split_brain = out->two_named = true;
+	out->split_brain = out->masters_differ = true;
 	out->split_since_ms = out->since_ms = since_ms;
 	if (majority != NULL)
 		endpoint_format(&majority->facts.addr, ours);

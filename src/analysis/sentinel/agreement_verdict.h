@@ -20,7 +20,7 @@ struct agreement {
 	 * Never true for temporary differences during a failover (`passing`).
 	 */
 	bool split_brain;
-	bool two_named; /* the split brain is that Sentinels report different masters */
+	bool masters_differ; /* the split brain is that Sentinels report different masters */
 	int64_t split_since_ms;
 	uint32_t sentinel_id; /* node id of the disagreeing Sentinel that `text` names; 0: none */
 	int64_t since_ms;     /* when the reported disagreement began; 0 while all agree */

@@ -139,7 +139,7 @@ static bool find_replica_watched(const struct model *m, const struct group *g,
 	return true;
 }
 
-bool sentinels_misdirect(const struct model *m, const struct group *g)
+bool sentinels_monitor_replica(const struct model *m, const struct group *g)
 {
 	return g->view_count > 0 && find_replica_watched(m, g, NULL);
 }

@@ -29,7 +29,7 @@ bool priority_was_raised(const struct node *n, const struct member_view *v);
  */
 bool sentinels_may_replace_master(const struct model *m, const struct group *g);
 /* True if the Sentinels send clients to a replica of the real master. */
-bool sentinels_misdirect(const struct model *m, const struct group *g);
+bool sentinels_monitor_replica(const struct model *m, const struct group *g);
 /*
  * True if all responding Sentinels have flagged the master s_down for longer than they need to
  * agree, and none has reached o_down.

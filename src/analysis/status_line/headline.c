@@ -54,9 +54,9 @@ bool headline_advise_start(struct headline_ctx *t, enum start_scope which, uint3
 {
 	struct headline *h = t->h;
 
-	h->todo_names_it = start_advice_text(&t->format, t->d, (struct start_selection){which, id},
-					     h->todo, sizeof(h->todo));
-	return h->todo_names_it;
+	h->todo_names_server = start_advice_text(
+	    &t->format, t->d, (struct start_selection){which, id}, h->todo, sizeof(h->todo));
+	return h->todo_names_server;
 }
 
 void headline_offer_failover(struct headline_ctx *t, const char *does)
@@ -225,7 +225,7 @@ static void choose(struct headline_ctx *t, bool with_news)
 		headline_master_down(t);
 	else if (v->lead.kind == PROBLEM_LOADING && v->health == HEALTH_CRITICAL && t->g)
 		report_loading(t);
-	else if (of_data || row->hurts || v->lead.kind == PROBLEM_REPLICA_WATCHED ||
+	else if (of_data || row->affects_clients || v->lead.kind == PROBLEM_REPLICA_WATCHED ||
 		 v->lead.kind == PROBLEM_SWITCHOVER_UNFINISHED ||
 		 v->lead.kind == PROBLEM_REPLICA_OF_ITSELF ||
 		 (v->health == HEALTH_CRITICAL && row->state))
@@ -320,7 +320,7 @@ static void build_headline(struct headline_ctx *t, bool with_news)
 	headline_limit_advice(t);
 	/* A warning also states whether clients can still write. */
 	if (h->health == HEALTH_WARNING && h->topic == HEADLINE_PROBLEM && !h->outage[0] &&
-	    !problem_row(lead->kind)->hurts && lead->kind != PROBLEM_LOADING)
+	    !problem_row(lead->kind)->affects_clients && lead->kind != PROBLEM_LOADING)
 		headline_add_writable(t);
 	name_master(t, h->text, sizeof(h->text));
 	name_master(t, h->brief, sizeof(h->brief));

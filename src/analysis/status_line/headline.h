@@ -45,8 +45,8 @@ struct headline {
 	 * A short form of the advice with only its most urgent part; "" if there is no short form.
 	 */
 	char todo_brief[SENTENCE_BYTES];
-	bool todo_names_it; /* the advice (`todo`) already names the affected server */
-	bool unprotected;   /* the headline reports that there is no automatic failover */
+	bool todo_names_server; /* the advice (`todo`) already names the affected server */
+	bool unprotected;       /* the headline reports that there is no automatic failover */
 	enum headline_key key;
 	enum advice_result
 	    key_result; /* the advice names the key only if this is ADVICE_ACCEPTED */

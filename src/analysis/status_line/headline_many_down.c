@@ -250,6 +250,6 @@ void headline_cluster_down(struct headline_ctx *t)
 	}
 	if (!h->todo[0])
 		advise_unseen_master(t);
-	if (waits && !(h->todo_names_it && only_an_empty_replica_waits(t)))
+	if (waits && !(h->todo_names_server && only_an_empty_replica_waits(t)))
 		headline_offer_failover(t, "promote a replica");
 }

@@ -155,7 +155,7 @@ static bool report_no_reply(struct headline_ctx *t, const struct node *n)
 	if (n->link.state == LINK_SILENT && n->link.error != ERROR_PAUSED && report_silent(t, n))
 		return true;
 	peer_report_of(t->m, n, &others);
-	if (t->now_ms - n->link.lost_ms >= PEERS_NOTICE_MS && others.word == PEER_REPORT_UP)
+	if (t->now_ms - n->link.lost_ms >= PEERS_NOTICE_MS && others.state == PEER_REPORT_UP)
 		return headline_format(t, LINE_LOST_HERE);
 	if (t->d->kind == KIND_REPLICATION)
 		headline_offer_failover(t, "promote {next}");
@@ -316,7 +316,7 @@ void headline_add_no_failover(struct headline_ctx *t)
 	    strcmp(advice.todo, h->todo) != 0) {
 		PUT(h->todo, "%s", advice.todo);
 		PUT(h->todo_brief, "%s", advice.todo_brief);
-		h->todo_names_it = advice.todo_names_it;
+		h->todo_names_server = advice.todo_names_server;
 	}
 	append_warning(h, warning, t->detail, advice.todo[0] && strcmp(advice.todo, h->todo) == 0);
 }

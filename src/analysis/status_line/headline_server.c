@@ -8,7 +8,7 @@
 static void clear_todo(struct headline *h)
 {
 	h->todo[0] = h->todo_brief[0] = '\0';
-	h->todo_names_it = false;
+	h->todo_names_server = false;
 }
 
 static void clear_key(struct headline *h)
@@ -23,8 +23,8 @@ static bool needs_provider(const struct headline_ctx *t)
 	const struct problem *p = &t->verdict->lead;
 	const struct problem_row *row = problem_row(p->kind);
 
-	return t->h->todo_names_it || t->h->key == HEADLINE_FAILOVER || p->of_master ||
-	       row->is_repaired || row->alert == ALERT_NO_MASTER ||
+	return t->h->todo_names_server || t->h->key == HEADLINE_FAILOVER || p->of_master ||
+	       row->is_repairable || row->alert == ALERT_NO_MASTER ||
 	       row->event == EVENT_CLUSTER_DOWN || row->event == EVENT_REPLICA_STUCK ||
 	       p->kind == PROBLEM_SLOTS_UNCOVERED || p->kind == PROBLEM_SLOT_HALF_OPEN ||
 	       p->kind == PROBLEM_KEYS_MISSING;
@@ -42,7 +42,7 @@ void headline_limit_advice(struct headline_ctx *t)
 		PUT(t->h->todo, "check the %s console", provider);
 	} else if (server_find_untested(t->m, t->g, n)) {
 		clear_key(t->h);
-	} else if (t->h->todo_names_it && n && start_is_needed(t->m, n, t->now_ms) &&
+	} else if (t->h->todo_names_server && n && start_is_needed(t->m, n, t->now_ms) &&
 		   n->info.role == ROLE_REPLICA &&
 		   resync_check(n, model_node(t->m, n->upstream_id), OBSTACLE_VERSION, remedy)) {
 		/* Started as it was, the replica would crash again. */
@@ -74,7 +74,7 @@ void headline_add_bus_fault(struct headline_ctx *t)
 		PUT(h->brief, "%s", h->text);
 	ADD(h->text, "; %s", cause);
 	/* The advice to start a server has priority. */
-	if (!h->todo_names_it) {
+	if (!h->todo_names_server) {
 		clear_todo(h);
 		headline_advise(t, found.items);
 	}

@@ -251,7 +251,7 @@ static void ask_clients(struct app *app, struct app_action *slot)
 	if (node_id == 0)
 		return;
 	slot->clients_of = node_id;
-	if (!watch_ask_census(app->watch, node_id, slot->action->id, clients_came, app))
+	if (!watch_request_client_list(app->watch, node_id, slot->action->id, clients_came, app))
 		clients_came(slot->action->id, NULL, "no connection to it", app);
 }
 
@@ -451,7 +451,7 @@ static void send_commands(struct app *app, struct app_action *slot)
 		keep_order(app, slot);
 		keep_guard(slot);
 		if (command.lists_clients ?
-			    !watch_ask_census(app->watch, command.node_id, tag, clients_listed, app) :
+			    !watch_request_client_list(app->watch, command.node_id, tag, clients_listed, app) :
 			    !watch_send(app->watch, command.node_id, command.argc, argv, tag, action_done, app))
 			take_reply(app, tag, ANSWER_LOST, ERROR_OTHER, "no connection to it");
 	}

@@ -22,11 +22,11 @@ static void write_command(struct buf *wire, const struct action_query *q)
 {
 	size_t count = 0;
 
-	while (count < QUERY_ARGS_MAX && q->words[count])
+	while (count < QUERY_ARGS_MAX && q->argv[count])
 		count++;
 	buf_addf(wire, "*%zu\r\n", count + (q->key != NULL));
 	for (size_t i = 0; i < count; i++)
-		add_argument(wire, q->words[i], strlen(q->words[i]));
+		add_argument(wire, q->argv[i], strlen(q->argv[i]));
 	if (q->key)
 		add_argument(wire, q->key, q->key_len);
 }
@@ -50,10 +50,10 @@ static void handle_reply(struct app *app, struct app_action *slot, const struct 
 
 	answer.clients = &clients;
 	answer.hot_keys = &hot_keys;
-	if (q->reads == READS_HOT_KEYS) {
+	if (q->parser == READS_HOT_KEYS) {
 		hot_keys_parse(&hot_keys, reply);
-	} else if (q->reads != READS_CLIENTS) {
-		parse_value(&answer, q->reads == READS_VALUE
+	} else if (q->parser != READS_CLIENTS) {
+		parse_value(&answer, q->parser == READS_VALUE
 					 ? reply
 					 : slow_log_whole_key(reply, q->slow_id));
 	} else if (!watch_read_clients(app->watch, q->node_id, reply, &clients)) {

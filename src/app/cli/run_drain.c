@@ -104,7 +104,8 @@ static void check_reboot(struct run *r, const struct drain *d)
 
 static int status_of(const struct run *r, const struct drain *d)
 {
-	bool can_reboot = d->verdict.here.masters == 0 && d->verdict.stop.answer <= STOP_LESS_SAFE;
+	bool can_reboot =
+	    d->verdict.counts.masters == 0 && d->verdict.stop.answer <= STOP_LESS_SAFE;
 	int last = run_status(r); /* status of the last switchover */
 
 	if (drain_is_moving(r->app))

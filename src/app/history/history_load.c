@@ -21,7 +21,7 @@
 #define STEP_US                5000   /* replay time between checks for key presses */
 
 /* A second app instance, which only replays a history file. */
-struct look_back {
+struct history_loader {
 	struct app past;
 	struct options options;
 	bool is_written;    /* another redoubt process is still writing the file */
@@ -30,7 +30,7 @@ struct look_back {
 
 void history_load_free(struct app *app)
 {
-	struct look_back *loader = app->history_load;
+	struct history_loader *loader = app->history_load;
 
 	app->history_load = NULL;
 	if (!loader)
@@ -112,7 +112,7 @@ static bool start_import(struct app *app, struct buf *err)
 static bool load_file(struct app *app, const struct history_file *file, bool must_have_all,
 		      bool *is_unrelated)
 {
-	struct look_back *loader = mem_alloc(sizeof(*loader));
+	struct history_loader *loader = mem_alloc(sizeof(*loader));
 	struct buf err = BUF_INIT;
 	bool ok;
 
@@ -151,7 +151,7 @@ static void load_latest(struct app *app, struct buf *why)
 	struct history_files files;
 	bool is_unrelated;
 
-	history_store_files(archive_location(app->history), &files, why);
+	history_store_files(history_location(app->history), &files, why);
 	for (int i = 0; i < FOREIGN_TRIES + OWN_TRIES; i++) {
 		own = history_files_latest(&files, current, true);
 		file = i < FOREIGN_TRIES ? history_files_latest(&files, current, false) : own;

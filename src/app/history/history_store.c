@@ -33,7 +33,7 @@
 
 /* All that is needed to create and delete files. */
 struct store {
-	struct archive_location where;
+	struct history_location where;
 	struct history_limits limits;
 	bool in_state_dir;
 	bool has_group;
@@ -67,7 +67,7 @@ struct history_store {
 
 /* --- files --------------------------------------------------------------------------------------- */
 
-static void own_files(const struct archive_location *where, struct history_files *out)
+static void own_files(const struct history_location *where, struct history_files *out)
 {
 	*out = (struct history_files){0};
 	if (where->directory[0])
@@ -75,7 +75,7 @@ static void own_files(const struct archive_location *where, struct history_files
 	history_files_sort(out);
 }
 
-void history_store_files(const struct archive_location *where, struct history_files *out,
+void history_store_files(const struct history_location *where, struct history_files *out,
 			 struct buf *why)
 {
 	struct buf unused = BUF_INIT;
@@ -190,7 +190,7 @@ static void update_sampling_ratio(struct history_store *h, const struct model *m
 
 static void create_with_free_name(struct file_job *f)
 {
-	const struct archive_location *where = &f->store.where;
+	const struct history_location *where = &f->store.where;
 	int64_t now_s = clock_wall_ms() / 1000;
 
 	for (int i = 0; i < NAME_TRIES && !f->is_empty; i++) {
@@ -307,7 +307,7 @@ static void set_file_key(struct history_store *h, const struct history_store_con
 struct history_store *history_store_open(const struct history_store_config *c, struct buf *err)
 {
 	struct history_store *h = mem_alloc(sizeof(*h));
-	struct archive_location *where = &h->store.where;
+	struct history_location *where = &h->store.where;
 	struct buf why = BUF_INIT;
 
 	h->loop = c->loop;
@@ -344,7 +344,7 @@ const char *history_store_path(const struct history_store *h)
 	return h->path;
 }
 
-const struct archive_location *archive_location(const struct history_store *h)
+const struct history_location *history_location(const struct history_store *h)
 {
 	return &h->store.where;
 }

@@ -41,7 +41,7 @@ struct history_store_config {
 };
 
 /* Where the files of a history are. It has no pointers, so a background job can work on a copy. */
-struct archive_location {
+struct history_location {
 	/* The history's directory; "": this session is not recorded. */
 	char directory[HISTORY_PATH_BYTES / 2];
 	char key[HISTORY_KEY_BYTES];
@@ -60,7 +60,7 @@ struct history_store *history_store_open(const struct history_store_config *c, s
 bool history_store_is_recording(const struct history_store *h);
 /* Returns the path of the current file, or "". */
 const char *history_store_path(const struct history_store *h);
-const struct archive_location *archive_location(const struct history_store *h);
+const struct history_location *history_location(const struct history_store *h);
 
 /* Records an observation in the history. h may be NULL. */
 void history_store_add(struct history_store *h, const struct model *m,
@@ -84,7 +84,7 @@ void history_store_close(struct history_store *h, const struct model *m, int tim
 /* Lists all files, including shared ones, newest first. Blocks. Free the list with
  * history_files_free. Unless it is NULL, `why` receives the reason if a shared file is not
  * trusted. */
-void history_store_files(const struct archive_location *where, struct history_files *out,
+void history_store_files(const struct history_location *where, struct history_files *out,
 			 struct buf *why);
 
 #endif

@@ -284,13 +284,13 @@ static void narrow_index(struct conflict_tracker *f)
 	size_t end = f->tracked + TRACK_PER_TICK;
 	struct buffered_write w;
 
-	for (; f->tracked < end && write_buffer_at(f->set->kept, f->tracked, &w); f->tracked++) {
+	for (; f->tracked < end && write_buffer_at(f->set->buffer, f->tracked, &w); f->tracked++) {
 		footprint_find(&footprint, f->rules, &w);
 		for (size_t i = 0; i < footprint.count; i++)
 			key_changes_track(f->changes, &footprint.keys[i]);
 	}
 	footprint_done(&footprint);
-	if (f->tracked == write_buffer_count(f->set->kept))
+	if (f->tracked == write_buffer_count(f->set->buffer))
 		key_changes_narrow(f->changes);
 }
 

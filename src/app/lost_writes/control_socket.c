@@ -239,7 +239,7 @@ static void open_give_back(struct control_client *c, enum request request, const
 	char why[SENTENCE_BYTES];
 
 	text_format(c->name, sizeof(c->name), "%s", name);
-	if (!s || (s->kept != NULL) == dismisses || (dismisses && s->facts.writes > 0)) {
+	if (!s || (s->buffer != NULL) == dismisses || (dismisses && s->facts.writes > 0)) {
 		send_line(c, CONTROL_END,
 			  "-1"); /* not found; another redoubt may have the writes */
 		c->is_closing = true;

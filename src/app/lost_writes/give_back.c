@@ -64,7 +64,7 @@ static void log_action(const struct give_back *g, enum action_stage stage)
 				     .outcome = buf_str(&g->outcome)};
 
 	snprintf(command, sizeof(command), "writes of %s", endpoint_format(&g->from, from));
-	snprintf(facts.name, sizeof(facts.name), "%s", names[g->form]);
+	snprintf(facts.name, sizeof(facts.name), "%s", names[g->mode]);
 	text_format(facts.subject, sizeof(facts.subject), "%s", g->name);
 	app_tell_action(g->app, g->work->node_id, &facts);
 }
@@ -304,8 +304,8 @@ struct give_back *give_back_open(struct app *app, const struct write_set *s, cha
 	const char *refusal = refusal_reason(app, s, to);
 	struct give_back *g = app->give_back;
 
-	if (g && g->set_id == s->id && (g->left || g->stage == GIVE_RUNS)) {
-		g->left = false;
+	if (g && g->set_id == s->id && (g->is_dialog_closed || g->stage == GIVE_RUNS)) {
+		g->is_dialog_closed = false;
 		return g;
 	}
 	if (refusal) {
@@ -329,7 +329,7 @@ struct give_back *give_back_open(struct app *app, const struct write_set *s, cha
 		return g;
 	}
 	g->is_lost = true;
-	g->form = GIVE_DISCARD;
+	g->mode = GIVE_DISCARD;
 	g->stage = GIVE_PLANNED;
 	return g;
 }
@@ -350,7 +350,7 @@ static bool is_waiting(const struct give_back *g)
 void give_back_choose(struct app *app, enum give_mode mode)
 {
 	if (is_waiting(app->give_back) && !app->give_back->is_lost)
-		app->give_back->form = mode;
+		app->give_back->mode = mode;
 }
 
 static bool refuse(struct give_back *g, const char *why)
@@ -366,23 +366,23 @@ bool give_back_start(struct app *app)
 	struct write_set *s = g ? give_set(g) : NULL;
 	const struct group *group = s ? model_group(app->model, s->divergence.group_id) : NULL;
 
-	if (!is_waiting(g) || !s || !(s->kept || g->is_lost))
+	if (!is_waiting(g) || !s || !(s->buffer || g->is_lost))
 		return false;
 	if (g->is_lost && s->facts.writes > 0) {
 		return refuse(g, "another redoubt has them after all");
 	}
-	if (g->form == GIVE_TO_MASTER && (!group || app_is_read_only(app, group->deployment_id))) {
+	if (g->mode == GIVE_TO_MASTER && (!group || app_is_read_only(app, group->deployment_id))) {
 		return refuse(g, "read-only: nothing can be given back");
 	}
-	if (g->form == GIVE_TO_MASTER && server_find_untested(app->model, group, NULL))
+	if (g->mode == GIVE_TO_MASTER && server_find_untested(app->model, group, NULL))
 		return refuse(g, "giving writes back was not tested on this kind of server");
-	if (g->form == GIVE_TO_MASTER && g->planned == 0)
+	if (g->mode == GIVE_TO_MASTER && g->planned == 0)
 		return refuse(g, "none of the writes can be given back");
 	g->stage = GIVE_RUNS;
 	g->work->next_group = 0;
 	g->work->disconnects = 0;
 	buf_reset(&g->outcome);
-	if (g->form == GIVE_DISCARD) {
+	if (g->mode == GIVE_DISCARD) {
 		write_set_change_state(s, LOST_WRITES_DISMISSED, 0, "");
 		/* This process now reports the dismissal to the other redoubt processes. */
 		s->socket_name[0] = '\0';
@@ -398,7 +398,7 @@ bool give_back_start(struct app *app)
 
 void give_back_stop(struct app *app)
 {
-	if (give_back_is_busy(app) && app->give_back->form == GIVE_TO_MASTER)
+	if (give_back_is_busy(app) && app->give_back->mode == GIVE_TO_MASTER)
 		app->give_back->stopping = true;
 }
 
@@ -409,7 +409,7 @@ void give_back_tick(struct app *app)
 
 	if (!g)
 		return;
-	if (g->left && g->stage != GIVE_RUNS) {
+	if (g->is_dialog_closed && g->stage != GIVE_RUNS) {
 		if (w->job) /* a thread still reads the writes */
 			return;
 		if (g->outcome.len > 0)
@@ -461,7 +461,7 @@ void give_back_close(struct app *app)
 	const struct give_back *g = app->give_back;
 
 	if (g && (g->stage == GIVE_RUNS || g->work->job))
-		app->give_back->left = true;
+		app->give_back->is_dialog_closed = true;
 	else
 		give_back_free(app);
 }

@@ -36,7 +36,7 @@ struct give_back {
 	struct app *app;
 	uint32_t set_id; /* id of the write_set that holds the lost writes */
 	enum give_stage stage;
-	enum give_mode form;
+	enum give_mode mode;
 	/* The replication group's name, which the operator types to confirm. */
 	char name[NAME_BYTES];
 	struct endpoint from, to; /* addresses of the old and the new master */
@@ -55,7 +55,7 @@ struct give_back {
 	size_t page; /* current page of keys in the dialog */
 	struct buf outcome;
 	bool stopping;
-	bool left; /* the dialog was closed while the give-back ran */
+	bool is_dialog_closed; /* the dialog was closed while the give-back ran */
 	struct give_back_work *work;
 };
 

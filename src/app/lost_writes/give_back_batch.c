@@ -78,7 +78,7 @@ static void choose_batch(struct give_back *g)
 		bytes += group->bytes;
 		if (b->count > 0 &&
 		    (writes > w->batch_limit || bytes > BATCH_BYTES ||
-		     (g->form == GIVE_TO_MASTER && group->slot != b->entries[0].group->slot)))
+		     (g->mode == GIVE_TO_MASTER && group->slot != b->entries[0].group->slot)))
 			return;
 		b->entries = mem_grow(b->entries, &b->room, b->count + 1, sizeof(*b->entries));
 		b->entries[b->count++] = (struct batch_entry){
@@ -113,7 +113,7 @@ static void finish(struct give_back *g)
 
 	plan_summarize(g->plan);
 	left = give_back_remaining(g);
-	g->given = write_buffer_count(s->kept) - g->before - left;
+	g->given = write_buffer_count(s->buffer) - g->before - left;
 	if (left > 0)
 		text_format(rest, sizeof(rest), "; %zu left for the operator%s", left,
 			    g->plan->totals.left_keys[REASON_DAMAGED] ? ", some PARTLY APPLIED"
@@ -132,13 +132,13 @@ static void send_checks(struct give_back *g)
 	if (w->options.slot_of && b->count > 0)
 		buf_addf(&b->marker, "{%u}", hash_tag_for_slot(b->entries[0].group->slot));
 	w->db = STREAM_DB_UNKNOWN;
-	if (g->form == GIVE_TO_MASTER)
+	if (g->mode == GIVE_TO_MASTER)
 		send_name(g, GIVE_REQ_OTHER, "UNWATCH");
 	for (size_t i = 0; i < b->count; i++)
 		give_probe_send(g, i);
 	give_send(g, GIVE_REQ_INFO, 0, 2,
 		  (struct command_arg[]){arg_of("INFO"), arg_of("replication")});
-	if (g->form == GIVE_TO_FILE)
+	if (g->mode == GIVE_TO_FILE)
 		return;
 	give_select(g, GIVE_REQ_OTHER, 0, 0);
 	send_name(g, GIVE_REQ_OTHER, "MULTI");
@@ -158,11 +158,11 @@ void give_batch_next(struct give_back *g)
 		w->batch_limit = BATCH_WRITES;
 	w->target.now_ms = give_server_now_ms(g);
 	w->target.latest_ms =
-	    g->form == GIVE_TO_FILE ? INT64_MAX : w->target.now_ms + GIVE_HORIZON_MS;
+	    g->mode == GIVE_TO_FILE ? INT64_MAX : w->target.now_ms + GIVE_HORIZON_MS;
 	choose_batch(g);
 	if (w->batch.count > 0 || w->batch.end < g->plan->group_count)
 		send_checks(g);
-	else if (g->form == GIVE_TO_FILE)
+	else if (g->mode == GIVE_TO_FILE)
 		give_save_begin(g);
 	else
 		finish(g);
@@ -226,7 +226,7 @@ static void queue_marker(struct give_back *g)
 	struct give_batch *b = &g->work->batch;
 	struct command_arg marker = {b->marker.data, b->marker.len};
 	char writes[NUMBER_BYTES];
-	size_t len = number_format(writes, write_buffer_count(g->plan->kept));
+	size_t len = number_format(writes, write_buffer_count(g->plan->buffer));
 
 	give_send(g, GIVE_REQ_OTHER, 0, 3,
 		  (struct command_arg[]){arg_of("SET"), marker, {writes, len}});
@@ -303,8 +303,8 @@ void give_batch_commit(struct give_back *g)
 		rewrite_free(e->rewrite);
 		e->rewrite = NULL;
 	}
-	if (!any || g->form == GIVE_TO_FILE) {
-		if (g->form == GIVE_TO_MASTER)
+	if (!any || g->mode == GIVE_TO_FILE) {
+		if (g->mode == GIVE_TO_MASTER)
 			send_name(g, GIVE_REQ_OTHER, "EXEC"); /* ends the empty transaction */
 		advance(g);
 		return;

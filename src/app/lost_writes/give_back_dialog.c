@@ -42,7 +42,7 @@ static void add_stored_writes(const struct give_back *g, const struct write_set 
 	char commands[160] = "";
 
 	sheet_line_add(out, HEALTH_OK, "kept", "%zu writes (%s), %s to %s",
-		       write_buffer_count(s->kept), units_bytes(s->facts.bytes, bytes),
+		       write_buffer_count(s->buffer), units_bytes(s->facts.bytes, bytes),
 		       clock_format_hms(s->first_wall_ms, from),
 		       clock_format_hms(s->last_wall_ms, to));
 	if (s->facts.state == LOST_WRITES_PARTLY_GONE)
@@ -83,7 +83,7 @@ static void add_key(const struct give_back *g, size_t index, struct sheet *out)
 	text_clean(key, sizeof(key), row.key.name.data, row.key.name.len);
 	if (row.key.db > 0)
 		text_format(db, sizeof(db), " (db %d)", row.key.db);
-	if (write_buffer_at(g->plan->kept, row.last_write, &w))
+	if (write_buffer_at(g->plan->buffer, row.last_write, &w))
 		format_write(&w, last, sizeof(last));
 	sheet_line_add(out, is_left ? HEALTH_WARNING : HEALTH_OK, labels[row.action],
 		       "%s%s: %s%s%s%s", key, db, plan_reason_name(row.reason), is_left ? "; " : "",
@@ -165,8 +165,8 @@ static void add_modes(const struct give_back *g, struct sheet *out)
 
 	memcpy(out->forms, forms, sizeof(forms));
 	out->form_count = GIVE_MODES;
-	out->form = g->form;
-	text_format(out->command, sizeof(out->command), "%s", commands[g->form]);
+	out->form = g->mode;
+	text_format(out->command, sizeof(out->command), "%s", commands[g->mode]);
 }
 
 static void add_dismissal(const struct write_set *s, struct sheet *out)
@@ -192,7 +192,7 @@ static void set_state(const struct give_back *g, struct sheet *out)
 	if (g->stage == GIVE_CHECKING) {
 		text_format(out->outcome, sizeof(out->outcome),
 			    "Checking what the new master has changed");
-	} else if (g->stage == GIVE_RUNS && g->form == GIVE_TO_MASTER) {
+	} else if (g->stage == GIVE_RUNS && g->mode == GIVE_TO_MASTER) {
 		text_format(out->outcome, sizeof(out->outcome), "%zu of %zu writes given back%s",
 			    g->given, g->planned, g->stopping ? ", then it stops" : "");
 		out->keys = g->stopping ? NULL : "s: stop between two transactions";
@@ -211,14 +211,14 @@ static void summarize_plan(const struct give_back *g, struct sheet_summary *s)
 	    [GIVE_DISCARD] = "discard the kept writes"};
 
 	summary_set(s, SUMMARY_ACTION, HEALTH_OK, "%s",
-		    g->is_lost ? "remove this warning from the status line" : actions[g->form]);
+		    g->is_lost ? "remove this warning from the status line" : actions[g->mode]);
 	if (g->is_lost)
 		return;
-	if (g->form == GIVE_DISCARD)
+	if (g->mode == GIVE_DISCARD)
 		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL, "ALL KEPT WRITES");
 	else
 		summary_set(s, SUMMARY_LOSS, HEALTH_OK, "none: no newer value is overwritten");
-	if (g->form == GIVE_TO_MASTER)
+	if (g->mode == GIVE_TO_MASTER)
 		summary_set(s, SUMMARY_CLIENTS, HEALTH_OK, "each key changes in one transaction");
 }
 
@@ -227,7 +227,7 @@ static void summarize(const struct give_back *g, struct sheet_summary *s)
 	*s = (struct sheet_summary){0};
 	if (g->stage == GIVE_PLANNED)
 		summarize_plan(g, s);
-	if (g->is_lost || g->form != GIVE_TO_MASTER)
+	if (g->is_lost || g->mode != GIVE_TO_MASTER)
 		return;
 	endpoint_format(&g->from, s->from);
 	endpoint_format(&g->to, s->to);
@@ -251,7 +251,7 @@ void give_back_fill_dialog(const struct app *app, struct sheet *s)
 	s->form_count = 0;
 	summarize(g, &s->summary);
 	set_state(g, s);
-	if (set && set->kept)
+	if (set && set->buffer)
 		add_stored_writes(g, set, s);
 	if (g->plan)
 		add_plan(g, s);
@@ -265,6 +265,6 @@ void give_back_fill_dialog(const struct app *app, struct sheet *s)
 		add_dismissal(set, s);
 	text_format(s->confirm, sizeof(s->confirm), "%s", g->name);
 	s->confirm_what = "the master's name";
-	if (g->form == GIVE_TO_MASTER)
+	if (g->mode == GIVE_TO_MASTER)
 		text_format(s->target, sizeof(s->target), "%s", endpoint_format(&g->to, to));
 }

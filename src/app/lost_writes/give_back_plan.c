@@ -91,7 +91,7 @@ static void present_plan(struct give_back *g)
 	}
 	if (t->writes[PLAN_GIVE] == 0 && t->writes[PLAN_LEAVE] > 0) {
 		g->planned = 0;
-		g->form = GIVE_TO_FILE;
+		g->mode = GIVE_TO_FILE;
 	}
 	g->stage = GIVE_PLANNED;
 	app_redraw(g->app);
@@ -123,7 +123,7 @@ static void build_plan(void *data)
 {
 	struct give_back_work *w = ((struct give_back *)data)->work;
 
-	w->draft = plan_new(w->kept, w->rules, &w->options);
+	w->draft = plan_new(w->buffer, w->rules, &w->options);
 	/* Exclude groups whose expiry cannot be reproduced now, so that a dry run lists them. Each
 	 * batch checks again, with field expiry times from the new master. */
 	for (size_t i = 0; i < w->draft->group_count; i++) {
@@ -151,7 +151,7 @@ void give_plan_build(struct give_back *g, const char *tracker_error)
 {
 	struct give_back_work *w = g->work;
 
-	w->kept = give_set(g)->kept;
+	w->buffer = give_set(g)->buffer;
 	w->rules = conflict_tracker_rules(give_conflict_tracker(g));
 	if (!w->rules) {
 		give_end(g, GIVE_BLOCKED, "the new master does not list its commands: %s",

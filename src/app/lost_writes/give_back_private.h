@@ -79,7 +79,7 @@ struct give_back_work {
 	struct rewrite_target target;
 	int64_t clock_ahead_ms; /* the new master's clock minus redoubt's monotonic clock */
 	/* State for building the plan. */
-	const struct write_buffer *kept;
+	const struct write_buffer *buffer;
 	const struct key_rules *rules;
 	struct plan *draft;
 	/* Number of key groups in `draft` that were checked for conflicts. */

@@ -103,7 +103,7 @@ void give_probe_send(struct give_back *g, size_t entry)
 	const struct batch_entry *e = &b->entries[entry];
 	int selected = STREAM_DB_UNKNOWN;
 
-	if (g->form == GIVE_TO_FILE)
+	if (g->mode == GIVE_TO_FILE)
 		query_expiry(g, entry, &selected);
 	else
 		watch_keys(g, entry, &selected);

@@ -54,8 +54,8 @@ static void handle_info(struct old_stream *s, const struct info_facts *f, int on
 	if (f->master_repl_offset >= s->reached)
 		s->is_final = f->role == ROLE_REPLICA;
 	old_stream_record_offset(s, f->master_repl_offset);
-	if (s->kept && only_db != STREAM_DB_UNKNOWN && f->loading != 1)
-		write_buffer_record_only_db(s->kept, f->master_repl_offset, only_db);
+	if (s->buffer && only_db != STREAM_DB_UNKNOWN && f->loading != 1)
+		write_buffer_record_only_db(s->buffer, f->master_repl_offset, only_db);
 }
 
 static void on_info(const struct tail_info *info, void *owner)
@@ -149,9 +149,9 @@ static void jump_to(struct old_stream *s, int64_t offset)
 	else
 		s->first = larger(s->first, offset);
 	s->complete = offset;
-	write_buffer_resume_at(s->kept, offset);
+	write_buffer_resume_at(s->buffer, offset);
 	if (has_one_database(s))
-		write_buffer_set_first_db(s->kept, 0);
+		write_buffer_set_first_db(s->buffer, 0);
 }
 
 static bool on_data(const char *data, size_t len, void *owner)
@@ -166,12 +166,12 @@ static bool on_data(const char *data, size_t len, void *owner)
 	s->read_ms = clock_mono_ms();
 	s->failures = 0;
 	s->is_full = len > write_store_free_bytes(s->app->write_store) ||
-		     !write_buffer_feed(s->kept, data, len, clock_wall_ms());
-	s->complete = write_buffer_complete_offset(s->kept);
+		     !write_buffer_feed(s->buffer, data, len, clock_wall_ms());
+	s->complete = write_buffer_complete_offset(s->buffer);
 	if (s->is_full)
 		text_format(s->why, sizeof(s->why), "%s",
-			    write_buffer_error(s->kept)[0] ? write_buffer_error(s->kept)
-							   : "more than redoubt keeps");
+			    write_buffer_error(s->buffer)[0] ? write_buffer_error(s->buffer)
+							     : "more than redoubt keeps");
 	else
 		text_format(s->why, sizeof(s->why), "%s", old_stream_skipped(s) ? TOO_SMALL : "");
 	return !s->is_full;
@@ -200,7 +200,7 @@ static void open_tail(struct old_stream *s)
 				     .ended = on_ended,
 				     .info = on_info,
 				     .choose = choose_offset,
-				     .is_standby = !s->kept,
+				     .is_standby = !s->buffer,
 				     .owner = s};
 
 	memcpy(config.replid, s->replid, sizeof(config.replid));
@@ -216,7 +216,7 @@ void old_stream_close(struct old_stream *s)
 
 void old_stream_stand_by(struct old_stream *s, bool is_wanted)
 {
-	if (s->kept)
+	if (s->buffer)
 		return;
 	if (!is_wanted)
 		old_stream_close(s);
@@ -251,7 +251,7 @@ void old_stream_tick(struct old_stream *s, int64_t now_ms)
 		old_stream_close(s);
 	if (s->failures == 0)
 		s->retry_ms = 0;
-	if (n && s->kept && !s->tail && !s->is_full)
+	if (n && s->buffer && !s->tail && !s->is_full)
 		reconnect(s, n, now_ms);
 }
 
@@ -259,7 +259,7 @@ void old_stream_tick(struct old_stream *s, int64_t now_ms)
 
 void old_stream_read(struct old_stream *s, struct write_buffer *buffer, int64_t wanted)
 {
-	s->kept = buffer;
+	s->buffer = buffer;
 	s->wanted = boundary_until(s, wanted);
 	if (!s->tail) {
 		old_stream_tick(s, clock_mono_ms());
@@ -279,7 +279,7 @@ void old_stream_discard_before(struct old_stream *s, int64_t offset)
 	if (s->next == 0 || offset <= s->first)
 		return;
 	s->first = offset;
-	write_buffer_discard_before(s->kept, offset);
+	write_buffer_discard_before(s->buffer, offset);
 }
 
 void old_stream_diverges_at(struct old_stream *s, int64_t offset)
@@ -287,7 +287,7 @@ void old_stream_diverges_at(struct old_stream *s, int64_t offset)
 	s->wanted = s->diverged = offset;
 	s->retry_ms = 0;
 	old_stream_await_write(s, offset - 1);
-	write_buffer_discard_before(s->kept, offset);
+	write_buffer_discard_before(s->buffer, offset);
 	if (old_stream_skipped(s) > 0 && !s->is_full)
 		text_format(s->why, sizeof(s->why), TOO_SMALL);
 }

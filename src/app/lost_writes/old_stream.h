@@ -35,7 +35,7 @@ struct old_stream {
 	int64_t reached;    /* the master's last known offset */
 	bool is_final;      /* the master was demoted at `reached` */
 	/* The following members are used only while the stream is being read. */
-	struct write_buffer *kept; /* receives the writes; borrowed; NULL: not reading */
+	struct write_buffer *buffer; /* receives the writes; borrowed; NULL: not reading */
 	struct tail *tail;
 	int64_t wanted; /* offset from which the caller wants the writes */
 	/* Offset of the first byte that the new master lacks; 0: no failover yet. */

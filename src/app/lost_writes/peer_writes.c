@@ -126,17 +126,17 @@ static void adopt_decision(struct write_set *s, const struct peer_writes_report 
 	const struct kept_facts *f = &s->facts;
 	bool has_more = r->facts.bytes + r->facts.bytes / 64 < f->bytes;
 
-	if (s->busy || (s->kept && f->state == LOST_WRITES_GROWING) ||
+	if (s->busy || (s->buffer && f->state == LOST_WRITES_GROWING) ||
 	    !lost_writes_are_undecided(f) || has_more ||
 	    (is_decided(f) && r->facts.left >= f->left))
 		return;
 	/* Only the process that ran a give-back knows which writes remain, so keep the local
 	 * copy. */
-	if (s->kept && r->facts.left > 0 && is_decided(f))
+	if (s->buffer && r->facts.left > 0 && is_decided(f))
 		return;
-	if (!s->kept || r->facts.left > 0) {
-		write_buffer_free(s->kept);
-		s->kept = NULL;
+	if (!s->buffer || r->facts.left > 0) {
+		write_buffer_free(s->buffer);
+		s->buffer = NULL;
 		adopt_report(s, r);
 		return;
 	}
@@ -164,7 +164,7 @@ void peer_writes_handle_report(struct app *app, const struct peer_writes_report 
 		s->other_peer_round = r->round;
 	if (s && is_decided(&r->facts))
 		adopt_decision(s, r);
-	else if (s && !s->kept && !is_decided(&s->facts) &&
+	else if (s && !s->buffer && !is_decided(&s->facts) &&
 		 (r->facts.state != LOST_WRITES_GROWING || s->facts.state == LOST_WRITES_GONE ||
 		  s->socket_name[0]))
 		adopt_if_best_source(s, r);
@@ -185,7 +185,7 @@ void peer_writes_end_round(struct app *app, uint32_t round)
 	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
 		struct write_set *s = write_store_at(app->write_store, i);
 
-		if (s->kept || s->socket_name[0] == '\0' || s->peer_round == round ||
+		if (s->buffer || s->socket_name[0] == '\0' || s->peer_round == round ||
 		    !has_writes(&s->facts))
 			continue;
 		if (s->other_peer_round == round) {

@@ -131,7 +131,7 @@ static void forget_former_replicas(struct watched_master *w)
 {
 	struct progress *p = &w->progress;
 
-	for (size_t i = p->count; !w->stream->kept && i-- > 0;) {
+	for (size_t i = p->count; !w->stream->buffer && i-- > 0;) {
 		const struct node *n = model_node(model_of(w), p->replicas[i].node_id);
 
 		if (!n || (n->group_id != w->group_id &&
@@ -330,7 +330,7 @@ static void release_reader_slot(struct watched_master *w)
 
 static void stop_reading(struct watched_master *w)
 {
-	struct write_buffer *buffer = w->stream->kept;
+	struct write_buffer *buffer = w->stream->buffer;
 
 	if (!buffer)
 		return;
@@ -421,14 +421,14 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms)
 	    write_store_is_reading(app->write_store, w->stream->replid)) {
 		w->read_until_ms = 0;
 		stop_reading(w);
-	} else if (w->stream->kept) {
+	} else if (w->stream->buffer) {
 		old_stream_discard_before(w->stream, sum.least_offset + 1);
 	} else if (is_master && master->link.cause != LINK_CAUSE_REFUSED) {
 		start_reading(w, sum.least_offset, now_ms);
 	}
-	if (w->stream->kept && sum.has_stalled)
+	if (w->stream->buffer && sum.has_stalled)
 		old_stream_await_write(w->stream, sum.least_offset);
-	else if (w->stream->kept && sum.promoted_at > 0)
+	else if (w->stream->buffer && sum.promoted_at > 0)
 		old_stream_await_write(w->stream, sum.promoted_at);
 }
 
@@ -479,7 +479,7 @@ static void watch_master(struct prefetch *p, const struct group *g, int64_t now_
 
 static void tick_master(struct watched_master *w, int64_t now_ms)
 {
-	if (w->stream->kept &&
+	if (w->stream->buffer &&
 	    write_store_free_bytes(w->prefetch->app->write_store) < RESERVED_BYTES)
 		old_stream_close(w->stream);
 	else
@@ -489,7 +489,7 @@ static void tick_master(struct watched_master *w, int64_t now_ms)
 	prefetch_decide(w, now_ms);
 	/* Remember a replaced master for a while: its command boundaries are needed to read its
 	 * lost writes. */
-	if (!w->stream->kept && w->seen_ms != now_ms &&
+	if (!w->stream->buffer && w->seen_ms != now_ms &&
 	    (now_ms - w->seen_ms >= AFTER_FAILOVER_MS || w->stream->is_final))
 		forget(w);
 }
@@ -553,8 +553,8 @@ size_t prefetch_bytes(const struct prefetch *p)
 	size_t bytes = 0;
 
 	for (size_t i = 0; i < READING_MAX(p); i++)
-		if (p->reading[i] && p->reading[i]->stream->kept)
-			bytes += write_buffer_bytes(p->reading[i]->stream->kept);
+		if (p->reading[i] && p->reading[i]->stream->buffer)
+			bytes += write_buffer_bytes(p->reading[i]->stream->buffer);
 	return bytes;
 }
 

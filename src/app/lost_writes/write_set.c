@@ -23,9 +23,9 @@ bool write_set_is_undecided(const struct write_set *s)
 {
 	enum lost_writes_state state = s->facts.state;
 
-	return s->kept && (state == LOST_WRITES_GROWING || state == LOST_WRITES_ALL_KEPT ||
-			   (state == LOST_WRITES_PARTLY_GONE && s->facts.writes > 0) ||
-			   (state == LOST_WRITES_RESTORED && s->facts.left > 0));
+	return s->buffer && (state == LOST_WRITES_GROWING || state == LOST_WRITES_ALL_KEPT ||
+			     (state == LOST_WRITES_PARTLY_GONE && s->facts.writes > 0) ||
+			     (state == LOST_WRITES_RESTORED && s->facts.left > 0));
 }
 
 bool write_set_is_reportable(const struct write_set *s)
@@ -41,16 +41,16 @@ bool write_set_is_reportable(const struct write_set *s)
 
 static void count_writes(struct write_set *s)
 {
-	size_t count = write_buffer_count(s->kept);
+	size_t count = write_buffer_count(s->buffer);
 	struct buffered_write w;
 
 	if ((int64_t)count > s->facts.writes) {
-		s->first_wall_ms = write_buffer_at(s->kept, 0, &w) ? w.at_ms : 0;
-		s->last_wall_ms = write_buffer_at(s->kept, count - 1, &w) ? w.at_ms : 0;
+		s->first_wall_ms = write_buffer_at(s->buffer, 0, &w) ? w.at_ms : 0;
+		s->last_wall_ms = write_buffer_at(s->buffer, count - 1, &w) ? w.at_ms : 0;
 		s->facts.until_ms = clock_mono_ms();
 	}
 	s->facts.writes = (int64_t)count;
-	s->facts.bytes = (int64_t)write_buffer_bytes(s->kept);
+	s->facts.bytes = (int64_t)write_buffer_bytes(s->buffer);
 }
 
 /* Counts the bytes that are permanently lost. is_over is true if unread bytes can no longer
@@ -67,13 +67,13 @@ static void count_loss(struct write_set *s, bool is_over)
 
 static void read_stream(struct write_set *s)
 {
-	s->kept = s->stream->kept ? s->stream->kept : write_buffer_new(WRITE_STORE_BYTES);
-	if (!s->kept) {
+	s->buffer = s->stream->buffer ? s->stream->buffer : write_buffer_new(WRITE_STORE_BYTES);
+	if (!s->buffer) {
 		write_set_change_state(s, LOST_WRITES_GONE, 0, "no memory left");
 		return;
 	}
-	if (!s->stream->kept)
-		old_stream_read(s->stream, s->kept, s->divergence.offset);
+	if (!s->stream->buffer)
+		old_stream_read(s->stream, s->buffer, s->divergence.offset);
 	old_stream_diverges_at(s->stream, s->divergence.offset);
 }
 
@@ -90,8 +90,8 @@ void write_set_change_state(struct write_set *s, enum lost_writes_state state, i
 	s->decide_by_ms = clock_mono_ms() + (int64_t)WRITE_STORE_HOURS * 3600 * 1000;
 	if (write_set_is_undecided(s) || s->busy)
 		return;
-	write_buffer_free(s->kept);
-	s->kept = NULL;
+	write_buffer_free(s->buffer);
+	s->buffer = NULL;
 }
 
 static void finish_reading(struct write_set *s, int64_t now_ms)
@@ -181,7 +181,7 @@ void write_set_reopen(struct write_set *s)
 		return;
 	s->facts.state = LOST_WRITES_GROWING;
 	s->away_ms = 0;
-	if (s->kept)
+	if (s->buffer)
 		return;
 	s->facts.writes = s->facts.bytes = 0;
 	old_stream_reset(s->stream);
@@ -193,8 +193,8 @@ static void expire(struct write_set *s)
 	char why[40];
 
 	snprintf(why, sizeof(why), "nobody decided for %d h", WRITE_STORE_HOURS);
-	write_buffer_free(s->kept);
-	s->kept = NULL;
+	write_buffer_free(s->buffer);
+	s->buffer = NULL;
 	lost_writes_mark_gone(&s->facts, why);
 }
 
@@ -202,13 +202,13 @@ static void expire(struct write_set *s)
  * tracker for as long as the writes are stored. */
 static void update_tracker(struct write_set *s)
 {
-	if (s->kept && !s->busy && !write_set_is_undecided(s)) {
-		write_buffer_free(s->kept);
-		s->kept = NULL;
+	if (s->buffer && !s->busy && !write_set_is_undecided(s)) {
+		write_buffer_free(s->buffer);
+		s->buffer = NULL;
 	}
-	if (s->kept && !s->tracker && !s->divergence.is_tentative)
+	if (s->buffer && !s->tracker && !s->divergence.is_tentative)
 		s->tracker = conflict_tracker_new(s);
-	if (!s->kept) {
+	if (!s->buffer) {
 		conflict_tracker_free(s->tracker);
 		s->tracker = NULL;
 	}
@@ -247,7 +247,7 @@ void write_set_tick(struct write_set *s, int64_t now_ms)
 	if (s->divergence.is_tentative && s->facts.state != LOST_WRITES_NONE)
 		resolve_tentative(s, now_ms);
 	update_tracker(s);
-	if (!s->kept)
+	if (!s->buffer)
 		return;
 	if (s->facts.state != LOST_WRITES_GROWING) {
 		if (write_set_is_undecided(s) && !s->busy && now_ms >= s->decide_by_ms)
@@ -309,6 +309,6 @@ void write_set_free(struct write_set *s)
 	if (s->busy)
 		return;
 	conflict_tracker_free(s->tracker);
-	write_buffer_free(s->kept);
+	write_buffer_free(s->buffer);
 	free(s);
 }

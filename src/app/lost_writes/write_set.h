@@ -24,7 +24,7 @@ struct write_set {
 	/* The masters' addresses when this write set was created. */
 	struct endpoint old_master, new_master;
 	/* The lost writes; NULL if they were wiped, or were never stored in this process. */
-	struct write_buffer *kept;
+	struct write_buffer *buffer;
 	/* Tracks the keys that the new master changes, as long as the writes are stored. */
 	struct conflict_tracker *tracker;
 	/* The control socket of another redoubt process that stores the writes (peer_writes.h), or

@@ -217,7 +217,7 @@ static int rank(const struct write_set *s)
 {
 	if (s->facts.state == LOST_WRITES_GROWING && !lost_writes_are_undecided(&s->facts))
 		return 3;
-	if (!s->kept)
+	if (!s->buffer)
 		return 2;
 	return s->facts.state == LOST_WRITES_RESTORED ? 1 : 0;
 }
@@ -295,7 +295,7 @@ size_t write_store_free_bytes(const struct write_store *k)
 	size_t used = prefetch_bytes(k->prefetch);
 
 	for (size_t i = 0; i < k->count; i++)
-		used += (k->sets[i]->kept ? write_buffer_bytes(k->sets[i]->kept) : 0) +
+		used += (k->sets[i]->buffer ? write_buffer_bytes(k->sets[i]->buffer) : 0) +
 			conflict_tracker_bytes(k->sets[i]->tracker);
 	return used < WRITE_STORE_BYTES ? WRITE_STORE_BYTES - used : 0;
 }

@@ -40,7 +40,7 @@ static void replan_switchover(const struct app *app, const struct drain *d,
 	struct host_switchover *now = NULL;
 	const struct node *to = model_node(app->model, switchover->to_id);
 	char why[SENTENCE_BYTES];
-	if (d->homeward || (to && host_replica_is_ready(app->model, to, why, sizeof(why))))
+	if (d->is_return || (to && host_replica_is_ready(app->model, to, why, sizeof(why))))
 		return;
 	size_t count = host_by_name(app->model, d->host, &h)
 			   ? host_plan_switchovers(app->model, &h, app_now_ms(app), &now)
@@ -107,10 +107,10 @@ static void handle_failover_result(struct app *app, const struct drain *d,
 	text_format(switchover->text, sizeof(switchover->text), "%s", a->outcome);
 	if (a->stage != ACTION_VERIFIED)
 		fail_switchover(app, switchover, a->outcome);
-	else if (!now || here != d->homeward)
+	else if (!now || here != d->is_return)
 		fail_switchover(app, switchover,
-				d->homeward ? "another one became master"
-					    : "the new master runs on the same host");
+				d->is_return ? "another one became master"
+					     : "the new master runs on the same host");
 	close_action(app, switchover);
 }
 
@@ -154,7 +154,7 @@ static void finish_switchover(struct drain *d, struct drain_switchover *switchov
 	switchover->stage = MOVE_DONE;
 	switchover->ended_ms = clock_mono_ms();
 	d->done++;
-	if (d->homeward)
+	if (d->is_return)
 		drain_remove_moved(d, &switchover->to);
 	else
 		drain_add_moved(d, switchover);
@@ -194,7 +194,7 @@ static void skip_moved(struct app *app, struct drain *d, struct drain_switchover
 	host_free(&h);
 	text_format(text, sizeof(text), "%s has become master since the plan; nothing was sent",
 		    endpoint_format(&master->addr, addr));
-	if (here != d->homeward) {
+	if (here != d->is_return) {
 		fail_switchover(app, switchover, text);
 		return;
 	}
@@ -248,7 +248,7 @@ static void finish_drain(struct app *app, struct drain *d, enum drain_state stat
 		if (d->moves[i].stage == MOVE_WAITS)
 			d->moves[i].stage = MOVE_SKIPPED;
 	text_format(d->outcome, sizeof(d->outcome), "%zu of %zu master%s moved %s %s%s", d->done,
-		    d->count, d->count == 1 ? "" : "s", d->homeward ? "back to" : "off", d->host,
+		    d->count, d->count == 1 ? "" : "s", d->is_return ? "back to" : "off", d->host,
 		    state == DRAIN_FAILED    ? ", then a switchover failed"
 		    : state == DRAIN_STOPPED ? ", then stopped"
 					     : "");
@@ -300,7 +300,7 @@ void drain_print_unfinished(const struct app *app)
 	const struct drain *d = app->drain;
 	if (drain_is_moving(app) && app->options->mode == RUN_SCREEN)
 		fprintf(stderr, "redoubt: %zu of %zu masters were moved %s %s, the others stay\n",
-			d->done, d->count, d->homeward ? "back to" : "off", d->host);
+			d->done, d->count, d->is_return ? "back to" : "off", d->host);
 }
 
 bool drain_is_moving(const struct app *app)
@@ -379,7 +379,7 @@ static bool answers_without_restart(const struct app *app, const struct host *h,
 
 static void request_verdict_data(struct app *app, const struct drain *d)
 {
-	if (!app->watch || d->homeward || d->was_down ||
+	if (!app->watch || d->is_return || d->was_down ||
 	    (d->state != DRAIN_MOVING && clock_mono_ms() - d->changed_ms > SETTINGS_FOR_MS))
 		return;
 	watch_want_settings(app->watch, 0);
@@ -405,7 +405,7 @@ void drain_check_host(struct app *app)
 	request_verdict_data(app, d);
 	count_ready_nodes(app, &h, d);
 	/* The host counts as down only if none of its nodes responds. */
-	d->was_down |= d->state > DRAIN_MOVING && d->verdict.here.silent >= h.count;
+	d->was_down |= d->state > DRAIN_MOVING && d->verdict.counts.silent >= h.count;
 	d->was_down &= !answers_without_restart(app, &h, d);
 	d->back = d->was_down && d->nodes_ready >= d->nodes;
 	host_free(&h);

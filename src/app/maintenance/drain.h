@@ -74,7 +74,7 @@ struct drain {
 	/* The host's name, which the operator types to confirm. */
 	char host[ENDPOINT_HOST_BYTES];
 	/* This drain is the reverse: it switches the original masters back to the host. */
-	bool homeward;
+	bool is_return;
 	enum drain_state state;
 	bool stopping;
 	struct drain_switchover *moves;

@@ -58,7 +58,7 @@ static void describe_switchovers(struct sheet *s, const struct drain *d)
 /* Shows whether the host can be rebooted or, once it has gone down, whether it is back. */
 static void describe_host(struct sheet *s, const struct drain *d)
 {
-	const struct host_counts *here = &d->verdict.here;
+	const struct host_counts *here = &d->verdict.counts;
 	const struct stop_verdict *v = &d->verdict.stop;
 	bool masters_below = here->masters > 0 && d->state <= DRAIN_MOVING;
 	if (d->was_down)
@@ -101,9 +101,9 @@ static enum sheet_state state_of(enum stop_answer answer)
 
 static void describe_end(const struct app *app, struct sheet *s, const struct drain *d)
 {
-	bool can_move_back = !d->homeward && drain_count_moved(app, d->host) > 0;
+	bool can_move_back = !d->is_return && drain_count_moved(app, d->host) > 0;
 	enum stop_answer answer = d->verdict.stop.answer;
-	if (d->homeward)
+	if (d->is_return)
 		set_outcome(s, d->state == DRAIN_DONE ? SHEET_DONE : SHEET_FAILED, "%s.",
 			    d->outcome);
 	else if (d->back)
@@ -144,7 +144,7 @@ static void describe_progress(struct sheet *s, const struct drain *d)
 		at += d->moves[i].stage != MOVE_WAITS && d->moves[i].stage != MOVE_BLOCKED;
 	summary_add_step(&s->summary, "Choose the replicas", true);
 	summary_add_step(&s->summary, "Switch over each master", false);
-	if (!d->homeward)
+	if (!d->is_return)
 		summary_add_step(&s->summary, "Check that the host may stop", false);
 	set_outcome(s, SHEET_SENT, "Switching over master %zu of %zu%s", at, d->movable,
 		    d->stopping ? ", then it stops" : "");
@@ -156,12 +156,12 @@ void drain_fill_dialog(const struct app *app, struct sheet *s)
 {
 	const struct drain *d = app->drain;
 	text_format(s->title, sizeof(s->title),
-		    d->homeward ? "Move masters back to %s" : "Move all masters off %s", d->host);
+		    d->is_return ? "Move masters back to %s" : "Move all masters off %s", d->host);
 	s->own_words = true;
 	s->keys = NULL;
 	s->line_count = 0;
 	s->summary = (struct sheet_summary){0};
-	if (!d->homeward)
+	if (!d->is_return)
 		describe_host(s, d);
 	describe_switchovers(s, d);
 	for (size_t i = 0; d->state == DRAIN_PLANNED && i < d->count; i++)

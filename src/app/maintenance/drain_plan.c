@@ -64,11 +64,11 @@ bool drain_target_is_valid(const struct app *app, const struct drain *d,
 	if (!next || next->id == switchover->to_id)
 		return true;
 	bool found = host_by_name(app->model, d->host, &here);
-	bool wrong = d->homeward || (found && host_has(&here, next->id));
+	bool wrong = d->is_return || (found && host_has(&here, next->id));
 	host_free(&here);
 	text_format(why, size, "the Sentinels would promote %s, %s",
 		    endpoint_format(&next->addr, addr),
-		    d->homeward ? "not this one" : "on the same host");
+		    d->is_return ? "not this one" : "on the same host");
 	return !wrong;
 }
 
@@ -170,7 +170,7 @@ static struct drain *install_drain(struct app *app, struct drain *d)
 	d->changed_ms = clock_mono_ms();
 	drain_check_host(app);
 	/* Nodes that are already down are not expected back after the reboot. */
-	d->nodes -= d->verdict.here.silent < d->nodes ? d->verdict.here.silent : d->nodes;
+	d->nodes -= d->verdict.counts.silent < d->nodes ? d->verdict.counts.silent : d->nodes;
 	return d;
 }
 
@@ -278,7 +278,7 @@ struct drain *drain_open_return(struct app *app, const char *host, char *why, si
 	size_t count = drain_count_moved(app, name);
 	struct drain *d = count > 0 ? new_drain(name, count) : NULL;
 	if (d)
-		d->homeward = true;
+		d->is_return = true;
 	for (size_t i = 0; d && i < app->drain->away_count; i++) {
 		struct host_switchover switchover;
 		if (strcmp(app->drain->away[i].host, d->host) != 0)

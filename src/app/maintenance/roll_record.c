@@ -102,7 +102,7 @@ void roll_record_facts(const struct roll_plan *p, int64_t watched_ms, bool is_st
 		if (n && node_answers(n) && n->run_id[0])
 			record_member(p, &p->members[i], watched_ms, is_start, lines);
 	}
-	if (p->stance == ROLL_ALL_DONE && p->goal->over_wall_ms == 0 && !is_start)
+	if (p->status == ROLL_ALL_DONE && p->goal->over_wall_ms == 0 && !is_start)
 		roll_line_over(model_wall_ms(p->model, model_now_ms(p->model)), lines);
 	else if (p->next.step && p->goal->over_wall_ms != 0)
 		roll_line_over(0, lines);

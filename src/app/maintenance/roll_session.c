@@ -24,8 +24,8 @@
 
 /* A deployment's rolling-restart state. Kept until exit, so that the next plan is read only after
  * the previous plan is written. */
-struct roll_keeper {
-	struct roll_keeper *next;
+struct roll_session {
+	struct roll_session *next;
 	struct app *app;
 	uint32_t deployment_id;
 	struct roll_file *file;
@@ -42,39 +42,39 @@ struct roll_keeper {
 
 static const char save_failed_text[] = "the plan is not kept";
 
-static struct roll_keeper *find_session(const struct app *app, uint32_t deployment_id)
+static struct roll_session *find_session(const struct app *app, uint32_t deployment_id)
 {
-	struct roll_keeper *session = app->rolls;
+	struct roll_session *session = app->rolls;
 
 	while (session && session->deployment_id != deployment_id)
 		session = session->next;
 	return session;
 }
 
-static struct roll_keeper *find_open_session(const struct app *app, uint32_t deployment_id)
+static struct roll_session *find_open_session(const struct app *app, uint32_t deployment_id)
 {
-	struct roll_keeper *session = find_session(app, deployment_id);
+	struct roll_session *session = find_session(app, deployment_id);
 
 	return session && session->is_open ? session : NULL;
 }
 
-static struct roll_keeper *find_or_add_session(struct app *app, uint32_t deployment_id)
+static struct roll_session *find_or_add_session(struct app *app, uint32_t deployment_id)
 {
-	struct roll_keeper *session = find_session(app, deployment_id);
+	struct roll_session *session = find_session(app, deployment_id);
 
 	if (session)
 		return session;
 	session = mem_alloc(sizeof(*session));
-	*session = (struct roll_keeper){.next = app->rolls,
-					.app = app,
-					.deployment_id = deployment_id,
-					.file = roll_file_new(app->loop)};
+	*session = (struct roll_session){.next = app->rolls,
+					 .app = app,
+					 .deployment_id = deployment_id,
+					 .file = roll_file_new(app->loop)};
 	app->rolls = session;
 	return session;
 }
 
 /* Returns NULL if the deployment is gone, or has no plan. */
-static const struct roll_goal *goal_of(const struct app *app, const struct roll_keeper *session)
+static const struct roll_goal *goal_of(const struct app *app, const struct roll_session *session)
 {
 	const struct deployment *d = model_deployment(app->model, session->deployment_id);
 
@@ -83,7 +83,7 @@ static const struct roll_goal *goal_of(const struct app *app, const struct roll_
 
 /* --- lines ---------------------------------------------------------------------------------------- */
 
-static void apply_to_model(struct app *app, const struct roll_keeper *session, const char *lines,
+static void apply_to_model(struct app *app, const struct roll_session *session, const char *lines,
 			   bool log_events)
 {
 	char line[ROLL_LINE_BYTES];
@@ -103,7 +103,7 @@ static void apply_to_model(struct app *app, const struct roll_keeper *session, c
 	}
 }
 
-static void sync_file(struct app *app, struct roll_keeper *session)
+static void sync_file(struct app *app, struct roll_session *session)
 {
 	struct buf lines = BUF_INIT;
 
@@ -118,7 +118,7 @@ static void sync_file(struct app *app, struct roll_keeper *session)
 	session->reported_error = roll_file_error(session->file);
 }
 
-static void apply_and_save(struct app *app, const struct roll_keeper *session, const char *lines)
+static void apply_and_save(struct app *app, const struct roll_session *session, const char *lines)
 {
 	apply_to_model(app, session, lines, true);
 	if (session->is_saved)
@@ -136,7 +136,7 @@ static void request_node_lists(struct app *app, const struct roll_plan *p)
 		}
 }
 
-static void record_progress(struct app *app, struct roll_keeper *session, bool is_start)
+static void record_progress(struct app *app, struct roll_session *session, bool is_start)
 {
 	const struct deployment *d = model_deployment(app->model, session->deployment_id);
 	struct roll_plan *plan = roll_plan_new(app->model, d, d->roll, clock_mono_ms());
@@ -155,7 +155,7 @@ static void on_client_list(uint32_t deployment_id, const struct reply *reply, co
 			   void *owner)
 {
 	struct app *app = owner;
-	struct roll_keeper *session = find_open_session(app, deployment_id);
+	struct roll_session *session = find_open_session(app, deployment_id);
 	struct client_list_reply client_list = {0};
 
 	(void)why;
@@ -167,13 +167,13 @@ static void on_client_list(uint32_t deployment_id, const struct reply *reply, co
 	client_list_done(&client_list);
 }
 
-static void clear_client_name(struct app *app, struct roll_keeper *session)
+static void clear_client_name(struct app *app, struct roll_session *session)
 {
 	watch_call_link(app->watch, session->named_id, "");
 	session->named_id = 0;
 }
 
-static void poll_peers(struct app *app, struct roll_keeper *session)
+static void poll_peers(struct app *app, struct roll_session *session)
 {
 	const struct deployment *d = model_deployment(app->model, session->deployment_id);
 	const struct node *server = roll_peers_server(app->model, d);
@@ -193,7 +193,7 @@ static void poll_peers(struct app *app, struct roll_keeper *session)
 	buf_free(&command);
 }
 
-static void update_peers(struct app *app, struct roll_keeper *session)
+static void update_peers(struct app *app, struct roll_session *session)
 {
 	const struct roll_goal *g = goal_of(app, session);
 	struct buf line = BUF_INIT;
@@ -238,7 +238,7 @@ bool roll_request_fits(const struct roll_request *request, const struct roll_goa
 
 static void run_command(void *owner)
 {
-	struct roll_keeper *session = owner;
+	struct roll_session *session = owner;
 
 	session->is_listed = true;
 	session->command(session->app, session->deployment_id, session->argument);
@@ -250,7 +250,7 @@ bool app_roll_defer(struct app *app, uint32_t deployment_id, roll_command_fn *co
 		    const char *argument)
 {
 	const struct deployment *d = model_deployment(app->model, deployment_id);
-	struct roll_keeper *session = d && app->ack_store ? find_or_add_session(app, d->id) : NULL;
+	struct roll_session *session = d && app->ack_store ? find_or_add_session(app, d->id) : NULL;
 
 	if (!session || session->is_open || session->is_listed)
 		return false;
@@ -262,9 +262,9 @@ bool app_roll_defer(struct app *app, uint32_t deployment_id, roll_command_fn *co
 }
 
 /* Loads the saved plan, if any. --dump reads the plan but never writes it. */
-static struct roll_keeper *open_session(struct app *app, const struct deployment *d)
+static struct roll_session *open_session(struct app *app, const struct deployment *d)
 {
-	struct roll_keeper *session = find_or_add_session(app, d->id);
+	struct roll_session *session = find_or_add_session(app, d->id);
 	struct buf text = BUF_INIT, err = BUF_INIT;
 
 	session->is_open = true;
@@ -282,7 +282,7 @@ static struct roll_keeper *open_session(struct app *app, const struct deployment
 	return session;
 }
 
-static void close_session(struct app *app, struct roll_keeper *session)
+static void close_session(struct app *app, struct roll_session *session)
 {
 	clear_client_name(app, session);
 	roll_file_deselect(session->file);
@@ -292,7 +292,7 @@ static void close_session(struct app *app, struct roll_keeper *session)
 	session->name[0] = session->others[0] = '\0';
 }
 
-static void start_plan(struct app *app, struct roll_keeper *session, struct roll_goal *goal)
+static void start_plan(struct app *app, struct roll_session *session, struct roll_goal *goal)
 {
 	struct buf line = BUF_INIT;
 
@@ -319,7 +319,7 @@ bool app_roll_begin(struct app *app, uint32_t deployment_id, const struct roll_r
 		    struct buf *err)
 {
 	const struct deployment *d = model_deployment(app->model, deployment_id);
-	struct roll_keeper *session = find_open_session(app, deployment_id);
+	struct roll_session *session = find_open_session(app, deployment_id);
 	struct roll_goal requested = {0};
 	bool fits;
 
@@ -340,7 +340,7 @@ bool app_roll_begin(struct app *app, uint32_t deployment_id, const struct roll_r
 
 void app_roll_change(struct app *app, uint32_t deployment_id, const char *lines)
 {
-	struct roll_keeper *session = find_open_session(app, deployment_id);
+	struct roll_session *session = find_open_session(app, deployment_id);
 
 	if (!session)
 		return;
@@ -351,7 +351,7 @@ void app_roll_change(struct app *app, uint32_t deployment_id, const char *lines)
 bool app_roll_end(struct app *app, uint32_t deployment_id)
 {
 	const struct deployment *d = model_deployment(app->model, deployment_id);
-	struct roll_keeper *session = find_open_session(app, deployment_id);
+	struct roll_session *session = find_open_session(app, deployment_id);
 	bool had_plan;
 
 	if (!d)
@@ -367,14 +367,14 @@ bool app_roll_end(struct app *app, uint32_t deployment_id)
 
 bool app_roll_is_stored(const struct app *app, uint32_t deployment_id)
 {
-	const struct roll_keeper *session = find_open_session(app, deployment_id);
+	const struct roll_session *session = find_open_session(app, deployment_id);
 
 	return session && session->is_saved && roll_file_error(session->file) == 0;
 }
 
 /* --- the tick ------------------------------------------------------------------------------------- */
 
-static void tick_session(struct app *app, struct roll_keeper *session)
+static void tick_session(struct app *app, struct roll_session *session)
 {
 	const struct roll_goal *g = goal_of(app, session);
 
@@ -392,7 +392,7 @@ static void tick_session(struct app *app, struct roll_keeper *session)
 
 void app_rolls_tick(struct app *app)
 {
-	for (struct roll_keeper *session = app->rolls; session; session = session->next)
+	for (struct roll_session *session = app->rolls; session; session = session->next)
 		if (session->is_open && clock_mono_ms() - session->ticked_ms >= TICK_INTERVAL_MS)
 			tick_session(app, session);
 }
@@ -400,7 +400,7 @@ void app_rolls_tick(struct app *app)
 void app_rolls_free(struct app *app)
 {
 	while (app->rolls) {
-		struct roll_keeper *session = app->rolls;
+		struct roll_session *session = app->rolls;
 
 		app->rolls = session->next;
 		clear_client_name(app, session);

@@ -69,7 +69,7 @@ void watch_withdraw_commands(struct watch *w, uint32_t node_id);
  * with NULL and why in words. Not called by watch_free. */
 typedef void watch_census_done(uint32_t tag, const struct client_list_reply *census, const char *why,
 			       void *owner);
-bool watch_ask_census(struct watch *w, uint32_t node_id, uint32_t tag, watch_census_done *done,
+bool watch_request_client_list(struct watch *w, uint32_t node_id, uint32_t tag, watch_census_done *done,
 		      void *owner);
 /* The same for any command, as the server reads it; reply is NULL where why is not. */
 struct reply;

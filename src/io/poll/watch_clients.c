@@ -8,8 +8,8 @@
 #include "base/text.h"
 #include "io/redis/client_list_parse.h"
 
-struct pending_census {
-	struct pending_census *next;
+struct pending_client_list {
+	struct pending_client_list *next;
 	uint32_t token, tag, node_id;
 	watch_census_done *done;
 	watch_reply_done *on_reply; /* if set, replaces `done` and gets the unparsed reply */
@@ -17,10 +17,10 @@ struct pending_census {
 };
 
 /* Unlinks the request before calling its callback, which may add a new request. */
-static void complete_request(struct pending_census **slot, const struct client_list_reply *clients,
-			     const char *why)
+static void complete_request(struct pending_client_list **slot,
+			     const struct client_list_reply *clients, const char *why)
 {
-	struct pending_census *p = *slot;
+	struct pending_client_list *p = *slot;
 
 	*slot = p->next;
 	if (p->on_reply)
@@ -30,16 +30,16 @@ static void complete_request(struct pending_census **slot, const struct client_l
 	free(p);
 }
 
-static void complete_with_reply(struct pending_census **slot, const struct reply *reply)
+static void complete_with_reply(struct pending_client_list **slot, const struct reply *reply)
 {
-	struct pending_census *p = *slot;
+	struct pending_client_list *p = *slot;
 
 	*slot = p->next;
 	p->on_reply(p->tag, reply, NULL, p->owner);
 	free(p);
 }
 
-static void handle_client_list(struct pending_census **slot, const struct reply *reply)
+static void handle_client_list(struct pending_client_list **slot, const struct reply *reply)
 {
 	struct client_list_reply clients = {0};
 	char why[160] = "its reply is not a client list";
@@ -57,7 +57,7 @@ static void handle_client_list(struct pending_census **slot, const struct reply 
 bool watch_take_clients(struct watch *w, uint32_t token, const struct reply *reply,
 			enum answer failure)
 {
-	struct pending_census **slot = &w->censuses;
+	struct pending_client_list **slot = &w->censuses;
 
 	while (*slot && (*slot)->token != token)
 		slot = &(*slot)->next;
@@ -77,7 +77,7 @@ bool watch_take_clients(struct watch *w, uint32_t token, const struct reply *rep
  * after each callback, which may have changed the list. */
 void watch_abandon_censuses(struct watch *w, uint32_t node_id)
 {
-	struct pending_census **slot = &w->censuses;
+	struct pending_client_list **slot = &w->censuses;
 
 	while (*slot) {
 		if ((*slot)->node_id == node_id) {
@@ -92,29 +92,29 @@ void watch_abandon_censuses(struct watch *w, uint32_t node_id)
 void watch_forget_censuses(struct watch *w)
 {
 	while (w->censuses) {
-		struct pending_census *p = w->censuses;
+		struct pending_client_list *p = w->censuses;
 
 		w->censuses = p->next;
 		free(p);
 	}
 }
 
-static struct pending_census *add_pending(struct entry *e, uint32_t tag, void *owner)
+static struct pending_client_list *add_pending(struct entry *e, uint32_t tag, void *owner)
 {
 	struct watch *w = e->watch;
-	struct pending_census *p = mem_alloc(sizeof(*p));
+	struct pending_client_list *p = mem_alloc(sizeof(*p));
 
-	*p = (struct pending_census){.next = w->censuses,
-				     .token = w->last_token,
-				     .tag = tag,
-				     .node_id = e->id,
-				     .owner = owner};
+	*p = (struct pending_client_list){.next = w->censuses,
+					  .token = w->last_token,
+					  .tag = tag,
+					  .node_id = e->id,
+					  .owner = owner};
 	w->censuses = p;
 	return p;
 }
 
-bool watch_ask_census(struct watch *w, uint32_t node_id, uint32_t tag, watch_census_done *done,
-		      void *owner)
+bool watch_request_client_list(struct watch *w, uint32_t node_id, uint32_t tag,
+			       watch_census_done *done, void *owner)
 {
 	static const char *const list[] = {"CLIENT", "LIST"};
 	struct entry *e = watch_find_up(w, node_id);

@@ -112,7 +112,7 @@ struct watch {
 	size_t entry_count, entry_cap;
 	struct group_entry *groups;
 	struct pending_action *actions;
-	struct pending_census *censuses;
+	struct pending_client_list *censuses;
 	int64_t masters_news_ms; /* of any Sentinel */
 	int64_t acted_ms;        /* a command of an action was sent last */
 	int64_t cluster_changed_ms; /* any node's CLUSTER INFO changed last */

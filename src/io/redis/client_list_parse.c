@@ -167,7 +167,7 @@ static void parse_client(struct client_entry *c, const struct span f[FIELDS], in
 	    .id = id,
 	    .wait = wait_of(f[FIELD_FLAGS], f[FIELD_CMD]),
 	    .writes = command_is_write(f[FIELD_CMD].at, f[FIELD_CMD].len),
-	    .greets = is_handshake_command(f[FIELD_CMD]),
+	    .is_in_handshake = is_handshake_command(f[FIELD_CMD]),
 	    .age_s = number_of(f[FIELD_AGE]),
 	    .idle_s = number_of(f[FIELD_IDLE]),
 	    .channels = number_of(f[FIELD_SUB]),

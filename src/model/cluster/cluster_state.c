@@ -150,7 +150,7 @@ void cluster_judge_state(struct model *m, struct deployment *d)
 					    .detail = detail});
 }
 
-void cluster_state_heard(struct model *m, struct deployment *d)
+void cluster_state_received(struct model *m, struct deployment *d)
 {
 	if (d->kind == KIND_CLUSTER && d->member_count > JUDGED_AT_ONCE)
 		d->cluster->state_due = true;

@@ -162,7 +162,7 @@ static void log_with_reporters(struct model *m, enum event_kind kind, const stru
 		model_node_event(m, kind, n, detail);
 }
 
-void claims_tell_left(struct model *m, const struct node *n)
+void log_node_left(struct model *m, const struct node *n)
 {
 	log_with_reporters(m, EVENT_NODE_LEFT, n, "no longer listed", reports_gone);
 }

@@ -110,7 +110,7 @@ void groups_place_unlisted(struct model *m, struct deployment *d, const uint32_t
 	}
 }
 
-bool node_stands_in(const struct model *m, const struct node *n)
+bool node_replaces_master(const struct model *m, const struct node *n)
 {
 	return n->link.state != LINK_FAILED &&
 	       may_replace_master(m, model_group(m, n->group_id), n);

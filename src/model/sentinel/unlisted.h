@@ -25,6 +25,6 @@ bool deployments_merge_promoted(struct model *m);
  */
 void groups_place_unlisted(struct model *m, struct deployment *d, const uint32_t *old_groups);
 /* True if n responds and may replace the Sentinels' master, so that it must stay in the model. */
-bool node_stands_in(const struct model *m, const struct node *n);
+bool node_replaces_master(const struct model *m, const struct node *n);
 
 #endif

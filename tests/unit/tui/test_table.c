@@ -25,13 +25,14 @@ static void paint_graph(void *owner, size_t row, const struct pane *cell)
 }
 
 static const struct table_column columns[] = {
-    [STATE] = {.title = "", .least = 1},
-    [NAME] = {.title = "name", .least = 8, .most = 30, .by_rows = true, .claims = true},
-    [SIZE] = {.title = "size", .least = 7, .rank = 2, .right = true},
-    [HEARD] = {.title = "heard", .least = 6, .rank = 4, .right = true},
-    [ROLE] = {.title = "role", .least = 8, .most = 12, .rank = 1},
-    [WORDS] = {.title = "words", .least = 10, .most = TABLE_REST, .rank = 3},
-    [GRAPH] = {.title = "graph", .least = 12, .most = 40, .rank = 5, .paint = paint_graph},
+    [STATE] = {.title = "", .min_width = 1},
+    [NAME] =
+	{.title = "name", .min_width = 8, .max_width = 30, .fits_content = true, .claims = true},
+    [SIZE] = {.title = "size", .min_width = 7, .rank = 2, .right = true},
+    [HEARD] = {.title = "heard", .min_width = 6, .rank = 4, .right = true},
+    [ROLE] = {.title = "role", .min_width = 8, .max_width = 12, .rank = 1},
+    [WORDS] = {.title = "words", .min_width = 10, .max_width = TABLE_REST, .rank = 3},
+    [GRAPH] = {.title = "graph", .min_width = 12, .max_width = 40, .rank = 5, .paint = paint_graph},
 };
 #define COLUMNS (sizeof(columns) / sizeof(columns[0]))
 
@@ -84,9 +85,11 @@ static void check_positions(const struct table *t, int width)
 			continue;
 		assert_true(t->x[i] > end); /* columns are separated by a gap */
 		end = t->x[i] + t->width[i];
-		assert_true(end <= width - 1 || (end == width && columns[i].most == TABLE_REST));
-		assert_true(t->width[i] >= columns[i].least || columns[i].rank == 0);
-		assert_true(t->width[i] <= columns[i].least || t->width[i] <= columns[i].most);
+		assert_true(end <= width - 1 ||
+			    (end == width && columns[i].max_width == TABLE_REST));
+		assert_true(t->width[i] >= columns[i].min_width || columns[i].rank == 0);
+		assert_true(t->width[i] <= columns[i].min_width ||
+			    t->width[i] <= columns[i].max_width);
 	}
 }
 
@@ -143,7 +146,7 @@ static void dense_table_skips_hidden_and_oversized_columns(void **state)
 
 	(void)state;
 	memcpy(own, columns, sizeof(own));
-	own[NAME].least = 0;
+	own[NAME].min_width = 0;
 	t.columns = own;
 	table_layout(&t, &l, HEIGHT, 28);
 	assert_int_equal(t.width[NAME], 0);

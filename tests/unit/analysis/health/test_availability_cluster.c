@@ -41,12 +41,12 @@ static void unpause_is_not_advised_during_cluster_failover(void **state)
 		apply_master_info(&w, "");
 		assert_int_equal(writes(&w).why, DENIED_PAUSE);
 		assert_has(writes(&w).reason, "CLUSTER FAILOVER");
-		assert_null(strstr(writes(&w).cure, "UNPAUSE"));
+		assert_null(strstr(writes(&w).advice, "UNPAUSE"));
 		w.now += 1000;
 	}
 	clients_wait(&w);
 	assert_string_equal(writes(&w).reason, "paused by CLIENT PAUSE");
-	assert_string_equal(writes(&w).cure, "end it by CLIENT UNPAUSE");
+	assert_string_equal(writes(&w).advice, "end it by CLIENT UNPAUSE");
 	world_end(&w);
 }
 

@@ -70,12 +70,12 @@ static void master_host_needs_switchover_before_reboot(void **state)
 	assert_int_equal(v.stop.answer, STOP_NO);
 	assert_string_equal(v.answer, "NO: 1 master runs here");
 	/* 12 connections, of which six are the Sentinels' and one is redoubt's. */
-	assert_string_equal(v.here.text, "1 master, 1 Sentinel, 5 clients");
+	assert_string_equal(v.counts.text, "1 master, 1 Sentinel, 5 clients");
 	assert_reason(&w, B, STOP_NO, B ":21001 is master: switch over to " A ":21002 first");
 	assert_reason(&w, A, STOP_LESS_SAFE, "2 of 3 Sentinels left: one more failure");
 	v = reboot_verdict(&w, A);
 	assert_string_equal(v.answer, "yes, with less safety until it is back");
-	assert_string_equal(v.here.text, "1 replica, 1 Sentinel");
+	assert_string_equal(v.counts.text, "1 replica, 1 Sentinel");
 	assert_switchover(&w, B, A ":21002", "");
 	assert_int_equal(choices(&w, B), 2);
 	world_end(&w);

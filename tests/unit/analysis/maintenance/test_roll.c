@@ -170,7 +170,7 @@ static void switch_master(struct fixture *s, int to)
 
 static void assert_next(const struct fixture *s, enum roll_action action, int index)
 {
-	if (s->plan->stance != ROLL_GO || s->plan->next.action != action ||
+	if (s->plan->status != ROLL_GO || s->plan->next.action != action ||
 	    s->plan->next.node != node_of(s, index))
 		fail_msg("not %s of %d:\n%s", roll_action_name(action), port_of(index),
 			 buf_str(&s->text));
@@ -280,7 +280,7 @@ static void impossible_downgrade_is_refused_at_first_step(void **state)
 	struct fixture *s = *state;
 
 	start_plan(s, "6.2", false);
-	assert_int_equal(s->plan->stance, ROLL_REFUSED);
+	assert_int_equal(s->plan->status, ROLL_REFUSED);
 	assert_non_null(stop_reason_of(&s->plan->next.verdict, STOP_CANNOT_COPY));
 }
 
@@ -291,7 +291,7 @@ static void master_switches_only_to_upgraded_replica(void **state)
 	start_plan(s, "8.0", false);
 	apply_lines(s, "skip db2:21002 1\nskip db3:21003 1\n");
 	assert_has(poll_plan(s), "no replica that is done can be promoted");
-	assert_int_equal(s->plan->stance, ROLL_REFUSED);
+	assert_int_equal(s->plan->status, ROLL_REFUSED);
 	apply_lines(s, "skip db3:21003 0\nhold 1\n");
 	restart(s, 2, "8.0.6");
 	assert_has(poll_plan(s), "the masters are held");

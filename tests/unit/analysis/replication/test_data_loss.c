@@ -69,14 +69,14 @@ static void empty_restart_is_data_loss_until_keys_return(void **state)
 	report_master(&w, (struct master_info){21001, 777, 1, 0, 0, 0, 0});
 	assert_int_equal(current_loss(&w).cause, LOSS_RESTART);
 	assert_int_equal(current_loss(&w).before, 5000);
-	assert_non_null(model_node(w.m, current_loss(&w).still_has_id));
+	assert_non_null(model_node(w.m, current_loss(&w).holder_id));
 	assert_int_equal(group_verdict(&w).health, HEALTH_CRITICAL);
 	assert_has(group_verdict(&w).text, "still has 5000: fail over to it NOW");
 	assert_int_equal(events_of(&w, EVENT_DATA_LOST), 1);
 	/* The replicas copy the empty data set. */
 	report_replica(&w, 21002, 903, INFO_LINKED, 0, 0);
 	report_replica(&w, 21003, 903, INFO_LINKED, 0, 0);
-	assert_int_equal(current_loss(&w).still_has_id, 0);
+	assert_int_equal(current_loss(&w).holder_id, 0);
 	assert_has(group_verdict(&w).text, "restore a backup");
 	w.now += 60000;
 	report_master(&w, (struct master_info){21001, 777, 61, 100, 0, 0, 0});

@@ -105,7 +105,7 @@ static size_t count_files(const struct history_store *h)
 	struct history_files files;
 	size_t count;
 
-	history_store_files(archive_location(h), &files, NULL);
+	history_store_files(history_location(h), &files, NULL);
 	count = files.count;
 	history_files_free(&files);
 	return count;
@@ -196,7 +196,7 @@ static void files_of_other_targets_are_listed(void **state)
 	run_begin(&run, path_of("run"), 0);
 	history_store_close(open_for(&run, "[] 127.0.0.1:26380", 100 << 20), run.m, 5000);
 	h = open_store(&run, 100 << 20);
-	history_store_files(archive_location(h), &files, NULL);
+	history_store_files(history_location(h), &files, NULL);
 	assert_int_equal(files.count, 2);
 	assert_true(history_files_latest(&files, history_store_path(h), false)->is_foreign);
 	assert_null(history_files_latest(&files, history_store_path(h), true));
@@ -213,7 +213,7 @@ static void put_expired_files(const struct history_store *h)
 	char path[HISTORY_PATH_BYTES];
 	const struct timespec times[2] = {{.tv_sec = 2000}, {.tv_sec = 2000}};
 
-	history_store_files(archive_location(h), &files, NULL);
+	history_store_files(history_location(h), &files, NULL);
 	for (int i = 0; i < 100; i++) {
 		const char *newest = files.items[0].path;
 
@@ -284,7 +284,7 @@ static int64_t play_ticks(const struct history_files *files, int64_t first_ms)
 /* Jobs end only every 25th tick, as on a slow disk. The session ends while the fourth file is being created. */
 static void rotation_loses_and_reorders_nothing(void **state)
 {
-	struct archive_location where;
+	struct history_location where;
 	struct history_files files;
 	int64_t first_ms, now_ms;
 	struct history_store *h;
@@ -294,7 +294,7 @@ static void rotation_loses_and_reorders_nothing(void **state)
 	setenv("XDG_STATE_HOME", path_of("rotation"), 1);
 	run_begin(&run, path_of("run"), 0);
 	h = open_store(&run, 100 << 20);
-	where = *archive_location(h);
+	where = *history_location(h);
 	first_ms = now_ms = clock_mono_ms();
 	for (int i = 1; i <= 220; i++, now_ms += 1000) {
 		history_store_tick(h, run.m, now_ms, WALL);
@@ -331,7 +331,7 @@ static void remove_files(const struct history_store *h)
 {
 	struct history_files files;
 
-	history_store_files(archive_location(h), &files, NULL);
+	history_store_files(history_location(h), &files, NULL);
 	for (size_t i = 0; i < files.count; i++)
 		assert_int_equal(unlink(files.items[i].path), 0);
 	history_files_free(&files);

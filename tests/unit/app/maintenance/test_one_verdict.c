@@ -96,7 +96,7 @@ static void check_domain(const struct world *w, const struct state *s, const cha
 			continue;
 		if (all[i].loss != HEALTH_OK)
 			assert_int_not_equal(answer, STOP_YES);
-		if (all[i].loss == HEALTH_CRITICAL && all[i].here.masters == 0)
+		if (all[i].loss == HEALTH_CRITICAL && all[i].counts.masters == 0)
 			assert_int_equal(answer, STOP_NO);
 		if (has_replica(s, host, PROMOTED))
 			assert_int_not_equal(all[i].loss, HEALTH_OK);
@@ -133,7 +133,7 @@ static bool check_roll(const struct world *w, const struct state *s)
 	if (restarts)
 		assert_int_equal(p->next.verdict.answer, check_host(w, s, p->next.node->addr.host));
 	if (s->suspended)
-		assert_int_not_equal(p->stance, ROLL_GO);
+		assert_int_not_equal(p->status, ROLL_GO);
 	roll_plan_free(p);
 	return restarts;
 }

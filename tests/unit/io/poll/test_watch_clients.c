@@ -105,7 +105,7 @@ static void end(struct fixture *a)
 
 static bool request_list(struct fixture *a, uint32_t tag)
 {
-	return watch_ask_census(a->watch, only_node(a)->id, tag, on_client_list, a);
+	return watch_request_client_list(a->watch, only_node(a)->id, tag, on_client_list, a);
 }
 
 /* Connects a client, sets its name, and returns the open socket. */

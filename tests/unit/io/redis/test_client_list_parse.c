@@ -46,7 +46,7 @@ static void check_paused_clients(const struct client_list_reply *c, const char *
 	assert_int_equal(c->redoubts, 1);
 	assert_int_equal(count_paused(c, "shop"), POOL_SIZE - 1);
 	assert_non_null(web);
-	assert_true(web->wait == CLIENT_BLOCKED_BY_PAUSE && web->writes && !web->greets);
+	assert_true(web->wait == CLIENT_BLOCKED_BY_PAUSE && web->writes && !web->is_in_handshake);
 	assert_string_equal(web->host, "127.0.0.1");
 	assert_true(web->port > 0 && web->id > 0 && web->id <= c->newest_id);
 	assert_true(web->age_s >= 3 && web->idle_s >= 0 && web->idle_s <= 1);
@@ -139,8 +139,8 @@ static void commands_are_classified_as_write_handshake_or_blocking(void **state)
 	assert_true(parse_line("id=1 flags=N cmd=xgroup|create").writes);
 	assert_false(parse_line("id=1 flags=N cmd=get").writes);
 	assert_false(parse_line("id=1 flags=N cmd=zunionstorezunionstorezunionstore").writes);
-	assert_true(parse_line("id=1 flags=N cmd=client|setinfo").greets);
-	assert_true(parse_line("id=1 flags=N cmd=NULL").greets);
+	assert_true(parse_line("id=1 flags=N cmd=client|setinfo").is_in_handshake);
+	assert_true(parse_line("id=1 flags=N cmd=NULL").is_in_handshake);
 	assert_int_equal(parse_line("id=1 flags=b cmd=graph.query").wait,
 			 CLIENT_BLOCKED_BY_COMMAND);
 }

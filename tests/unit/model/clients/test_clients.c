@@ -344,7 +344,7 @@ static void reply_to_query(struct action *a, const struct world *w, const char *
 	struct action_query q;
 
 	assert_true(a->kind->inquire(a, w->m, w->now, &q));
-	assert_string_equal(q.words[0], command);
+	assert_string_equal(q.argv[0], command);
 	r.len = r.bytes ? strlen(r.bytes) : 0;
 	a->kind->informed(a, w->m, &r, w->now);
 }

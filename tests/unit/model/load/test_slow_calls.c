@@ -266,7 +266,7 @@ static void causes_are_sorted_by_share_of_time(void **state)
 	assert_true(slow_survives_failover(c.items[0].kind) &&
 		    !slow_survives_failover(c.items[2].kind));
 	assert_int_equal(c.mean_wait_ms, 192);
-	assert_int_equal(c.longest_stop_ms, 620);
+	assert_int_equal(c.longest_stall_ms, 620);
 	slow_ruled_out_text(n, &c, false, text, sizeof(text));
 	assert_has(text, "network (<1 ms), saving, disk, eviction, connections, big replies");
 	world_end(&s.w);

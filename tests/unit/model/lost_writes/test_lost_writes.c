@@ -373,8 +373,8 @@ static void lost_writes_have_separate_alert(void **state)
 	assert_string_equal(alert_kind_name(alerts.of[0].kind), "replica");
 	assert_false(ack_covers(ack_of(w.m, &alerts.of[0]), &alerts.of[0]));
 	assert_true(ack_covers(ack_of(w.m, &alerts.of[1]), &alerts.of[1]));
-	assert_false(
-	    active_alert_hides(&alerts.of[1], &alerts.of[0].of, ALERT_REPLICA, HEALTH_WARNING));
+	assert_false(active_alert_hides(&alerts.of[1], &alerts.of[0].subject, ALERT_REPLICA,
+					HEALTH_WARNING));
 	world_end(&w);
 }
 

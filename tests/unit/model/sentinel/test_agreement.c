@@ -218,7 +218,7 @@ static void who_does_not_follow(void **state)
 		masters(&w, 26003, 21001, 0, 0);
 	}
 	struct agreement a = all(&w);
-	assert_true(a.split_brain && a.two_named && !a.passing);
+	assert_true(a.split_brain && a.masters_differ && !a.passing);
 	assert_has(a.text, "127.0.0.1:21002, but 127.0.0.1:21001 for Sentinel 127.0.0.1:26003");
 	assert_int_equal(events_of(&w, EVENT_DISAGREEMENT), 1);
 	world_end(&w);
@@ -244,7 +244,7 @@ static void promotion_is_no_split(void **state)
 	tick(&w, 3100);
 	info_master(&w, 21001, 5500, "");
 	assert_true(all(&w).split_brain);
-	assert_false(all(&w).two_named);
+	assert_false(all(&w).masters_differ);
 	info_replica(&w, 21001, 21002, 5500);
 	assert_false(all(&w).split_brain);
 	world_end(&w);

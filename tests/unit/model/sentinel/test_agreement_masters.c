@@ -17,7 +17,7 @@ static void two_masters_named(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, port == 26003 ? 21002 : 21001, 0, 0);
 	struct agreement a = all(&w);
-	assert_true(a.split_brain && a.two_named && !a.agree);
+	assert_true(a.split_brain && a.masters_differ && !a.agree);
 	assert_int_equal(a.split_since_ms, since_ms);
 	assert_string_equal(a.text, "two masters for 4 s: 127.0.0.1:21001, but 127.0.0.1:21002 for Sentinel "
 			"127.0.0.1:26003");
@@ -73,7 +73,7 @@ static void two_say_master(void **state)
 	info_master(&w, 21003, 5000, "");
 	tick(&w, 2000);
 	struct agreement a = all(&w);
-	assert_true(a.split_brain && !a.two_named && !a.agree);
+	assert_true(a.split_brain && !a.masters_differ && !a.agree);
 	assert_int_equal(a.dissenting, 0);
 	assert_string_equal(a.text, "two masters for 2 s: 127.0.0.1:21001 is the real one, 127.0.0.1:21003 the "
 			"old one");
