@@ -6,8 +6,10 @@ from pathlib import Path
 from network import SERVER_HOSTS
 
 PASSWORD = "only-valid-inside-the-lab"
+SENTINEL_PASSWORD = "only-valid-for-the-sentinels"
 OPERATOR = "redoubt-operator"
 ACL_PROFILES = {"full": ("operate", "set", "choose", "keep", "config", "fence"), "operate": ("operate",)}
+ACL_PROFILES["rewrite"] = (*ACL_PROFILES["full"], "rewrite")
 OPTIONAL_BLOCKS = {"fence"}
 
 
@@ -24,8 +26,31 @@ def create(directory):
     for name in ("ssh_host", "ssh_user"):
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", directory / name], check=True)
     (directory / "known_hosts").write_text("* " + (directory / "ssh_host.pub").read_text())
-    (directory / "password").touch(0o600)
-    (directory / "password").write_text(PASSWORD + "\n")
+    for name, password in (("password", PASSWORD), ("sentinel-password", SENTINEL_PASSWORD)):
+        (directory / name).touch(0o600)
+        (directory / name).write_text(password + "\n")
+
+
+def server_settings(layout, server_type):
+    """The configuration lines of a password layout. The lab, the writers and the Sentinels always have ACL users."""
+    if layout == "none":
+        return "protected-mode no"
+    password = SENTINEL_PASSWORD if (layout, server_type) == ("separate", "sentinel") else PASSWORD
+    lines = "user default off" if layout == "acl" else f"requirepass {password}"
+    if server_type != "sentinel":
+        lines += f"\nmasterauth {PASSWORD}" + ("\nmasteruser replication" if layout == "acl" else "")
+    return lines
+
+
+def redoubt_options(spec):
+    shared = spec.shared
+    tls = ["--tls", "--cacert", f"{shared}/ca.crt", "--cert", f"{shared}/lab.crt", "--key", f"{shared}/lab.key"]
+    password = ["--pass-file", f"{shared}/password"]
+    return (tls if spec.tls else []) + {
+        "acl": [*password, "--user", OPERATOR, "--sentinel-user", OPERATOR, "--sentinel-pass-file", password[1]],
+        "one": password,
+        "separate": [*password, "--sentinel-pass-file", f"{shared}/sentinel-password"],
+        "none": []}[spec.passwords]
 
 
 def operator_rules(document, profile, server_type):

@@ -23,12 +23,15 @@ class History:
     def log(self, server):
         return server.log.read_text()[self.log_sizes[server]:]
 
+    def promotions(self):
+        """[(time, address)], in order"""
+        return sorted((datetime.datetime.strptime(stamp, "%d %b %Y %H:%M:%S.%f").timestamp(), node.address)
+                      for node in self.group for stamp in PROMOTION.findall(self.log(node)))
+
     def failovers(self, master):
         """The number of failovers, and the evidence as text. `master` is the current master, or None."""
-        promotions = sorted(((datetime.datetime.strptime(stamp, "%d %b %Y %H:%M:%S.%f"), node.address)
-                             for node in self.group for stamp in PROMOTION.findall(self.log(node))))
         # A rollback that makes the old master a master again, with no other master in between, is no failover.
-        sequence = [self.old_master.address] + [address for _, address in promotions]
+        sequence = [self.old_master.address] + [address for _, address in self.promotions()]
         masters = [address for address, _ in itertools.groupby(sequence)]
         epochs_won = sum(len(EPOCH_WON.findall(self.log(server))) for server in self.log_sizes)
         count = max(len(masters) - 1, epochs_won)

@@ -10,6 +10,7 @@ from pathlib import Path
 from link import Link
 
 SERVER_HOSTS = {"db1": "10.36.0.11", "db2": "10.36.0.12", "db3": "10.36.0.13"}
+OPERATOR_HOSTS = {"bastion": "10.36.1.2", "bastion2": "10.36.3.2"}  # as the servers see them
 GATEWAY = "10.36.0.1"
 BASTION = "10.36.2.1"  # as the laptop sees it
 
@@ -40,3 +41,11 @@ class Network:
         _ip("bastion", "address add 10.36.1.2/24 dev wan1", "link set wan1 up", "route add default dev wan1",
             f"address add {BASTION}/24 dev access0", "link set access0 up")
         _ip("laptop", "address add 10.36.2.2/24 dev access1", "link set access1 up")
+
+    def add_second_bastion(self, round_trip):
+        """The host bastion2, with its own link to the application host."""
+        Link("second", round_trip)
+        _ip(None, "netns add bastion2", "address add 10.36.3.1/24 dev second0", "link set second0 up",
+            "link set second1 netns bastion2")
+        _ip("bastion2", f"address add {OPERATOR_HOSTS['bastion2']}/24 dev second1", "link set second1 up",
+            "route add default dev second1")

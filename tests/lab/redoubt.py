@@ -7,8 +7,8 @@ import sys
 import time
 from pathlib import Path
 
+import credentials
 import ssh
-from credentials import OPERATOR
 from network import on
 
 LOG = Path("redoubt.log")
@@ -21,19 +21,18 @@ class Command:
 
     host = "bastion"
     options = ()
+    home, log, output_name = "home", LOG, "switchover"
 
     def __init__(self, spec, deployment):
         self.spec, self.deployment = spec, deployment
         self.process = None
-        Path("home/run").mkdir(mode=0o700, parents=True)
-        LOG.touch(0o600)
+        Path(self.home, "run").mkdir(mode=0o700, parents=True, exist_ok=True)
+        self.log.touch(0o600)
 
     def command(self, *options):
-        shared, home = self.spec.shared, Path("home").resolve()
+        home = Path(self.home).resolve()
         return ["env", f"HOME={home}", f"XDG_RUNTIME_DIR={home}/run", "LC_ALL=C.UTF-8", self.spec.redoubt,
-                "--config", "/dev/null", "--tls", "--cacert", f"{shared}/ca.crt", "--cert", f"{shared}/lab.crt",
-                "--key", f"{shared}/lab.key", "--user", OPERATOR, "--pass-file", f"{shared}/password",
-                "--sentinel-user", OPERATOR, "--sentinel-pass-file", f"{shared}/password",
+                "--config", "/dev/null", *credentials.redoubt_options(self.spec),
                 *self.options, *map(str, options), self.deployment.target]
 
     def run(self, name, *options, seconds=120):
@@ -49,10 +48,13 @@ class Command:
 
     def start_switchover(self, master, replica=None):
         choice = ["--to", replica.address] if replica else []
-        command = self.command("--log", LOG, "--switchover", self.deployment.name_of(master), "--yes", *choice)
-        with open("switchover.out", "w") as output, open("switchover.err", "w") as errors:
+        command = self.command("--log", self.log, "--switchover", self.name_of(master), "--yes", *choice)
+        with open(f"{self.output_name}.out", "w") as output, open(f"{self.output_name}.err", "w") as errors:
             self.process = subprocess.Popen(on(self.host, *command), stdin=subprocess.DEVNULL, stdout=output,
                                             stderr=errors)
+
+    def name_of(self, master):
+        return self.deployment.name_of(master)
 
     def status(self):
         """None while redoubt runs; negative if a signal ended it."""
@@ -62,11 +64,11 @@ class Command:
         return self.status() is not None
 
     def closing_line(self):
-        return last_line(Path("switchover.out").read_text())
+        return last_line(Path(f"{self.output_name}.out").read_text())
 
     def output(self):
         """What the operator has seen, for the report of a failed run."""
-        return Path("switchover.out").read_text() + Path("switchover.err").read_text()
+        return Path(f"{self.output_name}.out").read_text() + Path(f"{self.output_name}.err").read_text()
 
     def processes(self):
         """The ids of redoubt and its guard. /proc shows only this lab's PID namespace."""
@@ -76,6 +78,25 @@ class Command:
                 if os.readlink(entry / "exe") == self.spec.redoubt:
                     found.append(int(entry.name))
         return found
+
+
+class Operator(Command):
+    """redoubt as USER@HOST, with that account's own state directory."""
+
+    def __init__(self, spec, deployment, user="alice", host="bastion", output_name=None):
+        self.user, self.host = user, host
+        self.home = self.identity = f"{user}@{host}"
+        if output_name:
+            self.output_name, self.log = output_name, Path(f"{output_name}.log")
+        super().__init__(spec, deployment)
+
+    def command(self, *options):
+        return ["unshare", "--uts", "sh", "-c", 'hostname "$0" && exec "$@"', self.host,
+                "env", "-u", "SUDO_USER", f"USER={self.user}", f"LOGNAME={self.user}", *super().command(*options)]
+
+    def name_of(self, master):
+        """An operator who came late with the master's name would rightly get a second switchover."""
+        return master.address if self.spec.second else super().name_of(master)
 
 
 class ProxiedCommand(Command):

@@ -67,6 +67,6 @@ def the_report_is_true(facts):
 RULES = (no_write_is_lost, at_most_one_failover, nothing_is_left_behind, the_report_is_true)
 
 
-def judge(facts):
+def judge(facts, rules=RULES):
     """[(number of the rule, violation)]"""
-    return [(number, text) for number, rule in enumerate(RULES, 1) for text in rule(facts)]
+    return [(number, text) for number, rule in enumerate(rules, 1) for text in rule(facts)]

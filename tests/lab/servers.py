@@ -1,4 +1,4 @@
-"""Starts the servers of one lab: TLS with client certificates, ACL users, default timeouts."""
+"""Starts the servers of one lab, with default timeouts; unless a seed draws otherwise, with TLS and ACL users."""
 import subprocess
 from pathlib import Path
 
@@ -15,8 +15,6 @@ SHARD_TAGS = ("b", "c", "a")  # hash tags of the slots 3300, 7365 and 15495: one
 
 DATA_SETTINGS = f"""save ""
 repl-diskless-sync-delay 0
-masteruser replication
-masterauth {PASSWORD}
 user replication on >{PASSWORD} +ping +replconf +psync
 user application on >{PASSWORD} ~* &* +@all -@admin +role
 user sentinel on >{PASSWORD} &* +ping +info +role +multi +exec +slaveof +replicaof +failover +client \
@@ -41,24 +39,37 @@ class Server(Client):
         directory.mkdir()
         super().__init__(directory / "socket")
         self.file, self.log = directory / "server.conf", directory / "server.log"
-        self.file.write_text(f"""bind {self.ip}
-port 0
+        tls = f"""port 0
 tls-port {port}
 tls-replication yes
 tls-ca-cert-file {spec.shared}/ca.crt
 tls-cert-file {spec.shared}/lab.crt
-tls-key-file {spec.shared}/lab.key
+tls-key-file {spec.shared}/lab.key"""
+        self.file.write_text(f"""bind {self.ip}
+{tls if spec.tls else f"port {port}"}
 dir {directory.resolve()}
 unixsocket socket
 logfile server.log
-user default off
+{credentials.server_settings(spec.passwords, server_type)}
 user admin on >{PASSWORD} ~* &* +@all
 {settings}""")
         mode = ["--sentinel"] if server_type == "sentinel" else []
-        subprocess.Popen(on(host, spec.server, self.file.resolve(), *mode), stdin=subprocess.DEVNULL)
-        require(f"{self.address} starts", lambda: self.call("PING"), interval=0.05)
+        self._command = on(host, spec.server, self.file.resolve(), *mode)
+        self._start()
         rules = credentials.operator_rules(spec.acl_document, spec.acl, server_type)
         self.call("ACL", "SETUSER", credentials.OPERATOR, *rules)
+
+    def _start(self):
+        self.process = subprocess.Popen(self._command, stdin=subprocess.DEVNULL)
+        require(f"{self.address} starts", lambda: self.call("PING"), interval=0.05)
+
+    def restart(self):
+        """Start again from the configuration file, without data."""
+        self.process.kill()
+        self.process.wait()
+        self.stream = None
+        self.file.with_name("dump.rdb").unlink(missing_ok=True)
+        self._start()
 
     def is_master(self):
         return self.call("ROLE")[0] == "master"
@@ -110,7 +121,8 @@ class Deployment:
             Path(f"{own[0]}-{own[1]}.nodes").write_text("".join(
                 f"{node_id} {SERVER_HOSTS[host]}:{port}@{port + 10000} {'myself,' * ((host, port) == own)}{rest}\n"
                 for (host, port), (node_id, rest) in lines.items()) + "vars currentEpoch 3 lastVoteEpoch 0\n")
-            settings = f"cluster-enabled yes\ntls-cluster yes\ncluster-config-file ../{own[0]}-{own[1]}.nodes\n"
+            settings = f"cluster-enabled yes\ncluster-config-file ../{own[0]}-{own[1]}.nodes\n"
+            settings += "tls-cluster yes\n" if spec.tls else ""
             nodes.append(Server(spec, *own, "cluster", DATA_SETTINGS + settings))
         return [nodes[first:first + 2] for first in range(0, len(nodes), 2)]
 

@@ -25,7 +25,10 @@ CONVERGENCE_TIME = 45  # after the repair
 
 
 class Trial:
-    def __init__(self, spec):
+    stable_time = STABLE_TIME
+    write_interval = 0.01
+
+    def __init__(self, spec, runs_as=None):
         self.spec, self.fault = spec, FAULTS[spec.fault]
         self.network = Network(spec.rtt / 1000)
         self.deployment = Deployment(spec)
@@ -33,19 +36,22 @@ class Trial:
         self.old_master = self.group[0]
         self.facts = types.SimpleNamespace(fault=spec.fault, old_master=self.old_master.address)
         self.timeline = Timeline(self.deployment)
-        self.redoubt = self.fault.runs_as(spec, self.deployment)
+        self.redoubt = (runs_as or self.fault.runs_as)(spec, self.deployment)
         require("the deployment is ready", lambda: topology.is_ready(self.deployment), interval=0.5)
-        self.writers = writers.start(spec, self.deployment, [self.group])
+        self.writers = writers.start(spec, self.deployment, [self.group], interval=self.write_interval)
         # On a busy machine, the start of the writers can stall a Sentinel for 2 s.
         require("no Sentinel is in TILT", lambda: all(
             sentinel.info("sentinel")["sentinel_tilt"] == "0" for sentinel in self.deployment.sentinels), interval=1)
+        self.require_health()
+        self.settings = settings.snapshot(self.deployment)
+        self.history = History(self.deployment, self.group, self.old_master)
+        self.start_time = time.time()
+
+    def require_health(self):
         # Otherwise a non-zero status after the fault would prove nothing.
         status, output = self.redoubt.run("once-before", "--once")
         if status != 0:
             raise LabError(f"--once ends with status {status} before the switchover:\n{output}")
-        self.settings = settings.snapshot(self.deployment)
-        self.history = History(self.deployment, self.group, self.old_master)
-        self.start_time = time.time()
 
     def inject_fault(self):
         step, detector = self.spec.step, Detector(self.history)
@@ -98,14 +104,17 @@ class Trial:
             self.timeline.note(f"--repair: status {facts.repair_status}")
         facts.left_behind = self._settle(CONVERGENCE_TIME)
 
-    def result(self):
+    def collect(self):
         facts, master = self.facts, master_of(self.group)
         facts.master = master and master.address
         facts.longest_wait = max(writer.longest_wait(self.start_time) for writer in self.writers)
         facts.lost = {writer.name: writer.lost() for writer in self.writers}
         facts.acknowledged = sum(len(writer.acks) for writer in self.writers)
         facts.failovers, facts.failover_evidence = self.history.failovers(master)
-        return {**vars(facts), "unknown": rules.says_unknown(facts), "violations": rules.judge(facts)}
+
+    def result(self):
+        self.collect()
+        return {**vars(self.facts), "unknown": rules.says_unknown(self.facts), "violations": rules.judge(self.facts)}
 
     def _problems(self):
         changes = settings.differences(self.settings, settings.snapshot(self.deployment))
@@ -120,9 +129,9 @@ class Trial:
             if problems:
                 self.timeline.sleep(2)
             else:
-                self.timeline.sleep(STABLE_TIME)
+                self.timeline.sleep(self.stable_time)
                 problems = self._problems() + [f"{writer.name} cannot write" for writer in self.writers
-                                               if not writer.has_written_since(time.time() - STABLE_TIME / 2)]
+                                               if not writer.has_written_since(time.time() - self.stable_time / 2)]
             if not problems or time.monotonic() > deadline:
                 return problems
 

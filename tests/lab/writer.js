@@ -1,11 +1,12 @@
 // writer.js SETTINGS: writes through ioredis until it is killed. writers.py describes the settings and the output.
+const dns = require('dns');
 const fs = require('fs');
 const { setTimeout: sleep } = require('timers/promises');
 const Redis = require('ioredis');
 
 const settings = JSON.parse(process.argv[2]);
 const tls = Object.fromEntries(['ca', 'cert', 'key'].map((name) => [name, fs.readFileSync(settings[name])]));
-const login = { username: 'application', password: settings.password, tls };
+const login = { username: 'application', password: settings.password, tls: settings.tls ? tls : undefined };
 const seeds = settings.seeds.map(([host, port]) => ({ host, port }));
 
 function report(event, detail) {
@@ -28,7 +29,8 @@ function masterLookup() {
 function connect() {
   if (settings.kind === 'cluster') return new Redis.Cluster(seeds, { redisOptions: login });
   if (settings.kind === 'standalone') {
-    return new Redis({ ...login, host: 'master', port: seeds[0].port, tls: { ...tls, lookup: masterLookup() } });
+    dns.lookup = masterLookup();
+    return new Redis({ ...login, host: 'master', port: seeds[0].port });
   }
   return new Redis({
     ...login,
@@ -36,8 +38,8 @@ function connect() {
     sentinels: seeds,
     sentinelUsername: login.username,
     sentinelPassword: login.password,
-    sentinelTLS: tls,
-    enableTLSForSentinelMode: true,
+    sentinelTLS: login.tls,
+    enableTLSForSentinelMode: settings.tls,
   });
 }
 

@@ -10,14 +10,16 @@ import redis
 import redis.cluster
 
 SETTINGS = json.loads(sys.argv[1])
-LOGIN = {"username": "application", "password": SETTINGS["password"], "ssl_ca_certs": SETTINGS["ca"],
-         "ssl_certfile": SETTINGS["cert"], "ssl_keyfile": SETTINGS["key"]}
+LOGIN = {"username": "application", "password": SETTINGS["password"]}
+TLS = SETTINGS["tls"]
+if TLS:
+    LOGIN.update(ssl_ca_certs=SETTINGS["ca"], ssl_certfile=SETTINGS["cert"], ssl_keyfile=SETTINGS["key"])
 
 
-class MasterConnection(redis.SSLConnection):
+class MasterConnection(redis.SSLConnection if TLS else redis.Connection):
     """Stands in for the DNS name or virtual IP that leads applications to a standalone master."""
 
-    nodes = [redis.Redis(host, port, ssl=True, **LOGIN) for host, port in SETTINGS["seeds"]]
+    nodes = [redis.Redis(host, port, ssl=TLS, **LOGIN) for host, port in SETTINGS["seeds"]]
 
     def _connect(self):
         for (self.host, self.port), node in itertools.cycle(zip(SETTINGS["seeds"], self.nodes)):
@@ -31,10 +33,10 @@ class MasterConnection(redis.SSLConnection):
 
 def connect():
     if SETTINGS["kind"] == "sentinel":
-        sentinels = redis.Sentinel(SETTINGS["seeds"], sentinel_kwargs={"ssl": True, **LOGIN})
-        return sentinels.master_for(SETTINGS["master_name"], ssl=True, **LOGIN)
+        sentinels = redis.Sentinel(SETTINGS["seeds"], sentinel_kwargs={"ssl": TLS, **LOGIN})
+        return sentinels.master_for(SETTINGS["master_name"], ssl=TLS, **LOGIN)
     if SETTINGS["kind"] == "cluster":
-        return redis.cluster.RedisCluster(*SETTINGS["seeds"][0], ssl=True, **LOGIN)
+        return redis.cluster.RedisCluster(*SETTINGS["seeds"][0], ssl=TLS, **LOGIN)
     for node in MasterConnection.nodes:
         node.ping()
     return redis.Redis(connection_pool=redis.ConnectionPool(connection_class=MasterConnection, **LOGIN))

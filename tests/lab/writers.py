@@ -8,6 +8,7 @@ A writer adds consecutive numbers to sets, one every `interval` seconds, without
 """
 import collections
 import json
+import math
 import os
 import subprocess
 import time
@@ -30,7 +31,7 @@ class Writer:
         settings = {"kind": spec.kind, "master_name": MASTER_NAME, "keys": self.keys, "password": PASSWORD,
                     "seeds": [(server.ip, server.port) for server in deployment.sentinels or deployment.nodes],
                     "ca": f"{spec.shared}/ca.crt", "cert": f"{spec.shared}/lab.crt", "key": f"{spec.shared}/lab.key",
-                    "interval": interval, "connections": connections}
+                    "tls": spec.tls, "interval": interval, "connections": connections}
         program = ["node", HERE / "writer.js"] if name == "ioredis" else [spec.python, HERE / "writer.py"]
         if connections > 1:
             program = ["nice", "-n", "19", *program]  # the pool's TLS handshakes must not delay the timed writers
@@ -69,20 +70,20 @@ class Writer:
         start = ack.time - ack.wait
         return min([item.time for item in self.disturbances if start < item.time < ack.time] + [ack.time]) - start
 
-    def lost(self):
+    def lost(self, until=math.inf):
         """The number of acknowledged writes that are not on the master; if there are several, not on all."""
         self.read()
         missing = set()
         for index, (key, group) in enumerate(zip(self.keys, self.groups)):
-            expected = {ack.number for ack in self.acks if ack.number % len(self.keys) == index}
+            expected = {ack.number for ack in self.acks if ack.number % len(self.keys) == index and ack.time < until}
             master = master_of(group)
             for node in [master] if master else [node for node in group if node.is_master()] or group:
                 missing |= expected - set(map(int, node.call("SMEMBERS", key)))
         return len(missing)
 
 
-def start(spec, deployment, groups, with_slow_pool=False):
-    writers = [Writer(spec, deployment, name, groups) for name in ("redis-py", "ioredis")]
+def start(spec, deployment, groups, with_slow_pool=False, interval=0.01):
+    writers = [Writer(spec, deployment, name, groups, interval) for name in ("redis-py", "ioredis")]
     if with_slow_pool:
         writers.append(Writer(spec, deployment, "slow-pool", groups, interval=0.1, connections=8))
     require("all writers work", lambda: all_write_since(writers, 0))
