@@ -1,5 +1,5 @@
-/* Write access to the model: its structure, and the functions that change it. Only the model's own layers and the key
- * frames may include this (scripts/check-layers); all other code reads through model.h. */
+/* Write access to the model: its structure, and the functions that change it. Only the directories that
+ * scripts/check-layers lists may include this; all other code reads through model.h. */
 #ifndef MODEL_STORE_H
 #define MODEL_STORE_H
 
