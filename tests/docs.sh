@@ -121,6 +121,8 @@ if [ "$words" -le 32000 ]; then
 else
 	fail "the user pages have $words words; the limit is 32000"
 fi
+words=$(LC_ALL=C.UTF-8 wc -w <docs/architecture.md)
+[ "$words" -le 1500 ] || fail "docs/architecture.md has $words words; the limit is 1500"
 ! grep -E ' REPLAY |>REPLAY|Space play' docs/*.md docs/failover.svg || fail "a screenshot shows the replay controls"
 for text in 'clients can write' 'NO MASTER' FAILOVER +promoted-slave RECOVERING; do
 	grep -Fq -e "$text" docs/failover.svg || fail "the animation never shows $text"

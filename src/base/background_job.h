@@ -1,6 +1,12 @@
 /* Runs blocking work, such as file system calls, in a thread and reports its end in the event loop.
  * Each job has its own thread, so a job that hangs delays no other job. Call all functions from the
- * loop's thread. */
+ * loop's thread.
+ *
+ * The state directory may be on NFS, so the loop's thread makes no file system call while the
+ * loop runs (tests/live/blocked_disk.sh). The exceptions are standard error, Unix sockets of
+ * servers, files that libraries read on demand, and --replay. A job sees only its own data,
+ * never the model. An owner runs one job at a time, which keeps its changes in order; at exit it
+ * waits a few seconds and then abandons the job. Streams, such as the log, use writer.h. */
 #ifndef BASE_BACKGROUND_JOB_H
 #define BASE_BACKGROUND_JOB_H
 

@@ -10,7 +10,13 @@
  *
  * Everything refers to nodes, groups and deployments by id: ids are never reused, and two nodes
  * that turn out to be one process are merged (the younger id forwards to the older one).
- * model_apply is the only writer. No clock is read here: time comes with the observation. */
+ * model_apply is the only writer. No clock is read here: time comes with the observation.
+ *
+ * A node separates the state of redoubt's connection (`link`), its own reports (`info`,
+ * `cluster_info`, `role_fast`), and the reports of others (`said_down`, `member`). It has the
+ * address that its deployment announces, and may be reached at another (route.c). A group has
+ * one view for each Sentinel, so a disagreement stays visible, and keeps its id across a
+ * failover. Callbacks carry ids or tags, never pointers into the model. */
 #ifndef MODEL_MODEL_H
 #define MODEL_MODEL_H
 

@@ -1,4 +1,6 @@
-/* Identifies the program that a node runs, and the managed service that operates a deployment. */
+/* Identifies the program that a node runs, and the managed service that operates a deployment.
+ *
+ * This decides for all other code who performs failovers, and whether actions were tested there. */
 #ifndef MODEL_SERVER_KIND_H
 #define MODEL_SERVER_KIND_H
 

@@ -2,7 +2,10 @@
  * and the frame step.
  *
  * A freeze keeps a copy of the model, made as a key frame is. The past (ui_history.c) is an app of its own that only plays.
- * Views draw from either as from the live model (ui_shown_app); line 2 stays live. */
+ * Views draw from either as from the live model (ui_shown_app); line 2 stays live.
+ *
+ * Keys and events are drawn immediately, at most 30 frames a second; changed numbers are drawn
+ * once an interval. */
 #ifndef UI_UI_H
 #define UI_UI_H
 

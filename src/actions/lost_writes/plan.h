@@ -2,7 +2,9 @@
  *
  * Keys that occur in one command or one transaction belong to one group. A group is applied whole,
  * in one transaction, or is left to the operator. Its writes give the old master's result only if
- * none of its keys has changed on the new master. */
+ * none of its keys has changed on the new master.
+ *
+ * MULTI has no rollback, so a group that the new master might refuse half-way is not sent. */
 #ifndef LOST_WRITES_PLAN_H
 #define LOST_WRITES_PLAN_H
 

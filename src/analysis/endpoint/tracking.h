@@ -1,4 +1,8 @@
-/* Keeps the state of the client endpoints up to date. Only model_apply and model_tick use this. */
+/* Keeps the state of the client endpoints up to date. Only model_apply and model_tick use this.
+ *
+ * Two equal samples are a new destination; three changes without a stable run between them are
+ * several servers. Run ids are matched to nodes whenever the topology changes. Problems,
+ * outputs, dialogs and the probe only read the resulting state. */
 #ifndef ENDPOINT_TRACKING_H
 #define ENDPOINT_TRACKING_H
 

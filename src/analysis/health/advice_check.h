@@ -1,6 +1,11 @@
 /*
  * Checks advice before it is given: would the action that it names be accepted now? Actions belong
- * to a later layer, so the program registers their dry run (actions/action/dry_run.h) at its start.
+ * to a later tier, so the program registers their dry run (actions/action/dry_run.h) at its start.
+ *
+ * Templates write [{can repair}type :repair|other advice]. The dry run calls the action's own
+ * `prepare`, and adds predicted errors and known NOPERM replies; app_advice.c adds read-only
+ * mode and running actions. A refused action is not advised. An action that only this session
+ * cannot run is advised without its key.
  */
 #ifndef HEALTH_ADVICE_CHECK_H
 #define HEALTH_ADVICE_CHECK_H

@@ -2,6 +2,10 @@
  * Defines problems: records of what is wrong, without any text. The health and readiness checks
  * find them. problem_kinds.h has the text templates for each kind, and problem_format.h expands
  * them into sentences.
+ *
+ * All checks follow three rules. A report by one node is attributed to that node, never to the
+ * whole deployment. A node that never answered redoubt is judged by the reports of the nodes
+ * that reach it (peer_report.h). A start time comes from the servers, or is omitted.
  */
 #ifndef HEALTH_PROBLEM_H
 #define HEALTH_PROBLEM_H

@@ -3,7 +3,10 @@
  * `history` setting.
  *
  * A file's name begins with a hash of the session's targets. Files of other targets are listed too,
- * because they may show the same deployments through another server. */
+ * because they may show the same deployments through another server.
+ *
+ * Rotation creates the next file in a background job while recording continues. The loop
+ * switches files between two observations, and a second job closes the old file. */
 #ifndef HISTORY_HISTORY_STORE_H
 #define HISTORY_HISTORY_STORE_H
 

@@ -1,4 +1,7 @@
-/* Keeps the model's labels and targets in line with the configuration and the nodes files. */
+/* Keeps the model's labels and targets in line with the configuration and the nodes files.
+ *
+ * Files are read in a background job. Each changed label is reported as an observation, so
+ * recordings have the labels. */
 #ifndef INVENTORY_INVENTORY_WATCH_H
 #define INVENTORY_INVENTORY_WATCH_H
 

@@ -1,6 +1,8 @@
 /* Tracks which keys the new master changes until an operator decides on the old master's lost
  * writes. The tracker reads the new master's replication stream from the failover on, because the
- * backlog would not reach back far enough later. The tracker writes to no server. */
+ * backlog would not reach back far enough later. The tracker writes to no server.
+ *
+ * A key counts as unchanged only if that stream is known without a gap. */
 #ifndef LOST_WRITES_CONFLICT_TRACKER_H
 #define LOST_WRITES_CONFLICT_TRACKER_H
 

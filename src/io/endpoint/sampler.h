@@ -1,6 +1,9 @@
 /*
  * Samples client endpoints: connects as a new client would, sends INFO, and disconnects. Each
  * result is an ASK_ENDPOINT observation. An endpoint has at most one connection at a time.
+ *
+ * After a change, the sampler reconnects immediately until the samples are conclusive. A target
+ * that is not a member's own address is sampled too, at a lower rate.
  */
 #ifndef ENDPOINT_SAMPLER_H
 #define ENDPOINT_SAMPLER_H

@@ -1,6 +1,8 @@
 /*
  * A client endpoint is a fixed address that applications write to: a Kubernetes Service, a proxy,
  * a virtual IP or a DNS name. The model stores where new connections to it arrive.
+ *
+ * An endpoint is never a node, so it cannot affect discovery or receive an action's commands.
  */
 #ifndef ENDPOINT_CLIENT_ENDPOINT_H
 #define ENDPOINT_CLIENT_ENDPOINT_H
