@@ -193,9 +193,6 @@ bool action_goes_beside(const struct action_kind *kind, const struct action *run
 
 bool action_prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	a->is_unsupported = !action_is_supported(a->kind, &a->on, m, a->blocked, sizeof(a->blocked));
-	if (a->is_unsupported)
-		return false;
 	bool ready = a->kind->prepare(a, m, now_ms);
 	a->is_only_refused = ready && a->refusal != NULL && a->kind->changes;
 	if (a->is_only_refused)
@@ -214,6 +211,8 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	a->kind->brief(a, m, now_ms);
 	operator_warning_add(&a->sheet, m, a->on.group_id, a->kind->undoable);
+	if (a->kind->changes)
+		support_warning_add(&a->sheet, m, &a->on);
 }
 
 static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
@@ -222,8 +221,7 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 	bool ready = action_prepare(a, m, now_ms);
 	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s", a->kind->label, a->subject);
 	bind_nodes(a, m);
-	if (!a->is_unsupported)
-		brief(a, m, now_ms);
+	brief(a, m, now_ms);
 	a->sheet.state = !ready ? SHEET_BLOCKED : p != NULL && !a->has_value ? SHEET_VALUE : SHEET_CONFIRM;
 	if (ready && a->kind->only_tells)
 		a->sheet.state = SHEET_DONE;
@@ -289,9 +287,6 @@ bool action_set_value(struct action *a, const struct model *m, const char *typed
 bool action_applies(const struct action_kind *kind, const struct action_context *on,
 		    const struct model *m, int64_t now_ms)
 {
-	char why[SENTENCE_BYTES];
-	if (!action_is_supported(kind, on, m, why, sizeof(why)))
-		return false;
 	if (kind->applies != NULL)
 		return kind->applies(m, on, now_ms);
 	return model_group(m, on->group_id) != NULL;
@@ -361,8 +356,7 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 		again->on.node_id = a->candidate_id;
 	else if (a->old_master_id != 0 && model_node_resolve(m, a->on.node_id) == a->old_master_id)
 		again->on.node_id = 0; /* who was master then is not chosen now */
-	bool ready = action_is_supported(a->kind, &a->on, m, again->blocked, sizeof(again->blocked)) &&
-		     a->kind->prepare(again, m, now_ms);
+	bool ready = a->kind->prepare(again, m, now_ms);
 	const struct action_bound *broken = broken_bound(a, m);
 	const char *changed = NULL;
 	char words[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
@@ -439,7 +433,7 @@ void action_insist(struct action *a, const struct model *m, int64_t now_ms)
 static bool accepts_choice(struct action *a, const struct model *m, int64_t now_ms)
 {
 	return a->sheet.state == SHEET_CONFIRM ? action_still_holds(a, m, "", now_ms) :
-						 a->sheet.state == SHEET_BLOCKED && a->blocked[0] != '\0' && !a->is_unsupported;
+						 a->sheet.state == SHEET_BLOCKED && a->blocked[0] != '\0';
 }
 
 bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms)
@@ -476,7 +470,7 @@ static void words_of(char (*argv)[NAME_BYTES], int argc, char *out, size_t size)
 void action_brief_again(struct action *a, const struct model *m, int64_t now_ms)
 {
 	bool blocked_since = a->sheet.line_count > 0 && a->sheet.lines[0].before;
-	if (a->stage != ACTION_NONE || blocked_since || a->is_unsupported)
+	if (a->stage != ACTION_NONE || blocked_since)
 		return;
 	a->sheet.line_count = 0;
 	brief(a, m, now_ms);
@@ -488,7 +482,7 @@ int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARG
 	uint32_t node_id = a->target_ids[0];
 	bool next = a->may.state == MAY_UNASKED || a->may.state == MAY_YES;
 	bool in_time = a->stage == ACTION_NONE || (a->suspended && a->by_commands && a->command_count == 0);
-	int argc = a->kind->ask != NULL && a->refusal == NULL && !a->is_unsupported && next && in_time ?
+	int argc = a->kind->ask != NULL && a->refusal == NULL && next && in_time ?
 			   a->kind->ask(a, m, a->may.questions, &node_id, argv) : 0;
 	if (argc == 0)
 		return 0;

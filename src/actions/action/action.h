@@ -238,7 +238,6 @@ struct action {
 	bool anyway;                    /* the operator wants it all the same */
 	const char *refusal;            /* why nothing that changes something is sent; NULL */
 	bool is_only_refused;           /* nothing but `refusal` blocks it */
-	bool is_unsupported; /* actions/action/support.h; the kind's own functions are not called */
 	int64_t held_until_ms;          /* nothing is sent before, though it was confirmed; the sheet says why */
 	int64_t linked_ms, node_timeout_ms; /* failover of a cluster: by the candidate's own word; 0: not known */
 	size_t close_answers;           /* of the master, that our user may close clients there: so many */

@@ -29,7 +29,7 @@ void action_summarize(const struct action *a, const struct model *m, int64_t now
 	const struct action_kind *kind = a->kind;
 
 	memset(out, 0, sizeof(*out));
-	if (kind->summarize && !a->is_unsupported) {
+	if (kind->summarize) {
 		kind->summarize(a, m, now_ms, out);
 		return;
 	}

@@ -86,27 +86,29 @@ static void failover_is_not_advised_for_managed_or_untested_servers(void **state
 	assert_string_equal(managed.todo, "check the ElastiCache console");
 }
 
-static void modifying_actions_are_blocked_on_untested_servers(void **state)
+static void assert_actions_warn(const char *info, const char *warning)
 {
-	struct world w = master_at(HOST, "kvrocks_version:2.13.0\r\n");
+	struct world w = master_at(HOST, info);
 	const struct action_context on = {.deployment_id = only_deployment(&w)->id,
 					  .group_id = group_of(&w, 21001)->id,
-					  .node_id = id_at(&w, 21002)};
+					  .node_id = id_at(&w, 21001)};
+	struct action *a = action_open(&action_bgsave, &on, w.m, NULL, w.now);
+	const struct sheet_line *last;
 
-	(void)state;
-	for (size_t i = 0; i < action_kind_count; i++) {
-		struct action *a;
-
-		if (!action_kinds[i]->changes)
-			continue;
-		assert_false(action_applies(action_kinds[i], &on, w.m, w.now));
-		a = action_open(action_kinds[i], &on, w.m, NULL, w.now);
-		action_insist(a, w.m, w.now);
-		assert_int_equal(a->sheet.state, SHEET_BLOCKED);
-		assert_has(a->sheet.outcome, "not tested on Kvrocks");
-		action_free(a);
-	}
+	assert_true(action_applies(&action_failover, &on, w.m, w.now));
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	last = &a->sheet.lines[a->sheet.line_count - 1];
+	assert_int_equal(last->health, HEALTH_WARNING);
+	assert_has(last->text, warning);
+	action_free(a);
 	world_end(&w);
+}
+
+static void actions_on_untested_servers_are_allowed_with_a_warning(void **state)
+{
+	(void)state;
+	assert_actions_warn("kvrocks_version:2.13.0\r\n", "not tested on Kvrocks");
+	assert_actions_warn(MANAGED, "ElastiCache manages these servers");
 }
 
 int main(void)
@@ -115,7 +117,7 @@ int main(void)
 	    cmocka_unit_test(provider_is_detected_from_info_or_host_name),
 	    cmocka_unit_test(unreachable_replica_of_managed_service_causes_no_warning),
 	    cmocka_unit_test(failover_is_not_advised_for_managed_or_untested_servers),
-	    cmocka_unit_test(modifying_actions_are_blocked_on_untested_servers),
+	    cmocka_unit_test(actions_on_untested_servers_are_allowed_with_a_warning),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
