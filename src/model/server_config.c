@@ -95,7 +95,7 @@ static bool is_cluster_master(const struct node *n)
 
 static bool has_stalled_in_cluster(const struct node *n)
 {
-	return n->info.mode == MODE_CLUSTER && n->load_past && n->load_past->stop_count > 0;
+	return n->info.mode == MODE_CLUSTER && n->load_past && n->load_past->stall_count > 0;
 }
 
 #define NEW_AOF_MAX_UPTIME_S 900

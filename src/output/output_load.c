@@ -131,7 +131,7 @@ json_t *load_json(const struct node *n, int64_t now_ms)
 	struct slow_times times = slow_times_of(n);
 	json_t *o;
 
-	if (!n->load || !node_answers(n) || n->load->told.ms == 0)
+	if (!n->load || !node_answers(n) || n->load->reported.ms == 0)
 		return json_null();
 	o = json_object();
 	json_object_set_new(o, "busy", value_real(times.busy));

@@ -359,12 +359,12 @@ static void add_stalls(const struct subject *s)
 	const struct load_past *past = s->n->load_past;
 	char from[UNITS_BYTES], took[UNITS_BYTES], lasted[UNITS_BYTES], cause[STALL_TEXT_BYTES];
 
-	if (!past || past->stop_count == 0)
+	if (!past || past->stall_count == 0)
 		return;
 	load_line_add(s->lines, NULL, STYLE_TEXT, "%s", "");
 	load_line_add(s->lines, NULL, STYLE_TITLE, "Stalls of the last 24 hours");
-	for (size_t i = past->stop_count; i-- > 0;) {
-		const struct past_stop *stall = &past->stops[i];
+	for (size_t i = past->stall_count; i-- > 0;) {
+		const struct past_stop *stall = &past->stalls[i];
 		bool is_burst = stall->until_ms - stall->from_ms > stall->ms + 1000;
 
 		load_line_add(s->lines, NULL, STYLE_TEXT, "%s  %s%s%s%s%s",

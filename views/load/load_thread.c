@@ -87,13 +87,13 @@ static void add_memory(struct load_lines *facts, const struct info_facts *f)
 
 static void add_facts(struct load_lines *facts, const struct node *n)
 {
-	const struct load_span *s = n->load ? &n->load->told : NULL;
+	const struct load_span *s = n->load ? &n->load->reported : NULL;
 	char speed[UNITS_BYTES];
 
 	if (!node_answers(n))
 		return;
 	add_memory(facts, &n->info);
-	if (s && s->grown[LOAD_COMMANDS] > 0) {
+	if (s && s->deltas[LOAD_COMMANDS] > 0) {
 		add_rate(facts, "evicted", s, LOAD_EVICTED, " keys");
 		add_rate(facts, "expired", s, LOAD_EXPIRED, " keys");
 		add_rate(facts, "connections", s, LOAD_CONNECTIONS, " new");

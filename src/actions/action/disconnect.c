@@ -362,7 +362,7 @@ static bool applies_to_monitors(const struct model *m, const struct action_conte
 
 	(void)now_ms;
 	return n && (on->aim.kind == ACTION_TARGET_MONITORS ||
-		     (n->clients && n->clients->monitors.who.count > 0));
+		     (n->clients && n->clients->monitors.client.count > 0));
 }
 
 /*

@@ -68,7 +68,7 @@ static struct action_target target_of_slow_source(const struct node *n, enum pro
 		target = action_target_of_slow_call(0, false, b.client->command, b.client->client,
 						    b.client->addr);
 	else if (kind == PROBLEM_SLOW_COMMAND && n->load)
-		memcpy(target.command, n->load->told.command, sizeof(target.command));
+		memcpy(target.command, n->load->reported.command, sizeof(target.command));
 	target.has_key = b.key != NULL;
 	target.slow_id = b.key ? b.key->id : 0;
 	target.is_large_reply = kind == PROBLEM_SLOW_REPLIES;
@@ -88,9 +88,9 @@ struct action_target action_target_of_problem(const struct model *m, const struc
 		target.kind = ACTION_TARGET_SLOW_READERS;
 	} else if (p->kind == PROBLEM_LEAK && n && n->clients) {
 		target.kind = ACTION_TARGET_APPLICATION;
-		memcpy(target.name, n->clients->leak.who.name, sizeof(target.name));
-		memcpy(target.host, n->clients->leak.who.host, sizeof(target.host));
-		memcpy(target.user, n->clients->leak.who.user, sizeof(target.user));
+		memcpy(target.name, n->clients->leak.client.name, sizeof(target.name));
+		memcpy(target.host, n->clients->leak.client.host, sizeof(target.host));
+		memcpy(target.user, n->clients->leak.client.user, sizeof(target.user));
 	} else if (n) {
 		target = target_of_slow_source(n, p->kind);
 	}

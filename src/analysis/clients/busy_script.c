@@ -133,7 +133,7 @@ void script_observe(struct model *m, const struct observation *obs, struct node 
 	if (obs->question == ASK_INFO && obs->error != ERROR_BUSY) {
 		*s = (struct script){.kind = SCRIPT_NONE};
 	} else if (obs->question == ASK_FUNCTION) {
-		s->was_asked = true;
+		s->name_requested = true;
 		text_format(s->function, sizeof(s->function), "%s",
 			    obs->answer == ANSWER_OK ? obs->u.function : "");
 	} else if (is_unkillable(obs)) {

@@ -129,10 +129,10 @@ void client_checks_find_problems(const struct node *n, struct problems *list)
 	}
 	if (c && c->leak.since_ms != 0)
 		problem_add(list, PROBLEM_LEAK, n, node_said_since(n, c->leak.since_ms))->count =
-		    c->leak.who.count;
-	if (c && c->monitors.who.count > 0)
+		    c->leak.client.count;
+	if (c && c->monitors.client.count > 0)
 		problem_add(list, PROBLEM_MONITORED, n, c->monitors.since_ms)->count =
-		    c->monitors.who.count;
+		    c->monitors.client.count;
 }
 
 static void handle_info(struct model *m, struct node *n)

@@ -16,7 +16,7 @@ static const struct client_name *client_of_problem(const struct node *n, const s
 {
 	if (!n->clients)
 		return NULL;
-	return p->kind == PROBLEM_LEAK ? &n->clients->leak.who : &n->clients->monitors.who;
+	return p->kind == PROBLEM_LEAK ? &n->clients->leak.client : &n->clients->monitors.client;
 }
 
 static void application(const struct node *n, const struct problem *p, char out[static VALUE_BYTES])

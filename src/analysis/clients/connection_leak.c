@@ -96,9 +96,10 @@ static void end_leak(struct model *m, struct clients *c)
 
 static int64_t over_ms(const struct leak *l)
 {
-	if (l->pace == 0 && l->grew_ms - l->since_ms < LONG_GROWTH_MS)
+	if (l->interval == 0 && l->grew_ms - l->since_ms < LONG_GROWTH_MS)
 		return BRIEF_OVER_MS;
-	return 2 * intervals[l->pace].step_ms > OVER_MS ? 2 * intervals[l->pace].step_ms : OVER_MS;
+	return 2 * intervals[l->interval].step_ms > OVER_MS ? 2 * intervals[l->interval].step_ms
+							    : OVER_MS;
 }
 
 /* Ends the leak if half of its connections are closed, or if growth stops well below maxclients. */
@@ -107,10 +108,10 @@ static void check_leak_end(struct model *m, struct node *n)
 	struct leak *l = &n->clients->leak;
 	int64_t clients = clients_now(n), maxclients = n->info.maxclients;
 
-	if (clients > l->most || (maxclients > 0 && clients >= maxclients - maxclients / 10))
+	if (clients > l->peak || (maxclients > 0 && clients >= maxclients - maxclients / 10))
 		l->grew_ms = m->now_ms;
-	l->most = clients > l->most ? clients : l->most;
-	if (clients <= (l->from + l->most) / 2 || m->now_ms - l->grew_ms >= over_ms(l))
+	l->peak = clients > l->peak ? clients : l->peak;
+	if (clients <= (l->from + l->peak) / 2 || m->now_ms - l->grew_ms >= over_ms(l))
 		end_leak(m, n->clients);
 }
 
@@ -166,8 +167,8 @@ static void update_leak(struct leak *l, const struct clients *c, int64_t rate)
 	const struct application *a = clients_largest(c);
 
 	l->per_minute = rate;
-	if (a && strcmp(a->name, l->who.name) == 0 && strcmp(a->host, l->who.host) == 0)
-		l->who.count = a->count;
+	if (a && strcmp(a->name, l->client.name) == 0 && strcmp(a->host, l->client.host) == 0)
+		l->client.count = a->count;
 }
 
 void leak_observe_client_list(struct model *m, struct node *n)
@@ -184,12 +185,12 @@ void leak_observe_client_list(struct model *m, struct node *n)
 	if (c->leak.since_ms != 0) {
 		update_leak(&c->leak, c, g ? per_minute(g) : 0);
 	} else if (a) {
-		c->leak = (struct leak){.who = client_name_of(a),
+		c->leak = (struct leak){.client = client_name_of(a),
 					.since_ms = g->from_ms,
 					.grew_ms = m->now_ms,
 					.from = g->from,
-					.most = g->clients,
-					.pace = (int64_t)interval,
+					.peak = g->clients,
+					.interval = (int64_t)interval,
 					.per_minute = per_minute(g)};
 		m->changed |= TOPIC_HEALTH;
 	} else if (g) {

@@ -20,7 +20,7 @@ enum client_list_need client_list_need_for_monitors(const struct node *n)
 {
 	const struct monitors *o = n->clients ? &n->clients->monitors : NULL;
 
-	if (!o || (!o->is_due && o->who.count == 0))
+	if (!o || (!o->is_due && o->client.count == 0))
 		return NEEDS_NO_LIST;
 	return o->is_due || n->info.connected_clients < o->clients ? NEEDS_LIST_NOW
 								   : NEEDS_LIST_AGAIN;
@@ -40,9 +40,9 @@ static void record_monitor_calls(struct node *n, int64_t calls)
 
 static void clear_monitors(struct model *m, struct node *n)
 {
-	if (n->clients->monitors.who.count == 0)
+	if (n->clients->monitors.client.count == 0)
 		return;
-	n->clients->monitors.who = (struct client_name){0};
+	n->clients->monitors.client = (struct client_name){0};
 	m->changed |= TOPIC_HEALTH;
 }
 
@@ -53,7 +53,7 @@ static void clear_monitors(struct model *m, struct node *n)
 static void handle_client_list(struct model *m, struct node *n, const struct applications_facts *f)
 {
 	struct monitors *o = &n->clients->monitors;
-	int64_t before = o->who.count, count = 0;
+	int64_t before = o->client.count, count = 0;
 	size_t applications = 0;
 
 	for (; applications < f->application_count; applications++) {
@@ -69,8 +69,8 @@ static void handle_client_list(struct model *m, struct node *n, const struct app
 		clear_monitors(m, n);
 		return;
 	}
-	o->who = applications == 1 ? client_name_of(f->applications) : (struct client_name){0};
-	o->who.count = count < CLIENT_FIGURE_MAX ? count : CLIENT_FIGURE_MAX;
+	o->client = applications == 1 ? client_name_of(f->applications) : (struct client_name){0};
+	o->client.count = count < CLIENT_FIGURE_MAX ? count : CLIENT_FIGURE_MAX;
 	m->changed |= before != count ? TOPIC_HEALTH : 0;
 	if (before == 0)
 		o->since_ms = node_said_since(n, m->now_ms);

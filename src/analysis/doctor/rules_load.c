@@ -123,9 +123,9 @@ static const struct past_stop *unexplained_stall(const struct node *n)
 {
 	const struct load_past *p = n ? n->load_past : NULL;
 
-	for (size_t i = p ? p->stop_count : 0; i-- > 0;)
-		if (!p->stops[i].command[0] && p->stops[i].fork == FORK_NONE)
-			return &p->stops[i];
+	for (size_t i = p ? p->stall_count : 0; i-- > 0;)
+		if (!p->stalls[i].command[0] && p->stalls[i].fork == FORK_NONE)
+			return &p->stalls[i];
 	return NULL;
 }
 

@@ -150,7 +150,7 @@ int64_t hot_shard_poll_interval_ms(const struct model *m, const struct node *n)
 static bool is_caused_by_traffic(const struct node *n, enum problem_kind slow)
 {
 	return slow == PROBLEM_SLOW_LIMIT || slow == PROBLEM_SLOW_COMMAND ||
-	       (slow == PROBLEM_SLOW_REPLIES && !slow_replies_are_big(&n->load->told));
+	       (slow == PROBLEM_SLOW_REPLIES && !slow_replies_are_big(&n->load->reported));
 }
 
 bool hot_shard_problem(const struct node *n, struct problem *out)

@@ -30,27 +30,27 @@ static void add(int64_t *sum, int64_t more)
 static void add_span(struct load_span *sum, const struct load_span *s)
 {
 	add(&sum->ms, s->ms);
-	add(&sum->answers, s->answers);
+	add(&sum->replies, s->replies);
 	add(&sum->queued, s->queued);
 	add(&sum->fork_ms, s->fork_ms);
 	add(&sum->measured_ms, s->measured_ms);
 	add(&sum->mean_late_ms, s->mean_late_ms);
 	for (size_t i = 0; i < LOAD_COUNTER_COUNT; i++)
-		add(&sum->grown[i], s->grown[i]);
+		add(&sum->deltas[i], s->deltas[i]);
 	if (strcmp(s->command, sum->command) == 0) {
 		add(&sum->command_ms, s->command_ms);
 		add(&sum->calls, s->calls);
-		sum->command_stopped |= s->command_stopped;
+		sum->command_stalled |= s->command_stalled;
 	}
 	if (s->late_ms > sum->late_ms)
 		sum->late_ms = s->late_ms;
 	sum->overdue |= s->overdue;
-	sum->fork_stopped |= s->fork_stopped;
+	sum->fork_stalled |= s->fork_stalled;
 	sum->above_maxmemory |= s->above_maxmemory;
 	sum->syncs = s->syncs;
 	sum->swapped_bytes = s->swapped_bytes;
-	sum->crowded = s->crowded;
-	sum->appends = s->appends;
+	sum->has_many_nodes = s->has_many_nodes;
+	sum->has_aof = s->has_aof;
 	sum->io_threads = s->io_threads;
 }
 
@@ -65,7 +65,7 @@ static const char *latest_command(const struct load *l)
 
 static bool is_one_call(const struct load_span *s)
 {
-	return s->command_stopped && s->calls == 1;
+	return s->command_stalled && s->calls == 1;
 }
 
 bool slow_is_sustained(const struct load *l, struct load_span *sum)
@@ -81,7 +81,7 @@ bool slow_is_sustained(const struct load *l, struct load_span *sum)
 	for (const struct load_span *s = l->spans; s < l->spans + l->span_count; s++) {
 		add_span(sum, s);
 		slow += slow_cause(s) != PROBLEM_NONE;
-		stalls += slow_has_stall(s) || s->grown[LOAD_LATE_FSYNCS] > 0;
+		stalls += slow_has_stall(s) || s->deltas[LOAD_LATE_FSYNCS] > 0;
 	}
 	sum->mean_late_ms /= (int64_t)l->span_count;
 	cause = slow_cause(sum);
@@ -99,7 +99,7 @@ bool slow_needs_more_replies(const struct node *n)
 
 	if (!l)
 		return false;
-	s = l->slow_ms == 0 && l->span_count > 0 ? l->spans : &l->told;
+	s = l->slow_ms == 0 && l->span_count > 0 ? l->spans : &l->reported;
 	return slow_may_queue(s) && (slow_cause(s) == PROBLEM_NONE ||
 				     (slow_cause(s) == PROBLEM_SLOW_LIMIT && slow_by_queue(s)));
 }
@@ -115,12 +115,12 @@ void slow_find_source(const struct node *n, enum problem_kind kind, struct slow_
 	if (!l)
 		return;
 	if (kind == PROBLEM_SLOW_COMMAND || kind == PROBLEM_SLOW_BIG_KEY)
-		slow_calls_find_source(slow_log, l->told.command, l->told.from_ms, out);
+		slow_calls_find_source(slow_log, l->reported.command, l->reported.from_ms, out);
 	else if (kind == PROBLEM_SLOW_AGAIN)
-		slow_calls_find_source(slow_log, l->stop.command, l->stop.from_ms, out);
+		slow_calls_find_source(slow_log, l->stall.command, l->stall.from_ms, out);
 	else if (kind == PROBLEM_SLOW_REPLIES)
-		slow_calls_find_source(slow_calls_of(l, ASK_LARGE_REPLIES), NULL, l->told.from_ms,
-				       out);
+		slow_calls_find_source(slow_calls_of(l, ASK_LARGE_REPLIES), NULL,
+				       l->reported.from_ms, out);
 }
 
 const char *slow_command_of(const struct node *n, enum problem_kind kind)
@@ -128,21 +128,22 @@ const char *slow_command_of(const struct node *n, enum problem_kind kind)
 	struct slow_call_source source;
 
 	if (kind == PROBLEM_SLOW_COMMAND || kind == PROBLEM_SLOW_BIG_KEY)
-		return n->load->told.command;
+		return n->load->reported.command;
 	if (kind == PROBLEM_SLOW_AGAIN)
-		return n->load->stop.command;
+		return n->load->stall.command;
 	slow_find_source(n, kind, &source);
 	return source.key ? source.key->command : "";
 }
 
 int64_t slow_longest_stall_ms(const struct node *n)
 {
-	int64_t ms = slow_wait_ms(&n->load->told);
+	int64_t ms = slow_wait_ms(&n->load->reported);
 	struct slow_call_source source;
 
 	slow_find_source(n, PROBLEM_SLOW_COMMAND, &source);
-	return slow_by_command(&n->load->told) && source.longest / 1000 > ms ? source.longest / 1000
-									     : ms;
+	return slow_by_command(&n->load->reported) && source.longest / 1000 > ms
+		   ? source.longest / 1000
+		   : ms;
 }
 
 /*
@@ -151,7 +152,7 @@ int64_t slow_longest_stall_ms(const struct node *n)
  */
 static bool is_about_one_key(const struct node *n)
 {
-	const char *command = n->load->told.command;
+	const char *command = n->load->reported.command;
 	struct slow_call_source source;
 
 	slow_find_source(n, PROBLEM_SLOW_COMMAND, &source);
@@ -174,13 +175,13 @@ static struct problem problem_of(const struct node *n, enum problem_kind kind, i
 static int64_t slow_since(const struct load *l)
 {
 	if (l->slow_ms == 0)
-		return l->told.from_ms;
+		return l->reported.from_ms;
 	return l->begin_is_logged || l->slow_ms - l->first_ms >= STARTUP_MS ? l->slow_ms : 0;
 }
 
 void slow_problem_for_rule(const struct node *n, const struct slow_rule *rule, struct problem *out)
 {
-	const struct load_span *s = &n->load->told;
+	const struct load_span *s = &n->load->reported;
 	bool is_command = rule->kind == PROBLEM_SLOW_COMMAND;
 
 	*out = problem_of(n, is_command && is_about_one_key(n) ? PROBLEM_SLOW_BIG_KEY : rule->kind,
@@ -191,7 +192,7 @@ void slow_problem_for_rule(const struct node *n, const struct slow_rule *rule, s
 	out->count = is_command || rule->kind == PROBLEM_SLOW_FORK
 			 ? out->share
 			 : slow_percent(load_busy_ms(s), s->ms);
-	out->of = slow_percent(s->grown[LOAD_CPU_MS], s->ms);
+	out->of = slow_percent(s->deltas[LOAD_CPU_MS], s->ms);
 	out->needed = slow_per_second(s, rule->rate);
 }
 
@@ -199,7 +200,7 @@ static bool reported_problem(const struct node *n, struct problem *out)
 {
 	const struct slow_rule *found[SLOW_RULES_MAX];
 
-	if (slow_rules_of(&n->load->told, found) == 0)
+	if (slow_rules_of(&n->load->reported, found) == 0)
 		return false;
 	slow_problem_for_rule(n, found[0], out);
 	return true;
@@ -212,13 +213,13 @@ bool slow_problem(const struct node *n, struct problem *out)
 
 static bool stalled_recently(const struct load *l, int64_t now_ms)
 {
-	return l->stop.command[0] && now_ms - l->stop.from_ms - l->stop.ms < SUSPECT_MS;
+	return l->stall.command[0] && now_ms - l->stall.from_ms - l->stall.ms < SUSPECT_MS;
 }
 
 const char *slow_suspect(const struct node *n, int64_t now_ms)
 {
 	if (n->load && stalled_recently(n->load, now_ms))
-		return n->load->stop.command;
+		return n->load->stall.command;
 	return n->load && n->load->had_scripts ? "a script" : NULL;
 }
 
@@ -240,10 +241,10 @@ bool slow_find_network_delay(const struct node *n, struct problem *out)
 	int64_t busy;
 
 	if (l->delayed_ms == 0 || n->info_at_ms - l->delayed_ms < DELAYED_MS ||
-	    l->delayed_answers < DELAYED_REPLIES || l->even_answers * 4 < l->delayed_answers * 3)
+	    l->delayed_replies < DELAYED_REPLIES || l->even_replies * 4 < l->delayed_replies * 3)
 		return false;
-	busy = slow_percent(load_busy_ms(&l->told), l->told.ms);
-	if (l->told.crowded || l->told.grown[LOAD_CPU_MS] == 0 || busy >= 30)
+	busy = slow_percent(load_busy_ms(&l->reported), l->reported.ms);
+	if (l->reported.has_many_nodes || l->reported.deltas[LOAD_CPU_MS] == 0 || busy >= 30)
 		return false;
 	*out = problem_of(n, PROBLEM_SLOW_NETWORK, l->delayed_ms);
 	out->count = busy;
@@ -255,10 +256,11 @@ static bool find_fsync_waits(const struct node *n, struct problem *out)
 {
 	const struct load *l = n->load;
 
-	if (!l->fsyncs.is_told || slow_percent(load_busy_ms(&l->told), l->told.ms) >= 30)
+	if (!l->fsyncs.is_reported ||
+	    slow_percent(load_busy_ms(&l->reported), l->reported.ms) >= 30)
 		return false;
 	*out = problem_of(n, PROBLEM_SLOW_DISK_LIKELY, l->fsyncs.from_ms);
-	out->needed = l->fsyncs.most_ms;
+	out->needed = l->fsyncs.max_ms;
 	return true;
 }
 
@@ -268,7 +270,7 @@ bool slow_find(const struct model *m, const struct node *n, int64_t now_ms, stru
 
 	if (!l)
 		return false;
-	if (l->slow_ms != 0 || (l->stopped_ms != 0 && now_ms - l->stopped_ms < SLOW_STALL_SHOWN_MS))
+	if (l->slow_ms != 0 || (l->stalled_ms != 0 && now_ms - l->stalled_ms < SLOW_STALL_SHOWN_MS))
 		return reported_problem(n, out);
 	return find_ongoing_stall(m, n, now_ms, out) || find_fsync_waits(n, out) ||
 	       slow_find_network_delay(n, out);

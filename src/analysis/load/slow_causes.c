@@ -41,7 +41,7 @@ static void add_cause(struct slow_causes *c, size_t fixed, const struct problem 
 static void add_measured_causes(const struct node *n, struct slow_causes *out)
 {
 	const struct slow_rule *found[SLOW_RULES_MAX];
-	size_t count = slow_rules_of(&n->load->told, found);
+	size_t count = slow_rules_of(&n->load->reported, found);
 	struct problem p;
 
 	for (size_t i = 0; i < count; i++) {
@@ -50,7 +50,7 @@ static void add_measured_causes(const struct node *n, struct slow_causes *out)
 			p.share = out->items[i - 1].share;
 		add_cause(out, out->count, &p);
 	}
-	out->mean_wait_ms = slow_mean_wait_ms(&n->load->told);
+	out->mean_wait_ms = slow_mean_wait_ms(&n->load->reported);
 	out->longest_stall_ms = slow_longest_stall_ms(n);
 }
 
@@ -99,11 +99,11 @@ static void add_network_latency(const struct node *n, struct slow_causes *out)
 			    .deployment_id = n->deployment_id,
 			    .group_id = n->group_id,
 			    .node_id = n->id,
-			    .count = slow_percent(load_busy_ms(&l->told), l->told.ms),
+			    .count = slow_percent(load_busy_ms(&l->reported), l->reported.ms),
 			    .needed = load_base_rtt_ms(l)};
 
-	if (!out->is_slow && l->told.ms > 0 && !l->told.crowded && p.needed >= FAR_MS &&
-	    p.count < 30)
+	if (!out->is_slow && l->reported.ms > 0 && !l->reported.has_many_nodes &&
+	    p.needed >= FAR_MS && p.count < 30)
 		add_cause(out, out->count, &p);
 }
 
@@ -182,11 +182,11 @@ static void add_network(const struct load *l, bool briefly, char *out, size_t si
 void slow_ruled_out_text(const struct node *n, const struct slow_causes *causes, bool briefly,
 			 char *out, size_t size)
 {
-	const struct load_span *s = n->load ? &n->load->told : NULL;
+	const struct load_span *s = n->load ? &n->load->reported : NULL;
 	const struct info_facts *f = &n->info;
 
 	out[0] = '\0';
-	if (!s || s->grown[LOAD_COMMANDS] == 0 || !node_answers(n))
+	if (!s || s->deltas[LOAD_COMMANDS] == 0 || !node_answers(n))
 		return;
 	const struct {
 		const char *word;
@@ -195,14 +195,14 @@ void slow_ruled_out_text(const struct node *n, const struct slow_causes *causes,
 	} others[] = {
 	    {"saving", PROBLEM_SLOW_FORK, f->forks >= 0 && s->fork_ms < 50 && !s->syncs},
 	    {"disk", PROBLEM_SLOW_DISK,
-	     s->grown[LOAD_LATE_FSYNCS] == 0 &&
+	     s->deltas[LOAD_LATE_FSYNCS] == 0 &&
 		 (f->aof_enabled == 0 ||
-		  (s->grown[LOAD_BUSY_MS] > 0 &&
-		   slow_percent(load_busy_ms(s) - s->grown[LOAD_CPU_MS], s->ms) < 10))},
+		  (s->deltas[LOAD_BUSY_MS] > 0 &&
+		   slow_percent(load_busy_ms(s) - s->deltas[LOAD_CPU_MS], s->ms) < 10))},
 	    {"eviction", PROBLEM_SLOW_EVICTION,
 	     f->evicted_keys >= 0 && slow_per_second(s, LOAD_EVICTED) < 1000},
 	    {"expiry", PROBLEM_SLOW_EXPIRY,
-	     f->expiry_ms >= 0 && slow_percent(s->grown[LOAD_EXPIRY_MS], s->ms) < 5},
+	     f->expiry_ms >= 0 && slow_percent(s->deltas[LOAD_EXPIRY_MS], s->ms) < 5},
 	    {"connections", PROBLEM_SLOW_CONNECTIONS,
 	     f->connections_received >= 0 && !has_cause(causes, PROBLEM_LEAK) &&
 		 slow_per_second(s, LOAD_CONNECTIONS) < 20},
@@ -211,7 +211,7 @@ void slow_ruled_out_text(const struct node *n, const struct slow_causes *causes,
 		 slow_per_second(s, LOAD_SENT_BYTES) < 10000000},
 	    {"MONITOR", PROBLEM_MONITORED,
 	     !briefly && clients_monitors_known(n) &&
-		 (!n->clients || n->clients->monitors.who.count == 0)},
+		 (!n->clients || n->clients->monitors.client.count == 0)},
 	};
 
 	/* While every reply is late, the network latency cannot be measured. */
@@ -232,15 +232,15 @@ static double part_of(int64_t part_ms, int64_t ms)
 
 struct slow_times slow_times_of(const struct node *n)
 {
-	const struct load_span *s = n->load && node_answers(n) ? &n->load->told : NULL;
+	const struct load_span *s = n->load && node_answers(n) ? &n->load->reported : NULL;
 	struct slow_times t = {-1, -1, -1};
 
-	if (!s || s->grown[LOAD_COMMANDS] == 0 || s->ms <= 0)
+	if (!s || s->deltas[LOAD_COMMANDS] == 0 || s->ms <= 0)
 		return t;
 	if (n->info.cpu_user_s >= 0)
-		t.on_cpu = part_of(s->grown[LOAD_CPU_MS], s->ms);
+		t.on_cpu = part_of(s->deltas[LOAD_CPU_MS], s->ms);
 	if (n->info.in_commands_us >= 0 || s->measured_ms > 0)
-		t.in_commands = part_of(s->grown[LOAD_COMMANDS_MS], s->ms);
+		t.in_commands = part_of(s->deltas[LOAD_COMMANDS_MS], s->ms);
 	if (t.on_cpu >= 0 || t.in_commands >= 0)
 		t.busy = part_of(load_busy_ms(s), s->ms);
 	return t;
@@ -277,20 +277,21 @@ static void fill_row(struct command_row *row, const struct load *l, const struct
  */
 static void put_cause_first(const struct load *l, struct command_table *t)
 {
-	struct command_stat c = {.calls = l->told.calls, .us = l->told.command_ms * 1000};
+	struct command_stat c = {.calls = l->reported.calls, .us = l->reported.command_ms * 1000};
 	size_t at = 0;
 
-	memcpy(c.name, l->told.command, sizeof(c.name));
+	memcpy(c.name, l->reported.command, sizeof(c.name));
 	while (at < t->count && strcmp(t->rows[at].name, c.name) != 0)
 		at++;
 	if (at == COMMAND_STATS_MAX)
 		at--;
 	t->count += at == t->count;
 	memmove(t->rows + 1, t->rows, at * sizeof(*t->rows));
-	fill_row(&t->rows[0], l, &c, l->told.from_ms, l->told.measured_ms);
-	t->rows[0].share = (double)slow_percent(l->told.command_ms, l->told.measured_ms) / 100;
+	fill_row(&t->rows[0], l, &c, l->reported.from_ms, l->reported.measured_ms);
+	t->rows[0].share =
+	    (double)slow_percent(l->reported.command_ms, l->reported.measured_ms) / 100;
 	t->rows[0].is_cause = true;
-	t->ms = t->ms > 0 ? t->ms : l->told.measured_ms;
+	t->ms = t->ms > 0 ? t->ms : l->reported.measured_ms;
 }
 
 void slow_commands_of(const struct node *n, int64_t now_ms, struct command_table *out)
@@ -301,8 +302,8 @@ void slow_commands_of(const struct node *n, int64_t now_ms, struct command_table
 	out->count = command_history_recent(l, now_ms, uses, &out->ms);
 	for (size_t i = 0; i < out->count; i++)
 		fill_row(&out->rows[i], l, &uses[i], l->commands_ms - out->ms, out->ms);
-	if (l && l->told.measured_ms > 0 && slow_by_command(&l->told) &&
+	if (l && l->reported.measured_ms > 0 && slow_by_command(&l->reported) &&
 	    (l->slow_ms != 0 ||
-	     (l->stopped_ms != 0 && now_ms - l->stopped_ms < SLOW_STALL_SHOWN_MS)))
+	     (l->stalled_ms != 0 && now_ms - l->stalled_ms < SLOW_STALL_SHOWN_MS)))
 		put_cause_first(l, out);
 }

@@ -30,7 +30,8 @@ static bool has_only_new_connections(const struct node *n, const struct applicat
 static bool reads_most(const struct node *n, const struct application *a)
 {
 	if (a->sent_bytes != FACT_UNKNOWN &&
-	    has_half_of_rate(a->sent_bytes, a, slow_per_second(&n->load->told, LOAD_SENT_BYTES)))
+	    has_half_of_rate(a->sent_bytes, a,
+			     slow_per_second(&n->load->reported, LOAD_SENT_BYTES)))
 		return true;
 	return a->unread_bytes >= UNREAD_MIN_BYTES && a->unused < a->count;
 }
@@ -38,7 +39,7 @@ static bool reads_most(const struct node *n, const struct application *a)
 /* Copying big replies counts as command time, so the top command points to their recipient. */
 static bool sent_top_command(const struct node *n, const struct application *a)
 {
-	const struct load_span *s = &n->load->told;
+	const struct load_span *s = &n->load->reported;
 
 	return slow_percent(s->command_ms, s->measured_ms) >= COPY_PERCENT && a->idle_s <= NEW_S &&
 	       strcmp(a->command, s->command) == 0;
@@ -46,7 +47,7 @@ static bool sent_top_command(const struct node *n, const struct application *a)
 
 static bool sends_most(const struct node *n, const struct application *a)
 {
-	return has_half_of_rate(a->commands, a, slow_per_second(&n->load->told, LOAD_COMMANDS));
+	return has_half_of_rate(a->commands, a, slow_per_second(&n->load->reported, LOAD_COMMANDS));
 }
 
 static bool is_hot_shard(enum problem_kind kind)
@@ -185,7 +186,7 @@ enum client_list_need client_list_need_for_load(const struct node *n)
 
 	if (!l)
 		return NEEDS_NO_LIST;
-	kind = l->slow_ms == 0 && l->span_count < 2 ? PROBLEM_NONE : slow_cause(&l->told);
+	kind = l->slow_ms == 0 && l->span_count < 2 ? PROBLEM_NONE : slow_cause(&l->reported);
 	if (!predicate_for(kind))
 		return need_for_hot_shard(n);
 	if (!list || list->listed_ms < (l->slow_ms != 0 ? l->slow_ms : l->spans[0].from_ms))

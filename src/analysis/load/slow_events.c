@@ -61,7 +61,7 @@ static void end_slow(struct model *m, const struct node *n)
 {
 	struct load *l = n->load;
 
-	l->stopped_ms = 0;
+	l->stalled_ms = 0;
 	if (l->slow_ms == 0)
 		return;
 	log_slow_over(m, n);
@@ -106,7 +106,7 @@ static bool has_cause(const struct load_span *s, enum problem_kind kind)
 /* If the latest spans are slow for a new reason, drops the older spans, which would mask it. */
 static void drop_old_cause(struct load *l)
 {
-	enum problem_kind reported = slow_cause(&l->told);
+	enum problem_kind reported = slow_cause(&l->reported);
 
 	if (l->slow_ms == 0 || l->span_count <= NEW_CAUSE_SPANS)
 		return;
@@ -124,11 +124,11 @@ static void confirm(struct model *m, const struct node *n, const struct load_spa
 		    const struct slow_call_series *series)
 {
 	struct load *l = n->load;
-	bool begins = l->slow_ms == 0, is_same = slow_cause(sum) == slow_cause(&l->told);
+	bool begins = l->slow_ms == 0, is_same = slow_cause(sum) == slow_cause(&l->reported);
 
-	l->told = *sum;
+	l->reported = *sum;
 	l->confirmed_ms = m->now_ms;
-	l->stopped_ms = 0;
+	l->stalled_ms = 0;
 	m->changed |= TOPIC_HEALTH;
 	if (begins || slow_longest_stall_ms(n) > l->longest_ms)
 		l->longest_ms = slow_longest_stall_ms(n);
@@ -183,16 +183,16 @@ static bool confirm_if_slow(struct model *m, const struct node *n, const struct 
 static void show_last_span(struct model *m, struct load *l, const struct load_span *last)
 {
 	if (slow_has_stall(last)) {
-		l->stopped_ms = m->now_ms;
-	} else if (l->stopped_ms == 0) {
-		l->told = *last;
+		l->stalled_ms = m->now_ms;
+	} else if (l->stalled_ms == 0) {
+		l->reported = *last;
 		return;
-	} else if (m->now_ms - l->stopped_ms < SLOW_STALL_SHOWN_MS) {
+	} else if (m->now_ms - l->stalled_ms < SLOW_STALL_SHOWN_MS) {
 		return;
 	} else {
-		l->stopped_ms = 0;
+		l->stalled_ms = 0;
 	}
-	l->told = *last;
+	l->reported = *last;
 	m->changed |= TOPIC_HEALTH;
 }
 
@@ -202,13 +202,13 @@ static void evaluate_load(struct model *m, const struct node *n, bool log_is_new
 	struct load_span last;
 
 	if (!load_pending_span(l)) {
-		last = l->told;
+		last = l->reported;
 		if (log_is_new && l->slow_ms == 0)
 			confirm_if_slow(m, n, &last, true);
 		return;
 	}
 	last = *load_pending_span(l);
-	l->unjudged = false;
+	l->needs_evaluation = false;
 	drop_normal_spans(m, l);
 	drop_old_cause(l);
 	if (!confirm_if_slow(m, n, &last, log_is_new) && l->slow_ms != 0 &&
@@ -216,17 +216,17 @@ static void evaluate_load(struct model *m, const struct node *n, bool log_is_new
 		end_slow(m, n);
 	if (l->slow_ms == 0)
 		show_last_span(m, l, &last);
-	if (last.fork_stopped && last.fork_ms >= FORK_MS)
+	if (last.fork_stalled && last.fork_ms >= FORK_MS)
 		log_stall(m, n, last.fork_ms, "a fork, to save or resync");
 }
 
 static void report_stall(struct model *m, const struct node *n)
 {
-	struct load_stop *stall = &n->load->stop;
+	struct load_stop *stall = &n->load->stall;
 
-	if (stall->is_told || stall->is_open || stall->ms == 0)
+	if (stall->is_logged || stall->is_open || stall->ms == 0)
 		return;
-	stall->is_told = true;
+	stall->is_logged = true;
 	if (stall->command[0] == '\0')
 		return;
 	failovers_note_stop(m, n);
@@ -260,9 +260,9 @@ static void request_logs(const struct model *m, const struct node *n)
 	struct load *l = n->load;
 	const struct load_span *s = load_pending_span(l);
 
-	if (l->stop.is_open || (s && l->slow_ms == 0 && slow_by_command(s)))
+	if (l->stall.is_open || (s && l->slow_ms == 0 && slow_by_command(s)))
 		request_log(m, l, ASK_SLOW_LOG, LOAD_STALL_MS);
-	else if ((l->had_long_calls && (s || l->told.ms == 0)) ||
+	else if ((l->had_long_calls && (s || l->reported.ms == 0)) ||
 		 (s && (l->slow_ms != 0 || may_hide_long_calls(s))))
 		request_log(m, l, ASK_SLOW_LOG, LOG_INTERVAL_MS);
 	if (s && n->info.valkey && slow_by_replies(s) && node_version_from(n, 8, 1))
@@ -301,7 +301,7 @@ static void handle_info(struct model *m, const struct observation *obs, struct n
 	bool is_master = !n->is_sentinel && n->info.role == ROLE_MASTER && n->info.loading != 1;
 
 	if (n->load &&
-	    (strcmp(n->load->run_id, n->run_id) != 0 || (!is_master && !n->load->stop.is_open)))
+	    (strcmp(n->load->run_id, n->run_id) != 0 || (!is_master && !n->load->stall.is_open)))
 		drop_load(m, n);
 	if (n->load && !is_master) {
 		end_slow(m, n);

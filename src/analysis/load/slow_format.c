@@ -152,12 +152,12 @@ static void write_replica(const struct slow_ctx *t)
 /* With AOF enabled, a fork may be for an AOF rewrite instead of a save. */
 static void write_or_rewrites(const struct slow_ctx *t)
 {
-	put(t, t->told->appends ? "or AOF rewrites" : "");
+	put(t, t->told->has_aof ? "or AOF rewrites" : "");
 }
 
 static void write_and_rewrite(const struct slow_ctx *t)
 {
-	put(t, t->told->appends ? "and rewrite" : "");
+	put(t, t->told->has_aof ? "and rewrite" : "");
 }
 
 static void write_or_disk(const struct slow_ctx *t)
@@ -260,7 +260,7 @@ enum placeholder_result slow_placeholder(const struct format_ctx *s, const struc
 		out[0] = '\0';
 		if (!t.n || !t.n->load)
 			return PLACEHOLDER_MISSING;
-		t.told = &t.n->load->told;
+		t.told = &t.n->load->reported;
 		slow_find_source(t.n, p->kind, &t.source);
 		writers[i].write(&t);
 		return out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;

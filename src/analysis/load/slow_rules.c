@@ -31,7 +31,7 @@ int64_t slow_percent(int64_t part_ms, int64_t ms)
 
 int64_t slow_per_second(const struct load_span *s, enum load_counter counter)
 {
-	return s->ms > 0 ? s->grown[counter] * 1000 / s->ms : 0;
+	return s->ms > 0 ? s->deltas[counter] * 1000 / s->ms : 0;
 }
 
 static bool is_busy(const struct load_span *s, int percent)
@@ -68,8 +68,8 @@ int64_t slow_wait_ms(const struct load_span *s)
 
 	if (ms >= LOAD_STALL_MS && s->late_ms > 2 * ms)
 		return 2 * ms;
-	if (s->grown[LOAD_FORKS] > 0 && s->fork_ms / s->grown[LOAD_FORKS] > ms)
-		ms = s->fork_ms / s->grown[LOAD_FORKS];
+	if (s->deltas[LOAD_FORKS] > 0 && s->fork_ms / s->deltas[LOAD_FORKS] > ms)
+		ms = s->fork_ms / s->deltas[LOAD_FORKS];
 	return ms > s->late_ms ? ms : s->late_ms;
 }
 
@@ -87,17 +87,18 @@ static int64_t in_command(const struct load_span *s)
 
 static int64_t in_expiry(const struct load_span *s)
 {
-	return s->grown[LOAD_EXPIRY_MS];
+	return s->deltas[LOAD_EXPIRY_MS];
 }
 
 static int64_t outside_commands(const struct load_span *s)
 {
-	return load_clamp(load_busy_ms(s) - s->grown[LOAD_COMMANDS_MS] - in_expiry(s));
+	return load_clamp(load_busy_ms(s) - s->deltas[LOAD_COMMANDS_MS] - in_expiry(s));
 }
 
 static int64_t off_cpu(const struct load_span *s)
 {
-	return s->grown[LOAD_CPU_MS] > 0 ? load_clamp(load_busy_ms(s) - s->grown[LOAD_CPU_MS]) : 0;
+	return s->deltas[LOAD_CPU_MS] > 0 ? load_clamp(load_busy_ms(s) - s->deltas[LOAD_CPU_MS])
+					  : 0;
 }
 
 /* Before Redis 7.2 no counter has the time that the main thread waits. */
@@ -115,15 +116,15 @@ static bool lacks_cpu(const struct load_span *s)
 
 static bool is_at_limit(const struct load_span *s)
 {
-	return (reaches_percent(s->grown[LOAD_CPU_MS], s->ms, 85) ||
-		(reaches_percent(s->grown[LOAD_BUSY_MS], s->ms, 90) && !lacks_cpu(s))) &&
+	return (reaches_percent(s->deltas[LOAD_CPU_MS], s->ms, 85) ||
+		(reaches_percent(s->deltas[LOAD_BUSY_MS], s->ms, 90) && !lacks_cpu(s))) &&
 	       (!s->io_threads || s->late_ms >= QUEUE_MS);
 }
 
 bool slow_may_queue(const struct load_span *s)
 {
-	return reaches_percent(s->queued, s->answers, 75) &&
-	       reaches_percent(s->grown[LOAD_CPU_MS], s->ms, 25) &&
+	return reaches_percent(s->queued, s->replies, 75) &&
+	       reaches_percent(s->deltas[LOAD_CPU_MS], s->ms, 25) &&
 	       slow_per_second(s, LOAD_COMMANDS) >= LOAD_MANY_COMMANDS;
 }
 
@@ -133,8 +134,8 @@ bool slow_may_queue(const struct load_span *s)
  */
 bool slow_by_queue(const struct load_span *s)
 {
-	return slow_may_queue(s) && s->answers >= SAMPLE_REPLIES &&
-	       reaches_percent(s->queued, s->answers, 85) && !is_at_limit(s);
+	return slow_may_queue(s) && s->replies >= SAMPLE_REPLIES &&
+	       reaches_percent(s->queued, s->replies, 85) && !is_at_limit(s);
 }
 
 /*
@@ -142,7 +143,7 @@ bool slow_by_queue(const struct load_span *s)
  */
 static bool spins_without_work(const struct load_span *s)
 {
-	return s->grown[LOAD_COMMANDS] > 0 &&
+	return s->deltas[LOAD_COMMANDS] > 0 &&
 	       slow_per_second(s, LOAD_COMMANDS) < FEW_COMMANDS_PER_S && s->measured_ms > 0 &&
 	       !reaches_percent(s->command_ms, s->measured_ms, 2);
 }
@@ -154,7 +155,7 @@ static bool by_limit(const struct load_span *s)
 
 static bool has_long_forks(const struct load_span *s)
 {
-	return s->fork_stopped || (s->fork_ms >= FORK_MS && reaches_percent(s->fork_ms, s->ms, 10));
+	return s->fork_stalled || (s->fork_ms >= FORK_MS && reaches_percent(s->fork_ms, s->ms, 10));
 }
 
 static bool by_fork(const struct load_span *s)
@@ -178,7 +179,7 @@ bool slow_by_command(const struct load_span *s)
 
 	if ((s->fork_ms > 0 && command_forks(s->command)) || (strchr(s->command, '.') && !is_late))
 		return false;
-	if (s->command_stopped)
+	if (s->command_stalled)
 		return true;
 	return reaches_percent(s->command_ms, s->measured_ms, 25) &&
 	       (wait_for_calls_ms(s) >= MEAN_WAIT_MS ||
@@ -188,7 +189,7 @@ bool slow_by_command(const struct load_span *s)
 
 static bool by_late_fsync(const struct load_span *s)
 {
-	return s->grown[LOAD_LATE_FSYNCS] > 0;
+	return s->deltas[LOAD_LATE_FSYNCS] > 0;
 }
 
 /*
@@ -197,14 +198,14 @@ static bool by_late_fsync(const struct load_span *s)
  */
 static bool by_each_fsync(const struct load_span *s)
 {
-	return s->appends && !by_late_fsync(s) && is_busy(s, 80) && s->late_ms >= QUEUE_MS &&
-	       !reaches_percent(s->grown[LOAD_CPU_MS], s->ms, 10) &&
-	       !reaches_percent(s->grown[LOAD_COMMANDS_MS], s->ms, 10);
+	return s->has_aof && !by_late_fsync(s) && is_busy(s, 80) && s->late_ms >= QUEUE_MS &&
+	       !reaches_percent(s->deltas[LOAD_CPU_MS], s->ms, 10) &&
+	       !reaches_percent(s->deltas[LOAD_COMMANDS_MS], s->ms, 10);
 }
 
 bool slow_hides_disk(const struct load_span *s)
 {
-	return s->appends && s->grown[LOAD_BUSY_MS] == 0;
+	return s->has_aof && s->deltas[LOAD_BUSY_MS] == 0;
 }
 
 /* A cache that is merely full evicts about one key for each write. */
@@ -212,7 +213,7 @@ static bool by_eviction(const struct load_span *s)
 {
 	return slow_per_second(s, LOAD_EVICTED) >= KEYS_PER_S &&
 	       (s->above_maxmemory || is_busy(s, 30)) &&
-	       s->grown[LOAD_EVICTED] >= 3 * s->grown[LOAD_COMMANDS];
+	       s->deltas[LOAD_EVICTED] >= 3 * s->deltas[LOAD_COMMANDS];
 }
 
 /* expire.c gives its cycle a quarter of the time at most. */
@@ -228,10 +229,10 @@ static bool by_expiry(const struct load_span *s)
  */
 static bool by_handshakes(const struct load_span *s)
 {
-	int64_t ms = s->grown[LOAD_CPU_MS] - s->grown[LOAD_COMMANDS_MS] - in_expiry(s);
+	int64_t ms = s->deltas[LOAD_CPU_MS] - s->deltas[LOAD_COMMANDS_MS] - in_expiry(s);
 
 	return slow_per_second(s, LOAD_CONNECTIONS) >= 25 && reaches_percent(ms, s->ms, 30) &&
-	       ms <= 25 * s->grown[LOAD_CONNECTIONS] && s->grown[LOAD_COMMANDS] / 25 <= ms / 2 &&
+	       ms <= 25 * s->deltas[LOAD_CONNECTIONS] && s->deltas[LOAD_COMMANDS] / 25 <= ms / 2 &&
 	       slow_per_second(s, LOAD_SENT_BYTES) < BYTES_PER_S / 10 &&
 	       slow_per_second(s, LOAD_EVICTED) < KEYS_PER_S && !s->io_threads && !s->syncs &&
 	       s->fork_ms == 0;
@@ -251,16 +252,16 @@ static bool by_connections(const struct load_span *s)
 		return true;
 	/* Accepting a connection takes at least 0.05 ms. */
 	if (rate >= SLOW_PLAIN_CONNECTIONS && reaches_percent(outside_commands(s), s->ms, 25) &&
-	    reaches_percent(s->grown[LOAD_CONNECTIONS] / 20, outside_commands(s), 50))
+	    reaches_percent(s->deltas[LOAD_CONNECTIONS] / 20, outside_commands(s), 50))
 		return true;
 	return is_main_work && !reaches_percent(s->command_ms, s->measured_ms, 25) &&
-	       (reaches_percent(s->grown[LOAD_CPU_MS], s->ms, 40) ||
+	       (reaches_percent(s->deltas[LOAD_CPU_MS], s->ms, 40) ||
 		(is_busy(s, 40) && rate >= 1000));
 }
 
 bool slow_replies_are_big(const struct load_span *s)
 {
-	return s->grown[LOAD_SENT_BYTES] / REPLY_BYTES >= s->grown[LOAD_COMMANDS];
+	return s->deltas[LOAD_SENT_BYTES] / REPLY_BYTES >= s->deltas[LOAD_COMMANDS];
 }
 
 bool slow_by_replies(const struct load_span *s)
@@ -311,7 +312,7 @@ static bool with_host(const struct load_span *s)
 
 static bool has_stalled(const struct load_span *s)
 {
-	return s->late_ms >= LOAD_STALL_MS && !s->crowded;
+	return s->late_ms >= LOAD_STALL_MS && !s->has_many_nodes;
 }
 
 static bool by_work(const struct load_span *s)
@@ -362,7 +363,7 @@ size_t slow_rules_of(const struct load_span *s, const struct slow_rule *out[stat
 
 	/* Fast path: every rule requires one of these symptoms, and most spans have none. */
 	if (!is_busy(s, 15) && s->late_ms < LATE_MS && s->command_ms == 0 && s->fork_ms == 0 &&
-	    !by_late_fsync(s) && !by_expiry(s) && !s->above_maxmemory && !s->command_stopped)
+	    !by_late_fsync(s) && !by_expiry(s) && !s->above_maxmemory && !s->command_stalled)
 		return 0;
 	for (const struct slow_rule *r = rules; r < rules + RULE_COUNT; r++)
 		if ((count == 0 || !r->is_vague) &&
@@ -380,5 +381,5 @@ enum problem_kind slow_cause(const struct load_span *s)
 
 bool slow_has_stall(const struct load_span *s)
 {
-	return s->command_stopped || s->fork_stopped || (by_late_fsync(s) && has_stalled(s));
+	return s->command_stalled || s->fork_stalled || (by_late_fsync(s) && has_stalled(s));
 }

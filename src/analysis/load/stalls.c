@@ -18,18 +18,18 @@ void stalls_update(const struct node *n)
 	struct past_stop stall;
 
 	if (!l || l->slow_ms == 0 || slow_longest_stall_ms(n) < STALL_MIN_MS ||
-	    slow_cause(&l->told) == PROBLEM_SLOW_STOPS)
+	    slow_cause(&l->reported) == PROBLEM_SLOW_STOPS)
 		return;
 	stall = (struct past_stop){
 	    .from_ms = l->slow_ms, .until_ms = l->confirmed_ms, .ms = slow_longest_stall_ms(n)};
-	if (slow_by_command(&l->told))
-		memcpy(stall.command, l->told.command, sizeof(stall.command));
+	if (slow_by_command(&l->reported))
+		memcpy(stall.command, l->reported.command, sizeof(stall.command));
 	load_history_add_stall(n->load_past, &stall);
 }
 
 static size_t stall_count(const struct node *n)
 {
-	return n && n->load_past ? n->load_past->stop_count : 0;
+	return n && n->load_past ? n->load_past->stall_count : 0;
 }
 
 const struct past_stop *stalls_longest(const struct node *n)
@@ -37,8 +37,8 @@ const struct past_stop *stalls_longest(const struct node *n)
 	const struct past_stop *longest = NULL;
 
 	for (size_t i = 0; i < stall_count(n); i++)
-		if (!longest || n->load_past->stops[i].ms >= longest->ms)
-			longest = &n->load_past->stops[i];
+		if (!longest || n->load_past->stalls[i].ms >= longest->ms)
+			longest = &n->load_past->stalls[i];
 	return longest;
 }
 
@@ -91,9 +91,9 @@ static size_t latest_alike(const struct load_past *p, const struct past_stop *ou
 {
 	size_t count = 0;
 
-	for (size_t i = p->stop_count; i-- > 0 && count <= GAPS;)
-		if (are_alike(&p->stops[i], &p->stops[p->stop_count - 1]))
-			out[count++] = &p->stops[i];
+	for (size_t i = p->stall_count; i-- > 0 && count <= GAPS;)
+		if (are_alike(&p->stalls[i], &p->stalls[p->stall_count - 1]))
+			out[count++] = &p->stalls[i];
 	return count;
 }
 

@@ -103,7 +103,7 @@ static void parse_report(const struct peer_connection *peer, const char *line)
 	json_t *o = json_loads(line, 0, NULL);
 	struct peer_writes_report r = {.socket_name = peer->socket_name,
 				       .round = peer->poller->round,
-				       .facts = {.parting = number_of(o, "parting"),
+				       .facts = {.divergence_id = number_of(o, "parting"),
 						 .writes = number_of(o, "writes"),
 						 .bytes = number_of(o, "bytes"),
 						 .left = number_of(o, "left"),
@@ -114,7 +114,7 @@ static void parse_report(const struct peer_connection *peer, const char *line)
 	r.facts.lost_at_least = json_is_true(json_object_get(o, "lost_at_least"));
 	parse_text(o, "name", r.name, sizeof(r.name));
 	parse_text(o, "reason", r.facts.why, sizeof(r.facts.why));
-	if (r.facts.parting != 0 && parse_state(o, &r.facts.state) &&
+	if (r.facts.divergence_id != 0 && parse_state(o, &r.facts.state) &&
 	    parse_endpoint(o, "old_master", &r.old_master) &&
 	    parse_endpoint(o, "new_master", &r.new_master))
 		peer_writes_handle_report(peer->poller->app, &r);

@@ -61,7 +61,7 @@ void peer_writes_import(struct app *app)
 			for (size_t j = 0; j < g->kept_count; j++)
 				if (lost_writes_entry_is_open(&g->kept[j]) &&
 				    !write_store_by_divergence(app->write_store,
-							       g->kept[j].facts.parting))
+							       g->kept[j].facts.divergence_id))
 					import_entry(app, g, &g->kept[j]);
 		}
 }
@@ -154,7 +154,7 @@ static void adopt_if_best_source(struct write_set *s, const struct peer_writes_r
 
 void peer_writes_handle_report(struct app *app, const struct peer_writes_report *r)
 {
-	struct write_set *s = write_store_by_divergence(app->write_store, r->facts.parting);
+	struct write_set *s = write_store_by_divergence(app->write_store, r->facts.divergence_id);
 
 	if (!s)
 		add_remote_set(app, r);

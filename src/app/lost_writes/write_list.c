@@ -114,7 +114,7 @@ void write_list_for_peer(const struct app *app, struct buf *out)
 		    s->divergence.is_tentative)
 			continue;
 		o = set_value(app, s);
-		json_object_set_new(o, "parting", json_integer(s->facts.parting));
+		json_object_set_new(o, "parting", json_integer(s->facts.divergence_id));
 		json_object_set_new(o, "since_ms", json_integer(s->facts.since_ms));
 		json_object_set_new(o, "until_ms", json_integer(s->facts.until_ms));
 		add_line(o, out);

@@ -269,7 +269,7 @@ struct write_set *write_set_new(struct app *app, struct write_store *store, uint
 	s->divergence = *p;
 	s->id = id;
 	s->facts = (struct kept_facts){.state = LOST_WRITES_GROWING,
-				       .parting = divergence_id(p),
+				       .divergence_id = divergence_id(p),
 				       .since_ms = clock_mono_ms(),
 				       .group_id = p->group_id,
 				       .old_master_id = p->old_id,

@@ -62,7 +62,7 @@ bool write_store_is_switching_over(const struct write_store *k, uint32_t group_i
 struct write_set *write_store_by_divergence(const struct write_store *k, int64_t id)
 {
 	for (size_t i = 0; i < write_store_count(k); i++)
-		if (k->sets[i]->facts.parting == id)
+		if (k->sets[i]->facts.divergence_id == id)
 			return k->sets[i];
 	return NULL;
 }

@@ -74,7 +74,7 @@ void watch_ask_applications(struct entry *e)
 	const struct node *n = model_node(e->watch->config.model, e->id);
 	const struct script *script = n ? node_script(n) : NULL;
 
-	if (script && script->kind == SCRIPT_FUNCTION && !script->was_asked)
+	if (script && script->kind == SCRIPT_FUNCTION && !script->name_requested)
 		watch_ask_once(e, ASK_FUNCTION);
 	if (!n || n->is_sentinel || !node_answers(n) || !e->link)
 		return;
@@ -96,7 +96,7 @@ void watch_look_for_monitor(struct entry *e)
 		return;
 	if (e->connections == 0 || link_has_pending(e->link, ASK_COMMANDS) ||
 	    (n->info.connections_received != e->connections &&
-	     clock_mono_ms() - n->load->asked_ms >= MONITOR_CHECK_MS &&
+	     clock_mono_ms() - n->load->polled_ms >= MONITOR_CHECK_MS &&
 	     watch_ask_once(e, ASK_COMMANDS)))
 		e->connections = n->info.connections_received;
 }

@@ -38,7 +38,7 @@ static void request_for_screen(struct entry *e, const struct load *l)
 	int64_t now_ms = clock_mono_ms();
 	bool low_bandwidth = e->watch->config.low_bandwidth;
 
-	if (low_bandwidth && l->commands_whole && now_ms - l->asked_ms < LOW_BANDWIDTH_INTERVAL_MS)
+	if (low_bandwidth && l->commands_whole && now_ms - l->polled_ms < LOW_BANDWIDTH_INTERVAL_MS)
 		return;
 	request_commandstats(e);
 	if (slow_calls_are_older(slow_calls_of(l, ASK_SLOW_LOG), now_ms, SLOW_LOG_INTERVAL_MS))
@@ -52,7 +52,7 @@ void watch_want_load(struct watch *w, uint32_t node_id)
 
 	w->load_of = node_id;
 	w->load_until_ms = clock_mono_ms() + VIEW_TIMEOUT_MS;
-	if (is_new && load_of(e) && clock_mono_ms() - load_of(e)->asked_ms >= VIEW_TIMEOUT_MS)
+	if (is_new && load_of(e) && clock_mono_ms() - load_of(e)->polled_ms >= VIEW_TIMEOUT_MS)
 		request_for_screen(e, load_of(e));
 }
 
@@ -106,7 +106,8 @@ void watch_ask_behind(struct entry *e)
 {
 	const struct load *l = load_of(e);
 
-	if (!l || (l->owed_ms == 0 && link_waits_ms(e->link) < load_base_rtt_ms(l) + LOAD_HELD_MS))
+	if (!l ||
+	    (l->unanswered_ms == 0 && link_waits_ms(e->link) < load_base_rtt_ms(l) + LOAD_HELD_MS))
 		return;
 	request_commandstats(e);
 	if (slow_calls_are_older(slow_calls_of(l, ASK_SLOW_LOG), clock_mono_ms(), LOAD_STALL_MS))

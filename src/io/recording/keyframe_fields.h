@@ -6,13 +6,17 @@
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
-#define MEMBER(s, m)                                                                               \
-	.name = #m, .members = #m, .offset = offsetof(struct s, m),                                \
+/* The macros that end in _AS are for renamed members: `stored` is the name in key frames. */
+#define MEMBER_AS(stored, s, m)                                                                    \
+	.name = (stored), .members = #m, .offset = offsetof(struct s, m),                          \
 	.size = sizeof(((struct s *)0)->m)
+#define MEMBER(s, m)  MEMBER_AS(#m, s, m)
 #define SIZE_OF(s, m) .count_offset = offsetof(struct s, m), .count_size = sizeof(((struct s *)0)->m)
 
-#define INT(s, m, least, most) { MEMBER(s, m), .type = STATE_INT, .low = (least), .high = (most) }
+#define INT(s, m, least, most) INT_AS(#m, s, m, least, most)
+#define INT_AS(stored, s, m, least, most) { MEMBER_AS(stored, s, m), .type = STATE_INT, .low = (least), .high = (most) }
 #define BOOL(s, m)             INT(s, m, 0, 1)
+#define BOOL_AS(stored, s, m)  INT_AS(stored, s, m, 0, 1)
 /* Added and multiplied by others: within bounds, or unknown. */
 #define FACT(s, m)                                                                                 \
 	{ MEMBER(s, m), .type = STATE_INT, .low = -STATE_LIMIT, .high = STATE_LIMIT,               \
@@ -21,13 +25,16 @@
 #define WIDE(s, m)                                                                                 \
 	{ MEMBER(s, m), .type = STATE_INT, .low = INT64_MIN, .high = INT64_MAX,                    \
 	  .fallback = FACT_UNKNOWN }
-#define TIME(s, m)      { MEMBER(s, m), .type = STATE_TIME }
+#define TIME(s, m)      TIME_AS(#m, s, m)
+#define TIME_AS(stored, s, m) { MEMBER_AS(stored, s, m), .type = STATE_TIME }
 #define NODE(s, m)      { MEMBER(s, m), .type = STATE_NODE_ID, .high = STATE_NODE_IDS_MAX }
-#define ENUM(s, m, e)   { MEMBER(s, m), .type = STATE_ENUM, .values = &state_enum_##e }
+#define ENUM(s, m, e)   ENUM_AS(#m, s, m, e)
+#define ENUM_AS(stored, s, m, e) { MEMBER_AS(stored, s, m), .type = STATE_ENUM, .values = &state_enum_##e }
 #define DOUBLE(s, m)    { MEMBER(s, m), .type = STATE_DOUBLE }
 #define TEXT(s, m)      { MEMBER(s, m), .type = STATE_TEXT }
 #define STRING(s, m)    { MEMBER(s, m), .type = STATE_STRING }
-#define RECORD(s, m, r) { MEMBER(s, m), .type = STATE_RECORD, .record = &state_record_##r }
+#define RECORD(s, m, r) RECORD_AS(#m, s, m, r)
+#define RECORD_AS(stored, s, m, r) { MEMBER_AS(stored, s, m), .type = STATE_RECORD, .record = &state_record_##r }
 #define OPTIONAL(s, m, r) { MEMBER(s, m), .type = STATE_OPTIONAL, .record = &state_record_##r }
 #define LIST(s, m, n, c, r)                                                                        \
 	{ .name = #m, .members = #m " " #n " " #c, .type = STATE_LIST,                             \
@@ -38,8 +45,9 @@
 	{ .name = #m, .members = #m " " #n, .type = STATE_LIST, .offset = offsetof(struct s, m),   \
 	  .size = sizeof(void *), SIZE_OF(s, n), .cap_offset = SIZE_MAX, .record = &state_record_##r }
 /* A longer one is refused. */
-#define SHORT_LIST(s, m, n, r, most)                                                               \
-	{ .name = #m, .members = #m " " #n, .type = STATE_LIST, .offset = offsetof(struct s, m),   \
+#define SHORT_LIST(s, m, n, r, most) SHORT_LIST_AS(#m, s, m, n, r, most)
+#define SHORT_LIST_AS(stored, s, m, n, r, most)                                                    \
+	{ .name = (stored), .members = #m " " #n, .type = STATE_LIST, .offset = offsetof(struct s, m),   \
 	  .size = sizeof(void *), SIZE_OF(s, n), .cap_offset = SIZE_MAX, .high = (most),           \
 	  .record = &state_record_##r }
 #define ARRAY(s, m, n, r)                                                                          \

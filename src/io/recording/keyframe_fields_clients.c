@@ -45,7 +45,7 @@ static const struct state_field fields_client_name[] = {
 RECORD_OF(client_name, client_name, NULL);
 
 static const struct state_field fields_monitors[] = {
-    RECORD(monitors, who, client_name),
+    RECORD_AS("who", monitors, client, client_name),
     TIME(monitors, since_ms),
     INT(monitors, calls, 0, COMMAND_FIGURE_MAX),
     BOOL(monitors, is_due),
@@ -69,13 +69,13 @@ static const struct state_field fields_client_growth[] = {
 RECORD_OF(client_growth, client_growth, NULL);
 
 static const struct state_field fields_leak[] = {
-    RECORD(leak, who, client_name),
+    RECORD_AS("who", leak, client, client_name),
     TIME(leak, since_ms),
     TIME(leak, grew_ms),
     CLIENTS(leak, from),
-    CLIENTS(leak, most),
+    INT_AS("most", leak, peak, 0, INT32_MAX),
     FIGURE(leak, per_minute),
-    INT(leak, pace, 0, LEAK_INTERVALS - 1),
+    INT_AS("pace", leak, interval, 0, LEAK_INTERVALS - 1),
     BOOL(leak, is_due),
     TIME(leak, cleared_until_ms),
 };
@@ -84,19 +84,19 @@ RECORD_OF(leak, leak, NULL);
 static const struct state_field fields_script[] = {
     INT(script, kind, 0, SCRIPT_OTHER),
     TEXT(script, function),
-    BOOL(script, was_asked),
+    BOOL_AS("was_asked", script, name_requested),
     BOOL(script, is_unkillable),
 };
 RECORD_OF(script, script, NULL);
 
-#define GROWTH(pace)                                                                               \
+#define GROWTH(interval)                                                                           \
 	{                                                                                          \
-		.name = "growth " #pace, .members = "growth", .type = STATE_RECORD,                \
+		.name = "growth " #interval, .members = "growth", .type = STATE_RECORD,            \
 		.offset =                                                                          \
-		    offsetof(struct clients, growth) + (pace) * sizeof(struct client_growth),      \
+		    offsetof(struct clients, growth) + (interval) * sizeof(struct client_growth),  \
 		.size = sizeof(struct client_growth), .record = &state_record_client_growth        \
 	}
-_Static_assert(LEAK_INTERVALS == 3, "each pace has a line below");
+_Static_assert(LEAK_INTERVALS == 3, "each interval has a line below");
 
 static const struct state_field fields_clients[] = {
     TEXT(clients, run_id),

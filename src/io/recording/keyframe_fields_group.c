@@ -96,7 +96,7 @@ RECORD_OF(probe, probe, NULL);
 /* What is kept is in the memory of the process that keeps it: a recording has the numbers alone. */
 static const struct state_field fields_kept_facts[] = {
 	ENUM(kept_facts, state, kept_state),
-	INT(kept_facts, parting, 0, STATE_LIMIT),
+	INT_AS("parting", kept_facts, divergence_id, 0, STATE_LIMIT),
 	NOT_SAVED("group_id", "the one that it is in"),
 	NODE(kept_facts, old_master_id),
 	NODE(kept_facts, new_master_id),
@@ -115,10 +115,10 @@ static const struct state_field fields_kept_writes[] = {
 	RECORD(kept_writes, facts, kept_facts),
 	TEXT(kept_writes, old_master),
 	TEXT(kept_writes, new_master),
-	ENUM(kept_writes, told, kept_state),
-	TIME(kept_writes, told_ms),
-	INT(kept_writes, told_writes, 0, STATE_LIMIT),
-	INT(kept_writes, told_lost, 0, STATE_LIMIT),
+	ENUM_AS("told", kept_writes, logged_state, kept_state),
+	TIME_AS("told_ms", kept_writes, logged_ms),
+	INT_AS("told_writes", kept_writes, logged_writes, 0, STATE_LIMIT),
+	INT_AS("told_lost", kept_writes, logged_lost_bytes, 0, STATE_LIMIT),
 };
 RECORD_OF(kept_writes, kept_writes, NULL);
 

@@ -2,7 +2,8 @@
 #include "model/load/load.h"
 #include "io/recording/keyframe_fields.h"
 
-#define FIGURE(s, m) INT(s, m, 0, LOAD_FIGURE_MAX)
+#define FIGURE(s, m)            INT(s, m, 0, LOAD_FIGURE_MAX)
+#define FIGURE_AS(stored, s, m) INT_AS(stored, s, m, 0, LOAD_FIGURE_MAX)
 #define COUNTER(s, m, id, title, max)                                                              \
 	{.name = (title),                                                                          \
 	 .members = #m,                                                                            \
@@ -63,60 +64,69 @@ static const struct state_field fields_load_detail[] = {
 };
 RECORD_OF(load_detail, load_detail, NULL);
 
-#define X(id, title) COUNTER(load_span, grown, id, "grown: " title, LOAD_FIGURE_MAX)
-static const struct state_field fields_load_span[] = {TIME(load_span, from_ms),
-						      FIGURE(load_span, ms),
-						      FIGURE(load_span, late_ms),
-						      FIGURE(load_span, mean_late_ms),
-						      FIGURE(load_span, answers),
-						      FIGURE(load_span, queued),
-						      FIGURE(load_span, fork_ms),
-						      FIGURE(load_span, swapped_bytes),
-						      BOOL(load_span, syncs),
-						      BOOL(load_span, above_maxmemory),
-						      BOOL(load_span, fork_stopped),
-						      BOOL(load_span, command_stopped),
-						      BOOL(load_span, overdue),
-						      BOOL(load_span, appends),
-						      BOOL(load_span, crowded),
-						      BOOL(load_span, io_threads),
-						      FIGURE(load_span, measured_ms),
-						      FIGURE(load_span, command_ms),
-						      FIGURE(load_span, calls),
-						      TEXT(load_span, command),
-						      LOAD_COUNTERS(X)};
+#define X(id, title) COUNTER(load_span, deltas, id, "grown: " title, LOAD_FIGURE_MAX)
+static const struct state_field fields_load_span[] = {
+    TIME(load_span, from_ms),
+    FIGURE(load_span, ms),
+    FIGURE(load_span, late_ms),
+    FIGURE(load_span, mean_late_ms),
+    FIGURE_AS("answers", load_span, replies),
+    FIGURE(load_span, queued),
+    FIGURE(load_span, fork_ms),
+    FIGURE(load_span, swapped_bytes),
+    BOOL(load_span, syncs),
+    BOOL(load_span, above_maxmemory),
+    BOOL_AS("fork_stopped", load_span, fork_stalled),
+    BOOL_AS("command_stopped", load_span, command_stalled),
+    BOOL(load_span, overdue),
+    BOOL_AS("appends", load_span, has_aof),
+    BOOL_AS("crowded", load_span, has_many_nodes),
+    BOOL(load_span, io_threads),
+    FIGURE(load_span, measured_ms),
+    FIGURE(load_span, command_ms),
+    FIGURE(load_span, calls),
+    TEXT(load_span, command),
+    LOAD_COUNTERS(X)};
 #undef X
 RECORD_OF(load_span, load_span, NULL);
 
 static const struct state_field fields_load_stop[] = {
-    TIME(load_stop, from_ms), FIGURE(load_stop, ms),    BOOL(load_stop, is_open),
-    BOOL(load_stop, is_told), TEXT(load_stop, command),
+    TIME(load_stop, from_ms), FIGURE(load_stop, ms),
+    BOOL(load_stop, is_open), BOOL_AS("is_told", load_stop, is_logged),
+    TEXT(load_stop, command),
 };
 RECORD_OF(load_stop, load_stop, NULL);
 
 static const struct state_field fields_fsync_waits[] = {
-    TIME(fsync_waits, from_ms),        FIGURE(fsync_waits, answers),
-    FIGURE(fsync_waits, late_answers), FIGURE(fsync_waits, prompt_in_a_row),
-    FIGURE(fsync_waits, sum_ms),       FIGURE(fsync_waits, least_ms),
-    FIGURE(fsync_waits, most_ms),      BOOL(fsync_waits, is_told),
+    TIME(fsync_waits, from_ms),
+    FIGURE_AS("answers", fsync_waits, replies),
+    FIGURE_AS("late_answers", fsync_waits, late_replies),
+    FIGURE(fsync_waits, prompt_in_a_row),
+    FIGURE(fsync_waits, sum_ms),
+    FIGURE_AS("least_ms", fsync_waits, min_ms),
+    FIGURE_AS("most_ms", fsync_waits, max_ms),
+    BOOL_AS("is_told", fsync_waits, is_reported),
 };
 RECORD_OF(fsync_waits, fsync_waits, NULL);
 
 #define X(id, title) COUNTER(load, counts, id, "count: " title, STATE_LIMIT)
 static const struct state_field fields_load[] = {
     TEXT(load, run_id), TIME(load, first_ms), TIME(load, counted_ms), FIGURE(load, late_ms),
-    FIGURE(load, late_sum_ms), FIGURE(load, answers), FIGURE(load, queued), BOOL(load, overdue),
-    TIME(load, owed_ms), FIGURE(load, timeouts), TIME(load, timeout_ms), FIGURE(load, quickest_ms),
-    FIGURE(load, was_quickest_ms), TIME(load, quickest_from_ms), TIME(load, delayed_ms),
-    FIGURE(load, delay_ms), FIGURE(load, delayed_answers), FIGURE(load, even_answers),
-    SHORT_LIST(load, spans, span_count, load_span, LOAD_SPANS_MAX), BOOL(load, unjudged),
+    FIGURE(load, late_sum_ms), FIGURE_AS("answers", load, replies), FIGURE(load, queued),
+    BOOL(load, overdue), TIME_AS("owed_ms", load, unanswered_ms), FIGURE(load, timeouts),
+    TIME(load, timeout_ms), FIGURE(load, quickest_ms), FIGURE(load, was_quickest_ms),
+    TIME(load, quickest_from_ms), TIME(load, delayed_ms), FIGURE(load, delay_ms),
+    FIGURE_AS("delayed_answers", load, delayed_replies),
+    FIGURE_AS("even_answers", load, even_replies),
+    SHORT_LIST(load, spans, span_count, load_span, LOAD_SPANS_MAX),
+    BOOL_AS("unjudged", load, needs_evaluation),
     SHORT_LIST(load, commands, command_count, command_stat, COMMAND_STATS_MAX),
-    BOOL(load, commands_whole), TIME(load, commands_ms), TIME(load, asked_ms),
+    BOOL(load, commands_whole), TIME(load, commands_ms), TIME_AS("asked_ms", load, polled_ms),
     BOOL(load, commands_due), BOOL(load, had_long_calls), BOOL(load, had_scripts),
-    RECORD(load, stop, load_stop), RECORD(load, fsyncs, fsync_waits),
+    RECORD_AS("stop", load, stall, load_stop), RECORD(load, fsyncs, fsync_waits),
     /* NOLINTNEXTLINE(bugprone-sizeof-expression): the table wants the size of the pointer. */
     OPTIONAL(load, detail, load_detail), TIME(load, slow_ms), BOOL(load, begin_is_logged),
-    TIME(load, stopped_ms), TIME(load, confirmed_ms), FIGURE(load, longest_ms),
-    RECORD(load, told, load_span), LOAD_COUNTERS(X)};
+    TIME_AS("stopped_ms", load, stalled_ms), TIME(load, confirmed_ms), FIGURE(load, longest_ms),
+    RECORD_AS("told", load, reported, load_span), LOAD_COUNTERS(X)};
 #undef X
 RECORD_OF(load, load, NULL);

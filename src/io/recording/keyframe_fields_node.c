@@ -387,7 +387,7 @@ static const struct state_field fields_node_settings[] = {
 	INT(node_settings, user_sets, 0, STATE_LIMIT),
 	TEXT(node_settings, run_id),
 	TIME(node_settings, at_ms),
-	BOOL(node_settings, round_runs),
+	BOOL_AS("round_runs", node_settings, read_in_progress),
 };
 RECORD_OF(node_settings, node_settings, NULL);
 

@@ -30,7 +30,7 @@ RECORD_OF(past_stop, past_stop, NULL);
 
 static const struct state_field fields_load_past[] = {
     SHORT_LIST(load_past, points, point_count, load_point, LOAD_POINTS_MAX),
-    SHORT_LIST(load_past, stops, stop_count, past_stop, STALLS_MAX),
+    SHORT_LIST_AS("stops", load_past, stalls, stall_count, past_stop, STALLS_MAX),
     TIME(load_past, first_ms),
     TIME(load_past, counted_ms),
     INT(load_past, busy_ms, 0, STATE_LIMIT),

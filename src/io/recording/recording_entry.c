@@ -226,7 +226,7 @@ static void put_probe(const struct probe_facts *p, struct buf *out)
 static void put_kept(const struct kept_facts *k, struct buf *out)
 {
 	varint_put(out, k->state | (k->lost_at_least ? KEPT_AT_LEAST : 0));
-	varint_put_signed(out, k->parting);
+	varint_put_signed(out, k->divergence_id);
 	varint_put(out, k->group_id);
 	varint_put(out, k->old_master_id);
 	varint_put(out, k->new_master_id);
@@ -568,7 +568,7 @@ static bool get_kept(struct entry_reader *r, struct span *in, struct observation
 	uint64_t state;
 
 	if (!get_below(in, KEPT_AT_LEAST + LOST_WRITES_DISMISSED + 1, &state) ||
-	    state % KEPT_AT_LEAST > LOST_WRITES_DISMISSED || !get_count(in, &k->parting) ||
+	    state % KEPT_AT_LEAST > LOST_WRITES_DISMISSED || !get_count(in, &k->divergence_id) ||
 	    !get_id(in, &k->group_id) ||
 	    !get_id(in, &k->old_master_id) || !get_id(in, &k->new_master_id) ||
 	    !get_count(in, &k->writes) || !get_count(in, &k->bytes) ||

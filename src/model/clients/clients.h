@@ -65,7 +65,7 @@ struct client_name {
 };
 
 struct monitors {
-	struct client_name who; /* the client that runs MONITOR; its count is 0 if none does */
+	struct client_name client; /* the client that runs MONITOR; its count is 0 if none does */
 	int64_t since_ms;
 	int64_t calls; /* MONITOR calls since the server's start */
 	bool is_due;   /* MONITOR was called since the last CLIENT LIST, so a new list is needed */
@@ -91,11 +91,11 @@ struct client_growth {
 };
 
 struct leak {
-	struct client_name who;
+	struct client_name client;
 	int64_t since_ms; /* when the leak began; 0: no leak */
-	int64_t grew_ms, from, most, per_minute;
-	int64_t pace; /* index of the sampling interval that found the leak */
-	bool is_due;  /* connections grow steadily: CLIENT LIST is needed to find the owner */
+	int64_t grew_ms, from, peak, per_minute;
+	int64_t interval; /* index of the sampling interval that found the leak */
+	bool is_due;      /* connections grow steadily: CLIENT LIST is needed to find the owner */
 	/*
 	 * The last CLIENT LIST showed no leak. Do not send another one to look for a leak before
 	 * this time.
@@ -111,9 +111,9 @@ enum script_kind {
 };
 struct script {
 	enum script_kind kind;
-	char function[64];  /* name of the running function; "": unknown */
-	bool was_asked;     /* the function's name has been requested */
-	bool is_unkillable; /* the script has written, so the server refused to kill it */
+	char function[64];   /* name of the running function; "": unknown */
+	bool name_requested; /* the function's name has been requested */
+	bool is_unkillable;  /* the script has written, so the server refused to kill it */
 };
 
 /* The client state of one node. client_checks.h derives problems from it. */

@@ -19,7 +19,7 @@ static bool began_during_stall(const struct model *m, const struct failover_reco
 
 void failovers_note_stop(struct model *m, const struct node *n)
 {
-	const struct load_stop *stop = &n->load->stop;
+	const struct load_stop *stop = &n->load->stall;
 	struct failover_record *f;
 
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {

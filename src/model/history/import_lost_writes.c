@@ -32,14 +32,14 @@ static void copy_group_reports(struct import_lost_writes *a, const struct group 
 		/* Dismissed writes stay known, or they would be found and reported again. */
 		if ((!lost_writes_entry_is_open(&g->kept[i]) &&
 		     g->kept[i].facts.state != LOST_WRITES_DISMISSED) ||
-		    g->kept[i].facts.parting == 0)
+		    g->kept[i].facts.divergence_id == 0)
 			continue;
 		a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
 		to = &a->items[a->count++];
 		*to = (struct item){.group_id = g->id, .kept = g->kept[i]};
 		to->kept.facts.since_ms = shifted(to->kept.facts.since_ms, shift_ms, now_ms);
 		to->kept.facts.until_ms = shifted(to->kept.facts.until_ms, shift_ms, now_ms);
-		to->kept.told_ms = shifted(to->kept.told_ms, shift_ms, now_ms);
+		to->kept.logged_ms = shifted(to->kept.logged_ms, shift_ms, now_ms);
 	}
 }
 

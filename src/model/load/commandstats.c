@@ -155,8 +155,9 @@ static void explain_span(struct load_span *s, const struct stats_delta *g,
 	if (g->ms <= 0 || g->ms > 2 * s->ms + SPAN_SLACK_MS)
 		return;
 	set_span_command(s, c, g->ms);
-	if (s->grown[LOAD_BUSY_MS] == 0)
-		s->grown[LOAD_COMMANDS_MS] = ms >= g->ms ? s->ms : ms * 1000 / g->ms * s->ms / 1000;
+	if (s->deltas[LOAD_BUSY_MS] == 0)
+		s->deltas[LOAD_COMMANDS_MS] =
+		    ms >= g->ms ? s->ms : ms * 1000 / g->ms * s->ms / 1000;
 }
 
 /* --- stalls ----------------------------------------------------------------------------------- */
@@ -169,16 +170,16 @@ void load_set_stall_cause(const struct model *m, struct load *l, const struct co
 	if (s) {
 		if (s->measured_ms == 0 || strcmp(s->command, calls->name) != 0)
 			set_span_command(s, calls, s->ms);
-		s->command_stopped = true;
+		s->command_stalled = true;
 	}
-	if (l->stop.is_told || l->stop.ms == 0 || ms * 100 < l->stop.ms * STALL_CAUSE_PERCENT)
+	if (l->stall.is_logged || l->stall.ms == 0 || ms * 100 < l->stall.ms * STALL_CAUSE_PERCENT)
 		return;
-	memcpy(l->stop.command, calls->name, sizeof(l->stop.command));
+	memcpy(l->stall.command, calls->name, sizeof(l->stall.command));
 	/*
 	 * The stall may have begun before redoubt's request, so the call's duration is more exact.
 	 */
-	if (calls->calls == 1 && ms <= l->stop.ms + model_late_after(m))
-		l->stop.ms = ms;
+	if (calls->calls == 1 && ms <= l->stall.ms + model_late_after(m))
+		l->stall.ms = ms;
 }
 
 /*
@@ -199,9 +200,9 @@ static void find_stall_cause(const struct model *m, struct load *l, const struct
 			     const struct command_stat *top)
 {
 	const struct load_span *s = load_pending_span(l);
-	int64_t late_ms = l->stop.is_open ? l->stop.ms : s ? s->late_ms : 0;
+	int64_t late_ms = l->stall.is_open ? l->stall.ms : s ? s->late_ms : 0;
 	int64_t min_us =
-	    1000 * (l->stop.is_open ? late_ms * STALL_CAUSE_PERCENT / 100 : LOAD_STALL_MS);
+	    1000 * (l->stall.is_open ? late_ms * STALL_CAUSE_PERCENT / 100 : LOAD_STALL_MS);
 	int64_t ms = s ? s->ms : late_ms;
 	struct command_stat c = limit_to_recent(g, *top, ms);
 	int64_t exec_us = limit_to_recent(g, g->transactions, ms).us;
@@ -297,7 +298,7 @@ void commandstats_observe(const struct model *m, const struct observation *obs, 
 		load_obtain_detail(l, now_ms);
 	if (l->commands_ms != 0)
 		apply_delta(m, l, &g, &top);
-	l->stop.is_open = false;
+	l->stall.is_open = false;
 	l->commands_ms = now_ms;
 	store_commands(l, obs->u.commands, g.ms, l->detail != NULL);
 }

@@ -35,14 +35,14 @@ static bool all_others_are_prompt(const struct model *m, const struct node *n, i
 
 static void add_reply(struct fsync_waits *w, int64_t late_ms, bool is_late)
 {
-	w->least_ms = w->answers == 0 || late_ms < w->least_ms ? late_ms : w->least_ms;
-	w->answers = load_clamp(w->answers + 1);
+	w->min_ms = w->replies == 0 || late_ms < w->min_ms ? late_ms : w->min_ms;
+	w->replies = load_clamp(w->replies + 1);
 	w->prompt_in_a_row = is_late ? 0 : w->prompt_in_a_row + 1;
 	if (!is_late)
 		return;
-	w->late_answers = load_clamp(w->late_answers + 1);
+	w->late_replies = load_clamp(w->late_replies + 1);
 	w->sum_ms = load_clamp(w->sum_ms + late_ms);
-	w->most_ms = late_ms > w->most_ms ? late_ms : w->most_ms;
+	w->max_ms = late_ms > w->max_ms ? late_ms : w->max_ms;
 }
 
 /*
@@ -51,11 +51,11 @@ static void add_reply(struct fsync_waits *w, int64_t late_ms, bool is_late)
  */
 static bool points_to_disk(const struct fsync_waits *w, int64_t now_ms)
 {
-	int64_t mean_ms = w->sum_ms / w->answers;
+	int64_t mean_ms = w->sum_ms / w->replies;
 
-	return now_ms - w->from_ms >= MIN_DURATION_MS && w->late_answers >= LATE_REPLIES &&
-	       w->late_answers * 3 >= w->answers * 2 && mean_ms >= MEAN_MS &&
-	       w->most_ms * 2 <= mean_ms * 5 && (w->most_ms - w->least_ms) * 3 >= mean_ms;
+	return now_ms - w->from_ms >= MIN_DURATION_MS && w->late_replies >= LATE_REPLIES &&
+	       w->late_replies * 3 >= w->replies * 2 && mean_ms >= MEAN_MS &&
+	       w->max_ms * 2 <= mean_ms * 5 && (w->max_ms - w->min_ms) * 3 >= mean_ms;
 }
 
 void fsync_waits_observe(const struct model *m, struct node *n, int64_t ms)
@@ -67,14 +67,14 @@ void fsync_waits_observe(const struct model *m, struct node *n, int64_t ms)
 
 	if (w->from_ms == 0 && !is_late)
 		return;
-	if (!w->is_told && !all_others_are_prompt(m, n, ms)) {
+	if (!w->is_reported && !all_others_are_prompt(m, n, ms)) {
 		*w = (struct fsync_waits){0};
 		return;
 	}
 	if (w->from_ms == 0)
 		w->from_ms = model_now_ms(m);
 	add_reply(w, load_clamp(ms - load_base_rtt_ms(n->load)), is_late);
-	w->is_told |= points_to_disk(w, model_now_ms(m));
-	if (!applies || w->prompt_in_a_row >= PROMPT_IN_A_ROW || w->late_answers * 3 < w->answers)
+	w->is_reported |= points_to_disk(w, model_now_ms(m));
+	if (!applies || w->prompt_in_a_row >= PROMPT_IN_A_ROW || w->late_replies * 3 < w->replies)
 		*w = (struct fsync_waits){0};
 }

@@ -58,10 +58,10 @@ void load_free(struct load *l)
 
 int64_t load_busy_ms(const struct load_span *s)
 {
-	if (s->grown[LOAD_BUSY_MS] > 0)
-		return s->grown[LOAD_BUSY_MS];
-	return s->grown[LOAD_COMMANDS_MS] > s->grown[LOAD_CPU_MS] ? s->grown[LOAD_COMMANDS_MS]
-								  : s->grown[LOAD_CPU_MS];
+	if (s->deltas[LOAD_BUSY_MS] > 0)
+		return s->deltas[LOAD_BUSY_MS];
+	return s->deltas[LOAD_COMMANDS_MS] > s->deltas[LOAD_CPU_MS] ? s->deltas[LOAD_COMMANDS_MS]
+								    : s->deltas[LOAD_CPU_MS];
 }
 
 int64_t load_base_rtt_ms(const struct load *l)
@@ -76,7 +76,7 @@ bool load_lacks_counters(const struct load *l)
 
 struct load_span *load_pending_span(const struct load *l)
 {
-	return l->unjudged && l->span_count > 0 ? &l->spans[l->span_count - 1] : NULL;
+	return l->needs_evaluation && l->span_count > 0 ? &l->spans[l->span_count - 1] : NULL;
 }
 
 int64_t load_clamp(int64_t figure)
@@ -91,8 +91,8 @@ static void record_latency(struct load *l, int64_t late_ms, int64_t now_ms)
 	late_ms = load_clamp(late_ms);
 	if (late_ms > l->late_ms)
 		l->late_ms = late_ms;
-	if (late_ms >= LOAD_STALL_MS && !l->stop.is_open)
-		l->stop =
+	if (late_ms >= LOAD_STALL_MS && !l->stall.is_open)
+		l->stall =
 		    (struct load_stop){.from_ms = now_ms - late_ms, .ms = late_ms, .is_open = true};
 }
 
@@ -140,12 +140,12 @@ static void record_delay(struct load *l, int64_t ms, int64_t now_ms, bool is_dis
 	if (l->delayed_ms == 0 || !is_near_minimum(l->delay_ms, ms, is_disk)) {
 		l->delayed_ms = now_ms;
 		l->delay_ms = ms;
-		l->delayed_answers = l->even_answers = 0;
+		l->delayed_replies = l->even_replies = 0;
 	}
 	if (ms < l->delay_ms)
 		l->delay_ms = ms;
-	l->delayed_answers = load_clamp(l->delayed_answers + 1);
-	l->even_answers = load_clamp(l->even_answers + is_near_minimum(ms, l->delay_ms, is_disk));
+	l->delayed_replies = load_clamp(l->delayed_replies + 1);
+	l->even_replies = load_clamp(l->even_replies + is_near_minimum(ms, l->delay_ms, is_disk));
 }
 
 /*
@@ -163,7 +163,7 @@ static void record_round_trip(struct load *l, int64_t ms, int64_t now_ms, bool i
 	record_delay(l, ms, now_ms, is_disk);
 	ms -= load_base_rtt_ms(l);
 	l->late_sum_ms = load_clamp(l->late_sum_ms + ms);
-	l->answers = load_clamp(l->answers + 1);
+	l->replies = load_clamp(l->replies + 1);
 	record_latency(l, ms, now_ms);
 }
 
@@ -175,8 +175,8 @@ static bool has_waited_in_queue(const struct model *m, const struct node *n, int
 
 static void record_timeout(struct load *l, const struct observation *obs, int64_t now_ms)
 {
-	if (l->owed_ms == 0)
-		l->owed_ms = obs->sent_ms;
+	if (l->unanswered_ms == 0)
+		l->unanswered_ms = obs->sent_ms;
 	if (obs->question != ASK_INFO)
 		return;
 	l->timeouts = load_clamp(l->timeouts + 1);
@@ -201,13 +201,14 @@ void load_observe_reply(const struct model *m, const struct observation *obs, st
 	if (obs->question == ASK_INFO && !had_timed_out)
 		l->timeouts = 0;
 	if (obs->question == ASK_COMMANDS) {
-		l->asked_ms = now_ms;
+		l->polled_ms = now_ms;
 		l->commands_due = false;
-		l->stop.is_open &= obs->answer == ANSWER_OK;
+		l->stall.is_open &= obs->answer == ANSWER_OK;
 	}
-	if (l->owed_ms != 0)
-		record_latency(l, now_ms - (had_timed_out ? obs->sent_ms : l->owed_ms), now_ms);
-	l->owed_ms = 0;
+	if (l->unanswered_ms != 0)
+		record_latency(l, now_ms - (had_timed_out ? obs->sent_ms : l->unanswered_ms),
+			       now_ms);
+	l->unanswered_ms = 0;
 }
 
 /* --- counters --------------------------------------------------------------------------------- */
@@ -254,7 +255,7 @@ static void begin_span(struct load *l, const struct info_facts *f, int64_t now_m
 {
 	read_counters(f, l->counts);
 	l->counted_ms = now_ms;
-	l->late_ms = l->late_sum_ms = l->answers = l->queued = 0;
+	l->late_ms = l->late_sum_ms = l->replies = l->queued = 0;
 	l->overdue = false;
 }
 
@@ -281,8 +282,8 @@ static int64_t sent_to_clients(const struct load *l, const struct load_span *s, 
 {
 	if (l->counts[LOAD_SENT_BYTES] == 0)
 		return 0;
-	return load_clamp(s->grown[LOAD_SENT_BYTES] -
-			  s->grown[LOAD_STREAM_BYTES] *
+	return load_clamp(s->deltas[LOAD_SENT_BYTES] -
+			  s->deltas[LOAD_STREAM_BYTES] *
 			      (int64_t)(replicas < 1000 ? replicas : 1000));
 }
 
@@ -294,28 +295,28 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
 	struct load_span s = {.from_ms = l->counted_ms,
 			      .ms = load_clamp(now_ms - l->counted_ms),
 			      .late_ms = l->late_ms,
-			      .mean_late_ms = l->answers > 0 ? l->late_sum_ms / l->answers : 0,
-			      .answers = l->answers,
+			      .mean_late_ms = l->replies > 0 ? l->late_sum_ms / l->replies : 0,
+			      .replies = l->replies,
 			      .queued = l->queued,
 			      .swapped_bytes = swapped_bytes(f),
 			      .syncs = serves_full_sync(f),
 			      .above_maxmemory = f->above_maxmemory_ms >= ABOVE_MAXMEMORY_MS,
 			      .overdue = l->overdue,
-			      .crowded = model_node_count(m) > LOAD_MANY_NODES,
-			      .appends = f->aof_enabled == 1,
+			      .has_many_nodes = model_node_count(m) > LOAD_MANY_NODES,
+			      .has_aof = f->aof_enabled == 1,
 			      .io_threads = f->io_threads_active == 1};
 
-	read_counters(f, s.grown);
+	read_counters(f, s.deltas);
 	for (size_t i = 0; i < LOAD_COUNTER_COUNT; i++)
-		s.grown[i] = load_clamp(s.grown[i] - l->counts[i]);
-	if (s.grown[LOAD_FORKS] > 0)
+		s.deltas[i] = load_clamp(s.deltas[i] - l->counts[i]);
+	if (s.deltas[LOAD_FORKS] > 0)
 		s.fork_ms = load_clamp(f->fork_us / 1000);
-	s.fork_stopped = s.fork_ms >= FORK_MS && f->used_memory_bytes >= FORK_BYTES;
-	s.grown[LOAD_SENT_BYTES] = sent_to_clients(l, &s, f->replica_count);
+	s.fork_stalled = s.fork_ms >= FORK_MS && f->used_memory_bytes >= FORK_BYTES;
+	s.deltas[LOAD_SENT_BYTES] = sent_to_clients(l, &s, f->replica_count);
 	load_drop_spans(l, l->span_count == LOAD_SPANS_MAX);
 	l->spans = mem_realloc(l->spans, (l->span_count + 1) * sizeof(*l->spans));
 	l->spans[l->span_count++] = s;
-	l->unjudged = true;
+	l->needs_evaluation = true;
 	begin_span(l, f, now_ms);
 	return &l->spans[l->span_count - 1];
 }
@@ -325,8 +326,8 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
  */
 static bool may_hide_work(const struct load_span *s)
 {
-	return s->grown[LOAD_BUSY_MS] == 0 && s->mean_late_ms >= QUEUE_MS &&
-	       s->grown[LOAD_CPU_MS] * 100 >= s->ms * QUEUE_PERCENT;
+	return s->deltas[LOAD_BUSY_MS] == 0 && s->mean_late_ms >= QUEUE_MS &&
+	       s->deltas[LOAD_CPU_MS] * 100 >= s->ms * QUEUE_PERCENT;
 }
 
 /*
@@ -347,11 +348,11 @@ static int64_t idle_interval_ms(const struct model *m, const struct load *l)
 static bool needs_commandstats(const struct model *m, const struct load *l,
 			       const struct load_span *s)
 {
-	int64_t ago_ms = model_now_ms(m) - l->asked_ms;
+	int64_t ago_ms = model_now_ms(m) - l->polled_ms;
 	bool is_busy = load_busy_ms(s) * 100 >= s->ms * BUSY_PERCENT;
 
 	if (l->span_count > 1 || l->had_long_calls ||
-	    ((s->late_ms >= LATE_MS || may_hide_work(s)) && !s->crowded))
+	    ((s->late_ms >= LATE_MS || may_hide_work(s)) && !s->has_many_nodes))
 		return true;
 	return ago_ms >= (is_busy ? BUSY_INTERVAL_MS : idle_interval_ms(m, l));
 }
@@ -365,7 +366,7 @@ static void start_measuring(const struct model *m, const struct observation *obs
 	memcpy(l->run_id, n->run_id, sizeof(l->run_id));
 	l->first_ms = l->quickest_from_ms = now_ms;
 	l->quickest_ms = l->was_quickest_ms = load_clamp(obs->rtt_us / 1000);
-	l->asked_ms = now_ms - (int64_t)n->id * 1000 % IDLE_INTERVAL_MS;
+	l->polled_ms = now_ms - (int64_t)n->id * 1000 % IDLE_INTERVAL_MS;
 	l->commands_due = model_node_count(m) <= LOAD_MANY_NODES;
 	begin_span(l, &n->info, now_ms);
 }
@@ -391,5 +392,5 @@ void load_observe_info(const struct model *m, const struct observation *obs, str
 	if (now_ms - l->counted_ms >= (load_lacks_counters(l) ? LOAD_HELD_MS : SPAN_MS) ||
 	    (l->late_ms >= LOAD_HELD_MS && now_ms > l->counted_ms))
 		l->commands_due |= needs_commandstats(m, l, end_span(m, l, &n->info));
-	l->commands_due |= l->stop.is_open;
+	l->commands_due |= l->stall.is_open;
 }

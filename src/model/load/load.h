@@ -44,27 +44,27 @@ enum load_counter {
 struct load_span {
 	int64_t from_ms, ms;
 	/* Increase of each INFO counter in the interval; 0 if the server lacks the counter. */
-	int64_t grown[LOAD_COUNTER_COUNT];
+	int64_t deltas[LOAD_COUNTER_COUNT];
 	int64_t late_ms; /* highest reply latency, minus the link's base round-trip time */
 	int64_t mean_late_ms;
 	/*
 	 * replies counts the INFO replies in the interval. queued counts those that waited behind
 	 * other clients' commands (only before Redis 7.2).
 	 */
-	int64_t answers, queued;
+	int64_t replies, queued;
 	int64_t fork_ms;
 	int64_t swapped_bytes; /* used memory that is not resident; 0: negligible */
 	bool overdue; /* two INFO requests in a row timed out, though the server ran in between */
-	bool appends; /* the master has AOF enabled */
+	bool has_aof; /* the master has AOF enabled */
 	bool io_threads; /* I/O threads are active; the main thread spins while waiting for them */
 	/* redoubt monitors more than LOAD_MANY_NODES nodes, so its own work may delay replies. */
-	bool crowded;
+	bool has_many_nodes;
 	bool syncs;           /* the master is serving a full resync */
 	bool above_maxmemory; /* memory use has exceeded maxmemory for 250 ms or more */
 	/* A fork stalled the master for 200 ms or more; set only from 100 MB of used memory. */
-	bool fork_stopped;
+	bool fork_stalled;
 	/* A single command, named in `command`, blocked clients for a second or more. */
-	bool command_stopped;
+	bool command_stalled;
 	/*
 	 * The figures of the costliest command, from INFO commandstats. Within a period of
 	 * measured_ms, it was called `calls` times and ran for command_ms. All are 0 if
@@ -78,7 +78,7 @@ struct load_span {
 struct load_stop {
 	int64_t from_ms, ms; /* start and duration of the stall; 0: no stall yet */
 	bool is_open;        /* redoubt is waiting for commandstats to show the cause */
-	bool is_told;        /* the stall's event has been logged, or no event is needed */
+	bool is_logged;      /* the stall's event has been logged, or no event is needed */
 	/* The command that ran for most of the stall; "": unknown. */
 	char command[COMMAND_NAME_BYTES];
 };
@@ -124,13 +124,13 @@ struct load_detail {
 /* Statistics on a series of INFO replies that were probably delayed by fsync. */
 struct fsync_waits {
 	int64_t from_ms; /* when the series of late replies began; 0: no series */
-	int64_t answers, late_answers, prompt_in_a_row;
+	int64_t replies, late_replies, prompt_in_a_row;
 	/*
 	 * Reply delays in the series: the sum over the late replies, the shortest delay, and the
 	 * longest.
 	 */
-	int64_t sum_ms, least_ms, most_ms;
-	bool is_told;
+	int64_t sum_ms, min_ms, max_ms;
+	bool is_reported;
 };
 
 #define LOAD_SPANS_MAX 8
@@ -153,9 +153,10 @@ struct load {
 	 * counted_ms is the time of that start.
 	 */
 	int64_t counts[LOAD_COUNTER_COUNT], counted_ms;
-	int64_t late_ms, late_sum_ms, answers, queued;
+	int64_t late_ms, late_sum_ms, replies, queued;
 	bool overdue;
-	int64_t owed_ms; /* send time of a request that timed out, if no reply has come since */
+	int64_t
+	    unanswered_ms; /* send time of a request that timed out, if no reply has come since */
 	/* Number of consecutive INFO timeouts, and the time of the last one. */
 	int64_t timeouts, timeout_ms;
 	/*
@@ -172,12 +173,12 @@ struct load {
 	 * delayed_replies counts the consecutive late replies. even_replies counts those whose
 	 * round-trip time is close to the lowest one (delay_ms).
 	 */
-	int64_t delayed_answers, even_answers;
+	int64_t delayed_replies, even_replies;
 	struct fsync_waits fsyncs;
 	/* The latest measurement intervals, starting with the first one that looked slow; owned. */
 	struct load_span *spans;
 	size_t span_count;
-	bool unjudged; /* the last measurement interval has not been evaluated yet */
+	bool needs_evaluation; /* the last measurement interval has not been evaluated yet */
 	/*
 	 * The last reply to INFO commandstats; owned. Commands with negligible time are omitted
 	 * unless commands_whole is true.
@@ -186,13 +187,13 @@ struct load {
 	size_t command_count;
 	bool commands_whole;
 	int64_t commands_ms; /* when the last commandstats reply arrived; 0: none yet */
-	int64_t asked_ms;    /* time of the last reply or error to INFO commandstats */
+	int64_t polled_ms;   /* time of the last reply or error to INFO commandstats */
 	bool commands_due;
 	/* Between the last two commandstats replies, a command averaged 10 ms or more per call. */
 	bool had_long_calls;
 	/* Scripts were the costliest command between the last two commandstats replies. */
 	bool had_scripts;
-	struct load_stop stop;
+	struct load_stop stall;
 	struct load_detail *detail; /* command history and slow log; owned; NULL until needed */
 	/* --- whether the master is slow; slow_events.c sets the remaining members --- */
 	int64_t slow_ms; /* when the master became slow; 0: it is not slow */
@@ -201,14 +202,14 @@ struct load {
 	 * than the first poll.
 	 */
 	bool begin_is_logged;
-	int64_t stopped_ms;   /* end time of a single stall that is being reported; else 0 */
+	int64_t stalled_ms;   /* end time of a single stall that is being reported; else 0 */
 	int64_t confirmed_ms; /* when the measurements last showed the master to be slow */
 	int64_t longest_ms;   /* duration of the longest stall since the master became slow */
 	/*
 	 * The measurements that redoubt reports: those that show the slowness, or else the last
 	 * interval.
 	 */
-	struct load_span told;
+	struct load_span reported;
 };
 
 void load_free(struct load *l);

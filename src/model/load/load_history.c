@@ -16,7 +16,7 @@ void load_history_free(struct load_past *p)
 	if (!p)
 		return;
 	free(p->points);
-	free(p->stops);
+	free(p->stalls);
 	free(p);
 }
 
@@ -106,12 +106,12 @@ bool load_history_current(const struct node *n, struct load_point *out)
 
 static void drop_stall(struct load_past *p, size_t at)
 {
-	p->stop_count--;
-	memmove(p->stops + at, p->stops + at + 1, (p->stop_count - at) * sizeof(*p->stops));
-	if (p->stop_count > 0)
+	p->stall_count--;
+	memmove(p->stalls + at, p->stalls + at + 1, (p->stall_count - at) * sizeof(*p->stalls));
+	if (p->stall_count > 0)
 		return;
-	free(p->stops);
-	p->stops = NULL;
+	free(p->stalls);
+	p->stalls = NULL;
 }
 
 /*
@@ -121,10 +121,10 @@ static void make_room(struct load_past *p)
 {
 	size_t shortest = 0;
 
-	if (p->stop_count < STALLS_MAX)
+	if (p->stall_count < STALLS_MAX)
 		return;
 	for (size_t i = 1; i < STALLS_MAX / 2; i++)
-		if (p->stops[i].ms < p->stops[shortest].ms)
+		if (p->stalls[i].ms < p->stalls[shortest].ms)
 			shortest = i;
 	drop_stall(p, shortest);
 }
@@ -145,14 +145,14 @@ static void merge_stall(struct past_stop *burst, const struct past_stop *stall)
 
 void load_history_add_stall(struct load_past *p, const struct past_stop *stall)
 {
-	if (p->stop_count > 0 &&
-	    stall->from_ms - p->stops[p->stop_count - 1].until_ms <= BURST_MS) {
-		merge_stall(&p->stops[p->stop_count - 1], stall);
+	if (p->stall_count > 0 &&
+	    stall->from_ms - p->stalls[p->stall_count - 1].until_ms <= BURST_MS) {
+		merge_stall(&p->stalls[p->stall_count - 1], stall);
 		return;
 	}
 	make_room(p);
-	p->stops = mem_realloc(p->stops, (p->stop_count + 1) * sizeof(*p->stops));
-	p->stops[p->stop_count++] = *stall;
+	p->stalls = mem_realloc(p->stalls, (p->stall_count + 1) * sizeof(*p->stalls));
+	p->stalls[p->stall_count++] = *stall;
 }
 
 static enum stall_fork fork_of(const struct info_facts *f)
@@ -172,7 +172,7 @@ static enum stall_fork fork_of(const struct info_facts *f)
 static void record_fork(const struct model *m, const struct node *n)
 {
 	struct load_past *p = n->load_past;
-	struct past_stop *last = p->stop_count > 0 ? &p->stops[p->stop_count - 1] : NULL;
+	struct past_stop *last = p->stall_count > 0 ? &p->stalls[p->stall_count - 1] : NULL;
 	int64_t ms = clamp_ms(n->info.fork_us / 1000), before = p->forks;
 
 	p->forks = n->info.forks > 0 ? n->info.forks : 0;
@@ -208,7 +208,7 @@ static bool other_node_was_responsive(const struct model *m, const struct node *
 static void record_long_stall(const struct model *m, const struct node *n)
 {
 	struct load_past *p = n->load_past;
-	const struct load_stop *stall = &n->load->stop;
+	const struct load_stop *stall = &n->load->stall;
 	bool is_named = stall->command[0] != '\0', is_new = stall->from_ms != p->taken_ms;
 	struct past_stop entry = {
 	    .from_ms = stall->from_ms, .until_ms = stall->from_ms + stall->ms, .ms = stall->ms};
@@ -247,7 +247,7 @@ static void end_sampling(struct node *n)
 	p->points = NULL;
 	p->point_count = 0;
 	p->counted_ms = p->hot_ms = p->hot_slot_percent = 0;
-	if (p->stop_count > 0)
+	if (p->stall_count > 0)
 		return;
 	load_history_free(p);
 	n->load_past = NULL;
@@ -282,7 +282,7 @@ struct node *load_history_observe(struct model *m, const struct observation *obs
 
 	if (!n || obs->answer != ANSWER_OK)
 		return NULL;
-	while (p && p->stop_count > 0 && m->now_ms - p->stops[0].until_ms > STALLS_RETENTION_MS)
+	while (p && p->stall_count > 0 && m->now_ms - p->stalls[0].until_ms > STALLS_RETENTION_MS)
 		drop_stall(p, 0);
 	if (p && (!n->load || n->load->first_ms > p->counted_ms))
 		end_sampling(n);

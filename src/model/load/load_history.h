@@ -55,8 +55,8 @@ struct past_stop {
 struct load_past {
 	struct load_point *points; /* oldest first; owned */
 	size_t point_count;
-	struct past_stop *stops; /* oldest first; owned */
-	size_t stop_count;
+	struct past_stop *stalls; /* oldest first; owned */
+	size_t stall_count;
 	int64_t first_ms; /* when redoubt began to record this node's stalls */
 	/*
 	 * The sample in progress. counted_ms is its start time, or 0 while the node is not a

@@ -234,10 +234,10 @@ static void store_calls(const struct model *m, const struct node *n, const struc
  */
 static void explain_stall(const struct model *m, struct load *l, const struct load_log *log)
 {
-	struct command_stat top = heaviest(log, l->stop.from_ms - ROUNDING_MS / 2);
+	struct command_stat top = heaviest(log, l->stall.from_ms - ROUNDING_MS / 2);
 
-	if (l->stop.ms != 0 && !l->stop.is_told && !l->stop.command[0] &&
-	    top.us >= l->stop.ms * 1000 && top.calls <= SERIES_CALLS)
+	if (l->stall.ms != 0 && !l->stall.is_logged && !l->stall.command[0] &&
+	    top.us >= l->stall.ms * 1000 && top.calls <= SERIES_CALLS)
 		load_set_stall_cause(m, l, &top);
 }
 

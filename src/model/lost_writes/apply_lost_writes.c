@@ -40,8 +40,8 @@ static bool same_node(const struct model *m, uint32_t a, uint32_t b)
 static bool is_same_entry(const struct model *m, const struct kept_writes *k,
 			  const struct kept_facts *f)
 {
-	if (k->facts.parting != 0 && f->parting != 0)
-		return k->facts.parting == f->parting;
+	if (k->facts.divergence_id != 0 && f->divergence_id != 0)
+		return k->facts.divergence_id == f->divergence_id;
 	return same_node(m, k->facts.old_master_id, f->old_master_id) &&
 	       (k->facts.since_ms == f->since_ms || k->facts.since_ms == 0 || f->since_ms == 0);
 }
@@ -149,13 +149,14 @@ static bool needs_event(const struct model *m, const struct kept_writes *k)
 		return false;
 	/* Log the first report and each state change. A return to GROWING is logged only once the
 	 * counts have doubled. */
-	if (k->told == LOST_WRITES_NONE || (f->state != k->told && f->state != LOST_WRITES_GROWING))
+	if (k->logged_state == LOST_WRITES_NONE ||
+	    (f->state != k->logged_state && f->state != LOST_WRITES_GROWING))
 		return true;
-	if (lost_writes_some_gone(f) && f->lost_bytes > 0 && k->told_lost == 0)
+	if (lost_writes_some_gone(f) && f->lost_bytes > 0 && k->logged_lost_bytes == 0)
 		return true;
-	return m->now_ms - k->told_ms >= EVENT_REPEAT_MS &&
-	       (f->writes > 2 * k->told_writes ||
-		(f->lost_bytes > 0 && f->lost_bytes / 2 > k->told_lost));
+	return m->now_ms - k->logged_ms >= EVENT_REPEAT_MS &&
+	       (f->writes > 2 * k->logged_writes ||
+		(f->lost_bytes > 0 && f->lost_bytes / 2 > k->logged_lost_bytes));
 }
 
 static void log_event(struct model *m, const struct group *g, struct kept_writes *k)
@@ -167,10 +168,10 @@ static void log_event(struct model *m, const struct group *g, struct kept_writes
 		lost_writes_decision_text(f, k->old_master, detail);
 	else
 		lost_writes_text(f, k->old_master, detail);
-	k->told = f->state;
-	k->told_ms = m->now_ms;
-	k->told_writes = f->writes;
-	k->told_lost = f->lost_bytes > 0 ? f->lost_bytes : 0;
+	k->logged_state = f->state;
+	k->logged_ms = m->now_ms;
+	k->logged_writes = f->writes;
+	k->logged_lost_bytes = f->lost_bytes > 0 ? f->lost_bytes : 0;
 	model_event(m, &(struct event_args){.kind = kind_of(f),
 					    .deployment_id = g->deployment_id,
 					    .node_id = model_node_resolve(m, f->old_master_id),

@@ -49,7 +49,7 @@ bool lost_writes_entry_is_open(const struct kept_writes *k)
 bool lost_writes_were_dismissed(const struct group *g, int64_t divergence_id)
 {
 	for (size_t i = 0; i < g->kept_count; i++)
-		if (g->kept[i].facts.parting == divergence_id &&
+		if (g->kept[i].facts.divergence_id == divergence_id &&
 		    g->kept[i].facts.state == LOST_WRITES_DISMISSED)
 			return true;
 	return false;

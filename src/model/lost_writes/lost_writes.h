@@ -18,8 +18,8 @@ struct kept_writes {
 	 * model. */
 	char old_master[ENDPOINT_TEXT_BYTES], new_master[ENDPOINT_TEXT_BYTES];
 	/* The state, time and counts of the last event that was logged about the lost writes. */
-	enum lost_writes_state told;
-	int64_t told_ms, told_writes, told_lost;
+	enum lost_writes_state logged_state;
+	int64_t logged_ms, logged_writes, logged_lost_bytes;
 };
 
 /* Returns the state's name: "nothing", "growing", "complete", "partly", "given-back" and so on. */

@@ -30,7 +30,7 @@ struct kept_facts {
 	enum lost_writes_state state;
 	/* Identifies the byte at which the two replication streams diverged. Every redoubt process
 	 * computes the same value. 0: unknown. */
-	int64_t parting;
+	int64_t divergence_id;
 	uint32_t group_id; /* replication group; 0: use the new master's group */
 	uint32_t old_master_id, new_master_id; /* node ids */
 	/* Number and size of the writes that redoubt has stored. After the operator's decision,

@@ -131,7 +131,7 @@ void apply_settings(struct model *m, const struct observation *obs, struct node 
 	if (obs->question == ASK_USERS) {
 		text_format(s->users, sizeof(s->users), "%s",
 			    refused ? "" : obs->u.settings->users);
-		s->at_ms = s->round_runs ? m->now_ms : s->at_ms;
+		s->at_ms = s->read_in_progress ? m->now_ms : s->at_ms;
 		m->changed |= TOPIC_HEALTH;
 	} else if (obs->question == ASK_UNWRITTEN) {
 		s->sets = refused ? 0 : obs->u.settings->sets;
@@ -141,5 +141,5 @@ void apply_settings(struct model *m, const struct observation *obs, struct node 
 	} else {
 		merge_values(s, obs->u.settings);
 	}
-	s->round_runs = obs->question != ASK_USERS;
+	s->read_in_progress = obs->question != ASK_USERS;
 }

@@ -30,7 +30,7 @@ struct node_settings {
 	char run_id[ID_BYTES]; /* run id of the server process that reported the settings */
 	int64_t at_ms;         /* when settings and users were last read completely; 0: not yet */
 	/* A read is half done: the settings have arrived, the user names not yet. */
-	bool round_runs;
+	bool read_in_progress;
 };
 
 /* Returns the name of the index-th setting to request; NULL past the end. */

@@ -55,7 +55,7 @@ static void dialog_shows_buffered_writes_as_kept(void **state)
 {
 	struct world w = failed_over();
 	const struct kept_facts facts = {.state = LOST_WRITES_GROWING,
-					 .parting = 1,
+					 .divergence_id = 1,
 					 .writes = 3,
 					 .old_master_id = id_at(&w, OLD),
 					 .new_master_id = id_at(&w, NEW)};

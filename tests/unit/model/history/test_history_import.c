@@ -376,7 +376,7 @@ static void history_lacking_a_deployment_is_detected(void **state)
 static void report_lost_writes(struct world *w, enum lost_writes_state state, int64_t since_ms)
 {
 	const struct kept_facts facts = {.state = state,
-					 .parting = since_ms,
+					 .divergence_id = since_ms,
 					 .old_master_id = id_at(w, 21001),
 					 .new_master_id = id_at(w, 21002),
 					 .writes = 311,

@@ -127,7 +127,7 @@ static void periodic_command_bursts_are_detected(void **state)
 		run_idle(&w, &c, 2);
 		runs_keys(&w, &c, 1500);
 	}
-	assert_int_equal(node_at(&w, MASTER)->load_past->stop_count, 5);
+	assert_int_equal(node_at(&w, MASTER)->load_past->stall_count, 5);
 	assert_string_equal(period_text(&w), "every 40 s");
 	run_idle(&w, &c, 25);
 	runs_keys(&w, &c, 1500);
@@ -150,7 +150,7 @@ static void longest_stall_is_kept_for_a_day(void **state)
 		run_idle(&w, &c, 20);
 		saves(&w, &c, 300);
 	}
-	assert_int_equal(node_at(&w, MASTER)->load_past->stop_count, STALLS_MAX);
+	assert_int_equal(node_at(&w, MASTER)->load_past->stall_count, STALLS_MAX);
 	says(&w, "stops-long", "stalled for 3.1 s with KEYS (down-after 5 s)");
 	info_replica(&w, MASTER, REPLICA, 5000);
 	says(&w, "stops-long", "3.1 s with KEYS");
