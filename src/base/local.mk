@@ -11,6 +11,7 @@ libbase_a_SOURCES = \
 	src/base/endpoint.c src/base/endpoint.h \
 	src/base/file.c src/base/file.h \
 	src/base/file_replace.c src/base/file_replace.h \
+	src/base/hash.h \
 	src/base/locale.c src/base/locale.h \
 	src/base/loopback.c src/base/loopback.h \
 	src/base/mem.c src/base/mem.h \

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "base/mem.h"
 
 #define BUCKETS_LEAST 64
@@ -44,10 +45,7 @@ void pool_free(struct pool *p)
 /* FNV-1a. Who fills a bucket on purpose makes a list of what the log's ring holds, no more. */
 static uint32_t hash_of(const char *s)
 {
-	uint32_t hash = 2166136261u;
-	for (; *s != '\0'; s++)
-		hash = (hash ^ (unsigned char)*s) * 16777619u;
-	return hash;
+	return (uint32_t)hash_text(HASH_INIT, s);
 }
 
 static struct pooled **bucket(const struct pool *p, uint32_t hash)

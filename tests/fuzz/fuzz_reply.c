@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "fuzz.h"
 #include "io/redis/reply.h"
 
@@ -15,7 +16,7 @@ struct seen {
 
 static void mix(struct seen *s, uint64_t value)
 {
-	s->hash = (s->hash ^ value) * 0x100000001b3u;
+	s->hash = hash_add(s->hash, value);
 }
 
 static void see(struct seen *s, const struct reply *r, unsigned depth)

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/hash.h"
 #include "base/mem.h"
 #include "views/load/load_private.h"
 
@@ -55,15 +56,9 @@ void load_cell_number(struct load_row *row, size_t column, double value, const c
 	load_cell_text(row, column, "%s", text);
 }
 
-/* FNV-1a, with the NUL between texts. */
 uint64_t load_row_id(uint64_t before, const char *text)
 {
-	uint64_t id = before ^ UINT64_C(14695981039346656037);
-
-	do
-		id = (id ^ (unsigned char)*text) * UINT64_C(1099511628211);
-	while (*text++);
-	return id | 1;
+	return hash_field(before ^ HASH_INIT, text) | 1;
 }
 
 const struct load_row *load_table_selected(const struct load_table *t)

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
@@ -144,10 +145,8 @@ static void add_values(struct node_row *row, const struct view_context *c, uint3
 
 static uint64_t id_of(enum nodes_by by, const char *name)
 {
-	uint64_t h = 14695981039346656037u + by;
+	uint64_t h = hash_text(HASH_INIT + by, name);
 
-	for (; *name; name++)
-		h = (h ^ (unsigned char)*name) * 1099511628211u;
 	return h | (uint64_t)1 << 63; /* the top bit avoids collisions with node ids */
 }
 

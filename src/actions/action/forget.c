@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "actions/action/sentinels.h"
+#include "base/hash.h"
 #include "base/mem.h"
 #include "base/units.h"
 #include "analysis/cluster/node_listing.h"
@@ -95,7 +96,7 @@ static void collect_recipients(struct action *a, const struct model *m, const st
 			continue;
 		if (a->target_count < ACTION_TARGETS_MAX)
 			a->target_ids[a->target_count++] = n->id;
-		a->fingerprint = a->fingerprint * 31 + n->id;
+		a->fingerprint = hash_add(a->fingerprint, n->id);
 		p->nodes[p->count].known_nodes = n->cluster_info.known_nodes;
 		p->nodes[p->count++].id = n->id;
 	}

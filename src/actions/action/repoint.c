@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "actions/action/sentinels.h"
+#include "base/hash.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "analysis/health/problem_format.h"
@@ -49,7 +50,7 @@ static uint64_t fingerprint_of(const struct repoint_plan *p)
 	uint64_t hash = (uint64_t)p->master_id << 8 | p->kind;
 
 	for (size_t i = 0; i < REPOINT_SERVERS_MAX; i++)
-		hash = (hash ^ ((uint64_t)p->sentinels[i] << 32 | p->replicas[i])) * 1099511628211u;
+		hash = hash_add(hash, (uint64_t)p->sentinels[i] << 32 | p->replicas[i]);
 	return hash;
 }
 

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "base/text.h"
 
 #define DOWN (SFLAG_S_DOWN | SFLAG_O_DOWN)
@@ -119,15 +120,15 @@ void roll_call(struct roll *r, const struct model *m, const struct group *g)
 
 static uint64_t mix(uint64_t hash, const uint32_t *ids, size_t count)
 {
-	hash = (hash ^ count) * 1099511628211u;
+	hash = hash_add(hash, count);
 	for (size_t i = 0; i < count; i++)
-		hash = (hash ^ ids[i]) * 1099511628211u;
+		hash = hash_add(hash, ids[i]);
 	return hash;
 }
 
 uint64_t roll_fingerprint(const struct roll *r)
 {
-	uint64_t hash = mix(14695981039346656037u, r->replicas, r->replica_count);
+	uint64_t hash = mix(HASH_INIT, r->replicas, r->replica_count);
 	return mix(mix(hash, r->sentinels, r->sentinel_count), r->lost, r->lost_count);
 }
 

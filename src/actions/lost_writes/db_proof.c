@@ -2,6 +2,7 @@
 
 #include "actions/lost_writes/db_proof.h"
 
+#include "base/hash.h"
 #include "base/number.h"
 #include "actions/lost_writes/command_words.h"
 
@@ -79,11 +80,7 @@ static bool is_one_of(const struct command_arg *w, const char *const *names, siz
 /* FNV-1a hash of a key name. A collision is safe: it can only discard evidence. */
 static uint64_t hash_of(const struct command_arg *w)
 {
-	uint64_t hash = 14695981039346656037u;
-
-	for (size_t i = 0; i < w->len; i++)
-		hash = (hash ^ (unsigned char)w->data[i]) * 1099511628211u;
-	return hash;
+	return hash_bytes(HASH_INIT, w->data, w->len);
 }
 
 static size_t find_witness(const struct db_proof *p, uint64_t key_hash)

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "base/text.h"
 #include "base/units.h"
 
@@ -22,19 +23,11 @@
 
 /* --- groups ----------------------------------------------------------------------------------- */
 
-static uint64_t hash_text(uint64_t h, const char *text)
-{
-	do
-		h = (h ^ (unsigned char)*text) * UINT64_C(1099511628211);
-	while (*text++);
-	return h;
-}
-
 static uint64_t key_of(const struct client_entry *c)
 {
-	uint64_t h = hash_text(UINT64_C(14695981039346656037), c->host);
+	uint64_t h = hash_field(HASH_INIT, c->host);
 
-	h = hash_text(hash_text(hash_text(h, c->user), c->name), c->library);
+	h = hash_field(hash_field(hash_field(h, c->user), c->name), c->library);
 	return h ? h : 1;
 }
 

@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "base/text.h"
 #include "actions/failover/failover.h"
 #include "actions/switchover/sentinel_switchover_private.h"
@@ -144,7 +145,7 @@ static bool add_change(struct action *a, const struct model *m, struct priority_
 	    .during = during,
 	    .upstream = n->info.master,
 	};
-	a->fingerprint = a->fingerprint * 31 + n->id * 7 + (uint64_t)r->priority;
+	a->fingerprint = hash_add(hash_add(a->fingerprint, n->id), (uint64_t)r->priority);
 	return true;
 }
 

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "base/mem.h"
 #include "model/replication/second_master.h"
 #include "model/sentinel/reconcile.h"
@@ -21,13 +22,10 @@ struct search {
 /* FNV-1a, truncated to 52 bits so that every JSON parser reads the number exactly. */
 int64_t divergence_id(const struct divergence *p)
 {
-	uint64_t hash = 14695981039346656037u;
 	char text[ID_BYTES + 24];
 
 	snprintf(text, sizeof(text), "%s:%" PRId64, p->replid, p->offset);
-	for (const char *c = text; *c; c++)
-		hash = (hash ^ (unsigned char)*c) * 1099511628211u;
-	return (int64_t)(hash >> 12) | 1;
+	return (int64_t)(hash_text(HASH_INIT, text) >> 12) | 1;
 }
 
 int64_t divergence_last_offset(const struct node *old)

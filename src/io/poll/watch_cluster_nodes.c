@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "base/hash.h"
 #include "model/cluster/nodes_digest.h"
 #include "analysis/cluster/open_slots.h"
 #include "io/redis/reply.h"
@@ -14,6 +15,7 @@
 #define PRIME          0x9fb21c651e98df25u
 #define MYSELF         "myself,"
 
+/* Reads eight bytes per step, unlike hash_bytes: large clusters send megabytes of these replies. */
 uint64_t watch_hash(uint64_t h, const char *s, size_t len)
 {
 	for (; len >= 8; s += 8, len -= 8) {
@@ -59,7 +61,7 @@ static bool has_myself_flag(const char *flags, const char *end)
 static uint64_t hash_line(const char *line, const char *flags, const char *end)
 {
 	const char *stamps = skip_fields(flags, end, 2), *rest = skip_fields(stamps, end, 2);
-	uint64_t h = 0xcbf29ce484222325u;
+	uint64_t h = HASH_INIT;
 
 	if (!rest)
 		return watch_hash(h, line, (size_t)(end - line));

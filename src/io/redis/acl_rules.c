@@ -3,17 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "base/mem.h"
-
-/* FNV-1a */
-static uint64_t checksum(const char *text)
-{
-	uint64_t h = UINT64_C(0xcbf29ce484222325);
-
-	for (; *text; text++)
-		h = (h ^ (unsigned char)*text) * UINT64_C(0x100000001b3);
-	return h;
-}
 
 /* Returns 0 if the table is full. */
 static size_t password_number(struct password_numbers *t, uint64_t user, uint64_t passwords)
@@ -70,8 +61,9 @@ static bool add_user(struct buf *out, char **words, size_t count, struct passwor
 		return false;
 	for (size_t i = 2; i < count; i++)
 		if (strchr("#>", words[i][0]))
-			passwords += checksum(words[i]);
-	if (passwords != 0 && !(number = password_number(numbers, checksum(words[1]), passwords)))
+			passwords += hash_text(HASH_INIT, words[i]);
+	if (passwords != 0 &&
+	    !(number = password_number(numbers, hash_text(HASH_INIT, words[1]), passwords)))
 		return false;
 	sort_rules(words + 2, count - 2);
 	buf_addf(out, "user %s ", words[1]);

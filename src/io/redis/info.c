@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -370,11 +371,7 @@ static void take_value(struct info_parse *p, const struct field *f, const char *
 
 static uint16_t *line_bucket(const char *key, size_t len)
 {
-	unsigned h = (unsigned)len;
-
-	for (size_t i = 0; i < len; i++)
-		h = h * 31 + (unsigned char)key[i];
-	return &line_buckets[h % LINE_BUCKETS];
+	return &line_buckets[hash_bytes(HASH_INIT, key, len) % LINE_BUCKETS];
 }
 
 /* The number of the line with that name, learned if need be; 0 when there is no room. */

@@ -3,18 +3,16 @@
 
 #include <string.h>
 
+#include "base/hash.h"
 #include "model/model.h"
 
 /* A 63-bit FNV-1a hash. Key frames store it, so it must not change. */
 int64_t listed_digest(const struct endpoint *addr)
 {
-	const uint64_t prime = UINT64_C(0x100000001b3);
-	uint64_t hash = (UINT64_C(0xcbf29ce484222325) ^ addr->port) * prime;
+	uint64_t hash = hash_text(hash_add(HASH_INIT, addr->port), addr->host);
 
 	if (!endpoint_is_set(addr))
 		return 0;
-	for (const char *at = addr->host; *at; at++)
-		hash = (hash ^ (unsigned char)*at) * prime;
 	return (int64_t)(hash >> 1 | 1);
 }
 
