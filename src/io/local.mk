@@ -104,6 +104,7 @@ libio_a_SOURCES += \
 	src/io/redis/migrations.c src/io/redis/migrations.h \
 	src/io/redis/parse.c src/io/redis/parse.h \
 	src/io/redis/reply.c src/io/redis/reply.h \
+	src/io/redis/resp.c src/io/redis/resp.h \
 	src/io/redis/sentinel.c src/io/redis/sentinel.h \
 	src/io/redis/settings.c src/io/redis/settings.h \
 	src/io/redis/slot_stats.c src/io/redis/slot_stats.h \

@@ -8,6 +8,7 @@
 #include "base/buf.h"
 #include "base/number.h"
 #include "actions/lost_writes/write_buffer.h"
+#include "io/redis/resp.h"
 
 /* True if the argument equals `name`, ignoring case. */
 static inline bool arg_is(const struct command_arg *w, const char *name)
@@ -26,25 +27,12 @@ static inline bool is_module_command(const struct buffered_write *w)
 	return memchr(w->argv[0].data, '.', w->argv[0].len) != NULL;
 }
 
-static inline void encode_length(struct buf *out, char sign, size_t length)
-{
-	char line[NUMBER_BYTES + 3] = {sign};
-	size_t len = 1 + number_format(line + 1, length);
-
-	line[len++] = '\r';
-	line[len++] = '\n';
-	buf_add(out, line, len);
-}
-
 /* Appends a command in RESP. */
 static inline void command_encode(struct buf *out, size_t argc, const struct command_arg *argv)
 {
-	encode_length(out, '*', argc);
-	for (size_t i = 0; i < argc; i++) {
-		encode_length(out, '$', argv[i].len);
-		buf_add(out, argv[i].data, argv[i].len);
-		buf_addstr(out, "\r\n");
-	}
+	resp_add_header(out, '*', (int64_t)argc);
+	for (size_t i = 0; i < argc; i++)
+		resp_add_bulk(out, argv[i].data, argv[i].len);
 }
 
 #endif

@@ -11,6 +11,7 @@
 #include "actions/lost_writes/db_proof.h"
 #include "actions/lost_writes/secure_pages.h"
 #include "actions/lost_writes/ttl.h"
+#include "io/redis/resp.h"
 
 /* The longest line: "*" or "$", a number, and "\r\n". */
 #define LINE_MAX_BYTES (NUMBER_BYTES + 2)
@@ -170,16 +171,15 @@ static void parse_args(const char *at, struct parsed_args *out)
 static bool replace_command(struct write_buffer *k, const struct parsed_args *args)
 {
 	size_t old_end = k->length;
-	char line[LINE_MAX_BYTES + 1];
+	char line[RESP_HEADER_BYTES];
 
-	if (!append(k, line, (size_t)snprintf(line, sizeof(line), "*%zu\r\n", args->count)))
+	if (!append(k, line, resp_format_header(line, '*', (int64_t)args->count)))
 		return false;
 	for (size_t i = 0; i < args->count; i++) {
 		const struct command_arg *w = &args->items[i];
-		int len = snprintf(line, sizeof(line), "$%zu\r\n", w->len);
+		size_t len = resp_format_header(line, '$', (int64_t)w->len);
 
-		if (!append(k, line, (size_t)len) || !append(k, w->data, w->len) ||
-		    !append(k, "\r\n", 2))
+		if (!append(k, line, len) || !append(k, w->data, w->len) || !append(k, "\r\n", 2))
 			return false;
 	}
 	memmove(k->bytes.data + k->end, k->bytes.data + old_end, k->length - old_end);

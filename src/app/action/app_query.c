@@ -9,14 +9,8 @@
 #include "io/redis/client_list_parse.h"
 #include "io/redis/hot_keys.h"
 #include "io/redis/parse.h"
+#include "io/redis/resp.h"
 #include "io/redis/slow_log.h"
-
-static void add_argument(struct buf *wire, const char *arg, size_t len)
-{
-	buf_addf(wire, "$%zu\r\n", len);
-	buf_add(wire, arg, len);
-	buf_addstr(wire, "\r\n");
-}
 
 static void write_command(struct buf *wire, const struct action_query *q)
 {
@@ -24,11 +18,11 @@ static void write_command(struct buf *wire, const struct action_query *q)
 
 	while (count < QUERY_ARGS_MAX && q->argv[count])
 		count++;
-	buf_addf(wire, "*%zu\r\n", count + (q->key != NULL));
+	resp_add_header(wire, '*', (int64_t)count + (q->key != NULL));
 	for (size_t i = 0; i < count; i++)
-		add_argument(wire, q->argv[i], strlen(q->argv[i]));
+		resp_add_bulk(wire, q->argv[i], strlen(q->argv[i]));
 	if (q->key)
-		add_argument(wire, q->key, q->key_len);
+		resp_add_bulk(wire, q->key, q->key_len);
 }
 
 static void parse_value(struct query_reply *out, const struct reply *value)

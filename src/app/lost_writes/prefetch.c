@@ -11,6 +11,7 @@
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "io/redis/resp.h"
 #include "model/failover/group_failover.h"
 #include "app/lost_writes/replica_progress.h"
 #include "app/lost_writes/write_store.h"
@@ -238,7 +239,7 @@ static void send_role(const struct watched_master *w, uint32_t node_id, int *pen
 	struct app *app = w->prefetch->app;
 	struct buf command = BUF_INIT;
 
-	buf_addstr(&command, "*1\r\n$4\r\nROLE\r\n");
+	RESP_ADD_COMMAND(&command, "ROLE");
 	if (*pending < PENDING_MAX &&
 	    watch_ask_reply(app->watch, node_id, &command, node_id, on_role, app))
 		(*pending)++;

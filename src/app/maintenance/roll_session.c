@@ -16,6 +16,7 @@
 #include "app/maintenance/roll_record.h"
 #include "io/redis/client_list_parse.h"
 #include "io/redis/reply.h"
+#include "io/redis/resp.h"
 
 #define TICK_INTERVAL_MS 500
 #define PEER_POLL_MS     5000
@@ -188,7 +189,7 @@ static void poll_peers(struct app *app, struct roll_session *session)
 	session->named_id = server->id;
 	watch_call_link(app->watch, server->id,
 			roll_client_name(d->roll, app->operator_name, host, session->name));
-	buf_addstr(&command, "*2\r\n$6\r\nCLIENT\r\n$4\r\nLIST\r\n");
+	RESP_ADD_COMMAND(&command, "CLIENT", "LIST");
 	watch_ask_reply(app->watch, server->id, &command, d->id, on_client_list, app);
 	buf_free(&command);
 }

@@ -26,6 +26,7 @@
 #include "base/mem.h"
 #include "io/net/resolver.h"
 #include "io/redis/parse.h"
+#include "io/redis/resp.h"
 
 #define FIRST_RETRY_US    5000
 #define UP_LONG_ENOUGH_US 2000000 /* after which a loss starts the backoff anew */
@@ -407,7 +408,7 @@ bool link_ask_argv(struct link *l, int argc, const char *const *argv, uint32_t t
 {
 	if (!can_ask(l))
 		return false;
-	command_append_argv(&l->out, argc, argv);
+	resp_add_command(&l->out, argc, argv);
 	link_push_request(l, REQUEST_ASKED, ASK_ACTION, NULL, tag);
 	return true;
 }

@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "io/redis/parse.h"
+#include "io/redis/resp.h"
 
 static void become_ready(struct link *l)
 {
@@ -64,7 +65,7 @@ static bool ask_kind(struct link *l)
 	    !credentials_depend_on_kind(l->config.credentials, link_identity(l)))
 		return false;
 	l->kind_asked = l->awaits_kind = true;
-	buf_addstr(&l->out, "*1\r\n$5\r\nRESET\r\n");
+	RESP_ADD_COMMAND(&l->out, "RESET");
 	link_push_request(l, REQUEST_KIND, ASK_NONE, NULL, 0);
 	return true;
 }
@@ -115,7 +116,7 @@ bool link_is_open(const struct link *l)
  * still refuses what is none: server.c:processCommand looks at the number of arguments before it looks at the pause. */
 static void send_trial(struct link *l)
 {
-	buf_addstr(&l->out, "*1\r\n$4\r\nECHO\r\n");
+	RESP_ADD_COMMAND(&l->out, "ECHO");
 	link_push_request(l, REQUEST_TRIAL, ASK_NONE, NULL, 0);
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "io/redis/resp.h"
 
 #define RING_MIN            4
 #define SUBSCRIBED_PING_US  10000000   /* nothing is published while all is well */
@@ -85,7 +86,7 @@ void link_push_request(struct link *l, enum request_kind kind, enum question q, 
 
 void link_send_ping(struct link *l)
 {
-	buf_addstr(&l->out, "*1\r\n$4\r\nPING\r\n");
+	RESP_ADD_COMMAND(&l->out, "PING");
 	link_push_request(l, REQUEST_PING, ASK_NONE, NULL, 0);
 }
 

@@ -7,13 +7,12 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
-#include "base/number.h"
+#include "io/redis/resp.h"
 #include "model/drift/compared.h"
 #include "model/maintenance/node_settings.h"
 #include "model/server_config.h"
 
 #define COMMAND_WORDS_MAX 4
-#define FRAME_BYTES       16 /* around a word: its length, and two ends of a line */
 
 /* By question; the argument (a master's name, settings) is added where has_arg. */
 static const struct {
@@ -55,31 +54,6 @@ static const struct {
 	[ASK_MESSAGE] = { { "PSUBSCRIBE", "*" }, false },
 };
 
-static void append_count(struct buf *out, char type, size_t count)
-{
-	char digits[NUMBER_BYTES];
-
-	buf_addch(out, type);
-	buf_add(out, digits, number_format(digits, count));
-	buf_add(out, "\r\n", 2);
-}
-
-/* Takes its room first: a buffer that moved would leave a piece of an AUTH behind. */
-void command_append_argv(struct buf *out, int argc, const char *const *argv)
-{
-	size_t need = out->len + FRAME_BYTES;
-
-	for (int i = 0; i < argc; i++)
-		need += strlen(argv[i]) + FRAME_BYTES;
-	out->data = mem_grow(out->data, &out->cap, need, 1);
-	append_count(out, '*', (size_t)argc);
-	for (int i = 0; i < argc; i++) {
-		append_count(out, '$', strlen(argv[i]));
-		buf_addstr(out, argv[i]);
-		buf_add(out, "\r\n", 2);
-	}
-}
-
 /* Of what takes several words none has a blank. */
 static void append_split(struct buf *out, enum question q, const char *words)
 {
@@ -92,7 +66,7 @@ static void append_split(struct buf *out, enum question q, const char *words)
 	for (char *word = strtok_r(copy, " ", &rest); word && argc < COMMAND_WORDS_MAX + CONFIG_COUNT;
 	     word = strtok_r(NULL, " ", &rest))
 		argv[argc++] = word;
-	command_append_argv(out, argc, argv);
+	resp_add_command(out, argc, argv);
 	free(copy);
 }
 
@@ -103,7 +77,7 @@ static void append_settings(struct buf *out, const char *(*name)(size_t))
 
 	for (size_t i = 0; name(i); i++)
 		argv[argc++] = name(i);
-	command_append_argv(out, argc, argv);
+	resp_add_command(out, argc, argv);
 }
 
 void command_append(struct buf *out, enum question q, const char *arg)
@@ -123,11 +97,11 @@ void command_append(struct buf *out, enum question q, const char *arg)
 		return;
 	}
 	if (q == ASK_MIGRATIONS && arg && arg[0]) {
-		command_append_argv(out, 4, (const char *const[]){ "CLUSTER", "MIGRATION", "STATUS", "ALL" });
+		RESP_ADD_COMMAND(out, "CLUSTER", "MIGRATION", "STATUS", "ALL");
 		return;
 	}
 	if (q == ASK_APPLICATIONS && arg && arg[0]) {
-		command_append_argv(out, 4, (const char *const[]){ "CLIENT", "LIST", "FLAGS", "O" });
+		RESP_ADD_COMMAND(out, "CLIENT", "LIST", "FLAGS", "O");
 		return;
 	}
 	if (!commands[q].has_arg && made[q].len) {
@@ -141,9 +115,9 @@ void command_append(struct buf *out, enum question q, const char *arg)
 	if (commands[q].has_arg)
 		argv[argc++] = arg ? arg : "";
 	if (commands[q].has_arg) {
-		command_append_argv(out, argc, argv);
+		resp_add_command(out, argc, argv);
 		return;
 	}
-	command_append_argv(&made[q], argc, argv);
+	resp_add_command(&made[q], argc, argv);
 	buf_add(out, made[q].data, made[q].len);
 }

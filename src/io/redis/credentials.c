@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "io/redis/parse.h"
 #include "io/redis/reply.h"
+#include "io/redis/resp.h"
 
 /* A shorter one is looked for as a whole word only: it is a part of many. */
 #define MENTION_MIN_BYTES 3 /* within a word of an error */
@@ -172,39 +173,12 @@ static size_t add_candidate(const struct pair *list[3], size_t count, const stru
 	return count + 1;
 }
 
-static void append_bulk(struct buf *out, const char *s)
-{
-	size_t len = strlen(s);
-
-	buf_addf(out, "$%zu\r\n", len);
-	buf_add(out, s, len);
-	buf_add(out, "\r\n", 2);
-}
-
-/* Growing a buffer copies it and leaves the old bytes behind, so room for the whole command is
- * made before the password goes in. */
-static void reserve(struct buf *out, size_t bytes)
-{
-	size_t len = out->len;
-
-	if (out->data && out->cap - len > bytes)
-		return;
-	for (size_t i = 0; i < bytes; i++)
-		buf_addch(out, 0);
-	out->len = len;
-	out->data[len] = '\0';
-}
-
 static void append_auth(struct buf *out, const struct pair *pair)
 {
-	size_t user_len = pair->user ? strlen(pair->user) : 0;
-
-	/* 64: "*3", "$4", "AUTH" and two lengths with their line ends */
-	reserve(out, user_len + strlen(pair->password) + 64);
-	buf_addstr(out, pair->user ? "*3\r\n$4\r\nAUTH\r\n" : "*2\r\n$4\r\nAUTH\r\n");
 	if (pair->user)
-		append_bulk(out, pair->user);
-	append_bulk(out, pair->password);
+		RESP_ADD_COMMAND(out, "AUTH", pair->user, pair->password);
+	else
+		RESP_ADD_COMMAND(out, "AUTH", pair->password);
 }
 
 /* Candidate number `index`; NULL behind the last one. */

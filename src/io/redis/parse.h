@@ -21,8 +21,6 @@ void parse_reply(struct parser *p, const struct reply *reply, struct observation
  * out in RESP. Made with hiredis's formatter; argument-less ones are made once. */
 struct buf;
 void command_append(struct buf *out, enum question q, const char *arg);
-/* Any command, e.g. an action's or AUTH. */
-void command_append_argv(struct buf *out, int argc, const char *const *argv);
 
 /* Class of an error reply by its first word(s). */
 /* False when it is no CLIENT LIST. */

@@ -19,6 +19,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "io/redis/resp.h"
 
 #define CHUNK_BYTES     (16u * 1024)
 #define ARENA_KEEP      (1024u * 1024)
@@ -510,17 +511,6 @@ static void encode_line(char type, const char *str, size_t len, struct buf *out)
 	buf_add(out, "\r\n", 2);
 }
 
-static void encode_number(char type, int64_t number, struct buf *out)
-{
-	char line[NUMBER_BYTES + 4] = { type, '-' };
-	size_t len = number < 0 ? 2 : 1;
-
-	len += number_format(line + len, number < 0 ? -(uint64_t)number : (uint64_t)number);
-	line[len++] = '\r';
-	line[len++] = '\n';
-	buf_add(out, line, len);
-}
-
 /* As deep as the reader lets a reply be. */
 void reply_encode(const struct reply *r, text_edit *edit, void *owner, struct buf *out)
 {
@@ -528,15 +518,12 @@ void reply_encode(const struct reply *r, text_edit *edit, void *owner, struct bu
 
 	switch (r->type) {
 	case REPLY_NIL:
-		buf_add(out, "$-1\r\n", 5);
+		resp_add_header(out, '$', -1);
 		break;
 	case REPLY_STRING:
-		encode_number('$', (int64_t)r->len, out);
-		at = out->len;
-		buf_add(out, r->str, r->len);
+		resp_add_bulk(out, r->str, r->len);
 		if (edit)
-			edit(owner, out->data + at, r->len);
-		buf_add(out, "\r\n", 2);
+			edit(owner, out->data + out->len - r->len - 2, r->len);
 		break;
 	case REPLY_STATUS:
 	case REPLY_ERROR:
@@ -546,10 +533,10 @@ void reply_encode(const struct reply *r, text_edit *edit, void *owner, struct bu
 			edit(owner, out->data + at, out->len - at - 2);
 		break;
 	case REPLY_INTEGER:
-		encode_number(':', r->integer, out);
+		resp_add_header(out, ':', r->integer);
 		break;
 	case REPLY_ARRAY:
-		encode_number('*', (int64_t)r->element_count, out);
+		resp_add_header(out, '*', (int64_t)r->element_count);
 		for (size_t i = 0; i < r->element_count; i++)
 			reply_encode(r->elements[i], edit, owner, out);
 		break;

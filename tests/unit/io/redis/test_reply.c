@@ -1,5 +1,6 @@
 #include "config.h"
 
+#include "io/redis/resp.h"
 #include "tests/unit/helpers/captured.h"
 
 /* What a server that is none, or a hostile one, says; and what is said of it. */
@@ -314,7 +315,7 @@ static void commands(void **state)
 		      "*3\r\n$8\r\nSENTINEL\r\n$8\r\nREPLICAS\r\n$4\r\na\r\nb\r\n");
 	check_command(ASK_MESSAGE, NULL, "*2\r\n$10\r\nPSUBSCRIBE\r\n$1\r\n*\r\n");
 	check_command(ASK_LINK, NULL, "");
-	command_append_argv(&out, 3, auth);
+	resp_add_command(&out, 3, auth);
 	assert_string_equal(out.data, "*3\r\n$4\r\nAUTH\r\n$0\r\n\r\n$3\r\np w\r\n");
 	buf_free(&out);
 }
