@@ -4,14 +4,12 @@
 
 #include <string.h>
 
-#define CANDIDATES 2 /* credentials per node: its own, and those of its server kind or group */
-
 /* The pointer-free members of struct link_config, which are sent as raw bytes. */
 struct route {
 	struct endpoint addr, identity, proxy;
 	char hostname[ENDPOINT_HOST_BYTES];
 	enum credential_kind kind;
-	bool is_tls;
+	bool is_tls, login_is_optional;
 };
 
 /* --- writing ---------------------------------------------------------------------------------- */
@@ -31,13 +29,16 @@ static void put_route(struct buf *out, const struct link_config *c, const char *
 	route.identity = c->identity;
 	route.kind = c->credential_kind;
 	route.is_tls = c->tls != NULL;
+	route.login_is_optional =
+	    c->credentials &&
+	    credentials_are_optional(c->credentials, &c->identity, c->credential_kind);
 	if (c->proxy)
 		route.proxy = c->proxy->addr;
 	memcpy(route.hostname, c->hostname, sizeof(route.hostname));
 	buf_add(out, &route, sizeof(route));
 	put_text(out, c->proxy ? c->proxy->user : NULL);
 	put_text(out, c->proxy ? c->proxy->password : NULL);
-	for (size_t i = 0; i < CANDIDATES; i++) {
+	for (size_t i = 0; i < CREDENTIALS_CANDIDATES; i++) {
 		const char *user = NULL, *password = NULL;
 
 		if (c->credentials)
@@ -101,14 +102,14 @@ static struct credentials *get_credentials(struct reader *in, const struct route
 {
 	struct credentials *c = credentials_new();
 
-	for (size_t i = 0; i < CANDIDATES; i++) {
+	for (size_t i = 0; i < CREDENTIALS_CANDIDATES; i++) {
 		const char *user = get_text(in), *password = get_text(in);
 
-		if (password && i == 0)
+		if (password)
 			credentials_set_for(c, &route->identity, user, password);
-		else if (password)
-			credentials_set(c, route->kind, user, password);
 	}
+	if (route->login_is_optional)
+		credentials_remember(c, &route->identity, NULL, route->kind, CREDENTIALS_NO_LOGIN);
 	return c;
 }
 
@@ -163,6 +164,6 @@ bool guard_setup_decode(struct guard_setup *setup, const char *data, size_t len,
 void guard_setup_done(struct guard_setup *setup)
 {
 	for (size_t i = 0; i < JOURNAL_NODES_MAX; i++)
-		credentials_free((struct credentials *)setup->routes[i].credentials);
+		credentials_free(setup->routes[i].credentials);
 	tls_context_free(setup->tls);
 }

@@ -332,6 +332,7 @@ struct link *link_new_twin(const struct link *like, const struct link_callbacks 
 {
 	struct link_config config = like->config;
 
+	config.master = like->guise.master;
 	config.callbacks = *callbacks;
 	return link_new(&config);
 }

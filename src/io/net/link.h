@@ -50,7 +50,8 @@ struct link_callbacks {
 struct link_config {
 	struct ev_loop *loop;
 	struct resolver *resolver;           /* shared */
-	const struct credentials *credentials; /* shared, outlives the link */
+	struct credentials *credentials;     /* shared, outlives the link */
+	const char *master;                  /* from credentials_own_master; used without callbacks.master */
 	struct endpoint addr;                /* where to dial */
 	struct endpoint identity;            /* whom: credentials and the certificate's name are by
 					      * it, whatever a map dials; unset: addr */
@@ -113,6 +114,8 @@ int64_t link_waits_ms(struct link *l); /* for the answer to its oldest request; 
 void link_set_tls(struct link *l, const struct tls_context *tls);
 void link_set_hostname(struct link *l, const char *hostname);
 void link_set_credential_kind(struct link *l, enum credential_kind kind);
+/* Lets every later connection to `node` log in as this one did. Does nothing while the kind of node is unknown. */
+void link_share_login(const struct link *l, const struct endpoint *node);
 /* Its credentials were refused, and others are known by now that it tries next, or is trying. */
 bool link_tries_others(const struct link *l);
 void link_retry_now(struct link *l);         /* ends the backoff */

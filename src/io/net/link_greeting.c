@@ -21,13 +21,25 @@ static void become_ready(struct link *l)
 	l->was_up = true;
 	l->up_us = clock_mono_us();
 	l->silent_us = 0;
+	link_share_login(l, link_identity(l));
 	link_report(l, LINK_UP, ERROR_NONE, NULL);
 	l->has_certificate = false;
 }
 
 static const char *master_of(const struct link *l)
 {
-	return l->config.callbacks.master ? l->config.callbacks.master(l->config.owner) : NULL;
+	return l->config.callbacks.master ? l->config.callbacks.master(l->config.owner) : l->config.master;
+}
+
+void link_share_login(const struct link *l, const struct endpoint *node)
+{
+	const struct link_config *c = &l->config;
+
+	/* A server without a password proves nothing about the pair that it ignored. */
+	if (c->credentials && l->step == STEP_READY && !c->try_both_credentials && !c->knocks_only &&
+	    (!l->asked_nothing || l->candidate > 0))
+		credentials_remember(c->credentials, node, master_of(l), c->credential_kind,
+				     l->asked_nothing ? CREDENTIALS_NO_LOGIN : l->login);
 }
 
 static struct guise guise_now(const struct link *l)
@@ -36,6 +48,7 @@ static struct guise guise_now(const struct link *l)
 	enum credential_kind kind = c->try_both_credentials && l->seems_sentinel ? CREDENTIAL_SENTINEL : c->credential_kind;
 
 	return (struct guise){ .kind = kind, .both = c->try_both_credentials,
+			       .generation = c->credentials ? credentials_generation(c->credentials) : 0,
 			       .master = c->credentials ? credentials_own_master(c->credentials, master_of(l)) :
 							  NULL };
 }
@@ -44,7 +57,7 @@ bool link_knows_better(const struct link *l)
 {
 	const struct guise now = guise_now(l);
 
-	return (now.kind != l->guise.kind && !l->guise.both) ||
+	return now.generation != l->guise.generation || (now.kind != l->guise.kind && !l->guise.both) ||
 	       (now.kind == CREDENTIAL_DATA && now.master != l->guise.master);
 }
 
@@ -79,7 +92,10 @@ static void send_greeting(struct link *l)
 	}
 	if (ask_kind(l))
 		return;
+	l->login = CREDENTIALS_NO_LOGIN;
 	if (append_candidate(l, &l->out)) {
+		l->login = credentials_login(l->config.credentials, link_identity(l), l->guise.master, l->guise.kind,
+					     l->guise.both, l->candidate);
 		l->out_secret = true;
 		link_push_request(l, REQUEST_AUTH, ASK_NONE, NULL, 0);
 		return;
@@ -100,11 +116,7 @@ static void authenticated(struct link *l)
 
 const char *link_user(const struct link *l)
 {
-	const struct guise *g = &l->guise;
-
-	if (!l->config.credentials)
-		return "default";
-	return credentials_user(l->config.credentials, link_identity(l), g->master, g->kind, g->both, l->candidate);
+	return l->config.credentials ? credentials_user(l->config.credentials, l->login) : "default";
 }
 
 bool link_is_open(const struct link *l)
@@ -234,7 +246,8 @@ void link_on_auth_reply(struct link *l, const struct reply *reply)
 	note_refusal(l, error, reply);
 	/* Of a node whose kind is not known, the other kind's user may have been tried on a server
 	 * that asks for none: PING tells. */
-	if (!more_candidates(l) && !l->guise.both) {
+	if (!more_candidates(l) && !l->guise.both &&
+	    !credentials_are_optional(l->config.credentials, link_identity(l), l->guise.kind)) {
 		link_drop(l, LINK_AUTH_ERROR, error, l->refusal);
 		return;
 	}

@@ -37,6 +37,7 @@ struct request {
 struct guise {
 	enum credential_kind kind;
 	bool both;
+	unsigned generation; /* of the credentials */
 	const char *master; /* the credentials' own; NULL: its set has no pair of its own */
 };
 
@@ -93,6 +94,7 @@ struct link {
 	struct socks *socks;     /* in STEP_PROXY; owned, NULL where there is no proxy */
 	struct guise guise;      /* of this connection: what is learnt meanwhile holds from the next one on */
 	size_t candidate;        /* which credentials are tried */
+	size_t login;            /* the same, from credentials_login */
 	char refusal[REASON_BYTES]; /* the server's words on the last one refused */
 
 	struct reply_reader *parser;

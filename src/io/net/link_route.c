@@ -32,8 +32,10 @@ void link_route_data_node(const struct model *m, const struct node *n,
 			  struct link_config *out)
 {
 	const struct net_profile *p = profile_of(m, n, profiles, profile_count);
+	const struct group *g = model_group(m, n->group_id);
 
 	set_destination(n, p, out);
+	out->master = g && p->credentials ? credentials_own_master(p->credentials, g->name) : NULL;
 	out->credential_kind = CREDENTIAL_DATA;
 	out->tls = p->tls_data;
 }
@@ -57,6 +59,7 @@ void link_route_address(const struct endpoint *addr, const struct net_profile *p
 	out->tls = kind == CREDENTIAL_SENTINEL ? p->tls_sentinel : p->tls_data;
 	out->proxy = &p->proxy;
 	out->addr = out->identity = *addr;
+	out->hostname[0] = '\0';
 	if (p->map)
 		address_map_apply(p->map, &out->addr);
 }

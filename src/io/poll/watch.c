@@ -293,6 +293,8 @@ static void follow_node(struct watch *w, const struct node *n)
 		w->kinds_open = true;
 	else
 		link_set_credential_kind(e->link, kind);
+	if (n->mode_known)
+		link_share_login(e->link, endpoint_is_set(&n->dial) ? &n->dial : &n->addr);
 	link_set_tls(e->link, tls_of(e, n));
 	link_set_hostname(e->link, n->member ? n->member->hostname : "");
 	if (!wants_events(w, e, n)) {

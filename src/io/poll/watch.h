@@ -20,7 +20,7 @@ struct watch;
 
 /* How the members of a deployment are reached. Everything is borrowed and outlives the watch. */
 struct net_profile {
-	const struct credentials *credentials;
+	struct credentials *credentials;
 	const struct tls_context *tls_data, *tls_sentinel; /* NULL: plain */
 	const struct address_map *map;                     /* NULL: none */
 	struct socks_proxy proxy;

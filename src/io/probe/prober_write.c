@@ -44,11 +44,10 @@ static void dial(struct target *t, const struct node *n, const struct client_end
 		.owner = t,
 	};
 
+	link_route_data_node(e->config.model, n, e->config.profiles, e->config.profile_count, &config);
 	if (endpoint)
 		link_route_address(&endpoint->spec.addr, &e->config.profiles[endpoint->spec.profile],
 				   CREDENTIAL_DATA, &config);
-	else
-		link_route_data_node(e->config.model, n, e->config.profiles, e->config.profile_count, &config);
 	if (!e->resolver)
 		e->resolver = resolver_new(e->config.loop);
 	config.resolver = e->resolver;

@@ -30,12 +30,22 @@ struct master_pair {
 	struct pair pair;
 };
 
+/* A login that a node accepted, although it was given for something else. */
+struct known_login {
+	struct endpoint node;
+	size_t login; /* index for pair_at, or CREDENTIALS_NO_LOGIN */
+};
+
 struct credentials {
 	struct pair kinds[2];
 	struct target_pair *targets;
 	size_t target_count, target_cap;
 	struct master_pair *masters;
 	size_t master_count, master_cap;
+	struct known_login *known;
+	size_t known_count, known_cap;
+	bool borrows[2]; /* a server of this kind accepted the other kind's pair */
+	unsigned generation;
 };
 
 /* All that there are, one after the other; NULL behind the last one. */
@@ -87,6 +97,7 @@ void credentials_free(struct credentials *c)
 	}
 	free(c->targets);
 	free(c->masters);
+	free(c->known);
 	free(c);
 }
 
@@ -96,26 +107,20 @@ void credentials_set(struct credentials *c, enum credential_kind kind, const cha
 	pair_set(&c->kinds[kind], user, password);
 }
 
-static struct target_pair *find_target(const struct credentials *c, const struct endpoint *target)
-{
-	for (size_t i = 0; i < c->target_count; i++)
-		if (endpoint_equal(&c->targets[i].target, target))
-			return &c->targets[i];
-	return NULL;
-}
-
 void credentials_set_for(struct credentials *c, const struct endpoint *target, const char *user,
 			 const char *password)
 {
-	struct target_pair *t = find_target(c, target);
+	c->targets = mem_grow(c->targets, &c->target_cap, c->target_count + 1, sizeof(*c->targets));
+	c->targets[c->target_count] = (struct target_pair){ .target = *target };
+	pair_set(&c->targets[c->target_count++].pair, user, password);
+}
 
-	if (!t) {
-		c->targets = mem_grow(c->targets, &c->target_cap, c->target_count + 1, sizeof(*t));
-		t = &c->targets[c->target_count++];
-		memset(t, 0, sizeof(*t));
-		t->target = *target;
-	}
-	pair_set(&t->pair, user, password);
+static struct known_login *find_known(const struct credentials *c, const struct endpoint *node)
+{
+	for (size_t i = 0; i < c->known_count; i++)
+		if (endpoint_equal(&c->known[i].node, node))
+			return &c->known[i];
+	return NULL;
 }
 
 static struct master_pair *find_master(const struct credentials *c, const char *master)
@@ -162,9 +167,9 @@ static bool pairs_equal(const struct pair *a, const struct pair *b)
 
 /* A pair that was refused once is not sent a second time under another name: servers log and
  * count failed AUTHs. */
-static size_t add_candidate(const struct pair *list[3], size_t count, const struct pair *pair)
+static size_t add_candidate(const struct pair **list, size_t count, const struct pair *pair)
 {
-	if (!pair->password)
+	if (!pair || !pair->password || count == CREDENTIALS_CANDIDATES)
 		return count;
 	for (size_t i = 0; i < count; i++)
 		if (pairs_equal(list[i], pair))
@@ -186,19 +191,73 @@ static const struct pair *candidate(const struct credentials *c, const struct en
 				    const char *master, enum credential_kind kind, bool try_both,
 				    size_t index)
 {
-	const struct pair *list[3];
-	const struct target_pair *own = find_target(c, node);
+	const struct pair *list[CREDENTIALS_CANDIDATES];
+	const struct known_login *known = find_known(c, node);
 	enum credential_kind other =
 	    kind == CREDENTIAL_DATA ? CREDENTIAL_SENTINEL : CREDENTIAL_DATA;
 	const struct master_pair *set = kind == CREDENTIAL_DATA ? find_master(c, master) : NULL;
 	size_t count = 0;
 
-	if (own)
-		count = add_candidate(list, count, &own->pair);
+	if (known)
+		count = add_candidate(list, count, pair_at(c, known->login));
+	for (size_t i = 0; i < c->target_count; i++)
+		if (endpoint_equal(&c->targets[i].target, node))
+			count = add_candidate(list, count, &c->targets[i].pair);
 	count = add_candidate(list, count, set ? &set->pair : &c->kinds[kind]);
-	if (try_both)
+	if (try_both || c->borrows[kind])
 		count = add_candidate(list, count, &c->kinds[other]);
 	return index < count ? list[index] : NULL;
+}
+
+size_t credentials_login(const struct credentials *c, const struct endpoint *node, const char *master,
+			 enum credential_kind kind, bool try_both, size_t index)
+{
+	const struct pair *pair = candidate(c, node, master, kind, try_both, index);
+
+	for (size_t i = 0; pair; i++)
+		if (pair_at(c, i) == pair)
+			return i;
+	return CREDENTIALS_NO_LOGIN;
+}
+
+bool credentials_are_optional(const struct credentials *c, const struct endpoint *node, enum credential_kind kind)
+{
+	const struct known_login *known = find_known(c, node);
+
+	return (known && known->login == CREDENTIALS_NO_LOGIN) || (c->borrows[kind] && !credentials_have(c, kind));
+}
+
+static bool is_tried(const struct credentials *c, const struct endpoint *node, const char *master,
+		     enum credential_kind kind, size_t login)
+{
+	const struct pair *accepted = pair_at(c, login), *pair;
+	size_t i = 0;
+
+	for (; (pair = candidate(c, node, master, kind, false, i)) != NULL; i++)
+		if (accepted && pairs_equal(pair, accepted))
+			return true;
+	return !accepted && (i == 0 || credentials_are_optional(c, node, kind));
+}
+
+void credentials_remember(struct credentials *c, const struct endpoint *node, const char *master,
+			  enum credential_kind kind, size_t login)
+{
+	struct known_login *known = find_known(c, node);
+
+	if (is_tried(c, node, master, kind, login))
+		return;
+	if (!known) {
+		c->known = mem_grow(c->known, &c->known_cap, c->known_count + 1, sizeof(*known));
+		known = &c->known[c->known_count++];
+	}
+	*known = (struct known_login){ *node, login };
+	c->borrows[kind] |= login < 2 && login != kind;
+	c->generation++;
+}
+
+unsigned credentials_generation(const struct credentials *c)
+{
+	return c->generation;
 }
 
 bool credentials_depend_on_kind(const struct credentials *c, const struct endpoint *node)
@@ -230,10 +289,9 @@ bool credentials_append_auth(const struct credentials *c, const struct endpoint 
 	return pair != NULL;
 }
 
-const char *credentials_user(const struct credentials *c, const struct endpoint *node, const char *master,
-			     enum credential_kind kind, bool try_both, size_t index)
+const char *credentials_user(const struct credentials *c, size_t login)
 {
-	const struct pair *pair = candidate(c, node, master, kind, try_both, index);
+	const struct pair *pair = pair_at(c, login);
 
 	return pair && pair->user ? pair->user : "default";
 }

@@ -6,11 +6,15 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "base/buf.h"
 #include "base/endpoint.h"
 
 enum credential_kind { CREDENTIAL_DATA, CREDENTIAL_SENTINEL };
+
+#define CREDENTIALS_CANDIDATES 4 /* the most pairs that are tried at one node */
+#define CREDENTIALS_NO_LOGIN   SIZE_MAX
 
 struct credentials;
 
@@ -18,6 +22,7 @@ struct credentials *credentials_new(void);
 void credentials_free(struct credentials *c);
 /* user may be NULL (AUTH password). Copies; replaces what was there. */
 void credentials_set(struct credentials *c, enum credential_kind kind, const char *user, const char *password);
+/* Adds a pair for one address. All such pairs must be added before the first login. */
 void credentials_set_for(struct credentials *c, const struct endpoint *target, const char *user, const char *password);
 /* For the data nodes of the set that Sentinels know by this name, in the place of the kind's own pair. */
 void credentials_set_master(struct credentials *c, const char *master, const char *user, const char *password);
@@ -27,19 +32,30 @@ bool credentials_depend_on_kind(const struct credentials *c, const struct endpoi
 /* The same name for as long as the credentials are there; NULL where the set has no pair of its own. */
 const char *credentials_own_master(const struct credentials *c, const char *master);
 
-/* Candidates to try on a node, in order: the target's own, then its master's or else the kind's own pair, then (kind not
- * yet known: try_both) the other pair. Appends the AUTH command of candidate number `index` to out;
+/* Candidates to try on a node, in order: a remembered one, the target's own, its master's or else the kind's own pair, then
+ * (kind not yet known: try_both) the other pair. Appends the AUTH command of candidate number `index` to out;
  * false when there is no such candidate. master: the name of its set, or NULL. The caller wipes out after writing. */
 bool credentials_append_auth(const struct credentials *c, const struct endpoint *node, const char *master,
 			     enum credential_kind kind, bool try_both, size_t index, struct buf *out);
+
+/* Identifies that candidate for credentials_remember; CREDENTIALS_NO_LOGIN after the last one. */
+size_t credentials_login(const struct credentials *c, const struct endpoint *node, const char *master,
+			 enum credential_kind kind, bool try_both, size_t index);
+/* The first connection to a target logs in before the node's kind, master and announced address are known. This call makes
+ * the accepted login a candidate for every later connection. If it is the other kind's pair, all nodes of this kind get it. */
+void credentials_remember(struct credentials *c, const struct endpoint *node, const char *master,
+			  enum credential_kind kind, size_t login);
+/* True if the node may be used without a login after it has refused all candidates. */
+bool credentials_are_optional(const struct credentials *c, const struct endpoint *node, enum credential_kind kind);
+/* Changes whenever a refused login is worth another attempt. */
+unsigned credentials_generation(const struct credentials *c);
 
 /* The user (may be NULL) and the password of that candidate, for the guard; borrowed. False: there is none. */
 bool credentials_candidate(const struct credentials *c, const struct endpoint *node, const char *master,
 			   enum credential_kind kind, size_t index, const char **user, const char **password);
 
-/* The user of that candidate; "default" where none is named or nothing is sent. */
-const char *credentials_user(const struct credentials *c, const struct endpoint *node, const char *master,
-			     enum credential_kind kind, bool try_both, size_t index);
+/* The user of a login; "default" where none is named or nothing is sent. */
+const char *credentials_user(const struct credentials *c, size_t login);
 
 /* True when the text holds one of the passwords, as it is or as text_clean shows it; those of fewer than 3
  * bytes as a whole word. */

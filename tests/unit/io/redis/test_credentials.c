@@ -89,6 +89,26 @@ static void one_pair_a_master(void **state)
 	credentials_free(c);
 }
 
+static void accepted_login_serves_later_connections(void **state)
+{
+	struct credentials *c = credentials_new();
+	struct endpoint typed = node("alias:1"), announced = node("h:1"), sentinel = node("h:2");
+
+	(void)state;
+	credentials_set(c, CREDENTIAL_DATA, NULL, "data");
+	credentials_set_for(c, &typed, NULL, "own");
+	credentials_remember(c, &announced, NULL, CREDENTIAL_DATA, credentials_login(c, &typed, NULL, CREDENTIAL_DATA, true, 0));
+	assert_auth(c, "h:1", CREDENTIAL_DATA, false, 0, AUTH1("3", "own"));
+	assert_auth(c, "h:3", CREDENTIAL_DATA, false, 1, NULL);
+	assert_auth(c, "h:3", CREDENTIAL_SENTINEL, false, 0, NULL);
+	credentials_remember(c, &sentinel, NULL, CREDENTIAL_SENTINEL, credentials_login(c, &sentinel, NULL, CREDENTIAL_DATA, true, 0));
+	assert_auth(c, "h:3", CREDENTIAL_SENTINEL, false, 0, AUTH1("4", "data"));
+	credentials_remember(c, &announced, NULL, CREDENTIAL_DATA, CREDENTIALS_NO_LOGIN);
+	assert_true(credentials_are_optional(c, &announced, CREDENTIAL_DATA));
+	assert_false(credentials_are_optional(c, &typed, CREDENTIAL_DATA));
+	credentials_free(c);
+}
+
 static void equal_pairs_are_tried_once(void **state)
 {
 	struct credentials *c = credentials_new();
@@ -229,6 +249,7 @@ int main(void)
 		cmocka_unit_test(nothing_to_try),
 		cmocka_unit_test(candidates_in_order),
 		cmocka_unit_test(one_pair_a_master),
+		cmocka_unit_test(accepted_login_serves_later_connections),
 		cmocka_unit_test(equal_pairs_are_tried_once),
 		cmocka_unit_test(replaced_and_appended),
 		cmocka_unit_test(blotted),

@@ -1,0 +1,29 @@
+#!/bin/bash
+# Data nodes and Sentinels share one password, which is given only for data nodes. Every connection logs in as polling does.
+#
+# shellcheck source-path=SCRIPTDIR source=lib.sh
+. "$(dirname "$0")/lib.sh"
+need_redoubt
+server_has 602 || skip_all "writes can be paused from Redis 6.2 on"
+SENTINEL_PASSWORD=$PASSWORD SENTINEL_SECRETS=("requirepass $PASSWORD")
+
+free_ports 4
+M=${PORTS[0]} R=${PORTS[1]} S=("${PORTS[@]:2}")
+start_node "$M"
+start_node "$R" "replicaof 127.0.0.1 $M"
+wait_for 30 "the replica is linked" cluster_is_linked "$R"
+for port in "${S[@]}"; do start_sentinel "$port" "$M" 2 30000; done
+sentinels_hurry "${S[@]}"
+for port in "${S[@]}"; do wait_for 60 "the Sentinels have met" sentinel_is_settled "$port" 1 1; done
+
+run() {
+	REDISCLI_AUTH=$PASSWORD timeout 90 "$REDOUBT" "$@" "127.0.0.1:${S[0]}" >"$WORK/out" </dev/null
+}
+
+run --once --format json
+equal "a discovered Sentinel gets the password too" up "$(query "node(${S[1]}).status" <"$WORK/out")"
+unhurried "$WORK/out" run --switchover mymaster --yes
+equal "the switchover is verified" "0 127.0.0.1:$R" "$? $(sentinel_master "${S[1]}")"
+for port in "${S[@]}"; do equal "a Sentinel rejected no login" "(empty array)" "$(scli "$port" --no-raw acl log)"; done
+[ "$FAILED" = 0 ] || sed 's/^/# /' "$WORK/out"
+finish
