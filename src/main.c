@@ -52,6 +52,15 @@ static int usage_error(const char *what)
 	return EXIT_USAGE;
 }
 
+/* Ends --help and similar options. A script would take status 0 for the result of its check or action. */
+static int finish_without_running(const struct options *o)
+{
+	int status = finish_stdout();
+	if (status != 0 || o->mode == RUN_SCREEN || o->mode == RUN_SERVE || o->mode == RUN_EVENTS || o->mode == RUN_DUMP)
+		return status;
+	return usage_error("the check or action did not run: remove -h, --help, --version, --man, --completion or --print-config");
+}
+
 /* What was closed at the start would be taken by the next file or socket, and our words would go into
  * that one. The wrong way round, so that using it is the error that it is without. */
 static void keep_standard_descriptors(void)
@@ -155,7 +164,7 @@ static int print_config(const struct options *o)
 	options_print_config(o, ui_screens_missing(), &out);
 	fputs(buf_str(&out), stdout);
 	buf_free(&out);
-	return finish_stdout();
+	return finish_without_running(o);
 }
 
 /* What was read in one of two ways: it works, or this is why it does not. */
@@ -181,7 +190,7 @@ int main(int argc, char **argv)
 	if (!options_parse(&o, argc, argv, &err))
 		status = usage_error(buf_str(&err));
 	else if (print_about(&o))
-		status = finish_stdout();
+		status = finish_without_running(&o);
 	else if (!options_load_config(&o, &err))
 		status = usage_error(buf_str(&err));
 	else {

@@ -79,6 +79,7 @@ libapp_a_SOURCES += \
 	src/app/maintenance/roll_session.c src/app/maintenance/roll_session.h
 
 libapp_a_SOURCES += \
+	src/app/net/ambiguity.c src/app/net/ambiguity.h \
 	src/app/net/network.c src/app/net/network.h
 
 libapp_a_SOURCES += \

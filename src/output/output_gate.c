@@ -119,6 +119,8 @@ static void add_detail(const struct model *m, const struct waiting_line *line, s
 			 rejoin_text(m, line->node, line->goal, &line->how, text));
 	else if (line->outcome == WAITING_READY)
 		add_nodes(m, line->ids, line->count, out);
+	else if (line->ambiguity)
+		buf_addstr(out, line->ambiguity);
 	else if (line->unreached)
 		buf_addf(out, "no node could be queried%s%s", line->unreached[0] ? ": " : "",
 			 line->unreached);

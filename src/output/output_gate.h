@@ -30,6 +30,7 @@ struct waiting_line {
 	size_t count;
 	const char *missing;   /* a name that matches no node, or "" */
 	const char *unreached; /* why no node answers, or NULL if one does */
+	const char *ambiguity; /* why a name could mean more nodes, or NULL */
 	/* The node whose readiness this line reports in `how`; NULL if there is none, or it was not
 	 * found. */
 	const struct node *node;

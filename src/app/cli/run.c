@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "app/net/ambiguity.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "app/cli/run_confirm.h"
@@ -209,6 +210,7 @@ static void wait_for_settings(const struct app *app)
 static int poll_and_execute(struct run *r, int (*execute)(struct run *r))
 {
 	const struct options *o = r->app->options;
+	char why[SENTENCE_BYTES];
 
 	if (o->read_only)
 		return run_end(r, EXIT_REFUSED, 0, "read-only: no action can be triggered");
@@ -221,6 +223,8 @@ static int poll_and_execute(struct run *r, int (*execute)(struct run *r))
 		return run_stopped(r);
 	if (fleet_health(r->app->model, clock_mono_ms()) == HEALTH_UNKNOWN)
 		return run_end(r, EXIT_UNREACHED, 0, "no node could be queried");
+	if (name_is_ambiguous(r->app->network, r->app->model, r->name, why))
+		return run_end(r, EXIT_REFUSED, 0, why);
 	return execute(r);
 }
 

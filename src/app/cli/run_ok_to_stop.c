@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "app/net/ambiguity.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -27,12 +28,15 @@ static void check_nodes(struct app *app, const struct version *to, struct gate_n
 			struct stop_verdict *v)
 {
 	const struct model *m = app->model;
+	char why[SENTENCE_BYTES];
 	bool refused;
 	const char *unreached = gate_unreachable_reason(m, &refused);
 
 	gate_nodes_find(m, app->options->ok_to_stop, nodes);
 	if (unreached)
 		set_unknown(v, "no node could be queried: ", unreached);
+	else if (name_is_ambiguous(app->network, m, app->options->ok_to_stop, why))
+		set_unknown(v, why, "");
 	else if (nodes->missing[0] != '\0')
 		set_unknown(v, nodes->missing, " is in none of the deployments");
 	else if (nodes->has_host)

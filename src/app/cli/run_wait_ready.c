@@ -3,6 +3,7 @@
 
 #include "app/cli/run_gate.h"
 
+#include "app/net/ambiguity.h"
 #include "base/clock.h"
 #include "app/maintenance/gate_nodes.h"
 #include "output/output_gate.h"
@@ -24,7 +25,8 @@ struct ready_wait {
 	struct rejoin worst;
 	const char *unreached; /* this and `refused` come from gate_unreachable_reason */
 	bool refused;
-	size_t polls; /* consecutive polls with the same result */
+	char ambiguity[SENTENCE_BYTES]; /* why ready nodes are not enough, or "" */
+	size_t polls;                   /* consecutive polls with the same result */
 	/* the last line printed */
 	uint32_t printed_id;
 	enum rejoin_wait printed_wait;
@@ -61,6 +63,10 @@ static void check_nodes(struct ready_wait *w)
 		w->worst = (struct rejoin){.state = REJOIN_WAITS, .wait = WAIT_LISTING};
 	for (size_t i = 0; i < w->nodes.count; i++)
 		check_node(w, model_node(m, w->nodes.ids[i]));
+	w->ambiguity[0] = '\0';
+	if (w->worst.state == REJOIN_READY &&
+	    name_is_ambiguous(w->app->network, m, w->app->options->wait_ready, w->ambiguity))
+		w->worst = (struct rejoin){.state = REJOIN_UNPROVED, .wait = WAIT_LISTING};
 	w->polls =
 	    before.state == w->worst.state && before.wait == w->worst.wait ? w->polls + 1 : 1;
 }
@@ -90,6 +96,7 @@ static int print_status(struct ready_wait *w, enum waiting_outcome outcome)
 					  .count = w->nodes.count,
 					  .missing = w->nodes.missing,
 					  .unreached = w->unreached,
+					  .ambiguity = w->ambiguity[0] ? w->ambiguity : NULL,
 					  .node = w->node,
 					  .goal = &w->goal,
 					  .how = w->worst};

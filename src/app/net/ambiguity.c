@@ -1,0 +1,76 @@
+#include "config.h"
+
+#include "app/net/ambiguity.h"
+
+#include <string.h>
+
+#include "base/text.h"
+
+static bool has_unknown_members(const struct model *m, const struct deployment *d)
+{
+	const struct node *n;
+	size_t cursor = 0;
+
+	/* Beside data nodes that answer, a silent target may be their Sentinel. */
+	while (d->kind == KIND_REPLICATION && (n = model_next_member(m, d->id, &cursor))) {
+		const struct group *g = model_group(m, n->group_id);
+
+		if (n->is_target && !n->mode_known && (!g || g->member_count == 1))
+			return true;
+	}
+	return d->complete_ms == 0;
+}
+
+static bool is_direct(const struct network *n, const struct deployment *d)
+{
+	const struct settings *s = n->settings[d->profile];
+
+	return !endpoint_is_set(&s->proxy.addr) && s->map.count == 0;
+}
+
+static bool is_direct_address(const struct network *n, const struct model *m, const char *name)
+{
+	const struct deployment *d;
+	struct endpoint addr;
+
+	if (!endpoint_parse(&addr, name, 0))
+		return false;
+	for (size_t cursor = 0; (d = model_next_deployment(m, &cursor));)
+		if (is_direct(n, d) && model_find_node(m, d->id, &addr))
+			return true;
+	return false;
+}
+
+static const struct deployment *possible_holder(const struct network *n, const struct model *m,
+						const char *name)
+{
+	bool is_address = is_direct_address(n, m, name);
+	const struct deployment *d;
+
+	for (size_t cursor = 0; (d = model_next_deployment(m, &cursor));)
+		if (has_unknown_members(m, d) && !(is_address && is_direct(n, d)))
+			return d;
+	return NULL;
+}
+
+bool name_is_ambiguous(const struct network *n, const struct model *m, const char *names,
+		       char why[SENTENCE_BYTES])
+{
+	while (n->count > 1 && *names) {
+		char name[ENDPOINT_TEXT_BYTES];
+		size_t len = strcspn(names, ",");
+
+		text_clean(name, sizeof(name), names, len);
+		const struct deployment *d = possible_holder(n, m, name);
+
+		if (d) {
+			text_format(why, SENTENCE_BYTES,
+				    "%s could also be in %s, which cannot be queried; give the "
+				    "targets of one deployment",
+				    name, d->name);
+			return true;
+		}
+		names += len + (names[len] == ',');
+	}
+	return false;
+}
