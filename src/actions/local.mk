@@ -110,5 +110,6 @@ libactions_a_SOURCES += \
 	src/actions/switchover/standalone_switchover.c src/actions/switchover/standalone_switchover.h \
 	src/actions/switchover/standalone_switchover_private.h \
 	src/actions/switchover/step_down.c src/actions/switchover/step_down.h \
+	src/actions/switchover/switchover.c src/actions/switchover/switchover.h \
 	src/actions/switchover/steps.c src/actions/switchover/steps.h \
 	src/actions/switchover/steps_format.c

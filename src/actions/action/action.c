@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "actions/switchover/switchover.h"
 
 const struct action_kind *const action_kinds[] = {
 	&action_failover,
@@ -257,6 +258,7 @@ void action_free(struct action *a)
 {
 	if (a != NULL) {
 		free(a->plan);
+		switchover_free(a->switchover);
 		free(a->felt);
 	}
 	free(a);
@@ -277,6 +279,7 @@ bool action_set_value(struct action *a, const struct model *m, const char *typed
 				.has_value = true, .value = value,
 				.sheet = { .opened_ms = a->sheet.opened_ms, .shows_details = a->sheet.shows_details } };
 	free(a->plan);
+	switchover_free(a->switchover);
 	*a = fresh;
 	write_sheet(a, m, now_ms);
 	return true;
@@ -419,6 +422,7 @@ static void take_form(struct action *a, const struct model *m, size_t form, int6
 				.form = form, .anyway = a->anyway,
 				.sheet = { .opened_ms = a->sheet.opened_ms, .shows_details = a->sheet.shows_details } };
 	free(a->plan);
+	switchover_free(a->switchover);
 	*a = fresh;
 	write_sheet(a, m, now_ms);
 }
@@ -507,7 +511,7 @@ static enum may may_by(enum answer answer, enum server_error error, const char *
 static bool may_fall_back(const struct action *a)
 {
 	return a->by_commands && a->stage == ACTION_NONE && a->may.state == MAY_NO &&
-	       a->form != a->simple_form && (a->may.questions > 1 || a->in_plain_set);
+	       a->form != a->simple_form && (a->may.questions > 1 || switchover_is_standalone(a));
 }
 
 bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms)
@@ -534,7 +538,7 @@ bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms)
 /* A plain set's master that refuses FAILOVER was asked for the other way: the first permission alone is enough. */
 static void say_lacks(struct action *a)
 {
-	bool other_way = a->in_plain_set && a->instead[0] != '\0' && strcmp(a->may.lacks, "+failover") != 0;
+	bool other_way = switchover_is_standalone(a) && a->instead[0] != '\0' && strcmp(a->may.lacks, "+failover") != 0;
 	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "the user lacks %s there%s%s: nothing is sent",
 		 other_way ? "+failover" : a->may.lacks, other_way ? ", and to do without it " : "",
 		 other_way ? a->may.lacks : "");

@@ -51,41 +51,6 @@ struct action_command {
 	char argv[ACTION_ARGV_MAX][NAME_BYTES]; /* a word may be a host */
 };
 
-/* A transaction that a server carries out by itself when the pause of its writes ends (src/app/switchover/queued_demotion.h). */
-enum order_state {
-	ORDER_NONE,        /* not known yet whether it can be left there */
-	ORDER_READY,
-	ORDER_PLACED,      /* the server has it */
-	ORDER_CARRIED_OUT, /* the pause has ended */
-	ORDER_IMPOSSIBLE,
-};
-enum order_wish { ORDER_UNWANTED, ORDER_SOON, ORDER_NOW };
-
-/* A user needs it for an ACL; nobody listens there. */
-#define ORDER_CHANNEL "redoubt:order"
-
-struct action_order {
-	enum order_state state;
-	char client_id[24]; /* of its connection, which takes it back when it is closed */
-	char why[WITH_ADDRESSES(1, 160)]; /* ORDER_IMPOSSIBLE */
-};
-
-#define FENCE_PROBES       3
-#define FENCE_REPLICAS_MAX 16
-
-/* min-replicas-to-write at the old master of a switchover under Sentinels: sentinel_fence.c */
-struct action_fence {
-	size_t probes;                 /* of the master, answered */
-	char why[WITH_ADDRESSES(1, 160)]; /* the fence is not possible; "" */
-	int64_t before, max_lag_s;     /* the master's settings */
-	int64_t replicas;              /* its temporary value, and the number of placeholders; 0: no fence */
-	int64_t offset;                /* the master's, where the placeholders attach */
-	enum order_state placeholders; /* ORDER_PLACED: all are attached */
-};
-
-/* What a closing line says about lost writes. */
-enum action_claim { CLAIM_NOTHING, CLAIM_NO_LOSS, CLAIM_NOT_PROVED };
-
 enum may { MAY_UNASKED, MAY_ASKED, MAY_YES, MAY_NO, MAY_UNKNOWN };
 
 /* Whether our user may do it, by the server's word since the sheet opened. */
@@ -161,22 +126,8 @@ struct action_kind {
 	bool (*next)(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
 	void (*command_replied)(struct action *a, const struct model *m, size_t index, enum answer answer,
 				const char *text, int64_t now_ms);
-	/* The answer to one that lists_clients; where there is none, command_replied is told. */
-	void (*listed)(struct action *a, size_t index, const struct client_list_reply *census);
 	/* Of one that goes by_commands: as action_stop. */
 	bool (*stop)(struct action *a, int64_t now_ms);
-	/* Writes its journal, once, before the first command. False, or NULL: it needs none. */
-	bool (*journal)(struct action *a, const struct model *m, int64_t now_ms, struct journal *out);
-	/* Brings the journal's progress up to date: before each command is sent, and after each reply. */
-	void (*progress)(const struct action *a, struct journal *j);
-	/* Whether a node is to have a standing order by now, and which. NULL: none. */
-	enum order_wish (*order)(const struct action *a, uint32_t *node_id);
-	/* The node whose clients it wants to know now, once for each time that it is named; 0: none. And who they are; NULL:
-	 * there is no answer. */
-	uint32_t (*clients_of)(struct action *a, const struct model *m, int64_t now_ms);
-	void (*clients_are)(struct action *a, uint32_t node_id, const struct client_list_reply *c, int64_t now_ms);
-	/* For how long writes waited for it, as its closing line says; FACT_UNKNOWN. NULL: they do not wait. */
-	int64_t (*waited_ms)(const struct action *a);
 	/* Its next inquiry, also before anything is sent; false: none is due. And the answer, or its absence. */
 	bool (*inquire)(struct action *a, const struct model *m, int64_t now_ms, struct action_query *out);
 	void (*informed)(struct action *a, const struct model *m, const struct query_reply *r, int64_t now_ms);
@@ -203,8 +154,6 @@ struct action {
 	char whom[WITH_ADDRESSES(1, 96)]; /* them in words; "" made of target_ids */
 	size_t due, sent;               /* how many of them may be sent to by now, and were */
 	bool by_commands;               /* several different ones, as the kind says, and not argv to each target */
-	bool wrapped;                   /* that of the sheet has others around it: it goes by_commands once it is sent */
-	bool in_plain_set;              /* its plan is a takeover */
 	bool loses_writes;              /* it does not wait for the replica: what was not replicated is gone */
 	bool unwritten;                 /* the old master was made a replica, and its file does not say so */
 	size_t command_count;           /* of those, sent so far */
@@ -224,14 +173,11 @@ struct action {
 	int64_t epoch;
 	uint64_t fingerprint;           /* of whatever else the sheet says that must not change */
 	void *plan;                     /* the kind's own; owned, one block */
+	struct switchover *switchover;  /* owned; NULL unless this is a failover in several commands */
 	struct client_impact *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
 	struct action_effect effect;
 	struct action_may may;
-	struct action_order order;
-	struct action_fence fence;
 	bool suspended;                 /* its own steps wait, or were abandoned: src/app/switchover/supervisor.h */
-	enum action_claim claim;        /* of its outcome */
-	bool told_resyncs;              /* its outcome names full resyncs */
 	size_t simple_form;             /* of by_commands: the one to take where a permission is missing */
 	char instead[SENTENCE_BYTES]; /* why it has not the form that was chosen */
 	char worse[SENTENCE_BYTES]; /* what clients would lose with the new master, while the old one answers */
@@ -240,8 +186,6 @@ struct action {
 	bool is_only_refused;           /* nothing but `refusal` blocks it */
 	int64_t held_until_ms;          /* nothing is sent before, though it was confirmed; the sheet says why */
 	int64_t linked_ms, node_timeout_ms; /* failover of a cluster: by the candidate's own word; 0: not known */
-	size_t close_answers;           /* of the master, that our user may close clients there: so many */
-	char close_lacks[PERMISSION_BYTES]; /* or what that takes */
 	/* while followed */
 	int64_t sent_ms, deadline_ms;
 	int64_t replied_ms;             /* by a reply of the server, not by its lack; 0: none */
@@ -271,6 +215,8 @@ const struct action_kind *action_for_aim(const struct model *m, const struct act
  * whom to follow. unwritten: an old master that was told by the safe form, which could not have it written; or
  * NULL. */
 bool rewrite_is_due(const struct model *m, const struct node *n, const struct endpoint *unwritten);
+/* Builds the journal of a repair that has no journal file. False: there is nothing to repair. */
+bool repair_journal(const struct action *a, const struct model *m, struct journal *j);
 extern const struct action_kind *const action_kinds[];
 extern const size_t action_kind_count;
 
@@ -336,8 +282,7 @@ void action_refused(struct action *a, const struct model *m, size_t index, enum 
 void action_listed(struct action *a, size_t index, const struct client_list_reply *census);
 /* The next command of one that goes by_commands; false: none is due. Call until then. */
 bool action_next(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
-enum order_wish action_order_wish(const struct action *a, uint32_t *node_id);
-/* As in struct action_kind. */
+/* Returns the node whose clients must be listed now, or 0. action_sees_clients gets the list, or NULL without a reply. */
 uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t now_ms);
 void action_sees_clients(struct action *a, uint32_t node_id, const struct client_list_reply *c, int64_t now_ms);
 /* Sentinels have a node write its configuration file when they give it another role or master. By its ROLE

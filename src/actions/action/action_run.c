@@ -9,6 +9,8 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "actions/failover/failover.h"
+#include "actions/switchover/client_impact.h"
 
 bool action_confirmed(const struct action *a, const char *typed)
 {
@@ -17,18 +19,23 @@ bool action_confirmed(const struct action *a, const char *typed)
 	return a->sheet.state == SHEET_CONFIRM && strcmp(typed, a->sheet.confirm) == 0;
 }
 
+static bool has_steps(const struct action *a)
+{
+	return a->switchover && a->switchover->has_steps;
+}
+
 void action_sent(struct action *a, int64_t now_ms)
 {
 	a->stage = ACTION_SENT;
 	a->sent_ms = now_ms;
-	a->by_commands = a->by_commands || (a->wrapped && a->held_until_ms <= now_ms);
+	a->by_commands = a->by_commands || (has_steps(a) && a->held_until_ms <= now_ms);
 	a->due = a->by_commands || a->held_until_ms > now_ms ? 0
 		 : a->kind->in_turn && a->target_count > 1   ? 1
 							     : a->target_count;
 	a->outcome[0] = '\0';
-	if (a->fence.probes == FENCE_PROBES)
+	if (a->switchover && a->switchover->fence.probes == FENCE_PROBES)
 		/* Repeat the last probe, which reads the min-replicas settings. */
-		a->fence.probes--;
+		a->switchover->fence.probes--;
 	/* The event names only one node, so the outcome gives the number of recipients. */
 	if (a->due > 1)
 		snprintf(a->outcome, sizeof(a->outcome), "to %zu Sentinels", a->due);
@@ -86,7 +93,11 @@ bool action_stop(struct action *a, int64_t now_ms)
 		action_end(a, ACTION_FAILED, "nothing was sent: stopped while it waited");
 		return false;
 	}
-	return is_running && a->by_commands && a->kind->stop != NULL && a->kind->stop(a, now_ms);
+	if (!is_running || !a->by_commands)
+		return false;
+	if (a->switchover)
+		return a->switchover->ops->stop(a, now_ms);
+	return a->kind->stop != NULL && a->kind->stop(a, now_ms);
 }
 
 uint32_t action_target_now(const struct action *a)
@@ -127,7 +138,10 @@ void action_replied(struct action *a, const struct model *m, size_t index, enum 
 	if (text == NULL || text[0] == '\0')
 		text = answer == ANSWER_TIMEOUT ? "no reply in time" : "the connection was lost";
 	if (a->by_commands) {
-		a->kind->command_replied(a, m, index, answer, text, now_ms);
+		if (a->switchover)
+			a->switchover->ops->replied(a, m, index, answer, text, now_ms);
+		else
+			a->kind->command_replied(a, m, index, answer, text, now_ms);
 		return;
 	}
 	a->answered++;
@@ -163,7 +177,7 @@ void action_refused(struct action *a, const struct model *m, size_t index, enum 
 void action_listed(struct action *a, size_t index, const struct client_list_reply *list)
 {
 	if (!action_is_over(a) && !a->suspended)
-		a->kind->listed(a, index, list);
+		a->switchover->ops->listed(a, index, list);
 }
 
 bool action_next(struct action *a, const struct model *m, int64_t now_ms,
@@ -172,29 +186,30 @@ bool action_next(struct action *a, const struct model *m, int64_t now_ms,
 	if (!a->by_commands || a->suspended ||
 	    (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED))
 		return false;
+	if (a->switchover)
+		return a->switchover->ops->next(a, m, now_ms, out);
 	return a->kind->next(a, m, now_ms, out);
-}
-
-enum order_wish action_order_wish(const struct action *a, uint32_t *node_id)
-{
-	bool is_running = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
-	return is_running && a->by_commands && a->kind->order != NULL ? a->kind->order(a, node_id)
-								      : ORDER_UNWANTED;
 }
 
 uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t now_ms)
 {
-	bool is_running = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
-	return is_running && !a->suspended && a->kind->clients_of != NULL
-		   ? a->kind->clients_of(a, m, now_ms)
-		   : 0;
+	const struct group *g = model_group(m, a->on.group_id);
+	uint32_t id = 0;
+
+	if (a->stage == ACTION_NONE || action_is_over(a) || a->suspended)
+		return 0;
+	if (g && a->switchover && a->switchover->ops->node_to_list)
+		id = a->switchover->ops->node_to_list(a, m, g);
+	return id != 0 ? id : client_impact_node_to_list(a, now_ms);
 }
 
 void action_sees_clients(struct action *a, uint32_t node_id, const struct client_list_reply *c,
 			 int64_t now_ms)
 {
-	if (!action_is_over(a) && a->kind->clients_are != NULL)
-		a->kind->clients_are(a, node_id, c, now_ms);
+	const struct switchover_ops *ops = a->switchover ? a->switchover->ops : NULL;
+
+	if (!action_is_over(a) && !(ops && ops->handle_list && ops->handle_list(a, node_id, c)))
+		client_impact_handle_list(a, node_id, c, now_ms);
 }
 
 bool action_file_is_stale(const struct endpoint *upstream, const struct role_facts *now)
@@ -222,8 +237,8 @@ static bool end_wait(struct action *a, const struct model *m, int64_t now_ms)
 	}
 	if (action_still_holds(a, m, "nothing was sent: ", now_ms)) {
 		a->sent_ms = now_ms;
-		a->by_commands = a->wrapped;
-		a->due = a->wrapped ? 0 : a->target_count;
+		a->by_commands = has_steps(a);
+		a->due = has_steps(a) ? 0 : a->target_count;
 	} else {
 		char why[sizeof(a->outcome)];
 		text_format(why, sizeof(why), "%s", a->sheet.outcome);
@@ -256,8 +271,7 @@ void action_facts_fill(const struct action *a, struct action_facts *out)
 bool action_waited_fill(const struct action *a, struct action_facts *out,
 			char ms[ACTION_WAITED_BYTES])
 {
-	int64_t waited_ms =
-	    a->kind->waited_ms != NULL && action_is_over(a) ? a->kind->waited_ms(a) : FACT_UNKNOWN;
+	int64_t waited_ms = action_is_over(a) ? failover_waited_ms(a) : FACT_UNKNOWN;
 	if (waited_ms == FACT_UNKNOWN)
 		return false;
 	action_facts_fill(a, out);

@@ -485,12 +485,6 @@ static bool stop(struct action *a, int64_t now_ms)
 	return false;
 }
 
-static uint32_t clients_of(struct action *a, const struct model *m, int64_t now_ms)
-{
-	(void)m;
-	return client_impact_node_to_list(a, now_ms);
-}
-
 const struct action_kind action_demote = {
     .name = "demote",
     .undoable = UNDOABLE_ROLES,
@@ -510,6 +504,4 @@ const struct action_kind action_demote = {
     .next = next,
     .command_replied = replied,
     .stop = stop,
-    .clients_of = clients_of,
-    .clients_are = client_impact_handle_list,
 };

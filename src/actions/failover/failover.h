@@ -3,7 +3,7 @@
 #ifndef FAILOVER_FAILOVER_H
 #define FAILOVER_FAILOVER_H
 
-#include "actions/action/action.h"
+#include "actions/switchover/switchover.h"
 #include "model/failover/failovers.h"
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/forecast.h"
@@ -34,6 +34,8 @@ static inline bool failover_is_at_once(const struct action *a)
 {
 	return a->form == FORM_AT_ONCE;
 }
+/* Returns how long writes waited for the action, or FACT_UNKNOWN. */
+int64_t failover_waited_ms(const struct action *a);
 bool failover_node_is_up(const struct node *n);
 /* As the server said it; what it did not say is no number. */
 const char *failover_exact(int64_t value, char *out);

@@ -60,12 +60,12 @@ int failover_ask(const struct action *a, const struct model *m, size_t questions
 	char name[NAME_BYTES];
 	if (d == NULL)
 		return 0;
-	if (a->in_plain_set)
+	if (switchover_is_standalone(a))
 		return has_acl(n, d->kind) ? standalone_switchover_permission_check(a, questions, ASK_NAME, node_id, argv) : 0;
 	if (a->by_commands && d->kind == KIND_CLUSTER) /* it was confirmed */
 		return 0;
 	/* What the safe form needs at the master, to choose the replica, and for the fence. */
-	if (a->by_commands && questions > 0) {
+	if (switchover_is_sentinel(a) && questions > 0) {
 		*node_id = a->old_master_id;
 		int argc = questions == 1 ? words(argv, "CLIENT", "PAUSE", ASK_NAME) :
 			   questions == 2 ? words(argv, "REPLICAOF", ASK_NAME, ASK_NAME) :
@@ -73,7 +73,7 @@ int failover_ask(const struct action *a, const struct model *m, size_t questions
 		return argc > 0 ? argc : sentinel_fence_probe(a, m, node_id, argv);
 	}
 	bool may_lack = has_acl(n, d->kind);
-	if (a->by_commands && !may_lack)
+	if (switchover_is_sentinel(a) && !may_lack)
 		return sentinel_fence_probe(a, m, node_id, argv);
 	if (questions == 0 && may_lack && d->kind == KIND_SENTINEL)
 		return unheard_of_name(name) ? words(argv, "SENTINEL", "FAILOVER", name) : 0;

@@ -149,7 +149,7 @@ static void brief_no_safe_form(struct action *a, const struct model *m, const st
 {
 	const struct node *master = model_node(m, g->master_id);
 	char why[SENTENCE_BYTES];
-	if (a->instead[0] == '\0' || a->in_plain_set || master == NULL || !node_answers(master))
+	if (a->instead[0] == '\0' || switchover_is_standalone(a) || master == NULL || !node_answers(master))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "graceful mode", "%s", a->instead);
 	if (sentinel_switchover_possible(m, g, why, sizeof(why)))

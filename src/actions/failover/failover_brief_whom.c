@@ -353,7 +353,7 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 		forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
 	bool sentinel_chooses = kind == KIND_SENTINEL && a->candidate_id == 0;
 	const struct node *candidate = model_node(m, sentinel_chooses ? f.candidate_id : a->candidate_id);
-	const struct node *nearby = sentinel_chooses && a->by_commands ? failover_nearby_replica(a, m, g) : NULL;
+	const struct node *nearby = sentinel_chooses && switchover_is_sentinel(a) ? failover_nearby_replica(a, m, g) : NULL;
 	if (nearby != NULL) {
 		candidate = nearby;
 		say_nearby(a, m, g, &f, nearby);
@@ -371,13 +371,13 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 	struct data_loss loss;
 	bool rescue = failover_is_rescue(m, g, &loss);
 	a->risk_bytes = loss_with(&f, candidate != NULL ? candidate->id : 0);
-	if (a->in_plain_set)
+	if (switchover_is_standalone(a))
 		standalone_switchover_describe(a, m, now_ms);
 	else if (kind == KIND_REPLICATION || rescue) {
 		/* blocked: nothing is promised; or it was said first */
 	} else if (is_safe(a, kind) && !answers)
 		say_no_consent(a);
-	else if (a->by_commands)
+	else if (switchover_is_sentinel(a))
 		sentinel_switchover_describe(a, m);
 	else if (is_safe(a, kind))
 		say_safe(a, kind);

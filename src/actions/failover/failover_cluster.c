@@ -8,6 +8,7 @@
 #include "model/server_config.h"
 #include "analysis/maintenance/nearby.h"
 #include "analysis/health/peer_report.h"
+#include "actions/switchover/cluster_switchover.h"
 
 /* An election may follow, and the others have to hear of it. */
 #define ELECTION_MS 10000
@@ -113,6 +114,8 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	bool master_works = master != NULL && peer_report_is_up(m, master);
 	offer_forms(a, fits, master_works);
 	name_command(a, endpoint_format(&chosen->addr, addr));
+	if (failover_cluster_form(a) == CLUSTER_SAFE)
+		cluster_switchover_plan(a);
 	a->candidate_id = chosen->id;
 	a->deadline_ms = failover_hand_over_ms(m, chosen->id, g->master_id) + ELECTION_MS;
 	a->epoch = master != NULL && master->member != NULL ? master->member->config_epoch : 0;

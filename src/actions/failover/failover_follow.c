@@ -183,7 +183,7 @@ static const struct group *followed_group(struct action *a, const struct model *
 static void end_without_group(struct action *a, const struct model *m)
 {
 	char proof[SENTENCE_BYTES];
-	if (!a->by_commands || a->wrapped) {
+	if (!switchover_is_sentinel(a)) {
 		action_end(a, ACTION_UNKNOWN, "its master is no longer listed");
 		return;
 	}
@@ -193,7 +193,7 @@ static void end_without_group(struct action *a, const struct model *m)
 
 void failover_follow(struct action *a, const struct model *m, int64_t now_ms)
 {
-	if (a->in_plain_set) {
+	if (switchover_is_standalone(a)) {
 		standalone_switchover_follow(a, m, now_ms);
 		return;
 	}
@@ -201,7 +201,7 @@ void failover_follow(struct action *a, const struct model *m, int64_t now_ms)
 	const struct deployment *d = followed_deployment(a, m, g);
 	a->sheet.line_count = 0;
 	/* It has to let writes go on, whatever becomes of the group. */
-	if (a->by_commands && !a->wrapped && !sentinel_switchover_is_done(a)) {
+	if (switchover_is_sentinel(a) && !sentinel_switchover_is_done(a)) {
 		sentinel_switchover_describe_progress(a, m, now_ms);
 		return;
 	}
@@ -217,7 +217,7 @@ void failover_follow(struct action *a, const struct model *m, int64_t now_ms)
 	else
 		failover_follow_cluster(a, m, d, g, now_ms);
 	if (action_is_over(a) || now_ms - a->sent_ms < a->deadline_ms ||
-	    (a->wrapped && !cluster_switchover_is_done(a)))
+	    (d->kind == KIND_CLUSTER && !cluster_switchover_is_done(a)))
 		return;
 	if (g != NULL)
 		failover_end_at_deadline(a, m, g, d->kind, now_ms);

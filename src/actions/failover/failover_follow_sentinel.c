@@ -128,7 +128,7 @@ static void say_all(struct action *a, const struct model *m, const struct group 
 	say_sentinels(a, m, g, p);
 	if (p->promoted)
 		failover_say_attached(a, m, g, p->master);
-	if (a->by_commands) {
+	if (switchover_is_sentinel(a)) {
 		sentinel_switchover_describe_progress(a, m, now_ms);
 		return;
 	}
@@ -146,7 +146,7 @@ static const struct node *undone_master(const struct action *a, const struct mod
 {
 	int64_t promoted_ms = a->promoted_ms;
 	/* A switchover is followed here only after its last step, when the promotion may be history. */
-	const struct node *was = model_node(m, promoted_ms == 0 && a->by_commands ?
+	const struct node *was = model_node(m, promoted_ms == 0 && switchover_is_sentinel(a) ?
 						   switchover_promoted_id(a, &promoted_ms) : a->new_master_id);
 	size_t asked, naming = sentinels_naming(m, g, p->old, &asked);
 	bool undone = promoted_ms != 0 && !p->promoted && p->old != NULL && asked > 0 && naming == asked &&
@@ -172,7 +172,7 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 	const struct failover_record *f = p->record;
 	char addr[ENDPOINT_TEXT_BYTES], first[UNITS_BYTES], all[UNITS_BYTES], known[40] = "", old[SENTENCE_BYTES] = "",
 		took[UNITS_BYTES], bytes[UNITS_BYTES], proof[SENTENCE_BYTES];
-	if (a->by_commands) {
+	if (switchover_is_sentinel(a)) {
 		bool missed = sentinel_switchover_format_mismatch(a, m, p->master, old, sizeof(old));
 		bool is_proved = sentinel_switchover_format_outcome(a, m, proof, sizeof(proof));
 		action_end(a, p->writes || !is_proved ? ACTION_UNKNOWN : missed ? ACTION_FAILED : ACTION_VERIFIED,

@@ -10,8 +10,6 @@
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/replication/lag.h"
-#include "actions/switchover/sentinel_switchover.h"
-#include "actions/switchover/standalone_switchover.h"
 
 /* A candidate lags if it lacks more than this many bytes, and this many seconds of writes. */
 #define LAG_BYTES   65536
@@ -21,9 +19,7 @@ static bool is_graceful(const struct action *a, const struct deployment *d)
 {
 	if (d->kind == KIND_SENTINEL)
 		return !failover_is_at_once(a);
-	if (d->kind == KIND_CLUSTER)
-		return a->variant > 0 && failover_cluster_form(a) == CLUSTER_SAFE;
-	return a->in_plain_set && standalone_switchover_is_graceful(a);
+	return switchover_is_graceful(a);
 }
 
 static void format_node(const struct node *n, const char *note, char *out, size_t size)
@@ -97,7 +93,7 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 					   : "writes are not paused");
 	summary_set(s, SUMMARY_CLIENTS, must_repoint || has_endpoint ? HEALTH_WARNING : HEALTH_OK,
 		    "%s%s", writes, then);
-	if (t->d->kind == KIND_SENTINEL && a->by_commands)
+	if (switchover_is_sentinel(a))
 		summary_set(s, SUMMARY_START, HEALTH_OK, "within 10 s; writes continue until then");
 }
 
@@ -257,10 +253,8 @@ static void describe_progress(const struct failover_situation *t, struct sheet_s
 	format_node(old, new_master ? "old master" : "master", s->from, sizeof(s->from));
 	format_node(new_master ? new_master : t->candidate, new_master ? "new master" : "candidate",
 		    s->to, sizeof(s->to));
-	if (a->in_plain_set) {
-		standalone_switchover_checklist(a, s);
-	} else if (a->by_commands && !a->wrapped) {
-		sentinel_switchover_checklist(a, s);
+	if (a->switchover && a->switchover->ops->checklist) {
+		a->switchover->ops->checklist(a, s);
 	} else {
 		summary_add_step(s, "Request the failover",
 				 new_master || a->stage == ACTION_ACCEPTED ||

@@ -51,8 +51,10 @@ void client_impact_begin(struct action *a, const struct model *m, const struct n
 		paused_ms += old->link.least_rtt_us / 1000;
 	reconnects_begin(&a->felt->reconnects, paused_ms, redirects);
 	a->felt->reconnects.had_writes = has_recent_writes(m, old);
-	number_parse(a->order.client_id, strlen(a->order.client_id), 1, INT64_MAX,
-		     &a->felt->reconnects.own_id);
+	if (a->switchover)
+		number_parse(a->switchover->demotion.client_id,
+			     strlen(a->switchover->demotion.client_id), 1, INT64_MAX,
+			     &a->felt->reconnects.own_id);
 }
 
 void client_impact_promoted(struct action *a, uint32_t new_id, bool was_replica)

@@ -13,7 +13,7 @@
 #ifndef SWITCHOVER_CLIENT_IMPACT_H
 #define SWITCHOVER_CLIENT_IMPACT_H
 
-#include "actions/action/action.h"
+#include "actions/switchover/switchover.h"
 #include "actions/switchover/reconnects.h"
 
 struct client_impact;
@@ -40,11 +40,9 @@ bool client_impact_format_staying(const struct action *a, const struct model *m,
 				  size_t size);
 void client_impact_describe(struct action *a, const struct model *m);
 
-/* Returns the id of the node that must be sent CLIENT LIST now, or 0 for none. Implements the
- * callback `clients_of` of struct action_kind. */
+/* Returns the id of the node that must be sent CLIENT LIST now, or 0 for none. */
 uint32_t client_impact_node_to_list(const struct action *a, int64_t now_ms);
-/* Handles a node's reply to CLIENT LIST; c is NULL if there was no reply. Implements the callback
- * `clients_are` of struct action_kind. */
+/* Handles a node's reply to CLIENT LIST; c is NULL if there was no reply. */
 void client_impact_handle_list(struct action *a, uint32_t node_id,
 			       const struct client_list_reply *c, int64_t now_ms);
 

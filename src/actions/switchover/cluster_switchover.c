@@ -38,7 +38,6 @@ struct clients_to_close {
 	size_t left_out; /* clients that did not fit into `ids` */
 };
 
-/* The state of the switchover, stored in action->plan. */
 struct cluster_switchover {
 	struct steps run;
 	size_t first;            /* index of the step's first command; earlier replies are stale */
@@ -48,6 +47,8 @@ struct cluster_switchover {
 	bool pauses_writes; /* writes are paused, and blocked clients disconnected first */
 	bool demoted;       /* the old master reports that it is a replica */
 	struct clients_to_close blocked, subscribers;
+	size_t permitted; /* number of permission tests that the master has passed */
+	char missing_permission[PERMISSION_BYTES];
 	bool refused; /* the replica refused CLUSTER FAILOVER */
 };
 
@@ -90,7 +91,7 @@ static const struct node *eligible_master(const struct action *a, const struct m
 	const struct node *master = model_node(m, a->old_master_id);
 
 	*why = NULL;
-	if (!master || !node_answers(master) || failover_cluster_form(a) != CLUSTER_SAFE)
+	if (!master || !node_answers(master) || !a->switchover)
 		return NULL;
 	if (!has_reliable_unpause(master))
 		*why = "Redis before 6.2.6 may not end a pause of writes";
@@ -109,7 +110,7 @@ int cluster_switchover_permission_check(const struct action *a, const struct mod
 	const char *why;
 	const struct node *master = eligible_master(a, m, &why);
 
-	if (!master || a->close_lacks[0] != '\0' ||
+	if (!master || a->switchover->cluster->missing_permission[0] != '\0' ||
 	    checks_sent >= (cluster_switchover_redirects(master) ? 2 : 3))
 		return 0;
 	*node_id = master->id;
@@ -119,9 +120,10 @@ int cluster_switchover_permission_check(const struct action *a, const struct mod
 	return 3;
 }
 
-bool cluster_switchover_permission_replied(struct action *a, enum answer answer, const char *text)
+static bool cluster_switchover_permission_replied(struct action *a, enum answer answer,
+						  const char *text)
 {
-	bool is_client_check = a->variant > 0 && a->may.node_id == a->old_master_id &&
+	bool is_client_check = a->may.node_id == a->old_master_id &&
 			       strncmp(a->may.command, "CLIENT ", strlen("CLIENT ")) == 0;
 
 	if (!is_client_check)
@@ -129,9 +131,9 @@ bool cluster_switchover_permission_replied(struct action *a, enum answer answer,
 	if (answer != ANSWER_REFUSED)
 		return true;
 	if (strncmp(text, "NOPERM", strlen("NOPERM")) == 0 || strstr(text, "unknown command"))
-		permission_name(a->may.command, text, a->close_lacks);
+		permission_name(a->may.command, text, a->switchover->cluster->missing_permission);
 	else
-		a->close_answers++;
+		a->switchover->cluster->permitted++;
 	return true;
 }
 
@@ -178,7 +180,8 @@ static void describe_client_errors(struct action *a, const struct node *master, 
 static void describe_pause(struct action *a, const struct model *m, const struct group *g,
 			   const struct node *master)
 {
-	bool pauses = a->close_lacks[0] == '\0' && !cluster_switchover_redirects(master);
+	bool pauses = a->switchover->cluster->missing_permission[0] == '\0' &&
+		      !cluster_switchover_redirects(master);
 	int round_trips = !pauses ? 0 : PAUSE_ROUND_TRIPS + (master->info.blocked_clients > 0);
 
 	a->effect.pause_ms = steps_predict_pause_ms(m, g, PAUSE_BASE_MS, round_trips);
@@ -192,19 +195,23 @@ void cluster_switchover_describe(struct action *a, const struct model *m, const 
 	const struct node *master = eligible_master(a, m, &why);
 	char text[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
-	a->wrapped = master && a->close_answers >= (cluster_switchover_redirects(master) ? 2 : 3);
+	if (!a->switchover)
+		return;
+	a->switchover->has_steps = master && a->switchover->cluster->permitted >=
+						 (cluster_switchover_redirects(master) ? 2 : 3);
 	if (master)
 		describe_pause(a, m, g, master);
-	if (a->wrapped) {
+	if (a->switchover->has_steps) {
 		size_t first = a->sheet.line_count;
 
 		describe_commands(a, master);
 		sheet_mark_commands(&a->sheet, first, SHEET_EXTRA_COMMAND);
-	} else if (master && a->close_lacks[0] != '\0') {
+	} else if (master && a->switchover->cluster->missing_permission[0] != '\0') {
 		text_format(
 		    text, sizeof(text),
 		    "the user lacks %s at %s; to avoid it, allow " CLUSTER_SWITCHOVER_PERMISSIONS,
-		    a->close_lacks, endpoint_format(&master->addr, addr));
+		    a->switchover->cluster->missing_permission,
+		    endpoint_format(&master->addr, addr));
 		describe_client_errors(a, master, text);
 	} else if (why) {
 		snprintf(text, sizeof(text), "it cannot be avoided: %s", why);
@@ -228,7 +235,7 @@ static void describe_closed(struct action *a, const struct clients_to_close *c, 
 
 void cluster_switchover_describe_result(struct action *a)
 {
-	const struct cluster_switchover *v = a->by_commands ? a->plan : NULL;
+	const struct cluster_switchover *v = a->switchover ? a->switchover->cluster : NULL;
 
 	if (!v)
 		return;
@@ -240,7 +247,7 @@ void cluster_switchover_describe_result(struct action *a)
 
 static void enter(struct action *a, enum cluster_switchover_step step, int64_t now_ms)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 
 	steps_enter(&v->run, (int)step, now_ms);
 	v->first = a->command_count;
@@ -249,7 +256,7 @@ static void enter(struct action *a, enum cluster_switchover_step step, int64_t n
 
 static void start_attempt(struct action *a, int64_t now_ms)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 
 	v->attempts++;
 	v->run.paused_ms = 0;
@@ -267,18 +274,16 @@ static void roll_back(struct action *a, int64_t now_ms)
 static void begin(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
-	struct cluster_switchover *v = mem_alloc(sizeof(*v));
+	struct cluster_switchover *v = a->switchover->cluster;
 
-	*v =
-	    (struct cluster_switchover){.pauses_writes = old && !cluster_switchover_redirects(old)};
+	v->pauses_writes = old && !cluster_switchover_redirects(old);
 	steps_init(&v->run, old, PAUSE_MS, roll_back);
-	a->plan = v;
 	start_attempt(a, now_ms);
 }
 
 static void finish(struct action *a, int64_t now_ms)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 
 	enter(a, SHARD_END, now_ms);
 	if (v->run.why[0] != '\0')
@@ -295,7 +300,7 @@ static bool stepped_down(const struct node *old, int64_t since_ms)
 /* Waits until the old master is a replica. Ending the pause earlier would lose writes. */
 static void wait_for_master(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 	const struct node *new = failover_bound_node(m, a->on.deployment_id, &a->candidate);
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
 	int64_t limit_ms =
@@ -322,7 +327,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
  */
 static bool count_sent(struct action *a)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 
 	v->sent++;
 	v->unanswered++;
@@ -333,7 +338,7 @@ static bool count_sent(struct action *a)
 static bool close_next(struct action *a, uint32_t node_id, struct clients_to_close *c,
 		       struct action_command *out)
 {
-	const struct cluster_switchover *v = a->plan;
+	const struct cluster_switchover *v = a->switchover->cluster;
 	char id[24];
 
 	if (c->sent == c->count || v->unanswered >= PENDING_KILLS_MAX)
@@ -356,7 +361,7 @@ static bool list_clients(struct action *a, uint32_t node_id, struct action_comma
  */
 static bool next_list_or_pause(struct action *a, int64_t now_ms, struct action_command *out)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 
 	if (v->sent == 0)
 		return list_clients(a, v->run.old_id, out);
@@ -374,7 +379,7 @@ static bool next_list_or_pause(struct action *a, int64_t now_ms, struct action_c
 static bool next_failover(struct action *a, const struct model *m, int64_t now_ms,
 			  struct action_command *out)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
 	const struct node *new = failover_bound_node(m, a->on.deployment_id, &a->candidate);
 
@@ -403,7 +408,7 @@ static bool next_failover(struct action *a, const struct model *m, int64_t now_m
 
 static bool next_unpause(struct action *a, uint32_t node_id, struct action_command *out)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 
 	if (v->demoted && v->subscribers.sent < v->subscribers.count)
 		return close_next(a, node_id, &v->subscribers, out);
@@ -417,7 +422,7 @@ static bool next_unpause(struct action *a, uint32_t node_id, struct action_comma
 static bool step_next(struct action *a, const struct model *m, int64_t now_ms,
 		      struct action_command *out)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
 	uint32_t old_id = v->run.old_id = old ? old->id : 0;
 
@@ -438,14 +443,13 @@ static bool step_next(struct action *a, const struct model *m, int64_t now_ms,
 	}
 }
 
-bool cluster_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
-			     struct action_command *out)
+static bool cluster_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
+				    struct action_command *out)
 {
-	struct cluster_switchover *v;
+	struct cluster_switchover *v = a->switchover->cluster;
 
-	if (!a->plan)
+	if (v->attempts == 0)
 		begin(a, m, now_ms);
-	v = a->plan;
 	if (v->run.step == SHARD_DEMOTION)
 		wait_for_master(a, m, now_ms);
 	for (;;) {
@@ -465,12 +469,12 @@ bool cluster_switchover_next(struct action *a, const struct model *m, int64_t no
 }
 
 /* Aborts the switchover unless CLUSTER FAILOVER was already sent. Returns true if steps remain. */
-bool cluster_switchover_stop(struct action *a, int64_t now_ms)
+static bool cluster_switchover_stop(struct action *a, int64_t now_ms)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 
-	if (!v || v->run.step < SHARD_FAILOVER || (v->run.step == SHARD_FAILOVER && v->sent == 0)) {
-		if (v && v->run.paused_ms != 0)
+	if (v->run.step < SHARD_FAILOVER || (v->run.step == SHARD_FAILOVER && v->sent == 0)) {
+		if (v->run.paused_ms != 0)
 			steps_abort(a, now_ms,
 				    "not sent: stopped before the replica got the command");
 		else
@@ -480,18 +484,25 @@ bool cluster_switchover_stop(struct action *a, int64_t now_ms)
 	return !action_is_over(a) && !cluster_switchover_is_done(a);
 }
 
-bool cluster_switchover_failover_is_pending(const struct action *a)
+static void record_progress(const struct action *a, struct journal *j)
 {
-	const struct cluster_switchover *v = a->plan;
+	const struct cluster_switchover *v = a->switchover->cluster;
 
-	return v && v->run.step == SHARD_FAILOVER && v->sent > 0;
+	j->progress.roles |=
+	    a->switchover->has_steps ? v->run.step == SHARD_FAILOVER && v->sent > 0 : !a->suspended;
+}
+
+static int64_t waited_ms(const struct action *a)
+{
+	int64_t ms;
+
+	client_impact_wait_ms(a, &ms);
+	return ms;
 }
 
 bool cluster_switchover_is_done(const struct action *a)
 {
-	const struct cluster_switchover *v = a->plan;
-
-	return !a->by_commands || (v && v->run.step == SHARD_END);
+	return !a->by_commands || a->switchover->steps->step == SHARD_END;
 }
 
 /* --- replies ---------------------------------------------------------------------------------- */
@@ -513,9 +524,9 @@ static bool is_in_wait(const struct client_entry *c)
 static bool is_reply_to_step(const struct action *a, size_t index,
 			     enum cluster_switchover_step step)
 {
-	const struct cluster_switchover *v = a->plan;
+	const struct cluster_switchover *v = a->switchover->cluster;
 
-	return v && v->run.step == (int)step && index >= v->first;
+	return v->run.step == (int)step && index >= v->first;
 }
 
 /*
@@ -535,9 +546,10 @@ static void handle_first_list(struct cluster_switchover *v, const struct client_
 	v->lists_again = v->pauses_writes && list->count <= RELISTED_CLIENTS_MAX;
 }
 
-void cluster_switchover_listed(struct action *a, size_t index, const struct client_list_reply *list)
+static void cluster_switchover_listed(struct action *a, size_t index,
+				      const struct client_list_reply *list)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 
 	if (is_reply_to_step(a, index, SHARD_LIST)) {
 		v->unanswered--;
@@ -553,7 +565,7 @@ void cluster_switchover_listed(struct action *a, size_t index, const struct clie
 static void handle_failover_reply(struct action *a, enum answer answer, const char *text,
 				  int64_t now_ms)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
 	char lacks[200];
 
 	if (answer == ANSWER_REFUSED) {
@@ -570,10 +582,12 @@ static void handle_failover_reply(struct action *a, enum answer answer, const ch
 	}
 }
 
-void cluster_switchover_replied(struct action *a, size_t index, enum answer answer,
-				const char *text, int64_t now_ms)
+static void cluster_switchover_replied(struct action *a, const struct model *m, size_t index,
+				       enum answer answer, const char *text, int64_t now_ms)
 {
-	struct cluster_switchover *v = a->plan;
+	struct cluster_switchover *v = a->switchover->cluster;
+
+	(void)m;
 
 	if (is_reply_to_step(a, index, SHARD_FAILOVER)) {
 		v->unanswered--;
@@ -582,7 +596,7 @@ void cluster_switchover_replied(struct action *a, size_t index, enum answer answ
 	}
 	/* The CLIENT commands are optional, so their errors do not fail the action. */
 	a->refused = ERROR_NONE;
-	if (!v || index < v->first)
+	if (index < v->first)
 		return;
 	v->unanswered--;
 	if (v->run.step != SHARD_LIST || index == v->first)
@@ -591,4 +605,22 @@ void cluster_switchover_replied(struct action *a, size_t index, enum answer answ
 	/* Without a pause a disconnected client would block again at once. */
 	if (answer != ANSWER_OK)
 		v->blocked.count = v->lists_again = 0;
+}
+
+static const struct switchover_ops cluster_switchover_ops = {
+    .next = cluster_switchover_next,
+    .replied = cluster_switchover_replied,
+    .stop = cluster_switchover_stop,
+    .progress = record_progress,
+    .waited_ms = waited_ms,
+    .probe_replied = cluster_switchover_permission_replied,
+    .listed = cluster_switchover_listed,
+};
+
+void cluster_switchover_plan(struct action *a)
+{
+	struct cluster_switchover *v = mem_alloc(sizeof(*v));
+
+	switchover_new(a, &cluster_switchover_ops, &v->run)->cluster = v;
+	a->switchover->has_steps = false; /* until the permissions are known */
 }

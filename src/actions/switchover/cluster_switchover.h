@@ -28,10 +28,13 @@
 #ifndef SWITCHOVER_CLUSTER_SWITCHOVER_H
 #define SWITCHOVER_CLUSTER_SWITCHOVER_H
 
-#include "actions/action/action.h"
+#include "actions/switchover/switchover.h"
 
 #define CLUSTER_SWITCHOVER_PERMISSIONS                                                             \
 	"+client|id +client|list +client|pause +client|unpause +client|kill"
+
+/* Sets a->switchover. */
+void cluster_switchover_plan(struct action *a);
 
 /*
  * Builds the next command that tests whether redoubt's user may send the switchover's CLIENT
@@ -41,25 +44,9 @@
 int cluster_switchover_permission_check(const struct action *a, const struct model *m,
 					size_t checks_sent, const char *word, uint32_t *node_id,
 					char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-/*
- * Handles the reply to a permission test. Implements the callback `heard` of struct
- * action_kind.
- */
-bool cluster_switchover_permission_replied(struct action *a, enum answer answer, const char *text);
 /* Decides whether redoubt pauses and disconnects clients around CLUSTER FAILOVER. If so, lists the
  * CLIENT commands in the dialog. Otherwise the dialog describes what clients will see. */
 void cluster_switchover_describe(struct action *a, const struct model *m, const struct group *g);
-/* The next four functions are the callbacks of struct action_kind that run the switchover: return
- * the next command, handle a CLIENT LIST reply, handle any other reply, and stop early. */
-bool cluster_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
-			     struct action_command *out);
-void cluster_switchover_listed(struct action *a, size_t index,
-			       const struct client_list_reply *list);
-void cluster_switchover_replied(struct action *a, size_t index, enum answer answer,
-				const char *text, int64_t now_ms);
-bool cluster_switchover_stop(struct action *a, int64_t now_ms);
-/* True while CLUSTER FAILOVER has been sent and not yet answered. */
-bool cluster_switchover_failover_is_pending(const struct action *a);
 /* True when no command is left to be sent. */
 bool cluster_switchover_is_done(const struct action *a);
 /* Adds the number of disconnected clients to the dialog. */

@@ -11,7 +11,7 @@
 #ifndef SWITCHOVER_RECOVERY_H
 #define SWITCHOVER_RECOVERY_H
 
-#include "actions/action/action.h"
+#include "actions/switchover/switchover.h"
 #include "actions/switchover/journal.h"
 #include "actions/switchover/loss_proof.h"
 

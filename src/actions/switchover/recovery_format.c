@@ -74,18 +74,19 @@ static bool is_confirmed(const struct recovery *r, const struct action *a, enum 
 		return false;
 	if (a->new_master_id == 0) /* the switchover failed, or another failover came first */
 		return (!has_moved || !r->journal->progress.roles) &&
-		       (a->claim != CLAIM_NO_LOSS || is_proved);
+		       (a->switchover->claim != CLAIM_NO_LOSS || is_proved);
 	if (!has_moved || r->journal->nodes[result->master].node_id != a->new_master_id ||
-	    (result->full_resyncs > 0 && a->claim != CLAIM_NOTHING && !a->told_resyncs))
+	    (result->full_resyncs > 0 && a->switchover->claim != CLAIM_NOTHING &&
+	     !a->switchover->reported_resyncs))
 		return false;
-	if (a->claim == CLAIM_NOTHING)
+	if (a->switchover->claim == CLAIM_NOTHING)
 		return is_proved || stage != ACTION_VERIFIED;
-	return is_proved == (a->claim == CLAIM_NO_LOSS);
+	return is_proved == (a->switchover->claim == CLAIM_NO_LOSS);
 }
 
 static void append_waited(const struct action *a, char *line, size_t size)
 {
-	int64_t ms = a->kind->waited_ms ? a->kind->waited_ms(a) : FACT_UNKNOWN;
+	int64_t ms = a->switchover->ops->waited_ms(a);
 	char took[UNITS_BYTES];
 
 	if (ms != FACT_UNKNOWN)
@@ -100,7 +101,7 @@ enum action_stage recovery_conclude(const struct recovery *r, const struct actio
 	enum action_stage concluded;
 
 	if (is_confirmed(r, a, stage)) {
-		if (stage == ACTION_VERIFIED && a->claim == CLAIM_NOTHING) {
+		if (stage == ACTION_VERIFIED && a->switchover->claim == CLAIM_NOTHING) {
 			text_append(line, size, "; %s", loss_proof_text(result->loss, loss));
 			loss_proof_append_resyncs(result->full_resyncs > 0 ? result->full_resyncs
 									   : FACT_UNKNOWN,
@@ -114,7 +115,7 @@ enum action_stage recovery_conclude(const struct recovery *r, const struct actio
 		text_append(line, size, " (redoubt had lost contact)");
 	else if (stage != ACTION_NONE && a->new_master_id != 0)
 		append_waited(a, line, size);
-	else if (stage != ACTION_NONE && a->claim == CLAIM_NOTHING &&
+	else if (stage != ACTION_NONE && a->switchover->claim == CLAIM_NOTHING &&
 		 result->master == JOURNAL_NONE)
 		text_append(line, size, ". Before: %s", own);
 	return concluded;

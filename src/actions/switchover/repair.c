@@ -68,13 +68,11 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 		    "replica-priority and failover-timeout between the servers");
 }
 
-/* Builds a journal from the model, for a repair that has no journal file. */
-static bool journal(struct action *a, const struct model *m, int64_t now_ms, struct journal *j)
+bool repair_journal(const struct action *a, const struct model *m, struct journal *j)
 {
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *old = g ? replica_of_itself(m, g) : NULL;
 
-	(void)now_ms;
 	if (!old)
 		return false;
 	journal_begin(j, m, g, old, NULL);
@@ -93,5 +91,4 @@ const struct action_kind action_repair = {
     .applies = applies,
     .prepare = prepare,
     .brief = describe,
-    .journal = journal,
 };

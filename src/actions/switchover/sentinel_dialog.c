@@ -17,7 +17,7 @@
 
 static void describe_priorities(struct action *a, const struct model *m, bool is_restore)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 
 	for (size_t i = 0; i < s->target.count; i++) {
 		const struct priority_change *p = &s->target.changes[i];
@@ -39,7 +39,7 @@ static void describe_stage(struct action *a, const struct model *m, enum sentine
 
 static void describe_timeout(struct action *a, const struct model *m)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	struct action_command c;
 
 	if (s->timeout.before == 0)
@@ -69,7 +69,7 @@ static void describe_fence(struct action *a, const struct model *m)
 
 void sentinel_switchover_describe(struct action *a, const struct model *m)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *chosen;
 	size_t first;
 
@@ -133,7 +133,7 @@ static const char *const stage_texts[STEPS_MAX] = {
 
 static void describe_steps(struct action *a)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const char *texts[STEPS_MAX];
 
 	memcpy(texts, stage_texts, sizeof(texts));
@@ -144,7 +144,7 @@ static void describe_steps(struct action *a)
 
 void sentinel_switchover_checklist(const struct action *a, struct sheet_summary *out)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const int64_t *done_ms = s->run.done_ms;
 
 	summary_add_step(out, "Wait for the replicas and the Sentinel's next poll",
@@ -178,7 +178,7 @@ static bool all_linked(const struct model *m, const struct group *g, const struc
  */
 static void count_full_syncs(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *n = model_node(m, s->run.new_id);
 
@@ -196,7 +196,7 @@ static void count_full_syncs(struct action *a, const struct model *m, int64_t no
 void sentinel_switchover_format_unrestored(const struct action *a, const struct model *m, char *out,
 					   size_t size)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	size_t length;
 
 	sentinel_priority_format_unrestored(&s->target, m, out, size);
@@ -206,7 +206,7 @@ void sentinel_switchover_format_unrestored(const struct action *a, const struct 
 
 void sentinel_switchover_describe_progress(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	char unrestored[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
 	count_full_syncs(a, m, now_ms);
@@ -234,7 +234,7 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 		    &a->sheet, HEALTH_WARNING, "clients",
 		    "got the error READONLY while they waited: on each data node redoubt "
 		    "needs " SWITCHOVER_QUIET_PERMISSIONS " (%s)",
-		    a->order.why);
+		    a->switchover->demotion.why);
 	client_impact_describe(a, m);
 	describe_steps(a);
 	if (sentinel_switchover_holds_writes(s))
@@ -246,11 +246,9 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 
 int64_t sentinel_switchover_waited_ms(const struct action *a)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	int64_t ms;
 
-	if (!s)
-		return FACT_UNKNOWN;
 	if (s->run.why[0] != '\0')
 		return !s->in_doubt && s->run.paused_ms != 0 && s->run.released_ms != 0
 			   ? s->run.released_ms - s->run.paused_ms
@@ -273,7 +271,7 @@ static void format_wait(const struct action *a, const struct model *m, char *out
 bool sentinel_switchover_format_mismatch(const struct action *a, const struct model *m,
 					 const struct node *master, char *out, size_t size)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *n = model_node(m, s->target.id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -288,7 +286,7 @@ bool sentinel_switchover_format_mismatch(const struct action *a, const struct mo
 bool sentinel_switchover_format_outcome(struct action *a, const struct model *m, char *out,
 					size_t size)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	bool is_proved = steps_format_loss(a, m, out, size);
 	char waited[SENTENCE_BYTES] = "", unrestored[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 

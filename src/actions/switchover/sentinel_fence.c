@@ -53,12 +53,12 @@ int sentinel_fence_probe(const struct action *a, const struct model *m, uint32_t
 	const struct node *old = model_node(m, a->old_master_id);
 	int argc = 0;
 
-	if (a->fence.probes >= FENCE_PROBES || a->fence.why[0] != '\0' || !old ||
-	    !fences_scripts(old) || old->config_refused != ERROR_NONE)
+	if (a->switchover->fence.probes >= FENCE_PROBES || a->switchover->fence.why[0] != '\0' ||
+	    !old || !fences_scripts(old) || old->config_refused != ERROR_NONE)
 		return 0;
 	*node_id = old->id;
-	for (; probes[a->fence.probes][argc]; argc++)
-		snprintf(argv[argc], NAME_BYTES, "%s", probes[a->fence.probes][argc]);
+	for (; probes[a->switchover->fence.probes][argc]; argc++)
+		snprintf(argv[argc], NAME_BYTES, "%s", probes[a->switchover->fence.probes][argc]);
 	return argc;
 }
 
@@ -66,9 +66,9 @@ static bool is_probe(const struct action *a)
 {
 	char command[sizeof(a->may.command)] = "";
 
-	if (a->fence.probes >= FENCE_PROBES)
+	if (a->switchover->fence.probes >= FENCE_PROBES)
 		return false;
-	for (const char *const *word = probes[a->fence.probes]; *word; word++)
+	for (const char *const *word = probes[a->switchover->fence.probes]; *word; word++)
 		text_append(command, sizeof(command), "%s%s", command[0] ? " " : "", *word);
 	return strcmp(command, a->may.command) == 0;
 }
@@ -84,7 +84,7 @@ static bool read_value(const char *text, const char *name, int64_t *value)
 	return number_parse(at, strcspn(at, " "), 0, INT32_MAX, value);
 }
 
-static void parse_settings(struct action_fence *f, const char *text)
+static void parse_settings(struct switchover_fence *f, const char *text)
 {
 	if (!read_value(text, FENCE_SETTING, &f->before) ||
 	    !read_value(text, MAX_LAG_SETTING, &f->max_lag_s))
@@ -95,7 +95,7 @@ static void parse_settings(struct action_fence *f, const char *text)
 
 bool sentinel_fence_probe_replied(struct action *a, enum answer answer, const char *text)
 {
-	struct action_fence *f = &a->fence;
+	struct switchover_fence *f = &a->switchover->fence;
 
 	if (!is_probe(a))
 		return false;
@@ -117,7 +117,7 @@ static int64_t good_replicas(const struct action *a, const struct node *old)
 
 	for (size_t i = 0; old && i < old->info.replica_count; i++)
 		count += strcmp(old->info.replicas[i].state, "online") == 0 &&
-			 old->info.replicas[i].lag_s <= a->fence.max_lag_s;
+			 old->info.replicas[i].lag_s <= a->switchover->fence.max_lag_s;
 	return count;
 }
 
@@ -126,12 +126,12 @@ static const char *obstacle(const struct action *a, const struct node *old)
 {
 	if (!old || !fences_scripts(old))
 		return "it needs Redis 6.2.7 or later";
-	if (a->fence.why[0] != '\0')
-		return a->fence.why;
+	if (a->switchover->fence.why[0] != '\0')
+		return a->switchover->fence.why;
 	if (old->config_refused != ERROR_NONE)
 		return old->config_refused == ERROR_NOPERM ? "your user needs " FENCE_PERMISSIONS
 							   : "the master has no CONFIG command";
-	if (a->fence.probes < FENCE_PROBES)
+	if (a->switchover->fence.probes < FENCE_PROBES)
 		return "the master has not answered yet";
 	if (good_replicas(a, old) > FENCE_REPLICAS_MAX)
 		return "the master has too many replicas";
@@ -171,9 +171,9 @@ void sentinel_fence_describe_command(struct action *a, const struct model *m, bo
 	const struct node *old = model_node(m, a->old_master_id);
 	struct action_command c;
 
-	if (obstacle(a, old) || good_replicas(a, old) <= a->fence.before)
+	if (obstacle(a, old) || good_replicas(a, old) <= a->switchover->fence.before)
 		return;
-	fence_command(a, is_restore ? a->fence.before : good_replicas(a, old), &c);
+	fence_command(a, is_restore ? a->switchover->fence.before : good_replicas(a, old), &c);
 	steps_describe_command(a, m, &c, is_restore ? "  (back)" : "  (for a moment), PSYNC");
 }
 
@@ -181,19 +181,19 @@ void sentinel_fence_describe_command(struct action *a, const struct model *m, bo
 
 void sentinel_fence_plan(struct action *a, const struct model *m)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *old = model_node(m, a->old_master_id);
 
-	if (obstacle(a, old) || good_replicas(a, old) <= a->fence.before)
+	if (obstacle(a, old) || good_replicas(a, old) <= a->switchover->fence.before)
 		return;
-	a->fence.replicas = good_replicas(a, old);
+	a->switchover->fence.replicas = good_replicas(a, old);
 	s->fence = FENCE_PLANNED;
 }
 
 bool sentinel_fence_still_fits(const struct action *a, const struct model *m)
 {
-	return a->fence.replicas == 0 ||
-	       a->fence.replicas == good_replicas(a, model_node(m, a->old_master_id));
+	return a->switchover->fence.replicas == 0 ||
+	       a->switchover->fence.replicas == good_replicas(a, model_node(m, a->old_master_id));
 }
 
 /*
@@ -209,21 +209,21 @@ static bool must_be_lowered(const struct sentinel_switchover *s)
 
 bool sentinel_fence_next(struct action *a, struct action_command *out)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	bool raises = s->fence == FENCE_PLANNED && s->run.step == SWITCH_ARM;
 
 	if (!raises &&
 	    !((s->fence == FENCE_RAISING || s->fence == FENCE_RAISED) && must_be_lowered(s)))
 		return false;
 	s->fence = raises ? FENCE_RAISING : FENCE_LOWERING;
-	fence_command(a, raises ? a->fence.replicas : a->fence.before, out);
+	fence_command(a, raises ? a->switchover->fence.replicas : a->switchover->fence.before, out);
 	return steps_record_command(a, SWITCH_FENCE, s->fence);
 }
 
 void sentinel_fence_replied(struct action *a, enum fence_state sent_in, enum answer answer,
 			    const char *text, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (s->fence != sent_in)
 		return;

@@ -28,13 +28,13 @@ static void add_timeouts(struct journal *j, const struct model *m, const struct 
 void sentinel_switchover_journal(struct action *a, const struct model *m, const struct group *g,
 				 int64_t now_ms, struct journal *j)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	sentinel_switchover_begin(a, m, g, now_ms);
 	sentinel_fence_plan(a, m);
 	if (s->fence == FENCE_PLANNED)
-		journal_add_setting(j, a->old_master_id, SETTING_FENCE, a->fence.before,
-				    a->fence.replicas);
+		journal_add_setting(j, a->old_master_id, SETTING_FENCE, a->switchover->fence.before,
+				    a->switchover->fence.replicas);
 	for (size_t i = 0; i < s->target.count; i++) {
 		const struct priority_change *c = &s->target.changes[i];
 
@@ -45,7 +45,7 @@ void sentinel_switchover_journal(struct action *a, const struct model *m, const 
 
 static void record_settings(const struct action *a, struct journal *j)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	bool has_rewritten = s->run.done_ms[SWITCH_REWRITE] != 0;
 
 	for (size_t i = 0; i < s->target.count; i++) {
@@ -66,7 +66,7 @@ static void record_settings(const struct action *a, struct journal *j)
 
 void sentinel_switchover_progress(const struct action *a, struct journal *j)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	struct journal_progress *p = &j->progress;
 	size_t leader = journal_find_node(j, s->sentinel_id);
 
@@ -76,13 +76,14 @@ void sentinel_switchover_progress(const struct action *a, struct journal *j)
 	steps_progress(&s->run, p);
 	p->saw_two_promoted = s->saw_two_promoted;
 	p->roles |= s->demotion_queued || p->asked != 0;
-	if (!a->suspended && a->order.state != ORDER_CARRIED_OUT)
-		p->demotion_queued = a->order.state == ORDER_PLACED;
+	if (!a->suspended && a->switchover->demotion.state != SAFEGUARD_TRIGGERED)
+		p->demotion_queued = a->switchover->demotion.state == SAFEGUARD_PLACED;
 	/* The queued demotion can also run during a recovery, when no step records it. */
-	p->held |=
-	    p->demotion_queued && a->order.state == ORDER_CARRIED_OUT && s->run.why[0] == '\0';
+	p->held |= p->demotion_queued && a->switchover->demotion.state == SAFEGUARD_TRIGGERED &&
+		   s->run.why[0] == '\0';
 	if (s->demotion_queued)
-		number_parse(a->order.client_id, strlen(a->order.client_id), 1, INT64_MAX,
+		number_parse(a->switchover->demotion.client_id,
+			     strlen(a->switchover->demotion.client_id), 1, INT64_MAX,
 			     &p->demotion_client_id);
 	record_settings(a, j);
 }

@@ -27,7 +27,7 @@ static struct leader_candidate *find_candidate(struct sentinel_switchover *s, ui
 static bool may_lead(const struct action *a, const struct model *m, const struct group *g,
 		     const struct sentinel_view *v)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *n = model_node(m, v->sentinel_id);
 
 	return n != NULL && n->link.state == LINK_UP && n->info.sentinel_tilt != 1 &&
@@ -39,7 +39,7 @@ static bool may_lead(const struct action *a, const struct model *m, const struct
 uint32_t sentinel_leader_node_to_list(struct action *a, const struct model *m,
 				      const struct group *g)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	for (size_t i = 0; s->run.step < SWITCH_PAUSE && i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
@@ -67,7 +67,7 @@ static bool queries_masters(const struct client_entry *c)
 bool sentinel_leader_handle_list(struct action *a, uint32_t node_id,
 				 const struct client_list_reply *c)
 {
-	struct leader_candidate *l = find_candidate(a->plan, node_id);
+	struct leader_candidate *l = find_candidate(a->switchover->sentinel, node_id);
 
 	if (l == NULL)
 		return false;
@@ -107,7 +107,7 @@ bool sentinel_leader_has_no_clients(struct sentinel_switchover *s)
 
 void sentinel_leader_choose(struct action *a, const struct model *m, const struct group *g)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct leader_candidate *best = find_candidate(s, s->sentinel_id);
 
 	for (size_t i = 0; i < s->leader_count; i++) {

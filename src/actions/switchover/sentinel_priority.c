@@ -245,7 +245,7 @@ static bool polls_are_staggered(const struct model *m, const struct group *g,
 
 void sentinel_priority_choose(struct action *a, const struct model *m, const struct group *g)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[0]);
 	struct priority_plan t = {.is_automatic = true};
 	const struct node *nearby = failover_nearby_replica(a, m, g);
@@ -435,9 +435,9 @@ int sentinel_switchover_permission_check(const struct action *a, size_t index, u
 					 char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
 	static const char *const probe[] = {"CONFIG", "SET", "redoubt-asks-permission", "0"};
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 
-	if (s == NULL || index >= s->target.count)
+	if (index >= s->target.count)
 		return 0;
 	*node_id = s->target.changes[index].node_id;
 	for (int i = 0; i < ACTION_ASK_ARGV; i++)

@@ -43,7 +43,7 @@ static bool is_dead(const struct node *n, int64_t now_ms)
 static const struct failover_record *leader_failover(const struct action *a, const struct model *m,
 						     const struct group *g)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct failover_record *f = failover_record_of(a, m, g);
 
 	return f != NULL &&
@@ -78,7 +78,7 @@ static bool leader_has_aborted(const struct sentinel_switchover *s, const struct
 static const struct node *switched_to(const struct action *a, const struct model *m,
 				      const struct group *g, const struct sentinel_view *v)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *n = group_named(m, g, v);
 	int64_t since_ms = s->run.done_ms[SWITCH_DRAIN];
 	bool is_recent =
@@ -94,7 +94,7 @@ static const struct node *switched_to(const struct action *a, const struct model
 static bool is_fresh_and_idle(const struct action *a, const struct node *n,
 			      const struct sentinel_view *v, int64_t now_ms)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 
 	return n->link.since_ms <= s->run.paused_ms && now_ms - v->at_ms < FRESH_MS &&
 	       v->facts.config_epoch == a->epoch && !(v->facts.flags & SFLAG_FAILOVER_IN_PROGRESS);
@@ -107,7 +107,7 @@ static bool is_fresh_and_idle(const struct action *a, const struct node *n,
 static const struct node *another_sentinel(const struct action *a, const struct model *m,
 					   const struct group *g, int64_t now_ms)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *old = model_node(m, s->run.old_id), *found = NULL;
 
 	for (size_t i = 0; i < g->view_count; i++) {
@@ -133,7 +133,7 @@ static const struct node *another_sentinel(const struct action *a, const struct 
 static bool reassign_failover(struct action *a, const struct model *m, const struct group *g,
 			      int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *n = another_sentinel(a, m, g, now_ms);
 	bool is_dead_now = is_dead(model_node(m, s->sentinel_id), now_ms);
 
@@ -188,7 +188,7 @@ static bool was_promoted(const struct sentinel_switchover *s, const struct node 
 static const struct node *find_promoted(const struct action *a, const struct model *m,
 					const struct group *g, const struct failover_record *f)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 
 	for (size_t i = 0; i < s->synced_count && s->run.step == SWITCH_PROMOTION; i++) {
 		const struct node *n = model_node(m, s->synced_ids[i]);
@@ -201,7 +201,7 @@ static const struct node *find_promoted(const struct action *a, const struct mod
 
 static void record_promotion(struct action *a, const struct node *n)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	client_impact_promoted(a, n->id, true);
 	s->saw_two_promoted |= s->run.new_id != 0 && s->run.new_id != n->id;
@@ -219,7 +219,7 @@ static bool selected_is_dead(const struct model *m, const struct failover_record
 static void abort_in_doubt(struct action *a, const struct model *m, uint32_t sentinel_id,
 			   int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	s->in_doubt = true;
@@ -241,7 +241,7 @@ static void abort_in_doubt(struct action *a, const struct model *m, uint32_t sen
 static void abort_switchover(struct action *a, const struct model *m, const struct group *g,
 			     const struct failover_record *f, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	bool aborted = f != NULL && f->step_ms[STEP_ABORTED] != 0;
 
 	if (s->hung_id != 0 && !is_idle(s, m, g, s->hung_id) &&
@@ -265,7 +265,7 @@ static void expire_failover(struct sentinel_switchover *s, const struct model *m
 void sentinel_promotion_wait(struct action *a, const struct model *m, const struct group *g,
 			     int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct failover_record *f = leader_failover(a, m, g);
 	const struct node *n = find_promoted(a, m, g, f);
 
@@ -300,7 +300,7 @@ void sentinel_promotion_wait(struct action *a, const struct model *m, const stru
 static const struct node *listed_by_all(const struct action *a, const struct model *m,
 					const struct group *g)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *old = model_node(m, s->run.old_id), *listed = NULL;
 	bool ignores_leader = s->announced_ms != 0 && sentinel_leader_has_no_clients(s);
 
@@ -328,7 +328,7 @@ static const struct node *listed_by_all(const struct action *a, const struct mod
 static bool promotion_was_missed(const struct action *a, const struct model *m,
 				 const struct group *g, int64_t now_ms)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 
 	return promoted_by_sentinels(a, m, g, leader_failover(a, m, g)) == NULL &&
 	       is_gone(model_node(m, s->run.new_id), now_ms);
@@ -336,7 +336,7 @@ static bool promotion_was_missed(const struct action *a, const struct model *m,
 
 void sentinel_promotion_check_leader(struct action *a, const struct model *m, const struct group *g)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct sentinel_view *v = group_view_of(m, g, s->sentinel_id);
 
 	s->leader_switched |= s->announced_ms != 0 && v != NULL && switched_to(a, m, g, v) != NULL;
@@ -349,7 +349,7 @@ void sentinel_promotion_check_leader(struct action *a, const struct model *m, co
 static void record_announcement(struct action *a, const struct model *m, const struct group *g,
 				int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *leader = model_node(m, s->sentinel_id);
 
 	if (s->announced_ms != 0 ||
@@ -374,7 +374,7 @@ static bool announcement_timed_out(const struct sentinel_switchover *s, int64_t 
 void sentinel_promotion_wait_for_sentinels(struct action *a, const struct model *m,
 					   const struct group *g, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *listed;
 
 	record_announcement(a, m, g, now_ms);

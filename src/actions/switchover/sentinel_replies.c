@@ -23,13 +23,13 @@ static void enter_next_stage(struct sentinel_switchover *s, enum answer answer,
 
 void sentinel_switchover_check_demotion(struct action *a, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (!s->demotion_queued || s->run.step > SWITCH_CANCEL_DEMOTION)
 		return;
-	s->run.demotion_is_queued =
-	    a->order.state == ORDER_PLACED || a->order.state == ORDER_CARRIED_OUT;
-	if (a->order.state == ORDER_CARRIED_OUT) {
+	s->run.demotion_is_queued = a->switchover->demotion.state == SAFEGUARD_PLACED ||
+				    a->switchover->demotion.state == SAFEGUARD_TRIGGERED;
+	if (a->switchover->demotion.state == SAFEGUARD_TRIGGERED) {
 		steps_record_read_only(&s->run, now_ms);
 		s->run.maybe_demoted = true;
 	}
@@ -39,7 +39,7 @@ void sentinel_switchover_check_demotion(struct action *a, int64_t now_ms)
 static void handle_pause_reply(struct action *a, const struct model *m, enum answer answer,
 			       const char *text, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *old = model_node(m, s->run.old_id);
 
 	steps_pause_replied(&s->run, s->run.step == SWITCH_PAUSE, answer, now_ms);
@@ -61,7 +61,7 @@ static void handle_pause_reply(struct action *a, const struct model *m, enum ans
 static void handle_failover_reply(struct action *a, enum answer answer, const char *text,
 				  int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (answer != ANSWER_REFUSED) {
 		s->requested_ms = now_ms;
@@ -98,7 +98,7 @@ static void handle_unpause_reply(struct sentinel_switchover *s, enum answer answ
 static void handle_priority_reply(struct action *a, const struct model *m, size_t index,
 				  enum answer answer, const char *text, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	size_t change = s->run.commands[index].part;
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -131,7 +131,7 @@ static void handle_read_only_reply(struct sentinel_switchover *s, enum answer an
 static void skip_step_down(struct action *a, int64_t now_ms)
 {
 	client_impact_disconnected(a, now_ms);
-	steps_enter(a->plan, SWITCH_CLEANUP, now_ms);
+	steps_enter(a->switchover->steps, SWITCH_CLEANUP, now_ms);
 }
 
 /*
@@ -141,7 +141,7 @@ static void skip_step_down(struct action *a, int64_t now_ms)
 static void handle_step_down_reply(struct action *a, size_t index, enum answer answer,
 				   const char *text, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	enum step_down_result result = step_down_replied(&s->run.down, index, answer, text);
 
 	if (s->run.step != SWITCH_STEP_DOWN || result == STEP_DOWN_PENDING)
@@ -181,7 +181,7 @@ static void handle_timeout_reply(struct sentinel_switchover *s, enum answer answ
 static void report_save_failure(struct action *a, const struct model *m, const char *text,
 				int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (s->timeout.cannot_save || strstr(text, "Failed to save config") == NULL)
@@ -197,7 +197,7 @@ static void report_save_failure(struct action *a, const struct model *m, const c
 static void handle_rewrite_reply(struct action *a, enum answer answer, const char *text,
 				 int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	a->unwritten = answer != ANSWER_OK && strstr(text, "without a config file") == NULL;
 	if (a->unwritten)
@@ -208,7 +208,7 @@ static void handle_rewrite_reply(struct action *a, enum answer answer, const cha
 void sentinel_switchover_replied(struct action *a, const struct model *m, size_t index,
 				 enum answer answer, const char *text, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (index >= a->command_count)
 		return;

@@ -25,7 +25,7 @@
 static bool abort_if_group_changed(struct action *a, const struct model *m, const struct group *g,
 				   int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *master = model_node(m, g->master_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -55,7 +55,7 @@ static void continue_without_choice(struct sentinel_switchover *s, int64_t now_m
 static void wait_until_seen(struct action *a, const struct model *m, const struct group *g,
 			    int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (s->target.count == 0 || sentinel_priority_is_seen(a, m, g, &s->target))
 		steps_done(&s->run, SWITCH_CATCH_UP, now_ms);
@@ -93,7 +93,7 @@ static const struct node *find_lagging_candidate(const struct action *a, const s
 						 const struct group *g, int64_t now_ms,
 						 size_t *count)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	struct forecast f;
 
 	*count = 0;
@@ -114,7 +114,7 @@ static const struct node *find_lagging_candidate(const struct action *a, const s
 static void wait_for_catch_up(struct action *a, const struct model *m, const struct group *g,
 			      int64_t now_ms)
 {
-	struct steps *r = a->plan;
+	struct steps *r = a->switchover->steps;
 	size_t count;
 	const struct node *n = find_lagging_candidate(a, m, g, now_ms, &count);
 
@@ -140,10 +140,10 @@ static void record_synced_replicas(struct sentinel_switchover *s, const struct m
 
 static void arm(struct action *a, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
-	s->demotion_queued = a->order.state == ORDER_READY;
-	a->fence.offset = s->run.offset;
+	s->demotion_queued = a->switchover->demotion.state == SAFEGUARD_READY;
+	a->switchover->fence.offset = s->run.offset;
 	steps_done(&s->run,
 		   s->demotion_queued || s->fence != FENCE_NONE ? SWITCH_ARM : SWITCH_FAILOVER,
 		   now_ms);
@@ -155,13 +155,13 @@ static void arm(struct action *a, int64_t now_ms)
  */
 static bool is_armed(const struct action *a)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	bool has_placeholders =
 	    s->demotion_queued && s->fence != FENCE_NONE && s->run.demotion_is_queued;
 
-	return (!s->demotion_queued || a->order.state != ORDER_READY) &&
+	return (!s->demotion_queued || a->switchover->demotion.state != SAFEGUARD_READY) &&
 	       (s->fence == FENCE_NONE || s->fence == FENCE_RAISED) &&
-	       (!has_placeholders || a->fence.placeholders != ORDER_READY);
+	       (!has_placeholders || a->switchover->fence.placeholders != SAFEGUARD_READY);
 }
 
 /*
@@ -170,9 +170,10 @@ static bool is_armed(const struct action *a)
  */
 static void wait_until_armed(struct action *a, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
-	if (now_ms > s->run.held_until_ms || s->run.lapsed || a->order.state == ORDER_CARRIED_OUT)
+	if (now_ms > s->run.held_until_ms || s->run.lapsed ||
+	    a->switchover->demotion.state == SAFEGUARD_TRIGGERED)
 		steps_abort(a, now_ms, "nothing was changed: the pause of writes ended too early");
 	else if (is_armed(a))
 		steps_done(&s->run, SWITCH_FAILOVER, now_ms);
@@ -183,7 +184,7 @@ static void wait_until_armed(struct action *a, int64_t now_ms)
 static void wait_for_drain(struct action *a, const struct model *m, const struct group *g,
 			   int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	size_t count;
 
 	steps_record_offset(&s->run, m);
@@ -226,12 +227,12 @@ static void wait_for_demotion(struct sentinel_switchover *s, const struct model 
  */
 static void end_aborted(struct action *a, const struct model *m)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	char unrestored[SENTENCE_BYTES], waited[SENTENCE_BYTES] = "", took[UNITS_BYTES];
 	int64_t waited_ms = sentinel_switchover_waited_ms(a);
 
 	sentinel_switchover_format_unrestored(a, m, unrestored, sizeof(unrestored));
-	a->claim = waited_ms != FACT_UNKNOWN ? CLAIM_NO_LOSS : CLAIM_NOTHING;
+	a->switchover->claim = waited_ms != FACT_UNKNOWN ? CLAIM_NO_LOSS : CLAIM_NOTHING;
 	if (waited_ms != FACT_UNKNOWN)
 		snprintf(waited, sizeof(waited), "; no write was lost, writes waited %s",
 			 units_duration(waited_ms, took));
@@ -241,7 +242,7 @@ static void end_aborted(struct action *a, const struct model *m)
 
 static void wait_for_cleanup(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if ((!sentinel_switchover_is_restored(s) && now_ms - s->run.since_ms <= CLEANUP_MS) ||
 	    (s->run.why[0] == '\0' && !client_impact_is_over(a, now_ms)))
@@ -258,7 +259,7 @@ static void wait_for_cleanup(struct action *a, const struct model *m, int64_t no
  */
 static void advance_without_sentinels(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (s->run.step <= SWITCH_EXPIRE)
 		steps_abort(a, now_ms, "the Sentinels no longer watch %s, its master is as before",
@@ -274,7 +275,7 @@ static void advance_without_sentinels(struct action *a, const struct model *m, i
 void sentinel_switchover_begin(struct action *a, const struct model *m, const struct group *g,
 			       int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (s->run.since_ms != 0)
 		return;
@@ -286,7 +287,7 @@ void sentinel_switchover_begin(struct action *a, const struct model *m, const st
 void sentinel_switchover_advance(struct action *a, const struct model *m, const struct group *g,
 				 int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	sentinel_switchover_begin(a, m, g, now_ms);
 	if (g == NULL) {

@@ -54,7 +54,7 @@ bool sentinel_switchover_possible(const struct model *m, const struct group *g, 
 
 static void roll_back(struct action *a, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	bool may_pause = s->run.paused_ms != 0 || (s->run.step == SWITCH_PAUSE && s->run.sent);
 
 	sentinel_priority_restore(&s->target, now_ms);
@@ -72,7 +72,7 @@ bool sentinel_switchover_plan(struct action *a, const struct model *m, const str
 
 	*s = (struct sentinel_switchover){.sentinel_id = a->target_ids[0]};
 	steps_init(&s->run, model_node(m, a->old_master_id), pause_limit(g), roll_back);
-	a->plan = s;
+	switchover_new(a, &sentinel_switchover_ops, &s->run)->sentinel = s;
 	a->by_commands = true;
 	sentinel_timeout_plan(&s->timeout, group_view_of(m, g, a->target_ids[0]));
 	s->planned = sentinel_priority_plan(a, m, g, &s->target);
@@ -81,9 +81,9 @@ bool sentinel_switchover_plan(struct action *a, const struct model *m, const str
 
 bool sentinel_switchover_is_planned(const struct action *a)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 
-	return s != NULL && s->planned;
+	return s->planned;
 }
 
 /* --- the commands -------------------------------------------------------------------------------
@@ -92,7 +92,7 @@ bool sentinel_switchover_is_planned(const struct action *a)
 bool sentinel_switchover_command(const struct action *a, const struct model *m,
 				 enum sentinel_stage stage, struct action_command *out)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *old = model_node(m, s->run.old_id);
 	const struct endpoint parking =
 	    step_down_parking_address(old ? &old->addr : &a->old_master.addr);
@@ -106,7 +106,8 @@ bool sentinel_switchover_command(const struct action *a, const struct model *m,
 	else if (stage == SWITCH_RESTORE_MASTER)
 		STEPS_COMMAND(out, s->run.old_id, "REPLICAOF", "NO", "ONE");
 	else if (stage == SWITCH_CANCEL_DEMOTION)
-		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "ID", a->order.client_id);
+		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "ID",
+			      a->switchover->demotion.client_id);
 	else if (stage == SWITCH_DISCONNECT)
 		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "TYPE", "normal", "SKIPME",
 			      "yes");
@@ -130,7 +131,7 @@ bool sentinel_switchover_holds_writes(const struct sentinel_switchover *s)
 static bool next_stage_command(struct action *a, const struct model *m, int64_t now_ms,
 			       struct action_command *out)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	enum sentinel_stage stage = s->run.step;
 
 	if (stage == SWITCH_STEP_DOWN)
@@ -151,14 +152,14 @@ static bool next_repoint_command(struct action *a, const struct model *m,
 				 struct action_command *out)
 {
 	return a->command_count < ACTION_COMMANDS_MAX / 2 &&
-	       sentinel_replicas_next(a->plan, m, out) &&
+	       sentinel_replicas_next(a->switchover->sentinel, m, out) &&
 	       steps_record_command(a, SWITCH_REPOINT, 0);
 }
 
 /* Priority commands are sent in parallel to the stages. */
 static bool next_priority_command(struct action *a, int64_t now_ms, struct action_command *out)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	enum sentinel_stage stage;
 	size_t change;
 
@@ -168,10 +169,10 @@ static bool next_priority_command(struct action *a, int64_t now_ms, struct actio
 	       steps_record_command(a, stage, change);
 }
 
-bool sentinel_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
-			      struct action_command *out)
+static bool sentinel_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
+				     struct action_command *out)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct group *g = model_group(m, a->on.group_id);
 	int before;
 
@@ -195,9 +196,9 @@ bool sentinel_switchover_next(struct action *a, const struct model *m, int64_t n
 
 /* --- stopping and completion ------------------------------------------------------------------ */
 
-bool sentinel_switchover_stop(struct action *a, int64_t now_ms)
+static bool sentinel_switchover_stop(struct action *a, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (s->run.step <= SWITCH_ARM)
 		steps_abort(
@@ -216,14 +217,14 @@ bool sentinel_switchover_stop(struct action *a, int64_t now_ms)
 
 bool sentinel_switchover_is_done(const struct action *a)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 
 	return s->run.step == SWITCH_DONE;
 }
 
 uint32_t switchover_promoted_id(const struct action *a, int64_t *named_ms)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 
 	*named_ms = s->run.done_ms[SWITCH_ANNOUNCE];
 	return s->run.new_id;
@@ -238,12 +239,27 @@ bool sentinel_switchover_is_restored(const struct sentinel_switchover *s)
  * The connection for the queued demotion is requested before the pause, because connecting takes
  * time.
  */
-enum order_wish sentinel_switchover_wants_demotion(const struct action *a, uint32_t *node_id)
+static enum safeguard_need sentinel_switchover_wants_demotion(const struct action *a,
+							      uint32_t *node_id)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 
 	*node_id = s->run.old_id;
 	if (s->run.step < SWITCH_CATCH_UP || s->run.step > SWITCH_CANCEL_DEMOTION)
-		return ORDER_UNWANTED;
-	return s->demotion_queued ? ORDER_NOW : ORDER_SOON;
+		return SAFEGUARD_UNWANTED;
+	return s->demotion_queued ? SAFEGUARD_NOW : SAFEGUARD_SOON;
 }
+
+const struct switchover_ops sentinel_switchover_ops = {
+    .next = sentinel_switchover_next,
+    .replied = sentinel_switchover_replied,
+    .stop = sentinel_switchover_stop,
+    .progress = sentinel_switchover_progress,
+    .waited_ms = sentinel_switchover_waited_ms,
+    .probe_replied = sentinel_fence_probe_replied,
+    .journal = sentinel_switchover_journal,
+    .checklist = sentinel_switchover_checklist,
+    .safeguards = sentinel_switchover_wants_demotion,
+    .node_to_list = sentinel_leader_node_to_list,
+    .handle_list = sentinel_leader_handle_list,
+};

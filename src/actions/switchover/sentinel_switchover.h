@@ -40,7 +40,7 @@
 #ifndef SWITCHOVER_SENTINEL_SWITCHOVER_H
 #define SWITCHOVER_SENTINEL_SWITCHOVER_H
 
-#include "actions/action/action.h"
+#include "actions/switchover/switchover.h"
 #include "actions/switchover/journal.h"
 
 /* The ACL rules that redoubt's user needs on the data nodes for a graceful switchover. */
@@ -48,7 +48,7 @@
 	"+client|pause +client|unpause +client|kill +replicaof +config|rewrite"
 /* The additional ACL rules needed to demote the old master without sending errors to its
  * clients. */
-#define SWITCHOVER_QUIET_PERMISSIONS "+client|id +multi +exec +discard +publish &" ORDER_CHANNEL
+#define SWITCHOVER_QUIET_PERMISSIONS "+client|id +multi +exec +discard +publish &" PAUSE_CHANNEL
 /* The additional ACL rule needed to choose the new master by setting replica-priority. */
 #define SWITCHOVER_CHOICE_PERMISSIONS "+config|set"
 /* The additional ACL rules needed to fence the old master with min-replicas-to-write. */
@@ -58,7 +58,7 @@
  * "the master does not answer". */
 bool sentinel_switchover_possible(const struct model *m, const struct group *g, char *why,
 				  size_t size);
-/* Plans the switchover, and stores the plan in a->plan. The caller must have set the old master and
+/* Plans the switchover, and stores the plan in a->switchover. The caller must have set the old master and
  * the Sentinel that will get SENTINEL FAILOVER. If the operator selected a replica that cannot be
  * promoted, blocks the action and returns false. */
 bool sentinel_switchover_plan(struct action *a, const struct model *m, const struct group *g);
@@ -89,17 +89,9 @@ bool sentinel_fence_probe_replied(struct action *a, enum answer answer, const ch
 /* Adds the settings that the switchover may change to a journal, after journal_begin. */
 void sentinel_switchover_journal(struct action *a, const struct model *m, const struct group *g,
 				 int64_t now_ms, struct journal *j);
-/* Writes the switchover's next command to *out. Returns false if none is due. This function and the
- * following one implement `next` and `command_replied` of struct action_kind. */
-bool sentinel_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
-			      struct action_command *out);
 void sentinel_switchover_replied(struct action *a, const struct model *m, size_t index,
 				 enum answer answer, const char *text, int64_t now_ms);
-/* Handles a request to stop the switchover. Before SENTINEL FAILOVER is sent, the switchover is
- * rolled back; afterwards it is completed. Returns true while commands remain to be sent. */
-bool sentinel_switchover_stop(struct action *a, int64_t now_ms);
 void sentinel_switchover_progress(const struct action *a, struct journal *j);
-enum order_wish sentinel_switchover_wants_demotion(const struct action *a, uint32_t *node_id);
 uint32_t sentinel_leader_node_to_list(struct action *a, const struct model *m,
 				      const struct group *g);
 /* Counts a Sentinel's clients from its CLIENT LIST, to choose the Sentinel that gets SENTINEL

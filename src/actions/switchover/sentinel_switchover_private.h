@@ -120,7 +120,7 @@ enum fence_state {
 };
 
 struct sentinel_switchover {
-	struct steps run; /* state common to all switchovers; must be the first member */
+	struct steps run; /* state common to all switchovers */
 	uint32_t sentinel_id;
 	/* A demotion may be queued at the old master, to run when the pause ends. */
 	bool demotion_queued;
@@ -163,6 +163,8 @@ struct sentinel_switchover {
 };
 
 /* --- sentinel_switchover.c --- */
+
+extern const struct switchover_ops sentinel_switchover_ops;
 /* True while writes must stay paused at the old master, because any write that it accepted now
  * would be lost. */
 bool sentinel_switchover_holds_writes(const struct sentinel_switchover *s);

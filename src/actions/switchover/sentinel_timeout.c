@@ -52,7 +52,7 @@ void sentinel_timeout_end_soon(struct timeout_change *r, const struct sentinel_v
 void sentinel_timeout_command(const struct action *a, int64_t timeout_ms,
 			      struct action_command *out)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	char value[24];
 
 	snprintf(value, sizeof(value), "%lld", (long long)timeout_ms);
@@ -69,7 +69,7 @@ static bool is_ending(const struct sentinel_switchover *s, int64_t now_ms)
 
 bool sentinel_timeout_next(struct action *a, int64_t now_ms, struct action_command *out)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	struct timeout_change *r = &s->timeout;
 	bool is_needed = r->during == JOURNAL_TIMEOUT_END_MS ? is_ending(s, now_ms)
 							     : s->run.step == SWITCH_EXPIRE;
@@ -104,7 +104,7 @@ void sentinel_timeout_replied(struct timeout_change *r, enum answer answer, cons
 void sentinel_timeout_format_unrestored(const struct action *a, const struct model *m, char *out,
 					size_t size)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	out[0] = '\0';

@@ -30,7 +30,7 @@
 static int64_t poll_age_ms(const struct action *a, const struct model *m, const struct group *g,
 			   int64_t now_ms)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct sentinel_view *v = group_view_of(m, g, s->sentinel_id);
 	int64_t first_ms, last_ms;
 
@@ -46,10 +46,10 @@ static int64_t poll_age_ms(const struct action *a, const struct model *m, const 
  */
 static int64_t lead_ms(const struct action *a, const struct model *m)
 {
-	const struct sentinel_switchover *s = a->plan;
+	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *master = model_node(m, s->run.old_id);
 	int64_t rtt_us = master != NULL && master->link.rtt_us > 0 ? master->link.rtt_us : 0;
-	bool arms = a->order.state == ORDER_READY || s->fence != FENCE_NONE;
+	bool arms = a->switchover->demotion.state == SAFEGUARD_READY || s->fence != FENCE_NONE;
 
 	return DRAIN_MS + rtt_us * (arms ? 3 : 2) / 1000;
 }
@@ -89,7 +89,7 @@ static const struct member_view *find_outdated_role(const struct sentinel_switch
 static void wait_for_current_role(struct action *a, const struct model *m,
 				  const struct member_view *listed, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	char sentinel[ENDPOINT_TEXT_BYTES], replica[ENDPOINT_TEXT_BYTES];
 
 	s->outdated_ms = now_ms;
@@ -108,7 +108,7 @@ static void wait_for_current_role(struct action *a, const struct model *m,
 void sentinel_timing_wait(struct action *a, const struct model *m, const struct group *g,
 			  int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->plan;
+	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct member_view *outdated = find_outdated_role(s, m, g);
 	int64_t from_ms = s->outdated_ms != 0 ? s->outdated_ms : s->run.since_ms;
 	int64_t waited_ms = now_ms - from_ms, age_ms, arrival_ms;
@@ -117,9 +117,10 @@ void sentinel_timing_wait(struct action *a, const struct model *m, const struct 
 		wait_for_current_role(a, m, outdated, now_ms);
 		return;
 	}
-	if (waited_ms < CONNECT_MS && (a->order.state == ORDER_NONE ||
-				       (s->fence != FENCE_NONE && a->order.state == ORDER_READY &&
-					a->fence.placeholders == ORDER_NONE)))
+	if (waited_ms < CONNECT_MS &&
+	    (a->switchover->demotion.state == SAFEGUARD_CONNECTING ||
+	     (s->fence != FENCE_NONE && a->switchover->demotion.state == SAFEGUARD_READY &&
+	      a->switchover->fence.placeholders == SAFEGUARD_CONNECTING)))
 		return;
 	sentinel_leader_choose(a, m, g);
 	age_ms = poll_age_ms(a, m, g, now_ms);

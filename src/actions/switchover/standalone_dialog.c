@@ -20,7 +20,7 @@
 static void describe_repoint_commands(struct action *a, const struct model *m,
 				      const struct endpoint *to)
 {
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	for (size_t i = 0; i < t->other_count; i++) {
@@ -73,7 +73,7 @@ static void describe_fallback(struct action *a, const struct standalone_switchov
 /* Describes the effect of a graceful switchover on clients. */
 static void describe_clients(struct action *a, const struct model *m, const struct group *g)
 {
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 
 	a->effect.pause_ms = t->method == METHOD_PAUSE
 				 ? steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS)
@@ -93,7 +93,7 @@ static void describe_clients(struct action *a, const struct model *m, const stru
 /* In standalone replication, the operator must point the applications at the new master. */
 static void describe_address_change(struct action *a, const struct model *m)
 {
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 	bool is_graceful = t->method == METHOD_PAUSE || t->method == METHOD_HANDOVER;
 	char addr[ENDPOINT_TEXT_BYTES];
 
@@ -106,7 +106,7 @@ static void describe_address_change(struct action *a, const struct model *m)
 static void describe_dead_master(struct action *a, const struct model *m, const struct group *g,
 				 int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 	const struct node *old = model_node(m, t->run.old_id);
 	struct promotion_plan promotion;
 
@@ -139,7 +139,7 @@ static void describe_no_master(struct action *a)
 
 static void describe_commands(struct action *a, const struct model *m, const struct endpoint *to)
 {
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 	struct action_command c;
 	size_t first = a->sheet.line_count;
 
@@ -157,7 +157,7 @@ static void describe_commands(struct action *a, const struct model *m, const str
 
 void standalone_switchover_describe(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *new = model_node(m, t->run.new_id), *old = model_node(m, t->run.old_id);
 
@@ -202,7 +202,7 @@ void standalone_switchover_checklist(const struct action *a, struct sheet_summar
 	    [STANDALONE_AWAIT_MASTER] = "Promote the replica",
 	    [STANDALONE_UNPAUSE] = "Resume writes",
 	};
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 	size_t linked = 0;
 
 	for (const enum standalone_switchover_step *step = standalone_method_steps(t->method);
@@ -232,7 +232,7 @@ static const char *replicaof_text(const struct standalone_switchover *t, const s
 static void describe_replica(struct action *a, const struct model *m,
 			     const struct standalone_replica *o)
 {
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 	const struct node *n = model_node(m, o->id);
 	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
@@ -261,10 +261,10 @@ static void describe_replica(struct action *a, const struct model *m,
 /* Uses the wait measured with CLIENT LIST if available, else the time until the promotion. */
 int64_t standalone_switchover_waited_ms(const struct action *a)
 {
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 	int64_t ms;
 
-	if (!t || (t->method != METHOD_HANDOVER && t->method != METHOD_PAUSE) ||
+	if ((t->method != METHOD_HANDOVER && t->method != METHOD_PAUSE) ||
 	    t->run.done_ms[STANDALONE_AWAIT_MASTER] == 0)
 		return FACT_UNKNOWN;
 	if (!client_impact_wait_ms(a, &ms))
@@ -285,7 +285,7 @@ static void waited_text(const struct action *a, const struct model *m, char *out
 
 static void writes_text(struct action *a, const struct model *m, char *out, size_t size)
 {
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 	char bytes[UNITS_BYTES], waited[SENTENCE_BYTES];
 
 	if (t->method == METHOD_ORPHANED)
@@ -331,7 +331,7 @@ static void todo_text(const struct standalone_switchover *t, const struct model 
 
 static void end(struct action *a, const struct model *m)
 {
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 	const struct node *new = model_node(m, t->run.new_id);
 	size_t linked = 0, total = t->other_count + t->more;
 	char addr[ENDPOINT_TEXT_BYTES], writes[SENTENCE_BYTES], others[80] = "";
@@ -349,7 +349,7 @@ static void end(struct action *a, const struct model *m)
 		snprintf(others, sizeof(others), ", %zu of %zu others replicate from it", linked,
 			 total);
 	todo_text(t, m, todo, sizeof(todo));
-	action_end(a, a->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,
+	action_end(a, a->switchover->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,
 		   "%s is master%s; %s%s%s", steps_addr(m, t->run.new_id, addr), others, writes,
 		   t->method != METHOD_ORPHANED
 		       ? ". Point DNS, proxy, virtual IP or applications at it"
@@ -362,7 +362,7 @@ static void end(struct action *a, const struct model *m)
  */
 static void describe_reconnect_advice(struct action *a, const struct model *m)
 {
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (t->method == METHOD_PAUSE || t->method == METHOD_HANDOVER)
@@ -375,7 +375,7 @@ static void describe_reconnect_advice(struct action *a, const struct model *m)
 
 void standalone_switchover_follow(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 
 	a->sheet.line_count = 0;
 	steps_describe_done(a, standalone_method_steps(t->method)[0], step_texts);

@@ -84,7 +84,7 @@ void standalone_list_replicas(struct standalone_switchover *t, const struct mode
 
 void standalone_find_masters(struct action *a, const struct model *m)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 	const struct node *old = failover_bound_node(m, a->on.deployment_id, &a->old_master);
 	const struct node *new = failover_bound_node(m, a->on.deployment_id, &a->candidate);
 
@@ -113,7 +113,7 @@ static enum standalone_method choose_method(struct action *a, const struct node 
 
 static void roll_back(struct action *a, int64_t now_ms)
 {
-	struct steps *r = a->plan;
+	struct steps *r = a->switchover->steps;
 
 	if (r->paused_ms == 0)
 		action_end(a, ACTION_FAILED, "%s", r->why);
@@ -154,8 +154,9 @@ void standalone_switchover_plan(struct action *a, const struct model *m, const s
 	a->target_ids[a->target_count++] = c.node_id;
 	a->candidate_id = new->id;
 	a->fingerprint = t->method + 1; /* several methods have the same main command */
-	a->plan = t;
-	a->by_commands = a->in_plain_set = true;
+	switchover_new(a, &standalone_switchover_ops, &t->run)->standalone = t;
+	a->switchover->is_graceful = t->method == METHOD_PAUSE || t->method == METHOD_HANDOVER;
+	a->by_commands = true;
 	a->loses_writes = t->method == METHOD_DEAD || t->method == METHOD_EMPTIED;
 }
 
@@ -180,7 +181,7 @@ int standalone_switchover_permission_check(const struct action *a, size_t checks
 	    [METHOD_ORPHANED] = {{true, {"REPLICAOF"}}},
 	    [METHOD_EMPTIED] = {{true, {"REPLICAOF"}}},
 	};
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 	const char *const *args = checks_sent < 5 ? checks[t->method][checks_sent].args : NULL;
 	int argc = 0;
 
@@ -194,20 +195,4 @@ int standalone_switchover_permission_check(const struct action *a, size_t checks
 	if (strcmp(args[0], "REPLICAOF") == 0)
 		snprintf(argv[argc++], NAME_BYTES, "%s", word);
 	return argc;
-}
-
-bool standalone_switchover_is_graceful(const struct action *a)
-{
-	const struct standalone_switchover *t = a->plan;
-
-	return t->method == METHOD_PAUSE || t->method == METHOD_HANDOVER;
-}
-
-void standalone_switchover_progress(const struct action *a, struct journal *j)
-{
-	const struct standalone_switchover *t = a->plan;
-
-	steps_progress(&t->run, &j->progress);
-	j->progress.roles |=
-	    t->run.sent && (t->run.step == STANDALONE_DEMOTE || t->run.step == STANDALONE_FAILOVER);
 }

@@ -23,7 +23,7 @@ static void standalone_step_done(struct standalone_switchover *t, int64_t now_ms
 
 static void wait_for_catch_up(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 	const struct node *n = model_node(m, t->run.new_id);
 
 	if (steps_has_caught_up(&t->run, m, n))
@@ -48,7 +48,7 @@ static bool all_polled(const struct standalone_switchover *t, const struct model
 static void wait_for_check(struct action *a, const struct model *m, const struct group *g,
 			   int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 	const struct node *n = model_node(m, t->run.new_id);
 	struct promotion_plan current;
 
@@ -77,7 +77,7 @@ static void wait_for_check(struct action *a, const struct model *m, const struct
 
 static void wait_for_drain(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 
 	steps_record_offset(&t->run, m);
 	if (steps_has_all_writes(&t->run, model_node(m, t->run.new_id)))
@@ -89,7 +89,7 @@ static void wait_for_drain(struct action *a, const struct model *m, int64_t now_
 
 static void wait_for_master(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 	const struct node *n = model_node(m, t->run.new_id), *old = model_node(m, t->run.old_id);
 	int64_t requested_ms =
 	    t->method == METHOD_ORPHANED || t->method == METHOD_EMPTIED
@@ -177,7 +177,7 @@ static bool is_resyncing(const struct standalone_replica *o, const struct node *
 
 static void wait_for_others(struct action *a, const struct model *m, int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 	const struct node *master = model_node(m, t->run.new_id);
 	int64_t last_ms = t->run.since_ms;
 	bool all = true, counted;
@@ -220,7 +220,7 @@ static bool needs_replicaof(const struct standalone_replica *o, const struct nod
 static bool next_repoint_command(struct action *a, const struct model *m, int64_t now_ms,
 				 struct action_command *out)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 	const struct node *master = model_node(m, t->run.new_id);
 
 	for (size_t i = 0; master && i < t->other_count; i++) {
@@ -243,7 +243,7 @@ static bool next_repoint_command(struct action *a, const struct model *m, int64_
 
 static void advance(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 
 	if (t->run.step == STANDALONE_CATCH_UP)
 		wait_for_catch_up(a, m, now_ms);
@@ -295,10 +295,10 @@ static bool is_full(const struct action *a)
 	return a->command_count + STEP_DOWN_COMMANDS >= ACTION_COMMANDS_MAX;
 }
 
-bool standalone_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
-				struct action_command *out)
+static bool standalone_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
+				       struct action_command *out)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct endpoint no_address = {.port = 0}; /* for commands that contain no address */
 	const struct node *to;
@@ -349,9 +349,9 @@ bool standalone_switchover_next(struct action *a, const struct model *m, int64_t
  * Once a role change was sent, the switchover continues, so that the group is not left without a
  * master.
  */
-bool standalone_switchover_stop(struct action *a, int64_t now_ms)
+static bool standalone_switchover_stop(struct action *a, int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 	bool has_sent = a->stage == ACTION_ACCEPTED || t->run.sent;
 
 	if (t->run.paused_ms == 0 && !has_sent)
@@ -368,7 +368,7 @@ bool standalone_switchover_stop(struct action *a, int64_t now_ms)
 /* Starts measuring the impact on clients, once CLIENT PAUSE or FAILOVER has paused writes. */
 static void start_client_impact(struct action *a, const struct model *m, int64_t since_ms)
 {
-	const struct standalone_switchover *t = a->plan;
+	const struct standalone_switchover *t = a->switchover->standalone;
 	const struct node *old = model_node(m, t->run.old_id);
 
 	if (!old || a->felt)
@@ -380,7 +380,7 @@ static void start_client_impact(struct action *a, const struct model *m, int64_t
 static void handle_pause_reply(struct action *a, const struct model *m, enum answer answer,
 			       const char *text, int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 
 	steps_pause_replied(&t->run, t->run.step == STANDALONE_PAUSE, answer, now_ms);
 	if (t->run.step != STANDALONE_PAUSE)
@@ -405,7 +405,7 @@ static void handle_pause_reply(struct action *a, const struct model *m, enum ans
 static void handle_promotion_reply(struct action *a, enum answer answer, const char *text,
 				   int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 
 	if (answer == ANSWER_REFUSED) {
 		steps_abort(a, now_ms, "nothing was changed: refused: %s", text);
@@ -424,7 +424,7 @@ static void handle_promotion_reply(struct action *a, enum answer answer, const c
 
 static void handle_unpause_reply(struct action *a, enum answer answer, int64_t now_ms)
 {
-	struct steps *r = a->plan;
+	struct steps *r = a->switchover->steps;
 	enum unpause result = steps_unpause_replied(r, answer, now_ms);
 
 	if (result == UNPAUSE_OVER)
@@ -446,7 +446,7 @@ static bool is_busy(const char *text)
 static void handle_step_down_reply(struct action *a, size_t part, enum answer answer,
 				   const char *text, int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 
 	if (t->run.step != STANDALONE_DEMOTE) /* an earlier reply has already ended the step */
 		return;
@@ -488,10 +488,10 @@ static void handle_repoint_reply(struct standalone_switchover *t, size_t index, 
 		snprintf(o->why, sizeof(o->why), "%s", text);
 }
 
-void standalone_switchover_replied(struct action *a, const struct model *m, size_t index,
-				   enum answer answer, const char *text, int64_t now_ms)
+static void standalone_switchover_replied(struct action *a, const struct model *m, size_t index,
+					  enum answer answer, const char *text, int64_t now_ms)
 {
-	struct standalone_switchover *t = a->plan;
+	struct standalone_switchover *t = a->switchover->standalone;
 	enum standalone_switchover_step step =
 	    index < a->command_count ? t->run.commands[index].step : STANDALONE_END;
 
@@ -528,3 +528,21 @@ void standalone_switchover_replied(struct action *a, const struct model *m, size
 		break;
 	}
 }
+
+static void record_progress(const struct action *a, struct journal *j)
+{
+	const struct steps *r = a->switchover->steps;
+
+	steps_progress(r, &j->progress);
+	j->progress.roles |=
+	    r->sent && (r->step == STANDALONE_DEMOTE || r->step == STANDALONE_FAILOVER);
+}
+
+const struct switchover_ops standalone_switchover_ops = {
+    .next = standalone_switchover_next,
+    .replied = standalone_switchover_replied,
+    .stop = standalone_switchover_stop,
+    .progress = record_progress,
+    .waited_ms = standalone_switchover_waited_ms,
+    .checklist = standalone_switchover_checklist,
+};

@@ -22,31 +22,21 @@
 #ifndef SWITCHOVER_STANDALONE_SWITCHOVER_H
 #define SWITCHOVER_STANDALONE_SWITCHOVER_H
 
-#include "actions/action/action.h"
+#include "actions/switchover/switchover.h"
 #include "analysis/failover/promotion_plan.h"
 
 /* Chooses how to promote the replica, depending on the master's state, and stores the plan in
- * a->plan. */
+ * a->switchover. */
 void standalone_switchover_plan(struct action *a, const struct model *m, const struct group *g,
 				const struct promotion_plan *promotion);
 /* Adds each command with its node, and the effect on writes, to the dialog. */
 void standalone_switchover_describe(struct action *a, const struct model *m, int64_t now_ms);
 /* Adds the main steps, completed or not, to the summary. */
 void standalone_switchover_checklist(const struct action *a, struct sheet_summary *out);
-/* The next five functions are the callbacks of struct action_kind for a standalone promotion: test
- * permissions, return the next command, handle a reply, stop early, and update the journal. */
+/* Builds the next command that tests a permission. Returns argc, or 0 if no test is left. */
 int standalone_switchover_permission_check(const struct action *a, size_t checks_sent,
 					   const char *word, uint32_t *node_id,
 					   char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-bool standalone_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
-				struct action_command *out);
-void standalone_switchover_replied(struct action *a, const struct model *m, size_t index,
-				   enum answer answer, const char *text, int64_t now_ms);
-bool standalone_switchover_stop(struct action *a, int64_t now_ms);
-void standalone_switchover_progress(const struct action *a, struct journal *j);
-/* True if the promotion is a graceful switchover: the old master takes part, and no write should be
- * lost. */
-bool standalone_switchover_is_graceful(const struct action *a);
 /* Shows the completed steps in the dialog, and ends the action after the last one. */
 void standalone_switchover_follow(struct action *a, const struct model *m, int64_t now_ms);
 /* Returns how long client writes waited during the switchover, or FACT_UNKNOWN. */

@@ -54,7 +54,7 @@ struct standalone_replica {
 };
 
 struct standalone_switchover {
-	struct steps run; /* state common to all switchovers; must be the first member */
+	struct steps run; /* state common to all switchovers */
 	enum standalone_method method;
 	/* Index of the current step in standalone_method_steps(method). */
 	size_t step_index;
@@ -63,6 +63,8 @@ struct standalone_switchover {
 	struct standalone_replica others[STANDALONE_REPLICAS_MAX];
 	size_t other_count, more;
 };
+
+extern const struct switchover_ops standalone_switchover_ops;
 
 /* Returns the method's steps, terminated by STANDALONE_END. */
 const enum standalone_switchover_step *standalone_method_steps(enum standalone_method method);

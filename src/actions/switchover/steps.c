@@ -37,7 +37,7 @@ void steps_done(struct steps *r, int next, int64_t now_ms)
 
 void steps_abort(struct action *a, int64_t now_ms, const char *fmt, ...)
 {
-	struct steps *r = a->plan;
+	struct steps *r = a->switchover->steps;
 	va_list ap;
 
 	va_start(ap, fmt);
@@ -65,7 +65,7 @@ void steps_replicaof_command(struct action_command *out, uint32_t node_id,
 
 bool steps_record_command(struct action *a, int step, size_t part)
 {
-	struct steps *r = a->plan;
+	struct steps *r = a->switchover->steps;
 
 	if (a->command_count == ACTION_COMMANDS_MAX)
 		return false;
@@ -81,7 +81,7 @@ bool steps_is_due(const struct steps *r, int64_t now_ms)
 
 bool steps_send(struct action *a, int step, bool is_pause, int64_t now_ms)
 {
-	struct steps *r = a->plan;
+	struct steps *r = a->switchover->steps;
 
 	r->sent = steps_record_command(a, step, 0);
 	if (r->sent && is_pause)
@@ -103,7 +103,7 @@ bool steps_reply_is_missing(enum answer answer)
 bool steps_step_down(struct action *a, int step, const struct node *to, int64_t now_ms,
 		     struct action_command *out)
 {
-	struct steps *r = a->plan;
+	struct steps *r = a->switchover->steps;
 	bool has_room = a->command_count + STEP_DOWN_COMMANDS < ACTION_COMMANDS_MAX;
 
 	if (!r->down.in_progress && (!to || !steps_is_due(r, now_ms) || !has_room))
@@ -125,7 +125,7 @@ void steps_pause_command(const struct steps *r, struct action_command *out)
 
 bool steps_renew_pause(struct action *a, int step, int64_t now_ms, struct action_command *out)
 {
-	struct steps *r = a->plan;
+	struct steps *r = a->switchover->steps;
 
 	if (r->renewal_pending || now_ms - r->renewed_ms <= r->limit_ms / 2 ||
 	    !steps_record_command(a, step, 0))
@@ -173,7 +173,7 @@ bool steps_has_caught_up(const struct steps *r, const struct model *m, const str
 void steps_wait_for_catch_up(struct action *a, const struct model *m, const struct node *n,
 			     int64_t now_ms)
 {
-	const struct steps *r = a->plan;
+	const struct steps *r = a->switchover->steps;
 	char addr[ENDPOINT_TEXT_BYTES] = "?", lag[UNITS_BYTES];
 
 	if (n)

@@ -12,6 +12,7 @@
 #include "actions/switchover/journal.h"
 #include "actions/switchover/loss_proof.h"
 #include "actions/switchover/step_down.h"
+#include "actions/switchover/switchover.h"
 
 #define STEPS_MAX      28
 #define STEPS_RETRY_MS 500
@@ -19,8 +20,7 @@
 /* Enters the first step of the rollback, or ends the action if nothing was changed. */
 typedef void steps_rollback_fn(struct action *a, int64_t now_ms);
 
-/* The state common to all switchovers. It must be the first member of a switchover's plan, so that
- * a->plan also points to it. */
+/* The state common to all switchovers. */
 struct steps {
 	int step;         /* the current step: a value of the enum of this kind of switchover */
 	int64_t since_ms; /* when the step began */
@@ -162,7 +162,7 @@ void steps_progress(const struct steps *r, struct journal_progress *p);
  * master. */
 struct loss_proof steps_loss(const struct steps *r, const struct model *m);
 /* Formats the result for the final message: "no write was lost" or the possible loss, and any full
- * resyncs. Sets a->claim accordingly. Returns true if it is proved that no write was lost. */
+ * resyncs. Sets a->switchover->claim accordingly. Returns true if it is proved that no write was lost. */
 bool steps_format_loss(struct action *a, const struct model *m, char *out, size_t size);
 /* Estimates how long writes will wait, from the longest round trip to the group's servers. */
 int64_t steps_predict_pause_ms(const struct model *m, const struct group *g, int64_t base_ms,

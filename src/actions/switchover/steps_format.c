@@ -37,14 +37,14 @@ struct loss_proof steps_loss(const struct steps *r, const struct model *m)
 
 bool steps_format_loss(struct action *a, const struct model *m, char *out, size_t size)
 {
-	const struct steps *r = a->plan;
+	const struct steps *r = a->switchover->steps;
 	struct loss_proof loss = steps_loss(r, m);
 	char text[PROOF_TEXT_BYTES];
 
 	text_format(out, size, "%s", loss_proof_text(loss, text));
-	a->claim = loss.kind == PROOF_NO_LOSS ? CLAIM_NO_LOSS : CLAIM_NOT_PROVED;
-	a->told_resyncs = r->full_syncs > 0;
-	if (a->told_resyncs)
+	a->switchover->claim = loss.kind == PROOF_NO_LOSS ? CLAIM_NO_LOSS : CLAIM_NOT_PROVED;
+	a->switchover->reported_resyncs = r->full_syncs > 0;
+	if (a->switchover->reported_resyncs)
 		loss_proof_append_resyncs(r->full_syncs, out, size);
 	return loss.kind == PROOF_NO_LOSS;
 }
@@ -84,7 +84,7 @@ void steps_describe_command(struct action *a, const struct model *m, const struc
 
 void steps_describe_step_down(struct action *a, const struct model *m, const struct endpoint *to)
 {
-	const struct steps *r = a->plan;
+	const struct steps *r = a->switchover->steps;
 	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
 	step_down_text(&r->down, to, text, sizeof(text));
@@ -100,7 +100,7 @@ void steps_label(struct action *a, size_t first, const char *label)
 
 void steps_describe_done(struct action *a, int first, const char *const words[STEPS_MAX])
 {
-	const struct steps *r = a->plan;
+	const struct steps *r = a->switchover->steps;
 	size_t line = a->sheet.line_count;
 	int64_t before = a->sent_ms;
 

@@ -180,13 +180,13 @@ void app_action_ask(struct app *app, struct action *a)
 	action_brief_again(a, app->model, clock_mono_ms());
 }
 
-void app_action_order(struct app *app, uint32_t action_id, enum order_state state, const char *client_id,
+void app_action_demotion_changed(struct app *app, uint32_t action_id, enum safeguard_state state, const char *client_id,
 		      const char *why)
 {
 	struct app_action *slot = app_action_slot(app, action_id);
 	if (slot == NULL)
 		return;
-	struct action_order *order = &slot->action->order;
+	struct switchover_demotion *order = &slot->action->switchover->demotion;
 	order->state = state;
 	snprintf(order->client_id, sizeof(order->client_id), "%s", client_id);
 	text_format(order->why, sizeof(order->why), "%s", why);
@@ -194,18 +194,18 @@ void app_action_order(struct app *app, uint32_t action_id, enum order_state stat
 }
 
 /* Placeholders keep the fence open, so they exist only beside a standing order that holds. */
-static void keep_placeholders(struct app *app, struct app_action *slot, const struct node *n, enum order_wish wish)
+static void keep_placeholders(struct app *app, struct app_action *slot, const struct node *n, enum safeguard_need wish)
 {
 	struct action *a = slot->action;
-	bool has_order = a->order.state == ORDER_READY || a->order.state == ORDER_PLACED;
-	if (wish == ORDER_UNWANTED || !has_order || a->suspended || a->fence.replicas == 0) {
+	bool has_order = a->switchover->demotion.state == SAFEGUARD_READY || a->switchover->demotion.state == SAFEGUARD_PLACED;
+	if (wish == SAFEGUARD_UNWANTED || !has_order || a->suspended || a->switchover->fence.replicas == 0) {
 		placeholder_replicas_free(slot->placeholders);
 		slot->placeholders = NULL;
 		return;
 	}
 	if (slot->placeholders == NULL && n != NULL)
-		slot->placeholders = placeholder_replicas_new(app, n, &a->fence);
-	if (slot->placeholders != NULL && wish == ORDER_NOW)
+		slot->placeholders = placeholder_replicas_new(app, n, &a->switchover->fence);
+	if (slot->placeholders != NULL && wish == SAFEGUARD_NOW)
 		placeholder_replicas_attach(slot->placeholders);
 }
 
@@ -213,16 +213,18 @@ static void keep_order(struct app *app, struct app_action *slot)
 {
 	struct action *a = slot->action;
 	uint32_t node_id = 0;
-	enum order_wish wish = action_order_wish(a, &node_id);
+	enum safeguard_need wish = switchover_safeguards(a, &node_id);
 	const struct node *n = model_node(app->model, node_id);
+	if (a->switchover == NULL)
+		return;
 	/* An order that the server has not confirmed must not reach it late. */
-	if (wish == ORDER_UNWANTED || (a->suspended && a->order.state != ORDER_PLACED)) {
+	if (wish == SAFEGUARD_UNWANTED || (a->suspended && a->switchover->demotion.state != SAFEGUARD_PLACED)) {
 		queued_demotion_free(slot->order);
 		slot->order = NULL;
 	} else if (!a->suspended && slot->order == NULL && n != NULL) {
 		slot->order = queued_demotion_new(app, a->id, n);
 	}
-	if (slot->order != NULL && wish == ORDER_NOW)
+	if (slot->order != NULL && wish == SAFEGUARD_NOW)
 		queued_demotion_place(slot->order);
 	keep_placeholders(app, slot, n, wish);
 }
@@ -565,10 +567,10 @@ void app_action_send(struct app *app, struct action *a)
 	action_sent(a, clock_mono_ms());
 	if (!action_is_held(a))
 		action_report(app, a);
-	if (a->kind->journal != NULL)
+	if (a->kind == &action_failover || a->kind == &action_repair)
 		app_action_slot(app, a->id)->supervisor = supervisor_new(app, a);
 	/* It goes by what is so now, and whoever was lost is tried once more. */
-	if (a->by_commands && !a->wrapped && !a->kind->is_aimed)
+	if (a->by_commands && !(a->switchover != NULL && a->switchover->cluster != NULL) && !a->kind->is_aimed)
 		watch_poll_now(app->watch);
 	app_actions_follow(app);
 }

@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actions/action/action.h"
+#include "actions/switchover/switchover.h"
 
 #define APP_ACTIONS_MAX 8
 
@@ -43,7 +43,7 @@ struct app_action *app_action_slot(struct app *app, uint32_t action_id);
 /* Hands an action the answer to its inquiry, and tells what comes of that. */
 void app_action_informed(struct app *app, struct app_action *slot, const struct query_reply *answer);
 /* What has become of its standing order. */
-void app_action_order(struct app *app, uint32_t action_id, enum order_state state, const char *client_id,
+void app_action_demotion_changed(struct app *app, uint32_t action_id, enum safeguard_state state, const char *client_id,
 		      const char *why);
 /* Its supervisor has ended it, or has news for its dialog. before: its stage until then. */
 void app_action_changed(struct app *app, struct action *a, enum action_stage before);

@@ -69,8 +69,8 @@ static bool promotes_requested_replica(const struct run *r, const struct action 
  * mode of standalone replication loses none. */
 static bool needs_consent(const struct run *r, const struct action *a)
 {
-	return (a->loses_writes || (a->instead[0] && !a->in_plain_set)) && r->app->options->yes &&
-	       !r->app->options->may_lose_writes;
+	return (a->loses_writes || (a->instead[0] && !switchover_is_standalone(a))) &&
+	       r->app->options->yes && !r->app->options->may_lose_writes;
 }
 
 /* Returns 0 if the switchover may start, else the exit status. */
@@ -148,7 +148,8 @@ static void wait_for_endpoints(struct run *r, const struct action *a)
 {
 	const struct model *m = r->app->model;
 	int64_t until_ms =
-	    clock_mono_ms() + (a->in_plain_set ? STANDALONE_ENDPOINT_WAIT_MS : ENDPOINT_WAIT_MS);
+	    clock_mono_ms() +
+	    (switchover_is_standalone(a) ? STANDALONE_ENDPOINT_WAIT_MS : ENDPOINT_WAIT_MS);
 	const struct client_endpoint *e;
 	char text[SENTENCE_BYTES];
 

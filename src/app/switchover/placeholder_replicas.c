@@ -19,7 +19,7 @@ enum request { REQUEST_NAME, REQUEST_PSYNC };
 
 struct placeholder_replicas {
 	struct watch *watch;
-	struct action_fence *fence;
+	struct switchover_fence *fence;
 	struct resolver *resolver;
 	struct link *links[FENCE_REPLICAS_MAX];
 	char group_name[NAME_BYTES];
@@ -35,7 +35,7 @@ static void close_all(struct placeholder_replicas *p)
 		link_free(p->links[i]);
 		p->links[i] = NULL;
 	}
-	p->fence->placeholders = ORDER_IMPOSSIBLE;
+	p->fence->placeholders = SAFEGUARD_IMPOSSIBLE;
 }
 
 static void on_state(struct link *l, enum link_state state, enum server_error error,
@@ -63,11 +63,11 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	if (!reply || reply->type == REPLY_ERROR || (tag == REQUEST_PSYNC && !is_continue(reply))) {
 		close_all(p);
 	} else if (tag == REQUEST_NAME && ++p->named == p->fence->replicas) {
-		p->fence->placeholders = ORDER_READY;
+		p->fence->placeholders = SAFEGUARD_READY;
 	} else if (tag == REQUEST_PSYNC) {
 		link_take_bytes(l);
 		if (++p->attached == p->fence->replicas)
-			p->fence->placeholders = ORDER_PLACED;
+			p->fence->placeholders = SAFEGUARD_PLACED;
 		/* The ROLE replies trigger the action's next step. */
 		watch_ask_roles_soon(p->watch);
 	}
@@ -86,7 +86,7 @@ static const char *group_name(void *owner)
 }
 
 struct placeholder_replicas *placeholder_replicas_new(struct app *app, const struct node *master,
-						      struct action_fence *fence)
+						      struct switchover_fence *fence)
 {
 	struct placeholder_replicas *p = mem_alloc(sizeof(*p));
 	const struct group *g = model_group(app->model, master->group_id);
@@ -120,7 +120,7 @@ void placeholder_replicas_attach(struct placeholder_replicas *p)
 	if (p->has_sent_psync)
 		return;
 	p->has_sent_psync = true;
-	if (p->fence->placeholders != ORDER_READY)
+	if (p->fence->placeholders != SAFEGUARD_READY)
 		close_all(p);
 	snprintf(offset, sizeof(offset), "%lld", (long long)p->fence->offset + 1);
 	for (size_t i = 0; i < FENCE_REPLICAS_MAX && p->links[i]; i++) {

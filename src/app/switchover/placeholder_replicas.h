@@ -7,7 +7,7 @@
 #ifndef SWITCHOVER_PLACEHOLDER_REPLICAS_H
 #define SWITCHOVER_PLACEHOLDER_REPLICAS_H
 
-#include "actions/action/action.h"
+#include "actions/switchover/switchover.h"
 
 struct app;
 struct placeholder_replicas;
@@ -15,7 +15,7 @@ struct placeholder_replicas;
 /* Opens fence->replicas connections to the master, which will pose as replicas. Reports their state
  * in fence->placeholders. `fence` must outlive the connections. */
 struct placeholder_replicas *placeholder_replicas_new(struct app *app, const struct node *master,
-						      struct action_fence *fence);
+						      struct switchover_fence *fence);
 /* Sends PSYNC on each connection, to replicate from just after fence->offset. Later calls do
  * nothing. */
 void placeholder_replicas_attach(struct placeholder_replicas *p);

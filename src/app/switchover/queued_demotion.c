@@ -35,27 +35,27 @@ struct queued_demotion {
 	struct link *link;
 	char master[NAME_BYTES]; /* group name for looking up credentials, or "" */
 	char client_id[24];
-	enum order_state state;
+	enum safeguard_state state;
 };
 
-static void report_state(struct queued_demotion *o, enum order_state state, const char *why)
+static void report_state(struct queued_demotion *o, enum safeguard_state state, const char *why)
 {
-	if (o->state == ORDER_IMPOSSIBLE || o->state == ORDER_CARRIED_OUT)
+	if (o->state == SAFEGUARD_IMPOSSIBLE || o->state == SAFEGUARD_TRIGGERED)
 		return;
 	o->state = state;
-	app_action_order(o->app, o->action_id, state, o->client_id, why);
+	app_action_demotion_changed(o->app, o->action_id, state, o->client_id, why);
 }
 
 static void send_command(struct queued_demotion *o, enum request request, int argc,
 			 const char *const *argv)
 {
 	if (!link_ask_argv(o->link, argc, argv, request))
-		report_state(o, ORDER_IMPOSSIBLE, "its connection was lost");
+		report_state(o, SAFEGUARD_IMPOSSIBLE, "its connection was lost");
 }
 
 static void publish(struct queued_demotion *o, enum request request)
 {
-	const char *const argv[] = {"PUBLISH", ORDER_CHANNEL, ""};
+	const char *const argv[] = {"PUBLISH", PAUSE_CHANNEL, ""};
 
 	send_command(o, request, 3, argv);
 }
@@ -74,9 +74,9 @@ static void check_permissions(struct queued_demotion *o)
 
 void queued_demotion_place(struct queued_demotion *o)
 {
-	if (o->state != ORDER_READY)
+	if (o->state != SAFEGUARD_READY)
 		return;
-	o->state = ORDER_PLACED;
+	o->state = SAFEGUARD_PLACED;
 	link_reset_on_close(o->link);
 	for (size_t i = 0; i < STEP_DOWN_COMMANDS; i++) {
 		struct action_command c;
@@ -103,10 +103,10 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 
 	(void)l;
 	(void)error;
-	if (state == LINK_UP && o->state == ORDER_NONE)
+	if (state == LINK_UP && o->state == SAFEGUARD_CONNECTING)
 		check_permissions(o);
 	else if (state >= LINK_FAILED)
-		report_state(o, ORDER_IMPOSSIBLE, reason ? reason : "its connection was lost");
+		report_state(o, SAFEGUARD_IMPOSSIBLE, reason ? reason : "its connection was lost");
 }
 
 static void on_reply(struct link *l, enum question q, const char *arg, uint32_t tag,
@@ -123,18 +123,18 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	(void)sent_us;
 	(void)recv_us;
 	if (!reply) {
-		report_state(o, ORDER_IMPOSSIBLE, "its connection was lost");
+		report_state(o, SAFEGUARD_IMPOSSIBLE, "its connection was lost");
 	} else if (reply->type == REPLY_ERROR) {
 		text_clean(why, sizeof(why), reply->str, reply->len);
-		report_state(o, ORDER_IMPOSSIBLE, why);
+		report_state(o, SAFEGUARD_IMPOSSIBLE, why);
 	} else if (tag == REQUEST_ID && reply->type == REPLY_INTEGER) {
 		snprintf(o->client_id, sizeof(o->client_id), "%lld", (long long)reply->integer);
 	} else if (tag == REQUEST_PROBE_END) {
-		report_state(o, ORDER_READY, "");
+		report_state(o, SAFEGUARD_READY, "");
 	} else if (tag == REQUEST_LAST_QUEUED) {
-		report_state(o, ORDER_PLACED, "");
+		report_state(o, SAFEGUARD_PLACED, "");
 	} else if (tag == REQUEST_EXEC) {
-		report_state(o, ORDER_CARRIED_OUT, "");
+		report_state(o, SAFEGUARD_TRIGGERED, "");
 	}
 }
 
@@ -180,7 +180,7 @@ void queued_demotion_free(struct queued_demotion *o)
 {
 	if (!o)
 		return;
-	if (o->state == ORDER_PLACED)
+	if (o->state == SAFEGUARD_PLACED)
 		link_hand_over(o->link);
 	else
 		link_free(o->link);

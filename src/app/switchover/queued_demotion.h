@@ -15,10 +15,10 @@ struct app;
 struct queued_demotion;
 
 /* Connects to the master n, and tests whether redoubt's user may send the transaction that will
- * demote it. Reports the result by calling app_action_order. */
+ * demote it. Reports the result by calling app_action_demotion_changed. */
 struct queued_demotion *queued_demotion_new(struct app *app, uint32_t action_id,
 					    const struct node *n);
-/* Sends the transaction that demotes the master when its write pause ends. Calls app_action_order
+/* Sends the transaction that demotes the master when its write pause ends. Calls app_action_demotion_changed
  * once the server has queued it. */
 void queued_demotion_place(struct queued_demotion *o);
 /* Returns the descriptor of the connection on which the demotion is queued, or -1. */

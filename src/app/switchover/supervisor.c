@@ -250,9 +250,11 @@ void supervisor_report_progress(struct supervisor *s, int demotion_fd)
 {
 	if (!s || (s->phase != RUNNING && s->phase != RECOVERING))
 		return;
-	if (s->action->kind->progress)
-		s->action->kind->progress(s->action, &s->journal);
-	guard_update(s->guard, &s->journal.progress, s->action->order.state == ORDER_PLACED,
+	const struct switchover *w = s->action->switchover;
+
+	if (w)
+		w->ops->progress(s->action, &s->journal);
+	guard_update(s->guard, &s->journal.progress, w && w->demotion.state == SAFEGUARD_PLACED,
 		     demotion_fd);
 	warn_of_guard(s);
 }
@@ -309,8 +311,10 @@ static bool write_journal(struct supervisor *s)
 	const struct stored_journal *stored =
 	    is_repair(s) ? journal_scan_find(s->app->journals, a->on.group_id, false) : NULL;
 
+	if (!is_repair(s))
+		return switchover_journal(a, s->app->model, clock_mono_ms(), &s->journal);
 	if (!stored)
-		return a->kind->journal(a, s->app->model, clock_mono_ms(), &s->journal);
+		return repair_journal(a, s->app->model, &s->journal);
 	s->journal = stored->journal;
 	memcpy(s->stored_path, stored->path, sizeof(s->stored_path));
 	return true;

@@ -55,7 +55,8 @@ static inline struct run begin(void)
 
 	r.a = open_on(&r.w, &action_failover, MASTER);
 	assert_string_equal(r.a->sheet.forms[r.a->sheet.form], "graceful");
-	r.a->order.state = ORDER_IMPOSSIBLE; /* tests of the queued demotion override this */
+	r.a->switchover->demotion.state =
+	    SAFEGUARD_IMPOSSIBLE; /* tests of the queued demotion override this */
 	sent(r.a, &r.w);
 	return r;
 }
@@ -87,7 +88,7 @@ static inline struct run begin_with(int port, int priority, int other_priority)
 	priority_at(&r.w, port == 21002 ? 21003 : 21002, other_priority, true);
 	priority_at(&r.w, port, priority, true);
 	r.a = open_on(&r.w, &action_failover, port);
-	r.a->order.state = ORDER_IMPOSSIBLE;
+	r.a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
 	return r;
 }
 
@@ -102,13 +103,13 @@ static inline int finish(struct run *r)
 static inline void write_journal(struct run *r)
 {
 	r->journal = malloc(sizeof(*r->journal));
-	assert_true(action_failover.journal(r->a, r->w.m, r->w.now, r->journal));
+	assert_true(switchover_journal(r->a, r->w.m, r->w.now, r->journal));
 }
 
 /* Returns how many settings may have a temporary value, as the guard knows it. */
 static inline int unrestored(const struct run *r)
 {
-	action_failover.progress(r->a, r->journal);
+	r->a->switchover->ops->progress(r->a, r->journal);
 	return __builtin_popcount(r->journal->progress.changed & ~r->journal->progress.restored);
 }
 

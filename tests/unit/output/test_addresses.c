@@ -17,6 +17,7 @@
 #include "io/recording/player.h"
 #include "tests/unit/helpers/takeovers.h"
 #include "tui/prompt.h"
+#include "actions/switchover/switchover.h"
 
 #define RECORDED_HOST "127.0.0.1"
 #define CHECKPOINTS   8  /* per recording */
@@ -198,7 +199,8 @@ static void check_kind(struct playback *p, const struct action_kind *kind,
 
 	if (a->sheet.form_count > 1)
 		action_choose(a, p->m, p->turn % a->sheet.form_count, p->now_ms);
-	a->order.state = ORDER_IMPOSSIBLE;
+	if (a->switchover)
+		a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
 	check_action(p->m, a);
 	if (p->turn % DRAWN_ONE_IN == 0)
 		check_dialog(p->screen, p->m, a);

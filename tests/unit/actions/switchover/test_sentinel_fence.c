@@ -66,8 +66,9 @@ static struct run confirmed(void)
 	answer_probes(&r, SETTINGS, NULL);
 	r.a->suspended = false;
 	write_journal(&r);
-	r.a->order = (struct action_order){.state = ORDER_READY, .client_id = "77"};
-	r.a->fence.placeholders = ORDER_READY;
+	r.a->switchover->demotion =
+	    (struct switchover_demotion){.state = SAFEGUARD_READY, .client_id = "77"};
+	r.a->switchover->fence.placeholders = SAFEGUARD_READY;
 	return r;
 }
 
@@ -77,11 +78,11 @@ static struct run armed(void)
 
 	drained(&r);
 	command_is(&r, MASTER, RAISE, ANSWER_OK, "OK");
-	assert_int_equal(r.a->fence.offset, 7000);
+	assert_int_equal(r.a->switchover->fence.offset, 7000);
 	no_command(&r);
-	r.a->order.state = ORDER_PLACED;
+	r.a->switchover->demotion.state = SAFEGUARD_PLACED;
 	no_command(&r);
-	r.a->fence.placeholders = ORDER_PLACED;
+	r.a->switchover->fence.placeholders = SAFEGUARD_PLACED;
 	return r;
 }
 
@@ -114,10 +115,11 @@ static void an_unfenced_master_is_not_called_safe(void **state)
 	struct run r = begin();
 
 	(void)state;
-	r.a->order = (struct action_order){.state = ORDER_READY, .client_id = "77"};
+	r.a->switchover->demotion =
+	    (struct switchover_demotion){.state = SAFEGUARD_READY, .client_id = "77"};
 	drained(&r);
 	no_command(&r);
-	r.a->order.state = ORDER_PLACED;
+	r.a->switchover->demotion.state = SAFEGUARD_PLACED;
 	command_is(&r, SENTINEL, FAILOVER, ANSWER_OK, "OK");
 	action_follow(r.a, r.w.m, r.w.now);
 	assert_has(r.a->steps[r.a->step_count - 2].words, "no fence was raised");
@@ -165,7 +167,7 @@ static void no_failover_is_sent_after_the_pause_expired(void **state)
 	struct run r = armed();
 
 	(void)state;
-	r.a->order.state = ORDER_CARRIED_OUT;
+	r.a->switchover->demotion.state = SAFEGUARD_TRIGGERED;
 	command_is_first(&r, MASTER, "CLIENT KILL ID 77");
 	no_command(&r);
 	finish(&r);

@@ -28,7 +28,7 @@ static void send_failover(struct run *r)
 {
 	looked(&r->w, RIGHT_MOMENT);
 	r->a = open_on(&r->w, &action_failover, MASTER);
-	r->a->order.state = ORDER_IMPOSSIBLE;
+	r->a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
 	sent(r->a, &r->w);
 }
 

@@ -184,7 +184,7 @@ static void pause_is_timed_to_the_sentinel_poll(void **state)
 	(void)state;
 	looked(&r.w, 900);
 	r.a = open_on(&r.w, &action_failover, MASTER);
-	r.a->order.state = ORDER_IMPOSSIBLE;
+	r.a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
 	sent(r.a, &r.w);
 	no_command(&r);
 	r.w.now += 5000;
@@ -205,7 +205,7 @@ static void wait_for_sentinel_poll_times_out(void **state)
 	(void)state;
 	looked(&r.w, 900);
 	r.a = open_on(&r.w, &action_failover, MASTER);
-	r.a->order.state = ORDER_IMPOSSIBLE;
+	r.a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
 	sent(r.a, &r.w);
 	no_command(&r);
 	r.w.now += 12100;
@@ -215,19 +215,20 @@ static void wait_for_sentinel_poll_times_out(void **state)
 
 /* --- the queued demotion ---------------------------------------------------------------------- */
 
-static enum order_wish demotion_request(const struct run *r)
+static enum safeguard_need demotion_request(const struct run *r)
 {
 	uint32_t node_id = 0;
-	enum order_wish wish = action_order_wish(r->a, &node_id);
+	enum safeguard_need wish = switchover_safeguards(r->a, &node_id);
 
-	assert_true(wish == ORDER_UNWANTED || node_id == id_at(&r->w, MASTER));
+	assert_true(wish == SAFEGUARD_UNWANTED || node_id == id_at(&r->w, MASTER));
 	return wish;
 }
 
-static void set_demotion_state(struct run *r, enum order_state state)
+static void set_demotion_state(struct run *r, enum safeguard_state state)
 {
-	r->a->order.state = state;
-	snprintf(r->a->order.client_id, sizeof(r->a->order.client_id), "77");
+	r->a->switchover->demotion.state = state;
+	snprintf(r->a->switchover->demotion.client_id, sizeof(r->a->switchover->demotion.client_id),
+		 "77");
 }
 
 /* SENTINEL FAILOVER is sent once the old master has confirmed the queued demotion. */
@@ -235,12 +236,12 @@ static struct run begin_with_queued_demotion(void)
 {
 	struct run r = begin();
 
-	set_demotion_state(&r, ORDER_READY);
+	set_demotion_state(&r, SAFEGUARD_READY);
 	drained(&r);
-	assert_int_equal(demotion_request(&r), ORDER_SOON);
+	assert_int_equal(demotion_request(&r), SAFEGUARD_SOON);
 	no_command(&r);
-	assert_int_equal(demotion_request(&r), ORDER_NOW);
-	set_demotion_state(&r, ORDER_PLACED);
+	assert_int_equal(demotion_request(&r), SAFEGUARD_NOW);
+	set_demotion_state(&r, SAFEGUARD_PLACED);
 	command_is_first(&r, SENTINEL, "SENTINEL FAILOVER mymaster");
 	return r;
 }
@@ -254,11 +255,11 @@ static void queued_demotion_defers_replicaof_until_announcement(void **state)
 	no_command(&r); /* the old master keeps its role, with writes paused */
 	r.w.now += 200;
 	promoted_at(&r, 21003);
-	assert_int_equal(demotion_request(&r), ORDER_NOW);
+	assert_int_equal(demotion_request(&r), SAFEGUARD_NOW);
 	named_at(&r, 21003);
 	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
-	assert_int_equal(demotion_request(&r), ORDER_UNWANTED);
+	assert_int_equal(demotion_request(&r), SAFEGUARD_UNWANTED);
 	finish(&r);
 }
 
@@ -285,7 +286,7 @@ static void old_master_is_made_read_only_without_queued_demotion(void **state)
 	struct run r = begin_with_queued_demotion();
 
 	(void)state;
-	set_demotion_state(&r, ORDER_IMPOSSIBLE);
+	set_demotion_state(&r, SAFEGUARD_IMPOSSIBLE);
 	action_replied(r.a, r.w.m, r.a->command_count - 1, ANSWER_OK, "OK", r.w.now += 5);
 	r.w.now += 250;
 	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_OK, "OK");

@@ -1,0 +1,61 @@
+#include "actions/switchover/switchover.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+
+struct switchover *switchover_new(struct action *a, const struct switchover_ops *ops,
+				  struct steps *steps)
+{
+	a->switchover = mem_alloc(sizeof(*a->switchover));
+	*a->switchover =
+	    (struct switchover){.ops = ops, .steps = steps, .is_graceful = true, .has_steps = true};
+	return a->switchover;
+}
+
+void switchover_free(struct switchover *s)
+{
+	if (!s)
+		return;
+	free(s->sentinel);
+	free(s->standalone);
+	free(s->cluster);
+	free(s);
+}
+
+bool switchover_is_graceful(const struct action *a)
+{
+	return a->switchover && a->switchover->is_graceful;
+}
+
+bool switchover_is_sentinel(const struct action *a)
+{
+	return a->switchover && a->switchover->sentinel;
+}
+
+bool switchover_is_standalone(const struct action *a)
+{
+	return a->switchover && a->switchover->standalone;
+}
+
+bool switchover_journal(struct action *a, const struct model *m, int64_t now_ms,
+			struct journal *out)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *old = model_node(m, a->old_master_id);
+
+	if (!g || !old || !switchover_is_graceful(a))
+		return false;
+	journal_begin(out, m, g, old, model_node(m, a->candidate_id));
+	if (a->switchover->ops->journal)
+		a->switchover->ops->journal(a, m, g, now_ms, out);
+	return true;
+}
+
+enum safeguard_need switchover_safeguards(const struct action *a, uint32_t *node_id)
+{
+	if (!a->switchover || !a->switchover->ops->safeguards || a->stage == ACTION_NONE ||
+	    action_is_over(a))
+		return SAFEGUARD_UNWANTED;
+	return a->switchover->ops->safeguards(a, node_id);
+}
