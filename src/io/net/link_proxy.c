@@ -47,7 +47,10 @@ static void fail_with_proxy_error(struct link *l, const char *why)
 {
 	char text[REASON_BYTES];
 
-	link_proxy_reason(l, why, text);
+	if (l->socks->message[0]) /* it names its own source */
+		text_format(text, sizeof(text), "%s", why);
+	else
+		link_proxy_reason(l, why, text);
 	link_drop(l, LINK_FAILED, ERROR_OTHER, text);
 }
 

@@ -6,13 +6,14 @@
 #include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/socket.h>
+
+#include "base/text.h"
 
 #define SOCKS_VERSION 5
 #define AUTH_VERSION  1
 
 enum method { METHOD_NONE = 0, METHOD_PASSWORD = 2 };
-enum { REPLY_REFUSED = 5 };
+enum { REPLY_REFUSED = 5, REPLY_MESSAGE = 0xE0 };
 enum address_type { ADDRESS_IPV4 = 1, ADDRESS_NAME = 3, ADDRESS_IPV6 = 4 };
 
 static void expect(struct socks *s, enum socks_step step, size_t bytes)
@@ -109,7 +110,8 @@ static enum socks_status handle_connect_reply(struct socks *s)
 	if (s->in[0] != SOCKS_VERSION)
 		return fail(s, "not a SOCKS5 proxy");
 	s->refused = s->in[1] == REPLY_REFUSED;
-	if (s->in[1] != 0)
+	s->has_message = s->in[1] == REPLY_MESSAGE && s->in[3] == ADDRESS_NAME;
+	if (s->in[1] != 0 && !s->has_message)
 		return fail(s, error_text(s->in[1]));
 	switch (s->in[3]) {
 	case ADDRESS_IPV4:
@@ -142,6 +144,10 @@ static enum socks_status handle_reply(struct socks *s, struct buf *out)
 		expect(s, SOCKS_BOUND, s->in[0] + 2U);
 		return SOCKS_CONTINUE;
 	case SOCKS_BOUND:
+		if (s->has_message) {
+			text_clean(s->message, sizeof(s->message), (const char *)s->in, s->got - 2);
+			return fail(s, s->message[0] ? s->message : error_text(REPLY_MESSAGE));
+		}
 		s->got = s->wanted = 0;
 		return SOCKS_CONNECTED;
 	}

@@ -1,5 +1,8 @@
 /* The client side of SOCKS5 (RFC 1928, RFC 1929), as a state machine without I/O. The server's host
- * name is passed to the proxy, which resolves it. */
+ * name is passed to the proxy, which resolves it.
+ *
+ * One extension lets the kubectl plugin report kubectl's errors: in a reply with the unassigned
+ * code 0xE0, the bound host name is an error message. */
 #ifndef NET_SOCKS_H
 #define NET_SOCKS_H
 
@@ -32,8 +35,10 @@ struct socks {
 	enum socks_step step;
 	uint8_t in[SOCKS_TEXT_MAX + 2]; /* the proxy's reply so far */
 	size_t got, wanted;
-	const char *error; /* why the handshake failed; a static string */
-	bool refused;      /* the proxy reports that the server refused the connection */
+	const char *error; /* why the handshake failed; a static string, or `message` */
+	bool has_message;
+	char message[SOCKS_TEXT_MAX + 1];
+	bool refused; /* the proxy reports that the server refused the connection */
 };
 
 /* Starts the handshake, and writes the first message for the proxy to `out`. */

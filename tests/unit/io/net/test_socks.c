@@ -123,6 +123,14 @@ static void proxy_errors_fail_handshake_with_reason(void **state)
 	ASSERT_FAILS("\x05\x00\x05\x00\x00\x09", "not a SOCKS5 proxy");
 }
 
+static void error_message_from_proxy_is_sanitised(void **state)
+{
+	(void)state;
+	ASSERT_FAILS("\x05\x00\x05\xe0\x00\x03\x08no\ntoken\0\0", "no token");
+	ASSERT_FAILS("\x05\x00\x05\xe0\x00\x03\x00\0\0", "could not connect");
+	ASSERT_FAILS("\x05\x00\x05\xe0\x00\x01", "could not connect");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -130,6 +138,7 @@ int main(void)
 	    cmocka_unit_test(ipv4_and_ipv6_addresses_are_sent_in_binary),
 	    cmocka_unit_test(password_is_sent_and_rejection_is_reported),
 	    cmocka_unit_test(proxy_errors_fail_handshake_with_reason),
+	    cmocka_unit_test(error_message_from_proxy_is_sanitised),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
