@@ -145,6 +145,8 @@ static void apply_file(void *data)
 	w->error_reported = r->error.len > 0;
 	if (!r->has_changed)
 		return;
+	if (r->parsed.warning[0] && strcmp(r->parsed.warning, w->file.warning) != 0)
+		app_say_trouble(w->app, "warning", r->parsed.warning);
 	drop_targets(w, &r->parsed);
 	inventory_done(&w->file);
 	w->file = r->parsed;

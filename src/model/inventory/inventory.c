@@ -216,6 +216,27 @@ bool inventory_add(struct inventory *inv, const char *line, struct buf *err)
 
 /* --- file parsing --- */
 
+static bool set_warning(struct inventory *inv, const char *at, struct buf *err)
+{
+	char value[WORD_BYTES];
+	const char *reason = read_word(&at, "", value);
+
+	if (reason)
+		buf_addstr(err, reason);
+	else
+		text_clean(inv->warning, sizeof(inv->warning), value, strlen(value));
+	return !reason;
+}
+
+static bool add_line(struct inventory *inv, const char *line, struct buf *err)
+{
+	static const char warning[] = "warning=";
+
+	if (strncasecmp(line, warning, strlen(warning)) == 0)
+		return set_warning(inv, line + strlen(warning), err);
+	return !*line || *line == '#' || *line == ';' || inventory_add(inv, line, err);
+}
+
 static bool add_lines(struct inventory *inv, char *line, struct buf *err)
 {
 	struct buf reason = BUF_INIT;
@@ -226,8 +247,7 @@ static bool add_lines(struct inventory *inv, char *line, struct buf *err)
 
 		if (next)
 			*next++ = '\0';
-		line += strspn(line, BLANKS);
-		ok = !*line || *line == '#' || *line == ';' || inventory_add(inv, line, &reason);
+		ok = add_line(inv, line + strspn(line, BLANKS), &reason);
 		if (!ok)
 			buf_addf(err, "line %zu: %s", number, buf_str(&reason));
 		line = next;

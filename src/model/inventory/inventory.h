@@ -3,7 +3,7 @@
  *   10.0.0.1:6379 cache-0.cache.*:6379 name=cache-0 host=worker-1 zone=eu-1a
  *
  * An address without a port stands for every port of that host. A final ".*" stands for any
- * domain. */
+ * domain. The program that writes the file can report its own trouble in a line warning="TEXT". */
 #ifndef INVENTORY_INVENTORY_H
 #define INVENTORY_INVENTORY_H
 
@@ -34,6 +34,7 @@ struct inventory {                       /* initialize with zeros */
 	struct inventory_entry *entries; /* owned */
 	size_t count, cap;
 	struct inventory_key *keys; /* the index of addresses; owned */
+	char warning[NODE_LABEL_MAX + 1];
 };
 
 /* Returns the label's key in a line, such as "host". */

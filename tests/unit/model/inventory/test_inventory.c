@@ -40,7 +40,7 @@ static void assert_displayed(const struct world *w, const char *text, size_t siz
 static void nodes_file_accepts_bom_crlf_quotes_and_comments(void **state)
 {
 	static const char text[] = "\xef\xbb\xbf# pods\r\n\r\n\t[fd00::1]:1, Pod.svc.*:1  Name = "
-				   "\"a\", zone='eu 1' # b\r\ndb host=w";
+				   "\"a\", zone='eu 1' # b\r\ndb host=w\r\nWarning='a b'";
 	struct inventory inv = {.entries = NULL};
 	struct buf err = BUF_INIT;
 
@@ -49,6 +49,7 @@ static void nodes_file_accepts_bom_crlf_quotes_and_comments(void **state)
 	assert_string_equal(inventory_find(&inv, "fd00::1", 1)->labels[NODE_NAME], "a");
 	assert_string_equal(inventory_find(&inv, "pod.svc.ns.local", 1)->labels[NODE_ZONE], "eu 1");
 	assert_string_equal(inventory_find(&inv, "DB", 0)->labels[NODE_HOST], "w");
+	assert_string_equal(inv.warning, "a b");
 	assert_null(inventory_find(&inv, "pod.svc2.ns", 1));
 	assert_null(inventory_find(&inv, "db.example", 0));
 	inventory_done(&inv);
@@ -62,6 +63,7 @@ static void invalid_lines_are_rejected_with_reason(void **state)
 	    {"a secret=x", "unknown key"},
 	    {"a host= zone=b", "no value"},
 	    {"a name=\"x", "quote"},
+	    {"warning=\"secret", "quote"},
 	    {"a name=x:1", "a name has"},
 	    {"a name=\033[2J", "control character"},
 	    {"redis://:secret@a:1 name=x", "HOST:PORT"},
