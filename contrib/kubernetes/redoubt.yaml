@@ -1,8 +1,9 @@
 # redoubt in the cluster (docs/kubernetes.md). Its log has the events of your deployments; the screen opens with
 #
-#   kubectl exec -it deploy/redoubt -- redoubt sentinel:26379
+#   kubectl exec -it deploy/redoubt -- redoubt --no-keep-writes sentinel:26379
 #
-# Names of the image, the service and the secret are yours.
+# Keep --no-keep-writes if an operator manages the servers: it can mistake a reader of the replication stream for a replica.
+# Adapt the names of the image, the Service and the Secret.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -21,7 +22,7 @@ spec:
       containers:
         - name: redoubt
           image: registry.example/redoubt:1.1.0
-          args: [--events, --format, json, "sentinel:26379"]
+          args: [--no-keep-writes, --events, --format, json, "sentinel:26379"]
           env:
             - name: REDISCLI_AUTH
               valueFrom:
