@@ -1,6 +1,7 @@
 """layouts.py LAYOUT: prints the pods, Services and Secrets that a chart or an operator creates for "cache".
 
-Names, labels, ports and variables are those in their sources. The passwords come from the environment.
+Names, labels, ports and variables are those of the rendered charts (see docs/dev/validation.md), or of the operators'
+sources. The passwords come from the environment.
 """
 import json
 import os
@@ -45,9 +46,52 @@ def bitnami():
                   container("metrics", {"metrics": 9121})]
     return [secret("cache-redis", "redis-password"),
             service("cache-redis", labels, {6379: 6379, 26379: 26379}),
-            service("cache-redis-master", {**labels, "isMaster": "true"}, {6379: 6379}),
+            service("cache-redis-master", {K + "name": "redis", K + "instance": "cache", "isMaster": "true"}, {6379: 6379}),
             *pods("cache-redis-node", labels, containers, subdomain="cache-redis-headless",
                   volumes=[{"name": "redis-password", "secret": {"secretName": "cache-redis"}}])]
+
+
+def bitnami_pods(prefix, name, labels, server, count):
+    directory = "/opt/bitnami/redis/secrets/"
+    server["env"].append({"name": "REDIS_PASSWORD_FILE", "value": directory + "redis-password"})
+    server["volumeMounts"] = [{"name": "redis-password", "mountPath": directory}]
+    return pods(prefix, labels, [server], count, subdomain=name + "-headless",
+                volumes=[{"name": "redis-password", "secret": {"secretName": name}}])
+
+
+def bitnami_replication():
+    def labels(component):
+        return {K + "name": "redis", K + "instance": "cache", K + "component": component}
+
+    def members(suffix, component, count):
+        server = container("redis", {"redis": 6379}, BITNAMI_DEBUG="false")
+        return bitnami_pods("cache-redis-" + suffix, "cache-redis", labels(component), server, count)
+
+    return [secret("cache-redis", "redis-password"), service("cache-redis-master", labels("master"), {6379: "redis"}),
+            *members("master", "master", 1), *members("replicas", "replica", 2)]
+
+
+def bitnami_cluster():
+    name = "cache-redis-cluster"
+    server = container(name, {"tcp-redis": 6379, "tcp-redis-bus": 16379}, REDIS_AOF_ENABLED="yes")
+    return [secret(name, "redis-password"),
+            *bitnami_pods(name, name, {K + "name": "redis-cluster", K + "instance": "cache"}, server, 6)]
+
+
+def valkey():
+    name, labels = "cache-valkey", {K + "name": "valkey", K + "instance": "cache"}
+    return [secret(name + "-auth", "default-password"), service(name, {**labels, POD_NAME: name + "-0"}, {6379: "tcp"}),
+            *pods(name, labels, [container(name, {"tcp": 6379}, VALKEY_LOG_LEVEL="notice")],
+                  subdomain=name + "-headless",
+                  volumes=[{"name": "valkey-auth-secret", "secret": {"secretName": name + "-auth"}}])]
+
+
+def argo_cd():
+    name, password = "argocd-redis-ha", ("argocd-redis", "auth")
+    containers = [container("redis", {"redis": 6379}, AUTH=password),
+                  container("sentinel", {"sentinel": 26379}, AUTH=password), container("split-brain-fix", {})]
+    return [secret(*password), service(name + "-haproxy", {K + "name": name + "-haproxy"}, {6379: "redis"}),
+            *pods(name + "-server", {K + "name": name}, containers, subdomain=name)]
 
 
 def redis_ha():
