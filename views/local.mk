@@ -49,6 +49,7 @@ libviews_a_SOURCES += \
 
 libviews_a_SOURCES += \
 	views/frame/alert.c \
+	views/frame/status_rows.c views/frame/status_rows.h \
 	views/frame/footer.c \
 	views/frame/header.c \
 	views/frame/header_private.h \

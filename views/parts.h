@@ -27,22 +27,13 @@ bool view_drop_filter(struct view *v);
 /* A line in the middle of an empty pane. */
 void view_say(const struct pane *p, enum style_role role, const char *text);
 
-/* Returns a copy of the text, stored in the arena, with its addresses shortened for drawing. */
-const char *short_names_copy(const struct short_names *names, struct arena *a, const char *text);
-
-/* The names in a list: a narrow pane has better use for the room than a host that all have in common. */
-struct name_widths {
-	struct short_names names;
-	int whole, brief; /* of the widest */
-};
-void name_widths_begin(struct name_widths *w, const struct view_context *c);
-void name_widths_add(struct name_widths *w, const char *name, int indent);
-/* What to shorten its texts by in a pane of that width, and how wide the names are then. */
-struct short_names name_widths_for(const struct name_widths *w, const struct model *m, int pane_width,
-				   int *widest);
-/* Replaces the addresses of the shown deployment's named nodes in text (node_names_apply). */
+/* Replaces the addresses of the shown deployment's servers in text by their short names. */
 void view_use_names(const struct view_context *c, char *text, size_t size);
 const char *view_copy_with_names(const struct view_context *c, struct arena *a, const char *text);
+/* For details and confirmations, where a server without a configured name keeps its address. */
+void view_use_configured_names(const struct view_context *c, char *text, size_t size);
+/* Raises *width to that of the indented text. */
+void widen_to(int *width, const char *text, int indent);
 
 /* An address in at most `columns` (-1: to the edge). A host loses its domain's end first; of it and of an
  * IPv6 address the end is kept, where they differ. Returns the column after it. */

@@ -65,7 +65,7 @@ bool view_matches_node(const struct view *v, const struct view_context *c, uint3
 	const struct node *n = model_node(c->model, node_id);
 	char whole[3 * SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
-	if (!n || !n->labels)
+	if (!n)
 		return view_matches(v, text);
 	text_format(whole, sizeof(whole), "%s %s %s", text, endpoint_format(&n->addr, addr), node_host(n));
 	return view_matches(v, whole);
@@ -306,60 +306,30 @@ int addr_draw(const struct pane *p, int y, int x, int columns, enum style_role r
 	return pane_text(p, y, x, columns, role, text);
 }
 
-#define WHOLE_NAMES_FROM 50 /* columns */
-
-const char *short_names_copy(const struct short_names *names, struct arena *a, const char *text)
-{
-	char copy[2 * SENTENCE_BYTES];
-
-	text_format(copy, sizeof(copy), "%s", text);
-	short_names_apply(names, copy, sizeof(copy));
-	return arena_copy(a, copy);
-}
-
-void name_widths_begin(struct name_widths *w, const struct view_context *c)
-{
-	const struct deployment *d = model_deployment(c->model, c->deployment_id);
-
-	*w = (struct name_widths){0};
-	if (d)
-		short_names_of(c->model, d, &w->names);
-	w->names.model = NULL; /* a view can outlive the model */
-}
-
-void name_widths_add(struct name_widths *w, const char *name, int indent)
-{
-	char brief[ENDPOINT_TEXT_BYTES];
-	int whole = indent + text_width(name), less;
-
-	text_format(brief, sizeof(brief), "%s", name);
-	short_names_apply(&w->names, brief, sizeof(brief));
-	less = indent + text_width(brief);
-	w->whole = whole > w->whole ? whole : w->whole;
-	w->brief = less > w->brief ? less : w->brief;
-}
-
-struct short_names name_widths_for(const struct name_widths *w, const struct model *m, int pane_width,
-				   int *widest)
-{
-	bool brief = pane_width < WHOLE_NAMES_FROM;
-	struct short_names names = brief ? w->names : (struct short_names){.deployment_id = w->names.deployment_id};
-
-	*widest = brief ? w->brief : w->whole;
-	names.model = m;
-	return names;
-}
-
 void view_use_names(const struct view_context *c, char *text, size_t size)
+{
+	short_names_apply(&(struct short_names){c->model, c->deployment_id}, text, size);
+}
+
+void view_use_configured_names(const struct view_context *c, char *text, size_t size)
 {
 	node_names_apply(c->model, c->deployment_id, text, size);
 }
 
 const char *view_copy_with_names(const struct view_context *c, struct arena *a, const char *text)
 {
-	const struct short_names names = {.model = c->model, .deployment_id = c->deployment_id};
+	char copy[2 * SENTENCE_BYTES];
 
-	return short_names_copy(&names, a, text);
+	text_format(copy, sizeof(copy), "%s", text);
+	view_use_names(c, copy, sizeof(copy));
+	return arena_copy(a, copy);
+}
+
+void widen_to(int *width, const char *text, int indent)
+{
+	int needed = indent + text_width(text);
+
+	*width = needed > *width ? needed : *width;
 }
 
 int sentence_draw(const struct pane *p, int y, int x, int columns, enum style_role role,

@@ -141,7 +141,7 @@ void view_free(struct view *v);
 void view_set_filter(struct view *v, const char *filter);
 /* True when text passes the view's filter. */
 bool view_matches(const struct view *v, const char *text);
-/* The same for a node's row: a named node is found by its address and its host too. */
+/* The same for a node's row: it is found by its address and its host too. */
 bool view_matches_node(const struct view *v, const struct view_context *c, uint32_t node_id, const char *text);
 /* Draws it; what the filter looks for is marked. */
 void view_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);

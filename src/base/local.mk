@@ -20,6 +20,8 @@ libbase_a_SOURCES = \
 	src/base/port.c src/base/port.h \
 	src/base/process.c src/base/process.h \
 	src/base/state_dir.c src/base/state_dir.h \
+	src/base/short_hosts.c src/base/short_hosts.h \
+	src/base/string_map.c src/base/string_map.h \
 	src/base/text.c src/base/text.h \
 	src/base/textfile.c src/base/textfile.h \
 	src/base/thread.c src/base/thread.h \

@@ -259,6 +259,15 @@ size_t text_fit(const char *s, int columns)
 	return (size_t)(p - s);
 }
 
+/* A parenthesis in the middle of a clause is no place to stop: "2 nodes (a and b) are down". */
+static bool is_final_parenthesis(const char *s)
+{
+	if (s[0] != '(')
+		return false;
+	s += 1 + strcspn(s + 1, "()");
+	return s[0] != ')' || s[1] != ' ' || s[2] == ' ' || s[2] == '(';
+}
+
 static size_t clause_end(const char *s, int columns, const char *marks)
 {
 	size_t end = 0, fits = text_fit(s, columns);
@@ -266,7 +275,7 @@ static size_t clause_end(const char *s, int columns, const char *marks)
 	if (!s[fits])
 		return fits;
 	for (size_t i = 1; i <= fits; i++)
-		if (s[i] == ' ' ? s[i + 1] == '(' || s[i + 1] == ' '
+		if (s[i] == ' ' ? is_final_parenthesis(s + i + 1) || s[i + 1] == ' '
 				: strchr(marks, s[i]) && s[i + 1] == ' ')
 			end = i;
 	return end;
@@ -277,17 +286,30 @@ size_t text_clause(const char *s, int columns)
 	return clause_end(s, columns, ":;,.");
 }
 
-void text_shorten(const char *s, int columns, const char *mark, char *out, size_t size)
+void text_cut(const char *s, int columns, const char *mark, char *out, size_t size)
 {
-	/* "two masters: 6380, and 6381": up to the comma it would be another fact. */
-	size_t clause = clause_end(s, columns, ":;."), fits = text_fit(s, columns - text_width(mark));
-	size_t end = fits;
+	size_t fits = text_fit(s, columns - text_width(mark)), end = fits;
 
 	while (end > 0 && s[end] != ' ')
 		end--;
 	if (end * 2 < fits) /* one long word */
 		end = fits;
-	text_format(out, size, "%.*s%s", (int)(clause > 0 ? clause : end), s, clause > 0 ? "" : mark);
+	if (text_width(s) <= columns)
+		text_format(out, size, "%s", s);
+	else
+		text_format(out, size, "%.*s%s", (int)end, s, mark);
+}
+
+void text_shorten(const char *s, int columns, const char *mark, char *out, size_t size)
+{
+	/* "two masters: 6380, and 6381": up to the comma it would be another fact. */
+	size_t clause = clause_end(s, columns, ":;.");
+
+	/* One word before a colon is a label, not a statement. */
+	if (clause > 0 && (s[clause] != ':' || memchr(s, ' ', clause)))
+		text_format(out, size, "%.*s", (int)clause, s);
+	else
+		text_cut(s, columns, mark, out, size);
 }
 
 static int ascii_lower(char c)

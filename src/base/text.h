@@ -36,6 +36,8 @@ int text_char_width(uint32_t code);
 size_t text_fit(const char *s, int columns);
 /* Likewise, but ending with a clause: "down 5 s" of "down 5 s: no reply"; 0: not even the first one fits. */
 size_t text_clause(const char *s, int columns);
+/* Copies s; if it is too wide, whole words and the mark. */
+void text_cut(const char *s, int columns, const char *mark, char *out, size_t size);
 /* What fits: all of it, else whole clauses, else whole words and the mark. */
 void text_shorten(const char *s, int columns, const char *mark, char *out, size_t size);
 /* True when needle is in s, ASCII case ignored; an empty needle is everywhere. */

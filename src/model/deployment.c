@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/short_names.h"
 #include "model/store.h"
 #include "model/maintenance/roll_goal.h"
 
@@ -16,6 +17,7 @@ void deployment_release(struct model *m, struct deployment *d)
 	free(d->groups);
 	free(d->problem_log.items);
 	cluster_free(d->cluster);
+	short_names_release(d);
 	roll_goal_free(d->roll);
 	d->roll = NULL;
 	d->groups = NULL;

@@ -588,6 +588,13 @@ struct contact {
 	int64_t back_ms;              /* the first sign of life after that; 0: none yet */
 };
 
+/* A member that left, whose name stays reserved: model/short_names.h. */
+struct former_member {
+	struct endpoint addr;
+	bool is_sentinel;
+	int64_t joined_ms;
+};
+
 struct deployment {
 	uint32_t id;
 	enum deployment_kind kind;
@@ -607,6 +614,9 @@ struct deployment {
 	size_t group_count, group_cap;
 	uint32_t *member_ids;         /* all its nodes, by id; owned */
 	size_t member_count, member_cap;
+	struct former_member *former; /* owned */
+	size_t former_count;
+	struct name_table *names;     /* the cache of model/short_names.c; owned, or NULL */
 	bool full;                    /* more were listed than are watched: MEMBERS_MAX */
 	struct cluster *cluster;      /* owned; cluster only */
 	struct roll_goal *roll;       /* of a rolling restart: model/maintenance/roll_goal.h; owned, NULL: none */

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "model/drift/compared.h"
 #include "model/inventory/node_labels.h"
+#include "model/short_names.h"
 #include "model/store.h"
 #include "model/clients/clients.h"
 #include "model/load/load.h"
@@ -563,6 +564,8 @@ void node_remove(struct model *m, struct node *n)
 {
 	struct deployment *d = deployment_get(m, n->deployment_id);
 	bool owned_slots = n->member != NULL && n->member->slot_count > 0;
+	if (d != NULL)
+		short_names_retain(d, n);
 	drop_keys(m, n);
 	node_bury(m, n);
 	if (d != NULL)

@@ -1,76 +1,283 @@
 #include "model/short_names.h"
 
-#include <ctype.h>
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "base/text.h"
+#include "base/hash.h"
+#include "base/loopback.h"
+#include "base/mem.h"
+#include "base/short_hosts.h"
+#include "base/string_map.h"
 #include "model/inventory/node_labels.h"
+#include "model/store.h"
 
-/* Stores n's formatted address without the port number, such as "127.0.0.1:". */
-static void store_host_prefix(const struct node *n, struct short_names *out)
+#define DISCOVERY_MS 5000 /* members that appear this soon after the first list are initial */
+#define REDIS_PORT   6379
+
+struct server {
+	const struct endpoint *addr; /* valid only while the table is built */
+	int64_t joined_ms;           /* 0 for an initial member */
+	bool is_sentinel;
+	size_t host; /* index into name_table.hosts */
+	const char *name;
+};
+
+struct name_table {
+	uint64_t change, digest; /* of the model and the members when the table was last checked */
+	struct server *servers;
+	size_t count;
+	const char **hosts;
+	struct string_map *by_address; /* index into servers, plus 1 */
+	struct arena texts;
+};
+
+/* --- building the table ----------------------------------------------------------------------- */
+
+static void add_server(struct name_table *t, const struct deployment *d,
+		       const struct endpoint *addr, int64_t joined_ms, bool is_sentinel)
 {
-	char text[ENDPOINT_TEXT_BYTES];
-	const char *port = strrchr(endpoint_format(&n->addr, text), ':');
+	bool is_initial = d->complete_ms == 0 || joined_ms - d->complete_ms <= DISCOVERY_MS;
 
-	if (port)
-		text_format(out->host, sizeof(out->host), "%.*s", (int)(port + 1 - text), text);
+	t->servers[t->count++] = (struct server){
+	    .addr = addr, .joined_ms = is_initial ? 0 : joined_ms, .is_sentinel = is_sentinel};
+}
+
+static int by_arrival(const void *left, const void *right)
+{
+	const struct server *a = left, *b = right;
+
+	if (a->joined_ms != b->joined_ms)
+		return a->joined_ms < b->joined_ms ? -1 : 1;
+	return endpoint_compare(a->addr, b->addr);
+}
+
+/* Lists each address once, by its first arrival. */
+static void list_servers(struct name_table *t, const struct model *m, const struct deployment *d)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	const struct node *n;
+	size_t kept = 0;
+
+	t->servers = mem_alloc((d->member_count + d->former_count + 1) * sizeof(*t->servers));
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+		add_server(t, d, &n->addr, n->joined_ms, n->is_sentinel);
+	for (size_t i = 0; i < d->former_count; i++)
+		add_server(t, d, &d->former[i].addr, d->former[i].joined_ms,
+			   d->former[i].is_sentinel);
+	qsort(t->servers, t->count, sizeof(*t->servers), by_arrival);
+	for (size_t i = 0; i < t->count; i++) {
+		size_t *place =
+		    string_map_put(&t->by_address, endpoint_format(t->servers[i].addr, addr));
+
+		if (*place == 0) {
+			t->servers[kept] = t->servers[i];
+			*place = ++kept;
+		}
+	}
+	t->count = kept;
+}
+
+/* Returns the number of hosts of the initial members. */
+static size_t name_hosts(struct name_table *t)
+{
+	const char **hosts = mem_alloc((t->count + 1) * sizeof(*hosts));
+	struct string_map *places = NULL;
+	size_t count = 0, initial = 0;
+
+	for (struct server *s = t->servers; s < t->servers + t->count; s++) {
+		if (!endpoint_is_set(s->addr))
+			continue;
+		size_t *place = string_map_put(&places, s->addr->host);
+
+		if (*place == 0) {
+			hosts[count] = s->addr->host;
+			*place = ++count;
+			initial += s->joined_ms == 0;
+		}
+		s->host = *place - 1;
+	}
+	t->hosts = mem_alloc((count + 1) * sizeof(*t->hosts));
+	short_hosts(hosts, count, initial, &t->texts, t->hosts);
+	string_map_free(places);
+	free(hosts);
+	return initial;
+}
+
+/* Returns the port that goes without saying for a data node, or 0. */
+static uint16_t usual_port(const struct name_table *t)
+{
+	uint16_t port = 0;
+	size_t count = 0;
+
+	for (size_t i = 0; i < t->count && t->servers[i].joined_ms == 0; i++) {
+		if (t->servers[i].is_sentinel)
+			continue;
+		if (count++ > 0 && t->servers[i].addr->port != port)
+			return 0;
+		port = t->servers[i].addr->port;
+	}
+	return count > 1 ? port : REDIS_PORT;
+}
+
+static void name_servers(struct name_table *t)
+{
+	bool one_host = name_hosts(t) == 1;
+	uint16_t usual = usual_port(t);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	for (struct server *s = t->servers; s < t->servers + t->count; s++) {
+		const char *host = t->hosts[s->host];
+		unsigned port = s->addr->port;
+
+		if (!endpoint_is_set(s->addr))
+			s->name = arena_copy(&t->texts, endpoint_format(s->addr, addr));
+		else if (one_host && s->host == 0 && port != 0 && endpoint_is_loopback(s->addr))
+			s->name = arena_format(&t->texts, "%u", port);
+		else if (port == 0 || (port == usual && !s->is_sentinel))
+			s->name = host;
+		else
+			s->name = arena_format(&t->texts, strchr(host, ':') ? "[%s]:%u" : "%s:%u",
+					       host, port);
+	}
+}
+
+static struct server *server_at(const struct name_table *t, const char *address)
+{
+	size_t place = string_map_get(t->by_address, address);
+
+	return place > 0 ? &t->servers[place - 1] : NULL;
+}
+
+/* A name must not be the configured name or the address of another server. */
+static void resolve_conflicts(struct name_table *t, const struct model *m, uint32_t deployment_id)
+{
+	struct string_map *uses = NULL;
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_member(m, deployment_id, &cursor));)
+		if (node_label(n, NODE_NAME))
+			*string_map_put(&uses, node_label(n, NODE_NAME)) = 1;
+	for (struct server *s = t->servers; s < t->servers + t->count; s++) {
+		const struct server *other = server_at(t, s->name);
+		size_t count = ++*string_map_put(&uses, s->name) + (other && other != s);
+
+		if (count > 1)
+			s->name = arena_format(&t->texts, "%s(%zu)", s->name, count);
+	}
+	string_map_free(uses);
+}
+
+/* --- the cache -------------------------------------------------------------------------------- */
+
+static uint64_t members_digest(const struct model *m, const struct deployment *d)
+{
+	uint64_t digest = hash_add(HASH_INIT, d->former_count);
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));) {
+		const char *name = node_label(n, NODE_NAME);
+
+		digest = hash_add(hash_add(hash_add(digest, n->id), n->addr.port), n->is_sentinel);
+		digest = hash_field(hash_field(digest, n->addr.host), name ? name : "");
+	}
+	return digest;
+}
+
+static void table_free(struct name_table *t)
+{
+	if (!t)
+		return;
+	string_map_free(t->by_address);
+	arena_clear(&t->texts);
+	free(t->hosts);
+	free(t->servers);
+	free(t);
+}
+
+static struct name_table *table_of(const struct model *m, struct deployment *d)
+{
+	if (d->names && d->names->change == m->change)
+		return d->names;
+	uint64_t digest = members_digest(m, d);
+
+	if (!d->names || d->names->digest != digest) {
+		table_free(d->names);
+		d->names = mem_alloc(sizeof(*d->names));
+		d->names->digest = digest;
+		list_servers(d->names, m, d);
+		name_servers(d->names);
+		resolve_conflicts(d->names, m, d->id);
+	}
+	d->names->change = m->change;
+	return d->names;
+}
+
+void short_names_retain(struct deployment *d, const struct node *n)
+{
+	for (size_t i = 0; i < d->former_count; i++)
+		if (endpoint_equal(&d->former[i].addr, &n->addr))
+			return;
+	if (d->former_count == FORMER_MEMBERS_MAX)
+		memmove(d->former, d->former + 1, --d->former_count * sizeof(*d->former));
+	d->former = mem_realloc(d->former, (d->former_count + 1) * sizeof(*d->former));
+	d->former[d->former_count++] =
+	    (struct former_member){n->addr, n->is_sentinel, n->joined_ms};
+}
+
+void short_names_release(struct deployment *d)
+{
+	table_free(d->names);
+	free(d->former);
+	d->names = NULL;
+	d->former = NULL;
+	d->former_count = 0;
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+static const struct server *find_server(const struct model *m, uint32_t deployment_id,
+					const char *address)
+{
+	struct deployment *d = deployment_get(m, deployment_id);
+
+	return d ? server_at(table_of(m, d), address) : NULL;
+}
+
+const char *node_short_name(const struct model *m, const struct node *n)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	const struct server *s = find_server(m, n->deployment_id, endpoint_format(&n->addr, addr));
+
+	if (node_label(n, NODE_NAME))
+		return node_label(n, NODE_NAME);
+	return s ? s->name : n->addr.host;
+}
+
+const char *node_short_host(const struct model *m, const struct node *n)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	const struct server *s = find_server(m, n->deployment_id, endpoint_format(&n->addr, addr));
+
+	if (!s || node_label(n, NODE_HOST) || !endpoint_is_set(&n->addr))
+		return node_host(n);
+	return model_deployment(m, n->deployment_id)->names->hosts[s->host];
+}
+
+static const char *short_name_at(const struct model *m, uint32_t deployment_id, const char *address)
+{
+	const char *configured = node_name_at(m, deployment_id, address);
+	const struct server *s = configured ? NULL : find_server(m, deployment_id, address);
+
+	return s ? s->name : configured;
 }
 
 void short_names_of(const struct model *m, const struct deployment *d, struct short_names *out)
 {
-	const struct node *n, *first = NULL;
-	bool one_host = true, one_port = true;
-	size_t cursor = 0;
-
-	*out = (struct short_names){.model = m, .deployment_id = d->id};
-	while ((one_host || one_port) && (n = model_next_member(m, d->id, &cursor))) {
-		if (endpoint_is_unix(&n->addr))
-			return;
-		if (first && strcmp(n->addr.host, first->addr.host) != 0)
-			one_host = false;
-		if (first && !n->is_sentinel && !first->is_sentinel &&
-		    n->addr.port != first->addr.port)
-			one_port = false;
-		if (!first || first->is_sentinel)
-			first = n;
-	}
-	if (first && one_host)
-		store_host_prefix(first, out);
-	else if (first && one_port && !first->is_sentinel)
-		snprintf(out->port, sizeof(out->port), ":%u", (unsigned)first->addr.port);
-}
-
-static bool is_address_char(char c)
-{
-	return isalnum((unsigned char)c) || (c && strchr(".:-_[]", c));
-}
-
-/* Returns the length of the shared host or port at `at`, or 0. `last` is the preceding
- * character. */
-static size_t removable_length(const struct short_names *s, char last, const char *at)
-{
-	size_t host = strlen(s->host), port = strlen(s->port);
-
-	if (host > 0 && strncmp(at, s->host, host) == 0 && isdigit((unsigned char)at[host]) &&
-	    !is_address_char(last))
-		return host;
-	if (port > 0 && strncmp(at, s->port, port) == 0 && !isdigit((unsigned char)at[port]) &&
-	    is_address_char(last))
-		return port;
-	return 0;
+	*out = (struct short_names){m, d->id};
 }
 
 void short_names_apply(const struct short_names *s, char *text, size_t size)
 {
-	char last = '\0', *to = text; /* last: the previous character of the original text */
-
-	node_names_apply(s->model, s->deployment_id, text, size);
-	for (const char *at = text; *at; last = *at++) {
-		at += removable_length(s, last, at);
-		if (!*at)
-			break;
-		*to++ = *at;
-	}
-	*to = '\0';
+	if (s->model)
+		addresses_replace(s->model, s->deployment_id, short_name_at, text, size);
 }

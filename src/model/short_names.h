@@ -1,25 +1,38 @@
 /*
- * Shortens addresses to the part that distinguishes a deployment's servers: the port if they share
- * a host, or the host if they share a port. "127.0.0.1:6380" becomes "6380". A node that has a name
- * gets that name instead.
+ * Gives each server the one short name by which all screens show it.
+ *
+ * A configured name wins. Otherwise the name is the short host (base/short_hosts.h), followed by
+ * the port for a Sentinel or if the data nodes use several ports. If all servers share a loopback
+ * address, it is the port alone.
+ *
+ * The members that were found at the start are named together. Later members are named in the order
+ * of their arrival, and the last FORMER_MEMBERS_MAX that left still count. So names do not change
+ * while members come and go, and a replay shows the same ones. They are computed on demand, and
+ * the returned strings are valid until the model changes.
  */
 #ifndef MODEL_SHORT_NAMES_H
 #define MODEL_SHORT_NAMES_H
 
 #include "model/model.h"
 
+#define FORMER_MEMBERS_MAX 256
+
+const char *node_short_name(const struct model *m, const struct node *n);
+/* Returns the node's configured host, or else the short form of the host in its address. */
+const char *node_short_host(const struct model *m, const struct node *n);
+
+/* The deployment whose names a text uses. Zeroed, it shortens nothing. */
 struct short_names {
-	/* The prefix that all addresses share, such as "127.0.0.1:"; "" if the hosts differ. */
-	char host[ENDPOINT_TEXT_BYTES];
-	/* The suffix that all data nodes share, such as ":6379"; "" if the ports differ. */
-	char port[8];
-	const struct model *model; /* has the names of nodes; NULL: none are used */
+	const struct model *model;
 	uint32_t deployment_id;
 };
 
 void short_names_of(const struct model *m, const struct deployment *d, struct short_names *out);
-/* Replaces every address in text by the node's name, or else removes the shared host or port. A
- * name can be longer than the address, so `size` is that of the buffer. */
+/* Replaces the addresses of present and former members in text, as addresses_replace does. */
 void short_names_apply(const struct short_names *s, char *text, size_t size);
+
+/* For the store: reserves the name of a member that leaves. */
+void short_names_retain(struct deployment *d, const struct node *n);
+void short_names_release(struct deployment *d);
 
 #endif

@@ -336,7 +336,7 @@ static void draw_screen(struct ui *ui)
 	struct pane whole = pane_whole(ui->screen);
 	pane_fill(&whole, STYLE_TEXT);
 	size_t active, tab_count = ui_tabs(ui, tabs, &active);
-	int top = header_draw(&whole, &c, tabs, tab_count, active);
+	int top = ui->header_rows = header_draw(&whole, &c, tabs, tab_count, active);
 	ui_aim_note(ui);
 	bool typing = ui->prompting || ui->lining;
 	int bottom = whole.height >= 4 || (typing && whole.height >= 2) ? 1 : 0;

@@ -11,6 +11,7 @@
 #include "base/units.h"
 #include "model/inventory/node_labels.h"
 #include "app/maintenance/drain.h"
+#include "model/short_names.h"
 #include "ui/ui_private.h"
 
 /* --- opening and leaving ---------------------------------------------------------------------- */
@@ -45,10 +46,27 @@ static bool reuses_last_drain(const struct app *app, const char *host)
 	       (d->state == DRAIN_MOVING || (!d->is_return && d->verdict.counts.masters == 0));
 }
 
+/* Short names are unique only within a deployment, so they refer to the one that is shown. */
+static const char *full_host(const struct ui *ui, const char *typed)
+{
+	const struct model *m = ui->app->model;
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_node(m, &cursor));)
+		if (strcmp(typed, node_host(n)) == 0)
+			return typed;
+	for (size_t cursor = 0; typed[0] && (n = model_next_member(m, ui->deployment_id, &cursor));)
+		if (strcmp(typed, node_short_host(m, n)) == 0 ||
+		    strcmp(typed, node_short_name(m, n)) == 0)
+			return node_host(n);
+	return typed;
+}
+
 bool ui_drain_open(struct ui *ui, const char *host, struct buf *err)
 {
 	const struct node *n = model_node(ui->app->model, ui_action_context(ui).node_id);
 	char why[SENTENCE_BYTES];
+	host = full_host(ui, host);
 	if (!reuses_last_drain(ui->app, host)) {
 		if (host[0] == '\0' && !n) {
 			buf_addstr(err, "which host? Select a node, or type :drain HOST");
@@ -67,7 +85,8 @@ bool ui_drain_home(struct ui *ui, const char *host, struct buf *err)
 {
 	char why[SENTENCE_BYTES];
 	const struct drain *last = ui->app->drain;
-	if (!drain_open_return(ui->app, host[0] || !last ? host : last->host, why, sizeof(why))) {
+	if (!drain_open_return(ui->app, host[0] || !last ? full_host(ui, host) : last->host, why,
+			       sizeof(why))) {
 		buf_addstr(err, why);
 		return false;
 	}
@@ -80,7 +99,11 @@ void ui_drain_complete(struct ui *ui, const char *typed, struct line_candidates 
 	const struct node *n;
 	size_t cursor = 0;
 	while ((n = model_next_node(ui->app->model, &cursor)) != NULL)
-		line_candidates_add(out, node_host(n), typed, strlen(typed));
+		line_candidates_add(out,
+				    n->deployment_id == ui->deployment_id
+					? node_short_host(ui->app->model, n)
+					: node_host(n),
+				    typed, strlen(typed));
 }
 
 void ui_drain_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)

@@ -8,7 +8,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
-#include "model/inventory/node_labels.h"
+#include "model/short_names.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
 #include "ui/ui_roll.h"
@@ -89,12 +89,12 @@ static void complete_deployment(struct ui *ui, const char *typed, struct line_ca
 static const struct node *find_node(struct ui *ui, uint32_t deployment_id, const char *wanted, size_t *count)
 {
 	const struct node *n, *found = NULL;
-	char addr[ENDPOINT_TEXT_BYTES], name[ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES];
 	size_t cursor = 0;
 	*count = 0;
 	while ((n = model_next_member(ui_model(ui), deployment_id, &cursor)) != NULL) {
 		endpoint_format(&n->addr, addr);
-		node_display_name(n, name);
+		const char *name = node_short_name(ui_model(ui), n);
 		if (strcmp(addr, wanted) == 0 || strcmp(name, wanted) == 0) {
 			*count = 1;
 			return n;
@@ -128,10 +128,9 @@ static bool run_node(struct ui *ui, const char *argument, struct buf *err)
 static void complete_node(struct ui *ui, const char *typed, struct line_candidates *out)
 {
 	const struct node *n;
-	char addr[ENDPOINT_TEXT_BYTES];
 	size_t cursor = 0;
 	while ((n = model_next_member(ui_model(ui), ui->deployment_id, &cursor)) != NULL)
-		line_candidates_add(out, node_display_name(n, addr), typed, strlen(typed));
+		line_candidates_add(out, node_short_name(ui_model(ui), n), typed, strlen(typed));
 }
 
 /* --- the focused view -------------------------------------------------------------------------- */
@@ -347,7 +346,7 @@ static const struct line_command line_commands[] = {
 	{ "note", "TEXT", "add a note to the event log", KEYS_LIVE, run_note, NULL },
 	{ "at", "TIME", "time travel: show an earlier moment", KEYS_ALWAYS, ui_history_at, NULL },
 	{ "speed", "N", "set the replay speed", KEYS_REPLAY, ui_replay_speed, NULL },
-	{ "node", "ADDRESS", "show a node; its port is enough", KEYS_ALWAYS, run_node, complete_node },
+	{ "node", "NAME", "show a node, by its name or address", KEYS_ALWAYS, run_node, complete_node },
 	{ "slot", "KEY", "find a key, slot or shard in the slot map", KEYS_ALWAYS, run_slot, NULL },
 	{ "screen", "NAME", "go to a screen", KEYS_ALWAYS, run_screen, complete_screen },
 	{ "deployment", "NAME", "go to a deployment", KEYS_ALWAYS, run_deployment, complete_deployment },

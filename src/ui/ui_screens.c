@@ -178,7 +178,7 @@ void ui_settle_focus(struct ui *ui, const struct rect *rects, size_t count)
 static int body_height(const struct ui *ui)
 {
 	int height = screen_height(ui->screen);
-	return height - 4 - (ui->replay != NULL ? timeline_height(height) : 0);
+	return height - ui->header_rows - 1 - (ui->replay != NULL ? timeline_height(height) : 0);
 }
 
 bool ui_shows(struct ui *ui, size_t screen)

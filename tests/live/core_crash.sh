@@ -24,10 +24,6 @@ failover_events() {
 	awk -v wanted=" $FAILOVER " 'index(wanted, " " $3 " ") && !seen[$3]++ { print $3 }' "$1" | paste -sd' '
 }
 
-status_line_has() {
-	screen_text | sed -n 2p | grep -q "$1"
-}
-
 # check_quorum OUTCOME REPLY: presses the key, and waits for the outcome in the log and the Sentinel's reply on the screen.
 check_quorum() {
 	screen_keys c
@@ -50,7 +46,7 @@ expect_fact "all is well" '.health == "ok" and ([.nodes[] | select(.status == "u
 equal "--once finds the master and its replicas" "0 127.0.0.1:$OLD up up" \
 	"$(once 'master | [.addr, .replicas[].link] | join(" ")' "$TARGET")"
 expect_fact "the replica with the lowest priority is next" "master.forecast.candidate == ($NEW | address)"
-wait_check 30 "the status line names the master" status_line_has "$OLD"
+wait_check 30 "the status line names the master" status_has "$OLD"
 check "ckquorum succeeds" check_quorum verified '3 usable'
 
 kill_node "${S[1]}"
@@ -71,7 +67,7 @@ wait_equal 90 "with a quorum, the predicted replica is promoted" "127.0.0.1:$NEW
 expect_fact "redoubt follows it" "master.addr == ($NEW | address) and .writes.ok and (alert(\"no-master\") | not)"
 expect_fact "and lists the failover" ".failovers[-1] | [.old_master, .new_master] == ([$OLD, $NEW] | map(address))"
 wait_equal 30 "the log has its events in order" "$FAILOVER" failover_events "$LOG"
-wait_check 30 "the status line names the new master" status_line_has "$NEW"
+wait_check 30 "the status line names the new master" status_has "$NEW"
 
 screen_keys q
 check "q quits" wait_for 30 "the dashboard ends" screen_ended

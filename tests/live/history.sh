@@ -186,7 +186,7 @@ check "a server is selected" wait_screen "Actions +127.0.0.1:$A" 30
 screen_keys Escape
 wait_lacks 'Actions +127' 30
 screen_keys Escape
-wait_screen "127.0.0.1:$B" 30
+wait_screen "$B +master" 30
 type_line "at $AFTER"
 check ":at finds the file that has the moment" wait_screen "$PAST" 30
 screen_keys Enter

@@ -22,17 +22,12 @@ done
 
 # The nodes' names as they stand in the table, once nothing is wrong with any: until then that comes first.
 rows() {
-	screen_text | grep -oE '^│● 127\.0\.0\.1:[0-9]+' | grep -oE '127.*'
+	screen_text | grep -oE '^│● [0-9]+' | grep -oE '[0-9]+'
 }
 
 all_rows() {
 	mapfile -t NAMES < <(rows)
 	[ ${#NAMES[@]} -eq 5 ]
-}
-
-selected_row() {
-	tm capture-pane -p -e | tail -n +4 | grep -oP '\x1b\[[0-9;]*(7|48;5;\d+)m[^│]*127\.0\.0\.1:\d+' |
-		grep -oE '127\.0\.0\.1:[0-9]+' | head -n 1
 }
 
 # A node that is silent for a moment comes first: nobody presses a key until it is back in its place.
@@ -46,12 +41,12 @@ rows_are_as_before() {
 }
 
 selected_is() {
-	[ "$(selected_row)" = "$1" ]
+	[ "$(selected_port)" = "$1" ]
 }
 
 # A Sentinel is found first, and its row is the last one.
 screen_redoubt 200x60 -i 60 --timeout 20 "127.0.0.1:${PORTS[4]}"
-wait_screen "127.0.0.1:${PORTS[4]}" 60
+wait_screen "${PORTS[4]}" 60
 screen_keys 7
 wait_for 120 "all nodes are there" all_rows || bail "five rows"
 wait_check 60 "the first row is selected, whoever was found first" selected_is "${NAMES[0]}"

@@ -118,18 +118,14 @@ migrate 1500 2999 >/dev/null
 wait_for 60 "+slot-migration" event_has +slot-migration "1500-2999"
 screen_keys 2
 check "the master's row" wait_node "$a" master
-selected() { # its line and its port
-	tm capture-pane -p -e | tail -n +4 | grep -noP '\x1b\[[0-9;]*(7|48;5;\d+)m[^│]*?127\.0\.0\.1:\d+' |
-		sed -E 's/^([0-9]+):.*:([0-9]+)$/\1 \2/' | head -n 1
-}
 another_is() {
-	[ "$(selected)" != "$1" ]
+	[ "$(selected_line)" != "$1" ]
 }
 # One row at a time: each is drawn before the next key.
 selects_it() {
 	local now
-	now=$(selected)
-	[ "${now#* }" = "$a" ] && return
+	now=$(selected_line)
+	[ "${now#*:}" = "$a" ] && return
 	screen_keys j
 	wait_for 5 "the next row" another_is "$now"
 	return 1

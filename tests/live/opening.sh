@@ -33,7 +33,7 @@ click() {
 }
 
 rows() {
-	screen_text | grep -oE '^│. 127\.0\.0\.1:[0-9]+' | grep -oE '127.*'
+	screen_text | grep -oE '^│. [0-9]+' | grep -oE '[0-9]+'
 }
 
 rows_are() {
@@ -41,8 +41,7 @@ rows_are() {
 }
 
 selected_is() {
-	[ "$(tm capture-pane -p -e | tail -n +4 | grep -oP '\x1b\[[0-9;]*(7|48;5;\d+)m[^│]*127\.0\.0\.1:\d+' |
-		grep -oE '127\.0\.0\.1:[0-9]+' | head -n 1)" = "$1" ]
+	[ "$(selected_port)" = "$1" ]
 }
 
 all_rows() {
@@ -99,7 +98,7 @@ sleep_off() {
 	selected_is "$(head -n 1 <<<"$SORTED")"
 }
 wait_for 60 "the first row" sleep_off
-check "a double click opens" eval 'click "$FOURTH" 0 twice; wait_screen "^┌ Node  $FOURTH" 60'
+check "a double click opens" eval 'click "$FOURTH" 0 twice; wait_screen "^┌ Node  127.0.0.1:$FOURTH" 60'
 screen_keys 2
 wait_screen '^┌ Topology' 60
 check "topology cannot be sorted, and says so" eval 'click "node "; wait_screen "Topology cannot be sorted" 60'

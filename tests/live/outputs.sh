@@ -46,8 +46,8 @@ for keys in ']f' ' ]f'; do
 	shown_and_meant "keys '$keys': the sheet is of the deployment that is shown"
 done
 check "frozen, then ]: the rows are of the deployment that is shown" \
-	frame_of ' ]' "127\.0\.0\.1:$B1 .*replica"
-check "frozen, then ]: and no others" eval '! grep -q "127.0.0.1:$A" "$WORK/frame"'
+	frame_of ' ]' "\b$B1 .*replica"
+check "frozen, then ]: and no others" eval '! grep -q "\b$A" "$WORK/frame"'
 check "--dump: the sheet says that nothing is sent" frame_of f 'dump sends nothing'
 check "--dump is not called read-only" eval '! grep -qi read-only "$WORK/frame"'
 

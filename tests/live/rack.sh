@@ -62,13 +62,13 @@ fail_rack() {
 	wait_check 60 "$size: one headline" screen_has "$RACK"
 	said=$(watch_headline 10)
 	equal "$size: and no other until the replicas have taken over" "$said" "$(grep "$RACK" <<<"$said")"
-	wait_check 60 "$size: the masters take writes again" screen_has "$RACK.*$WRITABLE"
+	wait_check 60 "$size: the masters take writes again" status_has "$RACK.*$WRITABLE"
 	check "$size: keys are answered all the while: after $(slowest) ms of work at most" [ "$(slowest)" -lt 1000 ]
 	screen_keys 7
 	check "$size: the nodes begin with the rack" wait_screen " 127\.0\.2\.\* .*$RACK_ROW"
-	wait_equal 60 "$size: which is the first row" 1 eval "screen_text | sed -n 6p | grep -c '$RACK_ROW'"
+	wait_equal 60 "$size: which is the first row" 1 eval "screen_text | grep '^│' | sed -n 2p | grep -c '$RACK_ROW'"
 	screen_keys Enter
-	check "$size: Enter shows its nodes" wait_screen '^│.   127\.0\.2\.1:[0-9]+ '
+	check "$size: Enter shows its nodes" wait_screen '^│.   127\.0\.2\.1(:[0-9]+)? '
 	screen_keys Enter
 	wait_equal 60 "$size: each node is in the log" 200 named_with +link-lost
 	sim_do back rack 1

@@ -44,7 +44,7 @@ both_report() {
 	local ports=("${S[0]}" "${@:3}")
 	wait_check 60 "$1" recording_holds "$REC" "$2"
 	wait_check 60 "$1, in a fresh --once" once_holds "$2" "${ports[@]/#/127.0.0.1:}"
-	echo "# $(screen_text | sed -n 2p)"
+	echo "# $(screen_text | status_rows)"
 }
 
 fault() { echo "any(master.sentinels.faults[]; .fault == \"$1\" and .addr == ($2 | address))"; }
@@ -135,7 +135,7 @@ second_site_undone() {
 	wait_check 120 "the Sentinel demotes it" replicates_from "$B" "$A"
 	equal "the writes are gone from the servers" 0 "$(cli "$B" exists orders)"
 	check "redoubt has kept all of them" logged "\+writes-kept .*\b20 writes" 60
-	echo "# $(screen_text | sed -n 2p)"
+	echo "# $(screen_text | status_rows)"
 }
 
 # A master that starts from its AOF has a new replication history.

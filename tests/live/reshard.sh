@@ -63,11 +63,11 @@ done
 start_events "$EVENTS" --timeout 60 "127.0.0.1:$c"
 watcher_start --timeout 60 "127.0.0.1:$c"
 screen_redoubt 120x36 --timeout 60 "127.0.0.1:$c"
-wait_screen "127.0.0.1:$b" 60 # a key that is pressed before the first frame is lost
+wait_screen "$b" 60 # a key that is pressed before the first frame is lost
 screen_keys 4
 check "the map shows" wait_screen '^┌ Slots'
 has_letter() {
-	letter=$(screen_text | sed -n "s/.*│\([A-Z]\) 127.0.0.1:$b .*/\1/p")
+	letter=$(screen_text | sed -n "s/.*│\([A-Z]\) $b .*/\1/p")
 	[ -n "$letter" ]
 }
 wait_for 60 "the shard's letter" has_letter
@@ -94,7 +94,7 @@ done
 wait "$mover"
 equal "1200 slots moved" $((before + 1200)) "$(slots_of "$b")"
 owner_is_shown() {
-	screen_has "^│$letter 127.0.0.1:$b +$((before + 1200))\b"
+	screen_has "^│$letter $b +$((before + 1200))\b"
 }
 check "the map follows, and the shard keeps its letter" wait_for 60 "the new owner" owner_is_shown
 touch "$WORK/written"
@@ -119,7 +119,7 @@ reshard "$a" "$b" "$(slots_of "$a")"
 check "a master without slots" [ "$(slots_of "$a")" = 0 ]
 is_settled() {
 	[ "$(once '"\(.cluster.state) \(.cluster.size)"')" = "ok 2" ] &&
-		screen_has "^│$letter 127.0.0.1:$b +$(slots_of "$b")\b"
+		screen_has "^│$letter $b +$(slots_of "$b")\b"
 }
 check "two masters are left on the map" wait_for 60 "the last slots" is_settled
 is_settled || { once .cluster && screen_text; } | sed 's/^/# /'
@@ -207,7 +207,7 @@ wait_equal 60 "who forgot whom is named, and what it costs" true once "any(.clus
 	.node == ($b | address) and .about == ($c | address) and .says == \"missing\" and .clients != null)" "$c"
 wait_equal 60 "one node's word is told as its own, and the cluster is not down" "[[\"127.0.0.1:$b\"],\"ok\",false]" \
 	once '[.cluster.refusing, .cluster.state, alert("cluster-down")]' "$c"
-check "its slots are refused, not served" wait_screen "$letter 127.0.0.1:$b +[0-9]+ .*refused"
+check "its slots are refused, not served" wait_screen "$letter $b +[0-9]+ .*refused"
 check "no +cluster-down" sh -c '! grep -q cluster-down "$0"' "$EVENTS"
 
 finish

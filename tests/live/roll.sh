@@ -53,7 +53,7 @@ start_screen() {
 }
 
 rows() {
-	screen_text | grep -E '^│ +([^ ]+ +)?127\.0\.0\.[0-9]+(:[0-9]+)? +(replica|MASTER|Sentinel)|of [0-9]+ done'
+	screen_text | grep -E '^│ +([^ ]+ +)?(127\.0\.0\.)?[0-9]+(:[0-9]+)? +(replica|MASTER|Sentinel)|of [0-9]+ done'
 }
 
 has_rows() {

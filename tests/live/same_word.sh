@@ -12,6 +12,7 @@ command -v tmux >/dev/null || skip_all "no tmux here"
 
 JSON=$WORK/snapshot.json
 SIZE=220x40 # no sentence is cut
+WRITE_STATUS='^ (clients can write|writable again|masters? writable|(some )?writes (may )?fail)'
 # Ages go on between two looks.
 ageless() {
 	sed -E 's/[0-9]+ (s|m|h|d)( [0-9]+ (s|m|h))?([^a-z]|$)/T\4/g; s/ +$//'
@@ -24,7 +25,7 @@ plain() {
 
 # The headline: "NO MASTER for 8 s: 6379 is down to do: start 6379".
 alert() {
-	sed -n 2p | plain
+	status_rows | plain
 }
 
 j() {
@@ -53,6 +54,8 @@ same() {
 	equal "$state: --once, text and JSON: readiness" "$(j '[.deployments[0] | (.masters + .shards)[].readiness.message] | sort | join("|")' | ageless)" \
 		"$(sed -n 's/^  ready      //p' "$WORK/text" | ageless | LC_ALL=C sort | paste -sd'|')"
 	dump=$(redoubt --dump "$SIZE" "$@" | alert)
+	# The screen adds whether clients can write, if the sentence does not say so.
+	[[ ${dump#"$words"} =~ $WRITE_STATUS ]] && words+=${BASH_REMATCH[0]}
 	equal "$state: --dump: the same sentence, and the same advice" \
 		"$words${todo:+ to do: $todo}" "${dump/press f to /}"
 	screen_redoubt "$SIZE" "$@"

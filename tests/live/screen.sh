@@ -128,7 +128,7 @@ for size in 80x24 200x60; do
 	check "$size: no slots without a cluster" screen_lacks '┌ Slots'
 done
 
-check "200x60: lag in seconds" wait_screen "127\.0\.0\.1:$R2 .* <?[0-9.]+ s +[0-9.]+ k?B" 30
+check "200x60: lag in seconds" wait_screen "│.*\b$R2 .* <?[0-9.]+ s +[0-9.]+ k?B" 30
 
 # --- the crash of the master, at 200x60 ----------------------------------------------------------------
 
@@ -266,15 +266,15 @@ pressed 2 '^┌ Topology'
 screen_keys /
 screen_keys -l "$R2"
 screen_keys Enter
-check "a filter leaves the other rows out" wait_lacks "127.0.0.1:$R1 +replica" 30
-check "and keeps those that match" wait_screen "127.0.0.1:$R2" 30
-check "Esc drops the filter" pressed Escape "127.0.0.1:$R1"
+check "a filter leaves the other rows out" wait_lacks "│.*\b$R1 +replica" 30
+check "and keeps those that match" wait_screen "│.*\b$R2" 30
+check "Esc drops the filter" pressed Escape "│.*\b$R1"
 check "Space freezes" pressed '1 Space' FROZEN
 wait_for 30 "two panes" together
 
 # Frozen, so that two captures can be compared: without the line of the clock and the state below.
 content() {
-	screen_text | tail -n +3
+	screen_text | sed -n '/^ *1 Dash/,$p'
 }
 
 # What the program does about a signal or a key, it does before it sleeps again.
@@ -348,9 +348,9 @@ type_line 'screen nodes'
 check ":screen shows it" wait_screen '^┌ Nodes' 30
 type_line 'sort address'
 type_line "filter ${S[0]}" # a replica's row has its master's address as well
-check ":filter leaves the other rows out" wait_lacks "127.0.0.1:${S[1]}" 30
+check ":filter leaves the other rows out" wait_lacks "│.*\b${S[1]}" 30
 screen_keys Escape
-check "Esc drops that filter as well" wait_screen "127.0.0.1:${S[1]}" 30
+check "Esc drops that filter as well" wait_screen "│.*\b${S[1]}" 30
 type_line 'sorrt address'
 check "an unknown command: the one that was meant" wait_screen 'unknown command sorrt: sort\?' 30
 type_line 'sort nonsense'
@@ -373,19 +373,15 @@ type_line "node $R2"
 check ":node opens it" wait_screen "^┌ Node +127.0.0.1:$R2" 30
 screen_keys Escape
 check "Esc is back where one was" wait_screen '^┌ Nodes' 30
-# Below the header, which may have an address and a background as well.
-selected_address() {
-	tm capture-pane -p -e | tail -n +4 | grep -oP '\x1b\[[0-9;]*(7|48;5;\d+)m[^│]*127\.0\.0\.1:\d+' | grep -oE '127\.0\.0\.1:[0-9]+' | head -n 1
-}
 screen_keys g j
 whole_frame
 row_is_selected() {
-	selected=$(selected_address)
+	selected=$(selected_port)
 	[ -n "$selected" ]
 }
 wait_for 30 "a selected row" row_is_selected
 same_row() {
-	[ -n "$selected" ] && [ "$(selected_address)" = "$selected" ]
+	[ -n "$selected" ] && [ "$(selected_port)" = "$selected" ]
 }
 screen_keys s s S
 whole_frame
@@ -395,9 +391,9 @@ wait_screen FROZEN 30
 screen_keys /
 screen_keys -l "${S[0]}"
 screen_keys Enter
-check "frozen: a filter acts at once" wait_lacks "127.0.0.1:${S[1]}" 30
+check "frozen: a filter acts at once" wait_lacks "│.*\b${S[1]}" 30
 screen_keys Escape
-check "frozen: and is dropped" wait_screen "127.0.0.1:${S[1]}" 30
+check "frozen: and is dropped" wait_screen "│.*\b${S[1]}" 30
 screen_keys 2
 check "frozen: another screen" wait_screen '^┌ Topology' 30
 check "frozen: all the same" wait_screen FROZEN 30
@@ -671,7 +667,7 @@ check "cluster: a slot map on the dashboard" wait_screen '┌ Slots' 30
 check "cluster: masters in the tree" wait_screen "$(row "$victim" master)" 30
 check "cluster: replicas in the tree" wait_screen "$(row "$heir" replica)" 30
 screen_keys 4
-check "cluster: slots alone, with their owners" wait_screen "127.0.0.1:$victim" 30
+check "cluster: slots alone, with their owners" wait_screen "│.*\b$victim" 30
 screen_keys 1
 kill_node "$victim"
 check "cluster: lost link of the master" wait_screen "\+link-lost .*$victim lost" 30
@@ -703,7 +699,7 @@ selects_replica() {
 		screen_keys j
 	fi
 	whole_frame
-	[ "$(selected_address)" = "127.0.0.1:$victim" ]
+	[ "$(selected_port)" = "$victim" ]
 }
 check "cluster: the replica can be selected" wait_for 60 "its row" selects_replica
 check "cluster: its sheet" retry_for 60 "the dialog of a cluster failover" line_says failover "$(prompt_for "127.0.0.1:$victim")"

@@ -133,7 +133,7 @@ screen_keys 9
 # Not by the selected one: above it may be the attempt of another Sentinel, which was given up. Where this one listened
 # only when all was over, its end was not seen: a circle that is half full.
 check "who comes in the middle of it sees who took over, and after how long" \
-	wait_screen "[●◐] [0-9:]+ mymaster +crash +127.0.0.1:$A → 127.0.0.1:$B +[^ ]+ +[0-9.]+ s +[0-9.]+ s " 120
+	wait_screen "[●◐] [0-9:]+ mymaster +crash +$A → $B +[^ ]+ +[0-9.]+ s +[0-9.]+ s " 120
 wait_same 30 "and not twice" attempts_recorded attempts_shown
 screen_stop
 is_switched() { [ "$(sentinel_master "${S[1]}")" = "127.0.0.1:$B" ]; }

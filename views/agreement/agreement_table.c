@@ -168,15 +168,14 @@ static void agree_table_cell(const struct agree_view *t, const struct view_conte
 
 /* --- who speaks ---------------------------------------------------------------------------- */
 
-static void speaker_add(struct agree_table *t, const struct node *n)
+static void speaker_add(struct agree_table *t, const struct model *m, const struct node *n)
 {
 	struct agree_speaker *s;
-	char addr[ENDPOINT_TEXT_BYTES];
 
 	t->speakers = mem_grow(t->speakers, &t->cap, t->count + 1, sizeof(*t->speakers));
 	s = &t->speakers[t->count++];
 	*s = (struct agree_speaker){.node_id = n->id, .group_id = n->group_id, .silent = n->link.state != LINK_UP};
-	text_format(s->name, sizeof(s->name), "%s", node_display_name(n, addr));
+	text_format(s->name, sizeof(s->name), "%s", node_short_name(m, n));
 }
 
 static int speaker_compare(const void *a, const void *b)
@@ -236,12 +235,12 @@ static void speakers_fill(struct agree_table *t, const struct view_context *c,
 	t->count = 0;
 	for (size_t i = 0; g && d->kind == KIND_SENTINEL && i < g->view_count; i++)
 		if ((n = model_node(c->model, g->views[i].sentinel_id)))
-			speaker_add(t, n);
+			speaker_add(t, c->model, n);
 	for (size_t i = 0; g && d->kind != KIND_SENTINEL && i < g->member_count; i++)
 		if ((n = model_node(c->model, g->member_ids[i])))
-			speaker_add(t, n);
+			speaker_add(t, c->model, n);
 	while (!g && (n = model_next_member(c->model, d->id, &cursor)))
-		speaker_add(t, n);
+		speaker_add(t, c->model, n);
 	/* In a set the master stands first already. */
 	if (d->kind == KIND_SENTINEL || !g)
 		qsort(t->speakers, t->count, sizeof(*t->speakers), speaker_compare);

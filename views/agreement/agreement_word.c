@@ -168,14 +168,14 @@ void agree_word_add(struct agree_view *t, const struct view_context *c, const st
 {
 	const struct node *n = model_node(c->model, sentinel_id);
 	const struct sentinel_view *v = n ? group_view_of(c->model, g, n->id) : NULL;
-	char addr[ENDPOINT_TEXT_BYTES], heard[40];
+	char heard[40];
 	bool up;
 
 	if (!n)
 		return;
 	up = n->link.state == LINK_UP;
 	say(t, up ? STYLE_OK : STYLE_STALE, (int)(up ? GLYPH_OK : GLYPH_DOWN), "Sentinel", "%s%s%s",
-	    node_display_name(n, addr), up ? "  answers" : "  does not answer: ",
+	    node_short_name(c->model, n), up ? "  answers" : "  does not answer: ",
 	    up ? "" : n->link.reason);
 	if (!v) {
 		say(t, STYLE_DIM, -1, "last answer", "it does not watch this master");

@@ -294,14 +294,14 @@ int sheet_draw(const struct pane *p, const struct view_context *c, const struct 
 {
 	struct sheet s = *sheet;
 
-	view_use_names(c, s.title, sizeof(s.title));
-	view_use_names(c, s.outcome, sizeof(s.outcome));
-	view_use_names(c, s.summary.from, sizeof(s.summary.from));
-	view_use_names(c, s.summary.to, sizeof(s.summary.to));
+	view_use_configured_names(c, s.title, sizeof(s.title));
+	view_use_configured_names(c, s.outcome, sizeof(s.outcome));
+	view_use_configured_names(c, s.summary.from, sizeof(s.summary.from));
+	view_use_configured_names(c, s.summary.to, sizeof(s.summary.to));
 	for (size_t i = 0; i < SUMMARY_ROWS; i++)
-		view_use_names(c, s.summary.rows[i].text, sizeof(s.summary.rows[i].text));
+		view_use_configured_names(c, s.summary.rows[i].text, sizeof(s.summary.rows[i].text));
 	for (size_t i = 0; i < s.line_count; i++)
 		if (s.lines[i].kind == SHEET_FACT || s.lines[i].kind == SHEET_DETAIL)
-			view_use_names(c, s.lines[i].text, sizeof(s.lines[i].text));
+			view_use_configured_names(c, s.lines[i].text, sizeof(s.lines[i].text));
 	return dialog_draw(p, c, &s, typed);
 }

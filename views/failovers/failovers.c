@@ -84,10 +84,12 @@ static void row_fill(struct failover_row *row, const struct failover_record *r,
 	text_format(row->new_master, sizeof(row->new_master), "%s", r->new_master);
 	text_format(row->leader, sizeof(row->leader), "%s", r->leader);
 	failover_outcome_text(r, row->outcome, sizeof(row->outcome));
-	node_names_apply(c->model, r->deployment_id, row->old_master, sizeof(row->old_master));
-	node_names_apply(c->model, r->deployment_id, row->new_master, sizeof(row->new_master));
-	node_names_apply(c->model, r->deployment_id, row->leader, sizeof(row->leader));
-	node_names_apply(c->model, r->deployment_id, row->outcome, sizeof(row->outcome));
+	const struct short_names names = {c->model, r->deployment_id};
+
+	short_names_apply(&names, row->old_master, sizeof(row->old_master));
+	short_names_apply(&names, row->new_master, sizeof(row->new_master));
+	short_names_apply(&names, row->leader, sizeof(row->leader));
+	short_names_apply(&names, row->outcome, sizeof(row->outcome));
 }
 
 static bool row_matches(const struct view *v, const struct failover_row *row)

@@ -32,7 +32,7 @@ static struct failover_line *add(struct filling *w, enum failover_line_kind kind
 	*l = (struct failover_line){
 	    .kind = kind, .style = style, .at_ms = -1, .took_ms = -1, .from_ms = -1, .to_ms = -1, .tail_ms = -1};
 	text_format(l->label, sizeof(l->label), "%s", label);
-	node_names_apply(w->c->model, w->r->deployment_id, l->label, sizeof(l->label));
+	short_names_apply(&(struct short_names){w->c->model, w->r->deployment_id}, l->label, sizeof(l->label));
 	return l;
 }
 

@@ -9,6 +9,7 @@
 #include "analysis/alert/ack.h"
 #include "analysis/status_line/discovery.h"
 #include "views/frame/header_private.h"
+#include "views/frame/status_rows.h"
 
 #define NOTICE_ROOM 12 /* rows; with fewer, a notice has one line, else up to half of them */
 #define HINT_PLAIN 100 /* columns; below, what they are is left out */
@@ -49,7 +50,7 @@ void notice_draw(const struct pane *p, const struct view_context *c)
 		return;
 	text_format(text, sizeof(text), "%s%s%s", plain ? "" : alert_words[c->notice_health],
 		    plain ? "" : "  ", c->notice);
-	view_use_names(c, text, sizeof(text));
+	view_use_configured_names(c, text, sizeof(text));
 	lines = text_wrap_draw(NULL, 0, 1, p->width - 1, p->height < NOTICE_ROOM ? 1 : p->height / 2,
 			       role, text);
 	place = pane_sub(p, p->height - lines, 0, lines, p->width);
@@ -154,74 +155,6 @@ static struct pane draw_hint(const struct pane *line, const struct view_context 
 	return pane_sub(line, 0, 0, 1, room - 1);
 }
 
-static bool cut_at_clause(char *text, int columns)
-{
-	size_t end = text_clause(text, columns);
-
-	if (end > 0)
-		text[end] = '\0';
-	return end > 0;
-}
-
-/* "for 8 s  to do: start 26380": the next step is worth more than why. */
-static bool cut_before_todo(const char *text, const char *todo, int columns, char *out, size_t size)
-{
-	int room = columns - text_width(todo) - (int)strlen("  to do: ");
-	size_t len;
-
-	text_format(out, size, "%s", text);
-	if (!todo[0] || room <= 0 || !cut_at_clause(out, room))
-		return false;
-	len = strlen(out);
-	text_format(out + len, size - len, "  to do: %s", todo);
-	return true;
-}
-
-/* The fullest form for which there is room. What to do is worth more than for how long it lasted, and that more than the
- * long form of the text. */
-static bool words_with(const struct headline *h, const char *todo, int columns, char *out,
-		       size_t size)
-{
-	const char *brief = h->brief[0] ? h->brief : h->text;
-	const char *const forms[][2] = {
-	    {h->text, h->outage}, {brief, h->outage}, {h->text, ""}, {brief, ""}};
-
-	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
-		text_format(out, size, "%s%s%s%s%s", forms[i][0], forms[i][1][0] ? "  " : "",
-			    forms[i][1], todo[0] ? "  to do: " : "", todo);
-		if (text_width(out) <= columns)
-			return true;
-	}
-	text_format(out, size, "%s%s%s", h->least, todo[0] ? "  to do: " : "", todo);
-	if (h->least[0] && text_width(out) <= columns)
-		return true;
-	return (!h->least[0] || h->least_yields) && cut_before_todo(brief, todo, columns, out, size);
-}
-
-/* What stands behind the state. */
-static void line_words(const struct headline *h, const char *key, int columns, char *out,
-		       size_t size)
-{
-	char todos[HEADLINE_FORMS][HEADLINE_TODO_BYTES];
-	size_t count = headline_todo_forms(h, key, todos);
-	struct headline firm = *h;
-
-	/* The first two forms of a to-do name the same steps, so both are tried before h->least is left out. */
-	firm.least_yields = false;
-	for (size_t i = 0; h->least_yields && i < count && i < 2; i++)
-		if (words_with(&firm, todos[i], columns, out, size))
-			return;
-	for (size_t i = 0; i < count; i++)
-		if (words_with(h, todos[i], columns, out, size))
-			return;
-	/* A key that helps at once is worth more than why. */
-	text_format(out, size, "to do: %s", todos[count - 1]);
-	if (h->key != HEADLINE_NO_KEY && h->key_result != ADVICE_REFUSED && text_width(out) <= columns)
-		return;
-	if (!words_with(h, "", columns, out, size))
-		cut_at_clause(out, columns);
-}
-
 #define ACK_LONG 110 /* columns; below, it is said in brief */
 
 /* " acknowledged by ada until 21:30 ", at the right end; returns what is left of the line. Only of what the line says. */
@@ -265,8 +198,9 @@ static void say_members(const struct view_context *c, struct headline *h)
 			 n.nodes == 1 ? "" : "s", n.sentinels > 0 ? " and their Sentinels" : "");
 }
 
-static void draw_headline(const struct pane *line, const struct view_context *c,
-			  const struct headline *h)
+/* Returns the number of rows used. `below` may have no height. */
+static int draw_headline(const struct pane *line, const struct pane *below, const struct view_context *c,
+			 const struct headline *h)
 {
 	static const enum command commands[] = {
 	    [HEADLINE_FAILOVER] = CMD_FAILOVER, [HEADLINE_ACTIONS] = CMD_ACTIONS};
@@ -274,22 +208,32 @@ static void draw_headline(const struct pane *line, const struct view_context *c,
 	bool well = h->health == HEALTH_OK;
 	bool green = well && !h->is_unsettled;
 	enum style_role role = green ? STYLE_OK : alert_style(h->health);
-	char words[sizeof(h->text) + sizeof(h->outage) + HEADLINE_TODO_BYTES], key[16] = "";
+	struct status_rows rows = {.mark = screen_is_ascii(line->screen) ? "~" : "…"};
+	char key[16] = "";
 	int x = green ? pane_glyph(line, 0, 1, STYLE_OK, GLYPH_OK) + 1 : 1;
 
 	if (h->key != HEADLINE_NO_KEY && keys->keys[commands[h->key]][0] != KEYC_NONE)
 		key_name(keys->keys[commands[h->key]][0], key);
 	x = pane_text(line, 0, x, -1, role, h->state) + 2;
-	line_words(h, key[0] ? key : NULL, line->width - x, words, sizeof(words));
-	pane_text(line, 0, x, -1, well ? STYLE_TEXT : role, words);
+	rows.columns[0] = line->width - x;
+	if (below->height > 0 && (!well || h->todo[0] || h->outage[0]))
+		rows.columns[1] = below->width - 1;
+	status_rows_fill(&rows, h, key[0] ? key : NULL);
+	role = well ? STYLE_TEXT : role;
+	pane_text(line, 0, x, -1, role, rows.text[0]);
+	if (!rows.text[1][0])
+		return 1;
+	pane_fill(below, role);
+	pane_text(below, 0, 1, -1, role, rows.text[1]);
+	return 2;
 }
 
-void alert_draw(const struct pane *p, const struct view_context *shown, const struct deployment *d)
+int alert_draw(const struct pane *p, const struct view_context *shown, const struct deployment *d)
 {
 	const struct view_context live = live_context(shown), *c = &live;
 	struct headline h = {
 	    .health = HEALTH_UNKNOWN, .state = "UNKNOWN", .text = "no deployment found yet"};
-	struct pane line = *p;
+	struct pane line = pane_sub(p, 0, 0, 1, p->width), below = pane_sub(p, 1, 0, 1, p->width);
 	struct verdict verdict;
 
 	d = d ? model_deployment(c->model, d->id) : NULL;
@@ -311,5 +255,5 @@ void alert_draw(const struct pane *p, const struct view_context *shown, const st
 
 		line = pane_sub(&line, 0, used, 1, line.width - used);
 	}
-	draw_headline(&line, c, &h);
+	return draw_headline(&line, &below, c, &h);
 }

@@ -426,7 +426,7 @@ static const char *tabs_note(const struct view_context *c, enum style_role *role
 static void line_tabs(const struct pane *p, const struct view_context *c, const struct tab *tabs,
 		      size_t tab_count, size_t active)
 {
-	struct pane line = pane_sub(p, 2, 0, 1, p->width), tab;
+	struct pane line = *p, tab;
 	enum style_role note_role;
 	const char *note = tabs_note(c, &note_role);
 	int room = note ? text_width(note) + 2 : 0, x = 0;
@@ -467,7 +467,7 @@ int header_draw(const struct pane *p, const struct view_context *c, const struct
 		size_t tab_count, size_t active)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
-	int height = screen_height(p->screen);
+	int height = screen_height(p->screen), used;
 	struct pane line;
 
 	if (height < 3) /* the body is worth more */
@@ -475,10 +475,11 @@ int header_draw(const struct pane *p, const struct view_context *c, const struct
 	line_top(p, c, d);
 	if (height < 5)
 		return 1;
-	line = pane_sub(p, 1, 0, 1, p->width);
-	alert_draw(&line, c, d);
+	line = pane_sub(p, 1, 0, height < 10 ? 1 : 2, p->width);
+	used = 1 + alert_draw(&line, c, d);
 	if (height < 10)
-		return 2;
-	line_tabs(p, c, tabs, tab_count, active);
-	return 3;
+		return used;
+	line = pane_sub(p, used, 0, 1, p->width);
+	line_tabs(&line, c, tabs, tab_count, active);
+	return used + 1;
 }

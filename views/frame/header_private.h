@@ -13,7 +13,7 @@ struct member_counts {
 struct member_counts members_count(const struct view_context *c);
 
 /* Line 1: the worst thing of the deployment that is shown, the failover that runs, and whether
- * another deployment is worse. */
-void alert_draw(const struct pane *line, const struct view_context *c, const struct deployment *d);
+ * another deployment is worse. Returns how many of the pane's one or two rows it used. */
+int alert_draw(const struct pane *p, const struct view_context *c, const struct deployment *d);
 
 #endif

@@ -176,8 +176,7 @@ static void add_identity(struct node_facts *f, const struct view_context *c, con
 	bool said = n->info_at_ms != 0;
 
 	facts_section(f, "Identity");
-	if (node_label(n, NODE_NAME))
-		facts_add(f, "address", STYLE_TEXT, "%s", endpoint_format(&n->addr, text));
+	facts_add(f, "address", STYLE_TEXT, "%s", endpoint_format(&n->addr, text));
 	if (node_label(n, NODE_HOST))
 		facts_add(f, "host", STYLE_TEXT, "%s", node_host(n));
 	if (zone_of(c->model, n))
@@ -277,18 +276,29 @@ static void add_refusals(struct node_facts *f, const struct view_context *c, con
 }
 
 /* The same words as in the topology. */
+/* The name and the address; only the address if the name is its beginning or its end. */
+static void fill_headline(struct node_facts *f, const struct model *m, const struct node *n)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	const char *name = node_short_name(m, n), *within = strstr(endpoint_format(&n->addr, addr), name);
+
+	if (within && (within == addr || strcmp(within, name) == 0))
+		text_format(f->headline, sizeof(f->headline), "%s", addr);
+	else
+		text_format(f->headline, sizeof(f->headline), "%s  %s", name, addr);
+}
+
 static void fill_state(struct node_facts *f, const struct view_context *c, const struct node *n)
 {
 	struct arena texts = {0};
 	struct topo_row row = topology_node_row(c, &texts, n->id, n->group_id);
-	char addr[ENDPOINT_TEXT_BYTES];
 
 	f->health = row.health;
 	f->role = row.role;
 	f->own_stale = row.stale || (n->info_at_ms != 0 && n->link.state != LINK_UP);
 	text_format(f->state, sizeof(f->state), "%s", row.state);
 	arena_clear(&texts);
-	text_format(f->headline, sizeof(f->headline), "%s", node_display_name(n, addr));
+	fill_headline(f, c->model, n);
 	view_use_names(c, f->state, sizeof(f->state));
 }
 

@@ -332,14 +332,13 @@ enum node_column node_column_find(const char *name, size_t len)
 void node_row_begin(struct node_row *row, struct arena *texts, const struct view_context *c, const struct node *n)
 {
 	const struct group *g = n->group_id ? model_group(c->model, n->group_id) : NULL;
-	char addr[ENDPOINT_TEXT_BYTES];
 
 	row->id = n->id;
 	row->texts = texts;
 	row->state = row->follows = "";
 	row->group_id = g ? g->id : 0;
 	row->judged = row->filled = row->is_fold = false;
-	row->address = arena_copy(row->texts, node_display_name(n, addr));
+	row->address = arena_copy(row->texts, node_short_name(c->model, n));
 	row->group = view_copy_with_names(c, row->texts, g ? g->name : "");
 }
 

@@ -71,7 +71,7 @@ static void assign_group(struct grouped_node *p, enum nodes_by by, const struct 
 	else if (by == NODES_BY_ZONE)
 		guess_zone(n->addr.host, p->name);
 	else if (by == NODES_BY_HOST)
-		text_format(p->name, sizeof(p->name), "%s", node_host(n));
+		text_format(p->name, sizeof(p->name), "%s", node_short_host(c->model, n));
 	else
 		snprintf(p->name, sizeof(p->name), "%s", health_name(lead.health));
 }

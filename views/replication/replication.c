@@ -95,12 +95,11 @@ static void replica_add(struct replication *r, const struct view_context *c, con
 			const struct node *n)
 {
 	struct repl_row *row = row_add(r, n->id);
-	char addr[ENDPOINT_TEXT_BYTES];
 
 	row->group_id = g->id;
 	row->node_id = n->id;
-	row->name = arena_copy(row->texts, node_display_name(n, addr));
-	name_widths_add(&r->widths, row->name, 0);
+	row->name = arena_copy(row->texts, node_short_name(c->model, n));
+	widen_to(&r->name_width, row->name, 0);
 	r->replicas++;
 	if (r->narrow)
 		note_add(r, c);
@@ -176,7 +175,7 @@ static void replication_rebuild(struct view *v, const struct view_context *c)
 
 	r->count = r->replicas = 0;
 	arena_clear(&v->texts);
-	name_widths_begin(&r->widths, c);
+	r->name_width = (int)strlen("replica");
 	r->filled_all = false;
 	/* A shard's name is its master's address, which a narrow pane has better use for. */
 	headings = !(r->narrow && d && d->kind == KIND_CLUSTER);

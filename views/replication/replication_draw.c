@@ -135,7 +135,7 @@ static void put_cell(void *owner, size_t number, size_t column, struct table_cel
 	} else if (!words_replace_numbers(owner, row)) {
 		put_number(row, column, out);
 	}
-	short_names_apply(&((const struct repl_drawing *)owner)->names, out->text, sizeof(out->text));
+	view_use_names(((const struct repl_drawing *)owner)->context, out->text, sizeof(out->text));
 }
 
 /* --- lines that are no cells --------------------------------------------------------------- */
@@ -154,7 +154,7 @@ static void draw_heading(const struct repl_drawing *d, const struct repl_row *ro
 		bool fits;
 
 		text_format(text, sizeof(text), "%s", row->facts[i]);
-		short_names_apply(&d->names, text, sizeof(text));
+		view_use_names(d->context, text, sizeof(text));
 		fits = x + 2 + text_width(text) <= end;
 		if (!fits && i > 0)
 			break;
@@ -178,8 +178,8 @@ static bool draw_line(void *owner, size_t number, const struct pane *p)
 
 	replication_fill_row(row, d->context);
 	brief = *row;
-	brief.name = short_names_copy(&d->names, &shortened, brief.name);
-	brief.message = short_names_copy(&d->names, &shortened, brief.message);
+	brief.name = view_copy_with_names(d->context, &shortened, brief.name);
+	brief.message = view_copy_with_names(d->context, &shortened, brief.message);
 	row = &brief;
 	if (row->heading)
 		draw_heading(d, row, p);
@@ -225,9 +225,8 @@ bool replication_has_words(const struct repl_drawing *d)
 
 void replication_lay_out(struct repl_drawing *d, struct list *l, int height, int width)
 {
-	int name;
+	int name = d->r->name_width;
 
-	d->names = name_widths_for(&d->r->widths, d->context->model, width, &name);
 	memcpy(d->columns, all_columns, sizeof(d->columns));
 	d->columns[REPL_NAME].min_width = name + 2 < width / 2 ? name : width / 2 - 2;
 	d->columns[REPL_HISTORY].max_width = width / 8;

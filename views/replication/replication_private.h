@@ -33,7 +33,7 @@ struct replication {
 	struct view view;
 	struct repl_row *rows;
 	size_t count, cap, replicas;
-	struct name_widths widths;
+	int name_width;
 	bool narrow;  /* messages have rows of their own */
 	bool crowded; /* not all replicas are in sight: those in trouble come first */
 	bool filled_all;
@@ -45,7 +45,6 @@ enum { REPL_GLYPH, REPL_NAME, REPL_DELAY, REPL_BYTES, REPL_BAR, REPL_HISTORY, RE
 struct repl_drawing {
 	struct replication *r;
 	const struct view_context *context;
-	struct short_names names;
 	struct table table;
 	struct table_column columns[REPL_COLUMNS];
 };

@@ -116,7 +116,7 @@ static void add_step(struct roll *r, const struct roll_plan *p, const struct rol
 	row->group_id = n ? n->group_id : 0;
 	row->keys = keys_of(s);
 	roll_step_name(p, s, row->name);
-	node_names_apply(names->model, names->deployment_id, row->name, sizeof(row->name));
+	short_names_apply(names, row->name, sizeof(row->name));
 	roll_step_roles(p, s, row->roles);
 	text_format(row->version, sizeof(row->version), "%s", roll_step_version(s));
 	short_names_apply(names, roll_step_text(p, s, row->description), sizeof(row->description));

@@ -132,7 +132,6 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 {
 	const struct node *n = model_node(c->model, node_id);
 	const struct group *g = n ? model_group(c->model, n->group_id) : NULL;
-	char addr[ENDPOINT_TEXT_BYTES];
 	struct problem lead;
 
 	o->node_id = node_id;
@@ -140,7 +139,7 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 	o->state = slot_state(c->model, d, owned->ranges[0].first);
 	o->slots = owned->slots;
 	o->first_slot = owned->ranges[0].first;
-	o->addr = arena_copy(o->texts, n ? node_display_name(n, addr) : "?");
+	o->addr = arena_copy(o->texts, n ? node_short_name(c->model, n) : "?");
 	owner_measure(o, n);
 	if (!n)
 		return;
@@ -188,9 +187,9 @@ static void owners_build(struct slots *s, const struct view_context *c, const st
 		s->uncovered += s->rank_of[slot] == RANK_NONE;
 		s->runs += slot == 0 || s->rank_of[slot] != s->rank_of[slot - 1];
 	}
-	name_widths_begin(&s->widths, c);
+	s->name_width = (int)strlen("shard");
 	for (size_t i = 0; i < s->owner_count; i++)
-		name_widths_add(&s->widths, s->owners[i].addr, 0);
+		widen_to(&s->name_width, s->owners[i].addr, 0);
 	owners_compare(s);
 	free(owned);
 }
@@ -236,10 +235,9 @@ struct party {
 static struct party party_of(const struct slots *s, const struct node *n, const char *id)
 {
 	struct party p = {0};
-	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (n)
-		text_format(p.addr, sizeof(p.addr), "%s", node_display_name(n, addr));
+		endpoint_format(&n->addr, p.addr);
 	else
 		text_format(p.addr, sizeof(p.addr), "unknown node %.8s", id);
 	for (size_t r = 0; n && r < s->owner_count; r++)

@@ -107,7 +107,7 @@ void slots_cursor_draw(const struct slots *s, const struct pane *p)
 		return;
 	o = &s->owners[s->rank_of[s->cursor]];
 	text_format(text, sizeof(text), "%c %s", owner_letter(o->letter), o->addr);
-	short_names_apply(&s->widths.names, text, sizeof(text));
+	short_names_apply(&s->names, text, sizeof(text));
 	x = slots_append_text(p, x, STYLE_TEXT, owner_has_letter(o->letter) ? text : text + 2);
 	if (slots_heat_sum(s, range, text, sizeof(text)))
 		x = slots_append_text(p, x, STYLE_STRONG, text);

@@ -186,7 +186,7 @@ static void draw_compact(struct slots *s, const struct view_context *c, const st
 	for (int y = 0; y < problems.height; y++) {
 		struct pane line = pane_sub(&problems, y, 0, 1, in->width);
 
-		slots_trouble_draw(&s->widths.names, &s->rows[y], &line);
+		slots_trouble_draw(&s->names, &s->rows[y], &line);
 	}
 	if (cursor && note.height == 0 && s->found == FOUND_NOTHING)
 		slots_cursor_draw(s, in);
@@ -224,6 +224,7 @@ void slots_draw(struct view *v, const struct view_context *c, const struct pane 
 		view_say(&in, STYLE_DIM, "no cluster node has reported its slots yet");
 		return;
 	}
+	s->names = (struct short_names){c->model, c->deployment_id};
 	slots_cursor_follow(s);
 	if ((c->dashboard && !c->zoomed) || in.height < TABLE_MIN_ROWS) {
 		pane_hot_part(&in, HOT_LIST, (uintptr_t)&v->list, 1); /* a click only focuses */

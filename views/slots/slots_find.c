@@ -69,21 +69,21 @@ static void found_add(struct slots *s, struct owner *o)
 
 static void find_address(struct slots *s, const struct view_context *c, const char *text)
 {
-	char addr[ENDPOINT_TEXT_BYTES];
 	struct endpoint address;
+	bool is_address = parse_address(text, &address);
 	const struct node *n;
 	size_t cursor = 0;
 
-	if (!parse_address(text, &address))
-		return;
 	while ((n = model_next_member(c->model, c->deployment_id, &cursor))) {
-		struct owner *o = has_address(n, &address) ? owner_with(s, n) : NULL;
+		bool matches = (is_address && has_address(n, &address)) ||
+			       strcmp(text, node_short_name(c->model, n)) == 0;
+		struct owner *o = matches ? owner_with(s, n) : NULL;
 
 		if (!o)
 			continue;
 		if (s->found_count == 0 && o->node_id != n->id)
 			text_format(s->found_replica, sizeof(s->found_replica), "%s",
-				    node_display_name(n, addr));
+				    node_short_name(c->model, n));
 		found_add(s, o);
 	}
 }

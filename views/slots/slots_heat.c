@@ -137,7 +137,7 @@ static const char *owner_text(const struct slots *s, unsigned slot, char out[sta
 	if (r == RANK_NONE)
 		return out;
 	slots_owner_name(&s->owners[r], name);
-	short_names_apply(&s->widths.names, name, sizeof(name));
+	short_names_apply(&s->names, name, sizeof(name));
 	text_format(out, NAME_BYTES, " (%s)", name);
 	return out;
 }

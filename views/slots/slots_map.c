@@ -155,7 +155,7 @@ static void name_text(const struct slots *s, const struct owner *o, int width,
 	if (owner_has_letter(o->letter))
 		letter[0] = owner_letter(o->letter);
 	text_format(out, SENTENCE_BYTES, "%s%s%s", letter, letter[0] ? " " : "", o->addr);
-	short_names_apply(&s->widths.names, out, SENTENCE_BYTES);
+	short_names_apply(&s->names, out, SENTENCE_BYTES);
 	if (text_width(out) + 4 > width)
 		text_format(out, SENTENCE_BYTES, "%s", letter);
 }

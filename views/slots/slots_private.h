@@ -81,7 +81,8 @@ struct slots {
 	struct owner *owners;
 	size_t owner_count, owner_cap;
 	size_t runs; /* number of contiguous slot ranges with the same owner */
-	struct name_widths widths;
+	int name_width;
+	struct short_names names; /* valid while the view is drawn */
 	struct legend_row *rows;
 	/* `troubles` is the number of leading rows that describe uncovered or migrating slots. The
 	 * rows of the masters follow them. */

@@ -30,7 +30,6 @@ enum {
 struct drawing {
 	struct slots *slots;
 	const struct view_context *context;
-	struct short_names names;
 	struct table table;
 	struct table_column columns[COLUMNS];
 };
@@ -72,7 +71,7 @@ static bool draw_line(void *owner, size_t row, const struct pane *p)
 
 	if (r->kind == LEGEND_OWNER)
 		return false;
-	slots_trouble_draw(&d->names, r, p);
+	slots_trouble_draw(&d->slots->names, r, p);
 	return true;
 }
 
@@ -136,7 +135,6 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 	if (column == COL_NAME) {
 		out->role = STYLE_STRONG;
 		text_format(out->text, sizeof(out->text), "%s", o->addr);
-		short_names_apply(&d->names, out->text, sizeof(out->text));
 	} else if (column == COL_SLOTS) {
 		snprintf(out->text, sizeof(out->text), "%zu%s", o->slots,
 			 d->table.titled ? "" : " slots");
@@ -191,9 +189,8 @@ void slots_table_draw(struct slots *s, const struct view_context *c, const struc
 	struct list *l = &s->view.list;
 	bool titled = (p->height >= TITLES_MIN_ROWS || (size_t)p->height > l->count) &&
 		      p->width >= TITLES_MIN_WIDTH;
-	int name;
+	int name = s->name_width;
 
-	d.names = name_widths_for(&s->widths, c->model, p->width, &name);
 	memcpy(d.columns, all_columns, sizeof(d.columns));
 	d.columns[COL_NAME].min_width = name < p->width / 2 ? name : p->width / 2;
 	if (!titled)

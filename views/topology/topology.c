@@ -77,7 +77,7 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 		}
 		up += n->link.state == LINK_UP;
 		well += n->link.state == LINK_UP || node_is_up_but_out_of_reach(c->model, n);
-		topology_row_add_node(t, n, 0, 0, true, 0);
+		topology_row_add_node(t, c->model, n, 0, 0, true, 0);
 		t->rows[t->count - 1].silent = t->crowded && n->link.state != LINK_UP;
 	}
 	if (total == 0)
@@ -167,7 +167,7 @@ static void group_add(struct topology *t, const struct view_context *c,
 	old = group_left_behind(c->model, g);
 	if (!old)
 		return;
-	topology_row_add_node(t, old, g->id, 0, true, 0);
+	topology_row_add_node(t, c->model, old, g->id, 0, true, 0);
 	t->rows[t->count - 1].old_master = true;
 }
 
@@ -274,7 +274,7 @@ static void topology_rebuild(struct view *v, const struct view_context *c)
 
 	t->count = 0;
 	arena_clear(&v->texts);
-	name_widths_begin(&t->widths, c);
+	t->name_width = 0;
 	t->filled_all = false;
 	t->reasons = 0;
 	t->weighed_id = 0;

@@ -62,7 +62,7 @@ struct topology {
 	struct view view;
 	struct topo_row *rows;
 	size_t count, cap;
-	struct name_widths widths; /* tree prefix with name */
+	int name_width; /* tree prefix with name */
 	bool filled_all;
 	struct owned *owned; /* cluster: by owner */
 	bool details;        /* Enter: everything about the selected row */
@@ -84,7 +84,7 @@ struct index_entry {
 
 /* topology_tree.c: rows in the order of who follows whom. */
 struct topo_row *topology_row_add(struct topology *t, uint64_t id, enum row_kind kind);
-void topology_row_add_node(struct topology *t, const struct node *n, uint32_t group_id,
+void topology_row_add_node(struct topology *t, const struct model *m, const struct node *n, uint32_t group_id,
 			   unsigned depth, bool last, uint16_t lines);
 /* worst_first: of those that follow the same node. */
 void topology_tree_add(struct topology *t, const struct view_context *c, const struct group *g,

@@ -54,24 +54,22 @@ static void cell_text(const struct topo_row *row, enum column column, char out[s
 		units_count(units_calm(column == COL_OPS ? row->ops : row->clients), out);
 }
 
-#define ROLE_WIDTH     8
-#define BESIDE_NAME    58 /* columns for role, state and lag; names are shortened to keep them */
+#define ROLE_WIDTH     9 /* "sentinel" and a gap */
+#define BESIDE_NAME    43 /* columns for role, state, lag and bar; longer names are cut to keep them */
 
 struct layout {
-	struct short_names names;
+	const struct view_context *context;
 	int name, role, state;
 	int x[COLUMNS], width[COLUMNS]; /* width 0: hidden */
 	bool titled;
 };
 
-static struct layout layout_for(const struct topology *t, const struct model *m, int width)
+static struct layout layout_for(const struct topology *t, const struct view_context *c, int width)
 {
-	struct layout l = {0};
-	int room;
+	struct layout l = {.context = c};
+	int room = width < 70 || width - BESIDE_NAME > width / 2 ? width / 2 : width - BESIDE_NAME;
 
-	l.names = name_widths_for(&t->widths, m, t->widths.whole + BESIDE_NAME > width ? 0 : width, &l.name);
-	if (l.name > width / 2)
-		l.name = width / 2;
+	l.name = t->name_width < room ? t->name_width : room;
 	l.role = l.name + 2;
 	if (width < 60)
 		l.role--;
@@ -179,9 +177,9 @@ static void draw_node(const struct pane *p, int y, const struct model *m, const 
 		  row->stale && row->health < HEALTH_WARNING ? STYLE_STALE : STYLE_STRONG, row->name);
 	snprintf(role, sizeof(role), "%s%s", row->role == ROLE_UNKNOWN ? "?" : role_name(row->role),
 		 row->odd_role ? "!" : "");
-	x = pane_text(p, y, l->role, ROLE_WIDTH,
+	pane_text(p, y, l->role, ROLE_WIDTH,
 		      row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role), role);
-	x = x >= l->state ? x + 1 : l->state;
+	x = l->state;
 	covered = x + essential_width(row);
 	for (enum column i = COLUMNS - 1; i > COL_STATE && l->x[i] >= covered; i--) {
 		struct pane cell = pane_sub(p, y, l->x[i] + 1, 1, l->width[i] - 1);
@@ -247,7 +245,7 @@ static void draw_heading(const struct pane *p, int y, const struct model *m, con
 	int x = 0, room, form = 0, least = ready_forms(m, row, ready), shortest;
 
 	for (size_t i = 0; i < READY_FORMS; i++)
-		short_names_apply(&l->names, ready[i], sizeof(ready[i]));
+		view_use_names(l->context, ready[i], sizeof(ready[i]));
 	shortest = text_width(ready[READY_FORMS - 1]);
 	if (row->owner != NONE) {
 		char letter[2] = {owner_letter(row->rank), '\0'};
@@ -273,8 +271,8 @@ static void draw_row(const struct pane *p, int y, const struct model *m, const s
 	enum style_role style = health_style(row.health);
 	struct pane node = pane_sub(p, y, 2 * row.depth, 1, p->width - 2 * row.depth); /* all but the tree's lines */
 
-	row.name = short_names_copy(&l->names, &shortened, row.name);
-	row.state = short_names_copy(&l->names, &shortened, row.state);
+	row.name = view_copy_with_names(l->context, &shortened, row.name);
+	row.state = view_copy_with_names(l->context, &shortened, row.state);
 	if (row.kind == ROW_NODE)
 		draw_node(p, y, m, &row, l);
 	else if (row.kind == ROW_NOTE)
@@ -410,7 +408,7 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 {
 	struct topology *t = (struct topology *)(void *)v;
 	struct pane in = view_frame(v, p, "", focused), rows = in, details;
-	struct layout l = layout_for(t, c->model, in.width);
+	struct layout l = layout_for(t, c, in.width);
 	struct pane room;
 	size_t first;
 
@@ -458,8 +456,7 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 int topology_wanted_height(const struct view *v, const struct view_context *c, int width)
 {
 	const struct topology *t = (const struct topology *)(const void *)v;
-	struct layout l = layout_for(t, c->model, width - 2);
+	struct layout l = layout_for(t, c, width - 2);
 
-	(void)c;
 	return (int)(t->count < 1000 ? t->count : 1000) + (int)t->reasons + 2 + l.titled;
 }

@@ -27,19 +27,18 @@ struct topo_row *topology_row_add(struct topology *t, uint64_t id, enum row_kind
 	return row;
 }
 
-void topology_row_add_node(struct topology *t, const struct node *n, uint32_t group_id,
+void topology_row_add_node(struct topology *t, const struct model *m, const struct node *n, uint32_t group_id,
 			   unsigned depth, bool last, uint16_t lines)
 {
 	struct topo_row *row = topology_row_add(t, n->id, ROW_NODE);
-	char addr[ENDPOINT_TEXT_BYTES];
 
 	row->node_id = n->id;
 	row->group_id = group_id;
 	row->depth = (uint8_t)depth;
 	row->last = last;
 	row->lines = lines;
-	row->name = arena_copy(row->texts, node_display_name(n, addr));
-	name_widths_add(&t->widths, row->name, (int)depth * 2 + 2);
+	row->name = arena_copy(row->texts, node_short_name(m, n));
+	widen_to(&t->name_width, row->name, (int)depth * 2 + 2);
 }
 
 struct tree_node {
@@ -89,7 +88,7 @@ struct tree_step {
 };
 
 /* One root and all below it, without recursion: chains are as long as the servers say. */
-static void tree_emit(struct topology *t, struct tree_node *nodes, struct tree_step *stack,
+static void tree_emit(struct topology *t, const struct model *m, struct tree_node *nodes, struct tree_step *stack,
 		      uint32_t root, uint32_t group_id, unsigned depth, bool last)
 {
 	size_t top = 0;
@@ -105,7 +104,7 @@ static void tree_emit(struct topology *t, struct tree_node *nodes, struct tree_s
 		if (n->visited) /* a cycle */
 			continue;
 		n->visited = true;
-		topology_row_add_node(t, n->node, group_id, step.depth, is_last, lines);
+		topology_row_add_node(t, m, n->node, group_id, step.depth, is_last, lines);
 		if (!is_last)
 			lines |= (uint16_t)(1u << step.depth);
 		for (uint32_t child = n->first_child; child != NONE;
@@ -190,15 +189,15 @@ void topology_tree_add(struct topology *t, const struct view_context *c, const s
 	tree_link(m, g, nodes, count, index);
 	master = topology_index_find(index, count, model_node_resolve(m, g->master_id));
 	if (master != NONE)
-		tree_emit(t, nodes, stack, master, g->id, 0, true);
+		tree_emit(t, m, nodes, stack, master, g->id, 0, true);
 	/* Without a master each loose replica is a root; a ring of replicas has none, so any will
 	 * do. */
 	for (uint32_t i = 0; i < count; i++)
 		if (!nodes[i].visited && !nodes[i].hung)
-			tree_emit(t, nodes, stack, i, g->id, 0, true);
+			tree_emit(t, m, nodes, stack, i, g->id, 0, true);
 	for (uint32_t i = 0; i < count; i++)
 		if (!nodes[i].visited)
-			tree_emit(t, nodes, stack, i, g->id, 0, true);
+			tree_emit(t, m, nodes, stack, i, g->id, 0, true);
 	free(stack);
 	free(index);
 	free(nodes);

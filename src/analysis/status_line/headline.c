@@ -65,21 +65,60 @@ void headline_offer_failover(struct headline_ctx *t, const char *does)
 		t->h->key = HEADLINE_FAILOVER;
 }
 
-/* Keeps each phrase as short as "clients can write", so that it fits into 80 columns. */
-void headline_add_writable(struct headline_ctx *t)
+static const char *writable_masters(const struct headline_ctx *t)
+{
+	return t->d->group_count > 1 ? "masters writable" : "master writable";
+}
+
+static const char *writable_text(const struct headline_ctx *t)
 {
 	struct client_recovery clients;
+
+	client_recovery_of(t->m, t->d, NULL, t->now_ms, &clients);
+	return clients.state == CLIENT_RECOVERY_DONE      ? "clients can write"
+	       : clients.state == CLIENT_RECOVERY_PENDING ? "writable again"
+							  : writable_masters(t);
+}
+
+void headline_add_writable(struct headline_ctx *t)
+{
 	struct availability writes;
 
 	availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
-	if (writes.state != AVAILABILITY_OK)
+	t->h->tells_writes = writes.state == AVAILABILITY_OK;
+	if (t->h->tells_writes)
+		PUT(t->h->outage, "%s", writable_text(t));
+}
+
+/* True for states such as NO MASTER, NO WRITES and UNKNOWN. */
+static bool state_tells_writes(const struct headline_ctx *t)
+{
+	enum alert_kind alert = problem_row(t->verdict->lead.kind)->alert;
+
+	if (t->h->health != HEALTH_CRITICAL)
+		return t->h->health == HEALTH_UNKNOWN;
+	return t->verdict->lead.kind == PROBLEM_PROBE_FAILS ||
+	       (!t->h->is_health && alert != ALERT_DATA_LOSS && alert != ALERT_SPLIT_BRAIN &&
+		alert != ALERT_SLOW);
+}
+
+static void add_write_status(struct headline_ctx *t)
+{
+	struct headline *h = t->h;
+	struct availability writes;
+
+	if (h->tells_writes || state_tells_writes(t))
 		return;
-	client_recovery_of(t->m, t->d, NULL, t->now_ms, &clients);
-	PUT(t->h->outage, "%s",
-	    clients.state == CLIENT_RECOVERY_DONE      ? "clients can write"
-	    : clients.state == CLIENT_RECOVERY_PENDING ? "writable again"
-	    : t->d->group_count > 1                    ? "masters writable"
-						       : "master writable");
+	availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
+	if (writes.state == AVAILABILITY_REFUSED)
+		PUT(h->writes, "%swrites fail", t->d->group_count > 1 ? "some " : "");
+	else if (writes.state != AVAILABILITY_OK || h->topic == HEADLINE_CHANGE)
+		PUT(h->writes, "writes may fail");
+	else if (h->health == HEALTH_CRITICAL ||
+		 problem_row(t->verdict->lead.kind)->affects_clients)
+		PUT(h->writes, "%s", writable_masters(t));
+	else
+		PUT(h->writes, "%s", writable_text(t));
 }
 
 const struct readiness *headline_readiness(struct headline_ctx *t, const struct group *g)
@@ -342,6 +381,8 @@ void headline_of(const struct model *m, const struct deployment *d, const struct
 	build_headline(&t, true);
 	headline_add_no_failover(&t);
 	headline_add_lost_writes(&t, model_group(m, verdict->kept_group_id));
+	if (short_names && (out->health != HEALTH_OK || out->outage[0]))
+		add_write_status(&t);
 }
 
 void headline_of_alert(const struct model *m, const struct deployment *d,

@@ -28,16 +28,10 @@ struct headline {
 	 */
 	char text[SENTENCE_BYTES];
 	char brief[SENTENCE_BYTES]; /* a short form of `text`; "": none */
-	/*
-	 * The essential part of `text`, shown beside the advice on a narrow screen. If it is "",
-	 * the first clause of `text` is shown.
-	 */
-	char least[SENTENCE_BYTES];
-	/*
-	 * On a narrow screen, omit the essential text (`least`) if the advice does not fit beside
-	 * it.
-	 */
-	bool least_yields;
+	char least[SENTENCE_BYTES]; /* replaces `brief` if even that is too long; "": none */
+	/* For the screen: whether clients can write, unless the other parts tell (`tells_writes`). */
+	char writes[32];
+	bool tells_writes;
 	char outage[48];           /* the effect on clients, such as "no master for 5.7 s"; or "" */
 	char todo[SENTENCE_BYTES]; /* the advice, such as "start 26380 or 26381"; or "" */
 	int64_t since_ms;          /* when the reported condition began; 0: unknown */
@@ -65,7 +59,7 @@ struct headline {
 
 /*
  * Builds the headline of deployment d. verdict must be the result of health_deployment at now_ms.
- * If short_names is true, addresses are shortened to the port or the host.
+ * If short_names is true, it is for the screen, and servers have their short names.
  */
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
 		 int64_t now_ms, bool short_names, struct headline *out);

@@ -254,6 +254,7 @@ void headline_add_lost_writes(struct headline_ctx *t, const struct group *g)
 		return;
 	}
 	/* The missing automatic failover is more urgent, so it stays the main text. */
+	h->tells_writes = false;
 	PUT(h->outage, "writes of the old master are %s",
 	    k->facts.state == LOST_WRITES_GONE ? "lost" : "kept");
 	PUT(h->todo_brief, "%s", h->todo);

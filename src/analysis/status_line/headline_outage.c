@@ -48,7 +48,6 @@ static bool report_stuck(struct headline_ctx *t, const struct readiness *r,
 
 	describe_blocker(t, why);
 	PUT(t->h->least, "no automatic failover");
-	t->h->least_yields = true;
 	t->h->key_follows = problem_row(why->problem.kind)->key != HEADLINE_NO_KEY;
 	f.eligible = 0;
 	if (why->problem.kind == PROBLEM_LAST_FAILED)

@@ -180,7 +180,7 @@ const struct state_record *const state_records[] = {
 	&state_record_cluster_info, &state_record_role, &state_record_ckquorum, &state_record_instance, &state_record_info,
 	&state_record_info_replica, &state_record_endpoint, &state_record_failover_record, &state_record_failover_replica,
 	&state_record_failover_observer, &state_record_failover_starter, &state_record_starter, &state_record_alerts, &state_record_zone, &state_record_ack, &state_event_changes, &state_record_event,
-	&state_record_roll_goal, &state_record_roll_mark,
+	&state_record_roll_goal, &state_record_roll_mark, &state_record_former_member,
 	&state_record_event_source,
 };
 const size_t state_record_count = COUNT(state_records);

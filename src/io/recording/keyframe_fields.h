@@ -100,6 +100,6 @@ extern const struct state_record state_record_sync, state_record_in_step,
     state_record_event_source;
 extern const struct state_record state_record_listed, state_record_logged_problem, state_record_problem_log;
 extern const struct state_record state_record_client_endpoint, state_record_endpoint_spec, state_record_destination;
-extern const struct state_record state_record_roll_goal, state_record_roll_mark, state_record_contact;
+extern const struct state_record state_record_roll_goal, state_record_roll_mark, state_record_contact, state_record_former_member;
 
 #endif

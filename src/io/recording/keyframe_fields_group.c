@@ -2,6 +2,7 @@
 #include "model/sentinel/agreement.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/probe/probe.h"
+#include "model/short_names.h"
 #include "io/recording/keyframe_fields.h"
 
 static const struct state_field fields_listed[] = {
@@ -331,6 +332,13 @@ static const struct state_field fields_cluster[] = {
 };
 RECORD_OF(cluster, cluster, check_cluster);
 
+static const struct state_field fields_former_member[] = {
+	RECORD(former_member, addr, endpoint),
+	BOOL(former_member, is_sentinel),
+	TIME(former_member, joined_ms),
+};
+RECORD_OF(former_member, former_member, NULL);
+
 static const struct state_field fields_deployment[] = {
 	NOT_SAVED("id", "its place"),
 	ENUM(deployment, kind, deployment_kind),
@@ -348,6 +356,8 @@ static const struct state_field fields_deployment[] = {
 	RECORD(deployment, problem_log, problem_log),
 	POINTERS(deployment, groups, group_count, group_cap, group),
 	NOT_SAVED("member_ids member_count member_cap", "the nodes say whose they are"),
+	SHORT_LIST(deployment, former, former_count, former_member, FORMER_MEMBERS_MAX),
+	NOT_SAVED("names", "a cache"),
 	BOOL(deployment, full),
 	OPTIONAL(deployment, cluster, cluster),
 	OPTIONAL(deployment, roll, roll_goal),

@@ -93,7 +93,8 @@ static size_t word_length(const char *at)
 {
 	size_t len = 0;
 
-	while (isalnum((unsigned char)at[len]) || (at[len] && strchr(".:-_[]%", at[len])))
+	while (isalnum((unsigned char)at[len]) ||
+	       (at[len] && strchr(at[0] == '/' ? "/.-_" : ".:-_[]%", at[len])))
 		len++;
 	while (len > 0 && !isalnum((unsigned char)at[len - 1]))
 		len--;
@@ -101,30 +102,36 @@ static size_t word_length(const char *at)
 }
 
 /* A former address of a node stays an address, or "moved from A" would name the node itself. */
-static const char *name_at(const struct model *m, uint32_t deployment_id, const char *at,
-			   size_t len)
+const char *node_name_at(const struct model *m, uint32_t deployment_id, const char *address)
 {
-	char word[ENDPOINT_TEXT_BYTES];
 	struct endpoint addr;
-
-	if (len >= sizeof(word) || !memchr(at, ':', len))
-		return NULL;
-	memcpy(word, at, len);
-	word[len] = '\0';
-	const struct node *n =
-	    endpoint_parse(&addr, word, 0) ? model_find_node(m, deployment_id, &addr) : NULL;
+	const struct node *n = m->has_labels && endpoint_parse(&addr, address, 0)
+				   ? model_find_node(m, deployment_id, &addr)
+				   : NULL;
 
 	return n && endpoint_equal(&n->addr, &addr) ? node_label(n, NODE_NAME) : NULL;
 }
 
 void node_names_apply(const struct model *m, uint32_t deployment_id, char *text, size_t size)
 {
-	if (!m || !m->has_labels)
-		return;
+	if (m && m->has_labels)
+		addresses_replace(m, deployment_id, node_name_at, text, size);
+}
+
+void addresses_replace(const struct model *m, uint32_t deployment_id, name_lookup *lookup,
+		       char *text, size_t size)
+{
+	char word[ENDPOINT_TEXT_BYTES];
+
 	for (char *at = text; *at;) {
 		size_t len = word_length(at);
-		const char *name = name_at(m, deployment_id, at, len);
+		const char *name = NULL;
 
+		if (len < sizeof(word) && (at[0] == '/' || memchr(at, ':', len))) {
+			memcpy(word, at, len);
+			word[len] = '\0';
+			name = lookup(m, deployment_id, word);
+		}
 		if (len > 2 && at[0] == '-' && at[1] == '-') {
 			len = strcspn(at, ";");
 		} else if (name && strlen(text) - len + strlen(name) < size) {

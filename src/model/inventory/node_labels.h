@@ -30,8 +30,14 @@ bool node_has_name(const struct node *n, const char *typed);
 const struct node *node_by_name_or_address(const struct model *m, uint32_t deployment_id,
 					   const char *typed, uint16_t default_port);
 
-/* Replaces the addresses of named nodes in text, whose buffer has `size` bytes. An address stays if
- * the name does not fit, and in a command line: from an --option to the next semicolon. */
+/* Returns the name of the server at a formatted address, or NULL. */
+typedef const char *name_lookup(const struct model *m, uint32_t deployment_id, const char *address);
+name_lookup node_name_at; /* knows only configured names */
+/* Replaces addresses by names in text, whose buffer has `size` bytes. An address stays if the name
+ * does not fit, and in a command line: from an --option to the next semicolon. */
+void addresses_replace(const struct model *m, uint32_t deployment_id, name_lookup *lookup,
+		       char *text, size_t size);
+/* The same with configured names. */
 void node_names_apply(const struct model *m, uint32_t deployment_id, char *text, size_t size);
 
 #endif

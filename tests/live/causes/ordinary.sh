@@ -33,7 +33,7 @@ screen_redoubt 80x24 --log "$LOG" "$TARGET"
 wait_screen '^ ● OK ' 60 || bail "line 2 says OK at first"
 begun_ms=$(now_ms) ticks=$(cpu_ticks) end=$((SECONDS + ${1:-3600}))
 while [ "$SECONDS" -lt "$end" ] && ! screen_ended; do
-	echo "$(date +%T) $(screen_text | sed -n 2p)"
+	echo "$(date +%T) $(screen_text | status_rows)"
 	pause 1
 done >"$WORK/lines"
 

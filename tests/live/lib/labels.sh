@@ -59,7 +59,7 @@ prompted_name() {
 	screen_text | sed -n "s/.*$(prompt_for '\(.*\)').*/\1/p"
 }
 
-# node_row PORT ROLE [STATUS]: prints a regex for the node's row. A narrow pane leaves out the host.
+# node_row PORT ROLE [STATUS]: prints a regex for the node's row. On loopback, its name is its port.
 node_row() {
 	printf '%s\n' "\\b$1 +$2 +${3:-up}"
 }
@@ -67,6 +67,24 @@ node_row() {
 # switch_row PORT PORT: prints a regex for the event of a change of master between the two.
 switch_row() {
 	printf '%s\n' "\\+switch-master .*(\\b$1\\b.*\\b$2\\b|\\b$2\\b.*\\b$1\\b)"
+}
+
+# Reads a screen, and prints the one or two rows of its status as one line.
+status_rows() {
+	awk 'NR == 2 { text = $0 } NR == 3 && /^ / && !/^ 1 (Dash| )|[┌│]/ { text = text " " $0 } END { print text }'
+}
+
+status_has() {
+	screen_text | status_rows | grep -Eq -- "$1"
+}
+
+# Prints "LINE:PORT" for the selected row.
+selected_line() {
+	tm capture-pane -p -e | tail -n +4 | grep -noP '\x1b\[[0-9;]*(7|48;5;\d+)m[^│]*?\K\d{4,5}' | head -n 1
+}
+
+selected_port() {
+	selected_line | cut -d: -f2
 }
 
 shows_dashboard() {

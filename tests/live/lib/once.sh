@@ -51,8 +51,8 @@ fault_of_events() {
 
 # The status line does not name the problem, so only states that never depend on history are compared.
 fault_of_screen() {
-	local pattern=$'^[^\n]*\n (NO MASTER|CLUSTER DOWN|NO WRITES|NO SERVICE|SPLIT BRAIN|PAUSED|FULL)  [^\n]*to do: '
-	[[ $(screen_text) =~ $pattern ]] && ! screen_ended && echo "1 ${BASH_REMATCH[1]}"
+	local pattern='^ (NO MASTER|CLUSTER DOWN|NO WRITES|NO SERVICE|SPLIT BRAIN|PAUSED|FULL)  .*to do: '
+	[[ $(screen_text | status_rows) =~ $pattern ]] && ! screen_ended && echo "1 ${BASH_REMATCH[1]}"
 }
 
 # once_knows SOURCE FAULT. The short timeout keeps hung servers from delaying the test; it can only make the verdict worse.

@@ -15,6 +15,11 @@ in_snapshot() {
 	jq -r ".deployments[0] | $1" <<<"$json"
 }
 
+# The screen names servers on loopback by their port.
+without_host() {
+	sed -E 's/127\.0\.0\.1:([0-9])/\1/g'
+}
+
 # same_moment STATE RECORDING ARGUMENT...: findings, alerts and acknowledgements of its one deployment.
 same_moment() {
 	local state=$1 json text metrics doctor say
@@ -30,8 +35,8 @@ same_moment() {
 		"$(in_snapshot '.name as $name | .findings[] | "redoubt_finding{deployment=\($name | @json),id=\"\(.id)\",severity=\"\(.severity)\"} \(.others + 1)"')" \
 		"$(grep '^redoubt_finding' <<<"$metrics")"
 	equal "$state: the screen: its findings" \
-		"$(in_snapshot '.findings[] | "\(.subject)\(if .others > 0 then " +\(.others)" else "" end) \(.message)"')" \
-		"$(sed -En '/where .* finding/,/^│ *│$/s/^│[✖◐•](.*)│$/\1/p' <<<"$doctor" | grep -v 'if lost: ' | one_space)"
+		"$(in_snapshot '.findings[] | "\(.subject)\(if .others > 0 then " +\(.others)" else "" end) \(.message)"' | without_host)" \
+		"$(sed -En '/where .* finding/,/^│ *│$/s/^│[✖◐•](.*)│$/\1/p' <<<"$doctor" | grep -v 'if lost: ' | one_space | without_host)"
 	equal "$state: Prometheus: which servers are up" \
 		"$(in_snapshot '.name as $name | .nodes[] | "redis_up{deployment=\($name | @json),instance=\(.addr | @json)} \(if .status == "up" or .status == "loading" then 1 else 0 end)"' | sort)" \
 		"$(grep '^redis_up{' <<<"$metrics" | sort)"

@@ -67,8 +67,8 @@ judge_client() {
 
 read_line_2() {
 	local line
-	while line=$(judge_tm capture-pane -p -S 1 -E 1 -t "=$1:" 2>/dev/null); do
-		read -r line <<<"$line"
+	while line=$(judge_tm capture-pane -p -S 0 -E 2 -t "=$1:" 2>/dev/null); do
+		read -r line < <(status_rows <<<"$line")
 		echo "$((${EPOCHREALTIME/[^0-9]/} / 1000)) $line"
 		read -rt 0.25 -u "$SILENCE"
 	done

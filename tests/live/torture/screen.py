@@ -11,6 +11,7 @@ from demo import HOST, SECRETS, now_ms, wait_for
 
 SHEET = r"to go ahead|Esc closes|Esc leaves"
 ASKS = r"Type (.+?)(?: to go ahead|, then Enter)|Enter to go ahead"
+NOT_STATUS = re.compile("^ ?1 Dash|[┌│]")  # the tabs or a dialog, where the status has one row
 
 
 def tmux(*words):
@@ -35,7 +36,8 @@ class Screen:
     def read(self, file):
         with open(file, "w", buffering=1, encoding="utf-8") as looks:
             while not self.over.wait(0.25):
-                self.line = tmux("capture-pane", "-p", "-S", "1", "-E", "1", "-t", self.session).strip()
+                rows = tmux("capture-pane", "-p", "-S", "1", "-E", "2", "-t", self.session).split("\n")
+                self.line = "  ".join(row.strip() for row in rows if row.strip() and not NOT_STATUS.search(row))
                 print(now_ms(), self.line, file=looks)
 
     def text(self):

@@ -4,6 +4,7 @@
 
 #include "captured.h"
 #include "headless.h"
+#include "model/short_names.h"
 #include "statement_words.h"
 
 #define SCREEN_WIDTH  200
@@ -121,6 +122,41 @@ struct screen *open_for_rows(void)
 	return open_headless(SCREEN_WIDTH, SCREEN_HEIGHT, false);
 }
 
+static const struct node *node_named(const struct moment *m, const char *word, size_t len)
+{
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_member(m->model, m->deployment_id, &cursor));) {
+		const char *name = node_short_name(m->model, n);
+
+		if (strlen(name) == len && memcmp(name, word, len) == 0)
+			break;
+	}
+	return n;
+}
+
+/* Screens show short names, and the rules compare addresses. */
+static void dump_with_addresses(const struct moment *m, struct screen *s, struct buf *out)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	struct buf drawn = BUF_INIT;
+	size_t len;
+
+	screen_dump(s, &drawn, false);
+	for (const char *at = buf_str(&drawn); *at; at += len) {
+		len = strspn(at, "abcdefghijklmnopqrstuvwxyz0123456789.:-*[]");
+		len -= len > 0 && strchr(".:", at[len - 1]);
+		const struct node *n = len > 0 ? node_named(m, at, len) : NULL;
+
+		len += len == 0;
+		if (n)
+			buf_addstr(out, endpoint_format(&n->addr, addr));
+		else
+			buf_add(out, at, len);
+	}
+	buf_free(&drawn);
+}
+
 static void collect_screen(struct moment *m, struct screen *s, const struct view_context *c,
 			   const struct view_ops *ops, line_handler *handle)
 {
@@ -131,7 +167,7 @@ static void collect_screen(struct moment *m, struct screen *s, const struct view
 	assert_true(screen_frame_begin(s));
 	v->ops->rebuild(v, c);
 	v->ops->draw(v, c, &whole, true);
-	screen_dump(s, &drawn, false);
+	dump_with_addresses(m, s, &drawn);
 	each_line(m, ops->name, buf_str(&drawn), handle);
 	buf_free(&drawn);
 	view_free(v);

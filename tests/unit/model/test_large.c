@@ -410,7 +410,7 @@ static void only_rows_in_sight_are_filled(void **state)
 	link_state(&many, id_of(&many, "127.0.0.1", 20000 + MANY - 1), LINK_FAILED, "Connection refused");
 	char *frame = draw_fresh(&slots_view, &many, "", 30, 100);
 	assert_in_range(filled_shards, 5, 30);
-	assert_has(frame, "127.0.0.1:20999");
+	assert_has(frame, "20999");
 	assert_has(frame, "refused");
 	free(frame);
 	world_end(&w);
@@ -437,12 +437,11 @@ static void the_worst_is_in_sight(void **state)
 {
 	struct world w = groups_that_answer(MANY);
 	const struct node *last = far_node(&w, MANY - 1);
-	char addr[ENDPOINT_TEXT_BYTES];
 	(void)state;
 	link_state(&w, last->id, LINK_FAILED, "Connection refused");
 	for (size_t i = 0; i < LISTS; i++) {
 		char *frame = draw_fresh(lists[i], &w, "", 12, 100);
-		assert_has(frame, endpoint_format(&last->addr, addr));
+		assert_has(frame, "10.3.249.1 ");
 		assert_has(frame, "refused");
 		free(frame);
 	}

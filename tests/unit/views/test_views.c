@@ -86,14 +86,14 @@ static void test_filter(void **state)
 	kill_master(&w);
 	text = draw_fresh(&topology_view, &w, "link down", 22, 80);
 	assert_has(text, "/link down");
-	assert_has(text, "10.0.0.3:6379");
+	assert_has(text, "10.0.0.3");
 	assert_has(text, "mymaster"); /* whose replica it is */
-	assert_lacks(text, "10.0.0.1:6379");
+	assert_lacks(text, "10.0.0.1");
 	assert_lacks(text, "26379");
 	free(text);
 	text = draw_fresh(&topology_view, &w, "!sentinel", 22, 80);
 	assert_lacks(text, "26380");
-	assert_has(text, "10.0.0.4:6379");
+	assert_has(text, "10.0.0.4");
 	free(text);
 	text = draw_fresh(&events_view, &w, "odown", 22, 80);
 	assert_has(text, "+odown");
@@ -108,8 +108,8 @@ static void test_filter(void **state)
 	assert_lacks(text, "+sdown");
 	free(text);
 	text = draw_fresh(&replication_view, &w, "10.0.0.3", 22, 80);
-	assert_has(text, "10.0.0.3:6379");
-	assert_lacks(text, "10.0.0.4:6379");
+	assert_has(text, "10.0.0.3");
+	assert_lacks(text, "10.0.0.4");
 	free(text);
 	text = draw_fresh(&topology_view, &w, "no such thing", 22, 80);
 	assert_has(text, "nothing matches");
@@ -126,7 +126,7 @@ static void test_nearly_all(void **state)
 	(void)state;
 	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 9, " 0-16382"));
 	text = draw_fresh(&slots_view, &w, "", 22, 80);
-	assert_has(line_with(text, "127.0.0.1:7001 "), "16383 99.9 %");
+	assert_has(line_with(text, "│A 7001 "), "16383 99.9 %");
 	free(text);
 	for (int second = 0; second <= 20; second += 20) {
 		struct slot_stats_facts f = {
@@ -157,7 +157,7 @@ static void test_slots(void **state)
 	text = draw_fresh(&slots_view, &w, "", 22, 80);
 	assert_has(text, "all slots served");
 	assert_has(text, "slot 42 migrating A to B");
-	assert_has(line_with(text, "127.0.0.1:7001 "), " 5462 33.3 %  ok");
+	assert_has(line_with(text, " 7001   "), " 5462 33.3 %  ok");
 	assert_has(text, "░ A 7000 ░");
 	assert_has(text, "░ C 7002 ░");
 	assert_lacks(text, "!░");
@@ -167,7 +167,7 @@ static void test_slots(void **state)
 	snprintf(expected, sizeof(expected), "slot %u", slot_of_key("{user1000}.following", 20));
 	assert_int_equal(slot_of_key("{user1000}.following", 20), slot_of_key("user1000", 8));
 	text = draw_fresh(&slots_view, &w, "{user1000}.following", 22, 80);
-	assert_has(line_with(text, expected), "owner 127.0.0.1:700");
+	assert_has(line_with(text, expected), "owner 700");
 	free(text);
 	model_free(w.m);
 
@@ -178,7 +178,7 @@ static void test_slots(void **state)
 	assert_has(text, "slots 5461-5462 have no master");
 	assert_has(text, "/!"); /* two slots of a cell of many are enough */
 	assert_has(text, "✖✖✖✖");
-	assert_has(line_with(text, "127.0.0.1:7002"), "FAILED");
+	assert_has(line_with(text, " 7002   "), "FAILED");
 	free(text);
 	model_free(w.m);
 
@@ -220,8 +220,8 @@ static void test_hottest_shard(void **state)
 	      "instantaneous_ops_per_sec:9000\r\nused_memory:400000000\r\n",
 	      101);
 	text = draw_fresh(&slots_view, &w, "", 22, 120);
-	assert_has(line_with(text, "127.0.0.1:7001 "), "ok, hottest, largest");
-	assert_lacks(line_with(text, "127.0.0.1:7002 "), "hottest");
+	assert_has(line_with(text, " 7001   "), "ok, hottest, largest");
+	assert_lacks(line_with(text, " 7002   "), "hottest");
 	free(text);
 	model_free(w.m);
 }
@@ -402,7 +402,7 @@ static void test_sheet(void **state)
 	sheet_line_add(&s, HEALTH_CRITICAL, "running", "a failover ended 4 s ago");
 	for (size_t i = 0; i < sizeof(low) / sizeof(low[0]); i++) {
 		text = draw_sheet(&s, "mym", low[i][0], low[i][1]);
-		assert_has(text, "→ 10.0.0.2:6379");
+		assert_has(text, "→ 10.0.0.2");
 		assert_has(text, "> mym");
 		if (low[i][0] >= 12) {
 			assert_has(text, "Type mymaster to go ahead, Esc to cancel");
@@ -429,7 +429,7 @@ static void test_sheet(void **state)
 	/* what it does, to whom, and the first thing to say of it */
 	sheet_line_add(&s, HEALTH_OK, "long", "%0200d", 1);
 	text = draw_sheet(&s, "my", 8, 60);
-	assert_has(text, "→ 10.0.0.2:6379");
+	assert_has(text, "→ 10.0.0.2");
 	assert_has(text, "more lines");
 	assert_has(text, "a failover ended 4 s ago");
 	assert_has(text, "> my");

@@ -2,7 +2,6 @@
 #include "config.h"
 
 #include "analysis/events/event_format.h"
-#include "model/short_names.h"
 #include "tests/unit/helpers/observe.h"
 #include "io/recording/legacy_fields.h"
 
@@ -109,30 +108,6 @@ static void long_details_are_cut(void **state)
 	assert_string_equal(text, clean);
 }
 
-static void assert_shortened(const struct short_names *s, const char *text, const char *want)
-{
-	char out[200];
-
-	snprintf(out, sizeof(out), "%s", text);
-	short_names_apply(s, out, sizeof(out));
-	assert_string_equal(out, want);
-}
-
-static void common_host_or_port_is_removed_from_addresses(void **state)
-{
-	const struct short_names host = {.host = "127.0.0.1:"}, port = {.port = ":6379"},
-				 none = {0};
-
-	(void)state;
-	assert_shortened(&host, "127.0.0.1:6391 -> 127.0.0.1:6392", "6391 -> 6392");
-	assert_shortened(&host, "127.0.0.1:6391", "6391");
-	assert_shortened(&host, "2127.0.0.1:6391, x127.0.0.1:1", "2127.0.0.1:6391, x127.0.0.1:1");
-	assert_shortened(&host, "127.0.0.1:", "127.0.0.1:");
-	assert_shortened(&port, "10.0.0.1:6379 and db.example:6379", "10.0.0.1 and db.example");
-	assert_shortened(&port, "10.0.0.1:63791, at :6379", "10.0.0.1:63791, at :6379");
-	assert_shortened(&none, "127.0.0.1:6391", "127.0.0.1:6391");
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -140,7 +115,6 @@ int main(void)
 	    cmocka_unit_test(event_descriptions_match_expected_text),
 	    cmocka_unit_test(description_counts_reporting_sentinels),
 	    cmocka_unit_test(long_details_are_cut),
-	    cmocka_unit_test(common_host_or_port_is_removed_from_addresses),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -124,7 +124,7 @@ static void lost_election_is_not_counted_as_failover(void **state)
 	assert_int_equal(records(&p.w), 2);
 	text = draw_fresh(&failovers_view, &p.w, "", 24, 80);
 	assert_has(text, "1 failover:");
-	assert_has(text, "lost the election: Sentinel 127.0.0.1:26001");
+	assert_has(text, "lost the election: Sentinel 26001");
 	free(text);
 	world_end(&p.w);
 }

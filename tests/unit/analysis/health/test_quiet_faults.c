@@ -98,9 +98,11 @@ static void narrow_status_line_keeps_no_failover_warning(void **state)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
 	}
-	assert_drawn(&w, 80, "no automatic failover  to do: make room on the disk of 21002");
-	assert_drawn(&w, 66, "no automatic failover  to do: free the disk of 21002");
-	assert_drawn(&w, 60, "for 15 s  to do: make room on the disk of 21002");
+	assert_drawn(&w, 80,
+		     "no automatic failover: 21002 cannot write to its disk\n to do: make room on "
+		     "the disk of 21002");
+	assert_drawn(&w, 66, "no automatic failover\n to do: make room on the disk of 21002");
+	assert_drawn(&w, 60, "no automatic failover\n to do: make room on the disk of 21002");
 	world_end(&w);
 }
 

@@ -189,7 +189,8 @@ static void foreign_sentinels_are_reported_but_not_contacted(void **state)
 	strcpy(hello.master_name, "old");
 	apply(&w, &o);
 	assert_has(line_of(&w).text, "other Sentinels watch 21001 too, as old instead of mymaster");
-	assert_has(line_of(&w).todo, "SENTINEL REMOVE it at the others (old is at 26009)");
+	assert_has(line_of(&w).todo,
+		   "SENTINEL REMOVE it at the others (old is at 127.0.0.1:26009)");
 	/* redoubt does not connect to foreign Sentinels, which must not get its password. */
 	assert_null(find_at(&w, HOST, 26009));
 	world_end(&w);

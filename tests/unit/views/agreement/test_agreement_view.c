@@ -52,16 +52,16 @@ static void test_all_agree(void **state)
 
 	(void)state;
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
-	assert_has(text, "failover ok: 3 of 3 Sentinels up, 2 needed, candidate 10.0.0.3:6379");
-	assert_has(text, "next: 10.0.0.3:6379, lowest priority: 50");
+	assert_has(text, "failover ok: 3 of 3 Sentinels up, 2 needed, candidate 10.0.0.3");
+	assert_has(text, "next: 10.0.0.3, lowest priority: 50");
 	assert_has(text, "all 3 Sentinels agree");
-	assert_has(line_with(text, "master  "), "10.0.0.1:6379");
+	assert_has(line_with(text, "master  "), "10.0.0.1");
 	assert_lacks(text, "≠");
-	assert_has(line_with(text, "would promote"), "10.0.0.3:6379");
+	assert_has(line_with(text, "would promote"), "10.0.0.3");
 	free(text);
 	text = draw_fresh(&agreement_view, &w, "", 60, 200);
 	assert_has(line_with(text, "cannot be promoted"),
-		   "10.0.0.4:6379  cannot be promoted: replica-priority 0");
+		   "10.0.0.4  cannot be promoted: replica-priority 0");
 	assert_has(line_with(text, "parallel-syncs"), "Sentinel");
 	free(text);
 	model_free(w.m);
@@ -78,11 +78,11 @@ static void test_split_brain_comes_first(void **state)
 	says_otherwise(&w, 1, "10.0.0.2", 2);
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
 	assert_has(line_with(text, "SPLIT BRAIN"), "two masters");
-	assert_has(text, "10.0.0.2:6379: master for 10.0.0.9:26380");
+	assert_has(text, "10.0.0.2: master for 10.0.0.9:26380");
 	assert_has(text,
-		   "10.0.0.1:6379 (runs as master): master for 10.0.0.9:26379, 10.0.0.9:26381");
+		   "10.0.0.1 (runs as master): master for 10.0.0.9:26379, 10.0.0.9:26381");
 	assert_has(text, "10.0.0.9:26380 disagrees for");
-	assert_has(line_with(text, "≠10.0.0.2:6379"), "10.0.0.1:6379");
+	assert_has(line_with(text, "≠10.0.0.2"), "10.0.0.1");
 	free(text);
 	c = context(&w);
 	health_deployment(w.m, model_deployment(w.m, c.deployment_id), w.now, &verdict);
@@ -90,7 +90,7 @@ static void test_split_brain_comes_first(void **state)
 	assert_has(verdict.text, "split brain: two masters");
 	/* The tree stays with what most of them say. */
 	text = draw_fresh(&topology_view, &w, "", 24, 80);
-	assert_has(line_with(text, "10.0.0.1:6379 "), "master");
+	assert_has(line_with(text, "10.0.0.1 "), "master");
 	free(text);
 	says_otherwise(&w, 1, "10.0.0.1", 2);
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
@@ -109,11 +109,11 @@ static void test_second_master_is_no_replica(void **state)
 	(void)state;
 	shown_master(&w, id_of(&w, "10.0.0.2", 6379), "standalone", 2, 5000, "");
 	text = draw_fresh(&agreement_view, &w, "", 60, 120);
-	assert_has(text, "10.0.0.2:6379 runs as a second master.");
-	assert_lacks(text, "● 10.0.0.2:6379  priority");
+	assert_has(text, "10.0.0.2 runs as a second master.");
+	assert_lacks(text, "● 10.0.0.2  priority");
 	assert_true(strstr(text, "runs as a second master") >
 		    strstr(text, "Replicas, in the order of choice"));
-	assert_has(line_with(text, "→ 10.0.0.3:6379"), "the candidate");
+	assert_has(line_with(text, "→ 10.0.0.3"), "the candidate");
 	free(text);
 	model_free(w.m);
 }
@@ -197,7 +197,7 @@ static void test_sentinels_differ(void **state)
 	}
 	text = draw_fresh(&agreement_view, &w, "", 40, 80);
 	assert_has(text, "next: the Sentinels choose differently");
-	assert_has(text, "10.0.0.9:26380 would promote 10.0.0.2:6379");
+	assert_has(text, "10.0.0.9:26380 would promote 10.0.0.2");
 	free(text);
 	v = view_new(&node_view);
 	c = context(&w);
@@ -257,9 +257,9 @@ static void test_head_of_the_tree(void **state)
 	(void)state;
 	text = draw_fresh(&topology_view, &w, "", 20, 80);
 	assert_has(line_with(text, "mymaster"),
-		   "quorum 2 of 3  ckquorum ok  if it fails, 10.0.0.3:6379 is promoted");
-	assert_has(line_with(text, "─● 10.0.0.3:6379"), "up, candidate");
-	assert_lacks(line_with(text, "─◐ 10.0.0.4:6379"), "candidate");
+		   "quorum 2 of 3  ckquorum ok  if it fails, 10.0.0.3 is promoted");
+	assert_has(line_with(text, "─● 10.0.0.3"), "up, candidate");
+	assert_lacks(line_with(text, "─◐ 10.0.0.4"), "candidate");
 	free(text);
 	/* As narrow as on the dashboard of 80 columns. */
 	text = draw_fresh(&topology_view, &w, "", 12, 44);
@@ -272,7 +272,7 @@ static void test_head_of_the_tree(void **state)
 		     "maxmemory:20000000\r\nmaxmemory_policy:noeviction\r\n",
 	      "standalone", 3, 2, 17);
 	text = draw_fresh(&topology_view, &w, "", 20, 80);
-	assert_has(line_with(text, "mymaster"), "if it fails, 10.0.0.3:6379 would refuse writes");
+	assert_has(line_with(text, "mymaster"), "if it fails, 10.0.0.3 would refuse writes");
 	free(text);
 	text = draw_fresh(&topology_view, &w, "", 12, 40);
 	assert_has(line_with(text, "mymaster"), "next would refuse writes");
@@ -307,7 +307,7 @@ static void test_a_sentinels_whole_word(void **state)
 	text = draw_view(v, &c, 40, 80, false);
 	assert_has(text, "10.0.0.9:26380 on mymaster");
 	assert_has(text, "Its replicas: 3");
-	assert_has(text, "would promote     10.0.0.3:6379");
+	assert_has(text, "would promote     10.0.0.3");
 	free(text);
 	assert_true(v->ops->act(v, &c, CMD_BACK) & EFFECT_REDRAW);
 	text = draw_view(v, &c, 24, 80, false);
@@ -378,8 +378,8 @@ static void test_cluster(void **state)
 	one_says(&w, 4, (struct cluster_info_facts){false, 16384, 10923, 0, 5461, 6, 3, 5, 5, 0});
 	text = draw_fresh(&agreement_view, &w, "", 30, 100);
 	assert_has(text, "1 of 6 nodes disagree with the others");
-	assert_has(text, "127.0.0.1:7004 has state fail, most have ok");
-	assert_has(text, "127.0.0.1:7004 has epoch 5, most have 6");
+	assert_has(text, "7004 has state fail, most have ok");
+	assert_has(text, "7004 has epoch 5, most have 6");
 	assert_has(text, "≠fail");
 	free(text);
 	one_says(&w, 4, (struct cluster_info_facts){true, 16384, 16384, 0, 0, 6, 3, 6, 6, 0});

@@ -226,7 +226,7 @@ static void test_list(void **state)
 	assert_has(text, "5 failovers: 4 crash, 1 switchover; unwritable median 8.5 s, worst 9.0 s; "
 			 "1 running; 1 aborted");
 	assert_has(line_with(text, "runs: promoting"), "runs: promoting 1.8 s");
-	assert_has(line_with(text, "switchover by ann"), "10.0.0.1:6379 → 10.0.0.2:6379");
+	assert_has(line_with(text, "switchover by ann"), "10.0.0.1 → 10.0.0.2");
 	assert_has(line_with(text, "switchover by ann"), "none");
 	assert_has(line_with(text, "aborted: no replica can be promoted"), "3.1 s");
 	free(text);
@@ -280,8 +280,8 @@ static void test_one_clock(void **state)
 	assert_has(line_with(text, "|10.0.0.9:26379"), "dov");
 	assert_int_equal(column_of(line_with(text, "|10.0.0.9:26380 led"), 'S'), ended);
 	/* Each replica from being told until it follows. */
-	assert_has(line_with(text, "|10.0.0.3:6379"), "8200     800");
-	assert_has(line_with(text, "|10.0.0.4:6379"), "|..");
+	assert_has(line_with(text, "|10.0.0.3"), "8200     800");
+	assert_has(line_with(text, "|10.0.0.4"), "|..");
 	free(text);
 	end(&w, v);
 }
@@ -379,7 +379,7 @@ static void test_given_up(void **state)
 	v = failovers_new(&c);
 	text = draw_view(v, &c, 40, 120, true);
 	assert_has(text, "aborted: no replica can be promoted (-failover-abort-no-good-slave), after 3.1 s");
-	assert_has(text, "10.0.0.1:6379 to none");
+	assert_has(text, "10.0.0.1 to none");
 	assert_has(line_with(text, "|given up  "), "3100    3000");
 	free(text);
 	end(&w, v);
@@ -499,13 +499,13 @@ static void test_alone(void **state)
 	v = failovers_new(&c);
 	assert_int_equal(v->ops->act(v, &c, CMD_ENTER), EFFECT_REDRAW);
 	text = draw_view(v, &c, 12, 80, true);
-	assert_has(text, "10.0.0.1:6379 to 10.0.0.2:6379");
-	assert_lacks(text, "10.0.0.4:6379");
+	assert_has(text, "10.0.0.1 to 10.0.0.2");
+	assert_lacks(text, "10.0.0.4");
 	free(text);
 	v->ops->act(v, &c, CMD_BOTTOM);
 	text = draw_view(v, &c, 12, 80, true);
-	assert_has(text, "10.0.0.4:6379");
-	assert_lacks(text, "to 10.0.0.2:6379");
+	assert_has(text, "10.0.0.4");
+	assert_lacks(text, "to 10.0.0.2");
 	free(text);
 	assert_int_equal(v->ops->act(v, &c, CMD_DOWN), EFFECT_DONE);
 	assert_int_equal(v->ops->act(v, &c, CMD_UP), EFFECT_REDRAW);

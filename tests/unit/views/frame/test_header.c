@@ -90,19 +90,19 @@ static void test_header_and_footer(void **state)
 	model_free(w.m);
 }
 
-/* However little room there is, what to do stays: the reason goes first, then for how long, then the other way. */
+/* However little room there is, what to do stays: the reason goes first, then the alternative. */
 static void test_the_instruction_survives(void **state)
 {
 	static const struct {
 		int width;
 		const char *line;
 	} cases[] = {
-	    {100, " NO MASTER  no automatic failover  to do: start Sentinel 26002 or 26003, or press f to fail over"},
-	    {90, " NO MASTER  no automatic failover  to do: start Sentinel 26002 or 26003, or press f"},
-	    {80, " NO MASTER  for 8 s  to do: start Sentinel 26002 or 26003, or press f"},
-	    {60, " NO MASTER  for 8 s  to do: press f to fail over"},
-	    {40, " NO MASTER  for 8 s  to do: press f"},
-	    {30, " NO MASTER  to do: press f"},
+	    {140, " NO MASTER  for 8 s, and no automatic failover: 2 of 3 Sentinels are down  to do: start Sentinel"},
+	    {80, " NO MASTER  for 8 s, and no automatic failover: 2 of 3 Sentinels are down\n"
+		 " to do: start Sentinel 26002 or 26003, or press f to fail over\n"},
+	    {60, " NO MASTER  for 8 s, and no automatic failover\n to do: start Sentinel 26002 or 26003, or press f\n"},
+	    {40, " NO MASTER  for 8 s, and no automatic\n failover  to do: press f to fail over\n"},
+	    {30, " NO MASTER  no automatic\n failover  to do: press f\n"},
 	};
 	struct world w = sentinel_world();
 	struct view_context c;

@@ -79,7 +79,7 @@ static void assert_order(const char *frame, int from, const int *ports, int coun
 {
 	char port[16];
 	for (int i = 0; i < count; i++) {
-		snprintf(port, sizeof(port), ":%d", ports[i]);
+		snprintf(port, sizeof(port), " %d ", ports[i]);
 		assert_has(line_of(frame, from + i), port);
 	}
 }
@@ -132,7 +132,7 @@ static void test_table_shows_all(void **state)
 	assert_has(line_of(frame, 1), "state▼");
 	const int ports[] = { 21001, 21002, 21003, 26001, 26002, 26003 };
 	assert_order(frame, 2, ports, 6);
-	assert_has(line_of(frame, 2), "● 127.0.0.1:21001 master");
+	assert_has(line_of(frame, 2), "● 21001 master");
 	assert_has(line_of(frame, 3), "replica");
 	assert_has(line_of(frame, 3), "4.5k");
 	assert_has(line_of(frame, 3), "3.0 MB");
@@ -265,7 +265,7 @@ static void test_columns_chosen_and_scrolled(void **state)
 	bool seen[COLUMN_COUNT] = { false };
 	for (int i = 0; i < COLUMN_COUNT; i++) {
 		frame = draw(v, &c, 20, 60, false);
-		assert_has(line_of(frame, 2), "● 127.0.0.1:21001");
+		assert_has(line_of(frame, 2), "● 21001");
 		const char *titles = line_of(frame, 1);
 		seen[0] |= strstr(titles, "hit%") != NULL;
 		seen[1] |= strstr(titles, "run id") != NULL;
@@ -320,10 +320,10 @@ static void test_match_is_marked(void **state)
 	view_set_filter(v, "21002");
 	nodes_view.rebuild(v, &c);
 	view_draw(v, &c, &p, true);
-	/* "│● 127.0.0.1:21002" on the third line */
-	assert_int_equal(screen_role_at(s, 2, 13), STYLE_MATCH);
-	assert_int_equal(screen_role_at(s, 2, 17), STYLE_MATCH);
-	assert_int_not_equal(screen_role_at(s, 2, 12), STYLE_MATCH);
+	/* "│● 21002" on the third line */
+	assert_int_equal(screen_role_at(s, 2, 3), STYLE_MATCH);
+	assert_int_equal(screen_role_at(s, 2, 7), STYLE_MATCH);
+	assert_int_not_equal(screen_role_at(s, 2, 2), STYLE_MATCH);
 	screen_frame_end(s);
 	screen_close(s);
 	view_free(v);
@@ -355,7 +355,7 @@ static void test_many(void **state)
 	free(draw(v, &c, 24, 80, false));
 	nodes_view.act(v, &c, CMD_BOTTOM);
 	char *frame = draw(v, &c, 24, 80, false);
-	assert_has(line_of(frame, 22), "127.0.0.1:9000");
+	assert_has(line_of(frame, 22), "9000");
 	free(frame);
 	view_free(v);
 	world_end(&w);
@@ -420,8 +420,8 @@ static void test_node_says_everything(void **state)
 {
 	static const char *const of_replica[] = {
 		"Node  127.0.0.1:21002", "replica", "Redis 7.0.15", "Link from here", "Seen by others",
-		"127.0.0.1:26001: slave", "link to master ok, priority 100", "its master",
-		"online, offset 9000", "Replication", "replica of", "127.0.0.1:21001", "headroom", "Memory",
+		"26001: slave", "link to master ok, priority 100", "its master",
+		"online, offset 9000", "Replication", "replica of", "21001", "headroom", "Memory",
 		"67 MB, 4 % used", "Clients", "12 of 10000", "Keys", "1056", "75 %", "Persistence",
 		"last RDB", "write ok", "Identity", "1 d 2 h", "mymaster", "reported by other members",
 		"ops/s", "now 4.5k", "clients", "memory", "network in", "network out", "hit rate", "lag",
@@ -439,7 +439,7 @@ static void test_node_says_everything(void **state)
 	assert_lacks(frame, "lag ");
 	free(frame);
 	frame = draw_node(&w, 26001, 60, 200, false);
-	assert_has(frame, "mymaster at 127.0.0.1:21001: master");
+	assert_has(frame, "mymaster at 21001: master");
 	assert_has(frame, "knows 2 replicas, 2 other Sentinels");
 	assert_lacks(frame, "hit rate");
 	assert_has(frame, "latency");
@@ -576,7 +576,7 @@ static void test_node_in_a_cluster(void **state)
 			      LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"));
 	char *frame = draw_node(&w, 7001, 60, 200, false);
 	assert_has(frame, "fail?");
-	assert_has(frame, "by 127.0.0.1:7002");
+	assert_has(frame, "by 7002");
 	assert_has(frame, "5461: 0-5460");
 	assert_has(frame, CID1);
 	assert_has(frame, "no reads seen");

@@ -116,7 +116,7 @@ static void failed_rack_is_listed_first_and_expands(void **state)
 	nodes_view.selection(v, &selected);
 	assert_int_equal(selected.node_id, 0);
 	command(v, &w, CMD_ENTER);
-	DRAWS(v, &w, "- 10.0.3.*", "10.0.3.0:6379", "lost 7 s", "10.0.3.1:6379");
+	DRAWS(v, &w, "- 10.0.3.*", "10.0.3.0", "lost 7 s", "10.0.3.1");
 	assert_int_equal(v->list.count, RACKS + NODES_PER_RACK);
 	command(v, &w, CMD_ENTER);
 	DRAWS(v, &w, "+ 10.0.3.*", "+ 10.0.0.*");
@@ -132,9 +132,9 @@ static void collapsed_group_shows_its_failed_node(void **state)
 	(void)state;
 	fail_host(&w, 2, 17);
 	w.now += 3000;
-	DRAWS(v, &w, "+ 10.0.2.*", "1 of 40 down", "10.0.2.17:6379", "lost 3 s", "+ 10.0.0.*");
+	DRAWS(v, &w, "+ 10.0.2.*", "1 of 40 down", "10.0.2.17", "lost 3 s", "+ 10.0.0.*");
 	view_set_filter(v, "10.0.4.3");
-	DRAWS(v, &w, "11 of 200 nodes", "- 10.0.4.*", "10.0.4.3:6379", "10.0.4.30:6379");
+	DRAWS(v, &w, "11 of 200 nodes", "- 10.0.4.*", "10.0.4.3", "10.0.4.30");
 	assert_int_equal(v->list.count, 12);
 	view_free(v);
 	world_end(&w);
@@ -150,7 +150,7 @@ static void nodes_can_be_grouped_by_health_or_host(void **state)
 	assert_true(nodes_view.by(v, "health"));
 	DRAWS(v, &w, "by health", "ALL 1 DOWN", "199 up");
 	command(v, &w, CMD_BY);
-	DRAWS(v, &w, "200 nodes ", "10.0.2.17:6379");
+	DRAWS(v, &w, "200 nodes ", "10.0.2.17");
 	assert_int_equal(v->list.count, RACKS * NODES_PER_RACK);
 	assert_true(nodes_view.by(v, "host"));
 	DRAWS(v, &w, "by host", "+ 10.0.2.17 ");

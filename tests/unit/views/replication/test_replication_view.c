@@ -10,15 +10,15 @@ static void test_replication_words(void **state)
 
 	(void)state;
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
-	assert_has(line_with(text, "10.0.0.3:6379"), " ·········· ");
-	assert_has(line_with(text, "10.0.0.4:6379"), " ■■■■■■···· ");
-	assert_has(line_with(text, "10.0.0.4:6379"), "584 kB");
+	assert_has(line_with(text, "10.0.0.3"), " ·········· ");
+	assert_has(line_with(text, "10.0.0.4"), " ■■■■■■···· ");
+	assert_has(line_with(text, "10.0.0.4"), "584 kB");
 	assert_has(text, "full resync risk in");
 	free(text);
 	text = draw_fresh(&replication_view, &w, "", 60, 200);
-	assert_has(line_with(text, "10.0.0.4:6379"), "kB/s");
-	assert_has(line_with(text, "10.0.0.4:6379"), "full resync risk in");
-	assert_has(line_with(text, "10.0.0.2:6379"), " up ");
+	assert_has(line_with(text, "10.0.0.4"), "kB/s");
+	assert_has(line_with(text, "10.0.0.4"), "full resync risk in");
+	assert_has(line_with(text, "10.0.0.2"), " up ");
 	assert_has(line_with(text, "mymaster"), "writes 80 kB/s");
 	free(text);
 	shown_replica(&w, id_of(&w, "10.0.0.3", 6379), "standalone", 3, "10.0.0.1", 6379, 0,
@@ -26,11 +26,11 @@ static void test_replication_words(void **state)
 		     "in_progress:1\r\n"
 		     "master_sync_total_bytes:1000000\r\nmaster_sync_read_bytes:400000\r\n");
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
-	assert_has(line_with(text, "10.0.0.3:6379"), "full resync 40 %");
+	assert_has(line_with(text, "10.0.0.3"), "full resync 40 %");
 	free(text);
 	kill_master(&w);
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
-	assert_has(line_with(text, "10.0.0.4:6379"), "link down 12 s");
+	assert_has(line_with(text, "10.0.0.4"), "link down 12 s");
 	free(text);
 	model_free(w.m);
 }
@@ -48,7 +48,7 @@ static void test_replication_is_calm(void **state)
 	}
 	text = draw_fresh(&replication_view, &w, "", 60, 200);
 	assert_lacks(text, "full resync");
-	assert_has(line_with(text, "10.0.0.4:6379"), "●");
+	assert_has(line_with(text, "10.0.0.4"), "●");
 	free(text);
 	model_free(w.m);
 }
@@ -66,14 +66,14 @@ static void test_a_full_resync_ahead_is_said(void **state)
 	for (int width = 80; width <= 200; width += 5)
 		for (size_t i = 0; i < 2; i++) {
 			text = draw_fresh(lists[i], &w, "", 20, width);
-			assert_has(line_with(text, "10.0.0.4:6379"), "full resync if the link drops");
+			assert_has(line_with(text, "10.0.0.4"), "full resync if the link drops");
 			free(text);
 		}
 	c = context(&w);
 	for (int width = 80; width <= 200; width += 5) {
 		text = draw_dashboard(&c, 24, width, false, "a full resync ahead");
 		assert_has(text, "full resync if the link drops");
-		assert_has(text, "replica full resync");
+		assert_has(text, "replica  full resync");
 		free(text);
 	}
 	model_free(w.m);

@@ -18,11 +18,10 @@ static void search_finds_slot_by_number(void **state)
 
 	(void)state;
 	assert_search_shows(&w, "13000",
-			    "slot 13000  owner 127.0.0.1:7003  (C)   for key 13000 type {13000}");
-	assert_search_shows(&w, "0", "slot 0  owner 127.0.0.1:7001  (A)");
-	assert_search_shows(&w, "16383", "slot 16383  owner 127.0.0.1:7003  (C)");
-	assert_search_shows(&w, "7002",
-			    "slot 7002  owner 127.0.0.1:7002  (B)   for port 7002 type :7002");
+			    "slot 13000  owner 7003  (C)   for key 13000 type {13000}");
+	assert_search_shows(&w, "0", "slot 0  owner 7001  (A)");
+	assert_search_shows(&w, "16383", "slot 16383  owner 7003  (C)");
+	assert_search_shows(&w, "7002", "slot 7002  owner 7002  (B)   for port 7002 type :7002");
 	world_end(&w);
 }
 
@@ -33,9 +32,8 @@ static void search_finds_shard_by_address_or_letter(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		assert_search_shows(&w, names[i], "shard B  127.0.0.1:7002  slots 5461-10922");
-	assert_search_shows(&w, ":7005",
-			    "shard B  127.0.0.1:7002  master of 127.0.0.1:7005  slots 5461-10922");
+		assert_search_shows(&w, names[i], "shard B  7002  slots 5461-10922");
+	assert_search_shows(&w, ":7005", "shard B  7002  master of 7005  slots 5461-10922");
 	assert_search_shows(&w, "127.0.0.1", "3 shards   for key 127.0.0.1 type {127.0.0.1}");
 	world_end(&w);
 }
@@ -46,7 +44,7 @@ static void search_finds_high_port_without_colon(void **state)
 	struct world w = many_shards(3, "");
 
 	(void)state;
-	assert_search_shows(&w, "20001", "shard B  127.0.0.1:20001  slots 5461-10921");
+	assert_search_shows(&w, "20001", "shard B  20001  slots 5461-10921");
 	assert_search_shows(&w, "30001", "key in slot 10391");
 	world_end(&w);
 }
@@ -64,8 +62,8 @@ static void search_treats_other_text_as_key(void **state)
 			 slot_of_key(keys[i], strlen(keys[i])));
 		assert_search_shows(&w, keys[i], expected);
 	}
-	assert_search_shows(
-	    &w, ":7009", "key in slot 4302  owner 127.0.0.1:7001  (A)   no node has that address");
+	assert_search_shows(&w, ":7009",
+			    "key in slot 4302  owner 7001  (A)   no node has that address");
 	assert_search_shows(&w, "10.0.0.7:7002", "no node has that address");
 	world_end(&w);
 }
@@ -104,12 +102,12 @@ static void shards_without_letter_show_address(void **state)
 	snprintf(open, sizeof(open), " [16383->-%040d]", 61);
 	w = many_shards(62, open);
 	frame = draw_fresh(&slots_view, &w, "", 24, 100);
-	assert_has(frame, "slot 16383 migrating 127.0.0.1:20061 to 127.0.0.1:20060");
-	assert_has(frame, "A 127.0.0.1:20000 ");
+	assert_has(frame, "slot 16383 migrating 20061 to 20060");
+	assert_has(frame, "A 20000 ");
 	free(frame);
-	assert_search_shows(&w, ":20061", "shard 127.0.0.1:20061  slots 16119-16383");
-	assert_search_shows(&w, ":20061", "+ 127.0.0.1:20061 ");
-	assert_search_shows(&w, "A", "shard A  127.0.0.1:20000");
+	assert_search_shows(&w, ":20061", "shard 20061  slots 16119-16383");
+	assert_search_shows(&w, ":20061", "+ 20061 ");
+	assert_search_shows(&w, "A", "shard A  20000");
 	world_end(&w);
 }
 
@@ -118,7 +116,7 @@ static void share_below_one_percent_is_not_truncated(void **state)
 	struct world w = many_shards(101, "");
 
 	(void)state;
-	assert_search_shows(&w, "", "127.0.0.1:20000   162 0.99 %  ok");
+	assert_search_shows(&w, "", "20000   162 0.99 %  ok");
 	world_end(&w);
 }
 

@@ -11,7 +11,7 @@ static void test_down_master_has_word_and_role(void **state)
 
 	(void)state;
 	text = draw_fresh(&topology_view, &w, "", 22, 80);
-	line = line_with(text, "10.0.0.1:6379");
+	line = line_with(text, "10.0.0.1");
 	assert_has(line, "master");
 	assert_has(line, "up");
 	assert_has(line_with(text, "quorum"), "quorum 2 of 3");
@@ -27,13 +27,13 @@ static void test_down_master_has_word_and_role(void **state)
 		link_state(&w, id_of(&w, "10.0.0.9", 26379 + s), LINK_UP, NULL);
 	kill_master(&w);
 	text = draw_fresh(&topology_view, &w, "", 22, 80);
-	line = line_with(text, "10.0.0.1:6379");
+	line = line_with(text, "10.0.0.1");
 	assert_has(line, "master");
 	assert_has(line, "down");
 	assert_has(line, "✖");
 	assert_has(line_with(text, "waiting"), "waiting for promotion");
-	assert_has(line_with(text, "10.0.0.2:6379"), "promoting");
-	assert_has(line_with(text, "10.0.0.3:6379"), "link down");
+	assert_has(line_with(text, "10.0.0.2"), "promoting");
+	assert_has(line_with(text, "10.0.0.3"), "link down");
 	assert_has(line_with(text, "10.0.0.9:26380"), "sentinel");
 	free(text);
 	model_free(w.m);
@@ -65,13 +65,13 @@ static void test_chains_and_cycles(void **state)
 	shown_replica(&w, id_of(&w, "10.0.0.4", 6379), "standalone", 4, "10.0.0.3", 6379, 100,
 		      LINK_OK);
 	text = draw_fresh(&topology_view, &w, "", 22, 80);
-	assert_has(line_with(text, "10.0.0.4:6379"), "  └─");
+	assert_has(line_with(text, "10.0.0.4"), "  └─");
 	free(text);
 	shown_replica(&w, id_of(&w, "10.0.0.3", 6379), "standalone", 3, "10.0.0.4", 6379, 100,
 		      LINK_OK);
 	text = draw_fresh(&topology_view, &w, "", 22, 80);
-	line_with(text, "10.0.0.3:6379"); /* shown, and the drawing ends */
-	line_with(text, "10.0.0.4:6379");
+	line_with(text, "10.0.0.3"); /* shown, and the drawing ends */
+	line_with(text, "10.0.0.4");
 	free(text);
 	model_free(w.m);
 }
@@ -84,9 +84,9 @@ static void test_second_master_is_marked(void **state)
 	(void)state;
 	shown_master(&w, id_of(&w, "10.0.0.3", 6379), "standalone", 3, 5000000, "");
 	text = draw_fresh(&topology_view, &w, "", 22, 100);
-	assert_has(line_with(text, "10.0.0.3:6379"), "the old one"); /* said above the tree, too */
-	assert_has(line_with(text, "✖ 10.0.0.3:6379"), "master!");
-	assert_has(line_with(text, "✖ 10.0.0.3:6379"), "second master");
+	assert_has(line_with(text, "10.0.0.3"), "the old one"); /* said above the tree, too */
+	assert_has(line_with(text, "✖ 10.0.0.3"), "master!");
+	assert_has(line_with(text, "✖ 10.0.0.3"), "second master");
 	free(text);
 	model_free(w.m);
 }
@@ -106,7 +106,7 @@ static void test_promotion_ends(void **state)
 	listed(&w, ASK_SENTINEL_REPLICAS, id_of(&w, "10.0.0.9", 26379), "mymaster", &replica, 1);
 	shown_master(&w, second, "standalone", 2, 5900000, "");
 	text = draw_fresh(&topology_view, &w, "", 22, 100);
-	assert_has(line_with(text, "● 10.0.0.2:6379"), "promoted");
+	assert_has(line_with(text, "● 10.0.0.2"), "promoted");
 	free(text);
 	master.config_epoch = 8;
 	snprintf(master.run_id, sizeof(master.run_id), "%040d", 2);
@@ -114,8 +114,8 @@ static void test_promotion_ends(void **state)
 		listed(&w, ASK_SENTINEL_MASTERS, id_of(&w, "10.0.0.9", 26379 + s), "mymaster",
 		       &master, 1);
 	text = draw_fresh(&topology_view, &w, "", 22, 100);
-	assert_has(line_with(text, "● 10.0.0.2:6379"), "master");
-	assert_lacks(line_with(text, "● 10.0.0.2:6379"), "promoted");
+	assert_has(line_with(text, "● 10.0.0.2"), "master");
+	assert_lacks(line_with(text, "● 10.0.0.2"), "promoted");
 	free(text);
 	model_free(w.m);
 }
@@ -131,14 +131,14 @@ static void test_expected_roles_are_not_marked(void **state)
 	shown_master(&w, third, "standalone", 3, 5000000, "");
 	link_state(&w, third, LINK_LOST, "connection closed by the server");
 	text = draw_fresh(&topology_view, &w, "", 22, 100);
-	assert_lacks(line_with(text, "10.0.0.3:6379"), "!");
+	assert_lacks(line_with(text, "10.0.0.3"), "!");
 	free(text);
 
 	kill_master(&w);
 	shown_master(&w, id_of(&w, "10.0.0.2", 6379), "standalone", 2, 5900000, "");
 	text = draw_fresh(&topology_view, &w, "", 22, 100);
-	assert_lacks(line_with(text, "10.0.0.2:6379"), "!");
-	assert_has(line_with(text, "● 10.0.0.2:6379"), "promoted");
+	assert_lacks(line_with(text, "10.0.0.2"), "!");
+	assert_has(line_with(text, "● 10.0.0.2"), "promoted");
 	free(text);
 
 	/* CLUSTER FAILOVER: it says so before CLUSTER NODES was asked again. */
@@ -146,7 +146,7 @@ static void test_expected_roles_are_not_marked(void **state)
 	text = draw_fresh(&topology_view, &cl, "", 22, 100);
 	assert_lacks(text, "!");
 	assert_lacks(text, "second master");
-	assert_has(line_with(text, "127.0.0.1:7003"), "changing role, now master");
+	assert_has(line_with(text, "7003"), "changing role, now master");
 	free(text);
 	model_free(cl.m);
 	model_free(w.m);
@@ -158,11 +158,11 @@ static void test_dead_nodes_look_dead(void **state)
 	char *text = draw_fresh(&topology_view, &w, "", 22, 200);
 
 	(void)state;
-	assert_has(line_with(text, "● 10.0.0.1:6379"), " MB");
+	assert_has(line_with(text, "● 10.0.0.1"), " MB");
 	free(text);
 	kill_master(&w);
 	text = draw_fresh(&topology_view, &w, "", 22, 200);
-	assert_lacks(line_with(text, "✖ 10.0.0.1:6379"), " MB");
+	assert_lacks(line_with(text, "✖ 10.0.0.1"), " MB");
 	assert_has(text, " best ");
 	free(text);
 	model_free(w.m);
@@ -181,10 +181,10 @@ static void test_a_refusal_is_cut_behind_its_question(void **state)
 	o.text = "BUSY Redis is busy running a script";
 	apply(&w, &o);
 	text = draw_fresh(&topology_view, &w, "", 22, 160);
-	assert_has(line_with(text, "◐ 10.0.0.2:6379"), "role: BUSY Redis");
+	assert_has(line_with(text, "◐ 10.0.0.2"), "role: BUSY Redis");
 	free(text);
 	text = draw_fresh(&topology_view, &w, "", 22, 70);
-	assert_has(line_with(text, "◐ 10.0.0.2 "), "replica BUSY Redis");
+	assert_has(line_with(text, "◐ 10.0.0.2 "), "replica  BUSY Redis");
 	free(text);
 	model_free(w.m);
 }
