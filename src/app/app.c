@@ -14,6 +14,7 @@
 #include "io/endpoint/sampler.h"
 #include "app/history/history_store.h"
 #include "io/probe/prober.h"
+#include "io/recording/local_entry.h"
 #include "io/recording/recorder.h"
 #include "app/recording/replay.h"
 #include "app/switchover/journal_scan.h"
@@ -128,6 +129,20 @@ unsigned app_observe(struct app *app, const struct observation *obs)
 	return topics;
 }
 
+void app_observe_local(struct app *app, enum question q, uint32_t node_id, union local_facts facts)
+{
+	const struct observation obs = { .question = q,
+					 .node_id = node_id,
+					 .recv_ms = clock_mono_ms(),
+					 .wall_ms = clock_wall_ms(),
+					 .rtt_us = -1,
+					 .u.local = &facts };
+	if (!local_facts_are_valid(q, facts))
+		return;
+	app_observe(app, &obs);
+	app_redraw(app);
+}
+
 void app_tick(struct app *app, int64_t now_ms, int64_t wall_ms)
 {
 	if (app->recorder != NULL)
@@ -186,18 +201,13 @@ void app_pump_events(struct app *app, bool all)
 /* An observation, so that a replay has it too. Ordinary jitter is below one step, and is not reported. */
 void app_report_poll_lag(struct app *app)
 {
-	char text[24];
-	struct action_facts facts = {
-		.stage = ACTION_VERIFIED, .name = ACTION_POLL_LAG, .command = text, .outcome = ""
-	};
 	if (app->watch == NULL)
 		return;
 	int64_t lag_ms = watch_poll_lag_ms(app->watch) / POLL_LAG_STEP_MS * POLL_LAG_STEP_MS;
 	if (lag_ms == app->poll_lag_ms)
 		return;
 	app->poll_lag_ms = lag_ms;
-	text_format(text, sizeof(text), "%lld", (long long)lag_ms);
-	app_tell_action(app, 0, &facts);
+	app_observe_local(app, ASK_POLL_LAG, 0, (union local_facts){ .poll_lag_ms = lag_ms });
 }
 
 void app_flush(struct app *app)

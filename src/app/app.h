@@ -134,6 +134,8 @@ int64_t app_wall_ms(const struct app *app);
 
 /* One way in, for the watch and for a replay. */
 unsigned app_observe(struct app *app, const struct observation *obs);
+/* Reports a fact that no server sent (model/local_facts.h). Drops it if a number is out of range. */
+void app_observe_local(struct app *app, enum question q, uint32_t node_id, union local_facts facts);
 void app_tick(struct app *app, int64_t now_ms, int64_t wall_ms);
 /* Reports to the model how far polls are behind their schedule, if that has changed. */
 void app_report_poll_lag(struct app *app);

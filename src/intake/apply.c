@@ -3,10 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "model/inventory/apply_labels.h"
 #include "model/store.h"
-#include "model/poll/poll_lag.h"
-#include "model/switchover/unfinished_switchover.h"
 #include "model/route.h"
 
 /* ROLE is asked in quick succession of the replica that is being promoted: it says master half a
@@ -96,51 +93,9 @@ static const char *action_stage_name(enum action_stage stage)
 	return names[stage];
 }
 
-static void apply_note(struct model *m, const struct action_facts *a, const struct node *n)
-{
-	char detail[SENTENCE_BYTES];
-	text_format(detail, sizeof(detail), "%s, by %s", a->outcome, a->operator_name);
-	model_event(m, &(struct event_args){ .kind = EVENT_NOTE,
-					     .deployment_id = n != NULL ? n->deployment_id : 0,
-					     .subject = a->subject,
-					     .detail = detail });
-}
-
-static void apply_alert(struct model *m, const struct action_facts *a)
-{
-	model_event(m, &(struct event_args){ .kind = a->stage == ACTION_VERIFIED ? EVENT_ALERT_WORKS
-										 : EVENT_ALERT_FAILED,
-					     .subject = a->subject,
-					     .detail = a->outcome });
-}
-
 void apply_action(struct model *m, const struct observation *obs, struct node *n)
 {
 	const struct action_facts *a = obs->u.action;
-	if (strcmp(a->name, ACTION_ACK) == 0 || strcmp(a->name, ACTION_ROLL) == 0)
-		return; /* acks_observe and roll_observe have them */
-	if (strcmp(a->name, ACTION_WAITED) == 0) {
-		failovers_waited(m, a, n);
-		return;
-	}
-	if (apply_inventory_change(m, a, n))
-		return;
-	if (strcmp(a->name, ACTION_UNFINISHED) == 0) {
-		apply_unfinished_switchover(m, a, n);
-		return;
-	}
-	if (strcmp(a->name, ACTION_POLL_LAG) == 0) {
-		apply_poll_lag(m, a);
-		return;
-	}
-	if (strcmp(a->name, ACTION_ALERT) == 0) {
-		apply_alert(m, a);
-		return;
-	}
-	if (strcmp(a->name, ACTION_NOTE) == 0) {
-		apply_note(m, a, n);
-		return;
-	}
 	char addr[ENDPOINT_TEXT_BYTES] = "", detail[SENTENCE_BYTES];
 	/* Whether one may is known from then on; that a sheet was opened is no event. */
 	if (a->stage == ACTION_NONE) {

@@ -4,6 +4,7 @@ libintake_a_SOURCES = \
 	src/intake/apply.c \
 	src/intake/apply_cluster.c \
 	src/intake/apply_info.c \
+	src/intake/apply_local.c \
 	src/intake/apply_message.c \
 	src/intake/apply_sentinel.c \
 	src/intake/model_apply.c

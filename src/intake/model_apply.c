@@ -268,6 +268,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 		apply_endpoint(m, obs);
 	} else if (obs->question == ASK_KEPT) {
 		apply_kept(m, obs);
+	} else if (apply_local(m, obs, n)) {
+		/* not a reply of n */
 	} else if (n == NULL) {
 		return 0; /* it left while the reply was on its way */
 	} else if (obs->question == ASK_LINK) {

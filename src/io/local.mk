@@ -77,6 +77,7 @@ libio_a_SOURCES += \
 	src/io/recording/keyframe_schema.c \
 	src/io/recording/keyframe_wire.c \
 	src/io/recording/legacy_fields.c src/io/recording/legacy_fields.h \
+	src/io/recording/local_entry.c src/io/recording/local_entry.h \
 	src/io/recording/player.c src/io/recording/player.h \
 	src/io/recording/recorder.c src/io/recording/recorder.h \
 	src/io/recording/recording.c src/io/recording/recording.h \

@@ -15,6 +15,7 @@ libmodel_a_SOURCES = \
 	src/model/hot_key_facts.h \
 	src/model/identity.c \
 	src/model/info_fields.h \
+	src/model/local_facts.h \
 	src/model/model.c src/model/model.h \
 	src/model/node.c \
 	src/model/observation.c src/model/observation.h \

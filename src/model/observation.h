@@ -4,6 +4,7 @@
 #define MODEL_OBSERVATION_H
 
 #include "model/facts.h"
+#include "model/local_facts.h"
 #include "model/lost_writes/lost_writes_facts.h"
 
 struct reply; /* io/redis/reply.h: the model never looks inside */
@@ -55,7 +56,19 @@ struct node_settings;      /* model/maintenance/node_settings.h */
 	X(ASK_INFO_BRIEF, "info, brief")                /* some sections only: brief_info.h */ \
 	X(ASK_ENDPOINT, "endpoint")                     /* where a new connection to a client endpoint arrives */ \
 	X(ASK_COMPARED_SETTINGS, "config get, compared") /* with an arg: only that one */          \
-	X(ASK_ACL_RULES, "acl list, stripped")
+	X(ASK_ACL_RULES, "acl list, stripped")                                                     \
+	/* since format 5; see local_facts.h */                                                    \
+	X(ASK_NOTE, "note")                                                                        \
+	X(ASK_ACK, "ack")                                                                          \
+	X(ASK_SAVED_ACK, "saved ack")                                                              \
+	X(ASK_ON_ALERT, "on alert")                                                                \
+	X(ASK_WRITE_PAUSE, "write pause")                                                          \
+	X(ASK_ROLL_LINE, "roll line")                                                              \
+	X(ASK_UNFINISHED, "unfinished")                                                            \
+	X(ASK_POLL_LAG, "poll lag")                                                                \
+	X(ASK_LABEL, "label")                                                                      \
+	X(ASK_ADD_TARGET, "add target")                                                            \
+	X(ASK_DROP_TARGET, "drop target")
 
 enum question {
 #define X(id, name) id,
@@ -109,19 +122,6 @@ struct link_facts {
 enum action_stage { ACTION_NONE, ACTION_SENT, ACTION_ACCEPTED, ACTION_REFUSED, ACTION_VERIFIED,
 		    ACTION_FAILED, ACTION_UNKNOWN /* no answer, no proof either way */ };
 
-#define ACTION_NOTE "note" /* the name of an operator's remark: nothing was sent, outcome is the text */
-/* An acknowledgement of all that is wrong; command: for so many seconds, 0 takes it back. Or one of a session before; command:
- * its line (saved_acks.h). */
-#define ACTION_ACK  "ack"
-#define ACTION_ALERT "on-alert" /* how that command does; VERIFIED: it works again */
-/* For how long writes waited for a failover of ours, told right before its end; command: ms */
-#define ACTION_WAITED "waited"
-/* A line of a rolling restart's goal (roll_goal.h), in `command`. ACCEPTED: an earlier session wrote it. */
-#define ACTION_ROLL "roll"
-/* A journal has an unfinished switchover of the node's group; command: its start in wall clock ms, 0 withdraws the report. */
-#define ACTION_UNFINISHED "unfinished"
-/* How far redoubt is behind its poll schedule (model/poll/poll_lag.h); command: ms */
-#define ACTION_POLL_LAG "poll-lag"
 struct action_facts {
 	uint32_t action_id;          /* of this run, from 1 */
 	enum action_stage stage;
@@ -184,6 +184,7 @@ struct observation {
 		int64_t watchers;             /* subscribers of the hello channel */
 		const int64_t *config;        /* of each setting in server_config.h; FACT_UNKNOWN: not told */
 		const struct action_facts *action;
+		const union local_facts *local;
 		const struct probe_facts *probe;
 		const struct endpoint_facts *endpoint;
 		const char *addrs;            /* numeric, with a space between two */

@@ -214,6 +214,8 @@ void apply_slot_stats(struct model *m, const struct observation *obs, struct nod
 void slot_stats_refused(struct model *m, const struct node *n, enum server_error error);
 void apply_message(struct model *m, const struct observation *obs, struct node *n);
 void apply_action(struct model *m, const struct observation *obs, struct node *n);
+/* Returns false if the observation has no local facts. n may be NULL. */
+bool apply_local(struct model *m, const struct observation *obs, struct node *n);
 void apply_probe(struct model *m, const struct observation *obs);
 void apply_kept(struct model *m, const struct observation *obs);
 /* As it was in the session before: no event tells it again. */
@@ -320,7 +322,7 @@ bool failovers_end_is_wanted(const struct model *m, const struct group *g, const
 void failovers_message(struct model *m, struct group *g, struct node *sentinel, enum event_kind kind,
 		       const struct sentinel_message *msg);
 void failovers_action(struct model *m, const struct action_facts *a, const struct node *n);
-void failovers_waited(struct model *m, const struct action_facts *a, const struct node *n);
+void failovers_waited(struct model *m, const struct node *n, const char *master, int64_t ms);
 /* A Sentinel's SENTINEL MASTERS, for failovers whose events were missed. */
 void failovers_leader_state(struct model *m, struct group *g, const struct node *sentinel,
 			    const struct sentinel_instance *f);

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "fuzz_facts.h"
 #include "fuzz_model.h"
+#include "io/recording/local_entry.h"
 #include "model/endpoint/endpoint_facts.h"
 #include "io/redis/sentinel.h"
 
@@ -198,7 +199,7 @@ void step_reply(struct fuzz_world *w)
 	r.len = strlen(r.str);
 	r.integer = word_number(w);
 	if (q == ASK_TARGET || q == ASK_LINK || q == ASK_ACTION || q == ASK_PROBE || q == ASK_KEPT ||
-	    q == ASK_ENDPOINT || q == ASK_NONE)
+	    q == ASK_ENDPOINT || q == ASK_NONE || local_fields(q))
 		return;
 	o.arg = word_name(w);
 	parse_reply(w->parser, &r, &o);

@@ -11,6 +11,7 @@
 #include "fuzz.h"
 #include "fuzz_facts.h"
 #include "io/recording/keyframe.h"
+#include "io/recording/local_entry.h"
 #include "io/recording/player.h"
 #include "io/recording/recording.h"
 #include "io/recording/recording_delta.h"
@@ -34,6 +35,15 @@ static void check_facts(const struct observation *obs)
 	} else if (obs->question == ASK_ACTION) {
 		FUZZ_CLEAN(obs->u.action->name);
 		FUZZ_CLEAN(obs->u.action->subject);
+	} else if (local_fields(obs->question)) {
+		union local_facts facts = *obs->u.local;
+
+		FUZZ_ASSERT(local_facts_are_valid(obs->question, facts));
+		for (const struct local_field *f = local_fields(obs->question); f->type != LOCAL_END; f++)
+			if (f->type == LOCAL_TEXT)
+				FUZZ_CLEAN_TEXT(*local_text(&facts, f));
+	} else if (obs->question == ASK_NONE) {
+		FUZZ_ASSERT(obs->node_id == 0);
 	} else {
 		FUZZ_ASSERT(obs->answer != ANSWER_OK);
 	}

@@ -574,6 +574,28 @@ endpoint() {
 	end_set
 }
 
+# Facts that no server sends: labels, changed targets, a note, a rolling restart, an acknowledgement and a failing on-alert.
+operator() {
+	small_set
+	printf '127.0.0.1:%s name=%s target=yes\n' "$M" cache-0 "$A" cache-1 "$B" cache-2 >"$WORK/nodes"
+	printf '[alerts]\non-alert = /bin/false\nwarning-for-seconds = 3\n' >"$WORK/alerts.conf"
+	screen_redoubt 120x36 -c "$WORK/alerts.conf" --record "$WORK/operator.rec" --log "$WORK/log" --nodes-file "$WORK/nodes" \
+		"127.0.0.1:${S[0]}"
+	wait_screen 'clients can write' || bail "all is well at first"
+	type_line 'note kernel update'
+	type_line roll
+	sed -i '3s/ target=yes//' "$WORK/nodes"
+	kill_node "$A"
+	wait_for 120 "on-alert fails" grep -q on-alert "$WORK/log" || bail "on-alert fails"
+	type_line 'ack 30m'
+	let_pass 2
+	screen_keys q
+	wait_for 30 "redoubt ends" screen_ended
+	install -m 644 "$WORK/operator.rec" "$OUT/operator.rec"
+	pass "operator: $(stat -c %s "$OUT/operator.rec") bytes"
+	end_set
+}
+
 has_link() {
 	[ "$(info_field "$1" replication master_link_status)" = up ]
 }
@@ -592,12 +614,12 @@ is_covered() {
 
 if [ $# -eq 0 ]; then
 	set -- sentinel-crash sentinel-manual sentinel-lag sentinel-split cluster-crash plain-chain fleet refused \
-		valkey-crash valkey-cluster drills after shard kept roll endpoint
+		valkey-crash valkey-cluster drills after shard kept roll endpoint operator
 fi
 for name; do
 	case $name in
 	sentinel-crash | sentinel-manual | sentinel-lag | sentinel-split | cluster-crash | plain-chain | fleet | refused | \
-		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint)
+		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint | operator)
 		"${name//-/_}"
 		;;
 	*) bail "there is no recording $name" ;;

@@ -320,10 +320,8 @@ bool action_bound_is(const struct model *m, const struct action_bound *b, const 
 uint32_t action_target_now(const struct action *a);
 /* What the observation ASK_ACTION needs; command and operator_name stay the caller's. */
 void action_facts_fill(const struct action *a, struct action_facts *out);
-#define ACTION_WAITED_BYTES 24
-/* The same for ACTION_WAITED, which is to be told before the action's end is; ms: where its command is put. False: it is not
- * over, or nobody knows how long writes waited. */
-bool action_waited_fill(const struct action *a, struct action_facts *out, char ms[ACTION_WAITED_BYTES]);
+/* Returns how long writes waited. FACT_UNKNOWN: the action is not over, or did not measure that. */
+int64_t action_waited_ms(const struct action *a);
 
 /* A command as one line of text, words with spaces quoted. */
 char *action_words(int argc, const char (*argv)[NAME_BYTES], char *out, size_t size);

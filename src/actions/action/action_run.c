@@ -268,16 +268,7 @@ void action_facts_fill(const struct action *a, struct action_facts *out)
 	out->outcome = a->outcome;
 }
 
-bool action_waited_fill(const struct action *a, struct action_facts *out,
-			char ms[ACTION_WAITED_BYTES])
+int64_t action_waited_ms(const struct action *a)
 {
-	int64_t waited_ms = action_is_over(a) ? failover_waited_ms(a) : FACT_UNKNOWN;
-	if (waited_ms == FACT_UNKNOWN)
-		return false;
-	action_facts_fill(a, out);
-	snprintf(out->name, sizeof(out->name), ACTION_WAITED);
-	snprintf(ms, ACTION_WAITED_BYTES, "%lld", (long long)waited_ms);
-	out->command = ms;
-	out->outcome = "";
-	return true;
+	return action_is_over(a) ? failover_waited_ms(a) : FACT_UNKNOWN;
 }

@@ -6,7 +6,6 @@
 #include "analysis/alert/saved_acks.h"
 #include "base/clock.h"
 #include "base/mem.h"
-#include "base/number.h"
 #include "base/text.h"
 #include "model/hooks.h"
 #include "model/store.h"
@@ -177,25 +176,25 @@ static void withdraw_acks(struct model *m, uint32_t deployment_id, const char *b
 
 void acks_observe(struct model *m, const struct observation *obs)
 {
-	const struct action_facts *a = obs->question == ASK_ACTION ? obs->u.action : NULL;
-	const struct node *n = model_node(m, obs->node_id);
+	bool is_ack = obs->question == ASK_ACK || obs->question == ASK_SAVED_ACK;
+	const struct node *n = is_ack ? model_node(m, obs->node_id) : NULL;
 	const struct deployment *d = n ? model_deployment(m, n->deployment_id) : NULL;
-	struct ack_request ack_request = {.m = m};
-	struct ack_restore ack_restore = {.m = m};
+	const union local_facts *f = obs->u.local;
 
-	if (!a || !d || strcmp(a->name, ACTION_ACK) != 0)
+	if (!d)
 		return;
-	if (saved_ack_parse(a->command, &ack_restore.saved)) {
-		active_alerts_each(m, d, m->now_ms, restore_ack, &ack_restore);
-		return;
+	if (obs->question == ASK_SAVED_ACK) {
+		struct ack_restore restore = {.m = m};
+
+		if (saved_ack_from_facts(f, &restore.saved))
+			active_alerts_each(m, d, m->now_ms, restore_ack, &restore);
+	} else if (f->ack.seconds == 0) {
+		withdraw_acks(m, d->id, f->ack.by);
+	} else {
+		struct ack_request request = {.m = m, .seconds = f->ack.seconds, .by = f->ack.by};
+
+		active_alerts_each(m, d, m->now_ms, acknowledge_alert, &request);
 	}
-	if (!number_parse(a->command, strlen(a->command), 0, ACK_SECONDS_MAX, &ack_request.seconds))
-		return;
-	ack_request.by = a->operator_name;
-	if (ack_request.seconds == 0)
-		withdraw_acks(m, d->id, a->operator_name);
-	else
-		active_alerts_each(m, d, m->now_ms, acknowledge_alert, &ack_request);
 }
 
 /* --- expiry ----------------------------------------------------------------------------------- */

@@ -8,8 +8,6 @@
 
 #include "analysis/alert/active_alert.h"
 
-#define ACK_SECONDS_MAX (7 * 86400)
-
 /* Returns the alert's acknowledgement, or NULL. The alert may have become more severe since it was
  * acknowledged (ack_covers). */
 const struct ack *ack_of(const struct model *m, const struct active_alert *t);

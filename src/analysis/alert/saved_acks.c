@@ -40,6 +40,25 @@ void saved_acks_format(const struct model *m, struct buf *out)
 	}
 }
 
+union local_facts saved_ack_to_facts(const struct saved_ack *a)
+{
+	return (union local_facts){.saved_ack = {a->noted_wall_ms, a->until_wall_ms, a->health,
+						 alert_kind_name(a->kind), a->deployment,
+						 a->subject, a->by}};
+}
+
+bool saved_ack_from_facts(const union local_facts *f, struct saved_ack *out)
+{
+	out->noted_wall_ms = f->saved_ack.noted_wall_ms;
+	out->until_wall_ms = f->saved_ack.until_wall_ms;
+	out->health = (enum health)f->saved_ack.health;
+	out->kind = alert_kind_by_name(f->saved_ack.kind);
+	text_format(out->deployment, sizeof(out->deployment), "%s", f->saved_ack.deployment);
+	text_format(out->subject, sizeof(out->subject), "%s", f->saved_ack.subject);
+	text_format(out->by, sizeof(out->by), "%s", f->saved_ack.by);
+	return out->kind != ALERT_COUNT;
+}
+
 static bool parse_health(const char *name, enum health *out)
 {
 	for (*out = HEALTH_UNKNOWN; *out <= HEALTH_CRITICAL; (*out)++)

@@ -21,6 +21,9 @@ struct saved_ack {
 /* Appends a line for each acknowledgement in the model. */
 void saved_acks_format(const struct model *m, struct buf *out);
 void saved_ack_format(const struct saved_ack *a, struct buf *out);
+/* Converts to and from an ASK_SAVED_ACK observation. The facts borrow the texts of `a`. */
+union local_facts saved_ack_to_facts(const struct saved_ack *a);
+bool saved_ack_from_facts(const union local_facts *f, struct saved_ack *out);
 /* Parses one line, given without its newline. */
 bool saved_ack_parse(const char *line, struct saved_ack *out);
 /* Parses a file of acknowledgements; `out` must have room for SAVED_ACKS_MAX. Returns false at the

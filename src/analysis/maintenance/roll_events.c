@@ -93,14 +93,14 @@ static void log_finished(struct model *m, const struct deployment *d)
 	log_event(m, d, EVENT_ROLL_OVER, d->name, detail);
 }
 
-static void apply_line(struct model *m, struct deployment *d, const struct action_facts *a)
+static void apply_line(struct model *m, struct deployment *d, const union local_facts *f)
 {
 	bool was_running = d->roll && d->roll->over_wall_ms == 0;
 	const struct roll_mark *mark;
-	enum roll_change change = roll_line_apply(&d->roll, a->command, &mark);
+	enum roll_change change = roll_line_apply(&d->roll, f->roll.line, &mark);
 
 	m->changed |= TOPIC_TOPOLOGY;
-	if (a->stage != ACTION_VERIFIED)
+	if (f->roll.is_restored)
 		return;
 	if (was_running && (change == ROLL_LINE_ENDED || change == ROLL_LINE_BEGAN))
 		log_event(m, d, EVENT_ROLL_OVER, d->name,
@@ -128,11 +128,12 @@ static void record_rewrite(const struct roll_goal *g, const struct node *n)
 void roll_observe(struct model *m, const struct observation *obs)
 {
 	const struct action_facts *a = obs->question == ASK_ACTION ? obs->u.action : NULL;
-	const struct node *n = a ? model_node(m, obs->node_id) : NULL;
+	const struct node *n =
+	    a || obs->question == ASK_ROLL_LINE ? model_node(m, obs->node_id) : NULL;
 	struct deployment *d = n ? deployment_get(m, n->deployment_id) : NULL;
 
-	if (d && strcmp(a->name, ACTION_ROLL) == 0)
-		apply_line(m, d, a);
+	if (d && !a)
+		apply_line(m, d, obs->u.local);
 	else if (d && d->roll && a->stage == ACTION_VERIFIED && strcmp(a->name, "rewrite") == 0)
 		record_rewrite(d->roll, n);
 }

@@ -113,23 +113,12 @@ static void observe_action(struct app *app, uint32_t node_id, struct action_fact
 
 void app_note(struct app *app, uint32_t node_id, const char *subject, const char *text)
 {
-	struct action_facts facts = { .stage = ACTION_VERIFIED, .name = ACTION_NOTE, .command = "", .outcome = text };
-	text_format(facts.subject, sizeof(facts.subject), "%s", subject);
-	observe_action(app, node_id, &facts, ERROR_NONE, NULL);
+	app_observe_local(app, ASK_NOTE, node_id, (union local_facts){ .note = { subject, text, app->operator_name } });
 }
 
 void app_ack(struct app *app, uint32_t node_id, int64_t seconds)
 {
-	char command[24];
-	struct action_facts facts = { .stage = ACTION_VERIFIED, .name = ACTION_ACK, .command = command, .outcome = "" };
-	snprintf(command, sizeof(command), "%lld", (long long)seconds);
-	observe_action(app, node_id, &facts, ERROR_NONE, NULL);
-}
-
-void app_keep_ack(struct app *app, uint32_t node_id, const char *line)
-{
-	struct action_facts facts = { .stage = ACTION_VERIFIED, .name = ACTION_ACK, .command = line, .outcome = "" };
-	observe_action(app, node_id, &facts, ERROR_NONE, NULL);
+	app_observe_local(app, ASK_ACK, node_id, (union local_facts){ .ack = { seconds, app->operator_name } });
 }
 
 void app_tell_action(struct app *app, uint32_t node_id, struct action_facts *facts)
@@ -139,12 +128,7 @@ void app_tell_action(struct app *app, uint32_t node_id, struct action_facts *fac
 
 void app_tell_alert(struct app *app, const char *why)
 {
-	struct action_facts facts = { .stage = why != NULL ? ACTION_FAILED : ACTION_VERIFIED,
-				      .name = ACTION_ALERT,
-				      .subject = ACTION_ALERT,
-				      .command = "",
-				      .outcome = why != NULL ? why : "" };
-	observe_action(app, 0, &facts, ERROR_NONE, NULL);
+	app_observe_local(app, ASK_ON_ALERT, 0, (union local_facts){ .on_alert = { why != NULL, why != NULL ? why : "" } });
 }
 
 static void permission_answered(uint32_t action_id, enum answer answer, enum server_error error,
@@ -320,10 +304,12 @@ static void say_finished(struct app *app, const struct action *a)
 
 static void action_report(struct app *app, const struct action *a)
 {
-	char command[SENTENCE_BYTES], ms[ACTION_WAITED_BYTES];
+	char command[SENTENCE_BYTES];
 	struct action_facts facts;
-	if (action_waited_fill(a, &facts, ms))
-		observe_action(app, action_target_now(a), &facts, ERROR_NONE, NULL);
+	int64_t waited_ms = action_waited_ms(a);
+	if (waited_ms != FACT_UNKNOWN)
+		app_observe_local(app, ASK_WRITE_PAUSE, action_target_now(a),
+				  (union local_facts){ .write_pause = { a->subject, waited_ms } });
 	action_facts_fill(a, &facts);
 	facts.command = action_command_text(a, command, sizeof(command));
 	bool refused = a->stage == ACTION_REFUSED;

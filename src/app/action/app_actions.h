@@ -57,8 +57,6 @@ void app_action_close(struct app *app, struct action *a);
 void app_note(struct app *app, uint32_t node_id, const char *subject, const char *text);
 /* All that is wrong in the deployment of a node is known for so long; 0 takes that back. */
 void app_ack(struct app *app, uint32_t node_id, int64_t seconds);
-/* An acknowledgement of an earlier session, by its line (analysis/alert/saved_acks.h); node_id: any member of its deployment. */
-void app_keep_ack(struct app *app, uint32_t node_id, const char *line);
 /* What an operator did past the actions, into the log. */
 void app_tell_action(struct app *app, uint32_t node_id, struct action_facts *facts);
 /* That on-alert fails, and why; NULL: it works again. */

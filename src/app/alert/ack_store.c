@@ -160,7 +160,6 @@ static bool try_restore(const struct ack_store *store, const struct saved_ack *a
 	const struct model *m = store->app->model;
 	const struct deployment *d;
 	const struct node *member;
-	struct buf line = BUF_INIT;
 	size_t cursor = 0, first = 0;
 
 	while ((d = model_next_deployment(m, &cursor)))
@@ -169,10 +168,7 @@ static bool try_restore(const struct ack_store *store, const struct saved_ack *a
 	member = d ? model_next_member(m, d->id, &first) : NULL;
 	if (!member)
 		return false;
-	saved_ack_format(a, &line);
-	line.data[line.len - 1] = '\0';
-	app_keep_ack(store->app, member->id, line.data);
-	buf_free(&line);
+	app_observe_local(store->app, ASK_SAVED_ACK, member->id, saved_ack_to_facts(a));
 	return true;
 }
 

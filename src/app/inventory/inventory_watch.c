@@ -12,7 +12,6 @@
 #include "base/file.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "model/inventory/apply_labels.h"
 #include "analysis/inventory/label_changes.h"
 
 #define READ_EVERY_S 1.0
@@ -44,19 +43,10 @@ struct inventory_watch {
 
 /* --- labels and targets --- */
 
-static void emit_change(struct app *app, uint32_t node_id, const char *name, const char *key,
-			const char *value)
-{
-	struct action_facts facts = {.stage = ACTION_VERIFIED, .command = value, .outcome = ""};
-
-	text_format(facts.name, sizeof(facts.name), "%s", name);
-	text_format(facts.subject, sizeof(facts.subject), "%s", key);
-	app_tell_action(app, node_id, &facts);
-}
-
 static void emit_label(void *app, uint32_t node_id, enum node_label label, const char *value)
 {
-	emit_change(app, node_id, ACTION_LABEL, node_label_key(label), value);
+	app_observe_local(app, ASK_LABEL, node_id,
+			  (union local_facts){.label = {node_label_key(label), value}});
 }
 
 static void on_relabel(struct ev_loop *loop, ev_prepare *prepare, int events)
@@ -84,7 +74,7 @@ static void drop_targets(struct inventory_watch *w, const struct inventory *next
 		const struct endpoint *addr = endpoint_is_set(&n->dial) ? &n->dial : &n->addr;
 
 		if (is_target_in(&w->file, addr) && !is_target_in(next, addr))
-			emit_change(w->app, n->id, ACTION_DROP_TARGET, "", "");
+			app_observe_local(w->app, ASK_DROP_TARGET, n->id, (union local_facts){0});
 	}
 	watch_nodes_changed(w->app->watch);
 }
@@ -92,7 +82,6 @@ static void drop_targets(struct inventory_watch *w, const struct inventory *next
 static void add_targets(struct inventory_watch *w)
 {
 	bool *is_known = mem_alloc((w->file.count + 1) * sizeof(*is_known));
-	char addr[ENDPOINT_TEXT_BYTES];
 	const struct node *n;
 	uint32_t member_id = 0;
 
@@ -104,10 +93,13 @@ static void add_targets(struct inventory_watch *w)
 		if (e)
 			is_known[e - w->file.entries] = true;
 	}
-	for (size_t i = 0; i < w->file.count; i++)
+	for (size_t i = 0; i < w->file.count; i++) {
+		const struct endpoint *addr = &w->file.entries[i].first;
+
 		if (w->file.entries[i].is_target && !is_known[i])
-			emit_change(w->app, member_id, ACTION_ADD_TARGET, "",
-				    endpoint_format(&w->file.entries[i].first, addr));
+			app_observe_local(w->app, ASK_ADD_TARGET, member_id,
+					  (union local_facts){.target = {addr->host, addr->port}});
+	}
 	free(is_known);
 	w->targets_due_ms = 0;
 	watch_nodes_changed(w->app->watch);

@@ -93,14 +93,10 @@ static void apply_to_model(struct app *app, const struct roll_session *session, 
 		size_t cursor = 0;
 		const struct node *member =
 		    model_next_member(app->model, session->deployment_id, &cursor);
-		struct action_facts facts = {.stage =
-						 log_events ? ACTION_VERIFIED : ACTION_ACCEPTED,
-					     .name = ACTION_ROLL,
-					     .command = line,
-					     .outcome = ""};
 
 		if (member)
-			app_tell_action(app, member->id, &facts);
+			app_observe_local(app, ASK_ROLL_LINE, member->id,
+					  (union local_facts){.roll = {line, !log_events}});
 	}
 }
 

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/number.h"
+#include "io/recording/local_entry.h"
 #include "model/cluster/slot_text.h"
 
 /* --- events ----------------------------------------------------------------------------------- */
@@ -85,4 +87,46 @@ enum link_cause legacy_link_cause(enum link_state state, const char *reason)
 		return LINK_CAUSE_NONE;
 	return state == LINK_FAILED && reason && strstr(reason, "refused") ? LINK_CAUSE_REFUSED
 									   : LINK_CAUSE_OTHER;
+}
+
+/* --- local facts ------------------------------------------------------------------------------ */
+
+bool legacy_convert_action(struct observation *obs, union local_facts *facts, struct endpoint *addr)
+{
+	const struct action_facts *a = obs->u.action;
+	bool is_verified = a->stage == ACTION_VERIFIED;
+	int64_t number, port = endpoint_parse(addr, a->command, 0) ? addr->port : -1;
+
+	if (!number_parse(a->command, strlen(a->command), 0, INT64_MAX, &number))
+		number = -1;
+	const struct {
+		const char *name;
+		enum question question;
+		union local_facts facts;
+	} kinds[] = {
+	    {"note", ASK_NOTE, {.note = {a->subject, a->outcome, a->operator_name}}},
+	    {"ack", ASK_ACK, {.ack = {number, a->operator_name}}},
+	    {"on-alert", ASK_ON_ALERT, {.on_alert = {!is_verified, a->outcome}}},
+	    {"waited", ASK_WRITE_PAUSE, {.write_pause = {a->subject, number}}},
+	    {"roll", ASK_ROLL_LINE, {.roll = {a->command, !is_verified}}},
+	    {"unfinished", ASK_UNFINISHED, {.unfinished_wall_ms = number}},
+	    {"poll-lag", ASK_POLL_LAG, {.poll_lag_ms = number}},
+	    {"label", ASK_LABEL, {.label = {a->subject, a->command}}},
+	    {"add-target", ASK_ADD_TARGET, {.target = {addr->host, port}}},
+	    {"drop-target", ASK_DROP_TARGET, {.target = {"", 0}}},
+	};
+
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+		if (strcmp(a->name, kinds[i].name) != 0)
+			continue;
+		*facts = kinds[i].facts;
+		obs->question = kinds[i].question;
+		obs->u.local = facts;
+		if (!local_facts_are_valid(obs->question, *facts)) {
+			obs->question = ASK_NONE;
+			obs->node_id = 0;
+		}
+		return true;
+	}
+	return false;
 }

@@ -10,5 +10,10 @@ void legacy_fill_event(struct event *e);
 /* Derives why a connection failed, which older recordings do not store, from the connection's state
  * and its error text. `reason` may be NULL. */
 enum link_cause legacy_link_cause(enum link_state state, const char *reason);
+/* Formats 1 to 4 store local facts as actions with reserved names. Converts such an ASK_ACTION
+ * observation, which then points into `facts` and `addr`; one with an invalid value becomes ASK_NONE
+ * and has no effect. Returns false for a real action. */
+bool legacy_convert_action(struct observation *obs, union local_facts *facts,
+			   struct endpoint *addr);
 
 #endif

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
+#include "io/recording/local_entry.h"
 #include "model/endpoint/endpoint_facts.h"
 #include "model/history/history_import.h"
 #include "io/recording/keyframe.h"
@@ -46,7 +47,7 @@ struct recorder {
 	int64_t interval_ms;
 	uint64_t events_generation; /* of the log, as far as it is written */
 	unsigned events_cuts;       /* of the log, the same */
-	char blotted[5][SENTENCE_BYTES]; /* texts of the observation at hand */
+	char blotted[2 + LOCAL_FIELDS_MAX][SENTENCE_BYTES]; /* texts of the observation at hand */
 };
 
 static void blot(void *owner, char *data, size_t len)
@@ -219,6 +220,14 @@ static struct action_facts blotted_action(struct recorder *r, const struct actio
 	return out;
 }
 
+static union local_facts blotted_local(struct recorder *r, const struct local_field *f, union local_facts facts)
+{
+	for (size_t i = 0; f[i].type != LOCAL_END; i++)
+		if (f[i].type == LOCAL_TEXT)
+			*local_text(&facts, &f[i]) = blotted(r, 2 + i, *local_text(&facts, &f[i]));
+	return facts;
+}
+
 /* The reply's bytes into r->raw, without secrets. */
 static void take_reply(struct recorder *r, enum question q, const struct reply *reply)
 {
@@ -243,6 +252,7 @@ void recorder_add(struct recorder *r, const struct model *m, const struct observ
 	struct observation copy = *obs;
 	struct action_facts action;
 	struct endpoint_facts endpoint;
+	union local_facts local;
 	const struct buf *raw = NULL;
 
 	if (has_ended(r))
@@ -260,6 +270,10 @@ void recorder_add(struct recorder *r, const struct model *m, const struct observ
 		blot(r, endpoint.spec.master, strlen(endpoint.spec.master));
 		blot(r, endpoint.run_id, strlen(endpoint.run_id));
 		copy.u.endpoint = &endpoint;
+	}
+	if (local_fields(obs->question)) {
+		local = blotted_local(r, local_fields(obs->question), *obs->u.local);
+		copy.u.local = &local;
 	}
 	if (obs->raw) {
 		take_reply(r, obs->question, obs->raw);

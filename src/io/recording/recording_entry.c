@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "io/recording/local_entry.h"
 #include "model/endpoint/endpoint_facts.h"
 #include "io/recording/keyframe_fields.h"
 #include "io/recording/legacy_fields.h"
@@ -239,6 +240,15 @@ static void put_kept(const struct kept_facts *k, struct buf *out)
 	text_put(out, k->why);
 }
 
+static void put_local(enum question q, union local_facts facts, struct buf *out)
+{
+	for (const struct local_field *f = local_fields(q); f->type != LOCAL_END; f++)
+		if (f->type == LOCAL_TEXT)
+			text_put(out, *local_text(&facts, f));
+		else
+			varint_put_signed(out, *local_number(&facts, f));
+}
+
 static void put_facts(const struct observation *obs, struct buf *out)
 {
 	varint_put(out, obs->answer);
@@ -257,6 +267,8 @@ static void put_facts(const struct observation *obs, struct buf *out)
 		put_endpoint(obs->u.endpoint, out);
 	} else if (obs->question == ASK_KEPT) {
 		put_kept(obs->u.kept, out);
+	} else if (local_fields(obs->question)) {
+		put_local(obs->question, *obs->u.local, out);
 	}
 }
 
@@ -299,7 +311,7 @@ static void put_reply(struct entry_writer *w, struct source *s, unsigned flags,
 static bool has_facts(enum question q)
 {
 	return q == ASK_TARGET || q == ASK_LINK || q == ASK_ACTION || q == ASK_PROBE ||
-	       q == ASK_KEPT || q == ASK_ENDPOINT;
+	       q == ASK_KEPT || q == ASK_ENDPOINT || local_fields(q);
 }
 
 bool entry_put_observation(struct entry_writer *w, const struct observation *obs,
@@ -348,6 +360,8 @@ struct entry_reader {
 	struct probe_facts probe;
 	struct endpoint_facts endpoint;
 	struct kept_facts kept;
+	union local_facts local;
+	char local_texts[LOCAL_FIELDS_MAX][TEXT_BYTES];
 	char text[TEXT_BYTES], name[NAME_BYTES];
 	char command[TEXT_BYTES], operator_name[TEXT_BYTES], outcome[TEXT_BYTES];
 };
@@ -498,7 +512,8 @@ static bool get_action(struct entry_reader *r, struct span *in, struct observati
 	a->action_id = (uint32_t)id;
 	a->stage = (enum action_stage)stage;
 	obs->u.action = a;
-	find_refusal(r, obs);
+	if (!legacy_convert_action(obs, &r->local, &r->target.addr))
+		find_refusal(r, obs);
 	return true;
 }
 
@@ -582,6 +597,23 @@ static bool get_kept(struct entry_reader *r, struct span *in, struct observation
 	return k->since_ms <= obs->recv_ms && k->until_ms <= obs->recv_ms;
 }
 
+static bool get_local(struct entry_reader *r, struct span *in, struct observation *obs)
+{
+	const struct local_field *f = local_fields(obs->question);
+
+	for (size_t i = 0; f[i].type != LOCAL_END; i++) {
+		if (f[i].type == LOCAL_TEXT) {
+			*local_text(&r->local, &f[i]) = r->local_texts[i];
+			if (!get_text(in, r->local_texts[i], TEXT_BYTES, NULL))
+				return false;
+		} else if (!get_count(in, local_number(&r->local, &f[i]))) {
+			return false;
+		}
+	}
+	obs->u.local = &r->local;
+	return local_facts_are_valid(obs->question, r->local);
+}
+
 static bool get_facts(struct entry_reader *r, struct span *in, struct observation *obs)
 {
 	uint64_t answer, error;
@@ -605,6 +637,8 @@ static bool get_facts(struct entry_reader *r, struct span *in, struct observatio
 	case ASK_KEPT:
 		return get_kept(r, in, obs);
 	default:
+		if (local_fields(obs->question))
+			return get_local(r, in, obs);
 		/* Facts come from a reply only. */
 		return obs->answer != ANSWER_OK;
 	}

@@ -2,7 +2,6 @@
  * show in what the nodes say of themselves and of each other. */
 #include <string.h>
 
-#include "base/number.h"
 #include "base/text.h"
 #include "model/failover/failovers_store.h"
 
@@ -332,12 +331,12 @@ void failover_members_expire(struct model *m, struct failover_record *f)
 
 /* --- redoubt's own action ---------------------------------------------------------------------------- */
 
-static struct group *acted_on(struct model *m, const struct action_facts *a, const struct node *n)
+static struct group *acted_on(struct model *m, const char *master, const struct node *n)
 {
 	struct deployment *d = deployment_get(m, n->deployment_id);
 	if (d == NULL)
 		return NULL;
-	return d->kind == KIND_SENTINEL ? group_find(d, a->subject)
+	return d->kind == KIND_SENTINEL ? group_find(d, master)
 					: group_get(m, n->group_id);
 }
 
@@ -359,21 +358,21 @@ bool node_takes_over(const struct model *m, const struct node *n)
 }
 
 /* Notes it in the group's newest record, which the sent command opened or found. */
-void failovers_waited(struct model *m, const struct action_facts *a, const struct node *n)
+void failovers_waited(struct model *m, const struct node *n, const char *master, int64_t ms)
 {
-	struct group *g = n != NULL ? acted_on(m, a, n) : NULL;
+	struct group *g = n != NULL ? acted_on(m, master, n) : NULL;
 	struct failover_record *f = failover_recent(m, 0);
 	for (size_t age = 1; g != NULL && f != NULL && !failover_is_of(m, f, g); age++)
 		f = failover_recent(m, age);
-	if (g == NULL || f == NULL ||
-	    !number_parse(a->command, strlen(a->command), 0, INT32_MAX, &f->waited_ms))
+	if (g == NULL || f == NULL)
 		return;
+	f->waited_ms = ms;
 	m->changed |= TOPIC_HEALTH | TOPIC_EVENTS;
 }
 
 void failovers_action(struct model *m, const struct action_facts *a, const struct node *n)
 {
-	struct group *g = n != NULL ? acted_on(m, a, n) : NULL;
+	struct group *g = n != NULL ? acted_on(m, a->subject, n) : NULL;
 	if (g == NULL || strcmp(a->name, "failover") != 0)
 		return;
 	struct failover_record *f = asked_of(m, g);

@@ -4,29 +4,31 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/text.h"
 #include "model/inventory/node_labels.h"
 #include "model/store.h"
 
-static void set_label(struct model *m, const struct action_facts *a, struct node *n)
+static void set_label(struct model *m, const union local_facts *f, struct node *n)
 {
-	enum node_label label = node_label_by_key(a->subject);
+	enum node_label label = node_label_by_key(f->label.key);
 
-	if (label == NODE_LABEL_COUNT || strlen(a->command) > NODE_LABEL_MAX)
+	if (label == NODE_LABEL_COUNT || strlen(f->label.value) > NODE_LABEL_MAX)
 		return;
 	if (!n->labels)
 		n->labels = mem_alloc(sizeof(*n->labels));
 	char **value = node_labels_member(n->labels, label);
 
 	free(*value);
-	*value = a->command[0] ? mem_strdup(a->command) : NULL;
+	*value = f->label.value[0] ? mem_strdup(f->label.value) : NULL;
 	m->has_labels = true;
 }
 
-static void add_target(struct model *m, const struct action_facts *a, struct node *n)
+static void add_target(struct model *m, const union local_facts *f, struct node *n)
 {
-	struct endpoint addr;
+	struct endpoint addr = {.port = (uint16_t)f->target.port};
 
-	if (!endpoint_parse(&addr, a->command, 0) || node_by_addr(m, &addr))
+	text_format(addr.host, sizeof(addr.host), "%s", f->target.host);
+	if (!endpoint_is_set(&addr) || node_by_addr(m, &addr))
 		return;
 	struct node *target = node_new(m, n->deployment_id, &addr);
 
@@ -35,35 +37,26 @@ static void add_target(struct model *m, const struct action_facts *a, struct nod
 	deployment_get(m, n->deployment_id)->regroup = true;
 }
 
-static void drop_target(struct model *m, const struct action_facts *a, struct node *n)
+/* Afterwards the node is reached only at the address that it announces. */
+static void drop_target(struct model *m, struct node *n)
 {
 	char text[ENDPOINT_TEXT_BYTES];
 
-	(void)a;
 	if (endpoint_is_set(&n->dial) && !endpoint_equal(&n->dial, &n->addr))
 		node_drop_key(m, n, "", endpoint_format(&n->dial, text));
 	n->dial = (struct endpoint){0};
 	n->is_target = false;
 }
 
-bool apply_inventory_change(struct model *m, const struct action_facts *a, struct node *n)
+void apply_inventory_change(struct model *m, const struct observation *obs, struct node *n)
 {
-	static const struct {
-		const char *name;
-		void (*apply)(struct model *m, const struct action_facts *a, struct node *n);
-	} changes[] = {
-	    {ACTION_LABEL, set_label},
-	    {ACTION_ADD_TARGET, add_target},
-	    {ACTION_DROP_TARGET, drop_target},
-	};
-
-	for (size_t i = 0; i < sizeof(changes) / sizeof(changes[0]); i++) {
-		if (strcmp(a->name, changes[i].name) != 0)
-			continue;
-		if (n)
-			changes[i].apply(m, a, n);
-		m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY;
-		return true;
-	}
-	return false;
+	m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY;
+	if (!n)
+		return;
+	if (obs->question == ASK_LABEL)
+		set_label(m, obs->u.local, n);
+	else if (obs->question == ASK_ADD_TARGET)
+		add_target(m, obs->u.local, n);
+	else
+		drop_target(m, n);
 }

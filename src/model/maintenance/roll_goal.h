@@ -3,7 +3,7 @@
  * only available before its restart. The order and the progress are not stored; roll.h derives them
  * from the servers.
  *
- * Every change is a line of text. The lines reach the model as ACTION_ROLL observations, so
+ * Every change is a line of text. The lines reach the model as ASK_ROLL_LINE observations, so
  * recordings contain them, and they also form the plan file. A later line overrides an earlier one:
  *
  *   goal BEGAN SINCE HOSTS TO FROM BY  starts a new plan

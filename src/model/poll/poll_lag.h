@@ -11,8 +11,5 @@
 /* Returns by how many milliseconds a reply from n is overdue, or 0 if it is not. The allowed
  * silence is model_late_after plus the time that redoubt itself is behind its poll schedule. */
 int64_t node_late_ms(const struct model *m, const struct node *n, int64_t now_ms);
-/* Stores in the model how far redoubt is behind its poll schedule, from an ACTION_POLL_LAG
- * observation. */
-void apply_poll_lag(struct model *m, const struct action_facts *a);
 
 #endif

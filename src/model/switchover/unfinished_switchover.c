@@ -4,12 +4,7 @@
  */
 #include "model/switchover/unfinished_switchover.h"
 
-#include <string.h>
-
-#include "base/number.h"
 #include "model/store.h"
-
-#define WALL_MAX_MS (INT64_C(1) << 46)
 
 int64_t group_unfinished_switchover_wall_ms(const struct model *m, const struct group *g)
 {
@@ -34,12 +29,11 @@ static bool shares_report(const struct node *n, const struct node *other)
 	       (n->unfinished_id != 0 && n->unfinished_id == other->unfinished_id);
 }
 
-void apply_unfinished_switchover(struct model *m, const struct action_facts *a, struct node *n)
+void apply_unfinished_switchover(struct model *m, struct node *n, int64_t wall_ms)
 {
 	const struct deployment *d = n ? deployment_get(m, n->deployment_id) : NULL;
-	int64_t wall_ms;
 
-	if (!d || !number_parse(a->command, strlen(a->command), 0, WALL_MAX_MS, &wall_ms))
+	if (!d)
 		return;
 	for (size_t i = 0; i < d->member_count; i++) {
 		struct node *other = member_at(m, d, i);

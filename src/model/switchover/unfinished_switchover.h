@@ -9,8 +9,8 @@ bool group_has_unfinished_switchover(const struct model *m, const struct group *
 /* Returns the wall clock time at which the group's unfinished switchover started; 0: there is
  * none. */
 int64_t group_unfinished_switchover_wall_ms(const struct model *m, const struct group *g);
-/* Updates the model from a report (ACTION_UNFINISHED) that n's group has, or no longer has, an
+/* Updates the model from a report (ASK_UNFINISHED) that n's group has, or no longer has, an
  * unfinished switchover. */
-void apply_unfinished_switchover(struct model *m, const struct action_facts *a, struct node *n);
+void apply_unfinished_switchover(struct model *m, struct node *n, int64_t wall_ms);
 
 #endif

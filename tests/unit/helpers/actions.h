@@ -95,11 +95,9 @@ static inline void report(struct world *w, const struct action *a)
 /* What the model is told of the time that writes waited is what the closing line says. */
 static inline void waited_as_said(const struct action *a, const char *words)
 {
-	char ms[ACTION_WAITED_BYTES], said[80];
-	struct action_facts facts;
-	assert_true(action_waited_fill(a, &facts, ms));
-	assert_string_equal(facts.name, ACTION_WAITED);
-	snprintf(said, sizeof(said), "%s %.1f s", words, strtod(facts.command, NULL) / 1000);
+	char said[80];
+	assert_true(action_waited_ms(a) >= 0);
+	snprintf(said, sizeof(said), "%s %.1f s", words, (double)action_waited_ms(a) / 1000);
 	assert_has(a->outcome, said);
 }
 

@@ -464,18 +464,17 @@ static inline void assert_part(const char *text, const char *part, bool wanted, 
 #define assert_has(text, part)   assert_part(text, part, true, __FILE__, __LINE__)
 #define assert_lacks(text, part) assert_part(text, part, false, __FILE__, __LINE__)
 
-/* Right before the end of our own failover of mymaster. */
-static inline void writes_waited(struct world *w, int port, const char *ms)
+static inline void apply_local_facts(struct world *w, enum question q, uint32_t node_id, union local_facts facts)
 {
-	struct action_facts facts = { .stage = ACTION_VERIFIED,
-				      .name = ACTION_WAITED,
-				      .subject = "mymaster",
-				      .command = ms,
-				      .operator_name = "op",
-				      .outcome = "" };
-	struct observation o = observe(w, ASK_ACTION, id_at(w, port));
-	o.u.action = &facts;
+	struct observation o = observe(w, q, node_id);
+	o.u.local = &facts;
 	apply(w, &o);
+}
+
+/* Right before the end of our own failover of mymaster. */
+static inline void writes_waited(struct world *w, int port, int64_t ms)
+{
+	apply_local_facts(w, ASK_WRITE_PAUSE, id_at(w, port), (union local_facts){ .write_pause = { "mymaster", ms } });
 }
 
 #endif

@@ -176,17 +176,9 @@ static void timeout_of_only_server_is_not_contact_loss(void **state)
 	world_end(&w);
 }
 
-static void report_poll_lag(struct world *w, const char *ms)
+static void report_poll_lag(struct world *w, int64_t ms)
 {
-	struct action_facts facts = {.stage = ACTION_VERIFIED,
-				     .name = ACTION_POLL_LAG,
-				     .command = ms,
-				     .operator_name = "op",
-				     .outcome = ""};
-	struct observation o = observe(w, ASK_ACTION, 0);
-
-	o.u.action = &facts;
-	apply(w, &o);
+	apply_local_facts(w, ASK_POLL_LAG, 0, (union local_facts){.poll_lag_ms = ms});
 }
 
 static void a_stall_of_redoubt_is_no_loss_of_contact(void **state)
@@ -194,7 +186,7 @@ static void a_stall_of_redoubt_is_no_loss_of_contact(void **state)
 	struct world w = silent_world(0);
 
 	(void)state;
-	report_poll_lag(&w, "4000");
+	report_poll_lag(&w, 4000);
 	tick(&w, 5000);
 	assert_string_equal(line_of(&w).state, "OK");
 	tick(&w, 2000);
@@ -207,7 +199,7 @@ static void a_stall_of_redoubt_does_not_hide_a_hung_master(void **state)
 	struct world w = silent_world(0);
 
 	(void)state;
-	report_poll_lag(&w, "4000");
+	report_poll_lag(&w, 4000);
 	tick(&w, 5000);
 	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply within 2 s");
 	assert_string_equal(line_of(&w).state, "NO ANSWER");
@@ -220,12 +212,12 @@ static void poll_lag_does_not_make_master_overdue(void **state)
 	struct world w = silent_world(0);
 
 	(void)state;
-	report_poll_lag(&w, "2000");
+	report_poll_lag(&w, 2000);
 	tick(&w, 3000);
 	for (size_t i = 1; i < SERVERS; i++)
 		reply_to_poll(&w, all_ports[i]);
 	assert_string_equal(line_of(&w).state, "OK");
-	report_poll_lag(&w, "0");
+	report_poll_lag(&w, 0);
 	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
 	world_end(&w);
 }

@@ -186,7 +186,7 @@ static void planned_move(void **state)
 			act(&w, 26001, ACTION_SENT, "mymaster", "");
 		fail_over(&w);
 		if (ours)
-			writes_waited(&w, 26001, "480");
+			writes_waited(&w, 26001, 480);
 		write_report(&w, NULL, &text);
 		assert_has(buf_str(&text), ours ? "| 1 | 0.5 s | " : "| 1 | not known | ");
 		assert_has(buf_str(&text),

@@ -95,13 +95,9 @@ static void test_silent_at_the_start(void **state)
 	scene_end(&s);
 }
 
-static void acknowledge(struct scene *s, const char *seconds)
+static void acknowledge(struct scene *s, int64_t seconds)
 {
-	struct action_facts facts = { .name = ACTION_ACK, .command = seconds, .operator_name = "ada", .outcome = "" };
-	struct observation o = observe(&s->w, ASK_ACTION, id_at(&s->w, 26001));
-
-	o.u.action = &facts;
-	apply(&s->w, &o);
+	apply_local_facts(&s->w, ASK_ACK, id_at(&s->w, 26001), (union local_facts){ .ack = { seconds, "ada" } });
 }
 
 /* Whoever knows of it hears nothing, until his time is over. */
@@ -113,7 +109,7 @@ static void test_acknowledged(void **state)
 	after(&s, 0);
 	after(&s, 6000);
 	master_lost(&s);
-	acknowledge(&s, "300");
+	acknowledge(&s, 300);
 	for (int second = 0; second < 299; second++) {
 		assert_string_equal(after(&s, 1000), "");
 		tick(&s.w, 0);

@@ -89,14 +89,10 @@ static size_t run_seconds(struct fixture *s, int seconds)
 	return count;
 }
 
-static void ack_for(struct fixture *s, const char *seconds)
+static void ack_for(struct fixture *s, int64_t seconds)
 {
-	struct action_facts facts = {
-	    .name = ACTION_ACK, .command = seconds, .operator_name = "ada", .outcome = ""};
-	struct observation o = observe(&s->w, ASK_ACTION, id_at(&s->w, 26001));
-
-	o.u.action = &facts;
-	apply(&s->w, &o);
+	apply_local_facts(&s->w, ASK_ACK, id_at(&s->w, 26001),
+			  (union local_facts){.ack = {seconds, "ada"}});
 }
 
 static void alert_fires_once_and_resolves(void **state)
@@ -237,7 +233,7 @@ static void alert_repeats_if_configured(void **state)
 	s.rules.repeat_s = 300;
 	link_lost(&s.w, 21001);
 	assert_int_equal(run_seconds(&s, 11 + 3 * 300), 4);
-	ack_for(&s, "3600");
+	ack_for(&s, 3600);
 	assert_int_equal(run_seconds(&s, 3599), 0);
 	assert_int_equal(run_seconds(&s, 2), 1);
 	link_up(&s.w, 21001);
@@ -256,7 +252,7 @@ static void ack_silences_alert_until_expiry(void **state)
 	fixture_init(&s);
 	link_lost(&s.w, 21002);
 	run_seconds(&s, 30);
-	ack_for(&s, "3600");
+	ack_for(&s, 3600);
 	ack = ack_next(s.w.m, node_at(&s.w, 21002)->deployment_id, &cursor);
 	assert_non_null(ack);
 	assert_string_equal(ack->by, "ada");
@@ -286,7 +282,7 @@ static void ack_ends_when_alert_resolves(void **state)
 	fixture_init(&s);
 	link_lost(&s.w, 21001);
 	run_seconds(&s, 20);
-	ack_for(&s, "36000");
+	ack_for(&s, 36000);
 	link_up(&s.w, 21001);
 	assert_int_equal(run_seconds(&s, 90), 1);
 	assert_true(s.last.resolved);
@@ -304,9 +300,9 @@ static void withdrawn_ack_lets_alert_fire(void **state)
 	fixture_init(&s);
 	link_lost(&s.w, 21001);
 	run_seconds(&s, 5);
-	ack_for(&s, "3600");
+	ack_for(&s, 3600);
 	assert_int_equal(run_seconds(&s, 60), 0);
-	ack_for(&s, "0");
+	ack_for(&s, 0);
 	assert_int_equal(run_seconds(&s, 60), 1);
 	fixture_free(&s);
 }
@@ -345,16 +341,13 @@ static void assert_drawn(const struct world *w, int width, const char *expected)
 static void dashboard_shows_who_acknowledged(void **state)
 {
 	struct fixture s = {.w = shown_set()};
-	struct action_facts facts = {.name = ACTION_ACK,
-				     .command = "3600",
-				     .operator_name = "ada from 10.0.0.7",
-				     .outcome = ""};
+	union local_facts facts = {.ack = {3600, "ada from 10.0.0.7"}};
 	struct observation o;
 
 	(void)state;
 	kill_master(&s.w);
-	o = observe(&s.w, ASK_ACTION, id_of(&s.w, "10.0.0.9", 26379));
-	o.u.action = &facts;
+	o = observe(&s.w, ASK_ACK, id_of(&s.w, "10.0.0.9", 26379));
+	o.u.local = &facts;
 	apply(&s.w, &o);
 	assert_drawn(&s.w, 160, "  acknowledged by ada until ");
 	assert_drawn(&s.w, 80, "  ack ada ");
@@ -417,7 +410,7 @@ static void apply_random_change(struct fixture *s, uint32_t *seed)
 	int port = ports[next_random(seed) % 6];
 
 	if (next_random(seed) % 20 == 0)
-		ack_for(s, next_random(seed) % 4 ? "300" : "0");
+		ack_for(s, next_random(seed) % 4 ? 300 : 0);
 	else if (node_at(&s->w, port)->link.state == LINK_UP)
 		link_lost(&s->w, port);
 	else

@@ -171,7 +171,7 @@ static void saved_ack_is_restored_unchanged(void **state)
 {
 	struct world w = sentinel_world();
 	struct saved_ack a = master_ack(&w, wall(&w) - 60000);
-	struct action_facts facts = {.name = ACTION_ACK, .operator_name = "bob", .outcome = ""};
+	union local_facts facts = saved_ack_to_facts(&a);
 	struct buf line = BUF_INIT, again = BUF_INIT;
 	struct observation o;
 
@@ -179,12 +179,9 @@ static void saved_ack_is_restored_unchanged(void **state)
 	link_lost(&w, 21001);
 	tick(&w, 3000);
 	saved_ack_format(&a, &line);
-	line.data[line.len - 1] = '\0';
-	facts.command = line.data;
-	o = observe(&w, ASK_ACTION, id_at(&w, 26001));
-	o.u.action = &facts;
+	o = observe(&w, ASK_SAVED_ACK, id_at(&w, 26001));
+	o.u.local = &facts;
 	apply(&w, &o);
-	line.data[line.len - 1] = '\n';
 	saved_acks_format(w.m, &again);
 	assert_string_equal(buf_str(&again), buf_str(&line));
 	buf_free(&line);

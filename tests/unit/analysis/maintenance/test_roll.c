@@ -85,14 +85,10 @@ static void apply_lines(struct fixture *s, const char *lines)
 	char line[ROLL_LINE_BYTES];
 
 	while (roll_next_line(&lines, line)) {
-		struct action_facts facts = {.stage = ACTION_VERIFIED,
-					     .name = ACTION_ROLL,
-					     .command = line,
-					     .operator_name = "anna",
-					     .outcome = ""};
-		struct observation o = observe(&s->w, ASK_ACTION, node_of(s, 0)->id);
+		union local_facts facts = {.roll = {line, false}};
+		struct observation o = observe(&s->w, ASK_ROLL_LINE, node_of(s, 0)->id);
 
-		o.u.action = &facts;
+		o.u.local = &facts;
 		apply(&s->w, &o);
 	}
 }

@@ -11,17 +11,8 @@
 
 static void report(struct world *w, int port, int64_t started_wall_ms)
 {
-	char started[24];
-	struct action_facts facts = {.stage = ACTION_VERIFIED,
-				     .name = ACTION_UNFINISHED,
-				     .command = started,
-				     .operator_name = "op",
-				     .outcome = ""};
-	struct observation o = observe(w, ASK_ACTION, id_at(w, port));
-
-	snprintf(started, sizeof(started), "%lld", (long long)started_wall_ms);
-	o.u.action = &facts;
-	apply(w, &o);
+	apply_local_facts(w, ASK_UNFINISHED, id_at(w, port),
+			  (union local_facts){.unfinished_wall_ms = started_wall_ms});
 }
 
 static void replicate_from_itself(struct world *w, int port)

@@ -284,12 +284,16 @@ static void no_secret_is_written(void **state)
 	obs = asked(&run, ASK_ACTION, 1);
 	obs.u.action = &action;
 	give(&run, &obs);
+	obs = asked(&run, ASK_NOTE, 1);
+	obs.u.local = &(union local_facts){ .note = { SECRET, "noted " SECRET, SECRET } };
+	give(&run, &obs);
 	for (int i = 0; i < 130; i++)
 		second(&run);
 	run_close(&run);
 	all = everything_in(path_of("secret"));
 	assert_true(holds(&all, "+set"));
 	assert_true(holds(&all, "auth-pass ******"));
+	assert_true(holds(&all, "noted *****"));
 	assert_true(holds(&all, "it says *****"));
 	assert_false(holds(&all, SECRET));
 	assert_false(holds(&all, "older-password"));

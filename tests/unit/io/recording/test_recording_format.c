@@ -200,7 +200,7 @@ static void heads(void **state)
 /* One of each format there ever was stays among the golden recordings, and opens whole. */
 static void samples(void **state)
 {
-	static const char *const names[] = {"sentinel-crash.rec", "migration.rec", "kept.rec", "endpoint.rec"};
+	static const char *const names[] = {"sentinel-crash.rec", "migration.rec", "kept.rec", "endpoint.rec", "operator.rec"};
 	const char *srcdir = getenv("REDOUBT_SRCDIR");
 
 	(void)state;

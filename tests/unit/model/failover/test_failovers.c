@@ -212,7 +212,7 @@ static void moved_by_redoubt(void **state)
 	assert_int_equal(failover_unwritable_ms(record(&p.w, 0)), FACT_UNKNOWN);
 	assert_true(failover_two_masters_ms(record(&p.w, 0), p.w.now) > 0);
 	events = event_log_count(model_events(p.w.m));
-	writes_waited(&p.w, 26001, "480");
+	writes_waited(&p.w, 26001, 480);
 	assert_int_equal(event_log_count(model_events(p.w.m)), events);
 	assert_int_equal(records(&p.w), 1);
 	assert_int_equal(failover_unwritable_ms(record(&p.w, 0)), 480);

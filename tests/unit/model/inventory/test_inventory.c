@@ -8,13 +8,8 @@
 
 static void set_label(void *w, uint32_t node_id, enum node_label label, const char *value)
 {
-	struct action_facts facts = {
-	    .stage = ACTION_VERIFIED, .name = ACTION_LABEL, .command = value, .outcome = ""};
-	struct observation o = observe(w, ASK_ACTION, node_id);
-
-	snprintf(facts.subject, sizeof(facts.subject), "%s", node_label_key(label));
-	o.u.action = &facts;
-	apply(w, &o);
+	apply_local_facts(w, ASK_LABEL, node_id,
+			  (union local_facts){.label = {node_label_key(label), value}});
 }
 
 static void load(struct world *w, const char *text)

@@ -347,12 +347,8 @@ static struct collected_alerts alerts_of(const struct world *w)
 static void lost_writes_have_separate_alert(void **state)
 {
 	struct world w = replaced_world();
-	struct action_facts a = {.stage = ACTION_VERIFIED,
-				 .name = ACTION_ACK,
-				 .command = "3600",
-				 .operator_name = "ada",
-				 .outcome = ""};
-	struct observation o = observe(&w, ASK_ACTION, id_at(&w, 21002));
+	union local_facts a = {.ack = {3600, "ada"}};
+	struct observation o = observe(&w, ASK_ACK, id_at(&w, 21002));
 	struct collected_alerts alerts;
 
 	(void)state;
@@ -362,7 +358,7 @@ static void lost_writes_have_separate_alert(void **state)
 	assert_string_equal(alert_kind_name(alerts.of[0].kind), "lost-writes");
 	assert_int_equal(alerts.of[0].health, HEALTH_WARNING);
 	assert_has(alerts.of[0].headline.text, "311 writes");
-	o.u.action = &a;
+	o.u.local = &a;
 	apply(&w, &o);
 	assert_true(ack_covers(ack_of(w.m, &alerts.of[0]), &alerts.of[0]));
 	/* The new alert does not hide the first one, and is not acknowledged with it. */

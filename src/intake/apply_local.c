@@ -1,0 +1,59 @@
+/* Applies the facts that come from the operator or from redoubt itself (model/local_facts.h). */
+#include "base/text.h"
+#include "model/inventory/apply_labels.h"
+#include "model/store.h"
+#include "model/switchover/unfinished_switchover.h"
+
+static void log_note(struct model *m, const union local_facts *f, const struct node *n)
+{
+	char detail[SENTENCE_BYTES];
+
+	text_format(detail, sizeof(detail), "%s, by %s", f->note.text, f->note.by);
+	model_event(m, &(struct event_args){.kind = EVENT_NOTE,
+					    .deployment_id = n ? n->deployment_id : 0,
+					    .subject = f->note.subject,
+					    .detail = detail});
+}
+
+static void log_on_alert(struct model *m, const union local_facts *f)
+{
+	enum event_kind kind = f->on_alert.has_failed ? EVENT_ALERT_FAILED : EVENT_ALERT_WORKS;
+
+	model_event(m, &(struct event_args){
+			   .kind = kind, .subject = "on-alert", .detail = f->on_alert.error});
+}
+
+bool apply_local(struct model *m, const struct observation *obs, struct node *n)
+{
+	const union local_facts *f = obs->u.local;
+
+	switch (obs->question) {
+	case ASK_NOTE:
+		log_note(m, f, n);
+		return true;
+	case ASK_ON_ALERT:
+		log_on_alert(m, f);
+		return true;
+	case ASK_WRITE_PAUSE:
+		failovers_waited(m, n, f->write_pause.master, f->write_pause.ms);
+		return true;
+	case ASK_UNFINISHED:
+		apply_unfinished_switchover(m, n, f->unfinished_wall_ms);
+		return true;
+	case ASK_POLL_LAG:
+		m->poll_lag_ms = f->poll_lag_ms;
+		m->changed |= TOPIC_HEALTH;
+		return true;
+	case ASK_LABEL:
+	case ASK_ADD_TARGET:
+	case ASK_DROP_TARGET:
+		apply_inventory_change(m, obs, n);
+		return true;
+	case ASK_ACK:
+	case ASK_SAVED_ACK:
+	case ASK_ROLL_LINE:
+		return true; /* acks_observe and roll_observe apply these */
+	default:
+		return false;
+	}
+}
