@@ -2,7 +2,8 @@
 
 libapp_a_SOURCES = \
 	src/app/app.c src/app/app.h \
-	src/app/app_run.c
+	src/app/app_run.c \
+	src/app/suspend.c src/app/suspend.h
 
 libapp_a_SOURCES += \
 	src/app/action/app_actions.c src/app/action/app_actions.h \

@@ -12,6 +12,7 @@
 #include "ui/key_priority.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
+#include "app/suspend.h"
 #include "ui/ui_theme.h"
 
 #define KEYS_A_TURN   64
@@ -19,25 +20,12 @@
 
 /* --- watchers ---------------------------------------------------------------------------------- */
 
-/* The kernel leaves SIGTSTP out where no shell could bring us back: a terminal's only program, the
- * first process of a container. SIGSTOP would stop us there for ever. */
-static void stop_here(void)
-{
-	struct sigaction usual = { .sa_handler = SIG_DFL }, before;
-	sigemptyset(&usual.sa_mask);
-	sigaction(SIGTSTP, &usual, &before);
-	raise(SIGTSTP); /* goes on here at SIGCONT */
-	sigaction(SIGTSTP, &before, NULL);
-}
-
 void ui_suspend(struct ui *ui)
 {
 	if (ui->headless)
 		return;
 	screen_suspend(ui->screen);
-	ev_suspend(ui->app->loop);
-	stop_here();
-	ev_resume(ui->app->loop);
+	suspend_process(ui->app->loop, SIGTSTP);
 	screen_resume(ui->screen);
 	ui_all_stale(ui);
 	ui->dirty = true;

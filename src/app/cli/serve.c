@@ -8,6 +8,7 @@
 
 #include "app/app.h"
 #include "app/history/app_recordings.h"
+#include "app/suspend.h"
 #include "io/net/http_server.h"
 #include "app/output/logfile.h"
 #include "output/output.h"
@@ -66,6 +67,26 @@ static void on_hup(struct ev_loop *loop, ev_signal *w, int revents)
 	app_record_reopen(app);
 }
 
+static void on_suspend(struct ev_loop *loop, ev_signal *w, int revents)
+{
+	(void)revents;
+	suspend_process(loop, w->signum);
+}
+
+/* SIGTTOU keeps its default action: with a handler, the write that caused it would repeat forever. */
+static void serve_until_stopped(struct ev_loop *loop)
+{
+	ev_signal on_tstp, on_ttin;
+
+	ev_signal_init(&on_tstp, on_suspend, SIGTSTP);
+	ev_signal_init(&on_ttin, on_suspend, SIGTTIN);
+	ev_signal_start(loop, &on_tstp);
+	ev_signal_start(loop, &on_ttin);
+	ev_run(loop, 0);
+	ev_signal_stop(loop, &on_tstp);
+	ev_signal_stop(loop, &on_ttin);
+}
+
 int run_serve(struct app *app)
 {
 	struct buf err = BUF_INIT;
@@ -88,7 +109,7 @@ int run_serve(struct app *app)
 		ev_set_cb(&app->on_hup, on_hup);
 	fprintf(stderr, "redoubt: http://%s/metrics\n",
 		endpoint_format(&app->options->serve, addr));
-	ev_run(app->loop, 0);
+	serve_until_stopped(app->loop);
 	http_server_free(server);
 	return app->exit_status;
 }

@@ -14,6 +14,7 @@
 #include "io/net/link_route.h"
 #include "io/net/resolver.h"
 #include "io/net/tail.h"
+#include "model/streak.h"
 
 #define TIMEOUT_MS     5000
 #define RETRY_MS       1000
@@ -22,6 +23,10 @@
 #define RARE_RETRY_MS  30000
 #define EARLY_BYTES    ((size_t)64 * 1024 * 1024)
 #define TRACK_PER_TICK 30000
+#define LAG_MS         1000
+#define RETURN_S       10
+/* More frequent reconnects would be reported as a flapping replica. */
+#define MOVE_INTERVAL_MS (RELINKS_GAP_MS + 5000)
 
 struct conflict_tracker {
 	const struct write_set *set;
@@ -38,7 +43,9 @@ struct conflict_tracker {
 	struct secure_pages early; /* stream bytes received before the reply to COMMAND */
 	size_t early_len;
 	struct tail *tail;
-	uint32_t master_id;
+	uint32_t master_id, source_id; /* the source is the master or one of its replicas */
+	int64_t awaited, awaited_ms;   /* a recent offset of the master, and when it was noted */
+	int64_t next_move_ms;          /* the stream moves to a replica no earlier than this */
 	char replid[ID_BYTES];
 	int64_t next; /* offset of the next byte */
 	int failures; /* consecutive connections that delivered no data */
@@ -206,17 +213,11 @@ static bool can_serve(struct conflict_tracker *f, const struct node *n, bool rec
 	return false;
 }
 
-/* Returns a server that can send the next byte of the stream, or NULL. Prefers the master. A
- * replica is the fallback: it has the same stream, may have a larger backlog, and reading there
- * does not affect min-replicas-to-write. */
-static const struct node *choose_source(struct conflict_tracker *f)
+static const struct node *find_replica(struct conflict_tracker *f)
 {
 	const struct model *m = f->set->app->model;
-	const struct node *master = model_node(m, f->master_id);
 	const struct group *g = model_group(m, f->set->divergence.group_id);
 
-	if (master && node_answers(master) && can_serve(f, master, true))
-		return master;
 	for (size_t i = 0; g && i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
@@ -224,30 +225,76 @@ static const struct node *choose_source(struct conflict_tracker *f)
 		    can_serve(f, n, false))
 			return n;
 	}
-	if (f->error[0] == '\0')
-		text_format(f->error, sizeof(f->error), "it does not answer");
 	return NULL;
 }
 
-static void open_tail(struct conflict_tracker *f)
+static void read_from(struct conflict_tracker *f, const struct node *source)
 {
 	const struct app *app = f->set->app;
-	const struct node *source = f->is_broken ? NULL : choose_source(f);
 	struct tail_config config = {.loop = app->loop,
 				     .model = app->model,
 				     .profiles = app->network->profiles,
 				     .profile_count = app->network->count,
-				     .node_id = source ? source->id : 0,
+				     .node_id = source->id,
 				     .offset = f->next,
 				     .data = on_data,
 				     .ended = on_ended,
 				     .owner = f};
 
-	if (!source)
-		return;
+	close_tail(f);
+	f->source_id = source->id;
+	f->awaited_ms = clock_mono_ms();
 	snprintf(config.replid, sizeof(config.replid), "%s", f->replid);
 	f->failures++;
 	f->tail = tail_new(&config);
+}
+
+/* Prefers the master, which has every byte first. A replica is the fallback: it has the same
+ * stream, may have a larger backlog, and reading there does not affect min-replicas-to-write. */
+static void open_tail(struct conflict_tracker *f)
+{
+	const struct node *source = model_node(f->set->app->model, f->master_id);
+
+	if (f->is_broken)
+		return;
+	if (!source || !node_answers(source) || !can_serve(f, source, true))
+		source = find_replica(f);
+	if (source)
+		read_from(f, source);
+	else if (f->error[0] == '\0')
+		text_format(f->error, sizeof(f->error), "it does not answer");
+}
+
+/* True if the stream lacks bytes that the master reported more than LAG_MS ago. */
+static bool is_lagging(struct conflict_tracker *f, const struct node *master, int64_t now_ms)
+{
+	if (f->next > f->awaited) {
+		f->awaited = master->info.master_repl_offset;
+		f->awaited_ms = now_ms;
+	}
+	return now_ms - f->awaited_ms > LAG_MS;
+}
+
+/* Tracking can last for hours, and a reader that freezes meanwhile (SIGSTOP, a sleeping laptop)
+ * would pause writes during the master's SHUTDOWN. So the stream moves to a replica, if the
+ * master's backlog leaves enough time to return when that replica lags. */
+static void reconsider_source(struct conflict_tracker *f, int64_t now_ms)
+{
+	const struct node *master = model_node(f->set->app->model, f->master_id), *replica;
+
+	if (!master || !node_says_master(master))
+		return;
+	if (f->source_id != master->id) {
+		if (is_lagging(f, master, now_ms) && can_serve(f, master, false))
+			read_from(f, master);
+	} else if (!f->on_update && now_ms >= f->next_move_ms &&
+		   f->next > master->info.master_repl_offset &&
+		   master->repl_rate_bytes_s * RETURN_S < (double)master->info.backlog_size_bytes &&
+		   (replica = find_replica(f))) {
+		f->next_move_ms = now_ms + MOVE_INTERVAL_MS;
+		f->failures = 0;
+		read_from(f, replica);
+	}
 }
 
 /* Handles another failover or a restart, after which the stream continues under a new replication
@@ -271,7 +318,7 @@ static void switch_to_new_master(struct conflict_tracker *f)
 	snprintf(f->replid, sizeof(f->replid), "%s", master->info.replid);
 	f->master_id = master->id;
 	f->failures = 0;
-	f->retry_ms = 0;
+	f->retry_ms = f->next_move_ms = f->awaited = 0;
 	close_tail(f);
 	query_rules(f);
 }
@@ -303,7 +350,9 @@ void conflict_tracker_tick(struct conflict_tracker *f)
 		return;
 	}
 	switch_to_new_master(f);
-	if (!f->tail && clock_mono_ms() >= f->retry_ms)
+	if (f->tail)
+		reconsider_source(f, clock_mono_ms());
+	else if (clock_mono_ms() >= f->retry_ms)
 		open_tail(f);
 	/* During a give-back (`busy`), another thread may be reading the write buffer. */
 	if (f->changes && key_changes_is_full(f->changes) && !f->set->busy)
@@ -374,7 +423,8 @@ struct conflict_tracker *conflict_tracker_new(const struct write_set *s)
 	if (!secure_pages_reserve(&f->early, EARLY_BYTES))
 		give_up(f, "no memory left");
 	if (f->replid[0] == '\0')
-		give_up(f, "it was restarted with another replication history");
+		give_up(
+		    f, "its replication history does not reach the point where these writes began");
 	query_rules(f);
 	open_tail(f);
 	return f;

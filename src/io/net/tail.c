@@ -30,6 +30,7 @@
 #define WORKING_MS     1000 /* an idle connection counts as working after this time */
 #define WHY_BYTES      WITH_ADDRESSES(1, 200)
 
+#define SHUTTING_DOWN      "the server is shutting down"
 #define COUNTED_AS_REPLICA "min-replicas-to-write is set, and it would be counted as a replica"
 
 /* 65536 is an invalid port, so Sentinels and redoubt do not list the tail as a replica. Client
@@ -47,6 +48,7 @@ enum request { REQUEST_NAME, REQUEST_INFO, REQUEST_PSYNC, REQUEST_PING };
 enum next { NEXT_DISCONNECT, NEXT_RECONNECT, NEXT_INFO, NEXT_PSYNC_TIMEOUT, NEXT_END };
 
 struct tail {
+	struct tail *older; /* the next one in all_tails */
 	struct tail_config config;
 	struct resolver *resolver;
 	struct link *link;            /* NULL while disconnected, and after the end */
@@ -64,11 +66,18 @@ struct tail {
 	bool in_callback, free_pending; /* tail_free is deferred during the data callback */
 };
 
+static struct tail *all_tails;
+
 /* --- preconditions ---------------------------------------------------------------------------- */
 
 static bool counts_replicas(const struct info_facts *f)
 {
 	return f->role == ROLE_MASTER && f->good_replicas != FACT_UNKNOWN;
+}
+
+static bool is_shutting_down(const struct info_facts *f)
+{
+	return strcmp(f->paused_reason, "shutdown_in_progress") == 0;
 }
 
 static const char *server_state_error(const struct info_facts *f)
@@ -80,8 +89,8 @@ static const char *server_state_error(const struct info_facts *f)
 		return "the server has written nothing yet";
 	if (f->role == ROLE_REPLICA && f->master_link_up != 1)
 		return "the server is a replica that is not linked to its master";
-	if (strcmp(f->paused_reason, "shutdown_in_progress") == 0)
-		return "the server is shutting down";
+	if (is_shutting_down(f))
+		return SHUTTING_DOWN;
 	if (f->failover_state[0] != '\0' && strcmp(f->failover_state, "no-failover") != 0)
 		return "the server is handing over to a replica";
 	return NULL;
@@ -122,14 +131,16 @@ static double write_rate(const struct node *n, const struct info_facts *f)
 }
 
 /* Returns the first byte that is still in the backlog when PSYNC arrives, one round trip after that
- * INFO. */
+ * INFO. While a replica lags, the backlog can exceed its size, so `unused` is negative. The server
+ * drops the excess as soon as that replica catches up or disconnects
+ * (replication.c:incrementalTrimReplicationBacklog). */
 static int64_t earliest_byte(const struct node *n, const struct info_facts *f, int64_t rtt_us)
 {
 	int64_t unused = f->backlog_size_bytes - f->backlog_histlen_bytes;
 	double seconds =
 	    1.5 * (double)rtt_us / 1e6 + (forks_immediately(n) ? FORK_JITTER_S : JITTER_S);
 	double margin = (double)f->backlog_size_bytes / SPARE_FRACTION +
-			write_rate(n, f) * seconds - (double)(unused > 0 ? unused : 0);
+			write_rate(n, f) * seconds - (double)unused;
 
 	if (margin > (double)f->backlog_histlen_bytes) /* not even the next byte is safe */
 		margin = (double)f->backlog_histlen_bytes + 1;
@@ -143,8 +154,8 @@ static const char *stream_error_text(const struct info_facts *f, const char *rep
 
 	if (why)
 		return why;
-	if (f->program != PROGRAM_REDIS || f->provider != PROVIDER_NONE)
-		return "reading the replication stream was not tested on this kind of server";
+	if (program_counts_records(f->program) || f->is_active_replica)
+		return "the server has another replication protocol";
 	if (history_end(f, replid) == 0)
 		return "the server has another replication id now";
 	if (f->backlog_active != 1 || f->backlog_first_byte_offset == FACT_UNKNOWN ||
@@ -392,6 +403,11 @@ static bool ends_with_getack(struct tail *t, const char *data, size_t len)
 
 static void destroy(struct tail *t)
 {
+	struct tail **slot = &all_tails;
+
+	while (*slot != t)
+		slot = &(*slot)->older;
+	*slot = t->older;
 	disconnect(t);
 	resolver_free(t->resolver);
 	free(t);
@@ -440,6 +456,8 @@ static void on_check(struct ev_loop *loop, ev_timer *w, int events)
 		return;
 	if (counts_replicas(&n->info)) {
 		finish(t, COUNTED_AS_REPLICA);
+	} else if (n->info.role == ROLE_REPLICA && is_shutting_down(&n->info)) {
+		finish(t, SHUTTING_DOWN); /* only a master sends GETACK */
 	} else if (n->info_at_ms - t->alive_ms >= KEEP_ALIVE_MS) {
 		t->alive_ms = n->info_at_ms;
 		link_send_newline(t->link);
@@ -514,6 +532,8 @@ struct tail *tail_new(const struct tail_config *config)
 {
 	struct tail *t = mem_alloc(sizeof(*t));
 
+	t->older = all_tails;
+	all_tails = t;
 	t->config = *config;
 	t->offset = config->offset;
 	t->resolver = resolver_new(config->loop);
@@ -537,6 +557,16 @@ void tail_start(struct tail *t)
 	}
 	disconnect(t);
 	dial(t);
+}
+
+void tail_disconnect_all(void)
+{
+	for (struct tail *t = all_tails; t; t = t->older) {
+		if (!t->link || t->config.is_standby)
+			continue;
+		disconnect(t);
+		schedule(t, NEXT_RECONNECT, 0.);
+	}
 }
 
 int64_t tail_offset(const struct tail *t)

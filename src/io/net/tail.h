@@ -14,7 +14,7 @@
  *   tail no later than the placeholder replicas of a switchover
  *   (actions/switchover/sentinel_fence.c).
  * - A server that waits for its replicas during SHUTDOWN requests an acknowledgement and then sends
- *   nothing more. The tail disconnects in that case.
+ *   nothing more. The tail disconnects in that case, and before redoubt is suspended.
  *
  * Two commands do notice a tail. WAIT counts it on a connection that has written nothing. FAILOVER
  * without TO, which a master without replicas would refuse, waits for the tail until its timeout or
@@ -74,6 +74,8 @@ bool tail_send_name(struct link *l, uint32_t tag);
 struct tail *tail_new(const struct tail_config *config);
 /* Starts reading the replication stream, for a tail that was created with is_standby. */
 void tail_start(struct tail *t);
+/* Closes the streams of all tails in this process. They resume when the event loop runs again. */
+void tail_disconnect_all(void);
 /* Returns the replication offset after the last byte passed to the `data` callback. Inside that
  * callback, the bytes of the current call are included. */
 int64_t tail_offset(const struct tail *t);

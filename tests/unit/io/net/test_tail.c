@@ -180,6 +180,7 @@ static void tail_requires_offset_within_backlog(void **state)
 	(void)state;
 	assert_refusal(NODE, ID, 2000, "");
 	assert_refusal(NODE, ID, 5001, "");
+	assert_refusal(NODE "# KeyDB\r\n", ID, 5001, "");
 	assert_refusal(NODE, ID, 5002, "the server has not reached that offset");
 	assert_refusal(NODE, ID, 1000, "the server's backlog starts after that offset");
 	assert_refusal(NODE, ID, 1100, "the replication backlog is too small for this write rate");
@@ -192,6 +193,15 @@ static void tail_requires_offset_within_backlog(void **state)
 		       ID, 1, "the server has no backlog");
 	assert_refusal("role:master\r\nmaster_repl_offset:9\r\n", "", 1,
 		       "the server has another replication id now");
+}
+
+/* The excess disappears when a lagging replica disconnects, which may happen just before PSYNC. */
+static void tail_does_not_rely_on_oversized_backlog(void **state)
+{
+	(void)state;
+	assert_refusal(NODE "repl_backlog_size:1000\r\n", ID, 4000,
+		       "the replication backlog is too small for this write rate");
+	assert_refusal(NODE "repl_backlog_size:1000\r\n", ID, 4100, "");
 }
 
 static void tail_is_refused_in_unsafe_server_states(void **state)
@@ -553,6 +563,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(tail_requires_offset_within_backlog),
+	    cmocka_unit_test(tail_does_not_rely_on_oversized_backlog),
 	    cmocka_unit_test(tail_is_refused_in_unsafe_server_states),
 	    cmocka_unit_test(unexpected_psync_reply_ends_tail),
 	    cmocka_unit_test(bytes_after_continue_reply_are_stream_data),
