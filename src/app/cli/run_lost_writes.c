@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -205,8 +206,8 @@ static int query_processes(const struct options *o, const char *socket_dir, cons
 			fd = local_socket_connect(path);
 		if (fd < 0)
 			continue;
-		(*found)++;
 		status = run_request(o, fd, request);
+		*found += !o->lost_writes || status != WRITES_NOT_FOUND;
 		is_incomplete |= o->lost_writes && status == EXIT_UNKNOWN;
 		if (o->lost_writes && (status == 0 || status == EXIT_UNKNOWN))
 			status = WRITES_NOT_FOUND;
@@ -257,6 +258,9 @@ int run_lost_writes(const struct options *o)
 	}
 	buf_free(&request);
 	buf_free(&err);
+	/* A list that was not printed must not look like an empty one. */
+	if ((o->lost_writes || o->dry_run) && ferror(stdout))
+		return output_failed("the list", EIO);
 	if (status != WRITES_NOT_FOUND)
 		return status;
 	if (found == 0) {

@@ -184,8 +184,20 @@ static void list_keys(struct control_client *c, const struct give_back *g)
 		send_result(c, g);
 }
 
+/* A dry run and --yes show no dialog. */
+static void send_risks(struct control_client *c, const struct give_back *g)
+{
+	struct sheet *s = mem_alloc(sizeof(*s));
+
+	give_back_add_risks(g, s);
+	for (size_t i = 0; i < s->line_count; i++)
+		send_event(c, (struct run_line){.event = RUN_WARNING, .detail = s->lines[i].text});
+	free(s);
+}
+
 static void present_plan(struct control_client *c, const struct give_back *g)
 {
+	send_risks(c, g);
 	if (c->request == REQUEST_PLAN || (c->request == REQUEST_GIVE && g->planned == 0)) {
 		list_keys(c, g);
 		return;
@@ -280,6 +292,10 @@ static void handle_list(struct control_client *c, const char *target)
 {
 	struct buf out = BUF_INIT;
 
+	if (!write_list_covers(c->server->app, target)) {
+		send_line(c, CONTROL_END, "-1"); /* another redoubt may watch the target */
+		return;
+	}
 	write_list_format(c->server->app, target, c->format, &out);
 	send_listing(c, &out);
 	buf_free(&out);

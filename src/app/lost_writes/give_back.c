@@ -17,7 +17,6 @@
 #include "actions/lost_writes/command_words.h"
 #include "app/lost_writes/give_back_private.h"
 #include "app/lost_writes/write_store.h"
-#include "model/server_kind.h"
 #include "io/net/link_route.h"
 #include "io/net/resolver.h"
 #include "io/redis/info.h"
@@ -374,8 +373,6 @@ bool give_back_start(struct app *app)
 	if (g->mode == GIVE_TO_MASTER && (!group || app_is_read_only(app, group->deployment_id))) {
 		return refuse(g, "read-only: nothing can be given back");
 	}
-	if (g->mode == GIVE_TO_MASTER && server_find_untested(app->model, group, NULL))
-		return refuse(g, "giving writes back was not tested on this kind of server");
 	if (g->mode == GIVE_TO_MASTER && g->planned == 0)
 		return refuse(g, "none of the writes can be given back");
 	g->stage = GIVE_RUNS;

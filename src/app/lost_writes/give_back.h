@@ -84,6 +84,8 @@ size_t give_back_remaining(const struct give_back *g);
 void give_back_fill_dialog(const struct app *app, struct sheet *s);
 /* Adds one page of keys to the dialog, with the result for each key. */
 void give_back_add_keys(const struct give_back *g, struct sheet *out);
+/* Adds the warnings that apply although no conflict was found. */
+void give_back_add_risks(const struct give_back *g, struct sheet *out);
 /* Shows the next or the previous page of keys. */
 void give_back_turn_page(struct app *app, int step);
 

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "actions/action/support.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/text.h"
@@ -150,6 +151,20 @@ static void add_plan(const struct give_back *g, struct sheet *out)
 				       reason == REASON_UNPROVEN ? g->unproven : "");
 }
 
+void give_back_add_risks(const struct give_back *g, struct sheet *out)
+{
+	const struct write_set *s = give_set(g);
+
+	if (!s || g->stage != GIVE_PLANNED || g->planned == 0 || g->mode == GIVE_DISCARD)
+		return;
+	sheet_line_add(out, HEALTH_WARNING, "risk",
+		       "redoubt cannot see later commands that had no effect, such as DEL of a "
+		       "missing key: that key would reappear");
+	support_warning_add(out, g->app->model,
+			    &(struct action_context){.deployment_id = s->divergence.deployment_id,
+						     .group_id = s->divergence.group_id});
+}
+
 /* --- modes and state -------------------------------------------------------------------------- */
 
 static void add_modes(const struct give_back *g, struct sheet *out)
@@ -217,7 +232,7 @@ static void summarize_plan(const struct give_back *g, struct sheet_summary *s)
 	if (g->mode == GIVE_DISCARD)
 		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL, "ALL KEPT WRITES");
 	else
-		summary_set(s, SUMMARY_LOSS, HEALTH_OK, "none: no newer value is overwritten");
+		summary_set(s, SUMMARY_LOSS, HEALTH_OK, "no newer value is overwritten");
 	if (g->mode == GIVE_TO_MASTER)
 		summary_set(s, SUMMARY_CLIENTS, HEALTH_OK, "each key changes in one transaction");
 }
@@ -255,6 +270,7 @@ void give_back_fill_dialog(const struct app *app, struct sheet *s)
 		add_stored_writes(g, set, s);
 	if (g->plan)
 		add_plan(g, s);
+	give_back_add_risks(g, s);
 	if (g->refused[0])
 		sheet_line_add(s, HEALTH_CRITICAL, "refused", "%s", g->refused);
 	if (g->stage != GIVE_PLANNED)

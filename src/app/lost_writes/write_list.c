@@ -23,6 +23,19 @@ static bool is_in_deployment(const struct app *app, const struct write_set *s, c
 		model_find_node(app->model, s->divergence.deployment_id, &addr));
 }
 
+bool write_list_covers(const struct app *app, const char *target)
+{
+	const struct deployment *d;
+	struct endpoint addr;
+
+	if (!endpoint_parse(&addr, target, DEFAULT_PORT))
+		return target[0] == '\0';
+	for (size_t cursor = 0; (d = model_next_deployment(app->model, &cursor));)
+		if (model_find_node(app->model, d->id, &addr))
+			return true;
+	return false;
+}
+
 static int64_t lost_bytes(const struct write_set *s)
 {
 	return lost_writes_some_gone(&s->facts) ? s->facts.lost_bytes : 0;

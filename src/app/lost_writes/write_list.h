@@ -17,5 +17,7 @@ void write_list_for_peer(const struct app *app, struct buf *out);
  * group's name, or the address of the old or the new master. */
 const struct write_set *write_list_find(const struct app *app, const char *name,
 					const char *target);
+/* True if this process watches the server `target`, or if `target` is empty. */
+bool write_list_covers(const struct app *app, const char *target);
 
 #endif
