@@ -8,7 +8,8 @@
  * they would become unreachable.
  *
  * The keys are counted at those nodes (like redis-cli.c:clusterManagerFixOpenSlot) when the dialog
- * opens, and again before the change.
+ * opens, and again before the change. COUNTKEYSINSLOT sees only the selected database, so a
+ * cluster with several (Valkey 9) is counted in each.
  */
 #include "actions/action/cluster_common.h"
 
@@ -24,6 +25,8 @@
 #include "actions/failover/failover.h"
 
 #define HALF_OPEN_MAX 64
+#define DATABASES_MAX 256
+#define PENDING_MAX   16
 /*
  * A slot opened more recently may belong to a running reshard, which opens one side after the
  * other.
@@ -36,19 +39,22 @@
 #define READ_BACK_MS      20000
 #define READ_BACK_NODE_MS 1500
 
+/* One command of the count: COUNTKEYSINSLOT, or the SELECT before it. */
 struct key_count {
 	uint32_t id;
-	int64_t keys; /* FACT_UNKNOWN until the node replies */
+	int database;
+	bool is_select;
+	int64_t keys; /* FACT_UNKNOWN until the node replies; 0 for SELECT */
 };
 
 struct plan {
 	uint16_t slot;
 	bool importing;
-	/* Number of nodes to check; requests and replies of the second count. */
+	/* Number of commands in a count; requests and replies of the second count. */
 	size_t count, sent, replies;
 	size_t permission_checks; /* number of permission checks sent before the first key count */
 	bool closing;
-	struct key_count nodes[];
+	struct key_count commands[];
 };
 
 /* --- preconditions ---------------------------------------------------------------------------- */
@@ -95,19 +101,42 @@ static bool is_counted(const struct half_open_slot *h, const struct node *n)
 				  : n != h->node && n->member && n->member->flags & CFLAG_MASTER;
 }
 
+/* Writes the commands for n to `out` unless that is NULL, and returns their number. Database 0 comes
+ * last, so the connection ends up there. */
+static size_t plan_node(const struct node *n, struct key_count *out)
+{
+	int64_t last = n->info.last_database;
+	size_t databases = last > 0 && last < DATABASES_MAX ? (size_t)last + 1 : 1;
+	size_t count =
+	    last > 0 || (n->info.valkey && node_version_from(n, 9, 0)) ? 2 * databases : 1;
+
+	for (size_t i = 0; out && i < count; i++)
+		out[count - 1 - i] =
+		    (struct key_count){n->id, (int)(i / 2), i % 2 == 1, FACT_UNKNOWN};
+	return count;
+}
+
+static size_t plan_nodes(const struct model *m, const struct half_open_slot *h,
+			 struct key_count *out)
+{
+	const struct node *n;
+	size_t cursor = 0, count = 0;
+
+	while ((n = model_next_member(m, h->node->deployment_id, &cursor)))
+		if (is_counted(h, n))
+			count += plan_node(n, out ? out + count : NULL);
+	return count;
+}
+
 static void plan_key_counts(struct action *a, const struct model *m, const struct half_open_slot *h)
 {
-	const struct deployment *d = model_deployment(m, h->node->deployment_id);
-	struct plan *p = mem_alloc(sizeof(*p) + d->member_count * sizeof(p->nodes[0]));
-	const struct node *n;
-	size_t cursor = 0;
+	struct plan *p = mem_alloc(sizeof(*p) + plan_nodes(m, h, NULL) * sizeof(p->commands[0]));
 
 	p->slot = h->slot->slot;
 	p->importing = h->slot->importing;
+	p->count = plan_nodes(m, h, p->commands);
 	a->plan = p;
-	while ((n = model_next_member(m, d->id, &cursor)))
-		if (is_counted(h, n))
-			p->nodes[p->count++] = (struct key_count){n->id, FACT_UNKNOWN};
+	a->fingerprint = p->count; /* another database may come into use before the confirmation */
 }
 
 static bool is_hidden(const struct plan *p, const struct node *n)
@@ -121,11 +150,14 @@ static bool can_count(struct action *a, const struct model *m)
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	for (size_t i = 0; i < p->count; i++) {
-		const struct node *n = model_node(m, p->nodes[i].id);
+		const struct node *n = model_node(m, p->commands[i].id);
 
 		if (!cluster_node_responds(n))
 			return action_block(a, "%s does not answer: keys of slot %u may be there",
 					    endpoint_format(&n->addr, addr), p->slot);
+		if (n->info.last_database >= DATABASES_MAX || p->count >= ACTION_REPLIES_MAX)
+			return action_block(a, "%s uses too many databases to count their keys",
+					    endpoint_format(&n->addr, addr));
 		if (is_hidden(p, n))
 			return action_block(a,
 					    "closing it could lose keys: from Redis 8.4 on, other "
@@ -180,6 +212,19 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 
 /* --- counting keys when the dialog opens ------------------------------------------------------ */
 
+static int write_command(const struct plan *p, size_t index, char (*argv)[NAME_BYTES])
+{
+	if (p->commands[index].is_select) {
+		snprintf(argv[0], NAME_BYTES, "SELECT");
+		snprintf(argv[1], NAME_BYTES, "%d", p->commands[index].database);
+		return 2;
+	}
+	snprintf(argv[0], NAME_BYTES, "CLUSTER");
+	snprintf(argv[1], NAME_BYTES, "COUNTKEYSINSLOT");
+	snprintf(argv[2], NAME_BYTES, "%u", p->slot);
+	return 3;
+}
+
 static int build_check(const struct action *a, const struct model *m, size_t checks_sent,
 		       uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
@@ -195,16 +240,18 @@ static int build_check(const struct action *a, const struct model *m, size_t che
 	}
 	if (checks_sent - p->permission_checks >= p->count)
 		return 0;
-	*node_id = p->nodes[checks_sent - p->permission_checks].id;
-	snprintf(argv[0], NAME_BYTES, "CLUSTER");
-	snprintf(argv[1], NAME_BYTES, "COUNTKEYSINSLOT");
-	snprintf(argv[2], NAME_BYTES, "%u", p->slot);
-	return 3;
+	*node_id = p->commands[checks_sent - p->permission_checks].id;
+	return write_command(p, checks_sent - p->permission_checks, argv);
 }
 
 static bool parse_count(struct key_count *entry, enum answer answer, const char *text)
 {
-	return answer == ANSWER_OK && number_parse(text, strlen(text), 0, INT64_MAX, &entry->keys);
+	if (!entry->is_select)
+		return answer == ANSWER_OK &&
+		       number_parse(text, strlen(text), 0, INT32_MAX, &entry->keys);
+	entry->keys = 0;
+	/* A user without SELECT cannot have left database 0. */
+	return answer == ANSWER_OK || (answer == ANSWER_REFUSED && entry->database == 0);
 }
 
 static bool handle_check_reply(struct action *a, enum answer answer, const char *text,
@@ -214,9 +261,9 @@ static bool handle_check_reply(struct action *a, enum answer answer, const char 
 	size_t index = a->may.questions - 1 - (p ? p->permission_checks : 0);
 
 	(void)now_ms;
-	if (!p || index >= p->count || !parse_count(&p->nodes[index], answer, text))
+	if (!p || index >= p->count || !parse_count(&p->commands[index], answer, text))
 		return false;
-	if (p->nodes[index].keys > 0 && a->sheet.state == SHEET_CONFIRM) {
+	if (p->commands[index].keys > 0 && a->sheet.state == SHEET_CONFIRM) {
 		a->sheet.state = SHEET_BLOCKED;
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "closing it would lose keys, which have to be moved first");
@@ -236,16 +283,17 @@ static bool describe_keys(struct action *a, const struct model *m)
 	bool hidden = false;
 
 	for (size_t i = 0; i < p->count; i++) {
-		const struct node *n = model_node(m, p->nodes[i].id);
+		const struct node *n = model_node(m, p->commands[i].id);
 
 		hidden |= is_hidden(p, n);
-		unknown += p->nodes[i].keys == FACT_UNKNOWN;
-		if (p->nodes[i].keys <= 0 || !n)
+		unknown += p->commands[i].keys == FACT_UNKNOWN;
+		if (p->commands[i].keys <= 0 || !n)
 			continue;
-		sum += p->nodes[i].keys;
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "keys", "%s of this slot at %s",
-			       units_count(p->nodes[i].keys, keys),
-			       endpoint_format(&n->addr, addr));
+		sum += p->commands[i].keys;
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "keys",
+			       "%s of this slot at %s, database %d",
+			       units_count(p->commands[i].keys, keys),
+			       endpoint_format(&n->addr, addr), p->commands[i].database);
 	}
 	if (hidden)
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "keys", "cannot be counted");
@@ -285,11 +333,12 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 	(void)m;
 	(void)now_ms;
 	if (p->sent < p->count) {
-		*out = (struct action_command){.node_id = p->nodes[p->sent].id,
-					       .argc = 3,
-					       .argv = {"CLUSTER", "COUNTKEYSINSLOT"}};
-		snprintf(out->argv[2], NAME_BYTES, "%u", p->slot);
-		p->nodes[p->sent++].keys = FACT_UNKNOWN;
+		/* A count follows its SELECT immediately, so that both use the same connection. */
+		if (p->commands[p->sent].is_select && p->sent - p->replies >= PENDING_MAX)
+			return false;
+		*out = (struct action_command){.node_id = p->commands[p->sent].id};
+		out->argc = write_command(p, p->sent, out->argv);
+		p->commands[p->sent++].keys = FACT_UNKNOWN;
 	} else if (p->replies == p->count && !p->closing) {
 		*out = (struct action_command){.node_id = a->target_ids[0], .argc = a->argc};
 		memcpy(out->argv, a->argv, sizeof(out->argv));
@@ -325,7 +374,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 
 	if (index < p->count) {
 		p->replies++;
-		handle_recount(a, m, &p->nodes[index], answer, text);
+		handle_recount(a, m, &p->commands[index], answer, text);
 		return;
 	}
 	a->replied_ms = now_ms;

@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "model/cluster/migrations.h"
 #include "analysis/cluster/open_slots.h"
 #include "analysis/cluster/slot_heat.h"
@@ -21,15 +22,18 @@ void watch_count_open_slot(struct entry *e)
 	const struct node *n = model_node(e->watch->config.model, e->id);
 	int slot = n ? open_slots_next_to_count(n) : -1;
 	int64_t now_ms = clock_mono_ms();
+	/* COUNTKEYSINSLOT counts only in the selected database, SLOT-STATS in all. */
+	enum question q = n && n->info.last_database > 0 ? ASK_SLOT_STATS : ASK_SLOT_KEYS;
 	char arg[16];
 
-	if (slot < 0 || !e->link || now_ms < e->slot_keys_ms ||
-	    link_has_pending(e->link, ASK_SLOT_KEYS))
+	if (slot < 0 || !e->link || now_ms < e->slot_keys_ms || link_has_pending(e->link, q))
 		return;
 	snprintf(arg, sizeof(arg), "%d", slot);
-	if (!link_ask(e->link, ASK_SLOT_KEYS, arg, 0))
+	if (q == ASK_SLOT_STATS)
+		text_append(arg, sizeof(arg), " %d", slot);
+	if (!link_ask(e->link, q, arg, 0))
 		return;
-	e->asked |= QUESTION_BIT(ASK_SLOT_KEYS);
+	e->asked |= QUESTION_BIT(q);
 	e->slot_keys_ms = now_ms + OPEN_INTERVAL_MS;
 }
 
@@ -112,8 +116,11 @@ void watch_ask_slot_stats(struct entry *e)
 
 void watch_note_slot_stats(struct entry *e, bool is_barred)
 {
+	const struct node *n = model_node(e->watch->config.model, e->id);
+
 	if (!is_barred)
 		return;
+	watch_note_slot_keys(e, n && n->info.last_database > 0);
 	e->stats_from = 0;
 	e->stats_ms = clock_mono_ms() + DENIED_RETRY_MS;
 }

@@ -32,20 +32,24 @@ static void record_key_count(struct open_slot *o, int64_t keys, int64_t now_ms)
 	o->keys_ms = now_ms;
 }
 
-void apply_slot_keys(struct model *m, const struct observation *obs, struct node *n)
+void open_slot_record_keys(struct model *m, struct node *n, int64_t slot, int64_t keys)
 {
-	struct open_slot *o;
-	int64_t slot;
+	struct open_slot *o = find_migrating_slot(n->member, slot);
 
-	if (!obs->arg || !number_parse(obs->arg, strlen(obs->arg), 0, SLOT_COUNT - 1, &slot))
-		return;
-	o = find_migrating_slot(n->member, slot);
 	if (!o)
 		return;
-	record_key_count(o, obs->u.slot_keys, m->now_ms);
+	record_key_count(o, keys, m->now_ms);
 	m->changed |= TOPIC_VALUES;
 	/* Request CLUSTER NODES to see if the slot is still open; large clusters poll it rarely. */
 	if (o->keys == 0 || m->now_ms - n->member->self_ms >= NODES_MAX_AGE_MS)
 		n->member->wanted_ms =
 		    m->now_ms + 1; /* + 1: newer than a reply in this millisecond */
+}
+
+void apply_slot_keys(struct model *m, const struct observation *obs, struct node *n)
+{
+	int64_t slot;
+
+	if (obs->arg && number_parse(obs->arg, strlen(obs->arg), 0, SLOT_COUNT - 1, &slot))
+		open_slot_record_keys(m, n, slot, obs->u.slot_keys);
 }

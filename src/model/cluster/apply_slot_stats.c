@@ -45,6 +45,8 @@ void apply_slot_stats(struct model *m, const struct observation *obs, struct nod
 	if (!h)
 		return;
 	h->refused = ERROR_NONE;
+	if (f->count == 1 && f->items[0].keys >= 0)
+		open_slot_record_keys(m, n, f->items[0].slot, f->items[0].keys);
 	for (size_t i = 0; i < f->count; i++) {
 		const struct slot_stat *s = &f->items[i];
 

@@ -136,9 +136,62 @@ static void importing_slot_counts_keys_only_at_the_importer(void **state)
 	world_end(&w);
 }
 
+/* COUNTKEYSINSLOT sees only the selected database, and so does valkey-cli --cluster fix. */
+static void keys_are_counted_in_every_database(void **state)
+{
+	struct world w = half_open("[42->-" CID2 "]");
+	char argv[ACTION_ASK_ARGV][NAME_BYTES], selected[NAME_BYTES] = "0";
+	struct action_facts facts;
+	struct action *a;
+
+	(void)state;
+	info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100, "db2:keys=20,expires=0\r\n");
+	a = open_on(&w, &action_close_slot, 7001);
+	action_ask(a, w.m, argv, w.now);
+	action_asked(a, ANSWER_REFUSED, ERROR_OTHER, "ERR Invalid slot", w.now, &facts);
+	while (action_ask(a, w.m, argv, w.now) > 0) {
+		bool is_select = strcmp(argv[0], "SELECT") == 0;
+
+		if (is_select)
+			memcpy(selected, argv[1], sizeof(selected));
+		action_asked(a, ANSWER_OK, ERROR_NONE,
+			     is_select            ? "OK"
+			     : selected[0] == '2' ? "20"
+						  : "0",
+			     w.now, &facts);
+	}
+	action_brief_again(a, w.m, w.now);
+	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
+	assert_true(has_line(a, "keys", "20 of this slot at 127.0.0.1:7002, database 2"));
+	assert_true(has_line(a, "run instead", "CLUSTER SETSLOT 42 IMPORTING"));
+	assert_string_equal(selected, "0");
+	action_free(a);
+	world_end(&w);
+}
+
+static void refused_select_keeps_the_slot_open(void **state)
+{
+	struct world w = half_open("[42->-" CID2 "]");
+	struct action_command c;
+	struct action *a;
+
+	(void)state;
+	info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100, "db2:keys=20,expires=0\r\n");
+	a = open_on(&w, &action_close_slot, 7001);
+	sent(a, &w);
+	assert_true(action_next(a, w.m, w.now, &c));
+	assert_string_equal(c.argv[0], "SELECT");
+	action_replied(a, w.m, 0, ANSWER_REFUSED, "NOPERM", w.now);
+	assert_int_equal(a->stage, ACTION_FAILED);
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(keys_are_counted_in_every_database),
+	    cmocka_unit_test(refused_select_keeps_the_slot_open),
 	    cmocka_unit_test(half_open_slot_is_closed_after_counting_keys),
 	    cmocka_unit_test(slot_stays_open_if_keys_would_be_lost),
 	    cmocka_unit_test(importing_slot_counts_keys_only_at_the_importer),
