@@ -129,6 +129,7 @@
 	X(COUNT, has_config_file, "config_file: 0, 1")                                             \
 	X(COUNT, master_link_up, "master_link_status: 0, 1")                                       \
 	X(COUNT, keys, "the sum over dbN; 0 if the section is empty")                              \
+	X(COUNT, applied_records, "slave_repl_offset of Dragonfly and Kvrocks")                    \
 	X(COUNT, last_database, "the highest N of dbN")                                            \
 	X(COUNT, volatile_keys, "the sum of their expires")                                        \
 	X(COUNT, keys_ttl_ms, "the longest of their avg_ttl; 0: not measured")

@@ -22,8 +22,9 @@ switchover_fails() {
 		jq -es 'last | .status >= 5'
 }
 
-stop_is_unknown() {
-	redoubt --format json --ok-to-stop "127.0.0.1:${PORTS[-1]}" "$TARGET" | tee /dev/stderr | grep '"unsupported"'
+stop_check_warns() {
+	redoubt --format json --ok-to-stop "127.0.0.1:${PORTS[-1]}" "$TARGET" | tee /dev/stderr |
+		jq -e '.status == 1 and any(.reasons[]; .kind == "unsupported")'
 }
 
 for server in dragonfly:1.27.1:900000:null kvrocks:2.13.0:900000:null keydb:6.3.4:null:0; do
@@ -33,7 +34,7 @@ for server in dragonfly:1.27.1:900000:null kvrocks:2.13.0:900000:null keydb:6.3.
 		(replica(${PORTS[1]}) | .lag_records == $records and .lag_bytes == $bytes and .lag_seconds == $bytes)" "$TARGET"
 	wait_check 30 "$kind: no switchover" switchover_fails
 done
-wait_check 30 "no verdict on a stop" stop_is_unknown
+wait_check 30 "a stop is judged, with a warning" stop_check_warns
 
 imitate keydb-active 2
 wait_check 30 "active replicas are no split brain" once_holds '.health == "ok" and (.nodes | length) == 2' "$TARGET"

@@ -4,6 +4,8 @@
 
 #include "model/endpoint/client_endpoint.h"
 
+#define ENDPOINT_WAIT_TEXT "waiting for the endpoint to lead to the new master"
+
 /* Writes "leads to replica 10.0.0.1:6379". Returns out. */
 char *client_endpoint_predicate(const struct model *m, const struct client_endpoint *e,
 				char out[static SENTENCE_BYTES]);

@@ -599,7 +599,7 @@ void forecast_group(const struct model *m, const struct group *g, enum forecast_
 	bool differs = false;
 	forecast_clear(out);
 	const char *owner = deployment_failover_owner(m, d);
-	if (owner != NULL)
+	if (owner != NULL && which != FORECAST_MANUAL)
 		text_format(out->text, sizeof(out->text), "failovers are up to %s", owner);
 	else if (d != NULL && d->kind == KIND_SENTINEL)
 		forecast_sentinels(m, g, which, now_ms, out, &differs);

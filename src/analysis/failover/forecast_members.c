@@ -149,11 +149,13 @@ static void break_tie(const struct model *m, const struct group *g, struct forec
 }
 
 /* Chooses among replicas with equal data for a manual failover: by lowest priority, then by
- * address. Replicas with priority 0 and sub-replicas come last. */
+ * address. Replicas with priority 0 and sub-replicas come last. Servers without byte offsets always
+ * tie, so the number of applied records decides first. */
 static void break_manual_tie(const struct model *m, const struct group *g, struct forecast *out)
 {
 	struct forecast_replica *best = NULL;
 	uint64_t best_priority = 0;
+	int64_t most_records = FACT_UNKNOWN;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 		for (size_t k = 0; n != NULL && k < out->rivals; k++) {
@@ -161,16 +163,23 @@ static void break_manual_tie(const struct model *m, const struct group *g, struc
 			uint64_t priority =
 			    is_sub_replica(m, g, n) ? UINT64_MAX : (uint64_t)n->info.priority - 1;
 			if (out->replicas[k].node_id != n->id ||
-			    (best != NULL && priority >= best_priority))
+			    (best != NULL && (n->info.applied_records != most_records
+						  ? n->info.applied_records < most_records
+						  : priority >= best_priority)))
 				continue;
 			best = &out->replicas[k];
 			best_priority = priority;
+			most_records = n->info.applied_records;
 		}
 	}
 	if (best == NULL)
 		return;
 	put_first(out, best);
-	text_format(out->text, sizeof(out->text), "the first of %zu with equal data", out->rivals);
+	if (most_records > 0)
+		text_format(out->text, sizeof(out->text), "no other has more records");
+	else
+		text_format(out->text, sizeof(out->text), "the first of %zu with equal data",
+			    out->rivals);
 	out->rivals = 0;
 	forecast_cost(m, g, out);
 }

@@ -44,8 +44,8 @@ bool stop_reason_is_temporary(const struct stop_reason *r)
 	if (r->kind == STOP_MEMBER_NOT_READY || r->kind == STOP_NO_MAJORITY)
 		return r->other_id != 0 && r->member.state != REJOIN_STUCK;
 	return r->kind == STOP_FAILOVER || r->kind == STOP_SLOTS_MOVE ||
-	       r->kind == STOP_CANNOT_SWITCH_OVER ||
-	       (r->answer == STOP_UNKNOWN && r->kind != STOP_UNSUPPORTED);
+	       r->kind == STOP_CANNOT_SWITCH_OVER || r->kind == STOP_ENDPOINT ||
+	       r->answer == STOP_UNKNOWN;
 }
 
 const struct stop_reason *stop_reason_of(const struct stop_verdict *v, enum stop_kind kind)
@@ -247,11 +247,9 @@ static void check_node(struct stop_ctx *s, const struct node *n)
 		stop_check_server(s, n);
 }
 
-/* Adds a reason for each node whose stop redoubt cannot judge, and excludes it from the other checks. */
-static void exclude_unsupported(struct stop_ctx *s)
+static void warn_of_untested(struct stop_ctx *s)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
-	size_t kept = 0;
 	for (size_t i = 0; i < s->nodes.count; i++) {
 		const struct node *n = model_node(s->m, s->nodes.ids[i]);
 		const struct node *untested =
@@ -262,14 +260,11 @@ static void exclude_unsupported(struct stop_ctx *s)
 		if (name)
 			stop_add_reason(s,
 					(struct stop_reason){.kind = STOP_UNSUPPORTED,
-							     .answer = STOP_UNKNOWN,
+							     .answer = STOP_LESS_SAFE,
 							     .node_id = n->id},
-					"redoubt does not know how %s handles the loss of %s", name,
-					endpoint_format(&n->addr, addr));
-		else
-			s->nodes.ids[kept++] = n->id;
+					"%s runs on %s, where this check was not tested",
+					endpoint_format(&n->addr, addr), name);
 	}
-	s->nodes.count = kept;
 }
 
 static void run_checks(struct stop_ctx *s, const uint32_t *ids, size_t count)
@@ -279,11 +274,11 @@ static void run_checks(struct stop_ctx *s, const uint32_t *ids, size_t count)
 	s->v->answer = STOP_YES;
 	s->v->count = s->v->more = 0;
 	set_nodes(s, ids, count);
-	exclude_unsupported(s);
 	while ((d = model_next_deployment(s->m, &cursor)))
 		check_deployment(s, d);
 	for (size_t i = 0; i < s->nodes.count; i++)
 		check_node(s, model_node(s->m, s->nodes.ids[i]));
+	warn_of_untested(s);
 	for (size_t i = 0; i < s->v->count; i++)
 		append_group_count(&s->v->reasons[i]);
 	host_free(&s->nodes);
@@ -303,8 +298,7 @@ void stop_check_crash(const struct model *m, const uint32_t *ids, size_t count, 
 		   count);
 }
 
-/* Returns a node of a deployment in which no node answers; NULL: there is none. */
-static const struct node *find_unreachable_deployment(const struct model *m)
+const struct node *find_unreachable_deployment(const struct model *m)
 {
 	const struct deployment *d;
 	size_t deployments = 0;

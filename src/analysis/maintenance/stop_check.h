@@ -26,6 +26,7 @@ enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* by incr
 	X(STOP_MIN_REPLICAS, "min-replicas")   /* too few replicas to accept writes */             \
 	X(STOP_SECOND_MASTER, "second-master") /* split brain with master other_id */              \
 	X(STOP_FAILOVER, "failover")                                                               \
+	X(STOP_ENDPOINT, "endpoint") /* does not lead to the master */                             \
 	X(STOP_UNSUPPORTED, "unsupported")                                                         \
 	X(STOP_SLOTS_MOVE, "slots-move")                                                           \
 	X(STOP_SLOT_HALF_OPEN, "slot-half-open")                                                   \
@@ -93,5 +94,8 @@ const char *stop_kind_name(enum stop_kind kind);
 enum health stop_answer_health(enum stop_answer answer);
 const char *stop_answer_name(enum stop_answer answer); /* yes less-safe unknown no */
 const char *stop_answer_text(enum stop_answer answer); /* "yes, with less safety" */
+/* Returns a node of a deployment in which no node answers; NULL if there is none. Such a deployment
+ * may have nodes on any host. */
+const struct node *find_unreachable_deployment(const struct model *m);
 
 #endif

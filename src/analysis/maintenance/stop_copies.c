@@ -2,7 +2,11 @@
 #include "analysis/maintenance/stop_private.h"
 
 #include "model/failover/group_failover.h"
+#include "analysis/endpoint/describe.h"
 #include "analysis/maintenance/host_private.h"
+
+/* A role that a node reports later than this after its discovery is a change of role. */
+#define FIRST_POLL_MS 3000
 
 struct copies {
 	const struct group *g;
@@ -163,6 +167,32 @@ static void check_replicas(struct stop_ctx *s, const struct copies *c)
 				"no replica replaces %s meanwhile: %s", addr, why);
 }
 
+static bool leads_to_stopping_node(const struct stop_ctx *s, const struct client_endpoint *e)
+{
+	size_t count;
+	const struct destination *to = client_endpoint_destinations(e, &count);
+	for (size_t i = 0; i < count; i++)
+		if (host_has(&s->nodes, model_node_resolve(s->m, to[i].node_id)))
+			return true;
+	return false;
+}
+
+/* An endpoint that has long been wrong, and that the stop does not affect, is only a warning. */
+static void check_endpoints(struct stop_ctx *s, const struct copies *c)
+{
+	const struct client_endpoint *e = group_pending_endpoint(s->m, c->g, c->master->id);
+	char text[SENTENCE_BYTES];
+	if (!e)
+		return;
+	bool may_follow = c->master->role_ms - c->master->joined_ms > FIRST_POLL_MS &&
+			  s->now_ms - c->master->role_ms < group_endpoint_wait_ms(c->g);
+	enum stop_answer answer = e->state == LEADS_UNKNOWN                    ? STOP_UNKNOWN
+				  : may_follow || leads_to_stopping_node(s, e) ? STOP_NO
+									       : STOP_LESS_SAFE;
+	stop_add_reason(s, make_reason(c, STOP_ENDPOINT, answer, NULL), "%s",
+			client_endpoint_sentence(s->m, e, text));
+}
+
 void stop_check_copies(struct stop_ctx *s, const struct deployment *d, const struct group *g)
 {
 	const enum stop_answer unsettled = s->is_crash ? STOP_LESS_SAFE : STOP_NO;
@@ -178,6 +208,9 @@ void stop_check_copies(struct stop_ctx *s, const struct deployment *d, const str
 	/* Only a planned stop can wait for the other members to become ready. */
 	if (!s->is_crash)
 		check_remaining_members(s, &c);
+	if (!s->is_crash && c.master && node_says_master(c.master) &&
+	    !host_has(&s->nodes, c.master->id))
+		check_endpoints(s, &c);
 	if (!c.master)
 		stop_add_reason(s, make_reason(&c, STOP_FAILOVER, unsettled, NULL),
 				"%s has no master", g->name);

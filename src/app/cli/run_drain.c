@@ -3,6 +3,7 @@
 
 #include "app/cli/run_commands.h"
 
+#include "analysis/endpoint/describe.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "app/cli/run.h"
@@ -64,7 +65,7 @@ static struct action *running_action(const struct drain *d)
 static void wait_for_drain(struct run *r, const struct drain *d)
 {
 	struct action *now;
-	size_t printed = 0;
+	size_t printed = 0, announced = SIZE_MAX;
 
 	while (drain_is_moving(r->app)) {
 		if (r->signals > 0) {
@@ -82,6 +83,11 @@ static void wait_for_drain(struct run *r, const struct drain *d)
 		}
 		ev_run(r->app->loop, EVRUN_ONCE);
 		print_ended(r, d, &printed);
+		if (printed < d->count && d->moves[printed].awaits_endpoint &&
+		    announced != printed) {
+			announced = printed;
+			run_print(r, RUN_STEP, 0, ENDPOINT_WAIT_TEXT);
+		}
 	}
 	print_ended(r, d, &printed);
 }
@@ -146,7 +152,10 @@ static int execute_drain(struct run *r)
 	if (!d)
 		return run_end(r, EXIT_REFUSED, 0, why);
 	r->several = true;
-	if (d->movable > 0) {
+	if (r->app->options->yes) {
+		drain_add_warnings(r->app, &dialog);
+		run_print_warnings(r, &dialog);
+	} else if (d->movable > 0) {
 		drain_fill_dialog(r->app, &dialog);
 		status = run_confirmed(r, &dialog);
 		if (status != 0)

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "app/cli/run_gate.h"
 #include "app/maintenance/drain_private.h"
+#include "analysis/endpoint/describe.h"
 #include "analysis/maintenance/staleness.h"
 
 #define HOST_CHECK_INTERVAL_MS 1000
@@ -160,6 +161,27 @@ static void finish_switchover(struct drain *d, struct drain_switchover *switchov
 		drain_add_moved(d, switchover);
 }
 
+/* Clients of an endpoint cannot write until it follows, so the next switchover waits for that. */
+static void wait_for_endpoints(struct app *app, struct drain *d,
+			       struct drain_switchover *switchover)
+{
+	const struct node *master =
+	    model_find_node(app->model, switchover->deployment_id, &switchover->to);
+	const struct group *g = master ? model_group(app->model, master->group_id) : NULL;
+	const struct client_endpoint *e =
+	    g ? group_pending_endpoint(app->model, g, master->id) : NULL;
+
+	if (switchover->moved_ms == 0)
+		switchover->moved_ms = clock_mono_ms();
+	switchover->awaits_endpoint =
+	    e && !d->stopping && clock_mono_ms() - switchover->moved_ms < group_endpoint_wait_ms(g);
+	if (switchover->awaits_endpoint)
+		return;
+	if (e && switchover->warning[0] == '\0')
+		client_endpoint_sentence(app->model, e, switchover->warning);
+	finish_switchover(d, switchover);
+}
+
 static void advance_switchover(struct app *app, struct drain *d,
 			       struct drain_switchover *switchover)
 {
@@ -180,7 +202,7 @@ static void advance_switchover(struct app *app, struct drain *d,
 	else
 		handle_failover_result(app, d, switchover);
 	if (switchover->stage == MOVE_RUNS && !start_next_rewrite(app, switchover))
-		finish_switchover(d, switchover);
+		wait_for_endpoints(app, d, switchover);
 }
 
 /* Handles a master that changed since planning. Sends nothing, because another switchover could
@@ -269,7 +291,9 @@ static void advance_plan(struct app *app, struct drain *d)
 {
 	struct drain_switchover *now = find_by_stage(d, MOVE_RUNS),
 				*next = find_by_stage(d, MOVE_WAITS);
-	if (now)
+	if (now && now->awaits_endpoint)
+		wait_for_endpoints(app, d, now);
+	else if (now)
 		advance_switchover(app, d, now);
 	else if (!next || d->stopping)
 		finish_drain(app, d, next ? DRAIN_STOPPED : DRAIN_DONE);
@@ -346,7 +370,7 @@ static void notify_host_back(struct app *app, const struct drain *d)
 
 static void count_ready_nodes(const struct app *app, const struct host *h, struct drain *d)
 {
-	char home[ENDPOINT_TEXT_BYTES], now[ENDPOINT_TEXT_BYTES];
+	char home[ENDPOINT_TEXT_BYTES];
 	d->nodes_ready = host_count_ready_nodes(app->model, h, d->waits, sizeof(d->waits));
 	if (d->nodes_ready == h->count && h->count < d->nodes)
 		text_format(d->waits, sizeof(d->waits), "the others are not back yet");
@@ -356,8 +380,8 @@ static void count_ready_nodes(const struct app *app, const struct host *h, struc
 			continue;
 		d->nodes_ready -= d->nodes_ready > 0;
 		text_format(d->waits, sizeof(d->waits),
-			    "%s came back as a second master: REPLICAOF %s there",
-			    endpoint_format(&away->home, home), endpoint_format(&away->now, now));
+			    "%s came back as a second master: REPLICAOF %s %u there",
+			    endpoint_format(&away->home, home), away->now.host, away->now.port);
 	}
 }
 

@@ -52,7 +52,8 @@ struct drain_switchover {
 	/* When this switchover became the next one, if it then had to wait for a fresh poll of its
 	 * nodes; else 0. */
 	int64_t due_ms;
-	int64_t began_ms, ended_ms;
+	int64_t began_ms, moved_ms, ended_ms;
+	bool awaits_endpoint; /* the master has moved, but a client endpoint has not followed yet */
 	/* The running failover or CONFIG REWRITE action; owned by the app. */
 	struct action *action;
 	/* Number of group members already checked for whether they need a CONFIG REWRITE. */
@@ -121,6 +122,8 @@ void drain_check_host_now(struct app *app);
 /* At exit, prints the progress of an unfinished drain to standard error. */
 void drain_print_unfinished(const struct app *app);
 void drain_free(struct app *app);
+/* Adds the warnings about the planned switchovers, which are also part of the dialog. */
+void drain_add_warnings(const struct app *app, struct sheet *s);
 /* Fills the drain's dialog with its current state. */
 void drain_fill_dialog(const struct app *app, struct sheet *s);
 

@@ -8,8 +8,10 @@
 #include "app/app.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "app/maintenance/drain.h"
+#include "app/maintenance/drain_private.h"
+#include "actions/action/support.h"
 #include "actions/endpoint/dialog.h"
+#include "analysis/endpoint/describe.h"
 
 static const struct {
 	const char *label;
@@ -26,6 +28,7 @@ static void describe_switchover(struct sheet *s, const struct drain_switchover *
 	const char *name = strcmp(endpoint_format(&switchover->from, from), switchover->name) == 0
 			       ? ""
 			       : switchover->name;
+	const char *status = switchover->awaits_endpoint ? ENDPOINT_WAIT_TEXT : switchover->text;
 	bool has_target = endpoint_is_set(&switchover->to) && switchover->stage != MOVE_BLOCKED;
 	bool shows_text = switchover->stage == MOVE_BLOCKED || switchover->stage == MOVE_FAILED ||
 			  switchover->stage == MOVE_RUNS;
@@ -39,11 +42,11 @@ static void describe_switchover(struct sheet *s, const struct drain_switchover *
 			    switchover->nearest       ? " (nearest)"
 			    : switchover->choices > 1 ? " or another"
 						      : "");
-	sheet_line_add(
-	    s, stages[switchover->stage].health, stages[switchover->stage].label,
-	    "%s%s%s%s%s%s%s%s", name, name[0] ? "  " : "", from, has_target ? " -> " : "",
-	    has_target ? endpoint_format(&switchover->to, to) : "", suffix,
-	    shows_text && switchover->text[0] ? ": " : "", shows_text ? switchover->text : "");
+	sheet_line_add(s, stages[switchover->stage].health, stages[switchover->stage].label,
+		       "%s%s%s%s%s%s%s%s", name, name[0] ? "  " : "", from,
+		       has_target ? " -> " : "",
+		       has_target ? endpoint_format(&switchover->to, to) : "", suffix,
+		       shows_text && status[0] ? ": " : "", shows_text ? status : "");
 }
 
 static void describe_switchovers(struct sheet *s, const struct drain *d)
@@ -152,6 +155,22 @@ static void describe_progress(struct sheet *s, const struct drain *d)
 		s->keys = "s: stop after this one";
 }
 
+void drain_add_warnings(const struct app *app, struct sheet *s)
+{
+	const struct drain *d = app->drain;
+	for (size_t i = 0; d->state == DRAIN_PLANNED && i < d->count; i++)
+		if (d->moves[i].stage == MOVE_WAITS)
+			endpoint_warn_of_delay(s, app->model,
+					       model_group(app->model, d->moves[i].group_id));
+	for (size_t i = 0; i < d->count; i++)
+		if (operator_warning_add(s, app->model, d->moves[i].group_id, UNDOABLE_ROLES))
+			break;
+	for (size_t i = 0, before = s->line_count; i < d->count && s->line_count == before; i++) {
+		const struct action_context on = drain_context(&d->moves[i]);
+		support_warning_add(s, app->model, &on);
+	}
+}
+
 void drain_fill_dialog(const struct app *app, struct sheet *s)
 {
 	const struct drain *d = app->drain;
@@ -164,13 +183,7 @@ void drain_fill_dialog(const struct app *app, struct sheet *s)
 	if (!d->is_return)
 		describe_host(s, d);
 	describe_switchovers(s, d);
-	for (size_t i = 0; d->state == DRAIN_PLANNED && i < d->count; i++)
-		if (d->moves[i].stage == MOVE_WAITS)
-			endpoint_warn_of_delay(s, app->model,
-					       model_group(app->model, d->moves[i].group_id));
-	for (size_t i = 0; i < d->count; i++)
-		if (operator_warning_add(s, app->model, d->moves[i].group_id, UNDOABLE_ROLES))
-			break;
+	drain_add_warnings(app, s);
 	if (d->state == DRAIN_MOVING)
 		describe_progress(s, d);
 	else if (d->state == DRAIN_PLANNED && d->count > 0)

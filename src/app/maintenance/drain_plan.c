@@ -227,7 +227,8 @@ void drain_add_moved(struct drain *d, const struct drain_switchover *switchover)
 	struct moved_master *away = &d->away[d->away_count++];
 	*away = (struct moved_master){.deployment_id = switchover->deployment_id,
 				      .group_id = switchover->group_id,
-				      .home = switchover->from};
+				      .home = switchover->from,
+				      .now = switchover->to};
 	memcpy(away->host, d->host, sizeof(away->host));
 	memcpy(away->name, switchover->name, sizeof(away->name));
 }

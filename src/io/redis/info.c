@@ -467,6 +467,7 @@ static const char *take_expected(struct info_parse *p, const char *text, const c
  * bytes or seconds. Kvrocks lists only connected replicas, without a state. */
 static void convert_records(struct info_facts *out)
 {
+	out->applied_records = out->slave_repl_offset;
 	out->master_repl_offset = out->slave_repl_offset = FACT_UNKNOWN;
 	for (size_t i = 0; i < out->replica_count; i++) {
 		struct info_replica *r = &out->replicas[i];

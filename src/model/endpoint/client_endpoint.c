@@ -93,6 +93,13 @@ const struct client_endpoint *group_pending_endpoint(const struct model *m, cons
 	return NULL;
 }
 
+/* Kubernetes operators update a Service every 60 s at worst. Without Sentinels, the caller may move
+ * the endpoint itself after redoubt has exited. */
+int64_t group_endpoint_wait_ms(const struct group *g)
+{
+	return g && g->view_count > 0 ? 120000 : 5000;
+}
+
 int64_t group_endpoints_followed_ms(const struct model *m, const struct group *g,
 				    uint32_t master_id)
 {

@@ -100,5 +100,7 @@ const struct client_endpoint *group_pending_endpoint(const struct model *m, cons
  */
 int64_t group_endpoints_followed_ms(const struct model *m, const struct group *g,
 				    uint32_t master_id);
+/* Returns how long redoubt waits for the group's endpoints after a switchover. */
+int64_t group_endpoint_wait_ms(const struct group *g);
 
 #endif

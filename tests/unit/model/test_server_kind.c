@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "actions/action/action.h"
+#include "analysis/failover/promotion_plan.h"
 #include "model/server_kind.h"
 #include "analysis/status_line/headline.h"
 #include "tests/unit/helpers/observe.h"
@@ -111,9 +112,28 @@ static void actions_on_untested_servers_are_allowed_with_a_warning(void **state)
 	assert_actions_warn(MANAGED, "ElastiCache manages these servers");
 }
 
+static void replica_with_most_records_is_promoted(void **state)
+{
+	struct world w = master_at(HOST, LISTED(1, 21003, 50) "kvrocks_version:2.13.0\r\n");
+	struct promotion_plan plan;
+
+	(void)state;
+	link_refused(&w, 21001);
+	tick(&w, 1000);
+	for (int port = 21002; port <= 21003; port++) {
+		link_up(&w, port);
+		info_replica_as(&w, id_at(&w, port), "standalone", port, HOST, 21001, port,
+				"kvrocks_version:2.13.0\r\nmaster_link_status:down\r\n");
+	}
+	promotion_plan_of(w.m, group_of(&w, 21001), 0, w.now, &plan);
+	assert_int_equal(plan.candidate_id, id_at(&w, 21003));
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(replica_with_most_records_is_promoted),
 	    cmocka_unit_test(provider_is_detected_from_info_or_host_name),
 	    cmocka_unit_test(unreachable_replica_of_managed_service_causes_no_warning),
 	    cmocka_unit_test(failover_is_not_advised_for_managed_or_untested_servers),
