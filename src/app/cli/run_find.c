@@ -170,6 +170,17 @@ bool run_find_group(const struct model *m, const char *name, struct action_conte
 	return search_group(m, name, &s, on, message);
 }
 
+/* "Nothing to do" is a success only if the master itself reports that role. */
+static bool master_confirms_role(const struct model *m, const struct group *g, struct buf *message)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	if (master && node_says_master(master))
+		return true;
+	buf_addstr(message, ", but no server answers as that master");
+	return false;
+}
+
 bool run_find(const struct model *m, const char *name, const char *to, struct run_found *out,
 	      struct buf *message)
 {
@@ -182,9 +193,12 @@ bool run_find(const struct model *m, const char *name, const char *to, struct ru
 		return false;
 	if (to && !find_replica(m, s.group, to, out, message))
 		return false;
-	if (out->already || !s.node || node_is_master_of(m, s.node, s.group))
+	if (out->already)
+		return master_confirms_role(m, s.group, message);
+	if (!s.node || node_is_master_of(m, s.node, s.group))
 		return true;
 	format_not_master(m, &s, clean, message);
-	out->already = !to && !node_says_master(s.node);
+	out->already =
+	    !to && !node_says_master(s.node) && master_confirms_role(m, s.group, message);
 	return out->already;
 }

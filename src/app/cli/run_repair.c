@@ -1,9 +1,12 @@
 /* --repair: finishes or rolls back a switchover that was interrupted. */
 #include "config.h"
 
+#include <string.h>
+
 #include "app/cli/run_commands.h"
 
 #include "base/clock.h"
+#include "base/text.h"
 #include "app/cli/run.h"
 #include "app/cli/run_find.h"
 #include "app/switchover/journal_scan.h"
@@ -22,6 +25,23 @@ static int send_and_follow(struct run *r, struct action *a)
 	return run_end(r, 128 + r->app->signal_number, 0, "redoubt-guard goes on with it");
 }
 
+/* Finding nothing proves nothing unless the journals and the master could be read. */
+static int end_without_repair(struct run *r, const struct group *g)
+{
+	const struct node *master = g ? model_node(r->app->model, g->master_id) : NULL;
+	const char *unreadable = journal_scan_unreadable(r->app->journals);
+	char text[SENTENCE_BYTES];
+
+	if (unreadable) {
+		text_clean(text, sizeof(text), unreadable, strlen(unreadable));
+		text_append(text, sizeof(text), " cannot be read: a switchover may be unfinished");
+		return run_end(r, EXIT_UNKNOWN, 0, text);
+	}
+	if (!master || !node_answers(master))
+		return run_end(r, EXIT_UNREACHED, 0, "the master could not be queried");
+	return run_end(r, 0, 0, "nothing to repair: no switchover is unfinished");
+}
+
 static int repair_group(struct run *r, const struct action_context *on)
 {
 	struct action *a;
@@ -32,7 +52,7 @@ static int repair_group(struct run *r, const struct action_context *on)
 		return run_end(r, EXIT_REFUSED, 0,
 			       "another redoubt or its guard is working on these servers");
 	if (!action_applies(&action_repair, on, r->app->model, clock_mono_ms()))
-		return run_end(r, 0, 0, "nothing to repair: no switchover is unfinished");
+		return end_without_repair(r, model_group(r->app->model, on->group_id));
 	a = app_action_open(r->app, &action_repair, on);
 	if (!a || a->sheet.state != SHEET_CONFIRM)
 		return run_end(r, EXIT_REFUSED, 0, a ? a->sheet.outcome : r->app->notice);

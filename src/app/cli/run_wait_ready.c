@@ -67,6 +67,9 @@ static void check_nodes(struct ready_wait *w)
 	if (w->worst.state == REJOIN_READY &&
 	    name_is_ambiguous(w->app->network, m, w->app->options->wait_ready, w->ambiguity))
 		w->worst = (struct rejoin){.state = REJOIN_UNPROVED, .wait = WAIT_LISTING};
+	if (w->worst.state == REJOIN_READY && w->nodes.has_host &&
+	    (w->node = find_unreachable_deployment(m)))
+		w->worst = (struct rejoin){.state = REJOIN_UNPROVED, .wait = WAIT_ANSWER};
 	w->polls =
 	    before.state == w->worst.state && before.wait == w->worst.wait ? w->polls + 1 : 1;
 }

@@ -264,22 +264,36 @@ static int is_journal(const struct dirent *entry)
 
 size_t journal_file_list(struct stored_journal **out)
 {
+	char unreadable[JOURNAL_PATH_BYTES];
+
+	return journal_file_list_checked(out, unreadable);
+}
+
+size_t journal_file_list_checked(struct stored_journal **out,
+				 char unreadable[static JOURNAL_PATH_BYTES])
+{
 	char directory[JOURNAL_PATH_BYTES];
 	struct dirent **names = NULL;
 	size_t count = 0, cap = 0;
 	int found = -1;
 
 	*out = NULL;
+	unreadable[0] = '\0';
 	if (state_dir_path(directory, sizeof(directory))) {
 		text_append(directory, sizeof(directory), "/" DIRECTORY);
 		found = scandir(directory, &names, is_journal, alphasort);
+		if (found < 0 && errno != ENOENT && errno != ENOTDIR)
+			memcpy(unreadable, directory, JOURNAL_PATH_BYTES);
 	}
 	while (found-- > 0) {
 		if (count < JOURNAL_FILES_MAX) {
 			*out = mem_grow(*out, &cap, count + 1, sizeof(**out));
 			text_format((*out)[count].path, JOURNAL_PATH_BYTES, "%s/%s", directory,
 				    names[found]->d_name);
-			count += read_stored(&(*out)[count]);
+			if (read_stored(&(*out)[count]))
+				count++;
+			else if (access((*out)[count].path, F_OK) == 0)
+				memcpy(unreadable, (*out)[count].path, JOURNAL_PATH_BYTES);
 		}
 		free(names[found]);
 	}

@@ -34,6 +34,9 @@ int journal_file_lock(const char *path);
 /* Reads up to JOURNAL_FILES_MAX journals, newest first, and returns their number. Free *out with
  * free(). */
 size_t journal_file_list(struct stored_journal **out);
+/* The same. Also writes the path of a journal or directory that could not be read, or "". */
+size_t journal_file_list_checked(struct stored_journal **out,
+				 char unreadable[static JOURNAL_PATH_BYTES]);
 /* Deletes unfinished journals that are older than 30 days. */
 void journal_file_prune(int64_t now_wall_ms);
 

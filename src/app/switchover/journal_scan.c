@@ -19,6 +19,7 @@
 struct listing {
 	struct stored_journal *items;
 	size_t count;
+	char unreadable[JOURNAL_PATH_BYTES];
 };
 
 struct journal_scan {
@@ -39,7 +40,7 @@ static void read_directory(void *data)
 {
 	struct journal_scan *s = data;
 
-	s->read.count = journal_file_list(&s->read.items);
+	s->read.count = journal_file_list_checked(&s->read.items, s->read.unreadable);
 }
 
 static void on_listing_read(void *data)
@@ -48,7 +49,7 @@ static void on_listing_read(void *data)
 
 	free(s->known.items);
 	s->known = s->read;
-	s->read = (struct listing){NULL, 0};
+	s->read = (struct listing){.items = NULL};
 	s->reader = NULL;
 	s->has_read = true;
 }
@@ -88,6 +89,13 @@ void journal_scan_free(struct journal_scan *s)
 bool journal_scan_settled(const struct journal_scan *s)
 {
 	return !s || s->has_read;
+}
+
+const char *journal_scan_unreadable(const struct journal_scan *s)
+{
+	if (!journal_scan_settled(s))
+		return "the directory of journals";
+	return s && s->known.unreadable[0] ? s->known.unreadable : NULL;
 }
 
 static const struct group *group_of(struct journal_scan *s, struct stored_journal *stored)

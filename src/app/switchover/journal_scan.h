@@ -15,6 +15,8 @@ void journal_scan_free(struct journal_scan *s);
 void journal_scan_tick(struct journal_scan *s);
 /* True once the directory of journals has been read for the first time. */
 bool journal_scan_settled(const struct journal_scan *s);
+/* Names a file or directory that could not be read, and may hide a switchover; NULL: none. */
+const char *journal_scan_unreadable(const struct journal_scan *s);
 /* Returns the group's newest journal whose file is locked (a switchover is running) or unlocked
  * (one was left unfinished), as is_locked selects; NULL if there is none. The journal's node ids
  * refer to the current model. The result is valid until control returns to the event loop. */
