@@ -401,6 +401,7 @@ struct comeback {
 	int64_t counted_ms;          /* the time of that INFO; 0: there was none */
 	int64_t last_count;          /* its clients; COMEBACK_UNCOUNTED: the master is new */
 	int64_t clients, earlier_clients; /* connections that stayed for two looks: now, and one look before */
+	int64_t established, established_ms; /* clients without the latest arrivals; when that was last all of them */
 	int64_t changes;             /* its rdb_changes_since_last_save */
 	int64_t written_ms;          /* the time of the last INFO with new writes */
 	int64_t writing_looks;       /* such INFOs in a row, one a second at most */

@@ -43,6 +43,12 @@
 #define QUIET_MS    300000
 /* A client that looks for the master gets one or two errors at a replica. */
 #define READONLY_ERRORS_MIN 3
+/*
+ * Before a switchover, redoubt opens a few more connections to the master, as does each redoubt that
+ * expects a failover. INFO does not distinguish them from applications, except by their age.
+ */
+#define TRANSIENT_MAX 16
+#define TRANSIENT_MS  90000
 
 /* --- counting --------------------------------------------------------------------------------- */
 
@@ -105,6 +111,11 @@ static void record_clients(struct comeback *c, int64_t count)
 	c->last_count = count;
 }
 
+static int64_t recent_clients(const struct comeback *c)
+{
+	return c->clients > c->earlier_clients ? c->clients : c->earlier_clients;
+}
+
 /* Detects writes from rdb_changes_since_last_save, which each save resets. */
 static void record_writes(struct group *g, int64_t changes, int64_t now_ms)
 {
@@ -121,9 +132,21 @@ static void record_writes(struct group *g, int64_t changes, int64_t now_ms)
 		return;
 	c->written_ms = now_ms;
 	c->writing_looks = smaller(c->writing_looks + is_new_second, SUSTAINED_POLLS);
-	c->writers = c->writing_looks < QUIET_POLLS    ? 0
-		     : c->clients > c->earlier_clients ? c->clients
-						       : c->earlier_clients;
+	c->writers = c->writing_looks < QUIET_POLLS ? 0 : recent_clients(c);
+}
+
+/* Connections that arrive as writes begin, or return after an outage, count immediately. */
+static void record_established(struct comeback *c, int64_t now_ms)
+{
+	int64_t clients = recent_clients(c), added = clients - c->established;
+	bool writes_begin = c->written_ms == now_ms && c->writing_looks <= STEADY_POLLS;
+	bool are_returning = c->ended_ms != 0 && c->established < c->before;
+
+	if (c->established_ms != 0 && now_ms - c->established_ms < TRANSIENT_MS && added > 0 &&
+	    added <= TRANSIENT_MAX && !writes_begin && !are_returning)
+		return;
+	c->established = clients;
+	c->established_ms = now_ms;
 }
 
 static void sample_master(const struct model *m, struct group *g, const struct node *master)
@@ -136,6 +159,7 @@ static void sample_master(const struct model *m, struct group *g, const struct n
 		return;
 	record_clients(c, count_clients(m, g, master));
 	record_writes(g, master->info.rdb_changes_since_last_save, master->info_at_ms);
+	record_established(c, master->info_at_ms);
 	/* If the outage began before the first poll, the current client count is the baseline. */
 	if (c->counted_ms == 0 && c->is_out)
 		c->before = c->clients;
@@ -323,7 +347,7 @@ static void record_outage(struct group *g, int64_t now_ms)
 	bool is_same_outage = c->is_out || c->awaits_write ||
 			      (state_of(c, now_ms) == CLIENT_RECOVERY_PENDING &&
 			       (c->is_held || now_ms - c->ended_ms <= RETRY_MAX_MS));
-	int64_t clients = c->clients > c->earlier_clients ? c->clients : c->earlier_clients;
+	int64_t clients = c->established_ms != 0 ? c->established : recent_clients(c);
 	/* If the writes paused before the outage, the writer may have finished: cap the count. */
 	int64_t polls = c->written_ms == c->counted_ms ? c->writing_looks
 						       : smaller(c->writing_looks, STEADY_POLLS);

@@ -141,6 +141,8 @@ static const struct state_field fields_comeback[] = {
 	INT(comeback, last_count, COMEBACK_UNCOUNTED, COMEBACK_CLIENTS_MAX),
 	INT(comeback, clients, 0, COMEBACK_CLIENTS_MAX),
 	INT(comeback, earlier_clients, 0, COMEBACK_CLIENTS_MAX),
+	INT(comeback, established, 0, COMEBACK_CLIENTS_MAX),
+	TIME(comeback, established_ms),
 	FACT(comeback, changes),
 	TIME(comeback, written_ms),
 	INT(comeback, writing_looks, 0, STATE_LIMIT),

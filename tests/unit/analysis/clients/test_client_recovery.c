@@ -120,6 +120,21 @@ static void outage_without_clients_skips_recovering_state(void **state)
 	world_end(&s.w);
 }
 
+static void connections_of_a_switchover_are_not_awaited(void **state)
+{
+	(void)state;
+	for (int applications = 0; applications <= 4; applications += 4) {
+		struct fixture s = with_clients(applications);
+
+		s.clients += 3;
+		run_seconds(&s, 8);
+		fail_over(&s, false, applications);
+		run_seconds(&s, 20);
+		assert_state(&s, "RECOVERED");
+		world_end(&s.w);
+	}
+}
+
 static void restart_between_polls_counts_as_outage(void **state)
 {
 	struct fixture s = with_clients(4);
@@ -560,6 +575,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(recovering_state_lasts_for_client_backoff),
 	    cmocka_unit_test(outage_without_clients_skips_recovering_state),
+	    cmocka_unit_test(connections_of_a_switchover_are_not_awaited),
 	    cmocka_unit_test(restart_between_polls_counts_as_outage),
 	    cmocka_unit_test(recovering_state_lasts_until_clients_return),
 	    cmocka_unit_test(smaller_pool_counts_as_recovered_after_two_minutes),
