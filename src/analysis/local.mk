@@ -40,6 +40,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/doctor/rules_sentinel.c \
 	src/analysis/doctor/rules_successor.c \
 	src/analysis/doctor/rules_tls.c \
+	src/analysis/doctor/rules_watching.c \
 	src/analysis/doctor/rules_zone.c
 
 libanalysis_a_SOURCES += \

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "analysis/doctor/doctor.h"
 #include "app/action/app_actions.h"
 #include "app/action/app_advice.h"
 #include "app/alert/ack_store.h"
@@ -96,7 +97,9 @@ static void start_keeper(struct app *app)
 {
 	const struct options *o = app->options;
 	struct buf err = BUF_INIT;
-	if (!o->keep_writes || o->no_keep_writes || (o->mode != RUN_SCREEN && o->mode != RUN_SERVE))
+	bool keeps_writes = o->keep_writes && !o->no_keep_writes;
+	doctor_set_session((struct doctor_session){ keeps_writes, !app->demo && getenv("KUBERNETES_SERVICE_HOST") });
+	if (!keeps_writes || (o->mode != RUN_SCREEN && o->mode != RUN_SERVE))
 		return;
 	app->write_store = write_store_new(app);
 	app->peer_poller = peer_poller_new(app);

@@ -220,18 +220,23 @@ struct todo_collector {
 	struct headline_todos *todos;
 };
 
-static void add_todo(const struct todo_collector *c, const struct headline *h, uint32_t group_id)
+/* A shard is named after its master, so advice on a replica's link is labelled with that replica. */
+static void add_todo(const struct todo_collector *c, const struct headline *h,
+		     const struct problem *p)
 {
 	const struct group *g =
-	    h->todo_names_server || c->d->group_count < 2 ? NULL : model_group(c->m, group_id);
+	    h->todo_names_server || c->d->group_count < 2 ? NULL : model_group(c->m, p->group_id);
+	const struct node *replica =
+	    g && p->kind == PROBLEM_CUT_OFF ? model_node(c->m, p->node_id) : NULL;
 	struct headline_todos *todos = c->todos;
-	char text[HEADLINE_TODO_BYTES], *out;
+	char text[HEADLINE_TODO_BYTES], addr[ENDPOINT_TEXT_BYTES], *out;
+	const char *label = replica ? endpoint_format(&replica->addr, addr) : g ? g->name : "";
 
 	headline_todo(h, NULL, text, sizeof(text));
 	if (!text[0] || todos->count == HEADLINE_TODOS_MAX)
 		return;
 	out = todos->text[todos->count];
-	text_format(out, sizeof(todos->text[0]), "%s%s%s", g ? g->name : "", g ? ": " : "", text);
+	text_format(out, sizeof(todos->text[0]), "%s%s%s", label, g ? ": " : "", text);
 	for (size_t i = 0; i < todos->count; i++)
 		if (strcmp(todos->text[i], out) == 0)
 			return;
@@ -241,7 +246,10 @@ static void add_todo(const struct todo_collector *c, const struct headline *h, u
 static void add_todo_of(void *owner, const struct active_alert *t)
 {
 	if (t->health >= HEALTH_WARNING)
-		add_todo(owner, &t->headline, t->subject.group_id);
+		add_todo(owner, &t->headline,
+			 &(struct problem){.kind = t->problem,
+					   .group_id = t->subject.group_id,
+					   .node_id = t->affected_node_id});
 }
 
 /* Lists the advice of the headline, then that of each alert. */
@@ -256,7 +264,7 @@ void headline_todos_of(const struct model *m, const struct deployment *d, int64_
 	health_deployment(m, d, now_ms, &v);
 	v.bad_groups = 0; /* each unhealthy group has its own alert */
 	headline_of(m, d, &v, now_ms, false, &h);
-	add_todo(&c, &h, v.lead.group_id);
+	add_todo(&c, &h, &v.lead);
 	active_alerts_each(m, d, now_ms, add_todo_of, &c);
 	for (size_t i = 0; i < out->count; i++)
 		node_names_apply(m, d->id, out->text[i], sizeof(out->text[i]));

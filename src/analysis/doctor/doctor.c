@@ -13,7 +13,7 @@
 static const struct rule_file *const files[] = {
     &access_rules, &tls_rules,    &sentinel_rules, &replication_rules, &successor_rules,
     &node_rules,   &memory_rules, &load_rules,     &cluster_rules,     &host_rules,
-    &zone_rules,   &drift_rules,  &counter_rules};
+    &zone_rules,   &drift_rules,  &counter_rules,  &watching_rules};
 
 /*
  * Only these rules apply where failovers are external. The others assume self-hosted Redis or

@@ -33,7 +33,8 @@ struct doctor_rule {
 	bool (*of_group)(const struct doctor_ctx *e, const struct group *g, char *text);
 	bool (*of_node)(const struct doctor_ctx *e, const struct node *n, char *text);
 	bool (*of_all)(const struct doctor_ctx *e, char *text);
-	bool has_differences; /* the finding is shown with the table of analysis/drift/differences.h */
+	bool
+	    has_differences; /* the finding is shown with the table of analysis/drift/differences.h */
 };
 
 /* A risk that a doctor rule has found. A rule yields one finding, however many nodes or groups are
@@ -55,6 +56,12 @@ struct findings {
 	struct finding items[FINDINGS_MAX]; /* the findings, the worst first */
 };
 
+/* Facts about this process, which apply to all its models. All are false by default. */
+struct doctor_session {
+	bool keeps_writes, runs_in_pod;
+};
+
+void doctor_set_session(struct doctor_session s);
 /* Runs the doctor's rules on the deployment. `muted` lists the ids of rules to skip, separated by
  * commas or spaces; it may be NULL. */
 void doctor_examine(const struct model *m, const struct deployment *d, int64_t now_ms,

@@ -21,7 +21,7 @@ struct rule_file {
 
 extern const struct rule_file access_rules, sentinel_rules, replication_rules, node_rules,
     memory_rules, cluster_rules, host_rules, zone_rules, successor_rules, tls_rules, load_rules,
-    drift_rules, counter_rules;
+    drift_rules, counter_rules, watching_rules;
 
 /* True for a data node that responds and has reported its INFO. */
 static inline bool doctor_is_data_node(const struct node *n)

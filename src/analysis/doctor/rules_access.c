@@ -112,7 +112,8 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_CRITICAL,
      .what = "a replica cannot log in to its master",
      .why = "It gets no data, and cannot be promoted.",
-     .advice = "CONFIG SET masterauth <password> on the replica, then CONFIG REWRITE",
+     .advice = "CONFIG SET masterauth <password>, then CONFIG REWRITE, on every server: a master "
+	       "needs it after a failover",
      .source = "replication.c:syncWithMaster",
      .of_node = cannot_log_in},
     {.id = "auth-pass",

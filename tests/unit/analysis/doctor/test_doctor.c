@@ -403,14 +403,46 @@ static void every_rule_has_a_live_test(void **state)
 		    !script_checks_rule("../live/counters.sh", rule->id) &&
 		    !script_checks_rule("../live/mistakes.sh", rule->id) &&
 		    !script_checks_rule("../live/certificates.sh", rule->id) &&
+		    !script_checks_rule("../live/watching.sh", rule->id) &&
 		    !script_checks_rule("../live/data.sh", rule->id))
 			fail_msg("%s: no live test makes its condition", rule->id);
 	assert_false(script_checks_rule("../live/doctor_rules.sh", "slots"));
 }
 
+static void reading_streams_is_reported_only_on_kubernetes(void **state)
+{
+	static const struct {
+		const char *host;
+		struct doctor_session session;
+		bool is_reported;
+	} cases[] = {
+	    {"redis.shop.svc", {true, false}, true},
+	    {"redis-0.redis.shop.svc.cluster.local", {true, false}, true},
+	    {"10.0.0.1", {true, true}, true},
+	    {"redis.svcs.example", {true, false}, false},
+	    {"redis.shop.svc", {false, false}, false},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world w = world_new();
+		uint32_t id = target_host(&w, cases[i].host, 21001);
+
+		link_state(&w, id, LINK_UP, NULL);
+		info_master_as(&w, id, "standalone", 1, 50, LISTED(0, 21002, 50));
+		doctor_set_session(cases[i].session);
+		if (cases[i].is_reported)
+			says(&w, "stream-on-kubernetes", "connected_slaves");
+		else
+			is_quiet(&w, "stream-on-kubernetes");
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(reading_streams_is_reported_only_on_kubernetes),
 	    cmocka_unit_test(healthy_group_gets_only_one_host_finding),
 	    cmocka_unit_test(bad_quorum_and_timeouts_are_reported),
 	    cmocka_unit_test(low_or_even_sentinel_count_is_reported),

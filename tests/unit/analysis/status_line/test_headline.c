@@ -779,9 +779,24 @@ static void master_refusing_password_is_not_reported_dead(void **state)
 	world_end(&w);
 }
 
+static void advice_on_replication_link_names_the_replica(void **state)
+{
+	struct world w = cluster_world();
+	struct headline_todos todos;
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 10,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:12\r\n");
+	headline_todos_of(w.m, only_deployment(&w), w.now, &todos);
+	assert_int_equal(todos.count, 1);
+	assert_has(todos.text[0], "127.0.0.1:7004: check masterauth");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(advice_on_replication_link_names_the_replica),
 	    cmocka_unit_test(healthy_headline_names_master_and_candidate),
 	    cmocka_unit_test(only_undersized_candidate_causes_warning),
 	    cmocka_unit_test(running_failover_names_promoted_replica),

@@ -1,0 +1,58 @@
+/* Rules on the effects of redoubt itself. */
+#include "analysis/doctor/doctor_private.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "model/endpoint/client_endpoint.h"
+
+static struct doctor_session session;
+
+void doctor_set_session(struct doctor_session s)
+{
+	session = s;
+}
+
+/* True for NAME.NAMESPACE.svc[.DOMAIN]. */
+static bool is_service_name(const char *host)
+{
+	const char *last = strrchr(host, '.');
+
+	return strstr(host, ".svc.") || (last && strcmp(last, ".svc") == 0);
+}
+
+static bool is_on_kubernetes(const struct doctor_ctx *e)
+{
+	const struct client_endpoint *endpoint;
+	const struct node *n;
+
+	for (size_t cursor = 0; (endpoint = model_next_endpoint(e->m, &cursor));)
+		if (endpoint->deployment_id == e->d->id &&
+		    is_service_name(endpoint->spec.addr.host))
+			return true;
+	for (size_t cursor = 0; (n = model_next_member(e->m, e->d->id, &cursor));)
+		if (is_service_name(n->addr.host) || is_service_name(n->dial.host))
+			return true;
+	return session.runs_in_pod;
+}
+
+static bool reads_streams_on_kubernetes(const struct doctor_ctx *e, char *text)
+{
+	text_format(text, FINDING_TEXT_BYTES,
+		    "around a failover, redoubt counts in connected_slaves");
+	return session.keeps_writes && e->d->member_count > 1 && is_on_kubernetes(e);
+}
+
+static const struct doctor_rule rules[] = {
+    {.id = "stream-on-kubernetes",
+     .severity = FINDING_WARNING,
+     .what = "redoubt reads replication streams on Kubernetes",
+     .why = "An operator that counts replicas can keep the old master, and erase the new master's "
+	    "writes.",
+     .advice = "run redoubt with --no-keep-writes if an operator manages these servers",
+     .source = "docs/security.md",
+     .of_all = reads_streams_on_kubernetes},
+};
+
+const struct rule_file watching_rules = {
+    .subject = "Watching", .rules = rules, .count = sizeof(rules) / sizeof(rules[0])};
