@@ -47,6 +47,12 @@ static void parse_quoted(struct splitter *s)
 
 static void parse_unquoted(struct splitter *s)
 {
+	const char *home = !s->in_word && strncmp(s->at, "~/", 2) == 0 ? getenv("HOME") : NULL;
+
+	if (home) {
+		buf_addstr(&s->word, home);
+		s->at++;
+	}
 	if (strchr("|&<>()$`\\*?[", *s->at))
 		buf_addf(s->err,
 			 "%c means something to a shell, and there is none: put it in '...', or "

@@ -1,5 +1,5 @@
 /* Splits a command line into arguments, for a program that is run without a shell. Quotes keep
- * spaces within an argument. Other shell syntax is rejected, never passed on literally. */
+ * spaces within an argument, and ~/ is the home directory. Other shell syntax is rejected, never passed on literally. */
 #ifndef BASE_ARGV_H
 #define BASE_ARGV_H
 

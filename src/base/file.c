@@ -84,6 +84,22 @@ bool file_is_private(const char *path, const struct stat *st)
 	       (others == S_IRGRP && (is_group_of_ours(st->st_gid) || is_credential_of_ours(path)));
 }
 
+bool file_is_trusted(const struct stat *st)
+{
+	return (st->st_uid == 0 || st->st_uid == geteuid()) && !(st->st_mode & (S_IWGRP | S_IWOTH));
+}
+
+char *file_expand_home(const char *path)
+{
+	const char *home = getenv("HOME");
+	struct buf out = BUF_INIT;
+
+	if (path[0] != '~' || (path[1] != '/' && path[1] != '\0') || home == NULL || home[0] == '\0')
+		return mem_strdup(path);
+	buf_addf(&out, "%s%s", home, path + 1);
+	return out.data;
+}
+
 const char *file_reason(int error)
 {
 	return error == EINVAL ? "not a file" : error == EFBIG ? "too large" : strerror(error);

@@ -18,6 +18,12 @@ bool file_read(const char *path, size_t max_bytes, struct buf *out, struct stat 
  * credential that systemd gave to this service. For what holds a password. */
 bool file_is_private(const char *path, const struct stat *st);
 
+/* True if no other user but root can write the file. For a file that names a command. */
+bool file_is_trusted(const struct stat *st);
+
+/* Returns a copy of the path, with $HOME in place of a leading "~/" or a lone "~". */
+char *file_expand_home(const char *path);
+
 /* errno of file_read in words. */
 const char *file_reason(int error);
 

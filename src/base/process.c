@@ -83,16 +83,20 @@ void process_close_others(const int *keep, size_t count)
 	closedir(dir);
 }
 
+void process_fd_to_null(int fd)
+{
+	int null = open("/dev/null", O_RDWR);
+
+	if (null < 0 || null == fd)
+		return;
+	dup2(null, fd);
+	close(null);
+}
+
 void process_stdio_to_null(void)
 {
-	int fd = open("/dev/null", O_RDWR | O_CLOEXEC);
-
-	if (fd < 0)
-		return;
-	for (int i = 0; i < 3; i++)
-		dup2(fd, i);
-	if (fd > 2)
-		close(fd);
+	for (int fd = 0; fd < 3; fd++)
+		process_fd_to_null(fd);
 }
 
 /* --- starting a program ----------------------------------------------------------------------- */
@@ -124,40 +128,46 @@ static void lower_descriptor_limit(void)
 /* Runs in the child, and avoids allocating: another thread may have held the allocator's lock at
  * the fork. The C library releases that lock, but a replacement such as AddressSanitizer's does
  * not. */
-static _Noreturn void exec_child(const char *path, char *const *argv, char *const *env, int input,
-				 int output)
+static void prepare_child(const int standard[3])
 {
-	const char *why;
-
 	setsid(); /* detach from the terminal; the process group can be killed as a whole */
-	process_stdio_to_null();
-	if (input >= 0)
-		dup2(input, STDIN_FILENO);
-	if (output >= 0) {
-		dup2(output, STDOUT_FILENO);
-		dup2(output, STDERR_FILENO);
+	for (int fd = 0; fd < 3; fd++) {
+		if (standard[fd] >= 0)
+			dup2(standard[fd], fd);
+		else
+			process_fd_to_null(fd);
 	}
 	if (!port_close_from(STDERR_FILENO + 1))
 		process_close_others(NULL, 0);
 	lower_descriptor_limit();
 	reset_signals();
-	execve(path, argv, env);
-	why = port_error_text(errno);
-	(void)!write(STDERR_FILENO, why, strlen(why));
-	_exit(127);
 }
 
 /* Blocks signals until the child has reset the parent's handlers. */
-pid_t process_start(const char *path, char *const *argv, char *const *env, int input, int output)
+pid_t process_fork(int input, int output, int errors)
 {
 	sigset_t all, before;
 	pid_t pid;
 
 	sigfillset(&all);
-	sigprocmask(SIG_SETMASK, &all, &before);
+	pthread_sigmask(SIG_SETMASK, &all, &before);
 	pid = fork();
 	if (pid == 0)
-		exec_child(path, argv, env, input, output);
-	sigprocmask(SIG_SETMASK, &before, NULL);
+		prepare_child((const int[]){input, output, errors});
+	else
+		pthread_sigmask(SIG_SETMASK, &before, NULL);
 	return pid;
+}
+
+pid_t process_start(const char *path, char *const *argv, char *const *env, int input, int output)
+{
+	pid_t pid = process_fork(input, output, output);
+	const char *why;
+
+	if (pid != 0)
+		return pid;
+	execve(path, argv, env);
+	why = port_error_text(errno);
+	(void)!write(STDERR_FILENO, why, strlen(why));
+	_exit(127);
 }

@@ -15,11 +15,14 @@ bool process_find(const char *const *names, size_t count, char *out, size_t size
  * standard output and error (-1: /dev/null), and no other descriptor. Returns its process id, or
  * -1. */
 pid_t process_start(const char *path, char *const *argv, char *const *env, int input, int output);
+/* The same without a program: returns 0 in the child, which must not allocate memory. */
+pid_t process_fork(int input, int output, int errors);
 
 /* Closes all descriptors above 2 except `keep`, so that a child holds no inherited lock, log or
  * connection. */
 void process_close_others(const int *keep, size_t count);
 /* Redirects standard input, output and error to /dev/null. */
 void process_stdio_to_null(void);
+void process_fd_to_null(int fd);
 
 #endif

@@ -50,8 +50,8 @@ static void command_is_split_at_unquoted_spaces(void **state)
 static void shell_syntax_in_command_is_rejected(void **state)
 {
 	static const char *const refused[] = {
-	    "a | b",    "a > b",       "a & b", "$HOME/a", "a $(b)", "a `b`", "a *.c", "a b\\ c",
-	    "a \"$B\"", "a \"b\\\"\"", "~/a",   "A=1 b",   "a ; b",  "a # b", "a 'b",  "a \"b",
+	    "a | b",    "a > b",       "a & b",    "$HOME/a", "a $(b)", "a `b`", "a *.c", "a b\\ c",
+	    "a \"$B\"", "a \"b\\\"\"", "~other/a", "A=1 b",   "a ; b",  "a # b", "a 'b",  "a \"b",
 	    "",         " ",           "'' a",
 	};
 
@@ -66,7 +66,7 @@ static void shell_syntax_in_command_is_rejected(void **state)
 	assert_string_equal(split("a # b"),
 			    "# could begin a comment: put that on a line of its own, "
 			    "or the # in '...'");
-	assert_string_equal(split("~/a"), "~ is not expanded: write the whole path");
+	assert_string_equal(split("~other/a"), "~ is not expanded: write the whole path");
 	assert_string_equal(split("A=1 b"), "A=1 in front of a command needs a shell: use env");
 	assert_string_equal(split(" "), "must name a command");
 }
