@@ -261,7 +261,13 @@ void link_on_kind_reply(struct link *l, const struct reply *reply)
 	l->awaits_kind = false;
 	if (link_turned_away(l, error, reply))
 		return;
-	/* Valkey 9.1 checks the login before it looks up the command. */
+	/* A Valkey 9.1 Sentinel and a Redis 6.2.6 data node both want a login. Only the latter checks the arguments first. */
+	if (error == ERROR_NOAUTH && !l->seems_sentinel) {
+		l->seems_sentinel = l->awaits_kind = true;
+		buf_addstr(&l->out, "*2\r\n$5\r\nRESET\r\n$1\r\nx\r\n");
+		link_push_request(l, REQUEST_KIND, ASK_NONE, NULL, 0);
+		return;
+	}
 	l->seems_sentinel = error == ERROR_UNKNOWN_COMMAND || error == ERROR_NOAUTH;
 	l->guise = guise_now(l);
 	send_greeting(l);

@@ -19,6 +19,7 @@ enum special {
 	SPECIAL_VERSION, SPECIAL_VALKEY_VERSION, SPECIAL_MODE, SPECIAL_CLUSTER_ENABLED, SPECIAL_ROLE,
 	SPECIAL_MASTER_HOST, SPECIAL_MASTER_PORT, SPECIAL_MASTER_LINK, SPECIAL_SHUTDOWN,
 	SPECIAL_CONFIG_FILE, SPECIAL_MODULE, SPECIAL_DRAGONFLY, SPECIAL_KVROCKS, SPECIAL_ENTERPRISE, SPECIAL_UPSTASH,
+	SPECIAL_BUILD_ID,
 	SPECIAL_ERRORS, /* and more: where the count goes */
 };
 
@@ -37,6 +38,7 @@ static const struct field fields[] = {
 	{ "dragonfly_version", FIELD_SPECIAL, SPECIAL_DRAGONFLY, 0 },
 	{ "kvrocks_version", FIELD_SPECIAL, SPECIAL_KVROCKS, 0 },
 	{ "rlec_version", FIELD_SPECIAL, SPECIAL_ENTERPRISE, 0 },
+	{ "redis_build_id", FIELD_SPECIAL, SPECIAL_BUILD_ID, 0 },
 	{ "upstash_version", FIELD_SPECIAL, SPECIAL_UPSTASH, 0 },
 	{ "module", FIELD_SPECIAL, SPECIAL_MODULE, 0 },
 	{ "redis_mode", FIELD_SPECIAL, SPECIAL_MODE, 0 },
@@ -175,6 +177,10 @@ static void parse_special(struct info_parse *p, unsigned special, const char *va
 	case SPECIAL_ENTERPRISE:
 	case SPECIAL_UPSTASH:
 		p->out->provider = special == SPECIAL_UPSTASH ? PROVIDER_UPSTASH : PROVIDER_REDIS_ENTERPRISE;
+		break;
+	case SPECIAL_BUILD_ID: /* the INFO that clients get from its proxy has no rlec_version */
+		if (p->out->provider == PROVIDER_NONE && value_is(value, len, "0000000000000000000000000000000000000000"))
+			p->out->provider = PROVIDER_REDIS_ENTERPRISE;
 		break;
 	case SPECIAL_ERRORS:
 		break;

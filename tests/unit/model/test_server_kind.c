@@ -35,6 +35,8 @@ static void provider_is_detected_from_info_or_host_name(void **state)
 {
 	static const char *const cases[][3] = {
 	    {HOST, "os:Amazon MemoryDB\r\n", "MemoryDB"},
+	    {HOST, "redis_build_id:0000000000000000000000000000000000000000\r\n",
+	     "Redis Enterprise"},
 	    {HOST, "rlec_version:7.4.2-54\r\n", "Redis Enterprise"},
 	    {"shop.redis.cache.windows.net", "", "Azure"},
 	    {"a.cache.amazonaws.com.example", "os:Linux 6.1.amzn2023\r\n", ""},

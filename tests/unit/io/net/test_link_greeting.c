@@ -34,6 +34,27 @@ static void candidates_in_turn(void **state)
 	WITHOUT_FAKE(o, f);
 }
 
+/* The replies are those of a Redis 6.2.6 data node and a Valkey 9.1 Sentinel. */
+static void reset_needs_a_login(void **state)
+{
+	static const char *const replies[] = { "-ERR wrong number of arguments for 'reset' command\r\n",
+					       "-NOAUTH Authentication required.\r\n" };
+
+	for (size_t i = 0; i < 2; i++) {
+		const char *script[] = { replies[1], replies[i], "+OK\r\n", NULL };
+		WITH_FAKE(o, f);
+
+		f.script = script;
+		credentials_set(o.credentials, CREDENTIAL_DATA, "data", "first");
+		credentials_set(o.credentials, CREDENTIAL_SENTINEL, "sentinel", "second");
+		dial_as(&o, &(struct dialling){ .port = f.port, .both = true });
+		RUN_UNTIL(&o, is_in(&o, LINK_UP));
+		assert_string_equal(link_user(o.link), i == 0 ? "data" : "sentinel");
+		assert_int_equal(o.link->candidate, 0);
+		WITHOUT_FAKE(o, f);
+	}
+}
+
 /* Somebody else tells what it is before it has answered to the first password. */
 static void known_while_it_is_greeted(void **state)
 {
@@ -328,6 +349,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(hostile_reason_is_cleaned),
 		cmocka_unit_test(candidates_in_turn),
+		cmocka_unit_test(reset_needs_a_login),
 		cmocka_unit_test(known_while_it_is_greeted),
 		cmocka_unit_test(set_known_while_it_is_greeted),
 		cmocka_unit_test(a_server_without_auth),
