@@ -58,7 +58,7 @@ static int finish_without_running(const struct options *o)
 	int status = finish_stdout();
 	if (status != 0 || o->mode == RUN_SCREEN || o->mode == RUN_SERVE || o->mode == RUN_EVENTS || o->mode == RUN_DUMP)
 		return status;
-	return usage_error("the check or action did not run: remove -h, --help, --version, --man, --completion or --print-config");
+	return usage_error("the check or action did not run: another option, such as --help or --print-config, only prints and exits");
 }
 
 /* What was closed at the start would be taken by the next file or socket, and our words would go into
@@ -135,13 +135,8 @@ static int check_config(const struct options *o)
 {
 	struct network network;
 	struct buf err = BUF_INIT;
-	struct options quiet = *o;
-	quiet.askpass = false;
-	/* Its name needs the password that will be asked for. */
-	if (o->askpass)
-		quiet.cli.user = NULL;
 	char path[4096];
-	int status = network_build(&network, &quiet, NULL, &err) &&
+	int status = network_build(&network, o, NULL, &err) &&
 				     (o->config.on_alert == NULL ||
 				      options_find_command(o, path, sizeof(path), &err)) ?
 			     0 :
@@ -164,6 +159,13 @@ static int print_config(const struct options *o)
 	options_print_config(o, ui_screens_missing(), &out);
 	fputs(buf_str(&out), stdout);
 	buf_free(&out);
+	return finish_without_running(o);
+}
+
+static int list_deployments(const struct options *o)
+{
+	for (size_t i = 0; i < o->config.deployment_count; i++)
+		puts(o->config.deployments[i].name);
 	return finish_without_running(o);
 }
 
@@ -195,7 +197,7 @@ int main(int argc, char **argv)
 		status = usage_error(buf_str(&err));
 	else {
 		print_notes(buf_str(&o.config.notes));
-		status = o.print_config ? print_config(&o) : run(&o);
+		status = o.list_deployments ? list_deployments(&o) : o.print_config ? print_config(&o) : run(&o);
 	}
 	buf_free(&err);
 	options_free(&o);

@@ -28,6 +28,7 @@
 #include "app/lost_writes/write_store.h"
 #include "app/maintenance/drain.h"
 #include "app/maintenance/roll_session.h"
+#include "app/net/secret_reload.h"
 #include "io/net/listens.h"
 #include "output/report_save.h"
 #include "io/probe/prober.h"
@@ -133,6 +134,7 @@ static void tick_world(struct app *app)
 	app_tick(app, clock_mono_ms(), clock_wall_ms());
 	app_actions_follow(app);
 	sampler_tick(app->sampler, app->interval_ms);
+	secret_reload_tick(app->secret_reload);
 	journal_scan_tick(app->journals);
 	ack_store_tick(app->ack_store);
 	app_rolls_tick(app);
@@ -323,6 +325,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	app->sampler = sampler_new(&config);
 	start_prober(app);
 	start_keeper(app);
+	app->secret_reload = secret_reload_new(app);
 	app->journals = journal_scan_new(app);
 	if (o->log_file != NULL && !open_log(app, o->log_file))
 		return false;
@@ -348,6 +351,8 @@ static void app_stop(struct app *app)
 	app_actions_free(app);
 	/* The loop turns until its key is gone, and each tick needs what is freed below. */
 	stop_prober(app);
+	secret_reload_free(app->secret_reload);
+	app->secret_reload = NULL;
 	journal_scan_free(app->journals);
 	stop_keeper(app);
 	app_alerts_free(app->alerts);

@@ -81,7 +81,9 @@ libapp_a_SOURCES += \
 
 libapp_a_SOURCES += \
 	src/app/net/ambiguity.c src/app/net/ambiguity.h \
-	src/app/net/network.c src/app/net/network.h
+	src/app/net/network.c src/app/net/network.h \
+	src/app/net/password_source.c src/app/net/password_source.h \
+	src/app/net/secret_reload.c src/app/net/secret_reload.h
 
 libapp_a_SOURCES += \
 	src/app/output/logfile.c src/app/output/logfile.h

@@ -64,7 +64,7 @@ static bool parse_flag(const char *value, int *out, struct buf *err)
 static bool take_text(const char *value, char **out, struct buf *err)
 {
 	free(*out);
-	*out = mem_strdup(value);
+	*out = file_expand_home(value);
 	if (value[0] == '\0')
 		buf_addstr(err, "must not be empty");
 	return value[0] != '\0';
@@ -569,6 +569,11 @@ void config_done(struct config *c)
 	memset(c, 0, sizeof(*c));
 }
 
+const char *config_file_of(const struct config *c, const struct settings *s)
+{
+	return s->is_system_wide ? CONFIG_SYSTEM_FILE : c->file;
+}
+
 char *config_default_path(void)
 {
 	const char *base = getenv("XDG_CONFIG_HOME"), *home = getenv("HOME");
@@ -583,7 +588,12 @@ char *config_default_path(void)
 static bool check_mode(const struct config *c, const struct stat *st, const char *path, struct buf *err)
 {
 	for (size_t i = 0; i < c->deployment_count; i++) {
-		if (!settings_have_password(&c->deployments[i]) || file_is_private(path, st))
+		const struct settings *s = &c->deployments[i];
+		if ((s->pass_command != NULL || s->sentinel_pass_command != NULL) && !file_is_trusted(st)) {
+			buf_addf(err, "%s: names a command, and another user can write it: chmod go-w, and chown it to yourself or root", path);
+			return false;
+		}
+		if (!settings_have_password(s) || file_is_private(path, st))
 			continue;
 		buf_addf(err, "%s: contains a password and is readable by others: chmod 600, or use pass-file", path);
 		return false;

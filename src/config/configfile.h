@@ -11,6 +11,7 @@
 #include "model/alert/alerts.h"
 #include "views/keymap.h"
 
+#define CONFIG_SYSTEM_FILE     "/etc/redoubt/redoubt.conf"
 #define CONFIG_DEPLOYMENTS_MAX 256
 #define CONFIG_FILE_BYTES_MAX  (1024 * 1024)
 #define CONFIG_NAME_BYTES      1024
@@ -78,6 +79,7 @@ bool config_load(struct config *c, const char *path, bool missing_is_fine, struc
 /* The same on text, for the fuzzer and tests: name stands for the file in messages. */
 bool config_parse(struct config *c, const char *text, size_t len, const char *name, struct buf *err);
 void config_done(struct config *c);
+const char *config_file_of(const struct config *c, const struct settings *s); /* for messages */
 
 /* Its member is a char *. */
 bool ui_key_is_text(enum ui_key_type type);

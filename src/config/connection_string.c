@@ -8,10 +8,10 @@
 #include <strings.h>
 
 #include "base/mem.h"
+#include "io/net/socks.h"
 
-#define SENTINEL_PORT 26379
-#define SEPARATORS    ",; \t"
-#define COUNT(array)  (sizeof(array) / sizeof((array)[0]))
+#define SEPARATORS   ",; \t"
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 static const struct scheme {
 	const char *prefix;
@@ -23,13 +23,21 @@ static const struct scheme {
     {"sentinel://", false, true},        {"redis+sentinel://", false, true},
     {"rediss+sentinel://", true, true},  {"redis-sentinel://", false, true},
     {"rediss-sentinel://", true, true},  {"valkey+sentinel://", false, true},
-    {"valkeys+sentinel://", true, true},
+    {"valkeys+sentinel://", true, true}, {"redis+ssl://", true, false},
+    {"redis+tls://", true, false},
 };
+
+static const char *const socket_schemes[] = {"unix://", "redis+socket://", "redis-socket://",
+					     "redis+unix://"};
 
 /* The settings that a URL or a list of options gives to its hosts. */
 struct shared_settings {
 	char *user, *password;
-	bool tls, sentinel;
+	struct buf more_hosts; /* from options */
+	uint16_t port;         /* the default */
+	bool tls;
+	bool is_compound;  /* see connection_string_is_compound */
+	bool names_master; /* as go-redis does */
 };
 
 static void replace_secret(char **secret, char *value)
@@ -91,6 +99,13 @@ static bool is_any(const char *key, const char *a, const char *b)
 	return is_key(key, a) || is_key(key, b);
 }
 
+static bool may_name_host_or_password(const char *key)
+{
+	return strcasestr(key, "pass") || strcasestr(key, "auth") || strcasestr(key, "addr") ||
+	       strncasecmp(key, "host", 4) == 0 || is_any(key, "sentinel", "sentinels") ||
+	       is_any(key, "nodes", "port");
+}
+
 /* Ignores an unknown option: timeouts, pools and databases concern only the application. */
 static bool apply_option(struct connection_string *c, struct shared_settings *s, const char *key,
 			 const char *value, struct buf *err)
@@ -102,8 +117,13 @@ static bool apply_option(struct connection_string *c, struct shared_settings *s,
 		return s->tls || is_any(value, "false", "0") || is_any(value, "no", "off") ||
 		       refuse(err, "the option ssl must be true or false");
 	}
-	s->sentinel |= is_key(key, "servicename");
-	if (is_any(key, "user", "username"))
+	if (is_key(key, "servicename"))
+		s->port = SENTINEL_PORT;
+	else if (is_key(key, "mastername"))
+		s->names_master = true;
+	else if (is_any(key, "addr", "node"))
+		buf_addf(&s->more_hosts, "%s,", value);
+	else if (is_any(key, "user", "username"))
 		secret = &s->user;
 	else if (is_any(key, "password", "auth") || is_any(key, "pass", "pwd"))
 		secret = &s->password;
@@ -111,33 +131,41 @@ static bool apply_option(struct connection_string *c, struct shared_settings *s,
 		secret = &c->sentinel_user;
 	else if (is_key(key, "sentinelpassword"))
 		secret = &c->sentinel_password;
+	else
+		c->ignores_option |= may_name_host_or_password(key);
 	if (secret && value[0] != '\0')
 		replace_secret(secret, mem_strdup(value));
+	return true;
+}
+
+static bool add_target(struct connection_string *c, struct target t,
+		       const struct shared_settings *s, struct buf *err)
+{
+	if (s->user && !s->password)
+		return refuse(err, "a user needs a password: user:password@");
+	t.user = mem_strdup(s->user);
+	t.password = mem_strdup(s->password);
+	t.tls = s->tls;
+	c->targets = mem_grow(c->targets, &c->cap, c->count + 1, sizeof(t));
+	c->targets[c->count++] = t;
 	return true;
 }
 
 static bool add_hosts(struct connection_string *c, char *list, const struct shared_settings *s,
 		      struct buf *err)
 {
+	const char *separators = s->is_compound ? SEPARATORS : ",";
 	char *rest = NULL;
 
-	if (s->user && !s->password)
-		return refuse(err, "a user needs a password: user:password@");
-	for (char *word = strtok_r(list, SEPARATORS, &rest); word;
-	     word = strtok_r(NULL, SEPARATORS, &rest)) {
+	for (char *word = strtok_r(list, separators, &rest); word;
+	     word = strtok_r(NULL, separators, &rest)) {
 		struct target t;
 
 		word = trim(word, true);
-		if (word[strspn(word, "0123456789")] == '\0')
+		if (s->is_compound && word[strspn(word, "0123456789")] == '\0')
 			return refuse(err, "each port needs its host");
-		if (!target_parse_address(&t, word, s->sentinel ? SENTINEL_PORT : DEFAULT_PORT,
-					  err))
+		if (!target_parse_address(&t, word, s->port, err) || !add_target(c, t, s, err))
 			return false;
-		t.user = mem_strdup(s->user);
-		t.password = mem_strdup(s->password);
-		t.tls = s->tls;
-		c->targets = mem_grow(c->targets, &c->cap, c->count + 1, sizeof(t));
-		c->targets[c->count++] = t;
 	}
 	return true;
 }
@@ -160,23 +188,37 @@ static bool parse_query(struct connection_string *c, struct shared_settings *s, 
 	return ok;
 }
 
-static bool decode_unless_set(char **secret, const char *text, struct buf *err)
+static bool decode_unless_set(char **secret, const char *text, const char *what, struct buf *err)
 {
-	if (*secret || text[0] == '\0')
-		return true;
-	*secret = target_percent_decode(text, strlen(text));
-	return *secret || refuse(err, "write a % in the user name or password as %25");
+	if (!*secret)
+		*secret = target_percent_decode(text, strlen(text));
+	if (!*secret)
+		buf_addf(err, "write a %% in the %s as %%25", what);
+	return *secret != NULL;
 }
 
-/* A word without a colon is the password, as in Lettuce, unless an option has set that. */
-static bool parse_credentials(struct shared_settings *s, char *text, struct buf *err)
+/* A word without a colon is the password, as in redis-cli, unless an option has set that. Beside
+ * such an option, a second password is the Sentinels', as in go-redis. */
+static bool parse_credentials(struct connection_string *c, struct shared_settings *s, char *text,
+			      struct buf *err)
 {
 	const char *password = cut(text, ':');
+	bool is_second = password && password[0] && s->password;
+	char **user = is_second ? &c->sentinel_user : &s->user;
 
+	if (!password && !s->is_compound && strchr(text, '?'))
+		return refuse(err, "write a ? in a password as %3F");
 	if (!password)
-		return decode_unless_set(s->password ? &s->user : &s->password, text, err);
-	return decode_unless_set(&s->user, text, err) &&
-	       decode_unless_set(&s->password, password, err);
+		return !text[0] || decode_unless_set(s->password ? user : &s->password, text,
+						     "user name or password", err);
+	c->ignores_option |= is_second && c->sentinel_password;
+	if (text[0] && !decode_unless_set(user, text, "user name", err))
+		return false;
+	if (is_second && text[0] && !s->names_master && !s->user)
+		s->user = mem_strdup(*user);
+	return (!text[0] && !password[0]) ||
+	       decode_unless_set(is_second ? &c->sentinel_password : &s->password, password,
+				 "password", err);
 }
 
 static bool has_password_option(const char *text)
@@ -196,21 +238,25 @@ static const char *find_query_with_password(const char *text)
 	return query && has_password_option(query) ? query : NULL;
 }
 
-static bool parse_url(struct connection_string *c, struct shared_settings *s, char *text,
+/* start: after the scheme. The last @ counts, because a password may contain any character. */
+static bool parse_url(struct connection_string *c, struct shared_settings *s, char *start,
 		      struct buf *err)
 {
-	const struct scheme *scheme = scheme_of(text);
-	char *start = text + strlen(scheme->prefix), *at = strrchr(start, '@');
+	char *at = strrchr(start, '@');
 	char *hosts = at ? at + 1 : start, *query;
 	const char *secret_query = find_query_with_password(start);
+	const char *path = hosts + strcspn(hosts, "/?#");
 
-	s->tls = scheme->tls;
-	s->sentinel = scheme->sentinel;
+	if (hosts[0] == ':' && hosts[1] != ':')
+		return refuse(
+		    err, "no host after the password; write a comma in it as %2C, a blank as %20");
+	if (!s->is_compound && path[strspn(path, "/0123456789")] != '\0')
+		return refuse(err, "only host and port may follow");
 	if (at && secret_query && secret_query < at)
 		return refuse(err, "write an @ in an option as %40, and a ? in a password as %3F");
 	/* A host, or an option such as ssl=true, would be dropped with the ignored part before
 	 * it. */
-	if (strpbrk(hosts + strcspn(hosts, "/?#"), ", \t"))
+	if (strpbrk(path, ", \t"))
 		return refuse(err, "only another URI can follow a URI's path or options; "
 				   "write a comma as %2C and a space as %20");
 	if (at)
@@ -219,17 +265,27 @@ static bool parse_url(struct connection_string *c, struct shared_settings *s, ch
 	query = cut(hosts, '?');
 	cut(hosts, '/');
 	return (!query || parse_query(c, s, query, err)) &&
-	       (!at || parse_credentials(s, start, err)) && add_hosts(c, hosts, s, err);
+	       (!at || parse_credentials(c, s, start, err)) && add_hosts(c, hosts, s, err);
 }
 
-static bool parse_socket(struct connection_string *c, struct shared_settings *s, char *text,
+/* start: after the scheme. */
+static bool parse_socket(struct connection_string *c, struct shared_settings *s, char *start,
 			 struct buf *err)
 {
-	char *query = cut(text, '?');
+	char *at = start[0] != '/' ? strstr(start, "@/") : NULL, *path = at ? at + 1 : start;
+	char *query = s->is_compound ? cut(path, '?') : NULL;
+	struct target t = {.tls = false};
 
-	if (strchr(text, '='))
+	if (at)
+		*at = '\0';
+	if (s->is_compound && strchr(path, '='))
 		return refuse(err, "options must follow a ?");
-	return (!query || parse_query(c, s, query, err)) && add_hosts(c, text, s, err);
+	if ((query && !parse_query(c, s, query, err)) ||
+	    (at && !parse_credentials(c, s, start, err)))
+		return false;
+	if (s->is_compound && path[0] == '/')
+		return add_hosts(c, path, s, err);
+	return target_parse_socket(&t, path, err) && add_target(c, t, s, err);
 }
 
 /* Hosts and NAME=VALUE options, separated by commas, in any order. */
@@ -261,21 +317,40 @@ static bool parse_list(struct connection_string *c, struct shared_settings *s, c
 	return ok;
 }
 
-static bool is_socket(const char *text)
+static size_t socket_scheme_length(const char *text)
 {
-	return text[0] == '/' || strncmp(text, "unix://", 7) == 0;
+	for (size_t i = 0; i < COUNT(socket_schemes); i++)
+		if (strncasecmp(text, socket_schemes[i], strlen(socket_schemes[i])) == 0)
+			return strlen(socket_schemes[i]);
+	return 0;
 }
 
-static bool parse_part(struct connection_string *c, char *text, struct buf *err)
+static bool is_socket(const char *text)
 {
-	struct shared_settings s = {0};
+	return text[0] == '/' || socket_scheme_length(text) > 0;
+}
+
+static void shared_settings_done(struct shared_settings *s)
+{
+	replace_secret(&s->user, NULL);
+	replace_secret(&s->password, NULL);
+	buf_free(&s->more_hosts);
+}
+
+static bool parse_part(struct connection_string *c, char *text, bool is_compound, struct buf *err)
+{
+	const struct scheme *scheme = scheme_of(text);
+	struct shared_settings s = {.port =
+					scheme && scheme->sentinel ? SENTINEL_PORT : DEFAULT_PORT,
+				    .tls = scheme && scheme->tls,
+				    .is_compound = is_compound};
 	size_t before = c->count;
-	bool ok = scheme_of(text)   ? parse_url(c, &s, text, err)
-		  : is_socket(text) ? parse_socket(c, &s, text, err)
+	bool ok = scheme            ? parse_url(c, &s, text + strlen(scheme->prefix), err)
+		  : is_socket(text) ? parse_socket(c, &s, text + socket_scheme_length(text), err)
 				    : parse_list(c, &s, text, err);
 
-	replace_secret(&s.user, NULL);
-	replace_secret(&s.password, NULL);
+	ok = ok && (s.more_hosts.len == 0 || add_hosts(c, s.more_hosts.data, &s, err));
+	shared_settings_done(&s);
 	return ok && (c->count > before || refuse(err, "no host"));
 }
 
@@ -289,25 +364,26 @@ static size_t part_length(const char *text)
 	return len;
 }
 
-bool connection_string_applies(const char *text)
+bool connection_string_is_compound(const char *text)
 {
 	const struct scheme *scheme = scheme_of(text);
 	const char *at = strrchr(text, '@');
 
+	if (text[part_length(text)] != '\0' || strspn(text, "\"' \t") > 0)
+		return true;
 	if (is_socket(text))
 		return has_password_option(text) || (strpbrk(text, "?,") && strchr(text, '='));
 	if (!scheme)
 		return strpbrk(text, ",;=") != NULL;
 	return scheme->sentinel || strchr(scheme->prefix, '+') || text[0] != scheme->prefix[0] ||
-	       text[part_length(text)] != '\0' || strpbrk(at ? at : text, ",;?#") ||
-	       find_query_with_password(text);
+	       strpbrk(at ? at : text, ",;?#") || find_query_with_password(text);
 }
 
 bool connection_string_has_password(const char *text)
 {
 	const char *options = text + strcspn(text, ", ");
 
-	if (scheme_of(text))
+	if (scheme_of(text) || socket_scheme_length(text) > 0)
 		return strchr(text, '@') || has_password_option(text);
 	return *options == ',' && has_password_option(options);
 }
@@ -316,7 +392,7 @@ bool connection_string_parse(struct connection_string *c, const char *text, stru
 {
 	size_t size = strlen(text);
 	char *copy;
-	bool ok = true;
+	bool ok = true, is_compound = connection_string_is_compound(text);
 
 	*c = (struct connection_string){0};
 	if (size > CONNECTION_STRING_MAX_BYTES) {
@@ -332,11 +408,38 @@ bool connection_string_parse(struct connection_string *c, const char *text, stru
 		while (next && len > 0 && strchr(SEPARATORS, part[len - 1]))
 			len--;
 		part[len] = '\0';
-		ok = parse_part(c, part, err);
+		ok = parse_part(c, part, is_compound, err);
 		part = next;
 	}
 	mem_wipe_free(copy, size);
 	return ok;
+}
+
+static bool fits_socks(const char *text)
+{
+	return !text || strlen(text) <= SOCKS_TEXT_MAX;
+}
+
+bool connection_string_parse_proxy(struct target *t, const char *text, struct buf *err)
+{
+	struct connection_string c = {0};
+	struct shared_settings s = {.port = SOCKS_PORT};
+	char *copy = mem_strdup(text);
+	bool is_socks = strncmp(text, "socks5://", 9) == 0 || strncmp(text, "socks5h://", 10) == 0;
+	char *start = is_socks ? strchr(copy, ':') + 3 : copy, *at = strrchr(start, '@');
+
+	if (is_socks && at && at > start && !memchr(start, ':', (size_t)(at - start)))
+		refuse(err, "a user needs a password: user:password@");
+	else if (!is_socks || (parse_url(&c, &s, start, err) && c.count != 1))
+		refuse(err, "must be socks5://[USER:PASSWORD@]HOST[:PORT]");
+	else if (err->len == 0 && (!fits_socks(s.user) || !fits_socks(s.password)))
+		buf_addf(err, "user and password have at most %d bytes", SOCKS_TEXT_MAX);
+	else if (c.count == 1)
+		*t = c.targets[--c.count];
+	shared_settings_done(&s);
+	connection_string_done(&c);
+	mem_wipe_free(copy, strlen(text));
+	return err->len == 0;
 }
 
 void connection_string_done(struct connection_string *c)

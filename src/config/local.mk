@@ -10,6 +10,8 @@ libconfig_a_SOURCES = \
 	src/config/options_file.c \
 	src/config/options_help.c \
 	src/config/options_private.h \
+	src/config/options_redis_cli.c \
+	src/config/options_select.c \
 	src/config/settings.c src/config/settings.h \
 	src/config/target.c src/config/target.h \
 	src/config/zones.c src/config/zones.h

@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/file.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -66,16 +68,63 @@ static bool set_events(struct options *o, const char *value, struct buf *err)
 	return set_mode(o, RUN_EVENTS, err);
 }
 
+static void add_word(struct word_list *list, const char *word)
+{
+	list->words = mem_grow(list->words, &list->cap, list->count + 1, sizeof(*list->words));
+	list->words[list->count++] = mem_strdup(word);
+}
+
+static void free_words(struct word_list *list)
+{
+	for (size_t i = 0; i < list->count; i++)
+		mem_wipe_free(list->words[i], strlen(list->words[i]));
+	free(list->words);
+	*list = (struct word_list){ 0 };
+}
+
+static bool set_key(struct options *o, const char *key, const char *value, struct buf *err)
+{
+	add_word(&o->overrides, key);
+	add_word(&o->overrides, value);
+	return settings_set(&o->cli, key, value, 0, err);
+}
+
+static bool set_deployment(struct options *o, const char *value, struct buf *err)
+{
+	(void)err;
+	add_word(&o->deployments, value);
+	return true;
+}
+
+static bool set_pass(struct options *o, const char *value, struct buf *err)
+{
+	return set_key(o, "password", value, err);
+}
+
+static bool set_uri(struct options *o, const char *value, struct buf *err)
+{
+	return settings_add_target(&o->cli, value, err);
+}
+
+static bool set_db(struct options *o, const char *value, struct buf *err)
+{
+	int64_t number;
+	(void)o;
+	if (!number_parse(value, strlen(value), 0, INT32_MAX, &number))
+		buf_addstr(err, "must be a database number");
+	return err->len == 0;
+}
+
 static bool set_tls(struct options *o, const char *value, struct buf *err)
 {
 	(void)value;
-	return settings_set(&o->cli, "tls", "yes", 0, err);
+	return set_key(o, "tls", "yes", err);
 }
 
 static bool set_insecure(struct options *o, const char *value, struct buf *err)
 {
 	(void)value;
-	return settings_set(&o->cli, "insecure", "yes", 0, err);
+	return set_key(o, "insecure", "yes", err);
 }
 
 /* The place of value among the words of "this|that|other", -1 with the reason in err. */
@@ -181,6 +230,10 @@ static bool set_speed(struct options *o, const char *value, struct buf *err)
 static const struct option_info options[] = {
 	{ 'c', "config", OPTION_TEXT, "FILE", false, AT(config_file), 0, 0, NULL,
 	  "configuration file; default $XDG_CONFIG_HOME/redoubt/redoubt.conf, /dev/null for none" },
+	{ 0, "deployment", OPTION_SPECIAL, "DEPLOYMENT", false, 0, 0, 0, set_deployment,
+	  "use only this configured deployment; repeatable" },
+	{ 0, "list-deployments", OPTION_FLAG, NULL, false, AT(list_deployments), 0, 0, NULL,
+	  "print the configured deployments' names, exit" },
 	{ 0, "print-config", OPTION_FLAG, NULL, false, AT(print_config), 0, 0, NULL,
 	  "check the configuration, print the effective settings without passwords, exit" },
 	{ 'i', "interval", OPTION_SECONDS, "SECONDS", false, AT(interval_ms), 0.1, 60, NULL,
@@ -189,6 +242,12 @@ static const struct option_info options[] = {
 	  "poll and redraw less often, for slow connections and huge clusters: every 5 s unless --interval is given" },
 	{ 0, "timeout", OPTION_SECONDS, "SECONDS", false, AT(timeout_ms), 0.1, 60, NULL,
 	  "timeout for connecting and for each reply, 0.1 to 60; default 2" },
+	{ 0, "host", OPTION_SPECIAL, "HOST", false, 0, 0, 0, options_set_host, "a target's host; also -h HOST" },
+	{ 'p', "port", OPTION_SPECIAL, "PORT", false, 0, 0, 0, options_set_port, "its port; default 6379" },
+	{ 's', "socket", OPTION_SPECIAL, "FILE", false, 0, 0, 0, options_set_socket, "a target's Unix socket" },
+	{ 'u', "uri", OPTION_SPECIAL, "URI", false, 0, 0, 0, set_uri, "a target's URI" },
+	{ 'n', "db", OPTION_SPECIAL, "N", false, 0, 0, 0, set_db, "ignored: all databases are watched" },
+	{ 'a', "pass", OPTION_SPECIAL, "PASSWORD", false, 0, 0, 0, set_pass, "the data nodes' password; --pass-file is safer" },
 	{ 0, "user", OPTION_SETTING, "NAME", false, 0, 0, 0, NULL,
 	  "ACL user on data nodes" },
 	{ 0, "pass-file", OPTION_SETTING, "FILE", false, 0, 0, 0, NULL,
@@ -337,12 +396,12 @@ static bool set_option(struct options *o, const struct option_info *info, const 
 		return true;
 	case OPTION_TEXT:
 		free(*(char **)field);
-		*(char **)field = mem_strdup(value);
+		*(char **)field = (strstr(info->value_name, "FILE") != NULL ? file_expand_home : mem_strdup)(value);
 		if (value[0] == '\0')
 			buf_addstr(err, "must not be empty");
 		return value[0] != '\0';
 	case OPTION_SETTING:
-		return settings_set(&o->cli, info->name, value, 0, err);
+		return set_key(o, info->name, value, err);
 	case OPTION_SECONDS:
 		return set_seconds(info, field, value, err);
 	case OPTION_SPECIAL:
@@ -380,10 +439,10 @@ static bool fail(struct buf *err, const char *what, size_t len, const char *why)
 	return false;
 }
 
-/* Of the command line's deployment: means nothing for those of the file. */
+/* Selects servers, or says how to reach them. */
 static bool sets_deployment(const struct option_info *info)
 {
-	return info->type == OPTION_SETTING || info->special == set_tls ||
+	return info->type == OPTION_SETTING || info->special == set_tls || info->special == set_pass || info->special == set_deployment ||
 	       info->special == set_insecure || info->offset == AT(askpass);
 }
 
@@ -395,26 +454,20 @@ static bool is_serve_address(const struct option_info *info, const char *next)
 	       !endpoint_is_unix(&e) && e.port != 0 && endpoint_is_numeric(&e);
 }
 
-/* Refuses redis-cli's -h HOST -p PORT with the target that it means. Without -p, -h is --help. */
-static bool check_host_and_port(int argc, char **argv, struct buf *err)
+static void wipe(char *text)
 {
-	const char *host = NULL, *port = NULL;
-	char text[2 * ENDPOINT_TEXT_BYTES], meant[ENDPOINT_TEXT_BYTES];
-	struct endpoint e;
-	for (int i = 1; i + 1 < argc && strcmp(argv[i], "--") != 0; i++)
-		if (strcmp(argv[i], "-h") == 0 && argv[i + 1][0] != '-')
-			host = argv[i + 1];
-		else if (strcmp(argv[i], "-p") == 0)
-			port = argv[i + 1];
-	if (port == NULL)
-		return true;
-	host = host != NULL ? host : "127.0.0.1";
-	snprintf(text, sizeof(text), strchr(host, ':') != NULL ? "[%s]:%s" : "%s:%s", host, port);
-	/* A value that is no port is not repeated: it may be a password, as for mysql. */
-	if (!endpoint_parse(&e, text, 0))
-		return true;
-	buf_addf(err, "-p: a target is one word; did you mean %s?", endpoint_format(&e, meant));
-	return false;
+	memset(text, '*', strlen(text));
+}
+
+/* No password stays in the process list, even in the arguments after an error. */
+static void wipe_unread(const char *previous, char *arg)
+{
+	if (strcmp(previous, "-a") == 0 || strcmp(previous, "--pass") == 0)
+		wipe(arg);
+	else if (strncmp(arg, "-a", 2) == 0)
+		wipe(arg + 2);
+	else
+		target_wipe_refused(arg);
 }
 
 /* Takes argv[*i] and, where the option needs one, the next as its value. */
@@ -424,6 +477,10 @@ static bool parse_option(struct options *o, int argc, char **argv, int *i, struc
 	bool is_long = arg[1] == '-';
 	size_t len = is_long ? 2 + strcspn(arg + 2, "=") : 2;
 	const struct option_info *info = is_long ? find_long(arg + 2, len - 2) : find_short(arg[1]);
+	if (strcmp(arg, "-h") == 0 && *i + 1 < argc && argv[*i + 1][0] != '-')
+		info = find_long("host", 4);
+	if (strcmp(arg, "-c") == 0 && (*i + 1 == argc || (argv[*i + 1][0] == '-' && access(argv[*i + 1], F_OK) != 0)))
+		return fail(err, arg, len, "needs a value (" CLUSTER_FLAG_HINT ")");
 	if (info == NULL)
 		return fail(err, arg, len, "unknown option (see --help)");
 	if (is_long && arg[len] == '=')
@@ -440,7 +497,7 @@ static bool parse_option(struct options *o, int argc, char **argv, int *i, struc
 	if (value == NULL && *i + 1 < argc && is_serve_address(info, argv[*i + 1]))
 		value = argv[++*i];
 	/* Messages repeat the values of options, so a forgotten value must not make a target one. */
-	if (value != NULL && connection_string_has_password(value)) {
+	if (value != NULL && info->special != set_pass && info->special != set_uri && connection_string_has_password(value)) {
 		fail(err, arg, len, "its value is missing, or is a target with a password");
 		target_wipe_refused(argv[*i]);
 		return false;
@@ -450,6 +507,8 @@ static bool parse_option(struct options *o, int argc, char **argv, int *i, struc
 	bool ok = set_option(o, info, value, err);
 	if (info->type == OPTION_SETTING && strcmp(info->name, "proxy") == 0)
 		target_wipe_argument(argv[*i]);
+	if (value != NULL && (info->special == set_pass || (info->special == set_uri && target_hides_secret(value))))
+		wipe(argv[*i] + (value - argv[*i]));
 	if (ok)
 		return true;
 	struct buf why = BUF_INIT;
@@ -462,7 +521,9 @@ static bool parse_option(struct options *o, int argc, char **argv, int *i, struc
 static bool parse_target(struct options *o, char *arg, struct buf *err)
 {
 	if (settings_add_target(&o->cli, arg, err)) {
-		if (connection_string_applies(arg))
+		if (strpbrk(arg, ":/,;=") == NULL)
+			add_word(&o->bare_targets, arg);
+		if (connection_string_is_compound(arg))
 			target_wipe_refused(arg);
 		else
 			target_wipe_argument(arg);
@@ -568,7 +629,7 @@ static bool check_together(const struct options *o, struct buf *err)
 		buf_addstr(err, "--keys: requires --dump");
 	else if (o->color && o->mode != RUN_DUMP)
 		buf_addstr(err, "--color: requires --dump");
-	else if (o->demo != DEMO_NONE && o->cli.target_count > 0)
+	else if (o->demo != DEMO_NONE && o->cli.target_count + o->deployments.count > 0)
 		buf_addstr(err, "--demo: takes no targets, it starts its own");
 	return err->len == 0;
 }
@@ -576,11 +637,11 @@ static bool check_together(const struct options *o, struct buf *err)
 bool options_parse(struct options *o, int argc, char **argv, struct buf *err)
 {
 	*o = (struct options){ .cli = { .tls = TLS_USE_NONE } };
-	bool only_targets = false, ok = check_host_and_port(argc, argv, err);
+	bool only_targets = false, ok = true;
 	for (int i = 1; i < argc; i++) {
 		char *arg = argv[i];
 		if (!ok)
-			target_wipe_refused(arg); /* no password stays in view, error or not */
+			wipe_unread(argv[i - 1], arg);
 		else if (!only_targets && strcmp(arg, "--") == 0)
 			only_targets = true;
 		else if (!only_targets && arg[0] == '-' && arg[1] != '\0')
@@ -588,6 +649,7 @@ bool options_parse(struct options *o, int argc, char **argv, struct buf *err)
 		else
 			ok = parse_target(o, arg, err);
 	}
+	ok = ok && options_add_host(o, err);
 	if (o->switchover != NULL)
 		ok = ok && set_mode(o, RUN_SWITCHOVER, err);
 	if (o->repair != NULL)
@@ -615,6 +677,10 @@ void options_free(struct options *o)
 {
 	settings_done(&o->cli);
 	config_done(&o->config);
+	free_words(&o->overrides);
+	free_words(&o->deployments);
+	free_words(&o->bare_targets);
+	free_text(&o->host);
 	for (size_t i = 0; i < OPTION_COUNT; i++)
 		if (options[i].type == OPTION_TEXT)
 			free_text((char *)o + options[i].offset);

@@ -30,6 +30,11 @@ enum run_mode { RUN_SCREEN, RUN_ONCE, RUN_EVENTS, RUN_DUMP, RUN_SWITCHOVER, RUN_
 enum output_format { FORMAT_TEXT, FORMAT_JSON, FORMAT_SVG, FORMAT_PROMETHEUS };
 enum completion_shell { SHELL_NONE, SHELL_BASH, SHELL_ZSH, SHELL_FISH };
 
+struct word_list {
+	char **words; /* owned; wiped when freed */
+	size_t count, cap;
+};
+
 struct options {
 	enum run_mode mode;
 	enum output_format format;
@@ -37,6 +42,12 @@ struct options {
 	int64_t interval_ms, timeout_ms; /* 0 until known: the file, then the default, may say */
 	struct settings cli;       /* the deployment of the command line */
 	const char *cli_option;    /* the last option that set something of it, or NULL */
+	struct word_list overrides;    /* key and value of each such option, in turn */
+	struct word_list deployments;  /* of --deployment */
+	struct word_list bare_targets; /* those without a port or scheme, which may name deployments */
+	bool selects_by_name, list_deployments;
+	char *host;                /* of -h */
+	int64_t port;              /* of -p; 0: none */
 	struct config config;      /* of the file; empty without one */
 	struct endpoint serve;     /* of --serve */
 	bool from_file[UI_KEY_COUNT]; /* a text of [ui] that the command line did not say */
@@ -72,6 +83,8 @@ struct options {
 bool options_parse(struct options *o, int argc, char **argv, struct buf *err);
 /* Reads the config file and lets it speak where the command line did not. */
 bool options_load_config(struct options *o, struct buf *err);
+/* Iterates over the selected deployments, from *cursor 0. If there is none, o->cli applies. */
+const struct settings *options_next_deployment(const struct options *o, size_t *cursor);
 /* The configuration in force, as a config file, without secrets. missing_screens as of keymap_print. */
 void options_print_config(const struct options *o, unsigned missing_screens, struct buf *out);
 /* The program of on-alert, which is set. False with one line in err. */

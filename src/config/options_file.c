@@ -100,6 +100,7 @@ static bool theme_loads(const char *name, struct buf *why)
 static bool check_themes(const struct options *o, struct buf *err)
 {
 	const struct config *c = &o->config;
+	const struct settings *s;
 	struct buf why = BUF_INIT;
 	/* Modes that draw no screen must not fail because a theme is missing. */
 	if (o->mode != RUN_SCREEN && o->mode != RUN_DUMP && !o->print_config)
@@ -108,10 +109,10 @@ static bool check_themes(const struct options *o, struct buf *err)
 		options_place(o, UI_INDEX_theme, err);
 		buf_addf(err, ": %s", buf_str(&why));
 	}
-	for (size_t i = 0; err->len == 0 && i < c->deployment_count; i++)
-		if (!theme_loads(c->deployments[i].theme, &why))
-			buf_addf(err, "%s:%d: theme: %s", c->file,
-				 settings_line(&c->deployments[i], "theme", 5), buf_str(&why));
+	for (size_t cursor = 0; err->len == 0 && (s = options_next_deployment(o, &cursor));)
+		if (!theme_loads(s->theme, &why))
+			buf_addf(err, "%s:%d: theme: %s", config_file_of(c, s),
+				 settings_line(s, "theme", 5), buf_str(&why));
 	buf_free(&why);
 	return err->len == 0;
 }
@@ -145,15 +146,11 @@ bool options_load_config(struct options *o, struct buf *err)
 	bool ok = path ? config_load(c, path, o->config_file == NULL, err)
 		       : config_parse(c, "", 0, "", err);
 	free(path);
-	if (!ok)
+	if (!ok && o->config_file && !strchr(o->config_file, '/') &&
+	    access(o->config_file, F_OK) != 0)
+		buf_addstr(err, " (" CLUSTER_FLAG_HINT ")");
+	if (!ok || !options_select(o, err))
 		return false;
-	if (c->deployment_count > 0 && o->cli_option && o->cli.target_count == 0 &&
-	    o->demo == DEMO_NONE) {
-		buf_addf(err,
-			 "--%s: requires a target; the file's deployments have their own settings",
-			 o->cli_option);
-		return false;
-	}
 	apply_low_bandwidth_interval(o);
 	for (size_t i = 0; i < UI_SETTING_COUNT; i++)
 		o->from_file[i] = merge_ui(o, &ui_settings[i]);
@@ -266,11 +263,8 @@ void options_print_config(const struct options *o, unsigned missing_screens, str
 	buf_addf(out, "%s = %lld\n", key, (long long)a->member);
 	ALERTS(X)
 #undef X
-	if (o->config.on_alert) {
-		char clean[1024];
-		text_clean(clean, sizeof(clean), o->config.on_alert, strlen(o->config.on_alert));
-		buf_addf(out, ON_ALERT " = %s\n", clean);
-	}
+	if (o->config.on_alert)
+		settings_print_command(ON_ALERT, o->config.on_alert, out);
 	buf_addstr(out, "\n[keys]\n");
 	keymap_print(&o->config.keys, missing_screens, out);
 	/* Targets on the command line replace the file's deployments. */
@@ -279,10 +273,12 @@ void options_print_config(const struct options *o, unsigned missing_screens, str
 		settings_print(&o->cli, out);
 		return;
 	}
-	if (o->config.deployment_count == 0)
+	size_t cursor = 0;
+	const struct settings *s = options_next_deployment(o, &cursor);
+	if (!s)
 		print_targetless(&o->cli, out);
-	for (size_t i = 0; i < o->config.deployment_count; i++) {
-		buf_addf(out, "\n[deployment %s]\n", o->config.deployments[i].name);
-		settings_print(&o->config.deployments[i], out);
+	for (; s; s = options_next_deployment(o, &cursor)) {
+		buf_addf(out, "\n[deployment %s]\n", s->name);
+		settings_print(s, out);
 	}
 }

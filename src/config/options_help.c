@@ -10,12 +10,13 @@
 #define HELP_COLUMN 28
 
 static const char introduction[] =
-    "Usage: redoubt [OPTION]... [TARGET]...\n"
+    "Usage: redoubt [OPTION]... [TARGET|DEPLOYMENT]...\n"
     "Watches Redis and Valkey high availability: Sentinel, cluster and standalone\n"
     "replication. A TARGET is any one member; the rest is discovered.\n"
     "\n"
     "  redoubt --demo                        try it on temporary local servers\n"
-    "  redoubt --askpass 10.0.0.5:26379      watch a Sentinel and all that it knows\n"
+    "  redoubt 10.0.0.5:26379                watch a Sentinel; asks for passwords\n"
+    "  redoubt staging                       watch one configured deployment\n"
     "  redoubt --once 10.0.0.5:7000          poll a cluster once, with exit status\n"
     "\n"
     "TARGET is host[:port], redis[s]://[[user]:password@]host[:port] or unix:///path.\n"
@@ -26,6 +27,7 @@ static const struct {
 	const char *first_option, *text;
 } headings[] = {
     {"config", "Configuration and polling"},
+    {"host", "Options of redis-cli"},
     {"user", "Credentials, TLS and addresses"},
     {"read-only", "Read-only mode and write probe"},
     {"once", "Monitoring and automation"},

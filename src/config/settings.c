@@ -7,12 +7,14 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/argv.h"
+#include "base/file.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/textfile.h"
 #include "config/connection_string.h"
 
-enum setting_type { SETTING_TEXT, SETTING_PATH, SETTING_LABEL, SETTING_SECRET, SETTING_FLAG, SETTING_SPECIAL };
+enum setting_type { SETTING_TEXT, SETTING_PATH, SETTING_LABEL, SETTING_COMMAND, SETTING_SECRET, SETTING_FLAG, SETTING_SPECIAL };
 
 struct setting_info {
 	const char *name;
@@ -48,24 +50,14 @@ static bool each_word(struct settings *s, const char *value, struct buf *err,
 	return ok && any;
 }
 
-static bool add_single_target(struct settings *s, const char *word, struct buf *err)
-{
-	s->targets = mem_grow(s->targets, &s->target_cap, s->target_count + 1, sizeof(*s->targets));
-	struct target *t = &s->targets[s->target_count];
-	if (target_is_lone_port(word, s->target_count > 0 ? t - 1 : NULL, err))
-		return false;
-	if (!target_parse(t, word, err)) {
-		target_done(t);
-		return false;
-	}
-	s->target_count++;
-	return true;
-}
-
-static bool add_connection_string(struct settings *s, const char *text, struct buf *err)
+bool settings_add_target(struct settings *s, const char *text, struct buf *err)
 {
 	struct connection_string c;
+	if (target_is_lone_port(text, s->target_count > 0 ? &s->targets[s->target_count - 1] : NULL, err))
+		return false;
 	bool ok = connection_string_parse(&c, text, err);
+	s->ignores_option |= c.ignores_option || (c.sentinel_password != NULL && s->sentinel_password != NULL &&
+						  strcmp(c.sentinel_password, s->sentinel_password) != 0);
 	if (ok) {
 		s->targets = mem_grow(s->targets, &s->target_cap, s->target_count + c.count, sizeof(*s->targets));
 		memcpy(s->targets + s->target_count, c.targets, c.count * sizeof(*c.targets));
@@ -80,24 +72,19 @@ static bool add_connection_string(struct settings *s, const char *text, struct b
 	return ok;
 }
 
-bool settings_add_target(struct settings *s, const char *word, struct buf *err)
-{
-	return connection_string_applies(word) ? add_connection_string(s, word, err) : add_single_target(s, word, err);
-}
-
 static bool is_single_target(struct settings *s, const char *word, struct buf *err)
 {
 	(void)s;
 	(void)err;
-	return !connection_string_applies(word);
+	return !connection_string_is_compound(word);
 }
 
 /* In a plain list, each URI keeps its password to itself. */
 static bool set_targets(struct settings *s, const char *value, struct buf *err)
 {
 	if (each_word(s, value, err, is_single_target))
-		return each_word(s, value, err, add_single_target);
-	return err->len == 0 && add_connection_string(s, value, err);
+		return each_word(s, value, err, settings_add_target);
+	return err->len == 0 && settings_add_target(s, value, err);
 }
 
 /* --- of one master ------------------------------------------------------------------------------- */
@@ -133,7 +120,7 @@ static bool set_of_master(struct settings *s, const char *value, size_t member, 
 	if (err->len == 0) {
 		char **field = (char **)(void *)((char *)master_access(s, value, len) + member);
 		mem_wipe_free(*field, *field != NULL ? strlen(*field) : 0);
-		*field = mem_strdup(buf_str(&text));
+		*field = (kind == VALUE_TEXT ? file_expand_home : mem_strdup)(buf_str(&text));
 	}
 	mem_wipe_free(text.data, text.cap);
 	return err->len == 0;
@@ -201,7 +188,7 @@ static bool set_node(struct settings *s, const char *value, struct buf *err)
 static bool set_proxy(struct settings *s, const char *value, struct buf *err)
 {
 	target_done(&s->proxy);
-	return target_parse_proxy(&s->proxy, value, err);
+	return connection_string_parse_proxy(&s->proxy, value, err);
 }
 
 bool settings_parse_flag(const char *value, bool *out)
@@ -249,12 +236,16 @@ static const struct setting_info infos[] = {
 	  "ACL user on data nodes; needs a password too" },
 	{ "pass-file", SETTING_PATH, AT(pass_file), NULL,
 	  "file whose first line is the data nodes' password" },
+	{ "pass-command", SETTING_COMMAND, AT(pass_command), NULL,
+	  "command that prints the password; without a shell" },
 	{ "pass-env", SETTING_TEXT, AT(pass_env), NULL,
 	  "environment variable that holds the password" },
 	{ "password", SETTING_SECRET, AT(password), NULL, "the password itself" },
 	{ "sentinel-user", SETTING_TEXT, AT(sentinel_user), NULL, "ACL user on Sentinels" },
 	{ "sentinel-pass-file", SETTING_PATH, AT(sentinel_pass_file), NULL,
 	  "file whose first line is the Sentinels' password" },
+	{ "sentinel-pass-command", SETTING_COMMAND, AT(sentinel_pass_command), NULL,
+	  "command that prints the password; without a shell" },
 	{ "sentinel-pass-env", SETTING_TEXT, AT(sentinel_pass_env), NULL,
 	  "environment variable that holds the password" },
 	{ "sentinel-password", SETTING_SECRET, AT(sentinel_password), NULL, "the password itself" },
@@ -305,7 +296,7 @@ static void secret_free(char *secret)
 
 static bool is_text(enum setting_type type)
 {
-	return type == SETTING_TEXT || type == SETTING_PATH || type == SETTING_LABEL;
+	return type == SETTING_TEXT || type == SETTING_PATH || type == SETTING_LABEL || type == SETTING_COMMAND;
 }
 
 /* It is shown, not compared: the letters count, whatever the file's encoding. */
@@ -323,6 +314,16 @@ static bool set_label(char **out, const char *value, struct buf *err)
 	return err->len == 0;
 }
 
+static bool set_command(char **out, const char *value, struct buf *err)
+{
+	struct argv_list words;
+	bool ok = argv_split(value, &words, err);
+	argv_free(&words);
+	free(*out);
+	*out = mem_strdup(value);
+	return ok;
+}
+
 static bool set_one(struct settings *s, const struct setting_info *info, const char *value,
 		    struct buf *err)
 {
@@ -330,11 +331,13 @@ static bool set_one(struct settings *s, const struct setting_info *info, const c
 	switch (info->type) {
 	case SETTING_LABEL:
 		return set_label(field, value, err);
+	case SETTING_COMMAND:
+		return set_command(field, value, err);
 	case SETTING_TEXT:
 	case SETTING_PATH:
 	case SETTING_SECRET:
 		secret_free(*(char **)field);
-		*(char **)field = mem_strdup(value);
+		*(char **)field = (info->type == SETTING_PATH || field == &s->theme ? file_expand_home : mem_strdup)(value);
 		if (value[0] == '\0')
 			buf_addstr(err, "must not be empty");
 		return value[0] != '\0';
@@ -361,6 +364,26 @@ bool settings_set(struct settings *s, const char *name, const char *value, int l
 	return false;
 }
 
+static bool both_start_with(const char *a, const char *b, const char *prefix)
+{
+	return strncmp(a, prefix, strlen(prefix)) == 0 && strncmp(b, prefix, strlen(prefix)) == 0;
+}
+
+void settings_unset(struct settings *s, const char *name)
+{
+	if (strcmp(name, "map") == 0)
+		s->map.count = 0;
+	if (strcmp(name, "endpoint") == 0)
+		s->endpoints.count = 0;
+	for (size_t i = 0; i < INFO_COUNT; i++) {
+		void *field = (char *)s + infos[i].offset;
+		if (!both_start_with(name, infos[i].name, "pass") && !both_start_with(name, infos[i].name, "sentinel-pass"))
+			continue;
+		secret_free(*(char **)field);
+		*(char **)field = NULL;
+	}
+}
+
 enum value_kind settings_value_kind(const char *name)
 {
 	for (size_t i = 0; i < INFO_COUNT; i++) {
@@ -368,7 +391,7 @@ enum value_kind settings_value_kind(const char *name)
 			continue;
 		if (infos[i].type == SETTING_SECRET)
 			return VALUE_SECRET;
-		if (strncmp(name, "master-", 7) == 0)
+		if (infos[i].type == SETTING_COMMAND || strncmp(name, "master-", 7) == 0)
 			return VALUE_RAW;
 		return infos[i].type == SETTING_PATH || infos[i].type == SETTING_LABEL ? VALUE_TEXT
 											: VALUE_PLAIN;
@@ -380,7 +403,7 @@ int settings_line(const struct settings *s, const char *name, size_t name_len)
 {
 	for (size_t i = 0; i < INFO_COUNT; i++)
 		if (strlen(infos[i].name) == name_len && memcmp(infos[i].name, name, name_len) == 0 &&
-		    s->lines[i] > 0)
+		    s->lines[i] != 0)
 			return s->lines[i];
 	return s->line;
 }
@@ -483,6 +506,13 @@ void settings_print_text(const char *name, const char *value, struct buf *out)
 	print_pair(name, " = ", value, out);
 }
 
+void settings_print_command(const char *name, const char *value, struct buf *out)
+{
+	char clean[1024];
+	text_clean(clean, sizeof(clean), value, strlen(value));
+	buf_addf(out, "%s = %s\n", name, clean);
+}
+
 static void print_of_master(const char *name, const char *master, const char *value, struct buf *out)
 {
 	struct buf key = BUF_INIT;
@@ -503,7 +533,9 @@ void settings_print(const struct settings *s, struct buf *out)
 	for (size_t i = 0; i < INFO_COUNT; i++) {
 		const struct setting_info *info = &infos[i];
 		const void *field = (const char *)s + info->offset;
-		if (is_text(info->type) && *(char *const *)field != NULL)
+		if (info->type == SETTING_COMMAND && *(char *const *)field != NULL)
+			settings_print_command(info->name, *(char *const *)field, out);
+		else if (is_text(info->type) && *(char *const *)field != NULL)
 			settings_print_text(info->name, *(char *const *)field, out);
 		else if (info->type == SETTING_SECRET && *(char *const *)field != NULL)
 			buf_addf(out, "%s = ******\n", info->name);

@@ -6,7 +6,6 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "io/net/socks.h"
 
 static int hex_digit(char c)
 {
@@ -37,59 +36,7 @@ char *target_percent_decode(const char *s, size_t len)
 	return out;
 }
 
-/* user:password before the @; redis-cli takes a lone ":password" as well. */
-static bool parse_userinfo(struct target *t, const char *s, size_t len, struct buf *err)
-{
-	const char *colon = memchr(s, ':', len);
-	size_t user_len = colon != NULL ? (size_t)(colon - s) : len;
-	if (user_len > 0 && (t->user = target_percent_decode(s, user_len)) == NULL) {
-		buf_addstr(err, "write a % in the user name as %25");
-		return false;
-	}
-	/* Dropped in silence, the name would be nobody's; and it may be a password. */
-	if (colon == NULL && len > 0) {
-		buf_addstr(err, "a user needs a password: user:password@");
-		return false;
-	}
-	if (colon == NULL)
-		return true;
-	t->password = target_percent_decode(colon + 1, len - user_len - 1);
-	if (t->password == NULL)
-		buf_addstr(err, "write a % in the password as %25");
-	return t->password != NULL;
-}
-
-static bool parse_uri(struct target *t, const char *rest, int port, struct buf *err)
-{
-	/* The last one: a password may hold another, and / ? # as well, which would end a host. */
-	const char *at = strrchr(rest, '@');
-	const char *end = at != NULL ? at : rest;
-	end += strcspn(end, "/?#");
-	if (at != NULL && !parse_userinfo(t, rest, (size_t)(at - rest), err))
-		return false;
-	const char *host = at != NULL ? at + 1 : rest;
-	/* A database number has no meaning here; anything else would be silently ignored. */
-	if (*end != '\0' && strspn(end, "/0123456789") != strlen(end)) {
-		buf_addstr(err, "only host and port may follow");
-		return false;
-	}
-	char text[ENDPOINT_TEXT_BYTES];
-	size_t len = (size_t)(end - host);
-	if (len >= sizeof(text) || len == 0) {
-		buf_addstr(err, len == 0 ? "no host" : "host too long");
-		return false;
-	}
-	memcpy(text, host, len);
-	text[len] = '\0';
-	if (!endpoint_parse(&t->addr, text, port))
-		/* A list was cut at a comma or a blank within the password. */
-		buf_addstr(err, text[0] != ':' ? "malformed host or port"
-					       : "no host after the password; write a comma in it as %2C, a "
-						 "blank as %20");
-	return endpoint_is_set(&t->addr);
-}
-
-static bool parse_unix(struct target *t, const char *path, struct buf *err)
+bool target_parse_socket(struct target *t, const char *path, struct buf *err)
 {
 	if (path[0] != '/' || strlen(path) > 107) {
 		buf_addstr(err, path[0] != '/' ? "the path of a socket must be absolute"
@@ -119,7 +66,7 @@ bool target_parse_address(struct target *t, const char *text, uint16_t default_p
 {
 	memset(t, 0, sizeof(*t));
 	if (strncmp(text, "unix://", 7) == 0)
-		return parse_unix(t, text + 7, err);
+		return target_parse_socket(t, text + 7, err);
 	if (strstr(text, "://") != NULL || strpbrk(text, "@ \t") != NULL) {
 		buf_addstr(err, "not host[:port], redis://... or unix:///path");
 		return false;
@@ -129,15 +76,6 @@ bool target_parse_address(struct target *t, const char *text, uint16_t default_p
 		return false;
 	}
 	return check_address(t, err);
-}
-
-bool target_parse(struct target *t, const char *text, struct buf *err)
-{
-	memset(t, 0, sizeof(*t));
-	t->tls = strncmp(text, "rediss://", 9) == 0 || strncmp(text, "valkeys://", 10) == 0;
-	if (t->tls || strncmp(text, "redis://", 8) == 0 || strncmp(text, "valkey://", 9) == 0)
-		return parse_uri(t, strchr(text, ':') + 3, DEFAULT_PORT, err) && check_address(t, err);
-	return target_parse_address(t, text, DEFAULT_PORT, err);
 }
 
 bool target_is_lone_port(const char *text, const struct target *before, struct buf *err)
@@ -150,22 +88,6 @@ bool target_is_lone_port(const char *text, const struct target *before, struct b
 		return false;
 	buf_addf(err, "a port without a host; did you mean %s?", endpoint_format(&meant, addr));
 	return true;
-}
-
-static bool fits(const char *text)
-{
-	return text == NULL || strlen(text) <= SOCKS_TEXT_MAX;
-}
-
-bool target_parse_proxy(struct target *t, const char *text, struct buf *err)
-{
-	memset(t, 0, sizeof(*t));
-	if (strncmp(text, "socks5://", 9) != 0 && strncmp(text, "socks5h://", 10) != 0)
-		buf_addstr(err, "must be socks5://[USER:PASSWORD@]HOST[:PORT]");
-	else if (parse_uri(t, strchr(text, ':') + 3, SOCKS_PORT, err) && check_address(t, err) &&
-		 (!fits(t->user) || !fits(t->password)))
-		buf_addf(err, "user and password have at most %d bytes", SOCKS_TEXT_MAX);
-	return err->len == 0;
 }
 
 void target_done(struct target *t)

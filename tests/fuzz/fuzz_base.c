@@ -167,7 +167,7 @@ void fuzz_endpoint(const uint8_t *data, size_t size)
 static void check_wiped(const struct target *t, char *text)
 {
 	struct buf err = BUF_INIT;
-	struct target rest;
+	struct connection_string rest;
 	char *secret;
 	size_t stars;
 
@@ -177,25 +177,12 @@ static void check_wiped(const struct target *t, char *text)
 	secret = strstr(text, "://") + 3;
 	stars = strspn(secret, "*");
 	FUZZ_ASSERT(secret[stars] == '@' && !strchr(secret + stars + 1, '@'));
+	if (endpoint_is_unix(&t->addr)) /* an @ in its path is wiped too */
+		return;
 	memmove(secret, secret + stars + 1, strlen(secret + stars));
-	FUZZ_ASSERT(target_parse(&rest, text, &err) && endpoint_equal(&rest.addr, &t->addr));
-	FUZZ_ASSERT(t->password && !rest.user && !rest.password);
-	target_done(&rest);
-	buf_free(&err);
-}
-
-static void check_connection_string(const char *text)
-{
-	struct connection_string c;
-	struct buf err = BUF_INIT;
-	bool ok = connection_string_parse(&c, text, &err);
-
-	FUZZ_ASSERT(ok == (err.len == 0) && (!ok || c.count > 0));
-	for (size_t i = 0; i < c.count; i++) {
-		check_parsed(&c.targets[i].addr);
-		FUZZ_ASSERT(!c.targets[i].password || target_hides_secret(text));
-	}
-	connection_string_done(&c);
+	FUZZ_ASSERT(connection_string_parse(&rest, text, &err) && endpoint_equal(&rest.targets->addr, &t->addr));
+	FUZZ_ASSERT(t->password && !rest.targets->user && !rest.targets->password);
+	connection_string_done(&rest);
 	buf_free(&err);
 }
 
@@ -203,23 +190,23 @@ void fuzz_target(const uint8_t *data, size_t size)
 {
 	char *text = fuzz_string(data, size), *kept = fuzz_string(data, size);
 	struct buf err = BUF_INIT;
-	struct target t;
+	struct connection_string c;
+	bool ok = connection_string_parse(&c, text, &err);
 
-	if (connection_string_applies(text))
-		check_connection_string(text);
-	memset(&t, 0xa5, sizeof(t));
-	if (target_parse(&t, text, &err)) {
-		check_parsed(&t.addr);
-		FUZZ_ASSERT(err.len == 0);
-		check_wiped(&t, kept);
+	FUZZ_ASSERT(ok ? err.len == 0 && c.count > 0 : err.len > 0 && fuzz_is_clean(err.data, err.len));
+	for (size_t i = 0; i < c.count; i++) {
+		check_parsed(&c.targets[i].addr);
+		FUZZ_ASSERT(!c.targets[i].password || target_hides_secret(text));
+	}
+	if (ok && !connection_string_is_compound(text)) {
+		FUZZ_ASSERT(c.count == 1);
+		check_wiped(c.targets, kept);
 	} else {
-		FUZZ_ASSERT(err.len > 0 && fuzz_is_clean(err.data, err.len));
 		target_wipe_refused(kept);
 		FUZZ_ASSERT(!target_hides_secret(text) || strspn(kept, "*") == strlen(kept));
 	}
 	FUZZ_ASSERT(memcmp(text, data, size) == 0 && text[size] == '\0');
-	target_done(&t);
-	FUZZ_ASSERT(t.user == NULL && t.password == NULL);
+	connection_string_done(&c);
 	buf_free(&err);
 	free(text);
 	free(kept);

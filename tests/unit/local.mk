@@ -35,6 +35,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/cluster/test_slot_keys \
 	tests/unit/model/cluster/test_slot_text \
 	tests/unit/model/cluster/test_slots \
+	tests/unit/config/test_command_line \
 	tests/unit/config/test_config \
 	tests/unit/config/test_connection_string \
 	tests/unit/config/test_edited_files \

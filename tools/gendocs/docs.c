@@ -31,7 +31,7 @@ enum docs_value docs_next_word(const char **rest, const char **word, size_t *len
 	static const struct {
 		const char *name;
 		enum docs_value value;
-	} known[] = { { "FILE", DOCS_FILE }, { "DIR", DOCS_FOLDER }, { "THEME", DOCS_THEME } };
+	} known[] = { { "FILE", DOCS_FILE }, { "DIR", DOCS_FOLDER }, { "THEME", DOCS_THEME }, { "DEPLOYMENT", DOCS_DEPLOYMENT } };
 	*word = *rest;
 	*len = strcspn(*word, "|");
 	*rest = (*word)[*len] == '|' ? *word + *len + 1 : NULL;

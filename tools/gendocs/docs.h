@@ -13,6 +13,7 @@ enum docs_value {
 	DOCS_WORD,   /* itself */
 	DOCS_FILE,
 	DOCS_FOLDER,
+	DOCS_DEPLOYMENT,
 	DOCS_THEME,  /* names of themes */
 };
 

@@ -8,12 +8,12 @@
 /* What the words of a value come to: choices with blanks between them, and kinds of files. */
 struct offer {
 	struct buf words;
-	bool files, folders;
+	bool files, folders, deployments;
 };
 
 static struct offer offer_of(const struct option_doc *o, const char *themes)
 {
-	struct offer f = { BUF_INIT, false, false };
+	struct offer f = { BUF_INIT, false, false, false };
 	const char *rest = o->value_name, *word;
 	size_t len;
 	while (rest != NULL) {
@@ -23,6 +23,7 @@ static struct offer offer_of(const struct option_doc *o, const char *themes)
 			buf_add(&f.words, value == DOCS_THEME ? themes : word,
 				value == DOCS_THEME ? strlen(themes) : len);
 		}
+		f.deployments |= value == DOCS_DEPLOYMENT;
 		f.files |= value == DOCS_FILE;
 		f.folders |= value == DOCS_FOLDER;
 	}
@@ -33,6 +34,18 @@ static struct offer offer_of(const struct option_doc *o, const char *themes)
 
 static const char bash_head[] =
 	"# bash completion of redoubt. Made by `make docs` from the table of options.\n"
+	"_redoubt_deployments() {\n"
+	"\tlocal config=() name i\n"
+	"\tfor ((i = 1; i < COMP_CWORD - 1; i++)); do\n"
+	"\t\t[[ ${COMP_WORDS[i]} == -c || ${COMP_WORDS[i]} == --config ]] || continue\n"
+	"\t\t[[ ${COMP_WORDS[i + 1]} != = ]] || ((i++))\n"
+	"\t\tconfig=(-c \"${COMP_WORDS[i + 1]}\")\n"
+	"\tdone\n"
+	"\twhile IFS= read -r name; do\n"
+	"\t\tprintf -v name %q \"$name\"\n"
+	"\t\t[[ $name != \"$1\"* ]] || COMPREPLY+=(\"$name\")\n"
+	"\tdone < <(\"${COMP_WORDS[0]}\" \"${config[@]}\" --list-deployments 2>/dev/null)\n"
+	"}\n"
 	"_redoubt() {\n"
 	"\tlocal cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD - 1]} equals='' i\n"
 	"\tCOMPREPLY=()\n"
@@ -58,6 +71,8 @@ static void bash_option(const struct option_doc *o, const char *themes, struct b
 	if (!o->value_optional)
 		buf_addf(out, "--%s | ", o->name);
 	buf_addf(out, "--%s=)\n", o->name);
+	if (f.deployments)
+		buf_addstr(out, "\t\t_redoubt_deployments \"$cur\"\n");
 	if (f.files || f.folders)
 		buf_addstr(out, "\t\tcompopt -o filenames 2>/dev/null\n");
 	if (f.files || f.folders || f.words.len > 0) {
@@ -76,7 +91,8 @@ static void make_bash(const char *themes, struct buf *out)
 	buf_addstr(out, bash_head);
 	for (size_t i = 0; option_at(i, &o); i++)
 		bash_option(&o, themes, out);
-	buf_addstr(out, "\tesac\n\t[[ $cur == -* ]] || return 0\n\tmapfile -t COMPREPLY < <(compgen -W '");
+	buf_addstr(out, "\tesac\n\tif [[ $cur != -* ]]; then\n\t\t_redoubt_deployments \"$cur\"\n\t\treturn 0\n\tfi\n"
+			"\tmapfile -t COMPREPLY < <(compgen -W '");
 	for (size_t i = 0; option_at(i, &o); i++) {
 		if (o.short_name != 0)
 			buf_addf(out, "%s-%c", i > 0 ? " " : "", o.short_name);
@@ -102,7 +118,9 @@ static void zsh_text(struct buf *out, const char *s)
 static void zsh_action(const struct offer *f, struct buf *out)
 {
 	const char *files = f->files ? "_files" : "_files -/";
-	if (f->words.len > 0 && (f->files || f->folders))
+	if (f->deployments)
+		buf_addstr(out, "_redoubt_deployments");
+	else if (f->words.len > 0 && (f->files || f->folders))
 		buf_addf(out, "{_alternative \"words\\:word\\:(%s)\" \"files\\:file\\:%s\"}", f->words.data, files);
 	else if (f->words.len > 0)
 		buf_addf(out, "(%s)", f->words.data);
@@ -141,10 +159,14 @@ static void make_zsh(const char *themes, struct buf *out)
 	struct option_doc o;
 	buf_addstr(out, "#compdef redoubt\n"
 			"# zsh completion of redoubt. Made by `make docs` from the table of options.\n"
+			"_redoubt_deployments() {\n"
+			"\tlocal file=${(Q)${opt_args[-c]:-$opt_args[--config]}}\n"
+			"\tcompadd \"$@\" -- ${(f)\"$($words[1] ${file:+--config=$file} --list-deployments 2>/dev/null)\"}\n"
+			"}\n"
 			"_arguments -s -S");
 	for (size_t i = 0; option_at(i, &o); i++)
 		zsh_option(&o, themes, out);
-	buf_addstr(out, " \\\n\t'*:target: '\n");
+	buf_addstr(out, " \\\n\t'*:target:_redoubt_deployments'\n");
 }
 
 /* --- fish -------------------------------------------------------------------------------------- */
@@ -167,7 +189,9 @@ static void fish_option(const struct option_doc *o, const char *themes, struct b
 	buf_addf(out, " -l %s", o->name);
 	if (o->value_name != NULL && !o->value_optional)
 		buf_addstr(out, f.files ? " -r -F" : " -x");
-	if (f.folders)
+	if (f.deployments)
+		buf_addstr(out, " -a '(__redoubt_deployments)'");
+	else if (f.folders)
 		buf_addstr(out, " -a '(__fish_complete_directories)'");
 	else if (f.words.len > 0)
 		buf_addf(out, " -a '%s'", f.words.data);
@@ -181,7 +205,12 @@ static void make_fish(const char *themes, struct buf *out)
 {
 	struct option_doc o;
 	buf_addstr(out, "# fish completion of redoubt. Made by `make docs` from the table of options.\n"
-			"complete -c redoubt -f\n");
+			"function __redoubt_deployments\n"
+			"\tset -l words (commandline -opc)\n"
+			"\targparse -i c/config= -- $words 2>/dev/null\n"
+			"\t$words[1] --config=$_flag_config --list-deployments 2>/dev/null\n"
+			"end\n"
+			"complete -c redoubt -f -a '(__redoubt_deployments)'\n");
 	for (size_t i = 0; option_at(i, &o); i++)
 		fish_option(&o, themes, out);
 }

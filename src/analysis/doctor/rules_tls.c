@@ -58,7 +58,7 @@ static const struct doctor_rule rules[] = {
 	     "of its life",
      .why =
 	 "Servers that require it refuse redoubt's next connection, such as that after a failover.",
-     .advice = "renew the file of --cert, then restart redoubt",
+     .advice = "renew the file of --cert, then restart redoubt or send SIGHUP to --serve",
      .source = "docs/connecting.md",
      .of_all = own_certificate_expires},
 };

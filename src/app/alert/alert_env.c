@@ -45,9 +45,9 @@ static bool is_password_of(const char *variable, const struct settings *s)
 
 static bool is_private_variable(const char *variable, const struct options *o)
 {
-	bool is_private = has_name(variable, "REDISCLI_AUTH") ||
-			  strncmp(variable, "REDOUBT_", 8) == 0 ||
-			  is_password_of(variable, &o->cli);
+	bool is_private =
+	    has_name(variable, "REDISCLI_AUTH") || has_name(variable, "VALKEYCLI_AUTH") ||
+	    strncmp(variable, "REDOUBT_", 8) == 0 || is_password_of(variable, &o->cli);
 
 	for (size_t i = 0; !is_private && i < o->config.deployment_count; i++)
 		is_private = is_password_of(variable, &o->config.deployments[i]);

@@ -152,9 +152,11 @@ static bool search_group(const struct model *m, const char *name, struct search 
 				       : "%s could be more than one: ",
 			 clean);
 		add_groups(m, s->count > 1 && !s->node ? name : NULL, message);
-		buf_addstr(message, s->count > 1
-					? "; give the master's address, or the targets of one only"
-					: "");
+		if (s->count > 1)
+			buf_addstr(message,
+				   model_deployment(m, s->group->deployment_id)->named
+				       ? "; select one with --deployment"
+				       : "; give the master's address, or the targets of one only");
 		return false;
 	}
 	*on = (struct action_context){.deployment_id = s->group->deployment_id,

@@ -9,6 +9,7 @@
 #include "app/app.h"
 #include "app/history/app_recordings.h"
 #include "app/suspend.h"
+#include "app/net/secret_reload.h"
 #include "io/net/http_server.h"
 #include "app/output/logfile.h"
 #include "output/output.h"
@@ -56,7 +57,7 @@ static const char *handle_request(const char *path, struct buf *out, void *owner
 	return out->len > 0 ? "text/plain; charset=utf-8" : NULL;
 }
 
-/* Reopens the log and the recording, which log rotation has renamed. */
+/* Reopens the log and the recording, which log rotation has renamed, and reloads secrets. */
 static void on_hup(struct ev_loop *loop, ev_signal *w, int revents)
 {
 	struct app *app = w->data;
@@ -65,6 +66,7 @@ static void on_hup(struct ev_loop *loop, ev_signal *w, int revents)
 	if (app->log)
 		logfile_reopen(app->log);
 	app_record_reopen(app);
+	secret_reload_request(app->secret_reload);
 }
 
 static void on_suspend(struct ev_loop *loop, ev_signal *w, int revents)

@@ -65,8 +65,8 @@ bool name_is_ambiguous(const struct network *n, const struct model *m, const cha
 
 		if (d) {
 			text_format(why, SENTENCE_BYTES,
-				    "%s could also be in %s, which cannot be queried; give the "
-				    "targets of one deployment",
+				    "%s could also be in %s, which cannot be queried; select one "
+				    "with --deployment",
 				    name, d->name);
 			return true;
 		}

@@ -7,18 +7,29 @@
 #include "io/net/tls.h"
 #include "io/poll/watch.h"
 
+/* A password that can be read again: from a file or a command. The strings are borrowed from the options. */
+struct password_origin {
+	size_t profile;
+	enum credential_kind kind;
+	const char *master; /* NULL: for all nodes of that kind */
+	const char *file, *command;
+};
+
 struct network {
 	size_t count;
 	const struct settings **settings; /* by profile number; borrowed from the options */
 	struct net_profile *profiles;     /* owned, with all they point to but the maps */
+	struct password_origin *origins;
+	size_t origin_count, origin_cap;
 };
 
 /* Reads password files, environment and certificates; asks on the terminal for --askpass. Profile 0
- * is the command line's when it names targets (or nobody does), else they are the file's deployments
+ * is the command line's when it names targets (or nobody does), else they are the selected deployments
  * in order. demo: NULL, or whose passwords are used. False with one line in err. */
 bool network_build(struct network *n, const struct options *o, const struct demo *demo,
 		   struct buf *err);
 struct tls_options network_tls_options(const struct settings *s);
+struct tls_context *network_tls(const struct net_profile *p); /* NULL without TLS */
 /* The zones that the settings name. */
 void network_add_zones(const struct network *n, struct model *m);
 void network_free(struct network *n);

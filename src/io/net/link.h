@@ -119,6 +119,9 @@ void link_share_login(const struct link *l, const struct endpoint *node);
 /* Its credentials were refused, and others are known by now that it tries next, or is trying. */
 bool link_tries_others(const struct link *l);
 void link_retry_now(struct link *l);         /* ends the backoff */
+/* Ends the backoff of all links whose login was refused before these credentials changed. */
+void link_retry_logins(const struct credentials *c);
+bool link_retries_login(const struct credentials *c); /* one of those attempts has no result yet */
 const struct endpoint *link_addr(const struct link *l);
 bool link_is_tls(const struct link *l);
 /* What the handshake showed, for the report that ends an attempt. NULL: at other times, or no certificate was shown. */

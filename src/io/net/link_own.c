@@ -1,5 +1,4 @@
-/* Identifies this process's connections in CLIENT LIST. They are unnamed, so addresses are
- * compared. */
+/* Operations on all links of this process. */
 #include "config.h"
 #include "io/net/link_private.h"
 
@@ -29,6 +28,22 @@ void link_own_remove(struct link *l)
 		l->own_next->own_prev = l->own_prev;
 }
 
+void link_retry_logins(const struct credentials *c)
+{
+	for (struct link *l = all_links; l; l = l->own_next)
+		if (l->config.credentials == c && !l->freed && link_tries_others(l))
+			link_retry_now(l);
+}
+
+bool link_retries_login(const struct credentials *c)
+{
+	for (const struct link *l = all_links; l; l = l->own_next)
+		if (l->config.credentials == c && !l->freed && link_tries_others(l))
+			return true;
+	return false;
+}
+
+/* The connections are unnamed, so addresses are compared. */
 static void mark_own_client(struct client_list_reply *clients, const struct link *l)
 {
 	struct sockaddr_storage local;

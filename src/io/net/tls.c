@@ -119,7 +119,8 @@ static int bio_create(BIO *bio)
 
 static BIO_METHOD *bio_method_new(void)
 {
-	BIO_METHOD *m = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "stream");
+	/* Without BIO_get_new_index: it has only 127 numbers, and each reload makes a context. */
+	BIO_METHOD *m = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "stream");
 
 	if (!m)
 		return NULL;
@@ -646,6 +647,14 @@ struct tls_context *tls_context_new(const struct tls_options *o, struct buf *err
 		return c;
 	tls_context_free(c);
 	return NULL;
+}
+
+void tls_context_renew(struct tls_context *c, const struct tls_context *fresh)
+{
+	SSL_CTX_up_ref(fresh->ssl_ctx);
+	SSL_CTX_free(c->ssl_ctx); /* each open stream has its own reference */
+	c->ssl_ctx = fresh->ssl_ctx;
+	c->trusts_nobody = fresh->trusts_nobody;
 }
 
 void tls_context_free(struct tls_context *c)

@@ -1,4 +1,4 @@
-/* TLS with OpenSSL: what is trusted and shown, read once at start, and the table of stream
+/* TLS with OpenSSL: what is trusted and shown, and the table of stream
  * functions that a connected plain stream is given for it.
  *
  * TLS 1.2 and later. A server is refused unless its certificate comes from a trusted authority and
@@ -28,6 +28,8 @@ const char *tls_library_version(void); /* "OpenSSL 3.0.19 27 Jan 2026" */
 
 /* NULL with the reason in err: which option, which file, what of it. Nothing of o is kept. */
 struct tls_context *tls_context_new(const struct tls_options *o, struct buf *err);
+/* New streams of c use the certificates of `fresh`, which the caller still frees. */
+void tls_context_renew(struct tls_context *c, const struct tls_context *fresh);
 /* After the streams that use it. NULL is legal. */
 void tls_context_free(struct tls_context *c);
 

@@ -15,6 +15,8 @@
 #define WITHIN_MIN_BYTES  6 /* within a word of anything else */
 #define CLEAN_MAX_BYTES   4 /* that text_clean makes of one: \x1b */
 
+#define KIND_PAIRS 6 /* the first of pair_at; index % 2 is their kind */
+
 struct pair {
 	char *user;     /* NULL: AUTH with the password alone */
 	char *password; /* NULL: nothing to try */
@@ -27,7 +29,7 @@ struct target_pair {
 
 struct master_pair {
 	char *master; /* its name at the Sentinels */
-	struct pair pair;
+	struct pair pair, previous;
 };
 
 /* A login that a node accepted, although it was given for something else. */
@@ -38,6 +40,8 @@ struct known_login {
 
 struct credentials {
 	struct pair kinds[2];
+	struct pair previous[2]; /* before a rotation, which servers may not have completed */
+	struct pair typed[2];    /* in the dashboard */
 	struct target_pair *targets;
 	size_t target_count, target_cap;
 	struct master_pair *masters;
@@ -45,19 +49,21 @@ struct credentials {
 	struct known_login *known;
 	size_t known_count, known_cap;
 	bool borrows[2]; /* a server of this kind accepted the other kind's pair */
-	unsigned generation;
+	unsigned generation, refusals;
 };
 
 /* All that there are, one after the other; NULL behind the last one. */
 static const struct pair *pair_at(const struct credentials *c, size_t index)
 {
-	if (index < 2)
-		return &c->kinds[index];
-	index -= 2;
+	if (index < KIND_PAIRS)
+		return &(index < 2 ? c->kinds : index < 4 ? c->previous : c->typed)[index % 2];
+	index -= KIND_PAIRS;
 	if (index < c->target_count)
 		return &c->targets[index].pair;
 	index -= c->target_count;
-	return index < c->master_count ? &c->masters[index].pair : NULL;
+	if (index / 2 >= c->master_count)
+		return NULL;
+	return index % 2 ? &c->masters[index / 2].previous : &c->masters[index / 2].pair;
 }
 
 static void wipe_string(char **s)
@@ -87,14 +93,10 @@ void credentials_free(struct credentials *c)
 {
 	if (!c)
 		return;
-	for (size_t i = 0; i < 2; i++)
-		pair_set(&c->kinds[i], NULL, NULL);
-	for (size_t i = 0; i < c->target_count; i++)
-		pair_set(&c->targets[i].pair, NULL, NULL);
-	for (size_t i = 0; i < c->master_count; i++) {
-		pair_set(&c->masters[i].pair, NULL, NULL);
+	for (size_t i = 0; pair_at(c, i); i++)
+		pair_set((struct pair *)pair_at(c, i), NULL, NULL);
+	for (size_t i = 0; i < c->master_count; i++)
 		free(c->masters[i].master);
-	}
 	free(c->targets);
 	free(c->masters);
 	free(c->known);
@@ -152,7 +154,7 @@ const char *credentials_own_master(const struct credentials *c, const char *mast
 
 bool credentials_have(const struct credentials *c, enum credential_kind kind)
 {
-	return c->kinds[kind].password != NULL;
+	return c->kinds[kind].password != NULL || c->typed[kind].password != NULL;
 }
 
 static bool strings_equal(const char *a, const char *b)
@@ -204,8 +206,13 @@ static const struct pair *candidate(const struct credentials *c, const struct en
 		if (endpoint_equal(&c->targets[i].target, node))
 			count = add_candidate(list, count, &c->targets[i].pair);
 	count = add_candidate(list, count, set ? &set->pair : &c->kinds[kind]);
-	if (try_both || c->borrows[kind])
+	count = add_candidate(list, count, &c->typed[kind]);
+	count = add_candidate(list, count, set ? &set->previous : &c->previous[kind]);
+	if (try_both || c->borrows[kind]) {
 		count = add_candidate(list, count, &c->kinds[other]);
+		count = add_candidate(list, count, &c->typed[other]);
+		count = add_candidate(list, count, &c->previous[other]);
+	}
 	return index < count ? list[index] : NULL;
 }
 
@@ -251,8 +258,53 @@ void credentials_remember(struct credentials *c, const struct endpoint *node, co
 		known = &c->known[c->known_count++];
 	}
 	*known = (struct known_login){ *node, login };
-	c->borrows[kind] |= login < 2 && login != kind;
+	c->borrows[kind] |= login < KIND_PAIRS && login % 2 != kind;
 	c->generation++;
+}
+
+bool credentials_rotate(struct credentials *c, enum credential_kind kind, const char *master, const char *password)
+{
+	struct master_pair *m = find_master(c, master);
+	struct pair *pair = m ? &m->pair : &c->kinds[kind];
+
+	if (strings_equal(pair->password, password))
+		return false;
+	pair_set(m ? &m->previous : &c->previous[kind], pair->user, pair->password);
+	pair_set(pair, pair->user, password);
+	c->generation++;
+	return true;
+}
+
+void credentials_type(struct credentials *c, enum credential_kind kind, const char *password)
+{
+	enum credential_kind other = kind == CREDENTIAL_DATA ? CREDENTIAL_SENTINEL : CREDENTIAL_DATA;
+	const struct pair *before = &c->typed[kind];
+
+	/* The password before was typed for a target that turned out to be of the other kind. */
+	for (size_t i = 0; c->borrows[other] && i < c->known_count; i++) {
+		if (pair_at(c, c->known[i].login) != before)
+			continue;
+		pair_set(&c->typed[other], before->user, before->password);
+		c->known[i].login ^= 1;
+		c->borrows[other] = false;
+	}
+	pair_set(&c->typed[kind], c->kinds[kind].user, password);
+	c->generation++;
+}
+
+bool credentials_are_configured(const struct credentials *c, enum credential_kind kind)
+{
+	return c->kinds[kind].password != NULL;
+}
+
+void credentials_note_refusal(struct credentials *c)
+{
+	c->refusals++;
+}
+
+unsigned credentials_refusals(const struct credentials *c)
+{
+	return c->refusals;
 }
 
 unsigned credentials_generation(const struct credentials *c)

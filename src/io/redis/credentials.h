@@ -13,7 +13,7 @@
 
 enum credential_kind { CREDENTIAL_DATA, CREDENTIAL_SENTINEL };
 
-#define CREDENTIALS_CANDIDATES 4 /* the most pairs that are tried at one node */
+#define CREDENTIALS_CANDIDATES 8 /* the most pairs that are tried at one node */
 #define CREDENTIALS_NO_LOGIN   SIZE_MAX
 
 struct credentials;
@@ -47,6 +47,14 @@ void credentials_remember(struct credentials *c, const struct endpoint *node, co
 			  enum credential_kind kind, size_t login);
 /* True if the node may be used without a login after it has refused all candidates. */
 bool credentials_are_optional(const struct credentials *c, const struct endpoint *node, enum credential_kind kind);
+/* Replaces the password of a master, or with NULL of a kind. The previous one stays a candidate. False if it is the same. */
+bool credentials_rotate(struct credentials *c, enum credential_kind kind, const char *master, const char *password);
+/* Sets the password that the operator typed, which is tried after a configured one. */
+void credentials_type(struct credentials *c, enum credential_kind kind, const char *password);
+bool credentials_are_configured(const struct credentials *c, enum credential_kind kind); /* not only typed */
+/* Links count refused logins and TLS handshakes here, for app/net/secret_reload.h. */
+void credentials_note_refusal(struct credentials *c);
+unsigned credentials_refusals(const struct credentials *c);
 /* Changes whenever a refused login is worth another attempt. */
 unsigned credentials_generation(const struct credentials *c);
 

@@ -18,6 +18,7 @@
 #include "config/options.h"
 #include "tui/screen.h"
 #include "base/buf.h"
+#include "config/connection_string.h"
 #include "tui/graph.h"
 
 static void parses(struct config *c, const char *text)
@@ -349,27 +350,27 @@ static void targets(void **state)
 {
 	static const char *const bad[] = { "", "redis://", "redis://h:0", "redis://h:x", "http://h",
 					   "a@b", "a b", "redis://u:%zz@h", "redis://h/path", "unix://rel",
-					   "h:99999", "redis://u:%00@h", "redis://u@h", "unix:///a\033[2J", "unix:///\xff" };
-	struct target t;
+					   "h:99999", "redis://u:%00@h", "unix:///a\033[2J", "unix:///\xff" };
+	struct connection_string c;
 	struct buf err = BUF_INIT;
 	char argument[] = "rediss://user:secret@host:1";
 	(void)state;
-	assert_true(target_parse(&t, argument, &err));
-	assert_true(t.tls);
-	assert_string_equal(t.user, "user");
-	assert_string_equal(t.password, "secret");
-	target_done(&t);
+	assert_true(connection_string_parse(&c, argument, &err));
+	assert_true(c.targets->tls);
+	assert_string_equal(c.targets->user, "user");
+	assert_string_equal(c.targets->password, "secret");
+	connection_string_done(&c);
 	target_wipe_argument(argument);
 	assert_string_equal(argument, "rediss://***********@host:1");
-	assert_true(target_parse(&t, "redis://:pw@h/0", &err));
-	assert_null(t.user);
-	target_done(&t);
+	assert_true(connection_string_parse(&c, "redis://:pw@h/0", &err));
+	assert_null(c.targets->user);
+	connection_string_done(&c);
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		buf_reset(&err);
-		if (target_parse(&t, bad[i], &err))
+		if (connection_string_parse(&c, bad[i], &err))
 			fail_msg("\"%s\" was taken", bad[i]);
 		assert_true(err.len > 0);
-		target_done(&t);
+		connection_string_done(&c);
 	}
 	buf_free(&err);
 }
@@ -401,7 +402,6 @@ static void errors_hide_passwords(void **state)
 	     "target 1: no host after the password; write a comma in it as %2C, a blank as %20",
 	     "***************");
 	says("redis://u:pa/s3cret@h/x", "target 1: only host and port may follow", "***********************");
-	says("redis://s3cret@h", "target 1: a user needs a password: user:password@", "****************");
 	says("h:99999", "h:99999: malformed host or port", "h:99999");
 	says("http://h:80", "http://h:80: not host[:port], redis://... or unix:///path", "http://h:80");
 }
@@ -420,44 +420,6 @@ static void later_words_are_wiped(void **state)
 	assert_null(strstr(slip, "s3cret"));
 	assert_string_equal(plain, "host:1");
 	options_free(&o);
-	buf_free(&err);
-}
-
-/* Parses as the command line does, with a file that has one deployment. */
-static bool loads(const char *path, char *option, char *value, char *target, struct buf *err)
-{
-	char program[] = "redoubt", config[] = "-c";
-	char *argv[] = { program, config, (char *)path, option, value, target, NULL };
-	int argc = 3 + (option != NULL) + (value != NULL) + (target != NULL);
-	struct options o;
-	buf_reset(err);
-	bool ok = options_parse(&o, argc, argv, err) && options_load_config(&o, err);
-	options_free(&o);
-	return ok;
-}
-
-/* An option that no deployment would hear is told, not dropped: --tls is not a thing to lose. */
-static void options_without_a_target(void **state)
-{
-	static const char text[] = "[deployment a]\ntargets = h\n";
-	char path[] = "/tmp/redoubt-test-XXXXXX", target[] = "h";
-	char tls[] = "--tls", askpass[] = "--askpass", map[] = "--map", pair[] = "a=b";
-	char interval[] = "--interval=2", read_only[] = "--read-only";
-	struct buf err = BUF_INIT;
-	int fd = mkstemp(path);
-	(void)state;
-	assert_true(fd >= 0);
-	assert_int_equal(write(fd, text, sizeof(text) - 1), sizeof(text) - 1);
-	close(fd);
-	assert_false(loads(path, tls, NULL, NULL, &err));
-	assert_string_equal(buf_str(&err), "--tls: requires a target; the file's deployments have "
-					   "their own settings");
-	assert_false(loads(path, askpass, NULL, NULL, &err));
-	assert_false(loads(path, map, pair, NULL, &err));
-	assert_true(loads(path, map, pair, target, &err));
-	assert_true(loads(path, interval, read_only, NULL, &err));
-	assert_true(loads(path, NULL, NULL, NULL, &err));
-	unlink(path);
 	buf_free(&err);
 }
 
@@ -623,7 +585,7 @@ int main(void)
 		cmocka_unit_test(long_line),	     cmocka_unit_test(modes_and_secrets),
 		cmocka_unit_test(printed_is_readable), cmocka_unit_test(maps),
 		cmocka_unit_test(whole_is_readable), cmocka_unit_test(could_be_written),
-		cmocka_unit_test(targets),	     cmocka_unit_test(options_without_a_target),
+		cmocka_unit_test(targets),
 		cmocka_unit_test(a_service_records_for_days),
 		cmocka_unit_test(low_bandwidth_asks_less_often),
 	};

@@ -31,6 +31,13 @@ static const struct {
     {"redis://a?db=1&username=u&password=Sekr3t%40", "u:Sekr3t@@a:6379"},
     {"redis://u@a?password=Sekr3t", "u:Sekr3t@a:6379"},
     {"redis://a/0?protocol=3, redis://b/0", "a:6379 b:6379"},
+    {"redis://Sekr3t@a/0", ":Sekr3t@a:6379"},
+    {"redis://u:@a", "u:@a:6379"},
+    {"redis+ssl://:Sekr3t@a", "tls+:Sekr3t@a:6379"},
+    {"unix://:Sekr3t@/run/r.sock", ":Sekr3t@/run/r.sock"},
+    {"redis+socket:///run/r.sock?virtual_host=1", "/run/r.sock"},
+    {"redis://:Sekr3t@a?addr=b:2&addr=c%3A3", ":Sekr3t@a:6379 :Sekr3t@b:2 :Sekr3t@c:3"},
+    {"redis://s:other@a:1?master_name=m&password=Sekr3t", ":Sekr3t@a:1 sentinels:other"},
     {"REDIS://:Sekr3t@a", ":Sekr3t@a:6379"},
     {"redis://:Sekr3t@a,redis://:other@b", ":Sekr3t@a:6379 :other@b:6379"},
     {"unix:///run/r.sock?db=0&password=Sekr3t", ":Sekr3t@/run/r.sock"},
@@ -99,6 +106,7 @@ static void all_connection_string_formats_are_accepted(void **state)
 static void target_syntax_of_earlier_releases_is_unchanged(void **state)
 {
 	(void)state;
+	assert_true(parse_argument("unix:///run/a b,c@/d", "/run/a b,c@/d"));
 	parse_setting("redis://:pw@a,b", ":pw@a:6379 b:6379");
 	assert_true(parse_argument("redis://:Sekr3t,;?#=/@@a/0", ":Sekr3t,;?#=/@@a:6379"));
 }

@@ -14,6 +14,7 @@
 #include <cmocka.h>
 
 #include "base/textfile.h"
+#include "config/connection_string.h"
 #include "config/configfile.h"
 #include "app/net/network.h"
 #include "tui/theme.h"
@@ -249,22 +250,22 @@ static void uri_password_may_contain_reserved_characters(void **state)
 	static const char *const passwords[] = {"a#b", "a/b",   "a?b",  "a@b",
 						"a:b", "#/?@:", "a@b/0"};
 	char uri[64];
-	struct target t;
+	struct connection_string c;
 	struct buf err = BUF_INIT;
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(passwords) / sizeof(*passwords); i++) {
 		snprintf(uri, sizeof(uri), "redis://me:%s@h:7/0", passwords[i]);
-		if (!target_parse(&t, uri, &err))
+		if (!connection_string_parse(&c, uri, &err))
 			fail_msg("%s", buf_str(&err));
-		assert_string_equal(t.password, passwords[i]);
-		assert_string_equal(t.addr.host, "h");
-		assert_int_equal(t.addr.port, 7);
-		target_done(&t);
+		assert_string_equal(c.targets->password, passwords[i]);
+		assert_string_equal(c.targets->addr.host, "h");
+		assert_int_equal(c.targets->addr.port, 7);
+		connection_string_done(&c);
 	}
-	assert_false(target_parse(&t, "redis://:50%off@h", &err));
+	assert_false(connection_string_parse(&c, "redis://:50%off@h", &err));
 	assert_string_equal(buf_str(&err), "write a % in the password as %25");
-	target_done(&t);
+	connection_string_done(&c);
 	buf_free(&err);
 }
 

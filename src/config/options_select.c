@@ -1,0 +1,201 @@
+/* Selects the configured deployments that a run applies to, and lets options override their keys.
+ *
+ * The system-wide file contributes only deployments: its other sections usually belong to a
+ * service. A command line that can reach a server without a deployment keeps that meaning. */
+#include "config.h"
+
+#include <netdb.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "config/options_private.h"
+#include "io/net/listens.h"
+
+static struct settings *find_deployment(const struct config *c, const char *name)
+{
+	for (size_t i = 0; i < c->deployment_count; i++)
+		if (strcmp(c->deployments[i].name, name) == 0)
+			return &c->deployments[i];
+	return NULL;
+}
+
+static struct buf *new_note(struct options *o)
+{
+	buf_addstr(&o->config.notes, o->config.notes.len > 0 ? "\n" : "");
+	return &o->config.notes;
+}
+
+/* --- the system-wide file --------------------------------------------------------------------- */
+
+static bool lacks_any(const struct config *c, const struct word_list *names)
+{
+	for (size_t i = 0; i < names->count; i++)
+		if (!find_deployment(c, names->words[i]))
+			return true;
+	return false;
+}
+
+static bool needs_system_file(const struct options *o)
+{
+	const struct config *c = &o->config;
+
+	return !o->config_file && (o->list_deployments || lacks_any(c, &o->deployments) ||
+				   lacks_any(c, &o->bare_targets) ||
+				   (c->deployment_count == 0 && o->cli.target_count == 0));
+}
+
+static void add_system_deployments(struct config *c, struct buf *why)
+{
+	struct config shared;
+	bool ok = config_load(&shared, CONFIG_SYSTEM_FILE, true, why);
+
+	for (size_t i = 0; ok && i < shared.deployment_count; i++) {
+		struct settings *s = &shared.deployments[i];
+
+		if (find_deployment(c, s->name))
+			continue;
+		s->is_system_wide = true;
+		s->read_only |= shared.read_only == 1;
+		c->deployments = mem_grow(c->deployments, &c->deployment_cap,
+					  c->deployment_count + 1, sizeof(*s));
+		c->deployments[c->deployment_count++] = *s;
+		memset(s, 0, sizeof(*s));
+	}
+	config_done(&shared);
+}
+
+static bool default_target_listens(void)
+{
+	return listens_on(&(struct endpoint){.host = "127.0.0.1", .port = SENTINEL_PORT}) ||
+	       listens_on(&(struct endpoint){.host = "127.0.0.1", .port = DEFAULT_PORT});
+}
+
+/* --- names ------------------------------------------------------------------------------------ */
+
+static bool may_be_host(const struct settings *cli, const char *name)
+{
+	struct endpoint addr, mapped;
+	struct addrinfo *found;
+
+	endpoint_parse(&addr, name, DEFAULT_PORT);
+	mapped = addr;
+	address_map_apply(&cli->map, &mapped);
+	if (endpoint_is_set(&cli->proxy.addr) || !endpoint_equal(&addr, &mapped))
+		return true;
+	if (getaddrinfo(name, NULL, NULL, &found) != 0)
+		return false;
+	freeaddrinfo(found);
+	return true;
+}
+
+/* True if every target is the name of a deployment, and none is a host. */
+static bool targets_are_names(struct options *o)
+{
+	const struct word_list *names = &o->bare_targets;
+	bool all = names->count > 0 && names->count == o->cli.target_count &&
+		   !lacks_any(&o->config, names);
+
+	for (size_t i = 0; all && i < names->count; i++)
+		all = !may_be_host(&o->cli, names->words[i]);
+	for (size_t i = 0; !all && i < names->count; i++)
+		if (find_deployment(&o->config, names->words[i]))
+			buf_addf(
+			    new_note(o),
+			    "%s is used as a host name; for the deployment, use --deployment %s",
+			    names->words[i], names->words[i]);
+	return all;
+}
+
+static void refuse_name(const struct config *c, const char *name, struct buf *err)
+{
+	char clean[NAME_BYTES];
+
+	text_clean(clean, sizeof(clean), name, strlen(name));
+	buf_addf(err, "--deployment: %s is not configured", clean);
+	for (size_t i = 0; i < c->deployment_count; i++)
+		buf_addf(err, "%s%s", i == 0 ? "; choose from " : ", ", c->deployments[i].name);
+}
+
+static void include(struct config *c, const struct word_list *names, struct buf *err)
+{
+	for (size_t i = 0; i < names->count && err->len == 0; i++) {
+		struct settings *s = find_deployment(c, names->words[i]);
+
+		if (s)
+			s->is_excluded = false;
+		else
+			refuse_name(c, names->words[i], err);
+	}
+}
+
+static void select_deployments(struct options *o, struct buf *err)
+{
+	struct config *c = &o->config;
+	bool by_targets = targets_are_names(o);
+
+	while (by_targets && o->cli.target_count > 0)
+		target_done(&o->cli.targets[--o->cli.target_count]);
+	o->selects_by_name = by_targets || o->deployments.count > 0;
+	if (o->selects_by_name && o->cli.target_count > 0)
+		buf_addstr(err, "--deployment: takes no targets, it has its own");
+	if (!o->selects_by_name && o->cli.target_count == 0 &&
+	    !(c->deployment_count > 0 && c->deployments[0].is_system_wide &&
+	      default_target_listens()))
+		return;
+	for (size_t i = 0; i < c->deployment_count; i++)
+		c->deployments[i].is_excluded = true;
+	include(c, &o->deployments, err);
+	if (by_targets)
+		include(c, &o->bare_targets, err);
+}
+
+/* --- the result ------------------------------------------------------------------------------- */
+
+static void override_keys(struct settings *s, const struct word_list *pairs, struct buf *err)
+{
+	for (size_t i = 0; i < pairs->count; i += 2)
+		settings_unset(s, pairs->words[i]);
+	for (size_t i = 0; i < pairs->count && err->len == 0; i += 2)
+		settings_set(s, pairs->words[i], pairs->words[i + 1], SETTING_OVERRIDDEN, err);
+}
+
+const struct settings *options_next_deployment(const struct options *o, size_t *cursor)
+{
+	while (o->demo == DEMO_NONE && !o->replay_file && *cursor < o->config.deployment_count) {
+		const struct settings *s = &o->config.deployments[(*cursor)++];
+
+		if (!s->is_excluded)
+			return s;
+	}
+	return NULL;
+}
+
+bool options_select(struct options *o, struct buf *err)
+{
+	struct buf why = BUF_INIT;
+	bool ignores_option = o->cli.ignores_option;
+
+	if (o->demo != DEMO_NONE || o->replay_file)
+		return true;
+	if (needs_system_file(o))
+		add_system_deployments(&o->config, &why);
+	if (why.len > 0)
+		buf_addstr(o->deployments.count > 0 ? err : new_note(o), buf_str(&why));
+	buf_free(&why);
+	if (err->len == 0 && !o->list_deployments)
+		select_deployments(o, err);
+	for (size_t i = 0; i < o->config.deployment_count; i++) {
+		struct settings *s = &o->config.deployments[i];
+
+		if (s->is_excluded)
+			continue;
+		override_keys(s, &o->overrides, err);
+		ignores_option |= s->ignores_option;
+	}
+	if (ignores_option)
+		buf_addstr(new_note(o), "an option of a target is ignored: its host or password is "
+					"unsupported, or given twice");
+	return err->len == 0;
+}
