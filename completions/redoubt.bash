@@ -1,4 +1,16 @@
 # bash completion of redoubt. Made by `make docs` from the table of options.
+_redoubt_deployments() {
+	local config=() name i
+	for ((i = 1; i < COMP_CWORD - 1; i++)); do
+		[[ ${COMP_WORDS[i]} == -c || ${COMP_WORDS[i]} == --config ]] || continue
+		[[ ${COMP_WORDS[i + 1]} != = ]] || ((i++))
+		config=(-c "${COMP_WORDS[i + 1]}")
+	done
+	while IFS= read -r name; do
+		printf -v name %q "$name"
+		[[ $name != "$1"* ]] || COMPREPLY+=("$name")
+	done < <("${COMP_WORDS[0]}" "${config[@]}" --list-deployments 2>/dev/null)
+}
 _redoubt() {
 	local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD - 1]} equals='' i
 	COMPREPLY=()
@@ -17,10 +29,34 @@ _redoubt() {
 		mapfile -t COMPREPLY < <(compgen -f -- "$cur")
 		return 0
 		;;
+	--deployment | --deployment=)
+		_redoubt_deployments "$cur"
+		return 0
+		;;
 	-i | --interval | --interval=)
 		return 0
 		;;
 	--timeout | --timeout=)
+		return 0
+		;;
+	--host | --host=)
+		return 0
+		;;
+	-p | --port | --port=)
+		return 0
+		;;
+	-s | --socket | --socket=)
+		compopt -o filenames 2>/dev/null
+		mapfile -t COMPREPLY < <(compgen -f -- "$cur")
+		return 0
+		;;
+	-u | --uri | --uri=)
+		return 0
+		;;
+	-n | --db | --db=)
+		return 0
+		;;
+	-a | --pass | --pass=)
 		return 0
 		;;
 	--user | --user=)
@@ -158,7 +194,10 @@ _redoubt() {
 		return 0
 		;;
 	esac
-	[[ $cur == -* ]] || return 0
-	mapfile -t COMPREPLY < <(compgen -W '-c --config --print-config -i --interval --low-bandwidth --timeout --user --pass-file --askpass --sentinel-user --sentinel-pass-file --tls --cacert --cacertdir --cert --key --sni --insecure --map --proxy --nodes-file --read-only --endpoint --probe --once --events --switchover --to --repair --drain --roll --ok-to-stop --wait-ready --since --within --lost-writes --give-back --dry-run --save --yes --may-lose-writes --anyway --serve --format --log --record --record-max --no-history --no-keep-writes --replay --at --speed --dump --keys --color --theme --ascii --no-color --mouse --demo -h --help -V --version --man --completion' -- "$cur")
+	if [[ $cur != -* ]]; then
+		_redoubt_deployments "$cur"
+		return 0
+	fi
+	mapfile -t COMPREPLY < <(compgen -W '-c --config --deployment --list-deployments --print-config -i --interval --low-bandwidth --timeout --host -p --port -s --socket -u --uri -n --db -a --pass --user --pass-file --askpass --sentinel-user --sentinel-pass-file --tls --cacert --cacertdir --cert --key --sni --insecure --map --proxy --nodes-file --read-only --endpoint --probe --once --events --switchover --to --repair --drain --roll --ok-to-stop --wait-ready --since --within --lost-writes --give-back --dry-run --save --yes --may-lose-writes --anyway --serve --format --log --record --record-max --no-history --no-keep-writes --replay --at --speed --dump --keys --color --theme --ascii --no-color --mouse --demo -h --help -V --version --man --completion' -- "$cur")
 }
 complete -F _redoubt redoubt

@@ -1,10 +1,23 @@
 # fish completion of redoubt. Made by `make docs` from the table of options.
-complete -c redoubt -f
+function __redoubt_deployments
+	set -l words (commandline -opc)
+	argparse -i c/config= -- $words 2>/dev/null
+	$words[1] --config=$_flag_config --list-deployments 2>/dev/null
+end
+complete -c redoubt -f -a '(__redoubt_deployments)'
 complete -c redoubt -s c -l config -r -F -d 'configuration file; default $XDG_CONFIG_HOME/redoubt/redoubt.conf, /dev/null for none'
+complete -c redoubt -l deployment -x -a '(__redoubt_deployments)' -d 'use only this configured deployment; repeatable'
+complete -c redoubt -l list-deployments -d 'print the configured deployments\' names, exit'
 complete -c redoubt -l print-config -d 'check the configuration, print the effective settings without passwords, exit'
 complete -c redoubt -s i -l interval -x -d 'poll interval, 0.1 to 60; default 1'
 complete -c redoubt -l low-bandwidth -d 'poll and redraw less often, for slow connections and huge clusters: every 5 s unless --interval is given'
 complete -c redoubt -l timeout -x -d 'timeout for connecting and for each reply, 0.1 to 60; default 2'
+complete -c redoubt -l host -x -d 'a target\'s host; also -h HOST'
+complete -c redoubt -s p -l port -x -d 'its port; default 6379'
+complete -c redoubt -s s -l socket -r -F -d 'a target\'s Unix socket'
+complete -c redoubt -s u -l uri -x -d 'a target\'s URI'
+complete -c redoubt -s n -l db -x -d 'ignored: all databases are watched'
+complete -c redoubt -s a -l pass -x -d 'the data nodes\' password; --pass-file is safer'
 complete -c redoubt -l user -x -d 'ACL user on data nodes'
 complete -c redoubt -l pass-file -r -F -d 'file with the data nodes\' password (or set REDISCLI_AUTH)'
 complete -c redoubt -l askpass -d 'prompt for the data nodes\' password on the terminal'

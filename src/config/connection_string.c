@@ -206,8 +206,6 @@ static bool parse_credentials(struct connection_string *c, struct shared_setting
 	bool is_second = password && password[0] && s->password;
 	char **user = is_second ? &c->sentinel_user : &s->user;
 
-	if (!password && !s->is_compound && strchr(text, '?'))
-		return refuse(err, "write a ? in a password as %3F");
 	if (!password)
 		return !text[0] || decode_unless_set(s->password ? user : &s->password, text,
 						     "user name or password", err);
@@ -235,7 +233,7 @@ static const char *find_query_with_password(const char *text)
 {
 	const char *query = strchr(text, '?');
 
-	return query && has_password_option(query) ? query : NULL;
+	return query && (has_password_option(query) || strstr(query, "password@")) ? query : NULL;
 }
 
 /* start: after the scheme. The last @ counts, because a password may contain any character. */

@@ -386,6 +386,14 @@ static bool set_seconds(const struct option_info *info, void *field, const char 
 	return true;
 }
 
+/* If the last of several won, status 0 would seem to cover all of them. */
+static bool names_subject(const struct option_info *info)
+{
+	size_t at = info->offset;
+	return at == AT(ok_to_stop) || at == AT(wait_ready) || at == AT(drain) || at == AT(switchover) || at == AT(repair) ||
+	       at == AT(give_back);
+}
+
 static bool set_option(struct options *o, const struct option_info *info, const char *value,
 		       struct buf *err)
 {
@@ -395,6 +403,10 @@ static bool set_option(struct options *o, const struct option_info *info, const 
 		*(bool *)field = true;
 		return true;
 	case OPTION_TEXT:
+		if (names_subject(info) && *(char **)field != NULL && strcmp(*(char **)field, value) != 0) {
+			buf_addf(err, "can be given once, with %s", info->value_name);
+			return false;
+		}
 		free(*(char **)field);
 		*(char **)field = (strstr(info->value_name, "FILE") != NULL ? file_expand_home : mem_strdup)(value);
 		if (value[0] == '\0')

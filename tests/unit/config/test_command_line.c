@@ -74,6 +74,7 @@ static void no_host_or_password_is_dropped_silently(void **state)
 {
 	(void)state;
 	expect("-h a -h b -a Sekr3t", "-h: can be given once", NULL);
+	expect("--ok-to-stop a --ok-to-stop b", "can be given once", NULL);
 	expect("h -p 7", "-p: applies only to -h", NULL);
 	expect("-h h:1 -p 2", "-p: differs", NULL);
 	expect("redis://h?sentinelAuth=Sekr3t", "is ignored", NULL);
