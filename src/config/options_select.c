@@ -4,7 +4,6 @@
  * service. A command line that can reach a server without a deployment keeps that meaning. */
 #include "config.h"
 
-#include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,6 +11,7 @@
 #include "base/text.h"
 #include "config/options_private.h"
 #include "io/net/listens.h"
+#include "io/net/resolver.h"
 
 static struct settings *find_deployment(const struct config *c, const char *name)
 {
@@ -77,17 +77,12 @@ static bool default_target_listens(void)
 static bool may_be_host(const struct settings *cli, const char *name)
 {
 	struct endpoint addr, mapped;
-	struct addrinfo *found;
 
 	endpoint_parse(&addr, name, DEFAULT_PORT);
 	mapped = addr;
 	address_map_apply(&cli->map, &mapped);
-	if (endpoint_is_set(&cli->proxy.addr) || !endpoint_equal(&addr, &mapped))
-		return true;
-	if (getaddrinfo(name, NULL, NULL, &found) != 0)
-		return false;
-	freeaddrinfo(found);
-	return true;
+	return endpoint_is_set(&cli->proxy.addr) || !endpoint_equal(&addr, &mapped) ||
+	       resolver_knows(name);
 }
 
 /* True if every target is the name of a deployment, and none is a host. */

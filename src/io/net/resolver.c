@@ -270,3 +270,13 @@ void resolver_cancel(struct resolver_query *q)
 		return;
 	}
 }
+
+bool resolver_knows(const char *host)
+{
+	struct addrinfo *found;
+
+	if (getaddrinfo(host, NULL, NULL, &found) != 0)
+		return false;
+	freeaddrinfo(found);
+	return true;
+}

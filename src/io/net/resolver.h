@@ -26,4 +26,7 @@ struct resolver_query *resolver_query(struct resolver *r, const char *host, uint
 				      resolver_callback *cb, void *arg);
 void resolver_cancel(struct resolver_query *q); /* no callback any more; NULL is legal */
 
+/* True if the name has an address. Blocks, so call it only before the event loop runs. */
+bool resolver_knows(const char *host);
+
 #endif
