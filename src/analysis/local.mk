@@ -131,7 +131,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/maintenance/host_private.h \
 	src/analysis/maintenance/host_switchovers.c \
 	src/analysis/maintenance/nearby.c src/analysis/maintenance/nearby.h \
-	src/analysis/maintenance/node_settings_compare.c \
+	src/analysis/maintenance/node_settings_compare.c src/analysis/maintenance/node_settings_compare.h \
 	src/analysis/maintenance/rejoin.c src/analysis/maintenance/rejoin.h \
 	src/analysis/maintenance/rejoin_format.c \
 	src/analysis/maintenance/rejoin_private.h \

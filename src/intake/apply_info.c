@@ -7,7 +7,6 @@
 #include "base/text.h"
 #include "model/clients/client_errors.h"
 #include "model/clients/clients.h"
-#include "model/drift/compared.h"
 #include "model/replication/catch_up.h"
 #include "model/replication/lag_meter.h"
 #include "model/connect_probe.h"
@@ -48,7 +47,6 @@ static struct node *apply_run_id(struct model *m, struct node *n, const char *ru
 	if (run_id[0] == '\0' || strcmp(n->run_id, run_id) == 0)
 		return n;
 	struct node *same = node_by_key(m, "run:", run_id);
-	compared_clear(&n->compared);
 	if (n->run_id[0] != '\0' && same != NULL && same != n) {
 		node_part(m, n);
 	} else if (n->run_id[0] != '\0') {

@@ -2,7 +2,6 @@
 #include "analysis/endpoint/tracking.h"
 #include "model/inventory/node_labels.h"
 #include "model/lost_writes/lost_writes.h"
-#include "model/drift/compared.h"
 #include "analysis/replication/obsolete.h"
 #include "model/replication/second_master.h"
 #include "model/clients/client_errors.h"
@@ -13,7 +12,7 @@
 #include "model/load/load_history.h"
 #include "model/brief_info.h"
 #include "model/store.h"
-#include "model/maintenance/node_settings.h"
+#include "model/node_settings.h"
 #include "model/poll/poll_lag.h"
 #include "model/route.h"
 #include "model/sentinel/unlisted.h"
@@ -219,9 +218,6 @@ static void dispatch(struct model *m, const struct observation *obs, struct node
 	case ASK_CLIENTS:
 		apply_clients(m, obs, n);
 		break;
-	case ASK_CONFIG:
-		apply_config(m, obs, n);
-		break;
 	case ASK_REWRITES:
 		apply_rewrites(m, obs, n);
 		break;
@@ -292,10 +288,7 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 			apply_culprits(m, obs, n);
 		if (obs->question == ASK_APPLICATIONS && obs->answer <= ANSWER_MALFORMED)
 			apply_applications(m, obs, n);
-		if (obs->question == ASK_SETTINGS || obs->question == ASK_USERS || obs->question == ASK_UNWRITTEN)
-			apply_settings(m, obs, n);
-		if (obs->question == ASK_COMPARED_SETTINGS || obs->question == ASK_ACL_RULES)
-			apply_compared(m, obs, n);
+		apply_settings(m, obs, n);
 		/* Of who answers in its place only INFO is looked at: whether that is over. */
 		if (obs->answer == ANSWER_OK && (n->leads_to == 0 || obs->question == ASK_INFO))
 			dispatch(m, obs, n);

@@ -33,8 +33,6 @@ libio_a_SOURCES += \
 	src/io/poll/watch_certificate.c \
 	src/io/poll/watch_clients.c \
 	src/io/poll/watch_cluster_nodes.c \
-	src/io/poll/watch_compared.c \
-	src/io/poll/watch_config.c \
 	src/io/poll/watch_connect_probe.c \
 	src/io/poll/watch_culprits.c \
 	src/io/poll/watch_groups.c \

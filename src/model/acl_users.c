@@ -29,9 +29,7 @@ bool acl_users_contain(const char *list, const char *user)
 /* Returns n's ACL user names, or "" if they have not been read since n's last restart. */
 static const char *users_of(const struct node *n)
 {
-	return n && n->settings && strcmp(n->settings->run_id, n->info.run_id) == 0
-		   ? n->settings->users
-		   : "";
+	return n ? node_settings_of(n)->users : "";
 }
 
 bool acl_users_need_poll(const struct model *m, const struct node *n)

@@ -1,11 +1,11 @@
 /* Compares the ACL users of a master and its replicas. Users are not replicated, so a replica that
- * lacks one rejects that user's clients once it is promoted. model/maintenance/node_settings.h
+ * lacks one rejects that user's clients once it is promoted. model/node_settings.h
  * stores the names. */
 #ifndef MODEL_ACL_USERS_H
 #define MODEL_ACL_USERS_H
 
 #include "model/clients/clients.h"
-#include "model/maintenance/node_settings.h"
+#include "model/node_settings.h"
 
 /* Copies the next name of a space-separated list and advances *list. Returns false at the end. */
 bool acl_users_next(const char **list, char out[static SETTING_VALUE_BYTES]);

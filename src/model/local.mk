@@ -18,6 +18,7 @@ libmodel_a_SOURCES = \
 	src/model/local_facts.h \
 	src/model/model.c src/model/model.h \
 	src/model/node.c \
+	src/model/node_settings.c src/model/node_settings.h \
 	src/model/observation.c src/model/observation.h \
 	src/model/permission.c src/model/permission.h \
 	src/model/route.c src/model/route.h \
@@ -59,9 +60,6 @@ libmodel_a_SOURCES += \
 	src/model/cluster/slot_shares.c \
 	src/model/cluster/slot_text.c src/model/cluster/slot_text.h \
 	src/model/cluster/slots.c src/model/cluster/slots.h
-
-libmodel_a_SOURCES += \
-	src/model/drift/compared.c src/model/drift/compared.h
 
 libmodel_a_SOURCES += \
 	src/model/endpoint/client_endpoint.c src/model/endpoint/client_endpoint.h \
@@ -120,7 +118,6 @@ libmodel_a_SOURCES += \
 	src/model/lost_writes/lost_writes_facts.h
 
 libmodel_a_SOURCES += \
-	src/model/maintenance/node_settings.c src/model/maintenance/node_settings.h \
 	src/model/maintenance/roll_goal.c src/model/maintenance/roll_goal.h
 
 libmodel_a_SOURCES += \

@@ -233,11 +233,6 @@ struct capture {
 	char replid[ID_BYTES];   /* of its own history */
 };
 
-/* The values that are compared between a master and its replicas: model/drift/compared.h. The strings are owned; NULL: unknown. */
-struct compared {
-	char *settings, *acl_rules;
-};
-
 enum restart_cause { RESTART_UNKNOWN, RESTART_LOADING, RESTART_DISK };
 
 struct node {
@@ -322,8 +317,7 @@ struct node {
 	struct clients *clients;      /* model/clients/clients.h; owned; NULL until something calls for it */
 	struct load *load;            /* a master's: model/load/load.h; owned, else NULL */
 	struct load_past *load_past;  /* a master's, and of one that was: model/load/load_history.h; owned, else NULL */
-	struct node_settings *settings; /* model/maintenance/node_settings.h; owned; NULL until somebody wants them */
-	struct compared compared;
+	struct node_settings *settings; /* model/node_settings.h; owned; NULL before the first reply */
 	struct series *series;        /* the last ten minutes; owned, NULL until the first INFO */
 };
 

@@ -8,7 +8,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "model/drift/compared.h"
+#include "model/node_settings.h"
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
 #include "model/store.h"
@@ -44,9 +44,8 @@ void node_release(struct node *n)
 	n->load_past = NULL;
 	node_labels_free(n->labels);
 	n->labels = NULL;
-	free(n->settings);
+	node_settings_free(n->settings);
 	n->settings = NULL;
-	compared_clear(&n->compared);
 	free(n->series);
 	n->series = NULL;
 }

@@ -10,7 +10,7 @@
 struct reply; /* io/redis/reply.h: the model never looks inside */
 struct applications_facts; /* model/clients/clients.h */
 struct endpoint_facts;     /* model/endpoint/endpoint_facts.h */
-struct node_settings;      /* model/maintenance/node_settings.h */
+struct settings_facts;     /* model/node_settings.h */
 
 /* X(id, name): what was asked. The name is used in logs and recordings. */
 #define QUESTIONS(X)                                                                               \
@@ -182,7 +182,6 @@ struct observation {
 		const struct sentinel_message *message;
 		const struct sentinel_hello *hello;
 		int64_t watchers;             /* subscribers of the hello channel */
-		const int64_t *config;        /* of each setting in server_config.h; FACT_UNKNOWN: not told */
 		const struct action_facts *action;
 		const union local_facts *local;
 		const struct probe_facts *probe;
@@ -199,7 +198,7 @@ struct observation {
 		const struct culprits_facts *culprits;
 		const struct applications_facts *applications;
 		const char *function;         /* its name; "": none runs */
-		const struct node_settings *settings;
+		const struct settings_facts *settings;
 		const char *acl_rules;        /* io/redis/acl_rules.h */
 		bool rewrites_fail;
 		const struct certificate_facts *certificate;

@@ -272,19 +272,6 @@ void config_answer(struct model *m, const struct observation *obs, struct node *
 	n->config_refused = refused;
 }
 
-void apply_config(struct model *m, const struct observation *obs, struct node *n)
-{
-	for (unsigned c = 0; c < CONFIG_COUNT; c++) {
-		int64_t value = obs->u.config[c];
-		if (value == FACT_UNKNOWN)
-			continue;
-		bound_number(&value);
-		if (n->config[c] != value)
-			m->changed |= TOPIC_HEALTH;
-		n->config[c] = value;
-	}
-}
-
 /* --- the configuration file ------------------------------------------------------------------- */
 
 static bool keeps_role_in_file(const struct node *n)

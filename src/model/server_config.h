@@ -1,7 +1,7 @@
 /*
- * Keeps the server settings (CONFIG GET) that health checks and doctor rules depend on. A setting
+ * Lists the server settings (CONFIG GET) that health checks and doctor rules depend on. A setting
  * is requested only while its value can change a result. Everything else keeps working where CONFIG
- * GET is forbidden.
+ * GET is forbidden. node_settings.h stores the replies.
  */
 #ifndef MODEL_SERVER_CONFIG_H
 #define MODEL_SERVER_CONFIG_H

@@ -202,7 +202,6 @@ void apply_watchers(struct model *m, const struct observation *obs, struct node 
 void apply_hello(struct model *m, const struct observation *obs, struct node *n);
 /* Any answer to CONFIG GET: whether it may be asked. */
 void config_answer(struct model *m, const struct observation *obs, struct node *n);
-void apply_config(struct model *m, const struct observation *obs, struct node *n);
 void apply_rewrites(struct model *m, const struct observation *obs, struct node *n);
 void apply_certificate(struct model *m, const struct observation *obs, struct node *n);
 void node_forget_config(struct node *n); /* another process may have other settings */

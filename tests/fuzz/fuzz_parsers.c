@@ -7,7 +7,7 @@
 #include "base/mem.h"
 #include "fuzz.h"
 #include "fuzz_facts.h"
-#include "model/maintenance/node_settings.h"
+#include "model/node_settings.h"
 #include "model/version.h"
 #include "io/redis/acl_rules.h"
 #include "io/redis/applications.h"
@@ -106,7 +106,7 @@ void fuzz_info(const uint8_t *data, size_t size)
 
 static void check_settings(const struct observation *o)
 {
-	const struct node_settings *s = o->u.settings;
+	const struct settings_facts *s = o->u.settings;
 
 	if (o->answer != ANSWER_OK || (o->question != ASK_SETTINGS && o->question != ASK_USERS))
 		return;

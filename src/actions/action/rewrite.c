@@ -7,7 +7,7 @@
 
 #include "actions/action/nodes.h"
 #include "base/text.h"
-#include "model/maintenance/node_settings.h"
+#include "analysis/maintenance/node_settings_compare.h"
 
 bool rewrite_is_due(const struct model *m, const struct node *n, const struct endpoint *unwritten)
 {

@@ -6,6 +6,7 @@
 #include "base/buf.h"
 #include "base/text.h"
 #include "model/acl_users.h"
+#include "model/node_settings.h"
 
 enum part { PART_LOGIN, PART_KEYS, PART_CHANNELS, PART_COMMANDS, PART_SELECTORS, PARTS };
 
@@ -110,7 +111,8 @@ static bool find_user(const char *list, const struct user *wanted, struct user *
 
 void compare_acl_rules(const struct comparison *c)
 {
-	const char *a = c->master->compared.acl_rules, *b = c->replica->compared.acl_rules;
+	const char *a = node_settings_of(c->master)->acl_rules,
+		   *b = node_settings_of(c->replica)->acl_rules;
 	struct missing_user missing;
 	struct user u, other;
 

@@ -4,7 +4,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "model/drift/compared.h"
+#include "model/node_settings.h"
 #include "analysis/drift/modules.h"
 #include "model/version.h"
 
@@ -129,14 +129,17 @@ static void compare_info(const struct comparison *c)
 
 static void compare_settings(const struct comparison *c)
 {
-	const struct compared *a = &c->master->compared, *b = &c->replica->compared;
+	const char *a = node_settings_of(c->master)->values;
+	const char *b = node_settings_of(c->replica)->values;
 	char at_master[SETTING_VALUE_BYTES], at_replica[SETTING_VALUE_BYTES];
+	const char *name;
 
-	if (!a->settings || !b->settings || strcmp(a->settings, b->settings) == 0)
+	if (!a || !b || strcmp(a, b) == 0)
 		return;
-	for (size_t i = 0; compared_setting_name(i); i++)
-		if (compared_setting(a, i, at_master) && compared_setting(b, i, at_replica))
-			compare_word_lists(c, compared_setting_name(i), at_master, at_replica);
+	for (size_t i = 0; (name = compared_setting_name(i)); i++)
+		if (settings_value(c->master, name, at_master) &&
+		    settings_value(c->replica, name, at_replica))
+			compare_word_lists(c, name, at_master, at_replica);
 }
 
 static bool may_be_promoted(const struct node *n)

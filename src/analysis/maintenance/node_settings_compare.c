@@ -1,5 +1,4 @@
-/* Compares the settings and users of a node with those from before its restart, and with those of the other members. */
-#include "model/maintenance/node_settings.h"
+#include "analysis/maintenance/node_settings_compare.h"
 
 #include <string.h>
 
@@ -11,32 +10,12 @@
 
 /* A stored line is "app default;0;noeviction;?;": the users, then each setting's value. The parser
  * ensures that no value contains a semicolon. */
-#define NOT_REPORTED "?"
-
 bool settings_serialize(const struct node *n, char out[static SETTINGS_LINE_BYTES])
 {
 	if (!settings_are_read(n))
 		return false;
-	text_format(out, SETTINGS_LINE_BYTES, "%s;", n->settings->users);
-	for (size_t i = 0; settings_name(i); i++) {
-		const char *value = settings_value(n, settings_name(i));
-		size_t len = strlen(out);
-
-		text_format(out + len, SETTINGS_LINE_BYTES - len, "%s;",
-			    value ? value : NOT_REPORTED);
-	}
-	return true;
-}
-
-/* Reads the next value of a stored line. A value without its ';' is truncated, and rejected. */
-static bool next_stored(const char **line, char *out, size_t size)
-{
-	const char *end = strchr(*line, ';');
-
-	if (!end)
-		return false;
-	text_clean(out, size, *line, (size_t)(end - *line));
-	*line = end + 1;
+	text_format(out, SETTINGS_LINE_BYTES, "%s;%s", n->settings->users,
+		    n->settings->values ? n->settings->values : "");
 	return true;
 }
 
@@ -74,22 +53,19 @@ static bool has_effect(const struct node *n, const char *name)
 
 void settings_compare(const char *stored, const struct node *n, struct setting_changes *out)
 {
-	char before[SETTING_VALUE_BYTES], users[USERS_BYTES] = "";
-	const char *name;
+	char before[SETTING_VALUE_BYTES], now[SETTING_VALUE_BYTES], users[USERS_BYTES];
+	const char *name, *values = stored ? strchr(stored, ';') : NULL;
 
 	out->count = out->more = 0;
-	if (!stored || !settings_are_read(n))
+	if (!values || !settings_are_read(n))
 		return;
-	next_stored(&stored, users, sizeof(users));
+	text_clean(users, sizeof(users), stored, (size_t)(values - stored));
+	values++;
 	add_users_missing(out, SETTING_USER_LOST, users, n->settings->users);
-	for (size_t i = 0;
-	     (name = settings_name(i)) && next_stored(&stored, before, sizeof(before)); i++) {
-		const char *now = settings_value(n, name);
-
-		if (now && has_effect(n, name) && strcmp(before, NOT_REPORTED) != 0 &&
-		    strcmp(before, now) != 0)
+	for (size_t i = 0; (name = settings_name(i)); i++)
+		if (settings_next_value(&values, before) && settings_value(n, name, now) &&
+		    has_effect(n, name) && strcmp(before, now) != 0)
 			add_change(out, SETTING_CHANGED, name, before, now);
-	}
 	add_users_missing(out, SETTING_USER_NEW, n->settings->users, users);
 }
 
@@ -121,22 +97,25 @@ static bool differs_by_release(const struct node *a, const struct node *b, const
 		strncmp(name, "lazyfree-", strlen("lazyfree-")) == 0);
 }
 
-/* Returns another member's differing value; NULL if any member has n's value, or none reported the
- * setting. */
-static const char *value_elsewhere(const struct model *m, const struct node *n, const char *name)
+/* Adds a change if another member has reported the setting, and none has n's value. */
+static void add_if_only_here(struct setting_changes *out, const struct model *m,
+			     const struct node *n, const char *name)
 {
-	const char *own = settings_value(n, name), *other = NULL;
-	const struct node *peer;
+	char own[SETTING_VALUE_BYTES], value[SETTING_VALUE_BYTES];
+	const struct node *peer, *other = NULL;
 
-	for (size_t at = 0; own && (peer = next_peer(m, n, &at));) {
-		const char *value = settings_value(peer, name);
-
-		if (value && strcmp(value, own) == 0)
-			return NULL;
-		if (value && !differs_by_release(n, peer, name))
-			other = value;
+	if (!has_effect(n, name) || !settings_value(n, name, own))
+		return;
+	for (size_t at = 0; (peer = next_peer(m, n, &at));) {
+		if (!settings_value(peer, name, value))
+			continue;
+		if (strcmp(value, own) == 0)
+			return;
+		if (!differs_by_release(n, peer, name))
+			other = peer;
 	}
-	return other;
+	if (other && settings_value(other, name, value))
+		add_change(out, SETTING_ONLY_HERE, name, value, own);
 }
 
 static bool user_is_only_here(const struct model *m, const struct node *n, const char *user)
@@ -176,12 +155,8 @@ void settings_unique_to_node(const struct model *m, const struct node *n,
 		if (user_is_only_here(m, n, user))
 			add_change(out, SETTING_USER_ONLY_HERE, user, "", "");
 	users = out->count;
-	for (size_t i = 0; (name = settings_name(i)); i++) {
-		const char *other = value_elsewhere(m, n, name);
-
-		if (other && has_effect(n, name))
-			add_change(out, SETTING_ONLY_HERE, name, other, settings_value(n, name));
-	}
+	for (size_t i = 0; (name = settings_name(i)); i++)
+		add_if_only_here(out, m, n, name);
 	if (out->count == users)
 		add_unwritten(out, "CONFIG SET", n->settings->sets);
 	if (users == 0)
@@ -245,7 +220,7 @@ const char *settings_limit_text(const struct node *n, char out[static SETTING_TE
 	out[0] = '\0';
 	if (n->is_sentinel || n->info_at_ms == 0)
 		return out;
-	if (settings_are_read(n) && n->settings->count == 0)
+	if (settings_are_read(n) && !n->settings->values)
 		FORMAT_OUT("refuses CONFIG GET: its settings cannot be compared");
 	else if (n->info.has_config_file == 0)
 		FORMAT_OUT("has no configuration file: a restart loses every CONFIG SET");

@@ -5,7 +5,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/maintenance/node_settings.h"
+#include "model/node_settings.h"
 
 /* Assumed sync and load speed, typical of small keys on a fast network. Servers do not report
  * it. */
@@ -30,8 +30,9 @@ static bool aof_is_incomplete(const struct info_facts *f)
 /* server.c:prepareForShutdown saves where there are save points, unless shutdown-on-sigterm says otherwise. */
 static enum restart_persistence persistence_of(const struct node *n)
 {
-	const char *points = settings_value(n, "save");
-	const char *at_signal = settings_value(n, "shutdown-on-sigterm");
+	char texts[2][SETTING_VALUE_BYTES];
+	const char *points = settings_are_read(n) ? settings_value(n, "save", texts[0]) : NULL;
+	const char *at_signal = settings_value(n, "shutdown-on-sigterm", texts[1]);
 	bool reported;
 	bool saves = server_config_of(n, CONFIG_SAVES, &reported) != 0;
 
@@ -50,8 +51,9 @@ static enum restart_persistence persistence_of(const struct node *n)
 
 static int64_t sync_delay_ms(const struct node *master)
 {
-	const char *diskless = settings_value(master, "repl-diskless-sync");
-	const char *delay = settings_value(master, "repl-diskless-sync-delay");
+	char texts[2][SETTING_VALUE_BYTES];
+	const char *diskless = settings_value(master, "repl-diskless-sync", texts[0]);
+	const char *delay = settings_value(master, "repl-diskless-sync-delay", texts[1]);
 	int64_t seconds = SYNC_DELAY_S;
 
 	if (diskless ? strcmp(diskless, "yes") != 0 : !node_version_from(master, 7, 0))

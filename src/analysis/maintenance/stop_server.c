@@ -2,7 +2,7 @@
 #include "analysis/maintenance/stop_private.h"
 
 #include "base/text.h"
-#include "model/maintenance/node_settings.h"
+#include "analysis/maintenance/node_settings_compare.h"
 #include "analysis/maintenance/restart_cost.h"
 #include "analysis/maintenance/upgrade_path.h"
 

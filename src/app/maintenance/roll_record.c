@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "model/maintenance/node_settings.h"
+#include "analysis/maintenance/node_settings_compare.h"
 
 #define FRESH_MS            2000 /* settings read longer ago do not replace saved settings */
 #define START_PRECISION_MS  1000 /* a process's start time is accurate to a second */

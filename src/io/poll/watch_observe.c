@@ -167,8 +167,9 @@ static void ask_further(struct entry *e, const struct observation *obs)
 {
 	enum question q = obs->question == ASK_INFO_BRIEF ? ASK_INFO : obs->question;
 
-	if (q == ASK_INFO || (q == ASK_CLUSTER_INFO && !e->cluster_info.state_ok))
-		watch_ask_config(e);
+	watch_note_settings(e, obs, is_barred(obs));
+	if (q == ASK_INFO || q == ASK_CONFIG || (q == ASK_CLUSTER_INFO && !e->cluster_info.state_ok))
+		watch_ask_settings(e, q);
 	if (q == ASK_INFO)
 		watch_ask_in_doubt(e);
 	if (q == ASK_INFO)
@@ -178,18 +179,10 @@ static void ask_further(struct entry *e, const struct observation *obs)
 		watch_look_for_monitor(e);
 	if (q == ASK_INFO || q == ASK_COMMANDS)
 		watch_ask_applications(e);
-	if (q == ASK_INFO)
-		watch_ask_settings(e);
-	if (q == ASK_SETTINGS || q == ASK_USERS)
-		watch_note_settings(e, obs);
 	if (q == ASK_INFO || q == ASK_CLUSTER_INFO || q == ASK_CLUSTER_NODES)
 		watch_ask_users(e);
 	if (q == ASK_USERS)
 		watch_note_users(e, is_barred(obs));
-	if (q == ASK_CONFIG)
-		watch_note_config(e, is_barred(obs));
-	if (q == ASK_INFO || q == ASK_CONFIG)
-		watch_ask_compared(e);
 	if (q == ASK_INFO || q == ASK_CLUSTER_NODES)
 		watch_count_open_slot(e);
 	if (q == ASK_SLOT_KEYS)

@@ -62,7 +62,8 @@ struct entry { /* a node that is watched */
 	struct link *knock;      /* a second link that watch_connect_probe.c makes for a moment; owned */
 	int64_t knock_ms;        /* the next one is not made before this time */
 	int64_t users_ms;        /* watch_users.c asked last; after a refusal a later time; 0: never */
-	int64_t compared_round;  /* watch_compared.c; 0: none yet on this connection */
+	int64_t compared_round;  /* watch_settings.c; 0: none yet on this connection */
+	bool was_compared;       /* on any connection */
 	bool acl_list_refused;
 	int64_t culprits_ms, acl_log_ms, rivals_ms; /* watch_culprits.c asks not before these */
 	int64_t connections;     /* total_connections_received when commandstats were asked for last */
@@ -211,15 +212,10 @@ void watch_note_version(struct entry *e); /* after each full INFO */
 void watch_ask_address(struct entry *e); /* after each INFO */
 bool watch_address_is_due(const struct entry *e); /* for --once */
 
-/* watch_config.c: settings, while they matter */
-
-void watch_ask_config(struct entry *e);
-void watch_note_config(struct entry *e, bool is_barred);
-
-/* watch_settings.c: settings and users, to be compared after a restart */
-
-void watch_ask_settings(struct entry *e); /* after each INFO */
-void watch_note_settings(struct entry *e, const struct observation *obs);
+/* --- watch_settings.c --- */
+void watch_ask_settings(struct entry *e, enum question answered);
+void watch_note_settings(struct entry *e, const struct observation *obs, bool is_barred); /* after each reply */
+bool watch_compared_is_pending(const struct entry *e);
 
 /* --- watch_connect_probe.c --- */
 void watch_knock(struct entry *e); /* after each INFO */
@@ -227,13 +223,10 @@ void watch_knock(struct entry *e); /* after each INFO */
 /* --- watch_password.c --- */
 void watch_look_for_password(struct entry *e); /* after each INFO */
 
-/* --- watch_compared.c --- */
-void watch_ask_compared(struct entry *e);
-bool watch_compared_is_pending(const struct entry *e);
+/* --- watch_users.c --- */
+void watch_ask_acl_rules(struct entry *e, const struct node *n, const struct deployment *d);
 /* Returns ACL LIST without password hashes, in *out; or the reply itself if it is an error. */
 const struct reply *watch_strip_acl_rules(struct entry *e, const struct reply *reply, struct reply *out);
-
-/* --- watch_users.c --- */
 void watch_ask_users(struct entry *e);
 void watch_note_users(struct entry *e, bool is_barred); /* after each answer */
 

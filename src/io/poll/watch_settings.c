@@ -1,19 +1,21 @@
-/* Polls non-secret settings and ACL user names on demand: see model/maintenance/node_settings.h. */
+/* Decides when to request which settings with CONFIG GET: see model/node_settings.h. */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
+#include <string.h>
+
+#include "base/buf.h"
 #include "base/clock.h"
-#include "model/maintenance/node_settings.h"
+#include "model/load/load.h"
+#include "model/node_settings.h"
+#include "model/server_kind.h"
 
-#define WANTED_MS        10000
-#define POLL_INTERVAL_MS 4500
-#define DENIED_RETRY_MS  600000 /* each denial adds to the server's ACL LOG */
-
-static bool is_wanted(const struct watch *w, const struct node *n, int64_t now_ms)
-{
-	return now_ms < w->settings_until_ms && n && n->info_at_ms != 0 && !n->is_sentinel &&
-	       (w->settings_of == 0 || w->settings_of == n->deployment_id);
-}
+#define WANTED_MS                  10000
+#define ALL_INTERVAL_MS            4500
+#define COMPARED_INTERVAL_MS       30000
+#define COMPARED_LARGE_INTERVAL_MS 600000
+#define REWRITES_INTERVAL_MS       60000
+#define DENIED_RETRY_MS            600000 /* each denial adds to the server's ACL LOG */
 
 static bool send_request(struct entry *e, enum question q, const char *name)
 {
@@ -23,42 +25,184 @@ static bool send_request(struct entry *e, enum question q, const char *name)
 	return true;
 }
 
-/* Before 7.0, CONFIG GET accepts one name, and commandstats do not count subcommands separately. */
-static bool request_values(struct entry *e, const struct node *n)
+/* Before 7.0, CONFIG GET accepts only one name. */
+static bool request_scope(struct entry *e, const struct node *n, enum question q)
 {
+	const char *(*name)(size_t) = q == ASK_SETTINGS ? settings_name : compared_setting_name;
+
 	if (server_config_gets_multiple(n))
-		return send_request(e, ASK_SETTINGS, NULL) && send_request(e, ASK_UNWRITTEN, NULL);
-	for (size_t i = 0; settings_name(i); i++)
-		if (!send_request(e, ASK_SETTINGS, settings_name(i)))
+		return send_request(e, q, NULL);
+	for (size_t i = 0; name(i); i++)
+		if (!send_request(e, q, name(i)))
 			return false;
 	return true;
 }
 
-void watch_ask_settings(struct entry *e)
-{
-	const struct watch *w = e->watch;
-	const struct node *n;
-	int64_t now_ms;
+/* --- settings that checks depend on ----------------------------------------------------------- */
 
-	if (w->settings_until_ms == 0 || !e->link || !link_is_up(e->link))
+static bool is_due(const struct entry *e, const struct node *n, enum server_config c,
+		   int64_t now_ms)
+{
+	const struct model *m = e->watch->config.model;
+	return (e->config_ms[c] == 0 ||
+		now_ms - e->config_ms[c] >= server_config_poll_interval_ms(m, n, c)) &&
+	       server_config_matters(m, n, c);
+}
+
+static void send_config_get(struct entry *e, struct buf *names)
+{
+	if (names->len > 0)
+		send_request(e, ASK_CONFIG, names->data);
+	buf_reset(names);
+}
+
+/* A setting with several values has consecutive rows in SERVER_CONFIG. */
+static bool repeats_previous_name(unsigned c)
+{
+	return c > 0 && strcmp(server_config_name(c), server_config_name(c - 1)) == 0;
+}
+
+/* Sentinels send CONFIG REWRITE with each role change, so its result is checked immediately
+ * then. */
+static void request_rewrite_stats(struct entry *e, const struct node *n, int64_t now_ms)
+{
+	bool is_due = !(e->asked & QUESTION_BIT(ASK_REWRITES)) || n->role_ms > e->rewrites_ms ||
+		      now_ms - e->rewrites_ms >= REWRITES_INTERVAL_MS;
+
+	if (!is_due || !server_config_needs_rewrite_check(n, e->rewrites_errors) ||
+	    !watch_ask_once(e, ASK_REWRITES))
 		return;
-	n = model_node(w->config.model, e->id);
-	now_ms = clock_mono_ms();
-	if (!is_wanted(w, n, now_ms) || link_has_pending(e->link, ASK_USERS) ||
+	e->rewrites_ms = now_ms;
+	e->rewrites_errors = n->info.errors_err;
+}
+
+/* Called after each INFO. Batches the names if the server supports that, up to MASTER_NAME_BYTES
+ * per request, the link's limit for an argument. */
+static void request_relevant(struct entry *e, const struct node *n, int64_t now_ms)
+{
+	struct buf names = BUF_INIT;
+
+	request_rewrite_stats(e, n, now_ms);
+	if (e->config_refused_ms != 0 && now_ms - e->config_refused_ms < DENIED_RETRY_MS)
+		return;
+	for (unsigned c = 0; c < CONFIG_COUNT; c++) {
+		if (!is_due(e, n, c, now_ms))
+			continue;
+		e->config_ms[c] = now_ms;
+		if (repeats_previous_name(c))
+			continue;
+		if (names.len + strlen(server_config_name(c)) + 1 >= MASTER_NAME_BYTES)
+			send_config_get(e, &names);
+		if (names.len > 0)
+			buf_addch(&names, ' ');
+		buf_addstr(&names, server_config_name(c));
+		if (!server_config_gets_multiple(n))
+			send_config_get(e, &names);
+	}
+	send_config_get(e, &names);
+	buf_free(&names);
+}
+
+/* --- all settings, before restarts ------------------------------------------------------------ */
+
+static bool is_wanted(const struct watch *w, const struct node *n, int64_t now_ms)
+{
+	return now_ms < w->settings_until_ms && n->info_at_ms != 0 && !n->is_sentinel &&
+	       (w->settings_of == 0 || w->settings_of == n->deployment_id);
+}
+
+static void request_all(struct entry *e, const struct node *n, int64_t now_ms)
+{
+	if (!is_wanted(e->watch, n, now_ms) || link_has_pending(e->link, ASK_USERS) ||
 	    (e->asked & QUESTION_BIT(ASK_SETTINGS) && now_ms < e->settings_ms))
 		return;
-	e->settings_ms = now_ms + POLL_INTERVAL_MS;
+	e->settings_ms = now_ms + ALL_INTERVAL_MS;
 	e->settings_round = true;
-	if (request_values(e, n))
+	/* Before 7.0, commandstats do not count subcommands separately. */
+	if (request_scope(e, n, ASK_SETTINGS) &&
+	    (!server_config_gets_multiple(n) || send_request(e, ASK_UNWRITTEN, NULL)))
 		send_request(e, ASK_USERS, NULL);
 }
 
-/* Backs off after NOPERM, unless the denied request was the ACL USERS that watch_users.c sends. */
-void watch_note_settings(struct entry *e, const struct observation *obs)
+/* --- settings that are compared within a group ------------------------------------------------ */
+
+/* The members of a group are read together, so a change on all of them does not look like a
+ * difference. */
+static int64_t round_of(const struct model *m, const struct node *n, int64_t now_ms)
 {
-	if (e->settings_round && obs->answer == ANSWER_REFUSED && obs->error == ERROR_NOPERM)
+	if (model_node_count(m) <= LOAD_MANY_NODES)
+		return 1 + now_ms / COMPARED_INTERVAL_MS;
+	return 1 + (now_ms + (int64_t)n->group_id * 1000) / COMPARED_LARGE_INTERVAL_MS;
+}
+
+/* True if request_all keeps the compared settings current. */
+static bool reads_all(const struct entry *e, const struct node *n, int64_t now_ms)
+{
+	return is_wanted(e->watch, n, now_ms + ALL_INTERVAL_MS) &&
+	       e->asked & QUESTION_BIT(ASK_SETTINGS) && e->settings_ms <= now_ms + ALL_INTERVAL_MS;
+}
+
+/* Waits for the first CONFIG GET, which shows whether that command is allowed. */
+static void request_compared(struct entry *e, const struct node *n, int64_t now_ms)
+{
+	const struct model *m = e->watch->config.model;
+	const struct deployment *d;
+	bool has_values;
+
+	if (!(e->done & QUESTION_BIT(ASK_CONFIG)) || e->compared_round == round_of(m, n, now_ms) ||
+	    !node_answers(n))
+		return;
+	has_values = e->was_compared && node_settings_of(n)->values;
+	if (n->info.role != ROLE_REPLICA && n->info.connected_slaves <= 0 && !has_values)
+		return;
+	e->compared_round = round_of(m, n, now_ms);
+	d = model_deployment(m, n->deployment_id);
+	if (!d || deployment_provider(m, d) || program_counts_records(n->info.program))
+		return;
+	e->was_compared = true;
+	if ((n->config_refused == ERROR_NONE || has_values) && !reads_all(e, n, now_ms) &&
+	    !link_has_pending(e->link, ASK_COMPARED_SETTINGS))
+		request_scope(e, n, ASK_COMPARED_SETTINGS);
+	watch_ask_acl_rules(e, n, d);
+}
+
+/* --- entry points ----------------------------------------------------------------------------- */
+
+static const struct node *connected_node(const struct entry *e)
+{
+	return e->link && link_is_up(e->link) ? model_node(e->watch->config.model, e->id) : NULL;
+}
+
+void watch_ask_settings(struct entry *e, enum question answered)
+{
+	const struct node *n = connected_node(e);
+	int64_t now_ms = clock_mono_ms();
+
+	if (!n)
+		return;
+	if (answered != ASK_CONFIG)
+		request_relevant(e, n, now_ms);
+	if (answered == ASK_INFO)
+		request_all(e, n, now_ms);
+	request_compared(e, n, now_ms);
+}
+
+void watch_note_settings(struct entry *e, const struct observation *obs, bool is_barred)
+{
+	if (obs->question == ASK_CONFIG && is_barred)
+		e->config_refused_ms = clock_mono_ms();
+	/* Outside a round, ACL USERS is a request of watch_users.c. */
+	if (!e->settings_round || (obs->question != ASK_SETTINGS && obs->question != ASK_USERS))
+		return;
+	if (is_barred && obs->error == ERROR_NOPERM)
 		e->settings_ms = clock_mono_ms() + DENIED_RETRY_MS;
-	e->settings_round &= obs->question != ASK_USERS;
+	e->settings_round = obs->question != ASK_USERS;
+}
+
+bool watch_compared_is_pending(const struct entry *e)
+{
+	return link_has_pending(e->link, ASK_COMPARED_SETTINGS) ||
+	       link_has_pending(e->link, ASK_ACL_RULES);
 }
 
 void watch_want_settings(struct watch *w, uint32_t deployment_id)
@@ -68,6 +212,10 @@ void watch_want_settings(struct watch *w, uint32_t deployment_id)
 
 	w->settings_of = is_active && w->settings_of != deployment_id ? 0 : deployment_id;
 	w->settings_until_ms = now_ms + WANTED_MS;
-	for (size_t i = 0; !is_active && i < w->entry_count; i++)
-		watch_ask_settings(w->entries[i]);
+	for (size_t i = 0; !is_active && i < w->entry_count; i++) {
+		const struct node *n = connected_node(w->entries[i]);
+
+		if (n)
+			request_all(w->entries[i], n, now_ms);
+	}
 }

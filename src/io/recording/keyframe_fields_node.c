@@ -1,6 +1,8 @@
 /* What a key frame has of nodes, and of what they say. */
+#include <stdlib.h>
+
 #include "model/inventory/node_labels.h"
-#include "model/maintenance/node_settings.h"
+#include "model/node_settings.h"
 #include "model/sentinel/agreement.h"
 #include "model/cluster/agreement_cluster.h"
 #include "model/failover/failovers.h"
@@ -365,6 +367,31 @@ static const struct state_field fields_capture[] = {
 };
 RECORD_OF(capture, capture, NULL);
 
+/* Format 4 stores the compared settings separately. */
+struct compared {
+	char *settings, *acl_rules;
+};
+
+static void import_compared(void *node, const void *older)
+{
+	const struct compared *c = older;
+	struct node_settings *s = node_settings_edit(node);
+	struct setting items[SETTINGS_MAX];
+	const char *list = c->settings, *name;
+	char known[SETTING_VALUE_BYTES];
+	size_t count = 0;
+
+	for (size_t i = 0; (name = compared_setting_name(i)) != NULL; i++)
+		if (settings_next_value(&list, items[count].value) && !settings_value(node, name, known))
+			text_format(items[count++].name, SETTING_NAME_BYTES, "%s", name);
+	node_settings_merge(s, items, count);
+	free(c->settings);
+	free(s->acl_rules);
+	s->acl_rules = c->acl_rules;
+}
+
+static const struct state_hook older_compared = { .take_older = import_compared };
+
 static const struct state_field fields_compared[] = { STRING(compared, settings), STRING(compared, acl_rules) };
 RECORD_OF(compared, compared, NULL);
 
@@ -380,8 +407,21 @@ static const struct state_field fields_node_labels[] = {
 };
 RECORD_OF(node_labels, node_labels, NULL);
 
+static const char *import_items(void *object)
+{
+	struct node_settings *s = object;
+
+	node_settings_merge(s, s->items, s->count);
+	free(s->items);
+	s->items = NULL;
+	s->count = 0;
+	return NULL;
+}
+
 static const struct state_field fields_node_settings[] = {
-	ARRAY(node_settings, items, count, setting),
+	SHORT_LIST(node_settings, items, count, setting, SETTINGS_MAX),
+	STRING(node_settings, values),
+	STRING(node_settings, acl_rules),
 	TEXT(node_settings, users),
 	INT(node_settings, sets, 0, STATE_LIMIT),
 	INT(node_settings, user_sets, 0, STATE_LIMIT),
@@ -389,7 +429,7 @@ static const struct state_field fields_node_settings[] = {
 	TIME(node_settings, at_ms),
 	BOOL_AS("round_runs", node_settings, read_in_progress),
 };
-RECORD_OF(node_settings, node_settings, NULL);
+RECORD_OF(node_settings, node_settings, import_items);
 
 static const struct state_field fields_node[] = {
 	NOT_SAVED("id", "its place"),
@@ -479,7 +519,8 @@ static const struct state_field fields_node[] = {
 	OPTIONAL(node, load, load),
 	OPTIONAL(node, load_past, load_past),
 	OPTIONAL(node, settings, node_settings),
-	RECORD(node, compared, compared),
+	{ .name = "compared", .members = "", .type = STATE_RECORD, .record = &state_record_compared,
+	  .hook = &older_compared },
 	OPTIONAL(node, series, series),
 };
 RECORD_OF(node, node, NULL);

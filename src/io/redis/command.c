@@ -8,8 +8,7 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "io/redis/resp.h"
-#include "model/drift/compared.h"
-#include "model/maintenance/node_settings.h"
+#include "model/node_settings.h"
 #include "model/server_config.h"
 
 #define COMMAND_WORDS_MAX 4

@@ -44,12 +44,11 @@ struct parser {
 	struct starters_facts starters;
 	struct culprits_facts culprits;
 	struct applications_facts *applications; /* owned; NULL until the first list */
-	struct node_settings *settings;          /* owned; NULL until the first answer */
+	struct settings_facts *settings;         /* owned; NULL until the first answer */
 	char *acl_rules;                         /* the same; ACL_RULES_BYTES */
 	struct migrations_facts migrations;
 	struct slot_stats_facts slot_stats;
 	struct certificate_facts certificate;
-	int64_t config[CONFIG_COUNT];
 	char text[512];
 };
 
@@ -300,8 +299,7 @@ static void parse_watchers(struct parser *p, const struct reply *r, struct obser
 /* [name, value]; nothing where the server has no such setting. yes is 1, no is 0. */
 static void parse_config(struct parser *p, const struct reply *r, struct observation *obs)
 {
-	settings_clear(p->config);
-	obs->u.config = p->config;
+	settings_clear(p->settings);
 	if (r->type != REPLY_ARRAY || r->element_count % 2 != 0) {
 		malformed(p, obs, "expected settings and their values, got %s", type_name(r));
 		return;
@@ -311,7 +309,7 @@ static void parse_config(struct parser *p, const struct reply *r, struct observa
 
 		if (!expect_text(p, name, obs, "a setting") || !expect_text(p, value, obs, "its value"))
 			return;
-		settings_parse_value(p->config, name->str, name->len, value->str, value->len);
+		settings_parse_value(p->settings, name, value);
 	}
 }
 
@@ -323,7 +321,9 @@ static void parse_settings(struct parser *p, const struct reply *r, struct obser
 	if (obs->question == ASK_UNWRITTEN) {
 		if (expect_text(p, r, obs, "INFO text"))
 			settings_parse_unwritten(p->settings, r->str, r->len);
-	} else if (!(obs->question == ASK_USERS ? settings_parse_users : settings_parse)(p->settings, r)) {
+	} else if (obs->question != ASK_USERS) {
+		parse_config(p, r, obs);
+	} else if (!settings_parse_users(p->settings, r)) {
 		malformed(p, obs, "expected an array of strings, got %s", type_name(r));
 	}
 }
@@ -481,7 +481,7 @@ static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_SENTINEL_HELLO] = parse_hello,
 	[ASK_ACTION] = parse_action,
 	[ASK_RESOLVED] = parse_resolved,
-	[ASK_CONFIG] = parse_config,
+	[ASK_CONFIG] = parse_settings,
 	[ASK_SETTINGS] = parse_settings,
 	[ASK_UNWRITTEN] = parse_settings,
 	[ASK_USERS] = parse_settings,

@@ -107,24 +107,6 @@ static int64_t read_value(enum server_config c, struct token value)
 	}
 }
 
-void settings_clear(int64_t values[CONFIG_COUNT])
-{
-	for (unsigned c = 0; c < CONFIG_COUNT; c++)
-		values[c] = FACT_UNKNOWN;
-}
-
-void settings_parse_value(int64_t values[CONFIG_COUNT], const char *name, size_t name_len,
-			  const char *value, size_t value_len)
-{
-	const struct token setting_name = {name, name_len};
-
-	for (unsigned c = 0; c < CONFIG_COUNT; c++)
-		if (equals(&setting_name, server_config_name(c)))
-			values[c] = read_value(c, (struct token){value, value_len});
-}
-
-/* --- settings and users as text --------------------------------------------------------------- */
-
 static bool is_list_of_strings(const struct reply *r)
 {
 	for (size_t i = 0; r->type == REPLY_ARRAY && i < r->element_count; i++)
@@ -144,26 +126,32 @@ static size_t copy_text(char *out, size_t size, const struct reply *r)
 	return len;
 }
 
-bool settings_parse(struct node_settings *out, const struct reply *r)
+void settings_clear(struct settings_facts *out)
 {
 	out->count = 0;
-	if (!is_list_of_strings(r))
-		return false;
-	for (size_t i = 0; settings_name(i); i++) {
-		const struct reply *value = reply_value(r, settings_name(i));
-		struct setting *s = &out->items[out->count];
+	for (unsigned c = 0; c < CONFIG_COUNT; c++)
+		out->numbers[c] = FACT_UNKNOWN;
+}
 
-		if (!value)
+void settings_parse_value(struct settings_facts *out, const struct reply *name,
+			  const struct reply *value)
+{
+	for (unsigned c = 0; c < CONFIG_COUNT; c++)
+		if (reply_is(name, server_config_name(c)))
+			out->numbers[c] = read_value(c, (struct token){value->str, value->len});
+	for (size_t i = 0; settings_name(i) && out->count < SETTINGS_MAX; i++) {
+		if (!reply_is(name, settings_name(i)))
 			continue;
-		text_format(s->name, sizeof(s->name), "%s", settings_name(i));
+		struct setting *s = &out->items[out->count++];
+
+		copy_text(s->name, sizeof(s->name), name);
 		copy_text(s->value, sizeof(s->value), value);
-		out->count++;
+		return;
 	}
-	return true;
 }
 
 /* Stores no users if the list is too long: a truncated list would make existing users look lost. */
-bool settings_parse_users(struct node_settings *out, const struct reply *r)
+bool settings_parse_users(struct settings_facts *out, const struct reply *r)
 {
 	size_t len = 0;
 
@@ -243,7 +231,7 @@ static int64_t successes_of(struct token all, const char *command)
 
 /* The counters do not show the order of commands, so any successful save is assumed to cover all
  * changes. */
-void settings_parse_unwritten(struct node_settings *out, const char *text, size_t len)
+void settings_parse_unwritten(struct settings_facts *out, const char *text, size_t len)
 {
 	const struct token all = {text, len};
 

@@ -4,6 +4,7 @@
 #include "analysis/drift/differences.h"
 #include "analysis/health/health.h"
 #include "io/redis/acl_rules.h"
+#include "model/node_settings.h"
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/findings.h"
 
@@ -66,6 +67,34 @@ static void setting_differences_are_listed(void **state)
 	assert_table_and_free(w, "maxmemory: no limit | 2.0 MB;save: none | 60 1;");
 	assert_table_and_free(pair("maxclients:10\r\n", "maxclients:20\r\nslave_priority:0\r\n"),
 			      "");
+}
+
+static void read_of_all_settings_updates_differences_and_checks(void **state)
+{
+	struct world w = pair("", "");
+
+	(void)state;
+	replies(&w, 21001, ASK_COMPARED_SETTINGS, "databases,16");
+	replies(&w, 21002, ASK_SETTINGS, "databases,4,cluster-node-timeout,5");
+	assert_int_equal(node_at(&w, 21002)->config[CONFIG_DATABASES], 4);
+	assert_int_equal(node_at(&w, 21002)->config[CONFIG_NODE_TIMEOUT], FACT_UNKNOWN);
+	replies(&w, 21001, ASK_USERS, "default");
+	replies(&w, 21002, ASK_USERS, "default");
+	assert_false(settings_are_read(node_at(&w, 21001)));
+	assert_true(settings_are_read(node_at(&w, 21002)));
+	assert_table_and_free(w, "databases: 16 | 4;");
+}
+
+static void setting_polled_on_one_member_is_no_difference(void **state)
+{
+	struct world w = pair("", "");
+
+	(void)state;
+	replies(&w, 21001, ASK_COMPARED_SETTINGS, "min-replicas-to-write,0");
+	replies(&w, 21002, ASK_COMPARED_SETTINGS, "min-replicas-to-write,0");
+	config_said(&w, 21001, "min-replicas-to-write", "1");
+	assert_int_equal(node_at(&w, 21001)->config[CONFIG_MIN_REPLICAS], 1);
+	assert_table_and_free(w, "");
 }
 
 static struct world with_rules(const char *master, const char *replica)
@@ -158,6 +187,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(module_differences_are_listed),
 	    cmocka_unit_test(setting_differences_are_listed),
+	    cmocka_unit_test(read_of_all_settings_updates_differences_and_checks),
+	    cmocka_unit_test(setting_polled_on_one_member_is_no_difference),
 	    cmocka_unit_test(acl_differences_are_listed_without_passwords),
 	    cmocka_unit_test(a_resync_is_advised_only_if_the_replica_can_load_it),
 	    cmocka_unit_test(long_outage_is_not_reported_as_flapping),

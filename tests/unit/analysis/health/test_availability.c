@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "analysis/health/availability.h"
+#include "model/node_settings.h"
 #include "tests/unit/helpers/observe.h"
 #include "io/redis/parse.h"
 #include "io/redis/settings.h"
@@ -70,12 +71,12 @@ static void ping(struct world *w, int port, enum server_error error)
 static void apply_config(struct world *w, int port, const char *name, int64_t value)
 {
 	struct observation o = observe(w, ASK_CONFIG, id_at(w, port));
-	int64_t values[CONFIG_COUNT];
-	settings_clear(values);
+	struct settings_facts facts = {.count = 0};
+	settings_clear(&facts);
 	for (unsigned c = 0; c < CONFIG_COUNT; c++)
 		if (strcmp(server_config_name(c), name) == 0)
-			values[c] = value;
-	o.u.config = values;
+			facts.numbers[c] = value;
+	o.u.settings = &facts;
 	apply(w, &o);
 }
 

@@ -4,6 +4,7 @@
 #include "actions/action/action.h"
 #include "base/text.h"
 #include "analysis/failover/successor.h"
+#include "model/node_settings.h"
 #include "tests/unit/helpers/places.h"
 
 static const struct places apart = {{A, B, C}, A, {B, C}};
@@ -12,11 +13,11 @@ static void round_trip(struct world *w, const char *host, int port, int32_t ms)
 {
 	w->now += ms + 1;
 	struct observation o = observe(w, ASK_CONFIG, id_in(w, host, port));
-	int64_t values[CONFIG_COUNT];
+	struct settings_facts facts = {.count = 0};
 
 	for (unsigned c = 0; c < CONFIG_COUNT; c++)
-		values[c] = c == CONFIG_READ_ONLY ? 1 : FACT_UNKNOWN;
-	o.u.config = values;
+		facts.numbers[c] = c == CONFIG_READ_ONLY ? 1 : FACT_UNKNOWN;
+	o.u.settings = &facts;
 	o.sent_ms -= ms;
 	o.rtt_us = ms * 1000;
 	apply(w, &o);

@@ -3,6 +3,7 @@
 
 #include "io/recording/keyframe.h"
 #include "analysis/replication/self_replication.h"
+#include "model/node_settings.h"
 #include "model/switchover/unfinished_switchover.h"
 
 #define LINK_DOWN                                                                                  \
@@ -180,16 +181,16 @@ static void a_uniform_timeout_is_reported_only_if_it_cannot_work(void **state)
 static void leftover_min_replicas_on_a_replica_is_reported(void **state)
 {
 	struct world w = listed_world();
-	int64_t config[CONFIG_COUNT];
+	struct settings_facts facts = {.count = 0};
 	struct observation o = observe(&w, ASK_CONFIG, id_at(&w, 21003));
 
 	(void)state;
 	info_replica_as(&w, id_at(&w, 21003), "standalone", 21003, HOST, 21001, 4000,
 			INFO_LINKED "min_slaves_good_slaves:0\r\n");
 	for (size_t i = 0; i < CONFIG_COUNT; i++)
-		config[i] = i == CONFIG_MIN_REPLICAS ? 2 : FACT_UNKNOWN;
+		facts.numbers[i] = i == CONFIG_MIN_REPLICAS ? 2 : FACT_UNKNOWN;
 	o.arg = "min-replicas-to-write";
-	o.u.config = config;
+	o.u.settings = &facts;
 	apply(&w, &o);
 	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
 	assert_has(line_of(&w).text, "its min-replicas-to-write is 2");

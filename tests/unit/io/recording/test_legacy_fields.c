@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "analysis/events/event_format.h"
+#include "model/node_settings.h"
 #include "model/store.h"
 #include "io/recording/keyframe.h"
 #include "io/recording/legacy_fields.h"
@@ -76,6 +77,36 @@ static void stored_events_match_replayed_events(void **state)
 	buf_free(&err);
 }
 
+/* Counts the nodes that have the setting in the last key frame of a recording. */
+static size_t count_setting(const char *recording, const char *name, const char *expected)
+{
+	const char *srcdir = getenv("REDOUBT_SRCDIR");
+	char path[600], value[SETTING_VALUE_BYTES];
+	struct buf err = BUF_INIT;
+	size_t count = 0;
+
+	snprintf(path, sizeof(path), "%s/tests/data/%s", srcdir ? srcdir : ".", recording);
+	struct replay r = replay_open(path);
+	struct model *m = player_last_look(r.p, &err);
+
+	assert_non_null(m);
+	for (size_t i = 0; i < m->node_count; i++)
+		count += m->nodes[i] && settings_value(m->nodes[i], name, value) &&
+			 strcmp(value, expected) == 0;
+	model_free(m);
+	replay_close(&r);
+	buf_free(&err);
+	return count;
+}
+
+/* Key frames that 1.1.0 wrote for a master and a replica, with and without a rolling restart. */
+static void settings_of_older_key_frames_are_imported(void **state)
+{
+	(void)state;
+	assert_int_equal(count_setting("settings-all-format-4.rec", "hz", "10"), 2);
+	assert_int_equal(count_setting("settings-compared-format-4.rec", "timeout", "77"), 1);
+}
+
 static void stored_event_fields_are_not_overwritten_from_text(void **state)
 {
 	struct event_log *log = event_log_new(10), *restored = event_log_new(10);
@@ -134,6 +165,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(link_failure_cause_is_derived_from_error_text),
 	    cmocka_unit_test(stored_events_match_replayed_events),
+	    cmocka_unit_test(settings_of_older_key_frames_are_imported),
 	    cmocka_unit_test(stored_event_fields_are_not_overwritten_from_text),
 	    cmocka_unit_test(legacy_slot_lists_are_shortened_to_two_ranges),
 	};

@@ -1,44 +1,10 @@
-/* Stores a server's non-secret settings and ACL user names, to compare them before and after a
- * restart. This is needed because no server reports which settings its configuration file lacks.
- *
- * Settings are requested by name, and only while a rolling restart or a command needs them
- * (watch_want_settings). User names are also read for model/acl_users.h. Passwords and their hashes
- * are never read. */
-#ifndef MAINTENANCE_NODE_SETTINGS_H
-#define MAINTENANCE_NODE_SETTINGS_H
+/* Compares a server's settings and ACL user names before and after a restart, and with those of the
+ * other members. This is needed because no server reports which settings its file lacks. */
+#ifndef MAINTENANCE_NODE_SETTINGS_COMPARE_H
+#define MAINTENANCE_NODE_SETTINGS_COMPARE_H
 
-#include "model/model.h"
+#include "model/node_settings.h"
 
-#define SETTINGS_MAX        64
-#define SETTING_NAME_BYTES  40
-#define SETTING_VALUE_BYTES 112
-#define USERS_BYTES         480
-
-struct setting {
-	char name[SETTING_NAME_BYTES], value[SETTING_VALUE_BYTES];
-};
-
-/* Holds one reply to CONFIG GET or ACL USERS, or a node's merged replies. */
-struct node_settings {
-	struct setting items[SETTINGS_MAX];
-	size_t count;
-	/* ACL user names, separated by spaces; "": not reported, or too many. */
-	char users[USERS_BYTES];
-	/* `sets` counts CONFIG SET calls, and `user_sets` counts ACL user changes. Each is 0 if the
-	 * server has ever saved such changes to its file, or is older than 7.0. */
-	int64_t sets, user_sets;
-	char run_id[ID_BYTES]; /* run id of the server process that reported the settings */
-	int64_t at_ms;         /* when settings and users were last read completely; 0: not yet */
-	/* A read is half done: the settings have arrived, the user names not yet. */
-	bool read_in_progress;
-};
-
-/* Returns the name of the index-th setting to request; NULL past the end. */
-const char *settings_name(size_t index);
-/* True once the node's current process has reported its settings or refused to. */
-bool settings_are_read(const struct node *n);
-/* Returns the value of a setting; NULL if it was not reported. */
-const char *settings_value(const struct node *n, const char *name);
 /* Buffer size for settings_serialize. */
 #define SETTINGS_LINE_BYTES 850
 /* Writes the node's settings as one printable line, for comparison after its restart. Returns false
@@ -92,8 +58,5 @@ const char *setting_change_text(const struct setting_change *c,
  * no configuration file: ...". Returns "" if they can.
  */
 const char *settings_limit_text(const struct node *n, char out[static SETTING_TEXT_BYTES]);
-
-/* Applies the reply or error to ASK_SETTINGS, ASK_UNWRITTEN or ASK_USERS. */
-void apply_settings(struct model *m, const struct observation *obs, struct node *n);
 
 #endif
