@@ -99,14 +99,14 @@ static int discard(const char *part, const char *path, int result)
 }
 
 static int replace_locked(int fd, const char *part, const char *path, file_fill_fn *fill, void *arg,
-			  int *kept_fd)
+			  int *locked_fd)
 {
 	int result = fill(fd, arg);
 
 	if (result == 0)
 		result = commit(fd, part, path);
-	if (result == 0 && kept_fd) {
-		*kept_fd = fd;
+	if (result == 0 && locked_fd) {
+		*locked_fd = fd;
 		return 0;
 	}
 	if (result != 0)
@@ -115,7 +115,7 @@ static int replace_locked(int fd, const char *part, const char *path, file_fill_
 	return result;
 }
 
-int file_replace(const char *path, file_fill_fn *fill, void *arg, int *kept_fd)
+int file_replace(const char *path, file_fill_fn *fill, void *arg, int *locked_fd)
 {
 	struct buf part = BUF_INIT;
 	int fd, error;
@@ -123,7 +123,7 @@ int file_replace(const char *path, file_fill_fn *fill, void *arg, int *kept_fd)
 	buf_addf(&part, "%s" FILE_REPLACE_SUFFIX, path);
 	error = create_locked(buf_str(&part), &fd);
 	if (error == 0)
-		error = replace_locked(fd, buf_str(&part), path, fill, arg, kept_fd);
+		error = replace_locked(fd, buf_str(&part), path, fill, arg, locked_fd);
 	buf_free(&part);
 	return error;
 }

@@ -17,9 +17,9 @@
 typedef int file_fill_fn(int fd, void *arg);
 
 /* Atomically replaces the file at `path` with the contents that `fill` writes. Returns 0 or an
- * errno value. Blocks, also while another writer has the lock. If kept_fd is not NULL, success sets
- * *kept_fd to the new file, open for reading and writing and still locked. */
-int file_replace(const char *path, file_fill_fn *fill, void *arg, int *kept_fd);
+ * errno value. Blocks, also while another writer has the lock. If locked_fd is not NULL, success sets
+ * *locked_fd to the new file, open for reading and writing and still locked. */
+int file_replace(const char *path, file_fill_fn *fill, void *arg, int *locked_fd);
 
 /* Syncs the directory that contains path, so that the file's name survives a power failure. Errors
  * are ignored, because not every file system supports this. */

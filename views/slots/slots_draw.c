@@ -186,7 +186,7 @@ static void draw_compact(struct slots *s, const struct view_context *c, const st
 	for (int y = 0; y < problems.height; y++) {
 		struct pane line = pane_sub(&problems, y, 0, 1, in->width);
 
-		slots_trouble_draw(&s->names, &s->rows[y], &line);
+		slots_problem_row_draw(&s->names, &s->rows[y], &line);
 	}
 	if (cursor && note.height == 0 && s->found == FOUND_NOTHING)
 		slots_cursor_draw(s, in);

@@ -144,8 +144,8 @@ void slots_cursor_draw(const struct slots *s, const struct pane *p);
 
 /* slots_table.c */
 /* Draws a row of uncovered or migrating slots. */
-void slots_trouble_draw(const struct short_names *names, const struct legend_row *row,
-			const struct pane *p);
+void slots_problem_row_draw(const struct short_names *names, const struct legend_row *row,
+			    const struct pane *p);
 void slots_table_draw(struct slots *s, const struct view_context *c, const struct pane *p,
 		      bool focused);
 

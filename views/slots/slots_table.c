@@ -44,8 +44,8 @@ static const struct owner *owner_of(const struct drawing *d, size_t row)
 
 /* --- uncovered and migrating slots ----------------------------------------------------------- */
 
-void slots_trouble_draw(const struct short_names *names, const struct legend_row *row,
-			const struct pane *p)
+void slots_problem_row_draw(const struct short_names *names, const struct legend_row *row,
+			    const struct pane *p)
 {
 	/* A running migration is normal; a half-open migration is a warning. */
 	enum style_role migration_style = row->is_half_open ? STYLE_WARNING : STYLE_NOTICE;
@@ -71,7 +71,7 @@ static bool draw_line(void *owner, size_t row, const struct pane *p)
 
 	if (r->kind == LEGEND_OWNER)
 		return false;
-	slots_trouble_draw(&d->slots->names, r, p);
+	slots_problem_row_draw(&d->slots->names, r, p);
 	return true;
 }
 

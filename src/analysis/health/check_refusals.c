@@ -179,7 +179,7 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 static enum problem_kind refine_by_cause(const struct model *m, const struct group *g,
 					 const struct node *n, enum problem_kind kind)
 {
-	if (kind == PROBLEM_TURNS_AWAY && clients_refused_by_protected_mode(n))
+	if (kind == PROBLEM_REJECTS_CLIENTS && clients_refused_by_protected_mode(n))
 		return PROBLEM_PROTECTED;
 	if (kind == PROBLEM_WRITES_TO_REPLICA && n->info.mode == MODE_CLUSTER)
 		return PROBLEM_REDIRECTS;
@@ -199,7 +199,7 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 	    [FAULT_WRONG_PASSWORD] = PROBLEM_WRONG_LOGINS,
 	    [FAULT_NO_PASSWORD] = PROBLEM_NO_LOGINS,
 	    [FAULT_FORBIDDEN] = PROBLEM_COMMANDS_FORBIDDEN,
-	    [FAULT_TURNED_AWAY] = PROBLEM_TURNS_AWAY,
+	    [FAULT_TURNED_AWAY] = PROBLEM_REJECTS_CLIENTS,
 	    [FAULT_OUTPUT_LIMIT] = PROBLEM_OUTPUT_LIMIT,
 	    [FAULT_QUERY_LIMIT] = PROBLEM_QUERY_LIMIT,
 	    [FAULT_MEMORY_LIMIT] = PROBLEM_CLIENTS_EVICTED,

@@ -108,7 +108,7 @@ NODE_PROBLEM(PROTECTED, .name = "protected-mode", .event = EVENT_CLIENTS_REFUSED
 	     .brief = "refuses clients (protected mode)",
 	     .todo = "set a password[{in full} there and in its clients]")
 NODE_PROBLEM(
-    TURNS_AWAY, .name = "turns-away", .event = EVENT_CLIENTS_REFUSED, .affects_clients = true,
+    REJECTS_CLIENTS, .name = "turns-away", .event = EVENT_CLIENTS_REFUSED, .affects_clients = true,
     .health = HEALTH_WARNING,
     .words = "refused {count} {connection|connections} in {time}: maxclients was reached[; {todo}]",
     .brief = "refuses connections", .todo = "raise maxclients or close connections")

@@ -30,8 +30,8 @@ const struct repoint_texts *repoint_obstacle_texts(enum repoint_obstacle obstacl
 	    [REPOINT_EMPTY] = {"{other} is empty, and {node} would lose its keys",
 			       "check {other}: it is empty[{in full}, and {node} is not]"},
 	    [REPOINT_LOADING] = {"{node} is loading its data", "wait for {node} to load"},
-	    [REPOINT_BARRED] = {"{node} has replica-priority 0",
-				"CONFIG SET replica-priority 100 at {node}"},
+	    [REPOINT_PRIORITY_ZERO] = {"{node} has replica-priority 0",
+				       "CONFIG SET replica-priority 100 at {node}"},
 	    [REPOINT_INCOMPATIBLE] = {"{node} cannot load the data of {other}", "upgrade {node}"},
 	    [REPOINT_ADDRESS] = {"the Sentinels may not reach {other} at this address", NULL},
 	    [REPOINT_NO_HELLO] = {"no hello message can be formed for {node}: no second Sentinel "
@@ -148,7 +148,7 @@ static void check_master(const struct model *m, const struct group *g, const str
 	if (n->info.loading == 1)
 		refuse(p, REPOINT_LOADING, n->id);
 	if (x->kind == MISMATCH_FORGOTTEN && n->info.priority == 0)
-		refuse(p, REPOINT_BARRED, n->id);
+		refuse(p, REPOINT_PRIORITY_ZERO, n->id);
 	if (n->addr.port == 0 || (!repoint_address_is_announced(m, g, n) &&
 				  class_of(n->addr.host) != class_of(x->monitored->addr.host)))
 		refuse(p, REPOINT_ADDRESS, n->id);

@@ -27,7 +27,7 @@ enum repoint_obstacle {
 	REPOINT_FOREIGN, /* the Sentinels would reconfigure a server of another group */
 	REPOINT_EMPTY,
 	REPOINT_LOADING,
-	REPOINT_BARRED,
+	REPOINT_PRIORITY_ZERO,
 	REPOINT_INCOMPATIBLE,
 	REPOINT_ADDRESS, /* the master's address is probably valid only for redoubt */
 	REPOINT_NO_HELLO,
@@ -39,7 +39,7 @@ struct repoint_plan {
 	enum repoint_obstacle obstacle;
 	uint32_t obstacle_id; /* the node that the obstacle is about */
 	uint32_t master_id, monitored_id;
-	int64_t epoch; /* of the new configuration */
+	int64_t epoch; /* the new configuration's epoch */
 	uint32_t sentinels[REPOINT_SERVERS_MAX], replicas[REPOINT_SERVERS_MAX];
 	size_t sentinel_count, replica_count;
 };

@@ -9,26 +9,26 @@
 
 /* --- a healthy deployment --- */
 
-#define WELL(id, ...) LINE(id, .topic = HEADLINE_HEALTHY, __VA_ARGS__)
-#define NEXT          "[{other}|a replica]"
+#define HEALTHY(id, ...) LINE(id, .topic = HEADLINE_HEALTHY, __VA_ARGS__)
+#define NEXT             "[{other}|a replica]"
 
-WELL(ALL_WELL, .text = "{said}")
-WELL(MASTER_WELL, .brief = "clients can write. {master} is master")
-WELL(MASTER_GUARDED, .brief = "clients can write. {master} is master",
-     .more = "; if it fails, " NEXT " is promoted")
-WELL(MASTERS_WELL, .text = "clients can write to all {count} {master|masters}")
+HEALTHY(ALL_WELL, .text = "{said}")
+HEALTHY(MASTER_WELL, .brief = "clients can write. {master} is master")
+HEALTHY(MASTER_GUARDED, .brief = "clients can write. {master} is master",
+	.more = "; if it fails, " NEXT " is promoted")
+HEALTHY(MASTERS_WELL, .text = "clients can write to all {count} {master|masters}")
 #define ARE_BACK "[{count} of {of} clients {is|are} back|clients may still be retrying]"
-WELL(CLIENTS_RETRY, .state = "RECOVERING", .text = ARE_BACK)
-WELL(MASTER_SERVES, .state = "RECOVERING", .brief = "{master} accepts writes",
-     .more = "; " ARE_BACK)
-WELL(MASTERS_SERVE, .state = "RECOVERING", .brief = "all masters accept writes",
-     .more = "; " ARE_BACK)
+HEALTHY(CLIENTS_RETRY, .state = "RECOVERING", .text = ARE_BACK)
+HEALTHY(MASTER_SERVES, .state = "RECOVERING", .brief = "{master} accepts writes",
+	.more = "; " ARE_BACK)
+HEALTHY(MASTERS_SERVE, .state = "RECOVERING", .brief = "all masters accept writes",
+	.more = "; " ARE_BACK)
 #define HAVE_LEFT ": {count} of {of} clients {has|have} left"
-WELL(QUIET, .state = "QUIET", .brief = "no write to {master} for {time}" HAVE_LEFT,
-     .todo = "if unwanted, check them and their proxy")
-WELL(SOME_QUIET, .state = "QUIET", .brief = "no write to some masters for {time}" HAVE_LEFT,
-     .todo = "if unwanted, check them and their proxy")
-WELL(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
+HEALTHY(QUIET, .state = "QUIET", .brief = "no write to {master} for {time}" HAVE_LEFT,
+	.todo = "if unwanted, check them and their proxy")
+HEALTHY(SOME_QUIET, .state = "QUIET", .brief = "no write to some masters for {time}" HAVE_LEFT,
+	.todo = "if unwanted, check them and their proxy")
+HEALTHY(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 
 /* --- a change of master; {other} is the old master --- */
 
@@ -37,16 +37,16 @@ WELL(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 
 CHANGE(CHOOSING, .least = HEALTH_WARNING, .text = "of " OLD ": a replica is being chosen")
 CHANGE(CHANGING, .least = HEALTH_WARNING, .text = "[{node}|?] is replacing " OLD)
-WELL(CHANGED, .brief = "{master} is master (was " OLD ")",
-     .text = "{master} is master since {said} (was " OLD ")")
-WELL(CHANGED_NOW, .brief = "{master} is master (was " OLD ")", .more = "; " ARE_BACK)
-WELL(SWITCHED_NOW, .brief = "{master} is master (was " OLD ")",
-     .more = "[; {count} of {of} clients {has|have} reconnected]")
-WELL(CHANGED_BEFORE, .state = "RECOVERED", .least = HEALTH_WARNING,
-     .brief = "{master} was promoted; {node} is down",
-     .text = "{master} was promoted {time} ago; {node} is down")
-WELL(RESTARTED_BEFORE, .brief = "clients can write. {master} was promoted {time} ago",
-     .more = "; {node} was restarted {said} ago")
+HEALTHY(CHANGED, .brief = "{master} is master (was " OLD ")",
+	.text = "{master} is master since {said} (was " OLD ")")
+HEALTHY(CHANGED_NOW, .brief = "{master} is master (was " OLD ")", .more = "; " ARE_BACK)
+HEALTHY(SWITCHED_NOW, .brief = "{master} is master (was " OLD ")",
+	.more = "[; {count} of {of} clients {has|have} reconnected]")
+HEALTHY(CHANGED_BEFORE, .state = "RECOVERED", .least = HEALTH_WARNING,
+	.brief = "{master} was promoted; {node} is down",
+	.text = "{master} was promoted {time} ago; {node} is down")
+HEALTHY(RESTARTED_BEFORE, .brief = "clients can write. {master} was promoted {time} ago",
+	.more = "; {node} was restarted {said} ago")
 
 /* --- a master is down; {other} is the replica to be promoted --- */
 

@@ -38,7 +38,7 @@ int64_t divergence_last_offset(const struct node *old)
 	return offset;
 }
 
-bool divergence_master_is_away(const struct node *old, const char *replid)
+bool divergence_master_is_unreachable(const struct node *old, const char *replid)
 {
 	bool is_away = old->link.state == LINK_SILENT ||
 		       (old->link.state == LINK_FAILED && old->link.cause != LINK_CAUSE_REFUSED);
@@ -75,7 +75,7 @@ static void check_pair(const struct search *f, const struct group *g, const stru
 	/* Ignore a graceful switchover, where only an outdated INFO still shows `old` as a
 	 * master. */
 	if (divergence_last_offset(old) < p.offset && old->info_at_ms <= new->role_ms &&
-	    !divergence_master_is_away(old, old->info.replid))
+	    !divergence_master_is_unreachable(old, old->info.replid))
 		return;
 	snprintf(p.replid, sizeof(p.replid), "%s", old->info.replid);
 	snprintf(p.new_replid, sizeof(p.new_replid), "%s", new->info.replid);
@@ -151,7 +151,7 @@ static void check_unreachable_masters(const struct search *f, const struct deplo
 	size_t cursor = 0;
 
 	while ((n = model_next_member(f->m, d->id, &cursor)))
-		if (divergence_master_is_away(n, n->info.replid) &&
+		if (divergence_master_is_unreachable(n, n->info.replid) &&
 		    (successor = successor_of_master(f->m, n, n->info.replid)))
 			check_pair(f, model_group(f->m, successor->group_id), n, successor);
 }
@@ -271,7 +271,7 @@ static void check_cluster(const struct search *f, const struct deployment *d)
 		const struct node *const *successor;
 		const struct group *g;
 
-		if (!node_says_master(n) && !divergence_master_is_away(n, n->info.replid))
+		if (!node_says_master(n) && !divergence_master_is_unreachable(n, n->info.replid))
 			continue;
 		successor = bsearch(n->info.replid, successors, count, sizeof(const struct node *),
 				    compare_with_replid2);

@@ -39,7 +39,7 @@ bool divergence_of_gone_master(const struct model *m, uint32_t old_id, const cha
 bool divergence_settle(const struct model *m, struct divergence *p);
 /* True if the server hangs or is unreachable, and was last seen as a master with the replication id
  * `replid`. Its process may still run. */
-bool divergence_master_is_away(const struct node *old, const char *replid);
+bool divergence_master_is_unreachable(const struct node *old, const char *replid);
 /* Returns the last replication offset that the old master has reported. */
 int64_t divergence_last_offset(const struct node *old);
 

@@ -48,7 +48,7 @@ static void add_stored_writes(const struct give_back *g, const struct write_set 
 		       clock_format_hms(s->last_wall_ms, to));
 	if (s->facts.state == LOST_WRITES_PARTLY_GONE)
 		add_loss(s, out);
-	else if (old && divergence_master_is_away(old, s->divergence.replid))
+	else if (old && divergence_master_is_unreachable(old, s->divergence.replid))
 		sheet_line_add(out, HEALTH_WARNING, "unreachable",
 			       "if the old master still runs, its later writes are not here");
 	for (size_t i = 0; g->plan && i < g->plan->command_count; i++)

@@ -228,7 +228,7 @@ void old_stream_stand_by(struct old_stream *s, bool is_wanted)
  * when it resumes: a cluster demotes it moments later. */
 static void reconnect(struct old_stream *s, const struct node *n, int64_t now_ms)
 {
-	if (n->link.state == LINK_SILENT && divergence_master_is_away(n, s->replid))
+	if (n->link.state == LINK_SILENT && divergence_master_is_unreachable(n, s->replid))
 		s->failures = 0;
 	else if (!node_says_master(n) || strcmp(n->info.replid, s->replid) != 0 ||
 		 now_ms < s->retry_ms)

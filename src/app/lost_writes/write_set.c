@@ -144,7 +144,7 @@ static int64_t read_timeout_ms(const struct write_set *s, const struct node *old
 
 	if (!old || (stream->is_final && old_stream_unread(stream) == 0))
 		return 0;
-	if (divergence_master_is_away(old, s->divergence.replid) &&
+	if (divergence_master_is_unreachable(old, s->divergence.replid) &&
 	    (old->link.state == LINK_SILENT || !lost_writes_are_undecided(&s->facts)))
 		return LONG_WAIT_MS;
 	if (!node_answers(old))

@@ -41,7 +41,7 @@ struct client_entry {
 	enum client_kind kind;
 	bool runs_script;             /* its last command is EVAL, FCALL or the like */
 	bool writes;                  /* its last command is a write */
-	bool is_in_handshake;         /* it has sent only a client library's handshake commands */
+	bool is_in_handshake;         /* has sent only a client library's handshake commands */
 	uint16_t port;                /* the client's TCP port; 0 for a Unix socket */
 	char host[CLIENT_HOST_BYTES]; /* the client's address; IPv6 has no brackets */
 	char name[CLIENT_NAME_BYTES]; /* the name from CLIENT SETNAME, or "" */

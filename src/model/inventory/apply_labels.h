@@ -1,4 +1,4 @@
-/* Stores what the inventory says about nodes. */
+/* Stores the inventory's labels and targets. */
 #ifndef INVENTORY_APPLY_LABELS_H
 #define INVENTORY_APPLY_LABELS_H
 

@@ -209,14 +209,14 @@ static void record_long_stall(const struct model *m, const struct node *n)
 {
 	struct load_past *p = n->load_past;
 	const struct load_stop *stall = &n->load->stall;
-	bool is_named = stall->command[0] != '\0', is_new = stall->from_ms != p->taken_ms;
+	bool is_named = stall->command[0] != '\0', is_new = stall->from_ms != p->copied_ms;
 	struct past_stop entry = {
 	    .from_ms = stall->from_ms, .until_ms = stall->from_ms + stall->ms, .ms = stall->ms};
 
-	if (stall->ms == 0 || (!is_new && is_named == p->taken_named))
+	if (stall->ms == 0 || (!is_new && is_named == p->copied_with_command))
 		return;
-	p->taken_ms = stall->from_ms;
-	p->taken_named = is_named;
+	p->copied_ms = stall->from_ms;
+	p->copied_with_command = is_named;
 	if (is_new && stall->ms > p->late_ms)
 		p->late_ms = stall->ms;
 	memcpy(entry.command, stall->command, sizeof(entry.command));

@@ -69,12 +69,12 @@ struct load_past {
 	 * The start time of the last stall that was copied from struct load, so that it is not
 	 * added twice.
 	 */
-	int64_t taken_ms;
+	int64_t copied_ms;
 	/*
-	 * The command that caused the stall at taken_ms was already known when the stall was
+	 * The command that caused the stall at copied_ms was already known when the stall was
 	 * copied.
 	 */
-	bool taken_named;
+	bool copied_with_command;
 	/* --- hot shard detection; hot_shard.c sets the remaining members --- */
 	int64_t hot_ms; /* when the master became a hot shard; 0: it is not one */
 	/*

@@ -23,8 +23,8 @@ static inline void add_clients(struct buf *list, int first_id, int count, const 
 			 id, id, name, more);
 }
 
-static inline void answers(struct world *w, int port, enum question q, const char *arg,
-			   enum reply_type type, const char *text)
+static inline void apply_text_reply(struct world *w, int port, enum question q, const char *arg,
+				    enum reply_type type, const char *text)
 {
 	const struct reply reply = {.type = type, .str = text, .len = strlen(text)};
 	struct observation o = observe(w, q, id_at(w, port));
@@ -37,14 +37,14 @@ static inline void answers(struct world *w, int port, enum question q, const cha
 }
 
 /* Applies `list` as the node's CLIENT LIST reply, and frees it. */
-static inline void lists_all(struct world *w, int port, const char *arg, struct buf *list)
+static inline void apply_client_list(struct world *w, int port, const char *arg, struct buf *list)
 {
 	struct client_list_reply parsed;
 	struct buf summary = BUF_INIT;
 
 	client_list_parse_all(&parsed, buf_str(list), list->len);
 	applications_summarize(&summary, &parsed);
-	answers(w, port, ASK_APPLICATIONS, arg, REPLY_STRING, buf_str(&summary));
+	apply_text_reply(w, port, ASK_APPLICATIONS, arg, REPLY_STRING, buf_str(&summary));
 	client_list_done(&parsed);
 	buf_free(&summary);
 	buf_free(list);

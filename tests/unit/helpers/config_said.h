@@ -6,7 +6,8 @@
 #include "io/redis/parse.h"
 
 /* Applies a CONFIG GET reply. A NULL value means that the node has no such setting. */
-static inline void config_said(struct world *w, int port, const char *name, const char *value)
+static inline void apply_config_reply(struct world *w, int port, const char *name,
+				      const char *value)
 {
 	struct parser *parser = parser_new();
 	struct reply parts[2] = {
@@ -25,7 +26,8 @@ static inline void config_said(struct world *w, int port, const char *name, cons
 }
 
 /* Applies an array reply with these comma-separated elements, or a NOPERM error for NULL. */
-static inline void replies(struct world *w, int port, enum question q, const char *elements)
+static inline void apply_array_reply(struct world *w, int port, enum question q,
+				     const char *elements)
 {
 	struct reply parts[16], *list[16];
 	struct reply reply = {.type = REPLY_ARRAY, .elements = list};

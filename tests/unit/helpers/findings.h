@@ -5,7 +5,7 @@
 #include "analysis/doctor/doctor.h"
 #include "observe.h"
 
-static inline struct findings *examined(const struct world *w, const char *muted)
+static inline struct findings *run_doctor(const struct world *w, const char *muted)
 {
 	static struct findings found;
 
@@ -13,9 +13,9 @@ static inline struct findings *examined(const struct world *w, const char *muted
 	return &found;
 }
 
-static inline const struct finding *found(const struct world *w, const char *id)
+static inline const struct finding *find_finding(const struct world *w, const char *id)
 {
-	const struct findings *all = examined(w, NULL);
+	const struct findings *all = run_doctor(w, NULL);
 
 	for (size_t i = 0; i < all->count; i++)
 		if (strcmp(all->items[i].rule->id, id) == 0)
@@ -23,18 +23,18 @@ static inline const struct finding *found(const struct world *w, const char *id)
 	return NULL;
 }
 
-static inline void says(const struct world *w, const char *id, const char *text)
+static inline void assert_finding(const struct world *w, const char *id, const char *text)
 {
-	const struct finding *f = found(w, id);
+	const struct finding *f = find_finding(w, id);
 
 	if (!f)
 		fail_msg("%s is not found", id);
 	assert_has(f ? f->text : "", text);
 }
 
-static inline void is_quiet(const struct world *w, const char *id)
+static inline void assert_no_finding(const struct world *w, const char *id)
 {
-	if (found(w, id))
+	if (find_finding(w, id))
 		fail_msg("%s is found", id);
 }
 

@@ -58,7 +58,7 @@ static inline void stream_add(struct buf *out, const char *lines)
 }
 
 /* Returns a write buffer with these commands, starting in database 0. */
-static inline struct write_buffer *stream_kept(const char *lines)
+static inline struct write_buffer *stream_to_buffer(const char *lines)
 {
 	struct write_buffer *buffer = write_buffer_new(STREAM_ROOM);
 	struct buf bytes = BUF_INIT;
@@ -87,7 +87,7 @@ static inline void stream_write_text(const struct buffered_write *w, struct buf 
 	}
 }
 
-/* Returns all kept writes, a line each. The caller frees it with buf_free. */
+/* Returns all buffered writes, one per line. The caller frees it with buf_free. */
 static inline struct buf stream_text(const struct write_buffer *buffer)
 {
 	struct buf out = BUF_INIT;

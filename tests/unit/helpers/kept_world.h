@@ -7,7 +7,7 @@
 
 #include "model/lost_writes/lost_writes.h"
 
-static inline void follows_new_master(struct world *w)
+static inline void report_new_master(struct world *w)
 {
 	for (int port = 26001; port <= 26003; port++) {
 		masters(w, port, 21002, 1, 0);
@@ -25,10 +25,10 @@ static inline struct world replaced_world(void)
 	w.now += 5000;
 	for (int port = 26001; port <= 26003; port++)
 		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
-	follows_new_master(&w);
+	report_new_master(&w);
 	/* The headline forgets the outage in that time. */
 	tick(&w, 400000);
-	follows_new_master(&w);
+	report_new_master(&w);
 	return w;
 }
 
@@ -44,7 +44,7 @@ static inline struct kept_facts facts_of(const struct world *w, enum lost_writes
 				   .until_ms = T0 + 15000};
 }
 
-static inline void keep(struct world *w, const struct kept_facts *f)
+static inline void apply_lost_writes_facts(struct world *w, const struct kept_facts *f)
 {
 	struct observation o = observe(w, ASK_KEPT, 0);
 
@@ -53,11 +53,11 @@ static inline void keep(struct world *w, const struct kept_facts *f)
 	apply(w, &o);
 }
 
-static inline void kept(struct world *w, enum lost_writes_state state, int64_t writes)
+static inline void report_lost_writes(struct world *w, enum lost_writes_state state, int64_t writes)
 {
 	const struct kept_facts f = facts_of(w, state, writes);
 
-	keep(w, &f);
+	apply_lost_writes_facts(w, &f);
 }
 
 #endif

@@ -10,7 +10,8 @@
 	LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383")
 
 /* Applies one node's CLUSTER NODES reply, plus the lines in `more`. NULL flags omit node 7006. */
-static inline void lists_and(struct world *w, int port, const char *flags_of_7006, const char *more)
+static inline void report_nodes_with(struct world *w, int port, const char *flags_of_7006,
+				     const char *more)
 {
 	static const char *const ids[] = {CID1, CID2, CID3, CID4, CID5, CID6};
 	struct buf text = BUF_INIT;
@@ -35,15 +36,15 @@ static inline void lists_and(struct world *w, int port, const char *flags_of_700
 	buf_free(&text);
 }
 
-static inline void lists(struct world *w, int port, const char *flags_of_7006)
+static inline void report_nodes(struct world *w, int port, const char *flags_of_7006)
 {
-	lists_and(w, port, flags_of_7006, "");
+	report_nodes_with(w, port, flags_of_7006, "");
 }
 
-static inline void all_list(struct world *w, const char *flags_of_7006)
+static inline void all_report_nodes(struct world *w, const char *flags_of_7006)
 {
 	for (int port = 7001; port <= 7005; port++)
-		lists(w, port, flags_of_7006);
+		report_nodes(w, port, flags_of_7006);
 }
 
 #endif

@@ -13,7 +13,7 @@ struct places {
 	const char *sentinels[3], *master, *replicas[2];
 };
 
-static inline struct sentinel_instance at_place(const char *host, int port, uint32_t flags)
+static inline struct sentinel_instance instance_at(const char *host, int port, uint32_t flags)
 {
 	struct sentinel_instance s = instance("mymaster", port, flags);
 	s.addr = at_host(host, port);
@@ -32,17 +32,17 @@ static inline uint32_t id_in(const struct world *w, const char *host, int port)
 	return n ? n->id : 0;
 }
 
-static inline void sentinel_says(struct world *w, const struct places *p, int i)
+static inline void report_sentinel_view(struct world *w, const struct places *p, int i)
 {
 	uint32_t id = id_in(w, p->sentinels[i], 26001 + i);
-	struct sentinel_instance items[2] = {at_place(p->master, 21001, SFLAG_MASTER)};
+	struct sentinel_instance items[2] = {instance_at(p->master, 21001, SFLAG_MASTER)};
 	listed(w, ASK_SENTINEL_MASTERS, id, NULL, items, 1);
 	for (int r = 0; r < 2; r++)
-		items[r] = at_place(p->replicas[r], 21002 + r, SFLAG_SLAVE);
+		items[r] = instance_at(p->replicas[r], 21002 + r, SFLAG_SLAVE);
 	listed(w, ASK_SENTINEL_REPLICAS, id, "mymaster", items, 2);
 	for (int s = 0, at = 0; s < 3; s++)
 		if (s != i)
-			items[at++] = at_place(p->sentinels[s], 26001 + s, SFLAG_SENTINEL);
+			items[at++] = instance_at(p->sentinels[s], 26001 + s, SFLAG_SENTINEL);
 	listed(w, ASK_SENTINEL_SENTINELS, id, "mymaster", items, 2);
 }
 
@@ -61,7 +61,7 @@ static inline void data_nodes(struct world *w, const struct places *p, int clien
 				p->master, 21001, 10, INFO_LINKED);
 }
 
-static inline struct world set_at(const struct places *p)
+static inline struct world sentinel_group_at(const struct places *p)
 {
 	struct world w = world_new();
 	target_host(&w, p->sentinels[0], 26001);
@@ -69,7 +69,7 @@ static inline struct world set_at(const struct places *p)
 		uint32_t id = id_in(&w, p->sentinels[i], 26001 + i);
 		link_state(&w, id, LINK_UP, NULL);
 		info_sentinel(&w, id, 26001 + i);
-		sentinel_says(&w, p, i);
+		report_sentinel_view(&w, p, i);
 	}
 	link_state(&w, id_in(&w, p->master, 21001), LINK_UP, NULL);
 	for (int r = 0; r < 2; r++)

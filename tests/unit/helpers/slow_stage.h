@@ -13,7 +13,7 @@
 
 #define MASTER 21001
 
-/* What the master does in a second. Times are milliseconds. */
+/* The master's activity in one second. Times are milliseconds. */
 struct second {
 	int late, busy, in_commands, cpu, expiry, fork;
 	int commands, connections, evicted, expired, late_fsyncs;
@@ -61,7 +61,7 @@ static inline int64_t wall_s(const struct stage *s)
 	return model_wall_ms(s->w.m, s->w.now) / 1000;
 }
 
-static inline void answer_log(struct stage *s, enum question q)
+static inline void report_log(struct stage *s, enum question q)
 {
 	struct slow_log_facts facts;
 	struct observation o = observe(&s->w, q, id_at(&s->w, MASTER));
@@ -112,7 +112,7 @@ static inline void count(struct stage *s, const struct second *d)
 }
 
 /* Applies the master's INFO reply, and its commandstats and slow log if they are due. */
-static inline void answer(struct stage *s, const struct second *d)
+static inline void report_master(struct stage *s, const struct second *d)
 {
 	const struct second *sum = &s->sum;
 	struct observation o = observe(&s->w, ASK_INFO, id_at(&s->w, MASTER));
@@ -148,19 +148,19 @@ static inline void answer(struct stage *s, const struct second *d)
 	if (!s->old && node_at(&s->w, MASTER)->load->commands_due)
 		commandstats(s, MASTER);
 	if (!s->old)
-		answer_log(s, ASK_SLOW_LOG);
+		report_log(s, ASK_SLOW_LOG);
 }
 
 static inline void run(struct stage *s, const struct second *d, int seconds)
 {
 	for (int i = 0; i < seconds; i++) {
 		tick(&s->w, 1000);
-		answer(s, d);
+		report_master(s, d);
 	}
 }
 
 /* Time passes without a reply from the master. A Sentinel answers, so redoubt's network works. */
-static inline void passes(struct stage *s, int64_t ms)
+static inline void advance_without_reply(struct stage *s, int64_t ms)
 {
 	s->w.now += ms;
 	info_sentinel(&s->w, id_at(&s->w, 26001), 26001);

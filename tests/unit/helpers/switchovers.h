@@ -124,7 +124,7 @@ static inline int64_t journalled(const struct run *r, int port, enum setting_key
 	return -1;
 }
 
-/* That Sentinel is polled, and still names the old master. */
+/* Polls a Sentinel, which still reports the old master. */
 static inline void polled(struct run *r, int sentinel)
 {
 	masters(&r->w, sentinel, MASTER, 0, 0);
@@ -160,7 +160,7 @@ static inline void command_is(struct run *r, int port, const char *expected, enu
 	action_replied(r->a, r->w.m, r->a->command_count - 1, answer, text, r->w.now);
 }
 
-/* Time passes, and nothing but the pause is sent, again and again. */
+/* Advances the time, and asserts that only renewals of the pause are sent. */
 static inline void waits(struct run *r, int64_t ms)
 {
 	struct action_command c;

@@ -8,23 +8,23 @@
 /* Only 21002 can be promoted. */
 static inline struct world one_candidate(void)
 {
-	struct sentinel_instance barred = good(21003);
+	struct sentinel_instance ineligible = good(21003);
 	struct world w = sentinel_world();
 
-	barred.priority = 0;
+	ineligible.priority = 0;
 	for (int port = 26001; port <= 26003; port++)
-		lists(&w, port, good(21002), barred);
+		lists(&w, port, good(21002), ineligible);
 	return w;
 }
 
 /* Applies the master's INFO reply with extra lines. */
-static inline void master_adds(struct world *w, const char *lines)
+static inline void master_info_with(struct world *w, const char *lines)
 {
 	infof(w, id_at(w, 21001), INFO_HEAD "# Replication\r\nrole:master\r\n%s", "standalone",
 	      21001, lines);
 }
 
-static inline void replica_adds(struct world *w, const char *lines)
+static inline void replica_info_with(struct world *w, const char *lines)
 {
 	char all[400];
 
@@ -43,7 +43,7 @@ static inline struct headline line_of(const struct world *w)
 	return h;
 }
 
-static inline void assert_told(const struct world *w, const char *text, const char *todo)
+static inline void assert_warning(const struct world *w, const char *text, const char *todo)
 {
 	struct headline h = line_of(w);
 
@@ -52,7 +52,7 @@ static inline void assert_told(const struct world *w, const char *text, const ch
 	assert_string_equal(h.todo, todo);
 }
 
-static inline void assert_fine(const struct world *w)
+static inline void assert_healthy(const struct world *w)
 {
 	assert_int_equal(line_of(w).health, HEALTH_OK);
 }

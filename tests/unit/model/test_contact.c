@@ -15,8 +15,8 @@ static void reply_to_poll(struct world *w, int port)
 	if (node_at(w, port)->link.state != LINK_UP)
 		link_up(w, port);
 	if (port == 21001) {
-		master_adds(w, LISTED(0, 21002, 5000)
-				   LISTED(1, 21003, 5000) "connected_clients:30\r\n");
+		master_info_with(w, LISTED(0, 21002, 5000)
+					LISTED(1, 21003, 5000) "connected_clients:30\r\n");
 	} else if (port < 26000) {
 		info_replica(w, port, 21001, 5000);
 	} else {

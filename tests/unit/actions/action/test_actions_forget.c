@@ -8,10 +8,10 @@ static struct world dead_replica(void)
 {
 	struct world w = cluster_world();
 
-	all_list(&w, "");
+	all_report_nodes(&w, "");
 	link_lost(&w, 7006);
 	w.now += 90000;
-	all_list(&w, ",fail");
+	all_report_nodes(&w, ",fail");
 	return w;
 }
 
@@ -47,10 +47,10 @@ static void forget_is_sent_to_all_nodes_and_verified(void **state)
 			       i == 3 ? "ERR Unknown node " CID6 : "OK", w.now);
 	w.now += 500;
 	for (int port = 7001; port <= 7004; port++)
-		lists(&w, port, NULL);
+		report_nodes(&w, port, NULL);
 	assert_false(action_follow(a, w.m, w.now));
 	assert_string_equal(a->sheet.outcome, "4 of 5 nodes have forgotten it");
-	lists(&w, 7005, NULL);
+	report_nodes(&w, 7005, NULL);
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_VERIFIED);
 	assert_string_equal(a->outcome, "5 of 5 nodes no longer list it after 0.5 s");
@@ -73,8 +73,8 @@ static void forget_is_retried_after_a_timeout(void **state)
 	w.now += 2000;
 	assert_int_equal(send_all(&w, a), 1);
 	action_replied(a, w.m, 5, ANSWER_REFUSED, "NOPERM no permissions", w.now);
-	all_list(&w, NULL);
-	lists(&w, 7002, ",fail");
+	all_report_nodes(&w, NULL);
+	report_nodes(&w, 7002, ",fail");
 	assert_false(action_follow(a, w.m, w.now));
 	w.now += 24000;
 	assert_true(action_follow(a, w.m, w.now));
@@ -89,16 +89,16 @@ static void forget_is_blocked_unless_node_is_dead_and_slotless(void **state)
 	struct world w = dead_replica();
 
 	(void)state;
-	lists(&w, 7003, "");
+	report_nodes(&w, 7003, "");
 	blocked(&w, &action_forget, 7006, "127.0.0.1:7003 still reaches it");
-	lists(&w, 7003, ",fail?");
+	report_nodes(&w, 7003, ",fail?");
 	blocked(&w, &action_forget, 7006, "127.0.0.1:7003 has not marked it as failed yet");
-	lists(&w, 7003, ",fail");
+	report_nodes(&w, 7003, ",fail");
 	/* 7005 is up, but redoubt cannot reach it to send CLUSTER FORGET. */
 	link_lost(&w, 7005);
 	blocked(&w, &action_forget, 7006, "127.0.0.1:7005 is up, but does not answer here");
 	link_up(&w, 7005);
-	lists(&w, 7005, ",fail");
+	report_nodes(&w, 7005, ",fail");
 	struct action *a = open_on(&w, &action_forget, 7006);
 	link_up(&w, 7006);
 	not_sent(a, &w, "it answers: only a node that is gone can be forgotten");
@@ -157,7 +157,7 @@ static void all_list_id(struct world *w, const char *old)
 {
 	for (int port = 7001; port <= 7005; port++) {
 		w->now += 10;
-		lists_and(w, port, NULL, old);
+		report_nodes_with(w, port, NULL, old);
 	}
 	w->now += 10;
 	cluster_nodes(w, 7006, NEW_NODE("myself,") MASTERS);

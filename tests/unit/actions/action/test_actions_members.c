@@ -200,7 +200,7 @@ static struct world lost_node(int bus_port)
 {
 	struct world w = cluster_world();
 
-	all_list(&w, "");
+	all_report_nodes(&w, "");
 	info_master_as(&w, id_at(&w, 7006), "cluster", 7006, 0, "# Keyspace\r\n# Replication\r\n");
 	report_isolated(&w, bus_port, "");
 	return w;
@@ -234,7 +234,7 @@ static void meet_succeeds_only_when_the_node_has_rejoined(void **state)
 	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
 	assert_false(action_follow(a, w.m, w.now));
 	w.now += 700;
-	lists(&w, 7006, "");
+	report_nodes(&w, 7006, "");
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_VERIFIED);
 	assert_has(a->outcome, "it and 5 of 5 others know each other after 0.7 s");
@@ -284,9 +284,9 @@ static void meet_rejoins_isolated_nodes_one_by_one(void **state)
 	sent(a, &w);
 	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
 	w.now += 100;
-	lists(&w, 7001, "");
+	report_nodes(&w, 7001, "");
 	assert_false(action_follow(a, w.m, w.now));
-	lists(&w, 7002, "");
+	report_nodes(&w, 7002, "");
 	for (int port = 7003; port <= 7006; port++)
 		lists_only_itself(&w, port);
 	assert_true(action_follow(a, w.m, w.now));

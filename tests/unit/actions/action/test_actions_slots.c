@@ -13,8 +13,8 @@ static struct world half_open(const char *open)
 		 CID1 " 127.0.0.1:7001@17001 myself,master - 0 0 1 connected 0-5460 %s\n", open);
 	cluster_nodes(&w, 7001, text);
 	w.now += 1000;
-	lists(&w, 7002, "");
-	lists(&w, 7003, "");
+	report_nodes(&w, 7002, "");
+	report_nodes(&w, 7003, "");
 	w.now += 15000;
 	cluster_nodes(&w, 7001, text);
 	return w;
@@ -67,7 +67,7 @@ static void half_open_slot_is_closed_after_counting_keys(void **state)
 	action_replied(a, w.m, 2, ANSWER_OK, "OK", w.now);
 	assert_false(action_follow(a, w.m, w.now));
 	w.now += 1000;
-	lists(&w, 7001, "");
+	report_nodes(&w, 7001, "");
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_VERIFIED);
 	action_free(a);

@@ -138,7 +138,7 @@ static void cluster_waits_as_long_as_the_servers(void **state)
 {
 	struct world w = cluster_world();
 	(void)state;
-	config_said(&w, 7004, "cluster-manual-failover-timeout", "20000");
+	apply_config_reply(&w, 7004, "cluster-manual-failover-timeout", "20000");
 	struct action *a = open_on(&w, &action_failover, 7004);
 	action_sent(a, w.now);
 	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);

@@ -119,20 +119,20 @@ static void example_streams_give_expected_plans(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < sizeof(examples) / sizeof(examples[0]); i++)
-		expect_rows(fixture_with(stream_kept(examples[i].old), examples[i].newer,
+		expect_rows(fixture_with(stream_to_buffer(examples[i].old), examples[i].newer,
 					 (struct plan_options){0}),
 			    examples[i].rows);
 }
 
 static void incomplete_stream_prevents_give_back(void **state)
 {
-	struct fixture s = fixture_with(stream_kept("SET a 1|DEL b|SET c 1"), "DEL b|SET c 2",
+	struct fixture s = fixture_with(stream_to_buffer("SET a 1|DEL b|SET c 1"), "DEL b|SET c 2",
 					(struct plan_options){0});
 
 	(void)state;
 	check_all(&s, false);
 	expect_rows(s, "a unproven, b unproven, c changed");
-	expect_rows(fixture_with(stream_kept("SET a 1|DEL b"), "DEL b",
+	expect_rows(fixture_with(stream_to_buffer("SET a 1|DEL b"), "DEL b",
 				 (struct plan_options){.has_gap = true}),
 		    "a gap, b gap");
 }
@@ -153,7 +153,7 @@ static void write_to_unknown_database_excludes_keys_of_same_name(void **state)
 static void older_new_master_gets_only_single_write_groups(void **state)
 {
 	(void)state;
-	expect_rows(fixture_with(stream_kept("INCR a|INCR a|INCR b"), "",
+	expect_rows(fixture_with(stream_to_buffer("INCR a|INCR a|INCR b"), "",
 				 (struct plan_options){.target_is_older = true}),
 		    "a version, b give-back");
 }
@@ -161,8 +161,8 @@ static void older_new_master_gets_only_single_write_groups(void **state)
 static void cross_slot_group_is_not_given_back(void **state)
 {
 	(void)state;
-	expect_rows(fixture_with(stream_kept("MULTI|SET a 1|SET b 1|EXEC|MSET {x}1 1 {x}2 1|"
-					     "MULTI|DEL c|DEL d|EXEC"),
+	expect_rows(fixture_with(stream_to_buffer("MULTI|SET a 1|SET b 1|EXEC|MSET {x}1 1 {x}2 1|"
+						  "MULTI|DEL c|DEL d|EXEC"),
 				 "", (struct plan_options){.slot_of = slot_of_key}),
 		    "a slots, b slots, {x}1 give-back, {x}2 give-back, c give-back, d give-back");
 }
@@ -176,7 +176,7 @@ static void oversized_group_is_not_given_back(void **state)
 	for (int i = 0; i < GROUP_KEYS_MAX; i++)
 		buf_addf(&lines, "MSET all 1 k%d 1|", i);
 	buf_addstr(&lines, "SET other 1");
-	s = fixture_with(stream_kept(lines.data), "", (struct plan_options){0});
+	s = fixture_with(stream_to_buffer(lines.data), "", (struct plan_options){0});
 	assert_int_equal(s.plan->totals.left_keys[REASON_SIZE], GROUP_KEYS_MAX + 1);
 	assert_int_equal(s.plan->totals.writes[PLAN_GIVE], 1);
 	fixture_done(&s);
@@ -186,8 +186,8 @@ static void oversized_group_is_not_given_back(void **state)
 /* A worker that pops a job must find the job's data. */
 static void queue_is_applied_after_its_job_data(void **state)
 {
-	struct fixture s = fixture_with(stream_kept("SET j1 x|RPUSH q j1|SET j2 x|RPUSH q j2"), "",
-					(struct plan_options){0});
+	struct fixture s = fixture_with(stream_to_buffer("SET j1 x|RPUSH q j1|SET j2 x|RPUSH q j2"),
+					"", (struct plan_options){0});
 
 	(void)state;
 	assert_int_equal(s.plan->group_count, 3);

@@ -28,7 +28,7 @@ static void add_command(int db, size_t argc, const struct command_arg *argv, voi
 static void expect(const char *lines, const struct rewrite_target *target, int64_t base_ms,
 		   const char *expected)
 {
-	struct write_buffer *buffer = stream_kept(lines);
+	struct write_buffer *buffer = stream_to_buffer(lines);
 	struct plan *p = plan_new(buffer, rules, &(struct plan_options){0});
 	struct rewrite *r = rewrite_new(p, &p->groups[0], target);
 	struct field_expiry *fields = rewrite_fields(r);
@@ -180,8 +180,8 @@ static struct buf export_all(struct write_buffer *buffer)
 
 static void export_wraps_each_multi_write_group_in_transaction(void **state)
 {
-	struct buf file = export_all(stream_kept("RPUSH q j|SET a 1|LPOP q|FLUSHALL|MOVE b 2|"
-						 "SELECT 2|INCR b|INCR c|FUNCTION LOAD x"));
+	struct buf file = export_all(stream_to_buffer("RPUSH q j|SET a 1|LPOP q|FLUSHALL|MOVE b 2|"
+						      "SELECT 2|INCR b|INCR c|FUNCTION LOAD x"));
 	struct buf expected = BUF_INIT;
 
 	(void)state;

@@ -122,8 +122,8 @@ static void captured_streams_are_stored_without_relative_ttls(void **state)
 static void relative_ttls_become_absolute(void **state)
 {
 	struct write_buffer *k =
-	    stream_kept("SETEX k 10 v|psetex k 10 v|SET k v NX EX 10 GET|SET k v px 10|"
-			"EXPIRE k 10|PEXPIRE k 10|RESTORE k 10 v REPLACE|INCR after");
+	    stream_to_buffer("SETEX k 10 v|psetex k 10 v|SET k v NX EX 10 GET|SET k v px 10|"
+			     "EXPIRE k 10|PEXPIRE k 10|RESTORE k 10 v REPLACE|INCR after");
 
 	(void)state;
 	check_text(k, "0: SET k v PXAT 1700000010000\n"
@@ -143,7 +143,7 @@ static void commands_without_valid_relative_ttl_are_unchanged(void **state)
 	    "SET EX 10|SET k EX|SET k EX 10|SET k v EX many|SET k v PXAT 10|"
 	    "RESTORE k 0 v|RESTORE k 10 v ABSTTL|EXPIRE k 9223372036854775807|"
 	    "SETEX k 10|GET";
-	struct write_buffer *k = stream_kept(lines);
+	struct write_buffer *k = stream_to_buffer(lines);
 	struct buf text = stream_text(k), expected = BUF_INIT;
 
 	(void)state;
@@ -161,7 +161,7 @@ static void commands_without_valid_relative_ttl_are_unchanged(void **state)
 
 static void transaction_is_visible_only_after_exec(void **state)
 {
-	struct write_buffer *k = stream_kept("INCR a|MULTI|INCR b|SELECT 2|INCR c");
+	struct write_buffer *k = stream_to_buffer("INCR a|MULTI|INCR b|SELECT 2|INCR c");
 
 	(void)state;
 	check_text(k, "0: INCR a\n");
@@ -178,7 +178,8 @@ static void transaction_is_visible_only_after_exec(void **state)
 
 static void keepalives_and_publish_are_not_stored(void **state)
 {
-	struct write_buffer *k = stream_kept("PING|REPLCONF GETACK *|PUBLISH c m|spublish c m");
+	struct write_buffer *k =
+	    stream_to_buffer("PING|REPLCONF GETACK *|PUBLISH c m|spublish c m");
 
 	(void)state;
 	assert_int_equal(write_buffer_count(k), 0);
@@ -263,7 +264,7 @@ static void malformed_stream_is_rejected(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(broken) / sizeof(broken[0]); i++) {
-		struct write_buffer *k = stream_kept("INCR a");
+		struct write_buffer *k = stream_to_buffer("INCR a");
 
 		if (write_buffer_feed(k, broken[i], strlen(broken[i]), STREAM_WALL_MS))
 			fail_msg("taken: %s", broken[i]);
@@ -276,7 +277,7 @@ static void malformed_stream_is_rejected(void **state)
 static void huge_declared_length_allocates_no_memory(void **state)
 {
 	static const char huge_header[] = "*4294967295\r\n$4294967295\r\nabc";
-	struct write_buffer *k = stream_kept("INCR a");
+	struct write_buffer *k = stream_to_buffer("INCR a");
 
 	(void)state;
 	assert_true(write_buffer_feed(k, huge_header, sizeof(huge_header) - 1, STREAM_WALL_MS));
@@ -324,7 +325,7 @@ static void zero_size_buffer_is_rejected(void **state)
 /* In /proc/self/smaps, the flag "dd" marks memory that is excluded from core dumps. */
 static void writes_are_excluded_from_core_dumps(void **state)
 {
-	struct write_buffer *k = stream_kept("INCR a");
+	struct write_buffer *k = stream_to_buffer("INCR a");
 	struct command_arg wire;
 	unsigned long from, to;
 	bool here = false, hidden = false;

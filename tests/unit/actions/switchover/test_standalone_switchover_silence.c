@@ -14,7 +14,7 @@ static struct world silent_for(int seconds, const char *ping_period)
 	char link[120];
 
 	if (ping_period)
-		config_said(&w, OLD, "repl-ping-replica-period", ping_period);
+		apply_config_reply(&w, OLD, "repl-ping-replica-period", ping_period);
 	w.now += 1000;
 	link_lost(&w, OLD);
 	w.now += 1000;

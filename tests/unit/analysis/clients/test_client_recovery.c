@@ -92,7 +92,7 @@ static void recovering_state_lasts_for_client_backoff(void **state)
 	assert_string_equal(line_of(&s.w).text,
 			    "21001 accepts writes; clients may still be retrying");
 	assert_true(line_of(&s.w).is_unsettled);
-	assert_fine(&s.w);
+	assert_healthy(&s.w);
 	run_seconds(&s, 12);
 	assert_state(&s, "RECOVERING");
 	run_seconds(&s, 1);
@@ -186,10 +186,10 @@ static void writers_that_never_reconnect_cause_warning(void **state)
 	(void)state;
 	fail_over(&s, false, 0);
 	run_seconds(&s, 33);
-	assert_told(&s.w,
-		    "master 21002 has had no write in the 34 s since it replaced 21001: 0 of "
-		    "3 clients are back",
-		    "send clients from 21001 to 21002");
+	assert_warning(&s.w,
+		       "master 21002 has had no write in the 34 s since it replaced 21001: 0 of "
+		       "3 clients are back",
+		       "send clients from 21001 to 21002");
 	s.clients_write = true;
 	s.clients = 3;
 	run_seconds(&s, 2);
@@ -206,8 +206,8 @@ static void connected_readers_do_not_hide_missing_writes(void **state)
 	fail_over(&s, false, 0);
 	s.clients = 5;
 	run_seconds(&s, 33);
-	assert_told(&s.w, "master 21002 has had no write in the 34 s since it replaced 21001",
-		    "send clients from 21001 to 21002");
+	assert_warning(&s.w, "master 21002 has had no write in the 34 s since it replaced 21001",
+		       "send clients from 21001 to 21002");
 	world_end(&s.w);
 }
 
@@ -267,7 +267,7 @@ static void writers_leaving_without_outage_show_quiet_state(void **state)
 	assert_state(&s, "QUIET");
 	assert_string_equal(line_of(&s.w).text,
 			    "no write to 21001 for 4 s: 3 of 3 clients have left");
-	assert_fine(&s.w);
+	assert_healthy(&s.w);
 	run_seconds(&s, 300);
 	assert_state(&s, "OK");
 	world_end(&s.w);
@@ -326,7 +326,7 @@ static void errors_that_predate_outage_are_ignored(void **state)
 
 	(void)state;
 	give_errors(&s, 20, 10, 0);
-	assert_fine(&s.w);
+	assert_healthy(&s.w);
 	fail_over(&s, false, 3);
 	give_errors(&s, 40, 10, 0);
 	assert_state(&s, "RECOVERED");
@@ -351,12 +351,12 @@ static void missing_database_and_user_on_new_master_are_detected(void **state)
 	s.extra_info = "# Keyspace\r\ndb0:keys=1,expires=0\r\ndb9:keys=1,expires=0\r\n";
 	run_seconds(&s, 1);
 	s.extra_info = "";
-	config_said(&s.w, 21002, "databases", "4");
-	assert_told(&s.w,
-		    "replica 21002 has 4 databases, and its master uses number 9: its data differs",
-		    "raise databases in its file, then restart 21002 without its data files");
-	replies(&s.w, 21001, ASK_USERS, "billing,default");
-	replies(&s.w, 21002, ASK_USERS, "default");
+	apply_config_reply(&s.w, 21002, "databases", "4");
+	assert_warning(
+	    &s.w, "replica 21002 has 4 databases, and its master uses number 9: its data differs",
+	    "raise databases in its file, then restart 21002 without its data files");
+	apply_array_reply(&s.w, 21001, ASK_USERS, "billing,default");
+	apply_array_reply(&s.w, 21002, ASK_USERS, "default");
 	fail_over(&s, false, 3);
 	assert_has(line_of(&s.w).text, "master 21002 lacks database 9");
 	assert_true(group_of(&s.w, 21002)->comeback.lacks_user);
@@ -416,7 +416,7 @@ static void brief_sentinel_disconnect_is_not_an_outage(void **state)
 	(void)state;
 	for (int port = 26001; port <= 26003; port++)
 		link_lost(&s.w, port);
-	master_adds(&s.w, "");
+	master_info_with(&s.w, "");
 	tick(&s.w, 900);
 	for (int port = 26001; port <= 26003; port++)
 		link_up(&s.w, port);
@@ -457,7 +457,7 @@ static void second_master_is_reported_while_master_is_unresponsive(void **state)
 	tick(&s.w, 1000);
 	assert_lacks(line_of(&s.w).text, "second master");
 	link_up(&s.w, 21001);
-	master_adds(&s.w, "");
+	master_info_with(&s.w, "");
 	assert_state(&s, "NO ANSWER");
 	assert_has(line_of(&s.w).text, "; 21001 is a second master");
 	assert_has(line_of(&s.w).brief, "; 21001 is a second master");
@@ -469,9 +469,9 @@ static void dead_replica_with_writers_leaves_client_access_in_doubt(void **state
 	struct fixture s = with_clients(4);
 
 	(void)state;
-	replica_adds(&s.w, "# Errorstats\r\nerrorstat_READONLY:count=0\r\n");
+	replica_info_with(&s.w, "# Errorstats\r\nerrorstat_READONLY:count=0\r\n");
 	run_seconds(&s, 1);
-	replica_adds(&s.w, "# Errorstats\r\nerrorstat_READONLY:count=10\r\n");
+	replica_info_with(&s.w, "# Errorstats\r\nerrorstat_READONLY:count=10\r\n");
 	link_refused(&s.w, 21002);
 	run_seconds(&s, 3);
 	assert_string_equal(line_of(&s.w).outage, "master writable");

@@ -20,12 +20,12 @@ static void all_sentinels_report(struct world *w, struct sentinel_instance s)
 static void healthy_group_gets_only_one_host_finding(void **state)
 {
 	struct world w = listed_world();
-	const struct findings *all = examined(&w, "memory-unlimited, min-replicas-unset");
+	const struct findings *all = run_doctor(&w, "memory-unlimited, min-replicas-unset");
 
 	(void)state;
 	assert_int_equal(all->count, 1);
 	assert_string_equal(all->items[0].rule->id, "one-host");
-	assert_int_equal(examined(&w, "ONE-HOST memory-unlimited,min-replicas-unset")->count, 0);
+	assert_int_equal(run_doctor(&w, "ONE-HOST memory-unlimited,min-replicas-unset")->count, 0);
 	world_end(&w);
 }
 
@@ -37,22 +37,22 @@ static void bad_quorum_and_timeouts_are_reported(void **state)
 	(void)state;
 	s.quorum = 4;
 	all_sentinels_report(&w, s);
-	says(&w, "quorum-out-of-reach", "quorum 4 of 3 Sentinels");
-	is_quiet(&w, "quorum-no-majority");
+	assert_finding(&w, "quorum-out-of-reach", "quorum 4 of 3 Sentinels");
+	assert_no_finding(&w, "quorum-no-majority");
 	s.quorum = 1;
 	all_sentinels_report(&w, s);
-	says(&w, "quorum-no-majority", "quorum 1 of 3 Sentinels, a majority is 2");
+	assert_finding(&w, "quorum-no-majority", "quorum 1 of 3 Sentinels, a majority is 2");
 	s.quorum = 2;
 	s.down_after_ms = 60000;
 	s.failover_timeout_ms = 180000;
 	all_sentinels_report(&w, s);
-	says(&w, "down-after-long", "after 1 m 0 s");
+	assert_finding(&w, "down-after-long", "after 1 m 0 s");
 	s.down_after_ms = 200;
 	s.failover_timeout_ms = 100;
 	all_sentinels_report(&w, s);
-	says(&w, "down-after-short", "200 ms");
-	says(&w, "failover-timeout", "failover-timeout 0.1 s");
-	is_quiet(&w, "parallel-syncs-all");
+	assert_finding(&w, "down-after-short", "200 ms");
+	assert_finding(&w, "failover-timeout", "failover-timeout 0.1 s");
+	assert_no_finding(&w, "parallel-syncs-all");
 	world_end(&w);
 }
 
@@ -80,15 +80,15 @@ static void low_or_even_sentinel_count_is_reported(void **state)
 	struct world w = sentinels(1);
 
 	(void)state;
-	says(&w, "sentinels-few", "2 Sentinels");
-	says(&w, "no-candidate", "it has no replica");
+	assert_finding(&w, "sentinels-few", "2 Sentinels");
+	assert_finding(&w, "no-candidate", "it has no replica");
 	world_end(&w);
 	w = sentinels(2);
-	is_quiet(&w, "sentinels-few");
-	is_quiet(&w, "sentinels-even");
+	assert_no_finding(&w, "sentinels-few");
+	assert_no_finding(&w, "sentinels-even");
 	world_end(&w);
 	w = sentinels(3);
-	says(&w, "sentinels-even", "4 Sentinels tolerate no more failures than 3");
+	assert_finding(&w, "sentinels-even", "4 Sentinels tolerate no more failures than 3");
 	world_end(&w);
 }
 
@@ -101,10 +101,10 @@ static void high_parallel_syncs_is_reported(void **state)
 	(void)state;
 	for (int port = 26001; port <= 26003; port++)
 		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", three, 3);
-	is_quiet(&w, "parallel-syncs-all");
+	assert_no_finding(&w, "parallel-syncs-all");
 	s.parallel_syncs = 5;
 	all_sentinels_report(&w, s);
-	says(&w, "parallel-syncs-all", "parallel-syncs 5");
+	assert_finding(&w, "parallel-syncs-all", "parallel-syncs 5");
 	world_end(&w);
 }
 
@@ -114,11 +114,11 @@ static void differing_sentinel_quorums_are_reported(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	is_quiet(&w, "settings-differ");
+	assert_no_finding(&w, "settings-differ");
 	s.num_other_sentinels = 2;
 	s.quorum = 3;
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26003), NULL, &s, 1);
-	says(&w, "settings-differ", "quorum");
+	assert_finding(&w, "settings-differ", "quorum");
 	world_end(&w);
 }
 
@@ -128,11 +128,11 @@ static void zero_priorities_leave_no_candidate(void **state)
 	struct sentinel_instance a = good(21002), b = good(21003);
 
 	(void)state;
-	is_quiet(&w, "no-candidate");
+	assert_no_finding(&w, "no-candidate");
 	a.priority = b.priority = 0;
 	for (int port = 26001; port <= 26003; port++)
 		lists(&w, port, a, b);
-	says(&w, "no-candidate", "none of its 2 replicas");
+	assert_finding(&w, "no-candidate", "none of its 2 replicas");
 	world_end(&w);
 }
 
@@ -158,9 +158,9 @@ static void sentinel_majority_on_master_host_is_reported(void **state)
 	link_up(&w, 26002);
 	info_sentinel(&w, id_at(&w, 26002), 26002);
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26002), NULL, &s, 1);
-	says(&w, "sentinels-with-master", "2 of 3 Sentinels run on the master's host");
-	is_quiet(&w, "one-host");
-	says(&w, "replicas-with-master", "master and replicas");
+	assert_finding(&w, "sentinels-with-master", "2 of 3 Sentinels run on the master's host");
+	assert_no_finding(&w, "one-host");
+	assert_finding(&w, "replicas-with-master", "master and replicas");
 	world_end(&w);
 }
 
@@ -205,9 +205,9 @@ static void info_fields_trigger_their_rules(void **state)
 		struct world w = listed_world();
 
 		if (strcmp(rows[i].id, "memory-unlimited") != 0)
-			is_quiet(&w, rows[i].id);
+			assert_no_finding(&w, rows[i].id);
 		apply_master_info(&w, 5000, rows[i].info);
-		says(&w, rows[i].id, rows[i].text);
+		assert_finding(&w, rows[i].id, rows[i].text);
 		world_end(&w);
 	}
 }
@@ -219,11 +219,11 @@ static void value_exactly_at_threshold_is_not_reported(void **state)
 
 	(void)state;
 	apply_master_info(&w, 5000, "connected_clients:90\r\nmaxclients:100\r\n");
-	is_quiet(&w, "clients-many");
+	assert_no_finding(&w, "clients-many");
 	apply_master_info(&w, 5000, "connected_clients:91\r\nmaxclients:100\r\n");
-	says(&w, "clients-many", "91 of 100 clients");
+	assert_finding(&w, "clients-many", "91 of 100 clients");
 	apply_master_info(&w, 5000, "keyspace_hits:80000\r\nkeyspace_misses:20000\r\n");
-	is_quiet(&w, "hit-rate-low");
+	assert_no_finding(&w, "hit-rate-low");
 	world_end(&w);
 }
 
@@ -232,11 +232,11 @@ static void high_replica_lag_is_reported(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	is_quiet(&w, "lag-high");
+	assert_no_finding(&w, "lag-high");
 	info_master(&w, 21001, 20005000, LISTED(0, 21002, 20005000) LISTED(1, 21003, 5000));
 	info_replica(&w, 21003, 21001, 5000);
-	says(&w, "lag-high", "lags its master by 20 MB");
-	assert_string_equal(found(&w, "lag-high")->subject, "127.0.0.1:21003");
+	assert_finding(&w, "lag-high", "lags its master by 20 MB");
+	assert_string_equal(find_finding(&w, "lag-high")->subject, "127.0.0.1:21003");
 	world_end(&w);
 }
 
@@ -248,7 +248,7 @@ static void small_backlog_is_reported(void **state)
 	apply_master_info(&w, 5000, "");
 	w.now += 1000;
 	apply_master_info(&w, 105000, "");
-	says(&w, "backlog-short", "1.0 MB holds the writes of 10 s");
+	assert_finding(&w, "backlog-short", "1.0 MB holds the writes of 10 s");
 	world_end(&w);
 }
 
@@ -257,14 +257,14 @@ static void version_mismatch_is_reported(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	is_quiet(&w, "versions-apart");
+	assert_no_finding(&w, "versions-apart");
 	infof(&w, id_at(&w, 21003),
 	      "# Server\r\nredis_version:7.2.1\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"
 	      "# "
 	      "Replication\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:"
 	      "21001\r\n" INFO_LINKED,
 	      21003);
-	says(&w, "versions-apart", "the master runs 7.0.15, a replica 7.2.1");
+	assert_finding(&w, "versions-apart", "the master runs 7.0.15, a replica 7.2.1");
 	world_end(&w);
 }
 
@@ -274,10 +274,11 @@ static void clock_skew_is_reported(void **state)
 
 	(void)state;
 	apply_master_info(&w, 5000, "server_time_usec:1795170667120000\r\n");
-	is_quiet(&w, "clocks-apart");
+	assert_no_finding(&w, "clocks-apart");
 	infof(&w, id_at(&w, 21002), INFO_HEAD "server_time_usec:1795170672120000\r\n", "standalone",
 	      21002);
-	says(&w, "clocks-apart", "127.0.0.1:21002 is 5.0 s ahead of that of 127.0.0.1:21001");
+	assert_finding(&w, "clocks-apart",
+		       "127.0.0.1:21002 is 5.0 s ahead of that of 127.0.0.1:21001");
 	world_end(&w);
 }
 
@@ -286,7 +287,7 @@ static void clock_skew_is_reported(void **state)
 static void advice_for_a_cluster_names_no_sentinels(void **state)
 {
 	struct world w = cluster_world();
-	const struct finding *f = found(&w, "one-host");
+	const struct finding *f = find_finding(&w, "one-host");
 
 	(void)state;
 	assert_non_null(f);
@@ -301,16 +302,16 @@ static void uncovered_and_uneven_slots_are_reported(void **state)
 	struct world w = cluster_world();
 
 	(void)state;
-	is_quiet(&w, "slots-uncovered");
-	is_quiet(&w, "slots-uneven");
+	assert_no_finding(&w, "slots-uncovered");
+	assert_no_finding(&w, "slots-uneven");
 	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 4, " 0-1000"));
-	says(&w, "slots-uncovered", "4460 of 16384 slots");
-	says(&w, "slots-uneven", "5462 slots, another 1001");
+	assert_finding(&w, "slots-uncovered", "4460 of 16384 slots");
+	assert_finding(&w, "slots-uneven", "5462 slots, another 1001");
 	/* The advised command names a responding node. */
-	assert_string_equal(found(&w, "slots-uneven")->advice,
+	assert_string_equal(find_finding(&w, "slots-uneven")->advice,
 			    "redis-cli --cluster rebalance " HOST ":7001");
 	link_lost(&w, 7001);
-	assert_string_equal(found(&w, "slots-uneven")->advice,
+	assert_string_equal(find_finding(&w, "slots-uneven")->advice,
 			    "redis-cli --cluster rebalance " HOST ":7002");
 	world_end(&w);
 }
@@ -322,9 +323,9 @@ static void long_open_slot_is_reported(void **state)
 	(void)state;
 	cluster_nodes(&w, 7001,
 		      LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460 [42->-" CID2 "]"));
-	is_quiet(&w, "slots-open");
+	assert_no_finding(&w, "slots-open");
 	w.now += 700000;
-	says(&w, "slots-open", "slot 42 has been open for 11 m");
+	assert_finding(&w, "slots-open", "slot 42 has been open for 11 m");
 	world_end(&w);
 }
 
@@ -343,9 +344,9 @@ static void master_majority_on_one_host_is_reported(void **state)
 		      LINE_AT(CID1, "127.0.0.1", 7001, "myself,", " 0-5460")
 			  LINE_AT(CID2, "127.0.0.1", 7002, "", " 5461-10922")
 			      LINE_AT(CID3, "10.0.0.3", 7003, "", " 10923-16383"));
-	says(&w, "masters-together", "2 of 3 masters run on 127.0.0.1");
-	says(&w, "master-alone", "5461 slots, and no replica");
-	assert_int_equal(found(&w, "master-alone")->more, 2);
+	assert_finding(&w, "masters-together", "2 of 3 masters run on 127.0.0.1");
+	assert_finding(&w, "master-alone", "5461 slots, and no replica");
+	assert_int_equal(find_finding(&w, "master-alone")->more, 2);
 	world_end(&w);
 }
 
@@ -432,9 +433,9 @@ static void reading_streams_is_reported_only_on_kubernetes(void **state)
 		info_master_as(&w, id, "standalone", 1, 50, LISTED(0, 21002, 50));
 		doctor_set_session(cases[i].session);
 		if (cases[i].is_reported)
-			says(&w, "stream-on-kubernetes", "connected_slaves");
+			assert_finding(&w, "stream-on-kubernetes", "connected_slaves");
 		else
-			is_quiet(&w, "stream-on-kubernetes");
+			assert_no_finding(&w, "stream-on-kubernetes");
 		world_end(&w);
 	}
 }

@@ -55,24 +55,25 @@ static void unfit_candidate_is_reported(void **state)
 			      MEMORY(34000000, 60000000, "noeviction"));
 
 	(void)state;
-	is_quiet(&w, "successor-worse");
-	is_quiet(&w, "maxmemory-smaller");
+	assert_no_finding(&w, "successor-worse");
+	assert_no_finding(&w, "maxmemory-smaller");
 	apply_replica_info(&w, MEMORY(34000000, 50000000, "noeviction"));
-	says(&w, "maxmemory-smaller", "its maxmemory is 50 MB, its master's 60 MB");
+	assert_finding(&w, "maxmemory-smaller", "its maxmemory is 50 MB, its master's 60 MB");
 	apply_replica_info(&w, MEMORY(34000000, 20000000, "noeviction"));
-	says(&w, "successor-worse", "would refuse every write: its maxmemory is 20 MB");
-	is_quiet(&w, "maxmemory-smaller");
-	is_quiet(&w, "memory-short");
+	assert_finding(&w, "successor-worse", "would refuse every write: its maxmemory is 20 MB");
+	assert_no_finding(&w, "maxmemory-smaller");
+	assert_no_finding(&w, "memory-short");
 	apply_replica_info(&w, MEMORY(34000000, 20000000, "noeviction") "slave_priority:0\r\n");
-	is_quiet(&w, "successor-worse");
+	assert_no_finding(&w, "successor-worse");
 	apply_replica_info(&w, "min_slaves_good_slaves:0\r\n");
-	says(&w, "successor-worse", "min-replicas-to-write is set, and no replica is left");
+	assert_finding(&w, "successor-worse",
+		       "min-replicas-to-write is set, and no replica is left");
 	apply_replica_info(&w, "loading:1\r\n");
-	says(&w, "successor-worse", "still loads its data");
+	assert_finding(&w, "successor-worse", "still loads its data");
 	apply_replica_info(&w, MEMORY(1000000, 60000000, "allkeys-lru"));
-	is_quiet(&w, "replica-evicts");
-	config_said(&w, 21002, "replica-ignore-maxmemory", "no");
-	says(&w, "replica-evicts", "above 60 MB");
+	assert_no_finding(&w, "replica-evicts");
+	apply_config_reply(&w, 21002, "replica-ignore-maxmemory", "no");
+	assert_finding(&w, "replica-evicts", "above 60 MB");
 	world_end(&w);
 }
 
@@ -111,10 +112,10 @@ static void missing_config_file_is_reported(void **state)
 	struct world w = pair(A_FILE, A_FILE);
 
 	(void)state;
-	is_quiet(&w, "role-not-kept");
+	assert_no_finding(&w, "role-not-kept");
 	assert_int_equal(verdict(&w), SUCCESSOR_FINE);
 	apply_replica_info(&w, NO_FILE);
-	says(&w, "role-not-kept", "it has no configuration file");
+	assert_finding(&w, "role-not-kept", "it has no configuration file");
 	assert_int_equal(verdict(&w), SUCCESSOR_ROLE_NOT_PERSISTED);
 	/* A switchover still waits for the value of min-replicas-to-write, which may block it. */
 	apply_replica_info(&w, NO_FILE "min_slaves_good_slaves:0\r\n");
@@ -122,12 +123,12 @@ static void missing_config_file_is_reported(void **state)
 	/* A master that was restarted with its RDB file has a second id, too. */
 	apply_master_info(&w, 5000,
 			  NO_FILE "second_repl_offset:15\r\ntotal_net_repl_input_bytes:0\r\n");
-	is_quiet(&w, "promotion-not-kept");
+	assert_no_finding(&w, "promotion-not-kept");
 	apply_master_info(&w, 5000,
 			  NO_FILE "second_repl_offset:15\r\ntotal_net_repl_input_bytes:200\r\n");
-	says(&w, "promotion-not-kept", "replicate from its old master again");
+	assert_finding(&w, "promotion-not-kept", "replicate from its old master again");
 	apply_master_info(&w, 5000, NO_FILE REDIS("6.2.14") "second_repl_offset:15\r\n");
-	says(&w, "promotion-not-kept", "it has no configuration file");
+	assert_finding(&w, "promotion-not-kept", "it has no configuration file");
 	world_end(&w);
 }
 
@@ -155,7 +156,7 @@ static void unwritable_config_file_is_reported(void **state)
 	assert_true(server_config_needs_rewrite_check(node_at(&w, 21002), 0));
 	o.u.rewrites_fail = true;
 	apply(&w, &o);
-	says(&w, "role-not-kept", "it cannot write its configuration file");
+	assert_finding(&w, "role-not-kept", "it cannot write its configuration file");
 	world_end(&w);
 }
 
@@ -193,18 +194,18 @@ static void expiring_certificate_is_reported(void **state)
 
 	(void)state;
 	apply_certificate(&w, 21001, certificate_lasting(365 * DAY_S, 15 * DAY_S));
-	is_quiet(&w, "certificate-ends");
+	assert_no_finding(&w, "certificate-ends");
 	assert_false(certificate_is_due(w.m, node_at(&w, 21001), w.now, w.now + 400000));
 	assert_true(certificate_is_due(w.m, node_at(&w, 21001), w.now, w.now + 600000));
 	apply_certificate(&w, 21001, certificate_lasting(DAY_S, DAY_S / 3));
-	is_quiet(&w, "certificate-ends");
+	assert_no_finding(&w, "certificate-ends");
 	apply_certificate(&w, 21001, certificate_lasting(365 * DAY_S, 13 * DAY_S));
-	says(&w, "certificate-ends", "its certificate expires in 13 d");
+	assert_finding(&w, "certificate-ends", "its certificate expires in 13 d");
 	assert_true(certificate_is_due(w.m, node_at(&w, 21001), w.now, w.now + 60000));
-	is_quiet(&w, "own-certificate-ends");
+	assert_no_finding(&w, "own-certificate-ends");
 	own.own = certificate_lasting(365 * DAY_S, DAY_S).server;
 	apply_certificate(&w, 21001, own);
-	says(&w, "own-certificate-ends", "client certificate expires in");
+	assert_finding(&w, "own-certificate-ends", "client certificate expires in");
 	world_end(&w);
 }
 
@@ -227,7 +228,7 @@ static void expired_master_certificate_is_critical(void **state)
 	old.verified = false;
 	apply_certificate(&w, 21001, old);
 	assert_int_equal(health_at(&w, 21001).health, HEALTH_OK);
-	says(&w, "certificate-ends", "expired 1 s ago");
+	assert_finding(&w, "certificate-ends", "expired 1 s ago");
 	link_refused(&w, 21002);
 	assert_int_not_equal(health_at(&w, 21002).lead.kind, PROBLEM_CERTIFICATE_EXPIRED);
 	world_end(&w);
@@ -263,10 +264,10 @@ static void incompatible_versions_suppress_related_findings(void **state)
 		apply_replica_info(
 		    &w, VALKEY("9.1.2") "master_link_status:down\r\nmaster_sync_in_progress:1\r\n");
 	}
-	says(&w, "versions-clash", "Valkey 9.1.2 cannot load the data of Redis 8.0.6");
-	is_quiet(&w, "resync-loop");
-	is_quiet(&w, "versions-apart");
-	is_quiet(&w, "successor-worse");
+	assert_finding(&w, "versions-clash", "Valkey 9.1.2 cannot load the data of Redis 8.0.6");
+	assert_no_finding(&w, "resync-loop");
+	assert_no_finding(&w, "versions-apart");
+	assert_no_finding(&w, "successor-worse");
 	world_end(&w);
 }
 
@@ -275,7 +276,7 @@ static struct world pair_under_load(const char *version)
 {
 	struct world w = pair(version, version);
 
-	config_said(&w, 21001, "client-output-buffer-limit", "slave 5000000 0 0");
+	apply_config_reply(&w, 21001, "client-output-buffer-limit", "slave 5000000 0 0");
 	w.now += 1000;
 	apply_master_info(&w, 1005000, version);
 	return w;
@@ -286,19 +287,19 @@ static void replica_sync_buffer_adds_to_output_buffer(void **state)
 	struct world w = pair_under_load(REDIS("8.0.6"));
 
 	(void)state;
-	is_quiet(&w, "buffer-short");
-	config_said(&w, 21002, "replica-full-sync-buffer-limit", "7000000");
-	says(&w, "buffer-short", "more than 12 s");
-	config_said(&w, 21002, "repl-rdb-channel", "no");
-	says(&w, "buffer-short", "more than 5 s");
+	assert_no_finding(&w, "buffer-short");
+	apply_config_reply(&w, 21002, "replica-full-sync-buffer-limit", "7000000");
+	assert_finding(&w, "buffer-short", "more than 12 s");
+	apply_config_reply(&w, 21002, "repl-rdb-channel", "no");
+	assert_finding(&w, "buffer-short", "more than 5 s");
 	world_end(&w);
 	w = pair_under_load(VALKEY("8.1.1"));
-	says(&w, "buffer-short", "more than 5 s");
-	config_said(&w, 21001, "dual-channel-replication-enabled", "yes");
-	config_said(&w, 21002, "dual-channel-replication-enabled", "yes");
-	is_quiet(&w, "buffer-short");
-	config_said(&w, 21001, "repl-diskless-sync", "no");
-	says(&w, "buffer-short", "more than 5 s");
+	assert_finding(&w, "buffer-short", "more than 5 s");
+	apply_config_reply(&w, 21001, "dual-channel-replication-enabled", "yes");
+	apply_config_reply(&w, 21002, "dual-channel-replication-enabled", "yes");
+	assert_no_finding(&w, "buffer-short");
+	apply_config_reply(&w, 21001, "repl-diskless-sync", "no");
+	assert_finding(&w, "buffer-short", "more than 5 s");
 	world_end(&w);
 }
 
@@ -307,14 +308,14 @@ static void huge_pages_are_reported_only_before_linux_5_8(void **state)
 	struct world w = pair("os:Linux 5.4.0-216-generic x86_64\r\n", "");
 
 	(void)state;
-	config_said(&w, 21001, "disable-thp", "no");
-	says(&w, "huge-pages", "disable-thp is no");
+	apply_config_reply(&w, 21001, "disable-thp", "no");
+	assert_finding(&w, "huge-pages", "disable-thp is no");
 	apply_master_info(&w, 5000, "os:Linux 5.8.0 x86_64\r\n");
-	is_quiet(&w, "huge-pages");
+	assert_no_finding(&w, "huge-pages");
 	apply_master_info(&w, 5000, "os:Linux 5.15.0-1051-aws x86_64\r\n");
-	is_quiet(&w, "huge-pages");
+	assert_no_finding(&w, "huge-pages");
 	apply_master_info(&w, 5000, "os:Darwin 23.1.0 arm64\r\n");
-	is_quiet(&w, "huge-pages");
+	assert_no_finding(&w, "huge-pages");
 	world_end(&w);
 }
 
@@ -356,8 +357,8 @@ static void isolated_sentinel_suppresses_count_findings(void **state)
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &alone, 1);
 	link_up(&w, 21001);
 	apply_master_info(&w, 5000, "");
-	says(&w, "quorum-out-of-reach", "quorum 2 of 1");
-	says(&w, "sentinels-few", "1 Sentinel");
+	assert_finding(&w, "quorum-out-of-reach", "quorum 2 of 1");
+	assert_finding(&w, "sentinels-few", "1 Sentinel");
 	apply_master_info(
 	    &w, 5000,
 	    "acl_access_denied_channel:9\r\n# Errorstats\r\nerrorstat_NOPERM:count=9\r\n");
@@ -365,14 +366,14 @@ static void isolated_sentinel_suppresses_count_findings(void **state)
 	apply_master_info(
 	    &w, 5000,
 	    "acl_access_denied_channel:15\r\n# Errorstats\r\nerrorstat_NOPERM:count=15\r\n");
-	is_quiet(&w, "quorum-out-of-reach");
-	is_quiet(&w, "sentinels-few");
+	assert_no_finding(&w, "quorum-out-of-reach");
+	assert_no_finding(&w, "sentinels-few");
 	masters(&w, 26001, 21001, 0, SFLAG_S_DOWN | SFLAG_DISCONNECTED);
 	w.now += 1000;
 	apply_master_info(&w, 5000, "");
-	is_quiet(&w, "quorum-out-of-reach");
-	is_quiet(&w, "sentinels-few");
-	is_quiet(&w, "no-candidate");
+	assert_no_finding(&w, "quorum-out-of-reach");
+	assert_no_finding(&w, "sentinels-few");
+	assert_no_finding(&w, "no-candidate");
 	world_end(&w);
 }
 
@@ -398,21 +399,21 @@ static void master_with_nearly_all_slots_is_reported(void **state)
 	struct world w = cluster_world();
 
 	(void)state;
-	is_quiet(&w, "slots-on-one");
-	is_quiet(&w, "master-empty");
+	assert_no_finding(&w, "slots-on-one");
+	assert_no_finding(&w, "master-empty");
 	world_end(&w);
 	w = cluster_of(LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-16383")
 			   LINE_MASTER(CID2, 7002, "", "", 2, ""),
 		       2);
-	says(&w, "slots-on-one", "127.0.0.1:7001 has all slots");
-	assert_has(found(&w, "master-empty")->advice,
+	assert_finding(&w, "slots-on-one", "127.0.0.1:7001 has all slots");
+	assert_has(find_finding(&w, "master-empty")->advice,
 		   "rebalance 127.0.0.1:7002 --cluster-use-empty-masters");
 	world_end(&w);
 	w = cluster_of(LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-15999")
 			   LINE_MASTER(CID2, 7002, "", "", 2, " 16000-16383"),
 		       2);
-	says(&w, "slots-on-one", "has 16000 of 16384 slots");
-	is_quiet(&w, "slots-uneven");
+	assert_finding(&w, "slots-on-one", "has 16000 of 16384 slots");
+	assert_no_finding(&w, "slots-uneven");
 	world_end(&w);
 }
 
@@ -448,10 +449,10 @@ static void cluster_candidate_needs_known_equal_priorities(void **state)
 
 	(void)state;
 	assert_int_equal(next_port(&w), 0);
-	config_said(&w, 7002, "cluster-replica-priority", "0");
-	config_said(&w, 7003, "cluster-replica-priority", "0");
+	apply_config_reply(&w, 7002, "cluster-replica-priority", "0");
+	apply_config_reply(&w, 7003, "cluster-replica-priority", "0");
 	assert_int_equal(next_port(&w), 7002);
-	config_said(&w, 7002, "cluster-replica-priority", "5");
+	apply_config_reply(&w, 7002, "cluster-replica-priority", "5");
 	assert_int_equal(next_port(&w), 0);
 	world_end(&w);
 }
@@ -461,12 +462,12 @@ static void migration_barrier_is_reported_before_6_2_2(void **state)
 	struct world w = two_replicas(INFO_LINKED REDIS("6.0.20"));
 
 	(void)state;
-	is_quiet(&w, "migration-barred");
+	assert_no_finding(&w, "migration-barred");
 	for (int port = 7002; port <= 7003; port++) {
-		config_said(&w, port, "cluster-allow-replica-migration", NULL);
-		config_said(&w, port, "cluster-migration-barrier", "5");
+		apply_config_reply(&w, port, "cluster-allow-replica-migration", NULL);
+		apply_config_reply(&w, port, "cluster-migration-barrier", "5");
 	}
-	says(&w, "migration-barred", "it has 2 replicas and keeps them");
+	assert_finding(&w, "migration-barred", "it has 2 replicas and keeps them");
 	world_end(&w);
 }
 

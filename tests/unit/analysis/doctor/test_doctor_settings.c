@@ -36,19 +36,19 @@ static void missing_masterauth_is_reported(void **state)
 	(void)state;
 	for (int polls = 0; polls < 2; polls++)
 		master_counts(&w, ERRORS("NOAUTH", "5"));
-	is_quiet(&w, "masterauth");
+	assert_no_finding(&w, "masterauth");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100, INFO_UNLINKED);
-	is_quiet(&w, "masterauth"); /* NOAUTH is not growing, so the cause is different */
+	assert_no_finding(&w, "masterauth"); /* NOAUTH is not growing, so the cause is different */
 	master_counts(&w, ERRORS("NOAUTH", "6"));
-	says(&w, "masterauth", "127.0.0.1:21001, which refuses logins");
-	assert_string_equal(found(&w, "masterauth")->subject, "127.0.0.1:21002");
+	assert_finding(&w, "masterauth", "127.0.0.1:21001, which refuses logins");
+	assert_string_equal(find_finding(&w, "masterauth")->subject, "127.0.0.1:21002");
 	w.now += 20000;
 	master_counts(&w, ERRORS("NOAUTH", "6"));
-	is_quiet(&w, "masterauth");
+	assert_no_finding(&w, "masterauth");
 	master_counts(&w, ERRORS("WRONGPASS", "1"));
-	says(&w, "masterauth", "missing or wrong");
+	assert_finding(&w, "masterauth", "missing or wrong");
 	info_replica(&w, 21002, 21001, 5000);
-	is_quiet(&w, "masterauth");
+	assert_no_finding(&w, "masterauth");
 	world_end(&w);
 }
 
@@ -65,10 +65,10 @@ static void old_login_errors_do_not_imply_missing_masterauth(void **state)
 	      "standalone", 21001);
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:9\r\n");
-	is_quiet(&w, "masterauth");
+	assert_no_finding(&w, "masterauth");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:6\r\n");
-	says(&w, "masterauth", "missing or wrong");
+	assert_finding(&w, "masterauth", "missing or wrong");
 	world_end(&w);
 }
 
@@ -80,14 +80,14 @@ static void replica_awaiting_bgsave_is_not_a_login_failure(void **state)
 	(void)state;
 	master_counts(&w, ERRORS("NOAUTH", "1"));
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100, INFO_UNLINKED);
-	says(&w, "masterauth", "missing or wrong");
+	assert_finding(&w, "masterauth", "missing or wrong");
 	infof(&w, id_at(&w, 21001),
 	      INFO_HEAD ERRORS(
 		  "NOAUTH",
 		  "1") "# Replication\r\nrole:master\r\nconnected_slaves:1\r\n"
 		       "slave0:ip=127.0.0.1,port=21002,state=wait_bgsave,offset=0,lag=0\r\n",
 	      "standalone", 21001);
-	is_quiet(&w, "masterauth");
+	assert_no_finding(&w, "masterauth");
 	world_end(&w);
 }
 
@@ -99,17 +99,17 @@ static void missing_sentinel_auth_pass_is_reported(void **state)
 	(void)state;
 	master_counts(&w, ERRORS("NOAUTH", "5"));
 	master_counts(&w, ERRORS("NOAUTH", "6"));
-	is_quiet(&w, "auth-pass");
+	assert_no_finding(&w, "auth-pass");
 	for (int port = 26001; port <= 26003; port++)
 		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &s, 1);
-	says(&w, "auth-pass", "auth-pass is missing or wrong");
+	assert_finding(&w, "auth-pass", "auth-pass is missing or wrong");
 	world_end(&w);
 }
 
 /* Asserts that the rule's advice contains the steps in this order. */
 static void assert_advice_order(const struct world *w, const char *id, const char *const *steps)
 {
-	const char *advice = found(w, id)->rule->advice, *at = advice;
+	const char *advice = find_finding(w, id)->rule->advice, *at = advice;
 
 	for (size_t i = 0; steps[i]; i++) {
 		at = strstr(at, steps[i]);
@@ -125,31 +125,31 @@ static void exposed_server_without_password_is_reported(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	config_said(&w, 21001, "protected-mode", "no");
-	config_said(&w, 21001, "bind", "* -::*");
-	is_quiet(&w, "no-password"); /* the server required a password */
+	apply_config_reply(&w, 21001, "protected-mode", "no");
+	apply_config_reply(&w, 21001, "bind", "* -::*");
+	assert_no_finding(&w, "no-password"); /* the server required a password */
 	comes_up(&w, 21001, true);
-	says(&w, "no-password", "anyone who reaches it can do everything");
+	assert_finding(&w, "no-password", "anyone who reaches it can do everything");
 	/* Any other order locks out clients, Sentinels or replicas (tested on real servers). */
 	assert_advice_order(&w, "no-password",
 			    (const char *const[]){"clients", "auth-pass", "masteruser default",
 						  "masterauth", "requirepass", "CONFIG REWRITE",
 						  NULL});
-	config_said(&w, 21001, "bind", "127.0.0.1 -::1");
-	is_quiet(&w, "no-password");
-	config_said(&w, 21001, "bind", "127.0.0.1 10.0.0.1");
-	says(&w, "no-password", "protected mode is off");
-	config_said(&w, 21001, "protected-mode", "yes");
-	is_quiet(&w, "no-password");
+	apply_config_reply(&w, 21001, "bind", "127.0.0.1 -::1");
+	assert_no_finding(&w, "no-password");
+	apply_config_reply(&w, 21001, "bind", "127.0.0.1 10.0.0.1");
+	assert_finding(&w, "no-password", "protected mode is off");
+	apply_config_reply(&w, 21001, "protected-mode", "yes");
+	assert_no_finding(&w, "no-password");
 	/* Before 7.0, protected mode applies only if bind is not set. */
 	infof(&w, id_at(&w, 21001),
 	      "redis_version:6.2.14\r\nredis_mode:standalone\r\nrun_id:%040d\r\nrole:master\r\n",
 	      21001);
-	says(&w, "no-password", "does not count before 7.0 where bind is set");
-	config_said(&w, 21001, "bind", "");
-	is_quiet(&w, "no-password");
+	assert_finding(&w, "no-password", "does not count before 7.0 where bind is set");
+	apply_config_reply(&w, 21001, "bind", "");
+	assert_no_finding(&w, "no-password");
 	comes_up(&w, 26001, true);
-	is_quiet(&w, "sentinel-no-password"); /* loopback is unreachable for other hosts */
+	assert_no_finding(&w, "sentinel-no-password"); /* loopback is unreachable for other hosts */
 	world_end(&w);
 }
 
@@ -165,7 +165,7 @@ static void exposed_sentinel_without_password_is_reported(void **state)
 	o.u.link = &facts;
 	apply(&w, &o);
 	info_sentinel(&w, o.node_id, 26379);
-	says(&w, "sentinel-no-password", "neither a password nor TLS");
+	assert_finding(&w, "sentinel-no-password", "neither a password nor TLS");
 	/*
 	 * requirepass has no effect, because a Sentinel writes "user default on nopass" to its
 	 * file.
@@ -190,19 +190,19 @@ static void refuses_config(struct world *w, int port, enum server_error error)
 static void unreadable_settings_are_reported_once(void **state)
 {
 	struct world w = listed_world();
-	size_t before = examined(&w, NULL)->count;
+	size_t before = run_doctor(&w, NULL)->count;
 
 	(void)state;
 	refuses_config(&w, 21001, ERROR_LOADING);
-	is_quiet(&w, "settings-hidden");
+	assert_no_finding(&w, "settings-hidden");
 	refuses_config(&w, 21001, ERROR_NOPERM);
 	refuses_config(&w, 21002, ERROR_UNKNOWN_COMMAND);
-	says(&w, "settings-hidden", "the user lacks +config|get");
-	assert_int_equal(found(&w, "settings-hidden")->rule->severity, FINDING_INFO);
-	assert_int_equal(found(&w, "settings-hidden")->more, 1);
-	assert_int_equal(examined(&w, "config-renamed")->count, before + 1);
-	config_said(&w, 21001, "save", "");
-	says(&w, "settings-hidden", "it has no command CONFIG");
+	assert_finding(&w, "settings-hidden", "the user lacks +config|get");
+	assert_int_equal(find_finding(&w, "settings-hidden")->rule->severity, FINDING_INFO);
+	assert_int_equal(find_finding(&w, "settings-hidden")->more, 1);
+	assert_int_equal(run_doctor(&w, "config-renamed")->count, before + 1);
+	apply_config_reply(&w, 21001, "save", "");
+	assert_finding(&w, "settings-hidden", "it has no command CONFIG");
 	world_end(&w);
 }
 
@@ -224,18 +224,18 @@ static void small_replica_output_buffer_is_reported(void **state)
 	(void)state;
 	apply_master_info(&w, 5000, "");
 	w.now += 1000;
-	apply_master_info(&w, 2005000, ""); /* 2 MB/s */
-	is_quiet(&w, "buffer-short");       /* the limit is not known yet */
-	config_said(&w, 21001, "client-output-buffer-limit",
-		    "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60");
-	is_quiet(&w, "buffer-short");
-	config_said(&w, 21001, "client-output-buffer-limit",
-		    "normal 0 0 0 replica 40000000 0 0 pubsub 33554432 8388608 60");
-	says(&w, "buffer-short", "for more than 20 s is cut off");
-	config_said(&w, 21001, "client-output-buffer-limit", "slave 0 20000000 10");
-	says(&w, "buffer-short", "for more than 20 s is cut off");
-	config_said(&w, 21001, "client-output-buffer-limit", "slave 0 0 0");
-	is_quiet(&w, "buffer-short");
+	apply_master_info(&w, 2005000, "");    /* 2 MB/s */
+	assert_no_finding(&w, "buffer-short"); /* the limit is not known yet */
+	apply_config_reply(&w, 21001, "client-output-buffer-limit",
+			   "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60");
+	assert_no_finding(&w, "buffer-short");
+	apply_config_reply(&w, 21001, "client-output-buffer-limit",
+			   "normal 0 0 0 replica 40000000 0 0 pubsub 33554432 8388608 60");
+	assert_finding(&w, "buffer-short", "for more than 20 s is cut off");
+	apply_config_reply(&w, 21001, "client-output-buffer-limit", "slave 0 20000000 10");
+	assert_finding(&w, "buffer-short", "for more than 20 s is cut off");
+	apply_config_reply(&w, 21001, "client-output-buffer-limit", "slave 0 0 0");
+	assert_no_finding(&w, "buffer-short");
 	world_end(&w);
 }
 
@@ -246,10 +246,10 @@ static void writable_replica_is_reported(void **state)
 	(void)state;
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100,
 			INFO_LINKED "slave_read_only:1\r\n");
-	is_quiet(&w, "replica-writable");
+	assert_no_finding(&w, "replica-writable");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 100,
 			INFO_LINKED "slave_read_only:0\r\n");
-	says(&w, "replica-writable", "accepts writes");
+	assert_finding(&w, "replica-writable", "accepts writes");
 	world_end(&w);
 }
 
@@ -258,15 +258,15 @@ static void too_high_min_replicas_is_reported(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	is_quiet(&w, "min-replicas-many");
+	assert_no_finding(&w, "min-replicas-many");
 	apply_master_info(&w, 5000, "# Replication\r\nmin_slaves_good_slaves:2\r\n");
-	config_said(&w, 21001, "min-replicas-to-write", "1");
-	is_quiet(&w, "min-replicas-many");
-	config_said(&w, 21001, "min-replicas-to-write", "2");
-	says(&w, "min-replicas-many",
-	     "2 with 2 replicas: it refuses writes when one of them is down");
-	config_said(&w, 21001, "min-replicas-to-write", "3");
-	says(&w, "min-replicas-many", "3 with 2 replicas: it refuses writes");
+	apply_config_reply(&w, 21001, "min-replicas-to-write", "1");
+	assert_no_finding(&w, "min-replicas-many");
+	apply_config_reply(&w, 21001, "min-replicas-to-write", "2");
+	assert_finding(&w, "min-replicas-many",
+		       "2 with 2 replicas: it refuses writes when one of them is down");
+	apply_config_reply(&w, 21001, "min-replicas-to-write", "3");
+	assert_finding(&w, "min-replicas-many", "3 with 2 replicas: it refuses writes");
 	world_end(&w);
 }
 
@@ -280,13 +280,13 @@ static void master_without_persistence_is_reported(void **state)
 
 	(void)state;
 	apply_master_info(&w, 5000, "aof_enabled:0\r\n" KEYS("12", "0"));
-	is_quiet(&w, "nothing-saved");
-	config_said(&w, 21001, "save", "3600 1");
-	is_quiet(&w, "nothing-saved");
-	config_said(&w, 21001, "save", "");
-	says(&w, "nothing-saved", "12 keys, and nothing is saved");
+	assert_no_finding(&w, "nothing-saved");
+	apply_config_reply(&w, 21001, "save", "3600 1");
+	assert_no_finding(&w, "nothing-saved");
+	apply_config_reply(&w, 21001, "save", "");
+	assert_finding(&w, "nothing-saved", "12 keys, and nothing is saved");
 	apply_master_info(&w, 5000, "aof_enabled:1\r\n" KEYS("12", "0"));
-	is_quiet(&w, "nothing-saved");
+	assert_no_finding(&w, "nothing-saved");
 	world_end(&w);
 }
 
@@ -322,9 +322,9 @@ static void wrong_eviction_policy_and_fragmentation_are_reported(void **state)
 		struct world w = listed_world();
 
 		apply_master_info(&w, 5000, rows[i].quiet);
-		is_quiet(&w, rows[i].id);
+		assert_no_finding(&w, rows[i].id);
 		apply_master_info(&w, 5000, rows[i].info);
-		says(&w, rows[i].id, rows[i].text);
+		assert_finding(&w, rows[i].id, rows[i].text);
 		world_end(&w);
 	}
 }
@@ -334,10 +334,10 @@ static void enabled_huge_pages_are_reported(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	config_said(&w, 21001, "disable-thp", "yes");
-	is_quiet(&w, "huge-pages");
-	config_said(&w, 21001, "disable-thp", "no");
-	says(&w, "huge-pages", "disable-thp is no");
+	apply_config_reply(&w, 21001, "disable-thp", "yes");
+	assert_no_finding(&w, "huge-pages");
+	apply_config_reply(&w, 21001, "disable-thp", "no");
+	assert_finding(&w, "huge-pages", "disable-thp is no");
 	world_end(&w);
 }
 
@@ -347,11 +347,11 @@ static void zero_parallel_syncs_is_reported(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	is_quiet(&w, "parallel-syncs-none");
+	assert_no_finding(&w, "parallel-syncs-none");
 	s.parallel_syncs = 0;
 	for (int port = 26001; port <= 26003; port++)
 		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &s, 1);
-	says(&w, "parallel-syncs-none", "parallel-syncs 0");
+	assert_finding(&w, "parallel-syncs-none", "parallel-syncs 0");
 	world_end(&w);
 }
 
@@ -385,22 +385,22 @@ static void shard_without_replica_is_reported(void **state)
 	struct world w = lopsided_cluster();
 
 	(void)state;
-	says(&w, "master-alone", "no replica");
-	is_quiet(&w, "full-coverage");
-	is_quiet(&w, "migration-barred");
-	config_said(&w, 7001, "cluster-require-full-coverage", "yes");
-	says(&w, "full-coverage", "when 127.0.0.1:7002 dies, all keys are refused");
-	config_said(&w, 7001, "cluster-require-full-coverage", "no");
-	is_quiet(&w, "full-coverage");
+	assert_finding(&w, "master-alone", "no replica");
+	assert_no_finding(&w, "full-coverage");
+	assert_no_finding(&w, "migration-barred");
+	apply_config_reply(&w, 7001, "cluster-require-full-coverage", "yes");
+	assert_finding(&w, "full-coverage", "when 127.0.0.1:7002 dies, all keys are refused");
+	apply_config_reply(&w, 7001, "cluster-require-full-coverage", "no");
+	assert_no_finding(&w, "full-coverage");
 	for (int port = 7003; port <= 7004; port++) {
-		config_said(&w, port, "cluster-allow-replica-migration", "yes");
-		config_said(&w, port, "cluster-migration-barrier", "1");
+		apply_config_reply(&w, port, "cluster-allow-replica-migration", "yes");
+		apply_config_reply(&w, port, "cluster-migration-barrier", "1");
 	}
-	is_quiet(&w, "migration-barred");
+	assert_no_finding(&w, "migration-barred");
 	for (int port = 7003; port <= 7004; port++)
-		config_said(&w, port, "cluster-migration-barrier", "2");
-	says(&w, "migration-barred",
-	     "it has 2 replicas and keeps them, and 127.0.0.1:7002 has none");
+		apply_config_reply(&w, port, "cluster-migration-barrier", "2");
+	assert_finding(&w, "migration-barred",
+		       "it has 2 replicas and keeps them, and 127.0.0.1:7002 has none");
 	world_end(&w);
 }
 
@@ -409,13 +409,13 @@ static void uneven_shard_load_is_reported(void **state)
 	struct world w = cluster_world();
 
 	(void)state;
-	is_quiet(&w, "load-uneven");
+	assert_no_finding(&w, "load-uneven");
 	for (int port = 7001; port <= 7003; port++)
 		infof(&w, id_at(&w, port),
 		      INFO_HEAD "instantaneous_ops_per_sec:%d\r\n# Replication\r\nrole:master\r\n"
 				"# Keyspace\r\ndb0:keys=%d,expires=0,avg_ttl=0\r\n",
 		      "cluster", port, port == 7002 ? 9000 : 1000, 20000);
-	says(&w, "load-uneven", "127.0.0.1:7002 has 9");
+	assert_finding(&w, "load-uneven", "127.0.0.1:7002 has 9");
 	world_end(&w);
 }
 

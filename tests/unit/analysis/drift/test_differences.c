@@ -39,7 +39,7 @@ static void assert_table_and_free(struct world w, const char *expected)
 		text_append(text, sizeof(text), "%s: %s | %s;", d.rows[i].item,
 			    d.rows[i].master_value, d.rows[i].replica_value);
 	assert_string_equal(text, expected);
-	assert_int_equal(found(&w, "members-differ") != NULL, d.count > 0);
+	assert_int_equal(find_finding(&w, "members-differ") != NULL, d.count > 0);
 	world_end(&w);
 }
 
@@ -61,9 +61,10 @@ static void setting_differences_are_listed(void **state)
 	struct world w = pair("maxmemory:0\r\n", "maxmemory:2000000\r\n");
 
 	(void)state;
-	replies(&w, 21001, ASK_COMPARED_SETTINGS, "save,,timeout,0,databases,16,requirepass,one");
-	replies(&w, 21002, ASK_COMPARED_SETTINGS, "save,60 1");
-	replies(&w, 21002, ASK_COMPARED_SETTINGS, "timeout,0,requirepass,two");
+	apply_array_reply(&w, 21001, ASK_COMPARED_SETTINGS,
+			  "save,,timeout,0,databases,16,requirepass,one");
+	apply_array_reply(&w, 21002, ASK_COMPARED_SETTINGS, "save,60 1");
+	apply_array_reply(&w, 21002, ASK_COMPARED_SETTINGS, "timeout,0,requirepass,two");
 	assert_table_and_free(w, "maxmemory: no limit | 2.0 MB;save: none | 60 1;");
 	assert_table_and_free(pair("maxclients:10\r\n", "maxclients:20\r\nslave_priority:0\r\n"),
 			      "");
@@ -74,12 +75,12 @@ static void read_of_all_settings_updates_differences_and_checks(void **state)
 	struct world w = pair("", "");
 
 	(void)state;
-	replies(&w, 21001, ASK_COMPARED_SETTINGS, "databases,16");
-	replies(&w, 21002, ASK_SETTINGS, "databases,4,cluster-node-timeout,5");
+	apply_array_reply(&w, 21001, ASK_COMPARED_SETTINGS, "databases,16");
+	apply_array_reply(&w, 21002, ASK_SETTINGS, "databases,4,cluster-node-timeout,5");
 	assert_int_equal(node_at(&w, 21002)->config[CONFIG_DATABASES], 4);
 	assert_int_equal(node_at(&w, 21002)->config[CONFIG_NODE_TIMEOUT], FACT_UNKNOWN);
-	replies(&w, 21001, ASK_USERS, "default");
-	replies(&w, 21002, ASK_USERS, "default");
+	apply_array_reply(&w, 21001, ASK_USERS, "default");
+	apply_array_reply(&w, 21002, ASK_USERS, "default");
 	assert_false(settings_are_read(node_at(&w, 21001)));
 	assert_true(settings_are_read(node_at(&w, 21002)));
 	assert_table_and_free(w, "databases: 16 | 4;");
@@ -90,9 +91,9 @@ static void setting_polled_on_one_member_is_no_difference(void **state)
 	struct world w = pair("", "");
 
 	(void)state;
-	replies(&w, 21001, ASK_COMPARED_SETTINGS, "min-replicas-to-write,0");
-	replies(&w, 21002, ASK_COMPARED_SETTINGS, "min-replicas-to-write,0");
-	config_said(&w, 21001, "min-replicas-to-write", "1");
+	apply_array_reply(&w, 21001, ASK_COMPARED_SETTINGS, "min-replicas-to-write,0");
+	apply_array_reply(&w, 21002, ASK_COMPARED_SETTINGS, "min-replicas-to-write,0");
+	apply_config_reply(&w, 21001, "min-replicas-to-write", "1");
 	assert_int_equal(node_at(&w, 21001)->config[CONFIG_MIN_REPLICAS], 1);
 	assert_table_and_free(w, "");
 }
@@ -153,7 +154,7 @@ static void a_resync_is_advised_only_if_the_replica_can_load_it(void **state)
 	struct world w = pair("db9:keys=1\r\n" MODULE("bf", 2), "db0:keys=1\r\n" MODULE("bf", 1));
 
 	(void)state;
-	config_said(&w, 21002, "databases", "4");
+	apply_config_reply(&w, 21002, "databases", "4");
 	assert_verdict_and_free(
 	    w, "raise databases in its file, and upgrade the module bf before any full resync");
 	assert_verdict_and_free(pair(KEYS(900), KEYS(500)), "; force a full resync");

@@ -83,7 +83,7 @@ static void each_wrong_destination_gets_specific_message(void **state)
 	assert_critical(&w, "CRITICAL", "several servers: master 21001, replica 21002",
 			"21001 only");
 	leads_to(&w, 21001);
-	assert_fine(&w);
+	assert_healthy(&w);
 	assert_int_equal(events_of(&w, EVENT_ENDPOINT_WRONG), 4);
 	assert_int_equal(events_of(&w, EVENT_ENDPOINT_WRONG_OVER), 1);
 	world_end(&w);
@@ -96,7 +96,7 @@ static void single_failure_or_restart_raises_no_alarm(void **state)
 	(void)state;
 	leads_to(&w, 21001);
 	sample(&w, 0);
-	assert_fine(&w);
+	assert_healthy(&w);
 	leads_to(&w, 21001);
 	leads_to(&w, 999);
 	assert_int_equal(events_of(&w, EVENT_ENDPOINT_WRONG), 0);
@@ -149,9 +149,9 @@ static void a_target_warns_only_of_several_servers(void **state)
 	(void)state;
 	spec.is_target = true;
 	leads_to(&w, 21002);
-	assert_fine(&w);
+	assert_healthy(&w);
 	alternates(&w, 26001, 26002);
-	assert_fine(&w);
+	assert_healthy(&w);
 	alternates(&w, 21001, 21002);
 	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
 	world_end(&w);
@@ -164,7 +164,7 @@ static void cluster_endpoint_may_lead_to_any_node(void **state)
 	(void)state;
 	alternates(&w, 7001, 7005);
 	assert_int_equal(endpoint(&w)->state, LEADS_TO_CLUSTER);
-	assert_fine(&w);
+	assert_healthy(&w);
 	leads_to(&w, 0);
 	assert_critical(&w, "NO SERVICE", "endpoint db:6379", "check its backends");
 	world_end(&w);
@@ -177,8 +177,8 @@ static void a_mistyped_master_is_reported(void **state)
 	(void)state;
 	snprintf(spec.master, sizeof(spec.master), "typo");
 	leads_to(&w, 21001);
-	assert_told(&w, "endpoint db:6379 cannot be checked: no Sentinel monitors typo",
-		    "check redoubt's settings for it");
+	assert_warning(&w, "endpoint db:6379 cannot be checked: no Sentinel monitors typo",
+		       "check redoubt's settings for it");
 	world_end(&w);
 }
 
@@ -222,7 +222,7 @@ static void refuses_writes(struct world *w, int *total, int rate)
 			 *total += rate);
 		info_master(w, 21002, 5000, LISTED(0, 21001, 5000) LISTED(1, 21003, 5000));
 		info_replica_as(w, id_at(w, 21001), "standalone", 21001, HOST, 21002, 5000, lines);
-		answers(w, 21001, ASK_CULPRITS, NULL, REPLY_ERROR, "NOPERM no");
+		apply_text_reply(w, 21001, ASK_CULPRITS, NULL, REPLY_ERROR, "NOPERM no");
 	}
 }
 

@@ -19,9 +19,9 @@ static void settings_are_per_node_with_defaults(void **state)
 	assert_int_equal(server_config_of(node_at(&w, 7004), CONFIG_NODE_TIMEOUT, &is_known),
 			 15000);
 	assert_false(is_known);
-	config_said(&w, 7004, "cluster-node-timeout", "2000");
-	config_said(&w, 7004, "cluster-replica-validity-factor", NULL);
-	config_said(&w, 7004, "requirepass", "7");
+	apply_config_reply(&w, 7004, "cluster-node-timeout", "2000");
+	apply_config_reply(&w, 7004, "cluster-replica-validity-factor", NULL);
+	apply_config_reply(&w, 7004, "requirepass", "7");
 	assert_int_equal(server_config_of(node_at(&w, 7004), CONFIG_NODE_TIMEOUT, &is_known), 2000);
 	assert_true(is_known);
 	assert_int_equal(server_config_of(node_at(&w, 7004), CONFIG_VALIDITY_FACTOR, &is_known),
@@ -102,13 +102,13 @@ static void data_age_limit_uses_replica_settings(void **state)
 	struct world w = cluster_world();
 	(void)state;
 	replica_link_info(&w, 7004, 7001, DOWN_FOR(6));
-	config_said(&w, 7004, "cluster-node-timeout", "1000");
-	config_said(&w, 7004, "cluster-replica-validity-factor", "4");
+	apply_config_reply(&w, 7004, "cluster-node-timeout", "1000");
+	apply_config_reply(&w, 7004, "cluster-replica-validity-factor", "4");
 	assert_int_equal(passed_over(&w, FORECAST_CRASH), 0);
-	config_said(&w, 7004, "repl-ping-replica-period", "1");
+	apply_config_reply(&w, 7004, "repl-ping-replica-period", "1");
 	assert_int_equal(passed_over(&w, FORECAST_CRASH), PASS_LINK_DOWN);
 	assert_false(forecast_7001(&w, FORECAST_CRASH).replicas[0].by_default);
-	config_said(&w, 7004, "cluster-replica-validity-factor", "0");
+	apply_config_reply(&w, 7004, "cluster-replica-validity-factor", "0");
 	assert_int_equal(passed_over(&w, FORECAST_CRASH), 0);
 	/* With validity factor 0, even a replica that never synced is eligible. */
 	replica_link_info(&w, 7004, 7001, DOWN_FOR(-1));

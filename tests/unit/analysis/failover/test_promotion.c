@@ -13,7 +13,7 @@ static struct world promotion_is_overdue(const char *before, const char *errors)
 	char lines[200];
 
 	snprintf(lines, sizeof(lines), "# Errorstats\r\n%s", before);
-	replica_adds(&w, lines);
+	replica_info_with(&w, lines);
 	tick(&w, 1000);
 	link_lost(&w, 21001);
 	for (int port = 26001; port <= 26003; port++)
@@ -23,10 +23,10 @@ static struct world promotion_is_overdue(const char *before, const char *errors)
 	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
 	message(&w, 26001, "+failover-state-wait-promotion", ABOUT_REPLICA);
 	snprintf(lines, sizeof(lines), "# Errorstats\r\n%s", errors);
-	replica_adds(&w, lines);
+	replica_info_with(&w, lines);
 	assert_string_equal(line_of(&w).state, "FAILOVER");
 	tick(&w, 4000);
-	replica_adds(&w, lines);
+	replica_info_with(&w, lines);
 	return w;
 }
 
@@ -55,7 +55,7 @@ static void manual_promotion_is_not_advised_while_master_is_up(void **state)
 	(void)state;
 	message(&w, 26001, "-failover-abort-slave-timeout", ABOUT_MASTER);
 	link_up(&w, 21001);
-	master_adds(&w, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	master_info_with(&w, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, 0);
 	tick(&w, 1000);
@@ -93,17 +93,17 @@ static void promotion_is_not_promised_if_config_is_renamed(void **state)
 
 	(void)state;
 	assert_has(line_of(&w).text, "21002 is promoted");
-	is_quiet(&w, "config-renamed");
+	assert_no_finding(&w, "config-renamed");
 	refusal.answer = ANSWER_REFUSED;
 	refusal.error = ERROR_UNKNOWN_COMMAND;
 	refusal.text = "ERR unknown command 'CONFIG'";
 	apply(&w, &refusal);
-	assert_fine(&w);
+	assert_healthy(&w);
 	assert_lacks(line_of(&w).text, "is promoted");
 	readiness_of(w.m, only_deployment(&w)->groups[0], w.now, &r);
 	assert_int_equal(r.verdict, READY_YES);
 	assert_non_null(readiness_reason(&r, PROBLEM_CONFIG_RENAMED));
-	assert_non_null(found(&w, "config-renamed"));
+	assert_non_null(find_finding(&w, "config-renamed"));
 	world_end(&w);
 }
 

@@ -85,8 +85,8 @@ static void missing_password_and_keyspace_events_are_reported(void **state)
 	struct observation o = observe(&w, ASK_LINK, id_at(&w, 21002));
 
 	(void)state;
-	config_said(&w, 21001, "notify-keyspace-events", "xE");
-	config_said(&w, 21002, "notify-keyspace-events", "");
+	apply_config_reply(&w, 21001, "notify-keyspace-events", "xE");
+	apply_config_reply(&w, 21002, "notify-keyspace-events", "");
 	assert_successor(&w, SUCCESSOR_HAS_DRAWBACK,
 			 "would send no keyspace events, unlike the master");
 	link_lost(&w, 21002);
@@ -105,21 +105,21 @@ static void missing_acl_user_is_reported(void **state)
 
 	(void)state;
 	assert_true(acl_users_need_poll(w.m, node_at(&w, 21001)));
-	replies(&w, 21001, ASK_USERS, "default");
+	apply_array_reply(&w, 21001, ASK_USERS, "default");
 	assert_false(acl_users_need_poll(w.m, node_at(&w, 21002)));
-	replies(&w, 21001, ASK_USERS, "admin,billing,default");
+	apply_array_reply(&w, 21001, ASK_USERS, "admin,billing,default");
 	assert_true(acl_users_need_poll(w.m, node_at(&w, 21002)));
 	assert_false(settings_are_read(node_at(&w, 21001)));
-	replies(&w, 21002, ASK_USERS, NULL);
+	apply_array_reply(&w, 21002, ASK_USERS, NULL);
 	assert_successor(&w, SUCCESSOR_FINE, "");
-	replies(&w, 21002, ASK_USERS, "bill,default");
+	apply_array_reply(&w, 21002, ASK_USERS, "bill,default");
 	assert_successor(&w, SUCCESSOR_HAS_DRAWBACK,
 			 "lacks its master's user admin: a client with that user would be refused");
 	add_clients(&list, 1, 2, "invoices", "user=billing");
-	lists_all(&w, 21001, NULL, &list);
+	apply_client_list(&w, 21001, NULL, &list);
 	assert_successor(&w, SUCCESSOR_WORSE,
 			 "would refuse the logins of invoices: it has no user billing");
-	replies(&w, 21002, ASK_USERS, "admin,billing,default,extra");
+	apply_array_reply(&w, 21002, ASK_USERS, "admin,billing,default,extra");
 	assert_successor(&w, SUCCESSOR_FINE, "");
 	world_end(&w);
 }
@@ -253,9 +253,9 @@ static void unmet_min_replicas_to_write_is_reported(void **state)
 	assert_successor(&w, SUCCESSOR_PENDING,
 			 "may refuse every write: its min-replicas-to-write is being read");
 	assert_true(successor_awaits_replies(w.m, only_deployment(&w)->groups[0]));
-	config_said(&w, 21002, "min-replicas-to-write", "2");
-	config_said(&w, 21003, "min-replicas-to-write", "1");
-	config_said(&w, 21001, "replica-read-only", "yes");
+	apply_config_reply(&w, 21002, "min-replicas-to-write", "2");
+	apply_config_reply(&w, 21003, "min-replicas-to-write", "1");
+	apply_config_reply(&w, 21001, "replica-read-only", "yes");
 	assert_false(successor_awaits_replies(w.m, only_deployment(&w)->groups[0]));
 	assert_successor(
 	    &w, SUCCESSOR_HAS_DRAWBACK,
@@ -268,9 +268,9 @@ static void unmet_min_replicas_to_write_is_reported(void **state)
 	    "would refuse every write: its min-replicas-to-write is 2, and 1 replica is left");
 	assert_int_equal(
 	    server_config_poll_interval_ms(w.m, node_at(&w, 21002), CONFIG_MIN_REPLICAS), 60000);
-	config_said(&w, 21002, "min-replicas-to-write", "1");
+	apply_config_reply(&w, 21002, "min-replicas-to-write", "1");
 	assert_successor(&w, SUCCESSOR_FINE, "");
-	config_said(&w, 21002, "min-replicas-to-write", "3");
+	apply_config_reply(&w, 21002, "min-replicas-to-write", "3");
 	assert_successor(
 	    &w, SUCCESSOR_WORSE,
 	    "would refuse every write: its min-replicas-to-write is 3, and 2 replicas are left");
@@ -363,13 +363,13 @@ static void failed_save_before_redis_7_depends_on_settings(void **state)
 	assert_true(server_config_matters(w.m, node_at(&w, 21002), CONFIG_STOP_WRITES));
 	assert_true(server_config_matters(w.m, node_at(&w, 21002), CONFIG_SAVES));
 	assert_false(server_config_matters(w.m, node_at(&w, 21001), CONFIG_STOP_WRITES));
-	config_said(&w, 21002, "save", "3600 1");
-	config_said(&w, 21002, "stop-writes-on-bgsave-error", "yes");
+	apply_config_reply(&w, 21002, "save", "3600 1");
+	apply_config_reply(&w, 21002, "stop-writes-on-bgsave-error", "yes");
 	assert_successor(&w, SUCCESSOR_WORSE, FAILED_TEXT);
-	config_said(&w, 21002, "save", "");
+	apply_config_reply(&w, 21002, "save", "");
 	assert_successor(&w, SUCCESSOR_FINE, "");
-	config_said(&w, 21002, "save", "3600 1");
-	config_said(&w, 21002, "stop-writes-on-bgsave-error", "no");
+	apply_config_reply(&w, 21002, "save", "3600 1");
+	apply_config_reply(&w, 21002, "stop-writes-on-bgsave-error", "no");
 	assert_successor(&w, SUCCESSOR_FINE, "");
 	world_end(&w);
 }

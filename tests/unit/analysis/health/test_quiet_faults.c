@@ -14,16 +14,17 @@ static void failed_aof_rewrite_is_reported(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_adds(
+	master_info_with(
 	    &w, "aof_enabled:1\r\naof_last_bgrewrite_status:ok\r\naof_current_size:5000000\r\n");
-	assert_fine(&w);
+	assert_healthy(&w);
 	/* With AOF off, a failed rewrite does not matter. */
-	master_adds(&w, "aof_enabled:0\r\naof_last_bgrewrite_status:err\r\n");
-	assert_fine(&w);
-	master_adds(
+	master_info_with(&w, "aof_enabled:0\r\naof_last_bgrewrite_status:err\r\n");
+	assert_healthy(&w);
+	master_info_with(
 	    &w, "aof_enabled:1\r\naof_last_bgrewrite_status:err\r\naof_current_size:5000000\r\n");
-	assert_told(&w, "master 21001 cannot rewrite its append-only file, which grows: 5.0 MB now",
-		    "make room on its disk, or correct the owner of its directory");
+	assert_warning(&w,
+		       "master 21001 cannot rewrite its append-only file, which grows: 5.0 MB now",
+		       "make room on its disk, or correct the owner of its directory");
 	world_end(&w);
 }
 
@@ -32,7 +33,7 @@ static void rewrites_end_with(struct world *w, const char *status)
 	char lines[80];
 
 	snprintf(lines, sizeof(lines), "aof_enabled:1\r\naof_last_bgrewrite_status:%s\r\n", status);
-	master_adds(w, lines);
+	master_info_with(w, lines);
 	tick(w, 1000);
 }
 
@@ -68,7 +69,7 @@ static void full_disk_is_named_as_failover_blocker(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	replica_adds(&w, "rdb_last_bgsave_status:err\r\n");
+	replica_info_with(&w, "rdb_last_bgsave_status:err\r\n");
 	for (int port = 26001; port <= 26003; port++)
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
 	assert_has(line_of(&w).text, "no automatic failover: 21002 cannot write to its disk");
@@ -91,7 +92,7 @@ static void narrow_status_line_keeps_no_failover_warning(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	replica_adds(&w, "rdb_last_bgsave_status:err\r\n");
+	replica_info_with(&w, "rdb_last_bgsave_status:err\r\n");
 	link_refused(&w, 21001);
 	tick(&w, 15000);
 	for (int port = 26001; port <= 26003; port++) {
@@ -133,22 +134,23 @@ static void large_client_buffers_are_reported(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_adds(&w, "maxmemory:60000000\r\nmaxmemory_policy:allkeys-lru\r\n"
-			"mem_clients_normal:900000\r\n");
-	assert_fine(&w);
-	master_adds(&w, "maxmemory:60000000\r\nmaxmemory_policy:allkeys-lru\r\n"
-			"mem_clients_normal:54000000\r\n");
-	assert_told(
+	master_info_with(&w, "maxmemory:60000000\r\nmaxmemory_policy:allkeys-lru\r\n"
+			     "mem_clients_normal:900000\r\n");
+	assert_healthy(&w);
+	master_info_with(&w, "maxmemory:60000000\r\nmaxmemory_policy:allkeys-lru\r\n"
+			     "mem_clients_normal:54000000\r\n");
+	assert_warning(
 	    &w,
 	    "master 21001 spends 90 % of its memory (54 MB) on replies that clients do not read",
 	    "close the client with the highest omem");
-	master_adds(
+	master_info_with(
 	    &w, "maxmemory:256000000\r\nconnected_clients:4000\r\nmem_clients_normal:90000000\r\n");
-	assert_fine(&w);
-	master_adds(&w, "maxmemory:0\r\nused_memory:9000000\r\nmem_clients_normal:8000000\r\n");
-	assert_fine(&w);
-	master_adds(&w,
-		    "maxmemory:0\r\nused_memory:4000000000\r\nmem_clients_normal:3000000000\r\n");
+	assert_healthy(&w);
+	master_info_with(&w,
+			 "maxmemory:0\r\nused_memory:9000000\r\nmem_clients_normal:8000000\r\n");
+	assert_healthy(&w);
+	master_info_with(
+	    &w, "maxmemory:0\r\nused_memory:4000000000\r\nmem_clients_normal:3000000000\r\n");
 	assert_has(line_of(&w).text, "spends 75 % of its memory");
 	world_end(&w);
 }
@@ -158,13 +160,14 @@ static void keys_evicted_by_replica_are_reported(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_adds(&w, "master_repl_offset:5000\r\n# Keyspace\r\ndb0:keys=30000,expires=0\r\n");
-	replica_adds(&w, "# Keyspace\r\ndb0:keys=29990,expires=0\r\n");
-	assert_fine(&w);
-	replica_adds(&w, "evicted_keys:18909\r\n# Keyspace\r\ndb0:keys=11091,expires=0\r\n");
-	assert_told(&w,
-		    "replica 21002 has only 11k of 30k keys: it evicted 19k for its own maxmemory",
-		    "raise its maxmemory, and force a full resync");
+	master_info_with(&w,
+			 "master_repl_offset:5000\r\n# Keyspace\r\ndb0:keys=30000,expires=0\r\n");
+	replica_info_with(&w, "# Keyspace\r\ndb0:keys=29990,expires=0\r\n");
+	assert_healthy(&w);
+	replica_info_with(&w, "evicted_keys:18909\r\n# Keyspace\r\ndb0:keys=11091,expires=0\r\n");
+	assert_warning(
+	    &w, "replica 21002 has only 11k of 30k keys: it evicted 19k for its own maxmemory",
+	    "raise its maxmemory, and force a full resync");
 	world_end(&w);
 }
 
@@ -188,14 +191,14 @@ static void restarts_are_counted(void **state)
 		restart(&w, 21002, run);
 		tick(&w, 8000);
 	}
-	assert_fine(&w);
+	assert_healthy(&w);
 	restart(&w, 21002, 3);
 	tick(&w, 1000);
-	assert_told(&w, "replica 21002 restarted 3 times in 17 s", "find out what kills it");
+	assert_warning(&w, "replica 21002 restarted 3 times in 17 s", "find out what kills it");
 	/* The warning ends once the replica has stayed up. */
 	tick(&w, RESTARTS_GAP_MS);
 	restart(&w, 21002, 3);
-	assert_fine(&w);
+	assert_healthy(&w);
 	world_end(&w);
 }
 
@@ -209,8 +212,8 @@ static void restarts_have_their_likely_cause(void **state)
 		info_replica_as(&w, id_at(&w, 21002), "standalone", run, HOST, 21001, 5000,
 				INFO_LINKED "aof_last_write_status:err\r\n");
 	}
-	assert_told(&w, "replica 21002 restarted 3 times in 16 s: it cannot write to its disk",
-		    "make room on its disk");
+	assert_warning(&w, "replica 21002 restarted 3 times in 16 s: it cannot write to its disk",
+		       "make room on its disk");
 	/* A server can fail to save and exit between two polls. */
 	for (int run = 4; run <= 5; run++) {
 		tick(&w, 8000);
@@ -233,8 +236,8 @@ static void a_save_that_fails_later_explains_the_restarts(void **state)
 	tick(&w, 3000);
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 3, HOST, 21001, 5000,
 			INFO_LINKED "rdb_saves:1\r\nrdb_last_bgsave_status:err\r\n");
-	assert_told(&w, "replica 21002 restarted 3 times in 11 s: it cannot write to its disk",
-		    "make room on its disk");
+	assert_warning(&w, "replica 21002 restarted 3 times in 11 s: it cannot write to its disk",
+		       "make room on its disk");
 	world_end(&w);
 }
 
@@ -248,12 +251,12 @@ static void failed_saves_are_counted(void **state)
 		tick(&w, 10000);
 		snprintf(lines, sizeof(lines), "rdb_saves:%d\r\nrdb_last_bgsave_status:%s\r\n",
 			 saves, saves % 2 ? "err" : "ok");
-		replica_adds(&w, lines);
+		replica_info_with(&w, lines);
 		if (saves == 4)
-			assert_fine(&w);
+			assert_healthy(&w);
 	}
-	assert_told(&w, "replica 21002 failed to save 3 times in 50 s",
-		    "check its disk, and that the host has memory for a fork");
+	assert_warning(&w, "replica 21002 failed to save 3 times in 50 s",
+		       "check its disk, and that the host has memory for a fork");
 	assert_int_equal(events_of(&w, EVENT_SAVE_FAILED), 3);
 	world_end(&w);
 }
@@ -267,12 +270,12 @@ static void lost_links_are_counted(void **state)
 	for (int count = 0; count <= 4; count++) {
 		snprintf(lines, sizeof(lines), "sync_partial_ok:%d\r\n", count);
 		if (count == 4)
-			assert_fine(&w);
-		master_adds(&w, lines);
+			assert_healthy(&w);
+		master_info_with(&w, lines);
 		tick(&w, 4000);
 	}
-	assert_told(&w, "master 21001 lost its replicas 4 times in 16 s",
-		    "check the network between them");
+	assert_warning(&w, "master 21001 lost its replicas 4 times in 16 s",
+		       "check the network between them");
 	assert_int_equal(events_of(&w, EVENT_LINK_FLAPS), 1);
 	world_end(&w);
 }
@@ -315,10 +318,11 @@ static void repeated_failovers_without_crash_are_reported(void **state)
 	tick(&w, 1000);
 	master_hangs(&w, 21001, 21002, 1);
 	assert_string_equal(failover_cause_words(model_failover_at(w.m, 0)), "hang");
-	is_quiet(&w, "failovers-needless");
+	assert_no_finding(&w, "failovers-needless");
 	master_hangs(&w, 21002, 21001, 2);
 	assert_null(strstr(line_of(&w).text, "failovers in"));
-	says(&w, "failovers-needless", "without a crash: down-after-milliseconds is 5000");
+	assert_finding(&w, "failovers-needless",
+		       "without a crash: down-after-milliseconds is 5000");
 	master_hangs(&w, 21001, 21002, 3);
 	assert_has(line_of(&w).text, "3 failovers in 43 s, and no master had crashed");
 	assert_has(line_of(&w).todo, "raise down-after");
@@ -337,14 +341,14 @@ static void unloaded_dump_is_reported_at_first_poll(void **state)
 	target(&w, 21001);
 	link_up(&w, 21001);
 	snprintf(lines, sizeof(lines), started, 0);
-	master_adds(&w, lines);
-	config_said(&w, 21001, "dir", "0");
-	assert_fine(&w);
-	config_said(&w, 21001, "dir", "54000");
+	master_info_with(&w, lines);
+	apply_config_reply(&w, 21001, "dir", "0");
+	assert_healthy(&w);
+	apply_config_reply(&w, 21001, "dir", "54000");
 	assert_critical(&w, "DATA LOSS", "did not load its dump.rdb (54 kB)", "back up dump.rdb");
 	snprintf(lines, sizeof(lines), started, 1);
-	master_adds(&w, lines);
-	assert_fine(&w);
+	master_info_with(&w, lines);
+	assert_healthy(&w);
 	world_end(&w);
 }
 
@@ -360,7 +364,7 @@ static void raised_replica_priority_applies_immediately(void **state)
 		lists(&w, port, a, b);
 	assert_has(line_of(&w).todo, "replica-priority 100");
 	tick(&w, 100);
-	replica_adds(&w, "");
+	replica_info_with(&w, "");
 	assert_has(line_of(&w).text, "if it fails, 21002 is promoted");
 	world_end(&w);
 }
@@ -370,14 +374,14 @@ static void prior_link_failures_are_inferred_from_counters(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_adds(&w, "uptime_in_seconds:40\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
-	assert_told(&w, "master 21001 lost its replicas 8 times since its start 40 s ago",
-		    "check the network between them");
-	replica_adds(&w, "uptime_in_seconds:3\r\n");
+	master_info_with(&w, "uptime_in_seconds:40\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
+	assert_warning(&w, "master 21001 lost its replicas 8 times since its start 40 s ago",
+		       "check the network between them");
+	replica_info_with(&w, "uptime_in_seconds:3\r\n");
 	assert_has(line_of(&w).todo, "find out what kills 21002");
 	tick(&w, 15000);
-	master_adds(&w, "uptime_in_seconds:55\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
-	assert_fine(&w);
+	master_info_with(&w, "uptime_in_seconds:55\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
+	assert_healthy(&w);
 	world_end(&w);
 }
 
@@ -393,7 +397,7 @@ static void replica_login_errors_are_not_client_errors(void **state)
 				INFO_UNLINKED);
 		snprintf(lines, sizeof(lines),
 			 "connected_slaves:1\r\nerrorstat_NOAUTH:count=%d\r\n", 50 * second);
-		master_adds(&w, lines);
+		master_info_with(&w, lines);
 	}
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
 	world_end(&w);
@@ -421,7 +425,7 @@ static void single_wrongpass_does_not_hide_noauth_errors(void **state)
 		snprintf(lines, sizeof(lines),
 			 "errorstat_WRONGPASS:count=%d\r\nerrorstat_NOAUTH:count=%d\r\n",
 			 second > 0, 10 * second);
-		master_adds(&w, lines);
+		master_info_with(&w, lines);
 	}
 	assert_has(line_of(&w).text, "a client has no password");
 	world_end(&w);

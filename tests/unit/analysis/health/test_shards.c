@@ -18,11 +18,11 @@ static void shard_with_only_nofailover_replica_is_reported(void **state)
 
 	(void)state;
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B MASTER_C(7003) REPLICA_C(",nofailover"));
-	assert_told(&w,
-		    "7003: no automatic failover: its only replica has cluster-replica-no-failover",
-		    "CONFIG SET cluster-replica-no-failover no at 7006");
+	assert_warning(
+	    &w, "7003: no automatic failover: its only replica has cluster-replica-no-failover",
+	    "CONFIG SET cluster-replica-no-failover no at 7006");
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B MASTER_C(7003) REPLICA_C(""));
-	assert_fine(&w);
+	assert_healthy(&w);
 	world_end(&w);
 }
 
@@ -37,7 +37,7 @@ static void shard_with_one_promotable_replica_is_healthy(void **state)
 	link_up(&w, 7007);
 	info_replica_as(&w, id_at(&w, 7007), "cluster", 7007, HOST, 7003, 100, INFO_LINKED);
 	cluster_info(&w, 7007, true, 3);
-	assert_fine(&w);
+	assert_healthy(&w);
 	world_end(&w);
 }
 

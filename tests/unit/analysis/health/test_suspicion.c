@@ -42,34 +42,38 @@ static void rare_errors_do_not_delay_snapshot(void **state)
 {
 	(void)state;
 	assert_int_equal(
-	    snapshot((struct counter){master_adds, REJECTED, DAY_S, 0, 0, 1}, PROBLEM_NONE), 0);
+	    snapshot((struct counter){master_info_with, REJECTED, DAY_S, 0, 0, 1}, PROBLEM_NONE),
+	    0);
 	assert_int_equal(
-	    snapshot((struct counter){master_adds, RESYNCS, DAY_S, 20, 0, 1}, PROBLEM_NONE), 0);
+	    snapshot((struct counter){master_info_with, RESYNCS, DAY_S, 20, 0, 1}, PROBLEM_NONE),
+	    0);
 }
 
 static void a_counter_that_has_stopped_is_no_problem(void **state)
 {
 	(void)state;
 	assert_in_range(
-	    snapshot((struct counter){master_adds, RESYNCS, DAY_S, 200, 0, 1}, PROBLEM_NONE), 1, 2);
+	    snapshot((struct counter){master_info_with, RESYNCS, DAY_S, 200, 0, 1}, PROBLEM_NONE),
+	    1, 2);
 }
 
 static void a_client_that_seldom_retries_is_found(void **state)
 {
 	(void)state;
-	snapshot((struct counter){master_adds, REJECTED, 4000, 1000, 1, 4}, PROBLEM_TURNS_AWAY);
+	snapshot((struct counter){master_info_with, REJECTED, 4000, 1000, 1, 4},
+		 PROBLEM_REJECTS_CLIENTS);
 }
 
 static void flapping_link_is_found_despite_long_uptime(void **state)
 {
 	(void)state;
-	snapshot((struct counter){master_adds, RESYNCS, DAY_S, 200, 2, 2}, PROBLEM_RELINKS);
+	snapshot((struct counter){master_info_with, RESYNCS, DAY_S, 200, 2, 2}, PROBLEM_RELINKS);
 }
 
 static void a_replica_that_skips_commands_is_found(void **state)
 {
 	(void)state;
-	snapshot((struct counter){replica_adds, "unexpected_error_replies:", DAY_S, 5, 1, 1},
+	snapshot((struct counter){replica_info_with, "unexpected_error_replies:", DAY_S, 5, 1, 1},
 		 PROBLEM_FAILED_COMMANDS);
 }
 

@@ -146,9 +146,9 @@ static int run_with_queueing(struct stage *s, int queued, int seconds)
 
 		tick(&s->w, step);
 		ms += step;
-		answer(s, &(struct second){.late = answers % 10 < queued ? 9 : 0,
-					   .cpu = step / 2,
-					   .commands = 280 * step});
+		report_master(s, &(struct second){.late = answers % 10 < queued ? 9 : 0,
+						  .cpu = step / 2,
+						  .commands = 280 * step});
 		if (events_of(&s->w, EVENT_SLOW) > 0)
 			return ms / 1000;
 	}
@@ -224,7 +224,7 @@ static void advice_names_likely_client_from_client_list(void **state)
 		run(&s, &cases[i].second, 8);
 		add_clients(&list, 1, 20, "web", "");
 		add_clients(&list, 100, 4, "feed", cases[i].fields);
-		lists_all(&s.w, MASTER, NULL, &list);
+		apply_client_list(&s.w, MASTER, NULL, &list);
 		assert_string_equal(line_of(&s).todo_brief, cases[i].todo);
 		world_end(&s.w);
 	}
@@ -325,7 +325,7 @@ static void time_out_info(struct stage *s)
 {
 	struct observation o = observe(&s->w, ASK_INFO, id_at(&s->w, MASTER));
 
-	passes(s, 2000);
+	advance_without_reply(s, 2000);
 	link_state(&s->w, o.node_id, LINK_SILENT, "no reply within 2 s");
 	o.recv_ms = s->w.now;
 	o.answer = ANSWER_TIMEOUT;
@@ -337,13 +337,13 @@ static void single_long_command_logs_stall_event(void **state)
 	struct stage s = stage_new();
 
 	(void)state;
-	passes(&s, 1000);
+	advance_without_reply(&s, 1000);
 	time_out_info(&s);
 	link_up(&s.w, MASTER);
 	time_out_info(&s);
-	passes(&s, 4500);
+	advance_without_reply(&s, 4500);
 	link_up(&s.w, MASTER);
-	answer(&s, &(struct second){.command = "debug", .calls = 1, .command_ms = 8500});
+	report_master(&s, &(struct second){.command = "debug", .calls = 1, .command_ms = 8500});
 	assert_string_equal(line_of(&s).state, "SLOW");
 	assert_string_equal(last_detail(&s, EVENT_STOOD_STILL), "busy for 8.5 s with DEBUG");
 	run(&s, &calm, 3);
@@ -360,14 +360,14 @@ static void failover_record_names_blocking_command(void **state)
 	char text[80];
 
 	(void)state;
-	passes(&s, 1000);
+	advance_without_reply(&s, 1000);
 	time_out_info(&s);
-	passes(&s, 3000);
+	advance_without_reply(&s, 3000);
 	message(&s.w, 26001, "+odown", ABOUT_MASTER);
 	message(&s.w, 26001, "+try-failover", ABOUT_MASTER);
 	message(&s.w, 26001, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
 	info_master(&s.w, 21002, 5000, "");
-	passes(&s, 4000);
+	advance_without_reply(&s, 4000);
 	link_up(&s.w, MASTER);
 	info_replica(&s.w, MASTER, 21002, 5000);
 	assert_false(failover_busy_text(model_failover_at(s.w.m, 0), text, sizeof(text)));
@@ -399,7 +399,7 @@ static void stall_duration_continues_across_reconnects(void **state)
 	struct verdict row;
 
 	(void)state;
-	passes(&s, 1000);
+	advance_without_reply(&s, 1000);
 	time_out_info(&s);
 	assert_has(line_of(&s).text, "from master 21001 for 3 s");
 	for (int i = 0; i < 3; i++) {
@@ -414,8 +414,8 @@ static void stall_duration_continues_across_reconnects(void **state)
 	assert_int_equal(events_of(&s.w, EVENT_LINK_LOST), 1);
 	/* Consecutive stalls count as lasting slowness, not as a single stall. */
 	link_up(&s.w, MASTER);
-	answer(&s,
-	       &(struct second){.cpu = 8000, .command = "keys", .calls = 4, .command_ms = 8800});
+	report_master(
+	    &s, &(struct second){.cpu = 8000, .command = "keys", .calls = 4, .command_ms = 8800});
 	assert_int_equal(events_of(&s.w, EVENT_LINK_BACK), 1);
 	assert_string_equal(line_of(&s).state, "SLOW");
 	assert_int_equal(line_of(&s).health, HEALTH_CRITICAL);
@@ -428,7 +428,7 @@ static void stall_message_shows_sentinel_timeout(void **state)
 	struct sentinel_instance item = instance("mymaster", MASTER, SFLAG_MASTER);
 
 	(void)state;
-	passes(&s, 2000);
+	advance_without_reply(&s, 2000);
 	time_out_info(&s);
 	assert_string_equal(line_of(&s).text, "from master 21001 for 4 s: no reply within 2 s");
 	item.last_ping_sent_ms = 3000;

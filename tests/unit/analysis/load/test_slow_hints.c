@@ -26,7 +26,7 @@ static void the_only_sender_of_the_top_command_is_named(void **state)
 		assert_int_equal(client_list_need_for_load(node_at(&s.w, MASTER)), NEEDS_LIST_NOW);
 		add_clients(&list, 1, 20, "web", cases[i][0]);
 		add_clients(&list, 100, 4, "feed", "cmd=hget");
-		lists_all(&s.w, MASTER, NULL, &list);
+		apply_client_list(&s.w, MASTER, NULL, &list);
 		assert_string_equal(line_of(&s).todo_brief, cases[i][1]);
 		world_end(&s.w);
 	}
@@ -45,7 +45,7 @@ static int run_with_lists(struct stage *s, const struct second *d, int seconds)
 			continue;
 		add_clients(&list, 1, 1, "billing", "cmd=eval");
 		add_clients(&list, 2, 1, "reports", "cmd=fcall");
-		lists_all(&s->w, MASTER, NULL, &list);
+		apply_client_list(&s->w, MASTER, NULL, &list);
 		lists++;
 	}
 	return lists;
@@ -59,7 +59,7 @@ static void clients_are_listed_before_script_blocks_server(void **state)
 	(void)state;
 	assert_int_equal(run_with_lists(&s, &calm, 200), 0);
 	assert_in_range(run_with_lists(&s, &scripts, 300), 4, 5);
-	answers(&s.w, MASTER, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
+	apply_text_reply(&s.w, MASTER, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
 	assert_has(line_of(&s).brief, "script likely by billing blocks 21001");
 	assert_in_range(run_with_lists(&s, &calm, 300), 0, 2);
 	world_end(&s.w);
@@ -89,7 +89,7 @@ static void uneven_waits_point_to_the_disk(void **state)
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct stage s = stage_new();
 
-		config_said(&s.w, MASTER, "appendfsync", cases[i].appendfsync);
+		apply_config_reply(&s.w, MASTER, "appendfsync", cases[i].appendfsync);
 		set_replica_latency(&s, cases[i].others_late);
 		for (size_t k = 0; k < sizeof(delays) / sizeof(delays[0]); k++)
 			run(&s,

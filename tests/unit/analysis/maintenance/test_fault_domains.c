@@ -101,19 +101,20 @@ static void assert_loss_impact(const struct world *w, const char *name, enum hea
 static void losing_zone_with_sentinel_majority_is_critical(void **state)
 {
 	static const struct places spread = {{A, B, C}, B, {A, C}};
-	struct world w = set_at(&spread);
+	struct world w = sentinel_group_at(&spread);
 
 	(void)state;
 	assert_loss_impact(&w, A, HEALTH_OK, "service continues without it");
 	assert_loss_impact(&w, B, HEALTH_OK, "its masters fail over");
-	is_quiet(&w, "sentinels-one-zone");
-	is_quiet(&w, "zone-missing");
+	assert_no_finding(&w, "sentinels-one-zone");
+	assert_no_finding(&w, "zone-missing");
 	add_zone(&w, "east = 10.0.0.1, 10.0.0.2");
-	says(&w, "zone-missing", "none of the zones");
+	assert_finding(&w, "zone-missing", "none of the zones");
 	add_zone(&w, "west = 10.0.0.3/32");
-	is_quiet(&w, "zone-missing");
-	says(&w, "sentinels-one-zone", "2 of 3 Sentinels are in zone east, where the master is");
-	is_quiet(&w, "replicas-one-zone");
+	assert_no_finding(&w, "zone-missing");
+	assert_finding(&w, "sentinels-one-zone",
+		       "2 of 3 Sentinels are in zone east, where the master is");
+	assert_no_finding(&w, "replicas-one-zone");
 	assert_loss_impact(&w, "east", HEALTH_CRITICAL,
 			   "no automatic failover of mymaster: 1 of 3 Sentinels left, 2 needed");
 	assert_loss_impact(&w, "west", HEALTH_OK, "service continues without it");
@@ -123,7 +124,7 @@ static void losing_zone_with_sentinel_majority_is_critical(void **state)
 static void losing_master_host_without_quorum_is_critical(void **state)
 {
 	static const struct places p = {{A, A, C}, B, {A, C}};
-	struct world w = set_at(&p);
+	struct world w = sentinel_group_at(&p);
 
 	(void)state;
 	assert_loss_impact(&w, B, HEALTH_OK, "its masters fail over");
@@ -137,7 +138,7 @@ static void losing_master_host_without_quorum_is_critical(void **state)
 static void three_balanced_zones_cause_no_finding(void **state)
 {
 	static const struct places spread = {{A, B, C}, B, {A, C}};
-	struct world w = set_at(&spread);
+	struct world w = sentinel_group_at(&spread);
 
 	(void)state;
 	add_zone(&w, "a = " A);
@@ -147,19 +148,19 @@ static void three_balanced_zones_cause_no_finding(void **state)
 		 (const char *const[]){"sentinels-one-zone", "replicas-one-zone",
 				       "masters-one-zone", "zone-missing", NULL};
 	     *id; id++)
-		is_quiet(&w, *id);
+		assert_no_finding(&w, *id);
 	world_end(&w);
 }
 
 static void all_replicas_in_master_zone_are_reported(void **state)
 {
 	static const struct places p = {{A, B, C}, B, {A, A}};
-	struct world w = set_at(&p);
+	struct world w = sentinel_group_at(&p);
 
 	(void)state;
 	add_zone(&w, "east = 10.0.0.1 10.0.0.2");
 	add_zone(&w, "west = 10.0.0.3");
-	says(&w, "replicas-one-zone", "master and replicas are in zone east");
+	assert_finding(&w, "replicas-one-zone", "master and replicas are in zone east");
 	assert_loss_impact(&w, A, HEALTH_WARNING, B ":21001 has the only copy meanwhile");
 	world_end(&w);
 }
@@ -176,11 +177,11 @@ static void master_majority_in_one_zone_is_reported(void **state)
 				    hosts);
 
 	(void)state;
-	is_quiet(&w, "masters-one-zone");
+	assert_no_finding(&w, "masters-one-zone");
 	add_zone(&w, "west = " C);
-	is_quiet(&w, "masters-one-zone");
+	assert_no_finding(&w, "masters-one-zone");
 	add_zone(&w, "east = 10.0.0.*");
-	says(&w, "masters-one-zone", "2 of 3 masters are in zone east");
+	assert_finding(&w, "masters-one-zone", "2 of 3 masters are in zone east");
 	assert_loss_impact(&w, "east", HEALTH_CRITICAL,
 			   "all keys would be refused: 1 of 3 masters left");
 	world_end(&w);

@@ -64,7 +64,7 @@ static const struct places SPREAD = {{A, B, C}, B, {A, C}};
 
 static void master_host_needs_switchover_before_reboot(void **state)
 {
-	struct world w = set_at(&SPREAD);
+	struct world w = sentinel_group_at(&SPREAD);
 	struct host_verdict v = reboot_verdict(&w, B);
 	(void)state;
 	assert_int_equal(v.stop.answer, STOP_NO);
@@ -84,7 +84,7 @@ static void master_host_needs_switchover_before_reboot(void **state)
 static void reboot_that_loses_sentinel_majority_is_refused(void **state)
 {
 	const struct places p = {{A, A, B}, B, {C, C}};
-	struct world w = set_at(&p);
+	struct world w = sentinel_group_at(&p);
 	(void)state;
 	assert_reason(&w, A, STOP_NO,
 		      "no automatic failover of mymaster: 1 of 3 Sentinels left, 2 needed");
@@ -99,7 +99,7 @@ static void reboot_that_loses_sentinel_majority_is_refused(void **state)
 static void switchover_needs_replica_on_another_host(void **state)
 {
 	const struct places p = {{A, B, C}, B, {B, B}};
-	struct world w = set_at(&p);
+	struct world w = sentinel_group_at(&p);
 	(void)state;
 	assert_switchover(&w, B, "", "all its replicas run here");
 	assert_reason(&w, B, STOP_NO, "its replica: stop one at a time");
@@ -110,7 +110,7 @@ static void switchover_needs_replica_on_another_host(void **state)
 static void only_remote_replica_is_chosen_if_ready(void **state)
 {
 	const struct places p = {{A, B, C}, B, {B, C}};
-	struct world w = set_at(&p);
+	struct world w = sentinel_group_at(&p);
 	(void)state;
 	assert_switchover(&w, B, C ":21003", "");
 	assert_int_equal(choices(&w, B), 0);
@@ -127,7 +127,7 @@ static void only_remote_replica_is_chosen_if_ready(void **state)
 static void reboot_that_violates_min_replicas_is_refused(void **state)
 {
 	const struct places p = {{A, B, C}, A, {B, B}};
-	struct world w = set_at(&p);
+	struct world w = sentinel_group_at(&p);
 	(void)state;
 	data_nodes(&w, &p, 12, "min_slaves_good_slaves:2\r\n");
 	struct host_verdict v = reboot_verdict(&w, B);

@@ -35,7 +35,7 @@ static void poll_all(struct world *w, int polls, int32_t master_ms, int32_t b_ms
 /* Forgets the round trips of the set-up, as a new connection does. */
 static struct world unmeasured(void)
 {
-	struct world w = set_at(&apart);
+	struct world w = sentinel_group_at(&apart);
 
 	for (int i = 0; i < 3; i++)
 		((struct node *)find_at(&w, apart.sentinels[i], 21001 + i))->link.round_trips = 0;

@@ -132,7 +132,7 @@ static void a_replica_started_as_an_empty_master_is_stuck(void **state)
 static void replica_is_not_ready_until_sentinels_list_its_run_id(void **state)
 {
 	(void)state;
-	struct world w = set_at(&apart);
+	struct world w = sentinel_group_at(&apart);
 	uint32_t id = id_in(&w, B, 21002);
 	assert_ready(&w, id);
 	assert_stop(&w, id_in(&w, C, 21003), STOP_YES, "");
@@ -146,7 +146,7 @@ static void replica_is_not_ready_until_sentinels_list_its_run_id(void **state)
 static void a_second_master_may_not_stop(void **state)
 {
 	(void)state;
-	struct world w = set_at(&apart);
+	struct world w = sentinel_group_at(&apart);
 	uint32_t id = id_in(&w, B, 21002);
 	info_master_as(&w, id, "standalone", 21002, 10, "");
 	assert_stop(&w, id, STOP_NO,
@@ -158,7 +158,7 @@ static void a_second_master_may_not_stop(void **state)
 static void unqueried_node_gets_unknown_stop_verdict(void **state)
 {
 	(void)state;
-	struct world w = set_at(&apart);
+	struct world w = sentinel_group_at(&apart);
 	uint32_t id = id_in(&w, B, 21002);
 	struct observation o = observe(&w, ASK_LINK, id);
 	struct link_facts refused = {.state = LINK_AUTH_ERROR};
@@ -178,8 +178,8 @@ static void unqueried_node_gets_unknown_stop_verdict(void **state)
 /* Makes the first Sentinel report these ping times for the second Sentinel. */
 static void report_peer_ping_times(struct world *w, int64_t ping_sent_ms, int64_t reply_ms)
 {
-	struct sentinel_instance items[2] = {at_place(B, 26002, SFLAG_SENTINEL),
-					     at_place(C, 26003, SFLAG_SENTINEL)};
+	struct sentinel_instance items[2] = {instance_at(B, 26002, SFLAG_SENTINEL),
+					     instance_at(C, 26003, SFLAG_SENTINEL)};
 	items[0].last_ping_sent_ms = ping_sent_ms;
 	items[0].last_ok_ping_reply_ms = reply_ms;
 	listed(w, ASK_SENTINEL_SENTINELS, id_in(w, A, 26001), "mymaster", items, 2);
@@ -188,7 +188,7 @@ static void report_peer_ping_times(struct world *w, int64_t ping_sent_ms, int64_
 static void sentinel_is_ready_only_when_peers_reach_it(void **state)
 {
 	(void)state;
-	struct world w = set_at(&apart);
+	struct world w = sentinel_group_at(&apart);
 	uint32_t second = id_in(&w, B, 26002);
 	assert_ready(&w, second);
 	report_peer_ping_times(&w, 1500, 2500);
@@ -214,17 +214,17 @@ static void sentinel_is_ready_only_when_peers_reach_it(void **state)
 static void same_reason_for_several_groups_is_reported_once(void **state)
 {
 	(void)state;
-	struct world w = set_at(&apart);
+	struct world w = sentinel_group_at(&apart);
 	for (int i = 0; i < 3; i++) {
 		uint32_t id = id_in(&w, apart.sentinels[i], 26001 + i);
-		struct sentinel_instance items[2] = {at_place(A, 21001, SFLAG_MASTER),
-						     at_place(B, 22001, SFLAG_MASTER)};
+		struct sentinel_instance items[2] = {instance_at(A, 21001, SFLAG_MASTER),
+						     instance_at(B, 22001, SFLAG_MASTER)};
 		snprintf(items[1].name, sizeof(items[1].name), "other");
 		listed(&w, ASK_SENTINEL_MASTERS, id, NULL, items, 2);
 		listed(&w, ASK_SENTINEL_REPLICAS, id, "other", items, 0);
 		for (int s = 1; s <= 2; s++)
-			items[s - 1] = at_place(apart.sentinels[(i + s) % 3], 26001 + (i + s) % 3,
-						SFLAG_SENTINEL);
+			items[s - 1] = instance_at(apart.sentinels[(i + s) % 3],
+						   26001 + (i + s) % 3, SFLAG_SENTINEL);
 		listed(&w, ASK_SENTINEL_SENTINELS, id, "other", items, 2);
 	}
 	assert_stop(&w, id_in(&w, C, 26003), STOP_LESS_SAFE,

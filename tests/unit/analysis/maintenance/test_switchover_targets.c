@@ -226,7 +226,7 @@ static void report_nearly_full(struct world *w, const char *host, int port)
 static void drain_skips_undersized_replica(void **state)
 {
 	static const struct places spread = {{A, B, C}, B, {A, C}};
-	struct world w = set_at(&spread);
+	struct world w = sentinel_group_at(&spread);
 	struct host_switchover switchover = plan_switchover_off(&w, B);
 	(void)state;
 	assert_int_equal(switchover.to_id, id_in(&w, A, 21002));

@@ -132,9 +132,9 @@ static void cluster_upgrade_reports_incompatible_versions(void **state)
 	set_version(&w, 7006, "6.2.6", 7003);
 	assert_string_equal(finding_names(&w, 7004, "7.2"), "needs-7.0-first");
 	assert_string_equal(finding_names(&w, 7006, "7.0"), "");
-	is_quiet(&w, "versions-far-apart");
+	assert_no_finding(&w, "versions-far-apart");
 	set_version(&w, 7005, "7.2.4", 7002);
-	says(&w, "versions-far-apart", "Redis 6.2.6 and Redis 7.2.4 share this cluster");
+	assert_finding(&w, "versions-far-apart", "Redis 6.2.6 and Redis 7.2.4 share this cluster");
 	set_version(&w, 7006, "8.0.6", 7003);
 	assert_string_equal(finding_names(&w, 7004, "9.1"), "redis-with-valkey");
 	assert_string_equal(finding_names(&w, 7004, "valkey 7.2"), "");
@@ -280,14 +280,14 @@ static void restart_cost_depends_on_persistence_and_backlog(void **state)
 	reply_info(&w, 21001, 0, "7.0.15", 0, DATA "aof_enabled:0\r\nmaster_repl_offset:5000\r\n");
 	assert_has(restart_of(&w, 21001, false), "|it may save nothing");
 	assert_has(restart_of(&w, 21002, false), "at worst a full resync of 6.0 GB");
-	config_said(&w, 21001, "save", "");
+	apply_config_reply(&w, 21001, "save", "");
 	assert_has(restart_of(&w, 21001, false), "5.0k keys and 2 functions, and comes back empty "
 						 "or with an old file, which its replicas copy");
 	assert_has(restart_of(&w, 21001, true), "it saves nothing|.");
 	reply_info(&w, 21002, 0, "7.0.15", 21001, "aof_enabled:1\r\n");
 	assert_string_equal(restart_of(&w, 21002, false),
 			    "a full resync of 6.0 GB, about 1 m 6 s: it has an append-only file|.");
-	config_said(&w, 21003, "save", "3600 1");
+	apply_config_reply(&w, 21003, "save", "3600 1");
 	w.now += 1000;
 	reply_info(&w, 21001, 0, "7.0.15", 0, DATA "master_repl_offset:15000\r\n");
 	assert_has(restart_of(&w, 21003, false), "a partial resync if it is back within ");
@@ -299,8 +299,8 @@ static void restart_cost_depends_on_persistence_and_backlog(void **state)
 
 static void reply_settings(struct world *w, int port, const char *settings, const char *users)
 {
-	replies(w, port, ASK_SETTINGS, settings);
-	replies(w, port, ASK_USERS, users);
+	apply_array_reply(w, port, ASK_SETTINGS, settings);
+	apply_array_reply(w, port, ASK_USERS, users);
 }
 
 static void settings_lost_in_restart_are_reported(void **state)

@@ -25,9 +25,9 @@ static void undersized_candidate_is_reported(void **state)
 	struct world w = one_candidate();
 
 	(void)state;
-	replica_adds(&w, "used_memory:34000000\r\nmaxmemory:21000000\r\n"
-			 "maxmemory_policy:noeviction\r\n");
-	assert_told(
+	replica_info_with(&w, "used_memory:34000000\r\nmaxmemory:21000000\r\n"
+			      "maxmemory_policy:noeviction\r\n");
+	assert_warning(
 	    &w,
 	    "if 21001 fails, 21002 is promoted, but would refuse every write: its maxmemory "
 	    "is 21 MB (noeviction), the data 34 MB",
@@ -40,7 +40,7 @@ static void undersized_candidate_is_reported(void **state)
 
 static void master_dies_without_aof(struct world *w)
 {
-	master_adds(w, "aof_enabled:0\r\n" SOME_KEYS_HELD);
+	master_info_with(w, "aof_enabled:0\r\n" SOME_KEYS_HELD);
 	link_refused(w, 21001);
 	tick(w, 4000);
 	for (int port = 26001; port <= 26003; port++)
@@ -53,7 +53,7 @@ static void start_is_not_advised_if_it_would_wipe_replicas(void **state)
 	struct world w = one_candidate();
 
 	(void)state;
-	replica_adds(&w, SOME_KEYS_HELD);
+	replica_info_with(&w, SOME_KEYS_HELD);
 	master_dies_without_aof(&w);
 	first.flags |= SFLAG_DISCONNECTED;
 	second.flags |= SFLAG_DISCONNECTED;
@@ -98,8 +98,8 @@ static void loading_candidate_blocks_failover(void **state)
 	struct world w = one_candidate();
 
 	(void)state;
-	replica_adds(&w, "loading:1\r\nloading_eta_seconds:30\r\n");
-	assert_told(
+	replica_info_with(&w, "loading:1\r\nloading_eta_seconds:30\r\n");
+	assert_warning(
 	    &w,
 	    "no automatic failover: 21002 cannot be promoted while it loads its data, 30 s left",
 	    "wait for 21002 to load");
@@ -113,7 +113,7 @@ static void loading_master_gets_advice_to_wait_or_stop(void **state)
 
 	(void)state;
 	tick(&w, 100);
-	master_adds(&w, "loading:1\r\nloading_eta_seconds:50\r\n");
+	master_info_with(&w, "loading:1\r\nloading_eta_seconds:50\r\n");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:20\r\n");
 	assert_critical(&w, "NO SERVICE",
@@ -140,7 +140,7 @@ static void no_failover_warning_is_appended_to_other_problem(void **state)
 		tick(&w, 1000);
 		snprintf(lines, sizeof(lines), "# Errorstats\r\nerrorstat_NOAUTH:count=%d\r\n",
 			 second * 10);
-		master_adds(&w, lines);
+		master_info_with(&w, lines);
 	}
 	assert_has(line_of(&w).text, "a client has no password");
 	assert_has(line_of(&w).text, "; no automatic failover: 2 of 3 Sentinels are down");
@@ -185,7 +185,7 @@ static void foreign_sentinels_are_reported_but_not_contacted(void **state)
 	(void)state;
 	o.u.hello = &hello;
 	apply(&w, &o);
-	assert_fine(&w);
+	assert_healthy(&w);
 	strcpy(hello.master_name, "old");
 	apply(&w, &o);
 	assert_has(line_of(&w).text, "other Sentinels watch 21001 too, as old instead of mymaster");
@@ -228,7 +228,7 @@ static void backup_is_advised_if_only_old_master_has_keys(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_adds(&w, KEYS(500));
+	master_info_with(&w, KEYS(500));
 	tick(&w, 6000);
 	for (int port = 26001; port <= 26003; port++) {
 		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
@@ -246,7 +246,7 @@ static void failback_to_resyncing_old_master_is_not_offered(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_adds(&w, KEYS(500));
+	master_info_with(&w, KEYS(500));
 	tick(&w, 6000);
 	for (int port = 26001; port <= 26003; port++) {
 		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
@@ -266,9 +266,9 @@ static void failback_to_resyncing_old_master_is_not_offered(void **state)
 	struct data_loss loss;
 
 	assert_true(data_loss_of(w.m, g, w.now, &loss));
-	kept(&w, LOST_WRITES_ALL_KEPT, 400);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 400);
 	assert_false(data_loss_of(w.m, g, w.now, &loss));
-	kept(&w, LOST_WRITES_DISMISSED, 400);
+	report_lost_writes(&w, LOST_WRITES_DISMISSED, 400);
 	assert_true(data_loss_of(w.m, g, w.now, &loss));
 	world_end(&w);
 }
@@ -281,7 +281,7 @@ static struct world lone_master(const char *lines)
 
 	target(&w, 21001);
 	link_up(&w, 21001);
-	master_adds(&w, lines);
+	master_info_with(&w, lines);
 	tick(&w, 6000);
 	return w;
 }
@@ -291,7 +291,7 @@ static struct world with_replica(void)
 	struct world w = lone_master(LISTED(0, 21002, 5000));
 
 	link_up(&w, 21002);
-	replica_adds(&w, "");
+	replica_info_with(&w, "");
 	return w;
 }
 
@@ -300,10 +300,10 @@ static void promotion_is_not_offered_while_master_hangs(void **state)
 	struct world w = with_replica();
 
 	(void)state;
-	config_said(&w, 21001, "repl-ping-replica-period", "10");
+	apply_config_reply(&w, 21001, "repl-ping-replica-period", "10");
 	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply within 2 s");
 	tick(&w, 14000);
-	replica_adds(&w, "master_last_io_seconds_ago:14\r\n");
+	replica_info_with(&w, "master_last_io_seconds_ago:14\r\n");
 	assert_critical(&w, "NO ANSWER", "21001 hangs for 14 s",
 			"wait, or stop it before you promote");
 	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
@@ -371,7 +371,7 @@ static void unreachable_foreign_master_is_not_yet_data_loss(void **state)
 	link_refused(&w, 21009);
 	for (int second = 0; second < 5; second++) {
 		tick(&w, 1000);
-		master_adds(&w, KEYS(500));
+		master_info_with(&w, KEYS(500));
 	}
 	assert_null(find_at(&w, HOST, 21009));
 	world_end(&w);
@@ -382,7 +382,7 @@ static void master_restarted_as_empty_replica_reports_lost_keys(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_adds(&w, KEYS(329));
+	master_info_with(&w, KEYS(329));
 	info_replica_as(&w, id_at(&w, 21001), "standalone", 999, HOST, 21002, 1,
 			INFO_UNLINKED "uptime_in_seconds:0\r\n# Keyspace\r\n");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
@@ -632,7 +632,7 @@ static void restart_is_preferred_to_promoting_old_master(void **state)
 	struct world w = one_candidate();
 
 	(void)state;
-	master_adds(&w, "aof_enabled:1\r\n" SOME_KEYS_HELD);
+	master_info_with(&w, "aof_enabled:1\r\n" SOME_KEYS_HELD);
 	link_refused(&w, 21001);
 	link_refused(&w, 21003);
 	tick(&w, 4000);
@@ -688,7 +688,7 @@ static void missing_announced_hostname_is_critical(void **state)
 	(void)state;
 	assert_in_range(server_config_poll_interval_ms(w.m, node_at(&w, 7001), CONFIG_ENDPOINTS), 1,
 			1000);
-	config_said(&w, 7002, "cluster-preferred-endpoint-type", "hostname");
+	apply_config_reply(&w, 7002, "cluster-preferred-endpoint-type", "hostname");
 	assert_critical(&w, "CRITICAL", "clients are redirected to \"?\": 7002",
 			"cluster-announce-hostname");
 	/* The affected node's setting is polled every second, so that a fix shows quickly. */
@@ -712,8 +712,8 @@ static void single_voting_master_has_no_automatic_failover(void **state)
 		      LINE_MASTER(CID1, 7001, "", "", 1, " 0-16383")
 			  LINE_SLAVE(CID2, 7002, "myself,", "", CID1, 1));
 	info_replica_as(&w, id_at(&w, 7002), "cluster", 7002, HOST, 7001, 100, INFO_LINKED);
-	assert_told(&w, "no automatic failover: only 1 master has slots and a vote",
-		    "spread the slots over 3 masters or more");
+	assert_warning(&w, "no automatic failover: only 1 master has slots and a vote",
+		       "spread the slots over 3 masters or more");
 	world_end(&w);
 }
 

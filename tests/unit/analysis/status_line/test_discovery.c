@@ -34,7 +34,7 @@ static void discovery_lasts_until_members_are_listed(void **state)
 	assert_string_equal(shown(&w).text, "1 of 2 servers");
 	assert_string_equal(shown(&w).todo, "");
 	link_up(&w, 21001);
-	master_adds(&w, "");
+	master_info_with(&w, "");
 	assert_true(discovery_is_running(w.m));
 	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", NULL, 0);
 	listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, 26001), "mymaster", NULL, 0);

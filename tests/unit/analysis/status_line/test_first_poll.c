@@ -35,13 +35,13 @@ static struct world emptied(int master_uptime_s, int master_offset, int changes,
 		 LISTED(0, 21002, 0) "uptime_in_seconds:%d\r\nrdb_changes_since_last_save:0\r\n"
 				     "master_repl_offset:%d\r\n" EMPTY,
 		 master_uptime_s, master_offset);
-	master_adds(&w, lines);
+	master_info_with(&w, lines);
 	link_up(&w, 21002);
 	snprintf(lines, sizeof(lines),
 		 "uptime_in_seconds:60\r\nrdb_changes_since_last_save:%d\r\n"
 		 "total_commands_processed:120\r\ntotal_net_repl_input_bytes:%d\r\n" EMPTY,
 		 changes, replicated_bytes);
-	replica_adds(&w, lines);
+	replica_info_with(&w, lines);
 	return w;
 }
 
@@ -60,10 +60,10 @@ static void pings_and_messages_do_not_imply_data_loss(void **state)
 	struct world w = emptied(20, 0, 0, 9000);
 
 	(void)state;
-	assert_fine(&w);
+	assert_healthy(&w);
 	world_end(&w);
 	w = emptied(20, 20000, 0, 58000);
-	assert_fine(&w);
+	assert_healthy(&w);
 	world_end(&w);
 }
 
@@ -85,7 +85,7 @@ static void refused_logins_do_not_imply_data_loss(void **state)
 		link_up(&w, 21001);
 		snprintf(lines, sizeof(lines), "%s# Errorstats\r\nerrorstat_NOAUTH:count=%d\r\n",
 			 young, is_linked * 1700);
-		master_adds(&w, lines);
+		master_info_with(&w, lines);
 		link_up(&w, 21002);
 		snprintf(lines, sizeof(lines), "master_link_status:%s\r\n%s",
 			 is_linked ? "up" : "down", refused_replica);
@@ -111,7 +111,7 @@ static void former_master_replicating_empty_node_is_data_loss(void **state)
 	world_end(&w);
 	/* The node has been a replica for hours. */
 	w = emptied(90000, 20000, 50000, 20259);
-	assert_fine(&w);
+	assert_healthy(&w);
 	world_end(&w);
 	/* These writes arrived through replication. */
 	w = emptied(20, 14, 500, 17000);
@@ -206,7 +206,7 @@ static void links_that_were_lost_are_in_the_log(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_adds(&w, "uptime_in_seconds:40\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
+	master_info_with(&w, "uptime_in_seconds:40\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
 	assert_logged(&w, "lost its replicas 8 times");
 	world_end(&w);
 }
@@ -216,7 +216,7 @@ static void a_full_disk_is_in_the_log(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	replica_adds(&w, "rdb_last_bgsave_status:err\r\n");
+	replica_info_with(&w, "rdb_last_bgsave_status:err\r\n");
 	for (int port = 26001; port <= 26003; port++)
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, 0);
 	assert_logged(&w, "21002 cannot write to its disk");

@@ -191,7 +191,8 @@ static void dead_new_master_is_not_its_own_successor(void **state)
 	down = shown_instance("mymaster", "10.0.0.2", 6379, SFLAG_MASTER | SFLAG_S_DOWN);
 	listed(&w, ASK_SENTINEL_MASTERS, id_of(&w, "10.0.0.9", 26380), "mymaster", &down, 1);
 	assert_has(rendered(&w, true), "10.0.0.2 is down");
-	assert_null(strstr(rendered(&w, true), "10.0.0.2 is promoted"));
+	assert_has(rendered(&w, true), "is down, promoting a replica");
+	assert_lacks(rendered(&w, true), "promoting 10.0.0.2");
 	model_free(w.m);
 }
 
@@ -708,7 +709,7 @@ static void hung_master_is_not_reported_as_network_fault(void **state)
 	struct world w = standalone_world();
 
 	(void)state;
-	config_said(&w, 21001, "repl-ping-replica-period", "10");
+	apply_config_reply(&w, 21001, "repl-ping-replica-period", "10");
 	tick(&w, 1000);
 	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply within 2 s");
 	for (int silent_s = 1; silent_s <= 13; silent_s++) {

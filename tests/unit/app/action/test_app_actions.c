@@ -45,7 +45,7 @@ static void short_of_memory(struct world *w, const char *host, int port)
 static void drain_distinguishes_worse_replica_from_no_replica(void **state)
 {
 	static const struct places spread = {{A, B, C}, B, {A, C}};
-	struct world w = set_at(&spread);
+	struct world w = sentinel_group_at(&spread);
 	struct options options = {.mode = RUN_SCREEN};
 	struct settings settings = {.read_only = false};
 	const struct settings *all[] = {&settings};

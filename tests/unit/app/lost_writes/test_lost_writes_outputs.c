@@ -17,7 +17,7 @@ static struct world lost_world(void)
 
 	f.lost_bytes = 192000;
 	snprintf(f.why, sizeof(f.why), "its backlog was too small");
-	keep(&w, &f);
+	apply_lost_writes_facts(&w, &f);
 	return w;
 }
 
@@ -67,7 +67,7 @@ static void json_lists_lost_writes_until_dismissed(void **state)
 	assert_has(json_string_value(json_object_get(o, "since")), "T");
 	json_decref(o);
 	/* Dismissed writes are no longer listed. */
-	kept(&w, LOST_WRITES_DISMISSED, 20);
+	report_lost_writes(&w, LOST_WRITES_DISMISSED, 20);
 	o = kept_json(&w);
 	assert_true(json_is_null(o));
 	json_decref(o);
@@ -92,7 +92,7 @@ static void metrics_count_stored_and_lost_writes(void **state)
 	    out.data,
 	    "\nredoubt_lost_write_bytes{deployment=\"mymaster\",master=\"mymaster\"} 192000\n");
 	assert_has(out.data, "id=\"lost-writes\",severity=\"warning\"} 1\n");
-	kept(&w, LOST_WRITES_RESTORED, 20);
+	report_lost_writes(&w, LOST_WRITES_RESTORED, 20);
 	buf_reset(&out);
 	output_metrics(w.m, w.now, NULL, &out);
 	assert_has(out.data,
@@ -146,12 +146,12 @@ static void report_warns_until_writes_are_given_back(void **state)
 	write_report(&w, &out);
 	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
 	assert_null(strstr(out.data, "## Writes to old masters"));
-	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	write_report(&w, &out);
 	assert_has(out.data, "## Verdict\n\n- mymaster: **warning**, mymaster: 311 writes of "
 			     "127.0.0.1:21001 are kept");
 	assert_has(out.data, "| 311 writes of 127.0.0.1:21001 are kept | **to be decided** |");
-	kept(&w, LOST_WRITES_RESTORED, 311);
+	report_lost_writes(&w, LOST_WRITES_RESTORED, 311);
 	write_report(&w, &out);
 	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
 	assert_has(out.data, "were given back to the new master | done |");
@@ -180,18 +180,18 @@ static void report_estimates_loss_if_writes_were_not_stored(void **state)
 	w.now += 100;
 	info_master(&w, 21001, 9100, "");
 	w.now += 1000;
-	follows_new_master(&w);
+	report_new_master(&w);
 	tick(&w, 400000);
-	follows_new_master(&w);
+	report_new_master(&w);
 	write_report(&w, &out);
 	assert_has(out.data, "## Verdict\n\n- mymaster: **warning**, up to 4.0 kB of writes to "
 			     "127.0.0.1:21001 were lost in the failover of ");
 	assert_has(out.data, "in that time were LOST");
-	kept(&w, LOST_WRITES_ALL_KEPT, 50);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 50);
 	write_report(&w, &out);
 	assert_has(out.data, "in that time are kept");
 	assert_has(out.data, "| never | none |");
-	kept(&w, LOST_WRITES_NONE, 0);
+	report_lost_writes(&w, LOST_WRITES_NONE, 0);
 	write_report(&w, &out);
 	assert_has(out.data, "no write to it was lost");
 	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
@@ -207,7 +207,7 @@ static void dashboard_shows_stored_writes(void **state)
 	char *drawn;
 
 	(void)state;
-	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	drawn = draw_fresh(&topology_view, &w, "", 22, 80);
 	assert_has(drawn, "311 writes of 127.0.0.1:21001 are kept");
 	free(drawn);

@@ -47,12 +47,12 @@ static void set_replica(struct world *w, const struct state *s, int i)
 
 static struct world world_in(const struct state *s)
 {
-	struct world w = set_at(s->p);
+	struct world w = sentinel_group_at(s->p);
 
 	model_set_interval(w.m, 1000);
 	data_nodes(&w, s->p, 12, s->needs_replica ? "min_slaves_good_slaves:2\r\n" : "");
 	for (int i = 0; i < 3; i++)
-		sentinel_says(&w, s->p, i);
+		report_sentinel_view(&w, s->p, i);
 	for (int i = 0; i < 2; i++)
 		set_replica(&w, s, i);
 	if (s->sentinel_down)

@@ -40,10 +40,10 @@ static void unfinished_switchover_warns_until_withdrawn(void **state)
 	(void)state;
 	report(&w, 21001, WALL - 8000);
 	assert_true(group_has_unfinished_switchover(w.m, group_of(&w, 21003)));
-	assert_told(&w, "a switchover was not finished (started 8 s ago)", "type :repair");
+	assert_warning(&w, "a switchover was not finished (started 8 s ago)", "type :repair");
 	assert_int_equal(events_of(&w, EVENT_ACTION), 0);
 	report(&w, 21002, 0);
-	assert_fine(&w);
+	assert_healthy(&w);
 	world_end(&w);
 }
 
@@ -73,7 +73,7 @@ static void a_key_frame_keeps_the_report(void **state)
 	model_free(w.m);
 	w.m = model_load(frame.data, frame.len, &err);
 	assert_non_null(w.m);
-	assert_told(&w, "a switchover was not finished (started 8 s ago)", "type :repair");
+	assert_warning(&w, "a switchover was not finished (started 8 s ago)", "type :repair");
 	buf_free(&frame);
 	buf_free(&err);
 	world_end(&w);
@@ -117,7 +117,7 @@ static void self_replicating_replica_is_reported_as_stale(void **state)
 	(void)state;
 	replicate_from_itself(&w, 21003);
 	assert_ptr_equal(group_self_replicating_node(w.m, group_of(&w, 21001)), node_at(&w, 21003));
-	assert_told(&w, "21003 replicates from itself, so its data is stale", "type :repair");
+	assert_warning(&w, "21003 replicates from itself, so its data is stale", "type :repair");
 	world_end(&w);
 }
 
@@ -150,8 +150,8 @@ static void short_failover_timeout_at_one_sentinel_is_reported(void **state)
 
 	(void)state;
 	has_timeout(&w, 26002, 1, 0);
-	assert_told(&w, "Sentinel 26002 has failover-timeout 1 ms: failovers may abort",
-		    "type :set failover-timeout 10000");
+	assert_warning(&w, "Sentinel 26002 has failover-timeout 1 ms: failovers may abort",
+		       "type :set failover-timeout 10000");
 	has_timeout(&w, 26002, 2000, 0);
 	assert_has(line_of(&w).text, "failover-timeout 2000 ms");
 	report(&w, 21001, WALL);
@@ -170,7 +170,7 @@ static void a_uniform_timeout_is_reported_only_if_it_cannot_work(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		has_timeout(&w, port, 1000, 0);
 	tick(&w, 1000);
-	assert_fine(&w);
+	assert_healthy(&w);
 	for (int port = 26001; port <= 26003; port++)
 		has_timeout(&w, port, 1, 0);
 	assert_string_equal(line_of(&w).todo, "type :set failover-timeout 180000");

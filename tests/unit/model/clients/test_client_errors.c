@@ -15,9 +15,9 @@ static void report_error_count(struct world *w, int port, const char *error, int
 
 	snprintf(lines, sizeof(lines), "# Errorstats\r\nerrorstat_%s:count=%d\r\n", error, count);
 	if (port == 21001)
-		master_adds(w, lines);
+		master_info_with(w, lines);
 	else
-		replica_adds(w, lines);
+		replica_info_with(w, lines);
 }
 
 /* Returns a world past startup whose server counted `each` errors per second for three seconds. */
@@ -102,8 +102,9 @@ static void writes_to_replica_are_reported_with_client(void **state)
 	(void)state;
 	assert_true(client_errors_await_culprit(w.m, node_at(&w, 21002), FAULT_WRITES_TO_REPLICA));
 	deny_request(&w, 21002, ASK_CULPRITS);
-	assert_told(&w, "replica 21002 refused 30 writes in 3 s: a client treats it as the master",
-		    "send it to 21001");
+	assert_warning(&w,
+		       "replica 21002 refused 30 writes in 3 s: a client treats it as the master",
+		       "send it to 21001");
 	assert_string_equal(line_of(&w).outage, "");
 	lists_clients(&w, 21002,
 		      CLIENT("10.0.0.1:21001", "", "0", "M", "0", "set")
@@ -114,7 +115,7 @@ static void writes_to_replica_are_reported_with_client(void **state)
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 1);
 	tick(&w, 4000);
 	report_error_count(&w, 21002, "READONLY", 30);
-	assert_fine(&w);
+	assert_healthy(&w);
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS_OVER), 1);
 	world_end(&w);
 }
@@ -139,17 +140,17 @@ static void writes_to_writable_replica_are_reported(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	replica_adds(&w, "slave_read_only:0\r\n");
+	replica_info_with(&w, "slave_read_only:0\r\n");
 	lists_clients(&w, 21002, CLIENT("10.0.0.7:5000", "report", "0", "N", "0", "sinterstore"));
-	assert_fine(&w);
+	assert_healthy(&w);
 	lists_clients(&w, 21002, CLIENT("10.0.0.7:5000", "billing", "0", "N", "0", "set"));
-	assert_told(
+	assert_warning(
 	    &w,
 	    "replica 21002 accepts writes from billing at 10.0.0.7 that its master never gets "
 	    "(replica-read-only is no)",
 	    "if unwanted, send billing at 10.0.0.7 to 21001");
-	replica_adds(&w, "slave_read_only:1\r\n");
-	assert_fine(&w);
+	replica_info_with(&w, "slave_read_only:1\r\n");
+	assert_healthy(&w);
 	world_end(&w);
 }
 
@@ -162,7 +163,7 @@ static void single_error_burst_is_not_reported(void **state)
 		tick(&w, 1000);
 		report_error_count(&w, 21002, "READONLY", 500);
 		deny_request(&w, 21002, ASK_CULPRITS);
-		assert_fine(&w);
+		assert_healthy(&w);
 	}
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS_OVER), 0);
 	world_end(&w);
@@ -192,12 +193,12 @@ static void errors_at_startup_are_reported_after_two_polls(void **state)
 	assert_false(client_errors_need_second_poll(node_at(&w, 21001)));
 	report_error_count(&w, 21001, "WRONGPASS", 500);
 	assert_true(client_errors_need_second_poll(node_at(&w, 21001)));
-	assert_fine(&w);
+	assert_healthy(&w);
 	tick(&w, 900);
 	report_error_count(&w, 21001, "WRONGPASS", 509);
 	deny_request(&w, 21001, ASK_ACL_LOG);
-	assert_told(&w, "master 21001 refused 9 logins in 1 s: a client has a wrong password",
-		    "see ACL LOG there, which names the client");
+	assert_warning(&w, "master 21001 refused 9 logins in 1 s: a client has a wrong password",
+		       "see ACL LOG there, which names the client");
 	reply_acl_log(&w, "auth", "AUTH", "default");
 	assert_string_equal(line_of(&w).todo, "correct the password of a client at 10.0.0.7");
 	world_end(&w);
@@ -208,7 +209,7 @@ static void noauth_is_reported_only_above_health_check_rate(void **state)
 	struct world w = with_errors(21001, "NOAUTH", 1);
 
 	(void)state;
-	assert_fine(&w);
+	assert_healthy(&w);
 	world_end(&w);
 	w = with_errors(21001, "NOAUTH", 10);
 	assert_has(line_of(&w).text, "a client has no password");
@@ -226,7 +227,7 @@ static void noauth_from_replica_reconnects_is_ignored(void **state)
 		snprintf(lines, sizeof(lines),
 			 "sync_partial_ok:%d\r\n# Errorstats\r\nerrorstat_NOAUTH:count=%d\r\n",
 			 links, links);
-		master_adds(&w, lines);
+		master_info_with(&w, lines);
 		assert_null(client_errors_of(node_at(&w, 21001), FAULT_NO_PASSWORD));
 	}
 	world_end(&w);
@@ -247,7 +248,7 @@ static void health_check_neither_hides_nor_prolongs_noauth_problem(void **state)
 		if (second == 902)
 			assert_has(line_of(&w).text, "a client has no password");
 		if (second == 900 || second == 914)
-			assert_fine(&w);
+			assert_healthy(&w);
 	}
 	world_end(&w);
 }
@@ -282,7 +283,7 @@ static void replica_without_password_is_not_reported_as_client(void **state)
 	for (int second = 1; second <= 10; second++) {
 		tick(&w, 1000);
 		if (second == 10)
-			replica_adds(&w, "");
+			replica_info_with(&w, "");
 		report_error_count(&w, 21001, "NOAUTH", 4 * second);
 	}
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
@@ -295,7 +296,7 @@ static void a_forbidden_command_is_named(void **state)
 
 	(void)state;
 	reply_acl_log(&w, "command", "client|setinfo", "app");
-	assert_fine(&w);
+	assert_healthy(&w);
 	reply_acl_log(&w, "command", "lpush", "app");
 	assert_has(line_of(&w).text, "app at 10.0.0.7 lacks a permission for lpush");
 	world_end(&w);
@@ -314,7 +315,7 @@ static void noperm_from_another_redoubt_is_ignored(void **state)
 	tick(&w, 1000);
 	report_error_count(&w, 21001, "NOPERM", 7);
 	deny_request(&w, 21001, ASK_ACL_LOG);
-	assert_fine(&w);
+	assert_healthy(&w);
 	tick(&w, 1000);
 	report_error_count(&w, 21001, "NOPERM", 17);
 	assert_has(line_of(&w).text, "lacks a permission");
@@ -362,7 +363,7 @@ static void monitor_client_with_unread_replies_is_named(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_adds(&w, "maxmemory:60000000\r\nmem_clients_normal:54000000\r\n");
+	master_info_with(&w, "maxmemory:60000000\r\nmem_clients_normal:54000000\r\n");
 	lists_clients(&w, 21001,
 		      CLIENT("10.0.0.2:21002", "", "0", "S", "99000000", "replconf")
 			  CLIENT("10.0.0.7:5000", "", "700", "O", "54000000", "monitor"));
@@ -386,7 +387,7 @@ static struct world lone_sentinel(uint32_t flags)
 	info_sentinel(&w, id_at(&w, 26001), 26001);
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
 	link_up(&w, 21001);
-	master_adds(&w, "");
+	master_info_with(&w, "");
 	return w;
 }
 
@@ -441,8 +442,8 @@ static void wrong_sentinel_password_is_reported_before_sdown(void **state)
 	item.last_ping_reply_ms = 700;
 	item.last_ok_ping_reply_ms = 8000;
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
-	assert_told(&w, "no automatic failover: 21001 refuses the Sentinels' password",
-		    "SENTINEL SET mymaster auth-pass");
+	assert_warning(&w, "no automatic failover: 21001 refuses the Sentinels' password",
+		       "SENTINEL SET mymaster auth-pass");
 	world_end(&w);
 }
 
@@ -471,8 +472,8 @@ static void disconnected_sentinel_gets_tls_advice(void **state)
 	struct world w = lone_sentinel(SFLAG_S_DOWN | SFLAG_DISCONNECTED);
 
 	(void)state;
-	assert_told(&w, "no automatic failover: no Sentinel reaches 21001, which answers us",
-		    "Check their tls-replication, its address and the network between them");
+	assert_warning(&w, "no automatic failover: no Sentinel reaches 21001, which answers us",
+		       "Check their tls-replication, its address and the network between them");
 	world_end(&w);
 }
 

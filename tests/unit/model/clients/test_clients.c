@@ -27,7 +27,7 @@ static void clients_are_summed_up_by_application(void **state)
 	add_clients(&list, 7, 1, "redoubt-spy", "flags=O cmd=monitor");
 	add_clients(&list, 10, 900, "web", "idle=9 tot-cmds=2");
 	add_clients(&list, 1000, 1, "web", "cmd=set tot-cmds=5");
-	lists_all(&w, 21001, NULL, &list);
+	apply_client_list(&w, 21001, NULL, &list);
 	assert_int_equal(master_clients(&w)->total, 908);
 	assert_int_equal(master_clients(&w)->application_count, 6);
 	a = master_clients(&w)->applications;
@@ -52,13 +52,13 @@ static void missing_client_list_reports_reason(void **state)
 
 	(void)state;
 	assert_null(node_at(&w, 21001)->clients);
-	master_adds(&w, "connected_clients:2001\r\n");
+	master_info_with(&w, "connected_clients:2001\r\n");
 	assert_int_equal(clients_state(node_at(&w, 21001)), CLIENTS_MANY);
-	answers(&w, 21001, ASK_APPLICATIONS, NULL, REPLY_ERROR, "NOPERM no");
+	apply_text_reply(&w, 21001, ASK_APPLICATIONS, NULL, REPLY_ERROR, "NOPERM no");
 	assert_int_equal(clients_state(node_at(&w, 21001)), CLIENTS_FORBIDDEN);
-	assert_fine(&w);
+	assert_healthy(&w);
 	add_clients(&list, 1, 1, "web", "");
-	lists_all(&w, 21001, NULL, &list);
+	apply_client_list(&w, 21001, NULL, &list);
 	assert_int_equal(clients_state(node_at(&w, 21001)), CLIENTS_LISTED);
 	tick(&w, 301000);
 	assert_null(master_clients(&w));
@@ -86,7 +86,7 @@ static void counts_monitors(struct world *w, const char *calls)
 	char text[80];
 
 	snprintf(text, sizeof(text), "cmdstat_monitor:calls=%s,usec=1,usec_per_call=1\r\n", calls);
-	answers(w, 21001, ASK_COMMANDS, NULL, REPLY_STRING, text);
+	apply_text_reply(w, 21001, ASK_COMMANDS, NULL, REPLY_STRING, text);
 }
 
 static void monitor_is_reported_while_it_runs(void **state)
@@ -97,18 +97,18 @@ static void monitor_is_reported_while_it_runs(void **state)
 	(void)state;
 	counts_monitors(&w, "1");
 	assert_int_equal(client_list_need_for_monitors(master(&w)), NEEDS_LIST_NOW);
-	assert_fine(&w);
+	assert_healthy(&w);
 	add_clients(&list, 1, 1, "profiler", "flags=O idle=7 cmd=monitor");
-	lists_all(&w, 21001, "monitors", &list);
+	apply_client_list(&w, 21001, "monitors", &list);
 	assert_null(master_clients(&w));
 	assert_has(line_of(&w).text, "profiler at 10.0.0.7 reads every command of 21001");
 	assert_todo(&w, "press a to end it", "end that MONITOR");
 	add_clients(&list, 1, 1, "profiler", "flags=O");
 	add_clients(&list, 2, 3, "", "flags=O");
-	lists_all(&w, 21001, NULL, &list);
+	apply_client_list(&w, 21001, NULL, &list);
 	assert_string_equal(line_of(&w).brief, "4 clients run MONITOR on 21001");
-	lists_all(&w, 21001, "monitors", &list);
-	assert_fine(&w);
+	apply_client_list(&w, 21001, "monitors", &list);
+	assert_healthy(&w);
 	counts_monitors(&w, "1");
 	assert_int_equal(client_list_need_for_monitors(master(&w)), NEEDS_NO_LIST);
 	world_end(&w);
@@ -122,7 +122,7 @@ static void report_memory(struct world *w, int seconds, int used_mb, int buffers
 		 used_mb, buffers_mb);
 	for (; seconds > 0; seconds--) {
 		tick(w, 1000);
-		master_adds(w, lines);
+		master_info_with(w, lines);
 	}
 }
 
@@ -133,15 +133,15 @@ static void unread_replies_are_reported_only_if_they_persist_and_use_memory(void
 	(void)state;
 	report_memory(&w, 9, 4000, 0);
 	report_memory(&w, 9, 4000, 300);
-	assert_fine(&w);
+	assert_healthy(&w);
 	report_memory(&w, 1, 4000, 0);
 	report_memory(&w, 1, 4300, 0); /* INFO reports the buffers one poll late */
 	report_memory(&w, 2, 4300, 300);
-	assert_fine(&w);
+	assert_healthy(&w);
 	report_memory(&w, 3, 4300, 300);
 	assert_has(line_of(&w).text, "6 % of its memory (300 MB) on replies that clients do not");
 	report_memory(&w, 1, 4000, 0);
-	assert_fine(&w);
+	assert_healthy(&w);
 	world_end(&w);
 }
 
@@ -160,10 +160,10 @@ static int grow_clients(struct world *w, int *clients, int seconds, int each, in
 		snprintf(line, sizeof(line), "connected_clients:%d\r\nmaxclients:10000\r\n",
 			 *clients);
 		tick(w, 1000);
-		master_adds(w, line);
+		master_info_with(w, line);
 		if (client_list_need_for_growth(master(w)) == NEEDS_LIST_NOW) {
 			add_clients(&list, 1, *clients, "cart-api", more);
-			lists_all(w, 21001, NULL, &list);
+			apply_client_list(w, 21001, NULL, &list);
 		}
 		if (strstr(line_of(w).text, "leak"))
 			return second;
@@ -214,7 +214,7 @@ static void leak_is_reported_until_connections_close(void **state)
 	assert_int_equal(events_of(&w, EVENT_PROBLEM), 1);
 	clients = 40;
 	grow_clients(&w, &clients, 1, 0, 1, "");
-	assert_fine(&w);
+	assert_healthy(&w);
 	world_end(&w);
 }
 
@@ -228,7 +228,7 @@ static void leak_warning_clears_when_pool_stops_growing(void **state)
 	assert_int_not_equal(grow_clients(&w, &clients, 20, 50, 1, "idle=9"), 0);
 	for (int second = 0; second < 11; second++)
 		grow_clients(&w, &clients, 1, 0, 1, "");
-	assert_fine(&w);
+	assert_healthy(&w);
 	world_end(&w);
 }
 
@@ -267,22 +267,22 @@ static void busy_error_reports_script_and_likely_sender(void **state)
 	(void)state;
 	add_clients(&list, 1, 1, "report", "cmd=fcall");
 	add_clients(&list, 2, 9, "web", "");
-	lists_all(&w, 21001, NULL, &list);
-	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("FUNCTION"));
+	apply_client_list(&w, 21001, NULL, &list);
+	apply_text_reply(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("FUNCTION"));
 	assert_has(line_of(&w).brief, "a function likely by report blocks 21001");
-	answers(&w, 21001, ASK_FUNCTION, NULL, REPLY_STRING, "report_all");
+	apply_text_reply(&w, 21001, ASK_FUNCTION, NULL, REPLY_STRING, "report_all");
 	assert_has(line_of(&w).text, "function report_all blocks it, likely sent by report at");
 	assert_todo(&w, "press a to stop it", "FUNCTION KILL");
-	master_adds(&w, "");
-	assert_fine(&w);
+	master_info_with(&w, "");
+	assert_healthy(&w);
 	add_clients(&list, 1, 1, "report", "cmd=eval");
 	add_clients(&list, 2, 9, "web", "cmd=evalsha");
-	lists_all(&w, 21001, NULL, &list);
-	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
+	apply_client_list(&w, 21001, NULL, &list);
+	apply_text_reply(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
 	assert_has(line_of(&w).text, "likely sent by web or report");
 	assert_todo(&w, "press a to stop it", "SCRIPT KILL;");
-	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR,
-		"BUSY Redis is busy running a module command.");
+	apply_text_reply(&w, 21001, ASK_INFO, NULL, REPLY_ERROR,
+			 "BUSY Redis is busy running a module command.");
 	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
 	world_end(&w);
 }
@@ -314,7 +314,7 @@ static void script_kill_is_blocked_when_failover_is_imminent(void **state)
 	struct action *a;
 
 	(void)state;
-	answers(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
+	apply_text_reply(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
 	sentinels_wait(&w, 3000);
 	assert_todo(&w, "press a to stop it", "SCRIPT KILL");
 	a = open_at(&w, &action_stop_script, (struct action_target){0});
@@ -469,7 +469,7 @@ static void hotkeys_does_not_start_during_another_session(void **state)
 	struct action *a;
 
 	(void)state;
-	master_adds(&w, "redis_version:8.6.0\r\n");
+	master_info_with(&w, "redis_version:8.6.0\r\n");
 	a = open_at(&w, &action_hot_keys, (struct action_target){0});
 	reply_to_query(a, &w, "HOTKEYS", (struct query_reply){.hot_keys = &none});
 	sent(a, &w);

@@ -13,7 +13,7 @@ static void grow_counter(struct world *w, const char *counter, int each, const c
 	for (int second = 0; second <= 3; second++) {
 		tick(w, 2000);
 		snprintf(lines, sizeof(lines), "%s%s%d\r\n", extra_info, counter, second * each);
-		master_adds(w, lines);
+		master_info_with(w, lines);
 	}
 }
 
@@ -38,8 +38,8 @@ static void rejected_connections_are_reported_below_maxclients(void **state)
 	(void)state;
 	grow_counter(&w, "rejected_connections:", 10,
 		     "connected_clients:20\r\nmaxclients:1000\r\n");
-	assert_told(&w, "master 21001 refused 30 connections in 6 s: maxclients was reached",
-		    "raise maxclients or close connections");
+	assert_warning(&w, "master 21001 refused 30 connections in 6 s: maxclients was reached",
+		       "raise maxclients or close connections");
 	assert_string_equal(line_of(&w).outage, "");
 	assert_int_equal(count_events(&w, EVENT_CLIENTS_REFUSED, &refused), 1);
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
@@ -89,10 +89,10 @@ static void one_new_client_eviction_is_reported_at_startup(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_adds(&w, "evicted_clients:8\r\n");
+	master_info_with(&w, "evicted_clients:8\r\n");
 	assert_true(client_errors_need_second_poll(node_at(&w, 21001)));
 	tick(&w, 900);
-	master_adds(&w, "evicted_clients:9\r\n");
+	master_info_with(&w, "evicted_clients:9\r\n");
 	assert_has(line_of(&w).text, "closed 1 connection in");
 	world_end(&w);
 }
@@ -138,11 +138,11 @@ static void persistent_noscript_errors_are_reported(void **state)
 	(void)state;
 	tick(&w, 5000);
 	for (int second = 0; second <= 6; second++) {
-		assert_fine(&w);
+		assert_healthy(&w);
 		tick(&w, 1000);
 		snprintf(lines, sizeof(lines), "# Errorstats\r\nerrorstat_NOSCRIPT:count=%d\r\n",
 			 10 * second);
-		master_adds(&w, lines);
+		master_info_with(&w, lines);
 	}
 	assert_has(line_of(&w).text, "refused 60 commands in 6 s: a client calls a script");
 	world_end(&w);
@@ -181,7 +181,7 @@ static void client_that_ignores_moved_is_reported(void **state)
 	assert_has(line_of(&stays).text,
 		   "redirected 60 commands in 6 s: a client treats it as the master");
 	assert_has(line_of(&stays).todo, "send it to 7001");
-	assert_fine(&follows);
+	assert_healthy(&follows);
 	world_end(&stays);
 	world_end(&follows);
 }

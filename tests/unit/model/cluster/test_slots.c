@@ -315,7 +315,7 @@ static void who_does_not_know_whom(void **state)
 	w.now += 1000;
 	cluster_nodes(&w, 7001, OTHERS_OF_1);
 	assert_doubt(&w, HOST ":7001 does not know " HOST ":7003", "its clients are not redirected");
-	says(&w, "nodes-disagree", HOST ":7001 does not know " HOST ":7003");
+	assert_finding(&w, "nodes-disagree", HOST ":7001 does not know " HOST ":7003");
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	cluster_info(&w, 7001, false, 3);

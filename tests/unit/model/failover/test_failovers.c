@@ -75,7 +75,7 @@ static void waits_for_replicas(void **state)
 	promoted(&p.w, 0);
 	assert_int_equal(failover_unwritable_ms(record(&p.w, 0)), 7200);
 	p.w.now = p.start_ms + 9200;
-	config_said(&p.w, 21002, "min-replicas-to-write", "1");
+	apply_config_reply(&p.w, 21002, "min-replicas-to-write", "1");
 	promoted(&p.w, 1);
 	assert_int_equal(failover_unwritable_ms(record(&p.w, 0)), 9200);
 	p.w.now += 60000;

@@ -138,8 +138,8 @@ static void host_labels_override_addresses(void **state)
 
 	(void)state;
 	load(&w, "127.0.0.1 host=w2\n127.0.0.1:21001 127.0.0.1:21002 127.0.0.1:21003 host=w1");
-	is_quiet(&w, "one-host");
-	says(&w, "replicas-with-master", "one host");
+	assert_no_finding(&w, "one-host");
+	assert_finding(&w, "replicas-with-master", "one host");
 	assert_true(host_by_name(w.m, "W1", &h));
 	assert_int_equal(h.count, 3);
 	host_free(&h);
@@ -159,7 +159,7 @@ static void zone_label_overrides_valkey_availability_zone(void **state)
 	      "standalone", 21001);
 	assert_string_equal(zone_of(w.m, node_at(&w, 21001)), "eu-1a");
 	load(&w, "127.0.0.1 zone=rack-1");
-	says(&w, "one-host", "one host");
+	assert_finding(&w, "one-host", "one host");
 	assert_string_equal(zone_of(w.m, node_at(&w, 21001)), "rack-1");
 	world_end(&w);
 }

@@ -143,7 +143,7 @@ static void longest_stall_is_kept_for_a_day(void **state)
 	(void)state;
 	run_idle(&w, &c, 10);
 	runs_keys(&w, &c, 2400);
-	is_quiet(&w, "stops-long");
+	assert_no_finding(&w, "stops-long");
 	run_idle(&w, &c, 20);
 	runs_keys(&w, &c, 3100);
 	for (int i = 0; i < 2 * STALLS_MAX; i++) {
@@ -151,9 +151,9 @@ static void longest_stall_is_kept_for_a_day(void **state)
 		saves(&w, &c, 300);
 	}
 	assert_int_equal(node_at(&w, MASTER)->load_past->stall_count, STALLS_MAX);
-	says(&w, "stops-long", "stalled for 3.1 s with KEYS (down-after 5 s)");
+	assert_finding(&w, "stops-long", "stalled for 3.1 s with KEYS (down-after 5 s)");
 	info_replica(&w, MASTER, REPLICA, 5000);
-	says(&w, "stops-long", "3.1 s with KEYS");
+	assert_finding(&w, "stops-long", "3.1 s with KEYS");
 	tick(&w, STALLS_RETENTION_MS + 2000);
 	info_replica(&w, MASTER, REPLICA, 5000);
 	assert_null(node_at(&w, MASTER)->load_past);
@@ -167,22 +167,22 @@ static void late_reply_is_a_stall_only_if_another_node_responded(void **state)
 
 	(void)state;
 	run_idle(&w, &c, 10);
-	config_said(&w, MASTER, "latency-monitor-threshold", "0");
+	apply_config_reply(&w, MASTER, "latency-monitor-threshold", "0");
 	runs_keys(&w, &c, 1200);
-	is_quiet(&w, "latency-monitor-off");
+	assert_no_finding(&w, "latency-monitor-off");
 	run_idle(&w, &c, 20);
 	tick(&w, 60000); /* redoubt itself was suspended */
 	reply_info(&w, &c, 60000);
-	is_quiet(&w, "stops-long");
+	assert_no_finding(&w, "stops-long");
 	run_idle(&w, &c, 20);
 	tick(&w, 3000);
 	info_replica(&w, REPLICA, MASTER, 5000);
 	tick(&w, 1000);
 	reply_info(&w, &c, 4000);
-	says(&w, "stops-long", "stalled for 4.0 s (down-after");
-	says(&w, "latency-monitor-off", "4.0 s without a long command");
-	config_said(&w, MASTER, "latency-monitor-threshold", "100");
-	is_quiet(&w, "latency-monitor-off");
+	assert_finding(&w, "stops-long", "stalled for 4.0 s (down-after");
+	assert_finding(&w, "latency-monitor-off", "4.0 s without a long command");
+	apply_config_reply(&w, MASTER, "latency-monitor-threshold", "100");
+	assert_no_finding(&w, "latency-monitor-off");
 	world_end(&w);
 }
 
@@ -192,7 +192,7 @@ static void long_fork_before_startup_is_reported(void **state)
 
 	(void)state;
 	reply_info(&w, &(struct counts){.port = MASTER, .fork = 2600}, 0);
-	says(&w, "stops-long", "its last fork stalled it for 2.6 s");
+	assert_finding(&w, "stops-long", "its last fork stalled it for 2.6 s");
 	world_end(&w);
 }
 
@@ -201,12 +201,12 @@ static void doctor_reports_disabled_or_coarse_slow_log(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	config_said(&w, MASTER, "slowlog-log-slower-than", "100000");
-	is_quiet(&w, "slow-log-off");
-	config_said(&w, MASTER, "slowlog-log-slower-than", "500000");
-	says(&w, "slow-log-off", "only calls over 0.5 s");
-	config_said(&w, MASTER, "slowlog-log-slower-than", "-1");
-	says(&w, "slow-log-off", "the slow log is off");
+	apply_config_reply(&w, MASTER, "slowlog-log-slower-than", "100000");
+	assert_no_finding(&w, "slow-log-off");
+	apply_config_reply(&w, MASTER, "slowlog-log-slower-than", "500000");
+	assert_finding(&w, "slow-log-off", "only calls over 0.5 s");
+	apply_config_reply(&w, MASTER, "slowlog-log-slower-than", "-1");
+	assert_finding(&w, "slow-log-off", "the slow log is off");
 	world_end(&w);
 }
 
@@ -291,7 +291,7 @@ static void hot_shard_advice_names_client(void **state)
 	assert_int_equal(client_list_need_for_load(node_at(&s.w, 7003)), NEEDS_LIST_NOW);
 	add_clients(&list, 1, 20, "web", "");
 	add_clients(&list, 100, 4, "ranking", "cmd=zrange");
-	lists_all(&s.w, 7003, NULL, &list);
+	apply_client_list(&s.w, 7003, NULL, &list);
 	assert_string_equal(work(&s, 1, 5, 60).todo_brief, "slow down client ranking");
 	assert_int_equal(client_list_need_for_load(node_at(&s.w, 7003)), NEEDS_NO_LIST);
 	world_end(&s.w);
@@ -316,8 +316,8 @@ static void shard_stall_is_compared_with_node_timeout(void **state)
 	assert_false(server_config_matters(s.w.m, node_at(&s.w, 7003), CONFIG_NODE_TIMEOUT));
 	runs_keys(&s.w, &s.of[2], 1200);
 	assert_true(server_config_matters(s.w.m, node_at(&s.w, 7003), CONFIG_NODE_TIMEOUT));
-	config_said(&s.w, 7003, "cluster-node-timeout", "2000");
-	says(&s.w, "stops-long", "1.2 s with KEYS (node timeout 2 s)");
+	apply_config_reply(&s.w, 7003, "cluster-node-timeout", "2000");
+	assert_finding(&s.w, "stops-long", "1.2 s with KEYS (node timeout 2 s)");
 	world_end(&s.w);
 }
 

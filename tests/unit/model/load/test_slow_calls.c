@@ -134,7 +134,7 @@ static struct stage first_poll(int ago_s)
 		count(&s, &report);
 		log_call(&s, &report, ago_s + i);
 	}
-	answer(&s, &calm);
+	report_master(&s, &calm);
 	return s;
 }
 
@@ -179,16 +179,16 @@ static void confirmed_stall_shows_slow_state_immediately(void **state)
 		struct stage s = stage_new();
 
 		run(&s, &calm, 31);
-		passes(&s, 1200);
+		advance_without_reply(&s, 1200);
 		run(&s, &stalls[i], 1);
 		assert_string_equal(line_of(&s).state, "SLOW");
 		assert_has(line_of(&s).text, ": KEYS b");
 		run(&s, &calm, 3);
 		assert_string_equal(line_of(&s).state, "OK");
 		assert_int_equal(events_of(&s.w, EVENT_SLOW), 0);
-		passes(&s, 2100);
+		advance_without_reply(&s, 2100);
 		assert_has(line_of(&s).text, "21001 stalled for 2 s, likely KEYS");
-		answer(&s, &stalls[i]);
+		report_master(&s, &stalls[i]);
 		assert_int_equal(events_of(&s.w, EVENT_SLOW), 1);
 		world_end(&s.w);
 	}
@@ -208,7 +208,7 @@ static void stall_is_not_attributed_to_ordinary_commands(void **state)
 
 		held.late = 1200;
 		run(&s, &work[i], 155);
-		passes(&s, 1200);
+		advance_without_reply(&s, 1200);
 		run(&s, &held, 1);
 		assert_string_equal(line_of(&s).state, "OK");
 		world_end(&s.w);
@@ -222,7 +222,7 @@ static void stall_after_scripts_is_attributed_to_a_script(void **state)
 	(void)state;
 	run(&s, &(struct second){.cpu = 50, .command = "evalsha", .calls = 100, .command_ms = 30},
 	    61);
-	passes(&s, 2100);
+	advance_without_reply(&s, 2100);
 	assert_string_equal(line_of(&s).state, "SLOW");
 	assert_string_equal(line_of(&s).text, "21001 stalled for 2 s, likely a script");
 	link_state(&s.w, id_at(&s.w, MASTER), LINK_SILENT, "no reply within 2 s");

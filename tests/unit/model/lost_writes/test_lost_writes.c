@@ -40,7 +40,7 @@ static const struct event *latest(const struct world *w, enum event_kind kind)
 static void advance_one_hour(struct world *w)
 {
 	tick(w, 3600000);
-	follows_new_master(w);
+	report_new_master(w);
 }
 
 /* --- status line ------------------------------------------------------------------------------ */
@@ -55,9 +55,9 @@ static void warning_stays_until_operator_decides(void **state)
 
 	(void)state;
 	assert_status_line(&w, HEALTHY_LINE);
-	kept(&w, LOST_WRITES_NONE, 0);
+	report_lost_writes(&w, LOST_WRITES_NONE, 0);
 	assert_status_line(&w, HEALTHY_LINE);
-	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	advance_one_hour(&w);
 	assert_has(status_line(&w, &h), "OK | 21002 is master since ");
 	assert_has(status_line(&w, &h),
@@ -66,7 +66,7 @@ static void warning_stays_until_operator_decides(void **state)
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_string_equal(v.text, "mymaster: 311 writes of 127.0.0.1:21001 are kept");
-	kept(&w, LOST_WRITES_RESTORED, 311);
+	report_lost_writes(&w, LOST_WRITES_RESTORED, 311);
 	assert_status_line(&w, HEALTHY_LINE);
 	world_end(&w);
 }
@@ -88,7 +88,7 @@ static void recovery_headline_mentions_stored_writes(void **state)
 		masters(&w, port, 21002, 1, 0);
 	w.now += 1000;
 	assert_has(status_line(&w, &h), "RECOVERED | ");
-	kept(&w, LOST_WRITES_ALL_KEPT, 1);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 1);
 	assert_has(status_line(&w, &h), "RECOVERED | 21002 is master since ");
 	assert_has(status_line(&w, &h), "  1 write of the old one is kept | no master for ");
 	assert_has(status_line(&w, &h), "give them back (:give-back); start 21001");
@@ -103,7 +103,7 @@ static void partial_give_back_reports_remaining_writes(void **state)
 
 	(void)state;
 	f.left = 4;
-	keep(&w, &f);
+	apply_lost_writes_facts(&w, &f);
 	assert_has(status_line(&w, &h),
 		   "4 writes of the old one are still kept: left for the operator");
 	assert_has(status_line(&w, &h), "decide about them (:give-back)");
@@ -111,7 +111,7 @@ static void partial_give_back_reports_remaining_writes(void **state)
 			    "307 writes of 127.0.0.1:21001 were given back to the new master; "
 			    "4 left for the operator");
 	f.state = LOST_WRITES_DISMISSED;
-	keep(&w, &f);
+	apply_lost_writes_facts(&w, &f);
 	assert_status_line(&w, HEALTHY_LINE);
 	assert_has(latest(&w, EVENT_WRITES_DISMISSED)->detail, "thrown away");
 	world_end(&w);
@@ -123,7 +123,7 @@ static void outage_hides_stored_writes_in_headline(void **state)
 	struct headline h;
 
 	(void)state;
-	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	w.now += 1000;
 	link_lost(&w, 21002);
 	for (int port = 26001; port <= 26003; port++)
@@ -142,7 +142,7 @@ static void stored_writes_are_shown_before_minor_warnings(void **state)
 	struct headline h;
 
 	(void)state;
-	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	w.now += 1000;
 	link_lost(&w, 21003);
 	w.now += 9000;
@@ -159,7 +159,7 @@ static void failover_warning_is_shown_before_stored_writes(void **state)
 	struct headline h;
 
 	(void)state;
-	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	link_lost(&w, 26002);
 	link_lost(&w, 26003);
 	w.now += 9000;
@@ -188,7 +188,7 @@ static void headline_reports_permanently_lost_writes(void **state)
 	(void)state;
 	f.lost_bytes = 192000;
 	snprintf(f.why, sizeof(f.why), "its backlog was too small");
-	keep(&w, &f);
+	apply_lost_writes_facts(&w, &f);
 	assert_has(status_line(&w, &h), "WRITES LOST | 21002 is master since ");
 	assert_has(
 	    h.text,
@@ -197,7 +197,7 @@ static void headline_reports_permanently_lost_writes(void **state)
 	assert_int_equal(latest(&w, EVENT_WRITES_LOST)->severity, SEVERITY_CRITICAL);
 	f.state = LOST_WRITES_PARTLY_GONE;
 	f.writes = 20;
-	keep(&w, &f);
+	apply_lost_writes_facts(&w, &f);
 	assert_has(status_line(&w, &h), "its backlog was too small; 20 are kept");
 	assert_has(h.todo, "save the others to a file (:give-back)");
 	world_end(&w);
@@ -213,7 +213,7 @@ static void aof_has_lost_writes_until_master_is_demoted(void **state)
 
 	(void)state;
 	f.lost_bytes = 192000;
-	keep(&w, &f);
+	apply_lost_writes_facts(&w, &f);
 	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_NOT_IN_AOF);
 	old_master_info(&w, "master", "connected_slaves:0\r\n");
 	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_IN_AOF);
@@ -234,7 +234,7 @@ static void stored_writes_of_second_master_are_not_called_lost(void **state)
 	old_master_info(&w, "master", "connected_slaves:0\r\n");
 	assert_has(status_line(&w, &h), "DATA LOSS | 21001");
 	assert_has(status_line(&w, &h), "WILL BE LOST");
-	kept(&w, LOST_WRITES_GROWING, 12);
+	report_lost_writes(&w, LOST_WRITES_GROWING, 12);
 	assert_has(status_line(&w, &h), "TWO MASTERS | 21001");
 	assert_has(status_line(&w, &h), "accepts writes that are kept here");
 	assert_int_equal(h.health, HEALTH_CRITICAL);
@@ -250,18 +250,18 @@ static void only_significant_changes_are_logged(void **state)
 	(void)state;
 	for (int i = 0; i < 60; i++) {
 		w.now += 1000;
-		kept(&w, LOST_WRITES_GROWING, 10 * i);
+		report_lost_writes(&w, LOST_WRITES_GROWING, 10 * i);
 	}
 	assert_in_range(events_of(&w, EVENT_WRITES_KEPT), 2, 5);
 	assert_has(latest(&w, EVENT_WRITES_KEPT)->detail, "kept already");
 	for (int i = 0; i < 20; i++)
-		kept(&w, i % 2 ? LOST_WRITES_GROWING : LOST_WRITES_ALL_KEPT, 600);
+		report_lost_writes(&w, i % 2 ? LOST_WRITES_GROWING : LOST_WRITES_ALL_KEPT, 600);
 	assert_string_equal(latest(&w, EVENT_WRITES_KEPT)->detail,
 			    "600 writes of 127.0.0.1:21001 are kept");
 	assert_string_equal(latest(&w, EVENT_WRITES_KEPT)->addr, "127.0.0.1:21001");
 	assert_in_range(events_of(&w, EVENT_WRITES_KEPT), 3, 6);
-	kept(&w, LOST_WRITES_SAVED, 600);
-	kept(&w, LOST_WRITES_SAVED, 600);
+	report_lost_writes(&w, LOST_WRITES_SAVED, 600);
+	report_lost_writes(&w, LOST_WRITES_SAVED, 600);
 	assert_int_equal(events_of(&w, EVENT_WRITES_SAVED), 1);
 	world_end(&w);
 }
@@ -276,20 +276,20 @@ static void each_failover_has_its_own_entry(void **state)
 	size_t more;
 
 	(void)state;
-	keep(&w, &f);
+	apply_lost_writes_facts(&w, &f);
 	f.since_ms = w.now;
 	f.writes = 5;
-	keep(&w, &f);
+	apply_lost_writes_facts(&w, &f);
 	assert_int_equal(g->kept_count, 2);
 	assert_int_equal(lost_writes_latest_open(g, &more)->facts.writes, 5);
 	assert_int_equal(more, 1);
 	f.state = LOST_WRITES_DISMISSED;
-	keep(&w, &f);
+	apply_lost_writes_facts(&w, &f);
 	assert_int_equal(lost_writes_latest_open(g, &more)->facts.writes, 311);
 	assert_int_equal(more, 0);
 	for (int i = 0; i < 2 * LOST_WRITES_ENTRIES_MAX; i++) {
 		f.since_ms = w.now + i;
-		keep(&w, &f);
+		apply_lost_writes_facts(&w, &f);
 	}
 	assert_int_equal(g->kept_count, LOST_WRITES_ENTRIES_MAX);
 	assert_int_equal(lost_writes_latest_open(g, &more)->facts.writes, 311);
@@ -303,7 +303,7 @@ static void entry_survives_removal_of_old_master(void **state)
 	struct endpoint old = at_host(HOST, 21001);
 
 	(void)state;
-	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	for (int hour = 0; hour < 3; hour++) {
 		tick(&w, 3600000);
 		for (int port = 26001; port <= 26003; port++) {
@@ -352,7 +352,7 @@ static void lost_writes_have_separate_alert(void **state)
 	struct collected_alerts alerts;
 
 	(void)state;
-	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	alerts = alerts_of(&w);
 	assert_int_equal(alerts.count, 1);
 	assert_string_equal(alert_kind_name(alerts.of[0].kind), "lost-writes");
@@ -416,14 +416,14 @@ static void lost_writes_entry_survives_key_frame(void **state)
 	struct headline h;
 
 	(void)state;
-	kept(&w, LOST_WRITES_ALL_KEPT, 311);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	model_save(w.m, &bytes);
 	copy.m = model_load(bytes.data, bytes.len, &err);
 	copy.now = w.now;
 	assert_non_null(copy.m);
 	assert_has(status_line(&copy, &h), "311 writes of the old one are kept");
 	/* The loaded model does not log the same event again. */
-	kept(&copy, LOST_WRITES_ALL_KEPT, 311);
+	report_lost_writes(&copy, LOST_WRITES_ALL_KEPT, 311);
 	assert_int_equal(events_of(&copy, EVENT_WRITES_KEPT), 0);
 	buf_free(&bytes);
 	buf_free(&err);

@@ -179,7 +179,7 @@ static void resync_loop_logs_one_stuck_event(void **state)
 			assert_has(replica_verdict(&w, 21002).text, "full resync failed ");
 	}
 	assert_int_equal(events_of(&w, EVENT_REPLICA_STUCK), 1);
-	says(&w, "resync-loop", "full resyncs in a row have failed");
+	assert_finding(&w, "resync-loop", "full resyncs in a row have failed");
 	assert_true(events_of(&w, EVENT_RESYNC) <= 3);
 	assert_int_equal(replica_verdict(&w, 21003).health, HEALTH_OK);
 	/* The problem clears only after the link has stayed up for 10 s. */

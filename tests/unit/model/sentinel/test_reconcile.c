@@ -100,7 +100,7 @@ static void stranded_replica_advises_repoint(void **state)
 	for (int i = 0; i < SIM_SENTINELS; i++)
 		s.sentinels[i].replicas &= ~(1u << 3);
 	sim_run(&s, 40);
-	assert_told(
+	assert_warning(
 	    &s.w,
 	    "replica 21004 still replicates from 21001, which is down, and no Sentinel lists it",
 	    "type :repoint");

@@ -465,7 +465,7 @@ static void test_node_second_master(void **state)
 		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", &lowest, 1);
 	char *frame = draw_node(&w, 21002, 60, 200, false);
 	assert_has(frame, "3 of 3 Sentinels would promote it");
-	assert_lacks(frame, "its history");
+	assert_lacks(frame, "it runs as a second master");
 	free(frame);
 	info_master(&w, 21002, 9000, "");
 	frame = draw_node(&w, 21002, 60, 200, false);
