@@ -92,6 +92,7 @@ libactions_a_SOURCES += \
 	src/actions/switchover/recovery_sentinel.c \
 	src/actions/switchover/recovery_settings.c \
 	src/actions/switchover/repair.c \
+	src/actions/switchover/rollback.c src/actions/switchover/rollback.h \
 	src/actions/switchover/sentinel_dialog.c \
 	src/actions/switchover/sentinel_fence.c \
 	src/actions/switchover/sentinel_journal.c \

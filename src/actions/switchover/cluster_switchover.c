@@ -28,6 +28,7 @@ enum cluster_switchover_step {
 	SHARD_FAILOVER,
 	SHARD_DEMOTION,
 	SHARD_UNPAUSE,
+	SHARD_ABORT, /* the rollback runs (rollback.h) */
 	SHARD_END
 };
 
@@ -265,19 +266,13 @@ static void start_attempt(struct action *a, int64_t now_ms)
 	enter(a, SHARD_LIST, now_ms);
 }
 
-/* Resumes writes before the action ends. */
-static void roll_back(struct action *a, int64_t now_ms)
-{
-	enter(a, SHARD_UNPAUSE, now_ms);
-}
-
 static void begin(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *old = failover_old_master(a, m, a->on.deployment_id);
 	struct cluster_switchover *v = a->switchover->cluster;
 
 	v->pauses_writes = old && !cluster_switchover_redirects(old);
-	steps_init(&v->run, old, PAUSE_MS, roll_back);
+	steps_init(&v->run, old, PAUSE_MS);
 	start_attempt(a, now_ms);
 }
 
@@ -386,9 +381,9 @@ static bool next_failover(struct action *a, const struct model *m, int64_t now_m
 	if (v->sent > 0)
 		return false;
 	if (!new || (old && node_says_replica(old))) {
-		steps_abort(a, now_ms,
-			    new ? "not sent: another failover happened meanwhile"
-				: "not sent: the replica is gone");
+		switchover_abort(a, now_ms,
+				 new ? "not sent: another failover happened meanwhile"
+				     : "not sent: the replica is gone");
 		return false;
 	}
 	/* The pause has expired, so disconnected clients may be blocked again: start over. */
@@ -436,6 +431,8 @@ static bool step_next(struct action *a, const struct model *m, int64_t now_ms,
 		return close_next(a, old_id, &v->blocked, out);
 	case SHARD_FAILOVER:
 		return next_failover(a, m, now_ms, out);
+	case SHARD_ABORT:
+		return rollback_next(a, now_ms, out);
 	case SHARD_UNPAUSE:
 		return next_unpause(a, old_id, out);
 	default:
@@ -459,7 +456,8 @@ static bool cluster_switchover_next(struct action *a, const struct model *m, int
 			return true;
 		if (v->run.step != before)
 			continue;
-		if (v->unanswered > 0 || v->run.step == SHARD_DEMOTION || v->run.step == SHARD_END)
+		if (v->unanswered > 0 || v->run.step == SHARD_DEMOTION ||
+		    v->run.step >= SHARD_ABORT)
 			return false;
 		if (v->run.step == SHARD_UNPAUSE)
 			finish(a, now_ms);
@@ -473,14 +471,8 @@ static bool cluster_switchover_stop(struct action *a, int64_t now_ms)
 {
 	struct cluster_switchover *v = a->switchover->cluster;
 
-	if (v->run.step < SHARD_FAILOVER || (v->run.step == SHARD_FAILOVER && v->sent == 0)) {
-		if (v->run.paused_ms != 0)
-			steps_abort(a, now_ms,
-				    "not sent: stopped before the replica got the command");
-		else
-			action_end(a, ACTION_FAILED,
-				   "not sent: stopped before the replica got the command");
-	}
+	if (v->run.step < SHARD_FAILOVER || (v->run.step == SHARD_FAILOVER && v->sent == 0))
+		switchover_abort(a, now_ms, "not sent: stopped before the replica got the command");
 	return !action_is_over(a) && !cluster_switchover_is_done(a);
 }
 
@@ -572,7 +564,8 @@ static void handle_failover_reply(struct action *a, enum answer answer, const ch
 		if (a->refused == ERROR_NOPERM)
 			permission_format(lacks, sizeof(lacks), a->sheet.command, text);
 		v->refused = true;
-		steps_abort(a, now_ms, "refused: %s", a->refused == ERROR_NOPERM ? lacks : text);
+		switchover_abort(a, now_ms, "refused: %s",
+				 a->refused == ERROR_NOPERM ? lacks : text);
 		return;
 	}
 	enter(a, SHARD_DEMOTION, now_ms);
@@ -588,7 +581,8 @@ static void cluster_switchover_replied(struct action *a, const struct model *m, 
 	struct cluster_switchover *v = a->switchover->cluster;
 
 	(void)m;
-
+	if (rollback_replied(a, index, answer, now_ms))
+		return;
 	if (is_reply_to_step(a, index, SHARD_FAILOVER)) {
 		v->unanswered--;
 		handle_failover_reply(a, answer, text, now_ms);
@@ -611,6 +605,8 @@ static const struct switchover_ops cluster_switchover_ops = {
     .next = cluster_switchover_next,
     .replied = cluster_switchover_replied,
     .stop = cluster_switchover_stop,
+    .rollback_step = SHARD_ABORT,
+    .rolled_back = finish,
     .progress = record_progress,
     .waited_ms = waited_ms,
     .probe_replied = cluster_switchover_permission_replied,

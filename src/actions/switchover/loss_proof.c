@@ -33,6 +33,9 @@ struct loss_proof loss_proof_of_switchover(const struct loss_proof_facts *f)
 		return (struct loss_proof){.kind = PROOF_WRITABLE};
 	if (!f->new || !is_id(f->new->replid2, f->replid) || f->new->second_repl_offset <= 0)
 		return (struct loss_proof){.kind = PROOF_UNKNOWN};
+	/* A third replication id: somebody has promoted the old master again, or another replica. */
+	if (old && is_id(old->replid2, f->replid) && !is_id(old->replid, f->new->replid))
+		return (struct loss_proof){.kind = PROOF_UNKNOWN};
 	promotion_offset = f->new->second_repl_offset - 1;
 	if (f->rejoined || (f->held && f->offset != FACT_UNKNOWN && promotion_offset >= f->offset))
 		return (struct loss_proof){.kind = PROOF_NO_LOSS};

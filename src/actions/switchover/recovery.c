@@ -111,6 +111,9 @@ static void record_evidence(struct recovery *r)
 	 */
 	r->old_was_writable |= r->nodes[JOURNAL_OLD_MASTER].reach == REACH_ANSWERED &&
 			       !recovery_is_same_process(r, JOURNAL_OLD_MASTER);
+	/* A promotion gives it a new replication id. */
+	r->old_was_writable |= recovery_has_role(r, JOURNAL_OLD_MASTER, ROLE_MASTER) &&
+			       strcmp(r->nodes[JOURNAL_OLD_MASTER].info.replid, j->replid) != 0;
 	/*
 	 * If the old master is a replica of itself, its queued demotion ran when the pause ended.
 	 */

@@ -107,7 +107,11 @@ enum action_stage recovery_conclude(const struct recovery *r, const struct actio
 									   : FACT_UNKNOWN,
 						  line, size);
 		}
-		return stage;
+		if (!r->old_was_writable || result->master != JOURNAL_OLD_MASTER)
+			return stage;
+		concluded = recovery_outcome(r, own, sizeof(own));
+		text_append(line, size, "; %s", own);
+		return concluded;
 	}
 	text_format(own, sizeof(own), "%s", line);
 	concluded = recovery_outcome(r, line, size);

@@ -131,6 +131,35 @@ bool recovery_complete_promotion(struct recovery *r, size_t master)
 	return resume_writes(r);
 }
 
+/* Points the replicas back at the old master if the switchover has pointed them elsewhere. */
+static bool restore_replicas(struct recovery *r)
+{
+	bool is_done = true;
+
+	for (size_t i = OLD + 1; i < r->journal->node_count; i++) {
+		if (!(r->journal->progress.repointed & NODE_BIT(i)) ||
+		    !recovery_has_role(r, i, ROLE_REPLICA) || recovery_points_at(r, i, OLD) ||
+		    would_lose_its_data(r, i, OLD))
+			continue;
+		repoint(r, i, OLD);
+		is_done = recovery_mark_incomplete(r, "%s does not replicate from the master",
+						   RECOVERY_ADDR(r, i));
+	}
+	return is_done;
+}
+
+/* True if the old master is still where the switchover put it, and has no master there. */
+static bool is_stranded(const struct recovery *r)
+{
+	if (r->journal->kind == KIND_REPLICATION)
+		return r->journal->candidate != JOURNAL_NONE &&
+		       recovery_points_at(r, OLD, r->journal->candidate);
+	for (size_t i = OLD; i < r->journal->node_count; i++)
+		if (recovery_points_at(r, OLD, i))
+			return !recovery_has_role(r, i, ROLE_MASTER);
+	return false;
+}
+
 bool recovery_roll_back(struct recovery *r)
 {
 	if (r->nodes[OLD].reach != REACH_ANSWERED)
@@ -140,13 +169,16 @@ bool recovery_roll_back(struct recovery *r)
 		return recovery_mark_incomplete(r, "no replica was promoted");
 	if (recovery_has_role(r, OLD, ROLE_MASTER)) {
 		r->result.master = OLD;
-		return resume_writes(r);
+		return resume_writes(r) && restore_replicas(r);
 	}
 	if (!r->journal->progress.roles)
 		return true; /* this switchover did not demote the old master */
 	if (!has_original_replid(r))
 		return r->nodes[OLD].info.master_link_up == 1 ||
 		       recovery_mark_incomplete(r, "%s has replicated from another master since",
+						RECOVERY_ADDR(r, OLD));
+	if (!is_stranded(r))
+		return recovery_mark_incomplete(r, "%s was pointed at another master",
 						RECOVERY_ADDR(r, OLD));
 	r->old_was_writable = true;
 	cancel_queued_demotion(r);
@@ -199,6 +231,20 @@ static bool is_running_failover(const struct recovery *r)
 	       strcmp(state, "no-failover") != 0;
 }
 
+/*
+ * True if somebody else promoted `master` with all writes, just before the switchover pointed the
+ * old master at the candidate.
+ */
+static bool was_overtaken_by(const struct recovery *r, size_t master)
+{
+	const struct info_facts *old = &r->nodes[OLD].info, *new = &r->nodes[master].info;
+
+	return r->purpose != RECOVERY_REPAIR && is_stranded(r) &&
+	       (strcmp(old->replid, new->replid) == 0 ||
+		(strcmp(old->replid, new->replid2) == 0 &&
+		 old->master_repl_offset < new->second_repl_offset));
+}
+
 static bool standalone_roles(struct recovery *r)
 {
 	size_t candidate = r->journal->candidate, master = find_new_master(r);
@@ -209,6 +255,13 @@ static bool standalone_roles(struct recovery *r)
 	if (master != JOURNAL_NONE && recovery_has_role(r, OLD, ROLE_MASTER))
 		return recovery_mark_incomplete(r, "%s and %s are both masters: demote one",
 						RECOVERY_ADDR(r, OLD), RECOVERY_ADDR(r, master));
+	for (size_t i = master + 1; master != JOURNAL_NONE && i < r->journal->node_count; i++)
+		if (recovery_has_role(r, i, ROLE_MASTER) && (r->other_masters & NODE_BIT(i)))
+			return recovery_mark_incomplete(r, "%s and %s are both masters: demote one",
+							RECOVERY_ADDR(r, master),
+							RECOVERY_ADDR(r, i));
+	if (master != JOURNAL_NONE && master != candidate && was_overtaken_by(r, master))
+		repoint(r, OLD, master);
 	if (master != JOURNAL_NONE && master != candidate && !recovery_points_at(r, OLD, master))
 		return recovery_mark_incomplete(r, "%s is master, and was not chosen",
 						RECOVERY_ADDR(r, master));

@@ -229,7 +229,7 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 		    "after a restart the old master is master again, unless you run CONFIG REWRITE "
 		    "there: %s",
 		    s->unwritten);
-	if (s->requested_ms != 0 && !s->demotion_queued)
+	if (s->requested_ms != 0 && !a->switchover->demotion.was_sent)
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "clients",
 		    "got the error READONLY while they waited: on each data node redoubt "
@@ -250,7 +250,8 @@ int64_t sentinel_switchover_waited_ms(const struct action *a)
 	int64_t ms;
 
 	if (s->run.why[0] != '\0')
-		return !s->in_doubt && s->run.paused_ms != 0 && s->run.released_ms != 0
+		return !s->in_doubt && !s->run.maybe_demoted && s->run.paused_ms != 0 &&
+			       s->run.released_ms != 0
 			   ? s->run.released_ms - s->run.paused_ms
 			   : FACT_UNKNOWN;
 	/* If the clients could not be measured, use the duration of the write pause. */

@@ -203,7 +203,7 @@ bool sentinel_fence_still_fits(const struct action *a, const struct model *m)
 static bool must_be_lowered(const struct sentinel_switchover *s)
 {
 	if (s->run.step == SWITCH_ABORT)
-		return !s->keeps_fence;
+		return s->run.rollback.phase == ROLLBACK_UNPAUSE && !s->keeps_fence;
 	return s->run.step == SWITCH_UNPAUSE;
 }
 
@@ -233,6 +233,6 @@ void sentinel_fence_replied(struct action *a, enum fence_state sent_in, enum ans
 	}
 	s->fence = FENCE_RAISED;
 	if (answer != ANSWER_OK && s->run.step == SWITCH_ARM)
-		steps_abort(a, now_ms, "nothing was changed: the master could not be fenced: %s",
-			    text);
+		switchover_abort(a, now_ms,
+				 "nothing was changed: the master could not be fenced: %s", text);
 }

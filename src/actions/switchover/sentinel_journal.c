@@ -70,18 +70,25 @@ void sentinel_switchover_progress(const struct action *a, struct journal *j)
 	struct journal_progress *p = &j->progress;
 	size_t leader = journal_find_node(j, s->sentinel_id);
 
-	if ((s->run.step == SWITCH_FAILOVER || s->run.step == SWITCH_REASSIGN) && s->run.sent &&
-	    leader != JOURNAL_NONE)
+	bool is_requesting = s->run.step == SWITCH_FAILOVER || s->run.step == SWITCH_REASSIGN;
+
+	if ((is_requesting ? s->run.sent : s->requested_ms != 0) && leader != JOURNAL_NONE)
 		p->asked |= UINT64_C(1) << leader;
+	for (size_t i = 0; i < s->other_count; i++) {
+		size_t node = journal_find_node(j, s->others[i].id);
+
+		if (s->others[i].sent_master_id != 0 && node != JOURNAL_NONE)
+			p->repointed |= UINT64_C(1) << node;
+	}
 	steps_progress(&s->run, p);
 	p->saw_two_promoted = s->saw_two_promoted;
-	p->roles |= s->demotion_queued || p->asked != 0;
+	p->roles |= a->switchover->demotion.was_sent || p->asked != 0;
 	if (!a->suspended && a->switchover->demotion.state != SAFEGUARD_TRIGGERED)
 		p->demotion_queued = a->switchover->demotion.state == SAFEGUARD_PLACED;
 	/* The queued demotion can also run during a recovery, when no step records it. */
 	p->held |= p->demotion_queued && a->switchover->demotion.state == SAFEGUARD_TRIGGERED &&
 		   s->run.why[0] == '\0';
-	if (s->demotion_queued)
+	if (a->switchover->demotion.was_sent)
 		number_parse(a->switchover->demotion.client_id,
 			     strlen(a->switchover->demotion.client_id), 1, INT64_MAX,
 			     &p->demotion_client_id);

@@ -225,17 +225,17 @@ static void abort_in_doubt(struct action *a, const struct model *m, uint32_t sen
 	s->in_doubt = true;
 	s->keeps_fence = s->fence != FENCE_NONE;
 	if (s->keeps_fence) {
-		steps_abort(a, now_ms,
-			    "no replica was promoted in time; the fence stays, since Sentinel %s "
-			    "may still promote one",
-			    steps_addr(m, sentinel_id, addr));
+		switchover_abort(
+		    a, now_ms,
+		    "no replica was promoted in time; the fence stays, since Sentinel %s "
+		    "may still promote one",
+		    steps_addr(m, sentinel_id, addr));
 		return;
 	}
-	steps_abort(a, now_ms,
-		    "no replica was promoted in time, and the old master accepts writes "
-		    "again. THEY WILL BE LOST if "
-		    "Sentinel %s still promotes one",
-		    steps_addr(m, sentinel_id, addr));
+	switchover_abort(a, now_ms,
+			 "no replica was promoted in time. Writes to the old master WILL BE LOST "
+			 "if Sentinel %s still promotes one",
+			 steps_addr(m, sentinel_id, addr));
 }
 
 static void abort_switchover(struct action *a, const struct model *m, const struct group *g,
@@ -248,11 +248,12 @@ static void abort_switchover(struct action *a, const struct model *m, const stru
 	    !is_dead(model_node(m, s->hung_id), now_ms))
 		abort_in_doubt(a, m, s->hung_id, now_ms);
 	else if (is_dead(model_node(m, s->sentinel_id), now_ms))
-		steps_abort(a, now_ms,
-			    "the Sentinel that got the command died before a replica was promoted");
+		switchover_abort(
+		    a, now_ms,
+		    "the Sentinel that got the command died before a replica was promoted");
 	else
-		steps_abort(a, now_ms, "the Sentinel gave up: %s",
-			    abort_cause_text(aborted ? f->abort_cause : ABORT_NO_PROMOTION));
+		switchover_abort(a, now_ms, "the Sentinel gave up: %s",
+				 abort_cause_text(aborted ? f->abort_cause : ABORT_NO_PROMOTION));
 }
 
 static void expire_failover(struct sentinel_switchover *s, const struct model *m,

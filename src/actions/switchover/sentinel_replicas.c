@@ -20,23 +20,14 @@ void sentinel_replicas_list(struct sentinel_switchover *s, const struct model *m
 	}
 }
 
-/*
- * Returns the id of the master that the replica must replicate from: the new master, or the old one
- * after an abort. Returns 0 if no change is needed.
- */
-static uint32_t upstream_of(const struct sentinel_switchover *s, const struct other_replica *o)
-{
-	if (s->run.why[0] != '\0')
-		return o->sent_master_id != 0 ? s->run.old_id : 0;
-	return s->run.step >= SWITCH_ANNOUNCE ? s->run.new_id : 0;
-}
-
 bool sentinel_replicas_next(struct sentinel_switchover *s, const struct model *m,
 			    struct action_command *out)
 {
+	if (s->run.rollback.phase != ROLLBACK_NONE || s->run.step < SWITCH_ANNOUNCE)
+		return false;
 	for (size_t i = 0; i < s->other_count; i++) {
 		struct other_replica *o = &s->others[i];
-		const struct node *to = model_node(m, upstream_of(s, o));
+		const struct node *to = model_node(m, s->run.new_id);
 
 		if (to == NULL || to->id == o->sent_master_id || to->id == o->id)
 			continue;

@@ -25,7 +25,7 @@ void sentinel_switchover_check_demotion(struct action *a, int64_t now_ms)
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 
-	if (!s->demotion_queued || s->run.step > SWITCH_CANCEL_DEMOTION)
+	if (!a->switchover->demotion.was_sent || !sentinel_switchover_needs_safeguards(s))
 		return;
 	s->run.demotion_is_queued = a->switchover->demotion.state == SAFEGUARD_PLACED ||
 				    a->switchover->demotion.state == SAFEGUARD_TRIGGERED;
@@ -46,10 +46,8 @@ static void handle_pause_reply(struct action *a, const struct model *m, enum ans
 	if (s->run.step != SWITCH_PAUSE)
 		return;
 	if (answer != ANSWER_OK) {
-		/* After a refusal, skip CLIENT UNPAUSE: it could end another client's pause. */
-		s->run.sent = answer != ANSWER_REFUSED;
-		steps_abort(a, now_ms, "nothing was changed: the master does not pause writes: %s",
-			    text);
+		switchover_abort(a, now_ms,
+				 "nothing was changed: the master does not pause writes: %s", text);
 	} else {
 		if (old != NULL)
 			client_impact_begin(a, m, old, s->run.renewed_ms, false);
@@ -57,20 +55,23 @@ static void handle_pause_reply(struct action *a, const struct model *m, enum ans
 	}
 }
 
-/* Only an error reply aborts: without a reply, SENTINEL FAILOVER may still run. */
+/*
+ * Without a reply, SENTINEL FAILOVER may still run. INPROG means that somebody else was faster;
+ * that failover loses no write either, provided that the pause continues.
+ */
 static void handle_failover_reply(struct action *a, enum answer answer, const char *text,
 				  int64_t now_ms)
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 
-	if (answer != ANSWER_REFUSED) {
+	if (answer != ANSWER_REFUSED || strncmp(text, "INPROG ", 7) == 0) {
 		s->requested_ms = now_ms;
 		s->failover_unconfirmed = steps_reply_is_missing(answer);
 		action_go_on(a, ACTION_ACCEPTED, "%s", text);
 		steps_done(&s->run, SWITCH_READ_ONLY, now_ms);
 		return;
 	}
-	steps_abort(a, now_ms, "nothing was changed: the Sentinel refused: %s", text);
+	switchover_abort(a, now_ms, "nothing was changed: the Sentinel refused: %s", text);
 }
 
 static void handle_reassign_reply(struct sentinel_switchover *s, enum answer answer,
@@ -81,18 +82,6 @@ static void handle_reassign_reply(struct sentinel_switchover *s, enum answer ans
 	s->leader_is_gone = answer != ANSWER_OK && strncmp(text, "INPROG ", 7) != 0;
 	enter_next_stage(s, answer, s->run.new_id != 0 ? SWITCH_ANNOUNCE : SWITCH_PROMOTION,
 			 now_ms);
-}
-
-static void handle_unpause_reply(struct sentinel_switchover *s, enum answer answer, int64_t now_ms)
-{
-	/*
-	 * Only a successful first attempt counts: a master that was silent may have restarted and
-	 * lost data.
-	 */
-	if (s->unpauses++ == 0 && answer == ANSWER_OK)
-		s->run.released_ms = now_ms;
-	if (steps_unpause_replied(&s->run, answer, now_ms) != UNPAUSE_AGAIN)
-		steps_done(&s->run, SWITCH_CLEANUP, now_ms);
 }
 
 static void handle_priority_reply(struct action *a, const struct model *m, size_t index,
@@ -110,8 +99,8 @@ static void handle_priority_reply(struct action *a, const struct model *m, size_
 		snprintf(s->target.refusal, sizeof(s->target.refusal), "%s", text);
 		return;
 	}
-	steps_abort(a, now_ms, "nothing was changed: replica-priority of %s: %s",
-		    steps_addr(m, s->target.changes[change].node_id, addr), text);
+	switchover_abort(a, now_ms, "nothing was changed: replica-priority of %s: %s",
+			 steps_addr(m, s->target.changes[change].node_id, addr), text);
 }
 
 /* Without a reply, REPLICAOF may still have demoted the old master. */
@@ -162,13 +151,6 @@ static void handle_step_down_reply(struct action *a, size_t index, enum answer a
 	}
 }
 
-/* Retries the cancellation if there was no reply, because the demotion may still be queued. */
-static void handle_cancel_reply(struct steps *r, enum answer answer, int64_t now_ms)
-{
-	if (answer == ANSWER_OK || answer == ANSWER_REFUSED || !steps_retry(r, r->since_ms, now_ms))
-		steps_enter(r, SWITCH_RESTORE_MASTER, now_ms);
-}
-
 static void handle_timeout_reply(struct sentinel_switchover *s, enum answer answer,
 				 const char *text, int64_t now_ms)
 {
@@ -212,7 +194,8 @@ void sentinel_switchover_replied(struct action *a, const struct model *m, size_t
 
 	if (index >= a->command_count)
 		return;
-	switch (s->run.commands[index].step) {
+	switch (rollback_replied(a, index, answer, now_ms) ? SWITCH_ABORT
+							   : s->run.commands[index].step) {
 	case SWITCH_CHOOSE:
 	case SWITCH_RESTORE_PRIORITY:
 	case SWITCH_REWRITE_REPLICA:
@@ -230,9 +213,6 @@ void sentinel_switchover_replied(struct action *a, const struct model *m, size_t
 	case SWITCH_STEP_DOWN:
 		handle_step_down_reply(a, s->run.commands[index].part, answer, text, now_ms);
 		break;
-	case SWITCH_CANCEL_DEMOTION:
-		handle_cancel_reply(&s->run, answer, now_ms);
-		break;
 	case SWITCH_TIMEOUT:
 		report_save_failure(a, m, text, now_ms);
 		handle_timeout_reply(s, answer, text, now_ms);
@@ -243,10 +223,6 @@ void sentinel_switchover_replied(struct action *a, const struct model *m, size_t
 	case SWITCH_REASSIGN:
 		handle_reassign_reply(s, answer, text, now_ms);
 		break;
-	case SWITCH_RESTORE_MASTER:
-		s->in_doubt |= steps_restore_master_replied(
-		    &s->run, answer, "no replica was promoted", SWITCH_ABORT, now_ms);
-		break;
 	case SWITCH_UNPAUSE:
 		s->run.released_ms = now_ms;
 		enter_next_stage(s, answer, SWITCH_REWRITE, now_ms);
@@ -256,9 +232,6 @@ void sentinel_switchover_replied(struct action *a, const struct model *m, size_t
 		break;
 	case SWITCH_REWRITE:
 		handle_rewrite_reply(a, answer, text, now_ms);
-		break;
-	case SWITCH_ABORT:
-		handle_unpause_reply(s, answer, now_ms);
 		break;
 	default:
 		break;

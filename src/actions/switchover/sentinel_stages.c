@@ -30,16 +30,17 @@ static bool abort_if_group_changed(struct action *a, const struct model *m, cons
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (master != NULL && master->id != model_node_resolve(m, s->run.old_id))
-		steps_abort(
+		switchover_abort(
 		    a, now_ms,
 		    "nothing was sent: %s is master now, by another failover" LOST_WRITES_WARNING,
 		    endpoint_format(&master->addr, addr));
 	else if (group_failover_running(m, g, now_ms))
-		steps_abort(a, now_ms,
-			    "nothing was sent: another failover has started" LOST_WRITES_WARNING);
+		switchover_abort(
+		    a, now_ms,
+		    "nothing was sent: another failover has started" LOST_WRITES_WARNING);
 	else if (!sentinel_fence_still_fits(a, m))
-		steps_abort(a, now_ms,
-			    "nothing was changed: a replica has joined or left the master");
+		switchover_abort(a, now_ms,
+				 "nothing was changed: a replica has joined or left the master");
 	else
 		return false;
 	return true;
@@ -62,9 +63,9 @@ static void wait_until_seen(struct action *a, const struct model *m, const struc
 	else if (now_ms - s->run.since_ms > SEEN_MS && s->target.is_automatic)
 		continue_without_choice(s, now_ms);
 	else if (now_ms - s->run.since_ms > SEEN_MS)
-		steps_abort(a, now_ms,
-			    "nothing was changed: the Sentinel has not read the new "
-			    "replica-priority within 15 s");
+		switchover_abort(a, now_ms,
+				 "nothing was changed: the Sentinel has not read the new "
+				 "replica-priority within 15 s");
 	else
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "waiting until the Sentinel has read the new replica-priority (10 s at "
@@ -123,7 +124,7 @@ static void wait_for_catch_up(struct action *a, const struct model *m, const str
 	else if (count > 0)
 		steps_done(r, SWITCH_TIMING, now_ms);
 	else if (now_ms - r->since_ms > STEPS_CATCH_UP_MS)
-		steps_abort(a, now_ms, "nothing was changed: no replica can be promoted now");
+		switchover_abort(a, now_ms, "nothing was changed: no replica can be promoted now");
 }
 
 /* --- while writes wait ---------------------------------------------------------------------------
@@ -138,15 +139,37 @@ static void record_synced_replicas(struct sentinel_switchover *s, const struct m
 			s->synced_ids[s->synced_count++] = g->member_ids[i];
 }
 
-static void arm(struct action *a, int64_t now_ms)
+/*
+ * Requests the failover, unless somebody else's has begun during the pause. A second one could
+ * promote another replica in the same epoch, so the switchover completes the first instead.
+ */
+static void start_failover(struct action *a, const struct model *m, const struct group *g,
+			   int64_t now_ms)
+{
+	struct sentinel_switchover *s = a->switchover->sentinel;
+	const struct failover_record *f = failover_record_of(a, m, g);
+
+	steps_done(&s->run, SWITCH_FAILOVER, now_ms);
+	if (f == NULL || failover_leader_gave_up(f))
+		return;
+	if (f->leader_id != 0)
+		s->sentinel_id = a->target_ids[0] = f->leader_id;
+	s->requested_ms = now_ms;
+	action_go_on(a, ACTION_ACCEPTED, "another failover has started; completing that one");
+	action_step(a, now_ms, "%s", a->outcome);
+	steps_enter(&s->run, SWITCH_READ_ONLY, now_ms);
+}
+
+static void arm(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 
-	s->demotion_queued = a->switchover->demotion.state == SAFEGUARD_READY;
+	a->switchover->demotion.was_sent = a->switchover->demotion.state == SAFEGUARD_READY;
 	a->switchover->fence.offset = s->run.offset;
-	steps_done(&s->run,
-		   s->demotion_queued || s->fence != FENCE_NONE ? SWITCH_ARM : SWITCH_FAILOVER,
-		   now_ms);
+	if (a->switchover->demotion.was_sent || s->fence != FENCE_NONE)
+		steps_done(&s->run, SWITCH_ARM, now_ms);
+	else
+		start_failover(a, m, g, now_ms);
 }
 
 /*
@@ -157,9 +180,10 @@ static bool is_armed(const struct action *a)
 {
 	const struct sentinel_switchover *s = a->switchover->sentinel;
 	bool has_placeholders =
-	    s->demotion_queued && s->fence != FENCE_NONE && s->run.demotion_is_queued;
+	    a->switchover->demotion.was_sent && s->fence != FENCE_NONE && s->run.demotion_is_queued;
 
-	return (!s->demotion_queued || a->switchover->demotion.state != SAFEGUARD_READY) &&
+	return (!a->switchover->demotion.was_sent ||
+		a->switchover->demotion.state != SAFEGUARD_READY) &&
 	       (s->fence == FENCE_NONE || s->fence == FENCE_RAISED) &&
 	       (!has_placeholders || a->switchover->fence.placeholders != SAFEGUARD_READY);
 }
@@ -168,17 +192,20 @@ static bool is_armed(const struct action *a)
  * Delays SENTINEL FAILOVER until the old master's safeguards are confirmed, because their commands
  * could otherwise arrive after the pause has expired.
  */
-static void wait_until_armed(struct action *a, int64_t now_ms)
+static void wait_until_armed(struct action *a, const struct model *m, const struct group *g,
+			     int64_t now_ms)
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (now_ms > s->run.held_until_ms || s->run.lapsed ||
 	    a->switchover->demotion.state == SAFEGUARD_TRIGGERED)
-		steps_abort(a, now_ms, "nothing was changed: the pause of writes ended too early");
+		switchover_abort(a, now_ms,
+				 "nothing was changed: the pause of writes ended too early");
 	else if (is_armed(a))
-		steps_done(&s->run, SWITCH_FAILOVER, now_ms);
+		start_failover(a, m, g, now_ms);
 	else if (now_ms - s->run.since_ms > ARM_MS)
-		steps_abort(a, now_ms, "nothing was changed: the master did not answer in time");
+		switchover_abort(a, now_ms,
+				 "nothing was changed: the master did not answer in time");
 }
 
 static void wait_for_drain(struct action *a, const struct model *m, const struct group *g,
@@ -188,15 +215,18 @@ static void wait_for_drain(struct action *a, const struct model *m, const struct
 	size_t count;
 
 	steps_record_offset(&s->run, m);
+	s->is_overtaken = failover_record_of(a, m, g) != NULL;
 	if (now_ms > s->run.held_until_ms)
-		steps_abort(a, now_ms, STEPS_NOT_RENEWED);
+		switchover_abort(a, now_ms, STEPS_NOT_RENEWED);
 	else if (find_lagging_candidate(a, m, g, now_ms, &count) == NULL && count > 0) {
 		record_synced_replicas(s, m, g);
-		arm(a, now_ms);
-	} else if (now_ms - s->run.paused_ms > STEPS_DRAIN_MS)
-		steps_abort(a, now_ms, "nothing was changed: %s",
-			    s->run.offset != FACT_UNKNOWN ? "no replica had every write in time"
-							  : "the master did not answer in time");
+		arm(a, m, g, now_ms);
+	} else if (now_ms - s->run.paused_ms > STEPS_DRAIN_MS &&
+		   !abort_if_group_changed(a, m, g, now_ms))
+		switchover_abort(a, now_ms, "nothing was changed: %s",
+				 s->run.offset != FACT_UNKNOWN
+				     ? "no replica had every write in time"
+				     : "the master did not answer in time");
 }
 
 /* --- after the promotion -------------------------------------------------------------------------
@@ -229,7 +259,7 @@ static void end_aborted(struct action *a, const struct model *m)
 {
 	const struct sentinel_switchover *s = a->switchover->sentinel;
 	char unrestored[SENTENCE_BYTES], waited[SENTENCE_BYTES] = "", took[UNITS_BYTES];
-	int64_t waited_ms = sentinel_switchover_waited_ms(a);
+	int64_t waited_ms = s->is_overtaken ? FACT_UNKNOWN : sentinel_switchover_waited_ms(a);
 
 	sentinel_switchover_format_unrestored(a, m, unrestored, sizeof(unrestored));
 	a->switchover->claim = waited_ms != FACT_UNKNOWN ? CLAIM_NO_LOSS : CLAIM_NOTHING;
@@ -262,8 +292,9 @@ static void advance_without_sentinels(struct action *a, const struct model *m, i
 	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (s->run.step <= SWITCH_EXPIRE)
-		steps_abort(a, now_ms, "the Sentinels no longer watch %s, its master is as before",
-			    a->subject);
+		switchover_abort(a, now_ms,
+				 "the Sentinels no longer watch %s, its master is as before",
+				 a->subject);
 	else if (s->run.step == SWITCH_ANNOUNCE || s->run.step == SWITCH_REASSIGN)
 		steps_enter(&s->run, SWITCH_STEP_DOWN, now_ms);
 	else if (s->run.step == SWITCH_HOLD)
@@ -312,7 +343,7 @@ void sentinel_switchover_advance(struct action *a, const struct model *m, const 
 	else if (s->run.step == SWITCH_DRAIN)
 		wait_for_drain(a, m, g, now_ms);
 	else if (s->run.step == SWITCH_ARM)
-		wait_until_armed(a, now_ms);
+		wait_until_armed(a, m, g, now_ms);
 	else if (s->run.step == SWITCH_PROMOTION || s->run.step == SWITCH_EXPIRE)
 		sentinel_promotion_wait(a, m, g, now_ms);
 	else if (s->run.step == SWITCH_ANNOUNCE)

@@ -52,18 +52,9 @@ bool sentinel_switchover_possible(const struct model *m, const struct group *g, 
 	return why[0] == '\0';
 }
 
-static void roll_back(struct action *a, int64_t now_ms)
+static void rolled_back(struct action *a, int64_t now_ms)
 {
-	struct sentinel_switchover *s = a->switchover->sentinel;
-	bool may_pause = s->run.paused_ms != 0 || (s->run.step == SWITCH_PAUSE && s->run.sent);
-
-	sentinel_priority_restore(&s->target, now_ms);
-	steps_enter(&s->run,
-		    s->demotion_queued     ? SWITCH_CANCEL_DEMOTION
-		    : s->run.maybe_demoted ? SWITCH_RESTORE_MASTER
-		    : may_pause            ? SWITCH_ABORT
-					   : SWITCH_CLEANUP,
-		    now_ms);
+	steps_enter(a->switchover->steps, SWITCH_CLEANUP, now_ms);
 }
 
 bool sentinel_switchover_plan(struct action *a, const struct model *m, const struct group *g)
@@ -71,7 +62,7 @@ bool sentinel_switchover_plan(struct action *a, const struct model *m, const str
 	struct sentinel_switchover *s = mem_alloc(sizeof(*s));
 
 	*s = (struct sentinel_switchover){.sentinel_id = a->target_ids[0]};
-	steps_init(&s->run, model_node(m, a->old_master_id), pause_limit(g), roll_back);
+	steps_init(&s->run, model_node(m, a->old_master_id), pause_limit(g));
 	switchover_new(a, &sentinel_switchover_ops, &s->run)->sentinel = s;
 	a->by_commands = true;
 	sentinel_timeout_plan(&s->timeout, group_view_of(m, g, a->target_ids[0]));
@@ -103,17 +94,12 @@ bool sentinel_switchover_command(const struct action *a, const struct model *m,
 		STEPS_COMMAND(out, s->sentinel_id, "SENTINEL", "FAILOVER", a->subject);
 	else if (stage == SWITCH_READ_ONLY)
 		steps_replicaof_command(out, s->run.old_id, &parking);
-	else if (stage == SWITCH_RESTORE_MASTER)
-		STEPS_COMMAND(out, s->run.old_id, "REPLICAOF", "NO", "ONE");
-	else if (stage == SWITCH_CANCEL_DEMOTION)
-		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "ID",
-			      a->switchover->demotion.client_id);
 	else if (stage == SWITCH_DISCONNECT)
 		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "TYPE", "normal", "SKIPME",
 			      "yes");
 	else if (stage == SWITCH_REWRITE)
 		STEPS_COMMAND(out, s->run.old_id, "CONFIG", "REWRITE");
-	else if (stage == SWITCH_UNPAUSE || stage == SWITCH_ABORT)
+	else if (stage == SWITCH_UNPAUSE)
 		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "UNPAUSE");
 	else
 		return false;
@@ -128,12 +114,19 @@ bool sentinel_switchover_holds_writes(const struct sentinel_switchover *s)
 	       s->run.step <= SWITCH_HOLD;
 }
 
+bool sentinel_switchover_needs_safeguards(const struct sentinel_switchover *s)
+{
+	return s->run.step < SWITCH_ABORT || s->run.rollback.phase == ROLLBACK_CANCEL_DEMOTION;
+}
+
 static bool next_stage_command(struct action *a, const struct model *m, int64_t now_ms,
 			       struct action_command *out)
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 	enum sentinel_stage stage = s->run.step;
 
+	if (stage == SWITCH_ABORT)
+		return rollback_next(a, now_ms, out);
 	if (stage == SWITCH_STEP_DOWN)
 		return steps_step_down(a, stage, model_node(m, s->run.new_id), now_ms, out);
 	return steps_is_due(&s->run, now_ms) && sentinel_switchover_command(a, m, stage, out) &&
@@ -186,6 +179,8 @@ static bool sentinel_switchover_next(struct action *a, const struct model *m, in
 		before = s->run.step;
 		sentinel_switchover_advance(a, m, g, now_ms);
 	} while (s->run.step != before && !action_is_over(a));
+	if (s->run.rollback.phase != ROLLBACK_NONE)
+		sentinel_priority_restore(&s->target, now_ms);
 	if (sentinel_switchover_holds_writes(s) && steps_renew_pause(a, SWITCH_PAUSE, now_ms, out))
 		return true;
 	return !action_is_over(a) &&
@@ -201,7 +196,7 @@ static bool sentinel_switchover_stop(struct action *a, int64_t now_ms)
 	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (s->run.step <= SWITCH_ARM)
-		steps_abort(
+		switchover_abort(
 		    a, now_ms,
 		    s->run.step < SWITCH_PAUSE
 			? "nothing was changed: stopped before writes were paused"
@@ -210,8 +205,7 @@ static bool sentinel_switchover_stop(struct action *a, int64_t now_ms)
 	    sentinel_switchover_is_restored(s))
 		action_end(a, ACTION_FAILED, "%s", s->run.why);
 	return !action_is_over(a) &&
-	       (sentinel_switchover_holds_writes(s) || s->run.step == SWITCH_CANCEL_DEMOTION ||
-		s->run.step == SWITCH_RESTORE_MASTER || s->run.step == SWITCH_ABORT ||
+	       (sentinel_switchover_holds_writes(s) || s->run.step == SWITCH_ABORT ||
 		!sentinel_switchover_is_restored(s));
 }
 
@@ -245,15 +239,17 @@ static enum safeguard_need sentinel_switchover_wants_demotion(const struct actio
 	const struct sentinel_switchover *s = a->switchover->sentinel;
 
 	*node_id = s->run.old_id;
-	if (s->run.step < SWITCH_CATCH_UP || s->run.step > SWITCH_CANCEL_DEMOTION)
+	if (s->run.step < SWITCH_CATCH_UP || !sentinel_switchover_needs_safeguards(s))
 		return SAFEGUARD_UNWANTED;
-	return s->demotion_queued ? SAFEGUARD_NOW : SAFEGUARD_SOON;
+	return a->switchover->demotion.was_sent ? SAFEGUARD_NOW : SAFEGUARD_SOON;
 }
 
 const struct switchover_ops sentinel_switchover_ops = {
     .next = sentinel_switchover_next,
     .replied = sentinel_switchover_replied,
     .stop = sentinel_switchover_stop,
+    .rollback_step = SWITCH_ABORT,
+    .rolled_back = rolled_back,
     .progress = sentinel_switchover_progress,
     .waited_ms = sentinel_switchover_waited_ms,
     .probe_replied = sentinel_fence_probe_replied,

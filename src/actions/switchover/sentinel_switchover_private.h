@@ -24,10 +24,8 @@ enum sentinel_stage {
 	SWITCH_STEP_DOWN,
 	SWITCH_UNPAUSE,
 	SWITCH_DISCONNECT,
-	SWITCH_HOLD,            /* the old master refused to step down: wait for the Sentinels */
-	SWITCH_CANCEL_DEMOTION, /* rollback: cancel the demotion queued at the old master */
-	SWITCH_RESTORE_MASTER,  /* rollback: make the old master a master again */
-	SWITCH_ABORT,           /* rollback: CLIENT UNPAUSE */
+	SWITCH_HOLD,  /* the old master refused to step down: wait for the Sentinels */
+	SWITCH_ABORT, /* the rollback runs (rollback.h) */
 	SWITCH_REWRITE,
 	SWITCH_CLEANUP, /* wait until every setting is restored; then report the abort, if any */
 	SWITCH_DONE,
@@ -122,9 +120,6 @@ enum fence_state {
 struct sentinel_switchover {
 	struct steps run; /* state common to all switchovers */
 	uint32_t sentinel_id;
-	/* A demotion may be queued at the old master, to run when the pause ends. */
-	bool demotion_queued;
-	size_t unpauses; /* attempts at CLIENT UNPAUSE during the rollback, answered or not */
 	/* Node ids of the replicas that received all of the old master's writes during the
 	 * pause. */
 	uint32_t synced_ids[FORECAST_REPLICAS_MAX];
@@ -152,7 +147,8 @@ struct sentinel_switchover {
 	 * resume its failover. 0: none. */
 	uint32_t hung_id;
 	int64_t reassigned_ms;
-	bool in_doubt; /* the switchover was aborted, but the master may still change */
+	bool is_overtaken; /* another failover began before the old master was fenced */
+	bool in_doubt;     /* the switchover was aborted, but the master may still change */
 	enum fence_state fence;
 	/* min-replicas-to-write stays raised after an abort, because a Sentinel may still promote a
 	 * replica. */
@@ -168,6 +164,8 @@ extern const struct switchover_ops sentinel_switchover_ops;
 /* True while writes must stay paused at the old master, because any write that it accepted now
  * would be lost. */
 bool sentinel_switchover_holds_writes(const struct sentinel_switchover *s);
+/* False once the queued demotion is cancelled, or no longer needed. */
+bool sentinel_switchover_needs_safeguards(const struct sentinel_switchover *s);
 /* Writes the command of a stage. Returns false if the stage only waits, or has several commands. */
 bool sentinel_switchover_command(const struct action *a, const struct model *m,
 				 enum sentinel_stage stage, struct action_command *out);

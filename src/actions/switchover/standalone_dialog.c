@@ -11,7 +11,7 @@
 #include "actions/switchover/standalone_switchover_private.h"
 
 #define PAUSE_BASE_MS     80
-#define PAUSE_ROUND_TRIPS 2
+#define PAUSE_ROUND_TRIPS 3
 #define FAILOVER_PAUSE_MS                                                                          \
 	500 /* FAILOVER waits for the replica's acknowledgement, which comes once a second */
 

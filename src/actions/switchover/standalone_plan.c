@@ -24,8 +24,8 @@ const enum standalone_switchover_step *standalone_method_steps(enum standalone_m
 	     * dies after the promotion.
 	     */
 	    [METHOD_PAUSE] = {STANDALONE_CATCH_UP, STANDALONE_PAUSE, STANDALONE_DRAIN,
-			      STANDALONE_DEMOTE, STANDALONE_PROMOTE, STANDALONE_AWAIT_MASTER,
-			      STANDALONE_UNPAUSE, STANDALONE_REPOINT},
+			      STANDALONE_DEMOTE, STANDALONE_READ_ROLES, STANDALONE_PROMOTE,
+			      STANDALONE_AWAIT_MASTER, STANDALONE_UNPAUSE, STANDALONE_REPOINT},
 	    [METHOD_DEAD] = {STANDALONE_CHECK, STANDALONE_PROMOTE, STANDALONE_AWAIT_MASTER,
 			     STANDALONE_REPOINT},
 	    [METHOD_ORPHANED] = {STANDALONE_PROMOTE, STANDALONE_AWAIT_MASTER, STANDALONE_REPOINT},
@@ -49,9 +49,7 @@ bool standalone_step_command(const struct standalone_switchover *t,
 		steps_pause_command(&t->run, out);
 	else if (step == STANDALONE_PROMOTE)
 		STEPS_COMMAND(out, t->run.new_id, "REPLICAOF", "NO", "ONE");
-	else if (step == STANDALONE_RESTORE_MASTER)
-		STEPS_COMMAND(out, t->run.old_id, "REPLICAOF", "NO", "ONE");
-	else if (step == STANDALONE_UNPAUSE || step == STANDALONE_ABORT)
+	else if (step == STANDALONE_UNPAUSE)
 		STEPS_COMMAND(out, t->run.old_id, "CLIENT", "UNPAUSE");
 	else
 		return false;
@@ -111,17 +109,6 @@ static enum standalone_method choose_method(struct action *a, const struct node 
 	return a->form == FORM_HAND_OVER ? METHOD_HANDOVER : METHOD_PAUSE;
 }
 
-static void roll_back(struct action *a, int64_t now_ms)
-{
-	struct steps *r = a->switchover->steps;
-
-	if (r->paused_ms == 0)
-		action_end(a, ACTION_FAILED, "%s", r->why);
-	else
-		steps_enter(r, r->maybe_demoted ? STANDALONE_RESTORE_MASTER : STANDALONE_ABORT,
-			    now_ms);
-}
-
 void standalone_switchover_plan(struct action *a, const struct model *m, const struct group *g,
 				const struct promotion_plan *promotion)
 {
@@ -141,7 +128,7 @@ void standalone_switchover_plan(struct action *a, const struct model *m, const s
 	    .run.new_id = new->id,
 	    .loss_bytes = promotion->loss_bytes,
 	};
-	steps_init(&t->run, master, STANDALONE_PAUSE_MS, roll_back);
+	steps_init(&t->run, master, STANDALONE_PAUSE_MS);
 	t->run.step = standalone_method_steps(t->method)[0];
 	standalone_list_replicas(t, m, g);
 	/* The dialog's header shows the command that causes the promotion. */

@@ -10,6 +10,7 @@
 #include "actions/switchover/standalone_switchover_private.h"
 
 #define CHECK_MS     5000
+#define ROLES_MS     1000 /* longest wait for a replica that has just stopped answering */
 #define PROMOTION_MS 8000
 #define REPOINT_MS   20000
 
@@ -54,9 +55,9 @@ static void wait_for_check(struct action *a, const struct model *m, const struct
 
 	promotion_plan_of(m, g, t->run.new_id, now_ms, &current);
 	if (current.method == PROMOTION_SWITCHOVER) {
-		steps_abort(a, now_ms, "nothing was changed: the master answers again");
+		switchover_abort(a, now_ms, "nothing was changed: the master answers again");
 	} else if (current.method == PROMOTION_IMPOSSIBLE) {
-		steps_abort(a, now_ms, "nothing was changed: %s", current.why);
+		switchover_abort(a, now_ms, "nothing was changed: %s", current.why);
 	} else if (current.method == PROMOTION_MASTER_EMPTY || all_polled(t, m) ||
 		   (now_ms - t->run.since_ms > CHECK_MS && n->info_at_ms > t->run.since_ms)) {
 		t->loss_bytes = current.loss_bytes;
@@ -71,7 +72,7 @@ static void wait_for_check(struct action *a, const struct model *m, const struct
 			standalone_list_replicas(t, m, g);
 		}
 	} else if (now_ms - t->run.since_ms > CHECK_MS) {
-		steps_abort(a, now_ms, "nothing was changed: the replica no longer answers");
+		switchover_abort(a, now_ms, "nothing was changed: the replica no longer answers");
 	}
 }
 
@@ -83,8 +84,51 @@ static void wait_for_drain(struct action *a, const struct model *m, int64_t now_
 	if (steps_has_all_writes(&t->run, model_node(m, t->run.new_id)))
 		standalone_step_done(t, now_ms);
 	else if (now_ms - t->run.since_ms > STEPS_DRAIN_MS)
-		steps_abort(a, now_ms,
-			    "nothing was changed: the replica did not have every write in time");
+		switchover_abort(
+		    a, now_ms, "nothing was changed: the replica did not have every write in time");
+}
+
+/* Returns a member other than the candidate that has become master since the action started. */
+static const struct node *find_rival(const struct action *a, const struct model *m)
+{
+	const struct standalone_switchover *t = a->switchover->standalone;
+
+	for (size_t i = 0; i < t->other_count; i++) {
+		const struct node *n = model_node(m, t->others[i].id);
+
+		if (t->others[i].id != t->run.old_id && failover_says_master_since(n, a->sent_ms))
+			return n;
+	}
+	return NULL;
+}
+
+/* Before a role change, aborts if somebody else has changed the roles. */
+static void check_roles(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct steps *r = a->switchover->steps;
+	const struct node *rival = find_rival(a, m), *old = model_node(m, r->old_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (r->sent || r->step > STANDALONE_PROMOTE)
+		return;
+	if (rival)
+		switchover_abort(a, now_ms, "not promoted: somebody else has made %s master",
+				 endpoint_format(&rival->addr, addr));
+	else if (a->switchover->is_graceful && !r->maybe_demoted && old && node_says_replica(old))
+		switchover_abort(a, now_ms, "not promoted: somebody else has demoted %s",
+				 endpoint_format(&old->addr, addr));
+}
+
+static void wait_for_roles(struct standalone_switchover *t, const struct model *m, int64_t now_ms)
+{
+	for (size_t i = 0; i < t->other_count && now_ms - t->run.since_ms < ROLES_MS; i++) {
+		const struct node *n = model_node(m, t->others[i].id);
+
+		if (!t->others[i].is_old && failover_node_is_up(n) &&
+		    n->role_fast_at_ms < t->run.since_ms)
+			return;
+	}
+	standalone_step_done(t, now_ms);
 }
 
 static void wait_for_master(struct action *a, const struct model *m, int64_t now_ms)
@@ -109,7 +153,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 		standalone_step_done(t, now_ms);
 	} else if (uses_failover && old && node_says_master(old) &&
 		   old->role_fast_at_ms > t->run.since_ms + FAILOVER_PLAIN_TIMEOUT_MS + 500) {
-		steps_abort(
+		switchover_abort(
 		    a, now_ms,
 		    a->replied_ms != 0
 			? "the master gave up: the replica did not have every write within 10 "
@@ -131,11 +175,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 		a->new_master_id = t->run.new_id;
 		standalone_step_done(t, now_ms);
 	} else if (now_ms - t->run.since_ms > limit_ms && t->method == METHOD_PAUSE) {
-		steps_abort(
-		    a, now_ms,
-		    "the replica did not answer, and the old master accepts writes again. Check "
-		    "that the replica "
-		    "is not master as well");
+		switchover_abort(a, now_ms, "the replica did not answer REPLICAOF NO ONE");
 	} else if (now_ms - t->run.since_ms > limit_ms) {
 		action_end(a, ACTION_UNKNOWN, "the replica was not master within %lld s%s",
 			   (long long)limit_ms / 1000,
@@ -245,12 +285,15 @@ static void advance(struct action *a, const struct model *m, const struct group 
 {
 	struct standalone_switchover *t = a->switchover->standalone;
 
+	check_roles(a, m, now_ms);
 	if (t->run.step == STANDALONE_CATCH_UP)
 		wait_for_catch_up(a, m, now_ms);
 	else if (t->run.step == STANDALONE_CHECK && g)
 		wait_for_check(a, m, g, now_ms);
 	else if (t->run.step == STANDALONE_DRAIN)
 		wait_for_drain(a, m, now_ms);
+	else if (t->run.step == STANDALONE_READ_ROLES)
+		wait_for_roles(t, m, now_ms);
 	else if (t->run.step == STANDALONE_AWAIT_MASTER)
 		wait_for_master(a, m, now_ms);
 	else if (t->run.step == STANDALONE_REPOINT)
@@ -259,8 +302,7 @@ static void advance(struct action *a, const struct model *m, const struct group 
 
 static bool holds_writes(const struct steps *r)
 {
-	return r->paused_ms != 0 && r->released_ms == 0 && r->step != STANDALONE_UNPAUSE &&
-	       r->step != STANDALONE_ABORT;
+	return r->paused_ms != 0 && r->released_ms == 0 && r->step != STANDALONE_UNPAUSE;
 }
 
 /* True if the promotion got no reply and the candidate is still a replica. */
@@ -315,20 +357,21 @@ static bool standalone_switchover_next(struct action *a, const struct model *m, 
 			standalone_list_replicas(t, m, g);
 	}
 	if (!action_is_over(a) && t->run.step != STANDALONE_END && candidate_is_gone(t))
-		steps_abort(a, now_ms,
-			    t->run.maybe_demoted
-				? "the replica is gone, and the old master accepts writes again"
-				: "nothing was changed: the replica is gone");
+		switchover_abort(a, now_ms,
+				 t->run.maybe_demoted ? "the replica is gone"
+						      : "nothing was changed: the replica is gone");
 	if (pause_expired(t, now_ms))
-		steps_abort(a, now_ms,
-			    now_ms - t->run.renewed_ms >= STANDALONE_PAUSE_MS
-				? "nothing was changed: redoubt was delayed, and the pause of "
-				  "writes ran out"
-				: STEPS_NOT_RENEWED);
+		switchover_abort(a, now_ms,
+				 now_ms - t->run.renewed_ms >= STANDALONE_PAUSE_MS
+				     ? "nothing was changed: redoubt was delayed, and the pause of "
+				       "writes ran out"
+				     : STEPS_NOT_RENEWED);
 	if (!action_is_over(a) && t->run.step != STANDALONE_END)
 		advance(a, m, g, now_ms);
 	if (action_is_over(a) || t->run.step == STANDALONE_END)
 		return false;
+	if (t->run.step == STANDALONE_ABORT)
+		return rollback_next(a, now_ms, out);
 	if (holds_writes(&t->run) && steps_renew_pause(a, STANDALONE_PAUSE, now_ms, out))
 		return true;
 	if (t->run.step == STANDALONE_REPOINT)
@@ -358,8 +401,8 @@ static bool standalone_switchover_stop(struct action *a, int64_t now_ms)
 		action_end(a, ACTION_FAILED,
 			   "nothing was changed: stopped before anything was sent");
 	else if (t->run.step == STANDALONE_DRAIN)
-		steps_abort(a, now_ms,
-			    "nothing was changed: stopped before the replica was promoted");
+		switchover_abort(a, now_ms,
+				 "nothing was changed: stopped before the replica was promoted");
 	return !action_is_over(a) && t->run.step != STANDALONE_END;
 }
 
@@ -386,9 +429,7 @@ static void handle_pause_reply(struct action *a, const struct model *m, enum ans
 	if (t->run.step != STANDALONE_PAUSE)
 		return;
 	if (t->run.pause_unconfirmed) {
-		snprintf(t->run.why, sizeof(t->run.why), "the master did not answer CLIENT PAUSE");
-		t->run.aborted_ms = now_ms;
-		steps_enter(&t->run, STANDALONE_ABORT, now_ms);
+		switchover_abort(a, now_ms, "the master did not answer CLIENT PAUSE");
 	} else if (answer != ANSWER_OK) {
 		action_end(a, ACTION_FAILED,
 			   "nothing was changed: the master does not pause writes: %s", text);
@@ -408,7 +449,7 @@ static void handle_promotion_reply(struct action *a, enum answer answer, const c
 	struct standalone_switchover *t = a->switchover->standalone;
 
 	if (answer == ANSWER_REFUSED) {
-		steps_abort(a, now_ms, "nothing was changed: refused: %s", text);
+		switchover_abort(a, now_ms, "nothing was changed: refused: %s", text);
 		return;
 	}
 	if (answer == ANSWER_OK)
@@ -422,19 +463,20 @@ static void handle_promotion_reply(struct action *a, enum answer answer, const c
 	standalone_step_done(t, now_ms);
 }
 
-static void handle_unpause_reply(struct action *a, enum answer answer, int64_t now_ms)
+static void rolled_back(struct action *a, int64_t now_ms)
 {
-	struct steps *r = a->switchover->steps;
-	enum unpause result = steps_unpause_replied(r, answer, now_ms);
+	const struct steps *r = a->switchover->steps;
 
-	if (result == UNPAUSE_OVER)
-		action_end(a, ACTION_FAILED, "%s%s", r->why,
-			   r->paused_ms == 0 ? ": the pause was ended, and it accepts writes again"
-					     : "");
-	else if (result == UNPAUSE_UNKNOWN)
+	(void)now_ms;
+	if (r->rollback.may_remain_paused)
 		action_end(a, ACTION_UNKNOWN,
 			   "%s; when it answers again, writes may wait there for %d s", r->why,
 			   STANDALONE_PAUSE_MS / 1000);
+	else
+		action_end(a, ACTION_FAILED, "%s%s", r->why,
+			   r->paused_ms == 0 && r->renewed_ms != 0
+			       ? ": the pause was ended, and it accepts writes again"
+			       : "");
 }
 
 /* True for the errors of a server that is loading its data or running a script. */
@@ -461,12 +503,12 @@ static void handle_step_down_reply(struct action *a, size_t part, enum answer an
 		t->run.sent = false;
 		break;
 	case STEP_DOWN_REFUSED:
-		steps_abort(a, now_ms, "nothing was changed: the old master does not step down: %s",
-			    text);
+		switchover_abort(
+		    a, now_ms, "nothing was changed: the old master does not step down: %s", text);
 		break;
 	case STEP_DOWN_UNCONFIRMED:
 		t->run.maybe_demoted = true;
-		steps_abort(
+		switchover_abort(
 		    a, now_ms,
 		    "nothing was changed: the old master did not answer when it was to step down");
 		break;
@@ -492,10 +534,10 @@ static void standalone_switchover_replied(struct action *a, const struct model *
 					  enum answer answer, const char *text, int64_t now_ms)
 {
 	struct standalone_switchover *t = a->switchover->standalone;
-	enum standalone_switchover_step step =
-	    index < a->command_count ? t->run.commands[index].step : STANDALONE_END;
 
-	switch (step) {
+	if (index >= a->command_count || rollback_replied(a, index, answer, now_ms))
+		return;
+	switch (t->run.commands[index].step) {
 	case STANDALONE_PAUSE:
 		handle_pause_reply(a, m, answer, text, now_ms);
 		break;
@@ -517,13 +559,6 @@ static void standalone_switchover_replied(struct action *a, const struct model *
 	case STANDALONE_REPOINT:
 		handle_repoint_reply(t, t->run.commands[index].part, answer, text, now_ms);
 		break;
-	case STANDALONE_RESTORE_MASTER:
-		steps_restore_master_replied(&t->run, answer, "the replica was not promoted",
-					     STANDALONE_ABORT, now_ms);
-		break;
-	case STANDALONE_ABORT:
-		handle_unpause_reply(a, answer, now_ms);
-		break;
 	default:
 		break;
 	}
@@ -542,6 +577,8 @@ const struct switchover_ops standalone_switchover_ops = {
     .next = standalone_switchover_next,
     .replied = standalone_switchover_replied,
     .stop = standalone_switchover_stop,
+    .rollback_step = STANDALONE_ABORT,
+    .rolled_back = rolled_back,
     .progress = record_progress,
     .waited_ms = standalone_switchover_waited_ms,
     .checklist = standalone_switchover_checklist,

@@ -27,13 +27,12 @@ enum standalone_switchover_step {
 	STANDALONE_PAUSE,
 	STANDALONE_DRAIN,
 	STANDALONE_DEMOTE,
+	STANDALONE_READ_ROLES, /* check that nobody else has promoted a replica */
 	STANDALONE_PROMOTE,
 	STANDALONE_AWAIT_MASTER, /* wait until the replica reports that it is master */
 	STANDALONE_UNPAUSE,
 	STANDALONE_REPOINT,
-	/* Rollback: make the old master a master again, then end its pause. */
-	STANDALONE_RESTORE_MASTER,
-	STANDALONE_ABORT,
+	STANDALONE_ABORT, /* the rollback runs (rollback.h) */
 };
 
 /* A node that must replicate from the new master after the promotion. */

@@ -2,7 +2,6 @@
 
 #include "actions/switchover/steps.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 
 #include "base/text.h"
@@ -10,15 +9,12 @@
 #include "analysis/replication/lag.h"
 
 #define CAUGHT_UP_BYTES (1024 * 1024)
-#define ROLLBACK_MS     15000
 
-void steps_init(struct steps *r, const struct node *old, int64_t limit_ms,
-		steps_rollback_fn *roll_back)
+void steps_init(struct steps *r, const struct node *old, int64_t limit_ms)
 {
 	r->old_id = old ? old->id : 0;
 	snprintf(r->replid, sizeof(r->replid), "%s", old ? old->info.replid : "");
 	r->limit_ms = limit_ms;
-	r->roll_back = roll_back;
 	r->offset = r->full_syncs_before = r->full_syncs = FACT_UNKNOWN;
 }
 
@@ -33,18 +29,6 @@ void steps_done(struct steps *r, int next, int64_t now_ms)
 {
 	r->done_ms[r->step] = now_ms;
 	steps_enter(r, next, now_ms);
-}
-
-void steps_abort(struct action *a, int64_t now_ms, const char *fmt, ...)
-{
-	struct steps *r = a->switchover->steps;
-	va_list ap;
-
-	va_start(ap, fmt);
-	vsnprintf(r->why, sizeof(r->why), fmt, ap);
-	va_end(ap);
-	r->aborted_ms = now_ms;
-	r->roll_back(a, now_ms);
 }
 
 void steps_command(struct action_command *out, uint32_t node_id, const char *const *words)
@@ -67,7 +51,7 @@ bool steps_record_command(struct action *a, int step, size_t part)
 {
 	struct steps *r = a->switchover->steps;
 
-	if (a->command_count == ACTION_COMMANDS_MAX)
+	if (a->command_count >= ACTION_COMMANDS_MAX)
 		return false;
 	r->commands[a->command_count].step = (uint8_t)step;
 	r->commands[a->command_count++].part = (uint8_t)part;
@@ -146,6 +130,8 @@ void steps_pause_replied(struct steps *r, bool is_first, enum answer answer, int
 {
 	r->pause_unconfirmed = steps_reply_is_missing(answer);
 	r->renewal_pending = false;
+	if (is_first && answer == ANSWER_REFUSED)
+		r->renewed_ms = 0;
 	if (answer != ANSWER_OK)
 		return;
 	if (is_first)
@@ -180,7 +166,7 @@ void steps_wait_for_catch_up(struct action *a, const struct model *m, const stru
 		endpoint_format(&n->addr, addr);
 	units_bytes(n ? lag_bytes_since(m, n, r->since_ms) : FACT_UNKNOWN, lag);
 	if (now_ms - r->since_ms > STEPS_CATCH_UP_MS)
-		steps_abort(a, now_ms, "nothing was changed: %s lags by %s", addr, lag);
+		switchover_abort(a, now_ms, "nothing was changed: %s lags by %s", addr, lag);
 	else
 		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for %s, lag %s",
 			    addr, lag);
@@ -203,42 +189,4 @@ bool steps_has_all_writes(const struct steps *r, const struct node *n)
 {
 	return r->offset != FACT_UNKNOWN && reported_role_in_pause(r, n, ROLE_REPLICA) &&
 	       n->role_fast.offset >= r->offset;
-}
-
-/* --- rollback --------------------------------------------------------------------------------- */
-
-bool steps_retry(struct steps *r, int64_t since_ms, int64_t now_ms)
-{
-	if (now_ms - since_ms >= ROLLBACK_MS)
-		return false;
-	steps_resend_at(r, now_ms + STEPS_RETRY_MS);
-	return true;
-}
-
-enum unpause steps_unpause_replied(struct steps *r, enum answer answer, int64_t now_ms)
-{
-	if (!r->pause_unconfirmed && (answer == ANSWER_OK || now_ms - r->renewed_ms >= r->limit_ms))
-		return UNPAUSE_OVER;
-	if (answer != ANSWER_OK)
-		return steps_retry(r, r->aborted_ms, now_ms) ? UNPAUSE_AGAIN : UNPAUSE_UNKNOWN;
-	/*
-	 * A hung master may have read CLIENT PAUSE after this CLIENT UNPAUSE, so send CLIENT
-	 * UNPAUSE once more.
-	 */
-	r->pause_unconfirmed = r->sent = false;
-	return UNPAUSE_AGAIN;
-}
-
-bool steps_restore_master_replied(struct steps *r, enum answer answer, const char *lead, int next,
-				  int64_t now_ms)
-{
-	if (answer != ANSWER_OK && steps_retry(r, r->since_ms, now_ms))
-		return false;
-	if (answer != ANSWER_OK)
-		snprintf(
-		    r->why, sizeof(r->why),
-		    "%s, and the old master may refuse writes: it did not answer REPLICAOF NO ONE",
-		    lead);
-	steps_enter(r, next, now_ms);
-	return answer != ANSWER_OK;
 }

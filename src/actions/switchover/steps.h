@@ -1,7 +1,7 @@
 /* The step runner shared by all switchovers: under Sentinels (sentinel_switchover.h), in standalone
  * replication (standalone_switchover.h) and in a cluster (cluster_switchover.h). Each of these
  * defines its own steps and their order. This module has the common rules: when a command is sent
- * and retried, how long a pause lasts, when a replica has every write, how to roll back, and how to
+ * and retried, how long a pause lasts, when a replica has every write, and how to
  * prove that no write was lost.
  *
  * A cluster switchover uses only the steps, the pause and the abort, because its servers drain and
@@ -12,13 +12,10 @@
 #include "actions/switchover/journal.h"
 #include "actions/switchover/loss_proof.h"
 #include "actions/switchover/step_down.h"
-#include "actions/switchover/switchover.h"
+#include "actions/switchover/rollback.h"
 
 #define STEPS_MAX      28
 #define STEPS_RETRY_MS 500
-
-/* Enters the first step of the rollback, or ends the action if nothing was changed. */
-typedef void steps_rollback_fn(struct action *a, int64_t now_ms);
 
 /* The state common to all switchovers. */
 struct steps {
@@ -34,13 +31,13 @@ struct steps {
 
 	uint32_t old_id, new_id; /* node ids of the old and the new master */
 	struct step_down down;
-	bool maybe_demoted; /* the old master may have been demoted, so a rollback must undo that */
+	bool maybe_demoted; /* the old master may have been demoted */
 
 	int64_t limit_ms; /* duration of one CLIENT PAUSE */
 	/* paused_ms: when the first CLIENT PAUSE was answered. released_ms: when CLIENT UNPAUSE was
 	 * answered. 0: not yet. */
 	int64_t paused_ms, released_ms;
-	int64_t renewed_ms;    /* when the last pause was sent */
+	int64_t renewed_ms;    /* when the last pause was sent; 0: none, or it was refused */
 	int64_t held_until_ms; /* when the last confirmed pause expires */
 	bool renewal_pending;  /* a renewal of the pause has no reply yet */
 	/* The last CLIENT PAUSE had no reply, and may still take effect. */
@@ -60,22 +57,17 @@ struct steps {
 	int64_t full_syncs;
 	bool rejoined; /* the old master now replicates from the new one */
 
-	steps_rollback_fn *roll_back;
-	int64_t aborted_ms;
+	struct rollback rollback;
 	char why[SENTENCE_BYTES]; /* why the switchover was aborted; "" if it was not */
 };
 
 /* --- transitions --- */
 
-void steps_init(struct steps *r, const struct node *old, int64_t limit_ms,
-		steps_rollback_fn *roll_back);
+void steps_init(struct steps *r, const struct node *old, int64_t limit_ms);
 /* Enters a step without marking the current one as completed. */
 void steps_enter(struct steps *r, int step, int64_t now_ms);
 /* Marks the current step as completed, so that the dialog lists it, and enters the next one. */
 void steps_done(struct steps *r, int next, int64_t now_ms);
-/* Aborts the switchover and starts the rollback. The reason is reported when the action ends. */
-void steps_abort(struct action *a, int64_t now_ms, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
 
 /* --- commands --- */
 
@@ -133,23 +125,6 @@ void steps_record_offset(struct steps *r, const struct model *m);
 /* True if the replica has reached the paused master's replication offset. Only a ROLE reply that
  * arrived after the pause began counts. */
 bool steps_has_all_writes(const struct steps *r, const struct node *n);
-
-/* --- rollback --- */
-
-/* Schedules a retry of the step's command. Returns false if the retry period, which began at
- * since_ms, is over. */
-bool steps_retry(struct steps *r, int64_t since_ms, int64_t now_ms);
-
-enum unpause { UNPAUSE_AGAIN, UNPAUSE_OVER, UNPAUSE_UNKNOWN };
-/* Handles the reply to CLIENT UNPAUSE during a rollback. Returns whether the pause is over, the
- * command must be sent again, or the state is unknown. A confirmed pause soon expires by itself,
- * but an unanswered CLIENT PAUSE may still take effect when a hung master resumes. */
-enum unpause steps_unpause_replied(struct steps *r, enum answer answer, int64_t now_ms);
-/* Handles the reply to the REPLICAOF NO ONE that restores the old master during a rollback. The
- * group has no master until the command succeeds, so it is retried for a while. Then enters step
- * `next`. Returns true if all tries failed; r->why then reports that, starting with `lead`. */
-bool steps_restore_master_replied(struct steps *r, enum answer answer, const char *lead, int next,
-				  int64_t now_ms);
 
 /* --- proof and reporting: steps_format.c --- */
 

@@ -28,6 +28,7 @@ enum safeguard_need { SAFEGUARD_UNWANTED, SAFEGUARD_SOON, SAFEGUARD_NOW };
 /* The transaction that demotes the old master when its pause ends (queued_demotion.h). */
 struct switchover_demotion {
 	enum safeguard_state state;
+	bool was_sent;
 	char client_id[24];               /* closing this connection cancels the demotion */
 	char why[WITH_ADDRESSES(1, 160)]; /* the reason for SAFEGUARD_IMPOSSIBLE */
 };
@@ -57,6 +58,10 @@ struct switchover_ops {
 			const char *text, int64_t now_ms);
 	/* Aborts if that is still possible. Returns true while commands remain to be sent. */
 	bool (*stop)(struct action *a, int64_t now_ms);
+	/* The step in which `next` must call rollback_next (rollback.h). */
+	int rollback_step;
+	/* Ends the action, now or later, after the rollback has released the clients. */
+	void (*rolled_back)(struct action *a, int64_t now_ms);
 	/* Updates the journal's progress before each command and after each reply. */
 	void (*progress)(const struct action *a, struct journal *j);
 	/* Returns how long client writes waited, or FACT_UNKNOWN. */

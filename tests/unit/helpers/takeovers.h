@@ -123,6 +123,7 @@ static inline void steps_down(struct run *r, enum answer answer, const char *tex
 	command_is(r, OLD, "CLIENT KILL TYPE normal SKIPME yes", before, "QUEUED");
 	command_is(r, OLD, "CLIENT KILL TYPE pubsub", before, "QUEUED");
 	command_is(r, OLD, "EXEC", answer, text);
+	role_at(r, OTHER, ROLE_REPLICA, OLD, 5100);
 }
 
 static inline void new_leads(struct run *r)

@@ -45,6 +45,17 @@ static void no_loss_requires_new_master_to_reach_paused_offset(void **state)
 	assert_proof(f, PROOF_UNKNOWN);
 }
 
+static void second_promotion_of_the_old_master_voids_the_proof(void **state)
+{
+	const struct info_facts old = {.role = ROLE_MASTER, .replid = "third", .replid2 = "first"};
+	struct loss_proof_facts f = facts_with(&old);
+
+	(void)state;
+	f.held = true;
+	f.offset = 1000;
+	assert_proof(f, PROOF_UNKNOWN);
+}
+
 static void no_loss_requires_the_same_replication_history(void **state)
 {
 	struct info_facts old = demoted_at(1000), new = promoted;
@@ -148,6 +159,7 @@ static void full_resyncs_are_counted(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(second_promotion_of_the_old_master_voids_the_proof),
 	    cmocka_unit_test(no_loss_requires_new_master_to_reach_paused_offset),
 	    cmocka_unit_test(no_loss_requires_the_same_replication_history),
 	    cmocka_unit_test(demoted_master_offset_bounds_the_loss),

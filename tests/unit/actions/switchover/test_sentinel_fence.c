@@ -155,7 +155,6 @@ static void refused_fence_is_restored_and_no_failover_is_sent(void **state)
 	drained(&r);
 	command_is(&r, MASTER, RAISE, ANSWER_REFUSED, "ERR no");
 	command_is(&r, MASTER, "CLIENT KILL ID 77", ANSWER_OK, "1");
-	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is_first(&r, MASTER, LOWER);
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_has(r.a->outcome, "nothing was changed: the master could not be fenced");
@@ -200,7 +199,6 @@ static void fence_stays_while_a_promotion_is_possible(void **state)
 	waits(&r, 14500);
 	r.w.now += 600;
 	command_is(&r, MASTER, "CLIENT KILL ID 77", ANSWER_OK, "1");
-	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_UNKNOWN);
 	assert_int_equal(unrestored(&r), 1);
@@ -218,7 +216,7 @@ static void a_timeout_is_restored_after_an_error(void **state)
 	command_is(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 2000", ANSWER_REFUSED,
 		   "ERR Failed to save config file");
 	message(&r.w, SENTINEL, "-failover-abort-slave-timeout", ABOUT_MASTER);
-	command_is_first(&r, MASTER, "REPLICAOF NO ONE");
+	command_is_first(&r, MASTER, "CLIENT UNPAUSE");
 	command_is_first(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 10000");
 	finish(&r);
 }

@@ -74,7 +74,7 @@ static void stale_sentinel_gets_no_failover_command(void **state)
 	link_refused(&r.w, 26002);
 	waits(&r, 1000);
 	r.w.now += 100;
-	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	finish(&r);
 }
 

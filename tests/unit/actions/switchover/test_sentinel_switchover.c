@@ -111,11 +111,30 @@ static void refused_command_aborts_the_switchover(void **state)
 	r = begin();
 	drained(&r);
 	command_is(&r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_REFUSED,
-		   "INPROG Failover already in progress");
+		   "NOGOODSLAVE No suitable replica to promote");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_has(r.a->outcome, "nothing was changed: the Sentinel refused: INPROG");
+	assert_has(r.a->outcome, "nothing was changed: the Sentinel refused: NOGOODSLAVE");
 	finish(&r);
+}
+
+/* Resuming writes would lose them, and a second failover could promote another replica. */
+static void foreign_failover_during_the_pause_is_completed(void **state)
+{
+	(void)state;
+	for (int is_seen = 0; is_seen <= 1; is_seen++) {
+		struct run r = begin();
+
+		drained(&r);
+		if (is_seen)
+			message(&r.w, 26002, "+try-failover", ABOUT_MASTER);
+		else
+			command_is(&r, SENTINEL, "SENTINEL FAILOVER mymaster", ANSWER_REFUSED,
+				   "INPROG Failover already in progress");
+		command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_OK, "OK");
+		promoted_at(&r, 21003);
+		finish(&r);
+	}
 }
 
 /* action_stop returns false, which lets redoubt quit, once writes are no longer paused. */
@@ -269,14 +288,14 @@ static void rollback_cancels_the_queued_demotion_first(void **state)
 	struct run r = begin_with_queued_demotion();
 
 	(void)state;
-	action_replied(r.a, r.w.m, r.a->command_count - 1, ANSWER_REFUSED, "INPROG", r.w.now += 5);
+	action_replied(r.a, r.w.m, r.a->command_count - 1, ANSWER_REFUSED, "NOGOODSLAVE",
+		       r.w.now += 5);
 	command_is(&r, MASTER, "CLIENT KILL ID 77", ANSWER_LOST, NULL);
 	no_command(&r);
 	r.w.now += 600;
 	command_is(&r, MASTER, "CLIENT KILL ID 77", ANSWER_OK, "1");
-	command_is(&r, MASTER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
-	assert_has(r.a->outcome, "nothing was changed: the Sentinel refused: INPROG");
+	assert_has(r.a->outcome, "nothing was changed: the Sentinel refused: NOGOODSLAVE");
 	finish(&r);
 }
 
@@ -506,6 +525,7 @@ int main(void)
 	    cmocka_unit_test(dialog_lists_every_command),
 	    cmocka_unit_test(lagging_replica_aborts_the_switchover),
 	    cmocka_unit_test(refused_command_aborts_the_switchover),
+	    cmocka_unit_test(foreign_failover_during_the_pause_is_completed),
 	    cmocka_unit_test(stop_before_sentinel_failover_rolls_back),
 	    cmocka_unit_test(stop_after_sentinel_failover_completes_the_switchover),
 	    cmocka_unit_test(each_step_is_recorded_once),

@@ -33,7 +33,6 @@ static struct run with_a_silent_replica(enum answer answer)
 
 static void expect_rollback(struct run *r)
 {
-	command_is(r, MASTER, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is(r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 }
 
@@ -48,16 +47,15 @@ static void short_timeout_makes_the_sentinel_abort(void **state)
 	role_at(&r.w, 21002, ROLE_MASTER, 7000);
 	no_command(&r);
 	message(&r.w, SENTINEL, "-failover-abort-slave-timeout", ABOUT_MASTER);
-	command_is_first(&r, MASTER, "REPLICAOF NO ONE");
+	command_is_first(&r, MASTER, "CLIENT UNPAUSE");
 	command_is(&r, SENTINEL, RESTORE_TIMEOUT, ANSWER_OK, "OK");
 	action_replied(r.a, r.w.m, r.a->command_count - 2, ANSWER_OK, "OK", r.w.now);
-	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(unrestored(&r), 0);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_has(
-	    r.a->outcome,
-	    "the chosen replica was not promoted in time; no write was lost, writes waited 5.");
-	waited_as_said(r.a, "writes waited");
+	assert_has(r.a->outcome, "the chosen replica was not promoted in time");
+	/* The old master is read-only until the recovery has read the roles. */
+	assert_int_equal(r.a->switchover->claim, CLAIM_NOTHING);
+	assert_true(r.journal->progress.roles);
 	finish(&r);
 }
 
@@ -72,7 +70,7 @@ static void abort_is_detected_from_sentinel_masters(void **state)
 	masters(&r.w, SENTINEL, MASTER, 0, 0);
 	expect_rollback(&r);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_has(r.a->outcome, "no write was lost");
+	assert_has(r.a->outcome, "the Sentinel gave up");
 	finish(&r);
 }
 
@@ -172,15 +170,11 @@ static void promotion_unseen_by_sentinels_is_rolled_back(void **state)
 	r.w.now += 100;
 	command_is(&r, SENTINEL, SHORTEN_TIMEOUT, ANSWER_OK, "OK");
 	message(&r.w, SENTINEL, "-failover-abort-slave-timeout", ABOUT_MASTER);
-	command_is_first(&r, MASTER, "REPLICAOF NO ONE");
-	command_is_first(&r, SENTINEL, RESTORE_TIMEOUT);
-	/* Back to the old master. */
-	command_is(&r, 21002, "REPLICAOF 127.0.0.1 21001", ANSWER_OK, "OK");
+	command_is_first(&r, MASTER, "CLIENT UNPAUSE");
+	command_is(&r, SENTINEL, RESTORE_TIMEOUT, ANSWER_OK, "OK");
 	action_replied(r.a, r.w.m, r.a->command_count - 2, ANSWER_OK, "OK", r.w.now);
-	action_replied(r.a, r.w.m, r.a->command_count - 3, ANSWER_OK, "OK", r.w.now);
-	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_has(r.a->outcome, "was not promoted in time; no write was lost");
+	assert_has(r.a->outcome, "was not promoted in time");
 	finish(&r);
 }
 

@@ -32,6 +32,7 @@ static void denied_client_kill_and_failover_fall_back_to_replicaof(void **state)
 	role_at(&r, OLD, ROLE_MASTER, 0, 5100);
 	role_at(&r, NEW, ROLE_REPLICA, OLD, 5100);
 	command_is(&r, OLD, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
+	role_at(&r, OTHER, ROLE_REPLICA, OLD, 5100);
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	finish(&r);
 }
@@ -80,6 +81,7 @@ static void transaction_is_discarded_if_exec_is_denied(void **state)
 	command_is(&r, OLD, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
 	command_is(&r, OLD, "CLIENT KILL TYPE normal SKIPME yes", ANSWER_OK, "4");
 	command_is(&r, OLD, "CLIENT KILL TYPE pubsub", ANSWER_OK, "0");
+	role_at(&r, OTHER, ROLE_REPLICA, OLD, 5100);
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	finish(&r);
 }
@@ -97,6 +99,7 @@ static void demotion_succeeds_if_multi_is_denied(void **state)
 	command_is(&r, OLD, "CLIENT KILL TYPE normal SKIPME yes", ANSWER_OK, "4");
 	command_is(&r, OLD, "CLIENT KILL TYPE pubsub", ANSWER_OK, "0");
 	command_is(&r, OLD, "EXEC", ANSWER_REFUSED, no_multi);
+	role_at(&r, OTHER, ROLE_REPLICA, OLD, 5100);
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	finish(&r);
 }

@@ -6,8 +6,8 @@
 #include "analysis/failover/readiness.h"
 #include "tests/unit/helpers/takeovers.h"
 
-/* The candidate dies. The old master gets its role back before writes resume. */
-static void old_master_is_restored_if_promotion_fails(void **state)
+/* The silent candidate may be master, so only the recovery may promote the old master again. */
+static void unconfirmed_promotion_is_left_to_the_recovery(void **state)
 {
 	struct run r = begin_with_pause();
 
@@ -18,37 +18,40 @@ static void old_master_is_restored_if_promotion_fails(void **state)
 	/* The pause is renewed at half its duration. */
 	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
 	r.w.now += 6500;
-	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
-	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_has(r.a->outcome, "the old master accepts writes again");
+	assert_has(r.a->outcome, "the replica did not answer REPLICAOF NO ONE");
 	finish(&r);
 }
 
-/* A lost REPLICAOF NO ONE would leave the group without a master. */
 static void rollback_is_retried_until_confirmed(void **state)
 {
 	struct run r = begin_with_pause();
 
 	(void)state;
 	steps_down(&r, ANSWER_TIMEOUT, NULL);
-	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
+	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
 	no_command(&r); /* the retry is delayed */
 	r.w.now += 600;
-	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	finish(&r);
-	r = begin_with_pause();
-	steps_down(&r, ANSWER_TIMEOUT, NULL);
-	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
-	r.w.now += 15100;
-	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_LOST, NULL);
-	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
-	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
-	assert_has(r.a->outcome, "the old master may refuse writes");
-	finish(&r);
+}
+
+static void foreign_promotion_stops_the_switchover(void **state)
+{
+	(void)state;
+	for (int is_demoted = 0; is_demoted <= 1; is_demoted++) {
+		struct run r = begin_with_pause();
+
+		if (is_demoted)
+			steps_down(&r, ANSWER_OK, "OK 4 1");
+		role_at(&r, OTHER, ROLE_MASTER, 0, 5100);
+		command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+		assert_int_equal(r.a->stage, ACTION_FAILED);
+		assert_has(r.a->outcome, "somebody else has made 127.0.0.1:21003 master");
+		finish(&r);
+	}
 }
 
 /* The candidate is removed from the model during the switchover. */
@@ -67,9 +70,8 @@ static void switchover_rolls_back_if_candidate_disappears(void **state)
 	r = begin_with_pause();
 	steps_down(&r, ANSWER_OK, "OK 4 1");
 	r.a->candidate = (struct action_bound){.id = 0};
-	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
-	assert_has(r.a->outcome, "the replica is gone, and the old master accepts writes again");
+	assert_string_equal(r.a->outcome, "the replica is gone");
 	finish(&r);
 }
 
@@ -363,6 +365,7 @@ static struct run switch_with_pause(int64_t late_ms)
 	action_replied(r.a, r.w.m, r.a->command_count - 1, ANSWER_OK, "OK 4 1", r.w.now);
 	if (late_ms > 1500)
 		command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
+	role_at(&r, OTHER, ROLE_REPLICA, OLD, 5100);
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	new_leads(&r);
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
@@ -400,8 +403,9 @@ int main(void)
 	    cmocka_unit_test(unanswered_pause_is_followed_by_unpause),
 	    cmocka_unit_test(expired_pause_aborts_the_switchover),
 	    cmocka_unit_test(dialog_names_the_missing_permissions),
-	    cmocka_unit_test(old_master_is_restored_if_promotion_fails),
+	    cmocka_unit_test(unconfirmed_promotion_is_left_to_the_recovery),
 	    cmocka_unit_test(rollback_is_retried_until_confirmed),
+	    cmocka_unit_test(foreign_promotion_stops_the_switchover),
 	    cmocka_unit_test(switchover_rolls_back_if_candidate_disappears),
 	    cmocka_unit_test(unanswered_renewal_does_not_extend_the_pause),
 	    cmocka_unit_test(full_resync_makes_loss_unknown_unless_pause_held),
