@@ -91,6 +91,7 @@ libactions_a_SOURCES += \
 	src/actions/switchover/recovery_roles.c \
 	src/actions/switchover/recovery_sentinel.c \
 	src/actions/switchover/recovery_settings.c \
+	src/actions/switchover/recovery_verify.c \
 	src/actions/switchover/repair.c \
 	src/actions/switchover/rollback.c src/actions/switchover/rollback.h \
 	src/actions/switchover/sentinel_dialog.c \
@@ -114,3 +115,7 @@ libactions_a_SOURCES += \
 	src/actions/switchover/switchover.c src/actions/switchover/switchover.h \
 	src/actions/switchover/steps.c src/actions/switchover/steps.h \
 	src/actions/switchover/steps_format.c
+
+libactions_a_SOURCES += \
+	src/actions/preflight/operator_lock.c src/actions/preflight/operator_lock.h \
+	src/actions/preflight/preflight.c src/actions/preflight/preflight.h

@@ -102,3 +102,6 @@ libapp_a_SOURCES += \
 	src/app/switchover/recovery_run.c src/app/switchover/recovery_run.h \
 	src/app/switchover/supervisor.c src/app/switchover/supervisor.h \
 	src/app/switchover/unfinished_report.c src/app/switchover/unfinished_report.h
+
+libapp_a_SOURCES += \
+	src/app/preflight/preflight_run.c src/app/preflight/preflight_run.h

@@ -20,6 +20,7 @@
 #include "io/redis/parse.h"
 #include "io/redis/sentinel.h"
 #include "io/redis/slow_log.h"
+#include "actions/preflight/operator_lock.h"
 
 /* Each line that was picked is one culprit: no value can begin a line of its own. Frees the lines. */
 static void check_picked(struct buf *lines)
@@ -222,7 +223,10 @@ void fuzz_hello(const uint8_t *data, size_t size)
 static void check_census(const char *text, size_t size, bool is_list)
 {
 	struct client_list_reply c;
+	char rival[LOCK_OPERATOR_BYTES] = "";
 
+	operator_lock_check(&(struct operator_lock){ .token = 1 }, false, text, size, rival);
+	FUZZ_ASSERT(strpbrk(rival, "\033\n") == NULL);
 	FUZZ_ASSERT(client_list_parse(&c, text, size) || c.newest_id == 0);
 	FUZZ_ASSERT(is_list || c.newest_id == 0);
 	FUZZ_ASSERT(c.count <= CLIENT_LIST_ENTRIES_MAX && (c.left_out == 0 || c.count > 0));

@@ -6,7 +6,7 @@ from states import MUST_REFUSE, MUST_WAIT
 
 REFUSED = 5
 PAUSE_TOLERANCE = 0.3
-PAUSE = re.compile(r"writes waited (?:at least |about )?(\d+(?:\.\d)?) ?s\b|no write had to wait")
+PAUSE = re.compile(r"writes (?:waited|were paused for) (?:at least |about )?(\d+(?:\.\d)?) ?s\b|no write had to wait")
 PROGRESS = re.compile(r"\bwait(s|ing)?\b", re.I)
 NOTHING_TO_DO = re.compile(r"already (the )?master|master already|is no master|nothing to do")
 MASTER_CHANGED = re.compile(r"master\b.* changed|(no longer|not|is no) (the |a )?master|is a replica")

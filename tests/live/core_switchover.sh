@@ -43,7 +43,9 @@ check "four writers lost no acknowledged write" nothing_lost
 for port in "${S[@]}"; do equal "a Sentinel names the chosen replica" "127.0.0.1:$CHOSEN" "$(sentinel_master "$port")"; done
 equal "the old master replicates from it" "slave $CHOSEN" \
 	"$(info_field "$old" replication role) $(info_field "$old" replication master_port)"
-check "also after a restart" grep -qx "replicaof 127.0.0.1 $CHOSEN" "$WORK/$old/node.conf"
+for port in "${DATA[@]}"; do
+	[ "$port" = "$CHOSEN" ] || check "a replica's file names the new master" grep -qx "replicaof 127.0.0.1 $CHOSEN" "$WORK/$port/node.conf"
+done
 equal "all settings are restored" "$before" "$(settings)"
 check "in the files too" priorities_are_back
 wait_check 60 "both replicas are linked" settled

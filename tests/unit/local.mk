@@ -162,6 +162,8 @@ UNIT_TESTS += \
 	tests/unit/analysis/status_line/test_headline_many_down \
 	tests/unit/actions/switchover/test_cluster_switchover \
 	tests/unit/app/switchover/test_journal_file \
+	tests/unit/actions/preflight/test_operator_lock \
+	tests/unit/actions/preflight/test_preflight \
 	tests/unit/actions/switchover/test_loss_proof \
 	tests/unit/actions/switchover/test_reconnects \
 	tests/unit/actions/switchover/test_recovery \

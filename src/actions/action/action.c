@@ -12,6 +12,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "actions/switchover/switchover.h"
+#include "actions/preflight/preflight.h"
 
 const struct action_kind *const action_kinds[] = {
 	&action_failover,
@@ -192,9 +193,16 @@ bool action_goes_beside(const struct action_kind *kind, const struct action *run
 	       running->new_master_id != 0;
 }
 
+static bool passes_preflight(struct action *a, const struct model *m)
+{
+	struct preflight_result result;
+	preflight_check_model(a, m, &result);
+	return result.verdict != PREFLIGHT_REFUSE || action_block(a, "%s", result.reason);
+}
+
 bool action_prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	bool ready = a->kind->prepare(a, m, now_ms);
+	bool ready = a->kind->prepare(a, m, now_ms) && passes_preflight(a, m);
 	a->is_only_refused = ready && a->refusal != NULL && a->kind->changes;
 	if (a->is_only_refused)
 		ready = action_block(a, "%s", a->refusal);
@@ -210,7 +218,11 @@ bool action_prepare(struct action *a, const struct model *m, int64_t now_ms)
 
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
+	struct preflight_result result;
 	a->kind->brief(a, m, now_ms);
+	preflight_check_model(a, m, &result);
+	if (result.verdict == PREFLIGHT_DELAY || result.verdict == PREFLIGHT_WAIT)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits", "up to %d s: %s", PREFLIGHT_WAIT_MS / 1000, result.reason);
 	operator_warning_add(&a->sheet, m, a->on.group_id, a->kind->undoable);
 	if (a->kind->changes)
 		support_warning_add(&a->sheet, m, &a->on);
@@ -320,7 +332,7 @@ static bool same_command(const struct action *a, const struct action *again)
 {
 	if (again->target_count == 0 || again->target_ids[0] != a->target_ids[0] ||
 	    (a->kind->changes && memcmp(again->target_ids, a->target_ids, sizeof(a->target_ids)) != 0) ||
-	    again->by_commands != a->by_commands || again->argc != a->argc || memcmp(again->argv, a->argv, sizeof(a->argv)) != 0)
+	    again->argc != a->argc || memcmp(again->argv, a->argv, sizeof(a->argv)) != 0)
 		return false;
 	return !a->kind->changes || (strcmp(again->sheet.confirm, a->sheet.confirm) == 0 &&
 				     strcmp(again->sheet.target, a->sheet.target) == 0);

@@ -79,6 +79,14 @@ struct action_effect {
 	const char *loss_condition; /* static; limits the promise that no write is lost; or NULL */
 };
 
+/* How the preflight (actions/preflight/preflight.h) treats an action. */
+enum action_urgency {
+	URGENCY_NONE,      /* it changes no role and no slot, and has no preflight */
+	URGENCY_PLANNED,   /* it waits for busy servers, and yields to other operators */
+	URGENCY_IMMEDIATE, /* it only yields to other operators */
+	URGENCY_EMERGENCY, /* it only yields to another emergency */
+};
+
 struct action_kind {
 	const char *name;     /* "failover"; typed behind `:` */
 	const char *label;    /* for menus */
@@ -87,6 +95,7 @@ struct action_kind {
 	bool needs_confirm;   /* changes something: the name must be typed */
 	bool changes;         /* refused in read-only */
 	enum undoable undoable; /* what a Kubernetes operator could revert */
+	enum action_urgency urgency;
 	bool live;            /* its sheet is kept up to date while it waits for the name */
 	bool in_turn;         /* to one target after the other: the kind says when the next is due */
 	bool about_link;      /* its sheet says how the node is reached */
@@ -177,6 +186,7 @@ struct action {
 	struct client_impact *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
 	struct action_effect effect;
 	struct action_may may;
+	bool failed_preflight;          /* it was confirmed, but nothing was sent */
 	bool suspended;                 /* its own steps wait, or were abandoned: src/app/switchover/supervisor.h */
 	size_t simple_form;             /* of by_commands: the one to take where a permission is missing */
 	char instead[SENTENCE_BYTES]; /* why it has not the form that was chosen */
@@ -190,6 +200,7 @@ struct action {
 	int64_t sent_ms, deadline_ms;
 	int64_t replied_ms;             /* by a reply of the server, not by its lack; 0: none */
 	char outcome[SENTENCE_BYTES]; /* words for the stage */
+	char unverified[SENTENCE_BYTES]; /* a member that failed the verification, and the fix; or "" */
 	enum server_error refused;      /* class of the first error reply, and what it said */
 	char refused_words[160];
 	int64_t risk_bytes;             /* failover: not replicated, by the last look before it was sent */
@@ -210,11 +221,6 @@ extern const struct action_kind action_failover, action_ckquorum, action_reset, 
 	action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy;
 /* Returns the action that fits the context's aim best; NULL: none does. */
 const struct action_kind *action_for_aim(const struct model *m, const struct action_context *on);
-/* The configuration file of a node has the role of before a master was moved: a reboot would bring the old
- * master back as one. A cluster's nodes write theirs themselves, and Sentinels have those written that they tell
- * whom to follow. unwritten: an old master that was told by the safe form, which could not have it written; or
- * NULL. */
-bool rewrite_is_due(const struct model *m, const struct node *n, const struct endpoint *unwritten);
 /* Builds the journal of a repair that has no journal file. False: there is nothing to repair. */
 bool repair_journal(const struct action *a, const struct model *m, struct journal *j);
 extern const struct action_kind *const action_kinds[];
@@ -270,6 +276,8 @@ bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms);
 void action_brief_again(struct action *a, const struct model *m, int64_t now_ms);
 bool action_confirmed(const struct action *a, const char *typed);
 void action_sent(struct action *a, int64_t now_ms);
+/* The preflight, if any, is over: times and deadlines count from now. */
+void action_started(struct action *a, int64_t now_ms);
 /* Confirmed, but nothing goes out before its held_until_ms: action_follow tells. */
 bool action_is_held(const struct action *a);
 /* The reply of target number `index`, or its absence. */

@@ -27,7 +27,6 @@ static bool has_steps(const struct action *a)
 void action_sent(struct action *a, int64_t now_ms)
 {
 	a->stage = ACTION_SENT;
-	a->sent_ms = now_ms;
 	a->by_commands = a->by_commands || (has_steps(a) && a->held_until_ms <= now_ms);
 	a->due = a->by_commands || a->held_until_ms > now_ms ? 0
 		 : a->kind->in_turn && a->target_count > 1   ? 1
@@ -42,6 +41,12 @@ void action_sent(struct action *a, int64_t now_ms)
 	a->sheet.state = SHEET_SENT;
 	if (a->kind->changes)
 		sheet_lines_before(&a->sheet, "as it was before this was sent:");
+	action_started(a, now_ms);
+}
+
+void action_started(struct action *a, int64_t now_ms)
+{
+	a->sent_ms = now_ms;
 	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "sent, waiting for the reply");
 }
 

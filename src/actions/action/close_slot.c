@@ -415,6 +415,7 @@ const struct action_kind action_close_slot = {
     .help = "close a slot left open by an aborted reshard",
     .needs_confirm = true,
     .changes = true,
+    .urgency = URGENCY_PLANNED,
     .applies = applies,
     .prepare = prepare,
     .ask = build_check,

@@ -494,6 +494,7 @@ const struct action_kind action_demote = {
     .impact = "clients of the old master must reconnect to the new master",
     .needs_confirm = true,
     .changes = true,
+    .urgency = URGENCY_EMERGENCY,
     .live = true,
     .applies = applies,
     .prepare = prepare,

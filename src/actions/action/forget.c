@@ -418,6 +418,7 @@ const struct action_kind action_forget = {
     .help = "remove a dead node from the cluster",
     .needs_confirm = true,
     .changes = true,
+    .urgency = URGENCY_PLANNED,
     .applies = applies,
     .prepare = prepare,
     .ask = build_check,

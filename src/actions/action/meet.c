@@ -286,6 +286,7 @@ const struct action_kind action_meet = {
     .help = "rejoin an isolated node to the cluster",
     .needs_confirm = true,
     .changes = true,
+    .urgency = URGENCY_PLANNED,
     .applies = applies,
     .prepare = prepare,
     .ask = build_check,

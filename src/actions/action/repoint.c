@@ -340,6 +340,7 @@ const struct action_kind action_repoint = {
     .impact = "the Sentinels send clients to the new master",
     .needs_confirm = true,
     .changes = true,
+    .urgency = URGENCY_EMERGENCY,
     .undoable = UNDOABLE_ROLES,
     .live = true,
     .applies = applies,

@@ -1,6 +1,6 @@
 /*
- * rewrite: sends CONFIG REWRITE. Sentinel and cluster deployments persist role changes; standalone
- * replication does not, so a restart would undo a failover. On any data node, the action also
+ * rewrite: sends CONFIG REWRITE. Sentinels, clusters and :failover persist role changes; a
+ * restart undoes any other REPLICAOF. On any data node, the action also
  * preserves CONFIG SET changes across a restart.
  */
 #include <stdio.h>
@@ -8,13 +8,6 @@
 #include "actions/action/nodes.h"
 #include "base/text.h"
 #include "analysis/maintenance/node_settings_compare.h"
-
-bool rewrite_is_due(const struct model *m, const struct node *n, const struct endpoint *unwritten)
-{
-	const struct deployment *d = model_deployment(m, n->deployment_id);
-	return d && (d->kind == KIND_REPLICATION ||
-		     (d->kind == KIND_SENTINEL && unwritten && node_is_at(m, n, unwritten)));
-}
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {

@@ -34,6 +34,10 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 						failover_prepare_plain(a, m, g, now_ms);
 	ready = ready && failover_successor_fits(a, m, g);
 	a->sheet.form = a->form;
+	const struct node *selected = model_node(m, a->on.node_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+	if (!ready && selected != NULL && selected->link.state == LINK_AUTH_ERROR)
+		action_block(a, "redoubt cannot log in to %s: %s", endpoint_format(&selected->addr, addr), selected->link.reason);
 	if (!group_failover_running(m, g, now_ms))
 		return ready;
 	char text[SENTENCE_BYTES];
@@ -84,6 +88,7 @@ const struct action_kind action_failover = {
 	.help = "promote a replica in place of the master",
 	.needs_confirm = true,
 	.changes = true,
+	.urgency = URGENCY_PLANNED,
 	.live = true,
 	.prepare = prepare,
 	.predicts_error = predicts_error,

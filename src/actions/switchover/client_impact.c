@@ -6,6 +6,8 @@
 
 #include "base/mem.h"
 #include "base/number.h"
+#include "base/text.h"
+#include "base/units.h"
 
 /*
  * Above this number of clients, CLIENT LIST is not sent: it blocks the server for 1 ms per 1000
@@ -69,7 +71,7 @@ void client_impact_disconnected(struct action *a, int64_t now_ms)
 {
 	if (a->felt == NULL)
 		return;
-	a->felt->closed_ms = now_ms;
+	a->felt->closed_ms = a->felt->reconnects.closed_ms = now_ms;
 	a->felt->unknown |= !a->felt->listed_paused;
 }
 
@@ -145,19 +147,27 @@ bool client_impact_wait_ms(const struct action *a, int64_t *ms)
 	if (impact == NULL || impact->unknown || impact->closed_ms == 0)
 		return false;
 	*ms = reconnects_waited_ms(&impact->reconnects);
-	return *ms != FACT_UNKNOWN || reconnects_missing(&impact->reconnects) > 0 ||
-	       reconnects_staying(&impact->reconnects) > 0;
+	if (*ms != FACT_UNKNOWN)
+		return true;
+	/* If no client has arrived, the length of the pause would understate the wait. */
+	return reconnects_last_group(&impact->reconnects) == NULL &&
+	       reconnects_missing(&impact->reconnects) + reconnects_staying(&impact->reconnects) >
+		   0;
 }
 
 bool client_impact_format(const struct action *a, const struct model *m, char *out, size_t size)
 {
 	const struct client_impact *impact = a->felt;
-	char addr[ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES], clients[SENTENCE_BYTES] = "";
+	int64_t ms, pause_ms = a->switchover ? a->switchover->ops->waited_ms(a) : FACT_UNKNOWN;
 
 	out[0] = '\0';
-	if (impact == NULL || impact->unknown || impact->closed_ms == 0)
-		return false;
-	reconnects_format(&impact->reconnects, old_master_name(impact, m, addr), out, size);
+	if (!client_impact_wait_ms(a, &ms) && pause_ms != FACT_UNKNOWN)
+		text_format(out, size, "writes were paused for %s", units_duration(pause_ms, took));
+	if (impact != NULL && !impact->unknown && impact->closed_ms != 0)
+		reconnects_format(&impact->reconnects, old_master_name(impact, m, addr), clients,
+				  sizeof(clients));
+	text_append(out, size, "%s%s", out[0] && clients[0] ? "; " : "", clients);
 	return out[0] != '\0';
 }
 

@@ -28,8 +28,7 @@ void client_impact_disconnected(struct action *a, int64_t now_ms);
 /* True when every client that had to wait has reconnected, or the measurement has ended. */
 bool client_impact_is_over(const struct action *a, int64_t now_ms);
 /* Sets *ms to how long client writes waited during the switchover, or to FACT_UNKNOWN. Returns
- * false if there is nothing to report: neither that time, nor a client that failed to move to the
- * new master. */
+ * false if the length of the pause should be reported instead. */
 bool client_impact_wait_ms(const struct action *a, int64_t *ms);
 /* Formats how long writes waited ("writes waited 0.5 s"), and which clients are still connected to
  * the old master. Returns false if nothing was measured. */

@@ -134,25 +134,14 @@ static void record_poll(struct reconnects *r, int64_t newest_id, int64_t now_ms)
 	r->polls[r->poll_count++].at_ms = now_ms;
 }
 
-/*
- * Estimates when a client connected: at the first poll that reached its client id, or earlier
- * according to its `age`, but not before the preceding poll.
- */
-static int64_t connected_ms(const struct reconnects *r, const struct client_entry *c,
-			    int64_t now_ms)
+/* Returns the index of the first poll that reached the client's id. */
+static size_t first_poll_with(const struct reconnects *r, const struct client_entry *c)
 {
 	size_t i = 0;
-	int64_t by_age_ms, before_ms;
 
 	while (i + 1 < r->poll_count && r->polls[i].newest_id < c->id)
 		i++;
-	if (c->age_s == FACT_UNKNOWN || c->age_s > (now_ms - r->left_ms) / 1000)
-		return r->polls[i].at_ms;
-	by_age_ms = now_ms - c->age_s * 1000 + AGE_ERROR_MS;
-	before_ms = i > 0 ? r->polls[i - 1].at_ms : r->left_ms;
-	if (by_age_ms >= r->polls[i].at_ms)
-		return r->polls[i].at_ms;
-	return by_age_ms > before_ms ? by_age_ms : before_ms;
+	return i;
 }
 
 /*
@@ -177,18 +166,26 @@ static int64_t last_seen_ms(const struct reconnects_group *g, int64_t since_ms, 
 	return g->stuck_ms > since_ms && g->stuck_ms <= at_ms ? g->stuck_ms : since_ms;
 }
 
-static void record_reconnect(struct reconnects_group *g, int64_t at_ms)
+static void record_reconnect(const struct reconnects *r, struct reconnects_group *g, size_t poll)
 {
+	int64_t at_ms = r->polls[poll].at_ms;
+	int64_t start_ms = r->closed_ms != 0 ? r->closed_ms : r->left_ms;
+	int64_t error_ms = at_ms - (poll > 0 ? r->polls[poll - 1].at_ms : start_ms);
+
 	if (g->reconnected == 0)
 		g->first_ms = g->burst_ms = at_ms;
 	if (at_ms - last_seen_ms(g, g->first_ms, at_ms) > RECONNECTS_WITHIN_MS)
 		return;
 	g->reconnected++;
-	if (at_ms > g->reconnected_ms)
+	if (at_ms > g->reconnected_ms) {
 		g->reconnected_ms = at_ms;
+		g->error_ms = error_ms;
+	}
 	if (at_ms > g->burst_ms &&
 	    at_ms - last_seen_ms(g, g->burst_ms, at_ms) <= RECONNECTS_APART_MS)
 		g->burst_ms = at_ms;
+	if (at_ms == g->burst_ms)
+		g->burst_error_ms = error_ms;
 }
 
 void reconnects_record_new_master(struct reconnects *r, const struct client_list_reply *c,
@@ -208,7 +205,7 @@ void reconnects_record_new_master(struct reconnects *r, const struct client_list
 		    (k->is_in_handshake && k->id > before_id))
 			continue;
 		if (++g->present > g->reconnected && g->reconnected < g->waited)
-			record_reconnect(g, connected_ms(r, k, now_ms));
+			record_reconnect(r, g, first_poll_with(r, k));
 	}
 }
 
@@ -295,8 +292,7 @@ static int64_t end_ms(const struct reconnects_group *g)
 										   : reconnected_ms;
 }
 
-/* Returns the group that reconnected last, or NULL if none has. */
-static const struct reconnects_group *reconnects_last_group(const struct reconnects *r)
+const struct reconnects_group *reconnects_last_group(const struct reconnects *r)
 {
 	const struct reconnects_group *last = NULL;
 
@@ -314,7 +310,10 @@ int64_t reconnects_waited_ms(const struct reconnects *r)
 		return FACT_UNKNOWN;
 	if (r->first_ms == 0)
 		return r->had_writes ? FACT_UNKNOWN : 0;
-	return last ? end_ms(last) - r->first_ms : FACT_UNKNOWN;
+	if (!last || (last->reconnected >= last->waited ? last->error_ms : last->burst_error_ms) >
+			 RECONNECTS_ERROR_MS)
+		return FACT_UNKNOWN;
+	return end_ms(last) - r->first_ms;
 }
 
 static size_t reconnects_missing_of(const struct reconnects_group *g)

@@ -14,7 +14,8 @@
  *   one. So if the master received writes shortly before, a list without a held write leaves the
  *   wait unknown, and a connection that is younger than the pause has waited since the pause.
  * - The wait ends when each group has as many new connections as it had waiting ones. A connection
- *   is dated by the first poll that shows it, or by its `age` if polls are seconds apart.
+ *   is dated by the first poll that shows it. If that poll was late, as when redoubt itself had
+ *   to reconnect, the wait is unknown.
  * - A connection pool opens only the connections that it needs, which may be fewer than before. A
  *   connection that it opens later for more work does not end a wait. So a connection counts only
  *   if it arrives within RECONNECTS_WITHIN_MS of the group's first one, or of the last time the
@@ -42,6 +43,8 @@
 #define RECONNECTS_POLLS     32
 #define RECONNECTS_WITHIN_MS 1000
 #define RECONNECTS_APART_MS  250
+/* A wait that may be too long by more than this is not reported. */
+#define RECONNECTS_ERROR_MS 250
 /* Interval between two CLIENT LIST requests to the new master. It grows with the number of clients,
  * because the server needs 1 ms to list 1000 of them. */
 #define RECONNECTS_POLL_MS(clients) (50 + (int64_t)(clients) / 8)
@@ -65,7 +68,9 @@ struct reconnects_group {
 	 * ends a burst. */
 	int64_t burst_ms;
 	int64_t reconnected_ms; /* when the latest of the group's waiting clients reconnected */
-	int64_t stuck_ms;       /* when a writer was last seen at the old master */
+				/* How much too late burst_ms and reconnected_ms may be. */
+	int64_t burst_error_ms, error_ms;
+	int64_t stuck_ms; /* when a writer was last seen at the old master */
 	bool reads_replicas;
 };
 
@@ -78,6 +83,7 @@ struct reconnects {
 	int64_t first_ms;  /* when the first write was blocked by the pause; 0: none was */
 	/* Time of the last CLIENT LIST before clients were disconnected; 0: none. */
 	int64_t left_ms;
+	int64_t closed_ms;  /* when the clients were disconnected; 0: unknown */
 	int64_t replica_id; /* highest client id at the replica before its promotion; 0: unknown */
 	struct {
 		int64_t newest_id, at_ms;
@@ -110,6 +116,8 @@ void reconnects_record_old_master(struct reconnects *r, const struct client_list
 
 /* True when all waiting clients have reconnected, or the time limit has passed. */
 bool reconnects_is_over(const struct reconnects *r, int64_t now_ms);
+/* Returns the group that reconnected last, or NULL if none has. */
+const struct reconnects_group *reconnects_last_group(const struct reconnects *r);
 /* Returns how long writes waited, up to the last client that reconnected. Returns 0 if no write
  * waited, and FACT_UNKNOWN if the lists do not show it or no client has reconnected yet. */
 int64_t reconnects_waited_ms(const struct reconnects *r);

@@ -246,6 +246,17 @@ static bool has_contact(const struct recovery *r)
 	return all_dead;
 }
 
+static void report_refused_login(struct recovery *r)
+{
+	for (size_t i = 0; i < r->journal->node_count; i++) {
+		if (!r->nodes[i].refuses_login)
+			continue;
+		text_append(r->result.left, sizeof(r->result.left),
+			    " (redoubt cannot log in to %s)", RECOVERY_ADDR(r, i));
+		return;
+	}
+}
+
 static bool wait_for_contact(struct recovery *r)
 {
 	if (r->contact_ms != 0)
@@ -253,7 +264,14 @@ static bool wait_for_contact(struct recovery *r)
 	r->contact_ms = r->pending_ms = r->idle_ms = r->settled_ms = 0;
 	r->purpose = r->purpose == RECOVERY_CHECK ? RECOVERY_RESUME : r->purpose;
 	recovery_mark_incomplete(r, "no server answers");
+	report_refused_login(r);
 	return r->now_ms - r->silent_ms > timeouts[r->purpose].silent_ms;
+}
+
+static bool has_promoted(const struct recovery *r)
+{
+	return r->journal->progress.roles && r->result.master != JOURNAL_NONE &&
+	       r->result.master != JOURNAL_OLD_MASTER;
 }
 
 bool recovery_decide(struct recovery *r, int64_t now_ms)
@@ -265,6 +283,14 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	r->command_count = 0;
 	r->result.left[0] = '\0';
 	r->result.is_complete = false;
+	r->result.verification = VERIFY_PASSED;
+	r->result.unverified[0] = '\0';
+	if (r->purpose == RECOVERY_VERIFY) {
+		r->result.master = 0;
+		r->result.is_complete = true;
+		r->settled_ms = r->started_ms;
+		return recovery_verify(r);
+	}
 	if (now_ms - r->started_ms > LIMIT_MS)
 		return !recovery_mark_incomplete(
 		    r, "contact with the servers is lost again and again");
@@ -279,9 +305,12 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	if (all_right && r->command_count == 0) {
 		r->settled_ms = r->settled_ms != 0 ? r->settled_ms : now_ms;
 		r->result.is_complete = true;
+		if (has_promoted(r) && !recovery_verify(r))
+			return false;
 		return count_resyncs(r) || now_ms - r->settled_ms > RESYNC_MS;
 	}
 	r->settled_ms = 0;
+	report_refused_login(r);
 	if (r->refusal[0] != '\0')
 		text_append(r->result.left, sizeof(r->result.left), " (%s)", r->refusal);
 	/*
@@ -324,8 +353,10 @@ void recovery_replied(struct recovery *r, size_t index, enum answer answer, cons
 	if (c->target == RECOVERY_OPTIONAL || (answer != ANSWER_OK && answer != ANSWER_REFUSED) ||
 	    starts_with(text, "BUSY") || starts_with(text, "LOADING"))
 		return;
-	if (c->target == RECOVERY_FILE &&
-	    (answer == ANSWER_OK || accept_rewrite_error(r, c->node, text))) {
+	if (c->target == RECOVERY_ROLE_FILE) {
+		recovery_role_file_replied(r, c->node, text);
+	} else if (c->target == RECOVERY_FILE &&
+		   (answer == ANSWER_OK || accept_rewrite_error(r, c->node, text))) {
 		r->stale_files &= ~NODE_BIT(c->node);
 		r->fresh_files |= NODE_BIT(c->node);
 	} else if (answer == ANSWER_REFUSED) {

@@ -22,6 +22,7 @@ enum recovery_purpose {
 	RECOVERY_RESUME, /* redoubt lost contact with the servers during the switchover */
 	RECOVERY_GUARD,  /* the guard process takes over, because redoubt died, hangs or gave up */
 	RECOVERY_REPAIR, /* an operator started a repair, possibly long after the switchover */
+	RECOVERY_VERIFY, /* changes no role; the first node of the journal is the new master */
 };
 
 enum reach {
@@ -33,6 +34,7 @@ enum reach {
 /* What one server reported in the current round. */
 struct recovery_node {
 	enum reach reach;
+	bool refuses_login;     /* the cause of REACH_SILENT */
 	struct info_facts info; /* a data node's INFO, without its list of replicas */
 	bool monitors;          /* the node is a Sentinel that monitors the group */
 	/* If the node is a Sentinel: its entry in SENTINEL MASTERS. */
@@ -43,6 +45,7 @@ enum recovery_target {
 	RECOVERY_ROLE,
 	RECOVERY_SETTING,
 	RECOVERY_FILE,
+	RECOVERY_ROLE_FILE,
 	RECOVERY_RELEASE,
 	RECOVERY_OPTIONAL
 };
@@ -55,6 +58,9 @@ struct recovery_command {
 	struct action_command command;
 };
 
+/* In order of severity. */
+enum verification { VERIFY_PASSED, VERIFY_NO_FILE, VERIFY_STALE_FILE, VERIFY_NO_LINK };
+
 struct recovery_result {
 	bool is_complete;  /* the roles are consistent, and every setting is as before */
 	bool has_repaired; /* a role or a setting had to be corrected */
@@ -64,6 +70,8 @@ struct recovery_result {
 	int64_t full_resyncs;
 	char left[SENTENCE_BYTES]; /* what is still incomplete, or what recovery waits for */
 	char note[SENTENCE_BYTES]; /* a remark for the operator, or "" */
+	enum verification verification;
+	char unverified[SENTENCE_BYTES]; /* the server that failed the verification, and the fix */
 };
 
 struct recovery {
@@ -104,6 +112,11 @@ struct recovery {
 	uint64_t other_masters; /* bit mask of the nodes, besides the old master, seen as master */
 	uint8_t attempts[JOURNAL_NODES_MAX]; /* number of refused commands per node */
 	char refusal[120]; /* the latest error reply to a recovery command, or "" */
+	/* Bit masks of the nodes that answered the verification's CONFIG REWRITE, and that failed. */
+	uint64_t role_files, failed_files;
+	char file_error[120];
+	int64_t resyncing_ms; /* when the verification last saw a full resync */
+	bool is_impatient;    /* the operator wants to leave, so no full resync is awaited */
 	bool saw_queued_demotion_run;
 	/* True if the old master may have accepted writes after its pause, because it was restarted
 	 * or made master again. */

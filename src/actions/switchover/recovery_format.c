@@ -29,7 +29,7 @@ static enum action_stage repair_outcome(const struct recovery *r, char *out, siz
 	return ACTION_VERIFIED;
 }
 
-enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t size)
+static enum action_stage format_roles(const struct recovery *r, char *out, size_t size)
 {
 	const struct recovery_result *result = &r->result;
 	bool has_moved = result->master != JOURNAL_NONE && result->master != JOURNAL_OLD_MASTER;
@@ -93,8 +93,8 @@ static void append_waited(const struct action *a, char *line, size_t size)
 		text_append(line, size, "; writes waited %s", units_duration(ms, took));
 }
 
-enum action_stage recovery_conclude(const struct recovery *r, const struct action *a,
-				    enum action_stage stage, char *line, size_t size)
+static enum action_stage merge_results(const struct recovery *r, const struct action *a,
+				       enum action_stage stage, char *line, size_t size)
 {
 	const struct recovery_result *result = &r->result;
 	char own[sizeof(a->outcome)], loss[PROOF_TEXT_BYTES];
@@ -109,12 +109,12 @@ enum action_stage recovery_conclude(const struct recovery *r, const struct actio
 		}
 		if (!r->old_was_writable || result->master != JOURNAL_OLD_MASTER)
 			return stage;
-		concluded = recovery_outcome(r, own, sizeof(own));
+		concluded = format_roles(r, own, sizeof(own));
 		text_append(line, size, "; %s", own);
 		return concluded;
 	}
 	text_format(own, sizeof(own), "%s", line);
-	concluded = recovery_outcome(r, line, size);
+	concluded = format_roles(r, line, size);
 	if (stage == ACTION_NONE && r->purpose == RECOVERY_RESUME)
 		text_append(line, size, " (redoubt had lost contact)");
 	else if (stage != ACTION_NONE && a->new_master_id != 0)
@@ -123,6 +123,32 @@ enum action_stage recovery_conclude(const struct recovery *r, const struct actio
 		 result->master == JOURNAL_NONE)
 		text_append(line, size, ". Before: %s", own);
 	return concluded;
+}
+
+/* A server without a configuration file gets its role from its caller, so it is only reported. */
+static enum action_stage add_verification(const struct recovery *r, enum action_stage stage,
+					  bool accepts_stale_files, char *line, size_t size)
+{
+	enum verification accepted = accepts_stale_files ? VERIFY_STALE_FILE : VERIFY_NO_FILE;
+
+	if (r->result.verification != VERIFY_PASSED)
+		text_append(line, size, "; but %s", r->result.unverified);
+	if (stage != ACTION_VERIFIED || r->result.verification <= accepted)
+		return stage;
+	return r->purpose == RECOVERY_REPAIR ? ACTION_UNKNOWN : ACTION_FAILED;
+}
+
+enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t size)
+{
+	return add_verification(r, format_roles(r, out, size), false, out, size);
+}
+
+enum action_stage recovery_conclude(const struct recovery *r, const struct action *a,
+				    enum action_stage stage, char *line, size_t size)
+{
+	if (r->purpose != RECOVERY_VERIFY)
+		stage = merge_results(r, a, stage, line, size);
+	return add_verification(r, stage, a->anyway, line, size);
 }
 
 void recovery_describe(const struct journal *j, struct sheet *sheet)

@@ -51,6 +51,13 @@ bool recovery_is_idle_for(struct recovery *r, int64_t ms);
 /* True if a Sentinel is in the middle of a failover of the group. */
 bool recovery_sentinel_is_busy(const struct recovery *r);
 
+/* --- recovery_verify.c --- */
+
+/* Checks links and files once r->result.master is settled. Returns true when the result is final. */
+bool recovery_verify(struct recovery *r);
+/* Handles a node's reply to the CONFIG REWRITE that saves its role. `error` is "" for OK. */
+void recovery_role_file_replied(struct recovery *r, size_t node, const char *error);
+
 /* --- recovery_settings.c --- */
 /* Adds the commands that restore settings and configuration files. Returns true if all of them are
  * restored. */

@@ -88,6 +88,7 @@ const struct action_kind action_repair = {
     .impact = "clients of a demoted server must reconnect",
     .needs_confirm = true,
     .changes = true,
+    .urgency = URGENCY_IMMEDIATE,
     .applies = applies,
     .prepare = prepare,
     .brief = describe,

@@ -97,7 +97,7 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 	    a, m, chosen ? &chosen->addr : &(struct endpoint){.host = STEP_DOWN_UNKNOWN_HOST});
 	sentinel_fence_describe_command(a, m, true);
 	describe_stage(a, m, SWITCH_UNPAUSE, "");
-	describe_stage(a, m, SWITCH_REWRITE, "");
+	describe_stage(a, m, SWITCH_REWRITE, "  (and every other member)");
 	if (s->target.id == 0)
 		sheet_line_add(
 		    &a->sheet, HEALTH_OK, "",
@@ -255,18 +255,9 @@ int64_t sentinel_switchover_waited_ms(const struct action *a)
 			   ? s->run.released_ms - s->run.paused_ms
 			   : FACT_UNKNOWN;
 	/* If the clients could not be measured, use the duration of the write pause. */
-	if (!client_impact_wait_ms(a, &ms) && s->run.done_ms[SWITCH_UNPAUSE] != 0)
-		ms = s->run.done_ms[SWITCH_UNPAUSE] - s->run.done_ms[SWITCH_PAUSE];
+	if (!client_impact_wait_ms(a, &ms) && s->run.done_ms[SWITCH_STEP_DOWN] != 0)
+		ms = s->run.done_ms[SWITCH_STEP_DOWN] - s->run.done_ms[SWITCH_PAUSE];
 	return ms;
-}
-
-static void format_wait(const struct action *a, const struct model *m, char *out, size_t size)
-{
-	int64_t ms = sentinel_switchover_waited_ms(a);
-	char took[UNITS_BYTES];
-
-	if (!client_impact_format(a, m, out, size) && ms != FACT_UNKNOWN)
-		snprintf(out, size, "writes were paused for %s", units_duration(ms, took));
 }
 
 bool sentinel_switchover_format_mismatch(const struct action *a, const struct model *m,
@@ -291,7 +282,7 @@ bool sentinel_switchover_format_outcome(struct action *a, const struct model *m,
 	bool is_proved = steps_format_loss(a, m, out, size);
 	char waited[SENTENCE_BYTES] = "", unrestored[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
-	format_wait(a, m, waited, sizeof(waited));
+	client_impact_format(a, m, waited, sizeof(waited));
 	sentinel_switchover_format_unrestored(a, m, unrestored, sizeof(unrestored));
 	if (s->run.full_syncs == 0)
 		loss_proof_append_resyncs(0, out, size);

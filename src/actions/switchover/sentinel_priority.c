@@ -145,7 +145,8 @@ static bool add_change(struct action *a, const struct model *m, struct priority_
 	    .during = during,
 	    .upstream = n->info.master,
 	};
-	a->fingerprint = hash_add(hash_add(a->fingerprint, n->id), (uint64_t)r->priority);
+	if (!t->is_automatic) /* the dialog has shown this change */
+		a->fingerprint = hash_add(hash_add(a->fingerprint, n->id), (uint64_t)r->priority);
 	return true;
 }
 

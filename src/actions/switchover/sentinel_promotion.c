@@ -343,9 +343,22 @@ void sentinel_promotion_check_leader(struct action *a, const struct model *m, co
 	s->leader_switched |= s->announced_ms != 0 && v != NULL && switched_to(a, m, g, v) != NULL;
 }
 
+/* If CONFIG was renamed, only the Sentinels know its name. */
+static bool can_rewrite_replicas(const struct sentinel_switchover *s, const struct model *m)
+{
+	for (size_t i = 0; i < s->other_count; i++) {
+		const struct node *n = model_node(m, s->others[i].id);
+
+		if (n != NULL && n->config_refused == ERROR_UNKNOWN_COMMAND)
+			return false;
+	}
+	return true;
+}
+
 /*
  * Records when a Sentinel first reports the promotion. A rollback is now impossible, so the leader
- * is made to end its failover early.
+ * is made to end its failover early. That drops its CONFIG REWRITE for the other replicas, which
+ * the verification sends instead.
  */
 static void record_announcement(struct action *a, const struct model *m, const struct group *g,
 				int64_t now_ms)
@@ -357,6 +370,7 @@ static void record_announcement(struct action *a, const struct model *m, const s
 	    promoted_by_sentinels(a, m, g, leader_failover(a, m, g)) == NULL)
 		return;
 	s->announced_ms = now_ms;
+	s->timeout.refused |= !can_rewrite_replicas(s, m);
 	if (leader != NULL && leader->link.state == LINK_UP)
 		sentinel_timeout_end_soon(&s->timeout, group_view_of(m, g, leader->id));
 }

@@ -139,6 +139,15 @@ static void record_synced_replicas(struct sentinel_switchover *s, const struct m
 			s->synced_ids[s->synced_count++] = g->member_ids[i];
 }
 
+/* Returns a failover that a Sentinel has started since the action began, or NULL. */
+static const struct failover_record *foreign_failover(const struct action *a, const struct model *m,
+						      const struct group *g)
+{
+	const struct failover_record *f = failover_record_of(a, m, g);
+
+	return f != NULL && f->leader_id != 0 && !failover_leader_gave_up(f) ? f : NULL;
+}
+
 /*
  * Requests the failover, unless somebody else's has begun during the pause. A second one could
  * promote another replica in the same epoch, so the switchover completes the first instead.
@@ -147,13 +156,12 @@ static void start_failover(struct action *a, const struct model *m, const struct
 			   int64_t now_ms)
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
-	const struct failover_record *f = failover_record_of(a, m, g);
+	const struct failover_record *f = foreign_failover(a, m, g);
 
 	steps_done(&s->run, SWITCH_FAILOVER, now_ms);
-	if (f == NULL || failover_leader_gave_up(f))
+	if (f == NULL)
 		return;
-	if (f->leader_id != 0)
-		s->sentinel_id = a->target_ids[0] = f->leader_id;
+	s->sentinel_id = a->target_ids[0] = f->leader_id;
 	s->requested_ms = now_ms;
 	action_go_on(a, ACTION_ACCEPTED, "another failover has started; completing that one");
 	action_step(a, now_ms, "%s", a->outcome);
@@ -215,7 +223,7 @@ static void wait_for_drain(struct action *a, const struct model *m, const struct
 	size_t count;
 
 	steps_record_offset(&s->run, m);
-	s->is_overtaken = failover_record_of(a, m, g) != NULL;
+	s->is_overtaken = foreign_failover(a, m, g) != NULL;
 	if (now_ms > s->run.held_until_ms)
 		switchover_abort(a, now_ms, STEPS_NOT_RENEWED);
 	else if (find_lagging_candidate(a, m, g, now_ms, &count) == NULL && count > 0) {
@@ -328,7 +336,11 @@ void sentinel_switchover_advance(struct action *a, const struct model *m, const 
 	sentinel_promotion_check_leader(a, m, g);
 	if (s->run.step <= SWITCH_TIMING && abort_if_group_changed(a, m, g, now_ms))
 		return;
-	if (s->run.step == SWITCH_CHOOSE && s->target.is_automatic && s->target.refusal[0] != '\0')
+	if (a->switchover->must_wait &&
+	    (s->run.step == SWITCH_CATCH_UP || s->run.step == SWITCH_TIMING))
+		steps_enter(&s->run, SWITCH_CATCH_UP, now_ms);
+	else if (s->run.step == SWITCH_CHOOSE && s->target.is_automatic &&
+		 s->target.refusal[0] != '\0')
 		continue_without_choice(s, now_ms);
 	else if (s->run.step == SWITCH_CHOOSE && sentinel_priority_is_set(&s->target))
 		steps_done(&s->run, SWITCH_SEEN, now_ms);

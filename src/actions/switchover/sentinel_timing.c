@@ -110,7 +110,7 @@ void sentinel_timing_wait(struct action *a, const struct model *m, const struct 
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct member_view *outdated = find_outdated_role(s, m, g);
-	int64_t from_ms = s->outdated_ms != 0 ? s->outdated_ms : s->run.since_ms;
+	int64_t from_ms = s->outdated_ms > s->run.since_ms ? s->outdated_ms : s->run.since_ms;
 	int64_t waited_ms = now_ms - from_ms, age_ms, arrival_ms;
 
 	if (outdated != NULL) {

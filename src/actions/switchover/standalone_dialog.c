@@ -151,6 +151,7 @@ static void describe_commands(struct action *a, const struct model *m, const str
 			steps_describe_step_down(a, m, to);
 		else if (standalone_step_command(t, *step, to, &c))
 			steps_describe_command(a, m, &c, "");
+	sheet_line_add(&a->sheet, HEALTH_OK, "", "every member  CONFIG REWRITE");
 	steps_label(a, first, "commands");
 	sheet_mark_commands(&a->sheet, first, SHEET_COMMAND);
 }
@@ -268,19 +269,11 @@ int64_t standalone_switchover_waited_ms(const struct action *a)
 	    t->run.done_ms[STANDALONE_AWAIT_MASTER] == 0)
 		return FACT_UNKNOWN;
 	if (!client_impact_wait_ms(a, &ms))
-		ms = t->run.done_ms[STANDALONE_AWAIT_MASTER] -
-		     t->run.done_ms[t->method == METHOD_HANDOVER ? STANDALONE_CATCH_UP
-								 : STANDALONE_PAUSE];
+		ms = t->method == METHOD_PAUSE
+			 ? t->run.done_ms[STANDALONE_PROMOTE] - t->run.done_ms[STANDALONE_PAUSE]
+			 : t->run.done_ms[STANDALONE_AWAIT_MASTER] -
+			       t->run.done_ms[STANDALONE_FAILOVER];
 	return ms;
-}
-
-static void waited_text(const struct action *a, const struct model *m, char *out, size_t size)
-{
-	char took[UNITS_BYTES];
-
-	if (!client_impact_format(a, m, out, size))
-		snprintf(out, size, "writes waited %s",
-			 units_duration(standalone_switchover_waited_ms(a), took));
 }
 
 static void writes_text(struct action *a, const struct model *m, char *out, size_t size)
@@ -293,9 +286,9 @@ static void writes_text(struct action *a, const struct model *m, char *out, size
 	else if (t->method == METHOD_EMPTIED)
 		snprintf(out, size, "the data is saved, and writes to the empty master are LOST");
 	else if (t->method != METHOD_DEAD) {
-		waited_text(a, m, waited, sizeof(waited));
+		client_impact_format(a, m, waited, sizeof(waited));
 		steps_format_loss(a, m, out, size);
-		text_append(out, size, ", %s", waited);
+		text_append(out, size, "%s%s", waited[0] ? ", " : "", waited);
 	} else if (t->loss_bytes == FACT_UNKNOWN)
 		snprintf(out, size, "writes that were not replicated are LOST");
 	else if (t->loss_bytes == 0)
@@ -388,9 +381,6 @@ void standalone_switchover_follow(struct action *a, const struct model *m, int64
 	client_impact_describe(a, m);
 	if (t->run.step != STANDALONE_END || !client_impact_is_over(a, now_ms))
 		return;
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "restart",
-		       "each comes back in its old role until its file is written: CONFIG REWRITE, "
-		       "in the menu of each node");
 	describe_reconnect_advice(a, m);
 	end(a, m);
 }

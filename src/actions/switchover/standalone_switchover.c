@@ -27,7 +27,9 @@ static void wait_for_catch_up(struct action *a, const struct model *m, int64_t n
 	struct standalone_switchover *t = a->switchover->standalone;
 	const struct node *n = model_node(m, t->run.new_id);
 
-	if (steps_has_caught_up(&t->run, m, n))
+	if (a->switchover->must_wait)
+		steps_enter(&t->run, STANDALONE_CATCH_UP, now_ms);
+	else if (steps_has_caught_up(&t->run, m, n))
 		standalone_step_done(t, now_ms);
 	else
 		steps_wait_for_catch_up(a, m, n, now_ms);
@@ -230,7 +232,10 @@ static void wait_for_others(struct action *a, const struct model *m, int64_t now
 		    standalone_is_linked(m, n, master, o->sent_ms))
 			o->linked_ms = now_ms;
 		t->run.rejoined |= o->is_old && o->linked_ms != 0;
-		if (is_resyncing(o, n, master)) {
+		/* A replica whose login fails also reports "sync", but the master counts none. */
+		if (is_resyncing(o, n, master) &&
+		    (master->info.sync_full != t->run.full_syncs_before ||
+		     master->info_at_ms < o->sent_ms)) {
 			o->resynced = true;
 			t->run.since_ms = now_ms;
 		}

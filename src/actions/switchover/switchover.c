@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "actions/switchover/steps.h"
 
 struct switchover *switchover_new(struct action *a, const struct switchover_ops *ops,
 				  struct steps *steps)
@@ -36,6 +37,14 @@ bool switchover_is_sentinel(const struct action *a)
 bool switchover_is_standalone(const struct action *a)
 {
 	return a->switchover && a->switchover->standalone;
+}
+
+bool switchover_is_preparing(const struct action *a)
+{
+	const struct steps *r = switchover_is_graceful(a) ? a->switchover->steps : NULL;
+
+	return r && !a->switchover->cluster && a->stage == ACTION_SENT && !r->sent &&
+	       r->renewed_ms == 0 && r->rollback.phase == ROLLBACK_NONE;
 }
 
 bool switchover_journal(struct action *a, const struct model *m, int64_t now_ms,

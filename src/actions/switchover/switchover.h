@@ -97,6 +97,7 @@ struct switchover {
 
 	bool is_graceful; /* false for a standalone promotion without a working master */
 	bool has_steps;   /* false if only CLUSTER FAILOVER can be sent */
+	bool must_wait;   /* the preflight has found a busy server, so the pause must not begin */
 	struct switchover_demotion demotion;
 	struct switchover_fence fence;
 	enum loss_claim claim;
@@ -113,6 +114,8 @@ void switchover_free(struct switchover *s);
 bool switchover_is_graceful(const struct action *a);
 bool switchover_is_sentinel(const struct action *a);
 bool switchover_is_standalone(const struct action *a);
+/* True while a switchover waits for its replicas or Sentinels, before it pauses writes. */
+bool switchover_is_preparing(const struct action *a);
 /* Fills the journal before the first command. Returns false unless the switchover is graceful. */
 bool switchover_journal(struct action *a, const struct model *m, int64_t now_ms,
 			struct journal *out);

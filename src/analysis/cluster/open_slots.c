@@ -184,3 +184,16 @@ bool open_slots_failover_warning(const struct node *master, char *out, size_t si
 			 cm->open_count);
 	return true;
 }
+
+bool slots_are_migrating(const struct model *m, const struct deployment *d)
+{
+	const struct node *n;
+	size_t cursor = 0;
+	for (size_t i = 0; d->cluster && i < d->cluster->migration_count; i++)
+		if (d->cluster->migrations[i].over_ms == 0)
+			return true;
+	while ((n = model_next_member(m, d->id, &cursor)))
+		if (n->member && n->member->open_count > 0)
+			return true;
+	return false;
+}

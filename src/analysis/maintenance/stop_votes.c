@@ -131,19 +131,6 @@ void stop_check_sentinels(struct stop_ctx *s, const struct group *g)
 
 /* --- a cluster -------------------------------------------------------------------------------- */
 
-static bool slots_are_migrating(const struct model *m, const struct deployment *d)
-{
-	const struct node *n;
-	size_t cursor = 0;
-	for (size_t i = 0; d->cluster && i < d->cluster->migration_count; i++)
-		if (d->cluster->migrations[i].over_ms == 0)
-			return true;
-	while ((n = model_next_member(m, d->id, &cursor)))
-		if (n->member && n->member->open_count > 0)
-			return true;
-	return false;
-}
-
 static void check_slots(struct stop_ctx *s, const struct deployment *d, struct stop_reason r)
 {
 	struct half_open_slot half;

@@ -21,6 +21,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "app/preflight/preflight_run.h"
 
 #define LEAVE_ASKED_MS 5000 /* as long as the question is on the screen */
 
@@ -470,11 +471,8 @@ static bool sheet_follows(struct app *app, struct app_action *slot)
 	struct sheet *before = mem_alloc(sizeof(*before));
 	*before = a->sheet;
 	action_watch(a, app->model, clock_mono_ms());
-	if (action_follow(a, app->model, clock_mono_ms())) {
-		if (a->stage == stage) /* it was held */
-			action_report(app, a);
+	if (action_follow(a, app->model, clock_mono_ms()))
 		report_change(app, slot, stage);
-	}
 	supervisor_describe(slot->supervisor);
 	bool changed = memcmp(before, &a->sheet, sizeof(*before)) != 0;
 	free(before);
@@ -517,8 +515,10 @@ void app_actions_follow(struct app *app)
 		supervisor_watch_contact(slot->supervisor);
 		if (sheet_follows(app, slot))
 			app_redraw(app);
+		preflight_find_rival(app, slot->action);
 		supervisor_prepare(slot->supervisor);
-		app_send_query(app, slot);
+		if (!slot->action->suspended)
+			app_send_query(app, slot);
 		send_due(app, slot);
 		send_commands(app, slot);
 		ask_clients(app, slot);
@@ -539,6 +539,15 @@ void app_actions_follow(struct app *app)
 	drain_advance(app);
 }
 
+void app_action_started(struct app *app, struct action *a)
+{
+	action_started(a, clock_mono_ms());
+	action_report(app, a);
+	/* The steps need current facts, and unreachable servers get another attempt. */
+	if (a->by_commands && !(a->switchover != NULL && a->switchover->cluster != NULL) && !a->kind->is_aimed)
+		watch_poll_now(app->watch);
+}
+
 void app_action_send(struct app *app, struct action *a)
 {
 	char words[SENTENCE_BYTES];
@@ -551,13 +560,10 @@ void app_action_send(struct app *app, struct action *a)
 	if (!action_recheck(a, app->model, clock_mono_ms()))
 		return;
 	action_sent(a, clock_mono_ms());
-	if (!action_is_held(a))
-		action_report(app, a);
-	if (a->kind == &action_failover || a->kind == &action_repair)
+	if (a->kind->urgency != URGENCY_NONE)
 		app_action_slot(app, a->id)->supervisor = supervisor_new(app, a);
-	/* It goes by what is so now, and whoever was lost is tried once more. */
-	if (a->by_commands && !(a->switchover != NULL && a->switchover->cluster != NULL) && !a->kind->is_aimed)
-		watch_poll_now(app->watch);
+	else
+		app_action_started(app, a);
 	app_actions_follow(app);
 }
 

@@ -23,6 +23,7 @@ struct app_action {
 	struct placeholder_replicas *placeholders; /* NULL: none are wanted */
 	uint32_t clients_of; /* whose clients were asked for; 0: there is no question */
 	struct action_query inquiry; /* the last one */
+	bool has_sought_rival, seeks_rival; /* preflight_find_rival: it has run, and its reply is pending */
 	bool has_demoted;       /* a rescue has begun to demote the emptied master */
 	bool inquires;          /* its answer is on its way */
 };
@@ -38,6 +39,8 @@ struct action *app_action_open(struct app *app, const struct action_kind *kind,
 void app_action_ask(struct app *app, struct action *a);
 /* Checks again and sends. */
 void app_action_send(struct app *app, struct action *a);
+/* Logs that the action has passed its checks, and starts to send commands. */
+void app_action_started(struct app *app, struct action *a);
 /* Returns the slot of that action; NULL: it was left meanwhile. */
 struct app_action *app_action_slot(struct app *app, uint32_t action_id);
 /* Hands an action the answer to its inquiry, and tells what comes of that. */

@@ -160,11 +160,14 @@ void run_print_progress(struct run *r, const struct action *a)
 	if (a->kind != &action_failover && a->kind != &action_repair)
 		return;
 	r->stage = a->stage;
+	r->failed_preflight = a->failed_preflight;
 	r->new_master_id = a->new_master_id;
 }
 
 int run_status(const struct run *r)
 {
+	if (r->failed_preflight)
+		return EXIT_REFUSED;
 	return run_status_of(r->stage, r->new_master_id != 0);
 }
 

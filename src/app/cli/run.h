@@ -21,6 +21,7 @@ struct run {
 	 * last failover or repair. */
 	uint32_t action_id;
 	enum action_stage stage;
+	bool failed_preflight;
 	uint32_t new_master_id;
 	uint32_t demote_id; /* action id of the last demotion that was printed */
 	size_t steps;       /* number of the action's steps printed so far */

@@ -9,6 +9,7 @@
 #include "app/cli/run_find.h"
 #include "analysis/endpoint/describe.h"
 #include "analysis/failover/promotion_plan.h"
+#include "app/preflight/preflight_run.h"
 
 #define REPLICAS_TIMEOUTS 3
 /* Kubernetes operators update a Service every 60 s at worst. */
@@ -73,8 +74,16 @@ static bool needs_consent(const struct run *r, const struct action *a)
 	       r->app->options->yes && !r->app->options->may_lose_writes;
 }
 
+static int end_blocked(struct run *r, struct action *a)
+{
+	preflight_find_rival(r->app, a);
+	while (!r->app->quitting && app_action_slot(r->app, a->id)->seeks_rival)
+		ev_run(r->app->loop, EVRUN_ONCE);
+	return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
+}
+
 /* Returns 0 if the switchover may start, else the exit status. */
-static int prepare(struct run *r, const struct action *a)
+static int prepare(struct run *r, struct action *a)
 {
 	char text[sizeof(a->sheet.command) + sizeof(a->instead) + 100];
 
@@ -84,7 +93,7 @@ static int prepare(struct run *r, const struct action *a)
 	if (a->worse[0] && !a->anyway)
 		return run_end(r, EXIT_WORSE, 0, a->worse);
 	if (a->sheet.state != SHEET_CONFIRM)
-		return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
+		return end_blocked(r, a);
 	if (!promotes_requested_replica(r, a)) {
 		text_format(text, sizeof(text),
 			    "the replica cannot be chosen here: %s%sleave --to out", a->instead,
@@ -100,48 +109,6 @@ static int prepare(struct run *r, const struct action *a)
 	if (r->app->options->yes)
 		run_print_warnings(r, &a->sheet);
 	return run_confirmed(r, &a->sheet);
-}
-
-/* Saves the node's new role with CONFIG REWRITE, because a restart usually follows a switchover. */
-static void rewrite_config(struct run *r, const struct action_context *on)
-{
-	struct action *a = app_action_open(r->app, &action_rewrite, on);
-	char text[sizeof(a->sheet.outcome) + sizeof(a->subject) + 60];
-
-	if (!a)
-		return;
-	app_action_send(r->app, a);
-	while (a->stage == ACTION_SENT && r->signals < 2)
-		ev_run(r->app->loop, EVRUN_ONCE);
-	if (a->stage != ACTION_VERIFIED) {
-		text_format(text, sizeof(text),
-			    "%s has its old role again after a restart: CONFIG REWRITE: %s",
-			    a->subject, a->sheet.outcome);
-		run_print(r, RUN_WARNING, on->node_id, text);
-	}
-	app_action_close(r->app, a);
-}
-
-static void rewrite_configs(struct run *r, const struct action *switchover)
-{
-	const struct model *m = r->app->model;
-	const struct endpoint *unwritten =
-	    switchover->unwritten ? &switchover->old_master.addr : NULL;
-	const struct group *g;
-
-	for (size_t i = 0; r->signals < 2; i++) {
-		const struct node *n;
-
-		g = model_group(m, switchover->on.group_id);
-		if (!g || i >= g->member_count)
-			return;
-		n = model_node(m, g->member_ids[i]);
-		if (n && rewrite_is_due(m, n, unwritten))
-			rewrite_config(r,
-				       &(struct action_context){.deployment_id = n->deployment_id,
-								.group_id = g->id,
-								.node_id = n->id});
-	}
 }
 
 static void wait_for_endpoints(struct run *r, const struct action *a)
@@ -177,12 +144,12 @@ static int send_and_follow(struct run *r, struct action *a)
 	run_catch_signals(r);
 	app_action_send(r->app, a);
 	if (a->stage == ACTION_NONE)
-		return run_end(r, EXIT_REFUSED, 0, a->sheet.outcome);
+		return end_blocked(r, a);
 	while (!action_is_over(a) && run_should_continue(r, a))
 		ev_run(r->app->loop, EVRUN_ONCE);
 	run_print_progress(r, a);
-	if (action_is_over(a) && a->new_master_id != 0)
-		rewrite_configs(r, a);
+	if (a->unverified[0] != '\0')
+		run_print(r, RUN_WARNING, 0, a->unverified);
 	if (a->stage == ACTION_VERIFIED && a->new_master_id != 0)
 		wait_for_endpoints(r, a);
 	if (action_is_over(a))
@@ -211,7 +178,7 @@ static int execute_switchover(struct run *r)
 	a = app_action_open(r->app, &action_failover, &found.on);
 	if (!a)
 		return run_end(r, EXIT_REFUSED, 0, r->app->notice);
-	if (o->anyway && a->worse[0]) {
+	if (o->anyway) {
 		action_insist(a, r->app->model, clock_mono_ms());
 		app_action_ask(r->app, a);
 	}

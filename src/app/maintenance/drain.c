@@ -92,7 +92,7 @@ static void send_failover(struct app *app, const struct drain *d,
 }
 
 /* The action verifies only that there is a new master. This also checks the new master's host. */
-static void handle_failover_result(struct app *app, const struct drain *d,
+static void handle_failover_result(struct app *app, struct drain *d,
 				   struct drain_switchover *switchover)
 {
 	const struct action *a = switchover->action;
@@ -104,7 +104,10 @@ static void handle_failover_result(struct app *app, const struct drain *d,
 	host_free(&h);
 	if (now)
 		switchover->to = now->addr;
-	switchover->unwritten = a->unwritten;
+	text_format(switchover->warning, sizeof(switchover->warning), "%s", a->unverified);
+	/* The master has moved even though the verification stops the drain. */
+	if (a->stage != ACTION_VERIFIED && a->new_master_id != 0 && !here && !d->is_return)
+		drain_add_moved(d, switchover);
 	text_format(switchover->text, sizeof(switchover->text), "%s", a->outcome);
 	if (a->stage != ACTION_VERIFIED)
 		fail_switchover(app, switchover, a->outcome);
@@ -112,41 +115,6 @@ static void handle_failover_result(struct app *app, const struct drain *d,
 		fail_switchover(app, switchover,
 				d->is_return ? "another one became master"
 					     : "the new master runs on the same host");
-	close_action(app, switchover);
-}
-
-/* Sends CONFIG REWRITE to the next member that needs it. Returns false if none is left. */
-static bool start_next_rewrite(struct app *app, struct drain_switchover *switchover)
-{
-	const struct node *now =
-	    model_find_node(app->model, switchover->deployment_id, &switchover->to);
-	const struct group *g = now ? model_group(app->model, now->group_id) : NULL;
-	while (g && !switchover->action && switchover->written < g->member_count) {
-		uint32_t id = g->member_ids[switchover->written++];
-		const struct action_context on = {
-		    .deployment_id = g->deployment_id, .group_id = g->id, .node_id = id};
-		const struct node *n = model_node(app->model, id);
-		if (!n || !rewrite_is_due(app->model, n,
-					  switchover->unwritten ? &switchover->from : NULL))
-			continue;
-		switchover->action = app_action_open(app, &action_rewrite, &on);
-		if (switchover->action)
-			app_action_send(app, switchover->action);
-	}
-	return switchover->action != NULL;
-}
-
-static void handle_rewrite_result(struct app *app, struct drain_switchover *switchover)
-{
-	const struct action *a = switchover->action;
-	const struct node *n = model_node(app->model, a->on.node_id);
-	/* Only one warning is stored. The old master's has priority, as its host will be
-	 * rebooted. */
-	bool is_old_master = n && endpoint_equal(&n->addr, &switchover->from);
-	if (a->stage != ACTION_VERIFIED && (switchover->warning[0] == '\0' || is_old_master))
-		text_format(switchover->warning, sizeof(switchover->warning),
-			    "%s has its old role again after a restart: CONFIG REWRITE %s",
-			    a->subject, a->stage == ACTION_NONE ? a->sheet.outcome : a->outcome);
 	close_action(app, switchover);
 }
 
@@ -186,22 +154,17 @@ static void advance_switchover(struct app *app, struct drain *d,
 			       struct drain_switchover *switchover)
 {
 	const struct action *a = switchover->action;
-	bool is_rewrite = a->kind == &action_rewrite;
-	if (!is_rewrite && a->stage == ACTION_NONE) {
+	if (a->stage == ACTION_NONE) {
 		send_failover(app, d, switchover);
 		return;
 	}
-	if (a->stage != ACTION_NONE && !action_is_over(a)) {
-		if (!is_rewrite)
-			text_format(switchover->text, sizeof(switchover->text), "%s",
-				    a->sheet.outcome);
+	if (!action_is_over(a)) {
+		text_format(switchover->text, sizeof(switchover->text), "%s", a->sheet.outcome);
 		return;
 	}
-	if (is_rewrite)
-		handle_rewrite_result(app, switchover);
-	else
-		handle_failover_result(app, d, switchover);
-	if (switchover->stage == MOVE_RUNS && !start_next_rewrite(app, switchover))
+
+	handle_failover_result(app, d, switchover);
+	if (switchover->stage == MOVE_RUNS)
 		wait_for_endpoints(app, d, switchover);
 }
 

@@ -54,11 +54,8 @@ struct drain_switchover {
 	int64_t due_ms;
 	int64_t began_ms, moved_ms, ended_ms;
 	bool awaits_endpoint; /* the master has moved, but a client endpoint has not followed yet */
-	/* The running failover or CONFIG REWRITE action; owned by the app. */
+	/* The running failover; owned by the app. */
 	struct action *action;
-	/* Number of group members already checked for whether they need a CONFIG REWRITE. */
-	size_t written;
-	bool unwritten; /* the old master's configuration file still has its old role */
 	/* Status for the operator: why the switchover is blocked, its progress, or its outcome. */
 	char text[SENTENCE_BYTES];
 	char warning[SENTENCE_BYTES]; /* manual work left after the switchover, or "" */

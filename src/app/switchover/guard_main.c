@@ -18,6 +18,7 @@
 #include "app/switchover/guard_protocol.h"
 #include "app/switchover/journal_file.h"
 #include "app/switchover/recovery_run.h"
+#include "actions/preflight/operator_lock.h"
 
 #define JOB_MAX        (16u * 1024 * 1024)
 #define OTHER_GUARD_MS 4000 /* longest wait for another guard of the same servers to exit */
@@ -145,10 +146,21 @@ static void on_decided(bool is_over, void *loop)
 		ev_break(loop, EVBREAK_ALL);
 }
 
+static const char *lock_name(const struct guard_job *job, char out[LOCK_NAME_BYTES])
+{
+	struct operator_lock lock = {.rank = LOCK_GUARD, .is_held = true};
+	char host[256] = "";
+
+	gethostname(host, sizeof(host) - 1);
+	operator_lock_identify(&lock, job->journal->name, job->operator_name, host);
+	return operator_lock_name(&lock, out);
+}
+
 /* Runs the recovery and logs its outcome. Returns true if the recovery is complete. */
 static bool recover(struct process *p)
 {
 	const struct guard_job *job = &p->setup.job;
+	char name[LOCK_NAME_BYTES];
 	struct ev_loop *loop = ev_default_loop(EVFLAG_AUTO);
 	struct recovery *r = recovery_new(
 	    job->journal, job->stored_path ? RECOVERY_REPAIR : RECOVERY_GUARD, clock_mono_ms());
@@ -157,6 +169,7 @@ static bool recover(struct process *p)
 	    .recovery = r,
 	    .routes = job->routes,
 	    .timeout_ms = job->timeout_ms,
+	    .lock_name = lock_name(job, name),
 	    .decided = on_decided,
 	    .owner = loop,
 	});

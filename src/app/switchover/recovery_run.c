@@ -16,6 +16,7 @@
 
 #define TIMEOUT_MIN_MS 2000
 #define TIMEOUT_MAX_MS 5000
+#define NAME_TAG       UINT32_MAX
 #define DISCARDED_MAX  5
 #define CONNECTING_S   0.02 /* interval for checking whether the connections are up */
 #define ROUND_S        0.2  /* delay after a round that sent no command */
@@ -24,7 +25,7 @@ struct peer {
 	struct recovery_run *run;
 	size_t node;
 	struct link *link; /* NULL: the node has no address */
-	bool is_up, is_refused;
+	bool is_up, is_refused, refuses_login;
 	int64_t awaited_until_ms; /* polling waits for this node's connection until this time */
 };
 
@@ -80,12 +81,18 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 
 	(void)error, (void)reason;
 	p->is_up = state == LINK_UP;
+	if (state >= LINK_UP)
+		p->refuses_login = state == LINK_AUTH_ERROR;
 	p->is_refused = link_cause(l) == LINK_CAUSE_REFUSED;
 	if (state == LINK_LOST) /* a change of role closes all connections */
 		p->awaited_until_ms = clock_mono_ms() + p->run->config.timeout_ms;
 	if (!p->is_up)
 		return;
 	link_reset_on_close(l);
+	if (p->run->config.lock_name)
+		link_ask_argv(
+		    l, 4, (const char *const[]){"HELLO", "2", "SETNAME", p->run->config.lock_name},
+		    NAME_TAG);
 	if (!had_contact && p->run->config.recovery->contact_ms == 0 && p->run->polled_ms != 0)
 		await_all(p->run);
 }
@@ -95,7 +102,8 @@ static bool is_connecting(const struct recovery_run *run)
 	for (size_t i = 0; i < run->peer_count; i++) {
 		const struct peer *p = &run->peers[i];
 
-		if (p->link && !p->is_up && !p->is_refused && clock_mono_ms() < p->awaited_until_ms)
+		if (p->link && !p->is_up && !p->is_refused && !p->refuses_login &&
+		    clock_mono_ms() < p->awaited_until_ms)
 			return true;
 	}
 	return false;
@@ -128,7 +136,8 @@ static void poll_all(struct recovery_run *run)
 		    r->journal->nodes[i].is_sentinel ? ASK_SENTINEL_MASTERS : ASK_INFO;
 
 		r->nodes[i] =
-		    (struct recovery_node){.reach = p->is_refused ? REACH_DEAD : REACH_SILENT};
+		    (struct recovery_node){.reach = p->is_refused ? REACH_DEAD : REACH_SILENT,
+					   .refuses_login = p->refuses_login};
 		run->pending += p->link && link_ask(p->link, q, NULL, 0);
 	}
 	for (size_t i = 0; i < r->journal->setting_count; i++)
@@ -199,6 +208,8 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	struct recovery *r = run->config.recovery;
 
 	(void)l, (void)arg, (void)sent_us, (void)recv_us;
+	if (tag == NAME_TAG)
+		return;
 	if (!reply && failure == ANSWER_LOST)
 		run->polled_ms = -1; /* the round is incomplete */
 	else if (reply && q == ASK_INFO)

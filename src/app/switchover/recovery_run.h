@@ -16,6 +16,7 @@ struct recovery_run_config {
 	 * address is not polled. */
 	const struct link_config *routes;
 	int64_t timeout_ms;
+	const char *lock_name; /* names the connections (operator_lock.h); or NULL */
 	/* Called after each round of polling the servers; is_over is true after the last round. The
 	 * callback may call recovery_run_free. */
 	void (*decided)(bool is_over, void *owner);

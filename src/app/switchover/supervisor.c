@@ -13,24 +13,29 @@
 #include "app/switchover/guard.h"
 #include "app/switchover/journal_scan.h"
 #include "app/switchover/recovery_run.h"
+#include "app/preflight/preflight_run.h"
+#include "actions/switchover/rollback.h"
 
 #define FRESH_MS 2500 /* maximum age of each server's last reply when the action starts */
 /* Contact is lost if no server replies for this long, at 50 polls per second. */
 #define SILENCE_MS 1500
 
-enum phase { HELD, PREPARING, GUARDING, RUNNING, RECOVERING, OVER };
+enum phase { HELD, PREFLIGHT, PREPARING, GUARDING, RUNNING, UNGUARDED, RECOVERING, OVER };
 
 struct supervisor {
 	struct app *app;
 	struct action *action;
 	enum phase phase;
-	int64_t since_ms;   /* when the current phase began */
-	bool was_stale;     /* the servers had to be polled again before the start */
+	int64_t since_ms; /* when the current phase began */
+	bool has_polled;  /* a poll of all servers was requested in this phase */
+	int64_t busy_ms;  /* when the preflight last made the action wait; 0: never */
+	struct preflight_run *preflight;
 	int64_t contact_ms; /* when any server last replied */
 	struct journal journal;
 	char stored_path[JOURNAL_PATH_BYTES]; /* the journal file being repaired, or "" */
 	struct link_config routes[JOURNAL_NODES_MAX];
 	struct guard *guard;
+	bool has_guard_reply;
 	char warning[GUARD_ERROR_BYTES + 80];
 	struct recovery *recovery;
 	struct recovery_run *run;
@@ -47,7 +52,15 @@ static void enter(struct supervisor *s, enum phase phase)
 {
 	s->phase = phase;
 	s->since_ms = s->contact_ms = clock_mono_ms();
-	s->action->suspended = phase != HELD && phase != RUNNING && phase != OVER;
+	s->has_polled = false;
+	s->action->suspended =
+	    phase != HELD && phase != RUNNING && phase != UNGUARDED && phase != OVER;
+	if (phase == OVER) {
+		preflight_run_free(s->preflight);
+		s->preflight = NULL;
+	} else if (phase > RUNNING) {
+		preflight_run_stop(s->preflight);
+	}
 }
 
 static void end_guard(struct supervisor *s, enum guard_verdict verdict)
@@ -71,7 +84,32 @@ static void end_unsent(struct supervisor *s, const char *why)
 {
 	end_guard(s, is_repair(s) ? GUARD_LEAVE : GUARD_FINISHED);
 	enter(s, OVER);
-	action_end(s->action, ACTION_FAILED, "nothing was changed: %s", why);
+	action_end(s->action, ACTION_FAILED, "%s%s",
+		   s->action->failed_preflight ? "" : "nothing was changed: ", why);
+}
+
+static void refuse(struct supervisor *s, const char *reason)
+{
+	char text[sizeof(s->action->outcome)];
+
+	text_format(text, sizeof(text), "%s", reason); /* the reason may belong to the preflight */
+	s->action->failed_preflight = true;
+	end_unsent(s, text);
+}
+
+static void find_routes(struct supervisor *s, bool only_reachable)
+{
+	const struct app *app = s->app;
+
+	for (size_t i = 0; i < s->journal.node_count; i++) {
+		const struct node *n = model_node(app->model, s->journal.nodes[i].node_id);
+
+		if (n &&
+		    !(only_reachable && n->link.state != LINK_UP && n->link.lost_ms < s->since_ms))
+			(n->is_sentinel ? link_route_sentinel : link_route_data_node)(
+			    app->model, n, app->network->profiles, app->network->count,
+			    &s->routes[i]);
+	}
 }
 
 /* --- the recovery ----------------------------------------------------------------------------- */
@@ -125,7 +163,7 @@ static void apply_result(struct supervisor *s)
 
 	text_format(outcome, sizeof(outcome), "%s", s->ended_with);
 	stage = recovery_conclude(s->recovery, a, s->ended_as, outcome, sizeof(outcome));
-	if (result->master != JOURNAL_NONE && !is_repair(s))
+	if (result->master != JOURNAL_NONE && switchover_is_graceful(a))
 		a->new_master_id =
 		    result->master != JOURNAL_OLD_MASTER
 			? model_node_resolve(s->app->model,
@@ -133,6 +171,9 @@ static void apply_result(struct supervisor *s)
 			: 0;
 	if (!result->is_complete)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not finished", "%s", result->left);
+	text_format(a->unverified, sizeof(a->unverified), "%s", result->unverified);
+	if (result->unverified[0] != '\0')
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "to do", "%s", result->unverified);
 	if (result->note[0] != '\0') {
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "note", "%s", result->note);
 		action_step(a, clock_mono_ms(), "%s", result->note);
@@ -162,7 +203,8 @@ static void on_decided(bool is_over, void *owner)
 			journal_scan_forget(app->journals, s->stored_path);
 		enter(s, OVER);
 		apply_result(s);
-		if (s->recovery->purpose != RECOVERY_CHECK)
+		if (s->recovery->purpose != RECOVERY_CHECK &&
+		    s->recovery->purpose != RECOVERY_VERIFY)
 			watch_poll_now(app->watch);
 	}
 	app_action_changed(app, s->action, before);
@@ -185,12 +227,25 @@ static void start_recovery(struct supervisor *s, enum recovery_purpose purpose)
 	describe_progress(s);
 }
 
+/* Lists the servers of a completed failover that has no journal. False for any other action. */
+static bool plan_verification(struct supervisor *s)
+{
+	const struct node *master = model_node(s->app->model, s->action->new_master_id);
+	const struct group *g = master ? model_group(s->app->model, master->group_id) : NULL;
+
+	if (!g || s->action->kind != &action_failover || s->action->stage != ACTION_VERIFIED)
+		return false;
+	journal_begin(&s->journal, s->app->model, g, master, NULL);
+	find_routes(s, true);
+	return true;
+}
+
 void supervisor_check_end(struct supervisor *s, enum action_stage before)
 {
-	if (!s || s->phase != RUNNING || !action_is_over(s->action))
+	if (!s || s->phase >= RECOVERING || !action_is_over(s->action))
 		return;
 	supervisor_report_progress(s, -1);
-	if (!journal_has_changes(&s->journal)) {
+	if (s->phase == UNGUARDED ? !plan_verification(s) : !journal_has_changes(&s->journal)) {
 		end_guard(s, GUARD_FINISHED);
 		enter(s, OVER);
 		return;
@@ -198,7 +253,7 @@ void supervisor_check_end(struct supervisor *s, enum action_stage before)
 	s->ended_as = s->action->stage;
 	memcpy(s->ended_with, s->action->outcome, sizeof(s->ended_with));
 	s->action->stage = before;
-	start_recovery(s, RECOVERY_CHECK);
+	start_recovery(s, s->phase == UNGUARDED ? RECOVERY_VERIFY : RECOVERY_CHECK);
 }
 
 /* --- while the action runs -------------------------------------------------------------------- */
@@ -248,7 +303,7 @@ void supervisor_watch_contact(struct supervisor *s)
 
 void supervisor_report_progress(struct supervisor *s, int demotion_fd)
 {
-	if (!s || (s->phase != RUNNING && s->phase != RECOVERING))
+	if (!s || !s->guard || (s->phase != RUNNING && s->phase != RECOVERING))
 		return;
 	const struct switchover *w = s->action->switchover;
 
@@ -264,17 +319,9 @@ void supervisor_report_progress(struct supervisor *s, int demotion_fd)
 static void on_guard_ready(void *owner)
 {
 	struct supervisor *s = owner;
-	enum action_stage before = s->action->stage;
-	enum guard_state state = guard_state(s->guard);
 
+	s->has_guard_reply = true;
 	warn_of_guard(s);
-	if (state == GUARD_BUSY)
-		end_unsent(s, "another redoubt or its guard is working on these servers");
-	else if (is_repair(s))
-		start_recovery(s, RECOVERY_REPAIR);
-	else
-		enter(s, RUNNING);
-	app_action_changed(s->app, s->action, before);
 	app_actions_follow(s->app); /* may free s */
 }
 
@@ -292,15 +339,7 @@ static void start_guard(struct supervisor *s)
 	    .operator_name = app->operator_name,
 	};
 
-	for (size_t i = 0; i < s->journal.node_count; i++) {
-		const struct node *n = model_node(app->model, s->journal.nodes[i].node_id);
-
-		if (n)
-			(s->journal.nodes[i].is_sentinel
-			     ? link_route_sentinel
-			     : link_route_data_node)(app->model, n, app->network->profiles,
-						     app->network->count, &s->routes[i]);
-	}
+	find_routes(s, false);
 	enter(s, GUARDING);
 	s->guard = guard_start(app->loop, &job, on_guard_ready, s);
 }
@@ -321,22 +360,23 @@ static bool write_journal(struct supervisor *s)
 }
 
 /* A node that is known to be silent is not stale: the action was planned without it. */
-static bool is_stale(const struct node *n)
+static bool is_stale(const struct node *n, int64_t busy_ms)
 {
 	if (!n || n->link.state != LINK_UP)
 		return false;
 	return clock_mono_ms() - n->link.last_reply_ms > FRESH_MS ||
+	       (!n->is_sentinel && n->info_at_ms < busy_ms) ||
 	       (n->is_sentinel ? n->masters_at_ms : n->info_at_ms) < n->link.since_ms;
 }
 
-static bool any_is_stale(const struct model *m, const struct group *g)
+static bool any_is_stale(const struct model *m, const struct group *g, int64_t busy_ms)
 {
 	bool any = false;
 
 	for (size_t i = 0; g && i < g->member_count; i++)
-		any |= is_stale(model_node(m, g->member_ids[i]));
+		any |= is_stale(model_node(m, g->member_ids[i]), busy_ms);
 	for (size_t i = 0; g && i < g->view_count; i++)
-		any |= is_stale(model_node(m, g->views[i].sentinel_id));
+		any |= is_stale(model_node(m, g->views[i].sentinel_id), busy_ms);
 	return any;
 }
 
@@ -350,36 +390,96 @@ static bool must_wait(struct supervisor *s)
 
 	if (s->action->may.state == MAY_ASKED)
 		return true;
-	if (!any_is_stale(app->model, model_group(app->model, s->action->on.group_id)))
+	if (!any_is_stale(app->model, model_group(app->model, s->action->on.group_id), s->busy_ms))
 		return false;
-	if (!s->was_stale)
+	if (!s->has_polled)
 		watch_poll_now(app->watch);
-	s->was_stale = true;
+	s->has_polled = true;
 	return clock_mono_ms() - s->since_ms < app->options->timeout_ms + FRESH_MS / 5;
+}
+
+/* Shows the preflight's wait, or acts on its refusal. Returns true if the action may proceed. */
+static bool apply_preflight(struct supervisor *s)
+{
+	const struct preflight_result *result = preflight_run_result(s->preflight);
+	struct action *a = s->action;
+
+	if (!result || result->verdict == PREFLIGHT_CLEAR)
+		return result != NULL;
+	if (result->verdict != PREFLIGHT_REFUSE) {
+		s->busy_ms = clock_mono_ms();
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting up to %d s: %s",
+			    PREFLIGHT_WAIT_MS / 1000, result->reason);
+		action_step(a, s->busy_ms, "%s", a->sheet.outcome);
+	} else if (s->phase == RUNNING) {
+		switchover_abort(a, clock_mono_ms(), "nothing was changed: %s", result->reason);
+	} else {
+		refuse(s, result->reason);
+	}
+	return false;
+}
+
+/* Refuses the action if the plan that the operator confirmed is outdated. */
+static bool plan_holds(struct supervisor *s)
+{
+	if (action_still_holds(s->action, s->app->model, "", clock_mono_ms()))
+		return true;
+	refuse(s, s->action->sheet.outcome);
+	return false;
+}
+
+static void start_action(struct supervisor *s, enum phase phase)
+{
+	if (is_repair(s))
+		start_recovery(s, RECOVERY_REPAIR);
+	else
+		enter(s, phase);
+	app_action_started(s->app, s->action);
+}
+
+static void advance(struct supervisor *s)
+{
+	if (s->phase == PREFLIGHT) {
+		enter(s, PREPARING);
+		app_action_ask(s->app, s->action);
+	}
+	if (s->phase == PREPARING && !must_wait(s) && plan_holds(s)) {
+		if (write_journal(s))
+			start_guard(s);
+		else if (is_repair(s))
+			end_unsent(s, "no switchover is unfinished any more");
+		else
+			start_action(s, UNGUARDED);
+	} else if (s->phase == GUARDING && s->has_guard_reply) {
+		if (guard_state(s->guard) == GUARD_BUSY)
+			refuse(s, "another redoubt or its guard is working on these servers");
+		else if (is_repair(s) || plan_holds(s))
+			start_action(s, RUNNING);
+	}
 }
 
 void supervisor_prepare(struct supervisor *s)
 {
-	enum action_stage before = s ? s->action->stage : ACTION_NONE;
-	char why[sizeof(s->action->sheet.outcome)];
-
-	if (s && s->phase == HELD && !action_is_held(s->action) && !action_is_over(s->action)) {
-		enter(s, PREPARING);
-		app_action_ask(s->app, s->action);
-	}
-	if (!s || s->phase != PREPARING || must_wait(s))
+	if (!s || s->phase > RUNNING)
 		return;
-	if (s->was_stale && !action_still_holds(s->action, s->app->model, "", clock_mono_ms())) {
-		text_format(why, sizeof(why), "%s", s->action->sheet.outcome);
-		end_unsent(s, why);
-	} else if (write_journal(s)) {
-		start_guard(s);
-	} else if (is_repair(s)) {
-		end_unsent(s, "no switchover is unfinished any more");
+	struct action *a = s->action;
+	enum action_stage before = a->stage;
+
+	if (s->phase == HELD && !action_is_held(a))
+		enter(s, PREFLIGHT);
+	if (s->phase != RUNNING) {
+		if (apply_preflight(s))
+			advance(s);
+		else if (s->phase == PREFLIGHT && s->busy_ms != 0)
+			plan_holds(s);
+	} else if (switchover_is_preparing(a)) {
+		a->switchover->must_wait = !apply_preflight(s);
+		supervisor_check_end(s, before);
 	} else {
-		enter(s, OVER);
+		preflight_run_stop(s->preflight);
+		return;
 	}
-	app_action_changed(s->app, s->action, before);
+	app_action_changed(s->app, a, before);
 }
 
 /* --- lifecycle -------------------------------------------------------------------------------- */
@@ -390,7 +490,9 @@ struct supervisor *supervisor_new(struct app *app, struct action *a)
 
 	s->app = app;
 	s->action = a;
-	supervisor_prepare(s);
+	s->preflight = preflight_run_new(app, a);
+	enter(s, action_is_held(a) ? HELD : PREFLIGHT);
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "checking the servers");
 	return s;
 }
 
@@ -399,6 +501,7 @@ void supervisor_free(struct supervisor *s)
 	if (!s)
 		return;
 	end_guard(s, GUARD_TAKE_OVER);
+	preflight_run_free(s->preflight);
 	recovery_run_free(s->run);
 	free(s->recovery);
 	free(s);
@@ -412,14 +515,16 @@ void supervisor_describe(const struct supervisor *s)
 
 bool supervisor_stop(struct supervisor *s)
 {
-	if (s && (s->phase == PREPARING || s->phase == GUARDING))
+	if (s && s->phase >= PREFLIGHT && s->phase <= GUARDING)
 		end_unsent(s, "stopped before anything was sent");
+	if (s && s->recovery)
+		s->recovery->is_impatient = true;
 	return supervisor_is_busy(s);
 }
 
 bool supervisor_is_busy(const struct supervisor *s)
 {
-	return s && s->phase != HELD && s->phase != OVER;
+	return s && s->phase != HELD && s->phase != UNGUARDED && s->phase != OVER;
 }
 
 bool supervisor_has_guard(const struct supervisor *s)

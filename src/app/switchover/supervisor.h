@@ -1,5 +1,8 @@
-/* Supervises a failover or a repair from its confirmation to its final result, in these phases:
+/* Supervises an action that changes roles or slots, from its confirmation to its result:
  *
+ *   HELD        A cluster failover waits until the replica can be elected again.
+ *   PREFLIGHT   The action waits for its lock and for busy servers (preflight_run.h). The checks
+ *               continue through the next phases, until the first role change or write pause.
  *   PREPARING   The action is suspended until every server involved has been polled recently.
  *   GUARDING    The action waits until the guard runs and the journal is on disk.
  *   RUNNING     The action sends its own commands.
@@ -7,8 +10,8 @@
  *               the action ends, or as soon as no server has answered for a moment, because the
  *               action's knowledge is stale then.
  *
- * A failover that may lose writes has no journal, and only goes through PREPARING. Every function
- * accepts NULL. */
+ * Only a graceful switchover and a repair have a journal and a guard. Other actions run UNGUARDED;
+ * after a failover, the recovery then only verifies the result. Every function accepts NULL. */
 #ifndef SWITCHOVER_SUPERVISOR_H
 #define SWITCHOVER_SUPERVISOR_H
 

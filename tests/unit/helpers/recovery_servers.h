@@ -29,7 +29,9 @@ struct server {
 	int run_id;
 	int64_t memory[SETTING_KEYS], file[SETTING_KEYS];
 
-	int master; /* for a Sentinel, the master that it reports */
+	int master;         /* for a Sentinel, the master that it reports */
+	int saved_master;   /* in the configuration file */
+	bool cannot_log_in; /* to its master */
 	int replid, replid2;
 	int64_t offset, second_offset, full_syncs;
 	bool is_linked, is_writable;
@@ -86,6 +88,8 @@ static inline bool save(struct server *s)
 {
 	for (int key = 0; !s->cannot_save && key < SETTING_KEYS; key++)
 		s->file[key] = s->memory[key];
+	if (!s->cannot_save)
+		s->saved_master = s->master;
 	return !s->cannot_save;
 }
 
@@ -112,7 +116,8 @@ static inline void replicate(struct servers *w, struct server *s)
 {
 	struct server *m = s->master >= 0 ? &w->at[s->master] : NULL;
 
-	s->is_linked = m && !m->is_dead && (m->master == NOBODY || m->is_linked);
+	s->is_linked =
+	    m && !s->cannot_log_in && !m->is_dead && (m->master == NOBODY || m->is_linked);
 	if (!s->is_linked)
 		return;
 	if (s->replid == m->replid2 && s->offset < m->second_offset) {
@@ -256,6 +261,7 @@ static inline void servers_start(struct servers *w, enum deployment_kind kind)
 						      (is_sentinel(i) && kind != KIND_SENTINEL),
 					   .run_id = 100 + i,
 					   .master = i == OLD ? NOBODY : OLD,
+					   .saved_master = i == OLD ? NOBODY : OLD,
 					   .replid = FIRST_ID,
 					   .second_offset = -1,
 					   .monitors = true,

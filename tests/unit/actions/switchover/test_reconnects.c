@@ -123,6 +123,7 @@ static void wait_ends_when_the_last_client_reconnects(void **state)
 	assert_false(reconnects_is_over(r, CLOSED + 50));
 	poll_new_master(r, CLOSED + 100, 2, WEB);
 	assert_false(reconnects_is_over(r, CLOSED + 100));
+	poll_new_master(r, CLOSED + 650, 2, WEB);
 	poll_new_master(r, CLOSED + 700, 3, WEB);
 	assert_true(reconnects_is_over(r, CLOSED + 700));
 	poll_new_master(r, CLOSED + 900, 9, WEB);
@@ -196,6 +197,7 @@ static void detour_to_old_master_extends_the_wait(void **state)
 	poll_old_master(r, CLOSED + 900, 1, WEB, "age=0 idle=0 flags=b cmd=set");
 	poll_old_master(r, CLOSED + 1700, 1, WEB, "age=1 idle=0 flags=N cmd=set");
 	assert_false(reconnects_is_over(r, CLOSED + 2000));
+	poll_new_master(r, CLOSED + 2350, 2, WEB);
 	poll_new_master(r, CLOSED + 2400, 3, WEB);
 	poll_old_master(r, CLOSED + 2500, 0, WEB, "");
 	assert_int_equal(reconnects_waited_ms(r), 2900);
@@ -250,21 +252,15 @@ static void connection_is_matched_only_after_its_handshake(void **state)
 	free(r);
 }
 
-/*
- * A poll after four seconds shows a connection of age 3, so the client reconnected after about one
- * second.
- */
-static void connection_age_dates_reconnect_between_rare_polls(void **state)
+/* redoubt has to reconnect before its first poll, so the client may have been back much earlier. */
+static void late_poll_leaves_the_wait_unknown(void **state)
 {
 	struct reconnects *r = begin_switchover(1, 0, WEB);
-	struct listing l = listing_from(100);
 
 	(void)state;
-	poll_new_master(r, CLOSED + 100, 0, WEB);
-	add(&l, 1, WEB, "age=3 idle=0 flags=N cmd=set");
-	feed(r, reconnects_record_new_master, CLOSED + 4000, &l);
-	buf_free(&l.text);
-	assert_in_range(reconnects_waited_ms(r), 2000, 2700);
+	poll_new_master(r, CLOSED + 900, 1, WEB);
+	assert_true(reconnects_is_over(r, CLOSED + 900));
+	assert_int_equal(reconnects_waited_ms(r), FACT_UNKNOWN);
 	free(r);
 }
 
@@ -333,6 +329,7 @@ static void the_wait_is_rounded_as_in_the_list_of_failovers(void **state)
 	struct reconnects *r = begin_switchover(1, 0, WEB);
 
 	(void)state;
+	poll_new_master(r, PAUSED + 800, 0, WEB);
 	poll_new_master(r, PAUSED + 850, 1, WEB);
 	assert_summary(r, "writes waited 0.9 s");
 	free(r);
@@ -479,7 +476,7 @@ int main(void)
 	    cmocka_unit_test(detour_to_old_master_extends_the_wait),
 	    cmocka_unit_test(wait_of_pooled_client_ends_on_leaving_old_master),
 	    cmocka_unit_test(connection_is_matched_only_after_its_handshake),
-	    cmocka_unit_test(connection_age_dates_reconnect_between_rare_polls),
+	    cmocka_unit_test(late_poll_leaves_the_wait_unknown),
 	    cmocka_unit_test(wait_starts_at_the_first_blocked_write),
 	    cmocka_unit_test(wait_is_zero_without_blocked_writes),
 	    cmocka_unit_test(writers_that_timed_out_leave_the_wait_unknown),

@@ -54,7 +54,7 @@ struct trial {
 	unsigned lost_percent, refused_percent;
 	/* Bit masks of settings that cannot be read, or that someone else changed. */
 	uint32_t unreadable, foreign;
-	bool may_stay_incomplete;
+	bool may_stay_incomplete, expects_promotion;
 	void (*each_round)(struct trial *t);
 };
 
@@ -286,6 +286,7 @@ static void report_data_node(const struct servers *w, int i, struct info_facts *
 	info->read_only = s->master == NOBODY ? FACT_UNKNOWN : !s->is_writable;
 	info->priority = s->master == NOBODY ? FACT_UNKNOWN : s->memory[SETTING_PRIORITY];
 	info->connected_slaves = replicas_of(w, i);
+	info->has_config_file = 1;
 	info->sync_full = s->full_syncs;
 	for (uint64_t writes = s->writes; writes != 0; writes &= writes - 1)
 		info->keys++;
@@ -433,23 +434,45 @@ static void check_settings(const struct trial *t)
 	}
 }
 
+static void check_members(const struct trial *t)
+{
+	int master = (int)t->r->result.master;
+
+	for (int i = 0; master > OLD && i < LEADER; i++) {
+		const struct server *s = &t->w.at[i];
+
+		if (s->is_dead || s->is_silent)
+			continue;
+		require(t, i == master || s->is_linked, "success, but a replica has no link");
+		/* If redoubt is denied CONFIG REWRITE, it relies on a Sentinel's, which may come later. */
+		if (t->w.kind == KIND_REPLICATION ||
+		    (t->w.kind == KIND_SENTINEL && (i == OLD || t->refused_percent == 0)))
+			require(t, s->saved_master == s->master,
+				"success, but a file has the old role");
+	}
+}
+
 static void check_result(struct trial *t)
 {
 	const struct recovery_result *result = &t->r->result;
-	char line[1400];
+	char line[SENTENCE_BYTES];
 	int masters = 0;
 
 	check_settings(t);
+	require(t, !t->expects_promotion || result->master == CANDIDATE,
+		"the new master is unknown");
 	if (result->loss.kind == PROOF_NO_LOSS)
 		require(t,
 			result->master != JOURNAL_NONE &&
 			    (t->w.acknowledged & ~t->w.at[result->master].writes) == 0,
 			"\"no write was lost\" is false");
-	if (recovery_outcome(t->r, line, sizeof(line)) == ACTION_VERIFIED)
+	if (recovery_outcome(t->r, line, sizeof(line)) == ACTION_VERIFIED) {
 		require(t,
 			result->is_complete &&
 			    (t->purpose == RECOVERY_REPAIR || result->loss.kind == PROOF_NO_LOSS),
 			"success without a proof");
+		check_members(t);
+	}
 	require(t, result->is_complete || t->may_stay_incomplete, "it gave up without need");
 	if (!result->is_complete)
 		return;
@@ -631,6 +654,56 @@ static void the_new_master_dies(struct trial *t)
 	t->may_stay_incomplete = true;
 }
 
+static void unlinked_replica_prevents_success(struct trial *t)
+{
+	t->w.at[random_below(t, 2) ? OLD : OTHER].cannot_log_in = true;
+	replicate_all(&t->w);
+}
+
+/* The steps have aborted and ended the pause, and leave the demoted master to the final check. */
+static void final_check_restores_a_demoted_master(struct trial *t)
+{
+	t->purpose = RECOVERY_CHECK;
+	t->w.at[CANDIDATE].is_dead = t->w.kind == KIND_REPLICATION;
+	end_pause(&t->w);
+}
+
+static void foreign_promotion_is_not_rolled_back(struct trial *t)
+{
+	t->purpose = (enum recovery_purpose)random_below(t, RECOVERY_REPAIR + 1);
+	t->may_stay_incomplete = true;
+	t->w.has_order = false;
+	promote(&t->w, OTHER);
+	elect(&t->w, OTHER);
+	if (is_master(&t->w, OLD) || random_below(t, 2))
+		follow(&t->w, OLD, OTHER);
+}
+
+static void candidate_with_another_master_is_not_promoted(struct trial *t)
+{
+	step_down(t, true);
+	t->w.at[OUTSIDER].is_dead = false;
+	replicate_all(&t->w);
+	promote(&t->w, OUTSIDER);
+	follow(&t->w, CANDIDATE, OUTSIDER);
+}
+
+static void deliver_late_failover(struct trial *t)
+{
+	request_failover(t, true);
+	t->each_round = NULL;
+}
+
+/* A proxy delivers SENTINEL FAILOVER just after the first poll. */
+static void rollback_waits_for_a_late_command(struct trial *t)
+{
+	t->purpose = RECOVERY_RESUME;
+	t->w.failover = IDLE;
+	t->w.has_order = true;
+	end_pause(&t->w);
+	t->each_round = deliver_late_failover;
+}
+
 /* --- changes before a late repair ------------------------------------------------------------- */
 
 static void make_master(struct servers *w, int master)
@@ -714,6 +787,27 @@ static void a_replica_is_reused(struct trial *t)
 	t->w.at[OLD].is_silent = true;
 }
 
+static void forbid_commands(struct trial *t)
+{
+	require(t, t->r->command_count == 0, "a command was sent during a failover");
+}
+
+static void repair_waits_for_a_running_failover(struct trial *t)
+{
+	much_later(t);
+	t->w.is_stuck = true;
+	request_failover(t, true);
+	t->each_round = forbid_commands;
+}
+
+static void removed_group_keeps_its_promoted_master(struct trial *t)
+{
+	step_down(t, true);
+	t->expects_promotion = true;
+	for (int i = LEADER; i <= SENTINEL_3; i++)
+		t->w.at[i].monitors = false;
+}
+
 #define TEST(inject, kinds, first, last)                                                           \
 	{                                                                                          \
 		.name = #inject, .test_func = run_trials,                                          \
@@ -738,12 +832,21 @@ int main(void)
 	    TEST(the_leader_dies_with_the_short_timeout, SENTINELS, REQUEST_FAILOVER,
 		 REQUEST_FAILOVER),
 	    TEST(the_new_master_dies, STANDALONE, PROMOTION, STEPS - 1),
+	    TEST_EVERY_STEP(unlinked_replica_prevents_success, ALL_KINDS),
+	    TEST(final_check_restores_a_demoted_master, SENTINELS, QUEUE_DEMOTION, RAISE_FENCE),
+	    TEST(final_check_restores_a_demoted_master, STANDALONE, PAUSE, REQUEST_FAILOVER),
+	    TEST(foreign_promotion_is_not_rolled_back, SENTINELS, PAUSE, RAISE_FENCE),
+	    TEST(foreign_promotion_is_not_rolled_back, STANDALONE, PAUSE, REQUEST_FAILOVER),
+	    TEST(candidate_with_another_master_is_not_promoted, STANDALONE, PAUSE, PAUSE),
+	    TEST(rollback_waits_for_a_late_command, SENTINELS, REQUEST_FAILOVER, REQUEST_FAILOVER),
 	    TEST_EVERY_STEP(later_failovers, ALL_KINDS),
 	    TEST_EVERY_STEP(the_master_is_a_new_server, ALL_KINDS),
 	    TEST_EVERY_STEP(the_group_has_other_sentinels, SENTINELS),
 	    TEST_EVERY_STEP(the_sentinels_are_stopped, SENTINELS),
 	    TEST(the_sentinels_replace_the_new_master, SENTINELS, PROMOTION, STEPS - 1),
 	    TEST(only_a_stale_sentinel_answers, SENTINELS, PROMOTION, STEPS - 1),
+	    TEST(repair_waits_for_a_running_failover, SENTINELS, ANNOUNCEMENT, ANNOUNCEMENT),
+	    TEST(removed_group_keeps_its_promoted_master, SENTINELS, STEP_DOWN, STEPS - 1),
 	    TEST(a_replica_is_reused, STANDALONE, SET_PRIORITY, PAUSE),
 	};
 

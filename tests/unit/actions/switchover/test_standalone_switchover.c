@@ -31,7 +31,7 @@ static void failover_command_switches_without_loss(void **state)
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
 	assert_has(r.a->outcome,
 		   "127.0.0.1:21002 is master, 2 of 2 others replicate from it; no write was lost");
-	waited_as_said(r.a, "writes waited");
+	waited_as_said(r.a, "writes were paused for");
 	finish(&r);
 }
 

@@ -1,0 +1,241 @@
+#include "actions/preflight/preflight.h"
+
+#include <stdarg.h>
+#include <string.h>
+
+#include "actions/failover/failover.h"
+#include "analysis/cluster/open_slots.h"
+#include "base/text.h"
+
+#define ADDRESS(endpoint) endpoint_format(endpoint, (char[ENDPOINT_TEXT_BYTES]){0})
+
+enum action_urgency preflight_urgency(const struct action *a, const struct model *m)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *master = model_node(m, a->old_master_id);
+	struct data_loss loss;
+
+	if (a->kind != &action_failover)
+		return a->kind->urgency;
+	if (!g || !master || !node_answers(master) || failover_is_rescue(m, g, &loss))
+		return URGENCY_EMERGENCY;
+	if (switchover_is_graceful(a) || (g->view_count > 0 && a->form == FORM_COORDINATED))
+		return URGENCY_PLANNED;
+	return URGENCY_IMMEDIATE;
+}
+
+static size_t add_server(struct preflight_server *servers, size_t count, const struct node *n)
+{
+	if (!n || count == PREFLIGHT_SERVERS_MAX)
+		return count;
+	for (size_t i = 0; i < count; i++)
+		if (servers[i].id == n->id)
+			return count;
+	servers[count] = (struct preflight_server){
+	    .id = n->id,
+	    .info = failover_node_is_up(n) ? &n->info : NULL,
+	    .login_error = n->link.state == LINK_AUTH_ERROR ? n->link.reason : NULL,
+	    .refuses_login = n->link.state == LINK_AUTH_ERROR,
+	    .is_paused = n->denials.paused_ms != 0,
+	};
+	return count + 1;
+}
+
+size_t preflight_servers(const struct action *a, const struct model *m,
+			 struct preflight_server out[static PREFLIGHT_SERVERS_MAX])
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	size_t count = add_server(out, 0, model_node(m, a->old_master_id));
+
+	count = add_server(out, count, model_node(m, a->candidate_id));
+	for (size_t i = 0; i < a->target_count; i++)
+		count = add_server(out, count, model_node(m, a->target_ids[i]));
+	for (size_t i = 0; g && i < g->view_count; i++)
+		count = add_server(out, count, model_node(m, g->views[i].sentinel_id));
+	for (size_t i = 0; g && i < g->member_count; i++)
+		count = add_server(out, count, model_node(m, g->member_ids[i]));
+	return count;
+}
+
+/* --- rules ------------------------------------------------------------------------------------ */
+
+struct check {
+	const struct action *a;
+	const struct model *m;
+	const struct preflight_server *servers;
+	size_t count;
+	struct preflight_result *result;
+};
+
+__attribute__((format(printf, 3, 4))) static void
+report(const struct check *c, enum preflight_verdict verdict, const char *fmt, ...)
+{
+	va_list ap;
+
+	if (verdict <= c->result->verdict)
+		return;
+	c->result->verdict = verdict;
+	va_start(ap, fmt);
+	text_vformat(c->result->reason, sizeof(c->result->reason), fmt, ap);
+	va_end(ap);
+}
+
+static bool is_node(const struct check *c, const struct node *n, uint32_t id)
+{
+	return n->id == model_node_resolve(c->m, id);
+}
+
+static bool may_be_promoted(const struct check *c, const struct node *n)
+{
+	if (c->a->candidate_id != 0)
+		return is_node(c, n, c->a->candidate_id);
+	return !n->is_sentinel && !is_node(c, n, c->a->old_master_id) && n->info.priority != 0;
+}
+
+/* The recovery and the guard need new connections to the data nodes and to most Sentinels. */
+static void check_logins(const struct check *c)
+{
+	size_t sentinels = 0, refusing = 0;
+
+	for (const struct preflight_server *s = c->servers; s < c->servers + c->count; s++) {
+		const struct node *n = model_node(c->m, s->id);
+
+		sentinels += n && n->is_sentinel;
+		refusing += n && n->is_sentinel && s->refuses_login;
+	}
+	for (const struct preflight_server *s = c->servers; s < c->servers + c->count; s++) {
+		const struct node *n = model_node(c->m, s->id);
+
+		if (!n || !s->login_error)
+			continue;
+		bool is_essential = is_node(c, n, c->a->old_master_id) ||
+				    is_node(c, n, c->a->candidate_id) ||
+				    is_node(c, n, c->a->target_ids[0]);
+		/* Any Sentinel that redoubt polls can become the leader. */
+		bool is_needed = n->is_sentinel
+				     ? n->link.state == LINK_UP || 2 * refusing >= sentinels
+				     : !c->a->anyway;
+
+		if (is_essential || (is_needed && s->refuses_login))
+			report(c, PREFLIGHT_REFUSE, "redoubt cannot log in to %s: %s",
+			       ADDRESS(&n->addr), s->login_error);
+	}
+}
+
+/* True if `master` would refuse the replica's login. A server can accept several passwords, so the
+ * one with which `master` itself replicates counts as valid. */
+static bool lacks_masterauth(const struct preflight_server *replica,
+			     const struct preflight_server *master)
+{
+	uint64_t sent = replica->secrets[SECRET_MASTERAUTH];
+	uint64_t required = master->secrets[SECRET_REQUIREPASS];
+	uint64_t usual = master->secrets[SECRET_MASTERAUTH];
+
+	if (master->needs_no_login || sent == SECRET_UNKNOWN)
+		return false;
+	if (sent == SECRET_EMPTY)
+		return required > SECRET_EMPTY || usual > SECRET_EMPTY;
+	return replica->secrets[SECRET_MASTERUSER] == SECRET_EMPTY && required > SECRET_EMPTY &&
+	       sent != required && sent != usual;
+}
+
+static void check_masterauth(const struct check *c, const struct preflight_server *candidate)
+{
+	for (const struct preflight_server *s = c->servers; s < c->servers + c->count; s++) {
+		const struct node *n = model_node(c->m, s->id);
+
+		if (n && s != candidate && lacks_masterauth(s, candidate))
+			report(c, PREFLIGHT_REFUSE,
+			       "%s could not replicate from the new master: its masterauth is %s. "
+			       "Run CONFIG SET masterauth and CONFIG REWRITE there",
+			       ADDRESS(&n->addr),
+			       s->secrets[SECRET_MASTERAUTH] == SECRET_EMPTY ? "missing" : "wrong");
+	}
+}
+
+static void check_busy(const struct check *c, const struct preflight_server *s,
+		       const struct node *n)
+{
+	const struct info_facts *f = s->info;
+
+	if (f->loading == 1)
+		report(c, PREFLIGHT_WAIT, "%s is loading its data", ADDRESS(&n->addr));
+	if (f->failover_state[0] != '\0' && strcmp(f->failover_state, "no-failover") != 0)
+		report(c, PREFLIGHT_WAIT, "%s is running somebody else's FAILOVER",
+		       ADDRESS(&n->addr));
+	if (s->is_paused)
+		report(c, PREFLIGHT_WAIT, "somebody else has paused writes at %s",
+		       ADDRESS(&n->addr));
+	/* The action was planned from the model, which must catch up before it is checked again. */
+	if (f->role != n->info.role)
+		report(c, PREFLIGHT_WAIT, "the role of %s has changed", ADDRESS(&n->addr));
+}
+
+static void check_background_work(const struct check *c, const struct info_facts *f,
+				  const struct node *n)
+{
+	/* Before 7.2, a forked child keeps the sockets of killed clients open, so they hang until it
+	 * exits. Later versions shut the sockets down (networking.c:unlinkClient). */
+	enum preflight_verdict verdict =
+	    node_version_from(n, 7, 2) ? PREFLIGHT_DELAY : PREFLIGHT_WAIT;
+
+	for (size_t i = 0; i < f->replica_count; i++)
+		if (f->replicas[i].state[0] != '\0' && strcmp(f->replicas[i].state, "online") != 0)
+			report(c, PREFLIGHT_WAIT, "%s is in a full resync",
+			       ADDRESS(&f->replicas[i].addr));
+	if (f->rdb_bgsave_in_progress == 1)
+		report(c, verdict, "%s is saving (BGSAVE)", ADDRESS(&n->addr));
+	if (f->aof_rewrite_in_progress == 1)
+		report(c, verdict, "%s is rewriting its AOF", ADDRESS(&n->addr));
+}
+
+static void check_switchover(const struct check *c)
+{
+	const struct deployment *d = model_deployment(c->m, c->a->on.deployment_id);
+	bool is_resharding = d && d->cluster && slots_are_migrating(c->m, d);
+
+	check_logins(c);
+	for (const struct preflight_server *s = c->servers; s < c->servers + c->count; s++) {
+		const struct node *n = model_node(c->m, s->id);
+
+		is_resharding |= s->is_resharding;
+		if (!n || !s->info)
+			continue;
+		if (may_be_promoted(c, n) || is_node(c, n, c->a->old_master_id))
+			check_background_work(c, s->info, n);
+		if (may_be_promoted(c, n) && !c->a->anyway)
+			check_masterauth(c, s);
+	}
+	if (is_resharding)
+		report(c, PREFLIGHT_REFUSE,
+		       "slots are being migrated, and a switchover could make their keys "
+		       "unreadable: let the reshard finish, or close the open slots");
+}
+
+void preflight_check(const struct action *a, const struct model *m,
+		     const struct preflight_server *servers, size_t count,
+		     struct preflight_result *out)
+{
+	const struct check c = {a, m, servers, count, out};
+
+	out->verdict = PREFLIGHT_CLEAR;
+	out->reason[0] = '\0';
+	if (preflight_urgency(a, m) != URGENCY_PLANNED)
+		return;
+	for (size_t i = 0; i < count; i++) {
+		const struct node *n = model_node(m, servers[i].id);
+
+		if (n && !n->is_sentinel && servers[i].info)
+			check_busy(&c, &servers[i], n);
+	}
+	if (a->kind == &action_failover)
+		check_switchover(&c);
+}
+
+void preflight_check_model(const struct action *a, const struct model *m,
+			   struct preflight_result *out)
+{
+	struct preflight_server servers[PREFLIGHT_SERVERS_MAX];
+
+	preflight_check(a, m, servers, preflight_servers(a, m, servers), out);
+}

@@ -1,0 +1,149 @@
+/*
+ * Verifies a new master: every reachable member must replicate from it with its link up, and must
+ * do so again after a restart. Cluster nodes save their roles themselves; all other data nodes get
+ * CONFIG REWRITE, whose OK comes only after the file was replaced (config.c).
+ */
+#include <stdarg.h>
+#include <string.h>
+
+#include "actions/switchover/recovery_private.h"
+#include "base/text.h"
+
+/* Covers the default repl-diskless-sync-delay of 5 s, and Sentinels that reconfigure replicas. */
+#define LINK_MS        12000
+#define FULL_RESYNC_MS 300000
+
+__attribute__((format(printf, 3, 4))) static void
+report(struct recovery *r, enum verification level, const char *fmt, ...)
+{
+	va_list ap;
+
+	if (level <= r->result.verification)
+		return;
+	r->result.verification = level;
+	va_start(ap, fmt);
+	text_vformat(r->result.unverified, sizeof(r->result.unverified), fmt, ap);
+	va_end(ap);
+}
+
+/* The replication id proves the source through chains of replicas and behind NAT too. */
+static bool replicates(const struct recovery *r, size_t node)
+{
+	const struct info_facts *f = &r->nodes[node].info;
+
+	return f->role == ROLE_REPLICA && f->master_link_up == 1 &&
+	       strcmp(f->replid, r->nodes[r->result.master].info.replid) == 0;
+}
+
+static void report_link(struct recovery *r, size_t node)
+{
+	const struct info_facts *f = &r->nodes[node].info,
+				*master = &r->nodes[r->result.master].info;
+	const struct endpoint *to = &r->journal->nodes[r->result.master].addr;
+
+	if (f->loading == 1 || (f->sync_in_progress == 1 &&
+				(f->sync_read_bytes > 0 || master->rdb_bgsave_in_progress == 1))) {
+		if (!r->is_impatient && r->now_ms - r->settled_ms < FULL_RESYNC_MS)
+			r->resyncing_ms = r->now_ms;
+		report(r, VERIFY_NO_LINK, "%s is still in a full resync: wait for it",
+		       RECOVERY_ADDR(r, node));
+	} else if (r->journal->kind == KIND_CLUSTER ||
+		   recovery_points_at(r, node, r->result.master)) {
+		report(r, VERIFY_NO_LINK,
+		       "%s has no link to the new master: check its masterauth, its log and the "
+		       "network",
+		       RECOVERY_ADDR(r, node));
+	} else {
+		report(r, VERIFY_NO_LINK,
+		       "%s does not replicate from the new master: run REPLICAOF %s %u and CONFIG "
+		       "REWRITE there",
+		       RECOVERY_ADDR(r, node), to->host, to->port);
+	}
+}
+
+/* True if a Sentinel has sent CONFIG REWRITE, with its own permissions and command names. */
+static bool sentinel_has_rewritten(const struct recovery *r, size_t node)
+{
+	const struct journal *j = r->journal;
+
+	if (j->kind != KIND_SENTINEL)
+		return false;
+	if (node == r->result.master)
+		return true;
+	for (size_t i = 0; i < j->setting_count; i++)
+		if (j->settings[i].key == SETTING_TIMEOUT && recovery_wants_value(r, i))
+			return false;
+	return node != JOURNAL_OLD_MASTER;
+}
+
+void recovery_role_file_replied(struct recovery *r, size_t node, const char *error)
+{
+	bool is_denied = strstr(error, "NOPERM") || strstr(error, "unknown ");
+
+	r->role_files |= NODE_BIT(node);
+	if (error[0] == '\0' || (is_denied && sentinel_has_rewritten(r, node)))
+		return;
+	r->failed_files |= NODE_BIT(node);
+	text_format(r->file_error, sizeof(r->file_error), "%s", error);
+}
+
+static void report_files(struct recovery *r, uint64_t nodes, enum verification level)
+{
+	char names[SENTENCE_BYTES / 2] = "";
+
+	if (nodes == 0)
+		return;
+	for (size_t i = 0; i < r->journal->node_count; i++)
+		if (nodes & NODE_BIT(i))
+			text_append(names, sizeof(names), "%s%s", names[0] ? ", " : "",
+				    RECOVERY_ADDR(r, i));
+	if (level == VERIFY_NO_FILE)
+		report(r, level,
+		       "no configuration file keeps the role of %s: correct the command line "
+		       "before a restart",
+		       names);
+	else
+		report(r, level,
+		       "a restart would restore the old role of %s: run CONFIG REWRITE or correct "
+		       "replicaof in the file (%s)",
+		       names, r->file_error[0] ? r->file_error : "no reply yet");
+}
+
+bool recovery_verify(struct recovery *r)
+{
+	const struct journal *j = r->journal;
+	size_t master = r->result.master;
+	/* After a failover without a journal, the Sentinels have reconfigured every member. */
+	bool needs_files = j->kind == KIND_REPLICATION ||
+			   (j->kind == KIND_SENTINEL && r->purpose != RECOVERY_VERIFY);
+	bool has_master = recovery_has_role(r, master, ROLE_MASTER);
+	uint64_t without_file = 0, unwritten = 0;
+
+	if (!has_master)
+		report(r, VERIFY_NO_LINK, "%s no longer answers as master: check the roles",
+		       RECOVERY_ADDR(r, master));
+	for (size_t i = 0; has_master && i < j->node_count; i++) {
+		if (j->nodes[i].is_sentinel || r->nodes[i].reach != REACH_ANSWERED)
+			continue;
+		bool has_role = i == master || replicates(r, i);
+
+		if (!has_role)
+			report_link(r, i);
+		if (!needs_files || (r->role_files & NODE_BIT(i)))
+			continue;
+		if (r->nodes[i].info.has_config_file == 0)
+			without_file |= NODE_BIT(i);
+		else if (has_role || recovery_points_at(r, i, master))
+			unwritten |= NODE_BIT(i);
+	}
+	report_files(r, r->failed_files | unwritten, VERIFY_STALE_FILE);
+	report_files(r, without_file, VERIFY_NO_FILE);
+	if (r->now_ms - r->settled_ms > LINK_MS && r->now_ms - r->resyncing_ms > LINK_MS)
+		return true;
+	for (size_t i = 0; i < j->node_count; i++)
+		if (unwritten & NODE_BIT(i))
+			RECOVERY_SEND(r, i, RECOVERY_ROLE_FILE, "CONFIG", "REWRITE");
+	if (r->result.verification == VERIFY_NO_LINK)
+		return recovery_mark_incomplete(r, "waiting for the replicas to connect");
+	return unwritten == 0;
+}

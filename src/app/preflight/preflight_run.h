@@ -1,0 +1,23 @@
+/* Does the network I/O of an action's preflight (preflight.h), and holds its lock (operator_lock.h).
+ * It connects as the recovery and the guard will, which proves their logins. */
+#ifndef PREFLIGHT_PREFLIGHT_RUN_H
+#define PREFLIGHT_PREFLIGHT_RUN_H
+
+#include "actions/preflight/preflight.h"
+
+struct app;
+struct preflight_run;
+
+/* Starts checking the servers in rounds, and calls app_actions_follow after each. */
+struct preflight_run *preflight_run_new(struct app *app, struct action *a);
+/* Returns the latest round's result, with PREFLIGHT_WAIT_MS applied; NULL before the first. */
+const struct preflight_result *preflight_run_result(const struct preflight_run *run);
+/* Ends the rounds, and keeps the lock. */
+void preflight_run_stop(struct preflight_run *run);
+/* Releases the lock. Accepts NULL. */
+void preflight_run_free(struct preflight_run *run);
+
+/* If the action's dialog is blocked, finds out once whether another operator is the cause. */
+void preflight_find_rival(struct app *app, struct action *a);
+
+#endif

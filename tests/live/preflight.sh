@@ -1,0 +1,101 @@
+#!/bin/bash
+# A switchover waits for busy servers, yields to another operator, and verifies links and files.
+#
+# Functions are called through check and wait_for.
+# shellcheck disable=SC2317
+# shellcheck source-path=SCRIPTDIR source=lib.sh
+. "$(dirname "$0")/lib.sh"
+need_redoubt
+server_has 700 || skip_all "the test denies single subcommands, which needs Redis 7.0"
+
+free_ports 3
+master=${PORTS[0]} candidate=${PORTS[1]} other=${PORTS[2]}
+
+# switch_over USER [OPTION...]: each user has a state directory, so that no journal is shared.
+switch_over() {
+	SUDO_USER=$1 XDG_STATE_HOME=$WORK/state-$1 redoubt --switchover "127.0.0.1:$master" --to "127.0.0.1:$candidate" \
+		--yes "${@:2}" "127.0.0.1:$master" >"$WORK/$1.out" 2>&1 </dev/null
+}
+
+start_switchover() {
+	: >"$WORK/first.out"
+	switch_over first &
+	first=$!
+}
+
+reported() {
+	grep -Eq "$2" "$WORK/$1.out"
+}
+
+# Permission checks are calls too, but they fail.
+pauses() {
+	cli "$master" info commandstats | awk -F '[=,]' '/^cmdstat_client.pause:/ { print $2 - $10 }'
+}
+
+replicates() {
+	[ "$(cli "$1" role | sed -n '3,4p' | xargs)" = "$master connected" ]
+}
+
+all_linked() {
+	replicates "$candidate" && replicates "$other"
+}
+
+# expect_switchover NAME EXPECTED_STATUS STATUS: also swaps the variables for the next switchover.
+expect_switchover() {
+	read -r master candidate <<<"$candidate $master"
+	equal "$1" "$2 master" "$3 $(info_field "$master" replication role)"
+	[ "$FAILED" = 0 ] || sed 's/^/# /' "$WORK/first.out"
+}
+
+start_node "$master"
+for port in "$candidate" "$other"; do start_node "$port" "replicaof 127.0.0.1 $master"; done
+wait_for 60 "the replicas connect" all_linked || bail "the replicas connect"
+cli "$master" set key value >/dev/null
+
+cli "$master" client pause 50000 write >/dev/null
+start_switchover
+wait_check 30 "a foreign pause is awaited, even without writers" reported first 'waiting.*paused'
+switch_over second
+equal "a second operator is refused" 5 $?
+check "and learns who is acting" reported second 'first@.* is already changing'
+equal "neither has paused writes" 1 "$(pauses)"
+printf '%s\n' 'config set rdb-key-save-delay 5000000' bgsave 'config set rdb-key-save-delay 0' 'client unpause' |
+	cli "$master" >/dev/null
+wait_check 30 "a save that began meanwhile is awaited too" reported first 'waiting.*BGSAVE'
+wait "$first"
+expect_switchover "then the switchover runs" 0 $?
+check "all links are up when it ends" all_linked
+for port in "$candidate" "$other"; do
+	check "a replica's file names the new master" grep -qx "replicaof 127.0.0.1 $master" "$WORK/$port/node.conf"
+done
+
+cli "$master" client pause 50000 write >/dev/null
+start_switchover
+wait_for 30 "the switchover waits" reported first waiting
+cli "$candidate" replicaof no one >/dev/null
+cli "$master" replicaof 127.0.0.1 "$candidate" >/dev/null
+cli "$master" client unpause >/dev/null
+wait "$first"
+expect_switchover "a plan that another tool has outdated is refused" 5 $?
+cli "$other" replicaof 127.0.0.1 "$master" >/dev/null
+wait_for 60 "the replicas connect" all_linked
+
+cli "$master" config set masterauth '' >/dev/null
+switch_over first
+equal "a master that could not replicate is not demoted" "5 master" "$? $(info_field "$master" replication role)"
+check "the refusal names the server and the setting" reported first "$master.*masterauth"
+cli "$master" config set masterauth "$PASSWORD" >/dev/null
+
+cli "$other" acl setuser default '-config|rewrite' >/dev/null
+switch_over first
+expect_switchover "a stale file makes the result partial" 8 $?
+check "the result names the server and the fix" reported first "old role of 127.0.0.1:$other: run CONFIG REWRITE"
+switch_over first --anyway
+expect_switchover "--anyway accepts a stale file" 0 $?
+
+cli "$other" acl setuser default '+config|rewrite' '-config|get' >/dev/null
+cli "$other" config set masterauth '' >/dev/null
+switch_over first
+expect_switchover "a replica without a link makes the result partial" 8 $?
+check "the result names the server and the likely cause" reported first "$other has no link.*masterauth"
+finish

@@ -1,0 +1,124 @@
+/* Tests the rules of the preflight, on a master with two replicas and three Sentinels. */
+#include "config.h"
+
+#include "actions/failover/failover.h"
+#include "actions/preflight/preflight.h"
+#include "tests/unit/helpers/switchovers.h"
+
+#define CANDIDATE 21002
+#define BYSTANDER 21003
+
+static struct run r;
+static struct preflight_server servers[PREFLIGHT_SERVERS_MAX];
+static size_t count;
+
+static int open_dialog(void **state)
+{
+	(void)state;
+	r = begin_with(CANDIDATE, 10, 100);
+	count = preflight_servers(r.a, r.w.m, servers);
+	return 0;
+}
+
+static int close_dialog(void **state)
+{
+	(void)state;
+	return finish(&r);
+}
+
+static struct preflight_server *server_at(int port)
+{
+	size_t i = 0;
+
+	while (servers[i].id != id_at(&r.w, port))
+		i++;
+	return &servers[i];
+}
+
+static void expect_verdict(enum preflight_verdict verdict, const char *reason)
+{
+	struct preflight_result result;
+
+	preflight_check(r.a, r.w.m, servers, count, &result);
+	assert_has(result.reason, reason);
+	assert_int_equal(result.verdict, verdict);
+}
+
+static void fork_delays_only_where_the_role_changes(void **state)
+{
+	struct info_facts busy = *server_at(CANDIDATE)->info;
+
+	(void)state;
+	busy.aof_rewrite_in_progress = 1;
+	server_at(BYSTANDER)->info = &busy;
+	expect_verdict(PREFLIGHT_CLEAR, "");
+	server_at(CANDIDATE)->info = &busy;
+	expect_verdict(PREFLIGHT_WAIT, "21002 is rewriting its AOF");
+}
+
+static void foreign_pause_does_not_delay_an_immediate_failover(void **state)
+{
+	(void)state;
+	server_at(MASTER)->is_paused = true;
+	expect_verdict(PREFLIGHT_WAIT, "paused writes at 127.0.0.1:21001");
+	assert_true(action_choose(r.a, r.w.m, FORM_AT_ONCE, r.w.now));
+	expect_verdict(PREFLIGHT_CLEAR, "");
+	assert_int_equal(preflight_urgency(r.a, r.w.m), URGENCY_IMMEDIATE);
+	link_refused(&r.w, MASTER);
+	assert_int_equal(preflight_urgency(r.a, r.w.m), URGENCY_EMERGENCY);
+}
+
+static void most_sentinels_must_accept_the_login(void **state)
+{
+	(void)state;
+	link_state(&r.w, id_at(&r.w, 26003), LINK_AUTH_ERROR, "WRONGPASS");
+	count = preflight_servers(r.a, r.w.m, servers);
+	expect_verdict(PREFLIGHT_CLEAR, "");
+	link_state(&r.w, id_at(&r.w, 26002), LINK_AUTH_ERROR, "WRONGPASS");
+	count = preflight_servers(r.a, r.w.m, servers);
+	expect_verdict(PREFLIGHT_REFUSE, "cannot log in to 127.0.0.1:26002");
+}
+
+static void masterauth_must_fit_the_candidate(void **state)
+{
+	uint64_t *old = server_at(MASTER)->secrets, *candidate = server_at(CANDIDATE)->secrets;
+
+	(void)state;
+	candidate[SECRET_REQUIREPASS] = candidate[SECRET_MASTERAUTH] = 100;
+	expect_verdict(PREFLIGHT_CLEAR, "");
+	old[SECRET_MASTERAUTH] = old[SECRET_MASTERUSER] = SECRET_EMPTY;
+	expect_verdict(PREFLIGHT_REFUSE, "masterauth is missing");
+	old[SECRET_MASTERAUTH] = 100;
+	expect_verdict(PREFLIGHT_CLEAR, "");
+	old[SECRET_MASTERAUTH] = 200;
+	expect_verdict(PREFLIGHT_REFUSE, "masterauth is wrong");
+	old[SECRET_MASTERUSER] = 300;
+	expect_verdict(PREFLIGHT_CLEAR, "");
+}
+
+static void pause_waits_while_the_preflight_finds_a_busy_server(void **state)
+{
+	(void)state;
+	sent(r.a, &r.w);
+	r.a->switchover->must_wait = true;
+	no_command(&r);
+	assert_true(switchover_is_preparing(r.a));
+	r.a->switchover->must_wait = false;
+	command_is_first(&r, MASTER, "CLIENT PAUSE 2500 WRITE");
+	assert_false(switchover_is_preparing(r.a));
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, open_dialog, close_dialog)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    TEST(fork_delays_only_where_the_role_changes),
+	    TEST(foreign_pause_does_not_delay_an_immediate_failover),
+	    TEST(most_sentinels_must_accept_the_login),
+	    TEST(masterauth_must_fit_the_candidate),
+	    TEST(pause_waits_while_the_preflight_finds_a_busy_server),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
