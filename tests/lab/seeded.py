@@ -35,7 +35,8 @@ def draw(seed):
         spec["second"] = pick(("other-account", "other-host"))
     if spec["second"] == "tool":
         spec["step"] = pick((None, "paused"))
-    elif not spec["second"] and state not in states.MUST_REFUSE and "pause" not in state and pick((True, False, False)):
+    elif not spec["second"] and state not in states.MUST_REFUSE + states.MUST_REPORT and "pause" not in state and pick(
+            (True, False, False)):
         spec.update(fault=pick(("cut-2", "sigkill")), rtt=80,
                     step=pick([step for step in STEPS[kind] if step not in ("priority", "timeout")]))
     return spec

@@ -2,16 +2,15 @@
 import re
 
 import rules
-from states import MUST_REFUSE, MUST_WAIT
+from states import MUST_REFUSE, MUST_REPORT, MUST_WAIT
 
-REFUSED = 5
+REFUSED, PARTLY = 5, 8
 PAUSE_TOLERANCE = 0.3
 PAUSE = re.compile(r"writes (?:waited|were paused for) (?:at least |about )?(\d+(?:\.\d)?) ?s\b|no write had to wait")
 PROGRESS = re.compile(r"\bwait(s|ing)?\b", re.I)
 NOTHING_TO_DO = re.compile(r"already (the )?master|master already|is no master|nothing to do")
 MASTER_CHANGED = re.compile(r"master\b.* changed|(no longer|not|is no) (the |a )?master|is a replica")
-REASONS = {"migrating": "slot", "importing": "slot", "masterauth": "masterauth",
-           "login": "log ?in|password|credentials|WRONGPASS|auth"}
+REASONS = {"migrating": "slot", "importing": "slot", "login": "log ?in|password|credentials|WRONGPASS|auth"}
 
 
 def reported_pause(line):
@@ -107,6 +106,9 @@ def the_decision_is_right(facts):
             yield f"{facts.state} needs a refusal, but the status is {facts.status} after {facts.failovers} failovers"
         elif not any(re.search(reason, report["line"], re.I) for report in reports):
             yield f"the refusal does not name its reason ({reason})"
+    elif facts.state in MUST_REPORT:
+        if facts.status != PARTLY or not re.search(f"{facts.affected} has no link.*masterauth", facts.closing_line):
+            yield f"the result must name {facts.affected} and masterauth with status 8; the status is {facts.status}"
     elif not facts.tool_acted:
         if facts.fault == "none" and (facts.status != 0 or not facts.failovers):
             yield f"nothing prevented a switchover, but the status is {facts.status} after {facts.failovers} failovers"

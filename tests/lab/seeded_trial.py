@@ -40,6 +40,7 @@ class SeededTrial(Trial):
         self.facts.state, self.facts.kind, self.facts.tool_acted = spec.state, spec.kind, False
         self.pinned = witnesses.PinnedWriters(self.group)
         self.state = State(spec, self.deployment)
+        self.facts.affected = self.state.affected.address
         if spec.state.startswith("resync"):  # a restarted server words its ACL rules differently
             self.settings = settings.snapshot(self.deployment)
         self.timeline.sample()

@@ -8,8 +8,10 @@ from waiting import LabError, require
 
 MUST_WAIT = ("save-master", "save-candidate", "rewrite-master", "rewrite-candidate", "resync-candidate", "resync-other",
              "pause", "pause-then-save")
-MUST_REFUSE = ("migrating", "importing", "masterauth-master", "masterauth-other", "login-candidate")
-STATES = ("idle", "lag", *MUST_WAIT, *MUST_REFUSE)
+MUST_REFUSE = ("migrating", "importing", "login-candidate")
+# redoubt never reads a password from a server, so only the verification can find these.
+MUST_REPORT = ("masterauth-master", "masterauth-other")
+STATES = ("idle", "lag", *MUST_WAIT, "migrating", "importing", *MUST_REPORT, "login-candidate")
 KEY_COUNT = 40
 MIGRATED_TAGS = ("f", "g")  # slots 3168 and 7233, of the first two shards; the writers use neither
 
@@ -33,8 +35,9 @@ class State:
             self.master.call("SET", f"{{b}}{number}", number)
         self.master.call("WAIT", len(self.group) - 1, 5000)
         name, _, member = spec.state.partition("-")
+        self.affected = self.group[{"candidate": 1, "other": 2}.get(member, 0)]
         if name != "idle":
-            getattr(self, f"_{name}")(self.group[{"candidate": 1, "other": 2}.get(member, 0)])
+            getattr(self, f"_{name}")(self.affected)
 
     def unreadable_keys(self):
         return [f"{key}: {value}" for key in self.keys if (value := self._get(key)) != key]

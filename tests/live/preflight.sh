@@ -80,12 +80,6 @@ expect_switchover "a plan that another tool has outdated is refused" 5 $?
 cli "$other" replicaof 127.0.0.1 "$master" >/dev/null
 wait_for 60 "the replicas connect" all_linked
 
-cli "$master" config set masterauth '' >/dev/null
-switch_over first
-equal "a master that could not replicate is not demoted" "5 master" "$? $(info_field "$master" replication role)"
-check "the refusal names the server and the setting" reported first "$master.*masterauth"
-cli "$master" config set masterauth "$PASSWORD" >/dev/null
-
 cli "$other" acl setuser default '-config|rewrite' >/dev/null
 switch_over first
 expect_switchover "a stale file makes the result partial" 8 $?
@@ -93,7 +87,7 @@ check "the result names the server and the fix" reported first "old role of 127.
 switch_over first --anyway
 expect_switchover "--anyway accepts a stale file" 0 $?
 
-cli "$other" acl setuser default '+config|rewrite' '-config|get' >/dev/null
+cli "$other" acl setuser default '+config|rewrite' >/dev/null
 cli "$other" config set masterauth '' >/dev/null
 switch_over first
 expect_switchover "a replica without a link makes the result partial" 8 $?

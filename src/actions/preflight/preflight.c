@@ -122,37 +122,6 @@ static void check_logins(const struct check *c)
 	}
 }
 
-/* True if `master` would refuse the replica's login. A server can accept several passwords, so the
- * one with which `master` itself replicates counts as valid. */
-static bool lacks_masterauth(const struct preflight_server *replica,
-			     const struct preflight_server *master)
-{
-	uint64_t sent = replica->secrets[SECRET_MASTERAUTH];
-	uint64_t required = master->secrets[SECRET_REQUIREPASS];
-	uint64_t usual = master->secrets[SECRET_MASTERAUTH];
-
-	if (master->needs_no_login || sent == SECRET_UNKNOWN)
-		return false;
-	if (sent == SECRET_EMPTY)
-		return required > SECRET_EMPTY || usual > SECRET_EMPTY;
-	return replica->secrets[SECRET_MASTERUSER] == SECRET_EMPTY && required > SECRET_EMPTY &&
-	       sent != required && sent != usual;
-}
-
-static void check_masterauth(const struct check *c, const struct preflight_server *candidate)
-{
-	for (const struct preflight_server *s = c->servers; s < c->servers + c->count; s++) {
-		const struct node *n = model_node(c->m, s->id);
-
-		if (n && s != candidate && lacks_masterauth(s, candidate))
-			report(c, PREFLIGHT_REFUSE,
-			       "%s could not replicate from the new master: its masterauth is %s. "
-			       "Run CONFIG SET masterauth and CONFIG REWRITE there",
-			       ADDRESS(&n->addr),
-			       s->secrets[SECRET_MASTERAUTH] == SECRET_EMPTY ? "missing" : "wrong");
-	}
-}
-
 static void check_busy(const struct check *c, const struct preflight_server *s,
 		       const struct node *n)
 {
@@ -203,8 +172,6 @@ static void check_switchover(const struct check *c)
 			continue;
 		if (may_be_promoted(c, n) || is_node(c, n, c->a->old_master_id))
 			check_background_work(c, s->info, n);
-		if (may_be_promoted(c, n) && !c->a->anyway)
-			check_masterauth(c, s);
 	}
 	if (is_resharding)
 		report(c, PREFLIGHT_REFUSE,

@@ -10,19 +10,13 @@
 #define PREFLIGHT_SERVERS_MAX 64
 #define PREFLIGHT_WAIT_MS     60000
 
-enum preflight_secret { SECRET_REQUIREPASS, SECRET_MASTERAUTH, SECRET_MASTERUSER, SECRETS };
-#define SECRET_UNKNOWN 0
-#define SECRET_EMPTY   1
-
 struct preflight_server {
 	uint32_t id;
 	const struct info_facts *info; /* NULL: the server does not answer */
 	const char *login_error;       /* why a new connection fails, or NULL */
 	bool refuses_login;            /* the cause of login_error is the credentials */
-	bool needs_no_login;
 	bool is_paused;
 	bool is_resharding;
-	uint64_t secrets[SECRETS]; /* hashes of these settings, or one of the two values above */
 };
 
 /* In order of precedence. */

@@ -46,7 +46,8 @@ static void print_ended(struct run *r, const struct drain *d, size_t *printed)
 			print_switchover(r, switchover, RUN_MOVED, "", switchover->text);
 		else if (switchover->stage == MOVE_FAILED)
 			print_switchover(r, switchover, RUN_WARNING,
-					 "not moved: ", switchover->text);
+					 switchover->warning[0] ? "not finished: " : "not moved: ",
+					 switchover->text);
 		else if (switchover->stage == MOVE_SKIPPED)
 			print_switchover(r, switchover, RUN_WARNING, "not tried", "");
 		if (switchover->warning[0])

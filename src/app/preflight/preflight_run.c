@@ -31,7 +31,7 @@
 
 #define RIVAL_FORMAT "%s is already changing %s"
 
-enum request { REQUEST_NAME, REQUEST_INFO, REQUEST_CLIENTS, REQUEST_SLOTS, REQUEST_SECRET };
+enum request { REQUEST_NAME, REQUEST_INFO, REQUEST_CLIENTS, REQUEST_SLOTS };
 
 struct peer {
 	struct preflight_run *run;
@@ -106,7 +106,7 @@ static const struct node *least_busy(const struct model *m, const struct preflig
 	return best;
 }
 
-static void send_request(struct peer *p, uint32_t request, const char *const *argv)
+static void send_request(struct peer *p, enum request request, const char *const *argv)
 {
 	int argc = 0;
 
@@ -184,17 +184,6 @@ static void read_info(struct peer *p, const struct reply *reply)
 				strcmp(p->info.paused_reason, "none") != 0;
 }
 
-static uint64_t hash_secret(const struct reply *reply)
-{
-	const struct reply *value = reply->element_count == 2 ? reply->elements[1] : NULL;
-
-	if (!value)
-		return SECRET_UNKNOWN;
-	if (value->type != REPLY_STRING || value->len == 0)
-		return SECRET_EMPTY;
-	return hash_bytes(HASH_INIT, value->str, value->len);
-}
-
 static void on_reply(struct link *l, enum question q, const char *arg, uint32_t tag,
 		     const struct reply *reply, enum answer failure, int64_t sent_us,
 		     int64_t recv_us, void *owner)
@@ -213,8 +202,6 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		return;
 	if (tag == REQUEST_NAME)
 		p->is_named = true;
-	else if (tag >= REQUEST_SECRET)
-		p->server->secrets[tag - REQUEST_SECRET] = hash_secret(reply);
 	else if (reply->type != REPLY_STRING)
 		return;
 	else if (tag == REQUEST_INFO)
@@ -223,22 +210,6 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		read_clients(p, reply);
 	else
 		read_slots(p, reply);
-}
-
-static bool is_switchover(const struct preflight_run *run)
-{
-	return run->urgency == URGENCY_PLANNED && run->action->kind == &action_failover;
-}
-
-static void request_secrets(struct peer *p)
-{
-	static const char *const names[SECRETS] = {"requirepass", "masterauth", "masteruser"};
-	const struct node *n = model_node(p->run->app->model, p->server->id);
-
-	if (!n || n->is_sentinel || n->config_refused != ERROR_NONE || !is_switchover(p->run))
-		return;
-	for (uint32_t i = 0; i < SECRETS; i++)
-		SEND(p, REQUEST_SECRET + i, "CONFIG", "GET", names[i]);
 }
 
 static void on_state(struct link *l, enum link_state state, enum server_error error,
@@ -257,10 +228,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	p->server->refuses_login = state == LINK_AUTH_ERROR;
 	p->server->login_error = NULL;
 	if (state == LINK_UP) {
-		p->server->needs_no_login = link_is_open(l);
 		send_name(p);
-		if (!p->has_logged_in)
-			request_secrets(p);
 		p->has_logged_in = true;
 	} else if (!p->has_logged_in || state == LINK_AUTH_ERROR) {
 		text_format(p->error, sizeof(p->error), "%s", reason ? reason : "no connection");
@@ -293,7 +261,7 @@ static void start_round(struct preflight_run *run)
 		if (n->is_sentinel || run->urgency != URGENCY_PLANNED)
 			continue;
 		SEND(p, REQUEST_INFO, "INFO");
-		if (p == run->master && n->member && is_switchover(run))
+		if (p == run->master && n->member && run->action->kind == &action_failover)
 			SEND(p, REQUEST_SLOTS, "CLUSTER", "NODES");
 	}
 	if (run->probe_state == PROBE_READY && link_ask_argv(run->probe, 3, publish, 0))
@@ -462,7 +430,7 @@ void preflight_run_free(struct preflight_run *run)
 		info_done(&run->peers[i].info);
 	}
 	resolver_free(run->resolver);
-	mem_wipe_free(run, sizeof(*run));
+	free(run);
 }
 
 /* --- blocked dialogs -------------------------------------------------------------------------- */

@@ -79,23 +79,6 @@ static void most_sentinels_must_accept_the_login(void **state)
 	expect_verdict(PREFLIGHT_REFUSE, "cannot log in to 127.0.0.1:26002");
 }
 
-static void masterauth_must_fit_the_candidate(void **state)
-{
-	uint64_t *old = server_at(MASTER)->secrets, *candidate = server_at(CANDIDATE)->secrets;
-
-	(void)state;
-	candidate[SECRET_REQUIREPASS] = candidate[SECRET_MASTERAUTH] = 100;
-	expect_verdict(PREFLIGHT_CLEAR, "");
-	old[SECRET_MASTERAUTH] = old[SECRET_MASTERUSER] = SECRET_EMPTY;
-	expect_verdict(PREFLIGHT_REFUSE, "masterauth is missing");
-	old[SECRET_MASTERAUTH] = 100;
-	expect_verdict(PREFLIGHT_CLEAR, "");
-	old[SECRET_MASTERAUTH] = 200;
-	expect_verdict(PREFLIGHT_REFUSE, "masterauth is wrong");
-	old[SECRET_MASTERUSER] = 300;
-	expect_verdict(PREFLIGHT_CLEAR, "");
-}
-
 static void pause_waits_while_the_preflight_finds_a_busy_server(void **state)
 {
 	(void)state;
@@ -116,7 +99,6 @@ int main(void)
 	    TEST(fork_delays_only_where_the_role_changes),
 	    TEST(foreign_pause_does_not_delay_an_immediate_failover),
 	    TEST(most_sentinels_must_accept_the_login),
-	    TEST(masterauth_must_fit_the_candidate),
 	    TEST(pause_waits_while_the_preflight_finds_a_busy_server),
 	};
 
