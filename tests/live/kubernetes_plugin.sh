@@ -103,5 +103,19 @@ rm "$KUBE/expired"
 expect "a new login restores all connections" '[.nodes[] | select(.status == "up")] | length == 3'
 screen_stop
 
+# act ARG...: prints the exit status and the role of the chart's master.
+act() {
+	"$PLUGIN" cache -- --yes --timeout 10 "$@" >"$WORK/steps" 2>&1 </dev/null
+	echo "$? $(info_field "${PORTS[0]}" replication role)"
+}
+
+wait_for 60 "healthy servers" "$PLUGIN" cache -- --once
+equal "fixed roles: a switchover is refused" '9 master' "$(act --switchover "${PODS[0]}")"
+equal "a drain is refused" '9 master' "$(act --drain worker-0)"
+check "the refusal gives the reason and the override" grep 'fixes the roles.*--anyway' "$WORK/steps"
+equal "--anyway drains the worker, but the Service stays behind" '8 slave' "$(act --drain worker-0 --anyway)"
+equal "switching back needs no override" '0 master' \
+	"$(act --switchover "127.0.0.1:$(info_field "${PORTS[0]}" replication master_port)" --to "${PODS[0]}")"
+
 wait_check 90 "the plugin's processes end, and remove their files" rmdir "$WORK/tmp"
 finish

@@ -4,6 +4,7 @@
 #include "config.h"
 
 #include "base/text.h"
+#include "model/inventory/node_labels.h"
 #include "actions/failover/failover.h"
 #include "analysis/failover/successor.h"
 #include "analysis/maintenance/nearby.h"
@@ -182,6 +183,17 @@ static bool is_planned(const struct action *a, const struct model *m, const stru
 	return !d || d->kind != KIND_SENTINEL || !failover_is_at_once(a);
 }
 
+/* Only the current master's label counts, so a switchover back to the fixed master is allowed. */
+static void refuse_if_fixed(struct action *a, const struct node *master)
+{
+	const char *reason = node_label(master, NODE_FIXED_MASTER);
+
+	if (reason)
+		text_append(a->worse, sizeof(a->worse),
+			    "%s%s; to override, run --switchover or --drain with --anyway",
+			    a->worse[0] ? "; " : "", reason);
+}
+
 bool failover_successor_fits(struct action *a, const struct model *m, const struct group *g)
 {
 	struct candidates candidates;
@@ -191,6 +203,7 @@ bool failover_successor_fits(struct action *a, const struct model *m, const stru
 
 	if (!master_responds(m, g) || failover_is_rescue(m, g, &loss))
 		return true;
+	a->worse[0] = '\0';
 	find_successors(a, m, g, &candidates);
 	for (size_t i = 0; i < candidates.count; i++) {
 		evaluate(m, g, candidates.nodes[i], &s);
@@ -201,6 +214,7 @@ bool failover_successor_fits(struct action *a, const struct model *m, const stru
 	}
 	if (a->worse[0] == '\0')
 		successor_leaves_writable(m, g, a->worse, sizeof(a->worse));
+	refuse_if_fixed(a, model_node(m, g->master_id));
 	/* An operator may override the refusal, unless the new master would reject its replicas.
 	 * The switchover would then leave clients without any master. */
 	return a->worse[0] == '\0' || (a->anyway && !rejects_replicas) || !is_planned(a, m, g) ||

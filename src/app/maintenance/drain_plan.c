@@ -36,10 +36,14 @@ static enum deployment_kind drain_kind(const struct app *app,
  * server's own failover command suffices. */
 bool drain_choose_graceful(const struct app *app, struct action *a)
 {
+	bool overrides = a->worse[0] && app->options->anyway;
+
+	if (overrides)
+		action_insist(a, app->model, clock_mono_ms());
 	for (size_t i = 0; i < a->sheet.form_count; i++)
 		if (strcmp(a->sheet.forms[i], MODE_GRACEFUL) == 0)
-			return action_choose(a, app->model, i, clock_mono_ms());
-	return false;
+			return action_choose(a, app->model, i, clock_mono_ms()) || overrides;
+	return overrides;
 }
 
 bool drain_is_safe(const struct app *app, const struct drain_switchover *switchover,
@@ -82,7 +86,7 @@ static void dry_run_switchover(const struct app *app, const struct drain *d,
 	const char *refusal = app_action_refusal(app, &action_failover, &on, reason);
 	struct action *a = action_open(&action_failover, &on, app->model, refusal, clock_mono_ms());
 	drain_choose_graceful(app, a);
-	switchover->worse = a->worse[0] != '\0';
+	switchover->worse = a->worse[0] && !a->anyway;
 	if (refusal)
 		block_switchover(switchover, refusal);
 	else if (a->sheet.state == SHEET_BLOCKED)

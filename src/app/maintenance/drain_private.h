@@ -5,8 +5,8 @@
 #include "app/maintenance/drain.h"
 
 struct action_context drain_context(const struct drain_switchover *switchover);
-/* Selects the graceful mode of the failover action. Returns true if another mode was selected
- * before. */
+/* Selects the graceful mode of the failover action, and applies --anyway. Returns true if that
+ * changed the action. */
 bool drain_choose_graceful(const struct app *app, struct action *a);
 bool drain_is_safe(const struct app *app, const struct drain_switchover *switchover,
 		   const struct action *a);

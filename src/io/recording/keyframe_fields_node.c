@@ -404,6 +404,7 @@ static const struct state_field fields_node_labels[] = {
 	STRING(node_labels, zone),
 	STRING(node_labels, failover_warning),
 	STRING(node_labels, settings_warning),
+	STRING(node_labels, fixed_master),
 };
 RECORD_OF(node_labels, node_labels, NULL);
 

@@ -21,8 +21,8 @@ struct inventory_key {
 	char text[];
 };
 
-static const char *const label_keys[NODE_LABEL_COUNT] = {"name", "host", "zone", "failover-warning",
-							 "settings-warning"};
+static const char *const label_keys[NODE_LABEL_COUNT] = {
+    "name", "host", "zone", "failover-warning", "settings-warning", "fixed-master"};
 
 const char *node_label_key(enum node_label label)
 {
@@ -158,15 +158,15 @@ static const char *set_value(struct inventory_entry *e, const char *key, const c
 								    : "target must be yes or no";
 	}
 	if (label == NODE_LABEL_COUNT)
-		return "unknown key: use name, host, zone, target, failover-warning or "
-		       "settings-warning";
+		return "unknown key: use name, host, zone, target, failover-warning, "
+		       "settings-warning or fixed-master";
 	if (e->labels[label])
 		return "a key is given twice";
 	if (len == 0 || len > NODE_LABEL_MAX)
 		return "a value must have 1 to 253 bytes";
 	if (label == NODE_NAME && (len > NODE_NAME_MAX || strpbrk(value, " ,:()=")))
 		return "a name has at most 63 bytes, no space and none of , : ( ) =";
-	if (label != NODE_FAILOVER_WARNING && label != NODE_SETTINGS_WARNING && strchr(value, '='))
+	if (label <= NODE_ZONE && strchr(value, '='))
 		return "a key has no value";
 	e->labels[label] = mem_strdup(value);
 	return NULL;

@@ -20,6 +20,7 @@ enum node_label {
 	NODE_ZONE,
 	NODE_FAILOVER_WARNING,
 	NODE_SETTINGS_WARNING,
+	NODE_FIXED_MASTER, /* the reason why this node must remain the master */
 	NODE_LABEL_COUNT
 };
 

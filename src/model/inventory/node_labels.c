@@ -9,9 +9,12 @@
 
 char **node_labels_member(struct node_labels *labels, enum node_label label)
 {
-	char **const members[NODE_LABEL_COUNT] = {&labels->name, &labels->host, &labels->zone,
+	char **const members[NODE_LABEL_COUNT] = {&labels->name,
+						  &labels->host,
+						  &labels->zone,
 						  &labels->failover_warning,
-						  &labels->settings_warning};
+						  &labels->settings_warning,
+						  &labels->fixed_master};
 
 	return members[label];
 }

@@ -9,7 +9,8 @@
 #define NODE_REPLACED_SUFFIX "(old)"
 
 struct node_labels {
-	char *name, *host, *zone, *failover_warning, *settings_warning; /* owned; may be NULL */
+	/* All are owned, and may be NULL. */
+	char *name, *host, *zone, *failover_warning, *settings_warning, *fixed_master;
 };
 
 char **node_labels_member(struct node_labels *labels, enum node_label label);

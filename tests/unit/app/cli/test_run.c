@@ -59,7 +59,8 @@ static void switchover_and_drain_options_are_validated(void **state)
 	PARSES("--switchover a --may-lose-writes",
 	       "--may-lose-writes: requires --switchover and --yes");
 	PARSES("--switchover a --anyway", NULL);
-	PARSES("--drain a --anyway", "--anyway: requires --switchover");
+	PARSES("--drain a --anyway", NULL);
+	PARSES("--once --anyway", "--anyway: requires --switchover or --drain");
 	PARSES("--switchover a --drain h", "only one of --once, --events, --dump, --serve, "
 					   "--switchover, --repair, --drain, --roll, "
 					   "--ok-to-stop, --wait-ready, --lost-writes "
