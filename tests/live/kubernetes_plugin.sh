@@ -58,6 +58,7 @@ passes ot '127.0.1.4:26379 --endpoint=cache-master.shop.svc:6379 --no-keep-write
 equal "every kubectl receives the global flags, except -v" 0 "$(grep -cv -e \
 	'--namespace=shop --user=me --as-group=a --as-group=b --insecure-skip-tls-verify=true' "$KUBE/calls")"
 check "an operator that counts replicas is also detected with a selector" grep -e --no-keep-writes <("$PLUGIN" -l app)
+check "a password argument is refused" grep 'process list' <("$PLUGIN" cache -- -a word 2>&1)
 
 local_ports() {
 	grep -Eo '[0-9] [0-9]+:[0-9]+$' "$KUBE/calls" | sort -k 2 | paste -sd ,
