@@ -177,9 +177,21 @@ static void deliberately_detached_replica_is_no_divergence(void **state)
 	world_end(&w);
 }
 
+/* Recordings store these values, and processes of different releases compare them. */
+static void stored_hash_values_are_unchanged(void **state)
+{
+	const struct divergence divergence = {.replid = "abc", .offset = 5000};
+	const struct endpoint addr = {.host = "10.0.0.1", .port = 6379};
+
+	(void)state;
+	assert_int_equal(divergence_id(&divergence), INT64_C(0xbdc723ea57021));
+	assert_int_equal(listed_digest(&addr), INT64_C(0x684d0120982ca01));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(stored_hash_values_are_unchanged),
 	    cmocka_unit_test(healthy_deployments_have_no_divergence),
 	    cmocka_unit_test(old_master_diverges_after_sentinel_failover),
 	    cmocka_unit_test(old_master_diverges_after_cluster_failover),
