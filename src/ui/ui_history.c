@@ -25,7 +25,7 @@ struct history_replay {
 	struct app app;
 	struct options options;
 	char path[HISTORY_PATH_BYTES];
-	int64_t begun_s, ended_s; /* of the file */
+	int64_t created_s, ended_s; /* of the file */
 };
 
 enum search_kind { SEARCH_NOW, SEARCH_TIME, SEARCH_OLDER, SEARCH_NEWER };
@@ -185,7 +185,7 @@ static bool show_file(struct ui *ui, const struct history_file *file, struct pla
 	struct history_replay *p = mem_alloc(sizeof(*p));
 
 	snprintf(p->path, sizeof(p->path), "%s", file->path);
-	p->begun_s = file->begun_s;
+	p->created_s = file->created_s;
 	p->ended_s = file->ended_s;
 	p->options = *ui->app->options;
 	p->options.replay_file = p->path;
@@ -296,7 +296,7 @@ static int64_t shown_wall_ms(const struct ui *ui)
 
 static void search_older(struct ui *ui, enum command cmd)
 {
-	search(ui, SEARCH_OLDER, ui->past->begun_s - 1, shown_wall_ms(ui), cmd);
+	search(ui, SEARCH_OLDER, ui->past->created_s - 1, shown_wall_ms(ui), cmd);
 }
 
 /* Finds the continuation of the shown file: a later one, or the same one if it has grown. */

@@ -37,7 +37,7 @@ static void add_file(struct history_files *f, const char *directory, const char 
 		f->items[f->count++] =
 		    (struct history_file){.path = mem_strdup(buf_str(&path)),
 					  .is_foreign = is_foreign,
-					  .begun_s = strtoll(strrchr(name, '-') + 1, NULL, 10),
+					  .created_s = strtoll(strrchr(name, '-') + 1, NULL, 10),
 					  .ended_s = s.st_mtime,
 					  .bytes = s.st_size};
 	}
@@ -76,8 +76,8 @@ static int by_start_time(const void *a, const void *b)
 {
 	const struct history_file *x = a, *y = b;
 
-	if (x->begun_s != y->begun_s)
-		return x->begun_s > y->begun_s ? -1 : 1;
+	if (x->created_s != y->created_s)
+		return x->created_s > y->created_s ? -1 : 1;
 	return strcmp(y->path, x->path);
 }
 
@@ -107,7 +107,7 @@ const struct history_file *history_files_at(const struct history_files *f, int64
 	for (size_t i = 0; i < f->count; i++) {
 		const struct history_file *file = &f->items[i];
 
-		if (file->begun_s <= at_s && is_better(file, best, at_s))
+		if (file->created_s <= at_s && is_better(file, best, at_s))
 			best = file;
 	}
 	return best;
@@ -118,7 +118,8 @@ const struct history_file *history_files_after(const struct history_files *f, in
 	const struct history_file *best = NULL;
 
 	for (size_t i = 0; i < f->count; i++)
-		if (f->items[i].ended_s > end_s && (!best || f->items[i].begun_s < best->begun_s))
+		if (f->items[i].ended_s > end_s &&
+		    (!best || f->items[i].created_s < best->created_s))
 			best = &f->items[i];
 	return best;
 }

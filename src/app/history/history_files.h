@@ -12,7 +12,7 @@ struct history_file {
 	/* The file was recorded for other targets or by another user, so it may show other
 	 * deployments. */
 	bool is_foreign;
-	int64_t begun_s, ended_s; /* wall-clock times of the file's first and last write */
+	int64_t created_s, ended_s; /* wall-clock times of the file's first and last write */
 	int64_t bytes;
 };
 

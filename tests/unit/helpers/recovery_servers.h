@@ -24,7 +24,7 @@ enum leader_state { IDLE, SELECTED, PROMOTED, ANNOUNCED };
 
 struct server {
 	bool is_dead;   /* no process runs */
-	bool is_silent; /* it runs, but redoubt cannot reach it */
+	bool is_silent; /* running, but unreachable for redoubt */
 	bool cannot_save;
 	int run_id;
 	int64_t memory[SETTING_KEYS], file[SETTING_KEYS];
@@ -48,9 +48,9 @@ struct servers {
 	int last_id;
 	uint64_t acknowledged;
 	int write_count;
-	int64_t paused_until_ms; /* of OLD; 0: it is not paused */
+	int64_t paused_until_ms; /* end of OLD's write pause; 0: not paused */
 	bool has_order;
-	enum leader_state failover; /* of LEADER, or of the cluster */
+	enum leader_state failover; /* failover state of LEADER or the cluster */
 	int64_t failover_ms;
 	bool is_stuck; /* the candidate does not get its promotion */
 };

@@ -29,7 +29,7 @@ static inline void role_at(struct world *w, int port, enum role role, int64_t of
 	apply(w, &o);
 }
 
-static inline void all_at(struct world *w, int64_t master, int64_t a, int64_t b)
+static inline void report_offsets(struct world *w, int64_t master, int64_t a, int64_t b)
 {
 	role_at(w, MASTER, ROLE_MASTER, master);
 	role_at(w, 21002, ROLE_REPLICA, a);
@@ -37,7 +37,7 @@ static inline void all_at(struct world *w, int64_t master, int64_t a, int64_t b)
 }
 
 /* Sets how long ago the leading Sentinel last refreshed its replicas' INFO. */
-static inline void looked(struct world *w, int64_t ago_ms)
+static inline void set_info_refresh(struct world *w, int64_t ago_ms)
 {
 	struct sentinel_instance a = good(21002), b = good(21003);
 
@@ -51,7 +51,7 @@ static inline struct run begin(void)
 {
 	struct run r = {.w = listed_world()};
 
-	looked(&r.w, RIGHT_MOMENT);
+	set_info_refresh(&r.w, RIGHT_MOMENT);
 
 	r.a = open_on(&r.w, &action_failover, MASTER);
 	assert_string_equal(r.a->sheet.forms[r.a->sheet.form], "graceful");
@@ -125,7 +125,7 @@ static inline int64_t journalled(const struct run *r, int port, enum setting_key
 }
 
 /* Polls a Sentinel, which still reports the old master. */
-static inline void polled(struct run *r, int sentinel)
+static inline void poll_sentinel(struct run *r, int sentinel)
 {
 	masters(&r->w, sentinel, MASTER, 0, 0);
 }
@@ -161,7 +161,7 @@ static inline void command_is(struct run *r, int port, const char *expected, enu
 }
 
 /* Advances the time, and asserts that only renewals of the pause are sent. */
-static inline void waits(struct run *r, int64_t ms)
+static inline void expect_only_pauses(struct run *r, int64_t ms)
 {
 	struct action_command c;
 
@@ -180,10 +180,10 @@ static inline void drained(struct run *r)
 	command_is(r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
 	no_command(r); /* waits for the replicas' offsets */
 	r->w.now += 50;
-	all_at(&r->w, 7000, 7000, 6900);
+	report_offsets(&r->w, 7000, 7000, 6900);
 	no_command(r); /* Sentinel may choose the one that lacks 100 bytes */
 	r->w.now += 50;
-	all_at(&r->w, 7000, 7000, 7000);
+	report_offsets(&r->w, 7000, 7000, 7000);
 }
 
 /* The replica reports the master role. Expects REPLICAOF for the other replica. */
@@ -197,14 +197,14 @@ static inline void promoted_at(struct run *r, int port)
 }
 
 /* Every Sentinel reports the node at `port` as the master. */
-static inline void named_at(struct run *r, int port)
+static inline void sentinels_report_master(struct run *r, int port)
 {
 	for (int sentinel = 26001; sentinel <= 26003; sentinel++)
 		masters(&r->w, sentinel, port, 1, 0);
 }
 
 /* Expects the pipelined demotion transaction, then replies. `exec` is the result of EXEC. */
-static inline void steps_down(struct run *r, int to, enum answer exec, const char *text)
+static inline void expect_demotion(struct run *r, int to, enum answer exec, const char *text)
 {
 	size_t first = r->a->command_count;
 	char replicaof[64];

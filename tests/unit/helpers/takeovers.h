@@ -11,7 +11,7 @@
 #define NEW   21002
 #define OTHER 21003
 
-static inline struct world plain_world(void)
+static inline struct world standalone_world(void)
 {
 	struct world w = world_new();
 
@@ -34,7 +34,7 @@ static inline void info_orphan(struct world *w, int port, int64_t offset)
 
 static inline struct world dead_world(void)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 
 	w.now += 1000;
 	link_lost(&w, OLD);
@@ -102,7 +102,8 @@ static inline void role_at(struct run *r, int port, enum role role, int master_p
 	apply(&r->w, &o);
 }
 
-static inline void asked(struct run *r, const char *expected, enum answer answer, const char *text)
+static inline void expect_permission_check(struct run *r, const char *expected, enum answer answer,
+					   const char *text)
 {
 	char argv[ACTION_ASK_ARGV][NAME_BYTES], request[SENTENCE_BYTES];
 	struct action_facts facts;
@@ -113,7 +114,7 @@ static inline void asked(struct run *r, const char *expected, enum answer answer
 }
 
 /* The old master makes itself a replica and closes its clients' connections, in one transaction. */
-static inline void steps_down(struct run *r, enum answer answer, const char *text)
+static inline void expect_demotion(struct run *r, enum answer answer, const char *text)
 {
 	bool has_reply = answer == ANSWER_OK || answer == ANSWER_REFUSED;
 	enum answer before = has_reply ? ANSWER_OK : answer;
@@ -126,13 +127,13 @@ static inline void steps_down(struct run *r, enum answer answer, const char *tex
 	role_at(r, OTHER, ROLE_REPLICA, OLD, 5100);
 }
 
-static inline void new_leads(struct run *r)
+static inline void report_promotion(struct run *r)
 {
 	r->w.now += 100;
 	role_at(r, NEW, ROLE_MASTER, 0, 5100);
 }
 
-static inline void new_counts(struct run *r, int full_syncs)
+static inline void report_full_syncs(struct run *r, int full_syncs)
 {
 	infof(&r->w, id_at(&r->w, NEW),
 	      INFO_HEAD "role:master\r\n" LISTED(
@@ -143,7 +144,7 @@ static inline void new_counts(struct run *r, int full_syncs)
 }
 
 /* OTHER, and OLD if `old`, replicate from the new master, which reports `full_syncs` resyncs. */
-static inline void all_follow_after(struct run *r, bool old, int full_syncs)
+static inline void all_replicate_after(struct run *r, bool old, int full_syncs)
 {
 	r->w.now += 100;
 	if (old)
@@ -151,14 +152,14 @@ static inline void all_follow_after(struct run *r, bool old, int full_syncs)
 	role_at(r, OTHER, ROLE_REPLICA, NEW, 5100);
 	no_command(r);
 	r->w.now += 100;
-	new_counts(r, full_syncs);
+	report_full_syncs(r, full_syncs);
 	no_command(r);
 	action_follow(r->a, r->w.m, r->w.now);
 }
 
-static inline void all_follow(struct run *r, bool old)
+static inline void all_replicate(struct run *r, bool old)
 {
-	all_follow_after(r, old, 0);
+	all_replicate_after(r, old, 0);
 }
 
 #define NO_PAUSE "NOPERM this user has no permissions to run the 'client|pause' command"
@@ -169,7 +170,7 @@ static inline struct run begin_with_failover(struct world w, int port)
 	struct run r = {.w = w};
 
 	r.a = open_on(&r.w, &action_failover, port);
-	asked(&r, "CLIENT PAUSE", ANSWER_REFUSED, NO_PAUSE);
+	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, NO_PAUSE);
 	assert_true(action_fall_back(r.a, r.w.m, r.w.now));
 	sent(r.a, &r.w);
 	return r;
@@ -177,7 +178,7 @@ static inline struct run begin_with_failover(struct world w, int port)
 
 static inline struct run begin_with_pause(void)
 {
-	struct run r = {.w = plain_world()};
+	struct run r = {.w = standalone_world()};
 
 	r.a = open_on(&r.w, &action_failover, OLD);
 	sent(r.a, &r.w);
@@ -188,8 +189,8 @@ static inline struct run begin_with_pause(void)
 	return r;
 }
 
-/* The action wants the clients of the server at this port, and gets the list. */
-static inline void census_is(struct run *r, int port, const char *list)
+/* Expects CLIENT LIST for the server at this port, and replies with `list`. */
+static inline void expect_client_list(struct run *r, int port, const char *list)
 {
 	struct client_list_reply c;
 

@@ -302,15 +302,15 @@ static void no_output_truncates_long_addresses(void **state)
 static void a_switchover_sends_and_names_whole_addresses(void **state)
 {
 	struct screen *screen = open_headless(80, 24, true);
-	struct run r = begin_with_failover(plain_world(), OLD);
+	struct run r = begin_with_failover(standalone_world(), OLD);
 
 	(void)state;
 	addresses_cut = 0;
 	check_action(r.w.m, r.a);
 	command_is(&r, OLD, "FAILOVER TO " HOST " 21002 TIMEOUT 10000", ANSWER_OK, "OK");
-	new_leads(&r);
+	report_promotion(&r);
 	command_is(&r, OTHER, "REPLICAOF " HOST " 21002", ANSWER_OK, "OK");
-	all_follow(&r, true);
+	all_replicate(&r, true);
 	assert_has(r.a->outcome, HOST ":21002 is master, 2 of 2 others replicate from it");
 	check_action(r.w.m, r.a);
 	check_dialog(screen, r.w.m, r.a);
@@ -321,18 +321,18 @@ static void a_switchover_sends_and_names_whole_addresses(void **state)
 
 static void suggested_manual_command_has_full_address(void **state)
 {
-	struct run r = begin_with_failover(plain_world(), OLD);
+	struct run r = begin_with_failover(standalone_world(), OLD);
 
 	(void)state;
 	command_is(&r, OLD, "FAILOVER TO " HOST " 21002 TIMEOUT 10000", ANSWER_OK, "OK");
-	new_leads(&r);
+	report_promotion(&r);
 	command_is(&r, OTHER, "REPLICAOF " HOST " 21002", ANSWER_REFUSED, "ERR no");
 	for (int i = 0; i < FOLLOW_ROUNDS && !action_is_over(r.a); i++) {
 		struct action_command c;
 
 		r.w.now += 20000;
 		role_at(&r, OLD, ROLE_REPLICA, NEW, 5100);
-		new_counts(&r, 0);
+		report_full_syncs(&r, 0);
 		action_next(r.a, r.w.m, r.w.now, &c);
 		action_follow(r.a, r.w.m, r.w.now);
 	}

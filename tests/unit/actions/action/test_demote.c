@@ -37,9 +37,9 @@ static struct run demoting(int port)
 	r.a = open_on(&r.w, &action_demote, port);
 	sent(r.a, &r.w);
 	no_command(&r); /* the action waits for CLIENT LIST */
-	census_is(&r, OLD,
-		  "id=7 addr=10.0.0.9:5001 fd=8 name=web age=90 idle=0 flags=N db=0 sub=0 "
-		  "psub=0 multi=-1 events=r cmd=set user=default\n");
+	expect_client_list(&r, OLD,
+			   "id=7 addr=10.0.0.9:5001 fd=8 name=web age=90 idle=0 flags=N db=0 sub=0 "
+			   "psub=0 multi=-1 events=r cmd=set user=default\n");
 	return r;
 }
 
@@ -97,7 +97,7 @@ static void demotion_uses_one_transaction(void **state)
 	for (size_t i = 0; i < 4; i++) {
 		struct run r = demoting(selected[i]);
 
-		steps_down(&r, ANSWER_OK, "OK 4 1");
+		expect_demotion(&r, ANSWER_OK, "OK 4 1");
 		assert_int_equal(r.a->stage, ACTION_ACCEPTED);
 		command_is(&r, OLD, "CONFIG REWRITE", ANSWER_OK, "OK");
 		no_command(&r);
@@ -105,9 +105,9 @@ static void demotion_uses_one_transaction(void **state)
 		/* The action still checks for remaining clients. */
 		assert_int_equal(r.a->stage, ACTION_ACCEPTED);
 		r.w.now += 3000;
-		census_is(&r, OLD,
-			  "id=20 addr=10.0.0.9:5010 fd=8 name= age=0 idle=0 flags=N db=0 "
-			  "sub=0 psub=0 multi=-1 events=r cmd=ping user=default\n");
+		expect_client_list(&r, OLD,
+				   "id=20 addr=10.0.0.9:5010 fd=8 name= age=0 idle=0 flags=N db=0 "
+				   "sub=0 psub=0 multi=-1 events=r cmd=ping user=default\n");
 		action_follow(r.a, r.w.m, r.w.now);
 		assert_int_equal(r.a->stage, ACTION_VERIFIED);
 		assert_has(r.a->outcome, "127.0.0.1:21001 replicates from 127.0.0.1:21002 after ");
@@ -122,13 +122,14 @@ static void result_names_clients_still_on_the_old_master(void **state)
 	struct run r = demoting(OLD);
 
 	(void)state;
-	steps_down(&r, ANSWER_OK, "OK 4 1");
+	expect_demotion(&r, ANSWER_OK, "OK 4 1");
 	command_is(&r, OLD, "CONFIG REWRITE", ANSWER_REFUSED, "NOPERM no permissions");
 	report_old_master_demoted(&r);
 	r.w.now += 3000;
-	census_is(&r, OLD,
-		  "id=19 addr=10.0.0.9:5009 fd=8 name=web age=3 idle=0 flags=N db=0 sub=0 psub=0 "
-		  "multi=-1 events=r cmd=set user=default\n");
+	expect_client_list(
+	    &r, OLD,
+	    "id=19 addr=10.0.0.9:5009 fd=8 name=web age=3 idle=0 flags=N db=0 sub=0 psub=0 "
+	    "multi=-1 events=r cmd=set user=default\n");
 	r.w.now += 500;
 	action_follow(r.a, r.w.m, r.w.now);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
@@ -151,7 +152,7 @@ static void demotion_proceeds_if_client_list_is_late(void **state)
 	sent(r.a, &r.w);
 	no_command(&r);
 	r.w.now += 301;
-	steps_down(&r, ANSWER_REFUSED, "EXECABORT no");
+	expect_demotion(&r, ANSWER_REFUSED, "EXECABORT no");
 	assert_int_equal(r.a->stage, ACTION_REFUSED);
 	finish(&r);
 }
@@ -162,8 +163,10 @@ static void demotion_needs_replicaof_but_not_client_kill(void **state)
 
 	(void)state;
 	r.a = open_on(&r.w, &action_demote, OLD);
-	asked(&r, "REPLICAOF", ANSWER_REFUSED, "ERR value is not an integer or out of range");
-	asked(&r, "CLIENT KILL TYPE", ANSWER_REFUSED, "NOPERM no permissions for 'client|kill'");
+	expect_permission_check(&r, "REPLICAOF", ANSWER_REFUSED,
+				"ERR value is not an integer or out of range");
+	expect_permission_check(&r, "CLIENT KILL TYPE", ANSWER_REFUSED,
+				"NOPERM no permissions for 'client|kill'");
 	assert_int_equal(r.a->sheet.state, SHEET_CONFIRM);
 	action_brief_again(r.a, r.w.m, r.w.now);
 	assert_true(has_line(r.a, "clients", "READONLY"));
@@ -174,7 +177,8 @@ static void demotion_needs_replicaof_but_not_client_kill(void **state)
 	finish(&r);
 	r.w = failed_over();
 	r.a = open_on(&r.w, &action_demote, OLD);
-	asked(&r, "REPLICAOF", ANSWER_REFUSED, "NOPERM no permissions for 'replicaof'");
+	expect_permission_check(&r, "REPLICAOF", ANSWER_REFUSED,
+				"NOPERM no permissions for 'replicaof'");
 	assert_int_equal(r.a->sheet.state, SHEET_BLOCKED);
 	finish(&r);
 }

@@ -36,7 +36,7 @@ static void restart_master_empty(struct world *w)
 
 static void replica_with_data_is_promoted_immediately(void **state)
 {
-	struct run r = {.w = plain_world()};
+	struct run r = {.w = standalone_world()};
 
 	(void)state;
 	restart_master_empty(&r.w);
@@ -55,7 +55,7 @@ static void replica_with_data_is_promoted_immediately(void **state)
 /* The last replica with data resyncs while the dialog is open. */
 static void rescue_is_refused_once_all_replicas_are_empty(void **state)
 {
-	struct run r = {.w = plain_world()};
+	struct run r = {.w = standalone_world()};
 
 	(void)state;
 	restart_master_empty(&r.w);

@@ -66,12 +66,12 @@ static struct run opened(struct world w, const char *pause)
 	struct run r = {.w = w};
 
 	r.a = open_on(&r.w, &action_failover, REPLICA);
-	asked(&r, "CLUSTER FAILOVER", ANSWER_REFUSED, REFUSED);
-	asked(&r, "CLIENT LIST TYPE master", ANSWER_OK, "id=9 age=90000 idle=0");
-	asked(&r, "CONFIG GET", ANSWER_OK, "cluster-node-timeout 5000");
-	asked(&r, "CLIENT LIST", ANSWER_REFUSED, REFUSED);
-	asked(&r, "CLIENT KILL", ANSWER_REFUSED, "ERR No such client");
-	asked(&r, "CLIENT PAUSE", ANSWER_REFUSED, pause);
+	expect_permission_check(&r, "CLUSTER FAILOVER", ANSWER_REFUSED, REFUSED);
+	expect_permission_check(&r, "CLIENT LIST TYPE master", ANSWER_OK, "id=9 age=90000 idle=0");
+	expect_permission_check(&r, "CONFIG GET", ANSWER_OK, "cluster-node-timeout 5000");
+	expect_permission_check(&r, "CLIENT LIST", ANSWER_REFUSED, REFUSED);
+	expect_permission_check(&r, "CLIENT KILL", ANSWER_REFUSED, "ERR No such client");
+	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, pause);
 	action_brief_again(r.a, r.w.m, r.w.now);
 	return r;
 }
@@ -315,9 +315,9 @@ static struct run opened_at(const char *info)
 
 	info_master_as(&r.w, id_at(&r.w, MASTER), "cluster", MASTER, 100, info);
 	r.a = open_on(&r.w, &action_failover, REPLICA);
-	asked(&r, "CLUSTER FAILOVER", ANSWER_REFUSED, REFUSED);
-	asked(&r, "CLIENT LIST TYPE master", ANSWER_OK, "id=9 age=90000 idle=0");
-	asked(&r, "CONFIG GET", ANSWER_OK, "cluster-node-timeout 5000");
+	expect_permission_check(&r, "CLUSTER FAILOVER", ANSWER_REFUSED, REFUSED);
+	expect_permission_check(&r, "CLIENT LIST TYPE master", ANSWER_OK, "id=9 age=90000 idle=0");
+	expect_permission_check(&r, "CONFIG GET", ANSWER_OK, "cluster-node-timeout 5000");
 	action_brief_again(r.a, r.w.m, r.w.now);
 	return r;
 }
@@ -346,8 +346,8 @@ static void valkey_9_is_not_paused(void **state)
 	struct run r = opened_at("valkey_version:9.0.3\r\n");
 
 	(void)state;
-	asked(&r, "CLIENT LIST", ANSWER_REFUSED, REFUSED);
-	asked(&r, "CLIENT KILL", ANSWER_REFUSED, "ERR No such client");
+	expect_permission_check(&r, "CLIENT LIST", ANSWER_REFUSED, REFUSED);
+	expect_permission_check(&r, "CLIENT KILL", ANSWER_REFUSED, "ERR No such client");
 	action_brief_again(r.a, r.w.m, r.w.now);
 	sent(r.a, &r.w);
 	reply_client_list(&r, expect_command(&r, MASTER, "CLIENT LIST"));

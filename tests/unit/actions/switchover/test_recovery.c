@@ -1,6 +1,6 @@
 /*
  * Runs the recovery against the servers of recovery_servers.h, from every point at which a
- * switchover can be interrupted. Each test is named after the fault that it injects, and all check
+ * switchover can be interrupted. Each test injects one fault, and all check
  * the same invariants. A failure prints its seed.
  */
 #include "config.h"
@@ -347,12 +347,13 @@ static void execute_replicaof(struct trial *t, int i, const struct action_comman
 	require(t, w->kind != KIND_CLUSTER, "REPLICAOF in a cluster");
 	if (is_command(c, "REPLICAOF", "NO")) {
 		for (int other = 0; other < SERVERS; other++)
-			require(t, other == i || !serves(w, other), "it made a second master");
+			require(t, other == i || !serves(w, other),
+				"the recovery made a second master");
 		promote(w, i);
 		return;
 	}
 	require(t, to == elected(w) || (w->at[i].writes & ~w->at[to].writes) == 0,
-		"it pointed a node at one that lacks its writes");
+		"the recovery pointed a node at one that lacks its writes");
 	follow(w, i, to);
 }
 
@@ -381,7 +382,7 @@ static const char *execute(struct trial *t, int i, const struct action_command *
 		end_pause(w);
 	} else {
 		require(t, is_command(c, "CLIENT", "KILL"),
-			"it sent a failover or another command");
+			"the recovery sent a failover or another command");
 		w->has_order &= strcmp(c->argv[3], "pubsub") == 0;
 	}
 	return "";
@@ -398,7 +399,7 @@ static void send_commands(struct trial *t)
 		const char *error;
 
 		require(t, t->r->nodes[node].reach == REACH_ANSWERED,
-			"it sent to a node that it had not read");
+			"the recovery sent to a node that it had not read");
 		if (is_broken[node])
 			continue;
 		is_broken[node] = random_below(t, 100) < t->lost_percent;
@@ -424,7 +425,7 @@ static void check_settings(const struct trial *t)
 
 		if (t->foreign >> i & 1) {
 			require(t, server->memory[s->key] == FOREIGN_VALUE,
-				"it overwrote somebody else's value");
+				"the recovery overwrote somebody else's value");
 		} else if (t->r->result.is_complete && server->monitors) {
 			require(t, server->memory[s->key] == s->before,
 				"complete, but a setting is left");
@@ -473,7 +474,8 @@ static void check_result(struct trial *t)
 			"success without a proof");
 		check_members(t);
 	}
-	require(t, result->is_complete || t->may_stay_incomplete, "it gave up without need");
+	require(t, result->is_complete || t->may_stay_incomplete,
+		"the recovery gave up without need");
 	if (!result->is_complete)
 		return;
 	run_for(&t->w, 2 * PAUSE_MS); /* let any pending demotion or failover take effect */
@@ -495,7 +497,7 @@ static void recover(struct trial *t)
 		poll_servers(t);
 		if (recovery_decide(t->r, t->w.now_ms))
 			break;
-		require(t, t->w.now_ms < until_ms, "it does not end");
+		require(t, t->w.now_ms < until_ms, "the recovery does not end");
 		send_commands(t);
 		if (t->each_round)
 			t->each_round(t);
@@ -545,29 +547,29 @@ static int any_node(struct trial *t)
 	return (int)random_below(t, (unsigned)t->j.node_count);
 }
 
-static void only_a_delay(struct trial *t)
+static void recovery_completes_after_a_delay(struct trial *t)
 {
 	run_for(&t->w, (int64_t)random_below(t, 3) * 2000);
 }
 
-static void replies_are_lost(struct trial *t)
+static void recovery_completes_despite_lost_replies(struct trial *t)
 {
 	t->lost_percent = 40;
 }
 
-static void commands_are_refused(struct trial *t)
+static void refused_commands_cause_no_false_success(struct trial *t)
 {
 	t->refused_percent = 20 + 40 * random_below(t, 3);
 	t->may_stay_incomplete = true;
 }
 
-static void a_node_is_silent(struct trial *t)
+static void silent_node_causes_no_false_success(struct trial *t)
 {
 	t->w.at[any_node(t)].is_silent = true;
 	t->may_stay_incomplete = true;
 }
 
-static void a_node_is_dead(struct trial *t)
+static void dead_node_causes_no_false_success(struct trial *t)
 {
 	t->w.at[any_node(t)].is_dead = true;
 	t->may_stay_incomplete = true;
@@ -584,7 +586,7 @@ static void reconnect_after_12_s(struct trial *t)
 	set_silent(t, t->w.now_ms < 13000);
 }
 
-static void the_network_is_cut(struct trial *t)
+static void recovery_completes_after_a_network_outage(struct trial *t)
 {
 	set_silent(t, true);
 	t->each_round = reconnect_after_12_s;
@@ -596,7 +598,7 @@ static void flap(struct trial *t)
 	t->w.at[CANDIDATE].is_silent = true;
 }
 
-static void the_network_flaps(struct trial *t)
+static void recovery_ends_on_a_flapping_network(struct trial *t)
 {
 	flap(t);
 	t->each_round = flap;
@@ -604,7 +606,7 @@ static void the_network_flaps(struct trial *t)
 }
 
 /* No file could be written since before the switchover. */
-static void files_cannot_be_saved(struct trial *t)
+static void recovery_completes_with_unwritable_config_files(struct trial *t)
 {
 	for (struct server *s = t->w.at; s < t->w.at + SERVERS; s++) {
 		s->cannot_save = true;
@@ -613,13 +615,13 @@ static void files_cannot_be_saved(struct trial *t)
 	}
 }
 
-static void settings_are_unreadable(struct trial *t)
+static void recovery_completes_with_unreadable_settings(struct trial *t)
 {
 	t->unreadable = UINT32_MAX;
 	t->lost_percent = t->w.has_order ? 0 : 20;
 }
 
-static void somebody_sets_a_value(struct trial *t)
+static void setting_changed_by_an_operator_is_preserved(struct trial *t)
 {
 	size_t i = random_below(t, (unsigned)t->j.setting_count);
 
@@ -627,7 +629,7 @@ static void somebody_sets_a_value(struct trial *t)
 	t->foreign = UINT32_C(1) << i;
 }
 
-static void the_promotion_is_stuck(struct trial *t)
+static void recovery_ends_despite_a_stuck_promotion(struct trial *t)
 {
 	t->w.is_stuck = true;
 	t->may_stay_incomplete = t->purpose == RECOVERY_REPAIR;
@@ -639,7 +641,7 @@ static void kill_leader_after_abort(struct trial *t)
 	    t->w.at[LEADER].memory[SETTING_TIMEOUT] == JOURNAL_TIMEOUT_ABORT_MS;
 }
 
-static void the_leader_dies_with_the_short_timeout(struct trial *t)
+static void leader_death_during_abort_causes_no_false_success(struct trial *t)
 {
 	t->w.is_stuck = true;
 	t->each_round = kill_leader_after_abort;
@@ -647,7 +649,7 @@ static void the_leader_dies_with_the_short_timeout(struct trial *t)
 }
 
 /* The new master accepts a write, and dies before replicating it. */
-static void the_new_master_dies(struct trial *t)
+static void dead_new_master_causes_no_false_proof(struct trial *t)
 {
 	write_to(&t->w, CANDIDATE);
 	t->w.at[CANDIDATE].is_dead = true;
@@ -717,46 +719,51 @@ static void make_master(struct servers *w, int master)
 	run_for(w, 2000);
 }
 
-static void much_later(struct trial *t)
+static void prepare_late_repair(struct trial *t)
 {
 	run_for(&t->w, 2 * PAUSE_MS);
 	t->purpose = RECOVERY_REPAIR;
 	t->may_stay_incomplete = true;
 }
 
-static void later_failovers(struct trial *t)
+static void repair_after_later_failovers_adds_no_master(struct trial *t)
 {
-	much_later(t);
+	prepare_late_repair(t);
 	for (unsigned count = 1 + random_below(t, 3); count > 0; count--)
 		make_master(&t->w, (int)random_below(t, LEADER));
 }
 
-static void the_master_is_a_new_server(struct trial *t)
+static void fail_over_to_new_server(struct trial *t)
 {
-	much_later(t);
+	prepare_late_repair(t);
 	t->w.at[OUTSIDER].is_dead = false;
 	make_master(&t->w, OUTSIDER);
 }
 
-static void the_group_has_other_sentinels(struct trial *t)
+static void repair_adds_no_master_beside_an_unknown_one(struct trial *t)
 {
-	the_master_is_a_new_server(t);
+	fail_over_to_new_server(t);
+}
+
+static void repair_with_replaced_sentinels_adds_no_master(struct trial *t)
+{
+	fail_over_to_new_server(t);
 	for (int i = LEADER; i <= SENTINEL_3; i++)
 		t->w.at[i].monitors = false;
 }
 
-static void the_sentinels_are_stopped(struct trial *t)
+static void repair_with_stopped_sentinels_adds_no_master(struct trial *t)
 {
-	much_later(t);
+	prepare_late_repair(t);
 	make_master(&t->w, OTHER);
 	make_master(&t->w, CANDIDATE);
 	for (int i = LEADER; i <= SENTINEL_3; i++)
 		t->w.at[i].is_dead = true;
 }
 
-static void the_sentinels_replace_the_new_master(struct trial *t)
+static void failback_by_sentinels_causes_no_false_proof(struct trial *t)
 {
-	much_later(t);
+	prepare_late_repair(t);
 	write_to(&t->w, CANDIDATE);
 	t->w.at[CANDIDATE].is_dead = true;
 	make_master(&t->w, OLD);
@@ -766,9 +773,9 @@ static void the_sentinels_replace_the_new_master(struct trial *t)
  * The majority went back to the old master. redoubt reaches only a Sentinel that was cut off with
  * the candidate.
  */
-static void only_a_stale_sentinel_answers(struct trial *t)
+static void stale_sentinel_does_not_mislead_repair(struct trial *t)
 {
-	much_later(t);
+	prepare_late_repair(t);
 	t->w.at[CANDIDATE].is_dead = t->w.at[LEADER].is_dead = true;
 	make_master(&t->w, OLD);
 	t->w.at[CANDIDATE].master = NOBODY;
@@ -777,9 +784,9 @@ static void only_a_stale_sentinel_answers(struct trial *t)
 }
 
 /* A former replica holds other data as a master of its own, and the real master is out of reach. */
-static void a_replica_is_reused(struct trial *t)
+static void reused_replica_is_not_mistaken_for_the_master(struct trial *t)
 {
-	much_later(t);
+	prepare_late_repair(t);
 	promote(&t->w, OTHER);
 	t->w.at[OTHER].replid2 = 0;
 	t->w.at[OTHER].writes = 0;
@@ -794,7 +801,7 @@ static void forbid_commands(struct trial *t)
 
 static void repair_waits_for_a_running_failover(struct trial *t)
 {
-	much_later(t);
+	prepare_late_repair(t);
 	t->w.is_stuck = true;
 	request_failover(t, true);
 	t->each_round = forbid_commands;
@@ -818,20 +825,22 @@ static void removed_group_keeps_its_promoted_master(struct trial *t)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    TEST_EVERY_STEP(only_a_delay, ALL_KINDS),
-	    TEST_EVERY_STEP(replies_are_lost, ALL_KINDS),
-	    TEST_EVERY_STEP(commands_are_refused, ALL_KINDS),
-	    TEST_EVERY_STEP(a_node_is_silent, ALL_KINDS),
-	    TEST_EVERY_STEP(a_node_is_dead, ALL_KINDS),
-	    TEST_EVERY_STEP(the_network_is_cut, ALL_KINDS),
-	    TEST(the_network_flaps, SENTINELS | STANDALONE, REQUEST_FAILOVER, PROMOTION),
-	    TEST_EVERY_STEP(files_cannot_be_saved, SENTINELS),
-	    TEST_EVERY_STEP(settings_are_unreadable, SENTINELS),
-	    TEST_EVERY_STEP(somebody_sets_a_value, SENTINELS),
-	    TEST(the_promotion_is_stuck, ALL_KINDS, REQUEST_FAILOVER, REQUEST_FAILOVER),
-	    TEST(the_leader_dies_with_the_short_timeout, SENTINELS, REQUEST_FAILOVER,
+	    TEST_EVERY_STEP(recovery_completes_after_a_delay, ALL_KINDS),
+	    TEST_EVERY_STEP(recovery_completes_despite_lost_replies, ALL_KINDS),
+	    TEST_EVERY_STEP(refused_commands_cause_no_false_success, ALL_KINDS),
+	    TEST_EVERY_STEP(silent_node_causes_no_false_success, ALL_KINDS),
+	    TEST_EVERY_STEP(dead_node_causes_no_false_success, ALL_KINDS),
+	    TEST_EVERY_STEP(recovery_completes_after_a_network_outage, ALL_KINDS),
+	    TEST(recovery_ends_on_a_flapping_network, SENTINELS | STANDALONE, REQUEST_FAILOVER,
+		 PROMOTION),
+	    TEST_EVERY_STEP(recovery_completes_with_unwritable_config_files, SENTINELS),
+	    TEST_EVERY_STEP(recovery_completes_with_unreadable_settings, SENTINELS),
+	    TEST_EVERY_STEP(setting_changed_by_an_operator_is_preserved, SENTINELS),
+	    TEST(recovery_ends_despite_a_stuck_promotion, ALL_KINDS, REQUEST_FAILOVER,
 		 REQUEST_FAILOVER),
-	    TEST(the_new_master_dies, STANDALONE, PROMOTION, STEPS - 1),
+	    TEST(leader_death_during_abort_causes_no_false_success, SENTINELS, REQUEST_FAILOVER,
+		 REQUEST_FAILOVER),
+	    TEST(dead_new_master_causes_no_false_proof, STANDALONE, PROMOTION, STEPS - 1),
 	    TEST_EVERY_STEP(unlinked_replica_prevents_success, ALL_KINDS),
 	    TEST(final_check_restores_a_demoted_master, SENTINELS, QUEUE_DEMOTION, RAISE_FENCE),
 	    TEST(final_check_restores_a_demoted_master, STANDALONE, PAUSE, REQUEST_FAILOVER),
@@ -839,15 +848,15 @@ int main(void)
 	    TEST(foreign_promotion_is_not_rolled_back, STANDALONE, PAUSE, REQUEST_FAILOVER),
 	    TEST(candidate_with_another_master_is_not_promoted, STANDALONE, PAUSE, PAUSE),
 	    TEST(rollback_waits_for_a_late_command, SENTINELS, REQUEST_FAILOVER, REQUEST_FAILOVER),
-	    TEST_EVERY_STEP(later_failovers, ALL_KINDS),
-	    TEST_EVERY_STEP(the_master_is_a_new_server, ALL_KINDS),
-	    TEST_EVERY_STEP(the_group_has_other_sentinels, SENTINELS),
-	    TEST_EVERY_STEP(the_sentinels_are_stopped, SENTINELS),
-	    TEST(the_sentinels_replace_the_new_master, SENTINELS, PROMOTION, STEPS - 1),
-	    TEST(only_a_stale_sentinel_answers, SENTINELS, PROMOTION, STEPS - 1),
+	    TEST_EVERY_STEP(repair_after_later_failovers_adds_no_master, ALL_KINDS),
+	    TEST_EVERY_STEP(repair_adds_no_master_beside_an_unknown_one, ALL_KINDS),
+	    TEST_EVERY_STEP(repair_with_replaced_sentinels_adds_no_master, SENTINELS),
+	    TEST_EVERY_STEP(repair_with_stopped_sentinels_adds_no_master, SENTINELS),
+	    TEST(failback_by_sentinels_causes_no_false_proof, SENTINELS, PROMOTION, STEPS - 1),
+	    TEST(stale_sentinel_does_not_mislead_repair, SENTINELS, PROMOTION, STEPS - 1),
 	    TEST(repair_waits_for_a_running_failover, SENTINELS, ANNOUNCEMENT, ANNOUNCEMENT),
 	    TEST(removed_group_keeps_its_promoted_master, SENTINELS, STEP_DOWN, STEPS - 1),
-	    TEST(a_replica_is_reused, STANDALONE, SET_PRIORITY, PAUSE),
+	    TEST(reused_replica_is_not_mistaken_for_the_master, STANDALONE, SET_PRIORITY, PAUSE),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -51,7 +51,7 @@ static struct run dialog(const char *settings, const char *denied)
 	struct run r = {.w = listed_world()};
 
 	master_has_replicas(&r, 2);
-	looked(&r.w, RIGHT_MOMENT);
+	set_info_refresh(&r.w, RIGHT_MOMENT);
 	r.a = open_on(&r.w, &action_failover, MASTER);
 	answer_probes(&r, settings, denied);
 	return r;
@@ -136,8 +136,8 @@ static void fence_is_lowered_before_config_rewrite(void **state)
 	command_is(&r, SENTINEL, FAILOVER, ANSWER_OK, "OK");
 	r.w.now += 200;
 	promoted_at(&r, 21003);
-	named_at(&r, 21003);
-	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
+	sentinels_report_master(&r, 21003);
+	expect_demotion(&r, 21003, ANSWER_OK, "OK 4 1");
 	command_is_first(&r, MASTER, LOWER);
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	action_replied(r.a, r.w.m, r.a->command_count - 2, ANSWER_OK, "OK", r.w.now);
@@ -192,11 +192,11 @@ static void fence_stays_while_a_promotion_is_possible(void **state)
 	(void)state;
 	command_is(&r, SENTINEL, FAILOVER, ANSWER_OK, "OK");
 	no_command(&r);
-	waits(&r, 5000);
+	expect_only_pauses(&r, 5000);
 	r.w.now += 100;
 	command_is(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 2000", ANSWER_REFUSED,
 		   "NOPERM");
-	waits(&r, 14500);
+	expect_only_pauses(&r, 14500);
 	r.w.now += 600;
 	command_is(&r, MASTER, "CLIENT KILL ID 77", ANSWER_OK, "1");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
@@ -211,7 +211,7 @@ static void a_timeout_is_restored_after_an_error(void **state)
 
 	(void)state;
 	frozen(&r);
-	waits(&r, 5000);
+	expect_only_pauses(&r, 5000);
 	r.w.now += 100;
 	command_is(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 2000", ANSWER_REFUSED,
 		   "ERR Failed to save config file");
@@ -231,10 +231,10 @@ static void no_second_failover_is_sent_after_a_reconnect(void **state)
 	link_state(&r.w, id_at(&r.w, SENTINEL), LINK_SILENT, "no reply for 2 s");
 	link_state(&r.w, id_at(&r.w, 26002), LINK_SILENT, "no reply for 2 s");
 	link_state(&r.w, id_at(&r.w, 26003), LINK_SILENT, "no reply for 2 s");
-	waits(&r, 3000);
+	expect_only_pauses(&r, 3000);
 	link_state(&r.w, id_at(&r.w, 26002), LINK_UP, NULL);
 	no_command(&r);
-	polled(&r, 26002);
+	poll_sentinel(&r, 26002);
 	no_command(&r);
 	finish(&r);
 }
@@ -249,8 +249,8 @@ static void no_second_failover_is_sent_while_first_is_unanswered(void **state)
 	command_is(&r, SENTINEL, FAILOVER, ANSWER_TIMEOUT, NULL);
 	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_OK, "OK");
 	link_state(&r.w, id_at(&r.w, SENTINEL), LINK_SILENT, "no reply for 2 s");
-	waits(&r, 1500);
-	polled(&r, 26002);
+	expect_only_pauses(&r, 1500);
+	poll_sentinel(&r, 26002);
 	no_command(&r);
 	finish(&r);
 }

@@ -26,7 +26,7 @@ static struct run begin_with_stale_sentinel(void)
 
 static void send_failover(struct run *r)
 {
-	looked(&r->w, RIGHT_MOMENT);
+	set_info_refresh(&r->w, RIGHT_MOMENT);
 	r->a = open_on(&r->w, &action_failover, MASTER);
 	r->a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
 	sent(r->a, &r->w);
@@ -72,7 +72,7 @@ static void stale_sentinel_gets_no_failover_command(void **state)
 	frozen(&r);
 	link_refused(&r.w, SENTINEL);
 	link_refused(&r.w, 26002);
-	waits(&r, 1000);
+	expect_only_pauses(&r, 1000);
 	r.w.now += 100;
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	finish(&r);
@@ -91,7 +91,7 @@ static void a_sentinel_with_a_wrong_certificate_is_waited_for(void **state)
 	frozen(&r);
 	link_state(&r.w, id_at(&r.w, SENTINEL), LINK_FAILED, "certificate refused: has expired");
 	link_refused(&r.w, 26002);
-	waits(&r, 1000);
+	expect_only_pauses(&r, 1000);
 	r.w.now += 100;
 	no_command(&r);
 	finish(&r);
@@ -107,7 +107,7 @@ static void switched_sentinel_gets_no_failover_command(void **state)
 	promoted_at(&r, 21003);
 	link_refused(&r.w, SENTINEL);
 	masters(&r.w, 26002, 21003, 1, 0);
-	waits(&r, 500);
+	expect_only_pauses(&r, 500);
 	no_command(&r);
 	masters(&r.w, 26003, 21003, 1, 0);
 	command_is_first(&r, MASTER, "MULTI");
@@ -134,7 +134,7 @@ static void second_master_is_not_mistaken_for_promoted_replica(void **state)
 	no_command(&r);
 	role_at(&r.w, 21003, ROLE_MASTER, 7000);
 	no_command(&r);
-	named_at(&r, 21003);
+	sentinels_report_master(&r, 21003);
 	command_is_first(&r, MASTER, "MULTI");
 	command_is_first(&r, MASTER, "REPLICAOF 127.0.0.1 21003");
 	finish(&r);

@@ -39,13 +39,13 @@ static void switchover_aborts_if_all_sentinels_die(void **state)
 	(void)state;
 	frozen(&r);
 	link_refused(&r.w, SENTINEL);
-	waits(&r, 1000);
+	expect_only_pauses(&r, 1000);
 	r.w.now += 100;
 	link_refused(&r.w, 26002);
-	polled(&r, 26003);
+	poll_sentinel(&r, 26003);
 	command_is(&r, 26003, "SENTINEL FAILOVER mymaster", ANSWER_LOST, NULL);
 	link_refused(&r.w, 26003);
-	waits(&r, 1000);
+	expect_only_pauses(&r, 1000);
 	r.w.now += 100;
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
@@ -102,7 +102,7 @@ static void promoted_slave_event_confirms_the_promotion(void **state)
 	command_is_first(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 1");
 	command_is(&r, 21002, "REPLICAOF 127.0.0.1 21003", ANSWER_OK, "OK");
 	action_replied(r.a, r.w.m, r.a->command_count - 2, ANSWER_OK, "OK", r.w.now);
-	named_at(&r, 21003);
+	sentinels_report_master(&r, 21003);
 	command_is_first(&r, MASTER, "MULTI");
 	finish(&r);
 }
@@ -118,8 +118,8 @@ static void writes_stay_paused_until_sentinels_demote_old_master(void **state)
 	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_REFUSED, "NOPERM replicaof");
 	r.w.now += 100;
 	promoted_at(&r, 21002);
-	named_at(&r, 21002);
-	steps_down(&r, 21002, ANSWER_REFUSED, "EXECABORT Transaction discarded");
+	sentinels_report_master(&r, 21002);
+	expect_demotion(&r, 21002, ANSWER_REFUSED, "EXECABORT Transaction discarded");
 	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21002", ANSWER_REFUSED, "NOPERM replicaof");
 	command_is(&r, MASTER, "CLIENT KILL TYPE normal SKIPME yes", ANSWER_OK, "4");
 	r.w.now += 2000;
@@ -147,11 +147,11 @@ static void never_demoted(int64_t deadline_ms)
 	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 0", ANSWER_REFUSED, "ERR unknown command");
 	r.w.now += 100;
 	promoted_at(&r, 21002);
-	named_at(&r, 21002);
-	steps_down(&r, 21002, ANSWER_REFUSED, "EXECABORT Transaction discarded");
+	sentinels_report_master(&r, 21002);
+	expect_demotion(&r, 21002, ANSWER_REFUSED, "EXECABORT Transaction discarded");
 	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21002", ANSWER_REFUSED, "ERR unknown command");
 	command_is(&r, MASTER, "CLIENT KILL TYPE normal SKIPME yes", ANSWER_OK, "4");
-	waits(&r, 31000);
+	expect_only_pauses(&r, 31000);
 	assert_true(sentinel_switchover_is_done(r.a));
 	for (int i = 0; i < 62 && !action_is_over(r.a); i++)
 		action_follow(r.a, r.w.m, r.w.now += 1000);

@@ -20,8 +20,8 @@ static void switchover_sends_its_commands_in_order(void **state)
 	r.w.now += 300;
 	promoted_at(&r, 21003);
 	no_command(&r); /* the Sentinels would still direct clients to the old master */
-	named_at(&r, 21003);
-	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
+	sentinels_report_master(&r, 21003);
+	expect_demotion(&r, 21003, ANSWER_OK, "OK 4 1");
 	assert_true(r.a->unwritten);
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	command_is(&r, MASTER, "CONFIG REWRITE", ANSWER_OK, "OK");
@@ -43,8 +43,8 @@ static void failover_back_to_old_master_fails_the_switchover(void **state)
 	frozen(&r);
 	r.w.now += 300;
 	promoted_at(&r, 21003);
-	named_at(&r, 21003);
-	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
+	sentinels_report_master(&r, 21003);
+	expect_demotion(&r, 21003, ANSWER_OK, "OK 4 1");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	r.w.now += 1000;
 	for (int sentinel = 26001; sentinel <= 26003; sentinel++)
@@ -85,7 +85,7 @@ static void lagging_replica_aborts_the_switchover(void **state)
 	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
 	for (int i = 0; i < 24; i++) {
 		r.w.now += 50;
-		all_at(&r.w, 7000, 6000, 6000);
+		report_offsets(&r.w, 7000, 6000, 6000);
 		no_command(&r);
 	}
 	r.w.now += 100;
@@ -169,8 +169,8 @@ static void stop_after_sentinel_failover_completes_the_switchover(void **state)
 	r.w.now += 300;
 	promoted_at(&r, 21003);
 	assert_true(action_stop(r.a, r.w.now));
-	named_at(&r, 21003);
-	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
+	sentinels_report_master(&r, 21003);
+	expect_demotion(&r, 21003, ANSWER_OK, "OK 4 1");
 	assert_true(action_stop(r.a, r.w.now));
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_false(action_stop(r.a, r.w.now));
@@ -201,17 +201,17 @@ static void pause_is_timed_to_the_sentinel_poll(void **state)
 	struct run r = {.w = listed_world()};
 
 	(void)state;
-	looked(&r.w, 900);
+	set_info_refresh(&r.w, 900);
 	r.a = open_on(&r.w, &action_failover, MASTER);
 	r.a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
 	sent(r.a, &r.w);
 	no_command(&r);
 	r.w.now += 5000;
-	looked(&r.w, 5900);
+	set_info_refresh(&r.w, 5900);
 	no_command(&r);
 	assert_has(r.a->sheet.outcome, "writes continue until then");
 	r.w.now += 4900;
-	looked(&r.w, RIGHT_MOMENT);
+	set_info_refresh(&r.w, RIGHT_MOMENT);
 	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
 	finish(&r);
 }
@@ -222,7 +222,7 @@ static void wait_for_sentinel_poll_times_out(void **state)
 	struct run r = {.w = listed_world()};
 
 	(void)state;
-	looked(&r.w, 900);
+	set_info_refresh(&r.w, 900);
 	r.a = open_on(&r.w, &action_failover, MASTER);
 	r.a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
 	sent(r.a, &r.w);
@@ -275,8 +275,8 @@ static void queued_demotion_defers_replicaof_until_announcement(void **state)
 	r.w.now += 200;
 	promoted_at(&r, 21003);
 	assert_int_equal(demotion_request(&r), SAFEGUARD_NOW);
-	named_at(&r, 21003);
-	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
+	sentinels_report_master(&r, 21003);
+	expect_demotion(&r, 21003, ANSWER_OK, "OK 4 1");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(demotion_request(&r), SAFEGUARD_UNWANTED);
 	finish(&r);
@@ -321,7 +321,7 @@ static void demotion_succeeds_if_multi_is_denied(void **state)
 	(void)state;
 	frozen(&r);
 	promoted_at(&r, 21003);
-	named_at(&r, 21003);
+	sentinels_report_master(&r, 21003);
 	first = r.a->command_count;
 	command_is_first(&r, MASTER, "MULTI");
 	for (int i = 0; i < 4; i++) {
@@ -346,8 +346,8 @@ static void aborted_transaction_falls_back_to_replicaof(void **state)
 	(void)state;
 	frozen(&r);
 	promoted_at(&r, 21003);
-	named_at(&r, 21003);
-	steps_down(&r, 21003, ANSWER_REFUSED, "EXECABORT Transaction discarded");
+	sentinels_report_master(&r, 21003);
+	expect_demotion(&r, 21003, ANSWER_REFUSED, "EXECABORT Transaction discarded");
 	command_is(&r, MASTER, "REPLICAOF 127.0.0.1 21003", ANSWER_OK, "OK");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	finish(&r);
@@ -397,8 +397,8 @@ static void the_selected_replica_becomes_master(void **state)
 	role_at(&r.w, 21003, ROLE_REPLICA, 7000);
 	no_command(&r);
 	promoted_at(&r, 21003);
-	named_at(&r, 21003);
-	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
+	sentinels_report_master(&r, 21003);
+	expect_demotion(&r, 21003, ANSWER_OK, "OK 4 1");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(unrestored(&r), 0);
 	finish(&r);

@@ -24,7 +24,7 @@ static struct run with_a_silent_replica(enum answer answer)
 
 	write_journal(&r);
 	frozen(&r);
-	waits(&r, 5000);
+	expect_only_pauses(&r, 5000);
 	r.w.now += 100;
 	command_is(&r, SENTINEL, SHORTEN_TIMEOUT, answer,
 		   answer == ANSWER_REFUSED ? "NOPERM" : "OK");
@@ -66,7 +66,7 @@ static void abort_is_detected_from_sentinel_masters(void **state)
 
 	(void)state;
 	masters(&r.w, SENTINEL, MASTER, 0, SFLAG_FAILOVER_IN_PROGRESS);
-	waits(&r, 1000);
+	expect_only_pauses(&r, 1000);
 	masters(&r.w, SENTINEL, MASTER, 0, 0);
 	expect_rollback(&r);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
@@ -83,7 +83,7 @@ static void result_warns_of_a_possible_late_promotion(void **state)
 	struct run r = with_a_silent_replica(ANSWER_REFUSED);
 
 	(void)state;
-	waits(&r, 14500);
+	expect_only_pauses(&r, 14500);
 	r.w.now += 600;
 	expect_rollback(&r);
 	assert_int_equal(r.a->stage, ACTION_UNKNOWN);
@@ -100,9 +100,9 @@ static void result_warns_that_hung_sentinel_may_still_promote(void **state)
 	(void)state;
 	frozen(&r);
 	link_state(&r.w, id_at(&r.w, SENTINEL), LINK_SILENT, "no reply for 2 s");
-	waits(&r, 1000);
+	expect_only_pauses(&r, 1000);
 	r.w.now += 100;
-	polled(&r, 26002);
+	poll_sentinel(&r, 26002);
 	command_is(&r, 26002, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
 	message(&r.w, 26002, "+try-failover", ABOUT_MASTER);
 	message(&r.w, 26002, "-failover-abort-no-good-slave", ABOUT_MASTER);
@@ -119,7 +119,7 @@ static void result_claims_no_safety_after_master_dies(void **state)
 
 	(void)state;
 	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
-	waits(&r, 2000);
+	expect_only_pauses(&r, 2000);
 	r.w.now += 100;
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
 	r.w.now += 2000; /* the pause has run out */
@@ -146,9 +146,9 @@ static void dead_leader_is_replaced_by_another_sentinel(void **state)
 
 	(void)state;
 	link_refused(&r.w, SENTINEL);
-	waits(&r, 1000);
+	expect_only_pauses(&r, 1000);
 	r.w.now += 100;
-	polled(&r, 26002);
+	poll_sentinel(&r, 26002);
 	command_is(&r, 26002, "SENTINEL FAILOVER mymaster", ANSWER_OK, "OK");
 	no_command(&r);
 	/* The second Sentinel promotes a different replica. */
@@ -166,7 +166,7 @@ static void promotion_unseen_by_sentinels_is_rolled_back(void **state)
 
 	(void)state;
 	link_state(&r.w, id_at(&r.w, 21003), LINK_SILENT, "no reply for 2 s");
-	waits(&r, 1000);
+	expect_only_pauses(&r, 1000);
 	r.w.now += 100;
 	command_is(&r, SENTINEL, SHORTEN_TIMEOUT, ANSWER_OK, "OK");
 	message(&r.w, SENTINEL, "-failover-abort-slave-timeout", ABOUT_MASTER);
@@ -204,7 +204,7 @@ static void writes_resume_when_the_group_is_removed(void **state)
 	r = promoted();
 	remove_from_sentinels(&r.w);
 	action_follow(r.a, r.w.m, r.w.now);
-	steps_down(&r, 21003, ANSWER_OK, "OK 4 1");
+	expect_demotion(&r, 21003, ANSWER_OK, "OK 4 1");
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	command_is(&r, MASTER, "CONFIG REWRITE", ANSWER_OK, "OK");
 	action_follow(r.a, r.w.m, r.w.now);
@@ -221,8 +221,8 @@ static void promoted_after_a_lapse(struct run *r)
 	role_at(&r->w, 21003, ROLE_MASTER, 7000);
 	command_is_first(r, MASTER, "CLIENT PAUSE 2500 WRITE");
 	command_is(r, 21002, "REPLICAOF 127.0.0.1 21003", ANSWER_OK, "OK");
-	named_at(r, 21003);
-	steps_down(r, 21003, ANSWER_OK, "OK 4 1");
+	sentinels_report_master(r, 21003);
+	expect_demotion(r, 21003, ANSWER_OK, "OK 4 1");
 }
 
 static bool is_proved(struct run *r)

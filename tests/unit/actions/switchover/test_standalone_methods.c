@@ -11,20 +11,21 @@
  */
 static void denied_client_kill_and_failover_fall_back_to_replicaof(void **state)
 {
-	struct run r = {.w = plain_world()};
+	struct run r = {.w = standalone_world()};
 
 	(void)state;
 	r.a = open_on(&r.w, &action_failover, OLD);
-	asked(&r, "CLIENT PAUSE", ANSWER_REFUSED, NOT_A_NUMBER);
-	asked(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
-	asked(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
-	asked(&r, "CLIENT KILL TYPE", ANSWER_REFUSED, "NOPERM no permissions 'client|kill'");
+	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, NOT_A_NUMBER);
+	expect_permission_check(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
+	expect_permission_check(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
+	expect_permission_check(&r, "CLIENT KILL TYPE", ANSWER_REFUSED,
+				"NOPERM no permissions 'client|kill'");
 	assert_true(action_fall_back(r.a, r.w.m, r.w.now));
 	assert_string_equal(r.a->sheet.command, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000");
 	assert_true(has_line(r.a, "short pause", "lacks +client|kill at 127.0.0.1:21001"));
-	asked(&r, "FAILOVER", ANSWER_REFUSED, "NOPERM no permissions 'failover'");
+	expect_permission_check(&r, "FAILOVER", ANSWER_REFUSED, "NOPERM no permissions 'failover'");
 	assert_true(action_fall_back(r.a, r.w.m, r.w.now));
-	asked(&r, "CLIENT PAUSE", ANSWER_REFUSED, NOT_A_NUMBER);
+	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, NOT_A_NUMBER);
 	assert_false(action_fall_back(r.a, r.w.m, r.w.now));
 	sent(r.a, &r.w);
 	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
@@ -58,7 +59,7 @@ static void redis_before_6_2_6_uses_failover_instead_of_pause(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(versions) / sizeof(versions[0]); i++) {
-		struct world w = plain_world();
+		struct world w = standalone_world();
 		struct action *a = opened_on_version(&w, versions[i].version);
 
 		assert_true(versions[i].sticks == (strncmp(a->sheet.command, "FAILOVER", 8) == 0));
@@ -75,8 +76,8 @@ static void transaction_is_discarded_if_exec_is_denied(void **state)
 	struct run r = begin_with_pause();
 
 	(void)state;
-	steps_down(&r, ANSWER_REFUSED,
-		   "NOPERM this user has no permissions to run the 'exec' command");
+	expect_demotion(&r, ANSWER_REFUSED,
+			"NOPERM this user has no permissions to run the 'exec' command");
 	command_is(&r, OLD, "DISCARD", ANSWER_OK, "OK");
 	command_is(&r, OLD, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
 	command_is(&r, OLD, "CLIENT KILL TYPE normal SKIPME yes", ANSWER_OK, "4");
@@ -109,8 +110,8 @@ static void refused_demotion_aborts_the_switchover(void **state)
 	struct run r = begin_with_pause();
 
 	(void)state;
-	steps_down(&r, ANSWER_REFUSED,
-		   "EXECABORT Transaction discarded because of previous errors.");
+	expect_demotion(&r, ANSWER_REFUSED,
+			"EXECABORT Transaction discarded because of previous errors.");
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_has(r.a->outcome,
@@ -125,7 +126,7 @@ static void rollback_waits_for_reply_to_repeated_promotion(void **state)
 	size_t promotion;
 
 	(void)state;
-	steps_down(&r, ANSWER_OK, "OK 4 1");
+	expect_demotion(&r, ANSWER_OK, "OK 4 1");
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
 	r.w.now += 7900;
 	role_at(&r, NEW, ROLE_REPLICA, OLD, 5100);

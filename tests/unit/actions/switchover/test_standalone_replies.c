@@ -12,7 +12,7 @@ static void unconfirmed_promotion_is_left_to_the_recovery(void **state)
 	struct run r = begin_with_pause();
 
 	(void)state;
-	steps_down(&r, ANSWER_OK, "OK 4 1");
+	expect_demotion(&r, ANSWER_OK, "OK 4 1");
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
 	r.w.now += 1600;
 	/* The pause is renewed at half its duration. */
@@ -29,7 +29,7 @@ static void rollback_is_retried_until_confirmed(void **state)
 	struct run r = begin_with_pause();
 
 	(void)state;
-	steps_down(&r, ANSWER_TIMEOUT, NULL);
+	expect_demotion(&r, ANSWER_TIMEOUT, NULL);
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
 	no_command(&r); /* the retry is delayed */
 	r.w.now += 600;
@@ -45,7 +45,7 @@ static void foreign_promotion_stops_the_switchover(void **state)
 		struct run r = begin_with_pause();
 
 		if (is_demoted)
-			steps_down(&r, ANSWER_OK, "OK 4 1");
+			expect_demotion(&r, ANSWER_OK, "OK 4 1");
 		role_at(&r, OTHER, ROLE_MASTER, 0, 5100);
 		command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 		assert_int_equal(r.a->stage, ACTION_FAILED);
@@ -68,7 +68,7 @@ static void switchover_rolls_back_if_candidate_disappears(void **state)
 	assert_has(r.a->outcome, "nothing was changed: the replica is gone");
 	finish(&r);
 	r = begin_with_pause();
-	steps_down(&r, ANSWER_OK, "OK 4 1");
+	expect_demotion(&r, ANSWER_OK, "OK 4 1");
 	r.a->candidate = (struct action_bound){.id = 0};
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_string_equal(r.a->outcome, "the replica is gone");
@@ -78,7 +78,7 @@ static void switchover_rolls_back_if_candidate_disappears(void **state)
 /* Promotes NEW, and gives this reply to the REPLICAOF that is sent to OTHER. */
 static struct run run_until_repoint(enum answer answer, const char *text)
 {
-	struct run r = begin_with_failover(plain_world(), OLD);
+	struct run r = begin_with_failover(standalone_world(), OLD);
 
 	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_OK, "OK");
 	r.w.now += 100;
@@ -94,7 +94,7 @@ static void expect_verified(struct run *r)
 {
 	no_command(r);
 	r->w.now += 100;
-	new_counts(r, 0);
+	report_full_syncs(r, 0);
 	infof(&r->w, id_at(&r->w, OLD),
 	      INFO_HEAD "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21002\r\n"
 			"master_link_status:up\r\nmaster_replid:%040d\r\nmaster_replid2:%040d\r\n",
@@ -215,7 +215,7 @@ static void unconfirmed_promotion_is_resent(void **state)
 	struct run r = begin_with_pause();
 
 	(void)state;
-	steps_down(&r, ANSWER_OK, "OK 4 1");
+	expect_demotion(&r, ANSWER_OK, "OK 4 1");
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_LOST, NULL);
 	r.w.now += 600;
 	no_command(&r);
@@ -229,7 +229,7 @@ static void unconfirmed_promotion_is_resent(void **state)
 
 static struct run pause_unanswered(void)
 {
-	struct run r = {.w = plain_world()};
+	struct run r = {.w = standalone_world()};
 
 	r.a = open_on(&r.w, &action_failover, OLD);
 	sent(r.a, &r.w);
@@ -285,17 +285,17 @@ static void dialog_names_the_missing_permissions(void **state)
 {
 	static const char no_pause[] =
 	    "NOPERM User ops has no permissions to run the 'client|pause' command";
-	struct run r = {.w = plain_world()};
+	struct run r = {.w = standalone_world()};
 	struct action_facts facts = {.stage = ACTION_NONE};
 	struct observation o;
 	struct readiness ready;
 
 	(void)state;
 	r.a = open_on(&r.w, &action_failover, OLD);
-	asked(&r, "CLIENT PAUSE", ANSWER_REFUSED, no_pause);
+	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, no_pause);
 	assert_true(action_fall_back(r.a, r.w.m, r.w.now));
-	asked(&r, "FAILOVER", ANSWER_REFUSED,
-	      "NOPERM User ops has no permissions to run the 'failover' command");
+	expect_permission_check(&r, "FAILOVER", ANSWER_REFUSED,
+				"NOPERM User ops has no permissions to run the 'failover' command");
 	o = observe(&r.w, ASK_ACTION, r.a->may.node_id);
 	facts.command = "FAILOVER x";
 	facts.outcome = r.a->may.words;
@@ -306,7 +306,7 @@ static void dialog_names_the_missing_permissions(void **state)
 	assert_true(action_fall_back(r.a, r.w.m, r.w.now));
 	readiness_of(r.w.m, group_of(&r.w, OLD), r.w.now, &ready);
 	assert_int_equal(ready.verdict, READY_YES);
-	asked(&r, "CLIENT PAUSE", ANSWER_REFUSED, no_pause);
+	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, no_pause);
 	assert_false(action_fall_back(r.a, r.w.m, r.w.now));
 	assert_int_equal(r.a->sheet.state, SHEET_BLOCKED);
 	assert_has(
@@ -326,7 +326,7 @@ static void dialog_names_the_missing_permissions(void **state)
  */
 static void unanswered_renewal_does_not_extend_the_pause(void **state)
 {
-	struct run r = begin(plain_world(), OLD);
+	struct run r = begin(standalone_world(), OLD);
 	struct action_command c;
 
 	(void)state;
@@ -348,7 +348,7 @@ static void unanswered_renewal_does_not_extend_the_pause(void **state)
 static void expect_outcome(struct run *r, int full_syncs, const char *expected)
 {
 	command_is(r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
-	all_follow_after(r, true, full_syncs);
+	all_replicate_after(r, true, full_syncs);
 	assert_has(r->a->outcome, expected);
 	finish(r);
 }
@@ -367,7 +367,7 @@ static struct run switch_with_pause(int64_t late_ms)
 		command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
 	role_at(&r, OTHER, ROLE_REPLICA, OLD, 5100);
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
-	new_leads(&r);
+	report_promotion(&r);
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	return r;
 }
@@ -378,11 +378,11 @@ static struct run switch_with_pause(int64_t late_ms)
  */
 static void full_resync_makes_loss_unknown_unless_pause_held(void **state)
 {
-	struct run r = begin_with_failover(plain_world(), OLD);
+	struct run r = begin_with_failover(standalone_world(), OLD);
 
 	(void)state;
 	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_OK, "OK");
-	new_leads(&r);
+	report_promotion(&r);
 	expect_outcome(&r, 1, "; lost writes: unknown");
 	r = switch_with_pause(3100);
 	expect_outcome(&r, 1, "; lost writes: unknown");

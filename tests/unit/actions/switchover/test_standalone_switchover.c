@@ -14,7 +14,7 @@
 
 static void failover_command_switches_without_loss(void **state)
 {
-	struct run r = begin_with_failover(plain_world(), OLD);
+	struct run r = begin_with_failover(standalone_world(), OLD);
 
 	(void)state;
 	assert_string_equal(r.a->sheet.command, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000");
@@ -24,10 +24,10 @@ static void failover_command_switches_without_loss(void **state)
 	assert_true(has_line(r.a, "", "127.0.0.1:21003  REPLICAOF 127.0.0.1 21002"));
 	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_OK, "OK");
 	no_command(&r);
-	new_leads(&r);
+	report_promotion(&r);
 	command_is(&r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
 	no_command(&r);
-	all_follow(&r, true);
+	all_replicate(&r, true);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
 	assert_has(r.a->outcome,
 		   "127.0.0.1:21002 is master, 2 of 2 others replicate from it; no write was lost");
@@ -37,7 +37,7 @@ static void failover_command_switches_without_loss(void **state)
 
 static void selected_replica_is_promoted(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	struct action *a = open_on(&w, &action_failover, OTHER);
 
 	(void)state;
@@ -50,7 +50,7 @@ static void selected_replica_is_promoted(void **state)
 
 static void failover_timeout_at_master_fails_the_switchover(void **state)
 {
-	struct run r = begin_with_failover(plain_world(), OLD);
+	struct run r = begin_with_failover(standalone_world(), OLD);
 
 	(void)state;
 	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_OK, "OK");
@@ -68,7 +68,7 @@ static void failover_timeout_at_master_fails_the_switchover(void **state)
 
 static void refused_failover_changes_nothing(void **state)
 {
-	struct run r = begin_with_failover(plain_world(), OLD);
+	struct run r = begin_with_failover(standalone_world(), OLD);
 
 	(void)state;
 	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_REFUSED, "ERR no");
@@ -82,13 +82,14 @@ static void refused_failover_changes_nothing(void **state)
 /* Runs a normal switchover until REPLICAOF NO ONE is due. */
 static struct run run_until_promotion(void)
 {
-	struct run r = {.w = plain_world()};
+	struct run r = {.w = standalone_world()};
 
 	r.a = open_on(&r.w, &action_failover, OLD);
-	asked(&r, "CLIENT PAUSE", ANSWER_REFUSED, NOT_A_NUMBER);
-	asked(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
-	asked(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
-	asked(&r, "CLIENT KILL TYPE", ANSWER_REFUSED, "ERR Unknown client type 'x'");
+	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, NOT_A_NUMBER);
+	expect_permission_check(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
+	expect_permission_check(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
+	expect_permission_check(&r, "CLIENT KILL TYPE", ANSWER_REFUSED,
+				"ERR Unknown client type 'x'");
 	assert_false(action_fall_back(r.a, r.w.m, r.w.now));
 	assert_true(has_line(r.a, "commands", "127.0.0.1:21001  CLIENT PAUSE 3000 WRITE"));
 	assert_true(has_line(r.a, "",
@@ -107,7 +108,7 @@ static struct run run_until_promotion(void)
 	 * The demotion comes first, so the roles are correct even if redoubt dies right after the
 	 * promotion.
 	 */
-	steps_down(&r, ANSWER_OK, "OK 4 1");
+	expect_demotion(&r, ANSWER_OK, "OK 4 1");
 	return r;
 }
 
@@ -116,7 +117,7 @@ static struct run run_until_promotion(void)
  */
 static struct run under_load(void)
 {
-	struct run r = {.w = plain_world()};
+	struct run r = {.w = standalone_world()};
 
 	r.a = open_on(&r.w, &action_failover, OLD);
 	info_master(&r.w, OLD, 9005000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
@@ -159,10 +160,10 @@ static void old_master_is_demoted_while_writes_are_paused(void **state)
 	(void)state;
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	no_command(&r);
-	new_leads(&r);
+	report_promotion(&r);
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	command_is(&r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
-	all_follow(&r, true);
+	all_replicate(&r, true);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
 	assert_has(r.a->outcome, "no write was lost");
 	assert_has(r.a->outcome, "Point DNS, proxy, virtual IP or applications at it");
@@ -177,29 +178,31 @@ static void old_master_is_demoted_while_writes_are_paused(void **state)
  */
 static void replica_readers_are_not_reported_as_staying(void **state)
 {
-	struct run r = {.w = plain_world()};
+	struct run r = {.w = standalone_world()};
 	char staying[200];
 
 	(void)state;
 	r.a = open_on(&r.w, &action_failover, OLD);
 	sent(r.a, &r.w);
 	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
-	census_is(&r, OLD,
-		  CLIENT "id=7 addr=10.0.0.9:5001 name=web age=90 idle=9 flags=N cmd=get\n" CLIENT
-			 "id=8 addr=10.0.0.8:5001 name=reports age=90 idle=9 flags=N cmd=get\n");
-	census_is(&r, NEW,
-		  CLIENT "id=3 addr=10.0.0.8:5002 name=reports age=90 idle=1 flags=N cmd=get\n");
+	expect_client_list(&r, OLD,
+			   CLIENT
+			   "id=7 addr=10.0.0.9:5001 name=web age=90 idle=9 flags=N cmd=get\n" CLIENT
+			   "id=8 addr=10.0.0.8:5001 name=reports age=90 idle=9 flags=N cmd=get\n");
+	expect_client_list(
+	    &r, NEW, CLIENT "id=3 addr=10.0.0.8:5002 name=reports age=90 idle=1 flags=N cmd=get\n");
 	assert_int_equal(action_wants_clients(r.a, r.w.m, r.w.now), 0);
 	r.w.now += 50;
 	role_at(&r, OLD, ROLE_MASTER, 0, 5100);
 	role_at(&r, NEW, ROLE_REPLICA, OLD, 5100);
-	steps_down(&r, ANSWER_OK, "OK 4 1");
+	expect_demotion(&r, ANSWER_OK, "OK 4 1");
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
-	new_leads(&r);
+	report_promotion(&r);
 	r.w.now += 3100;
-	census_is(&r, OLD,
-		  CLIENT "id=17 addr=10.0.0.9:6001 name=web age=3 idle=2 flags=N cmd=get\n" CLIENT
-			 "id=18 addr=10.0.0.8:6001 name=reports age=3 idle=2 flags=N cmd=get\n");
+	expect_client_list(&r, OLD,
+			   CLIENT
+			   "id=17 addr=10.0.0.9:6001 name=web age=3 idle=2 flags=N cmd=get\n" CLIENT
+			   "id=18 addr=10.0.0.8:6001 name=reports age=3 idle=2 flags=N cmd=get\n");
 	assert_true(client_impact_format_staying(r.a, r.w.m, staying, sizeof(staying)));
 	assert_string_equal(staying,
 			    "1 client is still connected to 127.0.0.1:21001: 10.0.0.9 web");
@@ -223,7 +226,7 @@ static void confirmed_promotion_is_not_rolled_back_on_silence(void **state)
 
 static void blocked_switchover_shows_its_reason(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	struct observation obs = observe(&w, ASK_SENTINEL_WATCHERS, id_at(&w, OLD));
 
 	(void)state;
@@ -265,9 +268,9 @@ static void dead_master_is_replaced_by_the_best_replica(void **state)
 	info_orphan(&r.w, OTHER, 4900);
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	no_command(&r);
-	new_leads(&r);
+	report_promotion(&r);
 	command_is(&r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
-	all_follow(&r, false);
+	all_replicate(&r, false);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
 	assert_has(
 	    r.a->outcome,
@@ -354,7 +357,7 @@ static void switchover_chooses_a_direct_replica(void **state)
  */
 static void self_replicating_master_is_promoted_again(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	struct run r;
 	struct readiness ready;
 	struct verdict v;
@@ -467,7 +470,7 @@ static void demote_old_master(struct world *w)
 	r.w = *w;
 	no_command(&r);
 	action_sees_clients(a, id_at(w, OLD), NULL, r.w.now);
-	steps_down(&r, ANSWER_OK, "OK 4 1");
+	expect_demotion(&r, ANSWER_OK, "OK 4 1");
 	no_command(&r); /* CONFIG REWRITE is a separate action */
 	*w = r.w;
 	action_follow(a, w->m, w->now);

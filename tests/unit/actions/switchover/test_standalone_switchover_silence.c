@@ -10,7 +10,7 @@
 /* redoubt cannot reach the master, and the replicas report `seconds` without data from it. */
 static struct world silent_for(int seconds, const char *ping_period)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 	char link[120];
 
 	if (ping_period)
@@ -81,7 +81,7 @@ static void hung_master_is_not_treated_as_dead(void **state)
 /* The ping period must be read in advance, while the master still answers. */
 static void ping_period_is_polled_only_at_the_master(void **state)
 {
-	struct world w = plain_world();
+	struct world w = standalone_world();
 
 	(void)state;
 	assert_true(server_config_matters(w.m, node_at(&w, OLD), CONFIG_REPL_PING_PERIOD));

@@ -25,10 +25,10 @@ static void history_file_is_selected_by_time(void **state)
 {
 	/* Files b and c overlap, and a gap precedes d. */
 	struct history_file items[] = {
-	    {.path = (char *)"d", .begun_s = 500, .ended_s = 600},
-	    {.path = (char *)"c", .begun_s = 300, .ended_s = 350},
-	    {.path = (char *)"b", .begun_s = 200, .ended_s = 400},
-	    {.path = (char *)"a", .begun_s = 100, .ended_s = 200},
+	    {.path = (char *)"d", .created_s = 500, .ended_s = 600},
+	    {.path = (char *)"c", .created_s = 300, .ended_s = 350},
+	    {.path = (char *)"b", .created_s = 200, .ended_s = 400},
+	    {.path = (char *)"a", .created_s = 100, .ended_s = 200},
 	};
 	const struct history_files f = {.items = items, .count = 4};
 
