@@ -159,6 +159,10 @@ static void apply_listed_replica(struct model *m, struct node *master,
 						  : node_obtain(m, d->id, &r->addr, false);
 	if (n == NULL || n == master)
 		return;
+	/* A master that is cut off lists its former replicas until repl-timeout. */
+	if (r->lag_s > 2 && node_says_replica(n) && n->info.master_link_up == 1 && n->upstream_id != 0 &&
+	    model_node_resolve(m, n->upstream_id) != master->id && n->listed_by == n->upstream_id)
+		return;
 	n->listed_by = master->id;
 	bool online = strcmp(r->state, "online") == 0;
 	sync_listed(n, online, at_ms);

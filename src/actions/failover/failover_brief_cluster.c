@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "actions/failover/failover.h"
 #include "actions/switchover/cluster_switchover.h"
+#include "analysis/health/peer_report.h"
 
 static void append(char *out, size_t size, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
@@ -129,6 +130,23 @@ static void add_mode_warning(struct action *a, const struct model *m, const stru
 			       "its master works. Help the shards that lost theirs first");
 }
 
+/* True if each other shard that has lost its master has a replica that can still be elected. */
+static bool others_can_elect(const struct model *m, const struct deployment *d,
+			     const struct group *g)
+{
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *master = model_node(m, d->groups[i]->master_id);
+		struct forecast f;
+
+		if (d->groups[i] == g || !node_has_slots(master) || peer_report_is_up(m, master))
+			continue;
+		forecast_group(m, d->groups[i], FORECAST_CRASH, model_now_ms(m), &f, NULL);
+		if (f.eligible == 0)
+			return false;
+	}
+	return true;
+}
+
 /* Adds a line about other shards whose master is down. This failover restores one vote, which may
  * let those shards fail over automatically. */
 static void add_next_shard(struct action *a, const struct model *m, const struct group *g)
@@ -146,7 +164,7 @@ static void add_next_shard(struct action *a, const struct model *m, const struct
 	cluster_votes_of(m, d, NULL, &votes);
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "next", "%s%s %s down, too. %s",
 		       endpoint_format(&master->addr, addr), more, waiting > 1 ? "are" : "is",
-		       votes.up + 1 < votes.needed
+		       votes.up + 1 < votes.needed || !others_can_elect(m, d, g)
 			   ? "Select it after this one"
 			   : "After this one the cluster can replace it by itself");
 }

@@ -15,6 +15,8 @@
 #define DELETED_SHOWN_MS 300000
 /* The longest time between a promotion and the poll that shows the missing keys. */
 #define SAME_FAILOVER_MS 60000
+/* The longest time between the end of an import and the deletion of its keys. */
+#define IMPORT_CLEANUP_MS 30000
 /* Minimum key counts for reporting a flush and a partial loss. Smaller changes are normal. */
 #define FLUSHED_KEYS 100
 #define SOME_KEYS    10
@@ -298,6 +300,20 @@ static bool has_migrating_slot(const struct node *n)
 	return false;
 }
 
+/* The target of a cancelled or failed atomic migration deletes the keys that it has received. */
+static bool drops_imported_keys(const struct model *m, const struct node *n, int64_t drop_ms)
+{
+	const struct cluster *c = model_deployment(m, n->deployment_id)->cluster;
+	for (size_t i = 0; c != NULL && i < c->migration_count; i++) {
+		const struct slot_migration *move = &c->migrations[i];
+		if (model_node_resolve(m, move->to) == n->id && move->range_count > 0 &&
+		    n->member != NULL && !member_has_slot(n->member, move->ranges[0].first) &&
+		    (move->over_ms == 0 || drop_ms - move->over_ms < IMPORT_CLEANUP_MS))
+			return true;
+	}
+	return false;
+}
+
 /*
  * In a cluster, waits for the next CLUSTER NODES, because the keys may have moved with their slots.
  */
@@ -310,7 +326,8 @@ static void check_key_drop(struct model *m, struct group *g, const struct node *
 	}
 	if (l->drop_ms == 0 || (master->member != NULL && master->member->self_ms <= l->drop_ms))
 		return;
-	if (slots_of(master) >= l->drop_slots && !has_migrating_slot(master) && l->since_ms == 0) {
+	if (slots_of(master) >= l->drop_slots && !has_migrating_slot(master) &&
+	    !drops_imported_keys(m, master, l->drop_ms) && l->since_ms == 0) {
 		l->keys = master->info.keys;
 		begin_loss(m, g, master, LOSS_DELETED, l->before, l->drop_ms);
 	}

@@ -90,6 +90,9 @@ void catch_up_update(struct model *m, struct node *n, const struct info_facts *f
 		s->mark_ms = s->owed_ms = s->late_ms = 0;
 		return;
 	}
+	/* Offsets of another replication history mean nothing in this one. */
+	if (strcmp(n->info.replid, f->replid) != 0)
+		s->mark_ms = s->owed_ms = 0;
 	if (f->slave_repl_offset != FACT_UNKNOWN && strcmp(f->replid, master->info.replid) == 0)
 		update_lag_time(s, f, master, m->now_ms);
 	else

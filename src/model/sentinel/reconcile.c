@@ -75,6 +75,16 @@ static bool succeeds(const struct model *m, const struct group *g, const struct 
 	return continues;
 }
 
+/* True if a Sentinel still names n as master at an older epoch: the others have replaced n. */
+static bool was_replaced(const struct model *m, const struct group *g, const struct node *n)
+{
+	for (size_t i = 0; i < g->view_count; i++)
+		if (group_view_answers(m, &g->views[i]) && group_named(m, g, &g->views[i]) == n &&
+		    g->views[i].facts.config_epoch < group_best_view(g)->facts.config_epoch)
+			return true;
+	return false;
+}
+
 const struct node *reconcile_promoted(const struct model *m, const struct group *g)
 {
 	const struct node *monitored = g && g->view_count > 0 ? model_node(m, g->master_id) : NULL;
@@ -83,6 +93,7 @@ const struct node *reconcile_promoted(const struct model *m, const struct group 
 		const struct node *n = model_node(m, g->member_ids[i]);
 
 		if (is_live(n, ROLE_MASTER) && succeeds(m, g, n, monitored) &&
+		    !was_replaced(m, g, n) &&
 		    model_now_ms(m) - node_said_since(n, n->role_ms) >= EVENTS_WITHIN_MS)
 			return reconcile_sentinels_promote(m, g) ? NULL : n;
 	}

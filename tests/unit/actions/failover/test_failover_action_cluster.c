@@ -383,10 +383,26 @@ static void cluster_recheck_epoch(void **state)
 	world_end(&w);
 }
 
+static void takeover_promises_no_election_to_an_outdated_replica(void **state)
+{
+	struct world w = cluster_world();
+	(void)state;
+	link_lost(&w, 7001);
+	link_lost(&w, 7002);
+	loses_its_master(&w, 7004);
+	info_replica_as(&w, id_at(&w, 7005), "cluster", 7005, HOST, 7002, 100,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:900\r\n");
+	struct action *a = open_on(&w, &action_failover, 7001);
+	assert_true(has_line(a, "next", "Select it after this one"));
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(cluster_seconded_by_the_old_master),
+		cmocka_unit_test(takeover_promises_no_election_to_an_outdated_replica),
+	    cmocka_unit_test(cluster_seconded_by_the_old_master),
 		cmocka_unit_test(cluster_verified),
 		cmocka_unit_test(cluster_without_consent),
 		cmocka_unit_test(cluster_runs_out),

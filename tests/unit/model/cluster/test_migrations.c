@@ -359,9 +359,32 @@ static void migration_finished_before_startup_logs_no_event(void **state)
 	world_end(&w);
 }
 
+static void cancelled_import_is_no_flush(void **state)
+{
+	(void)state;
+	for (int imports = 0; imports < 2; imports++) {
+		struct world w = cluster_world();
+		struct migration_facts f = make_migration(&w, "one", "snapshotting");
+
+		listed_by(&w, 7001, imports ? &f : NULL);
+		for (int poll = 0; poll < 4; poll++) {
+			tick(&w, 1000);
+			cluster_nodes(&w, 7002,
+				      LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460")
+					  LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922"));
+			info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100,
+				       poll == 0 ? "db0:keys=1500,expires=0\r\n"
+						 : "db0:keys=1,expires=0\r\n");
+		}
+		assert_int_equal(events_of(&w, EVENT_FLUSHED), !imports);
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(cancelled_import_is_no_flush),
 	    cmocka_unit_test(captured_valkey_replies_are_parsed),
 	    cmocka_unit_test(migration_progress_is_tracked_until_success),
 	    cmocka_unit_test(captured_redis_replies_are_parsed),

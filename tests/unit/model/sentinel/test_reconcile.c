@@ -234,9 +234,25 @@ static void an_alert_names_only_its_own_shard(void **state)
 	world_end(&w);
 }
 
+static void master_of_an_older_epoch_is_not_treated_as_promoted(void **state)
+{
+	struct sim s = sim_new(3);
+
+	(void)state;
+	s.nodes[0].is_down = true;
+	sim_promote(&s, 1);
+	s.sentinels[0].epoch = s.sentinels[1].epoch = 9;
+	sim_hello(&s.sentinels[2], 1, 8);
+	sim_run(&s, 5);
+	assert_lacks(line_of(&s.w).todo, ":repoint");
+	blocked(&s.w, &action_repoint, 21001, "needs to be re-pointed");
+	world_end(&s.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(master_of_an_older_epoch_is_not_treated_as_promoted),
 	    cmocka_unit_test(forgotten_replicas_advise_repoint),
 	    cmocka_unit_test(manual_promotion_advises_repoint),
 	    cmocka_unit_test(returning_old_master_is_not_treated_as_promoted),
