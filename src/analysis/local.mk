@@ -157,6 +157,17 @@ libanalysis_a_SOURCES += \
 	src/analysis/maintenance/upgrade_path.c src/analysis/maintenance/upgrade_path.h
 
 libanalysis_a_SOURCES += \
+	src/analysis/reach/cause.c src/analysis/reach/cause.h \
+	src/analysis/reach/cause_log.c \
+	src/analysis/reach/cause_network.c \
+	src/analysis/reach/cause_private.h \
+	src/analysis/reach/cause_silent.c \
+	src/analysis/reach/cause_text.c src/analysis/reach/cause_text.h \
+	src/analysis/reach/edges.c src/analysis/reach/edges.h \
+	src/analysis/reach/hosts.c src/analysis/reach/hosts.h \
+	src/analysis/reach/partial_view.c src/analysis/reach/partial_view.h
+
+libanalysis_a_SOURCES += \
 	src/analysis/replication/agreement_set.c src/analysis/replication/agreement_set.h \
 	src/analysis/replication/data_loss.c src/analysis/replication/data_loss.h \
 	src/analysis/replication/lag.c src/analysis/replication/lag.h \
@@ -174,6 +185,7 @@ libanalysis_a_SOURCES += \
 libanalysis_a_SOURCES += \
 	src/analysis/status_line/discovery.c src/analysis/status_line/discovery.h \
 	src/analysis/status_line/headline.c src/analysis/status_line/headline.h \
+	src/analysis/status_line/headline_cause.c \
 	src/analysis/status_line/headline_many_down.c \
 	src/analysis/status_line/headline_news.c \
 	src/analysis/status_line/headline_outage.c \

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "analysis/cluster/bus.h"
 #include "model/cluster/cluster_store.h"
+#include "model/cluster/bus_reports.h"
 
 /* A record of a failover may be opened this much later than the first node named the new master. */
 #define CLAIM_NEWS_MS 60000
@@ -412,6 +413,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 		d->complete_ms = m->now_ms;
 	m->changed |= TOPIC_VALUES;
 	bus_observe(m, d->cluster, n, f);
+	bus_reports_record(m, d, n, obs);
 	if (obs->again) {
 		nodes_digest_confirm(m, d, n);
 		return;

@@ -113,8 +113,10 @@ static void expire_all(struct model *m)
 		migrations_expire(m, d);
 		slot_heat_expire(m, d);
 		prior_events_log(m, d);
-		if (!contact_is_lost(d))
+		if (!contact_is_lost(d)) {
+			cause_log_update(m, d);
 			problem_log_update(m, d);
+		}
 		deployment_look_for_loners(m, d);
 	}
 }

@@ -9,6 +9,9 @@
 #include "model/store.h"
 #include "model/series.h"
 
+/* Other servers may have lost a node that gave redoubt no reply for this long. */
+#define STALL_MS 1500
+
 static bool is_trouble(enum link_state s)
 {
 	return s >= LINK_FAILED;
@@ -44,6 +47,8 @@ static bool link_update(struct model *m, struct node_link *l, const struct obser
 	}
 	l->woke = false;
 	if (state == LINK_UP) {
+		if (was_trouble && (l->fell_silent || l->last_reply_ms == 0 || m->now_ms - l->lost_ms > STALL_MS))
+			l->resumed_ms = m->now_ms;
 		l->lost_ms = 0;
 		l->fell_silent = false;
 		l->open = obs->u.link->open;
@@ -360,6 +365,8 @@ void apply_answer(struct model *m, const struct observation *obs, struct node *n
 	if (n->link.woke && n->link.state == LINK_SILENT)
 		end_stop(m, n);
 	note_round_trip(&n->link, obs);
+	if (obs->rtt_us > STALL_MS * 1000)
+		n->link.resumed_ms = m->now_ms;
 	n->link.last_reply_ms = m->now_ms;
 	denials_answer(n, obs);
 	if (obs->question == ASK_CONFIG)

@@ -22,6 +22,11 @@ void deployment_release(struct model *m, struct deployment *d)
 	d->roll = NULL;
 	d->groups = NULL;
 	d->cluster = NULL;
+	free(d->causes);
+	free(d->logged_causes);
+	d->causes = NULL;
+	d->logged_causes = NULL;
+	d->logged_cause_count = 0;
 	d->problem_log = (struct problem_log){ 0 };
 	d->group_count = d->group_cap = 0;
 }

@@ -50,6 +50,8 @@ void stalls_update(const struct node *n);
 /* --- lasting problems without an event of their own (problem_log.c) --- */
 /* Logs +problem and -problem events when lasting problems start and end. Called once a second. */
 void problem_log_update(struct model *m, struct deployment *d);
+/* The same for +cause and -cause (cause_log.c). */
+void cause_log_update(struct model *m, struct deployment *d);
 
 /* --- events from before redoubt started (prior_events.c) --- */
 /*

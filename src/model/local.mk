@@ -51,6 +51,7 @@ libmodel_a_SOURCES += \
 	src/model/cluster/apply_slot_keys.c \
 	src/model/cluster/apply_slot_stats.c \
 	src/model/cluster/cluster_store.h \
+	src/model/cluster/bus_reports.c src/model/cluster/bus_reports.h \
 	src/model/cluster/cluster_state.c src/model/cluster/cluster_state.h \
 	src/model/cluster/event_sources.c \
 	src/model/cluster/failure_reports.c \

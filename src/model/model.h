@@ -57,6 +57,7 @@ struct node_link {
 	int64_t since_ms;        /* when it came into this state */
 	int64_t last_reply_ms;   /* 0: never */
 	int64_t lost_ms;         /* when trouble began, 0 while well: "down since" */
+	int64_t resumed_ms;      /* when its last stall or outage ended; 0: none was seen */
 	enum server_error error; /* class of the trouble */
 	enum link_cause cause;
 	char reason[WITH_ADDRESSES(1, 160)]; /* in words, "" while well */
@@ -531,7 +532,23 @@ struct slot_heat {
 	int64_t by_slot[HEAT_FIGURES][SLOT_COUNT];
 };
 
-/* A handshake or a ping that got no reply on the cluster bus: analysis/cluster/bus.h. */
+/* The unanswered pings of one cluster node: model/cluster/bus_reports.h. */
+#define BUS_REPORTS_MAX 64
+struct bus_ping {
+	uint32_t node_id;
+	uint16_t port;
+	bool is_flagged;              /* as fail? or fail */
+	int64_t sent_ms;
+};
+struct bus_report {
+	uint32_t by;
+	int64_t at_ms;
+	int64_t oldest_pong_ms;       /* of all other peers; 0: unknown */
+	struct bus_ping *pings;       /* by node id; owned */
+	size_t ping_count, ping_cap;
+};
+
+/* A handshake that got no reply on the cluster bus: analysis/cluster/bus.h. */
 struct bus_wait {
 	uint32_t node_id;             /* the node that waits; 0: none does */
 	struct endpoint peer;         /* with its port for clients */
@@ -572,6 +589,9 @@ struct cluster {
 	char lost_owner[ID_BYTES];    /* a master with slots whose address another server has, and that nobody calls failed */
 	int64_t lost_owner_slots;     /* by the last whole CLUSTER NODES; 0: there is no such master */
 	struct bus_wait bus_wait;
+	struct bus_report *reports;   /* owned */
+	size_t report_count;
+	int64_t reports_wanted_ms;
 };
 
 /* A loss of contact with all servers of a deployment: model/contact.h. */
@@ -590,6 +610,15 @@ struct former_member {
 	int64_t joined_ms;
 };
 
+/* A cause for which +cause was logged: analysis/reach/cause_log.c. */
+#define LOGGED_CAUSES_MAX 32
+struct logged_cause {
+	uint8_t kind;                 /* enum root_kind */
+	uint32_t size;                /* its hosts or servers */
+	int64_t first_ms, last_ms;
+	char text[SENTENCE_BYTES];
+};
+
 struct deployment {
 	uint32_t id;
 	enum deployment_kind kind;
@@ -598,6 +627,9 @@ struct deployment {
 	bool named;                   /* by its section: the name stays */
 	bool name_settled;            /* a plain set or cluster was seen whole: so does its name */
 	bool gone;                    /* merged into another */
+	struct root_causes *causes;   /* a cache: analysis/reach/cause.h; owned */
+	struct logged_cause *logged_causes; /* owned */
+	size_t logged_cause_count;
 	bool regroup;                 /* groups must be worked out anew */
 	bool judge;                   /* so must who agrees with whom, at the next tick */
 	int64_t listed_ms;            /* last time a member listed the others */

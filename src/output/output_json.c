@@ -31,6 +31,8 @@
 #include "analysis/cluster/open_slots.h"
 #include "model/cluster/slots.h"
 #include "model/replication/full_resync.h"
+#include "output/output_causes.h"
+#include "analysis/reach/partial_view.h"
 
 #define RANGES_MAX 4096
 
@@ -463,6 +465,8 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 	json_object_set_new(o, "summary", value_text(v.text));
 	json_object_set_new(o, "headline", headline_json(m, d, &v, now_ms));
 	json_object_set_new(o, "todo", todo_json(m, d, now_ms));
+	json_object_set_new(o, "causes", causes_json(m, d, now_ms));
+	json_object_set_new(o, "partial_view", json_boolean(view_is_partial(m, d, NULL)));
 	json_object_set_new(o, "alerts", alerts_json(m, d, now_ms));
 	json_object_set_new(o, "writes", all_writes_json(m, d, now_ms));
 	json_object_set_new(o, "endpoints", endpoints_json(m, d, now_ms));

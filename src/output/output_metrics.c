@@ -19,6 +19,7 @@
 #include "output/output_load.h"
 #include "output/output_metrics_servers.h"
 #include "analysis/sentinel/agreement_verdict.h"
+#include "output/output_causes.h"
 
 /* --- metrics per master ----------------------------------------------------------------------- */
 
@@ -363,6 +364,7 @@ void output_metrics(const struct model *m, int64_t now_ms, const char *muted, st
 	output_metrics_endpoints(&w);
 	write_uncovered_slots(&w);
 	write_alerts(&w);
+	output_metrics_causes(&w);
 	write_findings(&w, muted);
 	output_metrics_servers(&w);
 	output_metrics_load(&w);

@@ -24,6 +24,7 @@
 #include "output/output_alerts.h"
 #include "output/output_findings.h"
 #include "output/output_load.h"
+#include "output/output_causes.h"
 
 static void add_verdict(struct buf *out, const struct verdict *v)
 {
@@ -161,7 +162,7 @@ static void add_cluster_agreement(const struct model *m, const struct deployment
 		return;
 	buf_addf(out, " agreement  %s: %zu of %zu nodes up\n", a.agree ? "yes" : "NO", a.answering,
 		 d->member_count);
-	while (!a.agree && (n = model_next_member(m, d->id, &cursor)) != NULL)
+	while (!a.agree && !root_cause_in_network(m, d) && (n = model_next_member(m, d->id, &cursor)) != NULL)
 		for (enum cluster_agreement_field f = 0; f < CLUSTER_AGREE_COUNT; f++) {
 			struct agreement_cell cell;
 			agreement_cluster_cell(n, f, &cell);
@@ -181,7 +182,7 @@ static void add_cluster_troubles(const struct model *m, const struct deployment 
 	struct cluster_dissent doubts[LISTED_MAX];
 	struct half_open_slot open[LISTED_MAX];
 	char text[CLUSTER_DISSENT_BYTES + HALF_OPEN_BYTES], remedy[HALF_OPEN_BYTES];
-	size_t count = cluster_find_dissents(m, d, now_ms, doubts, LISTED_MAX);
+	size_t count = root_cause_in_network(m, d) ? 0 : cluster_find_dissents(m, d, now_ms, doubts, LISTED_MAX);
 	for (size_t i = 0; i < count && i < LISTED_MAX; i++)
 		buf_addf(out, "            %s: %s\n", cluster_dissent_text(&doubts[i], text, sizeof(text)),
 			 cluster_dissent_impact(&doubts[i]));
@@ -249,6 +250,7 @@ static void add_headline(const struct model *m, const struct deployment *d, int6
 		buf_addf(out, ": %s%s%s%s%s", h.state, h.state[0] != '\0' ? "  " : "", h.text,
 			 h.outage[0] != '\0' ? "  " : "", h.outage);
 	buf_addch(out, '\n');
+	output_causes_text(m, d, h.cause, now_ms, out);
 	headline_todos_of(m, d, now_ms, &todos);
 	for (size_t i = 0; i < todos.count; i++)
 		buf_addf(out, " %-10s %s\n", i == 0 ? "to do" : "", todos.text[i]);

@@ -88,9 +88,9 @@ watch_from "${S[2]}" "$M"
 for port in "${S[@]}"; do
 	scli "$port" sentinel set mymaster auth-pass wrong down-after-milliseconds 2000 >/dev/null
 done
-wait_check 60 "Sentinels with a wrong password: a warning, since clients can write" \
-	says 1 "$(fault password-refused)"
-equal "and they can" OK "$(cli "$M" set live-key value)"
+wait_check 60 "Sentinels with a wrong password: critical, since clients find no master" \
+	says 2 "$(fault password-refused)"
+equal "although it accepts writes" OK "$(cli "$M" set live-key value)"
 
 # The address of a replica, as in a file that nobody has looked at since a failover.
 for port in "${S[@]}"; do

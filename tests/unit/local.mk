@@ -69,6 +69,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/health/test_availability_cluster \
 	tests/unit/analysis/health/test_health \
 	tests/unit/analysis/health/test_outages \
+	tests/unit/analysis/health/test_false_verdicts \
 	tests/unit/analysis/health/test_peer_report \
 	tests/unit/analysis/health/test_prior_events \
 	tests/unit/analysis/health/test_problems \
@@ -145,6 +146,7 @@ UNIT_TESTS += \
 	tests/unit/io/redis/test_info \
 	tests/unit/io/redis/test_reply \
 	tests/unit/io/redis/test_sentinel \
+	tests/unit/analysis/reach/test_causes \
 	tests/unit/analysis/replication/test_data_loss \
 	tests/unit/model/replication/test_full_resync \
 	tests/unit/analysis/replication/test_lag \

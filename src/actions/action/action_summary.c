@@ -5,6 +5,7 @@
 
 #include "actions/action/action.h"
 #include "base/text.h"
+#include "analysis/reach/partial_view.h"
 
 static void set_effect(struct sheet_summary *s, enum summary_row row, const char *harm,
 		       const char *harmless)
@@ -46,4 +47,11 @@ void action_summarize(const struct action *a, const struct model *m, int64_t now
 		return;
 	set_effect(out, SUMMARY_LOSS, kind->data_loss, "none");
 	set_effect(out, SUMMARY_CLIENTS, kind->impact, "no interruption");
+	if ((kind == &action_repoint || kind == &action_demote) &&
+	    view_is_partial(m, model_deployment(m, a->on.deployment_id),
+			    model_group(m, a->on.group_id))) {
+		summary_set(out, SUMMARY_ADVICE, HEALTH_WARNING, PARTIAL_VIEW_WARNING);
+		summary_set(out, SUMMARY_LOSS, HEALTH_CRITICAL, "%s; " PARTIAL_VIEW_LOSS,
+			    kind->data_loss);
+	}
 }

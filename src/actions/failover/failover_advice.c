@@ -6,6 +6,7 @@
 #include "analysis/health/availability.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/status_line/headline.h"
+#include "analysis/reach/partial_view.h"
 
 #define ADVISE(s, health, ...) summary_set(s, SUMMARY_ADVICE, HEALTH_##health, __VA_ARGS__)
 
@@ -103,6 +104,8 @@ void failover_advise(const struct failover_situation *t, struct sheet_summary *s
 	headline_of_alert(t->m, t->d, &verdict, t->now_ms, &h);
 	if (t->is_replaced && !t->ready.running)
 		ADVISE(s, WARNING, "CLOSE THIS DIALOG: the master has already changed");
+	else if (view_is_partial(t->m, t->d, t->g))
+		ADVISE(s, WARNING, PARTIAL_VIEW_WARNING);
 	else if (t->ready.running && (h.topic == HEADLINE_CHANGE || t->is_replaced ||
 				      t->master_responds || !readiness_blocker(&t->ready)))
 		ADVISE(s, WARNING, "WAIT: a failover is in progress");

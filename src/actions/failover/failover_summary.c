@@ -10,6 +10,7 @@
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/replication/lag.h"
+#include "analysis/reach/partial_view.h"
 
 /* A candidate lags if it lacks more than this many bytes, and this many seconds of writes. */
 #define LAG_BYTES   65536
@@ -51,7 +52,9 @@ static void set_unreplicated_loss(const struct failover_situation *t, struct she
 
 static void set_loss(const struct failover_situation *t, struct sheet_summary *s)
 {
-	if (t->is_rescue)
+	if (view_is_partial(t->m, t->d, t->g) && !t->candidate_is_empty)
+		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL, PARTIAL_VIEW_LOSS);
+	else if (t->is_rescue)
 		summary_set(s, SUMMARY_LOSS, HEALTH_WARNING,
 			    "writes since the master's restart; ALL KEYS if you wait");
 	else if (t->master && t->candidate == t->master)

@@ -17,7 +17,8 @@ enum bus_fault_kind {
 struct bus_fault {
 	enum bus_fault_kind kind;
 	const struct node *node;
-	uint16_t port; /* the peer's bus port; for BUS_NO_PEERS the node's own */
+	uint16_t port;               /* the peer's bus port; for BUS_NO_PEERS the node's own */
+	const struct endpoint *peer; /* NULL for BUS_NO_PEERS */
 };
 
 /* Updates c->bus_wait from the CLUSTER NODES of `by`. */

@@ -6,6 +6,7 @@
 #include "analysis/cluster/dissent.h"
 #include "model/cluster/slots.h"
 #include "model/replication/rdb_version.h"
+#include "model/cluster/cluster_state.h"
 
 #define OPEN_LONG_MS 600000
 #define MOST_PERCENT 90
@@ -18,7 +19,7 @@ static bool slots_uncovered(const struct doctor_ctx *e, char *text)
 {
 	const struct cluster *c = e->d->cluster;
 
-	if (!c || !c->mapped || c->assigned == SLOT_COUNT)
+	if (!c || !c->mapped || c->assigned == SLOT_COUNT || cluster_was_never_created(e->m, e->d))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "%zu of %d slots have no owner",
 		    SLOT_COUNT - c->assigned, SLOT_COUNT);

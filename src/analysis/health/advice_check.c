@@ -1,5 +1,9 @@
 #include "analysis/health/advice_check.h"
 
+#include <string.h>
+
+#include "analysis/reach/partial_view.h"
+
 static struct {
 	advice_checker *check;
 	void *owner;
@@ -12,12 +16,23 @@ void advice_set_checker(advice_checker *checker, void *owner)
 	registered.owner = owner;
 }
 
+static bool changes_master(const char *action, const struct problem *about)
+{
+	return strcmp(action, "failover") == 0 || strcmp(action, "repoint") == 0 ||
+	       (strcmp(action, ADVICE_MENU) == 0 &&
+		problem_row(about->kind)->alert == ALERT_DATA_LOSS);
+}
+
 enum advice_result advice_check(const struct model *m, const char *action,
 				const struct problem *about, int64_t now_ms)
 {
 	const struct advice_query q = {.m = m, .action = action, .about = about, .now_ms = now_ms};
 	enum advice_result result;
 
+	if (m && changes_master(action, about) &&
+	    view_is_partial(m, model_deployment(m, about->deployment_id),
+			    model_group(m, about->group_id)))
+		return ADVICE_REFUSED;
 	if (!m || !registered.check || registered.is_running)
 		return ADVICE_ACCEPTED;
 	registered.is_running = true;

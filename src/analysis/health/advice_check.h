@@ -20,7 +20,7 @@
 enum advice_result {
 	ADVICE_ACCEPTED,
 	ADVICE_NOT_HERE, /* the step is right, but this session is read-only or lacks a permission */
-	ADVICE_REFUSED,  /* the dialog would be blocked, or predicts an error */
+	ADVICE_REFUSED, /* the dialog would be blocked or predicts an error, or the view is partial */
 };
 
 struct advice_query {

@@ -201,6 +201,10 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 
 	if (!c || c->nodes_at_ms == 0)
 		return;
+	if (cluster_was_never_created(m, d)) {
+		problem_add(list, PROBLEM_CLUSTER_UNCREATED, NULL, 0);
+		return;
+	}
 	if (c->down) {
 		if (!find_moved(m, d, now_ms, list))
 			problem_add(list, PROBLEM_CLUSTER_DOWN, NULL, cluster_down_since(m, d));

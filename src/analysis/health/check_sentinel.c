@@ -36,6 +36,8 @@ static void find_reported_down(const struct model *m, const struct group *g, int
 	else if (sentinels_stuck(m, g, now_ms))
 		kind = PROBLEM_MASTER_STUCK;
 	p = problem_add(list, kind, master, node_down_since(m, master));
+	if (sentinels_hide_master(m, g))
+		p->health = HEALTH_CRITICAL;
 	p->of_master = master->link.state != LINK_UP;
 	p->count = (int64_t)sdown;
 	p->of = (int64_t)g->view_count;

@@ -21,6 +21,7 @@
 #include "analysis/replication/lag.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/script_race.h"
+#include "analysis/reach/cause.h"
 
 /* A node that only we cannot reach (NAT, firewall) is no incident for ever. */
 #define UNREACHABLE_IS_NEWS_MS 300000
@@ -109,10 +110,17 @@ static void find_sentinel_troubles(const struct node *n, struct problems *list)
 		problem_add(list, PROBLEM_NO_EVENTS, n, n->event_link.lost_ms);
 }
 
+/* A server that is cut off reports all others as down, which says nothing about them. */
+static bool is_blamed_by_minority(const struct model *m, const struct node *n)
+{
+	const struct root_cause *c = root_cause_in_network(m, model_deployment(m, n->deployment_id));
+	return c != NULL && (c->kind == ROOT_LINK_BLOCKED || root_cause_of_node(m, n) != c);
+}
+
 /* What others say of it, and what it does not let us ask. */
 static void find_claims(const struct model *m, const struct node *n, bool is_master, struct problems *list)
 {
-	if (n->said_down)
+	if (n->said_down && (is_master || !is_blamed_by_minority(m, n)))
 		problem_add(list, PROBLEM_CALLED_DOWN, n, node_down_since(m, n))->health =
 		    is_master ? HEALTH_CRITICAL : HEALTH_WARNING;
 	if (n->refused != ASK_NONE)
@@ -360,10 +368,18 @@ void health_ungrouped_node(const struct model *m, const struct node *n, int64_t 
 		*out = (struct verdict){ .health = HEALTH_OK };
 }
 
+static void find_network_fault(const struct model *m, const struct deployment *d, struct problems *list)
+{
+	const struct root_cause *c = root_cause_in_network(m, d);
+	if (c != NULL)
+		problem_add(list, PROBLEM_NETWORK, NULL, c->since_ms);
+}
+
 void health_cluster(const struct model *m, const struct deployment *d, int64_t now_ms, struct verdict *out)
 {
 	struct problems list = { .deployment_id = d->id };
 	find_cluster_problems(m, d, now_ms, &list);
+	find_network_fault(m, d, &list);
 	find_endpoint_problems(m, &list);
 	conclude(m, take_lead(&list), SCOPE_ALL, now_ms, out);
 }
@@ -429,6 +445,7 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 		return;
 	}
 	find_cluster_problems(m, d, now_ms, &list);
+	find_network_fault(m, d, &list);
 	if (health_any_member_reported(m, d))
 		find_endpoint_problems(m, &list);
 	if (d->full)

@@ -32,6 +32,9 @@
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/faults.h"
 #include "analysis/sentinel/list_advice.h"
+#include "analysis/cluster/bus.h"
+#include "analysis/reach/cause_text.h"
+#include "analysis/reach/partial_view.h"
 
 /* The context for one placeholder. n, other and g may be NULL unless `details` requires them. */
 struct detail {
@@ -220,10 +223,27 @@ static void before_resync(const struct detail *d)
 static void bus_peer(const struct detail *d)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
+	struct bus_fault fault;
 
-	if (d->d->cluster && d->d->cluster->bus_wait.node_id != 0)
-		problem_shorten_addresses(
-		    d->s, endpoint_format(&d->d->cluster->bus_wait.peer, addr), d->out, d->size);
+	if (bus_fault_of(d->m, d->d, &fault) && fault.peer)
+		problem_shorten_addresses(d->s, endpoint_format(fault.peer, addr), d->out, d->size);
+}
+
+static void undiscoverable(const struct detail *d)
+{
+	if (sentinels_hide_master(d->m, d->g))
+		text_format(d->out, d->size, "clients cannot find the master");
+}
+
+static void network_cause(const struct detail *d)
+{
+	const struct root_cause *c = root_cause_in_network(d->m, d->d);
+	struct cause_text text;
+
+	if (!c)
+		return;
+	cause_describe(d->s, c, &text);
+	text_format(d->out, d->size, "%s", text.full);
 }
 
 static void missing_keys(const struct detail *d)
@@ -283,12 +303,14 @@ static void lost_writes(const struct detail *d)
 static const char *why_not_demoted(const struct detail *d)
 {
 	const struct member_view *v = group_replica_answering(d->m, d->g, d->n->id);
+	const struct root_cause *cause = root_cause_of_node(d->m, d->n);
 	bool late = d->p->since_ms != 0 && d->now_ms - d->p->since_ms > DEMOTED_WITHIN_MS;
 
 	if (group_sentinels_reachable(d->m, d->g) == 0)
 		return "no Sentinel is up to stop it";
-	if ((late || d->p->since_ms == 0) && v &&
-	    (v->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)))
+	if ((cause && cause->kind < ROOT_LINK_BLOCKED) ||
+	    ((late || d->p->since_ms == 0) && v &&
+	     (v->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED))))
 		return "the Sentinels do not reach it";
 	return late ? "the Sentinels have not stopped it" : NULL;
 }
@@ -427,7 +449,7 @@ static void cluster_form(const struct detail *d)
 {
 	if (is(d, "form") && d->p->what != CLUSTER_SAFE)
 		WRITE(d, "%s", cluster_failover_mode_name(d->p->what));
-	else if (is(d, "takeover command") && d->p->what != 0)
+	else if (is(d, "takeover command") && d->p->what != 0 && !view_is_partial(d->m, d->d, NULL))
 		WRITE(d, "TAKEOVER%s",
 		      advice_is_accepted(d->m, "failover", d->p, d->now_ms) ? " (f)" : "");
 }
@@ -554,6 +576,8 @@ static const struct {
     {missing_module, NODE | OTHER, {"module"}},
     {before_resync, NODE, {"before resync"}},
     {bus_peer, 0, {"bus peer"}},
+    {undiscoverable, GROUP, {"undiscoverable"}},
+    {network_cause, 0, {"network"}},
     {worse_master, NODE | GROUP, {"its flaw", "harm", "its cure"}},
     {restart_cause, NODE, {"why it ends", "what keeps it up"}},
     {failed_saves, NODE, {"failed saves"}},

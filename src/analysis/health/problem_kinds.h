@@ -78,6 +78,12 @@ PROBLEM(DATA_AT_OLD_MASTER, .name = "data-at-old-master", .event = EVENT_DATA_LO
 	.words = "{loss}", .line = "{lost}; old master {other} still has them",
 	.brief = "only {other} has the keys",
 	.todo = "back up its data NOW[{in full} (redis-cli --rdb), before it becomes a replica]")
+PROBLEM(CLUSTER_UNCREATED, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN,
+	.state = "CLUSTER DOWN", .alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
+	.words = "cluster down: this node is empty, and has joined no cluster[; {todo}]",
+	.line = "all keys refused: this node is empty, and has joined no cluster",
+	.todo = "run redis-cli --cluster create with all nodes[{in full}, or --cluster add-node if "
+		"the cluster exists]")
 PROBLEM(CLUSTER_DOWN, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
 	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL, .words = "cluster down{age}{cause}")
 PROBLEM(
@@ -331,7 +337,8 @@ PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert
 	.health = HEALTH_CRITICAL, .ready = READY_DOUBTFUL,
 	.means = {"a master that works will be replaced", "a vote is missing",
 		  "no automatic failover"},
-	.words = "[{means}: ]{other} refuses [Sentinel {one}'s|the Sentinels'] password[. {todo}]",
+	.words = "[{means}: ]{other} refuses [Sentinel {one}'s|the Sentinels'] password[, so "
+		 "{undiscoverable}][. {todo}]",
 	.todo = "SENTINEL SET {group} auth-pass")
 PROBLEM(SAME_ID, .name = "same-id", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL,
@@ -345,10 +352,12 @@ PROBLEM(
     .words = "[{means}: ]the quorum is {needed}, but there {is|are} {count} "
 	     "{Sentinel|Sentinels}[. {todo}]",
     .todo = "[SENTINEL SET {group} quorum {of}|Start more, or see why they do not find each other]")
-PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .is_logged = true,
-	.health = HEALTH_WARNING, .ready = READY_NO, .means = {"no automatic failover"},
-	.words = "[{means}: ]no Sentinel reaches {node}, which answers us[. {todo}]",
-	.todo = "Check their tls-replication, its address and the network between them")
+PROBLEM(
+    SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL, .is_logged = true,
+    .health = HEALTH_WARNING, .ready = READY_NO, .means = {"no automatic failover"},
+    .words =
+	"[{means}: ]no Sentinel reaches {node}, which answers us[, so {undiscoverable}][. {todo}]",
+    .todo = "Check their tls-replication, its address and the network between them")
 PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels' user may not use the channel by which they find each "
@@ -411,8 +420,12 @@ NODE_PROBLEM(
     .brief = "{node} is a second master, and refuses writes", .todo = "{its clients}")
 PROBLEM(FAILOVER_RUNS, .name = "failover-runs", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "failover running[: {phase}]", .brief = "failover running")
-PROBLEM(MASTER_DISPUTED, .name = "master-disputed", .event = EVENT_SDOWN, .health = HEALTH_WARNING,
-	.words = "{count} of {of} Sentinels report it down{age}, but it answers us")
+PROBLEM(NETWORK, .name = "network", .event = EVENT_CAUSE, .health = HEALTH_WARNING,
+	.words = "[{network}|some servers cannot reach each other]")
+PROBLEM(
+    MASTER_DISPUTED, .name = "master-disputed", .alert = ALERT_CRITICAL, .event = EVENT_SDOWN,
+    .health = HEALTH_WARNING,
+    .words = "{count} of {of} Sentinels report it down{age}, but it answers us[; {undiscoverable}]")
 PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = HEALTH_WARNING,
 	.words = "{loss}")
 PROBLEM(DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
@@ -662,6 +675,10 @@ NODE_PROBLEM(
     .line = "the Sentinels list [{one}|a replica without a port], which never answered: likely a "
 	    "backup tool or a NAT address",
     .brief = "[{one} is|the Sentinels list] a stale entry", .todo = "{remove entry}")
+PROBLEM(UNREPLICATED, .name = "no-replica", .is_logged = true, .alert = ALERT_NO_FAILOVER,
+	.health = HEALTH_WARNING,
+	.words = "no automatic failover: master {node} has no replica[; {todo}]",
+	.todo = "start a replica, or point existing ones at {node}")
 PROBLEM(NO_HEALTHY_REPLICA, .name = "no-healthy-replica", .health = HEALTH_WARNING,
 	.words = "no replica is healthy")
 PROBLEM(FAILOVER_ENDS, .name = "failover-ends", .health = HEALTH_WARNING, .ready = READY_NO,

@@ -10,6 +10,7 @@
 #include "model/load/load_history.h"
 #include "model/replication/catch_up.h"
 #include "analysis/sentinel/agreement_verdict.h"
+#include "analysis/reach/cause.h"
 
 #define RATE_MS        800  /* two polls */
 #define RETRY_MS       1500 /* covers a client that retries once a second */
@@ -202,6 +203,8 @@ bool suspicion_remains(const struct model *m, const struct deployment *d, int64_
 	const struct node *n;
 	size_t cursor = 0;
 
+	if (root_causes_of(m, d)->is_pending)
+		return true;
 	while ((n = model_next_member(m, d->id, &cursor)))
 		if (node_answers(n) && has_symptom(m, n) && looks_healthy(m, n, now_ms))
 			return health_of(m, d, now_ms) != HEALTH_CRITICAL;

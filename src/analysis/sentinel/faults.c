@@ -10,6 +10,8 @@
 #include "model/replication/second_master.h"
 #include "model/sentinel/agreement.h"
 #include "model/sentinel/reconcile.h"
+#include "model/failover/group_failover.h"
+#include "analysis/health/peer_report.h"
 
 /* Limits the pairwise comparison of Sentinel ids; real deployments have far fewer. */
 #define IDS_COMPARED_MAX 64
@@ -52,6 +54,18 @@ bool sentinels_master_is_reachable(const struct model *m, const struct group *g)
 		    master->info_at_ms <= claimed_silent_ms(master, &g->views[i]))
 			return false;
 	return true;
+}
+
+bool sentinels_hide_master(const struct model *m, const struct group *g)
+{
+	size_t flagging = group_master_is_named(m, g) ? group_sdown_count(m, g) : 0;
+	for (size_t i = 0; flagging > 0 && i < g->peer_count; i++) {
+		const struct node *peer = model_node(m, g->peers[i].node_id);
+		if (peer != NULL && peer->link.state != LINK_UP && peer_report_is_up(m, peer))
+			return false;
+	}
+	return flagging > 0 && flagging >= group_sentinels_reachable(m, g) &&
+	       sentinels_master_is_reachable(m, g);
 }
 
 bool sentinel_has_candidate(const struct sentinel_view *v)
@@ -190,7 +204,7 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 	p->what = will_replace          ? WILL_BE_REPLACED
 		  : refused < answering ? LACKS_A_VOTE
 					: HAS_NO_FAILOVER;
-	p->health = will_replace ? HEALTH_CRITICAL : HEALTH_WARNING;
+	p->health = will_replace || sentinels_hide_master(m, g) ? HEALTH_CRITICAL : HEALTH_WARNING;
 	p->ready = p->what == HAS_NO_FAILOVER ? READY_NO : READY_DOUBTFUL;
 	return true;
 }
@@ -300,7 +314,8 @@ static bool find_cut_off(const struct model *m, const struct group *g, struct pr
 	if (answering == 0 || !sentinels_master_is_reachable(m, g) ||
 	    sentinels_may_replace_master(m, g))
 		return false;
-	problem_add(list, PROBLEM_SENTINELS_CUT_OFF, master, 0);
+	problem_add(list, PROBLEM_SENTINELS_CUT_OFF, master, 0)->health =
+	    sentinels_hide_master(m, g) ? HEALTH_CRITICAL : HEALTH_WARNING;
 	return true;
 }
 
@@ -451,6 +466,16 @@ static void find_no_candidate(const struct model *m, const struct group *g, stru
 		problem_add(list, PROBLEM_NO_CANDIDATE, freshest, 0)->count = (int64_t)replicas;
 }
 
+static void find_unreplicated(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id);
+	const struct sentinel_view *v = group_best_answering(m, g);
+	if (g->member_count == 1 && master != NULL && node_says_master(master) &&
+	    master->info.keys > 0 && master->info.connected_slaves == 0 && v != NULL &&
+	    v->facts.num_slaves == 0)
+		problem_add(list, PROBLEM_UNREPLICATED, master, 0);
+}
+
 static void find_mismatch(const struct model *m, const struct group *g, struct problems *list)
 {
 	const struct node *monitored = model_node(m, g->master_id);
@@ -484,4 +509,5 @@ void sentinels_find_faults(const struct model *m, const struct group *g, struct 
 	find_short_timeout(m, g, list);
 	find_not_watching(m, g, list);
 	find_no_candidate(m, g, list);
+	find_unreplicated(m, g, list);
 }

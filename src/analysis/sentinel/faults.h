@@ -41,4 +41,8 @@ bool sentinels_stuck(const struct model *m, const struct group *g, int64_t now_m
  */
 bool sentinel_has_duplicate_id(const struct model *m, const struct group *g, size_t view);
 
+/* True if every Sentinel flags the running master as down. Client libraries then find no master
+ * (redis/sentinel.py:check_master_state). */
+bool sentinels_hide_master(const struct model *m, const struct group *g);
+
 #endif

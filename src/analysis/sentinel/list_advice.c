@@ -8,6 +8,7 @@
 #include "analysis/replication/obsolete.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/repoint_plan.h"
+#include "analysis/reach/partial_view.h"
 
 #define STALE_MAX       16
 #define RESET_SENTINELS 3 /* the minimum that :reset requires */
@@ -43,6 +44,13 @@ void list_advice_repoint(const struct format_ctx *s, const struct group *g, char
 	char remedy[RESYNC_REMEDY_BYTES], name[ENDPOINT_TEXT_BYTES];
 
 	repoint_plan_of(s->m, g, &plan);
+	if (view_is_partial(s->m, model_deployment(s->m, g->deployment_id), g)) {
+		text_format(out, size, PARTIAL_VIEW_ADVICE "%s",
+			    plan.obstacle == REPOINT_POSSIBLE && !s->briefly
+				? "; only if they are down, use :repoint"
+				: "");
+		return;
+	}
 	about.node_id = plan.obstacle_id;
 	about.other_id = plan.master_id;
 	if (plan.obstacle == REPOINT_INCOMPATIBLE && plan.kind == MISMATCH_STRANDED &&

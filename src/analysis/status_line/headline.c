@@ -356,6 +356,7 @@ static void build_headline(struct headline_ctx *t, bool with_news)
 	add_second_master(t);
 	add_entry_removal(t);
 	headline_add_bus_fault(t);
+	headline_add_cause(t);
 	headline_limit_advice(t);
 	/* A warning also states whether clients can still write. */
 	if (h->health == HEALTH_WARNING && h->topic == HEADLINE_PROBLEM && !h->outage[0] &&

@@ -9,6 +9,7 @@
 
 #include "analysis/health/advice_check.h"
 #include "analysis/health/health.h"
+#include "analysis/reach/cause.h"
 
 /*
  * What the headline reports: a problem; that clients are served, possibly after an outage; or a
@@ -19,8 +20,9 @@ enum headline_topic { HEADLINE_PROBLEM, HEADLINE_HEALTHY, HEADLINE_CHANGE };
 struct headline {
 	enum health health;
 	enum headline_topic topic;
-	char state[16];    /* the state in a word or two, such as "NO MASTER" */
-	bool is_health;    /* `state` is only the generic severity, such as "WARNING" */
+	enum root_kind cause; /* the cause that the text names */
+	char state[16];       /* the state in a word or two, such as "NO MASTER" */
+	bool is_health;       /* `state` is only the generic severity, such as "WARNING" */
 	bool is_unsettled; /* the servers are healthy, but clients may not have reconnected yet */
 	/*
 	 * The sentence after the state: "for 8 s, and no automatic failover: 2 of 3 Sentinels are

@@ -84,6 +84,7 @@ static bool count_unresponsive(struct headline_ctx *t)
 	}
 	if (gone < MANY_LEAST || gone * SHARE < members)
 		return false;
+	t->counts_servers = true;
 	t->about = (struct problem){.count = gone,
 				    .of = members,
 				    .needed = masters > 0 ? masters : FACT_UNKNOWN,

@@ -24,7 +24,8 @@ struct headline_ctx {
 	const struct group *g; /* the group that the headline is about; NULL: no single one */
 	const struct verdict *verdict;
 	int64_t now_ms;
-	bool is_of_group; /* the text is for one group's alert, not for the whole deployment */
+	bool is_of_group;    /* the text is for one group's alert, not for the whole deployment */
+	bool counts_servers; /* the text only counts unresponsive servers */
 	struct format_ctx format;
 	/* Supplies the values for the placeholders; initially the most severe problem. */
 	struct problem about;
@@ -41,6 +42,8 @@ struct headline_ctx {
 
 /* Formats the sentence `id` of headline_sentences.h into the headline t->h. Always returns true. */
 bool headline_format(struct headline_ctx *t, enum headline_sentence_id id);
+/* Names the cause, and withdraws advice that is dangerous on a partial view. */
+void headline_add_cause(struct headline_ctx *t);
 /* Withdraws advice that is impossible on a managed service or an untested server. */
 void headline_limit_advice(struct headline_ctx *t);
 /* Adds an unreachable cluster bus port to a problem that it explains. */

@@ -10,6 +10,7 @@
 #include "model/cluster/nodes_digest.h"
 #include "analysis/cluster/open_slots.h"
 #include "io/redis/reply.h"
+#include "model/cluster/bus_reports.h"
 
 #define NODES_FRESH_MS 5000 /* an unchanged CLUSTER NODES is applied again after this */
 #define PRIME          0x9fb21c651e98df25u
@@ -115,9 +116,11 @@ bool watch_knows_nodes(struct entry *e, const struct reply *reply, struct observ
 	if (reply->type != REPLY_STRING)
 		return false;
 	digest = watch_digest_nodes(reply->str, reply->len);
-	/* Skip an unchanged reply, unless it is needed to confirm that a slot is still open. */
+	/* Skip an unchanged reply, unless it is needed for an open slot or for its ping times. */
 	if (digest.all == e->nodes.all && digest.own == e->nodes.own && e->nodes_applied_ms != 0 &&
-	    !(n && open_slots_need_poll(n)) && obs->recv_ms - e->nodes_applied_ms < NODES_FRESH_MS)
+	    !(n && (open_slots_need_poll(n) ||
+		    bus_reports_are_wanted(m, model_deployment(m, n->deployment_id)))) &&
+	    obs->recv_ms - e->nodes_applied_ms < NODES_FRESH_MS)
 		return true;
 	e->nodes = digest;
 	e->nodes_applied_ms = obs->recv_ms;

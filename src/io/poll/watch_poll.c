@@ -14,6 +14,7 @@
 #include "analysis/cluster/open_slots.h"
 #include "analysis/health/availability.h"
 #include "model/replication/lag_meter.h"
+#include "model/cluster/bus_reports.h"
 
 #define AWAITED_LINES_MAX 3300 /* of CLUSTER NODES, a round: 33 nodes of a hundred, 3 of a thousand */
 #define SECOND_LOOK_MS 900 /* after the first INFO; beyond a failover's pause, and a writer's next try */
@@ -128,7 +129,8 @@ static void ask_awaited(struct watch *w, const struct deployment *d)
 		const struct node *n = model_node(w->config.model, id);
 		struct entry *e = watch_find_up(w, id);
 
-		if (n && e && (failover_waits_for(w->config.model, n) || open_slots_need_poll(n)))
+		if (n && e && (failover_waits_for(w->config.model, n) || open_slots_need_poll(n) ||
+			       bus_reports_are_wanted(w->config.model, d)))
 			left -= watch_ask_once(e, ASK_CLUSTER_NODES);
 	}
 }

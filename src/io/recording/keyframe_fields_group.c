@@ -309,6 +309,31 @@ static const struct state_field fields_bus_wait[] = {
 };
 RECORD_OF(bus_wait, bus_wait, NULL);
 
+static const struct state_field fields_bus_ping[] = {
+	NODE(bus_ping, node_id),
+	INT(bus_ping, port, 0, UINT16_MAX),
+	BOOL(bus_ping, is_flagged),
+	TIME(bus_ping, sent_ms),
+};
+RECORD_OF(bus_ping, bus_ping, NULL);
+
+static const struct state_field fields_bus_report[] = {
+	NODE(bus_report, by),
+	TIME(bus_report, at_ms),
+	TIME(bus_report, oldest_pong_ms),
+	LIST(bus_report, pings, ping_count, ping_cap, bus_ping),
+};
+RECORD_OF(bus_report, bus_report, NULL);
+
+static const struct state_field fields_logged_cause[] = {
+	INT(logged_cause, kind, 0, UINT8_MAX),
+	INT(logged_cause, size, 0, UINT32_MAX),
+	TIME(logged_cause, first_ms),
+	TIME(logged_cause, last_ms),
+	TEXT(logged_cause, text),
+};
+RECORD_OF(logged_cause, logged_cause, NULL);
+
 static const struct state_field fields_cluster[] = {
 	NODES(cluster, owners, owner_count, owner_cap),
 	BYTES("owner", "owner", slot_owners),
@@ -331,6 +356,8 @@ static const struct state_field fields_cluster[] = {
 	TEXT(cluster, lost_owner),
 	INT(cluster, lost_owner_slots, 0, SLOT_COUNT),
 	RECORD(cluster, bus_wait, bus_wait),
+	SHORT_LIST(cluster, reports, report_count, bus_report, BUS_REPORTS_MAX),
+	TIME(cluster, reports_wanted_ms),
 };
 RECORD_OF(cluster, cluster, check_cluster);
 
@@ -353,6 +380,8 @@ static const struct state_field fields_deployment[] = {
 	BOOL(deployment, judge),
 	TIME(deployment, listed_ms),
 	TIME(deployment, complete_ms),
+	NOT_SAVED("causes", "found again"),
+	SHORT_LIST(deployment, logged_causes, logged_cause_count, logged_cause, LOGGED_CAUSES_MAX),
 	RECORD(deployment, contact, contact),
 	BOOL(deployment, past_told),
 	RECORD(deployment, problem_log, problem_log),

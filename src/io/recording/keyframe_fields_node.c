@@ -198,6 +198,7 @@ static const struct state_field fields_link[] = {
 	BOOL(node_link, fell_silent),
 	BOOL(node_link, woke),
 	BOOL(node_link, lost_with_all),
+	TIME(node_link, resumed_ms),
 	BOOL(node_link, is_unlogged),
 	{ MEMBER(node_link, rtt_us), .type = STATE_INT, .low = -1, .high = INT32_MAX, .fallback = -1 },
 	{ MEMBER(node_link, least_rtt_us), .type = STATE_INT, .low = 0, .high = INT32_MAX },

@@ -157,3 +157,15 @@ void cluster_state_received(struct model *m, struct deployment *d)
 	else
 		cluster_judge_state(m, d);
 }
+
+bool cluster_was_never_created(const struct model *m, const struct deployment *d)
+{
+	const struct node *n;
+
+	if (!d->cluster || d->cluster->nodes_at_ms == 0 || d->cluster->assigned > 0)
+		return false;
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+		if (!node_answers(n) || n->info.keys > 0 || n->cluster_info.known_nodes != 1)
+			return false;
+	return true;
+}

@@ -37,4 +37,7 @@ bool cluster_node_has_moved(const struct node *n, int64_t now_ms);
 void cluster_state_count(const struct model *m, const struct deployment *d,
 			 struct cluster_state_counts *out);
 
+/* True if no node has slots, keys or peers. */
+bool cluster_was_never_created(const struct model *m, const struct deployment *d);
+
 #endif

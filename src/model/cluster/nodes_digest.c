@@ -1,6 +1,7 @@
 #include "model/cluster/nodes_digest.h"
 
 #include "model/cluster/cluster_store.h"
+#include "model/cluster/bus_reports.h"
 
 /* Ping times are updated only by a full parse, so a digest is reused for at most this long. */
 #define DIGEST_MAX_AGE_MS 500
@@ -33,7 +34,8 @@ static bool is_healthy_line(const struct cluster_node_line *line)
 static bool matches_model(const struct model *m, const struct deployment *d,
 			  const struct cluster_nodes_facts *f)
 {
-	if (f->malformed > 0 || f->count != d->member_count || d->cluster->bus_wait.node_id != 0)
+	if (f->malformed > 0 || f->count != d->member_count || d->cluster->bus_wait.node_id != 0 ||
+	    bus_reports_are_wanted(m, d))
 		return false;
 	for (size_t i = 0; i < f->count; i++)
 		if (!is_healthy_line(&f->lines[i]))

@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/cluster/slot_text.h"
+#include "model/cluster/bus_reports.h"
 
 #define OWNER_NONE 0xffff
 /* For this long after a slot moved, its new owner's reply may not show the slot yet. */
@@ -36,6 +37,7 @@ void cluster_free(struct cluster *c)
 	free(c->moves);
 	free(c->migrations);
 	free(c->heat);
+	bus_reports_free(c);
 	free(c);
 }
 

@@ -76,6 +76,8 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_LINK_BACK, "-link-lost", ORIGIN_OWN, SEVERITY_NOTICE, 0, "redoubt reaches the node again")                    \
 	X(EVENT_NO_CONTACT, "+no-contact", ORIGIN_OWN, SEVERITY_WARNING, 0, "all servers fell silent at once: redoubt has probably lost its network") \
 	X(EVENT_NO_CONTACT_OVER, "-no-contact", ORIGIN_OWN, SEVERITY_NOTICE, 0, "redoubt reaches the servers again") \
+	X(EVENT_CAUSE, "+cause", ORIGIN_OWN, SEVERITY_WARNING, 0, "why servers are unreachable: a process, a host, a zone or the network") \
+	X(EVENT_CAUSE_OVER, "-cause", ORIGIN_OWN, SEVERITY_NOTICE, 0, "that cause has not been seen for 10 s") \
 	X(EVENT_NODE_PFAIL, "+node-pfail", ORIGIN_OWN, SEVERITY_WARNING, EVENT_SECONDED_MS, "a cluster node suspects that another one is down") \
 	X(EVENT_NODE_PFAIL_OVER, "-node-pfail", ORIGIN_OWN, SEVERITY_NOTICE, EVENT_SECONDED_MS, "no cluster node suspects it any longer") \
 	X(EVENT_NODE_FAIL, "+node-fail", ORIGIN_OWN, SEVERITY_CRITICAL, EVENT_SECONDED_MS, "down: the cluster's majority agrees") \

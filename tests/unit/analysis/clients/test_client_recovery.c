@@ -436,7 +436,7 @@ static void sdown_at_all_sentinels_counts_as_outage(void **state)
 	assert_string_equal(line_of(&s.w).outage, "clients can write");
 	masters(&s.w, 26003, 21001, 0, SFLAG_S_DOWN);
 	run_seconds(&s, 1);
-	assert_string_equal(line_of(&s.w).outage, "master writable");
+	assert_critical(&s.w, "CRITICAL", "clients cannot find the master", "");
 	for (int port = 26001; port <= 26003; port++)
 		masters(&s.w, port, 21001, 0, 0);
 	run_seconds(&s, 3);

@@ -141,7 +141,7 @@ static void nodes_reported_up_by_cluster_peer_are_healthy(void **state)
 	id " 127.0.0.1:" #port "@1" #port " " flags " - " times " " rest "\n"
 
 /*
- * 7002 is flagged as failed, and 7003 is only late. The downtime comes from the peer's pong time.
+ * 7002 is flagged as failed, and 7003 has owed a pong for 5 s. The downtime comes from the peer's pong time.
  */
 static void master_reported_failed_by_cluster_peer_is_critical(void **state)
 {
@@ -153,7 +153,7 @@ static void master_reported_failed_by_cluster_peer_is_critical(void **state)
 	(void)state;
 	assert_string_equal(node_verdict(&w, 7002).text, "down 1 m 0 s: Connection refused");
 	assert_int_equal(node_verdict(&w, 7002).health, HEALTH_CRITICAL);
-	assert_int_equal(node_verdict(&w, 7003).health, HEALTH_WARNING);
+	assert_int_equal(node_verdict(&w, 7003).health, HEALTH_CRITICAL);
 	assert_int_equal(ready(&w, 7001).verdict, READY_NO);
 	world_end(&w);
 }

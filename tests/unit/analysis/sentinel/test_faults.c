@@ -189,17 +189,18 @@ static void refused_sentinel_password_is_reported(void **state)
 	(void)state;
 	flag_replicas(&w, SFLAG_S_DOWN);
 	all_report(&w, refused);
-	assert_fault(&w, PROBLEM_SENTINEL_PASSWORD, HEALTH_WARNING, "no automatic failover",
-		     "127.0.0.1:21001 refuses the Sentinels' password");
+	assert_fault(
+	    &w, PROBLEM_SENTINEL_PASSWORD, HEALTH_CRITICAL, "no automatic failover",
+	    "127.0.0.1:21001 refuses the Sentinels' password, so clients cannot find the master");
 	assert_int_equal(ready_of(&w).verdict, READY_NO);
 	/* The Sentinels reach o_down, but have no replica to promote. */
 	all_report(&w, agreed);
-	assert_int_equal(health_of(&w).health, HEALTH_WARNING);
+	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL);
 	/* If a replica accepts their password, the Sentinels will replace the working master. */
 	flag_replicas(&w, 0);
-	assert_fault(&w, PROBLEM_SENTINEL_PASSWORD, HEALTH_CRITICAL,
-		     "a master that works will be replaced",
-		     "127.0.0.1:21001 refuses the Sentinels' password");
+	assert_fault(
+	    &w, PROBLEM_SENTINEL_PASSWORD, HEALTH_CRITICAL, "a master that works will be replaced",
+	    "127.0.0.1:21001 refuses the Sentinels' password, so clients cannot find the master");
 	world_end(&w);
 }
 
@@ -217,7 +218,7 @@ static void hung_master_is_reported_as_down(void **state)
 }
 
 /* The master is cut off from one or all Sentinels, but not from clients. */
-static void reachable_master_is_critical_only_at_odown(void **state)
+static void reachable_master_is_critical_once_all_flag_it(void **state)
 {
 	const struct master_report silent = {SFLAG_S_DOWN, 9000, 9000, 4000};
 	struct world w = listed_world();
@@ -226,7 +227,7 @@ static void reachable_master_is_critical_only_at_odown(void **state)
 	assert_int_equal(health_of(&w).health, HEALTH_WARNING);
 	assert_has(health_of(&w).text, "1 of 3 Sentinels report it down");
 	all_report(&w, silent);
-	assert_int_equal(health_of(&w).health, HEALTH_WARNING);
+	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL);
 	all_report(&w, (struct master_report){SFLAG_S_DOWN | SFLAG_O_DOWN, 9000, 9000, 4000});
 	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL); /* a failover is imminent */
 	world_end(&w);
@@ -460,7 +461,7 @@ int main(void)
 	    cmocka_unit_test(refused_sentinel_password_is_reported),
 	    cmocka_unit_test(old_master_refusal_is_not_blamed_on_new_master),
 	    cmocka_unit_test(hung_master_is_reported_as_down),
-	    cmocka_unit_test(reachable_master_is_critical_only_at_odown),
+	    cmocka_unit_test(reachable_master_is_critical_once_all_flag_it),
 	    cmocka_unit_test(isolated_sentinels_prevent_failover),
 	    cmocka_unit_test(silent_or_locked_sentinels_are_not_reported_down),
 	    cmocka_unit_test(quorum_above_sentinel_count_is_reported),

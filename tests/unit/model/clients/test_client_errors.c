@@ -462,7 +462,7 @@ static void sentinel_password_advice_outranks_client_advice(void **state)
 	item.last_ok_ping_reply_ms = item.s_down_time_ms = 8000;
 	for (int port = 26001; port <= 26003; port++)
 		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &item, 1);
-	assert_has(line_of(&w).text, "a client has no password; no automatic failover");
+	assert_has(line_of(&w).text, "password, so clients cannot find the master");
 	assert_string_equal(line_of(&w).todo, "SENTINEL SET mymaster auth-pass");
 	world_end(&w);
 }
@@ -472,8 +472,9 @@ static void disconnected_sentinel_gets_tls_advice(void **state)
 	struct world w = lone_sentinel(SFLAG_S_DOWN | SFLAG_DISCONNECTED);
 
 	(void)state;
-	assert_warning(&w, "no automatic failover: no Sentinel reaches 21001, which answers us",
-		       "Check their tls-replication, its address and the network between them");
+	assert_critical(&w, "CRITICAL",
+			"no Sentinel reaches 21001, which answers us, so clients cannot find",
+			"Check their tls-replication, its address and the network between them");
 	world_end(&w);
 }
 

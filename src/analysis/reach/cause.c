@@ -1,0 +1,265 @@
+#include "analysis/reach/cause_private.h"
+
+#include <stdlib.h>
+
+#include "analysis/health/health.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "model/store.h"
+
+/* A large deployment changes with every reply, so its causes are reused for this long. */
+#define REUSE_MS 500
+
+const char *root_kind_name(enum root_kind kind)
+{
+	static const char *const names[] = {
+#define X(id, name) name,
+	    ROOT_CAUSES(X)
+#undef X
+	};
+
+	return names[kind];
+}
+
+bool root_kind_is_network(enum root_kind kind)
+{
+	return kind >= ROOT_PARTITION && kind <= ROOT_PORT_BLOCKED;
+}
+
+/* --- building causes -------------------------------------------------------------------------- */
+
+/* During the search, items is indexed by kind. */
+struct root_cause *cause_obtain(struct cause_search *s, enum root_kind kind)
+{
+	s->out->items[kind].kind = kind;
+	return &s->out->items[kind];
+}
+
+void cause_add_member(struct cause_search *s, struct root_cause *c, size_t member)
+{
+	enum role role = node_role(s->m, member_at(s->m, s->d, member));
+
+	s->out->members[member].kind = (uint8_t)c->kind;
+	c->masters += role == ROLE_MASTER;
+	c->replicas += role == ROLE_REPLICA;
+	c->sentinels += role == ROLE_SENTINEL;
+}
+
+void cause_side_add(struct cause_side *side, const struct node *n)
+{
+	if (side->count < CAUSE_NAMED_MAX)
+		side->node_ids[side->count] = n->id;
+	side->count++;
+}
+
+struct cause_side cause_side_of_hosts(const struct cause_search *s, const bool *chosen)
+{
+	const struct reach_host *hosts = s->hosts.items;
+	struct cause_side side = {0};
+	bool is_zones = true;
+
+	for (size_t i = 0; i < s->hosts.count; i++) {
+		bool continues_zone = i > 0 && reach_same_zone(&hosts[i - 1], &hosts[i]);
+
+		is_zones &= !continues_zone || chosen[i] == chosen[i - 1];
+		if (!chosen[i])
+			continue;
+		cause_side_add(&side, hosts[i].first);
+		is_zones &= hosts[i].zone != NULL;
+		if (is_zones && !continues_zone)
+			text_append(side.zones, sizeof(side.zones), "%s%s",
+				    side.zone_count++ > 0 ? " and " : "", hosts[i].zone);
+	}
+	if (!is_zones || side.zone_count == side.count || side.zone_count > CAUSE_NAMED_MAX) {
+		side.zones[0] = '\0';
+		side.zone_count = 0;
+	}
+	return side;
+}
+
+static void note_failure(void *owner, const struct reach_edge *e)
+{
+	*(bool *)owner |= e->state != REACH_OK;
+}
+
+static bool has_failure(const struct model *m, const struct deployment *d)
+{
+	bool found = false;
+
+	for (size_t i = 0; d->cluster && i < d->cluster->report_count; i++)
+		found |= d->cluster->reports[i].ping_count > 0;
+	for (size_t i = 0; !found && i < d->member_count; i++) {
+		found = member_at(m, d, i)->link.state != LINK_UP;
+		reach_newest_edges_to(m, member_at(m, d, i), note_failure, &found);
+	}
+	return found;
+}
+
+static void search(const struct model *m, const struct deployment *d, struct root_causes *out)
+{
+	struct cause_search s = {.m = m, .d = d, .out = out};
+
+	s.is_running = mem_alloc((d->member_count + 1) * sizeof(*s.is_running));
+	reach_hosts_of(m, d, &s.hosts);
+	out->host_count = s.hosts.count;
+	out->member_count = d->member_count;
+	for (size_t i = 0; i < d->member_count; i++)
+		out->members[i].id = d->member_ids[i];
+	cause_find_silent(&s);
+	if (s.hosts.count > 1 && !d->contact.is_lost)
+		cause_find_network(&s);
+	for (size_t i = 1; i < ROOT_COUNT; i++)
+		if (out->items[i].kind != ROOT_NONE)
+			out->items[out->count++] = out->items[i];
+	reach_hosts_free(&s.hosts);
+	free(s.is_running);
+}
+
+const struct root_causes *root_causes_of(const struct model *m, const struct deployment *d)
+{
+	static const struct root_causes none;
+	struct deployment *owner = d ? deployment_get(m, d->id) : NULL;
+	struct root_causes *all = owner ? owner->causes : NULL;
+
+	if (!owner)
+		return &none;
+	if (all && (all->change == m->change ||
+		    (d->member_count > JUDGED_AT_ONCE && m->now_ms >= all->at_ms &&
+		     m->now_ms - all->at_ms < REUSE_MS)))
+		return all;
+	free(all);
+	all = owner->causes = mem_alloc(sizeof(*all) + d->member_count * sizeof(all->members[0]));
+	all->change = m->change;
+	all->at_ms = m->now_ms;
+	if (d->contact.is_lost || has_failure(m, d))
+		search(m, d, all);
+	return all;
+}
+
+/* --- queries ---------------------------------------------------------------------------------- */
+
+static int by_id(const void *a, const void *b)
+{
+	const struct cause_member *x = a, *y = b;
+
+	return (x->id > y->id) - (x->id < y->id);
+}
+
+static struct cause_member member_of(const struct root_causes *all, uint32_t id)
+{
+	const struct cause_member key = {.id = id};
+	const struct cause_member *found =
+	    bsearch(&key, all->members, all->member_count, sizeof(key), by_id);
+
+	return found ? *found : key;
+}
+
+bool node_may_be_apart(const struct model *m, const struct node *n)
+{
+	return n && n->link.state != LINK_UP &&
+	       member_of(root_causes_of(m, model_deployment(m, n->deployment_id)), n->id)
+		   .may_be_apart;
+}
+
+const struct root_cause *root_cause_of_node(const struct model *m, const struct node *n)
+{
+	const struct root_causes *all = root_causes_of(m, model_deployment(m, n->deployment_id));
+	enum root_kind kind = member_of(all, n->id).kind;
+
+	for (size_t i = 0; i < all->count; i++)
+		if (all->items[i].kind == kind)
+			return &all->items[i];
+	return NULL;
+}
+
+const struct root_cause *root_cause_in_network(const struct model *m, const struct deployment *d)
+{
+	const struct root_causes *all = root_causes_of(m, d);
+
+	for (size_t i = 0; i < all->count; i++)
+		if (root_kind_is_network(all->items[i].kind))
+			return &all->items[i];
+	return NULL;
+}
+
+enum relation { UNRELATED, SYMPTOM, OF_REPLICATION, CONSEQUENCE };
+
+static const enum relation relations[PROBLEM_COUNT] = {
+    [PROBLEM_NETWORK] = SYMPTOM,
+    [PROBLEM_DOWN] = SYMPTOM,
+    [PROBLEM_SILENT] = SYMPTOM,
+    [PROBLEM_LOST] = SYMPTOM,
+    [PROBLEM_UNREACHABLE] = SYMPTOM,
+    [PROBLEM_OUT_OF_REACH] = SYMPTOM,
+    [PROBLEM_CALLED_DOWN] = SYMPTOM,
+    [PROBLEM_MASTER_DISPUTED] = SYMPTOM,
+    [PROBLEM_NODE_DOUBTED] = SYMPTOM,
+    [PROBLEM_BUS_CLOSED] = SYMPTOM,
+    [PROBLEM_SENTINELS_APART] = SYMPTOM,
+    [PROBLEM_SENTINELS_CUT_OFF] = SYMPTOM,
+    [PROBLEM_CKQUORUM_FAILS] = SYMPTOM,
+    [PROBLEM_NO_SENTINEL] = SYMPTOM,
+    [PROBLEM_CUT_OFF] = OF_REPLICATION,
+    [PROBLEM_LINK_DOWN] = OF_REPLICATION,
+    [PROBLEM_STALE] = OF_REPLICATION,
+    [PROBLEM_BEHIND] = OF_REPLICATION,
+    [PROBLEM_UNACKNOWLEDGED] = OF_REPLICATION,
+    [PROBLEM_RESYNC_AHEAD] = OF_REPLICATION,
+    [PROBLEM_RESYNC_RISK] = OF_REPLICATION,
+    [PROBLEM_CLUSTER_DOWN] = CONSEQUENCE,
+    [PROBLEM_SLOTS_LOST] = CONSEQUENCE,
+    [PROBLEM_NODES_REFUSE] = CONSEQUENCE,
+    [PROBLEM_REFUSES_ALL] = CONSEQUENCE,
+    [PROBLEM_REPLICAS_FEW] = CONSEQUENCE,
+    [PROBLEM_MASTER_DOWN] = CONSEQUENCE,
+    [PROBLEM_MASTER_CALLED_DOWN] = CONSEQUENCE,
+    [PROBLEM_MASTER_STUCK] = CONSEQUENCE,
+    [PROBLEM_MASTER_DEPOSED] = CONSEQUENCE,
+    [PROBLEM_SECOND_MASTER] = CONSEQUENCE,
+    [PROBLEM_SECOND_MASTER_KEPT] = CONSEQUENCE,
+    [PROBLEM_SECOND_MASTER_REFUSES] = CONSEQUENCE,
+    [PROBLEM_SPLIT_BRAIN] = CONSEQUENCE,
+    [PROBLEM_FAILOVER_RUNS] = CONSEQUENCE,
+    [PROBLEM_FAILOVER_ENDS] = CONSEQUENCE,
+};
+
+bool problem_is_symptom(const struct problem *p)
+{
+	return p->health < HEALTH_CRITICAL &&
+	       (relations[p->kind] == SYMPTOM || relations[p->kind] == OF_REPLICATION);
+}
+
+/* A replica's lag or broken link has a cause only if that affects one of the two ends. */
+static const struct root_cause *cause_of_replica(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+	const struct root_cause *c = root_cause_of_node(m, n);
+
+	if (!c && master)
+		c = root_cause_of_node(m, master);
+	return c && c->kind != ROOT_REDOUBT_CUT_OFF ? c : NULL;
+}
+
+const struct root_cause *root_cause_of_problem(const struct model *m, const struct problem *p)
+{
+	const struct deployment *d = model_deployment(m, p->deployment_id);
+	const struct root_causes *all =
+	    root_causes_of(m, relations[p->kind] != UNRELATED ? d : NULL);
+	const struct node *n = model_node(m, p->node_id);
+
+	if (all->count == 0 || all->host_count < 2)
+		return NULL;
+	if (n && relations[p->kind] == OF_REPLICATION)
+		return cause_of_replica(m, n);
+	if (n && n->link.state != LINK_UP)
+		return root_cause_of_node(m, n);
+	if (root_cause_in_network(m, d))
+		return root_cause_in_network(m, d);
+	/* A dead server explains missing votes and replicas, but not the state of a running one. */
+	if (n && p->kind != PROBLEM_CKQUORUM_FAILS && p->kind != PROBLEM_REPLICAS_FEW &&
+	    p->kind != PROBLEM_NODES_REFUSE && p->kind != PROBLEM_REFUSES_ALL)
+		return NULL;
+	if (p->kind == PROBLEM_FAILOVER_RUNS && all->items[0].masters == 0)
+		return NULL;
+	return all->items[0].kind != ROOT_REDOUBT_CUT_OFF ? all->items : NULL;
+}

@@ -1,0 +1,91 @@
+/* Logs +cause and -cause. On a single host, and without any contact, other events say it all. */
+#include "analysis/reach/cause_private.h"
+
+#include <string.h>
+
+#include "analysis/reach/cause_text.h"
+#include "analysis/reach/partial_view.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/hooks.h"
+#include "model/store.h"
+
+/* Connections recover one by one, and a failover resets the Sentinels' evidence. */
+#define END_AFTER_MS  10000
+#define SAME_FAULT_MS 3000
+
+bool cause_is_aftermath(const struct cause_search *s, enum root_kind kind, int64_t since_ms)
+{
+	for (size_t i = 0; i < s->d->logged_cause_count; i++) {
+		const struct logged_cause *e = &s->d->logged_causes[i];
+
+		if (e->kind < kind && s->out->items[e->kind].kind == ROOT_NONE &&
+		    since_ms < e->first_ms + SAME_FAULT_MS)
+			return true;
+	}
+	return false;
+}
+
+static void log_event(struct model *m, const struct deployment *d, enum event_kind kind,
+		      const char *detail)
+{
+	model_event(
+	    m, &(struct event_args){
+		   .kind = kind, .deployment_id = d->id, .subject = d->name, .detail = detail});
+}
+
+static struct logged_cause *obtain_entry(const struct model *m, struct deployment *d,
+					 enum root_kind kind)
+{
+	struct logged_cause *e;
+
+	for (size_t i = 0; i < d->logged_cause_count; i++)
+		if (d->logged_causes[i].kind == kind)
+			return &d->logged_causes[i];
+	d->logged_causes = mem_realloc(d->logged_causes, (d->logged_cause_count + 1) * sizeof(*e));
+	e = &d->logged_causes[d->logged_cause_count++];
+	*e = (struct logged_cause){.kind = (uint8_t)kind, .first_ms = m->now_ms};
+	return e;
+}
+
+/* A cause is logged again only if it has spread. */
+static void record(struct model *m, struct deployment *d, const struct root_cause *c)
+{
+	const struct format_ctx s = {.m = m, .now_ms = m->now_ms, .without_ages = true};
+	struct logged_cause *e = obtain_entry(m, d, c->kind);
+	bool is_new = c->subject.count > e->size || c->since_ms > e->last_ms;
+	struct cause_text text;
+
+	e->last_ms = m->now_ms;
+	if (!is_new)
+		return;
+	cause_describe(&s, c, &text);
+	e->size = (uint32_t)c->subject.count;
+	text_format(e->text, sizeof(e->text), "%s", text.brief);
+	text_append(text.full, sizeof(text.full), "; %s",
+		    view_is_partial(m, d, NULL) ? PARTIAL_VIEW_ADVICE : text.todo);
+	log_event(m, d, EVENT_CAUSE, text.full);
+}
+
+void cause_log_update(struct model *m, struct deployment *d)
+{
+	const struct root_causes *all = root_causes_of(m, d);
+	char detail[SENTENCE_BYTES], lasted[UNITS_BYTES];
+	size_t kept = 0;
+
+	for (size_t i = 0; all->host_count > 1 && i < all->count; i++)
+		record(m, d, &all->items[i]);
+	for (size_t i = 0; i < d->logged_cause_count; i++) {
+		const struct logged_cause *e = &d->logged_causes[i];
+
+		if (m->now_ms - e->last_ms < END_AFTER_MS) {
+			memmove(&d->logged_causes[kept++], e, sizeof(*e));
+			continue;
+		}
+		text_format(detail, sizeof(detail), "no longer seen after %s: %s",
+			    units_age(e->last_ms - e->first_ms, lasted), e->text);
+		log_event(m, d, EVENT_CAUSE_OVER, detail);
+	}
+	d->logged_cause_count = kept;
+}

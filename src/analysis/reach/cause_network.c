@@ -1,0 +1,362 @@
+/* Explains why running servers do not reach each other: by a partition, a link or a port. */
+#include "analysis/reach/cause_private.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "model/store.h"
+
+/* Reports that are still missing after this time are no longer waited for. */
+#define PATIENCE_MS  20000
+#define DISCOVERY_MS 5000
+/* A replica retries once a second, and its master delays a full resync by 5 s. */
+#define RELINK_MS 10000
+
+/* Two hosts with a lost edge between them. Direction 0 leads from hosts[0] to hosts[1]. */
+struct pair {
+	size_t hosts[2];
+	bool is_lost[2], has_pong[2];
+	bool has_traffic; /* another connection between the two works */
+	int64_t since_ms;
+	UT_hash_handle hh;
+};
+
+struct network {
+	struct cause_search *s;
+	struct pair *pairs;
+	size_t *parents;           /* a union-find forest of the hosts that reach each other */
+	bool *subject, *others;    /* for each host */
+	int64_t first_ms, last_ms; /* when the first and the last pair was lost */
+	bool has_old_report;
+	struct root_cause cause;
+	void (*read)(struct network *w, const struct reach_edge *e, size_t from, size_t to);
+};
+
+/* --- reading the edges ------------------------------------------------------------------------ */
+
+static void dispatch(void *owner, const struct reach_edge *e)
+{
+	struct network *w = owner;
+	size_t from = reach_host_index(&w->s->hosts, e->from),
+	       to = reach_host_index(&w->s->hosts, e->to);
+
+	if (from == to || from == REACH_NO_HOST)
+		return;
+	if (e->source == REACH_ACK) /* the replica has opened this connection */
+		w->read(w, e, to, from);
+	else
+		w->read(w, e, from, to);
+}
+
+static void read_edges(struct network *w,
+		       void (*read)(struct network *, const struct reach_edge *, size_t, size_t))
+{
+	w->read = read;
+	for (size_t i = 0; i < w->s->d->member_count; i++)
+		if (w->s->is_running[i])
+			reach_edges_to(w->s->m, member_at(w->s->m, w->s->d, i), dispatch, w);
+}
+
+/* True if the master shows no trace of a replica that has long tried to connect. */
+static bool never_arrives(const struct reach_edge *e)
+{
+	const struct info_facts *master = &e->to->info;
+
+	return e->source == REACH_UPSTREAM && e->since_ms != 0 &&
+	       e->at_ms - e->since_ms > RELINK_MS && node_says_master(e->to) &&
+	       e->from->info.sync_in_progress != 1 && e->from->sync.tries == 0 &&
+	       e->from->lag_at_ms < e->at_ms - RELINK_MS && master->errors_noauth <= 0 &&
+	       master->errors_wrongpass <= 0 && master->errors_noperm <= 0 &&
+	       master->rejected_connections <= 0;
+}
+
+static bool is_lost(const struct network *w, const struct reach_edge *e)
+{
+	if (e->state == REACH_OK || reach_edge_is_excused(e))
+		return false;
+	if (e->source == REACH_SENTINEL || e->source == REACH_BUS)
+		return e->state == REACH_LOST;
+	if (w->s->d->kind == KIND_SENTINEL && e->state == REACH_BROKEN)
+		return false;
+	/* A paused master is silent too, so both ends of a replication link must agree. */
+	if (e->source == REACH_ACK)
+		return e->state == REACH_LOST && node_answers(e->to) &&
+		       e->to->info.master_last_io_s > 3;
+	return e->state == REACH_BROKEN && w->s->d->kind == KIND_REPLICATION && never_arrives(e);
+}
+
+static struct pair *find_pair(const struct network *w, size_t a, size_t b)
+{
+	const size_t key[2] = {a < b ? a : b, a < b ? b : a};
+	struct pair *p;
+
+	HASH_FIND(hh, w->pairs, key, sizeof(key),
+		  p); /* NOLINT(clang-analyzer-core.*): reads bytes */
+	return p;
+}
+
+static void read_loss(struct network *w, const struct reach_edge *e, size_t from, size_t to)
+{
+	uint16_t *ports = w->cause.ports;
+	struct pair *p;
+
+	if (!is_lost(w, e))
+		return;
+	p = find_pair(w, from, to);
+	if (!p) {
+		p = mem_alloc(sizeof(*p));
+		p->hosts[from > to] = from;
+		p->hosts[from < to] = to;
+		HASH_ADD(hh, w->pairs, hosts, sizeof(p->hosts), p);
+	}
+	p->is_lost[from > to] = true;
+	keep_earliest(&p->since_ms, e->since_ms);
+	w->cause.is_bus &= e->source == REACH_BUS;
+	ports[0] = ports[0] == 0 || e->port < ports[0] ? e->port : ports[0];
+	ports[1] = e->port > ports[1] ? e->port : ports[1];
+}
+
+static size_t part_of(const struct network *w, size_t host)
+{
+	while (w->parents[host] != host)
+		host = w->parents[host] = w->parents[w->parents[host]];
+	return host;
+}
+
+static void read_reply(struct network *w, const struct reach_edge *e, size_t from, size_t to)
+{
+	struct pair *p = find_pair(w, from, to);
+	bool is_ping = e->source == REACH_SENTINEL || e->source == REACH_BUS;
+	/* Cluster nodes ping each other rarely, so they find the same fault at different times. */
+	int64_t fault_ms = e->source == REACH_BUS && w->last_ms - w->first_ms < PATIENCE_MS / 2
+			       ? w->first_ms
+			       : w->last_ms;
+
+	if (e->state != REACH_OK) {
+		w->has_old_report |= e->state == REACH_WAITING &&
+				     (!p || (e->source == REACH_BUS && !p->is_lost[from > to]));
+	} else if (e->since_ms <= fault_ms + PROOF_MARGIN_MS + (is_ping ? 0 : 1000)) {
+		w->has_old_report |=
+		    is_ping && !(p && p->is_lost[from > to] && e->source == REACH_BUS);
+	} else if (!p) {
+		w->parents[part_of(w, from)] = part_of(w, to);
+	} else if (e->source == REACH_BUS) {
+		p->has_pong[from > to] = true;
+	} else {
+		p->has_traffic = true;
+	}
+}
+
+static bool has_reported(const struct cause_search *s, const struct node *n)
+{
+	const struct sentinel_view *view;
+
+	if (n->link.lost_ms != 0 || s->m->now_ms - n->joined_ms > DISCOVERY_MS)
+		return true;
+	if (n->member && s->d->member_count <= BUS_REPORTS_MAX)
+		return n->member->self_ms != 0;
+	if (!n->is_sentinel || s->d->group_count == 0)
+		return n->info_at_ms != 0;
+	view = group_view_of(s->m, s->d->groups[0], n->id);
+	return view && view->replicas_at_ms != 0 && view->peers_at_ms != 0;
+}
+
+static bool is_settled(const struct network *w)
+{
+	for (size_t i = 0; i < w->s->d->member_count; i++)
+		if (!has_reported(w->s, member_at(w->s->m, w->s->d, i)))
+			return false;
+	return !w->has_old_report || (w->s->m->now_ms - w->last_ms > PATIENCE_MS &&
+				      w->s->m->now_ms - w->s->d->complete_ms > DISCOVERY_MS);
+}
+
+/* --- the shape of the fault ------------------------------------------------------------------- */
+
+static bool is_mutual(const struct pair *p)
+{
+	return p->is_lost[0] && p->is_lost[1];
+}
+
+/* Gossip can hide a loss on the bus for a while, so one such pair alone proves no working link. */
+static bool has_working_link(const struct network *w, const struct pair *p)
+{
+	return p->has_traffic ||
+	       (!is_mutual(p) && p->has_pong[p->is_lost[0]] && HASH_COUNT(w->pairs) > 1);
+}
+
+static bool find_ports(struct network *w)
+{
+	bool all_work = true, any_traffic = false;
+
+	for (const struct pair *p = w->pairs; p; p = p->hh.next) {
+		all_work &= has_working_link(w, p);
+		any_traffic |= p->has_traffic;
+	}
+	if (!all_work && !(any_traffic && w->cause.is_bus))
+		return false;
+	for (const struct pair *p = w->pairs; p; p = p->hh.next)
+		for (int way = 0; way < 2; way++) {
+			w->others[p->hosts[way]] |= p->is_lost[way];
+			w->subject[p->hosts[!way]] |= p->is_lost[way];
+		}
+	w->cause.kind = ROOT_PORT_BLOCKED;
+	return true;
+}
+
+/* Weighs each part by its votes, and then by its servers. Returns the heaviest. */
+static size_t main_part(const struct network *w, const bool *is_cut)
+{
+	const struct cause_search *s = w->s;
+	size_t *weights = mem_alloc(s->hosts.count * sizeof(*weights)), best = 0;
+
+	for (size_t i = 0; i < s->d->member_count; i++) {
+		const struct node *n = member_at(s->m, s->d, i);
+
+		if (s->is_running[i] && is_cut[part_of(w, s->hosts.of_member[i])])
+			weights[part_of(w, s->hosts.of_member[i])] +=
+			    n->is_sentinel || node_has_slots(n) ? MEMBERS_MAX : 1;
+	}
+	for (size_t i = 0; i < s->hosts.count; i++)
+		if (i == 0 || weights[part_of(w, i)] > weights[best])
+			best = part_of(w, i);
+	free(weights);
+	return best;
+}
+
+static bool find_sides(struct network *w)
+{
+	size_t count = w->s->hosts.count, cuts = 0, majority;
+	bool *is_cut = mem_alloc(count), is_split = true;
+
+	for (const struct pair *p = w->pairs; p; p = p->hh.next)
+		if (p->has_traffic)
+			w->parents[part_of(w, p->hosts[0])] = part_of(w, p->hosts[1]);
+	for (const struct pair *p = w->pairs; p; p = p->hh.next) {
+		if (p->has_traffic)
+			continue;
+		cuts++;
+		is_split &= part_of(w, p->hosts[0]) != part_of(w, p->hosts[1]);
+		is_cut[part_of(w, p->hosts[0])] = is_cut[part_of(w, p->hosts[1])] = true;
+	}
+	is_split &= cuts > 1;
+	majority = main_part(w, is_cut);
+	for (size_t i = 0; is_split && i < count; i++) {
+		w->others[i] = part_of(w, i) == majority;
+		w->subject[i] = !w->others[i] && is_cut[part_of(w, i)];
+		w->cause.count += is_cut[i];
+	}
+	free(is_cut);
+	w->cause.kind = ROOT_PARTITION;
+	return is_split;
+}
+
+/* Names the host with the most blocked links, and their other ends. */
+static void find_links(struct network *w)
+{
+	size_t *links = mem_alloc(w->s->hosts.count * sizeof(*links)), worst = 0;
+
+	w->cause.kind = ROOT_LINK_BLOCKED;
+	for (const struct pair *p = w->pairs; p; p = p->hh.next)
+		for (int end = 0; end < 2 && !p->has_traffic; end++)
+			links[p->hosts[end]] += 2 + (size_t)p->is_lost[!end];
+	for (size_t i = 0; i < w->s->hosts.count; i++)
+		worst = links[i] > links[worst] ? i : worst;
+	w->subject[worst] = true;
+	for (const struct pair *p = w->pairs; p; p = p->hh.next) {
+		w->cause.count += !p->has_traffic;
+		if (!p->has_traffic && (p->hosts[0] == worst || p->hosts[1] == worst))
+			w->others[p->hosts[p->hosts[0] == worst]] = true;
+	}
+	free(links);
+}
+
+static void describe(struct network *w)
+{
+	struct root_cause *c = &w->cause;
+
+	if (!find_ports(w) && !find_sides(w))
+		find_links(w);
+	c->since_ms = w->first_ms;
+	c->subject = cause_side_of_hosts(w->s, w->subject);
+	c->others = cause_side_of_hosts(w->s, w->others);
+	if (c->kind == ROOT_PARTITION && c->subject.count == 1)
+		c->kind = ROOT_HOST_ISOLATED;
+	else if (c->kind == ROOT_PARTITION && c->subject.zone_count == 1)
+		c->kind = ROOT_ZONE_ISOLATED;
+	c->is_one_way = true;
+	for (const struct pair *p = w->pairs; p; p = p->hh.next)
+		c->is_one_way &= !is_mutual(p);
+	if (c->kind != ROOT_PORT_BLOCKED && (c->is_one_way || c->count > 2))
+		c->alternatives = ROOT_BIT(ROOT_PORT_BLOCKED);
+}
+
+static bool accepts_writes(const struct node *n)
+{
+	int64_t needed = server_config_of(n, CONFIG_MIN_REPLICAS, NULL);
+
+	return node_says_master(n) && !n->member &&
+	       (n->info.good_replicas == FACT_UNKNOWN ||
+		(needed > 0 && n->info.good_replicas >= needed));
+}
+
+static void publish(const struct network *w)
+{
+	struct cause_search *s = w->s;
+	struct root_cause *c = cause_obtain(s, w->cause.kind);
+
+	*c = w->cause;
+	for (size_t i = 0; i < s->d->member_count; i++) {
+		size_t host = s->hosts.of_member[i];
+
+		if (!s->is_running[i] || s->out->members[i].kind != ROOT_NONE ||
+		    !(w->subject[host] || (c->kind == ROOT_LINK_BLOCKED && w->others[host])))
+			continue;
+		cause_add_member(s, c, i);
+		c->accepts_writes |=
+		    c->kind < ROOT_LINK_BLOCKED && accepts_writes(member_at(s->m, s->d, i));
+	}
+}
+
+static void explain(struct network *w)
+{
+	for (size_t i = 0; i < w->s->hosts.count; i++)
+		w->parents[i] = i;
+	w->last_ms = w->pairs->since_ms;
+	for (const struct pair *p = w->pairs; p; p = p->hh.next) {
+		keep_earliest(&w->first_ms, p->since_ms);
+		w->last_ms = p->since_ms > w->last_ms ? p->since_ms : w->last_ms;
+	}
+	read_edges(w, read_reply);
+	if (!is_settled(w)) {
+		w->s->out->is_pending = true;
+		return;
+	}
+	describe(w);
+	if (!cause_is_aftermath(w->s, w->cause.kind, w->first_ms))
+		publish(w);
+}
+
+void cause_find_network(struct cause_search *s)
+{
+	struct network w = {.s = s,
+			    .parents = mem_alloc(s->hosts.count * sizeof(*w.parents)),
+			    .subject = mem_alloc(s->hosts.count),
+			    .others = mem_alloc(s->hosts.count),
+			    .cause.is_bus = true};
+	struct pair *p;
+
+	read_edges(&w, read_loss);
+	if (w.pairs)
+		explain(&w);
+	p = w.pairs;
+	HASH_CLEAR(hh, w.pairs);
+	while (p) {
+		struct pair *next = p->hh.next;
+
+		free(p);
+		p = next;
+	}
+	free(w.parents);
+	free(w.subject);
+	free(w.others);
+}

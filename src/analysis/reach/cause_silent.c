@@ -1,0 +1,299 @@
+/* Explains the servers that do not answer redoubt: by their process, their host or zone, or by
+ * redoubt's own network. */
+#include "analysis/reach/cause_private.h"
+
+#include <stdlib.h>
+
+#include "analysis/health/down_since.h"
+#include "analysis/health/peer_report.h"
+#include "base/mem.h"
+#include "model/inventory/node_labels.h"
+#include "model/store.h"
+
+/* A fault shows at all its servers within this time. */
+#define SAME_FAULT_MS 5000
+/* Evidence that has not arrived after this time is no longer waited for. */
+#define PATIENCE_MS 12000
+
+struct server {
+	enum reach_own own;
+	bool is_lost, is_awaited; /* by some peer */
+	bool has_client_reply;    /* a Sentinel or a replica reaches its client port */
+	bool has_peers;
+	int64_t lost_ms;  /* when the first peer lost it */
+	int64_t reply_ms; /* the newest reply to any peer */
+};
+
+struct machine {
+	int64_t reply_ms; /* the newest reply to redoubt */
+	int64_t lost_ms;  /* when redoubt lost the first of its servers */
+	size_t timeouts, undecided, only_peers_reach;
+	bool refuses, is_lost_by_peers, has_running_server;
+};
+
+struct silence {
+	struct cause_search *s;
+	struct server *servers;
+	struct machine *machines;
+	int64_t owner_lost_ms; /* when the peers last lost a master with slots; 0: never */
+	int64_t undecided_ms;  /* the earliest recent loss that cannot be judged yet; 0: none */
+};
+
+static void read_edge(void *owner, const struct reach_edge *e)
+{
+	struct server *server = owner;
+	/* A replica reports whole seconds. */
+	int64_t reply_ms = e->since_ms - (e->source == REACH_UPSTREAM ? 1000 : 0);
+
+	server->has_peers = true;
+	if (e->state == REACH_OK) {
+		server->has_client_reply |=
+		    e->source == REACH_SENTINEL || e->source == REACH_UPSTREAM;
+		if (e->since_ms != 0 && (server->reply_ms == 0 || reply_ms > server->reply_ms))
+			server->reply_ms = reply_ms;
+		return;
+	}
+	server->is_awaited = true;
+	server->is_lost |= e->state == REACH_LOST;
+	if (e->state != REACH_BROKEN)
+		keep_earliest(&server->lost_ms, e->since_ms);
+}
+
+static bool peers_reach(const struct node *n, const struct server *server)
+{
+	int64_t fault_ms = n->link.lost_ms;
+
+	/* A timeout is reported well after the fault. */
+	if (n->link.last_reply_ms == 0)
+		fault_ms = n->joined_ms;
+	else if (n->link.fell_silent)
+		fault_ms -= PROOF_MARGIN_MS;
+	if (server->lost_ms != 0 && server->lost_ms > fault_ms)
+		fault_ms = server->lost_ms;
+	return n->link.lost_ms != 0 && server->reply_ms != 0 &&
+	       server->reply_ms > fault_ms + PROOF_MARGIN_MS;
+}
+
+static void read_server(struct silence *w, size_t i)
+{
+	const struct node *n = member_at(w->s->m, w->s->d, i);
+	struct machine *host = &w->machines[w->s->hosts.of_member[i]];
+	struct server *server = &w->servers[i];
+
+	server->own = reach_own_state(w->s->m, n);
+	if (server->own == OWN_ANSWERS) {
+		int64_t reply_ms =
+		    n->link.state == LINK_UP ? n->link.last_reply_ms : w->s->m->now_ms;
+
+		w->s->is_running[i] = true;
+		host->reply_ms = reply_ms > host->reply_ms ? reply_ms : host->reply_ms;
+		return;
+	}
+	reach_edges_to(w->s->m, n, read_edge, server);
+	w->s->is_running[i] = peers_reach(n, server);
+	if (node_has_slots(n) && server->lost_ms > w->owner_lost_ms)
+		w->owner_lost_ms = server->lost_ms;
+	keep_earliest(&host->lost_ms, n->link.lost_ms);
+	host->timeouts += server->own == OWN_TIMEOUT;
+	host->undecided += server->own == OWN_UNDECIDED;
+	host->refuses |= server->own == OWN_REFUSED;
+	host->is_lost_by_peers |= server->is_awaited;
+	host->has_running_server |= w->s->is_running[i];
+	host->only_peers_reach += w->s->is_running[i] && !server->is_lost;
+}
+
+static bool answers_redoubt(const struct machine *host)
+{
+	return host->reply_ms != 0 && host->reply_ms >= host->lost_ms - PROOF_MARGIN_MS;
+}
+
+static bool is_up(const struct machine *host)
+{
+	return answers_redoubt(host) || host->refuses || host->has_running_server;
+}
+
+/* Returns ROOT_NONE if the evidence does not suffice. */
+static enum root_kind classify(const struct silence *w, size_t i)
+{
+	size_t index = w->s->hosts.of_member[i];
+	const struct machine *host = &w->machines[index];
+	const struct server *server = &w->servers[i];
+	const struct node *n = member_at(w->s->m, w->s->d, i);
+
+	if (w->s->is_running[i])
+		return ROOT_REDOUBT_CUT_OFF;
+	if (server->own == OWN_UNDECIDED)
+		return ROOT_NONE;
+	if (!is_up(host) && host->timeouts == w->s->hosts.items[index].server_count)
+		return host->is_lost_by_peers ? ROOT_HOST_DOWN : ROOT_NONE;
+	if (server->own == OWN_REFUSED)
+		return server->is_awaited || (!server->has_peers && n->link.last_reply_ms != 0)
+			   ? ROOT_PROCESS_DOWN
+			   : ROOT_NONE;
+	if (!server->is_awaited || (!is_up(host) && (host->undecided > 0 || host->reply_ms != 0)))
+		return ROOT_NONE;
+	return ROOT_PROCESS_HUNG;
+}
+
+static void note_undecided(struct silence *w, size_t i)
+{
+	const struct node *n = member_at(w->s->m, w->s->d, i);
+	int64_t since_ms = n->link.lost_ms != 0 ? n->link.lost_ms : n->joined_ms;
+
+	if (n->link.state == LINK_LOST || w->s->m->now_ms - since_ms > PATIENCE_MS)
+		return;
+	keep_earliest(&w->undecided_ms, since_ms);
+	w->s->out->is_pending |= w->servers[i].is_awaited && w->s->hosts.count > 1;
+}
+
+static unsigned alternatives_of(const struct silence *w, size_t i, enum root_kind kind)
+{
+	size_t index = w->s->hosts.of_member[i];
+	const struct reach_host *host = &w->s->hosts.items[index];
+	/* The address of a pod vanishes with the pod. */
+	unsigned pod = node_label(host->first, NODE_HOST) ? ROOT_BIT(ROOT_PROCESS_DOWN) : 0;
+
+	if (kind == ROOT_HOST_DOWN)
+		return (host->has_one_address ? pod : 0) |
+		       (host->server_count == 1 ? ROOT_BIT(ROOT_PORT_BLOCKED) : 0);
+	if (kind == ROOT_PROCESS_HUNG && w->servers[i].own == OWN_TIMEOUT)
+		return ROOT_BIT(ROOT_PORT_BLOCKED) | pod;
+	/* A tunnel accepts connections on behalf of a dead host. */
+	if (kind == ROOT_PROCESS_HUNG && !is_up(&w->machines[index]))
+		return ROOT_BIT(ROOT_HOST_DOWN);
+	if (kind == ROOT_REDOUBT_CUT_OFF && !w->servers[i].has_client_reply)
+		return ROOT_BIT(ROOT_PORT_BLOCKED);
+	return 0;
+}
+
+static void add_subject(struct silence *w, size_t i, enum root_kind kind, struct root_cause *c)
+{
+	const struct node *n = member_at(w->s->m, w->s->d, i);
+	int64_t since_ms = node_unresponsive_since(n);
+
+	cause_add_member(w->s, c, i);
+	c->alternatives |= alternatives_of(w, i, kind);
+	keep_earliest(&c->since_ms, since_ms != 0 ? since_ms : w->servers[i].lost_ms);
+	if (c->subject.is_servers)
+		cause_side_add(&c->subject, n);
+}
+
+/* Adds one cause for all members of that kind. Names their hosts if those are wholly affected. */
+static void fold(struct silence *w, const enum root_kind *kinds, enum root_kind kind)
+{
+	struct cause_search *s = w->s;
+	bool *chosen = mem_alloc(s->hosts.count + 1), is_whole = true, is_early = true;
+	struct cause_side hosts;
+	struct root_cause *c;
+
+	for (size_t i = 0; i < s->d->member_count; i++) {
+		size_t host = s->hosts.of_member[i];
+
+		if (kinds[i] != kind)
+			continue;
+		chosen[host] = true;
+		is_whole &= w->machines[host].only_peers_reach == s->hosts.items[host].server_count;
+		is_early &= w->undecided_ms != 0 &&
+			    w->undecided_ms < w->machines[host].lost_ms + SAME_FAULT_MS;
+	}
+	hosts = cause_side_of_hosts(s, chosen);
+	free(chosen);
+	if (hosts.count == 0 || (is_early && kind != ROOT_PROCESS_DOWN)) {
+		s->out->is_pending |= hosts.count > 0 && kind == ROOT_HOST_DOWN;
+		return;
+	}
+	c = cause_obtain(s, kind == ROOT_HOST_DOWN && hosts.zone_count > 0 ? ROOT_ZONE_DOWN : kind);
+	c->subject = hosts;
+	if (kind != ROOT_HOST_DOWN && !is_whole) {
+		c->subject.is_servers = true;
+		c->subject.count = 0;
+	}
+	for (size_t i = 0; i < s->d->member_count; i++)
+		if (kinds[i] == kind)
+			add_subject(w, i, kind, c);
+	if (kind == ROOT_HOST_DOWN && hosts.count == 1)
+		c->alternatives |= ROOT_BIT(ROOT_HOST_ISOLATED);
+	else if (kind == ROOT_HOST_DOWN)
+		c->alternatives =
+		    ROOT_BIT(hosts.zone_count == 1 ? ROOT_ZONE_ISOLATED : ROOT_PARTITION);
+}
+
+/* A server that some peers have lost belongs to a network cause; one behind NAT has no fault. */
+static bool is_only_redoubts_loss(const struct silence *w, size_t i)
+{
+	const struct node *n = member_at(w->s->m, w->s->d, i);
+
+	return !w->servers[i].is_lost && !n->said_down &&
+	       !node_is_up_but_out_of_reach(w->s->m, n) &&
+	       !cause_is_aftermath(w->s, ROOT_REDOUBT_CUT_OFF, n->link.lost_ms);
+}
+
+static void explain(struct silence *w)
+{
+	struct cause_search *s = w->s;
+	enum root_kind *kinds = mem_alloc((s->d->member_count + 1) * sizeof(*kinds));
+
+	for (size_t i = 0; i < s->d->member_count; i++) {
+		if (w->servers[i].own == OWN_ANSWERS)
+			continue;
+		kinds[i] = classify(w, i);
+		if (kinds[i] == ROOT_NONE)
+			note_undecided(w, i);
+		else if (kinds[i] == ROOT_REDOUBT_CUT_OFF
+			     ? !is_only_redoubts_loss(w, i)
+			     : kinds[i] == ROOT_PROCESS_HUNG &&
+				   cause_is_aftermath(s, kinds[i],
+						      member_at(s->m, s->d, i)->link.lost_ms))
+			kinds[i] = ROOT_NONE;
+	}
+	fold(w, kinds, ROOT_HOST_DOWN);
+	fold(w, kinds, ROOT_PROCESS_HUNG);
+	fold(w, kinds, ROOT_PROCESS_DOWN);
+	fold(w, kinds, ROOT_REDOUBT_CUT_OFF);
+	free(kinds);
+}
+
+static void explain_lost_contact(struct cause_search *s)
+{
+	struct root_cause *c = cause_obtain(s, ROOT_REDOUBT_CUT_OFF);
+
+	c->alternatives = ROOT_BIT(ROOT_HOST_DOWN);
+	c->since_ms = s->d->contact.since_ms;
+	for (size_t i = 0; i < s->d->member_count; i++)
+		cause_add_member(s, c, i);
+}
+
+static void mark_if_apart(const struct silence *w, size_t i)
+{
+	struct cause_search *s = w->s;
+	const struct node *n = member_at(s->m, s->d, i);
+
+	if (w->servers[i].own == OWN_ANSWERS || w->servers[i].own == OWN_REFUSED ||
+	    answers_redoubt(&w->machines[s->hosts.of_member[i]]))
+		return;
+	s->out->members[i].may_be_apart = true;
+	/* Cluster nodes ping rarely, so a pong from before another master's loss proves nothing. */
+	s->out->silent_owners +=
+	    node_has_slots(n) &&
+	    (!peer_report_is_up(s->m, n) ||
+	     (w->owner_lost_ms != 0 && w->servers[i].reply_ms <= w->owner_lost_ms));
+}
+
+void cause_find_silent(struct cause_search *s)
+{
+	struct silence w = {.s = s,
+			    .servers = mem_alloc((s->d->member_count + 1) * sizeof(*w.servers)),
+			    .machines = mem_alloc((s->hosts.count + 1) * sizeof(*w.machines))};
+
+	for (size_t i = 0; i < s->d->member_count; i++)
+		if (s->hosts.of_member[i] != REACH_NO_HOST)
+			read_server(&w, i);
+	for (size_t i = 0; i < s->d->member_count; i++)
+		mark_if_apart(&w, i);
+	if (!s->d->contact.is_lost)
+		explain(&w);
+	else if (s->d->contact.back_ms == 0)
+		explain_lost_contact(s);
+	free(w.servers);
+	free(w.machines);
+}

@@ -1,0 +1,180 @@
+#include "analysis/reach/cause_text.h"
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/inventory/node_labels.h"
+
+#define PUT(text, ...) text_format(text, SENTENCE_BYTES, __VA_ARGS__)
+#define ADD(text, ...) text_append(text, SENTENCE_BYTES, __VA_ARGS__)
+
+static bool is_singular(const struct cause_side *side)
+{
+	return side->count == 1 || (side->zone_count == 1 && !side->is_servers);
+}
+
+static bool may_be(const struct root_cause *c, enum root_kind kind)
+{
+	return c->alternatives & ROOT_BIT(kind);
+}
+
+static void name_side(const struct format_ctx *s, const struct cause_side *side, char *out)
+{
+	size_t named = side->count <= CAUSE_NAMED_MAX ? side->count : 1;
+	char name[PROBLEM_NAME_BYTES];
+
+	out[0] = '\0';
+	if (side->zone_count > 0 && (!side->is_servers || named < side->count)) {
+		if (side->is_servers)
+			PUT(out, "%zu servers in ", side->count);
+		ADD(out, "zone%s %s", side->zone_count > 1 ? "s" : "", side->zones);
+		return;
+	}
+	for (size_t i = 0; i < named; i++) {
+		const struct node *n = model_node(s->m, side->node_ids[i]);
+
+		ADD(out, "%s%s",
+		    i == 0          ? ""
+		    : i + 1 < named ? ", "
+				    : " and ",
+		    side->is_servers || !n ? problem_node_name(s, n, name)
+		    : s->names             ? node_short_host(s->m, n)
+					   : node_host(n));
+	}
+	if (named < side->count)
+		ADD(out, " and %zu more %s", side->count - named,
+		    side->is_servers ? "servers" : "hosts");
+}
+
+static void describe_hosts(const struct root_cause *c, struct cause_text *t)
+{
+	bool is_one = is_singular(&c->subject);
+
+	PUT(t->brief, "%s%s %s down or cut off%s", c->subject.count == 1 ? "host " : "", t->subject,
+	    is_one ? "is" : "are", may_be(c, ROOT_PROCESS_DOWN) ? ", or its pod is gone" : "");
+	PUT(t->todo, "check whether %s %s running; if so, check %s", t->subject,
+	    is_one ? "is" : "are",
+	    may_be(c, ROOT_PROCESS_DOWN)   ? "the pod and the network"
+	    : may_be(c, ROOT_PORT_BLOCKED) ? "its network and firewall"
+					   : "the network");
+}
+
+static void describe_split(const struct root_cause *c, const char *others, struct cause_text *t)
+{
+	if (c->kind == ROOT_LINK_BLOCKED && (c->is_one_way || c->others.count > 1))
+		PUT(t->brief, "network: %s cannot reach %s", others, t->subject);
+	else if (c->kind == ROOT_LINK_BLOCKED)
+		PUT(t->brief, "network: %s and %s cannot reach each other", t->subject, others);
+	else
+		PUT(t->brief, "%s%s %s cut off from %s",
+		    c->kind == ROOT_PARTITION ? "network partition: " : "", t->subject,
+		    is_singular(&c->subject) ? "is" : "are", others);
+	if (c->kind == ROOT_LINK_BLOCKED && c->count > c->others.count)
+		ADD(t->brief, " (%zu links are blocked)", c->count);
+	else if (c->kind == ROOT_PARTITION && c->count > 2)
+		ADD(t->brief, " (%zu sides)", c->count);
+	if (may_be(c, ROOT_PORT_BLOCKED))
+		PUT(t->todo, "ping between these hosts: if that works, port %u is blocked",
+		    c->ports[1]);
+	else
+		PUT(t->todo, "check routes and firewalls between these hosts");
+}
+
+static void describe_ports(const struct root_cause *c, const char *others, struct cause_text *t)
+{
+	char ports[40];
+
+	if (c->ports[0] == c->ports[1])
+		text_format(ports, sizeof(ports), "port %u", c->ports[0]);
+	else
+		text_format(ports, sizeof(ports), "ports %u and %u", c->ports[0], c->ports[1]);
+	PUT(t->brief, "%s cannot reach %s%s on %s", others, c->is_bus ? "bus " : "", ports,
+	    t->subject);
+	PUT(t->todo, "open %s in the firewall; if open, check TLS and the announced address",
+	    ports);
+}
+
+static void describe_hang(const struct root_cause *c, struct cause_text *t)
+{
+	PUT(t->brief, "%s %s", t->subject, is_singular(&c->subject) ? "hangs" : "hang");
+	if (may_be(c, ROOT_PORT_BLOCKED)) {
+		ADD(t->brief, ", or the port is blocked%s",
+		    may_be(c, ROOT_PROCESS_DOWN) ? ", or the pod is gone" : "");
+		PUT(t->todo,
+		    "send PING on the host itself: a reply means that the port is blocked");
+	} else if (may_be(c, ROOT_HOST_DOWN)) {
+		ADD(t->brief, ", or the host does");
+		PUT(t->todo, "log in to the host; if that works, check the process");
+	} else {
+		PUT(t->todo, "check whether %s is stopped, swapping or in a long command",
+		    is_singular(&c->subject) ? t->subject : "each process");
+	}
+}
+
+static void describe_own_loss(const struct root_cause *c, struct cause_text *t)
+{
+	if (c->subject.count == 0) {
+		PUT(t->brief, "redoubt is cut off, or all hosts are down");
+		PUT(t->todo, "check from another host");
+	} else if (may_be(c, ROOT_PORT_BLOCKED)) {
+		PUT(t->brief, "redoubt cannot reach %s, but other servers can", t->subject);
+		PUT(t->todo,
+		    "try from an application's host: if that fails too, the port is blocked");
+	} else {
+		PUT(t->brief, "only redoubt cannot reach %s", t->subject);
+		PUT(t->todo, "check the network from here to %s", t->subject);
+	}
+}
+
+static const char *brief_advice(const struct root_cause *c)
+{
+	if (c->kind <= ROOT_HOST_DOWN)
+		return "check power, then network";
+	if (c->kind == ROOT_PROCESS_HUNG || c->kind == ROOT_PROCESS_DOWN)
+		return "check the process";
+	return c->kind == ROOT_PORT_BLOCKED ? "check the firewall" : "check the network";
+}
+
+static void add_servers(const struct root_cause *c, char *out)
+{
+	const size_t counts[] = {c->masters, c->replicas, c->sentinels};
+	static const char *const roles[] = {"master", "replica", "Sentinel"};
+	size_t listed = 0;
+
+	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++)
+		if (counts[i] > 0)
+			ADD(out, "%s%zu %s%s", listed++ == 0 ? " (" : ", ", counts[i], roles[i],
+			    counts[i] > 1 ? "s" : "");
+	ADD(out, "%s", listed > 0 ? ")" : "");
+}
+
+void cause_describe(const struct format_ctx *s, const struct root_cause *c, struct cause_text *out)
+{
+	char others[SENTENCE_BYTES], age[UNITS_BYTES];
+
+	name_side(s, &c->subject, out->subject);
+	name_side(s, &c->others, others);
+	if (c->kind <= ROOT_HOST_DOWN) {
+		describe_hosts(c, out);
+	} else if (c->kind <= ROOT_LINK_BLOCKED) {
+		describe_split(c, others, out);
+	} else if (c->kind == ROOT_PORT_BLOCKED) {
+		describe_ports(c, others, out);
+	} else if (c->kind == ROOT_PROCESS_HUNG) {
+		describe_hang(c, out);
+	} else if (c->kind == ROOT_PROCESS_DOWN) {
+		PUT(out->brief, "%s %s not running", out->subject,
+		    is_singular(&c->subject) ? "is" : "are");
+		PUT(out->todo, "read the server's log: its host is up, and refuses connections");
+	} else {
+		describe_own_loss(c, out);
+	}
+	out->todo_brief = brief_advice(c);
+	PUT(out->full, "%s", out->brief);
+	if (c->since_ms != 0 && !s->without_ages && s->now_ms >= c->since_ms)
+		ADD(out->full, " for %s", units_age(s->now_ms - c->since_ms, age));
+	if (c->accepts_writes)
+		ADD(out->full, ", and still %s writes",
+		    is_singular(&c->subject) ? "accepts" : "accept");
+	else if (!root_kind_is_network(c->kind))
+		add_servers(c, out->full);
+}

@@ -1,0 +1,19 @@
+/* Describes a cause (cause.h). Where the evidence fits two causes, the text names both, and the
+ * advice says how to tell them apart. */
+#ifndef REACH_CAUSE_TEXT_H
+#define REACH_CAUSE_TEXT_H
+
+#include "analysis/health/problem_format.h"
+#include "analysis/reach/cause.h"
+
+struct cause_text {
+	char subject[SENTENCE_BYTES]; /* "db1 and db2" */
+	char brief[SENTENCE_BYTES];   /* "host db3 is down or cut off" */
+	char full[SENTENCE_BYTES];    /* with the affected servers and the duration */
+	char todo[SENTENCE_BYTES];
+	const char *todo_brief;
+};
+
+void cause_describe(const struct format_ctx *s, const struct root_cause *c, struct cause_text *out);
+
+#endif

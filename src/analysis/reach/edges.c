@@ -1,0 +1,268 @@
+#include "analysis/reach/edges.h"
+
+#include "model/cluster/bus_reports.h"
+#include "model/server_config.h"
+#include "model/store.h"
+
+/* Sentinels ping, and replicas acknowledge, once a second. */
+#define PERIOD_MS    1000
+#define OVERDUE_MS   3000
+#define PONG_LATE_MS 2000
+/* A Sentinel replaces a silent connection after 15 s (SENTINEL_MIN_LINK_RECONNECT_PERIOD). */
+#define RECONNECT_MS 20000
+#define STARTUP_MS   5000
+
+struct visitor {
+	const struct model *m;
+	const struct node *to;
+	reach_visit *visit;
+	void *owner;
+};
+
+static struct reach_edge edge_from(const struct visitor *v, const struct node *from,
+				   enum reach_source source, int64_t at_ms)
+{
+	return (struct reach_edge){
+	    .from = from, .to = v->to, .source = source, .port = v->to->addr.port, .at_ms = at_ms};
+}
+
+static int64_t or_zero(int64_t fact)
+{
+	return fact > 0 ? fact : 0;
+}
+
+/* --- Sentinels -------------------------------------------------------------------------------- */
+
+static enum reach_state state_of_entry(const struct listed_facts *f, int64_t silent_ms)
+{
+	/* A new entry looks as if it had just replied (sentinel.c:createSentinelRedisInstance). */
+	bool has_replied = f->info_refresh_ms > 0 || f->flags & SFLAG_SENTINEL ||
+			   f->last_ok_ping_reply_ms > silent_ms + PERIOD_MS;
+
+	if (silent_ms > OVERDUE_MS + (has_replied ? PERIOD_MS : 0) ||
+	    (f->flags & SFLAG_S_DOWN && silent_ms > PONG_LATE_MS))
+		return REACH_LOST;
+	return has_replied && !(f->flags & SFLAG_DISCONNECTED) ? REACH_OK : REACH_WAITING;
+}
+
+static void visit_entry(const struct visitor *v, const struct sentinel_view *view,
+			const struct listed_facts *f, int64_t at_ms)
+{
+	struct reach_edge e =
+	    edge_from(v, model_node(v->m, view->sentinel_id), REACH_SENTINEL, at_ms);
+	int64_t silent_ms =
+	    or_zero(f->last_ping_reply_ms >= 0 ? f->last_ping_reply_ms : f->last_ok_ping_reply_ms);
+
+	e.entry = f;
+	e.state = state_of_entry(f, silent_ms);
+	e.since_ms = at_ms - silent_ms + (e.state == REACH_LOST ? PERIOD_MS : 0);
+	e.is_flagged = f->flags & (SFLAG_S_DOWN | SFLAG_O_DOWN | SFLAG_DISCONNECTED);
+	if (f->flags & SFLAG_S_DOWN && f->s_down_time_ms >= 0)
+		e.flagged_ms = at_ms - f->s_down_time_ms;
+	v->visit(v->owner, &e);
+}
+
+/* Returns true if a Sentinel lists the node as a replica or a peer in this group. */
+static bool visit_sentinels(const struct visitor *v, const struct group *g)
+{
+	const struct node *n = v->to;
+	bool is_listed = false;
+
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *view = &g->views[i];
+		const struct member_view *listed;
+
+		if (!group_view_answers(v->m, view))
+			continue;
+		if (endpoint_equal(&view->facts.addr, &n->addr)) {
+			const struct listed_facts master = listed_facts_of(&view->facts);
+
+			visit_entry(v, view, &master, view->at_ms);
+		}
+		listed = n->is_sentinel
+			     ? member_view_find(view->peers, view->peer_count, n->id)
+			     : member_view_find(view->replicas, view->replica_count, n->id);
+		if (listed)
+			visit_entry(v, view, &listed->facts, listed->at_ms);
+		is_listed |= listed != NULL;
+	}
+	return is_listed;
+}
+
+/* --- the cluster bus -------------------------------------------------------------------------- */
+
+static bool is_responding_peer(const struct visitor *v, const struct node *by)
+{
+	return by && by != v->to && by->link.state == LINK_UP;
+}
+
+static void visit_bus_report(const struct visitor *v, const struct bus_report *r)
+{
+	const struct cluster_member *cm = v->to->member;
+	const struct bus_ping *ping = bus_report_ping(r, v->to->id);
+	struct reach_edge e = edge_from(v, model_node(v->m, r->by), REACH_BUS, r->at_ms);
+
+	if (!is_responding_peer(v, e.from))
+		return;
+	e.port = ping ? ping->port : cm->bus_port;
+	e.since_ms = ping ? ping->sent_ms : r->oldest_pong_ms;
+	e.is_flagged = ping && ping->is_flagged;
+	if (ping)
+		e.state =
+		    e.is_flagged || e.at_ms - e.since_ms > OVERDUE_MS ? REACH_LOST : REACH_WAITING;
+	else if (cm->claimed_by == r->by && cm->pong_ms > e.since_ms && cm->pong_ms <= e.at_ms)
+		e.since_ms = cm->pong_ms;
+	v->visit(v->owner, &e);
+}
+
+static void visit_newest_listing(const struct visitor *v, const struct cluster_member *cm)
+{
+	struct reach_edge e = edge_from(v, model_node(v->m, cm->claimed_by), REACH_BUS, cm->at_ms);
+	int64_t waited_ms = cm->ping_ms != 0 ? cm->at_ms - cm->ping_ms : 0;
+
+	if (!is_responding_peer(v, e.from))
+		return;
+	e.port = cm->bus_port;
+	e.is_flagged = !cm->link_connected || cm->flags & (CFLAG_PFAIL | CFLAG_FAIL);
+	e.since_ms = e.flagged_ms = cm->pong_ms;
+	if (waited_ms > PONG_LATE_MS)
+		e.state = waited_ms > OVERDUE_MS ? REACH_LOST : REACH_WAITING;
+	v->visit(v->owner, &e);
+}
+
+/* --- replication links ------------------------------------------------------------------------ */
+
+/* The link to a silent master stays up until repl-timeout, so the time of the last I/O decides. */
+static void visit_replica(const struct visitor *v, const struct node *replica)
+{
+	const struct info_facts *f = &replica->info;
+	struct reach_edge e = edge_from(v, replica, REACH_UPSTREAM, replica->info_at_ms);
+	int64_t limit_s = server_config_silence_s(v->to);
+
+	if (f->master_link_up == 1) {
+		e.since_ms = e.at_ms - or_zero(f->master_last_io_s) * 1000;
+		if (limit_s != FACT_UNKNOWN && f->master_last_io_s > limit_s)
+			e.state = REACH_LOST;
+	} else {
+		e.state = REACH_BROKEN;
+		e.since_ms = f->master_link_down_s > 0 ? e.at_ms - f->master_link_down_s * 1000 : 0;
+	}
+	e.is_flagged = e.state != REACH_OK;
+	e.flagged_ms = e.since_ms;
+	v->visit(v->owner, &e);
+}
+
+static void visit_master(const struct visitor *v, const struct node *master)
+{
+	const struct node *n = v->to;
+	struct reach_edge e = edge_from(v, master, REACH_ACK, master->info_at_ms);
+	int64_t silent_ms = or_zero(n->lag_now_s) * 1000;
+
+	e.port = master->addr.port;
+	if (n->lag_at_ms != master->info_at_ms) {
+		e.state = REACH_BROKEN;
+	} else if (silent_ms <= OVERDUE_MS) {
+		e.since_ms = n->lag_now_bytes != FACT_UNKNOWN ? e.at_ms - silent_ms - PERIOD_MS : 0;
+	} else {
+		e.state = n->lag_now_bytes != FACT_UNKNOWN ? REACH_LOST : REACH_BROKEN;
+		e.since_ms = e.at_ms - silent_ms + PERIOD_MS;
+	}
+	v->visit(v->owner, &e);
+}
+
+static void visit_replication(const struct visitor *v, const struct group *g)
+{
+	const struct node *upstream = model_node(v->m, v->to->upstream_id);
+
+	if (!g || model_node_resolve(v->m, g->master_id) != v->to->id) {
+		if (upstream && node_answers(upstream))
+			visit_master(v, upstream);
+		return;
+	}
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *r = model_node(v->m, g->member_ids[i]);
+
+		if (r && r->upstream_id == v->to->id && node_answers(r) &&
+		    r->info.master_link_up >= 0)
+			visit_replica(v, r);
+	}
+}
+
+/* --- all sources ------------------------------------------------------------------------------ */
+
+static void visit_all_but_bus(const struct visitor *v, const struct deployment *d)
+{
+	const struct group *g = model_group(v->m, v->to->group_id);
+
+	/* Two Sentinels share one connection for all their masters. */
+	for (size_t i = 0; v->to->is_sentinel && i < d->group_count; i++)
+		if (visit_sentinels(v, d->groups[i]))
+			break;
+	if (g)
+		visit_sentinels(v, g);
+	visit_replication(v, g);
+}
+
+void reach_edges_to(const struct model *m, const struct node *n, reach_visit *visit, void *owner)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	const struct visitor v = {m, n, visit, owner};
+
+	if (!d)
+		return;
+	visit_all_but_bus(&v, d);
+	for (size_t i = 0; n->member && d->cluster && i < d->cluster->report_count; i++)
+		visit_bus_report(&v, &d->cluster->reports[i]);
+}
+
+void reach_newest_edges_to(const struct model *m, const struct node *n, reach_visit *visit,
+			   void *owner)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	const struct visitor v = {m, n, visit, owner};
+
+	if (!d)
+		return;
+	visit_all_but_bus(&v, d);
+	if (n->member)
+		visit_newest_listing(&v, n->member);
+}
+
+static bool excuses(const struct node *n, const struct reach_edge *e)
+{
+	int64_t resumed_ms = n->link.resumed_ms;
+
+	if (resumed_ms != 0 && e->since_ms < resumed_ms + PERIOD_MS &&
+	    e->at_ms < resumed_ms + (e->source == REACH_BUS ? RECONNECT_MS / 2 : RECONNECT_MS))
+		return true;
+	if (n->link.state != LINK_UP)
+		return false;
+	return !node_answers(n) || n->info.loading == 1 ||
+	       n->link.last_reply_ms < e->since_ms + PERIOD_MS ||
+	       (n->info.uptime_s >= 0 &&
+		n->info.uptime_s <= (n->info_at_ms - e->at_ms + STARTUP_MS) / 1000);
+}
+
+bool reach_edge_is_excused(const struct reach_edge *edge)
+{
+	const struct cluster_member *cm = edge->to->member;
+
+	return excuses(edge->from, edge) || excuses(edge->to, edge) ||
+	       (cm && cm->misplaced_ms != 0 && cm->misplaced_ms >= edge->at_ms);
+}
+
+enum reach_own reach_own_state(const struct model *m, const struct node *n)
+{
+	const struct node_link *l = &n->link;
+	int64_t timeout_ms = l->lost_ms - l->last_reply_ms;
+
+	if (l->state == LINK_UP || l->state > LINK_SILENT || l->error > ERROR_OTHER || l->woke)
+		return OWN_ANSWERS;
+	if (l->state == LINK_FAILED)
+		return l->cause == LINK_CAUSE_REFUSED ? OWN_REFUSED : OWN_TIMEOUT;
+	/* After a silence redoubt reconnects. With a dead host, that fails one timeout later. */
+	if (l->state == LINK_SILENT &&
+	    (l->last_reply_ms == 0 || model_now_ms(m) - l->since_ms > timeout_ms + PERIOD_MS))
+		return OWN_HUNG;
+	return OWN_UNDECIDED;
+}

@@ -1,0 +1,21 @@
+/*
+ * Decides whether redoubt may be on the small side of a partition. A timeout does not prove that a
+ * server is down: if the silent servers could form a majority, they may be serving clients, and a
+ * promotion or demotion on this side would discard their writes. redoubt then advises none.
+ */
+#ifndef REACH_PARTIAL_VIEW_H
+#define REACH_PARTIAL_VIEW_H
+
+#include "model/model.h"
+
+#define PARTIAL_VIEW_ADVICE "check from an application's host whether the silent servers work"
+#define PARTIAL_VIEW_WARNING                                                                       \
+	"CHECK FIRST: the silent servers may be a working majority. Check from an application's "  \
+	"host; proceed only if they are down"
+#define PARTIAL_VIEW_LOSS                                                                          \
+	"if the silent servers work, ALL their writes from the split until it heals"
+
+/* With g NULL, true if that holds for any group of d. d may be NULL. */
+bool view_is_partial(const struct model *m, const struct deployment *d, const struct group *g);
+
+#endif

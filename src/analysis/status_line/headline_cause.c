@@ -1,0 +1,97 @@
+/* Puts the cause (reach/cause.h) into the headline: in place of a symptom, or beside an outage. */
+#include "analysis/status_line/headline_private.h"
+
+#include "analysis/reach/cause_text.h"
+#include "analysis/reach/partial_view.h"
+
+static void set_advice(struct headline *h, const char *todo, const char *brief)
+{
+	PUT(h->todo, "%s", todo);
+	PUT(h->todo_brief, "%s", brief);
+	h->todo_names_server = true;
+}
+
+static void replace_text(struct headline *h, const struct cause_text *text, const char *effect)
+{
+	PUT(h->text, "%s%s", text->full, effect);
+	PUT(h->brief, "%s%s", text->brief, effect);
+}
+
+/* No server on this side can know whether clients are served on the other. */
+static void report_partial_view(struct headline_ctx *t, const struct cause_text *text)
+{
+	struct headline *h = t->h;
+	const struct node *master = t->g ? model_node(t->m, t->g->master_id) : NULL;
+
+	headline_set_state(h, "PARTIAL VIEW", h->health);
+	replace_text(h, text, "");
+	PUT(h->outage, "%s",
+	    master && node_says_master(master) && !t->d->cluster ? "writes on this side may be lost"
+								 : "they may still serve clients");
+	h->topic = HEADLINE_PROBLEM;
+	h->tells_writes = true;
+}
+
+/* The problem's own text is already exact for a dead process, a short stall, and NAT. */
+static bool adds_nothing(const struct headline_ctx *t, const struct root_cause *c)
+{
+	enum problem_kind lead = t->verdict->lead.kind;
+
+	return c->kind == ROOT_PROCESS_DOWN ||
+	       (c->kind == ROOT_PROCESS_HUNG && t->counts_servers) ||
+	       (c->kind == ROOT_PROCESS_HUNG && lead == PROBLEM_SILENT &&
+		t->verdict->lead.of_master) ||
+	       (c->kind == ROOT_REDOUBT_CUT_OFF && lead == PROBLEM_OUT_OF_REACH);
+}
+
+static void report_cause(struct headline_ctx *t, const struct root_cause *c, bool is_partial)
+{
+	struct headline *h = t->h;
+	struct cause_text text;
+
+	cause_describe(&t->format, c, &text);
+	h->cause = c->kind;
+	PUT(h->least, "%s", text.brief);
+	if (is_partial && c->kind <= ROOT_HOST_DOWN) {
+		report_partial_view(t, &text);
+	} else if (h->topic == HEADLINE_PROBLEM &&
+		   (problem_is_symptom(&t->verdict->lead) || c->kind == ROOT_REDOUBT_CUT_OFF ||
+		    t->counts_servers)) {
+		if (t->verdict->lead.kind != PROBLEM_CLUSTER_DOWN)
+			headline_set_state(h, NULL, h->health);
+		replace_text(h, &text,
+			     h->unprotected ? "; no automatic failover"
+			     : t->verdict->lead.kind == PROBLEM_CLUSTER_DOWN ? "; all keys refused"
+									     : "");
+	} else {
+		if (!h->brief[0])
+			PUT(h->brief, "%s", h->text);
+		ADD(h->text, "; cause: %s", text.full);
+		ADD(h->brief, "; cause: %s", text.brief);
+		ADD(h->least, "%s", c->accepts_writes ? ", and accepts writes" : "");
+		h->tells_writes |= c->accepts_writes;
+	}
+	/* Stopping the writes to a second master is more urgent than repairing the network. */
+	if (h->key != HEADLINE_ACTIONS && !h->key_follows)
+		set_advice(h, text.todo, text.todo_brief);
+}
+
+void headline_add_cause(struct headline_ctx *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+	const struct root_cause *c = root_cause_of_problem(t->m, lead);
+	struct headline *h = t->h;
+	bool is_partial;
+
+	if (t->verdict->health < HEALTH_WARNING)
+		return;
+	is_partial = view_is_partial(t->m, t->d, t->g);
+	if (c && !adds_nothing(t, c))
+		report_cause(t, c, is_partial);
+	if (is_partial && (h->cause != ROOT_NONE || h->key != HEADLINE_NO_KEY || lead->of_master ||
+			   node_may_be_apart(t->m, model_node(t->m, lead->node_id)))) {
+		set_advice(h, PARTIAL_VIEW_ADVICE, "check from an application's host");
+		h->key = HEADLINE_NO_KEY;
+		h->key_follows = h->key_is_todo = false;
+	}
+}

@@ -1,0 +1,76 @@
+#include "output/output_causes.h"
+
+#include "analysis/reach/cause_text.h"
+#include "output/output_values.h"
+
+static json_t *cause_json(const struct format_ctx *s, const struct root_causes *all,
+			  const struct root_cause *c)
+{
+	json_t *o = json_object(), *alternatives = json_array(), *servers = json_array();
+	struct cause_text text;
+
+	cause_describe(s, c, &text);
+	for (enum root_kind kind = ROOT_NONE; kind < ROOT_COUNT; kind++)
+		if (c->alternatives & ROOT_BIT(kind))
+			json_array_append_new(alternatives, value_string(root_kind_name(kind)));
+	for (size_t i = 0; i < all->member_count; i++)
+		if (all->members[i].kind == c->kind)
+			json_array_append_new(servers, value_node(s->m, all->members[i].id));
+	json_object_set_new(o, "kind", value_string(root_kind_name(c->kind)));
+	json_object_set_new(o, "alternatives", alternatives);
+	json_object_set_new(o, "servers", servers);
+	json_object_set_new(o, "for_ms", value_age(s->now_ms, c->since_ms));
+	json_object_set_new(o, "message", value_string(text.full));
+	json_object_set_new(o, "todo", value_string(text.todo));
+	return o;
+}
+
+json_t *causes_json(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
+	const struct format_ctx s = {.m = m, .now_ms = now_ms, .without_ages = true};
+	const struct root_causes *all = root_causes_of(m, d);
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < all->count; i++)
+		json_array_append_new(list, cause_json(&s, all, &all->items[i]));
+	return list;
+}
+
+static void write_causes(struct metrics *w, const struct deployment *d)
+{
+	const struct format_ctx s = {.m = w->m, .now_ms = w->now_ms};
+	const struct root_causes *all = root_causes_of(w->m, d);
+	struct cause_text text;
+
+	for (size_t i = 0; i < all->count; i++) {
+		cause_describe(&s, &all->items[i], &text);
+		metric_of_deployment(w, d);
+		metric_label(w, "kind", root_kind_name(all->items[i].kind));
+		metric_label(w, "subject", text.subject);
+		metric_value(w, 1);
+	}
+}
+
+void output_metrics_causes(struct metrics *w)
+{
+	const struct deployment *d;
+
+	metric_begin(w, "redoubt_cause", "gauge", "1 for each cause of unreachable servers");
+	for (size_t cursor = 0; (d = model_next_deployment(w->m, &cursor));)
+		write_causes(w, d);
+}
+
+void output_causes_text(const struct model *m, const struct deployment *d, enum root_kind named,
+			int64_t now_ms, struct buf *out)
+{
+	const struct format_ctx s = {.m = m, .now_ms = now_ms};
+	const struct root_causes *all = root_causes_of(m, d);
+	struct cause_text text;
+
+	for (size_t i = 0; all->host_count > 1 && i < all->count; i++) {
+		if (all->items[i].kind == named)
+			continue;
+		cause_describe(&s, &all->items[i], &text);
+		buf_addf(out, " %-10s %s\n", "cause", text.full);
+	}
+}

@@ -1,0 +1,88 @@
+/* Situations that look like a different one: the verdict and its advice must tell them apart. */
+#include "config.h"
+
+#include "tests/unit/helpers/told.h"
+
+static void uncreated_cluster_is_not_to_be_fixed(void **state)
+{
+	struct world w = world_new();
+	struct cluster_info_facts facts = {.known_nodes = 1};
+	struct observation o = observe(&w, ASK_CLUSTER_INFO, target(&w, 7001));
+
+	(void)state;
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 0, "");
+	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 0, ""));
+	o.u.cluster_info = &facts;
+	apply(&w, &o);
+	assert_critical(&w, "CLUSTER DOWN", "joined no cluster", "--cluster create");
+	world_end(&w);
+}
+
+static void master_with_data_and_no_replica_is_a_warning(void **state)
+{
+	struct world w = world_new();
+	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER);
+
+	(void)state;
+	item.num_slaves = item.num_other_sentinels = 0;
+	item.quorum = 1;
+	target(&w, 26001);
+	link_up(&w, 26001);
+	info_sentinel(&w, id_at(&w, 26001), 26001);
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 0, "connected_slaves:0\r\ndb0:keys=500,expires=0\r\n");
+	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
+	assert_has(line_of(&w).text, "no replica");
+	world_end(&w);
+}
+
+static void poll_in_history(struct world *w, int history, int offset)
+{
+	tick(w, 1000);
+	infof(w, id_at(w, 21001),
+	      INFO_HEAD "role:master\r\nmaster_replid:%040d\r\nmaster_repl_offset:%d\r\n" LISTED(
+		  0, 21002, 10),
+	      "standalone", 21001, history, offset);
+	infof(w, id_at(w, 21002),
+	      INFO_HEAD "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:21001\r\n" INFO_LINKED
+			"master_replid:%040d\r\nslave_repl_offset:%d\r\n",
+	      "standalone", 21002, history, offset);
+}
+
+static void offset_of_a_former_history_is_no_lag(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	poll_in_history(&w, 1, 500000);
+	for (int i = 0; i < 30; i++)
+		poll_in_history(&w, 2, 10);
+	assert_int_equal(node_at(&w, 21002)->in_step.late_ms, 0);
+	world_end(&w);
+}
+
+static void isolated_old_master_does_not_report_a_replicas_lag(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	poll_in_history(&w, 1, 10);
+	info_master(&w, 21003, 10,
+		    "slave0:ip=" HOST ",port=21002,state=online,offset=1,lag=24\r\n");
+	assert_int_equal(node_at(&w, 21002)->lag_now_s, 0);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(uncreated_cluster_is_not_to_be_fixed),
+	    cmocka_unit_test(master_with_data_and_no_replica_is_a_warning),
+	    cmocka_unit_test(offset_of_a_former_history_is_no_lag),
+	    cmocka_unit_test(isolated_old_master_does_not_report_a_replicas_lag),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
