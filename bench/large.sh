@@ -92,3 +92,15 @@ measure_large() {
 	row 20 "bytes to the terminal, --low-bandwidth" B/s thin.bytes_per_s "without it" normal.bytes_per_s
 	row 20 "CPU, --low-bandwidth" % thin.cpu_percent "without it" normal.cpu_percent
 }
+
+# A fifth of 1,000 nodes fails after the first keys; the same keys are then pressed again.
+measure_lost_zone() {
+	[ -x "$SIM" ] && [ "$(uname)" = Linux ] || return 0
+	say "lost zone"
+	start_sim cluster 500 || return
+	collect zone.before "$TOOLS/pty" 200x60 wait '1000/1000 nodes' 20 idle 5 keys "$KEYS" 70 -- "$REDOUBT" --no-history "${TARGETS[0]}"
+	echo fail rack 1 >"$WORK/sim.in"
+	collect zone.lost "$TOOLS/pty" 200x60 idle 25 keys "$KEYS" 70 -- "$REDOUBT" --no-history "${TARGETS[0]}"
+	stop_others
+	row 18 "key to first byte, 95th percentile, 200 of 1,000 nodes lost" us zone.lost.key_p95_us "all up" zone.before.key_p95_us
+}

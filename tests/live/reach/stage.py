@@ -1,0 +1,144 @@
+"""Real servers on separate hosts, each a network namespace. The caller's namespace routes between them, and runs redoubt.
+
+The caller must be process 1 of its own network, mount and process namespaces, so that everything ends with it.
+"""
+import socket
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "lab"))
+from link import Link  # noqa: E402
+
+BASTION = "10.53.0.1"
+SENTINEL_PORT = 26379
+BUS_OFFSET = 10000
+
+
+def wait_for(condition, seconds, what):
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            raise TimeoutError(what)
+        time.sleep(0.4)
+
+
+def run(*command, script=None):
+    subprocess.run(command, input=script, text=True, check=True, stdout=subprocess.DEVNULL)
+
+
+def read_reply(stream):
+    line = stream.readline().decode().rstrip()
+    if line.startswith("*"):
+        return [read_reply(stream) for _ in range(int(line[1:]))]
+    if line.startswith("$") and line != "$-1":
+        return stream.read(int(line[1:]) + 2)[:-2].decode()
+    return line[1:]
+
+
+class Host:
+    def __init__(self, number, round_trip):
+        self.name, self.ip = f"db{number}", f"10.53.{number}.2"
+        self.enter = ["nsenter", f"--net=/run/netns/{self.name}"]
+        near, far = self.name + "0", self.name + "1"
+        if round_trip:
+            Link(self.name, round_trip)
+        else:
+            run("ip", "link", "add", near, "type", "veth", "peer", "name", far)
+        run("ip", "-batch", "-", script=f"netns add {self.name}\nlink set {far} netns {self.name}\nlink set {near} up\n"
+            f"route add {self.ip} dev {near} src {BASTION}\n")
+        run(*self.enter, "ip", "-batch", "-", script=f"link set lo up\nlink set {far} up\naddress add {self.ip} dev {far}\n"
+            f"route add default via {BASTION} dev {far} onlink\n")
+
+
+class Server:
+    def __init__(self, program, host, port, settings):
+        self.host, self.port, self.address = host, port, f"{host.ip}:{port}"
+        self.is_sentinel = port == SENTINEL_PORT
+        self.directory = Path(f"{host.name}-{port}")
+        self.directory.mkdir()
+        (self.directory / "conf").write_text(f"port {port}\nprotected-mode no\nunixsocket socket\nlogfile log\n{settings}\n")
+        self.process = subprocess.Popen([*host.enter, program, "./conf", *["--sentinel"] * self.is_sentinel], cwd=self.directory)
+
+    def call(self, command):
+        """Uses the Unix socket, which no network fault affects. Returns "" without a reply."""
+        try:
+            with socket.socket(socket.AF_UNIX) as connection:
+                connection.settimeout(5)
+                connection.connect(str(self.directory / "socket"))
+                connection.sendall(command.encode() + b"\r\n")
+                return read_reply(connection.makefile("rb"))
+        except OSError:
+            return ""
+
+    def flags_a_peer(self):
+        if self.is_sentinel:
+            return "+sdown" in (self.directory / "log").read_text()
+        return "fail" in self.call("CLUSTER NODES")
+
+
+class Stage:
+    def __init__(self, program, kind, host_count, timeout_ms, round_trip):
+        run("mount", "-t", "tmpfs", "stage", "/run")
+        run("ip", "-batch", "-", script=f"link set lo up\naddress add {BASTION} dev lo\n")
+        Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
+        self.program, self.servers = program, []
+        self.hosts = [Host(number + 1, round_trip) for number in range(host_count)]
+        (self._start_cluster if kind == "cluster" else self._start_sentinels)(timeout_ms)
+
+    def _start(self, port, settings):
+        common = "" if port == SENTINEL_PORT else 'save ""\nrepl-diskless-sync-delay 0\n'
+        started = [Server(self.program, host, port, common + settings) for host in self.hosts]
+        wait_for(lambda: all(server.call("PING") == "PONG" for server in started), 60, "servers start")
+        self.servers += started
+        return started
+
+    @staticmethod
+    def _await_links(replicas):
+        wait_for(lambda: all("link_status:up" in server.call("INFO replication") for server in replicas), 60, "replication")
+
+    def _start_sentinels(self, timeout_ms):
+        master, *replicas = self._start(6379, "")
+        for replica in replicas:
+            replica.call(f"REPLICAOF {master.host.ip} 6379")
+        self._await_links(replicas)
+        count = len(self.hosts)
+        self.voters = self._start(SENTINEL_PORT, f"sentinel monitor mymaster {master.host.ip} 6379 {count // 2 + 1}\n"
+                                  f"sentinel down-after-milliseconds mymaster {timeout_ms}")
+        wait_for(lambda: all(f"slaves={count - 1},sentinels={count}" in server.call("INFO sentinel") for server in self.voters),
+                 60, "the Sentinels meet")
+
+    def _start_cluster(self, timeout_ms):
+        settings = f"cluster-enabled yes\ncluster-node-timeout {timeout_ms}"
+        self.voters, replicas = self._start(6379, settings), self._start(6380, settings)
+        count = len(self.hosts)
+        for index, master in enumerate(self.voters):
+            master.call(f"CLUSTER SET-CONFIG-EPOCH {index + 1}")
+            master.call("CLUSTER ADDSLOTS " + " ".join(map(str, range(16384 * index // count, 16384 * (index + 1) // count))))
+        for index, server in enumerate(self.servers):
+            for other in self.servers[:index]:
+                server.call(f"CLUSTER MEET {other.host.ip} {other.port}")
+        for index, replica in enumerate(replicas):
+            command = "CLUSTER REPLICATE " + self.voters[index - 1].call("CLUSTER MYID")
+            wait_for(lambda: replica.call(command) == "OK", 60, "the nodes meet")
+        self._await_links(replicas)
+        wait_for(lambda: all(server.call("CLUSTER NODES").count("slave") == count for server in self.servers), 60, "gossip")
+        # A replica with offset 0 is not promoted.
+        for master in self.voters:
+            master.call("FLUSHALL")
+
+    @staticmethod
+    def drop(*matches):
+        """Drops the matching packets silently, all from the same moment on."""
+        rules = "".join(f"{match} drop\n" for match in matches)
+        chains = "".join(f"chain {hook} {{\ntype filter hook {hook} priority 0\n{rules}}}\n" for hook in ("input", "forward"))
+        run("nft", "-f", "-", script=f"table ip fault {{\n{chains}}}\n")
+
+    def cut(self, these, those):
+        one, other = ("{" + ",".join(side) + "}" for side in (these, those))
+        self.drop(f"ip saddr {one} ip daddr {other}", f"ip saddr {other} ip daddr {one}")
+
+    @staticmethod
+    def heal():
+        run("nft", "flush", "ruleset")
