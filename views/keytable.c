@@ -39,7 +39,7 @@ const struct key_binding key_bindings[] = {
     {{'/'}, CMD_FILTER, "filter", "filter", "filter rows; !TEXT inverts", "View", BOTH},
     {{'s'}, CMD_SORT_NEXT, "sort", "sort", "sort by the next column", "View", BOTH},
     {{'S'}, CMD_SORT_REVERSE, "sort-reverse", NULL, "reverse the sort order", "View", BOTH},
-    {{'b'}, CMD_BY, "by", "by", "group nodes; slot map mode", "View", BOTH},
+    {{'b'}, CMD_BY, "by", "by", "grouping; slot mode; map/tree", "View", BOTH},
     {{'e'}, CMD_ALL_EVENTS, "all-events", NULL, "show or hide minor events", "View", BOTH},
     {{KEYC_SPACE}, CMD_FREEZE, "freeze", "freeze", "freeze or unfreeze the screen", "View", KEYS_LIVE},
     {{'+'}, CMD_FASTER, "faster", NULL, "poll more often", "View", KEYS_LIVE},
@@ -47,7 +47,7 @@ const struct key_binding key_bindings[] = {
     {{'r'}, CMD_REFRESH, "refresh", NULL, "poll every node now", "View", BOTH},
 
     {{'1'}, CMD_SCREEN_1, "dashboard", NULL, "dashboard: overview", "Screens", BOTH},
-    {{'2'}, CMD_SCREEN_2, "topology", NULL, "topology: masters and replicas", "Screens", BOTH},
+    {{'2'}, CMD_SCREEN_2, "topology", NULL, "topology: hosts and network", "Screens", BOTH},
     {{'3'}, CMD_SCREEN_3, "replication", NULL, "replication: lag and backlog", "Screens", BOTH},
     {{'4'}, CMD_SCREEN_4, "slots", NULL, "slots: the cluster's slot map", "Screens", BOTH},
     {{'5'}, CMD_SCREEN_5, "events", NULL, "events: the live log", "Screens", BOTH},

@@ -107,6 +107,8 @@ libviews_a_SOURCES += \
 	views/slots/slots_table.c
 
 libviews_a_SOURCES += \
+	views/topology/map.c views/topology/map.h \
+	views/topology/map_draw.c \
 	views/topology/topology.c views/topology/topology.h \
 	views/topology/topology_draw.c \
 	views/topology/topology_rows.c \

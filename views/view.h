@@ -150,7 +150,7 @@ bool view_takes(const struct view *v, enum command cmd);
 /* The stock handling of the moving commands on v->list. */
 unsigned view_list_act(struct view *v, enum command cmd);
 
-extern const struct view_ops agreement_view, doctor_view, topology_view, replication_view, slots_view, events_view,
+extern const struct view_ops agreement_view, doctor_view, map_view, topology_view, replication_view, slots_view, events_view,
 	fleet_view, nodes_view, node_view, last_failover_view, failovers_view;
 /* What Enter does to the selected group of nodes: "open" or "close"; NULL: none is selected. */
 const char *nodes_view_enter(const struct view *v);

@@ -152,10 +152,13 @@ static void toggle_events(struct ui *ui, enum command cmd)
 		ui_go_to(ui, events);
 }
 
-static void refuse_by(struct ui *ui, enum command cmd)
+static void toggle_map(struct ui *ui, enum command cmd)
 {
 	(void)cmd;
-	app_notice(ui->app, HEALTH_UNKNOWN, "%s cannot be grouped: go to Nodes or Slots", ui_focused_view(ui)->ops->title);
+	if (ui->current == SCREEN_MAP || ui->current == SCREEN_TREE)
+		ui_show(ui, ui->current == SCREEN_MAP ? SCREEN_TREE : SCREEN_MAP);
+	else
+		app_notice(ui->app, HEALTH_UNKNOWN, "%s cannot be grouped: go to Nodes or Slots", ui_focused_view(ui)->ops->title);
 }
 
 static void pick_theme(struct ui *ui, enum command cmd)
@@ -222,7 +225,7 @@ static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 	[CMD_PREV_DEPLOYMENT] = move_deployment,
 	[CMD_SORT_NEXT] = refuse_to_sort,
 	[CMD_SORT_REVERSE] = refuse_to_sort,
-	[CMD_BY] = refuse_by,
+	[CMD_BY] = toggle_map,
 	[CMD_ALL_EVENTS] = toggle_events,
 	[CMD_THEME] = pick_theme,
 	[CMD_WRITE] = write_report,

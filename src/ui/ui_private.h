@@ -20,8 +20,10 @@
 /* Rows of the table of screens; the one of a key is found by ui_screen_of. */
 enum {
 	SCREEN_DASHBOARD = 0,
+	SCREEN_TREE,
 	SCREEN_NODE = 10,
 	SCREEN_ROLL = 12,
+	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first */
 	SCREEN_LOAD,
 	SCREEN_LOAD_PANES, /* the first of them */
 	SCREEN_COUNT = SCREEN_LOAD_PANES + LOAD_PANES

@@ -21,6 +21,7 @@ const struct ui_screen ui_screens[] = {
 	{ '\0', CMD_NONE, "Node", "Node", &node_view, true }, /* SCREEN_NODE: of the node in the context */
 	{ '\0', CMD_NONE, "Last failover", "Failover", &last_failover_view, true }, /* a pane alone */
 	{ '\0', CMD_NONE, "Rolling restart", "Roll", &roll_view, false }, /* SCREEN_ROLL */
+	{ '\0', CMD_NONE, "Topology", "Topo", &map_view, false }, /* SCREEN_MAP */
 	{ 'L', CMD_SCREEN_LOAD, "Load", "Load", NULL, false }, /* SCREEN_LOAD, and its panes */
 	{ '\0', CMD_NONE, "Masters", "", &load_masters_view, false },
 	{ '\0', CMD_NONE, "Causes", "", &load_causes_view, false },
@@ -103,6 +104,7 @@ static int tab_spare(enum command cmd, bool applies)
 size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active)
 {
 	size_t count = 0, shown = ui_screen_below(ui);
+	shown = shown == SCREEN_MAP ? SCREEN_TREE : shown;
 	*active = SCREEN_COUNT;
 	for (size_t i = 0; i < SCREEN_COUNT; i++) {
 		if (ui_screens[i].key == '\0' || !ui_screen_exists(i))
@@ -244,7 +246,7 @@ void ui_go_to(struct ui *ui, size_t screen)
 	}
 	if (screen == SCREEN_LOAD && ui->current != SCREEN_LOAD)
 		ui_load_open(ui);
-	ui_show(ui, screen);
+	ui_show(ui, screen == SCREEN_TREE ? SCREEN_MAP : screen);
 	ui->node_id = 0;
 	ui->back_count = 0;
 }

@@ -116,7 +116,7 @@ check "the screen is calm again" wait_lacks '→.* 0-1499'
 cli "$a" config set rdb-key-save-delay 10000 >/dev/null # it is ended before its time
 migrate 1500 2999 >/dev/null
 wait_for 60 "+slot-migration" event_has +slot-migration "1500-2999"
-screen_keys 2
+screen_keys 2 b
 check "the master's row" wait_node "$a" master
 another_is() {
 	[ "$(selected_line)" != "$1" ]

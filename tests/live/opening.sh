@@ -99,7 +99,7 @@ sleep_off() {
 }
 wait_for 60 "the first row" sleep_off
 check "a double click opens" eval 'click "$FOURTH" 0 twice; wait_screen "^┌ Node  127.0.0.1:$FOURTH" 60'
-screen_keys 2
+screen_keys 2 b
 wait_screen '^┌ Topology' 60
 check "topology cannot be sorted, and says so" eval 'click "node "; wait_screen "Topology cannot be sorted" 60'
 

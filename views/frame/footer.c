@@ -50,8 +50,9 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 		return v && v->ops->uses_filter;
 	case CMD_ENTER:
 	case CMD_SORT_NEXT:
-	case CMD_BY:
 		return v && view_takes(v, command);
+	case CMD_BY:
+		return v && (view_takes(v, command) || (v->ops == &topology_view && !c->dashboard));
 	case CMD_BACK:
 		return (c->node_id != 0 && !c->dashboard) || (v && v->filter[0]);
 	case CMD_NEXT_PANE:

@@ -342,6 +342,7 @@ const struct view_ops topology_view = {
     .rebuild = topology_rebuild,
     .draw = topology_draw,
     .takes = topology_takes,
+    .by_hint = "map",
     .act = topology_act,
     .wanted_height = topology_wanted_height,
     .selection = topology_selection,

@@ -1,0 +1,346 @@
+/* Builds the places, their lines and the matrix from the reachability model. */
+#include "config.h"
+
+#include "views/topology/map.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "analysis/health/down_since.h"
+#include "analysis/reach/cause.h"
+#include "analysis/reach/edges.h"
+#include "analysis/reach/hosts.h"
+#include "base/mem.h"
+#include "base/text.h"
+
+#define UNFOLDED_HOSTS_MAX   9
+#define UNFOLDED_SERVERS_MAX 64
+#define PROBLEM_HOSTS_MAX    4 /* more are folded by zone too */
+#define FOLDED_LINES_MAX     4
+#define ID_SUMMARY           ((uint64_t)1 << 32)
+
+struct host_place {
+	size_t place;
+	bool has_problem;
+	enum root_kind cause;
+};
+
+struct builder {
+	struct map *map;
+	const struct view_context *c;
+	const struct deployment *d;
+	struct reach_hosts hosts;
+	struct host_place *of_host;
+};
+
+static struct map *map_of(struct view *v)
+{
+	return (struct map *)(void *)v;
+}
+
+static const struct node *member(const struct builder *b, size_t i)
+{
+	return b->hosts.of_member[i] != REACH_NO_HOST ? model_node(b->c->model, b->d->member_ids[i])
+						      : NULL;
+}
+
+/* --- places ----------------------------------------------------------------------------------- */
+
+static size_t mark_problem_hosts(struct builder *b)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < b->d->member_count; i++) {
+		const struct node *n = member(b, i);
+		const struct root_cause *cause = n ? root_cause_of_node(b->c->model, n) : NULL;
+		struct host_place *host;
+
+		if (!n || (!cause && n->link.lost_ms == 0))
+			continue;
+		host = &b->of_host[b->hosts.of_member[i]];
+		count += !host->has_problem;
+		host->has_problem = true;
+		host->cause = cause ? cause->kind : host->cause;
+	}
+	return count;
+}
+
+static void add_host(struct builder *b, size_t index, size_t at)
+{
+	static const char *const states[ROOT_COUNT] = {[ROOT_ZONE_DOWN] = "SILENT",
+						       [ROOT_HOST_DOWN] = "SILENT",
+						       [ROOT_PARTITION] = "CUT OFF",
+						       [ROOT_ZONE_ISOLATED] = "CUT OFF",
+						       [ROOT_HOST_ISOLATED] = "CUT OFF"};
+	const struct reach_host *host = &b->hosts.items[index];
+	struct map_place *place = &b->map->places[at];
+	struct arena *texts = &b->map->view.texts;
+	const char *state = states[b->of_host[index].cause];
+
+	b->of_host[index].place = at;
+	if (place->host_count++ == 0) {
+		place->name = arena_copy(texts, node_short_host(b->c->model, host->first));
+		place->note = host->zone ? arena_format(texts, "zone %s", host->zone) : "";
+		place->state = state;
+		return;
+	}
+	if (place->host_count == 2)
+		place->name = at + 1 == MAP_PLACES_MAX        ? "more"
+			      : host->zone                    ? place->note
+			      : b->of_host[index].has_problem ? "affected"
+							      : "others";
+	if (!state || !place->state || strcmp(state, place->state) != 0)
+		place->state = NULL;
+}
+
+/* Adds the hosts that have a problem, or those that have none. */
+static void add_hosts(struct builder *b, bool with_problem, bool by_zone)
+{
+	const struct reach_host *previous = NULL;
+
+	for (size_t i = 0; i < b->hosts.count; i++) {
+		if (b->of_host[i].has_problem != with_problem)
+			continue;
+		if (!(by_zone && previous && reach_same_zone(previous, &b->hosts.items[i])) &&
+		    b->map->place_count < MAP_PLACES_MAX)
+			b->map->place_count++;
+		add_host(b, i, b->map->place_count - 1);
+		previous = &b->hosts.items[i];
+	}
+}
+
+static void add_places(struct builder *b)
+{
+	size_t problem_hosts = mark_problem_hosts(b);
+
+	if (b->hosts.count > UNFOLDED_HOSTS_MAX) {
+		add_hosts(b, true, problem_hosts > PROBLEM_HOSTS_MAX);
+		add_hosts(b, false, true);
+		return;
+	}
+	for (size_t i = 0; i < b->hosts.count; i++)
+		add_host(b, i, b->map->place_count++);
+}
+
+/* --- lines ------------------------------------------------------------------------------------ */
+
+static void add_line(struct map *map, uint64_t id, struct map_line line)
+{
+	map->lines = mem_grow(map->lines, &map->line_cap, map->line_count + 1, sizeof(*map->lines));
+	map->lines[map->line_count++] = line;
+	list_add(&map->view.list, id);
+}
+
+static const char *role_text(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	if (n->is_sentinel)
+		return "Sentinel";
+	return g && node_says_master(n) && !node_is_master_of(m, n, g) ? "second master"
+								       : role_name(node_role(m, n));
+}
+
+static const char *state_text(const struct model *m, const struct node *n)
+{
+	static const char *const texts[] = {[OWN_ANSWERS] = "",
+					    [OWN_UNDECIDED] = " silent",
+					    [OWN_REFUSED] = " closed",
+					    [OWN_HUNG] = " hangs",
+					    [OWN_TIMEOUT] = " silent"};
+
+	if (node_says_replica(n) && n->info.master_link_up == 0)
+		return " no link";
+	return n->link.lost_ms != 0 ? texts[reach_own_state(m, n)] : "";
+}
+
+static bool describe(const struct builder *b, const struct map_place *place, const struct node *n,
+		     char text[static SENTENCE_BYTES])
+{
+	const struct model *m = b->c->model;
+
+	if (place->host_count > 1 || node_label(n, NODE_NAME) || node_label(n, NODE_HOST) ||
+	    n->addr.port == 0)
+		text_format(text, SENTENCE_BYTES, "%s", node_short_name(m, n));
+	else
+		text_format(text, SENTENCE_BYTES, "%-5u", n->addr.port);
+	text_append(text, SENTENCE_BYTES, " %s%s", role_text(m, n), state_text(m, n));
+	return view_matches_node(&b->map->view, b->c, n->id, text);
+}
+
+static void add_summary(struct map *map, size_t at, size_t count, bool is_up)
+{
+	if (count > 0 && !map->view.filter[0])
+		add_line(map, ID_SUMMARY + 2 * at + is_up,
+			 (struct map_line){.health = is_up ? HEALTH_OK : HEALTH_CRITICAL,
+					   .text = arena_format(&map->view.texts, "%zu server%s %s",
+								count, count == 1 ? "" : "s",
+								is_up ? "up" : "silent")});
+}
+
+static void add_lines(struct builder *b, size_t at)
+{
+	struct map *map = b->map;
+	struct map_place *place = &map->places[at];
+	const struct map_cell *own = &map->cells[map->place_count][at];
+	bool lists_all = map->view.filter[0] || own->working + own->lost <= FOLDED_LINES_MAX ||
+			 (place->host_count == 1 && b->d->member_count <= UNFOLDED_SERVERS_MAX);
+	size_t folded[2] = {0, 0};
+	char text[SENTENCE_BYTES];
+
+	place->first_line = map->line_count;
+	for (size_t k = 0; k < 2 * b->d->member_count; k++) { /* data nodes, then Sentinels */
+		size_t i = k % b->d->member_count;
+		const struct node *n = member(b, i);
+
+		if (!n || b->of_host[b->hosts.of_member[i]].place != at ||
+		    n->is_sentinel != (k != i))
+			continue;
+		if (!lists_all && (n->link.lost_ms == 0 || own->lost > FOLDED_LINES_MAX))
+			folded[n->link.state == LINK_UP]++;
+		else if (describe(b, place, n, text))
+			add_line(
+			    map, n->id,
+			    (struct map_line){
+				n->id, n->group_id,
+				node_row_health(b->c->model, n,
+						node_lead(b->c->model, n, b->c->now_ms).health),
+				arena_copy(&map->view.texts, text)});
+	}
+	add_summary(map, at, folded[false], false);
+	add_summary(map, at, folded[true], true);
+	place->line_count = map->line_count - place->first_line;
+	if (place->host_count > 1)
+		place->note = arena_format(&map->view.texts, "%zu hosts", place->host_count);
+}
+
+/* --- the matrix ------------------------------------------------------------------------------- */
+
+static void count_loss(struct map_cell *cell, int64_t since_ms)
+{
+	cell->lost++;
+	if (since_ms != 0 && (cell->since_ms == 0 || since_ms < cell->since_ms))
+		cell->since_ms = since_ms;
+}
+
+static void count_edge(void *owner, const struct reach_edge *e)
+{
+	struct builder *b = owner;
+	size_t from = reach_host_index(&b->hosts, e->from), to = reach_host_index(&b->hosts, e->to);
+	bool is_ping = e->source == REACH_SENTINEL || e->source == REACH_BUS;
+	struct map_cell *cell;
+
+	if (from == REACH_NO_HOST || e->state == REACH_WAITING)
+		return;
+	cell = &b->map->cells[b->of_host[from].place][b->of_host[to].place];
+	if (is_ping && !cell->has_pings)
+		*cell = (struct map_cell){.has_pings = true};
+	if (is_ping != cell->has_pings)
+		return;
+	if (e->state == REACH_OK)
+		cell->working++;
+	else
+		count_loss(cell, e->since_ms);
+}
+
+static void count_connections(struct builder *b, const struct node *n, size_t place)
+{
+	struct map_cell *own = &b->map->cells[b->map->place_count][place];
+
+	reach_edges_to(b->c->model, n, count_edge, b);
+	if (reach_own_state(b->c->model, n) == OWN_ANSWERS) {
+		own->working++;
+		own->rtt_us =
+		    n->link.least_rtt_us > own->rtt_us ? n->link.least_rtt_us : own->rtt_us;
+	} else if (n->link.lost_ms != 0) {
+		count_loss(own, node_unresponsive_since(n));
+	}
+}
+
+/* --- the view --------------------------------------------------------------------------------- */
+
+static void build(struct builder *b)
+{
+	reach_hosts_of(b->c->model, b->d, &b->hosts);
+	b->of_host = mem_alloc((b->hosts.count + 1) * sizeof(*b->of_host));
+	add_places(b);
+	for (size_t i = 0; i < b->d->member_count; i++)
+		if (member(b, i))
+			count_connections(b, member(b, i), b->of_host[b->hosts.of_member[i]].place);
+	for (size_t i = 0; i < b->map->place_count; i++)
+		add_lines(b, i);
+	free(b->of_host);
+	reach_hosts_free(&b->hosts);
+}
+
+static void map_rebuild(struct view *v, const struct view_context *c)
+{
+	struct builder b = {
+	    .map = map_of(v), .c = c, .d = model_deployment(c->model, c->deployment_id)};
+
+	arena_clear(&v->texts);
+	memset(b.map->places, 0, sizeof(b.map->places));
+	memset(b.map->cells, 0, sizeof(b.map->cells));
+	b.map->place_count = b.map->line_count = 0;
+	list_begin(&v->list);
+	if (b.d)
+		build(&b);
+	list_end(&v->list);
+	v->stale = false;
+}
+
+size_t map_selected_place(const struct map *map)
+{
+	for (size_t i = 0; i < map->place_count; i++)
+		if (map->view.list.selected < map->places[i].first_line + map->places[i].line_count)
+			return i;
+	return 0;
+}
+
+static unsigned map_act(struct view *v, const struct view_context *c, enum command cmd)
+{
+	const struct map_place *place = &map_of(v)->places[map_selected_place(map_of(v))];
+	size_t beside =
+	    cmd == CMD_LEFT ? place->first_line - 1 : place->first_line + place->line_count;
+
+	(void)c;
+	if (cmd == CMD_BACK)
+		return view_drop_filter(v) ? EFFECT_REDRAW : EFFECT_NONE;
+	if (cmd != CMD_LEFT && cmd != CMD_RIGHT)
+		return view_list_act(v, cmd);
+	if (beside < v->list.count)
+		list_select_id(&v->list, v->list.ids[beside]);
+	return EFFECT_REDRAW;
+}
+
+static void map_selection(const struct view *v, struct selection *out)
+{
+	const struct map *map = (const struct map *)(const void *)v;
+
+	if (v->list.selected >= map->line_count)
+		return;
+	out->node_id = map->lines[v->list.selected].node_id;
+	out->group_id = map->lines[v->list.selected].group_id;
+}
+
+static void map_done(struct view *v)
+{
+	free(map_of(v)->lines);
+}
+
+static const enum command takes[] = {CMD_ENTER, CMD_BY, CMD_LEFT, CMD_RIGHT, CMD_NONE};
+
+const struct view_ops map_view = {
+    .name = "map",
+    .title = "Topology",
+    .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
+    .state_size = sizeof(struct map),
+    .uses_filter = true,
+    .takes = takes,
+    .by_hint = "tree",
+    .done = map_done,
+    .rebuild = map_rebuild,
+    .draw = map_draw,
+    .act = map_act,
+    .selection = map_selection,
+};
