@@ -100,7 +100,8 @@ void screen_svg(const struct screen *s, struct buf *out)
 	    "%.1f %d\" "
 	    "font-family=\"ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace\" "
 	    "font-size=\"14\" shape-rendering=\"crispEdges\" "
-	    "xml:space=\"preserve\">\n<rect width=\"100%%\" height=\"100%%\" fill=\"#%06x\"/>\n",
+	    "xml:space=\"preserve\">\n<style>text { white-space: pre }</style>\n"
+	    "<rect width=\"100%%\" height=\"100%%\" fill=\"#%06x\"/>\n",
 	    width, height, width, height, BACKGROUND);
 	for (int y = 0; y < s->height; y++)
 		add_row(s, y, out);
