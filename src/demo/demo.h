@@ -1,7 +1,7 @@
 /* --demo: throw-away local deployments with real servers, watched like any other.
  *
  * demo_start forks a guard process of its own session, which starts the servers, feeds them a
- * light write load and takes commands (kill, pause, resume, start or restart of a node by port) from
+ * light write load and takes commands (kill, lag, pause, resume, start or restart of a node by port) from
  * demo_request and from a FIFO in the demo's directory.
  *
  * The guard holds one end of a pipe: when redoubt ends, in whatever way, the

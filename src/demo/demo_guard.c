@@ -46,7 +46,7 @@ struct guard {
 	struct demo_folder folder;
 	int socket_fd, signal_fd, fifo_fd;
 	int turn_fd; /* locked while free ports are picked and taken */
-	pid_t former, load; /* 0: not running */
+	pid_t former, load, lag; /* 0: not running */
 	bool ready, ending;
 	char line[LINE_BYTES]; /* a command that is not whole yet */
 	size_t line_len;
@@ -296,6 +296,8 @@ static void child_ended(struct guard *guard, pid_t pid, int status)
 		former_ended(guard, status);
 		return;
 	}
+	if (pid == guard->lag)
+		guard->lag = 0;
 	if (pid == guard->load) {
 		guard->load = 0;
 		log_line(guard, "the load ended");
@@ -322,7 +324,7 @@ static bool anything_runs(const struct guard *guard)
 		if (guard->plan.nodes[i].pid)
 			return true;
 	}
-	return guard->former || guard->load;
+	return guard->former || guard->load || guard->lag;
 }
 
 /* Common to the children that are not servers: true in the child. */
@@ -440,6 +442,19 @@ static void command_restart(struct guard *guard, struct demo_node *node, struct 
 	command_start(guard, node, answer);
 }
 
+static void command_lag(struct guard *guard, struct demo_node *node, struct buf *answer)
+{
+	if (guard->lag) {
+		buf_addstr(answer, "must wait: a replica is lagging already");
+		return;
+	}
+	if (fork_helper(guard, &guard->lag)) {
+		close(guard->socket_fd);
+		demo_lag_run(&guard->plan, node);
+	}
+	buf_addf(answer, "lags in waves for %d s", DEMO_LAG_S);
+}
+
 struct command {
 	const char *name;
 	void (*run)(struct guard *guard, struct demo_node *node, struct buf *answer);
@@ -447,6 +462,7 @@ struct command {
 
 static const struct command COMMANDS[] = {
 	{ "kill", command_kill },
+	{ "lag", command_lag },
 	{ "pause", command_pause },
 	{ "resume", command_resume },
 	{ "start", command_start },
@@ -660,6 +676,8 @@ static void end(struct guard *guard)
 	guard->ending = true;
 	if (guard->former)
 		kill(guard->former, SIGKILL);
+	if (guard->lag)
+		kill(guard->lag, SIGKILL);
 	if (guard->load)
 		kill(guard->load, SIGKILL);
 	/* TERM first: a stopped process takes it the moment it goes on. */

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/time.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "demo/demo_servers.h"
 #include "base/clock.h"
@@ -20,6 +21,10 @@
 #define KEY_NUMBERS 2000
 #define TAG_COUNT   8
 #define TAG_BYTES   8
+/* A pause also holds the Sentinels' commands, so it must end before down-after. */
+#define LAG_PAUSE_MS 4000
+#define LAG_WAVE_MS  6000
+#define LAG_BATCH    20 /* large values a tick: about half of the backlog in one pause */
 
 struct target {
 	redisContext *link;
@@ -33,6 +38,7 @@ struct load {
 	char value[VALUE_BYTES];
 	unsigned tick;
 	uint32_t seed;
+	bool is_heavy;
 };
 
 /* CRC-16/XMODEM, which the cluster specification takes for key slots. */
@@ -102,6 +108,8 @@ static void append_write(struct load *load, const struct demo_node *node, redisC
 	/* One in sixteen is large: not all traffic is alike. */
 	if (next_random(load) % 16 == 0)
 		bytes += next_random(load) % (VALUE_BYTES - 216);
+	if (load->is_heavy)
+		bytes = VALUE_BYTES;
 	if (node->shard >= 0)
 		snprintf(key, sizeof key, "demo:{%s}:%u",
 			 load->tags[node->shard][next_random(load) % TAG_COUNT], number);
@@ -115,7 +123,7 @@ static void write_batch(struct load *load, const struct demo_node *node, struct 
 {
 	unsigned phase = load->tick % WAVE_TICKS;
 	unsigned rise = phase < WAVE_TICKS / 2 ? phase : WAVE_TICKS - phase;
-	unsigned count = 1 + rise * (MAX_BATCH - 1) / (WAVE_TICKS / 2);
+	unsigned count = load->is_heavy ? LAG_BATCH : 1 + rise * (MAX_BATCH - 1) / (WAVE_TICKS / 2);
 	bool refused = false;
 
 	for (unsigned i = 0; i < count; i++)
@@ -165,21 +173,51 @@ static void serve_target(struct load *load, size_t i)
 	write_batch(load, node, target);
 }
 
-_Noreturn void demo_load_run(const struct demo_plan *plan)
+static void load_init(struct load *load, const struct demo_plan *plan)
 {
-	static struct load load;
+	*load = (struct load){ .plan = plan, .seed = 1 };
+	memset(load->value, 'x', sizeof load->value);
+	find_tags(load);
+	for (size_t i = 0; i < plan->node_count; i++)
+		load->targets[i].away_until_ms = 1;
+}
+
+/* Writes to the master of `replica`; if that is NULL, to all masters. */
+static void load_tick(struct load *load, const struct demo_node *replica)
+{
 	const struct timespec tick = { .tv_nsec = TICK_MS * 1000000L };
 
-	load.plan = plan;
-	load.seed = 1;
-	memset(load.value, 'x', sizeof load.value);
-	find_tags(&load);
-	for (size_t i = 0; i < plan->node_count; i++)
-		load.targets[i].away_until_ms = 1;
-	for (;;) {
-		for (size_t i = 0; i < plan->node_count; i++)
-			serve_target(&load, i);
-		load.tick++;
-		nanosleep(&tick, NULL);
+	for (size_t i = 0; i < load->plan->node_count; i++)
+		if (!replica || load->plan->nodes[i].shard == replica->shard)
+			serve_target(load, i);
+	load->tick++;
+	nanosleep(&tick, NULL);
+}
+
+_Noreturn void demo_load_run(const struct demo_plan *plan)
+{
+	struct load load;
+
+	load_init(&load, plan);
+	for (;;)
+		load_tick(&load, NULL);
+}
+
+_Noreturn void demo_lag_run(const struct demo_plan *plan, const struct demo_node *replica)
+{
+	struct load load;
+
+	load_init(&load, plan);
+	load.is_heavy = true;
+	for (int wave = 0; wave < DEMO_LAG_S * 1000 / LAG_WAVE_MS; wave++) {
+		int64_t end_ms = clock_mono_ms() + LAG_WAVE_MS;
+		struct target paused = { 0 };
+
+		if (open_link(&load, replica, &paused) && !is_master(&paused) && paused.link)
+			freeReplyObject(redisCommand(paused.link, "CLIENT PAUSE %d WRITE", LAG_PAUSE_MS));
+		go_away(&paused, true);
+		while (clock_mono_ms() < end_ms)
+			load_tick(&load, replica);
 	}
+	_exit(0);
 }

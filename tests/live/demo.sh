@@ -135,6 +135,10 @@ other_nodes() {
 }
 others=$(other_nodes)
 type_line "node 127.0.0.1:$replica"
+check "the menu offers a lag" menu_runs lag k k k
+screen_keys 3
+check "the replica's bar grows" wait_screen "│$replica .*■■" 60
+type_line "node $replica"
 for step in 'hang paused k' 'resume running k' 'kill down k k' 'restart running'; do
 	read -ra words <<<"$step"
 	check "the menu offers ${words[0]}" menu_runs "${words[0]}" "${words[@]:2}"

@@ -11,12 +11,15 @@
 #define RUNNING (1u << DEMO_STATE_RUNNING)
 #define HUNG    (1u << DEMO_STATE_PAUSED)
 #define DOWN    (1u << DEMO_STATE_DOWN)
+#define REPLICA (1u << 3) /* running as a replica, with CLIENT PAUSE WRITE */
 
 static const struct operation {
 	const char *name; /* command for the demo's supervisor process */
 	unsigned states;  /* server states in which the menu offers the operation */
 	const char *label, *effect, *help;
 } operations[] = {
+    {"lag", REPLICA, "Demo: lag replica", "CLIENT PAUSE at",
+     "pauses the replica repeatedly under heavy writes; watch screen 3"},
     {"kill", RUNNING | HUNG, "Demo: kill server", "SIGKILL to",
      "simulates a crash; a master is failed over after about 5 s"},
     {"pause", RUNNING, "Demo: hang server", "SIGSTOP to",
@@ -33,6 +36,17 @@ static const struct demo_server *server_at(const struct app *app, uint16_t port)
 		if (app->demo_status.servers[i].port == port)
 			return &app->demo_status.servers[i];
 	return NULL;
+}
+
+static unsigned states_of(const struct app *app, const struct demo_server *server)
+{
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_node(app->model, &cursor));)
+		if (n->addr.port == server->port && server->state == DEMO_STATE_RUNNING &&
+		    node_says_replica(n) && node_version_from(n, 6, 2))
+			return RUNNING | REPLICA;
+	return 1u << server->state;
 }
 
 /* All deployments of a demo have the settings of the command line. */
@@ -59,7 +73,7 @@ bool app_demo_entry(const struct app *app, uint16_t port, size_t index, struct m
 	for (size_t i = 0; server && i < OPERATIONS; i++) {
 		const struct operation *op = &operations[i];
 
-		if (!(op->states & 1u << server->state))
+		if (!(op->states & states_of(app, server)))
 			continue;
 		if (index-- > 0)
 			continue;

@@ -1,4 +1,4 @@
-/* The entries of the action menu that kill, hang and restart a server of --demo. They send no
+/* The entries of the action menu that slow down, kill, hang and restart a server of --demo. They send no
  * command to a server and no signal: they ask the demo's guard, which acts only on its children. */
 #ifndef DEMO_APP_DEMO_H
 #define DEMO_APP_DEMO_H
