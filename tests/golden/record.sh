@@ -4,6 +4,11 @@
 # difference. Needs what the live tests need; REDOUBT names the program that records.
 # Functions are called through wait_for.
 # shellcheck disable=SC2317
+# The recordings hosts/* need root, for a network and a hosts file of their own.
+if [[ -z ${OWN_NETWORK:-} && $* == *hosts/* ]]; then
+	OWN_NETWORK=1 exec unshare --net --mount bash "$0" "$@"
+fi
+[ -z "${OWN_NETWORK:-}" ] || ip link set lo up
 # shellcheck source-path=SCRIPTDIR source=../live/lib.sh
 . "$(dirname "$0")/../live/lib.sh"
 need_redoubt
@@ -612,6 +617,99 @@ is_covered() {
 	[[ $(cli "$1" cluster info) == *cluster_state:ok* ]]
 }
 
+# --- separate hosts, with the same ports on each ---------------------------------------------------
+
+# at_host N PORT COMMAND...
+at_host() {
+	"$REDIS_CLI" -h "${IPS[$1]}" -p "$2" "${@:3}"
+}
+
+# host_says REGEX N PORT COMMAND...
+host_says() {
+	[[ $(at_host "${@:2}") =~ $1 ]]
+}
+
+# start_at N PORT LINE...
+start_at() {
+	local mode=()
+	[ "$2" != 26379 ] || mode=(--sentinel)
+	rm -rf "${WORK:?}/$1-$2" && mkdir "$WORK/$1-$2"
+	printf '%s\n' "port $2" "bind ${IPS[$1]}" "bind-source-addr ${IPS[$1]}" "protected-mode no" "${@:3}" >"$WORK/$1-$2/node.conf"
+	launch_node "$1-$2" "${mode[@]}"
+	wait_for 30 "${IPS[$1]} answers" host_says PONG "$1" "$2" ping || bail "a server starts"
+}
+
+make_hosts() {
+	local n
+	mkdir -p "$WORK/hosts"
+	for n in "${!NODE_PID[@]}"; do kill_node "$n"; done
+	for n in 0 1 2; do
+		ip address replace "${IPS[n]}" dev lo
+		echo "${IPS[n]} ${NAMES[n]}"
+	done >"$WORK/hosts/file"
+	mount --bind "$WORK/hosts/file" /etc/hosts || bail "the hosts file is replaced"
+}
+
+# host_fails NAME: a replica lags, then the master and its Sentinel are killed.
+host_fails() {
+	local n follows=()
+	make_hosts
+	for n in 0 1 2; do
+		start_at $n 6379 "replica-announce-ip ${NAMES[n]}" "${follows[@]}"
+		follows=("replicaof ${NAMES[0]} 6379")
+	done
+	wait_for 60 "the replicas are in sync" host_says 'online.*online' 0 6379 info replication
+	for n in 0 1 2; do
+		start_at $n 26379 "sentinel resolve-hostnames yes" "sentinel announce-hostnames yes" "sentinel announce-ip ${NAMES[n]}" \
+			"sentinel monitor mymaster ${NAMES[0]} 6379 2" "sentinel down-after-milliseconds mymaster 5000"
+	done
+	for n in 0 1 2; do wait_for 60 "the Sentinels meet" host_says 'OK 3' $n 26379 sentinel ckquorum mymaster; done
+	start_recording "$1" "[${NAMES[1]}]:26379"
+	await_well "$1"
+	at_host 0 6379 -r 120 -i 0.1 set session "$(printf %012000d 0)" >/dev/null &
+	let_pass 6
+	at_host 2 6379 client pause 4000 write >/dev/null
+	wait $!
+	kill_node 0-6379
+	kill_node 0-26379
+	await +failover-end 120
+	let_pass 8
+	end_recording "$1"
+}
+
+hosts_kubernetes() {
+	IPS=(10.77.11.104 10.77.12.217 10.77.13.35)
+	NAMES=(sessions-redis-node-{0,1,2}.sessions-redis-headless.payments.svc.cluster.local)
+	host_fails hosts/kubernetes
+}
+
+hosts_ipv6() {
+	IPS=(2001:db8:77:11:5054:ff:fe3a:104 2001:db8:77:12:5054:ff:fe91:217 2001:db8:77:13:5054:ff:fe0c:35)
+	NAMES=("${IPS[@]}")
+	host_fails hosts/ipv6
+}
+
+# A cluster loses a host, with a master and the replica of another one.
+hosts_ipv4() {
+	local n port
+	IPS=(10.177.211.104 10.177.212.217 10.177.213.135)
+	NAMES=("${IPS[@]}")
+	make_hosts
+	for n in 0 1 2; do
+		for port in 6379 6380; do start_at $n $port "cluster-enabled yes" "cluster-node-timeout 5000" "repl-ping-replica-period 1"; done
+	done
+	"$REDIS_CLI" --cluster create "${IPS[@]/%/:6379}" "${IPS[@]/%/:6380}" --cluster-replicas 1 --cluster-yes >/dev/null
+	for n in 0 1 2; do wait_for 60 "the replicas are in sync" host_says online $n 6379 info replication; done
+	start_recording hosts/ipv4 "${IPS[1]}:6379"
+	await_well hosts/ipv4
+	let_pass 4
+	kill_node 0-6379
+	kill_node 0-6380
+	await +slots-moved 120
+	let_pass 6
+	end_recording hosts/ipv4
+}
+
 if [ $# -eq 0 ]; then
 	set -- sentinel-crash sentinel-manual sentinel-lag sentinel-split cluster-crash plain-chain fleet refused \
 		valkey-crash valkey-cluster drills after shard kept roll endpoint operator
@@ -622,6 +720,7 @@ for name; do
 		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint | operator)
 		"${name//-/_}"
 		;;
+	hosts/kubernetes | hosts/ipv4 | hosts/ipv6) "${name/\//_}" ;;
 	*) bail "there is no recording $name" ;;
 	esac
 done
