@@ -54,7 +54,7 @@ screen_redoubt 80x24 "127.0.0.1:$SENTINEL"
 wait_screen "$REPLICA +replica" 60
 wait_for 60 "the Sentinel knows the replica" sentinel_has_read_replicas "$SENTINEL"
 kill_node "$MASTER"
-check "line 2 says to press f for the second set" wait_screen "NO MASTER.*$HINT" 60
+check "line 2 says to press f for the second set" wait_for 60 "the advice" status_has "NO MASTER.*$HINT"
 screen_keys f
 check "and the sheet is for that one" wait_screen "$(prompt_for mymaster)"
 for port in "${!NODE_PID[@]}"; do kill_node "$port"; done

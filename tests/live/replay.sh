@@ -15,7 +15,7 @@ REPLAY=${WIDTH}x28 # the time line has two rows
 
 # The panes: below header, alert line and tabs, above the time line and the hints.
 body() {
-	sed -n '4,25p'
+	sed -n '/^┌/,/^└/p'
 }
 
 dump() {
@@ -67,9 +67,13 @@ freeze() {
 
 # as_live NAME MS: at that moment the recording shows what was seen of those screens.
 as_live() {
-	local screen
+	local screen more
 	for screen in 2 5 3; do
 		dump --at "$(iso "$2")" --keys "$screen" | body >"$WORK/replayed.$screen"
+		# The status of a frozen screen is live, so it can have another height.
+		more=$(($(wc -l <"$WORK/live.$1.$screen") - $(wc -l <"$WORK/replayed.$screen")))
+		[ $more -eq 0 ] || REPLAY=${REPLAY%x*}x$((${REPLAY#*x} + more)) dump --at "$(iso "$2")" --keys "$screen" |
+			body >"$WORK/replayed.$screen"
 		cmp -s "$WORK/live.$1.$screen" "$WORK/replayed.$screen" || return 1
 	done
 }
