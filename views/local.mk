@@ -91,12 +91,14 @@ libviews_a_SOURCES += \
 	views/replication/replication.c \
 	views/replication/replication_draw.c \
 	views/replication/replication_private.h \
+	views/replication/replication_graphs.c \
 	views/replication/replication_words.c
 
 libviews_a_SOURCES += \
 	views/roll/roll.c views/roll/roll.h
 
 libviews_a_SOURCES += \
+	views/series_graph.c views/series_graph.h \
 	views/slots/slots.c \
 	views/slots/slots_cursor.c \
 	views/slots/slots_draw.c \

@@ -12,6 +12,7 @@
 #include "views/view.h"
 
 #define PANE_MIN        4 /* rows: the frame and two lines */
+#define TOPOLOGY_FIRST 7 /* rows for a master and three replicas, before any other pane */
 #define DETAILS_COLUMNS 100
 #define DETAILS_ROWS    23 /* of the dashboard, from which the details appear */
 #define DETAILS_MIN     6
@@ -97,7 +98,7 @@ static void share_rows(const struct plan *plan, struct rect area, int rows[STACK
 		enum part part;
 		int rows;
 	} claims[] = {
-	    {TOPOLOGY, PANE_MIN},
+	    {TOPOLOGY, clamp(topology, PANE_MIN, TOPOLOGY_FIRST)},
 	    {EVENTS, PANE_MIN},
 	    {SLOTS, PANE_MIN},
 	    {NODE, DETAILS_MIN},

@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/series.h"
@@ -17,6 +16,7 @@
 #include "analysis/replication/lag.h"
 #include "tui/graph.h"
 #include "views/node/node_private.h"
+#include "views/series_graph.h"
 
 #define WRAPPED_MAX 40 /* lines of one text: enough for the longest addresses */
 #define TWO_COLUMNS   72 /* facts beside graphs */
@@ -27,8 +27,6 @@
 #define GRAPH_LEAST   44 /* columns of one graph beside another */
 #define GRAPH_NARROW  33 /* the same, where one column would make all graphs low */
 #define GRAPH_LINES   6  /* of a graph with its title, beside other panes */
-#define PLOT_MAX      2000 /* values across the widest screen */
-#define SCALE_WIDTH   9
 #define LABEL_WIDTH   12
 #define ID_LEAST      40 /* columns that an id takes; with less, its beginning */
 #define ID_SHORT      12
@@ -40,10 +38,8 @@ struct node_view {
 	bool found, has_series;
 	bool brief; /* beside other panes */
 	struct series series;
-	int64_t now_ms, hold_ms; /* of the rebuild */
+	struct time_axis axis; /* of the rebuild */
 	double current[SERIES_COUNT]; /* the values that the facts show; negative: unknown */
-	int age, span;           /* cells since the first value, and on the time axis */
-	int64_t start_wall_ms;   /* of the first value */
 	char summary[120];
 	int top, page, height;
 };
@@ -96,30 +92,6 @@ static void fill_current(struct node_view *s, const struct view_context *c, cons
 		s->current[id] = -1;
 }
 
-/* The time axis grows in steps. Until it is full, graphs fill it from the left and do not scroll,
- * so a frame changes only their newest columns. */
-static void fill_span(struct node_view *s, const struct view_context *c, const struct node *n)
-{
-	static const int spans[] = {15, 30, 60, 150, SERIES_CELLS};
-	float values[SERIES_CELLS];
-	size_t step = 0;
-
-	s->age = 1;
-	for (int id = 0; id < SERIES_COUNT; id++) {
-		series_read(n->series, (enum series_id)id, s->now_ms, 0, 1, values, SERIES_CELLS);
-		for (int i = 0; i < SERIES_CELLS - s->age; i++)
-			if (!isnan(values[i]))
-				s->age = SERIES_CELLS - i;
-	}
-	/* With a long interval the oldest cells of a full series may lie between two polls. */
-	if ((int64_t)(SERIES_CELLS - s->age) * SERIES_STEP_MS <= s->hold_ms)
-		s->age = SERIES_CELLS;
-	while (spans[step] < s->age)
-		step++;
-	s->span = spans[step];
-	s->start_wall_ms = model_wall_ms(c->model, (s->now_ms / SERIES_STEP_MS + 1 - s->age) * SERIES_STEP_MS);
-}
-
 static void node_rebuild(struct view *v, const struct view_context *c)
 {
 	struct node_view *s = node_of(v);
@@ -135,52 +107,20 @@ static void node_rebuild(struct view *v, const struct view_context *c)
 		return;
 	s->node_id = n->id;
 	s->group_id = n->group_id;
-	s->now_ms = c->now_ms;
-	s->hold_ms = 2 * c->interval_ms + SERIES_STEP_MS;
 	s->brief = is_brief(c);
 	node_facts_build(&s->facts, c, n, s->brief && !v->filter[0]);
 	if (v->filter[0])
 		node_facts_filter(&s->facts, v);
 	fill_summary(s, n);
 	fill_current(s, c, n);
-	fill_span(s, c, n);
+	s->axis = (struct time_axis){0};
+	time_axis_include(&s->axis, c, n);
 	s->has_series = n->series != NULL;
 	if (s->has_series)
 		s->series = *n->series;
 }
 
 /* --- graphs -------------------------------------------------------------------------------- */
-
-static char *unit_text(enum series_unit unit, double value, char out[UNITS_BYTES])
-{
-	switch (unit) {
-	case UNIT_BYTES:
-		return units_bytes((int64_t)value, out);
-	case UNIT_BYTES_A_SECOND:
-		return units_speed(value, out);
-	case UNIT_PERCENT:
-		snprintf(out, UNITS_BYTES, "%.0f %%", units_percent(value, 100));
-		return out;
-	case UNIT_MS:
-		snprintf(out, UNITS_BYTES, value < 10 ? "%.1f ms" : "%.0f ms", value);
-		return out;
-	case UNIT_NUMBER:
-		break;
-	}
-	return units_count((int64_t)(value + 0.5), out);
-}
-
-/* The end of the scale: 1, 2 or 5 of a power of ten, so that it stands still while values move. */
-static double scale_of(enum series_unit unit, double most)
-{
-	double step = unit == UNIT_MS ? 0.1 : unit == UNIT_NUMBER ? 1 : 1000;
-
-	if (unit == UNIT_PERCENT)
-		return 100;
-	while (step < 1e18 && most > step * 5)
-		step *= 10;
-	return most <= step ? step : most <= 2 * step ? 2 * step : 5 * step;
-}
 
 static bool is_known(const struct series *s, enum series_id id)
 {
@@ -212,51 +152,6 @@ static size_t pick_graphs(const struct node_view *s, enum series_id out[SERIES_C
 	return count;
 }
 
-struct plot {
-	float values[PLOT_MAX];
-	size_t count;
-	float most; /* of what came in, before averages; negative: nothing did */
-};
-
-/* A full graph moves by whole columns, so that old values stay as they are. Returns their number. */
-static size_t read_scrolling(const struct node_view *s, enum series_id id, size_t fit, size_t a_column,
-			     float out[SERIES_CELLS])
-{
-	size_t step = (SERIES_CELLS + fit - 1) / fit, cells = step * a_column;
-	size_t count = SERIES_CELLS / cells * a_column;
-	int64_t column = (s->now_ms / SERIES_STEP_MS + 1) / (int64_t)cells;
-	int64_t end_ms = ((column + 1) * (int64_t)cells - 1) * SERIES_STEP_MS - 1;
-
-	series_read(&s->series, id, end_ms, s->hold_ms, step, out, count);
-	return count;
-}
-
-static void read_plot(const struct node_view *s, enum series_id id, int room, size_t a_column,
-		      struct plot *out)
-{
-	size_t fit = (size_t)room * a_column, count = (size_t)s->span, known = (size_t)s->age;
-	int64_t silent = s->now_ms / SERIES_STEP_MS + 1 - s->series.newest; /* cells */
-	float cells[SERIES_CELLS];
-
-	out->most = -1;
-	out->count = 0;
-	if (!s->has_series)
-		return;
-	series_read(&s->series, id, s->now_ms, s->hold_ms, 1, cells, known);
-	for (size_t i = 0; i < known; i++)
-		if (cells[i] > out->most)
-			out->most = cells[i];
-	if (s->age == SERIES_CELLS)
-		count = known = read_scrolling(s, id, fit, a_column, cells);
-	else if (known > 1) /* the newest cell is still changing */
-		known--;
-	if (s->age < SERIES_CELLS && s->facts.own_stale && silent > 1 && silent < s->age)
-		known = (size_t)(s->age - silent); /* the graph ends with the last reply */
-	out->count = fit < count ? count : fit < PLOT_MAX ? fit : PLOT_MAX;
-	for (size_t i = 0; i < out->count; i++)
-		out->values[i] = i * count / out->count < known ? cells[i * count / out->count] : NAN;
-}
-
 static void draw_graph_title(const struct pane *p, int y, const struct node_view *s,
 			     enum series_id id, float most)
 {
@@ -267,33 +162,16 @@ static void draw_graph_title(const struct pane *p, int y, const struct node_view
 
 	x = pane_text(p, y, x + 2, -1, STYLE_DIM, "now ");
 	x = pane_text(p, y, x, -1, value < 0 ? STYLE_STALE : STYLE_STRONG,
-		      value < 0 ? "?" : unit_text(unit, value, now));
+		      value < 0 ? "?" : series_value_text(unit, value, now));
 	if (most < 0)
 		return;
 	if (peak >= 100 && peak < 1e18)
 		peak = (double)facts_rounded(&s->facts, (int64_t)(peak + 0.5));
-	unit_text(unit, peak > value ? peak : value, max);
+	series_value_text(unit, peak > value ? peak : value, max);
 	if (x + text_width("  max ") + text_width(max) > p->width)
 		return;
 	x = pane_text(p, y, x, -1, STYLE_DIM, "  max ");
 	pane_text(p, y, x, -1, facts_own_role(&s->facts), max);
-}
-
-/* "14:02:10" to "+2m" while the axis grows, then "-10m" to "now". */
-static void draw_axis(const struct pane *p, int y, int x, int columns, const struct node_view *s)
-{
-	char start[CLOCK_ISO_BYTES] = "-10m", end[UNITS_BYTES] = "now";
-	int seconds = s->span * SERIES_STEP_MS / 1000;
-
-	if (s->age < SERIES_CELLS) {
-		clock_format_hms(s->start_wall_ms, start);
-		snprintf(end, sizeof(end), seconds < 60 ? "+%ds" : "+%dm", seconds < 60 ? seconds : seconds / 60);
-	} else if (columns >= 30) {
-		pane_text(p, y, x + columns / 2 - 1, -1, STYLE_DIM, "-5m");
-	}
-	pane_text(p, y, x, columns, STYLE_DIM, start);
-	if (columns >= 14)
-		pane_text_right(p, y, x, columns, STYLE_DIM, end);
 }
 
 /* A block of `height` lines from line y on, which may lie above the pane's first: title, graph and
@@ -301,36 +179,10 @@ static void draw_axis(const struct pane *p, int y, int x, int columns, const str
 static void draw_graph(const struct pane *p, int y, int height, bool axis, const struct node_view *s,
 		       enum series_id id, enum graph_style style)
 {
-	int rows = height - 1 - axis, scale = p->width >= 30 ? SCALE_WIDTH : 0, from;
-	char text[UNITS_BYTES];
-	struct plot plot;
-	struct pane in;
-	double end;
+	const struct series_graph g = {&s->axis, s->has_series ? &s->series : NULL, id, style, s->facts.own_stale, axis};
 
-	if (p->width - scale < 4 || rows < 1)
-		return;
-	read_plot(s, id, p->width - scale, graph_values_per_column(p->screen, style), &plot);
-	draw_graph_title(p, y, s, id, plot.most);
-	if (axis) /* that of its neighbours as well */
-		draw_axis(p, y + height - 1, scale, p->width - scale, s);
-	if (plot.most < 0) {
-		pane_text(p, y + 1, scale, -1, STYLE_DIM,
-			  id == SERIES_HIT_RATE ? "no reads seen" : "no data yet");
-		return;
-	}
-	end = scale_of(series_unit_of(id), (double)plot.most);
-	if (scale > 0) {
-		pane_text_right(p, y + 1, 0, scale - 1, STYLE_DIM,
-				unit_text(series_unit_of(id), end, text));
-		if (rows > 1)
-			pane_text_right(p, y + rows, 0, scale - 1, STYLE_DIM, "0");
-	}
-	from = y + 1 < 0 ? -(y + 1) : 0;
-	if (from < rows) {
-		in = pane_sub(p, y + 1 + from, scale, rows - from, p->width - scale);
-		pane_graph_part(&in, style, s->facts.own_stale ? STYLE_DIM : STYLE_SPARK, plot.values,
-				plot.count, (float)end, rows, from);
-	}
+	if (p->width >= 4 && height > 1 + axis)
+		draw_graph_title(p, y, s, id, series_graph_draw(p, y + 1, height - 1, &g));
 }
 
 /* Draws a grid of graphs that fills `room` lines from line y on; returns the lines used. Beside other

@@ -106,19 +106,17 @@ static void replica_add(struct replication *r, const struct view_context *c, con
 }
 
 static void group_add(struct replication *r, const struct view_context *c,
-		      const struct ranked_group *ranked, bool headings)
+		      const struct ranked_group *ranked)
 {
 	const struct group *g = ranked->group;
 	const struct node **replicas = mem_alloc((g->member_count + 1) * sizeof(const struct node *));
 	struct repl_row *row;
 	size_t count = 0;
 
-	if (headings) {
-		row = row_add(r, ID_GROUP | g->id);
-		row->heading = true;
-		row->group_id = g->id;
-		row->name = arena_copy(row->texts, g->name);
-	}
+	row = row_add(r, ID_GROUP | g->id);
+	row->heading = true;
+	row->group_id = g->id;
+	row->name = arena_copy(row->texts, g->name);
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(c->model, g->member_ids[i]);
 
@@ -130,7 +128,7 @@ static void group_add(struct replication *r, const struct view_context *c,
 	for (size_t i = 0; i < count; i++)
 		replica_add(r, c, g, replicas[i]);
 	free(replicas);
-	if (headings && count == 0)
+	if (count == 0)
 		none_add(r, c, g);
 }
 
@@ -171,17 +169,14 @@ static void replication_rebuild(struct view *v, const struct view_context *c)
 	struct replication *r = replication_of(v);
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
 	struct ranked_group *ranked;
-	bool headings;
 
 	r->count = r->replicas = 0;
 	arena_clear(&v->texts);
 	r->name_width = (int)strlen("replica");
 	r->filled_all = false;
-	/* A shard's name is its master's address, which a narrow pane has better use for. */
-	headings = !(r->narrow && d && d->kind == KIND_CLUSTER);
 	ranked = d ? health_order_groups(c, d, r->crowded) : NULL;
 	for (size_t i = 0; d && i < d->group_count; i++)
-		group_add(r, c, &ranked[i], headings);
+		group_add(r, c, &ranked[i]);
 	free(ranked);
 	if (v->filter[0])
 		filter_rows(r, c);
@@ -207,18 +202,19 @@ static void replication_draw(struct view *v, const struct view_context *c, const
 {
 	struct replication *r = replication_of(v);
 	struct repl_drawing d = {.r = r, .context = c};
-	struct pane in;
+	struct pane in, graphs;
 	bool crowded;
+	int rows;
 
 	in = view_frame(v, p, "", focused);
-	replication_lay_out(&d, &v->list, in.height, in.width);
+	replication_lay_out(&d, &v->list, in.height - replication_graph_rows(r, &in), in.width);
 	crowded = is_crowded(r, c);
 	if ((replication_has_words(&d) == r->narrow || crowded != r->crowded) &&
 	    !c->frozen) { /* other rows: see group_add */
 		r->narrow = !replication_has_words(&d);
 		r->crowded = crowded;
 		replication_rebuild(v, c);
-		replication_lay_out(&d, &v->list, in.height, in.width);
+		replication_lay_out(&d, &v->list, in.height - replication_graph_rows(r, &in), in.width);
 	}
 	if (c->frozen)
 		fill_all(r, c);
@@ -227,7 +223,11 @@ static void replication_draw(struct view *v, const struct view_context *c, const
 			 v->filter[0] ? "nothing matches the filter" : "no replicas known");
 		return;
 	}
+	rows = replication_graph_rows(r, &in);
+	graphs = pane_sub(&in, in.height - rows, 0, rows, in.width);
+	in.height -= rows;
 	table_draw(&d.table, &v->list, &in, focused);
+	replication_draw_graphs(r, c, &graphs);
 }
 
 static unsigned replication_act(struct view *v, const struct view_context *c, enum command cmd)

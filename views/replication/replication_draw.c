@@ -85,12 +85,6 @@ static void put_words(const struct repl_row *row, struct table_cell *out)
 {
 	out->role = health_style(row->health);
 	replication_row_words(row, out->text, sizeof(out->text));
-	/* A heading is no cell, but the column is as wide as what it says. */
-	for (size_t i = 0, len; row->heading && i < REPL_FACTS; i++) {
-		len = strlen(out->text);
-		text_format(out->text + len, sizeof(out->text) - len, "%s%s",
-			    len && row->facts[i][0] ? "  " : "", row->facts[i]);
-	}
 	if (!out->text[0] && row->lag.link_up)
 		snprintf(out->text, sizeof(out->text), "up");
 }
@@ -209,7 +203,7 @@ static const struct table_column all_columns[REPL_COLUMNS] = {
 		    .fits_content = true,
 		    .claims = true,
 		    .text = sentence_draw},
-    [REPL_BAR] = {.title = "of backlog", .min_width = 10, .max_width = 27, .rank = 1, .paint = paint_bar},
+    [REPL_BAR] = {.title = "of backlog", .min_width = 10, .max_width = 47, .rank = 1, .paint = paint_bar},
     [REPL_SILENCE] = {.title = "ack", .min_width = 5, .rank = 4, .right = true},
     [REPL_HISTORY] = {.title = "trend", .min_width = 8, .rank = 5, .right = true, .paint = paint_history},
     [REPL_TREND] = {.title = "change", .min_width = 10, .rank = 4, .right = true},
@@ -238,7 +232,7 @@ void replication_lay_out(struct repl_drawing *d, struct list *l, int height, int
 				  .cell = put_cell,
 				  .tint = tint,
 				  .line = draw_line,
-				  .untitled = height < 5};
+				  .untitled = height < 5 && l->count >= (size_t)height};
 	table_layout(&d->table, l, height, width);
 	if (replication_has_words(d) && d->table.width[REPL_BAR] > 0)
 		return;

@@ -10,7 +10,7 @@
 
 #define SILENCE_LONG_S 5 /* replicas acknowledge once a second */
 
-#define REPL_FACTS 4
+#define REPL_FACTS 5
 
 struct repl_row {
 	uint64_t id;
@@ -62,5 +62,10 @@ const char *replication_row_words(const struct repl_row *row, char *out, size_t 
 void replication_lay_out(struct repl_drawing *d, struct list *l, int height, int width);
 /* False: what rows have to say comes in rows below them. */
 bool replication_has_words(const struct repl_drawing *d);
+
+/* --- replication_graphs.c --- */
+/* Returns how many rows at the bottom of the pane are for graphs; may be 0. */
+int replication_graph_rows(const struct replication *r, const struct pane *p);
+void replication_draw_graphs(struct replication *r, const struct view_context *c, const struct pane *p);
 
 #endif

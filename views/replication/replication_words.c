@@ -99,6 +99,19 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 		say(row, HEALTH_OK, "master last seen %s ago", units_age(c->now_ms - row->lag.at_ms, age));
 }
 
+/* How long a replica can be disconnected without a full resync, at the current write rate. */
+static const char *backlog_duration(struct arena *texts, const struct node *master)
+{
+	double size = (double)master->info.backlog_size_bytes, rate = master->repl_rate_bytes_s;
+	char text[UNITS_BYTES];
+
+	if (master->info.backlog_active == 0 || size <= 0)
+		return "";
+	if (size > 3600 * rate || size < rate)
+		return size < rate ? "covers <1 s offline" : "covers >1 h offline";
+	return arena_format(texts, "covers %s offline", units_age(units_calm((int64_t)(size / rate)) * 1000, text));
+}
+
 static void fill_heading(struct repl_row *row, const struct view_context *c)
 {
 	const struct group *g = model_group(c->model, row->group_id);
@@ -114,13 +127,14 @@ static void fill_heading(struct repl_row *row, const struct view_context *c)
 	if (row->stale)
 		row->facts[0] = arena_format(row->texts, "master silent for %s",
 			    units_age(c->now_ms - m->info_at_ms, text));
-	row->facts[1] = arena_format(row->texts, "backlog %s",
+	row->facts[2] = arena_format(row->texts, "backlog %s",
 		    m->info.backlog_active == 0 ? "off" : units_bytes(m->info.backlog_size_bytes, text));
-	if (m->repl_rate_bytes_s >= 0 && !row->stale)
-		row->facts[2] = arena_format(row->texts, "writes %s",
-			    units_speed(m->repl_rate_bytes_s, text));
+	if (m->repl_rate_bytes_s >= 0 && !row->stale) {
+		row->facts[1] = arena_format(row->texts, "writes %s", units_speed(m->repl_rate_bytes_s, text));
+		row->facts[3] = backlog_duration(row->texts, m);
+	}
 	if (strcmp(endpoint_format(&m->addr, text), row->name) != 0)
-		row->facts[3] = arena_copy(row->texts, text);
+		row->facts[4] = arena_format(row->texts, "master %s", text);
 }
 
 void replication_fill_row(struct repl_row *row, const struct view_context *c)

@@ -223,7 +223,9 @@ static void test_wide_and_low(void **state)
 		assert_int_equal(d.rects[i].height, 10);
 		assert_true(d.rects[i].width >= 60);
 	}
-	desk_lay(&d, 10, 100); /* no: each would be too narrow */
+	desk_lay(&d, 8, 100); /* the replicas come before the events */
+	assert_int_equal(d.count, 1);
+	desk_lay(&d, 11, 100); /* no: each would be too narrow */
 	assert_int_equal(rect_of(d.rects, d.count, EVENTS)->width, 100);
 	desk_done(&d, &w);
 }

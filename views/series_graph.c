@@ -1,0 +1,163 @@
+#include "config.h"
+
+#include "views/series_graph.h"
+
+#include <math.h>
+#include <stdio.h>
+
+#include "base/clock.h"
+
+#define PLOT_MAX    2000 /* values across the widest screen */
+#define SCALE_WIDTH 9
+
+void time_axis_include(struct time_axis *axis, const struct view_context *c, const struct node *n)
+{
+	static const int spans[] = {15, 30, 60, 150, SERIES_CELLS};
+	float values[SERIES_CELLS];
+	size_t step = 0;
+
+	axis->now_ms = c->now_ms;
+	axis->hold_ms = 2 * c->interval_ms + SERIES_STEP_MS;
+	if (axis->age == 0)
+		axis->age = 1;
+	for (int id = 0; id < SERIES_COUNT; id++) {
+		series_read(n->series, (enum series_id)id, axis->now_ms, 0, 1, values,
+			    SERIES_CELLS);
+		for (int i = 0; i < SERIES_CELLS - axis->age; i++)
+			if (!isnan(values[i]))
+				axis->age = SERIES_CELLS - i;
+	}
+	/* With a long interval the oldest cells of a full series may lie between two polls. */
+	if ((int64_t)(SERIES_CELLS - axis->age) * SERIES_STEP_MS <= axis->hold_ms)
+		axis->age = SERIES_CELLS;
+	while (spans[step] < axis->age)
+		step++;
+	axis->span = spans[step];
+	axis->start_wall_ms = model_wall_ms(
+	    c->model, (axis->now_ms / SERIES_STEP_MS + 1 - axis->age) * SERIES_STEP_MS);
+}
+
+char *series_value_text(enum series_unit unit, double value, char out[UNITS_BYTES])
+{
+	switch (unit) {
+	case UNIT_BYTES:
+		return units_bytes((int64_t)value, out);
+	case UNIT_BYTES_A_SECOND:
+		return units_speed(value, out);
+	case UNIT_PERCENT:
+		snprintf(out, UNITS_BYTES, "%.0f %%", units_percent(value, 100));
+		return out;
+	case UNIT_MS:
+		snprintf(out, UNITS_BYTES, value < 10 ? "%.1f ms" : "%.0f ms", value);
+		return out;
+	case UNIT_NUMBER:
+		break;
+	}
+	return units_count((int64_t)(value + 0.5), out);
+}
+
+/* The end of the scale: 1, 2 or 5 of a power of ten, so that it stays the same while values move. */
+static double scale_of(enum series_unit unit, double most)
+{
+	double step = unit == UNIT_MS ? 0.1 : unit == UNIT_NUMBER ? 1 : 1000;
+
+	if (unit == UNIT_PERCENT)
+		return 100;
+	while (step < 1e18 && most > step * 5)
+		step *= 10;
+	return most <= step ? step : most <= 2 * step ? 2 * step : 5 * step;
+}
+
+struct plot {
+	float values[PLOT_MAX];
+	size_t count;
+	float most; /* the peak, before averaging; negative: no value */
+};
+
+/* A full graph moves by whole columns, so that old values stay as they are. Returns their number. */
+static size_t read_scrolling(const struct series_graph *g, size_t fit, size_t a_column,
+			     float out[SERIES_CELLS])
+{
+	size_t step = (SERIES_CELLS + fit - 1) / fit, cells = step * a_column;
+	size_t count = SERIES_CELLS / cells * a_column;
+	int64_t column = (g->axis->now_ms / SERIES_STEP_MS + 1) / (int64_t)cells;
+	int64_t end_ms = ((column + 1) * (int64_t)cells - 1) * SERIES_STEP_MS - 1;
+
+	series_read(g->series, g->id, end_ms, g->axis->hold_ms, step, out, count);
+	return count;
+}
+
+static void read_plot(const struct series_graph *g, int room, size_t a_column, struct plot *out)
+{
+	size_t fit = (size_t)room * a_column, count = (size_t)g->axis->span,
+	       known = (size_t)g->axis->age;
+	float cells[SERIES_CELLS];
+
+	out->most = -1;
+	out->count = 0;
+	if (!g->series)
+		return;
+	int64_t silent = g->axis->now_ms / SERIES_STEP_MS + 1 - g->series->newest; /* cells */
+
+	series_read(g->series, g->id, g->axis->now_ms, g->axis->hold_ms, 1, cells, known);
+	for (size_t i = 0; i < known; i++)
+		if (cells[i] > out->most)
+			out->most = cells[i];
+	if (g->axis->age == SERIES_CELLS)
+		count = known = read_scrolling(g, fit, a_column, cells);
+	else if (known > 1) /* the newest cell is still changing */
+		known--;
+	if (g->axis->age < SERIES_CELLS && g->is_stale && silent > 1 && silent < g->axis->age)
+		known = (size_t)(g->axis->age - silent); /* the graph ends with the last reply */
+	out->count = fit < count ? count : fit < PLOT_MAX ? fit : PLOT_MAX;
+	for (size_t i = 0; i < out->count; i++)
+		out->values[i] =
+		    i * count / out->count < known ? cells[i * count / out->count] : NAN;
+}
+
+/* "14:02:10" to "+2m" while the axis grows, then "-10m" to "now". */
+static void draw_axis(const struct pane *p, int y, int x, int columns, const struct time_axis *axis)
+{
+	char start[CLOCK_ISO_BYTES] = "-10m", end[UNITS_BYTES] = "now";
+	int seconds = axis->span * SERIES_STEP_MS / 1000;
+
+	if (axis->age < SERIES_CELLS) {
+		clock_format_hms(axis->start_wall_ms, start);
+		snprintf(end, sizeof(end), seconds < 60 ? "+%ds" : "+%dm",
+			 seconds < 60 ? seconds : seconds / 60);
+	} else if (columns >= 30) {
+		pane_text(p, y, x + columns / 2 - 1, -1, STYLE_DIM, "-5m");
+	}
+	pane_text(p, y, x, columns, STYLE_DIM, start);
+	if (columns >= 14)
+		pane_text_right(p, y, x, columns, STYLE_DIM, end);
+}
+
+float series_graph_draw(const struct pane *p, int y, int height, const struct series_graph *g)
+{
+	int rows = height - g->shows_axis, scale = p->width >= 30 ? SCALE_WIDTH : 0,
+	    hidden = y < 0 ? -y : 0;
+	struct pane in = pane_sub(p, y + hidden, scale, rows - hidden, p->width - scale);
+	enum series_unit unit = series_unit_of(g->id);
+	char text[UNITS_BYTES];
+	struct plot plot;
+	double end;
+
+	read_plot(g, p->width - scale, graph_values_per_column(p->screen, g->style), &plot);
+	if (g->shows_axis)
+		draw_axis(p, y + rows, scale, p->width - scale, g->axis);
+	if (plot.most < 0) {
+		pane_text(p, y, scale, -1, STYLE_DIM,
+			  g->id == SERIES_HIT_RATE ? "no reads seen" : "no data yet");
+		return plot.most;
+	}
+	end = scale_of(unit, (double)plot.most);
+	if (scale > 0)
+		pane_text_right(p, y, 0, scale - 1, STYLE_DIM, series_value_text(unit, end, text));
+	if (scale > 0 && rows > 1)
+		pane_text_right(p, y + rows - 1, 0, scale - 1, STYLE_DIM, "0");
+	if (hidden < rows)
+		pane_graph_part(&in, g->style, g->is_stale ? STYLE_DIM : STYLE_SPARK, plot.values,
+				plot.count, (float)end, rows, hidden);
+	return plot.most;
+}

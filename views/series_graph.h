@@ -1,0 +1,33 @@
+/* Draws the last minutes of one of a node's series, with a scale and a time axis. */
+#ifndef VIEWS_SERIES_GRAPH_H
+#define VIEWS_SERIES_GRAPH_H
+
+#include "base/units.h"
+#include "model/series.h"
+#include "views/view.h"
+
+/*
+ * The time axis grows in steps. Until it is full, graphs fill it from the left and do not scroll,
+ * so a frame changes only their newest columns.
+ */
+struct time_axis {
+	int64_t now_ms, hold_ms;
+	int age, span;         /* cells since the first value, and on the axis */
+	int64_t start_wall_ms; /* of the first value */
+};
+
+struct series_graph {
+	const struct time_axis *axis;
+	const struct series *series; /* NULL: no values yet */
+	enum series_id id;
+	enum graph_style style;
+	bool is_stale, shows_axis;
+};
+
+/* Extends an axis, which starts zeroed, to the first value of the node. */
+void time_axis_include(struct time_axis *axis, const struct view_context *c, const struct node *n);
+/* Draws `height` rows from y on, which may be above the pane. Returns the peak; negative: none. */
+float series_graph_draw(const struct pane *p, int y, int height, const struct series_graph *g);
+char *series_value_text(enum series_unit unit, double value, char out[UNITS_BYTES]);
+
+#endif
