@@ -300,6 +300,7 @@ void screen_close(struct screen *s)
 	free(s->shown);
 	free(s->line);
 	free(s->hots);
+	buf_free(&s->messages.clipboard);
 	buf_free(&s->unsent);
 	buf_free(&s->input);
 	free(s);

@@ -79,6 +79,8 @@ void screen_resume(struct screen *s);
 void screen_set_title(struct screen *s, const char *title);
 enum screen_notify { SCREEN_NOTIFY_NONE, SCREEN_NOTIFY_OSC9, SCREEN_NOTIFY_OSC777 };
 void screen_notify(struct screen *s, enum screen_notify how, const char *title, const char *text);
+/* Asks the terminal to put the text on the clipboard (OSC 52). False: it is not known to take that. */
+bool screen_copy(struct screen *s, const char *text);
 void screen_ring(struct screen *s); /* the bell, once a frame */
 
 /* Async-signal-safe: writes the prepared leave sequence and restores termios. For handlers of

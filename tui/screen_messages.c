@@ -1,4 +1,4 @@
-/* Title, bell and notifications, and that pastes are marked as such: bytes beside the frame, in the
+/* Title, bell, clipboard and notifications, and that pastes are marked as such: bytes beside the frame, in the
  * same buffer.
  *
  * Only for terminals that are known to understand them: to others an OSC is garbage on the screen.
@@ -75,6 +75,33 @@ void screen_set_title(struct screen *s, const char *title)
 	m->title_due = true;
 }
 
+static void add_base64(struct buf *out, const char *text, size_t len)
+{
+	static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=";
+
+	for (size_t at = 0; at < len; at += 3) {
+		uint32_t bits = 0;
+
+		for (size_t i = 0; i < 3; i++)
+			bits = bits << 8 | (at + i < len ? (unsigned char)text[at + i] : 0u);
+		for (size_t i = 0; i < 4; i++)
+			buf_addch(out, digits[at + i <= len ? bits >> (18 - 6 * i) & 63 : 64]);
+	}
+}
+
+bool screen_copy(struct screen *s, const char *text)
+{
+	const char *term = getenv("TERM");
+	/* A tmux on the other side of SSH may call itself "screen". */
+	bool may_be_tmux = !s->headless && term && strncmp(term, "screen", 6) == 0 && !getenv("STY");
+
+	if (!s->messages.understood && !may_be_tmux)
+		return false;
+	buf_reset(&s->messages.clipboard);
+	add_base64(&s->messages.clipboard, text, strlen(text));
+	return true;
+}
+
 void screen_ring(struct screen *s)
 {
 	s->messages.ring = !s->headless;
@@ -115,6 +142,9 @@ void screen_messages_add(struct screen *s)
 		buf_addf(&s->unsent, "\033]9;%s: %s\a", m->notify_title, m->notify_text);
 	if (m->notify == SCREEN_NOTIFY_OSC777)
 		buf_addf(&s->unsent, "\033]777;notify;%s;%s\a", m->notify_title, m->notify_text);
+	if (m->clipboard.len > 0)
+		buf_addf(&s->unsent, "\033]52;c;%s\a", m->clipboard.data);
+	buf_free(&m->clipboard);
 	if (m->ring)
 		buf_addch(&s->unsent, '\a');
 	m->title_due = m->ring = false;

@@ -32,6 +32,7 @@ struct messages {
 	bool understood;           /* the terminal takes OSC and keeps a stack of titles */
 	bool title_pushed, title_due, ring, pastes_marked;
 	char title[MESSAGE_BYTES];
+	struct buf clipboard;      /* in base64, until the next frame */
 	enum screen_notify notify;
 	char notify_title[MESSAGE_BYTES], notify_text[MESSAGE_BYTES];
 };

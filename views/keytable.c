@@ -15,6 +15,7 @@ const struct key_binding key_bindings[] = {
 
     {{':'}, CMD_LINE, "line", "commands", "search and run commands", "General", BOTH},
     {{'?', KEYC_F1}, CMD_HELP, "help", "help", "keys, legend and commands", "General", BOTH},
+    {{'y'}, CMD_COPY, "copy", "copy", "copy address, event or advice", "General", BOTH},
     {{'w'}, CMD_WRITE, "write", NULL, "write an incident report", "General", BOTH},
     {{'p'}, CMD_PICTURE, "picture", NULL, "save a screenshot (SVG)", "General", BOTH},
     {{'t'}, CMD_THEME, "theme", NULL, "choose a theme", "General", BOTH},
@@ -57,6 +58,7 @@ const struct key_binding key_bindings[] = {
     {{'9'}, CMD_SCREEN_9, "failovers", NULL, "failover history and timelines", "Screens", BOTH},
     {{'0'}, CMD_SCREEN_0, "fleet", NULL, "fleet: all deployments", "Screens", BOTH},
     {{'L'}, CMD_SCREEN_LOAD, "load", NULL, "load: slow log and clients", "Screens", BOTH},
+    {{'!'}, CMD_PROBLEMS, "problems", "problems", "all current problems in full", "Screens", BOTH},
     {{'['}, CMD_PREV_DEPLOYMENT, "previous-deployment", NULL, "previous deployment", "Screens", BOTH},
     {{']'}, CMD_NEXT_DEPLOYMENT, "next-deployment", "deployment", "next deployment", "Screens", BOTH},
 

@@ -88,6 +88,7 @@ libviews_a_SOURCES += \
 	views/nodes/nodes_private.h
 
 libviews_a_SOURCES += \
+	views/problems/problems.c \
 	views/replication/replication.c \
 	views/replication/replication_draw.c \
 	views/replication/replication_private.h \

@@ -344,6 +344,15 @@ int sentence_draw(const struct pane *p, int y, int x, int columns, enum style_ro
 	return pane_text(p, y, x, columns, role, shorter);
 }
 
+/* A long address breaks before its port or a label, not within one. */
+static size_t long_word_break(const char *text, size_t fit)
+{
+	for (size_t at = fit; at > fit * 3 / 4; at--)
+		if (text[at] == ':' || text[at] == '.')
+			return at;
+	return fit;
+}
+
 int text_wrap_draw(const struct pane *p, int y, int x, int columns, int max_lines,
 		   enum style_role role, const char *text)
 {
@@ -372,7 +381,7 @@ int text_wrap_draw(const struct pane *p, int y, int x, int columns, int max_line
 			while (cut > 0 && text[cut] != ' ')
 				cut--;
 			if (cut == 0)
-				cut = fit; /* one long word */
+				cut = long_word_break(text, fit);
 			next = cut;
 		}
 		memcpy(line, text, cut);

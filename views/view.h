@@ -123,6 +123,8 @@ struct view_ops {
 	/* Rows it would like to have, for sharing out a screen; <= 0: all it can get. */
 	int (*wanted_height)(const struct view *v, const struct view_context *c, int width);
 	void (*selection)(const struct view *v, struct selection *out);
+	/* Appends the text for the clipboard. NULL, or no text: the selected server's address is copied. */
+	void (*copy)(struct view *v, const struct view_context *c, struct buf *out);
 	/* True when it makes sense for this kind of deployment (the slot map: clusters only). */
 	bool (*applies)(enum deployment_kind kind);
 };
@@ -151,7 +153,7 @@ bool view_takes(const struct view *v, enum command cmd);
 unsigned view_list_act(struct view *v, enum command cmd);
 
 extern const struct view_ops agreement_view, doctor_view, map_view, topology_view, replication_view, slots_view, events_view,
-	fleet_view, nodes_view, node_view, last_failover_view, failovers_view;
+	fleet_view, nodes_view, node_view, last_failover_view, failovers_view, problems_view;
 /* What Enter does to the selected group of nodes: "open" or "close"; NULL: none is selected. */
 const char *nodes_view_enter(const struct view *v);
 /* It shows figures that servers are asked for only then. */

@@ -445,6 +445,7 @@ struct loss {
 #define PROBLEM_LOG_MAX 16
 struct logged_problem {
 	char name[32];            /* of its row */
+	char summary[WITH_ADDRESSES(2, 160)]; /* for -problem; "" in older recordings */
 	uint32_t node_id;         /* 0: it is about no single one */
 	bool is_told;
 	int64_t first_ms, last_ms; /* when it was found */

@@ -167,8 +167,8 @@ static void add_cluster_agreement(const struct model *m, const struct deployment
 			struct agreement_cell cell;
 			agreement_cluster_cell(n, f, &cell);
 			if (cell.dissents)
-				buf_addf(out, "            %s has %s %s, most have %s\n",
-					 endpoint_format(&n->addr, addr), agreement_cluster_title(f),
+				buf_addf(out, "            %s disagrees on the %s: %s, but most report %s\n",
+					 endpoint_format(&n->addr, addr), agreement_cluster_field_name(f),
 					 cell.text, a.most[f]);
 		}
 }

@@ -229,6 +229,7 @@ static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 	[CMD_ALL_EVENTS] = toggle_events,
 	[CMD_THEME] = pick_theme,
 	[CMD_WRITE] = write_report,
+	[CMD_COPY] = ui_copy,
 	[CMD_PICTURE] = save_picture,
 	[CMD_ACTIONS] = open_action,
 	[CMD_FAILOVER] = open_action,
@@ -264,7 +265,7 @@ void ui_command(struct ui *ui, enum command cmd)
 	if (cmd == CMD_NONE)
 		return;
 	/* Keys may be ahead of the frames. */
-	if (cmd == CMD_ENTER)
+	if (cmd == CMD_ENTER || (cmd == CMD_COPY && v->list.count == 0))
 		ui_refresh_view(ui, v, &c);
 	else
 		ui_drop_rows_of_another(ui, v, &c);

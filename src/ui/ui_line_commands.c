@@ -37,7 +37,8 @@ static bool names_screen(const char *word, const struct ui_screen *s)
 {
 	const char key[] = { s->key, '\0' };
 	return strcasecmp(word, key) == 0 || strcasecmp(word, s->name) == 0 || strcasecmp(word, s->short_name) == 0 ||
-	       strcasecmp(word, key_binding_of(s->command)->name) == 0;
+	       strcasecmp(word, key_binding_of(s->command)->name) == 0 ||
+	       (s->command == CMD_SCREEN_9 && strcasecmp(word, "history") == 0); /* its tab in 1.1 */
 }
 
 static bool run_screen(struct ui *ui, const char *argument, struct buf *err)

@@ -24,6 +24,7 @@ enum {
 	SCREEN_NODE = 10,
 	SCREEN_ROLL = 12,
 	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first */
+	SCREEN_PROBLEMS,
 	SCREEN_LOAD,
 	SCREEN_LOAD_PANES, /* the first of them */
 	SCREEN_COUNT = SCREEN_LOAD_PANES + LOAD_PANES
@@ -243,6 +244,9 @@ bool ui_expand_home(const char *path, char *out, size_t size);
 void ui_want_picture(struct ui *ui, const char *path);
 /* The frame was drawn. */
 void ui_take_picture(struct ui *ui);
+
+/* --- copy_command.c --- */
+void ui_copy(struct ui *ui, enum command cmd);
 
 /* --- ack_command.c --- */
 /* Acknowledges all that is wrong in the selected deployment for so long: "30m", "off". False with the reason in err. */

@@ -16,12 +16,13 @@ const struct ui_screen ui_screens[] = {
 	{ '6', CMD_SCREEN_6, "Quorum", "Quorum", &agreement_view, false },
 	{ '7', CMD_SCREEN_7, "Nodes", "Nodes", &nodes_view, false },
 	{ '8', CMD_SCREEN_8, "Doctor", "Doctor", &doctor_view, false },
-	{ '9', CMD_SCREEN_9, "Failovers", "History", &failovers_view, false },
+	{ '9', CMD_SCREEN_9, "Failovers", "Failover", &failovers_view, false },
 	{ '0', CMD_SCREEN_0, "Fleet", "Fleet", &fleet_view, false },
 	{ '\0', CMD_NONE, "Node", "Node", &node_view, true }, /* SCREEN_NODE: of the node in the context */
 	{ '\0', CMD_NONE, "Last failover", "Failover", &last_failover_view, true }, /* a pane alone */
 	{ '\0', CMD_NONE, "Rolling restart", "Roll", &roll_view, false }, /* SCREEN_ROLL */
 	{ '\0', CMD_NONE, "Topology", "Topo", &map_view, false }, /* SCREEN_MAP */
+	{ '\0', CMD_PROBLEMS, "Problems", "Problems", &problems_view, false }, /* SCREEN_PROBLEMS */
 	{ 'L', CMD_SCREEN_LOAD, "Load", "Load", NULL, false }, /* SCREEN_LOAD, and its panes */
 	{ '\0', CMD_NONE, "Masters", "", &load_masters_view, false },
 	{ '\0', CMD_NONE, "Causes", "", &load_causes_view, false },

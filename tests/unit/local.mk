@@ -112,6 +112,7 @@ UNIT_TESTS += \
 	tests/unit/model/test_model_limits \
 	tests/unit/model/test_model_members \
 	tests/unit/model/test_names \
+	tests/unit/model/test_short_names \
 	tests/unit/model/test_server_kind \
 	tests/unit/model/test_route \
 	tests/unit/model/test_series \
@@ -206,6 +207,7 @@ UNIT_TESTS += \
 	tests/unit/views/slots/test_slots_view \
 	tests/unit/views/frame/test_timeline \
 	tests/unit/views/topology/test_topology_view \
+	tests/unit/views/test_production_names \
 	tests/unit/views/test_views
 check_PROGRAMS += $(UNIT_TESTS)
 TESTS += $(UNIT_TESTS)

@@ -65,7 +65,7 @@ static void split_add(struct agree_view *t, const struct view_context *c, const 
 		if (n && node_says_master(n) && !is_named(c->model, g, n))
 			agree_text_add(t, ABOUT_SPLIT, g->id, n->id, STYLE_CRITICAL, -1, 2, "%s runs as master%s", ADDR(c, n->id),
 				       node_is_master_of(c->model, n, g)   ? ""
-				       : lost_writes_growing_at(c->model, g, n->id) ? ": writes to it are kept here"
+				       : lost_writes_growing_at(c->model, g, n->id) ? ": redoubt captures its writes"
 									   : ": writes to it WILL BE LOST");
 	}
 }
@@ -437,8 +437,8 @@ static size_t node_dissents_add(struct agree_view *t, const struct view_context 
 			continue;
 		agree_text_add(t, ABOUT_DISSENT, 0, n->id,
 			       f == CLUSTER_AGREE_STATE ? STYLE_CRITICAL : STYLE_WARNING, GLYPH_DIFFERS, 0,
-			       "%s has %s %s, most have %s%s", ADDR(c, n->id),
-			       agreement_cluster_title(f), cell.text, a->most[f],
+			       "%s disagrees on the %s: %s, but most report %s%s", ADDR(c, n->id),
+			       agreement_cluster_field_name(f), cell.text, a->most[f],
 			       units_for(c->now_ms, cell.since_ms, age));
 	}
 	return had;

@@ -126,7 +126,7 @@ static void doctor_rebuild(struct view *v, const struct view_context *c)
 
 		view_use_names(c, f->subject, sizeof(f->subject));
 		view_use_names(c, f->text, sizeof(f->text));
-		view_use_names(c, f->advice, sizeof(f->advice));
+		view_use_configured_names(c, f->advice, sizeof(f->advice));
 		if (!matches(v, f))
 			continue;
 		d->shown[d->count++] = i;
@@ -371,6 +371,15 @@ static void doctor_selection(const struct view *v, struct selection *out)
 	out->node_id = f->node_id;
 }
 
+static void doctor_copy(struct view *v, const struct view_context *c, struct buf *out)
+{
+	const struct finding *f = finding_at(doctor_of(v), v->list.selected);
+
+	(void)c;
+	if (f)
+		buf_addstr(out, f->advice);
+}
+
 const struct view_ops doctor_view = {
     .name = "doctor",
     .title = "Doctor",
@@ -384,4 +393,5 @@ const struct view_ops doctor_view = {
     .draw = doctor_draw,
     .act = doctor_act,
     .selection = doctor_selection,
+    .copy = doctor_copy,
 };

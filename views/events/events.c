@@ -382,6 +382,17 @@ static void events_selection(const struct view *v, struct selection *out)
 	(void)out; /* an event of the past is nothing to act on */
 }
 
+static void events_copy(struct view *v, const struct view_context *c, struct buf *out)
+{
+	const struct event *e = event_by_seq(model_events(c->model), v->list.selected_id);
+	char text[EVENT_DESCRIPTION_BYTES], stamp[CLOCK_ISO_BYTES];
+
+	if (!e)
+		return;
+	event_describe(c->model, e, text);
+	buf_addf(out, "%s %s %s", clock_format_iso(e->wall_ms, stamp), e->name, text);
+}
+
 static const enum command events_takes[] = {CMD_ENTER, CMD_ALL_EVENTS, CMD_NONE};
 
 const struct view_ops events_view = {
@@ -398,4 +409,5 @@ const struct view_ops events_view = {
     .act = events_act,
     .wanted_height = events_wanted_height,
     .selection = events_selection,
+    .copy = events_copy,
 };

@@ -15,6 +15,7 @@ static const struct {
 } hints[] = {
     {CMD_PLAY, 2}, {CMD_NEXT_EVENT, 3}, {CMD_NEXT_CRITICAL, 4}, {CMD_FORWARD, 6},
     {CMD_PLAY_FASTER, 5},
+    {CMD_PROBLEMS, 1}, {CMD_COPY, 4},
     {CMD_FAILOVER, 1}, {CMD_CKQUORUM, 2}, {CMD_ACTIONS, 1}, {CMD_LINE, 2}, {CMD_ENTER, 4}, {CMD_BACK, 3},
     {CMD_FILTER, 4}, {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_REWIND, 6},
     {CMD_FREEZE, 8}, {CMD_NEXT_DEPLOYMENT, 3}, {CMD_HELP, 0}, {CMD_QUIT, 1},
@@ -44,6 +45,10 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 		       !(d->group_count > 0 && server_find_untested(c->model, d->groups[0], NULL));
 	case CMD_CKQUORUM:
 		return d && !(v && view_takes(v, CMD_ACTIONS)) && d->kind == KIND_SENTINEL && !c->replay;
+	case CMD_PROBLEMS:
+		return c->judged && c->judged->verdict.health != HEALTH_OK && !(v && v->ops == &problems_view);
+	case CMD_COPY:
+		return v && v->ops->copy;
 	case CMD_REWIND:
 		return !c->replay;
 	case CMD_FILTER:

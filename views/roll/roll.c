@@ -211,6 +211,7 @@ static void load_plan(struct roll *r, const struct view_context *c, const struct
 		    c->settings(c->settings_owner, p->deployment->id).restart_command;
 	short_names_of(c->model, p->deployment, &options.names);
 	add_rows(r, p, &options.names);
+	r->advice.command[0] = '\0';
 	roll_advise(p, &options, &r->advice);
 	roll_goal_text(p->goal, goal);
 	text_format(r->title, sizeof(r->title), "Rolling restart%s%s: %s", goal[0] ? " " : "", goal,
@@ -471,6 +472,13 @@ static void roll_selection(const struct view *v, struct selection *out)
 	out->group_id = row ? row->group_id : 0;
 }
 
+static void roll_copy(struct view *v, const struct view_context *c, struct buf *out)
+{
+	(void)c;
+	if (roll_of(v)->has_plan)
+		buf_addstr(out, roll_of(v)->advice.command);
+}
+
 const struct view_ops roll_view = {
     .name = "roll",
     .title = "Rolling restart",
@@ -481,4 +489,5 @@ const struct view_ops roll_view = {
     .draw = roll_draw,
     .act = roll_act,
     .selection = roll_selection,
+    .copy = roll_copy,
 };

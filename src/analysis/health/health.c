@@ -468,6 +468,25 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 		text_append(out->text, sizeof(out->text), "  (+%zu more)", bad - 1);
 }
 
+void find_all_problems(const struct model *m, const struct deployment *d, int64_t now_ms, struct problems *list)
+{
+	const struct node *n;
+	list->deployment_id = d->id;
+	list->group_id = 0;
+	if (find_lost_contact(m, d->id, list))
+		return;
+	find_cluster_problems(m, d, now_ms, list);
+	find_network_fault(m, d, list);
+	find_endpoint_problems(m, list);
+	for (size_t i = 0; i < d->group_count; i++) {
+		list->group_id = d->groups[i]->id;
+		find_group_problems(m, d->groups[i], now_ms, list);
+	}
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor)) != NULL;)
+		if (n->group_id == 0)
+			problems_of_node(m, n, now_ms, list);
+}
+
 /* --- for the poll schedule --------------------------------------------------------------------- */
 
 static bool node_in_trouble(const struct node *n, int64_t now_ms)

@@ -108,6 +108,9 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
  * check applies then, because the state of the servers is unknown.
  */
 bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct problems *list);
+/* Adds the problems of the deployment, its groups and its nodes; some may occur twice. */
+void find_all_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
+		       struct problems *list);
 /* Computes the health of a node that belongs to no group. */
 void health_ungrouped_node(const struct model *m, const struct node *n, int64_t now_ms,
 			   struct verdict *out);

@@ -87,6 +87,12 @@ static void node_field(const struct detail *d)
 			WRITE(d, "%s", words[i].text);
 }
 
+/* For a command, which needs the address whatever the server's name is. */
+static void other_address(const struct detail *d)
+{
+	endpoint_format(&d->other->addr, d->out);
+}
+
 static void version(const struct detail *d)
 {
 	char text[SERVER_TEXT_BYTES];
@@ -499,13 +505,14 @@ static void cluster_cause(const struct detail *d)
 static void meet_commands(const struct detail *d)
 {
 	size_t named = 0, most = d->s->briefly ? 1 : 3;
+	const char *mark = d->s->marks_commands ? COMMAND_MARK : "";
 
 	for (size_t i = 0; i < d->d->group_count && named <= most; i++) {
 		const struct node *n = model_node(d->m, d->d->groups[i]->master_id);
 
 		if (n && n != d->other && cluster_node_has_moved(n, d->now_ms) && named++ < most)
-			WRITE(d, "%sCLUSTER MEET %s %u %u", d->out[0] ? ", " : "", n->addr.host,
-			      n->addr.port, n->member->bus_port);
+			WRITE(d, "%s%sCLUSTER MEET %s %u %u%s", d->out[0] ? ", " : "", mark,
+			      n->addr.host, n->addr.port, n->member->bus_port, mark);
 	}
 	if (named > most)
 		WRITE(d, ", ...");
@@ -564,6 +571,7 @@ static const struct {
     {group_field, GROUP, {"master", "phase", "rival", "rival name", "replacement"}},
     {version, NODE, {"version"}},
     {version, OTHER, {"other version"}},
+    {other_address, OTHER, {"other address"}},
     {waited, NODE, {"waited"}},
     {map_hint, NODE, {"way"}},
     {out_of_reach, 0, {"out of reach"}},

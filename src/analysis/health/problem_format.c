@@ -212,6 +212,13 @@ static bool append_placeholder(struct expansion *w)
 	return found != PLACEHOLDER_MISSING;
 }
 
+static void append_command_mark(struct expansion *w)
+{
+	w->at++;
+	if (w->s->marks_commands)
+		append(w, COMMAND_MARK, 1);
+}
+
 static bool append_part(struct expansion *w);
 
 /* Expands the "[a|b]" at w->at to the first alternative whose placeholders all have values. */
@@ -239,7 +246,7 @@ static bool append_part(struct expansion *w)
 	bool known = true;
 
 	while (*w->at && *w->at != '|' && *w->at != ']') {
-		size_t plain = strcspn(w->at, "{[|]");
+		size_t plain = strcspn(w->at, "{[|]`");
 
 		append(w, w->at, plain);
 		w->at += plain;
@@ -247,6 +254,8 @@ static bool append_part(struct expansion *w)
 			known = append_placeholder(w) && known;
 		else if (*w->at == '[')
 			append_choice(w);
+		else if (*w->at == '`')
+			append_command_mark(w);
 	}
 	return known;
 }

@@ -6,6 +6,7 @@
 #include "model/short_names.h"
 
 #define PROBLEM_TEXT_BYTES SENTENCE_BYTES
+#define COMMAND_MARK       "\001" /* text from servers has no control characters */
 
 /*
  * The context and options for formatting. With only m and now_ms set, the text is short and has
@@ -23,6 +24,7 @@ struct format_ctx {
 	 */
 	bool with_means, with_todo;
 	bool without_ages, briefly;
+	bool marks_commands; /* puts COMMAND_MARK before and after each `command` */
 };
 
 /*
@@ -31,6 +33,7 @@ struct format_ctx {
  *   problem_details.c list them.
  * - [a|b]: the first alternative whose placeholders all have values; else nothing.
  * - {can ACTION}: empty; has a value only if the action would be accepted (advice_check.h).
+ * - `command`: a complete command, which the operator can copy. The quotes are not shown.
  * - {one|many}: the singular or the plural, by the problem's count.
  *
  * Returns false if a placeholder outside brackets has no value. A NULL template writes "".

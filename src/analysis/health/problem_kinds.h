@@ -390,7 +390,7 @@ PROBLEM(NOT_WATCHING, .name = "not-watching", .is_logged = true, .health = HEALT
 PROBLEM(NO_CANDIDATE, .name = "no-candidate", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]{its only replica has|all replicas have} replica-priority 0[. {todo}]",
-	.todo = "CONFIG SET replica-priority 100 at {node}")
+	.todo = "`CONFIG SET replica-priority 100` at {node}")
 PROBLEM(
     MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN, .alert = ALERT_CRITICAL,
     .health = HEALTH_CRITICAL,

@@ -54,10 +54,11 @@ static void log_start(struct model *m, const struct problems *list, const struct
 
 static void log_end(struct model *m, const struct problems *list, const struct logged_problem *e)
 {
-	char detail[sizeof(e->name) + UNITS_BYTES + 32], lasted[UNITS_BYTES];
+	char detail[sizeof(e->summary) + UNITS_BYTES + 32], lasted[UNITS_BYTES];
 
-	text_format(detail, sizeof(detail), "%s is over after %s", e->name,
-		    units_age(e->last_ms - e->first_ms, lasted));
+	text_format(detail, sizeof(detail), "resolved after %s (%s)",
+		    units_age(e->last_ms - e->first_ms, lasted),
+		    e->summary[0] ? e->summary : e->name);
 	log_event(m, list, model_node(m, e->node_id),
 		  (struct event_args){.kind = EVENT_PROBLEM_OVER, .detail = detail});
 }
@@ -80,6 +81,9 @@ static void record_problem(struct model *m, struct problem_log *log, const struc
 	    (problem_is_symptom(p) && root_cause_of_problem(m, p)))
 		return;
 	e->is_told = true;
+	problem_format_brief(
+	    &(struct format_ctx){.m = m, .now_ms = m->now_ms, .without_ages = true}, p, SCOPE_ROW,
+	    e->summary, sizeof(e->summary));
 	log_start(m, found, p);
 }
 

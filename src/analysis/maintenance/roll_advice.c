@@ -54,6 +54,7 @@ static void advise_command(const struct advice *a, const char *label)
 		text_format(first, sizeof(first), "%s %s, then ",
 			    is_pod ? "set the image to" : "install", p->goal->to);
 	sheet_line_add(a->out, HEALTH_OK, label, "%s%s%s", where, first, command);
+	text_format(a->out->command, sizeof(a->out->command), "%s", command);
 	if (has_sentinel(p->next.step))
 		add_line(a, HEALTH_OK, "keep",
 			 "the Sentinel's file: without it, it is counted twice");

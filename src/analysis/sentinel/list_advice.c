@@ -13,8 +13,8 @@
 #define STALE_MAX       16
 #define RESET_SENTINELS 3 /* the minimum that :reset requires */
 
-#define MONITOR             "SENTINEL REMOVE, then MONITOR {other}"
-#define PROMOTE_AND_MONITOR "REPLICAOF NO ONE at {other}, then " MONITOR
+#define MONITOR             "SENTINEL REMOVE, then MONITOR {other address}"
+#define PROMOTE_AND_MONITOR "`REPLICAOF NO ONE` at {other}, then " MONITOR
 
 static const char *repoint_template(const struct repoint_plan *p, bool is_on_screen)
 {
@@ -141,7 +141,8 @@ bool list_advice_remove(const struct format_ctx *s, const struct node *n, char *
 		     ? ADVICE_NOT_HERE
 		     : advice_check(s->m, "reset", &about, s->now_ms);
 	if (result == ADVICE_NOT_HERE)
-		text_format(out, size, "SENTINEL RESET %s at one Sentinel at a time", g->name);
+		problem_expand_template(
+		    s, &about, "`SENTINEL RESET {group}` at one Sentinel at a time", out, size);
 	else if (result == ADVICE_ACCEPTED)
 		text_format(out, size, "type :reset%s",
 			    s->briefly ? "" : " (SENTINEL RESET, one at a time)");

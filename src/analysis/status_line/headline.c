@@ -247,6 +247,21 @@ static void name_master(const struct headline_ctx *t, char *text, size_t size)
 	text_format(text, size, "%s: %s", t->g->name, rest);
 }
 
+/* A failover explains one lost host. A second one is more important than that news. */
+static bool has_further_failure(const struct headline_ctx *t)
+{
+	size_t down[2] = {0}; /* data nodes of the group, and Sentinels */
+	const struct node *n;
+
+	if (!t->g || t->verdict->health < HEALTH_WARNING)
+		return false;
+	for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor));)
+		if ((n->is_sentinel || n->group_id == t->g->id) && n->link.state != LINK_UP &&
+		    (n->said_down || node_lost_since(n) != 0))
+			down[n->is_sentinel]++;
+	return down[0] > 1 || down[1] > 1;
+}
+
 /* Priority: data loss and outages, then recent failovers, then other problems. */
 static void choose(struct headline_ctx *t, bool with_news)
 {
@@ -270,8 +285,9 @@ static void choose(struct headline_ctx *t, bool with_news)
 		 (v->health == HEALTH_CRITICAL && row->state))
 		report_problem(t);
 	else if (!headline_failover_running(t) &&
-		 !(with_news && (headline_quiet(t) || headline_recovered(t) ||
-				 headline_recovering(t) || headline_prior_failover(t))) &&
+		 !(with_news && !has_further_failure(t) &&
+		   (headline_quiet(t) || headline_recovered(t) || headline_recovering(t) ||
+		    headline_prior_failover(t))) &&
 		 !headline_no_failover(t) && !report_healthy(t) && !headline_several_down(t))
 		report_problem(t);
 }
@@ -337,15 +353,19 @@ static void check_key(struct headline_ctx *t, bool is_alert)
 		headline_advise_start(t, START_MASTER, t->g->id);
 }
 
-/* Builds the headline t->h. The caller sets m, d, verdict, now_ms, format.names and h. */
+/* Builds the headline t->h. The caller sets m, d, verdict, now_ms, use and h. */
 static void build_headline(struct headline_ctx *t, bool with_news)
 {
 	const struct problem *lead = &t->verdict->lead;
 	struct headline *h = t->h;
 
 	t->g = subject_of(t->m, t->d, t->verdict);
-	t->format = (struct format_ctx){
-	    .m = t->m, .now_ms = t->now_ms, .names = t->format.names, .said = t->detail};
+	short_names_of(t->m, t->d, &t->names);
+	t->format = (struct format_ctx){.m = t->m,
+					.now_ms = t->now_ms,
+					.names = t->use == HEADLINE_FOR_SCREEN ? &t->names : NULL,
+					.marks_commands = t->use == HEADLINE_FOR_CLIPBOARD,
+					.said = t->detail};
 	t->is_of_group = !with_news;
 	t->about = *lead;
 	t->about.deployment_id = t->d->id;
@@ -369,20 +389,33 @@ static void build_headline(struct headline_ctx *t, bool with_news)
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
 		 int64_t now_ms, bool short_names, struct headline *out)
 {
+	headline_for(m, d, verdict, now_ms, short_names ? HEADLINE_FOR_SCREEN : HEADLINE_FOR_OUTPUT,
+		     out);
+}
+
+void headline_of_problem(const struct model *m, const struct deployment *d, const struct problem *p,
+			 int64_t now_ms, enum headline_use use, struct headline *out)
+{
+	const struct verdict only = {.health = p->health, .lead = *p};
+	struct headline_ctx t = {
+	    .m = m, .d = d, .verdict = &only, .now_ms = now_ms, .use = use, .h = out};
+
+	build_headline(&t, false);
+}
+
+void headline_for(const struct model *m, const struct deployment *d, const struct verdict *verdict,
+		  int64_t now_ms, enum headline_use use, struct headline *out)
+{
 	const struct verdict healthy = {.lead.group_id = verdict->lead.group_id};
-	struct headline_ctx t = {.m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .h = out};
-	struct short_names names;
+	struct headline_ctx t = {
+	    .m = m, .d = d, .verdict = verdict, .now_ms = now_ms, .use = use, .h = out};
 
 	if (verdict->lead.kind == PROBLEM_WRITES_KEPT)
 		t.verdict = &healthy;
-	if (short_names) {
-		short_names_of(m, d, &names);
-		t.format.names = &names;
-	}
 	build_headline(&t, true);
 	headline_add_no_failover(&t);
 	headline_add_lost_writes(&t, model_group(m, verdict->kept_group_id));
-	if (short_names && (out->health != HEALTH_OK || out->outage[0]))
+	if (use == HEADLINE_FOR_SCREEN && (out->health != HEALTH_OK || out->outage[0]))
 		add_write_status(&t);
 }
 

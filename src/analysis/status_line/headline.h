@@ -65,6 +65,13 @@ struct headline {
  */
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
 		 int64_t now_ms, bool short_names, struct headline *out);
+/* Only the screen has short names. For the clipboard, commands are marked with COMMAND_MARK. */
+enum headline_use { HEADLINE_FOR_OUTPUT, HEADLINE_FOR_SCREEN, HEADLINE_FOR_CLIPBOARD };
+void headline_for(const struct model *m, const struct deployment *d, const struct verdict *verdict,
+		  int64_t now_ms, enum headline_use use, struct headline *out);
+/* Builds the headline that p would have as the only problem. */
+void headline_of_problem(const struct model *m, const struct deployment *d, const struct problem *p,
+			 int64_t now_ms, enum headline_use use, struct headline *out);
 /*
  * Builds the headline of an alert. It has only the problem itself, and omits additions such as a
  * recent failover.

@@ -74,7 +74,11 @@ static const char *state_of_change(const struct failover_record *f)
 bool headline_failover_running(struct headline_ctx *t)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
+	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
 
+	/* The alert of a Sentinel stays about that Sentinel. */
+	if (t->is_of_group && n && n->is_sentinel && t->verdict->lead.group_id == 0)
+		return false;
 	if (!f || !group_failover_running(t->m, t->g, t->now_ms) || f->step_ms[STEP_SWITCHED] != 0)
 		return false;
 	t->about.node_id = f->new_master_id;

@@ -27,6 +27,8 @@ struct headline_ctx {
 	bool is_of_group;    /* the text is for one group's alert, not for the whole deployment */
 	bool counts_servers; /* the text only counts unresponsive servers */
 	struct format_ctx format;
+	enum headline_use use;
+	struct short_names names;
 	/* Supplies the values for the placeholders; initially the most severe problem. */
 	struct problem about;
 	char detail[SENTENCE_BYTES]; /* the text that replaces the placeholder {said} */

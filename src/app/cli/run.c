@@ -126,8 +126,8 @@ static void print_start(struct run *r, const struct action *a)
 	r->deployment_id = a->on.deployment_id;
 	if (r->several)
 		text_format(r->subject, sizeof(r->subject), "%s", g ? g->name : a->subject);
-	text_format(text, sizeof(text), "%s%s%s, to %s", s->command, form ? ", mode: " : "",
-		    form ? form : "", s->target);
+	text_format(text, sizeof(text), "%s%s%s%s, to %s", form ? "mode: " : "", form ? form : "",
+		    form ? "; sending " : "", s->command, s->target);
 	run_print(r,
 		  a->kind == &action_failover || a->kind == &action_repair ? RUN_START : RUN_STEP,
 		  a->old_master_id, text);

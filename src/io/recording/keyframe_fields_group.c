@@ -187,6 +187,7 @@ RECORD_OF(loss, loss, NULL);
 
 static const struct state_field fields_logged_problem[] = {
 	TEXT(logged_problem, name),
+	TEXT(logged_problem, summary),
 	NODE(logged_problem, node_id),
 	BOOL(logged_problem, is_told),
 	TIME(logged_problem, first_ms),

@@ -17,6 +17,15 @@ static const struct {
 #undef X
 };
 
+const char *agreement_cluster_field_name(enum cluster_agreement_field f)
+{
+	static const char *const names[CLUSTER_AGREE_COUNT] = {
+		"cluster state", "assigned slots", "healthy slots", "suspected slots", "failed slots",
+		"known nodes", "masters with slots", "cluster epoch", "shard epoch",
+	};
+	return names[f];
+}
+
 const char *agreement_cluster_title(enum cluster_agreement_field f)
 {
 	return fields[f].title;

@@ -34,6 +34,8 @@ struct agreement_cluster {
 };
 
 const char *agreement_cluster_title(enum cluster_agreement_field f);
+/* What the field counts, for sentences: "healthy slots". */
+const char *agreement_cluster_field_name(enum cluster_agreement_field f);
 /* What one node says; since_ms: since when it stands alone with it. */
 void agreement_cluster_cell(const struct node *n, enum cluster_agreement_field f,
 			    struct agreement_cell *out);

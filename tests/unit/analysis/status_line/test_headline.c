@@ -114,7 +114,7 @@ static void outage_continues_while_new_master_lacks_replicas(void **state)
 	model_free(w.m);
 }
 
-/* Without a replica the next crash has no failover, so RECOVERED alone would mislead. */
+/* Without a replica the next crash has no failover, which outranks the recovery. */
 static void recovery_without_replica_warns_of_no_failover(void **state)
 {
 	struct world w = listed_world();
@@ -133,8 +133,7 @@ static void recovery_without_replica_warns_of_no_failover(void **state)
 	assert_has(rendered(&w, true), "RECOVERED | 21002 is master since ");
 	link_lost(&w, 21003);
 	tick(&w, 3000);
-	assert_has(rendered(&w, true), "RECOVERED | 21002 is master (was 21001); no automatic "
-				       "failover: no replica is up | no master for ");
+	assert_has(rendered(&w, true), "WARNING | no automatic failover: no replica is up | ");
 	world_end(&w);
 }
 

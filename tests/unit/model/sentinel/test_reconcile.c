@@ -34,7 +34,7 @@ static void forgotten_replicas_advise_repoint(void **state)
 	target(&s.w, 21003);
 	target(&s.w, 21002);
 	sim_run(&s, 2);
-	assert_critical(&s.w, "WRONG MASTER", "21003 accepts writes", "MONITOR 21003");
+	assert_critical(&s.w, "WRONG MASTER", "21003 accepts writes", "MONITOR 127.0.0.1:21003");
 	world_end(&s.w);
 }
 

@@ -1,0 +1,161 @@
+/* Short names: what they are, and that they are unique and stable. */
+#include "config.h"
+
+#include "base/short_hosts.h"
+#include "io/recording/keyframe.h"
+#include "tests/unit/helpers/named_hosts.h"
+
+static const char *name_at(const struct world *w, const char *host, int port)
+{
+	return node_short_name(w->m, model_node(w->m, id_of(w, host, port)));
+}
+
+static void hosts_are_cut_at_natural_boundaries(void **state)
+{
+	static const char *const cases[][4] = {
+	    {"sessions-redis-node-0.headless.svc", "sessions-redis-node-1.headless.svc", "node-0",
+	     "node-1"},
+	    {"shop-redis-master-0.svc", "shop-redis-replicas-0.svc", "master-0", "replicas-0"},
+	    {"shop-redis-node-0.svc.blue", "shop-redis-node-0.svc.green", "node-0.blue",
+	     "node-0.green"},
+	    {"ip-10-0-3-17.ec2.internal", "ip-10-0-113-201.ec2.internal", "ip-10-0-3-17",
+	     "ip-10-0-113-201"},
+	    {"redis-eu-prod-01.corp", "redis-us-prod-02.corp", "eu-prod-01", "us-prod-02"},
+	    {"redis.eu.example.com", "redis.us.example.com", "redis.eu", "redis.us"},
+	    {"shop-redis-master", "shop-redis-replica", "redis-master", "redis-replica"},
+	    {"10.0.3.17", "db1.example.com", "10.0.3.17", "db1"},
+	    {"2001:db8:77:11::104", "fd00::2", "*:11::104", "fd00::2"},
+	    {"/var/run/redis/a.sock", "/tmp/b.sock", "*/redis/a.sock", "/tmp/b.sock"},
+	};
+	struct arena texts = {0};
+	const char *names[2];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		short_hosts(cases[i], 2, 2, &texts, names);
+		assert_string_equal(names[0], cases[i][2]);
+		assert_string_equal(names[1], cases[i][3]);
+	}
+	arena_clear(&texts);
+}
+
+static void arbitrary_hosts_get_unique_names(void **state)
+{
+	static const char alphabet[] = "aaab01--..:/#*_";
+	char hosts[HOSTS_MAX][ENDPOINT_HOST_BYTES];
+	const char *list[HOSTS_MAX], *names[HOSTS_MAX];
+	struct arena texts = {0};
+	uint32_t seed = 1;
+
+	(void)state;
+	for (unsigned round = 0; round < 2000; round++) {
+		for (unsigned i = 0, len = 0; i < HOSTS_MAX; i++) {
+			len += 1 + random_below(&seed, 1 + round % 31);
+			for (unsigned k = 0; k < len; k++)
+				hosts[i][k] = alphabet[random_below(&seed, 1 + round % 15)];
+			hosts[i][len] = '\0';
+			list[i] = hosts[i];
+		}
+		short_hosts(list, HOSTS_MAX, round % (HOSTS_MAX + 1), &texts, names);
+		for (size_t i = 0; i < HOSTS_MAX; i++) {
+			assert_in_range(strlen(names[i]), 1, SHORT_HOST_MAX + 2);
+			for (size_t k = 0; k < i; k++)
+				assert_string_not_equal(names[i], names[k]);
+		}
+		arena_clear(&texts);
+	}
+}
+
+static void only_loopback_is_named_by_its_port(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target_host(&w, "db1.example.com", 26379);
+	target_host(&w, "127.0.0.1", 26379);
+	assert_string_equal(name_at(&w, "db1.example.com", 26379), "db1:26379");
+	assert_string_equal(name_at(&w, "127.0.0.1", 26379), "26379");
+	world_end(&w);
+}
+
+static void commands_and_other_addresses_stay_whole(void **state)
+{
+	struct world w = world_on_hosts(&(struct host_set){{"a.corp", "b.corp", "c.corp"}});
+	char text[] =
+	    "a.corp:6379: b.corp:26379, xa.corp:6379 a.corp:63791 --cluster fix a.corp:6379";
+
+	(void)state;
+	short_names_apply(&(struct short_names){w.m, only_deployment(&w)->id}, text, sizeof(text));
+	assert_string_equal(text,
+			    "a: b:26379, xa.corp:6379 a.corp:63791 --cluster fix a.corp:6379");
+	world_end(&w);
+}
+
+static void reload(struct world *w)
+{
+	struct buf bytes = BUF_INIT, err = BUF_INIT;
+
+	model_save(w->m, &bytes);
+	model_free(w->m);
+	w->m = model_load(bytes.data, bytes.len, &err);
+	assert_non_null(w->m);
+	buf_free(&bytes);
+}
+
+/* Compares the names of the first `count` data nodes with those seen before, or stores them. */
+static void check_names(const struct world *w, const struct host_set *h, int count,
+			struct host_set *seen)
+{
+	char name[ENDPOINT_TEXT_BYTES];
+
+	for (int i = 0; i < count; i++) {
+		struct endpoint addr = at_host(h->names[i], 6379);
+
+		short_names_apply(&(struct short_names){w->m, only_deployment(w)->id},
+				  endpoint_format(&addr, name), sizeof(name));
+		if (!seen->names[i][0])
+			text_format(seen->names[i], sizeof(seen->names[i]), "%s", name);
+		assert_string_equal(name, seen->names[i]);
+		for (int k = 0; k < i; k++)
+			assert_string_not_equal(name, seen->names[k]);
+	}
+}
+
+static void names_stay_while_members_come_and_go(void **state)
+{
+	uint32_t seed = 2;
+
+	(void)state;
+	for (int round = 0; round < 60; round++) {
+		struct host_set h, seen = {0};
+
+		generate_hosts(&seed, &h);
+		struct world w = world_on_hosts(&h);
+
+		link_state(&w, id_of(&w, h.names[1], 6379), LINK_FAILED, "Connection refused");
+		for (int end = 3; end <= HOSTS_MAX; end++) {
+			sentinel_answers_at(&w, &h, 0);
+			list_hosts(&w, &h, 6379, end - 2, end);
+			tick(&w, 40000);
+			check_names(&w, &h, end, &seen);
+		}
+		assert_null(find_at(&w, h.names[1], 6379));
+		reload(&w);
+		list_hosts(&w, &h, 6379, 1, 3);
+		check_names(&w, &h, HOSTS_MAX, &seen);
+		world_end(&w);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(hosts_are_cut_at_natural_boundaries),
+	    cmocka_unit_test(arbitrary_hosts_get_unique_names),
+	    cmocka_unit_test(only_loopback_is_named_by_its_port),
+	    cmocka_unit_test(commands_and_other_addresses_stay_whole),
+	    cmocka_unit_test(names_stay_while_members_come_and_go),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
