@@ -139,7 +139,14 @@ second_site_undone() {
 }
 
 # A master that starts from its AOF has a new replication history.
-second_site_undone_aof() { second_site_undone "appendonly yes"; }
+second_site_undone_aof() {
+	second_site_undone "appendonly yes"
+	wait_check 30 "a give-back names only the cause that it can see" history_is_blamed
+}
+
+history_is_blamed() {
+	redoubt --give-back mymaster --dry-run | tee /dev/stderr | grep "history does not reach"
+}
 
 second_site_repointed() {
 	local port

@@ -5,7 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/preflight/preflight.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "analysis/failover/manual_failover.h"
 #include "analysis/maintenance/host.h"
 
@@ -127,6 +129,21 @@ static void select_member(const struct advice_query *q, const struct action_kind
 	}
 }
 
+static enum advice_result try_preflight(const struct advice_query *q,
+					const struct action_context *on)
+{
+	struct preflight_result result = {.verdict = PREFLIGHT_CLEAR};
+	struct action *a = mem_alloc(sizeof(*a));
+
+	a->kind = &action_failover;
+	a->on = *on;
+	if (a->kind->prepare(a, q->m, q->now_ms))
+		preflight_check_model(a, q->m, &result);
+	action_free(a);
+	text_format(q->reason, SENTENCE_BYTES, "%s", result.reason);
+	return result.verdict == PREFLIGHT_REFUSE ? ADVICE_REFUSED : ADVICE_ACCEPTED;
+}
+
 enum advice_result dry_run_advice(const struct advice_query *q, void *session)
 {
 	static const struct dry_run_session unlimited;
@@ -138,6 +155,8 @@ enum advice_result dry_run_advice(const struct advice_query *q, void *session)
 	    .deployment_id = p->deployment_id, .group_id = g ? g->id : 0, .node_id = p->node_id};
 	const struct action_kind *kind = find_kind(q, &on);
 
+	if (q->reason)
+		return try_preflight(q, &on);
 	if (strcmp(q->action, ADVICE_DRAIN) == 0)
 		return try_drain(q, s);
 	if (strcmp(q->action, ADVICE_GIVE_BACK) == 0)

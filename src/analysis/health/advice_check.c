@@ -23,22 +23,40 @@ static bool changes_master(const char *action, const struct problem *about)
 		problem_row(about->kind)->alert == ALERT_DATA_LOSS);
 }
 
+static enum advice_result run_checker(const struct advice_query *q)
+{
+	enum advice_result result;
+
+	if (!q->m || !registered.check || registered.is_running)
+		return ADVICE_ACCEPTED;
+	registered.is_running = true;
+	result = registered.check(q, registered.owner);
+	registered.is_running = false;
+	return result;
+}
+
 enum advice_result advice_check(const struct model *m, const char *action,
 				const struct problem *about, int64_t now_ms)
 {
 	const struct advice_query q = {.m = m, .action = action, .about = about, .now_ms = now_ms};
-	enum advice_result result;
 
 	if (m && changes_master(action, about) &&
 	    view_is_partial(m, model_deployment(m, about->deployment_id),
 			    model_group(m, about->group_id)))
 		return ADVICE_REFUSED;
-	if (!m || !registered.check || registered.is_running)
-		return ADVICE_ACCEPTED;
-	registered.is_running = true;
-	result = registered.check(&q, registered.owner);
-	registered.is_running = false;
-	return result;
+	return run_checker(&q);
+}
+
+enum advice_result advice_check_preflight(const struct model *m, const struct node *replica,
+					  int64_t now_ms, char reason[static SENTENCE_BYTES])
+{
+	const struct problem about = {.deployment_id = replica->deployment_id,
+				      .group_id = replica->group_id,
+				      .node_id = replica->id};
+
+	reason[0] = '\0';
+	return run_checker(&(struct advice_query){
+	    .m = m, .action = "failover", .about = &about, .now_ms = now_ms, .reason = reason});
 }
 
 bool advice_is_accepted(const struct model *m, const char *action, const struct problem *about,

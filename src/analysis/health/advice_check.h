@@ -28,6 +28,7 @@ struct advice_query {
 	const char *action;          /* as typed after `:` */
 	const struct problem *about; /* selects the deployment, the group and the node */
 	int64_t now_ms;
+	char *reason; /* only for advice_check_preflight */
 };
 
 typedef enum advice_result advice_checker(const struct advice_query *q, void *owner);
@@ -39,5 +40,9 @@ enum advice_result advice_check(const struct model *m, const char *action,
 /* True if advice may name the action's key or command. */
 bool advice_is_accepted(const struct model *m, const char *action, const struct problem *about,
 			int64_t now_ms);
+/* Applies the preflight to a switchover to `replica`. Writes why it would be refused or would
+ * wait, or "". */
+enum advice_result advice_check_preflight(const struct model *m, const struct node *replica,
+					  int64_t now_ms, char reason[static SENTENCE_BYTES]);
 
 #endif

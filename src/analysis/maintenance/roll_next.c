@@ -8,6 +8,8 @@
 #include "base/text.h"
 #include "analysis/maintenance/host_private.h"
 #include "analysis/maintenance/nearby.h"
+#include "analysis/maintenance/stop_private.h"
+#include "analysis/health/advice_check.h"
 
 #define TRIED_MAX 8 /* promotion candidates checked per replication group */
 
@@ -135,6 +137,21 @@ static bool blocks_switchover(enum stop_kind kind)
 	       kind == STOP_SLOT_HALF_OPEN || kind == STOP_NOT_POLLED || kind == STOP_MIXED_CLUSTER;
 }
 
+static void check_preflight(const struct step *s, struct roll_next *next)
+{
+	char why[SENTENCE_BYTES];
+	bool is_refused =
+	    advice_check_preflight(s->plan->model, next->to, s->now_ms, why) == ADVICE_REFUSED;
+
+	if (why[0] != '\0')
+		stop_add_reason(
+		    &(struct stop_ctx){.m = s->plan->model, .v = &next->verdict},
+		    (struct stop_reason){.kind = STOP_CANNOT_SWITCH_OVER,
+					 .answer = is_refused ? STOP_NO : STOP_LESS_SAFE,
+					 .node_id = next->node->id},
+		    "%s%s", is_refused ? "" : "the switchover will wait: ", why);
+}
+
 /* Keeps only the reasons that block a switchover. The others are checked once the master is a
  * replica. */
 static void check_switchover(const struct step *s, struct roll_next *next)
@@ -149,6 +166,8 @@ static void check_switchover(const struct step *s, struct roll_next *next)
 	v->count = kept;
 	v->more = 0;
 	v->answer = kept > 0 ? v->reasons[0].answer : STOP_YES;
+	if (v->answer != STOP_NO)
+		check_preflight(s, next);
 }
 
 /* stop_check suggests a switchover to any replica. The plan accepts only a restarted replica, so

@@ -12,11 +12,7 @@
 #include "app/preflight/preflight_run.h"
 
 #define REPLICAS_TIMEOUTS 3
-/* Kubernetes operators update a Service every 60 s at worst. */
-#define ENDPOINT_WAIT_MS 120000
-/* Without Sentinels, the caller may move the endpoint itself after redoubt has exited. */
-#define STANDALONE_ENDPOINT_WAIT_MS 5000
-#define HISTORY_WAIT_MS             10000
+#define HISTORY_WAIT_MS   10000
 
 /* In standalone replication, waits until the replicas' replies show whether the master is down. */
 static void wait_for_replicas(struct run *r, const struct action_context *on)
@@ -114,9 +110,7 @@ static int prepare(struct run *r, struct action *a)
 static void wait_for_endpoints(struct run *r, const struct action *a)
 {
 	const struct model *m = r->app->model;
-	int64_t until_ms =
-	    clock_mono_ms() +
-	    (switchover_is_standalone(a) ? STANDALONE_ENDPOINT_WAIT_MS : ENDPOINT_WAIT_MS);
+	int64_t until_ms = clock_mono_ms() + group_endpoint_wait_ms(model_group(m, a->on.group_id));
 	const struct client_endpoint *e;
 	char text[SENTENCE_BYTES];
 
@@ -128,8 +122,7 @@ static void wait_for_endpoints(struct run *r, const struct action *a)
 			return;
 		}
 		if (first)
-			run_print(r, RUN_STEP, 0,
-				  "waiting for the endpoint to lead to the new master");
+			run_print(r, RUN_STEP, 0, ENDPOINT_WAIT_TEXT);
 		ev_run(r->app->loop, EVRUN_ONCE);
 	}
 	for (size_t cursor = 0;

@@ -104,7 +104,8 @@ static void handle_failover_result(struct app *app, struct drain *d,
 	host_free(&h);
 	if (now)
 		switchover->to = now->addr;
-	text_format(switchover->warning, sizeof(switchover->warning), "%s", a->unverified);
+	if (a->unverified[0] != '\0')
+		text_format(switchover->warning, sizeof(switchover->warning), "%s", a->unverified);
 	/* The master has moved even though the verification stops the drain. */
 	if (a->stage != ACTION_VERIFIED && a->new_master_id != 0 && !here && !d->is_return)
 		drain_add_moved(d, switchover);

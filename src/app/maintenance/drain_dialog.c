@@ -155,13 +155,20 @@ static void describe_progress(struct sheet *s, const struct drain *d)
 		s->keys = "s: stop after this one";
 }
 
+static void warn_of_waits(const struct app *app, const struct drain_switchover *switchover,
+			  struct sheet *s)
+{
+	if (switchover->text[0] != '\0')
+		sheet_line_add(s, HEALTH_WARNING, "waits", "%s", switchover->text);
+	endpoint_warn_of_delay(s, app->model, model_group(app->model, switchover->group_id));
+}
+
 void drain_add_warnings(const struct app *app, struct sheet *s)
 {
 	const struct drain *d = app->drain;
 	for (size_t i = 0; d->state == DRAIN_PLANNED && i < d->count; i++)
 		if (d->moves[i].stage == MOVE_WAITS)
-			endpoint_warn_of_delay(s, app->model,
-					       model_group(app->model, d->moves[i].group_id));
+			warn_of_waits(app, &d->moves[i], s);
 	for (size_t i = 0; i < d->count; i++)
 		if (operator_warning_add(s, app->model, d->moves[i].group_id, UNDOABLE_ROLES))
 			break;

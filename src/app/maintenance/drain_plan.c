@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/preflight/preflight.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -76,6 +77,16 @@ bool drain_target_is_valid(const struct app *app, const struct drain *d,
 	return !wrong;
 }
 
+static void predict_wait(const struct app *app, const struct action *a,
+			 struct drain_switchover *switchover)
+{
+	struct preflight_result result;
+	preflight_check_model(a, app->model, &result);
+	if (result.verdict != PREFLIGHT_CLEAR)
+		text_format(switchover->text, sizeof(switchover->text), "up to %d s: %s",
+			    PREFLIGHT_WAIT_MS / 1000, result.reason);
+}
+
 /* Runs the failover dialog's checks without sending anything, and blocks the switchover if one
  * fails. */
 static void dry_run_switchover(const struct app *app, const struct drain *d,
@@ -96,6 +107,8 @@ static void dry_run_switchover(const struct app *app, const struct drain *d,
 				 "only possible with lost writes: see its failover (f)");
 	else if (!drain_target_is_valid(app, d, switchover, a, reason, sizeof(reason)))
 		block_switchover(switchover, reason);
+	else
+		predict_wait(app, a, switchover);
 	action_free(a);
 }
 
