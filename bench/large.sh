@@ -93,7 +93,7 @@ measure_large() {
 	row 20 "CPU, --low-bandwidth" % thin.cpu_percent "without it" normal.cpu_percent
 }
 
-# A fifth of 1,000 nodes fails after the first keys; the same keys are then pressed again.
+# The latency of keys among 1,000 nodes, before and after a fifth of them has failed.
 measure_lost_zone() {
 	[ -x "$SIM" ] && [ "$(uname)" = Linux ] || return 0
 	say "lost zone"

@@ -115,6 +115,8 @@ static void command_link_update(struct model *m, const struct observation *obs, 
 	}
 	if (d == NULL)
 		return;
+	if (lost && d->cluster != NULL && n->link.state != LINK_LOST && n->link.cause != LINK_CAUSE_REFUSED)
+		d->cluster->reports_wanted_ms = m->now_ms;
 	d->regroup = true;
 	cluster_state_received(m, d);
 }

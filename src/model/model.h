@@ -631,6 +631,7 @@ struct deployment {
 	struct root_causes *causes;   /* a cache: analysis/reach/cause.h; owned */
 	struct logged_cause *logged_causes; /* owned */
 	size_t logged_cause_count;
+	int64_t cause_ended_ms;       /* the last of them that is over; 0: none */
 	bool regroup;                 /* groups must be worked out anew */
 	bool judge;                   /* so must who agrees with whom, at the next tick */
 	int64_t listed_ms;            /* last time a member listed the others */

@@ -303,6 +303,12 @@ static const struct golden_case golden_cases[] = {
 	/* --- named nodes and a client endpoint ---------------------------------------------------------- */
 	{ "endpoint-dialog-80", "endpoint", NULL, 0, 2500, 80, 24, COLOUR, "", SHEET },
 	{ "endpoint-stale-80", "endpoint", "+endpoint-wrong", 1, 5000, 80, 24, COLOUR, "", 0 },
+	{ "map-healthy-80", "reach/isolated", "+cause", 1, -6000, 80, 24, COLOUR, "2", 0 },
+	{ "map-isolated-80-mono", "reach/isolated", "+cause", 1, 8000, 80, 24, MONO, "2l", 0 },
+	{ "map-isolated-40", "reach/isolated", "+cause", 1, 8000, 40, 10, COLOUR, "2G", 0 },
+	{ "map-partial-80-ascii", "reach/small-side", "+cause", 1, 3000, 80, 24, ASCII, "2G", 0 },
+	{ "map-partial-200", "reach/small-side", "+cause", 1, 3000, 200, 60, COLOUR, "2", 0 },
+	{ "map-healing-80", "reach/small-side", NULL, 0, 10800, 80, 24, COLOUR, "2", 0 },
 	{ "map-one-host-80", "sentinel-crash", "+odown", 1, 10, 80, 24, COLOUR, "2", 0 },
 	{ "endpoint-stale-200", "endpoint", "+endpoint-wrong", 1, 5000, 200, 60, COLOUR, "", 0 },
 	{ "endpoint-by-host-80", "endpoint", NULL, 0, 2500, 80, 24, COLOUR, "2b/worker-2<Enter>", 0 },

@@ -159,10 +159,24 @@ static void draw_matrix(const struct map *map, int64_t now_ms, const struct pane
 	draw_legend(p, larger(count + 2, smaller(count + 3, p->height - 1)));
 }
 
+/* A narrow footer has no room for the key of the tree. */
+static struct pane draw_frame(const struct view *v, const struct view_context *c,
+			      const struct pane *p, bool focused)
+{
+	const struct keymap *keys = c->keys ? c->keys : keymap_builtin();
+	char key[16], hint[48] = "";
+
+	if (keys->keys[CMD_BY][0] != KEYC_NONE) {
+		key_name(keys->keys[CMD_BY][0], key);
+		text_format(hint, sizeof(hint), "(%s: replication tree)", key);
+	}
+	return view_frame(v, p, hint, focused);
+}
+
 void map_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
 	const struct map *map = (const struct map *)(const void *)v;
-	struct pane in = view_frame(v, p, "", focused), part;
+	struct pane in = draw_frame(v, c, p, focused), part;
 	int matrix_height = (int)map->place_count + 2, y;
 
 	if (map->place_count == 0) {

@@ -40,6 +40,7 @@ void cause_add_member(struct cause_search *s, struct root_cause *c, size_t membe
 	enum role role = node_role(s->m, member_at(s->m, s->d, member));
 
 	s->out->members[member].kind = (uint8_t)c->kind;
+	c->servers++;
 	c->masters += role == ROLE_MASTER;
 	c->replicas += role == ROLE_REPLICA;
 	c->sentinels += role == ROLE_SENTINEL;
@@ -106,7 +107,7 @@ static void search(const struct model *m, const struct deployment *d, struct roo
 	for (size_t i = 0; i < d->member_count; i++)
 		out->members[i].id = d->member_ids[i];
 	cause_find_silent(&s);
-	if (s.hosts.count > 1 && !d->contact.is_lost)
+	if (s.hosts.count > 1 && !d->contact.is_lost && !out->is_healing)
 		cause_find_network(&s);
 	for (size_t i = 1; i < ROOT_COUNT; i++)
 		if (out->items[i].kind != ROOT_NONE)

@@ -47,11 +47,11 @@ struct cause_side {
 struct root_cause {
 	enum root_kind kind;
 	unsigned alternatives; /* ROOT_BIT of other kinds that fit the evidence as well */
-	struct cause_side subject, others;   /* `others` cannot reach `subject` */
-	size_t masters, replicas, sentinels; /* the affected servers */
-	size_t count;                        /* blocked links, or the parts of a partition */
-	uint16_t ports[2];                   /* the lowest and the highest blocked port */
-	bool is_bus;                         /* they are cluster bus ports */
+	struct cause_side subject, others;            /* `others` cannot reach `subject` */
+	size_t servers, masters, replicas, sentinels; /* the affected servers */
+	size_t count;      /* blocked links, or the parts of a partition */
+	uint16_t ports[2]; /* the lowest and the highest blocked port */
+	bool is_bus;       /* they are cluster bus ports */
 	bool is_one_way;
 	bool accepts_writes; /* a master of the subject does, although it is cut off */
 	int64_t since_ms;    /* 0: unknown */
@@ -68,7 +68,9 @@ struct root_causes {
 	int64_t at_ms;
 	size_t host_count;    /* 0 if all is reachable */
 	size_t silent_owners; /* masters with slots that may be apart, and that no peer reaches */
-	bool is_pending;      /* the next polls are likely to show a cause */
+	/* Some servers have just come back after a timeout, and others have yet to. */
+	bool is_healing;
+	bool is_pending; /* the next polls are likely to show a cause */
 	size_t count, member_count;
 	struct root_cause items[ROOT_COUNT]; /* the widest first; one for each kind at most */
 	struct cause_member members[];       /* by id */

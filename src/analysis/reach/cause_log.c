@@ -15,6 +15,17 @@
 #define END_AFTER_MS  10000
 #define SAME_FAULT_MS 3000
 
+bool cause_is_logged(const struct cause_search *s, const struct root_cause *c)
+{
+	for (size_t i = 0; i < s->d->logged_cause_count; i++) {
+		const struct logged_cause *e = &s->d->logged_causes[i];
+
+		if (e->kind == c->kind && e->size == c->subject.count && c->since_ms < e->first_ms)
+			return true;
+	}
+	return false;
+}
+
 bool cause_is_aftermath(const struct cause_search *s, enum root_kind kind, int64_t since_ms)
 {
 	for (size_t i = 0; i < s->d->logged_cause_count; i++) {
@@ -86,6 +97,7 @@ void cause_log_update(struct model *m, struct deployment *d)
 		text_format(detail, sizeof(detail), "no longer seen after %s: %s",
 			    units_age(e->last_ms - e->first_ms, lasted), e->text);
 		log_event(m, d, EVENT_CAUSE_OVER, detail);
+		d->cause_ended_ms = e->last_ms;
 	}
 	d->logged_cause_count = kept;
 }

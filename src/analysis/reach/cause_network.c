@@ -76,13 +76,15 @@ static bool is_lost(const struct network *w, const struct reach_edge *e)
 		return false;
 	if (e->source == REACH_SENTINEL || e->source == REACH_BUS)
 		return e->state == REACH_LOST;
-	if (w->s->d->kind == KIND_SENTINEL && e->state == REACH_BROKEN)
+	/* After a fault, TCP's backoff keeps a replication link silent for a long time. */
+	if (e->source == REACH_ACK && w->s->d->cause_ended_ms != 0 &&
+	    e->since_ms < w->s->d->cause_ended_ms)
 		return false;
 	/* A paused master is silent too, so both ends of a replication link must agree. */
 	if (e->source == REACH_ACK)
 		return e->state == REACH_LOST && node_answers(e->to) &&
 		       e->to->info.master_last_io_s > 3;
-	return e->state == REACH_BROKEN && w->s->d->kind == KIND_REPLICATION && never_arrives(e);
+	return e->state == REACH_BROKEN && w->s->d->kind != KIND_SENTINEL && never_arrives(e);
 }
 
 static struct pair *find_pair(const struct network *w, size_t a, size_t b)
@@ -90,8 +92,8 @@ static struct pair *find_pair(const struct network *w, size_t a, size_t b)
 	const size_t key[2] = {a < b ? a : b, a < b ? b : a};
 	struct pair *p;
 
-	HASH_FIND(hh, w->pairs, key, sizeof(key),
-		  p); /* NOLINT(clang-analyzer-core.*): reads bytes */
+	/* NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult): uthash reads bytes */
+	HASH_FIND(hh, w->pairs, key, sizeof(key), p);
 	return p;
 }
 
@@ -327,12 +329,10 @@ static void explain(struct network *w)
 		w->last_ms = p->since_ms > w->last_ms ? p->since_ms : w->last_ms;
 	}
 	read_edges(w, read_reply);
-	if (!is_settled(w)) {
-		w->s->out->is_pending = true;
-		return;
-	}
 	describe(w);
-	if (!cause_is_aftermath(w->s, w->cause.kind, w->first_ms))
+	if (!is_settled(w) && !cause_is_logged(w->s, &w->cause))
+		w->s->out->is_pending = true;
+	else if (!cause_is_aftermath(w->s, w->cause.kind, w->first_ms))
 		publish(w);
 }
 

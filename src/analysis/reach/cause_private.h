@@ -27,6 +27,8 @@ void cause_add_member(struct cause_search *s, struct root_cause *c, size_t membe
 void cause_side_add(struct cause_side *side, const struct node *n);
 /* `chosen` has a flag for each host. */
 struct cause_side cause_side_of_hosts(const struct cause_search *s, const bool *chosen);
+/* True if c was named before, so that it needs no new proof. */
+bool cause_is_logged(const struct cause_search *s, const struct root_cause *c);
 /* True if a wider cause has just ended, whose connections recover one by one (cause_log.c). */
 bool cause_is_aftermath(const struct cause_search *s, enum root_kind kind, int64_t since_ms);
 

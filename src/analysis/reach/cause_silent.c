@@ -123,7 +123,9 @@ static enum root_kind classify(const struct silence *w, size_t i)
 	if (w->s->is_running[i])
 		return ROOT_REDOUBT_CUT_OFF;
 	if (server->own == OWN_UNDECIDED)
-		return ROOT_NONE;
+		return n->link.state == LINK_SILENT && server->is_lost && answers_redoubt(host)
+			   ? ROOT_PROCESS_HUNG
+			   : ROOT_NONE;
 	if (!is_up(host) && host->timeouts == w->s->hosts.items[index].server_count)
 		return host->is_lost_by_peers ? ROOT_HOST_DOWN : ROOT_NONE;
 	if (server->own == OWN_REFUSED)
@@ -156,7 +158,7 @@ static unsigned alternatives_of(const struct silence *w, size_t i, enum root_kin
 	if (kind == ROOT_HOST_DOWN)
 		return (host->has_one_address ? pod : 0) |
 		       (host->server_count == 1 ? ROOT_BIT(ROOT_PORT_BLOCKED) : 0);
-	if (kind == ROOT_PROCESS_HUNG && w->servers[i].own == OWN_TIMEOUT)
+	if (kind == ROOT_PROCESS_HUNG && w->servers[i].own != OWN_HUNG)
 		return ROOT_BIT(ROOT_PORT_BLOCKED) | pod;
 	/* A tunnel accepts connections on behalf of a dead host. */
 	if (kind == ROOT_PROCESS_HUNG && !is_up(&w->machines[index]))
@@ -279,6 +281,23 @@ static void mark_if_apart(const struct silence *w, size_t i)
 	     (w->owner_lost_ms != 0 && w->servers[i].reply_ms <= w->owner_lost_ms));
 }
 
+static bool is_healing(const struct cause_search *s)
+{
+	bool was_silent = false, has_resumed = false, is_awaited = false;
+
+	for (size_t i = 0; i < s->d->logged_cause_count; i++)
+		was_silent |= s->d->logged_causes[i].kind <= ROOT_HOST_DOWN;
+	for (size_t i = 0; was_silent && i < s->d->member_count; i++) {
+		const struct node *n = member_at(s->m, s->d, i);
+
+		has_resumed |= n->link.state == LINK_UP && n->link.resumed_ms == n->link.since_ms &&
+			       s->m->now_ms - n->link.resumed_ms < SAME_FAULT_MS;
+		is_awaited |=
+		    n->link.cause != LINK_CAUSE_REFUSED && (n->link.lost_ms != 0 || n->said_down);
+	}
+	return has_resumed && is_awaited;
+}
+
 void cause_find_silent(struct cause_search *s)
 {
 	struct silence w = {.s = s,
@@ -290,9 +309,10 @@ void cause_find_silent(struct cause_search *s)
 			read_server(&w, i);
 	for (size_t i = 0; i < s->d->member_count; i++)
 		mark_if_apart(&w, i);
-	if (!s->d->contact.is_lost)
+	s->out->is_healing = is_healing(s);
+	if (!s->d->contact.is_lost && !s->out->is_healing)
 		explain(&w);
-	else if (s->d->contact.back_ms == 0)
+	else if (s->d->contact.is_lost && s->d->contact.back_ms == 0)
 		explain_lost_contact(s);
 	free(w.servers);
 	free(w.machines);

@@ -140,6 +140,11 @@ static void add_servers(const struct root_cause *c, char *out)
 	static const char *const roles[] = {"master", "replica", "Sentinel"};
 	size_t listed = 0;
 
+	if (c->servers > c->masters + c->replicas + c->sentinels) {
+		ADD(out, " (%zu server%s)", c->servers, c->servers > 1 ? "s" : "");
+		return;
+	}
+
 	for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++)
 		if (counts[i] > 0)
 			ADD(out, "%s%zu %s%s", listed++ == 0 ? " (" : ", ", counts[i], roles[i],

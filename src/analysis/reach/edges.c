@@ -260,9 +260,9 @@ enum reach_own reach_own_state(const struct model *m, const struct node *n)
 		return OWN_ANSWERS;
 	if (l->state == LINK_FAILED)
 		return l->cause == LINK_CAUSE_REFUSED ? OWN_REFUSED : OWN_TIMEOUT;
-	/* After a silence redoubt reconnects. With a dead host, that fails one timeout later. */
+	/* redoubt reconnects after a second timeout. With a dead host, that fails after a third. */
 	if (l->state == LINK_SILENT &&
-	    (l->last_reply_ms == 0 || model_now_ms(m) - l->since_ms > timeout_ms + PERIOD_MS))
+	    (l->last_reply_ms == 0 || model_now_ms(m) - l->since_ms > 2 * timeout_ms + PERIOD_MS))
 		return OWN_HUNG;
 	return OWN_UNDECIDED;
 }

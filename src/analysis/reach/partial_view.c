@@ -53,6 +53,9 @@ bool view_is_partial(const struct model *m, const struct deployment *d, const st
 {
 	if (!d || root_causes_of(m, d)->host_count < 2)
 		return false;
+	/* The reports of the small side are out of date until it has reconnected. */
+	if (root_causes_of(m, d)->is_healing)
+		return true;
 	if (d->cluster)
 		return 2 * root_causes_of(m, d)->silent_owners > d->cluster->owner_count;
 	for (size_t i = 0; !g && i < d->group_count; i++)

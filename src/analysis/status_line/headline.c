@@ -284,7 +284,7 @@ static void choose(struct headline_ctx *t, bool with_news)
 		 v->lead.kind == PROBLEM_REPLICA_OF_ITSELF ||
 		 (v->health == HEALTH_CRITICAL && row->state))
 		report_problem(t);
-	else if (!headline_failover_running(t) &&
+	else if (!((with_news || v->lead.group_id != 0) && headline_failover_running(t)) &&
 		 !(with_news && !has_further_failure(t) &&
 		   (headline_quiet(t) || headline_recovered(t) || headline_recovering(t) ||
 		    headline_prior_failover(t))) &&

@@ -81,16 +81,20 @@ void headline_add_cause(struct headline_ctx *t)
 	const struct problem *lead = &t->verdict->lead;
 	const struct root_cause *c = root_cause_of_problem(t->m, lead);
 	struct headline *h = t->h;
-	bool is_partial;
+	bool is_partial, is_healing;
 
 	if (t->verdict->health < HEALTH_WARNING)
 		return;
+	is_healing = root_causes_of(t->m, t->d)->is_healing;
 	is_partial = view_is_partial(t->m, t->d, t->g);
 	if (c && !adds_nothing(t, c))
 		report_cause(t, c, is_partial);
 	if (is_partial && (h->cause != ROOT_NONE || h->key != HEADLINE_NO_KEY || lead->of_master ||
 			   node_may_be_apart(t->m, model_node(t->m, lead->node_id)))) {
-		set_advice(h, PARTIAL_VIEW_ADVICE, "check from an application's host");
+		if (is_healing)
+			set_advice(h, "wait: servers are reconnecting", "");
+		else
+			set_advice(h, PARTIAL_VIEW_ADVICE, "check from an application's host");
 		h->key = HEADLINE_NO_KEY;
 		h->key_follows = h->key_is_todo = false;
 	}

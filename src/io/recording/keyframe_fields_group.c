@@ -382,6 +382,7 @@ static const struct state_field fields_deployment[] = {
 	TIME(deployment, listed_ms),
 	TIME(deployment, complete_ms),
 	NOT_SAVED("causes", "found again"),
+	TIME(deployment, cause_ended_ms),
 	SHORT_LIST(deployment, logged_causes, logged_cause_count, logged_cause, LOGGED_CAUSES_MAX),
 	RECORD(deployment, contact, contact),
 	BOOL(deployment, past_told),

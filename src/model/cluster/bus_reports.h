@@ -14,7 +14,7 @@ void bus_reports_record(const struct model *m, struct deployment *d, const struc
 			const struct observation *obs);
 /* Returns the report's unanswered ping to a node, or NULL. */
 const struct bus_ping *bus_report_ping(const struct bus_report *r, uint32_t node_id);
-/* True if a node has recently waited for a peer that answers redoubt. Only then does the poller
+/* True if a node has recently waited for a peer that answers redoubt, or has just timed out. Only then does the poller
  * request a report from every node. */
 bool bus_reports_are_wanted(const struct model *m, const struct deployment *d);
 void bus_reports_free(struct cluster *c);

@@ -1,8 +1,8 @@
 """Injects one seeded fault per run into real servers, and checks the cause that redoubt names. Needs root, ip and nft.
 
-The seed decides the fault, the deployment, its hosts, and whether redoubt starts before or after the fault. A run passes if
-redoubt names the fault within --limit seconds of the servers noticing it (or of its own start), never names another cause,
-not even while the network heals, and never advises replacing a master that the majority uses.
+The seed decides the fault, the deployment, its hosts, and whether redoubt starts before or after the fault. A run
+passes if redoubt names the fault within --limit seconds of the servers noticing it (or of its own start), never names
+another cause, not even while the network heals, and never advises replacing a master that the majority uses.
 """
 import argparse
 import http.client
@@ -22,7 +22,7 @@ from faults import FAULTS, zones
 from stage import Stage, wait_for
 
 ISOLATE = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--mount-proc", "--fork", "--kill-child"]
-REPLACES_MASTER = re.compile(r"fail over|promote|TAKEOVER|FORCE|:repoint|REPLICAOF|a replica")
+REPLACES_MASTER = re.compile(r"fail over|promote|TAKEOVER|FORCE|:repoint|REPLICAOF")
 HTTP_PORT = 9121
 REDOUBT_NOTICES_S = 3  # one poll interval and the timeout
 WATCH_S, HEAL_S = 10, 10
@@ -70,8 +70,9 @@ class Trial:
             elif not (kinds & fault.kinds and any(servers <= subject or (len(kinds) > 1 and servers & subject)
                                                   for subject in subjects)):
                 self.failures.add(f"wrong cause{' while healing' * is_healing}: {cause['message']}")
-        if fault.majority_works and not is_healing:
-            self.failures.update(f"harmful advice: {todo}" for todo in state["todo"] if REPLACES_MASTER.search(todo))
+        if fault.majority_works:
+            self.failures.update(f"harmful advice: {todo}" for todo in state["todo"]
+                                 if REPLACES_MASTER.search(todo) or ("a replica" in todo and not is_healing))
 
     def is_noticed(self):
         if not self.is_late:
@@ -93,7 +94,8 @@ class Trial:
         self.start_redoubt()
         masters = [server for server in self.stage.servers if server.call("ROLE")[0] == "master"]
         script = "for i = 1, 100 do redis.call('SET', KEYS[1], string.rep('x', 100)) end"
-        writes = [next(write for write in (f'EVAL "{script}" 1 {key}' for key in range(1000)) if "MOVED" not in master.call(write))
+        writes = [next(write for write in (f'EVAL "{script}" 1 {key}' for key in range(1000))
+                       if "MOVED" not in master.call(write))
                   for master in masters]
         deadline, polls = time.monotonic() + self.options.healthy, 0
         while time.monotonic() < deadline:
@@ -133,7 +135,8 @@ class Trial:
         delay = self.named_at - noticed_at if self.named_at else float("inf")
         if delay > self.options.limit:
             self.failures.add("the fault was not named in time")
-        print(f"{'not ok' if self.failures else 'ok'} - {self.title}: named at {delay:+.1f} s", *sorted(self.failures), sep="\n# ")
+        print(f"{'not ok' if self.failures else 'ok'} - {self.title}: named at {delay:+.1f} s",
+              *sorted(self.failures), sep="\n# ")
         return not self.failures
 
 
@@ -142,7 +145,8 @@ def run_isolated(options, seed):
     command = [*ISOLATE, sys.executable, "-B", os.path.abspath(__file__), "--inside", "--redoubt", options.redoubt,
                "--server", options.server, "--limit", str(options.limit), "--healthy", str(options.healthy), str(seed)]
     with open(f"{work}/trace", "w") as trace:
-        result = subprocess.run(command, cwd=work, stdout=subprocess.PIPE, stderr=trace, text=True, timeout=400 + options.healthy,
+        result = subprocess.run(command, cwd=work, stdout=subprocess.PIPE, stderr=trace, text=True,
+                                timeout=400 + options.healthy,
                                 env={**os.environ, "HOME": work, "XDG_STATE_HOME": work, "XDG_RUNTIME_DIR": work})
     print(result.stdout or f"not ok - seed {seed} could not be staged\n", end="", flush=True)
     if result.returncode != 0 or options.keep:

@@ -91,7 +91,8 @@ def small_side(stage, draw):
 
 def link_blocked(stage, draw):
     ends = draw.sample(stage.hosts, 2)
-    return Fault(lambda: stage.cut([ends[0].ip], [ends[1].ip]), {"link-blocked"}, [servers_on(stage, ends)], majority_works=True)
+    return Fault(lambda: stage.cut([ends[0].ip], [ends[1].ip]), {"link-blocked"}, [servers_on(stage, ends)],
+                 majority_works=True)
 
 
 def port_blocked(stage, draw):
@@ -108,5 +109,5 @@ def redoubt_cut_off(stage, draw):
                  majority_works=True)
 
 
-FAULTS = [process_down, process_hung, host_down, zone_down, host_isolated, partition, small_side, link_blocked, port_blocked,
-          redoubt_cut_off]
+FAULTS = [process_down, process_hung, host_down, zone_down, host_isolated, partition, small_side, link_blocked,
+          port_blocked, redoubt_cut_off]

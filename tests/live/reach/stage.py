@@ -1,4 +1,4 @@
-"""Real servers on separate hosts, each a network namespace. The caller's namespace routes between them, and runs redoubt.
+"""Real servers on separate hosts, each a network namespace. The caller's namespace routes between them.
 
 The caller must be process 1 of its own network, mount and process namespaces, so that everything ends with it.
 """
@@ -48,7 +48,8 @@ class Host:
             run("ip", "link", "add", near, "type", "veth", "peer", "name", far)
         run("ip", "-batch", "-", script=f"netns add {self.name}\nlink set {far} netns {self.name}\nlink set {near} up\n"
             f"route add {self.ip} dev {near} src {BASTION}\n")
-        run(*self.enter, "ip", "-batch", "-", script=f"link set lo up\nlink set {far} up\naddress add {self.ip} dev {far}\n"
+        run(*self.enter, "ip", "-batch", "-",
+            script=f"link set lo up\nlink set {far} up\naddress add {self.ip} dev {far}\n"
             f"route add default via {BASTION} dev {far} onlink\n")
 
 
@@ -58,8 +59,10 @@ class Server:
         self.is_sentinel = port == SENTINEL_PORT
         self.directory = Path(f"{host.name}-{port}")
         self.directory.mkdir()
-        (self.directory / "conf").write_text(f"port {port}\nprotected-mode no\nunixsocket socket\nlogfile log\n{settings}\n")
-        self.process = subprocess.Popen([*host.enter, program, "./conf", *["--sentinel"] * self.is_sentinel], cwd=self.directory)
+        (self.directory / "conf").write_text(
+            f"port {port}\nprotected-mode no\nunixsocket socket\nlogfile log\n{settings}\n")
+        self.process = subprocess.Popen([*host.enter, program, "./conf", *["--sentinel"] * self.is_sentinel],
+                                        cwd=self.directory)
 
     def call(self, command):
         """Uses the Unix socket, which no network fault affects. Returns "" without a reply."""
@@ -96,7 +99,8 @@ class Stage:
 
     @staticmethod
     def _await_links(replicas):
-        wait_for(lambda: all("link_status:up" in server.call("INFO replication") for server in replicas), 60, "replication")
+        wait_for(lambda: all("link_status:up" in server.call("INFO replication") for server in replicas),
+                 60, "replication")
 
     def _start_sentinels(self, timeout_ms):
         master, *replicas = self._start(6379, "")
@@ -106,8 +110,8 @@ class Stage:
         count = len(self.hosts)
         self.voters = self._start(SENTINEL_PORT, f"sentinel monitor mymaster {master.host.ip} 6379 {count // 2 + 1}\n"
                                   f"sentinel down-after-milliseconds mymaster {timeout_ms}")
-        wait_for(lambda: all(f"slaves={count - 1},sentinels={count}" in server.call("INFO sentinel") for server in self.voters),
-                 60, "the Sentinels meet")
+        wait_for(lambda: all(f"slaves={count - 1},sentinels={count}" in server.call("INFO sentinel")
+                             for server in self.voters), 60, "the Sentinels meet")
 
     def _start_cluster(self, timeout_ms):
         settings = f"cluster-enabled yes\ncluster-node-timeout {timeout_ms}"
@@ -115,7 +119,8 @@ class Stage:
         count = len(self.hosts)
         for index, master in enumerate(self.voters):
             master.call(f"CLUSTER SET-CONFIG-EPOCH {index + 1}")
-            master.call("CLUSTER ADDSLOTS " + " ".join(map(str, range(16384 * index // count, 16384 * (index + 1) // count))))
+            slots = range(16384 * index // count, 16384 * (index + 1) // count)
+            master.call("CLUSTER ADDSLOTS " + " ".join(map(str, slots)))
         for index, server in enumerate(self.servers):
             for other in self.servers[:index]:
                 server.call(f"CLUSTER MEET {other.host.ip} {other.port}")
@@ -123,7 +128,8 @@ class Stage:
             command = "CLUSTER REPLICATE " + self.voters[index - 1].call("CLUSTER MYID")
             wait_for(lambda: replica.call(command) == "OK", 60, "the nodes meet")
         self._await_links(replicas)
-        wait_for(lambda: all(server.call("CLUSTER NODES").count("slave") == count for server in self.servers), 60, "gossip")
+        wait_for(lambda: all(server.call("CLUSTER NODES").count("slave") == count for server in self.servers),
+                 60, "gossip")
         # A replica with offset 0 is not promoted.
         for master in self.voters:
             master.call("FLUSHALL")
@@ -132,7 +138,8 @@ class Stage:
     def drop(*matches):
         """Drops the matching packets silently, all from the same moment on."""
         rules = "".join(f"{match} drop\n" for match in matches)
-        chains = "".join(f"chain {hook} {{\ntype filter hook {hook} priority 0\n{rules}}}\n" for hook in ("input", "forward"))
+        chains = "".join(f"chain {hook} {{\ntype filter hook {hook} priority 0\n{rules}}}\n"
+                         for hook in ("input", "forward"))
         run("nft", "-f", "-", script=f"table ip fault {{\n{chains}}}\n")
 
     def cut(self, these, those):

@@ -270,6 +270,38 @@ static void only_refused_connections_justify_urgent_advice(void **state)
 	world_end(&n.w);
 }
 
+static void healing_partition_gets_no_urgent_advice(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	lose_host(&n, 0);
+	lose_host(&n, 1);
+	run(&n, 12);
+	link_state(&n.w, server(&n, 1, true), LINK_UP, NULL);
+	assert_string_equal(line_of(&n.w).todo, "wait: servers are reconnecting");
+	assert_int_equal(line_of(&n.w).key, HEADLINE_NO_KEY);
+	world_end(&n.w);
+}
+
+/* Until a new connection has had time to fail, a dead host looks like hung processes. */
+static void silence_of_a_whole_host_is_no_hang_at_first(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	for (int from = 0; from <= REDOUBT; from++)
+		n.lost_ms[from][2][0] = n.lost_ms[from][2][1] = n.w.now;
+	n.lost_ms[2][0][0] = n.w.now;
+	run(&n, 2);
+	for (int kind = 0; kind < 2; kind++)
+		link_state(&n.w, server(&n, 2, kind), LINK_SILENT, "no reply within 2 s");
+	run(&n, 4);
+	assert_int_equal(causes(&n)->count, 0);
+	expect(&n, ROOT_PROCESS_HUNG, "hang");
+	world_end(&n.w);
+}
+
 /* Tries every combination of cut links in which a majority of the Sentinels reaches the master. */
 static void master_of_a_majority_is_never_to_be_replaced(void **state)
 {
@@ -303,6 +335,8 @@ int main(void)
 	    cmocka_unit_test(peers_show_that_only_redoubt_is_cut_off),
 	    cmocka_unit_test(two_faults_are_two_causes),
 	    cmocka_unit_test(only_refused_connections_justify_urgent_advice),
+	    cmocka_unit_test(healing_partition_gets_no_urgent_advice),
+	    cmocka_unit_test(silence_of_a_whole_host_is_no_hang_at_first),
 	    cmocka_unit_test(master_of_a_majority_is_never_to_be_replaced),
 	};
 
