@@ -2,7 +2,7 @@
 # scripts/check-layers and scripts/check-calls define what a tier may include and call.
 
 AM_CPPFLAGS = -I$(srcdir)/src -I$(srcdir) -DTHEME_DIR='"$(pkgdatadir)/themes"' $(CURSES_CFLAGS) $(HIREDIS_CFLAGS) \
-	$(INIH_CFLAGS) $(JANSSON_CFLAGS) $(OPENSSL_CFLAGS) $(ZSTD_CFLAGS) $(MICROHTTPD_CFLAGS) $(CMOCKA_CFLAGS)
+	$(INIH_CFLAGS) $(JANSSON_CFLAGS) $(OPENSSL_CFLAGS) $(ZSTD_CFLAGS) $(ZLIB_CFLAGS) $(MICROHTTPD_CFLAGS) $(CMOCKA_CFLAGS)
 AM_CFLAGS = $(WARN_CFLAGS) $(SAN_FLAGS)
 AM_LDFLAGS = $(SAN_FLAGS)
 ARFLAGS = cr
@@ -33,7 +33,7 @@ bin_PROGRAMS = redoubt
 redoubt_SOURCES = src/about.c src/about.h src/main.c
 nodist_redoubt_SOURCES = about_texts.c
 redoubt_LDADD = $(TIERS) \
-	$(CURSES_LIBS) $(INIH_LIBS) $(JANSSON_LIBS) $(HIREDIS_LIBS) $(OPENSSL_LIBS) $(ZSTD_LIBS) $(MICROHTTPD_LIBS) $(EV_LIBS)
+	$(CURSES_LIBS) $(INIH_LIBS) $(JANSSON_LIBS) $(HIREDIS_LIBS) $(OPENSSL_LIBS) $(ZSTD_LIBS) $(ZLIB_LIBS) $(MICROHTTPD_LIBS) $(EV_LIBS)
 
 themesdir = $(pkgdatadir)/themes
 dist_themes_DATA = themes/default.theme themes/light.theme themes/mono.theme themes/colourblind.theme \

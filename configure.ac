@@ -44,6 +44,7 @@ PKG_CHECK_MODULES([JANSSON], [jansson])
 PKG_CHECK_MODULES([INIH], [inih])
 PKG_CHECK_MODULES([OPENSSL], [openssl >= 1.1.1])
 PKG_CHECK_MODULES([ZSTD], [libzstd >= 1.4.0])
+PKG_CHECK_MODULES([ZLIB], [zlib])
 # For --serve alone.
 PKG_CHECK_MODULES([MICROHTTPD], [libmicrohttpd >= 0.9.71],
 	[AC_DEFINE([HAVE_MICROHTTPD], [1], [Define to 1 for --serve.])],

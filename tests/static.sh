@@ -28,7 +28,7 @@ FILES="LICENSE NEWS README.md THIRD-PARTY completions contrib docs kubectl-redou
 equal "the files of $NAME" "$FILES" "$(cd "$NAME" && printf '%s\n' * | LC_ALL=C sort | paste -s -d ' ')"
 check "the pages' links and paths" "$SRC/tests/pages.sh" "$NAME"
 check "demo-break runs" "$NAME/scripts/demo-break" --help
-for word in musl ncurses openssl hiredis jansson libev libmicrohttpd libzstd libinih uthash "Apache License"; do
+for word in musl ncurses openssl hiredis jansson libev libmicrohttpd libzstd zlib libinih uthash "Apache License"; do
 	grep -q "$word" "$NAME/THIRD-PARTY" || fail "THIRD-PARTY says nothing of $word"
 done
 

@@ -19,6 +19,7 @@ BuildRequires:  pkgconfig(inih)
 BuildRequires:  pkgconfig(jansson)
 BuildRequires:  pkgconfig(libmicrohttpd)
 BuildRequires:  pkgconfig(libzstd)
+BuildRequires:  pkgconfig(zlib)
 BuildRequires:  pkgconfig(ncursesw)
 BuildRequires:  pkgconfig(openssl)
 BuildRequires:  uthash-devel
