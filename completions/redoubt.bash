@@ -163,6 +163,14 @@ _redoubt() {
 	--record-max | --record-max=)
 		return 0
 		;;
+	--server-logs | --server-logs=)
+		compopt -o filenames 2>/dev/null
+		mapfile -t COMPREPLY < <(compgen -f -- "$cur")
+		return 0
+		;;
+	--log-command | --log-command=)
+		return 0
+		;;
 	--replay | --replay=)
 		compopt -o filenames 2>/dev/null
 		mapfile -t COMPREPLY < <(compgen -f -- "$cur")
@@ -198,6 +206,6 @@ _redoubt() {
 		_redoubt_deployments "$cur"
 		return 0
 	fi
-	mapfile -t COMPREPLY < <(compgen -W '-c --config --deployment --list-deployments --print-config -i --interval --low-bandwidth --timeout --host -p --port -s --socket -u --uri -n --db -a --pass --user --pass-file --askpass --sentinel-user --sentinel-pass-file --tls --cacert --cacertdir --cert --key --sni --insecure --map --proxy --nodes-file --read-only --endpoint --probe --once --events --switchover --to --repair --drain --roll --ok-to-stop --wait-ready --since --within --lost-writes --give-back --dry-run --save --yes --may-lose-writes --anyway --serve --format --log --record --record-max --no-history --no-keep-writes --replay --at --speed --dump --keys --color --theme --ascii --no-color --mouse --demo -h --help -V --version --man --completion' -- "$cur")
+	mapfile -t COMPREPLY < <(compgen -W '-c --config --deployment --list-deployments --print-config -i --interval --low-bandwidth --timeout --host -p --port -s --socket -u --uri -n --db -a --pass --user --pass-file --askpass --sentinel-user --sentinel-pass-file --tls --cacert --cacertdir --cert --key --sni --insecure --map --proxy --nodes-file --read-only --endpoint --probe --once --events --switchover --to --repair --drain --roll --ok-to-stop --wait-ready --since --within --lost-writes --give-back --dry-run --save --yes --may-lose-writes --anyway --serve --format --log --record --record-max --no-history --no-keep-writes --explain --server-logs --log-command --replay --at --speed --dump --keys --color --theme --ascii --no-color --mouse --demo -h --help -V --version --man --completion' -- "$cur")
 }
 complete -F _redoubt redoubt

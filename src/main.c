@@ -18,6 +18,7 @@
 #include "app/cli/run_lost_writes.h"
 #include "config/options.h"
 #include "ui/ui.h"
+#include "app/cli/run_explain.h"
 
 /* Of what was printed; 0, or the status with one line said. */
 static int finish_stdout(void)
@@ -193,6 +194,8 @@ int main(int argc, char **argv)
 		status = usage_error(buf_str(&err));
 	else if (print_about(&o))
 		status = finish_without_running(&o);
+	else if (o.explain)
+		status = run_explain(&o);
 	else if (!options_load_config(&o, &err))
 		status = usage_error(buf_str(&err));
 	else {

@@ -66,6 +66,11 @@ class Checker:
         snapshots.append(self.run("--replay", path, "--once"))
         self.check(path.name, "snapshot", [json.loads(text) for text in snapshots])
 
+    def logs(self, directory):
+        explanation = json.loads(self.run("--explain", *directory.iterdir()))
+        self.check(directory.name, "explanation", [explanation])
+        self.check(directory.name, "failover", explanation["deployments"][0]["failovers"])
+
     def sources(self, files):
         """No recording has every object: each field that the program can print has its place as well."""
         printed = set()
@@ -99,6 +104,8 @@ def main(redoubt, sources):
     checker = Checker(redoubt, json.loads((sources / "docs/redoubt.schema.json").read_text()))
     for path in sorted((sources / "tests/golden").glob("*.rec")):
         checker.recording(path)
+    for path in sorted((sources / "tests/data/logs").iterdir()):
+        checker.logs(path)
     checker.nobody()
     checker.plans(sources / "tests/golden/roll.rec")
     checker.sources([*(sources / "src/output").glob("*.c"), sources / "src/app/cli/run_output.c"])

@@ -95,6 +95,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/outages.c src/analysis/health/outages.h \
 	src/analysis/health/peer_report.c src/analysis/health/peer_report.h \
 	src/analysis/health/prior_events.c src/analysis/health/prior_events.h \
+	src/analysis/health/prior_failover.c src/analysis/health/prior_failover.h \
 	src/analysis/health/problem.c src/analysis/health/problem.h \
 	src/analysis/health/problem_details.c \
 	src/analysis/health/problem_format.c src/analysis/health/problem_format.h \

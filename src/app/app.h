@@ -90,6 +90,8 @@ struct app {
 	struct journal_scan *journals; /* of unfinished switchovers; NULL in a replay */
 	struct inventory_watch *inventories; /* a list; NULL: no deployment has labels for its nodes */
 	struct app_alerts *alerts;     /* on-alert; NULL: there is none */
+	struct app_logs *server_logs;  /* NULL: none are read */
+	struct target_fallback *fallback; /* NULL in a replay or a demo */
 	struct drain *drain;           /* the last host that was emptied, or is being; NULL none */
 	struct roll_session *rolls;     /* of rolling restarts, a list; NULL none */
 	struct write_store *write_store;         /* of old masters' writes; NULL: none are kept */

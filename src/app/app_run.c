@@ -34,6 +34,8 @@
 #include "io/probe/prober.h"
 #include "app/recording/replay.h"
 #include "app/switchover/journal_scan.h"
+#include "app/history/target_fallback.h"
+#include "app/logs/app_logs.h"
 
 /* Ages, deadlines and settled events are looked at so often; numbers come with the polls. */
 #define TICK_S 0.2
@@ -143,6 +145,8 @@ static void tick_world(struct app *app)
 	control_socket_tick(app->control_socket);
 	peer_poller_tick(app->peer_poller);
 	app_alerts_tick(app->alerts);
+	app_logs_tick(app->server_logs);
+	target_fallback_tick(app->fallback);
 	app_recordings_tick(app);
 }
 
@@ -336,6 +340,8 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	add_endpoints(app);
 	app_history_open(app);
 	app->alerts = app_alerts_new(app);
+	app->server_logs = app_logs_new(app);
+	app->fallback = target_fallback_new(app);
 	return inventory_watch_start(app);
 }
 
@@ -356,6 +362,8 @@ static void app_stop(struct app *app)
 	journal_scan_free(app->journals);
 	stop_keeper(app);
 	app_alerts_free(app->alerts);
+	app_logs_free(app->server_logs);
+	target_fallback_free(app->fallback);
 	ack_store_free(app->ack_store);
 	app_rolls_free(app);
 	inventory_watch_stop(app);

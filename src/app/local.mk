@@ -22,6 +22,7 @@ libapp_a_SOURCES += \
 	src/app/cli/run_commands.h \
 	src/app/cli/run_confirm.c src/app/cli/run_confirm.h \
 	src/app/cli/run_drain.c \
+	src/app/cli/run_explain.c src/app/cli/run_explain.h \
 	src/app/cli/run_find.c src/app/cli/run_find.h \
 	src/app/cli/run_gate.c src/app/cli/run_gate.h \
 	src/app/cli/run_lost_writes.c src/app/cli/run_lost_writes.h \
@@ -43,7 +44,10 @@ libapp_a_SOURCES += \
 	src/app/history/history_load.c src/app/history/history_load.h \
 	src/app/history/history_sampling.c src/app/history/history_sampling.h \
 	src/app/history/history_shared.c src/app/history/history_shared.h \
-	src/app/history/history_store.c src/app/history/history_store.h
+	src/app/history/history_store.c src/app/history/history_store.h \
+	src/app/history/member_check.c src/app/history/member_check.h \
+	src/app/history/members_file.c src/app/history/members_file.h \
+	src/app/history/target_fallback.c src/app/history/target_fallback.h
 
 libapp_a_SOURCES += \
 	src/app/inventory/inventory_watch.c src/app/inventory/inventory_watch.h
@@ -102,6 +106,10 @@ libapp_a_SOURCES += \
 	src/app/switchover/recovery_run.c src/app/switchover/recovery_run.h \
 	src/app/switchover/supervisor.c src/app/switchover/supervisor.h \
 	src/app/switchover/unfinished_report.c src/app/switchover/unfinished_report.h
+
+libapp_a_SOURCES += \
+	src/app/logs/app_logs.c src/app/logs/app_logs.h \
+	src/app/logs/log_fetch.c src/app/logs/log_fetch.h
 
 libapp_a_SOURCES += \
 	src/app/preflight/preflight_run.c src/app/preflight/preflight_run.h

@@ -9,21 +9,23 @@
 struct splitter {
 	const char *at;
 	struct argv_list *words;
-	size_t cap;
 	struct buf word;
 	bool in_word; /* an argument has started; it may be empty ("") */
 	struct buf *err;
 };
 
+void argv_add(struct argv_list *w, const char *word)
+{
+	w->argv = mem_realloc(w->argv, (w->count + 2) * sizeof(*w->argv));
+	w->argv[w->count++] = mem_strdup(word);
+	w->argv[w->count] = NULL;
+}
+
 static void end_word(struct splitter *s)
 {
-	struct argv_list *w = s->words;
-
 	if (!s->in_word)
 		return;
-	w->argv = mem_grow(w->argv, &s->cap, w->count + 2, sizeof(*w->argv));
-	w->argv[w->count++] = mem_strdup(buf_str(&s->word));
-	w->argv[w->count] = NULL;
+	argv_add(s->words, buf_str(&s->word));
 	buf_reset(&s->word);
 	s->in_word = false;
 }

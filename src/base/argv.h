@@ -15,6 +15,7 @@ struct argv_list {
 
 /* Splits `text` into arguments. Returns false with the reason in err. */
 bool argv_split(const char *text, struct argv_list *out, struct buf *err);
+void argv_add(struct argv_list *w, const char *word);
 void argv_free(struct argv_list *w);
 
 #endif

@@ -589,7 +589,7 @@ static bool check_mode(const struct config *c, const struct stat *st, const char
 {
 	for (size_t i = 0; i < c->deployment_count; i++) {
 		const struct settings *s = &c->deployments[i];
-		if ((s->pass_command != NULL || s->sentinel_pass_command != NULL) && !file_is_trusted(st)) {
+		if ((s->pass_command != NULL || s->sentinel_pass_command != NULL || s->log_command != NULL) && !file_is_trusted(st)) {
 			buf_addf(err, "%s: names a command, and another user can write it: chmod go-w, and chown it to yourself or root", path);
 			return false;
 		}

@@ -225,6 +225,15 @@ static bool set_speed(struct options *o, const char *value, struct buf *err)
 	return false;
 }
 
+static bool add_server_logs(struct options *o, const char *value, struct buf *err)
+{
+	if (value[0] == '\0' || strcmp(value, "-") == 0)
+		buf_addstr(err, "needs a file; only --explain reads standard input");
+	else
+		argv_add(&o->server_logs, value);
+	return err->len == 0;
+}
+
 #define AT(member) offsetof(struct options, member)
 
 static const struct option_info options[] = {
@@ -332,6 +341,12 @@ static const struct option_info options[] = {
 	  "do not keep a history of this session" },
 	{ 0, "no-keep-writes", OPTION_FLAG, NULL, false, AT(no_keep_writes), 0, 0, NULL,
 	  "do not keep writes that an old master accepts after a failover" },
+	{ 0, "explain", OPTION_FLAG, NULL, false, AT(explain), 0, 0, NULL,
+	  "print an incident report from the server logs that follow (- is standard input), exit; also with --events or --format json" },
+	{ 0, "server-logs", OPTION_SPECIAL, "FILE", false, 0, 0, 0, add_server_logs,
+	  "show the time before the start from this server log; repeatable" },
+	{ 0, "log-command", OPTION_SETTING, "COMMAND", false, 0, 0, 0, NULL,
+	  "the same from a command, with {host}, {port} or {name} for each server" },
 	{ 0, "replay", OPTION_TEXT, "FILE", false, AT(replay_file), 0, 0, NULL,
 	  "show a recording, on the screen or with --once, --events or --dump" },
 	{ 0, "at", OPTION_TEXT, "TIME", false, AT(at), 0, 0, NULL,
@@ -614,9 +629,24 @@ static void check_restarts(const struct options *o, struct buf *err)
 			 o->mode == RUN_OK_TO_STOP ? "ok-to-stop" : "wait-ready");
 }
 
+static void check_logs(const struct options *o, struct buf *err)
+{
+	if (o->server_logs.count > 0 && o->replay_file != NULL)
+		buf_addstr(err, "--replay: cannot be used with server logs");
+	else if (!o->explain)
+		return;
+	else if (o->server_logs.count == 0 || o->cli.target_count > 0)
+		buf_addstr(err, "--explain: needs log files after it (- is standard input), and takes no targets");
+	else if ((o->mode != RUN_SCREEN && o->mode != RUN_EVENTS) || o->demo != DEMO_NONE || o->record_file != NULL ||
+		 o->log_file != NULL || o->probe || o->cli.log_command != NULL)
+		buf_addstr(err, "--explain: contacts no server; it works with --events and --format");
+}
+
 static bool check_together(const struct options *o, struct buf *err)
 {
-	check_restarts(o, err);
+	check_logs(o, err);
+	if (err->len == 0)
+		check_restarts(o, err);
 	if (err->len == 0)
 		check_moves(o, err);
 	if (err->len == 0)
@@ -631,7 +661,7 @@ static bool check_together(const struct options *o, struct buf *err)
 		buf_addstr(err, "--probe: cannot be used with --dump, which sends nothing");
 	else if (o->record_max_bytes > 0 && o->record_file == NULL)
 		buf_addstr(err, "--record-max: requires --record");
-	else if (o->format_set && (o->mode == RUN_SCREEN || o->mode == RUN_SERVE || (o->mode == RUN_DUMP && o->format == FORMAT_JSON)))
+	else if (o->format_set && !o->explain && (o->mode == RUN_SCREEN || o->mode == RUN_SERVE || (o->mode == RUN_DUMP && o->format == FORMAT_JSON)))
 		buf_addstr(err, "--format: requires --once, --events, --switchover, --drain, --roll, --ok-to-stop, --wait-ready, --lost-writes or --give-back");
 	else if (o->format == FORMAT_SVG && o->mode != RUN_DUMP)
 		buf_addstr(err, "--format: svg requires --dump");
@@ -658,6 +688,8 @@ bool options_parse(struct options *o, int argc, char **argv, struct buf *err)
 			only_targets = true;
 		else if (!only_targets && arg[0] == '-' && arg[1] != '\0')
 			ok = parse_option(o, argc, argv, &i, err);
+		else if (o->explain && !connection_string_has_password(arg))
+			argv_add(&o->server_logs, arg);
 		else
 			ok = parse_target(o, arg, err);
 	}
@@ -693,6 +725,7 @@ void options_free(struct options *o)
 	free_words(&o->deployments);
 	free_words(&o->bare_targets);
 	free_text(&o->host);
+	argv_free(&o->server_logs);
 	for (size_t i = 0; i < OPTION_COUNT; i++)
 		if (options[i].type == OPTION_TEXT)
 			free_text((char *)o + options[i].offset);

@@ -72,6 +72,8 @@ struct options {
 	bool lost_writes, dry_run, save;
 	bool yes, may_lose_writes, anyway;
 	char *record_file, *replay_file, *at; /* at: understood when the recording is open */
+	bool explain;
+	struct argv_list server_logs; /* the files of --explain and --server-logs */
 	int64_t record_max_bytes;  /* 0: no limit */
 	double speed;              /* of the replay; 0: not said */
 	bool help, version, man, print_config;

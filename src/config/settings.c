@@ -283,6 +283,8 @@ static const struct setting_info infos[] = {
 	  "yes: compare ACL rules also when logged in as another user than default" },
 	{ "theme", SETTING_TEXT, AT(theme), NULL, "a theme for this deployment" },
 	{ "label", SETTING_LABEL, AT(label), NULL, "a badge at the top, such as PRODUCTION" },
+	{ "log-command", SETTING_COMMAND, AT(log_command), NULL,
+	  "command that prints a server's log, with {host}, {port} and {name}; without a shell" },
 	{ "restart-command", SETTING_LABEL, AT(restart_command), NULL,
 	  "what :roll shows to restart a node, with {host}, {port}, {name} and {kind}; never run" },
 };

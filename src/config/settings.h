@@ -54,6 +54,7 @@ struct settings {
 	bool compare_acls;
 	char *theme, *label;
 	char *restart_command;   /* shown by a rolling restart, never run */
+	char *log_command;
 };
 
 /* Sets one by its name; line: of the file, 0 for the command line. False with the reason in err;

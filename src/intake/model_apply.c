@@ -16,6 +16,7 @@
 #include "model/poll/poll_lag.h"
 #include "model/route.h"
 #include "model/sentinel/unlisted.h"
+#include "model/replication/link_age.h"
 
 /* Who is down in a plain set counts as gone that much later. */
 #define PLAIN_LEAVE_AFTER_MS 3600000
@@ -112,7 +113,6 @@ static void expire_all(struct model *m)
 		cluster_moves_expire(m, d);
 		migrations_expire(m, d);
 		slot_heat_expire(m, d);
-		prior_events_log(m, d);
 		if (!contact_is_lost(d)) {
 			cause_log_update(m, d);
 			problem_log_update(m, d);
@@ -173,6 +173,9 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 	for (size_t i = 0; m->late_after_ms != 0 && i < m->deployment_count; i++)
 		if (has_newly_late_master(m, m->deployments[i]))
 			m->changed |= TOPIC_HEALTH;
+	for (size_t i = 0; i < m->deployment_count; i++)
+		if (!m->deployments[i]->gone)
+			prior_events_log(m, m->deployments[i]);
 	if (now_ms - m->swept_ms >= SWEEP_EVERY_MS) {
 		m->swept_ms = now_ms;
 		expire_all(m);
@@ -286,6 +289,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 			apply_message(m, obs, n);
 	} else {
 		apply_answer(m, obs, n);
+		if (obs->question == ASK_LINK_AGE)
+			apply_link_age(obs, n);
 		if ((obs->question == ASK_CULPRITS || obs->question == ASK_ACL_LOG) && obs->answer <= ANSWER_MALFORMED)
 			apply_culprits(m, obs, n);
 		if (obs->question == ASK_APPLICATIONS && obs->answer <= ANSWER_MALFORMED)

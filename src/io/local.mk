@@ -38,6 +38,7 @@ libio_a_SOURCES += \
 	src/io/poll/watch_groups.c \
 	src/io/poll/watch_hurry.c \
 	src/io/poll/watch_initiator.c \
+	src/io/poll/watch_link_age.c \
 	src/io/poll/watch_load.c \
 	src/io/poll/watch_observe.c \
 	src/io/poll/watch_password.c \
@@ -108,3 +109,10 @@ libio_a_SOURCES += \
 	src/io/redis/settings.c src/io/redis/settings.h \
 	src/io/redis/slot_stats.c src/io/redis/slot_stats.h \
 	src/io/redis/slow_log.c src/io/redis/slow_log.h
+
+libio_a_SOURCES += \
+	src/io/logs/log_bytes.c src/io/logs/log_bytes.h \
+	src/io/logs/log_line.c src/io/logs/log_line.h \
+	src/io/logs/log_message.c src/io/logs/log_message.h \
+	src/io/logs/log_reader.c src/io/logs/log_reader.h \
+	src/io/logs/log_time.c src/io/logs/log_time.h

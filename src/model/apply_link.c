@@ -242,7 +242,7 @@ static bool is_refusal(const struct observation *obs)
 	    obs->question == ASK_COMMANDS || obs->question == ASK_SLOW_LOG || obs->question == ASK_LARGE_REPLIES ||
 	    obs->question == ASK_SETTINGS || obs->question == ASK_USERS || obs->question == ASK_UNWRITTEN ||
 	    obs->question == ASK_COMPARED_SETTINGS || obs->question == ASK_ACL_RULES ||
-	    obs->question == ASK_SLOT_KEYS || obs->question == ASK_SLOT_STATS)
+	    obs->question == ASK_LINK_AGE || obs->question == ASK_SLOT_KEYS || obs->question == ASK_SLOT_STATS)
 		return false;
 	/* Sentinels up to 6.0 do not know it: their peers tell their ids all the same. */
 	if (obs->question == ASK_SENTINEL_MYID && obs->error == ERROR_UNKNOWN_COMMAND)

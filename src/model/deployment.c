@@ -149,7 +149,7 @@ const struct event_log *model_events(const struct model *m)
 	return m->events;
 }
 
-static struct deployment *deployment_new(struct model *m)
+struct deployment *deployment_new(struct model *m)
 {
 	m->deployments = mem_grow(m->deployments, &m->deployment_cap, m->deployment_count + 1,
 				  sizeof(*m->deployments));

@@ -96,9 +96,11 @@ libmodel_a_SOURCES += \
 	src/model/history/import_failovers.c \
 	src/model/history/import_graphs.c \
 	src/model/history/import_identity.c \
+	src/model/history/import_logs.c src/model/history/import_logs.h \
 	src/model/history/import_lost_writes.c \
 	src/model/history/import_nodes.c \
-	src/model/history/import_slots.c
+	src/model/history/import_slots.c \
+	src/model/history/past.c src/model/history/past.h
 
 libmodel_a_SOURCES += \
 	src/model/inventory/apply_labels.c src/model/inventory/apply_labels.h \
@@ -134,6 +136,7 @@ libmodel_a_SOURCES += \
 	src/model/replication/full_resync_events.c \
 	src/model/replication/lag_meter.c src/model/replication/lag_meter.h \
 	src/model/replication/lineage.c \
+	src/model/replication/link_age.c src/model/replication/link_age.h \
 	src/model/replication/rdb_version.c src/model/replication/rdb_version.h \
 	src/model/replication/second_master.c src/model/replication/second_master.h
 
@@ -149,3 +152,10 @@ libmodel_a_SOURCES += \
 
 libmodel_a_SOURCES += \
 	src/model/switchover/unfinished_switchover.c src/model/switchover/unfinished_switchover.h
+
+libmodel_a_SOURCES += \
+	src/model/logs/log_addresses.c \
+	src/model/logs/log_clocks.c \
+	src/model/logs/log_writers.c \
+	src/model/logs/server_logs.c src/model/logs/server_logs.h \
+	src/model/logs/server_logs_private.h

@@ -234,6 +234,12 @@ struct capture {
 	char replid[ID_BYTES];   /* of its own history */
 };
 
+/* model/replication/link_age.h */
+struct link_age {
+	enum role role;          /* of the node when it replied; ROLE_UNKNOWN: no reply yet */
+	int64_t since_ms;        /* 0: unknown */
+};
+
 enum restart_cause { RESTART_UNKNOWN, RESTART_LOADING, RESTART_DISK };
 
 struct node {
@@ -301,6 +307,7 @@ struct node {
 	int64_t lag_now_s;            /* silence on the link, from the master's view */
 	int64_t lag_at_ms;
 	struct sync_state sync;
+	struct link_age link_age;
 	struct in_step in_step;
 	struct streak restarts, relinks; /* relinks: its replicas lost their link, and went on */
 	enum restart_cause restart_cause; /* by what INFO said before the restarts, or since */
@@ -723,6 +730,8 @@ const struct refusal *node_action_refusal(const struct node *n, const char *perm
 bool node_answers(const struct node *n);
 /* Since when we have lost it; 0: we have not, or never had it. */
 int64_t node_lost_since(const struct node *n);
+/* When its process started, by its uptime; 0: unknown. */
+int64_t node_started_ms(const struct node *n);
 /* What it does not let us ask; NULL: it does, or was not asked. */
 const struct refusal *node_refusal(const struct node *n, enum question q);
 /* It is master by its latest word, and can be asked: INFO, or ROLE where a promotion asked that since. */

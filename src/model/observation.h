@@ -68,7 +68,8 @@ struct settings_facts;     /* model/node_settings.h */
 	X(ASK_POLL_LAG, "poll lag")                                                                \
 	X(ASK_LABEL, "label")                                                                      \
 	X(ASK_ADD_TARGET, "add target")                                                            \
-	X(ASK_DROP_TARGET, "drop target")
+	X(ASK_DROP_TARGET, "drop target") \
+	X(ASK_LINK_AGE, "client list type")             /* arg: master or slave; link_age.h */
 
 enum question {
 #define X(id, name) id,
@@ -191,6 +192,7 @@ struct observation {
 		const struct starters_facts *starters;
 		const struct migrations_facts *migrations;
 		int64_t slot_keys;
+		int64_t link_age_s;           /* of the oldest; FACT_UNKNOWN: there is none */
 		const struct slot_stats_facts *slot_stats;
 		const struct commands_facts *commands;
 		const struct slow_log_facts *slow_log;

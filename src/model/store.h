@@ -78,6 +78,7 @@ struct model {
 	int64_t poll_lag_ms;          /* poll_lag.h */
 	int64_t swept_ms;             /* last look for members that nobody lists */
 	struct adopted *adopted;      /* of the session before; owned, NULL: none */
+	unsigned log_imports;         /* import_logs.h */
 	struct failover_record *failovers; /* ring; grows to FAILOVERS_MAX before it wraps */
 	size_t failover_first, failover_count, failover_cap;
 	uint32_t last_failover_id;
@@ -126,6 +127,7 @@ void node_part(struct model *m, struct node *n);
 void node_remove(struct model *m, struct node *n);
 void deployment_merge(struct model *m, uint32_t a_id, uint32_t b_id);
 /* --- deployments (deployment.c) --- */
+struct deployment *deployment_new(struct model *m);
 void deployment_release(struct model *m, struct deployment *d); /* its groups and its cluster */
 struct deployment *deployment_get(const struct model *m, uint32_t id);
 void deployment_set_kind(struct model *m, struct deployment *d, enum deployment_kind kind);

@@ -14,6 +14,7 @@ liboutput_a_SOURCES = \
 	src/output/output_info.h \
 	src/output/output_json.c \
 	src/output/output_load.c src/output/output_load.h \
+	src/output/output_logs.c src/output/output_logs.h \
 	src/output/output_metrics.c src/output/output_metrics.h \
 	src/output/output_metrics_servers.c src/output/output_metrics_servers.h \
 	src/output/output_roll.c src/output/output_roll.h \

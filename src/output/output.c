@@ -62,19 +62,40 @@ static void add_lost(const struct event *next, uint64_t lost, enum output_format
 		output_event_text(&gap, out);
 }
 
+static void add_event(const struct event *e, enum output_format format, struct buf *out)
+{
+	if (format == FORMAT_JSON)
+		output_event_json(e, out);
+	else
+		output_event_text(e, out);
+}
+
+/* A past event that is inserted among those already written moves the later ones up by one. */
+static void add_inserted(struct event_stream *s, const struct event_log *log, enum output_format format,
+			 struct buf *out)
+{
+	const struct event *e;
+	if (s->last_insertion == event_log_last_insertion(log))
+		return;
+	for (size_t i = 0; (e = event_log_at(log, i)) != NULL && e->seq < s->next_seq; i++)
+		if (e->inserted_at > s->last_insertion) {
+			add_event(e, format, out);
+			s->next_seq++;
+		}
+	s->last_insertion = event_log_last_insertion(log);
+}
+
 bool event_stream_pump(struct event_stream *s, const struct model *m, enum output_format format,
 		       int64_t now_ms, bool all, struct buf *out)
 {
 	const struct event *e;
+	add_inserted(s, model_events(m), format, out);
 	while ((e = event_log_from(model_events(m), s->next_seq)) != NULL) {
 		if (!all && !is_settled(e, m, now_ms))
 			return true;
 		if (e->seq > s->next_seq)
 			add_lost(e, e->seq - s->next_seq, format, out);
-		if (format == FORMAT_JSON)
-			output_event_json(e, out);
-		else
-			output_event_text(e, out);
+		add_event(e, format, out);
 		s->next_seq = e->seq + 1;
 	}
 	return false;

@@ -25,7 +25,7 @@ void output_event_json(const struct event *e, struct buf *out);
 void output_lost_json(const struct event *gap, uint64_t lost, struct buf *out);
 
 /* Walks the log in order and gives each event once, when it is settled. */
-struct event_stream { uint64_t next_seq; };
+struct event_stream { uint64_t next_seq, last_insertion; };
 /* Appends the lines of what has settled by now; all: whatever is left, at the end. True while
  * something waits. */
 bool event_stream_pump(struct event_stream *s, const struct model *m, enum output_format format,

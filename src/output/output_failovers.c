@@ -9,7 +9,13 @@ static json_t *since(const struct failover_record *f, int64_t at_ms)
 	return at_ms != 0 ? json_integer(at_ms - failover_begin_ms(f)) : json_null();
 }
 
-static json_t *phases_json(const struct failover_record *f)
+static void add_evidence(json_t *o, const struct server_logs *logs, const struct log_entry *line)
+{
+	char place[LOG_PLACE_BYTES];
+	json_object_set_new(o, "evidence", value_text(server_logs_place(logs, line, place)));
+}
+
+static json_t *phases_json(const struct failover_record *f, const struct server_logs *logs)
 {
 	enum failover_step order[STEP_COUNT];
 	size_t count = failover_steps_in_order(f, order);
@@ -23,6 +29,8 @@ static json_t *phases_json(const struct failover_record *f)
 		json_object_set_new(o, "length_ms", json_integer(f->step_ms[s] - before));
 		json_object_set_new(o, "spread_ms", json_integer(failover_spread_ms(f, s)));
 		json_object_set_new(o, "sources", json_integer(f->step_sources[s]));
+		if (logs != NULL)
+			add_evidence(o, logs, server_logs_evidence(logs, f)->steps[s]);
 		json_array_append_new(list, o);
 		before = f->step_ms[s];
 	}
@@ -98,7 +106,8 @@ static json_t *started_by_json(const struct failover_record *f)
 	return o;
 }
 
-static json_t *failover_json(const struct model *m, const struct failover_record *f, int64_t now_ms)
+static json_t *failover_json(const struct model *m, const struct failover_record *f, int64_t now_ms,
+			     const struct server_logs *logs)
 {
 	char iso[CLOCK_ISO_BYTES], outcome[SENTENCE_BYTES];
 	int64_t end = f->over ? failover_end_ms(f) : now_ms;
@@ -110,6 +119,10 @@ static json_t *failover_json(const struct model *m, const struct failover_record
 	json_object_set_new(o, "old_master", value_text(f->old_master));
 	json_object_set_new(o, "new_master", value_text(f->new_master));
 	json_object_set_new(o, "cause", value_string(failover_cause_name(f->cause)));
+	if (logs != NULL)
+		add_evidence(o, logs, server_logs_evidence(logs, f)->cause);
+	json_object_set_new(o, "origin", value_string(failover_is_inferred(f) ? "inferred" :
+						      f->origin == FAILOVER_LOGGED ? "logs" : "observed"));
 	json_object_set_new(o, "old_master_lived", json_boolean(f->old_lived));
 	json_object_set_new(o, "old_master_fate", value_text(old_fate_name(failover_old_fate(f))));
 	json_object_set_new(o, "writes_discarded", json_boolean(failover_discarded(m, f)));
@@ -131,19 +144,20 @@ static json_t *failover_json(const struct model *m, const struct failover_record
 	json_object_set_new(o, "lost_bytes_at_most", value_number(failover_lost_bytes(f)));
 	json_object_set_new(o, "demoted_ms", since(f, f->demoted_ms));
 	json_object_set_new(o, "client", client_json(f));
-	json_object_set_new(o, "phases", phases_json(f));
+	json_object_set_new(o, "phases", phases_json(f, logs));
 	json_object_set_new(o, "observers", observers_json(m, f));
 	json_object_set_new(o, "replicas", replicas_json(f));
 	return o;
 }
 
-json_t *failovers_json(const struct model *m, const struct deployment *d, int64_t now_ms)
+json_t *failovers_json(const struct model *m, const struct deployment *d, int64_t now_ms,
+		       const struct server_logs *logs)
 {
 	json_t *list = json_array();
 	for (size_t i = 0; i < model_failover_count(m); i++) {
 		const struct failover_record *f = model_failover_at(m, i);
 		if (f->deployment_id == d->id && !failover_lost_race(m, f))
-			json_array_append_new(list, failover_json(m, f, now_ms));
+			json_array_append_new(list, failover_json(m, f, now_ms, logs));
 	}
 	return list;
 }

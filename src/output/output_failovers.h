@@ -5,8 +5,10 @@
 #include <jansson.h>
 
 #include "model/model.h"
+#include "model/logs/server_logs.h"
 
 /* The deployment's, oldest first. All times are milliseconds since the first step. */
-json_t *failovers_json(const struct model *m, const struct deployment *d, int64_t now_ms);
+json_t *failovers_json(const struct model *m, const struct deployment *d, int64_t now_ms,
+		       const struct server_logs *logs); /* for the evidence; may be NULL */
 
 #endif

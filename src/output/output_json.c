@@ -475,7 +475,7 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 	json_object_set_new(o, "cluster", cluster_json(m, d, now_ms));
 	json_object_set_new(o, "shards", shards);
 	json_object_set_new(o, "nodes", nodes);
-	json_object_set_new(o, "failovers", failovers_json(m, d, now_ms));
+	json_object_set_new(o, "failovers", failovers_json(m, d, now_ms, NULL));
 	json_object_set_new(o, "findings", findings_json(m, d, now_ms, muted));
 	json_object_set_new(o, "fault_domains", domains_json(m, d, now_ms));
 	return o;
@@ -531,6 +531,8 @@ void output_event_json(const struct event *e, struct buf *out)
 		if (e->sources[i].mono_ms - e->mono_ms <= EVENT_SETTLE_MS)
 			json_array_append_new(sources, value_string(e->sources[i].addr));
 	json_t *o = event_json(e, sources);
+	if (e->evidence != NULL)
+		json_object_set_new(o, "evidence", value_string(e->evidence));
 	if (e->servers > 1) {
 		json_object_set_new(o, "servers", json_integer(e->servers));
 		json_object_set_new(o, "others", value_string(e->others));

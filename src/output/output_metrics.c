@@ -123,7 +123,7 @@ static const struct failover_record *latest_failover(const struct model *m, cons
 	for (size_t i = model_failover_count(m); i-- > 0;) {
 		const struct failover_record *f = model_failover_at(m, i);
 
-		if (f->group_id != g->id)
+		if (f->group_id != g->id || failover_is_inferred(f))
 			continue;
 		if (f->step_ms[STEP_ROLE_MASTER] != 0)
 			return f;

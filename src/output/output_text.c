@@ -321,5 +321,7 @@ void output_event_text(const struct event *e, struct buf *out)
 		buf_addf(out, "  %s", e->detail);
 	if (e->servers > 1)
 		buf_addf(out, "  and %u more: %s", e->servers - 1, e->others);
+	if (e->evidence != NULL)
+		buf_addf(out, "  at %s", e->evidence);
 	buf_addch(out, '\n');
 }

@@ -17,6 +17,7 @@
 #define MOMENTS_MAX   200
 #define LINE_COLUMNS  60
 #define LINE_MARGIN_MS 1000
+#define DAY_MS        86400000
 
 /* --- foreign words --------------------------------------------------------------------------------- */
 
@@ -53,6 +54,11 @@ const char *report_time(int64_t wall_ms, char out[16])
 	else
 		snprintf(out, 16, "?");
 	return out;
+}
+
+const char *report_moment(const struct report *r, int64_t wall_ms, char out[32])
+{
+	return r->o->now_ms - r->from_ms > DAY_MS ? clock_format_iso(wall_ms, out) : report_time(wall_ms, out);
 }
 
 const char *report_number(int64_t value, char *out)
@@ -124,6 +130,11 @@ static void head_source(struct report *r, const struct report_options *o)
 {
 	char iso[CLOCK_ISO_BYTES], text[SENTENCE_BYTES];
 	bool now = o->recording == NULL && !o->frozen;
+	if (o->logs != NULL) {
+		buf_addf(r->out, "| Source | redoubt %s, from server logs |\n", o->version);
+		report_log_caveats(r);
+		return;
+	}
 	text_format(text, sizeof(text), "%s by %s", clock_format_iso(o->wall_ms, iso), o->operator_name);
 	head_row(r, now ? "Written" : "Moment shown", text);
 	text_format(text, sizeof(text), "redoubt %s, %s%s", o->version,
@@ -319,10 +330,19 @@ static void sources(struct report *r, const struct event *e)
 			 units_count((int64_t)e->source_total - e->source_count, text));
 }
 
+static void evidence(struct report *r, const struct event *e)
+{
+	if (e->evidence == NULL)
+		return;
+	buf_addstr(r->out, " (");
+	report_text(r, e->evidence);
+	buf_addch(r->out, ')');
+}
+
 static void moment_row(struct report *r, const struct event *e, int64_t first_ms)
 {
-	char at[16], words[EVENT_DESCRIPTION_BYTES];
-	buf_addf(r->out, "| %s | %+.3f s | %s | ", report_time(e->wall_ms, at),
+	char at[CLOCK_ISO_BYTES], words[EVENT_DESCRIPTION_BYTES];
+	buf_addf(r->out, "| %s | %+.3f s | %s | ", report_moment(r, e->wall_ms, at),
 		 (double)(e->mono_ms - first_ms) / 1000.0, severity_name(e->severity));
 	report_text(r, e->name);
 	buf_addstr(r->out, " | ");
@@ -334,6 +354,7 @@ static void moment_row(struct report *r, const struct event *e, int64_t first_ms
 	buf_addstr(r->out, " | ");
 	event_describe(r->m, e, words);
 	report_text(r, words);
+	evidence(r, e);
 	buf_addstr(r->out, " |\n");
 }
 
@@ -400,8 +421,8 @@ static void actions(struct report *r)
 
 static void event_row(struct report *r, const struct event *e)
 {
-	char at[16];
-	buf_addf(r->out, "| %s | %s | ", report_time(e->wall_ms, at), severity_name(e->severity));
+	char at[CLOCK_ISO_BYTES];
+	buf_addf(r->out, "| %s | %s | ", report_moment(r, e->wall_ms, at), severity_name(e->severity));
 	report_text(r, e->name);
 	buf_addstr(r->out, " | ");
 	report_text(r, e->subject);
@@ -411,6 +432,7 @@ static void event_row(struct report *r, const struct event *e)
 	report_text(r, e->detail);
 	buf_addstr(r->out, " | ");
 	sources(r, e);
+	evidence(r, e);
 	buf_addstr(r->out, " |\n");
 }
 
@@ -466,6 +488,12 @@ void report_write(const struct model *m, const struct report_options *o, struct 
 	r.from_ms = span_begin(&r);
 	head(&r);
 	report_summary(&r);
+	if (o->logs != NULL) {
+		report_failovers(&r);
+		time_line(&r);
+		events(&r);
+		return;
+	}
 	verdict(&r);
 	worst_of_span(&r);
 	time_line(&r);

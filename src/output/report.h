@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "model/model.h"
+#include "model/logs/server_logs.h"
 
 struct report_options {
 	uint32_t deployment_id;
@@ -12,6 +13,7 @@ struct report_options {
 	const char *operator_name, *version;
 	const char *recording;     /* NULL: live ... */
 	bool frozen;               /* ... and wall_ms is over */
+	const struct server_logs *logs; /* from which the model was made, so it has no state; or NULL */
 };
 /* Appends the report. Every word of a server's or an operator's is escaped: none is markup. */
 void report_write(const struct model *m, const struct report_options *o, struct buf *out);

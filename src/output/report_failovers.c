@@ -26,6 +26,13 @@ static const char *since(const struct failover_record *f, int64_t at_ms, char ou
 static void said_by(struct report *r, const struct failover_record *f, enum failover_step s)
 {
 	const char *observers = f->kind == KIND_SENTINEL ? "Sentinel" : "node";
+	char place[LOG_PLACE_BYTES] = "";
+	if (r->o->logs != NULL)
+		server_logs_place(r->o->logs, server_logs_evidence(r->o->logs, f)->steps[s], place);
+	if (f->origin != FAILOVER_OBSERVED) {
+		report_text(r, place[0] != '\0' ? place : failover_is_inferred(f) ? "inferred" : "the server logs");
+		return;
+	}
 	switch (s) {
 	case STEP_LAST_REPLY:
 	case STEP_LOST:
@@ -56,13 +63,13 @@ static void steps(struct report *r, const struct failover_record *f)
 	enum failover_step order[STEP_COUNT];
 	size_t count = failover_steps_in_order(f, order);
 	int64_t begin = failover_begin_ms(f), before = begin;
-	char at[16];
+	char at[CLOCK_ISO_BYTES];
 	buf_addstr(r->out, "\n| Step | Time | ms since the first | ms after the one before | Reported by | "
 			   "Spread ms |\n| --- | --- | ---: | ---: | --- | ---: |\n");
 	for (size_t i = 0; i < count; i++) {
 		enum failover_step s = order[i];
 		buf_addf(r->out, "| %s | %s | %lld | %lld | ", failover_step_words(f, s),
-			 report_time(f->wall_ms + f->step_ms[s] - begin, at),
+			 report_moment(r, f->wall_ms + f->step_ms[s] - begin, at),
 			 (long long)(f->step_ms[s] - begin), (long long)(f->step_ms[s] - before));
 		said_by(r, f, s);
 		if (f->step_sources[s] > 1 && s != STEP_SWITCHED_ALL && s != STEP_RECONFIGURED)
@@ -125,7 +132,14 @@ static void cause(struct report *r, const struct failover_record *f)
 		[CAUSE_REDOUBT] = "started manually",
 	};
 	buf_addf(r->out, "- Cause: %s",
-		 f->cause == CAUSE_CRASH ? old_fate_text(failover_old_fate(f)) : words[f->cause]);
+		 f->cause == CAUSE_CRASH ? old_fate_text(failover_old_fate(f)) :
+		 words[f->cause == CAUSE_MANUAL && f->origin == FAILOVER_LOGGED ? CAUSE_REDOUBT : f->cause]);
+	if (r->o->logs != NULL && f->cause != CAUSE_UNKNOWN) {
+		char place[LOG_PLACE_BYTES];
+		buf_addstr(r->out, " (");
+		report_text(r, server_logs_place(r->o->logs, server_logs_evidence(r->o->logs, f)->cause, place));
+		buf_addch(r->out, ')');
+	}
 	if (f->cause == CAUSE_REDOUBT && f->operator_name[0] != '\0') {
 		buf_addstr(r->out, " by ");
 		report_text(r, f->operator_name);
@@ -224,6 +238,15 @@ static void outage(struct report *r, const struct failover_record *f)
 		return;
 	}
 	buf_addf(r->out, "- Time without a %smaster: ", failover_may_have_waited(f) ? "" : "writable ");
+	if (f->origin != FAILOVER_OBSERVED) {
+		if (ms == FACT_UNKNOWN)
+			buf_addstr(r->out, "not known\n");
+		else
+			buf_addf(r->out, "**%lld ms**, from the loss of the old master to the promotion\n", (long long)ms);
+		if (failover_two_masters_ms(f, r->o->now_ms) > 0)
+			two_masters(r, f);
+		return;
+	}
 	if (ms == FACT_UNKNOWN && f->over && promoted == 0 && f->new_master_id != 0 &&
 	    f->step_ms[STEP_PROMOTED] != 0)
 		buf_addstr(r->out, "not known, redoubt did not reach the new master\n");
@@ -280,7 +303,7 @@ static void summary(struct report *r, const struct failover_record *f)
 	report_text(r, f->new_master[0] != '\0'	   ? f->new_master :
 			failover_end_is_unknown(f) ? "?" :
 						     "none");
-	buf_addstr(r->out, f->new_master[0] != '\0' && f->step_ms[STEP_ABORTED] != 0 ?
+	buf_addstr(r->out, f->new_master[0] != '\0' && (f->step_ms[STEP_ABORTED] != 0 || (f->over && failover_replaced_ms(f) == 0)) ?
 			       " (chosen, not seen to be promoted)\n" :
 			       "\n");
 	cause(r, f);
@@ -391,7 +414,7 @@ static bool told_before(const struct report *r, size_t index)
 	const struct failover_record *f = model_failover_at(r->m, index);
 	for (size_t i = 0; i < index; i++) {
 		const struct failover_record *o = model_failover_at(r->m, i);
-		if (report_tells(r, o) && o->group_id == f->group_id)
+		if (report_tells(r, o) && o->group_id == f->group_id && o->origin == FAILOVER_OBSERVED)
 			return true;
 	}
 	return false;
@@ -402,7 +425,7 @@ void report_topology_before(struct report *r)
 	bool any = false;
 	for (size_t i = 0; i < model_failover_count(r->m); i++) {
 		const struct failover_record *f = model_failover_at(r->m, i);
-		if (!report_tells(r, f) || told_before(r, i))
+		if (!report_tells(r, f) || told_before(r, i) || f->origin != FAILOVER_OBSERVED)
 			continue;
 		if (!any)
 			buf_addstr(r->out, "\n## Topology before the first failover\n\nLinks and lag as last "

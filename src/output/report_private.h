@@ -20,12 +20,15 @@ void report_text(struct report *r, const char *s);
 void report_code(struct report *r, const char *s);
 /* "12:31:07.120", UTC. */
 const char *report_time(int64_t wall_ms, char out[16]);
+/* The same, with the date in a report of more than a day. */
+const char *report_moment(const struct report *r, int64_t wall_ms, char out[32]);
 /* Writes the number with all its digits, or "?". out: UNITS_BYTES. */
 const char *report_number(int64_t value, char *out);
 int64_t report_wall(const struct report *r, int64_t mono_ms);
 bool report_tells(const struct report *r, const struct failover_record *f);
 
 void report_summary(struct report *r);         /* report_summary.c */
+void report_log_caveats(struct report *r);     /* output_logs.c */
 void report_failovers(struct report *r);       /* report_failovers.c */
 void report_failover_alone(struct report *r, const struct failover_record *f);
 void report_topology_before(struct report *r);

@@ -30,7 +30,8 @@ static void sum_failovers(const struct report *r, struct totals *s)
 			s->unwritable_ms += ms;
 		/* Assume no loss after a switchover whose old master stayed reachable. */
 		s->lost_known &= bytes != FACT_UNKNOWN ||
-				 (f->step_ms[STEP_LOST] == 0 && f->cause != CAUSE_CRASH);
+				 (f->step_ms[STEP_LOST] == 0 && f->cause != CAUSE_CRASH &&
+				  f->origin == FAILOVER_OBSERVED);
 		s->lost_known &= f->stray_bytes > 0 || !failover_discarded(r->m, f);
 		s->lost_bytes += bytes != FACT_UNKNOWN ? bytes : 0;
 	}
@@ -80,6 +81,12 @@ static const char *old_master_fate_text(const struct failover_record *f)
 		return " was replaced manually";
 	if (fate == FATE_CUT_OFF || fate == FATE_UNREACHABLE)
 		return " was cut off";
+	if (fate == FATE_SHUT_DOWN)
+		return " was shut down";
+	if (fate == FATE_CRASH_REPORT || fate == FATE_KILLED)
+		return " crashed";
+	if (fate == FATE_SILENT)
+		return " fell silent";
 	if (fate == FATE_HUNG)
 		return " hung";
 	if (was_lost)
@@ -89,20 +96,22 @@ static const char *old_master_fate_text(const struct failover_record *f)
 
 static void list_failovers(struct report *r)
 {
-	char at[16];
+	char at[CLOCK_ISO_BYTES];
 
 	for (size_t i = 0; i < model_failover_count(r->m); i++) {
 		const struct failover_record *f = model_failover_at(r->m, i);
 
 		if (!report_tells(r, f) || f->step_ms[STEP_ROLE_MASTER] == 0)
 			continue;
-		buf_addf(r->out, "%s: ", report_time(report_wall(r, failover_begin_ms(f)), at));
-		report_text(r, f->old_master);
+		buf_addf(r->out,
+			 "%s: ", report_moment(r, report_wall(r, failover_begin_ms(f)), at));
+		report_text(r, f->old_master[0] ? f->old_master : "an unknown master");
 		buf_addstr(r->out, old_master_fate_text(f));
 		buf_addf(r->out,
 			 "; %s: ", report_time(report_wall(r, f->step_ms[STEP_ROLE_MASTER]), at));
 		report_text(r, f->new_master);
-		buf_addstr(r->out, " was promoted.\n");
+		buf_addstr(r->out, failover_is_inferred(f) ? " was promoted (inferred).\n"
+							   : " was promoted.\n");
 	}
 }
 
@@ -124,6 +133,30 @@ static void list_outages(struct report *r, const struct outages *all)
 	}
 }
 
+/* Logs show neither the current state nor lost writes. */
+static void summarize_logs(struct report *r)
+{
+	const struct event_log *log = model_events(r->m);
+	size_t aborted = 0, events[EVENT_KIND_COUNT] = {0};
+	struct totals totals;
+
+	sum_failovers(r, &totals);
+	for (size_t i = 0; i < model_failover_count(r->m); i++)
+		aborted += report_tells(r, model_failover_at(r->m, i)) &&
+			   model_failover_at(r->m, i)->step_ms[STEP_ABORTED] != 0;
+	for (size_t i = 0; i < event_log_count(log); i++)
+		events[event_log_at(log, i)->kind] +=
+		    event_log_at(log, i)->deployment_id == r->d->id;
+	buf_addf(
+	    r->out,
+	    "\n## Summary\n\n| Failovers | Aborted attempts | Restarts | Full resyncs |\n"
+	    "| ---: | ---: | ---: | ---: |\n| %zu | %zu | %zu | %zu |\n%s",
+	    totals.failovers, aborted,
+	    events[events[EVENT_REBOOT] > events[EVENT_RESTARTED] ? EVENT_REBOOT : EVENT_RESTARTED],
+	    events[EVENT_RESYNC], totals.failovers > 0 ? "\n" : "");
+	list_failovers(r);
+}
+
 void report_summary(struct report *r)
 {
 	struct headline_todos todos;
@@ -132,6 +165,10 @@ void report_summary(struct report *r)
 	struct outages outages;
 	struct totals totals;
 
+	if (r->o->logs) {
+		summarize_logs(r);
+		return;
+	}
 	headline_todos_of(r->m, r->d, r->o->now_ms, &todos);
 	health_deployment(r->m, r->d, r->o->now_ms, &v);
 	headline_of(r->m, r->d, &v, r->o->now_ms, false, &h);

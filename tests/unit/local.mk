@@ -82,6 +82,7 @@ UNIT_TESTS += \
 	tests/unit/model/history/test_history_import_gap \
 	tests/unit/app/history/test_history_sampling \
 	tests/unit/app/history/test_history_store \
+	tests/unit/model/history/test_past \
 	tests/unit/model/inventory/test_inventory \
 	tests/unit/model/load/test_load_history \
 	tests/unit/analysis/load/test_slow \
@@ -116,6 +117,7 @@ UNIT_TESTS += \
 	tests/unit/model/test_server_kind \
 	tests/unit/model/test_route \
 	tests/unit/model/test_series \
+	tests/unit/io/logs/test_server_logs \
 	tests/unit/io/net/test_http_server \
 	tests/unit/io/net/test_link \
 	tests/unit/io/net/test_link_greeting \

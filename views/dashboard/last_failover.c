@@ -51,7 +51,9 @@ static const struct failover_record *newest(const struct view_context *c)
 
 bool last_failover_is_known(const struct view_context *c)
 {
-	return newest(c) != NULL;
+	const struct failover_record *f = newest(c);
+
+	return f != NULL && !failover_is_inferred(f); /* which has no timeline */
 }
 
 static void steps_fill(struct last_failover *l, const struct failover_record *f)
@@ -89,7 +91,7 @@ static void heading_fill(struct last_failover *l, const struct failover_record *
 	int64_t gap_ms = failover_unwritable_ms(f);
 
 	text_format(l->title, sizeof(l->title), "%s  %s  %s", clock_format_hms(f->wall_ms, wall), f->name,
-		    f->cause == CAUSE_UNKNOWN ? "" : failover_cause_words(f));
+		    f->cause == CAUSE_UNKNOWN && !failover_is_inferred(f) ? "" : failover_cause_words(f));
 	failover_outcome_text(f, l->outcome, sizeof(l->outcome));
 	l->led[0] = '\0';
 	if (f->leader[0])

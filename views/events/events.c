@@ -230,6 +230,8 @@ static void draw_details(const struct pane *p, const struct event *e, const stru
 		    strcmp(e->addr, e->subject) == 0 ? "" : e->addr);
 	y = detail_line(p, y, "about", STYLE_TEXT, text);
 	y = detail_line(p, y, "detail", STYLE_TEXT, e->detail);
+	if (e->evidence)
+		y = detail_line(p, y, "server log", STYLE_TEXT, e->evidence);
 	if (e->servers > 1)
 		y = detail_line(p, y, "and others", STYLE_TEXT, e->others);
 	event_seen_by(e, c, false, text, sizeof(text));

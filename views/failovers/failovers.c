@@ -61,7 +61,8 @@ static void row_fill(struct failover_row *row, const struct failover_record *r,
 						!failover_end_is_unknown(r),
 				     .unknown = failover_end_is_unknown(r),
 				     .doubtful = r->abort_reason[0] != '\0' ||
-						 (r->over && r->step_ms[STEP_ENDED] == 0),
+						 (r->over && r->step_ms[STEP_ENDED] == 0 &&
+						  (r->origin == FAILOVER_OBSERVED || failover_replaced_ms(r) == 0)),
 				     .cause = r->cause,
 				     .fate = failover_old_fate(r),
 				     .lost_writes = failover_discarded(c->model, r),
@@ -69,7 +70,7 @@ static void row_fill(struct failover_row *row, const struct failover_record *r,
 				     .is_switchover = failover_is_switchover(r),
 				     .wall_ms = r->wall_ms,
 				     .begin_ms = failover_begin_ms(r)};
-	row->total_ms = failover_end_ms(r) - row->begin_ms;
+	row->total_ms = failover_is_inferred(r) ? FACT_UNKNOWN : failover_end_ms(r) - row->begin_ms;
 	row->unwritable_ms = failover_unwritable_ms(r);
 	row->unwritable_is_limit = failover_unwritable_is_limit(r);
 	fill_running(row, r);

@@ -113,7 +113,7 @@ static void outage_text(const struct filling *w, char *out, size_t size)
 	else if (!r->over && r->step_ms[STEP_LAST_REPLY] != 0)
 		text_format(out, size, "no writable master for %s, still none",
 			    units_duration(w->c->now_ms - r->step_ms[STEP_LAST_REPLY], text));
-	else if (r->over && r->step_ms[STEP_ABORTED] != 0 && r->step_ms[STEP_LOST] == 0)
+	else if (r->over && r->step_ms[STEP_ABORTED] != 0 && r->step_ms[STEP_LOST] == 0 && r->origin == FAILOVER_OBSERVED)
 		snprintf(out, size, "the old master stayed up");
 	else
 		snprintf(out, size, "time without a writable master not known");
@@ -168,6 +168,11 @@ static void add_summary(struct filling *w)
 	failover_outcome_text(r, text, sizeof(text));
 	if (abort_cause_is_message(r->abort_cause))
 		text_format(text + strlen(text), sizeof(text) - strlen(text), " (%s)", r->abort_reason);
+	if (failover_is_inferred(r)) {
+		add(w, LINE_TEXT, style, text);
+		add(w, LINE_TEXT, STYLE_DIM, "inferred from the servers' state; --server-logs adds the cause and the steps");
+		return;
+	}
 	text_format(text + strlen(text), sizeof(text) - strlen(text), ", %s %s",
 		    r->over ? "after" : "for", units_duration(end_ms - w->begin_ms, took));
 	add(w, LINE_TEXT, style, text);
@@ -188,6 +193,8 @@ static void add_summary(struct filling *w)
 	}
 	add(w, LINE_TEXT, STYLE_DIM, text);
 	add_rivals(w);
+	if (r->origin == FAILOVER_LOGGED)
+		add(w, LINE_TEXT, STYLE_DIM, "from the server logs");
 }
 
 /* --- steps ------------------------------------------------------------------------------------- */

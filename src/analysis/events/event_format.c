@@ -68,6 +68,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_FLUSHED] = "keys deleted on {who}: {said}",
     [EVENT_STARTED_BY] = "failover started by {said}",
     [EVENT_RESTARTED] = "{who} restarted",
+    [EVENT_STOPPED] = "{who} {said}",
     [EVENT_NODE_JOINED] = "{who} joined",
     [EVENT_NODE_LEFT] = "{who} {is|are} no longer listed",
     [EVENT_DISAGREEMENT_OVER] = "{said}",

@@ -9,6 +9,7 @@
 #include "analysis/health/peer_report.h"
 #include "model/store.h"
 #include "analysis/sentinel/faults.h"
+#include "analysis/health/prior_failover.h"
 
 /* Older CKQUORUM replies are ignored. With N Sentinels, each is queried every 5 * N polls, so the
  * limit grows to 2 * N * leave_after_ms, which is at least 6 * N polls. */
@@ -156,6 +157,21 @@ static int64_t voted_ms(const struct model *m, const struct failover_record *f,
 									    : 0;
 }
 
+/* Estimates the last attempt before redoubt started: they repeat after twice failover-timeout. */
+static int64_t unobserved_attempt_ms(const struct model *m, const struct group *g)
+{
+	int64_t first_ms = g->failover.started_ms == 0 ? prior_attempt_ms(m, g) : 0;
+	int64_t timeout_ms = first_ms != 0 ? group_best_view(g)->facts.failover_timeout_ms : 0;
+	int64_t started_ms = model_deployment(m, g->deployment_id)->complete_ms;
+
+	return timeout_ms > 0 ? started_ms - (started_ms - first_ms) % (2 * timeout_ms) : 0;
+}
+
+static int64_t last_attempt_ms(const struct model *m, const struct group *g)
+{
+	return g->failover.started_ms != 0 ? g->failover.started_ms : unobserved_attempt_ms(m, g);
+}
+
 /* Returns when the Sentinel last started a failover or voted for one, which delays its next
  * attempt; 0 if there is no delay. See sentinelStartFailover, sentinelVoteLeader and
  * sentinelResetMaster in sentinel.c. */
@@ -163,10 +179,10 @@ static int64_t retry_delay_start_ms(const struct model *m, const struct group *g
 				    const struct sentinel_view *v)
 {
 	const struct node *sentinel = model_node(m, v->sentinel_id);
-	int64_t since_ms = 0;
+	int64_t since_ms = unobserved_attempt_ms(m, g);
 	for (size_t i = model_failover_count(m); i-- > 0;) {
 		const struct failover_record *f = model_failover_at(m, i);
-		if (f->group_id != g->id)
+		if (f->group_id != g->id || f->origin != FAILOVER_OBSERVED)
 			continue;
 		int64_t at_ms = model_node_resolve(m, f->leader_id) != sentinel->id
 				    ? voted_ms(m, f, sentinel)
@@ -184,7 +200,7 @@ static int64_t retry_delay_start_ms(const struct model *m, const struct group *g
 static void check_retry_delays(struct readiness_ctx *w)
 {
 	struct problem p = {.kind = PROBLEM_LAST_FAILED_HERE,
-			    .since_ms = w->g->failover.started_ms,
+			    .since_ms = last_attempt_ms(w->m, w->g),
 			    .needed = INT64_MAX};
 	size_t ready_count = 0;
 	for (size_t i = 0; i < w->g->view_count; i++) {
@@ -211,13 +227,14 @@ void readiness_check_last_failover(struct readiness_ctx *w)
 {
 	const struct sentinel_view *best = group_best_view(w->g);
 	const struct failover *f = &w->g->failover;
+	int64_t started_ms = last_attempt_ms(w->m, w->g);
 	if (group_failover_running(w->m, w->g, w->now_ms)) {
 		w->r->running = true;
 		READINESS_REASON(w, NULL, PROBLEM_FAILOVER_RUNS);
 		return;
 	}
-	if (best == NULL || best->facts.failover_timeout_ms == FACT_UNKNOWN || f->started_ms == 0 ||
-	    f->started_ms + 2 * best->facts.failover_timeout_ms <= w->now_ms)
+	if (best == NULL || best->facts.failover_timeout_ms == FACT_UNKNOWN || started_ms == 0 ||
+	    started_ms + 2 * best->facts.failover_timeout_ms <= w->now_ms)
 		return;
 	if (last_failover_succeeded(w->m, w->g))
 		READINESS_REASON(w, NULL, PROBLEM_LAST_ENDED, .since_ms = f->ended_ms);

@@ -5,7 +5,7 @@
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/peer_report.h"
-#include "analysis/health/prior_events.h"
+#include "analysis/health/prior_failover.h"
 #include "model/contact.h"
 #include "analysis/replication/obsolete.h"
 
@@ -101,16 +101,14 @@ static int64_t replaced_ms(const struct model *m, const struct group *g, const s
 {
 	const struct failover_record *f = failover_latest(m, g);
 	const struct member_view *listed = group_replica_view(g, n->id);
-	struct prior_events past;
 
-	if (f)
+	if (f && f->origin == FAILOVER_OBSERVED)
 		return f->demoted_ms == 0 && model_node_resolve(m, f->old_master_id) == n->id
 			   ? f->step_ms[STEP_ROLE_MASTER]
 			   : 0;
 	if (!listed || listed->facts.info_refresh_ms != 0)
 		return 0;
-	prior_events_of(m, g, &past);
-	return past.master_since_ms;
+	return prior_failover_of(m, g).at_ms;
 }
 
 /*

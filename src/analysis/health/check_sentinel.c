@@ -4,6 +4,7 @@
 #include "model/failover/group_failover.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/faults.h"
+#include "analysis/health/prior_failover.h"
 
 /* Covers five hello messages, which are sent every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
 #define RIVALS_SILENT_MS 10000
@@ -114,14 +115,17 @@ static bool aborts_for_commands(const struct info_facts *f)
 /*
  * True if `next` aborted the promotion's transaction. The first poll has only cumulative counters.
  */
-static bool aborted_promotion(const struct failover *f, const struct node *next, int64_t now_ms)
+static bool aborted_promotion(const struct model *m, const struct group *g, const struct node *next,
+			      int64_t now_ms)
 {
+	const struct failover *f = &g->failover;
 	bool is_overdue = f->phase == PHASE_ABORTED || (f->phase == PHASE_PROMOTION &&
 							now_ms - f->phase_ms > PROMOTED_WITHIN_MS);
 
 	if (f->role_master_ms != 0 || !aborts_for_commands(&next->info))
 		return false;
-	if (f->phase == PHASE_PROMOTION && f->phase_found)
+	if ((f->phase == PHASE_PROMOTION && f->phase_found) ||
+	    (f->phase == PHASE_NONE && prior_attempt_ms(m, g) != 0))
 		return true;
 	return is_overdue && next->denials.aborted_ms != 0 &&
 	       next->denials.aborted_ms >= f->started_ms;
@@ -144,7 +148,7 @@ void find_promotion_obstacle(const struct model *m, const struct group *g, const
 {
 	if (g->view_count == 0 || !next || !node_says_replica(next))
 		return;
-	if (aborted_promotion(&g->failover, next, now_ms) && group_master_is_named(m, g))
+	if (aborted_promotion(m, g, next, now_ms) && group_master_is_named(m, g))
 		problem_add(list,
 			    master_is_gone(m, g) ? PROBLEM_PROMOTION_REFUSED
 						 : PROBLEM_PROMOTION_WAS_REFUSED,

@@ -1,196 +1,284 @@
 #include "analysis/health/prior_events.h"
 
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
+#include "analysis/failover/latest_failover.h"
+#include "analysis/health/prior_failover.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/pool.h"
+#include "base/text.h"
+#include "model/failover/failovers_store.h"
+#include "model/failover/group_failover.h"
+#include "model/history/past.h"
 #include "model/hooks.h"
-#include "model/store.h"
+#include "model/replication/link_age.h"
 
 /* Servers that started within this time of each other count as started together, not restarted. */
 #define STARTED_TOGETHER_MS 60000
-/* Promotions and restarts that are older than this are not logged. */
-#define PAST_MS 3600000
-/* Time for every responding member to complete its first poll. */
-#define SETTLED_MS 2000
-/* Tolerance when comparing times from two replies of one Sentinel. */
-#define SAME_MOMENT_MS 100
+#define RELINKED_MS         5000 /* the same, for a replica whose master has counted a further sync */
+#define SETTLED_MS          2000  /* for every responding member to complete its first poll */
+#define LOAD_BYTES_PER_MS   20000 /* a slow rate of loading a dump */
 
-static int64_t started_ms(const struct node *n)
-{
-	return n->info_at_ms != 0 && n->info.uptime_s > 0 ? n->info_at_ms - n->info.uptime_s * 1000
-							  : 0;
-}
+/* --- restarts and full resyncs ---------------------------------------------------------------- */
 
-/* A promoted replica keeps its previous replication id as replid2 (server.c:genRedisInfoString). */
-static bool was_replica(const struct node *n)
-{
-	return n->info_at_ms != 0 && n->info.role == ROLE_MASTER &&
-	       n->info.second_repl_offset > 0 && n->info.replid2[0] &&
-	       strspn(n->info.replid2, "0") != strlen(n->info.replid2);
-}
-
-/* Converts a Sentinel's role-reported-time into a timestamp; 0: unknown. */
-static int64_t role_since(int64_t at_ms, int64_t age_ms)
-{
-	return at_ms != 0 && age_ms > 0 ? at_ms - age_ms : 0;
-}
-
-/*
- * Distinguishes a failover from SENTINEL RESET. A failover recreates the replica entries
- * immediately (sentinel.c:sentinelResetMasterAndChangeAddress); after a reset they appear up to 10
- * s later.
- */
-static bool switched_master(const struct model *m, const struct sentinel_view *v)
-{
-	int64_t since_ms = role_since(v->at_ms, v->facts.role_reported_time_ms);
-	bool any = false;
-
-	for (size_t i = 0; i < v->replica_count; i++) {
-		const struct member_view *r = &v->replicas[i];
-		const struct node *n = model_node(m, r->node_id);
-		int64_t listed_ms = role_since(r->at_ms, r->facts.role_reported_time_ms);
-
-		/* Skip a node that restarted later, likely the old master: its role is newer. */
-		if (listed_ms == 0 || (n && started_ms(n) > since_ms))
-			continue;
-		any = true;
-		if (llabs(listed_ms - since_ms) <= SAME_MOMENT_MS)
-			return true;
-	}
-	return !any;
-}
-
-/*
- * Returns when the master was promoted, or 0. A Sentinel resets role-reported-time when it switches
- * masters (sentinel.c:sentinelResetMaster), but also on a restart or reset, so the earliest time
- * counts.
- */
-static int64_t master_since(const struct model *m, const struct group *g)
-{
-	const struct sentinel_view *first = NULL;
-	int64_t first_ms = 0;
-
-	for (size_t i = 0; i < g->view_count; i++) {
-		const struct sentinel_view *v = &g->views[i];
-		const struct node *s = model_node(m, v->sentinel_id);
-		int64_t since_ms = role_since(v->at_ms, v->facts.role_reported_time_ms);
-
-		if (!s || since_ms == 0 || v->facts.role_reported != ROLE_MASTER ||
-		    model_find_node(m, g->deployment_id, &v->facts.addr) !=
-			model_node(m, g->master_id) ||
-		    started_ms(s) == 0 || since_ms < started_ms(s) + SETTLED_MS)
-			continue;
-		if (first && since_ms >= first_ms)
-			continue;
-		first = v;
-		first_ms = since_ms;
-	}
-	return first && switched_master(m, first) ? first_ms : 0;
-}
-
-static void find_restart(const struct model *m, const struct group *g, struct prior_events *out)
-{
-	int64_t oldest_ms = 0;
-
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		int64_t at_ms = n ? started_ms(n) : 0;
-
-		if (at_ms == 0)
-			continue;
-		if (oldest_ms == 0 || at_ms < oldest_ms)
-			oldest_ms = at_ms;
-		if (out->restarted_ms == 0 || at_ms > out->restarted_ms) {
-			out->restarted_ms = at_ms;
-			out->restarted_id = n->id;
-		}
-	}
-	if (out->restarted_ms - oldest_ms < STARTED_TOGETHER_MS &&
-	    (out->master_since_ms == 0 || out->restarted_ms < out->master_since_ms))
-		out->restarted_id = 0;
-}
-
-void prior_events_of(const struct model *m, const struct group *g, struct prior_events *out)
-{
-	const struct node *master = model_node(m, g->master_id);
-
-	*out = (struct prior_events){.was_replica = master && was_replica(master)};
-	if (out->was_replica)
-		out->master_since_ms = master_since(m, g);
-	find_restart(m, g, out);
-}
-
-/* --- the first entries of the log ------------------------------------------------------------- */
-
-static void log_prior_event(struct model *m, const struct node *n, int64_t at_ms, const char *what)
-{
-	char detail[SENTENCE_BYTES], wall[CLOCK_ISO_BYTES];
-
-	snprintf(detail, sizeof(detail), "%s at %s, before redoubt started", what,
-		 clock_format_hms(m->wall_ms - (m->now_ms - at_ms), wall));
-	model_node_event(m, EVENT_BEFORE, n, detail);
-}
-
-/* since_ms is the end of the previous session, whose events are already logged; INT64_MIN: none. */
-static void log_group_events(struct model *m, const struct group *g, int64_t since_ms)
-{
-	const struct node *master = model_node(m, g->master_id);
-	bool was_watched = since_ms != INT64_MIN;
-	struct prior_events p;
-
-	prior_events_of(m, g, &p);
-	if (p.master_since_ms != 0 && p.master_since_ms > since_ms &&
-	    (was_watched || m->now_ms - p.master_since_ms < PAST_MS))
-		log_prior_event(m, master, p.master_since_ms, "was promoted");
-	if (!was_watched && p.restarted_id != 0 && m->now_ms - p.restarted_ms < PAST_MS)
-		log_prior_event(m, model_node(m, p.restarted_id), p.restarted_ms, "was started");
-}
-
-struct start {
-	const struct node *node;
-	int64_t at_ms;
+struct first_starts {
+	int64_t any_ms, sentinel_ms;
 };
 
-static int by_time(const void *a, const void *b)
+static struct first_starts first_starts_of(const struct model *m, const struct deployment *d)
 {
-	const struct start *x = a, *y = b;
-
-	return (x->at_ms > y->at_ms) - (x->at_ms < y->at_ms);
-}
-
-/* Logs the restarts since the previous session, oldest first. */
-static void log_restarts(struct model *m, const struct deployment *d)
-{
-	struct start *starts = mem_alloc((d->member_count + 1) * sizeof(*starts));
-	size_t count = 0;
+	struct first_starts first = {m->now_ms, m->now_ms};
 
 	for (size_t i = 0; i < d->member_count; i++) {
 		const struct node *n = member_at(m, d, i);
+		int64_t at_ms = node_started_ms(n);
 
-		if (started_ms(n) != 0 && history_import_node_restarted(m, n, started_ms(n)))
-			starts[count++] = (struct start){.node = n, .at_ms = started_ms(n)};
+		if (at_ms != 0 && at_ms < first.any_ms)
+			first.any_ms = at_ms;
+		if (at_ms != 0 && at_ms < first.sentinel_ms && n->is_sentinel)
+			first.sentinel_ms = at_ms;
 	}
-	if (count > 0)
-		qsort(starts, count, sizeof(*starts), by_time);
-	for (size_t i = 0; i < count; i++)
-		log_prior_event(m, starts[i].node, starts[i].at_ms, "was started");
-	free(starts);
+	return first;
+}
+
+/* Returns when n was started, if the others were running by then; otherwise 0. */
+static int64_t restarted_ms(const struct model *m, const struct node *n, struct first_starts first)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+	int64_t at_ms = node_started_ms(n);
+	int64_t later_ms = at_ms - (n->is_sentinel ? first.sentinel_ms : first.any_ms);
+	bool has_relinked = master && (node_was_promoted(master) || node_served_resync(master));
+
+	return later_ms >= (has_relinked ? RELINKED_MS : STARTED_TOGETHER_MS) ? at_ms : 0;
+}
+
+/* Returns when the replica's last full resync ended, unless that was its first sync; otherwise 0. */
+static int64_t resynced_ms(const struct model *m, const struct node *n, struct first_starts first)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+	int64_t at_ms = n->link_age.role == ROLE_REPLICA ? n->link_age.since_ms : 0;
+	int64_t loaded_ms = node_started_ms(n) + SETTLED_MS;
+
+	/* A full resync clears the second replication id. */
+	if (at_ms == 0 || !master || !node_says_replica(n) || n->info.second_repl_offset > 0)
+		return 0;
+	if (n->info.used_memory_bytes > 0)
+		loaded_ms += n->info.used_memory_bytes / LOAD_BYTES_PER_MS;
+	if (at_ms > loaded_ms + STARTED_TOGETHER_MS)
+		return at_ms;
+	/* A restarted replica may have continued from its dump instead. */
+	if (restarted_ms(m, n, first) != 0)
+		return at_ms > loaded_ms ||
+			       master->info.sync_partial_ok < master->info.connected_slaves
+			   ? at_ms
+			   : 0;
+	return at_ms > loaded_ms + RELINKED_MS ? at_ms : 0;
+}
+
+static bool is_prior(const struct deployment *d, int64_t at_ms)
+{
+	return at_ms != 0 && at_ms < d->complete_ms && d->complete_ms - at_ms < PRIOR_EVENTS_MS;
+}
+
+struct prior_event prior_event_latest(const struct model *m, const struct deployment *d)
+{
+	struct first_starts first = first_starts_of(m, d);
+	struct prior_event latest = {0};
+
+	for (size_t i = 0; i < d->member_count; i++) {
+		const struct node *n = member_at(m, d, i);
+		struct prior_event e = {n, restarted_ms(m, n, first), WHAT_ELSE};
+		int64_t resync_ms = resynced_ms(m, n, first);
+
+		/* A resync just after a restart is only its consequence. */
+		if (resync_ms != 0 && (e.at_ms == 0 || resync_ms - e.at_ms > STARTED_TOGETHER_MS))
+			e = (struct prior_event){n, resync_ms, WHAT_RESYNC};
+		if (is_prior(d, e.at_ms) && (!latest.node || e.at_ms > latest.at_ms))
+			latest = e;
+	}
+	return latest;
+}
+
+/* --- inserting them --------------------------------------------------------------------------- */
+
+struct findings {
+	struct model *m;
+	const struct deployment *d;
+	int64_t watched_ms; /* the end of the previous session; INT64_MIN: there was none */
+	struct pool *strings;
+	struct event *events;
+	struct event_source *sources;
+	size_t count;
+};
+
+static bool is_unknown(const struct findings *f, int64_t at_ms)
+{
+	return at_ms != 0 &&
+	       (is_prior(f->d, at_ms) || (f->watched_ms != INT64_MIN && at_ms > f->watched_ms));
+}
+
+static void add_event(struct findings *f, struct prior_event p, const char *verb,
+		      enum failover_origin origin)
+{
+	const struct group *g = model_group(f->m, p.node->group_id);
+	char detail[SENTENCE_BYTES], time[CLOCK_ISO_BYTES], text[ENDPOINT_TEXT_BYTES];
+	const char *addr = pool_take(f->strings, endpoint_format(&p.node->addr, text));
+	int64_t wall_ms = model_wall_ms(f->m, p.at_ms);
+
+	text_format(detail, sizeof(detail), "%s %s %s (inferred)", verb, failover_time_word(origin),
+		    clock_format_hms(wall_ms, time));
+	f->sources[f->count] = (struct event_source){"redoubt", p.at_ms};
+	f->events[f->count] = (struct event){.kind = EVENT_BEFORE,
+					     .severity = event_kind_info(EVENT_BEFORE)->severity,
+					     .name = event_kind_info(EVENT_BEFORE)->name,
+					     .mono_ms = p.at_ms,
+					     .last_ms = p.at_ms,
+					     .wall_ms = wall_ms,
+					     .deployment_id = f->d->id,
+					     .deployment = f->d->name,
+					     .node_id = p.node->id,
+					     .group_id = p.node->group_id,
+					     .subject = g ? g->name : addr,
+					     .addr = addr,
+					     .detail = pool_take(f->strings, detail),
+					     .what = p.what,
+					     .n[BEFORE_IS_BOUND] = origin != FAILOVER_INFERRED ||
+								   p.what == WHAT_RESYNC,
+					     .about = "",
+					     .others = "",
+					     .sources = &f->sources[f->count],
+					     .source_count = 1,
+					     .source_total = 1};
+	f->count++;
+}
+
+static struct failover_record new_record(struct model *m, const struct group *g,
+					 struct prior_failover p, enum failover_step step)
+{
+	struct failover_record record;
+
+	failover_init(m, &record, g);
+	record.origin = p.origin;
+	record.over = true;
+	record.over_ms = p.at_ms;
+	if (p.old) {
+		record.old_master_id = p.old->id;
+		endpoint_format(&p.old->addr, record.old_master);
+	}
+	if (p.old && record.kind != KIND_SENTINEL)
+		endpoint_format(&p.old->addr, record.name);
+	failover_note(m, &record, step, p.at_ms);
+	return record;
+}
+
+static void add_promotion(struct findings *f, const struct group *g)
+{
+	const struct failover_record *known = failover_latest(f->m, g);
+	const struct node *master = model_node(f->m, g->master_id);
+	struct prior_failover p = prior_failover_of(f->m, g);
+	struct failover_record record;
+
+	if (!is_unknown(f, p.at_ms) ||
+	    (known && failover_same_node(f->m, known->new_master_id, master->id) &&
+	     (p.at_ms <= f->watched_ms || failover_end_ms(known) >= f->d->complete_ms)))
+		return;
+	add_event(f, (struct prior_event){master, p.at_ms, WHAT_PROMOTION}, "was promoted",
+		  p.origin);
+	record = new_record(f->m, g, p, STEP_ROLE_MASTER);
+	failover_set_new_master(f->m, &record, master);
+	past_add_failover(f->m, &record);
+}
+
+static void add_aborted_attempt(struct model *m, const struct group *g)
+{
+	struct prior_failover p = {prior_attempt_ms(m, g), FAILOVER_INFERRED_AFTER,
+				   model_node(m, g->master_id)};
+	struct failover_record record;
+
+	if (p.at_ms == 0 || group_failover_running(m, g, m->now_ms))
+		return;
+	record = new_record(m, g, p, STEP_ODOWN);
+	record.cause = CAUSE_CRASH;
+	failover_note(m, &record, STEP_ABORTED, p.at_ms);
+	failover_set_abort(&record, ABORT_NO_PROMOTION);
+	past_add_failover(m, &record);
+}
+
+static void add_node_events(struct findings *f, const struct node *n, struct first_starts first)
+{
+	struct prior_event start = {n, node_started_ms(n), WHAT_ELSE};
+	struct prior_event resync = {n, resynced_ms(f->m, n, first), WHAT_RESYNC};
+
+	if (f->watched_ms == INT64_MIN
+		? is_prior(f->d, restarted_ms(f->m, n, first))
+		: start.at_ms != 0 && history_import_node_restarted(f->m, n, start.at_ms))
+		add_event(f, start, "was started", FAILOVER_INFERRED);
+	if (is_unknown(f, resync.at_ms) && resync.at_ms > f->watched_ms)
+		add_event(f, resync, "had a full resync", FAILOVER_INFERRED);
+}
+
+static int by_time(const void *a, const void *b)
+{
+	const struct event *x = a, *y = b;
+
+	if (x->mono_ms == y->mono_ms)
+		return (x->sources > y->sources) - (x->sources < y->sources);
+	return x->mono_ms > y->mono_ms ? 1 : -1;
+}
+
+static void insert_findings(struct model *m, const struct deployment *d)
+{
+	size_t most = d->group_count + 2 * d->member_count + 1;
+	struct first_starts first = first_starts_of(m, d);
+	struct findings f = {.m = m,
+			     .d = d,
+			     .watched_ms = history_import_watched_until(m, d),
+			     .strings = pool_new(),
+			     .events = mem_alloc(most * sizeof(*f.events)),
+			     .sources = mem_alloc(most * sizeof(*f.sources))};
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		add_promotion(&f, d->groups[i]);
+		add_aborted_attempt(m, d->groups[i]);
+	}
+	for (size_t i = 0; i < d->member_count; i++)
+		add_node_events(&f, member_at(m, d, i), first);
+	qsort(f.events, f.count, sizeof(*f.events), by_time);
+	past_add_events(m, f.events, f.count);
+	pool_free(f.strings);
+	free(f.events);
+	free(f.sources);
+}
+
+/* A snapshot does not last SETTLED_MS. */
+static bool has_all_replies(const struct model *m, const struct deployment *d)
+{
+	for (size_t i = 0; i < d->member_count; i++) {
+		const struct node *n = member_at(m, d, i);
+
+		if (n->link.state <= LINK_UP && (n->info_at_ms == 0 || link_age_is_wanted(m, n) ||
+						 (n->is_sentinel && n->masters_at_ms == 0) ||
+						 (d->kind == KIND_REPLICATION && n->watchers > 0)))
+			return false;
+	}
+	for (size_t i = 0; i < d->group_count; i++)
+		for (size_t k = 0; k < d->groups[i]->view_count; k++) {
+			const struct sentinel_view *v = &d->groups[i]->views[k];
+
+			if (v->replicas_at_ms == 0 || v->peers_at_ms == 0)
+				return false;
+		}
+	return true;
 }
 
 void prior_events_log(struct model *m, struct deployment *d)
 {
-	int64_t since_ms;
-
-	if (d->past_told || d->complete_ms == 0 || m->now_ms - d->complete_ms < SETTLED_MS)
+	if (d->past_told || d->complete_ms == 0 ||
+	    (m->now_ms - d->complete_ms < SETTLED_MS && (m->adopted || !has_all_replies(m, d))))
 		return;
 	d->past_told = true;
+	m->scope = d->profile;
 	history_import_resolve(m, d);
-	since_ms = history_import_watched_until(m, d);
-	for (size_t i = 0; i < d->group_count; i++)
-		log_group_events(m, d->groups[i], since_ms);
-	if (since_ms != INT64_MIN)
-		log_restarts(m, d);
+	insert_findings(m, d);
 }

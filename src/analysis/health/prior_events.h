@@ -1,23 +1,19 @@
-/*
- * Reconstructs what happened before redoubt started from what the servers still report: since when
- * the master has its role, and which server was started after the others.
- */
+/* Infers the failovers, restarts and full resyncs of the hour before redoubt started, and inserts
+ * them into the model after the first poll (prior_events_log in model/hooks.h). */
 #ifndef HEALTH_PRIOR_EVENTS_H
 #define HEALTH_PRIOR_EVENTS_H
 
 #include "model/model.h"
 
-struct prior_events {
-	bool was_replica; /* the master was promoted from a replica after its process started */
-	/* When the master was promoted; 0: unknown, as after SENTINEL RESET. */
-	int64_t master_since_ms;
-	/*
-	 * The node id of the server that was restarted last while the others kept running; 0: none.
-	 */
-	uint32_t restarted_id;
-	int64_t restarted_ms;
+#define PRIOR_EVENTS_MS 3600000
+
+struct prior_event {
+	const struct node *node; /* NULL: none */
+	int64_t at_ms;
+	enum event_what what; /* WHAT_PROMOTION, WHAT_RESYNC, or WHAT_ELSE for a restart */
 };
 
-void prior_events_of(const struct model *m, const struct group *g, struct prior_events *out);
+/* Returns the deployment's last restart or full resync of that hour. */
+struct prior_event prior_event_latest(const struct model *m, const struct deployment *d);
 
 #endif

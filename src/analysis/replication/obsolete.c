@@ -51,6 +51,34 @@ static struct lifetime lifetime_of(const struct sentinel_view *v, const struct n
 					    : NEVER};
 }
 
+/* Distinguishes a new server from a restarted one: a new cluster node has exchanged a MEET, and a
+ * new Sentinel has never heard of the dead one. */
+static bool is_newcomer(const struct group *g, const struct node *n, const struct node *dead)
+{
+	const struct sentinel_view *own = group_view(g, n->id);
+
+	if (!n->is_sentinel)
+		return n->cluster_info.meets_sent > 0 || n->cluster_info.meets_received > 0;
+	return own && own->peers_at_ms != 0 &&
+	       !member_view_find(own->peers, own->peer_count, dead->id);
+}
+
+/* For Sentinels and cluster nodes, if `dead` went down before redoubt started. */
+static struct lifetime inferred_lifetime(const struct group *g, const struct node *n,
+					 const struct node *dead)
+{
+	const struct member_view *peer = member_view_find(g->peers, g->peer_count, n->id);
+	struct lifetime l = {NEVER, NEVER};
+
+	if (node_started_ms(n) != 0 && is_newcomer(g, n, dead))
+		l.joined_ms = node_started_ms(n);
+	if (is_dead(n) && peer && peer->facts.last_ok_ping_reply_ms >= 0)
+		l.ended_ms = peer->at_ms - peer->facts.last_ok_ping_reply_ms;
+	else if (is_dead(n) && n->member && n->member->pong_ms != 0)
+		l.ended_ms = n->member->pong_ms;
+	return l;
+}
+
 /* A server that was running before is no replacement, even if it was discovered later. */
 static bool ran_before(const struct node *n, int64_t at_ms)
 {
@@ -81,7 +109,8 @@ static bool is_replaced(const struct model *m, const struct group *g, const stru
 			const struct node *n)
 {
 	size_t members = n->is_sentinel ? g->peer_count : g->member_count, count = 0;
-	int64_t ended_ms = lifetime_of(v, n).ended_ms;
+	bool is_inferred = !v && n->link.last_reply_ms == 0;
+	int64_t ended_ms = (is_inferred ? inferred_lifetime(g, n, n) : lifetime_of(v, n)).ended_ms;
 	struct lifetime all[COMPARED_MAX];
 
 	if (ended_ms == NEVER || members > COMPARED_MAX)
@@ -92,7 +121,7 @@ static bool is_replaced(const struct model *m, const struct group *g, const stru
 
 		if (!other)
 			continue;
-		all[count] = lifetime_of(v, other);
+		all[count] = is_inferred ? inferred_lifetime(g, other, n) : lifetime_of(v, other);
 		/* A failover creates all entries anew, within a few milliseconds. */
 		if (all[count].joined_ms <= ended_ms + (v ? 100 : 0) || ran_before(other, ended_ms))
 			all[count].joined_ms = NEVER;
@@ -137,7 +166,7 @@ enum obsolete obsolete_of(const struct model *m, const struct node *n)
 	peer_report_of(m, n, &report);
 	if (report.is_replicating || report.state == PEER_REPORT_UP)
 		return OBSOLETE_NO;
-	if (n->link.last_reply_ms != 0)
+	if (n->link.last_reply_ms != 0 || (n->said_down && (n->is_sentinel || n->member)))
 		return is_replaced(m, g, NULL, n) ? OBSOLETE_REPLACED : OBSOLETE_NO;
 	if (n->said_down && is_phantom(m, g, n))
 		return OBSOLETE_PHANTOM;

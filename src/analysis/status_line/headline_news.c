@@ -22,46 +22,79 @@
 
 /* --- before redoubt was started --------------------------------------------------------------- */
 
-/*
- * Reports an earlier failover if the leading problem is a member that went down at about the time
- * of the promotion. Sentinels restart their down timers when they switch masters.
- */
-static bool report_prior_failure(struct headline_ctx *t, const struct prior_events *p)
+/* Returns the deployment's last promotion, if it was in the hour before the start and still holds. */
+static const struct failover_record *prior_promotion(const struct headline_ctx *t)
+{
+	for (size_t i = model_failover_count(t->m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(t->m, i);
+		const struct node *n = model_node(t->m, f->new_master_id);
+		int64_t before_ms = t->d->complete_ms - failover_replaced_ms(f);
+
+		if (f->deployment_id != t->d->id || failover_replaced_ms(f) == 0)
+			continue;
+		return n && node_is_master_of(t->m, n, model_group(t->m, n->group_id)) &&
+			       (before_ms > 0 || failover_is_inferred(f)) &&
+			       before_ms < PRIOR_EVENTS_MS
+			   ? f
+			   : NULL;
+	}
+	return NULL;
+}
+
+/* True if the only problem is the old master, or a member that went down at about its time. */
+static bool explains_warning(const struct headline_ctx *t, const struct failover_record *f)
 {
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
 	int64_t down_ms = n ? node_down_since(t->m, n) : 0;
 
 	/* A node that responds again may still be flagged down by the Sentinels. */
-	if (down_ms == 0 || n->is_sentinel || node_answers(n) ||
-	    llabs(p->master_since_ms - down_ms) > ONE_INCIDENT_MS ||
-	    t->verdict->health > HEALTH_WARNING || t->verdict->bad_groups > 1)
-		return false;
-	headline_advise_start(t, START_NODE, n->id);
-	return headline_format(t, LINE_CHANGED_BEFORE);
+	return down_ms != 0 && !n->is_sentinel && !node_answers(n) &&
+	       t->verdict->health == HEALTH_WARNING && t->verdict->bad_groups <= 1 &&
+	       llabs(failover_replaced_ms(f) - down_ms) <= ONE_INCIDENT_MS;
 }
 
-static bool report_prior_restart(struct headline_ctx *t, const struct prior_events *p)
+static void describe_promotion(struct headline_ctx *t, const struct failover_record *f)
 {
-	const struct node *n = model_node(t->m, p->restarted_id);
+	char age[UNITS_BYTES];
 
-	if (!n || node_is_master_of(t->m, n, t->g) || t->verdict->health != HEALTH_OK ||
-	    p->restarted_ms < p->master_since_ms - ONE_INCIDENT_MS)
+	t->about.other_id = f->new_master_id;
+	PUT(t->detail, "%s%s ago%s",
+	    f->origin == FAILOVER_INFERRED_BEFORE  ? "at least "
+	    : f->origin == FAILOVER_INFERRED_AFTER ? "at most "
+						   : "",
+	    units_age(t->now_ms - failover_replaced_ms(f), age),
+	    failover_is_inferred(f) ? " (inferred)" : "");
+}
+
+static bool report_prior_events(struct headline_ctx *t, const struct failover_record *f)
+{
+	struct prior_event e = prior_event_latest(t->m, t->d);
+
+	if (!f && !e.node)
 		return false;
-	t->about.node_id = n->id;
-	units_age(t->now_ms - p->restarted_ms, t->detail);
-	return headline_format(t, LINE_RESTARTED_BEFORE);
+	t->about.node_id = e.node && !(f && e.what == WHAT_RESYNC) ? e.node->id : 0;
+	t->about.since_ms = e.at_ms;
+	if (f)
+		describe_promotion(t, f);
+	headline_format(t, f                       ? LINE_PROMOTED_BEFORE
+			   : e.what == WHAT_RESYNC ? LINE_RESYNCED_BEFORE
+						   : LINE_RESTARTED_BEFORE);
+	headline_add_writable(t);
+	return true;
 }
 
 bool headline_prior_failover(struct headline_ctx *t)
 {
-	struct prior_events p;
+	const struct failover_record *f = prior_promotion(t);
 
-	if (!t->g || failover_latest(t->m, t->g))
+	if (t->now_ms - t->d->complete_ms > RECOVERED_MS)
 		return false;
-	prior_events_of(t->m, t->g, &p);
-	t->about.since_ms = p.master_since_ms;
-	return p.master_since_ms != 0 && t->now_ms - p.master_since_ms <= RECOVERED_MS &&
-	       (report_prior_failure(t, &p) || report_prior_restart(t, &p));
+	if (f && explains_warning(t, f)) {
+		headline_advise_start(t, START_NODE, t->verdict->lead.node_id);
+		describe_promotion(t, f);
+		return headline_format(t, LINE_CHANGED_BEFORE);
+	}
+	return t->verdict->health == HEALTH_OK && !t->verdict->text[0] && report_prior_events(t, f);
 }
 
 /* --- what redoubt saw ------------------------------------------------------------------------- */
@@ -159,7 +192,8 @@ bool headline_recovered(struct headline_ctx *t)
 	struct headline *h = t->h;
 
 	/* A partition may end long after its failover. */
-	if (at_ms == 0 || t->now_ms - (discarded ? f->discarded_ms : at_ms) > RECOVERED_MS ||
+	if (at_ms == 0 || failover_is_inferred(f) ||
+	    t->now_ms - (discarded ? f->discarded_ms : at_ms) > RECOVERED_MS ||
 	    !is_its_aftermath(t, f) ||
 	    model_node_resolve(t->m, f->new_master_id) != model_node_resolve(t->m, t->g->master_id))
 		return false;

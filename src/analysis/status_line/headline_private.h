@@ -90,7 +90,7 @@ bool headline_recovered(struct headline_ctx *t);
 bool headline_recovering(struct headline_ctx *t);
 /* Reports that the servers are healthy, but the clients that were writing have disconnected. */
 bool headline_quiet(struct headline_ctx *t);
-/* Reports a failover from shortly before redoubt started, while it explains the current state. */
+/* In the first minutes, reports a failover, restart or full resync of the hour before. */
 bool headline_prior_failover(struct headline_ctx *t);
 /*
  * Adds a warning about writes that only g's old master accepted, until the operator has decided

@@ -43,10 +43,12 @@ HEALTHY(CHANGED_NOW, .brief = "{master} is master (was " OLD ")", .more = "; " A
 HEALTHY(SWITCHED_NOW, .brief = "{master} is master (was " OLD ")",
 	.more = "[; {count} of {of} clients {has|have} reconnected]")
 HEALTHY(CHANGED_BEFORE, .state = "RECOVERED", .least = HEALTH_WARNING,
-	.brief = "{master} was promoted; {node} is down",
-	.text = "{master} was promoted {time} ago; {node} is down")
-HEALTHY(RESTARTED_BEFORE, .brief = "clients can write. {master} was promoted {time} ago",
-	.more = "; {node} was restarted {said} ago")
+	.brief = "{other} was promoted; {node} is down",
+	.text = "{other} was promoted {said}; {node} is down")
+HEALTHY(PROMOTED_BEFORE, .brief = "{other} was promoted {said}",
+	.more = "[; {node} was restarted {time} ago]")
+HEALTHY(RESTARTED_BEFORE, .text = "{node} was restarted {time} ago (inferred)")
+HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)")
 
 /* --- a master is down; {other} is the replica to be promoted --- */
 

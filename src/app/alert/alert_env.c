@@ -77,6 +77,8 @@ char **alert_env_new(const struct alert_message *message, int64_t since_wall_ms,
 	for (char **variable = environ; *variable; variable++)
 		if (!is_private_variable(*variable, o))
 			add(&env, *variable);
+	if (!message)
+		return env.list ? env.list : mem_alloc(sizeof(*env.list));
 	if (since_wall_ms != 0)
 		clock_format_iso(since_wall_ms, since);
 	add_alert_variable(&env, "ID", alert_kind_name(message->kind));

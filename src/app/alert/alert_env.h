@@ -6,7 +6,7 @@
 #include "config/options.h"
 
 /* Returns a NULL-terminated copy of redoubt's environment, without the variables that may hold a
- * password, and with the alert's variables added. since_wall_ms is 0 if unknown. */
+ * password, and with the alert's variables added unless `message` is NULL. since_wall_ms is 0 if unknown. */
 char **alert_env_new(const struct alert_message *message, int64_t since_wall_ms,
 		     const struct options *o);
 void alert_env_free(char **env);

@@ -11,6 +11,7 @@
 #include "app/cli/snapshot_wait.h"
 #include "output/output_metrics.h"
 #include "app/recording/replay.h"
+#include "app/logs/app_logs.h"
 
 /* Writes out to standard output, the whole of it. Returns errno, 0 when all went out. */
 static int print_all(const struct buf *out)
@@ -67,6 +68,7 @@ int run_dump(struct app *app)
 {
 	struct buf err = BUF_INIT, out = BUF_INIT;
 	snapshot_wait(app);
+	app_logs_wait(app->server_logs);
 	if (app->signal_number != 0)
 		return 128 + app->signal_number;
 	app->ui = app->screen->open(app, &err);

@@ -171,6 +171,8 @@ static void ask_further(struct entry *e, const struct observation *obs)
 	if (q == ASK_INFO || q == ASK_CONFIG || (q == ASK_CLUSTER_INFO && !e->cluster_info.state_ok))
 		watch_ask_settings(e, q);
 	if (q == ASK_INFO)
+		watch_ask_link_ages(e->watch, e->id);
+	if (q == ASK_INFO)
 		watch_ask_in_doubt(e);
 	if (q == ASK_INFO)
 		watch_ask_culprits(e);

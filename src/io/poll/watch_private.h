@@ -276,6 +276,8 @@ const struct reply *watch_pick_applications(struct entry *e, const struct reply 
 /* watch_initiator.c: who started a failover by hand */
 
 void watch_ask_starters(struct watch *w);
+/* watch_link_age.c; call after each INFO. */
+void watch_ask_link_ages(struct watch *w, uint32_t node_id);
 /* Of a reply to that the few lines that matter, in *out; or the reply itself. */
 const struct reply *watch_pick_starters(struct watch *w, const struct reply *reply, struct reply *out);
 /* After that command: a failover. Its link says for a while who sent it, to other redoubts. */

@@ -88,6 +88,7 @@ static void free_loaded(struct event *e)
 	free((char *)e->detail);
 	free((char *)e->about);
 	free((char *)e->others);
+	free((char *)e->evidence);
 }
 
 static void not_null(const char **string)

@@ -99,6 +99,7 @@ static const struct state_field fields_model[] = {
 	ITEMS("failovers", "failovers failover_first failover_count failover_cap", failover_record,
 	      failovers),
 	INT(model, last_failover_id, 0, INT32_MAX),
+	NOT_SAVED("log_imports", "it only requests a key frame"),
 	INT(model, failovers_live, 0, FAILOVERS_MAX),
 	NODE(model, role_changed_id),
 	TIME(model, last_as_master_ms),
@@ -140,6 +141,8 @@ static const struct state_field fields_event[] = {
 	STRING(event, about),
 	INT(event, servers, 0, UINT32_MAX),
 	STRING(event, others),
+	STRING(event, evidence),
+	INT(event, inserted_at, 0, INT64_MAX),
 	SHORT_LIST(event, sources, source_count, event_source, EVENT_SOURCES_MAX),
 	INT(event, source_total, 0, UINT32_MAX),
 };
@@ -156,7 +159,7 @@ const struct state_record state_event_changes = { "event_changes", sizeof(struct
 						  COUNT(fields_event_changes), NULL };
 
 const struct state_record *const state_records[] = {
-	&state_record_sync, &state_record_in_step,
+	&state_record_sync, &state_record_in_step, &state_record_link_age,
 	&state_record_offset_mark,
 	&state_record_lag_meter, &state_record_loss,
 	&state_model, &state_record_deployment, &state_record_cluster, &state_record_group, &state_record_probe, &state_record_probe_outage, &state_record_kept_writes, &state_record_kept_facts, &state_record_failover,

@@ -54,6 +54,8 @@ static const struct state_field fields_failover_record[] = {
 	ENUM(failover_record, kind, deployment_kind),
 	TEXT(failover_record, name),
 	ENUM(failover_record, cause, failover_cause),
+	INT(failover_record, origin, 0, FAILOVER_INFERRED_AFTER),
+	INT(failover_record, logged_fate, 0, FATE_COUNT - 1),
 	TEXT(failover_record, operator_name),
 	RECORD(failover_record, starter, failover_starter),
 	WIDE(failover_record, epoch),

@@ -109,6 +109,8 @@ static const struct state_field fields_cluster_info[] = {
 	FACT(cluster_info_facts, current_epoch),
 	FACT(cluster_info_facts, my_epoch),
 	FACT(cluster_info_facts, migrations_running),
+	WIDE(cluster_info_facts, meets_sent),
+	WIDE(cluster_info_facts, meets_received),
 };
 RECORD_OF(cluster_info, cluster_info_facts, NULL);
 
@@ -433,6 +435,12 @@ static const struct state_field fields_node_settings[] = {
 };
 RECORD_OF(node_settings, node_settings, import_items);
 
+static const struct state_field fields_link_age[] = {
+	ENUM(link_age, role, role),
+	TIME(link_age, since_ms),
+};
+RECORD_OF(link_age, link_age, NULL);
+
 static const struct state_field fields_node[] = {
 	NOT_SAVED("id", "its place"),
 	INT(node, deployment_id, 1, UINT32_MAX),
@@ -504,6 +512,7 @@ static const struct state_field fields_node[] = {
 	FACT(node, lag_now_s),
 	TIME(node, lag_at_ms),
 	RECORD(node, sync, sync),
+	RECORD(node, link_age, link_age),
 	RECORD(node, in_step, in_step),
 	RECORD(node, restarts, streak),
 	RECORD(node, relinks, streak),

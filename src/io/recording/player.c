@@ -41,6 +41,7 @@ struct player {
 	unsigned differences;    /* key frames since the last whole one */
 	struct player_mark *marks;
 	size_t mark_count, mark_cap;
+	uint64_t last_insertion; /* that the marks have taken into account */
 	/* where it plays */
 	size_t next;             /* index of the chunk to be read next */
 	int64_t now_ms;
@@ -142,6 +143,10 @@ static void add_marks(struct player *p, const struct event_log *log, uint64_t *n
 {
 	const struct event *e;
 
+	/* Each past event that was inserted has moved the marked ones up by one. */
+	for (size_t i = 0; p->last_insertion != event_log_last_insertion(log) && (e = event_log_at(log, i)); i++)
+		*next_seq += e->inserted_at > p->last_insertion && e->seq < *next_seq;
+	p->last_insertion = event_log_last_insertion(log);
 	while ((e = event_log_from(log, *next_seq)) != NULL) {
 		p->marks = mem_grow(p->marks, &p->mark_cap, p->mark_count + 1, sizeof(*p->marks));
 		p->marks[p->mark_count++] = (struct player_mark){ .at_ms = e->mono_ms,

@@ -57,6 +57,19 @@ bool clients_parse(struct clients_facts *out, const char *text, size_t len)
 	return any;
 }
 
+int64_t clients_oldest_age_s(const char *text, size_t len)
+{
+	const char *end = text + len;
+	int64_t oldest_s = FACT_UNKNOWN, age_s;
+
+	while ((text = client_field(text, (size_t)(end - text), "age=", &len))) {
+		if (number_parse(text, len, 0, INT32_MAX, &age_s) && age_s > oldest_s)
+			oldest_s = age_s;
+		text += len;
+	}
+	return oldest_s;
+}
+
 /* --- failover initiators ---------------------------------------------------------------------- */
 
 static bool is_text(const char *value, size_t len, const char *text)

@@ -49,6 +49,7 @@ static const struct {
 	[ASK_SLOT_KEYS] = { { "CLUSTER", "COUNTKEYSINSLOT" }, true },
 	[ASK_SLOT_STATS] = { { "CLUSTER", "SLOT-STATS", "SLOTSRANGE" }, true }, /* append_split */
 	[ASK_STARTERS] = { { "CLIENT", "LIST", "TYPE", "normal" }, false },
+	[ASK_LINK_AGE] = { { "CLIENT", "LIST", "TYPE" }, true },
 	[ASK_REWRITES] = { { "INFO", "commandstats" }, false },
 	[ASK_MESSAGE] = { { "PSUBSCRIBE", "*" }, false },
 };

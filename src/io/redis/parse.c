@@ -433,6 +433,12 @@ static void parse_slot_stats(struct parser *p, const struct reply *r, struct obs
 		malformed(p, obs, "expected an array of slots, got %s", type_name(r));
 }
 
+static void parse_link_age(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	if (expect_text(p, r, obs, "a client list"))
+		obs->u.link_age_s = clients_oldest_age_s(r->str, r->len);
+}
+
 static void parse_rewrites(struct parser *p, const struct reply *r, struct observation *obs)
 {
 	if (expect_text(p, r, obs, "INFO text"))
@@ -491,6 +497,7 @@ static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_KNOCK] = parse_pong,
 	[ASK_CLIENTS] = parse_clients,
 	[ASK_STARTERS] = parse_starters,
+	[ASK_LINK_AGE] = parse_link_age,
 	[ASK_CULPRITS] = parse_culprits,
 	[ASK_APPLICATIONS] = parse_applications,
 	[ASK_FUNCTION] = parse_function_name,

@@ -25,6 +25,8 @@ void command_append(struct buf *out, enum question q, const char *arg);
 /* Class of an error reply by its first word(s). */
 /* False when it is no CLIENT LIST. */
 bool clients_parse(struct clients_facts *out, const char *text, size_t len);
+/* Returns the highest age in CLIENT LIST, or FACT_UNKNOWN. */
+int64_t clients_oldest_age_s(const char *text, size_t len);
 /* Appends the lines that say who may have started a failover, STARTERS_MAX at most: a list has thousands
  * of others. False when it is no CLIENT LIST. */
 bool starters_pick(struct buf *out, const char *text, size_t len);

@@ -72,6 +72,7 @@ void event_clear(struct event_log *log, struct event *e)
 	pool_drop(log->strings, e->detail);
 	pool_drop(log->strings, e->about);
 	pool_drop(log->strings, e->others);
+	pool_drop(log->strings, e->evidence);
 	for (unsigned i = 0; i < e->source_count; i++)
 		pool_drop(log->strings, e->sources[i].addr);
 	free(e->sources);
@@ -94,12 +95,15 @@ static void take_strings(struct event_log *log, struct event *e)
 	e->detail = pool_take(log->strings, e->detail);
 	e->about = pool_take(log->strings, e->about);
 	e->others = pool_take(log->strings, e->others);
+	e->evidence = e->evidence != NULL ? pool_take(log->strings, e->evidence) : NULL;
 }
 
 void event_copy(struct event_log *log, struct event *at, const struct event *e)
 {
 	*at = *e;
 	take_strings(log, at);
+	if (e->inserted_at > log->last_insertion)
+		log->last_insertion = e->inserted_at;
 	at->sources = mem_alloc(e->source_count * sizeof(*at->sources));
 	for (unsigned i = 0; i < e->source_count; i++) {
 		at->sources[i] = e->sources[i];
@@ -139,6 +143,16 @@ const struct event *event_log_from(const struct event_log *log, uint64_t seq)
 uint64_t event_log_last_seq(const struct event_log *log)
 {
 	return log->last_seq;
+}
+
+uint64_t event_log_last_insertion(const struct event_log *log)
+{
+	return log->last_insertion;
+}
+
+void event_log_set_evidence(struct event_log *log, uint64_t seq, const char *evidence)
+{
+	((struct event *)event_log_from(log, seq))->evidence = pool_take(log->strings, evidence);
 }
 
 unsigned event_log_cuts(const struct event_log *log)

@@ -93,6 +93,7 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_DATA_BACK, "-data-lost", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the keys are back, or an hour has passed") \
 	X(EVENT_FLUSHED, "+flushed", ORIGIN_OWN, SEVERITY_WARNING, 0, "nearly all keys were deleted at once, by FLUSHALL or the like") \
 	X(EVENT_STARTED_BY, "+failover-by", ORIGIN_OWN, SEVERITY_NOTICE, 0, "which client started a manual failover") \
+	X(EVENT_STOPPED, "+stopped", ORIGIN_OWN, SEVERITY_WARNING, 0, "the log of the server shows a shutdown or a crash") \
 	X(EVENT_RESTARTED, "+restarted", ORIGIN_OWN, SEVERITY_WARNING, 0, "the server restarted")  \
 	X(EVENT_NODE_JOINED, "+node", ORIGIN_OWN, SEVERITY_INFO, EVENT_SECONDED_MS, "a member joined")                                        \
 	X(EVENT_NODE_LEFT, "-node", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the member is no longer listed") \
@@ -149,8 +150,9 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(WHAT_ELSE, "else")                   /* none of those below */                          \
 	X(WHAT_REPLICA, "replica")             /* a Sentinel's message is about a replica */      \
 	X(WHAT_SENTINEL, "sentinel")           /* ... about a Sentinel */                         \
-	X(WHAT_PROMOTION, "promotion")         /* +role-changed: a replica became master */       \
+	X(WHAT_PROMOTION, "promotion")         /* +role-changed, +before: a promotion */          \
 	X(WHAT_RESET, "reset")                 /* ... because it left its cluster */              \
+	X(WHAT_RESYNC, "resync")               /* +before: a full resync */                       \
 	X(WHAT_SERVED, "served")               /* +resync: said of the master */                  \
 	X(WHAT_FAILED_SYNCS, "failed-syncs")   /* +replica-stuck: each full resync fails */       \
 	X(WHAT_NO_REPLICA, "no-replica")       /* -replica-stuck: it is none any more */          \
@@ -175,6 +177,7 @@ enum event_what {
 #define EVENT_NUMBERS 3
 enum { ODOWN_AGREE, ODOWN_NEEDED }; /* +odown: Sentinels; 0 needed: not told */
 enum { EPOCH_NOW };                 /* +cluster-epoch */
+enum { BEFORE_IS_BOUND };           /* +before: 1 if its time is only a limit */
 enum { REFUSED_QUESTION };          /* +refused: enum question */
 
 enum event_kind {
@@ -218,6 +221,8 @@ struct event {
 	const char *about;      /* of a disagreement: "master", "epoch" or "settings"; else "" */
 	uint32_t servers;       /* to which it happened within a second, in a large deployment; 0: others are told alone */
 	const char *others;     /* their addresses but the first, with a space between two; not all of very many */
+	const char *evidence;   /* "FILE:LINE" of a server log, or NULL */
+	uint64_t inserted_at;   /* of a past event: the log's last number after its insertion; else 0 */
 	struct event_source *sources; /* owned */
 	uint64_t generation;    /* the log's when it last changed */
 };
@@ -245,8 +250,10 @@ const struct event *event_log_from(const struct event_log *log, uint64_t seq);
 uint64_t event_log_last_seq(const struct event_log *log); /* 0: none yet */
 /* Bumped whenever anything in the log changed, merges as well. */
 uint64_t event_log_generation(const struct event_log *log);
-/* How often events were taken out of it, which renumbers those that stay. */
+/* How often events were removed or inserted, which renumbers others. */
 unsigned event_log_cuts(const struct event_log *log);
+/* The highest inserted_at of its events. */
+uint64_t event_log_last_insertion(const struct event_log *log);
 
 /* What event_log_add copies. */
 struct event_draft {

@@ -9,9 +9,9 @@ struct event_log {
 	struct event *ring;
 	struct pool *strings; /* what the events say */
 	size_t capacity, first, count;
-	uint64_t last_seq;
+	uint64_t last_seq, last_insertion;
 	uint64_t generation;
-	unsigned cuts; /* how often events were taken out of it */
+	unsigned cuts; /* how often events were removed or inserted */
 };
 
 /* Frees what an event of the log holds and leaves it zeroed. */
@@ -19,6 +19,7 @@ void event_clear(struct event_log *log, struct event *e);
 void event_log_clear(struct event_log *log); /* numbers go on */
 /* Makes `at`, which is blank, the same as e, whose strings may be anybody's. */
 void event_copy(struct event_log *log, struct event *at, const struct event *e);
+void event_log_set_evidence(struct event_log *log, uint64_t seq, const char *evidence);
 /* Room for the next one, blank; the oldest goes when the ring is full. */
 struct event *event_log_room(struct event_log *log);
 /* Marks the event at index and the one that it ends, if that was a moment ago. */

@@ -46,6 +46,16 @@ bool failover_end_is_unknown(const struct failover_record *f)
 	return f->step_ms[STEP_ABORTED] != 0 && f->abort_cause == ABORT_UNKNOWN;
 }
 
+bool failover_is_inferred(const struct failover_record *f)
+{
+	return f->origin >= FAILOVER_INFERRED;
+}
+
+const char *failover_time_word(enum failover_origin origin)
+{
+	return origin == FAILOVER_INFERRED_BEFORE ? "before" : origin == FAILOVER_INFERRED_AFTER ? "after" : "at";
+}
+
 const char *failover_step_words(const struct failover_record *f, enum failover_step s)
 {
 	if (s == STEP_TRY && f->cause == CAUSE_REDOUBT && f->leader_id == 0)
@@ -234,7 +244,7 @@ bool failover_unwritable_is_limit(const struct failover_record *f)
 {
 	int64_t lost = f->step_ms[STEP_LOST], to = f->step_ms[STEP_ROLE_MASTER];
 	return f->waited_ms == FACT_UNKNOWN && f->kind != KIND_SENTINEL && to != 0 && (lost == 0 || lost > to) &&
-	       (f->step_ms[STEP_LAST_REPLY] != 0 || f->step_ms[STEP_TRY] != 0);
+	       (f->step_ms[STEP_LAST_REPLY] != 0 || f->step_ms[STEP_TRY] != 0) && f->origin == FAILOVER_OBSERVED;
 }
 
 bool failover_may_have_waited(const struct failover_record *f)
@@ -247,6 +257,8 @@ int64_t failover_unwritable_from_ms(const struct failover_record *f)
 {
 	if (f->waited_ms != FACT_UNKNOWN)
 		return 0;
+	if (f->origin == FAILOVER_LOGGED)
+		return f->step_ms[STEP_LOST];
 	int64_t last = f->step_ms[STEP_LAST_REPLY], asked = f->step_ms[STEP_TRY];
 	return failover_unwritable_is_limit(f) && asked != 0 ? asked : last;
 }
@@ -254,7 +266,7 @@ int64_t failover_unwritable_from_ms(const struct failover_record *f)
 bool failover_old_answered(const struct failover_record *f)
 {
 	return f->kind == KIND_SENTINEL && f->cause >= CAUSE_MANUAL && f->step_ms[STEP_ROLE_MASTER] != 0 &&
-	       f->step_ms[STEP_LAST_REPLY] == 0;
+	       f->step_ms[STEP_LAST_REPLY] == 0 && f->origin == FAILOVER_OBSERVED;
 }
 
 /* The old master, beside the new one. */
@@ -281,6 +293,8 @@ int64_t failover_two_masters_ms(const struct failover_record *f, int64_t now_ms)
 {
 	int64_t from = f->step_ms[STEP_ROLE_MASTER];
 	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0)
+		return FACT_UNKNOWN;
+	if (f->origin != FAILOVER_OBSERVED && (f->cause != CAUSE_MANUAL || f->demoted_ms == 0 || f->logged_fate != FATE_NONE))
 		return FACT_UNKNOWN;
 	if (f->waited_ms != FACT_UNKNOWN && !old_took_writes(f))
 		return 0;
@@ -309,6 +323,10 @@ void failover_outcome_text(const struct failover_record *f, char *out, size_t si
 		text_format(out, size, "unknown: it may have been carried out, or still be");
 	else if (f->step_ms[STEP_ABORTED] != 0)
 		text_format(out, size, "aborted: %s", why);
+	else if (failover_is_inferred(f))
+		text_format(out, size, "%s was promoted %s this time", f->new_master, failover_time_word(f->origin));
+	else if (f->origin == FAILOVER_LOGGED && f->leader[0] == '\0' && failover_replaced_ms(f) != 0)
+		text_format(out, size, "%s was promoted", f->new_master);
 	else if (f->endpoints == FOLLOW_PENDING)
 		text_format(out, size, "endpoint has not followed, %s is master", f->new_master);
 	else if (f->step_ms[STEP_ENDED] != 0)
@@ -521,21 +539,27 @@ static void take_loss(struct model *m, struct failover_record *f, const struct n
 		failover_note(m, f, STEP_LAST_REPLY, old->link.last_reply_ms);
 }
 
-struct failover_record *failover_open(struct model *m, const struct group *g, uint32_t old_master_id,
-				      enum failover_cause cause)
+void failover_init(const struct model *m, struct failover_record *f, const struct group *g)
 {
 	const struct deployment *d = deployment_get(m, g->deployment_id);
-	const struct node *old = node_get(m, old_master_id);
-	struct failover_record *f = failover_add(m);
-	f->id = ++m->last_failover_id;
+	memset(f, 0, sizeof(*f));
 	f->deployment_id = g->deployment_id;
 	f->group_id = g->id;
 	f->kind = d != NULL ? d->kind : KIND_UNKNOWN;
-	f->cause = cause;
 	f->epoch = f->old_offset = f->waited_ms = f->stray_bytes = f->crash_bytes = f->client_lost = FACT_UNKNOWN;
 	f->old_changes = FACT_UNKNOWN;
 	f->wall_ms = m->wall_ms;
 	text_format(f->name, sizeof(f->name), "%s", g->name);
+}
+
+struct failover_record *failover_open(struct model *m, const struct group *g, uint32_t old_master_id,
+				      enum failover_cause cause)
+{
+	const struct node *old = node_get(m, old_master_id);
+	struct failover_record *f = failover_add(m);
+	failover_init(m, f, g);
+	f->id = ++m->last_failover_id;
+	f->cause = cause;
 	if (old != NULL) {
 		f->old_master_id = old->id;
 		f->old_offset = old->info_at_ms != 0 ? old->info.master_repl_offset : FACT_UNKNOWN;
@@ -650,7 +674,7 @@ static void settle_old_master(struct model *m, const struct observation *obs, co
 		return;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
 		if (f->deployment_id != n->deployment_id || (f->over && failover_replaced_ms(f) == 0) ||
-		    failover_lost_race(m, f))
+		    failover_lost_race(m, f) || f->origin != FAILOVER_OBSERVED)
 			continue;
 		if (failover_same_node(m, f->new_master_id, n->id))
 			return;
@@ -683,7 +707,7 @@ void failovers_settle(struct model *m, const struct observation *obs)
 	if (m->failovers_live == 0 || n == NULL || obs->answer != ANSWER_OK)
 		return;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
-		if (f->deployment_id != n->deployment_id || !failover_is_live(m, f))
+		if (f->deployment_id != n->deployment_id || !failover_is_live(m, f) || f->origin != FAILOVER_OBSERVED)
 			continue;
 		if (obs->question == ASK_INFO)
 			settle_roles(m, f, n);

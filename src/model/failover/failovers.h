@@ -61,6 +61,7 @@ enum failover_cause {
 	X(ABORT_END_FOR_TIMEOUT, "+failover-end-for-timeout",                                       \
 	  "not all replicas were reconfigured within failover-timeout")                                      \
 	X(ABORT_SUPERSEDED, "superseded", "another Sentinel's failover came first")                 \
+	X(ABORT_ELECTION_LOST, "election-lost", "no majority of masters voted for this replica")    \
 	X(ABORT_CAME_BACK, "came-back", "the old master came back before a replica was promoted")      \
 	X(ABORT_NO_PROMOTION, "no-promotion", "no replica was promoted")                               \
 	X(ABORT_NOT_FOLLOWED, "not-followed", "not all nodes were reconfigured in time")                     \
@@ -119,12 +120,41 @@ struct failover_starter {
 /* Whether the client endpoints have followed a failover. Key frames store the numbers. */
 enum endpoint_follow { FOLLOW_UNWATCHED, FOLLOW_PENDING, FOLLOW_DONE };
 
+/* The fault of the old master, for a failover with CAUSE_CRASH. */
+enum old_fate {
+	FATE_NONE, /* another cause */
+	FATE_OPEN, /* not known until it answers again */
+	FATE_CRASHED,
+	FATE_HUNG,
+	FATE_CUT_OFF,     /* from those that replaced it, not from redoubt */
+	FATE_UNREACHABLE, /* from redoubt as well */
+	FATE_LOCKED,      /* its password was changed */
+	FATE_REFUSED,     /* it answered the Sentinels with errors */
+	/* From server logs. Key frames store the numbers. */
+	FATE_SHUT_DOWN,
+	FATE_CRASH_REPORT,
+	FATE_KILLED,
+	FATE_SILENT,
+	FATE_COUNT
+};
+
+/* How redoubt knows of a failover. Key frames store the numbers. */
+enum failover_origin {
+	FAILOVER_OBSERVED,
+	FAILOVER_LOGGED,
+	FAILOVER_INFERRED,        /* from the servers' state when redoubt started */
+	FAILOVER_INFERRED_BEFORE, /* the same, but it happened before the recorded time */
+	FAILOVER_INFERRED_AFTER,
+};
+
 struct failover_record {
 	uint32_t id;              /* of this run (recording), from 1 */
 	uint32_t deployment_id, group_id;
 	enum deployment_kind kind;
 	char name[NAME_BYTES];    /* the master's name; without Sentinels the old master's address */
 	enum failover_cause cause;
+	enum failover_origin origin;
+	enum old_fate logged_fate; /* FATE_NONE: the old_ members decide */
 	char operator_name[FAILOVER_OPERATOR_BYTES]; /* of CAUSE_REDOUBT; "" unknown */
 	struct failover_starter starter; /* not of CAUSE_REDOUBT */
 	int64_t epoch;            /* of the election; FACT_UNKNOWN */
@@ -206,19 +236,9 @@ const char *failover_step_name(enum failover_step s);
  * nobody knows the end of was not given up. */
 const char *failover_step_words(const struct failover_record *f, enum failover_step s);
 bool failover_end_is_unknown(const struct failover_record *f);
+bool failover_is_inferred(const struct failover_record *f);
+const char *failover_time_word(enum failover_origin origin); /* at before after */
 const char *failover_cause_name(enum failover_cause c); /* unknown crash manual redoubt */
-/* The fault of the old master, for a failover with CAUSE_CRASH. */
-enum old_fate {
-	FATE_NONE, /* another cause */
-	FATE_OPEN, /* not known until it answers again */
-	FATE_CRASHED,
-	FATE_HUNG,
-	FATE_CUT_OFF,     /* from those that replaced it, not from redoubt */
-	FATE_UNREACHABLE, /* from redoubt as well */
-	FATE_LOCKED,      /* its password was changed */
-	FATE_REFUSED,     /* it answered the Sentinels with errors */
-	FATE_COUNT
-};
 enum old_fate failover_old_fate(const struct failover_record *f);
 const char *old_fate_name(enum old_fate fate); /* "" down crash hang partition password refused */
 const char *old_fate_text(enum old_fate fate); /* "the old master crashed or was stopped" */

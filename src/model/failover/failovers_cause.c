@@ -64,6 +64,8 @@ enum old_fate failover_old_fate(const struct failover_record *f)
 {
 	if (f->cause != CAUSE_CRASH)
 		return FATE_NONE;
+	if (f->logged_fate != FATE_NONE)
+		return f->logged_fate;
 	if (f->old_locked)
 		return FATE_LOCKED;
 	if (f->old_refused)
@@ -81,6 +83,11 @@ static const struct {
     [FATE_NONE] = {"", ""},
     [FATE_OPEN] = {"down", "the old master was down or unreachable"},
     [FATE_CRASHED] = {"crash", "the old master crashed or was stopped"},
+    [FATE_SHUT_DOWN] = {"shutdown", "the old master was shut down"},
+    [FATE_CRASH_REPORT] = {"crash", "the old master crashed"},
+    [FATE_KILLED] = {"crash",
+		     "the old master crashed or was killed: it restarted without a shutdown"},
+    [FATE_SILENT] = {"silence", "the old master fell silent; these logs show no other cause"},
     [FATE_HUNG] = {"hang", "the old master likely hung: it answered nobody, but ran on"},
     [FATE_CUT_OFF] = {"partition", "the old master was cut off: it still answered redoubt"},
     [FATE_UNREACHABLE] = {"partition", "the old master was cut off, also from redoubt: it ran on"},
@@ -113,6 +120,8 @@ bool failover_is_switchover(const struct failover_record *f)
 
 const char *failover_cause_words(const struct failover_record *f)
 {
+	if (failover_is_inferred(f))
+		return "inferred";
 	if (failover_is_switchover(f))
 		return "switchover";
 	if (f->cause == CAUSE_REDOUBT)

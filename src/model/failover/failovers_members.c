@@ -17,7 +17,7 @@ static struct failover_record *live_of(const struct model *m, uint32_t deploymen
 {
 	struct failover_record *f;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
-		if (f->deployment_id != deployment_id)
+		if (f->deployment_id != deployment_id || f->origin != FAILOVER_OBSERVED)
 			continue;
 		/* It became master meanwhile: that it lost that before is another change. */
 		if (failover_same_node(m, f->new_master_id, old_id))

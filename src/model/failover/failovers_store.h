@@ -13,6 +13,8 @@
 struct failover_record *failover_recent(const struct model *m, size_t age);
 /* Running, or over for less than FAILOVER_LATE_MS. */
 bool failover_is_live(const struct model *m, const struct failover_record *f);
+/* A blank record of the group, which is not in the store. */
+void failover_init(const struct model *m, struct failover_record *f, const struct group *g);
 /* A record of the group as it is now: members, offsets, and what is known of the loss of its master. */
 struct failover_record *failover_open(struct model *m, const struct group *g, uint32_t old_master_id,
 				      enum failover_cause cause);

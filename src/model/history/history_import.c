@@ -120,6 +120,7 @@ static void copy_event(struct model *m, const struct event *from, uint32_t deplo
 	e->deployment_id = deployment_id;
 	e->group_id += e->group_id ? OLD_ID_OFFSET : 0;
 	e->node_id = 0;
+	e->inserted_at = m->events->last_insertion = 0;
 	e->seq = ++m->events->last_seq;
 	e->generation = ++m->events->generation;
 	group = find_old_group(m->adopted, e->group_id);
@@ -422,7 +423,7 @@ static bool belongs_to(const struct model *m, const struct import_group *old_gro
 
 unsigned history_import_linked_count(const struct model *m)
 {
-	return m->adopted ? m->adopted->linked_count : 0;
+	return m->log_imports + (m->adopted ? m->adopted->linked_count : 0);
 }
 
 static void drop_unrelated_history(struct model *m, const struct deployment *d)

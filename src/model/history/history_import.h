@@ -33,7 +33,7 @@ bool model_shares_deployment(const struct model *other, const struct model *m);
 /* True if the model `other` has all of m's deployments. */
 bool model_has_all_deployments(const struct model *other, const struct model *m);
 /* Returns the number of deployments whose imported events and failovers have been linked to current
- * nodes. A replay cannot reproduce that linking, so a recording must write a key frame (a full
+ * nodes, also from server logs. A replay cannot reproduce that linking, so a recording must write a key frame (a full
  * snapshot) whenever this number changes. */
 unsigned history_import_linked_count(const struct model *m);
 

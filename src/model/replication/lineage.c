@@ -99,7 +99,8 @@ bool left_behind_by(const struct model *m, const struct node *n, const struct no
 	for (size_t i = model_failover_count(m); i-- > 0;) {
 		const struct failover_record *f = model_failover_at(m, i);
 
-		if (f->deployment_id != d->id || f->step_ms[STEP_ROLE_MASTER] == 0)
+		if (f->deployment_id != d->id || f->step_ms[STEP_ROLE_MASTER] == 0 ||
+		    f->origin != FAILOVER_OBSERVED)
 			continue;
 		/* n was promoted more recently than it was replaced. */
 		if (model_node_resolve(m, f->new_master_id) == n->id)

@@ -401,7 +401,7 @@ static void a_disagreement_says_about_what(void **state)
 /* Scripts know redoubt as the source of what it notices: the nodes that said so are behind it. */
 static void nodes_are_sources(void **state)
 {
-	struct event_stream stream = { 1 };
+	struct event_stream stream = { .next_seq = 1 };
 	struct world w = cluster_world();
 	struct buf out = BUF_INIT;
 	const struct event *e = NULL;
@@ -578,7 +578,7 @@ static void text_counts_peers(void **state)
 /* More events than the ring holds between two looks. */
 static void lost_events_are_said(void **state)
 {
-	struct event_stream text_stream = { 1 }, json_stream = { 1 };
+	struct event_stream text_stream = { .next_seq = 1 }, json_stream = { .next_seq = 1 };
 	struct model *m = model_new(4);
 	struct world w = { .m = m, .now = T0 };
 	struct buf out = BUF_INIT;

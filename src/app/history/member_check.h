@@ -1,0 +1,17 @@
+/* Checks whether remembered addresses still belong to their deployment. The replies stay out of the
+ * model, so another deployment's server is neither shown nor used to discover further ones. */
+#ifndef HISTORY_MEMBER_CHECK_H
+#define HISTORY_MEMBER_CHECK_H
+
+#include "app/history/members_file.h"
+
+struct app;
+struct member_check;
+
+struct member_check *member_check_new(const struct app *app, uint32_t profile,
+				      const struct known_members *known);
+/* Returns the first member that has proved its identity, or NULL. */
+const struct endpoint *member_check_result(const struct member_check *c);
+void member_check_free(struct member_check *c); /* accepts NULL */
+
+#endif

@@ -1,0 +1,15 @@
+/* Remembers the members that the dashboard finds for each target. If a target does not answer at a
+ * later start, the dashboard connects through one of them, and other modes print them as a hint. */
+#ifndef HISTORY_TARGET_FALLBACK_H
+#define HISTORY_TARGET_FALLBACK_H
+
+struct app;
+struct target_fallback;
+
+/* Call when the model has just got its targets. Returns NULL in a demo; the others accept NULL. */
+struct target_fallback *target_fallback_new(struct app *app);
+void target_fallback_tick(struct target_fallback *f);
+/* Prints the hints. Call after the event loop has ended. */
+void target_fallback_free(struct target_fallback *f);
+
+#endif

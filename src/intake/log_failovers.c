@@ -1,0 +1,389 @@
+/* Adds to the failover records what a live redoubt learns by polling: the old master's outage, the
+ * promotion, a cluster's election, and the replicas' new links. Sentinel events have already taken
+ * their usual way, through failovers_message. */
+#include "intake/apply_logs_private.h"
+
+#include <string.h>
+
+#include "base/text.h"
+
+#define REQUEST_MS 10000  /* from an operator's command to the election */
+#define OUTAGE_MS  300000 /* an earlier line is about another outage */
+#define IDLE_MS    600000 /* a record without a step for so long has no end in the logs */
+
+static struct log_evidence *evidence_of(struct log_replay *r, const struct failover_record *f)
+{
+	return &r->logs->evidence[f->id % FAILOVERS_MAX];
+}
+
+static void note(struct log_replay *r, struct failover_record *f, enum failover_step step,
+		 const struct log_entry *e)
+{
+	if (!e || evidence_of(r, f)->steps[step])
+		return;
+	if (f->step_ms[step] == 0)
+		failover_note(r->m, f, step, e->at_ms);
+	if (f->step_ms[step] == e->at_ms)
+		evidence_of(r, f)->steps[step] = e;
+}
+
+static const struct log_entry *within(const struct log_entry *e, int64_t until_ms, int64_t span_ms)
+{
+	return e && e->at_ms <= until_ms && until_ms - e->at_ms <= span_ms ? e : NULL;
+}
+
+/* --- the cause -------------------------------------------------------------------------------- */
+
+static void set_fate(struct log_replay *r, struct failover_record *f, enum old_fate fate,
+		     const struct log_entry *e)
+{
+	f->cause = CAUSE_CRASH;
+	f->logged_fate = fate;
+	evidence_of(r, f)->cause = e;
+}
+
+static void find_fate(struct log_replay *r, struct failover_record *f)
+{
+	const struct logged_outage *o = &r->nodes[f->old_master_id].outage;
+	const struct log_entry *down = o->sdown ? o->sdown : o->odown;
+	int64_t down_ms = down ? down->at_ms : r->e->at_ms;
+	const struct log_entry *lost = within(o->lost, down_ms, down ? OUTAGE_MS : INT64_MAX);
+
+	note(r, f, STEP_LOST, lost ? lost : within(o->exit, down_ms, OUTAGE_MS));
+	note(r, f, STEP_SDOWN, o->sdown);
+	note(r, f, STEP_ODOWN, o->odown);
+	if (o->exit)
+		set_fate(r, f, o->exit->kind == LOG_CRASHED ? FATE_CRASH_REPORT : FATE_SHUT_DOWN,
+			 o->exit);
+	else if (o->refused)
+		set_fate(r, f, FATE_CRASHED, o->refused);
+	else if (down || lost)
+		set_fate(r, f, FATE_SILENT, down ? down : lost);
+}
+
+/* Completes a new record. `request` is the operator's command that caused it, or NULL. */
+static void adopt(struct log_replay *r, struct failover_record *f, const struct log_entry *request)
+{
+	*evidence_of(r, f) = (struct log_evidence){0};
+	f->origin = FAILOVER_LOGGED;
+	f->cause = CAUSE_UNKNOWN;
+	find_fate(r, f);
+	if (!request)
+		return;
+	f->cause = CAUSE_MANUAL;
+	evidence_of(r, f)->cause = request;
+}
+
+static const struct log_entry *own_request(struct log_replay *r)
+{
+	return within(r->nodes[r->self->id].request, r->e->at_ms, REQUEST_MS);
+}
+
+/* The old master's first line after the failover shows whether its process survived. */
+static void note_return(struct log_replay *r, struct failover_record *f)
+{
+	const struct logged_node *old = &r->nodes[f->old_master_id];
+
+	if (f->cause != CAUSE_CRASH || f->old_lived || f->old_died || r->e->kind == LOG_PORT ||
+	    r->e->kind == LOG_OWN_ID)
+		return;
+	f->old_died = r->e->kind == LOG_STARTED || f->logged_fate != FATE_SILENT;
+	f->old_lived = !f->old_died && old->last && f->step_ms[STEP_LOST] == 0;
+	if (old->outage.restart == r->e)
+		set_fate(r, f, FATE_KILLED, r->e);
+}
+
+/* --- records of data nodes -------------------------------------------------------------------- */
+
+static struct failover_record *open_record(struct log_replay *r, const struct node *old,
+					   const struct node *candidate,
+					   const struct log_entry *request)
+{
+	const struct node *n = old ? old : candidate;
+	const struct group *g = model_group(r->m, n->group_id ? n->group_id : candidate->group_id);
+	struct group unnamed = {.deployment_id = n->deployment_id};
+	struct failover_record *f;
+
+	endpoint_format(&n->addr, unnamed.name);
+	f = failover_open(r->m, g ? g : &unnamed, old ? old->id : 0, CAUSE_UNKNOWN);
+	failover_set_new_master(r->m, f, candidate);
+	adopt(r, f, request);
+	return f;
+}
+
+/* Returns the record that waits for the promotion of n, whose master is `old` (may be NULL). */
+static struct failover_record *awaiting(struct log_replay *r, const struct node *n,
+					const struct node *old)
+{
+	struct failover_record *f, *undecided = NULL;
+
+	for (size_t age = 0; (f = failover_recent(r->m, age)); age++) {
+		if (!failover_is_live(r->m, f) || f->step_ms[STEP_ABORTED] != 0 ||
+		    f->step_ms[STEP_ROLE_MASTER] != 0)
+			continue;
+		if (f->new_master_id == n->id)
+			return f;
+		if (old && f->old_master_id == old->id && !failover_lost_race(r->m, f) &&
+		    (f->new_master_id == 0 ||
+		     (endpoint_is_unix(&n->addr) && f->kind == KIND_SENTINEL)))
+			undecided = f;
+	}
+	return undecided;
+}
+
+static struct failover_record *own_record(struct log_replay *r, const struct log_entry *request)
+{
+	const struct node *old = r->master ? r->master : r->about;
+	struct failover_record *f = awaiting(r, r->self, old);
+
+	if (!f)
+		return open_record(r, old, r->self, request);
+	if (f->new_master_id == 0)
+		failover_set_new_master(r->m, f, r->self);
+	return f;
+}
+
+static void note_promotion(struct log_replay *r)
+{
+	bool is_manual =
+	    r->e->kind == LOG_TAKEOVER || (r->e->kind == LOG_PROMOTED && r->e->number == 0);
+	struct failover_record *f = own_record(r, is_manual ? r->e : own_request(r)), *rival;
+
+	note(r, f, STEP_ROLE_MASTER, r->e);
+	if (f->leader_id == 0)
+		failover_finish(r->m, f, STEP_COUNT, ABORT_NONE);
+	for (size_t age = 0; f->kind == KIND_CLUSTER && (rival = failover_recent(r->m, age)); age++)
+		if (!rival->over &&
+		    failover_same_node(r->m, rival->old_master_id, f->old_master_id))
+			failover_finish(r->m, rival, STEP_ABORTED, ABORT_ELECTION_LOST);
+}
+
+static void note_election(struct log_replay *r)
+{
+	struct failover_record *f = own_record(r, own_request(r));
+
+	f->epoch = r->e->number;
+	note(r, f, STEP_TRY, r->e);
+}
+
+/* Without the candidate's log, a vote or a request to its master is the only trace of a failover. */
+static void note_candidate(struct log_replay *r)
+{
+	bool is_vote = r->e->kind == LOG_VOTE;
+	const struct node *old = r->self;
+	struct failover_record *f;
+
+	for (size_t age = 0; (f = failover_recent(r->m, age)); age++)
+		if (is_vote ? f->epoch == r->e->number : !f->over && f->old_master_id == old->id)
+			return;
+	if (is_vote)
+		old = within(r->last_fail, r->e->at_ms, FAILOVER_LATE_MS) ? r->last_failed : NULL;
+	f = awaiting(r, r->about, NULL);
+	if (!f)
+		f = open_record(r, old, r->about, is_vote ? NULL : r->e);
+	if (is_vote)
+		f->epoch = r->e->number;
+	note(r, f, STEP_TRY, r->e);
+}
+
+static void note_expiry(struct log_replay *r, enum abort_cause cause)
+{
+	struct failover_record *f = awaiting(r, r->self, NULL);
+
+	if (f)
+		failover_finish(r->m, f, STEP_ABORTED, cause);
+}
+
+/* A master that has given away its last slot logs the same, so a new record needs an outage. */
+static void note_new_master(struct log_replay *r)
+{
+	const struct node *old = r->e->role == ROLE_MASTER ? r->self : r->master;
+	struct failover_record *f = awaiting(r, r->about, NULL);
+	const struct log_entry *fail = old ? r->nodes[old->id].outage.odown : NULL;
+	const struct failover_record *known;
+
+	for (size_t age = 0; !f && fail && (known = failover_recent(r->m, age)); age++)
+		if (failover_replaced_ms(known) >= fail->at_ms &&
+		    (known->old_master_id == old->id || known->new_master_id == r->about->id))
+			return;
+	if (!f && fail)
+		f = open_record(r, old, r->about, NULL);
+	if (!f)
+		return;
+	note(r, f, STEP_SWITCHED, r->e);
+	failover_finish(r->m, f, STEP_COUNT, ABORT_NONE);
+}
+
+static void apply_data_entry(struct log_replay *r)
+{
+	switch (r->e->kind) {
+	case LOG_PROMOTED:
+	case LOG_ELECTED:
+	case LOG_TAKEOVER:
+		note_promotion(r);
+		break;
+	case LOG_REQUESTED:
+		if (r->logs->writers[r->e->writer].is_cluster)
+			note(r, own_record(r, r->e), STEP_TRY, r->e);
+		break;
+	case LOG_ELECTION:
+		note_election(r);
+		break;
+	case LOG_VOTE:
+	case LOG_HANDOVER:
+		if (r->about)
+			note_candidate(r);
+		break;
+	case LOG_NEW_MASTER:
+		if (r->about)
+			note_new_master(r);
+		break;
+	case LOG_ELECTION_EXPIRED:
+		note_expiry(r, ABORT_ELECTION_LOST);
+		break;
+	case LOG_REQUEST_EXPIRED:
+		note_expiry(r, ABORT_FAILED);
+		break;
+	case LOG_FAIL:
+		r->last_fail = r->e;
+		r->last_failed = r->about;
+		break;
+	default:
+		break;
+	}
+}
+
+/* --- all records ------------------------------------------------------------------------------ */
+
+static struct failover_replica *replica_of(struct log_replay *r, struct failover_record *f,
+					   const struct node *n)
+{
+	struct failover_replica *replica = failover_replica(r->m, f, n->id);
+
+	if (replica || f->replica_count == FAILOVER_REPLICAS_MAX)
+		return replica;
+	replica = failover_replica_add(f);
+	*replica = (struct failover_replica){.node_id = n->id,
+					     .offset = FACT_UNKNOWN,
+					     .lag_bytes = FACT_UNKNOWN,
+					     .link_up = -1,
+					     .reachable = true};
+	endpoint_format(&n->addr, replica->addr);
+	f->replica_total++;
+	return replica;
+}
+
+/* A Sentinel can announce the latest failover of a group at any time, but no earlier one again. */
+static void prepare_switch(struct log_replay *r)
+{
+	struct failover_record *f;
+	bool is_latest = true;
+
+	for (size_t age = 0; (f = failover_recent(r->m, age)); age++) {
+		bool has_announced = false;
+
+		if (f->group_id != r->master->group_id || failover_replaced_ms(f) == 0)
+			continue;
+		for (size_t i = 0; i < f->observer_count; i++)
+			has_announced |= f->observers[i].node_id == r->self->id &&
+					 f->observers[i].switched_ms != 0;
+		if (f->over && is_latest && !has_announced && f->new_master_id == r->master->id)
+			f->over_ms = r->e->at_ms;
+		else if (f->over && !is_latest && has_announced)
+			f->over_ms = r->e->at_ms - FAILOVER_LATE_MS;
+		is_latest = false;
+	}
+}
+
+void log_failovers_prepare(struct log_replay *r)
+{
+	bool names_replica =
+	    r->e->event == EVENT_SLAVE_RECONF_SENT || r->e->event == EVENT_SLAVE_RECONF_DONE;
+	struct failover_record *f;
+
+	if (r->e->event == EVENT_SWITCH_MASTER)
+		prepare_switch(r);
+	for (size_t age = 0; names_replica && (f = failover_recent(r->m, age)); age++)
+		if (!f->over && f->leader_id == r->self->id && f->group_id == r->about->group_id)
+			replica_of(r, f, r->about);
+}
+
+static void note_link(struct log_replay *r, struct failover_record *f)
+{
+	struct failover_replica *replica;
+
+	if (r->e->kind != LOG_SYNCED || !r->master || f->new_master_id != r->master->id ||
+	    f->leader_id != 0 || !failover_is_live(r->m, f))
+		return;
+	replica = replica_of(r, f, r->self);
+	if (replica)
+		failover_replica_done(r->m, f, replica);
+}
+
+static void update_record(struct log_replay *r, struct failover_record *f)
+{
+	const struct log_entry **steps = evidence_of(r, f)->steps;
+	bool is_replaced = failover_replaced_ms(f) != 0;
+
+	if (f->old_master_id == r->self->id) {
+		note_return(r, f);
+		if (is_replaced && f->demoted_ms == 0 && r->e->role == ROLE_REPLICA)
+			f->demoted_ms = r->e->at_ms;
+	} else if (is_replaced) {
+		note_link(r, f);
+	}
+	if (r->e->event == EVENT_CONVERT_TO_SLAVE && f->old_master_id == r->about->id &&
+	    is_replaced && f->demoted_ms == 0)
+		f->demoted_ms = r->e->at_ms;
+	for (int s = 0; failover_is_live(r->m, f) && s < STEP_COUNT; s++)
+		if (f->step_ms[s] == r->e->at_ms && (!steps[s] || steps[s]->at_ms != r->e->at_ms))
+			steps[s] = r->e;
+	if (!f->over && r->e->at_ms - failover_end_ms(f) > IDLE_MS) {
+		f->over = true;
+		f->over_ms = failover_end_ms(f);
+	}
+}
+
+void log_failovers_apply(struct log_replay *r, uint32_t last_id_before)
+{
+	struct failover_record *f;
+
+	for (size_t age = 0; (f = failover_recent(r->m, age)) && f->id > last_id_before; age++) {
+		adopt(r, f, own_request(r));
+		r->nodes[r->self->id].request = NULL;
+	}
+	apply_data_entry(r);
+	for (size_t age = 0; (f = failover_recent(r->m, age)); age++)
+		update_record(r, f);
+}
+
+static size_t count_sentinels(const struct log_replay *r)
+{
+	const struct node *n;
+	size_t count = 0;
+
+	for (size_t i = 0; (n = model_next_node(r->m, &i));)
+		count += n->is_sentinel;
+	return count;
+}
+
+void log_failovers_finish(struct log_replay *r)
+{
+	size_t sentinels = count_sentinels(r);
+	struct failover_record *f;
+
+	for (size_t age = 0; (f = failover_recent(r->m, age)); age++) {
+		const struct log_entry **steps = evidence_of(r, f)->steps;
+
+		/* Without the new master's log, it was writable when the first other server knew. */
+		note(r, f, STEP_ROLE_MASTER, steps[STEP_PROMOTED]);
+		if (!failover_lost_race(r->m, f))
+			note(r, f, STEP_ROLE_MASTER, steps[STEP_SWITCHED]);
+		if (sentinels > 1 && f->step_sources[STEP_SWITCHED] >= sentinels) {
+			failover_note(r->m, f, STEP_SWITCHED_ALL, f->step_last_ms[STEP_SWITCHED]);
+			f->step_sources[STEP_SWITCHED_ALL] = f->step_sources[STEP_SWITCHED];
+		}
+		f->over = true;
+		f->over_ms = failover_end_ms(f);
+	}
+}

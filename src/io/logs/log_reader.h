@@ -1,0 +1,24 @@
+/* Reads one log into a struct server_logs, and assigns each recognised line to a process. */
+#ifndef LOGS_LOG_READER_H
+#define LOGS_LOG_READER_H
+
+#include <sys/types.h>
+
+#include "base/buf.h"
+#include "model/logs/server_logs.h"
+
+struct log_reader;
+
+/* now_ms is the wall clock, for timestamps without a year. */
+struct log_reader *log_reader_new(struct server_logs *logs, const char *name, int64_t now_ms);
+void log_reader_add(struct log_reader *r, const char *data, size_t len);
+/* Adds the result of one read() on fd. Returns false at the end, or after an error. */
+bool log_reader_read(struct log_reader *r, int fd);
+/* Frees r. If the log was unreadable, damaged or without a usable line, appends "NAME: reason" to
+ * err and returns false. */
+bool log_reader_end(struct log_reader *r, struct buf *err);
+
+/* Does all of this for a file or pipe; "-" is standard input. Blocks. */
+bool log_read_file(struct server_logs *logs, const char *path, struct buf *err);
+
+#endif

@@ -1,0 +1,230 @@
+#include "model/logs/server_logs_private.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <uthash.h>
+
+#include "base/mem.h"
+#include "base/pool.h"
+#include "base/text.h"
+
+#define ZONE_STEP_MS    900000
+#define COMMON_PIDS     100
+#define SAME_MOMENT_MAX 64 /* entries that are searched for a duplicate */
+
+struct log_address {
+	const char *id, *addr;
+	UT_hash_handle hh;
+};
+
+struct server_logs *server_logs_new(void)
+{
+	struct server_logs *logs = mem_alloc(sizeof(*logs));
+
+	logs->strings = pool_new();
+	return logs;
+}
+
+void server_logs_free(struct server_logs *logs)
+{
+	struct log_address *a, *next;
+
+	if (!logs)
+		return;
+	a = logs->addresses;
+	HASH_CLEAR(hh, logs->addresses);
+	for (; a; a = next) {
+		next = a->hh.next;
+		free(a);
+	}
+	pool_free(logs->strings);
+	free(logs->sources);
+	free(logs->writers);
+	free(logs->entries);
+	free(logs);
+}
+
+uint32_t server_logs_add_source(struct server_logs *logs, const char *name)
+{
+	char clean[LOG_PLACE_BYTES - 32];
+
+	text_clean(clean, sizeof(clean), name, strlen(name));
+	logs->sources = mem_grow(logs->sources, &logs->source_cap, logs->source_count + 1,
+				 sizeof(*logs->sources));
+	logs->sources[logs->source_count] =
+	    (struct log_source){.name = pool_take(logs->strings, clean)};
+	return (uint32_t)logs->source_count++;
+}
+
+static const char *intern(struct server_logs *logs, const char *s)
+{
+	return s && s[0] ? pool_take(logs->strings, s) : NULL;
+}
+
+/* Lines of the same millisecond keep their order, whatever the order of the files. */
+static int by_time(const void *a, const void *b)
+{
+	const struct log_entry *x = a, *y = b;
+
+	if (x->at_ms != y->at_ms)
+		return COMPARE(x->at_ms, y->at_ms);
+	if (x->is_reversed || y->is_reversed)
+		return x->is_reversed != y->is_reversed ? COMPARE(x->is_reversed, y->is_reversed)
+							: COMPARE(y->line, x->line);
+	return x->line != y->line ? COMPARE(x->line, y->line) : COMPARE(x->source, y->source);
+}
+
+static void sort_entries(struct server_logs *logs)
+{
+	qsort(logs->entries, logs->count, sizeof(*logs->entries), by_time);
+}
+
+static void drop_older_half(struct server_logs *logs)
+{
+	size_t half = logs->count / 2;
+
+	sort_entries(logs);
+	for (const struct log_entry *e = logs->entries; e < logs->entries + half; e++) {
+		const char *strings[] = {e->id, e->name, e->addr, e->master, e->self};
+
+		for (size_t i = 0; i < sizeof(strings) / sizeof(strings[0]); i++)
+			pool_drop(logs->strings, strings[i]);
+	}
+	logs->dropped += half;
+	logs->dropped_until_ms = logs->entries[half].at_ms;
+	logs->count -= half;
+	memmove(logs->entries, logs->entries + half, logs->count * sizeof(*logs->entries));
+}
+
+void server_logs_add(struct server_logs *logs, const struct log_entry *entry)
+{
+	struct log_entry *e;
+
+	if (logs->count == LOG_ENTRIES_MAX)
+		drop_older_half(logs);
+	if (entry->at_ms < logs->dropped_until_ms) {
+		logs->dropped++;
+		return;
+	}
+	logs->entries = mem_grow(logs->entries, &logs->cap, logs->count + 1, sizeof(*e));
+	e = &logs->entries[logs->count++];
+	*e = *entry;
+	e->id = intern(logs, e->id);
+	e->name = intern(logs, e->name);
+	e->addr = intern(logs, e->addr);
+	e->master = intern(logs, e->master);
+	e->self = intern(logs, e->self);
+}
+
+static struct log_address *find_address(const struct server_logs *logs, const char *id)
+{
+	struct log_address *a;
+
+	HASH_FIND_PTR(logs->addresses, &id, a);
+	return a;
+}
+
+const char *log_address_of(const struct server_logs *logs, const char *id)
+{
+	const struct log_address *a = find_address(logs, id);
+
+	return a ? a->addr : NULL;
+}
+
+void server_logs_set_address(struct server_logs *logs, const char *id, const char *addr)
+{
+	struct log_address *a;
+
+	id = intern(logs, id);
+	if (!id || !addr)
+		return;
+	a = find_address(logs, id);
+	if (!a) {
+		a = mem_alloc(sizeof(*a));
+		a->id = id;
+		HASH_ADD_PTR(logs->addresses, id, a);
+	}
+	a->addr = intern(logs, addr);
+}
+
+static bool is_same_line(const struct server_logs *logs, const struct log_entry *a,
+			 const struct log_entry *b)
+{
+	return a->kind == b->kind && a->event == b->event && a->id == b->id && a->name == b->name &&
+	       a->addr == b->addr && a->number == b->number &&
+	       (a->writer == b->writer || (a->self && a->self == b->self) ||
+		(logs->writers[a->writer].pid == logs->writers[b->writer].pid &&
+		 !log_pid_is_common(logs->writers[a->writer].pid)));
+}
+
+/* Files and excerpts can overlap. */
+static void drop_duplicates(struct server_logs *logs)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < logs->count; i++) {
+		const struct log_entry *e = &logs->entries[i];
+		bool is_duplicate = false;
+
+		for (size_t back = 1; back <= kept && back <= SAME_MOMENT_MAX &&
+				      logs->entries[kept - back].at_ms == e->at_ms;
+		     back++)
+			is_duplicate |= is_same_line(logs, &logs->entries[kept - back], e);
+		if (!is_duplicate)
+			logs->entries[kept++] = *e;
+	}
+	logs->count = kept;
+}
+
+void server_logs_resolve(struct server_logs *logs)
+{
+	if (logs->count == 0)
+		return;
+	for (size_t i = 0; i < logs->count; i++)
+		logs->entries[i].is_reversed = logs->sources[logs->entries[i].source].direction < 0;
+	log_writers_join(logs);
+	sort_entries(logs);
+	drop_duplicates(logs);
+	log_context_fill(logs);
+	log_clocks_align(logs);
+	sort_entries(logs);
+	log_addresses_find(logs);
+	drop_duplicates(logs);
+}
+
+const char *server_logs_place(const struct server_logs *logs, const struct log_entry *entry,
+			      char out[static LOG_PLACE_BYTES])
+{
+	out[0] = '\0';
+	if (entry)
+		text_format(out, LOG_PLACE_BYTES, "%s:%llu", logs->sources[entry->source].name,
+			    (unsigned long long)entry->line);
+	return out;
+}
+
+bool log_pid_is_common(int64_t pid)
+{
+	return pid < COMMON_PIDS;
+}
+
+int64_t log_round_to_zone(int64_t difference_ms)
+{
+	int64_t half = difference_ms < 0 ? -ZONE_STEP_MS / 2 : ZONE_STEP_MS / 2;
+
+	return (difference_ms + half) / ZONE_STEP_MS * ZONE_STEP_MS;
+}
+
+size_t server_logs_unaligned(const struct server_logs *logs)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < logs->writer_count; i++)
+		count += logs->writers[i].server == i && !logs->writers[i].is_aligned;
+	return count;
+}
+
+const struct log_evidence *server_logs_evidence(const struct server_logs *logs,
+						const struct failover_record *f)
+{
+	return &logs->evidence[f->id % FAILOVERS_MAX];
+}

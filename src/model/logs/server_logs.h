@@ -1,0 +1,147 @@
+/*
+ * The recognised lines of server logs, as values. No text of a line is kept, because logs can
+ * contain passwords.
+ *
+ * io/logs/log_reader.h adds the entries. server_logs_resolve then determines which server wrote
+ * each entry, aligns the servers' clocks, and finds their addresses. intake/apply_logs.h turns the
+ * result into ordinary events and failover records.
+ */
+#ifndef LOGS_SERVER_LOGS_H
+#define LOGS_SERVER_LOGS_H
+
+#include "base/buf.h"
+#include "model/failover/failovers.h"
+
+#define LOG_ENTRIES_MAX 50000 /* when it is reached, the older half is dropped */
+#define LOG_WRITERS_MAX 8192  /* the lines of further processes are dropped */
+#define LOG_PLACE_BYTES 512
+
+/* The comments name the members of struct log_entry that a kind sets. */
+enum log_kind {
+	LOG_NONE,
+	LOG_PORT,    /* number */
+	LOG_STARTED, /* id, of a Sentinel */
+	LOG_SHUTDOWN,
+	LOG_SHUTDOWN_FAILED,
+	LOG_EXITED,
+	LOG_CRASHED,
+	LOG_REQUESTED,      /* an operator requested a failover */
+	LOG_SENTINEL_EVENT, /* event, about, name, addr, master, id, number, quorum */
+	/* On a replica. server_logs_resolve sets `master`. */
+	LOG_CONNECTING, /* addr */
+	LOG_MASTER_LOST,
+	LOG_REFUSED,
+	LOG_SYNC_REQUEST, /* id, number: replication id and offset */
+	LOG_FULL_SYNC,    /* id */
+	LOG_MASTER_ID,    /* id */
+	LOG_SYNCED,
+	LOG_REPLICAOF, /* addr, self */
+	LOG_PROMOTED,  /* self; number: 1 if a Sentinel sent the command */
+	/* On a master. */
+	LOG_OWN_REPLID,     /* id */
+	LOG_REPLICA_ASKS,   /* addr */
+	LOG_SERVES_FULL,    /* id: the replica's replication id; addr */
+	LOG_SERVES_PARTIAL, /* addr, number: offset */
+	/* On a cluster node: this kind and all later ones. Valkey adds `addr` to each id. */
+	LOG_OWN_ID,    /* id */
+	LOG_OWN_HOST,  /* name */
+	LOG_PFAIL,     /* id */
+	LOG_FAIL,      /* id */
+	LOG_FAIL_OVER, /* id */
+	LOG_ELECTION,  /* number: epoch */
+	LOG_VOTE,      /* id, number: epoch */
+	LOG_ELECTED,
+	LOG_TAKEOVER,
+	LOG_HANDOVER, /* id: the replica that requested a manual failover */
+	LOG_ELECTION_EXPIRED,
+	LOG_REQUEST_EXPIRED,
+	LOG_NEW_MASTER, /* id */
+	LOG_CLUSTER_DOWN,
+	LOG_CLUSTER_UP,
+	LOG_KIND_COUNT
+};
+
+/* The strings are pooled, so equal strings have equal pointers. NULL: unknown. */
+struct log_entry {
+	int64_t at_ms; /* since 1970 */
+	uint64_t line;
+	uint32_t source, writer; /* indexes */
+	enum log_kind kind;
+	enum role role; /* of the writer */
+	enum event_kind event;
+	enum role about; /* the role of `addr` */
+	int64_t number, quorum;
+	bool may_be_late; /* the writer may have hung before it read this message */
+	bool is_reversed; /* its source has the newest line first */
+	const char *id, *name, *addr;
+	const char *master; /* for +switch-master, the new master */
+	const char *self;   /* the writer's address */
+};
+
+/* A file, or the output of a command. */
+struct log_source {
+	const char *name;
+	uint64_t lines;
+	uint64_t server_lines; /* in the format of a server's log */
+	uint64_t recognised;
+	bool is_empty;
+	int64_t direction; /* steps forward in time minus steps back */
+};
+
+/* One process in one source. After server_logs_resolve, the first writer of a server stands for all
+ * of them. */
+struct log_writer {
+	const char *channel; /* the name of the file without rotation suffix, and the prefix */
+	const char *name;    /* from the prefix, or the source's */
+	int64_t pid, port, first_ms, last_ms;
+	const char *id;   /* Sentinel id or cluster node id */
+	const char *addr; /* the last one */
+	bool is_sentinel, is_cluster, has_prefix, has_start;
+	bool has_zone;    /* its times do not depend on the local time zone */
+	int64_t shift_ms; /* added to its times */
+	bool is_aligned;  /* with most other servers */
+	uint32_t server;  /* the index of its server's first writer */
+};
+
+/* The lines that prove a failover. NULL: none. */
+struct log_evidence {
+	const struct log_entry *steps[STEP_COUNT], *cause;
+};
+
+struct server_logs {
+	struct pool *strings;
+	struct log_source *sources;
+	struct log_writer *writers;
+	struct log_entry *entries;
+	size_t source_count, source_cap, writer_count, writer_cap, count, cap;
+	struct log_address *addresses; /* by id */
+	uint64_t dropped;              /* recognised lines beyond a limit */
+	int64_t dropped_until_ms;
+	bool has_zone; /* the aligned times do not depend on the local time zone */
+	struct log_evidence evidence[FAILOVERS_MAX]; /* by failover id, modulo the size */
+};
+
+struct server_logs *server_logs_new(void);
+void server_logs_free(struct server_logs *logs);
+/* Returns the index of the new source. */
+uint32_t server_logs_add_source(struct server_logs *logs, const char *name);
+/* Copies the entry and its strings. An empty string becomes NULL. */
+void server_logs_add(struct server_logs *logs, const struct log_entry *entry);
+/* Declares the address of the server that has this Sentinel, node or replication id. */
+void server_logs_set_address(struct server_logs *logs, const char *id, const char *addr);
+/* Call once, after the last entry was added. Sorts the entries by time. */
+void server_logs_resolve(struct server_logs *logs);
+
+const struct log_evidence *server_logs_evidence(const struct server_logs *logs,
+						const struct failover_record *f);
+/* Returns the number of servers whose clock could not be aligned. */
+size_t server_logs_unaligned(const struct server_logs *logs);
+/* Writes "FILE:LINE", or "" if the entry is NULL. */
+const char *server_logs_place(const struct server_logs *logs, const struct log_entry *entry,
+			      char out[static LOG_PLACE_BYTES]);
+/* True if the pid is likely that of a container, which other servers have too. */
+bool log_pid_is_common(int64_t pid);
+/* Rounds a difference between two clocks to the nearest one that time zones can cause. */
+int64_t log_round_to_zone(int64_t difference_ms);
+
+#endif

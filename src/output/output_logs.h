@@ -1,0 +1,12 @@
+/* The output of --explain. `m` is the model that was made from the logs. */
+#ifndef OUTPUT_OUTPUT_LOGS_H
+#define OUTPUT_OUTPUT_LOGS_H
+
+#include "base/buf.h"
+#include "model/logs/server_logs.h"
+
+/* One incident report for each deployment, then the files and their servers. */
+void output_logs_report(const struct model *m, const struct server_logs *logs, struct buf *out);
+void output_logs_json(const struct model *m, const struct server_logs *logs, struct buf *out);
+
+#endif
