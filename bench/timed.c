@@ -1,5 +1,6 @@
 /* timed ROUNDS COMMAND... -- COMMAND...
- * Runs the two in turn, output thrown away, and prints the median wall and CPU time of each. */
+ * Runs the two in turn, output thrown away, and prints the median wall and CPU time of each,
+ * and the peak memory of the larger one. */
 #include "config.h"
 
 #include <fcntl.h>
@@ -62,6 +63,7 @@ int main(int argc, char **argv)
 {
 	int rounds = argc > 1 ? atoi(argv[1]) : 0, split = 0;
 	double *times[4];
+	struct rusage all;
 	static const char *const names[4] = { "first_wall_ms", "first_cpu_ms", "second_wall_ms", "second_cpu_ms" };
 
 	for (int i = 2; i < argc; i++) {
@@ -84,5 +86,7 @@ int main(int argc, char **argv)
 	}
 	for (int i = 0; i < 4; i++)
 		printf("%s %.2f\n", names[i], median(times[i], rounds));
+	if (getrusage(RUSAGE_CHILDREN, &all) == 0)
+		printf("peak_mb %.1f\n", (double)all.ru_maxrss * 1024 / 1e6);
 	return 0;
 }
