@@ -228,6 +228,12 @@ const struct settings *app_settings(const struct app *app, uint32_t deployment_i
 	return app->network->settings[profile];
 }
 
+const char *app_section_name(const struct app *app, uint32_t deployment_id)
+{
+	const struct deployment *d = model_deployment(app->model, deployment_id);
+	return d != NULL && d->named ? d->name : "";
+}
+
 bool app_is_read_only(const struct app *app, uint32_t deployment_id)
 {
 	const struct deployment *d = model_deployment(app->model, deployment_id);

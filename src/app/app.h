@@ -128,6 +128,7 @@ bool output_losses(const char *what, const struct logfile_losses *losses);
 
 /* The settings that a deployment came from. */
 const struct settings *app_settings(const struct app *app, uint32_t deployment_id);
+const char *app_section_name(const struct app *app, uint32_t deployment_id); /* "" if it is not configured */
 bool app_is_read_only(const struct app *app, uint32_t deployment_id);
 
 /* What the model, the views and the outputs count from: the clocks, in a replay those of the

@@ -37,11 +37,10 @@ static bool match_any(const struct write_set *s, const void *what)
 static const struct write_set *find_set(struct ui *ui, const char *name)
 {
 	const struct write_store *store = ui->app->write_store;
-	const struct write_set *s;
+	const struct write_set *s = write_store_of_group(store, ui_action_context(ui).group_id);
 
-	if (name[0])
+	if (name[0] && !(s && strcmp(s->name, name) == 0))
 		return write_list_find(ui->app, name, "");
-	s = write_store_of_group(store, ui_action_context(ui).group_id);
 	return s ? s : write_store_find(store, match_any, NULL);
 }
 
@@ -54,6 +53,11 @@ bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
 		return true;
 	if (!s) {
 		buf_addf(err, "no writes%s%s are kept", name[0] ? " of " : "", name);
+		return false;
+	}
+	if (name[0] && s->divergence.deployment_id != ui->deployment_id &&
+	    write_list_is_ambiguous(ui->app, s, name, "")) {
+		buf_addf(err, "%s could be in more than one deployment: select it first", name);
 		return false;
 	}
 	ui_leave_sheet(ui);

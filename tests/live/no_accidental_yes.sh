@@ -49,4 +49,6 @@ is_ambiguous 5 --repair mymaster --yes
 is_ambiguous 5 --drain 127.0.0.1 --yes
 is_ambiguous 5 --switchover mymaster --yes
 equal "production keeps its master" "127.0.0.1:$M" "$(sentinel_master "$S")"
+equal "--deployment resolves the ambiguity" 0 "$(status_of --deployment production --switchover mymaster --to "127.0.0.1:$M" --yes)"
+check "and the result names it" grep -q 'deployment production' "$WORK/out"
 finish

@@ -2,6 +2,7 @@
 
 #include "app/cli/run.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "app/net/ambiguity.h"
@@ -21,6 +22,7 @@ static void add_line(struct run *r, struct run_line line, uint32_t node_id)
 
 	line.addr = n ? endpoint_format(&n->addr, addr) : "";
 	line.deployment = d ? d->name : "";
+	line.is_configured = d && d->named;
 	line.subject = r->subject;
 	run_output_add(&r->out, &line);
 }
@@ -68,6 +70,10 @@ int run_confirmed(struct run *r, const struct sheet *dialog)
 {
 	if (r->app->options->yes)
 		return 0;
+	const struct deployment *d = model_deployment(r->app->model, r->deployment_id);
+
+	if (d && d->named)
+		fprintf(stderr, "%s: ", d->name); /* before the title */
 	switch (run_prompt(r->app, dialog)) {
 	case CONFIRM_STOPPED:
 		return run_stopped(r);

@@ -217,12 +217,13 @@ static int query_processes(const struct options *o, const char *socket_dir, cons
 	return status == WRITES_NOT_FOUND && is_incomplete ? EXIT_UNKNOWN : status;
 }
 
-static void format_request(const struct options *o, const char *verb, struct buf *out)
+static void format_request(const struct options *o, const struct settings *s, const char *verb,
+			   struct buf *out)
 {
 	char target[ENDPOINT_TEXT_BYTES] = "", name[NAME_BYTES] = "", directory[PATH_MAX_BYTES];
 
-	if (o->cli.target_count > 0)
-		endpoint_format(&o->cli.targets[0].addr, target);
+	if (s->target_count > 0)
+		endpoint_format(&s->targets[0].addr, target);
 	if (o->give_back)
 		text_clean(name, sizeof(name), o->give_back, strlen(o->give_back));
 	buf_reset(out);
@@ -233,7 +234,7 @@ static void format_request(const struct options *o, const char *verb, struct buf
 	buf_addch(out, '\n');
 }
 
-int run_lost_writes(const struct options *o)
+static int run_for(const struct options *o, const struct settings *s)
 {
 	char socket_dir[PATH_MAX_BYTES];
 	struct buf request = BUF_INIT, err = BUF_INIT;
@@ -241,19 +242,19 @@ int run_lost_writes(const struct options *o)
 	const char *verb = applies ? "give" : o->dry_run ? "plan" : o->save ? "save" : "list";
 	int found = 0, status;
 
-	if (applies && o->read_only)
+	if (applies && (o->read_only || s->read_only))
 		return print_result(o, EXIT_REFUSED, "read-only: nothing can be given back");
 	if (o->give_back && !o->dry_run && !o->yes && !run_can_prompt())
 		return print_result(o, EXIT_UNCONFIRMED,
 				    "there is no terminal for the prompt: needs --yes");
 	install_signal_handlers();
-	format_request(o, verb, &request);
+	format_request(o, s, verb, &request);
 	status = local_socket_dir(socket_dir, sizeof(socket_dir), &err)
 		     ? query_processes(o, socket_dir, buf_str(&request), &found)
 		     : WRITES_NOT_FOUND;
 	/* Only a person may dismiss a loss, so --yes does not. */
 	if (status == WRITES_NOT_FOUND && found > 0 && applies && !o->yes) {
-		format_request(o, "dismiss", &request);
+		format_request(o, s, "dismiss", &request);
 		status = query_processes(o, socket_dir, buf_str(&request), &found);
 	}
 	buf_free(&request);
@@ -269,4 +270,22 @@ int run_lost_writes(const struct options *o)
 		return EXIT_UNREACHED;
 	}
 	return o->give_back ? print_result(o, EXIT_REFUSED, "none of its writes are kept") : 0;
+}
+
+int run_lost_writes(const struct options *o)
+{
+	size_t cursor = 0;
+	const struct settings *s = options_next_deployment(o, &cursor);
+	int status = 0;
+
+	if (!o->selects_by_name)
+		return run_for(o, &o->cli);
+	if (o->give_back && options_next_deployment(o, &cursor))
+		return print_result(o, EXIT_REFUSED, "select only one deployment");
+	for (; s && signals == 0; s = options_next_deployment(o, &cursor)) {
+		int own = run_for(o, s);
+
+		status = status != 0 ? status : own;
+	}
+	return status;
 }

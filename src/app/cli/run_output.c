@@ -65,7 +65,10 @@ static void format_text(const struct run_line *line, const char *iso, struct buf
 		buf_addf(out, "%s: ", outcome_text(line->status));
 	else if (line->event != RUN_STEP)
 		buf_addf(out, "%s: ", event_names[line->event]);
-	buf_addf(out, "%s\n", line->detail);
+	buf_addstr(out, line->detail);
+	if (line->is_configured && line->event != RUN_STEP)
+		buf_addf(out, " (deployment %s)", line->deployment);
+	buf_addch(out, '\n');
 }
 
 static void format_json(const struct run_line *line, const char *iso, struct buf *out)

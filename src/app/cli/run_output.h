@@ -17,7 +17,8 @@ struct run_line {
 	const char *subject;    /* name of the replication group or master that the line is about */
 	const char *addr;       /* address of the node that the line is about, or "" */
 	const char *detail;
-	int status; /* for RUN_END: the exit status */
+	int status;         /* for RUN_END: the exit status */
+	bool is_configured; /* the deployment has a section, so text lines name it too */
 };
 
 struct run_output {

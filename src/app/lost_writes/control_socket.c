@@ -82,6 +82,7 @@ static void send_event(struct control_client *c, struct run_line line)
 	line.mono_ms = clock_mono_ms();
 	line.subject = c->name;
 	line.deployment = d ? d->name : "";
+	line.is_configured = d && d->named;
 	if (!line.addr)
 		line.addr = "";
 	run_line_format(&line, c->format, &out);
@@ -255,6 +256,10 @@ static void open_give_back(struct control_client *c, enum request request, const
 		send_line(c, CONTROL_END,
 			  "-1"); /* not found; another redoubt may have the writes */
 		c->is_closing = true;
+	} else if (write_list_is_ambiguous(app, s, name, target)) {
+		finish_request(c, EXIT_REFUSED,
+			       "another deployment could have this name too; use --deployment, or "
+			       "the old master's address");
 	} else if ((request == REQUEST_GIVE || dismisses) &&
 		   app_is_read_only(app, s->divergence.deployment_id)) {
 		finish_request(c, EXIT_REFUSED, "read-only: nothing can be given back");

@@ -257,9 +257,10 @@ void give_back_fill_dialog(const struct app *app, struct sheet *s)
 	const struct give_back *g = app->give_back;
 	const struct write_set *set = give_set(g);
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
+	const char *name = set ? app_section_name(app, set->divergence.deployment_id) : "";
 
-	text_format(s->title, sizeof(s->title), "Writes that %s accepted after it was replaced",
-		    endpoint_format(&g->from, from));
+	text_format(s->title, sizeof(s->title), "%s%sWrites that %s accepted after it was replaced",
+		    name, name[0] ? ": " : "", endpoint_format(&g->from, from));
 	s->own_words = true;
 	s->line_count = 0;
 	s->command[0] = s->target[0] = '\0';

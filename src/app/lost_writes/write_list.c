@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "app/app.h"
+#include "app/net/ambiguity.h"
 #include "base/clock.h"
 #include "base/units.h"
 #include "config/target.h"
@@ -158,4 +159,30 @@ const struct write_set *write_list_find(const struct app *app, const char *name,
 {
 	return write_store_find(app->write_store, matches_search,
 				&(struct search){app, name, target});
+}
+
+bool write_list_is_ambiguous(const struct app *app, const struct write_set *found, const char *name,
+			     const char *target)
+{
+	const struct options *o = app->options;
+	const struct deployment *d;
+	struct endpoint addr;
+	bool has_target = endpoint_parse(&addr, target, DEFAULT_PORT);
+	char why[SENTENCE_BYTES];
+
+	for (size_t cursor = 0; (d = model_next_deployment(app->model, &cursor));) {
+		const struct node *member =
+		    has_target ? model_find_node(app->model, d->id, &addr) : NULL;
+
+		if (d->id == found->divergence.deployment_id ||
+		    (has_target && (!member || member->deployment_id != d->id)))
+			continue;
+		for (size_t i = 0; i < d->group_count; i++)
+			if (strcmp(d->groups[i]->name, name) == 0)
+				return true;
+	}
+	bool watches_some = o->selects_by_name && app->network->count < o->config.deployment_count;
+
+	return !has_target && (name_is_ambiguous(app->network, app->model, name, why) ||
+			       (watches_some && !endpoint_parse(&addr, name, 0)));
 }

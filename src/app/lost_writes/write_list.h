@@ -19,5 +19,8 @@ const struct write_set *write_list_find(const struct app *app, const char *name,
 					const char *target);
 /* True if this process watches the server `target`, or if `target` is empty. */
 bool write_list_covers(const struct app *app, const char *target);
+/* True if `name` could also mean a group in another deployment than that of `found`. */
+bool write_list_is_ambiguous(const struct app *app, const struct write_set *found, const char *name,
+			     const char *target);
 
 #endif

@@ -22,7 +22,8 @@ static const struct {
     [MOVE_FAILED] = {"FAILED", HEALTH_CRITICAL},  [MOVE_SKIPPED] = {"not moved", HEALTH_WARNING},
 };
 
-static void describe_switchover(struct sheet *s, const struct drain_switchover *switchover)
+static void describe_switchover(struct sheet *s, const char *deployment,
+				const struct drain_switchover *switchover)
 {
 	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES], suffix[UNITS_BYTES + 4] = "";
 	const char *name = strcmp(endpoint_format(&switchover->from, from), switchover->name) == 0
@@ -43,16 +44,17 @@ static void describe_switchover(struct sheet *s, const struct drain_switchover *
 			    : switchover->choices > 1 ? " or another"
 						      : "");
 	sheet_line_add(s, stages[switchover->stage].health, stages[switchover->stage].label,
-		       "%s%s%s%s%s%s%s%s", name, name[0] ? "  " : "", from,
-		       has_target ? " -> " : "",
+		       "%s%s%s%s%s%s%s%s%s%s", deployment, deployment[0] ? ": " : "", name,
+		       name[0] ? "  " : "", from, has_target ? " -> " : "",
 		       has_target ? endpoint_format(&switchover->to, to) : "", suffix,
 		       shows_text && status[0] ? ": " : "", shows_text ? status : "");
 }
 
-static void describe_switchovers(struct sheet *s, const struct drain *d)
+static void describe_switchovers(const struct app *app, struct sheet *s, const struct drain *d)
 {
 	for (size_t i = 0; i < d->count; i++)
-		describe_switchover(s, &d->moves[i]);
+		describe_switchover(s, app_section_name(app, d->moves[i].deployment_id),
+				    &d->moves[i]);
 	for (size_t i = 0; i < d->count; i++)
 		if (d->moves[i].warning[0] != '\0')
 			sheet_line_add(s, HEALTH_WARNING, "to do", "%s", d->moves[i].warning);
@@ -189,7 +191,7 @@ void drain_fill_dialog(const struct app *app, struct sheet *s)
 	s->summary = (struct sheet_summary){0};
 	if (!d->is_return)
 		describe_host(s, d);
-	describe_switchovers(s, d);
+	describe_switchovers(app, s, d);
 	drain_add_warnings(app, s);
 	if (d->state == DRAIN_MOVING)
 		describe_progress(s, d);

@@ -246,7 +246,7 @@ static void assert_printed(const struct run_line *line, enum output_format forma
 
 static void progress_lines_are_formatted_as_text_and_json(void **state)
 {
-	struct run_line line = {RUN_STEP, 0, "prod", "mymaster", "", "writes paused", 0};
+	struct run_line line = {RUN_STEP, 0, "prod", "mymaster", "", "writes paused", 0, false};
 
 	(void)state;
 	assert_printed(&line, FORMAT_TEXT, "Z  mymaster  writes paused\n");
@@ -254,7 +254,7 @@ static void progress_lines_are_formatted_as_text_and_json(void **state)
 	    &line, FORMAT_JSON,
 	    "\"deployment\":\"prod\",\"event\":\"step\",\"subject\":\"mymaster\",\"addr\":null,"
 	    "\"detail\":\"writes paused\",\"outcome\":null,\"status\":null}\n");
-	line = (struct run_line){RUN_END, 0, "", "a", "h:1", "no \"b\"", EXIT_REFUSED};
+	line = (struct run_line){RUN_END, 0, "", "a", "h:1", "no \"b\"", EXIT_REFUSED, false};
 	assert_printed(&line, FORMAT_TEXT, "Z  a  not sent: no \"b\"\n");
 	assert_printed(&line, FORMAT_JSON,
 		       "\"deployment\":null,\"event\":\"end\",\"subject\":\"a\",\"addr\":\"h:1\","
