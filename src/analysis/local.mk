@@ -89,6 +89,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/check_server.c src/analysis/health/check_server.h \
 	src/analysis/health/check_shard.c \
 	src/analysis/health/check_storage.c \
+	src/analysis/health/connect_advice.c src/analysis/health/connect_advice.h \
 	src/analysis/health/down_since.c src/analysis/health/down_since.h \
 	src/analysis/health/health.c src/analysis/health/health.h \
 	src/analysis/health/health_checks.h \

@@ -27,8 +27,7 @@ static const struct {
 	const char *first_option, *text;
 } headings[] = {
     {"config", "Configuration and polling"},
-    {"host", "Options of redis-cli"},
-    {"user", "Credentials, TLS and addresses"},
+    {"host", "Credentials, TLS and addresses"},
     {"read-only", "Read-only mode and write probe"},
     {"once", "Monitoring and automation"},
     {"log", "Logs and recordings"},

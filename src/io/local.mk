@@ -22,6 +22,7 @@ libio_a_SOURCES += \
 	src/io/net/stream.c src/io/net/stream.h \
 	src/io/net/tail.c src/io/net/tail.h \
 	src/io/net/tls.c src/io/net/tls.h \
+	src/io/net/tls_names.c src/io/net/tls_names.h \
 	src/io/net/tls_trust.c src/io/net/tls_trust.h
 
 libio_a_SOURCES += \

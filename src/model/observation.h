@@ -103,6 +103,13 @@ enum link_cause {
 	LINK_CAUSE_NONE,  /* there is no trouble */
 	LINK_CAUSE_OTHER,
 	LINK_CAUSE_REFUSED, /* nobody listens there: the process is gone */
+	LINK_CAUSE_WANTS_TLS, /* probably: it closed a plain connection without a reply */
+	LINK_CAUSE_NO_TLS,
+	LINK_CAUSE_AUTHORITY, /* its certificate is from an unknown CA */
+	LINK_CAUSE_NAME,      /* its certificate is for other names */
+	LINK_CAUSE_AUTHORITY_AND_NAME,
+	LINK_CAUSE_OWN_CERTIFICATE, /* redoubt's is missing or refused */
+	LINK_CAUSE_COUNT
 };
 
 /* A member as named on the command line or in the config file. */

@@ -22,6 +22,7 @@ libui_a_SOURCES = \
 	src/ui/ui_menu.c src/ui/ui_menu.h \
 	src/ui/ui_mouse.c src/ui/ui_mouse.h \
 	src/ui/ui_open.c \
+	src/ui/ui_password.c src/ui/ui_password.h \
 	src/ui/ui_private.h \
 	src/ui/ui_replay.c src/ui/ui_replay.h \
 	src/ui/ui_roll.c src/ui/ui_roll.h \

@@ -318,6 +318,8 @@ static void draw_sheet(struct ui *ui, const struct view_context *c, const struct
 	struct sheet shown = ui->sheet->sheet;
 	action_summarize(ui->sheet, ui->app->model, app_now_ms(ui->app), &shown.summary);
 	ui_aim_tell(ui, &shown);
+	const char *name = app_section_name(ui->app, ui->sheet->on.deployment_id);
+	text_format(shown.title, sizeof(shown.title), "%s%s%s", name, name[0] != '\0' ? ": " : "", ui->sheet->sheet.title);
 	struct view_context of_action = *c;
 	of_action.deployment_id = ui->sheet->on.deployment_id;
 	ui->sheet->sheet.scroll_max = sheet_draw(whole, &of_action, &shown, &ui->typed);
@@ -366,6 +368,7 @@ static void draw_screen(struct ui *ui)
 		line_draw(&ui->line, &below_header);
 	if (ui_theme_picking(ui))
 		ui_theme_draw(ui, &whole);
+	ui_password_draw(ui, &whole);
 	ui_take_picture(ui);
 }
 
@@ -536,6 +539,7 @@ void ui_tick(struct ui *ui)
 	int64_t now_ms = clock_mono_ms();
 	want_slot_stats(ui);
 	ui_load_tick(ui);
+	ui_password_tick(ui);
 	ui_replay_tick(ui);
 	app_demo_tick(ui->app);
 	end_discovery(ui, now_ms);

@@ -318,6 +318,8 @@ static void take_key(struct ui *ui, uint32_t key)
 {
 	struct mouse mouse;
 	ui->key_dirty = true;
+	if (ui_password_key(ui, key))
+		return;
 	if (key_is_mouse(key, &mouse)) {
 		ui_mouse(ui, &mouse);
 		return;

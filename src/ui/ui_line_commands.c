@@ -344,6 +344,7 @@ static const struct line_command line_commands[] = {
 	{ "probe", "[on|off]", "measure availability with test writes", KEYS_LIVE, run_probe, complete_probe },
 	{ "set", "NAME N", "change a Sentinel setting (SENTINEL SET)", KEYS_ALWAYS, run_set, complete_set },
 	{ "disconnect", "[CLIENT]", "close a client's connections (CLIENT KILL)", KEYS_LIVE, ui_disconnect, NULL },
+	{ "password", "", "enter a password that a server needs", KEYS_LIVE, ui_password_command, NULL },
 	{ "note", "TEXT", "add a note to the event log", KEYS_LIVE, run_note, NULL },
 	{ "at", "TIME", "time travel: show an earlier moment", KEYS_ALWAYS, ui_history_at, NULL },
 	{ "speed", "N", "set the replay speed", KEYS_REPLAY, ui_replay_speed, NULL },
@@ -474,6 +475,11 @@ static const char *split(const char *text, char *word, size_t size, char *rest, 
 	return word;
 }
 
+static bool needs_argument(const struct line_command *c)
+{
+	return c->argument[0] != '[' && c->argument[0] != '\0';
+}
+
 static bool run(struct ui *ui, const char *name, const char *argument, struct buf *err)
 {
 	const struct line_command *c = command_named(name);
@@ -483,7 +489,7 @@ static bool run(struct ui *ui, const char *name, const char *argument, struct bu
 						   : "only available in a replay");
 		return false;
 	}
-	if (c != NULL && (argument[0] != '\0' || c->argument[0] == '['))
+	if (c != NULL && (argument[0] != '\0' || !needs_argument(c)))
 		return c->run(ui, argument, err);
 	/* Typed, it is for the selection, whatever line 2 says. */
 	if (b != NULL && b->command == CMD_FAILOVER && argument[0] == '\0')
@@ -527,7 +533,7 @@ static struct line_detail detail_of(const struct ui *ui, const char *name)
 	struct line_detail d = { .argument = "", .help = b != NULL ? b->help : "" };
 	if (c != NULL)
 		d = (struct line_detail){ .argument = c->argument, .help = c->help,
-					  .needs_argument = b == NULL && c->argument[0] != '[' };
+					  .needs_argument = b == NULL && needs_argument(c) };
 	for (size_t i = 0; d.help[0] == '\0' && i < action_kind_count; i++)
 		if (strcmp(action_kinds[i]->name, name) == 0)
 			d.help = action_kinds[i]->help;

@@ -14,6 +14,7 @@
 #include "ui/ui_line.h"
 #include "ui/ui_load.h"
 #include "ui/ui_history.h"
+#include "ui/ui_password.h"
 #include "ui/ui_replay.h"
 #include "views/view.h"
 
@@ -88,6 +89,7 @@ struct ui {
 	struct sheet *drain;      /* that of a host that is emptied; NULL: closed */
 	struct sheet *give_back;  /* that of kept writes; NULL: closed */
 	struct prompt typed;
+	struct password_dialog password;
 	bool frozen;
 	int64_t frozen_at_ms;
 	struct model *frozen_model; /* a copy of then: sorting, filters and other screens work on it */

@@ -20,6 +20,7 @@
 #include "analysis/health/advice_check.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/health_checks.h"
+#include "analysis/health/connect_advice.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/health/start_advice.h"
 #include "analysis/lost_writes/advice.h"
@@ -64,11 +65,6 @@ static bool is(const struct detail *d, const char *word)
 /* Writes the placeholders for a node's connection errors and role. */
 static void node_field(const struct detail *d)
 {
-	static const char *const options[] = {[ROLE_UNKNOWN] =
-						  "--pass-file or --sentinel-pass-file",
-					      [ROLE_MASTER] = "--pass-file",
-					      [ROLE_REPLICA] = "--pass-file",
-					      [ROLE_SENTINEL] = "--sentinel-pass-file"};
 	const struct node *n = d->n;
 	const struct {
 		const char *word, *text;
@@ -77,7 +73,8 @@ static void node_field(const struct detail *d)
 		     {"denied", n->refused_text},
 		     {"link", link_state_name(n->link.state)},
 		     {"kind of", n->is_sentinel ? "Sentinel" : "node"},
-		     {"password option", options[node_role(d->m, n)]},
+		     {"options", connect_advice(d->m, n)},
+		     {"next options", connect_advice_next(n)},
 		     {"former", n->group_id == 0 && node_is_former_master(n)
 				    ? ", former master, no slots"
 				    : ""}};
@@ -563,11 +560,11 @@ enum { NODE = 1, OTHER = 2, GROUP = 4 };
 static const struct {
 	void (*write)(const struct detail *);
 	unsigned needs;
-	const char *words[8]; /* NULL-terminated */
+	const char *words[9]; /* NULL-terminated */
 } details[] = {
     {node_field,
      NODE,
-     {"reason", "event reason", "denied", "link", "kind of", "password option", "former"}},
+     {"reason", "event reason", "denied", "link", "kind of", "options", "next options", "former"}},
     {group_field, GROUP, {"master", "phase", "rival", "rival name", "replacement"}},
     {version, NODE, {"version"}},
     {version, OTHER, {"other version"}},

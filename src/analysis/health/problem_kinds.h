@@ -481,21 +481,22 @@ NODE_PROBLEM(DOWN_UNCHECKED, .name = "down-unchecked", .alert = ALERT_NO_MASTER,
 	     .brief = "down")
 NODE_PROBLEM(PASSWORD_WRONG, .name = "password-wrong", .health = HEALTH_WARNING,
 	     .words = "refuses our password", .line = "{node} refuses our password",
-	     .todo = "check the password")
+	     .todo = "{options}")
 NODE_PROBLEM(PASSWORD_MISSING, .name = "password-missing", .health = HEALTH_WARNING,
-	     .words = "needs a password", .line = "{node} needs a password",
-	     .todo = "use {password option}")
+	     .words = "needs a password", .line = "{node} needs a password", .todo = "{options}")
 NODE_PROBLEM(LOGIN_FAILS, .name = "login-fails", .health = HEALTH_WARNING, .words = "{reason}")
 NODE_PROBLEM(NOT_REDIS, .name = "not-redis", .health = HEALTH_WARNING,
-	     .words = "not a Redis server: {reason}", .brief = "not a Redis server")
+	     .words = "not a Redis server: {reason}", .brief = "not a Redis server",
+	     .todo = "{options}")
 NODE_PROBLEM(TLS_FAILS, .name = "tls-fails", .health = HEALTH_WARNING, .words = "{reason}",
-	     .brief = "TLS fails")
+	     .todo = "{options}[{in full}. {next options}]")
 NODE_PROBLEM(LINK_DOWN, .name = "link-down", .health = HEALTH_WARNING,
 	     .words = "can't reach its master{age}, the Sentinels report",
 	     .brief = "can't reach its master")
 NODE_PROBLEM(OUT_OF_REACH, .name = "out-of-reach", .health = HEALTH_WARNING,
-	     .words = "not reachable from here: {reason}[; {todo}]",
-	     .brief = "not reachable from here", .todo = "{way}")
+	     .words = "not reachable from here: {reason}[; {way}]",
+	     .brief = "not reachable from here",
+	     .todo = "[{options}|{way}][{in full}. {next options}]")
 NODE_PROBLEM(WRONG_WAY, .name = "wrong-way", .health = HEALTH_WARNING,
 	     .words = "this address leads to {other}[: {todo}]",
 	     .todo = "check --map, NAT or proxy")

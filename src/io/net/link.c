@@ -227,6 +227,8 @@ enum link_cause link_cause(const struct link *l)
 {
 	if (l->shown < LINK_FAILED)
 		return LINK_CAUSE_NONE;
+	if (l->stream.cause != LINK_CAUSE_NONE)
+		return l->stream.cause;
 	return l->refused ? LINK_CAUSE_REFUSED : LINK_CAUSE_OTHER;
 }
 

@@ -58,6 +58,7 @@ void link_handshake_late(struct link *l)
 	snprintf(text, sizeof(text),
 		 "connected, but no TLS handshake within %s: the server hangs, or speaks no TLS",
 		 seconds);
+	l->stream.cause = LINK_CAUSE_NO_TLS;
 	attempt_failed(l, LINK_FAILED, text);
 }
 

@@ -207,6 +207,8 @@ static void ended(struct link *l, const char *reason)
 	snprintf(text, sizeof(text), "%s before any reply: the port may want TLS", reason);
 	if (link_has_proxy(l))
 		link_proxy_reason(l, PROXY_CLOSED_LINK, text);
+	else if (!l->was_up)
+		l->stream.cause = LINK_CAUSE_WANTS_TLS;
 	link_lost(l, text);
 }
 

@@ -138,7 +138,7 @@ void link_handshake_late(struct link *l);
 /* link_proxy.c: through a proxy to the server. */
 
 /* ssh -D says that it is connected before it is. */
-#define PROXY_CLOSED_LINK "closed without a reply: it may not reach the server, or one side wants TLS"
+#define PROXY_CLOSED_LINK "closed without a reply: it may not reach the server, or one side wants TLS (--tls)"
 
 bool link_has_proxy(const struct link *l);
 void link_start_proxy(struct link *l);

@@ -96,6 +96,7 @@ enum stream_status stream_open(struct stream *s, const struct sockaddr *addr, so
 	s->ops = &plain_ops;
 	s->err = 0;
 	s->refused = false;
+	s->cause = LINK_CAUSE_NONE;
 	s->words = NULL;
 	s->tls = NULL;
 	s->fd = port_socket(addr->sa_family);

@@ -9,6 +9,8 @@
 #include <stddef.h>
 #include <sys/socket.h>
 
+#include "model/observation.h"
+
 /* Either of the wants may come from either direction: TLS writes in order to read, and the other
  * way round. */
 enum stream_status {
@@ -37,9 +39,10 @@ struct stream {
 	bool refused;      /* the failure is a verdict of TLS, not of the network */
 	const char *words; /* why it failed where errno does not tell; static memory */
 	void *tls;         /* of the TLS table; NULL here */
+	enum link_cause cause; /* of the failure, if a TLS option would fix it */
 };
 
-#define STREAM_INIT { NULL, -1, 0, false, NULL, NULL }
+#define STREAM_INIT { NULL, -1, 0, false, NULL, NULL, LINK_CAUSE_NONE }
 
 /* Starts to connect a plain stream. STREAM_OK: connected; STREAM_WANT_WRITE: under way, ask
  * stream_connected when the socket is writable. keepalive_s: seconds of silence before the kernel

@@ -24,6 +24,7 @@
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
+#include "io/net/tls_names.h"
 #include "io/net/tls_trust.h"
 
 #define WORDS_BYTES WITH_ADDRESSES(1, 160)
@@ -42,6 +43,7 @@ struct session {
 	struct stream *stream;
 	char asked_for[HOST_BYTES];
 	char also[HOST_BYTES];  /* a certificate may name this instead; "" none */
+	char names[TLS_NAMES_BYTES]; /* of a certificate that has neither; else "" */
 	unsigned char head[HEAD_BYTES];
 	size_t head_len;
 	bool held;          /* the socket is not to be read now */
@@ -133,6 +135,7 @@ static BIO_METHOD *bio_method_new(void)
 
 /* --- failures in words ------------------------------------------------------------------------- */
 
+#define CERTIFICATE_ALERTS 8 /* the first rows */
 static const struct { int reason; const char *text; } SERVER_SAYS[] = {
 	{ SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED, "the server requires a client certificate" },
 	{ SSL_R_TLSV1_ALERT_UNKNOWN_CA,
@@ -159,27 +162,28 @@ static bool speaks_tls(const struct session *t)
 	return t->head_len < 2 || t->head[1] == 0x03;
 }
 
+static bool is_mismatch(long error)
+{
+	return error == X509_V_ERR_HOSTNAME_MISMATCH || error == X509_V_ERR_IP_ADDRESS_MISMATCH;
+}
+
+/* Reports a wrong name beside another fault too, so that one more attempt can fix both. */
 static void say_certificate(const struct session *t)
 {
 	long result = SSL_get_verify_result(t->ssl);
-	/* A reason has room for one address of any length: a second name is told whole or left out. */
-	const char *also = strlen(t->asked_for) + strlen(t->also) < WITH_ADDRESSES(1, 80) ? t->also : "";
-	const char *or = also[0] ? " or " : "";
+	const char *fault = is_mismatch(result) ? "" :
+			    t->trusts_nobody	? "no certificate authorities on this machine (--cacert)" :
+						  X509_verify_cert_error_string(result);
 
-	if (result == X509_V_ERR_HOSTNAME_MISMATCH)
-		text_format(words, sizeof(words),
-			    "certificate refused: hostname mismatch (expected %s%s%s)", t->asked_for,
-			    or, also);
-	else if (result == X509_V_ERR_IP_ADDRESS_MISMATCH)
-		text_format(words, sizeof(words),
-			    "certificate refused: IP address mismatch (expected %s%s%s)", t->asked_for,
-			    or, also);
-	else if (t->trusts_nobody)
-		snprintf(words, sizeof(words),
-			 "certificate refused: no certificate authorities on this machine (--cacert)");
+	if (t->names[0])
+		text_format(words, sizeof(words), "certificate refused: issued for %s, not %s%s%s", t->names, t->asked_for,
+			    fault[0] ? "; " : "", fault);
 	else
-		snprintf(words, sizeof(words), "certificate refused: %s",
-			 X509_verify_cert_error_string(result));
+		text_format(words, sizeof(words), "certificate refused: %s", fault);
+	if (is_mismatch(result))
+		t->stream->cause = LINK_CAUSE_NAME;
+	else if (result != X509_V_ERR_CERT_HAS_EXPIRED && result != X509_V_ERR_CERT_NOT_YET_VALID)
+		t->stream->cause = t->names[0] ? LINK_CAUSE_AUTHORITY_AND_NAME : LINK_CAUSE_AUTHORITY;
 }
 
 static void say_reason(const struct session *t, unsigned long error)
@@ -197,6 +201,8 @@ static void say_reason(const struct session *t, unsigned long error)
 	for (size_t i = 0; i < sizeof(SERVER_SAYS) / sizeof(SERVER_SAYS[0]); i++) {
 		if (SERVER_SAYS[i].reason != reason)
 			continue;
+		if (i < CERTIFICATE_ALERTS)
+			t->stream->cause = LINK_CAUSE_OWN_CERTIFICATE;
 		text_format(words, sizeof(words), "%s", SERVER_SAYS[i].text);
 		return;
 	}
@@ -218,6 +224,7 @@ static enum stream_status end_of_stream(struct session *t)
 	/* With TLS 1.3 our side of the handshake is over when the server looks at the certificate,
 	 * and its word on that may be lost with the connection. */
 	if (t->cert_wanted && !t->got_data) {
+		t->stream->cause = LINK_CAUSE_OWN_CERTIFICATE;
 		snprintf(words, sizeof(words),
 			 "connection closed by the server, which requested a client certificate");
 		return refuse(t);
@@ -253,6 +260,7 @@ static enum stream_status outcome(struct session *t, int result)
 	}
 	error = ERR_peek_error();
 	if (!speaks_tls(t)) {
+		t->stream->cause = LINK_CAUSE_NO_TLS;
 		snprintf(words, sizeof(words), "the server speaks no TLS%s",
 			 t->head[0] == '-' || t->head[0] == '+' ? " (plain Redis?)" : "");
 		return refuse(t);
@@ -467,20 +475,19 @@ bool tls_certificates(const struct stream *s, struct certificate_facts *out)
 	return out->refused || out->server.until_s != 0;
 }
 
+static bool has_name(X509 *cert, const char *name)
+{
+	return name[0] && (is_numeric(name) ? X509_check_ip_asc(cert, name, 0) :
+					      X509_check_host(cert, name, 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL)) == 1;
+}
+
 /* OpenSSL wants all names that it is given to be in the certificate; here either will do. */
 static bool has_other_name(const struct session *t, X509_STORE_CTX *store)
 {
-	int error = X509_STORE_CTX_get_error(store), names;
-	X509 *cert = X509_STORE_CTX_get_current_cert(store);
-
-	if (!t->also[0] || !cert ||
-	    (error != X509_V_ERR_HOSTNAME_MISMATCH && error != X509_V_ERR_IP_ADDRESS_MISMATCH))
+	if (!is_mismatch(X509_STORE_CTX_get_error(store)) || !has_name(X509_STORE_CTX_get0_cert(store), t->also))
 		return false;
-	names = is_numeric(t->also) ? X509_check_ip_asc(cert, t->also, 0) :
-				      X509_check_host(cert, t->also, 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL);
-	if (names == 1)
-		X509_STORE_CTX_set_error(store, X509_V_OK);
-	return names == 1;
+	X509_STORE_CTX_set_error(store, X509_V_OK);
+	return true;
 }
 
 /* Called for each certificate of the chain, and for each fault. */
@@ -492,6 +499,9 @@ static int on_verified(int good, X509_STORE_CTX *store)
 	if (!t)
 		return good;
 	good = good || has_other_name(t, store);
+	X509 *leaf = X509_STORE_CTX_get0_cert(store);
+	if (!good && !has_name(leaf, t->asked_for) && !has_name(leaf, t->also))
+		tls_names_of(leaf, t->names);
 	note_certificate(t, good, store);
 	return good;
 }

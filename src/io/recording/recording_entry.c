@@ -469,7 +469,7 @@ static bool get_link(struct entry_reader *r, struct span *in, struct observation
 	uint64_t state, flags;
 
 	if (!get_below(in, LINK_PROTOCOL + 1, &state) ||
-	    !get_below(in, (LINK_CAUSE_REFUSED + 1) << 2, &flags))
+	    !get_below(in, LINK_CAUSE_COUNT << 2, &flags))
 		return false;
 	r->link.state = (enum link_state)state;
 	r->link.events = flags & 1;

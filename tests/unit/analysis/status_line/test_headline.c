@@ -461,7 +461,8 @@ static void missing_password_advice_names_the_option(void **state)
 	target(&w, 26001);
 	refuses_us(&w, 26001, ERROR_NOAUTH);
 	assert_has(rendered(&w, true), "needs a password");
-	assert_has(rendered(&w, true), "| use --pass-file or --sentinel-pass-file");
+	assert_has(rendered(&w, true),
+		   "| use --pass-file for data nodes, and --sentinel-pass-file");
 	world_end(&w);
 	w = listed_world();
 	refuses_us(&w, 21003, ERROR_NOAUTH);

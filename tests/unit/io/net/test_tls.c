@@ -129,10 +129,10 @@ static void the_server_is_another(void **state)
 		skip();
 	secure_start(&s, "wrong", "no", NULL);
 	assert_refused(&s, &ca, "127.0.0.1",
-		       "certificate refused: IP address mismatch (expected 127.0.0.1)");
+		       "certificate refused: issued for 127.0.0.9, elsewhere.example, not 127.0.0.1");
 	assert_refused(&s, &ca, "localhost",
-		       "certificate refused: hostname mismatch (expected localhost)");
-	assert_refused(&s, &misnamed, "127.0.0.1", "hostname mismatch (expected nowhere.example)");
+		       "certificate refused: issued for 127.0.0.9, elsewhere.example, not localhost");
+	assert_refused(&s, &misnamed, "127.0.0.1", "issued for 127.0.0.9, elsewhere.example, not nowhere.example");
 	assert_up(&s, &named, "127.0.0.1");
 	assert_up(&s, &insecure, "127.0.0.1");
 	live_stop(&s);

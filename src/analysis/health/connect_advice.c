@@ -1,0 +1,51 @@
+#include "config.h"
+
+#include "analysis/health/connect_advice.h"
+
+#include "analysis/health/health.h"
+
+static const char *const tls_advice[LINK_CAUSE_COUNT] = {
+    [LINK_CAUSE_WANTS_TLS] = "add --tls --cacert FILE, and for mutual TLS --cert FILE --key FILE",
+    [LINK_CAUSE_NO_TLS] = "if it has no TLS, omit --tls, or configure tls = data or sentinel",
+    [LINK_CAUSE_AUTHORITY] = "give its CA with --cacert FILE",
+    [LINK_CAUSE_NAME] = "add --sni NAME, with a name from its certificate",
+    [LINK_CAUSE_AUTHORITY_AND_NAME] =
+	"add --cacert FILE, and --sni NAME with a name from its certificate",
+    [LINK_CAUSE_OWN_CERTIFICATE] = "give a valid client certificate with --cert FILE --key FILE",
+};
+
+static const char *login_advice(enum role role, bool is_missing)
+{
+	if (role == ROLE_UNKNOWN)
+		return is_missing
+			   ? "use --pass-file for data nodes, and --sentinel-pass-file for "
+			     "Sentinels"
+			   : "check --pass-file and --user; Sentinels use --sentinel-pass-file";
+	if (role == ROLE_SENTINEL)
+		return is_missing ? "use --sentinel-pass-file"
+				  : "check the password (--sentinel-pass-file, --sentinel-user)";
+	return is_missing ? "use --pass-file" : "check the password (--pass-file, --user)";
+}
+
+const char *connect_advice(const struct model *m, const struct node *n)
+{
+	const struct node_link *link = &n->link;
+
+	if (link->error == ERROR_NOAUTH || link->error == ERROR_WRONGPASS)
+		return login_advice(node_role(m, n), link->error == ERROR_NOAUTH);
+	if (tls_advice[link->cause])
+		return tls_advice[link->cause];
+	if (!n->is_target || link->error != ERROR_OTHER || endpoint_is_unix(&n->addr) ||
+	    model_deployment(m, n->deployment_id)->complete_ms != 0)
+		return "";
+	return link->cause == LINK_CAUSE_REFUSED || link->state == LINK_PROTOCOL
+		   ? "check the server and its port: HOST:PORT, or -h HOST -p PORT"
+		   : "check the address, and --proxy if it is behind a bastion";
+}
+
+const char *connect_advice_next(const struct node *n)
+{
+	return n->is_target && tls_advice[n->link.cause] && n->link.cause != LINK_CAUSE_NO_TLS
+		   ? "Passwords go in --pass-file and --sentinel-pass-file"
+		   : "";
+}

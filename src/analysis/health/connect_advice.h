@@ -1,0 +1,12 @@
+/* Names the options that fix redoubt's own connection to a node. */
+#ifndef HEALTH_CONNECT_ADVICE_H
+#define HEALTH_CONNECT_ADVICE_H
+
+#include "model/model.h"
+
+/* Returns "" if no option is known to help. */
+const char *connect_advice(const struct model *m, const struct node *n);
+/* After a target's TLS error: the options that the next attempt may need too. Otherwise "". */
+const char *connect_advice_next(const struct node *n);
+
+#endif

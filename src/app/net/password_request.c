@@ -1,0 +1,81 @@
+#include "config.h"
+
+#include "app/net/password_request.h"
+
+#include "base/text.h"
+#include "io/net/link.h"
+
+static const struct net_profile *profile_of(const struct app *app, const struct node *n)
+{
+	return &app->network->profiles[model_deployment(app->model, n->deployment_id)->profile];
+}
+
+static bool has_unknown_kind(const struct app *app, const struct node *n)
+{
+	return n->is_target && node_role(app->model, n) == ROLE_UNKNOWN;
+}
+
+/* If only one kind uses TLS, a wrong guess of the kind would send the password unencrypted. */
+static bool can_ask_for(const struct app *app, const struct node *n)
+{
+	return n->link.state == LINK_AUTH_ERROR &&
+	       (n->link.error == ERROR_NOAUTH || n->link.error == ERROR_WRONGPASS) &&
+	       (!has_unknown_kind(app, n) ||
+		profile_of(app, n)->tls_data == profile_of(app, n)->tls_sentinel);
+}
+
+/* A target of unknown kind is offered both passwords, so a typed one takes the free place. */
+static enum credential_kind kind_for(const struct app *app, const struct node *n)
+{
+	bool is_sentinel =
+	    has_unknown_kind(app, n)
+		? credentials_are_configured(profile_of(app, n)->credentials, CREDENTIAL_DATA)
+		: n->is_sentinel;
+
+	return is_sentinel ? CREDENTIAL_SENTINEL : CREDENTIAL_DATA;
+}
+
+static bool lacks_password(const struct app *app, const struct node *n)
+{
+	enum credential_kind kind = kind_for(app, n);
+
+	return n->info_at_ms == 0 &&
+	       (!credentials_are_configured(profile_of(app, n)->credentials, kind) ||
+		(kind == CREDENTIAL_DATA && app->options->askpass));
+}
+
+static void describe(const struct app *app, const struct node *n, struct password_request *r)
+{
+	const char *name = app_section_name(app, n->deployment_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	text_format(r->title, sizeof(r->title), "%s%sPassword of %s", name, name[0] ? ": " : "",
+		    has_unknown_kind(app, n) ? "the target (a Sentinel may have its own)"
+		    : n->is_sentinel         ? "the Sentinels"
+					     : "the data nodes");
+	text_format(r->reason, sizeof(r->reason), "%s password is needed for %s",
+		    n->link.error == ERROR_NOAUTH ? "A" : "Another",
+		    endpoint_format(&n->addr, addr));
+}
+
+bool password_request_find(const struct app *app, uint32_t deployment_id, bool only_missing,
+			   struct password_request *out)
+{
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_member(app->model, deployment_id, &cursor));) {
+		if (!can_ask_for(app, n) || (only_missing && !lacks_password(app, n)))
+			continue;
+		out->credentials = profile_of(app, n)->credentials;
+		out->kind = kind_for(app, n);
+		describe(app, n, out);
+		return !only_missing || !link_retries_login(out->credentials);
+	}
+	return false;
+}
+
+void password_request_answer(const struct password_request *r, const char *password)
+{
+	credentials_type(r->credentials, r->kind, password);
+	link_retry_logins(r->credentials);
+}

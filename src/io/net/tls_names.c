@@ -1,0 +1,55 @@
+#include "config.h"
+
+#include "io/net/tls_names.h"
+
+#include <arpa/inet.h>
+#include <openssl/x509v3.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "base/text.h"
+
+#define NAME_BYTES_MAX 256
+#define LISTED_BYTES   120 /* more names are only counted */
+
+/* Returns false if the name was left out. */
+static bool add_name(char *out, const ASN1_STRING *value, bool is_address)
+{
+	const unsigned char *bytes = ASN1_STRING_get0_data(value);
+	size_t len = (size_t)ASN1_STRING_length(value);
+	char name[NAME_BYTES_MAX] = "";
+
+	if (!is_address)
+		text_clean(name, sizeof(name), (const char *)bytes, len);
+	else if (len == 4 || len == 16)
+		inet_ntop(len == 4 ? AF_INET : AF_INET6, bytes, name, sizeof(name));
+	if (!name[0] || (out[0] && strlen(out) + strlen(name) > LISTED_BYTES))
+		return false;
+	text_append(out, TLS_NAMES_BYTES, "%s%s", out[0] ? ", " : "", name);
+	return true;
+}
+
+void tls_names_of(X509 *cert, char out[TLS_NAMES_BYTES])
+{
+	GENERAL_NAMES *names = X509_get_ext_d2i(cert, NID_subject_alt_name, NULL, NULL);
+	X509_NAME *subject = X509_get_subject_name(cert);
+	int common = X509_NAME_get_index_by_NID(subject, NID_commonName, -1), more = 0;
+
+	out[0] = '\0';
+	for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
+		int type;
+		const ASN1_STRING *value =
+		    GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names, i), &type);
+
+		if (type == GEN_DNS || type == GEN_IPADD)
+			more += !add_name(out, value, type == GEN_IPADD);
+	}
+	GENERAL_NAMES_free(names);
+	if (!out[0] && common >= 0 &&
+	    add_name(out, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, common)), false))
+		text_append(out, TLS_NAMES_BYTES, " (CN only)");
+	if (!out[0])
+		text_append(out, TLS_NAMES_BYTES, "no name");
+	else if (more > 0)
+		text_append(out, TLS_NAMES_BYTES, " and %d more", more);
+}

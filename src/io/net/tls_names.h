@@ -1,0 +1,12 @@
+/* Lists the host names and addresses that a certificate is issued for. */
+#ifndef NET_TLS_NAMES_H
+#define NET_TLS_NAMES_H
+
+#include <openssl/x509.h>
+
+#define TLS_NAMES_BYTES 300
+
+/* Writes "a, b and 2 more", safe for a terminal and never empty. */
+void tls_names_of(X509 *cert, char out[TLS_NAMES_BYTES]);
+
+#endif

@@ -1,0 +1,97 @@
+#include "config.h"
+
+#include "ui/ui_password.h"
+
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "ui/ui_private.h"
+#include "ui/ui_theme.h"
+
+#define IDLE_MS        1000 /* since the last key, so that the dialog takes no key meant for a view */
+#define ROWS           5
+#define PASSWORD_LEAST 3 /* bytes; a shorter one cannot be masked in the history */
+
+static bool open_dialog(struct ui *ui, bool only_missing)
+{
+	struct password_request request;
+
+	if (ui->replay ||
+	    !password_request_find(ui->app, ui->deployment_id, only_missing, &request))
+		return false;
+	ui->password = (struct password_dialog){.is_open = true, .request = request};
+	ui->dirty = true;
+	return true;
+}
+
+void ui_password_tick(struct ui *ui)
+{
+	if (ui->headless || ui->password.is_open || ui->password.was_dismissed ||
+	    ui_has_dialog(ui) || ui->prompting || ui->lining || ui->help || ui_theme_picking(ui) ||
+	    clock_mono_ms() - ui->key_frame_ms < IDLE_MS)
+		return;
+	open_dialog(ui, true);
+}
+
+bool ui_password_command(struct ui *ui, const char *argument, struct buf *err)
+{
+	if (argument[0])
+		buf_addstr(err, "type the password in the dialog, not after the command");
+	else if (!open_dialog(ui, false))
+		buf_addstr(err, "no known data node or Sentinel refuses the login");
+	return err->len == 0;
+}
+
+static void submit(struct password_dialog *d)
+{
+	/* A full prompt has dropped the rest. */
+	int most = (int)sizeof(d->typed.text) - 5;
+
+	if (d->typed.len < PASSWORD_LEAST || d->typed.len > most) {
+		text_format(d->request.reason, sizeof(d->request.reason),
+			    "Type %d to %d bytes; other passwords need a file", PASSWORD_LEAST,
+			    most);
+		return;
+	}
+	password_request_answer(&d->request, d->typed.text);
+	mem_wipe(d, sizeof(*d));
+}
+
+bool ui_password_key(struct ui *ui, uint32_t key)
+{
+	struct password_dialog *d = &ui->password;
+
+	if (!d->is_open)
+		return false;
+	if (key == KEYC_ENTER) {
+		submit(d);
+	} else if (key == KEYC_ESC) {
+		mem_wipe(d, sizeof(*d));
+		d->was_dismissed = true;
+	} else {
+		prompt_key(&d->typed, key);
+	}
+	return true;
+}
+
+void ui_password_draw(const struct ui *ui, const struct pane *whole)
+{
+	const struct password_dialog *d = &ui->password;
+	struct prompt masked = {.len = d->typed.len, .cursor = d->typed.cursor};
+	int rows = whole->height >= ROWS ? ROWS : 1;
+	struct pane p = pane_sub(whole, whole->height - rows, 0, rows, whole->width);
+
+	if (!d->is_open)
+		return;
+	pane_fill(&p, STYLE_TEXT);
+	if (rows == ROWS) {
+		p = pane_box(&p, d->request.title, true);
+		pane_text(&p, 0, 1, -1, STYLE_TEXT, d->request.reason);
+		pane_text(&p, 2, 1, -1, STYLE_DIM,
+			  "Enter logs in. Esc closes; :password opens this dialog again.");
+	}
+	memset(masked.text, '*', (size_t)masked.len);
+	prompt_draw(&masked, &p, rows == ROWS, 1, "Password: ");
+}
