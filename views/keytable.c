@@ -15,7 +15,7 @@ const struct key_binding key_bindings[] = {
 
     {{':'}, CMD_LINE, "line", "commands", "search and run commands", "General", BOTH},
     {{'?', KEYC_F1}, CMD_HELP, "help", "help", "keys, legend and commands", "General", BOTH},
-    {{'y'}, CMD_COPY, "copy", "copy", "copy address, event or advice", "General", BOTH},
+    {{'y'}, CMD_COPY, "copy", "copy", "copy to the clipboard", "General", BOTH},
     {{'w'}, CMD_WRITE, "write", NULL, "write an incident report", "General", BOTH},
     {{'p'}, CMD_PICTURE, "picture", NULL, "save a screenshot (SVG)", "General", BOTH},
     {{'t'}, CMD_THEME, "theme", NULL, "choose a theme", "General", BOTH},

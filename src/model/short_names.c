@@ -28,6 +28,7 @@ struct name_table {
 	size_t count;
 	const char **hosts;
 	struct string_map *by_address; /* index into servers, plus 1 */
+	struct string_map *by_host;    /* index into hosts, plus 1 */
 	struct arena texts;
 };
 
@@ -81,13 +82,12 @@ static void list_servers(struct name_table *t, const struct model *m, const stru
 static size_t name_hosts(struct name_table *t)
 {
 	const char **hosts = mem_alloc((t->count + 1) * sizeof(*hosts));
-	struct string_map *places = NULL;
 	size_t count = 0, initial = 0;
 
 	for (struct server *s = t->servers; s < t->servers + t->count; s++) {
 		if (!endpoint_is_set(s->addr))
 			continue;
-		size_t *place = string_map_put(&places, s->addr->host);
+		size_t *place = string_map_put(&t->by_host, s->addr->host);
 
 		if (*place == 0) {
 			hosts[count] = s->addr->host;
@@ -98,7 +98,6 @@ static size_t name_hosts(struct name_table *t)
 	}
 	t->hosts = mem_alloc((count + 1) * sizeof(*t->hosts));
 	short_hosts(hosts, count, initial, &t->texts, t->hosts);
-	string_map_free(places);
 	free(hosts);
 	return initial;
 }
@@ -188,6 +187,7 @@ static void table_free(struct name_table *t)
 	if (!t)
 		return;
 	string_map_free(t->by_address);
+	string_map_free(t->by_host);
 	arena_clear(&t->texts);
 	free(t->hosts);
 	free(t->servers);
@@ -253,14 +253,19 @@ const char *node_short_name(const struct model *m, const struct node *n)
 	return s ? s->name : n->addr.host;
 }
 
+static const char *find_host(const struct model *m, uint32_t deployment_id, const char *host)
+{
+	struct deployment *d = deployment_get(m, deployment_id);
+	size_t place = d ? string_map_get(table_of(m, d)->by_host, host) : 0;
+
+	return place > 0 ? d->names->hosts[place - 1] : NULL;
+}
+
 const char *node_short_host(const struct model *m, const struct node *n)
 {
-	char addr[ENDPOINT_TEXT_BYTES];
-	const struct server *s = find_server(m, n->deployment_id, endpoint_format(&n->addr, addr));
+	const char *name = find_host(m, n->deployment_id, n->addr.host);
 
-	if (!s || node_label(n, NODE_HOST) || !endpoint_is_set(&n->addr))
-		return node_host(n);
-	return model_deployment(m, n->deployment_id)->names->hosts[s->host];
+	return name && !node_label(n, NODE_HOST) ? name : node_host(n);
 }
 
 static const char *short_name_at(const struct model *m, uint32_t deployment_id, const char *address)
@@ -268,7 +273,9 @@ static const char *short_name_at(const struct model *m, uint32_t deployment_id, 
 	const char *configured = node_name_at(m, deployment_id, address);
 	const struct server *s = configured ? NULL : find_server(m, deployment_id, address);
 
-	return s ? s->name : configured;
+	if (configured)
+		return configured;
+	return s ? s->name : find_host(m, deployment_id, address);
 }
 
 void short_names_of(const struct model *m, const struct deployment *d, struct short_names *out)

@@ -28,7 +28,7 @@ struct short_names {
 };
 
 void short_names_of(const struct model *m, const struct deployment *d, struct short_names *out);
-/* Replaces the addresses of present and former members in text, as addresses_replace does. */
+/* Replaces the addresses and hosts of present and former members, as addresses_replace does. */
 void short_names_apply(const struct short_names *s, char *text, size_t size);
 
 /* For the store: reserves the name of a member that leaves. */

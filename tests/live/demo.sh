@@ -133,12 +133,16 @@ menu_runs() {
 other_nodes() {
 	grep -v "^$replica " "$FOLDER/nodes.txt"
 }
+# Roles have changed since the start.
+screen_keys 3
+wait_screen '^│● [0-9]+ .* up ' 60
+lagging=$(screen_text | sed -En 's/^│● ([0-9]+) .* up .*/\1/p' | tail -n 1)
+type_line "node $lagging"
+replica=$lagging check "the menu offers a lag" menu_runs lag k k k
+screen_keys 3
+check "the replica's bar grows" wait_screen "^│$lagging .*■■" 60
 others=$(other_nodes)
 type_line "node 127.0.0.1:$replica"
-check "the menu offers a lag" menu_runs lag k k k
-screen_keys 3
-check "the replica's bar grows" wait_screen "│$replica .*■■" 60
-type_line "node $replica"
 for step in 'hang paused k' 'resume running k' 'kill down k k' 'restart running'; do
 	read -ra words <<<"$step"
 	check "the menu offers ${words[0]}" menu_runs "${words[0]}" "${words[@]:2}"

@@ -28,6 +28,7 @@ struct doctor {
 	size_t domain_count;
 	size_t *shown_domains; /* owned */
 	size_t shown_domain_count;
+	const struct view_context *context; /* valid while the view is drawn */
 };
 
 static struct doctor *doctor_of(struct view *v)
@@ -83,13 +84,14 @@ static bool matches(const struct view *v, const struct finding *f)
 	return view_matches(v, text);
 }
 
-static bool domain_matches(const struct view *v, const struct fault_domain *d)
+static bool domain_matches(const struct view *v, const struct view_context *c,
+			   const struct fault_domain *d)
 {
 	char text[SENTENCE_BYTES], loss[SENTENCE_BYTES];
 
 	domain_text(d, loss, sizeof(loss));
 	text_format(text, sizeof(text), "%s %s %s", d->is_zone ? "zone" : "host", d->name, loss);
-	return view_matches(v, text);
+	return view_matches_node(v, c, d->is_zone ? 0 : d->node_id, text);
 }
 
 /* Adds a row per zone and host, unless there is only one. is_zone is part of the row id, because a
@@ -105,7 +107,8 @@ static void add_domains(struct doctor *d, const struct view_context *c,
 	d->shown_domains = mem_alloc((d->domain_count + 1) * sizeof(*d->shown_domains));
 	d->shown_domain_count = 0;
 	for (size_t i = 0; d->domain_count > 1 && i < d->domain_count; i++) {
-		if (!domain_matches(&d->view, &d->domains[i]))
+		view_use_names(c, d->domains[i].name, sizeof(d->domains[i].name));
+		if (!domain_matches(&d->view, c, &d->domains[i]))
 			continue;
 		d->shown_domains[d->shown_domain_count++] = i;
 		list_add(&d->view.list, 2 * d->domains[i].node_id + d->domains[i].is_zone);
@@ -195,6 +198,7 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 
 	if (!f) {
 		put_domain(domain_at(owner, row), column, out);
+		view_use_names(doctor_of(owner)->context, out->text, sizeof(out->text));
 		return;
 	}
 	out->role = style_of(f);
@@ -302,7 +306,9 @@ static void draw_domain(const struct pane *p, const struct view_context *c,
 			const struct fault_domain *d)
 {
 	const char *text;
-	int y = draw_line(p, 0, d->is_zone ? "zone" : "host", STYLE_STRONG, d->name);
+	const struct node *n = d->is_zone ? NULL : model_node(c->model, d->node_id);
+	int y =
+	    draw_line(p, 0, d->is_zone ? "zone" : "host", STYLE_STRONG, n ? node_host(n) : d->name);
 
 	y = draw_line(p, y, "there", STYLE_TEXT, d->counts.text);
 	if (!fault_domain_impact_at(d, 0))
@@ -322,6 +328,7 @@ static void doctor_draw(struct view *v, const struct view_context *c, const stru
 	const struct fault_domain *domain = domain_at(d, v->list.selected);
 	int rows = (int)(d->count + d->shown_domain_count) + 1;
 
+	doctor_of(v)->context = c;
 	if (!selected && !domain) {
 		view_say(&in, STYLE_DIM,
 			 v->filter[0] ? "nothing matches the filter" : "no findings");

@@ -9,6 +9,7 @@
 
 #include "analysis/health/health_checks.h"
 #include "analysis/health/problem_format.h"
+#include "analysis/reach/cause_text.h"
 #include "analysis/status_line/headline.h"
 #include "base/hash.h"
 #include "base/text.h"
@@ -98,6 +99,17 @@ static void entry_headline(const struct problems_view *s, const struct view_cont
 		headline_of_problem(c->model, d, &s->found.items[index - 1], c->now_ms, use, out);
 }
 
+static void add_cause(const struct format_ctx *format, const struct problem *p, struct entry *out)
+{
+	const struct root_cause *cause = root_cause_of_problem(format->m, p);
+	struct cause_text text;
+
+	if (!cause || p->kind == PROBLEM_NETWORK)
+		return;
+	cause_describe(format, cause, &text);
+	text_append(out->text, sizeof(out->text), "; cause: %s", text.brief);
+}
+
 static void format_entry(const struct problems_view *s, const struct view_context *c, size_t index,
 			 struct entry *out)
 {
@@ -121,6 +133,8 @@ static void format_entry(const struct problems_view *s, const struct view_contex
 		problem_format(&format, &s->found.items[index - 1],
 			       has_groups ? SCOPE_ALL : SCOPE_ROLE, NULL, out->text,
 			       sizeof(out->text));
+	if (index > 0 && h.cause != ROOT_NONE)
+		add_cause(&format, &s->found.items[index - 1], out);
 	view_use_names(c, out->text, sizeof(out->text));
 }
 

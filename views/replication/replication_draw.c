@@ -54,7 +54,10 @@ static void paint_bytes(void *owner, size_t number, const struct pane *cell)
 
 static void paint_bar(void *owner, size_t number, const struct pane *cell)
 {
-	lag_draw_bar(cell, &row_of(owner, number)->cells);
+	/* A gap keeps the percentage apart from the text after it. */
+	struct pane bar = pane_sub(cell, 0, 0, 1, cell->width - (cell->width > 16));
+
+	lag_draw_bar(&bar, &row_of(owner, number)->cells);
 }
 
 static void paint_history(void *owner, size_t number, const struct pane *cell)

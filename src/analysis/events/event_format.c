@@ -43,13 +43,13 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_CONVERT_TO_SLAVE] = "old master {who} is made a replica",
     [EVENT_FIX_SLAVE_CONFIG] = "{who} replicated from the wrong master and is corrected",
     [EVENT_ROLE_CHANGE] = "{who} has the expected role again",
-    [EVENT_ROLE_CHANGE_BAD] = "{who} has another role than expected[: {said}]",
+    [EVENT_ROLE_CHANGE_BAD] = "{who} has an unexpected role[: {said}]",
     [EVENT_TILT] = "{who} does not act: its clock jumped, or it stalled",
-    [EVENT_TILT_OVER] = "{who} acts again",
+    [EVENT_TILT_OVER] = "{who} has left TILT mode",
     [EVENT_SCRIPT_ERROR] = "a notification script failed[: {said}]",
     [EVENT_SCRIPT_TIMEOUT] = "a notification script took too long and was killed[: {said}]",
     [EVENT_LINK_LOST] = "{who} lost[: {said}]",
-    [EVENT_LINK_BACK] = "{who} reached again",
+    [EVENT_LINK_BACK] = "redoubt reaches {who} again",
     [EVENT_NO_CONTACT] = "redoubt lost contact with {who}[: {said}]",
     [EVENT_NO_CONTACT_OVER] = "redoubt has contact with {who} again[ {said}]",
     [EVENT_CAUSE] = "{said}",
@@ -79,7 +79,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_ENDPOINT_WRONG_OVER] = "{said}",
     [EVENT_ENDPOINT_MOVED] = "{said}",
     [EVENT_CLIENTS_REFUSED] = "{who} {said}",
-    [EVENT_CLIENTS_REFUSED_OVER] = "{who} refuses no more clients[: {said}]",
+    [EVENT_CLIENTS_REFUSED_OVER] = "{who} accepts clients again[: {said}]",
     [EVENT_CLIENT_ERRORS] = "{who} {said}",
     [EVENT_CLIENT_ERRORS_OVER] = "{who} {said}",
     [EVENT_PROBLEM] = "{said}",
@@ -92,7 +92,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_SLOW_OVER] = "{who} is no longer slow[ {said}]",
     [EVENT_STOOD_STILL] = "{who} stalled: {said}",
     [EVENT_EVICTIONS] = "{who} {said}",
-    [EVENT_EVICTIONS_OVER] = "{who} evicts no more than usual again[: {said}]",
+    [EVENT_EVICTIONS_OVER] = "{who} is back to its usual eviction rate[: {said}]",
     [EVENT_REFUSED] = "{who} refuses a command: {said}",
     [EVENT_REFUSED_OVER] = "{who} no longer refuses a command",
     [EVENT_ACTION] = "{said}",
@@ -297,11 +297,12 @@ bool event_describe_subject(const struct model *m, const struct event *e,
 
 	name_of(m, e, name, sizeof(name));
 	if (e->kind == EVENT_SDOWN || e->kind == EVENT_SDOWN_OVER)
-		text_format(out, EVENT_DESCRIPTION_BYTES, "%s", name);
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s %s", name,
+			    e->kind == EVENT_SDOWN ? "seems down" : "is back");
 	else if (e->kind == EVENT_SET)
 		text_format(out, EVENT_DESCRIPTION_BYTES, "%s", e->detail);
 	else if (e->kind == EVENT_SWITCH_MASTER && e->servers <= 1)
-		text_format(out, EVENT_DESCRIPTION_BYTES, "to %s", detail_of(m, e, detail));
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s is master", detail_of(m, e, detail));
 	else
 		return false;
 	return true;

@@ -15,7 +15,7 @@
 #define REPAIR      "[{can repair}type :repair|repair it in a session that may change servers]"
 #define MORE_MEMORY "raise maxmemory or delete keys"
 #define LEAVE_STRANGER                                                                             \
-	"if unwanted, REPLICAOF NO ONE[{in full} at {node}; it may be an intruder: change the "    \
+	"if unwanted, `REPLICAOF NO ONE` at {node}[{in full}; it may be an intruder: change the "  \
 	"password]"
 
 /* --- redoubt itself seems to be cut off: model/contact.h --- */
@@ -56,11 +56,11 @@ NODE_PROBLEM(
 NODE_PROBLEM(
     CAPTURE_WAITS, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "NO WRITES",
     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-    .words =
-	"was master, and tries to replicate from the foreign master {other}{for}: its keys go once "
-	"that works[; {todo}]",
+    .words = "was master, and tries to replicate from the foreign master {other}{for}: it loses "
+	     "its keys once "
+	     "that works[; {todo}]",
     .line = "{node} was master, and tries to replicate from the foreign master {other}{for}: its "
-	    "{count} keys go once that works",
+	    "{count} keys are lost once that works",
     .brief = "{node} syncs from foreign {other}", .todo = LEAVE_STRANGER)
 NODE_PROBLEM(
     CAPTURED_BEFORE, .name = "follows-stranger", .is_logged = true, .state = "DATA LOSS",
@@ -91,7 +91,7 @@ PROBLEM(
     .state = "CLUSTER DOWN", .alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
     .words = "cluster down{age}: masters have new addresses that the others do not know[; {todo}]",
     .line = "all keys refused{for}: masters have new addresses that the others do not know",
-    .brief = "new addresses: CLUSTER MEET them", .todo = "at {other}: {meet them}")
+    .brief = "masters have new addresses", .todo = "at {other}: {meet them}")
 PROBLEM(
     OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
     .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
@@ -100,7 +100,8 @@ PROBLEM(
     .line = "for {count} slots: their master likely lost its nodes.conf, and no automatic failover "
 	    "comes[; {other} has {of} keys]",
     .brief = "for {count} slots: nodes.conf lost",
-    .todo = "[CLUSTER FAILOVER FORCE at {other}|restore that file, or run redis-cli --cluster fix]")
+    .todo =
+	"[`CLUSTER FAILOVER FORCE` at {other}|restore that file, or run redis-cli --cluster fix]")
 PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
@@ -145,8 +146,9 @@ PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .is_repairable = true, .state 
 NODE_PROBLEM(BLOCKED, .name = "blocked", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
 	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "serves no client{age}: {refusal}[: {todo}]",
-	     .line = "{node} serves no client{for}: {refusal}", .brief = "{node}{for}: {refusal}",
-	     .todo = "SCRIPT KILL or FUNCTION KILL[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and "
+	     .line = "{node} serves no client{for}: {refusal}",
+	     .brief = "{node} serves no client{for}",
+	     .todo = "`SCRIPT KILL` or FUNCTION KILL[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and "
 		     "promote a replica]")
 NODE_PROBLEM(LOADING, .name = "loading", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
 	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
@@ -156,18 +158,18 @@ NODE_PROBLEM(LOADING, .name = "loading", .event = EVENT_WRITES_REFUSED, .state =
 NODE_PROBLEM(OUT_OF_MEMORY, .name = "out-of-memory", .event = EVENT_WRITES_REFUSED,
 	     .state = "NO WRITES", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "refuses writes{age}: {refusal}[: {todo}]",
-	     .line = "{node} refuses writes{for}: {refusal}", .brief = "{node}{for}: out of memory",
-	     .todo = MORE_MEMORY)
+	     .line = "{node} refuses writes{for}: {refusal}",
+	     .brief = "{node} is out of memory{for}", .todo = MORE_MEMORY)
 NODE_PROBLEM(CANNOT_SAVE, .name = "cannot-save", .event = EVENT_WRITES_REFUSED,
 	     .state = "NO WRITES", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "refuses writes{age}: {refusal}[: {todo}]",
-	     .line = "{node} refuses writes{for}: {refusal}", .brief = "{node}{for}: {refusal}",
+	     .line = "{node} refuses writes{for}: {refusal}", .brief = "{node} cannot save to disk",
 	     .todo = "{cure}")
 NODE_PROBLEM(REPLICAS_FEW, .name = "replicas-few", .is_repairable = true,
 	     .event = EVENT_WRITES_REFUSED, .state = "NO WRITES", .alert = ALERT_NO_WRITES,
 	     .health = HEALTH_CRITICAL, .words = "refuses writes{age}: {refusal}[: {todo}]",
 	     .line = "{node} refuses writes{for}: {refusal}",
-	     .brief = "{node}{for}: too few replicas",
+	     .brief = "{node} has too few replicas{for}",
 	     .todo = "[{start members}|repair its replicas, or lower min-replicas-to-write]")
 NODE_PROBLEM(PAUSED, .name = "paused", .is_repairable = true, .event = EVENT_WRITES_REFUSED,
 	     .state = "PAUSED", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
@@ -177,7 +179,8 @@ NODE_PROBLEM(PAUSED, .name = "paused", .is_repairable = true, .event = EVENT_WRI
 NODE_PROBLEM(FULL, .name = "full", .event = EVENT_WRITES_REFUSED, .state = "FULL",
 	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "refuses new clients{age}: {refusal}[: {todo}]",
-	     .line = "{node} refuses new clients{for}: {refusal}", .brief = "{node}{for}: full",
+	     .line = "{node} refuses new clients{for}: {refusal}",
+	     .brief = "{node} has reached maxclients",
 	     .todo = "raise maxclients or close connections")
 NODE_PROBLEM(CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true,
 	     .state = "EXPIRED", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
@@ -200,19 +203,18 @@ NODE_PROBLEM(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true, .aff
 	     .todo = "check cluster-announce-port[{in full} there, and the firewall]")
 NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
 	     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-	     .words = "second master{age}: loses [{bytes} of|its] writes",
+	     .words = "is a second master{for}: loses [{bytes} of|its] writes",
 	     .line = "{node}{back} accepts writes that WILL BE LOST[, {bytes} already]: {other} is "
 		     "master[ ({stopper})]",
 	     .brief = "writes to {node} WILL BE LOST", .todo = "{its clients}",
 	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
 NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	     .state = "TWO MASTERS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-	     .words = "second master{age}: its writes are kept here",
-	     .line =
-		 "{node}{back} accepts writes that are kept here[, {bytes} already]: {other} is "
-		 "master[ ({stopper})]",
-	     .brief = "writes to {node} are kept here", .todo = "{its clients}",
-	     .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
+	     .words = "is a second master{for}: redoubt captures its writes",
+	     .line = "{node}{back} accepts writes, which redoubt captures[ ({bytes})]: {other} is "
+		     "master[ ({stopper})]",
+	     .brief = "{node} is a second master; redoubt captures its writes",
+	     .todo = "{its clients}", .key = HEADLINE_ACTIONS, .key_does = "make {node} a replica")
 PROBLEM(
     SPLIT_BRAIN, .name = "split-brain", .is_repairable = true, .event = EVENT_DISAGREEMENT,
     .state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
@@ -246,14 +248,16 @@ NODE_PROBLEM(
     .brief = "old master {node} may still accept writes",
     .todo = "stop {node}[{in full}, or make it a replica of {other} with its new password]")
 PROBLEM(MASTER_DOWN, .name = "master-down", .event = EVENT_ODOWN, .alert = ALERT_NO_MASTER,
-	.health = HEALTH_CRITICAL, .words = "down{age}, {count} of {of} Sentinels agree",
-	.brief = "down")
+	.health = HEALTH_CRITICAL,
+	.words = "the master is down{for}, {count} of {of} Sentinels agree",
+	.brief = "the master is down")
 PROBLEM(MASTER_CALLED_DOWN, .name = "master-called-down", .is_repairable = true,
 	.event = EVENT_SDOWN, .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
-	.words = "{count} of {of} Sentinels report it down{for}", .brief = "called down")
+	.words = "{count} of {of} Sentinels report the master down{for}")
 PROBLEM(MASTER_STUCK, .name = "master-stuck", .is_repairable = true, .alert = ALERT_NO_MASTER,
-	.health = HEALTH_CRITICAL, .words = "down{age}, and no automatic failover: {why}",
-	.brief = "down")
+	.health = HEALTH_CRITICAL,
+	.words = "the master is down{for}, and no automatic failover: {why}",
+	.brief = "the master is down")
 PROBLEM(
     MEMBERS_HIDDEN, .name = "redis-with-valkey", .is_logged = true, .alert = ALERT_CRITICAL,
     .health = HEALTH_CRITICAL,
@@ -273,7 +277,8 @@ PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_client
 	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "{count} of {of} nodes ({node}[ and {others} more]) {reports|report} "
 		 "cluster_state:fail: {its|their} "
-		 "clients are refused")
+		 "clients are refused",
+	.brief = "{count} of {of} nodes {refuses its|refuse their} clients")
 PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL,
 	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
@@ -332,7 +337,7 @@ PROBLEM(
     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"no writes"},
     .words = "[{means}: ]the Sentinels send clients to {node}, a replica[ of {other}][. {todo}]",
     .brief = "the Sentinels send clients to {node}, a replica",
-    .todo = "[{repoint}|SENTINEL REMOVE, then MONITOR {other}]")
+    .todo = "[{repoint}|SENTINEL REMOVE, then MONITOR {other address}]")
 PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL, .ready = READY_DOUBTFUL,
 	.means = {"a master that works will be replaced", "a vote is missing",
@@ -346,12 +351,12 @@ PROBLEM(SAME_ID, .name = "same-id", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "[{means}: ]{count} Sentinels have the same id and ignore each other[. {todo}]",
 	.todo = "[{in full}Stop them, delete 'sentinel myid' from their files, start them|give "
 		"each Sentinel its own myid]")
-PROBLEM(
-    QUORUM_TOO_HIGH, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
-    .ready = READY_DOUBTFUL, .means = {"no automatic failover"},
-    .words = "[{means}: ]the quorum is {needed}, but there {is|are} {count} "
-	     "{Sentinel|Sentinels}[. {todo}]",
-    .todo = "[SENTINEL SET {group} quorum {of}|Start more, or see why they do not find each other]")
+PROBLEM(QUORUM_TOO_HIGH, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
+	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
+	.words = "[{means}: ]the quorum is {needed}, but there {is|are} {count} "
+		 "{Sentinel|Sentinels}[. {todo}]",
+	.todo = "[`SENTINEL SET {group} quorum {of}`|start more Sentinels[{in full}, or see why "
+		"they do not find each other]]")
 PROBLEM(
     SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL, .is_logged = true,
     .health = HEALTH_WARNING, .ready = READY_NO, .means = {"no automatic failover"},
@@ -391,11 +396,10 @@ PROBLEM(NO_CANDIDATE, .name = "no-candidate", .is_logged = true, .health = HEALT
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]{its only replica has|all replicas have} replica-priority 0[. {todo}]",
 	.todo = "`CONFIG SET replica-priority 100` at {node}")
-PROBLEM(
-    MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN, .alert = ALERT_CRITICAL,
-    .health = HEALTH_CRITICAL,
-    .words =
-	"{count} of {of} Sentinels report it down{age}, but it answers us: they will replace it")
+PROBLEM(MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN, .alert = ALERT_CRITICAL,
+	.health = HEALTH_CRITICAL,
+	.words = "{count} of {of} Sentinels report the master down{for}, but redoubt reaches it: "
+		 "they will replace it")
 
 /* --- the data, and the cluster as its nodes see it --- */
 
@@ -415,17 +419,17 @@ PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 	.todo = "see why[{in full} each master was lost] (screen 9)")
 NODE_PROBLEM(
     SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
-    .health = HEALTH_WARNING, .words = "second master{age}: refuses writes",
+    .health = HEALTH_WARNING, .words = "is a second master{for}: refuses writes",
     .line = "{node} is a second master, and refuses writes: {other} is master[ ({stopper})]",
     .brief = "{node} is a second master, and refuses writes", .todo = "{its clients}")
 PROBLEM(FAILOVER_RUNS, .name = "failover-runs", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "failover running[: {phase}]", .brief = "failover running")
 PROBLEM(NETWORK, .name = "network", .event = EVENT_CAUSE, .health = HEALTH_WARNING,
 	.words = "[{network}|some servers cannot reach each other]")
-PROBLEM(
-    MASTER_DISPUTED, .name = "master-disputed", .alert = ALERT_CRITICAL, .event = EVENT_SDOWN,
-    .health = HEALTH_WARNING,
-    .words = "{count} of {of} Sentinels report it down{age}, but it answers us[; {undiscoverable}]")
+PROBLEM(MASTER_DISPUTED, .name = "master-disputed", .alert = ALERT_CRITICAL, .event = EVENT_SDOWN,
+	.health = HEALTH_WARNING,
+	.words = "{count} of {of} Sentinels report the master down{for}, but redoubt reaches it[; "
+		 "{undiscoverable}]")
 PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = HEALTH_WARNING,
 	.words = "{loss}")
 PROBLEM(DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
@@ -439,13 +443,14 @@ PROBLEM(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true, .alert =
 	.brief = "Redis 8 and Valkey share this cluster",
 	.todo = "run {other version} at {node}[{in full}; Valkey may need client-ipv4 taken out of "
 		"its nodes.conf to start]")
-PROBLEM(REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true, .alert = ALERT_CRITICAL,
-	.health = HEALTH_CRITICAL,
-	.words =
-	    "clients are redirected to \"?\": {node}[ and {others} more] {prefers|prefer} host "
-	    "names, and {has|have} none[; {todo}]",
-	.todo = "set cluster-announce-hostname, or cluster-preferred-endpoint-type ip; restart "
-		"clients that still fail")
+PROBLEM(
+    REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true, .alert = ALERT_CRITICAL,
+    .health = HEALTH_CRITICAL,
+    .words = "clients are redirected to \"?\": {node}[ and {others} more] {prefers|prefer} host "
+	     "names, and {has|have} none[; {todo}]",
+    .todo =
+	"set cluster-announce-hostname[{in full}, or cluster-preferred-endpoint-type ip; restart "
+	"clients that still fail]")
 PROBLEM(SLOT_HALF_OPEN, .name = "slot-half-open", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{half-open slot}[; to close it: {todo}]", .brief = "slot {count} is half-open",
 	.todo = "{its remedy}")
@@ -520,7 +525,7 @@ NODE_PROBLEM(FOLLOWS_ITS_REPLICA, .name = "not-master", .is_repairable = true, .
 	     .words = "should be master, and replicates from its own replica {other}[; {todo}]",
 	     .line = "{node} should be master, and replicates from its own replica {other}",
 	     .brief = "{node} replicates from its own replica",
-	     .todo = "REPLICAOF NO ONE at {node}")
+	     .todo = "`REPLICAOF NO ONE` at {node}")
 NODE_PROBLEM(NOT_MASTER, .name = "not-master", .is_repairable = true, .alert = ALERT_CRITICAL,
 	     .health = HEALTH_CRITICAL, .words = "is a replica, should be master")
 NODE_PROBLEM(
@@ -529,16 +534,16 @@ NODE_PROBLEM(
     .line = "{node} cannot write to its disk[ ({failed saves})]",
     .todo = "[{start members}|{in full}make room on the disk of {node}|free the disk of {node}]")
 NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .is_repairable = true, .alert = ALERT_CRITICAL,
-	     .health = HEALTH_CRITICAL, .words = "down for others{age}, but answers us",
-	     .brief = "is down for others")
+	     .health = HEALTH_CRITICAL, .words = "is reported down{for}, but redoubt reaches it",
+	     .brief = "is reported down")
 NODE_PROBLEM(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSED,
-	     .health = HEALTH_WARNING, .words = "{denied}")
+	     .health = HEALTH_WARNING, .words = "{denied}", .line = "{kind of} {node}: {denied}")
 NODE_PROBLEM(IN_TILT, .name = "tilt", .event = EVENT_TILT, .health = HEALTH_WARNING,
-	     .words = "TILT: does not act", .brief = "TILT")
+	     .words = "TILT: does not act", .brief = "is in TILT mode")
 NODE_PROBLEM(WATCHES_NOBODY, .name = "watches-nobody", .health = HEALTH_WARNING,
 	     .words = "watches no master[. {todo}]", .todo = "SENTINEL MONITOR one, or stop it")
 NODE_PROBLEM(NO_EVENTS, .name = "no-events", .health = HEALTH_WARNING,
-	     .words = "no events from it: {event reason}", .brief = "no events from it")
+	     .words = "sends no events: {event reason}", .brief = "sends no events")
 NODE_PROBLEM(READS_REFUSED, .name = "reads-refused", .health = HEALTH_WARNING,
 	     .words = "refuses reads: {refusal}", .brief = "refuses reads")
 NODE_PROBLEM(CANNOT_LOAD, .name = "cannot-load", .is_logged = true, .event = EVENT_REPLICA_STUCK,
@@ -577,7 +582,7 @@ NODE_PROBLEM(
 	    "files]")
 NODE_PROBLEM(DISK_FAILS, .name = "disk-fails", .health = HEALTH_WARNING,
 	     .words = "its last save to disk failed[ ({failed saves})]; it accepts writes",
-	     .brief = "its last save failed", .todo = "make room on its disk")
+	     .brief = "failed its last save", .todo = "make room on its disk")
 NODE_PROBLEM(CERTIFICATE_REFUSED, .name = "certificate-refused", .is_logged = true,
 	     .health = HEALTH_WARNING,
 	     .words = "has a new certificate that we refuse: new clients may fail too[; {todo}]",
@@ -617,7 +622,7 @@ NODE_PROBLEM(REWRITE_FAILS, .name = "rewrite-fails", .is_logged = true, .health 
 #include "analysis/health/problem_kinds_clients.h"
 NODE_PROBLEM(MEMORY_SHORT, .name = "memory-short", .is_logged = true, .health = HEALTH_WARNING,
 	     .words = "{count} % of maxmemory used: writes are refused when it is full",
-	     .brief = "{count} % of maxmemory used", .todo = MORE_MEMORY)
+	     .brief = "uses {count} % of maxmemory", .todo = MORE_MEMORY)
 NODE_PROBLEM(PAUSE_BEGINS, .name = "pause-begins", .health = HEALTH_WARNING,
 	     .words = "writes {refusal}")
 NODE_PROBLEM(NEARLY_FULL, .name = "nearly-full", .health = HEALTH_WARNING, .words = "{refusal}")
@@ -647,7 +652,7 @@ NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
 #undef COOL_SHARD
 NODE_PROBLEM(MEMORY_ABOVE, .name = "memory-above", .health = HEALTH_WARNING,
-	     .words = "more than {count} % of maxmemory in use")
+	     .words = "uses more than {count} % of maxmemory")
 
 /* --- lesser problems of a replication group or of the whole deployment --- */
 
@@ -690,7 +695,7 @@ PROBLEM(RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_W
 	.ready = READY_DOUBTFUL,
 	.words = "other Sentinels watch {node} too, as {rival name} instead of {group}, and "
 		 "replace it by their own rules[; {todo}]",
-	.brief = "watched as {rival name} too",
+	.brief = "other Sentinels watch {node} as {rival name}",
 	.todo =
 	    "see which Sentinels the clients use[{in full}, and SENTINEL REMOVE it at the others "
 	    "({rival name} is at {rival})]")
@@ -713,7 +718,7 @@ PROBLEM(REPLICAS_BARRED, .name = "no-candidate", .is_logged = true, .alert = ALE
 	.words = "no automatic failover: {its only replica has|all its replicas have} "
 		 "cluster-replica-no-failover[; {todo}]",
 	.brief = "no automatic failover",
-	.todo = "CONFIG SET cluster-replica-no-failover no at {node}")
+	.todo = "`CONFIG SET cluster-replica-no-failover no` at {node}")
 PROBLEM(NO_SENTINEL, .name = "no-sentinel", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "no Sentinel is up", .line = "{of} of {of} Sentinels are down",
 	.todo = "{start Sentinels}")
@@ -753,11 +758,11 @@ PROBLEM(
     PROMOTION_REFUSED, .name = "promotion-refused", .ready = READY_NO,
     .means = {"no automatic failover"},
     .words = "{node} refuses the Sentinels' commands: one is renamed, or forbidden to their user",
-    .todo = "REPLICAOF NO ONE at {node}")
+    .todo = "`REPLICAOF NO ONE` at {node}")
 PROBLEM(PROMOTION_WAS_REFUSED, .name = "promotion-refused", .ready = READY_DOUBTFUL,
 	.words = "{node} refused the Sentinels' commands in the last failover: one is renamed, or "
 		 "forbidden to their user",
-	.todo = "see ACL LOG at {node}")
+	.todo = "see `ACL LOG` at {node}")
 PROBLEM(NEXT_LOADS, .name = "next-loads", .ready = READY_NO,
 	.words = "{node} cannot be promoted while it loads its data[, {left} left]",
 	.todo = "wait for {node} to load")
@@ -775,7 +780,7 @@ PROBLEM(NO_REPLICA, .name = "no-replica", .ready = READY_NO, .words = "there is 
 	.todo = "{start members}")
 PROBLEM(NOT_PROMOTABLE, .name = "not-promotable", .ready = READY_NO,
 	.words = "{node} cannot be promoted: {said}",
-	.todo = "[{start members}|CONFIG SET replica-priority 100 at {barred}]")
+	.todo = "[{start members}|`CONFIG SET replica-priority 100` at {barred}]")
 PROBLEM(NEEDS_FORCE, .name = "needs-force", .ready = READY_DOUBTFUL,
 	.words = "{node}[ needs {form}]: {said}")
 PROBLEM(FAILOVER_EXTERNAL, .name = "failover-external", .ready = READY_UNKNOWN,

@@ -20,7 +20,7 @@
 	    .load = LOAD_SURVIVES_FAILOVER, .cause = "{script}", __VA_ARGS__)
 
 SCRIPT(SCRIPT_RUNS, PRESS_A("stop it"),
-       .todo = "{kill}[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and promote a replica]")
+       .todo = "`{kill}`[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE and promote a replica]")
 SCRIPT(SCRIPT_UNKILLABLE,
        .todo = "wait, or SHUTDOWN NOSAVE[{in full} and promote any replica: it has written, so it "
 	       "cannot be stopped]")
@@ -38,7 +38,7 @@ NODE_PROBLEM(
     .words = "spends {count} % of its memory[ ({unread})] on replies that [{client} "
 	     "does|clients do] not read[: it runs {monitor}][; {todo}]",
     .brief = "keeps {unread} unread[ by {its name}][ ({monitor})]",
-    .todo = "[CLIENT KILL ADDR {client address}|close the client with the highest omem]",
+    .todo = "[`CLIENT KILL ADDR {client address}`|close the client with the highest omem]",
     .load = LOAD_SURVIVES_FAILOVER, .cause = "unread replies",
     .detail =
 	"unread replies: {node} keeps {unread} for [{client}|clients], {count} % of its memory",

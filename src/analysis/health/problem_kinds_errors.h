@@ -84,13 +84,13 @@ NODE_PROBLEM(USER_GONE, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
 	     .words = "refused {count} logins in {time}: [{client}|a client] likely has a user "
 		      "that only the old master had[; {todo}]",
 	     .brief = "lacks a user of the old master",
-	     .todo = "see ACL LOG there[{in full}, and add its user with ACL SETUSER]")
+	     .todo = "see `ACL LOG` there[{in full}, and add its user with ACL SETUSER]")
 NODE_PROBLEM(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true, .health = HEALTH_WARNING,
 	     .words = "refused {count} logins in {time}: [{client}|a client] has a wrong "
 		      "password[; {todo}]",
 	     .brief = "refuses logins with a wrong password",
-	     .todo = "[{in full}correct the password of {client}|see ACL LOG there[{in full}, "
+	     .todo = "[{in full}correct the password of {client}|see `ACL LOG` there[{in full}, "
 		     "which names the client]]")
 NODE_PROBLEM(NO_LOGINS, .name = "no-logins", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
 	     .health = HEALTH_WARNING,
@@ -100,7 +100,7 @@ NODE_PROBLEM(COMMANDS_FORBIDDEN, .name = "commands-forbidden", .event = EVENT_CL
 	     .affects_clients = true, .health = HEALTH_WARNING,
 	     .words = "refused {count} commands in {time}: [{client}|a client] lacks a "
 		      "permission[ for {its command}][; {todo}]",
-	     .brief = "forbids a client's commands", .todo = "see ACL LOG there")
+	     .brief = "forbids a client's commands", .todo = "see `ACL LOG` there")
 NODE_PROBLEM(PROTECTED, .name = "protected-mode", .event = EVENT_CLIENTS_REFUSED,
 	     .affects_clients = true, .health = HEALTH_WARNING,
 	     .words = "refused {count} {connection|connections} in {time}: it has no password, so "

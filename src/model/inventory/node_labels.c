@@ -121,6 +121,19 @@ void node_names_apply(const struct model *m, uint32_t deployment_id, char *text,
 		addresses_replace(m, deployment_id, node_name_at, text, size);
 }
 
+/* A host before a number is left out: that is the "HOST PORT" of a command. */
+static bool may_be_address(const char *at, size_t len)
+{
+	bool is_argument = at[len] == ' ' && isdigit((unsigned char)at[len + 1]);
+	size_t colons = 0, separators = 0;
+
+	for (size_t i = 0; i < len; i++) {
+		colons += at[i] == ':';
+		separators += !isalnum((unsigned char)at[i]);
+	}
+	return at[0] == '/' || at[0] == '[' || colons == 1 || (separators > 0 && !is_argument);
+}
+
 void addresses_replace(const struct model *m, uint32_t deployment_id, name_lookup *lookup,
 		       char *text, size_t size)
 {
@@ -130,7 +143,7 @@ void addresses_replace(const struct model *m, uint32_t deployment_id, name_looku
 		size_t len = word_length(at);
 		const char *name = NULL;
 
-		if (len < sizeof(word) && (at[0] == '/' || memchr(at, ':', len))) {
+		if (len < sizeof(word) && may_be_address(at, len)) {
 			memcpy(word, at, len);
 			word[len] = '\0';
 			name = lookup(m, deployment_id, word);

@@ -88,6 +88,9 @@ static void commands_and_other_addresses_stay_whole(void **state)
 	short_names_apply(&(struct short_names){w.m, only_deployment(&w)->id}, text, sizeof(text));
 	assert_string_equal(text,
 			    "a: b:26379, xa.corp:6379 a.corp:63791 --cluster fix a.corp:6379");
+	snprintf(text, sizeof(text), "host a.corp is down: REPLICAOF b.corp 6379");
+	short_names_apply(&(struct short_names){w.m, only_deployment(&w)->id}, text, sizeof(text));
+	assert_string_equal(text, "host a is down: REPLICAOF b.corp 6379");
 	world_end(&w);
 }
 

@@ -66,7 +66,7 @@ static void event_descriptions_match_expected_text(void **state)
 	    {EVENT_WRITES_REFUSED, "full: maxclients reached",
 	     "10.0.0.1:6379 refuses new clients: full: maxclients reached"},
 	    {EVENT_ROLE_CHANGE_BAD, "replica new reported role is master",
-	     "10.0.0.1:6379 has another role than expected: new reported role is master"},
+	     "10.0.0.1:6379 has an unexpected role: new reported role is master"},
 	};
 	char text[EVENT_DESCRIPTION_BYTES];
 

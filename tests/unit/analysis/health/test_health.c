@@ -376,7 +376,7 @@ static void contradictions(void **state)
 	struct world w = sentinel_world();
 	(void)state;
 	info_master(&w, 21003, 10, "");
-	verdict_is(of_node(&w, 21003), HEALTH_CRITICAL, "second master: loses its writes");
+	verdict_is(of_node(&w, 21003), HEALTH_CRITICAL, "is a second master: loses its writes");
 	info_replica(&w, 21003, 21001, 10);
 	info_replica(&w, 21001, 21009, 10);
 	verdict_is(of_node(&w, 21001), HEALTH_CRITICAL, "is a replica, should be master");
@@ -390,7 +390,7 @@ static void others_say_down(void **state)
 	w.now += 2000;
 	message(&w, 26001, "+sdown", "slave 127.0.0.1:21003 127.0.0.1 21003 @ mymaster 127.0.0.1 21001");
 	w.now += 4000;
-	verdict_is(of_node(&w, 21003), HEALTH_WARNING, "down for others 4 s, but answers us");
+	verdict_is(of_node(&w, 21003), HEALTH_WARNING, "is reported down for 4 s, but redoubt reaches it");
 	assert_int_equal(node_status(node_at(&w, 21003)), STATUS_UP);
 	world_end(&w);
 }
@@ -454,10 +454,10 @@ static void sentinel_troubles(void **state)
 	o.u.link = &facts;
 	o.text = "NOPERM";
 	apply(&w, &o);
-	verdict_is(of_node(&w, 26002), HEALTH_WARNING, "no events from it: NOPERM");
+	verdict_is(of_node(&w, 26002), HEALTH_WARNING, "sends no events: NOPERM");
 	assert_int_equal(node_status(node_at(&w, 26002)), STATUS_UP);
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
-	verdict_is(v, HEALTH_WARNING, "Sentinel 127.0.0.1:26002 no events from it: NOPERM");
+	verdict_is(v, HEALTH_WARNING, "Sentinel 127.0.0.1:26002 sends no events: NOPERM");
 	world_end(&w);
 }
 
@@ -524,17 +524,17 @@ static void group_statuses(void **state)
 	(void)state;
 	/* It told us its INFO in the time in which it was silent, says that Sentinel: at fault is the Sentinel. */
 	masters(&w, 26001, 21001, 0, SFLAG_S_DOWN);
-	verdict_is(of_group(&w), HEALTH_WARNING, "1 of 3 Sentinels report it down 0 s, but it answers us");
+	verdict_is(of_group(&w), HEALTH_WARNING, "1 of 3 Sentinels report the master down for 0 s, but redoubt reaches it");
 	masters(&w, 26001, 21001, 0, 0);
 	w.now += 5000;
 	masters(&w, 26001, 21001, 0, SFLAG_S_DOWN);
 	assert_string_equal(status(&w), "sdown");
 	w.now += 2000;
-	verdict_is(of_group(&w), HEALTH_CRITICAL, "1 of 3 Sentinels report it down for 2 s");
+	verdict_is(of_group(&w), HEALTH_CRITICAL, "1 of 3 Sentinels report the master down for 2 s");
 	master_down(&w, 26001, SFLAG_O_DOWN, 2000);
 	master_down(&w, 26002, 0, 1500);
 	assert_string_equal(status(&w), "odown");
-	verdict_is(of_group(&w), HEALTH_CRITICAL, "2 of 3 Sentinels report it down for 2 s");
+	verdict_is(of_group(&w), HEALTH_CRITICAL, "2 of 3 Sentinels report the master down for 2 s");
 	assert_true(group_in_trouble(w.m, only_deployment(&w)->groups[0], w.now));
 	/* what a Sentinel said before it fell silent does not count for ever */
 	link_lost(&w, 26001);

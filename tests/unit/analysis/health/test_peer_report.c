@@ -104,7 +104,8 @@ static void master_reported_down_by_sentinel_is_critical(void **state)
 	item.s_down_time_ms = 40000;
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
 	assert_int_equal(deployment_verdict(&w).health, HEALTH_CRITICAL);
-	assert_has(deployment_verdict(&w).text, "down 40 s, 1 of 1 Sentinels agree");
+	assert_has(deployment_verdict(&w).text,
+		   "the master is down for 40 s, 1 of 1 Sentinels agree");
 	assert_string_equal(node_verdict(&w, 21001).text, "down 40 s: Connection refused");
 	assert_string_equal(group_status(w.m, group_of(&w, 21001)), "odown");
 	world_end(&w);

@@ -213,7 +213,7 @@ static void hung_master_is_reported_as_down(void **state)
 	tick(&w, 9000);
 	all_report(&w, silent);
 	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL);
-	assert_has(health_of(&w).text, "3 of 3 Sentinels report it down for 4 s");
+	assert_has(health_of(&w).text, "3 of 3 Sentinels report the master down for 4 s");
 	world_end(&w);
 }
 
@@ -225,7 +225,7 @@ static void reachable_master_is_critical_once_all_flag_it(void **state)
 	(void)state;
 	sentinel_reports(&w, 26003, silent);
 	assert_int_equal(health_of(&w).health, HEALTH_WARNING);
-	assert_has(health_of(&w).text, "1 of 3 Sentinels report it down");
+	assert_has(health_of(&w).text, "1 of 3 Sentinels report the master down");
 	all_report(&w, silent);
 	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL);
 	all_report(&w, (struct master_report){SFLAG_S_DOWN | SFLAG_O_DOWN, 9000, 9000, 4000});
@@ -256,11 +256,11 @@ static void isolated_sentinels_prevent_failover(void **state)
 	link_lost(&w, 21001);
 	all_report(&w, (struct master_report){SFLAG_S_DOWN, 6000, 6000, 1000});
 	assert_has(health_of(&w).text,
-		   "3 of 3 Sentinels report it down for 0 s"); /* o_down may still follow */
+		   "3 of 3 Sentinels report the master down for 0 s"); /* o_down may still follow */
 	tick(&w, 3000);
 	assert_int_equal(health_of(&w).health, HEALTH_CRITICAL);
-	assert_has(health_of(&w).text,
-		   "down 3 s, and no automatic failover: the Sentinels do not reach each other");
+	assert_has(health_of(&w).text, "the master is down for 3 s, and no automatic failover: the "
+				       "Sentinels do not reach each other");
 	world_end(&w);
 }
 

@@ -364,7 +364,7 @@ static void unreachable_foreign_master_is_not_yet_data_loss(void **state)
 
 	(void)state;
 	replicate_with_replid(&w, CID5);
-	assert_critical(&w, "NO WRITES", "its 500 keys go once that works",
+	assert_critical(&w, "NO WRITES", "its 500 keys are lost once that works",
 			"REPLICAOF NO ONE at 21001");
 	replicate_with_replid(&w, CID4);
 	assert_string_equal(line_of(&w).state, "DATA LOSS");
@@ -534,7 +534,7 @@ static void changed_addresses_advise_cluster_meet(void **state)
 	assert_critical(
 	    &w, "CLUSTER DOWN", "masters have new addresses",
 	    "at 7001: CLUSTER MEET 127.0.0.1 7002 17002, CLUSTER MEET 127.0.0.1 7003 17003");
-	assert_has(line_of(&w).brief, "CLUSTER MEET");
+	assert_has(line_of(&w).todo_brief, "CLUSTER MEET 127.0.0.1 7002 17002");
 	for (int second = 0; second < 4; second++)
 		tick(&w, 1000);
 	assert_int_equal(events_of(&w, EVENT_PROBLEM), 1);

@@ -209,7 +209,7 @@ static void dashboard_shows_stored_writes(void **state)
 	(void)state;
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	drawn = draw_fresh(&topology_view, &w, "", 22, 80);
-	assert_has(drawn, "311 writes of 127.0.0.1:21001 are kept");
+	assert_has(drawn, "311 writes of 21001 are kept");
 	free(drawn);
 	world_end(&w);
 }

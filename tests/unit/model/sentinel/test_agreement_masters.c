@@ -33,7 +33,7 @@ static void two_masters_named(void **state)
 	assert_has(v.text, "mymaster: split brain");
 	link_lost(&w, 21001);
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
-	assert_has(v.text, "mymaster: down 0 s, 2 of 3 Sentinels agree");
+	assert_has(v.text, "mymaster: the master is down for 0 s, 2 of 3 Sentinels agree");
 	world_end(&w);
 }
 
@@ -79,7 +79,7 @@ static void two_say_master(void **state)
 			"old one");
 	health_group(w.m, watched(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_CRITICAL);
-	assert_has(v.text, "127.0.0.1:21003 second master"); /* its own verdict counts what is lost */
+	assert_has(v.text, "127.0.0.1:21003 is a second master"); /* its own verdict counts what is lost */
 	/* It does not answer any more: nobody says so now. */
 	link_lost(&w, 21003);
 	assert_false(all(&w).split_brain);

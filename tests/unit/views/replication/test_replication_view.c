@@ -10,8 +10,8 @@ static void test_replication_words(void **state)
 
 	(void)state;
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
-	assert_has(line_with(text, "10.0.0.3"), " ············    0 %");
-	assert_has(line_with(text, "10.0.0.4"), " ■■■■■■■·····   56 %");
+	assert_has(line_with(text, "10.0.0.3"), " ···········    0 %");
+	assert_has(line_with(text, "10.0.0.4"), " ■■■■■■·····   56 %");
 	assert_has(line_with(text, "10.0.0.4"), "584 kB");
 	assert_has(text, "full resync risk in");
 	free(text);
