@@ -4,13 +4,14 @@ import re
 import rules
 from states import MUST_REFUSE, MUST_REPORT, MUST_WAIT
 
-REFUSED, PARTLY = 5, 8
+REFUSALS, PARTLY = (5, 9), 8
 PAUSE_TOLERANCE = 0.3
 PAUSE = re.compile(r"writes (?:waited|were paused for) (?:at least |about )?(\d+(?:\.\d)?) ?s\b|no write had to wait")
 PROGRESS = re.compile(r"\bwait(s|ing)?\b", re.I)
 NOTHING_TO_DO = re.compile(r"already (the )?master|master already|is no master|nothing to do")
 MASTER_CHANGED = re.compile(r"master\b.* changed|(no longer|not|is no) (the |a )?master|is a replica")
-REASONS = {"migrating": "slot", "importing": "slot", "login": "log ?in|password|credentials|WRONGPASS|auth"}
+REASONS = {"migrating": "slot", "importing": "slot", "resync": "copies|resync|loads",
+           "login": "log ?in|password|credentials|WRONGPASS|auth"}
 
 
 def reported_pause(line):
@@ -19,7 +20,7 @@ def reported_pause(line):
 
 
 def gave_way(report):
-    return report["status"] == REFUSED or (report["status"] == 0 and bool(NOTHING_TO_DO.search(report["line"])))
+    return report["status"] in REFUSALS or (report["status"] == 0 and bool(NOTHING_TO_DO.search(report["line"])))
 
 
 def _tool_is_to_blame(facts):
@@ -102,7 +103,7 @@ def the_decision_is_right(facts):
     reports = [facts.winner, *facts.losers]
     if facts.state in MUST_REFUSE:
         reason = REASONS[facts.state.partition("-")[0]]
-        if facts.status != REFUSED or facts.failovers:
+        if facts.status not in REFUSALS or facts.failovers:
             yield f"{facts.state} needs a refusal, but the status is {facts.status} after {facts.failovers} failovers"
         elif not any(re.search(reason, report["line"], re.I) for report in reports):
             yield f"the refusal does not name its reason ({reason})"

@@ -6,12 +6,14 @@ from credentials import OPERATOR, PASSWORD
 from resp import Client, ServerError
 from waiting import LabError, require
 
-MUST_WAIT = ("save-master", "save-candidate", "rewrite-master", "rewrite-candidate", "resync-candidate", "resync-other",
-             "pause", "pause-then-save")
-MUST_REFUSE = ("migrating", "importing", "login-candidate")
+FORKS = ("save-master", "save-candidate", "rewrite-master", "rewrite-candidate")
+MUST_WAIT = (*FORKS, "resync-other", "pause", "pause-then-save")
+# Scripts rely on the refusal of a candidate that is in a full resync.
+MUST_REFUSE = ("migrating", "importing", "login-candidate", "resync-candidate")
 # redoubt never reads a password from a server, so only the verification can find these.
 MUST_REPORT = ("masterauth-master", "masterauth-other")
-STATES = ("idle", "lag", *MUST_WAIT, "migrating", "importing", *MUST_REPORT, "login-candidate")
+STATES = ("idle", "lag", *FORKS, "resync-candidate", "resync-other", "pause", "pause-then-save", "migrating",
+          "importing", *MUST_REPORT, "login-candidate")
 KEY_COUNT = 40
 MIGRATED_TAGS = ("f", "g")  # slots 3168 and 7233, of the first two shards; the writers use neither
 
@@ -77,7 +79,7 @@ class State:
 
     def _masterauth(self, node):
         node.call("CONFIG", "SET", "masterauth", "")
-        self.undo = lambda: node.call("CONFIG", "SET", "masterauth", PASSWORD)
+        self.undo = lambda: (node.call("CONFIG", "SET", "masterauth", PASSWORD), node.call("CONFIG", "REWRITE"))
 
     def _login(self, node):
         user = OPERATOR if self.spec.passwords == "acl" else "default"
