@@ -40,7 +40,7 @@ old=$(master_port)
 NO_TIMEOUT=1 count # the wait can only be measured for clients that stay connected
 check "the selected replica is asked for" switch_on_screen
 check "it is master, and nothing was lost" action_ends failover verified "127.0.0.1:$CHOSEN .*no write was lost"
-waited=$(action_event failover verified | grep -oE 'writes waited [0-9.]+ s' | head -1)
+waited=$(action_event failover verified | sed -nE 's/.*writes (waited|were paused for) ([0-9.]+ s).*/writes waited \2/p' | head -1)
 action_event failover verified | sed 's/^/# /'
 count_over
 check "four writers lost nothing" nothing_lost
@@ -58,6 +58,7 @@ for ((round = 1; round <= ROUNDS; round++)); do
 	wait_for 180 "it settles" settled
 	wait_for 60 "the Sentinels have read the priorities" sentinels_know_priorities
 	choose
+	old=$(master_port)
 	count
 	start_switch "$WORK/steps"
 	wait "$SWITCH"
@@ -66,7 +67,7 @@ for ((round = 1; round <= ROUNDS; round++)); do
 	still=$(stood_still)
 	STILL+=("$still")
 	[ "$still" -le 1500 ] || sed 's/^/# /' "$WORK/steps"
-	equal "round $round: the old master writes its file once" 1 "$(grep -c 'file has the replica role\|CONFIG REWRITE' "$WORK/steps")"
+	equal "round $round: the old master writes its file once" 1 "$(grep -c "file has the replica role\|:$old  CONFIG REWRITE" "$WORK/steps")"
 	if [ "$status" = 0 ] && wait_for 60 "the Sentinels name it" is_master "$CHOSEN" && nothing_lost &&
 		wait_for 60 "every priority is as before" priorities_are_back; then
 		pass "round $round: $CHOSEN is master, writes stood still for $still ms"

@@ -254,6 +254,21 @@ static void shorten(struct action *a, const struct model *m, int64_t now_ms)
 		a->deadline_ms = now_ms - a->sent_ms;
 }
 
+/* True if Sentinels name two new masters in the same epoch: they will never agree. */
+static bool is_contested(const struct action *a, const struct model *m, const struct group *g)
+{
+	const struct sentinel_view *best = group_best_view(g);
+	const struct node *named = best != NULL ? group_named(m, g, best) : NULL;
+	for (size_t i = 0; failover_is_another(m, a, named) && i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct node *other = group_named(m, g, v);
+		if (v->facts.config_epoch > a->epoch && v->facts.config_epoch == best->facts.config_epoch &&
+		    failover_is_another(m, a, other) && other != named)
+			return true;
+	}
+	return false;
+}
+
 void failover_follow_sentinel(struct action *a, const struct model *m, const struct group *g,
 			      int64_t now_ms)
 {
@@ -275,6 +290,8 @@ void failover_follow_sentinel(struct action *a, const struct model *m, const str
 		end_aborted(a, &p, now_ms);
 		return;
 	}
+	if (!agreed && switchover_is_sentinel(a) && !group_failover_running(m, g, now_ms) && is_contested(a, m, g))
+		action_end(a, ACTION_UNKNOWN, "the Sentinels name different masters");
 	if (!agreed)
 		return;
 	/* It is over when its leader says so; and the old master must take no writes any more. */

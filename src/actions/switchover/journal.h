@@ -43,8 +43,9 @@ struct journal_progress {
 	 * file. */
 	uint32_t restored;
 	uint64_t asked; /* bit i: journal.nodes[i] is a Sentinel that was sent SENTINEL FAILOVER */
-	uint64_t repointed; /* bit i: journal.nodes[i] was pointed at the promoted replica */
-	bool paused;        /* CLIENT PAUSE was sent */
+	uint64_t repointed;      /* bit i: journal.nodes[i] was pointed at the promoted replica */
+	bool has_saved_demotion; /* the old master has confirmed CONFIG REWRITE as a replica */
+	bool paused;             /* CLIENT PAUSE was sent */
 	bool roles; /* a command was sent that changes a server's role, immediately or later */
 	/* The old master has queued its own demotion, to run when the pause ends. */
 	bool demotion_queued;

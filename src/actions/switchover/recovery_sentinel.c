@@ -202,10 +202,27 @@ static bool decide_without_sentinels(struct recovery *r)
 	return recovery_roll_back(r);
 }
 
+/* Two manual failovers at different Sentinels can get the same epoch, so that neither prevails. */
+static bool is_contested(const struct recovery *r, const struct sentinel_instance *v)
+{
+	for (size_t i = 0; v->config_epoch > r->journal->epoch && i < r->journal->node_count; i++) {
+		const struct sentinel_instance *other = &r->nodes[i].master;
+		size_t master = has_view(r, i) ? reported_master(r, other) : OLD;
+
+		if (master != OLD && other->config_epoch == v->config_epoch &&
+		    !is_failing_over(r, i) && master != reported_master(r, v))
+			return true;
+	}
+	return false;
+}
+
 bool recovery_fix_sentinel_roles(struct recovery *r)
 {
 	const struct sentinel_instance *v = newest_view(r);
 
+	if (v && reported_master(r, v) != OLD && is_contested(r, v))
+		return recovery_mark_incomplete(r, "two simultaneous failovers chose different "
+						   "masters: send one more SENTINEL FAILOVER");
 	if (v && reported_master(r, v) != OLD)
 		return follow_sentinels(r, v);
 	if (!r->journal->progress.roles)

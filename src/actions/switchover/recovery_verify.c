@@ -129,7 +129,8 @@ bool recovery_verify(struct recovery *r)
 
 		if (!has_role)
 			report_link(r, i);
-		if (!needs_files || (r->role_files & NODE_BIT(i)))
+		if (!needs_files || (r->role_files & NODE_BIT(i)) ||
+		    (i == JOURNAL_OLD_MASTER && j->progress.has_saved_demotion))
 			continue;
 		if (r->nodes[i].info.has_config_file == 0)
 			without_file |= NODE_BIT(i);

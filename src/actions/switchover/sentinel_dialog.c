@@ -223,12 +223,6 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 			       "make the configuration directory of Sentinel %s writable, then run "
 			       "SENTINEL FLUSHCONFIG on every Sentinel",
 			       steps_addr(m, s->timeout.sentinel_id, addr));
-	if (s->unwritten[0] != '\0')
-		sheet_line_add(
-		    &a->sheet, HEALTH_WARNING, "file",
-		    "after a restart the old master is master again, unless you run CONFIG REWRITE "
-		    "there: %s",
-		    s->unwritten);
 	if (s->requested_ms != 0 && !a->switchover->demotion.was_sent)
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "clients",

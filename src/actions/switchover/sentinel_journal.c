@@ -46,7 +46,6 @@ void sentinel_switchover_journal(struct action *a, const struct model *m, const 
 static void record_settings(const struct action *a, struct journal *j)
 {
 	const struct sentinel_switchover *s = a->switchover->sentinel;
-	bool has_rewritten = s->run.done_ms[SWITCH_REWRITE] != 0;
 
 	for (size_t i = 0; i < s->target.count; i++) {
 		const struct priority_change *c = &s->target.changes[i];
@@ -59,9 +58,10 @@ static void record_settings(const struct action *a, struct journal *j)
 		journal_record_setting(j, s->timeout.sentinel_id, SETTING_TIMEOUT,
 				       !s->timeout.changed);
 	if (s->fence >= FENCE_RAISING)
-		journal_record_setting(j, a->old_master_id, SETTING_FENCE,
-				       s->fence == FENCE_LOWERED &&
-					   (has_rewritten || j->progress.asked == 0));
+		journal_record_setting(
+		    j, a->old_master_id, SETTING_FENCE,
+		    s->fence == FENCE_LOWERED &&
+			(j->progress.has_saved_demotion || j->progress.asked == 0));
 }
 
 void sentinel_switchover_progress(const struct action *a, struct journal *j)
@@ -81,6 +81,7 @@ void sentinel_switchover_progress(const struct action *a, struct journal *j)
 			p->repointed |= UINT64_C(1) << node;
 	}
 	steps_progress(&s->run, p);
+	p->has_saved_demotion = s->run.done_ms[SWITCH_REWRITE] != 0;
 	p->saw_two_promoted = s->saw_two_promoted;
 	p->roles |= a->switchover->demotion.was_sent || p->asked != 0;
 	if (!a->suspended && a->switchover->demotion.state != SAFEGUARD_TRIGGERED)

@@ -136,7 +136,6 @@ static void handle_step_down_reply(struct action *a, size_t index, enum answer a
 	if (s->run.step != SWITCH_STEP_DOWN || result == STEP_DOWN_PENDING)
 		return;
 	if (result == STEP_DOWN_DONE) {
-		a->unwritten = true;
 		steps_record_read_only(&s->run, now_ms);
 		client_impact_disconnected(a, now_ms);
 		steps_done(&s->run, SWITCH_UNPAUSE, now_ms);
@@ -173,18 +172,6 @@ static void report_save_failure(struct action *a, const struct model *m, const c
 		    "Sentinel %s cannot save its configuration: make its directory writable, then "
 		    "run SENTINEL FLUSHCONFIG on every Sentinel",
 		    steps_addr(m, s->timeout.sentinel_id, addr));
-}
-
-/* Handles the old master's reply to CONFIG REWRITE. */
-static void handle_rewrite_reply(struct action *a, enum answer answer, const char *text,
-				 int64_t now_ms)
-{
-	struct sentinel_switchover *s = a->switchover->sentinel;
-
-	a->unwritten = answer != ANSWER_OK && strstr(text, "without a config file") == NULL;
-	if (a->unwritten)
-		text_format(s->unwritten, sizeof(s->unwritten), "%s", text);
-	enter_next_stage(s, answer, SWITCH_CLEANUP, now_ms);
 }
 
 void sentinel_switchover_replied(struct action *a, const struct model *m, size_t index,
@@ -231,7 +218,8 @@ void sentinel_switchover_replied(struct action *a, const struct model *m, size_t
 		enter_next_stage(s, answer, SWITCH_HOLD, now_ms);
 		break;
 	case SWITCH_REWRITE:
-		handle_rewrite_reply(a, answer, text, now_ms);
+		enter_next_stage(s, answer, SWITCH_CLEANUP,
+				 now_ms); /* the verification reports a failure */
 		break;
 	default:
 		break;

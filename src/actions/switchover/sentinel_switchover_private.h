@@ -136,7 +136,6 @@ struct sentinel_switchover {
 	/* Planning succeeded: `target` is complete, and its replica can be promoted. */
 	bool planned;
 	struct priority_plan target;
-	char unwritten[120]; /* why CONFIG REWRITE failed at the old master */
 	struct timeout_change timeout;
 	int64_t requested_ms;      /* when SENTINEL FAILOVER was last answered, or timed out */
 	bool saw_two_promoted;     /* two different replicas were seen promoted */

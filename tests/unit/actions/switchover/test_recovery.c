@@ -54,7 +54,7 @@ struct trial {
 	unsigned lost_percent, refused_percent;
 	/* Bit masks of settings that cannot be read, or that someone else changed. */
 	uint32_t unreadable, foreign;
-	bool may_stay_incomplete, expects_promotion;
+	bool may_stay_incomplete, must_stay_incomplete, expects_promotion;
 	void (*each_round)(struct trial *t);
 };
 
@@ -460,6 +460,8 @@ static void check_result(struct trial *t)
 	int masters = 0;
 
 	check_settings(t);
+	require(t, !t->must_stay_incomplete || strstr(result->left, "SENTINEL FAILOVER"),
+		"the fix is missing");
 	require(t, !t->expects_promotion || result->master == CANDIDATE,
 		"the new master is unknown");
 	if (result->loss.kind == PROOF_NO_LOSS)
@@ -690,6 +692,13 @@ static void candidate_with_another_master_is_not_promoted(struct trial *t)
 	follow(&t->w, CANDIDATE, OUTSIDER);
 }
 
+static void contested_epoch_is_no_success(struct trial *t)
+{
+	promote(&t->w, OTHER);
+	t->w.at[SENTINEL_2].master = OTHER;
+	t->may_stay_incomplete = t->must_stay_incomplete = true;
+}
+
 static void deliver_late_failover(struct trial *t)
 {
 	request_failover(t, true);
@@ -847,6 +856,7 @@ int main(void)
 	    TEST(foreign_promotion_is_not_rolled_back, SENTINELS, PAUSE, RAISE_FENCE),
 	    TEST(foreign_promotion_is_not_rolled_back, STANDALONE, PAUSE, REQUEST_FAILOVER),
 	    TEST(candidate_with_another_master_is_not_promoted, STANDALONE, PAUSE, PAUSE),
+	    TEST(contested_epoch_is_no_success, SENTINELS, STEP_DOWN, STEPS - 1),
 	    TEST(rollback_waits_for_a_late_command, SENTINELS, REQUEST_FAILOVER, REQUEST_FAILOVER),
 	    TEST_EVERY_STEP(repair_after_later_failovers_adds_no_master, ALL_KINDS),
 	    TEST_EVERY_STEP(repair_adds_no_master_beside_an_unknown_one, ALL_KINDS),

@@ -22,10 +22,8 @@ static void switchover_sends_its_commands_in_order(void **state)
 	no_command(&r); /* the Sentinels would still direct clients to the old master */
 	sentinels_report_master(&r, 21003);
 	expect_demotion(&r, 21003, ANSWER_OK, "OK 4 1");
-	assert_true(r.a->unwritten);
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	command_is(&r, MASTER, "CONFIG REWRITE", ANSWER_OK, "OK");
-	assert_false(r.a->unwritten); /* otherwise CONFIG REWRITE would be sent again */
 	assert_true(sentinel_switchover_is_done(r.a));
 	no_command(&r);
 	finish(&r);
