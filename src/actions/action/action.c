@@ -175,9 +175,14 @@ static const struct action_bound *broken_bound(const struct action *a, const str
 	return NULL;
 }
 
+bool action_server_was_replaced(const struct action *a, const struct model *m)
+{
+	return broken_bound(a, m) != NULL;
+}
+
 bool action_conflicts(const struct action *running, const struct action_context *on)
 {
-	if (!running->kind->changes || running->kind->yields ||
+	if (!running->kind->changes || running->kind->yields || running->awaits_replicas ||
 	    (running->stage != ACTION_SENT && running->stage != ACTION_ACCEPTED))
 		return false;
 	if (on->group_id != 0 && running->on.group_id == on->group_id)

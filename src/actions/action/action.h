@@ -186,6 +186,7 @@ struct action {
 	struct client_impact *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
 	struct action_effect effect;
 	struct action_may may;
+	bool awaits_replicas;           /* only its verification still runs, which yields to the next action */
 	bool failed_preflight;          /* it was confirmed, but nothing was sent */
 	bool suspended;                 /* its own steps wait, or were abandoned: src/app/switchover/supervisor.h */
 	size_t simple_form;             /* of by_commands: the one to take where a permission is missing */
@@ -324,6 +325,8 @@ bool action_goes_beside(const struct action_kind *kind, const struct action *run
 const struct group *action_group(struct action *a, const struct model *m);
 /* For the kinds: the node is that process still, wherever its id went. */
 bool action_bound_is(const struct model *m, const struct action_bound *b, const struct node *n);
+/* True if the master, the candidate or a target is another process than when the dialog opened. */
+bool action_server_was_replaced(const struct action *a, const struct model *m);
 /* The node that a stage's event is about. 0: none. */
 uint32_t action_target_now(const struct action *a);
 /* What the observation ASK_ACTION needs; command and operator_name stay the caller's. */

@@ -150,8 +150,7 @@ static void describe_commands(struct action *a, const struct node *master)
 	char text[SENTENCE_BYTES];
 
 	step_down_text(&d->down, &master->addr, text, sizeof(text));
-	sheet_line_add(&a->sheet, HEALTH_OK, "commands", "%s%s", text,
-		       d->by_sentinels ? "; CONFIG REWRITE" : "");
+	sheet_line_add(&a->sheet, HEALTH_OK, "commands", "%s; CONFIG REWRITE", text);
 	sheet_mark_commands(&a->sheet, a->sheet.line_count - 1, SHEET_EXTRA_COMMAND);
 }
 
@@ -453,9 +452,6 @@ static void append_warnings(struct action *a, const struct model *m)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "restart",
 			       "it would be master again, unless you run CONFIG REWRITE there: %s",
 			       d->unwritten);
-	else if (!d->by_sentinels)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "restart",
-			       "it would be master again until its file is written: type :rewrite");
 	memcpy(outcome, a->outcome, sizeof(outcome));
 	text_format(a->outcome, sizeof(a->outcome), "%s%s%s", outcome, staying[0] ? "; " : "",
 		    staying);

@@ -17,7 +17,8 @@ enum action_urgency preflight_urgency(const struct action *a, const struct model
 
 	if (a->kind != &action_failover)
 		return a->kind->urgency;
-	if (!g || !master || !node_answers(master) || failover_is_rescue(m, g, &loss))
+	if (!g || !master || !node_answers(master) || master->info.loading == 1 ||
+	    failover_is_rescue(m, g, &loss))
 		return URGENCY_EMERGENCY;
 	if (switchover_is_graceful(a) || (g->view_count > 0 && a->form == FORM_COORDINATED))
 		return URGENCY_PLANNED;
@@ -168,10 +169,12 @@ static void check_switchover(const struct check *c)
 		const struct node *n = model_node(c->m, s->id);
 
 		is_resharding |= s->is_resharding;
-		if (!n || !s->info)
+		if (!n || !(may_be_promoted(c, n) || is_node(c, n, c->a->old_master_id)))
 			continue;
-		if (may_be_promoted(c, n) || is_node(c, n, c->a->old_master_id))
+		if (s->info)
 			check_background_work(c, s->info, n);
+		else if (failover_node_is_up(n) && !s->login_error)
+			report(c, PREFLIGHT_WAIT, "%s has not answered INFO", ADDRESS(&n->addr));
 	}
 	if (is_resharding)
 		report(c, PREFLIGHT_REFUSE,

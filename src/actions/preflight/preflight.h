@@ -14,7 +14,7 @@ struct preflight_server {
 	uint32_t id;
 	const struct info_facts *info; /* NULL: the server does not answer */
 	const char *login_error;       /* why a new connection fails, or NULL */
-	bool refuses_login;            /* the cause of login_error is the credentials */
+	bool refuses_login; /* the cause of login_error is the credentials, or maxclients */
 	bool is_paused;
 	bool is_resharding;
 };

@@ -261,7 +261,7 @@ static bool wait_for_contact(struct recovery *r)
 {
 	if (r->contact_ms != 0)
 		r->silent_ms = r->now_ms;
-	r->contact_ms = r->pending_ms = r->idle_ms = r->settled_ms = 0;
+	r->contact_ms = r->pending_ms = r->idle_ms = r->settled_ms = r->verifying_ms = 0;
 	r->purpose = r->purpose == RECOVERY_CHECK ? RECOVERY_RESUME : r->purpose;
 	recovery_mark_incomplete(r, "no server answers");
 	report_refused_login(r);
@@ -288,7 +288,6 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	if (r->purpose == RECOVERY_VERIFY) {
 		r->result.master = 0;
 		r->result.is_complete = true;
-		r->settled_ms = r->started_ms;
 		return recovery_verify(r);
 	}
 	if (now_ms - r->started_ms > LIMIT_MS)
@@ -310,6 +309,9 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 		return count_resyncs(r) || now_ms - r->settled_ms > RESYNC_MS;
 	}
 	r->settled_ms = 0;
+	/* A setting that is stuck on one server must not leave stale files on the others. */
+	if (roles_are_right && has_promoted(r) && r->command_count == 0)
+		recovery_verify(r);
 	report_refused_login(r);
 	if (r->refusal[0] != '\0')
 		text_append(r->result.left, sizeof(r->result.left), " (%s)", r->refusal);

@@ -34,9 +34,9 @@ enum reach {
 /* What one server reported in the current round. */
 struct recovery_node {
 	enum reach reach;
-	bool refuses_login;     /* the cause of REACH_SILENT */
-	struct info_facts info; /* a data node's INFO, without its list of replicas */
-	bool monitors;          /* the node is a Sentinel that monitors the group */
+	bool refuses_login, refuses_info; /* causes of REACH_SILENT at a server that runs */
+	struct info_facts info;           /* a data node's INFO, without its list of replicas */
+	bool monitors;                    /* the node is a Sentinel that monitors the group */
 	/* If the node is a Sentinel: its entry in SENTINEL MASTERS. */
 	struct sentinel_instance master;
 };
@@ -115,6 +115,8 @@ struct recovery {
 	/* Bit masks of the nodes that answered the verification's CONFIG REWRITE, and that failed. */
 	uint64_t role_files, failed_files;
 	char file_error[120];
+	uint64_t unrestored;  /* bit mask of the nodes that may have a temporary setting */
+	int64_t verifying_ms; /* when the verification began; 0: not yet */
 	int64_t resyncing_ms; /* when the verification last saw a full resync */
 	bool is_impatient;    /* the operator wants to leave, so no full resync is awaited */
 	bool saw_queued_demotion_run;

@@ -205,7 +205,7 @@ static bool decide_without_master(struct recovery *r, size_t candidate)
 										 : RELINK_MS))
 		return recovery_mark_incomplete(r, "no server is master");
 	if (r->nodes[candidate].reach != REACH_ANSWERED || r->nodes[OLD].reach != REACH_ANSWERED ||
-	    !loss_proof_continues(new, old->replid) ||
+	    r->attempts[candidate] > 0 || !loss_proof_continues(new, old->replid) ||
 	    new->master_repl_offset < old->master_repl_offset)
 		return recovery_roll_back(r);
 	RECOVERY_SEND(r, candidate, RECOVERY_ROLE, "REPLICAOF", "NO", "ONE");

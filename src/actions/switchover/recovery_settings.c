@@ -133,5 +133,6 @@ bool recovery_restore_settings(struct recovery *r, bool roles_are_right)
 		else if (!restore(r, i, may_restore))
 			unready |= NODE_BIT(s->node);
 	}
+	r->unrestored = unready;
 	return roles_are_right && rewrite_files(r, unready) && unready == 0;
 }

@@ -43,7 +43,7 @@ static void report_link(struct recovery *r, size_t node)
 
 	if (f->loading == 1 || (f->sync_in_progress == 1 &&
 				(f->sync_read_bytes > 0 || master->rdb_bgsave_in_progress == 1))) {
-		if (!r->is_impatient && r->now_ms - r->settled_ms < FULL_RESYNC_MS)
+		if (!r->is_impatient && r->now_ms - r->verifying_ms < FULL_RESYNC_MS)
 			r->resyncing_ms = r->now_ms;
 		report(r, VERIFY_NO_LINK, "%s is still in a full resync: wait for it",
 		       RECOVERY_ADDR(r, node));
@@ -70,6 +70,8 @@ static bool sentinel_has_rewritten(const struct recovery *r, size_t node)
 		return false;
 	if (node == r->result.master)
 		return true;
+	if (r->purpose == RECOVERY_VERIFY)
+		return j->progress.asked != 0;
 	for (size_t i = 0; i < j->setting_count; i++)
 		if (j->settings[i].key == SETTING_TIMEOUT && recovery_wants_value(r, i))
 			return false;
@@ -113,23 +115,27 @@ bool recovery_verify(struct recovery *r)
 {
 	const struct journal *j = r->journal;
 	size_t master = r->result.master;
-	/* After a failover without a journal, the Sentinels have reconfigured every member. */
-	bool needs_files = j->kind == KIND_REPLICATION ||
-			   (j->kind == KIND_SENTINEL && r->purpose != RECOVERY_VERIFY);
 	bool has_master = recovery_has_role(r, master, ROLE_MASTER);
 	uint64_t without_file = 0, unwritten = 0;
 
+	r->verifying_ms = r->verifying_ms != 0 ? r->verifying_ms : r->now_ms;
 	if (!has_master)
 		report(r, VERIFY_NO_LINK, "%s no longer answers as master: check the roles",
 		       RECOVERY_ADDR(r, master));
 	for (size_t i = 0; has_master && i < j->node_count; i++) {
+		if (!j->nodes[i].is_sentinel &&
+		    (r->nodes[i].refuses_login || r->nodes[i].refuses_info))
+			report(r, VERIFY_STALE_FILE,
+			       "%s rejects redoubt's requests: check its link, and run CONFIG "
+			       "REWRITE there",
+			       RECOVERY_ADDR(r, i));
 		if (j->nodes[i].is_sentinel || r->nodes[i].reach != REACH_ANSWERED)
 			continue;
 		bool has_role = i == master || replicates(r, i);
 
 		if (!has_role)
 			report_link(r, i);
-		if (!needs_files || (r->role_files & NODE_BIT(i)) ||
+		if (j->kind == KIND_CLUSTER || (r->role_files & NODE_BIT(i)) ||
 		    (i == JOURNAL_OLD_MASTER && j->progress.has_saved_demotion))
 			continue;
 		if (r->nodes[i].info.has_config_file == 0)
@@ -139,10 +145,10 @@ bool recovery_verify(struct recovery *r)
 	}
 	report_files(r, r->failed_files | unwritten, VERIFY_STALE_FILE);
 	report_files(r, without_file, VERIFY_NO_FILE);
-	if (r->now_ms - r->settled_ms > LINK_MS && r->now_ms - r->resyncing_ms > LINK_MS)
+	if (r->now_ms - r->verifying_ms > LINK_MS && r->now_ms - r->resyncing_ms > LINK_MS)
 		return true;
 	for (size_t i = 0; i < j->node_count; i++)
-		if (unwritten & NODE_BIT(i))
+		if (unwritten & ~r->unrestored & NODE_BIT(i))
 			RECOVERY_SEND(r, i, RECOVERY_ROLE_FILE, "CONFIG", "REWRITE");
 	if (r->result.verification == VERIFY_NO_LINK)
 		return recovery_mark_incomplete(r, "waiting for the replicas to connect");

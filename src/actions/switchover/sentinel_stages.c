@@ -158,6 +158,11 @@ static void start_failover(struct action *a, const struct model *m, const struct
 	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct failover_record *f = foreign_failover(a, m, g);
 
+	if (f == NULL && s->is_overtaken) { /* the replicas may not have caught up */
+		switchover_abort(a, now_ms, "nothing was changed: another failover interfered");
+		return;
+	}
+
 	steps_done(&s->run, SWITCH_FAILOVER, now_ms);
 	if (f == NULL)
 		return;
@@ -226,7 +231,8 @@ static void wait_for_drain(struct action *a, const struct model *m, const struct
 	s->is_overtaken = foreign_failover(a, m, g) != NULL;
 	if (now_ms > s->run.held_until_ms)
 		switchover_abort(a, now_ms, STEPS_NOT_RENEWED);
-	else if (find_lagging_candidate(a, m, g, now_ms, &count) == NULL && count > 0) {
+	else if ((s->is_overtaken && s->run.offset != FACT_UNKNOWN) ||
+		 (find_lagging_candidate(a, m, g, now_ms, &count) == NULL && count > 0)) {
 		record_synced_replicas(s, m, g);
 		arm(a, m, g, now_ms);
 	} else if (now_ms - s->run.paused_ms > STEPS_DRAIN_MS &&

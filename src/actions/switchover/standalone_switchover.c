@@ -262,6 +262,12 @@ static bool needs_replicaof(const struct standalone_replica *o, const struct nod
 	       (o->sent_ms == 0 || (o->unconfirmed && o->linked_ms == 0 && now_ms >= o->retry_ms));
 }
 
+static bool is_confirmed_replica(const struct node *n)
+{
+	return !node_says_master(n) &&
+	       (n->role_fast_at_ms >= n->link.since_ms || n->info_at_ms >= n->link.since_ms);
+}
+
 static bool next_repoint_command(struct action *a, const struct model *m, int64_t now_ms,
 				 struct action_command *out)
 {
@@ -273,6 +279,9 @@ static bool next_repoint_command(struct action *a, const struct model *m, int64_
 		const struct node *n = model_node(m, o->id);
 
 		if (!needs_replicaof(o, n, now_ms) || a->command_count == ACTION_COMMANDS_MAX)
+			continue;
+		/* Demoting a server that somebody else has promoted would erase its writes. */
+		if (n->id != t->run.old_id && !is_confirmed_replica(n))
 			continue;
 		o->sent_ms = now_ms;
 		o->unconfirmed = false;

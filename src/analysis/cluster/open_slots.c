@@ -193,7 +193,7 @@ bool slots_are_migrating(const struct model *m, const struct deployment *d)
 		if (d->cluster->migrations[i].over_ms == 0)
 			return true;
 	while ((n = model_next_member(m, d->id, &cursor)))
-		if (n->member && n->member->open_count > 0)
+		if (n->member && n->member->open_count > 0 && node_answers(n))
 			return true;
 	return false;
 }

@@ -564,6 +564,9 @@ void app_action_send(struct app *app, struct action *a)
 		app_action_slot(app, a->id)->supervisor = supervisor_new(app, a);
 	else
 		app_action_started(app, a);
+	for (size_t i = 0; a->kind->urgency != URGENCY_NONE && i < APP_ACTIONS_MAX; i++)
+		if (app->actions[i].action != NULL && app->actions[i].action->on.group_id == a->on.group_id)
+			supervisor_end_verification(app->actions[i].supervisor);
 	app_actions_follow(app);
 }
 

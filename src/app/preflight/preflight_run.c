@@ -60,6 +60,8 @@ struct preflight_run {
 	struct operator_lock lock;
 	enum lock_result lock_result;
 	bool has_listed;
+	bool
+	    may_have_lapsed; /* another operator may have missed the lock, so it must be taken again */
 	char rival[LOCK_OPERATOR_BYTES];
 
 	/* Redis does not report a write pause, so a PUBLISH on its own connection tests for one. */
@@ -217,7 +219,6 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 {
 	struct peer *p = owner;
 
-	(void)error;
 	if (state < LINK_UP)
 		return;
 	if (l == p->run->probe) {
@@ -225,9 +226,10 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 		return;
 	}
 	p->has_failed = state != LINK_UP;
-	p->server->refuses_login = state == LINK_AUTH_ERROR;
+	p->server->refuses_login = state == LINK_AUTH_ERROR || error == ERROR_MAXCLIENTS;
 	p->server->login_error = NULL;
 	if (state == LINK_UP) {
+		p->run->may_have_lapsed |= p->has_logged_in;
 		send_name(p);
 		p->has_logged_in = true;
 	} else if (!p->has_logged_in || state == LINK_AUTH_ERROR) {
@@ -245,6 +247,8 @@ static void start_round(struct preflight_run *run)
 
 	run->phase = POLLING;
 	run->lock_result = LOCK_FREE;
+	run->lock.is_held &= !run->may_have_lapsed;
+	run->may_have_lapsed = false;
 	for (struct peer *p = run->peers; p < run->peers + run->count; p++) {
 		const struct node *n = model_node(run->app->model, p->server->id);
 		bool seeks_pause = p == run->master && run->probe_state == PROBE_UNAVAILABLE &&
@@ -307,6 +311,12 @@ static bool decide(struct preflight_run *run, int64_t now_ms)
 	return true;
 }
 
+/* True if redoubt was suspended for so long that its lock may have expired. */
+static bool is_overdue(const struct preflight_run *run)
+{
+	return run->phase != STOPPED && clock_mono_ms() - run->phase_ms > LOCK_EXPIRY_S * 1000 / 2;
+}
+
 static bool awaits_servers(const struct preflight_run *run, int64_t now_ms)
 {
 	if (run->urgency == URGENCY_EMERGENCY && now_ms - run->phase_ms > URGENT_MS)
@@ -326,6 +336,11 @@ static void on_timer(struct ev_loop *loop, ev_timer *t, int events)
 	int64_t now_ms = clock_mono_ms(), interval_ms = run->decided_ms != 0 ? ROUND_MS : RETRY_MS;
 
 	(void)loop, (void)events;
+	if (is_overdue(run)) {
+		run->may_have_lapsed = true;
+		run->phase_ms = now_ms;
+		renew_lock(run);
+	}
 	if (run->phase == STOPPED) {
 		renew_lock(run);
 	} else if (awaits_servers(run, now_ms)) {
@@ -405,7 +420,10 @@ struct preflight_run *preflight_run_new(struct app *app, struct action *a)
 
 const struct preflight_result *preflight_run_result(const struct preflight_run *run)
 {
-	return run->decided_ms != 0 ? &run->result : NULL;
+	if (run->result.verdict == PREFLIGHT_CLEAR &&
+	    (run->decided_ms == 0 || !run->lock.is_held || run->may_have_lapsed || is_overdue(run)))
+		return NULL;
+	return &run->result;
 }
 
 void preflight_run_stop(struct preflight_run *run)

@@ -10,7 +10,7 @@ struct preflight_run;
 
 /* Starts checking the servers in rounds, and calls app_actions_follow after each. */
 struct preflight_run *preflight_run_new(struct app *app, struct action *a);
-/* Returns the latest round's result, with PREFLIGHT_WAIT_MS applied; NULL before the first. */
+/* Returns the latest round's result, with PREFLIGHT_WAIT_MS applied; NULL while there is none. */
 const struct preflight_result *preflight_run_result(const struct preflight_run *run);
 /* Ends the rounds, and keeps the lock. */
 void preflight_run_stop(struct preflight_run *run);

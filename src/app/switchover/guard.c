@@ -177,6 +177,7 @@ static bool is_listening(const struct guard *g)
 static bool is_same_progress(const struct journal_progress *a, const struct journal_progress *b)
 {
 	return a->changed == b->changed && a->restored == b->restored && a->asked == b->asked &&
+	       a->repointed == b->repointed && a->has_saved_demotion == b->has_saved_demotion &&
 	       a->paused == b->paused && a->roles == b->roles &&
 	       a->demotion_queued == b->demotion_queued && a->held == b->held &&
 	       a->saw_two_promoted == b->saw_two_promoted && a->offset == b->offset &&

@@ -79,10 +79,10 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	struct peer *p = owner;
 	bool had_contact = any_is_up(p->run);
 
-	(void)error, (void)reason;
+	(void)reason;
 	p->is_up = state == LINK_UP;
 	if (state >= LINK_UP)
-		p->refuses_login = state == LINK_AUTH_ERROR;
+		p->refuses_login = state == LINK_AUTH_ERROR || error == ERROR_MAXCLIENTS;
 	p->is_refused = link_cause(l) == LINK_CAUSE_REFUSED;
 	if (state == LINK_LOST) /* a change of role closes all connections */
 		p->awaited_until_ms = clock_mono_ms() + p->run->config.timeout_ms;
@@ -146,6 +146,7 @@ static void poll_all(struct recovery_run *run)
 
 static void parse_info(struct recovery_node *n, const struct reply *reply)
 {
+	n->refuses_info = reply->type == REPLY_ERROR;
 	info_reset(&n->info);
 	if (reply->type == REPLY_STRING && info_parse(&n->info, reply->str, reply->len))
 		n->reach = REACH_ANSWERED;

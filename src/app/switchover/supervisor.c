@@ -15,6 +15,7 @@
 #include "app/switchover/recovery_run.h"
 #include "app/preflight/preflight_run.h"
 #include "actions/switchover/rollback.h"
+#include "actions/failover/failover.h"
 
 #define FRESH_MS 2500 /* maximum age of each server's last reply when the action starts */
 /* Contact is lost if no server replies for this long, at 50 polls per second. */
@@ -188,6 +189,8 @@ static void on_decided(bool is_over, void *owner)
 	enum action_stage before = s->action->stage;
 	bool is_complete = s->recovery->result.is_complete;
 
+	s->action->awaits_replicas =
+	    !is_over && is_complete && s->recovery->result.verification == VERIFY_NO_LINK;
 	if (!is_over) {
 		describe_commands(s);
 		describe_progress(s);
@@ -211,6 +214,12 @@ static void on_decided(bool is_over, void *owner)
 	app_actions_follow(app); /* may free s */
 }
 
+void supervisor_end_verification(struct supervisor *s)
+{
+	if (s && s->action->awaits_replicas)
+		on_decided(true, s);
+}
+
 static void start_recovery(struct supervisor *s, enum recovery_purpose purpose)
 {
 	enter(s, RECOVERING);
@@ -227,15 +236,20 @@ static void start_recovery(struct supervisor *s, enum recovery_purpose purpose)
 	describe_progress(s);
 }
 
-/* Lists the servers of a completed failover that has no journal. False for any other action. */
+/* Lists the servers of a completed action that has no journal. False if it replaces no master. */
 static bool plan_verification(struct supervisor *s)
 {
-	const struct node *master = model_node(s->app->model, s->action->new_master_id);
-	const struct group *g = master ? model_group(s->app->model, master->group_id) : NULL;
+	const struct action *a = s->action;
+	const struct model *m = s->app->model;
+	const struct node *master = model_node(m, a->new_master_id);
+	const struct group *g = model_group(m, master ? master->group_id : a->on.group_id);
 
-	if (!g || s->action->kind != &action_failover || s->action->stage != ACTION_VERIFIED)
+	if (!master && g && a->kind->urgency == URGENCY_EMERGENCY)
+		master = model_node(m, g->master_id);
+	if (!g || !master || a->stage != ACTION_VERIFIED)
 		return false;
-	journal_begin(&s->journal, s->app->model, g, master, NULL);
+	journal_begin(&s->journal, m, g, master, NULL);
+	s->journal.progress.asked = a->kind == &action_failover ? UINT64_MAX : 0;
 	find_routes(s, true);
 	return true;
 }
@@ -303,11 +317,11 @@ void supervisor_watch_contact(struct supervisor *s)
 
 void supervisor_report_progress(struct supervisor *s, int demotion_fd)
 {
-	if (!s || !s->guard || (s->phase != RUNNING && s->phase != RECOVERING))
+	if (!s || !s->guard || !s->has_guard_reply || guard_state(s->guard) == GUARD_BUSY)
 		return;
 	const struct switchover *w = s->action->switchover;
 
-	if (w)
+	if (w && s->phase != GUARDING)
 		w->ops->progress(s->action, &s->journal);
 	guard_update(s->guard, &s->journal.progress, w && w->demotion.state == SAFEGUARD_PLACED,
 		     demotion_fd);
@@ -428,6 +442,18 @@ static bool plan_holds(struct supervisor *s)
 	return false;
 }
 
+/* The switchover has changed priorities by now, so its dialog cannot be prepared again. */
+static void recheck_candidate(struct supervisor *s)
+{
+	struct action *a = s->action;
+	const struct group *g = model_group(s->app->model, a->on.group_id);
+
+	if (action_server_was_replaced(a, s->app->model))
+		switchover_abort(a, clock_mono_ms(), "nothing was changed: a server was restarted");
+	else if (g && !failover_successor_fits(a, s->app->model, g))
+		switchover_abort(a, clock_mono_ms(), "nothing was changed: %s", a->blocked);
+}
+
 static void start_action(struct supervisor *s, enum phase phase)
 {
 	if (is_repair(s))
@@ -473,7 +499,11 @@ void supervisor_prepare(struct supervisor *s)
 		else if (s->phase == PREFLIGHT && s->busy_ms != 0)
 			plan_holds(s);
 	} else if (switchover_is_preparing(a)) {
+		bool has_waited = a->switchover->must_wait;
+
 		a->switchover->must_wait = !apply_preflight(s);
+		if (has_waited && !a->switchover->must_wait)
+			recheck_candidate(s);
 		supervisor_check_end(s, before);
 	} else {
 		preflight_run_stop(s->preflight);

@@ -11,7 +11,7 @@
  *               action's knowledge is stale then.
  *
  * Only a graceful switchover and a repair have a journal and a guard. Other actions run UNGUARDED;
- * after a failover, the recovery then only verifies the result. Every function accepts NULL. */
+ * the recovery then only verifies the result. Every function accepts NULL. */
 #ifndef SWITCHOVER_SUPERVISOR_H
 #define SWITCHOVER_SUPERVISOR_H
 
@@ -36,6 +36,8 @@ void supervisor_report_progress(struct supervisor *s, int demotion_fd);
 /* Starts the final check of the servers if the action has just ended after changing something.
  * Until the check is done, the action is put back into its previous stage, `before`. */
 void supervisor_check_end(struct supervisor *s, enum action_stage before);
+/* Ends the action with its current result if it only waits for replicas. May free s. */
+void supervisor_end_verification(struct supervisor *s);
 /* Adds a warning to the dialog if the switchover runs without a guard process or a journal file. */
 void supervisor_describe(const struct supervisor *s);
 /* Cancels the action if it has not sent a command yet. A running action or recovery continues.

@@ -54,6 +54,8 @@ static void fork_delays_only_where_the_role_changes(void **state)
 	expect_verdict(PREFLIGHT_CLEAR, "");
 	server_at(CANDIDATE)->info = &busy;
 	expect_verdict(PREFLIGHT_WAIT, "21002 is rewriting its AOF");
+	server_at(CANDIDATE)->info = NULL;
+	expect_verdict(PREFLIGHT_WAIT, "21002 has not answered");
 }
 
 static void foreign_pause_does_not_delay_an_immediate_failover(void **state)

@@ -50,7 +50,7 @@ struct trial {
 	enum step last;
 	unsigned seed;
 	uint64_t random;
-	bool has_fence, queues_demotion;
+	bool refuses_promotion, has_fence, queues_demotion;
 	unsigned lost_percent, refused_percent;
 	/* Bit masks of settings that cannot be read, or that someone else changed. */
 	uint32_t unreadable, foreign;
@@ -370,6 +370,8 @@ static const char *execute(struct trial *t, int i, const struct action_command *
 	struct servers *w = &t->w;
 
 	if (is_command(c, "REPLICAOF", NULL)) {
+		if (t->refuses_promotion && i == CANDIDATE)
+			return "ERR unknown command";
 		execute_replicaof(t, i, c);
 	} else if (is_command(c, "CONFIG", "SET") || is_command(c, "SENTINEL", "SET")) {
 		if (!set_value(w, i, key_named(c->argv[c->argc - 2]),
@@ -699,6 +701,11 @@ static void contested_epoch_is_no_success(struct trial *t)
 	t->may_stay_incomplete = t->must_stay_incomplete = true;
 }
 
+static void refused_promotion_is_rolled_back(struct trial *t)
+{
+	t->refuses_promotion = true;
+}
+
 static void deliver_late_failover(struct trial *t)
 {
 	request_failover(t, true);
@@ -857,6 +864,7 @@ int main(void)
 	    TEST(foreign_promotion_is_not_rolled_back, STANDALONE, PAUSE, REQUEST_FAILOVER),
 	    TEST(candidate_with_another_master_is_not_promoted, STANDALONE, PAUSE, PAUSE),
 	    TEST(contested_epoch_is_no_success, SENTINELS, STEP_DOWN, STEPS - 1),
+	    TEST(refused_promotion_is_rolled_back, STANDALONE, REQUEST_FAILOVER, REQUEST_FAILOVER),
 	    TEST(rollback_waits_for_a_late_command, SENTINELS, REQUEST_FAILOVER, REQUEST_FAILOVER),
 	    TEST_EVERY_STEP(repair_after_later_failovers_adds_no_master, ALL_KINDS),
 	    TEST_EVERY_STEP(repair_adds_no_master_beside_an_unknown_one, ALL_KINDS),

@@ -123,6 +123,8 @@ static void unconfirmed_replicaof_is_resent(void **state)
 		no_command(&r);
 		r.w.now += 3000;
 		link_up(&r.w, OTHER);
+		no_command(&r); /* somebody may have promoted it meanwhile */
+		role_at(&r, OTHER, ROLE_REPLICA, OLD, 5100);
 		command_is(&r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
 		r.w.now += 100;
 		role_at(&r, OTHER, ROLE_REPLICA, NEW, 5100);
