@@ -61,7 +61,7 @@ complete -c redoubt -l record -r -F -d 'record everything redoubt sees to FILE f
 complete -c redoubt -l record-max -x -d 'keep only the newest SIZE of the recording: bytes, or with K, M or G'
 complete -c redoubt -l no-history -d 'do not keep a history of this session'
 complete -c redoubt -l no-keep-writes -d 'do not keep writes that an old master accepts after a failover'
-complete -c redoubt -l explain -d 'print an incident report from the server logs that follow (- is standard input), exit; also with --events or --format json'
+complete -c redoubt -l explain -d 'print an incident report from the server logs given as arguments (- is standard input), exit; also with --events or --format json'
 complete -c redoubt -l server-logs -r -F -d 'show the time before the start from this server log; repeatable'
 complete -c redoubt -l log-command -x -d 'the same from a command, with {host}, {port} or {name} for each server'
 complete -c redoubt -l replay -r -F -d 'show a recording, on the screen or with --once, --events or --dump'

@@ -342,7 +342,7 @@ static const struct option_info options[] = {
 	{ 0, "no-keep-writes", OPTION_FLAG, NULL, false, AT(no_keep_writes), 0, 0, NULL,
 	  "do not keep writes that an old master accepts after a failover" },
 	{ 0, "explain", OPTION_FLAG, NULL, false, AT(explain), 0, 0, NULL,
-	  "print an incident report from the server logs that follow (- is standard input), exit; also with --events or --format json" },
+	  "print an incident report from the server logs given as arguments (- is standard input), exit; also with --events or --format json" },
 	{ 0, "server-logs", OPTION_SPECIAL, "FILE", false, 0, 0, 0, add_server_logs,
 	  "show the time before the start from this server log; repeatable" },
 	{ 0, "log-command", OPTION_SETTING, "COMMAND", false, 0, 0, 0, NULL,
