@@ -11,6 +11,7 @@
 #define STARTED_TOGETHER_MS 60000
 #define SAME_RESYNC_MS      60000 /* a replica logs its resync when the master has forked */
 #define RETRY_MS            900   /* a replica retries a failed resync after a second */
+#define SUSPICION_MS        60000
 
 /* --- nodes ------------------------------------------------------------------------------------ */
 
@@ -261,6 +262,24 @@ static void keep_first(const struct log_entry **first, const struct log_entry *e
 		*first = e;
 }
 
+/* A Sentinel forgets its flags when it switches masters, so -sdown can be missing. */
+static bool shows_node_is_up(const struct log_entry *e)
+{
+	return e->kind == LOG_FAIL_OVER || e->event == EVENT_SDOWN_OVER ||
+	       e->event == EVENT_CONVERT_TO_SLAVE || e->event == EVENT_PROMOTED_SLAVE;
+}
+
+/* No line reports the end of a suspicion. */
+static void expire_suspicion(struct log_replay *r, const struct node *n)
+{
+	struct logged_outage *o = n ? &r->nodes[n->id].outage : NULL;
+
+	if (o && o->pfail_seq != 0 && !o->odown && r->e->at_ms - o->sdown->at_ms > SUSPICION_MS) {
+		o->sdown = NULL;
+		o->pfail_seq = 0;
+	}
+}
+
 static void note_outage(struct log_replay *r, struct logged_outage *o)
 {
 	const struct log_entry *e = r->e;
@@ -277,7 +296,7 @@ static void note_outage(struct log_replay *r, struct logged_outage *o)
 		log_once(r, EVENT_NODE_FAIL, &o->fail_seq);
 	if (e->kind == LOG_FAIL_OVER && o->fail_seq != 0)
 		log_event(r, EVENT_NODE_FAIL_OVER, r->about, NULL);
-	if (e->kind == LOG_FAIL_OVER || e->event == EVENT_SDOWN_OVER)
+	if (shows_node_is_up(e))
 		*o = (struct logged_outage){0};
 }
 
@@ -285,7 +304,7 @@ static void note_master_state(struct log_replay *r, struct logged_outage *o)
 {
 	if (r->e->kind == LOG_REFUSED)
 		keep_first(&o->refused, r->e);
-	if (r->e->kind == LOG_SYNCED)
+	if (r->e->kind == LOG_SYNCED || (r->e->event == EVENT_SWITCH_MASTER && !o->exit))
 		*o = (struct logged_outage){.fail_seq = o->fail_seq};
 }
 
@@ -310,6 +329,8 @@ static void apply_entry(struct log_replay *r)
 	uint32_t last_id = r->m->last_failover_id;
 	char place[LOG_PLACE_BYTES];
 
+	expire_suspicion(r, r->about);
+	expire_suspicion(r, r->master);
 	log_own_events(r, &r->nodes[r->self->id]);
 	if (r->about)
 		note_outage(r, &r->nodes[r->about->id].outage);

@@ -30,6 +30,12 @@ hint() {
 	echo "${PIPESTATUS[0]}"
 }
 
+# remember_format_1 DAYS_AGO
+remember_format_1() {
+	printf '{"format":1,"targets":{"%s [] ":{"seen_ms":%d000,"members":[{"addr":"%s","kind":"sentinel","id":"%040d","run_id":""}]}}}' \
+		"$TARGET" $(($(date +%s) - $1 * 86400)) "127.0.0.1:${S[1]}" 7 >"$MEMBERS"
+}
+
 # has_stale_entry PORT TARGET
 has_stale_entry() {
 	grep "$1.*stale entry" <<<"$(redoubt --once "$2")"
@@ -85,7 +91,9 @@ check "another server at a remembered address is rejected" wait_screen 'no longe
 check "and not shown" screen_lacks "$(node_row "$NEW" master)"
 quit_screen
 kill_node "${S[1]}"
-sed -i -E "s/(\"seen_ms\":)[0-9]+/\1$(($(date +%s) - 8 * 86400))000/" "$MEMBERS"
+remember_format_1 6
+equal "a file of format 1 is read" $'1\n3' "$(hint)"
+remember_format_1 8
 equal "remembered members expire" $'0\n3' "$(hint)"
 
 # --- standalone replication ---
@@ -100,6 +108,7 @@ wait_check 30 "a full resync is inferred" once_holds '.health == "ok" and (.head
 cli "$NEW" replicaof no one >/dev/null
 cli "$OLD" replicaof 127.0.0.1 "$NEW" >/dev/null
 wait_check 30 "so is a change of master" once_holds ".health == \"ok\" and $(failover inferred "$OLD" "$NEW")" "127.0.0.1:$OLD"
+check "an endpoint is not timed against it" once_holds '.failovers[0].endpoint_followed == null' --endpoint "127.0.0.1:$NEW" "127.0.0.1:$OLD"
 
 # --- cluster ---
 free_ports 6

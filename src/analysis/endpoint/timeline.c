@@ -10,7 +10,7 @@ static struct failover_record *latest_promotion(const struct model *m, const str
 	for (size_t age = 0; (f = failover_recent(m, age)); age++)
 		if (failover_is_of(m, f, g) && failover_replaced_ms(f) != 0 &&
 		    !failover_lost_race(m, f))
-			return f;
+			return f->origin == FAILOVER_OBSERVED ? f : NULL;
 	return NULL;
 }
 

@@ -76,7 +76,7 @@ static const struct pattern {
     {"Slave %a asks for synchronization", LOG_REPLICA_ASKS},
     {"Starting a failover election for epoch %n", LOG_ELECTION},
     {"Successful partial resynchronization with", LOG_SYNCED},
-    {"Taking over the %w (user request", LOG_TAKEOVER},
+    {"Taking %* (user request", LOG_TAKEOVER},
     {"Trying a partial resynchronization (request %i:%n", LOG_SYNC_REQUEST},
     {"Unable to partial resync with %w %a", LOG_SERVES_FULL},
     {"User requested shutdown", LOG_SHUTDOWN},

@@ -276,6 +276,25 @@ static void unknown_text_is_never_shown(void **state)
 	buf_free(&text);
 }
 
+static void an_earlier_outage_is_no_cause(void **state)
+{
+	struct buf text = BUF_INIT;
+	struct result r = {server_logs_new(), NULL};
+
+	(void)state;
+	buf_addstr(&text, "7:X 30 Sep 2025 15:00:00.000 # +sdown master a db1 1\n"
+			  "7:X 30 Sep 2025 15:00:01.000 # +switch-master a db1 1 db2 1\n"
+			  "7:X 30 Sep 2025 15:00:21.000 # +switch-master a db2 1 db1 1\n"
+			  "7:X 30 Sep 2025 15:00:41.000 # +switch-master a db1 1 db2 1\n");
+	assert_true(read_text(r.logs, "a.log", &text));
+	r.m = model_from_logs(r.logs);
+	assert_int_equal(model_failover_count(r.m), 3);
+	assert_int_equal(model_failover_at(r.m, 0)->cause, CAUSE_CRASH);
+	assert_int_equal(model_failover_at(r.m, 2)->cause, CAUSE_UNKNOWN);
+	buf_free(&text);
+	result_free(r);
+}
+
 static void encodings_and_unusable_files(void **state)
 {
 	struct buf text = BUF_INIT;
@@ -335,6 +354,7 @@ int main(void)
 	    cmocka_unit_test(all_forms_give_the_same_incident),
 	    cmocka_unit_test(clocks_are_aligned),
 	    cmocka_unit_test(unknown_text_is_never_shown),
+	    cmocka_unit_test(an_earlier_outage_is_no_cause),
 	    cmocka_unit_test(encodings_and_unusable_files),
 	    cmocka_unit_test(the_newest_entries_are_kept),
 	    cmocka_unit_test(only_plain_hosts_enter_a_command),
