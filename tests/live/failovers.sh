@@ -209,7 +209,7 @@ def ms: (sub("\\.[0-9]+Z$"; "Z") | fromdate * 1000) +
 def said($event; $by; $rest): [$log[] |
 	select(.event == $event and ($by == "" or .by == $by) and (.rest | startswith($rest))) | .at];
 def nearest($to): if length == 0 then null else min_by(. - $to | fabs) end;
-.deployments[0].failovers as $all |
+[.deployments[0].failovers[] | select(.origin == "observed")] as $all |
 if ($all | length) == 0 then "null no-record \($round)" else
 $all[] | . as $f | (.time | ms) as $begin |
 (.phases | map({ key: .phase, value: ($begin + .at_ms) }) | from_entries) as $phase |
@@ -245,7 +245,7 @@ def leads($event): said($event; $f.leader; "");
 
 # The record with the new master, as the log names it; and the time in which nobody took writes.
 compare_outcome() {
-	jq -r --arg new "$1" '.deployments[0].failovers | map(select(.aborted | not)) |
+	jq -r --arg new "$1" '.deployments[0].failovers | map(select(.origin == "observed" and (.aborted | not))) |
 		if length == 1 and .[0].new_master == $new then "ok \(.[0].unwritable_ms) \(.[0].total_ms)"
 		else "\(length) records, \(map(.new_master) | join(" "))" end' "$WORK/replayed.json"
 }
