@@ -67,7 +67,8 @@ opens() {
 	wait_for 60 "the dashboard" shows_dashboard
 }
 check "dashboard: a node of the tree" opens 'j Enter' "$NODE_SCREEN"
-check "topology: details, then the node" opens '2 j Enter Enter' "$NODE_SCREEN"
+check "map: the node" opens '2 j Enter' "$NODE_SCREEN"
+check "topology: details, then the node" opens '2 b j Enter Enter' "$NODE_SCREEN"
 check "replication: the replica" opens '3 j Enter' "^┌ Node  127.0.0.1:$R"
 # A set that had settled before redoubt came has no event yet.
 scli "${PORTS[2]}" sentinel set mymaster parallel-syncs 1 >/dev/null

@@ -208,6 +208,7 @@ UNIT_TESTS += \
 	tests/unit/views/replication/test_replication_view \
 	tests/unit/views/slots/test_slots_view \
 	tests/unit/views/frame/test_timeline \
+	tests/unit/views/topology/test_map \
 	tests/unit/views/topology/test_topology_view \
 	tests/unit/views/test_production_names \
 	tests/unit/views/test_views
