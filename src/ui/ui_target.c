@@ -10,6 +10,7 @@
 #include "model/replication/second_master.h"
 #include "analysis/status_line/headline.h"
 #include "ui/ui_private.h"
+#include "analysis/reach/partial_view.h"
 
 #define ADVICE_GRACE_MS 5000
 
@@ -43,6 +44,9 @@ static const struct group *advised_group(const struct ui *ui, uint32_t deploymen
 		return NULL;
 	health_deployment(m, d, now_ms, &v);
 	headline_of(m, d, &v, now_ms, false, &h);
+	/* Nothing is advised on a partial view, but an operator who proceeds means the failed master. */
+	if (key == HEADLINE_FAILOVER && v.health == HEALTH_CRITICAL && view_is_partial(m, d, NULL))
+		h.key = key;
 	if (h.key != key && !earlier)
 		return NULL;
 	if (h.key != key)

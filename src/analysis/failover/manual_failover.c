@@ -6,6 +6,7 @@
 #include "analysis/failover/successor.h"
 #include "analysis/health/advice_check.h"
 #include "analysis/health/peer_report.h"
+#include "analysis/reach/partial_view.h"
 
 #define SILENT_MS 2000
 
@@ -229,7 +230,9 @@ void manual_failover_advice(const struct model *m, const struct deployment *d, i
 	out[0] = '\0';
 	cluster_votes_of(m, d, NULL, &votes);
 	if (votes.up < votes.needed) {
-		text_format(out, size, "Start them");
+		text_format(out, size, "%s",
+			    view_is_partial(m, d, NULL) ? "They may only be cut off"
+							: "Start them");
 		if (manual_failover_count_shards(m, d, NULL, &first) > 0)
 			offer_mode(m, d, CLUSTER_TAKEOVER, now_ms, out, size);
 		return;
