@@ -60,16 +60,15 @@ class Checker:
         events = [json.loads(line) for line in self.run("--replay", path, "--events").splitlines()]
         if path.stem not in QUIET:
             self.check(path.name, "event", events)
-        times = sorted({event["time"] for event in events})
+        # An inferred event is older than the recording.
+        times = sorted({event["time"] for event in events if event["event"] != "+before"})
         moments = times[:: len(times) // MOMENTS + 1]
         snapshots = [self.run("--replay", path, "--once", "--at", moment) for moment in moments]
         snapshots.append(self.run("--replay", path, "--once"))
         self.check(path.name, "snapshot", [json.loads(text) for text in snapshots])
 
     def logs(self, directory):
-        explanation = json.loads(self.run("--explain", *directory.iterdir()))
-        self.check(directory.name, "explanation", [explanation])
-        self.check(directory.name, "failover", explanation["deployments"][0]["failovers"])
+        self.check(directory.name, "explanation", [json.loads(self.run("--explain", *directory.iterdir()))])
 
     def sources(self, files):
         """No recording has every object: each field that the program can print has its place as well."""
