@@ -109,6 +109,13 @@ cli "$NEW" replicaof no one >/dev/null
 cli "$OLD" replicaof 127.0.0.1 "$NEW" >/dev/null
 wait_check 30 "so is a change of master" once_holds ".health == \"ok\" and $(failover inferred "$OLD" "$NEW")" "127.0.0.1:$OLD"
 check "an endpoint is not timed against it" once_holds '.failovers[0].endpoint_followed == null' --endpoint "127.0.0.1:$NEW" "127.0.0.1:$OLD"
+REMEMBERS=1 screen_redoubt 80x24 "127.0.0.1:$OLD"
+wait_for 30 "the members are remembered" grep -q "127.0.0.1:$NEW" "$MEMBERS"
+quit_screen
+kill_node "$OLD"
+REMEMBERS=1 screen_redoubt 80x24 --record "$WORK/standalone.rec" "127.0.0.1:$OLD"
+wait_check 30 "a dead target is no master of its own" recording_holds "$WORK/standalone.rec" "[.masters[].addr] == [$NEW | address]"
+quit_screen
 
 # --- cluster ---
 free_ports 6

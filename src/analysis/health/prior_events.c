@@ -48,7 +48,8 @@ static int64_t restarted_ms(const struct model *m, const struct node *n, struct 
 	const struct node *master = model_node(m, n->upstream_id);
 	int64_t at_ms = node_started_ms(n);
 	int64_t later_ms = at_ms - (n->is_sentinel ? first.sentinel_ms : first.any_ms);
-	bool has_relinked = master && (node_was_promoted(master) || node_served_resync(master));
+	bool has_relinked = master && (node_was_promoted(master) || node_served_resync(master) ||
+				       master->info.sync_partial_ok > 0);
 
 	return later_ms >= (has_relinked ? RELINKED_MS : STARTED_TOGETHER_MS) ? at_ms : 0;
 }
@@ -126,8 +127,12 @@ static void add_event(struct findings *f, struct prior_event p, const char *verb
 	const char *addr = pool_take(f->strings, endpoint_format(&p.node->addr, text));
 	int64_t wall_ms = model_wall_ms(f->m, p.at_ms);
 
-	text_format(detail, sizeof(detail), "%s %s %s (inferred)", verb, failover_time_word(origin),
-		    clock_format_hms(wall_ms, time));
+	if (origin == FAILOVER_INFERRED)
+		text_format(detail, sizeof(detail), "%s at %s (inferred)", verb,
+			    clock_format_hms(wall_ms, time));
+	else
+		text_format(detail, sizeof(detail), "%s %s (inferred)", verb,
+			    origin == FAILOVER_INFERRED_BEFORE ? "earlier" : "later");
 	f->sources[f->count] = (struct event_source){"redoubt", p.at_ms};
 	f->events[f->count] = (struct event){.kind = EVENT_BEFORE,
 					     .severity = event_kind_info(EVENT_BEFORE)->severity,
@@ -251,6 +256,24 @@ static void insert_findings(struct model *m, const struct deployment *d)
 	free(f.sources);
 }
 
+/*
+ * Nobody lists a dead node of standalone replication, so a dead target would pass for a master of
+ * its own. Without a configured section, it is in the deployment only as a remembered member.
+ */
+static void place_dead_target(struct model *m, struct deployment *d)
+{
+	for (size_t i = 0; d->kind == KIND_REPLICATION && !d->named && d->group_count == 2 && i < 2;
+	     i++) {
+		struct node *n = node_get(m, d->groups[i]->master_id);
+
+		if (n && n->is_target && n->info_at_ms == 0 && d->groups[i]->member_count == 1) {
+			n->listed_by = d->groups[1 - i]->master_id;
+			deployment_regroup(m, d);
+			m->changed |= TOPIC_TOPOLOGY;
+		}
+	}
+}
+
 /* A snapshot does not last SETTLED_MS. */
 static bool has_all_replies(const struct model *m, const struct deployment *d)
 {
@@ -279,6 +302,7 @@ void prior_events_log(struct model *m, struct deployment *d)
 		return;
 	d->past_told = true;
 	m->scope = d->profile;
+	place_dead_target(m, d);
 	history_import_resolve(m, d);
 	insert_findings(m, d);
 }

@@ -51,7 +51,7 @@ bool failover_is_inferred(const struct failover_record *f)
 	return f->origin >= FAILOVER_INFERRED;
 }
 
-const char *failover_time_word(enum failover_origin origin)
+static const char *failover_time_word(enum failover_origin origin)
 {
 	return origin == FAILOVER_INFERRED_BEFORE ? "before" : origin == FAILOVER_INFERRED_AFTER ? "after" : "at";
 }

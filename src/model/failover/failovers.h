@@ -237,7 +237,6 @@ const char *failover_step_name(enum failover_step s);
 const char *failover_step_words(const struct failover_record *f, enum failover_step s);
 bool failover_end_is_unknown(const struct failover_record *f);
 bool failover_is_inferred(const struct failover_record *f);
-const char *failover_time_word(enum failover_origin origin); /* at before after */
 const char *failover_cause_name(enum failover_cause c); /* unknown crash manual redoubt */
 enum old_fate failover_old_fate(const struct failover_record *f);
 const char *old_fate_name(enum old_fate fate); /* "" down crash hang partition password refused */
