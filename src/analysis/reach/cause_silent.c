@@ -283,14 +283,17 @@ static void mark_if_apart(const struct silence *w, size_t i)
 
 static bool is_healing(const struct cause_search *s)
 {
-	bool was_silent = false, has_resumed = false, is_awaited = false;
+	int64_t named_ms = 0;
+	bool has_resumed = false, is_awaited = false;
 
 	for (size_t i = 0; i < s->d->logged_cause_count; i++)
-		was_silent |= s->d->logged_causes[i].kind <= ROOT_HOST_DOWN;
-	for (size_t i = 0; was_silent && i < s->d->member_count; i++) {
+		if (s->d->logged_causes[i].kind <= ROOT_HOST_DOWN)
+			keep_earliest(&named_ms, s->d->logged_causes[i].first_ms);
+	for (size_t i = 0; named_ms != 0 && i < s->d->member_count; i++) {
 		const struct node *n = member_at(s->m, s->d, i);
 
 		has_resumed |= n->link.state == LINK_UP && n->link.resumed_ms == n->link.since_ms &&
+			       n->link.resumed_ms > named_ms &&
 			       s->m->now_ms - n->link.resumed_ms < SAME_FAULT_MS;
 		is_awaited |=
 		    n->link.cause != LINK_CAUSE_REFUSED && (n->link.lost_ms != 0 || n->said_down);

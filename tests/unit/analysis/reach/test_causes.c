@@ -284,6 +284,20 @@ static void healing_partition_gets_no_urgent_advice(void **state)
 	world_end(&n.w);
 }
 
+static void earlier_reconnection_is_no_healing(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	link_state(&n.w, server(&n, 1, true), LINK_FAILED, "no connection within 2 s");
+	lose_host(&n, 2);
+	run(&n, 3);
+	link_state(&n.w, server(&n, 1, true), LINK_UP, NULL);
+	run(&n, 4);
+	assert_has(line_of(&n.w).text, "host " C " is down");
+	world_end(&n.w);
+}
+
 /* Until a new connection has had time to fail, a dead host looks like hung processes. */
 static void silence_of_a_whole_host_is_no_hang_at_first(void **state)
 {
@@ -337,6 +351,7 @@ int main(void)
 	    cmocka_unit_test(only_refused_connections_justify_urgent_advice),
 	    cmocka_unit_test(healing_partition_gets_no_urgent_advice),
 	    cmocka_unit_test(silence_of_a_whole_host_is_no_hang_at_first),
+	    cmocka_unit_test(earlier_reconnection_is_no_healing),
 	    cmocka_unit_test(master_of_a_majority_is_never_to_be_replaced),
 	};
 
