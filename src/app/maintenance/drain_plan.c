@@ -37,7 +37,7 @@ static enum deployment_kind drain_kind(const struct app *app,
  * server's own failover command suffices. */
 bool drain_choose_graceful(const struct app *app, struct action *a)
 {
-	bool overrides = a->worse[0] && app->options->anyway;
+	bool overrides = app->options->anyway;
 
 	if (overrides)
 		action_insist(a, app->model, clock_mono_ms());
