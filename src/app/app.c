@@ -42,11 +42,12 @@ void app_redraw(struct app *app)
 
 void app_say_trouble(struct app *app, const char *what, const char *why)
 {
+	const char *colon = why[0] != '\0' ? ": " : "";
 	if (app->options->mode == RUN_SERVE) {
-		fprintf(stderr, "redoubt: %s: %s\n", what, why);
+		fprintf(stderr, "redoubt: %s%s%s\n", what, colon, why);
 		return;
 	}
-	app_notice(app, HEALTH_WARNING, "%s: %s", what, why);
+	app_notice(app, HEALTH_WARNING, "%s%s%s", what, colon, why);
 	app->notice_until_ms = clock_mono_ms() + TROUBLE_MS;
 }
 

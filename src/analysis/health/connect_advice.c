@@ -35,8 +35,8 @@ const char *connect_advice(const struct model *m, const struct node *n)
 		return login_advice(node_role(m, n), link->error == ERROR_NOAUTH);
 	if (tls_advice[link->cause])
 		return tls_advice[link->cause];
-	if (!n->is_target || link->error != ERROR_OTHER || endpoint_is_unix(&n->addr) ||
-	    model_deployment(m, n->deployment_id)->complete_ms != 0)
+	if (!n->is_target || link->cause == LINK_CAUSE_PROXY || link->error != ERROR_OTHER ||
+	    endpoint_is_unix(&n->addr) || model_deployment(m, n->deployment_id)->complete_ms != 0)
 		return "";
 	return link->cause == LINK_CAUSE_REFUSED || link->state == LINK_PROTOCOL
 		   ? "check the server and its port: HOST:PORT, or -h HOST -p PORT"

@@ -125,6 +125,18 @@ static void describe_own_loss(const struct root_cause *c, struct cause_text *t)
 	}
 }
 
+/* An error from the proxy, such as an expired login, is more specific than any network advice. */
+static void advise_on_proxy_error(const struct model *m, const struct root_cause *c,
+				  struct cause_text *t)
+{
+	const struct node *n = model_node(m, c->subject.node_ids[0]);
+
+	if (c->kind != ROOT_REDOUBT_CUT_OFF || !n || n->link.cause != LINK_CAUSE_PROXY)
+		return;
+	PUT(t->todo, "fix %s", n->link.reason);
+	t->todo_brief = "fix the port-forward";
+}
+
 static const char *brief_advice(const struct root_cause *c)
 {
 	if (c->kind <= ROOT_HOST_DOWN)
@@ -174,6 +186,7 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 		describe_own_loss(c, out);
 	}
 	out->todo_brief = brief_advice(c);
+	advise_on_proxy_error(s->m, c, out);
 	PUT(out->full, "%s", out->brief);
 	if (c->since_ms != 0 && !s->without_ages && s->now_ms >= c->since_ms)
 		ADD(out->full, " for %s", units_age(s->now_ms - c->since_ms, age));

@@ -155,7 +155,8 @@ static bool report_no_reply(struct headline_ctx *t, const struct node *n)
 		return true;
 	peer_report_of(t->m, n, &others);
 	if (t->now_ms - n->link.lost_ms >= PEERS_NOTICE_MS && others.state == PEER_REPORT_UP)
-		return headline_format(t, LINE_LOST_HERE);
+		return headline_format(t, n->link.cause == LINK_CAUSE_PROXY ? LINE_LOST_AT_PROXY
+									    : LINE_LOST_HERE);
 	if (t->d->kind == KIND_REPLICATION)
 		headline_offer_failover(t, "promote {next}");
 	return headline_format(t, LINE_LOST);

@@ -77,6 +77,7 @@ NO_MASTER(REPLICAS_SOME, ARE_DOWN, ", {needed} without a promotable replica")
 NO_ANSWER(LOST, .brief = FROM, .more = ": {reason}")
 NO_ANSWER(LOST_HERE, .brief = FROM ", but others reach it", .more = ": {reason}",
 	  .todo = "check the network from here to {node}")
+NO_ANSWER(LOST_AT_PROXY, .brief = FROM ", but others reach it", .todo = "fix {reason}")
 NO_ANSWER(HANGS, .brief = "{node} hangs{for}",
 	  .text = "master {node} hangs{for}; its replicas are still linked to it",
 	  .todo = "wait, or stop it before you promote")

@@ -138,7 +138,7 @@ static void apply_file(void *data)
 	if (!r->has_changed)
 		return;
 	if (r->parsed.warning[0] && strcmp(r->parsed.warning, w->file.warning) != 0)
-		app_say_trouble(w->app, "warning", r->parsed.warning);
+		app_say_trouble(w->app, r->parsed.warning, "");
 	drop_targets(w, &r->parsed);
 	inventory_done(&w->file);
 	w->file = r->parsed;

@@ -47,10 +47,12 @@ static void fail_with_proxy_error(struct link *l, const char *why)
 {
 	char text[REASON_BYTES];
 
-	if (l->socks->message[0]) /* it names its own source */
+	if (l->socks->message[0]) { /* it names its own source */
 		text_format(text, sizeof(text), "%s", why);
-	else
+		l->stream.cause = LINK_CAUSE_PROXY;
+	} else {
 		link_proxy_reason(l, why, text);
+	}
 	link_drop(l, LINK_FAILED, ERROR_OTHER, text);
 }
 

@@ -46,7 +46,8 @@ def bitnami():
                   container("metrics", {"metrics": 9121})]
     return [secret("cache-redis", "redis-password"),
             service("cache-redis", labels, {6379: 6379, 26379: 26379}),
-            service("cache-redis-master", {K + "name": "redis", K + "instance": "cache", "isMaster": "true"}, {6379: 6379}),
+            service("cache-redis-master", {K + "name": "redis", K + "instance": "cache", "isMaster": "true"},
+                    {6379: 6379}),
             *pods("cache-redis-node", labels, containers, subdomain="cache-redis-headless",
                   volumes=[{"name": "redis-password", "secret": {"secretName": "cache-redis"}}])]
 

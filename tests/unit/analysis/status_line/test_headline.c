@@ -264,6 +264,26 @@ static void master_reached_by_peers_advises_network_check(void **state)
 	world_end(&w);
 }
 
+static void proxy_error_replaces_network_advice(void **state)
+{
+	struct world w = sentinel_world();
+	struct link_facts facts = {.state = LINK_FAILED, .cause = LINK_CAUSE_PROXY};
+	struct observation o = observe(&w, ASK_LINK, id_at(&w, 21001));
+
+	(void)state;
+	o.u.link = &facts;
+	o.error = ERROR_OTHER;
+	o.text = "kubectl: Unauthorized";
+	apply(&w, &o);
+	for (int i = 0; i < 8; i++) {
+		tick(&w, 1000);
+		for (int port = 26001; port <= 26003; port++)
+			masters(&w, port, 21001, 0, 0);
+	}
+	assert_has(rendered(&w, true), "| fix kubectl: Unauthorized");
+	world_end(&w);
+}
+
 static void report_master_down(struct world *w, int sentinel)
 {
 	struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER | SFLAG_S_DOWN);
@@ -810,6 +830,7 @@ int main(void)
 	    cmocka_unit_test(returning_old_master_is_reported_as_second_master),
 	    cmocka_unit_test(empty_restart_offers_failover_to_replica_with_data),
 	    cmocka_unit_test(master_reached_by_peers_advises_network_check),
+	    cmocka_unit_test(proxy_error_replaces_network_advice),
 	    cmocka_unit_test(lost_quorum_offers_manual_failover),
 	    cmocka_unit_test(loss_of_all_sentinels_blocks_failover),
 	    cmocka_unit_test(master_failure_is_detected_without_sentinels),
