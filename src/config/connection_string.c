@@ -198,22 +198,22 @@ static bool decode_unless_set(char **secret, const char *text, const char *what,
 }
 
 /* A word without a colon is the password, as in redis-cli, unless an option has set that. Beside
- * such an option, a second password is the Sentinels', as in go-redis. */
+ * such an option, a second password is the Sentinels', in go-redis's form. */
 static bool parse_credentials(struct connection_string *c, struct shared_settings *s, char *text,
 			      struct buf *err)
 {
 	const char *password = cut(text, ':');
-	bool is_second = password && password[0] && s->password;
+	bool is_second = password && password[0] && s->password && s->names_master;
 	char **user = is_second ? &c->sentinel_user : &s->user;
 
 	if (!password)
 		return !text[0] || decode_unless_set(s->password ? user : &s->password, text,
 						     "user name or password", err);
-	c->ignores_option |= is_second && c->sentinel_password;
+	c->ignores_option |= is_second
+				 ? c->sentinel_password != NULL
+				 : password[0] && s->password && strcmp(password, s->password) != 0;
 	if (text[0] && !decode_unless_set(user, text, "user name", err))
 		return false;
-	if (is_second && text[0] && !s->names_master && !s->user)
-		s->user = mem_strdup(*user);
 	return (!text[0] && !password[0]) ||
 	       decode_unless_set(is_second ? &c->sentinel_password : &s->password, password,
 				 "password", err);

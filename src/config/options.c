@@ -486,10 +486,15 @@ static void wipe(char *text)
 	memset(text, '*', strlen(text));
 }
 
+static bool is_pass_option(const char *arg)
+{
+	return strcmp(arg, "-a") == 0 || strcmp(arg, "--pass") == 0 || strncmp(arg, "--pass=", 7) == 0;
+}
+
 /* No password stays in the process list, even in the arguments after an error. */
 static void wipe_unread(const char *previous, char *arg)
 {
-	if (strcmp(previous, "-a") == 0 || strcmp(previous, "--pass") == 0)
+	if (is_pass_option(previous))
 		wipe(arg);
 	else if (strncmp(arg, "-a", 2) == 0)
 		wipe(arg + 2);
@@ -514,10 +519,14 @@ static bool parse_option(struct options *o, int argc, char **argv, int *i, struc
 		value = arg + len + 1;
 	else if (!is_long && arg[2] != '\0')
 		value = arg + 2;
+	if (!is_long && info->special == set_pass && value != NULL) { /* -askpass is no password */
+		wipe(argv[*i] + 2);
+		return fail(err, arg, len, "needs a space before the password");
+	}
 	if (info->value_name == NULL && value != NULL)
 		return fail(err, arg, len, "takes no value");
 	if (info->value_name != NULL && value == NULL && !info->value_optional) {
-		if (*i + 1 >= argc)
+		if (*i + 1 >= argc || (info->special != set_pass && is_pass_option(argv[*i + 1])))
 			return fail(err, arg, len, "needs a value");
 		value = argv[++*i];
 	}
@@ -655,6 +664,8 @@ static bool check_together(const struct options *o, struct buf *err)
 		return false;
 	if (o->mode == RUN_SERVE && o->replay_file != NULL)
 		buf_addstr(err, "--serve: cannot be used with --replay");
+	else if (o->cli.password != NULL && (o->cli.pass_file != NULL || o->askpass))
+		buf_addstr(err, "--pass: cannot be used with --pass-file or --askpass");
 	else if (o->probe && o->read_only)
 		buf_addstr(err, "--probe: writes, which --read-only forbids");
 	else if (o->probe && o->mode == RUN_DUMP)

@@ -72,6 +72,14 @@ static bool default_target_listens(void)
 	       listens_on(&(struct endpoint){.host = "127.0.0.1", .port = DEFAULT_PORT});
 }
 
+/* A check of the local server must not turn to other servers when that one is down. */
+static bool uses_all_by_default(const struct options *o)
+{
+	if (o->config.deployment_count == 0 || !o->config.deployments[0].is_system_wide)
+		return true;
+	return o->mode == RUN_SCREEN && !o->cli_option && !default_target_listens();
+}
+
 /* --- names ------------------------------------------------------------------------------------ */
 
 static bool may_be_host(const struct settings *cli, const char *name)
@@ -135,10 +143,13 @@ static void select_deployments(struct options *o, struct buf *err)
 	o->selects_by_name = by_targets || o->deployments.count > 0;
 	if (o->selects_by_name && o->cli.target_count > 0)
 		buf_addstr(err, "--deployment: takes no targets, it has its own");
-	if (!o->selects_by_name && o->cli.target_count == 0 &&
-	    !(c->deployment_count > 0 && c->deployments[0].is_system_wide &&
-	      default_target_listens()))
+	if (!o->selects_by_name && o->cli.target_count == 0 && uses_all_by_default(o)) {
+		if (c->deployment_count > 1 && o->mode != RUN_KEPT &&
+		    (o->cli.password || o->cli.pass_file || o->cli.sentinel_pass_file))
+			buf_addstr(err, "the password would be sent to every deployment: add "
+					"--deployment NAME");
 		return;
+	}
 	for (size_t i = 0; i < c->deployment_count; i++)
 		c->deployments[i].is_excluded = true;
 	include(c, &o->deployments, err);

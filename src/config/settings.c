@@ -373,6 +373,11 @@ static bool both_start_with(const char *a, const char *b, const char *prefix)
 
 void settings_unset(struct settings *s, const char *name)
 {
+	for (size_t i = 0; strncmp(name, "pass", 4) == 0 && i < s->target_count; i++) {
+		struct target t = { .addr = s->targets[i].addr, .tls = s->targets[i].tls };
+		target_done(&s->targets[i]);
+		s->targets[i] = t;
+	}
 	if (strcmp(name, "map") == 0)
 		s->map.count = 0;
 	if (strcmp(name, "endpoint") == 0)

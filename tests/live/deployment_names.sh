@@ -31,6 +31,7 @@ completions() {
 
 on_bastion true 2>/dev/null || skip_all "no mount namespace"
 equal "the system-wide file serves a user without a file" "1 2 3" "$(targets)"
+equal "but a check of the local server stays local" none "none$(targets --once)"
 equal "a name selects a deployment" 2 "$(targets staging)"
 equal "which is read-only, but has no other setting of the service" "read-only = yes" "$(grep 'only = yes\|service.log' "$WORK/out")"
 equal "a name that is also a host stays a host" cache:6379 "$(targets cache)"

@@ -27,7 +27,8 @@ static int write_config(void **state)
 	setenv("HOME", "/home/u", 1);
 	dprintf(fd, "[deployment one]\ntargets = a\npassword = Sekr3t\nsentinel-pass-command = "
 		    "get\nmap = x=y\n"
-		    "[deployment two]\ntargets = b\npass-command = get 'a b'\ncacert = ~/ca\n");
+		    "[deployment two]\ntargets = redis://app:Sekr3t@b\npass-command = get 'a "
+		    "b'\ncacert = ~/ca\n");
 	return close(fd);
 }
 
@@ -65,7 +66,7 @@ static void options_of_redis_cli_name_a_target(void **state)
 	(void)state;
 	expect("-p 7 -h one -n 2 -a Sekr3t", "targets = one:7\npassword = *", NULL);
 	expect("-h ::1 -p 7 --pass=Sekr3t", "targets = [::1]:7\npassword = *", NULL);
-	expect("-p7 -aSekr3t", "targets = 127.0.0.1:7\npassword = *", NULL);
+	expect("-p7 -a Sekr3t", "targets = 127.0.0.1:7\npassword = *", NULL);
 	expect("-s ~/sock --pass a,pass=Sekr3t", "targets = unix:///home/u/sock\n", NULL);
 	expect("-u rediss://Sekr3t@h/1", "targets = rediss://:******@h:6379\n", NULL);
 }
@@ -75,6 +76,11 @@ static void no_host_or_password_is_dropped_silently(void **state)
 	(void)state;
 	expect("-h a -h b -a Sekr3t", "-h: can be given once", NULL);
 	expect("--ok-to-stop a --ok-to-stop b", "can be given once", NULL);
+	expect("--user -a Sekr3t -h h", "--user: needs a value", NULL);
+	expect("--pass-file --pass=Sekr3t", "needs a value", NULL);
+	expect("h -aSekr3t", "needs a space", NULL);
+	expect("h -a Sekr3t --pass-file f", "cannot be used with", NULL);
+	expect("redis://:other@h?password=Sekr3t", "is ignored", "sentinel-password");
 	expect("h -p 7", "-p: applies only to -h", NULL);
 	expect("-h h:1 -p 2", "-p: differs", NULL);
 	expect("redis://h?sentinelAuth=Sekr3t", "is ignored", NULL);
@@ -106,6 +112,8 @@ static void options_override_the_file(void **state)
 	expect("--deployment one --pass-file=~/p", "pass-file = /home/u/p\n", "password =");
 	expect("--deployment one --map x=z --map v=w", "map = x=z\nmap = v=w\n", "x=y");
 	expect("--deployment two -a Sekr3t", "password = *", "pass-command");
+	expect("--deployment two -a Sekr3t", "targets = b:6379", NULL);
+	expect("-a Sekr3t", "add --deployment", NULL);
 	expect("--tls", "ca\ntls = yes\n", NULL);
 }
 
