@@ -180,6 +180,14 @@ static void add_subject(struct silence *w, size_t i, enum root_kind kind, struct
 		cause_side_add(&c->subject, n);
 }
 
+static bool had_more_silent_hosts(const struct deployment *d, size_t count)
+{
+	for (size_t i = 0; i < d->logged_cause_count; i++)
+		if (d->logged_causes[i].kind <= ROOT_HOST_DOWN && d->logged_causes[i].size > count)
+			return true;
+	return false;
+}
+
 /* Adds one cause for all members of that kind. Names their hosts if those are wholly affected. */
 static void fold(struct silence *w, const enum root_kind *kinds, enum root_kind kind)
 {
@@ -200,6 +208,11 @@ static void fold(struct silence *w, const enum root_kind *kinds, enum root_kind 
 	}
 	hosts = cause_side_of_hosts(s, chosen);
 	free(chosen);
+	/* The servers may reach each other again before redoubt reaches any of them. */
+	s->out->is_healing |=
+	    kind == ROOT_HOST_DOWN && hosts.count > 0 && had_more_silent_hosts(s->d, hosts.count);
+	if (s->out->is_healing)
+		return;
 	if (hosts.count == 0 || (is_early && kind != ROOT_PROCESS_DOWN)) {
 		s->out->is_pending |= hosts.count > 0 && kind == ROOT_HOST_DOWN;
 		return;

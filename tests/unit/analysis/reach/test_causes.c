@@ -284,6 +284,22 @@ static void healing_partition_gets_no_urgent_advice(void **state)
 	world_end(&n.w);
 }
 
+static void rest_of_a_healing_fault_is_named_only_if_it_lasts(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	lose_host(&n, 0);
+	lose_host(&n, 1);
+	run(&n, 12);
+	n.lost_ms[2][1][1] = 0;
+	run(&n, 2);
+	assert_int_equal(causes(&n)->count, 0);
+	run(&n, 12);
+	assert_has(line_of(&n.w).text, "host " A " is down");
+	world_end(&n.w);
+}
+
 static void earlier_reconnection_is_no_healing(void **state)
 {
 	struct net n = net_new();
@@ -352,6 +368,7 @@ int main(void)
 	    cmocka_unit_test(healing_partition_gets_no_urgent_advice),
 	    cmocka_unit_test(silence_of_a_whole_host_is_no_hang_at_first),
 	    cmocka_unit_test(earlier_reconnection_is_no_healing),
+	    cmocka_unit_test(rest_of_a_healing_fault_is_named_only_if_it_lasts),
 	    cmocka_unit_test(master_of_a_majority_is_never_to_be_replaced),
 	};
 
