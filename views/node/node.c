@@ -18,6 +18,7 @@
 #include "views/node/node_private.h"
 #include "views/series_graph.h"
 
+#define TITLE_EXTRA 8  /* columns of the body that the headline in the frame cannot use */
 #define WRAPPED_MAX 40 /* lines of one text: enough for the longest addresses */
 #define TWO_COLUMNS   72 /* facts beside graphs */
 #define TALL_ROWS 18 /* from which a dashboard pane lists more facts beside its graphs */
@@ -284,7 +285,9 @@ static int draw_head(const struct pane *p, int y, const struct node_view *s, int
 static int draw_all(const struct pane *p, const struct node_view *s, int top, int width, int height,
 		    bool named, enum graph_style style)
 {
-	int head = draw_head(p, -top, s, width, named) - s->brief, facts, graphs, left;
+	bool is_cut = !s->brief && text_width(s->facts.headline) > width - TITLE_EXTRA;
+	int address = is_cut ? text_wrap_draw(p, -top, 0, width, WRAPPED_MAX, STYLE_STRONG, s->facts.address) : 0;
+	int head = address + draw_head(p, address - top, s, width, named) - s->brief, facts, graphs, left;
 	struct pane beside;
 
 	if (width < (s->brief ? TWO_COLUMNS_BRIEF : TWO_COLUMNS)) {

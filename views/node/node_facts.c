@@ -279,8 +279,8 @@ static void add_refusals(struct node_facts *f, const struct view_context *c, con
 /* The name and the address; only the address if the name is its beginning or its end. */
 static void fill_headline(struct node_facts *f, const struct model *m, const struct node *n)
 {
-	char addr[ENDPOINT_TEXT_BYTES];
-	const char *name = node_short_name(m, n), *within = strstr(endpoint_format(&n->addr, addr), name);
+	const char *addr = endpoint_format(&n->addr, f->address);
+	const char *name = node_short_name(m, n), *within = strstr(addr, name);
 
 	if (within && (within == addr || strcmp(within, name) == 0))
 		text_format(f->headline, sizeof(f->headline), "%s", addr);

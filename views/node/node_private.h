@@ -20,6 +20,7 @@ struct node_facts {
 	struct node_fact *items;
 	size_t count, cap;
 	char headline[WITH_ADDRESSES(1, 80)]; /* address and role */
+	char address[ENDPOINT_TEXT_BYTES];
 	char state[WITH_ADDRESSES(4, 260)]; /* in words */
 	enum health health;
 	enum role role;
