@@ -6,15 +6,22 @@
 #include <string.h>
 
 #include "app/app.h"
+#include "base/clock.h"
 #include "base/mem.h"
+#include "io/redis/credentials.h"
 #include "io/redis/reply.h"
 #include "io/redis/resp.h"
+
+#define PASSWORD_MS 3600000 /* after this time, an address is too likely to have a new owner */
 
 struct member_check {
 	struct model *model; /* has only the addresses and their connections */
 	struct watch *watch;
 	struct known_members known;
-	const struct known_member *proved;
+	const struct known_member *proved, *branched;
+	bool has_replied[KNOWN_MEMBERS_MAX];
+	struct net_profile profile;
+	struct credentials *no_credentials; /* NULL if the passwords are sent */
 };
 
 static void on_identity(uint32_t index, const struct reply *reply, const char *why, void *owner)
@@ -35,7 +42,7 @@ static bool info_proves(const struct known_member *k, const struct info_facts *i
 	/* Sentinels before 6.2 lack SENTINEL MYID. */
 	if (k->kind == KIND_SENTINEL)
 		return k->run_id[0] && strcmp(info->run_id, k->run_id) == 0;
-	return strcmp(info->replid, k->id) == 0 || strcmp(info->replid2, k->id) == 0;
+	return strcmp(info->replid, k->id) == 0;
 }
 
 static void check_info(struct member_check *c, uint32_t index, const struct observation *obs)
@@ -43,8 +50,11 @@ static void check_info(struct member_check *c, uint32_t index, const struct obse
 	const struct known_member *k = &c->known.items[index];
 	struct buf command = BUF_INIT;
 
+	c->has_replied[index] = true;
 	if (info_proves(k, obs->u.info))
-		c->proved = k;
+		c->proved = c->proved ? c->proved : k;
+	else if (strcmp(obs->u.info->replid2, k->id) == 0)
+		c->branched = c->branched && obs->u.info->role != ROLE_MASTER ? c->branched : k;
 	else if (k->kind == KIND_SENTINEL && obs->u.info->mode == MODE_SENTINEL)
 		RESP_ADD_COMMAND(&command, "SENTINEL", "MYID");
 	else if (k->kind == KIND_CLUSTER && obs->u.info->mode == MODE_CLUSTER)
@@ -61,11 +71,18 @@ static unsigned on_observation(const struct observation *obs, void *owner)
 
 	if (obs->question == ASK_TARGET || obs->question == ASK_LINK)
 		return model_apply(c->model, obs);
-	for (uint32_t i = 0; n && !c->proved && i < c->known.count; i++)
+	for (uint32_t i = 0; n && i < c->known.count; i++)
 		if (obs->question == ASK_INFO && obs->answer == ANSWER_OK &&
 		    endpoint_equal(&n->addr, &c->known.items[i].addr))
 			check_info(c, i, obs);
 	return 0;
+}
+
+/* Before the login, only a certificate can identify a server. */
+static bool may_send_password(const struct member_check *c, const struct settings *s)
+{
+	return (c->profile.tls_data && c->profile.tls_sentinel && !s->insecure) ||
+	       llabs(clock_wall_ms() - c->known.seen_wall_ms) <= PASSWORD_MS;
 }
 
 struct member_check *member_check_new(const struct app *app, uint32_t profile,
@@ -74,23 +91,50 @@ struct member_check *member_check_new(const struct app *app, uint32_t profile,
 	struct member_check *c = mem_alloc(sizeof(*c));
 
 	c->known = *known;
+	c->profile = app->network->profiles[profile];
+	if (!may_send_password(c, app->network->settings[profile]))
+		c->profile.credentials = c->no_credentials = credentials_new();
 	c->model = model_new(1);
 	c->watch = watch_new(&(struct watch_config){.loop = app->loop,
 						    .model = c->model,
-						    .profiles = app->network->profiles,
-						    .profile_count = app->network->count,
+						    .profiles = &c->profile,
+						    .profile_count = 1,
 						    .interval_ms = app->interval_ms,
 						    .timeout_ms = app->options->timeout_ms,
 						    .sink = on_observation,
 						    .owner = c});
 	for (size_t i = 0; i < known->count; i++)
-		watch_add_target(c->watch, &known->items[i].addr, profile, NULL);
+		watch_add_target(c->watch, &known->items[i].addr, 0, NULL);
 	return c;
+}
+
+bool member_check_is_done(const struct member_check *c)
+{
+	const struct node *n;
+
+	if (c->proved && c->proved->kind != KIND_REPLICATION)
+		return true;
+	for (size_t i = 0; (n = model_next_node(c->model, &i));)
+		for (size_t k = 0; k < c->known.count; k++)
+			if (!c->has_replied[k] && n->link.state != LINK_FAILED &&
+			    endpoint_equal(&n->addr, &c->known.items[k].addr))
+				return false;
+	return member_check_result(c) != NULL;
+}
+
+bool member_check_is_anonymous(const struct member_check *c)
+{
+	return c->no_credentials != NULL;
+}
+
+const struct endpoint *member_check_branched(const struct member_check *c)
+{
+	return c->branched ? &c->branched->addr : NULL;
 }
 
 const struct endpoint *member_check_result(const struct member_check *c)
 {
-	return c->proved ? &c->proved->addr : NULL;
+	return c->proved ? &c->proved->addr : member_check_branched(c);
 }
 
 void member_check_free(struct member_check *c)
@@ -99,5 +143,7 @@ void member_check_free(struct member_check *c)
 		return;
 	watch_free(c->watch);
 	model_free(c->model);
+	if (c->no_credentials)
+		credentials_free(c->no_credentials);
 	free(c);
 }

@@ -10,7 +10,13 @@ struct member_check;
 
 struct member_check *member_check_new(const struct app *app, uint32_t profile,
 				      const struct known_members *known);
-/* Returns the first member that has proved its identity, or NULL. */
+/* True if further replies cannot change the result. */
+bool member_check_is_done(const struct member_check *c);
+/* True if the addresses are too old to be trusted with a password. */
+bool member_check_is_anonymous(const struct member_check *c);
+/* Returns a member whose replication history has branched off since, or NULL. */
+const struct endpoint *member_check_branched(const struct member_check *c);
+/* Returns the first member that has proved its identity, or else the branched one. */
 const struct endpoint *member_check_result(const struct member_check *c);
 void member_check_free(struct member_check *c); /* accepts NULL */
 

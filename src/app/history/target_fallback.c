@@ -17,6 +17,7 @@
 #define COMPARE_MS     2000
 #define REFRESH_MS     600000 /* unchanged members are stored again after this time */
 #define CHECK_TIMEOUTS 3      /* for the connection, INFO and the id */
+#define RETRY_MS       30000
 #define DISK_WAIT_MS   500
 #define NOTICE_MS      60000
 #define HINTED_MAX     3
@@ -24,7 +25,8 @@
 struct target_state {
 	uint32_t node_id;
 	struct member_check *check;
-	int64_t checked_ms; /* when the check began; 0: not yet */
+	int64_t checked_ms; /* when the check began */
+	int64_t retry_ms;   /* when the next one may begin */
 };
 
 struct target_fallback {
@@ -186,22 +188,58 @@ static void add_member(struct app *app, const struct node *target, const struct 
 	watch_add_target(app->watch, member, own->profile, d == own ? own->name : NULL);
 }
 
-static void end_check(struct target_fallback *f, size_t index, const struct node *target)
+static void report_member(struct app *app, const struct endpoint *member,
+			  const struct endpoint *branched)
 {
-	const struct endpoint *member = member_check_result(f->targets[index].check);
+	char addr[ENDPOINT_TEXT_BYTES], other[ENDPOINT_TEXT_BYTES];
+
+	endpoint_format(member, addr);
+	if (!branched)
+		app_notice(app, HEALTH_WARNING, "target unreachable; using remembered member %s",
+			   addr);
+	else if (branched == member)
+		app_notice(app, HEALTH_WARNING,
+			   "using remembered member %s (promoted or detached since)", addr);
+	else
+		app_notice(app, HEALTH_WARNING,
+			   "%s was promoted or detached; using remembered member %s",
+			   endpoint_format(branched, other), addr);
+	app->notice_until_ms = clock_mono_ms() + NOTICE_MS;
+}
+
+/* Prefers a member on another host than the target's. */
+static void suggest_member(struct app *app, const struct known_members *l,
+			   const struct node *target)
+{
+	const struct endpoint *best = &target->addr;
 	char addr[ENDPOINT_TEXT_BYTES];
 
+	for (size_t i = 0; i < l->count && strcmp(best->host, target->addr.host) == 0; i++)
+		if (!endpoint_equal(&l->items[i].addr, &target->addr))
+			best = &l->items[i].addr;
+	app_notice(app, HEALTH_WARNING,
+		   "try %s (remembered, but too long ago to send it a password)",
+		   endpoint_format(best, addr));
+	app->notice_until_ms = clock_mono_ms() + NOTICE_MS;
+}
+
+static void end_check(struct target_fallback *f, size_t index, const struct node *target)
+{
+	struct target_state *t = &f->targets[index];
+	const struct endpoint *member = member_check_result(t->check);
+
+	t->retry_ms = target && member ? INT64_MAX : clock_mono_ms() + RETRY_MS;
 	if (target && member) {
-		app_notice(f->app, HEALTH_WARNING, "target unreachable; using remembered member %s",
-			   endpoint_format(member, addr));
-		f->app->notice_until_ms = clock_mono_ms() + NOTICE_MS;
+		report_member(f->app, member, member_check_branched(t->check));
 		add_member(f->app, target, member);
+	} else if (target && member_check_is_anonymous(t->check)) {
+		suggest_member(f->app, &f->lists[index], target);
 	} else if (target) {
 		app_say_trouble(f->app, "remembered members",
 				"unreachable, or no longer the same deployment");
 	}
-	member_check_free(f->targets[index].check);
-	f->targets[index].check = NULL;
+	member_check_free(t->check);
+	t->check = NULL;
 }
 
 static bool has_others(const struct known_members *l, const struct node *target)
@@ -215,10 +253,10 @@ static void fall_back(struct target_fallback *f, size_t index)
 	const struct node *n = dead_target(f, index);
 
 	if (t->check &&
-	    (member_check_result(t->check) ||
+	    (member_check_is_done(t->check) ||
 	     clock_mono_ms() - t->checked_ms > CHECK_TIMEOUTS * f->app->options->timeout_ms))
 		end_check(f, index, n);
-	if (t->checked_ms != 0 || !n || !has_others(&f->lists[index], n))
+	if (t->check || clock_mono_ms() < t->retry_ms || !n || !has_others(&f->lists[index], n))
 		return;
 	t->checked_ms = clock_mono_ms();
 	t->check = member_check_new(
