@@ -34,7 +34,9 @@ measure_logs() {
 	exec {fd}<>"$file"
 	rm "$file"
 	{ ordinary_log "${BENCH_LOG_BYTES:-1000000000}" && cat "$SRC"/../tests/data/logs/sentinel-crash/*; } >&"$fd"
-	if "$REDOUBT" --explain "/dev/fd/$fd" >"$WORK/report" && grep -q '^### Failover 1' "$WORK/report"; then
+	# The status is 1, because no event aligns the generated servers with the recorded ones.
+	"$REDOUBT" --explain "/dev/fd/$fd" >"$WORK/report" 2>/dev/null
+	if [ $? -le 1 ] && grep -q '^### Failover 1' "$WORK/report"; then
 		# grep stops at the first match if its output is /dev/null.
 		collect logs "$TOOLS/timed" "$ROUNDS" "$REDOUBT" --explain "/dev/fd/$fd" -- \
 			sh -c "grep -cE 'sdown|odown|failover' /dev/fd/$fd | cat"

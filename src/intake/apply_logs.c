@@ -214,6 +214,20 @@ static void apply_cluster_state(struct log_replay *r, struct logged_node *self, 
 	self->sees_cluster_down = is_down;
 }
 
+/* The replica repeats this line for as long as its master is down. */
+static void apply_too_stale(struct log_replay *r, struct logged_node *self)
+{
+	char detail[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
+
+	if (self->is_too_stale)
+		return;
+	self->is_too_stale = true;
+	text_format(detail, sizeof(detail),
+		    "%s cannot be promoted: its data is too old (cluster-replica-validity-factor)",
+		    endpoint_format(&r->self->addr, addr));
+	log_event(r, EVENT_PROBLEM, r->self, detail);
+}
+
 static void log_own_events(struct log_replay *r, struct logged_node *self)
 {
 	switch (r->e->kind) {
@@ -239,6 +253,12 @@ static void log_own_events(struct log_replay *r, struct logged_node *self)
 	case LOG_ELECTED:
 	case LOG_TAKEOVER:
 		node_say_role(r->m, r->self, WHAT_PROMOTION);
+		break;
+	case LOG_TOO_STALE:
+		apply_too_stale(r, self);
+		break;
+	case LOG_SYNCED:
+		self->is_too_stale = false;
 		break;
 	case LOG_CLUSTER_DOWN:
 	case LOG_CLUSTER_UP:

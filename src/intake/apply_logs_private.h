@@ -16,7 +16,7 @@ struct logged_node {
 	struct logged_outage outage;
 	const struct log_entry *last, *request; /* its own lines */
 	int64_t resync_ms, served_ms;           /* its last full resync, as replica and as master */
-	bool sees_cluster_down;
+	bool sees_cluster_down, is_too_stale;
 };
 
 struct log_replay {

@@ -8,6 +8,7 @@
 #include "base/text.h"
 
 #define REQUEST_MS 10000  /* from an operator's command to the election */
+#define SKEW_MS    500    /* between aligned clocks */
 #define OUTAGE_MS  300000 /* an earlier line is about another outage */
 #define IDLE_MS    600000 /* a record without a step for so long has no end in the logs */
 
@@ -50,6 +51,7 @@ static void find_fate(struct log_replay *r, struct failover_record *f)
 	const struct log_entry *lost = within(o->lost, down_ms, down ? OUTAGE_MS : INT64_MAX);
 
 	note(r, f, STEP_LOST, lost ? lost : within(o->exit, down_ms, OUTAGE_MS));
+	note(r, f, STEP_LOST, within(o->refused, down_ms, down ? OUTAGE_MS : INT64_MAX));
 	note(r, f, STEP_SDOWN, o->sdown);
 	note(r, f, STEP_ODOWN, o->odown);
 	if (o->exit)
@@ -100,13 +102,15 @@ static struct failover_record *open_record(struct log_replay *r, const struct no
 					   const struct log_entry *request)
 {
 	const struct node *n = old ? old : candidate;
-	const struct group *g = model_group(r->m, n->group_id ? n->group_id : candidate->group_id);
+	const struct group *g =
+	    model_group(r->m, n->group_id || !candidate ? n->group_id : candidate->group_id);
 	struct group unnamed = {.deployment_id = n->deployment_id};
 	struct failover_record *f;
 
 	endpoint_format(&n->addr, unnamed.name);
 	f = failover_open(r->m, g ? g : &unnamed, old ? old->id : 0, CAUSE_UNKNOWN);
-	failover_set_new_master(r->m, f, candidate);
+	if (candidate)
+		failover_set_new_master(r->m, f, candidate);
 	adopt(r, f, request);
 	return f;
 }
@@ -214,6 +218,44 @@ static void note_new_master(struct log_replay *r)
 	failover_finish(r->m, f, STEP_COUNT, ABORT_NONE);
 }
 
+/* Returns the record of the writer's FAILOVER command. The promotion can be sorted before it. */
+static struct failover_record *yielding(struct log_replay *r)
+{
+	struct failover_record *f;
+
+	for (size_t age = 0; (f = failover_recent(r->m, age)); age++)
+		if ((!f->over || r->e->at_ms - failover_replaced_ms(f) <= SKEW_MS) &&
+		    (f->old_master_id == r->self->id ||
+		     (r->about && f->new_master_id == r->about->id)))
+			break;
+	return f;
+}
+
+static void note_yield(struct log_replay *r)
+{
+	struct failover_record *f = yielding(r);
+
+	if (!f)
+		note(r, open_record(r, r->self, r->about, r->e), STEP_TRY, r->e);
+	else if (f->new_master_id == 0 && r->about)
+		failover_set_new_master(r->m, f, r->about);
+}
+
+/* The replica accepts its old master's PSYNC only after it has promoted itself. */
+static void note_yield_end(struct log_replay *r)
+{
+	struct failover_record *f = yielding(r);
+
+	if (!f || f->over || f->leader_id != 0 || f->cause != CAUSE_MANUAL)
+		return;
+	if (r->e->kind == LOG_YIELD_ABORTED) {
+		failover_finish(r->m, f, STEP_ABORTED, ABORT_NO_PROMOTION);
+	} else if (r->master && r->master->id == f->new_master_id) {
+		note(r, f, STEP_SWITCHED, r->e);
+		failover_finish(r->m, f, STEP_COUNT, ABORT_NONE);
+	}
+}
+
 static void apply_data_entry(struct log_replay *r)
 {
 	switch (r->e->kind) {
@@ -225,6 +267,14 @@ static void apply_data_entry(struct log_replay *r)
 	case LOG_REQUESTED:
 		if (r->logs->writers[r->e->writer].is_cluster)
 			note(r, own_record(r, r->e), STEP_TRY, r->e);
+		break;
+	case LOG_YIELD:
+		note_yield(r);
+		break;
+	case LOG_YIELD_ABORTED:
+	case LOG_FULL_SYNC:
+	case LOG_SYNCED:
+		note_yield_end(r);
 		break;
 	case LOG_ELECTION:
 		note_election(r);

@@ -156,6 +156,7 @@ libmodel_a_SOURCES += \
 libmodel_a_SOURCES += \
 	src/model/logs/log_addresses.c \
 	src/model/logs/log_clocks.c \
+	src/model/logs/log_links.c \
 	src/model/logs/log_writers.c \
 	src/model/logs/server_logs.c src/model/logs/server_logs.h \
 	src/model/logs/server_logs_private.h

@@ -4,6 +4,8 @@
 
 #include <stdlib.h>
 
+#include "base/clock.h"
+#include "base/mem.h"
 #include "base/units.h"
 #include "output/json_text.h"
 #include "output/output.h"
@@ -41,6 +43,30 @@ static void report_server(struct report *r, const struct log_writer *server)
 	buf_addstr(r->out, " |\n");
 }
 
+/* After a crash, the log of a container begins with its start. Names the latest such server. */
+static void report_first_start(struct report *r, const struct server_logs *logs)
+{
+	bool *has_written = mem_alloc(logs->writer_count * sizeof(*has_written));
+	const struct log_entry *start = NULL;
+	char at[CLOCK_ISO_BYTES];
+
+	for (size_t i = 0; i < logs->count; i++) {
+		const struct log_entry *e = &logs->entries[i];
+
+		if (e->kind == LOG_STARTED && !has_written[e->writer])
+			start = e;
+		has_written[e->writer] |= e->kind != LOG_PORT && e->kind != LOG_OWN_ID;
+	}
+	free(has_written);
+	if (!start)
+		return;
+	buf_addch(r->out, ' ');
+	report_text(r, start->self ? start->self : logs->writers[start->writer].name);
+	buf_addf(r->out,
+		 " started at %s, where its log begins; a crash would be in the previous log.",
+		 clock_format_iso(start->at_ms, at));
+}
+
 void report_log_caveats(struct report *r)
 {
 	const struct server_logs *logs = r->o->logs;
@@ -55,6 +81,12 @@ void report_log_caveats(struct report *r)
 			 " **The clock of %zu server%s could not be aligned** by a shared event; "
 			 "see Logs.",
 			 unaligned, unaligned == 1 ? "" : "s");
+	report_first_start(r, logs);
+	if (logs->set_count > 1)
+		buf_addf(r->out,
+			 " **The logs have %zu sets of servers that no line links,** which may be "
+			 "different deployments.",
+			 logs->set_count);
 	if (logs->dropped > 0)
 		buf_addf(r->out, " **%llu recognised lines exceed the limits, and are left out.**",
 			 (unsigned long long)logs->dropped);

@@ -383,7 +383,8 @@ static void time_line(struct report *r)
 	int64_t first_ms, last_ms;
 	buf_addstr(r->out, "\n## Timeline\n\n");
 	if (!report_trouble(r, &first_ms, &last_ms)) {
-		buf_addstr(r->out, "Nothing went wrong in this span.\n");
+		buf_addstr(r->out, r->o->logs ? "The recognised lines show no outage.\n"
+					      : "Nothing went wrong in this span.\n");
 		first_ms = r->from_ms;
 	} else {
 		overview(r, first_ms, last_ms);

@@ -91,7 +91,9 @@ static const char *old_master_fate_text(const struct failover_record *f)
 		return " hung";
 	if (was_lost)
 		return " was lost";
-	return f->cause == CAUSE_CRASH ? " was called down" : " was replaced";
+	if (f->cause == CAUSE_CRASH && (f->step_ms[STEP_SDOWN] != 0 || f->step_ms[STEP_ODOWN] != 0))
+		return " was called down";
+	return " was replaced";
 }
 
 static void list_failovers(struct report *r)

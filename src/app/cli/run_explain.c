@@ -29,16 +29,11 @@ static int read_files(const struct argv_list *files, struct server_logs *logs)
 	return is_complete ? 0 : is_usable ? EXIT_INCOMPLETE : EXIT_USAGE;
 }
 
-static void format_events(const struct options *o, const struct model *m,
-			  const struct server_logs *logs, struct buf *out)
+static void format_events(const struct options *o, const struct model *m, struct buf *out)
 {
 	struct event_stream stream = {.next_seq = 1};
 
 	event_stream_pump(&stream, m, o->format, model_now_ms(m), true, out);
-	if (server_logs_unaligned(logs) > 0)
-		fputs(
-		    "redoubt: --explain: not all clocks could be aligned; the report lists them\n",
-		    stderr);
 }
 
 static int print_result(const struct options *o, struct server_logs *logs, int status)
@@ -47,11 +42,17 @@ static int print_result(const struct options *o, struct server_logs *logs, int s
 	struct buf out = BUF_INIT;
 
 	if (o->mode == RUN_EVENTS)
-		format_events(o, m, logs, &out);
+		format_events(o, m, &out);
 	else if (o->format == FORMAT_JSON)
 		output_logs_json(m, logs, &out);
 	else
 		output_logs_report(m, logs, &out);
+	if (server_logs_unaligned(logs) > 0) {
+		fputs(
+		    "redoubt: --explain: not all clocks could be aligned; the report lists them\n",
+		    stderr);
+		status = EXIT_INCOMPLETE;
+	}
 	if (logs->dropped > 0 ||
 	    (o->mode != RUN_EVENTS && model_failover_count(m) == FAILOVERS_MAX)) {
 		fprintf(stderr,

@@ -64,6 +64,8 @@ static const char *caveat_of(const struct log_import *result, const struct serve
 		return "they name no server of this deployment";
 	if (logs->dropped > 0)
 		return "they are too long, so older lines are left out";
+	if (logs->unlinked > 0)
+		return "unrelated servers are left out";
 	if (!logs->has_zone && (!result->is_aligned || server_logs_unaligned(logs) > 0))
 		return "not all clocks could be aligned";
 	return "";
@@ -76,7 +78,7 @@ static void on_fetched(const struct model *logged, const struct server_logs *log
 	struct app *app = l->app;
 	struct log_import all = {0};
 	const struct deployment *d;
-	char what[64];
+	char what[96];
 
 	for (size_t i = 0; (d = model_next_deployment(app->model, &i));) {
 		struct log_import one = {0};
@@ -85,16 +87,19 @@ static void on_fetched(const struct model *logged, const struct server_logs *log
 			one = import_logs(app->model, d->id, logged, logs->has_zone);
 		all.is_related |= one.is_related;
 		all.is_aligned |= one.is_aligned;
+		all.dropped += one.dropped;
 		all.events += one.events;
 	}
 	app->pending |= TOPIC_EVENTS | TOPIC_HEALTH;
 	text_format(what, sizeof(what), "%zu event%s from the server logs", all.events,
 		    all.events == 1 ? "" : "s");
+	if (all.dropped > 0)
+		text_append(what, sizeof(what), " (%zu older ones are left out)", all.dropped);
 	error = error[0] ? error : caveat_of(&all, logs);
 	if (error[0])
 		app_say_trouble(app, what, error);
-	else if (all.events > 0 && !app->notice[0])
-		app_notice(app, HEALTH_OK, "%s", what);
+	else if (all.dropped > 0 || (all.events > 0 && !app->notice[0]))
+		app_notice(app, all.dropped > 0 ? HEALTH_WARNING : HEALTH_OK, "%s", what);
 	log_fetch_free(l->fetch);
 	l->fetch = NULL;
 	app_logs_tick(l);
@@ -111,6 +116,7 @@ static void new_fetch(struct app_logs *l, uint32_t deployment_id)
 		if (endpoint_is_unix(&n->addr) || !endpoint_is_set(&n->addr))
 			continue;
 		endpoint_format(&n->addr, addr);
+		server_logs_add_member(logs, addr);
 		server_logs_set_address(logs, n->is_sentinel ? n->sentinel_id : n->cluster_id,
 					addr);
 		if (node_says_master(n))

@@ -210,6 +210,20 @@ static bool is_own_tag(const char *after, int64_t own_pid)
 	       number_parse(after + 1, strspn(after + 1, DIGITS), own_pid, own_pid, &pid);
 }
 
+/* Any other word can be a password that a start script printed without a newline. */
+static bool is_from_collector(const struct log_line *line, const char *word, const char *end)
+{
+	const char *next = end + strspn(end, " "), *next_end = next + strcspn(next, " ");
+	bool is_compose = next > end && *next == '|';
+	bool is_kubectl = *end == ']' && strncmp(word, "pod/", 4) == 0;
+	bool is_grep =
+	    (*end == ':' || end[-1] == '-') && memmem(word, (size_t)(end - word), "log", 3);
+	bool is_syslog =
+	    next > end && next_end < line->header && strncmp(next_end - 2, "]:", 2) == 0;
+
+	return is_compose || is_kubectl || is_grep || is_syslog;
+}
+
 static const char *add_word(const struct log_line *line, const char *s, struct log_prefix *out)
 {
 	const char *end = s;
@@ -218,9 +232,12 @@ static const char *add_word(const struct log_line *line, const char *s, struct l
 	while (end < line->header && is_name_char(*end))
 		end++;
 	len = without_context_mark(s, (size_t)(end - s));
-	if (identifies_server(s, len) && !is_own_tag(end, line->pid))
+	if (identifies_server(s, len) && !is_own_tag(end, line->pid)) {
+		if (!out->label[0])
+			out->has_name = is_from_collector(line, s, end);
 		text_append(out->label, sizeof(out->label), "%s%.*s", out->label[0] ? " " : "",
 			    (int)len, s);
+	}
 	return end > s ? end : s + 1;
 }
 
@@ -230,6 +247,7 @@ void log_line_prefix(const struct log_line *line, struct log_prefix *out)
 	struct log_time time;
 
 	out->label[0] = '\0';
+	out->has_name = false;
 	out->time.has_zone = false;
 	if (docker_time && log_time_parse(docker_time, &time))
 		out->time = time;

@@ -20,7 +20,8 @@ struct log_line {
 /* What a collector such as journald, Docker, kubectl or grep has added to a line. */
 struct log_prefix {
 	char label[LOG_LABEL_BYTES]; /* the words that identify the server, with spaces between */
-	struct log_time time;        /* valid if it has a zone */
+	bool has_name;        /* the first word is from a known collector, so it may be shown */
+	struct log_time time; /* valid if it has a zone */
 };
 
 /* Parses a line of len bytes and a NUL. Removes colour codes and escapes in place. Returns false if

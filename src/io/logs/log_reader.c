@@ -84,12 +84,14 @@ static int64_t time_of(struct log_reader *r, const struct log_line *line,
 	return ms + r->local_shift_ms;
 }
 
-static void add_writer(struct log_reader *r, struct process *p, const char *label, int64_t at_ms)
+static void add_writer(struct log_reader *r, struct process *p, const struct log_prefix *prefix,
+		       int64_t at_ms)
 {
 	struct server_logs *logs = r->logs;
 	char name[LOG_LABEL_BYTES];
 
-	text_clean(name, sizeof(name), label, strcspn(label, " "));
+	text_clean(name, sizeof(name), prefix->label,
+		   prefix->has_name ? strcspn(prefix->label, " ") : 0);
 	logs->writers = mem_grow(logs->writers, &logs->writer_cap, logs->writer_count + 1,
 				 sizeof(*logs->writers));
 	p->writer = (uint32_t)logs->writer_count++;
@@ -102,15 +104,15 @@ static void add_writer(struct log_reader *r, struct process *p, const char *labe
 	    .pid = p->key.pid,
 	    .first_ms = at_ms,
 	    .last_ms = at_ms,
-	    .has_prefix = name[0] != '\0',
+	    .has_prefix = prefix->label[0] != '\0',
 	    .server = p->writer};
 }
 
 /* Returns NULL if there are too many processes. */
 static struct process *process_of(struct log_reader *r, const struct log_line *line,
-				  const char *label, const struct log_entry *e)
+				  const struct log_prefix *prefix, const struct log_entry *e)
 {
-	const char *file = r->logs->sources[r->source].name;
+	const char *file = r->logs->sources[r->source].name, *label = prefix->label;
 	char channel[LOG_PLACE_BYTES + LOG_LABEL_BYTES];
 	size_t file_len = unrotated_length(file), label_len = unrotated_length(label);
 	struct process_key key;
@@ -128,7 +130,7 @@ static struct process *process_of(struct log_reader *r, const struct log_line *l
 		p = mem_alloc(sizeof(*p));
 		p->key = key;
 		HASH_ADD(hh, r->processes, key, sizeof(key), p);
-		add_writer(r, p, label, e->at_ms);
+		add_writer(r, p, prefix, e->at_ms);
 	}
 	pool_drop(r->logs->strings, key.channel);
 	return p;
@@ -143,7 +145,7 @@ static void detect_next_log(struct log_reader *r, struct process *p, int64_t at_
 		return;
 	p->is_unordered |= p->lines < ORDERED_LINES || w->first_ms == w->last_ms;
 	if (!p->is_unordered && r->logs->writer_count < LOG_WRITERS_MAX)
-		add_writer(r, p, "", at_ms);
+		add_writer(r, p, &(struct log_prefix){0}, at_ms);
 }
 
 /* A replica logs two lines a second for as long as its master is down. */
@@ -200,7 +202,7 @@ static void add_entry(struct log_reader *r, const struct log_line *line, struct 
 
 	log_line_prefix(line, &prefix);
 	e->at_ms = time_of(r, line, &prefix);
-	p = process_of(r, line, prefix.label, e);
+	p = process_of(r, line, &prefix, e);
 	r->logs->dropped += !p;
 	if (!p || is_syslog_copy(p, line, e))
 		return;

@@ -119,7 +119,7 @@ static struct event convert_event(const struct import *im, const struct event *f
 	return e;
 }
 
-static size_t copy_events(const struct import *im)
+static void copy_events(const struct import *im, struct log_import *result)
 {
 	const struct event_log *log = model_events(im->logged);
 	struct event *events = mem_alloc((event_log_count(log) + 1) * sizeof(*events));
@@ -136,10 +136,10 @@ static size_t copy_events(const struct import *im)
 		events[count++] = convert_event(im, e, sources + used);
 		used += e->source_count;
 	}
-	count = past_add_events(im->m, events, count);
+	result->dropped = count > past_events_max(im->m) ? count - past_events_max(im->m) : 0;
+	result->events = past_add_events(im->m, events, count);
 	free(events);
 	free(sources);
-	return count;
 }
 
 static void copy_members(const struct import *im, struct failover_record *f,
@@ -206,7 +206,8 @@ struct log_import import_logs(struct model *m, uint32_t deployment_id, const str
 	if (im.logged_id == 0)
 		return result;
 	align(&im);
-	result = (struct log_import){true, im.skew_ms != INT64_MAX, copy_events(&im)};
+	result = (struct log_import){.is_related = true, .is_aligned = im.skew_ms != INT64_MAX};
+	copy_events(&im, &result);
 	for (size_t age = 0; (f = failover_recent(logged, age)); age++)
 		if (!is_foreign(&im, f->deployment_id, f->old_master_id) &&
 		    !failover_lost_race(logged, f) &&

@@ -9,6 +9,7 @@ struct log_import {
 	bool is_related; /* the logs name a member of the deployment */
 	bool is_aligned; /* an event that both models have confirms the times */
 	size_t events;   /* new ones */
+	size_t dropped;  /* older events beyond the limit */
 };
 
 /* has_zone: the times of `logged` do not depend on an assumed time zone. */

@@ -127,9 +127,14 @@ static void merge_events(struct model *m, const struct event *events, size_t cou
 	}
 }
 
+size_t past_events_max(const struct model *m)
+{
+	return m->events->capacity / 4;
+}
+
 size_t past_add_events(struct model *m, struct event *events, size_t count)
 {
-	size_t limit = m->events->capacity / 4;
+	size_t limit = past_events_max(m);
 
 	if (count == 0)
 		return 0;

@@ -48,6 +48,8 @@ static const struct witness {
     {LOG_CRASHED, LOG_SENTINEL_EVENT, EVENT_SDOWN, ROLE_MASTER, 0, 75000, PROOF_LIKELY},
     {LOG_SHUTDOWN, LOG_FAIL, 0, ROLE_MASTER, 0, 30000, PROOF_LIKELY},
     {LOG_CRASHED, LOG_FAIL, 0, ROLE_MASTER, 0, 30000, PROOF_LIKELY},
+    {LOG_YIELD, LOG_PROMOTED, 0, 0, 500, 500, PROOF_LIKELY},
+    {LOG_PROMOTED, LOG_YIELD, 0, 0, 500, 500, PROOF_LIKELY},
     {LOG_HANDOVER, LOG_REQUESTED, 0, ROLE_MASTER, 500, 500, PROOF_LIKELY},
 };
 
@@ -77,7 +79,8 @@ static const char *witnessed_address(const struct server_logs *logs, struct log_
 	const char *found = NULL;
 
 	for (const struct log_entry *o = r.first; o < r.end; o++) {
-		const char *addr = o->event == EVENT_SWITCH_MASTER || o->kind == LOG_REQUESTED
+		const char *addr = o->event == EVENT_SWITCH_MASTER || o->kind == LOG_PROMOTED ||
+					   o->kind == LOG_REQUESTED
 				       ? o->master
 				       : o->addr;
 

@@ -148,17 +148,24 @@ static int by_event_and_time(const void *a, const void *b)
 	return order != 0 ? order : COMPARE(x->at_ms, y->at_ms);
 }
 
+/* A scheduled job can repeat any other event after exactly the difference between two zones. */
+static bool has_epoch_or_id(const struct mark *m)
+{
+	return m->number != 0 || m->kind == LOG_OWN_REPLID || m->kind == LOG_SYNC_REQUEST;
+}
+
 static void add_sample(struct alignment *al, const struct mark *x, const struct mark *y)
 {
 	const struct mark *a = x->server < y->server ? x : y, *b = a == x ? y : x;
 	enum strength strength = a->strength < b->strength ? a->strength : b->strength;
 	int64_t ms = a->at_ms - b->at_ms;
+	int64_t zone_ms = has_epoch_or_id(a) ? log_round_to_zone(ms) : 0;
 
 	/* Two replicas that sent the same request need not have done so together. */
 	if (a->side != LOG_NONE && a->side == b->side)
 		strength = MAY_BE_LATE;
 	if (a->server == b->server || llabs(ms) > ZONE_MAX_MS ||
-	    (strength == MAY_BE_LATE && llabs(ms - log_round_to_zone(ms)) > AGREE_MS))
+	    (strength == MAY_BE_LATE && llabs(ms - zone_ms) > AGREE_MS))
 		return;
 	al->samples =
 	    mem_grow(al->samples, &al->sample_cap, al->sample_count + 1, sizeof(*al->samples));

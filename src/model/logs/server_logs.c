@@ -40,6 +40,7 @@ void server_logs_free(struct server_logs *logs)
 	pool_free(logs->strings);
 	free(logs->sources);
 	free(logs->writers);
+	free(logs->members);
 	free(logs->entries);
 	free(logs);
 }
@@ -176,6 +177,13 @@ static void drop_duplicates(struct server_logs *logs)
 	logs->count = kept;
 }
 
+void server_logs_add_member(struct server_logs *logs, const char *addr)
+{
+	logs->members = mem_grow(logs->members, &logs->member_cap, logs->member_count + 1,
+				 sizeof(*logs->members));
+	logs->members[logs->member_count++] = pool_take(logs->strings, addr);
+}
+
 void server_logs_resolve(struct server_logs *logs)
 {
 	if (logs->count == 0)
@@ -189,6 +197,7 @@ void server_logs_resolve(struct server_logs *logs)
 	log_clocks_align(logs);
 	sort_entries(logs);
 	log_addresses_find(logs);
+	log_links_find(logs);
 	drop_duplicates(logs);
 }
 

@@ -42,6 +42,8 @@ enum log_kind {
 	LOG_REPLICA_ASKS,   /* addr */
 	LOG_SERVES_FULL,    /* id: the replica's replication id; addr */
 	LOG_SERVES_PARTIAL, /* addr, number: offset */
+	LOG_YIELD,          /* a step of the FAILOVER command; addr, once the replica is chosen */
+	LOG_YIELD_ABORTED,
 	/* On a cluster node: this kind and all later ones. Valkey adds `addr` to each id. */
 	LOG_OWN_ID,    /* id */
 	LOG_OWN_HOST,  /* name */
@@ -54,6 +56,7 @@ enum log_kind {
 	LOG_TAKEOVER,
 	LOG_HANDOVER, /* id: the replica that requested a manual failover */
 	LOG_ELECTION_EXPIRED,
+	LOG_TOO_STALE, /* to start an election */
 	LOG_REQUEST_EXPIRED,
 	LOG_NEW_MASTER, /* id */
 	LOG_CLUSTER_DOWN,
@@ -116,6 +119,10 @@ struct server_logs {
 	size_t source_count, source_cap, writer_count, writer_cap, count, cap;
 	struct log_address *addresses; /* by id */
 	uint64_t dropped;              /* recognised lines beyond a limit */
+	const char **members;          /* see server_logs_add_member */
+	size_t member_count, member_cap;
+	size_t set_count; /* sets of servers that no line links to each other */
+	size_t unlinked;  /* entries dropped because no line links them to a member */
 	int64_t dropped_until_ms;
 	bool has_zone; /* the aligned times do not depend on the local time zone */
 	struct log_evidence evidence[FAILOVERS_MAX]; /* by failover id, modulo the size */
@@ -129,6 +136,8 @@ uint32_t server_logs_add_source(struct server_logs *logs, const char *name);
 void server_logs_add(struct server_logs *logs, const struct log_entry *entry);
 /* Declares the address of the server that has this Sentinel, node or replication id. */
 void server_logs_set_address(struct server_logs *logs, const char *id, const char *addr);
+/* Declares a watched address. If the logs name any, only the servers linked to one are kept. */
+void server_logs_add_member(struct server_logs *logs, const char *addr);
 /* Call once, after the last entry was added. Sorts the entries by time. */
 void server_logs_resolve(struct server_logs *logs);
 

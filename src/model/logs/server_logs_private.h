@@ -13,6 +13,7 @@ void log_context_fill(struct server_logs *logs);
 void log_clocks_align(struct server_logs *logs);
 /* Sets `self`, and `addr` where an entry has only an id. */
 void log_addresses_find(struct server_logs *logs);
+void log_links_find(struct server_logs *logs);
 
 /* Returns the address for a pooled id, or NULL. */
 const char *log_address_of(const struct server_logs *logs, const char *id);

@@ -276,6 +276,104 @@ static void unknown_text_is_never_shown(void **state)
 	buf_free(&text);
 }
 
+#define LINE(process, time, message) process " 30 Sep 2025 15:" time ".000 * " message "\n"
+#define YIELDS                                                                                     \
+	LINE("500:M", "00:01", "FAILOVER requested to any replica.")                               \
+	LINE("500:M", "00:02", "Failover target db2:1 is synced, failing over.")                   \
+	LINE("500:S", "00:02", "Connecting to MASTER db2:1")
+#define FOLLOWS   LINE("500:S", "00:03", "Successful partial resynchronization with master.")
+#define TOO_STALE "Currently unable to failover: Disconnected from primary for longer than allowed."
+#define TWO_DEPLOYMENTS                                                                            \
+	LINE("500:X", "00:00", "+switch-master m db1 1 db2 1")                                     \
+	LINE("600:X", "02:00", "+switch-master m test1 1 test2 1")                                 \
+	LINE("700:X", "04:00", "+switch-master m db2 1 db3 1")
+
+static void assert_report(const char *log, const char *present, const char *absent)
+{
+	struct buf text = BUF_INIT;
+
+	buf_addstr(&text, log);
+	report_on(&text);
+	assert_has(text.data, present);
+	assert_null(strstr(text.data, absent));
+	buf_free(&text);
+}
+
+static void only_a_collector_names_a_server(void **state)
+{
+	static const char *const cases[][2] = {
+	    {"SECRET ", "a.log"},
+	    {"SECRET", "a.log"},
+	    {"SECRET:", "a.log"},
+	    {"SECRET-", "a.log"},
+	    {"2025-09-30T15:06:45Z SECRET ", "a.log"},
+	    {"db1  | SECRET ", "db1"},
+	    {"[pod/db1/redis] SECRET ", "pod/db1/redis"},
+	    {"b.log:3:SECRET ", "b.log"},
+	    {"b.log-3-", "b.log"},
+	    {"Sep 30 15:06:45 db1 redis[7]: SECRET ", "db1"},
+	};
+	char log[200], name[64];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		text_format(log, sizeof(log), "%s" HEADER "Sentinel is now ready to exit",
+			    cases[i][0]);
+		text_format(name, sizeof(name), "| %s | Sentinel |", cases[i][1]);
+		assert_report(log, name, "SECRET");
+	}
+}
+
+static void a_recurring_outage_proves_no_time_zone(void **state)
+{
+	(void)state;
+	assert_report(LINE("500:X", "00:00", "+sdown master m db1 1")
+			  LINE("600:X", "30:00", "+sdown master m db1 1"),
+		      "could not be aligned", "moved by");
+}
+
+static void the_failover_command_is_recognised(void **state)
+{
+	(void)state;
+	assert_report(YIELDS FOLLOWS, "| 1 | 0 | 0 | 0 |", "Nothing went wrong");
+	assert_report(YIELDS, "Failover 1", "db2:1 was promoted");
+	assert_report(YIELDS LINE("500:M", "00:03", "FAILOVER to db2:1 aborted: SECRET"),
+		      "| 0 | 1 | 0 | 0 |", "SECRET");
+	assert_report(LINE("600:S", "00:00", "Connecting to MASTER db1:1")
+			  LINE("600:M", "00:02",
+			       "MASTER MODE enabled (failover request from 'id=4')") YIELDS FOLLOWS,
+		      "db1:1 was replaced manually", "Failover 2");
+}
+
+static void a_log_that_begins_with_a_start_says_so(void **state)
+{
+	(void)state;
+	assert_report(LINE("1:M", "00:00", "Server initialized"),
+		      "a.log started at 2025-09-30T15:00:00", "Nothing went wrong");
+}
+
+static void a_refused_connection_begins_the_outage(void **state)
+{
+	(void)state;
+	assert_report(LINE("1:S", "00:00", "Connecting to MASTER db1:1") LINE(
+			  "1:S", "00:01", "Error condition on socket for SYNC: Connection refused")
+			  LINE("1:M", "00:09", "MASTER MODE enabled (id=5 cmd=exec)"),
+		      "15:00:01.000: db1:1 was lost", "was called down");
+}
+
+static void a_replica_with_old_data_is_reported_once(void **state)
+{
+	(void)state;
+	assert_report(LINE("1:S", "00:00", TOO_STALE) LINE("1:S", "05:00", TOO_STALE),
+		      "cluster-replica-validity-factor", "a.log:2");
+}
+
+static void unlinked_servers_are_reported(void **state)
+{
+	(void)state;
+	assert_report(TWO_DEPLOYMENTS, "2 sets of servers", "left out");
+}
+
 static void an_earlier_outage_is_no_cause(void **state)
 {
 	struct buf text = BUF_INIT;
@@ -354,6 +452,13 @@ int main(void)
 	    cmocka_unit_test(all_forms_give_the_same_incident),
 	    cmocka_unit_test(clocks_are_aligned),
 	    cmocka_unit_test(unknown_text_is_never_shown),
+	    cmocka_unit_test(only_a_collector_names_a_server),
+	    cmocka_unit_test(a_recurring_outage_proves_no_time_zone),
+	    cmocka_unit_test(the_failover_command_is_recognised),
+	    cmocka_unit_test(a_log_that_begins_with_a_start_says_so),
+	    cmocka_unit_test(a_refused_connection_begins_the_outage),
+	    cmocka_unit_test(a_replica_with_old_data_is_reported_once),
+	    cmocka_unit_test(unlinked_servers_are_reported),
 	    cmocka_unit_test(an_earlier_outage_is_no_cause),
 	    cmocka_unit_test(encodings_and_unusable_files),
 	    cmocka_unit_test(the_newest_entries_are_kept),
