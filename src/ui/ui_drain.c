@@ -11,6 +11,7 @@
 #include "base/units.h"
 #include "model/inventory/node_labels.h"
 #include "app/maintenance/drain.h"
+#include "app/net/ambiguity.h"
 #include "model/short_names.h"
 #include "ui/ui_private.h"
 
@@ -72,7 +73,9 @@ bool ui_drain_open(struct ui *ui, const char *host, struct buf *err)
 			buf_addstr(err, "which host? Select a node, or type :drain HOST");
 			return false;
 		}
-		if (!drain_open(ui->app, host[0] ? host : node_host(n), why, sizeof(why))) {
+		host = host[0] ? host : node_host(n);
+		if (name_is_ambiguous(ui->app->network, ui->app->model, host, why) ||
+		    !drain_open(ui->app, host, why, sizeof(why))) {
 			buf_addstr(err, why);
 			return false;
 		}

@@ -48,6 +48,12 @@ is_ambiguous 3 --ok-to-stop cache-1
 is_ambiguous 5 --repair mymaster --yes
 is_ambiguous 5 --drain 127.0.0.1 --yes
 is_ambiguous 5 --switchover mymaster --yes
+if command -v tmux >/dev/null; then
+	screen_start 200x60 "$REDOUBT" --no-history
+	wait_for 30 "the dashboard" screen_has 'can write'
+	type_line 'drain 127.0.0.1'
+	wait_check 30 ":drain is refused too" screen_has 'could also be in staging'
+fi
 equal "production keeps its master" "127.0.0.1:$M" "$(sentinel_master "$S")"
 equal "--deployment resolves the ambiguity" 0 "$(status_of --deployment production --switchover mymaster --to "127.0.0.1:$M" --yes)"
 check "and the result names it" grep -q 'deployment production' "$WORK/out"
