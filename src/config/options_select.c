@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/argv.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "config/options_private.h"
@@ -159,8 +160,48 @@ static void select_deployments(struct options *o, struct buf *err)
 
 /* --- the result ------------------------------------------------------------------------------- */
 
-static void override_keys(struct settings *s, const struct word_list *pairs, struct buf *err)
+static void list_password_variables(const struct config *c, struct argv_list *out)
 {
+	for (size_t i = 0; i < c->deployment_count; i++) {
+		const struct settings *s = &c->deployments[i];
+
+		if (s->pass_env)
+			argv_add(out, s->pass_env);
+		if (s->sentinel_pass_env)
+			argv_add(out, s->sentinel_pass_env);
+		for (size_t k = 0; k < s->master_count; k++)
+			if (s->masters[k].pass_env)
+				argv_add(out, s->masters[k].pass_env);
+	}
+}
+
+/* The variable of an overridden key still holds a password, which no child may inherit. */
+static void unset_overridden_variables(const struct config *c, const struct argv_list *before)
+{
+	struct argv_list kept = {0};
+
+	list_password_variables(c, &kept);
+	for (size_t i = 0; kept.count < before->count && i < before->count; i++) {
+		size_t k = 0;
+
+		while (k < kept.count && strcmp(kept.argv[k], before->argv[i]) != 0)
+			k++;
+		if (k == kept.count)
+			unsetenv(before->argv[i]);
+	}
+	argv_free(&kept);
+}
+
+static void override_keys(struct settings *s, const struct options *o, struct buf *err)
+{
+	const struct word_list *pairs = &o->overrides;
+
+	if (o->askpass)
+		settings_unset(s, "password");
+	for (size_t i = 0; o->cli.user && i < s->master_count; i++) {
+		free(s->masters[i].user);
+		s->masters[i].user = mem_strdup(o->cli.user);
+	}
 	for (size_t i = 0; i < pairs->count; i += 2)
 		settings_unset(s, pairs->words[i]);
 	for (size_t i = 0; i < pairs->count && err->len == 0; i += 2)
@@ -181,6 +222,7 @@ const struct settings *options_next_deployment(const struct options *o, size_t *
 bool options_select(struct options *o, struct buf *err)
 {
 	struct buf why = BUF_INIT;
+	struct argv_list variables = {0};
 	bool ignores_option = o->cli.ignores_option;
 
 	if (o->demo != DEMO_NONE || o->replay_file)
@@ -192,14 +234,17 @@ bool options_select(struct options *o, struct buf *err)
 	buf_free(&why);
 	if (err->len == 0 && !o->list_deployments)
 		select_deployments(o, err);
+	list_password_variables(&o->config, &variables);
 	for (size_t i = 0; i < o->config.deployment_count; i++) {
 		struct settings *s = &o->config.deployments[i];
 
 		if (s->is_excluded)
 			continue;
-		override_keys(s, &o->overrides, err);
+		override_keys(s, o, err);
 		ignores_option |= s->ignores_option;
 	}
+	unset_overridden_variables(&o->config, &variables);
+	argv_free(&variables);
 	if (ignores_option)
 		buf_addstr(new_note(o), "an option of a target is ignored: its host or password is "
 					"unsupported, or given twice");

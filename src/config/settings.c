@@ -378,6 +378,8 @@ void settings_unset(struct settings *s, const char *name)
 		target_done(&s->targets[i]);
 		s->targets[i] = t;
 	}
+	while (strncmp(name, "pass", 4) == 0 && s->master_count > 0)
+		master_access_done(&s->masters[--s->master_count]);
 	if (strcmp(name, "map") == 0)
 		s->map.count = 0;
 	if (strcmp(name, "endpoint") == 0)
@@ -520,6 +522,18 @@ void settings_print_command(const char *name, const char *value, struct buf *out
 	buf_addf(out, "%s = %s\n", name, clean);
 }
 
+/* The arguments may hold a token. */
+static void print_pass_command(const char *name, const char *value, struct buf *out)
+{
+	struct buf shown = BUF_INIT;
+	struct argv_list words;
+	if (argv_split(value, &words, &shown))
+		buf_addf(&shown, "%s%s", words.argv[0], words.count > 1 ? " ******" : "");
+	settings_print_command(name, buf_str(&shown), out);
+	argv_free(&words);
+	buf_free(&shown);
+}
+
 static void print_of_master(const char *name, const char *master, const char *value, struct buf *out)
 {
 	struct buf key = BUF_INIT;
@@ -540,7 +554,9 @@ void settings_print(const struct settings *s, struct buf *out)
 	for (size_t i = 0; i < INFO_COUNT; i++) {
 		const struct setting_info *info = &infos[i];
 		const void *field = (const char *)s + info->offset;
-		if (info->type == SETTING_COMMAND && *(char *const *)field != NULL)
+		if (strstr(info->name, "pass-command") != NULL && *(char *const *)field != NULL)
+			print_pass_command(info->name, *(char *const *)field, out);
+		else if (info->type == SETTING_COMMAND && *(char *const *)field != NULL)
 			settings_print_command(info->name, *(char *const *)field, out);
 		else if (is_text(info->type) && *(char *const *)field != NULL)
 			settings_print_text(info->name, *(char *const *)field, out);

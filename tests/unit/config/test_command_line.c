@@ -28,7 +28,7 @@ static int write_config(void **state)
 	dprintf(fd, "[deployment one]\ntargets = a\npassword = Sekr3t\nsentinel-pass-command = "
 		    "get\nmap = x=y\n"
 		    "[deployment two]\ntargets = redis://app:Sekr3t@b\npass-command = get 'a "
-		    "b'\ncacert = ~/ca\n");
+		    "b'\ncacert = ~/ca\nmaster-user = m=app\nmaster-pass-env = m=OF_M\n");
 	return close(fd);
 }
 
@@ -99,7 +99,7 @@ static void cluster_flag_gets_a_hint(void **state)
 static void deployments_are_selected_by_name(void **state)
 {
 	(void)state;
-	expect("--deployment two", "pass-command = get 'a b'\ncacert = /home/u/ca\n", "a:6379");
+	expect("--deployment two", "pass-command = get ******\ncacert = /home/u/ca\n", "a:6379");
 	expect("--deployment two --deployment one", "a:6379", NULL);
 	expect("--deployment three", "three is not configured; choose from one, two", NULL);
 	expect("one --map one=h", "use --deployment one", "[deployment one]");
@@ -114,7 +114,14 @@ static void options_override_the_file(void **state)
 	expect("--deployment two -a Sekr3t", "password = *", "pass-command");
 	expect("--deployment two -a Sekr3t", "targets = b:6379", NULL);
 	expect("-a Sekr3t", "add --deployment", NULL);
-	expect("--tls", "ca\ntls = yes\n", NULL);
+	expect("--tls", "OF_M\ntls = yes\n", NULL);
+	setenv("OF_M", "Sekr3t", 1);
+	expect("--deployment two --user ops", "master-user = m=ops", NULL);
+	expect("--deployment two --sentinel-pass-file f", "master-user = m=app", NULL);
+	assert_non_null(getenv("OF_M"));
+	expect("--deployment two --pass-file f", "pass-file = f", "master-");
+	expect("--deployment two --askpass", "targets = b:6379", "master-");
+	assert_null(getenv("OF_M"));
 }
 
 static void command_needs_a_protected_file(void **state)
