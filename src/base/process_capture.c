@@ -1,5 +1,5 @@
 /* The event loop reaps every child, so a thread cannot wait for one. A supervising process waits
- * instead, and writes the status to a pipe. It also enforces the timeout if redoubt has exited. */
+ * instead, and writes the status to a pipe. It kills the program on timeout or when redoubt exits. */
 #include "config.h"
 
 #include "base/process_capture.h"
@@ -15,6 +15,7 @@
 #include "base/port.h"
 #include "base/process.h"
 
+#define WAIT_MS   20
 #define STATUS_FD STDIN_FILENO /* of the supervisor, which keeps only the standard descriptors */
 
 static void kill_group(int number)
@@ -26,7 +27,8 @@ static void kill_group(int number)
 static _Noreturn void supervise(const char *path, const struct capture *c)
 {
 	int status = 0;
-	pid_t pid = fork();
+	struct pollfd parent = {.fd = STATUS_FD}; /* reports an error once it has no reader */
+	pid_t ended = -1, pid = fork();
 
 	if (pid == 0) {
 		process_fd_to_null(STATUS_FD);
@@ -35,7 +37,10 @@ static _Noreturn void supervise(const char *path, const struct capture *c)
 	}
 	signal(SIGALRM, kill_group);
 	alarm(c->timeout_s);
-	if (pid > 0 && waitpid(pid, &status, 0) == pid)
+	while (pid > 0 && (ended = waitpid(pid, &status, WNOHANG)) == 0)
+		if (poll(&parent, 1, WAIT_MS) > 0)
+			kill_group(0);
+	if (ended > 0)
 		(void)!write(STATUS_FD, &status, sizeof(status));
 	_exit(0);
 }

@@ -43,9 +43,17 @@ const char *connect_advice(const struct model *m, const struct node *n)
 		   : "check the address, and --proxy if it is behind a bastion";
 }
 
+static bool has_passwords;
+
+void connect_advice_set_has_passwords(bool value)
+{
+	has_passwords = value;
+}
+
 const char *connect_advice_next(const struct node *n)
 {
-	return n->is_target && tls_advice[n->link.cause] && n->link.cause != LINK_CAUSE_NO_TLS
+	return !has_passwords && n->is_target && tls_advice[n->link.cause] &&
+		       n->link.cause != LINK_CAUSE_NO_TLS
 		   ? "Passwords go in --pass-file and --sentinel-pass-file"
 		   : "";
 }

@@ -4,6 +4,8 @@
 
 #include "model/model.h"
 
+/* Call at startup: whether this process was given passwords is no part of a model or recording. */
+void connect_advice_set_has_passwords(bool value);
 /* Returns "" if no option is known to help. */
 const char *connect_advice(const struct model *m, const struct node *n);
 /* After a target's TLS error: the options that the next attempt may need too. Otherwise "". */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/health/connect_advice.h"
 #include "app/net/password_source.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -27,7 +28,7 @@ static const char *from_environment(const char *name)
 	return value != NULL && value[0] != '\0' ? value : NULL;
 }
 
-/* --print-config neither prompts nor runs a command. */
+/* Stands in until run_command; --print-config neither prompts nor runs a command. */
 #define UNREAD_PASSWORD "unread"
 
 static char *ask(const struct network *n, const struct options *o, const struct source *s, struct buf *err)
@@ -39,15 +40,13 @@ static char *ask(const struct network *n, const struct options *o, const struct 
 	return o->print_config ? mem_strdup(UNREAD_PASSWORD) : password_from_terminal(question, err);
 }
 
-static char *read_origin(struct network *n, const struct options *o, const struct source *s, struct buf *err)
+static char *read_origin(struct network *n, const struct source *s, struct buf *err)
 {
 	struct password_origin origin = s->origin;
 	struct buf why = BUF_INIT;
-	char *password = origin.file != NULL ? password_from_file(origin.file, &why)
-			 : o->print_config   ? mem_strdup(UNREAD_PASSWORD)
-					     : password_from_command(origin.command, true, &why);
+	char *password = origin.file != NULL ? password_from_file(origin.file, &why) : mem_strdup(UNREAD_PASSWORD);
 	if (password == NULL)
-		buf_addf(err, "%spass-%s: %s", s->prefix, origin.file != NULL ? "file" : "command", buf_str(&why));
+		buf_addf(err, "%spass-file: %s", s->prefix, buf_str(&why));
 	buf_free(&why);
 	origin.profile = n->count - 1;
 	if (origin.file != NULL)
@@ -67,7 +66,7 @@ static char *find_password(struct network *n, const struct options *o, const str
 	if (s->password != NULL)
 		return mem_strdup(s->password);
 	if (s->origin.file != NULL || s->origin.command != NULL)
-		return read_origin(n, o, s, err);
+		return read_origin(n, s, err);
 	if (value == NULL && s->variable != NULL) {
 		text_clean(name, sizeof(name), s->variable, strlen(s->variable));
 		buf_addf(err, "%spass-env: the environment has no %s", s->prefix, name);
@@ -269,6 +268,37 @@ static void forget_variables(const struct options *o)
 	}
 }
 
+/* Call after forget_variables, so that the first run has the environment of every reload. */
+static bool run_command(struct network *n, const struct options *o, const struct password_origin *origin, struct buf *err)
+{
+	const struct settings *s = n->settings[origin->profile];
+	bool is_sentinel = origin->kind == CREDENTIAL_SENTINEL;
+	struct buf why = BUF_INIT, message = BUF_INIT;
+	char *password = o->print_config ? NULL : password_from_command(origin->command, true, &why);
+	bool ok = o->print_config ? password_command_exists(origin->command, &why) : password != NULL;
+	if (password != NULL)
+		credentials_set(n->profiles[origin->profile].credentials, origin->kind,
+				is_sentinel ? s->sentinel_user : s->user, password);
+	if (!ok) {
+		buf_addf(&message, "%spass-command: %s", is_sentinel ? "sentinel-" : "", buf_str(&why));
+		say_where(s, config_file_of(&o->config, s), buf_str(&message), err);
+	}
+	password_free(password);
+	buf_free(&message);
+	buf_free(&why);
+	return ok;
+}
+
+static bool all_have_passwords(const struct network *n)
+{
+	for (size_t i = 0; i < n->count; i++) {
+		const struct credentials *c = n->profiles[i].credentials;
+		if (!credentials_have(c, CREDENTIAL_DATA) && !credentials_have(c, CREDENTIAL_SENTINEL))
+			return false;
+	}
+	return true;
+}
+
 bool network_build(struct network *n, const struct options *o, const struct demo *demo,
 		   struct buf *err)
 {
@@ -285,6 +315,10 @@ bool network_build(struct network *n, const struct options *o, const struct demo
 	if (ok && demo != NULL)
 		add_demo(n, demo);
 	forget_variables(o);
+	for (size_t i = 0; ok && i < n->origin_count; i++)
+		if (n->origins[i].command != NULL)
+			ok = run_command(n, o, &n->origins[i], err);
+	connect_advice_set_has_passwords(all_have_passwords(n));
 	return ok;
 }
 

@@ -14,6 +14,7 @@
 #include "base/argv.h"
 #include "base/file.h"
 #include "base/mem.h"
+#include "base/process.h"
 #include "base/process_capture.h"
 #include "base/text.h"
 #include "base/textfile.h"
@@ -134,6 +135,22 @@ char *password_from_command(const char *command, bool shows_errors, struct buf *
 	argv_free(&words);
 	buf_free(&why);
 	return password;
+}
+
+bool password_command_exists(const char *command, struct buf *err)
+{
+	char path[4096], name[1024];
+	struct argv_list words;
+
+	if (!argv_split(command, &words, err))
+		return false;
+	text_clean(name, sizeof(name), words.argv[0], strlen(words.argv[0]));
+	bool exists = process_find((const char *const *)words.argv, 1, path, sizeof(path));
+
+	if (!exists)
+		buf_addf(err, "%s cannot be started: %s", name, strerror(errno));
+	argv_free(&words);
+	return exists;
 }
 
 static volatile sig_atomic_t asking_signal;

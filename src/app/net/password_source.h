@@ -12,6 +12,7 @@
 char *password_from_file(const char *path, struct buf *err);
 /* shows_errors: the command writes to redoubt's standard error. */
 char *password_from_command(const char *command, bool shows_errors, struct buf *err);
+bool password_command_exists(const char *command, struct buf *err); /* does not run it */
 char *password_from_terminal(const char *question, struct buf *err);
 void password_free(char *password); /* wipes it; accepts NULL */
 

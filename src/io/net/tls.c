@@ -44,6 +44,7 @@ struct session {
 	char asked_for[HOST_BYTES];
 	char also[HOST_BYTES];  /* a certificate may name this instead; "" none */
 	char names[TLS_NAMES_BYTES]; /* of a certificate that has neither; else "" */
+	char suggested[HOST_BYTES];  /* one of them for --sni, or "" */
 	unsigned char head[HEAD_BYTES];
 	size_t head_len;
 	bool held;          /* the socket is not to be read now */
@@ -180,6 +181,8 @@ static void say_certificate(const struct session *t)
 			    fault[0] ? "; " : "", fault);
 	else
 		text_format(words, sizeof(words), "certificate refused: %s", fault);
+	if (t->suggested[0] && strlen(words) + strlen(t->suggested) + sizeof(" (--sni )") <= sizeof(words))
+		text_append(words, sizeof(words), " (--sni %s)", t->suggested);
 	if (is_mismatch(result))
 		t->stream->cause = LINK_CAUSE_NAME;
 	else if (result != X509_V_ERR_CERT_HAS_EXPIRED && result != X509_V_ERR_CERT_NOT_YET_VALID)
@@ -500,8 +503,10 @@ static int on_verified(int good, X509_STORE_CTX *store)
 		return good;
 	good = good || has_other_name(t, store);
 	X509 *leaf = X509_STORE_CTX_get0_cert(store);
-	if (!good && !has_name(leaf, t->asked_for) && !has_name(leaf, t->also))
+	if (!good && !has_name(leaf, t->asked_for) && !has_name(leaf, t->also)) {
 		tls_names_of(leaf, t->names);
+		tls_names_suggest(leaf, t->suggested, sizeof(t->suggested));
+	}
 	note_certificate(t, good, store);
 	return good;
 }

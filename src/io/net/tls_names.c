@@ -3,6 +3,7 @@
 #include "io/net/tls_names.h"
 
 #include <arpa/inet.h>
+#include <ctype.h>
 #include <openssl/x509v3.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -52,4 +53,36 @@ void tls_names_of(X509 *cert, char out[TLS_NAMES_BYTES])
 		text_append(out, TLS_NAMES_BYTES, "no name");
 	else if (more > 0)
 		text_append(out, TLS_NAMES_BYTES, " and %d more", more);
+}
+
+static bool is_plain_name(const char *name, size_t len)
+{
+	for (size_t i = 0; i < len; i++) {
+		unsigned char c = (unsigned char)name[i];
+
+		if (!(c < 128 && isalnum(c)) && !(i > 0 && (c == '.' || c == '-' || c == '_')))
+			return false;
+	}
+	return true;
+}
+
+void tls_names_suggest(X509 *cert, char *out, size_t size)
+{
+	GENERAL_NAMES *names = X509_get_ext_d2i(cert, NID_subject_alt_name, NULL, NULL);
+
+	out[0] = '\0';
+	for (int i = 0; !out[0] && i < sk_GENERAL_NAME_num(names); i++) {
+		int type;
+		const ASN1_STRING *value =
+		    GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names, i), &type);
+
+		if (type != GEN_DNS)
+			continue;
+		const char *name = (const char *)ASN1_STRING_get0_data(value);
+		size_t len = (size_t)ASN1_STRING_length(value);
+
+		if (len < size && is_plain_name(name, len))
+			text_clean(out, size, name, len);
+	}
+	GENERAL_NAMES_free(names);
 }

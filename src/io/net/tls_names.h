@@ -8,5 +8,7 @@
 
 /* Writes "a, b and 2 more", safe for a terminal and never empty. */
 void tls_names_of(X509 *cert, char out[TLS_NAMES_BYTES]);
+/* Writes the first DNS name that is safe to paste into a shell after --sni, or "". */
+void tls_names_suggest(X509 *cert, char *out, size_t size);
 
 #endif
