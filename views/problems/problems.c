@@ -110,6 +110,15 @@ static void add_cause(const struct format_ctx *format, const struct problem *p, 
 	text_append(out->text, sizeof(out->text), "; cause: %s", text.brief);
 }
 
+static bool has_advice(const struct problems_view *s, const struct view_context *c, size_t index,
+		       const char *todo)
+{
+	struct headline h;
+
+	entry_headline(s, c, index, HEADLINE_FOR_SCREEN, &h);
+	return strcmp(h.todo, todo) == 0;
+}
+
 static void format_entry(const struct problems_view *s, const struct view_context *c, size_t index,
 			 struct entry *out)
 {
@@ -133,8 +142,11 @@ static void format_entry(const struct problems_view *s, const struct view_contex
 		problem_format(&format, &s->found.items[index - 1],
 			       has_groups ? SCOPE_ALL : SCOPE_ROLE, NULL, out->text,
 			       sizeof(out->text));
-	if (index > 0 && h.cause != ROOT_NONE)
+	if (index > 0 && h.cause != ROOT_NONE) {
 		add_cause(&format, &s->found.items[index - 1], out);
+		if (has_advice(s, c, 0, h.todo) || has_advice(s, c, index - 1, h.todo))
+			out->advice[0] = '\0';
+	}
 	view_use_names(c, out->text, sizeof(out->text));
 }
 
