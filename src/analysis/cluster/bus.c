@@ -64,10 +64,12 @@ static void read_edge(void *owner, const struct reach_edge *e)
 static bool find_overdue_ping(const struct model *m, const struct deployment *d,
 			      struct bus_fault *out)
 {
+	const struct root_cause *c = root_cause_in_network(m, d);
 	const struct node *n;
 
 	out->node = NULL;
-	if (root_causes_of(m, d)->host_count != 1)
+	if (root_causes_of(m, d)->host_count != 1 &&
+	    !(c && c->kind == ROOT_PORT_BLOCKED && c->is_bus))
 		return false;
 	for (size_t cursor = 0; !out->node && (n = model_next_member(m, d->id, &cursor));)
 		if (node_answers(n))

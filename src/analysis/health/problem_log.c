@@ -8,7 +8,6 @@
 #include "analysis/health/problem_format.h"
 #include "model/hooks.h"
 #include "model/store.h"
-#include "analysis/reach/cause.h"
 
 #define DEBOUNCE_MS     2000 /* delay before a start or end is logged */
 #define GROUPS_PER_TICK 4    /* bounds the work per second for any number of masters */
@@ -77,8 +76,7 @@ static void record_problem(struct model *m, struct problem_log *log, const struc
 		text_format(e->name, sizeof(e->name), "%s", problem_row(p->kind)->name);
 	}
 	e->last_ms = m->now_ms;
-	if (e->is_told || m->now_ms - e->first_ms < DEBOUNCE_MS ||
-	    (problem_is_symptom(p) && root_cause_of_problem(m, p)))
+	if (e->is_told || m->now_ms - e->first_ms < DEBOUNCE_MS)
 		return;
 	e->is_told = true;
 	problem_format_brief(
