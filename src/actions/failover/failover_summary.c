@@ -10,6 +10,7 @@
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/replication/lag.h"
+#include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
 
 /* A candidate lags if it lacks more than this many bytes, and this many seconds of writes. */
@@ -50,6 +51,13 @@ static void set_unreplicated_loss(const struct failover_situation *t, struct she
 	    amount);
 }
 
+static bool firewall_may_hide_master(const struct failover_situation *t)
+{
+	const struct root_cause *c = t->master ? root_cause_of_node(t->m, t->master) : NULL;
+
+	return c && c->kind == ROOT_PROCESS_DOWN && (c->alternatives & ROOT_BIT(ROOT_PORT_BLOCKED));
+}
+
 static void set_loss(const struct failover_situation *t, struct sheet_summary *s)
 {
 	if (view_is_partial(t->m, t->d, t->g) && !t->candidate_is_empty)
@@ -70,6 +78,10 @@ static void set_loss(const struct failover_situation *t, struct sheet_summary *s
 		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL,
 			    "unreplicated writes, and ALL WRITES to the old master until the "
 			    "Sentinels demote it after 8 to 20 s");
+	else if (firewall_may_hide_master(t))
+		summary_set(s, SUMMARY_LOSS, HEALTH_WARNING,
+			    "unreplicated writes; if the master runs behind a firewall, ALL its "
+			    "writes since the split");
 	else
 		set_unreplicated_loss(t, s);
 }

@@ -10,6 +10,7 @@
 #include "analysis/health/check_server.h"
 #include "analysis/health/restart_advice.h"
 #include "model/lost_writes/lost_writes.h"
+#include "analysis/reach/cause.h"
 #include "analysis/replication/data_loss.h"
 #include "model/replication/full_resync.h"
 #include "analysis/replication/lag_forecast.h"
@@ -287,7 +288,8 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
 	if (is_master || n->info.role != ROLE_MASTER || n->info_at_ms < n->link.since_ms ||
 	    group_promotes(m, g, n) || group_is_outsider(m, g, n) || node_script(n) ||
-	    (d->kind == KIND_CLUSTER && n->member && !is_listed_as_replica(n)))
+	    (d->kind == KIND_CLUSTER && n->member &&
+	     (!is_listed_as_replica(n) || root_causes_of(m, d)->is_healing)))
 		return;
 	find_second_master(m, g, n, list);
 }

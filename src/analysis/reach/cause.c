@@ -5,6 +5,7 @@
 #include "analysis/health/health.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/inventory/node_labels.h"
 #include "model/store.h"
 
 /* A large deployment changes with every reply, so its causes are reused for this long. */
@@ -103,6 +104,9 @@ static void search(const struct model *m, const struct deployment *d, struct roo
 	s.is_running = mem_alloc((d->member_count + 1) * sizeof(*s.is_running));
 	reach_hosts_of(m, d, &s.hosts);
 	out->host_count = s.hosts.count;
+	out->has_many_addresses =
+	    s.hosts.count > 1 || (s.hosts.count == 1 && !s.hosts.items->has_one_address &&
+				  node_label(s.hosts.items->first, NODE_HOST));
 	out->member_count = d->member_count;
 	for (size_t i = 0; i < d->member_count; i++)
 		out->members[i].id = d->member_ids[i];
@@ -241,6 +245,39 @@ static const struct root_cause *cause_of_replica(const struct model *m, const st
 	return c && c->kind != ROOT_REDOUBT_CUT_OFF ? c : NULL;
 }
 
+static bool affects_group(const struct root_causes *all, const struct root_cause *c,
+			  const struct group *g)
+{
+	for (size_t i = 0; i < g->member_count; i++)
+		if (member_of(all, g->member_ids[i]).kind == c->kind)
+			return true;
+	return false;
+}
+
+/* True if c affects the servers, or the voters, on which p depends. */
+static bool can_explain(const struct model *m, const struct root_cause *c, const struct problem *p)
+{
+	const struct deployment *d = model_deployment(m, p->deployment_id);
+	const struct group *g = model_group(m, p->group_id);
+
+	switch (p->kind) {
+	case PROBLEM_SENTINELS_APART: /* enough of them are running */
+		return c->sentinels > 0 && root_kind_is_network(c->kind);
+	case PROBLEM_CKQUORUM_FAILS:
+		return c->sentinels > 0;
+	case PROBLEM_REPLICAS_FEW:
+	case PROBLEM_SECOND_MASTER:
+	case PROBLEM_SECOND_MASTER_KEPT:
+	case PROBLEM_SECOND_MASTER_REFUSES:
+	case PROBLEM_SPLIT_BRAIN:
+		break;
+	default:
+		if (p->kind == PROBLEM_NETWORK || c->sentinels > 0 || d->cluster)
+			return true;
+	}
+	return !g || affects_group(root_causes_of(m, d), c, g);
+}
+
 const struct root_cause *root_cause_of_problem(const struct model *m, const struct problem *p)
 {
 	const struct deployment *d = model_deployment(m, p->deployment_id);
@@ -254,13 +291,15 @@ const struct root_cause *root_cause_of_problem(const struct model *m, const stru
 		return cause_of_replica(m, n);
 	if (n && n->link.state != LINK_UP)
 		return root_cause_of_node(m, n);
-	if (root_cause_in_network(m, d))
+	if (root_cause_in_network(m, d) && can_explain(m, root_cause_in_network(m, d), p))
 		return root_cause_in_network(m, d);
 	/* A dead server explains missing votes and replicas, but not the state of a running one. */
 	if (n && p->kind != PROBLEM_CKQUORUM_FAILS && p->kind != PROBLEM_REPLICAS_FEW &&
 	    p->kind != PROBLEM_NODES_REFUSE && p->kind != PROBLEM_REFUSES_ALL)
 		return NULL;
-	if (p->kind == PROBLEM_FAILOVER_RUNS && all->items[0].masters == 0)
-		return NULL;
-	return all->items[0].kind != ROOT_REDOUBT_CUT_OFF ? all->items : NULL;
+	for (const struct root_cause *c = all->items; c < all->items + all->count; c++)
+		if (c->kind != ROOT_REDOUBT_CUT_OFF && can_explain(m, c, p) &&
+		    (p->kind != PROBLEM_FAILOVER_RUNS || c->masters > 0))
+			return c;
+	return NULL;
 }

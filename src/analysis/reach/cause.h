@@ -49,18 +49,20 @@ struct root_cause {
 	unsigned alternatives; /* ROOT_BIT of other kinds that fit the evidence as well */
 	struct cause_side subject, others;            /* `others` cannot reach `subject` */
 	size_t servers, masters, replicas, sentinels; /* the affected servers */
-	size_t count;      /* blocked links, or the parts of a partition */
-	uint16_t ports[2]; /* the lowest and the highest blocked port */
-	bool is_bus;       /* they are cluster bus ports */
+	size_t count;        /* blocked links, or the parts of a partition */
+	uint16_t ports[2];   /* the lowest and the highest blocked port */
+	bool is_bus;         /* they are cluster bus ports */
+	bool has_more_ports; /* between those two */
 	bool is_one_way;
-	bool accepts_writes; /* a master of the subject does, although it is cut off */
-	int64_t since_ms;    /* 0: unknown */
+	bool is_only_replication; /* the only evidence is a replica that cannot connect */
+	bool accepts_writes;      /* a master of the subject does, although it is cut off */
+	int64_t since_ms;         /* 0: unknown */
 };
 
 struct cause_member {
 	uint32_t id;
 	uint8_t kind;      /* the enum root_kind that has this server as its subject */
-	bool may_be_apart; /* nothing on its host answers redoubt, and it may still run */
+	bool may_be_apart; /* nothing at its address answers redoubt, and it may still run */
 };
 
 struct root_causes {
@@ -70,7 +72,8 @@ struct root_causes {
 	size_t silent_owners; /* masters with slots that may be apart, and that no peer reaches */
 	/* Some servers have just come back after a timeout, and others have yet to. */
 	bool is_healing;
-	bool is_pending; /* the next polls are likely to show a cause */
+	bool has_many_addresses; /* several hosts, or several pods on one */
+	bool is_pending;         /* the next polls are likely to show a cause */
 	size_t count, member_count;
 	struct root_cause items[ROOT_COUNT]; /* the widest first; one for each kind at most */
 	struct cause_member members[];       /* by id */

@@ -114,6 +114,9 @@ static void read_loss(struct network *w, const struct reach_edge *e, size_t from
 	p->is_lost[from > to] = true;
 	keep_earliest(&p->since_ms, e->since_ms);
 	w->cause.is_bus &= e->source == REACH_BUS;
+	w->cause.is_only_replication &= e->state == REACH_BROKEN;
+	w->cause.has_more_ports |=
+	    ports[0] != ports[1] && e->port != ports[0] && e->port != ports[1];
 	ports[0] = ports[0] == 0 || e->port < ports[0] ? e->port : ports[0];
 	ports[1] = e->port > ports[1] ? e->port : ports[1];
 }
@@ -342,7 +345,7 @@ void cause_find_network(struct cause_search *s)
 			    .parents = mem_alloc(s->hosts.count * sizeof(*w.parents)),
 			    .subject = mem_alloc(s->hosts.count),
 			    .others = mem_alloc(s->hosts.count),
-			    .cause.is_bus = true};
+			    .cause = {.is_bus = true, .is_only_replication = true}};
 	struct pair *p;
 
 	read_edges(&w, read_loss);

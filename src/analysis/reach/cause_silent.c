@@ -7,6 +7,7 @@
 #include "analysis/health/down_since.h"
 #include "analysis/health/peer_report.h"
 #include "base/mem.h"
+#include "base/string_map.h"
 #include "model/inventory/node_labels.h"
 #include "model/store.h"
 
@@ -35,8 +36,9 @@ struct silence {
 	struct cause_search *s;
 	struct server *servers;
 	struct machine *machines;
-	int64_t owner_lost_ms; /* when the peers last lost a master with slots; 0: never */
-	int64_t undecided_ms;  /* the earliest recent loss that cannot be judged yet; 0: none */
+	struct string_map *answering; /* the addresses at which a server answers */
+	int64_t owner_lost_ms;        /* when the peers last lost a master with slots; 0: never */
+	int64_t undecided_ms; /* the earliest recent loss that cannot be judged yet; 0: none */
 };
 
 static void read_edge(void *owner, const struct reach_edge *e)
@@ -86,6 +88,7 @@ static void read_server(struct silence *w, size_t i)
 		    n->link.state == LINK_UP ? n->link.last_reply_ms : w->s->m->now_ms;
 
 		w->s->is_running[i] = true;
+		*string_map_put(&w->answering, n->addr.host) = 1;
 		host->reply_ms = reply_ms > host->reply_ms ? reply_ms : host->reply_ms;
 		return;
 	}
@@ -148,10 +151,17 @@ static void note_undecided(struct silence *w, size_t i)
 	w->s->out->is_pending |= w->servers[i].is_awaited && w->s->hosts.count > 1;
 }
 
+/* A crash closes the connection. A rejecting firewall silences it, and refuses the next one. */
+static bool has_exited(const struct node *n)
+{
+	return n->link.cause == LINK_CAUSE_REFUSED && !n->link.fell_silent;
+}
+
 static unsigned alternatives_of(const struct silence *w, size_t i, enum root_kind kind)
 {
 	size_t index = w->s->hosts.of_member[i];
 	const struct reach_host *host = &w->s->hosts.items[index];
+	const struct node *n = member_at(w->s->m, w->s->d, i);
 	/* The address of a pod vanishes with the pod. */
 	unsigned pod = node_label(host->first, NODE_HOST) ? ROOT_BIT(ROOT_PROCESS_DOWN) : 0;
 
@@ -160,6 +170,9 @@ static unsigned alternatives_of(const struct silence *w, size_t i, enum root_kin
 		       (host->server_count == 1 ? ROOT_BIT(ROOT_PORT_BLOCKED) : 0);
 	if (kind == ROOT_PROCESS_HUNG && w->servers[i].own != OWN_HUNG)
 		return ROOT_BIT(ROOT_PORT_BLOCKED) | pod;
+	if (kind == ROOT_PROCESS_DOWN && w->s->out->has_many_addresses &&
+	    (!has_exited(n) || n->link.last_reply_ms == 0))
+		return ROOT_BIT(ROOT_PORT_BLOCKED);
 	/* A tunnel accepts connections on behalf of a dead host. */
 	if (kind == ROOT_PROCESS_HUNG && !is_up(&w->machines[index]))
 		return ROOT_BIT(ROOT_HOST_DOWN);
@@ -229,7 +242,7 @@ static void fold(struct silence *w, const enum root_kind *kinds, enum root_kind 
 	if (kind == ROOT_HOST_DOWN && hosts.count == 1)
 		c->alternatives |= ROOT_BIT(ROOT_HOST_ISOLATED);
 	else if (kind == ROOT_HOST_DOWN)
-		c->alternatives =
+		c->alternatives |=
 		    ROOT_BIT(hosts.zone_count == 1 ? ROOT_ZONE_ISOLATED : ROOT_PARTITION);
 }
 
@@ -278,13 +291,21 @@ static void explain_lost_contact(struct cause_search *s)
 		cause_add_member(s, c, i);
 }
 
+/* A network policy can separate the pods of one host. */
+static bool address_answers(const struct silence *w, size_t i)
+{
+	const struct node *n = member_at(w->s->m, w->s->d, i);
+
+	return answers_redoubt(&w->machines[w->s->hosts.of_member[i]]) &&
+	       (!node_label(n, NODE_HOST) || string_map_get(w->answering, n->addr.host) > 0);
+}
+
 static void mark_if_apart(const struct silence *w, size_t i)
 {
 	struct cause_search *s = w->s;
 	const struct node *n = member_at(s->m, s->d, i);
 
-	if (w->servers[i].own == OWN_ANSWERS || w->servers[i].own == OWN_REFUSED ||
-	    answers_redoubt(&w->machines[s->hosts.of_member[i]]))
+	if (w->servers[i].own == OWN_ANSWERS || has_exited(n) || address_answers(w, i))
 		return;
 	s->out->members[i].may_be_apart = true;
 	/* Cluster nodes ping rarely, so a pong from before another master's loss proves nothing. */
@@ -294,22 +315,28 @@ static void mark_if_apart(const struct silence *w, size_t i)
 	     (w->owner_lost_ms != 0 && w->servers[i].reply_ms <= w->owner_lost_ms));
 }
 
+static bool has_started_since(const struct node *n, int64_t since_ms)
+{
+	return n->info.uptime_s >= 0 && n->info_at_ms > since_ms &&
+	       n->info.uptime_s <= (n->info_at_ms - since_ms) / 1000;
+}
+
 static bool is_healing(const struct cause_search *s)
 {
 	int64_t named_ms = 0;
 	bool has_resumed = false, is_awaited = false;
 
 	for (size_t i = 0; i < s->d->logged_cause_count; i++)
-		if (s->d->logged_causes[i].kind <= ROOT_HOST_DOWN)
+		if (s->d->logged_causes[i].kind <= ROOT_HOST_DOWN ||
+		    s->d->logged_causes[i].kind == ROOT_PROCESS_DOWN)
 			keep_earliest(&named_ms, s->d->logged_causes[i].first_ms);
 	for (size_t i = 0; named_ms != 0 && i < s->d->member_count; i++) {
 		const struct node *n = member_at(s->m, s->d, i);
 
 		has_resumed |= n->link.state == LINK_UP && n->link.resumed_ms == n->link.since_ms &&
-			       n->link.resumed_ms > named_ms &&
+			       n->link.resumed_ms > named_ms && !has_started_since(n, named_ms) &&
 			       s->m->now_ms - n->link.resumed_ms < SAME_FAULT_MS;
-		is_awaited |=
-		    n->link.cause != LINK_CAUSE_REFUSED && (n->link.lost_ms != 0 || n->said_down);
+		is_awaited |= !has_exited(n) && (n->link.lost_ms != 0 || n->said_down);
 	}
 	return has_resumed && is_awaited;
 }
@@ -330,6 +357,7 @@ void cause_find_silent(struct cause_search *s)
 		explain(&w);
 	else if (s->d->contact.is_lost && s->d->contact.back_ms == 0)
 		explain_lost_contact(s);
+	string_map_free(w.answering);
 	free(w.servers);
 	free(w.machines);
 }

@@ -50,7 +50,10 @@ static void describe_hosts(const struct root_cause *c, struct cause_text *t)
 	bool is_one = is_singular(&c->subject);
 
 	PUT(t->brief, "%s%s %s down or cut off%s", c->subject.count == 1 ? "host " : "", t->subject,
-	    is_one ? "is" : "are", may_be(c, ROOT_PROCESS_DOWN) ? ", or its pod is gone" : "");
+	    is_one ? "is" : "are",
+	    !may_be(c, ROOT_PROCESS_DOWN) ? ""
+	    : c->subject.count == 1       ? ", or its pod is gone"
+					  : ", or the pods are gone");
 	PUT(t->todo, "check whether %s %s running; if so, check %s", t->subject,
 	    is_one ? "is" : "are",
 	    may_be(c, ROOT_PROCESS_DOWN)   ? "the pod and the network"
@@ -72,6 +75,7 @@ static void describe_split(const struct root_cause *c, const char *others, struc
 		ADD(t->brief, " (%zu links are blocked)", c->count);
 	else if (c->kind == ROOT_PARTITION && c->count > 2)
 		ADD(t->brief, " (%zu sides)", c->count);
+	ADD(t->brief, "%s", may_be(c, ROOT_PORT_BLOCKED) ? ", or only a port is blocked" : "");
 	if (may_be(c, ROOT_PORT_BLOCKED))
 		PUT(t->todo, "ping between these hosts: if that works, port %u is blocked",
 		    c->ports[1]);
@@ -86,11 +90,31 @@ static void describe_ports(const struct root_cause *c, const char *others, struc
 	if (c->ports[0] == c->ports[1])
 		text_format(ports, sizeof(ports), "port %u", c->ports[0]);
 	else
-		text_format(ports, sizeof(ports), "ports %u and %u", c->ports[0], c->ports[1]);
+		text_format(ports, sizeof(ports), "ports %u %s %u", c->ports[0],
+			    c->has_more_ports ? "to" : "and", c->ports[1]);
 	PUT(t->brief, "%s cannot reach %s%s on %s", others, c->is_bus ? "bus " : "", ports,
 	    t->subject);
 	PUT(t->todo, "open %s in the firewall; if open, check TLS and the announced address",
 	    ports);
+}
+
+static void describe_replication(const char *others, struct cause_text *t)
+{
+	PUT(t->brief, "no replication between %s and %s: network, port, TLS or address", others,
+	    t->subject);
+	PUT(t->todo, "read the replica's log: it says why the connection fails");
+}
+
+static void describe_refusal(const struct root_cause *c, struct cause_text *t)
+{
+	PUT(t->brief, "%s %s not running", t->subject, is_singular(&c->subject) ? "is" : "are");
+	if (may_be(c, ROOT_PORT_BLOCKED)) {
+		ADD(t->brief, ", or a firewall rejects connections");
+		PUT(t->todo,
+		    "send PING on the host itself: a reply means that the port is blocked");
+	} else {
+		PUT(t->todo, "read the server's log: its host is up, and refuses connections");
+	}
 }
 
 static void describe_hang(const struct root_cause *c, struct cause_text *t)
@@ -143,6 +167,8 @@ static const char *brief_advice(const struct root_cause *c)
 		return "check power, then network";
 	if (c->kind == ROOT_PROCESS_HUNG || c->kind == ROOT_PROCESS_DOWN)
 		return "check the process";
+	if (c->is_only_replication)
+		return "read the replica's log";
 	return c->kind == ROOT_PORT_BLOCKED ? "check the firewall" : "check the network";
 }
 
@@ -172,6 +198,8 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 	name_side(s, &c->others, others);
 	if (c->kind <= ROOT_HOST_DOWN) {
 		describe_hosts(c, out);
+	} else if (c->is_only_replication) {
+		describe_replication(others, out);
 	} else if (c->kind <= ROOT_LINK_BLOCKED) {
 		describe_split(c, others, out);
 	} else if (c->kind == ROOT_PORT_BLOCKED) {
@@ -179,9 +207,7 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 	} else if (c->kind == ROOT_PROCESS_HUNG) {
 		describe_hang(c, out);
 	} else if (c->kind == ROOT_PROCESS_DOWN) {
-		PUT(out->brief, "%s %s not running", out->subject,
-		    is_singular(&c->subject) ? "is" : "are");
-		PUT(out->todo, "read the server's log: its host is up, and refuses connections");
+		describe_refusal(c, out);
 	} else {
 		describe_own_loss(c, out);
 	}

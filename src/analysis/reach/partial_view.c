@@ -2,6 +2,7 @@
 
 #include "analysis/health/peer_report.h"
 #include "analysis/reach/cause.h"
+#include "analysis/replication/data_loss.h"
 #include "model/failover/group_failover.h"
 #include "analysis/reach/edges.h"
 
@@ -28,11 +29,11 @@ static size_t count_silent_sentinels(const struct model *m, const struct group *
 
 static void count_supporter(void *owner, const struct reach_edge *e)
 {
-	*(size_t *)owner += e->source == REACH_SENTINEL && e->state == REACH_OK &&
+	*(size_t *)owner += e->source == REACH_SENTINEL && e->state == REACH_OK && !e->is_flagged &&
 			    e->to->link.lost_ms != 0 && e->since_ms > e->to->link.lost_ms;
 }
 
-/* An existing master needs no votes, so half of the servers suffice if it is among them. */
+/* An existing master needs no votes, so half of the Sentinels suffice beside it. */
 static bool group_is_partial(const struct model *m, const struct group *g)
 {
 	bool has_master = is_silent(m, model_node(m, g->master_id));
@@ -41,7 +42,7 @@ static bool group_is_partial(const struct model *m, const struct group *g)
 	for (size_t i = 0; i < g->member_count; i++)
 		silent += is_silent(m, model_node(m, g->member_ids[i]));
 	if (silent == 0 || g->view_count == 0)
-		return has_master && 2 * silent >= g->member_count;
+		return has_master;
 	silent = count_silent_sentinels(m, g, has_master && group_odown_count(m, g) == 0);
 	/* Sentinels that still reach the master are on its side. */
 	if (has_master)
@@ -51,10 +52,13 @@ static bool group_is_partial(const struct model *m, const struct group *g)
 
 bool view_is_partial(const struct model *m, const struct deployment *d, const struct group *g)
 {
-	if (!d || root_causes_of(m, d)->host_count < 2)
+	struct data_loss loss;
+
+	if (!d || !root_causes_of(m, d)->has_many_addresses)
 		return false;
-	/* The reports of the small side are out of date until it has reconnected. */
-	if (root_causes_of(m, d)->is_healing)
+	/* The reports of the small side are out of date until it has reconnected. But a replica copies an empty master within seconds, so its rescue cannot wait. */
+	if (root_causes_of(m, d)->is_healing &&
+	    !(g && data_loss_is_imminent(m, g, model_now_ms(m), &loss)))
 		return true;
 	if (d->cluster)
 		return 2 * root_causes_of(m, d)->silent_owners > d->cluster->owner_count;

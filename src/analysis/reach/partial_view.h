@@ -1,6 +1,6 @@
 /*
  * Decides whether redoubt may be on the small side of a partition. A timeout does not prove that a
- * server is down: if the silent servers could form a majority, they may be serving clients, and a
+ * server is down: if the silent servers could form a majority, or include a standalone master, they may be serving clients, and a
  * promotion or demotion on this side would discard their writes. redoubt then advises none.
  */
 #ifndef REACH_PARTIAL_VIEW_H
@@ -10,8 +10,8 @@
 
 #define PARTIAL_VIEW_ADVICE "check from an application's host whether the silent servers work"
 #define PARTIAL_VIEW_WARNING                                                                       \
-	"CHECK FIRST: the silent servers may be a working majority. Check from an application's "  \
-	"host; proceed only if they are down"
+	"CHECK FIRST: the silent servers may still work. Proceed only if applications cannot "     \
+	"reach them"
 #define PARTIAL_VIEW_LOSS                                                                          \
 	"if the silent servers work, ALL their writes from the split until it heals"
 

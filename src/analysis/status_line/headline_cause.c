@@ -44,6 +44,11 @@ static bool adds_nothing(const struct headline_ctx *t, const struct root_cause *
 	       (c->kind == ROOT_REDOUBT_CUT_OFF && lead == PROBLEM_OUT_OF_REACH);
 }
 
+static bool may_hide_servers(const struct root_cause *c)
+{
+	return c->kind <= ROOT_HOST_DOWN || (c->kind == ROOT_PROCESS_DOWN && c->alternatives != 0);
+}
+
 static void report_cause(struct headline_ctx *t, const struct root_cause *c, bool is_partial)
 {
 	struct headline *h = t->h;
@@ -52,7 +57,7 @@ static void report_cause(struct headline_ctx *t, const struct root_cause *c, boo
 	cause_describe(&t->format, c, &text);
 	h->cause = c->kind;
 	PUT(h->least, "%s", text.brief);
-	if (is_partial && c->kind <= ROOT_HOST_DOWN) {
+	if (is_partial && may_hide_servers(c)) {
 		report_partial_view(t, &text);
 	} else if (h->topic == HEADLINE_PROBLEM &&
 		   (problem_is_symptom(&t->verdict->lead) || c->kind == ROOT_REDOUBT_CUT_OFF ||
@@ -72,7 +77,8 @@ static void report_cause(struct headline_ctx *t, const struct root_cause *c, boo
 		h->tells_writes |= c->accepts_writes;
 	}
 	/* Stopping the writes to a second master is more urgent than repairing the network. */
-	if (h->key != HEADLINE_ACTIONS && !h->key_follows)
+	if (h->key != HEADLINE_ACTIONS && !h->key_follows &&
+	    !(c->is_only_replication && h->todo[0]))
 		set_advice(h, text.todo, text.todo_brief);
 }
 
@@ -87,7 +93,7 @@ void headline_add_cause(struct headline_ctx *t)
 		return;
 	is_healing = root_causes_of(t->m, t->d)->is_healing;
 	is_partial = view_is_partial(t->m, t->d, t->g);
-	if (c && !adds_nothing(t, c))
+	if (c && (!adds_nothing(t, c) || (is_partial && may_hide_servers(c))))
 		report_cause(t, c, is_partial);
 	if (is_partial && (h->cause != ROOT_NONE || h->key != HEADLINE_NO_KEY || lead->of_master ||
 			   node_may_be_apart(t->m, model_node(t->m, lead->node_id)))) {

@@ -18,7 +18,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from faults import FAULTS, zones
+from faults import FAULTS, rejected_side, zones
 from stage import Stage, wait_for
 
 ISOLATE = ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--mount-proc", "--fork", "--kill-child"]
@@ -42,7 +42,7 @@ def snapshot():
 class Trial:
     def __init__(self, options, seed):
         draw = random.Random(seed)
-        make_fault = FAULTS[seed % len(FAULTS)]
+        make_fault = rejected_side if options.reject else FAULTS[seed % len(FAULTS)]
         kind, host_count, self.is_late = draw.choice(["sentinel", "cluster"]), draw.randint(3, 6), draw.random() < 0.5
         self.timeout_s = draw.choice([5, 5, 15 if kind == "cluster" else 30])  # the last is the servers' default
         self.title = (f"seed {seed}: {make_fault.__name__}, {kind}, {host_count} hosts, timeout {self.timeout_s} s, "
@@ -144,6 +144,7 @@ def run_isolated(options, seed):
     work = tempfile.mkdtemp(prefix=f"redoubt-reach-{seed}-")
     command = [*ISOLATE, sys.executable, "-B", os.path.abspath(__file__), "--inside", "--redoubt", options.redoubt,
                "--server", options.server, "--limit", str(options.limit), "--healthy", str(options.healthy), str(seed)]
+    command += ["--reject"] * options.reject
     with open(f"{work}/trace", "w") as trace:
         result = subprocess.run(command, cwd=work, stdout=subprocess.PIPE, stderr=trace, text=True,
                                 timeout=400 + options.healthy,
@@ -165,6 +166,7 @@ def main():
     parser.add_argument("--limit", type=float, default=5)
     parser.add_argument("--healthy", type=int, default=0, metavar="SECONDS",
                         help="inject no fault; expect no cause under writes and 150 ms of latency")
+    parser.add_argument("--reject", action="store_true", help="cut off the majority with a rejecting firewall")
     parser.add_argument("--keep", action="store_true", help="keep the files of passed runs too")
     parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()

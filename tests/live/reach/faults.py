@@ -89,6 +89,14 @@ def small_side(stage, draw):
                  majority_works=True)
 
 
+def rejected_side(stage, draw):
+    """The same through a firewall that refuses connections."""
+    few, many = split(stage, draw, (len(stage.hosts) - 1) // 2)
+    hidden = servers_on(stage, many)
+    return Fault(lambda: stage.cut([BASTION, *ips(few)], ips(many), "reject"),
+                 {"partition", "zone-isolated", "port-blocked"}, [hidden], hidden, majority_works=True)
+
+
 def link_blocked(stage, draw):
     ends = draw.sample(stage.hosts, 2)
     return Fault(lambda: stage.cut([ends[0].ip], [ends[1].ip]), {"link-blocked"}, [servers_on(stage, ends)],

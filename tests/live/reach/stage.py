@@ -135,16 +135,16 @@ class Stage:
             master.call("FLUSHALL")
 
     @staticmethod
-    def drop(*matches):
-        """Drops the matching packets silently, all from the same moment on."""
-        rules = "".join(f"{match} drop\n" for match in matches)
+    def drop(*matches, verdict="drop"):
+        """Drops the matching packets, all from the same moment on."""
+        rules = "".join(f"{match} {verdict}\n" for match in matches)
         chains = "".join(f"chain {hook} {{\ntype filter hook {hook} priority 0\n{rules}}}\n"
                          for hook in ("input", "forward"))
         run("nft", "-f", "-", script=f"table ip fault {{\n{chains}}}\n")
 
-    def cut(self, these, those):
+    def cut(self, these, those, verdict="drop"):
         one, other = ("{" + ",".join(side) + "}" for side in (these, those))
-        self.drop(f"ip saddr {one} ip daddr {other}", f"ip saddr {other} ip daddr {one}")
+        self.drop(f"ip saddr {one} ip daddr {other}", f"ip saddr {other} ip daddr {one}", verdict=verdict)
 
     @staticmethod
     def heal():

@@ -3,9 +3,13 @@
 #include "config.h"
 
 #include "analysis/reach/partial_view.h"
+#include "model/inventory/node_labels.h"
+#include "model/store.h"
 #include "tests/unit/helpers/actions.h"
+#include "tests/unit/helpers/headless.h"
 #include "tests/unit/helpers/places.h"
 #include "tests/unit/helpers/told.h"
+#include "tests/unit/helpers/worlds.h"
 
 enum { HOSTS = 3, REDOUBT = HOSTS, DATA_PORT = 21001, SENTINEL_PORT = 26001 };
 
@@ -142,17 +146,22 @@ static void expect(struct net *n, enum root_kind kind, const char *text)
 	assert_has(line_of(&n->w).text, text);
 }
 
-static struct sheet_summary failover_summary(const struct net *n)
+static struct sheet_summary summary_of(const struct net *n, const struct action_kind *kind)
 {
 	const struct deployment *d = only_deployment(&n->w);
 	const struct action_context on = {.deployment_id = d->id, .group_id = d->groups[0]->id};
-	struct action *a = action_open(&action_failover, &on, n->w.m, NULL, n->w.now);
+	struct action *a = action_open(kind, &on, n->w.m, NULL, n->w.now);
 	struct sheet_summary s;
 
 	action_summarize(a, n->w.m, n->w.now, &s);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	action_free(a);
 	return s;
+}
+
+static struct sheet_summary failover_summary(const struct net *n)
+{
+	return summary_of(n, &action_failover);
 }
 
 static void silent_host_is_down_or_cut_off(void **state)
@@ -354,6 +363,325 @@ static void master_of_a_majority_is_never_to_be_replaced(void **state)
 	}
 }
 
+static void report_keys(struct net *n, int run_id, int uptime_s, int keys)
+{
+	infof(&n->w, server(n, 0, false),
+	      INFO_HEAD "uptime_in_seconds:%d\r\nloading:0\r\nrole:master\r\n"
+			"# Keyspace\r\ndb0:keys=%d,expires=0,avg_ttl=0\r\n",
+	      "standalone", run_id, uptime_s, keys);
+}
+
+static void healing_does_not_delay_a_data_rescue(void **state)
+{
+	(void)state;
+	for (int resumed = 1; resumed <= 2; resumed++) {
+		struct net n = net_new();
+
+		lose_host(&n, 2);
+		run(&n, 12);
+		report_keys(&n, DATA_PORT, 900, 5000);
+		for (int kind = 0; kind < resumed; kind++)
+			refuse(&n, 0, kind);
+		tick(&n.w, 2000);
+		info_replica_as(&n.w, server(&n, 1, false), "standalone", DATA_PORT + 1, A,
+				DATA_PORT, 10, LINK_BROKEN "db0:keys=5000,expires=0,avg_ttl=0\r\n");
+		for (int kind = 0; kind < resumed; kind++)
+			link_state(&n.w, server(&n, 0, kind), LINK_UP, NULL);
+		report_keys(&n, 777, 1, 0);
+		assert_int_equal(line_of(&n.w).key, HEADLINE_FAILOVER);
+		assert_has(failover_summary(&n).rows[SUMMARY_LOSS].text, "ALL KEYS if you wait");
+		assert_int_equal(causes(&n)->is_healing, resumed == 2);
+		world_end(&n.w);
+	}
+}
+
+static struct net standalone_net(void)
+{
+	struct net n = {.w = world_new()};
+
+	target_host(&n.w, A, DATA_PORT);
+	for (int host = 0; host < HOSTS; host++) {
+		link_state(&n.w, server(&n, host, false), LINK_UP, NULL);
+		poll_data_node(&n, host);
+		n.lost_ms[REDOUBT][host][1] = n.w.now;
+	}
+	run(&n, 6);
+	return n;
+}
+
+static void lose_server(struct net *n, int host, bool is_sentinel, enum link_state state)
+{
+	for (int from = 0; from <= REDOUBT; from++)
+		n->lost_ms[from][host][is_sentinel] = n->w.now;
+	link_state(&n->w, server(n, host, is_sentinel), state, "timeout");
+}
+
+static void assert_cautious(const struct net *n, const struct action_kind *kind)
+{
+	assert_int_equal(line_of(&n->w).key, HEADLINE_NO_KEY);
+	assert_has(summary_of(n, kind).rows[SUMMARY_ADVICE].text, PARTIAL_VIEW_WARNING);
+	assert_has(summary_of(n, kind).rows[SUMMARY_LOSS].text, PARTIAL_VIEW_LOSS);
+}
+
+static void standalone_master_needs_no_majority(void **state)
+{
+	struct net n = standalone_net();
+
+	(void)state;
+	lose_server(&n, 0, false, LINK_FAILED);
+	run(&n, 60);
+	for (int host = 1; host < HOSTS; host++)
+		info_replica_as(&n.w, server(&n, host, false), "standalone", DATA_PORT + host, A,
+				DATA_PORT, 10, LINK_BROKEN);
+	assert_cautious(&n, &action_failover);
+	refuse(&n, 0, false);
+	assert_int_equal(line_of(&n.w).key, HEADLINE_FAILOVER);
+	world_end(&n.w);
+}
+
+static void refusal_after_silence_may_be_a_firewall(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	for (int i = 0; i < 4; i++) {
+		lose_server(&n, i / 2, i % 2, LINK_SILENT);
+		refuse(&n, i / 2, i % 2);
+	}
+	run(&n, 12);
+	assert_cautious(&n, &action_failover);
+	assert_has(line_of(&n.w).text, "or a firewall");
+	link_state(&n.w, server(&n, 1, true), LINK_UP, NULL);
+	assert_cautious(&n, &action_failover);
+	world_end(&n.w);
+}
+
+static void refusal_at_startup_states_the_worst_case(void **state)
+{
+	struct net n = {.w = world_new()};
+	uint32_t replica = target_host(&n.w, B, DATA_PORT + 1);
+
+	(void)state;
+	link_state(&n.w, replica, LINK_UP, NULL);
+	for (int second = 0; second < 5; second++) {
+		info_replica_as(&n.w, replica, "standalone", 2, A, DATA_PORT, 10, LINK_BROKEN);
+		refuse(&n, 0, false);
+		tick(&n.w, 1000);
+	}
+	assert_has(failover_summary(&n).rows[SUMMARY_LOSS].text, "ALL its writes");
+	world_end(&n.w);
+}
+
+static struct net pod_net(const char *const workers[HOSTS])
+{
+	struct net n = net_new();
+
+	for (int i = 0; i < 2 * HOSTS; i++) {
+		struct node *pod = node_get(n.w.m, server(&n, i / 2, i % 2));
+
+		pod->labels = mem_alloc(sizeof(*pod->labels));
+		pod->labels->host = mem_strdup(workers[i / 2]);
+	}
+	lose_host(&n, 0);
+	lose_host(&n, 1);
+	run(&n, 12);
+	return n;
+}
+
+static void reply_of_a_pod_proves_nothing_about_its_neighbours(void **state)
+{
+	struct net n = pod_net((const char *[]){"w1", "w1", "w1"});
+
+	(void)state;
+	assert_cautious(&n, &action_failover);
+	world_end(&n.w);
+}
+
+static void two_silent_pods_may_be_gone(void **state)
+{
+	struct net n = pod_net((const char *[]){"w1", "w2", "w3"});
+
+	(void)state;
+	assert_has(line_of(&n.w).text, "or the pods are gone");
+	world_end(&n.w);
+}
+
+static void symptoms_keep_their_events(void **state)
+{
+	struct net n = net_new();
+	const struct ckquorum_facts facts = {.usable = 1};
+
+	(void)state;
+	for (int host = 0; host < HOSTS; host++)
+		cut(&n, host, (host + 1) % HOSTS);
+	run(&n, 8);
+	size_t before = events_of(&n.w, EVENT_PROBLEM);
+
+	for (int host = 0; host < HOSTS; host++) {
+		struct observation o = observe(&n.w, ASK_SENTINEL_CKQUORUM, server(&n, host, true));
+
+		o.arg = "mymaster";
+		o.u.ckquorum = &facts;
+		apply(&n.w, &o);
+	}
+	run(&n, 4);
+	assert_true(events_of(&n.w, EVENT_PROBLEM) > before);
+	world_end(&n.w);
+}
+
+/* Both nodes have waited for a pong since the start, while replication between them works. */
+static void report_blocked_bus(struct world *w, int host)
+{
+	struct cluster_scratch scratch = {0};
+	struct cluster_nodes_facts facts = {0};
+	struct observation o = observe(w, ASK_CLUSTER_NODES, id_in(w, hosts[host], 7001 + host));
+	char text[512];
+	long long now = WALL + w->now - T0;
+
+	link_state(w, o.node_id, LINK_UP, NULL);
+	if (host == 0)
+		info_master_as(w, o.node_id, "cluster", 7001, 10,
+			       "slave0:ip=" B ",port=7002,state=online,offset=10,lag=0\r\n");
+	else
+		info_replica_as(w, o.node_id, "cluster", 7002, A, 7001, 10, LINK_OK);
+	snprintf(text, sizeof(text),
+		 "%s " A ":7001@17001 %s - %lld %lld 1 connected 0-16383\n"
+		 "%s " B ":7002@17002 %s %s %lld %lld 1 connected\n",
+		 CID1, host ? "master" : "myself,master", (long long)WALL * host, now, CID2,
+		 host ? "myself,slave" : "slave", CID1, (long long)WALL * !host, now);
+	assert_true(cluster_nodes_parse(&facts, &scratch, text, strlen(text)));
+	o.u.cluster_nodes = &facts;
+	apply(w, &o);
+	cluster_scratch_done(&scratch);
+}
+
+static void blocked_bus_between_hosts_is_still_bus_closed(void **state)
+{
+	struct net n = {.w = world_new()};
+	struct verdict v;
+
+	(void)state;
+	target_host(&n.w, A, 7001);
+	for (int i = 0; i < 60; i++) {
+		tick(&n.w, 500);
+		report_blocked_bus(&n.w, i % 2);
+	}
+	assert_int_equal(causes(&n)->items[0].kind, ROOT_PORT_BLOCKED);
+	health_deployment(n.w.m, only_deployment(&n.w), n.w.now, &v);
+	assert_string_equal(problem_row(v.lead.kind)->name, "bus-closed");
+	world_end(&n.w);
+}
+
+static bool has_cause(const struct net *n, enum problem_kind kind)
+{
+	const struct deployment *d = only_deployment(&n->w);
+	const struct problem p = {
+	    .kind = kind, .deployment_id = d->id, .group_id = d->groups[0]->id};
+
+	return root_cause_of_problem(n->w.m, &p) != NULL;
+}
+
+static void cause_explains_only_problems_of_its_servers(void **state)
+{
+	(void)state;
+	for (int is_sentinel = 0; is_sentinel < 2; is_sentinel++) {
+		struct net n = net_new();
+
+		n.lost_ms[REDOUBT][0][0] = n.w.now; /* its INFO would still list the replica */
+		lose_server(&n, 2, is_sentinel, LINK_FAILED);
+		run(&n, 12);
+		assert_false(has_cause(&n, PROBLEM_SENTINELS_APART));
+		assert_int_equal(has_cause(&n, PROBLEM_CKQUORUM_FAILS), is_sentinel);
+		assert_int_equal(has_cause(&n, PROBLEM_REPLICAS_FEW), !is_sentinel);
+		world_end(&n.w);
+	}
+}
+
+static void broken_replication_alone_may_be_tls(void **state)
+{
+	struct net n = standalone_net();
+	char link[100];
+
+	(void)state;
+	for (int second = 1; second < 30; second++) {
+		tick(&n.w, 1000);
+		snprintf(link, sizeof(link),
+			 "master_link_status:down\r\nmaster_link_down_since_seconds:%d\r\n",
+			 second);
+		info_master_as(&n.w, server(&n, 0, false), "standalone", DATA_PORT, 10,
+			       "slave0:ip=" C ",port=21003,state=online,offset=10,lag=0\r\n");
+		info_replica_as(&n.w, server(&n, 1, false), "standalone", DATA_PORT + 1, A,
+				DATA_PORT, 10, link);
+		poll_data_node(&n, 2);
+	}
+	assert_has(line_of(&n.w).text, "TLS");
+	assert_has(line_of(&n.w).todo, "log");
+	world_end(&n.w);
+}
+
+static void three_blocked_ports_are_a_range(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	for (int host = 0; host < HOSTS; host++)
+		n.lost_ms[(host + 1) % HOSTS][host][1] = n.w.now;
+	expect(&n, ROOT_PORT_BLOCKED, "ports 26001 to 26003");
+	world_end(&n.w);
+}
+
+static void problems_screen_gives_the_advice_once(void **state)
+{
+	struct net n = net_new();
+	char *text;
+
+	(void)state;
+	lose_host(&n, 2);
+	run(&n, 12);
+	text = draw_fresh(&problems_view, &n.w, "", 40, 200);
+	assert_has(text, "check whether");
+	assert_lacks(strstr(text, "check whether") + 1, "check whether");
+	free(text);
+	world_end(&n.w);
+}
+
+static void repoint_warns_on_a_partial_view(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	lose_host(&n, 0);
+	lose_host(&n, 1);
+	run(&n, 12);
+	for (int second = 0; second < 15; second++) {
+		tick(&n.w, 1000);
+		poll_sentinel(&n, 2);
+		infof(&n.w, server(&n, 2, false),
+		      INFO_HEAD "role:master\r\nmaster_replid:%040d\r\nmaster_replid2:%040d\r\n"
+				"master_repl_offset:10\r\nsecond_repl_offset:11\r\n",
+		      "standalone", DATA_PORT + 2, 2, 1);
+	}
+	assert_cautious(&n, &action_repoint);
+	world_end(&n.w);
+}
+
+static void demote_warns_on_a_partial_view(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	lose_host(&n, 1);
+	lose_host(&n, 2);
+	run(&n, 12);
+	link_state(&n.w, server(&n, 2, false), LINK_UP, NULL);
+	for (int second = 0; second < 3; second++) {
+		run(&n, 1);
+		info_master_as(&n.w, server(&n, 2, false), "standalone", DATA_PORT + 2, 10, "");
+	}
+	assert_cautious(&n, &action_demote);
+	world_end(&n.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -370,7 +698,23 @@ int main(void)
 	    cmocka_unit_test(earlier_reconnection_is_no_healing),
 	    cmocka_unit_test(rest_of_a_healing_fault_is_named_only_if_it_lasts),
 	    cmocka_unit_test(master_of_a_majority_is_never_to_be_replaced),
+	    cmocka_unit_test(healing_does_not_delay_a_data_rescue),
+	    cmocka_unit_test(standalone_master_needs_no_majority),
+	    cmocka_unit_test(refusal_after_silence_may_be_a_firewall),
+	    cmocka_unit_test(refusal_at_startup_states_the_worst_case),
+	    cmocka_unit_test(reply_of_a_pod_proves_nothing_about_its_neighbours),
+	    cmocka_unit_test(two_silent_pods_may_be_gone),
+	    cmocka_unit_test(symptoms_keep_their_events),
+	    cmocka_unit_test(blocked_bus_between_hosts_is_still_bus_closed),
+	    cmocka_unit_test(cause_explains_only_problems_of_its_servers),
+	    cmocka_unit_test(broken_replication_alone_may_be_tls),
+	    cmocka_unit_test(three_blocked_ports_are_a_range),
+	    cmocka_unit_test(problems_screen_gives_the_advice_once),
+	    cmocka_unit_test(repoint_warns_on_a_partial_view),
+	    cmocka_unit_test(demote_warns_on_a_partial_view),
 	};
 
+	if (!headless_ready())
+		return 77;
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
