@@ -86,7 +86,7 @@ static int needed_width(struct fit *f, size_t i)
 	return f->need[i] = need < column->max_width ? need : column->max_width;
 }
 
-/* Widens a text column before columns of higher rank are placed, up to 3/8 of the table. */
+/* Widens a text column before less important columns are placed, up to 3/8 of the table. */
 static int claim_width(struct fit *f, size_t i, int room)
 {
 	int min = f->table->columns[i].min_width, max = f->width * 3 / 8,

@@ -61,7 +61,7 @@ void availability_update_group(struct model *m, struct group *g)
 		return;
 	if (refused != w->refused) {
 		const struct node *n = model_node(m, g->master_id);
-		/* A script blocks from the last reply on, long before the first BUSY error. */
+		/* A script began to block the master at about its last INFO reply. */
 		int64_t since_ms = s.why == DENIED_BUSY        ? n->info_at_ms
 				   : s.why != DENIED_PAUSE     ? m->now_ms
 				   : n->denials.paused_ms != 0 ? n->denials.paused_ms

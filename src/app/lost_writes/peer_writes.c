@@ -108,8 +108,8 @@ static void add_remote_set(struct app *app, const struct peer_writes_report *r)
 	struct kept_facts facts = r->facts;
 	struct write_set *s;
 
-	/* While the old master still accepts writes, this process reads them itself and needs no
-	 * report. */
+	/* While the old master still accepts writes, this process reads them itself and ignores
+	 * the other redoubt's report. */
 	if (facts.state == LOST_WRITES_GROWING || !lost_writes_are_undecided(&facts) ||
 	    !find_group(app, r, &facts))
 		return;

@@ -156,8 +156,8 @@ static void scan(struct write_store *k, int64_t now_ms)
 	peer_writes_import(k->app);
 }
 
-/* Scans right after a model change. Waiting for the next tick is too slow: a busy master overwrites
- * its backlog within two or three ticks. */
+/* Looks for diverging masters right after a model change. The next tick would be too late: a busy
+ * master overwrites its backlog within two or three ticks. */
 static void on_scan_timer(struct ev_loop *loop, ev_timer *timer, int events)
 {
 	struct write_store *k = timer->data;

@@ -104,7 +104,7 @@ static size_t word_length(const char *at)
 	return len;
 }
 
-/* A former address of a node stays an address, or "moved from A" would name the node itself. */
+/* Returns no name for a former address: in "node-1 moved from ADDRESS", it must remain visible. */
 const char *node_name_at(const struct model *m, uint32_t deployment_id, const char *address)
 {
 	struct endpoint addr;

@@ -253,7 +253,7 @@ static void connection_is_matched_only_after_its_handshake(void **state)
 }
 
 /* redoubt has to reconnect before its first poll, so the client may have been back much earlier. */
-static void late_poll_leaves_the_wait_unknown(void **state)
+static void late_client_list_leaves_the_write_delay_unknown(void **state)
 {
 	struct reconnects *r = begin_switchover(1, 0, WEB);
 
@@ -476,7 +476,7 @@ int main(void)
 	    cmocka_unit_test(detour_to_old_master_extends_the_wait),
 	    cmocka_unit_test(wait_of_pooled_client_ends_on_leaving_old_master),
 	    cmocka_unit_test(connection_is_matched_only_after_its_handshake),
-	    cmocka_unit_test(late_poll_leaves_the_wait_unknown),
+	    cmocka_unit_test(late_client_list_leaves_the_write_delay_unknown),
 	    cmocka_unit_test(wait_starts_at_the_first_blocked_write),
 	    cmocka_unit_test(wait_is_zero_without_blocked_writes),
 	    cmocka_unit_test(writers_that_timed_out_leave_the_wait_unknown),

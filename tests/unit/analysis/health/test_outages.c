@@ -190,7 +190,7 @@ static void disconnect_master(struct world *w, int64_t ms, bool for_all)
 		message(w, 26001, "-sdown", ABOUT_MASTER);
 }
 
-/* Two outages; the third time only redoubt had lost the master. Many small events follow. */
+/* Stages two outages, a disconnect that affects only redoubt, and many minor events. */
 static struct world after_two_outages(void)
 {
 	struct world w = sentinel_world();

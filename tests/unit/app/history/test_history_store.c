@@ -44,7 +44,7 @@ static void history_file_is_selected_by_time(void **state)
 	assert_null(history_files_after(&f, 600));
 }
 
-/* A service for other deployments writes a file every hour; checking one rules them all out. */
+/* Files with the same prefix have the same targets, so reading one of them is enough. */
 static void unrelated_file_excludes_all_files_of_its_targets(void **state)
 {
 	static const char *const paths[] = {"/s/aaaa-900.rec", "/s/aaaa-800.rec", "/s/bbbb-700.rec",

@@ -449,7 +449,7 @@ static void tail_resumes_without_gap_after_disconnect(void **state)
 	end_pair(&r, &p);
 }
 
-static void tail_survives_repl_timeout_but_ends_on_min_replicas(void **state)
+static void tail_survives_repl_timeout_but_ends_when_min_replicas_is_set(void **state)
 {
 	struct reader r;
 	struct pair p;
@@ -572,7 +572,7 @@ int main(void)
 	    cmocka_unit_test(tail_stops_where_replication_id_changes),
 	    cmocka_unit_test(callbacks_can_stop_or_free_tail),
 	    cmocka_unit_test(tail_resumes_without_gap_after_disconnect),
-	    cmocka_unit_test(tail_survives_repl_timeout_but_ends_on_min_replicas),
+	    cmocka_unit_test(tail_survives_repl_timeout_but_ends_when_min_replicas_is_set),
 	    cmocka_unit_test(demotion_of_master_ends_tail),
 	    cmocka_unit_test(server_shutdown_does_not_wait_for_tail),
 	    cmocka_unit_test(tail_reads_stream_over_tls),

@@ -1,4 +1,4 @@
-/* Brief polls of real servers: the model stays complete, and the next poll shows each fault. */
+/* Tests polls that request only some INFO sections: the model stays complete, and shows faults. */
 #include "config.h"
 
 #include <stdio.h>
