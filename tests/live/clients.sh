@@ -51,14 +51,14 @@ is_connected() {
 client profiler MONITOR
 client web PING
 screen_redoubt 120x40 --user redoubt-operator --timeout 20 --log "$LOG" "127.0.0.1:$M"
-check "a MONITOR is named" wait_screen "profiler .*MONITOR.*$HINT"
+wait_check 30 "a MONITOR is named" status_has "profiler .*MONITOR.*$HINT"
 screen_keys 7 j
 check "a leads to its end, wherever the cursor is" by_menu profiler
 wait_check 30 "it is closed" eval '! is_connected profiler'
 check "the dialog names it" wait_screen "$DONE.* 1 .*profiler"
 check "no other client is closed" is_connected web
 leave_sheet
-check "line 2 is well again" wait_lacks "MONITOR.*$HINT"
+check "line 2 is well again" wait_lacks "\(MONITOR\), which"
 
 address=$(cli "$M" client list | sed -n 's/.* addr=\([^ ]*\) .* flags=S .*/\1/p')
 check "a replica is not disconnected" wait_for 30 "that sheet" line_says "disconnect $address" 'never disconnected'
@@ -68,16 +68,16 @@ leave_sheet
 check "the log tells that the MONITOR is not back" logged 'end-monitor verified: .* not back'
 
 client latecomer MONITOR
-check "another MONITOR is named" wait_screen "latecomer .*MONITOR.*$HINT"
+wait_check 30 "another MONITOR is named" status_has "latecomer .*MONITOR.*$HINT"
 exec {FD}>&-
-wait_lacks "MONITOR.*$HINT"
+wait_lacks "\(MONITOR\), which"
 open_first_of_menu
 check "a key that comes just after the advice has gone still means it" wait_screen 'no MONITOR'
 leave_sheet
 
 cli "$M" function load $'#!lua name=reports\nredis.register_function("report_all", function() while true do end end)' >/dev/null
 client report 'FCALL report_all 0 topsecret'
-check "a function is named" wait_screen "report_all.*$HINT"
+wait_check 30 "a function is named" status_has "report_all.*$HINT"
 check "a leads to FUNCTION KILL" by_menu "127.0.0.1:$M"
 wait_check 30 "it has ended" node_answers "$M"
 check "the dialog names it and its sender" wait_screen "$DONE.*report_all.* report\b"

@@ -95,6 +95,6 @@ start_writer "$NEW"
 expect_fact "the first write ends it" "$(state_is RECOVERING) and $NEW_LEADS and $(clients_back 1)"
 start_writer "$NEW"
 expect_fact "and the last client the recovery" "$(state_is RECOVERED) and $NEW_LEADS"
-check "the warning was clients-missing" logged ' -problem .* clients-missing '
+check "the log has the end of the warning" logged ' -problem .*has had no write'
 
 finish

@@ -392,20 +392,14 @@ wait_for 60 "the replica is linked" linked "$R1" || bail "the plain set"
 : >"$LOG"
 screen_redoubt 80x24 --log "$LOG" "127.0.0.1:$M"
 check "plain: both are there" wait_node "$R1" replica
-is_sent_or_rejected() {
-	action_event failover sent || dialog_has "$NOT_SENT"
-}
-# Who has been silent for some seconds is not handed over to: then it is woken, and all done again.
+# The replica answers, so it passes the preflight, but it does not apply the replication stream.
 is_sent_to_paused() {
 	open_sheet && type_answer "127.0.0.1:$M" || return 1
-	pause_node "$R1"
+	cli "$R1" client pause 120000 write >/dev/null
+	cli "$M" incr load >/dev/null
 	mark_log
 	screen_keys Enter
-	wait_for 60 "it is sent or rejected" is_sent_or_rejected && action_event failover sent && return
-	screen_text | note_retry_cause
-	resume_node "$R1"
-	leave_sheet
-	return 1
+	wait_for 60 "it is sent" action_event failover sent
 }
 plain_set() {
 	check "plain: the sheet opens" open_sheet
@@ -421,17 +415,17 @@ plain_set() {
 		[ "$(cli "$M" get load)" -gt 0 ]
 	}
 	wait_for 60 "something is written" is_loaded
-	check "plain: it is sent while the replica hangs" retry_for 150 "a failover to a paused replica" is_sent_to_paused
+	check "plain: it is sent while the replica is paused" is_sent_to_paused
 	check "plain: given up, and writes go on" action_ends failover failed 'nothing was changed'
 	equal "plain: the master accepts writes" OK "$(cli "$M" set key value)"
-	resume_node "$R1"
+	cli "$R1" client unpause >/dev/null
 	leave_sheet
 	wait_for 60 "the replica is linked" linked "$R1"
 	cli "$M" acl setuser default -client >/dev/null
-	check "plain: without +client|pause it is FAILOVER" retry_for 150 "a failover to a paused replica" is_sent_to_paused
+	check "plain: without +client|pause it is FAILOVER" is_sent_to_paused
 	check "plain: given up by the master" action_ends failover failed 'FAILOVER TO .*master gave up'
 	equal "plain: it is master as before" master "$(role_of "$M")"
-	resume_node "$R1"
+	cli "$R1" client unpause >/dev/null
 	signal_child TERM "$LOAD"
 	leave_sheet
 	cli "$M" acl setuser default +client >/dev/null

@@ -325,9 +325,9 @@ another_title() {
 	[ -n "$title" ] && [ "$title" != "$1" ]
 }
 check "the name that does not resolve, with the reason" wait_for 120 "the name" \
-	other_deployment 'nosuchhost.invalid:6379.*(name|reach)'
+	other_deployment 'nosuchhost .*name lookup'
 check "the silent port, with the reason" wait_for 120 "silent port" \
-	other_deployment "127.0.0.1:${HOSTILE_PORT[silent]} .*$NO_REPLY.* $AGE"
+	other_deployment "\b${HOSTILE_PORT[silent]} .*$NO_REPLY.* $AGE"
 check "the set again" wait_for 120 "the set" other_deployment "$(node_row "$M" master)"
 # Fresh: what happens to the others is seen while the stopped one hangs.
 kill_node "$R2"

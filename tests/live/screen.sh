@@ -242,7 +242,7 @@ close_sheet
 for key in 2:Topology 3:Replication 5:Events; do
 	screen_keys "${key%:*}"
 	only_that() {
-		screen_has "^┌ ${key#*:}" && [ "$(screen_text | grep -c '┌ ')" -eq 1 ]
+		screen_has "^┌ ${key#*:}" && [ "$(screen_text | grep -c '^┌ ')" -eq 1 ] && screen_lacks '^┌.*┌'
 	}
 	check "key ${key%:*} shows ${key#*:} alone" wait_for 30 "one pane" only_that
 done
@@ -263,6 +263,7 @@ wait_check 30 "and only that" alone
 screen_keys z
 wait_for 30 "two panes" together
 pressed 2 '^┌ Topology'
+screen_keys b
 screen_keys /
 screen_keys -l "$R2"
 screen_keys Enter

@@ -55,7 +55,7 @@ proposes() {
 	[ $? -eq 64 ] && grep -F "127.0.0.1:$M" "$WORK/err"
 }
 check "so does a port behind a blank" proposes 127.0.0.1 "$M"
-check "and redis-cli's way" proposes -h 127.0.0.1 -p "$M"
+check "redis-cli's way works" redoubt --once -h 127.0.0.1 -p "$M"
 
 kill_node "$M"
 check "the master is down" wait_for 60 "it is told" metric_is redoubt_master_writable "$M" 0

@@ -35,7 +35,7 @@ static void killed_master(void **state)
 	status_is(&p, "odown");
 	health_group(p.w.m, group_now(&p), p.w.now, &v);
 	assert_int_equal(v.health, HEALTH_CRITICAL);
-	assert_has(v.text, "down 6 s, 3 of 3 Sentinels agree");
+	assert_has(v.text, "down for 6 s, 3 of 3 Sentinels agree");
 	play_to(&p, 26003, "+try-failover");
 	says(&p, PHASE_TRY, 21001);
 	status_is(&p, "failover");
