@@ -263,7 +263,6 @@ wait_check 30 "and only that" alone
 screen_keys z
 wait_for 30 "two panes" together
 pressed 2 '^┌ Topology'
-screen_keys b
 screen_keys /
 screen_keys -l "$R2"
 screen_keys Enter
@@ -690,6 +689,7 @@ wait_for 120 "the cluster settles" settled || bail "the cluster settles"
 
 # CLUSTER FAILOVER of the replica that just came back.
 pressed 2 '^┌ Topology'
+screen_keys b
 looks=0
 # From the top again after more rows than there are: one may have been looked at while it was drawn.
 selects_replica() {
