@@ -4,6 +4,7 @@ import time
 
 from credentials import OPERATOR, PASSWORD
 from resp import Client, ServerError
+from servers import MASTER_NAME
 from waiting import LabError, require
 
 FORKS = ("save-master", "save-candidate", "rewrite-master", "rewrite-candidate")
@@ -66,6 +67,9 @@ class State:
         self.master.call("CONFIG", "SET", "repl-diskless-sync-delay", 0)
         self._slow_fork(self.master, start)
         self.master.call("CONFIG", "SET", "repl-diskless-sync-delay", 5)
+        require("the Sentinels reconnect", lambda: not any(
+            "disconnected" in str(each.call("SENTINEL", "REPLICAS", MASTER_NAME))
+            for each in self.deployment.sentinels))
 
     def _pause(self, node):
         self.busy_until = self.paused_until = time.time() + self.spec.busy

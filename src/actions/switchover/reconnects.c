@@ -308,8 +308,11 @@ int64_t reconnects_waited_ms(const struct reconnects *r)
 
 	if (r->left_ms == 0)
 		return FACT_UNKNOWN;
+	/* An early list misses the writes that arrived later in the pause. */
 	if (r->first_ms == 0)
-		return r->had_writes ? FACT_UNKNOWN : 0;
+		return r->had_writes || r->closed_ms - r->left_ms > RECONNECTS_ERROR_MS
+			   ? FACT_UNKNOWN
+			   : 0;
 	if (!last || (last->reconnected >= last->waited ? last->error_ms : last->burst_error_ms) >
 			 RECONNECTS_ERROR_MS)
 		return FACT_UNKNOWN;

@@ -295,6 +295,16 @@ static void wait_is_zero_without_blocked_writes(void **state)
 	free(r);
 }
 
+static void early_client_list_does_not_prove_that_no_write_waited(void **state)
+{
+	struct reconnects *r = begin_switchover(0, 5, WEB);
+
+	(void)state;
+	r->closed_ms = CLOSED + 1700;
+	assert_int_equal(reconnects_waited_ms(r), FACT_UNKNOWN);
+	free(r);
+}
+
 static void writers_that_timed_out_leave_the_wait_unknown(void **state)
 {
 	struct reconnects *r = begin_switchover(0, 5, WEB);
@@ -479,6 +489,7 @@ int main(void)
 	    cmocka_unit_test(late_client_list_leaves_the_write_delay_unknown),
 	    cmocka_unit_test(wait_starts_at_the_first_blocked_write),
 	    cmocka_unit_test(wait_is_zero_without_blocked_writes),
+	    cmocka_unit_test(early_client_list_does_not_prove_that_no_write_waited),
 	    cmocka_unit_test(writers_that_timed_out_leave_the_wait_unknown),
 	    cmocka_unit_test(a_retry_on_a_new_connection_has_waited_since_the_pause),
 	    cmocka_unit_test(the_wait_is_rounded_as_in_the_list_of_failovers),
