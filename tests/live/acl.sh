@@ -424,7 +424,7 @@ check "with it the replica is chosen" wait_for 90 "that sheet" selected_says "$c
 check "and its sheet says so" wait_dialog "$(promotes "${chosen_replica##*:}").*$SELECTED"
 check "nothing of that was refused" acl_log_is_empty "${S[@]}" "${DATA[@]}"
 leave_sheet
-screen_keys Escape 2 g
+screen_keys Escape 2 b g
 # The other two are asked for on its way.
 refused_on_the_way() {
 	local port
