@@ -16,7 +16,7 @@ watch_headline() {
 	while [ $SECONDS -lt $end ]; do
 		press $key
 		key=$((key == 7 ? 1 : 7))
-		screen_text | sed -n 2p
+		screen_text | status_rows
 	done | sed 's/for [0-9]* s/for N s/' | sort -u
 }
 
