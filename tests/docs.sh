@@ -116,14 +116,14 @@ done < <({
 # --- size and screenshots --------------------------------------------------------------------------
 
 words=$(for file in README.md docs/*.md; do [ "$file" = docs/architecture.md ] || cat "$file"; done | LC_ALL=C.UTF-8 wc -w)
-if [ "$words" -le 32000 ]; then
+if [ "$words" -le 30000 ]; then
 	echo "ok - the user pages have $words words"
 else
-	fail "the user pages have $words words; the limit is 32000"
+	fail "the user pages have $words words; the limit is 30000"
 fi
 words=$(LC_ALL=C.UTF-8 wc -w <docs/architecture.md)
 [ "$words" -le 1500 ] || fail "docs/architecture.md has $words words; the limit is 1500"
-! grep -E ' REPLAY |>REPLAY|Space play' docs/*.md docs/failover.svg || fail "a screenshot shows the replay controls"
+! grep -E ' REPLAY |>REPLAY|Space play' docs/*.md docs/*.svg || fail "a screenshot shows the replay controls"
 for text in 'clients can write' 'NO MASTER' FAILOVER +promoted-slave RECOVERING; do
 	grep -Fq -e "$text" docs/failover.svg || fail "the animation never shows $text"
 done
@@ -154,7 +154,8 @@ while read -r path; do
 done < <(cat README.md docs/*.md docs/dev/*.md | grep -oE '=[^ `]* tests/[a-z_/]+\.sh|`tests/[a-z_/]+\.sh ' | grep -oE 'tests/[a-z_/]+\.sh' | sort -u)
 
 # Each name of the code, as `model_apply` or `UI_KEYS`, that the pages on how it works have is there too.
-find src tui views tools tests/unit tests/live Makefile.am -type f -exec cat {} + | tr -cs 'A-Za-z0-9_' '\n' | sort -u >"$work/words"
+find src tui views tools tests/unit tests/live Makefile.am -type f \( -name '*.[ch]' -o -name '*.sh' -o -name '*.py' -o \
+	-name '*.mk' -o -name '*.am' \) -exec cat {} + | tr -cs 'A-Za-z0-9_' '\n' | sort -u >"$work/words"
 for file in docs/architecture.md docs/dev/contributing.md; do
 	while read -r name; do
 		grep -Fqx -e "$name" "$work/words" || fail "$file: nothing is called $name"
