@@ -1,5 +1,6 @@
 # rpmbuild -ba redoubt.spec, with redoubt-VERSION.tar.xz of `make dist` in SOURCES. On RHEL 9 and its kin hiredis,
 # libev and uthash come from EPEL, inih from CRB. --without check leaves the tests out.
+# This recipe is untested on Fedora and RHEL.
 %bcond_without check
 # Only the kubectl plugin needs Python.
 %global __requires_exclude_from ^%{_bindir}/kubectl-redoubt$
