@@ -25,12 +25,14 @@
       ansible.builtin.command:
         argv: "{{ [redoubt, '--once'] + targets }}"
       delegate_to: localhost
+      check_mode: false
       changed_when: false
 
     - name: Move every master off the host
       ansible.builtin.command:
         argv: "{{ [redoubt, '--drain', host, '--yes'] + targets }}"
       delegate_to: localhost
+      when: not ansible_check_mode
       register: drained
       changed_when: "'  moved: ' in drained.stdout"
 
@@ -43,6 +45,7 @@
         argv: "{{ [redoubt, '--once'] + targets }}"
       delegate_to: localhost
       register: health
+      check_mode: false
       changed_when: false
       until: health.rc == 0
       delay: 5

@@ -34,6 +34,7 @@
       delegate_to: localhost
       throttle: 1
       register: look
+      check_mode: false
       changed_when: false
       failed_when: look.rc not in [0, 1, 2]
 
@@ -54,12 +55,19 @@
         argv: "{{ [redoubt, '--wait-ready', host, '--within', '5'] + to + targets }}"
       delegate_to: localhost
       register: done
+      check_mode: false
       changed_when: false
       failed_when: done.rc not in [0, 2, 3]
       when: version is defined
 
+    - name: Report the restart that check mode omits
+      ansible.builtin.debug:
+        msg: "{{ host }} would be drained and restarted"
+      changed_when: true
+      when: ansible_check_mode and (version is not defined or done.rc != 0)
+
     - name: Restart the host
-      when: version is not defined or done.rc != 0
+      when: not ansible_check_mode and (version is not defined or done.rc != 0)
       block:
         - name: Move every master off the host
           ansible.builtin.command:

@@ -72,10 +72,11 @@ restart_host() {
 	for port in "${ports[@]}"; do REDIS_SERVER=${NEW:-$REDIS_SERVER} start "$port"; done
 }
 
+# shellcheck disable=SC2120 # check passes the arguments
 play() {
 	local host
 	ANSIBLE_NOCOLOR=1 ANSIBLE_PIPELINING=1 ansible-playbook -v -i "$WORK/inventory" -e "@$WORK/vars.json" \
-		"$SRC/contrib/ansible/roll.yml" >"$WORK/played" 2>&1 </dev/null &
+		"$SRC/contrib/ansible/roll.yml" "$@" >"$WORK/played" 2>&1 </dev/null &
 	playbook=$!
 	OTHER_PIDS+=($!)
 	while is_alive "$playbook"; do
@@ -94,6 +95,8 @@ jq -n --arg redoubt "$REDOUBT" --arg fifo "$WORK/asked" --arg version "${NEW:+$V
 	{ansible_connection: "local", ansible_become: false, ansible_python_interpreter: $python, redoubt: $redoubt,
 	 targets: $ARGS.positional, within_seconds: 60, restart_command: "echo {{ host }} >\($fifo)"} +
 	if $version != "" then {version: $version} else {} end' --args "${TARGETS[@]}" >"$WORK/vars.json"
+check "check mode succeeds" play --check
+equal "and reports three restarts" 3 "$(grep -c 'would be drained and restarted' "$WORK/played")"
 if play; then pass "the playbook ends well"; else bail "the playbook ends well" "$(tail -n 12 "$WORK/played")"; fi
 grep -E '^ +"(yes|  warning)' "$WORK/played" | sed 's/^ */# /'
 equal "all run $VERSION" "$VERSION" "$({
