@@ -2,6 +2,20 @@
 groups:
   - name: redoubt
     rules:
+      # Every alert of redoubt, with its own severity: critical, warning or unknown. The rules below overlap with it, so group
+      # notifications by deployment.
+      - alert: RedoubtAlert
+        expr: redoubt_alert == 1
+        for: 1m
+        annotations:
+          summary: "{{ $labels.id }}: {{ $labels.subject }} of {{ $labels.deployment }}"
+          description: "`redoubt --once` shows the cause and the next step. For lost-writes, see docs/bastion.md#kept-writes."
+      - alert: RedisCertificateExpires
+        expr: redoubt_finding{id=~"(own-)?certificate-ends"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate used in {{ $labels.deployment }} expires within 14 days"
       - alert: RedisWritesRefused
         expr: redoubt_master_writable == 0
         for: 30s

@@ -78,3 +78,17 @@ tests:
         exp_alerts:
           - exp_labels: {severity: info, deployment: d, instance: n}
             exp_annotations: {summary: "50% of the reads of n find their key"}
+  - interval: 30s
+    input_series:
+      - {series: 'redoubt_alert{deployment="d",subject="m",id="endpoint",severity="critical"}', values: '1x20'}
+      - {series: 'redoubt_alert{deployment="d",subject="m",id="lost-writes",severity="warning"}', values: '1x20'}
+      - {series: 'redoubt_alert{deployment="d",subject="acknowledged",id="replica",severity="warning"}', values: '0x20'}
+      - {series: 'redoubt_finding{deployment="d",id="certificate-ends",severity="warning"}', values: '2x20'}
+      - {series: 'redoubt_finding{deployment="d",id="members-differ",severity="warning"}', values: '1x20'}
+    promql_expr_test:
+      - expr: count by (alertname, id, severity) (ALERTS{alertstate="firing",deployment="d"})
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="RedoubtAlert",id="endpoint",severity="critical"}', value: 1}
+          - {labels: '{alertname="RedoubtAlert",id="lost-writes",severity="warning"}', value: 1}
+          - {labels: '{alertname="RedisCertificateExpires",id="certificate-ends",severity="warning"}', value: 1}
