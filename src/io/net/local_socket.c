@@ -27,7 +27,7 @@ static bool is_private_directory(const char *path)
 
 static bool make_directory(const char *path, struct buf *err)
 {
-	if (mkdir(path, 0700) != 0 && errno != EEXIST)
+	if ((mkdir(path, 0700) != 0 && errno != EEXIST) || access(path, W_OK) != 0)
 		buf_addf(err, "%s: %s", path, strerror(errno));
 	else if (!is_private_directory(path))
 		buf_addf(err, "%s: others may use it", path);
@@ -36,7 +36,7 @@ static bool make_directory(const char *path, struct buf *err)
 
 bool local_socket_dir(char *out, size_t size, struct buf *err)
 {
-	const char *runtime = getenv("XDG_RUNTIME_DIR");
+	const char *runtime = getenv("XDG_RUNTIME_DIR"), *temporary = getenv("TMPDIR");
 	char state[4000];
 
 	if (runtime && runtime[0] == '/') {
@@ -45,9 +45,15 @@ bool local_socket_dir(char *out, size_t size, struct buf *err)
 			return true;
 		buf_reset(err);
 	}
-	if (!state_dir(state, sizeof(state), err))
-		return false;
-	snprintf(out, size, "%s/run", state);
+	if (state_dir(state, sizeof(state), err)) {
+		snprintf(out, size, "%s/run", state);
+		if (make_directory(out, err))
+			return true;
+	}
+	/* The home directory is read-only or missing. */
+	buf_reset(err);
+	snprintf(out, size, "%s/redoubt-run-%lu",
+		 temporary && temporary[0] == '/' ? temporary : "/tmp", (unsigned long)geteuid());
 	return make_directory(out, err);
 }
 

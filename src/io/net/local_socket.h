@@ -8,7 +8,7 @@
 #include "base/buf.h"
 
 /* Creates the directory for redoubt's Unix sockets, and writes its path to `out`. It is accessible
- * only to its owner, and lies in the runtime directory or else in the state directory. Returns
+ * only to its owner, and lies in the runtime, state or temporary directory, in that order. Returns
  * false with the reason in err. */
 bool local_socket_dir(char *out, size_t size, struct buf *err);
 /* Returns a non-blocking listening socket, or -1 with the reason in err. Replaces a socket file
