@@ -5,6 +5,7 @@
  *   redoubt-docs bash|zsh|fish themes/NAME.theme...    a completion
  *   redoubt-docs doctor                                the page of the doctor's rules
  *   redoubt-docs screen --replay FILE --dump WxH ...   a screenshot without the replay controls
+ *   redoubt-docs dialog --replay FILE --dump WxH ...   the same with the failover dialog
  *   redoubt-docs names                                 every option, key and name, one a line
  *
  * Not installed: `make docs` runs it, and a test compares. */
@@ -306,7 +307,7 @@ static bool make(int argc, char **argv, struct buf *out)
 	}
 	bool ok = argc > 2 && docs_completion(argv[1], buf_str(&themes), out);
 	if (!ok)
-		fprintf(stderr, "usage: redoubt-docs man|options FILE | bash|zsh|fish THEME... | doctor | lists | names | screen OPTION...\n");
+		fprintf(stderr, "usage: redoubt-docs man|options FILE | bash|zsh|fish THEME... | doctor | lists | names | screen|dialog OPTION...\n");
 	buf_free(&themes);
 	return ok;
 }
@@ -314,7 +315,7 @@ static bool make(int argc, char **argv, struct buf *out)
 int main(int argc, char **argv)
 {
 	struct buf out = BUF_INIT;
-	if (argc > 1 && strcmp(argv[1], "screen") == 0)
+	if (argc > 1 && (strcmp(argv[1], "screen") == 0 || strcmp(argv[1], "dialog") == 0))
 		return docs_screen(argc - 1, argv + 1);
 	bool ok = make(argc, argv, &out) && fputs(buf_str(&out), stdout) >= 0 && fflush(stdout) == 0;
 	buf_free(&out);

@@ -4,12 +4,14 @@
 #include "tools/gendocs/docs.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "app/app.h"
 #include "base/locale.h"
 #include "config/options.h"
 #include "app/net/network.h"
 #include "ui/ui.h"
+#include "ui/ui_private.h"
 #include "ui/ui_replay.h"
 
 static struct ui *open_without_controls(struct app *app, struct buf *err)
@@ -21,7 +23,29 @@ static struct ui *open_without_controls(struct app *app, struct buf *err)
 	return ui;
 }
 
-static int draw(const struct options *options, struct buf *err)
+/* A replay allows no actions, so this opens the selected master's failover dialog directly. */
+static bool dump_with_dialog(struct ui *ui, struct buf *out, struct buf *err)
+{
+	struct selection selected;
+	struct action_context on;
+	bool ok;
+
+	/* There is a selection only after the first frame. */
+	if (!ui_dump(ui, out, err))
+		return false;
+	buf_reset(out);
+	selected = ui_selected(ui);
+	on = (struct action_context){.deployment_id = selected.deployment_id,
+				     .group_id = selected.group_id,
+				     .node_id = selected.node_id};
+	ui->sheet = action_open(&action_failover, &on, ui->app->model, NULL, app_now_ms(ui->app));
+	ok = ui_dump(ui, out, err);
+	action_free(ui->sheet);
+	ui->sheet = NULL;
+	return ok;
+}
+
+static int draw(const struct options *options, bool has_dialog, struct buf *err)
 {
 	struct screen_ops ops = ui_screen_ops;
 	struct network network;
@@ -32,6 +56,8 @@ static int draw(const struct options *options, struct buf *err)
 		return status;
 	}
 	ops.open = open_without_controls;
+	if (has_dialog)
+		ops.dump = dump_with_dialog;
 	if (network_build(&network, options, NULL, err))
 		status = app_run(options, &network, NULL, &ops);
 	network_free(&network);
@@ -46,7 +72,7 @@ int docs_screen(int argc, char **argv)
 
 	locale_init();
 	if (options_parse(&options, argc, argv, &err) && options_load_config(&options, &err))
-		status = draw(&options, &err);
+		status = draw(&options, strcmp(argv[0], "dialog") == 0, &err);
 	if (err.len > 0)
 		fprintf(stderr, "redoubt-docs: %s\n", buf_str(&err));
 	buf_free(&err);
