@@ -6,7 +6,8 @@
 #include "analysis/doctor/doctor.h"
 
 static const char intro[] =
-    "<!-- Made by `make docs` from the rules in src/analysis/doctor: change them, not this file. -->\n"
+    "<!-- Made by `make docs` from the rules in src/analysis/doctor: change them, not this file. "
+    "-->\n"
     "# Doctor checks\n\n"
     "The doctor finds risks before they cause an outage. Findings appear on screen `8`,\n"
     "in `--once` and in JSON. They never change the health or the exit status.\n\n"

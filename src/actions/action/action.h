@@ -288,7 +288,7 @@ void action_replied(struct action *a, const struct model *m, size_t index, enum 
 void action_refused(struct action *a, const struct model *m, size_t index, enum server_error error,
 		    const char *text, int64_t now_ms);
 /* The answer to a command that lists_clients. */
-void action_listed(struct action *a, size_t index, const struct client_list_reply *census);
+void action_listed(struct action *a, size_t index, const struct client_list_reply *list);
 /* The next command of one that goes by_commands; false: none is due. Call until then. */
 bool action_next(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
 /* Returns the node whose clients must be listed now, or 0. action_sees_clients gets the list, or NULL without a reply. */

@@ -39,7 +39,7 @@ int run_end(struct run *r, int status, uint32_t node_id, const char *detail);
 /* Ends a run that a signal stopped before anything was sent. Returns the exit status. */
 int run_stopped(struct run *r);
 /* Prints the dialog's warnings, for a run in which the dialog is not shown. */
-void run_print_warnings(struct run *r, const struct sheet *dialog);
+void run_print_warnings(struct run *r, const struct sheet *s);
 /* Asks for confirmation on the terminal, unless --yes was given. Returns 0 to proceed; otherwise
  * the run has ended, and the result is its exit status. */
 int run_confirmed(struct run *r, const struct sheet *dialog);
