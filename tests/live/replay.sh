@@ -58,7 +58,7 @@ freeze() {
 	screen_keys Space
 	wait_screen FROZEN 30
 	TO[$1]=$(($(now_ms) + 20))
-	frozen "$1" 2 '^┌ Topology ─+┐$'
+	frozen "$1" 2 '^┌ Topology[^┐]*─┐$'
 	frozen "$1" 5 '^┌ Events.*─┐$'
 	frozen "$1" 3 '^┌ Replication[^┐]*─┐$'
 	screen_keys Space 1
