@@ -12,7 +12,7 @@ from waiting import require
 
 # How the libraries report a connection that the server has closed.
 CLOSED = re.compile(r"Connection closed by server|Connection reset by peer|Broken pipe|EOF occurred|ECONNRESET|EPIPE")
-PREDICTION = re.compile(r"\bwrites +wait (\d+\.\d) s\b")
+PREDICTION = re.compile(r"\bwrites pause for about (\d+\.\d) s\b")
 
 
 def predicted_pause(redoubt):
