@@ -11,6 +11,9 @@
 
 #include "views/keymap.h"
 
+struct buf;
+struct ui;
+
 struct screen_ops;
 struct typed_command;
 
@@ -22,5 +25,7 @@ unsigned ui_screens_missing(void); /* bit n: screen n */
 bool ui_screen_is_missing(enum command cmd);
 /* The commands that take an argument or have no key, for the help and the manual; false behind the last one. */
 bool ui_line_command_at(size_t index, struct typed_command *out);
+/* Dumps a frame with the selected master's failover dialog, which a replay cannot open by key. */
+bool ui_dump_failover_dialog(struct ui *ui, struct buf *out, struct buf *err);
 
 #endif

@@ -249,6 +249,27 @@ bool ui_dump(struct ui *ui, struct buf *out, struct buf *err)
 	return true;
 }
 
+bool ui_dump_failover_dialog(struct ui *ui, struct buf *out, struct buf *err)
+{
+	struct selection selected;
+	struct action_context on;
+	bool ok;
+
+	/* There is a selection only after the first frame. */
+	if (!ui_dump(ui, out, err))
+		return false;
+	buf_reset(out);
+	selected = ui_selected(ui);
+	on = (struct action_context){.deployment_id = selected.deployment_id,
+				     .group_id = selected.group_id,
+				     .node_id = selected.node_id};
+	ui->sheet = action_open(&action_failover, &on, ui->app->model, NULL, app_now_ms(ui->app));
+	ok = ui_dump(ui, out, err);
+	action_free(ui->sheet);
+	ui->sheet = NULL;
+	return ok;
+}
+
 const struct screen_ops ui_screen_ops = { .open = ui_open,
 					  .close = ui_close,
 					  .dump = ui_dump,

@@ -11,7 +11,6 @@
 #include "config/options.h"
 #include "app/net/network.h"
 #include "ui/ui.h"
-#include "ui/ui_private.h"
 #include "ui/ui_replay.h"
 
 static struct ui *open_without_controls(struct app *app, struct buf *err)
@@ -21,28 +20,6 @@ static struct ui *open_without_controls(struct app *app, struct buf *err)
 	if (ui)
 		ui_replay_close(ui);
 	return ui;
-}
-
-/* A replay allows no actions, so this opens the selected master's failover dialog directly. */
-static bool dump_with_dialog(struct ui *ui, struct buf *out, struct buf *err)
-{
-	struct selection selected;
-	struct action_context on;
-	bool ok;
-
-	/* There is a selection only after the first frame. */
-	if (!ui_dump(ui, out, err))
-		return false;
-	buf_reset(out);
-	selected = ui_selected(ui);
-	on = (struct action_context){.deployment_id = selected.deployment_id,
-				     .group_id = selected.group_id,
-				     .node_id = selected.node_id};
-	ui->sheet = action_open(&action_failover, &on, ui->app->model, NULL, app_now_ms(ui->app));
-	ok = ui_dump(ui, out, err);
-	action_free(ui->sheet);
-	ui->sheet = NULL;
-	return ok;
 }
 
 static int draw(const struct options *options, bool has_dialog, struct buf *err)
@@ -57,7 +34,7 @@ static int draw(const struct options *options, bool has_dialog, struct buf *err)
 	}
 	ops.open = open_without_controls;
 	if (has_dialog)
-		ops.dump = dump_with_dialog;
+		ops.dump = ui_dump_failover_dialog;
 	if (network_build(&network, options, NULL, err))
 		status = app_run(options, &network, NULL, &ops);
 	network_free(&network);
