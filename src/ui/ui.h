@@ -12,10 +12,9 @@
 #include "views/keymap.h"
 
 struct buf;
-struct ui;
-
 struct screen_ops;
 struct typed_command;
+struct ui;
 
 /* For app_run. */
 extern const struct screen_ops ui_screen_ops;

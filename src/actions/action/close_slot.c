@@ -39,7 +39,7 @@
 #define READ_BACK_MS      20000
 #define READ_BACK_NODE_MS 1500
 
-/* One command of the count: COUNTKEYSINSLOT, or the SELECT before it. */
+/* A command sent to count a slot's keys: COUNTKEYSINSLOT, or the SELECT before it. */
 struct key_count {
 	uint32_t id;
 	int database;

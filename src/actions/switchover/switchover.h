@@ -46,7 +46,7 @@ struct switchover_fence {
 	enum safeguard_state placeholders;
 };
 
-/* What the final message of the steps claims about lost writes. */
+/* The claim about lost writes in the protocol's final message. */
 enum loss_claim { CLAIM_NOTHING, CLAIM_NO_LOSS, CLAIM_NOT_PROVED };
 
 /* The operations of a protocol. None of them does I/O. */

@@ -1,5 +1,5 @@
 /* Does the network I/O of an action's preflight (preflight.h), and holds its lock (operator_lock.h).
- * It connects as the recovery and the guard will, which proves their logins. */
+ * The preflight logs in like the recovery and the guard, to prove that they can log in. */
 #ifndef PREFLIGHT_PREFLIGHT_RUN_H
 #define PREFLIGHT_PREFLIGHT_RUN_H
 

@@ -17,7 +17,7 @@ struct log_line {
 	bool is_syslog; /* without the server's header, so any program may have written it */
 };
 
-/* What a collector such as journald, Docker, kubectl or grep has added to a line. */
+/* The prefix that a collector such as journald, Docker, kubectl or grep adds to a line. */
 struct log_prefix {
 	char label[LOG_LABEL_BYTES]; /* the words that identify the server, with spaces between */
 	bool has_name;        /* the first word is from a known collector, so it may be shown */
