@@ -97,6 +97,8 @@ struct app {
 	struct write_store *write_store;         /* of old masters' writes; NULL: none are kept */
 	struct give_back *give_back;   /* those that somebody decides on, or that go back; NULL none */
 	struct control_socket *control_socket;   /* where --give-back and --lost-writes ask; NULL: they cannot */
+	struct control_socket *shared_socket;    /* where other users' dashboards ask a service; NULL: nowhere */
+	struct service_command *service_command; /* NULL unless this is a service that keeps writes */
 	struct peer_poller *peer_poller; /* other redoubts of the same user; NULL: nothing is kept */
 	ev_timer tick, settle;
 	ev_signal on_int, on_term, on_hup;

@@ -25,6 +25,7 @@
 #include "app/lost_writes/control_socket.h"
 #include "app/lost_writes/give_back.h"
 #include "app/lost_writes/peer_poller.h"
+#include "app/lost_writes/service_command.h"
 #include "app/lost_writes/write_store.h"
 #include "app/maintenance/drain.h"
 #include "app/maintenance/roll_session.h"
@@ -109,13 +110,23 @@ static void start_keeper(struct app *app)
 	app->control_socket = control_socket_new(app, &err);
 	if (app->control_socket == NULL)
 		app_say_trouble(app, "--give-back and --lost-writes cannot reach this redoubt", buf_str(&err));
+	buf_reset(&err);
+	if (o->mode == RUN_SERVE) {
+		app->service_command = service_command_new(app);
+		app->shared_socket = control_socket_new_shared(app, &err);
+	}
+	if (err.len > 0)
+		app_say_trouble(app, "other users' dashboards cannot show kept writes", buf_str(&err));
 	buf_free(&err);
 }
 
 static void stop_keeper(struct app *app)
 {
 	control_socket_free(app->control_socket);
-	app->control_socket = NULL;
+	control_socket_free(app->shared_socket);
+	app->control_socket = app->shared_socket = NULL;
+	service_command_free(app->service_command);
+	app->service_command = NULL;
 	peer_poller_free(app->peer_poller);
 	app->peer_poller = NULL;
 	give_back_free(app);
@@ -143,6 +154,7 @@ static void tick_world(struct app *app)
 	write_store_tick(app->write_store);
 	give_back_tick(app);
 	control_socket_tick(app->control_socket);
+	control_socket_tick(app->shared_socket);
 	peer_poller_tick(app->peer_poller);
 	app_alerts_tick(app->alerts);
 	app_logs_tick(app->server_logs);

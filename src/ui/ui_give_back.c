@@ -13,6 +13,8 @@
 #include "app/lost_writes/write_store.h"
 #include "ui/ui_private.h"
 
+#define COMMAND_NOTICE_MS 60000 /* time to copy a shell command */
+
 /* --- opening and leaving --------------------------------------------------------------------- */
 
 void ui_give_back_close(struct ui *ui)
@@ -44,6 +46,12 @@ static const struct write_set *find_set(struct ui *ui, const char *name)
 	return s ? s : write_store_find(store, match_any, NULL);
 }
 
+static void show_service_command(struct app *app, const struct write_set *s)
+{
+	app_notice(app, HEALTH_WARNING, "for the service, run: %s", s->service_command);
+	app->notice_until_ms = clock_mono_ms() + COMMAND_NOTICE_MS;
+}
+
 bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
 {
 	const struct write_set *s = find_set(ui, name);
@@ -61,6 +69,10 @@ bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
 		return false;
 	}
 	ui_leave_sheet(ui);
+	if (s->service_command[0]) {
+		show_service_command(ui->app, s);
+		return true;
+	}
 	if (!give_back_open(ui->app, s, why, sizeof(why))) {
 		buf_addstr(err, why);
 		return false;

@@ -95,6 +95,7 @@ UNIT_TESTS += \
 	tests/unit/app/lost_writes/test_lost_writes_outputs \
 	tests/unit/actions/lost_writes/test_plan \
 	tests/unit/app/lost_writes/test_replica_progress \
+	tests/unit/app/lost_writes/test_service_command \
 	tests/unit/actions/lost_writes/test_rewrite \
 	tests/unit/actions/lost_writes/test_write_buffer \
 	tests/unit/actions/lost_writes/test_write_buffer_offsets \

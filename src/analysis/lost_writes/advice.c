@@ -2,7 +2,24 @@
 
 #include "base/text.h"
 #include "analysis/health/advice_check.h"
-#include "model/lost_writes/lost_writes.h"
+
+static lost_writes_command *format_command;
+static void *command_owner;
+
+void lost_writes_set_command(lost_writes_command *command, void *owner)
+{
+	format_command = command;
+	command_owner = owner;
+}
+
+const char *lost_writes_command_for(const struct kept_writes *k, char out[static SENTENCE_BYTES])
+{
+	if (format_command)
+		format_command(&k->facts, out, SENTENCE_BYTES, command_owner);
+	else
+		text_format(out, SENTENCE_BYTES, LOST_WRITES_COMMAND);
+	return out;
+}
 
 /* The old master's AOF must be copied first, because a resync as a replica overwrites it. */
 static void advise_copying_aof(const char *old, enum lost_writes_aof file, char *out, size_t size)
@@ -36,7 +53,7 @@ static bool advise_redirecting_clients(const struct format_ctx *s, const struct 
 bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char *out, size_t size)
 {
 	const struct kept_writes *k = lost_writes_latest_open(g, NULL);
-	char old[PROBLEM_NAME_BYTES];
+	char old[PROBLEM_NAME_BYTES], command[SENTENCE_BYTES];
 	const struct problem about = {.deployment_id = g->deployment_id, .group_id = g->id};
 	bool is_gone;
 
@@ -48,18 +65,19 @@ bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char 
 	text_format(old, sizeof(old), "%s", k->old_master[0] ? k->old_master : "the old master");
 	if (s->names)
 		short_names_apply(s->names, old, sizeof(old));
+	lost_writes_command_for(k, command);
 	if (is_gone && lost_writes_in_aof(s->m, k) != LOST_WRITES_NOT_IN_AOF)
 		advise_copying_aof(old, lost_writes_in_aof(s->m, k), out, size);
 	else if (is_gone && k->facts.writes == 0)
-		text_format(out, size,
-			    "check what applications miss, then dismiss this (" LOST_WRITES_COMMAND
-			    ")");
+		text_format(out, size, "check what applications miss, then dismiss this (%s)",
+			    command);
 	else if (!is_gone && !advice_is_accepted(s->m, ADVICE_GIVE_BACK, &about, s->now_ms))
-		text_format(out, size, "save them to a file (" LOST_WRITES_COMMAND ")");
+		text_format(out, size, "save them to a file (%s)", command);
 	else
-		text_format(out, size, "%s (" LOST_WRITES_COMMAND ")",
+		text_format(out, size, "%s (%s)",
 			    is_gone             ? "save the others to a file"
 			    : k->facts.left > 0 ? "decide about them"
-						: "give them back");
+						: "give them back",
+			    command);
 	return true;
 }

@@ -3,9 +3,17 @@
 #define LOST_WRITES_ADVICE_H
 
 #include "analysis/health/problem_format.h"
+#include "model/lost_writes/lost_writes.h"
 
 /* The `:` command with which an operator gives back, saves or dismisses lost writes. */
 #define LOST_WRITES_COMMAND ":give-back"
+
+/* Writes the command that replaces LOST_WRITES_COMMAND in a process without a screen. */
+typedef void lost_writes_command(const struct kept_facts *f, char *out, size_t size, void *owner);
+/* Sets that command for all models of the process. NULL restores LOST_WRITES_COMMAND. */
+void lost_writes_set_command(lost_writes_command *command, void *owner);
+/* Writes the command that advice names for these writes. Returns `out`. */
+const char *lost_writes_command_for(const struct kept_writes *k, char out[static SENTENCE_BYTES]);
 
 /* Formats the advice on the group's lost writes, such as "give them back (:give-back)". Returns
  * false if the operator has nothing to do yet. */

@@ -284,6 +284,7 @@ void headline_add_lost_writes(struct headline_ctx *t, const struct group *g)
 {
 	const struct kept_writes *k = g ? lost_writes_latest_open(g, NULL) : NULL;
 	struct headline *h = t->h;
+	char command[SENTENCE_BYTES];
 
 	if (!k || h->health > HEALTH_WARNING || h->topic == HEADLINE_CHANGE)
 		return;
@@ -296,5 +297,5 @@ void headline_add_lost_writes(struct headline_ctx *t, const struct group *g)
 	PUT(h->outage, "writes of the old master are %s",
 	    k->facts.state == LOST_WRITES_GONE ? "lost" : "kept");
 	PUT(h->todo_brief, "%s", h->todo);
-	ADD(h->todo, "%s" LOST_WRITES_COMMAND, h->todo[0] ? "; " : "");
+	ADD(h->todo, "%s%s", h->todo[0] ? "; " : "", lost_writes_command_for(k, command));
 }

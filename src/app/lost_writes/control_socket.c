@@ -12,7 +12,9 @@
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/state_dir.h"
 #include "base/text.h"
+#include "base/user_group.h"
 #include "app/cli/run_output.h"
 #include "config/target.h"
 #include "app/lost_writes/give_back.h"
@@ -25,6 +27,7 @@
 #define ROWS_BYTES       (64 * 1024) /* chunk size for sending the key list */
 #define IDLE_MS          (6 * 60 * 1000)
 #define STEP_MS          1000
+#define DIRECTORY_BYTES  4000
 
 enum request { REQUEST_GIVE, REQUEST_DISMISS, REQUEST_SAVE, REQUEST_PLAN };
 
@@ -48,6 +51,7 @@ struct control_client {
 struct control_socket {
 	struct app *app;
 	int fd;
+	bool is_shared; /* other users connect to it */
 	char path[4096];
 	ev_io accept_watcher;
 	struct control_client *clients[CLIENTS_MAX];
@@ -322,8 +326,11 @@ static void handle_request(struct control_client *c, char *line)
 
 	for (size_t i = 0; i < REQUEST_ARGS_MAX && rest; i++)
 		args[i] = i + 1 < REQUEST_ARGS_MAX ? strsep(&rest, "\t") : rest;
-	if (strcmp(args[0], "yes") == 0 && give_back_of(c) && c->stage == GIVE_PLANNED &&
-	    !c->is_listing) {
+	if (c->server->is_shared && strcmp(args[0], "known") != 0) {
+		send_line(c, CONTROL_END, "64");
+		c->is_closing = true;
+	} else if (strcmp(args[0], "yes") == 0 && give_back_of(c) && c->stage == GIVE_PLANNED &&
+		   !c->is_listing) {
 		if (!give_back_start(c->server->app)) {
 			finish_request(c, EXIT_REFUSED, buf_str(&give_back_of(c)->outcome));
 			give_back_close(c->server->app);
@@ -417,7 +424,7 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int events)
 static void on_accept(struct ev_loop *loop, ev_io *w, int events)
 {
 	struct control_socket *d = w->data;
-	int fd = local_socket_accept(d->fd);
+	int fd = d->is_shared ? local_socket_accept_shared(d->fd) : local_socket_accept(d->fd);
 	size_t slot = 0;
 
 	(void)events;
@@ -459,19 +466,18 @@ void control_socket_tick(struct control_socket *d)
 
 /* --- setup and cleanup ------------------------------------------------------------------------ */
 
-struct control_socket *control_socket_new(struct app *app, struct buf *err)
+/* `group` is NULL for the private socket. */
+static struct control_socket *listen_in(struct app *app, const char *directory, const gid_t *group,
+					struct buf *err)
 {
 	struct control_socket *d = mem_alloc(sizeof(*d));
-	char directory[sizeof(d->path) - 40];
 
 	d->app = app;
-	d->fd = -1;
-	if (local_socket_dir(directory, sizeof(directory), err)) {
-		snprintf(d->path, sizeof(d->path),
-			 "%s/" CONTROL_SOCKET_PREFIX "%ld" CONTROL_SOCKET_SUFFIX, directory,
-			 (long)getpid());
-		d->fd = local_socket_listen(d->path, err);
-	}
+	d->is_shared = group != NULL;
+	snprintf(d->path, sizeof(d->path), "%s/" CONTROL_SOCKET_PREFIX "%ld" CONTROL_SOCKET_SUFFIX,
+		 directory, (long)getpid());
+	d->fd = group ? local_socket_listen_shared(d->path, *group, err)
+		      : local_socket_listen(d->path, err);
 	if (d->fd < 0) {
 		free(d);
 		return NULL;
@@ -480,6 +486,27 @@ struct control_socket *control_socket_new(struct app *app, struct buf *err)
 	d->accept_watcher.data = d;
 	ev_io_start(app->loop, &d->accept_watcher);
 	return d;
+}
+
+struct control_socket *control_socket_new(struct app *app, struct buf *err)
+{
+	char directory[DIRECTORY_BYTES];
+
+	if (!local_socket_dir(directory, sizeof(directory), err))
+		return NULL;
+	return listen_in(app, directory, NULL, err);
+}
+
+struct control_socket *control_socket_new_shared(struct app *app, struct buf *err)
+{
+	const char *name = app->options->history_group;
+	char directory[DIRECTORY_BYTES];
+	gid_t group;
+
+	if (!name || !user_group_find(name, &group) ||
+	    !state_dir(directory, sizeof(directory), err))
+		return NULL;
+	return listen_in(app, directory, &group, err);
 }
 
 void control_socket_free(struct control_socket *d)

@@ -1,5 +1,8 @@
 /* The Unix socket through which `redoubt --lost-writes` and `--give-back` talk to a running redoubt
- * of the same user. Each connection carries one request of one line. */
+ * of the same user. Each connection carries one request of one line.
+ *
+ * A service that shares its history has a second socket there, for the same Unix group. That socket
+ * answers only "known", whose counts and addresses the history contains too. */
 #ifndef LOST_WRITES_CONTROL_SOCKET_H
 #define LOST_WRITES_CONTROL_SOCKET_H
 
@@ -40,6 +43,9 @@ bool control_socket_name_matches(const char *name);
 
 /* Opens the socket. Returns NULL with the reason in err. */
 struct control_socket *control_socket_new(struct app *app, struct buf *err);
+/* Opens the socket for the Unix group that shares the history. Returns NULL if there is no such
+ * group, or with the reason in err. */
+struct control_socket *control_socket_new_shared(struct app *app, struct buf *err);
 /* control_socket_tick and control_socket_free accept NULL. */
 void control_socket_tick(struct control_socket *d);
 void control_socket_free(struct control_socket *d);

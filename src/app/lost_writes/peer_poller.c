@@ -13,6 +13,8 @@
 #include <unistd.h>
 
 #include "app/app.h"
+#include "app/history/history_store.h"
+#include "app/lost_writes/service_command.h"
 #include "base/background_job.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -31,6 +33,7 @@
 struct peer_connection {
 	struct peer_poller *poller;
 	char socket_name[CONTROL_SOCKET_NAME_BYTES];
+	char user[SERVICE_USER_BYTES]; /* as in struct scan_result */
 	int fd;
 	ev_io readable;
 	struct buf in;
@@ -38,13 +41,15 @@ struct peer_connection {
 
 struct scan_result {
 	char socket_name[CONTROL_SOCKET_NAME_BYTES];
+	char user[SERVICE_USER_BYTES]; /* the owner of a shared service's socket, or "" */
 	int fd; /* the socket; -1 if the process may be running, but is unreachable */
 };
 
 /* A background job lists the sockets and connects to them, because their directory may be on a slow
  * disk. */
 struct scan {
-	struct peer_poller *poller; /* must not be used in the background thread */
+	struct peer_poller *poller;      /* must not be used in the background thread */
+	char shared[HISTORY_PATH_BYTES]; /* directory of a shared history; "": none */
 	bool is_listed;
 	struct scan_result *items;
 	size_t count, cap, connected;
@@ -110,7 +115,10 @@ static void parse_report(const struct peer_connection *peer, const char *line)
 						 .lost_bytes = number_of(o, "lost_bytes"),
 						 .since_ms = number_of(o, "since_ms"),
 						 .until_ms = number_of(o, "until_ms")}};
+	char command[SERVICE_COMMAND_BYTES];
 
+	parse_text(o, "command", command, sizeof(command));
+	service_command_with_sudo(peer->user, command, r.service_command);
 	r.facts.lost_at_least = json_is_true(json_object_get(o, "lost_at_least"));
 	parse_text(o, "name", r.name, sizeof(r.name));
 	parse_text(o, "reason", r.facts.why, sizeof(r.facts.why));
@@ -179,9 +187,11 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int events)
 		remove_peer(peer);
 }
 
-static void send_request(struct peer_poller *poller, const char *socket_name, int fd)
+static void send_request(struct peer_poller *poller, const struct scan_result *found)
 {
 	static const char request[] = "known\n";
+	const char *socket_name = found->socket_name;
+	int fd = found->fd;
 	struct peer_connection *peer;
 
 	if (fd < 0) {
@@ -191,6 +201,7 @@ static void send_request(struct peer_poller *poller, const char *socket_name, in
 	peer = mem_alloc(sizeof(*peer));
 	peer->poller = poller;
 	peer->fd = fd;
+	memcpy(peer->user, found->user, sizeof(peer->user));
 	snprintf(peer->socket_name, sizeof(peer->socket_name), "%.*s",
 		 CONTROL_SOCKET_NAME_BYTES - 1, socket_name);
 	ev_io_init(&peer->readable, on_readable, fd, EV_READ);
@@ -205,30 +216,35 @@ static void send_request(struct peer_poller *poller, const char *socket_name, in
 	ev_io_start(poller->app->loop, &peer->readable);
 }
 
-static void connect_to(struct scan *s, const char *directory, const char *socket_name)
+static void connect_to(struct scan *s, const char *directory, const char *socket_name,
+		       bool is_shared)
 {
 	char path[4096 + 300];
-	struct scan_result c;
+	struct scan_result c = {.fd = -1};
+	uid_t owner;
 
 	snprintf(path, sizeof(path), "%s/%s", directory, socket_name);
 	errno = 0;
-	c.fd = s->connected < PEERS_MAX ? local_socket_connect(path) : -1;
+	if (s->connected < PEERS_MAX)
+		c.fd = is_shared ? local_socket_connect_shared(directory, path, &owner)
+				 : local_socket_connect(path);
 	/* These two errors mean that the process has exited. Other errors may be temporary. */
 	if (c.fd < 0 && (errno == ECONNREFUSED || errno == ENOENT))
 		return;
+	if (c.fd >= 0 && is_shared)
+		service_command_user(owner, c.user);
 	text_format(c.socket_name, sizeof(c.socket_name), "%s", socket_name);
 	s->connected += c.fd >= 0;
 	s->items = mem_grow(s->items, &s->cap, s->count + 1, sizeof(*s->items));
 	s->items[s->count++] = c;
 }
 
-static void connect_all(void *data)
+/* Returns false if the directory cannot be listed. */
+static bool connect_in(struct scan *s, const char *directory, bool is_shared)
 {
-	struct scan *s = data;
-	struct buf err = BUF_INIT;
-	char directory[4096], own[CONTROL_SOCKET_NAME_BYTES];
+	char own[CONTROL_SOCKET_NAME_BYTES];
 	const struct dirent *entry;
-	DIR *dir = local_socket_dir(directory, sizeof(directory), &err) ? opendir(directory) : NULL;
+	DIR *dir = opendir(directory);
 
 	snprintf(own, sizeof(own), CONTROL_SOCKET_PREFIX "%ld" CONTROL_SOCKET_SUFFIX,
 		 (long)getpid());
@@ -236,10 +252,22 @@ static void connect_all(void *data)
 		if (control_socket_name_matches(entry->d_name) &&
 		    strlen(entry->d_name) < CONTROL_SOCKET_NAME_BYTES &&
 		    strcmp(entry->d_name, own) != 0)
-			connect_to(s, directory, entry->d_name);
-	s->is_listed = dir != NULL;
+			connect_to(s, directory, entry->d_name, is_shared);
 	if (dir)
 		closedir(dir);
+	return dir != NULL;
+}
+
+static void connect_all(void *data)
+{
+	struct scan *s = data;
+	struct buf err = BUF_INIT;
+	char directory[4096];
+
+	s->is_listed =
+	    local_socket_dir(directory, sizeof(directory), &err) && connect_in(s, directory, false);
+	if (s->shared[0])
+		connect_in(s, s->shared, true);
 	buf_free(&err);
 }
 
@@ -263,7 +291,7 @@ static void send_requests(void *data)
 	poller->round++;
 	poller->sent_ms = s->is_listed ? clock_mono_ms() : 0;
 	for (size_t i = 0; i < s->count; i++)
-		send_request(poller, s->items[i].socket_name, s->items[i].fd);
+		send_request(poller, &s->items[i]);
 	s->count = 0;
 	free_scan(s);
 }
@@ -278,6 +306,9 @@ void peer_poller_tick(struct peer_poller *poller)
 		struct scan *s = mem_alloc(sizeof(*s));
 
 		s->poller = poller;
+		if (poller->app->history)
+			memcpy(s->shared, history_location(poller->app->history)->shared,
+			       sizeof(s->shared));
 		poller->next_ms = now_ms + POLL_INTERVAL_MS;
 		poller->job =
 		    background_job_start(poller->app->loop, connect_all, send_requests, s);

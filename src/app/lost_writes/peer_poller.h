@@ -1,6 +1,6 @@
 /* Polls this user's other redoubt processes on this host for the lost writes that they know of, so
  * that all processes report the same. The processes reply through their sockets (control_socket.h),
- * and peer_writes.h handles the replies. */
+ * and peer_writes.h handles the replies. A service that shares its history is polled too. */
 #ifndef LOST_WRITES_PEER_POLLER_H
 #define LOST_WRITES_PEER_POLLER_H
 

@@ -101,6 +101,7 @@ static void adopt_report(struct write_set *s, const struct peer_writes_report *r
 	s->facts = facts;
 	s->peer_round = r->round;
 	snprintf(s->socket_name, sizeof(s->socket_name), "%s", r->socket_name);
+	memcpy(s->service_command, r->service_command, sizeof(s->service_command));
 }
 
 static void add_remote_set(struct app *app, const struct peer_writes_report *r)
@@ -195,6 +196,6 @@ void peer_writes_end_round(struct app *app, uint32_t round)
 			continue;
 		}
 		lost_writes_mark_gone(&s->facts, PEER_EXITED_TEXT);
-		s->socket_name[0] = '\0';
+		s->socket_name[0] = s->service_command[0] = '\0';
 	}
 }

@@ -1,6 +1,6 @@
-/* Tracks lost writes that are not stored in this process. Another redoubt process of the same user
- * has them, or had them when it exited. As a result all processes report the same, even one that
- * starts later. */
+/* Tracks lost writes that are not stored in this process. Another redoubt process of the same user,
+ * or a shared service, has them, or had them when it exited. As a result all processes report the
+ * same, even one that starts later. */
 #ifndef LOST_WRITES_PEER_WRITES_H
 #define LOST_WRITES_PEER_WRITES_H
 
@@ -14,7 +14,9 @@ struct peer_writes_report {
 	char name[NAME_BYTES]; /* name of the replication group */
 	struct endpoint old_master, new_master;
 	const char *socket_name; /* name of the reporting process's control socket */
-	uint32_t round;          /* number of the polling round (peer_poller.h) */
+	/* The command that reaches the process if it is a shared service, or "". */
+	char service_command[SERVICE_COMMAND_BYTES];
+	uint32_t round; /* number of the polling round (peer_poller.h) */
 };
 
 /* True if this process only has a report on the lost writes, and never read the old master's

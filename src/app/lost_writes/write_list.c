@@ -12,6 +12,7 @@
 #include "base/units.h"
 #include "config/target.h"
 #include "model/lost_writes/lost_writes.h"
+#include "app/lost_writes/service_command.h"
 #include "app/lost_writes/write_store.h"
 #include "output/output_values.h"
 
@@ -122,6 +123,7 @@ void write_list_for_peer(const struct app *app, struct buf *out)
 {
 	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
 		const struct write_set *s = write_store_at(app->write_store, i);
+		char command[SERVICE_COMMAND_BYTES];
 		json_t *o;
 
 		if (s->facts.state == LOST_WRITES_NONE || s->socket_name[0] ||
@@ -131,6 +133,10 @@ void write_list_for_peer(const struct app *app, struct buf *out)
 		json_object_set_new(o, "parting", json_integer(s->facts.divergence_id));
 		json_object_set_new(o, "since_ms", json_integer(s->facts.since_ms));
 		json_object_set_new(o, "until_ms", json_integer(s->facts.until_ms));
+		if (app->service_command) {
+			service_command_format(app->service_command, s, command);
+			json_object_set_new(o, "command", value_text(command));
+		}
 		add_line(o, out);
 	}
 }

@@ -9,6 +9,7 @@
 #include "actions/lost_writes/write_buffer.h"
 
 #define CONTROL_SOCKET_NAME_BYTES 40
+#define SERVICE_COMMAND_BYTES     WITH_ADDRESSES(1, 1200)
 
 struct app;
 struct conflict_tracker;
@@ -30,6 +31,8 @@ struct write_set {
 	/* The control socket of another redoubt process that stores the writes (peer_writes.h), or
 	 * "". */
 	char socket_name[CONTROL_SOCKET_NAME_BYTES];
+	/* The command that reaches that process if it is a service (service_command.h), or "". */
+	char service_command[SERVICE_COMMAND_BYTES];
 	/* Last polling round in which the process at `socket_name` reported the writes. */
 	uint32_t peer_round;
 	/* Last polling round in which a process other than the one at `socket_name` reported the
