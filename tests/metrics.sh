@@ -16,3 +16,27 @@ done
 promtool check rules "$src/contrib/prometheus/redoubt.rules.yml"
 cd "$src/contrib/prometheus" && promtool test rules redoubt.test.yml
 echo "ok - each rule fires in its incident"
+
+work=$(mktemp -d "${TMPDIR:-/tmp}/redoubt-metrics-XXXXXX")
+trap 'rm -rf "$work"' EXIT
+cp redoubt.rules.yml "$work"
+
+# Every kind of alert, and the alerts as redoubt prints them for the recorded incidents.
+{
+	sed -n 's/.*X(ALERT_[A-Z_]*, "\([a-z-]*\)".*/redoubt_alert{id="\1"}/p' "$src/src/model/alert/alert_kinds.h" | grep .
+	for recording in "$src"/tests/golden/*.rec; do
+		"$redoubt" -c /dev/null --replay "$recording" --once --format prometheus
+	done | sed -n 's/^\(redoubt_alert{.*\) 1$/\1/p' | sort -u | grep .
+} >"$work/series"
+count=$(wc -l <"$work/series")
+cat >"$work/test.yml" <<END
+rule_files: [redoubt.rules.yml]
+tests:
+  - interval: 1m
+    input_series:
+$(sed "s/.*/      - {series: '&', values: '1x5'}/" "$work/series")
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="RedoubtAlert",alertstate="firing"})', eval_time: 2m, exp_samples: [{value: $count}]}
+END
+promtool test rules "$work/test.yml"
+echo "ok - each of $count alerts fires a rule"
