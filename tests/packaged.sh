@@ -1,0 +1,54 @@
+#!/bin/bash
+# A packaged program switches a Sentinel master over, as an ordinary user and outside the checkout:
+#
+#   tests/packaged.sh redoubt_VERSION_ARCH.deb | redoubt-VERSION-linux-ARCH.tar.xz | /usr/bin/redoubt
+#
+# `./check full` runs it on the Debian package, and `make release` on the static binary too.
+# shellcheck disable=SC2317 # functions are called through check and wait_for
+# shellcheck source-path=SCRIPTDIR source=live/lib.sh
+file=$(realpath -e -- "${1:?usage: packaged.sh FILE}") || exit 64
+. "$(dirname "$0")/live/lib.sh"
+
+umask 022
+mkdir "$WORK/unpacked" "$WORK/home"
+case $file in
+*.deb) dpkg-deb -x "$file" "$WORK/unpacked" && REDOUBT=$WORK/unpacked/usr/bin/redoubt ;;
+*.tar.xz) tar -xf "$file" -C "$WORK/unpacked" --strip-components 1 && REDOUBT=$WORK/unpacked/redoubt ;;
+*) REDOUBT=$file ;;
+esac || bail "$file can be unpacked"
+need_redoubt
+build_tool judge
+# shellcheck source=live/switchover/set.sh
+. "$SRC/tests/live/switchover/set.sh"
+
+AS_USER=()
+if [ "$UID" = 0 ]; then
+	AS_USER=(setpriv --reuid 65534 --regid 65534 --clear-groups)
+	chmod 711 "$WORK" && chown 65534:65534 "$WORK/home"
+fi
+
+packaged() {
+	timeout 60 "${AS_USER[@]}" env -i -C "$WORK/home" HOME="$WORK/home" PATH=/usr/bin:/bin REDISCLI_AUTH="$PASSWORD" \
+		REDOUBT_SENTINEL_AUTH="$SENTINEL_PASSWORD" "$REDOUBT" "$@" </dev/null
+}
+
+switch_over() {
+	packaged --switchover mymaster --to "127.0.0.1:$CHOSEN" --yes "127.0.0.1:${S[0]}" >"$WORK/steps" 2>&1
+}
+
+check "${file##*/} runs" packaged --version
+packaged --version | sed 's/^/# /'
+start_set
+wait_check 30 "--once reports a healthy deployment" packaged --once "127.0.0.1:${S[0]}"
+choose
+old=$(master_port)
+count count
+unhurried "$WORK/steps" switch_over
+equal "the switchover succeeds" 0 $?
+tail -n 1 "$WORK/steps" | sed 's/^/# /'
+count_over
+check "four writers lost no acknowledged write" nothing_lost
+for port in "${S[@]}"; do equal "a Sentinel names the chosen replica" "127.0.0.1:$CHOSEN" "$(sentinel_master "$port")"; done
+equal "the old master replicates from it" "$CHOSEN" "$(info_field "$old" replication master_port)"
+[ "$FAILED" = 0 ] || sed 's/^/# /' "$WORK/steps"
+finish
