@@ -350,6 +350,17 @@ struct link *link_new_knock(const struct link *like, const struct link_callbacks
 	return link_new(&config);
 }
 
+void link_resume_tls(struct link *l, tls_session *session)
+{
+	l->config.resumes_tls = l->config.knocks_only;
+	l->config.tls_session = session;
+}
+
+tls_session *link_tls_session(const struct link *l)
+{
+	return l->config.resumes_tls && link_is_up(l) ? tls_session_of(&l->stream) : NULL;
+}
+
 void link_free(struct link *l)
 {
 	if (!l || l->freed)

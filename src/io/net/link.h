@@ -12,6 +12,7 @@
 
 #include "base/endpoint.h"
 #include "model/observation.h"
+#include "io/net/tls.h"
 #include "io/redis/credentials.h"
 #include "io/redis/reply.h"
 
@@ -25,7 +26,6 @@ struct link;
 struct resolved;
 struct resolver;
 struct socks_proxy;
-struct tls_context;
 
 struct link_callbacks {
 	/* State changed: facts as in observation.h; reason in words or NULL. */
@@ -66,6 +66,8 @@ struct link_config {
 	bool is_brief;                       /* for one look: needs no keep-alive */
 	bool handshake_only;                 /* up after the TLS handshake, without a command */
 	bool knocks_only;                    /* up at the answer to QUIT, which needs no login */
+	bool resumes_tls;                    /* only with knocks_only: see tls_resume */
+	tls_session *tls_session;            /* the one to resume, or NULL; outlives the link */
 	unsigned first_address;              /* which address of a name to try first, modulo their number */
 	const struct socks_proxy *proxy;     /* shared, outlives the link; NULL, or its address unset: none */
 	/* Shared, outlives the link; NULL: plain, as Unix sockets always are. */
@@ -81,6 +83,10 @@ struct link *link_new_handshake(const struct link *like, const struct link_callb
 struct link *link_new_twin(const struct link *like, const struct link_callbacks *callbacks);
 /* Makes a link to the same server that only sends QUIT. */
 struct link *link_new_knock(const struct link *like, const struct link_callbacks *callbacks);
+/* Call on a new link of link_new_knock to save a key exchange: see tls_resume. `session` may be NULL, and outlives the link. */
+void link_resume_tls(struct link *l, tls_session *session);
+/* Returns the session of such a link that is up, which the caller frees; else NULL. */
+tls_session *link_tls_session(const struct link *l);
 /* Closes without callbacks. Safe inside callbacks (freed after the turn). NULL is legal. */
 void link_free(struct link *l);
 /* The same for a connection that another process keeps open. */

@@ -113,6 +113,8 @@ static bool start_tls(struct link *l)
 		return false;
 	if (name[0] && strcmp(name, host) != 0)
 		tls_accept_also(&l->stream, l->config.tls, host);
+	if (l->config.resumes_tls)
+		tls_resume(&l->stream, l->config.tls_session);
 	return true;
 }
 

@@ -427,6 +427,28 @@ enum stream_status tls_start(struct stream *s, const struct tls_context *c, cons
 	return STREAM_OK;
 }
 
+void tls_resume(struct stream *s, tls_session *session)
+{
+	struct session *t = s->tls;
+
+	SSL_set_max_proto_version(t->ssl, TLS1_2_VERSION);
+	SSL_set_session(t->ssl, session);
+}
+
+/* A copy: OpenSSL invalidates the session of a stream that ends without a goodbye. */
+tls_session *tls_session_of(const struct stream *s)
+{
+	const struct session *t = s->tls;
+	SSL_SESSION *session = t ? SSL_get_session(t->ssl) : NULL;
+
+	return session ? SSL_SESSION_dup(session) : NULL;
+}
+
+void tls_session_free(tls_session *session)
+{
+	SSL_SESSION_free(session);
+}
+
 /* --- certificates ------------------------------------------------------------------------------ */
 
 /* Returns seconds since 1970, at least 1; 0: the time cannot be read. */

@@ -23,6 +23,7 @@ struct tls_options {           /* each may be NULL */
 };
 
 struct tls_context;
+typedef struct ssl_session_st tls_session;
 
 const char *tls_library_version(void); /* "OpenSSL 3.0.19 27 Jan 2026" */
 
@@ -40,6 +41,13 @@ enum stream_status tls_start(struct stream *s, const struct tls_context *c, cons
 /* After tls_start: a certificate that names this host is good as well. A cluster node has a host name and an
  * address, and its certificate may have either. Nothing with --sni, which is the one name for all. */
 void tls_accept_also(struct stream *s, const struct tls_context *c, const char *host);
+
+/* After tls_start: limits the stream to TLS 1.2, and resumes `session` unless it is NULL. Only TLS 1.2 resumes without a key
+ * exchange. A resumed stream checks no certificate and has no forward secrecy, so it must carry no secret. */
+void tls_resume(struct stream *s, tls_session *session);
+/* Returns the session for the next tls_resume, which the caller frees. NULL: the stream is plain. */
+tls_session *tls_session_of(const struct stream *s);
+void tls_session_free(tls_session *session); /* NULL is legal */
 
 /* After a handshake, also one that failed: when the certificates expire. False: the stream is plain, or the server has shown
  * none. */

@@ -233,6 +233,8 @@ static void drop_entry(struct entry *e)
 	close_command_link(e);
 	close_link(&e->events);
 	watch_forget_dump(e);
+	watch_leave_slice(e);
+	tls_session_free(e->knock_session);
 	HASH_DEL(w->by_id, e);
 	w->entries[e->index] = w->entries[--w->entry_count];
 	w->entries[e->index]->index = e->index;

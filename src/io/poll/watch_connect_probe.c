@@ -27,6 +27,17 @@ static void report_result(struct entry *e, bool failed)
 		watch_give(e->watch, &obs);
 }
 
+/* A server may refuse TLS 1.2 or the session. That raises no alarm, because an alarm needs a second
+ * failure, and the next test connection has an ordinary handshake. */
+static void keep_tls_session(struct entry *e, const struct link *l)
+{
+	if (!link_reached(l))
+		return;
+	tls_session_free(e->knock_session);
+	e->knock_session = link_tls_session(l);
+	e->knock_cannot_resume = !e->knock_session;
+}
+
 /* An error reply proves that the server accepted the connection. TLS errors are reported
  * separately. */
 static void on_state(struct link *l, enum link_state state, enum server_error error,
@@ -40,6 +51,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	(void)reason;
 	if (state < LINK_UP)
 		return;
+	keep_tls_session(e, l);
 	link_free(l);
 	e->knock = NULL;
 	if (!failed)
@@ -63,4 +75,6 @@ void watch_knock(struct entry *e)
 		return;
 	e->knock_ms = now_ms + AFTER_FAILURE_MS;
 	e->knock = link_new_knock(e->link, &callbacks);
+	if (!e->knock_cannot_resume)
+		link_resume_tls(e->knock, e->knock_session);
 }

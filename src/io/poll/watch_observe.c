@@ -330,7 +330,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	e->asked = 0;
 	e->users_ms = 0;
 	e->compared_round = 0;
-	e->acl_list_refused = false;
+	e->acl_list_refused = e->knock_cannot_resume = false;
 	e->done = 0;
 	e->nodes_applied_ms = 0; /* another process may answer now */
 	e->have_cluster_info = false;

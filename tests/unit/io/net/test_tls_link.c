@@ -239,6 +239,48 @@ static void wants_of_the_other_direction(void **state)
 	owner_done(&o);
 }
 
+static struct {
+	bool is_over, saw_certificate;
+	tls_session *session;
+} probe;
+
+static void on_probe_state(struct link *l, enum link_state state, enum server_error error, const char *reason, void *owner)
+{
+	(void)error, (void)reason, (void)owner;
+	if (state < LINK_UP)
+		return;
+	probe.is_over = true;
+	probe.saw_certificate = link_certificate(l) != NULL;
+	tls_session_free(probe.session);
+	probe.session = link_tls_session(l);
+	link_free(l);
+}
+
+static void only_first_probe_has_full_handshake(void **state)
+{
+	const struct tls_options ca = { .cacert = crt("ca") };
+	const struct link_callbacks callbacks = { .state = on_probe_state };
+	struct live_server s = { 0 };
+	struct owner o;
+
+	NEEDS_SERVER();
+	secure_start(&s, "server", "no", NULL);
+	owner_init_tls(&o, &ca);
+	dial(&o, s.tls_port);
+	RUN_UNTIL(&o, is_in(&o, LINK_UP));
+	assert_null(link_tls_session(o.link));
+	for (int i = 0; i < 4; i++) {
+		probe.is_over = false;
+		link_resume_tls(link_new_knock(o.link, &callbacks), probe.session);
+		RUN_UNTIL(&o, probe.is_over);
+		assert_non_null(probe.session);
+		assert_int_equal(probe.saw_certificate, i == 0);
+	}
+	tls_session_free(probe.session);
+	owner_done(&o);
+	live_stop(&s);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -249,6 +291,7 @@ int main(void)
 		cmocka_unit_test(large_in_both_directions),
 		cmocka_unit_test(many_small_pipelined),
 		cmocka_unit_test(messages_come),
+		cmocka_unit_test(only_first_probe_has_full_handshake),
 	};
 
 	return cmocka_run_group_tests(tests, secure_make_all, secure_remove_all);
