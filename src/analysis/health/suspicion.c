@@ -23,6 +23,8 @@
 #define HOT_COMMANDS   200
 #define HOT_PERCENT    50
 #define HOT_TIMES      2
+#define SAMPLE_MS      100
+#define COOL_PERCENT   20 /* still below HOT_PERCENT at twice the traffic */
 
 /* Returns for how long after its discovery a node is worth polling; 0: nothing is suspicious. */
 typedef int64_t symptom_fn(const struct model *m, const struct node *n);
@@ -78,7 +80,8 @@ static int64_t failed_commands(const struct model *m, const struct node *n)
 	return has_many || f->errors_noscript >= REPEATS_LEAST ? RATE_MS : 0;
 }
 
-bool suspicion_of_lag(const struct model *m, const struct node *n)
+/* True if a linked replica has not yet been seen at its master's offset. */
+static bool seems_to_lag(const struct model *m, const struct node *n)
 {
 	const struct node *master = model_node(m, n->upstream_id);
 
@@ -93,7 +96,7 @@ static int64_t lag(const struct model *m, const struct node *n)
 {
 	bool is_measured = n->in_step.late_ms > n->in_step.short_ms;
 
-	return suspicion_of_lag(m, n) && !is_measured ? SUSPICION_MAX_MS : 0;
+	return seems_to_lag(m, n) && !is_measured ? SUSPICION_MAX_MS : 0;
 }
 
 static int64_t resyncs(const struct model *m, const struct node *n)
@@ -140,16 +143,38 @@ static bool has_most_traffic(const struct model *m, const struct deployment *d,
 	return 2 * quieter >= d->group_count;
 }
 
+/* A short sample may fall between two bursts, so it must have half of the usual traffic. */
+static bool sample_excludes_hot_shard(const struct node *n)
+{
+	struct load_span s;
+
+	if (!n->load || n->load->counts[LOAD_CPU_MS] == 0)
+		return false;
+	s = load_open_span(n);
+	return s.ms >= SAMPLE_MS &&
+	       s.deltas[LOAD_COMMANDS] * 1000 / s.ms >= n->info.ops_per_sec / 2 &&
+	       load_busy_ms(&s) * 100 < s.ms * COOL_PERCENT;
+}
+
 static int64_t hot_shard(const struct model *m, const struct node *n)
 {
 	struct load_point now;
+	bool is_measured = load_history_current(n, &now);
 
-	if (!n->member || n->member->slot_count == 0 || n->info.ops_per_sec < HOT_COMMANDS ||
+	if (!node_has_slots(n) || n->info.ops_per_sec < HOT_COMMANDS ||
+	    (is_measured ? load_point_busy(&now) < HOT_PERCENT : sample_excludes_hot_shard(n)) ||
 	    !has_most_traffic(m, model_deployment(m, n->deployment_id), n))
 		return 0;
-	if (!load_history_current(n, &now))
-		return FEW_POLLS_MS;
-	return load_point_busy(&now) >= HOT_PERCENT ? SUSPICION_MAX_MS : 0;
+	return is_measured ? SUSPICION_MAX_MS : FEW_POLLS_MS;
+}
+
+bool suspicion_needs_poll(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	/* A replica that replied once, and before its master, only seems to lag. */
+	if (n->info.role == ROLE_REPLICA)
+		return n->info_at_ms == n->role_ms && seems_to_lag(m, n);
+	return n->load && n->info_at_ms - n->load->first_ms < SAMPLE_MS &&
+	       now_ms - n->load->first_ms >= SAMPLE_MS && hot_shard(m, n) > 0;
 }
 
 static int64_t disagreement(const struct model *m, const struct node *n)

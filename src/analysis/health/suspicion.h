@@ -10,8 +10,8 @@
 /* The longest time that a snapshot keeps polling because of a symptom. */
 #define SUSPICION_MAX_MS 12000
 
-/* True if a linked replica has not yet been seen at its master's offset. */
-bool suspicion_of_lag(const struct model *m, const struct node *n);
+/* True if one INFO of n, ahead of the schedule, can clear a symptom. */
+bool suspicion_needs_poll(const struct model *m, const struct node *n, int64_t now_ms);
 /*
  * True if further polls may reveal a problem in a part of d that looks healthy. Always false for a
  * critical deployment, whose report must not wait.

@@ -7,7 +7,7 @@
 #include "analysis/health/suspicion.h"
 
 #define INTERVAL_MS 1000 /* the checks need several polls within SUSPICION_MAX_MS */
-#define RECHECK_S   0.02
+#define RECHECK_MS  20
 
 static bool is_undecided(const struct model *m)
 {
@@ -20,15 +20,14 @@ static bool is_undecided(const struct model *m)
 	return false;
 }
 
-/* A replica that replied before its master only seems to lag, which one more INFO shows. */
-static void poll_lagging_replicas(struct app *app)
+static void poll_suspects(struct app *app, int64_t now_ms)
 {
 	const struct deployment *d;
 	const struct node *n;
 
 	for (size_t i = 0; (d = model_next_deployment(app->model, &i));)
 		for (size_t k = 0; (n = model_next_member(app->model, d->id, &k));)
-			if (suspicion_of_lag(app->model, n))
+			if (suspicion_needs_poll(app->model, n, now_ms))
 				watch_poll_node(app->watch, n->id);
 }
 
@@ -37,11 +36,12 @@ static void on_timer(struct ev_loop *loop, ev_timer *timer, int events)
 	(void)loop, (void)timer, (void)events;
 }
 
-static void run_briefly(struct app *app)
+static void run_for(struct app *app, int64_t ms)
 {
 	ev_timer timer;
 
-	ev_timer_init(&timer, on_timer, RECHECK_S, 0.);
+	ev_now_update(app->loop);
+	ev_timer_init(&timer, on_timer, (double)ms / 1000., 0.);
 	ev_timer_start(app->loop, &timer);
 	while (!app->quitting && ev_is_active(&timer))
 		ev_run(app->loop, EVRUN_ONCE);
@@ -57,17 +57,23 @@ static void settle(struct app *app)
 
 void snapshot_wait(struct app *app)
 {
-	int64_t deadline_ms = clock_mono_ms() + SUSPICION_MAX_MS;
+	int64_t deadline_ms = clock_mono_ms() + SUSPICION_MAX_MS, checked_ms;
 
 	if (app->replay)
 		return;
 	settle(app);
+	checked_ms = clock_mono_ms();
 	if (!is_undecided(app->model))
 		return;
 	if (app->interval_ms > INTERVAL_MS)
 		watch_set_interval(app->watch, INTERVAL_MS);
-	poll_lagging_replicas(app);
-	while (!app->quitting && clock_mono_ms() < deadline_ms && is_undecided(app->model))
-		run_briefly(app);
+	do {
+		/* In a large deployment, the checks get at most a quarter of the time. */
+		int64_t pause_ms = 3 * (clock_mono_ms() - checked_ms);
+
+		poll_suspects(app, clock_mono_ms());
+		run_for(app, pause_ms > RECHECK_MS ? pause_ms : RECHECK_MS);
+		checked_ms = clock_mono_ms();
+	} while (!app->quitting && checked_ms < deadline_ms && is_undecided(app->model));
 	settle(app);
 }

@@ -239,6 +239,23 @@ static void read_counters(const struct info_facts *f, int64_t out[static LOAD_CO
 		out[i] = counts[i] > 0 && counts[i] < INT64_C(1) << 53 ? counts[i] : 0;
 }
 
+static void read_deltas(const struct load *l, const struct info_facts *f,
+			int64_t out[static LOAD_COUNTER_COUNT])
+{
+	read_counters(f, out);
+	for (size_t i = 0; i < LOAD_COUNTER_COUNT; i++)
+		out[i] = load_clamp(out[i] - l->counts[i]);
+}
+
+struct load_span load_open_span(const struct node *n)
+{
+	struct load_span s = {.from_ms = n->load->counted_ms,
+			      .ms = load_clamp(n->info_at_ms - n->load->counted_ms)};
+
+	read_deltas(n->load, &n->info, s.deltas);
+	return s;
+}
+
 void load_drop_spans(struct load *l, size_t count)
 {
 	if (count == 0)
@@ -306,9 +323,7 @@ static const struct load_span *end_span(const struct model *m, struct load *l,
 			      .has_aof = f->aof_enabled == 1,
 			      .io_threads = f->io_threads_active == 1};
 
-	read_counters(f, s.deltas);
-	for (size_t i = 0; i < LOAD_COUNTER_COUNT; i++)
-		s.deltas[i] = load_clamp(s.deltas[i] - l->counts[i]);
+	read_deltas(l, f, s.deltas);
 	if (s.deltas[LOAD_FORKS] > 0)
 		s.fork_ms = load_clamp(f->fork_us / 1000);
 	s.fork_stalled = s.fork_ms >= FORK_MS && f->used_memory_bytes >= FORK_BYTES;

@@ -224,6 +224,8 @@ void load_drop_spans(struct load *l, size_t count);
  * NULL. The caller can still add commandstats to it.
  */
 struct load_span *load_pending_span(const struct load *l);
+/* Returns the length and the counters of the span in progress. n->load must not be NULL. */
+struct load_span load_open_span(const struct node *n);
 /*
  * True if the slow log shows the master to be slow, but no INFO counter deltas exist yet. The first
  * measurement interval is then shortened.
