@@ -66,6 +66,7 @@ void link_push_request(struct link *l, enum request_kind kind, enum question q, 
 		       uint32_t tag)
 {
 	struct request *r;
+	size_t len;
 
 	if (l->ring_count == l->ring_cap)
 		ring_grow(l);
@@ -75,9 +76,9 @@ void link_push_request(struct link *l, enum request_kind kind, enum question q, 
 	r->kind = (uint8_t)kind;
 	r->question = (uint8_t)q;
 	r->expired = false;
-	r->arg[0] = '\0';
-	if (arg)
-		snprintf(r->arg, sizeof(r->arg), "%s", arg);
+	len = arg ? strnlen(arg, sizeof(r->arg) - 1) : 0;
+	memcpy(r->arg, arg ? arg : "", len);
+	r->arg[len] = '\0';
 	l->unsent++;
 	if (kind == REQUEST_ASKED)
 		l->asked[q]++;

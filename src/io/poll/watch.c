@@ -28,6 +28,8 @@ unsigned watch_give(struct watch *w, const struct observation *obs)
 
 	if (topics & TOPIC_NODES)
 		w->nodes_dirty = w->groups_now = true;
+	if (topics & (TOPIC_NODES | TOPIC_TOPOLOGY))
+		w->slices_dirty = true;
 	if (topics & TOPIC_TOPOLOGY && w->kinds_open)
 		w->nodes_dirty = true;
 	if (topics & (TOPIC_HEALTH | TOPIC_TOPOLOGY))
@@ -39,11 +41,12 @@ unsigned watch_give(struct watch *w, const struct observation *obs)
 	return topics;
 }
 
+/* Ids count up, so each is its own hash. */
 struct entry *watch_find_entry(const struct watch *w, uint32_t node_id)
 {
 	struct entry *e;
 
-	HASH_FIND(hh, w->by_id, &node_id, sizeof(node_id), e);
+	HASH_FIND_BYHASHVALUE(hh, w->by_id, &node_id, sizeof(node_id), node_id, e);
 	return e;
 }
 
@@ -250,7 +253,8 @@ static struct entry *add_entry(struct watch *w, uint32_t node_id)
 	e->index = w->entry_count;
 	w->entries = mem_grow(w->entries, &w->entry_cap, w->entry_count + 1, sizeof(*w->entries));
 	w->entries[w->entry_count++] = e;
-	HASH_ADD(hh, w->by_id, id, sizeof(e->id), e);
+	w->slices_dirty = true;
+	HASH_ADD_BYHASHVALUE(hh, w->by_id, id, sizeof(e->id), e->id, e);
 	return e;
 }
 
@@ -382,6 +386,7 @@ void watch_free(struct watch *w)
 	buf_free(&w->picked);
 	free(w->password_numbers);
 	free(w->entries);
+	free(w->slice_entries);
 	free(w);
 }
 

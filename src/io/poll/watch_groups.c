@@ -18,7 +18,7 @@ struct group_entry *watch_find_group(const struct watch *w, uint32_t group_id)
 {
 	struct group_entry *ge;
 
-	HASH_FIND(hh, w->groups, &group_id, sizeof(group_id), ge);
+	HASH_FIND_BYHASHVALUE(hh, w->groups, &group_id, sizeof(group_id), group_id, ge);
 	return ge;
 }
 
@@ -29,7 +29,7 @@ static struct group_entry *meet_group(struct watch *w, uint32_t id)
 	if (!ge) {
 		ge = mem_alloc(sizeof(*ge));
 		ge->id = id;
-		HASH_ADD(hh, w->groups, id, sizeof(ge->id), ge);
+		HASH_ADD_BYHASHVALUE(hh, w->groups, id, sizeof(ge->id), id, ge);
 	}
 	ge->generation = w->generation;
 	return ge;

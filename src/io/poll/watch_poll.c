@@ -1,12 +1,16 @@
 /* Asking, by the schedule.
  *
  * A round is one interval. It is cut into slices of about SLICE_NODES nodes, so that a thousand
- * nodes are no long turn of the loop; a small fleet has one slice. A master and its replicas share a slice,
+ * nodes are no long turn of the loop; a small fleet has one slice. Each slice starts with cold processor
+ * caches, so a large fleet has larger slices, unless their replies must share a thin link. A master and its replicas share a slice,
  * and the replicas are polled just after the master, so that their offsets can be compared (lag_meter.h). */
 #include "config.h"
 #include "io/poll/watch_private.h"
 
+#include <string.h>
+
 #include "base/clock.h"
+#include "base/mem.h"
 #include "model/failover/failovers.h"
 #include "analysis/clients/client_checks.h"
 #include "analysis/load/slow.h"
@@ -20,7 +24,8 @@
 #define SECOND_LOOK_MS 900 /* after the first INFO; beyond a failover's pause, and a writer's next try */
 #define LOOK_SOON_S    .05 /* members that cannot be reached come in crowds */
 #define SLICE_NODES  64
-#define SLICE_GROUPS 32 /* their questions may all go to one Sentinel: LINK_MAX_PENDING */
+#define SLICE_NODES_MAX 256
+#define SLICE_GROUPS 84 /* their questions may all go to one Sentinel: LINK_MAX_PENDING */
 #define SLICE_MIN_MS 20
 
 bool watch_ask(struct entry *e, enum question q, const struct group *g)
@@ -72,9 +77,9 @@ void watch_poll_entry(struct entry *e, bool hurry)
 	for (unsigned i = 0; i < poll_count; i++) {
 		const struct poll *p = &polls[i];
 
-		if (!poll_is_for(p, e, mode) || (replaced & QUESTION_BIT(p->question)) || link_has_pending(e->link, p->question))
+		if (!hurry && p->every > 1 && (e->watch->round + e->id) % p->every != 0)
 			continue;
-		if (!hurry && (e->watch->round + e->id) % p->every != 0)
+		if (!poll_is_for(p, e, mode) || (replaced & QUESTION_BIT(p->question)) || link_has_pending(e->link, p->question))
 			continue;
 		if (!hurry && p->whom == POLL_EVERY_SENTINEL && !watch_masters_are_due(e))
 			continue;
@@ -280,9 +285,18 @@ void watch_ask_in_doubt(struct entry *e)
 
 /* --- rounds ---------------------------------------------------------------------------------- */
 
+static size_t nodes_per_slice(const struct watch *w)
+{
+	size_t quarter = (w->entry_count + 3) / 4;
+
+	if (w->config.low_bandwidth || quarter < SLICE_NODES)
+		return SLICE_NODES;
+	return quarter < SLICE_NODES_MAX ? quarter : SLICE_NODES_MAX;
+}
+
 static unsigned wanted_slices(const struct watch *w)
 {
-	size_t by_nodes = (w->entry_count + SLICE_NODES - 1) / SLICE_NODES;
+	size_t by_nodes = (w->entry_count + nodes_per_slice(w) - 1) / nodes_per_slice(w);
 	size_t by_groups = (w->sentinel_groups + SLICE_GROUPS - 1) / SLICE_GROUPS;
 	size_t most = (size_t)(w->config.interval_ms / SLICE_MIN_MS);
 	size_t slices = by_nodes > by_groups ? by_nodes : by_groups;
@@ -294,13 +308,34 @@ static unsigned wanted_slices(const struct watch *w)
 
 static void assign_slices(struct watch *w)
 {
-	for (size_t i = 0; i < w->entry_count; i++) {
+	w->slices_dirty = false;
+	w->slice_entries = mem_grow(w->slice_entries, &w->slice_cap, w->slices, sizeof(*w->slice_entries));
+	memset(w->slice_entries, 0, w->slice_cap * sizeof(*w->slice_entries));
+	for (size_t i = w->entry_count; i-- > 0;) {
 		struct entry *e = w->entries[i];
 		const struct node *n = model_node(w->config.model, e->id);
 		const struct group *g = n ? model_group(w->config.model, n->group_id) : NULL;
 
 		e->slice = (g && g->member_count <= SLICE_NODES ? g->id : e->id) % w->slices;
+		e->next_in_slice = w->slice_entries[e->slice];
+		w->slice_entries[e->slice] = e;
 	}
+}
+
+static struct entry *first_in_slice(const struct watch *w, unsigned slice)
+{
+	return slice < w->slice_cap ? w->slice_entries[slice] : NULL;
+}
+
+void watch_leave_slice(struct entry *e)
+{
+	struct watch *w = e->watch;
+
+	if (first_in_slice(w, e->slice) == e)
+		w->slice_entries[e->slice] = e->next_in_slice;
+	for (struct entry *other = first_in_slice(w, e->slice); other; other = other->next_in_slice)
+		if (other->next_in_slice == e)
+			other->next_in_slice = e->next_in_slice;
 }
 
 static void begin_round(struct watch *w)
@@ -313,10 +348,12 @@ static void begin_round(struct watch *w)
 	w->nodes_on_change = 0;
 	if (slices != w->slices) {
 		w->slices = slices;
+		w->slices_dirty = true;
 		w->slice_timer.repeat = (double)w->config.interval_ms / 1000. / slices;
 		ev_timer_again(w->config.loop, &w->slice_timer);
 	}
-	assign_slices(w);
+	if (w->slices_dirty)
+		assign_slices(w);
 	watch_scan_groups(w);
 	watch_ask_starters(w);
 	watch_drop_names(w);
@@ -365,11 +402,11 @@ int64_t watch_poll_lag_ms(const struct watch *w)
 static void poll_deferred_replicas(struct watch *w)
 {
 	ev_timer_stop(w->config.loop, &w->replica_timer);
-	for (size_t i = 0; i < w->entry_count; i++) {
-		if (!w->entries[i]->poll_deferred)
+	for (struct entry *e = first_in_slice(w, w->deferred_slice); e; e = e->next_in_slice) {
+		if (!e->poll_deferred)
 			continue;
-		w->entries[i]->poll_deferred = false;
-		watch_poll_entry(w->entries[i], false);
+		e->poll_deferred = false;
+		watch_poll_entry(e, false);
 	}
 }
 
@@ -385,13 +422,10 @@ static void poll_nodes_of_slice(struct watch *w, unsigned slice)
 {
 	bool deferred = false;
 
-	for (size_t i = 0; i < w->entry_count; i++) {
-		struct entry *e = w->entries[i];
-		const struct node *n;
+	w->deferred_slice = slice;
+	for (struct entry *e = first_in_slice(w, slice); e; e = e->next_in_slice) {
+		const struct node *n = model_node(w->config.model, e->id);
 
-		if (e->slice != slice)
-			continue;
-		n = model_node(w->config.model, e->id);
 		if (n && node_says_replica(n))
 			deferred = e->poll_deferred = true;
 		else
@@ -425,6 +459,7 @@ void watch_start_rounds(struct watch *w)
 	w->slice = 0;
 	w->sliced_ms = clock_mono_ms();
 	w->slices = wanted_slices(w);
+	w->slices_dirty = true;
 	w->slice_timer.repeat = (double)w->config.interval_ms / 1000. / w->slices;
 	ev_timer_again(w->config.loop, &w->slice_timer);
 }

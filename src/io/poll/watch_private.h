@@ -32,6 +32,7 @@ struct entry { /* a node that is watched */
 	enum link_state state;   /* of link */
 	enum server_mode mode;   /* by its INFO */
 	unsigned slice;          /* in which slice of this round it is polled */
+	struct entry *next_in_slice;
 	bool poll_deferred;      /* a replica whose poll waits for replica_timer */
 	unsigned generation;     /* of the last reconcile that met it */
 	uint64_t asked, done;    /* bits by question, since the link came up */
@@ -123,6 +124,10 @@ struct watch {
 	ev_prepare follow;
 	ev_timer look_timer, slice_timer, replica_timer, hurry_timer, promotion_timer, scan_timer;
 	unsigned round, slice, slices;
+	struct entry **slice_entries; /* a list for each slice; owned */
+	size_t slice_cap;
+	unsigned deferred_slice;      /* its replicas wait for replica_timer */
+	bool slices_dirty;            /* nodes or groups have changed since the lists were made */
 	int64_t sliced_ms;            /* when the last slice ran */
 	int64_t lag_ms, last_lag_ms;  /* by how much the slices of this round and of the last one were late, in sum */
 	int64_t lag_since_ms;         /* when lag_ms began to count */
@@ -189,6 +194,7 @@ bool watch_asks_all(const struct watch *w, int64_t nodes);
 
 void watch_init_rounds(struct watch *w);
 void watch_start_rounds(struct watch *w); /* anew, after the interval changed */
+void watch_leave_slice(struct entry *e);  /* before it is freed */
 void watch_poll_all_now(struct watch *w);
 bool watch_ask(struct entry *e, enum question q, const struct group *g);
 bool watch_ask_once(struct entry *e, enum question q);

@@ -70,6 +70,20 @@ static void append_split(struct buf *out, enum question q, const char *words)
 	free(copy);
 }
 
+/* Hundreds of nodes in a row get the same sections. */
+static void append_brief_info(struct buf *out, const char *sections)
+{
+	static struct buf last, made;
+
+	if (strcmp(buf_str(&last), sections) != 0) {
+		buf_reset(&last);
+		buf_reset(&made);
+		buf_addstr(&last, sections);
+		append_split(&made, ASK_INFO, sections);
+	}
+	buf_add(out, made.data, made.len);
+}
+
 static void append_settings(struct buf *out, const char *(*name)(size_t))
 {
 	const char *argv[2 + SETTINGS_MAX] = { "CONFIG", "GET" };
@@ -88,7 +102,11 @@ void command_append(struct buf *out, enum question q, const char *arg)
 
 	if ((unsigned)q >= ASK_COUNT || !commands[q].words[0])
 		return;
-	if (q == ASK_CONFIG || q == ASK_SLOT_STATS || (q == ASK_INFO && arg && arg[0])) {
+	if (q == ASK_INFO && arg && arg[0]) {
+		append_brief_info(out, arg);
+		return;
+	}
+	if (q == ASK_CONFIG || q == ASK_SLOT_STATS) {
 		append_split(out, q, arg ? arg : "");
 		return;
 	}
