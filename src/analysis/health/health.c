@@ -128,7 +128,7 @@ static void find_claims(const struct model *m, const struct node *n, bool is_mas
 }
 
 /* What the operator set in [alerts]. */
-static void find_thresholds(const struct model *m, const struct node *n, int64_t now_ms, struct problems *list)
+static void find_thresholds(const struct model *m, const struct node *n, struct problems *list)
 {
 	const struct alerts *a = model_alerts(m);
 	const struct info_facts *f = &n->info;
@@ -139,7 +139,7 @@ static void find_thresholds(const struct model *m, const struct node *n, int64_t
 		problem_add(list, PROBLEM_MEMORY_ABOVE, n, 0)->count = a->memory_warning_percent;
 	if (f->role != ROLE_REPLICA)
 		return;
-	lag_measured(m, n, now_ms, &lag);
+	lag_without_trend(m, n, &lag);
 	bool grave = a->lag_critical_bytes > 0 && lag.bytes > a->lag_critical_bytes;
 	if (grave || (a->lag_warning_bytes > 0 && lag.bytes > a->lag_warning_bytes)) {
 		struct problem *p = problem_add(list, PROBLEM_BEHIND, n, 0);
@@ -176,7 +176,7 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 	find_stuck_clients(m, g, n, list);
 	find_writes_at_replica(m, g, n, now_ms, list);
 	find_messages_at_replica(m, g, n, now_ms, list);
-	find_thresholds(m, n, now_ms, list);
+	find_thresholds(m, n, list);
 }
 
 /* Until the Sentinels list it as a replica it belongs to no master. */

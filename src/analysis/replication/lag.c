@@ -19,26 +19,19 @@
  * any ten seconds: their window is longer. */
 static size_t trend_samples(const struct history *h, int64_t now_ms, int64_t *at_ms, int64_t *value)
 {
-	size_t count = 0, old = 0;
-	int64_t at, bytes;
-	for (size_t i = 0; history_at(h, i, &at, &bytes); i++) {
-		if (bytes == FACT_UNKNOWN) {
-			count = 0;
-			continue;
-		}
-		at_ms[count] = at;
-		value[count++] = bytes;
+	size_t first = h->count, count = 0;
+	int64_t at, bytes, newest_ms = 0, window = TREND_WINDOW_MS;
+	for (; history_at(h, first - 1, &at, &bytes) && bytes != FACT_UNKNOWN; first--) {
+		size_t taken = h->count - first;
+		newest_ms = taken == 0 ? at : newest_ms;
+		if (taken + 1 == TREND_SAMPLES && newest_ms - at > window)
+			window = newest_ms - at;
+		if (taken + 1 >= TREND_SAMPLES && now_ms - at > window)
+			break;
 	}
-	if (count < TREND_SAMPLES)
-		return 0;
-	int64_t window = at_ms[count - 1] - at_ms[count - TREND_SAMPLES];
-	if (window < TREND_WINDOW_MS)
-		window = TREND_WINDOW_MS;
-	while (old < count && now_ms - at_ms[old] > window)
-		old++;
-	memmove(at_ms, at_ms + old, (count - old) * sizeof(*at_ms));
-	memmove(value, value + old, (count - old) * sizeof(*value));
-	return count - old;
+	while (history_at(h, first + count, &at_ms[count], &value[count]))
+		count++;
+	return count;
 }
 
 static int64_t half_of(const int64_t *at_ms, const int64_t *value, size_t count, double *centre_ms)
@@ -191,7 +184,7 @@ static void add_forecast(const struct model *m, const struct node *replica, int6
 		backlog_of(upstream, out);
 }
 
-static void read_measured(const struct model *m, const struct node *replica, struct lag *out)
+void lag_without_trend(const struct model *m, const struct node *replica, struct lag *out)
 {
 	const struct node *upstream = model_node(m, replica->upstream_id);
 	const struct lag_meter *s = &replica->lag_meter;
@@ -275,7 +268,7 @@ void lag_of_now(const struct model *m, const struct node *replica, int64_t now_m
 
 void lag_measured(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out)
 {
-	read_measured(m, replica, out);
+	lag_without_trend(m, replica, out);
 	add_forecast(m, replica, now_ms, out);
 }
 
@@ -289,7 +282,7 @@ void lag_shown(const struct model *m, const struct node *replica, int64_t now_ms
 int64_t lag_bytes_of(const struct model *m, const struct node *replica)
 {
 	struct lag lag;
-	read_measured(m, replica, &lag);
+	lag_without_trend(m, replica, &lag);
 	drop_outdated(replica, &lag);
 	compare_with_peers(m, replica, &lag);
 	return lag.bytes;

@@ -40,6 +40,8 @@ void lag_of(const struct model *m, const struct node *replica, int64_t now_ms, s
 void lag_of_now(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out);
 /* As lag_of, with the measured lag (lag_meter.h) where there is one. */
 void lag_measured(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out);
+/* As lag_measured, without the trend and the forecasts; cheaper. */
+void lag_without_trend(const struct model *m, const struct node *replica, struct lag *out);
 /* The lag that every screen shows. While the master is down, it is the distance to the highest offset that the master
  * or any of its replicas reported. Outdated values are FACT_UNKNOWN. */
 void lag_shown(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out);

@@ -180,11 +180,6 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 	const struct node *master = model_node(m, g->master_id), *first = NULL;
 	size_t refused = 0, down = 0, answering = 0;
 	struct availability writes;
-	/* A full disk makes a master refuse PING like a write. */
-	availability_of_writes(m, g, model_now_ms(m), &writes);
-	if (!sentinels_master_is_reachable(m, g) || writes.state == AVAILABILITY_REFUSED ||
-	    refused_pings_lately(master))
-		return false;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		answering += group_view_answers(m, v);
@@ -195,7 +190,11 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 		if (group_view_is_refused(v) && refused++ == 0)
 			first = model_node(m, v->sentinel_id);
 	}
-	if (refused == 0 || refused < down)
+	if (refused == 0 || refused < down || !sentinels_master_is_reachable(m, g))
+		return false;
+	/* A full disk makes a master refuse PING like a write. */
+	availability_of_writes(m, g, model_now_ms(m), &writes);
+	if (writes.state == AVAILABILITY_REFUSED || refused_pings_lately(master))
 		return false;
 	bool will_replace = sentinels_may_replace_master(m, g);
 	struct problem *p = problem_add(list, PROBLEM_SENTINEL_PASSWORD, first, 0);
