@@ -107,11 +107,6 @@ bool endpoint_parse(struct endpoint *ep, const char *text, uint16_t default_port
 	       endpoint_set(ep, text, strlen(text), default_port);
 }
 
-bool endpoint_is_set(const struct endpoint *ep)
-{
-	return ep->host[0] != '\0';
-}
-
 bool endpoint_is_unix(const struct endpoint *ep)
 {
 	return ep->port == 0 && ep->host[0] != '\0';

@@ -27,7 +27,10 @@ struct endpoint {
 bool endpoint_set(struct endpoint *ep, const char *host, size_t host_len, int64_t port);
 /* "host", "host:port", "1.2.3.4:1", "[::1]:6379", "::1". False with ep empty when malformed. */
 bool endpoint_parse(struct endpoint *ep, const char *text, uint16_t default_port);
-bool endpoint_is_set(const struct endpoint *ep);
+static inline bool endpoint_is_set(const struct endpoint *ep)
+{
+	return ep->host[0] != '\0';
+}
 bool endpoint_is_unix(const struct endpoint *ep);
 bool endpoint_is_numeric(const struct endpoint *ep); /* an address, and no name */
 /* True for numbers that the resolver would turn into a stranger's address: 26999 into 0.0.105.119, 10.1.2 into 10.1.0.2,

@@ -160,6 +160,19 @@ static bool has_newly_late_master(const struct model *m, const struct deployment
 	return false;
 }
 
+/* `observed` may be NULL. Returns the topics that changed. */
+static unsigned end_change(struct model *m, const struct node *observed)
+{
+	struct group *g = observed != NULL ? group_get(m, observed->group_id) : NULL;
+	nodes_free_dead(m);
+	m->change++; /* what was looked at meanwhile was half of it */
+	if (g != NULL)
+		g->member_change = m->change;
+	if (m->changed & ~(unsigned)TOPIC_VALUES)
+		m->state_change = m->change;
+	return m->changed;
+}
+
 unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 {
 	m->changed = 0;
@@ -185,9 +198,7 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 	}
 	regroup_all(m);
 	client_endpoints_update(m);
-	nodes_free_dead(m);
-	m->change++; /* what was looked at meanwhile was half of it */
-	return m->changed;
+	return end_change(m, NULL);
 }
 
 /* --- the one way in -------------------------------------------------------------------------- */
@@ -316,9 +327,7 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 	failovers_settle(m, obs);
 	if (m->changed & (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH))
 		client_endpoints_update(m);
-	nodes_free_dead(m);
-	m->change++; /* what was looked at meanwhile was half of it */
-	return m->changed;
+	return end_change(m, node_get(m, obs->node_id));
 }
 
 /* Every handler sees a whole INFO. */

@@ -16,27 +16,31 @@
 #define ALONE_AFTER_MS   60000
 #define ALONE_CONFIRM_MS 1000
 
-/* Ids count up, so each is its own hash and has a bucket of its own. */
-static struct group_key *group_key(const struct model *m, uint32_t id)
+/* Returns the link of the index that points to the group, or the NULL at the end of its chain. */
+static struct group **index_link(const struct model *m, uint32_t id)
 {
-	struct group_key *key = NULL;
-	HASH_FIND_BYHASHVALUE(hh, m->groups, &id, sizeof(id), id, key);
-	return key;
+	struct group **link = &m->groups[id % GROUP_BUCKETS];
+	while (*link != NULL && (*link)->id != id)
+		link = &(*link)->next_in_bucket;
+	return link;
 }
 
 struct group *group_get(const struct model *m, uint32_t id)
 {
-	struct group_key *key = group_key(m, id);
-	return key != NULL ? key->group : NULL;
+	return *index_link(m, id);
+}
+
+void group_index(struct model *m, struct group *g)
+{
+	g->next_in_bucket = NULL;
+	*index_link(m, g->id) = g;
 }
 
 void group_free(struct model *m, struct group *g)
 {
-	struct group_key *key = group_key(m, g->id);
-	if (key != NULL) {
-		HASH_DEL(m->groups, key);
-		free(key);
-	}
+	struct group **link = index_link(m, g->id);
+	if (*link == g)
+		*link = g->next_in_bucket;
 	free(g->member_ids);
 	for (size_t i = 0; i < g->view_count; i++)
 		view_release(&g->views[i]);
@@ -87,10 +91,7 @@ static struct group *group_insert(struct model *m, struct deployment *d, size_t 
 	d->group_count++;
 	g->id = ++m->next_group_id;
 	g->deployment_id = d->id;
-	struct group_key *key = mem_alloc(sizeof(*key));
-	key->id = g->id;
-	key->group = g;
-	HASH_ADD_BYHASHVALUE(hh, m->groups, id, sizeof(key->id), key->id, key);
+	group_index(m, g);
 	return g;
 }
 
@@ -110,6 +111,11 @@ struct group *group_obtain(struct model *m, struct deployment *d, const char *na
 const struct group *model_group(const struct model *m, uint32_t id)
 {
 	return group_get(m, id);
+}
+
+uint64_t group_revision(const struct model *m, const struct group *g)
+{
+	return 1 + (g->member_change > m->state_change ? g->member_change : m->state_change);
 }
 
 /* The group by an id of before; NULL when it was another deployment's. */

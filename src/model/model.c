@@ -14,6 +14,8 @@ struct model *store_new(size_t event_capacity, const struct store_listener *list
 {
 	struct model *m = mem_alloc(sizeof(*m));
 	m->listener = listener;
+	m->groups = mem_alloc(GROUP_BUCKETS * sizeof(*m->groups));
+	m->addresses = mem_alloc(ADDRESS_CACHE_SLOTS * sizeof(*m->addresses));
 	m->events = event_log_new(event_capacity);
 	m->leave_after_ms = LEAVE_AFTER_MS;
 	m->alerts = ALERTS_DEFAULT;
@@ -73,6 +75,9 @@ void store_free(struct model *m)
 		free(m->deployments[i]->member_ids);
 		free(m->deployments[i]);
 	}
+	nodes_free_dead(m);
+	free(m->groups);
+	free(m->addresses);
 	free(m->nodes);
 	free(m->forwards);
 	free(m->dead);
@@ -81,11 +86,4 @@ void store_free(struct model *m)
 	free(m->endpoints);
 	event_log_free(m->events);
 	free(m);
-}
-
-void bound_number(int64_t *value)
-{
-	const int64_t limit = INT64_C(1) << 53;
-	if (*value < -limit || *value > limit)
-		*value = FACT_UNKNOWN;
 }

@@ -465,6 +465,8 @@ struct problem_log {
 struct group {
 	uint32_t id;
 	uint32_t deployment_id;
+	struct group *next_in_bucket; /* of the model's index */
+	uint64_t member_change;   /* the model's count of changes at the last observation of a member */
 	char name[NAME_BYTES];    /* Sentinel's name of the master; else the master's address */
 	uint32_t master_id;       /* node; 0 unknown */
 	unsigned first_slot;      /* of its master, for the order of shards; SLOT_COUNT: none */
@@ -696,6 +698,8 @@ const struct node *model_node(const struct model *m, uint32_t id);  /* follows m
 uint32_t model_node_resolve(const struct model *m, uint32_t id);    /* follows merges; 0 if gone */
 const struct deployment *model_deployment(const struct model *m, uint32_t id);
 const struct group *model_group(const struct model *m, uint32_t id);
+/* Grows with each observation of a member of g, and with any change of the model other than of numbers. Never 0. */
+uint64_t group_revision(const struct model *m, const struct group *g);
 /* The other group that has g's master: Sentinels were told to watch one address under two names. NULL:
  * none, as it is of the group that has the members. */
 const struct group *group_namesake(const struct model *m, const struct group *g);

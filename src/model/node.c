@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hash.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -79,6 +80,7 @@ static void key_unlink(struct model *m, const struct node_key *key)
 	while (*at != key)
 		at = &(*at)->next;
 	*at = key->next;
+	m->keys_moved++;
 }
 
 /* Where an id is among those in order, or would be. */
@@ -221,18 +223,39 @@ void node_drop_key(struct model *m, struct node *n, const char *prefix, const ch
 		key_drop(m, key);
 }
 
-struct node *node_by_key(const struct model *m, const char *prefix, const char *id)
+static struct node *find_by_key(const struct model *m, uint32_t scope, const char *prefix, const char *id)
 {
 	char text[NODE_KEY_BYTES];
-	key_text(text, sizeof(text), m->scope, prefix, id);
+	key_text(text, sizeof(text), scope, prefix, id);
 	struct node_key *key = key_find(m, text);
 	return key != NULL ? node_get(m, key->node_id) : NULL;
 }
 
-struct node *node_by_addr(const struct model *m, const struct endpoint *addr)
+/* The cache serves only a node's own address, which also excludes a collision of hashes. */
+static struct node *find_by_addr(const struct model *m, uint32_t scope, const struct endpoint *addr)
 {
 	char text[ENDPOINT_TEXT_BYTES];
-	return endpoint_is_set(addr) ? node_by_key(m, "", endpoint_format(addr, text)) : NULL;
+	if (!endpoint_is_set(addr))
+		return NULL;
+	uint64_t hash = hash_text(hash_add(hash_add(HASH_INIT, scope), addr->port), addr->host);
+	struct cached_address *cached = &m->addresses[(hash ^ hash >> 32) % ADDRESS_CACHE_SLOTS];
+	struct node *n = cached->hash == hash && cached->keys_moved == m->keys_moved ? node_get(m, cached->node_id) : NULL;
+	if (n != NULL && endpoint_equal(&n->addr, addr))
+		return n;
+	n = find_by_key(m, scope, "", endpoint_format(addr, text));
+	if (n != NULL && endpoint_equal(&n->addr, addr))
+		*cached = (struct cached_address){ hash, n->id, m->keys_moved };
+	return n;
+}
+
+struct node *node_by_key(const struct model *m, const char *prefix, const char *id)
+{
+	return find_by_key(m, m->scope, prefix, id);
+}
+
+struct node *node_by_addr(const struct model *m, const struct endpoint *addr)
+{
+	return find_by_addr(m, m->scope, addr);
 }
 
 static void node_key_addr(struct model *m, struct node *n, const struct endpoint *addr)
@@ -244,13 +267,20 @@ static void node_key_addr(struct model *m, struct node *n, const struct endpoint
 
 /* --- nodes ----------------------------------------------------------------------------------- */
 
+struct node *node_get(const struct model *m, uint32_t id)
+{
+	for (size_t at = (size_t)id - 1; at < m->node_count; at = (size_t)m->forwards[at] - 1)
+		if (m->nodes[at] != NULL)
+			return m->nodes[at];
+	return NULL;
+}
+
 uint32_t model_node_resolve(const struct model *m, uint32_t id)
 {
-	while (id != 0 && id <= m->node_count && m->forwards[id - 1] != 0)
-		id = m->forwards[id - 1];
-	if (id == 0 || id > m->node_count || m->nodes[id - 1] == NULL || m->nodes[id - 1]->gone)
-		return 0;
-	return id;
+	for (size_t at = (size_t)id - 1; at < m->node_count; at = (size_t)m->forwards[at] - 1)
+		if (m->nodes[at] != NULL)
+			return (uint32_t)at + 1;
+	return 0;
 }
 
 struct node *member_at(const struct model *m, const struct deployment *d, size_t i)
@@ -291,6 +321,7 @@ static void node_bury(struct model *m, struct node *n)
 	struct deployment *d = deployment_get(m, n->deployment_id);
 	node_release(n);
 	n->gone = true;
+	m->nodes[n->id - 1] = NULL;
 	if (d != NULL)
 		member_leave(d, n->id);
 	m->dead = mem_grow(m->dead, &m->dead_cap, m->dead_count + 1, sizeof(struct node *));
@@ -299,17 +330,9 @@ static void node_bury(struct model *m, struct node *n)
 
 void nodes_free_dead(struct model *m)
 {
-	for (size_t i = 0; i < m->dead_count; i++) {
-		m->nodes[m->dead[i]->id - 1] = NULL;
+	for (size_t i = 0; i < m->dead_count; i++)
 		free(m->dead[i]);
-	}
 	m->dead_count = 0;
-}
-
-struct node *node_get(const struct model *m, uint32_t id)
-{
-	id = model_node_resolve(m, id);
-	return id != 0 ? m->nodes[id - 1] : NULL;
 }
 
 const struct node *model_node(const struct model *m, uint32_t id)
@@ -320,13 +343,8 @@ const struct node *model_node(const struct model *m, uint32_t id)
 const struct node *model_find_node(const struct model *m, uint32_t deployment_id,
 				   const struct endpoint *addr)
 {
-	char addr_text[ENDPOINT_TEXT_BYTES], text[NODE_KEY_BYTES];
 	const struct deployment *d = deployment_get(m, deployment_id);
-	if (!endpoint_is_set(addr))
-		return NULL;
-	key_text(text, sizeof(text), d != NULL ? d->profile : 0, "", endpoint_format(addr, addr_text));
-	const struct node_key *key = key_find(m, text);
-	return key != NULL ? node_get(m, key->node_id) : NULL;
+	return find_by_addr(m, d != NULL ? d->profile : 0, addr);
 }
 
 struct node *node_new(struct model *m, uint32_t deployment_id, const struct endpoint *addr)
@@ -579,7 +597,7 @@ const struct node *model_next_node(const struct model *m, size_t *cursor)
 {
 	while (*cursor < m->node_count) {
 		const struct node *n = m->nodes[(*cursor)++];
-		if (n != NULL && !n->gone)
+		if (n != NULL)
 			return n;
 	}
 	return NULL;

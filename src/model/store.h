@@ -25,12 +25,16 @@ struct lost_addr {
 	UT_hash_handle hh;
 };
 
-/* Finds groups by id. */
-struct group_key {
-	uint32_t id;
-	struct group *group;
-	UT_hash_handle hh;
+/* Remembers the node that a key of an address led to, because each poll lists the same addresses again. */
+#define ADDRESS_CACHE_SLOTS 16384
+struct cached_address {
+	uint64_t hash;         /* of scope and address */
+	uint32_t node_id;
+	uint32_t keys_moved;   /* the model's count at that time */
 };
+
+/* Group ids count up, so the remainder is a perfect hash for up to this many groups. */
+#define GROUP_BUCKETS 2048
 
 /* The store is below the episodes and calls nothing of them: model_new gives it these, for what happens in the middle
  * of its own work. */
@@ -57,13 +61,16 @@ struct model {
 	struct deployment **deployments; /* index: id - 1 */
 	size_t deployment_count, deployment_cap;
 	uint32_t next_group_id;
-	struct group_key *groups;     /* uthash */
+	struct group **groups;        /* GROUP_BUCKETS chains; the deployments own the groups */
 	struct node_key *keys;        /* uthash */
+	uint32_t keys_moved;          /* how often a key left its node */
+	struct cached_address *addresses; /* ADDRESS_CACHE_SLOTS; owned */
 	struct lost_addr *lost_addrs; /* uthash */
 	uint32_t scope;               /* profile of the observation being applied: keys are within one */
 	struct event_log *events;
 	unsigned changed;             /* TOPIC_ bits collected during one apply */
 	uint64_t change;              /* how often something was applied, so may have changed */
+	uint64_t state_change;        /* that count when a topic other than TOPIC_VALUES changed last */
 	int64_t now_ms, wall_ms;      /* of the observation being applied */
 	struct alerts alerts;
 	struct zone *zones;           /* owned */
@@ -136,6 +143,7 @@ void target_add(struct model *m, const struct deployment *like, const struct end
 
 /* --- groups (group.c) --- */
 struct group *group_get(const struct model *m, uint32_t id); /* or NULL */
+void group_index(struct model *m, struct group *g); /* lets group_get find it */
 struct group *group_find(struct deployment *d, const char *name);
 /* Frees what the view owns. */
 void view_release(struct sentinel_view *v);
@@ -281,7 +289,12 @@ bool node_set_said_down(struct model *m, struct node *n, bool down, uint32_t by)
 /* Refusals that nothing has confirmed for long, or whose group went. */
 void node_expire_refusals(struct model *m, struct node *n);
 /* What no server can mean counts as not given: numbers are added and multiplied later. */
-void bound_number(int64_t *value);
+static inline void bound_number(int64_t *value)
+{
+	const int64_t limit = INT64_C(1) << 53;
+	if (*value < -limit || *value > limit)
+		*value = FACT_UNKNOWN;
+}
 /* The Sentinels' views of the master, after any of them changed. */
 void group_judge_master_down(struct model *m, struct group *g);
 /* Who stands alone with what (agreement.c). Linear in the fields, quadratic in the few Sentinels of one

@@ -109,6 +109,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/maintenance/test_upgrade_path \
 	tests/unit/model/test_contact \
 	tests/unit/model/test_large \
+	tests/unit/model/test_lookup \
 	tests/unit/model/test_model_discovery \
 	tests/unit/model/test_model_identity \
 	tests/unit/model/test_model_limits \

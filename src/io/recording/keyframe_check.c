@@ -58,10 +58,7 @@ static bool index_group(struct model *m, struct group *g, struct buf *err)
 {
 	if (group_get(m, g->id) != NULL || g->id == 0 || g->id > m->next_group_id)
 		return refuse(err, "group %u is there twice, or never was", g->id);
-	struct group_key *key = mem_alloc(sizeof(*key));
-	key->id = g->id;
-	key->group = g;
-	HASH_ADD_BYHASHVALUE(hh, m->groups, id, sizeof(key->id), key->id, key);
+	group_index(m, g);
 	return true;
 }
 

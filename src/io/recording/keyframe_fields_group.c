@@ -240,7 +240,8 @@ static const struct state_field fields_group[] = {
 	RECORD(group, comeback, comeback),
 	TIME(group, usual_errors_ms),
 	RECORD(group, problem_log, problem_log),
-	NOT_SAVED("judged judged_bytes judged_change judged_ms", "worked out again"),
+	NOT_SAVED("judged judged_bytes judged_change judged_ms member_change", "worked out again"),
+	NOT_SAVED("next_in_bucket", "an index"),
 };
 RECORD_OF(group, group, NULL);
 
