@@ -33,6 +33,8 @@ struct watched_master {
 	int64_t poll_until_ms;
 	int pending; /* ROLE commands without a reply */
 	bool refuses_role;
+	bool expects_failover;
+	uint64_t idle_revision; /* a tick has nothing to do at this group_revision; 0: not idle */
 };
 
 struct prefetch {
@@ -417,8 +419,9 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms)
 		if (sum.has_stalled)
 			read_until(w, now_ms + AFTER_STALL_MS);
 	}
-	if (now_ms >= w->read_until_ms ||
-	    write_store_is_switching_over(app->write_store, w->group_id) ||
+	w->idle_revision = 0;
+	w->expects_failover = now_ms < w->read_until_ms;
+	if (!w->expects_failover || write_store_is_switching_over(app->write_store, w->group_id) ||
 	    write_store_is_reading(app->write_store, w->stream->replid)) {
 		w->read_until_ms = 0;
 		stop_reading(w);
@@ -478,6 +481,21 @@ static void watch_master(struct prefetch *p, const struct group *g, int64_t now_
 	w->seen_ms = now_ms;
 }
 
+/* Skips a master whose group is unchanged since an idle tick. */
+static bool stays_idle(struct prefetch *p, const struct group *g, int64_t now_ms)
+{
+	struct watched_master *w = g->master_id < p->node_count ? p->by_node[g->master_id] : NULL;
+
+	if (w && w->idle_revision == group_revision(p->app->model, g) &&
+	    !failover_phase_is_running(&g->failover, now_ms)) {
+		w->seen_ms = now_ms;
+		return true;
+	}
+	if (w)
+		w->idle_revision = 0;
+	return false;
+}
+
 static void tick_master(struct watched_master *w, int64_t now_ms)
 {
 	if (w->stream->buffer &&
@@ -488,6 +506,9 @@ static void tick_master(struct watched_master *w, int64_t now_ms)
 	prefetch_adjust_polls(w, now_ms);
 	prefetch_collect_offsets(w, now_ms);
 	prefetch_decide(w, now_ms);
+	if (w->seen_ms == now_ms && !w->expects_failover && !ev_is_active(&w->poll))
+		w->idle_revision =
+		    group_revision(model_of(w), model_group(model_of(w), w->group_id));
 	/* Remember a replaced master for a while: its command boundaries are needed to read its
 	 * lost writes. */
 	if (!w->stream->buffer && w->seen_ms != now_ms &&
@@ -502,10 +523,14 @@ void prefetch_tick(struct prefetch *p, int64_t now_ms)
 
 	while ((d = model_next_deployment(p->app->model, &cursor)))
 		for (size_t i = 0; i < d->group_count; i++)
-			watch_master(p, d->groups[i], now_ms);
-	for (size_t i = 0; i < p->node_count; i++)
-		if (p->by_node[i])
-			tick_master(p->by_node[i], now_ms);
+			if (!stays_idle(p, d->groups[i], now_ms))
+				watch_master(p, d->groups[i], now_ms);
+	for (size_t i = 0; i < p->node_count; i++) {
+		struct watched_master *w = p->by_node[i];
+
+		if (w && (w->idle_revision == 0 || w->seen_ms != now_ms))
+			tick_master(w, now_ms);
+	}
 }
 
 /* --- after a failover ------------------------------------------------------------------------- */
