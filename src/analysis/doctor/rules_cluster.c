@@ -286,8 +286,8 @@ static const struct doctor_rule rules[] = {
     {.id = "slots-on-one",
      .severity = FINDING_WARNING,
      .what = "one master has 90 % of the slots or more",
-     .why = "It bears nearly all load. Only masters with slots vote, and a failover needs most of "
-	    "them: it takes three.",
+     .why = "That master handles nearly all load. Only masters with slots vote, so automatic "
+	    "failover needs at least three.",
      .advice = "with three masters or more, redis-cli --cluster rebalance <node> "
 	       "--cluster-use-empty-masters",
      .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",

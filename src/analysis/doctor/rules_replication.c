@@ -238,10 +238,10 @@ static const struct doctor_rule rules[] = {
     {.id = "buffer-short",
      .severity = FINDING_WARNING,
      .what = "the output buffer for replicas holds less than a minute of writes",
-     .why =
-	 "While a replica copies the data set, the writes of that time wait there. If they do "
-	 "not fit it is cut off, and copies it all again. With repl-rdb-channel (Redis 8.0) or "
-	 "dual channels (Valkey 8.0) they fill a buffer at the replica first, which is counted in.",
+     .why = "While a replica copies the data set, the writes of that time wait there. If they do "
+	    "not fit it is cut off, and copies it all again. With repl-rdb-channel (Redis 8.0) or "
+	    "dual channels (Valkey 8.0) they first fill a buffer on the replica, which this check "
+	    "includes.",
      .advice = "CONFIG SET client-output-buffer-limit \"replica <bytes> 0 0\": the writes of the "
 	       "longest copy",
      .source = "networking.c:checkClientOutputBufferLimits",

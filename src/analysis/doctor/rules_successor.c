@@ -114,8 +114,8 @@ static const struct doctor_rule rules[] = {
     {.id = "successor-worse",
      .severity = FINDING_WARNING,
      .what = "a replica that may be promoted would refuse writes, lose keys, or is not ready",
-     .why = "A failover would end, and clients would still be in trouble. Many settings count only "
-	    "for a master.",
+     .why = "Clients would still fail after the failover, because many settings take effect only "
+	    "on a master.",
      .advice = "fix it before the master fails. If other replicas are fit, keep this one from "
 	       "being chosen: CONFIG SET replica-priority 0, in a cluster CONFIG SET "
 	       "cluster-replica-no-failover yes",
