@@ -46,7 +46,7 @@ void watch_look_at_certificate(struct entry *e)
 	static const struct link_callbacks callbacks = {.state = on_state};
 	const struct model *m = e->watch->config.model;
 	const struct node *n = model_node(m, e->id);
-	int64_t now_ms = clock_mono_ms();
+	int64_t now_ms = model_now_ms(m);
 
 	if (!n || e->handshake || !e->link || !link_is_tls(e->link) ||
 	    !certificate_is_due(m, n, e->handshake_ms, now_ms))

@@ -68,7 +68,7 @@ void watch_knock(struct entry *e)
 	static const struct link_callbacks callbacks = {.state = on_state};
 	const struct watch *w = e->watch;
 	const struct node *n = model_node(w->config.model, e->id);
-	int64_t now_ms = clock_mono_ms();
+	int64_t now_ms = model_now_ms(w->config.model);
 
 	if (!n || e->knock || !e->link || now_ms < e->knock_ms || w->config.low_bandwidth ||
 	    w->entry_count > MAX_NODES || !connect_probe_is_due(w->config.model, n, now_ms))

@@ -50,7 +50,7 @@ void watch_ask_culprits(struct entry *e)
 	if (client_errors_await_culprit(m, n, FAULT_WRONG_PASSWORD) ||
 	    client_errors_await_culprit(m, n, FAULT_FORBIDDEN))
 		watch_ask_once(e, ASK_ACL_LOG);
-	if (needs_client_list(n) || may_keep_publishers(m, n, clock_mono_ms()))
+	if (needs_client_list(n) || may_keep_publishers(m, n, model_now_ms(m)))
 		request_if_due(e, ASK_CULPRITS, &e->culprits_ms,
 			       REPEAT_MS + clients_list_pause_ms(n));
 	if (needs_acl_log(m, n))

@@ -35,7 +35,7 @@ void watch_look_for_password(struct entry *e)
 	static const struct link_callbacks callbacks = {.state = on_state};
 	const struct model *m = e->watch->config.model;
 	const struct node *n = model_node(m, e->id);
-	int64_t now_ms = clock_mono_ms();
+	int64_t now_ms = model_now_ms(m);
 
 	if (!n || e->greeting || !e->link || now_ms < e->greeting_ms ||
 	    !server_lacks_password(m, n))

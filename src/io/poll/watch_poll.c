@@ -205,11 +205,12 @@ void watch_ask_follow_ups(struct entry *e)
 void watch_look_twice(struct entry *e)
 {
 	struct watch *w = e->watch;
-	int64_t now_ms = clock_mono_ms();
+	int64_t now_ms;
 	const struct node *n;
 
 	if (w->config.subscribe)
 		return;
+	now_ms = clock_mono_ms();
 	n = model_node(w->config.model, e->id);
 	if (e->second_look == LOOK_WAITS && now_ms >= e->second_look_ms)
 		e->second_look = LOOK_DONE;

@@ -176,7 +176,7 @@ static const struct node *connected_node(const struct entry *e)
 void watch_ask_settings(struct entry *e, enum question answered)
 {
 	const struct node *n = connected_node(e);
-	int64_t now_ms = clock_mono_ms();
+	int64_t now_ms = model_now_ms(e->watch->config.model);
 
 	if (!n)
 		return;

@@ -21,7 +21,7 @@ void watch_count_open_slot(struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
 	int slot = n ? open_slots_next_to_count(n) : -1;
-	int64_t now_ms = clock_mono_ms();
+	int64_t now_ms = model_now_ms(e->watch->config.model);
 	/* COUNTKEYSINSLOT counts only in the selected database, SLOT-STATS in all. */
 	enum question q = n && n->info.last_database > 0 ? ASK_SLOT_STATS : ASK_SLOT_KEYS;
 	char arg[16];
@@ -48,7 +48,7 @@ void watch_ask_migrations(struct entry *e)
 	const struct model *m = e->watch->config.model;
 	const struct node *n = model_node(m, e->id);
 
-	if (!n || !e->link || clock_mono_ms() < e->migrations_ms ||
+	if (!n || !e->link || model_now_ms(m) < e->migrations_ms ||
 	    !migrations_need_poll(m, n, e->migrations_mark) ||
 	    link_has_pending(e->link, ASK_MIGRATIONS))
 		return;
@@ -94,7 +94,7 @@ static int64_t stats_interval_ms(const struct entry *e, const struct node *n)
 void watch_ask_slot_stats(struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
-	int64_t now_ms = clock_mono_ms();
+	int64_t now_ms = model_now_ms(e->watch->config.model);
 	unsigned first, last;
 	char arg[32];
 

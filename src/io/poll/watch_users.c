@@ -18,7 +18,7 @@ void watch_ask_users(struct entry *e)
 {
 	const struct model *m = e->watch->config.model;
 	const struct node *n = model_node(m, e->id);
-	int64_t now_ms = clock_mono_ms(), age_ms = now_ms - e->users_ms;
+	int64_t now_ms = model_now_ms(m), age_ms = now_ms - e->users_ms;
 
 	if (!n || !acl_users_need_poll(m, n))
 		return;
