@@ -54,7 +54,7 @@ static float unpack(uint16_t cell)
 
 float series_cell(const struct series *s, enum series_id id, size_t place)
 {
-	return place == place_of(s->newest) ? s->now[id] : unpack(s->cells[id][place]);
+	return place == place_of(s->newest) ? s->now[id] : unpack(s->cells[place][id]);
 }
 
 void series_set_cells(struct series *s, enum series_id id, size_t place, size_t count, float value)
@@ -62,7 +62,7 @@ void series_set_cells(struct series *s, enum series_id id, size_t place, size_t 
 	size_t newest = place_of(s->newest);
 	uint16_t cell = pack(value);
 	for (size_t i = place; i < place + count; i++)
-		s->cells[id][i] = cell;
+		s->cells[i][id] = cell;
 	if (newest >= place && newest < place + count)
 		s->now[id] = value;
 }
@@ -89,9 +89,9 @@ static void advance(struct series *s, int64_t cell)
 {
 	int64_t from = cell - s->newest > SERIES_CELLS ? cell - SERIES_CELLS : s->newest;
 	for (size_t id = 0; id < SERIES_COUNT; id++) {
-		s->cells[id][place_of(s->newest)] = pack(s->now[id]);
+		s->cells[place_of(s->newest)][id] = pack(s->now[id]);
 		for (int64_t c = from + 1; c <= cell; c++)
-			s->cells[id][place_of(c)] = CELL_GAP;
+			s->cells[place_of(c)][id] = CELL_GAP;
 		s->now[id] = NAN;
 		s->counts[id] = 0;
 	}

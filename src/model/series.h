@@ -33,9 +33,9 @@ enum series_id {
  * bytes: 5 kB a node. */
 struct series {
 	int64_t newest;                             /* cell number; 0: nothing yet */
-	uint16_t cells[SERIES_COUNT][SERIES_CELLS]; /* read and written by the two functions below */
 	float now[SERIES_COUNT];                    /* of the newest cell, as it is; NAN: not known */
 	uint16_t counts[SERIES_COUNT];              /* values in the newest cell */
+	uint16_t cells[SERIES_CELLS][SERIES_COUNT]; /* read and written by the two functions below; a step is one cache line */
 };
 
 /* By place; NAN: not known. A complete cell is rounded to ten bits behind the first digit, which is finer than any
