@@ -132,7 +132,7 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 {
 	const struct node *n = model_node(c->model, node_id);
 	const struct group *g = n ? model_group(c->model, n->group_id) : NULL;
-	struct problem lead;
+	struct verdict shard;
 
 	o->node_id = node_id;
 	o->letter = shard_letter(c->model, node_id, owned->rank);
@@ -148,9 +148,11 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 		o->group_id = g->id;
 		o->replicas = g->member_count > 0 ? g->member_count - 1 : 0;
 	}
-	lead = node_lead(c->model, n, c->now_ms);
-	o->health = lead.health;
-	o->silent = n->link.lost_ms != 0 && lead.health >= HEALTH_WARNING;
+	/* The frame judges every group anyway, and a healthy one has only healthy members. */
+	if (g)
+		health_group(c->model, g, c->now_ms, &shard);
+	o->health = g && shard.health == HEALTH_OK ? HEALTH_OK : node_lead(c->model, n, c->now_ms).health;
+	o->silent = n->link.lost_ms != 0 && o->health >= HEALTH_WARNING;
 }
 
 static void owners_build(struct slots *s, const struct view_context *c, const struct deployment *d)
