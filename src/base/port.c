@@ -166,26 +166,6 @@ bool port_is_static(void)
 {
 	return false;
 }
-
-/* A minimal strverscmp for sorting addresses: compares runs of digits numerically. */
-int strverscmp(const char *a, const char *b)
-{
-	for (; *a && *b; a++, b++) {
-		if (isdigit((unsigned char)*a) && isdigit((unsigned char)*b)) {
-			char *end_a, *end_b;
-			unsigned long long one = strtoull(a, &end_a, 10),
-					   other = strtoull(b, &end_b, 10);
-
-			if (one != other)
-				return one < other ? -1 : 1;
-			a = end_a - 1;
-			b = end_b - 1;
-		} else if (*a != *b) {
-			break;
-		}
-	}
-	return (unsigned char)*a - (unsigned char)*b;
-}
 #else
 /* Only a dynamically linked program has PT_INTERP. Checks just the first object, the executable. */
 static int find_loader(struct dl_phdr_info *info, size_t size, void *found)
@@ -215,5 +195,30 @@ void *memrchr(const void *bytes, int byte, size_t size)
 		if (*--p == (unsigned char)byte)
 			return (void *)p;
 	return NULL;
+}
+#endif
+
+#if defined(__APPLE__) || (defined(__linux__) && !defined(__GLIBC__))
+/* A minimal strverscmp for sorting addresses: compares runs of digits numerically. macOS has none,
+ * and that of musl before 1.2.4 sorts "10.0.0.1" after "db1". */
+int strverscmp(const char *a, const char *b)
+{
+	const char *whole_a = a, *whole_b = b;
+
+	for (; *a && *b; a++, b++) {
+		if (isdigit((unsigned char)*a) && isdigit((unsigned char)*b)) {
+			char *end_a, *end_b;
+			unsigned long long one = strtoull(a, &end_a, 10),
+					   other = strtoull(b, &end_b, 10);
+
+			if (one != other)
+				return one < other ? -1 : 1;
+			a = end_a - 1;
+			b = end_b - 1;
+		} else if (*a != *b) {
+			break;
+		}
+	}
+	return *a != *b ? (unsigned char)*a - (unsigned char)*b : strcmp(whole_a, whole_b);
 }
 #endif
