@@ -102,7 +102,8 @@ if command -v prometheus >/dev/null; then
 	check "it scrapes both servers" wait_for 60 "a scrape" has_scraped
 	equal "and keeps their names" "127.0.0.1:$M 127.0.0.1:$R" \
 		"$(prometheus_says redis_up | jq -r '[.data.result[].metric.instance] | sort | join(" ")')"
-	equal "its rules work" 9 "$(http_get "$PROMETHEUS" /api/v1/rules | jq '[.data.groups[].rules[] | select(.health != "err")] | length')"
+	equal "its rules work" "$(grep -c -e '- alert:' "$RULES")" \
+		"$(http_get "$PROMETHEUS" /api/v1/rules | jq '[.data.groups[].rules[] | select(.health != "err")] | length')"
 else
 	skip "a real Prometheus scrapes it: no prometheus here"
 fi
