@@ -27,6 +27,7 @@
 #define SLICE_NODES_MAX 256
 #define SLICE_GROUPS 84 /* their questions may all go to one Sentinel: LINK_MAX_PENDING */
 #define SLICE_MIN_MS 20
+#define COLLECT_S    .001
 
 bool watch_ask(struct entry *e, enum question q, const struct group *g)
 {
@@ -355,6 +356,8 @@ static void begin_round(struct watch *w)
 	}
 	if (w->slices_dirty)
 		assign_slices(w);
+	/* One turn of the loop for many replies, instead of a wake-up for each. */
+	ev_set_io_collect_interval(w->config.loop, nodes_per_slice(w) > SLICE_NODES ? COLLECT_S : 0.);
 	watch_scan_groups(w);
 	watch_ask_starters(w);
 	watch_drop_names(w);
