@@ -50,8 +50,7 @@ void node_note_succession(struct model *m, struct node *n)
 		return;
 	for (size_t i = 0; i < m->node_count; i++) {
 		struct node *other = m->nodes[i];
-		const struct deployment *d =
-		    other && !other->gone ? deployment_get(m, other->deployment_id) : NULL;
+		const struct deployment *d = other ? deployment_get(m, other->deployment_id) : NULL;
 
 		if (!d || d->kind != KIND_REPLICATION || d->profile != own->profile || other == n)
 			continue;
