@@ -83,9 +83,9 @@ struct link *link_new_handshake(const struct link *like, const struct link_callb
 struct link *link_new_twin(const struct link *like, const struct link_callbacks *callbacks);
 /* Makes a link to the same server that only sends QUIT. */
 struct link *link_new_knock(const struct link *like, const struct link_callbacks *callbacks);
-/* Call on a new link of link_new_knock to save a key exchange: see tls_resume. `session` may be NULL, and outlives the link. */
+/* Lets a new link of link_new_knock resume `session` (see tls_resume). `session` may be NULL, and must outlive the link. */
 void link_resume_tls(struct link *l, tls_session *session);
-/* Returns the session of such a link that is up, which the caller frees; else NULL. */
+/* Returns the TLS session, which the caller frees. NULL unless the link is up and link_resume_tls was called. */
 tls_session *link_tls_session(const struct link *l);
 /* Closes without callbacks. Safe inside callbacks (freed after the turn). NULL is legal. */
 void link_free(struct link *l);

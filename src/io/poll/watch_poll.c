@@ -2,7 +2,7 @@
  *
  * A round is one interval. It is cut into slices of about SLICE_NODES nodes, so that a thousand
  * nodes are no long turn of the loop; a small fleet has one slice. Each slice starts with cold processor
- * caches, so a large fleet has larger slices, unless their replies must share a thin link. A master and its replicas share a slice,
+ * caches, so a large fleet has larger slices, except with --low-bandwidth. A master and its replicas share a slice,
  * and the replicas are polled just after the master, so that their offsets can be compared (lag_meter.h). */
 #include "config.h"
 #include "io/poll/watch_private.h"
@@ -356,7 +356,7 @@ static void begin_round(struct watch *w)
 	}
 	if (w->slices_dirty)
 		assign_slices(w);
-	/* One turn of the loop for many replies, instead of a wake-up for each. */
+	/* Collects replies for COLLECT_S in a large fleet, so that the loop does not wake for each. */
 	ev_set_io_collect_interval(w->config.loop, nodes_per_slice(w) > SLICE_NODES ? COLLECT_S : 0.);
 	watch_scan_groups(w);
 	watch_ask_starters(w);

@@ -62,8 +62,8 @@ struct entry { /* a node that is watched */
 	int64_t greeting_ms;     /* the next one is not made before this time */
 	struct link *knock;      /* a second link that watch_connect_probe.c makes for a moment; owned */
 	int64_t knock_ms;        /* the next one is not made before this time */
-	tls_session *knock_session; /* of the last one; owned, or NULL */
-	bool knock_cannot_resume; /* since the command link came up */
+	tls_session *knock_session; /* the TLS session of the last test connection; owned, or NULL */
+	bool knock_cannot_resume; /* test connections use full handshakes until the command link reconnects */
 	int64_t users_ms;        /* watch_users.c asked last; after a refusal a later time; 0: never */
 	int64_t compared_round;  /* watch_settings.c; 0: none yet on this connection */
 	bool was_compared;       /* on any connection */
