@@ -1,10 +1,26 @@
 #include "output/output_causes.h"
 
 #include "analysis/reach/cause_text.h"
+#include "output/output_plan.h"
 #include "output/output_values.h"
 
-static json_t *cause_json(const struct format_ctx *s, const struct root_causes *all,
-			  const struct root_cause *c)
+static json_t *next_step_json(const struct format_ctx *s, const struct deployment *d,
+			      const struct root_cause *c)
+{
+	const struct node *n = model_node(s->m, c->subject.node_ids[0]);
+	struct problem about = {.kind = PROBLEM_NETWORK,
+				.what = c->kind,
+				.deployment_id = d->id,
+				.node_id = n ? n->id : 0};
+
+	/* The repair of a network belongs to no group. */
+	if (n && !root_kind_is_network(c->kind) && c->kind != ROOT_REDOUBT_CUT_OFF)
+		about.group_id = n->group_id;
+	return advice_json(s->m, &about, s->now_ms);
+}
+
+static json_t *cause_json(const struct format_ctx *s, const struct deployment *d,
+			  const struct root_causes *all, const struct root_cause *c)
 {
 	json_t *o = json_object(), *alternatives = json_array(), *servers = json_array();
 	struct cause_text text;
@@ -21,7 +37,7 @@ static json_t *cause_json(const struct format_ctx *s, const struct root_causes *
 	json_object_set_new(o, "servers", servers);
 	json_object_set_new(o, "for_ms", value_age(s->now_ms, c->since_ms));
 	json_object_set_new(o, "message", value_string(text.full));
-	json_object_set_new(o, "todo", value_string(text.todo));
+	json_object_set_new(o, "todo", next_step_json(s, d, c));
 	return o;
 }
 
@@ -32,7 +48,7 @@ json_t *causes_json(const struct model *m, const struct deployment *d, int64_t n
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < all->count; i++)
-		json_array_append_new(list, cause_json(&s, all, &all->items[i]));
+		json_array_append_new(list, cause_json(&s, d, all, &all->items[i]));
 	return list;
 }
 

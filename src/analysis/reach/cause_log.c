@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "analysis/reach/cause_text.h"
-#include "analysis/reach/partial_view.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -82,8 +81,6 @@ static void record(struct model *m, struct deployment *d, const struct root_caus
 	if (len > strlen(text.full) || memcmp(text.full, text.brief, len) != 0 ||
 	    text.full[len] == ',')
 		len = strlen(text.full);
-	text_append(text.full, sizeof(text.full), "; %s",
-		    view_is_partial(m, d, NULL) ? PARTIAL_VIEW_ADVICE : text.todo);
 	log_event(m, d, EVENT_CAUSE, text.full, len);
 }
 

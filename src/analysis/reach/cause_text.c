@@ -54,11 +54,6 @@ static void describe_hosts(const struct root_cause *c, struct cause_text *t)
 	    !may_be(c, ROOT_PROCESS_DOWN) ? ""
 	    : c->subject.count == 1       ? ", or its pod is gone"
 					  : ", or the pods are gone");
-	PUT(t->todo, "check whether %s %s running; if so, check %s", t->subject,
-	    is_one ? "is" : "are",
-	    may_be(c, ROOT_PROCESS_DOWN)   ? "the pod and the network"
-	    : may_be(c, ROOT_PORT_BLOCKED) ? "its network and firewall"
-					   : "the network");
 }
 
 static void describe_split(const struct root_cause *c, const char *others, struct cause_text *t)
@@ -107,31 +102,18 @@ static void describe_replication(const char *others, struct cause_text *t)
 
 static void describe_refusal(const struct root_cause *c, struct cause_text *t)
 {
-	PUT(t->brief, "%s %s not running", t->subject, is_singular(&c->subject) ? "is" : "are");
-	if (may_be(c, ROOT_PORT_BLOCKED)) {
-		ADD(t->brief, ", or a firewall rejects connections");
-		PUT(t->todo,
-		    "send PING on the host itself: a reply means that the port is blocked");
-	} else {
-		PUT(t->todo, "read the server's log: its host is up, and refuses connections");
-	}
+	PUT(t->brief, "%s %s not running%s", t->subject, is_singular(&c->subject) ? "is" : "are",
+	    may_be(c, ROOT_PORT_BLOCKED) ? ", or a firewall rejects connections" : "");
 }
 
 static void describe_hang(const struct root_cause *c, struct cause_text *t)
 {
 	PUT(t->brief, "%s %s", t->subject, is_singular(&c->subject) ? "hangs" : "hang");
-	if (may_be(c, ROOT_PORT_BLOCKED)) {
+	if (may_be(c, ROOT_PORT_BLOCKED))
 		ADD(t->brief, ", or the port is blocked%s",
 		    may_be(c, ROOT_PROCESS_DOWN) ? ", or the pod is gone" : "");
-		PUT(t->todo,
-		    "send PING on the host itself: a reply means that the port is blocked");
-	} else if (may_be(c, ROOT_HOST_DOWN)) {
+	else if (may_be(c, ROOT_HOST_DOWN))
 		ADD(t->brief, ", or the host does");
-		PUT(t->todo, "log in to the host; if that works, check the process");
-	} else {
-		PUT(t->todo, "check whether %s is stopped, swapping or in a long command",
-		    is_singular(&c->subject) ? t->subject : "each process");
-	}
 }
 
 static void describe_own_loss(const struct root_cause *c, struct cause_text *t)
@@ -163,10 +145,6 @@ static void advise_on_proxy_error(const struct model *m, const struct root_cause
 
 static const char *brief_advice(const struct root_cause *c)
 {
-	if (c->kind <= ROOT_HOST_DOWN)
-		return "check power, then network";
-	if (c->kind == ROOT_PROCESS_HUNG || c->kind == ROOT_PROCESS_DOWN)
-		return "check the process";
 	if (c->is_only_replication)
 		return "read the replica's log";
 	return c->kind == ROOT_PORT_BLOCKED ? "check the firewall" : "check the network";
@@ -194,6 +172,7 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 {
 	char others[SENTENCE_BYTES], age[UNITS_BYTES];
 
+	out->todo[0] = '\0';
 	name_side(s, &c->subject, out->subject);
 	name_side(s, &c->others, others);
 	if (c->kind <= ROOT_HOST_DOWN) {

@@ -1,5 +1,4 @@
-/* Describes a cause (cause.h). Where the evidence fits two causes, the text names both, and the
- * advice says how to tell them apart. */
+/* Describes a cause (cause.h). Where the evidence fits two causes, the text names both. */
 #ifndef REACH_CAUSE_TEXT_H
 #define REACH_CAUSE_TEXT_H
 
@@ -10,6 +9,7 @@ struct cause_text {
 	char subject[SENTENCE_BYTES]; /* "db1 and db2" */
 	char brief[SENTENCE_BYTES];   /* "host db3 is down or cut off" */
 	char full[SENTENCE_BYTES];    /* with the affected servers and the duration */
+	/* The text of the plan's step for a fault in the network. Other causes have none. */
 	char todo[SENTENCE_BYTES];
 	const char *todo_brief;
 };

@@ -8,7 +8,6 @@
 
 #include "model/model.h"
 
-#define PARTIAL_VIEW_ADVICE "check from an application's host whether the silent servers work"
 #define PARTIAL_VIEW_WARNING                                                                       \
 	"CHECK FIRST: the silent servers may still work. Proceed only if applications cannot "     \
 	"reach them"

@@ -181,7 +181,7 @@ enum event_what {
 /* The numbers of an event are its kind's. Those about slots have where their detail can be cut: slots_text_cut. */
 #define EVENT_NUMBERS 3
 enum { ODOWN_AGREE, ODOWN_NEEDED }; /* +odown: Sentinels; 0 needed: not told */
-enum { CAUSE_BRIEF_BYTES };         /* +cause: the length of its detail without roles and advice; 0: not known */
+enum { CAUSE_BRIEF_BYTES };         /* +cause: the length of its detail without roles; 0: not known */
 enum { KEYS_BEFORE, KEYS_AFTER };   /* +data-lost of a master; 0 before: not known */
 enum { EPOCH_NOW };                 /* +cluster-epoch */
 enum { BEFORE_IS_BOUND };           /* +before: 1 if its time is only a limit */
