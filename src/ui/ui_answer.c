@@ -119,6 +119,24 @@ static void add_consequences(const struct ui *ui, struct answer_dialog *a,
 	}
 }
 
+/* Later steps would ask the same about the other servers of a lost host. */
+static void add_host_hint(const struct model *m, struct answer_dialog *a)
+{
+	const struct node *n, *first = model_node(m, a->ids[0]);
+	size_t others = 0;
+
+	for (size_t cursor = 0; first && (n = model_next_member(m, a->deployment_id, &cursor));) {
+		if (!nodes_share_host(first, n) || has_server(a, n->id))
+			continue;
+		if (!answer_is_possible(n, ANSWER_GONE) || node_presence(n) == PRESENCE_REFUSED)
+			return;
+		others += answer_of(n) != ANSWER_GONE;
+	}
+	if (others > 0)
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "whole host", "type %s before the answer",
+			       node_short_host(m, first));
+}
+
 static void fill(const struct ui *ui, struct answer_dialog *a)
 {
 	struct sheet *s = &a->sheet;
@@ -141,6 +159,8 @@ static void fill(const struct ui *ui, struct answer_dialog *a)
 	if (a->count > 1)
 		sheet_line_add(s, HEALTH_UNKNOWN, "only some",
 			       "type their names or hosts before the answer");
+	if (a->offers[ANSWER_GONE])
+		add_host_hint(ui->app->model, a);
 }
 
 void ui_answer_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)
