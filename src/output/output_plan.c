@@ -205,6 +205,8 @@ static void add_step_text(struct text_page *p, const struct plan_step *step, con
 	text_page_verbatim(p, "to do", 0, line, step->kind == PLAN_FIX && commands.len > 0);
 	if (step->is_ready && step->about.kind == PROBLEM_NONE)
 		add_details(p, step, &text, buf_str(&commands));
+	else if (step->is_ready)
+		add_detail(p, "can lose: ", text.loss);
 	buf_free(&commands);
 }
 

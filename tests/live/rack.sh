@@ -9,6 +9,7 @@ need_redoubt
 
 # The words of the screen that this test waits for.
 ALL_NODES='1000/1000 nodes' RACK='200 of 1000' RACK_ROW='ALL 200 DOWN' WRITABLE='(can write|writable)'
+SYMPTOMS='[+] [0-9]+ symptoms'
 
 # watch_headline SECONDS: each one that is seen meanwhile, once; between two looks a key switches the screen.
 watch_headline() {
@@ -71,6 +72,9 @@ fail_rack() {
 	check "$size: Enter shows its nodes" wait_screen '^│.   127\.0\.2\.1(:[0-9]+)? '
 	screen_keys Enter
 	wait_equal 60 "$size: each node is in the log" 200 named_with +link-lost
+	screen_keys '!'
+	check "$size: the whole plan is above the folded symptoms" wait_screen "$SYMPTOMS"
+	screen_keys 1
 	sim_do back rack 1
 	wait_check 60 "$size: all are back" screen_has "$ALL_NODES"
 	check "$size: and all is well again" wait_screen ' (OK|RECOVERED|RECOVERING) |(FAILOVER|SWITCHOVER) .* is master' 60
@@ -78,7 +82,20 @@ fail_rack() {
 	screen_stop
 }
 
+# Without the earlier state of the lost nodes, the plan has more steps.
+start_after_the_loss() {
+	sim_do fail rack 1
+	screen_start 80x24 "$REDOUBT" --no-history --timeout 10 "$SIM_TARGET"
+	wait_for 60 "the failovers" status_has "$RACK.*$WRITABLE"
+	screen_start 80x24 "$REDOUBT" --no-history --timeout 10 "$SIM_TARGET"
+	wait_check 60 "late start: the plan has several steps" status_has "$RACK.*$WRITABLE.*1 of [2-9]"
+	screen_keys '!'
+	check "late start: the whole plan is above the folded symptoms" wait_screen "$SYMPTOMS"
+	screen_stop
+}
+
 start_sim cluster 500
 fail_rack 80x24
 fail_rack 200x60
+start_after_the_loss
 finish

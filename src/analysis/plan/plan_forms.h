@@ -51,17 +51,17 @@ FORM(STEP_RESUME_MASTER, PLAN_RECONNECT, .text = "wait for {said}, or stop it be
      .reason = "a master that hangs can resume at any time, beside the new one", .question = IF_OFF,
      .answers = {ANSWER_OFF})
 FORM(STEP_PROMOTE, PLAN_PROMOTE, .action = "failover", .text = "promote {said}",
-     .reason = "{it has|they have} the best data, and no automatic failover is due")
+     .reason = "no better copy is available, and no automatic failover is due")
 FORM(STEP_TAKEOVER, PLAN_PROMOTE, .action = "failover", .text = "promote {said} with TAKEOVER",
      .brief = "promote {said}",
-     .reason = "{it has|they have} the best data, and too few masters can vote")
+     .reason = "no better copy is available, and too few masters can vote")
 FORM(STEP_PROMOTE_DIRECTLY, PLAN_PROMOTE, .text = "REPLICAOF NO ONE at {said}",
-     .reason = "it has the best data, and the Sentinels would not promote it")
+     .reason = "no better copy is available, and the Sentinels would not promote it")
 FORM(STEP_PROMOTE_ORPHAN, PLAN_PROMOTE, .text = "CLUSTER FAILOVER FORCE at {said}",
      .reason = "its master lost its node id, and a resync would erase the keys")
 FORM(STEP_PROMOTE_UNLISTED, PLAN_PROMOTE, .action = "repoint", .is_typed = true,
      .text = "promote {said}",
-     .reason = "it has the best data, and the Sentinels have forgotten it")
+     .reason = "no better copy is available, and the Sentinels have forgotten it")
 FORM(STEP_DETACH, PLAN_PROMOTE,
      .text = "if unwanted, REPLICAOF NO ONE at {said}[{in full}; it may be an intruder: change the "
 	     "password]",
@@ -103,7 +103,7 @@ FORM(STEP_AWAIT_LOAD, PLAN_WAIT,
 /* --- restoring redundancy --- */
 
 FORM(STEP_COPY_FILES, PLAN_BACKUP, .text = "back up the data files of {said}",
-     .reason = "they may have writes that [{other}|the master] lacks, and a resync overwrites them",
+     .reason = "a resync erases any writes that [{other}|the master] lacks",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP,
      .text = "back up {said} before {it reconnects|they reconnect}",

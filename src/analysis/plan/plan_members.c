@@ -112,12 +112,16 @@ bool is_at_risk(const struct chain *c, const struct node *n, const struct node *
 	       (loss == OVERWRITE_UNSEEN && !is_ordinary_failure(c, n, master));
 }
 
+bool may_outgrow_backup(const struct model *m, const struct node *n)
+{
+	return answer_of(n) == ANSWER_SAVED && !n->is_sentinel && n->info.role != ROLE_REPLICA &&
+	       standing_of(m, n) != STANDING_STOPPED;
+}
+
 void state_loss(const struct chain *c, struct draft *step, const struct node *n,
 		const struct node *master)
 {
-	/* A master goes on accepting writes after its backup. */
-	if (loss_of(c, n, master) == OVERWRITE_NONE &&
-	    !(node_says_master(n) && answer_of(n) == ANSWER_SAVED))
+	if (loss_of(c, n, master) == OVERWRITE_NONE && !may_outgrow_backup(c->p->m, n))
 		return;
 	step->server.lost_id = n->id;
 	step->server.kept_id = master->id;
@@ -280,7 +284,7 @@ static void plan_return(struct chain c, const struct node *n, const struct node 
 		mark_own_data(step, master);
 	else if (master)
 		state_loss(&c, step, n, master);
-	else if (is_unknown)
+	else if (is_unknown || may_outgrow_backup(c.p->m, n))
 		step->server.lost_id = n->id;
 }
 

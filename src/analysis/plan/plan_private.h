@@ -85,6 +85,8 @@ bool sentinels_would_keep(const struct chain *c, const struct node *n);
 /* --- plan_members.c --- */
 /* True if a resync from `master` may destroy data on n of which there is no backup. */
 bool is_at_risk(const struct chain *c, const struct node *n, const struct node *master);
+/* True if n was backed up, but may still accept writes, also from clients that are cut off with it. */
+bool may_outgrow_backup(const struct model *m, const struct node *n);
 /* Announces with the step that n resyncs from `master`, unless that is known to be harmless. */
 void state_loss(const struct chain *c, struct draft *step, const struct node *n,
 		const struct node *master);

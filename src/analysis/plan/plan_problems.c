@@ -212,6 +212,17 @@ static bool has_fix(const struct planner *p, enum problem_kind kind)
 	return false;
 }
 
+/* A repair of the network may also reconnect a silent server, which then resyncs. */
+static void inherit_loss(const struct planner *p, struct draft *repair)
+{
+	for (const struct draft *at = p->drafts; at < repair && repair->server.lost_id == 0; at++)
+		if (at->form == STEP_RECONNECT && at->server.lost_id != 0 &&
+		    may_outgrow_backup(p->m, model_node(p->m, at->server.lost_id))) {
+			repair->server.lost_id = at->server.lost_id;
+			repair->server.kept_id = at->server.kept_id;
+		}
+}
+
 static void plan_cause(struct planner *p, const struct root_cause *cause,
 		       const struct problem *lead)
 {
@@ -233,6 +244,7 @@ static void plan_cause(struct planner *p, const struct root_cause *cause,
 	    chain_add(&c, STEP_REPAIR_NETWORK, model_node(p->m, cause->subject.node_ids[0]), NULL);
 	step->about.kind = PROBLEM_NETWORK;
 	step->about.what = cause->kind;
+	inherit_loss(p, step);
 }
 
 void plan_problems(struct planner *p)

@@ -1,5 +1,7 @@
 #include "analysis/plan/plan_private.h"
 
+#include <string.h>
+
 #include "base/text.h"
 #include "analysis/copies/copy_text.h"
 #include "analysis/health/advice_check.h"
@@ -35,49 +37,67 @@ const struct node *plan_target(const struct model *m, const struct plan_step *st
 
 /* --- losses and answers ----------------------------------------------------------------------- */
 
-/* Appends what server->lost_id has and server->kept_id lacks. Returns false if that is nothing. */
-static bool add_loss(const struct format_ctx *s, const struct plan_server *server, char *out)
+/* Returns what server->lost_id has and server->kept_id lacks, or NULL if that is nothing. */
+static const char *loss_amount(const struct model *m, const struct plan_server *server,
+			       char amount[COPY_TEXT_BYTES])
 {
-	const struct node *lost = model_node(s->m, server->lost_id);
-	const struct node *kept = model_node(s->m, server->kept_id);
+	const struct node *lost = model_node(m, server->lost_id);
+	const struct node *kept = model_node(m, server->kept_id);
 	struct copy theirs, ours = {.survives.kind = DATA_EMPTY};
-	char amount[COPY_TEXT_BYTES];
 
 	if (!lost)
-		return false;
-	theirs = copy_of(s->m, lost);
+		return NULL;
+	theirs = copy_of(m, lost);
 	if (theirs.state == COPY_GONE)
 		theirs.survives = theirs.held;
 	if (kept)
-		ours = copy_of(s->m, kept);
-	if (copy_covers(&ours.survives, &theirs.survives))
-		return false;
-	ADD(out, "%s%s on %s", out[0] ? "; " : "",
-	    theirs.survives.kind == DATA_UNKNOWN || ours.survives.kind == DATA_UNKNOWN
-		? "any newer data"
-		: copy_loss_text(&theirs.survives, &ours.survives, amount),
-	    NAME(s, lost->id));
-	return true;
+		ours = copy_of(m, kept);
+
+	bool is_covered = copy_covers(&ours.survives, &theirs.survives);
+
+	if (may_outgrow_backup(m, lost) &&
+	    (is_covered || !kept || theirs.survives.kind == DATA_UNKNOWN))
+		return "any writes after the backup";
+	if (is_covered)
+		return NULL;
+	if (theirs.survives.kind == DATA_UNKNOWN || ours.survives.kind == DATA_UNKNOWN)
+		return "any newer data";
+	return copy_loss_text(&theirs.survives, &ours.survives, amount);
 }
 
 /* Writes the loss from carrying out the step, or from giving its servers up. */
 static void describe_losses(const struct format_ctx *s, const struct plan_step *step, bool gives_up,
 			    char *out)
 {
-	size_t named = 0, most = step->server_count > NAMED_MOST ? 1 : NAMED_MOST;
+	size_t count = 0, most = step->server_count > NAMED_MOST ? 1 : NAMED_MOST;
+	char text[COPY_TEXT_BYTES], previous[COPY_TEXT_BYTES] = "";
+	bool rest_differs = false;
 
 	out[0] = '\0';
 	for (size_t i = 0; i < step->server_count; i++) {
 		struct plan_server server = step->servers[i];
+		const char *amount;
 
 		if (gives_up) {
 			server.lost_id = server.has_own_data ? server.node_id : 0;
 			server.kept_id = server.fallback_id;
 		}
-		named += named < most ? add_loss(s, &server, out) : server.lost_id != 0;
+		amount = loss_amount(s->m, &server, text);
+		if (!amount)
+			continue;
+		/* A figure is repeated, or it would read as the total. */
+		bool is_same = strcmp(amount, previous) == 0 && !strpbrk(amount, "0123456789");
+
+		if (count++ >= most)
+			rest_differs |= !is_same;
+		else if (is_same)
+			ADD(out, " and %s", NAME(s, server.lost_id));
+		else
+			ADD(out, "%s%s on %s", out[0] ? "; " : "", amount, NAME(s, server.lost_id));
+		text_format(previous, sizeof(previous), "%s", amount);
 	}
-	if (named > most)
-		ADD(out, "; data on %zu more", named - most);
+	if (count > most)
+		ADD(out, "%s %zu more", rest_differs ? "; data on" : " and", count - most);
 }
 
 /* Without power, a server has only its files. */
@@ -132,7 +152,11 @@ static void describe_answer(const struct format_ctx *s, const struct plan_step *
 	describe_losses(s, step, true, loss);
 	if (answer == ANSWER_SAVED) {
 		PUT(out, "if saved or not needed: a resync may overwrite %s",
-		    loss[0] ? loss : "the data");
+		    loss[0] && step->server_count == 1 ? loss : "the data");
+		return;
+	}
+	if (loss[0] && step->server_count > 1) {
+		PUT(out, "if gone: lose %s", loss);
 		return;
 	}
 	if (first->fallback_id != 0 && step->server_count == 1)

@@ -1,5 +1,6 @@
 /* Tests single rules of the planner. test_plan_states.c follows whole plans. */
 #include "analysis/plan/plan_text.h"
+#include "output/output_causes.h"
 #include "tests/unit/helpers/outage.h"
 #include "tests/unit/helpers/plan_steps.h"
 
@@ -303,6 +304,43 @@ static void replaced_master_is_backed_up_while_its_successor_is_silent(void **st
 	world_end(&o.w);
 }
 
+static void silent_master_may_accept_writes_after_its_backup(void **state)
+{
+	(void)state;
+	for (int is_stopped = 0; is_stopped < 2; is_stopped++) {
+		struct outage o;
+
+		watch_with_data(&o, KIND_CLUSTER, PERSISTS_AOF);
+		outage_fail(&o, 0, is_stopped ? IS_STOPPED : IS_CUT_OFF);
+		outage_run(&o, 6);
+		answer(&o, 0, ANSWER_SAVED);
+		outage_promote(&o, 1);
+		outage_run(&o, 5);
+		if (is_stopped)
+			assert_lacks(printed_plan(&o.w), "can lose");
+		else
+			assert_has(printed_plan(&o.w),
+				   "can lose: any writes after the backup on 127.0.0.1:7001");
+		world_end(&o.w);
+	}
+}
+
+static void advice_of_a_cause_is_a_step_of_the_plan(void **state)
+{
+	struct outage o;
+	json_t *causes;
+
+	(void)state;
+	watch_with_data(&o, KIND_REPLICATION, PERSISTS_NOTHING);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_run(&o, 8);
+	causes = causes_json(o.w.m, only_deployment(&o.w), o.w.now);
+	assert_string_equal(json_string_value(json_object_get(json_array_get(causes, 0), "todo")),
+			    "promote 127.0.0.1:7002");
+	json_decref(causes);
+	world_end(&o.w);
+}
+
 static void forgotten_master_needs_takeover(void **state)
 {
 #define REPLICAS(first)                                                                            \
@@ -358,6 +396,8 @@ int main(void)
 	    cmocka_unit_test(replica_that_has_not_noticed_the_restart_is_rescued),
 	    cmocka_unit_test(master_behind_an_unstable_link_is_backed_up),
 	    cmocka_unit_test(replaced_master_is_backed_up_while_its_successor_is_silent),
+	    cmocka_unit_test(silent_master_may_accept_writes_after_its_backup),
+	    cmocka_unit_test(advice_of_a_cause_is_a_step_of_the_plan),
 	    cmocka_unit_test(forgotten_master_needs_takeover),
 	    cmocka_unit_test(host_names_stay_text_in_a_shell),
 	};
