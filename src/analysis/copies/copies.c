@@ -31,14 +31,20 @@ static bool is_in_sync(const struct model *m, const struct node *n)
 	       strcmp(master->info.replid, n->info.replid) == 0;
 }
 
+/* True if this process has had a replica or a master. */
+static bool has_replicated(const struct info_facts *f)
+{
+	return f->replica_count > 0 || f->sync_full > 0 || f->sync_partial_ok > 0 ||
+	       f->replicated_bytes > 0;
+}
+
 /* False for data that was only loaded from a file, and for a link that broke before the master. */
 static bool is_live(const struct model *m, const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 
 	if (f->role != ROLE_REPLICA)
-		return f->keys != 0 && f->backlog_active != 0 &&
-		       (f->replica_count > 0 || f->replicated_bytes > 0);
+		return f->keys != 0 && has_replicated(f);
 	if (f->master_link_down_s < 0)
 		return f->master_link_down_s != -1;
 	int64_t master_lost_ms = liveness_of(m, model_node(m, n->upstream_id)).since_ms;

@@ -65,6 +65,7 @@ static void full_resync(struct outage *o, struct outage_server *s, struct outage
 	}
 	if (o->is_redis_6)
 		outage_save(o, s->upstream);
+	master->full_syncs++;
 	s->memory = s->rdb = master->memory;
 	s->keys_loaded = s->memory.keys;
 	s->aof_base_bytes = OUTAGE_WRITE_BYTES;
@@ -83,6 +84,8 @@ static void replicate(struct outage *o, struct outage_server *s)
 	    master->state == IS_RUNNING &&
 	    (master->upstream == AS_MASTER || master->is_linked ||
 	     (s->linked_run == master->run && s->memory.replid == master->memory.replid));
+	if (s->is_linked && s->linked_run != master->run)
+		master->partial_syncs += can_continue(s, master);
 	s->linked_run = s->is_linked ? master->run : 0;
 	if (!s->is_linked)
 		return;

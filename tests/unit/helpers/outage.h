@@ -34,7 +34,8 @@ struct outage_server {
 	struct contents memory, rdb;       /* an AOF always equals the memory */
 	int run, linked_run, replid2, fork_offset, backlog_start;
 	int changes, saves, keys_loaded, aof_base_bytes, replicated_bytes;
-	int reported_offset; /* as the voters last saw it */
+	int full_syncs, partial_syncs; /* served */
+	int reported_offset;           /* as the voters last saw it */
 	bool is_linked, has_backlog, can_continue;
 	bool is_preferred;  /* the Sentinels list it with a lower priority */
 	bool awaits_rdb;    /* with is_blocked: its master lists it as wait_bgsave */

@@ -75,6 +75,7 @@ static void poll_info(struct outage *o, int index)
 			 "rdb_saves:%d\r\nrdb_last_load_keys_loaded:%d\r\n"
 			 "total_net_repl_input_bytes:%d\r\n",
 			 s->saves, s->keys_loaded, s->replicated_bytes);
+	buf_addf(&text, "sync_full:%d\r\nsync_partial_ok:%d\r\n", s->full_syncs, s->partial_syncs);
 	add_replication(o, index, &text);
 	buf_addstr(&text, "# Keyspace\r\n");
 	if (s->memory.keys > 0)
