@@ -12,6 +12,8 @@
 
 /* The most groups whose obstacles to a failover are searched. */
 #define GROUPS_CHECKED_MAX 8
+/* A replica tries to reach its master once a second. */
+#define FIRST_CONTACT_MS 3000
 
 bool problem_needs_provider(const struct problem *p)
 {
@@ -155,6 +157,11 @@ static void plan_restore(struct chain *c, const struct node *master)
 	chain_add(c, STEP_RESTORE, master, NULL);
 }
 
+static bool has_just_restarted(const struct planner *p, const struct node *n)
+{
+	return n && n->link.resumed_ms != 0 && p->now_ms - node_started_ms(n) < FIRST_CONTACT_MS;
+}
+
 static void plan_problem(struct planner *p, const struct problem *about, bool is_first)
 {
 	const struct node *n = model_node(p->m, about->node_id);
@@ -173,7 +180,7 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 		chain_add(&c, STEP_STOP_SECOND, n, other)->server.lost_id = about->node_id;
 	else if (about->kind == PROBLEM_DATA_LOST)
 		plan_restore(&c, n);
-	else
+	else if (about->kind != PROBLEM_CUT_OFF || !has_just_restarted(p, n))
 		plan_fix(p, about, is_first);
 }
 

@@ -56,6 +56,48 @@ static void one_crash_is_one_step(void **state)
 	}
 }
 
+/* A master frees its backlog an hour after it has lost its last replica. */
+static void crash_of_the_only_replica_is_one_step_after_a_late_start(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 8; i++) {
+		struct outage o;
+
+		outage_init(&o, i % 2 ? KIND_CLUSTER : KIND_SENTINEL, 2, PERSISTS_SNAPSHOTS);
+		o.is_redis_6 = i / 2 % 2;
+		outage_run(&o, 100);
+		outage_write(&o, 0, 1000);
+		outage_run(&o, 20);
+		outage_fail(&o, 1, IS_STOPPED);
+		outage_run(&o, 20);
+		if (i >= 4) {
+			o.servers[0].has_backlog = false;
+			o.servers[0].memory.replid = ++o.last_id;
+		}
+		outage_watch(&o);
+		outage_run(&o, 3);
+		assert_only_step_starts(&o, 1);
+		world_end(&o.w);
+	}
+}
+
+static void restarted_replica_gets_time_to_connect(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	watch_with_data(&o, KIND_SENTINEL, PERSISTS_NOTHING);
+	outage_fail(&o, 1, IS_STOPPED);
+	outage_run(&o, 3);
+	outage_start(&o, 1, AS_CONFIGURED);
+	o.servers[1].is_blocked = true;
+	outage_run(&o, 1);
+	assert_lacks(printed_plan(&o.w), "masterauth");
+	outage_run(&o, 5);
+	assert_has(printed_plan(&o.w), "masterauth");
+	world_end(&o.w);
+}
+
 static void equal_candidates_do_not_alternate(void **state)
 {
 	struct outage o;
@@ -384,6 +426,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(one_crash_is_one_step),
+	    cmocka_unit_test(crash_of_the_only_replica_is_one_step_after_a_late_start),
+	    cmocka_unit_test(restarted_replica_gets_time_to_connect),
 	    cmocka_unit_test(equal_candidates_do_not_alternate),
 	    cmocka_unit_test(waiting_for_the_best_copy_has_an_alternative),
 	    cmocka_unit_test(loss_names_another_silent_holder),
