@@ -121,6 +121,7 @@ static void expire_all(struct model *m)
 		if (d->judge && d->kind == KIND_CLUSTER)
 			cluster_judge_agreement(m, d);
 		d->judge = false;
+		cluster_claims_expire(m, d);
 		cluster_moves_expire(m, d);
 		migrations_expire(m, d);
 		slot_heat_expire(m, d);

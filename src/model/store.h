@@ -325,6 +325,8 @@ void cluster_map_rebuild(struct model *m, struct deployment *d);
 void cluster_letter_shards(struct deployment *d);
 /* Slots that moved and were not told yet, once no more follow. */
 void cluster_moves_expire(struct model *m, struct deployment *d);
+/* Drops the claim of a dead master whose slots all have new owners. After CLUSTER FORGET, no reply corrects it. */
+void cluster_claims_expire(struct model *m, struct deployment *d);
 /* Before n leaves: later nobody could name it. */
 void cluster_moves_end(struct model *m, struct deployment *d, const struct node *n);
 /* Atomic migrations that were over long ago (migrations.c). */

@@ -461,6 +461,28 @@ void cluster_map_rebuild(struct model *m, struct deployment *d)
 	free(now);
 }
 
+static bool is_owner(const struct model *m, const struct cluster *c, const struct node *n)
+{
+	for (size_t i = 0; i < c->owner_count; i++)
+		if (model_node_resolve(m, c->owners[i]) == n->id)
+			return true;
+	return false;
+}
+
+void cluster_claims_expire(struct model *m, struct deployment *d)
+{
+	for (size_t i = 0; d->cluster && d->cluster->mapped && i < d->member_count; i++) {
+		const struct node *n = member_at(m, d, i);
+
+		if (node_is_connected(n) || !node_has_slots(n) ||
+		    d->cluster->owner[n->member->slots[0].first] == OWNER_NONE ||
+		    is_owner(m, d->cluster, n))
+			continue;
+		n->member->slot_count = 0;
+		d->regroup = true;
+	}
+}
+
 /* --- shard letters ---------------------------------------------------------------------------- */
 
 void cluster_letter_shards(struct deployment *d)
