@@ -50,7 +50,7 @@ static bool link_update(struct model *m, struct node_link *l, const struct obser
 		if (was_trouble && (l->fell_silent || l->last_reply_ms == 0 || m->now_ms - l->lost_ms > STALL_MS))
 			l->resumed_ms = m->now_ms;
 		l->lost_ms = 0;
-		l->fell_silent = false;
+		l->fell_silent = l->was_off = false;
 		l->open = obs->u.link->open;
 		l->reason[0] = '\0';
 		l->error = ERROR_NONE;

@@ -65,6 +65,7 @@ struct node_link {
 	enum link_cause cause;
 	char reason[WITH_ADDRESSES(1, 160)]; /* in words, "" while well */
 	bool open;               /* up, with neither a password nor TLS */
+	bool was_off;            /* during this trouble, the operator has stated that it is not running */
 	bool fell_silent;        /* the trouble began with a reply that was overdue */
 	bool woke;               /* silent, and something came: it is up with the next answer to a question */
 	bool lost_with_all;      /* the trouble began in a loss of contact (contact.h): lost_ms says nothing about the server */

@@ -4,6 +4,7 @@
 #include "model/failover/group_failover.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/availability.h"
+#include "analysis/health/liveness.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/health/prior_failover.h"
 #include "model/contact.h"
@@ -33,6 +34,13 @@ static size_t count_at_same_address(const struct node *upstream, const struct no
 	for (size_t i = 0; upstream && i < upstream->info.replica_count; i++)
 		count += endpoint_equal(&upstream->info.replicas[i].addr, &n->addr);
 	return count;
+}
+
+/* In standalone replication, a member that no master has listed was found as a replica's master. */
+static bool is_stopped_old_master(const struct model *m, const struct node *n)
+{
+	return model_deployment(m, n->deployment_id)->kind == KIND_REPLICATION && !n->is_target &&
+	       n->lag_at_ms == 0 && node_presence(n) == PRESENCE_REFUSED && node_is_down(m, n);
 }
 
 static void find_lost(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
@@ -65,7 +73,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	else if (lost_ms != 0)
 		add_loss(list, PROBLEM_LOST, n, is_master && !may_be_back, lost_ms)->of_master =
 		    is_master;
-	else if (report.state == PEER_REPORT_DOWN)
+	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)))
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, report.since_ms);
 	else { /* redoubt never reached n, and no peer reports it down */
 		if (report.link_down)

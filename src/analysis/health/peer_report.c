@@ -43,6 +43,12 @@ static void read_sentinel_entry(struct peer_report *report, const struct reach_e
 		report->link_since_ms = e->at_ms - f->master_link_down_time_ms;
 }
 
+/* A bus link breaks when the process ends, but only the next ping reveals a stall. */
+static bool has_recent_reply(const struct reach_edge *e)
+{
+	return (e->source == REACH_BUS && !node_hangs(e->to)) || is_current(e->to, e->since_ms);
+}
+
 static void read_edge(void *owner, const struct reach_edge *e)
 {
 	struct peer_report *report = owner;
@@ -61,7 +67,7 @@ static void read_edge(void *owner, const struct reach_edge *e)
 		mark_down(report, e->since_ms);
 	else if (e->state == REACH_OK && e->entry)
 		read_sentinel_entry(report, e);
-	else if (e->state == REACH_OK && (e->source == REACH_BUS || is_current(e->to, e->since_ms)))
+	else if (e->state == REACH_OK && has_recent_reply(e))
 		mark_up(report);
 }
 

@@ -78,7 +78,8 @@ static bool leads_to_stopped_server(const struct model *m, const struct reach_ed
 	enum reach_own own = reach_own_state(m, e->to);
 
 	return own == OWN_HUNG ||
-	       (own == OWN_REFUSED && !e->to->link.fell_silent && node_lost_since(e->to) != 0) ||
+	       (own == OWN_REFUSED && (!e->to->link.fell_silent || e->to->link.was_off) &&
+		node_lost_since(e->to) != 0) ||
 	       (e->source == REACH_BUS && node_hangs(e->to));
 }
 

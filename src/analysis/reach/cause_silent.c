@@ -152,7 +152,7 @@ static void note_undecided(struct silence *w, size_t i)
 /* A crash closes the connection. A rejecting firewall silences it, and refuses the next one. */
 static bool has_exited(const struct node *n)
 {
-	return n->link.cause == LINK_CAUSE_REFUSED && !n->link.fell_silent;
+	return n->link.cause == LINK_CAUSE_REFUSED && (!n->link.fell_silent || n->link.was_off);
 }
 
 static unsigned alternatives_of(const struct silence *w, size_t i, enum root_kind kind)

@@ -129,7 +129,9 @@ static void visit_newest_listing(const struct visitor *v, const struct cluster_m
 	if (!is_responding_peer(v, e.from))
 		return;
 	e.port = cm->bus_port;
-	e.is_flagged = !cm->link_connected || cm->flags & (CFLAG_PFAIL | CFLAG_FAIL);
+	/* Peers reconnect to a stalled node after half of cluster-node-timeout. */
+	e.is_flagged =
+	    (!cm->link_connected && !node_hangs(v->to)) || cm->flags & (CFLAG_PFAIL | CFLAG_FAIL);
 	e.since_ms = e.flagged_ms = cm->pong_ms;
 	if (waited_ms > PONG_LATE_MS)
 		e.state = waited_ms > OVERDUE_MS ? REACH_LOST : REACH_WAITING;
@@ -243,6 +245,11 @@ static bool excuses(const struct node *n, const struct reach_edge *e)
 		return true;
 	if ((e->source == REACH_UPSTREAM || e->source == REACH_ACK) && n->repointed_ms != 0 &&
 	    e->at_ms < n->repointed_ms + RELINK_MS)
+		return true;
+	/* A pause blocks a Sentinel's PUBLISH, and with it the PINGs on the same connection. */
+	if (e->source == REACH_SENTINEL && n == e->to && node_is_connected(n) &&
+	    n->denials.paused_seen_ms > e->since_ms &&
+	    e->at_ms < n->denials.paused_seen_ms + OVERDUE_MS)
 		return true;
 	/* Protected mode, maxclients and TLS errors close the other servers' connections too. */
 	if (!node_is_connected(n))

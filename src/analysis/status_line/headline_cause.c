@@ -38,7 +38,8 @@ static bool adds_nothing(const struct headline_ctx *t, const struct root_cause *
 {
 	enum problem_kind lead = t->verdict->lead.kind;
 
-	return c->kind == ROOT_PROCESS_DOWN ||
+	return (c->kind == ROOT_PROCESS_DOWN &&
+		(lead != PROBLEM_CLUSTER_DOWN || t->counts_servers)) ||
 	       (c->kind == ROOT_PROCESS_HUNG && t->counts_servers) ||
 	       (c->kind == ROOT_PROCESS_HUNG && lead == PROBLEM_SILENT &&
 		t->verdict->lead.of_master) ||

@@ -203,6 +203,7 @@ static const struct state_field fields_link[] = {
 	ENUM(node_link, cause, link_cause),
 	TEXT(node_link, reason),
 	BOOL(node_link, open),
+	BOOL(node_link, was_off),
 	BOOL(node_link, fell_silent),
 	BOOL(node_link, woke),
 	BOOL(node_link, lost_with_all),

@@ -82,6 +82,8 @@ void answer_apply(struct model *m, struct node *n, const union local_facts *f)
 	else
 		text_format(detail, sizeof(detail), "%s (%s), by %s", answer_name(answer),
 			    answer_meaning(answer), f->answer.by);
+	if (answer != ANSWER_SAVED)
+		n->link.was_off = means_off(answer);
 	set_answer(m, n, answer, detail);
 }
 

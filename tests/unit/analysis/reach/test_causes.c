@@ -439,6 +439,43 @@ static void standalone_master_needs_no_majority(void **state)
 	world_end(&n.w);
 }
 
+static void hosts_that_were_off_boot_without_a_partial_view(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	for (int i = 0; i < 4; i++) {
+		lose_server(&n, i / 2, i % 2, LINK_SILENT);
+		apply_local_facts(&n.w, ASK_ANSWER, server(&n, i / 2, i % 2),
+				  (union local_facts){.answer = {ANSWER_OFF, "op"}});
+	}
+	run(&n, 12);
+	for (int i = 0; i < 4; i++)
+		refuse(&n, i / 2, i % 2);
+	run(&n, 5);
+	assert_int_equal(events_of(&n.w, EVENT_ANSWER_OVER), 4);
+	assert_false(view_is_partial(n.w.m, only_deployment(&n.w), NULL));
+	world_end(&n.w);
+}
+
+static void paused_master_is_no_blocked_port(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	for (int host = 0; host < HOSTS; host++)
+		n.lost_ms[host][0][0] = n.w.now;
+	for (int second = 0; second < 12; second++) {
+		tick(&n.w, 1000);
+		info_master_as(&n.w, server(&n, 0, false), "standalone", DATA_PORT, 10,
+			       "paused_reason:client_pause\r\npaused_actions:write\r\n");
+		for (int host = 0; host < HOSTS; host++)
+			poll_sentinel(&n, host);
+		assert_null(root_cause_in_network(n.w.m, only_deployment(&n.w)));
+	}
+	world_end(&n.w);
+}
+
 static void refusal_after_silence_may_be_a_firewall(void **state)
 {
 	struct net n = net_new();
@@ -777,6 +814,8 @@ int main(void)
 	    cmocka_unit_test(master_of_a_majority_is_never_to_be_replaced),
 	    cmocka_unit_test(healing_does_not_delay_a_data_rescue),
 	    cmocka_unit_test(standalone_master_needs_no_majority),
+	    cmocka_unit_test(hosts_that_were_off_boot_without_a_partial_view),
+	    cmocka_unit_test(paused_master_is_no_blocked_port),
 	    cmocka_unit_test(refusal_after_silence_may_be_a_firewall),
 	    cmocka_unit_test(refusal_at_startup_states_the_worst_case),
 	    cmocka_unit_test(reply_of_a_pod_proves_nothing_about_its_neighbours),
