@@ -210,19 +210,13 @@ static void add_step_text(struct text_page *p, const struct plan_step *step, con
 	buf_free(&commands);
 }
 
-/* A hold with several reasons is named once. */
 static void add_holds(struct text_page *p, const struct recovery_plan *plan)
 {
-	char previous[SENTENCE_BYTES] = "";
 	struct plan_text text;
 
 	for (size_t i = 0; i < plan->hold_count; i++) {
 		plan_describe(&p->format, &plan->holds[i], &text);
-		if (strcmp(previous, text.text) == 0)
-			text_page_row(p, "caution", "  and %s", text.reason);
-		else
-			text_page_row(p, "caution", "%s: %s", text.text, text.reason);
-		text_format(previous, sizeof(previous), "%s", text.text);
+		text_page_row(p, "caution", "%s: %s", text.text, text.reason);
 	}
 }
 

@@ -54,7 +54,12 @@ const char *copy_held_text(const struct copy *c, const struct data_set *best,
 {
 	enum copy_order order = best ? copy_compare(&c->held, best) : COPY_UNKNOWN;
 
-	copy_keys_text(&c->held, out);
+	/* A replica that only its master has reported gets the master's number of keys. */
+	text_format(
+	    out, COPY_TEXT_BYTES, "%s%s",
+	    c->held.kind == DATA_KEYS && !c->node->copy.run_id[0] && c->node->info_at_ms == 0 ? "~"
+											      : "",
+	    copy_keys_text(&c->held, (char[COPY_TEXT_BYTES]){0}));
 	if (c->held.kind != DATA_EMPTY && (order == COPY_OLDER || order == COPY_DIVERGED))
 		text_append(out, COPY_TEXT_BYTES, ", %s", copy_order_name(order));
 	else if (c->held.is_original)

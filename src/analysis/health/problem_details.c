@@ -147,6 +147,8 @@ static void refusal(const struct detail *d)
 		availability_of_replica_reads(d->n, &s);
 	if (is(d, "what waits"))
 		WRITE(d, s.reads_too ? "reads and writes" : "writes");
+	else if (is(d, "cure") && d->s->marks_commands && s.command)
+		WRITE(d, COMMAND_MARK "%s" COMMAND_MARK, s.command);
 	else
 		WRITE(d, "%s", is(d, "refusal") ? s.reason : s.advice);
 }

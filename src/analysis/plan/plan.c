@@ -18,7 +18,8 @@
 #define LARGE_MEMBERS  64
 #define LARGE_REUSE_MS 500
 /* More steps than this that differ only in their target or problem's server are folded too. */
-#define SEPARATE_MOST 3
+#define SEPARATE_MOST   3
+#define SENTINELS_LEAST 3
 
 const struct form_row *form_row(enum plan_form form)
 {
@@ -107,11 +108,24 @@ bool planner_claim(struct planner *p, const struct node *n)
 	return !was_handled;
 }
 
+static size_t count_remaining_sentinels(const struct planner *p)
+{
+	const struct node *n;
+	size_t count = 0;
+
+	for (size_t cursor = 0; (n = model_next_member(p->m, p->d->id, &cursor));)
+		count += n->is_sentinel && answer_of(n) != ANSWER_GONE;
+	return count;
+}
+
 static void plan_ungrouped(struct planner *p, const struct node *n)
 {
 	const struct node *master = restart_needs_replicaof(p->m, n);
 	struct chain c = {.p = p, .phase = PLAN_REDUNDANCY};
 
+	if (n->is_sentinel && answer_of(n) == ANSWER_GONE &&
+	    count_remaining_sentinels(p) < SENTINELS_LEAST)
+		chain_add(&c, STEP_ADD_SENTINEL, n, NULL)->phase = PLAN_CLEANUP;
 	if (n->is_sentinel && p->needs_sentinels && !p->holds_sentinels)
 		c.phase = PLAN_WRITES;
 	c.depth = n->is_sentinel && p->holds_sentinels;
@@ -213,6 +227,25 @@ static void order_reconnections(struct planner *p)
 			}
 		}
 	}
+}
+
+/* A server needs only one reason not to be started. The first one is about its group's master. */
+static void drop_repeated_holds(struct planner *p)
+{
+	bool *is_held = mem_alloc(p->d->member_count + 1);
+	size_t kept = 0;
+
+	for (size_t i = 0; i < p->count; i++) {
+		const struct draft *draft = &p->drafts[i];
+		size_t place = deployment_member_place(p->d, draft->server.node_id);
+		bool holds_start = is_hold(draft) && form_row(draft->form)->kind == PLAN_START;
+
+		if (!holds_start || !is_held[place])
+			p->drafts[kept++] = *draft;
+		is_held[place] |= holds_start;
+	}
+	p->count = kept;
+	free(is_held);
 }
 
 /* The users of a managed service can neither reach its hosts nor change its topology. */
@@ -317,6 +350,7 @@ static struct recovery_plan *derive(const struct model *m, const struct deployme
 	plan_problems(&p);
 	await_elections(&p);
 	order_reconnections(&p);
+	drop_repeated_holds(&p);
 	if (p.count > 0 && deployment_provider(m, d))
 		leave_to_provider(&p);
 	if (p.count > 0)

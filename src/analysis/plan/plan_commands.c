@@ -6,8 +6,10 @@
 
 #include "analysis/cluster/node_listing.h"
 #include "analysis/failover/forecast.h"
+#include "analysis/maintenance/restart_config.h"
 #include "analysis/sentinel/repoint_plan.h"
 #include "analysis/sentinel/reset_check.h"
+#include "model/rewrite_policy.h"
 
 #define NUMBER_BYTES 24
 #define NUMBER(n)    number_text(n, (char[NUMBER_BYTES]){0})
@@ -36,6 +38,17 @@ static void send_command(const struct command_writer *w, struct plan_command com
 	w->visit(w->owner, &command);
 }
 
+/* Without Sentinels, nothing else keeps a restart from undoing a new role. */
+static void save_role(const struct command_writer *w, const struct node *n)
+{
+	char warning[SENTENCE_BYTES];
+
+	if (model_deployment(w->m, n->deployment_id)->kind == KIND_REPLICATION &&
+	    model_rewrite_policy(w->m, n->deployment_id) != REWRITE_NEVER &&
+	    n->info.has_config_file == 1 && !restart_module_warning(n, warning))
+		SEND(w, n, "CONFIG", "REWRITE");
+}
+
 static void replicate(const struct command_writer *w, const struct node *n,
 		      const struct node *master)
 {
@@ -45,6 +58,7 @@ static void replicate(const struct command_writer *w, const struct node *n,
 		SEND(w, n, "REPLICAOF", master->addr.host, NUMBER(master->addr.port));
 	if (!n->member && node_says_master(n))
 		SEND(w, n, "CLIENT", "KILL", "TYPE", "normal");
+	save_role(w, n);
 }
 
 static const struct node *next_sentinel(const struct command_writer *w, size_t *cursor)
@@ -110,6 +124,8 @@ static void promote(const struct command_writer *w, enum plan_form form)
 	}
 	if (!w->g || w->g->view_count == 0 || (form != STEP_PROMOTE && form != STEP_RESCUE)) {
 		SEND(w, w->n, "REPLICAOF", "NO", "ONE");
+		if (form != STEP_DETACH)
+			save_role(w, w->n);
 		if (w->g && form != STEP_PROMOTE_DIRECTLY && form != STEP_DETACH)
 			repoint(w);
 		return;

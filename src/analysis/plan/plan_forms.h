@@ -107,9 +107,8 @@ FORM(STEP_COPY_FILES, PLAN_BACKUP, .text = "back up the data files of {said}",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP,
      .text = "back up {said} before {it reconnects|they reconnect}",
-     .reason =
-	 "[{other}|the master] may lack some of its data: at the console, run BGSAVE and copy "
-	 "the files. Block the network of a hung process before you resume it",
+     .reason = "[{other}|the master] may lack its last writes. With its network blocked, boot or "
+	       "resume it if needed, run BGSAVE, copy the files",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_START_SENTINEL, PLAN_START, .text = "start {Sentinel|Sentinels} {said}",
      .reason = "an automatic failover needs most Sentinels", .question = IF_GONE,
@@ -156,8 +155,12 @@ FORM(STEP_RESET, PLAN_FORGET, .action = "reset", .is_typed = true,
      .reason = "Sentinels list a dead member for ever")
 FORM(STEP_ADD_REPLICA, PLAN_ADD_REPLICA, .text = "add a replica to {said}",
      .reason = "{it has|they have} too few; if that is intended, run redoubt --accept-replicas")
+FORM(STEP_ADD_SENTINEL, PLAN_FIX, .text = "replace {Sentinel|Sentinels} {said}",
+     .reason = "with fewer than three, the loss of one prevents an automatic failover")
 FORM(STEP_RESTORE, PLAN_RESTORE, .text = "restore a backup",
      .reason = "{said} lost keys that no running replica has")
+FORM(STEP_REMOVE_TARGET, PLAN_FIX, .text = "remove {said} from redoubt's targets",
+     .reason = "redoubt keeps reporting a target that is down")
 
 /* --- what must not be done yet --- */
 

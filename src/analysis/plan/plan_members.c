@@ -1,6 +1,7 @@
 /* Plans how each server other than the master rejoins its group, or leaves it for good. */
 #include "analysis/plan/plan_private.h"
 
+#include "analysis/cluster/node_listing.h"
 #include "analysis/health/liveness.h"
 #include "analysis/maintenance/host.h"
 #include "analysis/maintenance/spare_replicas.h"
@@ -313,10 +314,15 @@ static void plan_removal(struct chain c, const struct node *n)
 {
 	c.phase = PLAN_CLEANUP;
 	c.g = obsolete_listing_group(c.p->m, n);
-	if (n->member && (n->member->fail_since_ms != 0 || c.depth > 0))
-		chain_add(&c, STEP_FORGET, n, NULL);
-	else if (c.g && c.g->view_count > 0 && reset_can_remove(c.p->m, c.g, n, c.p->now_ms))
+	if (n->member ? cluster_node_is_forgotten(c.p->m, n) : !c.g || c.g->view_count == 0) {
+		if (n->is_target)
+			chain_add(&c, STEP_REMOVE_TARGET, n, NULL);
+	} else if (n->member) {
+		if (n->member->fail_since_ms != 0 || c.depth > 0)
+			chain_add(&c, STEP_FORGET, n, NULL);
+	} else if (reset_can_remove(c.p->m, c.g, n, c.p->now_ms)) {
 		chain_add(&c, STEP_RESET, n, NULL);
+	}
 }
 
 /* A master lists a dead replica until repl-timeout, but the cause is known sooner. */

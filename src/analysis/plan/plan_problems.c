@@ -9,6 +9,7 @@
 #include "analysis/reach/cause.h"
 #include "model/cluster/cluster_state.h"
 #include "model/contact.h"
+#include "model/replication/full_resync.h"
 
 /* The most groups whose obstacles to a failover are searched. */
 #define GROUPS_CHECKED_MAX 8
@@ -157,9 +158,15 @@ static void plan_restore(struct chain *c, const struct node *master)
 	chain_add(c, STEP_RESTORE, master, NULL);
 }
 
-static bool has_just_restarted(const struct planner *p, const struct node *n)
+/* True for a replica that only needs time. */
+static bool ends_by_itself(const struct planner *p, const struct problem *about)
 {
-	return n && n->link.resumed_ms != 0 && p->now_ms - node_started_ms(n) < FIRST_CONTACT_MS;
+	const struct node *n = model_node(p->m, about->node_id);
+
+	if (n && about->kind == PROBLEM_NEXT_IS_WORSE)
+		return n->info.loading == 1 || full_resync_is_running(p->m, n);
+	return n && about->kind == PROBLEM_CUT_OFF && n->link.resumed_ms != 0 &&
+	       p->now_ms - node_started_ms(n) < FIRST_CONTACT_MS;
 }
 
 static void plan_problem(struct planner *p, const struct problem *about, bool is_first)
@@ -180,7 +187,7 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 		chain_add(&c, STEP_STOP_SECOND, n, other)->server.lost_id = about->node_id;
 	else if (about->kind == PROBLEM_DATA_LOST)
 		plan_restore(&c, n);
-	else if (about->kind != PROBLEM_CUT_OFF || !has_just_restarted(p, n))
+	else if (!ends_by_itself(p, about))
 		plan_fix(p, about, is_first);
 }
 

@@ -190,7 +190,10 @@ static void describe_fix(const struct format_ctx *s, const struct plan_step *ste
 	}
 	brief.briefly = true;
 	problem_expand_template(s, &step->about, todo, text, sizeof(text));
-	PUT(out->text, "%s%s%s", label, label[0] ? ": " : "", text);
+	if (step->server_count == 1 && strstr(todo, "at {node}: "))
+		PUT(out->text, "%s", text);
+	else
+		PUT(out->text, "%s%s%s", label, label[0] ? ": " : "", text);
 	problem_expand_template(&brief, &step->about, todo, text, sizeof(text));
 	PUT(out->brief, "%s%s%s", label, label[0] ? ": " : "", text);
 	brief.with_todo = false;

@@ -5,6 +5,7 @@ and whether steps are done in dialogs or by their commands. In every third seed 
 A run passes if the deployment ends writable and as redundant as its hosts allow, and every acknowledged write that
 survived the faults is on a master or in a backup that the plan asked for. A step may announce the loss of such a write
 only if a host stays dead. It may always announce the loss of writes that were accepted during the recovery.
+The plan must end too: after the recovery, it may only ask for replacements and simple fixes.
 """
 import json
 import random
@@ -27,6 +28,7 @@ SEQUENCES = [Outage.mixed, Outage.mixed, Outage.lost_majority, Outage.lost_shard
 ARRIVAL_S = 8  # from the last fault to the operator's first step
 STEP_S = 15  # a step's announcement covers what its servers accept until the step takes effect
 STEADY_S = 3
+LASTING_KINDS = {"add-replica", "restore", "fix"}
 
 
 def summary(step):
@@ -95,6 +97,9 @@ class Drill:
         self.announced_until.update(dict.fromkeys(losers, time.time() + STEP_S))
         return True
 
+    def open_steps(self):
+        return [step["text"] for step in self.operator.plan["steps"] if step["kind"] not in LASTING_KINDS]
+
     def follow_plan(self):
         shown, unsteady_at, active_at = None, time.time(), time.time()
         while time.time() < min(active_at + self.options.patience, self.arrived_at + 6 * self.options.patience):
@@ -105,7 +110,7 @@ class Drill:
             if shown != (shown := lines):
                 note("plan:", "\n               ".join(lines))
             with self.site.lock:
-                is_steady = not self.operator.has_work() and not any(self.ledger.defects())
+                is_steady = not (self.operator.has_work() or self.open_steps() or any(self.ledger.defects()))
             if not is_steady:
                 unsteady_at = time.time()
             elif time.time() > unsteady_at + STEADY_S:
@@ -123,6 +128,8 @@ class Drill:
         announced = self.announced | {key for key in recent if ledger.acknowledged[key][0]
                                       < self.announced_until.get(ledger.acknowledged[key][1], 0)}
         failures = [f"UNRESOLVED: {'; '.join(defects[:3])}"] * bool(defects)
+        if not defects and self.open_steps():
+            failures.append(f"UNFINISHED: the plan still shows: {'; '.join(self.open_steps())}")
         for keys, what in ((lost - recent - announced, "DESTROYED: {} surviving writes, unannounced"),
                            (lost - recent & announced if not site.dead else (), "AVOIDABLE: {} surviving writes"),
                            (lost & recent - announced if not self.options.hold else (),

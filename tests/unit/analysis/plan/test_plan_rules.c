@@ -1,5 +1,7 @@
 /* Tests single rules of the planner. test_plan_states.c follows whole plans. */
+#include "analysis/health/liveness.h"
 #include "analysis/plan/plan_text.h"
+#include "model/rewrite_policy.h"
 #include "output/output_causes.h"
 #include "tests/unit/helpers/outage.h"
 #include "tests/unit/helpers/plan_steps.h"
@@ -407,6 +409,163 @@ static void forgotten_master_needs_takeover(void **state)
 	world_end(&w);
 }
 
+/* Every running node lists the second and third shard, and `lost`. */
+static void list_survivors(struct world *w, const char *second_master, const char *lost)
+{
+	static const int ports[] = {7002, 7003, 7005, 7006};
+
+	for (int i = 0; i < 12; i++) {
+		const char *my[4] = {"", "", "", ""};
+		char text[1024];
+
+		my[i % 4] = "myself,";
+		snprintf(text, sizeof(text),
+			 CID2 " 127.0.0.1:7002@17002 %smaster - 0 0 %s\n" LINE_MASTER(
+			     CID3, 7003, "%s", "", 3, " 10923-16383")
+			     LINE_SLAVE(CID5, 7005, "%s", "", CID2, 2)
+				 LINE_SLAVE(CID6, 7006, "%s", "", CID3, 3) "%s",
+			 my[0], second_master, my[1], my[2], my[3], lost);
+		tick(w, 250);
+		cluster_nodes(w, ports[i % 4], text);
+	}
+}
+
+static void plan_advances_when_a_lost_shard_is_forgotten(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	for (int port = 7001; port <= 7004; port += 3) {
+		link_refused(&w, port);
+		apply_local_facts(&w, ASK_ANSWER, id_at(&w, port),
+				  (union local_facts){.answer = {ANSWER_GONE, "operator"}});
+	}
+	list_survivors(&w, "2 connected 5461-10922",
+		       LINE_MASTER(CID1, 7001, "", ",fail", 1, " 0-5460")
+			   LINE_SLAVE(CID4, 7004, "", ",fail", CID1, 1));
+	assert_has(printed_plan(&w), "assign the slots of 127.0.0.1:7001");
+	list_survivors(&w, "7 connected 0-10922", LINE_SLAVE(CID4, 7004, "", ",fail", "-", 1));
+	assert_lacks(printed_plan(&w), "assign");
+	assert_has(printed_plan(&w), "CLUSTER FORGET " CID4);
+	list_survivors(&w, "7 connected 0-10922", "");
+	assert_lacks(printed_plan(&w), "forget");
+	assert_has(printed_plan(&w), "remove 127.0.0.1:7001 from redoubt's targets");
+	world_end(&w);
+}
+
+/* Peers ping a node only every few seconds, and reconnect while they wait for its reply. */
+static void stalled_cluster_master_keeps_its_step_and_state(void **state)
+{
+	struct world w = cluster_world();
+	long long pong_ms = WALL + w.now - T0;
+	char text[1024];
+
+	(void)state;
+	tick(&w, 2000);
+	link_state(&w, id_at(&w, 7001), LINK_SILENT, "no reply within 2 s");
+	for (int second = 0; second < 6; second++) {
+		tick(&w, 1000);
+		snprintf(text, sizeof(text),
+			 CID1 " 127.0.0.1:7001@17001 master - 0 %lld 1 %s 0-5460\n" CID2
+			      " 127.0.0.1:7002@17002 myself,master - 0 %lld 2 connected "
+			      "5461-10922\n" LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383")
+				  REPLICAS(""),
+			 pong_ms, second == 4 ? "disconnected" : "connected", WALL + w.now - T0);
+		cluster_nodes(&w, 7002, text);
+		assert_int_equal(plan_in(&w)->steps[0].form, STEP_AWAIT_FAILOVER);
+		assert_int_equal(liveness_of(w.m, model_node(w.m, id_at(&w, 7001))).peers,
+				 PEER_REPORT_NONE);
+	}
+	world_end(&w);
+}
+
+static void commands_save_standalone_roles_if_allowed(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	watch_with_data(&o, KIND_REPLICATION, PERSISTS_NOTHING);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_run(&o, 6);
+	assert_has(printed_plan(&o.w), "-p 7002 CONFIG REWRITE");
+	assert_has(printed_plan(&o.w), "-p 7003 CONFIG REWRITE");
+	model_set_rewrite_policy(o.w.m, only_deployment(&o.w)->profile, REWRITE_NEVER);
+	assert_lacks(printed_plan(&o.w), "REWRITE");
+	world_end(&o.w);
+}
+
+static void server_is_held_back_once(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	watch_with_data(&o, KIND_CLUSTER, PERSISTS_SNAPSHOTS);
+	for (int i = 0; i < o.count; i++)
+		outage_fail(&o, i, IS_STOPPED);
+	outage_run(&o, 8);
+	assert_int_equal(plan_in(&o.w)->hold_count, 1);
+	assert_int_equal(plan_in(&o.w)->holds[0].form, HOLD_START);
+	world_end(&o.w);
+}
+
+static void lost_sentinel_is_replaced(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	watch_with_data(&o, KIND_SENTINEL, PERSISTS_AOF);
+	outage_fail(&o, OUTAGE_MEMBERS, IS_OFF);
+	outage_run(&o, 8);
+	assert_lacks(printed_plan(&o.w), "replace");
+	answer(&o, OUTAGE_MEMBERS, ANSWER_GONE);
+	assert_has(printed_plan(&o.w), "replace Sentinel 127.0.0.1:7004");
+	world_end(&o.w);
+}
+
+static void unseen_old_master_needs_no_port_mapping(void **state)
+{
+	struct world w = world_new();
+	struct verdict v;
+
+	(void)state;
+	target(&w, 7002);
+	link_up(&w, 7002);
+	for (int second = 0; second < 10; second++) {
+		if (second < 5)
+			info_replica_as(
+			    &w, id_at(&w, 7002), "standalone", 7002, HOST, 7001, 100,
+			    "master_link_status:down\r\nmaster_link_down_since_seconds:9\r\n");
+		else
+			info_master_as(&w, id_at(&w, 7002), "standalone", 7002, 100, "");
+		link_refused(&w, 7001);
+		tick(&w, 1000);
+	}
+	health_deployment(w.m, only_deployment(&w), w.now, &v);
+	assert_int_equal(v.lead.kind, PROBLEM_UNREACHABLE);
+	assert_int_not_equal(plan_in(&w)->steps[0].kind, PLAN_FIX);
+	assert_has(printed_plan(&w), "start 127.0.0.1:7001 as a replica");
+	world_end(&w);
+}
+
+static void pause_has_a_command_to_copy(void **state)
+{
+	struct world w = world_new();
+	struct buf line = BUF_INIT;
+
+	(void)state;
+	target(&w, 7001);
+	link_up(&w, 7001);
+	for (int second = 0; second < 3; second++) {
+		tick(&w, 1000);
+		info_master_as(&w, id_at(&w, 7001), "standalone", 7001, 100,
+			       "paused_reason:client_pause\r\npaused_actions:write\r\n");
+	}
+	plan_commands_text(w.m, plan_in(&w)->steps, w.now, &line);
+	assert_string_equal(buf_str(&line), "CLIENT UNPAUSE");
+	buf_free(&line);
+	world_end(&w);
+}
+
 static void host_names_stay_text_in_a_shell(void **state)
 {
 	struct world w = world_new();
@@ -443,6 +602,13 @@ int main(void)
 	    cmocka_unit_test(silent_master_may_accept_writes_after_its_backup),
 	    cmocka_unit_test(advice_of_a_cause_is_a_step_of_the_plan),
 	    cmocka_unit_test(forgotten_master_needs_takeover),
+	    cmocka_unit_test(plan_advances_when_a_lost_shard_is_forgotten),
+	    cmocka_unit_test(stalled_cluster_master_keeps_its_step_and_state),
+	    cmocka_unit_test(commands_save_standalone_roles_if_allowed),
+	    cmocka_unit_test(server_is_held_back_once),
+	    cmocka_unit_test(lost_sentinel_is_replaced),
+	    cmocka_unit_test(unseen_old_master_needs_no_port_mapping),
+	    cmocka_unit_test(pause_has_a_command_to_copy),
 	    cmocka_unit_test(host_names_stay_text_in_a_shell),
 	};
 
