@@ -181,6 +181,14 @@ static bool is_asked_anew(const struct sentinel_view *by, const struct member_vi
 	return (by->facts.flags & SFLAG_S_DOWN) && v->at_ms - down_ms >= ASKED_ANEW_MS;
 }
 
+/* The link to a silent master stays up until repl-timeout. A crash closes it. */
+static bool keeps_dead_link(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+	return n->info.master_link_up == 1 && master != NULL &&
+	       (master->link.fell_silent || node_hangs(master) || node_presence(master) == PRESENCE_UNREACHABLE);
+}
+
 static void judge_listed(const struct model *m, const struct group *g, const struct member_view *v,
 			 const struct sentinel_view *by, enum forecast_case which, int64_t now_ms,
 			 struct forecast_replica *r)
@@ -215,6 +223,9 @@ static void judge_listed(const struct model *m, const struct group *g, const str
 	}
 	if (which == FORECAST_CRASH && is_lost(n, v))
 		r->passed_over |= PASS_UNREACHABLE;
+	/* sentinel.c:sentinelSendPeriodicCommands polls faster only with a quorum, or a broken link. */
+	r->is_intermittent = master_down && !(master->flags & SFLAG_O_DOWN) && r->link_down_ms == 0 &&
+			     keeps_dead_link(m, n);
 	r->says_master = is_second_master(m, g, n, f);
 	lag_of(m, n, now_ms, &lag);
 	r->loss_bytes = lag.bytes;

@@ -55,6 +55,8 @@ bool sentinels_would_keep(const struct chain *c, const struct node *n)
 		const struct node *other = model_node(c->p->m, f.replicas[i].node_id);
 		struct copy copy;
 
+		if (other == n && f.replicas[i].is_intermittent)
+			return false;
 		if (!other || other == n ||
 		    (f.candidate_id != 0 ? f.candidate_id != other->id
 					 : !forecast_may_choose(&f, &f.replicas[i])))

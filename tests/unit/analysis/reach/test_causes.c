@@ -20,6 +20,7 @@ struct net {
 	/* Since when a host, or redoubt, has not reached a host's data node [0] or Sentinel [1]. */
 	int64_t lost_ms[HOSTS + 1][HOSTS][2];
 	int64_t down_after_ms;
+	int64_t info_age_ms; /* of the Sentinels' last INFO; 0: the default */
 };
 
 static uint32_t server(const struct net *n, int host, bool is_sentinel)
@@ -39,6 +40,8 @@ static struct sentinel_instance entry(const struct net *n, int from, int to, uin
 	    instance_at(hosts[to], (is_sentinel ? SENTINEL_PORT : DATA_PORT) + to, role);
 
 	s.down_after_ms = n->down_after_ms;
+	if (n->info_age_ms != 0)
+		s.info_refresh_ms = n->info_age_ms;
 	s.last_ping_reply_ms = s.last_ok_ping_reply_ms = silence_ms(n, from, to, is_sentinel);
 	if (s.last_ping_reply_ms > s.down_after_ms) {
 		s.flags |= SFLAG_S_DOWN;
@@ -458,6 +461,24 @@ static void hosts_that_were_off_boot_without_a_partial_view(void **state)
 	world_end(&n.w);
 }
 
+static void step_does_not_alternate_with_the_age_of_a_sentinels_info(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	lose_host(&n, 0);
+	lose_host(&n, 1);
+	run(&n, 12);
+	for (int i = 0; i < 4; i++)
+		apply_local_facts(&n.w, ASK_ANSWER, server(&n, i / 2, i % 2),
+				  (union local_facts){.answer = {ANSWER_GONE, "op"}});
+	for (n.info_age_ms = 500; n.info_age_ms < 10000; n.info_age_ms += 1000) {
+		run(&n, 1);
+		assert_has(line_of(&n.w).todo, "REPLICAOF NO ONE");
+	}
+	world_end(&n.w);
+}
+
 static void paused_master_is_no_blocked_port(void **state)
 {
 	struct net n = net_new();
@@ -815,6 +836,7 @@ int main(void)
 	    cmocka_unit_test(healing_does_not_delay_a_data_rescue),
 	    cmocka_unit_test(standalone_master_needs_no_majority),
 	    cmocka_unit_test(hosts_that_were_off_boot_without_a_partial_view),
+	    cmocka_unit_test(step_does_not_alternate_with_the_age_of_a_sentinels_info),
 	    cmocka_unit_test(paused_master_is_no_blocked_port),
 	    cmocka_unit_test(refusal_after_silence_may_be_a_firewall),
 	    cmocka_unit_test(refusal_at_startup_states_the_worst_case),
