@@ -125,8 +125,13 @@ json_t *plan_json(const struct model *m, const struct deployment *d, int64_t now
 
 	for (size_t i = 0; i < plan->step_count; i++)
 		add_step(steps, &s, &plan->steps[i], i + 1);
-	for (size_t i = 0; i < plan->hold_count; i++)
-		json_array_append_new(holds, summary_json(&s, &plan->holds[i], &text));
+	for (size_t i = 0; i < plan->hold_count; i++) {
+		json_t *hold = summary_json(&s, &plan->holds[i], &text);
+
+		json_object_set_new(hold, "stop_if_restarted",
+				    json_boolean(plan->holds[i].form == HOLD_REBOOT));
+		json_array_append_new(holds, hold);
+	}
 	return json_pack("{s:o, s:o}", "steps", steps, "do_not", holds);
 }
 

@@ -4,6 +4,7 @@
 send(address, argv), start(address, options), stop(address), back_up(address, held), reconnect(address, held) and
 fix(address, problem). `held` are the servers that must not start, restart or reconnect yet.
 site.truth(address) lists the answers that are true of a server, the strongest first.
+site.has_restarted_unseen(address) is true if the server has started while its host was cut off.
 """
 import time
 from collections import defaultdict
@@ -64,6 +65,8 @@ class Operator:
         kind = "fix" if step["problem"] == "network" else step["kind"]
         if step["action"] and kind != "backup" and (self.uses_dialogs or not step["commands"]):
             return self.dashboard.do_step(step["number"])
+        if step["kind"] == "reconnect":
+            self._stop_restarted()
         is_sent = any([site.send(command["server"], command["argv"]) for command in step["commands"]])
         held = {server for hold in self.plan["do_not"] if hold["kind"] != "promote" for server in hold["servers"]}
         by_hand = {"start": lambda server: site.start(server, step["start_options"]),
@@ -77,6 +80,12 @@ class Operator:
         if kind == "stop":
             return self._answer_truthfully(step) or bool(done) or is_sent
         return bool(done) or is_sent or self._answer_truthfully(step)
+
+    def _stop_restarted(self):
+        for hold in self.plan["do_not"]:
+            for server in hold["servers"]:
+                if hold["stop_if_restarted"] and self.site.has_restarted_unseen(server):
+                    self.site.stop(server)
 
     def _answer_truthfully(self, step):
         offered, servers_by_answer = [choice["answer"] for choice in step["answers"]], defaultdict(list)

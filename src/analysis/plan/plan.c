@@ -174,7 +174,8 @@ static void keep_first_contacts(struct planner *p)
 	for (size_t i = 0; p->d->contact.back_ms == 0 && i < p->count; i++) {
 		struct draft draft = p->drafts[i];
 
-		if (draft.form != HOLD_START && (draft.depth > 0 || !draft.server.has_own_data))
+		if (draft.form != HOLD_START && draft.form != HOLD_REBOOT &&
+		    (draft.depth > 0 || !draft.server.has_own_data))
 			continue;
 		draft.phase = PLAN_CLEANUP;
 		p->drafts[kept++] = draft;

@@ -166,6 +166,10 @@ FORM(STEP_REMOVE_TARGET, PLAN_FIX, .text = "remove {said} from redoubt's targets
 
 FORM(HOLD_START, PLAN_START, .text = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data")
+FORM(HOLD_REBOOT, PLAN_START,
+     .text = "do not start {said} yet; if {it|one} restarted, stop it before reconnecting",
+     .brief = "do not start {said} yet",
+     .reason = "replicas would copy {its|their} old or empty data")
 FORM(HOLD_REJOIN, PLAN_START, .text = "do not start {said} yet",
      .reason = "a resync would overwrite data that the master may lack")
 FORM(HOLD_UNKNOWN, PLAN_START, .text = "do not start {said} yet",

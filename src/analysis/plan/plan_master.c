@@ -91,6 +91,12 @@ static bool may_resume(const struct model *m, const struct node *n)
 	return standing_of(m, n) == STANDING_HUNG || standing_of(m, n) == STANDING_SILENT;
 }
 
+/* A process that only hangs still accepts connections. */
+static bool may_have_restarted(const struct model *m, const struct node *n)
+{
+	return standing_of(m, n) == STANDING_SILENT || (may_resume(m, n) && node_connect_fails(n));
+}
+
 /* A host that completes the majority starts an election before the voters have noticed its server. */
 static bool may_lose_election(const struct chain *c, const struct node *n, const struct node *rival)
 {
@@ -135,8 +141,8 @@ static bool fetch(const struct chain *c, const struct node *n, const struct node
 	}
 	state_cost(c, step, n);
 	/* If its host is without power, it would boot with old data, which the replicas copy. */
-	if (n == master_of(c) && standing == STANDING_SILENT && !restarts_with_all_of(m, n, n))
-		chain_add(c, HOLD_START, n, NULL);
+	if (n == master_of(c) && may_have_restarted(m, n) && !restarts_with_all_of(m, n, n))
+		chain_add(c, HOLD_REBOOT, n, NULL);
 	if (standing >= STANDING_OPAQUE && standing < STANDING_OFF &&
 	    !restarts_with_all_of(m, n, n))
 		chain_add(c, HOLD_RESTART, n, NULL);
@@ -282,6 +288,8 @@ static void hold_old_master(struct chain *c, const struct node *master, const st
 	else if (may_resume(m, master) && copy_of(m, master).held.kind != DATA_UNKNOWN &&
 		 is_at_risk(c, best, master))
 		fence(c, master, best);
+	else if (may_have_restarted(m, master) && !restarts_with_all_of(m, master, best))
+		chain_add(c, HOLD_REBOOT, master, best);
 	else if (standing != STANDING_HUNG && !restarts_with_all_of(m, master, best))
 		chain_add(c, HOLD_START, master, best);
 }

@@ -28,6 +28,7 @@ def status(site, host):
     is_faulty = host in site.flapping | site.nameless or any(host in ends for ends, _ in site.rules)
     return "\n".join([f"power on, network {'faulty' if is_faulty else 'ok'}"] + [
         f"{server}: {'stalled' if server.is_hung else 'running' if server.is_running() else 'not running'}"
+        + (", restarted during the outage" if server.is_running() and server in site.started_unseen else "")
         for server in site.on(host)])
 
 

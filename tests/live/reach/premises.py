@@ -34,6 +34,7 @@ class Premises(Stage):
         self.rules = []  # (the hosts at which the fault can be repaired, an nft rule)
         self.boot_s, self.boots_at, self.starts_at_boot = {}, {}, False
         self.repairs = []  # (server, the problems that name the fault, a function)
+        self.started_unseen = set()
         self.backups, self.journal = [], []
         self.hosts = []
         for name, text in (("hosts", ""), ("nsswitch.conf", "hosts: files\n")):
@@ -124,6 +125,7 @@ class Premises(Stage):
         with self.lock:
             self.rules = rules
             self.cut_off = [cut for cut in self.cut_off if host not in cut[1]]
+            self.started_unseen -= set(self.on(host))
             self.flapping.discard(host)
             self.nameless.discard(host)
             self.write_names()
@@ -152,6 +154,9 @@ class Premises(Stage):
         server = self.at(address)
         return ["gone", "off"] if server.host in self.dead else [] if server.is_running() else ["off"]
 
+    def has_restarted_unseen(self, address):
+        return self.at(address) in self.started_unseen
+
     def send(self, address, argv):
         server = self.at(address)
         if not server.responds():
@@ -170,6 +175,8 @@ class Premises(Stage):
             return False
         self.record("start", server, *options)
         server.start(options)
+        if not self.serves_client(server):
+            self.started_unseen.add(server)
         wait_for(lambda: server.call("PING") or not server.is_running(), 20, "a server starts")
         return server.is_running()
 

@@ -26,6 +26,9 @@ class Hands:
         port = port_of(address)
         return ["gone", "off"] if port in self.stage.replaced else ["off"] if self.demo.state(port) == "down" else []
 
+    def has_restarted_unseen(self, address):
+        return False  # the demo cuts off no host
+
     def send(self, address, argv):
         return self.demo.tell(port_of(address), *argv) is not None
 

@@ -566,6 +566,23 @@ static void pause_has_a_command_to_copy(void **state)
 	world_end(&w);
 }
 
+static void silent_master_may_have_restarted_without_its_data(void **state)
+{
+	(void)state;
+	for (enum persistence files = PERSISTS_NOTHING; files <= PERSISTS_AOF; files++) {
+		struct outage o;
+
+		watch_with_data(&o, KIND_REPLICATION, files);
+		outage_fail(&o, 0, IS_CUT_OFF);
+		outage_run(&o, 8);
+		if (files == PERSISTS_AOF)
+			assert_lacks(printed_plan(&o.w), "if it restarted");
+		else
+			assert_has(printed_plan(&o.w), "if it restarted, stop it");
+		world_end(&o.w);
+	}
+}
+
 static void host_names_stay_text_in_a_shell(void **state)
 {
 	struct world w = world_new();
@@ -609,6 +626,7 @@ int main(void)
 	    cmocka_unit_test(lost_sentinel_is_replaced),
 	    cmocka_unit_test(unseen_old_master_needs_no_port_mapping),
 	    cmocka_unit_test(pause_has_a_command_to_copy),
+	    cmocka_unit_test(silent_master_may_have_restarted_without_its_data),
 	    cmocka_unit_test(host_names_stay_text_in_a_shell),
 	};
 
