@@ -688,3 +688,8 @@ int64_t node_started_ms(const struct node *n)
 {
 	return n->info_at_ms != 0 && n->info.uptime_s >= 0 ? n->info_at_ms - n->info.uptime_s * 1000 : 0;
 }
+
+bool node_may_have_started_since(const struct node *n, int64_t since_ms)
+{
+	return node_started_ms(n) != 0 && node_started_ms(n) + 1000 >= since_ms;
+}

@@ -66,13 +66,13 @@ static int64_t stream_at(const struct model *m, const struct group *g, int64_t a
 {
 	const struct node *master = model_node(m, g->master_id);
 
-	if (master && master->info_at_ms != 0 && node_started_ms(master) < at_ms)
+	if (master && master->info_at_ms != 0 && !node_may_have_started_since(master, at_ms))
 		return master->copy.held.lineage[node_said_since(master, master->role_ms) > at_ms]
 		    .stream;
 	for (size_t i = 0; master && i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		if (n && n->info_at_ms != 0 && node_started_ms(n) < at_ms &&
+		if (n && n->info_at_ms != 0 && !node_may_have_started_since(n, at_ms) &&
 		    n->upstream_id == master->id && n->info.master_link_down_s != -1 &&
 		    strcmp(n->info.replid, master->info.replid) != 0)
 			return n->copy.held.lineage[0].stream;

@@ -182,10 +182,10 @@ static bool is_asked_anew(const struct sentinel_view *by, const struct member_vi
 }
 
 /* The link to a silent master stays up until repl-timeout. A crash closes it. */
-static bool keeps_dead_link(const struct model *m, const struct node *n)
+static bool has_silent_master(const struct model *m, const struct node *n)
 {
 	const struct node *master = model_node(m, n->upstream_id);
-	return n->info.master_link_up == 1 && master != NULL &&
+	return master != NULL &&
 	       (master->link.fell_silent || node_hangs(master) || node_presence(master) == PRESENCE_UNREACHABLE);
 }
 
@@ -225,7 +225,7 @@ static void judge_listed(const struct model *m, const struct group *g, const str
 		r->passed_over |= PASS_UNREACHABLE;
 	/* sentinel.c:sentinelSendPeriodicCommands polls faster only with a quorum, or a broken link. */
 	r->is_intermittent = master_down && !(master->flags & SFLAG_O_DOWN) && r->link_down_ms == 0 &&
-			     keeps_dead_link(m, n);
+			     has_silent_master(m, n);
 	r->says_master = is_second_master(m, g, n, f);
 	lag_of(m, n, now_ms, &lag);
 	r->loss_bytes = lag.bytes;

@@ -2,6 +2,7 @@
 #include "analysis/plan/plan_private.h"
 
 #include "analysis/cluster/node_listing.h"
+#include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
 #include "analysis/maintenance/host.h"
 #include "analysis/maintenance/spare_replicas.h"
@@ -19,6 +20,8 @@
 #define RECONNECTS_WITHIN_MS 2000
 /* A link that fails again within this time is flapping or losing packets. */
 #define UNSTABLE_MS 10000
+/* A failure is dated from the first unanswered ping, up to this long after it happened. */
+#define PING_PERIOD_MS 1000
 
 static enum standing unresponsive_standing(const struct model *m, const struct node *n)
 {
@@ -75,7 +78,7 @@ static bool has_several_causes(const struct planner *p)
 static bool is_ordinary_failure(const struct chain *c, const struct node *n,
 				const struct node *master)
 {
-	int64_t down_ms = liveness_of(c->p->m, n).since_ms;
+	int64_t down_ms = node_down_since(c->p->m, n);
 	const struct node *other;
 
 	for (size_t cursor = 0; c->g && (other = copies_next(c->p->m, c->g, &cursor));)
@@ -88,7 +91,7 @@ static bool is_ordinary_failure(const struct chain *c, const struct node *n,
 	if (node_says_replica(master) && master->upstream_id == n->id &&
 	    master->info.master_link_down_s >= 0)
 		return true;
-	return down_ms == 0 || node_started_ms(master) == 0 || node_started_ms(master) < down_ms;
+	return down_ms == 0 || !node_may_have_started_since(master, down_ms - PING_PERIOD_MS);
 }
 
 static enum overwrite_loss loss_of(const struct chain *c, const struct node *n,

@@ -583,6 +583,28 @@ static void silent_master_may_have_restarted_without_its_data(void **state)
 	}
 }
 
+/* The uptime is a difference of whole seconds, so it can be a second too long. */
+static void restart_within_a_second_of_a_replicas_loss_needs_a_backup(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	outage_init(&o, KIND_SENTINEL, 3, PERSISTS_NOTHING);
+	outage_write(&o, 0, 1000);
+	outage_run(&o, 100);
+	outage_fail(&o, 1, IS_CUT_OFF);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_wipe(&o, 0);
+	outage_start(&o, 0, AS_CONFIGURED);
+	o.servers[0].started_ms -= 1000;
+	outage_write(&o, 0, 10);
+	outage_run(&o, 10);
+	outage_watch(&o);
+	outage_run(&o, 3);
+	assert_has(printed_plan(&o.w), "back up 127.0.0.1:7002");
+	world_end(&o.w);
+}
+
 static void host_names_stay_text_in_a_shell(void **state)
 {
 	struct world w = world_new();
@@ -627,6 +649,7 @@ int main(void)
 	    cmocka_unit_test(unseen_old_master_needs_no_port_mapping),
 	    cmocka_unit_test(pause_has_a_command_to_copy),
 	    cmocka_unit_test(silent_master_may_have_restarted_without_its_data),
+	    cmocka_unit_test(restart_within_a_second_of_a_replicas_loss_needs_a_backup),
 	    cmocka_unit_test(host_names_stay_text_in_a_shell),
 	};
 
