@@ -1,5 +1,6 @@
 #include "analysis/replication/redundancy.h"
 
+#include "analysis/copies/copies.h"
 #include "analysis/health/liveness.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/replication/obsolete.h"
@@ -163,6 +164,18 @@ static bool has_only_old_replicas(const struct model *m, const struct group *g)
 	return true;
 }
 
+/* True if a former member was promoted while redoubt watched, and now has a group of its own. */
+static bool has_detached_replica(const struct model *m, const struct group *g)
+{
+	const struct node *n;
+
+	for (size_t cursor = g->member_count; (n = copies_next(m, g, &cursor));)
+		if (node_says_master(n) && n->info.replica_count == 0 &&
+		    n->role_ms > g->redundancy.seen_ms)
+			return true;
+	return false;
+}
+
 void redundancy_learn(struct model *m, struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
@@ -180,6 +193,11 @@ void redundancy_learn(struct model *m, struct group *g)
 	if (r->has_no_slots)
 		r->wanted = 0;
 	count = count_replicas(m, g, r->is_known ? is_healthy : was_seen_running);
+	if (!r->is_known && count < r->seen && has_detached_replica(m, g))
+		*r = (struct redundancy){.is_known = true,
+					 .wanted = r->seen,
+					 .known_ms = r->seen_ms,
+					 .accepted_ms = r->accepted_ms};
 	if (count != r->seen || r->seen_ms == 0) {
 		if (count > r->wanted && r->is_known && has_only_old_replicas(m, g))
 			follow_migration(m, g);
