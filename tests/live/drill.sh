@@ -1,8 +1,8 @@
 #!/bin/bash
-# Six seeds of tests/live/reach/drill.py: the plan is followed under Sentinel, in a cluster and without either.
+# Seven seeds of tests/live/reach/drill.py: the plan is followed under Sentinel, in a cluster and without either.
 # Seed 164 demotes a master that is out of memory; in 66 and 6, redoubt starts late and never sees the best copy.
 # In 1022, a master serves clients beyond a partition, and is replaced while that heals.
-# In 3051, the host with the best copy also completes the majority that elects a stale replica.
+# In 3051 and 6282, the host with the best copy also completes the majority that elects a stale replica.
 # In 6082, the master restarts empty while it is cut off.
 #
 # shellcheck source-path=SCRIPTDIR source=lib.sh
@@ -13,7 +13,7 @@ command -v tmux >/dev/null || skip_all "tmux is not installed"
 unshare --net --pid --mount-proc --fork sh -c 'ip link add type veth && nft add table ip probe' 2>/dev/null ||
 	skip_all "it needs root, network namespaces and nft"
 
-TMPDIR=$WORK python3 -B "$SRC/tests/live/reach/drill.py" --redoubt "$REDOUBT" --server "$REDIS_SERVER" 164 66 6 1022 3051 6082 >"$WORK/results"
+TMPDIR=$WORK python3 -B "$SRC/tests/live/reach/drill.py" --redoubt "$REDOUBT" --server "$REDIS_SERVER" 164 66 6 1022 3051 6082 6282 >"$WORK/results"
 status=$?
 adopt_results "$WORK/results"
 [ "$FAILED" -gt 0 ] || equal "the drill runs to its end" 0 "$status"

@@ -228,6 +228,12 @@ static const char *replicaof_text(const struct standalone_switchover *t, const s
 	return action_words(c.argc, c.argv, out, SENTENCE_BYTES);
 }
 
+/* The recovery plan asks for the same backup. */
+static const char *backup_note(const struct action *a)
+{
+	return action_overwrites(a) && !a->loss.is_saved ? "after a backup, " : "";
+}
+
 static void describe_replica(struct action *a, const struct model *m,
 			     const struct standalone_replica *o)
 {
@@ -241,8 +247,8 @@ static void describe_replica(struct action *a, const struct model *m,
 	    switchover_is_graceful(a) && t->run.step == STANDALONE_END)
 		return;
 	if (o->linked_ms == 0 && t->run.step == STANDALONE_END)
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "to do", "type at %s: %s", addr,
-			       replicaof_text(t, m, text));
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "to do", "%stype at %s: %s",
+			       backup_note(a), addr, replicaof_text(t, m, text));
 	if (o->linked_ms != 0) {
 		action_step(a, o->linked_ms, "%s replicates from it", addr);
 		sheet_line_add(&a->sheet, HEALTH_OK, "", "%5lld ms  %s replicates from it",
@@ -306,9 +312,9 @@ static void writes_text(struct action *a, const struct model *m, char *out, size
  * Formats ", and at 127.0.0.1:6381 type REPLICAOF 127.0.0.1 6380 (1 more likewise)", or "" if all
  * replicas are linked to the new master.
  */
-static void todo_text(const struct standalone_switchover *t, const struct model *m, char *out,
-		      size_t size)
+static void todo_text(const struct action *a, const struct model *m, char *out, size_t size)
 {
+	const struct standalone_switchover *t = a->switchover->standalone;
 	const struct standalone_replica *first = NULL;
 	size_t unlinked = t->more;
 	char addr[ENDPOINT_TEXT_BYTES], command[SENTENCE_BYTES], more[48] = "";
@@ -323,8 +329,8 @@ static void todo_text(const struct standalone_switchover *t, const struct model 
 		return;
 	if (unlinked > 1)
 		snprintf(more, sizeof(more), " (%zu more likewise)", unlinked - 1);
-	text_format(out, size, ", and at %s type %s%s", steps_addr(m, first->id, addr),
-		    replicaof_text(t, m, command), more);
+	text_format(out, size, ", and %sat %s type %s%s", backup_note(a),
+		    steps_addr(m, first->id, addr), replicaof_text(t, m, command), more);
 }
 
 static void end(struct action *a, const struct model *m)
@@ -346,7 +352,7 @@ static void end(struct action *a, const struct model *m)
 	if (total > 0)
 		snprintf(others, sizeof(others), ", %zu of %zu others replicate from it", linked,
 			 total);
-	todo_text(t, m, todo, sizeof(todo));
+	todo_text(a, m, todo, sizeof(todo));
 	a->switchover->reported_unlinked = todo[0] != '\0';
 	action_end(a, a->switchover->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,
 		   "%s is master%s; %s%s%s", steps_addr(m, t->run.new_id, addr), others, writes,

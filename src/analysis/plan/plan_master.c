@@ -3,6 +3,7 @@
 
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/ranking.h"
+#include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/replication/self_replication.h"
@@ -13,6 +14,8 @@
 
 /* A replica that has not begun its resync after this time is unable to. */
 #define RESYNC_BEGINS_MS 10000
+/* The same if its link was broken already before the master failed. */
+#define RETRIED_MS 3000
 
 static const struct node *master_of(const struct chain *c)
 {
@@ -102,7 +105,9 @@ static bool may_lose_election(const struct chain *c, const struct node *n, const
 {
 	struct copy kept = copy_of(c->p->m, rival), copy = copy_of(c->p->m, n);
 
-	return kept.held.is_live && view_is_partial(c->p->m, c->p->d, c->g) &&
+	return kept.held.is_live &&
+	       (view_is_partial(c->p->m, c->p->d, c->g) ||
+		root_cause_in_network(c->p->m, c->p->d)) &&
 	       overwrite_loss_of(c->p->m, &kept, &copy) >= OVERWRITE_MAYBE;
 }
 
@@ -366,8 +371,11 @@ static bool has_lost_data_of(const struct chain *c, const struct node *master, c
 
 static bool cannot_resync(const struct chain *c, const struct node *n, const struct node *master)
 {
-	return c->p->now_ms - n->link.since_ms > RESYNC_BEGINS_MS &&
-	       c->p->now_ms - master->link.since_ms > RESYNC_BEGINS_MS &&
+	bool was_broken = prefer(c->p->m, find_best(c, STANDING_OFF, master), n) > 0;
+	int64_t span_ms = was_broken ? RETRIED_MS : RESYNC_BEGINS_MS;
+
+	return c->p->now_ms - n->link.since_ms > span_ms &&
+	       c->p->now_ms - master->link.since_ms > span_ms &&
 	       !full_resync_is_running(c->p->m, n);
 }
 

@@ -605,6 +605,41 @@ static void restart_within_a_second_of_a_replicas_loss_needs_a_backup(void **sta
 	world_end(&o.w);
 }
 
+static void rescue_from_a_long_broken_replica_has_time_for_a_backup(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	watch_with_data(&o, KIND_REPLICATION, PERSISTS_NOTHING);
+	o.servers[1].is_blocked = true;
+	outage_run(&o, 2);
+	outage_write(&o, 0, 10);
+	outage_run(&o, 2);
+	outage_fail(&o, 2, IS_HUNG);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_run(&o, 1);
+	outage_wipe(&o, 0);
+	outage_start(&o, 0, AS_CONFIGURED);
+	outage_run(&o, 1);
+	outage_write(&o, 0, 10);
+	outage_run(&o, 5);
+	assert_has(printed_plan(&o.w), "1. back up 127.0.0.1:7001");
+	assert_has(printed_plan(&o.w), "then promote 127.0.0.1:7002");
+	world_end(&o.w);
+}
+
+static void replica_that_is_detached_in_the_first_minute_is_missed(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	watch_with_data(&o, KIND_REPLICATION, PERSISTS_NOTHING);
+	outage_replicaof(&o, 2, AS_MASTER);
+	outage_run(&o, 20);
+	assert_has(printed_plan(&o.w), "make 127.0.0.1:7003 a replica of 127.0.0.1:7001 again");
+	world_end(&o.w);
+}
+
 static void host_names_stay_text_in_a_shell(void **state)
 {
 	struct world w = world_new();
@@ -650,6 +685,8 @@ int main(void)
 	    cmocka_unit_test(pause_has_a_command_to_copy),
 	    cmocka_unit_test(silent_master_may_have_restarted_without_its_data),
 	    cmocka_unit_test(restart_within_a_second_of_a_replicas_loss_needs_a_backup),
+	    cmocka_unit_test(rescue_from_a_long_broken_replica_has_time_for_a_backup),
+	    cmocka_unit_test(replica_that_is_detached_in_the_first_minute_is_missed),
 	    cmocka_unit_test(host_names_stay_text_in_a_shell),
 	};
 
