@@ -123,6 +123,9 @@ struct target_facts {
 	const char *name; /* of the section, or NULL */
 };
 
+/* Begins the text of a failed link if the host name did not resolve. */
+#define LINK_LOOKUP_FAILED "name lookup: "
+
 struct link_facts {
 	enum link_state state;
 	bool events;       /* the pub/sub link of a Sentinel, not the command link */

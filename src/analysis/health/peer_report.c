@@ -36,6 +36,7 @@ static void read_sentinel_entry(struct peer_report *report, const struct reach_e
 	if (f->last_ok_ping_reply_ms > PING_FRESH_MS)
 		return;
 	mark_up(report);
+	report->answers_sentinel |= is_current(e->to, e->since_ms);
 	if (!(f->flags & SFLAG_SLAVE) || f->master_link_ok != 0)
 		return;
 	report->link_down = true;
@@ -54,6 +55,9 @@ static void read_edge(void *owner, const struct reach_edge *e)
 	struct peer_report *report = owner;
 
 	if (!is_current(e->to, e->at_ms))
+		return;
+	/* A replica's link also breaks for other reasons. The Sentinels' edges come first. */
+	if (e->source == REACH_UPSTREAM && report->answers_sentinel)
 		return;
 	if (e->entry && e->is_flagged && e->state == REACH_LOST &&
 	    (report->silent_ms == 0 || e->since_ms > report->silent_ms))

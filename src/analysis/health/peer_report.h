@@ -21,6 +21,7 @@ struct peer_report {
 	 * The node's master lists it as a replica and has recently had an acknowledgement from it.
 	 */
 	bool is_replicating;
+	bool answers_sentinel; /* a Sentinel has had a reply since redoubt lost it */
 	bool link_down; /* the node is a running replica, but its link to its master is down */
 	int64_t link_since_ms; /* when the replication link went down; 0: unknown */
 };

@@ -76,6 +76,8 @@ FORM(STEP_STOP_SECOND, PLAN_STOP, .text = "stop {said}",
      .reason = "it was replaced[ by {other}], cannot be demoted, and may still accept writes")
 FORM(STEP_MEET, PLAN_MEET, .action = "meet", .text = "rejoin {said} with CLUSTER MEET",
      .reason = "the other nodes do not know {its|their} address or id")
+FORM(STEP_RESOLVE, PLAN_RECONNECT, .text = "repair the DNS {name|names} of {said}",
+     .reason = "open connections still work, but new ones fail")
 FORM(STEP_FIX_FIRST, PLAN_FIX, .text = NULL)
 FORM(STEP_UNLOCK, PLAN_FIX, .text = "restore access to {said}[{in full}: {options}]",
      .reason = "it may have the best data, but redoubt cannot query it",

@@ -147,7 +147,12 @@ static void result_gives_the_command_for_an_unlinked_replica(void **state)
 	finish(&r);
 	r = run_until_repoint(ANSWER_REFUSED, "NOPERM no replicaof");
 	expect_verified(&r);
-	assert_has(r.a->outcome, "at 127.0.0.1:21003 type REPLICAOF 127.0.0.1 21002");
+	assert_has(r.a->outcome, "and at 127.0.0.1:21003 type REPLICAOF 127.0.0.1 21002");
+	finish(&r);
+	r = run_until_repoint(ANSWER_REFUSED, "NOPERM no replicaof");
+	r.a->loss.level = OVERWRITE_BETTER;
+	expect_verified(&r);
+	assert_has(r.a->outcome, "after a backup, at 127.0.0.1:21003 type REPLICAOF");
 	finish(&r);
 }
 

@@ -479,6 +479,26 @@ static void step_does_not_alternate_with_the_age_of_a_sentinels_info(void **stat
 	world_end(&n.w);
 }
 
+/* After a DNS failure, only the connections that were already open still work. */
+static void master_that_sentinels_reach_is_not_replaced_for_a_broken_link(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	link_state(&n.w, server(&n, 0, false), LINK_FAILED,
+		   "name lookup: Name or service not known");
+	for (int second = 0; second < 30; second++) {
+		tick(&n.w, 1000);
+		for (int host = 1; host < HOSTS; host++)
+			info_replica_as(&n.w, server(&n, host, false), "standalone",
+					DATA_PORT + host, A, DATA_PORT, 10, LINK_BROKEN);
+		for (int host = 0; host < HOSTS; host++)
+			poll_sentinel(&n, host);
+	}
+	assert_has(line_of(&n.w).todo, "DNS");
+	world_end(&n.w);
+}
+
 static void paused_master_is_no_blocked_port(void **state)
 {
 	struct net n = net_new();
@@ -837,6 +857,7 @@ int main(void)
 	    cmocka_unit_test(standalone_master_needs_no_majority),
 	    cmocka_unit_test(hosts_that_were_off_boot_without_a_partial_view),
 	    cmocka_unit_test(step_does_not_alternate_with_the_age_of_a_sentinels_info),
+	    cmocka_unit_test(master_that_sentinels_reach_is_not_replaced_for_a_broken_link),
 	    cmocka_unit_test(paused_master_is_no_blocked_port),
 	    cmocka_unit_test(refusal_after_silence_may_be_a_firewall),
 	    cmocka_unit_test(refusal_at_startup_states_the_worst_case),
