@@ -59,7 +59,8 @@ static bool link_update(struct model *m, struct node_link *l, const struct obser
 		return was_trouble;
 	}
 	/* A host that was silent from the start, and refuses now: the process did not simply exit. */
-	l->fell_silent |= was_trouble && l->last_reply_ms == 0 && l->cause == LINK_CAUSE_OTHER &&
+	l->fell_silent |= was_trouble && l->last_reply_ms == 0 &&
+			  (l->cause == LINK_CAUSE_OTHER || l->cause == LINK_CAUSE_LOOKUP) &&
 			  l->error <= ERROR_OTHER && obs->u.link->cause == LINK_CAUSE_REFUSED;
 	set_reason(l, obs);
 	if (was_trouble)

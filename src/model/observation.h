@@ -113,6 +113,7 @@ enum link_cause {
 	LINK_CAUSE_AUTHORITY_AND_NAME,
 	LINK_CAUSE_OWN_CERTIFICATE, /* redoubt's is missing or refused */
 	LINK_CAUSE_PROXY,           /* the proxy sent its own error message */
+	LINK_CAUSE_LOOKUP,          /* its host name did not resolve */
 	LINK_CAUSE_COUNT
 };
 
@@ -122,9 +123,6 @@ struct target_facts {
 	uint32_t profile; /* which section's settings reach it; 0: the command line's */
 	const char *name; /* of the section, or NULL */
 };
-
-/* Begins the text of a failed link if the host name did not resolve. */
-#define LINK_LOOKUP_FAILED "name lookup: "
 
 struct link_facts {
 	enum link_state state;

@@ -1,7 +1,5 @@
 #include "model/presence.h"
 
-#include <string.h>
-
 #include "model/model.h"
 
 enum presence node_presence(const struct node *n)
@@ -49,11 +47,6 @@ bool node_replies(const struct node *n)
 bool node_hangs(const struct node *n)
 {
 	return node_presence(n) == PRESENCE_HANGS;
-}
-
-bool node_lookup_fails(const struct node *n)
-{
-	return strncmp(n->link.reason, LINK_LOOKUP_FAILED, strlen(LINK_LOOKUP_FAILED)) == 0;
 }
 
 bool node_connect_fails(const struct node *n)

@@ -35,7 +35,6 @@ bool node_replies(const struct node *n);
 bool node_hangs(const struct node *n);
 /* PRESENCE_REFUSED or PRESENCE_UNREACHABLE. */
 bool node_connect_fails(const struct node *n);
-bool node_lookup_fails(const struct node *n);
 /* It was tried, and gives no reply of any kind. */
 bool node_is_unresponsive(const struct node *n);
 

@@ -63,7 +63,8 @@ cli "$NEW" replicaof no one >/dev/null
 expect_fact "two masters that are both written to are told" \
 	"$(state_is 'TWO MASTERS') and .health == \"warning\" and (.headline | test(\"$NEW .*$OLD.* both\"))"
 signal_child KILL "$WRITER"
-expect_fact "without writes to both, each is a master of its own" "$ALL_WELL and (.masters | length) == 2"
+expect_fact "without writes to both, each is a master of its own, and the replica is missed" \
+	"$(state_is WARNING) and .writes.ok and (.masters | length) == 2 and [.alerts[].id] == [\"replica\"]"
 cli "$NEW" config set replica-read-only yes >/dev/null
 cli "$NEW" replicaof 127.0.0.1 "$OLD" >/dev/null
 wait_for 60 "one set" fact_holds "$ALL_WELL and [.masters[].addr] == [$OLD | address] and replica($NEW).link == \"up\"" ||

@@ -495,7 +495,8 @@ static const struct node *plan_master(struct chain *c, const struct node *master
 	}
 	if (standing == STANDING_OPAQUE && node_hangs(master))
 		chain_add(c, STEP_RESUME, master, NULL)->phase = PLAN_WRITES;
-	if (standing == STANDING_OPAQUE && master->info_at_ms != 0 && node_lookup_fails(master))
+	if (standing == STANDING_OPAQUE && master->info_at_ms != 0 &&
+	    master->link.cause == LINK_CAUSE_LOOKUP)
 		chain_add(c, STEP_RESOLVE, master, NULL)->phase = PLAN_WRITES;
 	if (standing == STANDING_OPAQUE)
 		return master;

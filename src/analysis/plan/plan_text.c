@@ -1,7 +1,5 @@
 #include "analysis/plan/plan_private.h"
 
-#include <string.h>
-
 #include "base/text.h"
 #include "analysis/copies/copy_text.h"
 #include "analysis/health/advice_check.h"
@@ -37,7 +35,8 @@ const struct node *plan_target(const struct model *m, const struct plan_step *st
 
 /* --- losses and answers ----------------------------------------------------------------------- */
 
-/* Returns what server->lost_id has and server->kept_id lacks, or NULL if that is nothing. */
+/* Returns what server->lost_id has and server->kept_id lacks, or NULL if that is nothing.
+ * A measured loss is written to `amount`; the other texts are constants. */
 static const char *loss_amount(const struct model *m, const struct plan_server *server,
 			       char amount[COPY_TEXT_BYTES])
 {
@@ -70,7 +69,8 @@ static void describe_losses(const struct format_ctx *s, const struct plan_step *
 			    char *out)
 {
 	size_t count = 0, most = step->server_count > NAMED_MOST ? 1 : NAMED_MOST;
-	char text[COPY_TEXT_BYTES], previous[COPY_TEXT_BYTES] = "";
+	char text[COPY_TEXT_BYTES];
+	const char *previous = NULL;
 	bool rest_differs = false;
 
 	out[0] = '\0';
@@ -86,7 +86,7 @@ static void describe_losses(const struct format_ctx *s, const struct plan_step *
 		if (!amount)
 			continue;
 		/* A figure is repeated, or it would read as the total. */
-		bool is_same = strcmp(amount, previous) == 0 && !strpbrk(amount, "0123456789");
+		bool is_same = amount == previous && amount != text;
 
 		if (count++ >= most)
 			rest_differs |= !is_same;
@@ -94,7 +94,7 @@ static void describe_losses(const struct format_ctx *s, const struct plan_step *
 			ADD(out, " and %s", NAME(s, server.lost_id));
 		else
 			ADD(out, "%s%s on %s", out[0] ? "; " : "", amount, NAME(s, server.lost_id));
-		text_format(previous, sizeof(previous), "%s", amount);
+		previous = amount;
 	}
 	if (count > most)
 		ADD(out, "%s %zu more", rest_differs ? "; data on" : " and", count - most);
@@ -190,7 +190,9 @@ static void describe_fix(const struct format_ctx *s, const struct plan_step *ste
 	}
 	brief.briefly = true;
 	problem_expand_template(s, &step->about, todo, text, sizeof(text));
-	if (step->server_count == 1 && strstr(todo, "at {node}: "))
+	/* This advice begins with its server. */
+	if (step->server_count == 1 &&
+	    problem_advice(s->m, &step->about) == problem_row(PROBLEM_NEXT_IS_WORSE))
 		PUT(out->text, "%s", text);
 	else
 		PUT(out->text, "%s%s%s", label, label[0] ? ": " : "", text);

@@ -200,7 +200,9 @@ static void on_timer(struct ev_loop *loop, ev_timer *w, int events)
 	case STEP_RESOLVING:
 		/* The look-up goes on: a slow name server answers after its own time-outs, and
 		 * cancelling would never let it. */
-		snprintf(text, sizeof(text), LINK_LOOKUP_FAILED "no answer for %s", seconds);
+		snprintf(text, sizeof(text), "name lookup: no answer for %s", seconds);
+		if (!link_has_proxy(l))
+			l->stream.cause = LINK_CAUSE_LOOKUP;
 		link_report(l, LINK_FAILED, ERROR_OTHER, text);
 		break;
 	case STEP_CONNECTING:

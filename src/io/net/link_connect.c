@@ -172,10 +172,12 @@ static void look_up_failed(struct link *l, const char *why)
 {
 	char text[REASON_BYTES], whole[REASON_BYTES];
 
-	snprintf(text, sizeof(text), LINK_LOOKUP_FAILED "%s", why);
+	snprintf(text, sizeof(text), "name lookup: %s", why);
 	text_format(whole, sizeof(whole), "%s", text);
 	if (link_has_proxy(l))
 		link_proxy_reason(l, text, whole);
+	else
+		l->stream.cause = LINK_CAUSE_LOOKUP;
 	link_drop(l, LINK_FAILED, ERROR_OTHER, whole);
 }
 

@@ -483,10 +483,12 @@ static void step_does_not_alternate_with_the_age_of_a_sentinels_info(void **stat
 static void master_that_sentinels_reach_is_not_replaced_for_a_broken_link(void **state)
 {
 	struct net n = net_new();
+	struct link_facts facts = {.state = LINK_FAILED, .cause = LINK_CAUSE_LOOKUP};
+	struct observation o = observe(&n.w, ASK_LINK, server(&n, 0, false));
 
 	(void)state;
-	link_state(&n.w, server(&n, 0, false), LINK_FAILED,
-		   "name lookup: Name or service not known");
+	o.u.link = &facts;
+	apply(&n.w, &o);
 	for (int second = 0; second < 30; second++) {
 		tick(&n.w, 1000);
 		for (int host = 1; host < HOSTS; host++)
