@@ -93,9 +93,11 @@ static void plan_fix(struct planner *p, const struct problem *about, bool is_fir
 		return;
 	problem_expand_template(&s, about, todo, text, sizeof(text));
 	c = chain_for(p, about);
-	if (!text[0] && is_unreached_master(p, about))
+	if (!text[0] && is_unreached_master(p, about)) {
 		chain_add(&c, STEP_FIND, model_node(p->m, about->node_id), NULL)->phase =
 		    PLAN_WRITES;
+		chain_add(&c, HOLD_REBOOT, model_node(p->m, about->node_id), NULL);
+	}
 	if (!text[0] || is_planned(p, about))
 		return;
 	for (size_t i = 0; i < p->count; i++)

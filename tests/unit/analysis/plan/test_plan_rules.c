@@ -171,6 +171,7 @@ static void master_that_was_never_reached_has_a_step(void **state)
 	o.servers[2].is_linked = true;
 	outage_poll(&o);
 	assert_has(printed_plan(&o.w), "1. check address, power and network of 127.0.0.1:7001");
+	assert_has(printed_plan(&o.w), "do not start 127.0.0.1:7001 yet");
 	world_end(&o.w);
 }
 
