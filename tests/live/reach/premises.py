@@ -143,7 +143,8 @@ class Premises(Stage):
             self.off.add(server.host)
             self.apply_rules()
             server.set_hung(False)
-            server.call("SAVE", timeout=60)
+            # A Sentinel's queued CLIENT KILL can close the connection before the command runs.
+            wait_for(lambda: server.call("SAVE", timeout=60), 20, "a reply to SAVE")
             server.set_hung(True)
             self.off.remove(server.host)
             self.apply_rules()
