@@ -113,6 +113,9 @@ equal "it is repaired too" "0 $(master_port)" "$? $(info_field "$CHOSEN" replica
 run --repair mymaster --yes >"$WORK/repair"
 equal "a repair without a cause changes nothing" "0 1" "$? $(wc -l <"$WORK/repair")"
 
+# redoubt refuses a switchover until the Sentinels have polled the restored priority, which they do every 10 s.
+sleep 11
+
 # From 7.0 on, SENTINEL SET changes the value and then fails if the file cannot be written.
 for port in "${S[@]}"; do mv "$WORK/$port" "$WORK/$port.gone"; done
 begin 'failover requested'
