@@ -71,7 +71,7 @@ for ((round = 1; round <= MOVES; round++)); do
 	unhurried "$WORK/steps" move
 	status=$?
 	wait_for 60 "it settles" settled
-	wait_for 10 "all applications go on" all_go_on "$(now_ms)"
+	wait_for 10 "all applications go on" all_go_on "$(now_ms)" || :
 	# Not through check: what a subshell starts is no child of this shell, which could not end it.
 	if all_live >"$WORK/ended"; then
 		pass "move $round: all applications are alive"
@@ -79,7 +79,7 @@ for ((round = 1; round <= MOVES; round++)); do
 		fail "move $round: all applications are alive" "$(cat "$WORK/ended")"
 	fi
 	end=$(now_ms)
-	wait_for 60 "all that was accepted is done" judge "$begin" "$end"
+	wait_for 60 "all that was accepted is done" judge "$begin" "$end" || :
 	waits=$(head -n 1 "$WORK/judged")
 	echo "$waits" | tr , '\n' >>"$WORK/waits"
 	if [ "$status" = 0 ] && [ "$(master_port)" != "$old" ] && judge "$begin" "$end"; then

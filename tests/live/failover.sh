@@ -24,7 +24,7 @@ opens() {
 open_sheet() {
 	wait_for 90 "the sheet" opens && sheet_listens && return
 	screen_text | sed 's/^/# /'
-	return 1
+	return "$TIMED_OUT"
 }
 
 # SENTINEL FAILOVER alone: where the servers can pause writes, that is the second form.
@@ -55,7 +55,7 @@ scrolls_to() {
 scrolled_has() {
 	wait_for 120 "sheet says /$1/ somewhere" scrolls_to "$1" && return
 	screen_text | sed 's/^/# /'
-	return 1
+	return "$TIMED_OUT"
 }
 
 # expect_abort EVENT: a failover was aborted with this event, and the open dialog reports an abort.

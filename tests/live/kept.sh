@@ -60,7 +60,7 @@ write_keys() {
 		WRITERS+=($!)
 		OTHER_PIDS+=($!)
 	done
-	wait_for 60 "all four write" [ "$(cli "$(master_port)" dbsize)" -gt 0 ]
+	wait_for 60 "all four write" eval '[ "$(cli "$(master_port)" dbsize)" -gt 0 ]'
 }
 
 stop_writing() {
@@ -223,7 +223,7 @@ XDG_RUNTIME_DIR=$WORK/run2 check "the other one gives the rest" give_back
 equal "none is lost, and none came twice" 100000 "$(counted)"
 XDG_RUNTIME_DIR=$WORK/run2 stop_redoubt
 
-# --- on the screen: to a file, and read-only --------------------------------------------------------
+# --- on the screen: to a file --------------------------------------------------------------------
 
 if command -v tmux >/dev/null; then
 	wait_for 180 "it settles" settled

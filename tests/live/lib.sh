@@ -27,8 +27,8 @@ if [ -n "${TEST_SERVERS:-}" ]; then
 	[ -x "$WORK/servers/redis-server" ] || { echo "Bail out! no server in TEST_SERVERS=$TEST_SERVERS" && rm -rf "$WORK" && exit 1; }
 	PATH=$WORK/servers:$PATH
 fi
-REDIS_SERVER=$(command -v redis-server || command -v valkey-server)
-REDIS_CLI=$(command -v redis-cli || command -v valkey-cli)
+REDIS_SERVER=$(command -v redis-server || command -v valkey-server || command -v redis6-server)
+REDIS_CLI=$(command -v redis-cli || command -v valkey-cli || command -v redis6-cli)
 # One that does not say is taken for a new one.
 SERVER_VERSION=$("$REDIS_SERVER" --version 2>/dev/null |
 	sed -n 's/.* v=\([0-9]*\)\.\([0-9]*\)\..*/\1 \2/p' | awk '{ print $1 * 100 + $2 }')
@@ -68,6 +68,24 @@ TMUX_SOCKET=redoubt-live-$$.0
 # A pipe that nobody writes to: to read from it for a while sleeps without a process.
 exec {SILENCE}<> <(:)
 
+# The status of a wait that timed out. Unless a caller tests it (check, if, ||), the test fails and ends at that line: later
+# results would describe another situation. KEEP_GOING=1 fails without ending. Write `|| :` after an optional wait.
+TIMED_OUT=199
+UNMET_WAIT=
+TAP_OUTPUT=$(readlink "/proc/$$/fd/1")
+
+fail_unstaged() {
+	local i callers=
+	[ -n "$UNMET_WAIT" ] || return 0 # an inner function has reported it
+	for ((i = 1; i < ${#BASH_SOURCE[@]}; i++)); do callers+=" ${BASH_SOURCE[i]##*/}:${BASH_LINENO[i - 1]}"; done
+	tap_text "not ok -" "could not stage the test: $UNMET_WAIT, at$callers" >>"$WORK/unstaged"
+	UNMET_WAIT=
+	# In a subshell, or while the output is redirected, the report must wait for the test's own finish.
+	[[ -n ${KEEP_GOING:-} || $BASHPID != "$$" || $(readlink "/proc/$$/fd/1") != "$TAP_OUTPUT" ]] || finish
+}
+set -o errtrace
+trap '[ $? != "$TIMED_OUT" ] || fail_unstaged' ERR
+
 # wait_for SECONDS TEXT COMMAND...: polls until the command succeeds. The one place that sleeps. The
 # seconds are for a failure only, so that there may be many. The last look begins after them: the machine may
 # have stood still since the one before. What takes long is looked at less often: each look costs a process or more.
@@ -79,7 +97,8 @@ wait_for() {
 	until "$@" >/dev/null 2>&1; do
 		if [ "$over" ]; then
 			echo "# timed out: $text"
-			return 1
+			UNMET_WAIT="timed out: $text"
+			return "$TIMED_OUT"
 		fi
 		waited_ms=$((${EPOCHREALTIME/[^0-9]/} / 1000 - begun_ms))
 		[ "$waited_ms" -lt "$limit_ms" ] || over=1
@@ -152,7 +171,7 @@ wait_verdicts() {
 		("$@") >"$WORK/verdicts" 2>&1
 		grep -q '^ok - ' "$WORK/verdicts" && ! grep -q '^not ok - ' "$WORK/verdicts"
 	}
-	wait_for "$seconds" "$*" none_fails "$@"
+	wait_for "$seconds" "$*" none_fails "$@" || :
 	adopt_results "$WORK/verdicts"
 	grep -Eq '^(not )?ok - ' "$WORK/verdicts" || fail "$*: it ended without a verdict"
 }
@@ -161,7 +180,7 @@ wait_verdicts() {
 logged() {
 	wait_for "${2:-30}" "a line of the log with /$1/" grep -Eqs -- "$1" "$LOG" && return
 	tail -n 15 "$LOG"
-	return 1
+	return "$TIMED_OUT"
 }
 
 # --- end -----------------------------------------------------------------------------------------
@@ -620,7 +639,13 @@ screen_has() {
 }
 
 screen_lacks() {
-	! screen_has "$1"
+	local text
+	if ! text=$(tm display-message -p '#{pane_dead}' \; capture-pane -p) || [[ $text != 0*[![:space:]]* ]]; then
+		echo "# there is no screen: the terminal is missing or blank, or its program has ended"
+		return 1
+	fi
+	grep -Eq -- "$1" <<<"${text#0?}"
+	[ $? = 1 ]
 }
 
 # type_answer TEXT [SECONDS]: types into the open dialog, and waits until the text is drawn. redoubt rejects an earlier
@@ -638,14 +663,14 @@ answer() {
 wait_screen() {
 	wait_for "${2:-30}" "screen shows /$1/" screen_has "$1" && compare_with_once screen && return
 	screen_text | sed 's/^/# /'
-	return 1
+	return "$TIMED_OUT"
 }
 
 # wait_lacks REGEX [SECONDS]
 wait_lacks() {
 	wait_for "${2:-30}" "screen without /$1/" screen_lacks "$1" && return
 	screen_text | sed 's/^/# /'
-	return 1
+	return "$TIMED_OUT"
 }
 
 # A sheet hears nothing in its first half second: presses a harmless key until it shows.

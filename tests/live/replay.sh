@@ -98,7 +98,7 @@ state_is() {
 wait_state() {
 	wait_for "${2:-30}" "the time line says /$1/" state_is "$1" && return
 	screen_text | sed 's/^/# /'
-	return 1
+	return "$TIMED_OUT"
 }
 
 # The cursor is at the left end of the time line, and no event is listed.

@@ -69,7 +69,7 @@ is_at_a_step() {
 survives_a_kill() {
 	local before
 	# A row says how its node came back a moment after the tick; never, if the node went before redoubt had seen it.
-	wait_for 10 "how each came back" screen_lacks '[0-9] +done +│' >/dev/null
+	wait_for 10 "how each came back" screen_lacks '[0-9] +done +│' >/dev/null || :
 	before=$(rows)
 	kill -KILL "$(cat "$WORK/pid")"
 	start_screen
@@ -139,7 +139,7 @@ follow_the_screen() {
 		if [ "$step" -gt 0 ] && { [ "$LONG" ] || [ "$step" = 1 ]; }; then
 			if survives_a_kill; then pass "the same plan after a kill, behind: ${DID#now  *       }"; else bail "the same plan after a kill"; fi
 		fi
-		screen_lacks 'now +all done' || return 0
+		! screen_has 'now +all done' || return 0
 		take_step || bail "the step is taken: $DID" "$(screen_text)"
 	done
 	bail "the plan comes to an end" "$(screen_text)"
@@ -184,7 +184,7 @@ check "... a step" logged ' \+roll-step .*is done'
 check "... and the end" logged ' -roll .*done'
 check "the state folder has no password" eval '! grep -rqF "$PASSWORD" "$HOME/.local/state/redoubt" --include="*.roll"'
 
-wait_for 30 "all applications go on" all_go_on "$(now_ms)"
+wait_for 30 "all applications go on" all_go_on "$(now_ms)" || :
 if all_live >"$WORK/ended"; then pass "all applications are alive"; else fail "all applications are alive" "$(cat "$WORK/ended")"; fi
 wait_check 60 "no acknowledged write is lost, and only the moves ($MOVES) were noticed" "judge_$KIND" "$begin" "$(now_ms)"
 sed 's/^/# /' "$WORK/judged"

@@ -59,7 +59,7 @@ must_be() {
 compare() {
 	local what=$1 i
 	shift
-	wait_for 60 "the snapshot and the servers say the same" all_must_be "$@"
+	wait_for 60 "the snapshot and the servers say the same" all_must_be "$@" || :
 	for ((i = 0; i < ${#PAIRS[@]}; i += 3)); do
 		equal "$what: ${PAIRS[i]}" "${PAIRS[@]:i+1:2}"
 	done

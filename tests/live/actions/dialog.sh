@@ -54,7 +54,7 @@ dialog_has() {
 wait_dialog() {
 	wait_for "${2:-60}" "dialog shows /$1/" dialog_has "$1" && return
 	screen_text | sed 's/^/# /'
-	return 1
+	return "$TIMED_OUT"
 }
 
 # Prints the port of the server to which the open dialog would send its command.

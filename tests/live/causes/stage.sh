@@ -71,7 +71,7 @@ load_is_filled() {
 save_frames() {
 	echo "$FRAME" >"$FRAMES/$2-first.txt"
 	screen_keys L
-	wait_for 2 "the screen Load" load_is_filled >/dev/null
+	wait_for 2 "the screen Load" load_is_filled >/dev/null || :
 	screen_text >"$FRAMES/$2-load.txt"
 	echo "$2 $1: ${TRUTH[$1]}" >>"$FRAMES/truth.txt"
 }

@@ -51,6 +51,7 @@ note_retry_cause() {
 }
 
 finish() {
+	[ ! -e "$WORK/unstaged" ] || adopt_results "$WORK/unstaged"
 	! declare -F report_once_comparisons >/dev/null || report_once_comparisons
 	! declare -F replay_recordings >/dev/null || replay_recordings
 	[ ! -e "$WORK/retries" ] || cat "$WORK/retries"

@@ -1,0 +1,34 @@
+#!/bin/bash
+# The harness itself: a test that could not stage its situation fails, and says where.
+#
+# shellcheck disable=SC2016 # the scripts are expanded by another shell
+# shellcheck source-path=SCRIPTDIR source=lib.sh
+. "$(dirname "$0")/lib.sh"
+
+# Prints the results of a test that consists of that line, and its exit status.
+results_of() {
+	printf '%s\n' ". ${SRC@Q}/tests/live/lib.sh" "$1" "pass later" finish >"$WORK/t.sh"
+	{ KEEP_GOING='' bash "$WORK/t.sh" || echo failed; } | sed -E '/^(#|1\.\.)/d; s/ lib.sh:[0-9]+//g' | paste -sd'|'
+}
+
+UNSTAGED='not ok - could not stage the test: timed out:'
+equal "an untested timeout ends the test" "$UNSTAGED x, at t.sh:2|failed" "$(results_of 'wait_for 0 x false')"
+equal "also within a function" "$UNSTAGED x, at t.sh:2 t.sh:2|failed" "$(results_of 'f() { wait_for 0 x false; :; }; f')"
+equal "in a subshell it fails the test" "ok - later|$UNSTAGED x, at t.sh:2|failed" "$(results_of '(wait_for 0 x false; :)')"
+equal "as it does without output" "ok - later|$UNSTAGED x, at t.sh:2 t.sh:2|failed" \
+	"$(results_of 'f() { wait_for 0 x false; :; }; f >/dev/null')"
+for caller in 'f || :' 'wait_for 1 y f' 'wait_for 1 y eval f' 'check y f >/dev/null' 'check y eval "f; f" >/dev/null' \
+	'g() { f; pass y; }; wait_verdicts 1 g >/dev/null'; do
+	equal "a tested one does not: $caller" "ok - later" "$(results_of "f() { wait_for 0 x false; :; }; $caller")"
+done
+equal "wait_screen needs its text" "$UNSTAGED screen shows /x/, at t.sh:2|failed" "$(results_of 'wait_screen x 0 2>/dev/null')"
+
+check "screen_lacks fails without a terminal" eval '! screen_lacks absent'
+screen_start 80x24 sh -c 'echo present; read -r line'
+wait_screen present
+check "it passes for absent text" screen_lacks absent
+check "it fails for present text" eval '! screen_lacks ^present'
+screen_keys Enter
+wait_for 30 "the program ends" screen_ended
+check "and once the program has ended" eval '! screen_lacks absent'
+finish
