@@ -50,6 +50,9 @@ PKG_CHECK_MODULES([MICROHTTPD], [libmicrohttpd >= 0.9.71],
 	[AC_DEFINE([HAVE_MICROHTTPD], [1], [Define to 1 for --serve.])],
 	[AC_MSG_WARN([libmicrohttpd is missing: --serve will not work])])
 PKG_CHECK_MODULES([CMOCKA], [cmocka], [have_cmocka=yes], [have_cmocka=no])
+# cmocka 2 deprecates assert_in_range, and 1.1 lacks its replacement. Some releases misspell the switch.
+PKG_CHECK_EXISTS([cmocka >= 2],
+	[CMOCKA_CFLAGS="$CMOCKA_CFLAGS -DCMOCKA_DISABLE_DEPRECATION_WARNINGS -DCMOCKA_DISABLE_DEPRECTATION_WARNINGS"])
 AM_CONDITIONAL([HAVE_CMOCKA], [test "x$have_cmocka" = xyes])
 
 # libev ships no pkg-config file in most distributions.

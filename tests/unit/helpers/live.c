@@ -42,11 +42,13 @@ static void fail(const char *what)
 	abort();
 }
 
-/* Either name; NULL: none is installed. */
+/* NULL: none is installed. */
 static const char *server(void)
 {
 	if (system("command -v redis-server >/dev/null 2>&1") == 0)
 		return "redis-server";
+	if (system("command -v redis6-server >/dev/null 2>&1") == 0)
+		return "redis6-server";
 	return system("command -v valkey-server >/dev/null 2>&1") == 0 ? "valkey-server" : NULL;
 }
 

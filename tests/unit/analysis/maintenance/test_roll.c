@@ -140,7 +140,7 @@ static void start_plan(struct fixture *s, const char *to, bool by_hosts)
 	poll_plan(s);
 }
 
-static void stop(struct fixture *s, int index)
+static void stop_node(struct fixture *s, int index)
 {
 	s->servers[index].is_down = true;
 	link_state(&s->w, node_of(s, index)->id, LINK_LOST, "connection reset by peer");
@@ -149,7 +149,7 @@ static void stop(struct fixture *s, int index)
 
 static void restart(struct fixture *s, int index, const char *version)
 {
-	stop(s, index);
+	stop_node(s, index);
 	tick(&s->w, 2000);
 	s->servers[index].is_down = false;
 	s->servers[index].run += 10;
@@ -236,7 +236,7 @@ static void step_is_done_only_after_restart_and_sync(void **state)
 	struct fixture *s = *state;
 
 	start_plan(s, NULL, false);
-	stop(s, 1);
+	stop_node(s, 1);
 	assert_has(poll_plan(s), "db2:21002 does not answer");
 	assert_int_equal(output_roll_status(s->plan), 2);
 	s->servers[1].is_down = false; /* the same process again */
@@ -256,8 +256,8 @@ static void two_nodes_down_block_the_plan(void **state)
 	struct fixture *s = *state;
 
 	start_plan(s, NULL, false);
-	stop(s, 1);
-	stop(s, 2);
+	stop_node(s, 1);
+	stop_node(s, 2);
 	assert_has(poll_plan(s), "STOP: 2 nodes are down together");
 	assert_null(s->plan->next.step);
 }
@@ -303,7 +303,7 @@ static void skipped_down_replica_does_not_block_the_plan(void **state)
 	struct fixture *s = *state;
 
 	start_plan(s, NULL, false);
-	stop(s, 1);
+	stop_node(s, 1);
 	apply_lines(s, "skip db2:21002 1\n");
 	assert_has(poll_plan(s), "db2:21002 is skipped and down");
 	assert_next(s, ROLL_RESTART, 2);
@@ -315,7 +315,7 @@ static void second_master_blocks_the_plan(void **state)
 	struct fixture *s = *state;
 
 	start_plan(s, "8.0", false);
-	stop(s, 0);
+	stop_node(s, 0);
 	switch_master(s, 1);
 	poll_plan(s);
 	restart(s, 0, "7.0.15");

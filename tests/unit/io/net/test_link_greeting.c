@@ -230,7 +230,7 @@ static void real_server_without_auth(void **state)
 		skip();
 	live_start(&s, args);
 	live_command(s.port, "AUTH s3cretpw", reply, sizeof(reply));
-	assert_non_null(strstr(reply, "unknown command 'AUTH'"));
+	assert_non_null(strstr(reply, "unknown command"));
 	assert_non_null(strstr(reply, "s3cretpw"));
 	owner_init(&o);
 	o.secret = "s3cretpw";

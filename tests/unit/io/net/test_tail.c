@@ -67,7 +67,7 @@ static const struct info_facts *apply_info(struct model *m, uint16_t port, const
 	return &model_node(m, node)->info;
 }
 
-static void stop(struct reader *r)
+static void stop_tail(struct reader *r)
 {
 	tail_free(r->tail);
 	r->tail = NULL;
@@ -83,7 +83,7 @@ static bool on_data(const char *data, size_t len, void *owner)
 	for (size_t i = 0; i < len; i++)
 		r->text[r->len++ % (BUFFER_BYTES - 1)] = data[i];
 	if (r->free_on_data)
-		stop(r);
+		stop_tail(r);
 	return r->limit == 0 || r->total < r->limit;
 }
 
@@ -94,7 +94,7 @@ static void on_end(const char *why, void *owner)
 	r->ends++;
 	snprintf(r->why, sizeof(r->why), "%s", why);
 	if (r->free_on_end)
-		stop(r);
+		stop_tail(r);
 }
 
 #define WAIT_FOR(r, condition)                                                                     \
@@ -116,7 +116,7 @@ static void reader_init(struct reader *r)
 
 static void reader_done(struct reader *r)
 {
-	stop(r);
+	stop_tail(r);
 	model_free(r->model);
 	ev_timer_stop(r->loop, &r->wakeup);
 	ev_loop_destroy(r->loop);
@@ -586,7 +586,7 @@ static int64_t race_for_slots(const char *acl)
 	syncs = info_of(&r, p.master.port)->sync_partial_ok;
 	for (size_t i = 0; i < 9; i++) {
 		ends += tail_end_cause(all[i].tail) == TAIL_NO_SLOT;
-		stop(&all[i]);
+		stop_tail(&all[i]);
 	}
 	assert_int_equal(ends, 7);
 	end_pair(&r, &p);
@@ -631,8 +631,8 @@ static void tails_of_one_process_share_a_stream(void **state)
 	assert_string_equal(r.text, early.text + early.len - r.len);
 	live_command(p.master.port, "INFO replication", reply, sizeof(reply));
 	assert_non_null(strstr(reply, "connected_slaves:2"));
-	stop(&late);
-	stop(&early);
+	stop_tail(&late);
+	stop_tail(&early);
 	command(p.master.port, "SET four 4");
 	WAIT_FOR(&r, has(&r, "four"));
 	assert_int_equal(r.ends, 0);
@@ -648,6 +648,7 @@ static int64_t outrun_reader(const char *setting)
 	struct pair p;
 
 	start_pair(&r, &p);
+	command(p.master.port, "CONFIG SET repl-backlog-size 1mb"); /* Valkey has 10 MB */
 	command(p.master.port, setting);
 	r.process = &process;
 	r.delay_us = 8000;

@@ -615,9 +615,12 @@ static void cluster(void **state)
 		skip();
 	for (unsigned i = 0; i < 3; i++) {
 		live_start(&nodes[i], args);
-		snprintf(command, sizeof(command), "CLUSTER ADDSLOTSRANGE %u %u",
-			 i * 16384 / 3, i == 2 ? 16383 : (i + 1) * 16384 / 3 - 1);
-		live_command(nodes[i].port, command, reply, sizeof(reply));
+		struct buf add = BUF_INIT;
+		buf_addstr(&add, "CLUSTER ADDSLOTS"); /* Redis 6.2 lacks ADDSLOTSRANGE */
+		for (unsigned slot = i * 16384 / 3; slot < (i + 1) * 16384 / 3; slot++)
+			buf_addf(&add, " %u", slot);
+		live_command(nodes[i].port, buf_str(&add), reply, sizeof(reply));
+		buf_free(&add);
 		assert_string_equal(reply, "+OK\r\n");
 		snprintf(command, sizeof(command), "CLUSTER SET-CONFIG-EPOCH %u", i + 1);
 		live_command(nodes[i].port, command, reply, sizeof(reply));

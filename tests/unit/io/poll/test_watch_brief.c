@@ -115,7 +115,7 @@ static void start(void)
 	assert_int_equal(poll_in_round(&t.replica, 1), ASK_INFO_BRIEF);
 }
 
-static int stop(void **state)
+static int tear_down(void **state)
 {
 	(void)state;
 	if (!t.watch)
@@ -185,10 +185,10 @@ static void missing_replicas_show_in_the_next_poll(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test_teardown(missing_sections_keep_their_values, stop),
-	    cmocka_unit_test_teardown(a_changed_role_shows_in_the_next_poll, stop),
-	    cmocka_unit_test_teardown(a_memory_limit_shows_in_the_next_poll, stop),
-	    cmocka_unit_test_teardown(missing_replicas_show_in_the_next_poll, stop),
+	    cmocka_unit_test_teardown(missing_sections_keep_their_values, tear_down),
+	    cmocka_unit_test_teardown(a_changed_role_shows_in_the_next_poll, tear_down),
+	    cmocka_unit_test_teardown(a_memory_limit_shows_in_the_next_poll, tear_down),
+	    cmocka_unit_test_teardown(missing_replicas_show_in_the_next_poll, tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
