@@ -75,6 +75,7 @@ include tests/tools/local.mk
 include tests/sim/local.mk
 include tests/fuzz/local.mk
 include tests/golden/local.mk
+include tests/routines/local.mk
 include bench/local.mk
 include tools/gendocs/local.mk
 

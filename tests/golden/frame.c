@@ -2,9 +2,11 @@
 
 #include "frame.h"
 
+#include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "base/mem.h"
 #include "base/number.h"
@@ -52,6 +54,19 @@ bool frame_codes_differ(void)
 		for (int b = 0; b < a; b++)
 			if (role_codes[a] == role_codes[b])
 				return false;
+	return true;
+}
+
+bool frame_pin_environment(void)
+{
+	static const char *const names[] = { "NO_COLOR", "COLORTERM", "TERM", "LC_ALL", "LANG", "LC_CTYPE",
+					     "REDISCLI_AUTH", "REDOUBT_SENTINEL_AUTH" };
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+		unsetenv(names[i]);
+	setenv("TZ", "UTC", 1);
+	tzset();
+	if (setlocale(LC_CTYPE, "C.UTF-8") == NULL && setlocale(LC_CTYPE, "en_US.UTF-8") == NULL)
+		return false;
 	return true;
 }
 

@@ -20,6 +20,9 @@ struct frame {
 /* False: two roles have one character, and one for the other would not be seen. */
 bool frame_codes_differ(void);
 
+/* Makes frames depend on the recording alone. Returns false if there is no UTF-8 locale. */
+bool frame_pin_environment(void);
+
 void frame_take(struct frame *f, const struct screen *s, bool looks);
 void frame_free(struct frame *f);
 

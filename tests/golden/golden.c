@@ -8,12 +8,10 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "app/action/app_advice.h"
@@ -397,21 +395,6 @@ static int leftovers(void)
 	return count;
 }
 
-/* Screens depend on the recording alone. */
-static bool forget_environment(void)
-{
-	static const char *const names[] = { "NO_COLOR", "COLORTERM", "TERM", "LC_ALL", "LANG", "LC_CTYPE",
-					     "REDISCLI_AUTH", "REDOUBT_SENTINEL_AUTH" };
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		unsetenv(names[i]);
-	setenv("XDG_CONFIG_HOME", run.folder, 1); /* there is none */
-	setenv("TZ", "UTC", 1);
-	tzset();
-	if (setlocale(LC_CTYPE, "C.UTF-8") == NULL && setlocale(LC_CTYPE, "en_US.UTF-8") == NULL)
-		return false;
-	return true;
-}
-
 static int run_cases(char **names, int *seen)
 {
 	struct job jobs[JOBS] = { { 0, NULL } }, *job;
@@ -452,7 +435,8 @@ int main(int argc, char **argv)
 	}
 	setvbuf(stdout, NULL, _IOFBF, OUT_BYTES);
 	run.folder = golden_folder();
-	if (!forget_environment()) {
+	setenv("XDG_CONFIG_HOME", run.folder, 1); /* there is none */
+	if (!frame_pin_environment()) {
 		printf("# skip no UTF-8 locale here\n");
 		return EXIT_SKIP;
 	}

@@ -10,7 +10,7 @@ import redis
 import redis.cluster
 
 SETTINGS = json.loads(sys.argv[1])
-LOGIN = {"username": "application", "password": SETTINGS["password"]}
+LOGIN = {"username": "application", "password": SETTINGS["password"], **SETTINGS.get("timeouts", {})}
 TLS = SETTINGS["tls"]
 if TLS:
     LOGIN.update(ssl_ca_certs=SETTINGS["ca"], ssl_certfile=SETTINGS["cert"], ssl_keyfile=SETTINGS["key"])
@@ -59,7 +59,7 @@ def write(connection, client, start):
             client.sadd(keys[number % len(keys)], number)
         except Exception as error:
             report(connection, "error", f"{type(error).__name__}: {error}")
-            time.sleep(0.02)
+            time.sleep(SETTINGS.get("retry_delay", 0.02))
         else:
             report(connection, "ack", f"{number} {time.monotonic() - waiting_since:.3f}")
             waiting_since = None

@@ -6,7 +6,7 @@ LONG_LIVE_TESTS = playbooks compatibility config_files acl kubernetes failover d
 	bastion moved one_place roll proxy sentinels rescue replay outputs slow terminal
 .PHONY: check-unit check-core check-live check-large
 check-unit:
-	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/golden/golden $(UNIT_TESTS)"
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/golden/golden $(ROUTINES_TESTS) $(UNIT_TESTS)"
 check-core:
 	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="`cd $(srcdir) && echo tests/live/core_*.sh`"
 check-live:

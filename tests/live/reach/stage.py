@@ -29,6 +29,12 @@ def run(*command, script=None):
     subprocess.run(command, input=script, text=True, check=True, stdout=subprocess.DEVNULL)
 
 
+def start_router():
+    run("mount", "-t", "tmpfs", "stage", "/run")
+    run("ip", "-batch", "-", script=f"link set lo up\naddress add {BASTION} dev lo\n")
+    Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
+
+
 def read_reply(stream):
     line = stream.readline().decode().rstrip()
     if line.startswith("*"):
@@ -117,9 +123,7 @@ class Server:
 
 class Stage:
     def __init__(self, program, kind, host_count, timeout_ms, round_trip, has_names=False):
-        run("mount", "-t", "tmpfs", "stage", "/run")
-        run("ip", "-batch", "-", script=f"link set lo up\naddress add {BASTION} dev lo\n")
-        Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
+        start_router()
         self.program, self.servers = program, []
         self.hosts = [Host(number + 1, round_trip, has_names) for number in range(host_count)]
         if kind == "cluster":

@@ -1,0 +1,44 @@
+/*
+ * What the screen may say, and what it must say.
+ *
+ * Patterns are extended regular expressions. They match text in lower case with single spaces, in
+ * which a server is "@", a duration "#", and a lower bound of a duration ">#".
+ */
+#ifndef ROUTINES_RULES_H
+#define ROUTINES_RULES_H
+
+#include "truth.h"
+
+#define SAMPLE_MS 250                /* the truth can be late by this much */
+#define TRAIL_MS  (2000 + SAMPLE_MS) /* the screen may trail by two polls */
+
+/* The status line before and after "to do:", and the other rows outside the event log. */
+enum scope { IN_STATUS = 1, IN_ORDER = 2, IN_PANES = 4 };
+
+/* One match of a pattern. */
+struct claim {
+	const struct rule *rule;
+	int server;          /* the first in the match */
+	int64_t duration_ms; /* the last in the match */
+	bool is_lower_bound, is_upper_bound;
+	int64_t now_ms;
+};
+
+typedef bool condition(const struct true_state *state, const struct claim *claim);
+
+struct rule {
+	const char *violation;
+	unsigned scopes;
+	const char *pattern;
+	/* A match is false unless this held at some moment of the last TRAIL_MS. */
+	condition *is_true;
+	const char *unless; /* a pattern that exempts the text */
+	/* A match is required once this has held for within_ms. */
+	condition *is_due;
+	int within_ms;
+};
+
+extern const struct rule rules[];
+extern const size_t rule_count;
+
+#endif
