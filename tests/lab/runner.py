@@ -59,6 +59,21 @@ def _succeeds(*command, **options):
         return False
 
 
+def find_libraries(redoubt, environment):
+    """Returns a Python that has redis-py. ioredis comes from NODE_PATH, or is installed beside redoubt once."""
+    pythons = [python for python in (sys.executable, "/usr/bin/python3")
+               if _succeeds(python, "-c", "import redis.cluster")]
+    if not pythons:
+        skip("redis-py 4.1 or later is not installed")
+    if not _succeeds("node", "-e", "require('ioredis')", cwd=HERE):
+        prefix = Path(shutil.which(redoubt)).resolve().parent / "lab-modules"
+        if not (prefix / "node_modules/ioredis").is_dir() and not _succeeds(
+                "npm", "install", "--prefix", prefix, "--no-audit", "--no-fund", "ioredis"):
+            skip("npm could not install ioredis")
+        environment["NODE_PATH"] = str(prefix / "node_modules")
+    return pythons[0]
+
+
 class Runner:
     def __init__(self, options):
         sys.stdout.reconfigure(line_buffering=True)
@@ -71,7 +86,7 @@ class Runner:
             if not shutil.which(program):
                 sys.exit(f"{program} is not an executable file")
         self._check_system()
-        python = self._find_libraries()
+        python = find_libraries(options.redoubt, self.environment)
         self.work = Path(tempfile.mkdtemp(prefix="redoubt-lab-")).resolve()
         shared = self.work / "shared"
         shared.mkdir()
@@ -95,20 +110,6 @@ class Runner:
                 " && ip link add type bridge && echo 1 >/proc/sys/net/ipv4/ip_forward"
         if not _succeeds(*ISOLATE, "sh", "-c", probe, env=self.environment):
             skip("it cannot create namespaces with TUN, veth and bridge devices")
-
-    def _find_libraries(self):
-        """Returns a Python that has redis-py. ioredis comes from NODE_PATH, or is installed beside redoubt once."""
-        pythons = [python for python in (sys.executable, "/usr/bin/python3")
-                   if _succeeds(python, "-c", "import redis.cluster")]
-        if not pythons:
-            skip("redis-py 4.1 or later is not installed")
-        if not _succeeds("node", "-e", "require('ioredis')", cwd=HERE):
-            prefix = Path(shutil.which(self.options.redoubt)).resolve().parent / "lab-modules"
-            if not (prefix / "node_modules/ioredis").is_dir() and not _succeeds(
-                    "npm", "install", "--prefix", prefix, "--no-audit", "--no-fund", "ioredis"):
-                skip("npm could not install ioredis")
-            self.environment["NODE_PATH"] = str(prefix / "node_modules")
-        return pythons[0]
 
     def run(self, module, specs, seconds):
         """Run a lab for each item of {name: spec}, in that order. Yields (name, result) as the labs end."""

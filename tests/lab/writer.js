@@ -5,8 +5,8 @@ const { setTimeout: sleep } = require('timers/promises');
 const Redis = require('ioredis');
 
 const settings = JSON.parse(process.argv[2]);
-const tls = Object.fromEntries(['ca', 'cert', 'key'].map((name) => [name, fs.readFileSync(settings[name])]));
-const login = { username: 'application', password: settings.password, tls: settings.tls ? tls : undefined };
+const tls = settings.tls && Object.fromEntries(['ca', 'cert', 'key'].map((name) => [name, fs.readFileSync(settings[name])]));
+const login = { username: 'application', password: settings.password, tls: tls || undefined };
 const seeds = settings.seeds.map(([host, port]) => ({ host, port }));
 
 function report(event, detail) {

@@ -29,6 +29,11 @@ def key_in(slot):
     return next(key for key in keys if binascii.crc_hqx(key.encode(), 0) % 16384 == slot)
 
 
+def reports_of(writer, connection):
+    reports = map(str.split, Path(writer).read_text().splitlines())
+    return [words for words in reports if words[1] == str(connection) and words[2] != "close"]
+
+
 class Member(Server):
     """A server with a password. It keeps its connection, so that sampling does not look like reconnecting clients."""
 
@@ -65,7 +70,7 @@ class Deployment:
     def __init__(self, kind, program, draw, options):
         self.kind, self.program, self.draw, self.options = kind, program, draw, options
         self.has_names, self.has_aof = draw.random() < 0.5, draw.random() < 0.5
-        self.hosts, self.servers, self.dashboards = [], [], []
+        self.hosts, self.servers, self.dashboards, self.writers = [], [], [], []
         os.environ.update(REDISCLI_AUTH=PASSWORD, REDOUBT_SENTINEL_AUTH=PASSWORD, LC_ALL="C.UTF-8")
         start_router()
         for name, text in (("hosts", "127.0.0.1 localhost\n"), ("nsswitch.conf", "hosts: files\n")):
@@ -122,7 +127,8 @@ class Deployment:
         host = host or self.add_host()
         settings = f"masterauth {PASSWORD}\n" + "appendonly yes\n" * self.has_aof
         if self.kind == "cluster":
-            settings += "cluster-enabled yes\n" + f"cluster-announce-hostname {host}\n" * self.has_names
+            settings += "cluster-enabled yes\n"
+            settings += f"cluster-announce-hostname {host}\ncluster-preferred-endpoint-type hostname\n" * self.has_names
         elif self.has_names:
             settings += f"replica-announce-ip {host}\n"
         return self._add(host, port, settings + (f"replicaof {master.host} {master.port}\n" if master else ""))
@@ -183,17 +189,25 @@ class Deployment:
         subprocess.run(self.cli("--cluster", verb, *words, "--cluster-yes"), stdout=sys.stderr, check=True)
 
     def start_application(self, keys):
-        """One connection for each key, and so for each shard."""
-        self.keys = keys
+        """keys: one for each shard. redis-py has a client for each; one ioredis client writes to all in turn."""
+        self.keys, self.ioredis_keys = keys, [f"{{{key}}}:ioredis" for key in keys]
         settings = {"kind": self.kind, "password": PASSWORD, "tls": False, "master_name": "mymaster", "keys": keys,
-                    "seeds": [(server.host.address, server.port) for server in self.having("sentinel") or self.servers],
+                    "seeds": [(server.host.ip, server.port) for server in self.having("sentinel") or self.servers],
                     "connections": len(keys), "interval": min(0.05, 0.25 / len(keys)), "retry_delay": 0.2,
                     "timeouts": {"socket_timeout": 2, "socket_connect_timeout": 0.3}}
-        program = [self.options.python, TESTS / "lab/writer.py"]
-        with open("writes", "a") as output:
-            self.application = subprocess.Popen([*self.application_host.enter, *program, json.dumps(settings)],
-                                                stdout=output)
-        wait_for(lambda: Path("writes").read_text().count(" ack ") > 40, PATIENCE_S, "the application writes")
+        self._start_writer("redis-py", [self.options.python, TESTS / "lab/writer.py"], settings)
+        self._start_writer("ioredis", ["node", TESTS / "lab/writer.js"],
+                           {**settings, "keys": self.ioredis_keys, "interval": 0.1})
+
+    def _start_writer(self, name, program, settings):
+        with open(name, "w") as output:
+            self.writers.append(subprocess.Popen([*self.application_host.enter, *program, json.dumps(settings)],
+                                                 stdout=output))
+        wait_for(lambda: Path(name).read_text().count(" ack ") > 20, PATIENCE_S, f"{name} writes")
+
+    def _members(self, keys):
+        replies = [master.call(f"SMEMBERS {key}") for master in self.having("master") for key in keys]
+        return {member for reply in replies if isinstance(reply, list) for member in reply}
 
     def watch(self, dashboards=1):
         """Starts the dashboards, each with its own home directory and target."""
@@ -244,14 +258,13 @@ class Deployment:
 
     def finish(self):
         for dashboard in self.dashboards:
-            print(dashboard.text(), file=sys.stderr)
+            print(*dashboard.dialogs, dashboard.text(), file=sys.stderr)
             run("kill", dashboard.tmux("display-message", "-p", "-t", dashboard.session, "#{pane_pid}").strip())
         wait_for(lambda: not any(board.text() for board in self.dashboards), PATIENCE_S, "the dashboards end")
-        self.application.kill()
-        self.application.wait()
+        for writer in self.writers:
+            writer.kill()
+            writer.wait()
         self.truth.stop()
-        reports = [line.split() for line in Path("writes").read_text().splitlines()]
         for index, key in enumerate(self.keys):
-            replies = [master.call(f"SMEMBERS {key}") for master in self.having("master")]
-            [kept] = [set(reply) for reply in replies if isinstance(reply, list)]
-            self.truth.add_writes(f"shard-{index}", [words for words in reports if words[1] == str(index)], kept)
+            self.truth.add_writes(f"shard-{index}", reports_of("redis-py", index), self._members([key]))
+        self.truth.add_writes("ioredis", reports_of("ioredis", 0), self._members(self.ioredis_keys))

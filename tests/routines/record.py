@@ -1,6 +1,6 @@
 """Records routines on real servers: NAME.rec, NAME.second.rec of a second dashboard, and NAME.truth.
 
-Needs root, ip, tc, nft, tmux and redis-py.
+Needs root, ip, tc, nft, tmux, redis-py and node.
 """
 import argparse
 import os
@@ -13,7 +13,8 @@ from pathlib import Path
 
 from deployment import Deployment
 from routines import ROUTINES
-from seeds import run_seeds  # deployment adds tests/live/reach to the path
+from runner import find_libraries  # deployment adds tests/lab and tests/live/reach to the path
+from seeds import run_seeds
 
 AFTERMATH_S = 20
 TIMEOUT_S = 900
@@ -61,8 +62,7 @@ def main():
     parser.add_argument("--redoubt", type=os.path.abspath, default=os.environ.get("REDOUBT", "build/redoubt"))
     parser.add_argument("--server", action="append", help="an absolute path; if repeated, the servers take turns")
     parser.add_argument("--seed", type=int, default=0, help="varies the timing, names, persistence and server")
-    parser.add_argument("--dashboards", type=int, choices=(1, 2), default=1, help="crashes and f always have two")
-    parser.add_argument("--python", default="/usr/bin/python3", help="an interpreter that has redis-py")
+    parser.add_argument("--dashboards", type=int, choices=(1, 2), default=1, help="some routines always have two")
     parser.add_argument("--jobs", type=int, default=8)
     parser.add_argument("--keep", action="store_true", help="keep the servers' logs")
     parser.add_argument("--inside", type=int, help=argparse.SUPPRESS)
@@ -70,6 +70,7 @@ def main():
     options.seeds = [index for index, name in enumerate(ROUTINES) if name.startswith(tuple(options.names))]
     if not options.seeds:
         parser.error("no such routine")
+    options.python = find_libraries(options.redoubt, os.environ)
     os.makedirs(options.output, exist_ok=True)
     sys.argv += ["--output", options.output]  # each routine runs in another directory
     return run_seeds(options, Recording, TIMEOUT_S)

@@ -54,7 +54,7 @@ def switchover(site):
     dashboard, masters = site.dashboards[0], site.having("master")
     dashboard.tmux("resize-window", "-t", dashboard.session, "-x", "160", "-y", "50")  # keeps the prompt on one row
     dashboard.keys("f")
-    dashboard.shows("READY", 20)
+    dashboard.shows("READY", 5)
     site.truth.step("switchover with f")
     if not dashboard.confirm():
         raise RuntimeError("\n".join(dashboard.dialogs))
@@ -83,12 +83,17 @@ def new_replica(site):
 def replaced_replica(site):
     master = begin(site)
     old = site.replica_of(master)
-    site.stop(old)
-    site.pause(3)
+    if site.kind == "sentinel":  # a rescheduled pod ends before its successor starts
+        site.stop(old)
+        site.pause(3)
     site.await_role(site.add_node(master=master), "replica")
     site.await_replication()
     site.truth.set(old.label, member="replaced")
-    site.pause(60)
+    if old.is_running():
+        site.pause(3)
+        site.stop(old)
+    site.pause(59)
+    site.truth.set(old.label, member="removed")
 
 
 def slow_link(site, lag_at_start=0):
@@ -157,13 +162,13 @@ def add_shard(site, source):
 
 
 def scale_out(site):
-    add_shard(site, begin(site))
+    add_shard(site, begin(site, 2))
 
 
 def scale_in(site):
     heir = site.start_cluster()
     master, replica = add_shard(site, heir)
-    site.watch()
+    site.watch(2)
     reshard(site, master, heir, 200)
     for node in (replica, master):
         site.pause(5)
@@ -228,4 +233,5 @@ ROUTINES = {
     "cluster-atomic-migration": partial(migration, is_atomic=True),
     "cluster-switchover": switchover,
     "cluster-colleague": colleague,
+    "standalone-replaced-replica": replaced_replica,
 }

@@ -40,7 +40,9 @@ NAMED_SERVER(is_replica, x->role == IS_REPLICA)
 NAMED_SERVER(is_running, x->role > IS_DOWN)
 NAMED_SERVER(is_down, x->role == IS_DOWN)
 NAMED_SERVER(is_silent, x->role == IS_DOWN || x->is_cut_off)
-NAMED_SERVER(is_missing, x->role == IS_DOWN && !x->is_retired)
+NAMED_SERVER(is_missing, x->role == IS_DOWN && !x->is_removed)
+NAMED_SERVER(is_flagged, x->is_flagged || is_silent(s, c))
+NAMED_SERVER(was_down, x->was_down)
 NAMED_SERVER(is_unlinked, x->role != IS_REPLICA || !x->is_linked)
 ANY_SERVER(any_silent, x->role == IS_DOWN || x->is_cut_off)
 ANY_SERVER(any_missing, x->role == IS_DOWN && !x->is_retired)
@@ -66,6 +68,16 @@ static bool differs(const struct true_state *s, const struct true_server *x, boo
 }
 ANY_SERVER(is_split, differs(s, x, false))
 ANY_SERVER(sentinels_differ, differs(s, x, true))
+
+static bool has_candidate(const struct true_state *s, const struct true_server *master)
+{
+	for (const struct true_server *x = s->servers; x < s->servers + s->server_count; x++)
+		if (x->role == IS_REPLICA && x->is_linked && !x->is_flagged &&
+		    s->servers + x->master == master)
+			return true;
+	return false;
+}
+ANY_SERVER(lacks_candidate, x->role == IS_MASTER && !has_candidate(s, x))
 
 /* The truth has whole seconds, and redoubt estimates from polls. */
 static bool is_near(const struct claim *c, int lag_s)
@@ -100,12 +112,17 @@ STATE(has_fault,
       any_stale(s, c) || any_cut_off(s, c) || any_lag(s, c) || is_unserved(s, c) || s->had_loss)
 STATE(is_imperfect, has_fault(s, c) || any_unlinked(s, c) || s->has_two_masters ||
 			s->had_disruption || is_affected(s, c))
+STATE(cannot_fail_over, lacks_candidate(s, c) || has_fault(s, c) || s->shard_count == 0 ||
+			    (!s->is_cluster && !has_quorum(s, c)))
+STATE(may_be_reconnecting,
+      is_affected(s, c) || (s->had_disruption && (c->now_ms - s->served_ms < NEWS_MS ||
+						  c->now_ms - s->promoted_ms < NEWS_MS)))
 STATE(has_failover, s->lacks_master || s->is_switching || s->promoted_ms > 0)
 STATE(needs_promotion, s->lacks_master && !s->is_cluster && !has_quorum(s, c) &&
 			   c->now_ms - s->outage_ms > RESTART_MS)
 STATE(needs_backup, s->had_loss && c->server == s->old_master)
 STATE(has_crashed, s->killed != NO_SERVER)
-STATE(second_master_writes, s->has_two_masters &&is_losing(s, c))
+STATE(second_master_writes, is_losing(s, c) && s->has_two_masters)
 STATE(has_new_master, s->promoted != NO_SERVER && !is_unserved(s, c) && !is_losing(s, c) &&
 			  c->now_ms - s->promoted_ms < NEWS_MS)
 
@@ -130,14 +147,16 @@ const struct rule rules[] = {
      .is_true = any_silent},
     {"no client is affected", IN_STATUS, "^(critical|no writes|no service|quiet|full|expired)",
      .is_true = is_affected},
-    {"there was no outage", IN_STATUS, "^recover|outage|writable again|clients are back",
-     .is_true = had_disruption},
+    {"there was no outage", IN_STATUS, "^recover|outage|writable again", .is_true = had_disruption},
 
     {"writes fail", IN_STATUS, "clients can write|writable|all keys are served",
      .is_true = can_write},
-    {"no write fails", IN_STATUS, "writes fail|keys refused", .is_true = some_fail},
+    {"no write fails", IN_STATUS, "writes fail|keys refused|clients are refused",
+     .is_true = some_fail},
     {"not all writes fail", IN_STATUS, "writes fail|all keys refused", .is_true = all_fail,
      .unless = "some writes fail"},
+    {"all clients are back", IN_STATUS, "of [0-9]+ clients (are|is) back",
+     .is_true = may_be_reconnecting},
     {"wrong age of the outage", IN_STATUS, "writes fail \\(>?#", .is_true = fails_that_long},
     {"wrong length of the outage", IN_STATUS, "(replaced @ after|outage lasted) #",
      .is_true = failed_that_long},
@@ -152,8 +171,13 @@ const struct rule rules[] = {
     {"it answers", ANYWHERE,
      "@ (is down or|does not answer|is unreachable)|" ROLE "(down|lost|no answer)",
      .is_true = is_silent},
+    {"no peer calls it down", ANYWHERE,
+     "(calls?|reports?) @ down|@ ([a-z]+ )?(is )?reported down|@ cannot be promoted: down",
+     .is_true = is_flagged},
+    {"it was not restarted", IN_STATUS, "@ (was )?restarted", .is_true = was_down},
     {"not up", ANYWHERE, "@ is back|" ROLE "up", .is_true = is_running},
     {"the link is up", IN_PANES, ROLE "link down", .is_true = is_unlinked},
+    {"it can fail over", ANYWHERE, "no automatic failover", .is_true = cannot_fail_over},
     {"no quorum", ANYWHERE, "ckquorum ok", .is_true = has_quorum},
     {"wrong lag", ANYWHERE,
      "@ lags[a-z@ ]* >?#|@ is (about )?>?# behind|@ replica [^@]*# [0-9.]+ [km]?b( |$)",

@@ -22,7 +22,8 @@ int truth_count_role(const struct true_state *state, enum true_role role)
 
 int truth_count_writes(const struct true_state *state, enum true_writes writes)
 {
-	int count = 0;
+	/* Success says nothing about the shards that ioredis is not writing to right now. */
+	int count = writes != WRITE_OK && state->ioredis == writes;
 	for (int i = 0; i < state->shard_count; i++)
 		count += state->writes[i] == writes;
 	return count;
@@ -72,6 +73,7 @@ static bool set_role(struct true_state *state, int index, const char *value)
 		state->promoted_ms = state->at_ms;
 		state->old_master = server->master;
 	}
+	server->was_down |= server->role > IS_DOWN && role == IS_DOWN;
 	server->role = role;
 	return role != IS_ABSENT;
 }
@@ -85,6 +87,7 @@ static bool set_server(struct truth *truth, struct true_state *state, int index,
 		return set_role(state, index, value);
 	if (strcmp(name, "master") == 0)
 		return (server->master = find_or_add(truth, state, value)) != NO_SERVER;
+	server->is_retired |= strcmp(name, "member") == 0;
 	state->is_cluster |= strcmp(name, "slots") == 0;
 	if (strcmp(name, "ip") == 0)
 		text_format(truth->ips[index], sizeof(truth->ips[0]), "%s%s", value,
@@ -99,8 +102,10 @@ static bool set_server(struct truth *truth, struct true_state *state, int index,
 		server->reports_down = strcmp(value, "ok") != 0;
 	else if (strcmp(name, "network") == 0)
 		server->is_cut_off = strcmp(value, "down") == 0;
+	else if (strcmp(name, "flagged") == 0)
+		server->is_flagged = strcmp(value, "yes") == 0;
 	else if (strcmp(name, "member") == 0)
-		server->is_retired = true;
+		server->is_removed = strcmp(value, "removed") == 0;
 	else
 		return false;
 	return true;
@@ -121,12 +126,16 @@ static bool apply(struct truth *truth, struct true_state *state)
 		state->is_switching = strstr(value, "switchover") || strstr(value, "FAILOVER");
 		return true;
 	}
+	if (strcmp(name, "total") == 0)
+		return true;
+	if (strcmp(subject, "ioredis") == 0)
+		return (state->ioredis = (enum true_writes)position(value, results)) != WRITE_NONE;
 	if (sscanf(subject, "shard-%d", &index) != 1) {
 		index = find_or_add(truth, state, subject);
 		return index != NO_SERVER && set_server(truth, state, index, name, value);
 	}
 	if (index < 0 || index >= TRUTH_SHARDS || strcmp(name, "writes") != 0)
-		return strcmp(name, "total") == 0;
+		return false;
 	if (index >= state->shard_count)
 		state->shard_count = index + 1;
 	state->writes[index] = (enum true_writes)position(value, results);

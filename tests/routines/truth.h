@@ -17,14 +17,16 @@ struct true_server {
 	enum true_role role;
 	int master; /* the one that it replicates from, or that this Sentinel names */
 	int lag_s, slots;
-	bool is_linked, is_cut_off, is_retired, reports_down;
+	bool is_linked, is_cut_off, is_flagged, was_down;
+	bool reports_down;           /* the cluster, or this Sentinel's master */
+	bool is_retired, is_removed; /* no longer needed; and redoubt must know that by now */
 };
 
 struct true_state {
 	int64_t at_ms;
 	char line[160]; /* the change that led to this state */
 	struct true_server servers[TRUTH_SERVERS];
-	enum true_writes writes[TRUTH_SHARDS];
+	enum true_writes writes[TRUTH_SHARDS], ioredis;
 	int server_count, shard_count;
 	bool is_cluster;
 

@@ -3,6 +3,7 @@
 docs/dev/testing.md describes the file.
 """
 import bisect
+import re
 import threading
 import time
 from collections import defaultdict
@@ -43,11 +44,30 @@ class Truth:
             for server in list(self.site.servers):
                 with self.lock:
                     self.set(server.label, **self._sample(server))
+            flagged = {label for server in list(self.site.servers) for label in self._flagged_by(server)}
+            for server in list(self.site.servers):
+                if server.label in flagged or self.get(server, "flagged"):
+                    self.set(server.label, flagged="yes" if server.label in flagged else "no")
+
+    def _flagged_by(self, server):
+        """The peers that a Sentinel or cluster node considers down."""
+        addresses = []
+        if server.is_sentinel:
+            peers = [dict(zip(peer[::2], peer[1::2]))
+                     for request in ("MASTERS", "REPLICAS mymaster", "SENTINELS mymaster")
+                     for peer in server.call(f"SENTINEL {request}")]
+            addresses = [(peer["ip"], peer["port"]) for peer in peers if "s_down" in peer["flags"]]
+        elif self.site.kind == "cluster" and "fail" in (nodes := server.call("CLUSTER NODES")):
+            addresses = re.findall(r" (\S+):(\d+)@\S+ \S*fail", nodes)
+        return [self.site.label_at(*address) for address in addresses]
 
     def _sample(self, server):
         if server.is_sentinel:
             named = server.call("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")
-            return {"role": "sentinel", "master": self.site.label_at(*named)} if named else {"role": "down"}
+            status = "ok" if "status=ok" in server.call("INFO sentinel") else "down"
+            if not named:
+                return {"role": "down"}
+            return {"role": "sentinel", "master": self.site.label_at(*named), "status": status}
         info = server.info("replication")
         if not info:
             return {"role": "down"}
@@ -68,7 +88,7 @@ class Truth:
         return state
 
     def add_writes(self, subject, reports, kept):
-        """reports: the lines of tests/lab/writer.py for one key, as words. kept: the key's members at the end."""
+        """reports: the lines of tests/lab/writer.py for one client, as words. kept: its writes that still exist."""
         acknowledged = failed = lost = 0
         has_failed = False
         for at, _, event, *detail in reports:
