@@ -251,7 +251,8 @@ static bool has_claim(const struct passage *p, const struct rule *rule)
 void judge_check(struct judge *judge, int64_t now_ms, violation_handler *report, void *owner)
 {
 	const struct true_state *from = truth_at(judge->truth, now_ms - TRAIL_MS);
-	const struct true_state *to = truth_at(judge->truth, now_ms + SAMPLE_MS);
+	const struct true_state *to =
+	    truth_at(judge->truth, now_ms + truth_at(judge->truth, now_ms)->late_ms);
 	const struct claim moment = {.now_ms = now_ms};
 
 	for (struct passage *p = judge->passages; p < judge->passages + JUDGED_ROWS; p++) {

@@ -103,7 +103,8 @@ STATE(had_disruption, s->had_disruption)
 STATE(fails_that_long, !s->outage_ms || c->is_lower_bound ||
 			   llabs(c->now_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS)
 STATE(failed_that_long,
-      s->had_loss || llabs(s->served_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS)
+      s->had_loss || llabs(s->promoted_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
+	  llabs(s->served_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS)
 
 /* The whole deployment */
 STATE(is_ok, can_write(s, c) && !is_losing(s, c) && !any_missing(s, c) &&
@@ -181,7 +182,7 @@ const struct rule rules[] = {
     {"no quorum", ANYWHERE, "ckquorum ok", .is_true = has_quorum},
     {"wrong lag", ANYWHERE,
      "@ lags[a-z@ ]* >?#|@ is (about )?>?# behind|@ replica [^@]*# [0-9.]+ [km]?b( |$)",
-     .is_true = has_that_lag},
+     .is_true = has_that_lag, .unless = "for # [0-9]"},
 
     {"blames a correct client", ANYWHERE | IN_ORDER,
      "slot map|cluster mode|(fix|restart|reconfigure) (the )?(client|application)",

@@ -9,8 +9,7 @@
 
 #include "truth.h"
 
-#define SAMPLE_MS 250                /* the truth can be late by this much */
-#define TRAIL_MS  (2000 + SAMPLE_MS) /* the screen may trail by two polls */
+#define TRAIL_MS (2000 + SAMPLE_MS) /* the screen may trail by two polls */
 
 /* The status line before and after "to do:", and the other rows outside the event log. */
 enum scope { IN_STATUS = 1, IN_ORDER = 2, IN_PANES = 4 };

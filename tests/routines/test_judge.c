@@ -22,7 +22,8 @@ static const char sentinel[] =
 static const char cluster[] =
     "0 node-0:6379 role master\n0 node-0:6379 slots 8192\n0 shard-0 writes ok\n"
     "0 node-1:6379 role master\n0 node-1:6379 slots 8192\n0 shard-1 writes ok\n"
-    "10 node-0:6379 role down\n10 shard-0 writes failed\n25 node-1:6379 cluster fail\n";
+    "10 node-0:6379 role down\n10 shard-0 writes failed\n23 sampler late 2\n"
+    "25 node-1:6379 cluster fail\n";
 
 /* Each text is rejected at one moment, and accepted at another; 0 if there is none. */
 static const struct example {
@@ -35,7 +36,7 @@ static const struct example {
     {sentinel, 10, 1, "false CONNECTING", "CONNECTING"},
     {sentinel, 74.5, 74, "false NO MASTER", "NO MASTER"},
     {sentinel, 10, 95, "false WRONG MASTER", "WRONG MASTER"},
-    {cluster, 20, 30, "false CLUSTER DOWN", "CLUSTER DOWN"},
+    {cluster, 22.9, 23, "false CLUSTER DOWN", "CLUSTER DOWN"},
     {sentinel, 85, 95, "false TWO MASTERS", "TWO MASTERS"},
     {sentinel, 95, 72, "false SPLIT BRAIN", "SPLIT BRAIN"},
     {sentinel, 10, 50, "false PAUSED", "PAUSED"},

@@ -112,7 +112,8 @@ void transcript_write(const struct transcript *t, unsigned parts, struct buf *ou
 	for (size_t i = 0; i <= t->count; i++) {
 		for (; state < end && (i == t->count || state->at_ms <= t->spans[i].from_ms);
 		     state++)
-			if ((parts & WITH_TRUTH) && state->at_ms > 0)
+			if ((parts & WITH_TRUTH) && state->at_ms > 0 &&
+			    !strstr(state->line, "sampler"))
 				buf_addf(out, "%6.2f%14s(%s)\n", (double)state->at_ms / 1000, "",
 					 state->line);
 		if (i < t->count && (parts & t->spans[i].part))

@@ -67,6 +67,8 @@ static bool set_role(struct true_state *state, int index, const char *value)
 	struct true_server *server = &state->servers[index];
 	enum true_role role = (enum true_role)position(value, roles);
 
+	if (server->role == IS_ABSENT && role == IS_DOWN)
+		return true; /* its first start */
 	if (server->role == IS_REPLICA && role == IS_MASTER && !server->is_retired) {
 		state->promoted = index;
 		state->is_switching = false;
@@ -126,6 +128,8 @@ static bool apply(struct truth *truth, struct true_state *state)
 		state->is_switching = strstr(value, "switchover") || strstr(value, "FAILOVER");
 		return true;
 	}
+	if (strcmp(subject, "sampler") == 0)
+		return (state->late_ms = (int)(strtod(value, NULL) * 1000)) > 0;
 	if (strcmp(name, "total") == 0)
 		return true;
 	if (strcmp(subject, "ioredis") == 0)
@@ -174,8 +178,10 @@ static void derive(struct true_state *state)
 
 bool truth_parse(struct truth *truth, const char *text)
 {
-	struct true_state state = {
-	    .killed = NO_SERVER, .promoted = NO_SERVER, .old_master = NO_SERVER};
+	struct true_state state = {.late_ms = SAMPLE_MS,
+				   .killed = NO_SERVER,
+				   .promoted = NO_SERVER,
+				   .old_master = NO_SERVER};
 	double seconds;
 
 	*truth = (struct truth){0};

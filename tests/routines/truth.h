@@ -8,6 +8,7 @@
 
 #define TRUTH_SERVERS 32
 #define TRUTH_SHARDS  16
+#define SAMPLE_MS     250
 #define NO_SERVER     (-1)
 
 enum true_role { IS_ABSENT, IS_DOWN, IS_MASTER, IS_REPLICA, IS_SENTINEL };
@@ -28,6 +29,7 @@ struct true_state {
 	struct true_server servers[TRUTH_SERVERS];
 	enum true_writes writes[TRUTH_SHARDS], ioredis;
 	int server_count, shard_count;
+	int late_ms; /* a change at this moment can be noted that much later */
 	bool is_cluster;
 
 	/* Derived from the above, and from earlier states. */

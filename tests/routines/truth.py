@@ -3,12 +3,14 @@
 docs/dev/testing.md describes the file.
 """
 import bisect
+import math
 import re
 import threading
 import time
 from collections import defaultdict
 
 SAMPLE_S = 0.2
+LATE_STEP_S = 0.5
 SLOW_WRITE_S = 0.25
 
 
@@ -40,7 +42,9 @@ class Truth:
         self.changes.append((time.time(), "operator", "step", text))
 
     def _keep_sampling(self):
+        started = time.time()
         while not self.is_over.wait(SAMPLE_S):
+            previous, started = started, time.time()
             for server in list(self.site.servers):
                 with self.lock:
                     self.set(server.label, **self._sample(server))
@@ -48,6 +52,8 @@ class Truth:
             for server in list(self.site.servers):
                 if server.label in flagged or self.get(server, "flagged"):
                     self.set(server.label, flagged="yes" if server.label in flagged else "no")
+            # A change just after the previous round began may have been noticed only now.
+            self.set("sampler", previous, late=math.ceil((time.time() - previous) / LATE_STEP_S) * LATE_STEP_S)
 
     def _flagged_by(self, server):
         """The peers that a Sentinel or cluster node considers down."""
