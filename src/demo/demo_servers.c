@@ -91,7 +91,7 @@ bool demo_role_is_cluster(enum demo_role role)
 /* Either name in the folder that comes first, so that PATH says which where both are installed. */
 static bool find_server(char *out, size_t size)
 {
-	static const char *const NAMES[] = { "redis-server", "valkey-server" };
+	static const char *const NAMES[] = { "redis-server", "valkey-server", "redis6-server" };
 
 	return process_find(NAMES, sizeof NAMES / sizeof NAMES[0], out, size);
 }
