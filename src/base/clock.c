@@ -102,17 +102,37 @@ bool clock_parse_iso(const char *text, int64_t *wall_ms)
 	return strcmp(clock_format_iso(*wall_ms, again), text) == 0;
 }
 
+static _Thread_local bool displays_utc;
+
+void clock_display_utc(bool on)
+{
+	displays_utc = on;
+}
+
+static struct tm *display_time(const time_t *seconds, struct tm *out)
+{
+	return displays_utc ? gmtime_r(seconds, out) : localtime_r(seconds, out);
+}
+
+char *clock_format_zone(int64_t wall_ms, char out[CLOCK_ISO_BYTES])
+{
+	if (strcmp(clock_format(wall_ms, out, "%z", display_time, ""), "+0000") != 0)
+		return clock_format(wall_ms, out, " %Z", display_time, "");
+	out[0] = '\0';
+	return out;
+}
+
 char *clock_format_hms(int64_t wall_ms, char out[CLOCK_ISO_BYTES])
 {
-	return clock_format(wall_ms, out, "%H:%M:%S", localtime_r, "");
+	return clock_format(wall_ms, out, "%H:%M:%S", display_time, "");
 }
 
 char *clock_format_day_hms(int64_t wall_ms, char out[CLOCK_ISO_BYTES])
 {
-	return clock_format(wall_ms, out, "%Y-%m-%d %H:%M:%S", localtime_r, "");
+	return clock_format(wall_ms, out, "%Y-%m-%d %H:%M:%S", display_time, "");
 }
 
 char *clock_format_hms_ms(int64_t wall_ms, char out[CLOCK_ISO_BYTES])
 {
-	return clock_format(wall_ms, out, "%H:%M:%S", localtime_r, ".");
+	return clock_format(wall_ms, out, "%H:%M:%S", display_time, ".");
 }

@@ -26,5 +26,9 @@ char *clock_format_hms(int64_t wall_ms, char out[CLOCK_ISO_BYTES]);
 char *clock_format_day_hms(int64_t wall_ms, char out[CLOCK_ISO_BYTES]);
 /* "10:27:03.120" local time. */
 char *clock_format_hms_ms(int64_t wall_ms, char out[CLOCK_ISO_BYTES]);
+/* " EST", or "" in UTC. It follows a local time in an event, which logs and reports stamp in UTC. */
+char *clock_format_zone(int64_t wall_ms, char out[CLOCK_ISO_BYTES]);
+/* While on, this thread's local time is UTC: a report quotes sentences of the screen. */
+void clock_display_utc(bool on);
 
 #endif

@@ -407,7 +407,7 @@ static int64_t span_begin(const struct report *r)
 	return r->o->from_ms > oldest ? r->o->from_ms : oldest;
 }
 
-void report_write(const struct model *m, const struct report_options *o, struct buf *out)
+static void write_sections(const struct model *m, const struct report_options *o, struct buf *out)
 {
 	struct report r = { .m = m, .o = o, .d = model_deployment(m, o->deployment_id), .out = out };
 	if (r.d == NULL) {
@@ -433,6 +433,13 @@ void report_write(const struct model *m, const struct report_options *o, struct 
 	report_findings(&r);
 	actions(&r);
 	time_line(&r);
+}
+
+void report_write(const struct model *m, const struct report_options *o, struct buf *out)
+{
+	clock_display_utc(true);
+	write_sections(m, o, out);
+	clock_display_utc(false);
 }
 
 /* --- one failover alone --------------------------------------------------------------------------- */

@@ -146,7 +146,8 @@ static void acknowledge_alert(void *owner, const struct active_alert *t)
 	const struct ack_request *n = owner;
 	struct model *m = n->m;
 	struct ack *a;
-	char detail[ALERT_TEXT_BYTES + sizeof(a->by) + 40], until[ACK_UNTIL_BYTES];
+	char detail[ALERT_TEXT_BYTES + sizeof(a->by) + 40], until[ACK_UNTIL_BYTES],
+	    zone[CLOCK_ISO_BYTES];
 
 	if (!active_alert_is_real(t) || extend_ack(m, t, m->wall_ms + n->seconds * 1000))
 		return;
@@ -162,8 +163,9 @@ static void acknowledge_alert(void *owner, const struct active_alert *t)
 	snprintf(a->kind, sizeof(a->kind), "%s", alert_kind_name(t->kind));
 	text_format(a->by, sizeof(a->by), "%s", n->by);
 	add_fault(a, t->fault);
-	text_format(detail, sizeof(detail), "by %s until %s", a->by,
-		    ack_expiry_text(a, m->now_ms, until));
+	text_format(detail, sizeof(detail), "by %s until %s%s", a->by,
+		    ack_expiry_text(a, m->now_ms, until),
+		    clock_format_zone(a->until_wall_ms, zone));
 	log_ack_event(m, EVENT_ACK, a, detail);
 }
 

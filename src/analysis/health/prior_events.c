@@ -124,12 +124,13 @@ static void add_event(struct findings *f, struct prior_event p, const char *verb
 {
 	const struct group *g = model_group(f->m, p.node->group_id);
 	char detail[SENTENCE_BYTES], time[CLOCK_ISO_BYTES], text[ENDPOINT_TEXT_BYTES];
+	char zone[CLOCK_ISO_BYTES];
 	const char *addr = pool_take(f->strings, endpoint_format(&p.node->addr, text));
 	int64_t wall_ms = model_wall_ms(f->m, p.at_ms);
 
 	if (origin == FAILOVER_INFERRED)
-		text_format(detail, sizeof(detail), "%s at %s (inferred)", verb,
-			    clock_format_hms(wall_ms, time));
+		text_format(detail, sizeof(detail), "%s at %s%s (inferred)", verb,
+			    clock_format_hms(wall_ms, time), clock_format_zone(wall_ms, zone));
 	else
 		text_format(detail, sizeof(detail), "%s %s (inferred)", verb,
 			    origin == FAILOVER_INFERRED_BEFORE ? "earlier" : "later");

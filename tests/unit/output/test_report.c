@@ -93,6 +93,12 @@ static void crash(void **state)
 	write_report(&p.w, NULL, &text);
 	same_as(&text, "report-crash.md");
 	buf_free(&text);
+	/* Its times are UTC in every time zone. */
+	setenv("TZ", "IST-5:30", 1);
+	tzset();
+	write_report(&p.w, NULL, &text);
+	same_as(&text, "report-crash.md");
+	buf_free(&text);
 	world_end(&p.w);
 }
 
