@@ -1,5 +1,6 @@
 /* The copies in situations that the enumeration lacks: load, failovers, flushes and the history. */
 #include "analysis/copies/copy_text.h"
+#include "analysis/copies/overwrite.h"
 #include "analysis/plan/plan.h"
 #include "analysis/replication/lag.h"
 #include "model/history/import_copies.h"
@@ -71,6 +72,38 @@ static void servers_lost_together_under_load_are_equal(void **state)
 		assert_int_equal(order(1, 2), COPY_EQUAL);
 		assert_int_equal(order(2, 0), COPY_EQUAL);
 	}
+}
+
+static void seconds_of_missed_writes_are_not_in_flight(void **state)
+{
+	(void)state;
+	FOR_EACH_KIND(kind)
+	{
+		start(kind, PERSISTS_AOF);
+		outage_fail(&o, 1, IS_OFF);
+		write_for(4, 0);
+		outage_fail(&o, 0, IS_OFF);
+		outage_run(&o, 6);
+		assert_int_equal(order(1, 0), COPY_OLDER);
+		assert_int_equal(order(2, 0), COPY_EQUAL);
+	}
+}
+
+static void overwriting_a_server_overwrites_its_replicas(void **state)
+{
+	struct overwrite loss;
+
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_NOTHING);
+	o.servers[1].is_blocked = true;
+	write_for(4, 0);
+	o.servers[2].is_blocked = true;
+	restart(0, AS_MASTER);
+	outage_run(&o, 3);
+	loss = overwrite_node(o.w.m, outage_node(&o, 0), outage_node(&o, 1));
+	assert_ptr_equal(loss.reachable, outage_node(&o, 2));
+	loss = overwrite_node(o.w.m, outage_node(&o, 0), outage_node(&o, 2));
+	assert_int_equal(loss.loss, OVERWRITE_NONE);
 }
 
 static void a_hung_replica_with_newer_data_is_named(void **state)
@@ -347,6 +380,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(servers_lost_together_under_load_are_equal),
+	    cmocka_unit_test(seconds_of_missed_writes_are_not_in_flight),
+	    cmocka_unit_test(overwriting_a_server_overwrites_its_replicas),
 	    cmocka_unit_test(a_hung_replica_with_newer_data_is_named),
 	    cmocka_unit_test(pings_do_not_make_a_copy_older),
 	    cmocka_unit_test(lineage_survives_aof_restarts_and_failovers),

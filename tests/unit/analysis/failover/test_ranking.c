@@ -91,6 +91,26 @@ static void drain_and_dialog_avoid_the_same_replica(void **state)
 	}
 }
 
+static void the_lower_priority_wins_but_0_ranks_last(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 4; i++) {
+		enum ranking_purpose purpose = i / 2 ? RANK_FOR_RECOVERY : RANK_FOR_SWITCHOVER;
+		struct node *n, *other;
+		struct outage o;
+
+		start(&o, KIND_REPLICATION);
+		n = (struct node *)outage_node(&o, 1 + i % 2);
+		other = (struct node *)outage_node(&o, 2 - i % 2);
+		other->info.priority = 100;
+		n->info.priority = 1;
+		assert_ptr_equal(ranking_candidate(o.w.m, group(&o), purpose), n);
+		n->info.priority = 0;
+		assert_ptr_equal(ranking_candidate(o.w.m, group(&o), purpose), other);
+		world_end(&o.w);
+	}
+}
+
 static void check_order(struct outage *o, const struct outage_case *c)
 {
 	const struct node *a = c->count == 3 ? outage_node(o, 1) : NULL,
@@ -166,6 +186,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(rescue_takes_the_newest_copy_not_the_largest),
 	    cmocka_unit_test(drain_and_dialog_avoid_the_same_replica),
+	    cmocka_unit_test(the_lower_priority_wins_but_0_ranks_last),
 	    cmocka_unit_test(the_order_of_members_does_not_matter),
 	    cmocka_unit_test(verdict_warns_when_the_servers_would_promote_an_older_copy),
 	    cmocka_unit_test(labels_names_and_addresses_define_one_host),

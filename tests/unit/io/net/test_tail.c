@@ -653,6 +653,9 @@ static int64_t outrun_reader(const char *setting)
 	r.process = &process;
 	r.delay_us = 8000;
 	tail_master(&r, &p);
+	/* The load must not overrun the backlog before the reader is attached. */
+	command(p.master.port, "SET attached 1");
+	WAIT_FOR(&r, r.total > 0);
 	while (r.ends == 0 && written < 100000000) {
 		command(p.master.port,
 			"EVAL \"redis.call('set', 'k', string.rep('y', 500000))\" 0");
