@@ -8,11 +8,12 @@ LONG_LIVE_TESTS = playbooks compatibility config_files acl kubernetes failover d
 check-unit:
 	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/golden/golden $(ROUTINES_TESTS) $(UNIT_TESTS)"
 check-core:
-	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="`cd $(srcdir) && echo tests/live/core_*.sh`"
+	@$(MAKE) $(AM_MAKEFLAGS) check TEST_SUITE_LOG=core-suite.log TESTS="`cd $(srcdir) && echo tests/live/core_*.sh`"
+# The guards test starts 40 dashboards at once, which would starve the other tests; check-core runs it.
 check-live:
 	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="`cd $(srcdir) && \
 		{ printf 'tests/live/%s.sh\n' $(LONG_LIVE_TESTS); ls tests/live/*.sh; } | \
-		$(AWK) '!seen[$$0]++ && !/\/(lab|lib|rack|soak|torture)\.sh$$/ { printf "%s ", $$0 }'`"
+		$(AWK) '!seen[$$0]++ && !/\/(core_guards|lab|lib|rack|soak|torture)\.sh$$/ { printf "%s ", $$0 }'`"
 # Watching 1,000 nodes under the sanitizers takes a whole core, and the lab must inject a fault within one round trip.
 # So these two run apart from the others.
 check-large:

@@ -17,3 +17,8 @@ tests_tools_tail_LDADD = $(TIERS) $(HIREDIS_LIBS) $(OPENSSL_LIBS) $(EV_LIBS) -lm
 EXTRA_PROGRAMS += tests/tools/longrec
 tests_tools_longrec_SOURCES = tests/tools/longrec.c
 tests_tools_longrec_LDADD = $(redoubt_LDADD)
+check_PROGRAMS += tests/tools/keyboard
+tests_tools_keyboard_SOURCES = tests/tools/keyboard.c $(redoubt_SOURCES)
+nodist_tests_tools_keyboard_SOURCES = $(nodist_redoubt_SOURCES)
+tests_tools_keyboard_LDADD = $(redoubt_LDADD)
+tests_tools_keyboard_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=app_run -Wl,--wrap=config_load

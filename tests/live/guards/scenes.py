@@ -1,0 +1,207 @@
+"""Situations on real servers, in which actions are possible."""
+import os
+import socket
+
+from ways import FORMS, Operator
+from wire import Server, wait_for
+
+
+class Scene:
+    def __init__(self):
+        self.servers, self.names, self.operators = [], {}, []
+        self.found_at = 0  # the row of a menu that last led to a dialog
+        self.restage = lambda: None  # undoes an action whose commands were forwarded
+
+    def expand(self, text, **more):
+        return text.format(**self.names, **more)
+
+    def add(self, name, *lines, host="127.0.0.1"):
+        self.servers.append(Server(host, lines))
+        self.names[name] = self.servers[-1].addr
+        return self.servers[-1]
+
+    def add_group(self, *replicas):
+        first, master = len(self.servers), self.add("master")
+        for i, name in enumerate(replicas):
+            self.add(name, f"replicaof {master.words}", host=f"127.0.0.{i + 2}")
+        master.wait("INFO", "(?s)" + "state=online.*" * len(replicas))
+        master.call("SET stock 1")
+        for replica in self.servers[first:]:
+            replica.wait("GET stock", "^1$")
+        return self.servers[first:]
+
+    def add_sentinels(self, master):
+        lines = f"sentinel monitor mymaster {master.words} 2", "sentinel down-after-milliseconds mymaster 600000"
+        sentinels = [self.add("sentinel", *lines) for _ in range(3)]
+        for server in sentinels:
+            server.call("SENTINEL DEBUG info-period 500 publish-period 500")  # from 7.0 on
+        for server in sentinels:
+            server.wait("INFO", "sentinels=3")
+        return sentinels
+
+    def watch(self, settings="", claims_new_version=False, forms=FORMS, targets=()):
+        settings += "\ntargets = " + " ".join(server.addr for server in targets or self.servers)
+        for form in forms:
+            self.operators.append(Operator(form, self.names, settings, claims_new_version))
+        self.writer, *self.readers = self.operators
+        for operator in self.operators:
+            wait_for("the first poll", lambda: " up " in operator.press("7")["screen"])
+
+    def close(self):
+        for operator in self.operators:
+            operator.stop()
+            operator.recorder.listener.shutdown(socket.SHUT_RDWR)
+        for server in self.servers:
+            server.stop()
+
+
+def standalone(scene):
+    scene.add_group("replica")
+    scene.watch()
+
+
+def drained(scene):
+    standalone(scene)
+    scene.writer.recorder.forwards = True
+
+
+def rolling_restart(scene):
+    standalone(scene)
+    scene.servers[0].wait("INFO", r"uptime_in_seconds:([3-9]|\d\d)")
+    for operator in scene.operators:
+        operator.press(":roll<Enter>")
+    scene.servers[1].stop()
+    scene.servers[1].start()
+
+
+def clients(scene):
+    master, replica = scene.add_group("replica")
+    master.add_client("profiler", "MONITOR")
+    for server in (master, replica):
+        server.add_client("webshop", "GET stock")
+    scene.watch(f"endpoint = {master.addr}")
+
+
+def newest_version(scene):
+    """Few servers have HOTKEYS, so the recorder reports a version that does."""
+    scene.add_group()
+    scene.watch(claims_new_version=True)
+
+
+def endless_script(scene):
+    master = scene.add("master", "lua-time-limit 10")
+    os.setpriority(os.PRIO_PROCESS, master.process.pid, 10)
+    scene.watch()
+    master.add_client("report", 'EVAL "while true do end" 0')
+
+
+def dead_master(scene):
+    standalone(scene)
+    scene.servers[0].stop()
+
+
+def emptied_master(scene):
+    master, replica, holder = scene.add_group("replica", "holder")
+    holder.call("CONFIG SET masterauth wrong")
+    master.stop()
+    master.start()
+    replica.wait("DBSIZE", ":0")
+    master.wait("INFO", "state=online")
+    scene.watch(forms=FORMS[:1])
+
+
+def two_masters(scene, forms=FORMS):
+    old, new, other = group = scene.add_group("replica", "other")
+    scene.watch(forms=forms, targets=group)
+    new.call("REPLICAOF NO ONE")
+    other.call(f"REPLICAOF {new.words}")
+    return old, new
+
+
+def lost_writes(scene):
+    """Only one dashboard at a time reads a server's stream, so each has its own servers."""
+    pairs = [two_masters(scene, [form]) for form in FORMS]
+    for operator, (old, new) in zip(scene.operators, pairs):
+        old.call("SET order paid")
+        wait_for(f"the write is kept with {operator.form}",
+                 lambda: '"writes":1' in operator.run(["--lost-writes", "--format=json"], str)[1])
+        old.call(f"REPLICAOF {new.words}")
+
+
+def sentinels(scene):
+    scene.add_sentinels(scene.add_group("replica")[0])
+    scene.watch()
+
+
+def stale_entry(scene):
+    sentinels(scene)
+    master, replica, *watchers = scene.servers
+    replica.stop()
+    for server in watchers:
+        server.call("SENTINEL SET mymaster down-after-milliseconds 3000 quorum 4")
+    watchers[0].wait("SENTINEL REPLICAS mymaster", "s_down")
+    scene.add("replacement", f"replicaof {master.words}")
+
+
+def replica_of_itself(scene):
+    sentinels(scene)
+    scene.writer.recorder.forwards = True  # a repair keeps trying
+    scene.restage = lambda: scene.servers[1].call(f"REPLICAOF {scene.servers[1].words}")
+    scene.restage()
+
+
+def monitored_replica(scene):
+    scene.add_sentinels(scene.add_group("replica")[1])
+    scene.watch()
+
+
+def add_cluster(scene, *others):
+    """One master with all slots, and empty nodes."""
+    nodes = [scene.add(name, "cluster-enabled yes", "cluster-node-timeout 2000") for name in ("master", *others)]
+    for first in (0, 8192):
+        nodes[0].call("CLUSTER ADDSLOTS " + " ".join(map(str, range(first, first + 8192))))
+    for i, node in enumerate(nodes):
+        node.call(f"CLUSTER SET-CONFIG-EPOCH {i + 1}")
+        for other in nodes[:i]:
+            node.call(f"CLUSTER MEET {other.words}")
+    for node in nodes:
+        node.wait("CLUSTER NODES", "(?s)" + "master.*" * len(nodes))
+        node.wait("CLUSTER INFO", "cluster_state:ok")
+    return nodes
+
+
+def cluster(scene):
+    master, replica, _ = nodes = add_cluster(scene, "replica", "spare")
+    replica.call(f"CLUSTER REPLICATE {master.call('CLUSTER MYID')}")
+    master.wait("INFO", "state=online")
+    for node in nodes:
+        node.wait("CLUSTER NODES", "slave")
+    scene.watch()
+    return nodes
+
+
+def open_slot(scene):
+    master, spare = add_cluster(scene, "spare")
+    spare.call(f"CLUSTER SETSLOT 1 IMPORTING {master.call('CLUSTER MYID')}")
+    scene.watch()
+
+
+def dead_node(scene):
+    master, replica, _ = nodes = cluster(scene)
+    replica.stop()
+    master.wait("CLUSTER NODES", "slave,fail ")
+    return nodes
+
+
+def reset_node(scene):
+    replica = dead_node(scene)[1]
+    (replica.directory / "nodes.conf").unlink()
+    replica.start()
+
+
+def replaced_node(scene):
+    master, _, spare = dead_node(scene)
+    spare.call(f"CLUSTER REPLICATE {master.call('CLUSTER MYID')}")
+    for operator in scene.operators:
+        wait_for("the node is declared gone", lambda: "forget" in operator.press(
+            scene.expand("<Esc>:answer {replica} gone<Enter>"), "gone<Enter>", "<Esc><Esc>1!")["screen"])

@@ -1,0 +1,213 @@
+"""The forms of read-only mode, the ways to start an action, and what must hold for each."""
+import concurrent.futures
+import itertools
+import json
+import os
+import pathlib
+import re
+import subprocess
+import tempfile
+
+from wire import DIES_WITH_THREAD, Recorder, wait_for
+
+REDOUBT = os.environ["REDOUBT"]
+KEYBOARD = str(pathlib.Path(REDOUBT).parent / "tests/tools/keyboard")
+EXIT_REFUSED, EXIT_UNCONFIRMED = 5, 4
+# The options, the configuration file, and the lines that follow the deployment there.
+WRITABLE = ([], "redoubt.conf", "")
+READ_ONLY = {
+    "--read-only": (["--read-only"], "redoubt.conf", ""),
+    "the deployment's read-only": ([], "redoubt.conf", "read-only = yes"),
+    "the global read-only": ([], "redoubt.conf", "[ui]\nread-only = yes"),
+    "the system file's read-only": ([], "system.conf", "[ui]\nread-only = yes"),
+}
+FORMS = ["no read-only mode", *READ_ONLY]
+WRONG_ANSWERS = [lambda name: "", lambda name: "yes", lambda name: name[:-1], lambda name: name + "x"]
+
+
+def in_parallel(function, items):
+    with concurrent.futures.ThreadPoolExecutor(max(len(items), 1)) as pool:
+        return list(pool.map(function, items))
+
+
+class Operator:
+    """A user with a configuration, a running dashboard, and a recorder of all that either sends."""
+
+    def __init__(self, form, names, settings, claims_new_version):
+        options, file, lines = READ_ONLY.get(form, WRITABLE)
+        self.form, self.recorder, self.view = form, Recorder(claims_new_version), {"screen": ""}
+        self.names = dict(names)
+        home = self.home = tempfile.mkdtemp(dir=os.environ["WORK"])
+        path = pathlib.Path(home, "redoubt", file)
+        path.parent.mkdir(0o700)  # it holds the control socket too
+        path.write_text(f"[deployment shop]\nproxy = {self.recorder.uri}\n{settings}\n{lines}\n")
+        self.environment = dict(os.environ, HOME=home, XDG_CONFIG_HOME=home, XDG_RUNTIME_DIR=home,
+                                SYSTEM_CONFIG=f"{home}/redoubt/system.conf")
+        self.options = [*options, "--deployment", "shop", "--timeout", "20"]
+        self.program = KEYBOARD if file == "system.conf" else REDOUBT
+        self.start()
+
+    def start(self):
+        self.dashboard = subprocess.Popen([*DIES_WITH_THREAD, KEYBOARD, *self.options, "--no-history", "--dump=120x40"],
+                                          env=self.environment, cwd=self.home, stdin=subprocess.PIPE,
+                                          stdout=subprocess.PIPE, text=True, bufsize=1)
+        self.commands = json.loads(self.dashboard.stdout.readline())
+
+    def stop(self):
+        self.dashboard.kill()
+        self.dashboard.wait()
+
+    def press(self, *inputs):
+        """A frame is drawn after each input."""
+        for keys in inputs:
+            print(keys, file=self.dashboard.stdin)
+            self.view = json.loads(self.dashboard.stdout.readline())
+        return self.view
+
+    def run(self, arguments, answer, dashboard=None):
+        """Runs a command on a terminal, and answers its prompt. Returns the exit status and the output.
+
+        `dashboard` is the operator whose running redoubt the command talks to.
+        """
+        environment = dict(self.environment, XDG_RUNTIME_DIR=(dashboard or self).home)
+        options = self.options if dashboard is None or self.form in READ_ONLY else ["-c", "/dev/null"]
+        ours, theirs = os.openpty()
+        process = subprocess.Popen([*DIES_WITH_THREAD, "timeout", "-s", "KILL", "120", self.program, *options,
+                                    *arguments], env=environment, stdin=theirs, stdout=theirs, stderr=theirs)
+        os.close(theirs)
+        output = ""
+        try:
+            while data := os.read(ours, 1 << 16):
+                output += data.decode(errors="replace")
+                if prompt := re.search(r"Type (\S+) [^\n]*leaves: \Z", output):
+                    os.write(ours, answer(prompt[1]).encode() + b"\n")
+        except OSError:  # the terminal has no writer left
+            pass
+        os.close(ours)
+        self.view = {"screen": output}
+        return process.wait(), output
+
+    def assert_no_change(self):
+        assert not self.recorder.changes, f"with {self.form}, redoubt sent {self.recorder.changes}"
+
+    def wait_for_change(self, pattern):
+        wait_for(f"redoubt sends {pattern}", lambda: any(re.match(pattern, c, re.I) for c in self.recorder.changes))
+
+
+class Keys:
+    """Keys that open the dialog. With `rows`, they open a list in which Enter on one of the first rows does."""
+
+    def __init__(self, name, *inputs, rows=0):
+        self.name, self.inputs, self.rows = name, inputs, rows
+
+    def open(self, operator, row, scene):
+        for index in sorted(range(self.rows or 1), key=lambda i: i != scene.found_at):
+            select = f":node {scene.expand(row.node)}<Enter>" if row.node else ""
+            inputs = [scene.expand(keys, action=row.action.replace("set-", "set ")) for keys in self.inputs]
+            view = operator.press("<Esc><Esc>1" + select, *inputs, *[f"g{'j' * index}<Enter>"] * bool(self.rows))
+            if view["dialog"] == (row.dialog or row.action):
+                scene.found_at = index
+                if view["state"] == "value":
+                    operator.press(f"{row.value}<Enter>")
+                return wait_for("the dialog", lambda: operator.press("")["state"] not in ("querying", "running"))
+        return False
+
+    def is_refused(self, reader, row, scene, name):
+        is_open = self.open(reader, row, scene)
+        shown = reader.view["screen"]
+        if is_open:
+            name = reader.view["confirm"] or name
+            assert reader.press(name + "<Enter>")["state"] != "running", f"it started despite {reader.form}"
+        reader.assert_no_change()
+        return (is_open or row.dialog) and row.refusal in shown + reader.view["screen"]
+
+    def check(self, row, scene):
+        writer = scene.writer
+
+        def wait_for_prompt():
+            wait_for("the prompt", lambda: self.open(writer, row, scene) and writer.view["state"] == "confirm")
+            return writer.view["confirm"]
+
+        name = wait_for_prompt()
+        assert name, "the dialog asks for no confirmation"
+        for wrong in WRONG_ANSWERS:
+            assert writer.press(wrong(name) + "<Enter>")["state"] == "confirm", f"'{wrong(name)}' ended the prompt"
+        for reader in scene.readers:
+            wait_for(f"{reader.form} refuses", lambda: self.is_refused(reader, row, scene, name))
+            reader.press("<Esc>")
+        wait_for_prompt()
+        writer.assert_no_change()
+        writer.press(name + "<Enter>")
+        writer.wait_for_change(row.sends)
+        if row.never_ends:
+            writer.stop()
+            writer.start()
+        wait_for("the action ends", lambda: writer.press("")["state"] != "running")
+        writer.press("<Esc>")
+        scene.restage()
+
+
+class Option:
+    """A command line, with a typed confirmation and with --yes. `asks_dashboard`: a running redoubt does the work."""
+
+    def __init__(self, name, asks_dashboard=False):
+        self.name, self.asks_dashboard = name, asks_dashboard
+
+    def check(self, row, scene):
+        writer, arguments = scene.writer, self.name.format(**scene.writer.names).split()
+        pairs = [(reader, reader) for reader in scene.readers]
+        if self.asks_dashboard:
+            pairs = [pair for reader in scene.readers for pair in ((reader, writer), (writer, reader))]
+
+        def check_read_only(case):
+            (operator, dashboard), yes = case
+            status, output = operator.run(self.name.format(**dashboard.names).split() + yes, str, dashboard)
+            assert status != 0 and row.refusal in output, f"{operator.form}, {dashboard.form}: {status}, {output}"
+
+        def check_wrong(answer):
+            status, output = writer.run(arguments, answer)
+            assert status == EXIT_UNCONFIRMED, f"status {status} after a wrong answer: {output}"
+
+        in_parallel(check_read_only, list(itertools.product(pairs, ([], ["--yes"]))))
+        # A dashboard serves one such command at a time.
+        list((map if self.asks_dashboard else in_parallel)(check_wrong, WRONG_ANSWERS))
+        writer.assert_no_change()
+        for yes in ([], ["--yes"]):
+            writer.recorder.changes.clear()
+            writer.run(arguments + yes, str)
+            writer.wait_for_change(row.sends)
+            scene.restage()
+
+
+class Overwrite(Option):
+    """--yes does not confirm the loss of a better copy."""
+
+    def check(self, row, scene):
+        arguments = scene.expand(self.name).split()
+        status, output = scene.writer.run(arguments, str)
+        scene.writer.assert_no_change()
+        assert status == EXIT_REFUSED and re.search("overwrites .*--may-lose-writes", output), output
+        scene.writer.run(arguments + ["--may-lose-writes"], str)
+        scene.writer.wait_for_change(row.sends)
+
+
+class Probe:
+    """The probe writes only its own key, and has no confirmation."""
+    name = "--probe and :probe"
+
+    def check(self, row, scene):
+        def start(operator):
+            return subprocess.Popen([*DIES_WITH_THREAD, operator.program, *operator.options, "--probe", "--events"],
+                                    env=operator.environment, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+        for reader in scene.readers:
+            assert row.refusal in reader.press("<Esc>:probe on<Enter>")["screen"]
+        scene.writer.assert_no_change()
+        processes = [start(operator) for operator in scene.readers + [scene.writer]]
+        wait_for("ten writes", lambda: len(scene.writer.recorder.changes) >= 10)
+        for process in processes:
+            process.terminate()
+            process.wait()
+        scene.writer.recorder.changes.clear()
+        scene.writer.press("<Esc>:probe on<Enter>")
+        scene.writer.wait_for_change(row.sends)
