@@ -48,8 +48,8 @@ about_texts.c: docs/redoubt.1 $(COMPLETIONS) scripts/embed
 # Looked at each time, written when it changed. Where git does not answer (root in another's checkout), the last word holds.
 commit.h: FORCE
 	@commit=`$(srcdir)/scripts/commit 2>/dev/null` || test ! -f $@ || exit 0; \
-	echo "#define COMMIT \"$$commit\"" > $@.tmp; \
-	if cmp -s $@.tmp $@; then rm -f $@.tmp; else mv $@.tmp $@; fi
+	line="#define COMMIT \"$$commit\""; \
+	echo "$$line" | cmp -s - $@ || echo "$$line" > $@
 FORCE:
 src/about.$(OBJEXT): commit.h
 CLEANFILES += about_texts.c commit.h

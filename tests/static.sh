@@ -12,6 +12,7 @@ archive=$(realpath -- "${1:?usage: static.sh ARCHIVE}") || exit 64
 # shellcheck source=live/host/authorities.sh
 . "$(dirname "$0")/live/host/authorities.sh"
 need_redoubt
+PATH=$PATH:/usr/sbin:/sbin # chroot
 command -v openssl >/dev/null || skip_all "no openssl command"
 REDOUBT=$(realpath "$REDOUBT")
 
