@@ -43,9 +43,9 @@ function connect() {
   });
 }
 
-async function write(client) {
+async function write(client, first, step) {
   let waitingSince = null;
-  for (let number = 0; ; number++) {
+  for (let number = first; ; number += step) {
     waitingSince ??= Date.now();
     try {
       await client.sadd(settings.keys[number % settings.keys.length], number);
@@ -59,4 +59,6 @@ async function write(client) {
 }
 
 // ioredis resends a command after a closed connection, so the application sees only the event.
-write(connect().on('error', (error) => report('error', error)).on('close', () => report('close', '')));
+const client = connect().on('error', (error) => report('error', error)).on('close', () => report('close', ''));
+const concurrency = settings.concurrency ?? 1;
+for (let first = 0; first < concurrency; first++) write(client, first, concurrency);

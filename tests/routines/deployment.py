@@ -197,7 +197,7 @@ class Deployment:
                     "timeouts": {"socket_timeout": 2, "socket_connect_timeout": 0.3}}
         self._start_writer("redis-py", [self.options.python, TESTS / "lab/writer.py"], settings)
         self._start_writer("ioredis", ["node", TESTS / "lab/writer.js"],
-                           {**settings, "keys": self.ioredis_keys, "interval": 0.1})
+                           {**settings, "keys": self.ioredis_keys, "interval": 0.4, "concurrency": 7})
 
     def _start_writer(self, name, program, settings):
         with open(name, "w") as output:
