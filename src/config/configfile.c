@@ -482,6 +482,15 @@ static void say_bad_line(struct parsing *p, bool too_long)
 		buf_addf(&p->why, "the line is too long: at most %d bytes", LINE_BYTES_MAX - 1);
 }
 
+/* The length for inih, which needs no comment: values are read from the text itself. */
+static size_t without_long_comment(const char *s, size_t len)
+{
+	for (size_t at = 0; len > LINE_BYTES_MAX && at < LINE_BYTES_MAX; at++)
+		if ((s[at] == '#' || s[at] == ';') && (at == 0 || strchr(BLANKS, s[at - 1]) != NULL))
+			return at + 1;
+	return len;
+}
+
 static bool take_line(struct parsing *p, char *line, int size)
 {
 	if (p->left == 0 || p->error_line != 0)
@@ -490,13 +499,14 @@ static bool take_line(struct parsing *p, char *line, int size)
 	skip_indent(p);
 	const char *newline = memchr(p->text, '\n', p->left);
 	size_t len = newline != NULL ? (size_t)(newline - p->text) + 1 : p->left;
-	if (len > LINE_BYTES_MAX || (int)len >= size || memchr(p->text, '\0', len) != NULL) {
+	size_t kept = without_long_comment(p->text, len);
+	if (kept > LINE_BYTES_MAX || (int)kept >= size || memchr(p->text, '\0', len) != NULL) {
 		p->error_line = p->line;
-		say_bad_line(p, len > LINE_BYTES_MAX || (int)len >= size);
+		say_bad_line(p, kept > LINE_BYTES_MAX || (int)kept >= size);
 		return false;
 	}
-	memcpy(line, p->text, len);
-	line[len] = '\0';
+	memcpy(line, p->text, kept);
+	line[kept] = '\0';
 	convert_section(line, (size_t)size);
 	tidy_names(line);
 	find_value(p, len);

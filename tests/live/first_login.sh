@@ -15,4 +15,8 @@ check "a Sentinel as the target" once_holds "node($S).status == \"up\"" "127.0.0
 check "a data node as the target" once_holds "node($M).status == \"up\"" "127.0.0.1:$M"
 equal "the Sentinel rejected no login" "(empty array)" "$(scli "$S" --no-raw acl log)"
 equal "the data node rejected no login" "(empty array)" "$(cli "$M" --no-raw acl log)"
+
+(umask 077 && echo '"quoted"' >"$WORK/quoted")
+check "a refusal points out the quotes in a password file" \
+	grep -q "quotes and spaces" <("$REDOUBT" --once --pass-file "$WORK/quoted" "127.0.0.1:$M" 2>&1)
 finish

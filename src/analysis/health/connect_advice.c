@@ -14,8 +14,12 @@ static const char *const tls_advice[LINK_CAUSE_COUNT] = {
     [LINK_CAUSE_OWN_CERTIFICATE] = "give a valid client certificate with --cert FILE --key FILE",
 };
 
+static bool has_passwords, has_quotes;
+
 static const char *login_advice(enum role role, bool is_missing)
 {
+	if (has_quotes && !is_missing)
+		return "check user and password: quotes and spaces in a password file count";
 	if (role == ROLE_UNKNOWN)
 		return is_missing
 			   ? "use --pass-file for data nodes, and --sentinel-pass-file for "
@@ -43,7 +47,10 @@ const char *connect_advice(const struct model *m, const struct node *n)
 		   : "check the address, and --proxy if it is behind a bastion";
 }
 
-static bool has_passwords;
+void connect_advice_note_quotes(void)
+{
+	has_quotes = true;
+}
 
 void connect_advice_set_has_passwords(bool value)
 {

@@ -6,6 +6,8 @@
 
 /* Call at startup: whether this process was given passwords is no part of a model or recording. */
 void connect_advice_set_has_passwords(bool value);
+/* Call if a password file has quotes or spaces, which may not be meant as part of the password. */
+void connect_advice_note_quotes(void);
 /* Returns "" if no option is known to help. */
 const char *connect_advice(const struct model *m, const struct node *n);
 /* After a target's TLS error: the options that the next attempt may need too. Otherwise "". */

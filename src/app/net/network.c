@@ -47,6 +47,8 @@ static char *read_origin(struct network *n, const struct source *s, struct buf *
 	char *password = origin.file != NULL ? password_from_file(origin.file, &why) : mem_strdup(UNREAD_PASSWORD);
 	if (password == NULL)
 		buf_addf(err, "%spass-file: %s", s->prefix, buf_str(&why));
+	else if (origin.file != NULL && strpbrk(password, " \t\"'") != NULL)
+		connect_advice_note_quotes();
 	buf_free(&why);
 	origin.profile = n->count - 1;
 	if (origin.file != NULL)

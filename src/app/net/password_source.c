@@ -61,7 +61,8 @@ static char *first_line(const char *line, size_t len, struct buf *err)
 	if (end >= PASSWORD_MAX)
 		buf_addf(err, "is longer than %d bytes", PASSWORD_MAX - 1);
 	else if (end == 0)
-		buf_addstr(err, "is empty");
+		buf_addstr(err, newline && newline + 1 < line + len ? "starts with a blank line"
+								    : "is empty");
 	else if (memchr(line, '\0', end) != NULL)
 		buf_addstr(err, "contains a NUL byte");
 	if (err->len > 0)

@@ -212,6 +212,9 @@ static void long_line(void **state)
 	for (int i = 0; i < 100; i++)
 		buf_addstr(&text, "h:1");
 	refused(text.data, "f:2: the line is too long: repeat the key on another line");
+	buf_reset(&text);
+	buf_addf(&text, "#%0300d\n[ui] ;%0300d\nascii = yes # %0300d\ntheme = %0300d\n", 0, 0, 0, 0);
+	refused(text.data, "f:4: the line is too long: at most 197 bytes");
 	buf_free(&text);
 }
 
@@ -519,7 +522,7 @@ static void password_files(void **state)
 	(void)state;
 	reads_password(0, "", "is empty");
 	reads_password(0, "\r\n", "is empty");
-	reads_password(0, "\nsecond\n", "is empty");
+	reads_password(0, "\nsecond\n", "starts with a blank line");
 	reads_password(4095, "", NULL);
 	reads_password(4095, "\r\nsecond\n", NULL);
 	reads_password(4096, "\n", "is longer than 4095 bytes");
