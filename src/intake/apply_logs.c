@@ -231,9 +231,8 @@ static void add_sentinel_fact(struct log_replay *r, struct logged_node *self)
 		log_fact(r, IF_SYMPTOM, about, r->e,
 			 "%s replicated from another address than the Sentinels' master",
 			 about->name);
-	else if (kind == EVENT_FAILOVER_END_FOR_TIMEOUT || kind == EVENT_SCRIPT_ERROR ||
-		 kind == EVENT_SCRIPT_TIMEOUT || kind == EVENT_SENTINEL_ADDRESS_SWITCH ||
-		 kind == EVENT_DUP_SENTINEL)
+	else if (kind == EVENT_SCRIPT_ERROR || kind == EVENT_SCRIPT_TIMEOUT ||
+		 kind == EVENT_SENTINEL_ADDRESS_SWITCH || kind == EVENT_DUP_SENTINEL)
 		log_fact(r, IF_SYMPTOM, self, r->e, "%s", event_kind_info(kind)->help);
 	else if (kind == EVENT_VOTE_FOR_LEADER)
 		self->vote = r->e;
@@ -259,12 +258,19 @@ static void apply_start(struct log_replay *r, struct logged_node *self)
 		detail = o->exit->kind == LOG_SHUTDOWN || o->exit->kind == LOG_EXITED
 			     ? "after a shutdown"
 			     : "after a crash";
+		/* Equal sentences are folded, so a rolling restart has one cause. */
+		if (o->exit->kind == LOG_EXITED && o->exit->role >= ROLE_REPLICA)
+			log_fact_replace(r,
+					 log_fact(r, IF_REQUEST, self, o->exit,
+						  "a %s was shut down",
+						  w->is_sentinel ? "Sentinel" : "replica"),
+					 &self->exit_fact);
 		self->stopped = self->stopped ? self->stopped : o->exit;
 		o->exit = NULL;
 	} else if (self->last) {
-		struct incident_fact *fact = log_fact(
-		    r, fault_of(self), self, r->e,
-		    "%s was likely killed or lost power: it logged no shutdown", self->name);
+		struct incident_fact *fact =
+		    log_fact(r, fault_of(self), self, r->e,
+			     "not known why %s stopped: no shutdown is logged", self->name);
 
 		detail = "no shutdown was logged";
 		o->restart = r->e;
@@ -313,13 +319,13 @@ static void cancel_shutdown(struct log_replay *r, struct logged_node *self)
 static void apply_warning(struct log_replay *r, struct logged_node *self)
 {
 	static const enum fact_kind kinds[] = {
-	    [IMPLIES_NONE] = IF_FAULT,      [IMPLIES_CONTEXT] = IF_CONTEXT,
-	    [IMPLIES_STALL] = IF_FAULT,     [IMPLIES_NO_SAVE] = IF_FAULT,
-	    [IMPLIES_NO_LINK] = IF_SYMPTOM, [IMPLIES_NO_SYNC] = IF_FAULT,
-	    [IMPLIES_EXIT] = IF_FAULT,      [IMPLIES_LOSS] = IF_MAYBE_LOSS};
+	    [IMPLIES_NONE] = IF_FAULT,     [IMPLIES_CONTEXT] = IF_CONTEXT,
+	    [IMPLIES_NO_SAVE] = IF_FAULT,  [IMPLIES_NO_LINK] = IF_SYMPTOM,
+	    [IMPLIES_NO_SYNC] = IF_FAULT,  [IMPLIES_EXIT] = IF_FAULT,
+	    [IMPLIES_LOSS] = IF_MAYBE_LOSS};
 	const struct log_entry *e = r->e;
 	enum warning_effect effect = log_warning_effect(e->warning);
-	bool is_host = r->logs->writers[e->writer].is_host;
+	bool is_host = r->logs->writers[e->writer].is_host || e->is_failed_start;
 	char text[SENTENCE_BYTES];
 	const struct incident_fact *fact;
 
@@ -345,10 +351,6 @@ static void apply_warning(struct log_replay *r, struct logged_node *self)
 	}
 	fact = log_fact(r, kinds[effect], self, e, "%s%s %s", is_host ? "a server process on " : "",
 			effect == IMPLIES_CONTEXT ? "a server" : self->name, text);
-	if (effect == IMPLIES_STALL) {
-		self->stall = e;
-		self->stall_fact = r->logs->facts.count;
-	}
 	if (effect != IMPLIES_CONTEXT && e->at_ms - self->warned_ms[e->warning] > INCIDENT_GAP_MS)
 		log_event(r, EVENT_PROBLEM, r->self, fact->text);
 	self->warned_ms[e->warning] = fact->to_ms;
@@ -374,11 +376,6 @@ static void log_resync(struct log_replay *r, const struct node *replica, const s
 	    r->m, replica,
 	    (struct event_args){
 		.kind = EVENT_RESYNC, .detail = detail, .by = r->self, .use_severity = is_first});
-	if (!is_first && r->e->kind == LOG_SERVES_FULL && r->e->id && !n->has_restarted &&
-	    !r->nodes[r->self->id].has_restarted)
-		log_fact(
-		    r, IF_CONTEXT, n, r->e,
-		    "a replica had another replication id than its master, as after a restart");
 	log_fact(r, is_first ? IF_START : IF_RESYNC, n, r->e, "%s started a full resync", n->name);
 }
 
@@ -456,16 +453,18 @@ static void apply_too_stale(struct log_replay *r, struct logged_node *self)
 	log_fact(r, IF_FAULT, self, r->e, "%s", detail)->repeats = 0;
 }
 
-/* The command is routine for a new server, and for a replaced master. */
+/* The command is routine for a new server, and for a replaced master and its replicas. */
 static void apply_replicaof(struct log_replay *r, struct logged_node *self)
 {
 	const struct log_entry *e = r->e;
-	const char *master = r->about ? r->nodes[r->about->id].name : "another server";
+	const struct logged_node *to = &r->nodes[r->about ? r->about->id : 0];
+	const char *master = r->about ? to->name : "another server";
 	bool was_in_use = !self->start || e->at_ms - self->start->at_ms > INCIDENT_GAP_MS ||
 			  self->data.synced ||
 			  (self->served_ms != 0 && e->at_ms - self->served_ms > RETRY_MS);
 
-	self->data.is_diverted = log_is_manual(e) && was_in_use && !self->replacement;
+	self->data.is_diverted = log_is_manual(e) && was_in_use && !self->replacement &&
+				 !(to->is_master && to->origin_id != 0 && !self->data.was_master);
 	if (log_is_manual(e))
 		log_fact(r, self->data.is_diverted ? IF_REQUEST : IF_OPERATOR, self, e,
 			 "a client%s made %s a replica of %s",
@@ -489,7 +488,7 @@ static void apply_new_link(struct log_replay *r, struct logged_node *self)
 	node_say_role(r->m, r->self, WHAT_ELSE);
 	log_fact(r, IF_REPOINT, self, e, "%s became a replica", self->name)->repeats = 0;
 	self->demotion = e;
-	log_data_demotion(r, self);
+	self->data.was_master = true;
 }
 
 static void log_own_events(struct log_replay *r, struct logged_node *self)
@@ -577,7 +576,7 @@ static void apply_entry(struct log_replay *r)
 	r->writer_nodes[r->e - r->logs->entries] = r->self->id;
 	if (r->e->warning != WARN_NONE)
 		apply_warning(r, &r->nodes[r->self->id]);
-	if (!r->logs->writers[r->e->writer].is_host) {
+	if (!r->logs->writers[r->e->writer].is_host && !r->e->is_failed_start) {
 		log_own_events(r, &r->nodes[r->self->id]);
 		log_data_apply(r);
 		log_outages_apply(r);

@@ -32,7 +32,7 @@ struct logged_node {
 	const char *name;
 	struct logged_outage outage;
 	struct logged_data data;
-	const struct log_entry *last, *request, *start, *vote, *stall, *failed_save,
+	const struct log_entry *last, *request, *start, *vote, *failed_save,
 	    *cluster_down;                   /* its own lines */
 	const struct log_entry *stopped;     /* its first exit, until it is ready again */
 	const struct log_entry *replacement; /* the promotion that replaced it as master */
@@ -43,10 +43,11 @@ struct logged_node {
 	int64_t pfail_ms, warned_ms[WARN_COUNT];
 	int64_t resync_ms, served_ms; /* its last full resync, as replica and as master */
 	uint64_t pfail_seq, fail_seq; /* events */
-	size_t cause_fact, down_fact, stall_fact, exit_fact, kept_fact, state_fact;
-	uint32_t origin_id;  /* the first master in its chain of promotions; 0: none */
-	uint32_t named_id;   /* the master in this Sentinel's last event */
-	bool ends_as_master; /* by its state, even if it was replaced */
+	size_t cause_fact, down_fact, exit_fact, kept_fact, state_fact;
+	uint32_t origin_id;    /* the first master in its chain of promotions; 0: none */
+	size_t cluster_outage; /* the last one that has counted this node */
+	uint32_t named_id;     /* the master in this Sentinel's last event */
+	bool ends_as_master;   /* by its state, even if it was replaced */
 	enum fact_kind state;
 	bool is_unnamed; /* without an address */
 	bool is_listed;  /* a master or a Sentinel has logged its sync */
@@ -65,8 +66,10 @@ struct log_replay {
 	struct deployment *deployments[KIND_REPLICATION + 1];
 	enum deployment_kind default_kind;
 	int64_t cluster_down_ms; /* of the last such event; 0: it is over */
-	size_t cluster_fact;
-	unsigned cluster_views; /* the nodes that share that fact */
+	struct {
+		int64_t to_ms;
+		bool is_open;
+	} cluster_views[LOG_ENTRIES_MAX]; /* by first entry */
 	uint32_t promoted_id;
 	uint32_t writer_nodes[LOG_ENTRIES_MAX];      /* by entry */
 	struct logged_node nodes[LOG_NODES_MAX + 1]; /* by node id */
@@ -89,7 +92,6 @@ void log_outages_finish(struct log_replay *r);
 
 /* --- log_data.c --- */
 void log_data_apply(struct log_replay *r);
-void log_data_demotion(struct log_replay *r, struct logged_node *n);
 
 /* --- log_failovers.c --- */
 /* Call before and after a Sentinel's event is applied as a message. */

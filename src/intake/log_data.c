@@ -1,14 +1,9 @@
-/* Finds what restarts and resyncs did to the data. A loss needs proof that data existed: a count of
- * keys, or more replication stream than pings and Sentinel messages can explain. */
+/* Finds what restarts and resyncs did to the data. Only a count of keys proves a loss: any amount
+ * of replication stream can consist of pings and Sentinel messages. */
 #include "intake/apply_logs_private.h"
 
 #include "base/text.h"
 #include "base/units.h"
-
-#define SENTINEL_BYTES_PER_S 1000 /* an upper limit for the hello messages of a few Sentinels */
-#define IDLE_BYTES_PER_S     14   /* one ping */
-#define UNNOTICED_S          30   /* the default down-after */
-#define TWO_MASTERS_MS       1000
 
 /* True after a crash, or if the snapshot is older than the shutdown, as after SHUTDOWN NOSAVE. */
 static bool missed_final_save(const struct logged_node *n)
@@ -54,24 +49,16 @@ static void note_ready(struct log_replay *r, struct logged_node *n)
 static void note_divergence(struct log_replay *r, struct logged_node *replica,
 			    const struct logged_node *master)
 {
-	bool has_sentinels = r->default_kind != KIND_CLUSTER;
 	int64_t bytes = r->e->number - r->e->quorum;
-	const struct log_entry *since =
-	    replica->replacement ? replica->replacement : master->data.ready;
-	int64_t seconds =
-	    UNNOTICED_S + (since ? (r->e->at_ms - since->at_ms) / 1000 : INCIDENT_GAP_MS / 1000) +
-	    (master->data.age && !replica->replacement ? master->data.age->number : 0);
-	bool has_writes =
-	    bytes / (has_sentinels ? SENTINEL_BYTES_PER_S : IDLE_BYTES_PER_S) > seconds;
 	char size[UNITS_BYTES];
 
 	if (bytes <= 0 || replica->data.is_reported)
 		return;
 	replica->data.is_reported = true;
-	log_fact(r, has_writes ? IF_LOSS : IF_MAYBE_LOSS, replica, r->e,
-		 "%s had about %s of %s that %s lacked, which a full resync discards",
-		 replica->name, units_bytes(bytes, size),
-		 has_writes ? "writes" : "writes or heartbeats", master->name);
+	log_fact(
+	    r, IF_MAYBE_LOSS, replica, r->e,
+	    "%s had about %s of writes or heartbeats that %s lacked, which a full resync discards",
+	    replica->name, units_bytes(bytes, size), master->name);
 }
 
 /* A replica that asks for another replication id had data from before the master's start. */
@@ -101,8 +88,10 @@ static void note_overwrite(struct log_replay *r, struct logged_node *n, struct l
 	bool had_keys = before && before->number > 0,
 	     had_stream = d->request && d->request->number > 1;
 	bool is_other = !d->request || d->request->id != d->full->id;
-	bool is_reset = ready && master->data.is_empty && (master->has_restarted || had_stream) &&
-			(!d->synced || d->synced < ready);
+	bool is_reset =
+	    ready && master->data.is_empty &&
+	    (master->has_restarted || (had_stream && r->default_kind != KIND_CLUSTER)) &&
+	    (!d->synced || d->synced < ready);
 	const char *source = master ? master->name : "its master";
 
 	if (!had_keys &&
@@ -132,7 +121,7 @@ static void note_overwrite(struct log_replay *r, struct logged_node *n, struct l
 	} else if (had_stream && d->full->id && d->full->number < d->request->number) {
 		log_fact(r, IF_MAYBE_LOSS, n, d->full,
 			 "%s replaced its data from %s, which had another replication id and a "
-			 "lower offset, as after a restart",
+			 "lower offset",
 			 n->name, source);
 	}
 }
@@ -184,24 +173,6 @@ static void note_promotion(struct log_replay *r, const struct logged_node *n)
 			 "replicate",
 			 n->name, units_duration(r->e->at_ms - d->lost->at_ms, length))
 		    ->to_ms = r->e->at_ms;
-}
-
-void log_data_demotion(struct log_replay *r, struct logged_node *n)
-{
-	const struct log_entry *from =
-	    n->replacement && n->start > n->replacement ? n->start : n->replacement;
-	const struct log_writer *w = &r->logs->writers[r->e->writer];
-	int64_t from_ms =
-	    w->first_ms + w->shift_ms; /* before its log begins, it may have been down */
-	char length[UNITS_BYTES];
-
-	n->data.was_master = true;
-	if (from && from->at_ms > from_ms)
-		from_ms = from->at_ms;
-	/* A cluster's master stops accepting writes when it loses the majority. */
-	if (from && r->default_kind != KIND_CLUSTER && r->e->at_ms - from_ms >= TWO_MASTERS_MS)
-		log_fact(r, IF_TWO_MASTERS, n, r->e, "two masters for %s, until %s was demoted",
-			 units_duration(r->e->at_ms - from_ms, length), n->name);
 }
 
 void log_data_apply(struct log_replay *r)

@@ -5,7 +5,7 @@
  */
 #include "intake/apply_logs_private.h"
 
-#include <stdlib.h>
+#include <sys/param.h>
 
 #include "base/text.h"
 #include "base/units.h"
@@ -89,11 +89,6 @@ static void add_cause(struct log_replay *r, struct logged_node *n, const struct 
 		log_fact(r, IF_MASTER_FAULT, n, n->outage.refused,
 			 "%s refused connections: not running, or blocked", n->name)
 		    ->repeats = 0;
-	} else if (n->stall && from->at_ms - n->stall->at_ms - n->stall->span_ms < DETECTION_MS) {
-		log_fact(r, IF_MASTER_FAULT, n, n->stall, "%s likely stalled: it %s", n->name,
-			 log_warning_text(n->stall->warning));
-		log_fact_withdraw(r, &n->stall_fact);
-		return;
 	} else if (n->outage.odown || (n->outage.sdown && n->outage.sdown->kind != LOG_PFAIL)) {
 		log_fact(r, IF_MASTER_FAULT, n, from, "not known why %s was reported down", n->name)
 		    ->repeats = 0;
@@ -155,11 +150,7 @@ static void end_outage(struct log_replay *r, struct logged_node *n, int64_t to_m
 	}
 	/* Clients on its side of a partition may still have reached it. */
 	if (!is_dead && is_agreed) {
-		text_format(what, sizeof(what), "master %s was down or unreachable from %s",
-			    n->name,
-			    o->odown && o->odown->kind == LOG_SENTINEL_EVENT ? "Sentinels"
-			    : o->odown                                       ? "other nodes"
-									     : "another server");
+		text_format(what, sizeof(what), "master %s was down or unreachable", n->name);
 		add_outage(r, IF_UNREACHABLE, n, sign, to_ms, how == NOT_LOGGED, what);
 		return;
 	}
@@ -238,7 +229,12 @@ static void note_missed_beginning(struct log_replay *r, struct logged_node *n)
 
 static void note_up(struct log_replay *r, struct logged_node *n)
 {
-	if (n->outage.exit && r->e->at_ms - n->outage.exit->at_ms < RECONNECT_MS)
+	const struct log_entry *end = n->outage.exit ? n->outage.exit : n->stopped;
+	const struct log_writer *w = end ? &r->logs->writers[end->writer] : NULL;
+
+	/* If its own log continues, that dates its return. */
+	if (end &&
+	    (r->e->at_ms - end->at_ms < RECONNECT_MS || w->last_ms + w->shift_ms > r->e->at_ms))
 		return;
 	/* A master that returns without its slots was replaced, at an unknown time. */
 	if (r->e->kind == LOG_FAIL_OVER && r->e->number == 0 && n->outage.odown) {
@@ -288,7 +284,8 @@ static void note_down(struct log_replay *r, struct logged_node *n, const struct 
 		drop_if_older(r, n, &o->refused, TOGETHER_MS);
 		drop_if_older(r, n, &o->retry, TOGETHER_MS);
 	} else if (!o->odown && (sign == &o->sdown || sign == &o->odown)) {
-		drop_if_older(r, n, &o->sdown, sign == &o->sdown ? TOGETHER_MS : DETECTION_MS);
+		drop_if_older(r, n, &o->sdown,
+			      sign == &o->sdown ? TOGETHER_MS + LOG_SKEW_MS : DETECTION_MS);
 		drop_if_older(r, n, &o->retry, DETECTION_MS);
 		if (!o->refused)
 			drop_if_older(r, n, &o->lost, DETECTION_MS);
@@ -307,6 +304,13 @@ static void note_report(struct log_replay *r, struct logged_node *n, bool is_agr
 	note_down(r, n, is_agreed ? &n->outage.odown : &n->outage.sdown);
 	if (r->e->kind == LOG_PFAIL || n->outage.exit)
 		return;
+	/* A takeover can restore the majority that then confirms the failure. */
+	if (is_agreed && !n->is_master && n->replacement && n->replacement->kind == LOG_TAKEOVER &&
+	    r->e->at_ms - n->replacement->at_ms <= TOGETHER_MS) {
+		n->is_master = true;
+		end_outage(r, n, n->replacement->at_ms, BY_PROMOTION);
+		n->is_master = false;
+	}
 	if (r->e->about == ROLE_SENTINEL && self != n && self->outage.sdown &&
 	    writer_of(r, self->outage.sdown) == n &&
 	    r->e->at_ms - self->outage.sdown->at_ms <= TOGETHER_MS)
@@ -476,51 +480,55 @@ static void read_link(struct log_replay *r, struct logged_node *self, struct log
 
 /* --- a node's own lines ----------------------------------------------------------------------- */
 
-/* Each node has its own cluster state. Those that agree in time become one outage. */
 static void end_cluster_down(struct log_replay *r, struct logged_node *n, int64_t to_ms,
 			     bool is_open)
 {
-	const struct log_entry *from = n->cluster_down;
-	const struct incident_fact *last =
-	    r->cluster_fact != 0 ? &r->logs->facts.items[r->cluster_fact - 1] : NULL;
+	if (!n->cluster_down)
+		return;
+	r->cluster_views[n->cluster_down - r->logs->entries].to_ms = to_ms;
+	r->cluster_views[n->cluster_down - r->logs->entries].is_open = is_open;
+	n->cluster_down = NULL;
+}
+
+/* Each node has its own cluster state. Views that overlap become one outage. Its length is that of the longest view, which one clock has measured. */
+static void add_cluster_outage(struct log_replay *r, size_t first)
+{
+	const struct log_entry *e = r->logs->entries;
+	bool is_open = r->cluster_views[first].is_open;
+	int64_t to_ms = e[first].at_ms, longest_ms = 0;
+	size_t nodes = 0, longest = first;
 	char what[SENTENCE_BYTES];
 
-	if (!from)
-		return;
-	n->cluster_down = NULL;
-	if (last && last->node_id != n->id && last->is_open == is_open &&
-	    llabs(last->from_ms - from->at_ms) <= TOGETHER_MS &&
-	    (is_open || llabs(last->to_ms - to_ms) <= TOGETHER_MS)) {
-		to_ms = last->to_ms < to_ms ? last->to_ms : to_ms;
-		log_fact_withdraw(r, &r->cluster_fact);
-		text_format(what, sizeof(what), "cluster down on %u nodes", ++r->cluster_views);
-	} else {
-		r->cluster_views = 1;
-		text_format(what, sizeof(what), "cluster down on %s", n->name);
+	for (size_t i = first;
+	     i < r->logs->count &&
+	     e[i].at_ms <= (is_open ? e[first].at_ms + DETECTION_MS : to_ms + TOGETHER_MS);
+	     i++) {
+		int64_t end_ms = r->cluster_views[i].to_ms;
+
+		if (end_ms == 0 || r->cluster_views[i].is_open != is_open)
+			continue;
+		r->cluster_views[i].to_ms = 0;
+		nodes += writer_of(r, e + i)->cluster_outage != first + 1;
+		writer_of(r, e + i)->cluster_outage = first + 1;
+		longest = end_ms - e[i].at_ms > longest_ms ? i : longest;
+		longest_ms = MAX(longest_ms, end_ms - e[i].at_ms);
+		to_ms = MAX(to_ms, end_ms);
 	}
-	add_outage(r, IF_CLUSTER_DOWN, n, from, to_ms, is_open, what);
-	r->cluster_fact = r->logs->facts.count;
+	e += longest;
+	if (nodes == 1)
+		text_format(what, sizeof(what), "cluster down on %s", writer_of(r, e)->name);
+	else
+		text_format(what, sizeof(what), "cluster down on %zu nodes%s", nodes,
+			    longest_ms > 0 ? ", on one" : "");
+	add_outage(r, IF_CLUSTER_DOWN, writer_of(r, e), e, e->at_ms + longest_ms, is_open, what);
+	r->logs->facts.items[r->logs->facts.count - 1].from_ms = r->logs->entries[first].at_ms;
+	r->logs->facts.items[r->logs->facts.count - 1].to_ms = to_ms;
 }
 
 static void end_own_outages(struct log_replay *r, struct logged_node *n)
 {
 	end_refusal(r, n, n->last_ms, true);
 	end_cluster_down(r, n, n->last_ms, true);
-}
-
-/* Needs a log that begins before the failure. */
-static void note_survival(struct log_replay *r, struct logged_node *n)
-{
-	const struct log_writer *w = &r->logs->writers[r->e->writer];
-
-	if (w->first_ms + w->shift_ms >= r->logs->facts.items[n->cause_fact - 1].from_ms)
-		return;
-	log_fact_replace(
-	    r,
-	    log_fact(r, IF_MASTER_FAULT, n, r->e,
-		     "%s likely kept running: it stalled, was cut off, or answered with errors",
-		     n->name),
-	    &n->cause_fact);
 }
 
 static void note_ready(struct log_replay *r, struct logged_node *n)
@@ -566,13 +574,10 @@ static bool proves_master(const struct log_replay *r, const struct logged_node *
 	if (e->role != ROLE_MASTER || e->kind == LOG_OWN_REPLID || e->kind == LOG_PROMOTED)
 		return false;
 	if (!r->logs->writers[e->writer].is_cluster)
-		return e->warning != WARN_LISTEN && e->warning != WARN_PORT &&
-		       e->warning != WARN_TLS && e->warning != WARN_MODULE &&
-		       e->warning != WARN_AOF_OPEN && e->warning != WARN_NODES_LOCKED &&
-		       e->warning != WARN_NODES_FILE;
+		return !log_prevents_start(e);
 	if (e->kind == LOG_SHUTDOWN || e->kind == LOG_CRASHED ||
 	    log_warning_effect(e->warning) == IMPLIES_NO_SAVE)
-		return !n->is_loading;
+		return !n->is_loading && !n->synced; /* CLUSTER RESET leaves no slots */
 	return e->kind == LOG_VOTE || e->kind == LOG_REPLICA_ASKS;
 }
 
@@ -637,7 +642,7 @@ static void read_own(struct log_replay *r, struct logged_node *n)
 			set_state(r, n, IF_STATE, "", NULL);
 	}
 	if (n->cause_fact != 0 && e->kind >= LOG_CONNECTING)
-		note_survival(r, n);
+		n->cause_fact = 0; /* a later restart does not explain that outage */
 	if (e->role == ROLE_REPLICA && e->kind != LOG_ELECTED && e->kind != LOG_TAKEOVER &&
 	    e->kind != LOG_MASTER_LOST && n->is_master) {
 		end_outage(r, n, e->at_ms, BY_RETURN);
@@ -726,4 +731,7 @@ void log_outages_finish(struct log_replay *r)
 		if (n->ends_as_master)
 			review_master(r, n);
 	}
+	for (size_t i = 0; i < r->logs->count; i++)
+		if (r->cluster_views[i].to_ms != 0)
+			add_cluster_outage(r, i);
 }

@@ -16,6 +16,7 @@
 
 #define TEXT_INCIDENTS 3
 #define TEXT_EVENTS    12
+#define TEXT_FILES     3
 #define TIME_COLUMNS   14
 
 static void report_sources(struct report *r, const struct server_logs *logs)
@@ -75,11 +76,17 @@ static void add_first_start(const struct server_logs *logs, struct buf *out)
 			 clock_format_iso(start->at_ms, at));
 }
 
-static void add_caveats(const struct model *m, const struct server_logs *logs, struct buf *out)
+static void add_caveats(const struct model *m, const struct server_logs *logs, size_t files,
+			struct buf *out)
 {
 	size_t unaligned = server_logs_unaligned(logs);
 
-	buf_addstr(out, "Times are UTC.");
+	for (size_t i = 0; i < logs->skipped.count && i < files; i++)
+		buf_addf(out, "%s %s", i == 0 ? "Skipped or doubtful:" : ",",
+			 logs->skipped.argv[i]);
+	if (logs->skipped.count > files)
+		buf_addf(out, " +%zu more", logs->skipped.count - files);
+	buf_addf(out, "%sTimes are UTC.", logs->skipped.count > 0 ? ". " : "");
 	if (!logs->has_zone)
 		buf_addstr(out, " The logs have no time zone, so this machine's (TZ) is assumed.");
 	if (logs->lacks_year)
@@ -90,6 +97,9 @@ static void add_caveats(const struct model *m, const struct server_logs *logs, s
 		    out,
 		    " The clock of %zu server%s could not be aligned, and may be in another zone.",
 		    unaligned, unaligned == 1 ? "" : "s");
+	if (logs->skew_ms > 0)
+		buf_addf(out, " Lines that preceded their cause are moved by up to %lld ms.",
+			 (long long)logs->skew_ms);
 	add_first_start(logs, out);
 	if (logs->set_count > 1)
 		buf_addf(out,
@@ -107,20 +117,19 @@ void report_log_caveats(struct report *r)
 {
 	struct buf text = BUF_INIT;
 
-	add_caveats(r->m, r->o->logs, &text);
+	add_caveats(r->m, r->o->logs, SIZE_MAX, &text);
 	buf_addch(r->out, '\n');
 	report_text(r, text.data);
 	buf_addch(r->out, '\n');
 	buf_free(&text);
 }
 
-static struct report_options options_of(const struct model *m, const struct server_logs *logs)
+static struct report_options options_of(const struct server_logs *logs)
 {
-	int64_t end_ms = model_now_ms(m) > logs->since_ms ? model_now_ms(m) : logs->since_ms;
+	int64_t first_ms, end_ms;
 
-	for (size_t i = 0; i < logs->count; i++)
-		if (logs->entries[i].at_ms + logs->entries[i].span_ms > end_ms)
-			end_ms = logs->entries[i].at_ms + logs->entries[i].span_ms;
+	if (!server_logs_span(logs, &first_ms, &end_ms))
+		end_ms = logs->since_ms;
 	return (struct report_options){.from_ms = logs->since_ms,
 				       .now_ms = end_ms,
 				       .wall_ms = end_ms,
@@ -153,7 +162,7 @@ static void add_short_timeline(struct report *r, const struct incident *in, int 
 void output_logs_text(const struct model *m, const struct server_logs *logs, int columns,
 		      struct buf *out)
 {
-	const struct report_options o = options_of(m, logs);
+	const struct report_options o = options_of(logs);
 	struct report r = {.m = m, .o = &o, .out = out};
 	struct buf notes = BUF_INIT;
 	size_t total = 0;
@@ -173,7 +182,7 @@ void output_logs_text(const struct model *m, const struct server_logs *logs, int
 	}
 	if (total == 0)
 		report_wrap(out, "", 0, REPORT_NOTHING_LOGGED, columns);
-	add_caveats(m, logs, &notes);
+	add_caveats(m, logs, TEXT_FILES, &notes);
 	buf_addstr(&notes,
 		   total > 1 ? " --since and --until (local time) select an incident." : "");
 	buf_addstr(&notes, " For the full report, redirect the output to a file or a pager.");
@@ -183,12 +192,14 @@ void output_logs_text(const struct model *m, const struct server_logs *logs, int
 
 void output_logs_report(const struct model *m, const struct server_logs *logs, struct buf *out)
 {
-	struct report_options o = options_of(m, logs);
-	struct report r = {.out = out};
+	struct report_options o = options_of(logs);
+	struct report r = {.m = m, .o = &o, .out = out};
 	const struct deployment *d;
 
-	if (model_deployment_count(m) == 0)
+	if (model_deployment_count(m) == 0) {
 		buf_addstr(out, "# Incident report\n\n" REPORT_NOTHING_LOGGED "\n");
+		report_log_caveats(&r);
+	}
 	for (size_t i = 0; (d = model_next_deployment(m, &i));) {
 		buf_addstr(out, o.deployment_id != 0 ? "\n" : "");
 		o.deployment_id = d->id;
@@ -252,7 +263,7 @@ static json_t *failovers_in_period(const struct report *r)
 
 static json_t *deployments_json(const struct model *m, const struct server_logs *logs)
 {
-	const struct report_options o = options_of(m, logs);
+	const struct report_options o = options_of(logs);
 	struct report r = {.m = m, .o = &o, .from_ms = o.from_ms};
 	json_t *list = json_array();
 
@@ -276,8 +287,13 @@ static void add_member(const char *name, json_t *value, struct buf *out)
 /* The events are written one by one, because a tree of all would need too much memory. */
 void output_logs_json(const struct model *m, const struct server_logs *logs, struct buf *out)
 {
+	json_t *skipped = json_array();
+
+	for (size_t i = 0; i < logs->skipped.count; i++)
+		json_array_append_new(skipped, value_string(logs->skipped.argv[i]));
 	buf_addstr(out, "{\n");
 	add_member("files", sources_json(logs), out);
+	add_member("skipped_files", skipped, out);
 	add_member("servers", servers_json(logs), out);
 	add_member("time_zone_assumed", json_boolean(!logs->has_zone), out);
 	add_member("dropped_lines", json_integer((json_int_t)logs->dropped), out);

@@ -403,7 +403,7 @@ static int64_t span_begin(const struct report *r)
 			oldest = failover_begin_ms(f);
 	}
 	if (r->o->logs != NULL)
-		oldest = r->o->logs->entries[0].at_ms;
+		server_logs_span(r->o->logs, &oldest, &(int64_t){ 0 });
 	return r->o->from_ms > oldest ? r->o->from_ms : oldest;
 }
 

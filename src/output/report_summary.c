@@ -8,8 +8,9 @@
 #include "output/report_private.h"
 
 #define MARKDOWN_INCIDENTS 20
-#define MARKDOWN_FACTS     12 /* of one aspect */
-#define TEXT_LINES         18 /* for the facts of one incident */
+#define MARKDOWN_FACTS     60 /* of one aspect, in the details */
+#define MARKDOWN_COLUMNS   76 /* its labels are longer */
+#define ROW_LINES          2
 #define LABEL_COLUMNS      9
 #define DATE_BYTES         10
 
@@ -63,25 +64,26 @@ static void add_time(const struct report *r, int64_t ms, const int64_t *day_ms, 
 	buf_addf(out, "%.8s", time + DATE_BYTES + 1);
 }
 
-static void add_period(const struct report *r, const struct incident *in)
+static void add_period(const struct report *r, const struct incident *in, const char *before,
+		       const char *after)
 {
+	buf_addstr(r->out, before);
 	add_time(r, in->from_ms, NULL, r->out);
 	if (in->to_ms / 1000 != in->from_ms / 1000) {
 		buf_addstr(r->out, " to ");
 		add_time(r, in->to_ms, &in->from_ms, r->out);
 	}
-	buf_addstr(r->out, " UTC");
+	buf_addf(r->out, " UTC%s", after);
 }
 
-static const char *describe(const struct report *r, const struct incident *in,
-			    const struct incident_fact *f, struct buf *out)
+static void describe(const struct report *r, const struct incident *in,
+		     const struct incident_fact *f, bool with_evidence, struct buf *out)
 {
-	buf_reset(out);
 	buf_addstr(out, f->text);
 	if (f->repeats > 0 && f->kind < IF_MASTER)
 		buf_addf(out, ", %u times", f->repeats + 1);
-	if (!f->evidence[0])
-		return buf_str(out);
+	if (!with_evidence || !f->evidence[0])
+		return;
 	buf_addstr(out, " (");
 	add_time(r, f->from_ms, &in->from_ms, out);
 	if (f->kind <= IF_SUSPECTED && !f->is_open && f->to_ms / 1000 != f->from_ms / 1000) {
@@ -89,72 +91,7 @@ static const char *describe(const struct report *r, const struct incident *in,
 		add_time(r, f->to_ms, &in->from_ms, out);
 	}
 	buf_addf(out, ", %s)", f->evidence + (r->o->logs ? r->o->logs->directory_len : 0));
-	return buf_str(out);
 }
-
-/* --- Markdown --------------------------------------------------------------------------------- */
-
-/* Only observed outages have exact lengths, and never overlap. */
-static void add_total(struct report *r, const struct incident_fact *facts, size_t count)
-{
-	char length[UNITS_BYTES];
-	int64_t ms = 0;
-	size_t outages = 0;
-
-	for (; outages < count && facts[outages].kind <= IF_REFUSED; outages++)
-		ms += facts[outages].to_ms - facts[outages].from_ms;
-	if (outages > 1 && !r->o->logs)
-		buf_addf(r->out, "%zu outages, %s in all: ", outages, units_duration(ms, length));
-}
-
-static void add_markdown(struct report *r, const struct incidents *all, const struct incident *in)
-{
-	struct buf text = BUF_INIT;
-
-	buf_addstr(r->out, "\n### ");
-	add_period(r, in);
-	buf_addstr(r->out, "\n\n");
-	for (enum aspect a = 0; a < ASPECT_COUNT; a++) {
-		size_t count;
-		const struct incident_fact *facts = facts_of(all, in, a, &count);
-
-		buf_addf(r->out, "- **%s:** %s", aspects[a].label,
-			 count == 0 ? missing_text(r, in, a) : "");
-		add_total(r, facts, count);
-		for (size_t i = 0; i < count && i < MARKDOWN_FACTS; i++) {
-			buf_addstr(r->out, i > 0 ? "; " : "");
-			report_text(r, describe(r, in, &facts[i], &text));
-		}
-		if (count > MARKDOWN_FACTS)
-			buf_addf(r->out, "; and %zu more", count - MARKDOWN_FACTS);
-		buf_addch(r->out, '\n');
-	}
-	buf_free(&text);
-}
-
-void report_summary(struct report *r)
-{
-	struct incidents all;
-
-	report_incidents(r, &all);
-	buf_addstr(r->out, "\n## Summary\n");
-	if (all.total == 0)
-		buf_addf(r->out, "\n%s\n",
-			 r->o->logs ? REPORT_NOTHING_LOGGED
-				    : "No incident was seen in this period.");
-	else if (all.total > 1)
-		buf_addf(r->out,
-			 "\n%zu incidents, the latest first. Those without outage, failover or "
-			 "data loss come last.\n",
-			 all.total);
-	for (size_t i = 0; i < all.count && i < MARKDOWN_INCIDENTS; i++)
-		add_markdown(r, &all, &all.items[i]);
-	if (all.total > MARKDOWN_INCIDENTS)
-		buf_addf(r->out, "\n%zu more are left out.\n", all.total - MARKDOWN_INCIDENTS);
-	incidents_free(&all);
-}
-
-/* --- text ------------------------------------------------------------------------------------- */
 
 size_t report_wrap(struct buf *out, const char *label, int indent, const char *text, int columns)
 {
@@ -173,55 +110,126 @@ size_t report_wrap(struct buf *out, const char *label, int indent, const char *t
 	return lines;
 }
 
-/* Writes up to shown[a] facts of each aspect. Returns the number of lines. */
-static size_t add_rows(const struct report *r, const struct incidents *all,
-		       const struct incident *in, const size_t *shown, int columns, struct buf *out)
+/* Only observed outages have exact lengths, and never overlap. */
+static void add_total(const struct report *r, const struct incident_fact *facts, size_t count,
+		      struct buf *out)
+{
+	char length[UNITS_BYTES];
+	int64_t ms = 0;
+	size_t outages = 0;
+
+	for (; outages < count && facts[outages].kind <= IF_REFUSED; outages++)
+		ms += facts[outages].to_ms - facts[outages].from_ms;
+	if (outages > 1 && !r->o->logs)
+		buf_addf(out, "%zu outages, %s in all: ", outages, units_duration(ms, length));
+}
+
+/* Drops the evidence, then all facts but the first, until the row fits. False if it dropped any. */
+static bool format_row(const struct report *r, const struct incidents *all,
+		       const struct incident *in, enum aspect aspect, int columns, struct buf *out)
+{
+	struct buf wrapped = BUF_INIT;
+	size_t count;
+	const struct incident_fact *facts = facts_of(all, in, aspect, &count);
+	size_t shown = count < MARKDOWN_FACTS ? count : MARKDOWN_FACTS;
+	bool is_whole = true;
+
+	for (;; shown -= !is_whole, is_whole = false) {
+		buf_reset(out);
+		buf_addstr(out, count == 0 ? missing_text(r, in, aspect) : "");
+		add_total(r, facts, count, out);
+		for (size_t i = 0; i < shown; i++) {
+			buf_addstr(out, i > 0 ? "; " : "");
+			describe(r, in, &facts[i], is_whole, out);
+		}
+		if (shown < count)
+			buf_addf(out, "; +%zu more", count - shown);
+		if (report_wrap(&wrapped, "", LABEL_COLUMNS, out->data, columns) <= ROW_LINES ||
+		    (shown <= 1 && !is_whole))
+			break;
+	}
+	buf_free(&wrapped);
+	return is_whole;
+}
+
+/* --- Markdown --------------------------------------------------------------------------------- */
+
+/* The details have one line for each fact of the rows that the summary has shortened. */
+static void add_markdown(struct report *r, const struct incidents *all, const struct incident *in,
+			 struct report *details)
 {
 	struct buf text = BUF_INIT;
-	size_t lines = 0, count;
+	size_t start = details->out->len, count;
 
+	add_period(r, in, "\n### ", "\n\n");
 	for (enum aspect a = 0; a < ASPECT_COUNT; a++) {
 		const struct incident_fact *facts = facts_of(all, in, a, &count);
+		bool is_whole = format_row(r, all, in, a, MARKDOWN_COLUMNS, &text);
 
-		if (count == 0)
-			lines += report_wrap(out, aspects[a].label, LABEL_COLUMNS,
-					     missing_text(r, in, a), columns);
-		for (size_t i = 0; i < count && i < shown[a]; i++) {
-			describe(r, in, &facts[i], &text);
-			if (i + 1 == shown[a] && count > shown[a])
-				buf_addf(&text, " +%zu more", count - shown[a]);
-			lines += report_wrap(out, i == 0 ? aspects[a].label : "", LABEL_COLUMNS,
-					     text.data, columns);
+		buf_addf(r->out, "- **%s:** ", aspects[a].label);
+		report_text(r, text.data);
+		buf_addch(r->out, '\n');
+		for (size_t i = 0; !is_whole && i < count && i < MARKDOWN_FACTS; i++) {
+			if (details->out->len == start)
+				add_period(details, in, "\n### ", "\n\n");
+			buf_reset(&text);
+			describe(r, in, &facts[i], true, &text);
+			buf_addf(details->out, "- %s: ", aspects[a].label);
+			report_text(details, text.data);
+			buf_addch(details->out, '\n');
 		}
 	}
 	buf_free(&text);
-	return lines;
 }
+
+void report_summary(struct report *r)
+{
+	struct buf text = BUF_INIT;
+	struct report details = *r;
+	struct incidents all;
+
+	details.out = &text;
+	report_incidents(r, &all);
+	buf_addstr(r->out, "\n## Summary\n");
+	if (all.total == 0)
+		buf_addf(r->out, "\n%s\n",
+			 r->o->logs ? REPORT_NOTHING_LOGGED
+				    : "No incident was seen in this period.");
+	else if (all.total > 1)
+		buf_addf(r->out,
+			 "\n%zu incidents, the latest first. Those without outage, failover or "
+			 "data loss come last.\n",
+			 all.total);
+	for (size_t i = 0; i < all.count && i < MARKDOWN_INCIDENTS; i++)
+		add_markdown(r, &all, &all.items[i], &details);
+	if (all.total > MARKDOWN_INCIDENTS)
+		buf_addf(r->out, "\n%zu more are left out.\n", all.total - MARKDOWN_INCIDENTS);
+	if (text.len > 0)
+		buf_addf(r->out, "\n## Details\n%s", text.data);
+	buf_free(&text);
+	incidents_free(&all);
+}
+
+/* --- text ------------------------------------------------------------------------------------- */
 
 void report_incident_text(struct report *r, const struct incidents *all, const struct incident *in,
 			  int columns)
 {
-	static const enum aspect turns[] = {ASPECT_CAUSE, ASPECT_OUTAGE, ASPECT_DATA, ASPECT_END,
-					    ASPECT_ACTION};
-	size_t shown[ASPECT_COUNT] = {1, 1, 1, 1, 1}, logs = r->o->logs->source_count;
-	struct buf trial = BUF_INIT;
+	size_t logs = r->o->logs->source_count;
+	struct buf text = BUF_INIT;
 
-	for (size_t i = 0; i < (size_t)ASPECT_COUNT * ASPECT_COUNT; i++) {
-		size_t *count = &shown[turns[i % ASPECT_COUNT]];
-
-		++*count;
-		if (add_rows(r, all, in, shown, columns, &trial) > TEXT_LINES)
-			--*count;
-	}
-	buf_free(&trial);
-	buf_addf(r->out, "%s, ", r->d->name);
-	add_period(r, in);
+	buf_addstr(r->out, r->d->name);
+	add_period(r, in, ", ", "");
 	buf_addf(r->out, ", from %zu log%s", logs, logs == 1 ? "" : "s");
 	if (all->total > 1)
 		buf_addf(r->out, "; incident %zu of %zu", (size_t)(in - all->items) + 1,
 			 all->total);
 	buf_addstr(r->out, "\n\n");
-	add_rows(r, all, in, shown, columns, r->out);
+	for (enum aspect a = 0; a < ASPECT_COUNT; a++) {
+		format_row(r, all, in, a, columns, &text);
+		report_wrap(r->out, aspects[a].label, LABEL_COLUMNS, text.data, columns);
+	}
+	buf_free(&text);
 }
 
 /* --- JSON ------------------------------------------------------------------------------------- */

@@ -36,6 +36,7 @@ static const char *name_of(const struct incident_scope *s, const char *addr)
 static void add_promotion(const struct incident_scope *s, const struct failover_record *f,
 			  struct incident_fact fact, struct incident_facts *out)
 {
+	const struct log_evidence *lines = s->logs ? server_logs_evidence(s->logs, f) : NULL;
 	bool by_sentinels =
 	    f->kind == KIND_SENTINEL &&
 	    (f->leader[0] || (f->step_ms[STEP_SWITCHED] != 0 && f->cause == CAUSE_CRASH));
@@ -59,7 +60,8 @@ static void add_promotion(const struct incident_scope *s, const struct failover_
 			    s->logs ? " logged" : "");
 	/* A server that was down or cut off learns of the promotion late. */
 	if (f->origin == FAILOVER_LOGGED && fact.from_ms == f->step_ms[STEP_SWITCHED] &&
-	    f->leader_id == 0)
+	    f->leader_id == 0 &&
+	    (!lines || lines->steps[STEP_ROLE_MASTER] == lines->steps[STEP_SWITCHED]))
 		text_append(how, sizeof(how), ", by this time");
 	incident_fact_add(out, as(fact, IF_PROMOTION), "%s was promoted%s",
 			  name_of(s, f->new_master), how);
@@ -258,7 +260,7 @@ static void add_event(const struct model *m, const struct event *e, struct incid
 	    [EVENT_EVICTIONS] = IF_MAYBE_LOSS,
 	    [EVENT_WRITES_KEPT] = IF_MAYBE_LOSS,
 	    [EVENT_WRITES_GIVEN_BACK] = IF_KEPT,
-	    [EVENT_WRITES_SAVED] = IF_KEPT,
+	    [EVENT_WRITES_SAVED] = IF_MAYBE_LOSS,
 	};
 	struct incident_fact fact = {.kind = is_unrecorded_promotion(m, e) ? IF_PROMOTION
 									   : kinds[e->kind],
@@ -272,7 +274,8 @@ static void add_event(const struct model *m, const struct event *e, struct incid
 	    e->severity == SEVERITY_INFO)
 		return;
 	describe_event(m, e, text);
-	incident_fact_add(out, fact, "%s", text);
+	incident_fact_add(out, fact, "%s%s",
+			  e->kind == EVENT_WRITES_KEPT ? "lost unless given back: " : "", text);
 }
 
 /* A problem that began before redoubt started has no event. */

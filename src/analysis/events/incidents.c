@@ -25,13 +25,16 @@ static int64_t outage_length(const struct incident_fact *f)
 	return f->kind <= IF_REFUSED ? f->to_ms - f->from_ms : 0;
 }
 
-/* The longest outage comes first. */
+/* The longest outage comes first, and so does a server that stays down. */
 static int by_kind_and_time(const void *a, const void *b)
 {
 	const struct incident_fact *x = a, *y = b;
 
 	if (outage_length(x) != outage_length(y))
 		return COMPARE(outage_length(y), outage_length(x));
+	if (x->kind >= IF_MASTER && y->kind >= IF_MASTER &&
+	    (x->kind == IF_DOWN) != (y->kind == IF_DOWN))
+		return x->kind == IF_DOWN ? -1 : 1;
 	if (x->kind != y->kind)
 		return COMPARE(x->kind, y->kind);
 	return x->from_ms != y->from_ms ? COMPARE(x->from_ms, y->from_ms)
@@ -149,8 +152,9 @@ static bool belongs(const struct incident_fact *f, const struct incident *in)
 	       f->from_ms <= in->to_ms + INCIDENT_GAP_MS;
 }
 
-/* Leaves out what every failure of a master, and every election, brings with it. */
-static void fill(const struct incident_facts *all, struct incident *in, struct incident_facts *out)
+/* Leaves out what every failure of a master, request and election brings with it. */
+static void fill(const struct incident_facts *all, struct incident *in, bool is_logged,
+		 struct incident_facts *out)
 {
 	const struct incident_fact *end = all->items + all->count;
 	bool has[IF_STATE + 1] = {false};
@@ -159,7 +163,9 @@ static void fill(const struct incident_facts *all, struct incident *in, struct i
 	for (const struct incident_fact *f = all->items; f < end; f++)
 		has[f->kind] |= belongs(f, in);
 	for (const struct incident_fact *f = all->items; f < end; f++)
-		if (belongs(f, in) && !(f->kind == IF_LINK && has[IF_MASTER_FAULT]) &&
+		if (belongs(f, in) &&
+		    !(f->kind == IF_LINK &&
+		      (has[IF_MASTER_FAULT] || (is_logged && has[IF_REQUEST]))) &&
 		    !(f->kind == IF_CONTEXT && has[IF_PROMOTION]))
 			incident_fact_add(out, *f, "%s", f->text);
 	if (has[IF_TWO_MASTERS] && !has[IF_LOSS] && !has[IF_MAYBE_LOSS] && !has[IF_NOT_KNOWN] &&
@@ -180,7 +186,7 @@ void incidents_of(const struct incident_scope *s, struct incidents *out)
 	incident_facts_collect(s, &all);
 	find_periods(&all, s->since_ms, out);
 	for (size_t i = 0; i < out->count; i++)
-		fill(&all, &out->items[i], &out->facts);
+		fill(&all, &out->items[i], s->logs != NULL, &out->facts);
 	incident_facts_free(&all);
 }
 

@@ -70,32 +70,17 @@ static bool parse_period(const struct options *o, int64_t end_ms, struct server_
 /* Moves times without a date into the last 24 hours of the logs, or around shorter logs. */
 static void date_period(const struct options *o, struct server_logs *logs)
 {
-	int64_t first_ms = INT64_MAX, last_ms = 0;
+	int64_t first_ms, last_ms;
 
 	if (logs->count == 0 || logs->is_trimmed ||
 	    (!lacks_date(o->since) && !lacks_date(o->until)))
 		return;
-	for (size_t i = 0; i < logs->writer_count; i++) {
-		const struct log_writer *w = &logs->writers[i];
-
-		if (!w->is_host && w->first_ms + w->shift_ms < first_ms)
-			first_ms = w->first_ms + w->shift_ms;
-		if (!w->is_host && w->last_ms + w->shift_ms > last_ms)
-			last_ms = w->last_ms + w->shift_ms;
-	}
-	if (last_ms == 0)
-		return;
+	logs->since_ms = 0;
+	logs->until_ms = INT64_MAX;
+	server_logs_span(logs, &first_ms, &last_ms);
 	if (last_ms - first_ms < DAY_MS)
 		last_ms = (first_ms + last_ms + DAY_MS) / 2;
 	parse_period(o, last_ms, logs);
-}
-
-static bool has_line_in_period(const struct server_logs *logs)
-{
-	for (size_t i = 0; i < logs->count; i++)
-		if (logs->entries[i].at_ms + logs->entries[i].span_ms >= logs->since_ms)
-			return true;
-	return false;
 }
 
 static int read_files(const struct argv_list *files, struct server_logs *logs)
@@ -132,6 +117,7 @@ static int print_result(const struct options *o, struct server_logs *logs, int s
 {
 	struct model *m = model_from_logs(logs);
 	struct buf out = BUF_INIT;
+	int64_t first_ms, last_ms;
 
 	if (o->mode == RUN_EVENTS)
 		format_events(o, m, logs->since_ms, &out);
@@ -141,7 +127,7 @@ static int print_result(const struct options *o, struct server_logs *logs, int s
 		output_logs_text(m, logs, terminal_columns(), &out);
 	else
 		output_logs_report(m, logs, &out);
-	if ((o->since || o->until) && !has_line_in_period(logs)) {
+	if ((o->since || o->until) && !server_logs_span(logs, &first_ms, &last_ms)) {
 		fputs("redoubt: --explain: no recognised line is in that period; for another day, "
 		      "write YYYY-MM-DD HH:MM\n",
 		      stderr);

@@ -16,7 +16,7 @@ struct log_export {
 	log_line_fn *on_line;
 	void *owner;
 	size_t lines, records;
-	bool is_mid_line, is_json, is_quoted, is_escaped, is_damaged, has_passed;
+	bool is_mid_line, is_json, is_quoted, is_escaped, is_mid_cell, is_damaged, has_passed;
 	struct buf text; /* a CSV row, or the JSON document without its finished records */
 	size_t depth, starts[DEPTH_MAX];
 	json_t *labels;  /* of Loki's current stream */
@@ -45,7 +45,7 @@ static void end_document(struct log_export *x, bool is_damaged)
 	if (!x->has_passed)
 		pass_unknown(x);
 	x->is_damaged |= is_damaged;
-	x->is_quoted = x->is_escaped = x->has_passed = false;
+	x->is_quoted = x->is_escaped = x->is_mid_cell = x->has_passed = false;
 	x->depth = 0;
 	buf_reset(&x->text);
 }
@@ -206,19 +206,21 @@ static void read_row(struct log_export *x, json_t *cells)
 
 static void add_csv(struct log_export *x, const char *part, bool ends_line)
 {
-	bool may_end = ends_line && (!x->is_quoted || x->is_mid_line || strchr(part, '"'));
 	json_t *cells;
 
+	for (const char *s = part; *s; s++)
+		if (*s == '"' && !x->is_mid_cell)
+			x->is_quoted = !x->is_quoted;
+		else if (!x->is_quoted)
+			x->is_mid_cell = *s != x->separator;
 	buf_addstr(&x->text, part);
-	cells = may_end ? split_row(x->text.data, x->separator) : NULL;
+	cells = ends_line && !x->is_quoted ? split_row(x->text.data, x->separator) : NULL;
 	if (cells)
 		read_row(x, cells);
-	if (cells || x->text.len > LOG_RECORD_MAX) {
+	if (cells || x->text.len > LOG_RECORD_MAX)
 		end_document(x, !cells);
-	} else if (ends_line) {
-		x->is_quoted = true;
+	else if (ends_line)
 		buf_addch(&x->text, '\n');
-	}
 	json_decref(cells);
 }
 

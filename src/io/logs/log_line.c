@@ -108,7 +108,10 @@ static bool parse_legacy(char *text, struct log_line *out)
 		if (role == 's' && parse_pid_before(s, out) && parse_signal(s + 1, out))
 			return true;
 		if ((role != 'M' && role != 'S' && role != 'X' && role != 'C') || s[2] != ' ' ||
-		    !parse_pid_before(s, out) || !parse_time_and_level(s + 3, out))
+		    !parse_pid_before(s, out))
+			continue;
+		out->has_bad_time = !parse_time_and_level(s + 3, out);
+		if (out->has_bad_time)
 			continue;
 		set_role(s + 1, out);
 		return true;

@@ -13,9 +13,10 @@ struct log_line {
 	int64_t pid;
 	enum role role;
 	struct log_time time;
-	bool is_child;  /* from a background save or rewrite */
-	bool is_signal; /* from the signal handler */
-	bool is_syslog; /* without the server's header, so any program may have written it */
+	bool is_child;     /* from a background save or rewrite */
+	bool has_bad_time; /* after a server's pid and role */
+	bool is_signal;    /* from the signal handler */
+	bool is_syslog;    /* without the server's header, so any program may have written it */
 };
 
 /* The prefix that a collector such as journald, Docker, kubectl or grep adds to a line. */

@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <uthash.h>
@@ -30,6 +31,8 @@
 #define CONFLICTS_MAX 2
 #define LABELS_MIN    8 /* so many prefixes with one line each are not the names of servers */
 #define ERROR_LINES   50
+#define WRAPS_MIN     3
+#define WRAP_COLUMNS  80
 #define PATHS_MAX     20000 /* in a directory tree */
 
 /* The kinds of lines that repeat. Each warning is one of its own. */
@@ -64,7 +67,10 @@ struct log_reader {
 	uint32_t source;
 	struct log_bytes *bytes;
 	struct log_export *export;
-	struct process *processes;
+	struct process *processes, *last;
+	int64_t zone_ms; /* that the prefix of the last entry added to its time */
+	size_t width, wrap_width, previous_len, wraps, bad_times;
+	int64_t ties[2]; /* pairs of lines with equal times: in order, and reversed */
 	size_t failed_saves, conflicts, labels, labelled_lines;
 	const char *child_reason;
 	int64_t saver_pid;
@@ -93,16 +99,17 @@ static size_t unrotated_length(const char *name)
 /* A collector's timestamp reveals the server's time zone, but the server's own is more exact. */
 static int64_t time_of(struct log_reader *r, const struct log_line *line, struct log_prefix *prefix)
 {
-	int64_t now_ms = prefix->time.has_zone ? log_time_ms(&prefix->time, 0) : r->now_ms;
+	int64_t now_ms =
+	    prefix && prefix->time.has_zone ? log_time_ms(&prefix->time, 0) : r->now_ms;
 	int64_t ms = log_time_ms(&line->time, now_ms);
 
 	if (line->time.has_zone)
 		return ms;
 	/* A collector that reads an old file stamps its lines with the time of reading. */
-	if (llabs(now_ms - ms) > INT64_C(15) * HOUR_MS ||
-	    llabs(now_ms - ms - log_round_to_zone(now_ms - ms)) > DELIVERY_MS)
+	if (prefix && (llabs(now_ms - ms) > INT64_C(15) * HOUR_MS ||
+		       llabs(now_ms - ms - log_round_to_zone(now_ms - ms)) > DELIVERY_MS))
 		prefix->time.has_zone = false;
-	if (prefix->time.has_zone)
+	if (prefix && prefix->time.has_zone)
 		return ms + log_round_to_zone(now_ms - ms);
 	if (ms / HOUR_MS != r->hour) {
 		r->hour = ms / HOUR_MS;
@@ -135,6 +142,7 @@ static void add_writer(struct log_reader *r, struct process *p, const struct log
 	    .pid = p->key.pid,
 	    .first_ms = at_ms,
 	    .last_ms = at_ms,
+	    .begin_ms = at_ms,
 	    .has_prefix = prefix->label[0] != '\0',
 	    .server = p->writer};
 }
@@ -216,6 +224,46 @@ static void detect_mixture(struct log_reader *r, struct process *p, const struct
 	}
 }
 
+/* True if a server logs the second line right after the first, and never before it. */
+static bool precedes(enum log_kind kind, enum event_kind event, enum log_kind next_kind,
+		     enum event_kind next_event)
+{
+	return (kind == LOG_MASTER_LOST && next_kind == LOG_CONNECTING) ||
+	       (kind == LOG_OWN_REPLID && next_kind == LOG_PROMOTED) ||
+	       (kind == LOG_FAIL && next_kind == LOG_CLUSTER_DOWN) ||
+	       (kind >= LOG_STARTED && kind < next_kind && next_kind <= LOG_READY) ||
+	       (event == EVENT_NEW_EPOCH && next_event == EVENT_TRY_FAILOVER) ||
+	       (event == EVENT_ELECTED_LEADER && next_event == EVENT_FAILOVER_SELECT_SLAVE) ||
+	       ((event == EVENT_FAILOVER_END || event == EVENT_CONFIG_UPDATE_FROM) &&
+		next_event == EVENT_SWITCH_MASTER);
+}
+
+/* An export with the newest line first can have lines of equal time in either order. */
+static void detect_order(struct log_reader *r, const struct process *p, const struct log_entry *e)
+{
+	if (e->at_ms != p->previous_ms) {
+		r->logs->sources[r->source].direction += e->at_ms > p->previous_ms ? 1 : -1;
+		return;
+	}
+	r->ties[0] += precedes(p->previous_kind, p->previous_event, e->kind, e->event);
+	r->ties[1] += precedes(e->kind, e->event, p->previous_kind, p->previous_event);
+}
+
+/* Counts the lines whose first word would have made the log line before them the longest. */
+static void detect_wrap(struct log_reader *r, const char *text, size_t len, bool is_log_line)
+{
+	size_t needed = is_log_line ? 0 : r->previous_len + strcspn(text, " ");
+
+	r->width = MAX(r->width, len);
+	if (r->previous_len > 0 && needed >= r->width && text[strspn(text, " .-`")]) {
+		r->wraps += r->previous_len == WRAP_COLUMNS ? WRAPS_MIN : 1;
+		r->wrap_width = needed;
+	} else if (len > r->wrap_width) {
+		r->wraps = 0;
+	}
+	r->previous_len = is_log_line ? len : 0;
+}
+
 /* Returns 0 for a line that is never folded. */
 static unsigned fold_of(const struct log_entry *e)
 {
@@ -290,10 +338,10 @@ static void update_writer(struct log_reader *r, struct log_writer *w, struct log
 {
 	int64_t zone_ms = log_round_to_zone(r->signal_ms - e->at_ms);
 
-	w->first_ms = e->at_ms < w->first_ms ? e->at_ms : w->first_ms;
-	w->last_ms = e->at_ms > w->last_ms ? e->at_ms : w->last_ms;
+	w->first_ms = MIN(w->first_ms, e->at_ms);
+	w->last_ms = MAX(w->last_ms, e->at_ms);
 	w->has_start |= e->kind == LOG_STARTED;
-	w->lacks_port |= e->warning == WARN_PORT;
+	w->has_run |= e->kind != LOG_PORT && e->kind != LOG_OWN_ID && !log_prevents_start(e);
 	w->is_cluster |= e->kind >= LOG_OWN_ID;
 	w->is_sentinel |=
 	    e->kind == LOG_SENTINEL_EVENT || e->kind == LOG_PEER_VOTE || e->role == ROLE_SENTINEL;
@@ -325,14 +373,14 @@ static void add_entry(struct log_reader *r, const struct log_line *line, const c
 	}
 	r->labelled_lines += prefix.label[0] && !prefix.has_name;
 	e->at_ms = time_of(r, line, &prefix);
-	p = process_of(r, line, &prefix, e);
+	r->zone_ms = e->at_ms - time_of(r, line, NULL);
+	p = r->last = process_of(r, line, &prefix, e);
 	r->logs->dropped += !p;
 	if (!p || is_syslog_copy(p, line, e) || is_routine_save(r, p, e))
 		return;
 	detect_next_log(r, p, e->at_ms);
 	detect_reused_pid(r, p, &prefix, e);
-	r->logs->sources[r->source].direction +=
-	    (e->at_ms > p->previous_ms) - (e->at_ms < p->previous_ms);
+	detect_order(r, p, e);
 	e->source = r->source;
 	e->line = r->logs->sources[r->source].lines;
 	e->writer = p->writer;
@@ -382,10 +430,12 @@ static void on_line(char *text, size_t len, const char *server, void *owner)
 	struct log_source *source = &r->logs->sources[r->source];
 	struct log_message message;
 	struct log_line line;
-	bool is_known;
+	bool is_known, is_log_line = log_line_parse(text, len, &line);
 
 	source->lines++;
-	if (!log_line_parse(text, len, &line)) {
+	r->bad_times += line.has_bad_time && (strstr(text, " * ") || strstr(text, " # "));
+	detect_wrap(r, text, len, is_log_line || line.has_bad_time);
+	if (!is_log_line) {
 		r->has_undated_kill |= text[0] == '[' && strstr(text, "Killed process ");
 		if (!source->reason && source->lines - source->server_lines <= ERROR_LINES)
 			source->reason = log_message_reason(text);
@@ -400,6 +450,13 @@ static void on_line(char *text, size_t len, const char *server, void *owner)
 		r->signal_ms = line.time.ms;
 	} else if (is_known) {
 		add_message(r, &line, server, &message.entry);
+	}
+	if (r->last && r->last->key.pid == line.pid && !line.is_signal) {
+		struct log_writer *w = &r->logs->writers[r->last->writer];
+		int64_t at_ms = time_of(r, &line, NULL) + r->zone_ms;
+
+		w->begin_ms = MIN(w->begin_ms, at_ms);
+		w->end_ms = MAX(w->end_ms, at_ms);
 	}
 }
 
@@ -440,6 +497,8 @@ static const char *find_refusal(const struct log_reader *r, enum log_bytes_state
 		return "this is a binary journal; export it with journalctl --file FILE -o json";
 	if (r->has_undated_kill && r->logs->sources[r->source].server_lines == 0)
 		return "its OOM kills have no date; use dmesg -T or journalctl -k";
+	if (r->wraps >= WRAPS_MIN + r->logs->sources[r->source].lines / ERROR_LINES)
+		return "its lines seem to be wrapped; join them, or pass the original log";
 	if (r->conflicts >= CONFLICTS_MAX ||
 	    (r->labels >= LABELS_MIN && r->labels >= r->labelled_lines))
 		return "its servers cannot be distinguished; pass one file for each server, use "
@@ -453,7 +512,10 @@ static const char *finish_source(const struct log_reader *r)
 	enum log_bytes_state state = log_bytes_end(r->bytes);
 	bool is_whole = log_export_end(r->export);
 	const char *refusal = find_refusal(r, state);
+	bool is_shuffled = source->direction < 0 && r->ties[0] > 0 && r->ties[1] > 0;
 
+	if (source->direction <= 0 && r->ties[0] != r->ties[1])
+		source->direction = r->ties[0] - r->ties[1];
 	if (refusal) {
 		server_logs_reject(r->logs, r->source);
 		return refusal;
@@ -462,6 +524,10 @@ static const char *finish_source(const struct log_reader *r)
 		return strerror(r->error);
 	if (state == BYTES_DAMAGED)
 		return "the compressed data is damaged or truncated";
+	if (r->bad_times > 0)
+		return "lines with an unreadable date are skipped; month names must be English";
+	if (is_shuffled)
+		return "lines with equal times are out of order; export the oldest line first";
 	source->is_empty = source->lines == 0 && state == BYTES_TEXT;
 	source->is_no_log = source->server_lines == 0;
 	if (source->is_empty)
@@ -473,14 +539,22 @@ static const char *finish_source(const struct log_reader *r)
 			: "a JSON or CSV record is damaged, truncated or larger than 256 KiB";
 }
 
+static void fail_path(struct server_logs *logs, const char *path, const char *why, struct buf *err)
+{
+	char name[LOG_PLACE_BYTES];
+
+	text_clean(name, sizeof(name), path, strlen(path));
+	buf_addf(err, "%s%s: %s", err->len > 0 ? "\n" : "", name, why);
+	argv_add(&logs->skipped, name);
+}
+
 bool log_reader_end(struct log_reader *r, struct buf *err)
 {
 	const char *failure = finish_source(r);
 	struct process *p = r->processes, *next;
 
 	if (failure)
-		buf_addf(err, "%s%s: %s", err->len > 0 ? "\n" : "",
-			 r->logs->sources[r->source].name, failure);
+		fail_path(r->logs, r->logs->sources[r->source].name, failure, err);
 	HASH_CLEAR(hh, r->processes);
 	for (; p; p = next) {
 		next = p->hh.next;
@@ -507,22 +581,15 @@ static bool read_file(struct server_logs *logs, const char *path, struct buf *er
 
 /* --- directories ------------------------------------------------------------------------------ */
 
-static void fail_path(const char *path, const char *why, struct buf *err)
-{
-	char name[LOG_PLACE_BYTES];
-
-	text_clean(name, sizeof(name), path, strlen(path));
-	buf_addf(err, "%s%s: %s", err->len > 0 ? "\n" : "", name, why);
-}
-
-static void list_directory(const char *path, struct argv_list *paths, struct buf *err)
+static void list_directory(struct server_logs *logs, const char *path, struct argv_list *paths,
+			   struct buf *err)
 {
 	struct buf child = BUF_INIT;
 	struct dirent **names;
 	int count = scandir(path, &names, NULL, alphasort);
 
 	if (count < 0) {
-		fail_path(path, strerror(errno), err);
+		fail_path(logs, path, strerror(errno), err);
 		return;
 	}
 	for (int i = 0; i < count; i++) {
@@ -537,7 +604,7 @@ static void list_directory(const char *path, struct argv_list *paths, struct buf
 	buf_free(&child);
 }
 
-/* Skips a file that is no log, such as a configuration or a snapshot. */
+/* A file that is no log, such as a configuration or a snapshot, is no error. */
 static void read_member(struct server_logs *logs, const char *path, struct buf *err)
 {
 	size_t len = err->len;
@@ -556,17 +623,20 @@ bool log_read_path(struct server_logs *logs, const char *path, struct buf *err)
 
 	if (strcmp(path, "-") == 0 || stat(path, &st) != 0 || !S_ISDIR(st.st_mode))
 		return read_file(logs, path, err);
-	list_directory(path, &paths, err);
+	list_directory(logs, path, &paths, err);
 	/* A link to a directory is not followed, because it can form a loop. */
 	for (size_t i = 0; i < paths.count && paths.count <= PATHS_MAX; i++)
 		if (lstat(paths.argv[i], &st) == 0 && S_ISDIR(st.st_mode))
-			list_directory(paths.argv[i], &paths, err);
-		else if (stat(paths.argv[i], &st) == 0 && S_ISREG(st.st_mode))
+			list_directory(logs, paths.argv[i], &paths, err);
+		else if (stat(paths.argv[i], &st) != 0 || S_ISREG(st.st_mode))
 			read_member(logs, paths.argv[i], err);
+		else if (S_ISDIR(st.st_mode))
+			fail_path(logs, paths.argv[i],
+				  "a link to a directory is read only as an argument", err);
 	if (paths.count > PATHS_MAX)
-		fail_path(path, "more than 20,000 files; pass a smaller directory", err);
+		fail_path(logs, path, "more than 20,000 files; pass a smaller directory", err);
 	else if (logs->source_count == sources && err->len == len)
-		fail_path(path, "no Redis, Valkey or Sentinel log in this directory", err);
+		fail_path(logs, path, "no Redis, Valkey or Sentinel log in this directory", err);
 	argv_free(&paths);
 	return err->len == len;
 }

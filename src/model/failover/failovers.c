@@ -295,9 +295,7 @@ int64_t failover_unwritable_ms(const struct failover_record *f)
 int64_t failover_two_masters_ms(const struct failover_record *f, int64_t now_ms)
 {
 	int64_t from = f->step_ms[STEP_ROLE_MASTER];
-	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0)
-		return FACT_UNKNOWN;
-	if (f->origin != FAILOVER_OBSERVED && (f->cause != CAUSE_MANUAL || f->demoted_ms == 0 || f->logged_fate != FATE_NONE))
+	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0 || f->origin != FAILOVER_OBSERVED)
 		return FACT_UNKNOWN;
 	if (f->waited_ms != FACT_UNKNOWN && !old_took_writes(f))
 		return 0;

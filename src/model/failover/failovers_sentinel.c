@@ -423,11 +423,11 @@ static void take_stage(struct model *m, struct group *g, const struct node *sent
 }
 
 /* A planned move gives its leader a failover-timeout of a moment, so that clients are sent to the new master at once. The
- * other Sentinels have the real one. */
+ * other Sentinels have the real one; logs do not. */
 bool failovers_end_is_wanted(const struct model *m, const struct group *g, const struct node *sentinel)
 {
 	const struct failover_record *f = open_of(m, g, sentinel);
-	int64_t timeout_ms = 0;
+	int64_t timeout_ms = f != NULL && f->origin == FAILOVER_LOGGED && f->cause == CAUSE_MANUAL ? ASKED_MS : 0;
 	for (size_t i = 0; i < g->view_count; i++)
 		if (g->views[i].facts.failover_timeout_ms > timeout_ms)
 			timeout_ms = g->views[i].facts.failover_timeout_ms;

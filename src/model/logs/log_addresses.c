@@ -13,11 +13,19 @@
 #include "base/pool.h"
 
 #define SEARCHED_MAX 128   /* entries before and after a line */
-#define COMMAND_MS   1500  /* from a Sentinel's command to its line about the result */
+#define COMMAND_MS   2000  /* from a Sentinel's command to its line about the result */
 #define ELECTION_MS  10000 /* from a master's failure to the election, or from that to a vote */
 
 /* The weakest first. Behind NAT or with host names, a socket's address is not the announced one. */
-enum proof { PROOF_NONE, PROOF_CLOSE, PROOF_SOCKET, PROOF_LIKELY, PROOF_MOMENT, PROOF_ID };
+enum proof {
+	PROOF_NONE,
+	PROOF_SKEWED,
+	PROOF_CLOSE,
+	PROOF_SOCKET,
+	PROOF_LIKELY,
+	PROOF_MOMENT,
+	PROOF_ID
+};
 
 struct run {
 	const char *addr;
@@ -77,9 +85,9 @@ static struct range around(const struct server_logs *logs, struct log_entry *e, 
 
 /* Returns the address that the witnesses name, unless they name several, or another server fits. */
 static const char *witnessed_address(const struct server_logs *logs, struct log_entry *e,
-				     const struct witness *w)
+				     const struct witness *w, int64_t skew_ms)
 {
-	struct range r = around(logs, e, w->after_ms, w->after_ms);
+	struct range r = around(logs, e, w->after_ms + skew_ms, w->after_ms + skew_ms);
 	const char *found = NULL;
 
 	for (const struct log_entry *o = r.first; o < r.end; o++) {
@@ -93,7 +101,7 @@ static const char *witnessed_address(const struct server_logs *logs, struct log_
 		if (o->kind == e->kind && o->role == e->role)
 			return NULL;
 		if (o->kind != w->kind || o->event != w->event || !addr ||
-		    e->at_ms - o->at_ms > w->before_ms ||
+		    e->at_ms - o->at_ms > w->before_ms + skew_ms ||
 		    (w->role && o->about && o->about != w->role))
 			continue;
 		if (found && found != addr)
@@ -217,8 +225,10 @@ static void identify(struct search *s, struct log_entry *e)
 		if (server->is_cluster && (w->own == LOG_REPLICA_ASKS || w->proof == PROOF_CLOSE))
 			continue;
 		if (w->own == e->kind && !server->is_sentinel &&
-		    (!w->role || !e->role || w->role == e->role))
-			propose(s, e, witnessed_address(logs, e, w), w->proof);
+		    (!w->role || !e->role || w->role == e->role)) {
+			propose(s, e, witnessed_address(logs, e, w, 0), w->proof);
+			propose(s, e, witnessed_address(logs, e, w, LOG_SKEW_MS), PROOF_SKEWED);
+		}
 	}
 }
 

@@ -4,70 +4,119 @@
  * Each such pair of lines is a sample of the difference between two clocks. The difference with the
  * most samples links the two servers, and the strongest links are applied first. A server can learn
  * of some events late, so these prove only a difference of time zones, or that there is none.
- * A small difference can be a delay, unless a message seems to arrive before it was sent.
+ *
+ * A small difference can be a delay. So within each incident, clocks are advanced only until every
+ * line follows its cause.
+ * The lines of a failover are matched by its epoch and its masters.
  */
 #include "model/logs/server_logs_private.h"
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "base/text.h"
 
 #define NEIGHBOURS  6        /* marks of the same event with which each one is compared */
+#define PASSES_MAX  24       /* if lines are still out of order, they contradict each other */
 #define AGREE_MS    2500     /* samples this close are the same difference */
-#define LATENCY_MS  1000     /* a smaller difference can be a busy host, and is not corrected */
-#define DELAY_MS    2500     /* the same, if the lines are in a possible order */
+#define LATENCY_MS  1000     /* a smaller difference can be a busy host */
 #define IDLE_OFFSET 1000     /* the shards of a new cluster share smaller offsets */
 #define SKEW_MAX_MS 300000   /* one sample of a recurring event proves no larger skew */
 #define ZONE_MAX_MS 93600000 /* from UTC-12 to UTC+14 */
 
 enum strength {
-	MAY_BE_LATE = 1,
+	ORDER_ONLY,
+	MAY_BE_LATE,
 	SIMULTANEOUS = 3, /* but the event can recur */
 	UNIQUE = 6,       /* simultaneous, and it has an epoch or an id */
 };
 
-/* One server's line about a shared event. */
-struct mark {
+enum part { OBSERVER, SENDER, RECEIVER };
+enum key { BY_NOTHING, BY_NUMBER, BY_ID, BY_OWN_ID, BY_ADDR, BY_MASTER, BY_SELF };
+/* clang-format off */
+enum message {
+	ON_EPOCH, ON_VOTE, ON_ELECTION, ON_REPLID, ON_PSYNC, /* these have an epoch or an id */
+	ON_PSYNC_REPLY, ON_FAIL, ON_PROMOTE, ON_REPLACE, ON_REPOINT, ON_REQUEST, ON_HANDOVER,
+	ON_MAJORITY, ON_ROLE, ON_SWITCH, ON_START, ON_KIND /* only lines of the same kind */
+};
+/* clang-format on */
+
+/* Lines with the same message and key are about the same event. */
+static const struct rule {
 	enum log_kind kind;
 	enum event_kind event;
+	enum part part;
+	enum message message;
+	enum key key;
+	enum strength strength;
+} rules[] = {
+    {0, EVENT_NEW_EPOCH, OBSERVER, ON_EPOCH, BY_NUMBER, MAY_BE_LATE},
+    {LOG_ELECTION, 0, SENDER, ON_ELECTION, BY_NUMBER, UNIQUE},
+    {LOG_VOTE, 0, RECEIVER, ON_ELECTION, BY_NUMBER, UNIQUE},
+    {LOG_OWN_REPLID, 0, SENDER, ON_REPLID, BY_ID, MAY_BE_LATE},
+    {LOG_FULL_SYNC, 0, RECEIVER, ON_REPLID, BY_ID, MAY_BE_LATE},
+    {LOG_MASTER_ID, 0, RECEIVER, ON_REPLID, BY_ID, MAY_BE_LATE},
+    {0, EVENT_SWITCH_MASTER, OBSERVER, ON_KIND, BY_ADDR, MAY_BE_LATE},
+    {0, EVENT_SDOWN, OBSERVER, ON_KIND, BY_ADDR, MAY_BE_LATE},
+    {0, EVENT_SDOWN_OVER, OBSERVER, ON_KIND, BY_ADDR, MAY_BE_LATE},
+    {LOG_MASTER_LOST, 0, OBSERVER, ON_KIND, BY_ADDR, MAY_BE_LATE},
+    {LOG_CLUSTER_UP, 0, OBSERVER, ON_KIND, BY_NOTHING, MAY_BE_LATE},
+    {LOG_FAIL, 0, OBSERVER, ON_KIND, BY_ID, MAY_BE_LATE},
+    {0, EVENT_FAILOVER_WAIT_PROMOTION, SENDER, ON_PROMOTE, BY_ADDR, SIMULTANEOUS},
+    {LOG_PROMOTED, 0, RECEIVER, ON_PROMOTE, BY_SELF, SIMULTANEOUS},
+    {0, EVENT_FAILOVER_WAIT_PROMOTION, SENDER, ON_REPLACE, BY_MASTER, SIMULTANEOUS},
+    {0, EVENT_SLAVE_RECONF_SENT, SENDER, ON_REPOINT, BY_ADDR, SIMULTANEOUS},
+    {0, EVENT_CONVERT_TO_SLAVE, SENDER, ON_REPOINT, BY_ADDR, SIMULTANEOUS},
+    {LOG_REPLICAOF, 0, RECEIVER, ON_REPOINT, BY_SELF, SIMULTANEOUS},
+    {LOG_REQUESTED, 0, SENDER, ON_REQUEST, BY_OWN_ID, ORDER_ONLY},
+    {LOG_HANDOVER, 0, RECEIVER, ON_REQUEST, BY_ID, ORDER_ONLY},
+    {LOG_HANDOVER, 0, SENDER, ON_HANDOVER, BY_ID, ORDER_ONLY},
+    {LOG_ELECTION, 0, RECEIVER, ON_HANDOVER, BY_OWN_ID, ORDER_ONLY},
+    {LOG_VOTE, 0, SENDER, ON_MAJORITY, BY_ID, ORDER_ONLY},
+    {LOG_ELECTED, 0, RECEIVER, ON_MAJORITY, BY_OWN_ID, ORDER_ONLY},
+    {LOG_ELECTED, 0, SENDER, ON_ROLE, BY_OWN_ID, ORDER_ONLY},
+    {LOG_TAKEOVER, 0, SENDER, ON_ROLE, BY_OWN_ID, ORDER_ONLY},
+    {LOG_NEW_MASTER, 0, RECEIVER, ON_ROLE, BY_ID, ORDER_ONLY},
+    {LOG_PROMOTED, 0, SENDER, ON_ROLE, BY_SELF, ORDER_ONLY},
+    {0, EVENT_PROMOTED_SLAVE, RECEIVER, ON_ROLE, BY_ADDR, ORDER_ONLY},
+    {0, EVENT_SWITCH_MASTER, RECEIVER, ON_ROLE, BY_MASTER, ORDER_ONLY},
+    {0, EVENT_PROMOTED_SLAVE, SENDER, ON_SWITCH, BY_ADDR, ORDER_ONLY},
+    {0, EVENT_SWITCH_MASTER, RECEIVER, ON_SWITCH, BY_MASTER, ORDER_ONLY},
+    {LOG_STARTED, 0, SENDER, ON_START, BY_SELF, ORDER_ONLY},
+    {LOG_FAIL_OVER, 0, RECEIVER, ON_START, BY_ADDR, ORDER_ONLY},
+    {0, EVENT_SDOWN_OVER, RECEIVER, ON_START, BY_ADDR, ORDER_ONLY},
+    {0, EVENT_REBOOT, RECEIVER, ON_START, BY_ADDR, ORDER_ONLY},
+};
+
+/* One server's line about a shared event. */
+struct mark {
+	enum message kind;
 	const char *text;
 	int64_t number, at_ms;
 	uint32_t server;
 	enum strength strength;
-	enum log_kind side; /* distinguishes sender and receiver; LOG_NONE for a broadcast */
-	bool is_sender;
+	enum part part;
+	struct log_entry *entry;
 };
 
 struct sample {
-	uint16_t a, b;    /* servers, a < b */
-	int32_t weight;   /* a sum of strengths */
-	int64_t ms;       /* a's clock minus b's */
-	bool is_reversed; /* the receiver logged the message first */
+	uint16_t a, b;  /* servers, a < b */
+	int32_t weight; /* a sum of strengths */
+	int64_t ms;     /* a's clock minus b's */
 };
 
 struct alignment {
 	struct server_logs *logs;
+	struct log_entry *previous[LOG_WRITERS_MAX];
+	int16_t ahead_ms[LOG_WRITERS_MAX]; /* the correction in this incident */
 	struct mark *marks;
 	struct sample *samples;
 	size_t mark_count, mark_cap, sample_count, sample_cap;
 };
 
-static bool is_candidate(const struct alignment *al, const struct log_entry *e)
-{
-	return e->id && e->id == al->logs->writers[e->writer].id;
-}
-
-static bool is_sender(const struct alignment *al, const struct log_entry *e)
-{
-	if (e->kind == LOG_SENTINEL_EVENT)
-		return e->event != EVENT_VOTE_FOR_LEADER || is_candidate(al, e);
-	return e->kind == LOG_SYNC_REQUEST || e->kind == LOG_ELECTION ||
-	       (e->kind == LOG_FAIL && !e->name);
-}
-
-static void mark(struct alignment *al, const struct log_entry *e, enum log_kind kind,
+static void mark(struct alignment *al, struct log_entry *e, enum part part, enum message kind,
 		 const char *text, int64_t number, enum strength strength)
 {
 	if (!text && number == 0)
@@ -75,107 +124,81 @@ static void mark(struct alignment *al, const struct log_entry *e, enum log_kind 
 	al->marks = mem_grow(al->marks, &al->mark_cap, al->mark_count + 1, sizeof(*al->marks));
 	al->marks[al->mark_count++] = (struct mark){
 	    .kind = kind,
-	    .event = kind == LOG_SENTINEL_EVENT ? e->event : EVENT_UNKNOWN,
 	    .text = text ? text : "",
 	    .number = number,
 	    .at_ms = e->at_ms,
 	    .server = e->writer,
-	    .is_sender = is_sender(al, e),
-	    .strength = e->may_be_late || e->repeats > 0 ? MAY_BE_LATE : strength,
-	    .side = strength == SIMULTANEOUS && kind != LOG_FAIL ? e->kind : LOG_NONE};
-}
-
-static void mark_sentinel_event(struct alignment *al, const struct log_entry *e)
-{
-	switch (e->event) {
-	case EVENT_VOTE_FOR_LEADER:
-		mark(al, e, LOG_PEER_VOTE, e->id, e->number, UNIQUE);
-		break;
-	case EVENT_NEW_EPOCH:
-	case EVENT_SWITCH_MASTER:
-	case EVENT_SDOWN:
-	case EVENT_SDOWN_OVER:
-		mark(al, e, e->kind, e->addr, e->number, MAY_BE_LATE);
-		break;
-	case EVENT_FAILOVER_WAIT_PROMOTION:
-		mark(al, e, LOG_PROMOTED, e->addr, 0, SIMULTANEOUS);
-		mark(al, e, LOG_ELECTED, e->master, 0, SIMULTANEOUS);
-		break;
-	case EVENT_SLAVE_RECONF_SENT:
-	case EVENT_CONVERT_TO_SLAVE:
-		mark(al, e, LOG_REPLICAOF, e->addr, 0, SIMULTANEOUS);
-		break;
-	default:
-		break;
-	}
+	    .entry = e,
+	    .part = part,
+	    .strength = e->may_be_late || e->repeats > 0 ? MIN(MAY_BE_LATE, strength) : strength};
 }
 
 /* After a restart or a partition, another node can announce the same failure again. */
-static void mark_failure(struct alignment *al, const struct log_entry *e)
+static void mark_failure(struct alignment *al, struct log_entry *e)
 {
 	const char *sender = e->name ? e->name : al->logs->writers[e->writer].id;
 	char start[8];
 
-	mark(al, e, e->kind, e->id, 0, MAY_BE_LATE);
 	if (!sender)
 		return;
 	text_format(start, sizeof(start), "%.7s", sender);
-	mark(al, e, e->kind, e->id, strtol(start, NULL, 16) + 1, SIMULTANEOUS);
+	mark(al, e, e->name ? RECEIVER : SENDER, ON_FAIL, e->id, strtol(start, NULL, 16) + 1,
+	     SIMULTANEOUS);
 }
 
-static void mark_entry(struct alignment *al, const struct log_entry *e)
+/* Marks e with the replication id and the offset in `psync`. */
+static void mark_sync(struct alignment *al, struct log_entry *e, enum part part, enum message kind,
+		      const struct log_entry *psync, enum strength strength)
 {
-	switch (log_is_manual(e) ? LOG_NONE : e->kind) {
-	case LOG_SENTINEL_EVENT:
-		mark_sentinel_event(al, e);
-		break;
-	case LOG_PEER_VOTE: /* a prompt reply shows that a late vote was only delayed */
-		if (is_candidate(al, e))
-			mark(al, e, e->kind, e->id, e->number, UNIQUE);
-		break;
-	case LOG_PROMOTED:
-		mark(al, e, LOG_PROMOTED, e->self, 0, SIMULTANEOUS);
-		mark(al, e, LOG_ELECTED, e->master, 0, e->self ? MAY_BE_LATE : SIMULTANEOUS);
-		break;
-	case LOG_REPLICAOF:
-		mark(al, e, e->kind, e->self, 0, SIMULTANEOUS);
-		break;
-	case LOG_SYNC_REQUEST:
-	case LOG_SERVES_FULL:
-	case LOG_SERVES_PARTIAL:
-		mark(al, e, LOG_SYNC_REQUEST, e->id, 0, SIMULTANEOUS);
-		mark(al, e, LOG_SYNC_REQUEST, NULL, e->number,
-		     e->number > IDLE_OFFSET ? SIMULTANEOUS : MAY_BE_LATE);
-		break;
-	case LOG_OWN_REPLID:
-	case LOG_FULL_SYNC:
-	case LOG_MASTER_ID:
-		mark(al, e, LOG_OWN_REPLID, e->id, 0, MAY_BE_LATE);
-		break;
-	case LOG_MASTER_LOST:
-		mark(al, e, e->kind, e->addr, 0, MAY_BE_LATE);
-		break;
-	case LOG_FAIL:
+	bool is_idle = psync->number <= IDLE_OFFSET;
+
+	mark(al, e, part, kind, psync->id, 0, strength);
+	mark(al, e, is_idle && al->logs->writers[e->writer].is_cluster ? OBSERVER : part, kind,
+	     NULL, psync->number, is_idle ? MIN(MAY_BE_LATE, strength) : strength);
+}
+
+static void mark_entry(struct alignment *al, struct log_entry *e)
+{
+	const char *keys[] = {"",      NULL,      e->id,  al->logs->writers[e->writer].id,
+			      e->addr, e->master, e->self};
+	struct log_entry *previous = al->previous[e->writer] ? al->previous[e->writer] : e;
+	bool is_candidate = e->id && e->id == keys[BY_OWN_ID];
+
+	al->previous[e->writer] = e;
+	for (const struct rule *r = rules; r < rules + sizeof(rules) / sizeof(rules[0]); r++)
+		if ((r->kind ? r->kind == e->kind : r->event == e->event) &&
+		    (keys[r->key] || r->key == BY_NUMBER) &&
+		    (r->part == SENDER || !log_is_manual(e)))
+			mark(al, e, r->part, r->message, keys[r->key],
+			     r->key == BY_NUMBER     ? e->number
+			     : r->message == ON_KIND ? r - rules
+						     : 0,
+			     r->strength);
+	if (e->event == EVENT_VOTE_FOR_LEADER)
+		mark(al, e, is_candidate ? SENDER : RECEIVER, ON_VOTE, e->id, e->number, UNIQUE);
+	/* A prompt reply shows that a late vote was only delayed. */
+	if (e->kind == LOG_PEER_VOTE && is_candidate)
+		mark(al, e, OBSERVER, ON_VOTE, e->id, e->number, UNIQUE);
+	if (e->kind == LOG_PROMOTED && !log_is_manual(e))
+		mark(al, e, RECEIVER, ON_REPLACE, e->master, 0,
+		     e->self ? MAY_BE_LATE : SIMULTANEOUS);
+	if (e->kind == LOG_FAIL)
 		mark_failure(al, e);
-		break;
-	case LOG_CLUSTER_UP:
-		mark(al, e, e->kind, "ok", 0, MAY_BE_LATE);
-		break;
-	case LOG_ELECTION:
-	case LOG_VOTE:
-		mark(al, e, LOG_ELECTION, NULL, e->number, UNIQUE);
-		break;
-	default:
-		break;
+	if (e->kind == LOG_SYNC_REQUEST)
+		mark_sync(al, e, SENDER, ON_PSYNC, e, SIMULTANEOUS);
+	if (e->kind == LOG_SERVES_FULL || e->kind == LOG_SERVES_PARTIAL) {
+		mark_sync(al, e, RECEIVER, ON_PSYNC, e, SIMULTANEOUS);
+		mark_sync(al, previous, SENDER, ON_PSYNC_REPLY, e, ORDER_ONLY);
 	}
+	if (previous->kind == LOG_SYNC_REQUEST &&
+	    (e->kind == LOG_SYNCED || e->kind == LOG_FULL_SYNC))
+		mark_sync(al, e, RECEIVER, ON_PSYNC_REPLY, previous, ORDER_ONLY);
 }
 
 static int by_event(const struct mark *x, const struct mark *y)
 {
 	if (x->kind != y->kind)
 		return COMPARE(x->kind, y->kind);
-	if (x->event != y->event)
-		return COMPARE(x->event, y->event);
 	return x->number != y->number ? COMPARE(x->number, y->number) : strcmp(x->text, y->text);
 }
 
@@ -187,24 +210,16 @@ static int by_event_and_time(const void *a, const void *b)
 	return order != 0 ? order : COMPARE(x->at_ms, y->at_ms);
 }
 
-/* A scheduled job can repeat any other event after exactly the difference between two zones. */
-static bool has_epoch_or_id(const struct mark *m)
-{
-	return (m->number != 0 && m->kind != LOG_FAIL) || m->kind == LOG_OWN_REPLID ||
-	       m->kind == LOG_SYNC_REQUEST;
-}
-
 static void add_sample(struct alignment *al, const struct mark *x, const struct mark *y)
 {
 	const struct mark *a = x->server < y->server ? x : y, *b = a == x ? y : x;
 	enum strength strength = a->strength < b->strength ? a->strength : b->strength;
 	int64_t ms = a->at_ms - b->at_ms;
-	int64_t zone_ms = has_epoch_or_id(a) ? log_round_to_zone(ms) : 0;
-	bool is_reversed =
-	    a->is_sender != b->is_sender && a->is_sender == (ms > log_round_to_zone(ms));
+	/* A scheduled job can repeat any other event after exactly the offset of a zone. */
+	int64_t zone_ms = a->kind <= ON_PSYNC ? log_round_to_zone(ms) : 0;
 
 	/* Two replicas that sent the same request need not have done so together. */
-	if (a->side != LOG_NONE && a->side == b->side)
+	if (strength == SIMULTANEOUS && a->kind != ON_FAIL && a->part == b->part)
 		strength = MAY_BE_LATE;
 	if (a->server != b->server && llabs(ms) <= ZONE_MAX_MS && log_round_to_zone(ms) != 0 &&
 	    llabs(ms - log_round_to_zone(ms)) <= AGREE_MS)
@@ -215,18 +230,27 @@ static void add_sample(struct alignment *al, const struct mark *x, const struct 
 		return;
 	al->samples =
 	    mem_grow(al->samples, &al->sample_cap, al->sample_count + 1, sizeof(*al->samples));
-	al->samples[al->sample_count++] = (struct sample){(uint16_t)a->server, (uint16_t)b->server,
-							  (int32_t)strength, ms, is_reversed};
+	al->samples[al->sample_count++] =
+	    (struct sample){(uint16_t)a->server, (uint16_t)b->server, (int32_t)strength, ms};
+}
+
+static void collect_marks(struct alignment *al, size_t first, size_t end)
+{
+	al->mark_count = 0;
+	for (size_t i = first; i < end; i++)
+		mark_entry(al, &al->logs->entries[i]);
+	for (size_t i = first; i < end; i++)
+		al->previous[al->logs->entries[i].writer] = NULL;
+	if (al->mark_count > 0)
+		qsort(al->marks, al->mark_count, sizeof(*al->marks), by_event_and_time);
 }
 
 static void collect_samples(struct alignment *al)
 {
-	for (size_t i = 0; i < al->logs->count; i++)
-		mark_entry(al, &al->logs->entries[i]);
-	if (al->mark_count > 0)
-		qsort(al->marks, al->mark_count, sizeof(*al->marks), by_event_and_time);
+	collect_marks(al, 0, al->logs->count);
 	for (size_t i = 0; i < al->mark_count; i++)
 		for (size_t k = i + 1; k < al->mark_count && k <= i + NEIGHBOURS &&
+				       al->marks[i].strength != ORDER_ONLY &&
 				       by_event(&al->marks[i], &al->marks[k]) == 0;
 		     k++)
 			add_sample(al, &al->marks[i], &al->marks[k]);
@@ -257,22 +281,17 @@ static struct sample link_of(const struct sample *samples, size_t count)
 	struct sample link = samples[0];
 	int64_t zone_ms = log_round_to_zone(link.ms), skew_ms;
 	int32_t sum = 0;
-	bool is_reversed = false;
 
 	for (const struct sample *s = samples; s < samples + count; s++) {
 		sum += s->weight;
-		is_reversed |= s->is_reversed && s->weight > MAY_BE_LATE;
 		if (s->weight > link.weight ||
 		    (s->weight == link.weight && llabs(s->ms - zone_ms) < llabs(link.ms - zone_ms)))
 			link = *s;
 	}
 	skew_ms = llabs(link.ms - zone_ms);
-	if (link.weight == MAY_BE_LATE || skew_ms <= LATENCY_MS) {
+	if (link.weight == MAY_BE_LATE || skew_ms <= LOG_SKEW_MS) {
 		link.ms = zone_ms;
 		sum *= skew_ms > LATENCY_MS ? 1 : 4;
-	} else if (skew_ms <= DELAY_MS && !is_reversed) {
-		link.ms = zone_ms;
-		sum = MAY_BE_LATE;
 	}
 	link.weight = skew_ms > SKEW_MAX_MS && sum < UNIQUE ? 0 : sum;
 	return link;
@@ -390,4 +409,81 @@ void log_clocks_align(struct server_logs *logs)
 	free(clocks);
 	free(al.marks);
 	free(al.samples);
+}
+
+/* --- the order of lines ----------------------------------------------------------------------- */
+
+static int64_t time_of(const struct alignment *al, const struct mark *m)
+{
+	return m->at_ms + al->ahead_ms[m->server];
+}
+
+/* Returns true if `effect` had to be moved. */
+static bool put_after(struct alignment *al, const struct mark *cause, const struct mark *effect)
+{
+	const struct log_entry *end = al->logs->entries + al->logs->count;
+	int64_t early_ms = time_of(al, cause) - time_of(al, effect);
+
+	if (cause->server == effect->server || early_ms < 0 ||
+	    al->ahead_ms[effect->server] + early_ms > LOG_SKEW_MS ||
+	    (early_ms == 0 && effect->entry->rank > cause->entry->rank))
+		return false;
+	al->ahead_ms[effect->server] = (int16_t)(al->ahead_ms[effect->server] + early_ms);
+	for (struct log_entry *e = effect->entry; e < end && e->at_ms == effect->at_ms; e++)
+		if (e->writer == effect->server)
+			e->rank = MAX(e->rank, cause->entry->rank + 1);
+	return true;
+}
+
+/* Receivers follow the first sender. A master also serves replicas whose logs are missing, so only its last reply must follow the requests. */
+static bool order_event(struct alignment *al, const struct mark *first, const struct mark *end)
+{
+	bool is_request = first->kind == ON_PSYNC, has_moved = false;
+	const struct mark *pivot = NULL;
+
+	for (const struct mark *m = first; m < end; m++)
+		if (m->part == (is_request ? RECEIVER : SENDER) &&
+		    (!pivot || (time_of(al, m) < time_of(al, pivot)) != is_request))
+			pivot = m;
+	for (const struct mark *m = first; pivot && m < end; m++)
+		if (m->part != OBSERVER && m->part != pivot->part)
+			has_moved |= is_request ? put_after(al, m, pivot) : put_after(al, pivot, m);
+	return has_moved;
+}
+
+static void order_incident(struct alignment *al)
+{
+	bool has_moved = true;
+
+	memset(al->ahead_ms, 0, al->logs->writer_count * sizeof(al->ahead_ms[0]));
+	for (int pass = 0; has_moved && pass < PASSES_MAX; pass++) {
+		const struct mark *m = al->marks;
+
+		has_moved = false;
+		for (size_t i = 0, end = 1; i < al->mark_count; i = end++) {
+			while (end < al->mark_count && by_event(m + i, m + end) == 0 &&
+			       m[end].at_ms - m[end - 1].at_ms <= AGREE_MS + LOG_SKEW_MS)
+				end++;
+			if (m[i].kind != ON_REPOINT) /* a tool can be quicker than the Sentinel */
+				has_moved |= order_event(al, m + i, m + end);
+		}
+	}
+}
+
+void log_clocks_order(struct server_logs *logs)
+{
+	struct alignment al = {.logs = logs};
+	struct log_entry *e = logs->entries;
+
+	for (size_t i = 0, end = 1; i < logs->count; end++) {
+		if (end < logs->count && e[end].at_ms - e[end - 1].at_ms <= INCIDENT_GAP_MS)
+			continue;
+		collect_marks(&al, i, end);
+		order_incident(&al);
+		for (; i < end; i++) {
+			e[i].at_ms += al.ahead_ms[e[i].writer];
+			logs->skew_ms = MAX(logs->skew_ms, al.ahead_ms[e[i].writer]);
+		}
+	}
+	free(al.marks);
 }

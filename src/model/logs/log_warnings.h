@@ -5,7 +5,6 @@
 enum warning_effect {
 	IMPLIES_NONE,
 	IMPLIES_CONTEXT, /* worth a mention only as part of an incident */
-	IMPLIES_STALL,   /* can explain why the server stopped answering */
 	IMPLIES_NO_SAVE, /* a master refuses writes, by default */
 	IMPLIES_NO_LINK, /* the replica does not reach its master */
 	IMPLIES_NO_SYNC, /* it does, but replication fails */
@@ -34,8 +33,8 @@ enum warning_effect {
 	X(WARN_REPLICA_LOST, CONTEXT, "lost the connection to a replica") \
 	X(WARN_BACKLOG, NONE, "lacked the backlog for a partial resync (repl-backlog-size)") \
 	X(WARN_SYNC_SEND, NONE, "could not send a snapshot to a replica") \
-	X(WARN_SLOW_DISK, STALL, "logged slow disk writes (AOF fsync)") \
-	X(WARN_SCRIPT, STALL, "was blocked by a slow script") \
+	X(WARN_SLOW_DISK, NONE, "logged slow disk writes (AOF fsync)") \
+	X(WARN_SCRIPT, NONE, "was blocked by a slow script") \
 	X(WARN_ACCEPT, NONE, "could not accept a connection") \
 	X(WARN_FORK, NO_SAVE, "could not fork to save a snapshot") \
 	X(WARN_BGSAVE, NO_SAVE, "failed a background save") \

@@ -37,11 +37,12 @@ static enum match match_of(const struct log_writer *server, const struct log_wri
 		return MATCH_NONE;
 	if (w->id && w->id == server->id)
 		return MATCH_CERTAIN;
-	if (server->channel != w->channel ||
-	    (server->lacks_port && !server->has_start && !same_pid))
+	if (server->channel != w->channel)
 		return MATCH_NONE;
 	if (same_pid && (w->has_prefix || !log_pid_is_common(w->pid)))
 		return MATCH_CERTAIN;
+	if (!w->has_run || !server->has_run)
+		return MATCH_RESTART;
 	/* Pid 0 is a child process with which an excerpt begins. */
 	if ((same_pid || (server->pid == 0 && !w->has_start)) && is_later)
 		return MATCH_CONTINUATION;
@@ -54,6 +55,9 @@ static enum match match_of(const struct log_writer *server, const struct log_wri
 static void join(struct log_writer *server, struct log_writer *w)
 {
 	w->server = server->server;
+	if (!w->has_run && server->has_run)
+		return;
+	server->has_run = w->has_run;
 	server->pid = w->pid;
 	server->port = w->port != 0 ? w->port : server->port;
 	server->id = server->id ? server->id : w->id;
@@ -176,9 +180,11 @@ void log_writers_join(struct server_logs *logs)
 			starts[servers++] = starts[i];
 	}
 	assign_kills(logs, processes);
+	for (struct log_entry *e = logs->entries; e < logs->entries + logs->count; e++) {
+		e->is_failed_start = !processes[e->writer].has_run && log_prevents_start(e);
+		e->writer = logs->writers[e->writer].server;
+	}
 	free(processes);
-	for (size_t i = 0; i < logs->count; i++)
-		logs->entries[i].writer = logs->writers[logs->entries[i].writer].server;
 	distinguish_names(logs, starts, servers);
 	free(starts);
 }

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <uthash.h>
 
 #include "base/mem.h"
@@ -59,6 +60,7 @@ void server_logs_free(struct server_logs *logs)
 	}
 	pool_free(logs->strings);
 	incident_facts_free(&logs->facts);
+	argv_free(&logs->skipped);
 	free(logs->sources);
 	free(logs->writers);
 	free(logs->members);
@@ -90,6 +92,8 @@ static int by_time(const void *a, const void *b)
 
 	if (x->at_ms != y->at_ms)
 		return COMPARE(x->at_ms, y->at_ms);
+	if (x->rank != y->rank)
+		return COMPARE(x->rank, y->rank);
 	if (x->is_reversed || y->is_reversed)
 		return x->is_reversed != y->is_reversed ? COMPARE(x->is_reversed, y->is_reversed)
 							: COMPARE(y->line, x->line);
@@ -285,7 +289,11 @@ void server_logs_resolve(struct server_logs *logs)
 	log_context_fill(logs);
 	log_clocks_align(logs);
 	sort_entries(logs);
+	log_clocks_order(logs);
+	sort_entries(logs);
 	log_addresses_find(logs);
+	log_clocks_order(logs); /* addresses and ids link more lines */
+	sort_entries(logs);
 	log_links_find(logs);
 	drop_duplicates(logs);
 	while (logs->count > 0 && logs->entries[logs->count - 1].at_ms > logs->until_ms)
@@ -322,6 +330,13 @@ bool log_is_manual(const struct log_entry *e)
 	return (e->kind == LOG_PROMOTED || e->kind == LOG_REPLICAOF) && e->number == 0;
 }
 
+bool log_prevents_start(const struct log_entry *e)
+{
+	return e->warning == WARN_LISTEN || e->warning == WARN_PORT || e->warning == WARN_TLS ||
+	       e->warning == WARN_MODULE || e->warning == WARN_AOF_OPEN ||
+	       e->warning == WARN_NODES_LOCKED || e->warning == WARN_NODES_FILE;
+}
+
 bool log_pid_is_common(int64_t pid)
 {
 	return pid < COMMON_PIDS;
@@ -337,6 +352,27 @@ int64_t log_round_to_zone(int64_t difference_ms)
 bool server_logs_is_server(const struct server_logs *logs, size_t writer)
 {
 	return logs->writers[writer].server == writer && !logs->writers[writer].is_host;
+}
+
+bool server_logs_span(const struct server_logs *logs, int64_t *first_ms, int64_t *last_ms)
+{
+	*first_ms = INT64_MAX;
+	*last_ms = 0;
+	for (size_t i = 0; i < logs->writer_count; i++) {
+		const struct log_writer *w = &logs->writers[i];
+		int64_t shift_ms = logs->writers[w->server].shift_ms;
+
+		*first_ms = MIN(*first_ms, w->is_host ? INT64_MAX : w->begin_ms + shift_ms);
+		*last_ms = MAX(*last_ms, w->is_host ? 0 : w->end_ms + shift_ms);
+	}
+	if (logs->count > 0 &&
+	    (*last_ms == 0 || logs->facts.count > 0)) { /* with kills, once dated */
+		*first_ms = MIN(*first_ms, logs->entries[0].at_ms);
+		*last_ms = MAX(*last_ms, logs->entries[logs->count - 1].at_ms);
+	}
+	*first_ms = MAX(*first_ms, MAX(logs->since_ms, logs->dropped_until_ms));
+	*last_ms = MIN(*last_ms, logs->until_ms);
+	return *first_ms <= *last_ms;
 }
 
 size_t server_logs_unaligned(const struct server_logs *logs)

@@ -9,6 +9,7 @@
 #ifndef LOGS_SERVER_LOGS_H
 #define LOGS_SERVER_LOGS_H
 
+#include "base/argv.h"
 #include "base/buf.h"
 #include "model/failover/failovers.h"
 #include "model/events/incident_facts.h"
@@ -17,6 +18,7 @@
 #define LOG_ENTRIES_MAX 50000 /* when it is reached, older entries are dropped */
 #define LOG_WRITERS_MAX 8192  /* the lines of further processes are dropped */
 #define LOG_PLACE_BYTES 512
+#define LOG_SKEW_MS     2500 /* a smaller difference between two clocks can be a delay */
 
 /* The comments name the members of struct log_entry that a kind sets. */
 enum log_kind {
@@ -81,18 +83,20 @@ struct log_entry {
 	int64_t at_ms; /* since 1970 */
 	uint64_t line;
 	uint32_t source, writer; /* indexes */
+	uint32_t rank;           /* orders the lines of one millisecond */
 	enum log_kind kind;
 	enum role role; /* of the writer */
 	enum event_kind event;
 	enum role about; /* the role of `addr` */
 	int64_t number, quorum;
 	enum log_warning warning;
-	uint32_t repeats;   /* later lines that are folded into this one */
-	int64_t span_ms;    /* until the last of them */
-	const char *reason; /* a constant, not pooled */
-	bool may_be_late;   /* the writer may have hung before it read this message */
-	bool is_anonymous;  /* a role change whose client is redacted, and can be a Sentinel */
-	bool is_reversed;   /* its source has the newest line first */
+	uint32_t repeats;     /* later lines that are folded into this one */
+	int64_t span_ms;      /* until the last of them */
+	const char *reason;   /* a constant, not pooled */
+	bool may_be_late;     /* the writer may have hung before it read this message */
+	bool is_anonymous;    /* a role change whose client is redacted, and can be a Sentinel */
+	bool is_reversed;     /* its source has the newest line first */
+	bool is_failed_start; /* from another process than the running server */
 	const char *id, *name, *addr;
 	const char *master; /* for +switch-master, the new master */
 	const char *self;   /* the writer's address */
@@ -106,7 +110,7 @@ struct log_source {
 	uint64_t recognised;
 	bool is_empty, is_no_log;
 	const char *reason; /* a well-known error outside the log lines, as from a failed ssh */
-	int64_t direction;  /* steps forward in time minus steps back */
+	int64_t direction;  /* negative if lines of equal time are in reverse order */
 };
 
 /* One process in one source. After server_logs_resolve, the first writer of a server stands for all
@@ -116,14 +120,15 @@ struct log_writer {
 	const char *channel; /* the name of the file without rotation suffix, and the prefix */
 	const char *name;    /* from the prefix, or the source's */
 	int64_t pid, port, first_ms, last_ms;
-	const char *id;   /* Sentinel id or cluster node id */
-	const char *addr; /* the last one */
+	int64_t begin_ms, end_ms; /* including routine and unrecognised lines */
+	const char *id;           /* Sentinel id or cluster node id */
+	const char *addr;         /* the last one */
 	bool is_sentinel, is_cluster, has_prefix, has_start;
 	bool has_zone;     /* its times do not depend on the local time zone */
 	int64_t shift_ms;  /* added to its times */
 	bool is_aligned;   /* with most other servers */
 	bool is_host;      /* no server: the kernel, systemd, or a writer of a rejected source */
-	bool lacks_port;   /* it could not listen, usually because the server was already running */
+	bool has_run;      /* it logged more than a failed start */
 	bool has_conflict; /* another server dates one of its events as if in another zone */
 	uint32_t server;   /* the index of its server's first writer */
 };
@@ -148,10 +153,12 @@ struct server_logs {
 	size_t set_count; /* sets of servers that no line links to each other */
 	size_t unlinked;  /* entries dropped because no line links them to a member */
 	int64_t dropped_until_ms;
+	int64_t skew_ms;            /* the largest correction beyond a server's shift_ms */
 	int64_t since_ms, until_ms; /* the period to report; set before entries are added */
 	struct incident_facts facts;
-	size_t directory_len; /* of the directory with which the names of all sources begin */
-	bool is_trimmed;      /* entries outside that period were dropped, so it must not change */
+	struct argv_list skipped; /* files that were not read, not completely, or with doubts */
+	size_t directory_len;     /* of the directory with which the names of all sources begin */
+	bool is_trimmed; /* entries outside that period were dropped, so it must not change */
 	bool lacks_year;
 	bool has_zone; /* the aligned times do not depend on the local time zone */
 	struct log_evidence evidence[FAILOVERS_MAX]; /* by failover id, modulo the size */
@@ -174,6 +181,8 @@ void server_logs_resolve(struct server_logs *logs);
 
 const struct log_evidence *server_logs_evidence(const struct server_logs *logs,
 						const struct failover_record *f);
+/* The times of the first and last line in the period to report. False if there are none. */
+bool server_logs_span(const struct server_logs *logs, int64_t *first_ms, int64_t *last_ms);
 /* Returns the number of servers whose clock seems to differ, but could not be aligned. */
 size_t server_logs_unaligned(const struct server_logs *logs);
 bool server_logs_is_server(const struct server_logs *logs, size_t writer);
@@ -184,6 +193,8 @@ const char *server_logs_place(const struct server_logs *logs, const struct log_e
 const char *server_logs_short_name(const struct server_logs *logs, const char *name);
 /* True for a role change that no Sentinel sent. */
 bool log_is_manual(const struct log_entry *e);
+/* True for an error that keeps a server from starting. */
+bool log_prevents_start(const struct log_entry *e);
 /* True if the pid is likely that of a container, which other servers have too. */
 bool log_pid_is_common(int64_t pid);
 /* Rounds a difference between two clocks to the nearest one that time zones can cause. */

@@ -11,6 +11,8 @@ void log_writers_join(struct server_logs *logs);
 /* Adds what the earlier lines of the same server imply, such as a replica's master. */
 void log_context_fill(struct server_logs *logs);
 void log_clocks_align(struct server_logs *logs);
+/* Corrects smaller differences, so that no line is sorted before its cause. */
+void log_clocks_order(struct server_logs *logs);
 /* Sets `self`, and `addr` where an entry has only an id. */
 void log_addresses_find(struct server_logs *logs);
 void log_links_find(struct server_logs *logs);

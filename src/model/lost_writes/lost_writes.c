@@ -229,7 +229,8 @@ const char *lost_writes_outcome_text(const struct kept_writes *k)
 	switch (k->facts.state) {
 	case LOST_WRITES_GROWING:
 	case LOST_WRITES_ALL_KEPT:
-		return lost_writes_some_gone(&k->facts) ? "were partly LOST" : "are kept";
+		return lost_writes_some_gone(&k->facts) ? "were partly LOST"
+							: "are lost unless given back";
 	case LOST_WRITES_PARTLY_GONE:
 		return "were partly LOST";
 	case LOST_WRITES_RESTORED:

@@ -64,7 +64,7 @@ enum lost_writes_aof lost_writes_in_aof(const struct model *m, const struct kept
 const struct kept_writes *lost_writes_of_failover(const struct model *m,
 						  const struct failover_record *f);
 /*
- * Returns the end of a sentence about the writes: "are kept", "were given back", "were LOST". k may
+ * Returns the end of a sentence about the writes: "were saved", "were given back", "were LOST". k may
  * be NULL.
  */
 const char *lost_writes_outcome_text(const struct kept_writes *k);

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include <stdlib.h>
+#include <unistd.h>
 #include <zstd.h>
 
 #include "base/clock.h"
@@ -89,7 +90,7 @@ static void one_observer_does_not_date_a_failover(void **state)
 	(void)state;
 	line("800:X", -32400, "+sdown " MASTER);
 	fail_over(0);
-	expect("unreachable from Sentinels for at least 1.0 s plus down-after", "after 9 h");
+	expect("unreachable for at least 1.0 s plus down-after", "after 9 h");
 	expect("with 3 votes", "1 vote");
 	line("800:X", -30, "+sdown " MASTER);
 	fail_over(0);
@@ -199,10 +200,11 @@ static void heartbeats_are_no_lost_writes(void **state)
 				  "second ID was 901000, but I can reply up to 1000"
 				: "Partial resynchronization not accepted: Requested offset for "
 				  "second ID was 1500, but I can reply up to 1000");
-		expect(has_writes ? "db1:1 had about 900 kB of writes that db2:1 lacked"
-				  : "500 B of writes or heartbeats",
+		expect(has_writes
+			   ? "db1:1 had about 900 kB of writes or heartbeats that db2:1 lacked"
+			   : "500 B of writes or heartbeats",
 		       "killed");
-		expect("two masters for 9.0 s", "not known why");
+		expect("not known why db1:1 was reported down", "wo masters");
 	}
 }
 
@@ -220,7 +222,7 @@ static void a_detached_replica_leaves_its_master_in_service(void **state)
 	line("700:S", 0, "Connecting to MASTER db1:1");
 	line("700:M", 10, "MASTER MODE enabled (user request from 'id=4 cmd=replicaof')");
 	fail_over(26);
-	expect("unreachable from Sentinels for at least 1.0 s", "moved by");
+	expect("unreachable for at least 1.0 s", "moved by");
 	first_sync();
 	line("500:M", 200, "Disconnecting timedout replica");
 	line("600:M", 210, "MASTER MODE enabled (user request from 'id=4 cmd=replicaof')");
@@ -291,7 +293,13 @@ static void a_failed_start_makes_no_master(void **state)
 	line("501:M", 5,
 	     "Could not create server TCP listening socket *:1: bind: Address already in use");
 	line("502:M", 9, "Server initialized");
-	expect("a.log restarted", "(2) restarted");
+	expect("a.log restarted", "a.log(2)");
+	expect("no shutdown is logged", "killed");
+	line("500:M", 0, "Ready to accept connections");
+	line("501:M", 5, "Running mode=standalone, port=1.");
+	line("501:M", 5, "Failed listening on port 1 (TCP), aborting.");
+	expect("a server process on a.log exited", "a.log(2)");
+	expect("**Outage:** not known", "no completed restart");
 	line("500:M", 0, "Can't open the append-only file: Read-only file system");
 	expect("no completed restart", "is master");
 	line("500:M", 0, "Ready to accept connections");
@@ -308,7 +316,7 @@ static void one_log_of_a_cluster(void **state)
 	line("500:M", 0, "Marking node " CID1 " as failing");
 	line("500:M", 1, "Failover auth granted to " CID3 " for epoch 4");
 	line("500:M", 200, "Clear FAIL state for node " CID1 ": replica is reachable again.");
-	expect("was down or unreachable from other nodes, end not known", "is master");
+	expect("was down or unreachable, end not known", "is master");
 	line("500:M", 0, "Marking node " CID1 " as failing");
 	line("500:M", 0, "Marking node " CID2 " as failing");
 	line("500:M", 1, "Failover auth granted to " CID3 " for epoch 4");
@@ -553,6 +561,88 @@ static void compression_and_refusals(void **state)
 	expect("db2:1 was promoted", "no usable");
 }
 
+static void doubtful_input_is_named(void **state)
+{
+	(void)state;
+	fail_over(0);
+	buf_addstr(&input, "900:X 01 Okt 2025 15:00:00.000 # +sdown " MASTER "\n");
+	expect("month names must be English", "no usable");
+	expect("Skipped or doubtful: a.log.", "no incident");
+	buf_addstr(&input, "900:X 30 Sep 2025 15:00:00.000 # +switch-master mymstr 10.0.0.1 6379 "
+			   "10.0.0.2 63\n79\n");
+	expect("seem to be wrapped", "10.0.0.2:63");
+	buf_addstr(&input, "message,pod\n");
+	fail_over(0);
+	buf_addch(&input, '"');
+	for (int i = 0; i < LOG_RECORD_MAX / 4; i++)
+		buf_addstr(&input, "a\"\"b\n");
+	expect("record is damaged", "no incident");
+}
+
+static void equal_times_can_be_in_either_order(void **state)
+{
+	static const char *const events[] = {"+failover-end " MASTER,
+					     "+switch-master m db1 1 db2 1"};
+
+	(void)state;
+	for (int i = 0; i < 4; i++) {
+		buf_addstr(&input, "message,pod\n");
+		line("900:X", 9, events[i % 2]);
+		line("900:X", 9, events[1 - i % 2]);
+		if (i >= 2)
+			line("900:X", 0, "+sdown " MASTER);
+		expect("db2:1 was promoted", "Failover 2");
+	}
+}
+
+static void a_directory_names_what_it_skips(void **state)
+{
+	struct server_logs *logs = server_logs_new();
+	char directory[] = "/tmp/redoubt-test-XXXXXX";
+
+	(void)state;
+	buf_reset(&output);
+	assert_non_null(mkdtemp(directory));
+	buf_addf(&input, "%s/older", directory);
+	assert_int_equal(symlink(".", input.data), 0);
+	assert_false(log_read_path(logs, directory, &output));
+	unlink(input.data);
+	rmdir(directory);
+	assert_has(output.data, "/older: a link to a directory");
+	assert_string_equal(logs->skipped.argv[0], input.data);
+	server_logs_free(logs);
+	buf_free(&input);
+}
+
+static void a_quiet_log_has_a_span(void **state)
+{
+	(void)state;
+	for (int day = 0; day < 7; day++)
+		line("500:M", day * 86400, "Background saving terminated with success");
+	line("500:M", 7 * 86400, "1 changes in 3600 seconds. Saving...");
+	expect("2025-10-07T15:00", "0.0 s");
+}
+
+static void routines_have_no_faults(void **state)
+{
+	static const char *const cases[][2] = {
+	    {"sentinel-switchover", "**Cause:** an operator or a tool requested a failover ("},
+	    {"cluster-rolling-restart", "**Cause:** a replica was shut down, 6 times; an operator "
+					"or a tool requested a failover, 3 times\n"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct server_logs *logs = server_logs_new();
+
+		buf_addf(&input, "%s/tests/data/logs/%s", getenv("REDOUBT_SRCDIR"), cases[i][0]);
+		assert_true(log_read_path(logs, input.data, &output));
+		explain_with(logs);
+		expect(cases[i][1], "within failover-timeout");
+		expect("**Data:** the new master had all writes", "can be lost");
+	}
+}
+
 static void the_error_of_a_command_is_recognised(void **state)
 {
 	static const char error[] = "SECRET@db1: Permission denied (publickey).\n";
@@ -584,7 +674,7 @@ static void a_directory_fits_on_a_small_terminal(void **state)
 		assert_in_range(strcspn(s, "\n"), 0, 80);
 		end_row = strncmp(s, "At end", 6) == 0 ? row : end_row;
 	}
-	assert_in_range(end_row, 7, 20);
+	assert_in_range(end_row, 7, 11);
 	model_free(m);
 	server_logs_free(logs);
 	buf_free(&input);
@@ -623,6 +713,11 @@ int main(void)
 	    cmocka_unit_test(retries_do_not_displace_a_failover),
 	    cmocka_unit_test(a_period_selects_incidents),
 	    cmocka_unit_test(compression_and_refusals),
+	    cmocka_unit_test(doubtful_input_is_named),
+	    cmocka_unit_test(equal_times_can_be_in_either_order),
+	    cmocka_unit_test(a_directory_names_what_it_skips),
+	    cmocka_unit_test(a_quiet_log_has_a_span),
+	    cmocka_unit_test(routines_have_no_faults),
 	    cmocka_unit_test(the_error_of_a_command_is_recognised),
 	    cmocka_unit_test(a_directory_fits_on_a_small_terminal),
 	};

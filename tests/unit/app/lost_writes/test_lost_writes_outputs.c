@@ -189,8 +189,9 @@ static void report_estimates_loss_if_writes_were_not_stored(void **state)
 	assert_has(out.data, "in that time were LOST");
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 50);
 	write_report(&w, &out);
-	assert_has(out.data, "in that time are kept");
-	assert_has(out.data, "**Data:** 50 writes of 127.0.0.1:21001 are kept");
+	assert_has(out.data, "in that time are lost unless given back");
+	assert_has(out.data,
+		   "**Data:** lost unless given back: 50 writes of 127.0.0.1:21001 are kept");
 	report_lost_writes(&w, LOST_WRITES_NONE, 0);
 	write_report(&w, &out);
 	assert_has(out.data, "no write to it was lost");

@@ -434,8 +434,7 @@ static void a_refused_connection_begins_the_outage(void **state)
 	    LINE("1:S", "00:00", "Connecting to MASTER db1:1")
 		LINE("1:S", "00:01", "Error condition on socket for SYNC: Connection refused")
 		    LINE("1:M", "00:09", "MASTER MODE enabled (id=5 cmd=exec)"),
-	    "db1:1 was down or unreachable from another server for at least 8.0 s (15:00:01",
-	    "reported down");
+	    "db1:1 was down or unreachable for at least 8.0 s (15:00:01", "reported down");
 }
 
 static void a_replica_with_old_data_is_reported_once(void **state)
