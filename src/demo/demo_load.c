@@ -26,6 +26,9 @@
 #define LAG_PAUSE_MS 4000
 #define LAG_WAVE_MS  6000
 #define LAG_BATCH    20 /* large values a tick: about half of the backlog in one pause */
+/* The spare's waves are a little longer than a poll interval, so each poll finds another delay. */
+#define SPARE_PAUSE_MS   900
+#define SPARE_WAVE_TICKS 23
 
 struct target {
 	redisContext *link;
@@ -195,13 +198,28 @@ static void load_tick(struct load *load, const struct demo_node *replica)
 	nanosleep(&tick, NULL);
 }
 
+/* Stops a replica from applying writes. A promoted one is left alone. */
+static void pause_replica(struct load *load, const struct demo_node *replica, int ms)
+{
+	struct target *t = &load->targets[replica - load->plan->nodes];
+
+	if (!t->link && !open_link(load, replica, t))
+		go_away(t, true);
+	else if (!is_master(t) && t->link)
+		freeReplyObject(redisCommand(t->link, "CLIENT PAUSE %d WRITE", ms));
+}
+
 _Noreturn void demo_load_run(const struct demo_plan *plan)
 {
+	const struct demo_node *spare = demo_plan_spare(plan);
 	struct load load;
 
 	load_init(&load, plan);
-	for (;;)
+	for (;;) {
 		load_tick(&load, NULL);
+		if (spare && load.tick % SPARE_WAVE_TICKS == 0)
+			pause_replica(&load, spare, SPARE_PAUSE_MS);
+	}
 }
 
 _Noreturn void demo_lag_run(const struct demo_plan *plan, const struct demo_node *replica)
@@ -212,11 +230,8 @@ _Noreturn void demo_lag_run(const struct demo_plan *plan, const struct demo_node
 	load.is_heavy = true;
 	for (int wave = 0; wave < DEMO_LAG_S * 1000 / LAG_WAVE_MS; wave++) {
 		int64_t end_ms = clock_mono_ms() + LAG_WAVE_MS;
-		struct target paused = { 0 };
 
-		if (open_link(&load, replica, &paused) && !is_master(&paused) && paused.link)
-			freeReplyObject(redisCommand(paused.link, "CLIENT PAUSE %d WRITE", LAG_PAUSE_MS));
-		go_away(&paused, true);
+		pause_replica(&load, replica, LAG_PAUSE_MS);
 		while (clock_mono_ms() < end_ms)
 			load_tick(&load, replica);
 	}

@@ -81,6 +81,14 @@ const char *demo_node_password(const struct demo_plan *plan, const struct demo_n
 	return node->role == DEMO_ROLE_SENTINEL ? plan->sentinel_password : plan->data_password;
 }
 
+const struct demo_node *demo_plan_spare(const struct demo_plan *plan)
+{
+	for (size_t i = 0; i < plan->node_count; i++)
+		if (plan->nodes[i].role == DEMO_ROLE_REPLICA)
+			return &plan->nodes[i];
+	return NULL;
+}
+
 bool demo_role_is_cluster(enum demo_role role)
 {
 	return role == DEMO_ROLE_CLUSTER_MASTER || role == DEMO_ROLE_CLUSTER_REPLICA;
@@ -367,6 +375,8 @@ static void conf_data(struct buf *conf, const struct demo_plan *plan, const stru
 		 plan->data_password, plan->data_password);
 	if (node->role == DEMO_ROLE_REPLICA)
 		buf_addf(conf, "replicaof 127.0.0.1 %u\n", (unsigned)first_master_port(plan));
+	if (node == demo_plan_spare(plan))
+		buf_addstr(conf, "replica-priority 200\n");
 	if (demo_role_is_cluster(node->role))
 		buf_addstr(conf, "cluster-enabled yes\n"
 				 "cluster-config-file nodes.conf\n"

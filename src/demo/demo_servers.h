@@ -48,6 +48,8 @@ const char *demo_role_name(enum demo_role role);
 const char *demo_state_name(enum demo_state state);
 /* The password a client needs there; borrowed from the plan. */
 const char *demo_node_password(const struct demo_plan *plan, const struct demo_node *node);
+/* The replica that always lags a little, and that the Sentinels promote last; or NULL. */
+const struct demo_node *demo_plan_spare(const struct demo_plan *plan);
 bool demo_role_is_cluster(enum demo_role role);
 
 /* Finds the server program, makes passwords, picks free ports. */
