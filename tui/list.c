@@ -60,9 +60,10 @@ void list_end(struct list *l)
 		/* The row that was found first may belong at the end: nobody went there. */
 		index = l->top = 0;
 	} else if (list_find(l, l->selected_id, &index)) {
-		/* Rows came or went above: the selection keeps its line on the screen. */
+		/* Rows came or went above: the selection keeps its line on the screen.
+		 * A list that shows its first row goes on doing so, because failures sort first. */
 		if (index >= l->selected)
-			l->top += index - l->selected;
+			l->top += l->top > 0 || l->follow_tail ? index - l->selected : 0;
 		else
 			l->top -= l->top < l->selected - index ? l->top : l->selected - index;
 	} else if (l->selected_id == 0) {
@@ -147,8 +148,8 @@ size_t list_layout(struct list *l, int page)
 	l->page = page;
 	if (!rows)
 		return l->top;
-	if (l->selected < l->top)
-		l->top = l->selected;
+	if (l->selected < l->top + l->pinned)
+		l->top = l->selected > l->pinned ? l->selected - l->pinned : 0;
 	if (l->selected >= l->top + rows)
 		l->top = l->selected - rows + 1;
 	if (l->top + rows > l->count)
@@ -158,7 +159,9 @@ size_t list_layout(struct list *l, int page)
 
 size_t list_row_at(const struct list *l, int line)
 {
-	return l->top + (size_t)(line / (l->lines > 0 ? l->lines : 1));
+	size_t row = (size_t)(line / (l->lines > 0 ? l->lines : 1));
+
+	return row < l->pinned ? row : l->top + row;
 }
 
 struct pane list_room(const struct list *l, const struct pane *p)
@@ -174,7 +177,7 @@ void list_draw_marks(const struct list *l, const struct pane *p)
 		return;
 	pane_hot(p, HOT_LIST, (uintptr_t)l);
 	if (l->top > 0)
-		pane_glyph(p, 0, p->width - 1, STYLE_DIM, GLYPH_MORE_UP);
+		pane_glyph(p, (int)l->pinned, p->width - 1, STYLE_DIM, GLYPH_MORE_UP);
 	if (l->top + (size_t)l->page < l->count)
 		pane_glyph(p, p->height - 1, p->width - 1, STYLE_DIM, GLYPH_MORE_DOWN);
 }

@@ -15,6 +15,7 @@ struct list {
 	uint64_t selected_id; /* 0: none */
 	size_t selected;      /* index of selected_id */
 	size_t top;           /* first visible row */
+	size_t pinned;        /* rows at the top that do not scroll; fewer than a page */
 	bool follow_tail;     /* keeps to the newest row until scrolled away */
 	bool chosen;          /* somebody moved or acted: until then the first row is selected */
 	bool held;            /* he only acted */

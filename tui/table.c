@@ -247,7 +247,10 @@ static void draw_titles(const struct table *t, const struct list *l, const struc
 
 		if (t->width[i] <= 0)
 			continue;
-		draw_title(t, i, p);
+		if (t->columns[i].paint_title)
+			t->columns[i].paint_title(&title);
+		else
+			draw_title(t, i, p);
 		pane_hot_part(&title, HOT_TITLE, (uintptr_t)l, t->columns[i].sort);
 	}
 }

@@ -45,6 +45,8 @@ struct table_column {
 	/* Optional. Draws the cell itself, for example as a bar; the cell's text is not requested
 	 * then. */
 	void (*paint)(void *owner, size_t row, const struct pane *cell);
+	/* Optional. Draws the title, for example as a scale. */
+	void (*paint_title)(const struct pane *cell);
 };
 
 struct table_cell {

@@ -11,8 +11,10 @@ static size_t groups_add(struct ranked_group *out, size_t count, const struct de
 {
 	for (size_t i = 0; i < d->group_count; i++)
 		if (healths[i] == wanted)
-			out[count++] = (struct ranked_group){.group = d->groups[i],
-							     .is_bad = wanted >= HEALTH_WARNING};
+			out[count++] =
+			    (struct ranked_group){.group = d->groups[i],
+						  .is_bad = wanted >= HEALTH_WARNING,
+						  .is_critical = wanted == HEALTH_CRITICAL};
 	return count;
 }
 

@@ -7,6 +7,7 @@
 struct ranked_group {
 	const struct group *group;
 	bool is_bad; /* the group has a warning or a critical problem */
+	bool is_critical;
 };
 
 /* Returns all groups of a deployment in display order; the caller frees the array. With by_health,

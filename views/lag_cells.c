@@ -6,16 +6,29 @@
 #include "model/series.h"
 
 #define TREND_MIN_BYTES_S 100
-#define PERCENT_FROM      17 /* minimum cell width for a percentage beside the bar */
-#define PERCENT_WIDTH     7
-#define HISTORY_LEVELS    8
+#define BACKLOG_WARNING   0.75 /* share of the backlog */
+#define VISIBLE_S         0.1  /* a shorter delay leaves the bar empty */
+#define HISTORY_MAX       64
+
+/* Each third of a bar ends at one of these delays. */
+#define TICKS 3
+static const struct {
+	double seconds;
+	const char *label;
+} ticks[TICKS] = {{1, "1s"}, {10, "10s"}, {60, "1m"}};
 
 struct lag_cells lag_cells_of(const struct view_context *c, const struct node *replica,
 			      const struct lag *lag)
 {
 	const struct node *master = model_node(c->model, replica->upstream_id);
 	const struct node *source = master && master->info_at_ms ? master : replica;
-	struct lag_cells l = {.bytes = lag->bytes, .delay_ms = lag->delay_ms, .basis = lag->basis};
+	struct lag_cells l = {.bytes = lag->bytes,
+			      .delay_ms = lag->delay_ms,
+			      .basis = lag->basis,
+			      .bound = lag->bound,
+			      .syncing = lag->syncing,
+			      .sync_percent = lag->sync_percent,
+			      .sync_read_bytes = lag->sync_read_bytes};
 
 	l.records = lag_records_of(c->model, replica);
 	l.in_records = l.records != FACT_UNKNOWN;
@@ -30,9 +43,15 @@ struct lag_cells lag_cells_of(const struct view_context *c, const struct node *r
 
 const char *lag_delay_text(const struct lag_cells *l, char out[static UNITS_BYTES])
 {
-	const char *bound = l->basis == LAG_UPPER_BOUND ? "<" : "";
+	static const char *const signs[] = {
+	    [DELAY_EXACT] = "", [DELAY_AT_MOST] = "<", [DELAY_AT_LEAST] = ">", [DELAY_ABOUT] = "~"};
+	const char *bound = signs[l->bound];
 	char time[UNITS_BYTES];
 
+	if (l->syncing) {
+		text_format(out, UNITS_BYTES, "%d %%", l->sync_percent);
+		return l->sync_percent < 0 ? "resync" : out;
+	}
 	if (l->basis == LAG_BEST || l->basis == LAG_BEHIND_BEST)
 		return l->basis == LAG_BEST ? "best" : "behind";
 	if (l->bytes == 0)
@@ -40,16 +59,25 @@ const char *lag_delay_text(const struct lag_cells *l, char out[static UNITS_BYTE
 	if (l->delay_ms == FACT_UNKNOWN)
 		return "?";
 	if (l->delay_ms < 100)
-		return "<0.1 s";
-	if (l->delay_ms < 60000)
-		text_format(out, UNITS_BYTES, "%s%s", bound, units_duration(l->delay_ms, time));
+		return l->bound == DELAY_AT_LEAST ? "?" : "<0.1 s";
+	/* Rounded down, as in the status line. */
+	if (l->delay_ms < 10000)
+		text_format(out, UNITS_BYTES, "%s%s", bound,
+			    units_duration(l->delay_ms / 100 * 100, time));
 	else if (l->delay_ms < 600000)
-		text_format(out, UNITS_BYTES, "%s%.1f m", bound, (double)l->delay_ms / 60e3);
+		text_format(out, UNITS_BYTES, "%s%d s", bound, (int)(l->delay_ms / 1000));
 	else if (l->delay_ms < 36000000)
-		text_format(out, UNITS_BYTES, "%s%.0f m", bound, (double)l->delay_ms / 60e3);
+		text_format(out, UNITS_BYTES, "%s%d m", bound, (int)(l->delay_ms / 60000));
 	else
 		text_format(out, UNITS_BYTES, "%s%.0f h", bound, (double)l->delay_ms / 3600e3);
 	return out;
+}
+
+double lag_backlog_share(const struct lag_cells *l)
+{
+	if (l->syncing || l->bytes == FACT_UNKNOWN || l->backlog_bytes <= 0)
+		return -1;
+	return (double)l->bytes / (double)l->backlog_bytes;
 }
 
 static const char *lag_records_text(int64_t records, char out[static UNITS_BYTES])
@@ -69,7 +97,7 @@ void lag_draw_delay(const struct pane *cell, const struct lag_cells *l)
 {
 	char text[UNITS_BYTES];
 
-	if (l->bytes != FACT_UNKNOWN)
+	if (l->bytes != FACT_UNKNOWN || l->syncing)
 		pane_text_right(cell, 0, 0, cell->width, number_style(l), lag_delay_text(l, text));
 }
 
@@ -78,6 +106,8 @@ void lag_draw_bytes(const struct pane *cell, const struct lag_cells *l)
 	static const char *const arrows[2][2] = {{"↓", "↑"}, {"-", "+"}};
 	char text[UNITS_BYTES];
 
+	if (l->syncing)
+		return;
 	if (l->in_records) {
 		if (text_width(lag_records_text(l->records, text)) > cell->width)
 			units_count(l->records, text);
@@ -90,50 +120,72 @@ void lag_draw_bytes(const struct pane *cell, const struct lag_cells *l)
 			  arrows[screen_is_ascii(cell->screen)][l->trend > 0]);
 }
 
+/* The position of a delay on the scale, from 0 to 1. */
+static double scale_position(double seconds)
+{
+	double from = 0;
+
+	if (seconds < VISIBLE_S)
+		return 0;
+	for (int i = 0; i < TICKS; from = ticks[i++].seconds)
+		if (seconds < ticks[i].seconds)
+			return (i + (seconds - from) / (ticks[i].seconds - from)) / TICKS;
+	return 1;
+}
+
+static void draw_track(const struct pane *cell, double share, enum style_role style,
+		       const char *mark)
+{
+	for (int x = 0; x < cell->width; x++) {
+		if (share * cell->width > (x == 0 ? 0 : x + 0.5))
+			pane_text(cell, 0, x, 1, style, mark);
+		else
+			pane_glyph(cell, 0, x, STYLE_BAR_BACK, GLYPH_MARK);
+	}
+}
+
 /* Squares leave a gap between rows, so that adjacent bars do not merge. */
 void lag_draw_bar(const struct pane *cell, const struct lag_cells *l)
 {
-	int track = cell->width >= PERCENT_FROM ? cell->width - PERCENT_WIDTH : cell->width;
-	char text[UNITS_BYTES] = ">100 %";
-	enum style_role style;
-	double share;
+	bool is_ascii = screen_is_ascii(cell->screen),
+	     outruns = lag_backlog_share(l) >= BACKLOG_WARNING;
+	enum style_role style =
+	    l->delay_ms >= LAG_WARNING_MS || outruns ? STYLE_WARNING : STYLE_BAR;
+	char text[UNITS_BYTES];
 
-	if (l->bytes == FACT_UNKNOWN || l->backlog_bytes <= 0)
-		return;
-	share = (double)l->bytes / (double)l->backlog_bytes;
-	style = share > 1 ? STYLE_WARNING : STYLE_BAR;
-	for (int x = 0; x < track; x++) {
-		if (share * track < x + 0.5)
-			pane_glyph(cell, 0, x, STYLE_BAR_BACK, GLYPH_MARK);
-		else
-			pane_text(cell, 0, x, 1, l->stale ? STYLE_STALE : style,
-				  screen_is_ascii(cell->screen) ? "#" : "■");
-	}
-	if (share <= 1)
-		text_format(text, sizeof(text), "%.0f %%", share * 100);
-	if (track < cell->width)
-		pane_text_right(cell, 0, track, PERCENT_WIDTH, number_style(l), text);
+	if (l->syncing && l->sync_percent < 0)
+		pane_textf(cell, 0, 0, -1, STYLE_TEXT, "%s read",
+			   units_bytes(l->sync_read_bytes, text));
+	else if (l->syncing)
+		draw_track(cell, l->sync_percent / 100.0, STYLE_BAR, is_ascii ? ">" : "▸");
+	else if (l->bytes == 0 || (l->bytes != FACT_UNKNOWN && l->delay_ms != FACT_UNKNOWN))
+		draw_track(cell, scale_position((double)l->delay_ms / 1000),
+			   l->stale ? STYLE_STALE : style, is_ascii ? "#" : "■");
+	if (outruns)
+		pane_text(cell, 0, cell->width - 1, 1, STYLE_ALERT_WARNING, "!");
 }
 
-void lag_draw_history(const struct pane *cell, const struct lag_cells *l,
-		      const struct node *replica)
+void lag_draw_scale(const struct pane *cell)
 {
-	double samples[HISTORY_SAMPLES], top = (double)l->backlog_bytes;
-	int64_t at_ms, bytes;
-	int count = 0, first;
+	for (int i = 0; i < TICKS; i += cell->width < LAG_BAR_COLUMNS ? 2 : 1)
+		pane_text_right(cell, 0, 0, ((i + 1) * cell->width + 1) / TICKS, STYLE_DIM,
+				ticks[i].label);
+}
 
-	if (!replica || l->bytes == FACT_UNKNOWN)
+void lag_draw_history(const struct pane *cell, const struct view_context *c,
+		      const struct lag_cells *l, const struct node *replica)
+{
+	int count = cell->width < HISTORY_MAX ? cell->width : HISTORY_MAX;
+	double positions[HISTORY_MAX];
+	float seconds[HISTORY_MAX];
+
+	if (!replica || l->bytes == FACT_UNKNOWN || count < 1)
 		return;
-	first = replica->lag_bytes.count > cell->width ? replica->lag_bytes.count - cell->width : 0;
-	for (size_t i = (size_t)first; history_at(&replica->lag_bytes, i, &at_ms, &bytes); i++) {
-		samples[count++] = (double)bytes;
-		top = (double)bytes > top ? (double)bytes : top;
-	}
-	/* pane_spark raises any value above 0 by one level, which would make the line flicker. */
+	series_read(replica->series, SERIES_DELAY, c->now_ms, 2 * c->interval_ms + SERIES_STEP_MS,
+		    1, seconds, (size_t)count);
 	for (int i = 0; i < count; i++)
-		if (samples[i] > 0 && samples[i] < top / (2 * HISTORY_LEVELS))
-			samples[i] = 0;
-	pane_spark(cell, 0, 0, cell->width, samples, count, top);
+		positions[i] = seconds[i] >= 0 ? scale_position((double)seconds[i]) : -1;
+	pane_spark(cell, 0, 0, cell->width, positions, count, 1);
 	if (l->stale || l->basis == LAG_BEST || l->basis == LAG_BEHIND_BEST)
 		pane_restyle(cell, 0, 0, cell->width, STYLE_STALE);
 }

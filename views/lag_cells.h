@@ -6,10 +6,16 @@
 #include "analysis/replication/lag.h"
 #include "views/view.h"
 
+#define LAG_BAR_COLUMNS 12 /* the narrowest bar whose scale has all labels */
+
 struct lag_cells {
 	int64_t bytes, delay_ms; /* each may be FACT_UNKNOWN */
-	int64_t backlog_bytes;   /* the scale of the bar; <= 0: unknown */
+	int64_t backlog_bytes;   /* <= 0: unknown */
 	enum lag_basis basis;
+	enum delay_bound bound;
+	bool syncing; /* a full resync runs; its progress replaces the lag */
+	int sync_percent;
+	int64_t sync_read_bytes;
 	int8_t trend; /* 1: growing, -1: shrinking */
 	bool stale;
 	bool in_records; /* the lag is `records`, and `bytes` is unknown */
@@ -19,17 +25,21 @@ struct lag_cells {
 /* `lag` comes from lag_shown. */
 struct lag_cells lag_cells_of(const struct view_context *c, const struct node *replica,
 			      const struct lag *lag);
-/* "1.4 s"; "<1.4 s" for an upper bound; "best" or "behind" while the master is down. */
+/* "1.4 s"; "<1.4 s", ">1.4 s" or "~1.4 s" if inexact; "best" or "behind" without a master. */
 const char *lag_delay_text(const struct lag_cells *l, char out[static UNITS_BYTES]);
+/* The lag as a share of the replication backlog; negative: unknown. */
+double lag_backlog_share(const struct lag_cells *l);
 
 /* Each of these draws one cell of a table. */
 void lag_draw_delay(const struct pane *cell, const struct lag_cells *l);
 /* The last column of the cell holds the trend arrow. */
 void lag_draw_bytes(const struct pane *cell, const struct lag_cells *l);
-/* Draws the lag as a share of the replication backlog; a wide cell also gets the percentage. */
+/* Draws the delay on a fixed scale, or the progress of a resync. */
 void lag_draw_bar(const struct pane *cell, const struct lag_cells *l);
-/* Draws recent lag as a sparkline, scaled to the backlog or the peak. `replica` may be NULL. */
-void lag_draw_history(const struct pane *cell, const struct lag_cells *l,
-		      const struct node *replica);
+/* Labels the scale of the bars below the cell. */
+void lag_draw_scale(const struct pane *cell);
+/* Draws the recent delay as a sparkline on the same scale. `replica` may be NULL. */
+void lag_draw_history(const struct pane *cell, const struct view_context *c,
+		      const struct lag_cells *l, const struct node *replica);
 
 #endif

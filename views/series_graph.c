@@ -50,6 +50,9 @@ char *series_value_text(enum series_unit unit, double value, char out[UNITS_BYTE
 	case UNIT_MS:
 		snprintf(out, UNITS_BYTES, value < 10 ? "%.1f ms" : "%.0f ms", value);
 		return out;
+	case UNIT_SECONDS:
+		snprintf(out, UNITS_BYTES, value < 10 ? "%.1f s" : "%.0f s", value);
+		return out;
 	case UNIT_NUMBER:
 		break;
 	}
@@ -59,7 +62,9 @@ char *series_value_text(enum series_unit unit, double value, char out[UNITS_BYTE
 /* The end of the scale: 1, 2 or 5 of a power of ten, so that it stays the same while values move. */
 static double scale_of(enum series_unit unit, double most)
 {
-	double step = unit == UNIT_MS ? 0.1 : unit == UNIT_NUMBER ? 1 : 1000;
+	double step = unit == UNIT_MS                               ? 0.1
+		      : unit == UNIT_NUMBER || unit == UNIT_SECONDS ? 1
+								    : 1000;
 
 	if (unit == UNIT_PERCENT)
 		return 100;

@@ -92,6 +92,40 @@ bool view_takes(const struct view *v, enum command cmd)
 	return false;
 }
 
+/* How well a row stands for s: its node, else its group's heading, master or any member. 0: not at all. */
+static int row_fit(const struct selection *row, const struct selection *s, uint32_t master_id)
+{
+	bool in_group = s->group_id != 0 && row->group_id == s->group_id;
+
+	if (s->node_id != 0 && row->node_id == s->node_id)
+		return in_group ? 5 : 4;
+	if (!in_group)
+		return 0;
+	return row->node_id == 0 ? 3 : row->node_id == master_id ? 2 : 1;
+}
+
+bool view_select(struct view *v, const struct view_context *c, const struct selection *s)
+{
+	const struct group *g = model_group(c->model, s->group_id);
+	struct list *l = &v->list;
+	size_t best = l->selected;
+	int best_fit = 0;
+
+	for (l->selected = 0; l->selected < l->count; l->selected++) {
+		struct selection row = {0};
+		int fit;
+
+		v->ops->selection(v, &row);
+		fit = row_fit(&row, s, g ? g->master_id : 0);
+		if (fit > best_fit) {
+			best_fit = fit;
+			best = l->selected;
+		}
+	}
+	l->selected = best;
+	return best_fit > 0 && list_select_id(l, l->ids[best]);
+}
+
 bool view_drop_filter(struct view *v)
 {
 	if (!v->filter[0])

@@ -74,6 +74,7 @@ struct view_context {
 	enum graph_style graph;    /* of [ui] */
 	const char *muted_findings; /* of the doctor; or NULL */
 	bool dashboard;            /* several panes: Tab and zoom do something */
+	bool has_selection;        /* the operator has selected a node */
 	bool zoomed;               /* one of them alone */
 	unsigned missing_screens;  /* bit n: no screen n here */
 };
@@ -126,6 +127,8 @@ struct view_ops {
 	/* Rows it would like to have, for sharing out a screen; <= 0: all it can get. */
 	int (*wanted_height)(const struct view *v, const struct view_context *c, int width);
 	void (*selection)(const struct view *v, struct selection *out);
+	/* Opens the fold that hides s, for the next rebuild. NULL: the view has no folds. */
+	void (*reveal)(struct view *v, const struct selection *s);
 	/* Appends the text for the clipboard. NULL, or no text: the selected server's address is copied. */
 	void (*copy)(struct view *v, const struct view_context *c, struct buf *out);
 	/* True when it makes sense for this kind of deployment (the slot map: clusters only). */
@@ -152,13 +155,17 @@ bool view_matches_node(const struct view *v, const struct view_context *c, uint3
 void view_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
 /* A command for which its act does something of its own. */
 bool view_takes(const struct view *v, enum command cmd);
+/* Moves the cursor to the row of that node, or else of its group. False: the view has neither. */
+bool view_select(struct view *v, const struct view_context *c, const struct selection *s);
 /* The stock handling of the moving commands on v->list. */
 unsigned view_list_act(struct view *v, enum command cmd);
 
 extern const struct view_ops agreement_view, doctor_view, map_view, topology_view, replication_view, slots_view, events_view,
-	fleet_view, nodes_view, node_view, last_failover_view, failovers_view, problems_view;
+	fleet_view, nodes_view, node_view, lag_view, last_failover_view, failovers_view, problems_view;
 /* What Enter does to the selected group of nodes: "open" or "close"; NULL: none is selected. */
 const char *nodes_view_enter(const struct view *v);
+/* The same for the topology. */
+const char *topology_view_enter(const struct view *v);
 /* Returns the selected step of the recovery plan, valid until the next rebuild; or NULL. */
 const struct plan_step *problems_view_step(const struct view *v);
 /* Returns the footer's label for Enter on the Problems screen. */

@@ -207,12 +207,28 @@ static void take_members(struct model *m, struct deployment *keep, struct deploy
 	drop->member_count = drop->member_cap = 0;
 }
 
+static uint32_t name_origin(const struct deployment *d)
+{
+	return d->named_after_id != 0 ? d->named_after_id : d->id;
+}
+
+/* A configured name wins, then that of the first target, in whichever order the targets reply. */
+static void merge_names(struct deployment *keep, const struct deployment *drop)
+{
+	if (keep->named || (!drop->named && name_origin(keep) < name_origin(drop)))
+		return;
+	keep->named = drop->named;
+	keep->named_after_id = name_origin(drop);
+	keep->name_settled = false;
+	memcpy(keep->name, drop->name, sizeof(keep->name));
+}
+
 void deployment_merge(struct model *m, uint32_t a_id, uint32_t b_id)
 {
 	struct deployment *a = deployment_get(m, a_id), *b = deployment_get(m, b_id);
 	if (a == NULL || b == NULL || a == b)
 		return;
-	/* The one that knows more keeps its groups; its name and place are the older one's. */
+	/* The one that knows more keeps its groups. */
 	struct deployment *keep = kind_rank(b->kind) > kind_rank(a->kind) ||
 					  (b->kind == a->kind && b->id < a->id) ?
 				      b :
@@ -223,10 +239,7 @@ void deployment_merge(struct model *m, uint32_t a_id, uint32_t b_id)
 		keep->listed_ms = drop->listed_ms;
 	if (keep->complete_ms == 0)
 		keep->complete_ms = drop->complete_ms;
-	if (!keep->named && drop->named) {
-		keep->named = true;
-		memcpy(keep->name, drop->name, sizeof(keep->name));
-	}
+	merge_names(keep, drop);
 	if (keep->roll == NULL) {
 		keep->roll = drop->roll;
 		drop->roll = NULL;

@@ -175,9 +175,6 @@ struct in_step {
 	bool kept, behind;       /* it reached the last mark in time, or it did not; neither: there was none yet */
 	bool errors_grew;        /* since its first INFO */
 	int64_t mark, mark_ms;   /* an offset of its master that it has to reach; mark_ms 0: none */
-	int64_t owed, owed_ms;   /* an older mark, which stays until it is reached; owed_ms 0: none */
-	int64_t short_ms;        /* the age of that mark at the last look that found it unreached */
-	int64_t late_ms;         /* the replica is at least this much behind, or was at the mark before */
 	int64_t errors_ms;       /* unexpected_error_replies was first seen at its present count; 0: that is 0 */
 };
 
@@ -665,6 +662,7 @@ struct deployment {
 	char name[NAME_BYTES];
 	uint32_t profile;             /* settings that reach its members; see struct target_facts */
 	bool named;                   /* by its section: the name stays */
+	uint32_t named_after_id;      /* the older deployment whose name it took in a merge; 0: none */
 	bool name_settled;            /* a plain set or cluster was seen whole: so does its name */
 	bool gone;                    /* merged into another */
 	struct recovery_plan *plan;   /* a cache: analysis/plan/plan.h; owned */

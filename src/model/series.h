@@ -18,9 +18,10 @@
 	X(SERIES_OUTPUT, "network out", UNIT_BYTES_A_SECOND)                                        \
 	X(SERIES_HIT_RATE, "hit rate", UNIT_PERCENT)                                                \
 	X(SERIES_LAG, "lag", UNIT_BYTES)                                                            \
-	X(SERIES_LATENCY, "latency", UNIT_MS)
+	X(SERIES_LATENCY, "latency", UNIT_MS)                                                       \
+	X(SERIES_DELAY, "delay", UNIT_SECONDS)
 
-enum series_unit { UNIT_NUMBER, UNIT_BYTES, UNIT_BYTES_A_SECOND, UNIT_PERCENT, UNIT_MS };
+enum series_unit { UNIT_NUMBER, UNIT_BYTES, UNIT_BYTES_A_SECOND, UNIT_PERCENT, UNIT_MS, UNIT_SECONDS };
 enum series_id {
 #define X(id, name, unit) id,
 	SERIES(X)
@@ -35,7 +36,7 @@ struct series {
 	int64_t newest;                             /* cell number; 0: nothing yet */
 	float now[SERIES_COUNT];                    /* of the newest cell, as it is; NAN: not known */
 	uint16_t counts[SERIES_COUNT];              /* values in the newest cell */
-	uint16_t cells[SERIES_CELLS][SERIES_COUNT]; /* read and written by the two functions below; a step is one cache line */
+	uint16_t cells[SERIES_CELLS][SERIES_COUNT]; /* read and written by the two functions below */
 };
 
 /* By place; NAN: not known. A complete cell is rounded to ten bits behind the first digit, which is finer than any

@@ -28,6 +28,7 @@ libui_a_SOURCES = \
 	src/ui/ui_replay.c src/ui/ui_replay.h \
 	src/ui/ui_roll.c src/ui/ui_roll.h \
 	src/ui/ui_screens.c \
+	src/ui/ui_selection.c \
 	src/ui/ui_sheet.c \
 	src/ui/ui_step.c src/ui/ui_step.h \
 	src/ui/ui_target.c \

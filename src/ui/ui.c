@@ -109,6 +109,7 @@ struct view_context ui_context(struct ui *ui)
 		.keys = &app->options->config.keys,
 		.typed_command_at = ui_line_command_at,
 		.dashboard = ui_has_panes(ui),
+		.has_selection = ui->selection.node_id != 0,
 		.zoomed = ui_has_panes(ui) && ui->zoomed,
 		.missing_screens = ui_screens_missing(),
 		.muted_findings = app->options->muted_findings,
@@ -137,18 +138,6 @@ static size_t view_index(const struct ui *ui, const struct view *v)
 	return i;
 }
 
-static void select_node(struct view *v, uint32_t node_id)
-{
-	struct list *l = &v->list;
-	for (l->selected = 0; l->selected < l->count; l->selected++) {
-		struct selection s = { 0 };
-		v->ops->selection(v, &s);
-		if (s.node_id == node_id && list_select_id(l, l->ids[l->selected]))
-			return;
-	}
-	l->selected = 0;
-}
-
 static void rebuild_view(struct ui *ui, struct view *v, const struct view_context *c)
 {
 	struct ui_rows *rows = &ui->built_for[view_index(ui, v)];
@@ -157,22 +146,22 @@ static void rebuild_view(struct ui *ui, struct view *v, const struct view_contex
 		list_forget(&v->list);
 	v->ops->rebuild(v, c);
 	v->stale = false;
-	if (rows->select_id != 0)
-		select_node(v, rows->select_id);
-	*rows = (struct ui_rows){ .deployment_id = c->deployment_id, .node_id = c->node_id };
+	rows->has_selection &= rows->deployment_id == c->deployment_id;
+	rows->deployment_id = c->deployment_id;
+	rows->node_id = c->node_id;
 }
 
 static bool is_of_another(const struct ui *ui, const struct view *v, const struct view_context *c)
 {
 	size_t i = view_index(ui, v);
 	return ui->built_for[i].deployment_id != c->deployment_id ||
-	       ((i == SCREEN_NODE || i > SCREEN_LOAD_PANES) && ui->built_for[i].node_id != c->node_id);
+	       ((i == SCREEN_NODE || i == SCREEN_LAG || i > SCREEN_LOAD_PANES) && ui->built_for[i].node_id != c->node_id);
 }
 
 void ui_drop_rows_of_another(struct ui *ui, struct view *v, const struct view_context *c)
 {
-	if (is_of_another(ui, v, c) && ui_view_applies(ui, v))
-		rebuild_view(ui, v, c);
+	if ((is_of_another(ui, v, c) || !ui->built_for[view_index(ui, v)].has_selection) && ui_view_applies(ui, v))
+		ui_refresh_view(ui, v, c);
 }
 
 void ui_refresh_view(struct ui *ui, struct view *v, const struct view_context *c)
@@ -184,6 +173,7 @@ void ui_refresh_view(struct ui *ui, struct view *v, const struct view_context *c
 	/* Rows of another deployment under this one's name would lead an action astray. */
 	if (is_of_another(ui, v, c) || (v->stale && !still))
 		rebuild_view(ui, v, c);
+	ui_selection_show(ui, view_index(ui, v), c);
 }
 
 /* The model as it is now, with its events. NULL: it could not be copied. */
@@ -231,9 +221,10 @@ static void want_visible_nodes(struct ui *ui, struct view *v)
 	size_t selected = v->list.selected;
 	for (int row = 0; v->ops->selection != NULL && (row == 0 || row < v->list.page); row++) {
 		struct selection shown = { 0 };
-		v->list.selected = v->list.top + (size_t)row;
+		v->list.selected = (size_t)row + ((size_t)row < v->list.pinned ? 0 : v->list.top);
 		v->ops->selection(v, &shown);
-		app_want_full_info(ui->app, shown.node_id);
+		const struct group *g = shown.node_id == 0 ? model_group(ui_model(ui), shown.group_id) : NULL;
+		app_want_full_info(ui->app, g != NULL && v->ops == &topology_view ? g->master_id : shown.node_id);
 	}
 	v->list.selected = selected;
 }

@@ -17,6 +17,7 @@ static void prompt_filter(struct ui *ui, uint32_t key)
 	struct view *v = ui_focused_view(ui);
 	if (key == KEYC_ENTER) {
 		ui->prompting = false;
+		ui_selection_take_found(ui, v);
 		return;
 	}
 	if (key == KEYC_ESC) {
@@ -271,7 +272,11 @@ void ui_command(struct ui *ui, enum command cmd)
 		ui_drop_rows_of_another(ui, v, &c);
 	if (acts_on_selection(cmd))
 		list_hold(&v->list);
+	uint64_t row_id = v->list.selected_id;
 	unsigned effect = v->ops->act != NULL ? v->ops->act(v, &c, cmd) : EFFECT_NONE;
+	if (effect != EFFECT_NONE && v->list.chosen && !v->list.held && cmd != CMD_BACK &&
+	    (v->list.selected_id != row_id || cmd == CMD_LEFT || cmd == CMD_RIGHT))
+		ui_selection_take(ui, v);
 	if (effect == EFFECT_NONE)
 		program_command(ui, cmd);
 	ui_open_wished(ui, effect);

@@ -60,28 +60,20 @@ struct app *ui_shown_app(const struct ui *ui)
 	return ui->past ? &ui->past->app : ui->app;
 }
 
-/* Returns the node that is selected on that screen, or will be after its next rebuild, or 0. */
-static uint32_t selected_in(const struct ui *ui, size_t screen)
+/* Ids differ between models, so the selected node, or the group's master, is found by its address. */
+static void remap_selection(struct ui *ui, const struct model *from, const struct model *to,
+			    uint32_t deployment_id)
 {
-	const struct view *v = ui->views[screen];
-	struct selection s = {.node_id = ui->built_for[screen].select_id};
+	const struct group *g = model_group(from, ui->selection.group_id);
+	const struct node *master =
+	    model_node(to, g ? model_node_in(to, deployment_id, from, g->master_id) : 0);
 
-	if (v->list.chosen && v->ops->selection && !v->ops->of_all)
-		v->ops->selection(v, &s);
-	return s.node_id;
-}
-
-/* Row ids differ between models, so each selected node is looked up again by its address. */
-static void remap_selections(struct ui *ui, const struct model *from, const struct model *to,
-			     uint32_t deployment_id)
-{
+	ui->selection.group_id = master ? master->group_id : 0;
+	ui->selection.node_id = model_node_in(to, deployment_id, from, ui->selection.node_id);
 	for (size_t i = 0; i < SCREEN_COUNT; i++) {
-		uint32_t node_id = ui->views[i] && deployment_id ? selected_in(ui, i) : 0;
-
 		if (ui->views[i])
 			list_forget(&ui->views[i]->list);
-		ui->built_for[i] =
-		    (struct ui_rows){.select_id = model_node_in(to, deployment_id, from, node_id)};
+		ui->built_for[i] = (struct ui_rows){0};
 	}
 }
 
@@ -99,7 +91,7 @@ static void remap_ids(struct ui *ui, const struct model *from, const struct mode
 	uint32_t id = model_deployment_in(to, from, ui->deployment_id);
 	uint32_t *const nodes[] = {&ui->node_id, &ui->dashboard_node};
 
-	remap_selections(ui, from, to, id);
+	remap_selection(ui, from, to, id);
 	if (id == 0) {
 		reset_navigation(ui);
 		return;

@@ -144,6 +144,7 @@ static bool run_filter(struct ui *ui, const char *argument, struct buf *err)
 		return false;
 	}
 	view_set_filter(v, argument);
+	ui_selection_take_found(ui, v);
 	return true;
 }
 
@@ -156,6 +157,7 @@ static bool run_slot(struct ui *ui, const char *argument, struct buf *err)
 	}
 	ui_go_to(ui, slots);
 	view_set_filter(ui->views[slots], argument);
+	ui_selection_take_found(ui, ui->views[slots]);
 	return true;
 }
 

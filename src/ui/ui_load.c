@@ -23,8 +23,8 @@ uint32_t ui_load_node(const struct ui *ui)
 
 void ui_load_open(struct ui *ui)
 {
-	bool is_selected = ui_focused_view(ui)->list.chosen || ui->current == SCREEN_NODE;
-	uint32_t selected_id = is_selected && !ui->past ? ui_selected(ui).group_id : 0;
+	struct selection s;
+	uint32_t selected_id = ui_selection_get(ui, &s) ? s.group_id : 0;
 	struct view_context c = ui_context(ui);
 	const struct deployment *d = model_deployment(c.model, c.deployment_id);
 	struct verdict v = {.health = HEALTH_OK};

@@ -30,6 +30,8 @@ static void wheel(struct ui *ui, const struct hot *at, bool up)
 		return;
 	for (int i = 0; i < WHEEL_ROWS; i++)
 		v->ops->act(v, &c, up ? CMD_UP : CMD_DOWN);
+	if (v->list.chosen)
+		ui_selection_take(ui, v);
 }
 
 static void focus_pane(struct ui *ui, size_t screen)
@@ -68,6 +70,7 @@ static void click_row(struct ui *ui, const struct hot *at)
 		return;
 	uint64_t id = l->ids[row];
 	list_select_id(l, id);
+	ui_selection_take(ui, ui->views[screen]);
 	if (is_second_click(ui, at->id, id))
 		ui_command(ui, CMD_ENTER);
 }

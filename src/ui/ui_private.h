@@ -23,7 +23,8 @@ enum {
 	SCREEN_DASHBOARD = 0,
 	SCREEN_TREE,
 	SCREEN_NODE = 10,
-	SCREEN_ROLL = 12,
+	SCREEN_LAG = 12, /* only a pane of the dashboard */
+	SCREEN_ROLL,
 	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first */
 	SCREEN_PROBLEMS,
 	SCREEN_LOAD,
@@ -51,7 +52,7 @@ struct ui_place {
 /* Whose rows a view has. */
 struct ui_rows {
 	uint32_t deployment_id, node_id;
-	uint32_t select_id; /* the node that is to be selected in the next ones; 0: as they are */
+	bool has_selection; /* its cursor was moved to ui.selection */
 };
 
 struct ui {
@@ -64,6 +65,7 @@ struct ui {
 	struct theme_picker *theme_picker; /* NULL: closed */
 	struct view *views[SCREEN_COUNT]; /* by screen; NULL where there is none */
 	struct ui_rows built_for[SCREEN_COUNT];
+	struct selection selection; /* the group and node that the operator selected last, on any screen */
 	size_t current;           /* screen */
 	size_t focus;             /* screen whose view has the focus on the dashboard */
 	size_t focus_chosen;      /* the same, whether there is room for it or not */
@@ -172,6 +174,18 @@ uint32_t ui_dashboard_node(const struct ui *ui, const struct view_context *c);
 void ui_show(struct ui *ui, size_t screen); /* and nothing else */
 void ui_show_deployment(struct ui *ui, uint32_t deployment_id);
 void ui_move_deployment(struct ui *ui, int step);
+
+/* --- ui_selection.c --- */
+/* Returns the operator's selection in the shown deployment. False: there is none. */
+bool ui_selection_get(const struct ui *ui, struct selection *out);
+/* Makes the row under the cursor of v the selection of all screens. */
+void ui_selection_take(struct ui *ui, const struct view *v);
+/* The same for what a new filter has found. */
+void ui_selection_take_found(struct ui *ui, struct view *v);
+/* As ui_action_context, but the selection also counts on a screen that has no row for it. */
+struct action_context ui_selection_context(struct ui *ui);
+/* Moves the cursor of a screen to the selection, if that has changed elsewhere. */
+void ui_selection_show(struct ui *ui, size_t screen, const struct view_context *c);
 
 /* --- ui_open.c: what Enter opens, and the way back --- */
 void ui_open_node(struct ui *ui, uint32_t node_id);

@@ -20,9 +20,10 @@ const struct ui_screen ui_screens[] = {
 	{ '0', CMD_SCREEN_0, "Fleet", "Fleet", &fleet_view, false },
 	{ '\0', CMD_NONE, "Node", "Node", &node_view, true }, /* SCREEN_NODE: of the node in the context */
 	{ '\0', CMD_NONE, "Last failover", "Failover", &last_failover_view, true }, /* a pane alone */
+	{ '\0', CMD_NONE, "Lag", "Lag", &lag_view, true }, /* SCREEN_LAG */
 	{ '\0', CMD_NONE, "Rolling restart", "Roll", &roll_view, false }, /* SCREEN_ROLL */
 	{ '\0', CMD_NONE, "Topology", "Topo", &map_view, false }, /* SCREEN_MAP */
-	{ '\0', CMD_PROBLEMS, "Problems", "Problems", &problems_view, false }, /* SCREEN_PROBLEMS */
+	{ '\0', CMD_PROBLEMS, "Problems", "Problems", &problems_view, true }, /* SCREEN_PROBLEMS */
 	{ 'L', CMD_SCREEN_LOAD, "Load", "Load", NULL, false }, /* SCREEN_LOAD, and its panes */
 	{ '\0', CMD_NONE, "Masters", "", &load_masters_view, false },
 	{ '\0', CMD_NONE, "Causes", "", &load_causes_view, false },
@@ -93,13 +94,12 @@ static bool tab_applies(const struct ui *ui, size_t screen)
 	return ops == NULL || ops->applies == NULL || ops->applies(d != NULL ? d->kind : KIND_UNKNOWN);
 }
 
-/* 80 columns have room for all names but one. A screen that does not apply is left out first, then
- * one that is also on the dashboard. */
+/* A screen that does not apply loses its tab first. Topology, lag, slots and events keep theirs. */
 static int tab_spare(enum command cmd, bool applies)
 {
-	if (!applies)
-		return cmd == CMD_SCREEN_0 ? 5 : 4;
-	return cmd == CMD_SCREEN_2 ? 3 : cmd == CMD_SCREEN_3 ? 2 : cmd == CMD_SCREEN_0 ? 1 : 0;
+	static const int spare[CMD_COUNT] = { [CMD_SCREEN_6] = 1, [CMD_SCREEN_0] = 2, [CMD_SCREEN_9] = 3,
+					      [CMD_SCREEN_7] = 4, [CMD_SCREEN_LOAD] = 5, [CMD_SCREEN_8] = 6 };
+	return applies ? spare[cmd] : cmd == CMD_SCREEN_0 ? 8 : 7;
 }
 
 size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active)
@@ -133,40 +133,24 @@ size_t ui_dashboard_panes(struct ui *ui, const struct view_context *c, int heigh
 		screens[count] = i;
 		views[count++] = ui->views[i];
 	}
-	count = dashboard_layout(views, count, c, height, width, out, SCREEN_COUNT);
+	struct view_context judged = *c;
+	judged.judged = &ui->judged;
+	count = dashboard_layout(views, count, &judged, height, width, out, SCREEN_COUNT);
 	for (size_t i = 0; i < count; i++)
 		out[i].view = screens[out[i].view];
 	return count;
 }
 
-static uint32_t selected_node(const struct ui *ui, size_t screen, const struct view_context *c)
-{
-	const struct view *v = ui->views[screen];
-	struct selection s = { 0 };
-	if (screen == SCREEN_NODE || v->ops->selection == NULL)
-		return 0;
-	/* Until somebody chooses, what is wrong is what one wants to see. */
-	if (!v->list.chosen && c->judged != NULL && c->judged->deployment_id == c->deployment_id &&
-	    c->judged->verdict.lead.node_id != 0)
-		return c->judged->verdict.lead.node_id;
-	v->ops->selection(v, &s);
-	const struct group *g = model_group(c->model, s.group_id);
-	return s.node_id != 0 || g == NULL ? s.node_id : model_node_resolve(c->model, g->master_id);
-}
-
 uint32_t ui_dashboard_node(const struct ui *ui, const struct view_context *c)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
-	const struct node *before = model_node(c->model, ui->dashboard_node);
-	uint32_t id = selected_node(ui, ui->focus, c);
-	/* A pane without nodes to choose from has the focus: that of before stays. */
-	if (id == 0 && before != NULL && before->deployment_id == c->deployment_id)
-		return before->id;
-	if (id == 0)
-		id = selected_node(ui, SCREEN_DASHBOARD + 1, c);
-	if (id == 0 && d != NULL && d->group_count > 0)
-		id = model_node_resolve(c->model, d->groups[0]->master_id);
-	return id;
+	struct selection s;
+	if (!ui_selection_get(ui, &s) && ui->judged.deployment_id == c->deployment_id)
+		s.node_id = ui->judged.verdict.lead.node_id;
+	const struct group *g = model_group(c->model, s.group_id);
+	if (g == NULL && d != NULL && d->group_count > 0)
+		g = d->groups[0];
+	return s.node_id != 0 || g == NULL ? s.node_id : model_node_resolve(c->model, g->master_id);
 }
 
 /* Where the pane that was chosen has no room, the first has the focus until it has. */
@@ -244,6 +228,11 @@ void ui_go_to(struct ui *ui, size_t screen)
 	if (ui->views[screen] != NULL && !ui_view_applies(ui, ui->views[screen])) {
 		app_notice(ui->app, HEALTH_UNKNOWN, "only a cluster has %s", ui->views[screen]->ops->name);
 		return;
+	}
+	if (ui->current == SCREEN_NODE) {
+		struct view_context c = ui_context(ui);
+		ui_refresh_view(ui, ui->views[SCREEN_NODE], &c);
+		ui_selection_take(ui, ui->views[SCREEN_NODE]);
 	}
 	if (screen == SCREEN_LOAD && ui->current != SCREEN_LOAD)
 		ui_load_open(ui);

@@ -58,6 +58,8 @@ struct action_context ui_action_context(struct ui *ui)
 {
 	show_fleet_selection(ui);
 	struct selection s = ui_selected(ui);
+	if (s.group_id == 0 && s.node_id == 0)
+		ui_selection_get(ui, &s);
 	const struct deployment *d = model_deployment(ui->app->model, ui->deployment_id);
 	/* With one master there is nothing to choose. */
 	if (s.group_id == 0 && d != NULL && d->group_count == 1)
@@ -102,8 +104,12 @@ void ui_open_sheet(struct ui *ui, const struct action_kind *kind, const struct a
 static bool is_selected_by_hand(struct ui *ui)
 {
 	const struct view *v = ui_focused_view(ui);
-	bool is_found = v->filter[0] != '\0' && v->list.count == 1;
-	return is_found || (v->list.chosen && !v->list.held) || (v->ops != &replication_view && v->ops != &nodes_view);
+	struct selection s;
+	if (v->ops != &replication_view && v->ops != &nodes_view && v->ops != &topology_view)
+		return true;
+	if (v->filter[0] != '\0' && (!v->list.chosen || v->list.held))
+		return v->list.count == 1;
+	return ui_selection_get(ui, &s);
 }
 
 static void open_on(struct ui *ui, const struct action_kind *kind, struct action_context on)
@@ -116,7 +122,10 @@ static void open_on(struct ui *ui, const struct action_kind *kind, struct action
 void ui_open_action(struct ui *ui, const struct action_kind *kind)
 {
 	ui->passed_over_id = 0;
-	open_on(ui, kind, kind == &action_demote ? ui_aim_at_second_master(ui) : ui_aim_within(ui, kind));
+	if (kind == &action_failover || kind == &action_ckquorum)
+		open_on(ui, kind, ui_selection_context(ui));
+	else
+		open_on(ui, kind, kind == &action_demote ? ui_aim_at_second_master(ui) : ui_aim_within(ui, kind));
 }
 
 void ui_open_failover(struct ui *ui)

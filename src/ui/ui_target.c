@@ -88,11 +88,14 @@ static const struct group *advised_on_screen(struct ui *ui, enum headline_key ke
 struct action_context ui_aim(struct ui *ui, enum headline_key key)
 {
 	const struct list *l = &ui_focused_view(ui)->list;
+	struct selection s;
 	bool has_selection = (l->chosen && !l->held) || ui_focused_view(ui)->filter[0] != '\0' ||
-			     ui->current == SCREEN_NODE;
+			     ui->current == SCREEN_NODE ||
+			     (ui_focused_view(ui)->ops != &fleet_view && ui_selection_get(ui, &s));
 	const struct group *g = ui->past ? NULL : advised_on_screen(ui, key, has_selection),
 			   *selected;
-	struct action_context on = ui_action_context(ui);
+	struct action_context on =
+	    key == HEADLINE_FAILOVER ? ui_selection_context(ui) : ui_action_context(ui);
 
 	selected = model_group(ui->app->model, on.group_id);
 	ui->passed_over_id = 0;

@@ -100,6 +100,7 @@ load_writes() {
 	[ "$(REDISCLI_AUTH=$data_password "$REDIS_CLI" -h 127.0.0.1 -p "$master" dbsize)" -gt 20 ]
 }
 check "the load writes" wait_for 60 "keys appear" load_writes
+check "a spare replica lags a little, under OK" wait_for 60 "a lag bar" eval 'screen_has "replica +up .*■" && status_has "$STATE_OK"'
 
 check "demo-break status lists the nodes" grep -q "$master .*running" <("$BREAK" status)
 check "demo-break kill" "$BREAK" kill "$master"
@@ -140,7 +141,7 @@ lagging=$(screen_text | sed -En 's/^│● ([0-9]+) .* up .*/\1/p' | tail -n 1)
 type_line "node $lagging"
 replica=$lagging check "the menu offers a lag" menu_runs lag k k k
 screen_keys 3
-check "the replica's bar grows" wait_screen "^│$lagging .*■■" 60
+check "the replica's bar grows" wait_screen "^│. $lagging .*■■" 60
 others=$(other_nodes)
 type_line "node 127.0.0.1:$replica"
 for step in 'hang paused k' 'resume running k' 'kill down k k' 'restart running'; do

@@ -66,18 +66,30 @@ opens() {
 	screen_keys Escape Escape Escape
 	wait_for 60 "the dashboard" shows_dashboard
 }
-check "dashboard: a node of the tree" opens 'j Enter' "$NODE_SCREEN"
+check "dashboard: a node of the tree" opens 'g j Enter' "$NODE_SCREEN"
 check "map: the node" opens '2 j Enter' "$NODE_SCREEN"
-check "topology: details, then the node" opens '2 b j Enter Enter' "$NODE_SCREEN"
-check "replication: the replica" opens '3 j Enter' "^┌ Node  127.0.0.1:$R"
+check "topology: details, then the node" opens '2 b g j Enter Enter' "$NODE_SCREEN"
+check "replication: the replica" opens '3 g j Enter' "^┌ Node  127.0.0.1:$R"
 # A set that had settled before redoubt came has no event yet.
 scli "${PORTS[2]}" sentinel set mymaster parallel-syncs 1 >/dev/null
 check "events: what it says" opens '5 e g Enter' '│event '
-check "agreement: something" opens '6 Enter' '┌ Node|says'
+check "agreement: something" opens '6 g Enter' '┌ Node|says'
 check "nodes: the node" opens '7 Enter' '^┌ Node  127'
 check "failovers: the empty list says so" opens '9 Enter' 'nothing to open'
 check "fleet: the deployment" eval 'screen_keys 0; wait_screen "^┌ Fleet" 60; screen_keys Enter; wait_for 60 "the dashboard" shows_dashboard'
 check "and Esc is back in the fleet" eval 'screen_keys Escape; wait_screen "^┌ Fleet" 60'
+
+# --- one selection -----------------------------------------------------------------------------------
+
+screen_keys 3 g j
+for screen in 7:Nodes 1:Topology; do
+	screen_keys "${screen%:*}"
+	wait_screen "^┌ ${screen#*:}" 60
+	check "${screen#*:} has the selection of the Lag screen" selected_is "$R"
+done
+screen_keys 5 f
+check "f promotes it, also from a screen without servers" wait_screen "$SELECTED" 60
+wait_for 60 "the dialog closes" eval 'screen_keys Escape; screen_lacks "$SELECTED"'
 
 # --- the mouse ---------------------------------------------------------------------------------------
 

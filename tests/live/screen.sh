@@ -123,7 +123,7 @@ for size in 80x24 200x60; do
 	check "$size: both replicas" eval 'wait_screen "$(row "$R1" replica)" 30 && wait_screen "$(row "$R2" replica)" 30'
 	check "$size: the Sentinels answer" wait_screen 'Sentinels +3 of 3' 30
 	check "$size: it can fail over" wait_screen "$CAN_FAIL_OVER" 30
-	wait_check 30 "$size: panes for topology, lag and events" in_order '┌ Topology ' ' lag .*backlog' '┌ Events '
+	wait_check 30 "$size: panes for topology, lag and events" in_order '┌ Topology ' '··········' '┌ Events '
 	check "$size: lag in bytes" wait_screen "\b$R2 .*[0-9.]+ k?B" 30
 	check "$size: no slots without a cluster" screen_lacks '┌ Slots'
 done
@@ -237,7 +237,7 @@ wait_screen "$CAN_FAIL_OVER" 30
 equal "--read-only: epochs as before" "$before" "$(epochs)"
 check "? begins with the keys" pressed '?' 'Screens'
 check "Tab goes to the legend" pressed Tab 'needs attention'
-check "help scrolls" pressed NPage 'READ-ONLY RO'
+check "help scrolls" pressed NPage 'progress of a full resync'
 close_sheet
 for key in 2:Topology 3:Replication 5:Events; do
 	screen_keys "${key%:*}"

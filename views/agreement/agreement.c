@@ -147,6 +147,15 @@ static unsigned agreement_act(struct view *v, const struct view_context *c, enum
 	}
 }
 
+static void agreement_reveal(struct view *v, const struct selection *s)
+{
+	struct agree_view *t = agreement_of_view(v);
+
+	t->opened = s->group_id;
+	t->all_closed = false;
+	t->word_of = 0;
+}
+
 static void agreement_selection(const struct view *v, struct selection *out)
 {
 	const struct agree_view *t = (const struct agree_view *)(const void *)v;
@@ -172,5 +181,6 @@ const struct view_ops agreement_view = {
     .rebuild = agreement_rebuild,
     .draw = agreement_draw,
     .act = agreement_act,
+    .reveal = agreement_reveal,
     .selection = agreement_selection,
 };

@@ -5,27 +5,31 @@
  *   wide, large deployment     the topology on the left, the other panes stacked on the right
  *   otherwise                  stacked: topology, slots, details, events
  *
- * The details are the selected node and the last failover. They appear from 100x30 on, and get the
- * rows that the lists do not need, because graphs can use any height. */
+ * The details appear from 100x30 on: the lag over time, and beside it the plan in an incident, else
+ * the selected node. Heights depend on the number of servers, never on their state or on events. */
 #include "config.h"
 
-#include "views/view.h"
+#include <string.h>
+
+#include "views/topology/topology.h"
 
 #define PANE_MIN        4 /* rows: the frame and two lines */
 #define TOPOLOGY_FIRST 7 /* rows for a master and three replicas, before any other pane */
 #define DETAILS_COLUMNS 100
 #define DETAILS_ROWS    23 /* of the dashboard, from which the details appear */
 #define DETAILS_MIN     6
-#define EVENTS_STEP     4  /* the log grows by several rows, so that panes rarely move */
-#define FAILOVER_MIN    45 /* columns, beside the selected node */
+#define DETAILS_TALL    24 /* rows from which narrow details are stacked */
+#define WIDE_COLUMNS    150 /* from which the last failover stands beside the log */
+#define EVENTS_FIRST    6 /* rows for the four events of a failover */
+#define FAILOVER_MIN    45 /* columns */
 #define FAILOVER_MAX    62
 #define LOW_ROWS        14
 #define SIDE_COLUMNS    144 /* from which a low screen has its panes side by side */
 #define SPLIT_COLUMNS   180 /* from which a large deployment gets a column of its own */
 #define ABSENT          SIZE_MAX
 
-/* From top to bottom. The last failover shares the rows of the node. */
-enum part { TOPOLOGY, SLOTS, NODE, EVENTS, STACKED, FAILOVER = STACKED, PARTS };
+/* From top to bottom. The parts from STACKED on share the rows of others. */
+enum part { TOPOLOGY, SLOTS, NODE, EVENTS, STACKED, FAILOVER = STACKED, LAG, PLAN, PARTS };
 
 struct plan {
 	struct view *const *views;
@@ -50,7 +54,7 @@ static bool has(const struct plan *plan, enum part part)
 static void find_views(struct plan *plan, size_t view_count, enum deployment_kind kind)
 {
 	static const struct view_ops *const ops[PARTS] = {&topology_view, &slots_view, &node_view,
-							  &events_view, &last_failover_view};
+							  &events_view, &last_failover_view, &lag_view, &problems_view};
 
 	for (enum part part = 0; part < PARTS; part++) {
 		plan->view[part] = ABSENT;
@@ -62,6 +66,8 @@ static void find_views(struct plan *plan, size_t view_count, enum deployment_kin
 	}
 	if (!last_failover_is_known(plan->c))
 		plan->view[FAILOVER] = ABSENT;
+	if (!plan->c->judged || plan->c->judged->verdict.health < HEALTH_WARNING || plan->c->discovering)
+		plan->view[PLAN] = ABSENT;
 }
 
 /* Gives the part the left `width` columns of the area, and returns the rest. */
@@ -82,18 +88,13 @@ static int wanted_rows(const struct plan *plan, enum part part, int width)
 {
 	const struct view *v = has(plan, part) ? plan->views[plan->view[part]] : NULL;
 
-	if (!v)
-		return 0;
-	if (part == EVENTS)
-		return ((int)v->list.count / EVENTS_STEP + 1) * EVENTS_STEP + 3;
-	return v->ops->wanted_height(v, plan->c, width);
+	return v ? v->ops->wanted_height(v, plan->c, width) : 0;
 }
 
 /* Satisfies the claims in order, as far as the height allows. */
-static void share_rows(const struct plan *plan, struct rect area, int rows[STACKED])
+static void share_rows(const struct plan *plan, struct rect area, int tight, int topology, int rows[STACKED])
 {
 	int left = area.height, slots = wanted_rows(plan, SLOTS, area.width);
-	int topology = wanted_rows(plan, TOPOLOGY, area.width);
 	const struct {
 		enum part part;
 		int rows;
@@ -101,19 +102,21 @@ static void share_rows(const struct plan *plan, struct rect area, int rows[STACK
 	    {TOPOLOGY, clamp(topology, PANE_MIN, TOPOLOGY_FIRST)},
 	    {EVENTS, PANE_MIN},
 	    {SLOTS, PANE_MIN},
+	    {EVENTS, EVENTS_FIRST},
+	    {TOPOLOGY, clamp(tight, 0, area.height / 2)},
 	    {NODE, DETAILS_MIN},
-	    {TOPOLOGY, clamp(topology, 0, area.height / 3)},
-	    {EVENTS, clamp(area.height / 6, PANE_MIN + 1, area.height)},
-	    {SLOTS, clamp(slots, 0, area.height / 5)},
+	    {SLOTS, clamp(slots, 0, PANE_MIN + 1)},
+	    {EVENTS, area.height / 6},
+	    {NODE, area.height / 4},
 	    {TOPOLOGY, topology},
 	    {SLOTS, clamp(slots, 0, area.height / 3)},
-	    {NODE, area.height / 4},
-	    {EVENTS, clamp(wanted_rows(plan, EVENTS, area.width), 0, area.height * 3 / 8)},
+	    {EVENTS, area.height / (has(plan, TOPOLOGY) ? 4 : 3)},
 	    {NODE, area.height},
 	    {EVENTS, area.height},
 	    {TOPOLOGY, area.height},
 	};
 
+	memset(rows, 0, STACKED * sizeof(*rows));
 	for (size_t i = 0; i < sizeof(claims) / sizeof(claims[0]); i++) {
 		enum part part = claims[i].part;
 		int more = clamp(claims[i].rows - rows[part], 0, left);
@@ -125,20 +128,54 @@ static void share_rows(const struct plan *plan, struct rect area, int rows[STACK
 	}
 }
 
+static int failover_width(int width)
+{
+	return clamp(width / 3, FAILOVER_MIN, FAILOVER_MAX);
+}
+
+/* Where the last failover and the node do not both fit, the node appears once it is selected. */
+static void place_details(struct plan *plan, struct rect area)
+{
+	bool is_wide = area.width >= WIDE_COLUMNS;
+
+	if (!is_wide && area.height >= DETAILS_TALL && has(plan, LAG)) {
+		int rows = area.height * 2 / 5;
+
+		place(plan, LAG, (struct rect){area.y, area.x, rows, area.width, 0}, area.width);
+		area.y += rows;
+		area.height -= rows;
+	}
+	area = place(plan, LAG, area, is_wide ? area.width * 2 / 5 : area.width / 3);
+	if (!is_wide && !has(plan, PLAN) && area.width >= 2 * FAILOVER_MIN)
+		area = place(plan, FAILOVER, area, failover_width(area.width));
+	if (has(plan, PLAN))
+		place(plan, PLAN, area, area.width);
+	else
+		place(plan, !is_wide && has(plan, FAILOVER) && !plan->c->has_selection ? FAILOVER : NODE, area, area.width);
+}
+
 static void place_stacked(struct plan *plan, struct rect area)
 {
-	int rows[STACKED] = {0};
+	const struct deployment *d = model_deployment(plan->c->model, plan->c->deployment_id);
+	int tight = (int)topology_steady_rows(plan->c, FORM_TIGHT) + 2, rows[STACKED];
+	int folded = (int)topology_steady_rows(plan->c, FORM_FOLDED) + 2;
 
-	share_rows(plan, area, rows);
+	share_rows(plan, area, tight, wanted_rows(plan, TOPOLOGY, area.width), rows);
+	if (rows[TOPOLOGY] < tight && d && d->group_count > 1) /* with room to open one group */
+		share_rows(plan, area, folded, folded + (int)(d->member_count / d->group_count), rows);
 	for (enum part part = 0; part < STACKED; part++) {
 		struct rect band = {area.y, area.x, rows[part], area.width, 0};
 
 		if (rows[part] == 0)
 			continue;
-		if (part == NODE)
-			band = place(plan, FAILOVER, band,
-				     clamp(area.width * 3 / 8, FAILOVER_MIN, FAILOVER_MAX));
-		place(plan, part, band, band.width);
+		if (part == NODE) {
+			place_details(plan, band);
+		} else if (part == EVENTS && rows[NODE] > 0 && area.width >= WIDE_COLUMNS && has(plan, FAILOVER)) {
+			band = place(plan, EVENTS, band, band.width - failover_width(band.width));
+			place(plan, FAILOVER, band, band.width);
+		} else {
+			place(plan, part, band, band.width);
+		}
 		area.y += rows[part];
 	}
 }

@@ -145,7 +145,7 @@ static const struct table_column all_columns[COLUMNS] = {
 		    .paint = paint_change},
     [COL_LEADER] = {.title = "led by", .min_width = ADDRESS_MOST, .rank = 5, .text = addr_draw},
     [COL_TOTAL] = {.title = "took", .min_width = 8, .right = true, .sort = BY_DURATION + 1},
-    [COL_OUTAGE] = {.title = "no master", .min_width = 9, .rank = 3, .right = true,
+    [COL_OUTAGE] = {.title = "outage", .min_width = 9, .rank = 3, .right = true,
 		    .sort = BY_OUTAGE + 1},
     [COL_OUTCOME] = {.title = "outcome", .max_width = TABLE_REST, .rank = 6, .sort = BY_WORST + 1},
 };

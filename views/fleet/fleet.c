@@ -74,9 +74,10 @@ static void count_members(struct fleet_row *row, const struct view_context *c)
 	const struct node *n;
 	size_t cursor = 0;
 
-	row->lag_bytes = row->lag_records = FACT_UNKNOWN;
+	row->lag.bytes = row->lag.delay_ms = row->lag_records = FACT_UNKNOWN;
 	while ((n = model_next_member(c->model, row->id, &cursor))) {
 		bool up = node_is_connected(n);
+		struct lag lag;
 
 		if (n->is_sentinel) {
 			row->sentinels++;
@@ -88,8 +89,9 @@ static void count_members(struct fleet_row *row, const struct view_context *c)
 		if (node_role(c->model, n) != ROLE_REPLICA)
 			continue;
 		row->has_replicas = true;
-		if (lag_bytes_of(c->model, n) > row->lag_bytes) /* unknown is less than all */
-			row->lag_bytes = lag_bytes_of(c->model, n);
+		lag_without_trend(c->model, n, &lag);
+		if (lag.current && !lag.syncing && lag.delay_ms > row->lag.delay_ms) /* unknown is less than all */
+			row->lag = lag_cells_of(c, n, &lag);
 		if (lag_records_of(c->model, n) > row->lag_records)
 			row->lag_records = lag_records_of(c->model, n);
 	}
@@ -181,7 +183,7 @@ static int compare_by(enum fleet_sort sort, const struct fleet_row *a, const str
 	case SORT_NODES:
 		return (a->nodes < b->nodes) - (a->nodes > b->nodes);
 	case SORT_LAG:
-		return (a->lag_bytes < b->lag_bytes) - (a->lag_bytes > b->lag_bytes);
+		return (a->lag.delay_ms < b->lag.delay_ms) - (a->lag.delay_ms > b->lag.delay_ms);
 	case SORT_EVENT:
 		return (a->event_ms < b->event_ms) - (a->event_ms > b->event_ms);
 	case SORT_NAME:

@@ -99,11 +99,13 @@ static void put_watch(const struct fleet_row *row, int64_t now_ms, char *out)
 
 static void put_lag(const struct fleet_row *row, int64_t now_ms, char *out)
 {
+	char text[UNITS_BYTES];
+
 	(void)now_ms;
-	if (row->has_replicas && row->lag_bytes == FACT_UNKNOWN)
+	if (row->has_replicas && row->lag.bytes == FACT_UNKNOWN)
 		units_count(row->lag_records, out);
 	else if (row->has_replicas)
-		units_bytes(row->lag_bytes, out);
+		text_format(out, UNITS_BYTES, "%s", lag_delay_text(&row->lag, text));
 	else
 		snprintf(out, UNITS_BYTES, "-");
 }

@@ -2,6 +2,7 @@
 #ifndef VIEWS_FLEET_PRIVATE_H
 #define VIEWS_FLEET_PRIVATE_H
 
+#include "views/lag_cells.h"
 #include "views/parts.h"
 
 struct fleet_row {
@@ -14,7 +15,7 @@ struct fleet_row {
 	enum deployment_kind kind;
 	size_t groups, groups_ok, nodes, nodes_up, sentinels, sentinels_up, slots;
 	bool slots_known, has_replicas;
-	int64_t lag_bytes; /* the worst that is known */
+	struct lag_cells lag; /* the longest known delay */
 	int64_t lag_records; /* the same for Dragonfly and Kvrocks */
 	int64_t event_ms;  /* its latest; 0 none */
 	char verdict[SENTENCE_BYTES];

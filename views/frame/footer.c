@@ -81,6 +81,8 @@ static const char *hint_label(enum command command, const struct view_context *c
 		return "pause";
 	if (command == CMD_ENTER && v->ops == &fleet_view)
 		return "open";
+	if (command == CMD_ENTER && topology_view_enter(v))
+		return topology_view_enter(v);
 	if (command == CMD_ENTER && nodes_view_enter(v))
 		return nodes_view_enter(v);
 	if (command == CMD_ENTER && v->ops == &problems_view)

@@ -20,7 +20,7 @@
 
 enum line { LATE, BUSY, IN_COMMANDS, ON_CPU, LINES };
 
-static const char *const labels[LINES] = {"answers late", "busy", "in commands", "on a CPU"};
+static const char *const labels[LINES] = {"reply delay", "busy", "in commands", "on a CPU"};
 
 struct thread_pane {
 	struct view view;

@@ -146,7 +146,7 @@ static size_t pick_graphs(const struct node_view *s, enum series_id out[SERIES_C
 
 		if (s->facts.role == ROLE_SENTINEL && !of_sentinels[id] && !known)
 			continue;
-		if (id == SERIES_LAG && s->facts.role != ROLE_REPLICA && !known)
+		if (id == SERIES_DELAY || (id == SERIES_LAG && s->facts.role != ROLE_REPLICA && !known))
 			continue;
 		out[count++] = (enum series_id)id;
 	}

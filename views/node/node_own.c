@@ -96,7 +96,7 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 	add_link_counters(f, i);
 	if (cells.in_records)
 		facts_add(f, "lag", lag_role, "%s records", facts_number(cells.records, b));
-	else if (lag.bytes == FACT_UNKNOWN)
+	else if (lag.bytes == FACT_UNKNOWN || lag.syncing)
 		facts_add(f, "lag", lag_role, "?");
 	else
 		facts_add(f, "lag", cells.stale ? STYLE_STALE : facts_own_role(f), "%s, %s",

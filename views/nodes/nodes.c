@@ -190,6 +190,7 @@ static void sort_next(struct nodes *t)
 		at = t->sorted == COLUMN_ADDRESS ? t->first : end;
 	else
 		at++;
+	at += at < end && t->columns[at] == COLUMN_DELAY_BAR; /* the same order as the delay */
 	t->sorted = at < end ? t->columns[at] : COLUMN_ADDRESS;
 	t->falls = node_columns[t->sorted].falls;
 	order_changed(t);
@@ -344,6 +345,14 @@ static void paint_glyph(void *owner, size_t row, const struct pane *cell)
 	pane_glyph(cell, 0, 0, health_style(health), health_glyph(health));
 }
 
+static void paint_bar(void *owner, size_t place, const struct pane *cell)
+{
+	const struct node_row *row = filled_row(owner, place);
+
+	if (!row->is_fold && row->role == ROLE_REPLICA)
+		lag_draw_bar(cell, &row->lag);
+}
+
 static enum style_role tint(void *owner, size_t row)
 {
 	return health_tint(filled_row(owner, row)->health);
@@ -386,6 +395,10 @@ static void column_add(struct drawing *d, enum node_column column, int rank)
 		d->columns[at].text = sentence_draw;
 	else if (column == COLUMN_GROUP || column == COLUMN_FOLLOWS)
 		d->columns[at].text = addr_draw;
+	if (column == COLUMN_DELAY_BAR) {
+		d->columns[at].paint = paint_bar;
+		d->columns[at].paint_title = lag_draw_scale;
+	}
 	if (column == d->t->sorted)
 		d->table.sorted = &d->columns[at];
 }
@@ -599,6 +612,15 @@ static int nodes_wanted_height(const struct view *v, const struct view_context *
 	return (int)(t->count < 1000 ? t->count : 1000) + 3;
 }
 
+static void nodes_reveal(struct view *v, const struct selection *s)
+{
+	struct nodes *t = nodes_of(v);
+
+	for (size_t i = 0; t->groups > 0 && i < t->total; i++)
+		if (t->rows[i].id == s->node_id && !node_folds_shows(&t->folds, t->rows, i))
+			node_folds_toggle(&t->folds, t->rows[t->folds.of[i]].id);
+}
+
 static void nodes_selection(const struct view *v, struct selection *out)
 {
 	const struct nodes *t = nodes_of_const(v);
@@ -631,5 +653,6 @@ const struct view_ops nodes_view = {
     .draw = nodes_draw,
     .act = nodes_act,
     .wanted_height = nodes_wanted_height,
+    .reveal = nodes_reveal,
     .selection = nodes_selection,
 };

@@ -124,6 +124,17 @@ static int64_t lag_value(const struct view_context *c, const struct node *n)
 	return lag_bytes_of(c->model, n); /* as the other screens have it */
 }
 
+/* A replica in a full resync lags most. */
+static int64_t delay_value(const struct view_context *c, const struct node *n)
+{
+	struct lag lag;
+
+	if (node_role(c->model, n) != ROLE_REPLICA)
+		return VALUE_NONE;
+	lag_shown(c->model, n, c->now_ms, &lag);
+	return lag.syncing ? INT64_MAX : lag.bytes == 0 ? 0 : lag.delay_ms;
+}
+
 static int64_t priority_value(const struct view_context *c, const struct node *n)
 {
 	return said(n, node_role(c->model, n) == ROLE_REPLICA, n->info.priority);
@@ -227,9 +238,16 @@ static void put_bytes(const struct node_row *row, int64_t value, char *out)
 	(void)row;
 	units_bytes(value, out);
 }
+static void put_delay(const struct node_row *row, int64_t value, char *out)
+{
+	char text[UNITS_BYTES];
+
+	(void)value;
+	text_format(out, UNITS_BYTES, "%s", lag_delay_text(&row->lag, text));
+}
 static void put_lag(const struct node_row *row, int64_t value, char *out)
 {
-	if (row->lag_in_records)
+	if (row->lag.in_records)
 		units_count(value, out);
 	else
 		units_bytes(value, out);
@@ -355,7 +373,7 @@ void node_row_judge(struct node_row *row, const struct view_context *c)
 	row->role = words_of.role;
 	row->stale = words_of.stale;
 	row->odd_role = words_of.odd_role;
-	row->lag_in_records = words_of.lag.in_records;
+	row->lag = words_of.lag;
 	row->state = view_copy_with_names(c, row->texts, words_of.state);
 	memcpy(row->version, words_of.version, sizeof(row->version));
 	row->values[COLUMN_STATE] = row->health;

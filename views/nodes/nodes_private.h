@@ -2,6 +2,7 @@
 #ifndef VIEWS_NODES_PRIVATE_H
 #define VIEWS_NODES_PRIVATE_H
 
+#include "views/lag_cells.h"
 #include "views/nodes/nodes_columns.h"
 #include "views/parts.h"
 
@@ -16,7 +17,8 @@ struct node_row {
 	bool filled;          /* all of the below; else address and group only */
 	bool is_fold;         /* of a group of nodes: nodes_folds.c; its name is the address */
 	size_t badness, in_trouble; /* the order of these, and how many of its nodes need attention */
-	bool stale, odd_role, lag_in_records;
+	bool stale, odd_role;
+	struct lag_cells lag;
 	enum health health;
 	enum role role;
 	struct arena *texts; /* stores the strings of this row */

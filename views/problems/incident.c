@@ -92,7 +92,7 @@ static void add_copy(const struct collector *k, const struct copy *copy,
 	const char **cells = k->out->copies[k->out->copy_count - 1];
 
 	cells[COPY_SERVER] = arena_copy(k->texts, node_short_name(k->c->model, copy->node));
-	cells[COPY_STATE] = copy_state_name(copy->state);
+	cells[COPY_STATE] = copy->state == COPY_STOPPED ? "down" : copy_state_name(copy->state);
 	cells[COPY_HELD] = arena_copy(k->texts, copy_held_text(copy, best, text));
 	cells[COPY_RESTARTED] = arena_copy(k->texts, copy_restart_text(copy, k->c->now_ms, text));
 	cells[COPY_NOTE] = note;
@@ -166,7 +166,8 @@ void incident_of(const struct view_context *c, const struct verdict *status, str
 {
 	const struct collector k = {c, model_deployment(c->model, c->deployment_id), texts, out};
 
-	*out = (struct incident){.cause = "", .brief_cause = ""};
+	*out = (struct incident){
+	    .cause = "", .brief_cause = "", .is_pane = c->dashboard && !c->zoomed};
 	add_causes(&k, add_impact(&k, status));
 	add_copies(&k, recovery_plan_of(c->model, k.d, c->now_ms));
 	add_holds(&k, recovery_plan_of(c->model, k.d, c->now_ms));
@@ -254,7 +255,7 @@ static void draw_holds(struct page *p, const struct incident *in)
 	page_gap(p);
 }
 
-void incident_draw(struct page *p, const struct incident *incident)
+static void draw_impact(struct page *p, const struct incident *incident)
 {
 	page_label(p, incident->health == HEALTH_OK ? "Status" : "Impact");
 	page_text(p, LABEL_COLUMNS, health_style(incident->health),
@@ -265,7 +266,13 @@ void incident_draw(struct page *p, const struct incident *incident)
 			  p->density < DENSITY_COMPACT ? incident->cause : incident->brief_cause);
 	}
 	page_gap(p);
-	if (incident->copy_count > 0)
+}
+
+void incident_draw(struct page *p, const struct incident *incident)
+{
+	if (!incident->is_pane)
+		draw_impact(p, incident);
+	if (incident->copy_count > 0 && (!incident->is_pane || p->density < DENSITY_BRIEF))
 		draw_copies(p, incident);
 	if (incident->hold_count > 0)
 		draw_holds(p, incident);

@@ -1,4 +1,4 @@
-/* How far each replica is behind its master: a bar as a share of the backlog, and in words what is wrong
+/* How far each replica is behind its master: a bar for the delay, and in words what is wrong
  * or what comes next. Rows are filled in when first drawn, as in the topology. */
 #include "config.h"
 
@@ -16,6 +16,8 @@
 #define ID_GROUP     ((uint64_t)1 << 32)
 #define ID_NOTE      ((uint64_t)2 << 32)
 #define ID_NONE      ((uint64_t)3 << 32)
+#define GRAPHS_WIDTH 50
+#define SHARED_FROM  26 /* rows from which a table that scrolls leaves a third to the graphs */
 
 static struct replication *replication_of(struct view *v)
 {
@@ -197,6 +199,38 @@ static bool is_crowded(const struct replication *r, const struct view_context *c
 	return d && r->replicas + d->group_count > (size_t)r->view.list.page;
 }
 
+/* How many rows at the bottom of the pane are for graphs; may be 0. */
+static int replication_graph_rows(const struct replication *r, const struct pane *p)
+{
+	int spare = p->height - 1 - (int)r->count;
+
+	if (p->height >= SHARED_FROM && spare < p->height / 3)
+		spare = p->height / 3;
+	return r->replicas > 0 && p->width >= GRAPHS_WIDTH && lag_graphs_fitting(spare - 1) > 0 ? spare : 0;
+}
+
+/* Divides the replicas into pages of graphs, and draws the page of the selection. */
+static void draw_graphs(const struct replication *r, const struct view_context *c, const struct pane *p)
+{
+	struct pane below = pane_sub(p, 1, 0, p->height - 1, p->width);
+	int most = lag_graphs_fitting(below.height), count = 0;
+	uint32_t ids[LAG_GRAPHS_MAX];
+
+	for (size_t i = 0, last = 0; most > 0 && i < r->count; i++) {
+		if (r->rows[i].heading || r->rows[i].note)
+			continue;
+		if (count == most && last >= r->view.list.selected)
+			break;
+		count %= most;
+		ids[count++] = r->rows[i].node_id;
+		last = i;
+	}
+	for (int x = 0; x < p->width; x++)
+		pane_glyph(p, 0, x, STYLE_BORDER, GLYPH_TREE_DASH);
+	pane_text(p, 0, 1, -1, STYLE_DIM, " delay over time ");
+	lag_graphs_draw(&below, c, ids, count);
+}
+
 static void replication_draw(struct view *v, const struct view_context *c, const struct pane *p,
 			     bool focused)
 {
@@ -227,7 +261,7 @@ static void replication_draw(struct view *v, const struct view_context *c, const
 	graphs = pane_sub(&in, in.height - rows, 0, rows, in.width);
 	in.height -= rows;
 	table_draw(&d.table, &v->list, &in, focused);
-	replication_draw_graphs(r, c, &graphs);
+	draw_graphs(r, c, &graphs);
 }
 
 static unsigned replication_act(struct view *v, const struct view_context *c, enum command cmd)

@@ -54,10 +54,7 @@ static void paint_bytes(void *owner, size_t number, const struct pane *cell)
 
 static void paint_bar(void *owner, size_t number, const struct pane *cell)
 {
-	/* A gap keeps the percentage apart from the text after it. */
-	struct pane bar = pane_sub(cell, 0, 0, 1, cell->width - (cell->width > 16));
-
-	lag_draw_bar(&bar, &row_of(owner, number)->cells);
+	lag_draw_bar(cell, &row_of(owner, number)->cells);
 }
 
 static void paint_history(void *owner, size_t number, const struct pane *cell)
@@ -65,7 +62,7 @@ static void paint_history(void *owner, size_t number, const struct pane *cell)
 	const struct repl_drawing *d = owner;
 	const struct repl_row *row = row_of(d, number);
 
-	lag_draw_history(cell, &row->cells, model_node(d->context->model, row->node_id));
+	lag_draw_history(cell, d->context, &row->cells, model_node(d->context->model, row->node_id));
 }
 
 static void put_offset(const struct repl_row *row, char *out)
@@ -84,6 +81,12 @@ static void put_priority(const struct repl_row *row, char *out)
 		snprintf(out, UNITS_BYTES, "%lld", (long long)row->priority);
 }
 
+static void put_backlog_share(double share, char *out)
+{
+	if (share >= 0)
+		snprintf(out, UNITS_BYTES, "%s%.0f %%", share > 1 ? ">" : "", share > 1 ? 100 : share * 100);
+}
+
 static void put_words(const struct repl_row *row, struct table_cell *out)
 {
 	out->role = health_style(row->health);
@@ -97,8 +100,8 @@ static void put_number(const struct repl_row *row, size_t column, struct table_c
 	out->role = row->stale ? STYLE_STALE : STYLE_TEXT;
 	if (column == REPL_SILENCE) {
 		silence_text(row->lag.seconds, out->text);
-		if (row->lag.seconds >= SILENCE_LONG_S)
-			out->role = STYLE_WARNING;
+	} else if (column == REPL_BACKLOG) {
+		put_backlog_share(lag_backlog_share(&row->cells), out->text);
 	} else if (column == REPL_TREND) {
 		snprintf(out->text, sizeof(out->text), "%s", row->trend);
 	} else if (column == REPL_OFFSET) {
@@ -191,14 +194,14 @@ static bool draw_line(void *owner, size_t number, const struct pane *p)
 
 /* --- columns ------------------------------------------------------------------------------- */
 
-#define WORDS_LEAST  30 /* "full resync if the link drops" */
+#define WORDS_LEAST  29 /* "full resync if the link drops" */
 #define NUMBERS_FROM 140 /* width: offset, headroom and priority come last, and all three */
 
 static const struct table_column all_columns[REPL_COLUMNS] = {
     [REPL_GLYPH] = {.title = "", .min_width = 1, .paint = paint_glyph},
     [REPL_NAME] = {.title = "replica", .text = addr_draw},
-    [REPL_DELAY] = {.title = "delay", .min_width = 6, .rank = 2, .right = true, .paint = paint_delay},
-    [REPL_BYTES] = {.title = "lag ", .min_width = 7, .right = true, .paint = paint_bytes},
+    [REPL_DELAY] = {.title = "delay", .min_width = 6, .right = true, .paint = paint_delay},
+    [REPL_BYTES] = {.title = "bytes ", .min_width = 7, .rank = 2, .right = true, .paint = paint_bytes},
     [REPL_WORDS] = {.title = "link",
 		    .min_width = WORDS_LEAST,
 		    .max_width = 72,
@@ -206,10 +209,12 @@ static const struct table_column all_columns[REPL_COLUMNS] = {
 		    .fits_content = true,
 		    .claims = true,
 		    .text = sentence_draw},
-    [REPL_BAR] = {.title = "of backlog", .min_width = 10, .max_width = 47, .rank = 1, .paint = paint_bar},
-    [REPL_SILENCE] = {.title = "ack", .min_width = 5, .rank = 4, .right = true},
+    [REPL_BAR] = {.title = "", .min_width = LAG_BAR_COLUMNS, .max_width = 48, .rank = 1, .paint = paint_bar,
+		  .right = true, .paint_title = lag_draw_scale},
+    [REPL_BACKLOG] = {.title = "backlog", .min_width = 8, .rank = 4, .right = true},
+    [REPL_SILENCE] = {.title = "ack", .min_width = 5, .rank = 5, .right = true},
     [REPL_HISTORY] = {.title = "trend", .min_width = 8, .rank = 5, .right = true, .paint = paint_history},
-    [REPL_TREND] = {.title = "change", .min_width = 10, .rank = 4, .right = true},
+    [REPL_TREND] = {.title = "change", .min_width = 10, .rank = 5, .right = true},
     [REPL_OFFSET] = {.title = "offset", .min_width = 16, .rank = 6, .right = true},
     [REPL_HEADROOM] = {.title = "headroom", .min_width = 9, .rank = 6, .right = true},
     [REPL_PRIORITY] = {.title = "prio", .min_width = 5, .rank = 6, .right = true},

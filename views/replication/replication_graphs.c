@@ -1,92 +1,134 @@
-/* Below the table: a wide lag bar and the lag over time, for the replicas around the selection. */
+/* The delay of replicas over time: below the table, and as a pane of the dashboard. */
 #include "config.h"
 
+#include "base/text.h"
 #include "views/replication/replication_private.h"
 #include "views/series_graph.h"
 
-#define GRAPHS_MAX     8
-#define GRAPH_ROWS_MIN 3  /* the bar, and two rows of the graph */
-#define FRAME_ROWS     2  /* the title and the time axis */
-#define PEAK_WIDTH     14 /* "peak 1.2 MB" with its gaps */
-#define WIDTH_MIN      50
-#define SHARED_FROM    26 /* rows from which a table that scrolls leaves a third to the graphs */
+#define GRAPH_ROWS_MIN 3    /* the title, and two rows of the graph */
+#define NOTABLE_MS     1000 /* shorter delays do not reorder the graphs */
 
-int replication_graph_rows(const struct replication *r, const struct pane *p)
+int lag_graphs_fitting(int height)
 {
-	int spare = p->height - 1 - (int)r->count;
+	int count = (height - 1) / GRAPH_ROWS_MIN; /* they share the time axis */
 
-	if (p->height >= SHARED_FROM && spare < p->height / 3)
-		spare = p->height / 3;
-	return r->replicas > 0 && p->width >= WIDTH_MIN && spare >= GRAPH_ROWS_MIN + FRAME_ROWS
-		   ? spare
-		   : 0;
+	return count < LAG_GRAPHS_MAX ? count : LAG_GRAPHS_MAX;
 }
 
-/* Divides the replicas into pages of `most`, and returns the page of the selection. */
-static int page_of_selection(struct replication *r, const struct model *m, int most,
-			     struct repl_row **out)
+static void draw_replica(const struct pane *p, const struct view_context *c, const struct node *n,
+			 const struct time_axis *axis, bool is_last)
 {
-	int count = 0;
-
-	for (size_t i = 0; i < r->count; i++) {
-		struct repl_row *row = &r->rows[i];
-
-		if (row->heading || row->note || !model_node(m, row->node_id))
-			continue;
-		if (count == most && (size_t)(out[count - 1] - r->rows) >= r->view.list.selected)
-			break;
-		count %= most;
-		out[count++] = row;
-	}
-	return count;
-}
-
-static void draw_replica(const struct pane *p, const struct repl_row *row, int name_width,
-			 const struct series_graph *graph)
-{
-	float peak = series_graph_draw(p, 1, p->height - 1, graph);
-	struct pane bar = pane_sub(p, 0, name_width + PEAK_WIDTH, 1, p->width);
 	char text[UNITS_BYTES];
+	struct lag lag;
 
-	addr_draw(p, 0, 0, name_width, STYLE_STRONG, row->name);
-	if (peak >= 0)
-		pane_textf(
-		    p, 0, name_width + 2, -1, STYLE_DIM, "peak %s",
-		    units_bytes((int64_t)peak > row->cells.bytes ? (int64_t)peak : row->cells.bytes,
-				text));
-	lag_draw_bar(&bar, &row->cells);
+	lag_shown(c->model, n, c->now_ms, &lag);
+	const struct lag_cells cells = lag_cells_of(c, n, &lag);
+	const struct series_graph graph = {axis,     n->series,   SERIES_DELAY,
+					   c->graph, cells.stale, is_last};
+	double peak = (double)series_graph_draw(p, 1, p->height - 1, &graph);
+	int x = addr_draw(p, 0, 0, p->width / 2, STYLE_STRONG, node_short_name(c->model, n));
+
+	if (lag.delay_ms != FACT_UNKNOWN && !lag.syncing)
+		x = pane_textf(p, 0, x + 2, -1,
+			       lag.delay_ms >= LAG_WARNING_MS ? STYLE_WARNING : STYLE_TEXT,
+			       "now %-6s", lag_delay_text(&cells, text));
+	if (peak * 1000 >= NOTABLE_MS && peak * 1000 > (double)lag.delay_ms)
+		pane_textf(p, 0, x + 2, -1, STYLE_DIM, "peak %s",
+			   series_value_text(UNIT_SECONDS, peak, text));
 }
 
-void replication_draw_graphs(struct replication *r, const struct view_context *c,
-			     const struct pane *p)
+void lag_graphs_draw(const struct pane *p, const struct view_context *c, const uint32_t *node_ids,
+		     int count)
 {
-	struct repl_row *shown[GRAPHS_MAX];
+	const struct node *nodes[LAG_GRAPHS_MAX];
 	struct time_axis axis = {0};
-	int room = p->height - FRAME_ROWS, most = room / GRAPH_ROWS_MIN, count;
+	int room = p->height - 1, found = 0;
 
-	if (most < 1)
-		return;
-	count = page_of_selection(r, c->model, most < GRAPHS_MAX ? most : GRAPHS_MAX, shown);
-	for (int x = 0; x < p->width; x++)
-		pane_glyph(p, 0, x, STYLE_BORDER, GLYPH_TREE_DASH);
-	pane_text(p, 0, 1, -1, STYLE_DIM, " lag: share of the backlog now, bytes over time ");
 	for (int i = 0; i < count; i++) {
-		replication_fill_row(shown[i], c);
-		time_axis_include(&axis, c, model_node(c->model, shown[i]->node_id));
+		nodes[found] = model_node(c->model, node_ids[i]);
+		if (nodes[found])
+			time_axis_include(&axis, c, nodes[found++]);
 	}
-	for (int i = 0; i < count; i++) {
-		const struct series_graph graph = {
-		    .axis = &axis,
-		    .series = model_node(c->model, shown[i]->node_id)->series,
-		    .id = SERIES_LAG,
-		    .style = c->graph,
-		    .is_stale = shown[i]->cells.stale,
-		    .shows_axis = i == count - 1};
-		int top = i * room / count,
-		    height = (i + 1) * room / count - top + graph.shows_axis;
-		struct pane block = pane_sub(p, 1 + top, 0, height, p->width - 1);
+	for (int i = 0; i < found; i++) {
+		bool is_last = i == found - 1;
+		int top = i * room / found;
+		struct pane block =
+		    pane_sub(p, top, 0, (i + 1) * room / found - top + is_last, p->width - 1);
 
-		draw_replica(&block, shown[i],
-			     r->name_width < p->width / 2 ? r->name_width : p->width / 2, &graph);
+		draw_replica(&block, c, nodes[i], &axis, is_last);
 	}
 }
+
+/* --- the pane of the dashboard ---------------------------------------------------------------- */
+
+struct lag_pane {
+	struct view view;
+	uint32_t ids[LAG_GRAPHS_MAX + 1]; /* the longest delay first; the last entry is spare */
+	int64_t ranks[LAG_GRAPHS_MAX + 1];
+	int count, total;
+};
+
+static void rank_replica(struct lag_pane *s, const struct node *n, bool is_selected)
+{
+	const struct lag_meter *meter = &n->lag_meter;
+	int64_t rank =
+	    meter->known && meter->delay_ms >= NOTABLE_MS ? meter->delay_ms : is_selected;
+	int at = s->count;
+
+	for (; at > 0 && s->ranks[at - 1] < rank; at--) {
+		s->ids[at] = s->ids[at - 1];
+		s->ranks[at] = s->ranks[at - 1];
+	}
+	s->ids[at] = n->id;
+	s->ranks[at] = rank;
+	s->count += s->count < LAG_GRAPHS_MAX;
+	s->total++;
+}
+
+static void lag_pane_rebuild(struct view *v, const struct view_context *c)
+{
+	struct lag_pane *s = (struct lag_pane *)(void *)v;
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+
+	s->count = s->total = 0;
+	for (size_t i = 0; d && i < d->group_count; i++)
+		for (size_t k = 0; k < d->groups[i]->member_count; k++) {
+			const struct node *n = model_node(c->model, d->groups[i]->member_ids[k]);
+
+			if (n && node_says_replica(n))
+				rank_replica(s, n,
+					     n->id == c->node_id || n->upstream_id == c->node_id);
+		}
+}
+
+static void lag_pane_draw(struct view *v, const struct view_context *c, const struct pane *p,
+			  bool focused)
+{
+	const struct lag_pane *s = (const struct lag_pane *)(void *)v;
+	int most = lag_graphs_fitting(p->height - 2);
+	char extra[64] = "";
+
+	if (most < s->total)
+		text_format(extra, sizeof(extra), "%d of %d replicas", most, s->total);
+	struct pane in = view_frame(v, p, extra, focused);
+
+	if (s->count == 0)
+		view_say(&in, STYLE_DIM, "no replicas known");
+	lag_graphs_draw(&in, c, s->ids, s->count < most ? s->count : most);
+}
+
+static unsigned lag_pane_act(struct view *v, const struct view_context *c, enum command cmd)
+{
+	(void)v;
+	return cmd == CMD_ENTER && !c->zoomed ? EFFECT_ZOOM : EFFECT_NONE;
+}
+
+const struct view_ops lag_view = {
+    .name = "lag",
+    .title = "Lag",
+    .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_VALUES,
+    .state_size = sizeof(struct lag_pane),
+    .rebuild = lag_pane_rebuild,
+    .draw = lag_pane_draw,
+    .act = lag_pane_act,
+};

@@ -8,9 +8,7 @@
 #include "views/outlook.h"
 #include "views/parts.h"
 
-#define SILENCE_LONG_S 5 /* replicas acknowledge once a second */
-
-#define REPL_FACTS 5
+#define REPL_FACTS 4
 
 struct repl_row {
 	uint64_t id;
@@ -39,7 +37,7 @@ struct replication {
 	bool filled_all;
 };
 
-enum { REPL_GLYPH, REPL_NAME, REPL_DELAY, REPL_BYTES, REPL_BAR, REPL_HISTORY, REPL_TREND, REPL_WORDS, REPL_SILENCE,
+enum { REPL_GLYPH, REPL_NAME, REPL_DELAY, REPL_BYTES, REPL_BAR, REPL_BACKLOG, REPL_HISTORY, REPL_TREND, REPL_WORDS, REPL_SILENCE,
        REPL_OFFSET, REPL_HEADROOM, REPL_PRIORITY, REPL_COLUMNS };
 
 struct repl_drawing {
@@ -64,8 +62,9 @@ void replication_lay_out(struct repl_drawing *d, struct list *l, int height, int
 bool replication_has_words(const struct repl_drawing *d);
 
 /* --- replication_graphs.c --- */
-/* Returns how many rows at the bottom of the pane are for graphs; may be 0. */
-int replication_graph_rows(const struct replication *r, const struct pane *p);
-void replication_draw_graphs(struct replication *r, const struct view_context *c, const struct pane *p);
+#define LAG_GRAPHS_MAX 8
+/* How many graphs fit into that height. */
+int lag_graphs_fitting(int height);
+void lag_graphs_draw(const struct pane *p, const struct view_context *c, const uint32_t *node_ids, int count);
 
 #endif

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/health/problem_format.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/replication/full_resync.h"
@@ -41,8 +42,7 @@ static void fill_sync(struct repl_row *row)
 
 	if (lag->sync_total_bytes != FACT_UNKNOWN && lag->sync_total_bytes > 0 &&
 	    lag->sync_read_bytes >= 0)
-		say(row, HEALTH_WARNING, "full resync %.0f %% of %s",
-		    units_percent((double)lag->sync_read_bytes, (double)lag->sync_total_bytes),
+		say(row, HEALTH_WARNING, "full resync %d %% of %s", lag->sync_percent,
 		    units_bytes(lag->sync_total_bytes, text));
 	else if (lag->sync_read_bytes != FACT_UNKNOWN && lag->sync_read_bytes > 0)
 		say(row, HEALTH_WARNING, "full resync, %s read",
@@ -53,13 +53,14 @@ static void fill_sync(struct repl_row *row)
 
 bool replication_lacks_lag(const struct repl_row *row)
 {
-	return row->lag.bytes == FACT_UNKNOWN && !row->cells.in_records && row->message[0];
+	return row->lag.bytes == FACT_UNKNOWN && !row->cells.in_records && !row->lag.syncing && row->message[0];
 }
 
 static void fill_replica(struct repl_row *row, const struct view_context *c)
 {
 	const struct node *n = model_node(c->model, row->node_id);
 	struct verdict verdict;
+	struct problem lead;
 	char trouble[REPLICATION_FAULT_BYTES], age[UNITS_BYTES];
 	int64_t since_ms;
 
@@ -93,10 +94,14 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 		row->health = health_worse(row->health, HEALTH_WARNING);
 	if (row->message[0])
 		return;
-	if (row->lag.seconds != FACT_UNKNOWN && row->lag.seconds >= SILENCE_LONG_S)
-		say(row, node_row_health(c->model, n, node_lead(c->model, n, c->now_ms).health), "no acknowledgements");
-	else if (row->stale) /* its master does not say any more */
+	lead = node_lead(c->model, n, c->now_ms);
+	if (lead.kind == PROBLEM_STALE || lead.kind == PROBLEM_UNACKNOWLEDGED || lead.kind == PROBLEM_BEHIND) {
+		problem_format_brief(&(struct format_ctx){.m = c->model, .now_ms = c->now_ms}, &lead, SCOPE_ROW,
+				     trouble, sizeof(trouble));
+		say(row, lead.health, "%s", trouble);
+	} else if (row->stale) { /* its master does not say any more */
 		say(row, HEALTH_OK, "master last seen %s ago", units_age(c->now_ms - row->lag.at_ms, age));
+	}
 }
 
 /* How long a replica can be disconnected without a full resync, at the current write rate. */
@@ -108,8 +113,8 @@ static const char *backlog_duration(struct arena *texts, const struct node *mast
 	if (master->info.backlog_active == 0 || size <= 0)
 		return "";
 	if (size > 3600 * rate || size < rate)
-		return size < rate ? "covers <1 s offline" : "covers >1 h offline";
-	return arena_format(texts, "covers %s offline", units_age(units_calm((int64_t)(size / rate)) * 1000, text));
+		return size < rate ? " holds <1 s of writes" : " holds >1 h of writes";
+	return arena_format(texts, " holds %s of writes", units_age(units_calm((int64_t)(size / rate)) * 1000, text));
 }
 
 static void fill_heading(struct repl_row *row, const struct view_context *c)
@@ -131,10 +136,10 @@ static void fill_heading(struct repl_row *row, const struct view_context *c)
 		    m->info.backlog_active == 0 ? "off" : units_bytes(m->info.backlog_size_bytes, text));
 	if (m->repl_rate_bytes_s >= 0 && !row->stale) {
 		row->facts[1] = arena_format(row->texts, "writes %s", units_speed(m->repl_rate_bytes_s, text));
-		row->facts[3] = backlog_duration(row->texts, m);
+		row->facts[2] = arena_format(row->texts, "%s%s", row->facts[2], backlog_duration(row->texts, m));
 	}
 	if (strcmp(endpoint_format(&m->addr, text), row->name) != 0)
-		row->facts[4] = arena_format(row->texts, "master %s", text);
+		row->facts[3] = arena_format(row->texts, "master %s", text);
 }
 
 void replication_fill_row(struct repl_row *row, const struct view_context *c)

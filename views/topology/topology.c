@@ -63,6 +63,7 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 {
 	const struct node *n;
 	size_t cursor = 0, total = 0, up = 0, well = 0, heading = 0;
+	bool can_fold = sentinels && t->form >= FORM_TIGHT, is_folded = can_fold && t->open_id != ID_SENTINELS;
 
 	while ((n = model_next_member(c->model, c->deployment_id, &cursor))) {
 		struct topo_row *row;
@@ -74,15 +75,19 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 			heading = t->count;
 			row = topology_row_add(t, ID_HEADING | (sentinels ? 1 : 2), ROW_HEADING);
 			row->name = sentinels ? "Sentinels" : "Unassigned";
+			row->can_fold = can_fold;
+			row->is_folded = is_folded;
 		}
 		up += node_replies(n);
 		well += node_is_connected(n) || node_is_up_but_out_of_reach(c->model, n);
+		if (is_folded && node_is_connected(n) && node_lead(c->model, n, c->now_ms).health == HEALTH_OK)
+			continue;
 		topology_row_add_node(t, c->model, n, 0, 0, true, 0);
 		t->rows[t->count - 1].silent = t->crowded && !node_is_connected(n);
 	}
 	if (total == 0)
 		return;
-	qsort(&t->rows[heading + 1], total, sizeof(*t->rows), loose_compare);
+	qsort(&t->rows[heading + 1], t->count - heading - 1, sizeof(*t->rows), loose_compare);
 	t->rows[heading].filled = true;
 	t->rows[heading].health = well == total ? HEALTH_OK : HEALTH_WARNING;
 	if (sentinels)
@@ -110,10 +115,8 @@ static void reasons_add(struct topology *t, const struct view_context *c, const 
 			    (!sentinels && r->reasons[i].problem.kind != PROBLEM_REFUSED_BY_HAND) ||
 			    (ckquorum && r->reasons[i].problem.kind == PROBLEM_CKQUORUM_FAILS))
 				continue;
-			if (shown++ > 0 && !t->roomy) {
-				t->reasons++;
-				continue;
-			}
+			if (shown++ > 0 && t->form != FORM_FULL)
+				return;
 			topology_row_add(t, ID_REASON + ((uint64_t)i << 32) + g->id, ROW_NOTE)
 			    ->group_id = g->id;
 		}
@@ -126,7 +129,7 @@ static void endpoints_add(struct topology *t, const struct view_context *c, uint
 
 	for (size_t cursor = 0; (e = model_next_endpoint(c->model, &cursor));)
 		if (client_endpoint_is_listed(e, c->deployment_id) && e->spec.is_target == targets &&
-		    (targets || e->group_id == group_id))
+		    (targets ? t->form < FORM_TIGHT || client_endpoint_health(e) != HEALTH_OK : e->group_id == group_id))
 			topology_row_add(t, ID_ENDPOINT | (cursor - 1), ROW_NOTE)->group_id = e->group_id;
 }
 
@@ -135,7 +138,7 @@ static void notes_add(struct topology *t, const struct view_context *c, const st
 	const struct deployment *d = model_deployment(c->model, g->deployment_id);
 	const struct ckquorum_facts *ckquorum = group_ckquorum_answering(c->model, g);
 
-	if (group_failover_running(c->model, g, c->now_ms))
+	if (t->form != FORM_BARE && group_failover_running(c->model, g, c->now_ms))
 		topology_row_add(t, ID_FAILOVER | g->id, ROW_NOTE)->group_id = g->id;
 	if (ckquorum && !ckquorum->ok)
 		topology_row_add(t, ID_CKQUORUM | g->id, ROW_NOTE)->group_id = g->id;
@@ -144,8 +147,37 @@ static void notes_add(struct topology *t, const struct view_context *c, const st
 	endpoints_add(t, c, g->id, false);
 	if (probe_of(g) != NULL)
 		topology_row_add(t, ID_CLIENT | g->id, ROW_NOTE)->group_id = g->id;
-	if (d && d->group_count <= WEIGHED_MAX)
+	if (t->form != FORM_BARE && d && d->group_count <= WEIGHED_MAX)
 		reasons_add(t, c, g, d->kind == KIND_SENTINEL, ckquorum);
+}
+
+/* Notes follow the nodes, so that a new note moves none of them. */
+static void members_add(struct topology *t, const struct view_context *c, const struct ranked_group *ranked)
+{
+	const struct group *g = ranked->group;
+	const struct node *old = group_left_behind(c->model, g);
+
+	topology_tree_add(t, c, g, t->crowded && ranked->is_bad);
+	if (old) {
+		topology_row_add_node(t, c->model, old, g->id, 0, true, 0);
+		t->rows[t->count - 1].old_master = true;
+	}
+	notes_add(t, c, g);
+}
+
+static void heading_add(struct topology *t, const struct view_context *c, const struct group *g)
+{
+	struct topo_row *row = topology_row_add(t, ID_GROUP | g->id, ROW_GROUP);
+	const struct node *master = model_node(c->model, g->master_id);
+
+	row->group_id = g->id;
+	row->name = arena_copy(&t->view.texts, g->name);
+	row->can_fold = t->form == FORM_FOLDED;
+	row->is_folded = row->can_fold && row->id != t->open_id;
+	if (row->can_fold && !t->owned)
+		widen_to(&t->group_width, row->name, 0);
+	if (row->can_fold && master) /* as wide as in a tree, so that opening one moves no column */
+		widen_to(&t->name_width, node_short_name(c->model, master), 4);
 }
 
 static void group_add(struct topology *t, const struct view_context *c,
@@ -153,22 +185,29 @@ static void group_add(struct topology *t, const struct view_context *c,
 		      size_t owner_count)
 {
 	const struct group *g = ranked->group;
-	struct topo_row *row = topology_row_add(t, ID_GROUP | g->id, ROW_GROUP);
-	const struct node *old;
+	size_t first = t->count;
+	struct topo_row *row;
 
-	row->group_id = g->id;
-	row->name = arena_copy(&t->view.texts, g->name);
+	if (!t->lettered)
+		heading_add(t, c, g);
+	if (t->lettered || !t->rows[first].is_folded)
+		members_add(t, c, ranked);
+	if (t->count == first)
+		return;
+	row = &t->rows[first];
 	row->owner = topology_index_find(owners, owner_count, model_node_resolve(c->model, g->master_id));
 	if (row->owner != NONE)
 		row->rank =
 		    (uint16_t)shard_letter(c->model, g->master_id, t->owned[row->owner].rank);
-	notes_add(t, c, g);
-	topology_tree_add(t, c, g, t->crowded && ranked->is_bad);
-	old = group_left_behind(c->model, g);
-	if (!old)
-		return;
-	topology_row_add_node(t, c->model, old, g->id, 0, true, 0);
-	t->rows[t->count - 1].old_master = true;
+}
+
+/* Keeps the rows so far in sight: failures in all but two rows of the pane, warnings in half of it. */
+static void pin_rows(struct topology *t, bool is_critical)
+{
+	int most = is_critical ? t->height - 2 : t->height / 2;
+
+	if (most > (int)t->view.list.pinned && !t->view.filter[0])
+		t->view.list.pinned = t->count < (size_t)most ? t->count : (size_t)most;
 }
 
 /* Owners of slots by node id, so that each shard finds its own at once. */
@@ -258,6 +297,8 @@ static void groups_add(struct topology *t, const struct view_context *c, const s
 			loose_add(t, c, true);
 		if (i < count)
 			group_add(t, c, &ranked[i], owners, owner_count);
+		if (i < count && ranked[i].is_bad)
+			pin_rows(t, ranked[i].is_critical);
 	}
 	free(ranked);
 	loose_add(t, c, false);
@@ -265,40 +306,149 @@ static void groups_add(struct topology *t, const struct view_context *c, const s
 	endpoints_add(t, c, 0, true);
 }
 
+size_t topology_steady_rows(const struct view_context *c, enum topo_form form)
+{
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	const struct client_endpoint *e;
+	const struct node *n;
+	size_t rows;
+
+	if (!d)
+		return 0;
+	rows = d->kind == KIND_SENTINEL;
+	if (form == FORM_FOLDED)
+		return rows + d->group_count;
+	rows += d->member_count + (probe_is_on(d) ? d->group_count : 0);
+	for (size_t cursor = 0; (e = model_next_endpoint(c->model, &cursor));)
+		rows += client_endpoint_is_listed(e, d->id) && (form < FORM_TIGHT || !e->spec.is_target);
+	if (form >= FORM_TIGHT && d->kind == KIND_CLUSTER)
+		return rows;
+	for (size_t cursor = 0; form >= FORM_TIGHT && (n = model_next_member(c->model, d->id, &cursor));)
+		rows -= n->is_sentinel;
+	return rows + d->group_count;
+}
+
+static void rows_add(struct topology *t, const struct view_context *c, const struct deployment *d)
+{
+	struct index_entry *owners;
+	size_t owner_count = owners_index(t, c->model, d->cluster, &owners);
+
+	t->count = t->view.list.pinned = 0;
+	t->name_width = t->group_width = 0;
+	t->lettered = d->kind == KIND_CLUSTER && (t->form == FORM_TIGHT || t->form == FORM_BARE);
+	groups_add(t, c, d, owners, owner_count);
+	free(owners);
+}
+
+/* Tries the forms in turn. A filter searches the whole trees, and a single tree is never folded. */
+static void fitting_rows_add(struct topology *t, const struct view_context *c, const struct deployment *d)
+{
+	enum topo_form last = t->view.filter[0] ? FORM_BRIEF : d->group_count > 1 ? FORM_FOLDED : FORM_BARE;
+	size_t height = t->height > 0 ? (size_t)t->height : SIZE_MAX;
+
+	t->crowded = false;
+	for (t->form = FORM_FULL; t->form <= last; t->form++) {
+		if (topology_steady_rows(c, t->form) > height)
+			continue;
+		rows_add(t, c, d);
+		if (t->count <= height)
+			return;
+	}
+	t->form = last;
+	t->crowded = true;
+	rows_add(t, c, d);
+}
+
+static void topology_selection(const struct view *v, struct selection *out)
+{
+	const struct topology *t = topology_of_const(v);
+
+	if (v->list.selected >= t->count)
+		return;
+	out->group_id = t->rows[v->list.selected].group_id;
+	out->node_id = t->rows[v->list.selected].node_id;
+}
+
+static void topology_reveal(struct view *v, const struct selection *s)
+{
+	if (s->node_id != 0)
+		topology_of(v)->open_id = s->group_id != 0 ? ID_GROUP | s->group_id : ID_SENTINELS;
+}
+
+/* A cursor that nobody has moved, or whose row is gone, stays with its group. */
+static void list_rows(struct topology *t, const struct view_context *c, uint32_t group_id)
+{
+	struct list *l = &t->view.list;
+	bool chosen = l->chosen, held = l->held;
+
+	list_begin(l);
+	for (size_t i = 0; i < t->count; i++)
+		list_add(l, t->rows[i].id);
+	list_end(l);
+	if (!l->chosen && view_select(&t->view, c, &(struct selection){.group_id = group_id})) {
+		l->chosen = chosen;
+		l->held = held;
+	}
+}
+
 static void topology_rebuild(struct view *v, const struct view_context *c)
 {
 	struct topology *t = topology_of(v);
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
-	struct index_entry *owners;
-	size_t owner_count;
+	struct selection subject = {0};
 
-	t->count = 0;
+	if (v->list.selected_id != 0 && d && (v->list.chosen || (t->height > 0 && !c->discovering)))
+		topology_selection(v, &subject);
+	if (v->list.chosen && !v->list.held)
+		topology_reveal(v, &subject);
+	t->count = v->list.pinned = 0;
 	arena_clear(&v->texts);
-	t->name_width = 0;
 	t->filled_all = false;
-	t->reasons = 0;
 	t->weighed_id = 0;
-	owner_count = owners_index(t, c->model, d ? d->cluster : NULL, &owners);
 	if (d)
-		groups_add(t, c, d, owners, owner_count);
-	free(owners);
+		fitting_rows_add(t, c, d);
 	if (v->filter[0])
 		filter_rows(t, c);
 	else if (c->frozen)
 		topology_fill_all(t, c);
-	list_begin(&v->list);
-	for (size_t i = 0; i < t->count; i++)
-		list_add(&v->list, t->rows[i].id);
-	list_end(&v->list);
+	list_rows(t, c, subject.group_id);
 	v->stale = false;
 }
 
 /* --- the view ------------------------------------------------------------------------------ */
 
+const char *topology_view_enter(const struct view *v)
+{
+	const struct topology *t = topology_of_const(v);
+
+	if (v->ops != &topology_view || v->list.selected >= t->count || !t->rows[v->list.selected].can_fold)
+		return NULL;
+	return t->rows[v->list.selected].is_folded ? "open" : "close";
+}
+
+/* One row is open at a time. The list scrolls so that its members are in sight. */
+static unsigned set_open(struct topology *t, const struct view_context *c, bool is_open)
+{
+	struct list *l = &t->view.list;
+	size_t heading;
+
+	list_select_id(l, l->selected_id);
+	t->open_id = is_open ? l->selected_id : 0;
+	topology_rebuild(&t->view, c);
+	heading = l->selected;
+	while (l->selected + 1 < t->count && t->rows[l->selected + 1].kind == ROW_NODE)
+		l->selected++;
+	list_layout(l, t->height);
+	l->selected = heading;
+	return EFFECT_REDRAW;
+}
+
 static unsigned topology_act(struct view *v, const struct view_context *c, enum command cmd)
 {
 	struct topology *t = topology_of(v);
 
+	if (topology_view_enter(v) && (cmd == CMD_ENTER || cmd == CMD_LEFT || cmd == CMD_RIGHT))
+		return set_open(t, c, cmd == CMD_ENTER ? t->rows[v->list.selected].is_folded : cmd == CMD_RIGHT);
 	if (cmd == CMD_ENTER) {
 		bool low = t->low && t->on_dashboard == c->dashboard;
 
@@ -320,16 +470,6 @@ static unsigned topology_act(struct view *v, const struct view_context *c, enum 
 	return view_list_act(v, cmd);
 }
 
-static void topology_selection(const struct view *v, struct selection *out)
-{
-	const struct topology *t = topology_of_const(v);
-
-	if (v->list.selected >= t->count)
-		return;
-	out->group_id = t->rows[v->list.selected].group_id;
-	out->node_id = t->rows[v->list.selected].node_id;
-}
-
 static const enum command topology_takes[] = {CMD_ENTER, CMD_NONE};
 
 const struct view_ops topology_view = {
@@ -345,5 +485,6 @@ const struct view_ops topology_view = {
     .by_hint = "map",
     .act = topology_act,
     .wanted_height = topology_wanted_height,
+    .reveal = topology_reveal,
     .selection = topology_selection,
 };

@@ -8,11 +8,21 @@
 
 enum row_kind { ROW_GROUP, ROW_NOTE, ROW_NODE, ROW_HEADING };
 
+/* Each form is shorter than the one before. The pane uses the first that fits. */
+enum topo_form {
+	FORM_FULL,
+	FORM_BRIEF,  /* only the first reason against a failover */
+	FORM_TIGHT,  /* a shard has no heading, and healthy Sentinels share one row */
+	FORM_BARE,   /* no notes about failovers, which the status line reports too */
+	FORM_FOLDED, /* one row for each master or shard */
+};
+
 /* Row ids of what is not a node, apart from each other and from node ids. */
 #define ID_GROUP    ((uint64_t)1 << 32)
 #define ID_FAILOVER ((uint64_t)2 << 32)
 #define ID_CKQUORUM ((uint64_t)3 << 32)
 #define ID_HEADING  ((uint64_t)4 << 32)
+#define ID_SENTINELS (ID_HEADING | 1)
 #define ID_CLIENT   ((uint64_t)5 << 32) /* --probe */
 #define ID_KEPT     ((uint64_t)6 << 32) /* writes of an old master */
 #define ID_ENDPOINT ((uint64_t)7 << 32) /* with the index of a client endpoint */
@@ -29,6 +39,14 @@ struct topo_chance {
 	bool tells_next;  /* nothing but that harm is against it */
 	bool lost;        /* the master is gone already */
 	uint32_t candidate_id;
+};
+
+#define FOLD_MEMBERS 4
+
+/* A server in the row of a folded group. */
+struct topo_member {
+	const char *name, *state;
+	enum health health;
 };
 
 struct topo_row {
@@ -56,6 +74,11 @@ struct topo_row {
 	struct topo_chance chance;
 	int64_t uptime_s, clients, ops, memory_bytes;
 	struct lag_cells lag;
+	bool can_fold, is_folded;
+	/* A folded group has its master's numbers, and the longest lag, which is that of lag_node_id. */
+	struct topo_member members[FOLD_MEMBERS]; /* the master, then the worst replicas */
+	size_t member_count;                      /* including those that are not stored */
+	uint32_t lag_node_id;
 };
 
 struct topology {
@@ -68,9 +91,12 @@ struct topology {
 	bool details;        /* Enter: everything about the selected row */
 	bool low;            /* no room for them beside the tree: the node's own screen has all */
 	bool on_dashboard;   /* where it was so: keys may be ahead of the frames */
-	bool roomy;          /* there is room for every reason against a failover */
-	bool crowded;        /* there is none for all nodes: what is wrong comes first */
-	size_t reasons;      /* that are left out where there is none */
+	int height;          /* available for rows; 0: not drawn yet */
+	enum topo_form form;
+	bool crowded;        /* the rows scroll, so what is wrong comes first and is pinned */
+	bool lettered;       /* nodes are indented, and masters have their shard's letter */
+	uint64_t open_id;    /* of the row that is unfolded */
+	int group_width;     /* the longest name of a folded group */
 	/* Of the group that was asked for last. */
 	uint32_t weighed_id;
 	struct readiness ready;
@@ -81,6 +107,9 @@ struct topology {
 struct index_entry {
 	uint32_t id, at;
 };
+
+/* topology.c: the number of rows in that form, without those that come and go with problems. */
+size_t topology_steady_rows(const struct view_context *c, enum topo_form form);
 
 /* topology_tree.c: rows in the order of who follows whom. */
 struct topo_row *topology_row_add(struct topology *t, uint64_t id, enum row_kind kind);

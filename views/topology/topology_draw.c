@@ -28,17 +28,18 @@ static void uptime_text(int64_t seconds, char *out)
 /* In the order of the screen. */
 enum column { COL_STATE, COL_DELAY, COL_LAG, COL_BAR, COL_HISTORY, COL_OPS, COL_MEMORY, COL_CLIENTS, COL_VERSION,
 	      COL_UPTIME, COLUMNS };
-static const char *const titles[COLUMNS] = {"state", "delay", "lag ", "backlog", "trend", "ops/s", "memory",
+static const char *const titles[COLUMNS] = {"state", "delay", "bytes ", "", "trend", "ops/s", "memory",
 					    "clients", "version", "uptime"};
 
 /* Columns appear and grow in this order, until the width is used up. A width includes the gap on the left. */
 static const struct {
 	enum column column;
 	int width;
-} growth[] = {{COL_STATE, 14},  {COL_LAG, 8},      {COL_BAR, 9},     {COL_DELAY, 7},    {COL_STATE, 23},
-	      {COL_BAR, 11},    {COL_OPS, 7},      {COL_MEMORY, 8},  {COL_STATE, 30},   {COL_VERSION, 9},
-	      {COL_HISTORY, 9}, {COL_BAR, 18},     {COL_CLIENTS, 8}, {COL_UPTIME, 7},   {COL_STATE, 42},
-	      {COL_BAR, 28},    {COL_HISTORY, 21}, {COL_BAR, 38},    {COL_HISTORY, 31}};
+} growth[] = {{COL_STATE, 14},   {COL_DELAY, 7},   {COL_BAR, 7},    {COL_STATE, 16},  {COL_BAR, 13},
+	      {COL_STATE, 28},   {COL_LAG, 8},     {COL_STATE, 30}, {COL_OPS, 7},     {COL_MEMORY, 8},
+	      {COL_BAR, 19},     {COL_VERSION, 9}, {COL_STATE, 38}, {COL_HISTORY, 9}, {COL_CLIENTS, 9},
+	      {COL_UPTIME, 8},   {COL_STATE, 42},  {COL_BAR, 28},   {COL_HISTORY, 21}, {COL_BAR, 37},
+	      {COL_HISTORY, 31}};
 
 /* Numbers are calmed as in the table of nodes. A Sentinel has only a version and an uptime. */
 static void cell_text(const struct topo_row *row, enum column column, char out[static UNITS_BYTES])
@@ -56,24 +57,33 @@ static void cell_text(const struct topo_row *row, enum column column, char out[s
 
 #define ROLE_WIDTH     9 /* "sentinel" and a gap */
 #define BESIDE_NAME    43 /* columns for role, state, lag and bar; longer names are cut to keep them */
+#define SHARD_WIDTH    13 /* "A  5461 slots" */
+#define NOTE_ROWS      2  /* kept free, so that the notes of an incident move no pane */
 
 struct layout {
 	const struct view_context *context;
-	int name, role, state;
+	const struct topology *topology;
+	int indent, name, role, state;
+	int master, replicas; /* in a folded row */
 	int x[COLUMNS], width[COLUMNS]; /* width 0: hidden */
-	bool titled;
 };
 
 static struct layout layout_for(const struct topology *t, const struct view_context *c, int width)
 {
-	struct layout l = {.context = c};
+	struct layout l = {.context = c, .topology = t, .indent = t->lettered ? 2 : 0};
+	int shard = width - 2 * t->name_width > 40 ? SHARD_WIDTH : SHARD_WIDTH - (int)strlen(" slots");
+	int group = t->owned ? shard : t->group_width < width / 4 ? t->group_width : width / 4;
 	int room = width < 70 || width - BESIDE_NAME > width / 2 ? width / 2 : width - BESIDE_NAME;
 
 	l.name = t->name_width < room ? t->name_width : room;
-	l.role = l.name + 2;
+	l.role = l.indent + l.name + 2;
 	if (width < 60)
 		l.role--;
 	l.state = l.role + ROLE_WIDTH;
+	l.master = 2 + group + 2;
+	l.replicas = l.master + (l.name > 10 ? l.name - 2 : 8);
+	if (t->form == FORM_FOLDED && l.state < l.replicas)
+		l.state = l.replicas;
 	room = width - l.state - 1; /* the last column is for scroll marks */
 	for (size_t i = 0; i < sizeof(growth) / sizeof(growth[0]); i++) {
 		int more = growth[i].width - l.width[growth[i].column];
@@ -87,14 +97,11 @@ static struct layout layout_for(const struct topology *t, const struct view_cont
 	l.x[COL_STATE] = l.state;
 	for (size_t i = 1; i < COLUMNS; i++)
 		l.x[i] = l.x[i - 1] + l.width[i - 1];
-	l.titled = l.width[COL_BAR] > 0;
 	return l;
 }
 
-static int draw_tree(const struct pane *p, int y, const struct topo_row *row)
+static int draw_tree(const struct pane *p, int y, int x, const struct topo_row *row)
 {
-	int x = 0;
-
 	for (unsigned d = 1; d < row->depth; d++) {
 		if (row->lines & (1u << d))
 			pane_glyph(p, y, x, STYLE_DIM, GLYPH_TREE_LINE);
@@ -129,7 +136,8 @@ static void draw_state(const struct pane *p, int y, int x, int room, enum style_
 static bool has_cell(const struct topo_row *row, enum column column)
 {
 	if (column <= COL_HISTORY)
-		return row->lag.bytes != FACT_UNKNOWN || (column == COL_LAG && row->lag.in_records);
+		return row->lag.bytes != FACT_UNKNOWN || row->lag.syncing ||
+		       (column == COL_DELAY && row->lag.in_records);
 	return !row->silent && (row->role != ROLE_SENTINEL || column >= COL_VERSION);
 }
 
@@ -138,7 +146,7 @@ static int essential_width(const struct topo_row *row)
 {
 	char text[SENTENCE_BYTES];
 
-	if (row->health < HEALTH_WARNING)
+	if (row->health < HEALTH_WARNING || row->lag.syncing)
 		return 0;
 	if (row->odd_role || row->lag.bytes == FACT_UNKNOWN || row->refused != ASK_NONE ||
 	    (row->silent && row->resync.kind == PROBLEM_NONE))
@@ -147,29 +155,51 @@ static int essential_width(const struct topo_row *row)
 	return text_width(text);
 }
 
-static void draw_cell(const struct pane *cell, const struct model *m, const struct topo_row *row, enum column column)
+static void draw_cell(const struct pane *cell, const struct view_context *c, const struct topo_row *row, enum column column)
 {
 	char text[UNITS_BYTES];
 
-	if (column == COL_DELAY) {
+	if (column == COL_DELAY && !row->lag.in_records) {
 		lag_draw_delay(cell, &row->lag);
-	} else if (column == COL_LAG) {
+	} else if (column <= COL_LAG) {
 		lag_draw_bytes(cell, &row->lag);
 	} else if (column == COL_BAR) {
 		lag_draw_bar(cell, &row->lag);
 	} else if (column == COL_HISTORY) {
-		lag_draw_history(cell, &row->lag, model_node(m, row->node_id));
+		lag_draw_history(cell, c, &row->lag, model_node(c->model, row->lag_node_id));
 	} else {
 		cell_text(row, column, text);
 		pane_text_right(cell, 0, 0, cell->width, row->stale ? STYLE_STALE : STYLE_TEXT, text);
 	}
 }
 
-static void draw_node(const struct pane *p, int y, const struct model *m, const struct topo_row *row,
-		      const struct layout *l)
+/* Draws the cells from column `from` on. Returns where the first one begins. */
+static int draw_cells(const struct pane *p, int y, int from, const struct topo_row *row, const struct layout *l)
+{
+	int end = p->width;
+
+	for (enum column i = COLUMNS - 1; i > COL_STATE && l->x[i] >= from; i--) {
+		struct pane cell = pane_sub(p, y, l->x[i] + 1, 1, l->width[i] - 1);
+
+		if (l->width[i] == 0 || !has_cell(row, i))
+			continue;
+		draw_cell(&cell, l->context, row, i);
+		end = l->x[i];
+	}
+	return end;
+}
+
+static int draw_letter(const struct pane *p, int y, int x, const struct topo_row *row)
+{
+	char letter[2] = {owner_letter(row->rank), '\0'};
+
+	return row->owner == NONE ? x : pane_text(p, y, x, 1, owner_style(row->rank), letter) + 1;
+}
+
+static void draw_node(const struct pane *p, int y, const struct topo_row *row, const struct layout *l)
 {
 	enum style_role style = health_style(row->health);
-	int x = draw_tree(p, y, row), end = p->width, covered;
+	int x = draw_tree(p, y, l->indent, row), end;
 	char role[16];
 
 	x = pane_glyph(p, y, x, style, health_glyph(row->health)) + 1;
@@ -179,17 +209,55 @@ static void draw_node(const struct pane *p, int y, const struct model *m, const 
 		 row->odd_role ? "!" : "");
 	pane_text(p, y, l->role, ROLE_WIDTH,
 		      row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role), role);
-	x = l->state;
-	covered = x + essential_width(row);
-	for (enum column i = COLUMNS - 1; i > COL_STATE && l->x[i] >= covered; i--) {
-		struct pane cell = pane_sub(p, y, l->x[i] + 1, 1, l->width[i] - 1);
+	draw_letter(p, y, 0, row);
+	end = draw_cells(p, y, l->state + essential_width(row), row, l);
+	draw_state(p, y, l->state, end - l->state, style, row);
+}
 
-		if (l->width[i] == 0 || !has_cell(row, i))
-			continue;
-		draw_cell(&cell, m, row, i);
-		end = l->x[i];
+/* Lists the replicas that fit, each with its problem, and counts the others. */
+static void draw_replicas(const struct pane *p, int x, const struct topo_row *row)
+{
+	for (size_t i = 1; i < row->member_count; i++) {
+		const struct topo_member *m = &row->members[i];
+		int end = p->width - (i + 1 < row->member_count ? 4 : 0);
+
+		if (i == FOLD_MEMBERS || x + 2 + text_width(m->name) > (i == 1 ? p->width : end)) {
+			if (x + 2 <= p->width)
+				pane_textf(p, 0, x, -1, STYLE_DIM, "+%zu", row->member_count - i);
+			return;
+		}
+		x = pane_glyph(p, 0, x, health_style(m->health), health_glyph(m->health)) + 1;
+		x = pane_text(p, 0, x, -1, STYLE_TEXT, m->name);
+		if (m->health != HEALTH_OK && row->members[0].health == HEALTH_OK && end - x > 8)
+			x = sentence_draw(p, 0, x + 1, end - x - 1, health_style(m->health), m->state);
+		x += 2;
 	}
-	draw_state(p, y, x, end - x, style, row);
+}
+
+/* A problem of the master, or of no single server, takes the place of the numbers. */
+static void draw_folded(const struct pane *p, int y, const struct topo_row *row, const struct layout *l)
+{
+	const struct topo_member *master = &row->members[0];
+	const char *problem = master->health != HEALTH_OK ? master->state
+			      : row->members[1].health != HEALTH_OK ? "" : row->state;
+	struct pane line = pane_sub(p, y, 0, 1, problem[0] ? p->width : draw_cells(p, y, 0, row, l));
+	int x = pane_glyph(p, y, 0, health_style(row->health), health_glyph(row->health)) + 1;
+
+	draw_letter(p, y, x, row);
+	if (l->topology->owned)
+		pane_textf(p, y, x + 2, -1, STYLE_TEXT, "%5zu%s", row->owner != NONE ? l->topology->owned[row->owner].slots : 0,
+			   l->master > SHARD_WIDTH ? " slots" : "");
+	else
+		addr_draw(p, y, x, l->master - x - 2, STYLE_TITLE, row->name);
+	addr_draw(p, y, l->master, l->replicas - l->master - 2, STYLE_STRONG, master->name);
+	x = l->replicas;
+	if (problem[0])
+		x = sentence_draw(p, y, x, -1, health_style(row->health), problem) + 2;
+	else if (row->member_count == 1)
+		pane_text(&line, 0, x, -1, STYLE_DIM, "no replica");
+	draw_replicas(&line, x, row);
+	if (row->health >= HEALTH_WARNING)
+		pane_tint(p, y, health_tint(row->health));
 }
 
 /* One fact or both, as there is room. */
@@ -211,7 +279,7 @@ static int draw_heading_state(const struct pane *p, int y, int x, int room, cons
 #define READY_FORMS 3
 #define READY_BYTES WITH_ADDRESSES(3, 128)
 
-/* Writes from "if it fails, 10.0.0.2:6379 takes over" to "failover ok"; a form that there is not stays empty. Returns the one
+/* Writes from "if the master fails, 6380 is promoted" to "failover ok"; a form that there is not stays empty. Returns the one
  * that must fit before other facts are shown. */
 static int ready_forms(const struct model *m, const struct topo_row *row, char forms[][READY_BYTES])
 {
@@ -229,10 +297,10 @@ static int ready_forms(const struct model *m, const struct topo_row *row, char f
 	if (!next)
 		return 2;
 	endpoint_format(&next->addr, addr);
-	text_format(forms[0], READY_BYTES, "%s%s %s", c->lost ? "" : "if it fails, ", addr, does);
+	text_format(forms[0], READY_BYTES, "%s%s %s", c->lost ? "" : "if the master fails, ", addr, does);
 	if (harms)
 		return 0;
-	text_format(forms[1], READY_BYTES, "%s: %s", c->lost ? "next" : "if it fails", addr);
+	text_format(forms[1], READY_BYTES, "candidate: %s", addr);
 	/* The candidate of a shard stands in the tree as well; how many slots it is about, nowhere else. */
 	return row->owner == NONE ? 1 : 2;
 }
@@ -247,11 +315,9 @@ static void draw_heading(const struct pane *p, int y, const struct model *m, con
 	for (size_t i = 0; i < READY_FORMS; i++)
 		view_use_names(l->context, ready[i], sizeof(ready[i]));
 	shortest = text_width(ready[READY_FORMS - 1]);
-	if (row->owner != NONE) {
-		char letter[2] = {owner_letter(row->rank), '\0'};
-
-		x = pane_text(p, y, x, 1, owner_style(row->rank), letter) + 1;
-	}
+	if (row->can_fold)
+		x = pane_glyph(p, y, x, health_style(row->health), health_glyph(row->health)) + 1;
+	x = draw_letter(p, y, x, row);
 	/* A name as long as the pane must not hide what is said of it. */
 	room = p->width - x - 2 - (shortest ? shortest : text_width(row->state));
 	x = pane_text(p, y, x, room < 14 ? 14 : room, STYLE_TITLE, row->name) + 2;
@@ -269,12 +335,12 @@ static void draw_row(const struct pane *p, int y, const struct model *m, const s
 	struct topo_row row = *full;
 	struct arena shortened = {0};
 	enum style_role style = health_style(row.health);
-	struct pane node = pane_sub(p, y, 2 * row.depth, 1, p->width - 2 * row.depth); /* all but the tree's lines */
+	struct pane node = pane_sub(p, y, l->indent + 2 * row.depth, 1, p->width); /* all but the tree's lines */
 
 	row.name = view_copy_with_names(l->context, &shortened, row.name);
 	row.state = view_copy_with_names(l->context, &shortened, row.state);
 	if (row.kind == ROW_NODE)
-		draw_node(p, y, m, &row, l);
+		draw_node(p, y, &row, l);
 	else if (row.kind == ROW_NOTE)
 		sentence_draw(p, y, pane_glyph(p, y, 0, style, health_glyph(row.health)) + 1, -1, style, row.state);
 	else
@@ -284,24 +350,33 @@ static void draw_row(const struct pane *p, int y, const struct model *m, const s
 	arena_clear(&shortened);
 }
 
-static void draw_cell_titles(const struct pane *p, const struct layout *l)
+/* Titles may stand on the frame, to the right of column `from`, so each gets a blank on both sides. */
+static void draw_title(const struct pane *p, int from, int x, const char *title)
 {
-	for (size_t i = COL_DELAY; i < COLUMNS; i++) {
-		if (l->width[i] == 0)
-			continue;
-		if (i == COL_BAR)
-			pane_textf(p, 0, l->x[i] + 1, -1, STYLE_DIM, "%s%s", l->width[i] > 10 ? "of " : "", titles[i]);
-		else
-			pane_text_right(p, 0, l->x[i], l->width[i], STYLE_DIM, titles[i]);
-	}
+	if (x > from)
+		pane_textf(p, 0, x - 1, -1, STYLE_DIM, " %s ", title);
 }
 
-static void draw_titles(const struct pane *p, const struct layout *l)
+static void draw_titles(const struct pane *p, int from, const struct layout *l)
 {
-	pane_text(p, 0, 2, -1, STYLE_DIM, "node");
-	pane_text(p, 0, l->role, -1, STYLE_DIM, "role");
-	pane_text(p, 0, l->state, -1, STYLE_DIM, titles[COL_STATE]);
-	draw_cell_titles(p, l);
+	struct pane scale = pane_sub(p, 0, l->x[COL_BAR] + 1, 1, l->width[COL_BAR] - 1);
+
+	if (l->topology->form == FORM_FOLDED) {
+		draw_title(p, from, 2, l->topology->owned ? "shard" : "name");
+		draw_title(p, from, l->master, "master");
+		draw_title(p, from, l->replicas, "replicas");
+	} else if (from == 0) {
+		draw_title(p, from, l->indent + 2, "node");
+		draw_title(p, from, l->role, "role");
+		draw_title(p, from, l->state, titles[COL_STATE]);
+	}
+	for (size_t i = COL_DELAY; i < COLUMNS; i++)
+		if (l->width[i] > 0)
+			draw_title(p, from, l->x[i] + l->width[i] - text_width(titles[i]), titles[i]);
+	if (l->x[COL_BAR] < from)
+		return;
+	pane_fill(&scale, STYLE_DIM);
+	lag_draw_scale(&scale);
 }
 
 /* --- details ------------------------------------------------------------------------------- */
@@ -356,14 +431,12 @@ static void detail_values(const struct node *n, char *out, size_t size)
 static void draw_details(const struct pane *p, const struct view_context *c,
 			 const struct topo_row *row)
 {
-	const struct node *n = row ? model_node(c->model, row->node_id) : NULL;
+	const struct node *n = model_node(c->model, row->node_id);
 	char addr[ENDPOINT_TEXT_BYTES], dial[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES], age[UNITS_BYTES];
 	int y = 1;
 
 	for (int x = 0; x < p->width; x++)
 		pane_glyph(p, 0, x, STYLE_BORDER, GLYPH_TREE_DASH);
-	if (!row)
-		return;
 	if (!n) {
 		text_format(text, sizeof(text), "%s  %s", row->state, row->more);
 		detail_line(p, y, row->name, STYLE_TEXT, text);
@@ -389,74 +462,74 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 
 /* --- the pane ------------------------------------------------------------------------------ */
 
-/* How high it is shows only now: all reasons where they fit, else the first; and the worst first where
- * not all nodes do. That is judged by what stands still, not by rows that come with a trouble. */
-static void make_room(struct topology *t, const struct view_context *c, int height)
+/* The titles get a row of their own only if that costs no form and no room for notes. */
+static bool has_title_row(const struct view_context *c, int height)
 {
-	const struct deployment *d = model_deployment(c->model, c->deployment_id);
-	bool fits = (int)(t->count + t->reasons) <= height;
-	bool crowded = d && d->member_count + d->group_count + (d->kind == KIND_SENTINEL) > (size_t)height;
+	return (size_t)height > topology_steady_rows(c, FORM_FULL) + NOTE_ROWS || height >= 16;
+}
 
-	if (crowded == t->crowded && (t->roomy == fits || (!t->roomy && t->reasons == 0)))
-		return;
-	t->roomy = fits;
-	t->crowded = crowded;
-	t->view.ops->rebuild(&t->view, c);
+static void draw_rows(struct topology *t, const struct view_context *c, const struct pane *p,
+		      const struct layout *l, bool focused)
+{
+	struct list *list = &t->view.list;
+	struct pane room;
+
+	list_layout(list, p->height);
+	room = list_room(list, p);
+	for (int y = 0; y < p->height && list_row_at(list, y) < t->count; y++) {
+		struct topo_row *row = &t->rows[list_row_at(list, y)];
+
+		topology_fill_row(t, row, c);
+		if (row->kind == ROW_GROUP && row->is_folded)
+			draw_folded(&room, y, row, l);
+		else
+			draw_row(&room, y, c->model, row, l);
+		if (focused && list_row_at(list, y) == list->selected)
+			pane_restyle(p, y, 0, p->width, STYLE_SELECTED);
+	}
+	list_draw_marks(list, p);
 }
 
 void topology_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
 	struct topology *t = (struct topology *)(void *)v;
-	struct pane in = view_frame(v, p, "", focused), rows = in, details;
-	struct layout l = layout_for(t, c, in.width);
-	struct pane room;
-	size_t first;
+	struct pane in = view_frame(v, p, "", focused), rows = in, details = {0}, head;
+	struct topo_row *selected;
+	struct layout l;
+	bool titled, refits;
 
-	make_room(t, c, in.height);
-	if (c->frozen)
-		topology_fill_all(t, c);
 	t->low = in.height < 9;
 	t->on_dashboard = c->dashboard;
-	if (t->details && !t->low) {
+	if (t->details && !t->low)
 		view_split(&in, &rows, &details);
-		if (v->list.selected < t->count)
-			topology_fill_row(t, &t->rows[v->list.selected], c);
-		draw_details(&details, c,
-			     v->list.selected < t->count ? &t->rows[v->list.selected] : NULL);
-	}
+	titled = has_title_row(c, rows.height);
+	rows = pane_sub(&rows, titled, 0, rows.height - titled, rows.width);
+	refits = t->height != rows.height && (t->form != FORM_FULL || t->count > (size_t)rows.height);
+	t->height = rows.height;
+	if (refits)
+		v->ops->rebuild(v, c);
+	if (c->frozen)
+		topology_fill_all(t, c);
 	if (t->count == 0) {
-		view_say(&rows, STYLE_DIM,
-			 v->filter[0] ? "nothing matches the filter" : "no answer yet");
+		view_say(&in, STYLE_DIM, v->filter[0] ? "nothing matches the filter" : "no answer yet");
 		return;
 	}
-	/* The titles move onto the frame if that makes all rows fit. */
-	if (l.titled && rows.height >= 3 && t->count != (size_t)rows.height &&
-	    (rows.height >= 6 || t->count < (size_t)rows.height)) {
-		draw_titles(&rows, &l);
-		room = pane_sub(&rows, 0, 0, 1, rows.width);
-		pane_hot(&room, HOT_TITLE, (uintptr_t)&v->list);
-		rows = pane_sub(&rows, 1, 0, rows.height - 1, rows.width);
-	} else if (l.titled && in.y > p->y && !v->filter[0]) {
-		room = pane_sub(p, 0, 1, 1, in.width);
-		draw_cell_titles(&room, &l);
-	}
-	first = list_layout(&v->list, rows.height);
-	room = list_room(&v->list, &rows);
-	for (int y = 0; y < rows.height && first + (size_t)y < t->count; y++) {
-		struct topo_row *row = &t->rows[first + (size_t)y];
-
-		topology_fill_row(t, row, c);
-		draw_row(&room, y, c->model, row, &l);
-		if (focused && first + (size_t)y == v->list.selected)
-			pane_restyle(&rows, y, 0, rows.width, STYLE_SELECTED);
-	}
-	list_draw_marks(&v->list, &rows);
+	selected = &t->rows[v->list.selected];
+	topology_fill_row(t, selected, c);
+	if (details.height > 0)
+		draw_details(&details, c, selected);
+	l = layout_for(t, c, in.width);
+	head = titled ? pane_sub(&in, 0, 0, 1, in.width) : pane_sub(p, 0, 1, in.y > p->y, in.width);
+	draw_titles(&head, titled ? 0 : 1 + text_width(v->ops->title) + (v->filter[0] ? 3 + text_width(v->filter) : 0), &l);
+	pane_hot(&head, HOT_TITLE, (uintptr_t)&v->list);
+	draw_rows(t, c, &rows, &l, focused);
 }
 
 int topology_wanted_height(const struct view *v, const struct view_context *c, int width)
 {
-	const struct topology *t = (const struct topology *)(const void *)v;
-	struct layout l = layout_for(t, c, width - 2);
+	size_t rows = topology_steady_rows(c, FORM_FULL);
 
-	return (int)(t->count < 1000 ? t->count : 1000) + (int)t->reasons + 2 + l.titled;
+	(void)v;
+	(void)width;
+	return (int)(rows < 1000 ? rows : 1000) + NOTE_ROWS + 3; /* the frame and the titles */
 }

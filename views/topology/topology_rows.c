@@ -217,6 +217,7 @@ static void fill_values(struct topo_row *row, const struct view_context *c, cons
 	if (row->role == ROLE_REPLICA || n->info.is_active_replica)
 		lag_shown(c->model, n, c->now_ms, &lag);
 	row->lag = lag_cells_of(c, n, &lag);
+	row->lag_node_id = n->id;
 	snprintf(row->version, sizeof(row->version), "%s", said ? server_release(n) : "");
 }
 
@@ -271,7 +272,7 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	if (resync && resync != lead)
 		say_problem(row, c, resync, NULL);
 	if (!resync || !row->silent || !brief)
-		say_problem(row, c, lead, NULL);
+		say_problem(row, c, lead, lead->kind == PROBLEM_STALE ? brief : NULL);
 	else if (lead->kind != PROBLEM_SILENT)
 		row->state = arena_format(row->texts, "%s: %s", row->state, n->link.reason);
 }
@@ -326,10 +327,70 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 		topology_weigh(t, c, g);
 		say(row, HEALTH_OK, "%s", t->chance.candidate_id == row->node_id ? "candidate" : "");
 	}
+	if (t && row->owner != NONE && row->health == HEALTH_OK) /* in place of the shard's heading */
+		say(row, HEALTH_OK, "%zu slots", t->owned[row->owner].slots);
 	/* The trouble of a lost one says since when already. */
 	if (row->stale && n->link.lost_ms == 0)
 		say(row, HEALTH_UNKNOWN, "last answer %s ago",
 		    units_age(c->now_ms - (n->is_sentinel ? n->link.last_reply_ms : n->info_at_ms), age));
+}
+
+/* --- a folded group ------------------------------------------------------------------------ */
+
+static struct topo_member member_of(const struct view_context *c, const struct node *n, const struct topo_row *row)
+{
+	return (struct topo_member){arena_copy(row->texts, node_short_name(c->model, n)),
+				    view_copy_with_names(c, row->texts, row->state), row->health};
+}
+
+static void fold_replica(struct topo_row *row, const struct view_context *c, const struct node *n)
+{
+	const struct topo_row own = topology_node_row(c, row->texts, n->id, row->group_id);
+	size_t at = row->member_count < FOLD_MEMBERS ? row->member_count : FOLD_MEMBERS;
+
+	for (; at > 1 && row->members[at - 1].health < own.health; at--)
+		if (at < FOLD_MEMBERS)
+			row->members[at] = row->members[at - 1];
+	if (at < FOLD_MEMBERS)
+		row->members[at] = member_of(c, n, &own);
+	row->member_count++;
+	/* The lag must be that of the replica whose problem the row states. */
+	if (at == 1 || (row->members[1].health == HEALTH_OK && own.lag.delay_ms > row->lag.delay_ms)) {
+		row->lag = own.lag;
+		row->lag_node_id = n->id;
+	}
+}
+
+static void fill_folded(struct topo_row *row, const struct view_context *c)
+{
+	const struct group *g = model_group(c->model, row->group_id);
+	const struct node *master = g ? model_node(c->model, g->master_id) : NULL;
+	const struct node *old = g ? group_left_behind(c->model, g) : NULL;
+	struct verdict verdict;
+
+	row->members[0] = (struct topo_member){"?", "master unknown", HEALTH_UNKNOWN};
+	row->member_count = 1;
+	row->lag.bytes = FACT_UNKNOWN;
+	row->silent = true;
+	if (!g)
+		return;
+	if (master) {
+		row->node_id = master->id;
+		fill_node(NULL, row, c);
+		row->node_id = 0;
+		row->members[0] = member_of(c, master, row);
+	}
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(c->model, g->member_ids[i]);
+
+		if (n && n != master)
+			fold_replica(row, c, n);
+	}
+	if (old)
+		fold_replica(row, c, old);
+	health_group(c->model, g, c->now_ms, &verdict);
+	row->health = health_worse(row->health, verdict.health);
+	row->state = view_copy_with_names(c, row->texts, verdict.text);
 }
 
 void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c)
@@ -337,7 +398,9 @@ void topology_fill_row(struct topology *t, struct topo_row *row, const struct vi
 	if (row->filled)
 		return;
 	row->filled = true;
-	if (row->kind == ROW_GROUP)
+	if (row->kind == ROW_GROUP && row->is_folded)
+		fill_folded(row, c);
+	else if (row->kind == ROW_GROUP)
 		fill_group(t, row, c);
 	else if (row->id >> 32 == ID_ENDPOINT >> 32)
 		fill_endpoint(row, c->model);

@@ -28,7 +28,7 @@ static bool lag_high(const struct doctor_ctx *e, const struct node *n, char *tex
 		return true;
 	}
 	lag_shown(e->m, n, e->now_ms, &lag);
-	if (lag.bytes > LAG_BYTES) {
+	if (lag.bytes > LAG_BYTES || (lag.basis == LAG_MEASURED && lag.delay_ms / 1000 > LAG_S)) {
 		text_format(text, FINDING_TEXT_BYTES, "lags its master by %s",
 			    units_bytes(lag.bytes, bytes));
 		return true;

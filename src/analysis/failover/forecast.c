@@ -314,7 +314,7 @@ static bool is_level(const struct model *m, const struct node *n, int64_t now_ms
 	*offset = n->info_at_ms != 0 && n->info.slave_repl_offset > lag.offset ? n->info.slave_repl_offset
 									       : lag.offset;
 	return lag.link_known && lag.link_up && !lag.syncing && lag.seconds != FACT_UNKNOWN &&
-	       lag.seconds <= 1;
+	       lag.seconds <= 1 && !(n->in_step.behind && n->lag_meter.delay_ms > 1000);
 }
 
 /* Its own word on its offset since the master was lost, when nothing moves any more. */

@@ -451,7 +451,7 @@ static void add_by_hand(const struct readiness_ctx *w)
 	if (n != NULL)
 		ADD(w->r, "; a manual failover picks %s", endpoint_format(&n->addr, addr));
 	else
-		ADD(w->r, "; a manual failover may pick another");
+		ADD(w->r, "; a manual failover %s", f.eligible > 0 ? "may pick another" : "has no candidate yet");
 }
 
 /* who: how many can vote, or "" */

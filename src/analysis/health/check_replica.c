@@ -24,8 +24,6 @@
 #define ORPHANED_GRACE_MS 2000
 /* A switchover may fence its old master by making it a replica of itself, for this long at most. */
 #define FENCED_MS 5000
-/* From this lag on, a replica is reported as stale. */
-#define STALE_MS 5000
 /* How long replication from a foreign master is reported; the same as for lost keys. */
 #define CAPTURE_SHOWN_MS 3600000
 
@@ -42,6 +40,22 @@ void find_resync_risk(const struct model *m, const struct node *n, int64_t now_m
 	lag_forecast_of(m, n, &lag, &o);
 	if (!lag.syncing && lag_forecast_is_resync(&o))
 		problem_add(list, lag_forecast_problem(&o).kind, n, 0)->needed = o.in_ms;
+}
+
+/* Between distant polls the delay is interpolated, so the replica must also have missed a mark. */
+static void find_lag(const struct model *m, const struct node *n, struct problems *list)
+{
+	struct problem *p;
+	struct lag lag;
+
+	if (!n->in_step.behind)
+		return;
+	lag_without_trend(m, n, &lag);
+	if (!lag.current || lag.delay_ms < LAG_WARNING_MS)
+		return;
+	p = problem_add(list, PROBLEM_STALE, n, 0);
+	p->needed = lag.delay_ms;
+	p->count = lag.bound;
 }
 
 static void find_capture(const struct model *m, const struct node *n, int64_t now_ms,
@@ -163,8 +177,7 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 		problem_add(list, PROBLEM_STRANDED, n, 0)->other_id = n->upstream_id;
 	find_missing_database(m, n, list);
 	find_skipped_commands(m, n, list);
-	if (n->in_step.late_ms >= STALE_MS)
-		problem_add(list, PROBLEM_STALE, n, 0)->needed = n->in_step.late_ms;
+	find_lag(m, n, list);
 	if (replication_fault_of(m, n, now_ms, &fault))
 		problem_add(list,
 			    full_resync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_CUT_OFF, n,

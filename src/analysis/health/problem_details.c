@@ -26,6 +26,7 @@
 #include "model/probe/probe.h"
 #include "analysis/replication/data_loss.h"
 #include "model/replication/full_resync.h"
+#include "model/replication/lag_meter.h"
 #include "model/replication/rdb_version.h"
 #include "model/replication/second_master.h"
 #include "analysis/sentinel/agreement_verdict.h"
@@ -505,6 +506,14 @@ static void dissent(const struct detail *d)
 		}
 }
 
+static void lag_bound(const struct detail *d)
+{
+	if (d->p->count == DELAY_AT_LEAST)
+		WRITE(d, "at least");
+	else if (d->p->count != DELAY_EXACT)
+		WRITE(d, "%s", d->p->count == DELAY_ABOUT ? "about" : "up to");
+}
+
 /* --- the table of placeholders ---------------------------------------------------------------- */
 
 /* The objects that a placeholder needs besides the deployment. If one is gone, it has no value. */
@@ -535,6 +544,7 @@ static const struct {
     {missing_keys, NODE | GROUP, {"missing keys", "cure of that"}},
     {missing_module, NODE | OTHER, {"module"}},
     {before_resync, NODE, {"before resync"}},
+    {lag_bound, 0, {"bound"}},
     {bus_peer, 0, {"bus peer"}},
     {undiscoverable, GROUP, {"undiscoverable"}},
     {network_cause, 0, {"network"}},

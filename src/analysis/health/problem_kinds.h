@@ -642,8 +642,6 @@ NODE_PROBLEM(PAUSE_BEGINS, .name = "pause-begins", .health = HEALTH_WARNING,
 NODE_PROBLEM(NEARLY_FULL, .name = "nearly-full", .health = HEALTH_WARNING, .words = "{refusal}")
 NODE_PROBLEM(BEHIND, .name = "behind", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	     .words = "lag {bytes}")
-NODE_PROBLEM(UNACKNOWLEDGED, .name = "unacknowledged", .health = HEALTH_WARNING,
-	     .words = "no acknowledgement for {count} s")
 NODE_PROBLEM(RESYNC_AHEAD, .name = "resync-ahead", .health = HEALTH_WARNING,
 	     .words = "full resync [in {left}|when it reconnects]",
 	     .brief = "full resync [in {left}|due]")
@@ -651,10 +649,12 @@ NODE_PROBLEM(RESYNC_RISK, .name = "resync-risk", .health = HEALTH_WARNING,
 	     .words = "full resync [risk in {left}|if the link drops]",
 	     .brief = "full resync risk[ in {left}]")
 NODE_PROBLEM(STALE, .name = "stale", .is_logged = true, .health = HEALTH_WARNING,
-	     .words = "lags its master by {left}: reads there are stale, and a failover loses as "
-		      "much[; {todo}]",
-	     .brief = "lags by {left}",
+	     .words = "lags by [{bound} ]{left}: its reads are stale, and promoting it would lose "
+		      "those writes[; {todo}]",
+	     .brief = "lags by [{bound} ]{left}",
 	     .todo = "check its network and CPU[{in full}, and for a forgotten CLIENT PAUSE]")
+NODE_PROBLEM(UNACKNOWLEDGED, .name = "unacknowledged", .health = HEALTH_WARNING,
+	     .words = "no acknowledgement for {count} s")
 NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
 	     .words = "is a hot shard{for}: {count} % busy versus {of} % on the others"
 		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",

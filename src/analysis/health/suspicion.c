@@ -9,6 +9,7 @@
 #include "analysis/health/health_checks.h"
 #include "model/load/load_history.h"
 #include "model/replication/catch_up.h"
+#include "model/replication/lag_meter.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/reach/cause.h"
 #include "model/connect_probe.h"
@@ -95,7 +96,8 @@ static bool seems_to_lag(const struct model *m, const struct node *n)
 
 static int64_t lag(const struct model *m, const struct node *n)
 {
-	bool is_measured = n->in_step.late_ms > n->in_step.short_ms;
+	bool is_measured = n->in_step.behind && n->lag_meter.mark_count > 1 &&
+			   lag_meter_bound(&n->lag_meter) == DELAY_EXACT;
 
 	return seems_to_lag(m, n) && !is_measured ? SUSPICION_MAX_MS : 0;
 }

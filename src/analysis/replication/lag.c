@@ -83,6 +83,26 @@ static void backlog_of(const struct node *upstream, struct lag *out)
 		out->backlog_off_ms = (int64_t)((double)out->backlog_headroom_bytes * 1000.0 / growth);
 }
 
+static int percent_of(int64_t part, int64_t whole)
+{
+	return part < whole ? (int)(100 * (double)part / (double)whole) : 100;
+}
+
+/* A diskless transfer has no size, but its master counts the keys that it has sent. */
+static int sync_percent(const struct info_facts *f, const struct node *master)
+{
+	if (f->loading == 1 && f->loading_percent > 0 && f->loading_percent <= 100)
+		return (int)f->loading_percent;
+	if (!full_resync_is_transferring(f))
+		return 0;
+	if (f->sync_total_bytes > 0 && f->sync_read_bytes >= 0)
+		return percent_of(f->sync_read_bytes, f->sync_total_bytes);
+	if (master == NULL || !node_answers(master) || master->info.save_keys_total <= 0 ||
+	    master->info.save_keys_processed < 0)
+		return -1;
+	return percent_of(master->info.save_keys_processed, master->info.save_keys_total);
+}
+
 static void sync_of(const struct model *m, const struct node *n, struct lag *out)
 {
 	const struct info_facts *f = &n->info;
@@ -90,6 +110,8 @@ static void sync_of(const struct model *m, const struct node *n, struct lag *out
 	if (n->info_at_ms == 0)
 		return;
 	out->syncing = full_resync_is_running(m, n);
+	if (out->syncing)
+		out->sync_percent = sync_percent(f, model_node(m, n->upstream_id));
 	out->sync_read_bytes = f->sync_read_bytes;
 	/* Diskless transfers have no total: it is 0 or -1. */
 	if (f->sync_total_bytes > 0)
@@ -196,6 +218,7 @@ void lag_without_trend(const struct model *m, const struct node *replica, struct
 	out->basis = s->sampled_ms != 0 ? LAG_MEASURED : LAG_UPPER_BOUND;
 	out->bytes = s->bytes;
 	out->delay_ms = s->delay_ms;
+	out->bound = lag_meter_bound(s);
 	out->offset = s->marks[s->mark_count - 1].offset - s->bytes;
 	out->current = node_answers(upstream);
 }

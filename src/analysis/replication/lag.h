@@ -3,7 +3,7 @@
 #ifndef REPLICATION_LAG_H
 #define REPLICATION_LAG_H
 
-#include "model/model.h"
+#include "model/replication/lag_meter.h"
 
 enum lag_basis {
 	LAG_UPPER_BOUND, /* from the last offset that the replica acknowledged or reported */
@@ -15,6 +15,7 @@ enum lag_basis {
 struct lag {
 	enum lag_basis basis;
 	int64_t delay_ms;         /* age of the oldest write that the replica lacks; FACT_UNKNOWN */
+	enum delay_bound bound;   /* of delay_ms */
 	int64_t bytes;            /* FACT_UNKNOWN */
 	int64_t seconds;          /* silence: seconds since the last ACK; FACT_UNKNOWN */
 	int64_t offset;           /* the replica's acknowledged offset */
@@ -28,6 +29,7 @@ struct lag {
 	bool link_known;
 	bool syncing;
 	int64_t sync_read_bytes, sync_total_bytes; /* total FACT_UNKNOWN when not known */
+	int sync_percent;         /* of the transfer, then of the loading; negative: unknown */
 	int64_t at_ms;            /* age of the fact; 0 never */
 	bool current;             /* whom it follows answers now; else bytes, seconds, offset and headroom
 				   * are as it said last */

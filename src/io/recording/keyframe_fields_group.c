@@ -394,6 +394,7 @@ static const struct state_field fields_deployment[] = {
 	INT(deployment, profile, 0, UINT32_MAX),
 	BOOL(deployment, named),
 	BOOL(deployment, name_settled),
+	INT(deployment, named_after_id, 0, UINT32_MAX),
 	BOOL(deployment, gone),
 	BOOL(deployment, regroup),
 	BOOL(deployment, judge),

@@ -268,10 +268,6 @@ static const struct state_field fields_in_step[] = {
 	BOOL(in_step, errors_grew),
 	FACT(in_step, mark),
 	TIME(in_step, mark_ms),
-	FACT(in_step, owed),
-	TIME(in_step, owed_ms),
-	INT(in_step, short_ms, 0, STATE_LIMIT),
-	INT(in_step, late_ms, 0, STATE_LIMIT),
 	TIME(in_step, errors_ms),
 };
 RECORD_OF(in_step, in_step, NULL);

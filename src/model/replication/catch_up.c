@@ -56,26 +56,6 @@ static void record_errors(struct node *n, const struct info_facts *f, bool same_
 }
 
 /*
- * Measures the lag as a time: the age of a saved master offset at the last poll in which the
- * replica had not reached it.
- */
-static void update_lag_time(struct in_step *s, const struct info_facts *f,
-			    const struct node *master, int64_t now_ms)
-{
-	if (s->owed_ms != 0 && !has_reached(f, master, s->owed)) {
-		s->short_ms = now_ms - s->owed_ms;
-		s->late_ms = s->short_ms > s->late_ms ? s->short_ms : s->late_ms;
-		return;
-	}
-	s->late_ms = s->owed_ms == 0 || has_reached(f, master, master->info.master_repl_offset)
-			 ? 0
-			 : s->short_ms;
-	s->short_ms = 0;
-	s->owed = master->info.master_repl_offset;
-	s->owed_ms = s->owed != FACT_UNKNOWN ? master->info_at_ms : 0;
-}
-
-/*
  * Master and replica are never polled at the same instant, so the master's offset is saved until
  * the replica has had time to reach it.
  */
@@ -87,16 +67,12 @@ void catch_up_update(struct model *m, struct node *n, const struct info_facts *f
 	record_errors(n, f, same_process, m->now_ms);
 	if (!master || !same_process || !catch_up_is_listed_online(m, n, master)) {
 		s->kept = s->behind = false;
-		s->mark_ms = s->owed_ms = s->late_ms = 0;
+		s->mark_ms = 0;
 		return;
 	}
 	/* Offsets of another replication history mean nothing in this one. */
 	if (strcmp(n->info.replid, f->replid) != 0)
-		s->mark_ms = s->owed_ms = 0;
-	if (f->slave_repl_offset != FACT_UNKNOWN && strcmp(f->replid, master->info.replid) == 0)
-		update_lag_time(s, f, master, m->now_ms);
-	else
-		s->owed_ms = s->late_ms = 0;
+		s->mark_ms = 0;
 	bool marked = s->mark_ms != 0;
 	bool reached = has_reached(f, master, master->info.master_repl_offset) ||
 		       (marked && has_reached(f, master, s->mark));

@@ -5,9 +5,9 @@
 #include "model/series.h"
 #include "model/store.h"
 
-#define FIRST_PERIOD_MS     1000  /* assumed until the master was polled twice */
-#define SAMPLE_VALID_MS     2000  /* minimum; a long poll interval extends it */
-#define EXTRAPOLATED_MAX_MS 60000 /* before the oldest mark, the write rate is a guess */
+#define FIRST_PERIOD_MS     1000   /* assumed until the master was polled twice */
+#define SAMPLE_VALID_MS     2000   /* minimum; a long poll interval extends it */
+#define EXTRAPOLATED_MAX_MS 600000 /* before the oldest mark, the write rate is a guess */
 
 /* Estimates when the master was at `offset`, by linear interpolation between two marks. */
 static double time_at(const struct offset_mark *a, const struct offset_mark *b, int64_t offset)
@@ -66,20 +66,37 @@ static void add_mark(struct lag_meter *s, const struct node *master)
 	s->marks[s->mark_count++] = mark;
 }
 
-/* The age of the oldest write that a replica at `offset` lacks. */
+/*
+ * The age of the oldest write that a replica at `offset` lacks. The time of a write before the first
+ * mark is extrapolated. If that is implausible, or would raise a warning that the marks do not prove
+ * yet, the result is the age of that mark.
+ */
 static int64_t delay_ms(const struct lag_meter *s, int64_t offset)
 {
 	const struct offset_mark *first = s->marks, *last = &s->marks[s->mark_count - 1];
-	double written_ms;
+	int64_t proven_ms = last->at_ms - first->at_ms;
+	double guess_ms;
 
 	if (offset >= last->offset)
 		return 0;
-	if (first->offset == last->offset)
+	if (first == last)
 		return FACT_UNKNOWN;
-	written_ms = time_at(first, offset < first->offset ? last : first + 1, offset);
-	if (written_ms < (double)(first->at_ms - EXTRAPOLATED_MAX_MS))
-		return FACT_UNKNOWN;
-	return last->at_ms - (int64_t)written_ms;
+	if (offset >= first->offset)
+		return last->at_ms - (int64_t)time_at(first, first + 1, offset);
+	guess_ms = (double)last->at_ms - time_at(first, last, offset);
+	if (first->offset == last->offset || guess_ms > (double)(proven_ms + EXTRAPOLATED_MAX_MS) ||
+	    (guess_ms >= LAG_WARNING_MS && proven_ms < LAG_WARNING_MS))
+		return proven_ms;
+	return (int64_t)guess_ms;
+}
+
+enum delay_bound lag_meter_bound(const struct lag_meter *s)
+{
+	const struct offset_mark *first = s->marks, *last = &s->marks[s->mark_count - 1];
+
+	if (last->offset - s->bytes >= first->offset)
+		return s->sampled_ms != 0 ? DELAY_EXACT : DELAY_AT_MOST;
+	return s->delay_ms > last->at_ms - first->at_ms ? DELAY_ABOUT : DELAY_AT_LEAST;
 }
 
 /* `bytes` is the lag at the time of the master's latest sample. */
@@ -95,6 +112,8 @@ static void record(struct node *n, const struct node *master, int64_t bytes, int
 	s->delay_ms = delay_ms(s, offset);
 	history_add(&n->lag_bytes, now_ms, bytes);
 	series_add(n, SERIES_LAG, (double)bytes, now_ms);
+	if (s->delay_ms != FACT_UNKNOWN)
+		series_add(n, SERIES_DELAY, (double)s->delay_ms / 1000, now_ms);
 }
 
 static int64_t unacknowledged_bytes(const struct node *n, const struct node *master)

@@ -11,8 +11,19 @@
 
 /* Replicas are polled this long after their masters. A shorter lag is measured as 0. */
 #define LAG_RESOLUTION_MS 20
+/* From this delay on, a replica is reported as lagging. */
+#define LAG_WARNING_MS 5000
+
+enum delay_bound {
+	DELAY_EXACT,
+	DELAY_AT_MOST,  /* the replica's offset is outdated */
+	DELAY_AT_LEAST, /* the replica lacks writes from before the first poll */
+	DELAY_ABOUT,    /* the same, extrapolated from the write rate */
+};
 
 /* Call after an INFO of n was stored. Updates the lag of n and of its replicas. */
 void lag_meter_update(struct model *m, struct node *n);
+/* Qualifies s->delay_ms. The meter must have a mark. */
+enum delay_bound lag_meter_bound(const struct lag_meter *s);
 
 #endif

@@ -376,6 +376,29 @@ static void restart_is_told(void **state)
 	world_end(&w);
 }
 
+static void test_first_target_names_the_deployment(void **state)
+{
+	(void)state;
+	for (int order = 0; order < 6; order++) {
+		struct world w = world_new();
+
+		for (int i = 0; i < 3; i++)
+			target(&w, 21001 + i);
+		for (int i = 0; i < 3; i++) {
+			int port = 21001 + (order + (order < 3 ? i : 3 - i)) % 3;
+
+			link_up(&w, port);
+			if (port == 21001)
+				info_master(&w, port, 100, "");
+			else
+				info_replica(&w, port, 21001, 100);
+			tick(&w, 100);
+		}
+		assert_string_equal(only_deployment(&w)->name, HOST ":21001");
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -395,6 +418,7 @@ int main(void)
 		cmocka_unit_test(a_copied_id_while_one_is_away),
 		cmocka_unit_test(a_moved_sentinel_is_one),
 		cmocka_unit_test(restart_is_told),
+	    cmocka_unit_test(test_first_target_names_the_deployment),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -59,7 +59,7 @@ static void offset_of_a_former_history_is_no_lag(void **state)
 	poll_in_history(&w, 1, 500000);
 	for (int i = 0; i < 30; i++)
 		poll_in_history(&w, 2, 10);
-	assert_int_equal(node_at(&w, 21002)->in_step.late_ms, 0);
+	assert_int_equal(node_at(&w, 21002)->lag_meter.delay_ms, 0);
 	world_end(&w);
 }
 

@@ -125,6 +125,35 @@ static void replicas_of_a_dead_master_are_compared(void **state)
 	world_end(&w);
 }
 
+/* The replica lacks 74 s of writes at the first poll. Returns its verdict after `seconds`. */
+static struct verdict after_late_start(int64_t seconds, int64_t bytes_s)
+{
+	struct world w = world_new();
+	struct verdict v;
+
+	target(&w, 21001);
+	link_up(&w, 21001);
+	for (int64_t s = 0; s <= seconds; s++) {
+		int64_t offset = START + s * bytes_s;
+
+		poll_master(&w, 1000 + s * 1000, offset, offset - 7400);
+		if (s == 0)
+			link_up(&w, 21002);
+		poll_replica(&w, 1000 + s * 1000, offset - 7400);
+	}
+	health_node(w.m, node_at(&w, 21002), w.now, &v);
+	world_end(&w);
+	return v;
+}
+
+static void lag_from_before_the_start_is_not_understated(void **state)
+{
+	(void)state;
+	assert_int_equal(after_late_start(3, 100).health, HEALTH_OK);
+	assert_has(after_late_start(6, 100).text, "lags by about 1 m 14 s");
+	assert_has(after_late_start(6, 0).text, "lags by at least 6 s");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -133,6 +162,7 @@ int main(void)
 	    cmocka_unit_test(delay_grows_after_a_burst),
 	    cmocka_unit_test(lag_of_unresponsive_replica_is_upper_bound),
 	    cmocka_unit_test(replicas_of_a_dead_master_are_compared),
+	    cmocka_unit_test(lag_from_before_the_start_is_not_understated),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -257,13 +257,13 @@ static void test_head_of_the_tree(void **state)
 	(void)state;
 	text = draw_fresh(&topology_view, &w, "", 20, 80);
 	assert_has(line_with(text, "mymaster"),
-		   "quorum 2 of 3  ckquorum ok  if it fails, 10.0.0.3 is promoted");
+		   "quorum 2 of 3  ckquorum ok  candidate: 10.0.0.3");
 	assert_has(line_with(text, "─● 10.0.0.3"), "up, candidate");
 	assert_lacks(line_with(text, "─◐ 10.0.0.4"), "candidate");
 	free(text);
 	/* As narrow as on the dashboard of 80 columns. */
 	text = draw_fresh(&topology_view, &w, "", 12, 44);
-	assert_has(line_with(text, "mymaster"), "if it fails: 10.0.0.3");
+	assert_has(line_with(text, "mymaster"), "candidate: 10.0.0.3");
 	free(text);
 	/* With less memory than its data needs it would be no master for its clients. */
 	infof(&w, id_of(&w, "10.0.0.3", 6379),
@@ -272,7 +272,7 @@ static void test_head_of_the_tree(void **state)
 		     "maxmemory:20000000\r\nmaxmemory_policy:noeviction\r\n",
 	      "standalone", 3, 2, 17);
 	text = draw_fresh(&topology_view, &w, "", 20, 80);
-	assert_has(line_with(text, "mymaster"), "if it fails, 10.0.0.3 would refuse writes");
+	assert_has(line_with(text, "mymaster"), "if the master fails, 10.0.0.3 would refuse writes");
 	free(text);
 	text = draw_fresh(&topology_view, &w, "", 12, 40);
 	assert_has(line_with(text, "mymaster"), "next would refuse writes");

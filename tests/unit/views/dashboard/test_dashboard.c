@@ -117,7 +117,7 @@ static const struct rect *rect_of(const struct rect *rects, size_t n, size_t vie
 	return NULL;
 }
 
-enum { TOPOLOGY, REPLICATION, SLOTS, EVENTS, NODE, FAILOVER, VIEWS };
+enum { TOPOLOGY, REPLICATION, SLOTS, EVENTS, NODE, FAILOVER, LAG, PLAN, VIEWS };
 
 struct desk {
 	struct view *views[VIEWS];
@@ -130,7 +130,8 @@ static struct desk desk_for(const struct world *w)
 {
 	struct desk d = {.views = {view_new(&topology_view), view_new(&replication_view),
 				   view_new(&slots_view), view_new(&events_view),
-				   view_new(&node_view), view_new(&last_failover_view)},
+				   view_new(&node_view), view_new(&last_failover_view),
+				   view_new(&lag_view), view_new(&problems_view)},
 			 .c = context(w)};
 
 	for (size_t i = 0; i < VIEWS; i++)
@@ -155,7 +156,7 @@ static int wants(const struct desk *d, size_t view, int width)
 	return d->views[view]->ops->wanted_height(d->views[view], &d->c, width);
 }
 
-/* Topology and slots have what they want; the selected node has the rest. */
+/* Topology and slots have what they want; the lag and the selected node have the rest. */
 static void test_large_screen(void **state)
 {
 	struct world w = shown_cluster("master", " 5461-10922", true);
@@ -164,7 +165,7 @@ static void test_large_screen(void **state)
 
 	(void)state;
 	desk_lay(&d, 56, 200);
-	assert_int_equal(d.count, 4); /* no failover yet; the lag is in the topology */
+	assert_int_equal(d.count, 5); /* no failover yet, and no plan */
 	tree = rect_of(d.rects, d.count, TOPOLOGY);
 	slots = rect_of(d.rects, d.count, SLOTS);
 	node = rect_of(d.rects, d.count, NODE);
@@ -173,9 +174,9 @@ static void test_large_screen(void **state)
 	assert_int_equal(slots->y, tree->height);
 	assert_int_equal(tree->height, wants(&d, TOPOLOGY, 200));
 	assert_int_equal(slots->height, wants(&d, SLOTS, 200));
-	assert_int_equal(node->width, 200);
+	assert_int_equal(rect_of(d.rects, d.count, LAG)->width + node->width, 200);
 	assert_true(node->height >= 9);
-	assert_in_range(events->height, 9, 12); /* an empty log takes little room */
+	assert_int_equal(events->height, 56 / 4);
 	assert_int_equal(events->width, 200);
 	desk_done(&d, &w);
 }
@@ -191,20 +192,27 @@ static void test_after_a_failover(void **state)
 	for (size_t i = 0; i < sizeof(screens) / sizeof(screens[0]); i++) {
 		desk_lay(&d, screens[i][0], screens[i][1]);
 		assert_false(shown(d.rects, d.count, FAILOVER));
-		assert_int_equal(rect_of(d.rects, d.count, NODE)->width, screens[i][1]);
+		assert_true(shown(d.rects, d.count, LAG) && shown(d.rects, d.count, NODE));
 		/* An empty box of events takes no half of the screen. */
 		assert_true(rect_of(d.rects, d.count, EVENTS)->height * 5 <= screens[i][0] * 2);
 	}
 	kill_master(&w);
 	d.c = context(&w);
 	for (size_t i = 0; i < sizeof(screens) / sizeof(screens[0]); i++) {
-		const struct rect *failover, *node;
+		struct judged incident = {.verdict.health = HEALTH_CRITICAL};
 
 		desk_lay(&d, screens[i][0], screens[i][1]);
-		failover = rect_of(d.rects, d.count, FAILOVER);
-		node = rect_of(d.rects, d.count, NODE);
-		assert_int_equal(failover->y, node->y);
-		assert_true(failover->width >= 45 && node->width >= 50 && node->height >= 6);
+		assert_true(rect_of(d.rects, d.count, FAILOVER)->width >= 45);
+		d.c.has_selection = true;
+		desk_lay(&d, screens[i][0], screens[i][1]);
+		struct rect node = *rect_of(d.rects, d.count, NODE);
+
+		assert_true(node.width >= 50 && node.height >= 6);
+		d.c.judged = &incident;
+		desk_lay(&d, screens[i][0], screens[i][1]);
+		node.view = PLAN;
+		assert_memory_equal(rect_of(d.rects, d.count, PLAN), &node, sizeof(node));
+		d.c = context(&w);
 	}
 	desk_lay(&d, 18, 80);
 	assert_false(shown(d.rects, d.count, NODE) || shown(d.rects, d.count, FAILOVER));
@@ -260,6 +268,7 @@ static void test_trouble_moves_no_pane(void **state)
 		desk_lay(&b, screens[i][0], screens[i][1]);
 		for (size_t k = 0; k < a.count && k < b.count; k++) {
 			assert_int_equal(a.rects[k].view, b.rects[k].view);
+			assert_int_equal(a.rects[k].height, b.rects[k].height);
 			assert_int_equal(a.rects[k].x, b.rects[k].x);
 			assert_int_equal(a.rects[k].width, b.rects[k].width);
 		}

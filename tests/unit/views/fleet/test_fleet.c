@@ -255,7 +255,7 @@ static void test_kinds(void **state)
 	assert_has(line_with(text, "mymaster"), "sentinel");
 	assert_has(line_with(text, "mymaster"), "3/3 Sentinels");
 	assert_has(line_with(text, "mymaster"), "4/4");
-	assert_has(line_with(text, "mymaster"), "584 kB");
+	assert_has(line_with(text, "mymaster"), "7.3 s");
 	free(text);
 	kill_master(&s);
 	text = draw_fresh(&fleet_view, &s, "", 12, 160);

@@ -10,13 +10,15 @@ static void test_replication_words(void **state)
 
 	(void)state;
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
-	assert_has(line_with(text, "10.0.0.3"), " ···········    0 %");
-	assert_has(line_with(text, "10.0.0.4"), " ■■■■■■·····   56 %");
+	assert_has(line_with(text, "10.0.0.3"), " ···················· ");
+	assert_has(line_with(text, "10.0.0.4"), "7.3 s 584 kB↑ ■■■■■■■■■■■········· ");
+	assert_has(line_with(text, "delay"), "1s   10s     1m");
 	assert_has(line_with(text, "10.0.0.4"), "584 kB");
 	assert_has(text, "full resync risk in");
 	free(text);
 	text = draw_fresh(&replication_view, &w, "", 60, 200);
 	assert_has(line_with(text, "10.0.0.4"), "kB/s");
+	assert_has(line_with(text, "10.0.0.4"), "56 %");
 	assert_has(line_with(text, "10.0.0.4"), "full resync risk in");
 	assert_has(line_with(text, "10.0.0.2"), " up ");
 	assert_has(line_with(text, "mymaster"), "writes 80 kB/s");
@@ -27,6 +29,9 @@ static void test_replication_words(void **state)
 		     "master_sync_total_bytes:1000000\r\nmaster_sync_read_bytes:400000\r\n");
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
 	assert_has(line_with(text, "10.0.0.3"), "full resync 40 %");
+	free(text);
+	text = draw_fresh(&topology_view, &w, "", 22, 80);
+	assert_has(line_with(text, "◐ 10.0.0.3"), "▸▸▸▸▸·······");
 	free(text);
 	kill_master(&w);
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
@@ -79,12 +84,33 @@ static void test_a_full_resync_ahead_is_said(void **state)
 	model_free(w.m);
 }
 
+static void test_delay_is_a_warning_whatever_the_backlog(void **state)
+{
+	static const struct view_ops *const lists[] = {&replication_view, &topology_view, &nodes_view};
+	struct world w = shown_set();
+
+	(void)state;
+	for (int i = 0; i < 40; i++) {
+		w.now += 1000;
+		data_nodes_say(&w, 7000000 + i * 100, (i < 23 ? i : 23) * 100);
+	}
+	for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
+		char *text = draw_fresh(lists[i], &w, "", 22, 80);
+
+		assert_has(line_with(text, "◐ 10.0.0.4"), "lags by 23 s");
+		assert_has(line_with(text, "◐ 10.0.0.4"), "■■■■■■■■■···");
+		free(text);
+	}
+	model_free(w.m);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_replication_words),
 	    cmocka_unit_test(test_replication_is_calm),
 	    cmocka_unit_test(test_a_full_resync_ahead_is_said),
+	    cmocka_unit_test(test_delay_is_a_warning_whatever_the_backlog),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");

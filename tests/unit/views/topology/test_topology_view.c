@@ -84,7 +84,7 @@ static void test_second_master_is_marked(void **state)
 	(void)state;
 	shown_master(&w, id_of(&w, "10.0.0.3", 6379), "standalone", 3, 5000000, "");
 	text = draw_fresh(&topology_view, &w, "", 22, 100);
-	assert_has(line_with(text, "10.0.0.3"), "the old one"); /* said above the tree, too */
+	assert_has(line_with(text, "the old one"), "10.0.0.3"); /* said below the tree, too */
 	assert_has(line_with(text, "✖ 10.0.0.3"), "master!");
 	assert_has(line_with(text, "✖ 10.0.0.3"), "second master");
 	free(text);
@@ -224,14 +224,12 @@ static void test_long_address(void **state)
 	}
 }
 
-/* Of more masters than a screen shows the one that is down must not be the last. */
-static void test_the_worst_of_many_is_first(void **state)
+static struct world twelve_masters(void)
 {
 	struct sentinel_instance masters_of[12];
 	struct world w = world_new();
-	char name[12], *text;
+	char name[12];
 
-	(void)state;
 	target(&w, 26001);
 	link_up(&w, 26001);
 	info_sentinel(&w, id_at(&w, 26001), 26001);
@@ -244,15 +242,64 @@ static void test_the_worst_of_many_is_first(void **state)
 		link_up(&w, 21000 + i);
 		info_master(&w, 21000 + i, 100, "");
 	}
-	text = draw_fresh(&topology_view, &w, "", 12, 80);
-	assert_has(text, "set-00");
-	assert_lacks(text, "set-09");
-	free(text);
-	link_lost(&w, 21009);
-	w.now += 5000;
-	text = draw_fresh(&topology_view, &w, "", 12, 80);
-	assert_true(strstr(text, "set-09") && strstr(text, "set-09") < strstr(text, "set-00"));
-	free(text);
+	return w;
+}
+
+static char *redraw(struct view *v, const struct world *w)
+{
+	struct view_context c = context(w);
+
+	v->ops->rebuild(v, &c);
+	return draw_view(v, &c, 8, 80, false);
+}
+
+static void test_failed_master_is_in_sight_wherever_the_cursor_is(void **state)
+{
+	(void)state;
+	for (int moves = 0; moves < 12; moves++) {
+		struct world w = twelve_masters();
+		struct view_context c = context(&w);
+		struct view *v = view_new(&topology_view);
+		struct selection selected = {0};
+		char *text = redraw(v, &w), name[20];
+
+		assert_lacks(text, "set-09");
+		free(text);
+		for (int i = 0; i < moves; i++)
+			v->ops->act(v, &c, CMD_DOWN);
+		free(redraw(v, &w));
+		link_lost(&w, 21009);
+		w.now += 5000;
+		text = redraw(v, &w);
+		assert_has(text, "✖ set-09");
+		snprintf(name, sizeof(name), "set-%02d", moves);
+		assert_has(text, name);
+		v->ops->selection(v, &selected);
+		assert_int_equal(selected.group_id, group_of(&w, 21000 + moves)->id);
+		free(text);
+		view_free(v);
+		world_end(&w);
+	}
+}
+
+static void test_enter_opens_and_closes_a_folded_row(void **state)
+{
+	struct world w = twelve_masters();
+	struct view_context c = context(&w);
+	struct view *v = view_new(&topology_view);
+
+	(void)state;
+	free(redraw(v, &w));
+	v->ops->act(v, &c, CMD_PAGE_DOWN); /* to the last row in sight */
+	for (int i = 0; i < 3; i++) {
+		char *text = redraw(v, &w);
+
+		assert_int_equal(strstr(text, "● 21005") != NULL, i == 1);
+		assert_string_equal(topology_view_enter(v), i == 1 ? "close" : "open");
+		v->ops->act(v, &c, CMD_ENTER);
+		free(text);
+	}
+	view_free(v);
 	world_end(&w);
 }
 
@@ -268,7 +315,8 @@ int main(void)
 	    cmocka_unit_test(test_dead_nodes_look_dead),
 	    cmocka_unit_test(test_a_refusal_is_cut_behind_its_question),
 	    cmocka_unit_test(test_long_address),
-	    cmocka_unit_test(test_the_worst_of_many_is_first),
+	    cmocka_unit_test(test_failed_master_is_in_sight_wherever_the_cursor_is),
+	    cmocka_unit_test(test_enter_opens_and_closes_a_folded_row),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");
