@@ -10,7 +10,7 @@ import threading
 import time
 from pathlib import Path
 
-from truth import Truth, slot_ranges
+from truth import Truth, first_slot
 
 TESTS = Path(__file__).resolve().parents[1]
 sys.path += [str(TESTS / "live/reach"), str(TESTS / "lab")]
@@ -41,29 +41,29 @@ class Member(Server):
         self.label, self.stream, self.lock = f"{host.label}:{port}", None, threading.Lock()
         super().__init__(program, host, port, LOGIN + settings)
 
-    def _exchange(self, command):
-        self.stream.write(command.encode() + b"\r\n")
+    def _exchange(self, *commands):
+        self.stream.write("".join(f"{command}\r\n" for command in commands).encode())
         if not self.replies.peek(1):
             raise ConnectionResetError
-        return read_reply(self.replies)
+        return [read_reply(self.replies) for _ in commands]
 
-    def call(self, command, timeout=30):
+    def call(self, command):
+        return self.call_all(command)[0]
+
+    def call_all(self, *commands):
         with self.lock:
             for _ in range(2):  # a change of role closes clients' connections
                 try:
                     if not self.stream:
                         with socket.socket(socket.AF_UNIX) as connection:
-                            connection.settimeout(timeout)
+                            connection.settimeout(PATIENCE_S)
                             connection.connect(self.socket)
                             self.stream, self.replies = connection.makefile("wb", 0), connection.makefile("rb")
                         self._exchange(f"AUTH {PASSWORD}")
-                    return self._exchange(command)
+                    return self._exchange(*commands)
                 except OSError:
                     self.stream = None
-            return ""
-
-    def info(self, section):
-        return dict(line.split(":", 1) for line in self.call(f"INFO {section}").splitlines() if ":" in line)
+            return [""] * len(commands)
 
 
 class Deployment:
@@ -163,11 +163,11 @@ class Deployment:
         self.await_gossip()
         masters = self.having("master")
         for master in masters:
-            first = slot_ranges(master)[0][0]
+            first = first_slot(master)
             for tag in (key_in(first + 10), key_in(first + 90)):
                 master.call("MSET " + " ".join(f"{{{tag}}}{number} 1" for number in range(200)))
         # Resharding takes a master's lowest slots, so it also moves the application's key.
-        self.start_application([key_in(slot_ranges(master)[0][50]) for master in masters])
+        self.start_application([key_in(first_slot(master) + 50) for master in masters])
 
     def start_cluster(self, shards=3, per_host=1):
         self.start_cluster_nodes(shards, per_host)

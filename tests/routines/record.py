@@ -17,6 +17,7 @@ from runner import find_libraries  # deployment adds tests/lab and tests/live/re
 from seeds import run_seeds
 
 AFTERMATH_S = 20
+LATE_S = 1.5
 TIMEOUT_S = 900
 
 
@@ -52,6 +53,10 @@ class Recording:
         for dashboard, suffix in zip(site.dashboards, ("rec", "second.rec")):
             shutil.copyfile(dashboard.recording, f"{options.output}/{name}.{suffix}")
         print(f"ok - {title}")
+        late = max((value for at, subject, _, value in site.truth.changes if subject == "sampler" and at > site.origin),
+                   default=0)
+        if late > LATE_S:
+            print(f"# the truth of {name} is up to {late} s late; record it again on a quieter machine")
         return True
 
 

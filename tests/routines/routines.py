@@ -5,7 +5,7 @@ from functools import partial
 
 from deployment import PATIENCE_S
 from stage import BASTION, run, wait_for  # deployment adds tests/live/reach to the path
-from truth import slot_ranges
+from truth import first_slot
 
 
 def begin(site, dashboards=1, **cluster):
@@ -182,12 +182,12 @@ def scale_in(site):
 def migration(site, is_atomic):
     source = begin(site)
     target = next(master for master in site.having("master") if master is not source)
-    first, expected = slot_ranges(source)[0][0], site.truth.get(target, "slots") + 1000
+    first, expected = first_slot(source), site.truth.get(target, "slots") + 1000
     if not is_atomic:
         reshard(site, source, target, 1000)
         return
     source.call("CONFIG SET rdb-key-save-delay 15000")
-    if "valkey_version" in source.info("server"):
+    if "valkey_version" in source.call("INFO server"):
         site.send(source, f"CLUSTER MIGRATESLOTS SLOTSRANGE {first} {first + 999} NODE {target.call('CLUSTER MYID')}")
     else:
         site.send(target, f"CLUSTER MIGRATION IMPORT {first} {first + 999}")

@@ -14,10 +14,14 @@ LATE_STEP_S = 0.5
 SLOW_WRITE_S = 0.25
 
 
-def slot_ranges(server):
-    own = next((line for line in server.call("CLUSTER NODES").splitlines() if "myself" in line), "")
+def own_slots(nodes):
+    own = next((line for line in nodes.splitlines() if "myself" in line), "")
     ends = [word.split("-") for word in own.split()[8:] if word[0] != "["]
     return [range(int(pair[0]), int(pair[-1]) + 1) for pair in ends]
+
+
+def first_slot(server):
+    return own_slots(server.call("CLUSTER NODES"))[0][0]
 
 
 class Truth:
@@ -45,36 +49,33 @@ class Truth:
         started = time.time()
         while not self.is_over.wait(SAMPLE_S):
             previous, started = started, time.time()
+            addresses = []
             for server in list(self.site.servers):
+                sample = self._sample_sentinel if server.is_sentinel else self._sample_node
                 with self.lock:
-                    self.set(server.label, **self._sample(server))
-            flagged = {label for server in list(self.site.servers) for label in self._flagged_by(server)}
+                    self.set(server.label, **sample(server, addresses))
+            flagged = {self.site.label_at(*address) for address in addresses}
             for server in list(self.site.servers):
                 if server.label in flagged or self.get(server, "flagged"):
                     self.set(server.label, flagged="yes" if server.label in flagged else "no")
             # A change just after the previous round began may have been noticed only now.
             self.set("sampler", previous, late=math.ceil((time.time() - previous) / LATE_STEP_S) * LATE_STEP_S)
 
-    def _flagged_by(self, server):
-        """The peers that a Sentinel or cluster node considers down."""
-        addresses = []
-        if server.is_sentinel:
-            peers = [dict(zip(peer[::2], peer[1::2]))
-                     for request in ("MASTERS", "REPLICAS mymaster", "SENTINELS mymaster")
-                     for peer in server.call(f"SENTINEL {request}")]
-            addresses = [(peer["ip"], peer["port"]) for peer in peers if "s_down" in peer["flags"]]
-        elif self.site.kind == "cluster" and "fail" in (nodes := server.call("CLUSTER NODES")):
-            addresses = re.findall(r" (\S+):(\d+)@\S+ \S*fail", nodes)
-        return [self.site.label_at(*address) for address in addresses]
+    def _sample_sentinel(self, server, flagged):
+        """Returns its attributes, and adds the peers that it considers down to flagged."""
+        named, *lists = server.call_all("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster", "SENTINEL MASTERS",
+                                        "SENTINEL REPLICAS mymaster", "SENTINEL SENTINELS mymaster")
+        if not named or not lists[0]:
+            return {"role": "down"}
+        peers = [dict(zip(peer[::2], peer[1::2])) for reply in lists for peer in reply]
+        flagged += [(peer["ip"], peer["port"]) for peer in peers if "s_down" in peer["flags"]]
+        return {"role": "sentinel", "master": self.site.label_at(*named),
+                "status": "down" if "s_down" in peers[0]["flags"] else "ok"}
 
-    def _sample(self, server):
-        if server.is_sentinel:
-            named = server.call("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")
-            status = "ok" if "status=ok" in server.call("INFO sentinel") else "down"
-            if not named:
-                return {"role": "down"}
-            return {"role": "sentinel", "master": self.site.label_at(*named), "status": status}
-        info = server.info("replication")
+    def _sample_node(self, server, flagged):
+        text, *cluster = server.call_all("INFO replication",
+                                         *["CLUSTER NODES", "CLUSTER INFO"] * (self.site.kind == "cluster"))
+        info = dict(line.split(":", 1) for line in text.splitlines() if ":" in line)
         if not info:
             return {"role": "down"}
         offsets = self.offsets[info["master_replid"]]
@@ -87,10 +88,10 @@ class Truth:
             state = {"role": "replica", "master": self.site.label_at(info["master_host"], info["master_port"]),
                      "link": info["master_link_status"],
                      "lag": int(time.time() - offsets[first][1]) if first < len(offsets) else 0}
-        if self.site.kind == "cluster":
-            ranges = slot_ranges(server) if info["role"] == "master" else []
-            state.update(slots=sum(map(len, ranges)),
-                         cluster="ok" if "cluster_state:ok" in server.call("CLUSTER INFO") else "fail")
+        if cluster:
+            nodes, summary = cluster
+            flagged += re.findall(r" (\S+):(\d+)@\S+ \S*fail", nodes) if "fail" in nodes else []
+            state.update(slots=sum(map(len, own_slots(nodes))), cluster="ok" if "state:ok" in summary else "fail")
         return state
 
     def add_writes(self, subject, reports, kept):
