@@ -13,7 +13,7 @@ bench_timed_SOURCES = bench/timed.c
 bench_timed_LDADD =
 CLEANFILES += $(EXTRA_PROGRAMS)
 EXTRA_DIST += bench/distance bench/large.sh bench/load bench/logs.sh bench/network.sh bench/replay bench/run bench/scrape.sh bench/servers.sh bench/thin \
-	bench/watchers.py bench/watchers.sh
+	bench/changes.sh bench/watchers.py bench/watchers.sh
 
 .PHONY: bench bench-thin
 bench: redoubt $(BENCH_TOOLS) tests/sim/sim
