@@ -176,6 +176,8 @@ static void add_markdown(struct report *r, const struct incidents *all, const st
 			describe(r, in, &facts[i], true, &text);
 			buf_addf(details->out, "- %s: ", aspects[a].label);
 			report_text(details, text.data);
+			if (i + 1 == MARKDOWN_FACTS && count > MARKDOWN_FACTS)
+				buf_addf(details->out, "; +%zu more", count - MARKDOWN_FACTS);
 			buf_addch(details->out, '\n');
 		}
 	}

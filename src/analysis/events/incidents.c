@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 
+#define UNNOTICED_MS  5000
 #define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
 
 static int by_time(const void *a, const void *b)
@@ -20,9 +21,14 @@ static int by_importance(const void *a, const void *b)
 	return x->weight != y->weight ? COMPARE(y->weight, x->weight) : by_time(y, x);
 }
 
+/* For ranking. A master fails before others notice, and an outage without an end may be long. */
 static int64_t outage_length(const struct incident_fact *f)
 {
-	return f->kind <= IF_REFUSED ? f->to_ms - f->from_ms : 0;
+	int64_t unseen_ms = f->kind > IF_UNREACHABLE ? 0
+			    : f->is_open             ? INCIDENT_GAP_MS
+						     : UNNOTICED_MS;
+
+	return f->kind <= IF_REFUSED ? f->to_ms - f->from_ms + unseen_ms : 0;
 }
 
 /* The longest outage comes first, and so does a server that stays down. */
