@@ -82,7 +82,7 @@ static void add_caveats(const struct model *m, const struct server_logs *logs, s
 	size_t unaligned = server_logs_unaligned(logs);
 
 	for (size_t i = 0; i < logs->skipped.count && i < files; i++)
-		buf_addf(out, "%s %s", i == 0 ? "Skipped or doubtful:" : ",",
+		buf_addf(out, "%s %s", i == 0 ? "Skipped or unreliable:" : ",",
 			 logs->skipped.argv[i]);
 	if (logs->skipped.count > files)
 		buf_addf(out, " +%zu more", logs->skipped.count - files);

@@ -567,7 +567,7 @@ static void doubtful_input_is_named(void **state)
 	fail_over(0);
 	buf_addstr(&input, "900:X 01 Okt 2025 15:00:00.000 # +sdown " MASTER "\n");
 	expect("month names must be English", "no usable");
-	expect("Skipped or doubtful: a.log.", "no incident");
+	expect("Skipped or unreliable: a.log.", "no incident");
 	buf_addstr(&input, "900:X 30 Sep 2025 15:00:00.000 # +switch-master mymstr 10.0.0.1 6379 "
 			   "10.0.0.2 63\n79\n");
 	expect("seem to be wrapped", "10.0.0.2:63");
