@@ -86,7 +86,8 @@ static bool is_near(const struct claim *c, int lag_s)
 	return (c->is_upper_bound || excess_ms <= error_ms) &&
 	       (c->is_lower_bound || excess_ms >= -error_ms);
 }
-NAMED_SERVER(has_that_lag, !x->is_linked || x->is_cut_off || is_near(c, x->lag_s))
+NAMED_SERVER(has_that_lag,
+	     x->role != IS_REPLICA || !x->is_linked || x->is_cut_off || is_near(c, x->lag_s))
 
 /* Clients. While the servers are ready and the library still retries, either claim is true. */
 STATE(is_unserved, s->lacks_master || s->is_cluster_down)
@@ -166,11 +167,12 @@ const struct rule rules[] = {
     {"no write is being lost", ANYWHERE, "will be lost|loses its writes", .is_true = is_losing},
 
     {"not a master", ANYWHERE, NAMES_MASTER "|@ master up", .is_true = is_master},
-    {"not a replica", ANYWHERE, "promotes @|if it fails[,:] @|@ replica up", .is_true = is_replica},
+    {"not a replica", ANYWHERE, "promotes @|if it fails[,:] @|candidate: @|@ replica up",
+     .is_true = is_replica},
     {"not down", ANYWHERE, "@ (is down|is not running|refuses connections|crashed)",
      .is_true = is_down, .unless = "down or "},
     {"it answers", ANYWHERE,
-     "@ (is down or|does not answer|is unreachable)|" ROLE "(down|lost|no answer)",
+     "@ (is down or|does not answer|is unreachable|down #|lost #)|" ROLE "(down|lost|no answer)",
      .is_true = is_silent},
     {"no peer calls it down", ANYWHERE,
      "(calls?|reports?) @ down|@ ([a-z]+ )?(is )?reported down|@ cannot be promoted: down",
@@ -179,6 +181,8 @@ const struct rule rules[] = {
     {"not up", ANYWHERE, "@ is back|" ROLE "up", .is_true = is_running},
     {"the link is up", IN_PANES, ROLE "link down", .is_true = is_unlinked},
     {"it can fail over", ANYWHERE, "no automatic failover", .is_true = cannot_fail_over},
+    {"wrong delay", IN_PANES, "@ [^@]*# $", .is_true = has_that_lag,
+     .unless = "(for|down|lost|within) # $"},
     {"no quorum", ANYWHERE, "ckquorum ok", .is_true = has_quorum},
     {"wrong lag", ANYWHERE,
      "@ lags[a-z@ ]* >?#|@ is (about )?>?# behind|@ replica [^@]*# [0-9.]+ [km]?b( |$)",

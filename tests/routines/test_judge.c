@@ -62,6 +62,7 @@ static const struct example {
     {sentinel, 85, 73, "all clients are back", "X 3 of 5 clients are back"},
     {sentinel, 85, 95, "not up", "X\nnode-0 is back."},
     {sentinel, 10, 85, "the link is up", "X\n\nnode-1  replica  link down 7 s"},
+    {sentinel, 25, 10, "wrong delay", "X\n\n│● A  1365 slots  node-0  ● node-1  0 s ···· │"},
     {sentinel, 115, 10, "no quorum", "X\n\nckquorum ok"},
     {sentinel, 25, 0, "wrong lag", "WARNING  node-1 lags by 5 s."},
     {sentinel, 10, 25, "wrong lag", "WARNING  node-1 lags by at least 5 s."},
