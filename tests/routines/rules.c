@@ -169,10 +169,11 @@ const struct rule rules[] = {
     {"not a master", ANYWHERE, NAMES_MASTER "|@ master up", .is_true = is_master},
     {"not a replica", ANYWHERE, "promotes @|if it fails[,:] @|candidate: @|@ replica up",
      .is_true = is_replica},
-    {"not down", ANYWHERE, "@ (is down|is not running|refuses connections|crashed)",
+    {"not down", ANYWHERE, "@ (of @ )?(is down|is not running|refuses connections|crashed)",
      .is_true = is_down, .unless = "down or "},
     {"it answers", ANYWHERE,
-     "@ (is down or|does not answer|is unreachable|down #|lost #)|" ROLE "(down|lost|no answer)",
+     "@ (of @ )?(is down or|does not answer|is unreachable|down #|lost #)|" ROLE
+     "(down|lost|no answer)",
      .is_true = is_silent},
     {"no peer calls it down", ANYWHERE,
      "(calls?|reports?) @ down|@ ([a-z]+ )?(is )?reported down|@ cannot be promoted: down",
