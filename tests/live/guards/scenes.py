@@ -90,7 +90,7 @@ def newest_version(scene):
 
 def endless_script(scene):
     master = scene.add("master", "lua-time-limit 10")
-    os.setpriority(os.PRIO_PROCESS, master.process.pid, 10)
+    os.setpriority(os.PRIO_PROCESS, master.process.pid, 19)
     scene.watch()
     master.add_client("report", 'EVAL "while true do end" 0')
 

@@ -48,7 +48,9 @@ class Server:
         self.directory.mkdir()
         self.arguments = ["--sentinel"] if any(line.startswith("sentinel") for line in lines) else []
         if not self.arguments:
-            lines = ['save ""', "repl-diskless-sync-delay 0", f"replica-announce-ip {host}", *lines]
+            # On a busy machine the slow log would fill, and the menu could turn to the server that seems slow.
+            lines = ['save ""', "repl-diskless-sync-delay 0", "slowlog-log-slower-than -1",
+                     f"replica-announce-ip {host}", *lines]
         lines = [f"bind {host}", f"port {self.port}", "protected-mode no", "logfile log", *lines]
         (self.directory / "conf").write_text("\n".join(lines) + "\n")
         self.start()
