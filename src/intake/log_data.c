@@ -99,7 +99,7 @@ static void note_overwrite(struct log_replay *r, struct logged_node *n, struct l
 		return;
 	if (is_other && (had_keys || had_stream) &&
 	    (is_reset || (d->keys && d->keys->number == 0 &&
-			  (had_keys || d->full->number < d->request->number)))) {
+			  (had_keys || (d->full->id && d->full->number < d->request->number))))) {
 		if (master)
 			log_fact_withdraw(r, &master->data.restart_fact);
 		log_fact(r, had_keys ? IF_LOSS : IF_MAYBE_LOSS, n, d->keys ? d->keys : d->full,
@@ -145,7 +145,7 @@ static void note_synced(struct log_replay *r, struct logged_node *n)
 
 	if (d->full) {
 		note_overwrite(r, n, r->master ? &r->nodes[r->master->id] : NULL);
-	} else if (d->was_master && d->request && n->replacement &&
+	} else if (r->e->number == 1 && d->was_master && d->request && n->replacement &&
 		   (!n->start || n->start < n->replacement) && !n->has_restarted) {
 		log_fact(r, IF_KEPT, n, r->e,
 			 "the new master had all writes of %s, which needed only a partial resync",

@@ -165,6 +165,7 @@ static const struct pattern {
     {"PRIMARY timeout: no data", LOG_WARNING, WARN_MASTER_TIMEOUT},
     {"PRIMARY aborted replication %*NOAUTH", LOG_WARNING, WARN_AUTH},
     {"PRIMARY aborted replication", LOG_WARNING, WARN_HANDSHAKE},
+    {"PSYNC is not possible, initialize RDB channel", LOG_FULL_SYNC, 0},
     {"Partial resynchronization not accepted: %* asked for '%i", LOG_SERVES_FULL, 0},
     {"Partial resynchronization not accepted: Requested offset %* was %n, but I can reply up to %q",
      LOG_SERVES_FULL, 0},
@@ -522,6 +523,8 @@ bool log_message_parse(const struct log_line *line, struct log_message *out)
 	if (line->is_syslog && parse_kill(text, out))
 		return true;
 	out->entry.kind = find_pattern(text, out);
+	if (out->entry.kind == LOG_SYNCED)
+		out->entry.number = text[0] == 'S';
 	if (out->entry.kind == LOG_FAIL_OVER)
 		out->entry.number = strstr(text, "nobody is serving its slots") != NULL;
 	if (out->entry.kind == LOG_WARNING)

@@ -46,9 +46,9 @@ enum log_kind {
 	LOG_SYNC_REQUEST, /* id, number: replication id and offset */
 	LOG_FULL_SYNC,    /* id, number: offset */
 	LOG_MASTER_ID,    /* id */
-	LOG_SYNCED,
-	LOG_REPLICAOF, /* addr, self */
-	LOG_PROMOTED,  /* self; number: 1 if a Sentinel sent the command */
+	LOG_SYNCED,       /* number: 1 after a partial resync */
+	LOG_REPLICAOF,    /* addr, self */
+	LOG_PROMOTED,     /* self; number: 1 if a Sentinel sent the command */
 	/* On a master. */
 	LOG_OWN_REPLID,     /* id */
 	LOG_REPLICA_ASKS,   /* addr */

@@ -208,6 +208,18 @@ static void heartbeats_are_no_lost_writes(void **state)
 	}
 }
 
+static void a_separate_channel_is_a_full_resync(void **state)
+{
+	(void)state;
+	first_sync();
+	fail_over(200);
+	line("500:S", 210, "Connecting to MASTER db2:1");
+	line("500:S", 210, "Trying a partial resynchronization (request " CID4 ":900).");
+	line("500:S", 210, "PSYNC is not possible, initialize RDB channel.");
+	line("500:S", 211, "MASTER <-> REPLICA sync: Finished with success");
+	expect("discarded any writes that only the former master", "had all writes");
+}
+
 static void a_repointed_replica_was_never_master(void **state)
 {
 	(void)state;
@@ -690,6 +702,7 @@ int main(void)
 	    cmocka_unit_test(a_kill_belongs_to_its_process),
 	    cmocka_unit_test(an_empty_master_erases_its_replica),
 	    cmocka_unit_test(heartbeats_are_no_lost_writes),
+	    cmocka_unit_test(a_separate_channel_is_a_full_resync),
 	    cmocka_unit_test(a_repointed_replica_was_never_master),
 	    cmocka_unit_test(a_detached_replica_leaves_its_master_in_service),
 	    cmocka_unit_test(a_late_message_in_a_cluster_moves_no_clock),
