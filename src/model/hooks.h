@@ -16,7 +16,7 @@ void availability_update_node(struct model *m, uint32_t node_id);
 /* Updates whether the group's master accepts writes, and logs changes. Called at each tick. */
 void availability_update_group(struct model *m, struct group *g);
 
-/* --- data loss (data_loss.c) --- */
+/* --- data loss (loss_detection.c) --- */
 /*
  * Detects that a master has lost keys. Called after an INFO reply has been applied and the groups
  * have been updated.

@@ -440,6 +440,18 @@ enum loss_cause {
 	LOSS_HINT,     /* empty since a restart, when we came; a replica has held much */
 };
 
+/* The verdict on the latest restart, failover or resync. A loss stays until it is acknowledged. */
+struct loss_record {
+	enum loss_verdict verdict;
+	int64_t at_ms, from_ms; /* of the verdict, and of the first lost write; 0: unknown */
+	int64_t bytes;          /* of lost writes; 0: unknown */
+	int64_t keys_after;
+	struct data_set lost;
+	struct stream_position fork;      /* where the master's history leaves that of `lost` */
+	char backup[ENDPOINT_TEXT_BYTES]; /* the server whose backup has the lost data */
+	bool is_restart, is_announced, is_acknowledged;
+};
+
 /* The keys that a group's master had last, and what became of them: analysis/replication/data_loss.h. */
 struct loss {
 	uint32_t master_id;
@@ -447,8 +459,13 @@ struct loss {
 	int64_t first_ms, at_ms;           /* of the first and the latest INFO of a master; 0: none */
 	int64_t keys, expiring, ttl_ms;    /* as in its INFO */
 	int64_t gone;                      /* expired and evicted by it since its start */
+	struct data_set served;            /* its data */
+	int64_t unsaved, saved_ms;         /* changes since its snapshot, and the time of that */
+	int64_t shrunk_ms;                 /* when its key count last fell */
+	uint32_t old_master_id;            /* it still runs as master, so its writes are not judged yet */
+	struct loss_record record;
 	enum loss_cause cause;
-	int64_t since_ms;                  /* 0: nothing is lost, or it is over */
+	int64_t since_ms;                  /* of the alert; 0: there is none */
 	int64_t before;                    /* keys */
 	int64_t drop_ms;                   /* they fell then, and slots may have moved; 0: no */
 	int64_t full_ms;                   /* of the last INFO before they fell */

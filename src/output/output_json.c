@@ -135,6 +135,7 @@ static json_t *master_json(const struct model *m, const struct group *g, int64_t
 	json_object_set_new(o, "writes", writes_json(m, g, now_ms));
 	json_object_set_new(o, "reads", reads_json(m, g, now_ms));
 	json_object_set_new(o, "data_lost", data_lost_json(m, g, now_ms));
+	json_object_set_new(o, "loss", loss_verdict_json(m, g));
 	json_object_set_new(o, "kept_writes", kept_writes_json(m, g));
 	json_object_set_new(o, "slow", slow_json(m, g, now_ms));
 	return o;
@@ -343,6 +344,7 @@ static json_t *shard_json(const struct model *m, const struct deployment *d, con
 	json_object_set_new(o, "writes", writes_json(m, g, now_ms));
 	json_object_set_new(o, "reads", reads_json(m, g, now_ms));
 	json_object_set_new(o, "data_lost", data_lost_json(m, g, now_ms));
+	json_object_set_new(o, "loss", loss_verdict_json(m, g));
 	json_object_set_new(o, "kept_writes", kept_writes_json(m, g));
 	json_object_set_new(o, "slow", slow_json(m, g, now_ms));
 	return o;

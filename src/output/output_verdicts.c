@@ -354,6 +354,18 @@ json_t *data_lost_json(const struct model *m, const struct group *g, int64_t now
 	return o;
 }
 
+json_t *loss_verdict_json(const struct model *m, const struct group *g)
+{
+	const struct loss_record *r = &g->loss.record;
+	char text[SENTENCE_BYTES];
+	enum loss_verdict verdict = data_loss_verdict(m, g, text);
+	bool is_lost = verdict == VERDICT_LOST && r->verdict == VERDICT_LOST;
+	return json_pack("{ss so so so so sb}", "verdict", loss_verdict_name(verdict), "message", value_string(text),
+			 "bytes", value_number(is_lost && r->bytes > 0 ? r->bytes : FACT_UNKNOWN),
+			 "from", is_lost && r->from_ms != 0 ? clock_json(model_wall_ms(m, r->from_ms)) : json_null(),
+			 "backup", value_text(r->backup), "acknowledged", r->is_acknowledged);
+}
+
 json_t *kept_writes_json(const struct model *m, const struct group *g)
 {
 	size_t more;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "analysis/alert/ack.h"
+#include "analysis/replication/data_loss.h"
 #include "base/number.h"
 #include "ui/ui_private.h"
 
@@ -64,6 +65,8 @@ static void notify_acknowledged(struct ui *ui, const struct deployment *d, size_
 			   "acknowledged until %s (%zu problem%s): no bell, no on-alert",
 			   ack_expiry_text(a, app_now_ms(ui->app), until), problems,
 			   problems == 1 ? "" : "s");
+	else
+		app_notice(ui->app, HEALTH_OK, "the data loss is acknowledged");
 }
 
 static bool acknowledge(struct ui *ui, int64_t seconds, struct buf *err)
@@ -75,7 +78,7 @@ static bool acknowledge(struct ui *ui, int64_t seconds, struct buf *err)
 
 	if (member)
 		active_alerts_each(m, d, app_now_ms(ui->app), count_alert, &problems);
-	if (problems == 0 && seconds > 0) {
+	if (problems == 0 && seconds > 0 && !(d && data_loss_unacknowledged(d))) {
 		buf_addstr(err, "nothing is wrong that could be acknowledged");
 		return false;
 	}

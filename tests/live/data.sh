@@ -88,7 +88,8 @@ wait_equal 60 "one +resync for the one that the master counts" \
 wait_equal 60 "a later look warns" 1 snapshot "$MASTER"
 equal "it can't know how much there was" hint "$(said data_lost.cause)"
 fill "$MASTER" "$KEYS"
-wait_check 60 "-data-lost when the keys are back" has_event -data-lost "$MASTER"
+wait_check 60 "new keys do not replace the lost ones" recording_holds "$WORK/rec" \
+	"master | .data_lost.keys_now == $KEYS and .loss.verdict == \"lost\""
 
 # --- deleted on purpose ------------------------------------------------------------------------------
 

@@ -105,6 +105,7 @@ static bool play(struct session *s, struct buf *last, struct buf *err)
 	s->app.ui->discovery_ends_ms = begin_ms + DISCOVERY_LIMIT_MS;
 	player_advance(player, end_ms, 0, &sink);
 	draw(s, end_ms);
+	s->playback->on_end(s->app.model, s->playback->owner);
 	screen_dump(s->app.ui->screen, last, false);
 	buf_addstr(err, player_damage(player));
 	return err->len == 0;

@@ -6,6 +6,8 @@
 
 #include "../golden/frame.h"
 
+struct model;
+
 struct playback {
 	const char *path, *size;
 	int64_t origin_wall_ms; /* the other times count from here */
@@ -13,6 +15,7 @@ struct playback {
 	bool
 	    draws_always; /* also after observations that the dashboard would gather into one frame */
 	void (*on_frame)(const struct frame *frame, int64_t at_ms, void *owner);
+	void (*on_end)(const struct model *m, void *owner);
 	void *owner;
 };
 

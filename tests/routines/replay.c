@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "playback.h"
 #include "transcript.h"
+#include "verdict.h"
 
 #define PATH_BYTES 1024
 #define FILE_BYTES (1 << 20)
@@ -23,17 +24,25 @@ static const char usage[] =
     "  --update       write the transcripts\n"
     "  --show         print the transcript, with the truth and the violations\n"
     "  --every        draw after each observation, even if the dashboard would not\n"
+    "  --verdict      judge only the verdict on data loss, and print it\n"
     "  --at SECONDS   print that frame instead, in --size WxH\n";
 
 static struct {
 	const char *directory, *at, *size;
-	int updates, shows, draws_always;
+	int updates, shows, draws_always, only_verdict;
+	struct final_verdict verdict;
 } run = {.size = "80x24"};
 
 static void on_frame(const struct frame *frame, int64_t at_ms, void *transcript)
 {
 	if (!run.at)
 		transcript_add(transcript, frame->rows[FRAME_TEXT], at_ms);
+}
+
+static void on_end(const struct model *m, void *transcript)
+{
+	(void)transcript;
+	final_verdict_of(m, &run.verdict);
 }
 
 static void compare(const char *expected, const char *actual, struct buf *err)
@@ -78,13 +87,18 @@ static void replay(const char *path, const struct truth *truth, struct buf *err)
 	    .until_ms = run.at ? (int64_t)(strtod(run.at, NULL) * 1000) : INT64_MAX,
 	    .draws_always = run.draws_always,
 	    .on_frame = on_frame,
+	    .on_end = on_end,
 	    .owner = transcript,
 	};
 	struct buf out = BUF_INIT;
 
 	if (!playback_run(&playback, &out, err)) {
 		buf_addch(err, '\n');
+	} else if (run.only_verdict) {
+		buf_reset(&out);
+		final_verdict_check(&run.verdict, truth, &out, err);
 	} else if (!run.at) {
+		final_verdict_check(&run.verdict, truth, &out, err);
 		buf_reset(&out);
 		if (run.shows)
 			transcript_write(transcript, WITH_STATUS | WITH_VIOLATIONS | WITH_TRUTH,
@@ -151,6 +165,7 @@ static bool parse_options(int argc, char **argv)
 	    {"size", required_argument, NULL, 's'},
 	    {"update", no_argument, &run.updates, 1},
 	    {"show", no_argument, &run.shows, 1},
+	    {"verdict", no_argument, &run.only_verdict, 1},
 	    {"every", no_argument, &run.draws_always, 1},
 	    {0},
 	};

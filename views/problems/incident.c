@@ -119,6 +119,12 @@ static void add_group(const struct collector *k, const struct group *g)
 		if (seen > 0 && order != 0)
 			note = best.kind == DATA_KEYS ? "best" : "";
 	}
+	for (size_t at = 0; (n = copies_next(m, g, &at));) {
+		const struct copy copy = copy_of(m, n);
+
+		if (copy_needs_choice(&copy.survives, &best))
+			note = "most keys";
+	}
 	for (int is_best = 1; is_best >= 0; is_best--)
 		for (size_t at = 0; (n = copies_next(m, g, &at));) {
 			const struct copy copy = copy_of(m, n);

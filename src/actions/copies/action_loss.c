@@ -209,6 +209,7 @@ void action_loss_conclude(struct action *a)
 	if (action_overwrites(a) && !a->loss.is_saved &&
 	    (a->stage == ACTION_VERIFIED || a->new_master_id != 0) &&
 	    !strstr(a->outcome, a->loss.text))
-		text_append(a->outcome, sizeof(a->outcome), "; LOST at the resync: %s",
+		text_append(a->outcome, sizeof(a->outcome), "; %s at the resync: %s",
+			    a->loss.level == OVERWRITE_BETTER ? "LOST" : "not known whether lost",
 			    a->loss.text);
 }

@@ -147,6 +147,10 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 		return;
 	if (client_impact_format(a, m, felt, sizeof(felt)))
 		text_format(waited, sizeof(waited), "; %s", felt);
+	if (g != NULL && a->loses_writes) {
+		data_loss_verdict(m, g, felt);
+		text_append(waited, sizeof(waited), "; %s", felt);
+	}
 	action_end(a, a->unconsented ? ACTION_FAILED : ACTION_VERIFIED,
 		   "%s%s is master of %zu slots after %s; %zu of %zu nodes agree after %s%s",
 		   a->unconsented ? "not by the switchover but by the cluster itself: " : "", addr, slots,

@@ -171,7 +171,7 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 {
 	const struct failover_record *f = p->record;
 	char addr[ENDPOINT_TEXT_BYTES], first[UNITS_BYTES], all[UNITS_BYTES], known[40] = "", old[SENTENCE_BYTES] = "",
-		took[UNITS_BYTES], bytes[UNITS_BYTES], proof[SENTENCE_BYTES];
+		took[UNITS_BYTES], proof[SENTENCE_BYTES];
 	if (switchover_is_sentinel(a)) {
 		bool missed = sentinel_switchover_format_mismatch(a, m, p->master, old, sizeof(old));
 		bool is_proved = sentinel_switchover_format_outcome(a, m, proof, sizeof(proof));
@@ -184,12 +184,11 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 		snprintf(known, sizeof(known), " (%zu known)", group_sentinels_known(m, g));
 	if (!failover_node_is_up(p->old))
 		snprintf(old, sizeof(old), "; the old master does not answer");
-	else if (f != NULL && f->demoted_ms != 0 && f->stray_bytes != FACT_UNKNOWN && f->stray_bytes > 0)
-		snprintf(old, sizeof(old), "; old master demoted after %s, %s of writes to it were LOST",
-			 units_duration(f->demoted_ms - a->sent_ms, took), units_bytes(f->stray_bytes, bytes));
 	else if (f != NULL && f->demoted_ms != 0)
 		snprintf(old, sizeof(old), "; old master demoted after %s",
 			 units_duration(f->demoted_ms - a->sent_ms, took));
+	data_loss_verdict(m, g, proof);
+	text_append(old, sizeof(old), "; %s", proof);
 	action_end(a, p->writes ? ACTION_UNKNOWN : ACTION_VERIFIED,
 		   "%s is master after %s, %zu of %zu reachable Sentinels agree after %s%s%s%s",
 		   endpoint_format(&p->master->addr, addr), units_duration(a->promoted_ms - a->sent_ms, first),

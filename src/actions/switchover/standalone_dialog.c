@@ -287,7 +287,7 @@ int64_t standalone_switchover_waited_ms(const struct action *a)
 static void writes_text(struct action *a, const struct model *m, char *out, size_t size)
 {
 	const struct standalone_switchover *t = a->switchover->standalone;
-	char bytes[UNITS_BYTES], waited[SENTENCE_BYTES];
+	char waited[SENTENCE_BYTES];
 
 	if (action_overwrites(a) && !switchover_is_graceful(a))
 		snprintf(out, size, "its data replaces the other copies");
@@ -300,12 +300,14 @@ static void writes_text(struct action *a, const struct model *m, char *out, size
 		client_impact_format(a, m, waited, sizeof(waited));
 		steps_format_loss(a, m, out, size);
 		text_append(out, size, "%s%s", waited[0] ? ", " : "", waited);
-	} else if (t->loss_bytes == FACT_UNKNOWN)
-		snprintf(out, size, "writes that were not replicated are LOST");
-	else if (t->loss_bytes == 0)
-		snprintf(out, size, "no lost write is known");
-	else
-		snprintf(out, size, "at most %s of writes LOST", units_bytes(t->loss_bytes, bytes));
+	} else {
+		const struct group *g = model_group(m, model_node(m, t->run.new_id)->group_id);
+		char verdict[SENTENCE_BYTES] = "lost writes: unknown";
+
+		if (g)
+			data_loss_verdict(m, g, verdict);
+		text_format(out, size, "%s", verdict);
+	}
 }
 
 /*

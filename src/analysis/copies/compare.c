@@ -29,9 +29,7 @@ static bool contains(const struct data_set *a, const struct data_set *b, bool is
 	return reaches(a, b, is_exact);
 }
 
-/* Returns a's position in the latest stream that b has too, or NULL. */
-static const struct stream_position *common_stream(const struct data_set *a,
-						   const struct data_set *b)
+const struct stream_position *copy_fork(const struct data_set *a, const struct data_set *b)
 {
 	for (size_t i = 0; i < a->depth; i++)
 		if (data_set_reach(b, a->lineage[i].stream))
@@ -43,7 +41,7 @@ static bool have_diverged(const struct data_set *a, const struct data_set *b)
 {
 	if (a->kind != DATA_KEYS || b->kind != DATA_KEYS)
 		return false;
-	if (common_stream(a, b))
+	if (copy_fork(a, b))
 		return a->last_write.stream != b->last_write.stream;
 	/* Different ids alone prove nothing, because servers forget their earlier ids. */
 	return (a->began_empty || b->began_empty) && !a->is_untraced && !b->is_untraced;
@@ -70,6 +68,12 @@ bool copy_covers_exactly(const struct data_set *a, const struct data_set *b)
 	return contains(a, b, true);
 }
 
+bool copy_needs_choice(const struct data_set *a, const struct data_set *b)
+{
+	return a->kind == DATA_KEYS && b->kind == DATA_KEYS && !copy_covers(a, b) &&
+	       !copy_covers(b, a);
+}
+
 static int64_t weight(const struct data_set *set)
 {
 	return set->kind == DATA_KEYS ? 1 + set->keys : set->kind == DATA_UNKNOWN;
@@ -86,7 +90,7 @@ int copy_prefer(const struct data_set *a, const struct data_set *b)
 
 struct copy_gap copy_gap_of(const struct data_set *lost, const struct data_set *kept)
 {
-	const struct stream_position *fork = common_stream(kept, lost);
+	const struct stream_position *fork = copy_fork(kept, lost);
 	struct copy_gap gap = {fork != NULL, FACT_UNKNOWN, FACT_UNKNOWN};
 
 	if (!fork || fork->offset < 0 || lost->kind == DATA_UNKNOWN)
@@ -96,4 +100,36 @@ struct copy_gap copy_gap_of(const struct data_set *lost, const struct data_set *
 	if (kept->written_ms != 0 && lost->written_ms > kept->written_ms && copy_covers(lost, kept))
 		gap.span_ms = lost->written_ms - kept->written_ms;
 	return gap;
+}
+
+enum loss_verdict copy_verdict(const struct data_set *old, const struct data_set *kept)
+{
+	const struct stream_position *fork = copy_fork(kept, old), *end, *change;
+	bool lacks_keys = kept->keys < old->keys - old->expiring;
+	int64_t bytes;
+
+	if (old->kind == DATA_EMPTY && (!fork || kept->kind == DATA_EMPTY))
+		return VERDICT_NO_LOSS;
+	if (!fork)
+		return old->keys > old->expiring && (kept->kind == DATA_EMPTY ||
+						     (kept->began_empty && !old->is_untraced))
+			   ? VERDICT_LOST
+			   : VERDICT_NOT_KNOWN;
+	end = data_set_reach(old, fork->stream);
+	change = data_set_reach(old, old->changed_after.stream);
+	if (change && change < end)
+		return VERDICT_LOST;
+	if (reaches(kept, old, true) ||
+	    (old->last_write.stream == fork->stream &&
+	     (fork->margin == MARGIN_ALL || (fork == kept->lineage && kept->is_original))))
+		return VERDICT_NO_LOSS;
+	bytes = end->offset - fork->offset - fork->margin;
+	if (bytes <= old->rate * IN_FLIGHT_MS / 1000)
+		return VERDICT_NOT_KNOWN;
+	if (change == end && old->changed_after.offset >= fork->offset + fork->margin)
+		return VERDICT_LOST;
+	/* The missing bytes may be heartbeats, Pub/Sub or expiry. */
+	return lacks_keys && old->rate == 0 && kept->changed_after.stream != kept->lineage[0].stream
+		   ? VERDICT_LOST
+		   : VERDICT_NOT_KNOWN;
 }

@@ -2,11 +2,15 @@
 
 #include <string.h>
 
+#include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
 #include "model/copies/copy_record.h"
+#include "model/node_settings.h"
 
 /* Peers may take this long to report that a master is down. */
 #define DETECTION_S 60
+/* Servers that failed within this time of each other failed together. */
+#define TOGETHER_MS 5000
 
 static enum copy_state state_of(const struct model *m, const struct node *n)
 {
@@ -144,6 +148,8 @@ struct copy copy_of(const struct model *m, const struct node *n)
 			 .is_answered = answer_is_off(n),
 			 .loads = n->copy.loads};
 
+	if (n->copy.rewrites_needed > node_settings_of(n)->role_commands.rewrites)
+		c.loads = LOADS_UNKNOWN;
 	if (c.state == COPY_RUNNING) {
 		c.held = n->copy.held;
 		c.held.is_live = is_live(m, n);
@@ -197,6 +203,34 @@ const struct node *copies_next(const struct model *m, const struct group *g, siz
 	return NULL;
 }
 
+/* Files that cannot be compared are ordered by what their servers had last, or by who ran longer. */
+static int order_of_files(const struct model *m, const struct copy *a, const struct copy *b)
+{
+	const struct group *g = model_group(m, a->node->group_id);
+	int order = copy_covers(&a->held, &b->held) - copy_covers(&b->held, &a->held);
+	int64_t a_ms = node_down_since(m, a->node), b_ms = node_down_since(m, b->node);
+
+	/* A replica can be started and inspected without harm, but the master cannot. */
+	if ((node_is_master_of(m, a->node, g) && !b->held.is_original) ||
+	    (node_is_master_of(m, b->node, g) && !a->held.is_original))
+		return 0;
+	if (order != 0 || a_ms == 0 || b_ms == 0)
+		return order;
+	return (a_ms > b_ms + TOGETHER_MS) - (b_ms > a_ms + TOGETHER_MS);
+}
+
+int copy_rank(const struct model *m, const struct copy *a, const struct copy *b)
+{
+	int order = 0;
+
+	if (copy_needs_choice(&a->survives, &b->survives))
+		order = (answer_of(b->node) == ANSWER_SAVED) - (answer_of(a->node) == ANSWER_SAVED);
+	else if (a->state == COPY_STOPPED && b->state == COPY_STOPPED &&
+		 copy_compare(&a->survives, &b->survives) == COPY_UNKNOWN)
+		order = order_of_files(m, a, b);
+	return order != 0 ? order : copy_prefer(&a->survives, &b->survives);
+}
+
 struct copy copy_best(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -205,7 +239,7 @@ struct copy copy_best(const struct model *m, const struct node *n)
 
 	for (size_t cursor = 0; g && (other = copies_next(m, g, &cursor));) {
 		struct copy c = copy_of(m, other);
-		int order = best.node ? copy_prefer(&c.survives, &best.survives) : 1;
+		int order = best.node ? copy_rank(m, &c, &best) : 1;
 
 		if (order > 0 || (order == 0 && c.state < best.state))
 			best = c;

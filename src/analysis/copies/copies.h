@@ -50,11 +50,19 @@ enum copy_order copy_compare(const struct data_set *a, const struct data_set *b)
 bool copy_covers(const struct data_set *a, const struct data_set *b);
 /* True if a has every write that b was seen with, without any allowance for sampling. */
 bool copy_covers_exactly(const struct data_set *a, const struct data_set *b);
+/* True if both have keys, and the history does not order them: only the operator can choose. */
+bool copy_needs_choice(const struct data_set *a, const struct data_set *b);
 /*
- * Returns > 0 if a is the better one to keep, < 0 if b is, else 0. Key counts decide between
- * diverged or incomparable sets; unknown data ranks between keys and none.
+ * Returns > 0 if a is the better one to keep, < 0 if b is, else 0. Unknown data ranks between keys
+ * and none. Where copy_needs_choice holds, the result is only a suggestion: the one with more keys.
  */
 int copy_prefer(const struct data_set *a, const struct data_set *b);
+/* The same for two servers. It follows the operator's choice: a saved copy yields to the other. */
+int copy_rank(const struct model *m, const struct copy *a, const struct copy *b);
+/* Returns a's position in the latest stream that b has too, or NULL. */
+const struct stream_position *copy_fork(const struct data_set *a, const struct data_set *b);
+/* Judges whether `kept` lacks writes that `old` was seen with. Writes in flight are not known. */
+enum loss_verdict copy_verdict(const struct data_set *old, const struct data_set *kept);
 
 /* The data that one copy has and another lacks. Each number may be FACT_UNKNOWN. */
 struct copy_gap {

@@ -6,6 +6,7 @@
 #include "analysis/events/event_format.h"
 #include "analysis/health/health.h"
 #include "analysis/health/outages.h"
+#include "analysis/replication/data_loss.h"
 #include "analysis/status_line/headline.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -76,14 +77,16 @@ static void add_observed_loss(const struct incident_scope *s, const struct failo
 	const char *old = f->old_master[0] ? f->old_master : "the old master";
 	char size[UNITS_BYTES];
 
-	if ((kept && kept->facts.state != LOST_WRITES_NONE) || failover_discarded(s->m, f))
+	if ((kept && kept->facts.state != LOST_WRITES_NONE) || failover_discarded(s->m, f) ||
+	    f->verdict == VERDICT_LOST)
 		return;
-	if (bytes > 0)
-		incident_fact_add(out, as(fact, IF_MAYBE_LOSS),
-				  "up to %s of writes to %s did not reach the new master",
-				  units_bytes(bytes, size), old);
-	else if (bytes == 0)
+	if (f->verdict == VERDICT_NO_LOSS || (f->verdict == VERDICT_UNJUDGED && bytes == 0))
 		incident_fact_add(out, as(fact, IF_KEPT), "the failover lost no write to %s", old);
+	else if (bytes > 0)
+		incident_fact_add(
+		    out, as(fact, IF_MAYBE_LOSS),
+		    "not known whether the last writes to %s (up to %s) reached the new master",
+		    old, units_bytes(bytes, size));
 	else
 		incident_fact_add(out, as(fact, IF_NOT_KNOWN),
 				  "not known whether the last writes to %s reached the new master",
@@ -204,6 +207,9 @@ static void describe_event(const struct model *m, const struct event *e,
 	if (e->kind == EVENT_CAUSE && e->n[CAUSE_BRIEF_BYTES] > 0)
 		text_format(text, EVENT_DESCRIPTION_BYTES, "%.*s", (int)e->n[CAUSE_BRIEF_BYTES],
 			    e->detail);
+	else if (e->kind == EVENT_DATA_LOST && e->n[LOSS_SUMMARY_BYTES] > 0)
+		text_format(text, EVENT_DESCRIPTION_BYTES, "%s: %.*s", e->addr,
+			    (int)e->n[LOSS_SUMMARY_BYTES], e->detail);
 	else if (e->kind == EVENT_DATA_LOST && e->n[KEYS_BEFORE] > 0 && e->n[KEYS_AFTER] >= 0)
 		text_format(text, EVENT_DESCRIPTION_BYTES, "master %s had only %lld of %lld keys",
 			    e->addr, (long long)e->n[KEYS_AFTER], (long long)e->n[KEYS_BEFORE]);
@@ -278,6 +284,22 @@ static void add_event(const struct model *m, const struct event *e, struct incid
 			  e->kind == EVENT_WRITES_KEPT ? "lost unless given back: " : "", text);
 }
 
+/* A loss has its event, and a failover its record. This adds the verdict on a restart. */
+static void add_restart_verdict(const struct group *g, struct incident_facts *out)
+{
+	const struct loss_record *r = &g->loss.record;
+	struct incident_fact fact = {.node_id = g->master_id, .from_ms = r->at_ms};
+
+	if (r->is_restart && r->verdict == VERDICT_NO_LOSS)
+		incident_fact_add(out, as(fact, IF_KEPT), "the restart lost no write");
+	else if (r->is_restart && r->verdict == VERDICT_NOT_KNOWN)
+		incident_fact_add(out, as(fact, IF_NOT_KNOWN),
+				  "not known whether the restart lost writes");
+	if (r->backup[0])
+		incident_fact_add(out, as(fact, IF_KEPT),
+				  "the backup of %s has the overwritten data", r->backup);
+}
+
 /* A problem that began before redoubt started has no event. */
 static void add_present(const struct incident_scope *s, struct incident_facts *out)
 {
@@ -320,5 +342,7 @@ void incident_facts_collect(const struct incident_scope *s, struct incident_fact
 		if (event_log_at(log, i)->deployment_id == s->d->id &&
 		    event_log_at(log, i)->mono_ms <= s->now_ms)
 			add_event(s->m, event_log_at(log, i), out);
+	for (size_t i = 0; i < s->d->group_count; i++)
+		add_restart_verdict(s->d->groups[i], out);
 	add_present(s, out);
 }

@@ -161,6 +161,8 @@ FORM(STEP_ADD_SENTINEL, PLAN_FIX, .text = "replace {Sentinel|Sentinels} {said}",
      .reason = "with fewer than three, the loss of one prevents an automatic failover")
 FORM(STEP_RESTORE, PLAN_RESTORE, .text = "restore a backup",
      .reason = "{said} lost keys that no running replica has")
+FORM(STEP_REPEAT_WRITES, PLAN_RESTORE, .text = "repeat the lost writes, then type :ack",
+     .reason = "restoring an older backup would undo the later writes to {said}")
 FORM(STEP_REMOVE_TARGET, PLAN_FIX, .text = "remove {said} from redoubt's targets",
      .reason = "redoubt keeps reporting a target that is down")
 

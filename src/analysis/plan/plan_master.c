@@ -26,7 +26,7 @@ static int prefer(const struct model *m, const struct node *a, const struct node
 {
 	struct copy x = copy_of(m, a), y = copy_of(m, b);
 
-	return copy_prefer(&x.survives, &y.survives);
+	return copy_rank(m, &x, &y);
 }
 
 /* True if `master` is known to have all the data of n after a restart. */
@@ -256,7 +256,10 @@ static void plan_total_loss(struct chain *c, const struct node *master)
 	    master->id;
 }
 
-/* With equal data, a restart is safer than a promotion that no majority confirms. */
+/*
+ * With equal data, a restart is safer than a promotion that no majority confirms. But what a server
+ * loads is a prediction, so a running copy comes first unless that risks a second master.
+ */
 static bool should_restart(const struct chain *c, const struct node *master,
 			   const struct node *best)
 {
@@ -265,7 +268,8 @@ static bool should_restart(const struct chain *c, const struct node *master,
 	return standing_of(m, master) == STANDING_STOPPED && !node_says_master(best) &&
 	       restarts_with_all_of(m, master, best) &&
 	       (view_is_partial(m, c->p->d, c->g) ||
-		(c->p->d->cluster && copy_of(m, master).loads == LOADS_AOF &&
+		(c->p->d->cluster && standing_of(m, best) != STANDING_RUNNING &&
+		 copy_of(m, master).loads == LOADS_AOF &&
 		 cluster_failover_mode_for(m, c->g, best) == CLUSTER_TAKEOVER));
 }
 
@@ -359,14 +363,13 @@ static bool has_lost_data_of(const struct chain *c, const struct node *master, c
 {
 	const struct model *m = c->p->m;
 	struct copy theirs = copy_of(m, n);
-	struct data_loss loss;
 
 	if (n->group_id != c->g->id || node_says_master(n) || theirs.survives.kind != DATA_KEYS ||
 	    !is_at_risk(c, n, master) || prefer(m, n, master) <= 0)
 		return false;
-	data_loss_of(m, c->g, c->p->now_ms, &loss);
-	return loss.cause == LOSS_RESTART || master->info.keys == 0 ||
-	       (loss.cause == LOSS_FAILOVER && theirs.state != COPY_RUNNING);
+	return master->info.keys == 0 ||
+	       (data_loss_justifies_rescue(m, c->g, n) &&
+		(c->g->loss.cause == LOSS_RESTART || theirs.state != COPY_RUNNING));
 }
 
 static bool cannot_resync(const struct chain *c, const struct node *n, const struct node *master)

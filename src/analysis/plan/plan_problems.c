@@ -157,7 +157,10 @@ static void plan_restore(struct chain *c, const struct node *master)
 		c->phase = PLAN_CLEANUP;
 		c->depth |= kind == PLAN_BACKUP;
 	}
-	chain_add(c, STEP_RESTORE, master, NULL);
+	bool is_partial = c->g && c->g->loss.record.fork.stream != 0 &&
+			  c->g->loss.record.keys_after > 0 && !c->g->loss.record.backup[0];
+
+	chain_add(c, is_partial ? STEP_REPEAT_WRITES : STEP_RESTORE, master, NULL);
 }
 
 /* True for a replica that only needs time. */

@@ -4,6 +4,7 @@
 #include "analysis/copies/copy_text.h"
 #include "analysis/health/advice_check.h"
 #include "analysis/reach/cause_text.h"
+#include "analysis/replication/data_loss.h"
 #include "model/server_kind.h"
 
 #define PUT(text, ...) text_format(text, SENTENCE_BYTES, __VA_ARGS__)
@@ -243,6 +244,34 @@ static void describe_form(const struct format_ctx *s, const struct plan_step *st
 				sizeof(out->brief));
 }
 
+/* Names the backup to restore, or the choice that a backup makes between two copies. */
+static void describe_backup(const struct format_ctx *s, const struct plan_step *step,
+			    struct plan_text *out)
+{
+	const struct node *n = model_node(s->m, step->servers[0].node_id),
+			  *other = plan_target(s->m, step);
+	const struct group *g = model_group(s->m, step->servers[0].group_id);
+
+	if (step->form == STEP_RESTORE && step->server_count == 1 && g &&
+	    g->loss.record.backup[0]) {
+		char name[PROBLEM_NAME_BYTES];
+
+		problem_shorten_addresses(s, g->loss.record.backup, name, sizeof(name));
+		PUT(out->text, "restore the backup of %s", name);
+		PUT(out->brief, "%s", out->text);
+	}
+	if (step->kind != PLAN_BACKUP || !n || !other || !g ||
+	    (node_says_master(other) && !data_loss_justifies_rescue(s->m, g, n)))
+		return;
+	const struct copy theirs = copy_of(s->m, n), ours = copy_of(s->m, other);
+
+	if (copy_needs_choice(&theirs.survives, &ours.survives) && answer_of(other) != ANSWER_SAVED)
+		PUT(out->reason,
+		    "the replication history does not order this copy and that of %s. To keep this "
+		    "one instead, back up %s and type :answer %s saved",
+		    NAME(s, other->id), NAME(s, other->id), NAME(s, other->id));
+}
+
 /* These actions have no key, and need no selection. */
 static void name_command(const struct format_ctx *s, const struct plan_step *step,
 			 struct plan_text *out)
@@ -269,6 +298,7 @@ void plan_describe(const struct format_ctx *s, const struct plan_step *step, str
 		describe_network(s, step, out);
 	else
 		describe_fix(s, step, out);
+	describe_backup(s, step, out);
 	name_command(s, step, out);
 	describe_losses(s, step, false, out->loss);
 	for (size_t i = 0; i < PLAN_ANSWERS_MAX && row->answers[i] != ANSWER_NONE; i++) {

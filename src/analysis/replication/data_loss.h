@@ -1,17 +1,34 @@
 /*
- * Detects data loss. A master that restarts without persistence comes back empty, and its replicas
- * copy the empty data set; for a few seconds one of them may still have all keys.
+ * The one verdict on data loss. A loss is a rollback or an overwritten better copy, judged by
+ * replication history (loss_detection.c). For a few seconds, a replica may still have the data.
  */
 #ifndef REPLICATION_DATA_LOSS_H
 #define REPLICATION_DATA_LOSS_H
 
+#include "base/text.h"
 #include "model/model.h"
+
+/* How long a loss is a problem, with an alert and an exit status. */
+#define DATA_LOSS_ALERT_MS 3600000
+
+/* Returns the verdict on the group's latest change of master or process, and describes it. */
+enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g,
+				    char text[static SENTENCE_BYTES]);
+/* Returns "none", "unknown" or "lost". */
+const char *loss_verdict_name(enum loss_verdict verdict);
+/* Returns a group whose loss the screen must still show, or NULL. */
+const struct group *data_loss_unacknowledged(const struct deployment *d);
+/* Returns the write store's entry for the last failover, which has its own alert; or NULL. */
+const struct kept_writes *data_loss_captured(const struct model *m, const struct group *g);
+
+/* In +data-lost: the length of the detail without its advice. */
+enum { LOSS_SUMMARY_BYTES = KEYS_AFTER + 1 };
 
 struct data_loss {
 	enum loss_cause cause;
 	int64_t since_ms;
 	int64_t before, now; /* numbers of keys before the loss and now, or FACT_UNKNOWN */
-	/* Node id of a responding server that still has most of the missing keys; 0: none. */
+	/* Node id of a responding server that still has lost data; 0: none. */
 	uint32_t holder_id;
 	/*
 	 * The server that still has the keys is a second master, not a replica that could be
@@ -20,10 +37,11 @@ struct data_loss {
 	bool at_master;
 	bool in_dump; /* the master's RDB file still has the keys */
 	char text[WITH_ADDRESSES(2, 240)];
-	char summary[140]; /* describes the loss, without advice; empty for LOSS_DELETED */
+	size_t summary_at, summary_len; /* the part of `text` without age and advice */
+	char summary[160]; /* describes the loss, without advice; empty for LOSS_DELETED */
 };
 
-/* Fills in the group's current data loss. Returns false if none is known. */
+/* Fills in the group's data loss while its alert lasts. Returns false otherwise. */
 bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
 		  struct data_loss *out);
 /*
@@ -32,7 +50,10 @@ bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
  */
 bool data_loss_is_imminent(const struct model *m, const struct group *g, int64_t now_ms,
 			   struct data_loss *out);
-/* True if n responds and still has most of the keys that the group's master has lost. */
+/* False if that would undo a failover whose new master has writes too, unless the operator wants it. */
+bool data_loss_justifies_rescue(const struct model *m, const struct group *g,
+				const struct node *holder);
+/* True if n responds and still has data that the group's master has lost. */
 bool data_loss_node_has_keys(const struct model *m, const struct group *g, const struct node *n);
 /*
  * Returns the former master that was made a replica of the current, empty master before redoubt

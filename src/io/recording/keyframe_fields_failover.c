@@ -97,6 +97,7 @@ static const struct state_field fields_failover_record[] = {
 	BOOL(failover_record, loss_told),
 	INT(failover_record, missed_bytes, 0, STATE_LIMIT),
 	BOOL(failover_record, missed_told),
+	INT(failover_record, verdict, 0, VERDICT_LOST),
 	BOOL(failover_record, client_probed),
 	TIME(failover_record, client_failed_ms),
 	TIME(failover_record, client_good_ms),

@@ -168,6 +168,21 @@ static const struct state_field fields_comeback[] = {
 };
 RECORD_OF(comeback, comeback, NULL);
 
+static const struct state_field fields_loss_record[] = {
+	INT(loss_record, verdict, 0, VERDICT_LOST),
+	TIME(loss_record, at_ms),
+	TIME(loss_record, from_ms),
+	INT(loss_record, bytes, 0, STATE_LIMIT),
+	INT(loss_record, keys_after, 0, STATE_LIMIT),
+	RECORD(loss_record, lost, data_set),
+	RECORD(loss_record, fork, stream_position),
+	TEXT(loss_record, backup),
+	BOOL(loss_record, is_restart),
+	BOOL(loss_record, is_announced),
+	BOOL(loss_record, is_acknowledged),
+};
+RECORD_OF(loss_record, loss_record, NULL);
+
 static const struct state_field fields_loss[] = {
 	NODE(loss, master_id),
 	TEXT(loss, run_id),
@@ -177,6 +192,12 @@ static const struct state_field fields_loss[] = {
 	FACT(loss, expiring),
 	FACT(loss, ttl_ms),
 	FACT(loss, gone),
+	RECORD(loss, served, data_set),
+	FACT(loss, unsaved),
+	TIME(loss, saved_ms),
+	TIME(loss, shrunk_ms),
+	NODE(loss, old_master_id),
+	RECORD(loss, record, loss_record),
 	ENUM(loss, cause, loss_cause),
 	TIME(loss, since_ms),
 	FACT(loss, before),

@@ -2,11 +2,13 @@
 
 #include <string.h>
 
+#include "model/node_settings.h"
 #include "model/store.h"
 
 /* PINGs and Sentinel hellos stay below this rate. */
 #define IDLE_BYTES_PER_MS 1
 #define HELLO_PERIOD_MS   2000
+#define COMMAND_BYTES_MIN 20
 #define STEADY_POLLS      3
 #define DEFAULT_UNSEEN_MS 2000
 
@@ -25,6 +27,12 @@ static bool lacks_backlog(const struct info_facts *f)
 	return f->role == ROLE_MASTER && f->backlog_active == 0;
 }
 
+/* Redis 8 takes the offset from the AOF manifest, but it counts under a new replication id. */
+static bool has_offset_of_aof(const struct info_facts *f)
+{
+	return f->aof_enabled == 1 && f->master_link_down_s == -1 && f->backlog_active == 0;
+}
+
 /* Returns the data set as far as one reply describes it. */
 static struct data_set reported_set(const struct info_facts *f)
 {
@@ -40,7 +48,8 @@ static struct data_set reported_set(const struct info_facts *f)
 			  (f->keys == 0 || (f->aof_enabled == 0 && f->keys_loaded == 0 &&
 					    f->replicated_bytes == 0));
 	set.is_untraced = !set.began_empty && f->keys != 0 && f->master_link_up != 1 &&
-			  parent == 0 && (offset_of(f) <= 1 || lacks_backlog(f));
+			  parent == 0 &&
+			  (offset_of(f) <= 1 || lacks_backlog(f) || has_offset_of_aof(f));
 	return set;
 }
 
@@ -57,11 +66,15 @@ static void follow_ids(struct data_set *set, const struct info_facts *f)
 	data_set_advance(set, stream, offset_of(f));
 }
 
+static int64_t unseen_ms(const struct model *m)
+{
+	return model_late_after(m) > 0 ? model_late_after(m) : DEFAULT_UNSEEN_MS;
+}
+
 struct data_set copy_record_last_seen(const struct model *m, const struct copy_record *record)
 {
 	struct data_set set = record->held;
-	int64_t unseen_ms = model_late_after(m) > 0 ? model_late_after(m) : DEFAULT_UNSEEN_MS;
-	double margin = (double)set.rate * (double)unseen_ms / 1000;
+	double margin = (double)set.rate * (double)unseen_ms(m) / 1000;
 
 	set.is_open = true;
 	if (set.is_original)
@@ -99,14 +112,13 @@ static bool is_unchanged_since_start(const struct model *m, const struct info_fa
 	return f->rdb_changes_since_last_save == 0 && !has_saved(m, f);
 }
 
-/* An AOF has no replication id. Its size and the key count show whether it is the same file. */
+/* An AOF has no replication id. Its size shows whether it is the same file. */
 static bool has_same_aof(const struct copy_record *r, const struct info_facts *f)
 {
-	int64_t keys = r->held.keys;
-
 	return r->loads == LOADS_AOF && r->held.kind == DATA_KEYS && f->aof_base_bytes != 0 &&
 	       f->aof_size_bytes >= r->aof_bytes &&
-	       (r->held.rate > 0 || (f->keys >= keys - keys / 10 && f->keys <= keys + keys / 10));
+	       (f->aof_size_bytes > r->aof_bytes ||
+		(f->keys <= r->held.keys && f->keys >= r->held.keys - r->held.expiring));
 }
 
 /* What the AOF has gained since the last poll was also in the replication stream. */
@@ -136,15 +148,16 @@ static struct data_set restarted_set(const struct model *m, const struct copy_re
 	bool is_master = f->role == ROLE_MASTER, has_parent = set.lineage[1].stream != 0;
 	bool has_position = has_parent || (!is_master && !set.is_untraced);
 
+	if (!has_position && has_same_aof(r, f))
+		return reloaded_set(m, r, f);
 	if (has_position || f->keys == 0 || set.began_empty) {
 		if (is_master && has_parent && f->replicated_bytes == 0 &&
 		    is_unchanged_since_start(m, f))
 			set.last_write = set.lineage[1];
 		data_set_inherit(&set, &r->held);
 		data_set_inherit(&set, &r->snapshot);
-		return set;
 	}
-	return has_same_aof(r, f) ? reloaded_set(m, r, f) : set;
+	return set;
 }
 
 /* --- the same process ------------------------------------------------------------------------- */
@@ -188,8 +201,36 @@ static bool was_written(const struct info_facts *before, const struct info_facts
 	/* A save resets the counter of changes, so only the offset can rule out writes. */
 	if (has_new_save(before, f) || f->rdb_changes_since_last_save == FACT_UNKNOWN)
 		return growth != 0 || f->role == ROLE_MASTER;
-	return (f->keys != before->keys && f->expired_keys == before->expired_keys) ||
+	return (f->keys != before->keys && f->expired_keys == before->expired_keys &&
+		f->evicted_keys == before->evicted_keys) ||
 	       growth > IDLE_BYTES_PER_MS * (span_ms + HELLO_PERIOD_MS);
+}
+
+/*
+ * Only a master's counter proves a change: a replica also counts the deletion of expired keys.
+ * After a silence, the changes took up at least half of their usual space in the stream.
+ */
+static void note_changes(const struct model *m, const struct node *n, const struct info_facts *f,
+			 struct copy_record *r)
+{
+	const struct info_facts *before = &n->info;
+	int64_t changes = f->rdb_changes_since_last_save, growth = offset_of(f) - offset_of(before);
+	int64_t bytes = r->change_bytes > 0 ? r->change_bytes / 2 + 1 : COMMAND_BYTES_MIN;
+
+	if (changes < 0 || before->rdb_changes_since_last_save < 0 || before->role != ROLE_MASTER ||
+	    (f->role != ROLE_MASTER && strcmp(f->replid, before->replid) != 0))
+		changes = 0;
+	else if (!has_new_save(before, f) || before->rdb_bgsave_in_progress == 1)
+		changes -= before->rdb_changes_since_last_save;
+	if (changes <= 0 && f->keys <= before->keys)
+		return;
+	r->held.changed_after = r->held.lineage[0];
+	if (changes <= 0 || growth <= 0)
+		return;
+	if (m->now_ms - n->info_at_ms <= unseen_ms(m))
+		r->change_bytes = r->held.rate > 0 ? growth / changes : 0;
+	else if (changes <= growth / bytes)
+		r->held.changed_after.offset += (changes - 1) * bytes;
 }
 
 static void continue_set(const struct model *m, const struct node *n, const struct info_facts *f,
@@ -200,6 +241,7 @@ static void continue_set(const struct model *m, const struct node *n, const stru
 	int64_t rate =
 	    span_ms > 0 && growth > 0 && growth < MARGIN_ALL / 1000 ? growth * 1000 / span_ms : 0;
 
+	note_changes(m, n, f, r);
 	follow_ids(set, f);
 	if (!was_written(&n->info, f, span_ms)) {
 		r->busy_polls = 0;
@@ -328,7 +370,14 @@ static void update_own(const struct model *m, const struct node *n, const struct
 		r->held = is_same_run ? reported_set(f) : restarted_set(m, r, f);
 		data_set_inherit(&r->held, &previous);
 		r->busy_polls = 0;
+		if (r->replaced.at_ms == 0 && !previous.is_outdated && r->held.at_ms == 0)
+			r->replaced = previous;
 	}
+	if (!is_same_run)
+		r->rewrites_needed = 0;
+	else if (n->info_at_ms != 0 && n->info.aof_enabled == 0 && f->aof_enabled == 1 &&
+		 continues && (f->role == ROLE_MASTER || n->info.master_link_up == 1))
+		r->rewrites_needed = node_settings_of(n)->role_commands.rewrites + 1;
 	if (upstream)
 		learn_from_master(&r->held, &upstream->copy.held,
 				  offset_of(f) > offset_of(&n->info));
@@ -336,6 +385,7 @@ static void update_own(const struct model *m, const struct node *n, const struct
 		r->held = (struct data_set){.began_empty = true};
 	r->held.kind = f->keys > 0 ? DATA_KEYS : f->keys == 0 ? DATA_EMPTY : DATA_UNKNOWN;
 	r->held.keys = f->keys > 0 ? f->keys : 0;
+	r->held.expiring = f->volatile_keys > 0 ? f->volatile_keys : 0;
 	r->held.at_ms = m->now_ms;
 	r->held.is_original = f->role == ROLE_MASTER;
 	if (!continues)
@@ -374,8 +424,10 @@ static void note_acknowledged(struct node *replica, const struct node *master, i
 		r->held = *source;
 	r->held.is_original = false;
 	r->held.lineage[0].offset = offset;
-	if (!has_all)
+	if (!has_all) {
 		r->held.last_write = r->held.lineage[0];
+		r->held.changed_after = (struct stream_position){0};
+	}
 	r->held.rate = source->rate;
 	r->busy_polls = master->copy.busy_polls;
 	r->is_linked = true;

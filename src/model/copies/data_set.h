@@ -13,9 +13,10 @@
 #define LINEAGE_MAX 8
 #define MARGIN_ALL  (INT64_C(1) << 48)
 
-/* Key frames store the values of both enums. */
+/* Key frames store the values of these enums. */
 enum data_kind { DATA_UNKNOWN, DATA_EMPTY, DATA_KEYS };
 enum restart_source { LOADS_UNKNOWN, LOADS_NOTHING, LOADS_SNAPSHOT, LOADS_AOF };
+enum loss_verdict { VERDICT_UNJUDGED, VERDICT_NO_LOSS, VERDICT_NOT_KNOWN, VERDICT_LOST };
 
 struct stream_position {
 	int64_t stream; /* data_stream_of its replication id; 0: none */
@@ -32,6 +33,8 @@ struct data_set {
 	struct stream_position lineage[LINEAGE_MAX]; /* the current stream first */
 	size_t depth;                                /* of the lineage; the other entries are 0 */
 	struct stream_position last_write;
+	struct stream_position changed_after; /* a client has certainly changed keys after this */
+	int64_t expiring;                     /* keys with a TTL */
 	bool is_original; /* it is the master's, so no replica has more of the current stream */
 	bool is_open;     /* writes may have followed last_write unseen */
 	bool is_outdated; /* it was seen by an earlier session, so they may be many */
@@ -43,6 +46,11 @@ struct data_set {
 /* What the model remembers of a server's data, also across restarts: copy_record.h. */
 struct copy_record {
 	struct data_set held, snapshot;
+	struct data_set replaced; /* `held` before a resync or restart, until that is judged */
+	int64_t backup_ms;        /* when the operator confirmed a backup of it; 0: never */
+	int64_t change_bytes;     /* replication bytes per change, under its last steady load */
+	/* After CONFIG SET appendonly: the count of CONFIG REWRITE that makes it last; else 0. */
+	int64_t rewrites_needed;
 	enum restart_source loads;
 	char run_id[ID_BYTES], replid[ID_BYTES]; /* when `held` was seen */
 	int64_t family;                /* the last stream that it shared with another server */

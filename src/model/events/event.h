@@ -89,8 +89,8 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_RESYNC, "+resync", ORIGIN_OWN, SEVERITY_WARNING, 0, "a master sent a replica a full resync") \
 	X(EVENT_REPLICA_STUCK, "+replica-stuck", ORIGIN_OWN, SEVERITY_WARNING, 0, "a replica gets no data: it cannot reach its master, or each full resync fails") \
 	X(EVENT_REPLICA_STUCK_OVER, "-replica-stuck", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a replica replicates from its master again") \
-	X(EVENT_DATA_LOST, "+data-lost", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "keys are lost: a master restarted without them, or was promoted without them") \
-	X(EVENT_DATA_BACK, "-data-lost", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the keys are back, or an hour has passed") \
+	X(EVENT_DATA_LOST, "+data-lost", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "writes are lost: a master restarted without them, or was promoted without them") \
+	X(EVENT_DATA_BACK, "-data-lost", ORIGIN_OWN, SEVERITY_NOTICE, 0, "the data is back, the loss was acknowledged, or an hour has passed") \
 	X(EVENT_FLUSHED, "+flushed", ORIGIN_OWN, SEVERITY_WARNING, 0, "nearly all keys were deleted at once, by FLUSHALL or the like") \
 	X(EVENT_STARTED_BY, "+failover-by", ORIGIN_OWN, SEVERITY_NOTICE, 0, "which client started a manual failover") \
 	X(EVENT_STOPPED, "+stopped", ORIGIN_OWN, SEVERITY_WARNING, 0, "the log of the server shows a shutdown or a crash") \

@@ -190,6 +190,7 @@ struct failover_record {
 	int64_t discarded_ms;     /* it became a replica, which threw these writes away; 0: not yet */
 	int64_t missed_bytes;     /* the old master had surely taken these before it was lost, and the new one lacks them */
 	bool missed_told;
+	enum loss_verdict verdict; /* from analysis/replication/data_loss.h */
 	bool loss_told;           /* an event has said so, or none is needed */
 	int64_t stray_bytes;      /* written there since the promotion, which are lost; FACT_UNKNOWN */
 	int64_t crash_bytes;      /* of a master that was lost: at most so much of its last writes the new one has

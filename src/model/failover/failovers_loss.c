@@ -63,7 +63,7 @@ void failover_settle_loss(const struct model *m, struct failover_record *f)
 
 bool failover_missed_writes(const struct failover_record *f)
 {
-	return f->missed_bytes > 0 && f->old_died;
+	return f->missed_bytes > 0 && f->old_died && (f->verdict == VERDICT_LOST || f->missed_told);
 }
 
 int64_t failover_lost_bytes(const struct failover_record *f)
@@ -121,7 +121,8 @@ void failover_old_master_said(const struct model *m, struct failover_record *f,
 
 bool failover_discarded(const struct model *m, const struct failover_record *f)
 {
-	return f->old_wrote && f->loss_told && !lost_writes_of_failover(m, f);
+	return f->old_wrote && f->loss_told && !lost_writes_of_failover(m, f) &&
+	       (f->verdict == VERDICT_LOST || f->verdict == VERDICT_UNJUDGED);
 }
 
 char *failover_discarded_words(const struct failover_record *f,

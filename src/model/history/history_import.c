@@ -73,7 +73,8 @@ static int by_id(const void *a, const void *b)
 }
 
 /* deployment_map has the current deployment ids, indexed by old id. */
-static void copy_groups(struct adopted *a, const struct model *old, const uint32_t *deployment_map)
+static void copy_groups(struct adopted *a, const struct model *old, const uint32_t *deployment_map,
+			int64_t shift_ms)
 {
 	const struct deployment *d;
 	size_t cursor = 0;
@@ -89,7 +90,11 @@ static void copy_groups(struct adopted *a, const struct model *old, const uint32
 			*to = (struct import_group){.deployment_id = deployment_map[d->id],
 						    .id = g->id,
 						    .epoch = import_epoch(d, g),
-						    .redundancy = g->redundancy};
+						    .redundancy = g->redundancy,
+						    .loss = g->loss.record};
+			to->loss.at_ms += shift_ms;
+			to->loss.lost.written_ms += to->loss.lost.written_ms != 0 ? shift_ms : 0;
+			to->loss.from_ms += to->loss.from_ms != 0 ? shift_ms : 0;
 			text_format(to->name, sizeof(to->name), "%s", g->name);
 			if (master)
 				to->master = master->addr;
@@ -250,7 +255,7 @@ bool history_import(struct model *m, struct model *old, int64_t old_now_ms, int6
 	m->adopted->until_wall_ms = old_wall_ms;
 	m->adopted->until_ms = now_ms - (wall_ms - old_wall_ms);
 	m->adopted->ended_recently = wall_ms - old_wall_ms < RECENT_MS;
-	copy_groups(m->adopted, old, deployment_map);
+	copy_groups(m->adopted, old, deployment_map, shift_ms);
 	m->adopted->members = import_members_extract(old, deployment_map);
 	m->adopted->nodes = import_nodes_extract(old, deployment_map);
 	m->adopted->slots = import_slots_extract(old, deployment_map, m->adopted->nodes);
@@ -296,6 +301,16 @@ static void keep_redundancy(struct model *m, const struct import_group *old_grou
 	g->redundancy.wanted = old->wanted;
 	g->redundancy.known_ms = m->now_ms;
 	g->redundancy.accepted_ms = old->accepted_ms != 0 ? m->now_ms : 0;
+}
+
+/* An unacknowledged loss returns to the screen, without its alert. */
+static void keep_loss(struct model *m, const struct import_group *old_group)
+{
+	struct group *g = old_group->now ? group_get(m, old_group->now->id) : NULL;
+
+	if (g && g->loss.record.verdict != VERDICT_LOST && old_group->loss.is_announced &&
+	    !old_group->loss.is_acknowledged)
+		g->loss.record = old_group->loss;
 }
 
 /* Matches by group name, else by the address of the group's old master. */
@@ -502,6 +517,7 @@ void history_import_resolve(struct model *m, const struct deployment *d)
 		old_group->now = find_current_group(m, d, old_group);
 		old_group->is_settled = true;
 		keep_redundancy(m, old_group);
+		keep_loss(m, old_group);
 		import_lost_writes_apply(a->lost_writes, m, d, old_group);
 		known = true;
 		has_events = has_events || old_group->has_events;

@@ -42,6 +42,7 @@ struct import_group {
 	struct endpoint master;
 	int64_t epoch; /* config epoch in the previous session; negative if unknown */
 	struct redundancy redundancy;
+	struct loss_record loss;
 };
 
 /* Returns the config epoch of the group or its cluster, or a negative value if unknown. */

@@ -42,6 +42,7 @@ static void add_record(struct imported_copies *all, const struct node *n, uint32
 	struct copy_record record = n->copy;
 	char key[KEY_BYTES];
 
+	record.replaced = (struct data_set){0};
 	age_set(&record.held, shift_ms, is_outdated);
 	age_set(&record.snapshot, shift_ms, is_outdated && !record.never_saves);
 	all->records = mem_grow(all->records, &all->cap, all->count + 1, sizeof(*all->records));

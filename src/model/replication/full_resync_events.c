@@ -247,7 +247,7 @@ static void track_emptied_replica(struct model *m, struct node *n, const struct 
 	}
 	if (s->emptied != 0 || n->info_at_ms == 0 || n->info.keys <= 0 || f->keys != 0 ||
 	    f->loading == 1 || f->role != ROLE_REPLICA || f->master_link_up != 0 ||
-	    strcmp(n->info.run_id, f->run_id) != 0)
+	    strcmp(n->info.run_id, f->run_id) != 0 || !endpoint_equal(&n->info.master, &f->master))
 		return;
 	s->emptied = n->info.keys;
 	text_format(text, sizeof(text),

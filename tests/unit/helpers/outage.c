@@ -190,7 +190,7 @@ void outage_start(struct outage *o, int index, int upstream)
 				    .run = ++o->last_id,
 				    .keys_loaded = s->persistence == PERSISTS_AOF ? 0 : loaded.keys,
 				    .changes = s->persistence == PERSISTS_AOF ? loaded.keys : 0,
-				    .aof_base_bytes = loaded.keys,
+				    .aof_base_bytes = loaded.keys + (loaded.writes != 0),
 				    .is_blocked = s->is_blocked,
 				    .started_ms = o->w.now,
 				    .saved_ms = o->w.now,

@@ -138,6 +138,8 @@ static const char *outage_subject(const struct moment *m, const struct statement
 		*ms = s->age_ms;
 	if (*ms == FACT_UNKNOWN || strcmp(s->output, "fleet") == 0)
 		return "";
+	if (strstr(s->text, "master restarted without them"))
+		return "rollback";
 	if (has_one_of(s->text, cluster))
 		return "cluster";
 	if (strstr(s->text, " is cut off from ") && !strstr(s->text, "cause: "))

@@ -67,7 +67,7 @@ static void sentinel_verified(void **state)
 	assert_int_equal(a->stage, ACTION_VERIFIED);
 	assert_int_equal(a->sheet.state, SHEET_DONE);
 	assert_string_equal(a->outcome, "127.0.0.1:21002 is master after 1.0 s, 3 of 3 reachable Sentinels "
-			"agree after 2.0 s; old master demoted after 11 s");
+			"agree after 2.0 s; old master demoted after 11 s; not known whether the last writes were lost");
 	assert_false(action_follow(a, w.m, w.now + 100000));
 	action_free(a);
 	world_end(&w);

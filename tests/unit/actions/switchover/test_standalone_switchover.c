@@ -272,9 +272,8 @@ static void dead_master_is_replaced_by_the_best_replica(void **state)
 	command_is(&r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
 	all_replicate(&r, false);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
-	assert_has(
-	    r.a->outcome,
-	    "127.0.0.1:21002 is master, 1 of 1 others replicate from it; no lost write is known");
+	assert_has(r.a->outcome, "127.0.0.1:21002 is master, 1 of 1 others replicate from it; not "
+				 "known whether the last writes were lost");
 	finish(&r);
 }
 

@@ -2,6 +2,7 @@
 #include "analysis/copies/copy_text.h"
 #include "analysis/copies/overwrite.h"
 #include "analysis/plan/plan.h"
+#include "analysis/replication/data_loss.h"
 #include "analysis/replication/lag.h"
 #include "model/history/import_copies.h"
 #include "tests/unit/helpers/actions.h"
@@ -349,6 +350,7 @@ static void a_rescue_says_how_to_steer_the_sentinels(void **state)
 		write_for(missed, 0);
 		o.servers[1].is_blocked = true;
 		restart(0, AS_MASTER);
+		o.servers[2].is_blocked = missed == 2; /* else it copies the empty master */
 		outage_run(&o, 2);
 		if (missed == 2)
 			assert_has(dialog_row(&action_failover, 0, SUMMARY_ADVICE),
@@ -376,6 +378,215 @@ static void a_resync_from_a_master_that_restarted_empty_needs_consent(void **sta
 	}
 }
 
+/* --- the verdict ------------------------------------------------------------------------------ */
+
+static char verdict_text[SENTENCE_BYTES];
+
+static const struct group *group(void)
+{
+	return model_group(o.w.m, outage_node(&o, o.master)->group_id);
+}
+
+static enum loss_verdict verdict(void)
+{
+	return data_loss_verdict(o.w.m, group(), verdict_text);
+}
+
+static enum health health(void)
+{
+	struct verdict v;
+
+	health_group(o.w.m, group(), o.w.now, &v);
+	return v.health;
+}
+
+static void roll_back(enum deployment_kind kind, int key_change)
+{
+	start(kind, PERSISTS_SNAPSHOTS);
+	outage_save(&o, 0);
+	outage_run(&o, 3);
+	outage_write(&o, 0, key_change);
+	outage_run(&o, 3);
+	restart(0, AS_MASTER);
+	outage_run(&o, 3);
+}
+
+static void a_rollback_is_a_loss_at_any_key_count(void **state)
+{
+	(void)state;
+	for (int change = -5; change <= 5; change += 5)
+		FOR_EACH_KIND(kind)
+		{
+			roll_back(kind, change);
+			write_for(10, 0);
+			assert_int_equal(verdict(), VERDICT_LOST);
+			assert_has(verdict_text,
+				   change > 0 ? "5 of 505 keys lost (the last " : "of writes lost");
+			assert_int_equal(health(), HEALTH_CRITICAL);
+			assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), 1);
+		}
+}
+
+static void a_loss_outlasts_its_alert_until_it_is_acknowledged(void **state)
+{
+	(void)state;
+	roll_back(KIND_SENTINEL, 5);
+	outage_run(&o, DATA_LOSS_ALERT_MS / 1000);
+	assert_int_equal(health(), HEALTH_OK);
+	assert_non_null(data_loss_unacknowledged(only_deployment(&o.w)));
+	apply_local_facts(&o.w, ASK_ACK, outage_node(&o, 0)->id,
+			  (union local_facts){.ack = {.seconds = 60, .by = "op"}});
+	assert_null(data_loss_unacknowledged(only_deployment(&o.w)));
+	assert_int_equal(verdict(), VERDICT_LOST);
+}
+
+static void a_clean_restart_of_a_drained_queue_is_no_loss(void **state)
+{
+	(void)state;
+	for (enum persistence p = PERSISTS_SNAPSHOTS; p <= PERSISTS_AOF; p++)
+		for (int drained = 400; drained <= 500; drained += 100) {
+			start(KIND_SENTINEL, p);
+			outage_write(&o, 0, -drained);
+			outage_stop(&o, 0);
+			outage_start(&o, 0, AS_MASTER);
+			outage_run(&o, 5);
+			assert_int_equal(verdict(), VERDICT_NO_LOSS);
+		}
+}
+
+static void heartbeats_after_a_snapshot_are_no_loss(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_SNAPSHOTS);
+	outage_run(&o, 2);
+	outage_save(&o, 0);
+	outage_run(&o, 60);
+	restart(0, AS_MASTER);
+	outage_run(&o, 5);
+	assert_int_equal(verdict(), VERDICT_NO_LOSS);
+}
+
+static void a_crash_is_a_loss_only_if_the_successor_was_behind(void **state)
+{
+	(void)state;
+	for (int behind = 0; behind <= 1; behind++)
+		FOR_EACH_KIND(kind)
+		{
+			start(kind, PERSISTS_NOTHING);
+			o.servers[1].is_blocked = o.servers[2].is_blocked = behind;
+			write_for(3, 0);
+			outage_fail(&o, 0, IS_STOPPED);
+			outage_run(&o, 6);
+			outage_promote(&o, 1);
+			outage_run(&o, 5);
+			assert_int_equal(verdict(), behind ? VERDICT_LOST : VERDICT_NOT_KNOWN);
+			assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), behind);
+		}
+}
+
+static void a_rescue_ends_the_loss(void **state)
+{
+	(void)state;
+	FOR_EACH_KIND(kind)
+	{
+		start(kind, PERSISTS_NOTHING);
+		o.servers[1].is_blocked = true;
+		restart(0, AS_MASTER);
+		outage_run(&o, 2);
+		assert_int_equal(verdict(), VERDICT_LOST);
+		outage_promote(&o, 1);
+		outage_run(&o, 5);
+		assert_int_equal(verdict(), VERDICT_NO_LOSS);
+	}
+}
+
+static void an_overwritten_copy_is_a_loss_after_a_late_start(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_AOF);
+	world_end(&o.w);
+	for (int i = 0; i < OUTAGE_MEMBERS; i++)
+		outage_fail(&o, i, IS_STOPPED);
+	outage_wipe(&o, 0);
+	outage_start(&o, 0, AS_MASTER);
+	outage_write(&o, 0, 20);
+	outage_watch(&o);
+	outage_run(&o, 10);
+	apply_local_facts(&o.w, ASK_ANSWER, outage_node(&o, 1)->id,
+			  (union local_facts){.answer = {ANSWER_SAVED, "op"}});
+	o.servers[1].is_blocked = true;
+	outage_start(&o, 1, 0);
+	outage_run(&o, 2);
+	o.servers[1].is_blocked = false;
+	outage_run(&o, 3);
+	assert_int_equal(verdict(), VERDICT_LOST);
+	assert_string_equal(group()->loss.record.backup, HOST ":7002");
+}
+
+static void an_aof_enabled_at_run_time_is_not_expected_to_load(void **state)
+{
+	(void)state;
+	start(KIND_CLUSTER, PERSISTS_NOTHING);
+	o.servers[0].persistence = PERSISTS_AOF;
+	write_for(3, 0);
+	assert_int_equal(copy(0).loads, LOADS_UNKNOWN);
+	restart(0, AS_MASTER);
+	outage_run(&o, 2);
+	assert_int_equal(copy(0).loads, LOADS_AOF);
+}
+
+static void the_offset_of_a_redis_8_aof_keeps_its_lineage(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_AOF);
+	outage_fail(&o, 2, IS_STOPPED);
+	write_for(6, 0);
+	outage_write(&o, 0, -900);
+	outage_run(&o, 2);
+	outage_fail(&o, 0, IS_STOPPED);
+	for (int i = 1; i <= 2; i++) {
+		restart(i, AS_CONFIGURED);
+		o.servers[i].memory.offset = 50000;
+	}
+	outage_run(&o, 3);
+	assert_int_equal(order(1, 2), COPY_NEWER);
+}
+
+static void the_operator_chooses_between_diverged_copies(void **state)
+{
+	(void)state;
+	for (int given_up = 0; given_up <= 1; given_up++) {
+		start(KIND_REPLICATION, PERSISTS_AOF);
+		for (int i = 0; i < OUTAGE_MEMBERS; i++)
+			outage_fail(&o, i, IS_STOPPED);
+		outage_wipe(&o, 0);
+		outage_start(&o, 0, AS_MASTER);
+		write_for(2, 0);
+		apply_local_facts(&o.w, ASK_ANSWER, outage_node(&o, given_up)->id,
+				  (union local_facts){.answer = {ANSWER_SAVED, "op"}});
+		struct copy kept = copy(1 - given_up), other = copy(given_up);
+
+		assert_true(copy_needs_choice(&kept.survives, &other.survives));
+		assert_true(copy_rank(o.w.m, &kept, &other) > 0);
+	}
+}
+
+static void a_long_dead_master_ranks_last_among_unknown_snapshots(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_SNAPSHOTS);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_run(&o, 6);
+	outage_promote(&o, 1);
+	write_for(12, 1);
+	outage_fail(&o, 1, IS_STOPPED);
+	outage_fail(&o, 2, IS_STOPPED);
+	outage_run(&o, 8);
+	struct copy first = copy(0), replica = copy(2);
+
+	assert_true(copy_rank(o.w.m, &first, &replica) < 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -397,6 +608,17 @@ int main(void)
 	    cmocka_unit_test(a_resyncing_replica_with_expired_keys_needs_no_consent),
 	    cmocka_unit_test(a_rescue_says_how_to_steer_the_sentinels),
 	    cmocka_unit_test(a_resync_from_a_master_that_restarted_empty_needs_consent),
+	    cmocka_unit_test(a_rollback_is_a_loss_at_any_key_count),
+	    cmocka_unit_test(a_loss_outlasts_its_alert_until_it_is_acknowledged),
+	    cmocka_unit_test(a_clean_restart_of_a_drained_queue_is_no_loss),
+	    cmocka_unit_test(heartbeats_after_a_snapshot_are_no_loss),
+	    cmocka_unit_test(a_crash_is_a_loss_only_if_the_successor_was_behind),
+	    cmocka_unit_test(a_rescue_ends_the_loss),
+	    cmocka_unit_test(an_overwritten_copy_is_a_loss_after_a_late_start),
+	    cmocka_unit_test(an_aof_enabled_at_run_time_is_not_expected_to_load),
+	    cmocka_unit_test(the_offset_of_a_redis_8_aof_keeps_its_lineage),
+	    cmocka_unit_test(the_operator_chooses_between_diverged_copies),
+	    cmocka_unit_test(a_long_dead_master_ranks_last_among_unknown_snapshots),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, free_model);

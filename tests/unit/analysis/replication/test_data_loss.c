@@ -82,6 +82,9 @@ static void empty_restart_is_data_loss_until_keys_return(void **state)
 	report_master(&w, (struct master_info){21001, 777, 61, 100, 0, 0, 0});
 	assert_int_equal(group_verdict(&w).health, HEALTH_CRITICAL);
 	report_master(&w, (struct master_info){21001, 777, 61, 4900, 0, 0, 0});
+	assert_int_equal(group_verdict(&w).health, HEALTH_CRITICAL);
+	/* New keys do not replace the lost ones, but a restart from a backup does. */
+	report_master(&w, (struct master_info){21001, 778, 1, 5000, 0, 0, 0});
 	assert_int_equal(group_verdict(&w).health, HEALTH_OK);
 	assert_int_equal(events_of(&w, EVENT_DATA_BACK), 1);
 	assert_int_equal(events_of(&w, EVENT_DATA_LOST), 1);

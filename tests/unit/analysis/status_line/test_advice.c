@@ -230,14 +230,16 @@ static void backup_is_advised_if_only_old_master_has_keys(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_info_with(&w, KEYS(500));
+	info_master(&w, 21001, 90000, KEYS(500));
 	tick(&w, 6000);
 	for (int port = 26001; port <= 26003; port++) {
 		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
 		masters(&w, port, 21002, 1, 0);
 		lists(&w, port, good(21001), good(21003));
 	}
-	infof(&w, id_at(&w, 21002), INFO_HEAD "role:master\r\n# Keyspace\r\n", "standalone", 21002);
+	infof(&w, id_at(&w, 21002),
+	      INFO_HEAD "role:master\r\nmaster_replid:%040d\r\n# Keyspace\r\n", "standalone", 21002,
+	      2);
 	assert_critical(&w, "DATA LOSS", "old master 21001 still has them", "back up 21001 NOW");
 	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
 	world_end(&w);
@@ -248,21 +250,27 @@ static void failback_to_resyncing_old_master_is_not_offered(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	master_info_with(&w, KEYS(500));
+	info_master(&w, 21001, 90000, KEYS(500));
 	tick(&w, 6000);
 	for (int port = 26001; port <= 26003; port++) {
 		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
 		masters(&w, port, 21002, 1, 0);
 		lists(&w, port, good(21001), good(21003));
 	}
-	infof(&w, id_at(&w, 21002), INFO_HEAD "role:master\r\nmaster_replid2:%040d\r\n" KEYS(100),
-	      "standalone", 21002, 1);
+	infof(&w, id_at(&w, 21002),
+	      INFO_HEAD "role:master\r\nmaster_replid2:%040d\r\nmaster_replid:%040d\r\nsecond_repl_"
+			"offset:5001\r\n" KEYS(100),
+	      "standalone", 21002, 1, 2);
 	infof(&w, id_at(&w, 21001),
-	      INFO_HEAD "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21002\r\n"
-			"master_link_status:down\r\nmaster_replid:%040d\r\n" KEYS(500),
+	      INFO_HEAD
+	      "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21002\r\n"
+	      "master_link_status:down\r\nmaster_replid:%040d\r\nslave_repl_offset:90000\r\n" KEYS(
+		  500),
 	      "standalone", 21001, 1);
 	assert_int_not_equal(line_of(&w).key, HEADLINE_FAILOVER);
 
+	tick(&w, 2000);
+	info_replica(&w, 21003, 21002, 5000);
 	/* No backup is needed while redoubt has all of the missing writes. */
 	const struct group *g = model_group(w.m, model_node(w.m, id_at(&w, 21002))->group_id);
 	struct data_loss loss;
@@ -271,7 +279,7 @@ static void failback_to_resyncing_old_master_is_not_offered(void **state)
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 400);
 	assert_false(data_loss_of(w.m, g, w.now, &loss));
 	report_lost_writes(&w, LOST_WRITES_DISMISSED, 400);
-	assert_true(data_loss_of(w.m, g, w.now, &loss));
+	assert_int_equal(data_loss_verdict(w.m, g, (char[SENTENCE_BYTES]){0}), VERDICT_LOST);
 	world_end(&w);
 }
 
@@ -390,7 +398,7 @@ static void master_restarted_as_empty_replica_reports_lost_keys(void **state)
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:1\r\nuptime_in_"
 			"seconds:90\r\n" KEYS(339));
-	assert_has(line_of(&w).text, "339 keys before, 0 now");
+	assert_has(line_of(&w).text, "339 keys lost");
 	world_end(&w);
 }
 

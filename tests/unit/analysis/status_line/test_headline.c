@@ -645,7 +645,7 @@ static void start_is_not_advised_without_persistence(void **state)
 	tick(&w, 3000);
 	assert_headline(
 	    &w, "NO MASTER | for 3 s: 2 masters are down, and no replica is promoted automatically "
-		"|  | start 7002");
+		"|  | press f to promote 7004 and 7005; do not start 7001 yet");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
 	assert_has(rendered(&w, true), "| start 7004; do not start 7001 yet");
@@ -771,9 +771,8 @@ static void empty_restart_offers_failover_to_replica_with_data(void **state)
 	w.now += 2000;
 	has_keys(&w, 21001, 777, "role:master\r\n", 0);
 	w.now += 2000;
-	assert_headline(&w,
-			"DATA LOSS | 2 s ago: 5000 keys before, 0 now, master restarted without "
-			"them |  | press f to promote 21002 NOW: it has the data");
+	assert_headline(&w, "DATA LOSS | 2 s ago: 5000 keys lost: master restarted without "
+			    "them |  | press f to promote 21002 NOW: it has the data");
 	has_keys(&w, 21002, 21002, replica_info, 0);
 	assert_has(rendered(&w, true), "| restore a backup");
 	world_end(&w);

@@ -1,0 +1,567 @@
+/* Judges each restart, failover and resync, and records the verdict that data_loss.h presents. */
+#include <string.h>
+
+#include "analysis/copies/copies.h"
+#include "analysis/failover/latest_failover.h"
+#include "analysis/replication/data_loss.h"
+#include "base/text.h"
+#include "model/failover/failovers_store.h"
+#include "model/hooks.h"
+#include "model/load/load.h"
+#include "model/lost_writes/lost_writes.h"
+#include "model/store.h"
+
+/* A flush is shown only briefly: it is either intended or soon noticed. */
+#define DELETED_SHOWN_MS 300000
+/* Writes or deletions this close to the last poll may have continued after it. */
+#define RECENT_MS 10000
+/* If the write store has captured an old master's writes, it reports them within this time. */
+#define STORE_REPORT_MS 2000
+/* The longest time between the end of an import and the deletion of its keys. */
+#define IMPORT_CLEANUP_MS 30000
+/* Minimum key count for reporting a flush. Smaller changes are normal. */
+#define FLUSHED_KEYS 100
+/* Without commandstats after this time, a drop counts as a flush. */
+#define COMMANDSTATS_WAIT_MS 10000
+/* Time for all members to reply to their first poll. */
+#define DISCOVERY_MS 5000
+/* A smaller drop from peak memory does not suggest lost data: buffers and the backlog vary too. */
+#define HINT_BYTES (16 << 20)
+/* Allowance for several full resyncs of an empty data set, about 260 bytes each. */
+#define EMPTY_RESYNCS_BYTES 4096
+/* Maximum bytes per command in a replication stream of only pings and Sentinel hello messages. */
+#define KEYLESS_COMMAND_BYTES 100
+/*
+ * Maximum size of a master's error reply to a failed login. The replica counts it as replicated
+ * bytes.
+ */
+#define REFUSAL_BYTES_MAX 200
+
+/* --- the record and its alert ----------------------------------------------------------------- */
+
+static bool was_busy(const struct data_set *set)
+{
+	return set->written_ms != 0 && set->at_ms - set->written_ms < RECENT_MS;
+}
+
+static void begin_alert(struct model *m, struct group *g, const struct node *master,
+			enum loss_cause cause, int64_t since_ms)
+{
+	struct data_loss loss;
+
+	g->loss.cause = cause;
+	g->loss.since_ms = since_ms;
+	m->changed |= TOPIC_HEALTH;
+	/* A hint is only a suspicion, so it gets no event. */
+	if (cause != LOSS_HINT && data_loss_of(m, g, m->now_ms, &loss))
+		model_event_of(m, master,
+			       (struct event_args){
+				   .kind = cause == LOSS_DELETED ? EVENT_FLUSHED : EVENT_DATA_LOST,
+				   .detail = loss.text + loss.summary_at,
+				   .n = {loss.before, loss.now, (int64_t)loss.summary_len}});
+}
+
+static void end_alert(struct model *m, struct group *g, const char *reason)
+{
+	const struct node *master = node_get(m, g->master_id);
+
+	if (master && g->loss.since_ms != 0 && g->loss.cause < LOSS_DELETED)
+		model_node_event(m, EVENT_DATA_BACK, master, reason);
+	g->loss.since_ms = 0;
+	m->changed |= TOPIC_HEALTH;
+}
+
+static void update_alert(struct model *m, struct group *g, const struct node *master)
+{
+	struct loss *l = &g->loss;
+	struct loss_record *r = &l->record;
+	const struct node *old = node_get(m, g->comeback.left_id);
+
+	if (r->verdict == VERDICT_LOST && data_loss_captured(m, g)) {
+		if (r->is_announced)
+			end_alert(m, g, "the old master's writes have their own alert");
+		r->is_announced = false;
+	} else if (r->verdict == VERDICT_LOST && !r->is_announced &&
+		   (r->is_restart || r->keys_after == 0 || !old || !node_answers(old) ||
+		    !was_busy(&r->lost) || m->now_ms - r->at_ms >= STORE_REPORT_MS)) {
+		r->is_announced = true;
+		begin_alert(m, g, master, r->is_restart ? LOSS_RESTART : LOSS_FAILOVER, r->at_ms);
+	}
+	if (l->since_ms != 0 &&
+	    (l->cause == LOSS_DELETED
+		 ? m->now_ms - l->since_ms > DELETED_SHOWN_MS || l->keys >= l->before
+		 : m->now_ms - l->since_ms > DATA_LOSS_ALERT_MS))
+		end_alert(m, g, "the data was not restored; its alert ends after an hour");
+}
+
+/* Records the verdict on `old`. Further copies of the same lost history extend that loss. */
+static void record(struct model *m, struct group *g, const struct data_set *old,
+		   enum loss_verdict verdict, bool is_restart)
+{
+	const struct info_facts *f = &node_get(m, g->master_id)->info;
+	const struct data_set *kept = &node_get(m, g->master_id)->copy.held;
+	const struct stream_position *fork = copy_fork(kept, old);
+	struct loss_record *r = &g->loss.record;
+	const struct stream_position *end =
+	    fork && old->last_write.stream != fork->stream &&
+		    old->changed_after.stream != old->lineage[0].stream
+		? data_set_reach(old, fork->stream)
+		: &old->last_write;
+	int64_t bytes = fork ? end->offset - fork->offset : 0;
+	bool is_same =
+	    r->verdict == VERDICT_LOST &&
+	    (fork ? fork->stream == r->fork.stream
+		  : r->fork.stream == 0 && (copy_fork(old, &r->lost) || !old->is_original));
+
+	if (is_same ? verdict != VERDICT_LOST || bytes <= r->bytes
+		    : verdict != VERDICT_LOST && r->is_announced && !r->is_acknowledged)
+		return;
+	if (!is_same) {
+		*r = (struct loss_record){.verdict = verdict,
+					  .at_ms = m->now_ms,
+					  .keys_after = !fork && kept->began_empty ? 0 : kept->keys,
+					  .is_restart = is_restart};
+		if (is_restart && f->aof_enabled == 0 && f->keys_loaded >= 0)
+			r->keys_after = f->keys_loaded;
+		if (fork && is_restart && g->loss.saved_ms != 0)
+			r->from_ms = g->loss.saved_ms;
+		else if (!is_restart && bytes > 0 && old->rate > 0 &&
+			 bytes / old->rate < DATA_LOSS_ALERT_MS / 1000)
+			r->from_ms =
+			    old->written_ms - (int64_t)(1000.0 * (double)bytes / (double)old->rate);
+	}
+	r->lost = *old;
+	r->fork = fork ? *fork : r->fork;
+	r->bytes = bytes > 0 ? bytes : 0;
+	m->changed |= TOPIC_HEALTH;
+}
+
+/* While a server still has the data, the rescue matters more than the acknowledgement. */
+static void acknowledge(struct model *m, const struct deployment *d)
+{
+	for (size_t i = 0; d && i < d->group_count; i++) {
+		struct group *g = d->groups[i];
+		struct data_loss loss;
+
+		if (!g->loss.record.is_announced || data_loss_is_imminent(m, g, m->now_ms, &loss))
+			continue;
+		g->loss.record.is_acknowledged = true;
+		end_alert(m, g, "the loss was acknowledged");
+	}
+}
+
+/* --- a new master process --------------------------------------------------------------------- */
+
+/* Returns how many keys from the previous poll should not have expired by now. */
+static int64_t count_unexpired_keys(const struct loss *l, int64_t now_ms)
+{
+	if (l->expiring <= 0 || l->ttl_ms > 4 * (now_ms - l->at_ms))
+		return l->keys;
+	return l->keys > l->expiring ? l->keys - l->expiring : 0;
+}
+
+/* Adds what the old master's counters prove. Without replicas, a server has no history at all. */
+static enum loss_verdict judge_successor(const struct loss *l, const struct data_set *kept,
+					 bool is_restart, int64_t now_ms)
+{
+	struct data_set old = l->served;
+	enum loss_verdict verdict;
+
+	old.expiring = l->keys - count_unexpired_keys(l, now_ms);
+	verdict = copy_verdict(&old, kept);
+	if (verdict != VERDICT_NOT_KNOWN)
+		return verdict;
+	if (copy_fork(kept, &old))
+		return !is_restart || l->unsaved < 0 ? verdict
+		       : l->unsaved > 0              ? VERDICT_LOST
+						     : VERDICT_NO_LOSS;
+	if (kept->keys < old.keys - l->expiring && (!is_restart || l->unsaved != 0) &&
+	    (l->shrunk_ms == 0 || l->at_ms - l->shrunk_ms > RECENT_MS))
+		return VERDICT_LOST;
+	return is_restart && l->unsaved == 0 && kept->keys == old.keys ? VERDICT_NO_LOSS : verdict;
+}
+
+static void record_failover(struct model *m, struct group *g, const struct data_set *old,
+			    enum loss_verdict verdict)
+{
+	const struct failover_record *latest = failover_latest(m, g);
+
+	record(m, g, old, verdict, false);
+	for (size_t age = 0; latest && age < model_failover_count(m); age++)
+		if (failover_recent(m, age) == latest && latest->verdict != VERDICT_LOST &&
+		    model_node_resolve(m, latest->new_master_id) == g->master_id)
+			failover_recent(m, age)->verdict = verdict;
+}
+
+/* A backup without replication ids can only be recognised by its size. */
+static bool is_restored(const struct loss *l, const struct data_set *now)
+{
+	const struct loss_record *r = &l->record;
+	const struct stream_position *fork = copy_fork(now, &r->lost);
+
+	if (!fork)
+		return !copy_fork(now, &l->served) && l->keys < r->lost.keys &&
+		       now->keys >= r->lost.keys;
+	return (fork->stream != r->fork.stream || fork->offset > r->fork.offset) &&
+	       copy_verdict(&r->lost, now) != VERDICT_LOST;
+}
+
+static void judge_new_master(struct model *m, struct group *g, const struct node *master)
+{
+	struct loss *l = &g->loss;
+	const struct data_set *kept = &master->copy.held;
+	const struct node *old = node_get(m, l->master_id);
+	enum loss_verdict verdict = judge_successor(l, kept, old == master, m->now_ms);
+
+	if (l->record.verdict == VERDICT_LOST && is_restored(l, kept)) {
+		end_alert(m, g, "the lost data is back");
+		l->record = (struct loss_record){0};
+	}
+	l->old_master_id = old && old != master ? old->id : 0;
+	if (old == master) {
+		record(m, g, &l->served, verdict, true);
+		return;
+	}
+	/* Writes to a second master are a problem of their own until it is demoted. */
+	if (was_busy(&l->served) && (verdict == VERDICT_NO_LOSS ||
+				     (old && node_says_master(old) && kept->kind == DATA_KEYS &&
+				      copy_fork(kept, &l->served))))
+		verdict = VERDICT_NOT_KNOWN;
+	record_failover(m, g, &l->served, verdict);
+}
+
+/* --- the other copies ------------------------------------------------------------------------- */
+
+/* The old master's data is final once it is demoted. A partial resync proves that none is lost. */
+static void judge_old_master(struct model *m, struct group *g, const struct node *master)
+{
+	const struct node *old = node_get(m, g->loss.old_master_id);
+	const struct data_set *set;
+	enum loss_verdict verdict;
+
+	if (!old || (node_says_master(old) && old->copy.replaced.at_ms == 0))
+		return;
+	set = old->copy.replaced.at_ms != 0 ? &old->copy.replaced : &old->copy.held;
+	verdict = copy_verdict(set, &master->copy.held);
+	if (verdict == VERDICT_LOST || (verdict == VERDICT_NO_LOSS && !set->is_original))
+		record_failover(m, g, set, verdict);
+	if (!set->is_original || set == &old->copy.replaced)
+		g->loss.old_master_id = 0;
+}
+
+/* True if the master has loaded and written fewer keys than that in its whole life. */
+static bool never_had(const struct info_facts *master, int64_t keys)
+{
+	return master->replicated_bytes == 0 && master->rdb_saves == 0 &&
+	       master->keys_loaded >= 0 && master->rdb_changes_since_last_save >= 0 &&
+	       master->keys < keys &&
+	       master->keys_loaded + master->rdb_changes_since_last_save < keys;
+}
+
+/* An unrelated copy with a known history came from another group, or was judged with its master. */
+static void judge_replaced(struct model *m, struct group *g, struct node *n,
+			   const struct node *master)
+{
+	const struct data_set *old = &n->copy.replaced, *kept = &master->copy.held;
+	enum loss_verdict verdict = copy_verdict(old, kept);
+	const struct node *second = node_get(m, g->loss.old_master_id);
+	bool is_related = copy_fork(kept, old),
+	     is_stranger = !is_related && !copy_fork(old, &g->loss.record.lost);
+
+	if (is_related && second && second != n && node_says_master(second))
+		return;
+	if (is_stranger && old->is_untraced && old->depth == 1 && !old->is_original)
+		verdict = never_had(&master->info, old->keys - old->expiring) ? VERDICT_LOST
+									      : VERDICT_NOT_KNOWN;
+	else if (is_stranger)
+		verdict = n->copy.backup_ms != 0 ? verdict : VERDICT_NO_LOSS;
+	if (verdict == VERDICT_LOST ||
+	    (verdict == VERDICT_NOT_KNOWN && g->loss.record.verdict < verdict &&
+	     (!is_related || was_busy(old))))
+		record(m, g, old, verdict, master->info.replicated_bytes == 0 && !old->is_original);
+	if (verdict != VERDICT_NO_LOSS && n->copy.backup_ms != 0)
+		endpoint_format(&n->addr, g->loss.record.backup);
+}
+
+/* --- FLUSHALL --------------------------------------------------------------------------------- */
+
+static int64_t expired_or_evicted(const struct info_facts *f)
+{
+	return f->expired_keys == FACT_UNKNOWN || f->evicted_keys == FACT_UNKNOWN
+		   ? FACT_UNKNOWN
+		   : f->expired_keys + f->evicted_keys;
+}
+
+/* True if the same process lost 90 % of its keys, and expiry and eviction do not explain that. */
+static bool was_flushed(const struct loss *l, const struct info_facts *f)
+{
+	int64_t decrease = l->keys - f->keys, gone = expired_or_evicted(f);
+	if (l->keys < FLUSHED_KEYS || f->keys > l->keys / 10)
+		return false;
+	if (gone == FACT_UNKNOWN || l->gone == FACT_UNKNOWN || gone < l->gone)
+		return l->expiring < l->keys / 2;
+	return gone - l->gone < decrease / 2;
+}
+
+static int64_t slots_of(const struct node *n)
+{
+	int64_t slots = 0;
+	for (size_t i = 0; n->member != NULL && i < n->member->slot_count; i++)
+		slots += n->member->slots[i].last - n->member->slots[i].first + 1;
+	return slots;
+}
+
+static bool has_migrating_slot(const struct node *n)
+{
+	for (size_t i = 0; n->member != NULL && i < n->member->open_count; i++)
+		if (!n->member->open[i].importing)
+			return true;
+	return false;
+}
+
+/* The target of a cancelled or failed atomic migration deletes the keys that it has received. */
+static bool drops_imported_keys(const struct model *m, const struct node *n, int64_t drop_ms)
+{
+	const struct cluster *c = model_deployment(m, n->deployment_id)->cluster;
+	for (size_t i = 0; c != NULL && i < c->migration_count; i++) {
+		const struct slot_migration *move = &c->migrations[i];
+		if (model_node_resolve(m, move->to) == n->id && move->range_count > 0 &&
+		    n->member != NULL && !member_has_slot(n->member, move->ranges[0].first) &&
+		    (move->over_ms == 0 || drop_ms - move->over_ms < IMPORT_CLEANUP_MS))
+			return true;
+	}
+	return false;
+}
+
+/* Requests the commandstats that tell a flush from a queue that was drained key by key. */
+static bool awaits_commandstats(const struct model *m, const struct loss *l, struct load *load)
+{
+	if (!load || load->commands_ms == 0 || load->commands_ms >= l->drop_ms ||
+	    m->now_ms - l->drop_ms >= COMMANDSTATS_WAIT_MS)
+		return false;
+	load->commands_due = true;
+	return true;
+}
+
+static bool was_drained(const struct loss *l, const struct load *load)
+{
+	return load && load->commands_ms >= l->drop_ms && load->flushed_ms < l->full_ms;
+}
+
+/* The alert of an earlier loss stays. */
+static void report_flush(struct model *m, struct group *g, const struct node *master)
+{
+	enum loss_cause cause = g->loss.cause;
+	int64_t since_ms = g->loss.since_ms;
+
+	g->loss.keys = master->info.keys;
+	begin_alert(m, g, master, LOSS_DELETED, g->loss.drop_ms);
+	if (since_ms != 0 && cause < LOSS_DELETED) {
+		g->loss.cause = cause;
+		g->loss.since_ms = since_ms;
+	}
+}
+
+/*
+ * In a cluster, waits for the next CLUSTER NODES, because the keys may have moved with their slots.
+ */
+static void check_key_drop(struct model *m, struct group *g, const struct node *master)
+{
+	struct loss *l = &g->loss;
+	if (l->drop_ms == 0 && was_flushed(l, &master->info)) {
+		l->drop_ms = m->now_ms;
+		l->full_ms = l->at_ms;
+		l->before = l->keys;
+	}
+	if (l->drop_ms == 0 || awaits_commandstats(m, l, master->load) ||
+	    (master->member != NULL && master->member->self_ms <= l->drop_ms))
+		return;
+	if (!was_drained(l, master->load) && slots_of(master) >= l->drop_slots &&
+	    !has_migrating_slot(master) && !drops_imported_keys(m, master, l->drop_ms))
+		report_flush(m, g, master);
+	l->drop_ms = 0;
+}
+
+/* --- before redoubt started ------------------------------------------------------------------- */
+
+/*
+ * True if replica c once received data in a full resync, which counts as bytes but not as changes.
+ * The bytes must exceed what pings and Pub/Sub explain, judged both by the replica's command count
+ * and by the master's stream rate.
+ */
+static bool copied_data(const struct info_facts *c, const struct info_facts *master)
+{
+	if (c->master_link_up != 1 || c->replicated_bytes == FACT_UNKNOWN ||
+	    c->commands_processed == FACT_UNKNOWN || master->master_repl_offset == FACT_UNKNOWN)
+		return false;
+	int64_t refusals = (master->errors_noauth > 0 ? master->errors_noauth : 0) +
+			   (master->errors_wrongpass > 0 ? master->errors_wrongpass : 0);
+	int64_t bytes = c->replicated_bytes - EMPTY_RESYNCS_BYTES;
+	if (bytes / REFUSAL_BYTES_MAX <= refusals)
+		return false;
+	return bytes / KEYLESS_COMMAND_BYTES > c->commands_processed &&
+	       bytes / (c->uptime_s + 1) / 2 > master->master_repl_offset / (master->uptime_s + 1);
+}
+
+/*
+ * True if replica c once had data that its restarted master never had: it shows more
+ * changes, saves or a resync, or its peak memory was much higher.
+ */
+static bool held_data(const struct info_facts *c, const struct info_facts *master)
+{
+	/* The replies are from different moments, and a replica counts some commands differently. */
+	if (master->keys > 0 || master->rdb_changes_since_last_save > 0)
+		return c->aof_enabled == 0 && c->slave_repl_offset <= master->master_repl_offset &&
+		       expired_or_evicted(master) == 0 &&
+		       never_had(master, c->rdb_changes_since_last_save / 2) &&
+		       master->keys_loaded == 0;
+	if (c->keys > 0)
+		return false;
+	if (master->rdb_changes_since_last_save == 0 &&
+	    (c->rdb_changes_since_last_save > 0 || (c->rdb_saves > 0 && c->replica_count == 0) ||
+	     copied_data(c, master)))
+		return true;
+	return c->peak_memory_bytes - c->used_memory_bytes >= HINT_BYTES &&
+	       c->used_memory_bytes < c->peak_memory_bytes / 4;
+}
+
+/*
+ * A replica that has been disconnected since its master restarted still has the earlier data. If it
+ * has already resynced, its counters give only a hint.
+ */
+static void infer_loss_from_replica(struct model *m, struct group *g, const struct node *master,
+				    const struct node *replica)
+{
+	const struct info_facts *f = &master->info, *c = &replica->info;
+	const struct data_set *old = &replica->copy.held, *kept = &master->copy.held;
+
+	if (g->loss.since_ms != 0 || g->loss.record.is_acknowledged || c->loading == 1 ||
+	    f->uptime_s < 0 || !node_says_replica(replica) || c->keys == FACT_UNKNOWN ||
+	    c->uptime_s <= f->uptime_s)
+		return;
+	int64_t since_ms = m->now_ms - f->uptime_s * 1000;
+	/* After a restart behind a partition, the link stays up until the replica gets a reset. */
+	bool has_dead_link = c->master_link_up == 1 && strcmp(c->replid, f->replid) != 0;
+	int64_t silent_s = has_dead_link ? c->master_last_io_s : c->master_link_down_s;
+
+	if (c->keys > 0 && (has_dead_link || c->master_link_up == 0) &&
+	    silent_s + 3 >= f->uptime_s) {
+		enum loss_verdict verdict = copy_verdict(old, kept);
+
+		if (verdict == VERDICT_NOT_KNOWN &&
+		    (f->keys == 0 || never_had(f, old->keys - old->expiring)))
+			verdict = VERDICT_LOST;
+		record(m, g, old, verdict, true);
+		if (verdict == VERDICT_LOST) {
+			g->loss.keys =
+			    f->keys; /* not set yet if the master restarted as a replica */
+			g->loss.record.at_ms = since_ms;
+			g->loss.record.is_announced &= m->now_ms - since_ms > DATA_LOSS_ALERT_MS;
+		}
+	} else if (f->uptime_s * 1000 < DATA_LOSS_ALERT_MS && held_data(c, f) &&
+		   replica->capture.since_ms == 0 && data_loss_former_master(m, g) != replica) {
+		begin_alert(m, g, master, LOSS_HINT, since_ms);
+	}
+}
+
+static void check_at_startup(struct model *m, struct group *g, const struct node *n,
+			     const struct node *master)
+{
+	if (g->loss.record.lost.is_original && g->loss.record.at_ms >= g->loss.first_ms)
+		return;
+	for (size_t i = 0; g->loss.at_ms != 0 && m->now_ms - g->loss.first_ms < DISCOVERY_MS &&
+			   i < g->member_count;
+	     i++) {
+		const struct node *replica = node_get(m, g->member_ids[i]);
+
+		if (replica && replica != master && (n == master || n == replica))
+			infer_loss_from_replica(m, g, master, replica);
+	}
+}
+
+/* --- observations ----------------------------------------------------------------------------- */
+
+static void store_baseline(struct loss *l, const struct node *master, int64_t now_ms)
+{
+	const struct info_facts *f = &master->info;
+	l->master_id = master->id;
+	text_format(l->run_id, sizeof(l->run_id), "%s", f->run_id);
+	l->first_ms = l->first_ms != 0 ? l->first_ms : now_ms;
+	l->at_ms = now_ms;
+	l->shrunk_ms = f->keys < l->keys ? now_ms : l->shrunk_ms;
+	l->served = master->copy.held;
+	l->unsaved = f->aof_enabled != 1 && f->rdb_bgsave_in_progress != 1
+			 ? f->rdb_changes_since_last_save
+			 : FACT_UNKNOWN;
+	l->saved_ms = f->aof_enabled == 0 ? master->copy.snapshot.at_ms : 0;
+	l->keys = f->keys;
+	l->expiring = f->volatile_keys;
+	l->ttl_ms = f->keys_ttl_ms;
+	l->gone = expired_or_evicted(f);
+	if (l->drop_ms == 0)
+		l->drop_slots = slots_of(master);
+	l->dumps_only = f->aof_enabled == 0 &&
+			(f->rdb_saves > 0 || server_config_of(master, CONFIG_SAVES, NULL) != 0);
+}
+
+static bool is_known_process(const struct loss *l, const struct node *master)
+{
+	return l->master_id == master->id && strcmp(l->run_id, master->info.run_id) == 0;
+}
+
+static void observe_master(struct model *m, struct group *g, const struct node *n)
+{
+	struct loss *l = &g->loss;
+
+	if (l->at_ms != 0 && is_known_process(l, n)) {
+		check_key_drop(m, g, n);
+	} else if (l->at_ms != 0) {
+		l->dump_unread = l->master_id == n->id && l->dumps_only && n->info.aof_enabled == 1;
+		l->dump_saved_s = n->info.rdb_last_save_time;
+		bound_number(&l->dump_saved_s);
+		/* Older key frames have only the count. */
+		l->served.keys = l->keys;
+		judge_new_master(m, g, n);
+	}
+	store_baseline(l, n, m->now_ms);
+}
+
+static void observe_member(struct model *m, struct group *g, struct node *n,
+			   const struct node *master)
+{
+	if (n->copy.replaced.at_ms != 0) {
+		if (n != master)
+			judge_replaced(m, g, n, master);
+		n->copy.replaced = (struct data_set){0};
+	}
+	if (n->copy.is_linked && answer_of(n) != ANSWER_SAVED)
+		n->copy.backup_ms = 0;
+}
+
+void data_loss_observe(struct model *m, const struct observation *obs)
+{
+	struct node *n =
+	    node_get(m, obs->question == ASK_KEPT ? obs->u.kept->new_master_id : obs->node_id);
+	const struct node *master;
+	struct group *g;
+
+	if (n && obs->question == ASK_ACK && obs->u.local->ack.seconds > 0)
+		acknowledge(m, model_deployment(m, n->deployment_id));
+	if (n && obs->question == ASK_ANSWER)
+		n->copy.backup_ms = answer_of(n) == ANSWER_SAVED ? m->now_ms : 0;
+	g = n && !n->is_sentinel ? group_get(m, n->group_id) : NULL;
+	master = g ? node_get(m, g->master_id) : NULL;
+	if (!master || master->info_at_ms == 0 || master->info.keys == FACT_UNKNOWN ||
+	    master->info.loading == 1)
+		return;
+	if (obs->question == ASK_INFO && obs->answer == ANSWER_OK && n->info_at_ms == m->now_ms) {
+		if (n == master && n->info.role == ROLE_MASTER)
+			observe_master(m, g, n);
+		if (node_says_master(master) && is_known_process(&g->loss, master)) {
+			judge_old_master(m, g, master);
+			observe_member(m, g, n, master);
+		}
+		check_at_startup(m, g, n, master);
+	}
+	update_alert(m, g, master);
+}
