@@ -102,16 +102,16 @@ bool clock_parse_iso(const char *text, int64_t *wall_ms)
 	return strcmp(clock_format_iso(*wall_ms, again), text) == 0;
 }
 
-static _Thread_local bool displays_utc;
+static _Thread_local int utc_depth; /* calls may be nested */
 
 void clock_display_utc(bool on)
 {
-	displays_utc = on;
+	utc_depth += on ? 1 : -1;
 }
 
 static struct tm *display_time(const time_t *seconds, struct tm *out)
 {
-	return displays_utc ? gmtime_r(seconds, out) : localtime_r(seconds, out);
+	return utc_depth > 0 ? gmtime_r(seconds, out) : localtime_r(seconds, out);
 }
 
 char *clock_format_zone(int64_t wall_ms, char out[CLOCK_ISO_BYTES])

@@ -7,6 +7,7 @@
 #include <glob.h>
 
 #include "actions/action/dry_run.h"
+#include "base/clock.h"
 #include "tests/unit/helpers/captured.h"
 #include "tests/unit/helpers/contradictions.h"
 #include "tests/unit/helpers/headless.h"
@@ -75,6 +76,7 @@ int main(int argc, char **argv)
 	if (!headless_ready())
 		return 77;
 	recordings = argv + 1;
+	clock_display_utc(true); /* to compare the other outputs with the report */
 	add_rules(rules_of_health);
 	add_rules(rules_of_failovers);
 	add_rules(rules_of_sentences);
