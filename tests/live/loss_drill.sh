@@ -7,6 +7,7 @@
 need_redoubt
 /usr/bin/python3 -c 'import redis.cluster' 2>/dev/null || skip_all "redis-py is not installed"
 command -v tmux >/dev/null || skip_all "tmux is not installed"
+command -v npm >/dev/null || skip_all "npm is not installed"
 unshare --net --pid --mount-proc --fork sh -c 'ip link add type veth && nft add table ip probe' 2>/dev/null ||
 	skip_all "it needs root, network namespaces and nft"
 

@@ -1,6 +1,6 @@
 """Faults under a supervisor that restarts servers. `replay --verdict` compares redoubt's verdict with the ledger.
 
-Needs root, ip, nft, tmux and redis-py.
+Needs root, ip, nft, tmux, redis-py and npm.
 """
 import os
 import random
@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 
 from deployment import PATIENCE_S, Deployment
-from record import TIMEOUT_S, version_of
+from record import TIMEOUT_S, find_libraries, version_of
 from routines import await_promotion, begin, switchover
 from seeds import option_parser, run_seeds  # deployment adds tests/live/reach to the path
 from stage import BASTION, Stage, wait_for
@@ -145,9 +145,9 @@ class Drill:
 def main():
     parser = option_parser(__doc__ + "--server takes a list with commas.", range(30))
     parser.add_argument("--replay", type=os.path.abspath, default="build/tests/routines/replay")
-    parser.add_argument("--python", default="/usr/bin/python3", help="an interpreter that has redis-py")
     parser.set_defaults(dashboards=1)
     options = parser.parse_args()
+    options.python = find_libraries(options.redoubt, os.environ)
     sys.argv += ["--replay", options.replay]  # each drill runs in another directory
     return run_seeds(options, Drill, TIMEOUT_S)
 
