@@ -211,10 +211,15 @@ class EmptyRestart(Replication):
     problem = "data-lost"
 
     def fail(self):
+        dump = self.master.directory / "dump.rdb"
+        self.master.call("SAVE")
+        backup = dump.rename(dump.with_name("backup"))
         stop(self.master)
         start(self.master)
         yield
-        self.fill()
+        stop(self.master)
+        backup.rename(dump)
+        start(self.master)
 
 
 class OutOfMemory(Replication):
