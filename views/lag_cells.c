@@ -3,12 +3,10 @@
 #include "views/lag_cells.h"
 
 #include "base/text.h"
-#include "model/series.h"
 
 #define TREND_MIN_BYTES_S 100
 #define BACKLOG_WARNING   0.75 /* share of the backlog */
 #define VISIBLE_S         0.1  /* a shorter delay leaves the bar empty */
-#define HISTORY_MAX       64
 
 /* Each third of a bar ends at one of these delays. */
 #define TICKS 3
@@ -170,22 +168,4 @@ void lag_draw_scale(const struct pane *cell)
 	for (int i = 0; i < TICKS; i += cell->width < LAG_BAR_COLUMNS ? 2 : 1)
 		pane_text_right(cell, 0, 0, ((i + 1) * cell->width + 1) / TICKS, STYLE_DIM,
 				ticks[i].label);
-}
-
-void lag_draw_history(const struct pane *cell, const struct view_context *c,
-		      const struct lag_cells *l, const struct node *replica)
-{
-	int count = cell->width < HISTORY_MAX ? cell->width : HISTORY_MAX;
-	double positions[HISTORY_MAX];
-	float seconds[HISTORY_MAX];
-
-	if (!replica || l->bytes == FACT_UNKNOWN || count < 1)
-		return;
-	series_read(replica->series, SERIES_DELAY, c->now_ms, 2 * c->interval_ms + SERIES_STEP_MS,
-		    1, seconds, (size_t)count);
-	for (int i = 0; i < count; i++)
-		positions[i] = seconds[i] >= 0 ? scale_position((double)seconds[i]) : -1;
-	pane_spark(cell, 0, 0, cell->width, positions, count, 1);
-	if (l->stale || l->basis == LAG_BEST || l->basis == LAG_BEHIND_BEST)
-		pane_restyle(cell, 0, 0, cell->width, STYLE_STALE);
 }

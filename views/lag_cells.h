@@ -38,8 +38,5 @@ void lag_draw_bytes(const struct pane *cell, const struct lag_cells *l);
 void lag_draw_bar(const struct pane *cell, const struct lag_cells *l);
 /* Labels the scale of the bars below the cell. */
 void lag_draw_scale(const struct pane *cell);
-/* Draws the recent delay as a sparkline on the same scale. `replica` may be NULL. */
-void lag_draw_history(const struct pane *cell, const struct view_context *c,
-		      const struct lag_cells *l, const struct node *replica);
 
 #endif

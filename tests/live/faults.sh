@@ -169,6 +169,10 @@ dump_of() {
 	control_bytes "$WORK/out" && SOILED+=" $*"
 	grep -Eq 'PWNED|127\.0\.0\.1:1 ' "$WORK/out"
 }
+# In an incident the dashboard has no details of the node, so its own screen is drawn too.
+screens_of() {
+	dump_of "$1" --dump 120x40 || dump_of "$1" --dump 120x40 --keys 'j<Enter>'
+}
 for mode in escapes-sentinel escapes-node escapes-cluster; do
 	start_hostile "$mode"
 	addr=127.0.0.1:${HOSTILE_PORT[$mode]}
@@ -180,7 +184,7 @@ for mode in escapes-sentinel escapes-node escapes-cluster; do
 		jq -e '[.. | strings | test("[\\p{Cc}\\x{202e}]")] | any | not' "$JSON"
 	wait_check 60 "$mode: read for the text" dump_of "$addr" --once
 	equal "$mode: no control byte in the text" none "${SOILED:-none}"
-	wait_check 60 "$mode: read for a dump" dump_of "$addr" --dump 120x40
+	wait_check 60 "$mode: read for a dump" screens_of "$addr"
 	equal "$mode: no control byte in a dump" none "${SOILED:-none}"
 	start_events "$WORK/events-$mode" --log "$WORK/log-$mode" --timeout 1 "$addr"
 done

@@ -18,7 +18,7 @@
 #define DETAILS_COLUMNS 100
 #define DETAILS_ROWS    23 /* of the dashboard, from which the details appear */
 #define DETAILS_MIN     6
-#define DETAILS_TALL    24 /* rows from which narrow details are stacked */
+#define DETAILS_TALL    18 /* rows from which narrow details are stacked */
 #define WIDE_COLUMNS    150 /* from which the last failover stands beside the log */
 #define EVENTS_FIRST    6 /* rows for the four events of a failover */
 #define FAILOVER_MIN    45 /* columns */

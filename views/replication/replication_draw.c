@@ -57,14 +57,6 @@ static void paint_bar(void *owner, size_t number, const struct pane *cell)
 	lag_draw_bar(cell, &row_of(owner, number)->cells);
 }
 
-static void paint_history(void *owner, size_t number, const struct pane *cell)
-{
-	const struct repl_drawing *d = owner;
-	const struct repl_row *row = row_of(d, number);
-
-	lag_draw_history(cell, d->context, &row->cells, model_node(d->context->model, row->node_id));
-}
-
 static void put_offset(const struct repl_row *row, char *out)
 {
 	if (row->lag.offset != FACT_UNKNOWN && (row->heading || row->lag.bytes != FACT_UNKNOWN))
@@ -213,7 +205,6 @@ static const struct table_column all_columns[REPL_COLUMNS] = {
 		  .right = true, .paint_title = lag_draw_scale},
     [REPL_BACKLOG] = {.title = "backlog", .min_width = 8, .rank = 4, .right = true},
     [REPL_SILENCE] = {.title = "ack", .min_width = 5, .rank = 5, .right = true},
-    [REPL_HISTORY] = {.title = "trend", .min_width = 8, .rank = 5, .right = true, .paint = paint_history},
     [REPL_TREND] = {.title = "change", .min_width = 10, .rank = 5, .right = true},
     [REPL_OFFSET] = {.title = "offset", .min_width = 16, .rank = 6, .right = true},
     [REPL_HEADROOM] = {.title = "headroom", .min_width = 9, .rank = 6, .right = true},
@@ -231,7 +222,6 @@ void replication_lay_out(struct repl_drawing *d, struct list *l, int height, int
 
 	memcpy(d->columns, all_columns, sizeof(d->columns));
 	d->columns[REPL_NAME].min_width = name + 2 < width / 2 ? name : width / 2 - 2;
-	d->columns[REPL_HISTORY].max_width = width / 8;
 	for (int i = REPL_OFFSET; i < REPL_COLUMNS && width < NUMBERS_FROM; i++)
 		d->columns[i].min_width = 0;
 	d->table = (struct table){.columns = d->columns,

@@ -26,7 +26,7 @@ static void draw_replica(const struct pane *p, const struct view_context *c, con
 	const struct series_graph graph = {axis,     n->series,   SERIES_DELAY,
 					   c->graph, cells.stale, is_last};
 	double peak = (double)series_graph_draw(p, 1, p->height - 1, &graph);
-	int x = addr_draw(p, 0, 0, p->width / 2, STYLE_STRONG, node_short_name(c->model, n));
+	int x = addr_draw(p, 0, 0, p->width * 3 / 5, STYLE_STRONG, node_short_name(c->model, n));
 
 	if (lag.delay_ms != FACT_UNKNOWN && !lag.syncing)
 		x = pane_textf(p, 0, x + 2, -1,
@@ -113,7 +113,7 @@ static void lag_pane_draw(struct view *v, const struct view_context *c, const st
 	struct pane in = view_frame(v, p, extra, focused);
 
 	if (s->count == 0)
-		view_say(&in, STYLE_DIM, "no replicas known");
+		view_say(&in, STYLE_DIM, "no replica answers");
 	lag_graphs_draw(&in, c, s->ids, s->count < most ? s->count : most);
 }
 

@@ -147,7 +147,7 @@ static void notes_add(struct topology *t, const struct view_context *c, const st
 	endpoints_add(t, c, g->id, false);
 	if (probe_of(g) != NULL)
 		topology_row_add(t, ID_CLIENT | g->id, ROW_NOTE)->group_id = g->id;
-	if (t->form != FORM_BARE && d && d->group_count <= WEIGHED_MAX)
+	if (t->form != FORM_BARE && !c->discovering && d && d->group_count <= WEIGHED_MAX)
 		reasons_add(t, c, g, d->kind == KIND_SENTINEL, ckquorum);
 }
 

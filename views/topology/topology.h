@@ -75,10 +75,9 @@ struct topo_row {
 	int64_t uptime_s, clients, ops, memory_bytes;
 	struct lag_cells lag;
 	bool can_fold, is_folded;
-	/* A folded group has its master's numbers, and the longest lag, which is that of lag_node_id. */
+	/* A folded group has its master's numbers, and the longest lag. */
 	struct topo_member members[FOLD_MEMBERS]; /* the master, then the worst replicas */
 	size_t member_count;                      /* including those that are not stored */
-	uint32_t lag_node_id;
 };
 
 struct topology {

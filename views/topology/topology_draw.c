@@ -26,9 +26,9 @@ static void uptime_text(int64_t seconds, char *out)
 }
 
 /* In the order of the screen. */
-enum column { COL_STATE, COL_DELAY, COL_LAG, COL_BAR, COL_HISTORY, COL_OPS, COL_MEMORY, COL_CLIENTS, COL_VERSION,
+enum column { COL_STATE, COL_DELAY, COL_LAG, COL_BAR, COL_OPS, COL_MEMORY, COL_CLIENTS, COL_VERSION,
 	      COL_UPTIME, COLUMNS };
-static const char *const titles[COLUMNS] = {"state", "delay", "bytes ", "", "trend", "ops/s", "memory",
+static const char *const titles[COLUMNS] = {"state", "delay", "bytes ", "", "ops/s", "memory",
 					    "clients", "version", "uptime"};
 
 /* Columns appear and grow in this order, until the width is used up. A width includes the gap on the left. */
@@ -37,9 +37,8 @@ static const struct {
 	int width;
 } growth[] = {{COL_STATE, 14},   {COL_DELAY, 7},   {COL_BAR, 7},    {COL_STATE, 16},  {COL_BAR, 13},
 	      {COL_STATE, 28},   {COL_LAG, 8},     {COL_STATE, 30}, {COL_OPS, 7},     {COL_MEMORY, 8},
-	      {COL_BAR, 19},     {COL_VERSION, 9}, {COL_STATE, 38}, {COL_HISTORY, 9}, {COL_CLIENTS, 9},
-	      {COL_UPTIME, 8},   {COL_STATE, 42},  {COL_BAR, 28},   {COL_HISTORY, 21}, {COL_BAR, 37},
-	      {COL_HISTORY, 31}};
+	      {COL_BAR, 19},     {COL_VERSION, 9}, {COL_STATE, 38}, {COL_CLIENTS, 9},
+	      {COL_UPTIME, 8},   {COL_STATE, 42},  {COL_BAR, 28},   {COL_BAR, 37},    {COL_BAR, 49}};
 
 /* Numbers are calmed as in the table of nodes. A Sentinel has only a version and an uptime. */
 static void cell_text(const struct topo_row *row, enum column column, char out[static UNITS_BYTES])
@@ -135,7 +134,7 @@ static void draw_state(const struct pane *p, int y, int x, int room, enum style_
 /* A silent node's numbers are outdated, except its lag, which its master still reports. */
 static bool has_cell(const struct topo_row *row, enum column column)
 {
-	if (column <= COL_HISTORY)
+	if (column <= COL_BAR)
 		return row->lag.bytes != FACT_UNKNOWN || row->lag.syncing ||
 		       (column == COL_DELAY && row->lag.in_records);
 	return !row->silent && (row->role != ROLE_SENTINEL || column >= COL_VERSION);
@@ -155,7 +154,7 @@ static int essential_width(const struct topo_row *row)
 	return text_width(text);
 }
 
-static void draw_cell(const struct pane *cell, const struct view_context *c, const struct topo_row *row, enum column column)
+static void draw_cell(const struct pane *cell, const struct topo_row *row, enum column column)
 {
 	char text[UNITS_BYTES];
 
@@ -165,8 +164,6 @@ static void draw_cell(const struct pane *cell, const struct view_context *c, con
 		lag_draw_bytes(cell, &row->lag);
 	} else if (column == COL_BAR) {
 		lag_draw_bar(cell, &row->lag);
-	} else if (column == COL_HISTORY) {
-		lag_draw_history(cell, c, &row->lag, model_node(c->model, row->lag_node_id));
 	} else {
 		cell_text(row, column, text);
 		pane_text_right(cell, 0, 0, cell->width, row->stale ? STYLE_STALE : STYLE_TEXT, text);
@@ -183,7 +180,7 @@ static int draw_cells(const struct pane *p, int y, int from, const struct topo_r
 
 		if (l->width[i] == 0 || !has_cell(row, i))
 			continue;
-		draw_cell(&cell, l->context, row, i);
+		draw_cell(&cell, row, i);
 		end = l->x[i];
 	}
 	return end;

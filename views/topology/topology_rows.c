@@ -81,7 +81,7 @@ static void fill_group(struct topology *t, struct topo_row *row, const struct vi
 	const struct deployment *d = g ? model_deployment(c->model, g->deployment_id) : NULL;
 	struct verdict verdict;
 
-	if (!g || !d)
+	if (!g || !d || c->discovering) /* voters and candidates are still being found */
 		return;
 	health_group(c->model, g, c->now_ms, &verdict);
 	row->health = verdict.health;
@@ -217,7 +217,6 @@ static void fill_values(struct topo_row *row, const struct view_context *c, cons
 	if (row->role == ROLE_REPLICA || n->info.is_active_replica)
 		lag_shown(c->model, n, c->now_ms, &lag);
 	row->lag = lag_cells_of(c, n, &lag);
-	row->lag_node_id = n->id;
 	snprintf(row->version, sizeof(row->version), "%s", said ? server_release(n) : "");
 }
 
@@ -355,10 +354,8 @@ static void fold_replica(struct topo_row *row, const struct view_context *c, con
 		row->members[at] = member_of(c, n, &own);
 	row->member_count++;
 	/* The lag must be that of the replica whose problem the row states. */
-	if (at == 1 || (row->members[1].health == HEALTH_OK && own.lag.delay_ms > row->lag.delay_ms)) {
+	if (at == 1 || (row->members[1].health == HEALTH_OK && own.lag.delay_ms > row->lag.delay_ms))
 		row->lag = own.lag;
-		row->lag_node_id = n->id;
-	}
 }
 
 static void fill_folded(struct topo_row *row, const struct view_context *c)

@@ -8,6 +8,7 @@
 #define FIRST_PERIOD_MS     1000   /* assumed until the master was polled twice */
 #define SAMPLE_VALID_MS     2000   /* minimum; a long poll interval extends it */
 #define EXTRAPOLATED_MAX_MS 600000 /* before the oldest mark, the write rate is a guess */
+#define STUCK_MS            1500   /* two polls in which a lag has hardly shrunk */
 
 /* Estimates when the master was at `offset`, by linear interpolation between two marks. */
 static double time_at(const struct offset_mark *a, const struct offset_mark *b, int64_t offset)
@@ -68,13 +69,14 @@ static void add_mark(struct lag_meter *s, const struct node *master)
 
 /*
  * The age of the oldest write that a replica at `offset` lacks. The time of a write before the first
- * mark is extrapolated. If that is implausible, or would raise a warning that the marks do not prove
- * yet, the result is the age of that mark.
+ * mark is extrapolated. If that is implausible, or would raise a warning about a burst that is
+ * draining, the result is the age of that mark.
  */
 static int64_t delay_ms(const struct lag_meter *s, int64_t offset)
 {
 	const struct offset_mark *first = s->marks, *last = &s->marks[s->mark_count - 1];
 	int64_t proven_ms = last->at_ms - first->at_ms;
+	bool is_stuck = proven_ms >= STUCK_MS && last->offset - offset >= s->bytes - s->bytes / 10;
 	double guess_ms;
 
 	if (offset >= last->offset)
@@ -85,7 +87,7 @@ static int64_t delay_ms(const struct lag_meter *s, int64_t offset)
 		return last->at_ms - (int64_t)time_at(first, first + 1, offset);
 	guess_ms = (double)last->at_ms - time_at(first, last, offset);
 	if (first->offset == last->offset || guess_ms > (double)(proven_ms + EXTRAPOLATED_MAX_MS) ||
-	    (guess_ms >= LAG_WARNING_MS && proven_ms < LAG_WARNING_MS))
+	    (guess_ms >= LAG_WARNING_MS && proven_ms < LAG_WARNING_MS && !is_stuck))
 		return proven_ms;
 	return (int64_t)guess_ms;
 }
@@ -108,8 +110,8 @@ static void record(struct node *n, const struct node *master, int64_t bytes, int
 	while (s->mark_count > 1 && s->marks[1].offset <= offset)
 		drop_mark(s, 0);
 	s->known = true;
-	s->bytes = bytes;
 	s->delay_ms = delay_ms(s, offset);
+	s->bytes = bytes;
 	history_add(&n->lag_bytes, now_ms, bytes);
 	series_add(n, SERIES_LAG, (double)bytes, now_ms);
 	if (s->delay_ms != FACT_UNKNOWN)

@@ -149,8 +149,8 @@ static struct verdict after_late_start(int64_t seconds, int64_t bytes_s)
 static void lag_from_before_the_start_is_not_understated(void **state)
 {
 	(void)state;
-	assert_int_equal(after_late_start(3, 100).health, HEALTH_OK);
-	assert_has(after_late_start(6, 100).text, "lags by about 1 m 14 s");
+	assert_int_equal(after_late_start(1, 100).health, HEALTH_OK);
+	assert_has(after_late_start(2, 100).text, "lags by about 1 m 14 s");
 	assert_has(after_late_start(6, 0).text, "lags by at least 6 s");
 }
 
