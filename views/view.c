@@ -48,16 +48,27 @@ void view_set_filter(struct view *v, const char *filter)
 	v->stale = true;
 }
 
+/* Takes the next alternative of a filter such as "sdown|odown". */
+static bool next_alternative(const char **filter, char out[static PROMPT_BYTES])
+{
+	const char *at = *filter + strspn(*filter, "|");
+	size_t len = strcspn(at, "|");
+
+	memcpy(out, at, len);
+	out[len] = '\0';
+	*filter = at + len;
+	return len > 0;
+}
+
 bool view_matches(const struct view *v, const char *text)
 {
-	const char *needle = v->filter;
-	bool invert = needle[0] == '!';
+	bool invert = v->filter[0] == '!', is_empty = true; /* "!" alone is still being typed */
+	char word[PROMPT_BYTES];
 
-	if (invert)
-		needle++;
-	if (!needle[0]) /* "!" alone is a filter that is still being typed */
-		return true;
-	return text_contains(text, needle) != invert;
+	for (const char *rest = v->filter + invert; next_alternative(&rest, word); is_empty = false)
+		if (text_contains(text, word))
+			return !invert;
+	return invert || is_empty;
 }
 
 bool view_matches_node(const struct view *v, const struct view_context *c, uint32_t node_id, const char *text)
@@ -74,6 +85,7 @@ bool view_matches_node(const struct view *v, const struct view_context *c, uint3
 void view_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
 	struct pane in = *p;
+	char word[PROMPT_BYTES];
 
 	v->ops->draw(v, c, p, focused);
 	/* Of "!text" nothing is in sight, and a filter that is a question is not for text. */
@@ -81,7 +93,8 @@ void view_draw(struct view *v, const struct view_context *c, const struct pane *
 		return;
 	if (view_is_framed(p->height, p->width))
 		in = pane_sub(p, 1, 1, p->height - 2, p->width - 2);
-	pane_mark(&in, v->filter);
+	for (const char *rest = v->filter; next_alternative(&rest, word);)
+		pane_mark(&in, word);
 }
 
 bool view_takes(const struct view *v, enum command cmd)

@@ -147,3 +147,19 @@ bool number_parse_double(const char *s, size_t len, double min, double max, doub
 	*out = value;
 	return true;
 }
+
+bool number_parse_duration(const char *text, int64_t max_s, int64_t *seconds)
+{
+	static const char units[] = "smhd";
+	static const int64_t factors[] = { 1, 60, 3600, 86400 };
+	for (*seconds = 0; *text != '\0';) {
+		size_t len = strspn(text, "0123456789");
+		const char *unit = text[len] != '\0' ? strchr(units, text[len]) : NULL;
+		int64_t number;
+		if (unit == NULL || !number_parse(text, len, 0, (max_s - *seconds) / factors[unit - units], &number))
+			return false;
+		*seconds += number * factors[unit - units];
+		text += len + 1;
+	}
+	return *seconds > 0;
+}

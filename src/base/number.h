@@ -14,5 +14,7 @@ bool number_parse(const char *s, size_t len, int64_t min, int64_t max, int64_t *
 size_t number_format(char *out, uint64_t number);
 /* Decimal with an optional fraction and exponent ("0.25", "1e3"); never inf or nan. */
 bool number_parse_double(const char *s, size_t len, double min, double max, double *out);
+/* A duration with units: "90s", "3m", "1h30m", "2d". */
+bool number_parse_duration(const char *text, int64_t max_s, int64_t *seconds);
 
 #endif

@@ -319,7 +319,7 @@ static const struct option_info options[] = {
 	{ 0, "wait-ready", OPTION_TEXT, "ADDRESS,...", false, AT(wait_ready), 0, 0, NULL,
 	  "wait until these nodes or hosts are ready after a restart, exit: 0 ready, 2 late or stuck, 3 unknown" },
 	{ 0, "since", OPTION_TEXT, "TIME", false, AT(since), 0, 0, NULL,
-	  "with --roll and --wait-ready: only a start after TIME counts; with --explain: the period's start. HH:MM[:SS], ISO 8601 or -SECONDS" },
+	  "with --roll and --wait-ready: only a start after TIME counts; with --explain: the period's start. HH:MM[:SS], ISO 8601 or an age like 3m" },
 	{ 0, "within", OPTION_SECONDS, "SECONDS", false, AT(within_ms), 1, 86400, NULL,
 	  "with --wait-ready: timeout, default 900; with --ok-to-stop: how long to wait for a yes" },
 	{ 0, "accept-replicas", OPTION_TEXT, "NAME", false, AT(accept_replicas), 0, 0, NULL,

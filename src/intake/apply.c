@@ -81,6 +81,8 @@ static enum severity action_severity(const struct action_facts *a)
 	enum action_stage stage = a->stage;
 	bool changes_server = strcmp(a->name, "ckquorum") != 0;
 
+	if (strcmp(a->outcome, ACTION_CANCELLED) == 0)
+		return SEVERITY_NOTICE;
 	if (stage == ACTION_REFUSED || stage == ACTION_FAILED || stage == ACTION_UNKNOWN)
 		return SEVERITY_CRITICAL;
 	return stage == ACTION_SENT && changes_server ? SEVERITY_WARNING : SEVERITY_NOTICE;

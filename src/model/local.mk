@@ -38,6 +38,7 @@ libmodel_a_SOURCES = \
 libmodel_a_SOURCES += \
 	src/model/action/menu_items.h \
 	src/model/action/sheet.c src/model/action/sheet.h \
+	src/model/action/sheet_names.c \
 	src/model/action/sheet_summary.c src/model/action/sheet_summary.h
 
 libmodel_a_SOURCES += \

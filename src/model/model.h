@@ -844,7 +844,6 @@ const struct sentinel_view *group_best_answering(const struct model *m, const st
 bool group_sentinels_reject_us(const struct model *m, const struct group *g);
 /* The latest CKQUORUM that agrees with most answering Sentinels; in a tie, a failure. NULL: none was asked. */
 const struct sentinel_view *group_ckquorum_view(const struct model *m, const struct group *g);
-const struct ckquorum_facts *group_ckquorum_answering(const struct model *m, const struct group *g);
 /* The Sentinels' name of the master cannot be sent back to them. */
 bool group_name_was_cleaned(const struct group *g);
 const struct member_view *group_replica_view(const struct group *g, uint32_t node_id);

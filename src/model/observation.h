@@ -135,6 +135,7 @@ struct link_facts {
 enum action_stage { ACTION_NONE, ACTION_SENT, ACTION_ACCEPTED, ACTION_REFUSED, ACTION_VERIFIED,
 		    ACTION_FAILED, ACTION_UNKNOWN /* no answer, no proof either way */ };
 
+#define ACTION_CANCELLED "cancelled" /* the outcome of an ACTION_FAILED that the operator chose */
 struct action_facts {
 	uint32_t action_id;          /* of this run, from 1 */
 	enum action_stage stage;

@@ -268,8 +268,10 @@ const char *node_short_host(const struct model *m, const struct node *n)
 	return name && !node_label(n, NODE_HOST) ? name : node_host(n);
 }
 
-static const char *short_name_at(const struct model *m, uint32_t deployment_id, const char *address)
+const char *short_name_at(const struct short_names *names, const char *address)
 {
+	const struct model *m = names->model;
+	uint32_t deployment_id = names->deployment_id;
 	const char *configured = node_name_at(m, deployment_id, address);
 	const struct server *s = configured ? NULL : find_server(m, deployment_id, address);
 
@@ -283,8 +285,29 @@ void short_names_of(const struct model *m, const struct deployment *d, struct sh
 	*out = (struct short_names){m, d->id};
 }
 
+static const char *look_up(void *names, const char *address)
+{
+	return short_name_at(names, address);
+}
+
 void short_names_apply(const struct short_names *s, char *text, size_t size)
 {
+	struct short_names names = *s;
+
 	if (s->model)
-		addresses_replace(s->model, s->deployment_id, short_name_at, text, size);
+		addresses_replace(look_up, &names, text, size);
+}
+
+const struct node *node_by_short_name(const struct model *m, const char *typed, bool of_host)
+{
+	const struct node *n, *found = NULL;
+
+	for (size_t cursor = 0; (n = model_next_node(m, &cursor));) {
+		if (strcmp(of_host ? node_short_host(m, n) : node_short_name(m, n), typed) != 0)
+			continue;
+		if (found && (!of_host || strcmp(node_host(found), node_host(n)) != 0))
+			return NULL;
+		found = n;
+	}
+	return found;
 }

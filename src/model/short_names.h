@@ -20,6 +20,9 @@
 const char *node_short_name(const struct model *m, const struct node *n);
 /* Returns the node's configured host, or else the short form of the host in its address. */
 const char *node_short_host(const struct model *m, const struct node *n);
+/* Finds the server with that short name, or one on the host with that short name, in any
+ * deployment. NULL: there is none, or the name is ambiguous. */
+const struct node *node_by_short_name(const struct model *m, const char *typed, bool of_host);
 
 /* The deployment whose names a text uses. Zeroed, it shortens nothing. */
 struct short_names {
@@ -28,6 +31,8 @@ struct short_names {
 };
 
 void short_names_of(const struct model *m, const struct deployment *d, struct short_names *out);
+/* Returns the short name of an address or a host, or NULL. */
+const char *short_name_at(const struct short_names *names, const char *address);
 /* Replaces the addresses and hosts of present and former members, as addresses_replace does. */
 void short_names_apply(const struct short_names *s, char *text, size_t size);
 

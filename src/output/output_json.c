@@ -35,6 +35,7 @@
 #include "output/output_causes.h"
 #include "output/output_plan.h"
 #include "analysis/reach/partial_view.h"
+#include "analysis/failover/readiness_votes.h"
 
 #define RANGES_MAX (SLOT_COUNT / 2) /* every second slot */
 

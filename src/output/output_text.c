@@ -9,13 +9,26 @@
 #include "output/output_findings.h"
 #include "output/output_plan.h"
 #include "output/snapshot_private.h"
+#include "base/text.h"
 
-/* True if a host takes more than a quarter of the terminal. */
-static bool needs_short_names(const struct model *m, const struct deployment *d, int columns)
+/* Lists the addresses that the table of servers had no room for. */
+static void add_addresses(struct snapshot *s)
+{
+	char addr[ENDPOINT_TEXT_BYTES], text[2 * ENDPOINT_TEXT_BYTES];
+	const struct node *n;
+	s->page.wants_gap = true;
+	for (size_t cursor = 0; (n = model_next_member(s->m, s->d->id, &cursor)) != NULL;) {
+		text_format(text, sizeof(text), "%s is %s", node_short_name(s->m, n), endpoint_format(&n->addr, addr));
+		text_page_verbatim(&s->page, "addresses", 0, text, true);
+	}
+}
+
+/* True if a host takes more than a quarter of a standard terminal. */
+static bool has_long_hosts(const struct model *m, const struct deployment *d)
 {
 	const struct node *n;
-	for (size_t cursor = 0; columns > 0 && (n = model_next_member(m, d->id, &cursor)) != NULL;)
-		if (strlen(n->addr.host) > (size_t)columns / 4)
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor)) != NULL;)
+		if (strlen(n->addr.host) > 20)
 			return true;
 	return false;
 }
@@ -26,10 +39,15 @@ static void add_deployment(const struct model *m, const struct deployment *d, in
 	const struct short_names names = { m, d->id };
 	struct snapshot s = { .m = m, .d = d, .now_ms = now_ms };
 	s.page = (struct text_page){ .format = { .m = m, .now_ms = now_ms }, .d = d, .columns = columns, .out = out };
-	if (needs_short_names(m, d, columns))
+	s.lists_addresses = columns > 0 && has_long_hosts(m, d);
+	if (columns > 0)
 		s.page.format.names = &names;
 	health_deployment(m, d, now_ms, &s.verdict);
-	buf_addf(out, "%s  ", d->name);
+	char name[sizeof(d->name)];
+	memcpy(name, d->name, sizeof(name));
+	if (s.lists_addresses)
+		short_names_apply(&names, name, sizeof(name));
+	buf_addf(out, "%s  ", name);
 	if (d->kind != KIND_UNKNOWN)
 		buf_addf(out, "%s  ", deployment_kind_name(d->kind));
 	buf_addf(out, "%s\n", health_name(s.verdict.health));
@@ -39,6 +57,8 @@ static void add_deployment(const struct model *m, const struct deployment *d, in
 	snapshot_servers(&s);
 	snapshot_readiness(&s);
 	output_findings_text(&s.page, muted);
+	if (s.lists_addresses)
+		add_addresses(&s);
 	problems_free(&s.stated);
 }
 

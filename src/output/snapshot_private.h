@@ -10,6 +10,7 @@ struct snapshot {
 	const struct deployment *d;
 	int64_t now_ms;
 	struct text_page page;
+	bool lists_addresses; /* at the end; the table of servers has short names */
 	struct verdict verdict;
 	struct problems stated; /* by the summary; later sections do not repeat them */
 };

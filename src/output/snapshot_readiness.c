@@ -9,6 +9,7 @@
 #include "base/units.h"
 #include "model/cluster/agreement_cluster.h"
 #include "model/server_kind.h"
+#include "analysis/failover/readiness_votes.h"
 
 #define DISSENTS_MAX 8
 

@@ -145,11 +145,13 @@ static void add_row(struct server_table *t, const struct group *g, const struct 
 	struct row *r = &t->rows[t->count++];
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	r->cells[SERVER] = arena_copy(&t->texts, name_of(s, n, addr));
+	r->cells[SERVER] =
+	    arena_copy(&t->texts, s->lists_addresses ? node_short_name(s->m, n)
+						     : endpoint_format(&n->addr, addr));
 	r->cells[ROLE] =
 	    node_was_lost_as_master(s->m, n) ? "old master" : role_name(node_role(s->m, n));
 	r->cells[STATE] = node_status_name(node_status(n));
-	r->cells[NAME] = s->page.format.names ? NULL : node_label(n, NODE_NAME);
+	r->cells[NAME] = s->lists_addresses ? NULL : node_label(n, NODE_NAME);
 	if (node_answers(n))
 		r->cells[RELEASE] =
 		    arena_format(&t->texts, "%s %s", server_name(n), server_release(n));

@@ -13,27 +13,8 @@
 /* "90s", "30m", "1h30m", "2d"; "off" is 0. */
 static bool parse_time(const char *text, int64_t *seconds)
 {
-	static const struct {
-		char unit;
-		int64_t seconds;
-	} units[] = {{'s', 1}, {'m', 60}, {'h', 3600}, {'d', 86400}};
-
 	*seconds = 0;
-	if (strcmp(text, "off") == 0)
-		return true;
-	while (*text) {
-		size_t len = strspn(text, "0123456789"), i = 0;
-		int64_t number;
-
-		while (i < sizeof(units) / sizeof(units[0]) && units[i].unit != text[len])
-			i++;
-		if (i == sizeof(units) / sizeof(units[0]) ||
-		    !number_parse(text, len, 1, ACK_SECONDS_MAX, &number))
-			return false;
-		*seconds += number * units[i].seconds;
-		text += len + 1;
-	}
-	return *seconds > 0 && *seconds <= ACK_SECONDS_MAX;
+	return strcmp(text, "off") == 0 || number_parse_duration(text, ACK_SECONDS_MAX, seconds);
 }
 
 static void count_alert(void *owner, const struct active_alert *t)

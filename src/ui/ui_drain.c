@@ -112,6 +112,7 @@ void ui_drain_complete(struct ui *ui, const char *typed, struct line_candidates 
 void ui_drain_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)
 {
 	drain_fill_dialog(ui->app, ui->drain);
+	sheet_shorten_confirmation(ui->drain, c->model, c->deployment_id);
 	ui->drain->scroll_max = sheet_draw(whole, c, ui->drain, &ui->typed);
 	ui->typed.unseen = false;
 }
@@ -125,7 +126,7 @@ static void confirm(struct ui *ui)
 		text_format(
 		    s->outcome, sizeof(s->outcome),
 		    "Not sent: Enter arrived together with the name (pasted?); press Enter again");
-	else if (strcmp(ui->typed.text, s->confirm) != 0) {
+	else if (!sheet_accepts(s, ui->typed.text)) {
 		text_format(s->outcome, sizeof(s->outcome), "Not sent: the name does not match");
 		prompt_clear(&ui->typed);
 	} else {

@@ -110,6 +110,7 @@ void ui_give_back_draw(struct ui *ui, const struct view_context *c, const struct
 		return;
 	give_back_fill_dialog(ui->app, ui->give_back);
 	give_back_add_keys(ui->app->give_back, ui->give_back);
+	sheet_shorten_confirmation(ui->give_back, c->model, c->deployment_id);
 	ui->give_back->scroll_max = sheet_draw(whole, c, ui->give_back, &ui->typed);
 	ui->typed.unseen = false;
 }
@@ -124,7 +125,7 @@ static void confirm(struct ui *ui)
 		text_format(
 		    s->outcome, sizeof(s->outcome),
 		    "Not sent: Enter arrived together with the name (pasted?); press Enter again");
-	} else if (strcmp(ui->typed.text, s->confirm) != 0) {
+	} else if (!sheet_accepts(s, ui->typed.text)) {
 		text_format(s->outcome, sizeof(s->outcome), "Not sent: the name does not match");
 		prompt_clear(&ui->typed);
 	} else if (!give_back_start(ui->app)) {

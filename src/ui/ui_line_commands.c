@@ -274,6 +274,13 @@ static bool run_write(struct ui *ui, const char *argument, struct buf *err)
 	return true;
 }
 
+static bool run_switchover(struct ui *ui, const char *argument, struct buf *err)
+{
+	if (argument[0] != '\0')
+		buf_addstr(err, "takes no argument");
+	return argument[0] == '\0' && ui_action_run(ui, action_failover.name);
+}
+
 static bool run_picture(struct ui *ui, const char *argument, struct buf *err)
 {
 	(void)err;
@@ -363,6 +370,8 @@ static const struct line_command line_commands[] = {
 	{ "interval", "SECONDS", "set the poll interval", KEYS_LIVE, run_interval, NULL },
 	{ "theme", "NAME", "change the colour theme", KEYS_ALWAYS, run_theme, complete_theme },
 	{ "write", "FILE", "write an incident report", KEYS_ALWAYS, run_write, NULL },
+	{ "report", "[FILE]", "the same as :write", KEYS_ALWAYS, run_write, NULL },
+	{ "switchover", "", "the same as :failover", KEYS_LIVE, run_switchover, NULL },
 	{ "picture", "FILE", "save a screenshot (SVG)", KEYS_ALWAYS, run_picture, NULL },
 };
 #define LINE_COMMANDS (sizeof(line_commands) / sizeof(line_commands[0]))
@@ -447,6 +456,8 @@ static const char *name_in_full(const char *word, const char *const *names, size
 		return word;
 	for (size_t i = 0; i < count; i++)
 		line_candidates_add(&begin, names[i], word, strlen(word));
+	if (strcmp(word, "repo") == 0) /* this abbreviation is older than :report */
+		return action_repoint.name;
 	if (begin.count == 1)
 		for (size_t i = 0; i < count; i++)
 			if (strcmp(names[i], begin.words[0]) == 0)

@@ -252,6 +252,10 @@ void ui_sheet_key(struct ui *ui, uint32_t key)
 			journal_scan_describe(ui->app->journals, ui->sheet);
 		return;
 	}
+	if (key == 'x' && sheet->state == SHEET_SENT) {
+		app_action_cancel(ui->app, ui->sheet);
+		return;
+	}
 	if (key == KEYC_TAB) {
 		next_form(ui);
 		return;

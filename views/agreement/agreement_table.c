@@ -16,6 +16,7 @@
 #include "analysis/replication/agreement_set.h"
 #include "views/agreement/agreement_private.h"
 #include "views/parts.h"
+#include "analysis/failover/readiness_votes.h"
 
 #define MEASURED     64 /* speakers whose words decide how wide a column is */
 #define NAME_MAX_    30
@@ -89,13 +90,16 @@ static void answers_cell(const struct node *n, const struct view_context *c, str
 			 units_age(c->now_ms > heard_ms ? c->now_ms - heard_ms : 0, age));
 }
 
-static void ckquorum_cell(const struct sentinel_view *v, struct agree_cell *out)
+static void ckquorum_cell(const struct sentinel_view *v, bool lacks_votes, struct agree_cell *out)
 {
 	out->known = v->ckquorum_at_ms != 0;
 	if (!out->known)
 		return;
-	out->dissents = out->bad = !v->ckquorum.ok;
-	if (v->ckquorum.ok && v->ckquorum.usable != FACT_UNKNOWN)
+	out->dissents = !v->ckquorum.ok;
+	out->bad = !v->ckquorum.ok || lacks_votes;
+	if (v->ckquorum.ok && lacks_votes)
+		text_format(out->text, sizeof(out->text), "outdated");
+	else if (v->ckquorum.ok && v->ckquorum.usable != FACT_UNKNOWN)
 		snprintf(out->text, sizeof(out->text), "OK %lld", (long long)v->ckquorum.usable);
 	else
 		text_format(out->text, sizeof(out->text), "%s",
@@ -125,7 +129,7 @@ static void sentinel_cell(const struct agree_view *t, const struct view_context 
 							      : agree_addr(c->model, s->candidate_id, addr));
 		break;
 	case SENTINEL_CKQUORUM:
-		ckquorum_cell(v, out);
+		ckquorum_cell(v, group_lacks_votes(c->model, g), out);
 		break;
 	default:
 		agreement_cell(c->model, g, v, (enum agreement_field)field, &cell);

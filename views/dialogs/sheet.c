@@ -23,6 +23,8 @@
 
 static enum health outcome_health(const struct sheet *s)
 {
+	if (s->is_cancelled && s->state == SHEET_FAILED)
+		return HEALTH_UNKNOWN;
 	switch (s->state) {
 	case SHEET_DONE:
 		return HEALTH_OK;
@@ -54,6 +56,11 @@ static void outcome_text(const struct sheet *s, char *out, size_t size)
 {
 	const char *words = s->own_words ? "" : state_words[s->state];
 
+	out[0] = '\0';
+	if (s->is_check && s->state != SHEET_BLOCKED)
+		return;
+	if (s->is_cancelled && s->state == SHEET_FAILED)
+		words = "Cancelled";
 	text_format(out, size, "%s%s%s", words, words[0] && s->outcome[0] ? ": " : "", s->outcome);
 	if (s->summary.facts == SHOW_NO_FACTS)
 		text_append(out, size, " (when last checked)");
@@ -85,7 +92,7 @@ static void ask_text(const struct sheet *s, char *out, size_t size)
 			    s->outcome[0] ? ". " : "", s->value);
 	else if (s->confirm[0])
 		text_format(out, size, "%s%sType %s to go ahead%s%s%s, Esc to cancel", s->outcome,
-			    s->outcome[0] ? ". " : "", s->confirm, s->confirm_what ? " (" : "",
+			    s->outcome[0] ? ". " : "", sheet_confirmation(s), s->confirm_what ? " (" : "",
 			    s->confirm_what ? s->confirm_what : "", s->confirm_what ? ")" : "");
 	else
 		snprintf(out, size, "Enter to go ahead, Esc to cancel");
@@ -125,9 +132,10 @@ static void tail_draw(const struct pane *p, int y, int lines, const struct sheet
 		return;
 	}
 	outcome_text(s, text, sizeof(text));
-	pane_glyph(p, y, 0, health_style(h), health_glyph(h));
+	if (text[0])
+		pane_glyph(p, y, 0, health_style(h), health_glyph(h));
 	text_wrap_draw(p, y, 2, p->width - 2, lines > 1 ? lines - 1 : 1, health_style(h), text);
-	if (lines > 1)
+	if (lines > 1 || !text[0])
 		pane_textf(p, y + lines - 1, 0, -1, STYLE_DIALOG, "%s%s%s", s->keys ? s->keys : "",
 			   s->keys ? "   " : "",
 			   s->state == SHEET_SENT ? "Esc leaves; the action continues"
@@ -178,14 +186,15 @@ struct layout {
 
 static void add_extras(const struct pane *in, const struct sheet *s, struct layout *l)
 {
-	static const unsigned extras[] = {SECTION_COMMANDS, SECTION_DETAILS};
+	static const unsigned extras[] = {SECTION_ADDRESSES, SECTION_COMMANDS, SECTION_DETAILS};
 	/* The lines of a blocked dialog are no longer updated, and could contradict its summary. */
-	bool on_request = s->summary.facts != SHOW_ALL_FACTS && (in->height < TALL_DIALOG || s->state == SHEET_BLOCKED);
+	bool on_request = s->is_check ||
+			  (s->summary.facts != SHOW_ALL_FACTS && (in->height < TALL_DIALOG || s->state == SHEET_BLOCKED));
 
 	for (size_t i = 0; i < sizeof(extras) / sizeof(extras[0]) && !l->has_more; i++) {
 		int rows = sheet_sections_height(in, s, extras[i]);
 
-		l->has_more = rows > 0 && (l->height + rows > in->height || on_request);
+		l->has_more = rows > 0 && (l->height + rows > in->height || (on_request && extras[i] != SECTION_ADDRESSES));
 		if (!l->has_more) {
 			l->extra |= extras[i];
 			l->height += rows;
@@ -199,7 +208,7 @@ static struct layout layout_of(const struct pane *in, const struct sheet *s)
 	struct layout l = {.body = SECTION_ROUTE | SECTION_FACTS};
 	int reserved = in->height >= 2 * BODY_LEAST ? BODY_LEAST : in->height > 1, room, spaced;
 
-	l.body |= s->shows_details ? SECTION_COMMANDS | SECTION_DETAILS : SECTION_SUMMARY;
+	l.body |= s->shows_details ? SECTION_ADDRESSES | SECTION_COMMANDS | SECTION_DETAILS : SECTION_SUMMARY;
 	l.tail_rows = tail_height(s, in->width, in->height - reserved);
 	l.choice_rows = sheet_sections_height(in, s, SECTION_CHOICES);
 	if (l.tail_rows + l.choice_rows >= in->height)
@@ -291,20 +300,11 @@ static int dialog_draw(const struct pane *p, const struct view_context *c, const
 	return l.hidden;
 }
 
-/* Commands and the text to type keep their addresses. */
 int sheet_draw(const struct pane *p, const struct view_context *c, const struct sheet *sheet,
 	       const struct prompt *typed)
 {
 	struct sheet s = *sheet;
 
-	view_use_configured_names(c, s.title, sizeof(s.title));
-	view_use_configured_names(c, s.outcome, sizeof(s.outcome));
-	view_use_configured_names(c, s.summary.from, sizeof(s.summary.from));
-	view_use_configured_names(c, s.summary.to, sizeof(s.summary.to));
-	for (size_t i = 0; i < SUMMARY_ROWS; i++)
-		view_use_configured_names(c, s.summary.rows[i].text, sizeof(s.summary.rows[i].text));
-	for (size_t i = 0; i < s.line_count; i++)
-		if (s.lines[i].kind == SHEET_FACT || s.lines[i].kind == SHEET_DETAIL)
-			view_use_configured_names(c, s.lines[i].text, sizeof(s.lines[i].text));
+	sheet_use_short_names(&s, c->model, c->deployment_id);
 	return dialog_draw(p, c, &s, typed);
 }

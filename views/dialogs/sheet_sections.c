@@ -210,6 +210,8 @@ static enum sheet_section section_of(const struct sheet *s, const struct sheet_l
 {
 	enum summary_facts shown = s->summary.facts;
 
+	if (line->kind == SHEET_ADDRESS)
+		return SECTION_ADDRESSES;
 	if (line->kind == SHEET_COMMAND || line->kind == SHEET_EXTRA_COMMAND)
 		return SECTION_COMMANDS;
 	if (line->before || line->kind == SHEET_DETAIL || shown == SHOW_NO_FACTS)
@@ -223,8 +225,8 @@ static void put_line(struct cursor *c, const struct sheet_line *line, enum sheet
 {
 	enum style_role role = line->before ? STYLE_DIM : STYLE_DIALOG;
 
-	if (line->kind == SHEET_COMMAND) {
-		put_text(c, 2, role, line->text);
+	if (line->kind == SHEET_COMMAND || line->kind == SHEET_ADDRESS) {
+		put_text(c, 2, line->kind == SHEET_ADDRESS ? STYLE_DIM : role, line->text);
 		return;
 	}
 	if (!line->before && (section == SECTION_FACTS || line->health != HEALTH_OK))
@@ -232,6 +234,16 @@ static void put_line(struct cursor *c, const struct sheet_line *line, enum sheet
 	put_row(c, role, line->label,
 		section == SECTION_FACTS && line->health == HEALTH_CRITICAL ? STYLE_CRITICAL : role,
 		line->text);
+}
+
+static void put_check(struct cursor *c, const struct sheet *s, bool is_spaced)
+{
+	for (size_t i = 0; i < s->line_count && s->lines[i].kind == SHEET_FACT; i++) {
+		put_symbol(c, 0, s->lines[i].health);
+		put_text(c, 2, i == 0 ? health_style(s->lines[i].health) : STYLE_DIALOG,
+			 s->lines[i].text);
+		c->y += i == 0 && is_spaced;
+	}
 }
 
 static void put_facts(struct cursor *c, const struct sheet *s, bool worst_first)
@@ -280,10 +292,14 @@ int sheet_sections_draw(const struct pane *p, int y, const struct sheet *s, unsi
 		c.y++;
 	if (sections & SECTION_SUMMARY)
 		put_summary(&c, s);
-	if (sections & SECTION_FACTS)
+	if (sections & SECTION_FACTS && s->is_check)
+		put_check(&c, s, sections & SECTION_SPACING);
+	else if (sections & SECTION_FACTS)
 		put_facts(&c, s, sections & SECTION_WORST_FIRST);
 	if (sections & SECTION_CHOICES)
 		put_choices(&c, s);
+	if (sections & SECTION_ADDRESSES)
+		put_lines(&c, s, SECTION_ADDRESSES, "Addresses");
 	if (sections & SECTION_COMMANDS)
 		put_commands(&c, s);
 	if (sections & SECTION_DETAILS)

@@ -11,6 +11,7 @@ enum sheet_section {
 	SECTION_SUMMARY = 1 << 1, /* the summary's rows, checks and checklist */
 	SECTION_FACTS = 1 << 2,   /* the lines that the decision needs */
 	SECTION_CHOICES = 1 << 3, /* candidate and mode */
+	SECTION_ADDRESSES = 1 << 8,
 	SECTION_COMMANDS = 1 << 4,
 	SECTION_DETAILS = 1 << 5,     /* all other lines */
 	SECTION_SPACING = 1 << 6,     /* not a section: a blank row follows the route */

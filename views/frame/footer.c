@@ -44,7 +44,8 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 		       !deployment_failover_owner(c->model, d) &&
 		       !(d->group_count > 0 && server_find_untested(c->model, d->groups[0], NULL));
 	case CMD_CKQUORUM:
-		return d && !(v && view_takes(v, CMD_ACTIONS)) && d->kind == KIND_SENTINEL && !c->replay;
+		return d && !(v && view_takes(v, CMD_ACTIONS)) && !c->replay &&
+		       (d->kind == KIND_SENTINEL || d->kind == KIND_CLUSTER);
 	case CMD_PROBLEMS:
 		return c->judged && c->judged->verdict.health != HEALTH_OK && !(v && v->ops == &problems_view);
 	case CMD_COPY:

@@ -20,6 +20,7 @@
 #include "analysis/health/peer_report.h"
 #include "views/topology/topology.h"
 #include "views/health_order.h"
+#include "analysis/failover/readiness_votes.h"
 
 static struct topology *topology_of(struct view *v)
 {

@@ -18,6 +18,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/replication/lag.h"
 #include "views/topology/topology.h"
+#include "analysis/failover/readiness_votes.h"
 
 #define STALE_SENTINEL_MS 15000
 

@@ -241,10 +241,11 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 	const struct action_param *p = a->kind->param;
 	bool ready = action_prepare(a, m, now_ms);
 	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s", a->kind->label, a->subject);
+	sheet_shorten_confirmation(&a->sheet, m, a->on.deployment_id);
 	bind_nodes(a, m);
 	brief(a, m, now_ms);
 	a->sheet.state = !ready ? SHEET_BLOCKED : p != NULL && !a->has_value ? SHEET_VALUE : SHEET_CONFIRM;
-	if (ready && a->kind->only_tells)
+	if (ready && (a->kind->only_tells || (a->sheet.is_check && a->target_count == 0)))
 		a->sheet.state = SHEET_DONE;
 	if (p != NULL)
 		text_format(a->sheet.value, sizeof(a->sheet.value), "%s, %lld to %lld %s", p->name,
@@ -437,6 +438,8 @@ bool action_recheck(struct action *a, const struct model *m, int64_t now_ms)
 
 void action_watch(struct action *a, const struct model *m, int64_t now_ms)
 {
+	if (a->sheet.is_check)
+		a->kind->brief(a, m, now_ms);
 	if (!a->kind->live || a->sheet.state != SHEET_CONFIRM || !action_still_holds(a, m, "", now_ms))
 		return;
 	a->sheet.line_count = 0;

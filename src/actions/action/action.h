@@ -317,6 +317,8 @@ void action_end(struct action *a, enum action_stage stage, const char *fmt, ...)
 /* For the kinds: it goes on, with words for the sheet and for the event that a new stage makes. */
 void action_go_on(struct action *a, enum action_stage stage, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
+/* For the kinds: the decisive command got this reply, and its result is awaited. */
+void action_accepted(struct action *a, const char *reply);
 /* For the kinds: sets blocked, returns false. */
 bool action_block(struct action *a, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 void action_set_argv(struct action *a, int argc, const char *const *argv);

@@ -14,9 +14,8 @@
 
 bool action_confirmed(const struct action *a, const char *typed)
 {
-	if (a->kind->needs_confirm && typed[0] == '\0')
-		return false;
-	return a->sheet.state == SHEET_CONFIRM && strcmp(typed, a->sheet.confirm) == 0;
+	return a->sheet.state == SHEET_CONFIRM &&
+	       (a->kind->needs_confirm ? sheet_accepts(&a->sheet, typed) : typed[0] == '\0');
 }
 
 static bool has_steps(const struct action *a)
@@ -75,6 +74,13 @@ void action_go_on(struct action *a, enum action_stage stage, const char *fmt, ..
 	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->outcome);
 }
 
+void action_accepted(struct action *a, const char *reply)
+{
+	action_go_on(a, ACTION_ACCEPTED, "%s", reply);
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "sent (%s), waiting for the result",
+		    reply);
+}
+
 void action_step(struct action *a, int64_t at_ms, const char *fmt, ...)
 {
 	char words[sizeof(a->steps[0].words)];
@@ -125,10 +131,7 @@ static void single_reply(struct action *a, enum answer answer, const char *text,
 	if (answer == ANSWER_REFUSED) {
 		action_end(a, ACTION_REFUSED, "refused: %s", text);
 	} else if (answer == ANSWER_OK) {
-		a->stage = ACTION_ACCEPTED;
-		snprintf(a->outcome, sizeof(a->outcome), "%s", text);
-		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
-			 "accepted (%s), waiting for the result", text);
+		action_accepted(a, text);
 	} else {
 		/* The command may have run anyway, so keep polling for its result. */
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),

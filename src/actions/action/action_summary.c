@@ -30,6 +30,8 @@ void action_summarize(const struct action *a, const struct model *m, int64_t now
 	const struct action_kind *kind = a->kind;
 
 	memset(out, 0, sizeof(*out));
+	if (a->sheet.is_check)
+		return;
 	if (kind->summarize) {
 		kind->summarize(a, m, now_ms, out);
 		return;

@@ -1,82 +1,230 @@
-/* ckquorum: asks every Sentinel that answers whether the quorum can be reached. Changes nothing. */
+/* Checks whether an automatic failover would get enough votes: a verdict, then a row per voter.
+ * Sentinels get CKQUORUM. A cluster has no such command, so its verdict comes from the model. */
 #include "config.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "actions/action/sentinels.h"
-#include "base/port.h"
-#include "model/majority.h"
+#include "analysis/failover/manual_failover.h"
+#include "analysis/failover/readiness_votes.h"
+#include "analysis/health/liveness.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/short_names.h"
+
+#define VOTERS_LISTED 30
+#define REPLY_BYTES   80
+
+struct replies {
+	char texts[ACTION_TARGETS_MAX][REPLY_BYTES];
+};
+
+struct voter {
+	const struct node *node;
+	enum health health;
+	char state[2 * REPLY_BYTES];
+};
+
+static const struct deployment *cluster_of(const struct model *m, const struct action_context *on)
+{
+	const struct deployment *d = model_deployment(m, on->deployment_id);
+
+	return d && d->kind == KIND_CLUSTER ? d : NULL;
+}
+
+static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
+{
+	return cluster_of(m, on) || sentinels_watch(m, on, now_ms);
+}
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct group *g = sentinels_prepare(a, m);
 	(void)now_ms;
-	if (g == NULL)
-		return false;
-	const char *const argv[] = { "SENTINEL", "CKQUORUM", g->name };
-	action_set_argv(a, 3, argv);
-	return true;
+	if (cluster_of(m, &a->on)) {
+		text_format(a->subject, sizeof(a->subject), "of the cluster");
+		return true;
+	}
+	const struct group *g = sentinels_prepare(a, m);
+
+	if (g)
+		action_set_argv(a, 3, (const char *const[]){"SENTINEL", "CKQUORUM", g->name});
+	return g != NULL;
+}
+
+static void add_cluster_verdict(struct sheet *s, const struct model *m, const struct deployment *d)
+{
+	struct cluster_votes v;
+
+	cluster_votes_of(m, d, NULL, &v);
+	sheet_line_add(s,
+		       v.up < v.needed                       ? HEALTH_CRITICAL
+		       : v.up == v.needed || v.up < v.voting ? HEALTH_WARNING
+							     : HEALTH_OK,
+		       "", "%s: %zu of %zu masters can vote, %zu needed.%s",
+		       v.up < v.needed ? "No quorum" : "Quorum reached", v.up, v.voting, v.needed,
+		       v.up < v.needed ? " No automatic failover."
+		       : v.up == v.needed
+			   ? " If one of them fails, it is not replaced automatically."
+			   : "");
+}
+
+static void add_sentinel_verdict(struct action *a, const struct model *m, const struct group *g,
+				 int64_t now_ms)
+{
+	struct sheet *s = &a->sheet;
+	char count[96];
+	struct votes v;
+
+	readiness_count_votes(m, g, NULL, 0, now_ms, &v);
+	text_format(count, sizeof(count), "%zu of %zu Sentinels can vote, %zu needed", v.usable,
+		    v.known, v.needed);
+	if (a->target_count == 0)
+		sheet_line_add(s, HEALTH_UNKNOWN, "", "The quorum cannot be checked.");
+	else if (group_lacks_votes(m, g))
+		sheet_line_add(s, HEALTH_CRITICAL, "", "No quorum: %s. No automatic failover.",
+			       count);
+	else if (a->answered < a->target_count)
+		sheet_line_add(s, HEALTH_UNKNOWN, "", "Waiting for the Sentinels' replies.");
+	else if (a->agreed < a->answered)
+		sheet_line_add(s, HEALTH_CRITICAL, "",
+			       "Quorum not confirmed: CKQUORUM failed on %zu of %zu Sentinels.",
+			       a->answered - a->agreed, a->answered);
+	else
+		sheet_line_add(s, v.usable < v.known ? HEALTH_WARNING : HEALTH_OK, "",
+			       "Quorum reached: %s.", count);
+}
+
+static struct voter voter_of(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	struct liveness l = liveness_of(m, n);
+	struct voter v = {n, HEALTH_OK, "up"};
+	char age[UNITS_FOR_BYTES];
+
+	if (l.state == LIVENESS_DOWN) {
+		v.health = HEALTH_CRITICAL;
+		text_format(v.state, sizeof(v.state), "down%s", units_for(now_ms, l.since_ms, age));
+	} else if (l.peers == PEER_REPORT_DOWN) {
+		v = (struct voter){n, HEALTH_WARNING, "running, but reported down"};
+	} else if (!peer_report_is_up(m, n)) {
+		v = (struct voter){n, HEALTH_UNKNOWN, "unknown: redoubt cannot query it"};
+	} else if (!node_is_connected(n)) {
+		v = (struct voter){n, HEALTH_OK, "up according to its peers"};
+	} else if (n->info.sentinel_tilt == 1) {
+		v = (struct voter){n, HEALTH_WARNING, "in TILT mode"};
+	}
+	return v;
+}
+
+static void add_reply(struct voter *v, const struct action *a, bool lacks_votes)
+{
+	const struct replies *r = a->plan;
+
+	for (size_t i = 0; r && node_is_connected(v->node) && i < a->target_count; i++) {
+		bool is_ok = a->reply_ms[i] != 0;
+
+		if (a->target_ids[i] != v->node->id || !r->texts[i][0])
+			continue;
+		text_append(v->state, sizeof(v->state), ", %s: %s",
+			    is_ok && lacks_votes ? "outdated reply" : "CKQUORUM", r->texts[i]);
+		if (!is_ok || lacks_votes)
+			v->health = HEALTH_WARNING;
+	}
+}
+
+static bool is_voter(const struct model *m, const struct group *g, const struct node *n)
+{
+	if (!g) {
+		g = model_group(m, n->group_id);
+		return g && node_is_master_of(m, n, g) && node_has_slots(n);
+	}
+	for (size_t i = 0; i < g->peer_count; i++)
+		if (g->peers[i].node_id == n->id)
+			return true;
+	return group_view_of(m, g, n->id) != NULL;
+}
+
+static int worst_first(const void *left, const void *right)
+{
+	const struct voter *a = left, *b = right;
+
+	return a->health != b->health ? (int)b->health - (int)a->health
+				      : endpoint_compare(&a->node->addr, &b->node->addr);
+}
+
+/* g is NULL in a cluster. */
+static void add_voters(struct action *a, const struct model *m, const struct group *g,
+		       int64_t now_ms)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	struct voter *all = NULL;
+	size_t count = 0, cap = 0;
+	const struct node *n;
+	int width = 0;
+
+	for (size_t at = 0; (n = model_next_member(m, a->on.deployment_id, &at));) {
+		if (!is_voter(m, g, n))
+			continue;
+		all = mem_grow(all, &cap, count + 1, sizeof(*all));
+		all[count] = voter_of(m, n, now_ms);
+		add_reply(&all[count++], a, g && group_lacks_votes(m, g));
+		if (text_width(node_short_name(m, n)) > width)
+			width = text_width(node_short_name(m, n));
+	}
+	if (count > 1)
+		qsort(all, count, sizeof(*all), worst_first);
+	/* The padding aligns the states once names have replaced the addresses. */
+	for (size_t i = 0; i < count && i < VOTERS_LISTED; i++)
+		sheet_line_add(&a->sheet, all[i].health, "", "%s%*s  %s",
+			       endpoint_format(&all[i].node->addr, addr),
+			       width - text_width(node_short_name(m, all[i].node)), "",
+			       all[i].state);
+	if (count > VOTERS_LISTED)
+		sheet_line_add(&a->sheet, all[VOTERS_LISTED].health, "", "and %zu more",
+			       count - VOTERS_LISTED);
+	free(all);
 }
 
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct group *g = model_group(m, a->on.group_id);
-	(void)now_ms;
-	if (g == NULL)
+	const struct deployment *cluster = cluster_of(m, &a->on);
+	const struct group *g = cluster ? NULL : model_group(m, a->on.group_id);
+
+	a->sheet.line_count = 0;
+	a->sheet.is_check = applies(m, &a->on, now_ms);
+	if (!a->sheet.is_check)
 		return;
-	sheet_line_add(&a->sheet, HEALTH_OK, "Sentinels", "%zu known, %zu answer",
-		       group_sentinels_known(m, g), group_sentinels_reachable(m, g));
-	sentinels_brief_missed(a, m, g, "it is not queried");
-}
-
-/* The newest one to its place: by address, as Sentinels are listed everywhere. */
-static void sort_reply(struct sheet *s)
-{
-	for (size_t i = s->line_count; i-- > 1;) {
-		struct sheet_line *below = &s->lines[i], *above = below - 1, keep = *above;
-		if (strcmp(above->label, below->label) != 0 || strverscmp(above->text, below->text) <= 0)
-			return;
-		*above = *below;
-		*below = keep;
-	}
-}
-
-static void conclude(struct action *a, const struct model *m, const struct group *g)
-{
-	const struct sentinel_view *best = g != NULL ? group_best_view(g) : NULL;
-	if (a->agreed == a->answered)
-		action_end(a, ACTION_VERIFIED, "%zu of %zu Sentinels can reach the quorum", a->agreed, a->answered);
-	else if (a->agreed > 0 || best == NULL)
-		action_end(a, ACTION_FAILED, "%zu of %zu Sentinels cannot reach the quorum", a->answered - a->agreed,
-			   a->answered);
-	else {
-		size_t known = group_sentinels_known(m, g), needed = group_votes_needed(m, g);
-		action_end(a, ACTION_FAILED, "no quorum: %zu of %zu Sentinels up, %zu needed",
-			   group_sentinels_reachable(m, g), known, needed);
-	}
+	if (cluster)
+		add_cluster_verdict(&a->sheet, m, cluster);
+	else
+		add_sentinel_verdict(a, m, g, now_ms);
+	add_voters(a, m, g, now_ms);
 }
 
 static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
 		    const char *text, int64_t now_ms)
 {
-	const struct node *n = index < a->target_count ? model_node(m, a->target_ids[index]) : NULL;
-	char addr[ENDPOINT_TEXT_BYTES] = "?";
-	(void)now_ms;
-	if (n != NULL)
-		endpoint_format(&n->addr, addr);
-	sheet_line_add(&a->sheet, answer == ANSWER_OK ? HEALTH_OK : HEALTH_CRITICAL, "reply", "%s  %s",
-		       addr, text);
-	sort_reply(&a->sheet);
-	if (a->answered == a->target_count)
-		conclude(a, m, model_group(m, a->on.group_id));
+	const struct sheet_line *verdict = &a->sheet.lines[0];
+	struct replies *r = a->plan ? a->plan : (a->plan = mem_alloc(sizeof(*r)));
+
+	(void)answer;
+	if (index < a->target_count) /* the first sentence has the result */
+		text_clean(r->texts[index], REPLY_BYTES, text, strcspn(text, "."));
+	brief(a, m, now_ms);
+	if (!a->sheet.is_check)
+		action_end(a, ACTION_FAILED, "no Sentinel watches this master");
+	else if (a->answered == a->target_count)
+		action_end(a, verdict->health == HEALTH_CRITICAL ? ACTION_FAILED : ACTION_VERIFIED,
+			   "%s", verdict->text);
 }
 
 const struct action_kind action_ckquorum = {
-	.name = "ckquorum",
-	.label = "Check the quorum",
-	.help = "check on every Sentinel that a failover can be authorised",
-	.applies = sentinels_watch,
-	.prepare = prepare,
-	.brief = brief,
-	.replied = replied,
+    .name = "ckquorum",
+    .label = "Check the quorum",
+    .help = "check that an automatic failover would get enough votes",
+    .applies = applies,
+    .prepare = prepare,
+    .brief = brief,
+    .replied = replied,
 };

@@ -109,5 +109,5 @@ void restart_notes_describe(const struct restart_notes *notes, struct sheet *s)
 	add_once(s, HEALTH_WARNING, "restart", notes->absent);
 	add_once(s, HEALTH_WARNING, "restart", notes->module);
 	if (notes->has_rewritten)
-		add_once(s, HEALTH_OK, "restart", REWRITE_CAVEAT);
+		sheet_detail_add(s, HEALTH_OK, "restart", REWRITE_CAVEAT);
 }

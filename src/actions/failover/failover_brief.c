@@ -11,6 +11,7 @@
 #include "analysis/failover/readiness.h"
 #include "analysis/cluster/open_slots.h"
 #include "model/majority.h"
+#include "analysis/failover/readiness_votes.h"
 
 #define SENTINELS_LISTED 9
 

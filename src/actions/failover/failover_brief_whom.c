@@ -287,22 +287,22 @@ static void say_resync_after_writes(struct action *a, const struct forecast *f, 
 static void say_resync(struct action *a, const struct model *m, const struct forecast *f,
 		       const struct node *candidate)
 {
-	size_t partial = 0, full = 0, others = 0;
+	size_t partial = 0, full = 0;
 	char addr[ENDPOINT_TEXT_BYTES];
 	for (size_t i = 0; candidate != NULL && i < f->count; i++) {
 		const struct node *n = model_node(m, f->replicas[i].node_id);
 		if (n == NULL || n == candidate)
 			continue;
 		enum resync how = forecast_resync(candidate, n);
-		others++;
 		partial += how == RESYNC_PARTIAL;
 		full += how == RESYNC_FULL;
 	}
-	if (others == 0)
-		return;
-	sheet_line_add(&a->sheet, full > 0 ? HEALTH_WARNING : HEALTH_OK, "resync",
-		       "%zu of %zu others continue with a partial resync from %s, %zu need a full resync", partial,
-		       others, endpoint_format(&candidate->addr, addr), full);
+	if (full > 0)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "resync", "%zu other %s a full resync from %s", full,
+			       full == 1 ? "replica needs" : "replicas need", endpoint_format(&candidate->addr, addr));
+	if (partial > 0)
+		sheet_line_add(&a->sheet, HEALTH_OK, "resync", "%zu other %s only a partial resync", partial,
+			       partial == 1 ? "replica needs" : "replicas need");
 }
 
 /* Worse than a full resync: one that never works. */

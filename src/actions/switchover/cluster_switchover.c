@@ -466,12 +466,17 @@ static bool cluster_switchover_next(struct action *a, const struct model *m, int
 	}
 }
 
+static bool can_cancel(const struct action *a)
+{
+	const struct cluster_switchover *v = a->switchover->cluster;
+
+	return v->run.step < SHARD_FAILOVER || (v->run.step == SHARD_FAILOVER && v->sent == 0);
+}
+
 /* Aborts the switchover unless CLUSTER FAILOVER was already sent. Returns true if steps remain. */
 static bool cluster_switchover_stop(struct action *a, int64_t now_ms)
 {
-	struct cluster_switchover *v = a->switchover->cluster;
-
-	if (v->run.step < SHARD_FAILOVER || (v->run.step == SHARD_FAILOVER && v->sent == 0))
+	if (can_cancel(a))
 		switchover_abort(a, now_ms, "not sent: stopped before the replica got the command");
 	return !action_is_over(a) && !cluster_switchover_is_done(a);
 }
@@ -571,7 +576,7 @@ static void handle_failover_reply(struct action *a, enum answer answer, const ch
 	enter(a, SHARD_DEMOTION, now_ms);
 	if (answer == ANSWER_OK) {
 		a->replied_ms = now_ms;
-		action_go_on(a, ACTION_ACCEPTED, "%s", text);
+		action_accepted(a, text);
 	}
 }
 
@@ -605,6 +610,7 @@ static const struct switchover_ops cluster_switchover_ops = {
     .next = cluster_switchover_next,
     .replied = cluster_switchover_replied,
     .stop = cluster_switchover_stop,
+    .can_cancel = can_cancel,
     .rollback_step = SHARD_ABORT,
     .rolled_back = finish,
     .progress = record_progress,

@@ -67,7 +67,7 @@ static void handle_failover_reply(struct action *a, enum answer answer, const ch
 	if (answer != ANSWER_REFUSED || strncmp(text, "INPROG ", 7) == 0) {
 		s->requested_ms = now_ms;
 		s->failover_unconfirmed = steps_reply_is_missing(answer);
-		action_go_on(a, ACTION_ACCEPTED, "%s", text);
+		action_accepted(a, text);
 		steps_done(&s->run, SWITCH_READ_ONLY, now_ms);
 		return;
 	}

@@ -191,11 +191,16 @@ static bool sentinel_switchover_next(struct action *a, const struct model *m, in
 
 /* --- stopping and completion ------------------------------------------------------------------ */
 
+static bool can_cancel(const struct action *a)
+{
+	return a->switchover->steps->step <= SWITCH_ARM;
+}
+
 static bool sentinel_switchover_stop(struct action *a, int64_t now_ms)
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 
-	if (s->run.step <= SWITCH_ARM)
+	if (can_cancel(a))
 		switchover_abort(
 		    a, now_ms,
 		    s->run.step < SWITCH_PAUSE
@@ -248,6 +253,7 @@ const struct switchover_ops sentinel_switchover_ops = {
     .next = sentinel_switchover_next,
     .replied = sentinel_switchover_replied,
     .stop = sentinel_switchover_stop,
+    .can_cancel = can_cancel,
     .rollback_step = SWITCH_ABORT,
     .rolled_back = rolled_back,
     .progress = sentinel_switchover_progress,

@@ -402,6 +402,14 @@ static bool standalone_switchover_next(struct action *a, const struct model *m, 
 	       steps_send(a, step, step == STANDALONE_PAUSE, now_ms);
 }
 
+static bool can_cancel(const struct action *a)
+{
+	const struct steps *run = a->switchover->steps;
+
+	return (run->paused_ms == 0 && a->stage != ACTION_ACCEPTED && !run->sent) ||
+	       run->step == STANDALONE_DRAIN;
+}
+
 /*
  * Once a role change was sent, the switchover continues, so that the group is not left without a
  * master.
@@ -473,7 +481,7 @@ static void handle_promotion_reply(struct action *a, enum answer answer, const c
 		steps_resend_at(&t->run, now_ms + STEPS_RETRY_MS);
 		return;
 	}
-	action_go_on(a, ACTION_ACCEPTED, "%s", text);
+	action_accepted(a, text);
 	standalone_step_done(t, now_ms);
 }
 
@@ -591,6 +599,7 @@ const struct switchover_ops standalone_switchover_ops = {
     .next = standalone_switchover_next,
     .replied = standalone_switchover_replied,
     .stop = standalone_switchover_stop,
+    .can_cancel = can_cancel,
     .rollback_step = STANDALONE_ABORT,
     .rolled_back = rolled_back,
     .progress = record_progress,

@@ -58,6 +58,8 @@ struct switchover_ops {
 			const char *text, int64_t now_ms);
 	/* Aborts if that is still possible. Returns true while commands remain to be sent. */
 	bool (*stop)(struct action *a, int64_t now_ms);
+	/* True while `stop` would leave all roles unchanged. */
+	bool (*can_cancel)(const struct action *a);
 	/* The step in which `next` must call rollback_next (rollback.h). */
 	int rollback_step;
 	/* Ends the action, now or later, after the rollback has released the clients. */

@@ -114,6 +114,33 @@ void readiness_count_votes(const struct model *m, const struct group *g, const u
 	out->needed = sentinel_votes_needed(out->known, out->quorum);
 }
 
+/* A Sentinel in TILT mode votes, but never reports a master as down (sentinel.c:sentinelCommand). */
+static bool tilt_blocks_quorum(const struct votes *v)
+{
+	return v->tilted > 0 && v->quorum > 0 && v->usable < (uint64_t)v->quorum;
+}
+
+bool group_lacks_votes(const struct model *m, const struct group *g)
+{
+	struct votes v;
+
+	readiness_count_votes(m, g, NULL, 0, m->now_ms, &v);
+	return v.usable < v.needed && (tilt_blocks_quorum(&v) ||
+				       v.usable + v.tilted + count_unknown_votes(m, g) < v.needed);
+}
+
+const struct ckquorum_facts *group_ckquorum_answering(const struct model *m, const struct group *g)
+{
+	static const struct ckquorum_facts outdated = {
+	    .usable = FACT_UNKNOWN,
+	    .message = "too few Sentinels can vote, although CKQUORUM has not noticed yet"};
+	const struct sentinel_view *v = group_ckquorum_view(m, g);
+
+	if (!v)
+		return NULL;
+	return v->ckquorum.ok && group_lacks_votes(m, g) ? &outdated : &v->ckquorum;
+}
+
 /* Adds a problem with all vote counts filled in. The message for each kind uses only some of
  * them. */
 static void add_vote_problem(struct readiness_ctx *w, const struct votes *v, enum problem_kind kind,
@@ -135,9 +162,6 @@ void readiness_check_votes(struct readiness_ctx *w, const struct votes *v)
 	/* sentinel.c:sentinelFailoverWaitStart: SENTINEL FAILOVER asks for no votes. */
 	bool vetoed = v->ckquorum_bad > 0 && v->ckquorum_ok == 0;
 	size_t up = v->usable + v->tilted;
-	/* A Sentinel in TILT mode votes, but never reports a master as down
-	 * (sentinel.c:sentinelCommand). */
-	bool tilt_blocks_quorum = v->tilted > 0 && v->quorum > 0 && v->usable < (uint64_t)v->quorum;
 	size_t unknown = up < v->needed ? count_unknown_votes(w->m, w->g) : 0;
 	up += unknown;
 	if (unknown > 0 && up >= v->needed)
@@ -147,8 +171,8 @@ void readiness_check_votes(struct readiness_ctx *w, const struct votes *v)
 		add_vote_problem(w, v, PROBLEM_NO_SENTINEL, 0);
 		return;
 	}
-	w->r->by_hand = v->usable > 0 &&
-			((up < v->needed && v->ckquorum_ok == 0) || vetoed || tilt_blocks_quorum);
+	w->r->by_hand = v->usable > 0 && ((up < v->needed && v->ckquorum_ok == 0) || vetoed ||
+					  tilt_blocks_quorum(v));
 	if (up < v->needed)
 		add_vote_problem(w, v, PROBLEM_SENTINELS_FEW, up);
 	if (v->tilted > 0)

@@ -22,5 +22,10 @@ struct votes {
  * in `gone` are treated as stopped. */
 void readiness_count_votes(const struct model *m, const struct group *g, const uint32_t *gone,
 			   size_t gone_count, int64_t now_ms, struct votes *out);
+/* True if redoubt itself sees too few Sentinels for an automatic failover. */
+bool group_lacks_votes(const struct model *m, const struct group *g);
+/* Returns the prevailing CKQUORUM reply, or NULL. A Sentinel counts its dead peers until down-after
+ * expires, so an OK becomes a failure if the group lacks votes. */
+const struct ckquorum_facts *group_ckquorum_answering(const struct model *m, const struct group *g);
 
 #endif

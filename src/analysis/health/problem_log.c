@@ -55,9 +55,9 @@ static void log_end(struct model *m, const struct problems *list, const struct l
 {
 	char detail[sizeof(e->summary) + UNITS_BYTES + 32], lasted[UNITS_BYTES];
 
-	text_format(detail, sizeof(detail), "resolved after %s (%s)",
-		    units_age(e->last_ms - e->first_ms, lasted),
-		    e->summary[0] ? e->summary : e->name);
+	text_format(detail, sizeof(detail), "%s (resolved after %s)",
+		    e->summary[0] ? e->summary : e->name,
+		    units_age(e->last_ms - e->first_ms, lasted));
 	log_event(m, list, model_node(m, e->node_id),
 		  (struct event_args){.kind = EVENT_PROBLEM_OVER, .detail = detail});
 }

@@ -12,6 +12,7 @@
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/host_private.h"
 #include "model/probe/probe.h"
+#include "model/short_names.h"
 
 /* --- names ------------------------------------------------------------------------------------ */
 
@@ -137,7 +138,7 @@ bool host_of(const struct model *m, const struct node *n, struct host *out)
 	return out->count > 0;
 }
 
-/* Matches a host label or an announced host first, else a node's name or dialled host. */
+/* Matches a host label or an announced host first, else a node's name, dialled host or short host. */
 static const struct node *find_node_by_host_name(const struct model *m, const char *typed)
 {
 	struct host wanted = {.count = 0};
@@ -154,7 +155,7 @@ static const struct node *find_node_by_host_name(const struct model *m, const ch
 		    is_known_name(&wanted, n->dial.host, strlen(n->dial.host)))
 			fallback = n;
 	}
-	return fallback;
+	return fallback ? fallback : node_by_short_name(m, typed, true);
 }
 
 bool host_by_name(const struct model *m, const char *typed, struct host *out)

@@ -10,8 +10,8 @@
 
 /* CONFIG REWRITE copies all effective settings into the main file, wherever they came from. */
 #define REWRITE_CAVEAT                                                                             \
-	"before a restart, check includes and the command line, which CONFIG REWRITE leaves "      \
-	"alone: replicaof there can restore an old role, and a user line there prevents a start"
+	"CONFIG REWRITE does not change includes or the command line. At the next restart, "       \
+	"replicaof there can restore an old role, and a user line there prevents the start"
 
 enum restart_role {
 	RESTART_ROLE_UNCHANGED, /* no change since the start is known, or the cluster saves it */

@@ -101,8 +101,8 @@ void cause_log_update(struct model *m, struct deployment *d)
 		}
 		if (e->size == 0)
 			continue;
-		text_format(detail, sizeof(detail), "no longer seen after %s: %s",
-			    units_age(e->last_ms - e->first_ms, lasted), e->text);
+		text_format(detail, sizeof(detail), "%s (ended after %s)", e->text,
+			    units_age(e->last_ms - e->first_ms, lasted));
 		log_event(m, d, EVENT_CAUSE_OVER, detail, 0);
 		d->cause_ended_ms = e->last_ms;
 	}

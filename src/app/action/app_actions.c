@@ -313,6 +313,8 @@ static void action_report(struct app *app, const struct action *a)
 				  (union local_facts){ .write_pause = { a->subject, waited_ms } });
 	action_facts_fill(a, &facts);
 	facts.command = action_command_text(a, command, sizeof(command));
+	if (a->sheet.is_cancelled && a->stage == ACTION_FAILED)
+		facts.outcome = ACTION_CANCELLED;
 	bool refused = a->stage == ACTION_REFUSED;
 	if (app->is_finishing && a->kind->changes && action_is_over(a))
 		say_finished(app, a);
@@ -474,6 +476,8 @@ static bool sheet_follows(struct app *app, struct app_action *slot)
 	if (action_follow(a, app->model, clock_mono_ms()))
 		report_change(app, slot, stage);
 	supervisor_describe(slot->supervisor);
+	if (slot->supervisor != NULL)
+		a->sheet.keys = supervisor_can_cancel(slot->supervisor) ? "x cancels" : NULL;
 	bool changed = memcmp(before, &a->sheet, sizeof(*before)) != 0;
 	free(before);
 	return changed;
@@ -528,7 +532,7 @@ void app_actions_follow(struct app *app)
 		if (app->run != NULL)
 			run_print_progress(app->run, slot->action);
 		if (action_is_over(slot->action) && !slot->open) {
-			app_notice(app, slot->action->stage == ACTION_VERIFIED ? HEALTH_OK : HEALTH_CRITICAL,
+			app_notice(app, slot->action->stage == ACTION_VERIFIED || slot->action->sheet.is_cancelled ? HEALTH_OK : HEALTH_CRITICAL,
 				   "%s %s: %s", slot->action->kind->name, slot->action->subject,
 				   slot->action->outcome);
 			free_slot(slot);
@@ -583,6 +587,16 @@ bool app_action_stop(struct app *app, struct action *a)
 	bool goes_on = a->suspended ? supervisor_stop(slot->supervisor) : action_stop(a, clock_mono_ms());
 	report_change(app, slot, before);
 	return goes_on || supervisor_is_busy(slot->supervisor);
+}
+
+void app_action_cancel(struct app *app, struct action *a)
+{
+	if (!supervisor_can_cancel(app_action_slot(app, a->id)->supervisor))
+		return;
+	a->sheet.is_cancelled = true;
+	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "cancelling");
+	app_action_stop(app, a);
+	app_actions_follow(app);
 }
 
 static bool stop_all(struct app *app)

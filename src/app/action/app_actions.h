@@ -53,6 +53,8 @@ void app_action_changed(struct app *app, struct action *a, enum action_stage bef
 /* Asks an action to end soon: a switchover is rolled back, or finished if it is too late for that. True: it is not over, and
  * must not be left alone yet. Call until then. */
 bool app_action_stop(struct app *app, struct action *a);
+/* Cancels a confirmed action that still waits. Does nothing if it is too late. */
+void app_action_cancel(struct app *app, struct action *a);
 /* The sheet was left: an action on its way is followed to its end all the same. */
 void app_action_close(struct app *app, struct action *a);
 

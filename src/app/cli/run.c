@@ -86,7 +86,7 @@ int run_confirmed(struct run *r, const struct sheet *dialog)
 
 	if (d && d->named)
 		fprintf(stderr, "%s: ", d->name); /* before the title */
-	switch (run_prompt(r->app, dialog)) {
+	switch (run_prompt(r->app, r->deployment_id, dialog)) {
 	case CONFIRM_STOPPED:
 		return run_stopped(r);
 	case CONFIRM_BLOCKED:

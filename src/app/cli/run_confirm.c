@@ -75,18 +75,21 @@ static void print_dialog(const struct sheet *s)
 			print_line(&s->lines[i]);
 }
 
-enum confirm run_prompt(struct app *app, const struct sheet *dialog)
+enum confirm run_prompt(struct app *app, uint32_t deployment_id, const struct sheet *dialog)
 {
 	struct prompt_input prompt_input = {.done = false};
 	int64_t deadline_ms = clock_mono_ms() + WAIT_MS;
+	struct sheet shown = *dialog;
 	ev_io io;
 
-	print_dialog(dialog);
+	sheet_shorten_confirmation(&shown, app->model, deployment_id);
+	sheet_use_short_names(&shown, app->model, deployment_id);
+	print_dialog(&shown);
 	if (dialog->files_key)
 		fprintf(stderr, "With --rewrite-config never, redoubt rewrites no file.\n");
 	/* Discards input that was typed before the prompt. */
 	tcflush(STDIN_FILENO, TCIFLUSH);
-	fprintf(stderr, "Type %s to go ahead, Ctrl-C leaves: ", dialog->confirm);
+	fprintf(stderr, "Type %s to go ahead, Ctrl-C leaves: ", sheet_confirmation(&shown));
 	ev_io_init(&io, on_input, STDIN_FILENO, EV_READ);
 	io.data = &prompt_input;
 	ev_io_start(app->loop, &io);
@@ -102,5 +105,5 @@ enum confirm run_prompt(struct app *app, const struct sheet *dialog)
 		return CONFIRM_BLOCKED;
 	if (!prompt_input.done)
 		return CONFIRM_TIMEOUT;
-	return strcmp(prompt_input.line, dialog->confirm) == 0 ? CONFIRM_YES : CONFIRM_MISMATCH;
+	return sheet_accepts(&shown, prompt_input.line) ? CONFIRM_YES : CONFIRM_MISMATCH;
 }

@@ -19,6 +19,6 @@ bool run_can_prompt(void);
 /* Prints the dialog, and waits for the operator to type the confirmation. Uses standard error,
  * because standard output may be a file. The event loop keeps running meanwhile; if the action
  * becomes impossible, the result is CONFIRM_BLOCKED. */
-enum confirm run_prompt(struct app *app, const struct sheet *dialog);
+enum confirm run_prompt(struct app *app, uint32_t deployment_id, const struct sheet *dialog);
 
 #endif

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/host.h"
+#include "model/short_names.h"
 
 static bool was_seen(const struct gate_nodes *nodes, uint32_t id)
 {
@@ -94,12 +95,21 @@ static bool add_name(const struct model *m, const char *name, struct gate_nodes 
 	if (add_named_nodes(m, name, nodes))
 		return true;
 	/* With default port 0, a host name without a port fails to parse. */
-	if (!endpoint_parse(&addr, name, 0)) {
+	bool has_port = endpoint_parse(&addr, name, 0);
+
+	if (!has_port && add_host(m, name, 0, nodes)) {
 		nodes->has_host = true;
-		return add_host(m, name, 0, nodes);
+		return true;
 	}
-	return add_address(m, &addr, nodes) ||
-	       (addr.port != 0 && add_host(m, addr.host, addr.port, nodes));
+	if (has_port && (add_address(m, &addr, nodes) ||
+			 (addr.port != 0 && add_host(m, addr.host, addr.port, nodes))))
+		return true;
+	const struct node *n = node_by_short_name(m, name, false);
+
+	if (n)
+		add(nodes, n);
+	nodes->has_host |= !n && !has_port && name[strspn(name, "0123456789")];
+	return n != NULL;
 }
 
 /* Adds the nodes of earlier calls, or reports them missing: in standalone replication, a replica

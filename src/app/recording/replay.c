@@ -258,13 +258,24 @@ static bool parse_clock_before(int64_t now_wall_ms, const char *s, int64_t *wall
 	return true;
 }
 
+/* "-90", "+1.5", "-3m" or "3m". Seconds without a unit need their sign. */
+static bool parse_offset(const char *text, double *seconds)
+{
+	bool has_sign = text[0] == '+' || text[0] == '-';
+	int64_t whole;
+	if (!number_parse_duration(text + has_sign, 1000000000, &whole))
+		return has_sign && number_parse_double(text + 1, strlen(text + 1), 0, 1e9, seconds);
+	*seconds = (double)whole;
+	return true;
+}
+
 bool replay_parse_past(const char *text, int64_t now_wall_ms, int64_t *wall_ms, struct buf *err)
 {
 	double seconds;
-	if (text[0] == '-' && number_parse_double(text + 1, strlen(text + 1), 0, 1e9, &seconds))
+	if (text[0] != '+' && parse_offset(text, &seconds))
 		*wall_ms = now_wall_ms - (int64_t)(seconds * 1000.0 + 0.5);
 	else if (!parse_clock_before(now_wall_ms, text, wall_ms) && !parse_iso(text, wall_ms))
-		buf_addstr(err, "must be HH:MM[:SS], ISO 8601 like 2026-11-21T10:27:03Z or -SECONDS from now");
+		buf_addstr(err, "must be HH:MM[:SS], ISO 8601 like 2026-11-21T10:27:03Z or an age like 3m");
 	else if (*wall_ms > now_wall_ms)
 		buf_addstr(err, "is in the future");
 	return err->len == 0;
@@ -274,8 +285,7 @@ bool replay_parse_time(const struct player *p, const char *text, int64_t *at_ms,
 {
 	int64_t begin_ms = player_begin_ms(p), end_ms = player_end_ms(p), wall_ms;
 	double seconds;
-	if ((text[0] == '+' || text[0] == '-') &&
-	    number_parse_double(text + 1, strlen(text + 1), 0, 1e9, &seconds)) {
+	if (parse_offset(text, &seconds)) {
 		int64_t ms = (int64_t)(seconds * 1000.0 + 0.5);
 		*at_ms = text[0] == '+' ? begin_ms + ms : end_ms - ms;
 		if (*at_ms < begin_ms || *at_ms > end_ms)
@@ -283,8 +293,8 @@ bool replay_parse_time(const struct player *p, const char *text, int64_t *at_ms,
 		return err->len == 0;
 	}
 	if (!parse_clock(p, text, &wall_ms) && !parse_iso(text, &wall_ms)) {
-		buf_addstr(err, "must be HH:MM[:SS], ISO 8601 like 2026-11-21T10:27:03Z, +SECONDS from "
-				"the start or -SECONDS before the end");
+		buf_addstr(err, "must be HH:MM[:SS], ISO 8601 like 2026-11-21T10:27:03Z, +90s from "
+				"the start or -3m before the end");
 		return false;
 	}
 	*at_ms = player_at_wall(p, wall_ms);

@@ -219,6 +219,7 @@ static void apply_result(struct supervisor *s)
 			? model_node_resolve(s->app->model,
 					     s->journal.nodes[result->master].node_id)
 			: 0;
+	a->sheet.is_cancelled &= result->is_complete && a->new_master_id == 0;
 	if (!result->is_complete)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not finished", "%s", result->left);
 	text_format(a->unverified, sizeof(a->unverified), "%s%s%s", result->unverified,
@@ -604,6 +605,17 @@ bool supervisor_stop(struct supervisor *s)
 	if (s && s->recovery)
 		s->recovery->is_impatient = true;
 	return supervisor_is_busy(s);
+}
+
+bool supervisor_can_cancel(const struct supervisor *s)
+{
+	if (!s || s->phase > UNGUARDED || s->action->sheet.is_cancelled)
+		return false;
+	const struct switchover *w = s->action->switchover;
+
+	return s->phase < RUNNING ||
+	       (w && s->action->by_commands && w->steps->rollback.phase == ROLLBACK_NONE &&
+		w->ops->can_cancel(s->action));
 }
 
 bool supervisor_is_busy(const struct supervisor *s)

@@ -43,6 +43,8 @@ void supervisor_describe(const struct supervisor *s);
 /* Cancels the action if it has not sent a command yet. A running action or recovery continues.
  * Returns true if the supervisor still has work to do. */
 bool supervisor_stop(struct supervisor *s);
+/* True while the confirmed action still waits, so that stopping it changes no role. */
+bool supervisor_can_cancel(const struct supervisor *s);
 /* True from the preparation of the action until the final check of the servers is done. */
 bool supervisor_is_busy(const struct supervisor *s);
 bool supervisor_has_guard(const struct supervisor *s);

@@ -27,6 +27,7 @@ enum sheet_line_kind {
 	SHEET_DETAIL,        /* evidence for something that the summary says */
 	SHEET_COMMAND,       /* an entry in the complete list of commands */
 	SHEET_EXTRA_COMMAND, /* is sent before or after the dialog's command */
+	SHEET_ADDRESS,       /* the full address of a server that the summary names */
 };
 
 struct sheet_line {
@@ -45,6 +46,7 @@ struct sheet {
 	char target[WITH_ADDRESSES(2, 96)]; /* node it goes to, with its role */
 	char value[64];           /* what the number is: "quorum, 1 to 2147483647 Sentinels" */
 	char confirm[NAME_BYTES]; /* what must be typed; "" when no confirmation is needed */
+	char confirm_short[NAME_BYTES]; /* the same with a short name, which is accepted too; or "" */
 	const char *confirm_what; /* what that is; static; NULL: plain enough */
 	struct sheet_line lines[SHEET_LINES_MAX];
 	size_t line_count;
@@ -54,6 +56,8 @@ struct sheet {
 	char outcome[SENTENCE_BYTES]; /* the verdict in one sentence; "" until there is one */
 	const char *keys;         /* static; what else can be pressed once nothing is asked; NULL: nothing */
 	const char *files_key;    /* static; what Ctrl-F does to the rewrite of files; NULL: nothing */
+	bool is_check;            /* the first line is a verdict, which replaces the outcome; no labels */
+	bool is_cancelled;        /* by the operator, before any role changed */
 	bool own_words;           /* the outcome needs none before it */
 	bool lists_commands;      /* `command` is one of a sequence, and is never shown alone */
 	bool shows_details;       /* commands and details replace the summary */
@@ -70,5 +74,15 @@ void sheet_mark_commands(struct sheet *s, size_t first, enum sheet_line_kind kin
 
 /* What the lines say is of before from now on: nothing follows it any more. A heading says before what. */
 void sheet_lines_before(struct sheet *s, const char *heading);
+
+/* sheet_names.c */
+void sheet_shorten_confirmation(struct sheet *s, const struct model *m, uint32_t deployment_id);
+/* Returns the text that the prompt requests. */
+const char *sheet_confirmation(const struct sheet *s);
+/* True if `typed` is the whole confirmation, in either form. An empty text never is. */
+bool sheet_accepts(const struct sheet *s, const char *typed);
+/* Prepares a copy for display: short names replace addresses, and each address is listed once.
+ * The arguments of commands stay as they are sent. */
+void sheet_use_short_names(struct sheet *s, const struct model *m, uint32_t deployment_id);
 
 #endif

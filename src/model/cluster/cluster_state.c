@@ -108,7 +108,7 @@ static void up_text(const struct model *m, const struct deployment *d,
 			lost += slot_count_of(d, n->id);
 	}
 	if (lost > 0)
-		snprintf(out, size, "but not those of %zu slots", lost);
+		snprintf(out, size, "but %zu slots are still down", lost);
 	else if (counts->refusing > 0)
 		snprintf(out, size, "but not at %zu of %zu nodes yet", counts->refusing,
 			 counts->nodes);

@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "model/store.h"
+#include "model/short_names.h"
 
 char **node_labels_member(struct node_labels *labels, enum node_label label)
 {
@@ -78,17 +79,16 @@ const struct node *node_by_name_or_address(const struct model *m, uint32_t deplo
 	struct endpoint addr;
 
 	for (size_t cursor = 0; (n = model_next_member(m, deployment_id, &cursor));) {
-		const char *name = node_label(n, NODE_NAME);
-
-		if (!name || strcmp(name, typed) != 0)
+		if (strcmp(node_short_name(m, n), typed) != 0)
 			continue;
 		if (found)
 			return NULL;
 		found = n;
 	}
-	if (!found && endpoint_parse(&addr, typed, default_port))
-		return model_find_node(m, deployment_id, &addr);
-	return found;
+	/* A configured name overrides an address, and an address overrides a derived name. */
+	if (!(found && node_label(found, NODE_NAME)) && endpoint_parse(&addr, typed, default_port))
+		n = model_find_node(m, deployment_id, &addr);
+	return n ? n : found;
 }
 
 /* Returns the length of the word at `at`, without the punctuation after it. */
@@ -115,10 +115,18 @@ const char *node_name_at(const struct model *m, uint32_t deployment_id, const ch
 	return n && endpoint_equal(&n->addr, &addr) ? node_label(n, NODE_NAME) : NULL;
 }
 
+static const char *configured_name(void *owner, const char *address)
+{
+	const struct short_names *s = owner;
+
+	return node_name_at(s->model, s->deployment_id, address);
+}
+
 void node_names_apply(const struct model *m, uint32_t deployment_id, char *text, size_t size)
 {
 	if (m && m->has_labels)
-		addresses_replace(m, deployment_id, node_name_at, text, size);
+		addresses_replace(configured_name, &(struct short_names){m, deployment_id}, text,
+				  size);
 }
 
 /* A host before a number is left out: that is the "HOST PORT" of a command. */
@@ -134,8 +142,7 @@ static bool may_be_address(const char *at, size_t len)
 	return at[0] == '/' || at[0] == '[' || colons == 1 || (separators > 0 && !is_argument);
 }
 
-void addresses_replace(const struct model *m, uint32_t deployment_id, name_lookup *lookup,
-		       char *text, size_t size)
+void addresses_replace(name_lookup *lookup, void *owner, char *text, size_t size)
 {
 	char word[ENDPOINT_TEXT_BYTES];
 
@@ -146,7 +153,7 @@ void addresses_replace(const struct model *m, uint32_t deployment_id, name_looku
 		if (len < sizeof(word) && may_be_address(at, len)) {
 			memcpy(word, at, len);
 			word[len] = '\0';
-			name = lookup(m, deployment_id, word);
+			name = lookup(owner, word);
 		}
 		if (len > 2 && at[0] == '-' && at[1] == '-') {
 			len = strcspn(at, ";");

@@ -32,12 +32,12 @@ const struct node *node_by_name_or_address(const struct model *m, uint32_t deplo
 					   const char *typed, uint16_t default_port);
 
 /* Returns the name of the server at a formatted address, or NULL. */
-typedef const char *name_lookup(const struct model *m, uint32_t deployment_id, const char *address);
-name_lookup node_name_at; /* knows only configured names */
+typedef const char *name_lookup(void *owner, const char *address);
+/* Knows only configured names. */
+const char *node_name_at(const struct model *m, uint32_t deployment_id, const char *address);
 /* Replaces addresses by names in text, whose buffer has `size` bytes. An address stays if the name
  * does not fit, and in a command line: from an --option to the next semicolon. */
-void addresses_replace(const struct model *m, uint32_t deployment_id, name_lookup *lookup,
-		       char *text, size_t size);
+void addresses_replace(name_lookup *lookup, void *owner, char *text, size_t size);
 /* The same with configured names. */
 void node_names_apply(const struct model *m, uint32_t deployment_id, char *text, size_t size);
 

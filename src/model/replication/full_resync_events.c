@@ -165,7 +165,7 @@ static void attribute_pending(struct model *m, struct node *master, size_t liste
 			attribute_to_candidates(m, master, minimum, (s->due + count - 1) / count);
 		else /* the replica has left, or it was a tool such as redis-cli --rdb */
 			model_node_event_what(m, EVENT_RESYNC, WHAT_SERVED, master,
-					      "served a full resync to an unknown replica");
+					      "served a full resync");
 		s->due = 0;
 	}
 	if (s->due == 0)

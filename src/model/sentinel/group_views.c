@@ -104,12 +104,6 @@ const struct sentinel_view *group_ckquorum_view(const struct model *m, const str
 	return latest[count[true] > count[false]];
 }
 
-const struct ckquorum_facts *group_ckquorum_answering(const struct model *m, const struct group *g)
-{
-	const struct sentinel_view *v = group_ckquorum_view(m, g);
-	return v != NULL ? &v->ckquorum : NULL;
-}
-
 bool group_sentinels_reject_us(const struct model *m, const struct group *g)
 {
 	bool rejects = false;

@@ -205,13 +205,13 @@ static void at_once_costs_full_resyncs(void **state)
 	assert_true(has_line(a, "resync", "need a full resync, unless nothing is written for 1 to 3 s"));
 	assert_false(has_line(a, "replica", "partial resync"));
 	assert_true(action_choose(a, w.m, 2, w.now));
-	assert_true(has_line(a, "resync", "1 of 1 others continue with a partial resync"));
+	assert_true(has_line(a, "resync", "1 other replica needs only a partial resync"));
 	assert_true(has_line(a, "replica", "partial resync"));
 	assert_true(action_choose(a, w.m, 1, w.now));
 	w.now += 100;
 	link_lost(&w, 21001);
 	action_watch(a, w.m, w.now);
-	assert_true(has_line(a, "resync", "1 of 1 others continue with a partial resync"));
+	assert_true(has_line(a, "resync", "1 other replica needs only a partial resync"));
 	action_free(a);
 	world_end(&w);
 }

@@ -7,6 +7,7 @@
 #include "model/failover/failovers.h"
 #include "model/sentinel/reconcile.h"
 #include "tests/unit/helpers/told.h"
+#include "analysis/failover/readiness_votes.h"
 
 static void reject(struct world *w, int port, enum link_state state, enum server_error error)
 {

@@ -59,7 +59,7 @@ static void a_lasting_problem_is_in_the_log(void **state)
 	for (int i = 0; i < 3; i++)
 		rewrites_end_with(&w, "ok");
 	assert_int_equal(count_events(&w, EVENT_PROBLEM_OVER, &e), 1);
-	assert_string_equal(e->detail, "resolved after 11 s (cannot rewrite its append-only file)");
+	assert_string_equal(e->detail, "cannot rewrite its append-only file (resolved after 11 s)");
 	assert_int_equal(count_events(&w, EVENT_PROBLEM, &e), 1);
 	world_end(&w);
 }

@@ -675,7 +675,7 @@ static void cluster_up_event_counts_unserved_slots(void **state)
 	for (int i = 0; i < 4; i++)
 		cluster_info(&w, 7001 + i % 2, i >= 2, 3);
 	assert_int_equal(count_events(&w, EVENT_CLUSTER_UP, &up), 1);
-	assert_string_equal(up->detail, "but not those of 5461 slots");
+	assert_string_equal(up->detail, "but 5461 slots are still down");
 	world_end(&w);
 }
 

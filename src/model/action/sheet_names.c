@@ -1,0 +1,87 @@
+/* Short names in dialogs and their confirmations. */
+#include "model/action/sheet.h"
+
+#include <string.h>
+
+#include "base/string_map.h"
+#include "base/text.h"
+#include "model/inventory/node_labels.h"
+#include "model/short_names.h"
+
+#define BRIEF_ADDRESS_BYTES 21 /* an IPv4 address with its port */
+
+void sheet_shorten_confirmation(struct sheet *s, const struct model *m, uint32_t deployment_id)
+{
+	memcpy(s->confirm_short, s->confirm, sizeof(s->confirm_short));
+	short_names_apply(&(struct short_names){m, deployment_id}, s->confirm_short,
+			  sizeof(s->confirm_short));
+}
+
+const char *sheet_confirmation(const struct sheet *s)
+{
+	return s->confirm[0] && s->confirm_short[0] ? s->confirm_short : s->confirm;
+}
+
+bool sheet_accepts(const struct sheet *s, const char *typed)
+{
+	return typed[0] &&
+	       (strcmp(typed, s->confirm) == 0 || strcmp(typed, sheet_confirmation(s)) == 0);
+}
+
+struct naming {
+	struct sheet *sheet;
+	struct short_names names;
+	struct string_map *listed;
+	enum { IN_HEADER, IN_SUMMARY, IN_DETAILS } place;
+};
+
+/* Hosts and socket paths stay, because they may be arguments. A brief address that contains its
+ * name is shown in the header, or else among the details. */
+static const char *name_and_list(void *owner, const char *address)
+{
+	struct naming *n = owner;
+	struct sheet *s = n->sheet;
+	struct endpoint parsed;
+	const char *name = short_name_at(&n->names, address);
+
+	if (!name || strcmp(name, address) == 0 || !endpoint_parse(&parsed, address, 0) ||
+	    parsed.port == 0)
+		return node_name_at(n->names.model, n->names.deployment_id, address);
+	if ((*string_map_put(&n->listed, address))++ > 0)
+		return name;
+	bool is_brief = strlen(address) <= BRIEF_ADDRESS_BYTES && text_contains(address, name);
+
+	if ((is_brief && n->place == IN_HEADER) || s->line_count == SHEET_LINES_MAX)
+		return NULL;
+	if (is_brief || n->place == IN_DETAILS) {
+		sheet_detail_add(s, HEALTH_OK, "address", "%s is %s", name, address);
+	} else {
+		sheet_line_add(s, HEALTH_OK, "", "%s is %s", name, address);
+		s->lines[s->line_count - 1].kind = SHEET_ADDRESS;
+	}
+	return name;
+}
+
+#define SHORTEN(text) addresses_replace(name_and_list, &n, text, sizeof(text))
+
+void sheet_use_short_names(struct sheet *s, const struct model *m, uint32_t deployment_id)
+{
+	struct naming n = {.sheet = s, .names = {m, deployment_id}, .place = IN_HEADER};
+	size_t count = s->line_count;
+
+	if (!m)
+		return;
+	SHORTEN(s->summary.from);
+	SHORTEN(s->summary.to);
+	n.place = IN_SUMMARY;
+	SHORTEN(s->title);
+	short_names_apply(&n.names, s->title, sizeof(s->title));
+	SHORTEN(s->outcome);
+	for (size_t i = 0; i < SUMMARY_ROWS; i++)
+		SHORTEN(s->summary.rows[i].text);
+	n.place = s->is_check ? IN_SUMMARY : IN_DETAILS;
+	for (size_t i = 0; i < count; i++)
+		SHORTEN(s->lines[i].text);
+	SHORTEN(s->target);
+	string_map_free(n.listed);
+}
