@@ -66,6 +66,7 @@ libanalysis_a_SOURCES += \
 libanalysis_a_SOURCES += \
 	src/analysis/events/incident_sources.c \
 	src/analysis/events/incidents.c src/analysis/events/incidents.h \
+	src/analysis/events/digest.c src/analysis/events/digest.h \
 	src/analysis/events/event_format.c src/analysis/events/event_format.h
 
 libanalysis_a_SOURCES += \

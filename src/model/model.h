@@ -576,6 +576,8 @@ struct slot_migration {
 	int64_t over_ms;              /* 0: it runs */
 	/* Keys in its snapshot when that number was first seen to grow, and when it last did. */
 	int64_t first_keys, first_keys_ms, last_keys, last_keys_ms;
+	int64_t progress_ms;          /* when it last advanced; 0: not since it was first seen */
+	int64_t target_bytes;         /* the target's memory at that time */
 };
 
 /* Keys and load of each slot, while somebody looks: see analysis/cluster/slot_heat.h. FACT_UNKNOWN: not told. */

@@ -178,8 +178,8 @@ check "the menu opens" opens_menu
 check "it goes to the quorum" menu_to 'Set the quorum'
 screen_keys Enter
 check "Enter opens the sheet and sends nothing" wait_screen 'quorum.* 2147483647'
-check "the old values are there, Sentinel by Sentinel" wait_screen "127.0.0.1:${S[2]} +quorum 2"
-check "who is missed as well" wait_screen "missed +127.0.0.1:$GHOST_SENTINEL"
+check "the old values are there, Sentinel by Sentinel" wait_screen "${S[2]} +quorum 2"
+check "who is missed as well" wait_screen "missed +$GHOST_SENTINEL"
 check "the sheet listens" sheet_listens
 answer 0
 check "0 is no quorum" wait_screen 'quorum must be a number from 1'
@@ -208,7 +208,7 @@ done
 # One is changed behind the back of the others: the sheet shows it, and sets it right.
 scli "${S[1]}" sentinel set mymaster parallel-syncs 5 >/dev/null
 check "they differ: that shows" \
-	wait_for 60 "shows" line_says 'set parallel-syncs' "127.0.0.1:${S[1]} +parallel-syncs 5"
+	wait_for 60 "shows" line_says 'set parallel-syncs' "${S[1]} +parallel-syncs 5"
 leave_sheet
 
 # --- configuration files ---------------------------------------------------------------------------
@@ -291,8 +291,8 @@ now_us() {
 }
 
 check "after a minute they are ghosts" wait_for 150 "ghosts" line_says reset "$(prompt_for mymaster)"
-check "the sheet names the replica that is forgotten" wait_screen "forgotten +127.0.0.1:$GHOST"
-check "and the Sentinel" wait_screen "forgotten +127.0.0.1:$GHOST_SENTINEL"
+check "the sheet names the replica that is forgotten" wait_screen "forgotten +$GHOST"
+check "and the Sentinel" wait_screen "forgotten +$GHOST_SENTINEL"
 leave_sheet
 type_line "node $GHOST_SENTINEL"
 check "over the ghost the menu opens" opens_menu
@@ -313,7 +313,7 @@ all_seen_well() {
 }
 check "each Sentinel is seen to know all before" wait_for 60 "looks" all_seen_well
 check "the clean-up is sent" confirm mymaster
-check "the clean-up: one after the other" wait_screen '[123] of 3: 127.0.0.1:[0-9]+ is reset'
+check "the clean-up: one after the other" wait_screen '[123] of 3: [0-9]+ is reset'
 check "the clean-up ends" action_ends clear-ghost verified 'SENTINEL RESET mymaster -> 3 of 3' 200
 check "it says who is forgotten" action_event clear-ghost verified "127.0.0.1:($GHOST|$GHOST_SENTINEL)"
 check "and after it" wait_for 60 "looks" all_seen_well
@@ -360,7 +360,7 @@ screen_keys Escape 2 g
 # --- a sequence that does not come to its end ------------------------------------------------------
 
 wait_for 90 "its sheet" line_says reset "$(prompt_for mymaster)"
-last=$(screen_text | sed -n 's/.* 3\. 127\.0\.0\.1:\([0-9]*\) .*/\1/p')
+last=$(screen_text | sed -n 's/.* 3\. \([0-9]*\) .*/\1/p')
 check "reset" confirm mymaster
 check "reset: the first one" told 'reset accepted: .*1 of 3'
 pause_node "$last"
@@ -380,7 +380,7 @@ check "reset: not with two Sentinels" \
 	wait_for 60 "refused" line_says reset "$BLOCKED.* 2 Sentinels"
 leave_sheet
 type_line 'set quorum 2'
-check "set: says who is missed" wait_screen "missed +127.0.0.1:${S[2]}"
+check "set: says who is missed" wait_screen "missed +${S[2]}"
 leave_sheet
 screen_stop
 

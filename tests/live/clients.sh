@@ -94,7 +94,7 @@ looks_at_key() {
 	line_says look-at-key "$DONE.*hash.* 2 "
 }
 check "the key is looked at" wait_for 90 "its sheet" looks_at_key
-check "its sheet has the whole name, and the replica" eval "screen_has cart:topsecret && screen_has 'goes to +127.0.0.1:$R'"
+check "its sheet has the whole name, and the replica" eval "screen_has cart:topsecret && screen_has 'goes to +$R'"
 leave_sheet
 
 check "the log has the look" logged 'look-at-key verified'

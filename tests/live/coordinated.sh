@@ -54,7 +54,7 @@ check "refused by the master: the form is there" wait_for 120 "the form" form_is
 cli "$M" acl setuser default -failover '-client|pause' >/dev/null
 screen_keys Enter
 check "the sheet says what the Sentinels' own user lacks" \
-	wait_dialog "127.0.0.1:$M .*\+failover .*\+client\|pause"
+	wait_dialog "$M .*\+failover .*\+client\|pause"
 check "so does its end" action_ends failover failed "127.0.0.1:$M .*never started"
 cli "$M" acl setuser default +@all >/dev/null
 leave_sheet
@@ -65,7 +65,7 @@ for port in "${DATA[@]:1}"; do pause_node "$port"; done
 cli "$M" set key value >/dev/null
 screen_keys Enter
 check "the sheet says that writes wait, and what ends it" \
-	wait_dialog "paused for [0-9.]+ s at 127.0.0.1:$M.*FAILOVER ABORT.*CLIENT UNPAUSE"
+	wait_dialog "paused for [0-9.]+ s at $M.*FAILOVER ABORT.*CLIENT UNPAUSE"
 expect_fact "so does the alert" \
 	'any(.alerts[]; .id == "no-writes" and (.advice // "" | test("FAILOVER ABORT.*CLIENT UNPAUSE")))'
 cli "$M" failover abort >/dev/null

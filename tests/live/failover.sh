@@ -187,7 +187,7 @@ start 80x24
 check "80x24: the sheet opens" open_sheet
 safe_comes_first() {
 	check "the safe mode comes first" wait_dialog "$GRACEFUL"
-	check "each of its commands with its node" wait_dialog "127.0.0.1:$master CLIENT PAUSE 2500 WRITE"
+	check "each of its commands with its node" wait_dialog "$master CLIENT PAUSE 2500 WRITE"
 }
 ! server_has 602 || safe_comes_first
 leave_sheet
@@ -199,14 +199,14 @@ expect_fact "the master can fail over" 'master | .readiness.verdict == "yes" and
 expect_fact "the candidate is the replica with the lowest priority, and the loss is estimated" \
 	"master.forecast | .candidate == ($R1 | address) and .loss_bytes >= 0 and .loss_ms >= 0"
 check "the dialog names the candidate" wait_dialog "$(promotes "$R1")"
-check "further down: quorum as each Sentinel sees it" scrolled_has "127.0.0.1:${S[2]} quorum 2"
+check "further down: quorum as each Sentinel sees it" scrolled_has "${S[2]} quorum 2"
 check "the prompt stays" wait_dialog "$(prompt_for mymaster)"
 keep_role "$master"
 submit mymaster
 check "the steps, in ms" wait_dialog 'elected [0-9]+ ms .*selected [0-9]+ ms .*writable [0-9]+ ms' 120
 check "the progress has outgrown the dialog" wait_dialog 'PgDn|PgUp'
 check "it is shown from the top, although the confirmation was scrolled" screen_lacks PgUp
-check "the old master still takes writes, counted" wait_dialog "127.0.0.1:$master .*$LOSING_WRITES.* [0-9.]+ k?B"
+check "the old master still takes writes, counted" wait_dialog "$master .*$LOSING_WRITES.* [0-9.]+ k?B"
 expect_fact "all Sentinels name the new one" "[master.agreement.views[].master] == [($R1, $R1, $R1) | address]"
 check "left while it is followed" leave_sheet
 expect_fact "the old master raises an alert" "alert(\"data-loss\"; $master)"
@@ -217,7 +217,7 @@ check "it is not verified before the old master is demoted" eval '! action_event
 let_role_go "$master"
 check "verified when the old master is demoted" action_ends failover verified "127.0.0.1:$R1 .*3 of 3"
 expect_fact "replicas are attached" "replica($R2) | .upstream == ($R1 | address) and .link == \"up\""
-check "the dialog shows when the old master was demoted" scrolled_has "127.0.0.1:$master $DEMOTED [0-9]"
+check "the dialog shows when the old master was demoted" scrolled_has "$master $DEMOTED [0-9]"
 wait_equal 60 "it is so: the old master is a replica" slave role_of "$master"
 leave_sheet
 
@@ -251,7 +251,7 @@ no_permission() {
 	check "no permission: the server's words and what is missing" action_ends failover refused '\+sentinel\|failover.*NOPERM'
 	leave_sheet
 	check "the next sheet opens" open_sheet
-	check "and knows it beforehand" wait_dialog "\+sentinel\|failover at 127.0.0.1:$asked"
+	check "and knows it beforehand" wait_dialog "\+sentinel\|failover at $asked"
 	check "another Sentinel is asked" wait_for 60 "another" another_is_asked
 	scli "$asked" acl setuser default '+@all' >/dev/null
 	leave_sheet
@@ -327,7 +327,7 @@ keep_role "$master"
 submit mymaster
 logged '\+switch-master' 120 || bail "the others switch"
 kill_node "$asked"
-check "it is said that it is gone" wait_dialog "127.0.0.1:$asked $TARGET_LOST"
+check "it is said that it is gone" wait_dialog "$asked $TARGET_LOST"
 let_role_go "$master"
 check "the others' words are followed to the end" action_ends failover verified '2 of 2 .*3 known'
 leave_sheet

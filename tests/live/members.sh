@@ -122,7 +122,7 @@ moved=$(replica_of "$a")
 cli "$moved" cluster replicate "$(id_of "$b")" >/dev/null
 wait_for 60 "two replicas of one master" follows "$moved" "$b" || bail "two replicas of one master"
 check "a master without a replica gets one of those two" wait_for 120 "that sheet" \
-	node_dialog_has "$a" replicate "taken from +127.0.0.1:$b"
+	node_dialog_has "$a" replicate "taken from +$b"
 check "the one that was selected moves" wait_for 120 "that sheet" \
 	node_dialog_has "$moved" replicate "$(prompt_for "127.0.0.1:$moved")"
 check "it is sent" confirm "127.0.0.1:$moved"
@@ -170,10 +170,10 @@ check "it is not closed over a key that was moved" wait_for 120 "that sheet" \
 	node_dialog_has "$c" close-slot "$BLOCKED.*lose keys"
 if hides_moved_keys "$b"; then
 	check "the dialog says how to make them visible" \
-		wait_dialog "CLUSTER SETSLOT $slot IMPORTING $(id_of "$c") at 127.0.0.1:$b"
+		wait_dialog "CLUSTER SETSLOT $slot IMPORTING $(id_of "$c") at $b"
 	cli "$b" cluster setslot "$slot" importing "$(id_of "$c")" >/dev/null
 else
-	check "the sheet says where they are" wait_screen "\b1 [a-z ]+ 127.0.0.1:$b"
+	check "the sheet says where they are" wait_screen "\b1 [a-z ]+ $b"
 	check "and what to run instead" wait_screen "(redis|valkey)-cli --cluster fix 127.0.0.1:$c"
 fi
 leave_sheet

@@ -43,7 +43,7 @@ comes_back_empty() {
 # The sheet before it is told that the master is empty is another one.
 has_sheet() {
 	screen_keys f
-	wait_for 10 "a sheet" screen_has "$SHEET" && wait_for 2 "it is that" screen_has "$RESCUE +127.0.0.1" && return
+	wait_for 10 "a sheet" screen_has "$SHEET" && wait_for 2 "it is that" screen_has "$RESCUE +[0-9]+" && return
 	leave_sheet
 	return 1
 }

@@ -66,11 +66,6 @@ screen_redoubt 120x36 --timeout 60 "127.0.0.1:$c"
 wait_screen "$b" 60 # a key that is pressed before the first frame is lost
 screen_keys 4
 check "the map shows" wait_screen '^┌ Slots'
-has_letter() {
-	letter=$(screen_text | sed -n "s/.*│\([A-Z]\) $b .*/\1/p")
-	[ -n "$letter" ]
-}
-wait_for 60 "the shard's letter" has_letter
 check "all three watch" wait_for 60 "three watchers" is_polled "$a" 3
 
 write_on &
@@ -88,15 +83,24 @@ is_red() {
 looks=0 red=0
 while is_alive "$mover"; do
 	looks=$((looks + 1))
+	screen_text >>"$WORK/frames"
 	is_red && red=$((red + 1)) && cp "$WORK/look" "$WORK/red"
 	sleep 0.1
 done
 wait "$mover"
 equal "1200 slots moved" $((before + 1200)) "$(slots_of "$b")"
-owner_is_shown() {
-	screen_has "^│$letter $b +$((before + 1200))\b"
+shows_progress() {
+	screen_text | cat - "$WORK/frames" | grep -E "resharding $a to $b: [0-9]+ slots? moved"
 }
-check "the map follows, and the shard keeps its letter" wait_for 60 "the new owner" owner_is_shown
+wait_check 10 "the map has a line for the reshard" shows_progress
+owner_is_shown() {
+	screen_has "^│$1 $b +$((before + 1200))\b"
+}
+has_settled_letter() {
+	letter=$(redoubt --dump 120x36 --keys 4 "127.0.0.1:$c" | sed -n "s/^│\([A-Z]\) $b .*/\1/p")
+	[ -n "$letter" ] && owner_is_shown "$letter"
+}
+check "the map follows, with the letter that a new dashboard gives" wait_for 60 "the new owner" has_settled_letter
 touch "$WORK/written"
 check "the writer ends" wait_for 60 "its count" [ -s "$WORK/writes" ]
 equal "none of $(cat "$WORK/writes") writes was refused" 0 "$(wc -l <"$WORK/refused")"
@@ -119,7 +123,7 @@ reshard "$a" "$b" "$(slots_of "$a")"
 check "a master without slots" [ "$(slots_of "$a")" = 0 ]
 is_settled() {
 	[ "$(once '"\(.cluster.state) \(.cluster.size)"')" = "ok 2" ] &&
-		screen_has "^│$letter $b +$(slots_of "$b")\b"
+		screen_has "^│[AB] $b +$(slots_of "$b")\b"
 }
 check "two masters are left on the map" wait_for 60 "the last slots" is_settled
 is_settled || { once .cluster && screen_text; } | sed 's/^/# /'

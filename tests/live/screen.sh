@@ -133,7 +133,7 @@ check "200x60: lag in seconds" wait_screen "│.*\b$R2 .* <?[0-9.]+ s +[0-9.]+ k
 # --- the crash of the master, at 200x60 ----------------------------------------------------------------
 
 kill_node "$M"
-check "killed master: lost link" wait_screen "\+link-lost .*$M lost" 30
+check "killed master: lost link" wait_screen "\+link-lost .*$M: " 30
 check "killed master: marked in the tree" wait_screen "\b$M +(master|replica) +(down|not reach|refus|object|subj)" 30
 check "killed master: +switch-master" wait_screen '\+switch-master' 120
 new_master() {
@@ -180,14 +180,14 @@ new=${new##*:}
 # --- a failover by hand ----------------------------------------------------------------------------
 
 ckquorum() {
-	pressed c '3 of 3 Sentinels can reach the quorum' && close_sheet
+	pressed c 'Quorum reached: 3 of 3 Sentinels' && close_sheet
 }
 check "ckquorum by c" ckquorum
 
 before=$(epochs)
 screen_keys f m y m a s t e r Enter
 check "the sheet opens" wait_screen "$(prompt_for 'mymaster')" 30
-wait_check 30 "it says the command and whom it goes to" screen_has '127.0.0.1:[0-9]+ +SENTINEL FAILOVER mymaster|goes to +127'
+wait_check 30 "it says the command and whom it goes to" screen_has ' [0-9]+ +SENTINEL FAILOVER mymaster|goes to +[0-9]+ '
 check "keys of the first half second are dropped" wait_screen '> *│' 30
 check "later it listens" sheet_listens
 answer mymastex
@@ -670,7 +670,7 @@ screen_keys 4
 check "cluster: slots alone, with their owners" wait_screen "│.*\b$victim" 30
 screen_keys 1
 kill_node "$victim"
-check "cluster: lost link of the master" wait_screen "\+link-lost .*$victim lost" 30
+check "cluster: lost link of the master" wait_screen "\+link-lost .*$victim: " 30
 check "cluster: +node-pfail, +node-fail" wait_screen '\+node-fail' 60
 check "cluster: the heir is master without a key" wait_screen "$(row "$heir" master)" 120 # by a second vote maybe
 # The last two are read from different nodes: which one is asked first is chance.
@@ -709,7 +709,7 @@ check "cluster: it listens" sheet_listens
 answer mymaster
 check "cluster: a wrong name sends nothing" wait_screen "$NOT_SENT: " 30
 answer "127.0.0.1:$victim"
-check "cluster: the failover is verified" wait_screen 'Done: 127.0.0.1:'"$victim" 120
+check "cluster: the failover is verified" wait_screen 'Done: '"$victim" 120
 wait_equal 60 "cluster: the node agrees" master info_field "$victim" replication role
 role_by_neighbour() {
 	cli "$witness" cluster nodes | awk -v port=":$victim@" 'index($2, port) { print $3 }'

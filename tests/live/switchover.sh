@@ -25,7 +25,7 @@ STILL=() # how long writes stood still, in ms, each round
 # The replica is selected, and the name typed.
 switch_on_screen() {
 	select_node "$CHOSEN" && wait_for 60 "its dialog" line_says failover "$PROMPT" && wait_screen "$GRACEFUL" &&
-		wait_screen "127.0.0.1:$CHOSEN +CONFIG SET replica-priority 1 " && confirm_permitted mymaster
+		wait_screen "$CHOSEN +CONFIG SET replica-priority 1 " && confirm_permitted mymaster
 }
 
 start_set

@@ -216,11 +216,13 @@ static struct layout layout_of(const struct pane *in, const struct sheet *s)
 	room = in->height - l.tail_rows - l.choice_rows;
 	l.body_rows = sheet_sections_height(in, s, l.body);
 	spaced = sheet_sections_height(in, s, l.body | SECTION_SPACING);
+	int addresses = s->shows_details ? 0 : sheet_sections_height(in, s, SECTION_ADDRESSES);
+
 	if (l.body_rows > room) {
 		l.body |= SECTION_WORST_FIRST;
 		l.hidden = l.body_rows - room;
 		l.body_rows = room;
-	} else if (spaced + 1 + (l.choice_rows > 0) <= room) {
+	} else if (spaced + 1 + (l.choice_rows > 0) + addresses <= room) {
 		l.body |= SECTION_SPACING;
 		l.body_rows = spaced + 1;
 		l.choice_rows += l.choice_rows > 0;

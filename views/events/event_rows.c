@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "model/short_names.h"
 #include "tui/table.h"
+#include "analysis/events/digest.h"
 
 #define WIDE_WIDTH      118 /* minimum width for a column of sources */
 #define MILLIS_WIDTH    90  /* minimum width for milliseconds */
@@ -30,6 +31,7 @@ struct drawing {
 	bool wide, brief;
 	int name_width;
 	const struct event *event; /* of the row that is drawn */
+	bool is_over;
 	struct table table;
 	struct table_column columns[COLUMNS];
 };
@@ -87,7 +89,8 @@ static void format_description(const struct drawing *d, const struct event *e, b
 {
 	char description[EVENT_DESCRIPTION_BYTES];
 
-	if (!subject_only || !event_describe_subject(d->context->model, e, description))
+	if (!(d->is_over && event_describe_past(d->context->model, e, description)) &&
+	    !(subject_only && event_describe_subject(d->context->model, e, description)))
 		event_describe(d->context->model, e, description);
 	short_names_apply(&d->names, description, sizeof(description));
 	if (d->shows_master_name && e->group_id != 0 && e->subject[0] &&
@@ -111,6 +114,7 @@ static bool begin_row(void *owner, size_t row, const struct pane *p)
 	struct drawing *d = owner;
 
 	d->event = event_by_seq(model_events(d->context->model), d->seqs[row]);
+	d->is_over = d->event && event_is_over(d->context->model, d->event, d->context->now_ms);
 	if (d->event)
 		return false;
 	pane_text(p, 0, 0, -1, STYLE_DIM, "(no longer held)");
@@ -120,13 +124,13 @@ static bool begin_row(void *owner, size_t row, const struct pane *p)
 /* Draws a symbol, so that the severity is visible without colour. */
 static void paint_severity(void *owner, size_t row, const struct pane *cell)
 {
-	enum severity s = ((const struct drawing *)owner)->event->severity;
+	const struct drawing *d = owner;
+	enum severity s = d->event->severity;
 
 	(void)row;
-	if (s == SEVERITY_CRITICAL)
-		pane_glyph(cell, 0, 0, STYLE_CRITICAL, GLYPH_DOWN);
-	else if (s == SEVERITY_WARNING)
-		pane_glyph(cell, 0, 0, STYLE_WARNING, GLYPH_WARNING);
+	if (s >= SEVERITY_WARNING && !(d->is_over && d->context->dashboard))
+		pane_glyph(cell, 0, 0, d->is_over ? STYLE_DIM : severity_style(s),
+			   s == SEVERITY_CRITICAL ? GLYPH_DOWN : GLYPH_WARNING);
 }
 
 /* Draws the reporting nodes at the right edge, if the description leaves room. */
@@ -144,7 +148,7 @@ static void paint_description(void *owner, size_t row, const struct pane *cell)
 {
 	const struct drawing *d = owner;
 	const struct event *e = d->event;
-	enum style_role role = severity_style(e->severity);
+	enum style_role role = d->is_over ? STYLE_STRONG : severity_style(e->severity);
 	char description[EVENT_DESCRIPTION_BYTES];
 	int x = pane_text(cell, 0, 0, NAME_MAX_WIDTH, role, e->name);
 
@@ -155,8 +159,7 @@ static void paint_description(void *owner, size_t row, const struct pane *cell)
 	format_description(d, e, false, description);
 	if (text_width(description) > cell->width - x)
 		format_description(d, e, true, description);
-	x = sentence_draw(cell, 0, x, -1, e->severity == SEVERITY_CRITICAL ? role : STYLE_TEXT,
-			  description);
+	x = sentence_draw(cell, 0, x, -1, role == STYLE_CRITICAL ? role : STYLE_TEXT, description);
 	if (!d->wide)
 		paint_sources(d, cell, cell->width - x - 2);
 }

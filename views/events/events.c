@@ -12,6 +12,7 @@
 #include "base/units.h"
 #include "views/events/event_rows.h"
 #include "views/events/unseen_events.h"
+#include "analysis/events/digest.h"
 
 /* An event may still gain sources, and so begin to match, for this long (the widest merge window).
  */
@@ -35,6 +36,7 @@ struct events {
 	char filter[PROMPT_BYTES];
 	bool valid;
 	bool details;
+	bool is_browsed; /* keys have turned the dashboard's digest into the whole list */
 	struct unseen unseen;
 };
 
@@ -256,6 +258,11 @@ static void draw_newer(const struct pane *p, size_t newer)
 		pane_text(p, p->height - 1, p->width - width - 1, -1, STYLE_NOTICE, text);
 }
 
+static bool is_following(const struct events *ev, const struct view_context *c)
+{
+	return c->dashboard && !c->zoomed && !ev->is_browsed;
+}
+
 /* "23 more, press e": in the frame. */
 static void say_hidden(const struct events *ev, const struct view_context *c, char *out, size_t size)
 {
@@ -265,7 +272,11 @@ static void say_hidden(const struct events *ev, const struct view_context *c, ch
 	keymap_hint(c->keys, CMD_ALL_EVENTS, key);
 	if (ev->filter[0])
 		return;
-	if (ev->all)
+	if (is_following(ev, c)) {
+		keymap_hint(c->keys, CMD_SCREEN_5, key);
+		if (ev->rows.count + ev->hidden.count > 0)
+			snprintf(out, size, "press %s for all", key);
+	} else if (ev->all)
 		snprintf(out, size, "all, press %s for the important ones", key);
 	else if (ev->hidden.count > 0)
 		snprintf(out, size, "%zu more, press %s", ev->hidden.count, key);
@@ -280,7 +291,7 @@ static void say_title(const struct events *ev, const struct view_context *c, con
 
 	say_hidden(ev, c, hidden, sizeof(hidden));
 	unseen_title(&ev->unseen, c, &ev->view.list, p, out, size);
-	if (!out[0] || (hidden[0] && text_width(out) + 2 + text_width(hidden) <= columns))
+	if (!out[0] || (hidden[0] && !is_following(ev, c) && text_width(out) + 2 + text_width(hidden) <= columns))
 		text_format(out + strlen(out), size - strlen(out), "%s%s", out[0] ? "  " : "", hidden);
 }
 
@@ -292,12 +303,34 @@ static void say_none(const struct pane *in, const struct view *v, const struct v
 
 	if (v->filter[0])
 		snprintf(text, sizeof(text), "nothing matches the filter");
-	else if (((const struct events *)(const void *)v)->hidden.count > 0)
+	else if (((const struct events *)(const void *)v)->hidden.count + v->list.count > 0)
 		snprintf(text, sizeof(text), "nothing important");
 	else if (d && d->complete_ms != 0 && !c->replay)
 		snprintf(text, sizeof(text), "nothing since %s, when redoubt started",
 			 clock_format_hms(c->wall_ms - (c->live_now_ms - d->complete_ms), wall));
 	view_say(in, STYLE_DIM, text);
+}
+
+/* Draws the digest, or the newest matches of a filter, wherever the list was scrolled to. */
+static void draw_following(struct events *ev, const struct view_context *c, const struct pane *p)
+{
+	struct pane in = ev->filter[0] ? *p : unseen_draw(&ev->unseen, c, NULL, p);
+	size_t rows = (size_t)in.height;
+	struct digest digest;
+	struct list shown = {.ids = digest.seqs};
+
+	if (!ev->filter[0]) {
+		digest_of(c->model, c->deployment_id, rows, ev->unseen.seen_ms, c->now_ms, &digest);
+		shown.count = digest.count;
+	} else if (ev->rows.count > 0) {
+		shown.count = ev->rows.count < rows ? ev->rows.count : rows;
+		shown.ids = ev->rows.seqs + ev->rows.count - shown.count;
+	}
+	if (shown.count > 0)
+		event_rows_draw(c, &shown, &in, false);
+	else
+		say_none(&in, &ev->view, c);
+	pane_hot_part(p, HOT_LIST, (uintptr_t)&ev->view.list, 1); /* a click only focuses */
 }
 
 static void events_draw(struct view *v, const struct view_context *c, const struct pane *p,
@@ -309,9 +342,15 @@ static void events_draw(struct view *v, const struct view_context *c, const stru
 	char title[SENTENCE_BYTES];
 	size_t below;
 
+	ev->is_browsed &= focused && c->dashboard;
 	say_title(ev, c, p, title, sizeof(title));
 	in = view_frame(v, p, title, focused);
-
+	if (is_following(ev, c)) {
+		ev->details = false;
+		list_move(&v->list, LIST_BOTTOM);
+		draw_following(ev, c, &in);
+		return;
+	}
 	if (ev->details) {
 		struct pane whole = in;
 
@@ -352,6 +391,11 @@ static unsigned events_act(struct view *v, const struct view_context *c, enum co
 {
 	struct events *ev = events_of(v);
 
+	if (cmd == CMD_BACK && ev->is_browsed && !ev->details && !v->filter[0]) {
+		ev->is_browsed = false;
+		return EFFECT_REDRAW;
+	}
+	ev->is_browsed |= c->dashboard && !c->zoomed && view_takes(v, cmd);
 	if (cmd == CMD_ENTER)
 		return open_event(ev, c);
 	if (cmd == CMD_ALL_EVENTS) {
@@ -367,7 +411,11 @@ static unsigned events_act(struct view *v, const struct view_context *c, enum co
 		}
 		return view_drop_filter(v) ? EFFECT_REDRAW : EFFECT_NONE;
 	}
-	return view_list_act(v, cmd);
+	unsigned effect = view_list_act(v, cmd);
+
+	if (effect == EFFECT_REDRAW && c->dashboard && !c->zoomed)
+		ev->is_browsed = ev->details || v->list.selected + 1 < v->list.count;
+	return effect;
 }
 
 static int events_wanted_height(const struct view *v, const struct view_context *c, int width)

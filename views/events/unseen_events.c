@@ -51,6 +51,7 @@ void unseen_collect(struct unseen *u, const struct view_context *c)
 
 	outages_free(&u->outages);
 	u->count = 0;
+	u->seen_ms = since_ms;
 	if (!d || c->past)
 		return;
 	outages_of(c->model, d, since_ms, c->now_ms, &u->outages);
@@ -194,11 +195,12 @@ struct pane unseen_draw(struct unseen *u, const struct view_context *c, const st
 
 	u->drawn = (struct unseen_mark){c->past ? 0 : c->deployment_id, c->now_ms};
 	/* Pin nothing while the operator has scrolled back in the log. */
-	if (log->selected + 1 < log->count)
+	if (log && log->selected + 1 < log->count)
 		return rest;
 	if (has_outages(u) && p->height >= OUTAGE_LIST_MIN_ROWS)
 		y = draw_outages(u, c, p, p->height / 3);
 	rest = pane_sub(p, y, 0, p->height - y, p->width);
-	y += draw_events(u, c, log, &rest, rest.height / 2);
+	if (log)
+		y += draw_events(u, c, log, &rest, rest.height / 2);
 	return pane_sub(p, y, 0, p->height - y, p->width);
 }

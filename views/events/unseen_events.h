@@ -17,6 +17,7 @@ struct unseen {
 	/* The deployment and the time of the last drawn frame. deployment_id is 0 if that frame
 	 * showed the history, or if nothing was drawn yet. */
 	struct unseen_mark drawn;
+	int64_t seen_ms; /* when the operator last viewed this deployment's events */
 	struct outages outages;
 	uint64_t *seqs; /* sequence numbers of critical events, oldest first; owned */
 	size_t count, cap;
@@ -32,7 +33,7 @@ void unseen_mark_seen(struct unseen *u);
 void unseen_title(const struct unseen *u, const struct view_context *c, const struct list *log,
 		  const struct pane *p, char *out, size_t size);
 /* Pins unseen outages and critical events at the top of p, except events that are visible in the
- * log anyway. Returns the remaining part of p. */
+ * log anyway. Without a log, only outages are pinned. Returns the remaining part of p. */
 struct pane unseen_draw(struct unseen *u, const struct view_context *c, const struct list *log,
 			const struct pane *p);
 

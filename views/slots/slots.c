@@ -13,10 +13,13 @@
 #include "model/inventory/node_labels.h"
 #include "analysis/health/advice_check.h"
 #include "views/slots/slots_private.h"
+#include "base/units.h"
 
 #define ID_UNCOVERED  ((uint64_t)1 << 40)
 #define ID_OPEN       ((uint64_t)2 << 40)
 #define ID_MIGRATION  ((uint64_t)4 << 40)
+#define ID_RESHARD    ((uint64_t)8 << 40)
+#define COLOURS       8
 #define STANDS_OUT    1.25 /* times the average */
 #define MAP_ROWS_MIN  6 /* that the map requests on the dashboard */
 #define MAP_ROWS_MAX  12
@@ -155,6 +158,31 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 	o->silent = node_is_unresponsive(n) && o->health >= HEALTH_WARNING;
 }
 
+/* Colours repeat from the ninth shard on, but not between neighbours. */
+static void separate_neighbours(struct slots *s)
+{
+	uint64_t borders[64] = {0}; /* a bit for each neighbour */
+
+	for (unsigned slot = 1; slot < SLOT_COUNT; slot++) {
+		uint16_t a = s->rank_of[slot - 1], b = s->rank_of[slot];
+
+		if (a != b && a < 64 && b < 64) {
+			borders[a] |= UINT64_C(1) << b;
+			borders[b] |= UINT64_C(1) << a;
+		}
+	}
+	for (size_t r = 0; r < s->owner_count && r < 64; r++) {
+		struct owner *o = &s->owners[r];
+		unsigned taken = 0;
+
+		for (size_t k = 0; k < s->owner_count && k < 64; k++)
+			if (borders[r] >> k & 1)
+				taken |= 1u << (s->owners[k].colour - STYLE_OWNER_1);
+		for (size_t i = 1; o->letter >= COLOURS && i <= COLOURS && taken >> (o->colour - STYLE_OWNER_1) & 1; i++)
+			o->colour = owner_style(o->letter + i);
+	}
+}
+
 static void owners_build(struct slots *s, const struct view_context *c, const struct deployment *d)
 {
 	const struct cluster *cl = d->cluster;
@@ -175,7 +203,7 @@ static void owners_build(struct slots *s, const struct view_context *c, const st
 		if (owner_has_letter(s->owner_count - 1))
 			o->colour = owner_style(o->letter);
 		else
-			o->colour = owned[i].rank % 2 ? STYLE_OWNER_4 : STYLE_OWNER_1;
+			o->colour = owned[i].rank % 2 ? STYLE_OWNER_8 : STYLE_OWNER_1;
 		s->failing += o->state == SLOT_FAIL ? o->slots : 0;
 		s->refused += o->state == SLOT_REFUSED ? o->slots : 0;
 		s->suspected += o->state == SLOT_PFAIL ? o->slots : 0;
@@ -192,6 +220,7 @@ static void owners_build(struct slots *s, const struct view_context *c, const st
 	s->name_width = (int)strlen("shard");
 	for (size_t i = 0; i < s->owner_count; i++)
 		widen_to(&s->name_width, s->owners[i].addr, 0);
+	separate_neighbours(s);
 	owners_compare(s);
 	free(owned);
 }
@@ -228,29 +257,9 @@ static void uncovered_build(struct slots *s, const struct deployment *d)
 	free(ranges);
 }
 
-/* One end of a slot's move. */
-struct party {
-	char letter[2]; /* of its shard; "" where it owns no slot yet */
-	char addr[ENDPOINT_TEXT_BYTES];  /* or the start of an id that nobody has */
-};
-
-static struct party party_of(const struct slots *s, const struct node *n, const char *id)
+static const char *party_name(const struct view_context *c, const struct node *n)
 {
-	struct party p = {0};
-
-	if (n)
-		endpoint_format(&n->addr, p.addr);
-	else
-		text_format(p.addr, sizeof(p.addr), "unknown node %.8s", id);
-	for (size_t r = 0; n && r < s->owner_count; r++)
-		if (s->owners[r].node_id == n->id && owner_has_letter(s->owners[r].letter))
-			p.letter[0] = owner_letter(s->owners[r].letter);
-	return p;
-}
-
-static const char *party_name(const struct party *p)
-{
-	return p->letter[0] ? p->letter : p->addr;
+	return n ? node_short_name(c->model, n) : "an unknown node";
 }
 
 static bool is_open(const struct node *n, unsigned slot, bool importing)
@@ -264,33 +273,76 @@ static bool is_open(const struct node *n, unsigned slot, bool importing)
 static const char *open_text(struct slots *s, const struct half_open_slot *h, const struct view_context *c)
 {
 	const struct problem about = { .deployment_id = h->node->deployment_id, .node_id = h->node->id };
-	struct party from = party_of(s, h->from, h->slot->peer), to = party_of(s, h->to, h->slot->peer);
-	char remedy[HALF_OPEN_BYTES], keys[OPEN_KEYS_BYTES], addrs[SENTENCE_BYTES] = "";
+	const char *from = party_name(c, h->from), *to = party_name(c, h->to);
+	char remedy[HALF_OPEN_BYTES], keys[OPEN_KEYS_BYTES];
 
-	if (from.letter[0] || to.letter[0])
-		text_format(addrs, sizeof(addrs), "  (%s to %s)", from.addr, to.addr);
 	if (h->slot->half)
 		return arena_format(&s->view.texts,
 			    "slot %u half-open %s to %s: %s; %srun %s",
-			    h->slot->slot, party_name(&from), party_name(&to), half_open_impact(h),
+			    h->slot->slot, from, to, half_open_impact(h),
 			    advice_is_accepted(c->model, "close-slot", &about, c->now_ms) ? "type :close-slot, or " : "",
 			    half_open_remedy(h, remedy, sizeof(remedy)));
-	return arena_format(&s->view.texts, "slot %u %s %s to %s%s%s", h->slot->slot,
-			    h->slot->importing ? "importing" : "migrating", party_name(&from),
-			    party_name(&to),
-			    open_keys_text(h->slot, c->now_ms, keys), addrs);
+	return arena_format(&s->view.texts, "slot %u %s%s %s to %s%s", h->slot->slot,
+			    open_slot_stalled(h->node) == h->slot ? "STUCK " : "",
+			    h->slot->importing ? "importing" : "migrating", from, to,
+			    open_keys_text(h->slot, c->now_ms, keys));
+}
+
+static bool has_open_slot(const struct node *n, const struct node *peer)
+{
+	for (size_t i = 0; n->member && i < n->member->open_count; i++)
+		if (n->member->open[i].peer_id == peer->id)
+			return true;
+	return false;
+}
+
+/* A failover hands over slots too, but all at once. redis-cli finishes one pair
+ * of masters before it starts the next. */
+static bool is_reshard(const struct model *m, const struct deployment *d, const struct slot_move *mv)
+{
+	const struct cluster *cl = d->cluster;
+	const struct node *from = model_node(m, mv->from), *to = model_node(m, mv->to);
+
+	if (!from || !to || (mv->untold == 0 && slot_count_of(d, from->id) == 0))
+		return false;
+	for (const struct slot_move *next = cl->moves; next < cl->moves + cl->move_count; next++)
+		if (next->since_ms > mv->since_ms && next->since_ms >= mv->last_ms && !has_open_slot(from, to))
+			return false;
+	return !open_slot_stalled(from);
+}
+
+static void reshard_add(struct slots *s, const struct view_context *c, const struct slot_move *mv)
+{
+	struct legend_row *row = row_add(s, ID_RESHARD | (uint64_t)mv->from << 20 | mv->to, LEGEND_OPEN);
+	const struct node *from = model_node(c->model, mv->from);
+	int64_t took_ms = mv->last_ms - mv->since_ms, per_minute = took_ms >= 500 ? mv->untold * INT64_C(60000) / took_ms : 0;
+	unsigned moved = mv->total + mv->untold;
+	char rate[48] = "";
+
+	if (per_minute > 0)
+		text_format(rate, sizeof(rate), ", %lld a %s", (long long)units_calm(per_minute < 120 ? per_minute : per_minute / 60),
+			    per_minute < 120 ? "minute" : "second");
+	row->node_id = mv->from;
+	if (mv->range_count > 0) {
+		row->slot = mv->ranges[mv->range_count - 1].last;
+		s->open[row->slot / 8] |= (uint8_t)(1u << (row->slot % 8));
+	}
+	row->text = arena_format(&s->view.texts, "resharding %s to %s: %u slot%s moved%s", party_name(c, from),
+				 party_name(c, model_node(c->model, mv->to)), moved, moved == 1 ? "" : "s", rate);
 }
 
 /* One row for a move: told by its source; by its destination only where the source does not know.
  */
 static void open_add(struct slots *s, const struct view_context *c, const struct node *n,
-		     const struct open_slot *o)
+		     const struct open_slot *o, bool is_resharding)
 {
+	bool is_stuck = open_slot_stalled(n) == o;
 	const struct node *peer = model_node(c->model, o->peer_id);
 	const struct half_open_slot h = {o->importing ? peer : n, o->importing ? n : peer, n, o};
 	struct legend_row *row;
 
-	if (o->slot >= SLOT_COUNT)
+	/* The row of a reshard stands for the slots that it opens and closes. */
+	if (o->slot >= SLOT_COUNT || (is_resharding && !o->half && !is_stuck))
 		return;
 	s->open[o->slot / 8] |= (uint8_t)(1u << (o->slot % 8));
 	if (o->half)
@@ -302,6 +354,7 @@ static void open_add(struct slots *s, const struct view_context *c, const struct
 	row->node_id = n->id;
 	row->slot = o->slot;
 	row->is_half_open = o->half;
+	row->is_failing = is_stuck;
 	row->text = open_text(s, &h, c);
 }
 
@@ -309,22 +362,33 @@ static void migration_add(struct slots *s, const struct view_context *c, const s
 			  size_t at)
 {
 	const struct slot_migration *g = &d->cluster->migrations[at];
-	const struct node *from = model_node(c->model, g->from), *to = model_node(c->model, g->to);
-	struct party a = party_of(s, from, "?"), b = party_of(s, to, "?");
-	char text[MIGRATION_TEXT_BYTES], slots[SLOTS_TEXT_BYTES];
+	const char *from = party_name(c, model_node(c->model, g->from)), *to = party_name(c, model_node(c->model, g->to));
+	size_t failures = migration_failures(c->model, d->cluster, g);
+	int64_t stuck_ms = migration_stuck_since(c->model, d, g);
+	char text[MIGRATION_TEXT_BYTES] = "FAILED", age[UNITS_FOR_BYTES];
 	struct legend_row *row;
 
-	if (g->over_ms != 0)
+	if (g->over_ms != 0 && failures == 0)
 		return;
-	for (size_t i = 0; i < g->range_count; i++)
+	for (size_t i = 0; g->over_ms == 0 && i < g->range_count; i++)
 		for (unsigned slot = g->ranges[i].first; slot <= g->ranges[i].last; slot++)
 			s->open[slot / 8] |= (uint8_t)(1u << (slot % 8));
 	row = row_add(s, ID_MIGRATION | at, LEGEND_OPEN);
 	row->node_id = g->from;
 	row->slot = g->range_count > 0 ? g->ranges[0].first : 0;
-	row->text = arena_format(&s->view.texts, "%s: %s to %s, %s",
-		    migration_slots_text(g, slots), party_name(&a), party_name(&b),
-		    migration_progress_text(c->model, g, c->now_ms, text));
+	row->is_failing = failures > 0 || stuck_ms != 0 || migration_is_retrying(g);
+	if (failures > 1)
+		text_append(text, sizeof(text), " %zu times", failures);
+	else if (migration_is_retrying(g))
+		text_append(text, sizeof(text), " and is retried");
+	else if (stuck_ms != 0)
+		text_format(text, sizeof(text), "STUCK%s", units_for(c->now_ms, stuck_ms, age));
+	if (row->is_failing)
+		row->text = arena_format(&s->view.texts, "migration %s, %s to %s, %u slots: %s", text, from, to, g->slots,
+					 g->message[0] ? g->message : g->state);
+	else
+		row->text = arena_format(&s->view.texts, "%u slot%s, %s to %s, %s", g->slots, g->slots == 1 ? "" : "s", from, to,
+					 migration_progress_text(c->model, g, c->now_ms, text));
 }
 
 static void owners_add(struct slots *s, enum health of, bool refusing)
@@ -346,16 +410,22 @@ static void legend_build(struct slots *s, const struct view_context *c, const st
 {
 	const struct node *n;
 	size_t cursor = 0;
+	bool is_resharding = false;
 
 	s->row_count = 0;
 	memset(s->open, 0, sizeof(s->open));
 	memset(s->half, 0, sizeof(s->half));
 	uncovered_build(s, d);
+	for (size_t i = 0; i < d->cluster->move_count; i++)
+		is_resharding |= is_reshard(c->model, d, &d->cluster->moves[i]);
 	while ((n = model_next_member(c->model, c->deployment_id, &cursor)))
 		for (size_t i = 0; n->member && i < n->member->open_count; i++)
-			open_add(s, c, n, &n->member->open[i]);
+			open_add(s, c, n, &n->member->open[i], is_resharding);
 	for (size_t i = 0; i < d->cluster->migration_count; i++)
 		migration_add(s, c, d, i);
+	for (size_t i = 0; i < d->cluster->move_count; i++)
+		if (is_reshard(c->model, d, &d->cluster->moves[i]))
+			reshard_add(s, c, &d->cluster->moves[i]);
 	s->troubles = s->row_count;
 	for (int now = HEALTH_CRITICAL; now >= HEALTH_OK; now--) {
 		owners_add(s, (enum health)now, false); /* failed shards are the reason why others refuse */

@@ -178,7 +178,11 @@ static void draw_compact(struct slots *s, const struct view_context *c, const st
 			 bool focused)
 {
 	struct pane map = pane_sub(in, 1, 0, in->height - 1, in->width);
-	struct pane problems = take_rows(&map, at_most(s->troubles, in->height / 3));
+	/* While all slots are served, the first migration replaces the summary: the map stays put. */
+	bool leads = s->troubles > 0 && !s->down && s->found == FOUND_NOTHING &&
+		     s->by == SLOTS_BY_OWNER &&
+		     s->uncovered + s->failing + s->refused + s->suspected + s->silent == 0;
+	struct pane problems = take_rows(&map, at_most(s->troubles - leads, in->height / 3));
 	struct pane note = take_rows(&map, in->height - problems.height >= NOTE_MIN_ROWS);
 	bool cursor = focused && (note.height > 0 || s->view.list.chosen);
 	unsigned marks = slots_map_draw(s, &map, cursor);
@@ -186,10 +190,12 @@ static void draw_compact(struct slots *s, const struct view_context *c, const st
 	for (int y = 0; y < problems.height; y++) {
 		struct pane line = pane_sub(&problems, y, 0, 1, in->width);
 
-		slots_problem_row_draw(&s->names, &s->rows[y], &line);
+		slots_problem_row_draw(&s->names, &s->rows[y + leads], &line);
 	}
 	if (cursor && note.height == 0 && s->found == FOUND_NOTHING)
 		slots_cursor_draw(s, in);
+	else if (leads)
+		slots_problem_row_draw(&s->names, &s->rows[0], in);
 	else
 		draw_summary(s, c, in);
 	if (cursor)

@@ -61,7 +61,7 @@ struct legend_row {
 	uint16_t rank; /* for LEGEND_OWNER, the index in slots.owners */
 	uint32_t node_id;
 	unsigned slot; /* the first slot that the row describes */
-	bool is_half_open;
+	bool is_half_open, is_failing;
 	/* The row's text, for LEGEND_UNCOVERED and LEGEND_OPEN. */
 	const char *text;
 };

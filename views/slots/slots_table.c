@@ -47,8 +47,9 @@ static const struct owner *owner_of(const struct drawing *d, size_t row)
 void slots_problem_row_draw(const struct short_names *names, const struct legend_row *row,
 			    const struct pane *p)
 {
-	/* A running migration is normal; a half-open migration is a warning. */
-	enum style_role migration_style = row->is_half_open ? STYLE_WARNING : STYLE_NOTICE;
+	/* A running migration is normal. */
+	enum style_role migration_style =
+	    row->is_half_open || row->is_failing ? STYLE_WARNING : STYLE_NOTICE;
 	char text[SENTENCE_BYTES];
 	int x;
 
@@ -60,6 +61,8 @@ void slots_problem_row_draw(const struct short_names *names, const struct legend
 	} else {
 		x = slots_mark_draw(p, 0, 0, row->is_half_open ? MARK_HALF_OPEN : MARK_MIGRATING) +
 		    1;
+		if (row->is_failing && !row->is_half_open)
+			pane_glyph(p, 0, 0, STYLE_WARNING, GLYPH_WARNING);
 		sentence_draw(p, 0, x, -1, migration_style, text);
 	}
 }

@@ -48,7 +48,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_TILT_OVER] = "{who} has left TILT mode",
     [EVENT_SCRIPT_ERROR] = "a notification script failed[: {said}]",
     [EVENT_SCRIPT_TIMEOUT] = "a notification script took too long and was killed[: {said}]",
-    [EVENT_LINK_LOST] = "{who} does not answer[: {said}]",
+    [EVENT_LINK_LOST] = "[{who}: {said}|no connection to {who}]",
     [EVENT_LINK_BACK] = "redoubt reaches {who} again",
     [EVENT_NO_CONTACT] = "redoubt lost contact with {who}[: {said}]",
     [EVENT_NO_CONTACT_OVER] = "redoubt has contact with {who} again[ {said}]",
@@ -159,6 +159,8 @@ static const struct {
 
 static const char *sentence_of(const struct event *e)
 {
+	if (e->kind == EVENT_MIGRATION_OVER && e->severity == SEVERITY_WARNING)
+		return "migration FAILED: {said}";
 	if (e->kind == EVENT_RESYNC && e->servers > 1)
 		return "{who} needed or served a full resync";
 	if (e->kind == EVENT_FAILOVER_END_FOR_TIMEOUT && e->severity != SEVERITY_WARNING)
@@ -303,12 +305,33 @@ bool event_describe_subject(const struct model *m, const struct event *e,
 	name_of(m, e, name, sizeof(name));
 	if (e->kind == EVENT_SDOWN || e->kind == EVENT_SDOWN_OVER)
 		text_format(out, EVENT_DESCRIPTION_BYTES, "%s %s", name,
-			    e->kind == EVENT_SDOWN ? "seems down" : "is back");
+			    e->kind == EVENT_SDOWN ? "does not answer" : "is back");
+	else if (e->kind == EVENT_LINK_LOST)
+		text_format(out, EVENT_DESCRIPTION_BYTES, "no connection to %s", name);
 	else if (e->kind == EVENT_SET)
 		text_format(out, EVENT_DESCRIPTION_BYTES, "%s", e->detail);
 	else if (e->kind == EVENT_SWITCH_MASTER && e->servers <= 1)
-		text_format(out, EVENT_DESCRIPTION_BYTES, "%s is master", detail_of(m, e, detail));
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s replaced %s", detail_of(m, e, detail),
+			    name);
 	else
 		return false;
 	return true;
+}
+
+bool event_describe_past(const struct model *m, const struct event *e,
+			 char out[static EVENT_DESCRIPTION_BYTES])
+{
+	static const char *const past[EVENT_KIND_COUNT] = {
+	    [EVENT_SDOWN] = "{who} did not answer",
+	    [EVENT_ODOWN] = "{who} was declared down[: {count} agreed, {needed} needed]",
+	    [EVENT_NODE_FAIL] = "{who} failed",
+	    [EVENT_CLUSTER_DOWN] = "the cluster was down",
+	};
+	char name[ENDPOINT_TEXT_BYTES + 16];
+	const struct problem numbers = numbers_of(e);
+
+	name_of(m, e, name, sizeof(name));
+	return past[e->kind] &&
+	       problem_expand_template(&(struct format_ctx){.who = name}, &numbers, past[e->kind],
+				       out, EVENT_DESCRIPTION_BYTES);
 }

@@ -12,6 +12,7 @@
 #include "model/server_kind.h"
 #include "model/replication/rdb_version.h"
 #include "analysis/failover/ranking.h"
+#include "model/cluster/migrations.h"
 
 /*
  * Detects CLUSTER DELSLOTS, which is not gossiped, so peers keep redirecting clients to n. Returns
@@ -195,6 +196,32 @@ static void find_dissent(const struct model *m, const struct deployment *d, int6
 		}
 }
 
+#define MIGRATION_RETRY_MS 10000
+
+/* A single failure, or a retry that succeeds soon, is only shown in the slot map. */
+static void find_migration_problems(const struct model *m, const struct deployment *d,
+				    struct problems *list)
+{
+	for (size_t i = 0; i < d->cluster->migration_count; i++) {
+		const struct slot_migration *g = &d->cluster->migrations[i];
+		size_t failures = migration_failures(m, d->cluster, g);
+		int64_t stuck_ms = migration_stuck_since(m, d, g);
+		bool is_failing = failures > 1 || (migration_is_retrying(g) &&
+						   g->heard_ms - g->since_ms > MIGRATION_RETRY_MS);
+
+		if (!is_failing && stuck_ms == 0)
+			continue;
+		struct problem *p = problem_add(
+		    list, is_failing ? PROBLEM_MIGRATION_FAILING : PROBLEM_MIGRATION_STUCK,
+		    model_node(m, g->from), stuck_ms);
+
+		p->other_id = g->to;
+		p->count = g->slots;
+		p->of = failures > 0 ? (int64_t)failures : FACT_UNKNOWN;
+		p->needed = (int64_t)i;
+	}
+}
+
 void find_cluster_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
 			   struct problems *list)
 {
@@ -225,6 +252,7 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 	if (half_open_slots(m, d, &open, 1) > 0)
 		problem_add(list, PROBLEM_SLOT_HALF_OPEN, NULL, open.slot->since_ms)->count =
 		    open.slot->slot;
+	find_migration_problems(m, d, list);
 	find_dissent(m, d, now_ms, list);
 }
 

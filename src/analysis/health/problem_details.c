@@ -414,6 +414,14 @@ static void ckquorum(const struct detail *d)
 	WRITE(d, "%s", v ? ckquorum_words(&v->ckquorum, words) : "");
 }
 
+static void migration_error(const struct detail *d)
+{
+	const struct cluster *c = d->d->cluster;
+
+	if (c && (uint64_t)d->p->needed < c->migration_count)
+		WRITE(d, "%s", c->migrations[d->p->needed].message);
+}
+
 static void why_no_failover(const struct detail *d)
 {
 	struct readiness r;
@@ -563,6 +571,7 @@ static const struct {
     {failed_owner, 0, {"owner"}},
     {cluster_cause, 0, {"cause"}},
     {half_open_slot, 0, {"half-open slot", "its remedy"}},
+    {migration_error, 0, {"migration error"}},
     {dissent, 0, {"doubt"}},
 };
 

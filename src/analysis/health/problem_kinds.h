@@ -464,6 +464,14 @@ PROBLEM(MIGRATION_STALLED, .name = "migration-stalled", .is_logged = true, .heal
 	.todo = "MIGRATE its keys from {node} with REPLACE[{in full} and a long timeout (CLUSTER "
 		"GETKEYSINSLOT lists them). When none is left, CLUSTER SETSLOT {count} NODE {other "
 		"id} at {other}, then at {node}]")
+/* Atomic migrations. `needed` is the index in cluster.migrations. */
+PROBLEM(MIGRATION_FAILING, .name = "migration-failing", .is_logged = true, .health = HEALTH_WARNING,
+	.words = "the migration of {count} slots[ from {node}][ to {other}] failed [{of} times|and "
+		 "is being retried][: {migration error}]",
+	.brief = "a slot migration failed")
+PROBLEM(MIGRATION_STUCK, .name = "migration-stuck", .is_logged = true, .health = HEALTH_WARNING,
+	.words = "the migration of {count} slots[ from {node}][ to {other}] is stuck{for}",
+	.brief = "a slot migration is stuck")
 PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words = "{doubt}")
 
 /* --- a single node: its own state, and redoubt's connection to it --- */

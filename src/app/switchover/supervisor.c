@@ -16,6 +16,7 @@
 #include "app/preflight/preflight_run.h"
 #include "actions/switchover/rollback.h"
 #include "actions/failover/failover.h"
+#include "actions/switchover/steps.h"
 
 #define FRESH_MS 2500 /* maximum age of each server's last reply when the action starts */
 /* Contact is lost if no server replies for this long, at 50 polls per second. */

@@ -324,6 +324,8 @@ static const struct state_field fields_slot_migration[] = {
 	TIME(slot_migration, first_keys_ms),
 	FACT(slot_migration, last_keys),
 	TIME(slot_migration, last_keys_ms),
+	TIME(slot_migration, progress_ms),
+	FACT(slot_migration, target_bytes),
 };
 RECORD_OF(slot_migration, slot_migration, NULL);
 

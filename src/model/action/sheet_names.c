@@ -42,6 +42,7 @@ static const char *name_and_list(void *owner, const char *address)
 	struct naming *n = owner;
 	struct sheet *s = n->sheet;
 	struct endpoint parsed;
+	char stem[ENDPOINT_TEXT_BYTES];
 	const char *name = short_name_at(&n->names, address);
 
 	if (!name || strcmp(name, address) == 0 || !endpoint_parse(&parsed, address, 0) ||
@@ -49,14 +50,17 @@ static const char *name_and_list(void *owner, const char *address)
 		return node_name_at(n->names.model, n->names.deployment_id, address);
 	if ((*string_map_put(&n->listed, address))++ > 0)
 		return name;
-	bool is_brief = strlen(address) <= BRIEF_ADDRESS_BYTES && text_contains(address, name);
+	text_format(stem, sizeof(stem), "%.*s", (int)node_name_stem(name), name);
+	bool is_evident = text_contains(address, stem);
+	bool is_brief = is_evident && strlen(address) <= BRIEF_ADDRESS_BYTES;
 
 	if ((is_brief && n->place == IN_HEADER) || s->line_count == SHEET_LINES_MAX)
 		return NULL;
 	if (is_brief || n->place == IN_DETAILS) {
 		sheet_detail_add(s, HEALTH_OK, "address", "%s is %s", name, address);
 	} else {
-		sheet_line_add(s, HEALTH_OK, "", "%s is %s", name, address);
+		sheet_line_add(s, HEALTH_OK, "", "%s%s%s", is_evident ? "" : name,
+			       is_evident ? "" : " is ", address);
 		s->lines[s->line_count - 1].kind = SHEET_ADDRESS;
 	}
 	return name;

@@ -11,6 +11,9 @@
 
 #define RETENTION_MS     600000 /* how long a finished migration stays in the list */
 #define LEADER_SILENT_MS 10000  /* after this long without the leader's report, use its peer's */
+#define STUCK_MS         60000
+#define PROGRESS_BYTES   1000000 /* growth of the target that counts as progress */
+#define IDLE_KBPS        5
 
 /*
  * Only in this state does INFO's count of saved keys belong to the migration, not to another save.
@@ -99,6 +102,11 @@ char *migration_slots_text(const struct slot_migration *g, char out[static SLOTS
 	return out;
 }
 
+static bool has_failed(const struct slot_migration *g)
+{
+	return g->over_ms != 0 && strcmp(g->state, "failed") == 0;
+}
+
 static void log_migration(struct model *m, const struct deployment *d,
 			  const struct slot_migration *g)
 {
@@ -106,11 +114,9 @@ static void log_migration(struct model *m, const struct deployment *d,
 	char a[ENDPOINT_TEXT_BYTES] = "?", b[ENDPOINT_TEXT_BYTES] = "?", age[UNITS_BYTES];
 	char slots[SLOTS_TEXT_BYTES], end[200] = "";
 	char detail[2 * ENDPOINT_TEXT_BYTES + SLOTS_TEXT_BYTES + 200];
-	bool failed = g->over_ms != 0 && strcmp(g->state, "success") != 0 &&
-		      strcmp(g->state, "completed") != 0;
 	const struct slot_summary summary = all_slots(g);
 	struct event_args args = {.kind = g->over_ms != 0 ? EVENT_MIGRATION_OVER : EVENT_MIGRATION,
-				  .use_severity = failed,
+				  .use_severity = has_failed(g),
 				  .severity = SEVERITY_WARNING,
 				  .deployment_id = d->id,
 				  .node_id = g->from,
@@ -170,6 +176,23 @@ static bool reports_single_attempt(const struct model *m, const struct node *n,
 	       target->link.state < LINK_FAILED;
 }
 
+/* Redis reports no amount, so the growth of the target counts too. */
+static void record_progress(const struct model *m, struct slot_migration *g,
+			    const struct migration_facts *f)
+{
+	const struct node *to = model_node(m, g->to);
+	int64_t bytes = to && to->info.used_memory_bytes > 0 ? to->info.used_memory_bytes : 0;
+
+	if (g->target_bytes <= 0 || bytes < g->target_bytes)
+		g->target_bytes = bytes;
+	if (g->heard_ms == 0 ||
+	    (strcmp(g->state, f->state) == 0 && f->remaining_bytes >= g->remaining_bytes &&
+	     bytes - g->target_bytes < PROGRESS_BYTES))
+		return;
+	g->progress_ms = m->now_ms;
+	g->target_bytes = bytes;
+}
+
 static void apply_migration(struct model *m, struct deployment *d, const struct node *n,
 			    const struct migration_facts *f)
 {
@@ -192,6 +215,7 @@ static void apply_migration(struct model *m, struct deployment *d, const struct 
 		g->from = member_id(m, f->source);
 	if (source && is_snapshot(g->state) && is_snapshot(f->state))
 		record_snapshot_keys(g, n);
+	record_progress(m, g, f);
 	text_format(g->state, sizeof(g->state), "%s", f->state);
 	text_format(g->message, sizeof(g->message), "%s", f->message);
 	g->remaining_bytes = f->remaining_bytes;
@@ -365,6 +389,57 @@ char *migration_progress_text(const struct model *m, const struct slot_migration
 	text_format(out, MIGRATION_TEXT_BYTES, "%s for %s%s%s", g->state,
 		    units_age(now_ms - g->since_ms, age), percent, left);
 	return out;
+}
+
+int64_t migration_stuck_since(const struct model *m, const struct deployment *d,
+			      const struct slot_migration *g)
+{
+	const struct node *to = model_node(m, g->to);
+	int64_t last_ms = g->progress_ms > g->last_keys_ms ? g->progress_ms : g->last_keys_ms;
+
+	if (g->over_ms != 0)
+		return 0;
+	/* Before redoubt started, it may have advanced, unless the target receives nothing. */
+	if (last_ms == 0)
+		last_ms = g->since_ms < d->complete_ms && to && to->info.input_kbps >= IDLE_KBPS
+			      ? d->complete_ms
+			      : g->since_ms;
+	return g->heard_ms - last_ms >= STUCK_MS ? last_ms : 0;
+}
+
+static bool overlap(const struct slot_migration *a, const struct slot_migration *b)
+{
+	for (size_t i = 0; i < a->range_count; i++)
+		for (size_t k = 0; k < b->range_count; k++)
+			if (a->ranges[i].first <= b->ranges[k].last &&
+			    b->ranges[k].first <= a->ranges[i].last)
+				return true;
+	return false;
+}
+
+size_t migration_failures(const struct model *m, const struct cluster *c,
+			  const struct slot_migration *g)
+{
+	const struct node *to = model_node(m, g->to);
+	size_t count = 0;
+
+	if (!has_failed(g) || (to && to->member && member_has_slot(to->member, g->ranges[0].first)))
+		return 0;
+	for (const struct slot_migration *o = c->migrations; o < c->migrations + c->migration_count;
+	     o++) {
+		if (!overlap(g, o))
+			continue;
+		if (o->over_ms == 0 || o->since_ms > g->since_ms ||
+		    (o->since_ms == g->since_ms && o > g))
+			return 0;
+		count += has_failed(o);
+	}
+	return count;
+}
+
+bool migration_is_retrying(const struct slot_migration *g)
+{
+	return g->over_ms == 0 && g->message[0] != '\0';
 }
 
 bool migrations_failover_warning(const struct model *m, const struct node *master, char *out,

@@ -45,5 +45,13 @@ int64_t migration_left_ms(const struct model *m, const struct slot_migration *g,
  */
 bool migrations_failover_warning(const struct model *m, const struct node *master, char *out,
 				 size_t size);
+/* Returns when a running migration last advanced, if that is a minute ago or more; else 0. */
+int64_t migration_stuck_since(const struct model *m, const struct deployment *d,
+			      const struct slot_migration *g);
+/* Counts the failed attempts to move its slots. 0 unless g failed, and is the last attempt. */
+size_t migration_failures(const struct model *m, const struct cluster *c,
+			  const struct slot_migration *g);
+/* True if an attempt failed, and Redis repeats it by itself. */
+bool migration_is_retrying(const struct slot_migration *g);
 
 #endif

@@ -227,6 +227,25 @@ void cluster_moves_end(struct model *m, struct deployment *d, const struct node 
 			move_end(m, d, i);
 }
 
+/* Letters stay while slots move. Afterwards they follow the order of the slots, as on a dashboard
+ * that has just started. */
+static void settle_letters(struct model *m, struct deployment *d)
+{
+	size_t owners = d->cluster->owner_count;
+
+	/* A returned master still claims its old slots for a moment. */
+	if (owners < d->group_count && d->groups[owners]->first_slot != SLOT_COUNT)
+		return;
+	for (size_t i = 0; i < d->group_count; i++) {
+		struct group *g = d->groups[i];
+		unsigned letter = g->first_slot == SLOT_COUNT ? 0 : (unsigned)i + 1;
+
+		if (g->letter != letter)
+			m->changed |= TOPIC_TOPOLOGY;
+		g->letter = letter;
+	}
+}
+
 void cluster_moves_expire(struct model *m, struct deployment *d)
 {
 	struct cluster *c = d->cluster;
@@ -238,6 +257,8 @@ void cluster_moves_expire(struct model *m, struct deployment *d)
 		}
 		move_end(m, d, i);
 	}
+	if (c && c->move_count == 0 && c->assigned == SLOT_COUNT)
+		settle_letters(m, d);
 }
 
 /* --- the map ------------------------------------------------------------------------------- */

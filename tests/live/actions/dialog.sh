@@ -59,8 +59,8 @@ wait_dialog() {
 
 # Prints the port of the server to which the open dialog would send its command.
 dialog_target() {
-	dialog_text | grep -oE 'goes to 127\.0\.0\.1:[0-9]+|:[0-9]+ (SENTINEL FAILOVER|REPLICAOF NO ONE)' |
-		sed -nE '1s/.*:([0-9]+).*/\1/p'
+	dialog_text | grep -oE 'goes to [0-9]+|[0-9]+ (SENTINEL FAILOVER|REPLICAOF NO ONE)' |
+		sed -nE '1s/[^0-9]*([0-9]+).*/\1/p'
 }
 
 # Later calls of new_events ignore what is in the log now. The position is in a file, because check runs in a subshell.

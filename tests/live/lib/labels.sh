@@ -51,7 +51,7 @@ RECORDING_OPEN='not closed'
 
 # prompt_for NAME: prints the regex of the prompt that asks for this name.
 prompt_for() {
-	echo "Type $1 $PROMPT"
+	echo "Type ${1#127.0.0.1:} $PROMPT" # on loopback, the short name is the port
 }
 
 # Prints the name that the open dialog asks for.

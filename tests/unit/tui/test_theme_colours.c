@@ -234,7 +234,10 @@ static void test_apart_to_most(void **state)
 	}
 	load(&t, "default");
 	states_apart(&t, false, SIGHT_NORMAL, 30);
-	owners_apart(&t, false, SIGHT_NORMAL, 25, 15);
+	/* After a reshard, any two shards can be neighbours. */
+	owners_apart(&t, false, SIGHT_NORMAL, 25, 25);
+	load(&t, "light");
+	owners_apart(&t, true, SIGHT_NORMAL, 25, 25);
 }
 
 static void test_colourblind(void **state)

@@ -128,7 +128,7 @@ static void test_events_important(void **state)
 	v->stale = true;
 	text = draw_view(v, &c, 22, 80, false);
 	assert_has(text, "3 more, press e");
-	assert_has(line_with(text, "10.0.0.2 lost"), "+link-lost");
+	assert_has(line_with(text, "no connection to 10.0.0.2"), "+link-lost");
 	free(text);
 	w.now += 5;
 	link_state(&w, id_of(&w, "10.0.0.2", 6379), LINK_UP, "");

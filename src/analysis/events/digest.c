@@ -1,0 +1,221 @@
+#include "analysis/events/digest.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "analysis/health/peer_report.h"
+#include "base/text.h"
+
+#define MOMENT_MS    60000  /* an event that nothing ends is over after this long */
+#define AFTERMATH_MS 10000  /* a warning this soon after a failover is a part of it */
+#define INCIDENT_MS  300000 /* milestones further apart belong to different incidents */
+#define RECENT_MAX   256    /* bounds the searches during a flood of events */
+
+/* --- what is over ----------------------------------------------------------------------------- */
+
+static bool reports_down(const struct event *e)
+{
+	return e->kind == EVENT_SDOWN || e->kind == EVENT_ODOWN || e->kind == EVENT_NODE_FAIL ||
+	       e->kind == EVENT_NODE_PFAIL || e->kind == EVENT_LINK_LOST;
+}
+
+/* "-sdown" ends "+sdown". Returns EVENT_UNKNOWN if no event ends this one. */
+static enum event_kind ending_of(const struct event *e)
+{
+	char name[64];
+
+	if (e->name[0] != '+' || e->kind == EVENT_UNKNOWN)
+		return EVENT_UNKNOWN;
+	text_format(name, sizeof(name), "-%s", event_kind_info(e->kind)->name + 1);
+	return event_kind_find(name);
+}
+
+static bool have_same_subject(const struct event *a, const struct event *b)
+{
+	return a->deployment_id == b->deployment_id &&
+	       (a->node_id == b->node_id ||
+		(!reports_down(a) && a->kind != EVENT_PROBLEM && a->severity == SEVERITY_CRITICAL &&
+		 a->group_id == b->group_id && a->kind != EVENT_TILT));
+}
+
+bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
+{
+	if (e->severity < SEVERITY_WARNING || e->kind == EVENT_WRITES_LOST)
+		return false;
+	const struct node *n = model_node(m, e->node_id);
+	enum event_kind ending = ending_of(e);
+	int open = 1; /* a server can have several problems at a time */
+
+	if (ending == EVENT_UNKNOWN)
+		return now_ms - e->mono_ms > MOMENT_MS;
+	/* The Sentinels send no -sdown or -odown for a master that they have replaced. */
+	if (reports_down(e) &&
+	    (!n || (node_answers(n) && !n->said_down && n->link.since_ms > e->mono_ms)))
+		return true;
+	for (const struct event *later = e;
+	     open > 0 && (later = event_log_from(model_events(m), later->seq + 1));) {
+		if (later->kind == EVENT_SWITCH_MASTER && later->node_id == e->node_id &&
+		    (e->kind == EVENT_ODOWN || (e->kind == EVENT_SDOWN && peer_report_is_up(m, n))))
+			return true;
+		if (later->kind == ending ||
+		    (later->kind == EVENT_PROBLEM && e->kind == EVENT_PROBLEM))
+			open += !have_same_subject(e, later) ? 0 : later->kind == ending ? -1 : 1;
+	}
+	return open == 0;
+}
+
+/* --- the choice ------------------------------------------------------------------------------- */
+
+struct choice {
+	const struct model *m;
+	const struct event_log *log;
+	const struct deployment *d;
+	size_t rows;
+	struct digest *out;
+};
+
+static bool is_bookkeeping(const struct event *e)
+{
+	static const bool kinds[EVENT_KIND_COUNT] = {
+	    [EVENT_ACTION] = true, [EVENT_STREAM] = true,     [EVENT_STREAM_OVER] = true,
+	    [EVENT_CAUSE] = true,  [EVENT_CAUSE_OVER] = true, [EVENT_WRITES_KEPT_OVER] = true,
+	};
+
+	/* A switchover shortens failover-timeout, and lets it expire. */
+	return kinds[e->kind] ||
+	       (e->kind == EVENT_SET && text_contains(e->detail, "failover-timeout")) ||
+	       (e->kind == EVENT_UNWATCHED && e->what != WHAT_CHANGE) ||
+	       (e->kind == EVENT_FAILOVER_END_FOR_TIMEOUT && e->severity < SEVERITY_WARNING);
+}
+
+static bool belongs(const struct choice *c, const struct event *e)
+{
+	return e->deployment_id == 0 || e->deployment_id == c->d->id;
+}
+
+/* Returns the newest event for the dashboard below the index *at, or NULL. */
+static const struct event *previous(const struct choice *c, size_t *at)
+{
+	while (*at > 0) {
+		const struct event *e = event_log_at(c->log, --*at);
+
+		if (belongs(c, e) && event_is_notable(e) && !is_bookkeeping(e))
+			return e;
+	}
+	return NULL;
+}
+
+static void choose(struct choice *c, const struct event *e)
+{
+	for (size_t i = 0; i < c->out->count; i++)
+		if (c->out->seqs[i] == e->seq)
+			return;
+	if (c->out->count < c->rows)
+		c->out->seqs[c->out->count++] = e->seq;
+}
+
+static bool is_promotion(const struct choice *c, const struct event *e)
+{
+	if (c->d->kind == KIND_SENTINEL)
+		return e->kind == EVENT_PROMOTED_SLAVE || e->kind == EVENT_SWITCH_MASTER;
+	return e->kind == EVENT_OWN_ROLE_CHANGED && e->what == WHAT_PROMOTION;
+}
+
+static bool is_failure(const struct choice *c, const struct event *e)
+{
+	return e->kind == EVENT_ODOWN || e->kind == EVENT_NODE_FAIL ||
+	       (e->kind == EVENT_SDOWN && e->what == WHAT_ELSE) ||
+	       (e->kind == EVENT_LINK_LOST && c->d->kind == KIND_REPLICATION);
+}
+
+/* Lists the milestones of the last incident with a promotion, newest first. */
+static size_t find_milestones(const struct choice *c, const struct event **out)
+{
+	const struct event *e;
+	size_t count = 0;
+
+	for (size_t at = event_log_count(c->log); count < c->rows && (e = previous(c, &at));) {
+		bool is_repeated = false, is_replaced = false;
+
+		if (count > 0 && out[count - 1]->mono_ms - e->mono_ms > INCIDENT_MS)
+			break;
+		if (!is_promotion(c, e) && !is_failure(c, e))
+			continue;
+		for (size_t i = 0; i < count; i++) {
+			is_replaced |=
+			    out[i]->group_id == e->group_id || c->d->kind != KIND_SENTINEL;
+			is_repeated |= out[i]->group_id == e->group_id && out[i]->kind == e->kind;
+		}
+		if (is_repeated && is_promotion(c, e))
+			break;
+		if (!is_repeated && (is_replaced || is_promotion(c, e)))
+			out[count++] = e;
+	}
+	return count;
+}
+
+/* True if the server was already reported down: the Sentinels repeat that after a failover. */
+static bool is_still_down(const struct choice *c, const struct event *e, size_t at)
+{
+	const struct event *before;
+
+	for (int i = 0; e->kind == EVENT_SDOWN && e->what != WHAT_ELSE && i < RECENT_MAX &&
+			(before = previous(c, &at));
+	     i++)
+		if (before->node_id == e->node_id &&
+		    (before->kind == EVENT_LINK_LOST || before->kind == EVENT_SDOWN ||
+		     before->kind == EVENT_SDOWN_OVER))
+			return before->kind != EVENT_SDOWN_OVER;
+	return false;
+}
+
+static void choose_faults(struct choice *c, const struct event *failover, int64_t now_ms)
+{
+	size_t at = event_log_count(c->log);
+	const struct event *e;
+
+	/* The newest event always has a row, unless the failover needs it. */
+	for (int i = 0; i < RECENT_MAX && c->out->count + 1 < c->rows && (e = previous(c, &at)) &&
+			e != failover;
+	     i++) {
+		bool is_new = !failover || e->mono_ms - failover->mono_ms > AFTERMATH_MS;
+
+		if ((e->severity == SEVERITY_CRITICAL ||
+		     (is_new && reports_down(e) && !is_still_down(c, e, at))) &&
+		    e->kind != EVENT_WRITES_LOST && !event_is_over(c->m, e, now_ms))
+			choose(c, e);
+	}
+}
+
+static int by_seq(const void *left, const void *right)
+{
+	const uint64_t *a = left, *b = right;
+
+	return (*a > *b) - (*a < *b);
+}
+
+void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64_t seen_ms,
+	       int64_t now_ms, struct digest *out)
+{
+	struct choice c = {m, model_events(m), model_deployment(m, deployment_id),
+			   rows < DIGEST_ROWS_MAX ? rows : DIGEST_ROWS_MAX, out};
+	const struct event *milestones[DIGEST_ROWS_MAX] = {NULL}, *e;
+
+	out->count = 0;
+	if (!c.d)
+		return;
+	for (size_t at = event_log_count(c.log); at-- > 0;) {
+		e = event_log_at(c.log, at);
+		if ((e->kind == EVENT_WRITES_LOST || e->kind == EVENT_DATA_LOST) &&
+		    belongs(&c, e) && e->mono_ms > seen_ms && out->count < c.rows / 2)
+			choose(&c, e);
+	}
+	size_t count = find_milestones(&c, milestones);
+
+	choose_faults(&c, milestones[0], now_ms);
+	for (size_t i = 0; i < count; i++)
+		choose(&c, milestones[i]);
+	for (size_t at = event_log_count(c.log); out->count < c.rows && (e = previous(&c, &at));)
+		choose(&c, e);
+	qsort(out->seqs, out->count, sizeof(out->seqs[0]), by_seq);
+}
