@@ -108,7 +108,8 @@ void apply_action(struct model *m, const struct observation *obs, struct node *n
 	if (n != NULL)
 		endpoint_format(&n->addr, addr);
 	text_format(detail, sizeof(detail), "action %u, %s %s: %s%s%s, by %s", a->action_id, a->name,
-		 action_stage_name(a->stage), a->command, a->outcome[0] != '\0' ? " -> " : "",
+		 strcmp(a->outcome, ACTION_CANCELLED) == 0 ? a->outcome : action_stage_name(a->stage),
+		 a->command, a->outcome[0] != '\0' ? " -> " : "",
 		 a->outcome, a->operator_name);
 	model_event(m, &(struct event_args){ .kind = EVENT_ACTION,
 					     .use_severity = true,

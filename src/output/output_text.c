@@ -9,17 +9,17 @@
 #include "output/output_findings.h"
 #include "output/output_plan.h"
 #include "output/snapshot_private.h"
-#include "base/text.h"
+#include "model/inventory/node_labels.h"
 
 /* Lists the addresses that the table of servers had no room for. */
 static void add_addresses(struct snapshot *s)
 {
-	char addr[ENDPOINT_TEXT_BYTES], text[2 * ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES];
 	const struct node *n;
-	s->page.wants_gap = true;
+	buf_addstr(s->page.out, "\n addresses\n");
 	for (size_t cursor = 0; (n = model_next_member(s->m, s->d->id, &cursor)) != NULL;) {
-		text_format(text, sizeof(text), "%s is %s", node_short_name(s->m, n), endpoint_format(&n->addr, addr));
-		text_page_verbatim(&s->page, "addresses", 0, text, true);
+		const char *name = node_label(n, NODE_NAME); /* any other name is a part of the address */
+		buf_addf(s->page.out, " %s%s%s\n", name ? name : "", name ? " is " : "", endpoint_format(&n->addr, addr));
 	}
 }
 

@@ -287,6 +287,7 @@ static const struct golden_case golden_cases[] = {
 	{ "kubernetes-down-80", "hosts/kubernetes", "+odown", 1, 10, 80, 24, COLOUR, "", 0 },
 	{ "kubernetes-ended-80", "hosts/kubernetes", "+failover-end", 1, 5000, 80, 24, COLOUR, "", 0 },
 	{ "kubernetes-ended-120", "hosts/kubernetes", "+failover-end", 1, 5000, 120, 36, COLOUR, "", 0 },
+	{ "kubernetes-story-80", "hosts/kubernetes", "+failover-end", 1, 5000, 80, 24, COLOUR, "5k1", 0 },
 	{ "kubernetes-events-80", "hosts/kubernetes", "+failover-end", 1, 5000, 80, 24, COLOUR, "5", 0 },
 	{ "kubernetes-quorum-80", "hosts/kubernetes", "+failover-end", 1, 5000, 80, 24, COLOUR, "6", 0 },
 	{ "kubernetes-filter-80", "hosts/kubernetes", "+failover-end", 1, 5000, 80, 24, COLOUR, "7/node-0:26379<Enter>", 0 },

@@ -62,6 +62,7 @@ for format in text json; do
 	check "--roll=hosts, $format" prints_whole --format $format --roll=hosts "$TARGET"
 done
 
+check "the short name selects the same host" grep -F "$B:$PORT_B" <(redoubt --ok-to-stop zq7b "$TARGET")
 check "--drain" prints_whole --drain "$A" --yes --log "$LOG" "$TARGET"
 check "which moved the master" has_role "$PORT_B" master
 wait_for 60 "the Sentinel knows the new replica" sentinel_is_settled "$SENTINEL" 1 0

@@ -131,7 +131,9 @@ static void put_checklist(struct cursor *c, const struct sheet *sheet)
 			pane_glyph(c->p, c->y, 3, role, GLYPH_ARROW);
 		else if (i == current)
 			put_symbol(c, 3,
-				   sheet->state == SHEET_FAILED ? HEALTH_CRITICAL : HEALTH_UNKNOWN);
+				   sheet->state == SHEET_FAILED && !sheet->is_cancelled
+				       ? HEALTH_CRITICAL
+				       : HEALTH_UNKNOWN);
 		put_text(c, 6, role, s->steps[i].text);
 	}
 }

@@ -14,6 +14,7 @@
 #include "analysis/health/advice_check.h"
 #include "views/slots/slots_private.h"
 #include "base/units.h"
+#include "analysis/health/liveness.h"
 
 #define ID_UNCOVERED  ((uint64_t)1 << 40)
 #define ID_OPEN       ((uint64_t)2 << 40)
@@ -149,7 +150,11 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 	o->port = n->addr.port;
 	if (g) {
 		o->group_id = g->id;
-		o->replicas = g->member_count > 0 ? g->member_count - 1 : 0;
+		for (size_t i = 0; i < g->member_count; i++) {
+			const struct node *member = model_node(c->model, g->member_ids[i]);
+
+			o->replicas += member && member != n && !node_is_down(c->model, member);
+		}
 	}
 	/* The frame judges every group anyway, and a healthy one has only healthy members. */
 	if (g)

@@ -43,8 +43,8 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	(void)now_ms;
 	if (cluster_of(m, &a->on)) {
-		text_format(a->subject, sizeof(a->subject), "of the cluster");
-		return true;
+		text_format(a->subject, sizeof(a->subject), "cluster");
+		return a->on.group_id == 0 || action_group(a, m);
 	}
 	const struct group *g = sentinels_prepare(a, m);
 
@@ -192,7 +192,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	const struct group *g = cluster ? NULL : model_group(m, a->on.group_id);
 
 	a->sheet.line_count = 0;
-	a->sheet.is_check = applies(m, &a->on, now_ms);
+	a->sheet.is_check = a->subject[0] && applies(m, &a->on, now_ms);
 	if (!a->sheet.is_check)
 		return;
 	if (cluster)

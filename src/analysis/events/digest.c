@@ -49,8 +49,7 @@ bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
 	if (ending == EVENT_UNKNOWN)
 		return now_ms - e->mono_ms > MOMENT_MS;
 	/* The Sentinels send no -sdown or -odown for a master that they have replaced. */
-	if (reports_down(e) &&
-	    (!n || (node_answers(n) && !n->said_down && n->link.since_ms > e->mono_ms)))
+	if (reports_down(e) && (!n || (node_is_connected(n) && n->link.since_ms > e->mono_ms)))
 		return true;
 	for (const struct event *later = e;
 	     open > 0 && (later = event_log_from(model_events(m), later->seq + 1));) {
@@ -128,22 +127,37 @@ static bool is_failure(const struct choice *c, const struct event *e)
 	       (e->kind == EVENT_LINK_LOST && c->d->kind == KIND_REPLICATION);
 }
 
+/* Returns the index after the last promotion and its aftermath, or 0. A cluster's promotion can be
+ * polled before the failure. */
+static size_t end_of_failover(const struct choice *c)
+{
+	size_t at = event_log_count(c->log);
+	const struct event *e, *later;
+
+	do
+		e = previous(c, &at);
+	while (e && !is_promotion(c, e));
+	while (e && (later = event_log_at(c->log, ++at)) && c->d->kind == KIND_CLUSTER)
+		if (later->mono_ms - e->mono_ms > AFTERMATH_MS)
+			break;
+	return at;
+}
+
 /* Lists the milestones of the last incident with a promotion, newest first. */
 static size_t find_milestones(const struct choice *c, const struct event **out)
 {
 	const struct event *e;
 	size_t count = 0;
 
-	for (size_t at = event_log_count(c->log); count < c->rows && (e = previous(c, &at));) {
-		bool is_repeated = false, is_replaced = false;
+	for (size_t at = end_of_failover(c); count < c->rows && (e = previous(c, &at));) {
+		bool is_repeated = false, is_replaced = c->d->kind != KIND_SENTINEL;
 
 		if (count > 0 && out[count - 1]->mono_ms - e->mono_ms > INCIDENT_MS)
 			break;
 		if (!is_promotion(c, e) && !is_failure(c, e))
 			continue;
 		for (size_t i = 0; i < count; i++) {
-			is_replaced |=
-			    out[i]->group_id == e->group_id || c->d->kind != KIND_SENTINEL;
+			is_replaced |= out[i]->group_id == e->group_id;
 			is_repeated |= out[i]->group_id == e->group_id && out[i]->kind == e->kind;
 		}
 		if (is_repeated && is_promotion(c, e))
@@ -180,6 +194,9 @@ static void choose_faults(struct choice *c, const struct event *failover, int64_
 	     i++) {
 		bool is_new = !failover || e->mono_ms - failover->mono_ms > AFTERMATH_MS;
 
+		/* A replaced master always returns as a second one. */
+		if (failover && e->kind == EVENT_DISAGREEMENT && e->node_id == failover->node_id)
+			continue;
 		if ((e->severity == SEVERITY_CRITICAL ||
 		     (is_new && reports_down(e) && !is_still_down(c, e, at))) &&
 		    e->kind != EVENT_WRITES_LOST && !event_is_over(c->m, e, now_ms))

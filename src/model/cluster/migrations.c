@@ -92,16 +92,6 @@ static struct slot_summary all_slots(const struct slot_migration *g)
 	return (struct slot_summary){g->ranges, g->range_count, g->slots, false};
 }
 
-char *migration_slots_text(const struct slot_migration *g, char out[static SLOTS_TEXT_BYTES])
-{
-	const struct slot_summary summary = all_slots(g);
-
-	if (g->range_count <= 1)
-		return slots_text(&summary, out);
-	snprintf(out, SLOTS_TEXT_BYTES, "%u slots, first %u", g->slots, g->ranges[0].first);
-	return out;
-}
-
 static bool has_failed(const struct slot_migration *g)
 {
 	return g->over_ms != 0 && strcmp(g->state, "failed") == 0;

@@ -27,11 +27,6 @@ int64_t migrations_change_counter(const struct node *n);
 bool migrations_need_poll(const struct model *m, const struct node *n, int64_t asked_mark);
 
 #define MIGRATION_TEXT_BYTES 200
-/*
- * Describes the migration's slots: "1000 slots, 0-999". Several ranges are shortened to "1500
- * slots, first 0", to leave room for the progress.
- */
-char *migration_slots_text(const struct slot_migration *g, char out[static SLOTS_TEXT_BYTES]);
 /* Describes the migration's progress: "snapshotting for 15 s, 40 %, about 22 s left". */
 char *migration_progress_text(const struct model *m, const struct slot_migration *g, int64_t now_ms,
 			      char out[static MIGRATION_TEXT_BYTES]);

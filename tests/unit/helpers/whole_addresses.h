@@ -67,22 +67,11 @@ static inline void check_drawn(const struct buf *drawn, const char *text)
 	buf_free(&part);
 }
 
-/* Outside commands, a node that has a name is shown by it. */
-static inline void check_drawn_with_names(const struct buf *drawn, const struct model *m,
-					  const struct action *a, const char *text)
-{
-	char named[4 * SENTENCE_BYTES];
-
-	snprintf(named, sizeof(named), "%s", text);
-	node_names_apply(m, a->on.deployment_id, named, sizeof(named));
-	check_drawn(drawn, named);
-}
-
 /* Checks that the dialog shows its texts in full, scrolling through the summary and then the
  * details. The screen must be in ASCII mode. */
 static inline void check_dialog(struct screen *screen, const struct model *m, struct action *a)
 {
-	const struct view_context c = {.model = m};
+	const struct view_context c = {.model = m, .deployment_id = a->on.deployment_id};
 	struct sheet *s = &a->sheet;
 	struct pane whole = pane_whole(screen);
 	struct buf drawn = BUF_INIT;
@@ -100,16 +89,25 @@ static inline void check_dialog(struct screen *screen, const struct model *m, st
 	}
 	for (size_t i = 0; i < SUMMARY_ROWS; i++)
 		check_text(m, a->kind->name, s->summary.rows[i].text);
-	check_drawn_with_names(&drawn, m, a, s->summary.from);
-	check_drawn_with_names(&drawn, m, a, s->summary.to);
-	if (!s->lists_commands) {
+	struct sheet named = *s;
+
+	sheet_use_short_names(&named, m, a->on.deployment_id);
+	check_drawn(&drawn, named.summary.from);
+	check_drawn(&drawn, named.summary.to);
+	for (size_t i = s->line_count; i < named.line_count; i++) /* the list of addresses */
+		check_drawn(&drawn, named.lines[i].text);
+	if (!s->lists_commands && s->command[0]) {
+		char addr[ENDPOINT_TEXT_BYTES];
+		const struct node *n = model_node(m, a->target_ids[0]);
+
 		check_drawn(&drawn, s->command);
-		check_drawn(&drawn, s->target);
+		check_drawn(&drawn, named.target);
+		if (n && strstr(s->target, endpoint_format(&n->addr, addr)))
+			check_drawn(&drawn, addr);
 	}
-	if (s->state == SHEET_CONFIRM)
-		check_drawn(&drawn, s->confirm);
-	else
-		check_drawn_with_names(&drawn, m, a, s->outcome);
+	check_drawn(&drawn, s->state == SHEET_CONFIRM ? sheet_confirmation(s)
+			    : s->is_check             ? named.lines[0].text
+						      : named.outcome);
 	buf_free(&drawn);
 }
 

@@ -156,8 +156,8 @@ static void test_slots(void **state)
 	(void)state;
 	text = draw_fresh(&slots_view, &w, "", 22, 80);
 	assert_has(text, "all slots served");
-	assert_has(text, "slot 42 migrating A to B");
-	assert_has(line_with(text, " 7001   "), " 5462 33.3 %  ok");
+	assert_has(text, "slot 42 migrating 7000 to 7001");
+	assert_has(line_with(text, "│B 7001 "), " 5462 33.3 %  ok");
 	assert_has(text, "░ A 7000 ░");
 	assert_has(text, "░ C 7002 ░");
 	assert_lacks(text, "!░");
@@ -220,7 +220,7 @@ static void test_hottest_shard(void **state)
 	      "instantaneous_ops_per_sec:9000\r\nused_memory:400000000\r\n",
 	      101);
 	text = draw_fresh(&slots_view, &w, "", 22, 120);
-	assert_has(line_with(text, " 7001   "), "ok, hottest, largest");
+	assert_has(line_with(text, "│B 7001 "), "ok, hottest, largest");
 	assert_lacks(line_with(text, " 7002   "), "hottest");
 	free(text);
 	model_free(w.m);

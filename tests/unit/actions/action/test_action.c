@@ -3,6 +3,7 @@
 #include "config.h"
 
 #include "tests/unit/helpers/actions.h"
+#include "analysis/failover/readiness_votes.h"
 
 /* --- Sentinel ---------------------------------------------------------------------------------- */
 
@@ -219,10 +220,10 @@ static void ckquorum_all(void **state)
 		action_replied(a, w.m, 2, bad == 2 ? ANSWER_TIMEOUT : ANSWER_OK, bad == 2 ? NULL : "OK 3",
 			       w.now);
 		assert_int_equal(a->stage, bad ? ACTION_FAILED : ACTION_VERIFIED);
-		assert_string_equal(a->outcome, bad ? "1 of 3 Sentinels cannot reach the quorum" : "3 of 3 "
-				"Sentinels can reach the quorum");
+		assert_string_equal(a->outcome, bad ? "Quorum not confirmed: CKQUORUM failed on 1 of 3 Sentinels." :
+						      "Quorum reached: 3 of 3 Sentinels can vote, 2 needed.");
 		if (bad)
-			assert_true(has_line(a, "reply", bad == 1 ? "NOQUORUM" : "no reply in time"));
+			assert_true(has_line(a, "", bad == 1 ? "NOQUORUM" : "no reply in time"));
 		action_free(a);
 		world_end(&w);
 	}
@@ -248,7 +249,13 @@ static void ckquorum_of_one(void **state)
 	world_end(&w);
 	w = cluster_world();
 	a = open_on(&w, &action_ckquorum, 7001);
-	assert_has(a->sheet.outcome, "no Sentinel watches this master");
+	assert_int_equal(a->sheet.state, SHEET_DONE);
+	assert_has(a->sheet.lines[0].text, "Quorum reached: ");
+	assert_int_equal(a->sheet.line_count, 1 + 3);
+	link_lost(&w, 7002);
+	link_lost(&w, 7003);
+	action_watch(a, w.m, w.now);
+	assert_has(a->sheet.lines[0].text, "No quorum: 1 of 3 masters can vote, 2 needed");
 	action_free(a);
 	/* nothing to undo where nothing can be done */
 	a = open_on(&w, &action_set_quorum, 7001);
@@ -309,9 +316,49 @@ static void ckquorum_of_too_many(void **state)
 	world_end(&w);
 }
 
+static void outdated_ckquorum_is_no_success(void **state)
+{
+	struct world w = sentinel_world();
+	struct observation o = observe(&w, ASK_SENTINEL_CKQUORUM, id_at(&w, 26003));
+	(void)state;
+	o.arg = "mymaster";
+	o.u.ckquorum = &(struct ckquorum_facts){ .ok = true, .usable = 3 };
+	apply(&w, &o);
+	link_lost(&w, 26001);
+	assert_true(group_ckquorum_answering(w.m, group_of(&w, 21001))->ok);
+	link_lost(&w, 26002);
+	assert_false(group_ckquorum_answering(w.m, group_of(&w, 21001))->ok);
+	struct action *a = open_on(&w, &action_ckquorum, 21001);
+	action_sent(a, w.now);
+	action_replied(a, w.m, 0, ANSWER_OK, "OK 3 usable Sentinels.", w.now);
+	assert_int_equal(a->stage, ACTION_FAILED);
+	assert_has(a->sheet.lines[0].text, "No quorum: 1 of 3 Sentinels can vote");
+	assert_int_equal(a->sheet.line_count, 1 + 3);
+	for (size_t i = 0; i < a->sheet.line_count; i++)
+		assert_int_not_equal(a->sheet.lines[i].health, HEALTH_OK);
+	action_free(a);
+	world_end(&w);
+}
+
+static void short_name_confirms(void **state)
+{
+	static const char *const wrong[] = { "", "2100", "21001", "21002 ", ":21002", "127.0.0.1" };
+	struct world w = sentinel_world();
+	struct action *a = open_on(&w, &action_bgsave, 21002);
+	(void)state;
+	assert_true(action_confirmed(a, "21002"));
+	assert_true(action_confirmed(a, "127.0.0.1:21002"));
+	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
+		assert_false(action_confirmed(a, wrong[i]));
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(short_name_confirms),
+		cmocka_unit_test(outdated_ckquorum_is_no_success),
 		cmocka_unit_test(other_deployment),
 		cmocka_unit_test(recheck_sees_another_process),
 		cmocka_unit_test(moving_address_is_another_master),

@@ -118,7 +118,7 @@ static void only_sentinels(void **state)
 	(void)state;
 	assert_false(action_applies(&action_reset, &on, w.m, w.now));
 	assert_false(action_applies(&action_set_quorum, &on, w.m, w.now));
-	assert_false(action_applies(&action_ckquorum, &on, w.m, w.now));
+	assert_true(action_applies(&action_ckquorum, &on, w.m, w.now));
 	assert_true(action_applies(&action_failover, &on, w.m, w.now));
 	assert_true(action_applies(&action_bgsave, &on, w.m, w.now));
 	blocked(&w, &action_reset, 7001, "no Sentinel watches this master");

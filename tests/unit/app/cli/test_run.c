@@ -14,6 +14,8 @@
 #include "tests/unit/helpers/candidates.h"
 #include "config/options.h"
 #include "tests/unit/helpers/observe.h"
+#include "app/maintenance/gate_nodes.h"
+#include "app/recording/replay.h"
 
 /* --- the command line ----------------------------------------------------------------------- */
 
@@ -263,9 +265,36 @@ static void progress_lines_are_formatted_as_text_and_json(void **state)
 	assert_string_equal(run_outcome(143), "stopped");
 }
 
+static void options_accept_short_names_and_ages(void **state)
+{
+	static const char *const wrong[] = {"3", "m", "+3m", "3x", "3m3", "99999999999999999d"};
+	struct world w = sentinel_world();
+	struct gate_nodes nodes = {.count = 0};
+	struct buf err = BUF_INIT;
+	struct run_found found;
+	int64_t ms;
+
+	(void)state;
+	assert_true(replay_parse_past("3m", WALL, &ms, &err) && ms == WALL - 180000);
+	assert_true(replay_parse_past("-1h30m", WALL, &ms, &err) && ms == WALL - 5400000);
+	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++, buf_reset(&err))
+		assert_false(replay_parse_past(wrong[i], WALL, &ms, &err));
+	assert_true(run_find(w.m, "21001", "21003", &found, &err));
+	assert_int_equal(found.on.node_id, id_at(&w, 21003));
+	assert_false(run_find(w.m, "mymaster", "2100", &found, &err));
+	gate_nodes_find(w.m, "21002,2100", &nodes);
+	assert_int_equal(nodes.count, 1);
+	assert_int_equal(nodes.ids[0], id_at(&w, 21002));
+	assert_string_equal(nodes.missing, "2100");
+	gate_nodes_free(&nodes);
+	buf_free(&err);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(options_accept_short_names_and_ages),
 	    cmocka_unit_test(switchover_and_drain_options_are_validated),
 	    cmocka_unit_test(lost_writes_options_are_validated),
 	    cmocka_unit_test(serve_address_is_distinguished_from_targets),

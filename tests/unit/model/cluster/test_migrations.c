@@ -5,6 +5,7 @@
 
 #include "model/cluster/migrations.h"
 #include "tests/unit/helpers/observe.h"
+#include "analysis/health/health_checks.h"
 
 #define RUNNING "cluster-valkey-9.1.2-migrations-running.resp"
 #define TARGET  "cluster-valkey-9.1.2-migrations-target.resp"
@@ -381,9 +382,45 @@ static void cancelled_import_is_no_flush(void **state)
 	}
 }
 
+static bool reports(const struct world *w, enum problem_kind kind)
+{
+	struct problems list = {.deployment_id = only_deployment(w)->id};
+	bool found = false;
+
+	find_cluster_problems(w->m, only_deployment(w), w->now, &list);
+	for (size_t i = 0; i < list.count; i++)
+		found |= list.items[i].kind == kind;
+	problems_free(&list);
+	return found;
+}
+
+static void repeated_failures_and_stalls_are_problems(void **state)
+{
+	struct world w = cluster_world();
+	struct migration_facts f;
+
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		tick(&w, 10000);
+		f = make_migration(&w, i ? "two" : "one", "failed");
+		listed_by(&w, 7001, &f);
+		assert_int_equal(reports(&w, PROBLEM_MIGRATION_FAILING), i == 1);
+	}
+	f = make_migration(&w, "three", "snapshotting");
+	for (int i = 1; i <= 20; i++) {
+		w.now += 10000;
+		keys_sent(&w, 100 * (i < 10 || i == 20 ? i : 10));
+		listed_by(&w, 7001, &f);
+		assert_false(reports(&w, PROBLEM_MIGRATION_FAILING));
+		assert_int_equal(reports(&w, PROBLEM_MIGRATION_STUCK), i >= 16 && i < 20);
+	}
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(repeated_failures_and_stalls_are_problems),
 	    cmocka_unit_test(cancelled_import_is_no_flush),
 	    cmocka_unit_test(captured_valkey_replies_are_parsed),
 	    cmocka_unit_test(migration_progress_is_tracked_until_success),

@@ -106,6 +106,7 @@ static void test_events_important(void **state)
 	(void)state;
 	kill_master(&w);
 	c = context(&w);
+	c.dashboard = false;
 	text = draw_view(v, &c, 22, 80, false);
 	assert_has(text, "Events  3 more, press e");
 	assert_has(text, "+try-failover");
@@ -128,7 +129,7 @@ static void test_events_important(void **state)
 	v->stale = true;
 	text = draw_view(v, &c, 22, 80, false);
 	assert_has(text, "3 more, press e");
-	assert_has(line_with(text, "no connection to 10.0.0.2"), "+link-lost");
+	assert_has(line_with(text, "10.0.0.2: connection closed"), "+link-lost");
 	free(text);
 	w.now += 5;
 	link_state(&w, id_of(&w, "10.0.0.2", 6379), LINK_UP, "");
@@ -278,9 +279,55 @@ static void test_sentinel_is_named(void **state)
 	model_free(w.m);
 }
 
+static void dashboard_keeps_the_failover(void **state)
+{
+	static const char *const names[] = {"+sdown", "+odown", "+promoted-slave", "+switch-master"};
+	struct world w = sentinel_world();
+	struct view *v = view_new(&events_view);
+	struct view_context c = context(&w);
+	char *text;
+
+	(void)state;
+	link_lost(&w, 21001);
+	message(&w, 26001, "+sdown", "master mymaster 127.0.0.1 21001");
+	c.dashboard = false;
+	free(draw_view(v, &c, 22, 80, false));
+	assert_int_equal(v->ops->act(v, &c, CMD_UP), EFFECT_REDRAW);
+	message(&w, 26001, "+odown", "master mymaster 127.0.0.1 21001 #quorum 2/2");
+	message(&w, 26001, "+promoted-slave", "slave 127.0.0.1:21002 127.0.0.1 21002 @ mymaster 127.0.0.1 21001");
+	message(&w, 26001, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	for (int i = 0; i < 10; i++) {
+		link_lost(&w, 21003);
+		w.now += 10000;
+		link_up(&w, 21003);
+	}
+	link_up(&w, 21001);
+	c = context(&w);
+	v->stale = true;
+	text = draw_view(v, &c, 6, 80, false);
+	for (size_t i = 0; i < 4; i++)
+		assert_has(text, names[i]);
+	assert_lacks(text, "is down");
+	assert_lacks(text, "✖");
+	assert_lacks(text, "◐");
+	free(text);
+	link_lost(&w, 21002);
+	text = draw_view(v, &c, 6, 80, false);
+	assert_has(line_with(text, "+link-lost"), "21002");
+	free(text);
+	text = draw_fresh(&events_view, &w, "sdown|odown|", 22, 80);
+	assert_has(text, "+sdown");
+	assert_has(text, "+odown");
+	assert_lacks(text, "+switch-master");
+	free(text);
+	view_free(v);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(dashboard_keeps_the_failover),
 	    cmocka_unit_test(test_names_at_every_width),
 	    cmocka_unit_test(test_sentinel_is_named),
 	    cmocka_unit_test(test_events_row),

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "tests/unit/helpers/worlds.h"
+#include "views/slots/slots_private.h"
 
 static void assert_search_shows(const struct world *w, const char *query, const char *text)
 {
@@ -178,9 +179,51 @@ static void map_fills_any_pane(void **state)
 	}
 }
 
+static void reshard_has_one_line_and_letters_settle(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	w.now += 5000;
+	cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 4, " 0-9 5461-10922"));
+	w.now += 2000;
+	cluster_nodes(&w, 7002,
+		      LINE_MASTER(CID2, 7002, "myself,", "", 4, " 0-39 5461-10922")
+			  LINE_MASTER(CID1, 7001, "", "", 1, " 40-5460"));
+	tick(&w, 1000);
+	assert_search_shows(&w, "", "resharding 7001 to 7002: 40 slots moved, 15 a second");
+	assert_search_shows(&w, "0", "owner 7002  (B)");
+	tick(&w, 61000);
+	assert_search_shows(&w, "0", "owner 7002  (A)");
+	world_end(&w);
+}
+
+static void first_and_ninth_shard_differ_as_neighbours(void **state)
+{
+	struct world w = many_shards(9, "");
+	struct view_context c = context(&w);
+	struct view *v = view_new(&slots_view);
+	const struct slots *s = (const struct slots *)(void *)v;
+
+	(void)state;
+	cluster_nodes(&w, 20008,
+		      "0000000000000000000000000000000000000009 127.0.0.1:20008@30008 "
+		      "myself,master - 0 0 10 connected 0-99 14563-16383\n");
+	v->ops->rebuild(v, &c);
+	assert_int_equal(s->owners[s->rank_of[99]].letter, 8);
+	for (unsigned slot = 1; slot < SLOT_COUNT; slot++)
+		if (s->rank_of[slot] != s->rank_of[slot - 1])
+			assert_int_not_equal(s->owners[s->rank_of[slot]].colour,
+					     s->owners[s->rank_of[slot - 1]].colour);
+	view_free(v);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(first_and_ninth_shard_differ_as_neighbours),
+	    cmocka_unit_test(reshard_has_one_line_and_letters_settle),
 	    cmocka_unit_test(cursor_and_selection_agree),
 	    cmocka_unit_test(map_fills_any_pane),
 	    cmocka_unit_test(search_finds_slot_by_number),
