@@ -193,6 +193,7 @@ static void reshard_has_one_line_and_letters_settle(void **state)
 	tick(&w, 1000);
 	assert_search_shows(&w, "", "resharding 7001 to 7002: 40 slots moved, 15 a second");
 	assert_search_shows(&w, "0", "owner 7002  (B)");
+	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 1, " 40-5460"));
 	tick(&w, 61000);
 	assert_search_shows(&w, "0", "owner 7002  (A)");
 	world_end(&w);
