@@ -314,7 +314,7 @@ static void say_none(const struct pane *in, const struct view *v, const struct v
 /* Draws the digest, or the newest matches of a filter, wherever the list was scrolled to. */
 static void draw_following(struct events *ev, const struct view_context *c, const struct pane *p)
 {
-	struct pane in = ev->filter[0] ? *p : unseen_draw(&ev->unseen, c, NULL, p);
+	struct pane in = ev->filter[0] ? *p : unseen_draw(&ev->unseen, c, &ev->view.list, p);
 	size_t rows = (size_t)in.height;
 	struct digest digest;
 	struct list shown = {.ids = digest.seqs};

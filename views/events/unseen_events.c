@@ -8,16 +8,13 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "views/events/event_rows.h"
 
 #define FRAME_ROWS           2
-#define PINS_MAX             32
 #define OUTAGE_LIST_MIN_ROWS 8 /* smaller panes do not list outages */
 
 void unseen_done(struct unseen *u)
 {
 	free(u->marks);
-	free(u->seqs);
 	outages_free(&u->outages);
 }
 
@@ -61,8 +58,8 @@ void unseen_collect(struct unseen *u, const struct view_context *c)
 		if (e->severity != SEVERITY_CRITICAL || e->mono_ms <= since_ms ||
 		    (e->deployment_id != 0 && e->deployment_id != d->id))
 			continue;
-		u->seqs = mem_grow(u->seqs, &u->cap, u->count + 1, sizeof(*u->seqs));
-		u->seqs[u->count++] = e->seq;
+		if (u->count++ == 0)
+			u->first_seq = e->seq;
 	}
 }
 
@@ -72,15 +69,11 @@ static bool has_outages(const struct unseen *u)
 	return u->outages.count > 1 || (u->outages.count == 1 && !u->outages.items[0].is_ongoing);
 }
 
-/* Returns how many of the events are above the last `rows` rows of the log. */
-static size_t count_scrolled_out(const struct unseen *u, const struct list *log, int rows)
+/* True if a critical event is above the last `rows` rows of the log. */
+static bool has_scrolled_out(const struct unseen *u, const struct list *log, int rows)
 {
-	size_t count = 0;
-
-	while (log->count > (size_t)rows && count < u->count &&
-	       u->seqs[count] < log->ids[log->count - (size_t)rows])
-		count++;
-	return count;
+	return u->count > 0 && rows > 0 && log->count > (size_t)rows &&
+	       u->first_seq < log->ids[log->count - (size_t)rows];
 }
 
 static void format_summary(const struct unseen *u, char *out, size_t size)
@@ -105,8 +98,7 @@ void unseen_title(const struct unseen *u, const struct view_context *c, const st
 	char summary[80], key[KEYMAP_HINT_BYTES], hint[KEYMAP_HINT_BYTES + 12] = "";
 
 	out[0] = '\0';
-	if (!has_outages(u) &&
-	    (p->height <= FRAME_ROWS || count_scrolled_out(u, log, p->height - FRAME_ROWS) == 0))
+	if (!has_outages(u) && !has_scrolled_out(u, log, p->height - FRAME_ROWS))
 		return;
 	format_summary(u, summary, sizeof(summary));
 	keymap_hint(c->keys, CMD_SCREEN_5, key);
@@ -141,66 +133,14 @@ static int draw_outages(const struct unseen *u, const struct view_context *c, co
 	return y;
 }
 
-/* Data loss is pinned first, because no later event resolves it. */
-static bool is_loss(const struct view_context *c, uint64_t seq)
-{
-	const struct event *e = event_by_seq(model_events(c->model), seq);
-
-	return e && (e->kind == EVENT_WRITES_LOST || e->kind == EVENT_DATA_LOST);
-}
-
-/* Pins `rows` of the first `count` events, preferring data loss, then recent events. */
-static void choose_pinned(const struct unseen *u, const struct view_context *c, size_t count,
-			  size_t rows, struct list *pins)
-{
-	size_t losses = 0, others, loss_rows;
-
-	for (size_t i = 0; i < count; i++)
-		losses += is_loss(c, u->seqs[i]);
-	others = count - losses;
-	loss_rows = losses < rows ? losses : rows;
-	list_begin(pins);
-	for (size_t i = 0; i < count; i++)
-		if (is_loss(c, u->seqs[i]) ? losses-- <= loss_rows : others-- <= rows - loss_rows)
-			list_add(pins, u->seqs[i]);
-	list_end(pins);
-}
-
-/* Draws the pinned events. Each pinned row hides one more row of the log. Returns the rows used. */
-static int draw_events(const struct unseen *u, const struct view_context *c, const struct list *log,
-		       const struct pane *p, int room)
-{
-	size_t count = count_scrolled_out(u, log, p->height);
-	struct list pins;
-	struct pane top;
-	int rows = 0;
-
-	while (rows < room && rows < PINS_MAX && count > (size_t)rows)
-		count = count_scrolled_out(u, log, p->height - ++rows);
-	if (rows == 0)
-		return 0;
-	top = pane_sub(p, 0, 0, rows, p->width);
-	list_init(&pins, false);
-	choose_pinned(u, c, count, (size_t)rows, &pins);
-	event_rows_draw(c, &pins, &top, false);
-	list_done(&pins);
-	return rows;
-}
-
 struct pane unseen_draw(struct unseen *u, const struct view_context *c, const struct list *log,
 			const struct pane *p)
 {
-	struct pane rest = *p;
 	int y = 0;
 
 	u->drawn = (struct unseen_mark){c->past ? 0 : c->deployment_id, c->now_ms};
 	/* Pin nothing while the operator has scrolled back in the log. */
-	if (log && log->selected + 1 < log->count)
-		return rest;
-	if (has_outages(u) && p->height >= OUTAGE_LIST_MIN_ROWS)
+	if (log->selected + 1 >= log->count && has_outages(u) && p->height >= OUTAGE_LIST_MIN_ROWS)
 		y = draw_outages(u, c, p, p->height / 3);
-	rest = pane_sub(p, y, 0, p->height - y, p->width);
-	if (log)
-		y += draw_events(u, c, log, &rest, rest.height / 2);
 	return pane_sub(p, y, 0, p->height - y, p->width);
 }

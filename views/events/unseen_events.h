@@ -1,5 +1,4 @@
-/* Tracks the outages and critical events since the operator last viewed the Events screen, and pins
- * them at the top of the event list until then. */
+/* Tracks the outages and critical events since the operator last viewed the Events screen. */
 #ifndef VIEWS_UNSEEN_EVENTS_H
 #define VIEWS_UNSEEN_EVENTS_H
 
@@ -19,8 +18,8 @@ struct unseen {
 	struct unseen_mark drawn;
 	int64_t seen_ms; /* when the operator last viewed this deployment's events */
 	struct outages outages;
-	uint64_t *seqs; /* sequence numbers of critical events, oldest first; owned */
-	size_t count, cap;
+	size_t count; /* of critical events */
+	uint64_t first_seq;
 };
 
 void unseen_done(struct unseen *u);
@@ -32,8 +31,7 @@ void unseen_mark_seen(struct unseen *u);
  * text is shorter in a narrow pane, and "" if there is nothing to report. */
 void unseen_title(const struct unseen *u, const struct view_context *c, const struct list *log,
 		  const struct pane *p, char *out, size_t size);
-/* Pins unseen outages and critical events at the top of p, except events that are visible in the
- * log anyway. Without a log, only outages are pinned. Returns the remaining part of p. */
+/* Lists unseen outages at the top of p, and returns its remaining part. */
 struct pane unseen_draw(struct unseen *u, const struct view_context *c, const struct list *log,
 			const struct pane *p);
 

@@ -232,6 +232,10 @@ void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64
 	choose_faults(&c, milestones[0], now_ms);
 	for (size_t i = 0; i < count; i++)
 		choose(&c, milestones[i]);
+	for (size_t at = event_log_count(c.log);
+	     out->count < c.rows / 2 && (e = previous(&c, &at));)
+		if (e->severity == SEVERITY_CRITICAL && e->mono_ms > seen_ms)
+			choose(&c, e);
 	for (size_t at = event_log_count(c.log); out->count < c.rows && (e = previous(&c, &at));)
 		choose(&c, e);
 	qsort(out->seqs, out->count, sizeof(out->seqs[0]), by_seq);

@@ -70,6 +70,7 @@ void slots_claim(struct model *m, struct node *n, const struct cluster_node_line
 	if (line->slot_count > 0)
 		memcpy(cm->slots, line->slots, line->slot_count * sizeof(*cm->slots));
 	cm->slot_count = line->slot_count;
+	deployment_get(m, n->deployment_id)->regroup = true; /* shards are in slot order */
 	m->changed |= TOPIC_TOPOLOGY;
 }
 
@@ -228,17 +229,13 @@ void cluster_moves_end(struct model *m, struct deployment *d, const struct node 
 }
 
 /* Letters stay while slots move. Afterwards they follow the order of the slots, as on a dashboard
- * that has just started. */
+ * that has just started: `owners` is in that order. */
 static void settle_letters(struct model *m, struct deployment *d)
 {
-	size_t owners = d->cluster->owner_count;
-
-	/* A returned master still claims its old slots for a moment. */
-	if (owners < d->group_count && d->groups[owners]->first_slot != SLOT_COUNT)
-		return;
 	for (size_t i = 0; i < d->group_count; i++) {
 		struct group *g = d->groups[i];
-		unsigned letter = g->first_slot == SLOT_COUNT ? 0 : (unsigned)i + 1;
+		unsigned letter =
+		    g->first_slot == SLOT_COUNT ? 0 : d->cluster->owner[g->first_slot] + 1u;
 
 		if (g->letter != letter)
 			m->changed |= TOPIC_TOPOLOGY;

@@ -231,7 +231,6 @@ static void assert_shown(struct view *v, const struct world *w, int height, cons
 	struct view_context c = context(w);
 	char *text;
 
-	c.zoomed = true; /* the whole list, which pins critical events */
 	v->stale = true;
 	text = draw_view(v, &c, height, 80, false);
 	if (is_there)
