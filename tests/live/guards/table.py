@@ -59,7 +59,8 @@ TABLE = [
     (scenes.standalone, [
         Row("bgsave", "BGSAVE", USUAL, "{master}"),
         Row("rewrite", "CONFIG REWRITE", [*USUAL, Keys("w in :roll", ":roll<Enter>", "w")], "{master}"),
-        Row("failover", SWITCHES, [*FAILOVER, Option("--switchover {master}")]),
+        Row("failover", SWITCHES, [*FAILOVER, Keys("its alias", ":switchover<Enter>"),
+                                   Option("--switchover {master}")]),
         Row("probe", "SET", [Probe()])]),
     (scenes.standalone, [Row("drain", SWITCHES, [*USUAL, Option("--drain 127.0.0.1")], "{master}")]),
     (scenes.clients, [
@@ -76,7 +77,7 @@ TABLE = [
 
 # Actions and `:` commands that change no server, or only open the dialog of a row.
 HARMLESS = set("""ckquorum ping look-at-key to-copy roll set ack password note answer at speed node slot screen
-    deployment filter sort by columns interval theme write picture""".split())
+    deployment filter sort by columns interval theme write report picture switchover""".split())
 
 
 def check_completeness(commands):
