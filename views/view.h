@@ -31,6 +31,13 @@ struct judged {
 	enum headline_key key; /* that line 2 named for it */
 };
 
+/* What the status line showed last. */
+struct shown_status {
+	uint32_t deployment_id;
+	int64_t at_ms, held_ms; /* when it was built; since when it stands in for newer ones, or 0 */
+	struct headline headline;
+};
+
 /* A command of the `:` line that takes an argument or has no key. */
 struct typed_command {
 	const char *name, *argument, *help;
@@ -70,6 +77,8 @@ struct view_context {
 	const struct timeline *timeline; /* of a replay; NULL live */
 	const struct keymap *keys; /* in force; NULL: as built in */
 	bool (*typed_command_at)(size_t index, struct typed_command *out); /* false behind the last; or NULL */
+	struct shown_status *status; /* NULL: the status line keeps nothing between frames */
+	bool shows_plan;           /* the Problems screen is open */
 	struct judged *judged;     /* NULL: each judges for itself */
 	enum graph_style graph;    /* of [ui] */
 	const char *muted_findings; /* of the doctor; or NULL */

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "model/store.h"
 #include "model/route.h"
+#include "model/change.h"
 
 /* ROLE is asked in quick succession of the replica that is being promoted: it says master half a
  * second to two seconds before any Sentinel announces the switch. */
@@ -20,6 +21,7 @@ void apply_role(struct model *m, const struct observation *obs, struct node *n)
 	n->info.role = ROLE_MASTER;
 	n->info.master = (struct endpoint){ 0 };
 	n->role_ms = m->now_ms;
+	change_note(m, n);
 	/* A node that has named it already waits for this word. */
 	deployment_get(m, n->deployment_id)->regroup = true;
 }

@@ -12,6 +12,7 @@
 #include "model/cluster/bus_reports.h"
 #include "model/connect_probe.h"
 #include "model/cluster/reset.h"
+#include "model/change.h"
 
 /* A record of a failover may be opened this much later than the first node named the new master. */
 #define CLAIM_NEWS_MS 60000
@@ -238,6 +239,8 @@ static void take_line(struct model *m, struct node *n, struct node *observer,
 	bool own_word = cm->self_claimed && n->link.state == LINK_UP && n != observer &&
 			line->config_epoch <= cm->config_epoch;
 	if (!own_word && (cm->flags != flags || strcmp(cm->master_id, line->master_id) != 0)) {
+		if (cm->at_ms != 0 && (cm->flags ^ flags) & CFLAG_SLAVE)
+			change_note(m, n);
 		cm->flags = flags;
 		tell_master(m, n, line->master_id);
 		snprintf(cm->master_id, sizeof(cm->master_id), "%s", line->master_id);
@@ -271,7 +274,7 @@ static void take_line(struct model *m, struct node *n, struct node *observer,
 		open_slots_take(m, n, line);
 	}
 	if (n != observer)
-		failure_reports_record(m, cm, observer->id, line->flags);
+		failure_reports_record(m, n, observer->id, line->flags);
 }
 
 /* Replicas that just became known may be in what their masters said before. */
@@ -461,6 +464,8 @@ void apply_cluster_info(struct model *m, const struct observation *obs, struct n
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
 		bound_number(numbers[i]);
 	n->cluster_info_at_ms = m->now_ms;
+	if (turned && !first)
+		change_note_cluster_state(m, n);
 	tell_epoch(m, d, n);
 	if (d != NULL)
 		cluster_add_event_sources(m, d, n, NULL);

@@ -14,6 +14,7 @@
 #include "model/connect_probe.h"
 #include "model/store.h"
 #include "model/series.h"
+#include "model/change.h"
 
 /* Keeps the node's own copy; the replicas array is reused. */
 static void copy_info(struct node *n, const struct info_facts *f)
@@ -55,6 +56,7 @@ static struct node *apply_run_id(struct model *m, struct node *n, const char *ru
 		node_drop_key(m, n, "run:", n->run_id);
 		model_node_event(m, EVENT_RESTARTED, n, "restarted");
 		repeats_note_restart(m, n);
+		n->returned_ms = m->now_ms;
 	}
 	snprintf(n->run_id, sizeof(n->run_id), "%.*s", ID_BYTES - 1, run_id);
 	if (same != NULL && same != n)
@@ -117,6 +119,7 @@ static void apply_own_role(struct model *m, struct node *n, const struct info_fa
 		return;
 	m->changed |= TOPIC_TOPOLOGY;
 	d->regroup |= !first || finds_its_place(m, d, n, f);
+	change_note(m, n);
 	if (!first)
 		n->repointed_ms = m->now_ms;
 	if (first || f->role != n->info.role)
@@ -331,6 +334,9 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	    (n->event_link.state != LINK_UP || n->event_link.since_ms > n->info_at_ms))
 		model_node_event(m, EVENT_TILT, n, "");
 	bool succeeds = first || succession_changes(&n->info, f);
+	if (!first && (n->info.master_link_up != f->master_link_up || n->info.loading != f->loading))
+		change_note(m, n);
+	n->has_served |= f->role == ROLE_REPLICA ? f->master_link_up == 1 : n->is_sentinel || f->keys > 0 || node_has_slots(n);
 	copy_info(n, f);
 	n->info_at_ms = m->now_ms;
 	if (succeeds)

@@ -5,6 +5,7 @@
 #include "model/store.h"
 
 #include "base/text.h"
+#include "model/change.h"
 
 /* sentinel.c:sentinelResetMasterAndChangeAddress clears the flags with the address. */
 static void switch_master(struct model *m, struct group *g, const struct node *sentinel,
@@ -24,6 +25,8 @@ static void switch_master(struct model *m, struct group *g, const struct node *s
 	v->facts.flags = SFLAG_MASTER;
 	v->facts.failover_state[0] = '\0';
 	v->switched_ms = v->freed_ms = m->now_ms;
+	if (node_by_addr(m, &msg->new_master) != NULL)
+		change_note(m, node_by_addr(m, &msg->new_master));
 	group_judge_agreement(m, g);
 	d->regroup = true;
 	m->changed |= TOPIC_HEALTH | TOPIC_TOPOLOGY;

@@ -20,6 +20,8 @@
 #include "model/replication/link_age.h"
 #include "model/warm.h"
 #include "analysis/replication/redundancy.h"
+#include "model/change.h"
+#include "model/cluster/cluster_state.h"
 
 /* Who is down in a plain set counts as gone that much later. */
 #define PLAIN_LEAVE_AFTER_MS 3600000
@@ -110,6 +112,8 @@ static void expire_all(struct model *m)
 			continue;
 		m->scope = d->profile;
 		sweep(m, d);
+		if (cluster_was_never_created(m, d))
+			d->cluster->uncreated_ms = m->now_ms;
 		for (size_t k = 0; k < d->group_count; k++) {
 			groups_warm_ahead(m, d, k);
 			group_expire(m, d->groups[k]);
@@ -176,6 +180,8 @@ static bool has_newly_late_master(const struct model *m, const struct deployment
 static unsigned end_change(struct model *m, const struct node *observed)
 {
 	struct group *g = observed != NULL ? group_get(m, observed->group_id) : NULL;
+	if (observed != NULL)
+		change_update(m, deployment_get(m, observed->deployment_id));
 	nodes_free_dead(m);
 	m->change++; /* what was looked at meanwhile was half of it */
 	if (g != NULL)
@@ -193,8 +199,10 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 	m->wall_ms = wall_ms;
 	judge_states_due(m);
 	for (size_t i = 0; i < m->deployment_count; i++)
-		if (!m->deployments[i]->gone)
+		if (!m->deployments[i]->gone) {
 			contact_update(m, m->deployments[i]);
+			change_update(m, m->deployments[i]);
+		}
 	for (size_t i = 0; m->late_after_ms != 0 && i < m->deployment_count; i++)
 		if (has_newly_late_master(m, m->deployments[i]))
 			m->changed |= TOPIC_HEALTH;

@@ -36,6 +36,7 @@ libio_a_SOURCES += \
 	src/io/poll/watch_brief.c \
 	src/io/poll/watch_budget.c \
 	src/io/poll/watch_certificate.c \
+	src/io/poll/watch_change.c \
 	src/io/poll/watch_clients.c \
 	src/io/poll/watch_cluster_nodes.c \
 	src/io/poll/watch_connect_probe.c \

@@ -8,6 +8,7 @@
 #include "model/load/load.h"
 #include "model/store.h"
 #include "model/series.h"
+#include "model/change.h"
 
 /* Other servers may have lost a node that gave redoubt no reply for this long. */
 #define STALL_MS 1500
@@ -96,7 +97,12 @@ static void permissions_event(struct model *m, const struct node *n, size_t befo
 
 static void command_link_update(struct model *m, const struct observation *obs, struct node *n)
 {
+	enum presence before = node_presence(n);
 	bool turned = link_update(m, &n->link, obs);
+	if (turned && node_is_connected(n) && (before != PRESENCE_CLOSED || n->link.resumed_ms == m->now_ms))
+		n->returned_ms = m->now_ms;
+	if (turned || before == PRESENCE_UNASKED)
+		change_note(m, n);
 	if (n->link.state == LINK_FAILED && n->run_id[0] == '\0')
 		node_join_twin(m, n);
 	n = node_get(m, n->id);
@@ -130,7 +136,8 @@ void apply_link(struct model *m, const struct observation *obs, struct node *n)
 	m->changed |= TOPIC_HEALTH;
 	if (obs->u.link->events) {
 		size_t missing = missing_permissions(n);
-		link_update(m, &n->event_link, obs);
+		if (link_update(m, &n->event_link, obs) && n->is_sentinel)
+			change_note(m, n);
 		permissions_event(m, n, missing, ASK_MESSAGE, n->event_link.reason);
 	} else if (n->link.state == LINK_SILENT && obs->u.link->state == LINK_UP && n->info_at_ms != 0) {
 		/* Between two long commands a server greets, and falls silent again: that is one stop. */

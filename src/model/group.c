@@ -9,6 +9,7 @@
 #include "model/store.h"
 #include "model/cluster/slots.h"
 #include "model/sentinel/unlisted.h"
+#include "model/change.h"
 
 /* Longer chains of replicas than this are cycles. */
 #define CHAIN_MAX 16
@@ -568,7 +569,11 @@ void deployment_regroup(struct model *m, struct deployment *d)
 	if (d->group_count > 1)
 		qsort(d->groups, d->group_count, sizeof(*d->groups), group_order);
 	cluster_letter_shards(d);
-	for (size_t i = 0; i < d->group_count; i++)
+	for (size_t i = 0; i < d->group_count; i++) {
+		struct node *master = node_get(m, d->groups[i]->master_id);
+		if (master != NULL && master != node_get(m, d->groups[i]->led_by))
+			change_note(m, master);
 		m->listener->master_changed(m, d->groups[i]);
+	}
 	name_deployment(m, d);
 }

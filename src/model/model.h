@@ -295,6 +295,9 @@ struct node {
 	int64_t info_at_ms;
 	int64_t role_ms;         /* since when it says this role, as far as we saw */
 	int64_t repointed_ms;    /* when it was seen to change its role or its master; 0: never */
+	int64_t changed_ms, outdated_ms; /* its own last change, and the last one around it: model/change.h */
+	int64_t returned_ms;     /* when it answered again after an outage; 0: none was seen */
+	bool has_served;         /* it was seen as a linked replica, a master with keys or slots, or a Sentinel */
 	int64_t rejoined_ms;     /* the last sign of CLUSTER RESET: model/cluster/reset.h; 0: none */
 	struct role_facts role_fast; /* ROLE during a promotion */
 	int64_t role_fast_at_ms;
@@ -631,6 +634,7 @@ struct cluster {
 	struct slot_heat *heat;       /* owned; NULL: nobody asked lately */
 	bool down;                    /* for clients: see model/cluster/cluster_state.h */
 	int64_t down_since_ms;
+	int64_t uncreated_ms;         /* when it last had no slots, keys or peers; 0: never */
 	bool state_due;               /* whether it is down must be judged anew, at the next tick */
 	/* What the last whole CLUSTER NODES came to, for answers that are like it: nodes_digest.h */
 	uint64_t said;                /* digest; 0: the next one is read whole */
@@ -693,6 +697,7 @@ struct deployment {
 	bool judge;                   /* so must who agrees with whom, at the next tick */
 	int64_t listed_ms;            /* last time a member listed the others */
 	int64_t complete_ms;          /* first time that happened; 0: not yet */
+	int64_t settling_ms;          /* since when replies after a change are awaited: model/change.h; 0: none is */
 	struct contact contact;
 	bool past_told;               /* what happened before is in the log */
 	struct problem_log problem_log; /* of the whole, and of nodes without a master */

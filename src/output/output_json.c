@@ -422,16 +422,14 @@ static json_t *all_writes_json(const struct model *m, const struct deployment *d
 	return service_json(&s, now_ms);
 }
 
-/* What heads the screen: "NO MASTER  for 8 s, and no automatic failover: 2 of 3 Sentinels are down". */
+/* What heads the screen: "NO MASTER  writes fail (8 s); 10.0.0.1:6379 is down". */
 static json_t *headline_json(const struct model *m, const struct deployment *d, const struct verdict *v, int64_t now_ms)
 {
 	struct headline h;
-	struct buf text = BUF_INIT;
+	char text[2 * SENTENCE_BYTES];
 	headline_of(m, d, v, now_ms, false, &h);
-	buf_addf(&text, "%s  %s%s%s", h.state, h.text, h.outage[0] != '\0' ? "  " : "", h.outage);
-	json_t *o = value_text(buf_str(&text));
-	buf_free(&text);
-	return o;
+	headline_join(&h, true, text, sizeof(text));
+	return value_text(text);
 }
 
 static json_t *deployment_json(const struct model *m, const struct deployment *d, int64_t now_ms, const char *muted)

@@ -33,7 +33,7 @@ static void add_clause(char text[static SENTENCE_BYTES], const char *clause)
 /* Without a state of its own, such as NO MASTER, a problem's text is no effect on clients. */
 static bool text_is_cause(const struct snapshot *s, const struct headline *h)
 {
-	return h->quotes_lead && h->is_health && (h->writes[0] || h->outage[0]) &&
+	return h->quotes_lead && h->is_health && h->effect[0] &&
 	       s->verdict.lead.kind != PROBLEM_SLOT_HALF_OPEN;
 }
 
@@ -41,17 +41,14 @@ static void add_impact(struct snapshot *s, const struct headline *h)
 {
 	const struct problem *lead = &s->verdict.lead;
 	const struct problem_row *row = problem_row(lead->kind);
-	bool writes_first = h->is_health || h->topic == HEADLINE_HEALTHY;
 	char text[SENTENCE_BYTES] = "";
 
-	add_clause(text, writes_first ? h->writes : "");
-	add_clause(text, writes_first && !h->writes[0] ? h->outage : "");
+	add_clause(text, h->effect);
 	if (!text_is_cause(s, h))
 		add_clause(text, h->text);
 	else if (h->warning_at > 0)
 		text_append(text, sizeof(text), "%s", h->text + h->warning_at);
-	add_clause(text, writes_first ? "" : h->writes);
-	add_clause(text, writes_first && !h->writes[0] ? "" : h->outage);
+	add_clause(text, h->note);
 	if (h->quotes_lead && lead->what < sizeof(row->means) / sizeof(*row->means) &&
 	    row->means[lead->what] && !row->line && h->warning_at == 0)
 		add_clause(text, row->means[lead->what]);

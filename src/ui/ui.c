@@ -326,6 +326,8 @@ static void draw_screen(struct ui *ui)
 	struct view_context c = ui_context(ui);
 	struct tab tabs[SCREEN_COUNT];
 	c.judged = &ui->judged;
+	c.status = &ui->status;
+	c.shows_plan = ui->current == ui_screen_of(CMD_PROBLEMS);
 	ui_theme_follow(ui);
 	struct pane whole = pane_whole(ui->screen);
 	pane_fill(&whole, STYLE_TEXT);

@@ -117,8 +117,7 @@ static void count_slots(struct fleet_row *row, const struct view_context *c,
 /* The headline that the deployment has on its own screen; its health stands in a column already. */
 static void say_state(struct fleet_row *row, const struct headline *h)
 {
-	text_format(row->verdict, sizeof(row->verdict), "%s%s%s%s%s", h->is_health ? "" : h->state,
-		    h->is_health ? "" : "  ", h->text, h->outage[0] ? "  " : "", h->outage);
+	headline_join(h, !h->is_health, row->verdict, sizeof(row->verdict));
 }
 
 static void row_fill(struct fleet_row *row, const struct view_context *c,

@@ -10,8 +10,12 @@
 #include "analysis/status_line/discovery.h"
 #include "views/frame/header_private.h"
 #include "views/frame/status_rows.h"
+#include "model/change.h"
 
 #define NOTICE_ROOM 12 /* rows; with fewer, a notice has one line, else up to half of them */
+#define TEXT_COLUMN   14 /* where both rows of the status line begin */
+#define ALIGNED_LEAST 80 /* columns; below, the text follows the state directly */
+#define FRAME_GAP_MS  1500 /* an older status is from before a jump in a replay */
 #define HINT_PLAIN 100 /* columns; below, what they are is left out */
 #define HINT_ROOM  42  /* columns that the hint and "to do:" need */
 #define HINT_SHORT 72  /* columns; below, the hint is a few words */
@@ -199,8 +203,8 @@ static void say_members(const struct view_context *c, struct headline *h)
 			 n.nodes == 1 ? "" : "s", n.sentinels > 0 ? " and their Sentinels" : "");
 }
 
-/* Returns the number of rows used. `below` may have no height. */
-static int draw_headline(const struct pane *line, const struct pane *below, const struct view_context *c,
+/* `below` may have no height. */
+static void draw_headline(const struct pane *line, const struct pane *below, const struct view_context *c,
 			 const struct headline *h)
 {
 	static const enum command commands[] = {
@@ -215,20 +219,35 @@ static int draw_headline(const struct pane *line, const struct pane *below, cons
 
 	if (h->key != HEADLINE_NO_KEY && keys->keys[commands[h->key]][0] != KEYC_NONE)
 		key_name(keys->keys[commands[h->key]][0], key);
-	if (keys->keys[CMD_PROBLEMS][0] != KEYC_NONE)
+	if (keys->keys[CMD_PROBLEMS][0] != KEYC_NONE && !c->shows_plan)
 		key_name(keys->keys[CMD_PROBLEMS][0], rows.plan_key);
 	x = pane_text(line, 0, x, -1, role, h->state) + 2;
+	if (below->height > 0 && screen_width(line->screen) >= ALIGNED_LEAST && x < TEXT_COLUMN && !c->frozen)
+		rows.padding = TEXT_COLUMN - x;
+	x += rows.padding;
+	rows.names = (struct short_names){c->model, c->deployment_id};
 	rows.columns[0] = line->width - x;
-	if (below->height > 0 && (!well || h->todo[0] || h->outage[0]))
-		rows.columns[1] = below->width - 1;
+	rows.columns[1] = below->height > 0 ? below->width - 1 : 0;
 	status_rows_fill(&rows, h, key[0] ? key : NULL);
 	role = well ? STYLE_TEXT : role;
+	if (rows.padding > 0 && x + text_width(rows.text[0]) > line->width)
+		x -= rows.padding;
 	pane_text(line, 0, x, -1, role, rows.text[0]);
-	if (!rows.text[1][0])
-		return 1;
-	pane_fill(below, role);
-	pane_text(below, 0, 1, -1, role, rows.text[1]);
-	return 2;
+	pane_text(below, 0, x + text_width(rows.text[1]) <= below->width ? x : 1, -1, role, rows.text[1]);
+}
+
+/* While the replies after a change are arriving, the previous status stays: model/change.h. */
+static void hold_while_settling(const struct view_context *c, const struct deployment *d, struct headline *h)
+{
+	struct shown_status *s = c->status;
+
+	if (s->deployment_id == d->id && deployment_is_settling(d, c->now_ms) && c->now_ms >= s->at_ms &&
+	    (s->held_ms != 0 ? c->now_ms - s->held_ms < SETTLING_MAX_MS : c->now_ms - s->at_ms < FRAME_GAP_MS)) {
+		s->held_ms = s->held_ms != 0 ? s->held_ms : c->now_ms;
+		*h = s->headline;
+		return;
+	}
+	*s = (struct shown_status){.deployment_id = d->id, .at_ms = c->now_ms, .headline = *h};
 }
 
 int alert_draw(const struct pane *p, const struct view_context *shown, const struct deployment *d)
@@ -245,18 +264,18 @@ int alert_draw(const struct pane *p, const struct view_context *shown, const str
 		headline_of(c->model, d, &verdict, c->now_ms, true, &h);
 		if (c->discovering)
 			discovery_replace_headline(c->model, d, &h);
+		if (c->status)
+			hold_while_settling(c, d, &h);
 		if (c->judged)
 			c->judged->key = h.key;
 		say_members(c, &h);
 	}
-	pane_fill(&line, h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));
+	pane_fill(p, h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));
 	/* A narrow first row is needed for the cause, so the hint goes beside a short advice. */
-	bool is_below = below.height > 0 && p->width < ACK_LONG && h.todo[0] && !h.hold[0] &&
-			 text_width(h.todo) < p->width - HINT_ROOM;
+	bool is_below = below.height > 0 && p->width < ACK_LONG && !h.hold[0] &&
+			 text_width(h.todo[0] && !h.waits ? h.todo : h.note) < p->width - HINT_ROOM;
 	struct pane *hint_row = is_below ? &below : &line;
 
-	if (is_below)
-		pane_fill(&below, alert_style(h.health));
 	*hint_row = draw_hint(hint_row, c, h.health);
 	if (d)
 		line = draw_ack(&line, c, d, &verdict);
@@ -265,5 +284,6 @@ int alert_draw(const struct pane *p, const struct view_context *shown, const str
 
 		line = pane_sub(&line, 0, used, 1, line.width - used);
 	}
-	return draw_headline(&line, &below, c, &h);
+	draw_headline(&line, &below, c, &h);
+	return p->height;
 }

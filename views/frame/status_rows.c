@@ -1,5 +1,6 @@
 #include "views/frame/status_rows.h"
 
+#include <ctype.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -7,166 +8,188 @@
 #define GAP      "  "
 #define TEXT_MIN 12 /* columns; less of a text says nothing */
 
-static void append(char row[static STATUS_ROW_BYTES], const char *text)
+/* Variants of one field, from the longest to the shortest. */
+struct forms {
+	char text[HEADLINE_FORMS][STATUS_ROW_BYTES];
+	size_t count;
+};
+
+/* --- sentences -------------------------------------------------------------------------------- */
+
+static bool is_word(const char *name, const char *text, size_t len)
+{
+	return strlen(name) == len && memcmp(name, text, len) == 0;
+}
+
+static bool begins_with_name(const struct status_rows *r, const char *text)
+{
+	const struct model *m = r->names.model;
+	const struct deployment *d = m ? model_deployment(m, r->names.deployment_id) : NULL;
+	size_t len = strspn(text, "abcdefghijklmnopqrstuvwxyz");
+	const struct node *n;
+
+	if (len == 0 || text[len] != ' ' || is_word("redoubt", text, len))
+		return true;
+	for (size_t cursor = 0; d && (n = model_next_member(m, d->id, &cursor));)
+		if (is_word(node_short_name(m, n), text, len) ||
+		    is_word(node_short_host(m, n), text, len))
+			return true;
+	return false;
+}
+
+static void add_sentence(char out[static STATUS_ROW_BYTES], const char *text, bool keeps_case)
 {
 	if (text[0])
-		text_append(row, STATUS_ROW_BYTES, "%s%s", row[0] ? GAP : "", text);
+		text_append(out, STATUS_ROW_BYTES, "%s%c%s%s", out[0] ? " " : "",
+			    keeps_case ? text[0] : text[0] - 'a' + 'A', text + 1,
+			    text[strlen(text) - 1] == '.' ? "" : ".");
 }
 
-static int room_after(const struct status_rows *r, int row)
+static char *next_form(struct forms *forms)
 {
-	return r->columns[row] -
-	       (r->text[row][0] ? text_width(r->text[row]) + (int)strlen(GAP) : 0);
+	forms->text[forms->count][0] = '\0';
+	return forms->text[forms->count++];
 }
 
-static bool append_if_room(struct status_rows *r, int row, const char *text)
+static void list_statements(const struct status_rows *r, const struct headline *h,
+			    struct forms *out)
 {
-	bool fits = text_width(text) <= room_after(r, row);
+	const char *const texts[] = {h->text, h->brief, h->least};
 
-	if (fits)
-		append(r->text[row], text);
-	return fits;
-}
+	out->count = 0;
+	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+		char *form = i == 0 || texts[i][0] ? next_form(out) : NULL;
 
-/* --- the effect and the cause ----------------------------------------------------------------- */
-
-/* `outage` is the effect, or else a note beside it, such as "outage lasted 5.7 s". */
-static bool outage_is_effect(const struct headline *h)
-{
-	return !h->writes[0] && (h->tells_writes || h->topic == HEADLINE_CHANGE);
-}
-
-static const char *effect_of(const struct headline *h)
-{
-	return outage_is_effect(h) ? h->outage : h->writes;
-}
-
-static const char *note_of(const struct headline *h)
-{
-	return outage_is_effect(h) ? "" : h->outage;
-}
-
-static void join(const struct headline *h, const char *effect, const char *text, const char *note,
-		 char out[static STATUS_ROW_BYTES])
-{
-	out[0] = '\0';
-	append(out, h->continues_state ? text : effect);
-	append(out, h->continues_state ? effect : text);
-	append(out, note);
-}
-
-void status_rows_summary(const struct headline *h, char out[static STATUS_ROW_BYTES])
-{
-	join(h, effect_of(h), h->text, note_of(h), out);
-}
-
-/* Continues the first row in an unused second one, after a clause or else after a word. */
-static bool wrap(struct status_rows *r)
-{
-	char *text = r->text[0];
-
-	for (int at_clause = 1; at_clause >= 0 && !r->text[1][0]; at_clause--) {
-		size_t len = text_fit(text, r->columns[0]);
-
-		while (len > 0 &&
-		       !(text[len] == ' ' && (!at_clause || strchr(":;. ", text[len - 1]))))
-			len--;
-		if (len > 0 && append_if_room(r, 1, text + len + strspn(text + len, " "))) {
-			text[len] = '\0';
-			return true;
-		}
+		if (!form)
+			continue;
+		add_sentence(form, h->effect, false);
+		add_sentence(form, texts[i], begins_with_name(r, texts[i]));
 	}
-	return false;
 }
 
-static bool place(struct status_rows *r, const struct headline *h, const char *text,
-		  const char *note)
+static bool has_order(const struct headline *h)
 {
-	join(h, effect_of(h), text, note, r->text[0]);
-	if (text_width(r->text[0]) > r->columns[0] && h->state_implies_writes)
-		join(h, "", text, note, r->text[0]);
-	return text_width(r->text[0]) <= r->columns[0] || wrap(r);
+	return h->todo[0] && !h->waits;
 }
 
-static void place_cut(struct status_rows *r, const struct headline *h, const char *text)
+static void list_next_steps(const struct status_rows *r, const struct headline *h, const char *key,
+			    struct forms *out)
 {
-	size_t statement = strcspn(text, ";");
-	char cut[SENTENCE_BYTES];
+	const char *note = h->note[0] || h->topic == HEADLINE_CHANGE ? h->note : h->todo;
+	char orders[HEADLINE_FORMS][HEADLINE_TODO_BYTES];
+	size_t count = has_order(h) ? headline_todo_forms(h, key, orders) : 0;
 
-	join(h, h->state_implies_writes ? "" : effect_of(h), "", "", r->text[0]);
-	int room = room_after(r, 0);
-
-	if (room < TEXT_MIN && r->text[0][0])
+	out->count = 0;
+	for (size_t i = 0; i < count; i++)
+		text_format(next_form(out), STATUS_ROW_BYTES, "to do: %s", orders[i]);
+	if (count > 0)
 		return;
-	if (statement <= text_fit(text, room))
-		text_format(cut, sizeof(cut), "%.*s", (int)statement, text);
-	else
-		text_cut(text, room, r->mark, cut, sizeof(cut));
-	place(r, h, cut, "");
+	add_sentence(next_form(out), note, begins_with_name(r, note));
+	if (h->topic == HEADLINE_CHANGE || !h->hold[0]) {
+		next_form(out);
+		return;
+	}
+	add_sentence(out->text[0], h->hold, false);
+	add_sentence(next_form(out), h->hold, false);
 }
 
-/* Returns false if the note found no room. */
-static bool fill_first(struct status_rows *r, const struct headline *h)
-{
-	const char *brief = h->brief[0] ? h->brief : h->text,
-		   *least = h->least[0] ? h->least : brief;
+/* --- placing them ----------------------------------------------------------------------------- */
 
-	if (place(r, h, h->text, note_of(h)) || place(r, h, brief, note_of(h)))
-		return true;
-	if (!place(r, h, brief, "") && !place(r, h, least, ""))
-		place_cut(r, h, least);
+/* Puts `len` bytes of the statement into the first row, and the rest before the next step. */
+static bool place(struct status_rows *r, const char *statement, size_t len, const char *next)
+{
+	const char *rest = statement + len + strspn(statement + len, " ");
+
+	text_format(r->text[0], STATUS_ROW_BYTES, "%.*s", (int)len, statement);
+	text_format(r->text[1], STATUS_ROW_BYTES, "%s%s%s", rest, rest[0] && next[0] ? GAP : "",
+		    next);
+	return text_width(r->text[1]) <= r->columns[1];
+}
+
+/* Breaks the statement after a clause, or after any word but a number. */
+static bool wrap(struct status_rows *r, const char *statement, int columns, bool at_clause,
+		 const char *next)
+{
+	size_t len = text_fit(statement, columns);
+
+	while (len > 0 && statement[len] &&
+	       (statement[len] != ' ' || (at_clause ? !strchr(":;.,", statement[len - 1])
+						    : isdigit((unsigned char)statement[len - 1]))))
+		len--;
+	return len > 0 && place(r, statement, len, next);
+}
+
+/* A next step should have the second row to itself, unless that leaves only the least statement. */
+static bool fit(struct status_rows *r, const struct forms *statements, const char *next)
+{
+	const int widths[] = {r->columns[0], r->columns[0] + r->padding};
+
+	for (size_t w = 0; w < 2 && next[0]; w++)
+		for (size_t i = 0; i < statements->count && i < 2; i++)
+			if (text_width(statements->text[i]) <= widths[w])
+				return place(r, statements->text[i], strlen(statements->text[i]),
+					     next);
+	for (int at_clause = 1; at_clause >= 0; at_clause--)
+		for (size_t i = 0; i < 2 * statements->count; i++)
+			if (wrap(r, statements->text[i / 2], widths[i % 2], at_clause, next))
+				return true;
 	return false;
 }
 
-/* --- the next step ---------------------------------------------------------------------------- */
-
-static void fill_second(struct status_rows *r, const struct headline *h, const char *key)
+static void cut(struct status_rows *r, const struct forms *statements, const struct forms *steps)
 {
-	char forms[HEADLINE_FORMS][HEADLINE_TODO_BYTES], row[STATUS_ROW_BYTES] = "";
-	size_t count = headline_todo_forms(h, key, forms);
+	size_t i = 0;
 
-	for (size_t i = 0; i < count && forms[i][0]; i++) {
-		text_format(row, sizeof(row), "to do: %s", forms[i]);
-		if (append_if_room(r, 1, row))
-			return;
-	}
-	text_cut(row, r->columns[1], r->mark, r->text[1], STATUS_ROW_BYTES);
+	while (i + 1 < steps->count && text_width(steps->text[i]) > r->columns[1])
+		i++;
+	text_cut(statements->text[statements->count - 1], r->columns[0] + r->padding, r->mark,
+		 r->text[0], STATUS_ROW_BYTES);
+	text_cut(steps->text[i], r->columns[1], r->mark, r->text[1], STATUS_ROW_BYTES);
 }
 
-static void add_progress(struct status_rows *r, const struct headline *h)
+static void count_later_steps(struct status_rows *r, const struct headline *h)
 {
 	char text[64];
 
-	text_format(text, sizeof(text), "(step 1 of %zu; press %s)", h->step_count, r->plan_key);
-	if (h->step_count < 2 || h->waits || !h->todo[0] ||
-	    (r->plan_key[0] && append_if_room(r, 1, text)))
-		return;
-	text_format(text, sizeof(text), "(1 of %zu)", h->step_count);
-	append_if_room(r, 1, text);
+	for (int has_key = r->plan_key[0] != '\0';
+	     has_order(h) && h->step_count > 1 && has_key >= 0; has_key--) {
+		text_format(text, sizeof(text), GAP "(then %zu more%s%s)", h->step_count - 1,
+			    has_key ? "; press " : "", has_key ? r->plan_key : "");
+		if (text_width(r->text[1]) + text_width(text) <= r->columns[has_key ? 0 : 1]) {
+			text_append(r->text[1], STATUS_ROW_BYTES, "%s", text);
+			return;
+		}
+	}
 }
 
-/* On a screen that is too low for two rows, the next step goes before the explanation. */
-static void fill_single(struct status_rows *r, const struct headline *h, const char *key)
+/* On a screen that is too low for two rows, an order goes before the explanation. */
+static void fill_single(struct status_rows *r, const struct forms *statements,
+			const struct forms *steps, bool has_order)
 {
-	struct status_rows advice = {.columns[1] = r->columns[0], .mark = r->mark};
+	struct status_rows order = {.columns[1] = r->columns[0], .mark = r->mark};
 
-	fill_second(&advice, h, key);
-	r->columns[0] = room_after(&advice, 1);
-	fill_first(r, h);
-	if (advice.text[1][0] &&
-	    (r->columns[0] < TEXT_MIN || text_width(r->text[0]) > r->columns[0]))
-		r->text[0][0] = '\0';
-	append(r->text[0], advice.text[1]);
+	if (has_order) {
+		cut(&order, statements, steps);
+		r->columns[0] -= text_width(order.text[1]) + (int)strlen(GAP);
+	}
+	if ((!has_order || r->columns[0] >= TEXT_MIN) && !fit(r, statements, ""))
+		cut(r, statements, steps);
+	text_append(r->text[0], STATUS_ROW_BYTES, "%s%s", r->text[0][0] && has_order ? GAP : "",
+		    order.text[1]);
 }
 
 void status_rows_fill(struct status_rows *rows, const struct headline *h, const char *key)
 {
+	struct forms statements, steps;
+
+	list_statements(rows, h, &statements);
+	list_next_steps(rows, h, key, &steps);
 	if (rows->columns[1] == 0) {
-		fill_single(rows, h, key);
+		fill_single(rows, &statements, &steps, has_order(h));
 		return;
 	}
-	fill_second(rows, h, key);
-	add_progress(rows, h);
-	if (!fill_first(rows, h))
-		append_if_room(rows, 1, note_of(h));
+	/* The later forms lack what must not be done, which matters more than a whole statement. */
+	if (!fit(rows, &statements, steps.text[0]) && !fit(rows, &statements, steps.text[1]))
+		cut(rows, &statements, &steps);
+	count_later_steps(rows, h);
 }

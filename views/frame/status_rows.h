@@ -1,7 +1,8 @@
 /*
- * Fits a headline into the status line. The first row has the effect on clients, then its cause.
- * The second row has the next step; without one, it may continue the first. A text that is too long
- * is replaced by its short form; only if that does not fit either is it cut, and then visibly.
+ * Fits a headline into the two rows of the status line, as sentences. The first row has the effect
+ * on clients and what happened. The second has the next step: the operator's, after "to do:", or
+ * else the servers' own. A long text takes its short form, or continues in the second row; only if
+ * neither fits is it cut, and then visibly.
  */
 #ifndef VIEWS_STATUS_ROWS_H
 #define VIEWS_STATUS_ROWS_H
@@ -11,15 +12,15 @@
 #define STATUS_ROW_BYTES ((size_t)2 * SENTENCE_BYTES)
 
 struct status_rows {
-	int columns[2];    /* the room in each row; 0: there is no second row */
-	const char *mark;  /* ends a text that was cut */
-	char plan_key[16]; /* the key of the Problems screen, or "" */
+	struct short_names names; /* a name keeps its case at the start of a sentence */
+	int columns[2];           /* the room in each row; 0: there is no second row */
+	int padding;              /* after the state: more room for the first row, if it needs it */
+	const char *mark;         /* ends a text that was cut */
+	char plan_key[16];        /* the key of the Problems screen, or "" */
 	char text[2][STATUS_ROW_BYTES];
 };
 
 /* Fills rows->text with all but the state. `key` is the name of the headline's key, or NULL. */
 void status_rows_fill(struct status_rows *rows, const struct headline *h, const char *key);
-/* Writes the first row in full. */
-void status_rows_summary(const struct headline *h, char out[static STATUS_ROW_BYTES]);
 
 #endif

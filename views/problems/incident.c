@@ -54,12 +54,13 @@ static const struct root_cause *add_impact(const struct collector *k, const stru
 	struct headline h;
 
 	headline_of_impact(k->c->model, k->d, status, k->c->now_ms, true, &h);
-	status_rows_summary(&h, summary);
+	headline_join(&h, false, summary, sizeof(summary));
 	k->out->health = h.health;
 	k->out->impact = arena_format(k->texts, "%s  %s", h.state, summary);
 	if (h.brief[0])
 		text_format(h.text, sizeof(h.text), "%s", h.brief);
-	status_rows_summary(&h, summary);
+	h.note[0] = '\0';
+	headline_join(&h, false, summary, sizeof(summary));
 	k->out->brief_impact = arena_format(k->texts, "%s  %s", h.state, summary);
 	return h.dates_cause ? root_cause_of_problem(k->c->model, &status->lead) : NULL;
 }

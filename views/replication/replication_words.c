@@ -80,8 +80,7 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 	} else if (n->info_at_ms && n->info.role == ROLE_MASTER && !n->info.is_active_replica) {
 		health_node(c->model, n, c->now_ms, &verdict);
 		row->lag.bytes = row->cells.bytes = FACT_UNKNOWN;
-		say(row, verdict.health >= HEALTH_WARNING ? verdict.health : HEALTH_CRITICAL,
-		    "is a master: does not replicate");
+		say(row, verdict.health, "is a master: does not replicate");
 		return;
 	} else if (replication_fault_text(c->model, n, c->now_ms, trouble, &since_ms)) {
 		say(row, HEALTH_WARNING, "%s", trouble);

@@ -201,7 +201,7 @@ static const char *role_change(const struct model *m, const struct node *n, cons
 
 static bool is_about_role(enum problem_kind kind)
 {
-	return kind == PROBLEM_SECOND_MASTER || kind == PROBLEM_SECOND_MASTER_KEPT ||
+	return kind == PROBLEM_SECOND_MASTER || kind == PROBLEM_SECOND_MASTER_IDLE || kind == PROBLEM_SECOND_MASTER_KEPT ||
 	       kind == PROBLEM_SECOND_MASTER_REFUSES || kind == PROBLEM_NOT_MASTER ||
 	       kind == PROBLEM_MASTER_OF_ITSELF || kind == PROBLEM_ALONE;
 }
@@ -293,9 +293,9 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 		row->odd_role = stray_master_of(c->model, g, &stray) && stray.node_id == n->id;
 	else
 		row->odd_role = !change[0] && has_odd_role(c->model, n, g);
-	/* In a cluster, the slot map may lag behind a promotion. */
+	/* The verdict decides how severe that is. */
 	if (row->odd_role && !tells_role)
-		say(row, n->member ? HEALTH_OK : HEALTH_CRITICAL, "%s",
+		say(row, HEALTH_OK, "%s",
 		    row->old_master               ? "still accepts writes"
 		    : n->info.role == ROLE_MASTER ? "is master, should be a replica"
 						  : "is a replica, should be master");

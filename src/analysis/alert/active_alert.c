@@ -81,8 +81,7 @@ void alert_subject_text(const struct model *m, const struct alert_subject *s, ch
 
 void alert_headline_text(const struct headline *h, char out[static ALERT_TEXT_BYTES])
 {
-	text_format(out, ALERT_TEXT_BYTES, "%s  %s%s%s", h->state, h->text,
-		    h->outage[0] ? "  " : "", h->outage);
+	headline_join(h, true, out, ALERT_TEXT_BYTES);
 }
 
 /* --- converting a verdict to an alert --------------------------------------------------------- */

@@ -11,6 +11,7 @@
 #include "model/connect_probe.h"
 #include "model/store.h"
 #include "model/probe/probe.h"
+#include "model/cluster/cluster_state.h"
 
 /*
  * Libraries wait longer after each failed try. Celery's pauses grow to 32 s
@@ -322,13 +323,16 @@ static bool lost_a_used_server(const struct model *m, const struct group *g, int
 {
 	const struct comeback *c = &g->comeback;
 
-	if (had_outage(c, now_ms) && is_lost(model_node(m, c->left_id)))
+	bool are_back = !some_are_missing(c) && c->written_ms > c->ended_ms;
+
+	if (had_outage(c, now_ms) && is_lost(model_node(m, c->left_id)) && !are_back)
 		return true;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
 		if (is_lost(n) && now_ms - n->link.lost_ms <= TCP_TIMEOUT_MS &&
-		    (gave_clients_errors(n) || (c->before > 0 && n->info.role == ROLE_MASTER)))
+		    (gave_clients_errors(n) ||
+		     (c->before > 0 && n->info.role == ROLE_MASTER && !are_back)))
 			return true;
 	}
 	return false;
@@ -405,6 +409,7 @@ void client_recovery_of(const struct model *m, const struct deployment *d, const
 			continue;
 		out->back += smaller(c->clients, before);
 		out->before += before;
+		out->is_overdue |= !may_be_backing_off(c, now_ms);
 		out->written_ms = c->written_ms > out->written_ms ? c->written_ms : out->written_ms;
 	}
 	if (out->back == out->before)
@@ -507,8 +512,13 @@ void client_recovery_update(struct model *m, struct group *g, bool refuses)
 		record_new_master(m, c, master);
 	c->is_out = is_out;
 	sample_master(m, g, master);
-	/* The clients of a cluster that was reset, such as the tool that rebuilds it, need not return. */
-	if (master && master->was_reset) {
+	/* Cluster clients connect to a master on demand, so their writes tell more than their number. */
+	if (master && master->member && c->written_ms > c->ended_ms && c->clients > 0 &&
+	    !c->is_held)
+		c->before = smaller(c->before, c->clients);
+	/* The tool that creates or rebuilds a cluster need not return. */
+	if (master && (master->was_reset || node_is_former_master(master) ||
+		       cluster_is_forming(model_deployment(m, g->deployment_id), m->now_ms))) {
 		c->before = 0;
 		c->awaits_write = false;
 	}

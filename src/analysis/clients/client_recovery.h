@@ -22,6 +22,7 @@ enum client_recovery_state {
 };
 
 struct client_recovery {
+	bool is_overdue; /* libraries have had the time to reconnect */
 	enum client_recovery_state state;
 	/*
 	 * Numbers of clients now (back) and earlier (before); both are FACT_UNKNOWN if no client is

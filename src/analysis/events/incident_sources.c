@@ -305,14 +305,14 @@ static void add_present(const struct incident_scope *s, struct incident_facts *o
 {
 	struct incident_fact fact = {.kind = IF_STATE, .from_ms = s->now_ms};
 	bool has_outage = false;
+	char text[2 * SENTENCE_BYTES];
 	struct headline h;
 	struct verdict v;
 
 	health_deployment(s->m, s->d, s->now_ms, &v);
 	headline_of(s->m, s->d, &v, s->now_ms, false, &h);
-	if (h.topic == HEADLINE_PROBLEM && h.outage[0])
-		text_append(h.text, sizeof(h.text), ", %s", h.outage);
-	incident_fact_add(out, fact, "now %s%s%s", h.state, h.text[0] ? ", " : "", h.text);
+	headline_join(&h, false, text, sizeof(text));
+	incident_fact_add(out, fact, "now %s%s%s", h.state, text[0] ? ", " : "", text);
 	for (size_t i = 0; i < out->count; i++)
 		has_outage |= fact_kind_info(out->items[i].kind)->weight == WEIGHT_MAJOR &&
 			      s->now_ms - out->items[i].to_ms < INCIDENT_GAP_MS;

@@ -15,6 +15,8 @@
 #include "model/replication/second_master.h"
 #include "analysis/replication/lag.h"
 #include "analysis/sentinel/faults.h"
+#include "model/sentinel/agreement.h"
+#include "model/store.h"
 
 /* sentinel.c: SENTINEL_PING_PERIOD and SENTINEL_INFO_PERIOD; 30 s is three times the latter. */
 #define PING_PERIOD_MS        1000
@@ -527,7 +529,10 @@ void forecast_by_sentinel(const struct model *m, const struct group *g, const st
 	forecast_clear(out);
 	out->by = v->sentinel_id;
 	out->at_ms = v->replicas_at_ms;
-	if (v->replicas_at_ms == 0 || v->at_ms == 0) {
+	/* A list from before the switch has the new master as a replica. */
+	bool is_outdated = member_view_find(v->replicas, v->replica_count, g->master_id) != NULL &&
+			   (v->replicas_at_ms < v->freed_ms || agreement_is_switching(m, g, now_ms));
+	if (v->replicas_at_ms == 0 || v->at_ms == 0 || is_outdated) {
 		text_format(out->text, sizeof(out->text), "this Sentinel has not reported its replicas yet");
 		return;
 	}

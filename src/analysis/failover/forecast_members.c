@@ -9,6 +9,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/replication/lag.h"
 #include "analysis/failover/ranking.h"
+#include "model/change.h"
 
 #define AGE_MAX_MS (INT64_C(1) << 50) /* no limit */
 
@@ -179,6 +180,20 @@ static void suggest_manual_candidate(const struct model *m, const struct group *
 								      : "");
 }
 
+static bool awaits_member(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n != NULL && n->link.lost_ms == 0 && n->refusal_count == 0 && !n->said_down &&
+		    (n->info_at_ms == 0 ||
+		     (n->id != g->master_id && now_ms - n->outdated_ms < SETTLING_MAX_MS &&
+		      deployment_is_settling(model_deployment(m, g->deployment_id), now_ms))))
+			return true;
+	}
+	return false;
+}
+
 void forecast_members(const struct model *m, const struct group *g, bool is_cluster,
 		      enum forecast_case which, int64_t now_ms, struct forecast *out)
 {
@@ -207,6 +222,10 @@ void forecast_members(const struct model *m, const struct group *g, bool is_clus
 			r->passed_over &= ~(unsigned)PASS_OFFLINE;
 	}
 	forecast_choose(m, g, which, now_ms, out);
+	if (out->eligible == 0 && awaits_member(m, g, now_ms)) {
+		out->known = false;
+		text_format(out->text, sizeof(out->text), "a member has not answered yet");
+	}
 	if (is_cluster && out->tie && which == FORECAST_CRASH)
 		break_tie(m, g, out);
 	if (is_cluster && out->known && out->eligible == 0)

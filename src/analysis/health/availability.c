@@ -362,15 +362,15 @@ static bool cluster_down(const struct node *n, struct availability *s)
 static bool has_no_slots(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	return d != NULL && d->cluster != NULL && d->cluster->mapped &&
+	return d != NULL && d->cluster != NULL && d->cluster->mapped && !d->cluster->down &&
 	       slot_count_of(d, n->id) == 0;
 }
 
 static void check_writes(const struct model *m, const struct group *g, struct availability *s)
 {
 	const struct node *n = model_node(m, g->master_id);
-	if (n != NULL && (node_answers(n) ? n->info.loading == 1 : node_is_former_master(n)) &&
-	    has_no_slots(m, n)) {
+	if (n != NULL && has_no_slots(m, n) && (node_is_former_master(n) || node_answers(n))) {
+		s->refused_per_s = 0;
 		s->state = AVAILABILITY_OK;
 		return;
 	}
@@ -384,9 +384,6 @@ static void check_writes(const struct model *m, const struct group *g, struct av
 	if (!out_of_memory(n, s) && !cannot_save(n, s) && !too_few_replicas(n, s) &&
 	    !writes_paused(n, g->view_count > 0, s) && !certificate_expired(n, s))
 		at_maxclients(n, s);
-	if (s->state == AVAILABILITY_REFUSED && has_no_slots(m, n))
-		*s = (struct availability){.state = AVAILABILITY_OK,
-					   .refused_per_s = s->refused_per_s};
 }
 
 /* Returns when the refusal began, consistent with other reports of the same outage; 0: unknown. */

@@ -13,6 +13,9 @@
 #include "model/replication/rdb_version.h"
 #include "analysis/failover/ranking.h"
 #include "model/cluster/migrations.h"
+#include "analysis/health/progress.h"
+
+#define SLOT_STEP_MS 3000
 
 /*
  * Detects CLUSTER DELSLOTS, which is not gossiped, so peers keep redirecting clients to n. Returns
@@ -33,7 +36,9 @@ static void find_refusing_nodes(const struct model *m, const struct deployment *
 	struct problem *p;
 
 	cluster_state_count(m, d, &counts);
-	if (counts.refusing == 0)
+	if (counts.refusing == 0 || !node_refuses_clients(counts.witness) ||
+	    (counts.owners_refusing == 0 &&
+	     progress_is_joining(m, counts.witness, model_now_ms(m))))
 		return;
 	if (counts.refusing == 1 && counts.owners_refusing == 1 &&
 	    dropped_slots(d, counts.witness) > 0) {
@@ -226,12 +231,21 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 			   struct problems *list)
 {
 	const struct cluster *c = d->cluster;
+	size_t first = list->count;
 	struct half_open_slot open;
 
 	if (!c || c->nodes_at_ms == 0)
 		return;
 	if (cluster_was_never_created(m, d)) {
 		problem_add(list, PROBLEM_CLUSTER_UNCREATED, NULL, 0);
+		return;
+	}
+	if (cluster_is_forming(d, now_ms)) {
+		struct cluster_state_counts counts;
+
+		cluster_state_count(m, d, &counts);
+		if (c->down || counts.owners_refusing > 0 || c->assigned < SLOT_COUNT)
+			problem_add(list, PROBLEM_CLUSTER_FORMS, NULL, 0);
 		return;
 	}
 	if (c->down) {
@@ -249,11 +263,14 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 	find_master_problems(m, d, list);
 	find_replaced_replica(m, d, list);
 	find_replaced_owner(m, d, list);
-	if (half_open_slots(m, d, &open, 1) > 0)
+	/* A reshard opens and closes each slot at one node after the other. */
+	if (half_open_slots(m, d, &open, 1) > 0 &&
+	    (c->move_count == 0 || now_ms - open.slot->since_ms >= SLOT_STEP_MS))
 		problem_add(list, PROBLEM_SLOT_HALF_OPEN, NULL, open.slot->since_ms)->count =
 		    open.slot->slot;
 	find_migration_problems(m, d, list);
 	find_dissent(m, d, now_ms, list);
+	progress_mark(m, list, first, now_ms);
 }
 
 void find_cluster_refusal(const struct model *m, const struct node *n, bool is_master,

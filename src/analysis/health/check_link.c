@@ -10,12 +10,6 @@
 #include "model/contact.h"
 #include "analysis/replication/obsolete.h"
 
-/*
- * A live server may close its connections (promotion, CLIENT KILL). A lost link to a master is
- * therefore only a warning for this long, while redoubt reconnects.
- */
-#define RECONNECT_MS 1000
-
 /* Adds the problem as critical for a master, and as a warning for other nodes. */
 static struct problem *add_loss(struct problems *list, enum problem_kind kind, const struct node *n,
 				bool is_master, int64_t since_ms)
@@ -43,11 +37,9 @@ static bool is_stopped_old_master(const struct model *m, const struct node *n)
 	       n->lag_at_ms == 0 && node_presence(n) == PRESENCE_REFUSED && node_is_down(m, n);
 }
 
-static void find_lost(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
+static void find_lost(const struct model *m, const struct node *n, bool is_master,
 		      struct problems *list)
 {
-	bool may_be_back =
-	    node_presence(n) == PRESENCE_CLOSED && now_ms - n->link.since_ms < RECONNECT_MS;
 	int64_t lost_ms = node_unresponsive_since(n);
 	enum obsolete obsolete = obsolete_of(m, n);
 	struct peer_report report;
@@ -71,8 +63,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	else if (node_hangs(n))
 		add_loss(list, PROBLEM_SILENT, n, is_master, lost_ms);
 	else if (lost_ms != 0)
-		add_loss(list, PROBLEM_LOST, n, is_master && !may_be_back, lost_ms)->of_master =
-		    is_master;
+		add_loss(list, PROBLEM_LOST, n, is_master, lost_ms);
 	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)))
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, report.since_ms);
 	else { /* redoubt never reached n, and no peer reports it down */
@@ -160,7 +151,7 @@ void find_link_problems(const struct model *m, const struct node *n, bool is_mas
 	if (node_rejects_us(n))
 		find_rejection(m, n, is_master, now_ms, list);
 	else if (node_is_unresponsive(n))
-		find_lost(m, n, is_master, now_ms, list);
+		find_lost(m, n, is_master, list);
 	else if (n->said_down)
 		add_loss(list, PROBLEM_DOWN_UNCHECKED, n, is_master, node_down_since(m, n));
 	else

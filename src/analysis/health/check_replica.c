@@ -19,6 +19,8 @@
 #include "analysis/replication/self_replication.h"
 #include "model/sentinel/agreement.h"
 #include "model/sentinel/reconcile.h"
+#include "model/change.h"
+#include "analysis/health/progress.h"
 
 /* A group has no master for a moment during a switchover; report that only after this time. */
 #define ORPHANED_GRACE_MS 2000
@@ -219,36 +221,55 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 	problem_add(list, kind, master, loss.since_ms)->other_id = loss.holder_id;
 }
 
+/* True while the Sentinels or the cluster can be expected to make the old master n a replica. */
+static bool awaits_demotion(const struct model *m, const struct group *g, const struct node *n,
+			    int64_t now_ms)
+{
+	const struct node *master = model_node(m, g->master_id);
+	int64_t promoted_ms =
+	    master && master->role_ms > n->role_ms
+		? deployment_saw_since(model_deployment(m, g->deployment_id), master->role_ms)
+		: 0;
+	int64_t since_ms = n->returned_ms > promoted_ms ? n->returned_ms : promoted_ms;
+
+	return since_ms != 0 && now_ms - since_ms < DEMOTED_WITHIN_MS &&
+	       (n->member || group_sentinels_reachable(m, g) > 0) && !root_cause_of_node(m, n);
+}
+
 /* Reports n, which has the master role although another node is the group's master. */
 static void find_second_master(const struct model *m, const struct group *g, const struct node *n,
 			       struct problems *list)
 {
-	enum problem_kind kind = PROBLEM_SECOND_MASTER;
+	const struct node *master = model_node(m, g->master_id);
+	enum problem_kind kind = PROBLEM_SECOND_MASTER_IDLE;
 	struct stray_master stray;
 	struct problem *p;
 
 	if (reconcile_sole_writer(m, g) == n)
 		return;
-	if (!stray_master_of(m, g, &stray) || stray.node_id != n->id) {
-		problem_add(list, kind, n, 0)->other_id = g->master_id;
-		return;
-	}
-	if (lost_writes_growing_at(m, g, n->id))
+	if (!stray_master_of(m, g, &stray) || stray.node_id != n->id)
+		stray =
+		    (struct stray_master){.bytes = FACT_UNKNOWN,
+					  .is_written = n->copy.held.written_ms > n->role_ms &&
+							n->copy.held.written_ms > n->outdated_ms};
+	if (stray.node_id != 0 && lost_writes_growing_at(m, g, n->id))
 		kind = PROBLEM_SECOND_MASTER_KEPT;
-	else if (stray.refuses)
+	else if (stray.is_written)
+		kind = PROBLEM_SECOND_MASTER;
+	else if (change_outdates(n, ASK_INFO) || change_outdates(master, ASK_INFO) ||
+		 change_outdates(n, ASK_CLUSTER_NODES))
+		return;
+
+	bool is_passing =
+	    kind == PROBLEM_SECOND_MASTER_IDLE && awaits_demotion(m, g, n, model_now_ms(m));
+
+	if (stray.refuses && !is_passing && kind != PROBLEM_SECOND_MASTER_KEPT)
 		kind = PROBLEM_SECOND_MASTER_REFUSES;
 	p = problem_add(list, kind, n, stray.since_ms);
-	p->other_id = stray.master_id;
+	p->other_id = g->master_id;
 	p->count = stray.bytes;
-}
-
-/*
- * A newly elected replica shows its role in INFO first, so an older CLUSTER NODES reply is ignored.
- */
-static bool is_listed_as_replica(const struct node *n)
-{
-	return n->member->flags & CFLAG_SLAVE &&
-	       (n->member->self_ms == 0 || n->member->self_ms >= n->role_ms);
+	if (is_passing)
+		p->health = HEALTH_WARNING;
 }
 
 /* True if n has all the data of `other`. After a restart, n may have less. */
@@ -298,8 +319,7 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
 	if (is_master || n->info.role != ROLE_MASTER || n->info_at_ms < n->link.since_ms ||
 	    group_promotes(m, g, n) || group_is_outsider(m, g, n) || node_script(n) ||
-	    (d->kind == KIND_CLUSTER && n->member &&
-	     (!is_listed_as_replica(n) || root_causes_of(m, d)->is_healing)))
+	    (n->member && !(n->member->flags & CFLAG_SLAVE) && !awaits_demotion(m, g, n, now_ms)))
 		return;
 	find_second_master(m, g, n, list);
 }

@@ -1,6 +1,7 @@
 #include "analysis/health/down_since.h"
 
 #include "analysis/health/peer_report.h"
+#include "analysis/health/progress.h"
 
 int64_t node_unresponsive_since(const struct node *n)
 {
@@ -35,21 +36,27 @@ int64_t node_noticed_down_since(const struct model *m, const struct node *n)
 	return down_since(m, n, false);
 }
 
+int64_t shard_node_timeout_ms(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && n->config[CONFIG_NODE_TIMEOUT] > 0)
+			return n->config[CONFIG_NODE_TIMEOUT];
+	}
+	return 0;
+}
+
 /*
  * Estimates when peers flagged the master as failed: cluster-node-timeout after the unanswered ping
- * (cluster_legacy.c:clusterCron). The setting comes from any member of the shard. 0: unknown.
+ * (cluster_legacy.c:clusterCron). 0: unknown.
  */
 static int64_t flagged_since(const struct model *m, const struct group *g, const struct node *owner)
 {
-	for (size_t i = 0; owner->member->ping_ms != 0 && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		bool is_known = false;
-		int64_t timeout_ms = n ? server_config_of(n, CONFIG_NODE_TIMEOUT, &is_known) : 0;
+	int64_t timeout_ms = shard_node_timeout_ms(m, g);
 
-		if (is_known)
-			return owner->member->ping_ms + timeout_ms;
-	}
-	return 0;
+	return owner->member->ping_ms != 0 && timeout_ms > 0 ? owner->member->ping_ms + timeout_ms
+							     : 0;
 }
 
 static void keep_earliest(int64_t *first_ms, int64_t since_ms)
@@ -62,8 +69,11 @@ static void keep_earliest(int64_t *first_ms, int64_t since_ms)
 int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 {
 	int64_t first_ms = deployment_saw_since(d, d->cluster->down_since_ms);
+	const struct failover_record *f = promotion_in_gossip(m, d, model_now_ms(m));
 	bool seen = first_ms != 0;
 
+	if (f)
+		keep_earliest(&first_ms, f->step_ms[STEP_LOST]);
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);
 

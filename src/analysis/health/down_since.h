@@ -21,5 +21,7 @@ int64_t node_noticed_down_since(const struct model *m, const struct node *n);
 int64_t node_unresponsive_since(const struct node *n);
 /* Returns the time at which the cluster's outage began; 0 if unknown. */
 int64_t cluster_down_since(const struct model *m, const struct deployment *d);
+/* Returns cluster-node-timeout as any member of the shard reports it; 0: unknown. */
+int64_t shard_node_timeout_ms(const struct model *m, const struct group *g);
 
 #endif

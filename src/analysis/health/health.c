@@ -25,6 +25,7 @@
 #include "analysis/health/script_race.h"
 #include "analysis/reach/cause.h"
 #include "analysis/replication/redundancy.h"
+#include "analysis/health/progress.h"
 
 /* A node that only we cannot reach (NAT, firewall) is no incident for ever. */
 #define UNREACHABLE_IS_NEWS_MS 300000
@@ -201,13 +202,15 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	const struct node *other = model_node(m, n->leads_to);
 	bool is_master = node_is_master_of(m, n, g);
+	size_t first = list->count;
 	list->deployment_id = n->deployment_id;
 	list->group_id = n->group_id;
 	if (contact_is_lost(d) && (d->contact.back_ms == 0 || !node_answers(n))) {
 		problem_add(list, PROBLEM_OUT_OF_CONTACT, n, n->link.last_reply_ms);
 		return;
 	}
-	if (node_is_internal(m, n) || find_proxy_target(m, n, list))
+	/* A node that was removed from its cluster leaves the model in a moment. */
+	if ((n->was_reset && !n->is_target && !node_has_slots(n)) || node_is_internal(m, n) || find_proxy_target(m, n, list))
 		return;
 	find_refusals(m, g, n, now_ms, list);
 	script_race_revise(m, n, now_ms, list);
@@ -232,6 +235,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 		find_resync_risk(m, n, now_ms, list);
 	if (g == NULL && !n->is_sentinel)
 		find_old_master(m, n, list);
+	progress_mark(m, list, first, now_ms);
 }
 
 /* Returns the leading problem, and frees the list. */
@@ -271,6 +275,7 @@ void health_node(const struct model *m, const struct node *n, int64_t now_ms, st
 static void find_members(const struct model *m, const struct group *g, int64_t now_ms, struct problems *list)
 {
 	size_t online = 0, replicas = 0;
+	bool is_progress = false;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 		struct problems of_node = { 0 };
@@ -280,6 +285,7 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 		problems_of_node(m, n, now_ms, &of_node);
 		for (size_t k = 0; k < of_node.count; k++) {
 			worst = health_worse(worst, of_node.items[k].health);
+			is_progress |= of_node.items[k].is_progress;
 			if (of_node.items[k].health != HEALTH_OK)
 				problem_add_copy(list, &of_node.items[k]);
 		}
@@ -289,7 +295,7 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 		online += !is_master && worst <= HEALTH_UNKNOWN; /* one that was not polled yet may be well */
 	}
 	if (replicas > 0 && online == 0)
-		problem_add(list, PROBLEM_NO_HEALTHY_REPLICA, NULL, 0);
+		problem_add(list, PROBLEM_NO_HEALTHY_REPLICA, NULL, 0)->is_progress = is_progress;
 }
 
 static void find_unfinished_switchover(const struct model *m, const struct group *g, int64_t now_ms,
@@ -305,6 +311,7 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 {
 	const struct probe_outage *o = probe_outage_now(g);
 	const struct kept_writes *kept = lost_writes_latest_open(g, NULL);
+	size_t first = list->count;
 	find_sentinel_problems(m, g, now_ms, list);
 	if (model_node(m, g->master_id) == NULL)
 		problem_add(list, PROBLEM_MASTER_UNKNOWN, NULL, 0);
@@ -321,7 +328,7 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 	/* A blip is in the log. What lasts no server need have noticed: too few replicas, a full disk. */
 	if (o != NULL && now_ms - o->first_failed_ms >= CLIENT_OUTAGE_MS)
 		problem_add(list, PROBLEM_PROBE_FAILS, NULL, o->first_failed_ms);
-	if (group_failover_running(m, g, now_ms)) {
+	if (group_failover_running(m, g, now_ms) || switchover_in_progress(m, g, now_ms)) {
 		const struct failover_record *f = failover_latest(m, g);
 		/* Once there is a new master, what is left of it is worth less than what else is wrong. */
 		problem_add(list, f != NULL && f->step_ms[STEP_SWITCHED] != 0 ? PROBLEM_FAILOVER_ENDS
@@ -330,6 +337,7 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 	}
 	if (kept != NULL)
 		problem_add(list, PROBLEM_WRITES_KEPT, NULL, kept->facts.since_ms);
+	progress_mark(m, list, first, now_ms);
 }
 
 static void judge_group(const struct model *m, const struct group *g, int64_t now_ms, struct verdict *out)

@@ -54,7 +54,11 @@ static void read_edge(void *owner, const struct reach_edge *e)
 {
 	struct peer_report *report = owner;
 
-	if (!is_current(e->to, e->at_ms))
+	/* Only a report that the server is up can be from before its exit. */
+	bool confirms_exit = e->is_flagged && node_presence(e->to) == PRESENCE_REFUSED &&
+			     e->at_ms >= e->to->link.lost_ms;
+
+	if (!is_current(e->to, e->at_ms) && !confirms_exit)
 		return;
 	/* A replica's link also breaks for other reasons. The Sentinels' edges come first. */
 	if (e->source == REACH_UPSTREAM && report->answers_sentinel)

@@ -66,6 +66,8 @@ bool problem_outranks(const struct problem *p, const struct problem *other)
 
 	if (p->health != other->health)
 		return p->health > other->health;
+	if (p->is_progress != other->is_progress)
+		return other->is_progress;
 	/* Prefer a warning that affects clients; any other is shown with "clients can write". */
 	if (p->health == HEALTH_WARNING && hurts != rows[other->kind].affects_clients)
 		return hurts;

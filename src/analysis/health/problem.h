@@ -75,7 +75,8 @@ struct problem {
 	 */
 	enum health health;
 	enum ready ready;
-	bool of_master; /* the unresponsive node is a master, so clients may have no master */
+	bool is_progress; /* the servers are about to end it by themselves: progress.h */
+	bool of_master;   /* the unresponsive node is a master, so clients may have no master */
 	/*
 	 * Selects a variant of the kind, such as an enum client_fault or an index into
 	 * problem_row.means.

@@ -34,6 +34,8 @@
 #include "analysis/cluster/bus.h"
 #include "analysis/reach/cause_text.h"
 #include "analysis/sentinel/promotion_acl.h"
+#include "analysis/health/progress.h"
+#include "analysis/health/liveness.h"
 
 /* The context for one placeholder. n, other and g may be NULL unless `details` requires them. */
 struct detail {
@@ -80,6 +82,14 @@ static void node_field(const struct detail *d)
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
 		if (is(d, words[i].word))
 			WRITE(d, "%s", words[i].text);
+}
+
+static void down_or_lost(const struct detail *d)
+{
+	WRITE(d, "%s",
+	      d->p->is_progress                                      ? "reconnecting"
+	      : node_connect_fails(d->n) && node_is_down(d->m, d->n) ? "down"
+								     : "lost");
 }
 
 static void version(const struct detail *d)
@@ -318,9 +328,6 @@ static void lost_writes(const struct detail *d)
 
 /* --- a second master -------------------------------------------------------------------------- */
 
-/* Sentinels demote a second master within this time (sentinel.c:sentinelRefreshInstanceInfo). */
-#define DEMOTED_WITHIN_MS 25000
-
 /* Returns why the Sentinels have not demoted the second master; NULL if they are about to. */
 static const char *why_not_demoted(const struct detail *d)
 {
@@ -538,6 +545,7 @@ static const struct {
     {group_field, GROUP, {"master", "phase", "rival", "rival name", "replacement"}},
     {version, NODE, {"version"}},
     {version, OTHER, {"other version"}},
+    {down_or_lost, NODE, {"down or lost"}},
     {waited, NODE, {"waited"}},
     {map_hint, NODE, {"way"}},
     {out_of_reach, 0, {"out of reach"}},

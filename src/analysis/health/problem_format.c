@@ -138,7 +138,9 @@ static enum placeholder_result context_placeholder(const struct format_ctx *s,
 		text_format(out, size, "%s", s->with_means ? row->means[p->what] : "");
 	else if (is(word, "todo"))
 		problem_expand_template(
-		    &plain, p, s->with_todo ? problem_advice(s->m, p)->todo : NULL, out, size);
+		    &plain, p,
+		    s->with_todo && !p->is_progress ? problem_advice(s->m, p)->todo : NULL, out,
+		    size);
 	else
 		return PLACEHOLDER_UNKNOWN;
 	return out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;

@@ -77,25 +77,28 @@ PROBLEM(DATA_AT_OLD_MASTER, .name = "data-at-old-master", .event = EVENT_DATA_LO
 PROBLEM(CLUSTER_UNCREATED, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN,
 	.state = "CLUSTER DOWN", .alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
 	.words = "cluster down: this node is empty, and has joined no cluster[; {todo}]",
-	.line = "all keys refused: this node is empty, and has joined no cluster",
+	.line = "all keys are refused: this node is empty, and has joined no cluster",
 	.todo = "run redis-cli --cluster create with all nodes[{in full}, or --cluster add-node if "
 		"the cluster exists]")
+PROBLEM(CLUSTER_FORMS, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
+	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
+	.words = "cluster down: it is being created", .line = "the cluster is being created")
 PROBLEM(CLUSTER_DOWN, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
 	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL, .words = "cluster down{age}{cause}")
 PROBLEM(NODES_MOVED, .name = "nodes-moved", .event = EVENT_CLUSTER_DOWN, .is_logged = true,
 	.state = "CLUSTER DOWN", .alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
 	.words = "cluster down{age}: masters have new addresses that the others do not know",
-	.line = "all keys refused{for}: masters have new addresses that the others do not know",
+	.line = "all keys are refused{for}: masters have new addresses that the others do not know",
 	.brief = "masters have new addresses")
-PROBLEM(
-    OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
-    .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
-    .words = "keys of {count} slots are refused: their master likely lost its nodes.conf, and no "
-	     "automatic failover comes[; {other} has {of} keys]",
-    .line = "for {count} slots: their master likely lost its nodes.conf, and no automatic failover "
-	    "comes[; {other} has {of} keys]",
-    .brief = "for {count} slots: nodes.conf lost",
-    .todo = "restore that file, or run redis-cli --cluster fix")
+PROBLEM(OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
+	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
+	.words =
+	    "keys of {count} slots are refused: their master likely lost its nodes.conf, and no "
+	    "automatic failover comes[; {other} has {of} keys]",
+	.line = "the master of {count} slots likely lost its nodes.conf, and no automatic failover "
+		"comes[; {other} has {of} keys]",
+	.brief = "the master of {count} slots lost its nodes.conf",
+	.todo = "restore that file, or run redis-cli --cluster fix")
 PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
@@ -216,6 +219,13 @@ NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = 
 	     .line = "{node}{back} accepts writes, which redoubt captures[ ({bytes})]: {other} is "
 		     "master[ ({stopper})]",
 	     .brief = "{node} is a second master; redoubt captures its writes")
+NODE_PROBLEM(
+    SECOND_MASTER_IDLE, .name = "second-master", .is_repairable = true, .state = "TWO MASTERS",
+    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+    .words = "is a second master{for}: no client write seen",
+    .line =
+	"{node} is a second master, where writes would be lost: {other} is master[ ({stopper})]",
+    .brief = "{node} is a second master")
 PROBLEM(
     SPLIT_BRAIN, .name = "split-brain", .is_repairable = true, .event = EVENT_DISAGREEMENT,
     .state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
@@ -494,7 +504,8 @@ NODE_PROBLEM(DOWN, .name = "down", .event = EVENT_LINK_LOST, .alert = ALERT_NO_M
 NODE_PROBLEM(SILENT, .name = "silent", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "no reply{waited}", .brief = "no reply{waited}")
 NODE_PROBLEM(LOST, .name = "lost", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
-	     .health = HEALTH_CRITICAL, .words = "lost {time}: {reason}", .brief = "lost{age}")
+	     .health = HEALTH_CRITICAL, .words = "{down or lost} {time}: {reason}",
+	     .brief = "{down or lost}{age}")
 NODE_PROBLEM(UNREACHABLE, .name = "unreachable", .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "not reachable{age}: {reason}",
 	     .brief = "not reachable{age}")
@@ -574,7 +585,8 @@ NODE_PROBLEM(
     .words = "lacks its master's module[ {module}], and cannot replicate its data[; {todo}]",
     .brief = "lacks the module[ {module}]",
     .todo = "load it[{in full} at {node} (loadmodule) before any full resync]")
-NODE_PROBLEM(RESYNC_FAILS, .name = "resync-fails", .todo = "check the log and the disk of {node}",
+NODE_PROBLEM(RESYNC_FAILS, .name = "resync-fails",
+	     .todo = "check the logs of {node} and its master, and its disk",
 	     .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING, .words = "{sync}",
 	     .brief = "full resync fails")
 NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING,
@@ -768,7 +780,7 @@ PROBLEM(SEEN_FROM_OUTSIDE, .name = "seen-from-outside",
 /* --- problems that only affect a future failover; all servers are healthy --- */
 
 PROBLEM(SENTINELS_STUCK, .name = "sentinels-stuck", .ready = READY_DOUBTFUL,
-	.words = "the Sentinels do not agree")
+	.words = "all reachable Sentinels report the master down, but none starts a failover")
 PROBLEM(REPLICAS_LATE, .name = "replicas-late", .ready = READY_NO,
 	.words = "the replicas have been without a master for too long")
 PROBLEM(MASTER_LOADS, .name = "master-loads", .ready = READY_DOUBTFUL,

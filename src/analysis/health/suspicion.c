@@ -13,6 +13,7 @@
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/reach/cause.h"
 #include "model/connect_probe.h"
+#include "model/change.h"
 
 #define RATE_MS        800  /* two polls */
 #define RETRY_MS       1500 /* covers a client that retries once a second */
@@ -243,7 +244,7 @@ bool suspicion_remains(const struct model *m, const struct deployment *d, int64_
 	const struct node *n;
 	size_t cursor = 0;
 
-	if (root_causes_of(m, d)->is_pending)
+	if (root_causes_of(m, d)->is_pending || deployment_is_settling(d, now_ms))
 		return true;
 	while ((n = model_next_member(m, d->id, &cursor)))
 		if (node_answers(n) && has_symptom(m, n) && looks_healthy(m, n, now_ms))

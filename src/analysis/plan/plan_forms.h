@@ -50,7 +50,7 @@ FORM(STEP_CONFIRM, PLAN_RECONNECT,
 FORM(STEP_RESUME_MASTER, PLAN_RECONNECT, .text = "wait for {said}, or stop it before you promote",
      .reason = "a master that hangs can resume at any time, beside the new one", .question = IF_OFF,
      .answers = {ANSWER_OFF})
-FORM(STEP_PROMOTE, PLAN_PROMOTE, .action = "failover", .text = "promote {said}",
+FORM(STEP_PROMOTE, PLAN_PROMOTE, .action = "failover", .text = "promote {said}[, or start {other}]",
      .reason = "no better copy is available, and no automatic failover is due")
 FORM(STEP_TAKEOVER, PLAN_PROMOTE, .action = "failover", .text = "promote {said} with TAKEOVER",
      .brief = "promote {said}",

@@ -29,9 +29,7 @@ static int prefer(const struct model *m, const struct node *a, const struct node
 	return copy_rank(m, &x, &y);
 }
 
-/* True if `master` is known to have all the data of n after a restart. */
-static bool restarts_with_all_of(const struct model *m, const struct node *master,
-				 const struct node *n)
+bool restarts_with_all_of(const struct model *m, const struct node *master, const struct node *n)
 {
 	struct copy ours = copy_of(m, master), theirs = copy_of(m, n);
 

@@ -1,7 +1,10 @@
 /* Plans how each server other than the master rejoins its group, or leaves it for good. */
 #include "analysis/plan/plan_private.h"
 
+#include <string.h>
+
 #include "analysis/cluster/node_listing.h"
+#include "analysis/failover/latest_failover.h"
 #include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
 #include "analysis/maintenance/host.h"
@@ -152,18 +155,34 @@ static void back_up_first(struct chain *c, const struct node *n, const struct no
 
 static bool is_second_master(const struct chain *c, const struct node *n)
 {
-	return chain_problem(c, PROBLEM_SECOND_MASTER, n) ||
+	const struct problem *loss = chain_problem(c, PROBLEM_DATA_AT_OLD_MASTER, NULL);
+
+	return (loss && loss->other_id == n->id && node_says_master(n)) ||
+	       chain_problem(c, PROBLEM_SECOND_MASTER, n) ||
+	       chain_problem(c, PROBLEM_SECOND_MASTER_IDLE, n) ||
 	       chain_problem(c, PROBLEM_SECOND_MASTER_KEPT, n) ||
 	       chain_problem(c, PROBLEM_SECOND_MASTER_REFUSES, n);
+}
+
+static bool is_in_progress(const struct chain *c, enum problem_kind kind, const struct node *n)
+{
+	const struct problem *p = chain_problem(c, kind, n);
+
+	return p && p->is_progress;
 }
 
 static void plan_second_master(struct chain c, const struct node *n, const struct node *master)
 {
 	const struct sentinel_view *by;
 
-	back_up_first(&c, n, master);
+	/* redoubt may be about to capture the writes. */
+	if (c.p->now_ms - master->changed_ms >= RECONNECTS_WITHIN_MS ||
+	    !group_failover_running(c.p->m, c.g, c.p->now_ms))
+		back_up_first(&c, n, master);
 	c.phase = PLAN_WRITES;
-	if (!n->member && stray_word_of(c.p->m, c.g, n, master, &by) <= STRAY_UNHEARD)
+	if (is_in_progress(&c, PROBLEM_SECOND_MASTER_IDLE, n))
+		chain_add(&c, STEP_AWAIT_SYNC, n, NULL)->phase = PLAN_REDUNDANCY;
+	else if (!n->member && stray_word_of(c.p->m, c.g, n, master, &by) <= STRAY_UNHEARD)
 		add_resync(&c, STEP_DEMOTE, n, master);
 }
 
@@ -185,6 +204,19 @@ static bool is_astray(const struct chain *c, const struct node *n, const struct 
 	       upstream->upstream_id == n->id;
 }
 
+/* True if n's extra writes came from an old master that still has them, or whose writes are kept. */
+static bool mirrors_old_master(const struct chain *c, const struct node *n)
+{
+	const struct failover_record *f = failover_latest(c->p->m, c->g);
+	const struct node *old = f ? model_node(c->p->m, f->old_master_id) : NULL;
+	const struct kept_writes *kept = f ? lost_writes_of_failover(c->p->m, f) : NULL;
+
+	if (old && is_second_master(c, old))
+		return loss_of(c, n, old) == OVERWRITE_NONE;
+	return kept && !lost_writes_some_gone(&kept->facts) &&
+	       strcmp(n->info.replid, model_node(c->p->m, c->g->master_id)->info.replid2) == 0;
+}
+
 static void plan_running(struct chain c, const struct node *n, const struct node *master)
 {
 	if (group_has_unfinished_switchover(c.p->m, c.g))
@@ -195,9 +227,9 @@ static void plan_running(struct chain c, const struct node *n, const struct node
 	}
 	if (!node_says_replica(n) || (c.depth > 0 && !node_says_master(master)))
 		return;
-	if (n->info.master_link_up == 0 && node_answers(master))
+	if (n->info.master_link_up == 0 && node_answers(master) && !mirrors_old_master(&c, n))
 		back_up_first(&c, n, master);
-	if (is_astray(&c, n, master))
+	if (is_astray(&c, n, master) && !is_in_progress(&c, PROBLEM_CUT_OFF, n))
 		add_resync(&c, STEP_REPLICATE, n, master);
 	else if (chain_problem(&c, PROBLEM_RESYNC_RUNS, n))
 		chain_add(&c, STEP_AWAIT_SYNC, n, NULL);

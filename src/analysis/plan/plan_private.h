@@ -101,5 +101,7 @@ void plan_replica_count(struct chain c, const struct node *master);
 void plan_problems(struct planner *p);
 /* True if the fix needs access to the hosts, or changes the topology. */
 bool problem_needs_provider(const struct problem *p);
+/* True if `master` is known to have all the data of n after a restart. */
+bool restarts_with_all_of(const struct model *m, const struct node *master, const struct node *n);
 
 #endif

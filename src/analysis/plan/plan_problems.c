@@ -9,12 +9,9 @@
 #include "analysis/reach/cause.h"
 #include "model/cluster/cluster_state.h"
 #include "model/contact.h"
-#include "model/replication/full_resync.h"
 
 /* The most groups whose obstacles to a failover are searched. */
 #define GROUPS_CHECKED_MAX 8
-/* A replica tries to reach its master once a second. */
-#define FIRST_CONTACT_MS 3000
 
 bool problem_needs_provider(const struct problem *p)
 {
@@ -163,17 +160,6 @@ static void plan_restore(struct chain *c, const struct node *master)
 	chain_add(c, is_partial ? STEP_REPEAT_WRITES : STEP_RESTORE, master, NULL);
 }
 
-/* True for a replica that only needs time. */
-static bool ends_by_itself(const struct planner *p, const struct problem *about)
-{
-	const struct node *n = model_node(p->m, about->node_id);
-
-	if (n && about->kind == PROBLEM_NEXT_IS_WORSE)
-		return n->info.loading == 1 || full_resync_is_running(p->m, n);
-	return n && about->kind == PROBLEM_CUT_OFF && n->link.resumed_ms != 0 &&
-	       p->now_ms - node_started_ms(n) < FIRST_CONTACT_MS;
-}
-
 static void plan_problem(struct planner *p, const struct problem *about, bool is_first)
 {
 	const struct node *n = model_node(p->m, about->node_id);
@@ -192,7 +178,7 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 		chain_add(&c, STEP_STOP_SECOND, n, other)->server.lost_id = about->node_id;
 	else if (about->kind == PROBLEM_DATA_LOST)
 		plan_restore(&c, n);
-	else if (!ends_by_itself(p, about))
+	else if (!about->is_progress)
 		plan_fix(p, about, is_first);
 }
 

@@ -169,6 +169,18 @@ static enum plan_form manual_form(struct chain *c, const struct node *n, const s
 									       : STEP_PROMOTE;
 }
 
+/* Returns the standalone master if starting it is as good as promoting n; else NULL. */
+static const struct node *restartable_master(const struct chain *c, const struct node *n)
+{
+	const struct node *master = model_node(c->p->m, c->g->master_id);
+
+	return c->p->d->kind == KIND_REPLICATION &&
+		       standing_of(c->p->m, master) == STANDING_STOPPED &&
+		       restarts_with_all_of(c->p->m, master, n)
+		   ? master
+		   : NULL;
+}
+
 void plan_promotion(struct chain *c, const struct node *n)
 {
 	const struct model *m = c->p->m;
@@ -186,7 +198,7 @@ void plan_promotion(struct chain *c, const struct node *n)
 	form = manual_form(c, n, &r);
 	if (form == STEP_PROMOTE && node_says_master(n))
 		return;
-	step = chain_then(c, form, n, NULL);
+	step = chain_then(c, form, n, restartable_master(c, n));
 	step->server.kept_id = n->id;
 	if (overwrite.loss >= OVERWRITE_MAYBE && form_row(form)->kind != PLAN_WAIT)
 		step->server.lost_id = overwrite.lost.node->id;

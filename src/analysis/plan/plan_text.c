@@ -284,7 +284,8 @@ static void name_command(const struct format_ctx *s, const struct plan_step *ste
 		return;
 	PUT(text, "%s", out->text);
 	PUT(out->text, "type :%s to %s", action, text);
-	PUT(out->brief, "type :%s", action);
+	PUT(text, "%s", out->brief);
+	PUT(out->brief, "type :%s to %s", action, text);
 }
 
 void plan_describe(const struct format_ctx *s, const struct plan_step *step, struct plan_text *out)

@@ -225,6 +225,7 @@ static const enum relation relations[PROBLEM_COUNT] = {
     [PROBLEM_MASTER_STUCK] = CONSEQUENCE,
     [PROBLEM_MASTER_DEPOSED] = CONSEQUENCE,
     [PROBLEM_SECOND_MASTER] = CONSEQUENCE,
+    [PROBLEM_SECOND_MASTER_IDLE] = CONSEQUENCE,
     [PROBLEM_SECOND_MASTER_KEPT] = CONSEQUENCE,
     [PROBLEM_SECOND_MASTER_REFUSES] = CONSEQUENCE,
     [PROBLEM_SPLIT_BRAIN] = CONSEQUENCE,
@@ -267,10 +268,16 @@ static bool can_explain(const struct model *m, const struct root_cause *c, const
 	switch (p->kind) {
 	case PROBLEM_SENTINELS_APART: /* enough of them are running */
 		return c->sentinels > 0 && root_kind_is_network(c->kind);
+	case PROBLEM_CLUSTER_DOWN:
+	case PROBLEM_SLOTS_LOST:
+	case PROBLEM_NODES_REFUSE:
+	case PROBLEM_REFUSES_ALL:
+		return c->servers > c->replicas || root_kind_is_network(c->kind);
 	case PROBLEM_CKQUORUM_FAILS:
 		return c->sentinels > 0;
 	case PROBLEM_REPLICAS_FEW:
 	case PROBLEM_SECOND_MASTER:
+	case PROBLEM_SECOND_MASTER_IDLE:
 	case PROBLEM_SECOND_MASTER_KEPT:
 	case PROBLEM_SECOND_MASTER_REFUSES:
 	case PROBLEM_SPLIT_BRAIN:
@@ -289,7 +296,7 @@ const struct root_cause *root_cause_of_problem(const struct model *m, const stru
 	    root_causes_of(m, relations[p->kind] != UNRELATED ? d : NULL);
 	const struct node *n = model_node(m, p->node_id);
 
-	if (all->count == 0 || all->host_count < 2)
+	if (all->count == 0 || all->host_count < 2 || p->is_progress)
 		return NULL;
 	if (n && relations[p->kind] == OF_REPLICATION)
 		return cause_of_replica(m, n);

@@ -135,6 +135,10 @@ static enum root_kind classify(const struct silence *w, size_t i)
 			   : ROOT_NONE;
 	if (!server->is_awaited || (!is_up(host) && (host->undecided > 0 || host->reply_ms != 0)))
 		return ROOT_NONE;
+	/* A process that has exited does not hang: its host is probably shutting down. */
+	if (server->own == OWN_TIMEOUT && !n->link.fell_silent && n->link.last_reply_ms != 0 &&
+	    !answers_redoubt(host))
+		return ROOT_NONE;
 	return ROOT_PROCESS_HUNG;
 }
 

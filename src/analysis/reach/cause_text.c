@@ -102,7 +102,7 @@ static void describe_replication(const char *others, struct cause_text *t)
 
 static void describe_refusal(const struct root_cause *c, struct cause_text *t)
 {
-	PUT(t->brief, "%s %s not running%s", t->subject, is_singular(&c->subject) ? "is" : "are",
+	PUT(t->brief, "%s %s down%s", t->subject, is_singular(&c->subject) ? "is" : "are",
 	    may_be(c, ROOT_PORT_BLOCKED) ? ", or a firewall rejects connections" : "");
 }
 

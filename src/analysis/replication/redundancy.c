@@ -6,7 +6,8 @@
 #include "analysis/replication/obsolete.h"
 #include "model/store.h"
 
-#define FIRST_MS 60000
+#define FIRST_MS   60000
+#define SETTLED_MS 10000
 /* A replacement often runs beside the old replica for a while. */
 #define RAISE_MS 600000
 /* Sentinels learn of a replica from the master's INFO, every 10 s. */
@@ -193,7 +194,10 @@ void redundancy_learn(struct model *m, struct group *g)
 	if (r->has_no_slots)
 		r->wanted = 0;
 	count = count_replicas(m, g, r->is_known ? is_healthy : was_seen_running);
-	if (!r->is_known && count < r->seen && has_detached_replica(m, g))
+	/* The first change ends the first count, so that a replacement is not taken for an addition. */
+	if (!r->is_known && (count < r->seen ? has_detached_replica(m, g)
+					     : count > r->seen && r->seen > 0 &&
+						   m->now_ms - r->seen_ms >= SETTLED_MS))
 		*r = (struct redundancy){.is_known = true,
 					 .wanted = r->seen,
 					 .known_ms = r->seen_ms,

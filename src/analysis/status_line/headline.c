@@ -1,10 +1,12 @@
 #include "analysis/status_line/headline_private.h"
 
-#include "analysis/clients/client_recovery.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/liveness.h"
+#include "analysis/health/progress.h"
 #include "model/replication/second_master.h"
+
+#define BLIP_MS 8000
 
 /* --- formatting ------------------------------------------------------------------------------- */
 
@@ -14,16 +16,13 @@ static const struct line {
 	enum headline_topic topic;
 	const char *brief, *more; /* the short text, and the rest of the full text */
 	const char *text;         /* if set, replaces brief + more as the full text */
-	const char *outage, *todo;
-	bool continues_state;
+	const char *shortest, *note, *todo;
+	bool is_outage;
 } lines[] = {
 #define LINE(id, ...) [LINE_##id] = {__VA_ARGS__},
 #include "analysis/status_line/headline_sentences.h"
 #undef LINE
 };
-
-#define WRITE(t, template, text)                                                                   \
-	problem_expand_template(&(t)->format, &(t)->about, template, text, sizeof(text))
 
 void headline_set_state(struct headline *h, const char *state, enum health health)
 {
@@ -42,77 +41,29 @@ bool headline_format(struct headline_ctx *t, enum headline_sentence_id id)
 
 	headline_set_state(h, line->state, health_worse(t->verdict->health, line->least));
 	h->topic = line->topic;
-	h->continues_state = line->continues_state;
+	t->is_outage = line->is_outage;
 	WRITE(t, line->brief, h->brief);
 	WRITE(t, line->text ? line->text : line->more, rest);
 	PUT(h->text, "%s%s", line->text ? "" : h->brief, rest);
-	WRITE(t, line->outage, h->outage);
+	WRITE(t, line->shortest, h->least);
+	WRITE(t, line->note, h->note);
 	if (line->todo)
 		WRITE(t, line->todo, h->todo);
 	return true;
 }
 
-static const char *writable_masters(const struct headline_ctx *t)
+void headline_join(const struct headline *h, bool with_state, char *out, size_t size)
 {
-	return t->d->group_count > 1 ? "masters writable" : "master writable";
-}
+	const char *const fields[] = {h->effect, h->text, h->note};
+	const char *gap = with_state ? "  " : "";
 
-static const char *writable_text(const struct headline_ctx *t)
-{
-	struct client_recovery clients;
-
-	client_recovery_of(t->m, t->d, NULL, t->now_ms, &clients);
-	return clients.state == CLIENT_RECOVERY_DONE      ? "clients can write"
-	       : clients.state == CLIENT_RECOVERY_PENDING ? "writable again"
-							  : writable_masters(t);
-}
-
-void headline_add_writable(struct headline_ctx *t)
-{
-	struct availability writes;
-
-	availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
-	t->h->tells_writes = writes.state == AVAILABILITY_OK;
-	if (t->h->tells_writes)
-		PUT(t->h->outage, "%s", writable_text(t));
-}
-
-/* True for states such as NO MASTER, NO WRITES and UNKNOWN. */
-static bool state_tells_writes(const struct headline_ctx *t)
-{
-	enum alert_kind alert = problem_row(t->verdict->lead.kind)->alert;
-
-	if (t->h->health != HEALTH_CRITICAL)
-		return t->h->health == HEALTH_UNKNOWN;
-	return t->verdict->lead.kind == PROBLEM_PROBE_FAILS ||
-	       (!t->h->is_health && alert != ALERT_DATA_LOSS && alert != ALERT_SPLIT_BRAIN &&
-		alert != ALERT_SLOW);
-}
-
-static void add_write_status(struct headline_ctx *t)
-{
-	struct headline *h = t->h;
-	struct availability writes;
-
-	h->state_implies_writes = state_tells_writes(t);
-	if (h->tells_writes || (h->state_implies_writes &&
-				(!t->verdict->lead.of_master || h->topic != HEADLINE_PROBLEM ||
-				 h->health != HEALTH_CRITICAL)))
-		return;
-	availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
-	if (writes.state == AVAILABILITY_REFUSED)
-		PUT(h->writes, "%swrites fail", t->d->group_count > 1 ? "some " : "");
-	else if (t->omits_cause && writes.state == AVAILABILITY_UNKNOWN &&
-		 h->health == HEALTH_WARNING && h->topic == HEADLINE_PROBLEM)
-		PUT(h->writes, "effect on clients not known");
-	else if (writes.state != AVAILABILITY_OK || h->topic == HEADLINE_CHANGE ||
-		 h->state_implies_writes)
-		PUT(h->writes, "writes may fail");
-	else if (h->health == HEALTH_CRITICAL ||
-		 problem_row(t->verdict->lead.kind)->affects_clients)
-		PUT(h->writes, "%s", writable_masters(t));
-	else
-		PUT(h->writes, "%s", writable_text(t));
+	text_format(out, size, "%s", with_state ? h->state : "");
+	for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
+		if (!fields[i][0])
+			continue;
+		text_append(out, size, "%s%s", gap, fields[i]);
+		gap = "; ";
+	}
 }
 
 const struct readiness *headline_readiness(struct headline_ctx *t, const struct group *g)
@@ -155,6 +106,25 @@ static bool report_healthy(struct headline_ctx *t)
 
 /* --- a problem, with the templates of its kind ------------------------------------------------ */
 
+/* The templates of these kinds are written for table rows. Returns NULL for other kinds. */
+static const char *sentence_for(const struct headline_ctx *t, const struct problem *p)
+{
+	const struct node *n = model_node(t->m, p->node_id);
+
+	if (p->kind == PROBLEM_SILENT || p->kind == PROBLEM_LATE ||
+	    (p->kind == PROBLEM_DOWN && node_hangs(n)))
+		return "does not answer[ ({duration})]";
+	if (p->kind == PROBLEM_PAUSE_BEGINS)
+		return "is {refusal}";
+	if (p->kind == PROBLEM_ENTRY_REPLACED)
+		return "is a stale entry[{in full}, likely replaced by a new server]";
+	if (p->kind != PROBLEM_DOWN && p->kind != PROBLEM_LOST && p->kind != PROBLEM_UNREACHABLE)
+		return NULL;
+	return node_is_down(t->m, n)
+		   ? "is down[ ({duration})]{former}[{in full}: {reason}]"
+		   : "is not reachable from here[ ({duration})][{in full}: {reason}]";
+}
+
 static void report_problem(struct headline_ctx *t)
 {
 	const struct problem *p = &t->verdict->lead;
@@ -166,12 +136,28 @@ static void report_problem(struct headline_ctx *t)
 
 	h->quotes_lead = true;
 	headline_set_state(h, has_state ? row->state : NULL, t->verdict->health);
+	if (sentence_for(t, p)) {
+		struct format_ctx brief = t->format;
+
+		brief.briefly = true;
+		problem_format(&t->format, p, scope, sentence_for(t, p), h->text, sizeof(h->text));
+		problem_format(&brief, p, SCOPE_ROLE, sentence_for(t, p), h->brief,
+			       sizeof(h->brief));
+		return;
+	}
 	problem_format(&t->format, p, row->line ? SCOPE_ROW : scope, row->line, h->text,
 		       sizeof(h->text));
 	/* The brief form omits the server's role to leave room for the advice. */
 	if (row->brief)
 		problem_format_brief(&t->format, p, row->todo ? SCOPE_NAME : SCOPE_ROLE, h->brief,
 				     sizeof(h->brief));
+}
+
+/* A short loss of packets needs no order. */
+static void report_no_contact(struct headline_ctx *t)
+{
+	report_problem(t);
+	t->omits_advice = t->is_for_screen && t->now_ms - t->h->since_ms < BLIP_MS;
 }
 
 /* Sentinels do not replace a loading master. */
@@ -185,21 +171,70 @@ static void report_loading(struct headline_ctx *t)
 		      t->h->text);
 }
 
-/* --- choosing the headline -------------------------------------------------------------------- */
+/* --- what the servers do by themselves -------------------------------------------------------- */
 
-/* Returns the group that the verdict is about; if healthy, the group with the latest failover. */
-static const struct group *subject_of(const struct model *m, const struct deployment *d,
-				      const struct verdict *v)
+/* Returns the server whose progress is the verdict, or else one that is joining; or NULL. */
+static const struct node *node_in_progress(const struct headline_ctx *t)
 {
-	const struct group *g = model_group(m, v->lead.group_id);
+	const struct problem *lead = &t->verdict->lead;
+	const struct node *n = model_node(t->m, lead->other_id);
 
-	for (size_t i = model_failover_count(m); !g && v->health == HEALTH_OK && i-- > 0;)
-		if (model_failover_at(m, i)->deployment_id == d->id)
-			g = model_group(m, model_failover_at(m, i)->group_id);
-	return g || d->group_count != 1 ? g : d->groups[0];
+	if (lead->kind == PROBLEM_NODE_DOUBTED && n && progress_is_rejoining(t->m, n, t->now_ms))
+		return lead->is_progress ? n : NULL;
+	if (t->verdict->health != HEALTH_OK)
+		return lead->is_progress ? model_node(t->m, lead->node_id) : NULL;
+	for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor));)
+		if (progress_is_joining(t->m, n, t->now_ms))
+			return n;
+	return NULL;
 }
 
-/* Prefixes the master's name if the Sentinels monitor several: "cache: for 8 s, ...". */
+static void describe_progress(struct headline_ctx *t, char out[static SENTENCE_BYTES])
+{
+	const struct node *n = node_in_progress(t);
+	enum problem_kind kind = t->verdict->lead.kind;
+	const char *does = "is connecting to its master";
+	char name[PROBLEM_NAME_BYTES];
+
+	if (!n || node_is_unresponsive(n))
+		return;
+	if (t->verdict->health == HEALTH_OK)
+		does = "is joining";
+	else if (n->is_sentinel || node_is_master_of(t->m, n, model_group(t->m, n->group_id)))
+		does = "is back, and is reconnecting";
+	else if (progress_is_rejoining(t->m, n, t->now_ms))
+		does = "is back, and rejoins as a replica";
+	else if (kind == PROBLEM_SECOND_MASTER_IDLE)
+		does = "becomes a replica next";
+	else if (n->sync.listed_busy || kind == PROBLEM_LOADING)
+		does = "is in a full resync";
+	text_format(out, SENTENCE_BYTES, "%s%s %s", n->is_sentinel ? "Sentinel " : "",
+		    problem_node_name(&t->format, n, name), does);
+}
+
+/* After a late start, the change that led to a resync is unknown, so that is a plain warning. */
+static bool report_progress(struct headline_ctx *t)
+{
+	const struct node *n = t->verdict->health == HEALTH_WARNING ? node_in_progress(t) : NULL;
+
+	if (!node_is_connected(n) || n->outdated_ms == 0)
+		return false;
+	return headline_format(t, t->g ? LINE_MASTER_WELL : LINE_ALL_WELL);
+}
+
+/* --- choosing the headline -------------------------------------------------------------------- */
+
+/* Returns the group with a recent failover that explains the verdict, or else the verdict's. */
+static const struct group *subject_of(const struct headline_ctx *t)
+{
+	const struct group *g = t->is_of_group ? NULL : headline_changed_group(t);
+
+	if (!g)
+		g = model_group(t->m, t->verdict->lead.group_id);
+	return g || t->d->group_count != 1 ? g : t->d->groups[0];
+}
+
+/* Prefixes the master's name if the Sentinels monitor several: "cache: 6379 is down". */
 static void name_master(const struct headline_ctx *t, char *text, size_t size)
 {
 	char rest[sizeof(t->h->text)];
@@ -233,7 +268,9 @@ static void choose(struct headline_ctx *t, bool with_news)
 	bool of_data = row->alert == ALERT_DATA_LOSS || row->alert == ALERT_SPLIT_BRAIN;
 
 	if (row->event == EVENT_NO_CONTACT)
-		report_problem(t);
+		report_no_contact(t);
+	else if ((with_news && headline_switchover_running(t)) || headline_promotion_spreads(t))
+		return;
 	else if (v->lead.kind == PROBLEM_CLUSTER_DOWN)
 		headline_cluster_down(t);
 	else if (v->health >= HEALTH_WARNING && !of_data && headline_many_down(t))
@@ -242,7 +279,8 @@ static void choose(struct headline_ctx *t, bool with_news)
 		headline_master_down(t);
 	else if (v->lead.kind == PROBLEM_LOADING && v->health == HEALTH_CRITICAL && t->g)
 		report_loading(t);
-	else if (of_data || row->affects_clients || v->lead.kind == PROBLEM_REPLICA_WATCHED ||
+	else if (((of_data || row->affects_clients) && !v->lead.is_progress) ||
+		 v->lead.kind == PROBLEM_REPLICA_WATCHED ||
 		 v->lead.kind == PROBLEM_SWITCHOVER_UNFINISHED ||
 		 v->lead.kind == PROBLEM_REPLICA_OF_ITSELF ||
 		 (v->health == HEALTH_CRITICAL && row->state))
@@ -250,7 +288,7 @@ static void choose(struct headline_ctx *t, bool with_news)
 	else if (!((with_news || v->lead.group_id != 0) && headline_failover_running(t)) &&
 		 !(with_news && !has_further_failure(t) &&
 		   (headline_quiet(t) || headline_recovered(t) || headline_recovering(t) ||
-		    headline_prior_failover(t))) &&
+		    headline_prior_failover(t) || report_progress(t))) &&
 		 !headline_no_failover(t) && !report_healthy(t) && !headline_several_down(t))
 		report_problem(t);
 }
@@ -280,27 +318,28 @@ static void build_headline(struct headline_ctx *t, bool with_news)
 	const struct problem *lead = &t->verdict->lead;
 	struct headline *h = t->h;
 
-	t->g = subject_of(t->m, t->d, t->verdict);
+	t->is_of_group = !with_news;
+	t->g = subject_of(t);
 	short_names_of(t->m, t->d, &t->names);
 	t->format = (struct format_ctx){.m = t->m,
 					.now_ms = t->now_ms,
 					.names = t->is_for_screen ? &t->names : NULL,
 					.said = t->detail};
-	t->is_of_group = !with_news;
 	t->about = *lead;
 	t->about.deployment_id = t->d->id;
 	t->about.group_id = t->g ? t->g->id : 0;
 	*h = (struct headline){.health = t->verdict->health, .since_ms = lead->since_ms};
 	choose(t, with_news);
 	add_second_master(t);
-	headline_add_bus_fault(t);
-	headline_add_cause(t);
+	if (!t->is_electing) {
+		headline_add_bus_fault(t);
+		headline_add_cause(t);
+	}
 	if (!with_news)
 		headline_advise(&t->format, t->d, lead, h);
-	/* A warning also states whether clients can still write. */
-	if (h->health == HEALTH_WARNING && h->topic == HEADLINE_PROBLEM && !h->outage[0] &&
-	    !problem_row(lead->kind)->affects_clients && lead->kind != PROBLEM_LOADING)
-		headline_add_writable(t);
+	if (h->topic == HEADLINE_HEALTHY)
+		describe_progress(t, h->note);
+	headline_add_effect(t);
 	name_master(t, h->text, sizeof(h->text));
 	name_master(t, h->brief, sizeof(h->brief));
 }
@@ -313,12 +352,17 @@ static void build_for_deployment(struct headline_ctx *t)
 	if (verdict->lead.kind == PROBLEM_WRITES_KEPT)
 		t->verdict = &healthy;
 	build_headline(t, true);
-	if (verdict->health != HEALTH_OK || t->d->group_count == 1)
+	if (t->is_electing) {
+		t->verdict = verdict;
+		return;
+	}
+	if ((verdict->health != HEALTH_OK || t->d->group_count == 1) && !t->omits_advice)
 		headline_advise(&t->format, t->d, NULL, t->h);
 	headline_add_no_failover(t);
 	headline_add_lost_writes(t, model_group(t->m, verdict->kept_group_id));
-	if ((t->is_for_screen || t->omits_cause) && (t->h->health != HEALTH_OK || t->h->outage[0]))
-		add_write_status(t);
+	t->h->waits |= t->needs_patience;
+	if (t->h->waits && t->h->hold[0] && t->may_have_saved)
+		PUT(t->h->hold, "if it crashed, do not start it yet");
 	t->verdict = verdict;
 }
 

@@ -28,22 +28,15 @@ struct headline {
 	char state[16];       /* the state in a word or two, such as "NO MASTER" */
 	bool is_health;       /* `state` is only the generic severity, such as "WARNING" */
 	bool is_unsettled; /* the servers are healthy, but clients may not have reconnected yet */
-	/*
-	 * The sentence after the state: "for 8 s, and no automatic failover: 2 of 3 Sentinels are
-	 * down".
-	 */
+	char effect[64];   /* on clients, such as "writes fail (8 s)"; "": nothing is known */
+	/* What happened: "6379 is down; no automatic failover: 2 of 3 Sentinels are down". */
 	char text[SENTENCE_BYTES];
 	size_t warning_at; /* where "; no automatic failover" was appended to `text`; 0: nowhere */
 	char brief[SENTENCE_BYTES]; /* a short form of `text`; "": none */
 	char least[SENTENCE_BYTES]; /* replaces `brief` if even that is too long; "": none */
-	/* For the screen: whether clients can write, unless the other parts tell (`tells_writes`). */
-	char writes[32];
-	bool tells_writes;
+	char note[SENTENCE_BYTES];  /* what the servers do next; or "" */
 	bool quotes_lead, quotes_lost_writes; /* `text` has the sentence of that problem */
-	bool dates_cause; /* the duration in `text` or `outage` is also that of the lead's cause */
-	bool state_implies_writes; /* `writes` may be left out for lack of room */
-	bool continues_state; /* state and text are one phrase: "NO ANSWER  from master 6379" */
-	char outage[48];      /* the effect on clients, such as "no master for 5.7 s"; or "" */
+	bool dates_cause; /* the duration in `text` or `effect` is also that of the lead's cause */
 	char todo[SENTENCE_BYTES]; /* the next step of the plan (plan.h); or "" */
 	int64_t since_ms;          /* when the reported condition began; 0: unknown */
 	/*
@@ -51,8 +44,8 @@ struct headline {
 	 */
 	char todo_brief[SENTENCE_BYTES];
 	char hold[SENTENCE_BYTES]; /* what must not be done yet; or "" */
-	size_t step_count;         /* of the whole plan */
-	bool waits;                /* the advised step is to wait */
+	size_t step_count;         /* of the whole plan, without its waits */
+	bool waits;                /* the operator need not act now */
 	bool promotes;             /* the advised step is a promotion */
 	struct problem about;      /* the subject of the advised step */
 	bool unprotected;          /* the headline reports that there is no automatic failover */
@@ -76,6 +69,8 @@ void headline_of_impact(const struct model *m, const struct deployment *d,
  */
 void headline_of_alert(const struct model *m, const struct deployment *d,
 		       const struct verdict *verdict, int64_t now_ms, struct headline *out);
+/* Writes the effect, the text and the note as one line, after the state if `with_state`. */
+void headline_join(const struct headline *h, bool with_state, char *out, size_t size);
 /* Sets the advice to the next step against p; with p NULL, to the first step of the plan. */
 void headline_advise(const struct format_ctx *s, const struct deployment *d,
 		     const struct problem *p, struct headline *h);

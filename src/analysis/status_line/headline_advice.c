@@ -59,7 +59,9 @@ void headline_advise(const struct format_ctx *s, const struct deployment *d,
 	plan_describe(s, &step, &text);
 	PUT(h->todo, "%s", text.text);
 	PUT(h->todo_brief, "%s", text.brief);
-	h->step_count = plan->step_count;
+	h->step_count = 0;
+	for (size_t i = 0; i < plan->step_count; i++)
+		h->step_count += plan->steps[i].kind != PLAN_WAIT;
 	h->waits = step.kind == PLAN_WAIT;
 	h->promotes = step.kind == PLAN_PROMOTE;
 	h->about = step.about;

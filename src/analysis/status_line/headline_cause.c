@@ -12,7 +12,8 @@ static void replace_text(struct headline_ctx *t, const struct cause_text *text, 
 
 	PUT(h->text, "%s%s%s", t->omits_cause ? "" : text->full, gap, effect);
 	PUT(h->brief, "%s%s%s", t->omits_cause ? "" : text->brief, gap, effect);
-	h->continues_state = h->quotes_lead = h->dates_cause = false;
+	h->note[0] = '\0';
+	h->quotes_lead = h->dates_cause = false;
 }
 
 /* No server on this side can know whether clients are served on the other. */
@@ -25,12 +26,11 @@ static void report_partial_view(struct headline_ctx *t, const struct cause_text 
 	replace_text(t, text, "");
 	bool accepts_writes = master && node_says_master(master) && !t->d->cluster;
 
-	PUT(h->writes, "writes %s", accepts_writes ? "at risk" : "unknown");
-	PUT(h->outage, "%s",
+	PUT(h->effect, "%s", accepts_writes ? "writes are at risk" : "writes may fail");
+	PUT(h->note, "%s",
 	    accepts_writes ? "writes on this side may be lost"
 			   : "the other side may serve clients");
 	h->topic = HEADLINE_PROBLEM;
-	h->tells_writes = true;
 }
 
 /* The problem's own text is already exact for a dead process, a short stall, and NAT. */
@@ -58,7 +58,8 @@ static void report_cause(struct headline_ctx *t, const struct root_cause *c, boo
 
 	cause_describe(&t->format, c, &text);
 	h->cause = c->kind;
-	PUT(h->least, "%s", text.brief);
+	if (h->topic != HEADLINE_HEALTHY || is_partial)
+		PUT(h->least, "%s", text.brief);
 	if (is_partial && may_hide_servers(c)) {
 		report_partial_view(t, &text);
 	} else if (h->topic == HEADLINE_PROBLEM &&
@@ -68,11 +69,10 @@ static void report_cause(struct headline_ctx *t, const struct root_cause *c, boo
 			headline_set_state(h, NULL, h->health);
 		replace_text(t, &text,
 			     h->unprotected ? "no automatic failover"
-			     : t->verdict->lead.kind == PROBLEM_CLUSTER_DOWN ? "all keys refused"
-									     : "");
-	} else if (t->omits_cause) {
-		h->tells_writes |= c->accepts_writes;
-	} else {
+			     : t->verdict->lead.kind == PROBLEM_CLUSTER_DOWN
+				 ? "all keys are refused"
+				 : "");
+	} else if (!t->omits_cause) {
 		struct format_ctx format = t->format;
 
 		format.without_ages = h->dates_cause;
@@ -80,10 +80,13 @@ static void report_cause(struct headline_ctx *t, const struct root_cause *c, boo
 		if (!h->brief[0])
 			PUT(h->brief, "%s", h->text);
 		ADD(h->text, "; cause: %s", text.full);
-		ADD(h->brief, "; cause: %s", text.brief);
+		/* The cause of a master's outage says all that its short form does. */
+		if (t->verdict->lead.of_master && h->note[0] && c->masters > 0)
+			PUT(h->brief, "%s", text.brief);
+		else if (h->topic != HEADLINE_HEALTHY)
+			ADD(h->brief, "; cause: %s", text.brief);
 		if (c->accepts_writes)
 			PUT(h->least, "%s: cut off, but accepting writes", text.subject);
-		h->tells_writes |= c->accepts_writes;
 	}
 }
 

@@ -11,6 +11,8 @@
 #include "analysis/plan/plan.h"
 #include "analysis/replication/obsolete.h"
 #include "model/server_kind.h"
+#include "analysis/health/availability.h"
+#include "analysis/health/progress.h"
 
 #define MANY_LEAST 10
 #define SHARE      20 /* at least 1 in 20 members must be down */
@@ -97,11 +99,7 @@ static bool count_unresponsive(struct headline_ctx *t)
 
 bool headline_many_down(struct headline_ctx *t)
 {
-	if (!count_unresponsive(t))
-		return false;
-	headline_format(t, LINE_MANY_GONE);
-	headline_add_writable(t);
-	return true;
+	return count_unresponsive(t) && headline_format(t, LINE_MANY_GONE);
 }
 
 static bool has_exited(const struct headline_ctx *t, const struct node *n)
@@ -160,9 +158,9 @@ bool headline_masters_down(struct headline_ctx *t)
 	if (down < 2 || deployment_failover_owner(t->m, t->d))
 		return false;
 	t->about.count = down;
-	t->about.needed = lost;
 	if (lost == 0)
 		return headline_format(t, LINE_REPLICAS_ACT);
+	t->about.needed = lost;
 	waits = a_replica_waits(t);
 	return headline_format(t, lost < down ? LINE_REPLICAS_SOME
 				  : waits     ? LINE_REPLICAS_WAIT
@@ -190,11 +188,31 @@ static bool recovers_by_itself(const struct headline_ctx *t)
 	return plan->step_count > 0 && plan->steps[0].form == STEP_AWAIT_FAILOVER;
 }
 
+bool headline_promotion_spreads(struct headline_ctx *t)
+{
+	const struct failover_record *f =
+	    t->d->cluster && (t->is_for_screen || t->verdict->lead.kind == PROBLEM_CLUSTER_DOWN)
+		? promotion_in_gossip(t->m, t->d, t->now_ms)
+		: NULL;
+	struct availability writes;
+
+	if (!f || t->verdict->lead.of_master || slots_without_master(t) != FACT_UNKNOWN)
+		return false;
+	availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
+	if (!t->d->cluster->down && writes.why != DENIED_CLUSTER &&
+	    t->verdict->lead.kind != PROBLEM_NODES_REFUSE)
+		return false;
+	t->h->since_ms = f->step_ms[STEP_LOST];
+	t->is_electing = t->is_for_screen;
+	return headline_format(t, LINE_CLUSTER_MENDS);
+}
+
 void headline_cluster_down(struct headline_ctx *t)
 {
 	bool many = count_unresponsive(t);
 
 	t->about.since_ms = t->h->since_ms;
+	t->is_electing = !many && t->is_for_screen && !t->omits_cause && recovers_by_itself(t);
 	if (!many)
 		t->about.count = slots_without_master(t);
 	headline_format(t, many                    ? LINE_CLUSTER_GONE

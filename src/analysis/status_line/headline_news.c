@@ -10,10 +10,11 @@
 #include "base/clock.h"
 #include "base/units.h"
 #include "analysis/clients/client_recovery.h"
-#include "analysis/health/availability.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/prior_events.h"
 #include "model/lost_writes/lost_writes.h"
+#include "analysis/maintenance/host.h"
+#include "analysis/health/progress.h"
 
 #define RECOVERED_MS    300000 /* how long a completed failover stays in the headline */
 #define ONE_INCIDENT_MS 60000  /* events this close together belong to one incident */
@@ -78,7 +79,6 @@ static bool report_prior_events(struct headline_ctx *t, const struct failover_re
 	headline_format(t, f                       ? LINE_PROMOTED_BEFORE
 			   : e.what == WHAT_RESYNC ? LINE_RESYNCED_BEFORE
 						   : LINE_RESTARTED_BEFORE);
-	headline_add_writable(t);
 	return true;
 }
 
@@ -102,6 +102,17 @@ static const char *state_of_change(const struct failover_record *f)
 	return failover_is_switchover(f) ? "SWITCHOVER" : "FAILOVER";
 }
 
+static bool report_change(struct headline_ctx *t, const struct failover_record *f)
+{
+	t->about.node_id = f->new_master_id;
+	t->about.other_id = f->old_master_id;
+	headline_format(t, f->new_master_id != 0 ? LINE_CHANGING : LINE_CHOOSING);
+	headline_set_state(t->h, state_of_change(f), t->h->health);
+	PUT(t->h->effect, "writes may %s",
+	    f->cause == CAUSE_REDOUBT && failover_is_switchover(f) ? "wait" : "fail");
+	return t->needs_patience = true;
+}
+
 bool headline_failover_running(struct headline_ctx *t)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
@@ -110,52 +121,92 @@ bool headline_failover_running(struct headline_ctx *t)
 	/* The alert of a Sentinel stays about that Sentinel. */
 	if (t->is_of_group && n && n->is_sentinel && t->verdict->lead.group_id == 0)
 		return false;
-	if (!f || !group_failover_running(t->m, t->g, t->now_ms) || f->step_ms[STEP_SWITCHED] != 0)
+	/* Clients learn of the new master from the leader before the other Sentinels do. */
+	if (!f || !group_failover_running(t->m, t->g, t->now_ms) ||
+	    f->step_ms[STEP_SWITCHED] != 0 ||
+	    (!t->is_of_group && t->verdict->health != HEALTH_CRITICAL && f->cause == CAUSE_CRASH &&
+	     f->step_ms[STEP_ROLE_MASTER] != 0 &&
+	     model_node_resolve(t->m, f->new_master_id) == t->g->master_id))
 		return false;
-	t->about.node_id = f->new_master_id;
-	t->about.other_id = f->old_master_id;
-	headline_format(t, f->new_master_id != 0 ? LINE_CHANGING : LINE_CHOOSING);
-	headline_set_state(t->h, state_of_change(f), t->h->health);
-	return true;
+	return report_change(t, f);
 }
 
-/* True if the group is healthy, or only warns of the failover's last phase or its old master. */
+bool headline_switchover_running(struct headline_ctx *t)
+{
+	const struct failover_record *f = switchover_in_progress(t->m, t->g, t->now_ms);
+
+	return f && t->verdict->health <= HEALTH_WARNING && report_change(t, f);
+}
+
+/* True if the deployment is healthy, or warns only of progress or of the old master's host. */
 static bool is_its_aftermath(const struct headline_ctx *t, const struct failover_record *f)
 {
 	const struct verdict *v = t->verdict;
+	const struct node *old = model_node(t->m, f->old_master_id);
+	const struct node *n = model_node(t->m, v->lead.node_id);
+	bool is_of_group = v->lead.group_id == f->group_id;
 
-	return v->health <= HEALTH_WARNING && v->bad_groups <= 1 &&
-	       (v->health == HEALTH_OK || v->lead.kind == PROBLEM_FAILOVER_ENDS ||
-		(v->lead.node_id != 0 &&
-		 v->lead.node_id == model_node_resolve(t->m, f->old_master_id)));
+	if (v->health != HEALTH_WARNING)
+		return v->health == HEALTH_OK;
+	if (v->lead.is_progress || v->lead.kind == PROBLEM_FAILOVER_RUNS)
+		return is_of_group || v->lead.group_id == 0 ||
+		       (n && old && nodes_share_host(n, old));
+	if (!n || !old)
+		return false;
+	/* On a single host, two servers that are down are two faults. */
+	if (root_causes_of(t->m, t->d)->host_count > 1 && node_is_unresponsive(n))
+		return nodes_share_host(n, old);
+	return n == old && v->bad_groups <= 1;
 }
 
-/*
- * True while clients of g (NULL: any group) may be reconnecting. Stores their counts in t->about.
- */
+const struct group *headline_changed_group(const struct headline_ctx *t)
+{
+	for (size_t i = model_failover_count(t->m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(t->m, i);
+		const struct group *g =
+		    f->deployment_id == t->d->id ? model_group(t->m, f->group_id) : NULL;
+
+		if (!g)
+			continue;
+		if (t->verdict->health == HEALTH_OK)
+			return t->verdict->lead.group_id == 0 ? g : NULL;
+		return t->now_ms - failover_end_ms(f) <= RECOVERED_MS &&
+			       (is_its_aftermath(t, f) ||
+				(t->verdict->health == HEALTH_WARNING &&
+				 switchover_in_progress(t->m, g, t->now_ms)))
+			   ? g
+			   : NULL;
+	}
+	return NULL;
+}
+
+/* True while clients of g (NULL: any group) may be reconnecting. */
 static bool awaits_clients(struct headline_ctx *t, const struct group *g)
 {
 	struct client_recovery clients;
 
 	client_recovery_of(t->m, t->d, g, t->now_ms, &clients);
-	if (clients.state != CLIENT_RECOVERY_PENDING)
-		return false;
-	t->about.count = clients.back;
+	t->about.count = clients.is_overdue ? clients.back : FACT_UNKNOWN;
 	t->about.of = clients.before;
-	t->h->is_unsettled = true;
-	return true;
+	return t->h->is_unsettled = clients.state == CLIENT_RECOVERY_PENDING;
+}
+
+static void add_clients(struct headline_ctx *t)
+{
+	WRITE(t, "[{count} of {of} clients {is|are} back|clients may still be reconnecting]",
+	      t->h->note);
 }
 
 bool headline_recovering(struct headline_ctx *t)
 {
-	struct availability writes;
-
-	if (t->verdict->health != HEALTH_OK || !awaits_clients(t, NULL))
+	if ((t->verdict->health != HEALTH_OK && !t->verdict->lead.is_progress) ||
+	    !awaits_clients(t, NULL))
 		return false;
-	availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
-	return headline_format(t, writes.state != AVAILABILITY_OK ? LINE_CLIENTS_RETRY
-				  : t->d->group_count > 1         ? LINE_MASTERS_SERVE
-								  : LINE_MASTER_SERVES);
+	if (t->d->group_count > 1)
+		t->about.group_id = 0;
+	headline_format(t, LINE_CLIENTS_RETRY);
+	add_clients(t);
+	return true;
 }
 
 bool headline_quiet(struct headline_ctx *t)
@@ -187,7 +238,7 @@ bool headline_recovered(struct headline_ctx *t)
 	int64_t at_ms = f ? f->step_ms[STEP_ROLE_MASTER] : 0, gap_ms;
 	bool is_healthy = t->verdict->health == HEALTH_OK,
 	     discarded = at_ms != 0 && failover_discarded(t->m, f);
-	char gap[UNITS_BYTES], lost[FAILOVER_LOSS_BYTES];
+	char lost[FAILOVER_LOSS_BYTES];
 	struct headline *h = t->h;
 
 	/* A partition may end long after its failover. */
@@ -200,25 +251,26 @@ bool headline_recovered(struct headline_ctx *t)
 	gap_ms = f->waited_ms != FACT_UNKNOWN || failover_unwritable_is_limit(f)
 		     ? 0
 		     : failover_unwritable_ms(f);
-	if (gap_ms <= 0 && !is_healthy && t->verdict->lead.kind != PROBLEM_FAILOVER_ENDS)
+	if (gap_ms <= 0 && !is_healthy && !t->verdict->lead.is_progress)
 		return false;
 	/* Another master's outage is newer. */
 	if (!awaits_clients(t, t->g) && headline_recovering(t))
 		return true;
 	t->about.other_id = f->old_master_id;
 	clock_format_hms(f->wall_ms + at_ms - failover_begin_ms(f), t->detail);
-	if (h->is_unsettled && gap_ms <= 0 && failover_is_switchover(f))
-		headline_format(t, LINE_SWITCHED_NOW);
-	else
-		headline_format(t, h->is_unsettled ? LINE_CHANGED_NOW : LINE_CHANGED);
+	if (gap_ms > 0)
+		units_duration(gap_ms, t->detail);
+	headline_format(t, gap_ms > 0 ? LINE_CHANGED_AFTER : LINE_CHANGED);
 	headline_set_state(
 	    h, state_after_change(f, gap_ms > 0 || discarded, is_healthy, h->is_unsettled),
 	    h->health);
-	if (gap_ms > 0)
-		PUT(h->outage, "outage lasted %s%s", units_duration(gap_ms, gap),
-		    discarded || failover_missed_writes(f) ? ", writes lost" : "");
-	else if (discarded)
-		PUT(h->outage, "%s lost", failover_discarded_words(f, lost));
+	if (h->is_unsettled)
+		add_clients(t);
+	if (discarded || failover_missed_writes(f)) {
+		ADD(h->text, "; %s were lost", failover_discarded_words(f, lost));
+		ADD(h->brief, "; writes were lost");
+		ADD(h->least, "; writes were lost");
+	}
 	return true;
 }
 
@@ -264,10 +316,14 @@ static void lead_with_lost_writes(struct headline_ctx *t, const struct group *g,
 		    problem_node_name(&t->format, model_node(t->m, g->master_id), name));
 		add_since(t, g, k->facts.since_ms);
 		lost_writes_text(&k->facts, "the old one", text);
-		ADD(h->text, "  %s", text);
+		ADD(h->text, "; %s", text);
+		PUT(h->least, "%s", h->brief);
+		PUT(h->brief, "%s%s is master; %s", prefix, name, text);
 	}
 	if (k->facts.state == LOST_WRITES_PARTLY_GONE || k->facts.state == LOST_WRITES_GONE)
 		headline_set_state(h, "WRITES LOST", HEALTH_WARNING);
+	else if (h->is_health)
+		headline_set_state(h, NULL, HEALTH_WARNING);
 	h->health = HEALTH_WARNING;
 	h->since_ms = k->facts.since_ms;
 }
@@ -284,7 +340,6 @@ void headline_add_lost_writes(struct headline_ctx *t, const struct group *g)
 		return;
 	}
 	/* The missing automatic failover is more urgent, so it stays the main text. */
-	h->tells_writes = false;
-	PUT(h->outage, "writes of the old master are %s",
+	ADD(h->text, "; writes of the old master are %s",
 	    k->facts.state == LOST_WRITES_GONE ? "lost" : "kept");
 }

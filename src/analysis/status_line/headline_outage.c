@@ -8,11 +8,12 @@
 #include "analysis/health/health_checks.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/load/slow.h"
+#include "analysis/health/progress.h"
 
 #define GROUPS_CHECKED_MAX 8    /* the most unhealthy groups checked per headline */
 #define PEERS_NOTICE_MS    5000 /* peers notice a dead master within this time */
 #define PING_OVERDUE_MS    1000
-#define NOTICE_MS          2000 /* delay of the Sentinels' next PING plus redoubt's next poll */
+#define ELECTION_MS        10000 /* from the timeout until the votes have been counted */
 
 /* Writes what prevents a failover into t->detail. */
 static void describe_blocker(struct headline_ctx *t, const struct readiness_reason *why)
@@ -28,10 +29,30 @@ static void describe_blocker(struct headline_ctx *t, const struct readiness_reas
 
 /* --- no master -------------------------------------------------------------------------------- */
 
+/* Sets {left} to the time until the failover. Returns false if that is overdue or unknown. */
+static bool count_down(struct headline_ctx *t)
+{
+	int64_t due_ms = progress_failover_due_ms(t->m, t->g), left_ms = due_ms - t->now_ms;
+	bool is_known = due_ms != 0 && left_ms > -ELECTION_MS;
+
+	t->about.needed = !is_known ? FACT_UNKNOWN
+			  : left_ms > 0 && !group_failover_running(t->m, t->g, t->now_ms)
+			      ? left_ms + 999
+			      : 1000;
+	return is_known;
+}
+
+/* A master without persistence would return empty, so its restart is not worth waiting for. */
+static bool may_be_restarting(const struct headline_ctx *t, const struct node *n)
+{
+	return t->d->kind == KIND_REPLICATION && node_presence(n) == PRESENCE_REFUSED &&
+	       n->info_at_ms != 0 && (n->info.aof_enabled == 1 || n->config[CONFIG_SAVES] != 0) &&
+	       t->now_ms < progress_failover_due_ms(t->m, t->g);
+}
+
 static bool report_stuck(struct headline_ctx *t, const struct readiness_reason *why)
 {
 	describe_blocker(t, why);
-	PUT(t->h->least, "no automatic failover");
 	return headline_format(t, LINE_STUCK);
 }
 
@@ -64,6 +85,14 @@ static bool report_down(struct headline_ctx *t)
 	    (!(r->running && new_id != 0) || why->problem.kind == PROBLEM_NEXT_LOADS ||
 	     why->problem.kind == PROBLEM_PROMOTION_REFUSED))
 		return report_stuck(t, why);
+	t->may_have_saved = node_presence(n) == PRESENCE_REFUSED && n->config[CONFIG_SAVES] == 1 &&
+			    !n->link.fell_silent;
+	t->about.other_id = r->next_id;
+	if (may_be_restarting(t, n) && r->has_next && !r->running)
+		return t->needs_patience = headline_format(t, LINE_MAY_RESTART);
+	if (count_down(t) && r->running && new_id == 0 && t->d->kind == KIND_SENTINEL && f &&
+	    f->cause == CAUSE_CRASH)
+		return headline_format(t, LINE_SENTINELS_ACT);
 	if (!r->running)
 		return headline_masters_down(t) || report_successor(t, headline_readiness(t, t->g));
 	/* If the promoted node itself died during the failover, do not name it as the successor. */
@@ -83,14 +112,9 @@ static bool sentinels_wait(const struct headline_ctx *t)
 	return false;
 }
 
-/* True if the Sentinels will replace the master after t->about.needed. */
 static bool failover_is_pending(struct headline_ctx *t)
 {
-	const struct sentinel_view *v = group_best_answering(t->m, t->g);
-
-	t->about.needed = v ? v->facts.down_after_ms : 0;
-	return t->about.needed >= PING_OVERDUE_MS && t->about.since_ms != 0 &&
-	       t->now_ms - t->about.since_ms - NOTICE_MS <= t->about.needed && sentinels_wait(t) &&
+	return count_down(t) && sentinels_wait(t) &&
 	       headline_readiness(t, t->g)->verdict == READY_YES;
 }
 
@@ -105,7 +129,7 @@ static bool report_silent(struct headline_ctx *t, const struct node *n)
 
 	PUT(t->detail, "%s", suspect ? suspect : "");
 	if (!wakes && failover_is_pending(t))
-		return headline_format(t, suspect ? LINE_STANDS_STILL_BY : LINE_STANDS_STILL);
+		return headline_format(t, LINE_STALLED);
 	if (!slow_problem(n, &slow))
 		return (wakes || suspect) && headline_format(t, wakes ? LINE_LATE : LINE_HELD_UP);
 	ageless.without_ages = true;
@@ -217,7 +241,9 @@ static bool mentions_failover(const struct headline_ctx *t)
 {
 	const struct problem_row *row = problem_row(t->verdict->lead.kind);
 
-	return t->h->unprotected || t->h->topic == HEADLINE_CHANGE || t->verdict->lead.of_master ||
+	return t->h->unprotected || t->h->topic == HEADLINE_CHANGE ||
+	       (t->verdict->lead.is_progress && t->h->topic == HEADLINE_HEALTHY) ||
+	       t->verdict->lead.of_master ||
 	       (t->verdict->lead.kind == PROBLEM_LOADING && t->h->health == HEALTH_CRITICAL) ||
 	       row->event == EVENT_CLUSTER_DOWN || row->alert == ALERT_NO_FAILOVER ||
 	       t->verdict->lead.kind == PROBLEM_OWNER_REPLACED;
@@ -230,16 +256,17 @@ static void append_warning(struct headline *h, const char *warning, const char *
 
 	if (!h->brief[0])
 		PUT(h->brief, "%s", h->text);
-	if (is_healthy)
-		PUT(h->text, "%s", h->brief);
 	h->warning_at = strlen(h->text);
+	if (is_healthy && h->least[0])
+		why = ""; /* the failover is the reason */
 	ADD(h->text, "%s%s%s%s", h->text[0] ? "; " : "", warning, why[0] ? ": " : "", why);
 	/* A critical problem, or one with its own state text, keeps the short forms to itself. */
 	if (!is_healthy && (h->health == HEALTH_CRITICAL || !h->is_health))
 		return;
-	if (h->cause == ROOT_NONE)
-		PUT(h->least, "%s%s%s", warning, is_healthy ? "" : "; ",
-		    is_healthy ? "" : h->brief);
+	if (is_healthy && h->least[0])
+		PUT(h->brief, "%s", h->least);
+	else if (!is_healthy && h->cause == ROOT_NONE)
+		PUT(h->least, "%s; %s", warning, h->brief);
 	ADD(h->brief, "%s%s", h->brief[0] ? "; " : "", warning);
 }
 

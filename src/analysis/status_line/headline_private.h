@@ -25,6 +25,12 @@ struct headline_ctx {
 	int64_t now_ms;
 	bool is_of_group;    /* the text is for one group's alert, not for the whole deployment */
 	bool counts_servers; /* the text only counts unresponsive servers */
+	bool is_outage;      /* writes have failed since h->since_ms */
+	bool
+	    needs_patience; /* the plan may be outdated in a moment, so the screen gives no order */
+	bool omits_advice;
+	bool is_electing;    /* a cluster is down for the second or two of an election */
+	bool may_have_saved; /* a clean shutdown would have saved all the data of the lost master */
 	struct format_ctx format;
 	bool is_for_screen, omits_cause;
 	struct short_names names;
@@ -41,6 +47,9 @@ struct headline_ctx {
 #define PUT(text, ...) text_format(text, sizeof(text), __VA_ARGS__)
 #define ADD(text, ...) text_append(text, sizeof(text), __VA_ARGS__)
 
+#define WRITE(t, template, text)                                                                   \
+	problem_expand_template(&(t)->format, &(t)->about, template, text, sizeof(text))
+
 /* Formats the sentence `id` of headline_sentences.h into the headline t->h. Always returns true. */
 bool headline_format(struct headline_ctx *t, enum headline_sentence_id id);
 /* Names the cause, or reports a partial view. */
@@ -52,11 +61,8 @@ void headline_add_bus_fault(struct headline_ctx *t);
  * as "WARNING".
  */
 void headline_set_state(struct headline *h, const char *state, enum health health);
-/*
- * Adds "clients can write" to the headline if all masters accept writes. After an outage it adds a
- * weaker phrase, such as "writable again", until the clients have reconnected.
- */
-void headline_add_writable(struct headline_ctx *t);
+/* Sets the effect on clients, unless a builder has. */
+void headline_add_effect(struct headline_ctx *t);
 /*
  * Returns the group's failover readiness. The result is cached, and valid until the next call for
  * another group.
@@ -64,8 +70,12 @@ void headline_add_writable(struct headline_ctx *t);
 const struct readiness *headline_readiness(struct headline_ctx *t, const struct group *g);
 
 /* --- headline_news.c: shown while there is nothing worse --- */
+/* Returns the group of the latest failover, if that explains the verdict; else NULL. */
+const struct group *headline_changed_group(const struct headline_ctx *t);
 /* Reports a change of master that is in progress. */
 bool headline_failover_running(struct headline_ctx *t);
+/* Reports a switchover in place of the pause, the fence and the reconnections that it causes. */
+bool headline_switchover_running(struct headline_ctx *t);
 /* Reports a failover that redoubt saw complete in the last minutes. */
 bool headline_recovered(struct headline_ctx *t);
 /*
@@ -84,6 +94,8 @@ bool headline_prior_failover(struct headline_ctx *t);
 void headline_add_lost_writes(struct headline_ctx *t, const struct group *g);
 
 /* --- headline_many_down.c --- */
+/* Reports the end of an election: some nodes still refuse clients, until gossip reaches them. */
+bool headline_promotion_spreads(struct headline_ctx *t);
 void headline_cluster_down(struct headline_ctx *t);
 /* Reports that a large part of the servers does not respond, most likely for one common cause. */
 bool headline_many_down(struct headline_ctx *t);

@@ -13,16 +13,10 @@
 #define NEXT             "[{other}|a replica]"
 
 HEALTHY(ALL_WELL, .text = "{said}")
-HEALTHY(MASTER_WELL, .brief = "clients can write. {master} is master")
-HEALTHY(MASTER_GUARDED, .brief = "clients can write. {master} is master",
-	.more = "; if it fails, " NEXT " is promoted")
-HEALTHY(MASTERS_WELL, .text = "clients can write to all {count} {master|masters}")
-#define ARE_BACK "[{count} of {of} clients {is|are} back|clients may still be retrying]"
-HEALTHY(CLIENTS_RETRY, .state = "RECOVERING", .text = ARE_BACK)
-HEALTHY(MASTER_SERVES, .state = "RECOVERING", .brief = "{master} accepts writes",
-	.more = "; " ARE_BACK)
-HEALTHY(MASTERS_SERVE, .state = "RECOVERING", .brief = "all masters accept writes",
-	.more = "; " ARE_BACK)
+HEALTHY(MASTER_WELL, .text = "{master} is master")
+HEALTHY(MASTER_GUARDED, .text = "{master} is master", .note = "if it fails, " NEXT " is promoted")
+HEALTHY(MASTERS_WELL, .text = "all {count} {master is|masters are} up")
+HEALTHY(CLIENTS_RETRY, .state = "RECOVERING", .text = "[{master} is master|all masters are up]")
 #define HAVE_LEFT ": {count} of {of} clients {has|have} left"
 HEALTHY(QUIET, .state = "QUIET", .brief = "no write to {master} for {time}" HAVE_LEFT,
 	.todo = "if unwanted, check them and their proxy")
@@ -35,69 +29,74 @@ HEALTHY(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 #define CHANGE(id, ...) LINE(id, .state = "FAILOVER", .topic = HEADLINE_CHANGE, __VA_ARGS__)
 #define OLD             "[{other}|?]"
 
-CHANGE(CHOOSING, .continues_state = true, .least = HEALTH_WARNING,
-       .text = "of " OLD ": a replica is being chosen")
+#define CHANGED(id, when)                                                                          \
+	HEALTHY(id, .text = "{master} replaced " OLD " as master " when,                           \
+		.brief = "{master} is master (was " OLD ")", .shortest = "{master} is master")
+
+CHANGE(CHOOSING, .least = HEALTH_WARNING, .text = "a replica is replacing " OLD)
 CHANGE(CHANGING, .least = HEALTH_WARNING, .text = "[{node}|?] is replacing " OLD)
-HEALTHY(CHANGED, .brief = "{master} is master (was " OLD ")",
-	.text = "{master} is master since {said} (was " OLD ")")
-HEALTHY(CHANGED_NOW, .brief = "{master} is master (was " OLD ")", .more = "; " ARE_BACK)
-HEALTHY(SWITCHED_NOW, .brief = "{master} is master (was " OLD ")",
-	.more = "[; {count} of {of} clients {has|have} reconnected]")
+CHANGED(CHANGED, "at {said}")
+CHANGED(CHANGED_AFTER, "after {said}")
 HEALTHY(CHANGED_BEFORE, .state = "RECOVERED", .least = HEALTH_WARNING,
 	.brief = "{other} was promoted; {node} is down",
 	.text = "{other} was promoted {said}; {node} is down")
 HEALTHY(PROMOTED_BEFORE, .brief = "{other} was promoted {said}",
-	.more = "[; {node} was restarted {time} ago]")
-HEALTHY(RESTARTED_BEFORE, .text = "{node} was restarted {time} ago (inferred)")
+	.more = "[; {node} was started {time} ago]")
+HEALTHY(RESTARTED_BEFORE, .text = "{node} was started {time} ago")
 HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)")
 
 /* --- a master is down; {other} is the replica to be promoted --- */
 
-#define NO_MASTER(id, first, rest)                                                                 \
-	LINE(id, .state = "NO MASTER", .least = HEALTH_CRITICAL, .brief = (first), .more = (rest))
-#define IS_DOWN  "[for {duration}: ]{master} is down"
-#define ARE_DOWN "[for {duration}: ]{count} masters are down"
+#define OUTAGE(id, word, ...)                                                                      \
+	LINE(id, .state = (word), .least = HEALTH_CRITICAL, .is_outage = true, __VA_ARGS__)
+#define NO_MASTER(id, ...) OUTAGE(id, "NO MASTER", __VA_ARGS__)
+#define IS_DOWN            "{master} is down"
+#define ARE_DOWN           "{count} masters are down"
+#define SOON               "[ in about {left}| shortly]"
+#define WITHIN             "[ within {left}| shortly]"
+#define SENTINELS_REPLACE  "the Sentinels replace it" SOON
+#define REPLICA_REPLACES   NEXT " replaces it" WITHIN
 
-CHANGE(REPLACING, .least = HEALTH_CRITICAL, .text = "{master} is down, promoting " NEXT,
-       .outage = "[no master for {duration}]")
-NO_MASTER(STUCK, "[for {duration}, and ]no automatic failover", ": {said}")
-NO_MASTER(DOWN, IS_DOWN, "[; {said}]")
-NO_MASTER(SENTINELS_ACT, IS_DOWN, ", the Sentinels are about to replace it")
-NO_MASTER(REPLICA_ACTS, IS_DOWN, ", " NEXT " is about to be promoted")
-NO_MASTER(REPLICAS_ACT, ARE_DOWN, ", failovers are about to start")
-NO_MASTER(REPLICAS_WAIT, ARE_DOWN, ", and no replica is promoted automatically")
-NO_MASTER(REPLICAS_NONE, ARE_DOWN, ", and no replica can be promoted")
-NO_MASTER(REPLICAS_SOME, ARE_DOWN, ", {needed} without a promotable replica")
+OUTAGE(REPLACING, "FAILOVER", .topic = HEADLINE_CHANGE, .text = IS_DOWN,
+       .note = "the Sentinels are promoting " NEXT)
+NO_MASTER(STUCK, .text = IS_DOWN "; no automatic failover: {said}",
+	  .brief = "no automatic failover: {said}", .shortest = "no automatic failover")
+NO_MASTER(DOWN, .brief = IS_DOWN, .more = "[; {said}]")
+NO_MASTER(MAY_RESTART, .text = IS_DOWN, .note = "if it stays down, promote " NEXT)
+NO_MASTER(SENTINELS_ACT, .text = IS_DOWN, .note = SENTINELS_REPLACE)
+NO_MASTER(REPLICA_ACTS, .text = IS_DOWN, .note = REPLICA_REPLACES)
+NO_MASTER(REPLICAS_ACT, .text = ARE_DOWN, .note = "their replicas replace them" WITHIN)
+NO_MASTER(REPLICAS_WAIT, .brief = ARE_DOWN, .more = ", and no replica is promoted automatically")
+NO_MASTER(REPLICAS_NONE, .brief = ARE_DOWN, .more = ", and no replica can be promoted")
+NO_MASTER(REPLICAS_SOME, .brief = ARE_DOWN, .more = ", {needed} without a promotable replica")
 
 /* --- redoubt seems to be the only one that has lost the master --- */
 
-#define NO_ANSWER(id, ...)                                                                         \
-	LINE(id, .state = "NO ANSWER", .continues_state = true, .least = HEALTH_CRITICAL,          \
-	     __VA_ARGS__)
-#define FROM  "from master {node}{for}"
-#define STILL "{node} stalled{for}; after {left} the Sentinels replace it"
+#define NO_ANSWER(id, ...) LINE(id, .state = "NO ANSWER", .least = HEALTH_CRITICAL, __VA_ARGS__)
+#define AGE                "[ ({duration})]"
+#define FROM               "master {node} does not answer" AGE
 
 NO_ANSWER(LOST, .brief = FROM, .more = ": {reason}")
 NO_ANSWER(LOST_HERE, .brief = FROM ", but others reach it", .more = ": {reason}")
 NO_ANSWER(LOST_AT_PROXY, .brief = FROM ", but others reach it")
 NO_ANSWER(HANGS, .brief = "{node} hangs{for}",
 	  .text = "master {node} hangs{for}; its replicas are still linked to it")
-NO_ANSWER(STANDS_STILL, .brief = FROM, .text = STILL)
-NO_ANSWER(STANDS_STILL_BY, .brief = STILL, .more = "; the cause is likely {said}")
+NO_ANSWER(STALLED, .text = FROM "[, likely because of {said}]", .note = SENTINELS_REPLACE)
 NO_ANSWER(SLOW, .brief = FROM, .more = "; it {said}")
 NO_ANSWER(LATE, .brief = FROM, .more = ": it runs, but each answer comes too late")
 NO_ANSWER(HELD_UP, .brief = FROM, .more = ", likely because of {said}")
 
 /* --- several servers; {said} is their common zone or network --- */
 
-#define CLUSTER(id, first, rest)                                                                   \
-	LINE(id, .state = "CLUSTER DOWN", .least = HEALTH_CRITICAL,                                \
-	     .brief = "[for {duration}, ]all keys refused" first, .more = (rest))
-#define SLOTS "[: {count} {slot has|slots have} no master]"
+#define CLUSTER(id, ...) OUTAGE(id, "CLUSTER DOWN", __VA_ARGS__)
+#define REFUSED          "all keys are refused"
+#define SLOTS            "{count} {slot has|slots have} no master"
 
-CLUSTER(CLUSTER_DOWN, "", SLOTS)
-CLUSTER(CLUSTER_MENDS, SLOTS, "; a failover is about to start")
-CLUSTER(CLUSTER_GONE, ": no answer from {count} of {of} servers", "{said}")
-LINE(MANY_GONE, .continues_state = true, .state = "NO ANSWER", .least = HEALTH_WARNING,
-     .brief = "from {count} of {of} servers{said}{for}", .more = "[: {needed} of them are masters]")
-LINE(SEVERAL_DOWN, .text = "{count} servers are down{for}")
+CLUSTER(CLUSTER_DOWN, .text = REFUSED "[: " SLOTS "]", .brief = "[" SLOTS "|" REFUSED "]")
+CLUSTER(CLUSTER_MENDS, .text = REFUSED, .note = "the cluster is electing a new master")
+CLUSTER(CLUSTER_GONE, .text = REFUSED ": no answer from {count} of {of} servers{said}",
+	.brief = "{count} of {of} servers do not answer")
+LINE(MANY_GONE, .state = "NO ANSWER", .least = HEALTH_WARNING,
+     .brief = "{count} of {of} servers{said} do not answer" AGE,
+     .more = "[: {needed} of them are masters]")
+LINE(SEVERAL_DOWN, .text = "{count} servers are down" AGE)

@@ -205,7 +205,8 @@ static void ended(struct link *l, const char *reason)
 		link_lost(l, reason);
 		return;
 	}
-	snprintf(text, sizeof(text), "%s before any reply: the port may want TLS", reason);
+	snprintf(text, sizeof(text), "%s%s", reason,
+		 l->was_up ? "" : " before any reply: the port may want TLS");
 	if (link_has_proxy(l))
 		link_proxy_reason(l, PROXY_CLOSED_LINK, text);
 	else if (!l->was_up)

@@ -222,6 +222,7 @@ void watch_scan_groups(struct watch *w)
 	w->sentinel_groups = 0;
 	w->generation++;
 	while ((d = model_next_deployment(w->config.model, &cursor))) {
+		watch_poll_changes(w, d);
 		for (size_t i = 0; i < d->group_count; i++) {
 			struct group_entry *ge = meet_group(w, d->groups[i]->id);
 

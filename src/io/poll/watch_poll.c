@@ -351,7 +351,7 @@ static void begin_round(struct watch *w)
 	size_t cursor = 0;
 
 	w->round++;
-	w->nodes_on_change = 0;
+	w->nodes_on_change = w->lists_on_change = 0;
 	if (slices != w->slices) {
 		w->slices = slices;
 		w->slices_dirty = true;

@@ -53,6 +53,7 @@ struct entry { /* a node that is watched */
 	char addrs[160];         /* what its host name stood for last */
 	struct nodes_digest nodes; /* of the last CLUSTER NODES applied */
 	int64_t nodes_applied_ms;
+	int64_t polled_change_ms; /* the last change for which it was polled: watch_change.c */
 	uint64_t masters;        /* what a Sentinel's INFO said of its masters: hash */
 	int64_t masters_news_ms; /* that, SENTINEL MASTERS or a message said something new */
 	int64_t migrations_mark;  /* migrations_change_counter, when it was asked for atomic migrations */
@@ -146,6 +147,7 @@ struct watch {
 	int64_t lag_since_ms;         /* when lag_ms began to count */
 	unsigned lag_slices;          /* how many slices it covers */
 	unsigned nodes_on_change; /* CLUSTER NODES asked in this round because of a change */
+	unsigned lists_on_change; /* the same in watch_change.c */
 	unsigned generation;
 	bool nodes_dirty;        /* the links do not follow the model yet */
 	bool kinds_open;         /* of some targets it is not known whether they are Sentinels: groups may tell */
@@ -219,6 +221,10 @@ void watch_ask_follow_ups(struct entry *e);
 void watch_ask_in_doubt(struct entry *e); /* after each INFO */
 void watch_look_twice(struct entry *e);   /* and after what was asked then */
 void watch_look_soon(struct watch *w);    /* a member cannot be reached: others may have to tell who they are */
+
+/* watch_change.c */
+
+void watch_poll_changes(struct watch *w, const struct deployment *d);
 
 /* watch_brief.c: fewer INFO sections in large deployments */
 

@@ -497,13 +497,17 @@ static bool has_other_cause(const struct info_facts *f, enum client_fault fault)
 	       (fault == FAULT_COMMAND_FAILS && f->role != ROLE_MASTER);
 }
 
-/* While slots move, clients with cluster support get MOVED from masters too. */
-static bool is_resharding(const struct model *m, const struct node *n)
+/* While slots move or lack their master, clients with cluster support get MOVED too. */
+static bool redirects_are_expected(const struct model *m, const struct node *n,
+				   const struct info_facts *f)
 {
 	const struct cluster *c = model_deployment(m, n->deployment_id)->cluster;
 
-	for (size_t i = 0; c && i < c->move_count; i++)
+	for (size_t i = 0; c && f->role == ROLE_MASTER && i < c->move_count; i++)
 		if (m->now_ms - c->moves[i].last_ms < SLOT_MAP_REFRESH_MS)
+			return true;
+	for (size_t i = 0; c && i < c->owner_count; i++)
+		if (node_is_unresponsive(model_node(m, c->owners[i])))
 			return true;
 	return n->member && n->member->open_count > 0;
 }
@@ -517,7 +521,7 @@ static int64_t new_errors(const struct model *m, const struct node *n, const str
 			    : 0;
 
 	if (added == 0 || has_other_cause(f, fault) ||
-	    (fault == FAULT_WRITES_TO_REPLICA && f->role == ROLE_MASTER && is_resharding(m, n)))
+	    (fault == FAULT_WRITES_TO_REPLICA && redirects_are_expected(m, n, f)))
 		return 0;
 	added -= non_client_errors(m, n, f, fault);
 	return added < min_per_s || added < min_per_s * (m->now_ms - n->info_at_ms) / 1000 ? 0

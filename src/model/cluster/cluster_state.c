@@ -5,11 +5,13 @@
 #include "model/cluster/cluster_store.h"
 #include "model/cluster/slots.h"
 #include "model/majority.h"
+#include "model/change.h"
 
 /*
  * How long a report of a wrong address stays valid. Nodes are polled for CLUSTER NODES in rotation.
  */
 #define MISPLACED_MS 15000
+#define FORMING_MS   10000
 
 /* True if n is connected and has replied to CLUSTER INFO on the current connection. */
 static bool has_current_state(const struct node *n)
@@ -20,7 +22,8 @@ static bool has_current_state(const struct node *n)
 
 bool node_refuses_clients(const struct node *n)
 {
-	return has_current_state(n) && !n->cluster_info.state_ok;
+	return has_current_state(n) && !n->cluster_info.state_ok &&
+	       report_is_current(n, n->cluster_info_at_ms);
 }
 
 bool cluster_node_is_alone(const struct deployment *d, const struct node *n)
@@ -58,7 +61,8 @@ void cluster_state_count(const struct model *m, const struct deployment *d,
 			continue;
 		}
 		/* A node that knows only itself does not report this cluster's state. */
-		if (cluster_node_is_alone(d, n))
+		if (cluster_node_is_alone(d, n) ||
+		    (n->was_reset && out->owners_answering > out->owners_refusing))
 			continue;
 		out->nodes++;
 		out->refusing += !n->cluster_info.state_ok;
@@ -157,6 +161,12 @@ void cluster_state_received(struct model *m, struct deployment *d)
 		d->cluster->state_due = true;
 	else
 		cluster_judge_state(m, d);
+}
+
+bool cluster_is_forming(const struct deployment *d, int64_t now_ms)
+{
+	return d->cluster && d->cluster->uncreated_ms != 0 &&
+	       now_ms - d->cluster->uncreated_ms < FORMING_MS;
 }
 
 bool cluster_was_never_created(const struct model *m, const struct deployment *d)

@@ -39,5 +39,7 @@ void cluster_state_count(const struct model *m, const struct deployment *d,
 
 /* True if no node has slots, keys or peers. */
 bool cluster_was_never_created(const struct model *m, const struct deployment *d);
+/* True until the nodes of a new cluster have had the time to meet. */
+bool cluster_is_forming(const struct deployment *d, int64_t now_ms);
 
 #endif

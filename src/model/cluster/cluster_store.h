@@ -28,8 +28,7 @@ bool slot_map_update(struct model *m, struct deployment *d, const struct node *b
 
 /* --- reports of nodes about each other (failure_reports.c) --- */
 /* Records the failure flags that node `by` reports for cm. */
-void failure_reports_record(struct model *m, struct cluster_member *cm, uint32_t by,
-			    uint32_t flags);
+void failure_reports_record(struct model *m, const struct node *n, uint32_t by, uint32_t flags);
 /*
  * Records which cluster nodes are missing from the CLUSTER NODES reply f of node `by`. Call after
  * all lines of f have been applied.

@@ -44,16 +44,32 @@ static void claim_set(struct model *m, struct cluster_member *cm, uint32_t by, e
 	c->at_ms = m->now_ms;
 }
 
-void failure_reports_record(struct model *m, struct cluster_member *cm, uint32_t by, uint32_t flags)
+/* The first peer that sees n up replaces all reports from before n's return. */
+static void withdraw_reports(const struct node *n, uint32_t by)
 {
-	struct fail_claim *c;
+	struct cluster_member *cm = n->member;
 
+	for (size_t i = cm->claim_count; i-- > 0;)
+		if (cm->claims[i].by == by ||
+		    (cm->claims[i].how == CLAIM_DOWN && cm->claims[i].at_ms < n->returned_ms))
+			cm->claims[i] = cm->claims[--cm->claim_count];
+}
+
+void failure_reports_record(struct model *m, const struct node *n, uint32_t by, uint32_t flags)
+{
+	struct cluster_member *cm = n->member;
+	const struct node *reporter = node_get(m, by);
+
+	/* A report that contradicts redoubt's own connection is requested again in the next round. */
+	if (flags & (CFLAG_PFAIL | CFLAG_FAIL) && node_is_connected(n) && reporter &&
+	    reporter->member)
+		reporter->member->wanted_ms = m->now_ms + 1;
 	if (flags & CFLAG_NOADDR)
 		claim_set(m, cm, by, CLAIM_NOADDR, flags & CFLAG_FAIL);
 	else if (flags & (CFLAG_PFAIL | CFLAG_FAIL))
 		claim_set(m, cm, by, CLAIM_DOWN, flags & CFLAG_FAIL);
-	else if ((c = claim_find(cm, by)))
-		*c = cm->claims[--cm->claim_count];
+	else
+		withdraw_reports(n, by);
 }
 
 void failure_reports_record_missing(struct model *m, struct deployment *d, const struct node *by,

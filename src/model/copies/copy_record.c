@@ -9,6 +9,7 @@
 #define IDLE_BYTES_PER_MS 1
 #define HELLO_PERIOD_MS   2000
 #define COMMAND_BYTES_MIN 20
+#define STEADY_GAP_MS     900 /* the extra polls around a change may fall between two writes */
 #define STEADY_POLLS      3
 #define DEFAULT_UNSEEN_MS 2000
 
@@ -127,16 +128,21 @@ static struct data_set reloaded_set(const struct model *m, const struct copy_rec
 {
 	struct data_set set = copy_record_last_seen(m, r);
 	int64_t growth = f->aof_size_bytes - r->aof_bytes;
+	/* If a master's growth is from after its restart, it leads past what its replicas have. */
+	bool is_of_old_stream = f->role == ROLE_REPLICA ||
+				(lacks_backlog(f) && !set.is_outdated && set.written_ms != 0);
+	bool was_in_flight =
+	    set.is_original && !set.is_outdated && growth <= set.rate * DEFAULT_UNSEEN_MS / 1000;
 
 	set.is_open = growth > 0;
 	set.is_outdated &= growth > 0;
-	if (growth > 0 && f->role == ROLE_REPLICA) {
+	if (growth > 0 && is_of_old_stream && !was_in_flight) {
 		if (r->aof_offset + growth > set.lineage[0].offset)
 			set.lineage[0].offset = r->aof_offset + growth;
 		set.last_write = set.lineage[0];
 	}
 	follow_ids(&set, f);
-	if (growth > 0 && f->role == ROLE_MASTER)
+	if (growth > 0 && !is_of_old_stream)
 		set.last_write = set.lineage[0];
 	return set;
 }
@@ -188,6 +194,11 @@ static bool has_new_save(const struct info_facts *before, const struct info_fact
 	       f->rdb_changes_since_last_save < before->rdb_changes_since_last_save;
 }
 
+bool copy_record_exceeds_idle(int64_t bytes, int64_t span_ms)
+{
+	return bytes > IDLE_BYTES_PER_MS * (span_ms + HELLO_PERIOD_MS);
+}
+
 static bool was_written(const struct info_facts *before, const struct info_facts *f,
 			int64_t span_ms)
 {
@@ -203,7 +214,7 @@ static bool was_written(const struct info_facts *before, const struct info_facts
 		return growth != 0 || f->role == ROLE_MASTER;
 	return (f->keys != before->keys && f->expired_keys == before->expired_keys &&
 		f->evicted_keys == before->evicted_keys) ||
-	       growth > IDLE_BYTES_PER_MS * (span_ms + HELLO_PERIOD_MS);
+	       copy_record_exceeds_idle(growth, span_ms);
 }
 
 /*
@@ -244,7 +255,8 @@ static void continue_set(const struct model *m, const struct node *n, const stru
 	note_changes(m, n, f, r);
 	follow_ids(set, f);
 	if (!was_written(&n->info, f, span_ms)) {
-		r->busy_polls = 0;
+		if (m->now_ms - set->written_ms >= STEADY_GAP_MS)
+			r->busy_polls = 0;
 		return;
 	}
 	set->lineage[0].offset += lacks_backlog(f);

@@ -16,5 +16,7 @@ void copy_record_update(struct model *m, struct node *n, const struct info_facts
 void copy_record_restore(struct model *m, struct node *n);
 /* Returns the data that the server had when contact ended, some time after the last poll. */
 struct data_set copy_record_last_seen(const struct model *m, const struct copy_record *record);
+/* True if pings and the Sentinels' hellos cannot explain so much replication in that time. */
+bool copy_record_exceeds_idle(int64_t bytes, int64_t span_ms);
 
 #endif

@@ -109,7 +109,9 @@ const char *old_fate_text(enum old_fate fate)
 bool failover_is_switchover(const struct failover_record *f)
 {
 	int64_t lost_ms = f->step_ms[STEP_LOST], promoted_ms = f->step_ms[STEP_ROLE_MASTER];
-	bool was_lost = lost_ms != 0 && (promoted_ms == 0 || lost_ms <= promoted_ms);
+	/* A switchover closes the old master's connections, and it answers again at once. */
+	bool was_lost = lost_ms != 0 && (promoted_ms == 0 || lost_ms <= promoted_ms) &&
+			(f->old_died || f->old_unreachable || !f->old_lived);
 
 	if (f->cause != CAUSE_MANUAL && f->cause != CAUSE_REDOUBT)
 		return false;

@@ -38,6 +38,7 @@ static bool is_resyncing(const struct model *m, const struct node *n)
 	 * loading the snapshot.
 	 */
 	if (listed && n->lag_now_s >= 0 && n->lag_now_s < 2 &&
+	    n->info_at_ms - n->outdated_ms >= ROUNDING_MS &&
 	    (f->master_link_down_s < 0 || f->master_link_down_s > 3))
 		return true;
 	/* The pause between two attempts counts as part of the resync. */
@@ -147,7 +148,7 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 			    (long long)full_resync_failures(n),
 			    may_lack_a_type(n, master)
 				? "its master may have keys that need a newer version: upgrade it"
-				: "its log has the reason");
+				: "see its log and its master's");
 		return true;
 	}
 	if (f->master_link_up != 0 || full_resync_is_running(m, n))

@@ -4,6 +4,8 @@
 
 #include "model/failover/failovers.h"
 #include "model/store.h"
+#include "model/change.h"
+#include "model/copies/copy_record.h"
 
 /* A promotion keeps the old replication id as the second one, up to the offset at which the promoted
  * one began a history of its own: replication.c:shiftReplicationId. */
@@ -103,6 +105,15 @@ static int64_t known_since(const struct model *m, const struct group *g, const s
 	return v->at_ms - v->facts.role_reported_time_ms;
 }
 
+/* Offsets also grow by pings and the Sentinels' hellos, so only a faster growth proves writes. */
+static bool has_client_writes(const struct model *m, const struct node *n, const struct stray_master *s, int64_t since_ms)
+{
+	if (s->bytes != FACT_UNKNOWN && s->bytes <= REPL_PING_BYTES && n->info.backlog_active != 0)
+		return false;
+	return n->copy.held.written_ms > since_ms ||
+	       (s->since_ms != 0 && copy_record_exceeds_idle(s->bytes, model_now_ms(m) - s->since_ms));
+}
+
 bool stray_master_of(const struct model *m, const struct group *g, struct stray_master *out)
 {
 	const struct node *master = model_node(m, g->master_id), *successor;
@@ -131,7 +142,8 @@ bool stray_master_of(const struct model *m, const struct group *g, struct stray_
 		    n->info_at_ms - n->info.uptime_s * 1000 > since + 1000 && n->link.since_ms > since)
 			since = n->link.since_ms;
 		*out = (struct stray_master){ n->id, master->id, known_since(m, g, n, since),
-					      stray_bytes(n, master), false };
+					      stray_bytes(n, master), false, false };
+		out->is_written = has_client_writes(m, n, out, since);
 		out->refuses = n->info.good_replicas == 0 && out->bytes <= 0;
 		return true;
 	}

@@ -81,8 +81,7 @@ static bool begins_with_one_of(const char *text, const char *const *words)
 static void outputs_agree_on_writes(const struct moment *m)
 {
 	static const char *const cannot[] = {"NO MASTER", "CLUSTER DOWN", "NO WRITES", NULL};
-	static const char *const can[] = {"clients can write", "master writable",
-					  "masters writable", "writable again", NULL};
+	static const char *const can[] = {"clients can write", "writes are accepted", NULL};
 	const json_t *writes = json_object_get(m->deployment, "writes");
 	const json_t *ok = json_object_get(writes, "ok");
 
@@ -128,7 +127,7 @@ static void outputs_agree_on_masters(const struct moment *m)
 static const char *candidate_in(const struct moment *m, const char *text)
 {
 	static const char *const phrases[] = {" next", " is the candidate", " is promoted",
-					      " is about to be promoted"};
+					      " replaces it"};
 	const json_t *node;
 	size_t i;
 

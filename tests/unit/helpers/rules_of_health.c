@@ -140,6 +140,8 @@ static const char *outage_subject(const struct moment *m, const struct statement
 		return "";
 	if (strstr(s->text, "master restarted without them"))
 		return "rollback";
+	if (strstr(s->text, "is a second master, where"))
+		return "second master";
 	if (has_one_of(s->text, cluster))
 		return "cluster";
 	if (strstr(s->text, " is cut off from ") && !strstr(s->text, "cause: "))
@@ -262,8 +264,9 @@ static void server_called_down_has_status_down(const struct moment *m)
 		const char *addr = first_server_in(m, s->text);
 		const char *rest = addr[0] ? strstr(s->text, addr) + strlen(addr) : "";
 
-		if (strncmp(rest, " is down", 8) != 0 ||
-		    strcmp(server_status(m, addr), "down") == 0)
+		/* The status waits for the peers; a host that rejects connections is evidence too. */
+		if (strncmp(rest, " is down", 8) != 0 || strstr(rest, "Connection refused") ||
+		    strstr(rest, "reset by peer") || strcmp(server_status(m, addr), "down") == 0)
 			continue;
 		contradict(m, "a server's status", server_status(m, addr), s->output, s->text);
 		return; /* other outputs repeat the same sentence */

@@ -54,7 +54,9 @@ static bool is_recovery_notice(const char *headline)
 	return strncmp(headline, "RECOVER", 7) == 0 || strncmp(headline, "OK ", 3) == 0 ||
 	       ((strncmp(headline, "FAILOVER ", 9) == 0 ||
 		 strncmp(headline, "SWITCHOVER ", 11) == 0) &&
-		strstr(headline, " is master "));
+		strstr(headline, " as master ")) ||
+	       (strncmp(headline, "WARNING ", 8) == 0 &&
+		(strstr(headline, " is master;") || strstr(headline, " is master since ")));
 }
 
 static void headline_is_an_alert(const struct moment *m)
@@ -96,18 +98,6 @@ static void on_alert_is_an_alert(const struct moment *m)
 			contradict(m, "on-alert", s->text, "alerts", first ? first->text : "none");
 }
 
-/* The status line may put the headline's last part, the effect on clients, first. */
-static bool has_effect_first(const struct moment *m, const char *sentence, const char *line)
-{
-	const char *effect = sentence;
-	char turned[2 * SENTENCE_BYTES];
-
-	while (strstr(effect + 2, "  "))
-		effect = strstr(effect + 2, "  ");
-	snprintf(turned, sizeof(turned), "%s%.*s", effect, (int)(effect - sentence), sentence);
-	return is_same_sentence(m, turned, line);
-}
-
 /* Compares without the headline's leading state, which some outputs omit. */
 static void headline_is_everywhere(const struct moment *m)
 {
@@ -117,9 +107,15 @@ static void headline_is_everywhere(const struct moment *m)
 
 	for (size_t i = 0; sentence && i < sizeof(outputs) / sizeof(outputs[0]); i++) {
 		const struct statement *s = first_statement(m, outputs[i]);
+		const char *order = s ? strstr(s->text, "to do: ") : NULL;
+		char shown[STATEMENT_TEXT];
 
-		if (s && !is_same_sentence(m, sentence, s->text) &&
-		    !(strcmp(s->output, "line 2") == 0 && has_effect_first(m, sentence, s->text)))
+		if (!s)
+			continue;
+		/* On the screen, an order takes the place of the headline's note. */
+		snprintf(shown, sizeof(shown), "%.*s", order ? (int)(order - s->text) : -1,
+			 s->text);
+		if (!is_same_sentence(m, sentence, shown))
 			contradict(m, "headline", headline, s->output, s->text);
 	}
 }

@@ -92,21 +92,22 @@ static bool is_preceded_by(const char *text, const char *at, const char *const *
 	return false;
 }
 
-/* "NO ANSWER  from master 127.0.0.1:6400 for 0 s" */
+/* "NO ANSWER  master 127.0.0.1:6400 does not answer (0 s)" */
 static bool outage_of_state(const char *text, int64_t *ms)
 {
 	static const char *const states[] = {"NO MASTER", "NO ANSWER", "CLUSTER DOWN"};
-	const char *age = strstr(text, " for ");
+	const char *age = strstr(text, " (");
 
 	for (size_t i = 0; age && i < sizeof(states) / sizeof(states[0]); i++)
 		if (strncmp(text, states[i], strlen(states[i])) == 0)
-			return duration_at(age + 5, ms);
+			return duration_at(age + 2, ms);
 	return false;
 }
 
 bool outage_in(const char *text, int64_t *ms)
 {
-	static const char *const begins[] = {"down ", "lost ", "(for ", NULL};
+	static const char *const begins[] = {"down ", "down (", "from here (",
+					     "lost ", "(for ",  NULL};
 	static const char *const other_things[] = {"link ", "report it ", "reports it ", NULL};
 
 	for (const char *const *begin = begins; *begin; begin++)
@@ -136,9 +137,13 @@ static bool lacks_votes(const char *text)
 
 enum claim claim_in(const char *text)
 {
-	static const char *const claims[] = {
-	    "about to replace",       "about to be promoted",        "is promoted", "failover ok",
-	    "can fail over now: yes", "redoubt_failover_possible 1", NULL};
+	static const char *const claims[] = {"Sentinels replace it",
+					     " replaces it",
+					     "is promoted",
+					     "failover ok",
+					     "can fail over now: yes",
+					     "redoubt_failover_possible 1",
+					     NULL};
 	static const char *const denials[] = {
 	    "no automatic failover",       "no failover",
 	    "no replica is promoted",      "can fail over now: no",
@@ -146,7 +151,7 @@ enum claim claim_in(const char *text)
 
 	/* A running failover implies no claim on whether a failover is possible. */
 	if (strstr(text, "FAILOVER") || strstr(text, "SWITCHOVER") ||
-	    strstr(text, "failover running"))
+	    strstr(text, "failover running") || strstr(text, "replace it in about 1 s"))
 		return CLAIMS_NOTHING;
 	if (has_one_of(text, denials) || lacks_votes(text))
 		return DENIES_FAILOVER;
@@ -192,7 +197,7 @@ static size_t to_skip(const char *text, const char *const *names)
 	for (; *names; names++)
 		if ((*names)[0] && strncmp(text, *names, strlen(*names)) == 0)
 			return strlen(*names);
-	return strspn(text, " ,:.\\");
+	return strspn(text, " ,:;.\\");
 }
 
 void copy_normalized(char *out, size_t size, const char *text, const char *const *names)
@@ -203,7 +208,7 @@ void copy_normalized(char *out, size_t size, const char *text, const char *const
 		skip = to_skip(text, names);
 		text += skip;
 		if (skip == 0)
-			out[len++] = *text++;
+			out[len++] = (char)tolower((unsigned char)*text++);
 	}
 	out[len] = '\0';
 }

@@ -133,8 +133,9 @@ static void deliberate_master(void **state)
 	struct verdict v;
 	(void)state;
 	uint32_t group = group_of(&w, 21001)->id;
+	/* The old master's last reply is from before the promotion. */
 	health_node(w.m, node_at(&w, 21002), w.now, &v);
-	assert_has(v.text, "second master");
+	assert_string_equal(v.text, "");
 	tick(&w, 1000);
 	info_master(&w, 21001, 10, "");
 	tick(&w, 1000);

@@ -46,7 +46,7 @@ static void outage_reads_impact_cause_plan_servers(void **state)
 {
 	(void)state;
 	READS(snapshot_of("drills", 0), "Z  critical\n\nmymaster  sentinel  critical\n",
-	      " impact     NO MASTER", "for 10 s", "writes fail\n cause ", "are not running",
+	      " impact     NO MASTER", "writes fail (10 s)", "\n cause ", "are down (",
 	      "\n to do      1. promote", "\n caution ", "\n\n server ", "had 1 key", "7.0.15",
 	      "CKQUORUM");
 	READS(snapshot_of("shard", 0), " impact     CLUSTER DOWN", "\n cause ", "\n to do ",
@@ -68,9 +68,9 @@ static void healthy_deployment_has_a_status(void **state)
 {
 	(void)state;
 	READS(snapshot_of("heat", 0),
-	      "  cluster  ok\n status     all keys are served by 3 masters\n\n");
+	      "  cluster  ok\n status     clients can write; all keys are served by 3 masters\n\n");
 	READS(snapshot_of("sentinel-crash", 0), "RECOVERED  clients can write",
-	      "outage lasted 5.4 s");
+	      "as master after 5.4 s");
 }
 
 static void dead_master_has_one_age_and_is_no_replica(void **state)

@@ -48,10 +48,10 @@ static void test_title(void **state)
 	assert_string_equal(s.news.title, "redoubt: ok mymaster");
 	master_lost(&s);
 	after(&s, 1000);
-	assert_string_equal(s.news.title, "redoubt: CRITICAL mymaster: master 127.0.0.1:21001 lost");
+	assert_string_equal(s.news.title, "redoubt: CRITICAL mymaster: master 127.0.0.1:21001 down");
 	/* the same words a second later: a title is not a clock */
 	after(&s, 1000);
-	assert_string_equal(s.news.title, "redoubt: CRITICAL mymaster: master 127.0.0.1:21001 lost");
+	assert_string_equal(s.news.title, "redoubt: CRITICAL mymaster: master 127.0.0.1:21001 down");
 	scene_end(&s);
 }
 
@@ -73,7 +73,7 @@ static void test_new_critical_is_told_once(void **state)
 	assert_string_equal(after(&s, 0), "");
 	assert_string_equal(after(&s, 6000), "");
 	master_lost(&s);
-	assert_string_equal(after(&s, 500), "mymaster: master 127.0.0.1:21001 lost");
+	assert_string_equal(after(&s, 500), "mymaster: master 127.0.0.1:21001 down");
 	for (int i = 0; i < 200; i++)
 		assert_string_equal(after(&s, 1000), "");
 	scene_end(&s);
@@ -115,7 +115,7 @@ static void test_acknowledged(void **state)
 		tick(&s.w, 0);
 	}
 	tick(&s.w, 2000);
-	assert_string_equal(after(&s, 0), "mymaster: master 127.0.0.1:21001 lost");
+	assert_string_equal(after(&s, 0), "mymaster: master 127.0.0.1:21001 down");
 	scene_end(&s);
 }
 

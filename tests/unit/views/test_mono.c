@@ -171,7 +171,7 @@ static void test_sentinel_states(void **state)
 			shown_replica(w, replica, "standalone", 3, "10.0.0.1", 6379, 5000000, LINK_BROKEN);
 		else if (i == 5)
 			kill_master(w);
-		w->now += 3000;
+		w->now += 6000;
 	}
 	all_differ(sentinel_views, 4, worlds, names, 6);
 	for (int i = 0; i < 6; i++)

@@ -96,8 +96,7 @@ static bool shows_essentials(const struct world *w, const struct problem *p, str
 	for (size_t i = headline_todo_forms(&h, h.key == HEADLINE_FAILOVER ? "f" : "a", forms);
 	     i-- > 0;)
 		found |= contains_words(drawn.data, forms[i]);
-	found = found && strstr(drawn.data, h.state) &&
-		strstr(drawn.data, h.writes[0] ? h.writes : h.outage);
+	found = found && strstr(drawn.data, h.state) && strcasestr(drawn.data, h.effect);
 	if (!found)
 		print_error("%s:\n%s\n", problem_row(p->kind)->name, drawn.data);
 	buf_free(&drawn);

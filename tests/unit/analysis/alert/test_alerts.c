@@ -121,7 +121,7 @@ static void alert_fires_once_and_resolves(void **state)
 	assert_true(s.last.resolved);
 	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	assert_string_equal(s.last.subject, "mymaster");
-	assert_has(s.last.text, "RECOVERING  127.0.0.1:21001 accepts writes");
+	assert_has(s.last.text, "RECOVERING  writes are accepted; 127.0.0.1:21001 is master");
 	fixture_free(&s);
 }
 
@@ -135,7 +135,8 @@ static void sentinel_and_master_alert_separately(void **state)
 	link_lost(&s.w, 26003);
 	assert_int_equal(run_seconds(&s, 600), 1);
 	assert_string_equal(alert_kind_name(s.last.kind), "sentinel");
-	assert_has(s.last.text, "WARNING  Sentinel 127.0.0.1:26003 lost");
+	assert_has(s.last.text,
+		   "WARNING  clients can write; Sentinel 127.0.0.1:26003 is not reachable");
 	link_lost(&s.w, 21001);
 	assert_int_equal(run_seconds(&s, 600), 1);
 	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
@@ -352,7 +353,7 @@ static void dashboard_shows_who_acknowledged(void **state)
 	apply(&s.w, &o);
 	assert_drawn(&s.w, 160, "  acknowledged by ada until ");
 	assert_drawn(&s.w, 80, "  ack ada ");
-	assert_drawn(&s.w, 80, " FAILOVER  10.0.0.1 is down, promoting 10.0.0.2");
+	assert_drawn(&s.w, 80, "Writes fail (6 s). 10.0.0.1 is down.");
 	world_end(&s.w);
 }
 

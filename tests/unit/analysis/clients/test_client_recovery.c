@@ -90,8 +90,7 @@ static void recovering_state_lasts_for_client_backoff(void **state)
 	assert_state(&s, "OK");
 	refuse_writes(&s, 4);
 	assert_state(&s, "RECOVERING");
-	assert_string_equal(line_of(&s.w).text,
-			    "21001 accepts writes; clients may still be retrying");
+	assert_string_equal(line_of(&s.w).note, "clients may still be reconnecting");
 	assert_true(line_of(&s.w).is_unsettled);
 	assert_healthy(&s.w);
 	run_seconds(&s, 12);
@@ -145,7 +144,8 @@ static void restart_between_polls_counts_as_outage(void **state)
 	s.clients = 1;
 	run_seconds(&s, 1);
 	assert_state(&s, "RECOVERING");
-	assert_has(line_of(&s.w).text, "1 of 4 clients is back");
+	run_seconds(&s, 20);
+	assert_has(line_of(&s.w).note, "1 of 4 clients is back");
 	world_end(&s.w);
 }
 
@@ -156,10 +156,9 @@ static void recovering_state_lasts_until_clients_return(void **state)
 	(void)state;
 	fail_over(&s, false, 5);
 	assert_state(&s, "RECOVERING");
-	assert_string_equal(line_of(&s.w).text,
-			    "21002 is master (was 21001); 5 of 9 clients are back");
-	assert_has(line_of(&s.w).outage, "outage lasted ");
+	assert_string_equal(line_of(&s.w).text, "21002 replaced 21001 as master after 6.0 s");
 	run_seconds(&s, 20);
+	assert_string_equal(line_of(&s.w).note, "5 of 9 clients are back");
 	assert_state(&s, "RECOVERING");
 	s.clients = 9;
 	run_seconds(&s, 2);
@@ -274,7 +273,7 @@ static void writers_leaving_without_outage_show_quiet_state(void **state)
 	world_end(&s.w);
 }
 
-static void restarted_old_master_is_only_a_warning_before_first_info(void **state)
+static void restarted_old_master_is_only_a_warning_without_writes(void **state)
 {
 	struct fixture s = with_clients(3);
 
@@ -285,7 +284,7 @@ static void restarted_old_master_is_only_a_warning_before_first_info(void **stat
 	assert_int_equal(line_of(&s.w).health, HEALTH_WARNING);
 	s.w.now += 100;
 	info_master_as(&s.w, id_at(&s.w, 21001), "standalone", 1, 5000, "");
-	assert_state(&s, "DATA LOSS");
+	assert_int_equal(line_of(&s.w).health, HEALTH_WARNING);
 	world_end(&s.w);
 }
 
@@ -390,13 +389,13 @@ static void hung_sentinel_leaves_client_recovery_in_doubt(void **state)
 	(void)state;
 	link_state(&s.w, id_at(&s.w, 26003), LINK_SILENT, "no reply within 2 s");
 	run_seconds(&s, 5);
-	assert_string_equal(line_of(&s.w).outage, "clients can write");
+	assert_string_equal(line_of(&s.w).effect, "clients can write");
 	refuse_writes(&s, 2);
-	assert_string_equal(line_of(&s.w).outage, "writable again");
+	assert_string_equal(line_of(&s.w).effect, "writes are accepted");
 	run_seconds(&s, 60);
-	assert_string_equal(line_of(&s.w).outage, "master writable");
+	assert_string_equal(line_of(&s.w).effect, "writes are accepted");
 	run_seconds(&s, 900);
-	assert_string_equal(line_of(&s.w).outage, "clients can write");
+	assert_string_equal(line_of(&s.w).effect, "clients can write");
 	world_end(&s.w);
 }
 
@@ -408,7 +407,7 @@ static void unreachable_sentinels_leave_client_access_in_doubt(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		link_state(&s.w, id_at(&s.w, port), LINK_SILENT, "no reply within 2 s");
 	run_seconds(&s, 1);
-	assert_string_equal(line_of(&s.w).outage, "master writable");
+	assert_string_equal(line_of(&s.w).effect, "writes are accepted");
 	world_end(&s.w);
 }
 
@@ -436,7 +435,7 @@ static void sdown_at_all_sentinels_counts_as_outage(void **state)
 	masters(&s.w, 26001, 21001, 0, SFLAG_S_DOWN);
 	masters(&s.w, 26002, 21001, 0, SFLAG_S_DOWN);
 	run_seconds(&s, 1);
-	assert_string_equal(line_of(&s.w).outage, "clients can write");
+	assert_string_equal(line_of(&s.w).effect, "clients can write");
 	masters(&s.w, 26003, 21001, 0, SFLAG_S_DOWN);
 	run_seconds(&s, 1);
 	assert_critical(&s.w, "CRITICAL", "clients cannot find the master", "");
@@ -477,7 +476,7 @@ static void dead_replica_with_writers_leaves_client_access_in_doubt(void **state
 	replica_info_with(&s.w, "# Errorstats\r\nerrorstat_READONLY:count=10\r\n");
 	link_refused(&s.w, 21002);
 	run_seconds(&s, 3);
-	assert_string_equal(line_of(&s.w).outage, "master writable");
+	assert_string_equal(line_of(&s.w).effect, "writes are accepted");
 	world_end(&s.w);
 }
 
@@ -513,7 +512,7 @@ static void master_that_accepts_no_connections_causes_warning(void **state)
 	finish_connect_probe(&s, ANSWER_LOST);
 	assert_state(&s, "WARNING");
 	assert_has(line_of(&s.w).text, "21001 accepts no new connection from here for 2 s");
-	assert_string_not_equal(line_of(&s.w).outage, "clients can write");
+	assert_string_not_equal(line_of(&s.w).effect, "clients can write");
 	finish_connect_probe(&s, ANSWER_OK);
 	assert_state(&s, "RECOVERING");
 	world_end(&s.w);
@@ -584,7 +583,8 @@ static void another_redoubt_is_no_client(void **state)
 	apply_client_list(&s.w, 21001, NULL, &list);
 	run_seconds(&s, 2);
 	fail_over(&s, false, 2);
-	assert_has(line_of(&s.w).text, "1 of 2 clients");
+	run_seconds(&s, 20);
+	assert_has(line_of(&s.w).note, "1 of 2 clients");
 	world_end(&s.w);
 }
 
@@ -604,7 +604,7 @@ int main(void)
 	    cmocka_unit_test(probe_is_not_counted_as_client),
 	    cmocka_unit_test(missing_idle_clients_cause_no_warning),
 	    cmocka_unit_test(writers_leaving_without_outage_show_quiet_state),
-	    cmocka_unit_test(restarted_old_master_is_only_a_warning_before_first_info),
+	    cmocka_unit_test(restarted_old_master_is_only_a_warning_without_writes),
 	    cmocka_unit_test(new_errors_after_outage_are_reported),
 	    cmocka_unit_test(errors_that_predate_outage_are_ignored),
 	    cmocka_unit_test(high_error_rate_is_reported_without_outage),

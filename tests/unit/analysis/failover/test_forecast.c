@@ -606,7 +606,7 @@ static void more_than_there_is_room_for(void **state)
 static bool says_so(const struct world *w, int port)
 {
 	struct forecast f = of_all(w, FORECAST_CRASH, NULL);
-	return replica_in(w, &f, port)->says_master;
+	return f.known && replica_in(w, &f, port)->says_master;
 }
 
 static void a_second_master_is_not_chosen_quietly(void **state)

@@ -92,7 +92,7 @@ static void promotion_is_not_promised_if_config_is_renamed(void **state)
 	struct readiness r;
 
 	(void)state;
-	assert_has(line_of(&w).text, "21002 is promoted");
+	assert_has(line_of(&w).note, "21002 is promoted");
 	assert_no_finding(&w, "config-renamed");
 	refusal.answer = ANSWER_REFUSED;
 	refusal.error = ERROR_UNKNOWN_COMMAND;

@@ -62,7 +62,7 @@ static void links(void **state)
 	} cases[] = {
 		{ LINK_LOST, HEALTH_WARNING, STATUS_UNREACHABLE, "closed", "lost 7 s: closed" },
 		{ LINK_SILENT, HEALTH_WARNING, STATUS_UNREACHABLE, "late", "no reply for 7 s" },
-		{ LINK_FAILED, HEALTH_WARNING, STATUS_UNREACHABLE, "refused", "lost 7 s: refused" },
+		{ LINK_FAILED, HEALTH_WARNING, STATUS_UNREACHABLE, "refused", "down 7 s: refused" },
 		{ LINK_AUTH_ERROR, HEALTH_WARNING, STATUS_AUTH_ERROR, "WRONGPASS no", "WRONGPASS no" },
 		{ LINK_PROTOCOL, HEALTH_WARNING, STATUS_UNREACHABLE, "HTTP", "not a Redis server: HTTP" },
 	};
@@ -96,13 +96,13 @@ static void closed_by_a_server_that_lives(void **state)
 	struct world w = sentinel_world();
 	(void)state;
 	link_state(&w, id_at(&w, 21001), LINK_LOST, "closed");
-	verdict_is(of_node(&w, 21001), HEALTH_WARNING, "lost 0 s: closed");
+	verdict_is(of_node(&w, 21001), HEALTH_WARNING, "reconnecting 0 s: closed");
 	w.now += 1000;
 	verdict_is(of_node(&w, 21001), HEALTH_CRITICAL, "lost 1 s: closed");
 	link_up(&w, 21001);
 	link_state(&w, id_at(&w, 21001), LINK_LOST, "closed");
 	link_state(&w, id_at(&w, 21001), LINK_FAILED, "refused");
-	verdict_is(of_node(&w, 21001), HEALTH_CRITICAL, "lost 0 s: refused");
+	verdict_is(of_node(&w, 21001), HEALTH_CRITICAL, "down 0 s: refused");
 	world_end(&w);
 }
 
@@ -376,7 +376,7 @@ static void contradictions(void **state)
 	struct world w = sentinel_world();
 	(void)state;
 	info_master(&w, 21003, 10, "");
-	verdict_is(of_node(&w, 21003), HEALTH_CRITICAL, "is a second master: loses its writes");
+	verdict_is(of_node(&w, 21003), HEALTH_CRITICAL, "is a second master: no client write seen");
 	info_replica(&w, 21003, 21001, 10);
 	info_replica(&w, 21001, 21009, 10);
 	verdict_is(of_node(&w, 21001), HEALTH_CRITICAL, "is a replica, should be master");
@@ -556,12 +556,12 @@ static void whose_replica_is_down(void **state)
 	w.now += 5000;
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	verdict_is(v, HEALTH_WARNING,
-		   "replica 127.0.0.1:7005 of 127.0.0.1:7002 lost 5 s: connection reset by peer");
+		   "replica 127.0.0.1:7005 of 127.0.0.1:7002 down 5 s: connection reset by peer");
 	link_lost(&w, 7001);
 	w.now += 2000;
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	verdict_is(v, HEALTH_CRITICAL,
-		   "master 127.0.0.1:7001 lost 2 s: connection reset by peer  (+1 more)");
+		   "master 127.0.0.1:7001 down 2 s: connection reset by peer  (+1 more)");
 	world_end(&w);
 }
 
@@ -579,7 +579,7 @@ static void plain_master_down(void **state)
 	w.now += 5000;
 	assert_string_equal(status(&w), "sdown");
 	verdict_is(of_group(&w), HEALTH_CRITICAL,
-		   "master 127.0.0.1:21001 lost 5 s: connection reset by peer");
+		   "master 127.0.0.1:21001 down 5 s: connection reset by peer");
 	world_end(&w);
 }
 
@@ -592,7 +592,7 @@ static void worst_first(void **state)
 	link_lost(&w, 21003);
 	assert_has(of_group(&w).text, "replica 127.0.0.1:21002");
 	link_lost(&w, 21001);
-	assert_has(of_group(&w).text, "master 127.0.0.1:21001 lost");
+	assert_has(of_group(&w).text, "master 127.0.0.1:21001 down");
 	assert_int_equal(of_group(&w).health, HEALTH_CRITICAL);
 	link_lost(&w, 26003);
 	health_deployment(w.m, only_deployment(&w), w.now, &v);

@@ -69,7 +69,7 @@ static const char *format_line(struct world *w, enum headline_sentence_id id)
 					   .of = 30,
 					   .needed = 5000},
 				 .h = &h};
-	const char *const forms[] = {h.text, h.brief, h.outage, h.todo};
+	const char *const forms[] = {h.text, h.brief, h.note, h.todo};
 
 	headline_format(&t, id);
 	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++)
@@ -115,15 +115,12 @@ static void every_headline_template_expands(void **state)
 	(void)state;
 	for (enum headline_sentence_id id = 0; id < LINE_COUNT; id++)
 		assert_true(format_line(&w, id)[0] != '\0');
-	assert_string_equal(format_line(&w, LINE_MASTERS_WELL),
-			    "clients can write to all 12 masters");
-	assert_string_equal(format_line(&w, LINE_REPLICAS_ACT),
-			    "for 8 s: 12 masters are down, failovers are about to start");
+	assert_string_equal(format_line(&w, LINE_MASTERS_WELL), "all 12 masters are up");
+	assert_string_equal(format_line(&w, LINE_REPLICAS_ACT), "12 masters are down");
 	assert_string_equal(format_line(&w, LINE_CLUSTER_GONE),
-			    "for 8 s, all keys refused: no answer from 12 of 30 serversX");
-	assert_string_equal(format_line(&w, LINE_STANDS_STILL_BY),
-			    "127.0.0.1:21001 stalled for 8 s; after 5 s the Sentinels replace "
-			    "it; the cause is likely X");
+			    "all keys are refused: no answer from 12 of 30 serversX");
+	assert_string_equal(format_line(&w, LINE_STALLED),
+			    "master 127.0.0.1:21001 does not answer (8 s), likely because of X");
 	world_end(&w);
 }
 

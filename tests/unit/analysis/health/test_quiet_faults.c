@@ -100,12 +100,12 @@ static void narrow_status_line_keeps_no_failover_warning(void **state)
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
 	}
 	assert_drawn(&w, 80,
-		     "no automatic failover: 21002 cannot write to its disk\n to do: make room on "
+		     "No automatic failover.\n to do: make room on "
 		     "the disk of 21002");
-	assert_drawn(&w, 66, "no automatic failover\n to do: make room on the disk of 21002");
+	assert_drawn(&w, 66, "No automatic failover.\n to do: make room on the disk of 21002");
 	assert_drawn(
 	    &w, 60,
-	    "no automatic failover\n to do: free the disk of 21002; do not start 21001 yet");
+	    "No automatic failover.\n to do: free the disk of 21002; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -367,7 +367,7 @@ static void raised_replica_priority_applies_immediately(void **state)
 	assert_has(line_of(&w).todo, "replica-priority 100");
 	tick(&w, 100);
 	replica_info_with(&w, "");
-	assert_has(line_of(&w).text, "if it fails, 21002 is promoted");
+	assert_has(line_of(&w).note, "if it fails, 21002 is promoted");
 	world_end(&w);
 }
 

@@ -53,7 +53,7 @@ static void master_without_nodes_conf_needs_forced_failover(void **state)
 	assert_lacks(line_of(&w).todo, "FORCE"); /* that master still answers us */
 	cluster_nodes(&w, 7003, LINE_MASTER(CID("7777"), 7003, "myself,", "", 0, ""));
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C("") REPLICA_C(""));
-	assert_critical(&w, "NO MASTER", "for 5461 slots: their master likely lost its nodes.conf",
+	assert_critical(&w, "NO MASTER", "the master of 5461 slots likely lost its nodes.conf",
 			"CLUSTER FAILOVER FORCE at 7006");
 	assert_has(line_of(&w).text, "7006 has 40 keys");
 	/* The new node's own list changes nothing. */
@@ -73,7 +73,7 @@ static void a_node_that_refuses_its_clients_is_not_called_writable(void **state)
 	(void)state;
 	cluster_info(&w, 7006, false, 3);
 	assert_has(line_of(&w).text, "reports cluster_state:fail");
-	assert_string_equal(line_of(&w).outage, "");
+	assert_string_equal(line_of(&w).effect, "requests may fail");
 	world_end(&w);
 }
 
@@ -88,7 +88,7 @@ static void change_to_wrong_announced_port_is_reported(void **state)
 	infof(&w, master, INFO_HEAD "role:master\r\nconnected_slaves:0\r\n", "cluster", 7001);
 	assert_has(line_of(&w).text, "master 7009 is up, but its replica does not reach it");
 	assert_has(line_of(&w).todo, "check cluster-announce-port");
-	assert_string_equal(line_of(&w).outage, "");
+	assert_string_equal(line_of(&w).effect, "requests may fail");
 	world_end(&w);
 }
 

@@ -18,7 +18,7 @@ static void slow_command_is_reported_until_it_ends(void **state)
 	assert_string_equal(
 	    line_of(&s).text,
 	    "for 10 s: KEYS blocks 21001 62 % of the time; clients wait up to 0.6 s");
-	assert_string_equal(line_of(&s).outage, "");
+	assert_string_equal(line_of(&s).effect, "clients wait");
 	assert_string_equal(line_of(&s).todo_brief, "stop the KEYS client");
 	health_deployment(s.w.m, only_deployment(&s.w), s.w.now, &v);
 	active_alert_of(s.w.m, only_deployment(&s.w), &v, s.w.now, &t);
@@ -185,7 +185,7 @@ static void delays_of_old_server_with_aof_suggest_disk(void **state)
 			    &(struct second){.late = 80 - i % 3 * 20, .cpu = 9, .appends = appends},
 			    1);
 		assert_has(line_of(&s).text,
-			   appends ? "21001 or its disk takes 40 ms" : "clients can write");
+			   appends ? "21001 or its disk takes 40 ms" : "21001 is master");
 		world_end(&s.w);
 	}
 }
@@ -401,14 +401,15 @@ static void stall_duration_continues_across_reconnects(void **state)
 	(void)state;
 	advance_without_reply(&s, 1000);
 	time_out_info(&s);
-	assert_has(line_of(&s).text, "from master 21001 for 3 s");
+	assert_has(line_of(&s).text, "master 21001 does not answer (3 s)");
 	for (int i = 0; i < 3; i++) {
 		link_up(&s.w, MASTER);
 		assert_int_equal(line_of(&s).health, HEALTH_CRITICAL);
 		time_out_info(&s);
 	}
-	assert_string_equal(line_of(&s).text,
-			    "from master 21001 for 9 s: it runs, but each answer comes too late");
+	assert_string_equal(
+	    line_of(&s).text,
+	    "master 21001 does not answer (9 s): it runs, but each answer comes too late");
 	health_node(s.w.m, node_at(&s.w, MASTER), s.w.now, &row);
 	assert_string_equal(row.text, "no reply for 9 s");
 	assert_int_equal(events_of(&s.w, EVENT_LINK_LOST), 1);
@@ -430,14 +431,14 @@ static void stall_message_shows_sentinel_timeout(void **state)
 	(void)state;
 	advance_without_reply(&s, 2000);
 	time_out_info(&s);
-	assert_string_equal(line_of(&s).text, "from master 21001 for 4 s: no reply within 2 s");
+	assert_string_equal(line_of(&s).text,
+			    "master 21001 does not answer (4 s): no reply within 2 s");
 	item.last_ping_sent_ms = 3000;
 	for (int port = 26001; port <= 26003; port++) {
 		listed(&s.w, ASK_SENTINEL_MASTERS, id_at(&s.w, port), NULL, &item, 1);
 		lists(&s.w, port, good(21002), good(21003));
 	}
-	assert_string_equal(line_of(&s).text,
-			    "21001 stalled for 4 s; after 5 s the Sentinels replace it");
+	assert_string_equal(line_of(&s).note, "the Sentinels replace it in about 1 s");
 	world_end(&s.w);
 }
 

@@ -81,9 +81,9 @@ static void uneven_waits_point_to_the_disk(void **state)
 		int others_late, stall;
 		const char *expected;
 	} cases[] = {{"always", 0, 0, "21001 likely waits for its disk, up to 30 ms"},
-		     {"always", 30, 0, "clients can write"},
-		     {"always", 0, 600, "clients can write"},
-		     {"everysec", 0, 0, "clients can write"}};
+		     {"always", 30, 0, "21001 is master"},
+		     {"always", 0, 600, "21001 is master"},
+		     {"everysec", 0, 0, "21001 is master"}};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -99,7 +99,7 @@ static void uneven_waits_point_to_the_disk(void **state)
 			    1);
 		assert_has(line_of(&s).text, cases[i].expected);
 		run(&s, &(struct second){.cpu = 9, .appends = true}, 4);
-		assert_has(line_of(&s).text, "clients can write");
+		assert_has(line_of(&s).text, "21001 is master");
 		world_end(&s.w);
 	}
 }

@@ -109,7 +109,8 @@ static void equal_candidates_do_not_alternate(void **state)
 	outage_fail(&o, 0, IS_STOPPED);
 	for (int second = 0; second < 30; second++) {
 		outage_run(&o, 1);
-		assert_has(printed_plan(&o.w), "1. promote 127.0.0.1:7002\n");
+		assert_has(printed_plan(&o.w),
+			   "1. promote 127.0.0.1:7002, or start 127.0.0.1:7001\n");
 	}
 	world_end(&o.w);
 }

@@ -176,7 +176,7 @@ static void silent_host_is_down_or_cut_off(void **state)
 	expect(&n, ROOT_HOST_DOWN,
 	       "host " C " is down or cut off for 12 s (1 replica, 1 Sentinel)");
 	assert_int_equal(causes(&n)->items[0].alternatives, ROOT_BIT(ROOT_HOST_ISOLATED));
-	assert_string_equal(line_of(&n.w).outage, "clients can write");
+	assert_string_equal(line_of(&n.w).effect, "clients can write");
 	assert_false(view_is_partial(n.w.m, only_deployment(&n.w), NULL));
 	world_end(&n.w);
 }

@@ -444,8 +444,10 @@ static void a_server_at_the_port_of_a_dropped_replica_is_left_alone(void **state
 	struct world w = with_another_server(false);
 
 	(void)state;
-	assert_string_equal(line_of(&w).key_does, "make 21003 a replica");
+	info_master(&w, 21001, 5000, "");
+	assert_has(line_of(&w).note, "21003 is back, and rejoins as a replica");
 	world_end(&w);
+
 	w = with_another_server(true);
 	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
 	tick(&w, 1000);
@@ -610,7 +612,7 @@ static void start_is_advised_for_pfail_masters(void **state)
 		      MASTER_A("myself,") LINE_MASTER(CID2, 7002, "", ",fail?", 2, " 5461-10922")
 			  LINE_MASTER(CID3, 7003, "", ",fail?", 3, " 10923-16383"));
 	cluster_info(&w, 7001, false, 3);
-	assert_critical(&w, "CLUSTER DOWN", "all keys refused", "start 7002 and 7003");
+	assert_critical(&w, "CLUSTER DOWN", "all keys are refused", "start 7002 and 7003");
 	world_end(&w);
 }
 
@@ -631,7 +633,7 @@ static void restart_is_preferred_to_promoting_empty_replica(void **state)
 				  LINE_SLAVE(CID6, 7006, "", "", CID3, 3));
 	for (int port = 7002; port <= 7003; port++)
 		cluster_info(&w, port, false, 3);
-	assert_critical(&w, "CLUSTER DOWN", "all keys refused", "start 7001");
+	assert_critical(&w, "CLUSTER DOWN", "all keys are refused", "start 7001");
 	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
 	world_end(&w);
 }

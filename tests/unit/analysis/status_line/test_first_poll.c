@@ -192,7 +192,7 @@ static void replicas_are_promoted_before_unseen_masters_start(void **state)
 	struct world w = two_masters_dead(INFO_UNLINKED "aof_enabled:1\r\n");
 
 	(void)state;
-	assert_critical(&w, "CLUSTER DOWN", "all keys refused",
+	assert_critical(&w, "CLUSTER DOWN", "all keys are refused",
 			"promote 7005 and 7006 with TAKEOVER");
 	world_end(&w);
 	w = two_masters_dead(INFO_UNLINKED "aof_enabled:0\r\n");

@@ -6,10 +6,10 @@
 #include "analysis/status_line/headline.h"
 #include "tests/unit/helpers/worlds.h"
 
-/* Returns the headline as "state | text | outage | advice". */
+/* Returns the headline as "state | text; note | effect | advice". */
 static const char *rendered(const struct world *w, bool short_names)
 {
-	static char out[3 * SENTENCE_BYTES];
+	static char out[4 * SENTENCE_BYTES];
 	const struct deployment *d = only_deployment(w);
 	struct verdict v;
 	struct headline h;
@@ -18,7 +18,8 @@ static const char *rendered(const struct world *w, bool short_names)
 	health_deployment(w->m, d, w->now, &v);
 	headline_of(w->m, d, &v, w->now, short_names, &h);
 	headline_todo(&h, "f", todo, sizeof(todo));
-	snprintf(out, sizeof(out), "%s | %s | %s | %s", h.state, h.text, h.outage, todo);
+	snprintf(out, sizeof(out), "%s | %s%s%s | %s | %s", h.state, h.text, h.note[0] ? "; " : "",
+		 h.note, h.effect, todo);
 	return out;
 }
 
@@ -66,7 +67,7 @@ static void only_undersized_candidate_causes_warning(void **state)
 	info_replica(&w, 21002, 21001, 5000);
 	undersized_replica(&w, id_at(&w, 21003), 21003, HOST, 21001);
 	assert_headline(
-	    &w, "OK | clients can write. 21001 is master; if it fails, 21002 is promoted |  | ");
+	    &w, "OK | 21001 is master; if it fails, 21002 is promoted | clients can write | ");
 	world_end(&w);
 }
 
@@ -76,13 +77,13 @@ static void healthy_headline_names_master_and_candidate(void **state)
 
 	(void)state;
 	assert_headline(
-	    &w, "OK | clients can write. 21001 is master; if it fails, 21002 is promoted |  | ");
+	    &w, "OK | 21001 is master; if it fails, 21002 is promoted | clients can write | ");
 	assert_has(rendered(&w, false), "127.0.0.1:21001 is master");
 	world_end(&w);
 	/* If all nodes share a port, they are named by their hosts. */
 	w = shown_set();
 	data_nodes_say(&w, 5880000, 0);
-	assert_has(rendered(&w, true), "clients can write. 10.0.0.1 is master");
+	assert_has(rendered(&w, true), "OK | 10.0.0.1 is master");
 	model_free(w.m);
 }
 
@@ -92,8 +93,8 @@ static void running_failover_names_promoted_replica(void **state)
 
 	(void)state;
 	kill_master(&w);
-	assert_headline(&w, "FAILOVER | 10.0.0.1 is down, promoting 10.0.0.2 | no master for 6 s | "
-			    "wait for the failover; do not start 10.0.0.1 yet");
+	assert_headline(&w, "FAILOVER | 10.0.0.1 is down; the Sentinels are promoting 10.0.0.2 | "
+			    "writes fail (6 s) | wait for the failover; do not start 10.0.0.1 yet");
 	model_free(w.m);
 }
 
@@ -131,7 +132,7 @@ static void recovery_without_replica_warns_of_no_failover(void **state)
 	}
 	info_master(&w, 21002, 5100, "");
 	tick(&w, 1000);
-	assert_has(rendered(&w, true), "RECOVERED | 21002 is master since ");
+	assert_has(rendered(&w, true), "RECOVERED | 21002 replaced 21001 as master after 10 s");
 	link_lost(&w, 21003);
 	tick(&w, 3000);
 	assert_has(rendered(&w, true), "WARNING | no automatic failover: no replica is up | ");
@@ -167,7 +168,7 @@ static void late_master_reply_outranks_other_warnings(void **state)
 	link_lost(&w, 21003);
 	assert_has(rendered(&w, true), "clients can write");
 	w.now += 2001;
-	assert_has(rendered(&w, true), "no reply for 2 s");
+	assert_has(rendered(&w, true), "master 21001 does not answer (2 s)");
 	assert_lacks(rendered(&w, true), "clients can write");
 	world_end(&w);
 }
@@ -191,7 +192,7 @@ static void dead_new_master_is_not_its_own_successor(void **state)
 	down = shown_instance("mymaster", "10.0.0.2", 6379, SFLAG_MASTER | SFLAG_S_DOWN);
 	listed(&w, ASK_SENTINEL_MASTERS, id_of(&w, "10.0.0.9", 26380), "mymaster", &down, 1);
 	assert_has(rendered(&w, true), "10.0.0.2 is down");
-	assert_has(rendered(&w, true), "is down, promoting a replica");
+	assert_has(rendered(&w, true), "the Sentinels are promoting a replica");
 	assert_lacks(rendered(&w, true), "promoting 10.0.0.2");
 	model_free(w.m);
 }
@@ -216,14 +217,11 @@ static void returning_old_master_is_reported_as_second_master(void **state)
 	info_master(&w, 21002, 5100, "");
 	w.now += 5000;
 	comes_back(&w, "");
-	assert_has(rendered(&w, true), "DATA LOSS | 21001");
-	assert_has(rendered(&w, true), "(the Sentinels stop it within 20 s)");
+	assert_has(rendered(&w, true), "21001 is back, and rejoins as a replica");
 	comes_back(&w, "min_slaves_good_slaves:0\r\n");
-	assert_headline(
-	    &w,
-	    "WARNING | 21001 is a second master, and refuses writes: 21002 is master "
-	    "(the Sentinels "
-	    "demote the other within 20 s) | clients can write | press f to make 21001 a replica");
+	assert_headline(&w,
+			"FAILOVER | 21002 replaced 21001 as master at 10:31:12; 21001 is back, and "
+			"rejoins as a replica | clients can write | wait for the resync of 21001");
 	/* The Sentinels cannot reach the old master, but redoubt and some clients can. */
 	w.now += 60000;
 	comes_back(&w, "");
@@ -256,13 +254,13 @@ static void master_reached_by_peers_advises_network_check(void **state)
 		for (int port = 26001; port <= 26003; port++)
 			masters(&w, port, 21001, 0, 0);
 		if (i == 2)
-			assert_has(rendered(&w, true),
-				   "NO ANSWER | from master 21001 for 3 s: Connection refused |");
+			assert_has(
+			    rendered(&w, true),
+			    "NO ANSWER | master 21001 does not answer (3 s): Connection refused |");
 	}
 	assert_headline(
-	    &w,
-	    "NO ANSWER | from master 21001 for 8 s, but others reach it: Connection refused |  | "
-	    "check the network from here to 21001");
+	    &w, "NO ANSWER | master 21001 does not answer (8 s), but others reach it: Connection "
+		"refused | writes may fail | check the network from here to 21001");
 	world_end(&w);
 }
 
@@ -306,9 +304,9 @@ static void lost_quorum_offers_manual_failover(void **state)
 	link_lost(&w, 21001);
 	report_master_down(&w, 26001);
 	w.now += 8000;
-	assert_headline(&w,
-			"NO MASTER | for 8 s, and no automatic failover: 2 of 3 Sentinels are down "
-			"|  | press f to promote 21002; do not start 21001 yet");
+	assert_headline(
+	    &w, "NO MASTER | 21001 is down; no automatic failover: 2 of 3 Sentinels are down | "
+		"writes fail (8 s) | press f to promote 21002; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -344,11 +342,12 @@ static void failed_shard_announces_promotion(void **state)
 
 	(void)state;
 	shard_loses_its_master(&w);
-	assert_headline(&w, "NO MASTER | for 2 s: 7001 is down, 7004 is about to be promoted |  | "
-			    "wait for the failover; do not start 7001 yet");
+	assert_headline(&w, "NO MASTER | 7001 is down; 7004 replaces it shortly | some writes fail "
+			    "(2 s) | wait for the failover; do not start 7001 yet");
 	/* Without the replica there is no failover. */
 	link_lost(&w, 7004);
-	assert_has(rendered(&w, true), "7001 is down |  | start 7004; do not start 7001 yet");
+	assert_has(rendered(&w, true),
+		   "7001 is down | some writes fail (2 s) | start 7004; do not start 7001 yet");
 	world_end(&w);
 }
 
@@ -361,12 +360,14 @@ static void cluster_down_is_dated_from_master_failure(void **state)
 	link_lost(&w, 7004);
 	shard_loses_its_master(&w);
 	w.now += 5000;
-	assert_has(rendered(&w, true), "NO MASTER | for 7 s");
+	assert_has(rendered(&w, true), "NO MASTER | 7001 is down | some writes fail (7 s)");
 	for (int port = 7002; port <= 7003; port++)
 		cluster_info(&w, port, false, 3);
 	w.now += 1000;
 	/* The master could erase what the files of its replica hold. */
-	assert_has(rendered(&w, true), "CLUSTER DOWN | for 8 s, all keys refused");
+	assert_has(
+	    rendered(&w, true),
+	    "CLUSTER DOWN | all keys are refused: 5461 slots have no master | writes fail (8 s)");
 	assert_has(rendered(&w, true), "| start 7004; do not start 7001 yet");
 	world_end(&w);
 }
@@ -381,8 +382,9 @@ static void outage_without_replicas_holds_the_master_back(void **state)
 	link_lost(&w, 21001);
 	report_master_down(&w, 26001);
 	w.now += 8000;
-	assert_headline(&w, "NO MASTER | for 8 s, and no automatic failover: no replica is up |  | "
-			    "back up the data files of 21002; do not start 21001 yet");
+	assert_headline(
+	    &w, "NO MASTER | 21001 is down; no automatic failover: no replica is up | writes fail "
+		"(8 s) | back up the data files of 21002; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -405,13 +407,13 @@ static void standalone_outage_offers_manual_promotion(void **state)
 	struct world w = standalone_world();
 
 	(void)state;
-	assert_headline(&w, "OK | clients can write. 21001 is master |  | ");
+	assert_headline(&w, "OK | 21001 is master | clients can write | ");
 	link_lost(&w, 21001);
 	w.now += 5000;
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			INFO_UNLINKED);
-	assert_headline(&w, "NO MASTER | for 5 s: 21001 is down |  | press f to promote 21002; do "
-			    "not start 21001 yet");
+	assert_headline(&w, "NO MASTER | 21001 is down; if it stays down, promote 21002 | writes "
+			    "fail (5 s) | press f to promote 21002; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -428,9 +430,8 @@ static void full_memory_advises_raising_maxmemory(void **state)
 	    "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n",
 	    "standalone", 1);
 	assert_has(rendered(&w, true), "NO WRITES | 21001 refuses writes");
-	assert_has(
-	    rendered(&w, true),
-	    "out of memory (maxmemory 1.0 MB, noeviction) |  | raise maxmemory or delete keys");
+	assert_has(rendered(&w, true), "out of memory (maxmemory 1.0 MB, noeviction) | writes fail "
+				       "| raise maxmemory or delete keys");
 	world_end(&w);
 }
 
@@ -516,9 +517,8 @@ static void headline_counts_several_down_servers(void **state)
 	link_lost(&w, 7005);
 	link_lost(&w, 7006);
 	tick(&w, 3000);
-	assert_headline(&w,
-			"WARNING | 2 servers are down for 3 s; no automatic failover of 7002: no "
-			"replica is up | clients can write | start 7005 and 7006");
+	assert_headline(&w, "WARNING | 2 servers are down (3 s); no automatic failover of 7002: no "
+			    "replica is up | clients can write | start 7005 and 7006");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
 	assert_has(rendered(&w, true), "| start 7004, 7005 and 7006");
@@ -533,7 +533,7 @@ static void loss_of_all_replicas_warns_of_no_failover(void **state)
 	(void)state;
 	link_lost(&w, 21002);
 	tick(&w, 5000);
-	assert_has(rendered(&w, true), "WARNING | replica 21002 lost 5 s");
+	assert_has(rendered(&w, true), "WARNING | replica 21002 is down (5 s)");
 	link_lost(&w, 21003);
 	tick(&w, 5000);
 	assert_headline(&w,
@@ -552,19 +552,19 @@ static void failed_failover_shows_time_until_retry(void **state)
 	link_lost(&w, 21001);
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
-	assert_has(rendered(&w, true),
-		   "21001 is down, the Sentinels are about to replace it |  | ");
+	assert_has(rendered(&w, true), "21001 is down; the Sentinels replace it in about");
 	message(&w, 26001, "+try-failover", ABOUT_MASTER);
 	for (int port = 26001; port <= 26003; port++)
 		message(&w, port, "+vote-for-leader", "0000000000000000000000000000000000026001 1");
-	assert_has(rendered(&w, true), "FAILOVER | 21001 is down, promoting a replica");
+	assert_has(rendered(&w, true), "21001 is down; the Sentinels replace it in about 1 s");
 	tick(&w, 5000);
 	message(&w, 26001, "-failover-abort-not-elected", ABOUT_MASTER);
 	assert_headline(
-	    &w, "NO MASTER | for 5 s, and no automatic failover: the last one failed, the next "
-		"can start in 15 s |  | press f to promote 21002; do not start 21001 yet");
+	    &w,
+	    "NO MASTER | 21001 is down; no automatic failover: the last one failed, the next can "
+	    "start in 15 s | writes fail (5 s) | press f to promote 21002; do not start 21001 yet");
 	tick(&w, 15000);
-	assert_has(rendered(&w, true), "the Sentinels are about to replace it");
+	assert_has(rendered(&w, true), "the Sentinels replace it shortly");
 	world_end(&w);
 }
 
@@ -580,10 +580,9 @@ static void tilt_on_all_sentinels_blocks_failover(void **state)
 		      "sentinel", port);
 	}
 	w.now += 3000;
-	assert_headline(
-	    &w, "NO MASTER | for 3 s, and no automatic failover: 3 of 3 Sentinels pause for 30 s "
-		"after a hang or a jump of the clock |  | wait until TILT ends; do not start 21001 "
-		"yet");
+	assert_headline(&w, "NO MASTER | 21001 is down; no automatic failover: 3 of 3 Sentinels "
+			    "pause for 30 s after a hang or a jump of the clock | writes fail (3 "
+			    "s) | wait until TILT ends; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -611,15 +610,16 @@ static void master_failure_is_detected_without_sentinels(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		link_lost(&w, port);
 	tick(&w, 8000);
-	assert_headline(&w, "WARNING | no automatic failover: 3 of 3 Sentinels are down | master "
-			    "writable | start Sentinels 26001, 26002 and 26003");
+	assert_headline(&w, "WARNING | no automatic failover: 3 of 3 Sentinels are down | writes "
+			    "are accepted | start Sentinels 26001, 26002 and 26003");
 	link_lost(&w, 21001);
 	tick(&w, 3000);
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			INFO_UNLINKED);
-	assert_headline(&w,
-			"NO MASTER | for 3 s, and no automatic failover: 3 of 3 Sentinels are down "
-			"|  | start Sentinels 26001, 26002 and 26003; do not start 21001 yet");
+	assert_headline(
+	    &w,
+	    "NO MASTER | 21001 is down; no automatic failover: 3 of 3 Sentinels are down | writes "
+	    "fail (3 s) | start Sentinels 26001, 26002 and 26003; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -644,8 +644,8 @@ static void start_is_not_advised_without_persistence(void **state)
 			      LINE_MASTER(CID2, 7002, "", ",fail?", 2, " 5461-10922"));
 	tick(&w, 3000);
 	assert_headline(
-	    &w, "NO MASTER | for 3 s: 2 masters are down, and no replica is promoted automatically "
-		"|  | press f to promote 7004 and 7005; do not start 7001 yet");
+	    &w, "NO MASTER | 2 masters are down, and no replica is promoted automatically | some "
+		"writes fail (3 s) | press f to promote 7004 and 7005; do not start 7001 yet");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
 	assert_has(rendered(&w, true), "| start 7004; do not start 7001 yet");
@@ -667,9 +667,9 @@ static void zero_priorities_advise_raising_one(void **state)
 	link_lost(&w, 21001);
 	report_master_down(&w, 26001);
 	tick(&w, 3000);
-	assert_headline(&w, "NO MASTER | for 3 s, and no automatic failover: all replicas have "
-			    "replica-priority 0 |  | CONFIG SET replica-priority 100 at 21002; do "
-			    "not start 21001 yet");
+	assert_headline(&w, "NO MASTER | 21001 is down; no automatic failover: all replicas have "
+			    "replica-priority 0 | writes fail (3 s) | CONFIG SET replica-priority "
+			    "100 at 21002; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -685,7 +685,7 @@ static void old_master_is_advised_to_start_as_replica(void **state)
 	info_master(&w, 21002, 5100, "");
 	tick(&w, 1000);
 	info_master(&w, 21002, 5100, "");
-	assert_has(rendered(&w, true), "RECOVERED | 21002 is master");
+	assert_has(rendered(&w, true), "RECOVERED | 21002 replaced 21001 as master");
 	assert_has(rendered(&w, true), "| start 21001 as a replica of 21002");
 	world_end(&w);
 }
@@ -714,10 +714,9 @@ static void late_sentinel_start_advises_direct_promotion(void **state)
 	link_lost(&w, 21001);
 	tick(&w, 65000);
 	without_a_master_for(&w, 65000);
-	assert_headline(
-	    &w,
-	    "NO MASTER | for 1 m 5 s, and no automatic failover: the replicas have been "
-	    "without a master for too long |  | REPLICAOF NO ONE at 21002; do not start 21001 yet");
+	assert_headline(&w, "NO MASTER | 21001 is down; no automatic failover: the replicas have "
+			    "been without a master for too long | writes fail (1 m 5 s) | "
+			    "REPLICAOF NO ONE at 21002; do not start 21001 yet");
 	/* The replicas lost their link long before the master died, so their data really is old. */
 	without_a_master_for(&w, 3600000);
 	assert_null(strstr(rendered(&w, true), "without a master for too long"));
@@ -744,7 +743,7 @@ static void hung_master_is_not_reported_as_network_fault(void **state)
 	}
 	assert_headline(&w,
 			"NO ANSWER | master 21001 hangs for 14 s; its replicas are still linked to "
-			"it |  | wait for 21001, or stop it before you promote");
+			"it | writes fail | wait for 21001, or stop it before you promote");
 	world_end(&w);
 }
 
@@ -771,8 +770,8 @@ static void empty_restart_offers_failover_to_replica_with_data(void **state)
 	w.now += 2000;
 	has_keys(&w, 21001, 777, "role:master\r\n", 0);
 	w.now += 2000;
-	assert_headline(&w, "DATA LOSS | 2 s ago: 5000 keys lost: master restarted without "
-			    "them |  | press f to promote 21002 NOW: it has the data");
+	assert_headline(&w, "DATA LOSS | 2 s ago: 5000 keys lost: master restarted without them | "
+			    "writes are accepted | press f to promote 21002 NOW: it has the data");
 	has_keys(&w, 21002, 21002, replica_info, 0);
 	assert_has(rendered(&w, true), "| restore a backup");
 	world_end(&w);

@@ -105,7 +105,7 @@ static void writes_to_replica_are_reported_with_client(void **state)
 	assert_warning(&w,
 		       "replica 21002 refused 30 writes in 3 s: a client treats it as the master",
 		       "send it to 21001");
-	assert_string_equal(line_of(&w).outage, "");
+	assert_string_equal(line_of(&w).effect, "requests may fail");
 	lists_clients(&w, 21002,
 		      CLIENT("10.0.0.1:21001", "", "0", "M", "0", "set")
 			  CLIENT("10.0.0.6:5000", "reader", "0", "N", "0", "get")

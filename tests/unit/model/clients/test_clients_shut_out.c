@@ -40,7 +40,7 @@ static void rejected_connections_are_reported_below_maxclients(void **state)
 		     "connected_clients:20\r\nmaxclients:1000\r\n");
 	assert_warning(&w, "master 21001 refused 30 connections in 6 s: maxclients was reached",
 		       "raise maxclients or close connections");
-	assert_string_equal(line_of(&w).outage, "");
+	assert_string_equal(line_of(&w).effect, "requests may fail");
 	assert_int_equal(count_events(&w, EVENT_CLIENTS_REFUSED, &refused), 1);
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
 	world_end(&w);

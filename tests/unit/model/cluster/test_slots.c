@@ -669,6 +669,7 @@ static void cluster_state(void **state)
 	cluster_info(&w, 7002, true, 3);
 	assert_false(d->cluster->down);
 	assert_int_equal(events_of(&w, EVENT_CLUSTER_UP), 1);
+	cluster_info(&w, 7003, false, 3);
 	health_deployment(w.m, d, w.now, &v);
 	assert_int_equal(v.health, HEALTH_CRITICAL);
 	assert_string_equal(v.text, "1 of 6 nodes (" HOST ":7003) reports cluster_state:fail: its clients are refused");

@@ -227,7 +227,7 @@ static void stall_after_scripts_is_attributed_to_a_script(void **state)
 	assert_string_equal(line_of(&s).text, "21001 stalled for 2 s, likely a script");
 	link_state(&s.w, id_at(&s.w, MASTER), LINK_SILENT, "no reply within 2 s");
 	assert_string_equal(line_of(&s).text,
-			    "from master 21001 for 2 s, likely because of a script");
+			    "master 21001 does not answer (2 s), likely because of a script");
 	world_end(&s.w);
 }
 

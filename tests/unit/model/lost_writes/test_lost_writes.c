@@ -19,7 +19,7 @@ static const char *status_line(const struct world *w, struct headline *h)
 	health_deployment(w->m, d, w->now, &v);
 	headline_of(w->m, d, &v, w->now, true, h);
 	headline_todo(h, "f", todo, sizeof(todo));
-	snprintf(out, sizeof(out), "%s | %s | %s | %s", h->state, h->text, h->outage, todo);
+	snprintf(out, sizeof(out), "%s | %s | %s | %s", h->state, h->text, h->effect, todo);
 	return out;
 }
 
@@ -46,7 +46,7 @@ static void advance_one_hour(struct world *w)
 
 /* --- status line ------------------------------------------------------------------------------ */
 
-#define HEALTHY_LINE "OK | clients can write. 21002 is master; if it fails, 21001 is promoted |  | "
+#define HEALTHY_LINE "OK | 21002 is master | clients can write | "
 
 static void warning_stays_until_operator_decides(void **state)
 {
@@ -60,10 +60,10 @@ static void warning_stays_until_operator_decides(void **state)
 	assert_status_line(&w, HEALTHY_LINE);
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	advance_one_hour(&w);
-	assert_has(status_line(&w, &h), "OK | 21002 is master since ");
-	assert_has(status_line(&w, &h),
-		   "  311 writes of the old one are kept |  | give them back (:give-back)");
-	assert_string_equal(h.brief, "311 writes of 21001 are kept");
+	assert_has(status_line(&w, &h), "WARNING | 21002 is master since ");
+	assert_has(status_line(&w, &h), "; 311 writes of the old one are kept | clients can write "
+					"| give them back (:give-back)");
+	assert_string_equal(h.least, "311 writes of 21001 are kept");
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_string_equal(v.text, "mymaster: 311 writes of 127.0.0.1:21001 are kept");
@@ -91,7 +91,7 @@ static void recovery_headline_mentions_stored_writes(void **state)
 	assert_has(status_line(&w, &h), "RECOVERED | ");
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 1);
 	assert_has(status_line(&w, &h), "RECOVERED | 21002 is master since ");
-	assert_has(status_line(&w, &h), "  1 write of the old one is kept | outage lasted ");
+	assert_has(status_line(&w, &h), "; 1 write of the old one is kept | ");
 	assert_has(status_line(&w, &h), "give them back (:give-back)");
 	assert_has(printed_plan(&w), "2. start 127.0.0.1:21001");
 	world_end(&w);
@@ -167,7 +167,7 @@ static void failover_warning_is_shown_before_stored_writes(void **state)
 	link_lost(&w, 26003);
 	w.now += 9000;
 	assert_has(status_line(&w, &h), "WARNING | no automatic failover: ");
-	assert_string_equal(h.outage, "writes of the old master are kept");
+	assert_has(h.text, "; writes of the old master are kept");
 	assert_has(h.todo, ":give-back");
 	world_end(&w);
 }
@@ -322,7 +322,7 @@ static void entry_survives_removal_of_old_master(void **state)
 	apply_local_facts(&w, ASK_REPLICAS, id_at(&w, 21002),
 			  (union local_facts){.replicas = {1, false}});
 	assert_has(status_line(&w, &h), "311 writes of the old one are kept");
-	assert_string_equal(h.brief, "311 writes of 21001 are kept");
+	assert_string_equal(h.least, "311 writes of 21001 are kept");
 	world_end(&w);
 }
 

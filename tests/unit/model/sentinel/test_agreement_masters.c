@@ -71,6 +71,7 @@ static void two_say_master(void **state)
 	(void)state;
 	tick(&w, 3000);
 	info_master(&w, 21003, 5000, "");
+	info_master(&w, 21001, 5000, "");
 	tick(&w, 2000);
 	struct agreement a = all(&w);
 	assert_true(a.split_brain && !a.masters_differ && !a.agree);

@@ -111,7 +111,7 @@ static void test_worst_first(void **state)
 	text = draw_view(v, &c, 24, 160, false);
 	assert_has(line_with(text, "10.1.2.1:6379"), "CRITICAL");
 	assert_has(line_with(text, "10.1.2.1:6379"), "11 s");
-	assert_has(line_with(text, "10.1.2.1:6379"), "NO ANSWER  from master 10.1.2.1");
+	assert_has(line_with(text, "10.1.2.1:6379"), "NO ANSWER  writes may fail; master 10.1.2.1");
 	assert_has(line_with(text, "10.1.2.1:6379"), "0/1");
 	assert_has(line_with(text, "10.1.1.1:6379"), "4 s");
 	assert_has(line_with(text, "10.1.0.1:6379"), "1/1");
@@ -120,12 +120,12 @@ static void test_worst_first(void **state)
 	text = draw_view(v, &c, 24, 80, false);
 	assert_has(line_with(text, "CRITICAL 10.1.2.1:6379"), "0/1");
 	assert_has(strstr(text, "CRITICAL 10.1.2.1:6379"),
-		   "NO ANSWER  from master 10.1.2.1 for 11 s");
+		   "master 10.1.2.1 does not answer (11 s)");
 	assert_lacks(line_with(text, "CRITICAL 10.1.2.1:6379"), "NO ANSWER");
 	free(text);
 	/* And on a small screen it stands below the rows. */
 	text = draw_view(v, &c, 8, 40, false);
-	assert_has(text, "for 11 s: connection refused");
+	assert_has(text, "does not answer (11 s)");
 	free(text);
 	view_free(v);
 	model_free(w.m);
@@ -259,7 +259,7 @@ static void test_kinds(void **state)
 	free(text);
 	kill_master(&s);
 	text = draw_fresh(&fleet_view, &s, "", 12, 160);
-	assert_has(line_with(text, "mymaster"), "FAILOVER  10.0.0.1 is down, promoting 10.0.0.2");
+	assert_has(line_with(text, "mymaster"), "FAILOVER  writes fail (6 s); 10.0.0.1 is down");
 	assert_has(line_with(text, "mymaster"), "0/1");
 	assert_has(line_with(text, "mymaster"), "3/4");
 	assert_has(line_with(text, "mymaster"), "<1 m");
@@ -267,14 +267,14 @@ static void test_kinds(void **state)
 	/* What the line has no room for stands below, in full. */
 	text = draw_fresh(&fleet_view, &s, "", 12, 60);
 	assert_has(text, "FAILOVER");
-	assert_has(text, "no master for 6 s");
+	assert_has(text, "writes fail (6 s)");
 	free(text);
 	text = draw_fresh(&fleet_view, &cl, "", 12, 170);
 	/* the cluster is down: every key is refused */
 	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "0/3");
 	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "5/6");
 	assert_has(line_with(text, "cluster 127.0.0.1:7000"), " 0 slots");
-	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "CLUSTER DOWN  for 1 s, all keys refused");
+	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "CLUSTER DOWN  writes fail (1 s); all keys are refused");
 	free(text);
 	model_free(s.m);
 	model_free(cl.m);

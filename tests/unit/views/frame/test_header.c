@@ -34,7 +34,7 @@ static void test_header_and_footer(void **state)
 	text = draw_chrome(&c, 12, 80);
 	assert_has(text, "every 1 s");
 	assert_has(text, "3 sentinels");
-	assert_has(text, " OK  clients can write. 10.0.0.1 is master");
+	assert_has(text, "Clients can write. 10.0.0.1 is master");
 	assert_has(text, "2 Topology");
 	assert_has(text, "f failover  c ckquorum  a actions  : commands");
 	assert_has(text, "? help");
@@ -61,7 +61,7 @@ static void test_header_and_footer(void **state)
 	c.log_error = "redoubt.log: No space left on device";
 	text = draw_chrome(&c, 12, 120);
 	assert_has(text, "asked every node");
-	assert_has(text, " OK  clients can write"); /* a notice never hides line 2 */
+	assert_has(text, "Clients can write"); /* a notice never hides line 2 */
 	assert_has(text, "No space left on device");
 	free(text);
 	c.notice = c.log_error = "";
@@ -70,9 +70,9 @@ static void test_header_and_footer(void **state)
 	/* Who takes over is said whole, whatever else there is to say. */
 	for (int width = 50; width <= 160; width++) {
 		text = draw_chrome(&c, 12, width);
-		assert_has(line_with(text, " FAILOVER "), "  10.0.0.1 is down, promoting 10.0.0.2");
+		assert_has(line_with(text, " FAILOVER "), " 10.0.0.1 is down.");
 		if (width >= 72)
-			assert_has(text, "no master for 6 s");
+			assert_has(text, "Writes fail (6 s)");
 		free(text);
 	}
 	for (size_t i = 0; i < SIZES; i++)
@@ -84,7 +84,7 @@ static void test_header_and_footer(void **state)
 	shown_message(&w, 0, "+try-failover");
 	c = context(&w);
 	text = draw_chrome(&c, 12, 80);
-	assert_has(text, " SWITCHOVER  of 10.0.0.1: a replica is being chosen");
+	assert_has(text, " SWITCHOVER   Writes may fail. A replica is replacing 10.0.0.1.");
 	assert_lacks(text, "failover running");
 	free(text);
 	model_free(w.m);
@@ -97,12 +97,13 @@ static void test_the_instruction_survives(void **state)
 		int width;
 		const char *line;
 	} cases[] = {
-	    {140, " NO MASTER  writes fail  for 8 s, and no automatic failover: 2 of 3 Sentinels are down\n to do: "},
-	    {80, " NO MASTER  for 8 s, and no automatic failover: 2 of 3 Sentinels are down\n"
-		 " to do: press f to promote 21002; do not start 21001 yet  (step 1 of 3; press !)\n"},
-	    {60, " NO MASTER  writes fail  for 8 s, and no automatic failover\n to do: press f to promote 21002; do not start 21001 yet\n"},
-	    {40, " NO MASTER  no automatic failover\n to do: press f to promote 21002\n"},
-	    {30, "\n to do: press f  (1 of 3)\n"},
+	    {140, " NO MASTER    Writes fail (8 s). 21001 is down; no automatic failover: 2 of 3 Sentinels are down.\n"
+		  "              to do: "},
+	    {80, " NO MASTER  Writes fail (8 s). No automatic failover: 2 of 3 Sentinels are down.\n"
+		 " to do: press f to promote 21002; do not start 21001 yet  (then 2 more)\n"},
+	    {60, " NO MASTER  Writes fail (8 s). No automatic failover.\n to do: press f to promote 21002; do not start 21001 yet\n"},
+	    {40, " NO MASTER  Writes fail (8 s). No…\n to do: press f to promote 21002\n"},
+	    {30, "\n to do: press f  (then 2 more)\n"},
 	};
 	struct world w = sentinel_world();
 	struct view_context c;
@@ -142,7 +143,7 @@ static void test_paused_writes(void **state)
 	c = context(&w);
 	text = draw_chrome(&c, 12, 80);
 	assert_has(line_with(text, " PAUSED "), "for 5 s");
-	assert_has(text, "\n to do: end it by FAILOVER ABORT and CLIENT UNPAUSE");
+	assert_has(text, " to do: end it by FAILOVER ABORT and CLIENT UNPAUSE");
 	free(text);
 	text = draw_chrome(&c, 12, 160);
 	assert_has(text, "10.0.0.1 pauses writes for 5 s: paused by FAILOVER");
@@ -178,7 +179,7 @@ static void test_freeze(void **state)
 		view_free(views[i]);
 	}
 	text = draw_chrome(&c, 12, 160);
-	assert_has(text, "live:  FAILOVER  no master for 6 s  10.0.0.1 is down");
+	assert_has(text, "live:  FAILOVER  Writes fail (6 s). 10.0.0.1 is down");
 	assert_lacks(text, "nodes");
 	free(text);
 	model_free(w.m);
@@ -197,7 +198,7 @@ static void test_notice_leaves_the_alert(void **state)
 	c.notice_health = HEALTH_UNKNOWN;
 	text = draw_chrome(&c, 12, 100);
 	assert_has(text, "only a cluster has slots");
-	assert_has(text, " FAILOVER  no master for 6 s  10.0.0.1 is down");
+	assert_has(text, " FAILOVER     Writes fail (6 s). 10.0.0.1 is down");
 	free(text);
 	model_free(w.m);
 }
@@ -214,14 +215,14 @@ static void test_notice_leaves_the_warning(void **state)
 	c.notice_health = HEALTH_UNKNOWN;
 	text = draw_chrome(&c, 12, 100);
 	assert_has(text, "only a cluster has slots");
-	assert_has(text, "clients can write");
+	assert_has(text, "Clients can write");
 	assert_has(text, "q quit");
 	free(text);
-	link_state(&w, id_of(&w, "10.0.0.3", 6379), LINK_LOST, "connection reset by peer");
+	link_state(&w, id_of(&w, "10.0.0.3", 6379), LINK_FAILED, "Connection refused");
 	c.now_ms = c.live_now_ms = w.now;
 	text = draw_chrome(&c, 12, 100);
 	assert_has(text, "WARNING");
-	assert_has(text, "lost");
+	assert_has(text, "10.0.0.3 is down");
 	assert_has(text, "only a cluster has slots");
 	free(text);
 	model_free(w.m);
@@ -273,13 +274,13 @@ static void test_worse_elsewhere(void **state)
 	add_lost_set(&w, "10.9.9.1", 77);
 	c = first_context(&w, 2);
 	text = draw_top(&c, 80);
-	assert_has(line_with(text, " OK "), "+1 other critical (press 0)");
+	assert_has(text, "+1 other critical (press 0)");
 	free(text);
 	add_lost_set(&w, "10.9.9.2", 78);
 	c = first_context(&w, 3);
 	for (size_t i = 0; i < 4; i++) {
 		text = draw_top(&c, widths[i]);
-		assert_has(line_with(text, " OK "),
+		assert_has(text,
 			   widths[i] == 200 ? "+2 other deployments critical (press 0)"
 			   : widths[i] == 80 ? "+2 others critical (press 0)" : "+2 critical (0)");
 		free(text);
@@ -288,7 +289,7 @@ static void test_worse_elsewhere(void **state)
 	kill_master(&w);
 	c = first_context(&w, 3);
 	text = draw_top(&c, 120);
-	assert_has(line_with(text, " FAILOVER  no master for 6 s  10.0.0.1 is down, promoting 10.0.0.2"),
+	assert_has(line_with(text, " FAILOVER     Writes fail (6 s). 10.0.0.1 is down."),
 		   "+2 other deployments critical (press 0)");
 	free(text);
 	/* A notice does not hide it. */

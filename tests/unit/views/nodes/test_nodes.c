@@ -207,7 +207,7 @@ static void test_sort_by_state_is_worst_first(void **state)
 	assert_true(nodes_view.sort(v, "state"));
 	char *frame = draw(v, &c, 20, 120, false);
 	assert_has(line_of(frame, 2), "21003");
-	assert_has(line_of(frame, 2), "lost 12 s: connection reset by peer");
+	assert_has(line_of(frame, 2), "down 12 s: connection reset by peer");
 	free(frame);
 	view_free(v);
 	world_end(&w);

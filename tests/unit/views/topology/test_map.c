@@ -38,6 +38,7 @@ static struct world zoned_cluster(int lost)
 		if (i < lost)
 			link_state(&w, id, LINK_FAILED, "no connection within 2 s");
 	}
+	tick(&w, 1000);
 	return w;
 }
 

@@ -1,0 +1,87 @@
+/* Words the effect on clients, which every headline begins with. */
+#include "analysis/status_line/headline_private.h"
+
+#include "base/units.h"
+#include "analysis/clients/client_recovery.h"
+#include "analysis/health/availability.h"
+
+/* The headline of an alert is about its group alone, but a cluster's clients use all shards. */
+static const struct group *scope_of(const struct headline_ctx *t)
+{
+	return t->is_of_group && t->verdict->lead.group_id != 0 && !t->d->cluster ? t->g : NULL;
+}
+
+static bool is_partial(const struct headline_ctx *t)
+{
+	return !t->is_electing && t->d->group_count > 1 && !(t->d->cluster && t->d->cluster->down);
+}
+
+static const char *when_refused(const struct headline_ctx *t, enum denial why)
+{
+	if (why == DENIED_FULL || why == DENIED_CERTIFICATE)
+		return "new connections fail";
+	if (why == DENIED_PAUSE)
+		return is_partial(t) ? "some writes wait" : "writes wait";
+	return is_partial(t) ? "some writes fail" : "writes fail";
+}
+
+/* That the masters accept writes does not prove that clients reach them. */
+static const char *when_accepted(const struct headline_ctx *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+	const struct problem_row *row = problem_row(lead->kind);
+	bool is_critical = t->h->health == HEALTH_CRITICAL;
+	struct client_recovery clients;
+
+	if (lead->kind == PROBLEM_PROBE_FAILS)
+		return when_refused(t, DENIED_NOT);
+	if (is_critical && (row->alert == ALERT_SPLIT_BRAIN ||
+			    (row->alert == ALERT_DATA_LOSS && row->is_repairable)))
+		return "writes are at risk";
+	if (row->affects_clients && !lead->is_progress)
+		return row->alert == ALERT_SLOW ? "clients wait" : "requests may fail";
+	if (is_critical && row->alert != ALERT_DATA_LOSS && row->alert != ALERT_SLOW &&
+	    (row->state || lead->of_master || lead->kind == PROBLEM_SLOTS_UNCOVERED))
+		return "writes may fail";
+	client_recovery_of(t->m, t->d, scope_of(t), t->now_ms, &clients);
+	return is_critical || row->affects_clients || clients.state != CLIENT_RECOVERY_DONE
+		   ? "writes are accepted"
+		   : "clients can write";
+}
+
+static const char *effect_of(const struct headline_ctx *t)
+{
+	const struct headline *h = t->h;
+	struct availability writes;
+
+	if (h->health == HEALTH_UNKNOWN)
+		return "";
+	if (t->is_outage)
+		return when_refused(t, DENIED_DOWN);
+	if (t->verdict->lead.kind == PROBLEM_LATE)
+		return "writes may fail";
+	if (scope_of(t))
+		availability_of_writes(t->m, t->g, t->now_ms, &writes);
+	else
+		availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
+	if (writes.state == AVAILABILITY_OK)
+		return when_accepted(t);
+	if (writes.state != AVAILABILITY_UNKNOWN)
+		return when_refused(t, writes.why);
+	if (h->health == HEALTH_OK)
+		return "";
+	return h->health == HEALTH_CRITICAL ? "writes may fail" : "effect on clients not known";
+}
+
+void headline_add_effect(struct headline_ctx *t)
+{
+	struct headline *h = t->h;
+	char age[UNITS_BYTES];
+
+	if (h->effect[0])
+		return;
+	PUT(h->effect, "%s", effect_of(t));
+	if (t->is_outage && h->since_ms != 0)
+		ADD(h->effect, " (%s)",
+		    units_age(t->now_ms > h->since_ms ? t->now_ms - h->since_ms : 0, age));
+}
