@@ -4,6 +4,8 @@
 #include "analysis/health/availability.h"
 #include "analysis/health/liveness.h"
 #include "analysis/health/progress.h"
+#include "analysis/replication/data_loss.h"
+#include "base/units.h"
 #include "model/replication/second_master.h"
 
 #define BLIP_MS 8000
@@ -344,6 +346,27 @@ static void build_headline(struct headline_ctx *t, bool with_news)
 	name_master(t, h->brief, sizeof(h->brief));
 }
 
+/* A loss stays on the screen after its alert has ended, until it is acknowledged. */
+static void report_earlier_loss(struct headline_ctx *t)
+{
+	const struct group *g = data_loss_unacknowledged(t->d);
+	char loss[SENTENCE_BYTES], name[PROBLEM_NAME_BYTES], age[UNITS_BYTES];
+	struct headline *h = t->h;
+
+	if (!g || !t->is_for_screen || h->health != HEALTH_OK || h->topic == HEADLINE_CHANGE)
+		return;
+	*h = (struct headline){.topic = HEADLINE_PROBLEM};
+	headline_set_state(h, "DATA LOSS", HEALTH_WARNING);
+	data_loss_verdict(t->m, g, loss);
+	problem_shorten_addresses(&t->format, g->name, name, sizeof(name));
+	PUT(h->text, "%s, %s ago: %s", name, units_age(t->now_ms - g->loss.record.at_ms, age),
+	    loss);
+	problem_shorten_addresses(&t->format, g->loss.record.backup, name, sizeof(name));
+	if (name[0])
+		PUT(h->todo, "restore the backup of %s, then ", name);
+	ADD(h->todo, "type :ack");
+}
+
 static void build_for_deployment(struct headline_ctx *t)
 {
 	const struct verdict *verdict = t->verdict;
@@ -360,6 +383,7 @@ static void build_for_deployment(struct headline_ctx *t)
 		headline_advise(&t->format, t->d, NULL, t->h);
 	headline_add_no_failover(t);
 	headline_add_lost_writes(t, model_group(t->m, verdict->kept_group_id));
+	report_earlier_loss(t);
 	t->h->waits |= t->needs_patience;
 	if (t->h->waits && t->h->hold[0] && t->may_have_saved)
 		PUT(t->h->hold, "if it crashed, do not start it yet");

@@ -4,6 +4,7 @@
 #include "analysis/plan/plan.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/replication/lag.h"
+#include "analysis/status_line/headline.h"
 #include "model/history/import_copies.h"
 #include "tests/unit/helpers/actions.h"
 #include "tests/unit/helpers/outage.h"
@@ -400,6 +401,16 @@ static enum health health(void)
 	return v.health;
 }
 
+static const struct headline *status_line(void)
+{
+	static struct headline h;
+	struct verdict v;
+
+	health_deployment(o.w.m, only_deployment(&o.w), o.w.now, &v);
+	headline_of(o.w.m, only_deployment(&o.w), &v, o.w.now, true, &h);
+	return &h;
+}
+
 static void roll_back(enum deployment_kind kind, int key_change)
 {
 	start(kind, PERSISTS_SNAPSHOTS);
@@ -433,10 +444,11 @@ static void a_loss_outlasts_its_alert_until_it_is_acknowledged(void **state)
 	roll_back(KIND_SENTINEL, 5);
 	outage_run(&o, DATA_LOSS_ALERT_MS / 1000);
 	assert_int_equal(health(), HEALTH_OK);
-	assert_non_null(data_loss_unacknowledged(only_deployment(&o.w)));
+	assert_has(status_line()->text, "5 of 505 keys lost");
+	assert_string_equal(status_line()->todo, "type :ack");
 	apply_local_facts(&o.w, ASK_ACK, outage_node(&o, 0)->id,
 			  (union local_facts){.ack = {.seconds = 60, .by = "op"}});
-	assert_null(data_loss_unacknowledged(only_deployment(&o.w)));
+	assert_string_equal(status_line()->state, "OK");
 	assert_int_equal(verdict(), VERDICT_LOST);
 }
 
