@@ -128,16 +128,25 @@ class Keys:
             wait_for("the prompt", lambda: self.open(writer, row, scene) and writer.view["state"] == "confirm")
             return writer.view["confirm"]
 
+        def state_after(answer):
+            """A dialog is blocked when its facts change, as during discovery. The answer then needs a new one."""
+            for _ in range(10):
+                if (state := writer.press(answer + "<Enter>")["state"]) != "blocked":
+                    return state
+                writer.assert_no_change()
+                wait_for_prompt()
+            raise AssertionError("the dialog is blocked again and again")
+
         name = wait_for_prompt()
         assert name, "the dialog asks for no confirmation"
         for wrong in WRONG_ANSWERS:
-            assert writer.press(wrong(name) + "<Enter>")["state"] == "confirm", f"'{wrong(name)}' ended the prompt"
+            assert state_after(wrong(name)) == "confirm", f"'{wrong(name)}' ended the prompt"
         for reader in scene.readers:
             wait_for(f"{reader.form} refuses", lambda: self.is_refused(reader, row, scene, name))
             reader.press("<Esc>")
         wait_for_prompt()
         writer.assert_no_change()
-        writer.press(name + "<Enter>")
+        assert state_after(name) != "confirm", "the right name was rejected"
         writer.wait_for_change(row.sends)
         if row.never_ends:
             writer.stop()
