@@ -105,16 +105,16 @@ bool view_takes(const struct view *v, enum command cmd)
 	return false;
 }
 
-/* How well a row stands for s: its node, else its group's heading, master or any member. 0: not at all. */
+/* How well a row stands for s: its node, else its group's heading or master, else a member. 0: not at all. */
 static int row_fit(const struct selection *row, const struct selection *s, uint32_t master_id)
 {
 	bool in_group = s->group_id != 0 && row->group_id == s->group_id;
 
 	if (s->node_id != 0 && row->node_id == s->node_id)
-		return in_group ? 5 : 4;
+		return in_group ? 4 : 3;
 	if (!in_group)
 		return 0;
-	return row->node_id == 0 ? 3 : row->node_id == master_id ? 2 : 1;
+	return row->node_id == 0 || row->node_id == master_id ? 2 : 1;
 }
 
 bool view_select(struct view *v, const struct view_context *c, const struct selection *s)

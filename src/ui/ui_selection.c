@@ -72,11 +72,13 @@ void ui_selection_show(struct ui *ui, size_t screen, const struct view_context *
 	ui->built_for[screen].has_selection = true;
 	if (!follows_selection(v, screen) || !ui_selection_get(ui, &s))
 		return;
-	if (v->ops == &failovers_view) /* the latest one of the group, whoever was promoted */
+	if (v->ops == &failovers_view || v->ops == &agreement_view) /* these are about groups */
 		s.node_id = 0;
 	list_forget(&v->list);
 	if (v->ops->reveal)
 		v->ops->reveal(v, &s);
 	v->ops->rebuild(v, c);
-	view_select(v, c, &s);
+	if (view_select(v, c, &s) && v->ops == &agreement_view &&
+	    ui_shown_kind(ui) == KIND_SENTINEL)
+		v->list.top = v->list.selected; /* the section that was opened follows it */
 }

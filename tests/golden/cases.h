@@ -141,6 +141,7 @@ static const struct golden_case golden_cases[] = {
 	{ "cluster-down-80", "cluster-crash", "+cluster-down", 1, 340, 80, 24, COLOUR, "", 0 },
 	/* Two more rows, for the timeline, leave the panes as large as on a live screen of 80x24. */
 	{ "cluster-whole-80", "cluster-crash", "+cluster-down", 1, 340, 80, 26, COLOUR, "", 0 },
+	{ "cluster-selection-quorum-80", "cluster-crash", NULL, 0, 3000, 80, 24, COLOUR, "G6", 0 },
 	{ "cluster-selection-80", "cluster-crash", NULL, 0, 3000, 80, 24, COLOUR, "3G64571", 0 },
 	{ "cluster-down-80-ascii", "cluster-crash", "+cluster-down", 1, 340, 80, 24, ASCII, "", 0 },
 	{ "cluster-down-120-mono", "cluster-crash", "+cluster-down", 1, 340, 120, 36, MONO, "", 0 },

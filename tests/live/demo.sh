@@ -100,7 +100,10 @@ load_writes() {
 	[ "$(REDISCLI_AUTH=$data_password "$REDIS_CLI" -h 127.0.0.1 -p "$master" dbsize)" -gt 20 ]
 }
 check "the load writes" wait_for 60 "keys appear" load_writes
-check "a spare replica lags a little, under OK" wait_for 60 "a lag bar" eval 'screen_has "replica +up .*■" && status_has "$STATE_OK"'
+lags_under_ok() {
+	screen_has 'replica +up .*■' && status_has "$STATE_OK"
+}
+wait_check 60 "a spare replica lags a little, under OK" lags_under_ok
 
 check "demo-break status lists the nodes" grep -q "$master .*running" <("$BREAK" status)
 check "demo-break kill" "$BREAK" kill "$master"
