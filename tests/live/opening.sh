@@ -22,7 +22,7 @@ click() {
 	local line row=0 report
 	while IFS= read -r line; do
 		row=$((row + 1))
-		[ "$row" -gt 4 ] && [ "${line#*"$1"}" != "$line" ] || continue
+		[ "$row" -gt 5 ] && [ "${line#*"$1"}" != "$line" ] || continue
 		line=${line%%"$1"*}
 		report=$'\e'"[<${2:-0};$((${#line} + 1));${row}M"
 		screen_keys -l "$report${3:+$report}" # at once: a second one that is late is another click
