@@ -55,7 +55,7 @@ get() {
 
 # Ages go on.
 no_age() {
-	sed -E 's/for [0-9]+ s/for N s/'
+	sed -E 's/(for |\()[0-9]+ s/\1N s/g'
 }
 
 # says_the_same N HEALTH: the text of the Nth run is the headline of a deployment with that health.

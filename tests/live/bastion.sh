@@ -103,7 +103,7 @@ operator_runs() {
 start_service
 lose_write order
 screen_start 80x24 "${LOGIN[@]}" redoubt production
-check "an operator who arrives later is advised to give the write back" wait_for 60 "the advice" status_has 'is kept .*give them back \(:give-back\)'
+check "an operator who arrives later is advised to give the write back" wait_for 60 "the advice" status_has 'is kept[.;] .*give them back \(:give-back\)'
 type_line give-back
 check ":give-back shows a command" wait_screen 'run: sudo '
 advised=$(screen_text | sed -n 's/.*run: \(sudo .*[^ ]\) *$/\1/p')

@@ -8,7 +8,7 @@
 need_redoubt
 
 # The words of the screen that this test waits for.
-ALL_NODES='1000/1000 nodes' RACK='200 of 1000' RACK_ROW='ALL 200 DOWN' WRITABLE='(can write|writable)'
+ALL_NODES='1000/1000 nodes' RACK='200 of 1000' RACK_ROW='ALL 200 DOWN' WRITABLE='(Clients can write|Writes are accepted)'
 SYMPTOMS='[+] [0-9]+ symptoms'
 
 # watch_headline SECONDS: each one that is seen meanwhile, once; between two looks a key switches the screen.
@@ -18,7 +18,7 @@ watch_headline() {
 		press $key
 		key=$((key == 7 ? 1 : 7))
 		screen_text | status_rows
-	done | sed 's/for [0-9]* s/for N s/' | sort -u
+	done | sed 's/[0-9]* s)/N s)/g' | sort -u
 }
 
 # press KEY: the screen of that key is there a moment later. How long redoubt worked until then is noted: for how long
@@ -63,7 +63,7 @@ fail_rack() {
 	wait_check 60 "$size: one headline" screen_has "$RACK"
 	said=$(watch_headline 10)
 	equal "$size: and no other until the replicas have taken over" "$said" "$(grep "$RACK" <<<"$said")"
-	wait_check 60 "$size: the masters take writes again" status_has "$RACK.*$WRITABLE"
+	wait_check 60 "$size: the masters take writes again" status_has "$WRITABLE.*$RACK"
 	check "$size: keys are answered all the while: after $(slowest) ms of work at most" [ "$(slowest)" -lt 1000 ]
 	screen_keys 7
 	check "$size: the nodes begin with the rack" wait_screen " 127\.0\.2\.\* .*$RACK_ROW"
@@ -86,9 +86,9 @@ fail_rack() {
 start_after_the_loss() {
 	sim_do fail rack 1
 	screen_start 80x24 "$REDOUBT" --no-history --timeout 10 "$SIM_TARGET"
-	wait_for 60 "the failovers" status_has "$RACK.*$WRITABLE"
+	wait_for 60 "the failovers" status_has "$WRITABLE.*$RACK"
 	screen_start 80x24 "$REDOUBT" --no-history --timeout 10 "$SIM_TARGET"
-	wait_check 60 "late start: the plan has several steps" status_has "$RACK.*$WRITABLE.*1 of [2-9]"
+	wait_check 60 "late start: the plan has several steps" status_has "$WRITABLE.*$RACK.*then [1-8] more"
 	screen_keys '!'
 	check "late start: the whole plan is above the folded symptoms" wait_screen "$SYMPTOMS"
 	screen_stop

@@ -12,7 +12,6 @@ command -v tmux >/dev/null || skip_all "no tmux here"
 
 JSON=$WORK/snapshot.json
 SIZE=220x40 # no sentence is cut
-WRITE_STATUS=' (clients can write|writable again|masters? writable|(some )?writes (may )?fail)'
 # Ages go on between two looks.
 ageless() {
 	sed -E 's/[0-9]+ (s|m|h|d)( [0-9]+ (s|m|h))?([^a-z]|$)/T\4/g; s/ +$//'
@@ -23,9 +22,14 @@ plain() {
 	sed -E 's/^ *[●◐✖○]? *//; s/127\.0\.0\.1:([0-9])/\1/g; s/  +/ /g' | ageless
 }
 
-# The headline: "NO MASTER for 8 s: 6379 is down to do: start 6379".
+# The headline: "NO MASTER Writes fail (8 s). 6379 is down. to do: start 6379".
 alert() {
 	status_rows | plain
+}
+
+# The screen has sentences where the JSON has clauses. It also names the key, and counts the steps.
+as_clauses() {
+	sed -E 's/ \(then [0-9]+ more; press !\)//; s/press f to //; s/\.$//; s/\. /; /g; s/(^[A-Z ]+ |; )([A-Z])/\1\l\2/g'
 }
 
 j() {
@@ -48,7 +52,7 @@ clauses_missing() {
 
 # same STATE ARGUMENT...: all four of them.
 same() {
-	local state=$1 status again health words todo hold dump shown
+	local state=$1 status again health words todo hold dump
 	shift
 	redoubt --once --format json --record "$WORK/moment" "$@" >"$JSON"
 	status=$?
@@ -65,14 +69,8 @@ same() {
 	equal "$state: --once, text and JSON: readiness" "$(j '[.deployments[0] | (.masters + .shards)[].readiness.message] | sort | join("|")' | ageless)" \
 		"$(sed -En 's/^ readiness  ([^ ]+  )?//p' "$WORK/text" | ageless | LC_ALL=C sort | paste -sd'|')"
 	dump=$(redoubt --dump "$SIZE" "$@" | alert)
-	# The screen begins with whether clients can write, and counts the steps.
-	shown=$(sed -E "s/$WRITE_STATUS//; s/ \(step 1 of [0-9]+; press !\)//" <<<"$dump")
-	if [[ $words =~ $WRITE_STATUS ]]; then
-		words=${words/"${BASH_REMATCH[0]}"/}
-		check "$state: --dump: the same effect on clients" grep -qF -- "${BASH_REMATCH[0]}" <<<"$dump"
-	fi
 	equal "$state: --dump: the same sentence, and the same advice" \
-		"$words${todo:+ to do: $todo}${hold:+; $hold}" "${shown/press f to /}"
+		"$(as_clauses <<<"$words${todo:+; to do: $todo}${hold:+; $hold}")" "$(as_clauses <<<"$dump")"
 	screen_redoubt "$SIZE" "$@"
 	wait_equal 30 "$state: the live screen says what --dump says" "$dump" live_alert
 	screen_stop

@@ -49,11 +49,11 @@ as_often() {
 # Over an earlier frame curses sends what differs; a redraw has all.
 is_drawn() {
 	wait_for 60 "a first frame" sent Dash || return
-	wait_for 1 "the screen" sent 'clients can write' || wait_for 60 "the screen, drawn anew" drawn_anew
+	wait_for 1 "the screen" sent 'Clients can write' || wait_for 60 "the screen, drawn anew" drawn_anew
 }
 
 drawn_anew() {
-	sent 'clients can write' || { press '\f' && false; }
+	sent 'Clients can write' || { press '\f' && false; }
 }
 
 # starts TEXT NAME [VARIABLE=VALUE...] -- [OPTION...]: sets OUT, the bytes that it sends.

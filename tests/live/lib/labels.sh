@@ -71,7 +71,7 @@ switch_row() {
 
 # Reads a screen, and prints the one or two rows of its status as one line.
 status_rows() {
-	awk 'NR == 2 { text = $0 } NR == 3 && /^ / && !/^ 1 (Dash| )|[┌│]/ { text = text " " $0 } END { print text }'
+	awk 'NR == 2 { text = $0 } NR == 3 && /^ / && !/^ 1 (Dash| )|[┌│]/ { sub(/^ +/, ""); text = text " " $0 } END { print text }'
 }
 
 status_has() {

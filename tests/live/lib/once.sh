@@ -54,7 +54,7 @@ fault_of_screen() {
 	local pattern='^ (NO MASTER|CLUSTER DOWN|NO WRITES|NO SERVICE|SPLIT BRAIN|PAUSED|FULL)  .*to do: '
 	local rows
 	rows=$(screen_text | status_rows)
-	[[ $rows != *"to do: wait for the failover"* && $rows =~ $pattern ]] && ! screen_ended && echo "1 ${BASH_REMATCH[1]}"
+	[[ $rows =~ $pattern ]] && ! screen_ended && echo "1 ${BASH_REMATCH[1]}"
 }
 
 # once_knows SOURCE FAULT. The short timeout keeps hung servers from delaying the test; it can only make the verdict worse.

@@ -30,11 +30,11 @@ HARMS = {
     "master": "a healthy master was replaced: {}",
     "applications": "applications fail that worked before: {}",
 }
-PROMISE = re.compile(r"to do: wait\b|\babout to\b|"
-                     r"^(?:FAILOVER|SWITCHOVER) .*(promoting|is replacing|being chosen)|will replace it|(?<!reply )within \d+ s|can start in|"
+PROMISE = re.compile(r"\bWait\b|\breplaces? (?:it|them)\b|is electing|"
+                     r"^(?:FAILOVER|SWITCHOVER) .*(promoting|is replacing)|(?<!reply )within \d+ s|can start in|"
                      r"for another \d+ s|\d+ s left")
 TIME = r"(?:(\d+) m )?(\d+) s"
-NAMED_TIME = re.compile(rf"(?:within|start in|another|wait) {TIME}|{TIME} left")
+NAMED_TIME = re.compile(rf"(?:within|in about|start in|another|[Ww]ait) {TIME}|{TIME} left")
 LOADED = re.compile(r"\bload.*?(\d+) %")
 PATIENCE_S = 25  # with a promise that names no time; five times the demo's down-after
 WATCH_S = (5, 22)  # after an advice: at least, and while not all is well
@@ -126,7 +126,7 @@ class Call:
             if (NAMED_TIME.search(self.line) and not NAMED_TIME.search(self.promised[1])) or loaded(self.line) > loaded(self.promised[1]):
                 self.promised = (now_ms(), self.line, patience_with(self.line))
             at, line, seconds = self.promised
-            if served or re.search("^● |^RECOVER|clients can write|masters? writable|writable again", self.line):
+            if served or re.search("^● |^RECOVER|Clients can write|Writes are accepted", self.line):
                 self.end_promise("promise kept")
             elif other_advice:
                 self.end_promise("promise withdrawn")

@@ -15,10 +15,11 @@ LIMIT_MS = 2 * 1000 + 700  # two intervals, and the time until a frame is drawn 
 TURN_MS = 300  # within which a client that is served again has found that out
 JOIN_MS = 1000  # failures that follow each other within this are one outage; a write that takes longer has failed
 BLIND_MS = 1500  # between two looks at a screen: nobody knows what it said meanwhile
-WELL = re.compile(r"● (OK|RECOVERED)|OK |.*\bclients can write")
+WELL = re.compile(r"● (OK|RECOVERED)|OK |.*\bClients can write")
 REFUSING = re.compile(r"(NO (MASTER|WRITES|ANSWER|SERVICE)|PAUSED|FULL|CLUSTER DOWN|CRITICAL) |FAILOVER .*is down")
 # Clients feel nothing of danger to data, nor of a master that is back within a second.
-UNFELT = re.compile(r"NO ANSWER .* for 0 s|PAUSED .* for [01] s|second master|two masters|split brain|data|keys|lost its|loses")
+UNFELT = re.compile(r"NO ANSWER .* (for |\()0 s|PAUSED .* for [01] s|"
+                    r"second master|[Tt]wo masters|[Ss]plit brain|[Dd]ata|[Kk]eys|lost its|loses")
 FLAGS = {"ok": "no OK stands while an application fails", "alarm": "no outage is announced while all clients are served",
          "worse": "no advice made anything worse", "redoubt ended": "every redoubt lives", "script failed": "the script works"}
 LISTS = {"restarted": "applications that had to be restarted", "impossible": "advice that could not be carried out",
