@@ -68,7 +68,7 @@ expect_fact "without writes to both, each is a master of its own, and the replic
 cli "$NEW" config set replica-read-only yes >/dev/null
 cli "$NEW" replicaof 127.0.0.1 "$OLD" >/dev/null
 wait_for 60 "one set" fact_holds "$ALL_WELL and [.masters[].addr] == [$OLD | address] and replica($NEW).link == \"up\"" ||
-	bail "the set is one again"
+	bail "the set is one again" "$(fact .headline)"
 
 # This crash must lose nothing. After a diskless sync, the link is up as much as a second before writes flow.
 replica_has_orders() {
