@@ -75,7 +75,7 @@ check "and then the owners again" wait_screen '  1 cell = [0-9]+ slots'
 migrate 0 1499 >/dev/null
 expect_fact "what moves, and where" ".cluster.migrations[-1] | .slots == 1500 and .from == ($a | address) and
 	.to == ($b | address) and (.state | test(\"^($COPYING)$\"))"
-check "the screen lists it" wait_screen '→.* 0-1499'
+check "the screen lists it" wait_screen "→ 1500 slots, $a to $b"
 check "marked on the map" wait_screen '^│→→→'
 check "it is told" wait_for 60 "+slot-migration" event_has +slot-migration "1500 slots, 0-1499: 127.0.0.1:$a -> 127.0.0.1:$b"
 
@@ -109,7 +109,7 @@ else
 fi
 check "its end is told" wait_for 120 "-slot-migration" event_has -slot-migration "$SUCCEEDED"
 expect_fact "and kept for scripts" ".cluster.migrations[-1] | .slots == 1500 and .state == \"$SUCCEEDED\" and .running == false"
-check "the screen is calm again" wait_lacks '→.* 0-1499'
+check "the screen is calm again" wait_lacks "→ 1500 slots, $a to $b"
 
 # --- one that is given up, and one that a failover would end -----------------------------------------
 

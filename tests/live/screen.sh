@@ -204,9 +204,9 @@ wait_screen "$(row "$new" master)" 30
 wait_screen "$CAN_FAIL_OVER" 30
 check "80x24: the sheet opens" open_sheet
 answer mymaster
-DONE='Done: 127\.0\.0\.1:[0-9]+'
+DONE='Done: [0-9]+'
 check "the failover is verified on the sheet" wait_screen "$DONE" 180
-said=$(screen_text | grep -oE "$DONE" | head -n 1 | grep -oE '[0-9.]+:[0-9]+$')
+said=127.0.0.1:$(screen_text | grep -oE "$DONE" | head -n 1 | grep -oE '[0-9]+$')
 check "all Sentinels have switched" wait_for 60 "all agree" all_name "${said##*:}"
 equal "the screen agrees with the Sentinels" "$(sentinel_master "${S[1]}")" "$said"
 no_write_was_lost() {

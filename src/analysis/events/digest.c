@@ -194,6 +194,8 @@ static void choose_faults(struct choice *c, const struct event *failover, int64_
 	     i++) {
 		bool is_new = !failover || e->mono_ms - failover->mono_ms > AFTERMATH_MS;
 
+		if (e->kind == EVENT_NOTE && now_ms - e->mono_ms <= MOMENT_MS)
+			choose(c, e);
 		/* A replaced master always returns as a second one. */
 		if (failover && e->kind == EVENT_DISAGREEMENT && e->node_id == failover->node_id)
 			continue;
