@@ -22,6 +22,7 @@
 #include "analysis/replication/redundancy.h"
 #include "model/change.h"
 #include "model/cluster/cluster_state.h"
+#include "analysis/reach/cause.h"
 
 /* Who is down in a plain set counts as gone that much later. */
 #define PLAIN_LEAVE_AFTER_MS 3600000
@@ -104,6 +105,16 @@ static void sweep(struct model *m, struct deployment *d)
 	}
 }
 
+static void note_exits(struct model *m, const struct deployment *d)
+{
+	for (size_t i = 0; i < d->member_count; i++) {
+		struct node *n = member_at(m, d, i);
+		const struct root_cause *c = node_presence(n) == PRESENCE_REFUSED ? root_cause_of_node(m, n) : NULL;
+		if (c != NULL && c->kind == ROOT_PROCESS_DOWN)
+			n->exited_ms = m->now_ms;
+	}
+}
+
 static void expire_all(struct model *m)
 {
 	for (size_t i = 0; i < m->deployment_count; i++) {
@@ -112,6 +123,7 @@ static void expire_all(struct model *m)
 			continue;
 		m->scope = d->profile;
 		sweep(m, d);
+		note_exits(m, d);
 		if (cluster_was_never_created(m, d))
 			d->cluster->uncreated_ms = m->now_ms;
 		for (size_t k = 0; k < d->group_count; k++) {

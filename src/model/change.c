@@ -2,6 +2,8 @@
 
 #include "model/store.h"
 
+#define RETRIED_WITHIN_MS 2500
+
 /* The first replies are discovery, not changes. */
 static struct deployment *begin_settling(struct model *m, const struct node *n)
 {
@@ -55,6 +57,12 @@ bool report_is_current(const struct node *n, int64_t report_ms)
 	return report_ms >= n->outdated_ms;
 }
 
+bool refusal_may_be_outdated(const struct model *m, const struct node *n)
+{
+	return node_presence(n) == PRESENCE_REFUSED && n->exited_ms > n->link.lost_ms &&
+	       m->now_ms - n->exited_ms < RETRIED_WITHIN_MS;
+}
+
 bool change_outdates(const struct node *n, enum question q)
 {
 	if (!node_is_connected(n) || node_refusal(n, q) || (q != ASK_INFO && !n->member))
@@ -66,9 +74,9 @@ bool change_outdates(const struct node *n, enum question q)
 
 static bool awaits_node(const struct deployment *d, const struct node *n)
 {
-	/* Only the next connection attempt shows whether the server has exited. */
+	/* Only the next connection attempt and the peers show whether the server has exited. */
 	if (node_presence(n) == PRESENCE_CLOSED || node_presence(n) == PRESENCE_UNASKED ||
-	    (node_presence(n) == PRESENCE_UNREACHABLE && n->link.lost_ms >= d->settling_ms))
+	    (node_connect_fails(n) && n->link.lost_ms >= d->settling_ms))
 		return true;
 	if (n->is_sentinel && node_is_connected(n) && !report_is_current(n, n->masters_at_ms))
 		return true;

@@ -93,6 +93,7 @@ NAMED_SERVER(has_that_lag,
 STATE(is_unserved, s->lacks_master || s->is_cluster_down)
 STATE(can_write, !is_unserved(s, c) ||
 		     (s->shard_count > 0 && truth_count_writes(s, WRITE_OK) == s->shard_count))
+ANY_SERVER(accepts_writes, can_write(s, c) || (!s->is_cluster && x->role == IS_MASTER))
 STATE(some_fail, is_unserved(s, c) || truth_count_writes(s, WRITE_FAILED) > 0)
 STATE(all_fail, s->is_cluster_down ||
 		    (some_fail(s, c) && (!s->is_cluster || !truth_count_writes(s, WRITE_OK))))
@@ -153,33 +154,35 @@ const struct rule rules[] = {
 
     {"writes fail", IN_STATUS, "clients can write|writable|all keys are served",
      .is_true = can_write},
-    {"no write fails", IN_STATUS, "writes fail|keys refused|clients are refused",
+    {"no master accepts writes", IN_STATUS, "writes are accepted", .is_true = accepts_writes},
+    {"no write fails", IN_STATUS, "writes fail|keys (are )?refused|clients are refused",
      .is_true = some_fail},
-    {"not all writes fail", IN_STATUS, "writes fail|all keys refused", .is_true = all_fail,
+    {"not all writes fail", IN_STATUS, "writes fail|all keys (are )?refused", .is_true = all_fail,
      .unless = "some writes fail"},
     {"all clients are back", IN_STATUS, "of [0-9]+ clients (are|is) back",
      .is_true = may_be_reconnecting},
     {"wrong age of the outage", IN_STATUS, "writes fail \\(>?#", .is_true = fails_that_long},
-    {"wrong length of the outage", IN_STATUS, "(replaced @ after|outage lasted) #",
+    {"wrong length of the outage", IN_STATUS, "(as master after|replaced @ after|outage lasted) #",
      .is_true = failed_that_long},
     {"no write was lost", IN_STATUS, "^(data loss|writes lost)|(were|was) lost",
      .is_true = had_loss, .unless = "(no writes?|nothing) (were|was) lost"},
     {"no write is being lost", ANYWHERE, "will be lost|loses its writes", .is_true = is_losing},
 
     {"not a master", ANYWHERE, NAMES_MASTER "|@ master up", .is_true = is_master},
-    {"not a replica", ANYWHERE, "promotes @|if it fails[,:] @|candidate: @|@ replica up",
+    {"not a replica", ANYWHERE,
+     "promotes @|if it fails[,:] @|candidate: @|@ replaces it|stays down, promote @|@ replica up",
      .is_true = is_replica},
     {"not down", ANYWHERE, "@ (of @ )?(is down|is not running|refuses connections|crashed)",
      .is_true = is_down, .unless = "down or "},
     {"it answers", ANYWHERE,
-     "@ (of @ )?(is down or|does not answer|is unreachable|down #|lost #)|" ROLE
+     "@ (of @ )?(is down or|does not answer|is unreachable|is not reachable|down #|lost #)|" ROLE
      "(down|lost|no answer)",
      .is_true = is_silent},
     {"no peer calls it down", ANYWHERE,
      "(calls?|reports?) @ down|@ ([a-z]+ )?(is )?reported down|@ cannot be promoted: down",
      .is_true = is_flagged},
     {"it was not restarted", IN_STATUS, "@ (was )?restarted", .is_true = was_down},
-    {"not up", ANYWHERE, "@ is back|" ROLE "up", .is_true = is_running},
+    {"not up", ANYWHERE, "@ is (back|joining|connecting)|" ROLE "up", .is_true = is_running},
     {"the link is up", IN_PANES, ROLE "link down", .is_true = is_unlinked},
     {"it can fail over", ANYWHERE, "no automatic failover", .is_true = cannot_fail_over},
     {"wrong delay", IN_PANES, "@ [^@]*# $", .is_true = has_that_lag,
@@ -209,7 +212,8 @@ const struct rule rules[] = {
     {"needless stop or demotion", IN_ORDER,
      ORDER("stop|fence|demote|repoint|make @ a replica") "|:repoint|:demote", .is_true = is_losing},
     {"needless repair", IN_ORDER, "masterauth|password|--cluster fix|open port", .is_true = never},
-    {"needless network check", IN_ORDER, "firewall|power", .is_true = any_cut_off},
+    {"needless network check", IN_ORDER, "firewall|power|check the network",
+     .is_true = any_cut_off},
 
     {"no status", IN_STATUS, "^[a-z]", .is_due = always},
     {"the crash is not shown", IN_STATUS, "^.", .unless = "^ok ", .is_due = has_crashed,

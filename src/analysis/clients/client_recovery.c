@@ -512,9 +512,12 @@ void client_recovery_update(struct model *m, struct group *g, bool refuses)
 		record_new_master(m, c, master);
 	c->is_out = is_out;
 	sample_master(m, g, master);
-	/* Cluster clients connect to a master on demand, so their writes tell more than their number. */
-	if (master && master->member && c->written_ms > c->ended_ms && c->clients > 0 &&
-	    !c->is_held)
+	/*
+	 * Cluster clients connect on demand, so their writes tell more than their number. A client
+	 * that leaves after the recovery is not missing.
+	 */
+	if (master && (master->member || before == CLIENT_RECOVERY_DONE) &&
+	    c->written_ms > c->ended_ms && c->clients > 0 && !c->is_held)
 		c->before = smaller(c->before, c->clients);
 	/* The tool that creates or rebuilds a cluster need not return. */
 	if (master && (master->was_reset || node_is_former_master(master) ||

@@ -100,3 +100,20 @@ bool bus_fault_of(const struct model *m, const struct deployment *d, struct bus_
 	*out = (struct bus_fault){BUS_NO_PEERS, n, n->member->bus_port, NULL};
 	return true;
 }
+
+const struct node *bus_outdated_node(const struct model *m, const struct deployment *d,
+				     const struct node **newer)
+{
+	const struct node *n, *old = NULL;
+
+	*newer = NULL;
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));) {
+		if (n->info.mode != MODE_CLUSTER || !node_version_from(n, 1, 0))
+			continue;
+		if (!node_version_from(n, 7, 0))
+			old = n;
+		else if (node_version_from(n, 7, 2))
+			*newer = n;
+	}
+	return *newer ? old : NULL;
+}

@@ -7,6 +7,8 @@
 
 #include "model/model.h"
 
+#define BUS_VERSIONS_ADVICE "check the versions: 6.x may not understand 7.2 or later on the bus"
+
 enum bus_fault_kind {
 	BUS_NO_PONG,      /* the peer answers redoubt, but not the node's ping */
 	BUS_NO_HANDSHAKE, /* CLUSTER MEET does not complete */
@@ -25,5 +27,8 @@ struct bus_fault {
 void bus_observe(const struct model *m, struct cluster *c, const struct node *by,
 		 const struct cluster_nodes_facts *f);
 bool bus_fault_of(const struct model *m, const struct deployment *d, struct bus_fault *out);
+/* Returns a node from before 7.0, which may drop the messages of *newer (7.2 or later); or NULL. */
+const struct node *bus_outdated_node(const struct model *m, const struct deployment *d,
+				     const struct node **newer);
 
 #endif

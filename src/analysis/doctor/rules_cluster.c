@@ -7,6 +7,7 @@
 #include "model/cluster/slots.h"
 #include "model/replication/rdb_version.h"
 #include "model/cluster/cluster_state.h"
+#include "analysis/cluster/bus.h"
 
 #define OPEN_LONG_MS 600000
 #define MOST_PERCENT 90
@@ -240,19 +241,10 @@ static bool migration_disabled(const struct doctor_ctx *e, const struct group *g
 
 static bool versions_incompatible(const struct doctor_ctx *e, char *text)
 {
-	const struct node *n, *old = NULL, *new = NULL;
+	const struct node *new, *old = bus_outdated_node(e->m, e->d, &new);
 	char a[SERVER_TEXT_BYTES], b[SERVER_TEXT_BYTES];
 
-	for (size_t at = 0; (n = model_next_member(e->m, e->d->id, &at));) {
-		if (!doctor_is_data_node(n) || n->info.mode != MODE_CLUSTER ||
-		    version_of(n).major == 0)
-			continue;
-		if (!node_version_from(n, 7, 0))
-			old = n;
-		else if (node_version_from(n, 7, 2))
-			new = n;
-	}
-	if (!old || !new)
+	if (!old)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "%s and %s share this cluster: go to Redis 7.0 first",
 		    server_version_text(old, a), server_version_text(new, b));

@@ -12,6 +12,7 @@
 #include "model/acl_users.h"
 #include "model/replication/full_resync.h"
 #include "model/rewrite_policy.h"
+#include "model/cluster/migrations.h"
 
 /* Tolerance when comparing the memory of a full cache and its replica, whose client buffers
  * differ. */
@@ -24,6 +25,7 @@
 /* Converts a difference in replication offsets to the most keys that it can explain. A DEL with
  * many short names needs about this many bytes per key. */
 #define MIN_BYTES_PER_KEY 10
+#define MIGRATION_ENDS_MS 2000
 
 static bool report(struct successor *out, enum successor_state state, const char *cure,
 		   const char *fmt, ...) __attribute__((format(printf, 4, 5)));
@@ -269,7 +271,8 @@ static int64_t persistent_keys(const struct info_facts *f)
 	return f->volatile_keys != FACT_UNKNOWN ? f->keys - f->volatile_keys : f->keys;
 }
 
-static void check_keys(const struct node *source, const struct node *n, struct successor *out)
+static void check_keys(const struct model *m, const struct node *source, const struct node *n,
+		       struct successor *out)
 {
 	const struct info_facts *master = &source->info, *f = &n->info;
 	char remedy[RESYNC_REMEDY_BYTES];
@@ -282,6 +285,9 @@ static void check_keys(const struct node *source, const struct node *n, struct s
 	int64_t offset_gap, missing;
 	char has[UNITS_BYTES], all[UNITS_BYTES], gone[UNITS_BYTES], why[SENTENCE_BYTES] = "";
 
+	/* The keys of an atomic migration appear and vanish at once, on one node after the other. */
+	if (migrations_involve(m, source, n->info_at_ms - MIGRATION_ENDS_MS))
+		return;
 	if (master->keys <= 0 || f->keys == FACT_UNKNOWN ||
 	    master->master_repl_offset == FACT_UNKNOWN || f->slave_repl_offset == FACT_UNKNOWN)
 		return;
@@ -471,7 +477,7 @@ bool successor_lacks_keys(const struct model *m, const struct group *g, const st
 	if (!master_info || !is_replica(m, g, replica) || replica->info.master_link_up != 1 ||
 	    is_not_ready(m, replica, out))
 		return false;
-	check_keys(model_node(m, g->master_id), replica, out);
+	check_keys(m, model_node(m, g->master_id), replica, out);
 	return out->state == SUCCESSOR_WORSE;
 }
 
@@ -490,7 +496,7 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 
 		check_modules(master, replica, out);
 		check_databases(master, replica, out);
-		check_keys(master, replica, out);
+		check_keys(m, master, replica, out);
 		check_clients(master_info, &replica->info, out);
 		check_password(m, g, replica, out);
 		check_users(master, replica, out);

@@ -14,6 +14,7 @@
 
 /* A manual failover pauses writes briefly, so a shorter pause is not an outage. */
 #define PAUSE_BLIP_MS             800
+#define SHUTDOWN_PAUSE_MS         2500 /* SHUTDOWN waits for the next acknowledgement of each replica */
 #define CLUSTER_FAILOVER_PAUSE_MS 10000
 /* An error stays current this long, because some polls miss a client that retries once a second. */
 #define ERRORS_HOLD_MS 1500
@@ -239,12 +240,22 @@ static void describe_pause(const struct node *n, bool has_sentinels, struct avai
 		}
 }
 
+static bool pause_is_brief(const struct node *n)
+{
+	bool shuts_down = strcmp(n->info.paused_reason, "shutdown_in_progress") == 0;
+
+	return n->denials.paused_ms != 0 && n->denials.paused_seen_ms - n->denials.paused_ms <
+						(shuts_down ? SHUTDOWN_PAUSE_MS : PAUSE_BLIP_MS);
+}
+
 static bool writes_paused(const struct node *n, bool has_sentinels, struct availability *s)
 {
-	if (n->denials.paused_ms == 0)
+	/* Each atomic migration ends with a pause of some milliseconds. */
+	if (n->denials.paused_ms == 0 ||
+	    (pause_is_brief(n) && strcmp(n->info.paused_reason, "slot_migration_in_progress") == 0))
 		return false;
 	describe_pause(n, has_sentinels, s);
-	if (n->denials.paused_seen_ms - n->denials.paused_ms < PAUSE_BLIP_MS)
+	if (pause_is_brief(n))
 		s->state = AVAILABILITY_DEGRADED;
 	return true;
 }
@@ -541,7 +552,9 @@ bool availability_needs_second_poll(const struct node *n)
 	const struct info_facts *f = &n->info;
 	if (!node_answers(n) || n->is_sentinel || f->role != ROLE_MASTER)
 		return false;
-	if (writes_paused(n, false, &s) || at_maxclients(n, &s))
+	if (n->denials.paused_ms != 0)
+		return pause_is_brief(n);
+	if (at_maxclients(n, &s))
 		return s.state == AVAILABILITY_DEGRADED;
 	/*
 	 * The error counters are cumulative, so only a second poll shows whether errors continue.

@@ -1,6 +1,7 @@
 #include "analysis/health/peer_report.h"
 
 #include "analysis/reach/edges.h"
+#include "model/change.h"
 
 /* Sentinels ping once a second; an older valid reply does not prove that a node is up. */
 #define PING_FRESH_MS 3000
@@ -89,6 +90,8 @@ void peer_report_of(const struct model *m, const struct node *n, struct peer_rep
 	reach_newest_edges_to(m, n, read_edge, out);
 	if (d->kind == KIND_REPLICATION && out->is_replicating)
 		mark_up(out);
+	if (out->state == PEER_REPORT_UP && refusal_may_be_outdated(m, n))
+		out->state = PEER_REPORT_NONE;
 	/* Sentinel events and cluster failure reports are newer than the polled lists. */
 	if (n->said_down)
 		mark_down(out, out->since_ms == 0 ? deployment_saw_since(d, n->said_down_ms) : 0);

@@ -95,7 +95,8 @@ struct prior_event prior_event_latest(const struct model *m, const struct deploy
 		/* A resync just after a restart is only its consequence. */
 		if (resync_ms != 0 && (e.at_ms == 0 || resync_ms - e.at_ms > STARTED_TOGETHER_MS))
 			e = (struct prior_event){n, resync_ms, WHAT_RESYNC};
-		if (is_prior(d, e.at_ms) && (!latest.node || e.at_ms > latest.at_ms))
+		if (is_prior(d, e.at_ms) && !n->was_reset &&
+		    (!latest.node || e.at_ms > latest.at_ms))
 			latest = e;
 	}
 	return latest;

@@ -261,6 +261,14 @@ static void bus_peer(const struct detail *d)
 		problem_shorten_addresses(d->s, endpoint_format(fault.peer, addr), d->out, d->size);
 }
 
+static void bus_versions(const struct detail *d)
+{
+	const struct node *newer;
+
+	if (bus_outdated_node(d->m, d->d, &newer))
+		text_format(d->out, d->size, BUS_VERSIONS_ADVICE);
+}
+
 static void undiscoverable(const struct detail *d)
 {
 	if (sentinels_hide_master(d->m, d->g))
@@ -562,6 +570,7 @@ static const struct {
     {before_resync, NODE, {"before resync"}},
     {lag_bound, 0, {"bound"}},
     {bus_peer, 0, {"bus peer"}},
+    {bus_versions, 0, {"bus versions"}},
     {undiscoverable, GROUP, {"undiscoverable"}},
     {network_cause, 0, {"network"}},
     {worse_master, NODE | GROUP, {"its flaw", "harm", "its cure"}},

@@ -173,8 +173,8 @@ NODE_PROBLEM(REPLICAS_FEW, .name = "replicas-few", .is_repairable = true,
 NODE_PROBLEM(PAUSED, .name = "paused", .is_repairable = true, .event = EVENT_WRITES_REFUSED,
 	     .state = "PAUSED", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "{what waits} paused{age}: {cure}",
-	     .line = "{node} pauses writes{for}: {refusal}", .brief = "{what waits} wait{for}",
-	     .todo = "{cure}")
+	     .line = "{node} pauses writes{for}: {refusal}",
+	     .brief = "{node} pauses {what waits}{for}", .todo = "{cure}")
 NODE_PROBLEM(FULL, .name = "full", .event = EVENT_WRITES_REFUSED, .state = "FULL",
 	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "refuses new clients{age}: {refusal}[: {todo}]",
@@ -309,7 +309,7 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 	     .line = "[for {lasted}: ]{node} is a hot shard, {count} % busy versus {of} % on the "
 		     "others[, most of it for slot {needed}][, likely by {likely by}]",
 	     .brief = "[slot {needed} overloads {node}|{node} is a hot shard, {count} % busy]"
-		      "[  for {lasted}]",
+		      "[ ({lasted})]",
 	     .todo = COOL_SHARD, .load = LOAD_SURVIVES_FAILOVER,
 	     .cause = "[the hot slot {needed}|a hot shard]",
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
@@ -693,7 +693,7 @@ NODE_PROBLEM(MEMORY_ABOVE, .name = "memory-above", .health = HEALTH_WARNING,
 PROBLEM(BUS_CLOSED, .name = "bus-closed", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{node} gets no reply on the cluster bus port {count}[ of {bus peer}][; {todo}]",
 	.brief = "no reply on cluster bus port {count}",
-	.todo = "open bus port {count}[{in full} between the nodes]")
+	.todo = "[{bus versions}|open bus port {count}[{in full} between the nodes]]")
 PROBLEM(
     BUS_HANDSHAKE, .name = "bus-closed", .is_logged = true, .health = HEALTH_WARNING,
     .words =

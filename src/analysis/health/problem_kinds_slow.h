@@ -31,7 +31,7 @@
 		     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .affects_clients = true,      \
 		     .words = "is slow{for}: " is WAITS "[; {todo}]",                              \
 		     .line = "[for {lasted}: ]" status_text WAITS,                                 \
-		     .brief = briefly "[  for {lasted}]", .todo = (advice), __VA_ARGS__)
+		     .brief = briefly "[ ({lasted})]", .todo = (advice), __VA_ARGS__)
 
 SLOW(COMMAND, "command", "{command}" BY " takes {count} % of its time",
      "{command}" BY " blocks {node} {count} % of the time",

@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "analysis/health/advice_check.h"
+#include "model/replication/second_master.h"
 
 static lost_writes_command *format_command;
 static void *command_owner;
@@ -58,12 +59,14 @@ bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char 
 	const struct kept_writes *k = lost_writes_latest_open(g, NULL);
 	char old[PROBLEM_NAME_BYTES], command[SENTENCE_BYTES];
 	const struct problem about = {.deployment_id = g->deployment_id, .group_id = g->id};
+	struct stray_master stray;
 	bool is_gone;
 
 	if (!k)
 		return false;
 	is_gone = k->facts.state == LOST_WRITES_PARTLY_GONE || k->facts.state == LOST_WRITES_GONE;
-	if (k->facts.state == LOST_WRITES_GROWING)
+	if (k->facts.state == LOST_WRITES_GROWING ||
+	    (k->facts.state == LOST_WRITES_ELSEWHERE && stray_master_of(s->m, g, &stray)))
 		return advise_redirecting_clients(s, g, out, size);
 	text_format(old, sizeof(old), "%s", k->old_master[0] ? k->old_master : "the old master");
 	if (s->names)
@@ -71,6 +74,8 @@ bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char 
 	lost_writes_command_for(k, command);
 	if (is_gone && lost_writes_in_aof(s->m, k) != LOST_WRITES_NOT_IN_AOF)
 		advise_copying_aof(old, lost_writes_in_aof(s->m, k), out, size);
+	else if (k->facts.state == LOST_WRITES_ELSEWHERE && s->briefly)
+		text_format(out, size, "give them back there");
 	else if (is_gone && k->facts.writes == 0)
 		text_format(out, size, "check what applications miss, then dismiss this (%s)",
 			    command);

@@ -10,6 +10,7 @@
 #include "base/string_map.h"
 #include "model/inventory/node_labels.h"
 #include "model/store.h"
+#include "model/change.h"
 
 /* A fault shows at all its servers within this time. */
 #define SAME_FAULT_MS 5000
@@ -92,7 +93,7 @@ static void read_server(struct silence *w, size_t i)
 		return;
 	}
 	reach_edges_to(w->s->m, n, read_edge, server);
-	w->s->is_running[i] = peers_reach(n, server);
+	w->s->is_running[i] = peers_reach(n, server) && !refusal_may_be_outdated(w->s->m, n);
 	if (node_has_slots(n) && server->lost_ms > w->owner_lost_ms)
 		w->owner_lost_ms = server->lost_ms;
 	keep_earliest(&host->lost_ms, n->link.lost_ms);

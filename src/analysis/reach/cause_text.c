@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/inventory/node_labels.h"
+#include "analysis/cluster/bus.h"
 
 #define PUT(text, ...) text_format(text, SENTENCE_BYTES, __VA_ARGS__)
 #define ADD(text, ...) text_append(text, SENTENCE_BYTES, __VA_ARGS__)
@@ -143,6 +144,18 @@ static void advise_on_proxy_error(const struct model *m, const struct root_cause
 	t->todo_brief = "fix the port-forward";
 }
 
+static void advise_on_versions(const struct model *m, const struct root_cause *c,
+			       struct cause_text *t)
+{
+	const struct node *newer, *n = model_node(m, c->subject.node_ids[0]);
+
+	if (!n || !c->is_bus ||
+	    !bus_outdated_node(m, model_deployment(m, n->deployment_id), &newer))
+		return;
+	PUT(t->todo, BUS_VERSIONS_ADVICE);
+	t->todo_brief = "check the versions";
+}
+
 static const char *brief_advice(const struct root_cause *c)
 {
 	if (c->is_only_replication)
@@ -192,6 +205,7 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 	}
 	out->todo_brief = brief_advice(c);
 	advise_on_proxy_error(s->m, c, out);
+	advise_on_versions(s->m, c, out);
 	PUT(out->full, "%s", out->brief);
 	if (c->since_ms != 0 && !s->without_ages && s->now_ms >= c->since_ms)
 		ADD(out->full, "%s for %s",

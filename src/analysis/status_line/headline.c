@@ -116,6 +116,16 @@ static const char *sentence_for(const struct headline_ctx *t, const struct probl
 	if (p->kind == PROBLEM_SILENT || p->kind == PROBLEM_LATE ||
 	    (p->kind == PROBLEM_DOWN && node_hangs(n)))
 		return "does not answer[ ({duration})]";
+	if (p->kind == PROBLEM_RESYNC_RUNS)
+		return "is in a full resync";
+	if (p->kind == PROBLEM_RESYNC_RISK)
+		return "risks a full resync [in {left}|if the link drops]";
+	if (p->kind == PROBLEM_RESYNC_AHEAD)
+		return "needs a full resync [in {left}|when it reconnects]";
+	if (p->kind == PROBLEM_UNACKNOWLEDGED)
+		return "has acknowledged nothing for {count} s";
+	if (p->kind == PROBLEM_BEHIND)
+		return "is {bytes} behind";
 	if (p->kind == PROBLEM_PAUSE_BEGINS)
 		return "is {refusal}";
 	if (p->kind == PROBLEM_ENTRY_REPLACED)

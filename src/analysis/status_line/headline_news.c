@@ -319,6 +319,9 @@ static void lead_with_lost_writes(struct headline_ctx *t, const struct group *g,
 		ADD(h->text, "; %s", text);
 		PUT(h->least, "%s", h->brief);
 		PUT(h->brief, "%s%s is master; %s", prefix, name, text);
+		if (k->facts.state == LOST_WRITES_ELSEWHERE)
+			PUT(h->least, "%s%s is master; another redoubt kept the old one's writes",
+			    prefix, name);
 	}
 	if (k->facts.state == LOST_WRITES_PARTLY_GONE || k->facts.state == LOST_WRITES_GONE)
 		headline_set_state(h, "WRITES LOST", HEALTH_WARNING);

@@ -212,8 +212,9 @@ bool headline_no_failover(struct headline_ctx *t)
 	headline_set_state(h, NULL, HEALTH_WARNING);
 	h->since_ms = why->problem.since_ms;
 	describe_blocker(t, why);
-	PUT(h->text, "%s: %s", h->unprotected ? "no automatic failover" : ready_words(r),
-	    t->detail);
+	PUT(h->least, "%s", h->unprotected ? "no automatic failover" : ready_words(r));
+	PUT(h->text, "%s: %s", h->least, t->detail);
+	PUT(h->brief, "%s", h->text);
 	return true;
 }
 

@@ -432,6 +432,20 @@ bool migration_is_retrying(const struct slot_migration *g)
 	return g->over_ms == 0 && g->message[0] != '\0';
 }
 
+bool migrations_involve(const struct model *m, const struct node *master, int64_t since_ms)
+{
+	const struct cluster *c = model_deployment(m, master->deployment_id)->cluster;
+
+	for (size_t i = 0; c && i < c->migration_count; i++) {
+		const struct slot_migration *g = &c->migrations[i];
+
+		if ((g->over_ms == 0 || g->over_ms >= since_ms) &&
+		    (model_node(m, g->from) == master || model_node(m, g->to) == master))
+			return true;
+	}
+	return false;
+}
+
 bool migrations_failover_warning(const struct model *m, const struct node *master, char *out,
 				 size_t size)
 {

@@ -40,6 +40,8 @@ int64_t migration_left_ms(const struct model *m, const struct slot_migration *g,
  */
 bool migrations_failover_warning(const struct model *m, const struct node *master, char *out,
 				 size_t size);
+/* True if a migration from or to this master runs, or ended at since_ms or later. */
+bool migrations_involve(const struct model *m, const struct node *master, int64_t since_ms);
 /* Returns when a running migration last advanced, if that is a minute ago or more; else 0. */
 int64_t migration_stuck_since(const struct model *m, const struct deployment *d,
 			      const struct slot_migration *g);

@@ -628,6 +628,9 @@ void failovers_master_changed(struct model *m, struct group *g)
 {
 	struct deployment *d = deployment_get(m, g->deployment_id);
 	struct node *was = node_get(m, g->led_by), *now = node_get(m, g->master_id);
+	/* A shard is known before its master's first INFO, which causes no regrouping. */
+	if (was == NULL && now != NULL && now->info_at_ms == 0 && now->link.lost_ms == 0 && node_has_slots(now))
+		g->led_by = now->id;
 	/* Whoever never said so of itself, or not yet, is only the best guess. */
 	if (now == NULL || now->info_at_ms == 0 || now->info.role != ROLE_MASTER)
 		return;

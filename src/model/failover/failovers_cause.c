@@ -116,7 +116,8 @@ bool failover_is_switchover(const struct failover_record *f)
 	if (f->cause != CAUSE_MANUAL && f->cause != CAUSE_REDOUBT)
 		return false;
 	return f->waited_ms != FACT_UNKNOWN ||
-	       (f->old_heard && !was_lost && f->step_ms[STEP_ODOWN] == 0);
+	       ((f->old_heard || (f->old_lived && f->kind == KIND_REPLICATION)) && !was_lost &&
+		f->step_ms[STEP_ODOWN] == 0);
 }
 
 const char *failover_cause_words(const struct failover_record *f)

@@ -96,7 +96,9 @@ static struct failover_record *obtain(struct model *m, struct group *g, struct n
 	struct failover_record *f = live_of(m, g->deployment_id, old->id, false);
 	if (f != NULL)
 		return f;
-	f = failover_open(m, g, old->id, is_lost(old) ? CAUSE_CRASH : CAUSE_MANUAL);
+	/* A switchover closes the connections of the old master. */
+	bool has_failed = old->said_down || (is_lost(old) && node_presence(old) != PRESENCE_CLOSED);
+	f = failover_open(m, g, old->id, has_failed ? CAUSE_CRASH : CAUSE_MANUAL);
 	char text[ENDPOINT_TEXT_BYTES];
 	text_format(f->name, sizeof(f->name), "%s", endpoint_format(&old->addr, text));
 	if (old->member != NULL && old->member->pfail_since_ms != 0)

@@ -124,7 +124,7 @@ static void test_info_fills(void **state)
 	}
 	n = node_at(&w, 21002);
 	assert_non_null(n->series);
-	const double expected[SERIES_COUNT] = { 77, 12, 5000, 2048, 512, 75, 1000, 0.3 };
+	const double expected[SERIES_COUNT] = { 77, 12, 5000, 2048, 512, 75, 1000, 0.3, 2 };
 	for (size_t id = 0; id < SERIES_COUNT; id++) {
 		read_to(n, (enum series_id)id, w.now, 4000, 1, out);
 		assert_value(out[READ - 1], expected[id]);

@@ -69,8 +69,8 @@ static void healthy_deployment_has_a_status(void **state)
 	(void)state;
 	READS(snapshot_of("heat", 0),
 	      "  cluster  ok\n status     clients can write; all keys are served by 3 masters\n\n");
-	READS(snapshot_of("sentinel-crash", 0), "RECOVERED  clients can write",
-	      "as master after 5.4 s");
+	READS(snapshot_of("cluster-crash", 0), "RECOVERED  clients can write",
+	      "as master after 8.7 s");
 }
 
 static void dead_master_has_one_age_and_is_no_replica(void **state)

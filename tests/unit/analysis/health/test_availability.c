@@ -384,21 +384,21 @@ static void pause_advice_depends_on_pause_reason(void **state)
 		const char *info, *phrase;
 	} cases[] = {
 	    {"paused_reason:shutdown_in_progress\r\n",
-	     "writes paused 1 s: end it by SHUTDOWN ABORT"},
+	     "writes paused 3 s: end it by SHUTDOWN ABORT"},
 	    /* Redis reports no paused_reason. */
-	    {"shutdown_in_milliseconds:7400\r\n", "writes paused 1 s: end it by SHUTDOWN ABORT"},
+	    {"shutdown_in_milliseconds:7400\r\n", "writes paused 3 s: end it by SHUTDOWN ABORT"},
 	    {"paused_reason:slot_migration_in_progress\r\n",
-	     "writes paused 1 s: wait, it ends by itself"},
+	     "writes paused 3 s: wait, it ends by itself"},
 	    {"paused_reason:failover_in_progress\r\n",
-	     "writes paused 1 s: wait, it ends by itself"},
+	     "writes paused 3 s: wait, it ends by itself"},
 	};
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct world w = standalone_world();
 		char info[120];
 		snprintf(info, sizeof(info), "%spaused_actions:write\r\n", cases[i].info);
-		apply_master_info(&w, info);
-		apply_master_info(&w, info);
+		for (int k = 0; k < 4; k++)
+			apply_master_info(&w, info);
 		assert_refused(&w, DENIED_PAUSE, cases[i].phrase);
 		apply_master_info(&w, "");
 		assert_served(&w);

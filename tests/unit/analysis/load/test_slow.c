@@ -116,7 +116,7 @@ static void each_slowness_cause_is_named_in_status_line(void **state)
 		assert_has(h.text, causes[i].expected);
 		assert_string_equal(h.state, "SLOW");
 		/* The cause and the advice must fit in 80 columns; the duration may be dropped. */
-		assert_has(h.brief, "  for 1");
+		assert_has(h.brief, " (1");
 		if (strlen(h.brief) - strlen("  for 12 s") + strlen(h.todo_brief) >
 		    80 - strlen(" SLOW    to do: "))
 			fail_msg("too long: %s, %s", h.brief, h.todo_brief);

@@ -10,6 +10,7 @@
 #include "tests/unit/helpers/places.h"
 #include "tests/unit/helpers/told.h"
 #include "tests/unit/helpers/worlds.h"
+#include "model/store.h"
 
 enum { HOSTS = 3, REDOUBT = HOSTS, DATA_PORT = 21001, SENTINEL_PORT = 26001 };
 
@@ -656,6 +657,12 @@ static void blocked_bus_between_hosts_is_still_bus_closed(void **state)
 	assert_int_equal(causes(&n)->items[0].kind, ROOT_PORT_BLOCKED);
 	health_deployment(n.w.m, only_deployment(&n.w), n.w.now, &v);
 	assert_string_equal(problem_row(v.lead.kind)->name, "bus-closed");
+	assert_has(line_of(&n.w).todo, "open ");
+	for (int i = 0; i < 2; i++)
+		strcpy(node_get(n.w.m, id_in(&n.w, hosts[i], 7001 + i))->info.version,
+		       i ? "6.2.7" : "7.2.4");
+	tick(&n.w, 100);
+	assert_has(line_of(&n.w).todo, "check the versions");
 	world_end(&n.w);
 }
 

@@ -70,7 +70,7 @@ static void mass_failure_is_merged_into_few_events(void **state)
 	assert_has(last->others, "10.0.1.5:6379 10.0.1.6:6379");
 	assert_has(last->others, "10.0.1.40:6379");
 	event_describe(w.m, last, description);
-	assert_string_equal(description, "37 servers (10.0.1.4:6379, ...) lost");
+	assert_string_equal(description, "no connection to 37 servers (10.0.1.4:6379, ...)");
 	/* One second later, a new batch of events begins. */
 	w.now += 1000;
 	change_rack(&w, 1, RACK, LINK_UP);

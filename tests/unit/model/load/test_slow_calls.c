@@ -94,7 +94,7 @@ static void client_of_slow_calls_is_named(void **state)
 
 	(void)state;
 	run(&s, &report, 10);
-	assert_has(line_of(&s).brief, "KEYS by report blocks 21001 up to 0.6 s  for 9 s");
+	assert_has(line_of(&s).brief, "KEYS by report blocks 21001 up to 0.6 s (9 s)");
 	assert_string_equal(line_of(&s).todo_brief, "stop report");
 	assert_string_equal(line_of(&s).todo,
 			    "stop client report (10.0.0.7:36866); in its code use SCAN");
