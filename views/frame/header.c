@@ -9,6 +9,7 @@
 #include "base/units.h"
 #include "model/probe/probe.h"
 #include "views/frame/header_private.h"
+#include "model/contact.h"
 
 #define LABEL_COLUMNS  16
 #define REPLAY_COLUMNS 30
@@ -189,13 +190,15 @@ static size_t parts_of_numbers(const struct view_context *c, const struct member
 	struct part *part;
 
 	/* How many answer is of now: not under a badge that says of when the screen is. */
-	if (n->sentinels > 0 && !c->frozen) {
+	bool is_known = !c->frozen && !contact_is_lost(model_deployment(c->model, c->deployment_id));
+
+	if (n->sentinels > 0 && is_known) {
 		part = part_add(parts, &count, RANK_SENTINELS,
 				n->sentinels_up < n->sentinels ? STYLE_HEADER_STRONG : STYLE_HEADER);
 		count_text(part->text, n->sentinels_up, n->sentinels, "sentinel", "sentinels");
 		part->counts = true;
 	}
-	if (!c->frozen) {
+	if (is_known) {
 		part = part_add(parts, &count, 4,
 				n->nodes_up < n->nodes ? STYLE_HEADER_STRONG : STYLE_HEADER);
 		count_text(part->text, n->nodes_up, n->nodes, "node", "nodes");

@@ -21,6 +21,7 @@
 #include "views/topology/topology.h"
 #include "views/health_order.h"
 #include "analysis/failover/readiness_votes.h"
+#include "model/contact.h"
 
 static struct topology *topology_of(struct view *v)
 {
@@ -91,7 +92,9 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 	qsort(&t->rows[heading + 1], t->count - heading - 1, sizeof(*t->rows), loose_compare);
 	t->rows[heading].filled = true;
 	t->rows[heading].health = well == total ? HEALTH_OK : HEALTH_WARNING;
-	if (sentinels)
+	if (sentinels && contact_is_lost(model_deployment(c->model, c->deployment_id)))
+		t->rows[heading].state = "state unknown";
+	else if (sentinels)
 		t->rows[heading].state = arena_format(&t->view.texts, "%zu of %zu up", up, total);
 	else /* it has not said, and nobody else has: mostly since it cannot be asked */
 		t->rows[heading].state = "role and master not known";

@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "model/failover/failovers.h"
 #include "model/probe/probe.h"
+#include "model/cluster/cluster_state.h"
 
 /* A shorter loss of the connection is not an outage: a role change also closes connections. */
 #define OUTAGE_MIN_MS 1000
@@ -164,6 +165,13 @@ static void confirm_by_restart(const struct outage_scan *r, const struct event *
 			confirm(r, back);
 }
 
+/* A cluster that never served had no outage, unlike one that is rebuilt. */
+static bool is_creation(const struct deployment *d, const struct event *e)
+{
+	return cluster_is_forming(d, e->mono_ms) &&
+	       (deployment_saw_since(d, e->mono_ms) == 0 || e->mono_ms > d->cluster->uncreated_ms);
+}
+
 static void read_event(struct outage_scan *r, const struct event *e)
 {
 	bool is_standalone = r->d->kind == KIND_REPLICATION;
@@ -176,7 +184,7 @@ static void read_event(struct outage_scan *r, const struct event *e)
 	else if (e->kind == EVENT_LINK_BACK && find(r, EVENT_LINK_LOST, e)) {
 		confirm_by_restart(r, e);
 		end(r, EVENT_LINK_LOST, e);
-	} else if (e->kind == EVENT_CLUSTER_DOWN)
+	} else if (e->kind == EVENT_CLUSTER_DOWN && !is_creation(r->d, e))
 		begin(r, e, OUTAGE_CLUSTER_DOWN, true);
 	else if (e->kind == EVENT_CLUSTER_UP)
 		end(r, EVENT_CLUSTER_DOWN, e);

@@ -167,6 +167,9 @@ static void estimate(struct node *n, const struct node *master, int64_t now_ms)
 
 		if (own >= 0 && (bytes == FACT_UNKNOWN || own < bytes))
 			bytes = own;
+	} else if (bytes > 0 && bytes == master->info.master_repl_offset) {
+		/* After a full resync, the master lists offset 0 until the first acknowledgement. */
+		bytes = FACT_UNKNOWN;
 	}
 	n->lag_meter.sampled_ms = 0;
 	n->lag_meter.known = false;
