@@ -216,8 +216,8 @@ void judge_read(struct judge *judge, char *const rows[JUDGED_ROWS])
 	add_shape(&judge->shape, &judge->passages[STATUS]);
 	add_shape(&judge->shape, &judge->passages[ORDER]);
 	for (int y = ORDER + 1; y < JUDGED_ROWS; y++) {
-		is_log |= strstr(rows[y], "┌ Events") || strstr(rows[y], "├ Events");
 		read_passage(judge, y, IN_PANES, is_log ? "" : rows[y]);
+		is_log |= strstr(rows[y], "┌ Events") || strstr(rows[y], "├ Events");
 	}
 }
 

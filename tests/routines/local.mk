@@ -1,5 +1,5 @@
 # Every frame of the recorded routines, against the truth; see docs/dev/testing.md.
-ROUTINES_TESTS = tests/routines/test_judge
+ROUTINES_TESTS = tests/routines/replay tests/routines/test_judge
 check_PROGRAMS += tests/routines/replay tests/routines/test_judge
 TESTS += $(ROUTINES_TESTS)
 ROUTINES_JUDGE = tests/routines/judge.c tests/routines/judge.h tests/routines/rules.c tests/routines/rules.h \

@@ -100,6 +100,7 @@ STATE(all_fail, s->is_cluster_down ||
 STATE(is_losing, truth_count_writes(s, WRITE_LOST) > 0)
 STATE(is_affected, some_fail(s, c) || is_losing(s, c) || truth_count_writes(s, WRITE_DELAYED) > 0)
 STATE(is_paused, is_affected(s, c) || s->is_switching)
+STATE(had_outage, s->outage_ms > 0 || s->had_disruption)
 STATE(had_loss, s->had_loss)
 STATE(had_disruption, s->had_disruption)
 STATE(fails_that_long, !s->outage_ms || c->is_lower_bound ||
@@ -152,6 +153,7 @@ const struct rule rules[] = {
      .is_true = is_affected},
     {"there was no outage", IN_STATUS, "^recover|outage|writable again", .is_true = had_disruption},
 
+    {"counts an outage", IN_PANES, "[0-9] outage", .is_true = had_outage},
     {"writes fail", IN_STATUS, "clients can write|writable|all keys are served",
      .is_true = can_write},
     {"no master accepts writes", IN_STATUS, "writes are accepted", .is_true = accepts_writes},
