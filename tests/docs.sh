@@ -124,7 +124,7 @@ fi
 words=$(LC_ALL=C.UTF-8 wc -w <docs/architecture.md)
 [ "$words" -le 1500 ] || fail "docs/architecture.md has $words words; the limit is 1500"
 ! grep -E ' REPLAY |>REPLAY|Space play' docs/*.md docs/*.svg || fail "a screenshot shows the replay controls"
-for text in 'clients can write' 'NO MASTER' FAILOVER +promoted-slave RECOVERING; do
+for text in 'Clients can write' 'NO MASTER' 'replace it in about' +promoted-slave RECOVERING; do
 	grep -Fq -e "$text" docs/failover.svg || fail "the animation never shows $text"
 done
 
