@@ -118,7 +118,8 @@ static void note_overwrite(struct log_replay *r, struct logged_node *n, struct l
 		log_fact(r, IF_MAYBE_LOSS, n, d->keys,
 			 "a full resync from %s left %s with %lld keys; it had loaded %lld before",
 			 source, n->name, (long long)d->keys->number, (long long)before->number);
-	} else if (had_stream && d->full->id && d->full->number < d->request->number) {
+	} else if (had_stream && d->full->id && d->full->number < d->request->number &&
+		   !(ready && master->has_restarted && d->synced && d->synced < ready)) {
 		log_fact(r, IF_MAYBE_LOSS, n, d->full,
 			 "%s replaced its data from %s, which had another replication id and a "
 			 "lower offset",

@@ -454,6 +454,10 @@ static void read_link(struct log_replay *r, struct logged_node *self, struct log
 {
 	enum warning_effect effect = log_warning_effect(r->e->warning);
 	enum log_kind kind = r->e->kind;
+	/* A dying master resets one replica's handshake while it refuses another's connection. */
+	bool has_replied = effect == IMPLIES_NO_SYNC &&
+			   !(master && master->outage.lost &&
+			     r->e->at_ms - master->outage.lost->at_ms <= TOGETHER_MS + LOG_SKEW_MS);
 
 	if (master && kind == LOG_REFUSED)
 		note_down(r, master, &master->outage.refused);
@@ -465,7 +469,7 @@ static void read_link(struct log_replay *r, struct logged_node *self, struct log
 	/* The Sentinels can lose a master that its replicas still reach. */
 	else if (master && !master->outage.sdown && !master->outage.odown &&
 		 !master->outage.restart &&
-		 (kind == LOG_SYNC_REQUEST || kind == LOG_SYNCED || effect == IMPLIES_NO_SYNC))
+		 (kind == LOG_SYNC_REQUEST || kind == LOG_SYNCED || has_replied))
 		note_up(r, master);
 	if (kind == LOG_SYNCED)
 		note_replica(r, self, master);

@@ -635,6 +635,42 @@ static void a_quiet_log_has_a_span(void **state)
 	expect("2025-10-07T15:00", "0.0 s");
 }
 
+static void a_removed_cluster_node_is_no_outage_or_loss(void **state)
+{
+	(void)state;
+	line("500:M", 0, "No cluster configuration found, I'm " CID1);
+	first_sync();
+	line("600:S", 102, "Cluster state changed: ok");
+	line("600:M", 200, "User requested shutdown...");
+	line("600:M", 200, "Redis is now ready to exit, bye bye...");
+	expect("shut down", "was down");
+	line("500:M", 0, "Server initialized");
+	line("500:M", 0, "Ready to accept connections");
+	line("500:M", 2, "Cluster state changed: ok");
+	line("600:S", 2, "Cluster state changed: ok");
+	line("600:S", 100, "Connecting to MASTER db1:1");
+	line("600:S", 100, "Trying a partial resynchronization (request " CID3 ":9000).");
+	line("500:M", 100, "Replica db2:1 asks for synchronization");
+	line("500:M", 100,
+	     "Partial resynchronization not accepted: Replication ID mismatch (Replica asked for "
+	     "'" CID3 "', my replication IDs are '" CID4 "' and '0')");
+	line("600:S", 101, "Full resync from master: " CID4 ":20000");
+	line("600:S", 101, "Done loading RDB, keys loaded: 1000, keys expired: 0.");
+	line("600:S", 101, "MASTER <-> REPLICA sync: Finished with success");
+	expect("full resync", "started empty");
+}
+
+static void a_restart_explains_its_lower_offset(void **state)
+{
+	struct server_logs *logs = server_logs_new();
+
+	(void)state;
+	buf_addf(&input, "%s/tests/data/logs/supervised-restart", getenv("REDOUBT_SRCDIR"));
+	assert_true(log_read_path(logs, input.data, &output));
+	explain_with(logs);
+	expect("reloaded its AOF", "lower offset");
+}
+
 static void routines_have_no_faults(void **state)
 {
 	static const char *const cases[][2] = {
@@ -730,6 +766,8 @@ int main(void)
 	    cmocka_unit_test(equal_times_can_be_in_either_order),
 	    cmocka_unit_test(a_directory_names_what_it_skips),
 	    cmocka_unit_test(a_quiet_log_has_a_span),
+	    cmocka_unit_test(a_removed_cluster_node_is_no_outage_or_loss),
+	    cmocka_unit_test(a_restart_explains_its_lower_offset),
 	    cmocka_unit_test(routines_have_no_faults),
 	    cmocka_unit_test(the_error_of_a_command_is_recognised),
 	    cmocka_unit_test(a_directory_fits_on_a_small_terminal),
