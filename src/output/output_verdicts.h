@@ -17,7 +17,6 @@ json_t *writes_json(const struct model *m, const struct group *g, int64_t now_ms
 json_t *reads_json(const struct model *m, const struct group *g, int64_t now_ms);
 /* What keeps the Sentinels of a master from their work. */
 json_t *faults_json(const struct model *m, const struct group *g, int64_t now_ms);
-/* What --probe has seen: null while it is off. */
 json_t *loss_verdict_json(const struct model *m, const struct group *g);
 /* null: nothing is lost as far as is known. */
 json_t *data_lost_json(const struct model *m, const struct group *g, int64_t now_ms);

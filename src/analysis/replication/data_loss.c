@@ -72,10 +72,11 @@ static bool dump_is_intact(const struct model *m, const struct group *g)
 	       master->info.rdb_last_save_time == g->loss.dump_saved_s;
 }
 
-/* Writes "4000 of 24000 keys lost (the last 41 s)", or the size of the lost writes. */
-static void write_amount(const struct loss_record *r, char *out, size_t size)
+/* Writes "4000 of 24000 keys lost (the last 41 s)"; if brief, only "4000 of 24000 keys". */
+static void write_amount(const struct loss_record *r, bool is_brief, char *out, size_t size)
 {
 	int64_t span_ms = (r->lost.written_ms != 0 ? r->lost.written_ms : r->at_ms) - r->from_ms;
+	bool has_span = r->from_ms != 0 && span_ms >= 1000;
 	char text[UNITS_BYTES];
 
 	if (r->keys_after > 0 && r->lost.keys > r->keys_after &&
@@ -83,21 +84,23 @@ static void write_amount(const struct loss_record *r, char *out, size_t size)
 		text_format(out, size, "%lld of %lld keys",
 			    (long long)(r->lost.keys - r->keys_after), (long long)r->lost.keys);
 	else if (r->bytes > 0 && (r->keys_after > 0 || r->lost.keys == 0))
-		text_format(out, size, "about %s of writes", units_bytes(r->bytes, text));
+		text_format(out, size, "%s%s of writes", is_brief ? "" : "about ",
+			    is_brief && has_span ? units_age(span_ms, text)
+						 : units_bytes(r->bytes, text));
 	else if (r->fork.stream != 0 && r->keys_after > 0)
 		text_format(out, size, "writes");
 	else
 		text_format(out, size, "%lld key%s", (long long)r->lost.keys,
 			    r->lost.keys == 1 ? "" : "s");
-	text_append(out, size, " lost");
-	if (r->from_ms != 0 && span_ms >= 1000)
-		text_append(out, size, " (the last %s)", units_age(span_ms, text));
+	if (!is_brief)
+		text_append(out, size, has_span ? " lost (the last %s)" : " lost",
+			    units_age(span_ms, text));
 }
 
 static void write_summary(const struct model *m, const struct group *g, const struct loss_record *r,
 			  char *out, size_t size)
 {
-	write_amount(r, out, size);
+	write_amount(r, false, out, size);
 	text_append(out, size, ": %s",
 		    !r->is_restart ? "new master did not have them"
 		    : dump_is_intact(m, g)
@@ -112,7 +115,10 @@ static void write_text(const struct model *m, const struct group *g, const char 
 	const struct loss_record counted = {.lost.keys = out->before,
 					    .keys_after = out->now,
 					    .is_restart = out->cause == LOSS_RESTART};
-	char addr[ENDPOINT_TEXT_BYTES];
+	/* Older key frames have only the counts. */
+	const struct loss_record *r =
+	    g->loss.record.verdict == VERDICT_LOST ? &g->loss.record : &counted;
+	char addr[ENDPOINT_TEXT_BYTES], amount[64];
 
 	if (out->cause == LOSS_HINT) {
 		text_format(out->summary, sizeof(out->summary),
@@ -131,12 +137,12 @@ static void write_text(const struct model *m, const struct group *g, const char 
 	}
 	text_format(out->text, sizeof(out->text), "DATA LOST %s ago, ", age);
 	out->summary_at = strlen(out->text);
-	/* Older key frames have only the counts. */
-	write_summary(m, g, g->loss.record.verdict == VERDICT_LOST ? &g->loss.record : &counted,
-		      out->text + out->summary_at, sizeof(out->text) - out->summary_at);
+	write_summary(m, g, r, out->text + out->summary_at, sizeof(out->text) - out->summary_at);
 	out->summary_len = strlen(out->text) - out->summary_at;
-	text_format(out->summary, sizeof(out->summary), "%s ago: %s", age,
-		    out->text + out->summary_at);
+	write_amount(r, true, amount, sizeof(amount));
+	text_format(out->summary, sizeof(out->summary), "a %s %s ago lost %s%s",
+		    r->is_restart ? "restart" : "failover", age, amount,
+		    out->in_dump ? ": with appendonly yes, dump.rdb was not loaded" : "");
 	text_append(out->text, sizeof(out->text), "; ");
 	if (holder)
 		text_append(out->text, sizeof(out->text), "%s still has %lld keys",
@@ -147,22 +153,33 @@ static void write_text(const struct model *m, const struct group *g, const char 
 					 : "no reachable replica has them");
 }
 
+static bool predates_failover(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	return master && g->loss.record.is_announced && g->comeback.left_id != 0 &&
+	       master->role_ms > g->loss.record.at_ms;
+}
+
 const struct kept_writes *data_loss_captured(const struct model *m, const struct group *g)
 {
 	const struct loss_record *r = &g->loss.record;
+	const struct failover_record *latest = failover_latest(m, g);
+	/* The loss of an automatic failover is critical, unless the store has all of it. */
+	bool is_critical = r->verdict == VERDICT_LOST &&
+			   (r->is_announced || (latest && latest->cause == CAUSE_CRASH));
 
-	for (size_t i = g->kept_count; !r->is_restart && i-- > 0;) {
+	for (size_t i = g->kept_count; !r->is_restart && !predates_failover(m, g) && i-- > 0;) {
 		const struct kept_facts *f = &g->kept[i].facts;
 
-		if (f->state != LOST_WRITES_NONE &&
+		if (f->state != LOST_WRITES_NONE && !(is_critical && f->lost_bytes != 0) &&
 		    (r->keys_after > 0 || r->fork.stream != 0 || r->verdict != VERDICT_LOST) &&
 		    model_node_resolve(m, f->old_master_id) ==
 			model_node_resolve(m, g->comeback.left_id) &&
 		    model_node_resolve(m, f->new_master_id) ==
 			model_node_resolve(m, g->master_id) &&
 		    (&g->kept[i] == lost_writes_latest_open(g, NULL) ||
-		     (failover_latest(m, g) &&
-		      &g->kept[i] == lost_writes_of_failover(m, failover_latest(m, g)))))
+		     (latest && &g->kept[i] == lost_writes_of_failover(m, latest))))
 			return &g->kept[i];
 	}
 	return NULL;
@@ -191,6 +208,8 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 	}
 	if (r->verdict == VERDICT_LOST) {
 		write_summary(m, g, r, text, SENTENCE_BYTES);
+		if (predates_failover(m, g))
+			text_append(text, SENTENCE_BYTES, ", before the last failover");
 		return VERDICT_LOST;
 	}
 	if (data_loss_of(m, g, model_now_ms(m), &loss)) {

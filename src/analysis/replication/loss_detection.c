@@ -112,9 +112,22 @@ static void record(struct model *m, struct group *g, const struct data_set *old,
 	    r->verdict == VERDICT_LOST &&
 	    (fork ? fork->stream == r->fork.stream
 		  : r->fork.stream == 0 && (copy_fork(old, &r->lost) || !old->is_original));
+	bool is_shown = r->is_announced && !r->is_acknowledged;
+	/* A master in a crash loop returns to the same snapshot each time. */
+	bool is_repeated =
+	    is_same && is_restart && old == &g->loss.served && verdict == VERDICT_LOST;
+	const struct kept_writes *k = is_restart ? NULL : lost_writes_latest_open(g, NULL);
+	bool is_captured = k && fork && k->facts.lost_bytes == 0 &&
+			   model_node_resolve(m, k->facts.new_master_id) == g->master_id;
+	int64_t keys = old->keys;
 
+	if (is_repeated && is_shown) {
+		bytes += r->bytes;
+		keys = r->lost.keys > keys ? r->lost.keys : keys;
+	}
+	is_same &= !is_repeated;
 	if (is_same ? verdict != VERDICT_LOST || bytes <= r->bytes
-		    : verdict != VERDICT_LOST && r->is_announced && !r->is_acknowledged)
+		    : is_shown && (verdict != VERDICT_LOST || is_captured))
 		return;
 	if (!is_same) {
 		*r = (struct loss_record){.verdict = verdict,
@@ -131,6 +144,7 @@ static void record(struct model *m, struct group *g, const struct data_set *old,
 			    old->written_ms - (int64_t)(1000.0 * (double)bytes / (double)old->rate);
 	}
 	r->lost = *old;
+	r->lost.keys = keys;
 	r->fork = fork ? *fork : r->fork;
 	r->bytes = bytes > 0 ? bytes : 0;
 	m->changed |= TOPIC_HEALTH;
@@ -435,15 +449,18 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 	const struct info_facts *f = &master->info, *c = &replica->info;
 	const struct data_set *old = &replica->copy.held, *kept = &master->copy.held;
 
-	if (g->loss.since_ms != 0 || g->loss.record.is_acknowledged || c->loading == 1 ||
-	    f->uptime_s < 0 || !node_says_replica(replica) || c->keys == FACT_UNKNOWN ||
-	    c->uptime_s <= f->uptime_s)
+	if (g->loss.since_ms != 0 || c->loading == 1 || f->uptime_s < 0 ||
+	    !node_says_replica(replica) || c->keys == FACT_UNKNOWN || c->uptime_s <= f->uptime_s)
 		return;
 	int64_t since_ms = m->now_ms - f->uptime_s * 1000;
+	bool is_known =
+	    g->loss.record.is_announced && g->loss.record.at_ms + DISCOVERY_MS > since_ms;
 	/* After a restart behind a partition, the link stays up until the replica gets a reset. */
 	bool has_dead_link = c->master_link_up == 1 && strcmp(c->replid, f->replid) != 0;
 	int64_t silent_s = has_dead_link ? c->master_last_io_s : c->master_link_down_s;
 
+	if (is_known && g->loss.record.is_acknowledged)
+		return;
 	if (c->keys > 0 && (has_dead_link || c->master_link_up == 0) &&
 	    silent_s + 3 >= f->uptime_s) {
 		enum loss_verdict verdict = copy_verdict(old, kept);
@@ -451,6 +468,8 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 		if (verdict == VERDICT_NOT_KNOWN &&
 		    (f->keys == 0 || never_had(f, old->keys - old->expiring)))
 			verdict = VERDICT_LOST;
+		if (verdict == VERDICT_LOST && !is_known && g->loss.record.is_announced)
+			g->loss.record = (struct loss_record){0};
 		record(m, g, old, verdict, true);
 		if (verdict == VERDICT_LOST) {
 			g->loss.keys =
@@ -458,7 +477,7 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 			g->loss.record.at_ms = since_ms;
 			g->loss.record.is_announced &= m->now_ms - since_ms > DATA_LOSS_ALERT_MS;
 		}
-	} else if (f->uptime_s * 1000 < DATA_LOSS_ALERT_MS && held_data(c, f) &&
+	} else if (!is_known && f->uptime_s * 1000 < DATA_LOSS_ALERT_MS && held_data(c, f) &&
 		   replica->capture.since_ms == 0 && data_loss_former_master(m, g) != replica) {
 		begin_alert(m, g, master, LOSS_HINT, since_ms);
 	}

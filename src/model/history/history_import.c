@@ -303,14 +303,16 @@ static void keep_redundancy(struct model *m, const struct import_group *old_grou
 	g->redundancy.accepted_ms = old->accepted_ms != 0 ? m->now_ms : 0;
 }
 
-/* An unacknowledged loss returns to the screen, without its alert. */
+/* A loss returns without its alert, and replaces a mere suspicion about the same restart. */
 static void keep_loss(struct model *m, const struct import_group *old_group)
 {
 	struct group *g = old_group->now ? group_get(m, old_group->now->id) : NULL;
 
-	if (g && g->loss.record.verdict != VERDICT_LOST && old_group->loss.is_announced &&
-	    !old_group->loss.is_acknowledged)
-		g->loss.record = old_group->loss;
+	if (!g || g->loss.record.verdict == VERDICT_LOST || !old_group->loss.is_announced)
+		return;
+	g->loss.record = old_group->loss;
+	if (g->loss.cause == LOSS_HINT && g->loss.since_ms < m->adopted->until_ms)
+		g->loss.since_ms = 0;
 }
 
 /* Matches by group name, else by the address of the group's old master. */

@@ -138,7 +138,7 @@ static const char *outage_subject(const struct moment *m, const struct statement
 		*ms = s->age_ms;
 	if (*ms == FACT_UNKNOWN || strcmp(s->output, "fleet") == 0)
 		return "";
-	if (strstr(s->text, "master restarted without them"))
+	if (strstr(s->text, "master restarted without them") || strstr(s->text, " ago lost "))
 		return "rollback";
 	if (strstr(s->text, "is a second master, where"))
 		return "second master";

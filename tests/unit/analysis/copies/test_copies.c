@@ -5,8 +5,10 @@
 #include "analysis/replication/data_loss.h"
 #include "analysis/replication/lag.h"
 #include "analysis/status_line/headline.h"
+#include "model/history/history_import.h"
 #include "model/history/import_copies.h"
 #include "tests/unit/helpers/actions.h"
+#include "tests/unit/helpers/kept_world.h"
 #include "tests/unit/helpers/outage.h"
 
 #define FOR_EACH_KIND(kind)                                                                        \
@@ -411,6 +413,12 @@ static const struct headline *status_line(void)
 	return &h;
 }
 
+static void acknowledge(void)
+{
+	apply_local_facts(&o.w, ASK_ACK, outage_node(&o, 0)->id,
+			  (union local_facts){.ack = {.seconds = 60, .by = "op"}});
+}
+
 static void roll_back(enum deployment_kind kind, int key_change)
 {
 	start(kind, PERSISTS_SNAPSHOTS);
@@ -446,8 +454,7 @@ static void a_loss_outlasts_its_alert_until_it_is_acknowledged(void **state)
 	assert_int_equal(health(), HEALTH_OK);
 	assert_has(status_line()->text, "5 of 505 keys lost");
 	assert_string_equal(status_line()->todo, "type :ack");
-	apply_local_facts(&o.w, ASK_ACK, outage_node(&o, 0)->id,
-			  (union local_facts){.ack = {.seconds = 60, .by = "op"}});
+	acknowledge();
 	assert_string_equal(status_line()->state, "OK");
 	assert_int_equal(verdict(), VERDICT_LOST);
 }
@@ -493,7 +500,83 @@ static void a_crash_is_a_loss_only_if_the_successor_was_behind(void **state)
 			outage_run(&o, 5);
 			assert_int_equal(verdict(), behind ? VERDICT_LOST : VERDICT_NOT_KNOWN);
 			assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), behind);
+			assert_int_equal(events_of(&o.w, EVENT_WRITES_LOST), 0);
 		}
+}
+
+static void each_rollback_to_one_snapshot_is_a_loss(void **state)
+{
+	(void)state;
+	for (int is_acknowledged = 0; is_acknowledged <= 1; is_acknowledged++) {
+		roll_back(KIND_SENTINEL, 5);
+		if (is_acknowledged)
+			acknowledge();
+		o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+		outage_write(&o, 0, 2);
+		outage_run(&o, 2);
+		restart(0, AS_MASTER);
+		outage_run(&o, 3);
+		assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), 2);
+		assert_has(status_line()->text,
+			   is_acknowledged ? "ago lost 2 of 502 keys" : "ago lost 5 of 505 keys");
+	}
+}
+
+static void the_history_keeps_a_loss_and_its_acknowledgement(void **state)
+{
+	(void)state;
+	roll_back(KIND_SENTINEL, 5);
+	for (int session = 0; session < 3; session++) {
+		struct world old = o.w;
+		int64_t wall_ms = WALL + old.now - T0;
+
+		outage_watch(&o);
+		assert_true(history_import(o.w.m, old.m, old.now, wall_ms, old.now, wall_ms));
+		world_end(&old);
+		outage_run(&o, 10);
+		assert_int_equal(verdict(), VERDICT_LOST);
+		assert_has(verdict_text, "5 of 505 keys lost");
+		assert_string_equal(status_line()->state, session < 2 ? "DATA LOSS" : "OK");
+		if (session == 1)
+			acknowledge();
+	}
+}
+
+static void promote_lagging_replica(enum lost_writes_state stored, int delay_s)
+{
+	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+	write_for(3, 0);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_run(&o, 6);
+	outage_promote(&o, 1);
+	outage_run(&o, delay_s);
+	apply_lost_writes_facts(&o.w, &(struct kept_facts){.state = stored,
+							   .old_master_id = outage_node(&o, 0)->id,
+							   .new_master_id = outage_node(&o, 1)->id,
+							   .writes = stored == LOST_WRITES_ALL_KEPT,
+							   .lost_bytes = FACT_UNKNOWN});
+	outage_run(&o, 5);
+}
+
+static void only_captured_writes_lower_the_alert(void **state)
+{
+	(void)state;
+	for (enum lost_writes_state s = LOST_WRITES_ALL_KEPT; s <= LOST_WRITES_GONE; s++) {
+		start(KIND_SENTINEL, PERSISTS_NOTHING);
+		promote_lagging_replica(s, 3);
+		assert_int_equal(health(),
+				 s == LOST_WRITES_ALL_KEPT ? HEALTH_WARNING : HEALTH_CRITICAL);
+	}
+}
+
+static void captured_writes_do_not_replace_an_earlier_loss(void **state)
+{
+	(void)state;
+	roll_back(KIND_SENTINEL, 5);
+	promote_lagging_replica(LOST_WRITES_ALL_KEPT, 0);
+	assert_int_equal(verdict(), VERDICT_LOST);
+	assert_has(verdict_text, "5 of 505 keys lost");
+	assert_has(verdict_text, "before the last failover");
 }
 
 static void a_rescue_ends_the_loss(void **state)
@@ -625,6 +708,10 @@ int main(void)
 	    cmocka_unit_test(a_clean_restart_of_a_drained_queue_is_no_loss),
 	    cmocka_unit_test(heartbeats_after_a_snapshot_are_no_loss),
 	    cmocka_unit_test(a_crash_is_a_loss_only_if_the_successor_was_behind),
+	    cmocka_unit_test(each_rollback_to_one_snapshot_is_a_loss),
+	    cmocka_unit_test(the_history_keeps_a_loss_and_its_acknowledgement),
+	    cmocka_unit_test(only_captured_writes_lower_the_alert),
+	    cmocka_unit_test(captured_writes_do_not_replace_an_earlier_loss),
 	    cmocka_unit_test(a_rescue_ends_the_loss),
 	    cmocka_unit_test(an_overwritten_copy_is_a_loss_after_a_late_start),
 	    cmocka_unit_test(an_aof_enabled_at_run_time_is_not_expected_to_load),

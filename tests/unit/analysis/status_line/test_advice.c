@@ -398,7 +398,7 @@ static void master_restarted_as_empty_replica_reports_lost_keys(void **state)
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:1\r\nuptime_in_"
 			"seconds:90\r\n" KEYS(339));
-	assert_has(line_of(&w).text, "339 keys lost");
+	assert_has(line_of(&w).text, "lost 339 keys");
 	world_end(&w);
 }
 
@@ -488,10 +488,10 @@ static void unloaded_dump_advises_backup(void **state)
 
 	(void)state;
 	restarts_with(&w, "aof_enabled:1\r\nrdb_saves:0\r\n");
-	assert_critical(&w, "DATA LOSS", "restarted with appendonly yes, dump.rdb was not loaded",
+	assert_critical(&w, "DATA LOSS", "with appendonly yes, dump.rdb was not loaded",
 			"back up dump.rdb NOW");
 	restarts_with(&w, "aof_enabled:1\r\nrdb_saves:1\r\n");
-	assert_critical(&w, "DATA LOSS", "restarted without them", "restore a backup");
+	assert_critical(&w, "DATA LOSS", "a restart ", "restore a backup");
 	world_end(&w);
 }
 
