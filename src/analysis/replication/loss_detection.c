@@ -23,6 +23,8 @@
 #define FLUSHED_KEYS 100
 /* Without commandstats after this time, a drop counts as a flush. */
 #define COMMANDSTATS_WAIT_MS 10000
+/* Redis 8 counts a FLUSHALL only after it has freed the memory, which can take this long. */
+#define FLUSH_COUNTED_MS 120000
 /* Time for all members to reply to their first poll. */
 #define DISCOVERY_MS 5000
 /* A smaller drop from peak memory does not suggest lost data: buffers and the backlog vary too. */
@@ -382,7 +384,7 @@ static void report_flush(struct model *m, struct group *g, const struct node *ma
 static void check_key_drop(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
-	if (l->drop_ms == 0 && was_flushed(l, &master->info)) {
+	if ((l->drop_ms == 0 || was_drained(l, master->load)) && was_flushed(l, &master->info)) {
 		l->drop_ms = m->now_ms;
 		l->full_ms = l->at_ms;
 		l->before = l->keys;
@@ -390,6 +392,12 @@ static void check_key_drop(struct model *m, struct group *g, const struct node *
 	if (l->drop_ms == 0 || awaits_commandstats(m, l, master->load) ||
 	    (master->member != NULL && master->member->self_ms <= l->drop_ms))
 		return;
+	if (was_drained(l, master->load) && m->now_ms - l->drop_ms < FLUSH_COUNTED_MS) {
+		/* The interval doubles. */
+		master->load->commands_due |=
+		    m->now_ms - master->load->commands_ms > master->load->commands_ms - l->drop_ms;
+		return;
+	}
 	if (!was_drained(l, master->load) && slots_of(master) >= l->drop_slots &&
 	    !has_migrating_slot(master) && !drops_imported_keys(m, master, l->drop_ms))
 		report_flush(m, g, master);

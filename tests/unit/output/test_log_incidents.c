@@ -654,6 +654,8 @@ static void a_removed_cluster_node_is_no_outage_or_loss(void **state)
 	line("500:M", 100,
 	     "Partial resynchronization not accepted: Replication ID mismatch (Replica asked for "
 	     "'" CID3 "', my replication IDs are '" CID4 "' and '0')");
+	line("500:M", 100,
+	     "Replication backlog created, my new replication IDs are '" CID4 "' and '0'");
 	line("600:S", 101, "Full resync from master: " CID4 ":20000");
 	line("600:S", 101, "Done loading RDB, keys loaded: 1000, keys expired: 0.");
 	line("600:S", 101, "MASTER <-> REPLICA sync: Finished with success");

@@ -17,6 +17,7 @@ static void report_master(struct world *w, struct master_info s)
 	char list[200] = LISTED(0, 21002, 10) LISTED(1, 21003, 10);
 	infof(w, id_at(w, s.port),
 	      INFO_HEAD "uptime_in_seconds:%d\r\nexpired_keys:%d\r\nevicted_keys:0\r\nloading:0\r\n"
+			"total_commands_processed:9\r\n"
 			"rdb_changes_since_last_save:0\r\nrole:master\r\n%s# Keyspace\r\n"
 			"db0:keys=%d,expires=%d,avg_ttl=%d\r\n",
 	      "standalone", s.run, s.uptime_s, s.expired, s.port == 21001 ? list : "", s.keys,
@@ -138,6 +139,23 @@ static void flush_is_reported_but_expiry_is_not(void **state)
 	w.now += 301000;
 	report_master(&w, (struct master_info){21001, 21001, 1203, 3, 0, 0, 5000});
 	assert_int_equal(group_verdict(&w).health, HEALTH_OK);
+	world_end(&w);
+}
+
+static void a_flush_can_be_counted_late(void **state)
+{
+	struct world w = full_world((struct master_info){21001, 21001, 900, 5000, 0, 0, 0});
+
+	(void)state;
+	for (int second = 0; second <= 20; second++, w.now += 1000) {
+		struct commands_facts commands = {.flushall_calls = second == 20};
+		struct observation o = observe(&w, ASK_COMMANDS, id_at(&w, 21001));
+
+		o.u.commands = &commands;
+		apply(&w, &o);
+		report_master(&w, (struct master_info){21001, 21001, 902 + second, 0, 0, 0, 0});
+		assert_int_equal(events_of(&w, EVENT_FLUSHED), second == 20);
+	}
 	world_end(&w);
 }
 
@@ -269,6 +287,7 @@ int main(void)
 	    cmocka_unit_test(empty_restart_is_data_loss_until_keys_return),
 	    cmocka_unit_test(harmless_restarts_are_not_data_loss),
 	    cmocka_unit_test(flush_is_reported_but_expiry_is_not),
+	    cmocka_unit_test(a_flush_can_be_counted_late),
 	    cmocka_unit_test(failover_to_empty_replica_is_data_loss),
 	    cmocka_unit_test(loss_before_startup_is_inferred_from_replica),
 	    cmocka_unit_test(resharded_keys_are_not_reported_as_flushed),
