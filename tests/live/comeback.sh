@@ -45,12 +45,6 @@ done
 watcher_start --record "$RECORDING" "127.0.0.1:$OLD"
 wait_for 60 "all is well" fact_holds "$ALL_WELL and replica($NEW).link == \"up\"" || bail "all is well at first"
 
-cli "$OLD" config set maxmemory 1 >/dev/null
-wait_for 60 "no writes" fact_holds 'alert("no-writes")' || bail "the master refuses writes"
-cli "$OLD" config set maxmemory 0 >/dev/null
-expect_fact "libraries get time to try again" "$(state_is RECOVERING) and .writes.ok"
-expect_fact "then all is well" "$ALL_WELL"
-
 cli "$NEW" config set replica-read-only no >/dev/null
 start_writer "$NEW"
 REPLICA_WRITTEN=".health == \"warning\" and any(.alerts[]; .addr == ($NEW | address) and (.message | contains(\"replica-read-only\")))"
@@ -67,8 +61,20 @@ expect_fact "without writes to both, each is a master of its own, and the replic
 	"$(state_is WARNING) and .writes.ok and (.masters | length) == 2 and [.alerts[].id] == [\"replica\"]"
 cli "$NEW" config set replica-read-only yes >/dev/null
 cli "$NEW" replicaof 127.0.0.1 "$OLD" >/dev/null
-wait_for 60 "one set" fact_holds "$ALL_WELL and [.masters[].addr] == [$OLD | address] and replica($NEW).link == \"up\"" ||
-	bail "the set is one again" "$(fact .headline)"
+ONE_SET="[.masters[].addr] == [$OLD | address] and replica($NEW).link == \"up\""
+expect_fact "the resync loses the second master's writes" "$ONE_SET and $(state_is 'DATA LOSS') and master.loss.verdict == \"lost\""
+
+# That loss would stay in the headline.
+watcher_stop
+RECORDING=$WORK/crash.rec
+watcher_start --no-history --record "$RECORDING" "127.0.0.1:$OLD"
+wait_for 60 "one set" fact_holds "$ALL_WELL and $ONE_SET" || bail "the set is one again" "$(fact .headline)"
+
+cli "$OLD" config set maxmemory 1 >/dev/null
+wait_for 60 "no writes" fact_holds 'alert("no-writes")' || bail "the master refuses writes"
+cli "$OLD" config set maxmemory 0 >/dev/null
+expect_fact "libraries get time to try again" "$(state_is RECOVERING) and .writes.ok"
+expect_fact "then all is well" "$ALL_WELL"
 
 # This crash must lose nothing. After a diskless sync, the link is up as much as a second before writes flow.
 replica_has_orders() {

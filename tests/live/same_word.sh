@@ -29,7 +29,7 @@ alert() {
 
 # The screen has sentences where the JSON has clauses. It also names the key, and counts the steps.
 as_clauses() {
-	sed -E 's/ \(then [0-9]+ more; press !\)//; s/press f to //; s/\.$//; s/\. /; /g; s/(^[A-Z ]+ |; )([A-Z])/\1\l\2/g'
+	sed -E 's/ \(then [0-9]+ more; press !\)//; s/press f to //; s/\.$//; s/\. /; /g; s/(^[A-Z ]+ |; )([A-Z][a-z])/\1\l\2/g'
 }
 
 j() {
