@@ -189,7 +189,7 @@ refused_without() {
 	check "$1 is missing: watched" wait_node '[0-9]+' replica
 	screen_keys 2 b g
 	check "$1 is missing: the sheet is blocked" wait_for 90 "such a sheet" sheet_is_blocked "$1"
-	check "$1 is missing: it says at which server" wait_dialog "$(literal "$1") at 127"
+	check "$1 is missing: it says at which server" wait_dialog "$(literal "$1") at [0-9]{5}"
 	leave_sheet
 	check "$1 is missing: readiness says so" wait_screen "manual failover.*$(literal "$1")"
 	equal "$1 is missing: nothing was sent" "$before" "$(times_sent failover)"
@@ -356,7 +356,7 @@ operator_screen "${S[0]}"
 # Each of the safe form's permissions is needed: without one of these two there is the quick form only.
 quick_without() {
 	screen_keys f
-	wait_dialog "$(literal "$1") at 127" 10 && wait_screen "$IMMEDIATE" 1 &&
+	wait_dialog "$(literal "$1") at [0-9]{5}" 10 && wait_screen "$IMMEDIATE" 1 &&
 		wait_dialog "$(literal '+client|pause +client|unpause +client|kill +replicaof')" 1 && return
 	leave_sheet
 	return 1
@@ -416,7 +416,7 @@ chosen=$(sentinel_master "${S[0]}")
 for port in "${DATA[@]}"; do [ "127.0.0.1:$port" = "$chosen" ] || chosen_replica=127.0.0.1:$port; done
 check "without +config|set: the Sentinel chooses, and the sheet says so" wait_for 90 "that sheet" \
 	selected_says "$chosen_replica" "$chosen_replica may not be the one"
-check "it names what is missing" wait_dialog '\+config\|set at 127'
+check "it names what is missing" wait_dialog '\+config\|set at [0-9]{5}'
 leave_sheet
 apply_acl "$(acl_line choose data)" "${DATA[@]}"
 reset_acl_log "${S[@]}" "${DATA[@]}"
@@ -472,7 +472,7 @@ check "+failover is missing: watched" wait_node '[0-9]+' replica
 screen_keys 2 b g
 check "+failover is missing, and +client|pause: the sheet is blocked" wait_for 90 "such a sheet" \
 	sheet_is_blocked +failover
-check "+failover is missing: the sheet says at which server" wait_dialog '\+failover at 127'
+check "+failover is missing: the sheet says at which server" wait_dialog '\+failover at [0-9]{5}'
 screen_stop
 reset_acl_log "$M" "$R1"
 as_user "$(user_of "$(acl_line operate replication)")"

@@ -97,6 +97,7 @@ owner_is_shown() {
 	screen_has "^│$1 $b +$((before + 1200))\b"
 }
 has_settled_letter() {
+	local letter
 	letter=$(redoubt --dump 120x36 --keys 4 "127.0.0.1:$c" | sed -n "s/^│\([A-Z]\) $b .*/\1/p")
 	[ -n "$letter" ] && owner_is_shown "$letter"
 }
@@ -211,7 +212,7 @@ wait_equal 60 "who forgot whom is named, and what it costs" true once "any(.clus
 	.node == ($b | address) and .about == ($c | address) and .says == \"missing\" and .clients != null)" "$c"
 wait_equal 60 "one node's word is told as its own, and the cluster is not down" "[[\"127.0.0.1:$b\"],\"ok\",false]" \
 	once '[.cluster.refusing, .cluster.state, alert("cluster-down")]' "$c"
-check "its slots are refused, not served" wait_screen "$letter $b +[0-9]+ .*refused"
+check "its slots are refused, not served" wait_screen "[A-C] $b +[0-9]+ .*refused"
 check "no +cluster-down" sh -c '! grep -q cluster-down "$0"' "$EVENTS"
 
 finish
