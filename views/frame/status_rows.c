@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/clients/clients.h"
 
 #define GAP      "  "
 #define TEXT_MIN 12 /* columns; less of a text says nothing */
@@ -21,6 +22,17 @@ static bool is_word(const char *name, const char *text, size_t len)
 	return strlen(name) == len && memcmp(name, text, len) == 0;
 }
 
+static bool is_client(const struct client_name *c, const char *text, size_t len)
+{
+	return is_word(c->name, text, len) || is_word(c->user, text, len);
+}
+
+static bool is_client_of(const struct node *n, const char *text, size_t len)
+{
+	return n->clients && (is_client(&n->clients->monitors.client, text, len) ||
+			      is_client(&n->clients->leak.client, text, len));
+}
+
 static bool begins_with_name(const struct status_rows *r, const char *text)
 {
 	const struct model *m = r->names.model;
@@ -32,7 +44,7 @@ static bool begins_with_name(const struct status_rows *r, const char *text)
 		return true;
 	for (size_t cursor = 0; d && (n = model_next_member(m, d->id, &cursor));)
 		if (is_word(node_short_name(m, n), text, len) ||
-		    is_word(node_short_host(m, n), text, len))
+		    is_word(node_short_host(m, n), text, len) || is_client_of(n, text, len))
 			return true;
 	return false;
 }
