@@ -57,15 +57,18 @@ wait_for 60 "the link is down for 3 s" is_cut_off || bail "the replica is cut of
 kill_node "$OLD"
 wait_for 60 "no master" fact_holds 'alert("no-master")' || bail "the master is gone"
 cli "$NEW" replicaof no one >/dev/null
-expect_fact "its file is to be copied before it is started" \
+expect_fact "until the new master is written to, the plan recovers every write" \
+	"alert(\"data-loss\"; $NEW) and (.plan.steps[0] | .kind == \"stop\" and .servers == [$NEW | address])"
+start_client "$NEW" "SET order 2"
+expect_fact "then the old master's file is to be copied before it is started" \
 	".failovers[-1].lost_bytes_at_most > 0 and
 	[.plan.steps[] | select(.servers == [$OLD | address] and .target == ($NEW | address)) | .kind] == [\"backup\", \"start\"]"
 
-start_client "$NEW" "SET order 2"
 start_client "$NEW" "PSUBSCRIBE __keyevent@0__:*"
 expect_fact "a listener gets no events at the new master" "$(warns keyspace) and any(.todo[]; contains(\"notify-keyspace-events\"))"
 cli "$NEW" config set notify-keyspace-events Ex >/dev/null
-expect_fact "until they are switched on" "($(state_is RECOVERING) or $(state_is RECOVERED)) and master.addr == ($NEW | address)"
+expect_fact "until they are switched on" \
+	"$(state_is 'DATA LOSS') and [.alerts[].id] == [\"data-loss\", \"replica\"] and master.addr == ($NEW | address)"
 
 start_client "$NEW" "KEYS-WAS-RENAMED"
 expect_fact "errors that are new" "$(warns ' ERR') and any(.alerts[]; .event == \"+client-errors\")"
