@@ -336,6 +336,8 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	bool succeeds = first || succession_changes(&n->info, f);
 	if (!first && (n->info.master_link_up != f->master_link_up || n->info.loading != f->loading))
 		change_note(m, n);
+	if (f->sync_read_bytes > 0 && f->sync_read_bytes != n->info.sync_read_bytes)
+		n->sync.advanced_ms = m->now_ms;
 	n->has_served |= f->role == ROLE_REPLICA ? f->master_link_up == 1 : n->is_sentinel || f->keys > 0 || node_has_slots(n);
 	copy_info(n, f);
 	n->info_at_ms = m->now_ms;

@@ -150,6 +150,7 @@ struct sync_state {
 	bool told;               /* the one that it is busy with was told */
 	int64_t told_ms;         /* when that was so last */
 	int64_t took_ms;         /* its own INFO shows one that nobody has counted yet; 0: none */
+	int64_t advanced_ms;     /* when it had last read more of a snapshot */
 	int64_t tries;           /* begun since its link last held */
 	int64_t down_ms;         /* its link is down since, as far as we saw; 0: it is up */
 	int64_t stuck_ms;        /* +replica-stuck was said then; 0: not, or it is over */

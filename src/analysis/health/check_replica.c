@@ -230,7 +230,12 @@ static bool awaits_demotion(const struct model *m, const struct group *g, const 
 	    master && master->role_ms > n->role_ms
 		? deployment_saw_since(model_deployment(m, g->deployment_id), master->role_ms)
 		: 0;
-	int64_t since_ms = n->returned_ms > promoted_ms ? n->returned_ms : promoted_ms;
+	/* A promotion after its return was an operator's doing. */
+	int64_t back_ms = n->role_ms > progress_returned_ms(n) && n->repointed_ms >= n->role_ms
+			      ? 0
+			      : progress_returned_ms(n);
+	int64_t since_ms =
+	    back_ms != 0 && (promoted_ms == 0 || back_ms > promoted_ms) ? back_ms : promoted_ms;
 
 	return since_ms != 0 && now_ms - since_ms < DEMOTED_WITHIN_MS &&
 	       (n->member || group_sentinels_reachable(m, g) > 0) && !root_cause_of_node(m, n);

@@ -28,7 +28,8 @@ static bool is_within(int64_t since_ms, int64_t span_ms, int64_t now_ms)
 
 static bool resyncs(const struct model *m, const struct node *n)
 {
-	return node_answers(n) && full_resync_is_running(m, n) && full_resync_failures(n) == 0;
+	return node_answers(n) && full_resync_is_running(m, n) && n->sync.tries <= 1 &&
+	       n->sync.stuck_ms == 0;
 }
 
 static int64_t added_ms(const struct model *m, const struct node *n)
@@ -38,15 +39,27 @@ static int64_t added_ms(const struct model *m, const struct node *n)
 
 bool progress_is_joining(const struct model *m, const struct node *n, int64_t now_ms)
 {
-	if (n->has_served || added_ms(m, n) == 0 || n->link.lost_ms != 0 || n->said_down)
+	if (n->has_served || added_ms(m, n) == 0 || n->link.lost_ms != 0 || n->said_down ||
+	    n->sync.tries > 1)
 		return false;
-	return is_within(n->joined_ms, NOTICED_WITHIN_MS, now_ms) || resyncs(m, n) ||
+	/* A transfer may take long, as long as it advances. */
+	return is_within(n->joined_ms, NOTICED_WITHIN_MS, now_ms) ||
+	       (resyncs(m, n) && (n->info.loading == 1 ||
+				  is_within(n->sync.advanced_ms, NOTICED_WITHIN_MS, now_ms))) ||
 	       is_within(n->repointed_ms, CONNECTS_WITHIN_MS, now_ms);
+}
+
+int64_t progress_returned_ms(const struct node *n)
+{
+	if (n->returned_ms != 0 || n->info.role != ROLE_MASTER || n->info.uptime_s < 0 ||
+	    n->info.replicated_bytes > 0)
+		return n->returned_ms;
+	return n->info_at_ms - n->info.uptime_s * 1000;
 }
 
 bool progress_is_rejoining(const struct model *m, const struct node *n, int64_t now_ms)
 {
-	return is_within(n->returned_ms, DEMOTED_WITHIN_MS + CONNECTS_WITHIN_MS, now_ms) ||
+	return is_within(progress_returned_ms(n), DEMOTED_WITHIN_MS + CONNECTS_WITHIN_MS, now_ms) ||
 	       (n->returned_ms != 0 && resyncs(m, n) &&
 		n->sync.down_ms - n->returned_ms < DEMOTED_WITHIN_MS);
 }
@@ -131,17 +144,19 @@ static bool is_progress(const struct model *m, const struct problem *p, int64_t 
 		return false;
 	switch (p->kind) {
 	case PROBLEM_SECOND_MASTER_IDLE: /* it is critical once overdue */
-	case PROBLEM_RESYNC_RUNS:
 	case PROBLEM_LOADING:
 		return true;
+	case PROBLEM_RESYNC_RUNS:
+		return n->sync.tries <= 1;
 	case PROBLEM_NOT_ASKED:
 	case PROBLEM_NO_INFO:
 		return progress_is_joining(m, n, now_ms) && n->refusal_count == 0;
 	case PROBLEM_CUT_OFF:
 	case PROBLEM_RESYNC_AHEAD:
-	case PROBLEM_READS_REFUSED:
 	case PROBLEM_NEXT_IS_WORSE:
 		return n->info.loading == 1 || connects(m, n, now_ms);
+	case PROBLEM_READS_REFUSED:
+		return progress_is_joining(m, n, now_ms);
 	case PROBLEM_CALLED_DOWN:
 		return has_returned(n, NOTICED_WITHIN_MS, now_ms) || n->info.loading == 1;
 	case PROBLEM_NODE_DOUBTED:

@@ -16,6 +16,8 @@
 void progress_mark(const struct model *m, struct problems *list, size_t first, int64_t now_ms);
 /* True for a member that was added while redoubt watched, and is not yet in service. */
 bool progress_is_joining(const struct model *m, const struct node *n, int64_t now_ms);
+/* Returns when n came back. After a late start, a master's uptime tells. 0: unknown. */
+int64_t progress_returned_ms(const struct node *n);
 /* True if n's last change was its return after an outage, or followed from that. */
 bool progress_is_rejoining(const struct model *m, const struct node *n, int64_t now_ms);
 /* Returns g's switchover until clients can use the new master, or it is overdue; else NULL. */

@@ -10,6 +10,7 @@
 #include "model/load/load.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/store.h"
+#include "model/replication/second_master.h"
 
 /* A flush is shown only briefly: it is either intended or soon noticed. */
 #define DELETED_SHOWN_MS 300000
@@ -259,10 +260,26 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 		return;
 	set = old->copy.replaced.at_ms != 0 ? &old->copy.replaced : &old->copy.held;
 	verdict = copy_verdict(set, &master->copy.held);
+	/* It returned with another history, and clients wrote to it. */
+	if (!copy_fork(&master->copy.held, set) && set->changed_after.stream != 0 &&
+	    set->written_ms > master->role_ms)
+		verdict = VERDICT_LOST;
 	if (verdict == VERDICT_LOST || (verdict == VERDICT_NO_LOSS && !set->is_original))
 		record_failover(m, g, set, verdict);
 	if (!set->is_original || set == &old->copy.replaced)
 		g->loss.old_master_id = 0;
+}
+
+/* An old master can return from its file, and accept new writes after its verdict. */
+static void watch_second_master(struct model *m, struct group *g, const struct node *n)
+{
+	struct stray_master stray;
+
+	if (n->id == g->master_id || !node_says_master(n) || g->loss.old_master_id == n->id ||
+	    !stray_master_of(m, g, &stray) || stray.node_id != n->id || !stray.is_written)
+		return;
+	g->loss.old_master_id = n->id;
+	record_failover(m, g, &n->copy.held, VERDICT_NOT_KNOWN);
 }
 
 /* True if the master has loaded and written fewer keys than that in its whole life. */
@@ -587,6 +604,7 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 		if (node_says_master(master) && is_known_process(&g->loss, master)) {
 			judge_old_master(m, g, master);
 			observe_member(m, g, n, master);
+			watch_second_master(m, g, n);
 		}
 		check_at_startup(m, g, n, master);
 	}

@@ -229,9 +229,10 @@ static bool report_progress(struct headline_ctx *t)
 {
 	const struct node *n = t->verdict->health == HEALTH_WARNING ? node_in_progress(t) : NULL;
 
-	if (!node_is_connected(n) || n->outdated_ms == 0)
+	if (!node_is_connected(n) ||
+	    (n->outdated_ms == 0 && t->verdict->lead.kind != PROBLEM_SECOND_MASTER_IDLE))
 		return false;
-	return headline_format(t, t->g ? LINE_MASTER_WELL : LINE_ALL_WELL);
+	return headline_format(t, t->g && !t->d->cluster ? LINE_MASTER_WELL : LINE_ALL_WELL);
 }
 
 /* --- choosing the headline -------------------------------------------------------------------- */
@@ -252,7 +253,7 @@ static void name_master(const struct headline_ctx *t, char *text, size_t size)
 	char rest[sizeof(t->h->text)];
 
 	if (!t->g || t->d->kind != KIND_SENTINEL || t->d->group_count < 2 ||
-	    t->h->health < HEALTH_WARNING || !text[0])
+	    (t->h->health < HEALTH_WARNING && !t->h->least[0]) || !text[0])
 		return;
 	PUT(rest, "%s", text);
 	text_format(text, size, "%s: %s", t->g->name, rest);
@@ -354,6 +355,7 @@ static void build_headline(struct headline_ctx *t, bool with_news)
 	headline_add_effect(t);
 	name_master(t, h->text, sizeof(h->text));
 	name_master(t, h->brief, sizeof(h->brief));
+	name_master(t, h->least, sizeof(h->least));
 }
 
 /* A loss stays on the screen after its alert has ended, until it is acknowledged. */

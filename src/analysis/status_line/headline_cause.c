@@ -60,6 +60,8 @@ static void report_cause(struct headline_ctx *t, const struct root_cause *c, boo
 	h->cause = c->kind;
 	if (h->topic != HEADLINE_HEALTHY || is_partial)
 		PUT(h->least, "%s", text.brief);
+	if (h->topic != HEADLINE_HEALTHY && c->kind == ROOT_PROCESS_DOWN && c->servers > 1)
+		PUT(h->least, "%zu servers refuse connections", c->servers);
 	if (is_partial && may_hide_servers(c)) {
 		report_partial_view(t, &text);
 	} else if (h->topic == HEADLINE_PROBLEM &&

@@ -156,7 +156,7 @@ static bool is_its_aftermath(const struct headline_ctx *t, const struct failover
 	/* On a single host, two servers that are down are two faults. */
 	if (root_causes_of(t->m, t->d)->host_count > 1 && node_is_unresponsive(n))
 		return nodes_share_host(n, old);
-	return n == old && v->bad_groups <= 1;
+	return n == old && !node_answers(n) && v->bad_groups <= 1;
 }
 
 const struct group *headline_changed_group(const struct headline_ctx *t)

@@ -253,6 +253,7 @@ static const struct state_field fields_sync[] = {
 	BOOL(sync_state, told),
 	TIME(sync_state, told_ms),
 	TIME(sync_state, took_ms),
+	TIME(sync_state, advanced_ms),
 	INT(sync_state, tries, 0, STATE_LIMIT),
 	TIME(sync_state, down_ms),
 	TIME(sync_state, stuck_ms),
