@@ -247,8 +247,7 @@ static void apply_start(struct log_replay *r, struct logged_node *self)
 
 	/* A process can log warnings before the line about its start. */
 	if (self->last && self->last->kind == LOG_WARNING && self->last->writer == r->e->writer &&
-	    !self->start && !o->exit &&
-	    r->e->at_ms - w->first_ms - w->shift_ms < RETRY_MS + r->logs->skew_ms)
+	    !self->start && !o->exit && r->e->at_ms - w->first_ms - w->shift_ms < RETRY_MS)
 		self->last = NULL;
 	r->self->info_at_ms = r->e->at_ms; /* with an uptime of 0, for node_started_ms */
 	self->has_restarted = self->last || o->lost || o->sdown || o->odown;

@@ -31,6 +31,7 @@ enum proof {
 struct run {
 	const char *addr;
 	enum proof proof;
+	const char *source; /* of its last full resync, so not its own address */
 };
 
 struct search {
@@ -161,8 +162,10 @@ static void propose(struct search *s, const struct log_entry *e, const char *add
 {
 	struct run *run = &s->runs[s->run_of[e - s->logs->entries]];
 
-	if (addr && proof > run->proof)
-		*run = (struct run){addr, proof};
+	if (e->kind == LOG_FULL_SYNC)
+		run->source = e->master;
+	if (addr && proof > run->proof && (addr != run->source || proof == PROOF_ID))
+		*run = (struct run){addr, proof, run->source};
 }
 
 static const char *own_address(struct server_logs *logs, const struct log_entry *e)

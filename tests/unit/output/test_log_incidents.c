@@ -673,6 +673,16 @@ static void a_restart_explains_its_lower_offset(void **state)
 	expect("reloaded its AOF", "lower offset");
 }
 
+static void a_replica_is_not_taken_for_its_former_master(void **state)
+{
+	(void)state;
+	first_sync();
+	line("900:X", 200, "+slave-reconf-sent slave db1:1 db1 1 @ m db3 1");
+	line("600:S", 200,
+	     "REPLICAOF db3:1 enabled (user request from 'id=4 name=sentinel-1-cmd')");
+	expect("db2:1", "db1:1 restarted");
+}
+
 static void routines_have_no_faults(void **state)
 {
 	static const char *const cases[][2] = {
@@ -770,6 +780,7 @@ int main(void)
 	    cmocka_unit_test(a_quiet_log_has_a_span),
 	    cmocka_unit_test(a_removed_cluster_node_is_no_outage_or_loss),
 	    cmocka_unit_test(a_restart_explains_its_lower_offset),
+	    cmocka_unit_test(a_replica_is_not_taken_for_its_former_master),
 	    cmocka_unit_test(routines_have_no_faults),
 	    cmocka_unit_test(the_error_of_a_command_is_recognised),
 	    cmocka_unit_test(a_directory_fits_on_a_small_terminal),
