@@ -286,6 +286,11 @@ static int dialog_draw(const struct pane *p, const struct view_context *c, const
 		return 0;
 	struct layout l = layout_of(&in, sheet);
 
+	/* The second row of the status line is covered only if the dialog needs it. */
+	if (dialog.y > p->y && l.height < in.height) {
+		dialog = pane_sub(&dialog, 1, 0, dialog.height - 1, dialog.width);
+		in = pane_sub(&in, 1, 0, in.height - 1, in.width);
+	}
 	backdrop_draw(p, dialog.y - p->y);
 	dialog.height -= in.height - l.height;
 	pane_fill(&dialog, STYLE_DIALOG);

@@ -86,6 +86,7 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 		say(row, HEALTH_WARNING, "%s", trouble);
 	} else if (row->lag.syncing) {
 		fill_sync(row);
+		row->health = node_lead(c->model, n, c->now_ms).health;
 		return;
 	}
 	lag_forecast_of(c->model, n, &row->lag, &row->outlook);

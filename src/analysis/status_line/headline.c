@@ -367,7 +367,9 @@ static void report_earlier_loss(struct headline_ctx *t)
 
 	if (!g || !t->is_for_screen || h->health != HEALTH_OK || h->topic == HEADLINE_CHANGE)
 		return;
+	PUT(loss, "%s", h->effect);
 	*h = (struct headline){.topic = HEADLINE_PROBLEM};
+	PUT(h->effect, "%s", loss);
 	headline_set_state(h, "DATA LOSS", HEALTH_WARNING);
 	data_loss_verdict(t->m, g, loss);
 	problem_shorten_addresses(&t->format, g->name, name, sizeof(name));

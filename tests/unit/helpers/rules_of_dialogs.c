@@ -38,7 +38,7 @@ static void check_advice(const struct dialog *d)
 	if (is_outage &&
 	    (d->line.key == HEADLINE_FAILOVER || strstr(d->line.text, "no automatic failover")))
 		expect(d, !waits, d->advice);
-	if (d->line.topic == HEADLINE_CHANGE || (is_outage && strstr(d->line.text, "about to")))
+	if (d->line.topic == HEADLINE_CHANGE || (is_outage && strstr(d->line.note, " replace")))
 		expect(d, waits, d->advice);
 }
 
