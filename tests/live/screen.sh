@@ -134,7 +134,7 @@ check "200x60: lag in seconds" wait_screen "│.*\b$R2 .* <?[0-9.]+ s +[0-9.]+ k
 
 kill_node "$M"
 check "killed master: lost link" wait_screen "\+link-lost .*$M: " 30
-check "killed master: marked in the tree" wait_screen "\b$M +(master|replica) +(down|not reach|refus|object|subj)" 30
+check "killed master: marked in the tree" wait_screen "\b$M +(master|old master) +(down|not reach|refus|object|subj)" 30
 check "killed master: +switch-master" wait_screen '\+switch-master' 120
 new_master() {
 	new=$(sentinel_master "${S[0]}")
@@ -149,8 +149,8 @@ check "steps of the failover are only counted" eval 'screen_lacks "\+selected-sl
 check "e shows them" pressed e '\+selected-slave'
 check "and hides them again" eval 'screen_keys e; wait_lacks "\+selected-slave" 30'
 screen_keys 1
-check "the old master is a replica now, and down" \
-	wait_screen "\b$M +replica +(down|not reach|refus|subj|gone)" 60
+check "the old master is labelled as such, and down" \
+	wait_screen "\b$M +old master +(down|not reach|refus|subj|gone)" 60
 restart_node "$M"
 check "the old master is back as a replica" wait_screen "$(row "$M" replica)" 120
 check "and linked" wait_for 60 "linked" linked "$M"

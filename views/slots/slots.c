@@ -211,8 +211,8 @@ static void owners_build(struct slots *s, const struct view_context *c, const st
 			o->colour = owned[i].rank % 2 ? STYLE_OWNER_8 : STYLE_OWNER_1;
 		s->failing += o->state == SLOT_FAIL ? o->slots : 0;
 		s->refused += o->state == SLOT_REFUSED ? o->slots : 0;
-		s->suspected += o->state == SLOT_PFAIL ? o->slots : 0;
-		s->silent += o->state == SLOT_OK && o->silent ? o->slots : 0;
+		s->suspected += o->state == SLOT_PFAIL && !o->silent ? o->slots : 0;
+		s->silent += (o->state == SLOT_OK || o->state == SLOT_PFAIL) && o->silent ? o->slots : 0;
 	}
 	s->runs = 0;
 	for (unsigned slot = 0; slot < SLOT_COUNT; slot++) {
@@ -319,21 +319,22 @@ static bool is_reshard(const struct model *m, const struct deployment *d, const 
 static void reshard_add(struct slots *s, const struct view_context *c, const struct slot_move *mv)
 {
 	struct legend_row *row = row_add(s, ID_RESHARD | (uint64_t)mv->from << 20 | mv->to, LEGEND_OPEN);
-	const struct node *from = model_node(c->model, mv->from);
+	const char *from = party_name(c, model_node(c->model, mv->from)), *to = party_name(c, model_node(c->model, mv->to));
+	bool is_terse = text_width(from) + text_width(to) > 27; /* the figures must fit 80 columns */
 	int64_t took_ms = mv->last_ms - mv->since_ms, per_minute = took_ms >= 500 ? mv->untold * INT64_C(60000) / took_ms : 0;
 	unsigned moved = mv->total + mv->untold;
 	char rate[48] = "";
 
 	if (per_minute > 0)
-		text_format(rate, sizeof(rate), ", %lld a %s", (long long)units_calm(per_minute < 120 ? per_minute : per_minute / 60),
-			    per_minute < 120 ? "minute" : "second");
+		text_format(rate, sizeof(rate), ", %lld%s", (long long)units_calm(per_minute < 120 ? per_minute : per_minute / 60),
+			    per_minute < 120 ? (is_terse ? "/min" : " a minute") : is_terse ? "/s" : " a second");
 	row->node_id = mv->from;
 	if (mv->range_count > 0) {
 		row->slot = mv->ranges[mv->range_count - 1].last;
 		s->open[row->slot / 8] |= (uint8_t)(1u << (row->slot % 8));
 	}
-	row->text = arena_format(&s->view.texts, "resharding %s to %s: %u slot%s moved%s", party_name(c, from),
-				 party_name(c, model_node(c->model, mv->to)), moved, moved == 1 ? "" : "s", rate);
+	row->text = arena_format(&s->view.texts, "resharding %s to %s%c %u slot%s%s%s", from, to, is_terse ? ',' : ':',
+				 moved, moved == 1 ? "" : "s", is_terse ? "" : " moved", rate);
 }
 
 /* One row for a move: told by its source; by its destination only where the source does not know.

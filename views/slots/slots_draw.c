@@ -92,12 +92,11 @@ static void draw_summary(struct slots *s, const struct view_context *c, const st
 	snprintf(text, sizeof(text), "%zu slots: owner does not answer", s->silent);
 	if (served < SLOT_COUNT)
 		x = draw_unserved(s, p, x, served);
-	else if (s->silent)
+	else if (!s->silent && !s->suspected)
+		x = slots_append_text(p, x, STYLE_OK, "all slots served");
+	if (s->silent && served > 0)
 		x = slots_append_text(p, x, STYLE_CRITICAL, text);
-	else
-		x = slots_append_text(p, x, STYLE_OK,
-				      s->suspected ? "all slots still served" : "all slots served");
-	snprintf(text, sizeof(text), "? %zu suspected", s->suspected);
+	snprintf(text, sizeof(text), "? %zu slots suspected", s->suspected);
 	if (s->suspected)
 		x = slots_append_text(p, x, STYLE_WARNING, text);
 	if (s->by != SLOTS_BY_OWNER) {

@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "analysis/failover/latest_failover.h"
 #include "analysis/health/problem_format.h"
 #include "model/server_kind.h"
 #include "views/topology/topology.h"
@@ -178,7 +179,7 @@ static int draw_cells(const struct pane *p, int y, int from, const struct topo_r
 	for (enum column i = COLUMNS - 1; i > COL_STATE && l->x[i] >= from; i--) {
 		struct pane cell = pane_sub(p, y, l->x[i] + 1, 1, l->width[i] - 1);
 
-		if (l->width[i] == 0 || !has_cell(row, i))
+		if (l->width[i] == 0 || !has_cell(row, i) || (i == COL_BAR && row->silent && l->x[COL_DELAY] < from))
 			continue;
 		draw_cell(&cell, row, i);
 		end = l->x[i];
@@ -197,18 +198,21 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 {
 	enum style_role style = health_style(row->health);
 	int x = draw_tree(p, y, l->indent, row), end;
+	const struct node *n = model_node(l->context->model, row->node_id);
+	bool was_master = n && row->silent && (row->old_master || node_was_lost_as_master(l->context->model, n));
+	int state = l->state + (was_master ? 3 : 0);
 	char role[16];
 
 	x = pane_glyph(p, y, x, style, health_glyph(row->health)) + 1;
 	addr_draw(p, y, x, l->role - 1 - x,
 		  row->stale && row->health < HEALTH_WARNING ? STYLE_STALE : STYLE_STRONG, row->name);
-	snprintf(role, sizeof(role), "%s%s", row->role == ROLE_UNKNOWN ? "?" : role_name(row->role),
+	snprintf(role, sizeof(role), "%s%s", was_master ? "old master" : row->role == ROLE_UNKNOWN ? "?" : role_name(row->role),
 		 row->odd_role ? "!" : "");
-	pane_text(p, y, l->role, ROLE_WIDTH,
+	pane_text(p, y, l->role, state - l->role,
 		      row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role), role);
 	draw_letter(p, y, 0, row);
-	end = draw_cells(p, y, l->state + essential_width(row), row, l);
-	draw_state(p, y, l->state, end - l->state, style, row);
+	end = draw_cells(p, y, state + essential_width(row), row, l);
+	draw_state(p, y, state, end - state, style, row);
 }
 
 /* Lists the replicas that fit, each with its problem, and counts the others. */

@@ -285,7 +285,7 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 	bool tells_role = lead && is_about_role(lead->kind);
 	struct stray_master stray;
 
-	say(row, HEALTH_OK, "%s", row->old_master ? "old master" : change);
+	say(row, HEALTH_OK, "%s", row->old_master && !row->silent ? "old master" : change);
 	if (!change[0] || !tells_role) /* else that explains that there are two masters */
 		fill_trouble(row, c, n, list);
 	/* Until the Sentinels list it as a replica nobody says what it should be. */

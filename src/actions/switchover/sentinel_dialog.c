@@ -217,7 +217,8 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 	else if (s->run.full_syncs == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "resync", "no replica needed a full resync");
 	sentinel_switchover_format_unrestored(a, m, unrestored, sizeof(unrestored));
-	if (s->run.step >= SWITCH_CLEANUP && unrestored[0] != '\0')
+	/* After an abort this line would not be updated again; the outcome lists what is left. */
+	if (s->run.step >= SWITCH_CLEANUP && s->run.why[0] == '\0' && unrestored[0] != '\0')
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "settings", "%s", unrestored + 2);
 	if (s->timeout.cannot_save)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "file",

@@ -114,8 +114,8 @@ static void up_text(const struct model *m, const struct deployment *d,
 	if (lost > 0)
 		snprintf(out, size, "but %zu slots are still down", lost);
 	else if (counts->refusing > 0)
-		snprintf(out, size, "but not at %zu of %zu nodes yet", counts->refusing,
-			 counts->nodes);
+		snprintf(out, size, "at first on %zu of %zu nodes",
+			 counts->nodes - counts->refusing, counts->nodes);
 }
 
 void cluster_judge_state(struct model *m, struct deployment *d)

@@ -201,6 +201,11 @@ static void test_slots(void **state)
 	text = draw_fresh(&slots_view, &w, "", 22, 80);
 	assert_has(text, "????");
 	assert_has(text, "suspected");
+	assert_lacks(text, "served");
+	free(text);
+	link_state(&w, id_of(&w, "127.0.0.1", 7002), LINK_LOST, "connection closed");
+	text = draw_fresh(&slots_view, &w, "", 22, 80);
+	assert_has(text, "5461 slots: owner does not answer");
 	free(text);
 	model_free(w.m);
 }

@@ -513,11 +513,13 @@ static void priority_is_restored_if_sentinel_never_reads_it(void **state)
 	assert_int_equal(unrestored(&r), 1);
 	r.w.now += 600;
 	command_is(&r, 21003, "CONFIG SET replica-priority 100", ANSWER_OK, "OK");
+	action_follow(r.a, r.w.m, r.w.now);
 	r.w.now += 50;
 	role_at(&r.w, 21003, ROLE_REPLICA, 7000);
 	no_command(&r);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
 	assert_has(r.a->outcome, "nothing was changed: the Sentinel has not read");
+	assert_false(has_line(r.a, "settings", "replica-priority"));
 	assert_int_equal(unrestored(&r), 0);
 	finish(&r);
 }

@@ -1,6 +1,8 @@
 /* Tests the Slots screen: search, shard names, cursor and map. */
 #include "config.h"
 
+#include "model/inventory/node_labels.h"
+#include "model/store.h"
 #include "tests/unit/helpers/worlds.h"
 #include "views/slots/slots_private.h"
 
@@ -179,6 +181,19 @@ static void map_fills_any_pane(void **state)
 	}
 }
 
+static void assert_figures_fit_beside_long_names(struct world *w)
+{
+	char source[] = "10.177.111.104:6379", target[] = "10.177.112.217:6379", *frame;
+	struct node *from = node_get(w->m, id_at(w, 7001)), *to = node_get(w->m, id_at(w, 7002));
+
+	from->labels = &(struct node_labels){.name = source};
+	to->labels = &(struct node_labels){.name = target};
+	frame = draw_fresh(&slots_view, w, "", 24, 80);
+	from->labels = to->labels = NULL;
+	assert_has(frame, "10.177.111.104:6379 to 10.177.112.217:6379, 40 slots, 15/s");
+	free(frame);
+}
+
 static void reshard_has_one_line_and_letters_settle(void **state)
 {
 	struct world w = cluster_world();
@@ -192,6 +207,7 @@ static void reshard_has_one_line_and_letters_settle(void **state)
 			  LINE_MASTER(CID1, 7001, "", "", 1, " 40-5460"));
 	tick(&w, 1000);
 	assert_search_shows(&w, "", "resharding 7001 to 7002: 40 slots moved, 15 a second");
+	assert_figures_fit_beside_long_names(&w);
 	assert_search_shows(&w, "0", "owner 7002  (B)");
 	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 1, " 40-5460"));
 	tick(&w, 61000);
