@@ -17,9 +17,13 @@ equal "also within a function" "$UNSTAGED x, at t.sh:2 t.sh:2|failed" "$(results
 equal "in a subshell it fails the test" "ok - later|$UNSTAGED x, at t.sh:2|failed" "$(results_of '(wait_for 0 x false; :)')"
 equal "as it does without output" "ok - later|$UNSTAGED x, at t.sh:2 t.sh:2|failed" \
 	"$(results_of 'f() { wait_for 0 x false; :; }; f >/dev/null')"
-for caller in 'f || :' 'wait_for 1 y f' 'wait_for 1 y eval f' 'check y f >/dev/null' 'check y eval "f; f" >/dev/null' \
+for caller in 'f || :' 'wait_for 1 y f' 'wait_for 1 y eval f' 'check y wait_for 1 y f >/dev/null' \
+	'check y wait_for 1 y eval f >/dev/null' 'g() { f || :; }; check y g >/dev/null' \
 	'g() { f; pass y; }; wait_verdicts 1 g >/dev/null'; do
 	equal "a tested one does not: $caller" "ok - later" "$(results_of "f() { wait_for 0 x false; :; }; $caller")"
+done
+for command in f 'eval "f; :"' 'wait_for 0 x false'; do
+	equal "it fails a check: $command" "not ok - y|ok - later|failed" "$(results_of "f() { wait_for 0 x false; :; }; check y $command")"
 done
 equal "wait_screen needs its text" "$UNSTAGED screen shows /x/, at t.sh:2|failed" "$(results_of 'wait_screen x 0 2>/dev/null')"
 

@@ -73,11 +73,17 @@ skip_all() {
 	finish
 }
 
-# check TEXT COMMAND...: passes if the command succeeds.
+# check TEXT COMMAND...: passes if the command succeeds, and no untested wait in it times out.
 check() {
-	local text=$1 output
+	local text=$1 output status
 	shift
-	if output=$("$@" 2>&1); then
+	# Not as the condition of an `if`, where bash runs no ERR trap.
+	output=$(
+		trap '[ $? != "${TIMED_OUT:-}" ] || exit 1' ERR
+		"$@" 2>&1
+	)
+	status=$?
+	if [ "$status" = 0 ]; then
 		pass "$text"
 	else
 		fail "$text" "failed: $*" "$output"
