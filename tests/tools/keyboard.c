@@ -62,9 +62,9 @@ static void print_state(struct ui *ui)
 		name = ui->sheet->kind->name;
 	}
 	screen_dump(ui->screen, &screen, false);
-	print_json(json_pack("{ss ss ss ss}", "dialog", s ? name : "", "state",
-			     s ? states[s->state] : "", "confirm", s ? s->confirm : "", "screen",
-			     buf_str(&screen)));
+	print_json(json_pack("{ss ss ss ss ss}", "dialog", s ? name : "", "state",
+			     s ? states[s->state] : "", "confirm", s ? s->confirm : "", "prompted",
+			     s ? sheet_confirmation(s) : "", "screen", buf_str(&screen)));
 	buf_free(&screen);
 }
 

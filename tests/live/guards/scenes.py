@@ -74,6 +74,22 @@ def rolling_restart(scene):
     scene.servers[1].start()
 
 
+def swapped_roles(scene):
+    standalone(scene)
+    old, new = scene.servers
+    for operator in scene.operators:
+        wait_for("the rolling restart has a step", lambda: "next:" in operator.press("<Esc>:roll<Enter>")["screen"])
+    new.call("REPLICAOF NO ONE")
+    old.call(f"REPLICAOF {new.words}")
+
+
+def unread_replies(scene):
+    master = scene.add("master", "maxmemory 128mb")
+    master.call("SETRANGE page 8000 x")  # a large value would be shared by the replies, not copied
+    master.add_client("report", "MGET" + " page" * 10000)
+    scene.watch()
+
+
 def clients(scene):
     master, replica = scene.add_group("replica")
     master.add_client("profiler", "MONITOR")

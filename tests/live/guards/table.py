@@ -23,6 +23,7 @@ COMMAND = Keys("its : command", ":{action}<Enter>")
 MENU = Keys("the menu", "a", rows=16)
 CLIENT_MENU = Keys("the menu of a client", "L", "<Tab><Tab>/<C-u>webshop<Enter>", "g", "a", rows=16)
 PLAN = Keys("the recovery plan", "!", rows=4)
+ROLL_STEP = Keys("a step of :roll", ":roll<Enter>", "<Enter>")
 USUAL = [COMMAND, MENU]
 F = Keys("f", "f")
 FAILOVER = [F, *USUAL]
@@ -53,7 +54,9 @@ TABLE = [
     (scenes.drained, [
         Row("drain", SWITCHES, [COMMAND], "{master}"),
         Row("home", SWITCHES, [Keys(":home", ":home 127.0.0.1<Enter>")], dialog="drain", refusal="nothing was moved")]),
-    (scenes.rolling_restart, [Row("failover", SWITCHES, [Keys("a step of :roll", ":roll<Enter>", "<Enter>")])]),
+    (scenes.unread_replies, [Row("disconnect", "CLIENT KILL", [PLAN])]),
+    (scenes.swapped_roles, [Row("rewrite", "CONFIG REWRITE", [ROLL_STEP])]),
+    (scenes.rolling_restart, [Row("failover", SWITCHES, [ROLL_STEP])]),
     (scenes.cluster, [Row("failover", SWITCHES, [F], "{replica}")]),
     (scenes.monitored_replica, [Row("repoint", "PUBLISH __sentinel__", [*USUAL, PLAN], never_ends=True)]),
     (scenes.standalone, [

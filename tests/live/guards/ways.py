@@ -22,6 +22,7 @@ READ_ONLY = {
     "the system file's read-only": ([], "system.conf", "[ui]\nread-only = yes"),
 }
 FORMS = ["no read-only mode", *READ_ONLY]
+DIALOG_KEYS = "ch"  # after a confirmed run, they continue a give-back and move masters back
 WRONG_ANSWERS = [lambda name: "", lambda name: "yes", lambda name: name[:-1], lambda name: name + "x"]
 
 
@@ -116,7 +117,8 @@ class Keys:
         is_open = self.open(reader, row, scene)
         shown = reader.view["screen"]
         if is_open:
-            name = reader.view["confirm"] or name
+            name = reader.view["prompted"] or name
+            assert reader.press(DIALOG_KEYS + "<C-u>")["state"] != "running", f"a key started it despite {reader.form}"
             assert reader.press(name + "<Enter>")["state"] != "running", f"it started despite {reader.form}"
         reader.assert_no_change()
         return (is_open or row.dialog) and row.refusal in shown + reader.view["screen"]
@@ -126,7 +128,7 @@ class Keys:
 
         def wait_for_prompt():
             wait_for("the prompt", lambda: self.open(writer, row, scene) and writer.view["state"] == "confirm")
-            return writer.view["confirm"]
+            return writer.view["prompted"]
 
         def state_after(answer):
             """A dialog is blocked when its facts change, as during discovery. The answer then needs a new one."""
@@ -139,8 +141,9 @@ class Keys:
 
         name = wait_for_prompt()
         assert name, "the dialog asks for no confirmation"
-        for wrong in WRONG_ANSWERS:
-            assert state_after(wrong(name)) == "confirm", f"'{wrong(name)}' ended the prompt"
+        names = {name, writer.view["confirm"]}  # short and full
+        for answer in sorted({wrong(right) for wrong in WRONG_ANSWERS for right in names} | {DIALOG_KEYS}):
+            assert state_after(answer) == "confirm", f"'{answer}' ended the prompt"
         for reader in scene.readers:
             wait_for(f"{reader.form} refuses", lambda: self.is_refused(reader, row, scene, name))
             reader.press("<Esc>")
