@@ -201,7 +201,7 @@ shows_nodes() {
 	press '\f' 'Nodes  1 node  shows columns'
 }
 check "mouse: no list of nodes before" not_sent 'Nodes  1 node'
-press '\e[<0;50;3M'
+press '\e[<0;50;4M'
 check "mouse: a click on a tab shows it" shows_nodes
 check "Ctrl-Z: the terminal is left and taken again" eval \
 	'echo "keys "$'"'\x1a'"' >&7; wait_for 30 "the title once more" eval "[ \$(count_sent \"\$PUSH\") -eq 2 ]"'
@@ -257,7 +257,7 @@ has_asked_twice() {
 check "bell: it goes on asking" wait_for 60 "two more questions" has_asked_twice
 check "bell: silent while all is well" not_sent '\x1b\]9;'
 kill_node "$PORT"
-check "bell: a lost master is told" wait_for 60 "OSC 9" sent '\x1b\]9;redoubt: [^\x07]* lost\x07'
+check "bell: a lost master is told" wait_for 60 "OSC 9" sent '\x1b\]9;redoubt: [^\x07]* down\x07'
 check "bell: with the bell" wait_for 30 "the bell" sent '\x1b\]9;[^\x07]*\x07\x07'
 check "bell: and in the title" wait_for 30 "the title" sent '\x1b\]2;redoubt: CRITICAL'
 # The shell that ptytool started waits for it.
