@@ -141,7 +141,7 @@ static void handle_key(struct ui *ui, uint32_t key)
 	const struct drain *d = ui->app->drain;
 	if (key == 's')
 		drain_stop(ui->app);
-	else if (key == 'h' && ui->drain->keys && d->state > DRAIN_MOVING)
+	else if (key == 'h' && ui->drain->keys && d->state != DRAIN_MOVING)
 		ui_drain_home(ui, d->host, &err);
 	else if (key == KEYC_ENTER || key == 'q')
 		ui_drain_close(ui);

@@ -54,6 +54,10 @@ TABLE = [
     (scenes.drained, [
         Row("drain", SWITCHES, [COMMAND], "{master}"),
         Row("home", SWITCHES, [Keys(":home", ":home 127.0.0.1<Enter>")], dialog="drain", refusal="nothing was moved")]),
+    (scenes.drained, [
+        Row("drain", SWITCHES, [MENU], "{master}"),
+        Row("home", SWITCHES, [Keys("h after a drain", ":drain 127.0.0.1<Enter>", "h")], dialog="drain",
+            refusal="reboot it now")]),  # a read-only dashboard has moved nothing, so it ignores h
     (scenes.unread_replies, [Row("disconnect", "CLIENT KILL", [PLAN])]),
     (scenes.swapped_roles, [Row("rewrite", "CONFIG REWRITE", [ROLL_STEP])]),
     (scenes.rolling_restart, [Row("failover", SWITCHES, [ROLL_STEP])]),
@@ -65,7 +69,7 @@ TABLE = [
         Row("failover", SWITCHES, [*FAILOVER, Keys("its alias", ":switchover<Enter>"),
                                    Option("--switchover {master}")]),
         Row("probe", "SET", [Probe()])]),
-    (scenes.standalone, [Row("drain", SWITCHES, [*USUAL, Option("--drain 127.0.0.1")], "{master}")]),
+    (scenes.standalone, [Row("drain", SWITCHES, [Option("--drain 127.0.0.1")], "{master}")]),
     (scenes.clients, [
         Row("end-monitor", "CLIENT KILL", [*USUAL, PLAN], "{master}"),
         Row("disconnect", "CLIENT KILL", [Keys(":disconnect", ":disconnect webshop<Enter>")], "{replica}"),
