@@ -262,7 +262,7 @@ static void find_second_master(const struct model *m, const struct group *g, con
 	else if (stray.is_written)
 		kind = PROBLEM_SECOND_MASTER;
 	else if (change_outdates(n, ASK_INFO) || change_outdates(master, ASK_INFO) ||
-		 change_outdates(n, ASK_CLUSTER_NODES))
+		 node_presence(master) == PRESENCE_CLOSED || change_outdates(n, ASK_CLUSTER_NODES))
 		return;
 
 	bool is_passing =

@@ -18,6 +18,7 @@
 
 #define RECOVERED_MS    300000 /* how long a completed failover stays in the headline */
 #define ONE_INCIDENT_MS 60000  /* events this close together belong to one incident */
+#define PAUSE_MS        1000
 #define HALF_A_DAY_MS   43200000
 
 /* --- before redoubt was started --------------------------------------------------------------- */
@@ -248,7 +249,8 @@ bool headline_recovered(struct headline_ctx *t)
 	    model_node_resolve(t->m, f->new_master_id) != model_node_resolve(t->m, t->g->master_id))
 		return false;
 	/* The short write pause of a switchover does not count as an outage. */
-	gap_ms = f->waited_ms != FACT_UNKNOWN || failover_unwritable_is_limit(f)
+	gap_ms = f->waited_ms != FACT_UNKNOWN || failover_unwritable_is_limit(f) ||
+			 (failover_is_switchover(f) && failover_unwritable_ms(f) < PAUSE_MS)
 		     ? 0
 		     : failover_unwritable_ms(f);
 	if (gap_ms <= 0 && !is_healthy && !t->verdict->lead.is_progress)
