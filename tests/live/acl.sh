@@ -415,7 +415,7 @@ selected_says() {
 chosen=$(sentinel_master "${S[0]}")
 for port in "${DATA[@]}"; do [ "127.0.0.1:$port" = "$chosen" ] || chosen_replica=127.0.0.1:$port; done
 check "without +config|set: the Sentinel chooses, and the sheet says so" wait_for 90 "that sheet" \
-	selected_says "$chosen_replica" "$chosen_replica may not be the one"
+	selected_says "$chosen_replica" " ${chosen_replica##*:} may not be the one"
 check "it names what is missing" wait_dialog '\+config\|set at [0-9]{5}'
 leave_sheet
 apply_acl "$(acl_line choose data)" "${DATA[@]}"

@@ -16,7 +16,7 @@ LAYOUTS = {
     "no CONFIG": ("no-config", [], "old role (CONFIG REWRITE", ("old-role", "less-safe")),
     "the role in an include": ("include", [], "replicaof there can restore", ("rewritten", "yes")),
     "the role on the command line": ("command-line", [], "replicaof there can restore", ("rewritten", "yes")),
-    "a user in an include": ("include", USER, "user line there prevents a start", ("rewritten", "yes")),
+    "a user in an include": ("include", USER, "user line there prevents the start", ("rewritten", "yes")),
     "a module in an include": ("include", MODULE, "module tiny", ("module", "yes")),
     "a module on the command line": ("command-line", MODULE, "module tiny", ("module", "yes")),
 }
