@@ -79,6 +79,7 @@ fail_rack() {
 	wait_check 60 "$size: all are back" screen_has "$ALL_NODES"
 	check "$size: and all is well again" wait_screen ' (OK|RECOVERED|RECOVERING) |(FAILOVER|SWITCHOVER) .* is master' 60
 	check "$size: $(most_in_a_second) events in a second at most" [ "$(most_in_a_second)" -le 10 ]
+	[ "$(most_in_a_second)" -le 10 ] || cut -c1-200 "$LOG" | sed 's/^/# /'
 	screen_stop
 }
 
