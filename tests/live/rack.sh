@@ -97,6 +97,10 @@ start_after_the_loss() {
 
 start_sim cluster 500
 fail_rack 80x24
+# The next dashboard would log the first round's restarts as +before events.
+signal_child KILL "${OTHER_PIDS[-1]}"
+export XDG_STATE_HOME=$WORK/second
+start_sim cluster 500
 fail_rack 200x60
 start_after_the_loss
 finish

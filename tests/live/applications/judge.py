@@ -22,7 +22,7 @@ import redis
 STANDSTILL_MS = 10000  # shorter waits are printed only: they depend on how busy the machine is
 EARLY_MS = 1000  # a worker may have done a task before its sender says that it was accepted
 LINE = re.compile(r"^(\d+) (.*)\n", re.MULTILINE)  # a library may write others there, and the last one may be unfinished
-CLOSED = re.compile(r"clos|reset by peer|broken pipe|connection (to broker )?lost|EOF|end of (file|stream)", re.IGNORECASE)
+CLOSED = re.compile(r"clos|reset by peer|ECONNRESET|broken pipe|connection (to broker )?lost|EOF|end of (file|stream)", re.IGNORECASE)
 
 
 class Application:
