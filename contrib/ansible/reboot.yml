@@ -50,3 +50,11 @@
       until: health.rc == 0
       delay: 5
       retries: "{{ back_within_seconds | int // 5 }}"
+
+    # A Sentinel may take 10 s longer to recognise a restarted server. Until then, the next drain is refused.
+    - name: Wait until its servers are ready
+      ansible.builtin.command:
+        argv: "{{ [redoubt, '--wait-ready', host, '--within', back_within_seconds | string] + targets }}"
+      delegate_to: localhost
+      when: not ansible_check_mode
+      changed_when: false
