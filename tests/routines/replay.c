@@ -15,6 +15,10 @@
 #include "transcript.h"
 #include "verdict.h"
 
+#ifndef ROUTINES_RECORDINGS
+#define ROUTINES_RECORDINGS "tests/routines/recordings"
+#endif
+
 #define PATH_BYTES 1024
 #define FILE_BYTES (1 << 20)
 

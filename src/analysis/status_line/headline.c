@@ -229,7 +229,7 @@ static bool report_progress(struct headline_ctx *t)
 {
 	const struct node *n = t->verdict->health == HEALTH_WARNING ? node_in_progress(t) : NULL;
 
-	if (!node_is_connected(n) ||
+	if (!n || !node_is_connected(n) ||
 	    (n->outdated_ms == 0 && t->verdict->lead.kind != PROBLEM_SECOND_MASTER_IDLE))
 		return false;
 	return headline_format(t, t->g && !t->d->cluster ? LINE_MASTER_WELL : LINE_ALL_WELL);

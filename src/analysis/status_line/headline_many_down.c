@@ -202,6 +202,11 @@ bool headline_promotion_spreads(struct headline_ctx *t)
 	if (!t->d->cluster->down && writes.why != DENIED_CLUSTER &&
 	    t->verdict->lead.kind != PROBLEM_NODES_REFUSE)
 		return false;
+	/* In a mass failure, one promotion is not the news. */
+	struct headline_ctx trial = *t;
+
+	if (count_unresponsive(&trial))
+		return false;
 	t->h->since_ms = f->step_ms[STEP_LOST];
 	t->is_electing = t->is_for_screen;
 	return headline_format(t, LINE_CLUSTER_MENDS);

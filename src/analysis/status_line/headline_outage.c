@@ -45,7 +45,7 @@ static bool count_down(struct headline_ctx *t)
 /* A master without persistence would return empty, so its restart is not worth waiting for. */
 static bool may_be_restarting(const struct headline_ctx *t, const struct node *n)
 {
-	return t->d->kind == KIND_REPLICATION && node_presence(n) == PRESENCE_REFUSED &&
+	return n && t->d->kind == KIND_REPLICATION && node_presence(n) == PRESENCE_REFUSED &&
 	       n->info_at_ms != 0 && (n->info.aof_enabled == 1 || n->config[CONFIG_SAVES] != 0) &&
 	       t->now_ms < progress_failover_due_ms(t->m, t->g);
 }
@@ -85,8 +85,8 @@ static bool report_down(struct headline_ctx *t)
 	    (!(r->running && new_id != 0) || why->problem.kind == PROBLEM_NEXT_LOADS ||
 	     why->problem.kind == PROBLEM_PROMOTION_REFUSED))
 		return report_stuck(t, why);
-	t->may_have_saved = node_presence(n) == PRESENCE_REFUSED && n->config[CONFIG_SAVES] == 1 &&
-			    !n->link.fell_silent;
+	t->may_have_saved = n && node_presence(n) == PRESENCE_REFUSED &&
+			    n->config[CONFIG_SAVES] == 1 && !n->link.fell_silent;
 	t->about.other_id = r->next_id;
 	if (may_be_restarting(t, n) && r->has_next && !r->running)
 		return t->needs_patience = headline_format(t, LINE_MAY_RESTART);

@@ -98,5 +98,6 @@ CLUSTER(CLUSTER_GONE, .text = REFUSED ": no answer from {count} of {of} servers{
 	.brief = "{count} of {of} servers do not answer")
 LINE(MANY_GONE, .state = "NO ANSWER", .least = HEALTH_WARNING,
      .brief = "{count} of {of} servers{said} do not answer" AGE,
-     .more = "[: {needed} of them are masters]")
+     .more = "[: {needed} of them are masters]",
+     .shortest = "{count} of {of} servers do not answer")
 LINE(SEVERAL_DOWN, .text = "{count} servers are down" AGE)
