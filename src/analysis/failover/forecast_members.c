@@ -224,7 +224,10 @@ void forecast_members(const struct model *m, const struct group *g, bool is_clus
 	forecast_choose(m, g, which, now_ms, out);
 	if (out->eligible == 0 && awaits_member(m, g, now_ms)) {
 		out->known = false;
+		out->count = 0;
+		out->candidate_id = 0;
 		text_format(out->text, sizeof(out->text), "a member has not answered yet");
+		return;
 	}
 	if (is_cluster && out->tie && which == FORECAST_CRASH)
 		break_tie(m, g, out);
