@@ -209,8 +209,7 @@ check "it is shown from the top, although the confirmation was scrolled" screen_
 check "the old master still takes writes, counted" wait_dialog "$master .*$LOSING_WRITES.* [0-9.]+ k?B"
 expect_fact "all Sentinels name the new one" "[master.agreement.views[].master] == [($R1, $R1, $R1) | address]"
 check "left while it is followed" leave_sheet
-cli "$master" set stray 1 >/dev/null
-expect_fact "a write to the old master raises an alert" "alert(\"data-loss\"; $master)"
+expect_fact "the old master raises an alert" "any(.alerts[]; .problem == \"second-master\" and .addr == ($master | address))"
 screen_keys f
 check "f opens the same sheet again" wait_dialog "$SHEET"
 check "and asks for no new confirmation" screen_lacks "$PROMPT|$BLOCKED"
