@@ -172,13 +172,18 @@ libanalysis_a_SOURCES += \
 libanalysis_a_SOURCES += \
 	src/analysis/plan/plan.c \
 	src/analysis/plan/plan.h \
+	src/analysis/plan/plan_backup.c \
+	src/analysis/plan/plan_chain.c \
+	src/analysis/plan/plan_choice.c \
 	src/analysis/plan/plan_commands.c \
 	src/analysis/plan/plan_forms.h \
 	src/analysis/plan/plan_master.c \
 	src/analysis/plan/plan_members.c \
+	src/analysis/plan/plan_order.c \
 	src/analysis/plan/plan_private.h \
 	src/analysis/plan/plan_problems.c \
 	src/analysis/plan/plan_promotion.c \
+	src/analysis/plan/plan_strangers.c \
 	src/analysis/plan/plan_text.c \
 	src/analysis/plan/plan_text.h
 

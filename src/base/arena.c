@@ -2,6 +2,7 @@
 
 #include "base/arena.h"
 
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,6 +31,14 @@ static char *reserve(struct arena *a, size_t bytes)
 	}
 	block->used += bytes;
 	return block->bytes + block->used - bytes;
+}
+
+void *arena_alloc(struct arena *a, size_t bytes)
+{
+	const size_t align = _Alignof(max_align_t);
+	char *start = reserve(a, bytes + align - 1);
+
+	return start + (align - (uintptr_t)start % align) % align;
 }
 
 char *arena_copy(struct arena *a, const char *text)

@@ -4,11 +4,14 @@
 #define BASE_ARENA_H
 
 #include <stdarg.h>
+#include <stddef.h>
 
 struct arena {
 	struct arena_block *newest;
 };
 
+/* Returns uninitialised storage for any object. */
+void *arena_alloc(struct arena *a, size_t bytes);
 char *arena_copy(struct arena *a, const char *text);
 /* Like text_format, without a limit. Arguments may be strings of the same arena. */
 char *arena_format(struct arena *a, const char *fmt, ...) __attribute__((format(printf, 2, 3)));

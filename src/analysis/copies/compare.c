@@ -1,9 +1,6 @@
 /* Compares data sets; see copies.h. */
 #include "analysis/copies/copies.h"
 
-/* Replication is asynchronous: a replica that is in sync lacks the writes of up to this time. */
-#define IN_FLIGHT_MS 250
-
 static bool reaches(const struct data_set *a, const struct data_set *b, bool is_exact)
 {
 	const struct stream_position *reach = data_set_reach(a, b->last_write.stream);

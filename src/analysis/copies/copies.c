@@ -221,12 +221,10 @@ static int order_of_files(const struct model *m, const struct copy *a, const str
 
 int copy_rank(const struct model *m, const struct copy *a, const struct copy *b)
 {
-	int order = 0;
+	int order = (answer_of(b->node) == ANSWER_DISCARD) - (answer_of(a->node) == ANSWER_DISCARD);
 
-	if (copy_needs_choice(&a->survives, &b->survives))
-		order = (answer_of(b->node) == ANSWER_SAVED) - (answer_of(a->node) == ANSWER_SAVED);
-	else if (a->state == COPY_STOPPED && b->state == COPY_STOPPED &&
-		 copy_compare(&a->survives, &b->survives) == COPY_UNKNOWN)
+	if (order == 0 && a->state == COPY_STOPPED && b->state == COPY_STOPPED &&
+	    copy_compare(&a->survives, &b->survives) == COPY_UNKNOWN)
 		order = order_of_files(m, a, b);
 	return order != 0 ? order : copy_prefer(&a->survives, &b->survives);
 }

@@ -9,6 +9,9 @@
 
 #include "model/model.h"
 
+/* Replication is asynchronous: a replica that is in sync lacks the writes of up to this time. */
+#define IN_FLIGHT_MS 250
+
 enum copy_state {
 	COPY_RUNNING,
 	COPY_LOADING,
@@ -57,7 +60,7 @@ bool copy_needs_choice(const struct data_set *a, const struct data_set *b);
  * and none. Where copy_needs_choice holds, the result is only a suggestion: the one with more keys.
  */
 int copy_prefer(const struct data_set *a, const struct data_set *b);
-/* The same for two servers. It follows the operator's choice: a saved copy yields to the other. */
+/* The same for two servers. It follows the operator's choice: a discarded copy comes last. */
 int copy_rank(const struct model *m, const struct copy *a, const struct copy *b);
 /* Returns a's position in the latest stream that b has too, or NULL. */
 const struct stream_position *copy_fork(const struct data_set *a, const struct data_set *b);

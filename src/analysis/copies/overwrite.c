@@ -4,6 +4,8 @@
 
 /* Servers report the age of their links in whole seconds. */
 #define SAME_TIME_MS 1500
+/* One packet may be in flight, even if the write rate is unknown. */
+#define PACKET_BYTES 1500
 
 /* True if `kept` has the whole stream from which the replica `copy` may have received more. */
 static bool has_whole_stream(const struct copy *kept, const struct copy *copy)
@@ -59,6 +61,17 @@ static bool has_reported_offset(const struct copy *kept, const struct copy *copy
 	       reach->offset >= copy->held.lineage[0].offset;
 }
 
+/* True for two replicas that followed their master to its end, and differ by its last writes. */
+static bool differ_in_flight(const struct copy *kept, const struct copy *copy)
+{
+	int64_t bytes = copy_gap_of(&copy->held, &kept->held).bytes;
+
+	return kept->held.is_live && copy->held.is_live && !copy->held.is_original &&
+	       !kept->held.is_original && bytes != FACT_UNKNOWN &&
+	       bytes <= PACKET_BYTES + copy->held.rate * IN_FLIGHT_MS / 1000 &&
+	       copy->replicated_until_ms <= kept->replicated_until_ms + SAME_TIME_MS;
+}
+
 enum overwrite_loss overwrite_loss_of(const struct model *m, const struct copy *kept,
 				      const struct copy *copy)
 {
@@ -74,7 +87,7 @@ enum overwrite_loss overwrite_loss_of(const struct model *m, const struct copy *
 								 : OVERWRITE_UNSEEN;
 	}
 	if (theirs->kind != DATA_UNKNOWN && copy_compare(theirs, ours) != COPY_UNKNOWN)
-		return OVERWRITE_BETTER;
+		return differ_in_flight(kept, copy) ? OVERWRITE_UNSEEN : OVERWRITE_BETTER;
 	if (has_replicated_longer(copy, kept))
 		return OVERWRITE_MAYBE;
 	if (has_reported_offset(kept, copy))

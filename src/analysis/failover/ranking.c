@@ -100,6 +100,12 @@ static uint64_t data_penalty(const struct contest *c, const struct node *n,
 }
 
 /* Sentinels act on the priority that they have last read. */
+bool ranking_is_barred(const struct node *n)
+{
+	return n->member ? n->member->flags & CFLAG_NOFAILOVER
+			 : n->info_at_ms != 0 && n->info.priority == 0;
+}
+
 static uint64_t priority_of(const struct contest *c, const struct node *n)
 {
 	const struct member_view *listed =
@@ -107,7 +113,7 @@ static uint64_t priority_of(const struct contest *c, const struct node *n)
 	int64_t priority = listed ? listed->facts.priority : n->info.priority;
 	int64_t in_cluster = n->member ? server_config_of(n, CONFIG_CLUSTER_PRIORITY, NULL) : 0;
 
-	if (n->member && (n->member->flags & CFLAG_NOFAILOVER))
+	if (n->member && ranking_is_barred(n))
 		return UINT64_MAX;
 	if (priority <= 0 || n->info.priority == 0)
 		return UINT64_MAX - 1;

@@ -42,6 +42,8 @@ enum ranking_key ranking_reason(const struct model *m, const struct group *g,
 /* Returns the best running replica, or NULL. It may be empty or stale, if all of them are. */
 const struct node *ranking_candidate(const struct model *m, const struct group *g,
 				     enum ranking_purpose purpose);
+/* True if its configuration keeps n from being promoted: priority 0, or no-failover. */
+bool ranking_is_barred(const struct node *n);
 /* True if no other running server of g ranks above n by its data. */
 bool ranking_has_best_data(const struct model *m, const struct group *g, const struct node *n);
 /* If replica n is disconnected, returns a replica with newer data, running or not; else NULL. */

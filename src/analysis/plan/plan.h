@@ -46,6 +46,7 @@ enum plan_form {
 
 /* A server that a step applies to. Unused ids are 0. */
 struct plan_server {
+	enum plan_form form; /* differs from the step's only in STEP_BACK_UP_ALL */
 	uint32_t node_id, group_id;
 	uint32_t target_id; /* the master that it joins, or the server that the reason names */
 	/* The step can replace the copy on lost_id with that on kept_id. */
@@ -54,11 +55,14 @@ struct plan_server {
 	bool has_own_data;    /* giving it up may lose data */
 };
 
+#define PLAN_WAITS_MAX 8
+
 struct plan_step {
 	enum plan_kind kind;
 	enum plan_form form;
 	enum plan_phase phase;
-	bool is_ready; /* no other step must come first */
+	bool is_ready;                                /* no other step must come first */
+	size_t waits_for[PLAN_WAITS_MAX], wait_count; /* indices of the steps just before it */
 	/* The first server and its group, on which a dialog opens; for PLAN_FIX, the problem. */
 	struct problem about;
 	const struct plan_server *servers; /* equal steps are folded into one */

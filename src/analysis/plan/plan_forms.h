@@ -13,17 +13,34 @@
 
 FORM(STEP_RESCUE, PLAN_PROMOTE, .action = "failover",
      .text = "promote {said} NOW: {it has|they have} the data",
-     .reason = "the master lost its data, and the next resync erases this copy")
+     .reason = "the master lost its data, and the next resync erases this copy",
+     .provides = GATE_RESYNC)
 FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, .action = "failover",
      .text = "promote {said} NOW: {it has|they have} the data",
-     .reason = "the master lost its data, and the Sentinels may choose another replica")
+     .reason = "the master lost its data, and the Sentinels may choose another replica",
+     .provides = GATE_RESYNC)
 FORM(STEP_BACK_UP, PLAN_BACKUP,
      .text = "back up {said} NOW[{in full}: BGSAVE, then copy the RDB file]",
      .reason = "{it has|they have} data that [{other}|the master] may lack",
-     .question = "Is the backup done?", .answers = {ANSWER_SAVED})
+     .question = "Is the backup done?", .answers = {ANSWER_SAVED}, .provides = GATE_RESYNC)
+FORM(STEP_BACK_UP_LAST, PLAN_BACKUP, .text = "stop writes to {said}, and back {it|them} up NOW",
+     .brief = "back up {said} NOW",
+     .reason = "{it has|they have} data that [{other}|the master] may lack",
+     .question = "Is the backup done?", .answers = {ANSWER_SAVED}, .provides = GATE_RESYNC)
+FORM(STEP_BACK_UP_ALL, PLAN_BACKUP, .text = "back up {said}",
+     .reason = "they may have writes that [{other}|the master] lacks. Keep a silent server's "
+	       "network blocked meanwhile",
+     .question = "Are the backups done?", .answers = {ANSWER_SAVED})
 FORM(STEP_STOP_MASTER, PLAN_STOP, .text = "stop {said}[, to recover the data on {other}]",
      .reason = "the master lost its data, and would erase the last copy. Writes stop until that "
-	       "is promoted[; to avoid that, back up {other} and type :answer {other} saved]")
+	       "is promoted[; to avoid that, give it up with :answer {other} discard]",
+     .provides = GATE_RESYNC)
+FORM(STEP_STOP_LOADING, PLAN_STOP, .text = "stop {said} before {it has|they have} loaded",
+     .reason = "its snapshot may lack the last writes, and [{other}|the replicas] would copy it",
+     .provides = GATE_RESYNC)
+FORM(
+    STEP_STOP_RIVAL, PLAN_STOP, .text = "stop {said}[ until {other} is the master]",
+    .reason = "an automatic failover would promote {its|their} older data, and erase the best copy")
 FORM(STEP_FENCE, PLAN_STOP, .text = "make sure that {said} is stopped",
      .reason = "if that master returns, its replicas copy its worse data", .question = IF_OFF,
      .answers = {ANSWER_OFF, ANSWER_GONE})
@@ -51,7 +68,7 @@ FORM(STEP_RESUME_MASTER, PLAN_RECONNECT, .text = "wait for {said}, or stop it be
      .reason = "a master that hangs can resume at any time, beside the new one", .question = IF_OFF,
      .answers = {ANSWER_OFF})
 FORM(STEP_PROMOTE, PLAN_PROMOTE, .action = "failover", .text = "promote {said}[, or start {other}]",
-     .reason = "no better copy is available, and no automatic failover is due")
+     .reason = "no better copy is available, and the servers would not promote it")
 FORM(STEP_TAKEOVER, PLAN_PROMOTE, .action = "failover", .text = "promote {said} with TAKEOVER",
      .brief = "promote {said}",
      .reason = "no better copy is available, and too few masters can vote")
@@ -81,7 +98,7 @@ FORM(STEP_RESOLVE, PLAN_RECONNECT, .text = "repair the DNS {name|names} of {said
 FORM(STEP_FIX_FIRST, PLAN_FIX, .text = NULL)
 FORM(STEP_UNLOCK, PLAN_FIX, .text = "restore access to {said}[{in full}: {options}]",
      .reason = "it may have the best data, but redoubt cannot query it",
-     .question = "Continue without its data?", .answers = {ANSWER_SAVED})
+     .question = "Continue without its data?", .answers = {ANSWER_SAVED, ANSWER_DISCARD})
 FORM(STEP_ASK_PROVIDER, PLAN_FIX, .text = "check the {who} console",
      .reason = "the provider operates these servers")
 FORM(STEP_REPAIR_NETWORK, PLAN_RECONNECT, .text = NULL)
@@ -97,7 +114,7 @@ FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, .text = "wait for the {failover|failovers}"
 FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, .text = "wait until TILT ends",
      .reason = "Sentinels do not act for 30 s after a stall")
 FORM(STEP_AWAIT_PEERS, PLAN_WAIT, .text = "wait: servers are reconnecting",
-     .reason = "their reports are out of date")
+     .reason = "their reports are out of date", .provides = GATE_SETTLED)
 FORM(STEP_AWAIT_LOAD, PLAN_WAIT,
      .text = "wait for {said} to load[, or stop it and promote {other}]",
      .reason = "a server that loads refuses all clients")
@@ -125,7 +142,8 @@ FORM(STEP_START, PLAN_START, .text = "start {said}[, but {before resync}]",
      .reason = "{it rejoins as a replica|they rejoin as replicas}", .question = IF_GONE,
      .answers = {ANSWER_GONE})
 FORM(STEP_RECONNECT, PLAN_RECONNECT, .text = "check power and network of {said}",
-     .reason = "{it does|they do} not respond", .question = IF_GONE, .answers = {ANSWER_GONE})
+     .reason = "{it does|they do} not respond", .question = IF_GONE, .answers = {ANSWER_GONE},
+     .needs = GATE_SETTLED)
 FORM(STEP_RESUME, PLAN_RECONNECT,
      .text = "check why {said} {hangs|hang}[{in full}: clients may hang on {it|them}]",
      .reason = "the process is suspended, swapping or in a long command, or its port is blocked",
@@ -134,6 +152,9 @@ FORM(STEP_FIX, PLAN_FIX, .text = NULL)
 FORM(STEP_START_UNKNOWN, PLAN_START,
      .text = "check the address of {said}; if all is down, start replicas before masters",
      .brief = "check the address, or start the servers",
+     .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
+FORM(STEP_START_STRANGER, PLAN_START,
+     .text = "start {said}, or check {its address|their addresses}", .brief = "start {said}",
      .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_FIND, PLAN_RECONNECT, .text = "check address, power and network of {said}",
      .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
@@ -168,23 +189,23 @@ FORM(STEP_REMOVE_TARGET, PLAN_FIX, .text = "remove {said} from redoubt's targets
 
 /* --- what must not be done yet --- */
 
-FORM(HOLD_START, PLAN_START, .text = "do not start {said} yet",
+FORM(HOLD_START, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data")
-FORM(HOLD_REBOOT, PLAN_START,
+FORM(HOLD_REBOOT, PLAN_START, .is_hold = true,
      .text = "do not start {said} yet; if {it|one} restarted, stop it before reconnecting",
      .brief = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data")
-FORM(HOLD_REJOIN, PLAN_START, .text = "do not start {said} yet",
+FORM(HOLD_REJOIN, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
      .reason = "a resync would overwrite data that the master may lack")
-FORM(HOLD_UNKNOWN, PLAN_START, .text = "do not start {said} yet",
+FORM(HOLD_UNKNOWN, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
      .reason = "it is unknown which server has the best data")
-FORM(HOLD_RECONNECT, PLAN_RECONNECT, .text = "do not reconnect {said} yet",
+FORM(HOLD_RECONNECT, PLAN_RECONNECT, .is_hold = true, .text = "do not reconnect {said} yet",
      .reason = "a resync may overwrite the better copy")
-FORM(HOLD_RESTART, PLAN_STOP, .text = "do not restart {said}",
+FORM(HOLD_RESTART, PLAN_STOP, .is_hold = true, .text = "do not restart {said}",
      .reason = "only {its|their} memory has the newest data")
-FORM(HOLD_PROMOTE, PLAN_PROMOTE, .text = "do not promote {said} yet",
+FORM(HOLD_PROMOTE, PLAN_PROMOTE, .is_hold = true, .text = "do not promote {said} yet",
      .reason = "[{other}|another server] may have more data")
-FORM(HOLD_UNDO, PLAN_START, .text = "do not start {said} yet",
+FORM(HOLD_UNDO, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
      .reason = "the Sentinels would demote [{other}|the new master]")
 
 #undef IF_GONE

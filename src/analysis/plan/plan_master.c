@@ -1,82 +1,17 @@
-/* Decides which server of a group is to be its master, and plans how to reach that server's data. */
+/* Plans how to reach the future master's copy, and to keep it from being overwritten meanwhile. */
 #include "analysis/plan/plan_private.h"
 
-#include "analysis/failover/manual_failover.h"
-#include "analysis/failover/ranking.h"
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
-#include "analysis/replication/data_loss.h"
-#include "analysis/replication/self_replication.h"
 #include "analysis/sentinel/repoint_plan.h"
-#include "model/failover/group_failover.h"
 #include "model/replication/full_resync.h"
-#include "model/switchover/unfinished_switchover.h"
 
 /* A replica that has not begun its resync after this time is unable to. */
 #define RESYNC_BEGINS_MS 10000
 /* The same if its link was broken already before the master failed. */
 #define RETRIED_MS 3000
 
-static const struct node *master_of(const struct chain *c)
-{
-	return model_node(c->p->m, c->g->master_id);
-}
-
-static int prefer(const struct model *m, const struct node *a, const struct node *b)
-{
-	struct copy x = copy_of(m, a), y = copy_of(m, b);
-
-	return copy_rank(m, &x, &y);
-}
-
-bool restarts_with_all_of(const struct model *m, const struct node *master, const struct node *n)
-{
-	struct copy ours = copy_of(m, master), theirs = copy_of(m, n);
-
-	return copy_covers(&ours.restarted, &theirs.survives);
-}
-
 /* --- the best copy ---------------------------------------------------------------------------- */
-
-/* The data decides, then the effort, then the ranking. a may be NULL. */
-static const struct node *better(const struct chain *c, const struct node *a, const struct node *b)
-{
-	const struct model *m = c->p->m;
-	const struct node *master = master_of(c), *other = a == master ? b : a;
-	int order = a ? prefer(m, a, b) : -1;
-
-	if (order == 0)
-		order = (int)standing_of(m, b) - (int)standing_of(m, a);
-	/* Under Sentinels, a second master has probably been replaced before. */
-	if (order == 0)
-		order =
-		    (node_says_master(a) - node_says_master(b)) * (c->g->view_count > 0 ? -1 : 1);
-	if (order != 0)
-		return order > 0 ? a : b;
-	/* A replica can be started and inspected without harm, but a master cannot. */
-	if (a == master || b == master)
-		return standing_of(m, master) != STANDING_STOPPED ||
-			       restarts_with_all_of(m, master, other)
-			   ? master
-			   : other;
-	return ranking_better(m, c->g, RANK_FOR_RECOVERY, a, b);
-}
-
-/* Returns the best server that takes no more effort than `most`, apart from `except`; or NULL. */
-static const struct node *find_best(const struct chain *c, enum standing most,
-				    const struct node *except)
-{
-	const struct node *n, *best = NULL;
-
-	for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));) {
-		enum standing standing = standing_of(c->p->m, n);
-
-		if (n != except && standing <= most &&
-		    (standing <= STANDING_STOPPED || answer_of(n) != ANSWER_SAVED))
-			best = better(c, best, n);
-	}
-	return best;
-}
 
 static void state_cost(const struct chain *c, struct draft *step, const struct node *n)
 {
@@ -87,154 +22,159 @@ static void state_cost(const struct chain *c, struct draft *step, const struct n
 	step->server.fallback_id = fallback ? fallback->id : 0;
 }
 
-static bool may_resume(const struct model *m, const struct node *n)
-{
-	return standing_of(m, n) == STANDING_HUNG || standing_of(m, n) == STANDING_SILENT;
-}
-
 /* A process that only hangs still accepts connections. */
 static bool may_have_restarted(const struct model *m, const struct node *n)
 {
 	return standing_of(m, n) == STANDING_SILENT || (may_resume(m, n) && node_connect_fails(n));
 }
 
-/* A host that completes the majority starts an election before the voters have noticed its server. */
-static bool may_lose_election(const struct chain *c, const struct node *n, const struct node *rival)
-{
-	struct copy kept = copy_of(c->p->m, rival), copy = copy_of(c->p->m, n);
-
-	return kept.held.is_live &&
-	       (view_is_partial(c->p->m, c->p->d, c->g) ||
-		root_cause_in_network(c->p->m, c->p->d)) &&
-	       overwrite_loss_of(c->p->m, &kept, &copy) >= OVERWRITE_MAYBE;
-}
-
 /* A master that was replaced resyncs as soon as it meets its successor. */
 static bool may_meet_successor(const struct chain *c, const struct node *n)
 {
 	return n->info.role == ROLE_MASTER && c->p->d->kind != KIND_REPLICATION &&
-	       may_resume(c->p->m, master_of(c)) && is_at_risk(c, n, master_of(c));
+	       may_resume(c->p->m, n) && may_resume(c->p->m, chain_master(c)) &&
+	       needs_backup(c, n, chain_master(c));
 }
 
-/* Adds the step that lets redoubt query n. Returns false if none is needed. `rival` may be NULL. */
-static bool fetch(const struct chain *c, const struct node *n, const struct node *rival)
+/* True if `rival` may become the master by itself. A cluster elects no replica that has restarted. */
+static bool is_rival(const struct chain *c, const struct node *rival, const struct node *n)
+{
+	enum standing standing = standing_of(c->p->m, rival);
+
+	return c->p->d->kind != KIND_REPLICATION && lacks_master(c) && is_at_risk(c, n, rival) &&
+	       (standing == STANDING_RUNNING
+		    ? node_says_master(rival) || is_electable(c, rival)
+		    : is_wanted(c, rival) && (!rival->member || may_resume(c->p->m, rival)));
+}
+
+/* A host that completes the majority starts an election before the voters have noticed its server. */
+static bool may_lose_election(const struct chain *c, const struct node *n, const struct node *rival)
+{
+	const struct model *m = c->p->m;
+
+	return standing_of(m, n) == STANDING_STOPPED ||
+	       (copy_of(m, rival).held.is_live && loss_of(c, n, rival) >= OVERWRITE_MAYBE &&
+		(view_is_partial(m, c->p->d, c->g) || root_cause_in_network(m, c->p->d)));
+}
+
+/* A rival that is known to be older is stopped. Its data must survive that, in case n never returns. */
+static void stop_rival(struct chain c, const struct node *rival, const struct node *n)
+{
+	if (!planner_claim(c.p, rival))
+		return;
+	if (!restarts_with_all_of(c.p->m, rival, rival) &&
+	    !restarts_with_all_of(c.p->m, n, rival) && !answer_allows_resync(rival))
+		add_backup(&c, rival, n);
+	chain_add(&c, STEP_STOP_RIVAL, rival, n);
+}
+
+/* Keeps an election from erasing the copy on n when it returns. Returns a rival that remains. */
+static const struct node *guard_election(struct chain *c, const struct node *n)
+{
+	const struct node *rival, *remaining = NULL;
+	bool is_exposed = may_meet_successor(c, n);
+	struct chain guard = {.p = c->p, .g = c->g, .isolated = n};
+	size_t mark = c->p->count;
+
+	for (size_t cursor = 0; (rival = copies_next(c->p->m, c->g, &cursor));) {
+		if (!is_rival(c, rival, n))
+			continue;
+		bool may_win = may_lose_election(c, n, rival);
+
+		if (may_win && n == c->future && node_says_replica(rival) &&
+		    loss_of(c, rival, n) == OVERWRITE_NONE) {
+			stop_rival(guard, rival, n);
+			continue;
+		}
+		remaining = rival;
+		is_exposed |= may_win && needs_backup(c, n, rival);
+	}
+	if (is_exposed && standing_of(c->p->m, n) != STANDING_OFF)
+		state_cost(c, add_backup(&guard, n, remaining), n);
+	chain_join(c, mark);
+	return remaining;
+}
+
+/* Adds the steps that let redoubt query n, if any are needed. */
+static void fetch(struct chain c, const struct node *n)
 {
 	static const enum plan_form forms[] = {
 	    [STANDING_LOADING] = STEP_AWAIT_LOAD,    [STANDING_STOPPED] = STEP_START_BEST,
 	    [STANDING_OPAQUE] = STEP_UNLOCK,         [STANDING_HUNG] = STEP_RESUME_BEST,
 	    [STANDING_SILENT] = STEP_RECONNECT_BEST, [STANDING_OFF] = STEP_POWER_BEST};
-	const struct model *m = c->p->m;
+	const struct model *m = c.p->m;
+	const struct node *master = chain_master(&c), *rival;
 	enum standing standing = standing_of(m, n);
 	bool is_start = standing == STANDING_STOPPED;
 	struct draft *step;
 
-	if (standing == STANDING_RUNNING || standing == STANDING_GONE ||
-	    (is_start && n == master_of(c)))
-		return false;
-	planner_claim(c->p, n);
-	if (may_resume(m, n) &&
-	    ((rival && may_lose_election(c, n, rival)) || may_meet_successor(c, n))) {
-		step = chain_add(c, STEP_BACK_UP_ISOLATED, n, rival);
-		step->phase = PLAN_PROTECT;
-	} else {
-		step =
-		    chain_add(c, forms[standing], n, is_start && !n->member ? master_of(c) : NULL);
-		if (rival && !is_start)
-			state_loss(c, step, n, rival);
-	}
-	state_cost(c, step, n);
+	if (standing == STANDING_RUNNING || standing == STANDING_GONE || (is_start && n == master))
+		return;
+	planner_claim(c.p, n);
+	rival = guard_election(&c, n);
+	step = chain_add(&c, forms[standing], n, is_start && !n->member ? master : NULL);
+	if (rival && !is_start)
+		state_loss(&c, step, n, rival);
+	state_cost(&c, step, n);
 	/* If its host is without power, it would boot with old data, which the replicas copy. */
-	if (n == master_of(c) && may_have_restarted(m, n) && !restarts_with_all_of(m, n, n))
-		chain_add(c, HOLD_REBOOT, n, NULL);
+	if (n == master && may_have_restarted(m, n) && !restarts_with_all_of(m, n, n))
+		chain_add(&c, HOLD_REBOOT, n, NULL);
 	if (standing >= STANDING_OPAQUE && standing < STANDING_OFF &&
 	    !restarts_with_all_of(m, n, n))
-		chain_add(c, HOLD_RESTART, n, NULL);
-	return true;
+		chain_add(&c, HOLD_RESTART, n, NULL);
 }
 
-static bool may_be_better(const struct chain *c, const struct node *n, const struct node *best)
+static void fetch_future_master(struct chain *c)
 {
-	struct copy kept = copy_of(c->p->m, best), copy = copy_of(c->p->m, n);
+	size_t mark = c->p->count;
 
-	return standing_of(c->p->m, n) < STANDING_OFF && is_at_risk(c, n, best) &&
-	       overwrite_loss_of(c->p->m, &kept, &copy) == OVERWRITE_MAYBE;
+	fetch(*c, c->future);
+	chain_join(c, mark);
 }
 
-static bool is_wanted(const struct chain *c, const struct node *n, const struct node *best)
-{
-	return n != master_of(c) && standing_of(c->p->m, n) != STANDING_RUNNING &&
-	       (n == best || may_be_better(c, n, best));
-}
-
-/* Returns a server that may become the master by itself although it lacks data of n; or NULL. */
-static const struct node *find_rival(const struct chain *c, const struct node *n,
-				     const struct node *best)
+/* An election compares offsets, which say nothing about a copy that was loaded or has diverged. */
+static void back_up_outranked(struct chain *c, const struct node *n)
 {
 	const struct node *rival;
 
-	for (size_t cursor = 0;
-	     c->p->d->kind != KIND_REPLICATION && (rival = copies_next(c->p->m, c->g, &cursor));)
-		if ((standing_of(c->p->m, rival) == STANDING_RUNNING ||
-		     is_wanted(c, rival, best)) &&
-		    is_at_risk(c, n, rival))
-			return rival;
-	return NULL;
-}
-
-/* The servers may fail over as soon as one replica returns, and choose by their own rules. */
-static void back_up_contenders(struct chain *c, const struct node *best)
-{
-	const struct node *n;
-	bool waits = false;
-
-	for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));) {
-		bool runs = node_says_replica(n);
-		const struct node *rival =
-		    runs || (is_wanted(c, n, best) && standing_of(c->p->m, n) == STANDING_STOPPED)
-			? find_rival(c, n, best)
-			: NULL;
-
-		if (!rival || !planner_claim(c->p, n))
-			continue;
-		state_cost(c, chain_add(c, runs ? STEP_BACK_UP : STEP_COPY_FILES, n, rival), n);
-		waits = true;
-	}
-	c->depth += waits;
+	for (size_t cursor = 0; (rival = copies_next(c->p->m, c->g, &cursor));)
+		if (is_wanted(c, rival) && is_rival(c, rival, n) && needs_backup(c, n, rival) &&
+		    (!copy_of(c->p->m, n).held.is_live ||
+		     loss_of(c, n, rival) == OVERWRITE_BETTER) &&
+		    planner_claim(c->p, n))
+			add_backup(c, n, rival);
 }
 
 /* Fetches the replicas that have the best copy, or may turn out to. */
-static void fetch_replicas(struct chain *c, const struct node *best)
+static void fetch_replicas(struct chain *c)
 {
 	const struct node *n, *running = find_best(c, STANDING_RUNNING, NULL);
-	bool waits = false;
+	size_t mark = c->p->count;
 
+	c->provides = running ? GATE_VOTE : 0;
 	for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));)
-		waits |= is_wanted(c, n, best);
-	if (waits)
-		back_up_contenders(c, best);
+		if (node_says_replica(n))
+			back_up_outranked(c, n);
 	for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));)
-		if (is_wanted(c, n, best))
-			fetch(c, n, find_rival(c, n, best));
-	if (running && (waits || is_at_risk(c, best, running))) {
-		chain_add(c, HOLD_PROMOTE, running, running != best ? best : NULL);
-		c->p->holds_sentinels = true;
-	}
-	c->depth += waits;
+		if (is_wanted(c, n))
+			fetch(*c, n);
+	fetch_strangers(c);
+	chain_join(c, mark);
+	if (running && (c->waits || is_at_risk(c, c->future, running)))
+		chain_add(c, HOLD_PROMOTE, running, running != c->future ? c->future : NULL);
+	else
+		c->provides = 0;
 }
 
 /* Running servers resync as soon as there is a master. */
-static void back_up_running(struct chain *c, const struct node *master)
+static void back_up_running(struct chain *c)
 {
 	const struct node *n;
-	bool waits = false;
 
 	for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));)
 		if (n->group_id == c->g->id && standing_of(c->p->m, n) == STANDING_RUNNING &&
-		    is_at_risk(c, n, master) && planner_claim(c->p, n)) {
-			chain_add(c, STEP_BACK_UP, n, master);
-			waits = true;
-		}
-	c->depth += waits;
+		    needs_backup(c, n, c->future) && planner_claim(c->p, n))
+			add_backup(c, n, c->future);
 }
 
 /* --- a group without a master ----------------------------------------------------------------- */
@@ -254,32 +194,16 @@ static void plan_total_loss(struct chain *c, const struct node *master)
 	    master->id;
 }
 
-/*
- * With equal data, a restart is safer than a promotion that no majority confirms. But what a server
- * loads is a prediction, so a running copy comes first unless that risks a second master.
- */
-static bool should_restart(const struct chain *c, const struct node *master,
-			   const struct node *best)
-{
-	const struct model *m = c->p->m;
-
-	return standing_of(m, master) == STANDING_STOPPED && !node_says_master(best) &&
-	       restarts_with_all_of(m, master, best) &&
-	       (view_is_partial(m, c->p->d, c->g) ||
-		(c->p->d->cluster && standing_of(m, best) != STANDING_RUNNING &&
-		 copy_of(m, master).loads == LOADS_AOF &&
-		 cluster_failover_mode_for(m, c->g, best) == CLUSTER_TAKEOVER));
-}
-
 /* Where no majority would demote a returning master, only the operator can keep it away. */
 static void fence(struct chain *c, const struct node *master, const struct node *best)
 {
 	chain_add(c, HOLD_RECONNECT, master, best);
+	c->isolated = master;
 	if (c->p->d->kind != KIND_REPLICATION && !view_is_partial(c->p->m, c->p->d, c->g))
 		return;
 	planner_claim(c->p, master);
-	if (is_at_risk(c, master, best))
-		state_cost(c, chain_then(c, STEP_BACK_UP_ISOLATED, master, best), master);
+	if (needs_backup(c, master, best))
+		add_backup(c, master, best);
 	chain_then(c, STEP_FENCE, master, NULL)->server.fallback_id = best->id;
 }
 
@@ -301,74 +225,37 @@ static void hold_old_master(struct chain *c, const struct node *master, const st
 		chain_add(c, HOLD_START, master, best);
 }
 
-static const struct node *choose_master(const struct chain *c, const struct node *master)
+static void plan_outage(struct chain *c, const struct node *master)
 {
 	const struct model *m = c->p->m;
-	const struct node *best = find_best(c, STANDING_OFF, NULL);
-	const struct node *running = find_best(c, STANDING_RUNNING, NULL);
-	const struct node *promoted = reconcile_promoted(m, c->g);
-
-	/* Clients may be writing to a master that an operator has promoted. */
-	if (promoted && promoted->info.keys != 0)
-		return promoted;
-	/* Once the servers have chosen, the old master would return as a second one. */
-	if (running &&
-	    (reconcile_sentinels_promote(m, c->g) ||
-	     (answer_of(best) != ANSWER_SAVED && copy_of(m, best).survives.kind == DATA_UNKNOWN &&
-	      !is_at_risk(c, best, running))))
-		return running;
-	if (best && may_resume(m, master) && copy_of(m, master).held.kind == DATA_UNKNOWN &&
-	    may_be_better(c, master, best))
-		return master;
-	return best;
-}
-
-/* Returns the future master, or NULL if no server is left. */
-static const struct node *plan_outage(struct chain *c, const struct node *master)
-{
-	const struct model *m = c->p->m;
-	const struct node *best = choose_master(c, master);
 
 	if (reconcile_lists_are_empty(m, c->g) && c->g->member_count == 1) {
 		chain_add(c, HOLD_START, master, NULL);
-		return NULL;
+		c->future = NULL;
+		return;
 	}
-	if (!best) {
+	if (!c->future) {
 		c->phase = PLAN_WRITES;
 		plan_total_loss(c, master);
-		return NULL;
+		return;
 	}
-	fetch_replicas(c, best);
-	if (c->depth == 0 && should_restart(c, master, best))
-		best = master;
-	back_up_running(c, best);
+	fetch_replicas(c);
+	/* Until all copies are known, it is unknown which ones need a backup. */
+	if (!c->waits || c->future == master)
+		back_up_running(c);
 	c->phase = PLAN_WRITES;
-	if (best != master)
-		hold_old_master(c, master, best);
+	if (c->future != master)
+		hold_old_master(c, master, c->future);
 	else
-		c->depth += fetch(c, master, find_rival(c, master, master));
-	if (best != master || node_says_replica(best))
-		plan_promotion(c, best);
-	else if (standing_of(m, best) == STANDING_STOPPED || standing_of(m, best) == STANDING_OFF)
-		state_cost(c, chain_then(c, STEP_START_MASTER, best, NULL), best);
-	return best;
+		fetch_future_master(c);
+	if (c->future != master || node_says_replica(master))
+		plan_promotion(c);
+	else if (standing_of(m, master) == STANDING_STOPPED ||
+		 standing_of(m, master) == STANDING_OFF)
+		state_cost(c, chain_then(c, STEP_START_MASTER, master, NULL), master);
 }
 
 /* --- a master that has lost its data ---------------------------------------------------------- */
-
-/* After an ordinary failover the old master has a few more writes, which justify no outage. */
-static bool has_lost_data_of(const struct chain *c, const struct node *master, const struct node *n)
-{
-	const struct model *m = c->p->m;
-	struct copy theirs = copy_of(m, n);
-
-	if (n->group_id != c->g->id || node_says_master(n) || theirs.survives.kind != DATA_KEYS ||
-	    !is_at_risk(c, n, master) || prefer(m, n, master) <= 0)
-		return false;
-	return master->info.keys == 0 ||
-	       (data_loss_justifies_rescue(m, c->g, n) &&
-		(c->g->loss.cause == LOSS_RESTART || theirs.state != COPY_RUNNING));
-}
 
 static bool cannot_resync(const struct chain *c, const struct node *n, const struct node *master)
 {
@@ -382,12 +269,11 @@ static bool cannot_resync(const struct chain *c, const struct node *n, const str
 
 static void plan_rescue(struct chain *c, const struct node *master, const struct node *holder)
 {
-	bool has_own_writes = is_at_risk(c, master, holder);
-	bool is_direct = c->g->view_count > 0 && !sentinels_would_keep(c, holder);
+	bool is_direct = c->g->view_count > 0 && !sentinels_would_keep(c);
 	struct draft *step;
 
-	if (has_own_writes && cannot_resync(c, holder, master))
-		chain_then(c, STEP_BACK_UP, master, holder);
+	if (needs_backup(c, master, holder) && cannot_resync(c, holder, master))
+		add_backup(c, master, holder);
 	step = chain_then(c, is_direct ? STEP_RESCUE_DIRECTLY : STEP_RESCUE, holder, NULL);
 	state_loss(c, step, master, holder);
 	planner_claim(c->p, master);
@@ -399,8 +285,12 @@ static void plan_stop_for_rescue(struct chain *c, const struct node *master,
 {
 	const struct model *m = c->p->m;
 
-	if (is_at_risk(c, master, holder))
-		chain_then(c, STEP_BACK_UP, master, holder);
+	c->isolated = holder;
+	if (needs_backup(c, master, holder))
+		add_backup(c, master, holder);
+
+	size_t mark = c->p->count;
+
 	for (size_t i = c->g->member_count; i-- > 0;) {
 		const struct node *n = model_node(m, c->g->member_ids[i]);
 
@@ -410,15 +300,17 @@ static void plan_stop_for_rescue(struct chain *c, const struct node *master,
 	}
 	chain_add(c, copy_of(m, holder).state == COPY_STOPPED ? HOLD_REJOIN : HOLD_RECONNECT,
 		  holder, master);
-	c->depth++;
-	c->depth += fetch(c, holder, NULL);
+	chain_join(c, mark);
+	c->isolated = NULL;
+	fetch_future_master(c);
 	c->phase = PLAN_WRITES;
 	chain_then(c, STEP_PROMOTE, holder, NULL);
 }
 
 /* --- a group whose master runs ---------------------------------------------------------------- */
 
-static const struct node *plan_repoint(struct chain *c, const struct node *master)
+/* The Sentinels may name another master than the one that serves clients. */
+static void plan_repoint(struct chain *c, const struct node *master)
 {
 	struct repoint_plan repoint;
 	const struct node *real;
@@ -429,46 +321,32 @@ static const struct node *plan_repoint(struct chain *c, const struct node *maste
 	    repoint.obstacle == REPOINT_FAILOVER_RUNS || repoint.obstacle == REPOINT_FOREIGN ||
 	    (repoint.kind == MISMATCH_OUTDATED && (repoint.obstacle != REPOINT_POSSIBLE ||
 						   !chain_problem(c, PROBLEM_SPLIT_BRAIN, NULL))))
-		return master;
+		return;
+	c->future = real;
 	if (repoint.kind == MISMATCH_RETURNED && !reconcile_sole_writer(c->p->m, c->g) &&
-	    answer_of(master) != ANSWER_SAVED && planner_claim(c->p, master))
-		chain_then(c, STEP_BACK_UP, master, real);
-	back_up_running(c, real);
+	    !answer_allows_resync(master) && planner_claim(c->p, master))
+		add_backup(c, master, real);
+	back_up_running(c);
 	c->phase = PLAN_WRITES;
 	chain_then(c, STEP_REPOINT, real, NULL);
 	planner_claim(c->p, model_node(c->p->m, repoint.monitored_id));
-	return real;
 }
 
-static const struct node *plan_running_master(struct chain *c, const struct node *master)
+static void plan_loading(struct chain *c, const struct node *master)
 {
-	const struct model *m = c->p->m;
-	const struct node *holder = find_best(c, STANDING_OFF, master);
-	struct data_loss loss;
+	const struct node *replica = find_best(c, STANDING_RUNNING, master);
+	struct draft *step;
 
-	if (data_loss_is_imminent(m, c->g, c->p->now_ms, &loss) &&
-	    answer_of(model_node(m, loss.holder_id)) != ANSWER_SAVED) {
-		holder = model_node(m, loss.holder_id);
-	} else if (!holder || !node_says_master(master) || !has_lost_data_of(c, master, holder)) {
-		plan_partial_view(c, NULL);
-		return plan_repoint(c, master);
+	if (c->future != master) {
+		planner_claim(c->p, master);
+		chain_then(c, STEP_STOP_LOADING, master, c->future);
+		chain_then(c, STEP_PROMOTE, c->future, NULL)->phase = PLAN_WRITES;
+		return;
 	}
-	if (standing_of(m, holder) == STANDING_RUNNING)
-		plan_rescue(c, master, holder);
-	else
-		plan_stop_for_rescue(c, master, holder);
-	return holder;
-}
-
-/* True if the master has become a replica, and no other server has taken its place. */
-static bool has_abdicated(const struct chain *c)
-{
-	return !group_has_unfinished_switchover(c->p->m, c->g) &&
-	       (chain_problem(c, PROBLEM_ORPHANED, NULL) ||
-		group_needs_other_master(c->p->m, c->g) ||
-		chain_problem(c, PROBLEM_FOLLOWS_ITS_REPLICA, NULL) ||
-		(chain_problem(c, PROBLEM_NOT_MASTER, NULL) && master_of(c)->said_down &&
-		 reconcile_group(c->p->m, c->g).kind == MISMATCH_NONE));
+	c->phase = PLAN_WRITES;
+	step = chain_then(c, STEP_AWAIT_LOAD, master, replica);
+	if (replica && master->info.aof_enabled != 1)
+		state_loss(c, step, replica, master);
 }
 
 static bool plan_capture(struct chain *c)
@@ -485,43 +363,52 @@ static bool plan_capture(struct chain *c)
 	return false;
 }
 
-static const struct node *plan_master(struct chain *c, const struct node *master)
+/* Returns the chain on which the other members continue. */
+static struct chain plan_master(struct chain c, const struct node *master)
 {
-	enum standing standing = standing_of(c->p->m, master);
+	enum standing standing = standing_of(c.p->m, master);
 
-	if (standing == STANDING_LOADING) {
-		c->phase = PLAN_WRITES;
-		chain_then(c, STEP_AWAIT_LOAD, master, find_best(c, STANDING_RUNNING, master));
-		return master;
+	c.future = choose_future_master(&c);
+	if (lacks_master(&c)) {
+		plan_outage(&c, master);
+	} else if (standing == STANDING_LOADING) {
+		plan_loading(&c, master);
+	} else if (standing == STANDING_OPAQUE) {
+		c.phase = PLAN_WRITES;
+		if (node_hangs(master))
+			chain_add(&c, STEP_RESUME, master, NULL);
+		if (master->info_at_ms != 0 && master->link.cause == LINK_CAUSE_LOOKUP)
+			chain_add(&c, STEP_RESOLVE, master, NULL);
+	} else if (c.future == master) {
+		plan_partial_view(&c, NULL);
+		plan_repoint(&c, master);
+	} else if (standing_of(c.p->m, c.future) == STANDING_RUNNING) {
+		plan_rescue(&c, master, c.future);
+	} else {
+		plan_stop_for_rescue(&c, master, c.future);
 	}
-	if (standing == STANDING_OPAQUE && node_hangs(master))
-		chain_add(c, STEP_RESUME, master, NULL)->phase = PLAN_WRITES;
-	if (standing == STANDING_OPAQUE && master->info_at_ms != 0 &&
-	    master->link.cause == LINK_CAUSE_LOOKUP)
-		chain_add(c, STEP_RESOLVE, master, NULL)->phase = PLAN_WRITES;
-	if (standing == STANDING_OPAQUE)
-		return master;
-	if (standing != STANDING_RUNNING || has_abdicated(c))
-		return plan_outage(c, master);
-	return plan_running_master(c, master);
+	c.provides = 0;
+	c.isolated = NULL;
+	return c;
 }
 
 void plan_recovery(struct planner *p, const struct group *g)
 {
 	struct chain c = {.p = p, .g = g};
-	const struct node *master = master_of(&c);
+	const struct node *master = chain_master(&c);
 	bool has_data = !p->d->cluster || node_has_slots(master);
 
 	if (!master || plan_stranger(p, master) || plan_capture(&c))
 		return;
-	master = has_data ? plan_master(&c, master) : NULL;
+	if (has_data)
+		c = plan_master(c, master);
 	c.phase = chain_problem(&c, PROBLEM_REPLICAS_FEW, NULL) ? PLAN_WRITES : PLAN_REDUNDANCY;
-	for (size_t i = 0; (master || !has_data) && i < g->member_count; i++) {
+	for (size_t i = 0; (c.future || !has_data) && i < g->member_count; i++) {
 		const struct node *n = model_node(p->m, g->member_ids[i]);
 
-		if (n && n != master)
-			plan_rejoin(c, n, master);
+		if (n && n != c.future)
+			plan_rejoin(c, n);
 	}
-	if (master)
-		plan_replica_count(c, master);
+	if (c.future)
+		plan_replica_count(c);
 }

@@ -1,14 +1,20 @@
-/* Planner internals. Each part adds draft steps, and plan.c sorts and merges them. */
+/* Planner internals. Each part adds draft steps, and plan_order.c sorts and merges them. */
 #ifndef PLAN_PLAN_PRIVATE_H
 #define PLAN_PLAN_PRIVATE_H
 
+#include "base/arena.h"
 #include "analysis/copies/overwrite.h"
 #include "analysis/plan/plan_text.h"
+
+/* A running server may close its connections, so a closed one proves nothing for this time. */
+#define RECONNECTS_WITHIN_MS 2000
 
 struct form_row {
 	enum plan_kind kind;
 	const char *action; /* the action that can carry it out */
 	bool is_typed;      /* the text names the action's : command */
+	bool is_hold;
+	unsigned needs, provides; /* enum gate */
 	const char *text, *brief, *reason, *question;
 	enum operator_answer answers[PLAN_ANSWERS_MAX];
 };
@@ -27,16 +33,37 @@ enum standing {
 	STANDING_GONE, /* by the operator's answer, or replaced by a new server */
 };
 
-enum standing standing_of(const struct model *m, const struct node *n);
+/* Conditions that order the steps of different chains: a step that needs one waits for its providers. */
+enum gate {
+	GATE_VIEW = 1 << 0,      /* the silent servers are known not to serve clients */
+	GATE_SENTINEL = 1 << 1,  /* a Sentinel runs */
+	GATE_CANDIDATE = 1 << 2, /* the group's Sentinels can promote a replica */
+	GATE_VOTE =
+	    1 << 3, /* more Sentinels would neither elect a worse copy, nor undo a promotion */
+	GATE_SETTLED = 1 << 4, /* a majority that has just formed has held its elections */
+	GATE_RESYNC = 1 << 5,  /* the group's replicas may resync */
+	GATE_HOST = 1 << 6,    /* the host of the provider's `isolated` server may return */
+};
+
+/* A list of drafts. Lists share their tails, so a chain can be copied. */
+struct wait {
+	struct draft *draft;
+	const struct wait *next;
+};
 
 /* A step for one server. */
 struct draft {
-	enum plan_form form;
-	enum plan_phase phase;
-	unsigned depth; /* the number of steps that must come first */
-	size_t order;
 	struct plan_server server;
 	struct problem about;
+	enum plan_phase phase;
+	const struct wait *waits;
+	unsigned needs, provides; /* enum gate */
+	const struct node *isolated;
+	bool is_first;  /* nothing in its own chain must come before it */
+	bool is_urgent; /* by its own phase, whatever waits for it */
+	/* For plan_order.c: its place when added, the longest path to it, and its step. */
+	size_t order, depth, step;
+	bool is_visited;
 };
 
 struct planner {
@@ -44,64 +71,117 @@ struct planner {
 	const struct deployment *d;
 	int64_t now_ms;
 	struct problems problems;
-	struct draft *drafts;
+	struct arena arena; /* of the drafts and their lists */
+	struct draft **drafts;
 	size_t count, cap;
-	bool *is_handled;     /* by the place in d: a step already brings that server back */
-	bool needs_sentinels; /* a promotion waits for one */
-	bool holds_sentinels; /* more of them would promote a worse copy, or undo a promotion */
+	unsigned needed, provided; /* the gates of all drafts */
+	struct {
+		bool is_handled; /* a step already brings that server back */
+		bool is_held;    /* a hold already forbids its start */
+	} * members;             /* by the place in d */
 };
 
 /* Steps for one group that must be done in order. A copy of it continues independently. */
 struct chain {
 	struct planner *p;
-	const struct group *g; /* may be NULL */
+	const struct group *g;     /* may be NULL */
+	const struct node *future; /* the future master; NULL if there is none */
+	/* Each new step inherits the rest. */
 	enum plan_phase phase;
-	unsigned depth;
+	const struct wait *waits;
+	unsigned needs, provides;
+	const struct node *isolated;
 };
 
-/* Adds a step that later ones need not wait for. The result is valid until the next one. */
+/* --- plan_chain.c --- */
+/* Adds a step that later ones need not wait for, or a hold. */
 struct draft *chain_add(const struct chain *c, enum plan_form form, const struct node *n,
 			const struct node *target);
 /* Adds a step that later ones wait for. */
 struct draft *chain_then(struct chain *c, enum plan_form form, const struct node *n,
 			 const struct node *target);
+/* The same for a step that itself need not wait. */
+struct draft *chain_first(struct chain *c, enum plan_form form, const struct node *n,
+			  const struct node *target);
+/* Makes later steps wait for all that were added since the planner's count was `mark`. */
+void chain_join(struct chain *c, size_t mark);
+void chain_wait(struct chain *c, struct draft *step);
+/* True if the chain's next step has nothing to wait for. */
+bool chain_is_ready(const struct chain *c);
+/* Returns the group's present master. */
+const struct node *chain_master(const struct chain *c);
 /* Returns a problem of that kind in the chain's group, or NULL. With n, it must be about n. */
 const struct problem *chain_problem(const struct chain *c, enum problem_kind kind,
 				    const struct node *n);
 /* Marks n as handled. Returns false if it was already. */
 bool planner_claim(struct planner *p, const struct node *n);
 
-/* --- plan_master.c --- */
-void plan_recovery(struct planner *p, const struct group *g);
+/* --- plan_order.c --- */
+/* Sorts the drafts by what they wait for, and folds equal ones. The caller frees the result. */
+struct recovery_plan *plan_order(struct planner *p);
 
-/* --- plan_promotion.c --- */
-/* Makes n, which runs by then, the master in place of one that is down. */
-void plan_promotion(struct chain *c, const struct node *n);
-/* Asks about the silent servers if they may still serve clients. */
-void plan_partial_view(struct chain *c, const struct node *candidate);
-/* True if SENTINEL FAILOVER would promote a server that has all the data of n. */
-bool sentinels_would_keep(const struct chain *c, const struct node *n);
+/* --- plan_choice.c --- */
+enum standing standing_of(const struct model *m, const struct node *n);
+/* True if n is hung or silent, so that its memory may be intact. */
+bool may_resume(const struct model *m, const struct node *n);
+/* Compares the copies on two servers, like copy_rank. */
+int prefer(const struct model *m, const struct node *a, const struct node *b);
+/* Returns the best server that takes no more effort than `most`, apart from `except`; or NULL. */
+const struct node *find_best(const struct chain *c, enum standing most, const struct node *except);
+/* True if the master is down, or has become a replica, and no other server has taken its place. */
+bool lacks_master(const struct chain *c);
+/* Returns the server whose copy the group continues with, or NULL if none is left. */
+const struct node *choose_future_master(const struct chain *c);
+/* True if n is a replica that must return before the promotion: it is, or may be, the best. */
+bool is_wanted(const struct chain *c, const struct node *n);
 
-/* --- plan_members.c --- */
-/* True if a resync from `master` may destroy data on n of which there is no backup. */
+/* --- plan_backup.c --- */
+/* Returns what a resync of n from `master` takes out of service. Backups do not count. */
+enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const struct node *master);
+/* True if n may hold writes that `master` lacks, beyond those in flight at an ordinary failure. */
 bool is_at_risk(const struct chain *c, const struct node *n, const struct node *master);
+/* True if neither a backup nor redoubt has those writes. */
+bool needs_backup(const struct chain *c, const struct node *n, const struct node *master);
+/* The same against the future master, for a server that is down, and may have served clients unseen. */
+bool needs_backup_to_return(const struct chain *c, const struct node *n);
+/* Adds the backup that suits the state of n. */
+struct draft *add_backup(struct chain *c, const struct node *n, const struct node *master);
 /* True if n was backed up, but may still accept writes, also from clients that are cut off with it. */
 bool may_outgrow_backup(const struct model *m, const struct node *n);
 /* Announces with the step that n resyncs from `master`, unless that is known to be harmless. */
 void state_loss(const struct chain *c, struct draft *step, const struct node *n,
 		const struct node *master);
+/* True if `master` is known to have all the data of n after a restart. */
+bool restarts_with_all_of(const struct model *m, const struct node *master, const struct node *n);
+
+/* --- plan_master.c --- */
+void plan_recovery(struct planner *p, const struct group *g);
+
+/* --- plan_promotion.c --- */
+/* Promotes the future master, which runs by then, in place of one that is down. */
+void plan_promotion(struct chain *c);
+/* Asks about the silent servers if they may still serve clients. */
+void plan_partial_view(struct chain *c, const struct node *candidate);
+/* True if SENTINEL FAILOVER would promote a server that has all the data of the future master. */
+bool sentinels_would_keep(const struct chain *c);
+/* True if an automatic failover could promote the running replica n. */
+bool is_electable(const struct chain *c, const struct node *n);
+
+/* --- plan_members.c --- */
+/* Makes n a replica of the future master, which may be NULL for a Sentinel or a cluster node. */
+void plan_rejoin(struct chain c, const struct node *n);
+void plan_replica_count(struct chain c);
+
+/* --- plan_strangers.c --- */
 /* Plans the return of a target of which nothing is known. Returns false for any other server. */
 bool plan_stranger(struct planner *p, const struct node *n);
-/* Makes n a replica of `master`, which may be NULL for a Sentinel or a cluster node. */
-void plan_rejoin(struct chain c, const struct node *n, const struct node *master);
-void plan_replica_count(struct chain c, const struct node *master);
+/* Brings such targets back before a standalone promotion, because one may have the best copy. */
+void fetch_strangers(const struct chain *c);
 
 /* --- plan_problems.c --- */
 /* Adds the steps for problems and causes that need no choice between copies. Call it last. */
 void plan_problems(struct planner *p);
 /* True if the fix needs access to the hosts, or changes the topology. */
 bool problem_needs_provider(const struct problem *p);
-/* True if `master` is known to have all the data of n after a restart. */
-bool restarts_with_all_of(const struct model *m, const struct node *master, const struct node *n);
 
 #endif

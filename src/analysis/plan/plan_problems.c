@@ -38,10 +38,9 @@ static struct chain chain_for(struct planner *p, const struct problem *about)
 
 	if (about->health == HEALTH_CRITICAL || row->affects_clients)
 		c.phase = row->alert == ALERT_DATA_LOSS ? PLAN_PROTECT : PLAN_WRITES;
-	for (size_t i = 0; repairs_link(about) && i < p->count; i++)
-		if (p->drafts[i].form <= STEP_STOP_MASTER &&
-		    (!c.g || p->drafts[i].server.group_id == c.g->id))
-			c.depth = 1;
+	c.needs = repairs_link(about) ? GATE_RESYNC : 0;
+	if (about->kind == PROBLEM_NO_CANDIDATE || about->kind == PROBLEM_DISK_BARS)
+		c.provides = GATE_CANDIDATE;
 	return c;
 }
 
@@ -50,14 +49,14 @@ static bool is_planned(const struct planner *p, const struct problem *about)
 	const struct problem_row *row = problem_advice(p->m, about);
 
 	for (size_t i = 0; i < p->count; i++) {
-		const struct draft *draft = &p->drafts[i];
+		const struct draft *draft = p->drafts[i];
 		bool has_node = draft->server.node_id == about->node_id;
 
-		if (has_node && draft->form == STEP_REPLICATE && repairs_link(about))
+		if (has_node && draft->server.form == STEP_REPLICATE && repairs_link(about))
 			return true;
 		if (draft->about.kind != PROBLEM_NONE && draft->about.group_id == about->group_id &&
 		    (has_node || row == problem_row(PROBLEM_SWITCHOVER_UNFINISHED)) &&
-		    draft->form != STEP_REPAIR_NETWORK &&
+		    draft->server.form != STEP_REPAIR_NETWORK &&
 		    strcmp(problem_advice(p->m, &draft->about)->todo, row->todo) == 0)
 			return true;
 	}
@@ -70,7 +69,7 @@ static bool is_unreached_master(const struct planner *p, const struct problem *a
 	const struct group *g = model_group(p->m, about->group_id);
 
 	for (size_t i = 0; i < p->count; i++)
-		if (p->drafts[i].server.node_id == about->node_id)
+		if (p->drafts[i]->server.node_id == about->node_id)
 			return false;
 	return about->kind == PROBLEM_OUT_OF_REACH && p->d->kind == KIND_REPLICATION && g &&
 	       g->master_id == about->node_id &&
@@ -98,9 +97,9 @@ static void plan_fix(struct planner *p, const struct problem *about, bool is_fir
 	if (!text[0] || is_planned(p, about))
 		return;
 	for (size_t i = 0; i < p->count; i++)
-		if (p->drafts[i].form == STEP_UNLOCK &&
-		    p->drafts[i].server.node_id == about->node_id)
-			c.phase = p->drafts[i].phase;
+		if (p->drafts[i]->server.form == STEP_UNLOCK &&
+		    p->drafts[i]->server.node_id == about->node_id)
+			c.phase = p->drafts[i]->phase;
 	chain_add(&c, is_first ? STEP_FIX_FIRST : STEP_FIX, model_node(p->m, about->node_id), NULL)
 	    ->about = *about;
 }
@@ -144,15 +143,16 @@ static void plan_restore(struct chain *c, const struct node *master)
 {
 	c->phase = PLAN_WRITES;
 	for (size_t i = 0; c->g && i < c->p->count; i++) {
-		const struct draft *draft = &c->p->drafts[i];
-		enum plan_kind kind = form_row(draft->form)->kind;
+		struct draft *draft = c->p->drafts[i];
+		enum plan_kind kind = form_row(draft->server.form)->kind;
 
 		if (draft->server.group_id != c->g->id)
 			continue;
 		if (kind == PLAN_PROMOTE)
 			return;
 		c->phase = PLAN_CLEANUP;
-		c->depth |= kind == PLAN_BACKUP;
+		if (kind == PLAN_BACKUP)
+			chain_wait(c, draft);
 	}
 	bool is_partial = c->g && c->g->loss.record.fork.stream != 0 &&
 			  c->g->loss.record.keys_after > 0 && !c->g->loss.record.backup[0];
@@ -212,7 +212,7 @@ static void plan_obstacles(struct planner *p)
 static bool has_fix(const struct planner *p, enum problem_kind kind)
 {
 	for (size_t i = 0; i < p->count; i++)
-		if (p->drafts[i].about.kind == kind)
+		if (p->drafts[i]->about.kind == kind)
 			return true;
 	return false;
 }
@@ -220,12 +220,14 @@ static bool has_fix(const struct planner *p, enum problem_kind kind)
 /* A repair of the network may also reconnect a silent server, which then resyncs. */
 static void inherit_loss(const struct planner *p, struct draft *repair)
 {
-	for (const struct draft *at = p->drafts; at < repair && repair->server.lost_id == 0; at++)
-		if (at->form == STEP_RECONNECT && at->server.lost_id != 0 &&
-		    may_outgrow_backup(p->m, model_node(p->m, at->server.lost_id))) {
-			repair->server.lost_id = at->server.lost_id;
-			repair->server.kept_id = at->server.kept_id;
+	for (size_t i = 0; i < p->count && repair->server.lost_id == 0; i++) {
+		const struct plan_server *at = &p->drafts[i]->server;
+
+		if (at->form == STEP_RECONNECT && at->lost_id != 0) {
+			repair->server.lost_id = at->lost_id;
+			repair->server.kept_id = at->kept_id;
 		}
+	}
 }
 
 static void plan_cause(struct planner *p, const struct root_cause *cause,

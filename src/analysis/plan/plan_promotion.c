@@ -15,26 +15,27 @@
 /* Sentinels have reconnected to a server, and read its INFO, after this time. */
 #define NOTICED_WITHIN_MS 5000
 
-static void ask_if_off(const struct chain *c, enum plan_form form, const struct node *n,
-		       const struct node *candidate)
+static struct draft *ask_if_off(const struct chain *c, enum plan_form form, const struct node *n,
+				const struct node *candidate)
 {
 	struct draft *step = chain_add(c, form, n, NULL);
 
 	step->server.fallback_id = candidate ? candidate->id : 0;
 	if (candidate && n->id == c->g->master_id)
 		state_loss(c, step, candidate, n);
+	return step;
 }
 
 void plan_partial_view(struct chain *c, const struct node *candidate)
 {
 	struct planner *p = c->p;
-	const struct chain now = {.p = p, .g = c->g, .phase = PLAN_WRITES};
+	const struct chain now = {.p = p, .g = c->g, .phase = PLAN_WRITES, .provides = GATE_VIEW};
 	const struct node *n;
 
 	if (!view_is_partial(p->m, p->d, c->g))
 		return;
 	c->phase = PLAN_WRITES;
-	c->depth++;
+	c->needs |= GATE_VIEW;
 	if (root_causes_of(p->m, p->d)->is_healing) {
 		chain_add(&now, STEP_AWAIT_PEERS, NULL, NULL);
 		return;
@@ -45,27 +46,51 @@ void plan_partial_view(struct chain *c, const struct node *candidate)
 			ask_if_off(&now, STEP_CONFIRM, n, candidate);
 }
 
-bool sentinels_would_keep(const struct chain *c, const struct node *n)
+static bool may_choose_worse(const struct chain *c, const struct forecast *f)
 {
-	struct copy best = copy_of(c->p->m, n);
+	for (size_t i = 0; i < f->count; i++) {
+		const struct node *other = model_node(c->p->m, f->replicas[i].node_id);
+
+		if (other &&
+		    (f->candidate_id != 0 ? f->candidate_id == other->id
+					  : forecast_may_choose(f, &f->replicas[i])) &&
+		    loss_of(c, c->future, other) >= OVERWRITE_MAYBE)
+			return true;
+	}
+	return false;
+}
+
+bool sentinels_would_keep(const struct chain *c)
+{
 	struct forecast f;
 
 	forecast_group(c->p->m, c->g, FORECAST_MANUAL, c->p->now_ms, &f, NULL);
-	for (size_t i = 0; i < f.count; i++) {
-		const struct node *other = model_node(c->p->m, f.replicas[i].node_id);
-		struct copy copy;
+	for (size_t i = 0; i < f.count; i++)
+		if (f.replicas[i].node_id == c->future->id && f.replicas[i].is_intermittent)
+			return false;
+	return f.eligible > 0 && !may_choose_worse(c, &f);
+}
 
-		if (other == n && f.replicas[i].is_intermittent)
-			return false;
-		if (!other || other == n ||
-		    (f.candidate_id != 0 ? f.candidate_id != other->id
-					 : !forecast_may_choose(&f, &f.replicas[i])))
-			continue;
-		copy = copy_of(c->p->m, other);
-		if (!copy_covers(&copy.survives, &best.survives))
-			return false;
-	}
-	return f.eligible > 0;
+/* True if waiting could let the servers promote a replica that lacks writes of the future master. */
+static bool may_elect_worse(const struct chain *c)
+{
+	struct forecast f;
+
+	if (node_says_master(c->future) || reconcile_sentinels_promote(c->p->m, c->g))
+		return false;
+	forecast_group(c->p->m, c->g, FORECAST_CRASH, c->p->now_ms, &f, NULL);
+	return may_choose_worse(c, &f);
+}
+
+bool is_electable(const struct chain *c, const struct node *n)
+{
+	struct forecast f;
+
+	forecast_group(c->p->m, c->g, FORECAST_CRASH, c->p->now_ms, &f, NULL);
+	for (size_t i = 0; i < f.count; i++)
+		if (f.replicas[i].node_id == n->id)
+			return !(f.replicas[i].passed_over & (PASS_PRIORITY_0 | PASS_BY_HAND));
+	return true;
 }
 
 static bool returned_within(const struct chain *c, const struct node *n, int64_t span_ms)
@@ -77,8 +102,10 @@ static bool returned_within(const struct chain *c, const struct node *n, int64_t
 static bool fails_over_by_itself(const struct chain *c, const struct node *n,
 				 const struct readiness *r)
 {
-	const struct node *master = model_node(c->p->m, c->g->master_id);
+	const struct node *master = chain_master(c);
 
+	if (may_elect_worse(c))
+		return false;
 	if (r->running || group_promotes(c->p->m, c->g, n))
 		return !readiness_reason(r, PROBLEM_PROMOTION_REFUSED);
 	if (readiness_reason(r, PROBLEM_FAILOVER_EXTERNAL))
@@ -119,12 +146,13 @@ static enum plan_form sentinel_form(struct chain *c, const struct node *n,
 
 	if (sentinel != STANDING_RUNNING && sentinel != STANDING_GONE &&
 	    sentinel != STANDING_OPAQUE) {
-		c->p->needs_sentinels = true;
-		c->depth++;
+		c->needs |= GATE_SENTINEL;
+		c->provides = 0;
+		c->isolated = NULL;
 		return node_says_master(n) ? STEP_REPOINT : STEP_PROMOTE;
 	}
 	if (node_says_master(n)) {
-		c->p->holds_sentinels = true;
+		c->provides = GATE_VOTE;
 		return STEP_REPOINT;
 	}
 	repoint_plan_of(c->p->m, c->g, &repoint);
@@ -132,28 +160,31 @@ static enum plan_form sentinel_form(struct chain *c, const struct node *n,
 		return STEP_PROMOTE_UNLISTED;
 	if (n->id == c->g->master_id || readiness_reason(r, PROBLEM_PROMOTION_REFUSED))
 		return STEP_PROMOTE_DIRECTLY;
-	if (c->depth == 0 && readiness_reason(r, PROBLEM_SENTINELS_TILT) && !a_sentinel_can_act(c))
+	if (chain_is_ready(c) && readiness_reason(r, PROBLEM_SENTINELS_TILT) &&
+	    !a_sentinel_can_act(c) && !may_elect_worse(c))
 		return STEP_AWAIT_SENTINELS;
-	c->depth += why && (why->problem.kind == PROBLEM_NO_CANDIDATE ||
-			    why->problem.kind == PROBLEM_DISK_BARS); /* their fix comes first */
-	if (c->depth > 0 || (a_sentinel_can_act(c) && sentinels_would_keep(c, n)))
+	if (why &&
+	    (why->problem.kind == PROBLEM_NO_CANDIDATE || why->problem.kind == PROBLEM_DISK_BARS))
+		c->needs |= GATE_CANDIDATE;
+	if (!chain_is_ready(c) || (a_sentinel_can_act(c) && sentinels_would_keep(c)))
 		return STEP_PROMOTE;
-	c->p->holds_sentinels = true;
-	return returned_within(c, n, NOTICED_WITHIN_MS) ? STEP_AWAIT_PEERS : STEP_PROMOTE_DIRECTLY;
+	c->provides = GATE_VOTE;
+	return returned_within(c, n, NOTICED_WITHIN_MS) && !may_elect_worse(c)
+		   ? STEP_AWAIT_PEERS
+		   : STEP_PROMOTE_DIRECTLY;
 }
 
 static enum plan_form standalone_form(struct chain *c, const struct node *n)
 {
-	const struct node *master = model_node(c->p->m, c->g->master_id);
+	const struct node *master = chain_master(c);
 	enum standing standing = standing_of(c->p->m, master);
 
 	/* Nothing would demote the old master. */
 	if ((standing == STANDING_HUNG || standing == STANDING_SILENT) &&
-	    planner_claim(c->p, master)) {
-		ask_if_off(c, standing == STANDING_HUNG ? STEP_RESUME_MASTER : STEP_CONFIRM, master,
-			   n);
-		c->depth++;
-	}
+	    planner_claim(c->p, master))
+		chain_wait(
+		    c, ask_if_off(c, standing == STANDING_HUNG ? STEP_RESUME_MASTER : STEP_CONFIRM,
+				  master, n));
 	return STEP_PROMOTE;
 }
 
@@ -172,7 +203,7 @@ static enum plan_form manual_form(struct chain *c, const struct node *n, const s
 /* Returns the standalone master if starting it is as good as promoting n; else NULL. */
 static const struct node *restartable_master(const struct chain *c, const struct node *n)
 {
-	const struct node *master = model_node(c->p->m, c->g->master_id);
+	const struct node *master = chain_master(c);
 
 	return c->p->d->kind == KIND_REPLICATION &&
 		       standing_of(c->p->m, master) == STANDING_STOPPED &&
@@ -181,8 +212,9 @@ static const struct node *restartable_master(const struct chain *c, const struct
 		   : NULL;
 }
 
-void plan_promotion(struct chain *c, const struct node *n)
+void plan_promotion(struct chain *c)
 {
+	const struct node *n = c->future;
 	const struct model *m = c->p->m;
 	struct overwrite overwrite = overwrite_group(m, c->g, n);
 	struct readiness r;
@@ -191,7 +223,8 @@ void plan_promotion(struct chain *c, const struct node *n)
 
 	readiness_of(m, c->g, c->p->now_ms, &r);
 	plan_partial_view(c, n);
-	if (c->depth == 0 && fails_over_by_itself(c, n, &r) && !group_needs_other_master(m, c->g)) {
+	if (chain_is_ready(c) && fails_over_by_itself(c, n, &r) &&
+	    !group_needs_other_master(m, c->g)) {
 		chain_then(c, STEP_AWAIT_FAILOVER, model_node(m, c->g->master_id), NULL);
 		return;
 	}

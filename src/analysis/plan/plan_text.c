@@ -151,8 +151,9 @@ static void describe_answer(const struct format_ctx *s, const struct plan_step *
 		return;
 	}
 	describe_losses(s, step, true, loss);
-	if (answer == ANSWER_SAVED) {
-		PUT(out, "if saved or not needed: a resync may overwrite %s",
+	if (answer != ANSWER_GONE) {
+		PUT(out, "if %s: a resync may overwrite %s",
+		    answer == ANSWER_SAVED ? "saved" : "given up",
 		    loss[0] && step->server_count == 1 ? loss : "the data");
 		return;
 	}
@@ -265,10 +266,10 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 		return;
 	const struct copy theirs = copy_of(s->m, n), ours = copy_of(s->m, other);
 
-	if (copy_needs_choice(&theirs.survives, &ours.survives) && answer_of(other) != ANSWER_SAVED)
+	if (copy_needs_choice(&theirs.survives, &ours.survives) && answer_of(n) != ANSWER_DISCARD)
 		PUT(out->reason,
 		    "the replication history does not order this copy and that of %s. To keep this "
-		    "one instead, back up %s and type :answer %s saved",
+		    "one instead, back up %s and type :answer %s discard",
 		    NAME(s, other->id), NAME(s, other->id), NAME(s, other->id));
 }
 

@@ -272,7 +272,7 @@ bool data_loss_justifies_rescue(const struct model *m, const struct group *g,
 	return g->loss.since_ms != 0 && g->loss.cause < LOSS_DELETED &&
 	       (g->loss.cause == LOSS_RESTART || g->loss.record.fork.stream == 0 ||
 		!copy_needs_choice(&theirs.survives, &ours.survives) ||
-		answer_of(ours.node) == ANSWER_SAVED);
+		answer_of(ours.node) == ANSWER_DISCARD);
 }
 
 bool data_loss_is_imminent(const struct model *m, const struct group *g, int64_t now_ms,

@@ -375,7 +375,7 @@ static const struct state_field fields_capture[] = {
 RECORD_OF(capture, capture, NULL);
 
 static const struct state_field fields_node_answer[] = {
-	INT(node_answer, kind, 0, ANSWER_SAVED),
+	INT(node_answer, kind, 0, ANSWER_DISCARD),
 	INT(node_answer, wall_ms, 0, STATE_LIMIT),
 	BOOL(node_answer, was_refusing),
 	BOOL(node_answer, was_replicating),

@@ -13,7 +13,8 @@ static const struct {
     [ANSWER_NONE] = {"none", "the earlier answer is withdrawn"},
     [ANSWER_OFF] = {"off", "not running, but may return"},
     [ANSWER_GONE] = {"gone", "not running; continue without its data"},
-    [ANSWER_SAVED] = {"saved", "its data is backed up or not needed"},
+    [ANSWER_SAVED] = {"saved", "its data is backed up"},
+    [ANSWER_DISCARD] = {"discard", "give up its data, and let it resync"},
 };
 
 enum operator_answer answer_of(const struct node *n)
@@ -29,6 +30,11 @@ static bool means_off(enum operator_answer answer)
 bool answer_is_off(const struct node *n)
 {
 	return means_off(answer_of(n));
+}
+
+bool answer_allows_resync(const struct node *n)
+{
+	return answer_of(n) >= ANSWER_SAVED;
 }
 
 const char *answer_name(enum operator_answer answer)
@@ -82,7 +88,7 @@ void answer_apply(struct model *m, struct node *n, const union local_facts *f)
 	else
 		text_format(detail, sizeof(detail), "%s (%s), by %s", answer_name(answer),
 			    answer_meaning(answer), f->answer.by);
-	if (answer != ANSWER_SAVED)
+	if (answer < ANSWER_SAVED)
 		n->link.was_off = means_off(answer);
 	set_answer(m, n, answer, detail);
 }
@@ -101,12 +107,14 @@ static const char *lapse_reason(const struct model *m, const struct node *n)
 	if (n->info_at_ms == 0)
 		return NULL;
 	if (strcmp(a->run_id, n->run_id) != 0)
-		return "it restarted";
+		return a->kind == ANSWER_DISCARD && n->info.master_link_up != 1 ? NULL
+										: "it restarted";
 	if (strcmp(a->replid, n->info.replid) != 0 ||
 	    (n->info.master_link_up == 1 && !a->was_replicating))
 		return "it resynced or was promoted";
 	if (node_says_master(n) && m->wall_ms - a->wall_ms > MASTER_SAVED_MS)
-		return "the backup of a running master is out of date";
+		return a->kind == ANSWER_SAVED ? "the backup of a running master is out of date"
+					       : "it is still a master";
 	return NULL;
 }
 

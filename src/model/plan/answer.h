@@ -14,9 +14,10 @@ struct node;
 /* Recordings store these numbers. */
 enum operator_answer {
 	ANSWER_NONE,
-	ANSWER_OFF,   /* the server is not running; its host may return */
-	ANSWER_GONE,  /* off, and not to be waited for: continue without it and its data */
-	ANSWER_SAVED, /* its data was backed up, or is not needed: it may be overwritten */
+	ANSWER_OFF,     /* the server is not running; its host may return */
+	ANSWER_GONE,    /* off, and not to be waited for: continue without it and its data */
+	ANSWER_SAVED,   /* its data was backed up: it may be overwritten, but can still be chosen */
+	ANSWER_DISCARD, /* its data is given up; the server itself rejoins as a replica */
 };
 
 /* An answer, and the state of the server that it refers to. */
@@ -31,6 +32,8 @@ struct node_answer {
 enum operator_answer answer_of(const struct node *n);
 /* True for off and for gone. */
 bool answer_is_off(const struct node *n);
+/* True for saved and for discard. */
+bool answer_allows_resync(const struct node *n);
 /* Returns the word that :answer takes. */
 const char *answer_name(enum operator_answer answer);
 const char *answer_meaning(enum operator_answer answer);
@@ -42,7 +45,7 @@ void answer_apply(struct model *m, struct node *n, const union local_facts *f);
 /*
  * Off and gone lapse when the server responds, or its silent host starts to refuse connections.
  * Saved lapses when the server restarts, resyncs or is promoted; for a running master also after
- * ten minutes, because the backup lacks its later writes.
+ * ten minutes, because the backup lacks its later writes. Discard outlasts a restart.
  */
 void answer_expire(struct model *m, struct node *n);
 

@@ -187,14 +187,16 @@ static void giving_up_costs_the_same_at_each_step(void **state)
 	outage_fail(&o, 0, IS_CUT_OFF);
 	outage_run(&o, 6);
 	outage_promote(&o, 1);
+	outage_fail(&o, 2, IS_STOPPED);
 	outage_run(&o, 15);
 	outage_watch(&o);
 	outage_run(&o, 8);
+	answer(&o, 2, ANSWER_DISCARD);
 	const struct format_ctx format = {.m = o.w.m, .now_ms = o.w.now};
 
-	assert_int_equal(plan_in(&o.w)->step_count, 2);
+	assert_int_equal(plan_in(&o.w)->step_count, 3);
 	plan_describe(&format, &plan_in(&o.w)->steps[0], &backup);
-	plan_describe(&format, &plan_in(&o.w)->steps[1], &start);
+	plan_describe(&format, &plan_in(&o.w)->steps[2], &start);
 	assert_has(start.answers[0].consequence, "and lose");
 	assert_string_equal(start.answers[0].consequence, backup.answers[1].consequence);
 	world_end(&o.w);

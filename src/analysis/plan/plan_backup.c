@@ -1,0 +1,190 @@
+/* Checks a copy against the future master: what a resync erases, and whether that needs a backup. */
+#include "analysis/plan/plan_private.h"
+
+#include "analysis/health/down_since.h"
+#include "analysis/health/liveness.h"
+#include "analysis/maintenance/host.h"
+#include "analysis/reach/cause.h"
+#include "model/lost_writes/lost_writes.h"
+
+/* A link that fails again within this time is flapping or losing packets. */
+#define UNSTABLE_MS 10000
+/* A failure is dated from the first unanswered ping, up to this long after it happened. */
+#define PING_PERIOD_MS 1000
+
+bool restarts_with_all_of(const struct model *m, const struct node *master, const struct node *n)
+{
+	struct copy ours = copy_of(m, master), theirs = copy_of(m, n);
+
+	return copy_covers(&ours.restarted, &theirs.survives);
+}
+
+enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const struct node *master)
+{
+	struct copy kept, copy;
+
+	if (!master || standing_of(c->p->m, n) == STANDING_GONE || answer_of(n) == ANSWER_DISCARD)
+		return OVERWRITE_NONE;
+	kept = copy_of(c->p->m, master);
+	copy = copy_of(c->p->m, n);
+	return copy_covers(&kept.survives, &copy.survives)
+		   ? OVERWRITE_NONE
+		   : overwrite_loss_of(c->p->m, &kept, &copy);
+}
+
+static bool is_only_failure(const struct chain *c, const struct node *n)
+{
+	const struct node *other;
+
+	for (size_t cursor = 0; c->g && (other = copies_next(c->p->m, c->g, &cursor));)
+		if (other != n && standing_of(c->p->m, other) != STANDING_GONE &&
+		    (node_is_down(c->p->m, other) || other->link.resumed_ms != 0))
+			return false;
+	/* A hang beside a fault of the network gets no cause of its own. */
+	return root_causes_of(c->p->m, c->p->d)->count <= 1 &&
+	       !(node_hangs(n) && root_cause_in_network(c->p->m, c->p->d));
+}
+
+/* Unknown data counts if the master has restarted since, or was promoted amid several failures. */
+static bool may_have_more(const struct chain *c, const struct node *n, const struct node *master)
+{
+	int64_t down_ms = node_down_since(c->p->m, n);
+	bool was_always_master =
+	    node_says_master(master) && data_stream_of(master->info.replid2) == 0;
+
+	if (!(was_always_master && down_ms != 0) && !is_only_failure(c, n))
+		return true;
+	/* A replica that has had a link did not restart after its master failed. */
+	if (node_says_replica(master) && master->upstream_id == n->id &&
+	    master->info.master_link_down_s >= 0)
+		return false;
+	return down_ms != 0 && node_may_have_started_since(master, down_ms - PING_PERIOD_MS);
+}
+
+bool is_at_risk(const struct chain *c, const struct node *n, const struct node *master)
+{
+	enum overwrite_loss loss = loss_of(c, n, master);
+
+	return loss >= OVERWRITE_MAYBE ||
+	       (loss == OVERWRITE_UNSEEN && !copy_of(c->p->m, n).held.is_live &&
+		may_have_more(c, n, master));
+}
+
+static bool has_backup(const struct chain *c, const struct node *n)
+{
+	struct copy copy = copy_of(c->p->m, n);
+	const struct node *other;
+
+	for (size_t cursor = 0; c->g && (other = copies_next(c->p->m, c->g, &cursor));)
+		if (answer_of(other) == ANSWER_SAVED) {
+			struct copy saved = copy_of(c->p->m, other);
+
+			/* The offset that Sentinels report for an unseen server may be old. */
+			if (copy.held.at_ms != 0 &&
+			    copy_covers_exactly(&saved.survives, &copy.survives))
+				return true;
+		}
+	return answer_of(n) == ANSWER_SAVED;
+}
+
+/* True if redoubt has stored all writes that n accepted after it was replaced. */
+static bool is_captured(const struct chain *c, const struct node *n)
+{
+	const struct kept_writes *kept = c->g ? lost_writes_latest_open(c->g, NULL) : NULL;
+
+	return c->g &&
+	       (lost_writes_growing_at(c->p->m, c->g, n->id) ||
+		(kept && kept->facts.state == LOST_WRITES_ALL_KEPT && n->info.role == ROLE_MASTER &&
+		 n->id != c->g->master_id && standing_of(c->p->m, n) == STANDING_STOPPED &&
+		 model_node_resolve(c->p->m, kept->facts.old_master_id) == n->id));
+}
+
+bool needs_backup(const struct chain *c, const struct node *n, const struct node *master)
+{
+	return is_at_risk(c, n, master) && !has_backup(c, n) && !is_captured(c, n);
+}
+
+/* An old master that hangs or is cut off may have accepted writes long after it lost its replicas. */
+static bool is_unseen_old_master(const struct chain *c, const struct node *n,
+				 const struct node *master)
+{
+	if (n->is_sentinel || n->copy.held.at_ms != 0 ||
+	    (standing_of(c->p->m, n) == STANDING_STOPPED && !n->link.fell_silent))
+		return false;
+	if (c->g && n->id == c->g->master_id)
+		return true;
+	/* Sentinels list it as a replica, but have no offset for it. */
+	return master && !n->member && data_stream_of(master->info.replid2) != 0 &&
+	       copy_of(c->p->m, n).held.last_write.stream == 0;
+}
+
+/*
+ * True if n fell silent as a master, and may have served clients afterwards although its replica was
+ * in sync when last seen: its link is unstable, or other servers have returned from its side.
+ */
+static bool may_have_served_apart(const struct planner *p, const struct node *n)
+{
+	const struct node *other;
+
+	if (n->info.role != ROLE_MASTER || !n->link.fell_silent)
+		return false;
+	if (n->link.resumed_ms != 0 && n->link.lost_ms - n->link.resumed_ms < UNSTABLE_MS)
+		return true;
+	for (size_t cursor = 0; (other = model_next_member(p->m, p->d->id, &cursor));)
+		if (other->link.resumed_ms > n->link.lost_ms && !nodes_share_host(n, other) &&
+		    node_started_ms(other) < n->link.lost_ms)
+			return true;
+	return false;
+}
+
+bool needs_backup_to_return(const struct chain *c, const struct node *n)
+{
+	/* A cluster does not report which shard a replaced master had. */
+	bool is_unplaced = !c->future && n->member && n->info_at_ms == 0;
+
+	return !answer_allows_resync(n) &&
+	       (needs_backup(c, n, c->future) || may_have_served_apart(c->p, n) ||
+		((is_unplaced || is_unseen_old_master(c, n, c->future)) && !is_only_failure(c, n)));
+}
+
+struct draft *add_backup(struct chain *c, const struct node *n, const struct node *master)
+{
+	enum standing standing = standing_of(c->p->m, n);
+	struct draft *step;
+
+	if (standing == STANDING_RUNNING) {
+		step = chain_first(c, node_says_master(n) ? STEP_BACK_UP_LAST : STEP_BACK_UP, n,
+				   master);
+		step->phase = PLAN_PROTECT;
+		return step;
+	}
+	if (standing == STANDING_OFF)
+		step = chain_then(c, STEP_POWER_BEST, n, master);
+	else if (standing != STANDING_STOPPED)
+		step = chain_first(c, STEP_BACK_UP_ISOLATED, n, master);
+	else if (master && node_answers(master))
+		step = chain_first(c, STEP_COPY_FILES, n, master);
+	else /* The master may yet turn out to have it all. */
+		step = chain_then(c, STEP_COPY_FILES, n, master);
+	step->server.has_own_data = true;
+	step->server.fallback_id = master ? master->id : 0;
+	return step;
+}
+
+bool may_outgrow_backup(const struct model *m, const struct node *n)
+{
+	return answer_of(n) == ANSWER_SAVED && !n->is_sentinel && n->info.role != ROLE_REPLICA &&
+	       standing_of(m, n) != STANDING_STOPPED;
+}
+
+void state_loss(const struct chain *c, struct draft *step, const struct node *n,
+		const struct node *master)
+{
+	bool is_unknown = !n->is_sentinel && n->info_at_ms == 0 && answer_of(n) != ANSWER_DISCARD;
+	bool may_lose = master ? loss_of(c, n, master) != OVERWRITE_NONE : is_unknown;
+
+	if ((may_lose && !has_backup(c, n)) || may_outgrow_backup(c->p->m, n)) {
+		step->server.lost_id = n->id;
+		step->server.kept_id = master ? master->id : 0;
+	}
+}

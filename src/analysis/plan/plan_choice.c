@@ -1,0 +1,247 @@
+/* Chooses a group's future master: by data, then by effort, then by the ranking. */
+#include "analysis/plan/plan_private.h"
+
+#include "analysis/failover/manual_failover.h"
+#include "analysis/failover/ranking.h"
+#include "analysis/health/liveness.h"
+#include "analysis/reach/cause.h"
+#include "analysis/reach/partial_view.h"
+#include "analysis/replication/data_loss.h"
+#include "analysis/replication/obsolete.h"
+#include "analysis/replication/self_replication.h"
+#include "model/contact.h"
+#include "model/replication/second_master.h"
+#include "model/sentinel/reconcile.h"
+#include "model/switchover/unfinished_switchover.h"
+
+/* A shorter load ends before an operator could stop it. */
+#define SLOW_LOAD_S 3
+
+static enum standing unresponsive_standing(const struct model *m, const struct node *n)
+{
+	const struct root_cause *cause = root_cause_of_node(m, n);
+
+	if (node_presence(n) == PRESENCE_REFUSED)
+		return STANDING_STOPPED;
+	if (answer_is_off(n))
+		return STANDING_OFF;
+	if (node_presence(n) == PRESENCE_CLOSED)
+		return n->said_down || model_now_ms(m) - n->link.lost_ms >= RECONNECTS_WITHIN_MS
+			   ? STANDING_SILENT
+			   : STANDING_OPAQUE;
+	return (cause ? cause->kind == ROOT_PROCESS_HUNG : node_hangs(n)) ? STANDING_HUNG
+									  : STANDING_SILENT;
+}
+
+enum standing standing_of(const struct model *m, const struct node *n)
+{
+	if (node_answers(n))
+		return n->info.loading == 1 ? STANDING_LOADING : STANDING_RUNNING;
+	if (n->link.error == ERROR_LOADING)
+		return STANDING_LOADING;
+	if (answer_of(n) == ANSWER_GONE)
+		return STANDING_GONE;
+	if (!answer_is_off(n) && !node_is_down(m, n) &&
+	    !(node_is_unresponsive(n) && contact_is_lost(model_deployment(m, n->deployment_id))))
+		return STANDING_OPAQUE;
+	return obsolete_of(m, n) == OBSOLETE_PHANTOM ? STANDING_GONE : unresponsive_standing(m, n);
+}
+
+bool may_resume(const struct model *m, const struct node *n)
+{
+	return standing_of(m, n) == STANDING_HUNG || standing_of(m, n) == STANDING_SILENT;
+}
+
+int prefer(const struct model *m, const struct node *a, const struct node *b)
+{
+	struct copy x = copy_of(m, a), y = copy_of(m, b);
+
+	return copy_rank(m, &x, &y);
+}
+
+/* A replica that must not be promoted comes after all servers that only need a start. */
+static int effort_of(const struct model *m, const struct node *n)
+{
+	enum standing standing = standing_of(m, n);
+
+	return (int)standing +
+	       (standing > STANDING_STOPPED || ranking_is_barred(n) ? STANDING_GONE : 0);
+}
+
+/* a may be NULL. */
+static const struct node *better(const struct chain *c, const struct node *a, const struct node *b)
+{
+	const struct model *m = c->p->m;
+	const struct node *master = chain_master(c), *other = a == master ? b : a;
+	int order = a ? prefer(m, a, b) : -1;
+
+	if (order == 0)
+		order = effort_of(m, b) - effort_of(m, a);
+	/* Under Sentinels, a second master has probably been replaced before. */
+	if (order == 0)
+		order =
+		    (node_says_master(a) - node_says_master(b)) * (c->g->view_count > 0 ? -1 : 1);
+	if (order != 0)
+		return order > 0 ? a : b;
+	/* A replica can be started and inspected without harm, but a master cannot. */
+	if (a == master || b == master)
+		return standing_of(m, master) != STANDING_STOPPED ||
+			       restarts_with_all_of(m, master, other)
+			   ? master
+			   : other;
+	return ranking_better(m, c->g, RANK_FOR_RECOVERY, a, b);
+}
+
+/* A server that redoubt cannot query cannot be promoted, so its backup is all that can be done. */
+static bool is_in_choice(const struct model *m, const struct node *n)
+{
+	return standing_of(m, n) != STANDING_OPAQUE || !answer_allows_resync(n);
+}
+
+const struct node *find_best(const struct chain *c, enum standing most, const struct node *except)
+{
+	const struct node *n, *best = NULL;
+
+	for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));)
+		if (n != except && standing_of(c->p->m, n) <= most && is_in_choice(c->p->m, n))
+			best = better(c, best, n);
+	return best;
+}
+
+static bool may_be_better(const struct chain *c, const struct node *n, const struct node *best)
+{
+	return standing_of(c->p->m, n) < STANDING_OFF && loss_of(c, n, best) == OVERWRITE_MAYBE &&
+	       is_in_choice(c->p->m, n);
+}
+
+static bool is_wanted_for(const struct chain *c, const struct node *n, const struct node *best)
+{
+	enum standing standing = standing_of(c->p->m, n);
+
+	return n != chain_master(c) && standing != STANDING_RUNNING &&
+	       (n == best || may_be_better(c, n, best) ||
+		(ranking_is_barred(best) && standing == STANDING_STOPPED && n->info_at_ms == 0));
+}
+
+bool is_wanted(const struct chain *c, const struct node *n)
+{
+	return is_wanted_for(c, n, c->future);
+}
+
+/*
+ * With equal data, a restart is safer than a promotion that no majority confirms. But what a server
+ * loads is a prediction, so a running copy comes first unless that risks a second master.
+ */
+static bool should_restart(const struct chain *c, const struct node *master,
+			   const struct node *best)
+{
+	const struct model *m = c->p->m;
+
+	return standing_of(m, master) == STANDING_STOPPED && !node_says_master(best) &&
+	       restarts_with_all_of(m, master, best) &&
+	       (view_is_partial(m, c->p->d, c->g) ||
+		(c->p->d->cluster && standing_of(m, best) != STANDING_RUNNING &&
+		 copy_of(m, master).loads == LOADS_AOF &&
+		 cluster_failover_mode_for(m, c->g, best) == CLUSTER_TAKEOVER));
+}
+
+/* Clients may already be writing to a server that an operator or the Sentinels have promoted. */
+static const struct node *find_promoted(const struct chain *c)
+{
+	const struct model *m = c->p->m;
+	const struct node *n = reconcile_promoted(m, c->g);
+
+	if (n && n->info.keys != 0)
+		return n;
+	if (!reconcile_sentinels_promote(m, c->g))
+		return NULL;
+	for (size_t cursor = 0; (n = copies_next(m, c->g, &cursor));)
+		if (node_says_master(n) && group_promotes(m, c->g, n))
+			return n;
+	return find_best(c, STANDING_RUNNING, NULL);
+}
+
+static const struct node *choose_successor(const struct chain *c, const struct node *master)
+{
+	const struct model *m = c->p->m;
+	const struct node *n, *best = find_best(c, STANDING_OFF, NULL);
+	const struct node *running = find_best(c, STANDING_RUNNING, NULL);
+	const struct node *promoted = find_promoted(c);
+
+	if (promoted || !best)
+		return promoted;
+	if (running && copy_of(m, best).survives.kind == DATA_UNKNOWN &&
+	    !is_at_risk(c, best, running))
+		best = running;
+	else if (may_resume(m, master) && copy_of(m, master).held.kind == DATA_UNKNOWN &&
+		 may_be_better(c, master, best))
+		return master;
+	for (size_t cursor = 0; (n = copies_next(m, c->g, &cursor));)
+		if (is_wanted_for(c, n, best))
+			return best;
+	return should_restart(c, master, best) ? master : best;
+}
+
+/* Servers do not report whether the snapshot that they load was saved by a clean shutdown. */
+static const struct node *choose_while_loading(const struct chain *c, const struct node *master)
+{
+	const struct node *best = find_best(c, STANDING_RUNNING, master);
+	enum overwrite_loss loss = best ? loss_of(c, best, master) : OVERWRITE_NONE;
+
+	return loss == OVERWRITE_BETTER ||
+		       (loss == OVERWRITE_MAYBE && master->info.aof_enabled == 0 &&
+			master->info.uptime_s >= SLOW_LOAD_S)
+		   ? best
+		   : master;
+}
+
+/* After an ordinary failover the old master has a few more writes, which justify no outage. */
+static bool has_lost_data_of(const struct chain *c, const struct node *master, const struct node *n)
+{
+	const struct model *m = c->p->m;
+	struct copy theirs = copy_of(m, n);
+
+	if (n->group_id != c->g->id || node_says_master(n) || theirs.survives.kind != DATA_KEYS ||
+	    !is_at_risk(c, n, master) || prefer(m, n, master) <= 0)
+		return false;
+	return master->info.keys == 0 ||
+	       (data_loss_justifies_rescue(m, c->g, n) &&
+		(c->g->loss.cause == LOSS_RESTART || theirs.state != COPY_RUNNING));
+}
+
+static bool has_abdicated(const struct chain *c)
+{
+	return !group_has_unfinished_switchover(c->p->m, c->g) &&
+	       (chain_problem(c, PROBLEM_ORPHANED, NULL) ||
+		group_needs_other_master(c->p->m, c->g) ||
+		chain_problem(c, PROBLEM_FOLLOWS_ITS_REPLICA, NULL) ||
+		(chain_problem(c, PROBLEM_NOT_MASTER, NULL) && chain_master(c)->said_down &&
+		 reconcile_group(c->p->m, c->g).kind == MISMATCH_NONE));
+}
+
+bool lacks_master(const struct chain *c)
+{
+	enum standing standing = standing_of(c->p->m, chain_master(c));
+
+	return standing == STANDING_RUNNING
+		   ? has_abdicated(c)
+		   : standing != STANDING_LOADING && standing != STANDING_OPAQUE;
+}
+
+const struct node *choose_future_master(const struct chain *c)
+{
+	const struct model *m = c->p->m;
+	const struct node *master = chain_master(c), *holder;
+	struct data_loss loss;
+
+	if (lacks_master(c))
+		return choose_successor(c, master);
+	if (standing_of(m, master) == STANDING_LOADING)
+		return choose_while_loading(c, master);
+	if (data_loss_is_imminent(m, c->g, c->p->now_ms, &loss) &&
+	    answer_of(model_node(m, loss.holder_id)) != ANSWER_DISCARD)
+		return model_node(m, loss.holder_id);
+	holder = find_best(c, STANDING_OFF, master);
+	return holder && node_says_master(master) && has_lost_data_of(c, master, holder) ? holder
+											 : master;
+}

@@ -1,0 +1,101 @@
+/*
+ * Plans for targets that redoubt has never reached, and that no server lists. Without a section in
+ * the configuration each is a deployment of its own, but may be a replica of another target.
+ */
+#include "analysis/plan/plan_private.h"
+
+static bool is_stranger(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	return n->info_at_ms == 0 && !n->is_sentinel && !n->member && node_is_unresponsive(n) &&
+	       !(g && (g->member_count > 1 || g->view_count > 0));
+}
+
+/* Iterates over the deployment's servers, and the standalone ones that were given with them. */
+static const struct node *next_neighbour(const struct planner *p, size_t *cursor)
+{
+	const struct node *n;
+
+	while ((n = model_next_node(p->m, cursor))) {
+		const struct deployment *d = model_deployment(p->m, n->deployment_id);
+
+		if (answer_of(n) != ANSWER_GONE &&
+		    (d == p->d || (d && !d->named && d->profile == p->d->profile &&
+				   (d->kind == KIND_UNKNOWN || d->kind == KIND_REPLICATION))))
+			return n;
+	}
+	return NULL;
+}
+
+/* True if this process was promoted, or has had a replica that is now missing. */
+static bool has_lost_a_peer(const struct node *n)
+{
+	const struct info_facts *f = &n->info;
+
+	return node_says_master(n) && f->keys != 0 &&
+	       (f->replicated_bytes > 0 ||
+		f->sync_full + f->sync_partial_ok > (int64_t)f->replica_count);
+}
+
+static struct draft *add_fetch(const struct chain *c, const struct node *n)
+{
+	struct draft *step = chain_add(c,
+				       node_presence(n) == PRESENCE_REFUSED ? STEP_START_BEST
+				       : answer_is_off(n)                   ? STEP_POWER_BEST
+									    : STEP_RECONNECT_BEST,
+				       n, NULL);
+
+	step->server.has_own_data = true;
+	return step;
+}
+
+void fetch_strangers(const struct chain *c)
+{
+	const struct node *n;
+
+	for (size_t cursor = 0;
+	     c->p->d->kind == KIND_REPLICATION && (n = next_neighbour(c->p, &cursor));)
+		if (is_stranger(c->p->m, n) && answer_of(n) != ANSWER_DISCARD &&
+		    (n->deployment_id != c->p->d->id || planner_claim(c->p, n)))
+			add_fetch(c, n)->server.fallback_id = c->future->id;
+}
+
+bool plan_stranger(struct planner *p, const struct node *n)
+{
+	struct chain c = {.p = p, .g = model_group(p->m, n->group_id), .phase = PLAN_REDUNDANCY};
+	bool is_stopped = node_presence(n) == PRESENCE_REFUSED, is_missed = false;
+	size_t down = 0, running = 0, masters = 0;
+	const struct node *other;
+
+	if (!is_stranger(p->m, n))
+		return false;
+	if (answer_of(n) == ANSWER_GONE || !planner_claim(p, n))
+		return true;
+	for (size_t cursor = 0; (other = next_neighbour(p, &cursor));) {
+		down += other != n && node_is_unresponsive(other);
+		running += node_answers(other) && !other->is_sentinel && !other->member;
+		masters += node_says_master(other) || other->is_sentinel || other->member;
+		is_missed |= has_lost_a_peer(other);
+	}
+	if (running > 0 && masters == 0 && answer_of(n) != ANSWER_DISCARD) {
+		add_fetch(&c, n); /* no master could overwrite it */
+		return true;
+	}
+	if ((down > 0 || (running > 0 && !is_missed)) && !answer_allows_resync(n)) {
+		chain_add(&c, HOLD_UNKNOWN, n, NULL);
+		if (is_stopped || running > 0)
+			chain_then(&c, is_stopped ? STEP_COPY_FILES : STEP_BACK_UP_ISOLATED, n,
+				   NULL)
+			    ->server.has_own_data = true;
+	}
+	struct draft *step = chain_add(&c,
+				       !is_stopped   ? STEP_FIND
+				       : masters > 0 ? STEP_START_STRANGER
+						     : STEP_START_UNKNOWN,
+				       n, NULL);
+
+	if (down + masters > 0)
+		state_loss(&c, step, n, NULL);
+	return true;
+}
