@@ -83,6 +83,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/health/test_restart_advice \
 	tests/unit/analysis/plan/test_plan_rules \
 	tests/unit/analysis/plan/test_plan_states \
+	tests/unit/analysis/plan/test_scenarios \
 	tests/unit/analysis/health/test_shards \
 	tests/unit/model/health/test_surges \
 	tests/unit/analysis/health/test_suspicion \
@@ -236,7 +237,12 @@ libunit_a_SOURCES = \
 	tests/unit/helpers/moment.c \
 	tests/unit/helpers/outage.c \
 	tests/unit/helpers/outage_cases.c \
+	tests/unit/helpers/outage_commands.c \
+	tests/unit/helpers/outage_follower.c \
 	tests/unit/helpers/outage_polls.c \
+	tests/unit/helpers/outage_report.c \
+	tests/unit/helpers/outage_script.c \
+	tests/unit/helpers/outage_voters.c \
 	tests/unit/helpers/recorded.c \
 	tests/unit/helpers/rules_of_advice.c \
 	tests/unit/helpers/rules_of_dialogs.c \

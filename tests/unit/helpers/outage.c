@@ -1,11 +1,39 @@
-/* The behaviour of the simulated servers; see outage.h. */
+/* The behaviour of the simulated servers, hosts and clients; see outage.h. */
 #include "outage.h"
 
-enum { HELLO_BYTES = 200, CONVERT_MS = 8000, RETRY_MS = 20000 };
+enum { HELLO_BYTES = 200, RESTART_MS = 2000, CLIENT_WRITES = 10 };
 
 static bool has_stopped(const struct outage_server *s)
 {
 	return s->state >= IS_STOPPED;
+}
+
+bool outage_is_loading(const struct outage *o, int index)
+{
+	return !has_stopped(&o->servers[index]) && o->w.now < o->servers[index].loaded_ms;
+}
+
+bool outage_is_serving(const struct outage *o, int index)
+{
+	return o->servers[index].state == IS_RUNNING && !outage_is_loading(o, index);
+}
+
+bool outage_is_sentinel(const struct outage *o, int index)
+{
+	return o->kind == KIND_SENTINEL && index >= OUTAGE_MEMBERS;
+}
+
+bool outage_accepts_writes(const struct outage *o, int index)
+{
+	const struct outage_server *s = &o->servers[index];
+
+	if (o->kind == KIND_CLUSTER &&
+	    (outage_is_flagged(o, index) || outage_is_flagged(o, o->owners[0]) ||
+	     outage_is_flagged(o, o->owners[1])))
+		return false;
+	return (s->state == IS_RUNNING || s->state == IS_CUT_OFF) && s->upstream == AS_MASTER &&
+	       o->w.now >= s->pause_ends_ms && !outage_is_loading(o, index) &&
+	       !(s->has_failed_save && s->persistence == PERSISTS_SNAPSHOTS);
 }
 
 struct contents outage_contents(const struct outage *o, int index)
@@ -67,6 +95,7 @@ static void full_resync(struct outage *o, struct outage_server *s, struct outage
 		outage_save(o, s->upstream);
 	master->full_syncs++;
 	s->memory = s->rdb = master->memory;
+	s->setup.manifest_offset = s->memory.offset;
 	s->keys_loaded = s->memory.keys;
 	s->aof_base_bytes = OUTAGE_WRITE_BYTES;
 	s->replid2 = 0;
@@ -80,8 +109,8 @@ static void replicate(struct outage *o, struct outage_server *s)
 	struct outage_server *master = s->upstream >= 0 ? &o->servers[s->upstream] : NULL;
 
 	s->is_linked =
-	    master && master != s && s->state == IS_RUNNING && !s->is_blocked &&
-	    master->state == IS_RUNNING &&
+	    master && master != s && outage_is_serving(o, (int)(s - o->servers)) &&
+	    !s->is_blocked && outage_is_serving(o, s->upstream) &&
 	    (master->upstream == AS_MASTER || master->is_linked ||
 	     (s->linked_run == master->run && s->memory.replid == master->memory.replid));
 	if (s->is_linked && s->linked_run != master->run)
@@ -113,50 +142,110 @@ static void replicate_all(struct outage *o)
 
 /* --- what clients and operators do ------------------------------------------------------------ */
 
-void outage_write(struct outage *o, int index, int key_change)
+static void add_to_batch(struct outage *o, struct outage_server *s, int batch, int key_change)
 {
-	struct outage_server *s = &o->servers[index];
-
-	assert_true(s->upstream == AS_MASTER && !has_stopped(s) && o->write_count < 64);
-	s->memory.writes |= UINT64_C(1) << o->write_count++;
+	assert_true(s->upstream == AS_MASTER && !has_stopped(s) && batch < OUTAGE_BATCHES);
+	o->batch_sizes[batch] += abs(key_change);
+	s->memory.writes |= UINT64_C(1) << batch;
 	s->memory.keys += key_change;
 	s->memory.offset += s->has_backlog ? OUTAGE_WRITE_BYTES : 0;
 	s->changes++;
 	replicate_all(o);
 }
 
-/* rdb.c:rdbPopulateSaveInfo */
-void outage_save(struct outage *o, int index)
+void outage_write(struct outage *o, int index, int key_change)
+{
+	add_to_batch(o, &o->servers[index], o->write_count++, key_change);
+}
+
+/* Batches are few, so one grows for as long as every copy of it receives the new writes too. */
+static void write_as_client(struct outage *o, int index)
 {
 	struct outage_server *s = &o->servers[index];
+	uint64_t open = s->open_batch & s->memory.writes & ~o->closed_batches;
 
-	s->rdb = s->memory;
+	for (int i = 0; i < o->count; i++) {
+		const struct outage_server *other = &o->servers[i];
+
+		open &= ~(other->rdb.writes | other->saving.writes);
+		if (i != index && !(other->is_linked && other->upstream == index))
+			open &= ~other->memory.writes;
+	}
+	int batch = open ? __builtin_ctzll(open) : o->write_count++;
+
+	add_to_batch(o, s, batch, CLIENT_WRITES);
+	s->open_batch = UINT64_C(1) << batch;
+}
+
+/* rdb.c:rdbPopulateSaveInfo */
+static void take_snapshot(struct outage_server *s)
+{
+	s->saving = s->memory;
 	if (s->upstream == AS_MASTER ? !s->has_backlog : !s->can_continue)
-		s->rdb.replid = s->rdb.offset = 0;
-	s->changes = 0;
+		s->saving.replid = s->saving.offset = 0;
 	s->saves++;
+}
+
+static void end_save(struct outage *o, struct outage_server *s)
+{
+	s->save_ends_ms = 0;
+	s->has_failed_save = s->setup.has_full_disk;
+	if (s->has_failed_save)
+		return;
+	s->rdb = s->saving;
+	s->changes = s->memory.writes != s->rdb.writes;
 	s->saved_ms = o->w.now;
 }
 
-void outage_backup(struct outage *o, int index)
+void outage_save(struct outage *o, int index)
 {
-	if (o->servers[index].state == IS_RUNNING)
-		outage_save(o, index);
-	o->backups |= outage_contents(o, index).writes;
+	take_snapshot(&o->servers[index]);
+	end_save(o, &o->servers[index]);
+}
+
+void outage_begin_save(struct outage *o, int index)
+{
+	struct outage_server *s = &o->servers[index];
+
+	take_snapshot(s);
+	s->save_ends_ms = o->w.now + 1000 * s->setup.save_s;
+	if (s->setup.save_s == 0)
+		end_save(o, s);
 }
 
 void outage_fail(struct outage *o, int index, enum server_state state)
 {
-	o->servers[index].state = state;
+	struct outage_server *s = &o->servers[index];
+
+	s->state = state == IS_STOPPED && s->setup.host_state != IS_RUNNING ? IS_OFF : state;
+	s->restart_ms = state == IS_STOPPED && s->setup.is_supervised ? o->w.now + RESTART_MS : 0;
+	if (has_stopped(s))
+		s->save_ends_ms = 0;
+}
+
+void outage_fail_host(struct outage *o, int index, enum server_state state)
+{
+	for (int i = 0; i < OUTAGE_SERVERS; i++) {
+		struct outage_server *s = &o->servers[i];
+
+		if (s->state == IS_ABSENT || s->setup.host != o->servers[index].setup.host)
+			continue;
+		s->setup.host_state = state;
+		outage_fail(o, i, has_stopped(s) ? IS_OFF : state);
+	}
 }
 
 void outage_stop(struct outage *o, int index)
 {
 	struct outage_server *s = &o->servers[index];
 
-	if (s->persistence == PERSISTS_SNAPSHOTS && !has_stopped(s) && s->state != IS_HUNG)
+	if (s->persistence == PERSISTS_SNAPSHOTS && !has_stopped(s) && s->state != IS_HUNG &&
+	    !outage_is_loading(o, index))
 		outage_save(o, index);
-	s->state = IS_STOPPED;
+	if (outage_is_serving(o, index))
+		s->setup.manifest_offset = s->memory.offset;
+	outage_fail(o, index, IS_STOPPED);
+	s->restart_ms = 0;
 }
 
 void outage_wipe(struct outage *o, int index)
@@ -167,10 +256,19 @@ void outage_wipe(struct outage *o, int index)
 
 void outage_reconnect(struct outage *o, int index)
 {
-	struct outage_server *s = &o->servers[index];
+	for (int i = 0; i < OUTAGE_SERVERS; i++) {
+		struct outage_server *s = &o->servers[i];
 
-	s->state = has_stopped(s) ? IS_STOPPED : IS_RUNNING;
-	s->role_ms = o->w.now;
+		if (i != index && (s->setup.host != o->servers[index].setup.host ||
+				   s->setup.host_state == IS_RUNNING))
+			continue;
+		if (s->setup.host_state == IS_OFF && s->setup.is_supervised)
+			s->restart_ms = o->w.now + RESTART_MS;
+		s->setup.host_state = IS_RUNNING;
+		s->state = has_stopped(s) ? IS_STOPPED : IS_RUNNING;
+		s->role_ms = o->w.now;
+		s->noticed_ms = o->w.now + 1000 * o->notice_s;
+	}
 }
 
 /* server.c:loadDataFromDisk */
@@ -178,27 +276,33 @@ void outage_start(struct outage *o, int index, int upstream)
 {
 	struct outage_server *s = &o->servers[index];
 	struct contents loaded = outage_contents(o, index);
+	int aof_offset =
+	    o->is_redis_8 && s->persistence == PERSISTS_AOF ? s->setup.manifest_offset : 0;
 
-	assert_true(has_stopped(s));
+	assert_true(has_stopped(s) && s->setup.host_state != IS_OFF);
 	if (upstream == AS_CONFIGURED || o->kind == KIND_CLUSTER)
 		upstream = s->configured_upstream;
-	*s = (struct outage_server){.persistence = s->persistence,
-				    .upstream = upstream,
-				    .configured_upstream = upstream,
-				    .memory = loaded,
-				    .rdb = s->rdb,
-				    .run = ++o->last_id,
-				    .keys_loaded = s->persistence == PERSISTS_AOF ? 0 : loaded.keys,
-				    .changes = s->persistence == PERSISTS_AOF ? loaded.keys : 0,
-				    .aof_base_bytes = loaded.keys + (loaded.writes != 0),
-				    .is_blocked = s->is_blocked,
-				    .started_ms = o->w.now,
-				    .saved_ms = o->w.now,
-				    .reached_ms = o->w.now,
-				    .role_ms = o->w.now};
+	*s = (struct outage_server){
+	    .setup = s->setup,
+	    .state = s->setup.host_state,
+	    .persistence = s->persistence,
+	    .loaded_ms = loaded.keys > 0 ? o->w.now + 1000 * s->setup.load_s : 0,
+	    .upstream = upstream,
+	    .configured_upstream = upstream,
+	    .memory = loaded,
+	    .rdb = s->rdb,
+	    .run = ++o->last_id,
+	    .keys_loaded = s->persistence == PERSISTS_AOF ? 0 : loaded.keys,
+	    .changes = s->persistence == PERSISTS_AOF ? loaded.keys : 0,
+	    .aof_base_bytes = loaded.keys + (loaded.writes != 0),
+	    .is_blocked = s->is_blocked,
+	    .started_ms = o->w.now,
+	    .saved_ms = o->w.now,
+	    .reached_ms = s->setup.host_state == IS_RUNNING ? o->w.now : s->reached_ms,
+	    .role_ms = o->w.now};
 	if (loaded.replid == 0 || (upstream == AS_MASTER && o->is_redis_6)) {
 		s->memory.replid = ++o->last_id;
-		s->memory.offset = 0;
+		s->memory.offset = aof_offset;
 	} else if (upstream == AS_MASTER) {
 		shift_id(s, ++o->last_id);
 		create_backlog(s);
@@ -225,104 +329,38 @@ void outage_replicaof(struct outage *o, int index, int upstream)
 	s->role_ms = o->w.now;
 }
 
-void outage_promote(struct outage *o, int index)
+/* --- time ------------------------------------------------------------------------------------- */
+
+static void run_timers(struct outage *o, int index)
 {
-	outage_replicaof(o, index, AS_MASTER);
-	for (int i = 0; i < o->count; i++)
-		if (i != index && o->servers[i].state == IS_RUNNING &&
-		    (i == o->master || o->servers[i].upstream != AS_MASTER))
-			outage_replicaof(o, i, index);
-	o->master = index;
-	o->epoch++;
-}
+	struct outage_server *s = &o->servers[index];
 
-/* --- what the voters do ----------------------------------------------------------------------- */
-
-bool outage_is_flagged(const struct outage *o, int index)
-{
-	const struct outage_server *s = &o->servers[index];
-
-	return s->state != IS_RUNNING && o->w.now - s->reached_ms >= OUTAGE_DOWN_AFTER_MS;
-}
-
-static int running_voters(const struct outage *o)
-{
-	int count = 0;
-
-	for (int i = OUTAGE_MEMBERS; i < OUTAGE_SERVERS; i++)
-		count += o->servers[i].state == IS_RUNNING;
-	return count;
-}
-
-bool outage_has_majority(const struct outage *o)
-{
-	return running_voters(o) +
-		   (o->kind == KIND_CLUSTER && o->servers[o->master].state == IS_RUNNING) >=
-	       2;
-}
-
-/* sentinel.c:sentinelSelectSlave, cluster.c:clusterHandleSlaveFailover */
-static bool is_eligible(const struct outage *o, const struct outage_server *s)
-{
-	int64_t until_ms =
-	    o->kind == KIND_SENTINEL ? o->servers[o->master].reached_ms : o->w.now - 10000;
-
-	if (s->state != IS_RUNNING || s->upstream == AS_MASTER)
-		return false;
-	if (s->linked_ms == 0)
-		return o->kind == KIND_SENTINEL;
-	return until_ms - s->linked_ms <= INT64_C(11) * OUTAGE_DOWN_AFTER_MS;
-}
-
-static void fail_over(struct outage *o)
-{
-	int best = -1;
-
-	for (int i = 0; i < o->count; i++)
-		if (is_eligible(o, &o->servers[i]) &&
-		    (best < 0 || o->servers[i].memory.offset > o->servers[best].memory.offset))
-			best = i;
-	if (best >= 0)
-		outage_promote(o, best);
-	else if (o->kind == KIND_SENTINEL)
-		o->retry_ms = o->w.now + RETRY_MS;
-}
-
-static void reconfigure(struct outage *o)
-{
-	const struct outage_server *master = &o->servers[o->master];
-	bool is_sane = master->state == IS_RUNNING && master->upstream == AS_MASTER;
-
-	for (int i = 0; i < o->count; i++) {
-		const struct outage_server *s = &o->servers[i];
-		bool is_due = o->kind == KIND_CLUSTER ? is_sane || running_voters(o) > 0
-						      : is_sane && running_voters(o) > 0 &&
-							    o->w.now - s->role_ms > CONVERT_MS;
-
-		if (i != o->master && s->state == IS_RUNNING && is_due)
-			outage_replicaof(o, i, o->master);
-	}
+	if (s->restart_ms != 0 && o->w.now >= s->restart_ms && !s->setup.is_destroyed)
+		outage_start(o, index, AS_CONFIGURED);
+	if (s->save_ends_ms != 0 && o->w.now >= s->save_ends_ms)
+		end_save(o, s);
 }
 
 static void pass_second(struct outage *o)
 {
 	o->w.now += 1000;
-	if (o->fails_over && outage_is_flagged(o, o->master) && outage_has_majority(o) &&
-	    o->w.now >= o->retry_ms)
-		fail_over(o);
-	reconfigure(o);
+	for (int i = 0; i < OUTAGE_SERVERS; i++)
+		run_timers(o, i);
+	outage_run_voters(o);
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
 		struct outage_server *s = &o->servers[i];
 
-		if (s->state != IS_RUNNING)
-			continue;
-		s->reached_ms = o->w.now;
-		s->reported_offset = s->memory.offset;
-		if (s->upstream == AS_MASTER && s->has_backlog && !o->sends_no_pings)
+		if (outage_is_serving(o, i) && s->upstream == AS_MASTER && s->has_backlog &&
+		    !o->sends_no_pings)
 			s->memory.offset +=
 			    o->kind == KIND_SENTINEL ? HELLO_BYTES : REPL_PING_BYTES;
 	}
 	replicate_all(o);
+	for (int i = 0; i < o->count; i++)
+		if (outage_accepts_writes(o, i) &&
+		    (o->servers[i].setup.has_own_clients ||
+		     (o->has_clients && i == o->master && outage_is_serving(o, i))))
+			write_as_client(o, i);
 }
 
 void outage_run(struct outage *o, int seconds)
@@ -338,7 +376,12 @@ void outage_init(struct outage *o, enum deployment_kind kind, int count, enum pe
 {
 	int voters = kind == KIND_SENTINEL ? 3 : kind == KIND_CLUSTER ? 2 : 0;
 
-	*o = (struct outage){.w.now = T0, .kind = kind, .count = count, .epoch = 10};
+	*o = (struct outage){.w.now = T0,
+			     .kind = kind,
+			     .count = count,
+			     .epoch = 10,
+			     .down_after_ms = OUTAGE_DOWN_AFTER_MS,
+			     .owners = {OUTAGE_MEMBERS, OUTAGE_MEMBERS + 1}};
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
 		bool is_member = i < OUTAGE_MEMBERS;
 
@@ -346,6 +389,11 @@ void outage_init(struct outage *o, enum deployment_kind kind, int count, enum pe
 						       .persistence = p,
 						       .configured_upstream =
 							   is_member && i > 0 ? 0 : AS_MASTER};
+		o->servers[i].setup = (struct outage_setup){.ip = HOST,
+							    .host = i,
+							    .priority = 100,
+							    .config_epoch = o->epoch,
+							    .down_after_ms = o->down_after_ms};
 		if (i < (is_member ? count : OUTAGE_MEMBERS + voters))
 			outage_start(o, i, AS_CONFIGURED);
 	}

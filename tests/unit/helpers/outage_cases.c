@@ -47,62 +47,63 @@ static struct outage_case case_of(int number)
 	return c;
 }
 
-/* Restarts a server from other files: none, an old backup, or those of another deployment. */
-static void restart_with(struct outage *o, int index, struct contents files)
-{
-	outage_fail(o, index, IS_STOPPED);
-	o->servers[index].memory = o->servers[index].rdb = files;
-	outage_start(o, index, AS_CONFIGURED);
-}
-
-static void replace_data(struct outage *o, const struct outage_case *c, struct contents backup)
+static void replace_data(const struct outage_case *c, struct buf *out)
 {
 	for (int i = 1; i < c->count; i++) {
-		o->servers[i].is_blocked = c->data[i] != HAS_ALL || c->data[0] != HAS_ALL;
-		if (c->data[i] == HAS_NOTHING)
-			restart_with(o, i, (struct contents){0});
-		if (c->data[i] == HAS_UNRELATED)
-			restart_with(o, i,
-				     (struct contents){UINT64_C(1) << o->write_count++, 700 * i,
-						       ++o->last_id, 90000});
+		if (c->data[i] != HAS_STALE && (c->data[i] != HAS_ALL || c->data[0] != HAS_ALL))
+			buf_addf(out, "block db%d\n", i + 1);
+		if (c->data[i] >= HAS_NOTHING)
+			buf_addf(out, "restart db%d files=%s\n", i + 1,
+				 c->data[i] == HAS_NOTHING ? "none" : "unrelated");
 	}
 	if (c->data[0] != HAS_ALL)
-		restart_with(o, 0, c->data[0] == HAS_STALE ? backup : (struct contents){0});
+		buf_addf(out, "restart db1 files=%s\n",
+			 c->data[0] == HAS_STALE ? "archive" : "none");
 	if (c->data[0] == HAS_UNRELATED)
-		outage_write(o, 0, 40);
+		buf_addstr(out, "write 40\n");
 }
 
 /* The second batch deletes keys, so a stale copy has more of them than a complete one. */
+void outage_case_script(const struct outage_case *c, struct buf *out)
+{
+	static const char *const files[] = {"none", "rdb", "aof"};
+	static const char *const members[] = {"db1", "db1 db2", "db1 db2 db3"};
+	const char *const faults[] = {NULL, "hang", "cut-off",
+				      c->has_hosts ? "power-off" : "crash"};
+
+	buf_addf(out, "%s members=%d hosts=%d persistence=%s\nfailover off\n%swrite 1000\nwait 2\n",
+		 c->kind == KIND_SENTINEL  ? "sentinel"
+		 : c->kind == KIND_CLUSTER ? "cluster"
+					   : "standalone",
+		 c->count, c->has_hosts ? 3 : 0, files[c->persistence],
+		 c->is_watched ? "watch\n" : "");
+	if (c->data[0] == HAS_STALE)
+		buf_addstr(out, "archive db1\n");
+	if (c->persistence == PERSISTS_SNAPSHOTS)
+		buf_addf(out, "save %s\n", members[c->count - 1]);
+	for (int i = 0; i < c->count; i++)
+		if (c->data[i] == HAS_STALE)
+			buf_addf(out, "block db%d\n", i + 1);
+	buf_addstr(out, "wait 1\ndelete 50\nwait 1\n");
+	replace_data(c, out);
+	buf_addstr(out, "wait 1\n");
+	for (int i = 0; i < c->count; i++)
+		if (c->states[i] != IS_RUNNING)
+			buf_addf(out, "%s db%d\n", faults[c->states[i]], i + 1);
+	buf_addf(out, "%s\nunblock %s\nfailover on\n",
+		 c->is_watched ? "wait 6" : "wait 3\nwatch\nwait 3", members[c->count - 1]);
+}
+
 void outage_stage(struct outage *o, const struct outage_case *c)
 {
-	struct contents backup;
+	struct buf script = BUF_INIT, output = BUF_INIT;
 
-	outage_init(o, c->kind, c->count, c->persistence);
-	outage_run(o, 100);
-	if (c->is_watched)
-		outage_watch(o);
-	outage_write(o, 0, 1000);
-	outage_run(o, 2);
-	backup = o->servers[0].memory;
-	for (int i = 0; i < c->count; i++) {
-		if (c->persistence == PERSISTS_SNAPSHOTS)
-			outage_save(o, i);
-		o->servers[i].is_blocked = c->data[i] == HAS_STALE;
-	}
-	outage_run(o, 1);
-	outage_write(o, 0, -50);
-	outage_run(o, 1);
-	replace_data(o, c, backup);
-	outage_run(o, 1);
-	for (int i = 0; i < c->count; i++)
-		outage_fail(o, i, c->states[i]);
-	outage_run(o, 3);
-	if (!c->is_watched)
-		outage_watch(o);
-	outage_run(o, 3);
-	for (int i = 0; i < c->count; i++)
-		o->servers[i].is_blocked = false;
-	o->fails_over = true;
+	*o = (struct outage){0};
+	outage_case_script(c, &script);
+	for (const char *line = buf_str(&script); *line; line = strchr(line, '\n') + 1)
+		outage_execute(o, line, &output);
+	assert_int_equal(output.len, 0);
+	buf_free(&script);
 }
 
 static bool is_selected(int number, int sample)
@@ -116,7 +117,8 @@ static bool is_selected(int number, int sample)
 	return (int)(hash_field(HASH_INIT, text) % (CASES + 1)) < sample;
 }
 
-void outage_enumerate(int sample, void (*check)(struct outage *o, const struct outage_case *c))
+static void enumerate(int sample, bool has_hosts,
+		      void (*check)(struct outage *o, const struct outage_case *c))
 {
 	for (int number = 0; number < CASES; number++) {
 		struct outage_case c;
@@ -125,8 +127,20 @@ void outage_enumerate(int sample, void (*check)(struct outage *o, const struct o
 		if (!is_selected(number, sample))
 			continue;
 		c = case_of(number);
+		c.has_hosts = has_hosts;
 		outage_stage(&o, &c);
 		check(&o, &c);
 		world_end(&o.w);
 	}
+}
+
+void outage_enumerate(int sample, void (*check)(struct outage *o, const struct outage_case *c))
+{
+	enumerate(sample, false, check);
+}
+
+void outage_enumerate_hosts(int sample,
+			    void (*check)(struct outage *o, const struct outage_case *c))
+{
+	enumerate(sample, true, check);
 }

@@ -1,10 +1,59 @@
 /* The replies of the simulated servers; see outage.h. */
-#include "config_said.h"
 #include "outage.h"
+
+static const struct node *find_node(const struct outage *o, int index)
+{
+	return find_at(&o->w, o->servers[index].setup.ip, OUTAGE_PORT + index);
+}
 
 const struct node *outage_node(const struct outage *o, int index)
 {
-	return node_at(&o->w, OUTAGE_PORT + index);
+	const struct node *n = find_node(o, index);
+
+	assert_non_null(n);
+	return n;
+}
+
+void outage_answer(struct outage *o, int index, enum operator_answer answer)
+{
+	apply_local_facts(&o->w, ASK_ANSWER, outage_node(o, index)->id,
+			  (union local_facts){.answer = {answer, "operator"}});
+}
+
+static struct reply bulk(const char *text)
+{
+	return (struct reply){.type = REPLY_STRING, .str = text, .len = strlen(text)};
+}
+
+static void apply_reply(struct outage *o, int index, enum question q, const char *arg,
+			struct reply reply)
+{
+	struct observation seen = observe(&o->w, q, outage_node(o, index)->id);
+	struct parser *parser = parser_new();
+
+	seen.arg = arg;
+	parse_reply(parser, &reply, &seen);
+	assert_int_equal(seen.answer, ANSWER_OK);
+	apply(&o->w, &seen);
+	parser_free(parser);
+}
+
+static void poll_setting(struct outage *o, int index, enum server_config setting, const char *value)
+{
+	const struct node *n = outage_node(o, index);
+	struct reply name = bulk(server_config_name(setting)), text = bulk(value);
+	struct reply *pair[] = {&name, &text};
+
+	if (n->config[setting] == FACT_UNKNOWN && server_config_matters(o->w.m, n, setting))
+		apply_reply(
+		    o, index, ASK_CONFIG, name.str,
+		    (struct reply){.type = REPLY_ARRAY, .elements = pair, .element_count = 2});
+}
+
+static bool lists(const struct outage *o, int index, int other)
+{
+	return o->servers[other].state != IS_ABSENT &&
+	       !(o->servers[index].setup.forgotten & 1U << other);
 }
 
 int outage_index(const struct node *n)
@@ -17,9 +66,24 @@ static int seconds_since(const struct outage *o, int64_t at_ms)
 	return (int)((o->w.now - at_ms) / 1000);
 }
 
+/* A server takes the replication id and offset from its file only when it has loaded all of it. */
+static struct outage_server visible_state(const struct outage *o, int index)
+{
+	struct outage_server s = o->servers[index];
+
+	if (outage_is_loading(o, index)) {
+		s.memory.keys = s.memory.keys * seconds_since(o, s.started_ms) / s.setup.load_s;
+		s.memory.replid = s.upstream == AS_MASTER ? s.memory.replid : s.run;
+		s.memory.offset = s.replid2 = 0;
+		s.keys_loaded = s.keys_loaded > 0 ? s.memory.keys : 0;
+		s.has_backlog = s.can_continue = false;
+	}
+	return s;
+}
+
 static void add_replication(const struct outage *o, int index, struct buf *text)
 {
-	const struct outage_server *s = &o->servers[index];
+	const struct outage_server visible = visible_state(o, index), *s = &visible;
 	bool is_up = s->is_linked || s->has_dead_link;
 	int idle_s = s->has_dead_link ? seconds_since(o, s->linked_ms) : 0, count = 0;
 
@@ -27,19 +91,20 @@ static void add_replication(const struct outage *o, int index, struct buf *text)
 		 s->upstream == AS_MASTER ? "master" : "slave");
 	if (s->upstream != AS_MASTER)
 		buf_addf(text,
-			 "master_host:" HOST "\r\nmaster_port:%d\r\nmaster_link_status:%s\r\n"
+			 "master_host:%s\r\nmaster_port:%d\r\nmaster_link_status:%s\r\n"
 			 "master_last_io_seconds_ago:%d\r\nmaster_sync_in_progress:0\r\n"
-			 "slave_repl_offset:%d\r\nslave_priority:100\r\nslave_read_only:1\r\n",
-			 OUTAGE_PORT + s->upstream, is_up ? "up" : "down", is_up ? idle_s : -1,
-			 s->can_continue ? s->memory.offset : 1);
+			 "slave_repl_offset:%d\r\nslave_priority:%d\r\nslave_read_only:1\r\n",
+			 o->servers[s->upstream].setup.ip, OUTAGE_PORT + s->upstream,
+			 is_up ? "up" : "down", is_up ? idle_s : -1,
+			 s->can_continue ? s->memory.offset : 1, s->setup.priority);
 	if (s->upstream != AS_MASTER && !is_up)
 		buf_addf(text, "master_link_down_since_seconds:%d\r\n",
 			 s->linked_ms != 0 ? seconds_since(o, s->linked_ms) : -1);
 	for (int i = 0; i < o->count; i++)
 		if ((o->servers[i].is_linked || o->servers[i].awaits_rdb) &&
 		    o->servers[i].upstream == index)
-			buf_addf(text, "slave%d:ip=" HOST ",port=%d,state=%s,offset=%d,lag=0\r\n",
-				 count++, OUTAGE_PORT + i,
+			buf_addf(text, "slave%d:ip=%s,port=%d,state=%s,offset=%d,lag=0\r\n",
+				 count++, o->servers[i].setup.ip, OUTAGE_PORT + i,
 				 o->servers[i].is_linked ? "online" : "wait_bgsave",
 				 o->servers[i].memory.offset);
 	buf_addf(text,
@@ -55,18 +120,23 @@ static void add_replication(const struct outage *o, int index, struct buf *text)
 
 static void poll_info(struct outage *o, int index)
 {
-	const struct outage_server *s = &o->servers[index];
+	const struct outage_server visible = visible_state(o, index), *s = &visible;
 	struct buf text = BUF_INIT;
 
 	buf_addf(
 	    &text,
 	    "# Server\r\nredis_version:%s\r\nredis_mode:%s\r\nrun_id:%040d\r\n"
-	    "uptime_in_seconds:%d\r\nconfig_file:/etc/redis.conf\r\nloading:0\r\n"
-	    "rdb_changes_since_last_save:%d\r\nrdb_bgsave_in_progress:0\r\n"
+	    "uptime_in_seconds:%d\r\nconfig_file:/etc/redis.conf\r\nloading:%d\r\n"
+	    "rdb_changes_since_last_save:%d\r\nrdb_bgsave_in_progress:%d\r\n"
+	    "rdb_last_bgsave_status:%s\r\n"
 	    "rdb_last_save_time:%lld\r\naof_enabled:%d\r\nexpired_keys:0\r\nevicted_keys:0\r\n",
-	    o->is_redis_6 ? "6.2.14" : "7.0.15", o->kind == KIND_CLUSTER ? "cluster" : "standalone",
-	    s->run, seconds_since(o, s->started_ms), s->changes, (WALL + s->saved_ms - T0) / 1000,
-	    s->persistence == PERSISTS_AOF);
+	    o->is_redis_6   ? "6.2.14"
+	    : o->is_redis_8 ? "8.8.0"
+			    : "7.0.15",
+	    o->kind == KIND_CLUSTER ? "cluster" : "standalone", s->run,
+	    seconds_since(o, s->started_ms), outage_is_loading(o, index), s->changes,
+	    s->save_ends_ms != 0, s->has_failed_save ? "err" : "ok",
+	    (WALL + s->saved_ms - T0) / 1000, s->persistence == PERSISTS_AOF);
 	if (s->persistence == PERSISTS_AOF)
 		buf_addf(&text, "aof_base_size:%d\r\naof_current_size:%d\r\n", s->aof_base_bytes,
 			 OUTAGE_WRITE_BYTES * __builtin_popcountll(s->memory.writes));
@@ -82,13 +152,11 @@ static void poll_info(struct outage *o, int index)
 		buf_addf(&text, "db0:keys=%d,expires=0,avg_ttl=0\r\n", s->memory.keys);
 	info_text(&o->w, outage_node(o, index)->id, buf_str(&text));
 	buf_free(&text);
-	if (outage_node(o, index)->config[CONFIG_SAVES] == FACT_UNKNOWN &&
-	    server_config_matters(o->w.m, outage_node(o, index), CONFIG_SAVES))
-		apply_config_reply(&o->w, OUTAGE_PORT + index, "save",
-				   s->persistence == PERSISTS_SNAPSHOTS ? "3600 1" : "");
+	poll_setting(o, index, CONFIG_SAVES, s->persistence == PERSISTS_SNAPSHOTS ? "3600 1" : "");
 }
 
-static struct sentinel_instance listing_of(const struct outage *o, int index, uint32_t flags)
+static struct sentinel_instance
+listing_of(const struct outage *o, const struct outage_setup *sentinel, int index, uint32_t flags)
 {
 	const struct outage_server *s = &o->servers[index];
 	struct sentinel_instance item = instance("mymaster", OUTAGE_PORT + index, flags);
@@ -99,9 +167,12 @@ static struct sentinel_instance listing_of(const struct outage *o, int index, ui
 	item.last_ping_sent_ms = item.last_ok_ping_reply_ms = item.last_ping_reply_ms = silent_ms;
 	item.info_refresh_ms += silent_ms;
 	item.role_reported = s->upstream == AS_MASTER ? ROLE_MASTER : ROLE_REPLICA;
-	item.priority -= s->is_preferred;
-	item.config_epoch = o->epoch;
-	item.num_slaves = o->count - 1;
+	item.addr = at_host(s->setup.ip, OUTAGE_PORT + index);
+	item.priority = s->setup.priority - s->is_preferred;
+	item.down_after_ms = sentinel->down_after_ms;
+	item.config_epoch = sentinel->config_epoch;
+	item.num_slaves = __builtin_popcount(~sentinel->forgotten & ((1U << o->count) - 1)) - 1;
+	item.num_other_sentinels -= __builtin_popcount(sentinel->forgotten >> OUTAGE_MEMBERS);
 	item.repl_offset = s->upstream == AS_MASTER ? 0 : s->reported_offset;
 	item.master_link_ok = s->linked_ms == s->reached_ms;
 	item.master_link_down_time_ms = s->linked_ms != 0 ? s->reached_ms - s->linked_ms : -1000;
@@ -109,34 +180,39 @@ static struct sentinel_instance listing_of(const struct outage *o, int index, ui
 	if (outage_is_flagged(o, index)) {
 		item.flags |= SFLAG_S_DOWN |
 			      (index == o->master && outage_has_majority(o) ? SFLAG_O_DOWN : 0);
-		item.s_down_time_ms = silent_ms - OUTAGE_DOWN_AFTER_MS;
+		item.s_down_time_ms =
+		    silent_ms > o->down_after_ms ? silent_ms - o->down_after_ms : 0;
 	}
 	return item;
 }
 
 static void poll_sentinel(struct outage *o, int index)
 {
-	struct sentinel_instance items[OUTAGE_MEMBERS] = {listing_of(o, o->master, SFLAG_MASTER)};
+	const struct outage_setup *own = &o->servers[index].setup;
+	struct sentinel_instance items[OUTAGE_MEMBERS];
 	uint32_t id = outage_node(o, index)->id;
 	size_t count = 0;
 
 	info_sentinel(&o->w, id, o->servers[index].run);
+	if (own->monitored < 0) {
+		listed(&o->w, ASK_SENTINEL_MASTERS, id, NULL, NULL, 0);
+		return;
+	}
+	items[0] = listing_of(o, own, own->monitored, SFLAG_MASTER);
 	listed(&o->w, ASK_SENTINEL_MASTERS, id, NULL, items, 1);
 	for (int i = 0; i < o->count; i++)
-		if (i != o->master)
-			items[count++] = listing_of(o, i, SFLAG_SLAVE);
+		if (i != own->monitored && lists(o, index, i))
+			items[count++] = listing_of(o, own, i, SFLAG_SLAVE);
 	listed(&o->w, ASK_SENTINEL_REPLICAS, id, "mymaster", items, count);
 	count = 0;
 	for (int i = OUTAGE_MEMBERS; i < OUTAGE_SERVERS; i++)
-		if (i != index)
-			items[count++] = listing_of(o, i, SFLAG_SENTINEL);
+		if (i != index && lists(o, index, i))
+			items[count++] = listing_of(o, own, i, SFLAG_SENTINEL);
 	listed(&o->w, ASK_SENTINEL_SENTINELS, id, "mymaster", items, count);
 }
 
 static void add_cluster_line(const struct outage *o, int index, bool is_myself, struct buf *text)
 {
-	static const char *const slots[OUTAGE_SERVERS] = {"", "", "", " 5461-10922", " 10923-16383",
-							  ""};
 	const struct outage_server *s = &o->servers[index];
 	const char *failure = outage_has_majority(o) ? ",fail" : ",fail?";
 	long long pong_ms = WALL + s->reached_ms - T0;
@@ -144,30 +220,46 @@ static void add_cluster_line(const struct outage *o, int index, bool is_myself, 
 
 	if (s->upstream != AS_MASTER)
 		snprintf(master, sizeof(master), "%040d", OUTAGE_PORT + s->upstream);
-	buf_addf(text, "%040d " HOST ":%d@1%d %s%s%s %s %lld %lld %d %s%s\n", OUTAGE_PORT + index,
-		 OUTAGE_PORT + index, OUTAGE_PORT + index, is_myself ? "myself," : "",
+	buf_addf(text, "%040d %s:%d@1%d %s%s%s %s %lld %lld %d %s", OUTAGE_PORT + index,
+		 s->setup.ip, OUTAGE_PORT + index, OUTAGE_PORT + index, is_myself ? "myself," : "",
 		 s->upstream == AS_MASTER ? "master" : "slave",
-		 outage_is_flagged(o, index) ? failure : "", master,
+		 !is_myself && outage_is_flagged(o, index) ? failure : "", master,
 		 s->state == IS_RUNNING ? 0 : pong_ms + 1, pong_ms,
 		 index == o->master || s->upstream == o->master ? o->epoch : index,
-		 s->state == IS_STOPPED ? "disconnected" : "connected",
-		 index == o->master ? " 0-5460" : slots[index]);
+		 s->state == IS_STOPPED ? "disconnected" : "connected");
+	buf_addf(text, "%s%s%s\n", index == o->master ? " 0-5460" : "",
+		 index == o->owners[0] ? " 5461-10922" : "",
+		 index == o->owners[1] ? " 10923-16383" : "");
 }
 
 static void poll_cluster(struct outage *o, int index)
 {
+	struct cluster_info_facts facts = {.state_ok = true, .current_epoch = o->epoch};
+	struct observation info = observe(&o->w, ASK_CLUSTER_INFO, outage_node(o, index)->id);
 	struct buf text = BUF_INIT;
-	bool is_ok = true;
 
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
-		if (o->servers[i].state == IS_ABSENT)
-			continue;
-		add_cluster_line(o, i, i == index, &text);
-		is_ok &= !outage_is_flagged(o, i) || (i < OUTAGE_MEMBERS && i != o->master);
+		bool has_slots = i == o->master || i == o->owners[0] || i == o->owners[1];
+
+		if (lists(o, index, i))
+			add_cluster_line(o, i, i == index, &text);
+		facts.size += has_slots;
+		facts.state_ok &= !has_slots || !outage_is_flagged(o, i);
 	}
-	cluster_nodes(&o->w, OUTAGE_PORT + index, buf_str(&text));
-	cluster_info(&o->w, OUTAGE_PORT + index, is_ok, o->epoch);
+	apply_reply(o, index, ASK_CLUSTER_NODES, NULL, bulk(buf_str(&text)));
+	info.u.cluster_info = &facts;
+	apply(&o->w, &info);
 	buf_free(&text);
+}
+
+static void refuse_connection(struct outage *o, const struct node *n)
+{
+	struct link_facts facts = {.state = LINK_FAILED, .cause = LINK_CAUSE_REFUSED};
+	struct observation refusal = observe(&o->w, ASK_LINK, n->id);
+
+	refusal.u.link = &facts;
+	refusal.text = "Connection refused";
+	apply(&o->w, &refusal);
 }
 
 static void poll_server(struct outage *o, const struct node *n, int index)
@@ -175,15 +267,15 @@ static void poll_server(struct outage *o, const struct node *n, int index)
 	enum server_state state = o->servers[index].state;
 
 	if (state == IS_STOPPED) {
-		link_refused(&o->w, OUTAGE_PORT + index);
+		refuse_connection(o, n);
 	} else if (state != IS_RUNNING) {
 		link_state(&o->w, n->id,
 			   state == IS_HUNG || node_is_connected(n) ? LINK_SILENT : LINK_FAILED,
 			   "timed out");
 	} else {
 		if (!node_is_connected(n))
-			link_up(&o->w, OUTAGE_PORT + index);
-		if (o->kind == KIND_SENTINEL && index >= OUTAGE_MEMBERS)
+			link_state(&o->w, n->id, LINK_UP, NULL);
+		if (outage_is_sentinel(o, index))
 			poll_sentinel(o, index);
 		else
 			poll_info(o, index);
@@ -198,22 +290,32 @@ void outage_poll(struct outage *o)
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
 		int index = (i + OUTAGE_MEMBERS) % OUTAGE_SERVERS;
 
-		if (o->servers[index].state != IS_ABSENT)
+		if (o->servers[index].state != IS_ABSENT && find_node(o, index))
 			poll_server(o, outage_node(o, index), index);
 	}
 	tick(&o->w, 0);
 }
 
-void outage_watch(struct outage *o)
+static void watch(struct outage *o, unsigned targets, const char *section)
 {
 	o->w.m = model_new(200);
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
-		struct target_facts facts = {.addr = at_host(HOST, OUTAGE_PORT + i),
-					     .name = "shop"};
+		struct target_facts facts = {
+		    .addr = at_host(o->servers[i].setup.ip, OUTAGE_PORT + i), .name = section};
 		struct observation named = observe(&o->w, ASK_TARGET, 0);
 
 		named.u.target = &facts;
-		if (o->servers[i].state != IS_ABSENT)
+		if (o->servers[i].state != IS_ABSENT && (targets & 1U << i))
 			apply(&o->w, &named);
 	}
+}
+
+void outage_watch(struct outage *o)
+{
+	watch(o, ~0U, "shop");
+}
+
+void outage_watch_targets(struct outage *o, unsigned targets)
+{
+	watch(o, targets, NULL);
 }
