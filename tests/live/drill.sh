@@ -13,7 +13,8 @@ command -v tmux >/dev/null || skip_all "tmux is not installed"
 unshare --net --pid --mount-proc --fork sh -c 'ip link add type veth && nft add table ip probe' 2>/dev/null ||
 	skip_all "it needs root, network namespaces and nft"
 
-TMPDIR=$WORK python3 -B "$SRC/tests/live/reach/drill.py" --redoubt "$REDOUBT" --server "$REDIS_SERVER" 164 66 6 1022 3051 6082 6282 >"$WORK/results"
+TMPDIR=$WORK python3 -B "$SRC/tests/live/reach/drill.py" --redoubt "$REDOUBT" --server "$REDIS_SERVER" \
+	--jobs 7 --conditions none --accept-backups 164 66 6 1022 3051 6082 6282 >"$WORK/results"
 status=$?
 adopt_results "$WORK/results"
 [ "$FAILED" -gt 0 ] || equal "the drill runs to its end" 0 "$status"

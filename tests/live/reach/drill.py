@@ -1,24 +1,38 @@
 """Follows the recovery plan after two or three seeded faults on real servers. Needs root, ip, nft and tmux.
 
-The seed decides the deployment, its persistence, the faults, the hosts that stay dead, whether redoubt starts late,
-and whether steps are done in dialogs or by their commands. In every third seed the best copy is on a silent server.
-A run passes if the deployment ends writable and as redundant as its hosts allow, and every acknowledged write that
-survived the faults is on a master or in a backup that the plan asked for. A step may announce the loss of such a write
-only if a host stays dead. It may always announce the loss of writes that were accepted during the recovery.
-The plan must end too: after the recovery, it may only ask for replacements and simple fixes.
+The seed decides the deployment, its server program, persistence and conditions, the faults, the hosts that stay dead,
+whether redoubt starts late, and whether steps are done in dialogs or by their commands. In every third seed the best
+copy is on a silent server.
+
+An acknowledged write has survived if a host that can return has it when the operator arrives, unless it was in flight:
+accepted in the last second before a crash, and not yet received by a connected, otherwise current replica.
+A write is lost if it ends neither on a master nor in a backup that the plan asked for. A run fails as:
+
+  UNRESOLVED  the deployment does not end writable, and as redundant as its hosts allow
+  DESTROYED   a surviving write is lost, and no step announced that
+  STRANDED    one server had all surviving writes of its shard, and they do not end on the master
+  AVOIDABLE   a surviving write is lost as announced, although all hosts returned; after a late start this is only
+              counted, since redoubt may see just one ordinary failure
+  DISCARDED   a write accepted during the recovery is lost, and no step announced that
+  UNFINISHED  after the recovery, the plan asks for more than replacements and simple fixes
 """
+import contextlib
 import json
+import os
 import random
 import sys
+import threading
 import time
 from pathlib import Path
 
 import console
+from conditions import CONDITIONS, Conditions, parse_conditions
 from ledger import Ledger
 from outages import Outage
-from premises import PERSISTENCE, Premises, note
-from seeds import option_parser, run_seeds
+from premises import PASSWORD, PERSISTENCE, SENTINEL_PASSWORD, Premises, info, note
+from seeds import RESULT, option_parser, run_seeds
 from stage import wait_for
+from verdict import Verdict, figures, summarize
 
 from dashboard import Dashboard  # stage adds tests/lab to the path
 from plan_steps import Operator
@@ -26,7 +40,6 @@ from plan_steps import Operator
 KINDS = ["sentinel", "cluster", "standalone"]
 SEQUENCES = [Outage.mixed, Outage.mixed, Outage.lost_majority, Outage.lost_shard, Outage.lost_site]
 ARRIVAL_S = 8  # from the last fault to the operator's first step
-STEP_S = 15  # a step's announcement covers what its servers accept until the step takes effect
 STEADY_S = 3
 LASTING_KINDS = {"add-replica", "restore", "fix"}
 
@@ -37,78 +50,136 @@ def summary(step):
     return f"{'>' if step['ready'] else ' '} [{step['kind']} {step['problem']}] {step['text']}{loss} {answers}"
 
 
+def version_of(server):
+    own = info(server, "server")
+    return f"Valkey {own['valkey_version']}" if "valkey_version" in own else f"Redis {own['redis_version']}"
+
+
+def abort(failure):
+    """Without its client or its supervisor, a run proves nothing."""
+    sys.excepthook(failure.exc_type, failure.exc_value, failure.exc_traceback)
+    os._exit(1)
+
+
 class Drill:
     def __init__(self, options, seed):
-        self.options, self.draw = options, random.Random(seed)
+        self.options, self.seed, self.draw = options, seed, random.Random(seed)
+        self.conditions = conditions = Conditions(seed, options.server, options.conditions)
         draw, kind = self.draw, KINDS[seed // 3 % 3]
         self.sequence = Outage.silent_best if seed % 3 == 0 else draw.choice(SEQUENCES)
         persistence = draw.choice([*([name] * 3 for name in PERSISTENCE), draw.choices(list(PERSISTENCE), k=3)])
         self.is_late, uses_dialogs, has_names = draw.random() < 0.33, draw.random() < 0.5, draw.random() < 0.5
         uses_dialogs &= not options.commands
-        self.site = Premises(options.server, kind, persistence, has_names and kind != "cluster")
-        self.site.starts_at_boot = draw.random() < 0.5
+        self.site = Premises(conditions, kind, persistence, has_names and kind != "cluster")
+        self.site.starts_at_boot = draw.random() < 0.5 or "supervisor" in conditions
         self.ledger = Ledger(self.site)
         self.dashboard = Dashboard(["tmux", "-f", "/dev/null", "-S", str(Path("tmux").resolve())], "screen",
                                    options.redoubt, "run.rec")
         self.operator = Operator(self.dashboard, self.site, uses_dialogs)
-        self.announced, self.announced_until, self.step_count = set(), {}, 0
-        self.title = (f"seed {seed}: {kind}, {self.sequence.__name__}, {'/'.join(dict.fromkeys(persistence))}, "
-                      f"{'late' if self.is_late else 'early'}, {'dialogs' if uses_dialogs else 'commands'}")
+        self.traced, self.not_done, self.version = {}, set(), version_of(self.site.data[0])
+        self.title = f"seed {seed}: " + ", ".join([
+            kind, self.version, self.sequence.__name__, "/".join(dict.fromkeys(persistence)),
+            "late" if self.is_late else "early", "dialogs" if uses_dialogs else "commands", *conditions.names])
+        note(self.title)
+        note(f"to see a moment: {options.redoubt} --replay {Path('run.rec').resolve()} --once --at HH:MM:SS")
 
     def start_redoubt(self):
-        targets = self.site.voters if self.site.kind == "sentinel" else self.site.data
-        Path("config").write_text(f"[deployment shop]\ntargets = {' '.join(map(str, targets))}\n")
+        site = self.site
+        targets = map(str, site.voters if site.kind == "sentinel" else site.data)
+        if "new-addresses" in self.conditions:
+            targets = [f"{server.host.name}:{server.port}" for server in reversed(site.servers)]
+        lines = ["[deployment shop]", f"targets = {' '.join(targets)}"]
+        if "passwords" in self.conditions:
+            lines += [f"password = {PASSWORD}", f"sentinel-password = {SENTINEL_PASSWORD}"]
+        Path("config").touch(0o600)
+        Path("config").write_text("\n".join(lines) + "\n")
+        note("redoubt starts")
         self.dashboard.start(80, 24, ["--config", "config", "--log", "events"], ["LC_ALL=C.UTF-8"])
+
+    def is_watching(self):
+        healthy = [["ok"], ["warning"]] if "priority-0" in self.conditions else [["ok"]]
+        return [one["health"] for one in self.dashboard.deployments()] in healthy
 
     def stage(self):
         site, ledger = self.site, self.ledger
         outage = Outage(site, ledger, self.draw)
         for server in site.data:
             if site.persistence[site.hosts.index(server.host)] == "snapshots" and self.draw.random() < 0.6:
-                server.call("SAVE")
+                site.save_now(server)
         if not self.is_late:
             self.start_redoubt()
             time.sleep(2)
-            wait_for(lambda: [one["health"] for one in self.dashboard.deployments()] == ["ok"], 60, "a healthy start")
+            wait_for(self.is_watching, 60, "a healthy start")
+        if "expiring-keys" in self.conditions:
+            outage.add_expiring_keys()
         time.sleep(3)
         self.sequence(outage)
         outage.decide_returns()
-        time.sleep(ARRIVAL_S)
+        time.sleep(ARRIVAL_S * (1 if self.conditions.arrives_before_timeout else outage.time_scale))
         if self.is_late:
             self.start_redoubt()
             time.sleep(4)
+        # What a resync is already overwriting has not survived.
+        with contextlib.suppress(TimeoutError):
+            wait_for(lambda: not site.is_resyncing(), 15, "a resync")
         with site.lock:
-            self.arrived_at = time.time()
-            self.survived = ledger.held_by_any(server for server in site.data if server.host not in site.dead)
-            hidden = self.survived - ledger.held_by_any(filter(site.serves_client, site.data))
-            note("holdings:", {str(server): len(ledger.held_by(server)) for server in site.data})
+            self.verdict = verdict = Verdict(site, ledger)
         self.title += f" ({'; '.join(outage.names + sorted(f'{host} stays dead' for host in site.dead))})"
-        self.title += f", {len(hidden)} of {len(self.survived)} surviving writes out of reach"
+        self.title += f", {len(verdict.hidden)} of {len(verdict.survived)} surviving writes out of reach"
+
+    def trace(self, subject, lines):
+        """Returns whether the lines have changed."""
+        if has_changed := self.traced.get(subject) != lines:
+            self.traced[subject] = lines
+            note(f"{subject}:", "\n               ".join(lines))
+        return has_changed
+
+    def trace_state(self):
+        plan = self.operator.plan
+        with self.site.lock:
+            self.trace("data", list(self.verdict.holdings()))
+        if self.trace("plan", [*map(summary, plan["steps"]), *(f"x {hold['text']}" for hold in plan["do_not"])]):
+            with open("plans.jsonl", "a") as plans:
+                print(json.dumps({"time": time.strftime("%T"), **plan}), file=plans)
+
+    def at_stake(self, step):
+        """Returns the servers whose loss the step announces, and their writes that its future master lacks."""
+        losers = [self.site.at(address) for address in step["loss"]["servers"]] if step["loss"] else []
+        masters = step["servers"] if step["kind"] in ("promote", "repoint") else filter(None, [step["target"]])
+        kept = set(map(self.site.at, masters)) - set(losers)
+        with self.site.lock:
+            return losers, self.ledger.held_by_any(losers) - self.ledger.held_by_any(kept)
 
     def try_step(self, step):
-        losers = [self.site.at(address) for address in step["loss"]["servers"]] if step["loss"] else []
-        with self.site.lock:
-            at_stake = self.ledger.held_by_any(losers)
+        if "replicas before masters" in step["text"]:
+            step = {**step, "servers": list(filter(self.site.is_stopped_replica, step["servers"])) or step["servers"]}
+        at_stake, began_at = self.at_stake(step), time.time()
+        self.site.saved_by_step = {self.site.at(command["server"]) for command in step["commands"]
+                                   if command["argv"][0] == "BGSAVE"}
         if not self.operator.do(step):
+            if summary(step) not in self.not_done:
+                self.not_done.add(summary(step))
+                note("NOT DONE", summary(step))
             return False
         note("DONE", summary(step))
-        self.step_count += 1
-        self.announced |= at_stake
-        self.announced_until.update(dict.fromkeys(losers, time.time() + STEP_S))
+        self.not_done.clear()
+        self.verdict.step_times.append(began_at)
+        self.verdict.announce(*at_stake)
         return True
 
     def open_steps(self):
         return [step["text"] for step in self.operator.plan["steps"] if step["kind"] not in LASTING_KINDS]
 
     def follow_plan(self):
-        shown, unsteady_at, active_at = None, time.time(), time.time()
-        while time.time() < min(active_at + self.options.patience, self.arrived_at + 6 * self.options.patience):
-            if any(map(self.try_step, self.operator.due_steps())):
+        unsteady_at = active_at = time.time()
+        while time.time() < min(active_at + self.options.patience, self.verdict.arrived_at + 6 * self.options.patience):
+            due = list(self.operator.due_steps())
+            self.trace_state()
+            if any(map(self.try_step, due)):
                 unsteady_at = active_at = time.time()
-            plan = self.operator.plan
-            lines = [*map(summary, plan["steps"]), *(f"x {hold['text']}" for hold in plan["do_not"])]
-            if shown != (shown := lines):
-                note("plan:", "\n               ".join(lines))
+            for step in self.operator.plan["steps"]:
+                if step["ready"] and step["kind"] == "wait":
+                    self.verdict.announce(*self.at_stake(step))
             with self.site.lock:
                 is_steady = not (self.operator.has_work() or self.open_steps() or any(self.ledger.defects()))
             if not is_steady:
@@ -118,61 +189,58 @@ class Drill:
             time.sleep(1.1 if self.operator.has_work() else 2)
 
     def judge(self):
-        """Returns the failures and the figures. Also writes the oracle's facts to facts.json."""
+        """Returns the result, and writes it and the oracle's facts to files."""
         site, ledger = self.site, self.ledger
-        defects, on_masters, saved = list(ledger.defects()), ledger.on_masters(), ledger.in_backups()
-        # An unfinished recovery has not destroyed what another server still holds.
-        kept = ledger.held_by_any(server for server in site.data if defects and server.host not in site.dead)
-        recent = {key for key, (at, _) in ledger.acknowledged.items() if at > self.arrived_at}
-        lost = (self.survived | recent) - on_masters - saved - kept
-        announced = self.announced | {key for key in recent if ledger.acknowledged[key][0]
-                                      < self.announced_until.get(ledger.acknowledged[key][1], 0)}
-        failures = [f"UNRESOLVED: {'; '.join(defects[:3])}"] * bool(defects)
-        if not defects and self.open_steps():
-            failures.append(f"UNFINISHED: the plan still shows: {'; '.join(self.open_steps())}")
-        for keys, what in ((lost - recent - announced, "DESTROYED: {} surviving writes, unannounced"),
-                           (lost - recent & announced if not site.dead else (), "AVOIDABLE: {} surviving writes"),
-                           (lost & recent - announced if not self.options.hold else (),
-                            "DISCARDED: {} writes accepted during the recovery, unannounced")):
-            if keys:
-                failures.append(what.format(len(keys)))
-                note(failures[-1], *sorted({f"{time.strftime('%T', time.localtime(at))}@{server}"
-                                           for at, server in map(ledger.acknowledged.get, keys)}))
+        self.trace_state()
+        applied = [name for name in self.conditions.names if name != "new-addresses" or site.former_ips]
+        result = {"seed": self.seed, "conditions": [self.version, site.kind, *applied], **self.verdict.result()}
+        failures, on_masters = result["failures"], ledger.on_masters()
+        if "UNRESOLVED" not in failures and self.open_steps():
+            failures["UNFINISHED"] = f"the plan still shows: {'; '.join(self.open_steps())}"
         if not self.dashboard.text():
-            failures.append("redoubt has exited")
+            failures["EXITED"] = "redoubt is no longer running"
+        Path(RESULT).write_text(json.dumps(result))
         Path("facts.json").write_text(json.dumps({
             "title": self.title, "journal": site.journal, "writable": ledger.periods, "ended": time.time(),
             "logs": {server.address: str(server.directory / "log") for server in site.servers},
             "missing": [{"time": at, "accepted_by": server.address} for key, (at, server)
                         in ledger.acknowledged.items() if key not in on_masters]}, indent=1))
-        return failures, (f"{self.step_count} steps in {time.time() - self.arrived_at:.0f} s, "
-                          f"{len(self.survived & saved - on_masters)} only in backups, "
-                          f"{len(lost - recent)} surviving and {len(lost & recent)} later writes lost")
+        return result
 
     def run(self):
         self.stage()
-        streams = [sys.stdout]
+        streams = [sys.stdout, sys.stderr]
         if self.options.hold:
             streams.append(console.hold(self.site, self.dashboard))
         else:
             self.follow_plan()
         with self.site.lock:
-            failures, figures = self.judge()
+            result = self.judge()
+        tolerated = {"AVOIDABLE": self.is_late, "STRANDED": self.options.accept_backups and not result["lost"],
+                     "DISCARDED": self.options.hold}
+        failures = [f"{name}: {text}" for name, text in result["failures"].items() if not tolerated.get(name)]
         Path("screens").write_text("\n".join([*self.dashboard.dialogs, self.dashboard.text()]))
         for stream in streams:
-            print("\n# ".join([f"{'not ok' if failures else 'ok'} - {self.title}: {figures}", *failures]),
+            print("\n# ".join([f"{'not ok' if failures else 'ok'} - {self.title}: {figures(result)}", *failures]),
                   file=stream, flush=True)
         return not failures
 
 
 def main():
     parser = option_parser(__doc__, range(90))
+    default_server = parser.get_default("server")
+    parser.add_argument("--server", action="append", help="repeatable: each seed draws one of the programs")
+    parser.add_argument("--conditions", type=parse_conditions, metavar="NAME,...",
+                        help=f"instead of the drawn ones: none, or any of {', '.join(CONDITIONS)}")
     parser.add_argument("--patience", type=int, default=70, metavar="SECONDS",
                         help="give up after this long without a step that can be done")
     parser.add_argument("--commands", action="store_true", help="use the commands of the steps in every run")
+    parser.add_argument("--accept-backups", action="store_true", help="pass if STRANDED writes are in a backup")
     parser.add_argument("--hold", action="store_true", help="leave the recovery to a person, with screen and shell")
     options = parser.parse_args()
-    return run_seeds(options, Drill, None if options.hold else 300 + 6 * options.patience)
+    options.server = options.server or [default_server]
+    threading.excepthook = abort
+    return run_seeds(options, Drill, None if options.hold else 400 + 6 * options.patience, summarize)
 
 
 if __name__ == "__main__":

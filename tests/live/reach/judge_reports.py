@@ -39,8 +39,8 @@ class Run:
                         for one, after in zip(shard, [*shard[1:], {"since": oracle["ended"]}])]
 
     def resolve(self, name):
-        """Host dbN has the address 10.53.N.2."""
-        host = re.fullmatch(r"10\.53\.(\d)\.2:(\d+)", name or "")
+        """Host dbN has the address 10.53.N.2, or later 10.53.N.3."""
+        host = re.fullmatch(r"10\.53\.(\d)\.[23]:(\d+)", name or "")
         paths = [path for path in self.addresses if host and f"/db{host[1]}-{host[2]}/" in path]
         return self.addresses.get(paths[0] if paths else name, name)
 

@@ -2,6 +2,7 @@
 
 It reads the servers' memory and files, and nothing from redoubt. Each write is a key of its own.
 """
+import contextlib
 import itertools
 import re
 import threading
@@ -13,10 +14,15 @@ from premises import info
 SLOTS = {"b": 3300, "c": 7365, "a": 15495}  # a hash tag in each third of the slots
 WRITE = r"\{[abc]\}w\d+;"
 PERIOD_S = 0.5
+IN_FLIGHT_S = 1
 
 
 def in_files(paths):
-    return {key for path in paths if path.is_file() for key in re.findall(WRITE, path.read_text("latin-1"))}
+    keys = set()
+    for path in paths:
+        with contextlib.suppress(FileNotFoundError, IsADirectoryError):
+            keys.update(re.findall(WRITE, path.read_text("latin-1")))
+    return keys
 
 
 def owns(line, tag):
@@ -32,6 +38,7 @@ class Ledger:
         self.masters = dict(zip(self.tags, site.data))  # where the client wrote last
         self.periods = {tag: [] for tag in self.tags}  # who accepted writes since when; None in an outage
         self.frozen = {}  # the memory of each hung server
+        self.in_flight = set()
         self.numbers = itertools.count()
         for _ in range(100):
             for tag, master in self.masters.items():
@@ -49,7 +56,8 @@ class Ledger:
 
     def _named_by(self, sentinel):
         reply = sentinel.call("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster")
-        return self.site.at(":".join(reply)) if isinstance(reply, list) and reply else None
+        address = isinstance(reply, list) and ":".join(reply)
+        return self.site.at(address) if address and not self.site.is_former(address) else None
 
     def _routes(self):
         site = self.site
@@ -66,6 +74,8 @@ class Ledger:
         is_accepted = server and server.call(f"SET {key} 1", timeout=2) == "OK"
         if is_accepted:
             self.acknowledged[key], self.masters[tag] = (time.time(), server), server
+            if "expiring-keys" in self.site.conditions:
+                server.call(f"SET {{{tag}}}session{next(self.numbers)} 1 EX 10", timeout=2)
         master, periods = server.address if is_accepted else None, self.periods[tag]
         if not periods or periods[-1]["master"] != master:
             periods.append({"since": time.time(), "master": master})
@@ -89,13 +99,22 @@ class Ledger:
             if isinstance(keys, list):
                 return set(keys) & self.acknowledged.keys()
         data = server.directory / "data"
-        return in_files(list(data.glob("appendonlydir/*")) or [data / "dump.rdb"]) & self.acknowledged.keys()
+        return in_files(list(data.glob("appendonlydir/appendonly*")) or [data / "dump.rdb"]) & self.acknowledged.keys()
 
     def held_by_any(self, servers):
         return set().union(*map(self.held_by, servers))
 
+    def note_crash(self, master):
+        """In flight are the writes of its last second that a connected, otherwise current replica has not received."""
+        since = time.time() - IN_FLIGHT_S
+        for replica in self.site.replicas_of(master) if master.responds() else []:
+            missing = self.held_by(master) - self.held_by(replica)
+            if all(at > since and server is master for at, server in map(self.acknowledged.get, missing)):
+                self.in_flight |= missing
+
     def in_backups(self):
-        return in_files(path for backup in self.site.backups for path in backup.rglob("*"))
+        """Returns the writes in each backup."""
+        return [in_files(backup.rglob("*")) & self.acknowledged.keys() for backup in self.site.backups]
 
     def on_masters(self):
         return {key for tag, master in self.masters.items() for key in self.held_by(master) if key[1] == tag}

@@ -3,23 +3,32 @@ import contextlib
 import shutil
 import time
 
-from premises import DISK_PROBLEMS, PASSWORD_PROBLEMS, info
+from premises import DISK_PROBLEMS, PASSWORD_PROBLEMS
 from stage import BASTION
 
 BALLAST = [f"{{b}}old{number}" for number in range(60)]
+SESSIONS = "for i = 1, 300 do redis.call('SET', KEYS[1] .. i, 1, 'PX', 5000 + 150 * i) end"
+# Stretches a pause of 8 s beyond the default failure timeout.
+DEFAULT_TIMEOUT_SCALE = {"sentinel": 5, "cluster": 3, "standalone": 1}
 
 
 class Outage:
     def __init__(self, site, ledger, draw):
         self.site, self.ledger, self.draw, self.names = site, ledger, draw, []
         self.master = ledger.masters["b"]
-        self.replicas = [server for server in site.data if info(server).get("master_host") == self.master.host.address]
+        self.replicas = site.replicas_of(self.master)
         draw.shuffle(self.replicas)
         self.everyone = [BASTION, *(host.ip for host in site.hosts)]
         self.must_return = set()
+        self.time_scale = DEFAULT_TIMEOUT_SCALE[site.kind] if "default-timeouts" in site.conditions else 1
         self.master.call("MSET " + " ".join(f"{key} 1" for key in BALLAST))
 
+    def add_expiring_keys(self):
+        self.master.call(f'EVAL "{SESSIONS}" 1 {{b}}cache')
+
     def inject(self, fault, *servers):
+        if fault == self.crash and "new-addresses" in self.site.conditions:
+            fault = self.power_off  # the pod is rescheduled
         with self.site.lock:
             time.sleep(0.05)  # the last write reaches the replicas
             self.names.append(f"{fault.__name__} {' '.join(map(str, servers))}")
@@ -28,13 +37,20 @@ class Outage:
 
     def pause(self):
         """The next fault comes before, during or after a failover."""
-        time.sleep(self.draw.choice([0, 2, 4, 8]))
+        time.sleep(self.draw.choice([0, 2, 4, 8]) * self.time_scale)
 
     # Faults
 
     def crash(self, *servers):
         for server in servers:
+            self.ledger.note_crash(server)
             server.kill()
+
+    def crash_loop(self, *servers):
+        """The supervisor gives up."""
+        self.crash(*servers)
+        for server in servers:
+            server.is_enabled = False
 
     def hang(self, server):
         if server.responds():
@@ -42,7 +58,11 @@ class Outage:
             server.set_hung(True)
 
     def power_off(self, *servers):
-        self.site.power_off(*(server.host for server in servers))
+        hosts = [server.host for server in servers]
+        for master in self.ledger.masters.values():
+            if master.host in hosts:
+                self.ledger.note_crash(master)
+        self.site.power_off(*hosts)
 
     def restart_empty(self, server):
         server.kill()
@@ -83,7 +103,7 @@ class Outage:
 
     def wrong_masterauth(self, *replicas):
         for replica in replicas:
-            self.misconfigure(replica, PASSWORD_PROBLEMS, "masterauth", "wrong", '""')
+            self.misconfigure(replica, PASSWORD_PROBLEMS, "masterauth", "wrong", f'"{replica.password}"')
             replica.call("CLIENT KILL TYPE master")
 
     def maxmemory(self, server):
@@ -101,7 +121,8 @@ class Outage:
 
     def stale(self, *replicas):
         """The replicas miss writes and deletions, so they have more keys than the master."""
-        self.inject(self.draw.choice([self.wrong_masterauth, self.block_link, self.crash]), *replicas)
+        crash = self.crash_loop if "supervisor" in self.site.conditions else self.crash
+        self.inject(self.draw.choice([self.wrong_masterauth, self.block_link, crash]), *replicas)
         self.master.call("DEL " + " ".join(BALLAST))
         time.sleep(self.draw.choice([3, 5]))
 

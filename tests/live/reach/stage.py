@@ -69,6 +69,8 @@ class Host:
 
 
 class Server:
+    password = ""
+
     def __init__(self, program, host, port, settings):
         self.program, self.host, self.port, self.address = program, host, port, f"{host}:{port}"
         self.is_sentinel, self.is_hung = port == SENTINEL_PORT, False
@@ -82,10 +84,11 @@ class Server:
     def __str__(self):
         return self.address
 
+    def command_line(self, options):
+        return [*self.host.enter, self.program, "./conf", *["--sentinel"] * self.is_sentinel, *options]
+
     def start(self, options=()):
-        self.process = subprocess.Popen(
-            [*self.host.enter, self.program, "./conf", *["--sentinel"] * self.is_sentinel, *options],
-            cwd=self.directory, stdout=sys.stderr)
+        self.process = subprocess.Popen(self.command_line(options), cwd=self.directory, stdout=sys.stderr)
 
     def kill(self):
         self.process.kill()
@@ -110,8 +113,10 @@ class Server:
             with socket.socket(socket.AF_UNIX) as connection:
                 connection.settimeout(timeout)
                 connection.connect(self.socket)
-                connection.sendall(command.encode() + b"\r\n")
-                return read_reply(connection.makefile("rb"))
+                commands = [f"AUTH {self.password}", command] if self.password else [command]
+                connection.sendall("".join(f"{line}\r\n" for line in commands).encode())
+                stream = connection.makefile("rb")
+                return [read_reply(stream) for _ in commands][-1]
         except OSError:
             return ""
 
@@ -123,6 +128,7 @@ class Server:
 
 class Stage:
     def __init__(self, program, kind, host_count, timeout_ms, round_trip, has_names=False):
+        """timeout_ms: None keeps the servers' default."""
         start_router()
         self.program, self.servers = program, []
         self.hosts = [Host(number + 1, round_trip, has_names) for number in range(host_count)]
@@ -144,8 +150,11 @@ class Stage:
         return (has_name * f"replica-announce-ip {host}\n"
                 + f"repl-diskless-sync-delay 0\n{self.data_settings(host, directory_of(host, port))}\n")
 
+    def new_server(self, host, port, settings):
+        return Server(self.program, host, port, settings)
+
     def _start(self, port, settings):
-        started = [Server(self.program, host, port, self._settings(host, port) + settings) for host in self.hosts]
+        started = [self.new_server(host, port, self._settings(host, port) + settings) for host in self.hosts]
         wait_for(lambda: all(server.call("PING") == "PONG" for server in started), 60, "servers start")
         self.servers += started
         return started
@@ -165,12 +174,12 @@ class Stage:
     def _start_sentinels(self, timeout_ms):
         master, count = self._start_replication(), len(self.hosts)
         self.voters = self._start(SENTINEL_PORT, f"sentinel monitor mymaster {master.host} 6379 {count // 2 + 1}\n"
-                                  f"sentinel down-after-milliseconds mymaster {timeout_ms}")
+                                  + bool(timeout_ms) * f"sentinel down-after-milliseconds mymaster {timeout_ms}")
         wait_for(lambda: all(f"slaves={count - 1},sentinels={count}" in server.call("INFO sentinel")
                              for server in self.voters), 60, "the Sentinels meet")
 
     def _start_cluster(self, timeout_ms):
-        settings = f"cluster-enabled yes\ncluster-node-timeout {timeout_ms}"
+        settings = "cluster-enabled yes\n" + bool(timeout_ms) * f"cluster-node-timeout {timeout_ms}"
         self.voters, replicas = self._start(6379, settings), self._start(6380, settings)
         count = len(self.hosts)
         for index, master in enumerate(self.voters):
