@@ -110,7 +110,7 @@ static void replicate(struct outage *o, struct outage_server *s)
 
 	s->is_linked =
 	    master && master != s && outage_is_serving(o, (int)(s - o->servers)) &&
-	    !s->is_blocked && outage_is_serving(o, s->upstream) &&
+	    !s->is_blocked && !master->setup.old_ip[0] && outage_is_serving(o, s->upstream) &&
 	    (master->upstream == AS_MASTER || master->is_linked ||
 	     (s->linked_run == master->run && s->memory.replid == master->memory.replid));
 	if (s->is_linked && s->linked_run != master->run)

@@ -33,6 +33,8 @@ struct contents {
 /* What outlasts the server's process. */
 struct outage_setup {
 	char ip[16];
+	char alias[16];  /* another address at which redoubt reaches it, or "" */
+	char old_ip[16]; /* where cluster nodes seek it until a CLUSTER MEET, or "" */
 	int host;
 	enum server_state host_state; /* IS_RUNNING, IS_CUT_OFF or IS_OFF */
 	int priority, load_s, save_s;
@@ -44,6 +46,8 @@ struct outage_setup {
 	unsigned forgotten;   /* a bit for each server that it does not list */
 	/* A Sentinel's configuration; `monitored` is -1 after SENTINEL REMOVE. */
 	int monitored, config_epoch, down_after_ms;
+	unsigned duplicates; /* a bit for each replica that it lists at its alias too */
+	bool has_other_name; /* it calls its master "other", so the other Sentinels ignore it */
 };
 
 struct outage_server {
@@ -86,6 +90,7 @@ struct outage {
 	int owners[OUTAGE_SHARDS - 1]; /* of the other shards' slots */
 	int batch_sizes[OUTAGE_BATCHES];
 	uint64_t closed_batches; /* clients add no writes to these */
+	uint32_t polled_id;      /* the node that receives the replies */
 	struct contents archive; /* an old backup, for scripts */
 };
 

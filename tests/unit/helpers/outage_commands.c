@@ -43,6 +43,8 @@ int outage_resolve(const struct outage *o, int from, const char *host, const cha
 
 	if (strcmp(host, "localhost") == 0 || strcmp(host, HOST) == 0)
 		host = o->servers[from].setup.ip;
+	else if (index >= 0 && strcmp(host, o->servers[index].setup.alias) == 0)
+		return index;
 	return index >= 0 && strcmp(host, o->servers[index].setup.ip) == 0 ? index : -1;
 }
 
@@ -149,6 +151,7 @@ static const char *cluster_meet(const struct call *c)
 		return NO_SERVER;
 	for (int i = 0; i < OUTAGE_SERVERS; i++)
 		c->o->servers[i].setup.forgotten &= ~(1U << other | 1U << c->index);
+	c->s->setup.old_ip[0] = c->o->servers[other].setup.old_ip[0] = '\0';
 	return NULL;
 }
 
@@ -172,12 +175,18 @@ static const char *cluster_bump_epoch(const struct call *c)
 
 /* --- Sentinels -------------------------------------------------------------------------------- */
 
+static bool monitors(const struct call *c, const char *name)
+{
+	return c->s->setup.monitored >= 0 &&
+	       strcmp(name, c->s->setup.has_other_name ? "other" : "mymaster") == 0;
+}
+
 /* Needs no other Sentinel. */
 static const char *sentinel_failover(const struct call *c)
 {
 	int best = outage_select_replica(c->o, c->s->setup.forgotten);
 
-	if (c->s->setup.monitored < 0)
+	if (!monitors(c, c->argv[2]))
 		return NO_MASTER;
 	if (best < 0)
 		return "NOGOODSLAVE No suitable replica to promote";
@@ -190,12 +199,13 @@ static const char *sentinel_failover(const struct call *c)
 static const char *sentinel_reset(const struct call *c)
 {
 	c->s->setup.forgotten = ((1U << OUTAGE_SERVERS) - 1) & ~(1U << c->index);
+	c->s->setup.duplicates = 0;
 	return NULL;
 }
 
 static const char *sentinel_remove(const struct call *c)
 {
-	if (c->s->setup.monitored < 0)
+	if (!monitors(c, c->argv[2]))
 		return NO_MASTER;
 	c->s->setup.monitored = -1;
 	return NULL;
@@ -206,6 +216,7 @@ static const char *sentinel_monitor(const struct call *c)
 	if (c->s->setup.monitored >= 0)
 		return "ERR Duplicate master name.";
 	c->s->setup.monitored = outage_resolve(c->o, c->index, c->argv[3], c->argv[4]);
+	c->s->setup.has_other_name = strcmp(c->argv[2], "other") == 0;
 	c->s->setup.config_epoch = 0;
 	c->s->setup.down_after_ms = DEFAULT_DOWN_AFTER_MS;
 	return c->s->setup.monitored < 0 ? NO_SERVER : sentinel_reset(c);
@@ -232,7 +243,7 @@ static const char *hello(const struct call *c)
 	master = outage_resolve(c->o, c->index, fields[5], fields[6]);
 	if (master < 0 || outage_resolve(c->o, c->index, fields[0], fields[1]) < OUTAGE_MEMBERS)
 		return NO_SERVER;
-	if (c->s->setup.monitored >= 0 && number(fields[7]) > c->s->setup.config_epoch) {
+	if (monitors(c, fields[4]) && number(fields[7]) > c->s->setup.config_epoch) {
 		c->s->setup.monitored = master;
 		c->s->setup.config_epoch = number(fields[7]);
 	}
@@ -262,10 +273,11 @@ static const struct {
     {"CLUSTER MEET * *", ON_CLUSTER, cluster_meet},
     {"CLUSTER ADDSLOTSRANGE * *", ON_CLUSTER, cluster_add_slots},
     {"CLUSTER BUMPEPOCH", ON_CLUSTER, cluster_bump_epoch},
-    {"SENTINEL FAILOVER mymaster", ON_SENTINEL, sentinel_failover},
+    {"SENTINEL FAILOVER *", ON_SENTINEL, sentinel_failover},
     {"SENTINEL RESET mymaster", ON_SENTINEL, sentinel_reset},
-    {"SENTINEL REMOVE mymaster", ON_SENTINEL, sentinel_remove},
+    {"SENTINEL REMOVE *", ON_SENTINEL, sentinel_remove},
     {"SENTINEL MONITOR mymaster * * 2", ON_SENTINEL, sentinel_monitor},
+    {"SENTINEL MONITOR other * * 1", ON_SENTINEL, sentinel_monitor},
     {"SENTINEL SET mymaster * *", ON_SENTINEL, sentinel_set},
     {"PUBLISH __sentinel__:hello ?*,?*,?*,?*,mymaster,?*,?*,?*", ON_SENTINEL, hello},
 };

@@ -356,7 +356,8 @@ static bool is_healthy(const struct outage *o)
 			continue;
 		if (!outage_is_serving(o, i) ||
 		    (i < OUTAGE_MEMBERS && i != o->master && !s->is_linked) ||
-		    (outage_is_sentinel(o, i) && s->setup.monitored != o->master))
+		    (outage_is_sentinel(o, i) && s->setup.monitored != o->master &&
+		     !(s->setup.has_other_name && s->setup.monitored < 0)))
 			return false;
 	}
 	return outage_is_serving(o, o->master) && outage_accepts_writes(o, o->master);

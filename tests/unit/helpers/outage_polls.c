@@ -1,17 +1,31 @@
 /* The replies of the simulated servers; see outage.h. */
 #include "outage.h"
 
-static const struct node *find_node(const struct outage *o, int index)
+static const struct node *find_node(const struct outage *o, const char *host, int index)
 {
-	return find_at(&o->w, o->servers[index].setup.ip, OUTAGE_PORT + index);
+	return host[0] && o->servers[index].state != IS_ABSENT
+		   ? find_at(&o->w, host, OUTAGE_PORT + index)
+		   : NULL;
 }
 
 const struct node *outage_node(const struct outage *o, int index)
 {
-	const struct node *n = find_node(o, index);
+	const struct node *n = find_node(o, o->servers[index].setup.ip, index);
 
+	n = n ? n : find_node(o, o->servers[index].setup.alias, index);
 	assert_non_null(n);
 	return n;
+}
+
+/* A reply may merge the node with another one. */
+static uint32_t polled_id(const struct outage *o)
+{
+	return model_node_resolve(o->w.m, o->polled_id);
+}
+
+static const char *listed_ip(const struct outage_server *s)
+{
+	return s->setup.old_ip[0] ? s->setup.old_ip : s->setup.ip;
 }
 
 void outage_answer(struct outage *o, int index, enum operator_answer answer)
@@ -25,10 +39,9 @@ static struct reply bulk(const char *text)
 	return (struct reply){.type = REPLY_STRING, .str = text, .len = strlen(text)};
 }
 
-static void apply_reply(struct outage *o, int index, enum question q, const char *arg,
-			struct reply reply)
+static void apply_reply(struct outage *o, enum question q, const char *arg, struct reply reply)
 {
-	struct observation seen = observe(&o->w, q, outage_node(o, index)->id);
+	struct observation seen = observe(&o->w, q, polled_id(o));
 	struct parser *parser = parser_new();
 
 	seen.arg = arg;
@@ -38,15 +51,15 @@ static void apply_reply(struct outage *o, int index, enum question q, const char
 	parser_free(parser);
 }
 
-static void poll_setting(struct outage *o, int index, enum server_config setting, const char *value)
+static void poll_setting(struct outage *o, enum server_config setting, const char *value)
 {
-	const struct node *n = outage_node(o, index);
+	const struct node *n = model_node(o->w.m, polled_id(o));
 	struct reply name = bulk(server_config_name(setting)), text = bulk(value);
 	struct reply *pair[] = {&name, &text};
 
 	if (n->config[setting] == FACT_UNKNOWN && server_config_matters(o->w.m, n, setting))
 		apply_reply(
-		    o, index, ASK_CONFIG, name.str,
+		    o, ASK_CONFIG, name.str,
 		    (struct reply){.type = REPLY_ARRAY, .elements = pair, .element_count = 2});
 }
 
@@ -94,7 +107,7 @@ static void add_replication(const struct outage *o, int index, struct buf *text)
 			 "master_host:%s\r\nmaster_port:%d\r\nmaster_link_status:%s\r\n"
 			 "master_last_io_seconds_ago:%d\r\nmaster_sync_in_progress:0\r\n"
 			 "slave_repl_offset:%d\r\nslave_priority:%d\r\nslave_read_only:1\r\n",
-			 o->servers[s->upstream].setup.ip, OUTAGE_PORT + s->upstream,
+			 listed_ip(&o->servers[s->upstream]), OUTAGE_PORT + s->upstream,
 			 is_up ? "up" : "down", is_up ? idle_s : -1,
 			 s->can_continue ? s->memory.offset : 1, s->setup.priority);
 	if (s->upstream != AS_MASTER && !is_up)
@@ -150,16 +163,21 @@ static void poll_info(struct outage *o, int index)
 	buf_addstr(&text, "# Keyspace\r\n");
 	if (s->memory.keys > 0)
 		buf_addf(&text, "db0:keys=%d,expires=0,avg_ttl=0\r\n", s->memory.keys);
-	info_text(&o->w, outage_node(o, index)->id, buf_str(&text));
+	info_text(&o->w, polled_id(o), buf_str(&text));
 	buf_free(&text);
-	poll_setting(o, index, CONFIG_SAVES, s->persistence == PERSISTS_SNAPSHOTS ? "3600 1" : "");
+	poll_setting(o, CONFIG_SAVES, s->persistence == PERSISTS_SNAPSHOTS ? "3600 1" : "");
+}
+
+static const char *master_name(const struct outage_setup *sentinel)
+{
+	return sentinel->has_other_name ? "other" : "mymaster";
 }
 
 static struct sentinel_instance
 listing_of(const struct outage *o, const struct outage_setup *sentinel, int index, uint32_t flags)
 {
 	const struct outage_server *s = &o->servers[index];
-	struct sentinel_instance item = instance("mymaster", OUTAGE_PORT + index, flags);
+	struct sentinel_instance item = instance(master_name(sentinel), OUTAGE_PORT + index, flags);
 	int64_t silent_ms = o->w.now - s->reached_ms;
 
 	snprintf(item.run_id, ID_BYTES, "%040d",
@@ -171,7 +189,9 @@ listing_of(const struct outage *o, const struct outage_setup *sentinel, int inde
 	item.priority = s->setup.priority - s->is_preferred;
 	item.down_after_ms = sentinel->down_after_ms;
 	item.config_epoch = sentinel->config_epoch;
-	item.num_slaves = __builtin_popcount(~sentinel->forgotten & ((1U << o->count) - 1)) - 1;
+	item.num_slaves = __builtin_popcount(~(sentinel->forgotten | 1U << sentinel->monitored) &
+					     ((1U << o->count) - 1)) +
+			  __builtin_popcount(sentinel->duplicates);
 	item.num_other_sentinels -= __builtin_popcount(sentinel->forgotten >> OUTAGE_MEMBERS);
 	item.repl_offset = s->upstream == AS_MASTER ? 0 : s->reported_offset;
 	item.master_link_ok = s->linked_ms == s->reached_ms;
@@ -183,14 +203,18 @@ listing_of(const struct outage *o, const struct outage_setup *sentinel, int inde
 		item.s_down_time_ms =
 		    silent_ms > o->down_after_ms ? silent_ms - o->down_after_ms : 0;
 	}
+	if (sentinel->has_other_name) {
+		item.quorum = 1;
+		item.flags |= s->upstream != AS_MASTER ? SFLAG_S_DOWN | SFLAG_O_DOWN : 0;
+	}
 	return item;
 }
 
 static void poll_sentinel(struct outage *o, int index)
 {
 	const struct outage_setup *own = &o->servers[index].setup;
-	struct sentinel_instance items[OUTAGE_MEMBERS];
-	uint32_t id = outage_node(o, index)->id;
+	struct sentinel_instance items[2 * OUTAGE_MEMBERS];
+	uint32_t id = polled_id(o);
 	size_t count = 0;
 
 	info_sentinel(&o->w, id, o->servers[index].run);
@@ -203,12 +227,17 @@ static void poll_sentinel(struct outage *o, int index)
 	for (int i = 0; i < o->count; i++)
 		if (i != own->monitored && lists(o, index, i))
 			items[count++] = listing_of(o, own, i, SFLAG_SLAVE);
-	listed(&o->w, ASK_SENTINEL_REPLICAS, id, "mymaster", items, count);
+	for (int i = 0; i < o->count; i++)
+		if (own->duplicates & 1U << i) {
+			items[count] = listing_of(o, own, i, SFLAG_SLAVE);
+			items[count++].addr = at_host(o->servers[i].setup.alias, OUTAGE_PORT + i);
+		}
+	listed(&o->w, ASK_SENTINEL_REPLICAS, id, master_name(own), items, count);
 	count = 0;
 	for (int i = OUTAGE_MEMBERS; i < OUTAGE_SERVERS; i++)
 		if (i != index && lists(o, index, i))
 			items[count++] = listing_of(o, own, i, SFLAG_SENTINEL);
-	listed(&o->w, ASK_SENTINEL_SENTINELS, id, "mymaster", items, count);
+	listed(&o->w, ASK_SENTINEL_SENTINELS, id, master_name(own), items, count);
 }
 
 static void add_cluster_line(const struct outage *o, int index, bool is_myself, struct buf *text)
@@ -216,15 +245,16 @@ static void add_cluster_line(const struct outage *o, int index, bool is_myself, 
 	const struct outage_server *s = &o->servers[index];
 	const char *failure = outage_has_majority(o) ? ",fail" : ",fail?";
 	long long pong_ms = WALL + s->reached_ms - T0;
+	bool is_astray = s->setup.old_ip[0] && !is_myself;
 	char master[ID_BYTES] = "-";
 
 	if (s->upstream != AS_MASTER)
 		snprintf(master, sizeof(master), "%040d", OUTAGE_PORT + s->upstream);
 	buf_addf(text, "%040d %s:%d@1%d %s%s%s %s %lld %lld %d %s", OUTAGE_PORT + index,
-		 s->setup.ip, OUTAGE_PORT + index, OUTAGE_PORT + index, is_myself ? "myself," : "",
+		 listed_ip(s), OUTAGE_PORT + index, OUTAGE_PORT + index, is_myself ? "myself," : "",
 		 s->upstream == AS_MASTER ? "master" : "slave",
 		 !is_myself && outage_is_flagged(o, index) ? failure : "", master,
-		 s->state == IS_RUNNING ? 0 : pong_ms + 1, pong_ms,
+		 s->state == IS_RUNNING && !is_astray ? 0 : pong_ms + 1, pong_ms,
 		 index == o->master || s->upstream == o->master ? o->epoch : index,
 		 s->state == IS_STOPPED ? "disconnected" : "connected");
 	buf_addf(text, "%s%s%s\n", index == o->master ? " 0-5460" : "",
@@ -235,7 +265,7 @@ static void add_cluster_line(const struct outage *o, int index, bool is_myself, 
 static void poll_cluster(struct outage *o, int index)
 {
 	struct cluster_info_facts facts = {.state_ok = true, .current_epoch = o->epoch};
-	struct observation info = observe(&o->w, ASK_CLUSTER_INFO, outage_node(o, index)->id);
+	struct observation info = observe(&o->w, ASK_CLUSTER_INFO, polled_id(o));
 	struct buf text = BUF_INIT;
 
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
@@ -246,7 +276,7 @@ static void poll_cluster(struct outage *o, int index)
 		facts.size += has_slots;
 		facts.state_ok &= !has_slots || !outage_is_flagged(o, i);
 	}
-	apply_reply(o, index, ASK_CLUSTER_NODES, NULL, bulk(buf_str(&text)));
+	apply_reply(o, ASK_CLUSTER_NODES, NULL, bulk(buf_str(&text)));
 	info.u.cluster_info = &facts;
 	apply(&o->w, &info);
 	buf_free(&text);
@@ -266,6 +296,7 @@ static void poll_server(struct outage *o, const struct node *n, int index)
 {
 	enum server_state state = o->servers[index].state;
 
+	o->polled_id = n->id;
 	if (state == IS_STOPPED) {
 		refuse_connection(o, n);
 	} else if (state != IS_RUNNING) {
@@ -289,9 +320,17 @@ void outage_poll(struct outage *o)
 {
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
 		int index = (i + OUTAGE_MEMBERS) % OUTAGE_SERVERS;
+		const struct outage_setup *setup = &o->servers[index].setup;
+		const struct node *n = find_node(o, setup->ip, index);
 
-		if (o->servers[index].state != IS_ABSENT && find_node(o, index))
-			poll_server(o, outage_node(o, index), index);
+		if (n)
+			poll_server(o, n, index);
+		n = find_node(o, setup->alias, index);
+		if (n && n != find_node(o, setup->ip, index))
+			poll_server(o, n, index);
+		n = find_node(o, setup->old_ip, index);
+		if (n && n != find_node(o, setup->ip, index))
+			link_state(&o->w, n->id, LINK_FAILED, "timed out");
 	}
 	tick(&o->w, 0);
 }
@@ -300,8 +339,11 @@ static void watch(struct outage *o, unsigned targets, const char *section)
 {
 	o->w.m = model_new(200);
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
+		const struct outage_setup *setup = &o->servers[i].setup;
 		struct target_facts facts = {
-		    .addr = at_host(o->servers[i].setup.ip, OUTAGE_PORT + i), .name = section};
+		    .addr = at_host(strcmp(setup->alias, HOST) == 0 ? HOST : setup->ip,
+				    OUTAGE_PORT + i),
+		    .name = section};
 		struct observation named = observe(&o->w, ASK_TARGET, 0);
 
 		named.u.target = &facts;

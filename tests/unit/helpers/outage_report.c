@@ -57,10 +57,8 @@ static void add_plan(const struct outage *o, const struct recovery_plan *plan, s
 
 		buf_addf(out, "%zu. [%s, %s", i + 1, plan_kind_name(step->kind),
 			 step->is_ready ? "ready" : "after");
-#ifdef PLAN_WAITS_MAX
 		for (size_t k = 0; k < step->wait_count; k++)
 			buf_addf(out, " %zu", step->waits_for[k] + 1);
-#endif
 		buf_addstr(out, "] ");
 		add_step(o, step, out);
 		for (size_t k = 0; k < step->server_count; k++) {

@@ -178,6 +178,26 @@ static void destroy(struct outage *o, int index)
 	}
 }
 
+static void change_address(struct line *l, int index)
+{
+	enum { LOOPBACK, SECOND, NEW };
+	struct outage_setup *setup = &l->o->servers[index].setup;
+	int change = take_choice(l, "", "loopback second new", -1);
+
+	if (change == LOOPBACK) {
+		text_format(setup->alias, sizeof(setup->alias), HOST);
+	} else if (change == SECOND) {
+		text_format(setup->alias, sizeof(setup->alias), "10.0.1.%d", setup->host + 1);
+		for (int i = OUTAGE_MEMBERS; i < OUTAGE_SERVERS; i++)
+			l->o->servers[i].setup.duplicates |= (unsigned)outage_is_sentinel(l->o, i)
+							     << index;
+	} else {
+		assert_true(l->o->kind == KIND_CLUSTER && l->o->servers[index].state == IS_STOPPED);
+		memcpy(setup->old_ip, setup->ip, sizeof(setup->ip));
+		text_format(setup->ip, sizeof(setup->ip), "10.0.2.%d", setup->host + 1);
+	}
+}
+
 static void execute_on(struct line *l, int index)
 {
 	struct outage *o = l->o;
@@ -208,6 +228,8 @@ static void execute_on(struct line *l, int index)
 		outage_save(o, index);
 	else if (is(l, "archive"))
 		o->archive = o->servers[index].memory;
+	else if (is(l, "address"))
+		change_address(l, index);
 	else if (is(l, "send"))
 		send_words(l, index);
 	else if (is(l, "answer"))

@@ -5,12 +5,14 @@ enum { CONVERT_MS = 8000, RETRY_MS = 20000, INFO_PERIOD_MS = 10000, PING_PERIOD_
 
 static bool is_reached(const struct outage *o, int index)
 {
-	return o->servers[index].state == IS_RUNNING && o->w.now >= o->servers[index].noticed_ms;
+	return o->servers[index].state == IS_RUNNING && o->w.now >= o->servers[index].noticed_ms &&
+	       !o->servers[index].setup.old_ip[0];
 }
 
 static bool can_vote(const struct outage *o, int index)
 {
-	return is_reached(o, index) && o->servers[index].setup.monitored >= 0;
+	return is_reached(o, index) && o->servers[index].setup.monitored >= 0 &&
+	       !o->servers[index].setup.has_other_name;
 }
 
 /* sentinel.c:sentinelCheckSubjectivelyDown also flags a master that reports being a replica. */
@@ -181,6 +183,16 @@ static void reconfigure(struct outage *o)
 	}
 }
 
+/* A Sentinel takes the second entry of a promoted replica for a second master. */
+static void demote_duplicate(struct outage *o)
+{
+	for (int i = OUTAGE_MEMBERS; i < OUTAGE_SERVERS; i++)
+		if (can_vote(o, i) && (o->servers[i].setup.duplicates & 1U << o->master) &&
+		    outage_is_serving(o, o->master) &&
+		    o->w.now - o->servers[o->master].role_ms > CONVERT_MS)
+			outage_replicaof(o, o->master, o->master);
+}
+
 void outage_run_voters(struct outage *o)
 {
 	if (o->kind == KIND_SENTINEL)
@@ -189,6 +201,7 @@ void outage_run_voters(struct outage *o)
 	    o->w.now >= o->retry_ms)
 		fail_over(o);
 	reconfigure(o);
+	demote_duplicate(o);
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
 		struct outage_server *s = &o->servers[i];
 
