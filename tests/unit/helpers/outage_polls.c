@@ -153,6 +153,10 @@ static void poll_info(struct outage *o, int index)
 	if (s->persistence == PERSISTS_AOF)
 		buf_addf(&text, "aof_base_size:%d\r\naof_current_size:%d\r\n", s->aof_base_bytes,
 			 OUTAGE_WRITE_BYTES * __builtin_popcountll(s->memory.writes));
+	if (outage_is_loading(o, index))
+		buf_addf(&text, "loading_loaded_perc:%d.00\r\nloading_eta_seconds:%d\r\n",
+			 100 * seconds_since(o, s->started_ms) / s->setup.load_s,
+			 -seconds_since(o, s->loaded_ms));
 	if (!o->is_redis_6)
 		buf_addf(&text,
 			 "rdb_saves:%d\r\nrdb_last_load_keys_loaded:%d\r\n"
@@ -310,7 +314,7 @@ static void poll_server(struct outage *o, const struct node *n, int index)
 			poll_sentinel(o, index);
 		else
 			poll_info(o, index);
-		if (o->kind == KIND_CLUSTER)
+		if (o->kind == KIND_CLUSTER && !outage_is_loading(o, index))
 			poll_cluster(o, index);
 	}
 }
