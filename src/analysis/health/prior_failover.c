@@ -194,19 +194,23 @@ static const struct node *find_old_master(const struct model *m, const struct gr
 {
 	const struct node *old = NULL;
 	enum trace best = TRACE_NONE;
-	bool has_served = false;
+	unsigned traces = 0;
 
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 		enum trace trace =
 		    n && !node_is_master_of(m, n, g) ? trace_of(g, n, promoted_ms) : TRACE_NONE;
 
-		has_served |= trace == TRACE_SERVED_REPLICAS;
+		traces |= 1U << trace;
 		if (trace >= best)
 			old = trace > best ? n : NULL;
 		best = trace > best ? trace : best;
 	}
-	return best == TRACE_RESTARTED && has_served ? NULL : old;
+	/* A replica can restart or die too, so these traces do not outweigh the next weaker one. */
+	return (best == TRACE_RESTARTED || best == TRACE_NEVER_ANSWERED) &&
+		       (traces & 1U << (best - 1))
+		   ? NULL
+		   : old;
 }
 
 /* CLUSTER RESET leaves a second replication id too, but no votes, and no replica can continue. */

@@ -11,12 +11,22 @@
 #define UNSTABLE_MS 10000
 /* A failure is dated from the first unanswered ping, up to this long after it happened. */
 #define PING_PERIOD_MS 1000
+#define RECENT_START_S 3600
 
 bool restarts_with_all_of(const struct model *m, const struct node *master, const struct node *n)
 {
 	struct copy ours = copy_of(m, master), theirs = copy_of(m, n);
 
 	return copy_covers(&ours.restarted, &theirs.survives);
+}
+
+bool may_have_restarted_alone(const struct node *master)
+{
+	const struct info_facts *f = &master->info;
+
+	return node_says_master(master) && f->uptime_s < RECENT_START_S &&
+	       f->replicated_bytes <= 0 &&
+	       f->sync_full + f->sync_partial_ok <= (int64_t)f->replica_count;
 }
 
 enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const struct node *master)
@@ -27,6 +37,9 @@ enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const s
 		return OVERWRITE_NONE;
 	kept = copy_of(c->p->m, master);
 	copy = copy_of(c->p->m, n);
+	/* An empty master is no sign of a loss if the unseen server has been its peer. */
+	kept.survives.is_live |= copy.held.at_ms == 0 && master->info.keys == 0 &&
+				 node_says_master(master) && !may_have_restarted_alone(master);
 	return copy_covers(&kept.survives, &copy.survives)
 		   ? OVERWRITE_NONE
 		   : overwrite_loss_of(c->p->m, &kept, &copy);
@@ -126,12 +139,14 @@ static bool may_have_served_apart(const struct planner *p, const struct node *n)
 {
 	const struct node *other;
 
-	if (n->info.role != ROLE_MASTER || !n->link.fell_silent)
+	if (n->info.role != ROLE_MASTER || !n->link.fell_silent ||
+	    (standing_of(p->m, n) == STANDING_STOPPED && n->copy.loads == LOADS_NOTHING))
 		return false;
 	if (n->link.resumed_ms != 0 && n->link.lost_ms - n->link.resumed_ms < UNSTABLE_MS)
 		return true;
 	for (size_t cursor = 0; (other = model_next_member(p->m, p->d->id, &cursor));)
 		if (other->link.resumed_ms > n->link.lost_ms && !nodes_share_host(n, other) &&
+		    other->info_at_ms >= other->link.resumed_ms && node_started_ms(other) != 0 &&
 		    node_started_ms(other) < n->link.lost_ms)
 			return true;
 	return false;

@@ -201,8 +201,17 @@ static bool has_lost_data_of(const struct chain *c, const struct node *master, c
 	const struct model *m = c->p->m;
 	struct copy theirs = copy_of(m, n);
 
-	if (n->group_id != c->g->id || node_says_master(n) || theirs.survives.kind != DATA_KEYS ||
-	    !is_at_risk(c, n, master) || prefer(m, n, master) <= 0)
+	if (n->group_id != c->g->id || node_says_master(n) || !is_at_risk(c, n, master))
+		return false;
+	if (theirs.survives.kind != DATA_KEYS)
+		return master->info.keys == 0 && standing_of(m, n) != STANDING_OPAQUE &&
+		       may_have_restarted_alone(master);
+	/* The master has only loaded an older snapshot of this replica's history. */
+	if (theirs.held.is_live && copy_fork(&master->copy.held, &theirs.held) &&
+	    may_have_restarted_alone(master) && master->info.rdb_changes_since_last_save == 0 &&
+	    master->info.rdb_saves == 0 && loss_of(c, n, master) == OVERWRITE_BETTER)
+		return true;
+	if (prefer(m, n, master) <= 0)
 		return false;
 	return master->info.keys == 0 ||
 	       (data_loss_justifies_rescue(m, c->g, n) &&

@@ -197,8 +197,9 @@ FORM(HOLD_REBOOT, PLAN_START, .is_hold = true,
      .reason = "replicas would copy {its|their} old or empty data")
 FORM(HOLD_REJOIN, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
      .reason = "a resync would overwrite data that the master may lack")
-FORM(HOLD_UNKNOWN, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
-     .reason = "it is unknown which server has the best data")
+FORM(HOLD_UNKNOWN, PLAN_START, .is_hold = true,
+     .text = "do not start {said} yet if {it|one} is a master",
+     .reason = "its replicas must run first, because they may have better data")
 FORM(HOLD_RECONNECT, PLAN_RECONNECT, .is_hold = true, .text = "do not reconnect {said} yet",
      .reason = "a resync may overwrite the better copy")
 FORM(HOLD_RESTART, PLAN_STOP, .is_hold = true, .text = "do not restart {said}",

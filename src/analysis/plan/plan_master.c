@@ -52,8 +52,9 @@ static bool may_lose_election(const struct chain *c, const struct node *n, const
 {
 	const struct model *m = c->p->m;
 
-	return standing_of(m, n) == STANDING_STOPPED ||
-	       (copy_of(m, rival).held.is_live && loss_of(c, n, rival) >= OVERWRITE_MAYBE &&
+	if (standing_of(m, n) == STANDING_STOPPED)
+		return !sentinels_cannot_elect(c);
+	return (copy_of(m, rival).held.is_live && loss_of(c, n, rival) >= OVERWRITE_MAYBE &&
 		(view_is_partial(m, c->p->d, c->g) || root_cause_in_network(m, c->p->d)));
 }
 
@@ -151,7 +152,7 @@ static void fetch_replicas(struct chain *c)
 	const struct node *n, *running = find_best(c, STANDING_RUNNING, NULL);
 	size_t mark = c->p->count;
 
-	c->provides = running ? GATE_VOTE : 0;
+	c->provides = GATE_VOTE;
 	for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));)
 		if (node_says_replica(n))
 			back_up_outranked(c, n);
@@ -162,7 +163,7 @@ static void fetch_replicas(struct chain *c)
 	chain_join(c, mark);
 	if (running && (c->waits || is_at_risk(c, c->future, running)))
 		chain_add(c, HOLD_PROMOTE, running, running != c->future ? c->future : NULL);
-	else
+	else if (!c->waits)
 		c->provides = 0;
 }
 
@@ -198,7 +199,6 @@ static void plan_total_loss(struct chain *c, const struct node *master)
 static void fence(struct chain *c, const struct node *master, const struct node *best)
 {
 	chain_add(c, HOLD_RECONNECT, master, best);
-	c->isolated = master;
 	if (c->p->d->kind != KIND_REPLICATION && !view_is_partial(c->p->m, c->p->d, c->g))
 		return;
 	planner_claim(c->p, master);
@@ -214,6 +214,7 @@ static void hold_old_master(struct chain *c, const struct node *master, const st
 
 	if (standing <= STANDING_LOADING || standing == STANDING_GONE)
 		return;
+	c->isolated = master;
 	if (node_says_master(best) && c->g->view_count > 0)
 		chain_add(c, HOLD_UNDO, master, best);
 	else if (may_resume(m, master) && copy_of(m, master).held.kind != DATA_UNKNOWN &&
@@ -223,6 +224,8 @@ static void hold_old_master(struct chain *c, const struct node *master, const st
 		chain_add(c, HOLD_REBOOT, master, best);
 	else if (standing != STANDING_HUNG && !restarts_with_all_of(m, master, best))
 		chain_add(c, HOLD_START, master, best);
+	else
+		c->isolated = NULL;
 }
 
 static void plan_outage(struct chain *c, const struct node *master)
@@ -243,6 +246,11 @@ static void plan_outage(struct chain *c, const struct node *master)
 	/* Until all copies are known, it is unknown which ones need a backup. */
 	if (!c->waits || c->future == master)
 		back_up_running(c);
+	/* The servers do not wait with their election. */
+	if (c->waits && node_says_replica(c->future) && may_elect_worse(c) &&
+	    !sentinels_cannot_elect(c) && !answer_allows_resync(c->future) &&
+	    planner_claim(c->p, c->future))
+		add_backup(c, c->future, NULL);
 	c->phase = PLAN_WRITES;
 	if (c->future != master)
 		hold_old_master(c, master, c->future);

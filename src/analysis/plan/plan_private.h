@@ -151,6 +151,8 @@ bool may_outgrow_backup(const struct model *m, const struct node *n);
 /* Announces with the step that n resyncs from `master`, unless that is known to be harmless. */
 void state_loss(const struct chain *c, struct draft *step, const struct node *n,
 		const struct node *master);
+/* True if this master started recently, and has had no master, nor any replica that is missing now. */
+bool may_have_restarted_alone(const struct node *master);
 /* True if `master` is known to have all the data of n after a restart. */
 bool restarts_with_all_of(const struct model *m, const struct node *master, const struct node *n);
 
@@ -164,6 +166,10 @@ void plan_promotion(struct chain *c);
 void plan_partial_view(struct chain *c, const struct node *candidate);
 /* True if SENTINEL FAILOVER would promote a server that has all the data of the future master. */
 bool sentinels_would_keep(const struct chain *c);
+/* True if waiting could let the servers promote a replica that lacks writes of the future master. */
+bool may_elect_worse(const struct chain *c);
+/* True if too many Sentinels are stopped for an automatic failover. */
+bool sentinels_cannot_elect(const struct chain *c);
 /* True if an automatic failover could promote the running replica n. */
 bool is_electable(const struct chain *c, const struct node *n);
 

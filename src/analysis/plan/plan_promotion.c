@@ -9,6 +9,8 @@
 #include "analysis/reach/partial_view.h"
 #include "analysis/sentinel/repoint_plan.h"
 #include "model/replication/second_master.h"
+#include "model/majority.h"
+#include "model/failover/group_failover.h"
 
 /* An automatic failover that has not begun this long after it became possible is not awaited. */
 #define BEGINS_WITHIN_MS 20000
@@ -24,6 +26,15 @@ static struct draft *ask_if_off(const struct chain *c, enum plan_form form, cons
 	if (candidate && n->id == c->g->master_id)
 		state_loss(c, step, candidate, n);
 	return step;
+}
+
+/* The answer may be to repair the network, after which n resyncs. */
+static void confirm(struct chain c, const struct node *n, const struct node *candidate)
+{
+	if (!n->is_sentinel && loss_of(&c, n, candidate) == OVERWRITE_BETTER &&
+	    needs_backup(&c, n, candidate))
+		add_backup(&c, n, candidate);
+	ask_if_off(&c, STEP_CONFIRM, n, candidate);
 }
 
 void plan_partial_view(struct chain *c, const struct node *candidate)
@@ -43,7 +54,7 @@ void plan_partial_view(struct chain *c, const struct node *candidate)
 	for (size_t cursor = 0; (n = model_next_member(p->m, p->d->id, &cursor));)
 		if ((n->is_sentinel || n->group_id == c->g->id) && node_may_be_apart(p->m, n) &&
 		    planner_claim(p, n))
-			ask_if_off(&now, STEP_CONFIRM, n, candidate);
+			confirm(now, n, candidate);
 }
 
 static bool may_choose_worse(const struct chain *c, const struct forecast *f)
@@ -71,8 +82,7 @@ bool sentinels_would_keep(const struct chain *c)
 	return f.eligible > 0 && !may_choose_worse(c, &f);
 }
 
-/* True if waiting could let the servers promote a replica that lacks writes of the future master. */
-static bool may_elect_worse(const struct chain *c)
+bool may_elect_worse(const struct chain *c)
 {
 	struct forecast f;
 
@@ -126,6 +136,17 @@ static enum standing best_sentinel(const struct chain *c)
 		if (n->is_sentinel && standing_of(c->p->m, n) < best)
 			best = standing_of(c->p->m, n);
 	return best;
+}
+
+bool sentinels_cannot_elect(const struct chain *c)
+{
+	size_t known = group_sentinels_known(c->p->m, c->g), voters = 0;
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_member(c->p->m, c->p->d->id, &cursor));)
+		voters += n->is_sentinel && standing_of(c->p->m, n) != STANDING_STOPPED &&
+			  answer_of(n) != ANSWER_GONE;
+	return known > 0 && !is_majority(voters, known);
 }
 
 static bool a_sentinel_can_act(const struct chain *c)

@@ -28,16 +28,6 @@ static const struct node *next_neighbour(const struct planner *p, size_t *cursor
 	return NULL;
 }
 
-/* True if this process was promoted, or has had a replica that is now missing. */
-static bool has_lost_a_peer(const struct node *n)
-{
-	const struct info_facts *f = &n->info;
-
-	return node_says_master(n) && f->keys != 0 &&
-	       (f->replicated_bytes > 0 ||
-		f->sync_full + f->sync_partial_ok > (int64_t)f->replica_count);
-}
-
 static struct draft *add_fetch(const struct chain *c, const struct node *n)
 {
 	struct draft *step = chain_add(c,
@@ -64,7 +54,7 @@ void fetch_strangers(const struct chain *c)
 bool plan_stranger(struct planner *p, const struct node *n)
 {
 	struct chain c = {.p = p, .g = model_group(p->m, n->group_id), .phase = PLAN_REDUNDANCY};
-	bool is_stopped = node_presence(n) == PRESENCE_REFUSED, is_missed = false;
+	bool is_stopped = node_presence(n) == PRESENCE_REFUSED, is_in_doubt = false;
 	size_t down = 0, running = 0, masters = 0;
 	const struct node *other;
 
@@ -76,18 +66,18 @@ bool plan_stranger(struct planner *p, const struct node *n)
 		down += other != n && node_is_unresponsive(other);
 		running += node_answers(other) && !other->is_sentinel && !other->member;
 		masters += node_says_master(other) || other->is_sentinel || other->member;
-		is_missed |= has_lost_a_peer(other);
+		is_in_doubt |= !other->member && may_have_restarted_alone(other);
 	}
 	if (running > 0 && masters == 0 && answer_of(n) != ANSWER_DISCARD) {
 		add_fetch(&c, n); /* no master could overwrite it */
 		return true;
 	}
-	if ((down > 0 || (running > 0 && !is_missed)) && !answer_allows_resync(n)) {
+	if (masters == 0 && down > 0) {
 		chain_add(&c, HOLD_UNKNOWN, n, NULL);
-		if (is_stopped || running > 0)
-			chain_then(&c, is_stopped ? STEP_COPY_FILES : STEP_BACK_UP_ISOLATED, n,
-				   NULL)
-			    ->server.has_own_data = true;
+	} else if ((is_in_doubt || (running > 0 && down > 0)) && !answer_allows_resync(n)) {
+		chain_add(&c, is_stopped ? HOLD_REJOIN : HOLD_RECONNECT, n, NULL);
+		chain_then(&c, is_stopped ? STEP_COPY_FILES : STEP_BACK_UP_ISOLATED, n, NULL)
+		    ->server.has_own_data = true;
 	}
 	struct draft *step = chain_add(&c,
 				       !is_stopped   ? STEP_FIND

@@ -57,19 +57,24 @@ static void note_state(struct node *n)
 {
 	struct node_answer *a = &n->answer;
 
-	if (n->link.lost_ms != 0)
+	if (n->link.lost_ms != 0 && a->kind != ANSWER_SAVED)
 		a->was_refusing = node_presence(n) == PRESENCE_REFUSED;
 	if (n->info_at_ms == 0)
 		return;
 	a->was_replicating = n->info.master_link_up == 1;
 	memcpy(a->run_id, n->run_id, sizeof(a->run_id));
-	memcpy(a->replid, n->info.replid, sizeof(a->replid));
+	if (n->info.loading != 1)
+		memcpy(a->replid, n->info.replid, sizeof(a->replid));
+	else /* the file may bring another id */
+		a->replid[0] = '\0';
 }
 
 static void set_answer(struct model *m, struct node *n, enum operator_answer answer,
 		       const char *detail)
 {
-	n->answer = (struct node_answer){.kind = answer, .wall_ms = m->wall_ms};
+	n->answer = (struct node_answer){.kind = answer,
+					 .wall_ms = m->wall_ms,
+					 .was_refusing = node_presence(n) == PRESENCE_REFUSED};
 	note_state(n);
 	m->changed |= TOPIC_HEALTH;
 	model_node_event(m, answer == ANSWER_NONE ? EVENT_ANSWER_OVER : EVENT_ANSWER, n, detail);
@@ -106,10 +111,14 @@ static const char *lapse_reason(const struct model *m, const struct node *n)
 			   : NULL;
 	if (n->info_at_ms == 0)
 		return NULL;
+	/* A replica has what its files had until it resyncs. */
 	if (strcmp(a->run_id, n->run_id) != 0)
-		return a->kind == ANSWER_DISCARD && n->info.master_link_up != 1 ? NULL
-										: "it restarted";
-	if (strcmp(a->replid, n->info.replid) != 0 ||
+		return (a->kind == ANSWER_DISCARD ||
+			(a->was_refusing && n->info.role == ROLE_REPLICA)) &&
+			       n->info.master_link_up != 1
+			   ? NULL
+			   : "it restarted";
+	if ((a->replid[0] && strcmp(a->replid, n->info.replid) != 0) ||
 	    (n->info.master_link_up == 1 && !a->was_replicating))
 		return "it resynced or was promoted";
 	if (node_says_master(n) && m->wall_ms - a->wall_ms > MASTER_SAVED_MS)

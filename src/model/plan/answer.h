@@ -45,7 +45,8 @@ void answer_apply(struct model *m, struct node *n, const union local_facts *f);
 /*
  * Off and gone lapse when the server responds, or its silent host starts to refuse connections.
  * Saved lapses when the server restarts, resyncs or is promoted; for a running master also after
- * ten minutes, because the backup lacks its later writes. Discard outlasts a restart.
+ * ten minutes, because the backup lacks its later writes. Discard outlasts a restart, and a
+ * backup of the files outlasts their start as a replica.
  */
 void answer_expire(struct model *m, struct node *n);
 

@@ -658,7 +658,7 @@ static void the_operator_chooses_between_diverged_copies(void **state)
 		outage_start(&o, 0, AS_MASTER);
 		write_for(2, 0);
 		apply_local_facts(&o.w, ASK_ANSWER, outage_node(&o, given_up)->id,
-				  (union local_facts){.answer = {ANSWER_SAVED, "op"}});
+				  (union local_facts){.answer = {ANSWER_DISCARD, "op"}});
 		struct copy kept = copy(1 - given_up), other = copy(given_up);
 
 		assert_true(copy_needs_choice(&kept.survives, &other.survives));

@@ -240,7 +240,8 @@ static void backup_is_advised_if_only_old_master_has_keys(void **state)
 	infof(&w, id_at(&w, 21002),
 	      INFO_HEAD "role:master\r\nmaster_replid:%040d\r\n# Keyspace\r\n", "standalone", 21002,
 	      2);
-	assert_critical(&w, "DATA LOSS", "old master 21001 still has them", "back up 21001 NOW");
+	assert_critical(&w, "DATA LOSS", "old master 21001 still has them",
+			"stop writes to 21001, and back it up NOW");
 	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
 	world_end(&w);
 }

@@ -385,7 +385,7 @@ static void outage_without_replicas_holds_the_master_back(void **state)
 	w.now += 8000;
 	assert_headline(
 	    &w, "NO MASTER | 21001 is down; no automatic failover: no replica is up | writes fail "
-		"(8 s) | back up the data files of 21002; do not start 21001 yet");
+		"(8 s) | back up the data files of 21002 and 21003; do not start 21001 yet");
 	world_end(&w);
 }
 
