@@ -57,6 +57,19 @@ bool report_is_current(const struct node *n, int64_t report_ms)
 	return report_ms >= n->outdated_ms;
 }
 
+const struct fail_claim *newest_failure_report(const struct node *n)
+{
+	const struct fail_claim *newest = NULL;
+
+	for (size_t i = 0; n->member && i < n->member->claim_count; i++) {
+		const struct fail_claim *c = &n->member->claims[i];
+
+		if (c->how == CLAIM_DOWN && (!newest || c->at_ms > newest->at_ms))
+			newest = c;
+	}
+	return newest;
+}
+
 bool refusal_may_be_outdated(const struct model *m, const struct node *n)
 {
 	return node_presence(n) == PRESENCE_REFUSED && n->exited_ms > n->link.lost_ms &&

@@ -25,6 +25,8 @@ void change_update(struct model *m, struct deployment *d);
 bool report_is_current(const struct node *n, int64_t report_ms);
 /* True if n's reply to INFO, CLUSTER INFO or CLUSTER NODES must be requested again. */
 bool change_outdates(const struct node *n, enum question q);
+/* Returns the newest report of a peer that cluster node n is down; or NULL. */
+const struct fail_claim *newest_failure_report(const struct node *n);
 /* True if peers may have seen n return, and redoubt has not tried to connect since. */
 bool refusal_may_be_outdated(const struct model *m, const struct node *n);
 bool deployment_is_settling(const struct deployment *d, int64_t now_ms);

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "analysis/endpoint/checks.h"
 #include "analysis/health/check_server.h"
+#include "model/change.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/probe/probe.h"
 #include "model/replication/second_master.h"
@@ -124,7 +125,11 @@ static bool is_blamed_by_minority(const struct model *m, const struct node *n)
 /* What others say of it, and what it does not let us ask. */
 static void find_claims(const struct model *m, const struct node *n, bool is_master, struct problems *list)
 {
-	if (n->said_down && (is_master || !is_blamed_by_minority(m, n)))
+	const struct fail_claim *report = newest_failure_report(n);
+	/* Peers clear a replica's flag at its first pong (cluster.c:clearNodeFailureIfNeeded). */
+	bool is_outdated = report && report->at_ms < n->returned_ms;
+
+	if (n->said_down && (is_master || !(is_outdated || is_blamed_by_minority(m, n))))
 		problem_add(list, PROBLEM_CALLED_DOWN, n, node_down_since(m, n))->health =
 		    is_master ? HEALTH_CRITICAL : HEALTH_WARNING;
 	if (n->refused != ASK_NONE)

@@ -286,10 +286,14 @@ static void on_poll(struct ev_loop *loop, ev_timer *timer, int events)
 	struct watched_master *w = timer->data;
 
 	(void)loop, (void)events;
-	for (size_t i = 0; i < w->progress.count; i++)
-		if (!w->progress.replicas[i].is_ineligible)
-			send_role(w, w->progress.replicas[i].node_id,
-				  &w->progress.replicas[i].pending);
+	for (size_t i = 0; i < w->progress.count; i++) {
+		struct replica_progress *r = &w->progress.replicas[i];
+		const struct node *n = model_node(model_of(w), r->node_id);
+
+		/* An old master has no progress to report until it is demoted. */
+		if (!r->is_ineligible && n && n->info.role != ROLE_MASTER)
+			send_role(w, r->node_id, &r->pending);
+	}
 }
 
 static void prefetch_stop_polls(struct watched_master *w)

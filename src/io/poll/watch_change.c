@@ -52,6 +52,16 @@ static void poll_node(struct watch *w, const struct node *n)
 		poll_sentinels(w, g);
 }
 
+/* One peer that sees the node up replaces all older reports. Later, the rounds repeat the request. */
+void watch_poll_reporter(struct watch *w, const struct node *n)
+{
+	const struct fail_claim *report = n ? newest_failure_report(n) : NULL;
+
+	if (report && model_now_ms(w->config.model) - n->returned_ms < w->config.interval_ms &&
+	    may_request_list(w))
+		watch_ask_list(w, report->by);
+}
+
 void watch_poll_changes(struct watch *w, const struct deployment *d)
 {
 	const struct node *n;

@@ -38,8 +38,12 @@ static void hurry_group(struct watch *w, const struct group *g, struct group_ent
 {
 	for (size_t i = 0; i < g->member_count; i++) {
 		struct entry *e = watch_find_up(w, g->member_ids[i]);
+		const struct node *n = model_node(w->config.model, g->member_ids[i]);
 
-		if (e && (e->id != g->master_id || !master_is_healthy(w->config.model, g) ||
+		watch_poll_reporter(w, n);
+		if (e && e->had_round && n && node_says_master(n))
+			e->had_round = false;
+		else if (e && (e->id != g->master_id || !master_is_healthy(w->config.model, g) ||
 			  watch_has_spare_request(w, e->id, POLL_RESERVE)))
 			watch_poll_entry(e, true);
 	}

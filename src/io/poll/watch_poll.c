@@ -73,6 +73,7 @@ void watch_poll_entry(struct entry *e, bool hurry)
 
 	if (!e->link || !link_is_up(e->link))
 		return;
+	e->had_round = !hurry;
 	mode = watch_entry_mode(e);
 	if (link_has_pending(e->link, ASK_INFO))
 		watch_ask_behind(e);

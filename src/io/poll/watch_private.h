@@ -42,6 +42,7 @@ struct entry { /* a node that is watched */
 	enum server_mode mode;   /* by its INFO */
 	unsigned slice;          /* in which slice of this round it is polled */
 	struct entry *next_in_slice;
+	bool had_round;          /* its last poll was that of a round, which replaces a fast one */
 	bool poll_deferred;      /* a replica whose poll waits for replica_timer */
 	unsigned generation;     /* of the last reconcile that met it */
 	uint64_t asked, done;    /* bits by question, since the link came up */
@@ -225,6 +226,8 @@ void watch_look_soon(struct watch *w);    /* a member cannot be reached: others 
 /* watch_change.c */
 
 void watch_poll_changes(struct watch *w, const struct deployment *d);
+/* If n has just returned, polls a peer that still reports it down. n may be NULL. */
+void watch_poll_reporter(struct watch *w, const struct node *n);
 
 /* watch_brief.c: fewer INFO sections in large deployments */
 

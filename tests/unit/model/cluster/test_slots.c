@@ -3,6 +3,7 @@
 
 #include "tests/unit/helpers/findings.h"
 #include "tests/unit/helpers/plan_steps.h"
+#include "model/change.h"
 #include "model/failover/failovers.h"
 #include "analysis/events/event_format.h"
 #include "analysis/status_line/headline.h"
@@ -801,9 +802,28 @@ static void own_line_in_a_handshake(void **state)
 	world_end(&w);
 }
 
+static void reports_from_before_a_return_are_outdated(void **state)
+{
+	static const char nodes[] = LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922")
+		CID4 " 127.0.0.1:7004@17004 slave,fail " CID1 " 0 0 1 disconnected\n";
+	struct world w = cluster_world();
+	struct verdict v;
+	(void)state;
+	link_refused(&w, 7004);
+	cluster_nodes(&w, 7002, nodes);
+	w.now += 20000;
+	link_up(&w, 7004);
+	assert_true(node_at(&w, 7004)->said_down);
+	assert_int_equal(newest_failure_report(node_at(&w, 7004))->by, id_at(&w, 7002));
+	health_node(w.m, node_at(&w, 7004), w.now, &v);
+	assert_int_not_equal(v.lead.kind, PROBLEM_CALLED_DOWN);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(reports_from_before_a_return_are_outdated),
 		cmocka_unit_test(slot_of_keys),
 		cmocka_unit_test(map),
 		cmocka_unit_test(shares),
