@@ -65,6 +65,16 @@ follows() {
 	[ "$(info_field "$1" replication master_port)" = "$2" ] && cluster_is_linked "$1"
 }
 
+if command -v tmux >/dev/null; then
+	# shellcheck source=actions/dialog.sh
+	. "$SRC/tests/live/actions/dialog.sh"
+	screen_redoubt 140x60 "127.0.0.1:$A"
+	wait_node "$HEIR" replica
+	select_node "$HEIR"
+	check "x cancels a switchover that still waits" cancel_switchover "127.0.0.1:$A"
+	check "the roles are the same" follows "$HEIR" "$A"
+fi
+
 # --- nobody sees an error ----------------------------------------------------------------------------
 
 block "$A"

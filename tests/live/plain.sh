@@ -234,6 +234,9 @@ done
 
 open_screen "${PATIENT[@]}" "127.0.0.1:${DATA[0]}"
 expect_recorded "all three nodes are up" "$(all_up 3)"
+check "x cancels a switchover that still waits" cancel_switchover "127.0.0.1:${DATA[0]}"
+leave_sheet
+equal "the master is the same" "${DATA[0]}" "$(master_port)"
 full=$(full_syncs)
 count
 listen_at "${DATA[0]}"

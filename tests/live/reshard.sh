@@ -93,15 +93,13 @@ shows_progress() {
 	screen_text | cat - "$WORK/frames" | grep -E "resharding $a to $b: [0-9]+ slots? moved"
 }
 wait_check 10 "the map has a line for the reshard" shows_progress
-owner_is_shown() {
-	screen_has "^│$1 $b +$((before + 1200))\b"
-}
+# has_settled_letter REGEX: that follows b's letter and port on the map.
 has_settled_letter() {
 	local letter
 	letter=$(redoubt --dump 120x36 --keys 4 "127.0.0.1:$c" | sed -n "s/^│\([A-Z]\) $b .*/\1/p")
-	[ -n "$letter" ] && owner_is_shown "$letter"
+	[ -n "$letter" ] && screen_has "│$letter $b +$1"
 }
-check "the map follows, with the letter that a new dashboard gives" wait_for 60 "the new owner" has_settled_letter
+check "the map follows, with the letter that a new dashboard gives" wait_for 60 "the new owner" has_settled_letter "$((before + 1200))\b"
 touch "$WORK/written"
 check "the writer ends" wait_for 60 "its count" [ -s "$WORK/writes" ]
 equal "none of $(cat "$WORK/writes") writes was refused" 0 "$(wc -l <"$WORK/refused")"
@@ -124,7 +122,7 @@ reshard "$a" "$b" "$(slots_of "$a")"
 check "a master without slots" [ "$(slots_of "$a")" = 0 ]
 is_settled() {
 	[ "$(once '"\(.cluster.state) \(.cluster.size)"')" = "ok 2" ] &&
-		screen_has "^│[AB] $b +$(slots_of "$b")\b"
+		has_settled_letter "$(slots_of "$b")\b"
 }
 check "two masters are left on the map" wait_for 60 "the last slots" is_settled
 is_settled || { once .cluster && screen_text; } | sed 's/^/# /'
@@ -212,7 +210,7 @@ wait_equal 60 "who forgot whom is named, and what it costs" true once "any(.clus
 	.node == ($b | address) and .about == ($c | address) and .says == \"missing\" and .clients != null)" "$c"
 wait_equal 60 "one node's word is told as its own, and the cluster is not down" "[[\"127.0.0.1:$b\"],\"ok\",false]" \
 	once '[.cluster.refusing, .cluster.state, alert("cluster-down")]' "$c"
-check "its slots are refused, not served" wait_screen "[A-C] $b +[0-9]+ .*refused"
+wait_check 60 "its slots are refused, not served" has_settled_letter "[0-9]+ .*refused"
 check "no +cluster-down" sh -c '! grep -q cluster-down "$0"' "$EVENTS"
 
 finish

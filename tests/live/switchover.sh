@@ -37,12 +37,7 @@ screen_redoubt 140x60 --log "$LOG" "127.0.0.1:${S[0]}"
 wait_sentinels 3
 choose
 old=$(master_port)
-# Enter and x arrive together, so the switchover cannot have passed its wait.
-cancel_on_screen() {
-	wait_for 60 "its dialog" line_says switchover "$PROMPT" && wait_screen "$PERMITTED" && sheet_listens &&
-		screen_keys -l mymaster && wait_screen '> mymaster' && screen_keys Enter x && wait_screen 'Cancelled: nothing was changed'
-}
-check "x cancels a switchover that still waits" cancel_on_screen
+check "x cancels a switchover that still waits" cancel_switchover mymaster
 leave_sheet
 check "the master is the same" is_master "$old"
 NO_TIMEOUT=1 count # the wait can only be measured for clients that stay connected

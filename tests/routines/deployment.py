@@ -92,6 +92,10 @@ class Deployment:
         """The random part moves the next step against the polls of redoubt and of the servers."""
         time.sleep(seconds + self.draw.random())
 
+    def await_sample(self):
+        now = time.time()
+        wait_for(lambda: self.truth.sampled > now, PATIENCE_S, "a new sample of all servers")
+
     def await_role(self, server, role):
         wait_for(lambda: self.truth.get(server, "role") == role, PATIENCE_S, f"{server} is a {role}")
 
@@ -102,7 +106,7 @@ class Deployment:
             return masters == followed and all(self.truth.get(server, "link") == "up"
                                                and self.truth.get(server, "lag") == 0
                                                for server in self.having("replica"))
-        time.sleep(1)
+        self.await_sample()
         wait_for(is_settled, PATIENCE_S, "replication")
 
     def add_host(self):

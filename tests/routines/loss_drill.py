@@ -92,7 +92,7 @@ def hang(site):
         site.truth.step(f"suspend {master.label}")
         site.servers.remove(master)
         site.truth.set(master.label, role="down")
-    time.sleep(1)
+    site.await_sample()
     master.set_hung(True)
     await_promotion(site, masters)
     site.pause(3)

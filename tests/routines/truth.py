@@ -28,6 +28,7 @@ class Truth:
     def __init__(self, site):
         self.site, self.changes, self.values = site, [], {}
         self.offsets = defaultdict(list)  # replication id: [(the master's offset, time)]
+        self.sampled = 0.0  # when the last complete round began
         self.lock, self.is_over = threading.RLock(), threading.Event()
         self.sampler = threading.Thread(target=self._keep_sampling, daemon=True)
         self.sampler.start()
@@ -60,6 +61,7 @@ class Truth:
                     self.set(server.label, flagged="yes" if server.label in flagged else "no")
             # A change just after the previous round began may have been noticed only now.
             self.set("sampler", previous, late=math.ceil((time.time() - previous) / LATE_STEP_S) * LATE_STEP_S)
+            self.sampled = started
 
     def _sample_sentinel(self, server, flagged):
         """Returns its attributes, and adds the peers that it considers down to flagged."""

@@ -89,6 +89,12 @@ confirm_permitted() {
 	wait_screen "$PERMITTED" && confirm "$1"
 }
 
+# cancel_switchover NAME: Enter and x arrive together, so the switchover cannot have passed its wait.
+cancel_switchover() {
+	wait_for 60 "its dialog" line_says switchover "$PROMPT" && wait_screen "$PERMITTED" && sheet_listens &&
+		screen_keys -l "$1" && wait_screen "> $1" && screen_keys Enter x && wait_screen 'Cancelled: nothing was changed'
+}
+
 # action_event ACTION STAGES [REGEX]: prints the matching +action events since the mark.
 action_event() {
 	new_events | grep -E -- "\+action .* $1 ($2): .*${3:-}"

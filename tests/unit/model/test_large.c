@@ -411,7 +411,7 @@ static void only_rows_in_sight_are_filled(void **state)
 	char *frame = draw_fresh(&slots_view, &many, "", 30, 100);
 	assert_in_range(filled_shards, 5, 30);
 	assert_has(frame, "20999");
-	assert_has(frame, "down 0 s");
+	assert_has(frame, "refused");
 	free(frame);
 	world_end(&w);
 	world_end(&many);
@@ -442,7 +442,8 @@ static void the_worst_is_in_sight(void **state)
 	for (size_t i = 0; i < LISTS; i++) {
 		char *frame = draw_fresh(lists[i], &w, "", 12, 100);
 		assert_has(frame, "10.3.249.1 ");
-		assert_has(frame, "down 0 s");
+		/* A folded row of the topology has no room for the reason. */
+		assert_has(frame, lists[i] == &topology_view ? "10.3.249.1 down 0 s" : "refused");
 		free(frame);
 	}
 	world_end(&w);
