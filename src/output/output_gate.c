@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "analysis/maintenance/host.h"
 #include "base/clock.h"
 #include "output/output_values.h"
 #include "model/replication/rdb_version.h"
@@ -127,7 +128,7 @@ static void add_detail(const struct model *m, const struct waiting_line *line, s
 		buf_addf(out, "no node could be queried%s%s", line->unreached[0] ? ": " : "",
 			 line->unreached);
 	else
-		buf_addf(out, "%s is in none of the deployments", line->missing);
+		buf_addf(out, "%s%s", line->missing, name_lookup_failure(m, line->missing));
 }
 
 void output_waiting_text(const struct model *m, const struct waiting_line *line, struct buf *out)

@@ -158,6 +158,17 @@ static const struct node *find_node_by_host_name(const struct model *m, const ch
 	return fallback ? fallback : node_by_short_name(m, typed, true);
 }
 
+const char *name_lookup_failure(const struct model *m, const char *typed)
+{
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_node(m, &cursor));)
+		if (strcmp(node_short_name(m, n), typed) == 0 ||
+		    strcmp(node_short_host(m, n), typed) == 0)
+			return " is ambiguous: give the full address";
+	return " is in none of the deployments";
+}
+
 bool host_by_name(const struct model *m, const char *typed, struct host *out)
 {
 	const struct node *n = find_node_by_host_name(m, typed);

@@ -28,6 +28,8 @@ struct host {
 /* Looks up a host by a name or address that the operator typed. Returns false if no node runs
  * there. Call host_free on *out in either case. */
 bool host_by_name(const struct model *m, const char *typed, struct host *out);
+/* Explains a name that was not found: several servers have that short name, or none has. */
+const char *name_lookup_failure(const struct model *m, const char *typed);
 /* Looks up the host on which n runs. Call host_free on *out, even if the result is false. */
 bool host_of(const struct model *m, const struct node *n, struct host *out);
 void host_free(struct host *h);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "app/net/ambiguity.h"
+#include "analysis/maintenance/host.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -38,7 +39,7 @@ static void check_nodes(struct app *app, const struct version *to, struct gate_n
 	else if (name_is_ambiguous(app->network, m, app->options->ok_to_stop, why))
 		set_unknown(v, why, "");
 	else if (nodes->missing[0] != '\0')
-		set_unknown(v, nodes->missing, " is in none of the deployments");
+		set_unknown(v, nodes->missing, name_lookup_failure(m, nodes->missing));
 	else if (nodes->has_host)
 		stop_check_host(m, nodes->ids, nodes->count, to, model_now_ms(m), v);
 	else

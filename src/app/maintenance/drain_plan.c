@@ -219,7 +219,7 @@ struct drain *drain_open(struct app *app, const char *host, char *why, size_t si
 		return NULL;
 	if (!host_by_name(app->model, host, &h)) {
 		host_free(&h);
-		text_format(why, size, "no node runs on %s", host);
+		text_format(why, size, "%s%s", host, name_lookup_failure(app->model, host));
 		return NULL;
 	}
 	size_t count = host_plan_switchovers(app->model, &h, app_now_ms(app), &moves);

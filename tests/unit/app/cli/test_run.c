@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "analysis/maintenance/host.h"
 #include "app/cli/run_find.h"
 #include "app/cli/run_output.h"
 #include "tests/unit/helpers/candidates.h"
@@ -233,6 +234,22 @@ static void ambiguous_master_name_is_refused(void **state)
 	world_end(&w);
 }
 
+static void ambiguous_short_name_is_not_called_unknown(void **state)
+{
+	struct world w = world_new();
+	struct gate_nodes nodes = {.count = 0};
+
+	(void)state;
+	target_host(&w, "node-0.east.example", 6379);
+	target_host(&w, "node-0.west.example", 6379);
+	gate_nodes_find(w.m, "node-0", &nodes);
+	assert_int_equal(nodes.count, 0);
+	assert_has(name_lookup_failure(w.m, nodes.missing), "is ambiguous");
+	assert_has(name_lookup_failure(w.m, "node-1"), "is in none");
+	gate_nodes_free(&nodes);
+	world_end(&w);
+}
+
 /* --- lines ---------------------------------------------------------------------------------- */
 
 static void assert_printed(const struct run_line *line, enum output_format format, const char *text)
@@ -295,6 +312,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(options_accept_short_names_and_ages),
+	    cmocka_unit_test(ambiguous_short_name_is_not_called_unknown),
 	    cmocka_unit_test(switchover_and_drain_options_are_validated),
 	    cmocka_unit_test(lost_writes_options_are_validated),
 	    cmocka_unit_test(serve_address_is_distinguished_from_targets),
