@@ -7,48 +7,13 @@
 #include "base/text.h"
 #include "model/replication/full_resync.h"
 
-#define STILL_REFUSED_MS 15000
-
-/*
- * True if n recently counted NOAUTH or WRONGPASS errors. After the first INFO no rate is known, so
- * any count above 0 qualifies.
- */
-static bool refuses_logins(const struct node *n)
-{
-	const struct node_denials *d = &n->denials;
-
-	if (!doctor_is_data_node(n) || n->link.open)
-		return false;
-	if (d->no_login_ms != 0)
-		return n->info_at_ms - d->no_login_ms <= STILL_REFUSED_MS;
-	return d->per_s < 0 && (n->info.errors_noauth > 0 || n->info.errors_wrongpass > 0);
-}
-
-/*
- * True if the master's login errors can come from a replica that retries once a second. A small
- * count proves nothing, because a successful handshake also causes one NOAUTH.
- */
-static bool errors_match_retries(const struct node *master, const struct node *replica)
-{
-	int64_t noauth = master->info.errors_noauth, wrong = master->info.errors_wrongpass,
-		down_s = replica->info.master_link_down_s;
-
-	if (down_s < 0)
-		down_s = replica->info.uptime_s;
-	if (master->info.uptime_s < down_s)
-		down_s = master->info.uptime_s;
-	return master->denials.no_login_ms != 0 ||
-	       (noauth > 0 ? noauth : 0) + (wrong > 0 ? wrong : 0) >= down_s;
-}
-
 static bool cannot_log_in(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct node *master = model_node(e->m, n->upstream_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA ||
-	    n->info.master_link_up != 0 || n->info.sync_read_bytes > 0 || !master ||
-	    !refuses_logins(master) || !errors_match_retries(master, n) ||
+	    n->info.master_link_up != 0 || !master || !replica_login_fails(n, master) ||
 	    full_resync_is_running(e->m, n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
@@ -63,7 +28,8 @@ static bool sentinels_cannot_log_in(const struct doctor_ctx *e, const struct nod
 	    text, FINDING_TEXT_BYTES,
 	    "Sentinels report it down, but it answers, and refuses logins: their auth-pass is "
 	    "missing or wrong");
-	return e->d->kind == KIND_SENTINEL && n->said_down && refuses_logins(n);
+	return e->d->kind == KIND_SENTINEL && n->said_down && doctor_is_data_node(n) &&
+	       node_refuses_logins(n);
 }
 
 /* A reply to CONFIG GET without a login shows that anonymous clients have admin rights. */

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/text.h"
 #include "base/units.h"
@@ -13,8 +14,9 @@
 /* A resync loop has ended if the link is up this long after the last resync. */
 #define LINK_STABLE_MS 10000
 /* Advice is shown only after the link has been down for this long. */
-#define ADVICE_MS   5000
-#define ROUNDING_MS 2000
+#define ADVICE_MS        5000
+#define ROUNDING_MS      2000
+#define STILL_REFUSED_MS 15000
 
 /* replication.c:syncWithMaster enters REPL_STATE_TRANSFER before the master has agreed: only a size
  * or data prove that it did. */
@@ -93,7 +95,37 @@ static bool has_restarted(const struct node *n)
 	       n->info_at_ms - n->info.uptime_s * 1000 > n->joined_ms + ROUNDING_MS / 2;
 }
 
-#define CHECK_LINK "check masterauth, address, network"
+bool node_refuses_logins(const struct node *n)
+{
+	const struct node_denials *d = &n->denials;
+
+	if (n->link.open || !node_answers(n))
+		return false;
+	if (d->no_login_ms != 0)
+		return n->info_at_ms - d->no_login_ms <= STILL_REFUSED_MS;
+	return d->per_s < 0 && (n->info.errors_noauth > 0 || n->info.errors_wrongpass > 0);
+}
+
+/* A replica retries once a second. Each successful handshake also causes one NOAUTH. */
+bool replica_login_fails(const struct node *n, const struct node *master)
+{
+	const struct info_facts *f = &master->info;
+	int64_t errors =
+	    MAX(f->errors_noauth, 0) - MAX(f->sync_full, 0) - MAX(f->sync_partial_ok, 0);
+	int64_t down_s =
+	    n->info.master_link_down_s < 0 ? n->info.uptime_s : n->info.master_link_down_s;
+
+	errors = MAX(errors, 0) + MAX(f->errors_wrongpass, 0);
+	return node_refuses_logins(master) && n->info.sync_read_bytes <= 0 && errors > 0 &&
+	       (n->sync.tries == 0 || n->info_at_ms - n->sync.told_ms > STILL_REFUSED_MS) &&
+	       (master->denials.no_login_ms != 0 || errors >= MIN(down_s, f->uptime_s));
+}
+
+static const char *link_advice(const struct node *n, const struct node *master)
+{
+	return replica_login_fails(n, master) ? "check masterauth, address, network"
+					      : "check its log and the network";
+}
 
 /*
  * INFO has only whole seconds. If the master was lost at about the same time, returns that time, so
@@ -165,7 +197,7 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 	if (f->master_link_down_s < 0) {
 		text_format(out->text, sizeof(out->text), "no contact with its master %s",
 			    has_restarted(n) ? "since its restart" : "yet");
-		out->advice = master_responds ? CHECK_LINK : "";
+		out->advice = master_responds ? link_advice(n, master) : "";
 		return f->master_link_down_s != FACT_UNKNOWN;
 	}
 	out->since_ms = link_down_since(n, master);
@@ -173,7 +205,7 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 	text_format(out->text, sizeof(out->text),
 		    master_responds ? "can't reach its master for %s" : "link down %s", age);
 	if (master_responds && now_ms - out->since_ms >= ADVICE_MS)
-		out->advice = CHECK_LINK;
+		out->advice = link_advice(n, master);
 	return true;
 }
 

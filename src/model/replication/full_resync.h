@@ -31,10 +31,11 @@ struct replication_fault {
 };
 /* Writes a message that replica n cannot load the RDB format of its master. */
 void full_resync_format_incompatible(const struct node *n, const struct node *master, char *text);
-/*
- * Finds out why replica n is not replicating. Returns false if n is replicating or is receiving a
- * full resync.
- */
+/* True if n recently counted NOAUTH or WRONGPASS errors; after its first INFO, if it ever did. */
+bool node_refuses_logins(const struct node *n);
+/* True if the master's login errors can explain why replica n has no link. */
+bool replica_login_fails(const struct node *n, const struct node *master);
+/* Finds out why replica n is not replicating. Returns false if it is, or is in a full resync. */
 bool replication_fault_of(const struct model *m, const struct node *n, int64_t now_ms,
 			  struct replication_fault *out);
 /*

@@ -808,7 +808,7 @@ static void advice_on_replication_link_names_the_replica(void **state)
 	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 10,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:12\r\n");
 	assert_int_equal(plan_in(&w)->step_count, 1);
-	assert_has(printed_plan(&w), "127.0.0.1:7004: check masterauth");
+	assert_has(printed_plan(&w), "127.0.0.1:7004: check its log");
 	world_end(&w);
 }
 

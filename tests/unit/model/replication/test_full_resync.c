@@ -148,7 +148,7 @@ static void refused_attempts_are_not_logged_as_resyncs(void **state)
 				       "master_link_down_since_seconds:-1\r\n");
 		assert_string_equal(replica_verdict(&w, 21002).text,
 				    "no contact with its master yet: "
-				    "check masterauth, address, network");
+				    "check its log and the network");
 	}
 	assert_int_equal(events_of(&w, EVENT_RESYNC), 0);
 	assert_int_equal(events_of(&w, EVENT_REPLICA_STUCK), 1);
@@ -256,9 +256,32 @@ static void resync_is_attributed_to_demoted_master(void **state)
 	}
 }
 
+static void masterauth_is_named_only_if_logins_fail(void **state)
+{
+	(void)state;
+	for (int accepts = 0; accepts <= 1; accepts++) {
+		struct world w = sentinel_world();
+
+		for (int i = 1; i <= 8; i++) {
+			w.now += 1000;
+			infof(&w, id_at(&w, 21001),
+			      INFO_HEAD "role:master\r\nsync_partial_ok:%d\r\n# "
+					"Errorstats\r\nerrorstat_NOAUTH:count=%d\r\n",
+			      "standalone", 21001, accepts * i, i);
+			report_replica(
+			    &w, 21002,
+			    "master_link_status:down\r\nmaster_link_down_since_seconds:9\r\n");
+		}
+		assert_has(replica_verdict(&w, 21002).text,
+			   accepts ? "check its log" : "check masterauth");
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(masterauth_is_named_only_if_logins_fail),
 	    cmocka_unit_test(resync_is_attributed_to_new_replica),
 	    cmocka_unit_test(only_new_resync_is_logged_and_only_once),
 	    cmocka_unit_test(resync_is_attributed_to_replica_with_new_backlog),
