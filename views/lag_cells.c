@@ -51,7 +51,7 @@ const char *lag_delay_text(const struct lag_cells *l, char out[static UNITS_BYTE
 		return l->sync_percent < 0 ? "resync" : out;
 	}
 	if (l->basis == LAG_BEST || l->basis == LAG_BEHIND_BEST)
-		return l->basis == LAG_BEST ? "best" : "behind";
+		return l->basis == LAG_BEST ? "newest" : "behind";
 	if (l->bytes == 0)
 		return "0 s";
 	if (l->delay_ms == FACT_UNKNOWN)

@@ -31,7 +31,7 @@ struct judged {
 	enum headline_key key; /* that line 2 named for it */
 };
 
-/* What the status line showed last. */
+/* The status line of the previous frame. */
 struct shown_status {
 	uint32_t deployment_id;
 	int64_t at_ms, held_ms; /* when it was built; since when it stands in for newer ones, or 0 */

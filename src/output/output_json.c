@@ -422,7 +422,7 @@ static json_t *all_writes_json(const struct model *m, const struct deployment *d
 	return service_json(&s, now_ms);
 }
 
-/* What heads the screen: "NO MASTER  writes fail (8 s); 10.0.0.1:6379 is down". */
+/* The status line, such as "NO MASTER  writes fail (8 s); 10.0.0.1:6379 is down". */
 static json_t *headline_json(const struct model *m, const struct deployment *d, const struct verdict *v, int64_t now_ms)
 {
 	struct headline h;

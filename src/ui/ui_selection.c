@@ -1,4 +1,4 @@
-/* One selection for all screens: moving a cursor sets it, and the other cursors follow. */
+/* All screens share the selection: moving a cursor sets it, and the other cursors follow. */
 #include "config.h"
 
 #include "ui/ui_private.h"

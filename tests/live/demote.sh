@@ -54,7 +54,7 @@ round() {
 	demote "$old"
 	echo "# demoted $TOOK ms after the failover was asked for"
 	check "the sheet counted what is kept" wait_screen 'kept +[0-9.]+ [kM]?B'
-	check "it is verified" action_ends demote verified "127.0.0.1:$old .*127.0.0.1:$(master_port)"
+	check "it is verified" action_ends demote verified "127.0.0.1:$old .*127.0.0.1:$(master_port).* keys; .*write"
 	check "its file says so, too" grep -qx "replicaof 127.0.0.1 $(master_port)" "$WORK/$old/node.conf"
 	equal "nobody writes there any more" 0 "$(cli "$old" client list type normal | grep -c 'cmd=set')"
 	count_over

@@ -65,7 +65,7 @@ static void split_add(struct agree_view *t, const struct view_context *c, const 
 		if (n && node_says_master(n) && !is_named(c->model, g, n))
 			agree_text_add(t, ABOUT_SPLIT, g->id, n->id, STYLE_CRITICAL, -1, 2, "%s runs as master%s", ADDR(c, n->id),
 				       node_is_master_of(c->model, n, g)   ? ""
-				       : lost_writes_growing_at(c->model, g, n->id) ? ": redoubt captures its writes"
+				       : lost_writes_growing_at(c->model, g, n->id) ? ": redoubt backs up its writes"
 									   : ": writes to it WILL BE LOST");
 	}
 }

@@ -269,6 +269,8 @@ int alert_draw(const struct pane *p, const struct view_context *shown, const str
 		if (c->judged)
 			c->judged->key = h.key;
 		say_members(c, &h);
+		if (h.health == HEALTH_UNKNOWN && problem_row(verdict.lead.kind)->event == EVENT_NO_CONTACT)
+			h.health = HEALTH_WARNING; /* only for the colour: grey is overlooked */
 	}
 	pane_fill(p, h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));
 	/* A narrow first row is needed for the cause, so the hint goes beside a short advice. */

@@ -430,7 +430,7 @@ const char *topology_view_enter(const struct view *v)
 	return t->rows[v->list.selected].is_folded ? "open" : "close";
 }
 
-/* One row is open at a time. The list scrolls so that its members are in sight. */
+/* The list has at most one open row, and scrolls so that its members are visible. */
 static unsigned set_open(struct topology *t, const struct view_context *c, bool is_open)
 {
 	struct list *l = &t->view.list;

@@ -280,7 +280,7 @@ static int draw_heading_state(const struct pane *p, int y, int x, int room, cons
 #define READY_FORMS 3
 #define READY_BYTES WITH_ADDRESSES(3, 128)
 
-/* Writes from "if the master fails, 6380 is promoted" to "failover ok"; a form that there is not stays empty. Returns the one
+/* Writes from "6380 is promoted if the master fails" to "failover ok"; a form that there is not stays empty. Returns the one
  * that must fit before other facts are shown. */
 static int ready_forms(const struct model *m, const struct topo_row *row, char forms[][READY_BYTES])
 {
@@ -298,7 +298,7 @@ static int ready_forms(const struct model *m, const struct topo_row *row, char f
 	if (!next)
 		return 2;
 	endpoint_format(&next->addr, addr);
-	text_format(forms[0], READY_BYTES, "%s%s %s", c->lost ? "" : "if the master fails, ", addr, does);
+	text_format(forms[0], READY_BYTES, "%s %s%s", addr, does, c->lost ? "" : " if the master fails");
 	if (harms)
 		return 0;
 	text_format(forms[1], READY_BYTES, "candidate: %s", addr);

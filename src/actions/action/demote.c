@@ -17,6 +17,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "analysis/drift/resync_check.h"
+#include "analysis/replication/data_loss.h"
 #include "actions/failover/failover.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/replication/rdb_version.h"
@@ -438,16 +439,18 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	enter(d, DEMOTE_VERIFY); /* the verification reports a failed rewrite */
 }
 
-/* Adds a warning about remaining clients to the result. */
+/* Adds the verdict on data loss, and a warning about remaining clients, to the result. */
 static void append_warnings(struct action *a, const struct model *m)
 {
-	char outcome[sizeof(a->outcome)], staying[SENTENCE_BYTES] = "";
+	const struct group *g = model_group(m, a->on.group_id);
+	char verdict[SENTENCE_BYTES] = "", staying[SENTENCE_BYTES] = "";
 
+	if (g)
+		data_loss_verdict(m, g, verdict);
 	if (client_impact_format_staying(a, m, staying, sizeof(staying)))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "clients", "%s", staying);
-	memcpy(outcome, a->outcome, sizeof(outcome));
-	text_format(a->outcome, sizeof(a->outcome), "%s%s%s", outcome, staying[0] ? "; " : "",
-		    staying);
+	text_append(a->outcome, sizeof(a->outcome), "%s%s%s%s", g ? "; " : "", verdict,
+		    staying[0] ? "; " : "", staying);
 	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->outcome);
 }
 

@@ -14,6 +14,8 @@
 #define OUTAGE_MIN_MS 1000
 /* The first INFO after a reconnection reveals a restart within this time. */
 #define RESTART_SEEN_MS 3000
+/* Polls find a cluster up again within this time of the promotion that restored it. */
+#define CLUSTER_UP_SEEN_MS 1500
 
 /* An outage whose end has not been read yet. */
 struct open_outage {
@@ -56,10 +58,7 @@ static void read_failovers(const struct outage_scan *r)
 	}
 }
 
-/*
- * Returns the first failover of the group that promoted a replica after that moment; NULL: none
- * did.
- */
+/* Returns the group's first failover that promoted a replica after at_ms, or NULL. */
 static const struct failover_record *promotion_after(const struct model *m, uint32_t group_id,
 						     int64_t at_ms)
 {
@@ -71,6 +70,20 @@ static const struct failover_record *promotion_after(const struct model *m, uint
 			return f;
 	}
 	return NULL;
+}
+
+/* Dates the end of a cluster's outage as the status line does: by the promotion, if there was one. */
+static int64_t cluster_up_ms(const struct outage_scan *r, int64_t seen_ms)
+{
+	for (size_t i = model_failover_count(r->m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(r->m, i);
+		int64_t at_ms = f->step_ms[STEP_ROLE_MASTER];
+
+		if (f->deployment_id == r->d->id && f->origin == FAILOVER_OBSERVED &&
+		    at_ms <= seen_ms && seen_ms - at_ms <= CLUSTER_UP_SEEN_MS)
+			return at_ms;
+	}
+	return seen_ms;
 }
 
 static bool was_master(const struct model *m, const struct event *e)
@@ -99,9 +112,7 @@ static struct open_outage *find(const struct outage_scan *r, enum event_kind ope
 	return NULL;
 }
 
-/*
- * Opens an outage. An unfinished one of the same kind is from the previous session, and is dropped.
- */
+/* Opens an outage, and drops an unfinished one of the same kind from the previous session. */
 static void begin(struct outage_scan *r, const struct event *e, enum outage_kind kind,
 		  bool is_confirmed)
 {
@@ -141,7 +152,9 @@ static void end(struct outage_scan *r, enum event_kind opened_by, const struct e
 	struct open_outage *b = find(r, opened_by, e);
 
 	if (b)
-		finish(r, b, e->mono_ms, false);
+		finish(r, b,
+		       e->kind == EVENT_CLUSTER_UP ? cluster_up_ms(r, e->mono_ms) : e->mono_ms,
+		       false);
 }
 
 static void confirm(const struct outage_scan *r, const struct event *e)

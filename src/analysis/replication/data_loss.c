@@ -122,8 +122,8 @@ static void write_text(const struct model *m, const struct group *g, const char 
 
 	if (out->cause == LOSS_HINT) {
 		text_format(out->summary, sizeof(out->summary),
-			    "%s %s ago, and its older replica had data",
-			    out->now > 0 ? "started empty" : "empty since its start", age);
+			    "the master %s %s ago, and its older replica had data",
+			    out->now > 0 ? "started empty" : "has been empty since its start", age);
 		text_format(out->text, sizeof(out->text), "%s: check whether data is lost",
 			    out->summary);
 		return;

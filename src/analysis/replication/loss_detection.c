@@ -47,6 +47,17 @@ static bool was_busy(const struct data_set *set)
 	return set->written_ms != 0 && set->at_ms - set->written_ms < RECENT_MS;
 }
 
+/* True if +writes-lost reports the loss: a replaced master accepted these writes. */
+static bool has_own_event(const struct model *m, const struct group *g)
+{
+	const struct failover_record *f = failover_latest(m, g);
+	const struct kept_writes *k = f ? lost_writes_of_failover(m, f) : NULL;
+
+	return f && f->verdict == VERDICT_LOST && g->loss.cause == LOSS_FAILOVER &&
+	       g->loss.record.keys_after > 0 &&
+	       (k ? lost_writes_some_gone(&k->facts) : f->old_wrote && f->discarded_ms != 0);
+}
+
 static void begin_alert(struct model *m, struct group *g, const struct node *master,
 			enum loss_cause cause, int64_t since_ms)
 {
@@ -56,7 +67,7 @@ static void begin_alert(struct model *m, struct group *g, const struct node *mas
 	g->loss.since_ms = since_ms;
 	m->changed |= TOPIC_HEALTH;
 	/* A hint is only a suspicion, so it gets no event. */
-	if (cause != LOSS_HINT && data_loss_of(m, g, m->now_ms, &loss))
+	if (cause != LOSS_HINT && !has_own_event(m, g) && data_loss_of(m, g, m->now_ms, &loss))
 		model_event_of(m, master,
 			       (struct event_args){
 				   .kind = cause == LOSS_DELETED ? EVENT_FLUSHED : EVENT_DATA_LOST,
@@ -260,7 +271,7 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 		return;
 	set = old->copy.replaced.at_ms != 0 ? &old->copy.replaced : &old->copy.held;
 	verdict = copy_verdict(set, &master->copy.held);
-	/* It returned with another history, and clients wrote to it. */
+	/* The old master returned with another history, and clients wrote to it. */
 	if (!copy_fork(&master->copy.held, set) && set->changed_after.stream != 0 &&
 	    set->written_ms > master->role_ms)
 		verdict = VERDICT_LOST;

@@ -111,27 +111,24 @@ static bool report_healthy(struct headline_ctx *t)
 /* The templates of these kinds are written for table rows. Returns NULL for other kinds. */
 static const char *sentence_for(const struct headline_ctx *t, const struct problem *p)
 {
+	static const char *const sentences[PROBLEM_COUNT] = {
+	    [PROBLEM_SILENT] = "does not answer[ ({duration})]",
+	    [PROBLEM_LATE] = "does not answer[ ({duration})]",
+	    [PROBLEM_RESYNC_RUNS] = "is in a full resync",
+	    [PROBLEM_RESYNC_RISK] = "risks a full resync [in {left}|if the link drops]",
+	    [PROBLEM_RESYNC_AHEAD] = "needs a full resync [in {left}|when it reconnects]",
+	    [PROBLEM_UNACKNOWLEDGED] = "has acknowledged nothing for {count} s",
+	    [PROBLEM_BEHIND] = "is {bytes} behind",
+	    [PROBLEM_PAUSE_BEGINS] = "is {refusal}",
+	    [PROBLEM_ENTRY_REPLACED] =
+		"is a stale entry[{in full}, likely replaced by a new server]",
+	};
 	const struct node *n = model_node(t->m, p->node_id);
 
-	if (p->kind == PROBLEM_SILENT || p->kind == PROBLEM_LATE ||
-	    (p->kind == PROBLEM_DOWN && node_hangs(n)))
-		return "does not answer[ ({duration})]";
-	if (p->kind == PROBLEM_RESYNC_RUNS)
-		return "is in a full resync";
-	if (p->kind == PROBLEM_RESYNC_RISK)
-		return "risks a full resync [in {left}|if the link drops]";
-	if (p->kind == PROBLEM_RESYNC_AHEAD)
-		return "needs a full resync [in {left}|when it reconnects]";
-	if (p->kind == PROBLEM_UNACKNOWLEDGED)
-		return "has acknowledged nothing for {count} s";
-	if (p->kind == PROBLEM_BEHIND)
-		return "is {bytes} behind";
-	if (p->kind == PROBLEM_PAUSE_BEGINS)
-		return "is {refusal}";
-	if (p->kind == PROBLEM_ENTRY_REPLACED)
-		return "is a stale entry[{in full}, likely replaced by a new server]";
+	if (p->kind == PROBLEM_DOWN && node_hangs(n))
+		return sentences[PROBLEM_SILENT];
 	if (p->kind != PROBLEM_DOWN && p->kind != PROBLEM_LOST && p->kind != PROBLEM_UNREACHABLE)
-		return NULL;
+		return sentences[p->kind];
 	return node_is_down(t->m, n)
 		   ? "is down[ ({duration})]{former}[{in full}: {reason}]"
 		   : "is not reachable from here[ ({duration})][{in full}: {reason}]";
@@ -365,16 +362,26 @@ static void report_earlier_loss(struct headline_ctx *t)
 	char loss[SENTENCE_BYTES], name[PROBLEM_NAME_BYTES], age[UNITS_BYTES];
 	struct headline *h = t->h;
 
-	if (!g || !t->is_for_screen || h->health != HEALTH_OK || h->topic == HEADLINE_CHANGE)
+	if (!g || !t->is_for_screen || (h->health != HEALTH_OK && h->health != HEALTH_WARNING) ||
+	    h->topic == HEADLINE_CHANGE)
 		return;
+	units_age(t->now_ms - g->loss.record.at_ms, age);
+	problem_shorten_addresses(&t->format, g->name, name, sizeof(name));
+	/* A standing warning keeps its sentence and its advice. */
+	if (h->health == HEALTH_WARNING) {
+		headline_set_state(h, "DATA LOSS", HEALTH_WARNING);
+		PUT(loss, "%s", h->brief[0] ? h->brief : h->text);
+		PUT(h->least, "%s lost data %s ago (:ack)", name, age);
+		PUT(h->brief, "%s; %s", h->least, loss);
+		ADD(h->text, "; %s", h->least);
+		return;
+	}
 	PUT(loss, "%s", h->effect);
 	*h = (struct headline){.topic = HEADLINE_PROBLEM};
 	PUT(h->effect, "%s", loss);
 	headline_set_state(h, "DATA LOSS", HEALTH_WARNING);
 	data_loss_verdict(t->m, g, loss);
-	problem_shorten_addresses(&t->format, g->name, name, sizeof(name));
-	PUT(h->text, "%s, %s ago: %s", name, units_age(t->now_ms - g->loss.record.at_ms, age),
-	    loss);
+	PUT(h->text, "%s, %s ago: %s", name, age, loss);
 	problem_shorten_addresses(&t->format, g->loss.record.backup, name, sizeof(name));
 	if (name[0])
 		PUT(h->todo, "restore the backup of %s, then ", name);
@@ -399,8 +406,6 @@ static void build_for_deployment(struct headline_ctx *t)
 	headline_add_lost_writes(t, model_group(t->m, verdict->kept_group_id));
 	report_earlier_loss(t);
 	t->h->waits |= t->needs_patience;
-	if (t->h->waits && t->h->hold[0] && t->may_have_saved)
-		PUT(t->h->hold, "if it crashed, do not start it yet");
 	t->verdict = verdict;
 }
 

@@ -29,7 +29,7 @@ struct headline {
 	bool is_health;       /* `state` is only the generic severity, such as "WARNING" */
 	bool is_unsettled; /* the servers are healthy, but clients may not have reconnected yet */
 	char effect[64];   /* on clients, such as "writes fail (8 s)"; "": nothing is known */
-	/* What happened: "6379 is down; no automatic failover: 2 of 3 Sentinels are down". */
+	/* The statement: "6379 is down; no automatic failover: 2 of 3 Sentinels are down". */
 	char text[SENTENCE_BYTES];
 	size_t warning_at; /* where "; no automatic failover" was appended to `text`; 0: nowhere */
 	char brief[SENTENCE_BYTES]; /* a short form of `text`; "": none */

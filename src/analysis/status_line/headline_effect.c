@@ -25,7 +25,7 @@ static const char *when_refused(const struct headline_ctx *t, enum denial why)
 	return is_partial(t) ? "some writes fail" : "writes fail";
 }
 
-/* That the masters accept writes does not prove that clients reach them. */
+/* Clients may not reach the masters, even if those accept writes. */
 static const char *when_accepted(const struct headline_ctx *t)
 {
 	const struct problem *lead = &t->verdict->lead;

@@ -105,12 +105,20 @@ static const char *state_of_change(const struct failover_record *f)
 
 static bool report_change(struct headline_ctx *t, const struct failover_record *f)
 {
+	const struct node *old = model_node(t->m, f->old_master_id);
+	bool is_ours = f->cause == CAUSE_REDOUBT && failover_is_switchover(f);
+	bool only_waits = is_ours && f->leader_id == 0 && f->new_master_id == 0 && old &&
+			  node_says_master(old) &&
+			  !(old->info.blocked_clients > 0 && old->denials.still);
+
 	t->about.node_id = f->new_master_id;
 	t->about.other_id = f->old_master_id;
-	headline_format(t, f->new_master_id != 0 ? LINE_CHANGING : LINE_CHOOSING);
+	headline_format(t, only_waits              ? LINE_PREPARING
+			   : f->new_master_id != 0 ? LINE_CHANGING
+						   : LINE_CHOOSING);
 	headline_set_state(t->h, state_of_change(f), t->h->health);
-	PUT(t->h->effect, "writes may %s",
-	    f->cause == CAUSE_REDOUBT && failover_is_switchover(f) ? "wait" : "fail");
+	if (!only_waits)
+		PUT(t->h->effect, "writes may %s", is_ours ? "wait" : "fail");
 	return t->needs_patience = true;
 }
 

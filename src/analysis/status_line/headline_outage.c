@@ -85,8 +85,6 @@ static bool report_down(struct headline_ctx *t)
 	    (!(r->running && new_id != 0) || why->problem.kind == PROBLEM_NEXT_LOADS ||
 	     why->problem.kind == PROBLEM_PROMOTION_REFUSED))
 		return report_stuck(t, why);
-	t->may_have_saved = n && node_presence(n) == PRESENCE_REFUSED &&
-			    n->config[CONFIG_SAVES] == 1 && !n->link.fell_silent;
 	t->about.other_id = r->next_id;
 	if (may_be_restarting(t, n) && r->has_next && !r->running)
 		return t->needs_patience = headline_format(t, LINE_MAY_RESTART);
@@ -290,5 +288,7 @@ void headline_add_no_failover(struct headline_ctx *t)
 		ADD(warning, " of %s",
 		    problem_shorten_addresses(&t->format, t->ready_group->name, name,
 					      sizeof(name)));
+	else if (is_healthy && h->least[0]) /* beside a failover that has just succeeded */
+		PUT(warning, "%s", t->d->cluster ? "no replica is ready" : "no further failover");
 	append_warning(h, warning, t->detail);
 }

@@ -29,8 +29,7 @@ struct headline_ctx {
 	bool
 	    needs_patience; /* the plan may be outdated in a moment, so the screen gives no order */
 	bool omits_advice;
-	bool is_electing;    /* a cluster is down for the second or two of an election */
-	bool may_have_saved; /* a clean shutdown would have saved all the data of the lost master */
+	bool is_electing; /* a cluster is down for the second or two of an election */
 	struct format_ctx format;
 	bool is_for_screen, omits_cause;
 	struct short_names names;

@@ -33,6 +33,8 @@ HEALTHY(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 	HEALTHY(id, .text = "{master} replaced " OLD " as master " when,                           \
 		.brief = "{master} is master (was " OLD ")", .shortest = "{master} is master")
 
+CHANGE(PREPARING, .least = HEALTH_WARNING, .text = "redoubt prepares to replace " OLD,
+       .note = "writes will pause briefly")
 CHANGE(CHOOSING, .least = HEALTH_WARNING, .text = "a replica is replacing " OLD)
 CHANGE(CHANGING, .least = HEALTH_WARNING, .text = "[{node}|?] is replacing " OLD)
 CHANGED(CHANGED, "at {said}")

@@ -92,7 +92,7 @@ static const struct rule {
     {0, EVENT_REBOOT, RECEIVER, ON_START, BY_ADDR, ORDER_ONLY},
 };
 
-/* One server's line about a shared event. */
+/* A mark is a log line about an event that several servers logged. */
 struct mark {
 	enum message kind;
 	const char *text;

@@ -31,7 +31,7 @@ HARMS = {
     "applications": "applications fail that worked before: {}",
 }
 PROMISE = re.compile(r"\bWait\b|\breplaces? (?:it|them)\b|is electing|"
-                     r"^(?:FAILOVER|SWITCHOVER) .*(promoting|is replacing)|(?<!reply )within \d+ s|can start in|"
+                     r"^(?:FAILOVER|SWITCHOVER) .*(promoting|is replacing|prepares to)|(?<!reply )within \d+ s|can start in|"
                      r"for another \d+ s|\d+ s left")
 TIME = r"(?:(\d+) m )?(\d+) s"
 NAMED_TIME = re.compile(rf"(?:within|in about|start in|another|[Ww]ait) {TIME}|{TIME} left")

@@ -147,6 +147,7 @@ enum claim claim_in(const char *text)
 	static const char *const denials[] = {
 	    "no automatic failover",       "no failover",
 	    "no replica is promoted",      "can fail over now: no",
+	    "no replica is ready",         "no further failover",
 	    "redoubt_failover_possible 0", NULL};
 
 	/* A running failover implies no claim on whether a failover is possible. */

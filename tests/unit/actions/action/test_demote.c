@@ -112,6 +112,7 @@ static void demotion_uses_one_transaction(void **state)
 		assert_int_equal(r.a->stage, ACTION_VERIFIED);
 		assert_has(r.a->outcome, "127.0.0.1:21001 replicates from 127.0.0.1:21002 after ");
 		assert_null(strstr(r.a->outcome, "clients"));
+		assert_has(r.a->outcome, " keys; not known whether the last writes were lost");
 		finish(&r);
 	}
 }

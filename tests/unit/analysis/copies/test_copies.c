@@ -454,6 +454,13 @@ static void a_loss_outlasts_its_alert_until_it_is_acknowledged(void **state)
 	assert_int_equal(health(), HEALTH_OK);
 	assert_has(status_line()->text, "5 of 505 keys lost");
 	assert_string_equal(status_line()->todo, "type :ack");
+	outage_fail(&o, 2, IS_STOPPED);
+	outage_run(&o, 10);
+	assert_string_equal(status_line()->state, "DATA LOSS");
+	assert_has(status_line()->brief, "ago (:ack); replica ");
+	assert_has(status_line()->todo, "start ");
+	outage_start(&o, 2, 0);
+	outage_run(&o, 60);
 	acknowledge();
 	assert_string_equal(status_line()->state, "OK");
 	assert_int_equal(verdict(), VERDICT_LOST);

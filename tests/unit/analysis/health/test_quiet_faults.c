@@ -5,6 +5,7 @@
 #include "tests/unit/helpers/worlds.h"
 
 #include "model/failover/failovers.h"
+#include "analysis/events/event_format.h"
 #include "analysis/failover/readiness.h"
 
 /* --- memory and disk -------------------------------------------------------------------------- */
@@ -60,6 +61,10 @@ static void a_lasting_problem_is_in_the_log(void **state)
 		rewrites_end_with(&w, "ok");
 	assert_int_equal(count_events(&w, EVENT_PROBLEM_OVER, &e), 1);
 	assert_string_equal(e->detail, "cannot rewrite its append-only file (resolved after 11 s)");
+	char sentence[EVENT_DESCRIPTION_BYTES];
+
+	event_describe(w.m, e, sentence);
+	assert_has(sentence, "no longer true: 127.0.0.1:");
 	assert_int_equal(count_events(&w, EVENT_PROBLEM, &e), 1);
 	world_end(&w);
 }

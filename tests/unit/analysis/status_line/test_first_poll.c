@@ -50,7 +50,8 @@ static void replicated_bytes_reveal_earlier_data_loss(void **state)
 	struct world w = emptied(20, 1400, 0, 58000);
 
 	(void)state;
-	assert_has(line_of(&w).text, "empty since its start 20 s ago, and its older replica had");
+	assert_has(line_of(&w).text,
+		   "the master has been empty since its start 20 s ago, and its older replica had");
 	assert_logged(&w, "its older replica had data");
 	world_end(&w);
 }

@@ -257,7 +257,7 @@ static void test_head_of_the_tree(void **state)
 	(void)state;
 	text = draw_fresh(&topology_view, &w, "", 20, 80);
 	assert_has(line_with(text, "mymaster"),
-		   "quorum 2 of 3  ckquorum ok  candidate: 10.0.0.3");
+		   "quorum 2 of 3  ckquorum ok  10.0.0.3 is promoted if the master fails");
 	assert_has(line_with(text, "─● 10.0.0.3"), "up, candidate");
 	assert_lacks(line_with(text, "─◐ 10.0.0.4"), "candidate");
 	free(text);
@@ -272,7 +272,7 @@ static void test_head_of_the_tree(void **state)
 		     "maxmemory:20000000\r\nmaxmemory_policy:noeviction\r\n",
 	      "standalone", 3, 2, 17);
 	text = draw_fresh(&topology_view, &w, "", 20, 80);
-	assert_has(line_with(text, "mymaster"), "if the master fails, 10.0.0.3 would refuse writes");
+	assert_has(line_with(text, "mymaster"), "10.0.0.3 would refuse writes if the master fails");
 	free(text);
 	text = draw_fresh(&topology_view, &w, "", 12, 40);
 	assert_has(line_with(text, "mymaster"), "next would refuse writes");
