@@ -327,7 +327,7 @@ static const struct golden_case golden_cases[] = {
 	{ "endpoint-stale-200", "endpoint", "+endpoint-wrong", 1, 5000, 200, 60, COLOUR, "", 0 },
 	{ "endpoint-by-host-80", "endpoint", NULL, 0, 2500, 80, 24, COLOUR, "2b/worker-2<Enter>", 0 },
 	/* --- where progress ends and a fault begins -------------------------------------------------- */
-	{ "no-contact-80", "../../routines/recordings/sentinel-blip", NULL, 0, 28000, 80, 24, COLOUR, "", 0 },
+	{ "no-contact-80", "../routines/recordings/sentinel-blip", NULL, 0, 28000, 80, 24, COLOUR, "", 0 },
 	{ "second-master-lost-80", "hosts/second-master", "+convert-to-slave", 1, 6000, 80, 24, MONO, "", 0 },
 	{ "resync-stuck-80", "hosts/stuck-resync", "+resync", 1, 30000, 80, 24, MONO, "", 0 },
 	{ "resync-refuses-reads-80", "hosts/stuck-resync", "+restarted", 1, 8000, 80, 24, MONO, "", 0 },
