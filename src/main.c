@@ -157,7 +157,7 @@ static int print_config(const struct options *o)
 	int status = check_config(o);
 	if (status != 0)
 		return status;
-	options_print_config(o, ui_screens_missing(), &out);
+	options_print_config(o, &out);
 	fputs(buf_str(&out), stdout);
 	buf_free(&out);
 	return finish_without_running(o);

@@ -85,7 +85,6 @@ struct view_context {
 	bool dashboard;            /* several panes: Tab and zoom do something */
 	bool has_selection;        /* the operator has selected a node */
 	bool zoomed;               /* one of them alone */
-	unsigned missing_screens;  /* bit n: no screen n here */
 };
 
 /* What a view wishes for; the app carries it out. */

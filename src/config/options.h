@@ -89,8 +89,8 @@ bool options_parse(struct options *o, int argc, char **argv, struct buf *err);
 bool options_load_config(struct options *o, struct buf *err);
 /* Iterates over the selected deployments, from *cursor 0. If there is none, o->cli applies. */
 const struct settings *options_next_deployment(const struct options *o, size_t *cursor);
-/* The configuration in force, as a config file, without secrets. missing_screens as of keymap_print. */
-void options_print_config(const struct options *o, unsigned missing_screens, struct buf *out);
+/* The configuration in force, as a config file, without secrets. */
+void options_print_config(const struct options *o, struct buf *out);
 /* The program of on-alert, which is set. False with one line in err. */
 bool options_find_command(const struct options *o, char *path, size_t size, struct buf *err);
 /* That --log and --record could be written, without touching the files. False with one line in err. */

@@ -252,7 +252,7 @@ bool options_check_files(const struct options *o, struct buf *err)
 	return err->len == 0;
 }
 
-void options_print_config(const struct options *o, unsigned missing_screens, struct buf *out)
+void options_print_config(const struct options *o, struct buf *out)
 {
 	const struct alerts *a = &o->config.alerts;
 	buf_addstr(out, "[ui]\n");
@@ -268,7 +268,7 @@ void options_print_config(const struct options *o, unsigned missing_screens, str
 	if (o->config.on_alert)
 		settings_print_command(ON_ALERT, o->config.on_alert, out);
 	buf_addstr(out, "\n[keys]\n");
-	keymap_print(&o->config.keys, missing_screens, out);
+	keymap_print(&o->config.keys, out);
 	/* Targets on the command line replace the file's deployments. */
 	if (o->cli.target_count > 0) {
 		buf_addstr(out, "\n[deployment command-line]\n");

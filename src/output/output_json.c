@@ -104,6 +104,18 @@ static json_t *ckquorum_json(const struct model *m, const struct group *g)
 	return o;
 }
 
+static json_t *with_client_verdicts(json_t *o, const struct model *m, const struct group *g, int64_t now_ms)
+{
+	json_object_set_new(o, "client", client_json(m, g, now_ms));
+	json_object_set_new(o, "writes", writes_json(m, g, now_ms));
+	json_object_set_new(o, "reads", reads_json(m, g, now_ms));
+	json_object_set_new(o, "data_lost", data_lost_json(m, g, now_ms));
+	json_object_set_new(o, "loss", loss_verdict_json(m, g));
+	json_object_set_new(o, "kept_writes", kept_writes_json(m, g));
+	json_object_set_new(o, "slow", slow_json(m, g, now_ms));
+	return o;
+}
+
 static json_t *master_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	const struct sentinel_view *best = group_best_answering(m, g);
@@ -132,14 +144,7 @@ static json_t *master_json(const struct model *m, const struct group *g, int64_t
 	json_object_set_new(o, "forecast", forecast_json(m, g, now_ms));
 	json_object_set_new(o, "readiness", readiness_json(m, g, now_ms));
 	json_object_set_new(o, "agreement", agreement_json(m, g, now_ms));
-	json_object_set_new(o, "client", client_json(m, g, now_ms));
-	json_object_set_new(o, "writes", writes_json(m, g, now_ms));
-	json_object_set_new(o, "reads", reads_json(m, g, now_ms));
-	json_object_set_new(o, "data_lost", data_lost_json(m, g, now_ms));
-	json_object_set_new(o, "loss", loss_verdict_json(m, g));
-	json_object_set_new(o, "kept_writes", kept_writes_json(m, g));
-	json_object_set_new(o, "slow", slow_json(m, g, now_ms));
-	return o;
+	return with_client_verdicts(o, m, g, now_ms);
 }
 
 /* --- cluster ----------------------------------------------------------------------------------- */
@@ -341,14 +346,7 @@ static json_t *shard_json(const struct model *m, const struct deployment *d, con
 	json_object_set_new(o, "importing", master != NULL ? open_json(master, true, now_ms) : json_array());
 	json_object_set_new(o, "forecast", forecast_json(m, g, now_ms));
 	json_object_set_new(o, "readiness", readiness_json(m, g, now_ms));
-	json_object_set_new(o, "client", client_json(m, g, now_ms));
-	json_object_set_new(o, "writes", writes_json(m, g, now_ms));
-	json_object_set_new(o, "reads", reads_json(m, g, now_ms));
-	json_object_set_new(o, "data_lost", data_lost_json(m, g, now_ms));
-	json_object_set_new(o, "loss", loss_verdict_json(m, g));
-	json_object_set_new(o, "kept_writes", kept_writes_json(m, g));
-	json_object_set_new(o, "slow", slow_json(m, g, now_ms));
-	return o;
+	return with_client_verdicts(o, m, g, now_ms);
 }
 
 /* --- nodes ------------------------------------------------------------------------------------- */

@@ -111,7 +111,6 @@ struct view_context ui_context(struct ui *ui)
 		.dashboard = ui_has_panes(ui),
 		.has_selection = ui->selection.node_id != 0,
 		.zoomed = ui_has_panes(ui) && ui->zoomed,
-		.missing_screens = ui_screens_missing(),
 		.muted_findings = app->options->muted_findings,
 	};
 }

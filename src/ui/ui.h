@@ -19,9 +19,6 @@ struct ui;
 /* For app_run. */
 extern const struct screen_ops ui_screen_ops;
 
-unsigned ui_screens_missing(void); /* bit n: screen n */
-/* True if the command opens a screen that this build lacks. */
-bool ui_screen_is_missing(enum command cmd);
 /* The commands that take an argument or have no key, for the help and the manual; false behind the last one. */
 bool ui_line_command_at(size_t index, struct typed_command *out);
 /* Dumps a frame with the selected master's failover dialog, which a replay cannot open by key. */

@@ -59,7 +59,7 @@ static void complete_screen(struct ui *ui, const char *typed, struct line_candid
 	(void)ui;
 	for (size_t i = 0; i < SCREEN_COUNT; i++) {
 		lower_name(ui_screens[i].name, name, sizeof(name));
-		if (ui_screens[i].key != '\0' && ui_screen_exists(i))
+		if (ui_screens[i].key != '\0')
 			line_candidates_add(out, name, typed, strlen(typed));
 	}
 }
@@ -408,11 +408,6 @@ static bool has_use(const struct ui *ui, enum key_use use)
 	return use != (ui->replay != NULL ? KEYS_LIVE : KEYS_REPLAY);
 }
 
-static bool is_there(const struct ui *ui, const struct key_binding *b)
-{
-	return has_use(ui, b->use) && !key_binding_is_missing(b, ui_screens_missing());
-}
-
 /* Those that have a use here: the others are neither offered nor in the way of short forms. They are in the
  * order of the list, the most useful first; a name may occur twice. */
 static size_t all_names(const struct ui *ui, const char *out[NAMES_MAX])
@@ -426,7 +421,7 @@ static size_t all_names(const struct ui *ui, const char *out[NAMES_MAX])
 	for (size_t i = 0; action_at(i) != NULL && count < NAMES_MAX; i++)
 		out[count++] = action_at(i)->name;
 	for (size_t i = 0; i < key_binding_count && count < NAMES_MAX; i++)
-		if (is_there(ui, &key_bindings[i]))
+		if (has_use(ui, key_bindings[i].use))
 			out[count++] = key_bindings[i].name;
 	return count;
 }
@@ -451,8 +446,7 @@ static const char *name_in_full(const char *word, const char *const *names, size
 {
 	struct line_candidates begin = { .count = 0 };
 	const struct key_binding *b = key_binding_named(word, strlen(word));
-	if (is_name(word, names, count) || command_named(word) != NULL ||
-	    (b != NULL && !key_binding_is_missing(b, ui_screens_missing())))
+	if (is_name(word, names, count) || command_named(word) != NULL || b != NULL)
 		return word;
 	for (size_t i = 0; i < count; i++)
 		line_candidates_add(&begin, names[i], word, strlen(word));

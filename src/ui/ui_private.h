@@ -156,7 +156,6 @@ void ui_draw(struct ui *ui); /* within a frame */
 void ui_send_frame(struct ui *ui);
 
 /* --- ui_screens.c --- */
-bool ui_screen_exists(size_t screen);
 bool ui_has_panes(const struct ui *ui); /* the screen that is shown: Tab and zoom do something */
 size_t ui_screen_of(enum command cmd); /* SCREEN_COUNT: of none */
 void ui_screens_open(struct ui *ui);

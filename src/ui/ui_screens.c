@@ -34,11 +34,6 @@ const struct ui_screen ui_screens[] = {
 };
 _Static_assert(sizeof(ui_screens) / sizeof(ui_screens[0]) == SCREEN_COUNT, "a line for each screen");
 
-bool ui_screen_exists(size_t screen)
-{
-	return screen == SCREEN_DASHBOARD || screen == SCREEN_LOAD || ui_screens[screen].ops != NULL;
-}
-
 bool ui_has_panes(const struct ui *ui)
 {
 	return ui->current == SCREEN_DASHBOARD || ui->current == SCREEN_LOAD;
@@ -50,21 +45,6 @@ size_t ui_screen_of(enum command cmd)
 	while (i < SCREEN_COUNT && (cmd == CMD_NONE || ui_screens[i].command != cmd))
 		i++;
 	return i;
-}
-
-bool ui_screen_is_missing(enum command cmd)
-{
-	size_t screen = ui_screen_of(cmd);
-	return screen < SCREEN_COUNT && !ui_screen_exists(screen);
-}
-
-unsigned ui_screens_missing(void)
-{
-	unsigned missing = 0;
-	for (size_t i = 0; i < SCREEN_COUNT; i++)
-		if (ui_screens[i].key != '\0' && !ui_screen_exists(i))
-			missing |= 1u << (ui_screens[i].key - '0');
-	return missing;
 }
 
 void ui_screens_open(struct ui *ui)
@@ -108,7 +88,7 @@ size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active
 	shown = shown == SCREEN_MAP ? SCREEN_TREE : shown;
 	*active = SCREEN_COUNT;
 	for (size_t i = 0; i < SCREEN_COUNT; i++) {
-		if (ui_screens[i].key == '\0' || !ui_screen_exists(i))
+		if (ui_screens[i].key == '\0')
 			continue;
 		if (i == shown)
 			*active = count;
@@ -221,10 +201,6 @@ void ui_show(struct ui *ui, size_t screen)
 
 void ui_go_to(struct ui *ui, size_t screen)
 {
-	if (!ui_screen_exists(screen)) {
-		app_notice(ui->app, HEALTH_UNKNOWN, "%s does not exist yet", ui_screens[screen].name);
-		return;
-	}
 	if (ui->views[screen] != NULL && !ui_view_applies(ui, ui->views[screen])) {
 		app_notice(ui->app, HEALTH_UNKNOWN, "only a cluster has %s", ui->views[screen]->ops->name);
 		return;

@@ -125,8 +125,6 @@ static void man_keys(struct buf *out)
 	const char *group = "";
 	for (size_t i = 0; i < key_binding_count; i++) {
 		const struct key_binding *b = &key_bindings[i];
-		if (ui_screen_is_missing(b->command))
-			continue;
 		if (strcmp(group, b->group) != 0)
 			buf_addf(out, ".SS %s\n", b->group);
 		group = b->group;
@@ -258,8 +256,6 @@ static void key_names(struct buf *out)
 {
 	for (size_t i = 0; i < key_binding_count; i++) {
 		const struct key_binding *b = &key_bindings[i];
-		if (ui_screen_is_missing(b->command))
-			continue;
 		buf_addf(out, "bound %s\n", b->name);
 		for (size_t k = 0; k < sizeof(b->keys) / sizeof(b->keys[0]); k++) {
 			char name[16];

@@ -201,15 +201,6 @@ static void events_rebuild(struct view *v, const struct view_context *c)
 
 /* --- the selected one ---------------------------------------------------------------------- */
 
-static int detail_line(const struct pane *p, int y, const char *label, enum style_role role,
-		       const char *text)
-{
-	if (!text[0] || y >= p->height)
-		return y;
-	pane_text(p, y, 0, 11, STYLE_DIM, label);
-	return y + text_wrap_draw(p, y, 12, p->width - 12, p->height - y, role, text);
-}
-
 static void draw_details(const struct pane *p, const struct event *e, const struct view_context *c)
 {
 	char text[EVENT_DESCRIPTION_BYTES], stamp[CLOCK_ISO_BYTES];

@@ -162,8 +162,7 @@ static void keys_add(struct help_page *h, const struct view_context *c)
 	for (size_t i = 0; i < key_binding_count; i++) {
 		const struct key_binding *b = &key_bindings[i];
 
-		if (!key_binding_applies(b, c->replay) ||
-		    key_binding_is_missing(b, c->missing_screens))
+		if (!key_binding_applies(b, c->replay))
 			continue;
 		if (strcmp(group, b->group) != 0)
 			heading_add(h, b->group);

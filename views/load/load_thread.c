@@ -330,12 +330,6 @@ static void thread_draw(struct view *v, const struct view_context *c, const stru
 
 /* --- the view -------------------------------------------------------------------------------- */
 
-static unsigned thread_act(struct view *v, const struct view_context *c, enum command cmd)
-{
-	(void)v;
-	return cmd == CMD_ENTER && !c->zoomed ? EFFECT_ZOOM : EFFECT_NONE;
-}
-
 static int thread_height(const struct view *v, const struct view_context *c, int width)
 {
 	(void)c;
@@ -363,7 +357,7 @@ const struct view_ops load_thread_view = {
     .done = thread_done,
     .rebuild = thread_rebuild,
     .draw = thread_draw,
-    .act = thread_act,
+    .act = view_zoom_on_enter,
     .wanted_height = thread_height,
     .selection = thread_selection,
 };

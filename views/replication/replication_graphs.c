@@ -117,12 +117,6 @@ static void lag_pane_draw(struct view *v, const struct view_context *c, const st
 	lag_graphs_draw(&in, c, s->ids, s->count < most ? s->count : most);
 }
 
-static unsigned lag_pane_act(struct view *v, const struct view_context *c, enum command cmd)
-{
-	(void)v;
-	return cmd == CMD_ENTER && !c->zoomed ? EFFECT_ZOOM : EFFECT_NONE;
-}
-
 const struct view_ops lag_view = {
     .name = "lag",
     .title = "Lag",
@@ -130,5 +124,5 @@ const struct view_ops lag_view = {
     .state_size = sizeof(struct lag_pane),
     .rebuild = lag_pane_rebuild,
     .draw = lag_pane_draw,
-    .act = lag_pane_act,
+    .act = view_zoom_on_enter,
 };

@@ -382,15 +382,6 @@ static void draw_titles(const struct pane *p, int from, const struct layout *l)
 
 /* --- details ------------------------------------------------------------------------------- */
 
-static int detail_line(const struct pane *p, int y, const char *label, enum style_role role,
-		       const char *text)
-{
-	if (!text[0] || y >= p->height)
-		return y;
-	pane_text(p, y, 0, 11, STYLE_DIM, label);
-	return y + text_wrap_draw(p, y, 12, p->width - 12, p->height - y, role, text);
-}
-
 static int detail_sentinels(const struct pane *p, int y, const struct view_context *c,
 			    const struct node *n)
 {

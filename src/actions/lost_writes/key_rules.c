@@ -34,11 +34,6 @@ struct key_indexes {
 /* Indexes into one entry of the COMMAND reply: [name, arity, flags, first, last, step, ...]. */
 enum { AT_NAME, AT_ARITY, AT_FLAGS, AT_FIRST, AT_LAST, AT_STEP, MIN_ELEMENTS, AT_SUBCOMMANDS = 9 };
 
-static bool is_text(const struct reply *r)
-{
-	return r->type == REPLY_STRING || r->type == REPLY_STATUS;
-}
-
 static bool has_flag(const struct reply *flags, const char *name)
 {
 	if (flags->type == REPLY_ARRAY)
@@ -71,7 +66,8 @@ static bool parse_rule(struct key_rules *rules, const struct reply *r)
 	struct rule rule = {.first = 0};
 
 	if (r->type != REPLY_ARRAY || r->element_count < MIN_ELEMENTS ||
-	    !is_text(r->elements[AT_NAME]) || !parse_position(r->elements[AT_FIRST], &rule.first) ||
+	    !reply_is_text(r->elements[AT_NAME]) ||
+	    !parse_position(r->elements[AT_FIRST], &rule.first) ||
 	    !parse_position(r->elements[AT_LAST], &rule.last) ||
 	    !parse_position(r->elements[AT_STEP], &rule.step) ||
 	    !copy_lowercase(rule.name, r->elements[AT_NAME]->str, r->elements[AT_NAME]->len))

@@ -22,11 +22,6 @@
 #define SLOTS_REFRESH_MS  20000
 #define SLOTS_DISABLED_MS 50000
 
-static bool owns_slots(const struct node *n)
-{
-	return n && n->member && n->member->slot_count > 0;
-}
-
 static int by_value(const void *a, const void *b)
 {
 	return *(const int *)a - *(const int *)b;
@@ -43,7 +38,7 @@ static int others_busy(const struct model *m, const struct node *n)
 		const struct node *other = model_node(m, d->groups[i]->master_id);
 		struct load_point now;
 
-		if (other != n && owns_slots(other) && node_answers(other) &&
+		if (other != n && node_has_slots(other) && node_answers(other) &&
 		    load_history_current(other, &now) && load_point_busy(&now) >= 0)
 			shares[count++] = load_point_busy(&now);
 	}
@@ -69,7 +64,7 @@ static bool is_hot(const struct model *m, const struct node *n, struct load_poin
 	bool was_hot = p->hot_ms != 0;
 	int others;
 
-	if (!owns_slots(n) || !load_history_current(n, now) ||
+	if (!node_has_slots(n) || !load_history_current(n, now) ||
 	    !is_busy_with_traffic(n, now, was_hot ? COOL_PERCENT : HOT_PERCENT))
 		return false;
 	others = others_busy(m, n);
@@ -81,7 +76,7 @@ static const struct slot_heat *heat_of(const struct model *m, const struct node 
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 
-	return d && d->cluster && owns_slots(n) ? d->cluster->heat : NULL;
+	return d && d->cluster && node_has_slots(n) ? d->cluster->heat : NULL;
 }
 
 bool hot_shard_top_slot(const struct model *m, const struct node *n, unsigned *slot, int *percent)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/health/down_since.h"
 #include "base/text.h"
 #include "analysis/load/slow.h"
 #include "model/hooks.h"
@@ -156,24 +157,13 @@ bool stalls_period_text(const struct model *m, const struct node *n, char *out, 
 
 /* --- the failure timeout ---------------------------------------------------------------------- */
 
-static int64_t node_timeout_ms(const struct model *m, const struct group *g)
-{
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n->config[CONFIG_NODE_TIMEOUT] > 0)
-			return n->config[CONFIG_NODE_TIMEOUT];
-	}
-	return 0;
-}
-
 bool failure_timeout_of(const struct model *m, const struct group *g, struct failure_timeout *out)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	const struct sentinel_view *v = group_best_answering(m, g);
 
 	if (d && d->kind == KIND_CLUSTER)
-		*out = (struct failure_timeout){node_timeout_ms(m, g), "cluster-node-timeout",
+		*out = (struct failure_timeout){shard_node_timeout_ms(m, g), "cluster-node-timeout",
 						"node timeout"};
 	else
 		*out = (struct failure_timeout){v ? v->facts.down_after_ms : 0,

@@ -35,11 +35,6 @@ static void hide_passwords(struct link *l, const struct reply *reply)
 		credentials_hide(l->config.credentials, (struct reply *)reply, l->hidden);
 }
 
-static bool is_text(const struct reply *reply)
-{
-	return reply->type == REPLY_STRING || reply->type == REPLY_STATUS;
-}
-
 /* True when it was a message, which is no reply to anything. */
 static bool take_message(struct link *l, const struct reply *reply)
 {
@@ -51,7 +46,7 @@ static bool take_message(struct link *l, const struct reply *reply)
 		return false;
 	channel = reply->elements[count - 2];
 	payload = reply->elements[count - 1];
-	if (is_text(channel) && is_text(payload) && l->config.callbacks.message)
+	if (reply_is_text(channel) && reply_is_text(payload) && l->config.callbacks.message)
 		l->config.callbacks.message(l, channel->str, channel->len, payload->str, payload->len,
 					    l->config.owner);
 	return true;

@@ -68,23 +68,18 @@ static void parse_ranges(struct migration_facts *m, const char *s, size_t len)
 	}
 }
 
-static bool is_text(const struct reply *r)
-{
-	return r->type == REPLY_STRING || r->type == REPLY_STATUS;
-}
-
 static void parse_field(struct field_table *t, struct migration_facts *m, const struct reply *name,
 			const struct reply *value)
 {
-	const struct field *f = is_text(name) ? field_find(t, name->str, name->len) : NULL;
+	const struct field *f = reply_is_text(name) ? field_find(t, name->str, name->len) : NULL;
 	int64_t *number;
 
 	if (f && value->type == REPLY_INTEGER && f->kind == FIELD_COUNT) {
 		number = (int64_t *)(void *)((char *)m + f->offset);
 		*number = value->integer >= 0 ? value->integer : FACT_UNKNOWN;
-	} else if (f && is_text(value) && f->kind == FIELD_SPECIAL) {
+	} else if (f && reply_is_text(value) && f->kind == FIELD_SPECIAL) {
 		parse_ranges(m, value->str, value->len);
-	} else if (f && is_text(value)) {
+	} else if (f && reply_is_text(value)) {
 		field_store(f, m, value->str, value->len);
 	}
 }

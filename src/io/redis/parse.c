@@ -98,15 +98,10 @@ static void malformed(struct parser *p, struct observation *obs, const char *fmt
 	obs->text = p->text;
 }
 
-static bool is_text(const struct reply *r)
-{
-	return r->type == REPLY_STRING || r->type == REPLY_STATUS;
-}
-
 static bool expect_text(struct parser *p, const struct reply *r, struct observation *obs,
 			const char *what)
 {
-	if (is_text(r))
+	if (reply_is_text(r))
 		return true;
 	malformed(p, obs, "expected %s, got %s", what, type_name(r));
 	return false;
@@ -147,7 +142,7 @@ static bool role_replica(struct role_facts *out, const struct reply *r)
 	port = r->elements[2];
 	state = r->elements[3];
 	offset = r->elements[4];
-	if (!is_text(host) || port->type != REPLY_INTEGER || !is_text(state) ||
+	if (!reply_is_text(host) || port->type != REPLY_INTEGER || !reply_is_text(state) ||
 	    offset->type != REPLY_INTEGER)
 		return false;
 	out->role = ROLE_REPLICA;
@@ -279,7 +274,7 @@ static void parse_message(struct parser *p, const struct reply *r, struct observ
 		channel = r->elements[1], payload = r->elements[2];
 	if (r->type == REPLY_ARRAY && r->element_count == 4 && reply_is(r->elements[0], "pmessage"))
 		channel = r->elements[2], payload = r->elements[3];
-	if (!channel || !is_text(channel) || !is_text(payload)) {
+	if (!channel || !reply_is_text(channel) || !reply_is_text(payload)) {
 		memset(&p->message, 0, sizeof(p->message));
 		malformed(p, obs, "expected a pub/sub message, got %s", type_name(r));
 		return;
@@ -343,7 +338,7 @@ static void parse_acl_rules(struct parser *p, const struct reply *r, struct obse
 static void parse_hello(struct parser *p, const struct reply *r, struct observation *obs)
 {
 	obs->u.hello = &p->hello;
-	if (r->type != REPLY_ARRAY || r->element_count != 3 || !is_text(r->elements[2]) ||
+	if (r->type != REPLY_ARRAY || r->element_count != 3 || !reply_is_text(r->elements[2]) ||
 	    !sentinel_hello_parse(&p->hello, r->elements[2]->str, r->elements[2]->len))
 		malformed(p, obs, "expected a Sentinel's hello, got %s", type_name(r));
 }
@@ -351,7 +346,7 @@ static void parse_hello(struct parser *p, const struct reply *r, struct observat
 /* An operator's command: any answer that is no error is one; its words go to the operator. */
 static void parse_action(struct parser *p, const struct reply *r, struct observation *obs)
 {
-	if (is_text(r))
+	if (reply_is_text(r))
 		text_clean(p->text, sizeof(p->text), r->str, r->len);
 	else if (r->type == REPLY_INTEGER)
 		snprintf(p->text, sizeof(p->text), "%lld", (long long)r->integer);

@@ -542,3 +542,8 @@ void reply_encode(const struct reply *r, text_edit *edit, void *owner, struct bu
 		break;
 	}
 }
+
+bool reply_is_text(const struct reply *r)
+{
+	return r->type == REPLY_STRING || r->type == REPLY_STATUS;
+}

@@ -42,6 +42,7 @@ bool reader_is_empty(const struct reply_reader *r);
  * call, which can only be reader_free. */
 char *reader_rest(struct reply_reader *r, size_t *len);
 
+bool reply_is_text(const struct reply *r);
 /* True when r is a STATUS or STRING of exactly this text. */
 bool reply_is(const struct reply *r, const char *text);
 /* Returns the value of that name in a map, which comes as a flat array; NULL: it has none. */

@@ -131,11 +131,6 @@ static void instance_reset(struct sentinel_instance *out)
 	out->master_link_ok = FACT_UNKNOWN;
 }
 
-static bool is_text(const struct reply *r)
-{
-	return r->type == REPLY_STRING || r->type == REPLY_STATUS;
-}
-
 #define NEVER_MS INT64_C(1000000000000) /* 31 years */
 
 /* Makes 0 mean "never", and nothing else. Before 6.2.2 an instance that never answered INFO has the time since 1970 there;
@@ -159,10 +154,10 @@ bool sentinel_instance_parse(struct sentinel_instance *out, const struct reply *
 		const struct reply *key = map->elements[i], *value = map->elements[i + 1];
 		const struct field *f;
 
-		if (!is_text(key))
+		if (!reply_is_text(key))
 			continue;
 		/* All values are strings as of now; a field of the future may be anything. */
-		f = is_text(value) ? field_find(&table, key->str, key->len) : NULL;
+		f = reply_is_text(value) ? field_find(&table, key->str, key->len) : NULL;
 		if (f && f->kind == FIELD_SPECIAL)
 			parse_special(&p, f->offset, value);
 		else if (f)

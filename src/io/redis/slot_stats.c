@@ -4,19 +4,13 @@
 
 #include <string.h>
 
-static bool equals(const struct reply *r, const char *word)
-{
-	return (r->type == REPLY_STRING || r->type == REPLY_STATUS) && r->len == strlen(word) &&
-	       memcmp(r->str, word, r->len) == 0;
-}
-
 static void parse_metric(struct slot_stat *s, const struct reply *name, const struct reply *value)
 {
 	if (value->type != REPLY_INTEGER || value->integer < 0 || value->integer > SLOT_FIGURE_MAX)
 		return;
-	if (equals(name, "key-count"))
+	if (reply_is(name, "key-count"))
 		s->keys = value->integer;
-	else if (equals(name, "cpu-usec"))
+	else if (reply_is(name, "cpu-usec"))
 		s->cpu_us = value->integer;
 }
 

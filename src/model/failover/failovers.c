@@ -755,3 +755,11 @@ void failovers_expire(struct model *m)
 		m->failovers_live += failover_is_live(m, f) || has_loss_to_tell(f);
 	}
 }
+
+bool failover_announced_by(const struct model *m, const struct failover_record *f, uint32_t id)
+{
+	for (size_t i = 0; i < f->observer_count; i++)
+		if (failover_same_node(m, f->observers[i].node_id, id))
+			return f->observers[i].switched_ms != 0;
+	return false;
+}

@@ -240,14 +240,6 @@ static bool can_say(const struct node *n)
 	return n->link.state == LINK_UP && n->leads_to == 0;
 }
 
-static bool said_by(const struct model *m, const struct failover_record *f, uint32_t id)
-{
-	for (size_t i = 0; i < f->observer_count; i++)
-		if (failover_same_node(m, f->observers[i].node_id, id))
-			return f->observers[i].switched_ms != 0;
-	return false;
-}
-
 bool failover_waits_for(const struct model *m, const struct node *n)
 {
 	const struct failover_record *f;
@@ -257,7 +249,7 @@ bool failover_waits_for(const struct model *m, const struct node *n)
 		if (!f->over && f->deployment_id == n->deployment_id && f->kind == KIND_CLUSTER &&
 		    f->new_master_id != 0 && f->step_ms[STEP_SWITCHED_ALL] == 0 &&
 		    f->observer_count < FAILOVER_OBSERVERS_MAX &&
-		    !failover_same_node(m, f->new_master_id, n->id) && !said_by(m, f, n->id))
+		    !failover_same_node(m, f->new_master_id, n->id) && !failover_announced_by(m, f, n->id))
 			return true;
 	return false;
 }
@@ -275,7 +267,7 @@ static void judge_agreement(struct model *m, struct failover_record *f, const st
 		if (n->is_sentinel || !of_set || !can_say(n) ||
 		    failover_same_node(m, f->new_master_id, n->id))
 			continue;
-		if (said_by(m, f, n->id))
+		if (failover_announced_by(m, f, n->id))
 			named++;
 		else if (f->observer_count < FAILOVER_OBSERVERS_MAX)
 			return;

@@ -240,14 +240,6 @@ static void end_unseen(struct model *m, struct failover_record *f, enum abort_ca
 
 /* --- who names the new master -------------------------------------------------------------------- */
 
-static bool names_new(const struct model *m, const struct failover_record *f, uint32_t sentinel_id)
-{
-	for (size_t i = 0; i < f->observer_count; i++)
-		if (failover_same_node(m, f->observers[i].node_id, sentinel_id))
-			return f->observers[i].switched_ms != 0;
-	return false;
-}
-
 /* The last one that answers: who is out of reach can say nothing. */
 static void judge_agreement(struct model *m, struct failover_record *f, const struct group *g)
 {
@@ -258,7 +250,7 @@ static void judge_agreement(struct model *m, struct failover_record *f, const st
 		const struct node *n = node_get(m, g->views[i].sentinel_id);
 		if (n == NULL || n->link.state != LINK_UP)
 			continue;
-		if (!names_new(m, f, n->id))
+		if (!failover_announced_by(m, f, n->id))
 			return;
 		named++;
 	}

@@ -40,6 +40,7 @@ void failover_set_new_master(const struct model *m, struct failover_record *f, c
 void failover_finish(struct model *m, struct failover_record *f, enum failover_step step,
 		     enum abort_cause cause); /* STEP_COUNT: over without a word */
 void failover_set_abort(struct failover_record *f, enum abort_cause c);
+bool failover_announced_by(const struct model *m, const struct failover_record *f, uint32_t id);
 bool failover_same_node(const struct model *m, uint32_t a, uint32_t b);
 
 /* --- what it costs (failovers_loss.c) --- */

@@ -51,7 +51,7 @@ static void expect(const char *arguments, const char *has, const char *lacks)
 		argv[argc++] = word;
 	if (options_parse(&o, argc, argv, &out) && options_load_config(&o, &out)) {
 		buf_addstr(&out, buf_str(&o.config.notes));
-		options_print_config(&o, 0, &out);
+		options_print_config(&o, &out);
 	}
 	if (!strstr(buf_str(&out), has) || (lacks && strstr(buf_str(&out), lacks)))
 		fail_msg("%s: %s", arguments, out.len > 400 ? out.data + out.len - 400 : out.data);

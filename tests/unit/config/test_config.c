@@ -288,9 +288,8 @@ static void whole_is_readable(void **state)
 		if (!options_parse(&o, argc, argv, &err) || !options_load_config(&o, &err))
 			fail_msg("%s", buf_str(&err));
 		buf_reset(&out);
-		options_print_config(&o, 1u << 8, &out);
+		options_print_config(&o, &out);
 		assert_null(strchr(out.data, '\033'));
-		assert_null(strstr(out.data, "doctor"));
 		parses(&again, out.data);
 		assert_int_equal(again.deployment_count, argc == 5);
 		assert_int_equal(strstr(out.data, "\n# tls = yes\n") != NULL, argc == 3 || argc == 4);

@@ -306,7 +306,7 @@ static void check_help(bool replay)
 /* In any width every word of every text is there in one piece. */
 static void check_help_words(int width)
 {
-	struct view_context c = {.notice = "", .missing_screens = 1u << 8};
+	struct view_context c = {.notice = ""};
 	struct screen *s = open_screen(help_height(&c, HELP_KEYS, width), width, false);
 	struct pane p = pane_whole(s);
 	struct buf out = BUF_INIT;
@@ -318,13 +318,12 @@ static void check_help_words(int width)
 		const struct key_binding *b = &key_bindings[i];
 		char words[128], *rest, *word;
 
-		if (!key_binding_applies(b, false) || b->command == CMD_SCREEN_8)
+		if (!key_binding_applies(b, false))
 			continue;
 		snprintf(words, sizeof(words), "%s", b->help);
 		for (word = strtok_r(words, " ", &rest); word; word = strtok_r(NULL, " ", &rest))
 			assert_has(buf_str(&out), word);
 	}
-	assert_null(strstr(buf_str(&out), "doctor"));
 	screen_close(s);
 	buf_free(&out);
 }
