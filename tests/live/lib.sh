@@ -263,7 +263,10 @@ take_port_block() {
 	mkdir -m 700 "$folder" 2>/dev/null
 	for _ in {1..1000}; do
 		block=$((100 + RANDOM % 62))
-		PORT_NEXT=$((block * 100)) PORT_END=$((block * 100 + 100))
+		# Tests search screens for ports, so no port may equal another number there: a round setting such as
+		# maxclients 10000, or the slot boundary 10922.
+		[ "$block" != 109 ] || continue
+		PORT_NEXT=$((block * 100 + 1)) PORT_END=$((block * 100 + 100))
 		# In a user namespace of its own, where that folder may be another's, so are the ports.
 		[ -w "$folder" ] && command -v flock >/dev/null || return 0
 		exec {lock}>>"$folder/$block" || return 0

@@ -47,7 +47,7 @@ for keys in ']f' ' ]f'; do
 done
 check "frozen, then ]: the rows are of the deployment that is shown" \
 	frame_of ' ]' "\b$B1 .*replica"
-check "frozen, then ]: and no others" eval '! grep -q "\b$A" "$WORK/frame"'
+check "frozen, then ]: and no others" eval '! grep -Ew "$A|$A1" "$WORK/frame"'
 check "--dump: the sheet says that nothing is sent" frame_of f 'dump sends nothing'
 check "--dump is not called read-only" eval '! grep -qi read-only "$WORK/frame"'
 
