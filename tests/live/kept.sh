@@ -107,6 +107,22 @@ of_value() {
 		return same' 1 both: "$@"
 }
 
+# Fails over, but keeps the Sentinels' user from demoting the old master. They would do so after as little as 8 s, which
+# ends its writes and its stream.
+fail_over_without_demotion() {
+	cli "$(master_port)" acl setuser watcher -slaveof -replicaof >/dev/null
+	fail_over
+}
+
+allow_demotion() {
+	cli "$old" acl setuser watcher +@all >/dev/null
+}
+
+# has_kept COUNT: at least that many writes of $old.
+has_kept() {
+	[ "$(kept "old_master == \"127.0.0.1:$old\" and .[-1].writes >= $1")" = true ]
+}
+
 start_set
 check "the permissions of docs/acl.md are given" allow_redoubt
 start_redoubt --user redoubt --no-history
@@ -166,9 +182,11 @@ cli "$old" client kill type normal >/dev/null # a Sentinel does not close a conn
 # --- both sides write the same keys -----------------------------------------------------------------
 
 wait_for 180 "it settles" settled
-fail_over
+fail_over_without_demotion
 set_keys 1 20000 old | pipe_to "$old" >/dev/null
 set_keys 1 5000 new | pipe_to "$new" >/dev/null
+wait_for 60 "it has all writes" has_kept 20000
+allow_demotion
 wait_equal 60 "both: the writes of the old one are complete" complete kept state
 set_keys 10000 20000 new | pipe_to "$new" >"$WORK/piped" &
 give_back >/dev/null
@@ -189,21 +207,16 @@ first=$SERVE
 mkdir -m 700 "$WORK/run2"
 XDG_RUNTIME_DIR=$WORK/run2 start_redoubt --user redoubt --no-history
 wait_for 180 "it settles" settled
-fail_over
-# The demotion ends the stream, so the Sentinels are kept from it until both have read all, however slow the machine is.
-cli "$old" acl setuser default -slaveof -replicaof >/dev/null
+fail_over_without_demotion
 cli "$old" eval 'for i = 1, 1000 do redis.call("SET", "fill", i) end' 0 >/dev/null
 cli "$old" rpush first-transaction 1 >/dev/null
 awk 'BEGIN { for (i = 0; i < 100000; i++) printf "INCR counted:%d\r\n", i % 1000 }' | pipe_to "$old" >/dev/null
 counted() {
 	cli "$new" eval 'local sum = 0 for i = 0, 999 do sum = sum + (redis.call("GET", "counted:" .. i) or 0) end return sum' 0
 }
-has_all() {
-	[ "$(kept writes)" -ge 101001 ]
-}
-wait_for 60 "the first has all writes" has_all
-XDG_RUNTIME_DIR=$WORK/run2 wait_for 60 "the other has all writes" has_all
-cli "$old" acl setuser default +slaveof +replicaof >/dev/null
+wait_for 60 "the first has all writes" has_kept 101001
+XDG_RUNTIME_DIR=$WORK/run2 wait_for 60 "the other has all writes" has_kept 101001
+allow_demotion
 wait_equal 60 "killed: both have kept the writes" complete kept state
 XDG_RUNTIME_DIR=$WORK/run2 wait_equal 60 "the other one as well" complete kept state
 # The new master pauses its writers after the transaction that ends this client's wait.
@@ -230,9 +243,11 @@ if command -v tmux >/dev/null; then
 	cd "$WORK" || exit
 	screen_redoubt 140x50 --log "$LOG" "127.0.0.1:${S[0]}"
 	wait_sentinels 3
-	fail_over
+	fail_over_without_demotion
 	set_keys 1 300 file | pipe_to "$old" >/dev/null
 	cli "$old" set secret-name secret-value >/dev/null
+	wait_for 60 "it has all writes" has_kept 301
+	allow_demotion
 	wait_equal 60 "the screen's redoubt keeps them" "complete 301" lost_writes '"\(.state) \(.writes)"'
 	check "the dialog counts them" open_give_back 301
 	check "and their keys" screen_has '\b301 keys'
