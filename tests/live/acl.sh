@@ -101,12 +101,12 @@ first_rule() {
 	grep -oE '[+~][a-z|]+' | head -n 1
 }
 
-# But for what docs/acl.md calls optional, and redoubt asks all the same.
+# Ignores the optional commands of docs/acl.md. redoubt requests the slow log whenever a busy machine stalls a server.
 acl_log_is_empty() {
 	local port
 	for port; do
 		! node_cli "$port" acl log | grep -A 1 '^object$' | grep -vFx -e object -e -- -e 'config|get' -e 'acl|users' -e 'pubsub|numsub' -e pubsub -e 'config|set' -e 'sentinel|set' \
-			-e 'cluster|migration' || return 1
+			-e 'cluster|migration' -e 'slowlog|get' -e 'commandlog|get' || return 1
 	done
 }
 
