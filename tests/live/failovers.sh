@@ -104,7 +104,7 @@ prioritise() {
 disturb() {
 	case $1 in
 	paused)
-		pause_node "$FIRST"
+		pause_node "$FIRST" || return
 		wait_for 90 "the pause is seen" is_seen s_down,slave ok "$FIRST"
 		;;
 	cut | cut-long)

@@ -232,7 +232,6 @@ another_than() {
 }
 by_hand_loses() {
 	local over
-	wait_for 60 "a key" is_written_to
 	over=$(count_events -client-outage)
 	wait_for 60 "a failover by hand" failover_is_taken || return 1
 	wait_for 180 "the new master is written to" another_than "$MASTER" || return 1
@@ -244,6 +243,7 @@ by_hand_loses() {
 LOST=none
 for attempt in 1 2 3 4 5; do
 	[ "$attempt" = 1 ] || note_retry "a failover by hand lost no write of the probe"
+	wait_for 60 "a key" is_written_to
 	by_hand_loses && break
 done
 check "by hand: acknowledged writes were lost, and it is told ($LOST)" [ "${LOST//[!0-9]/0}" -ge 1 ]

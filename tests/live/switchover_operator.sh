@@ -45,11 +45,13 @@ logged_by_guard() {
 # begin STEP: starts a switchover under four writers, and returns as soon as it has printed that step.
 begin() {
 	wait_for 120 "the set settles" settled || bail "the set settles"
+	wait_for 60 "the Sentinels have read the priorities" sentinels_know_priorities
 	choose
 	count count
 	start_switch "$WORK/steps"
-	until grep -qF -- "$1" "$WORK/steps"; do
-		is_alive "$SWITCH" || bail "the switchover comes to '$1'" "$(cat "$WORK/steps")"
+	until [[ $(<"$WORK/steps") == *"$1"* ]]; do
+		is_child "$SWITCH" || bail "the switchover comes to '$1'" "$(cat "$WORK/steps")"
+		read -rt 0.002 -u "$SILENCE" || :
 	done
 }
 
@@ -112,9 +114,6 @@ run --repair mymaster --yes >"$WORK/repair"
 equal "it is repaired too" "0 $(master_port)" "$? $(info_field "$CHOSEN" replication master_port)"
 run --repair mymaster --yes >"$WORK/repair"
 equal "a repair without a cause changes nothing" "0 1" "$? $(wc -l <"$WORK/repair")"
-
-# redoubt refuses a switchover until the Sentinels have polled the restored priority, which they do every 10 s.
-sleep 11
 
 # From 7.0 on, SENTINEL SET changes the value and then fails if the file cannot be written.
 for port in "${S[@]}"; do mv "$WORK/$port" "$WORK/$port.gone"; done

@@ -38,7 +38,7 @@ has_taken_over() {
 
 kill_when_ready() {
 	if [ "${GATES_NAIVE:-}" ]; then
-		wait_for 60 "the link is up" is_linked "$replica"
+		wait_for 60 "the link is up" is_linked "$replica" || return
 	else
 		"$REDOUBT" --wait-ready "$(at "$replica")" --since "$since" --within 120 "${TARGETS[@]}" </dev/null
 	fi >"$WORK/said" 2>&1 && kill -KILL "${NODE_PID[$master]}"
