@@ -86,11 +86,14 @@ fail_unstaged() {
 set -o errtrace
 trap '[ $? != "$TIMED_OUT" ] || fail_unstaged' ERR
 
-# wait_for SECONDS TEXT COMMAND...: polls until the command succeeds. The one place that sleeps. The
-# seconds are for a failure only, so that there may be many. The last look begins after them: the machine may
-# have stood still since the one before. What takes long is looked at less often: each look costs a process or more.
+# wait_for SECONDS TEXT COMMAND...: polls until the command succeeds. Only a failing test waits for the whole limit, so it
+# can be generous. The last attempt starts after the limit, in case the machine stalled.
+#
+# The pause is ten times the quickest attempt, between 0.1 s and 0.5 s: starting jq or a sanitized redoubt costs far more
+# than reading the screen.
 wait_for() {
-	local text=$2 begun_ms=$((${EPOCHREALTIME/[^0-9]/} / 1000)) limit_ms=$(($1 * 1000)) waited_ms pause=0.1 over=
+	local text=$2 begun_ms=$((${EPOCHREALTIME/[^0-9]/} / 1000)) limit_ms=$(($1 * 1000)) over=
+	local waited_ms attempt_at_ms=0 costly_pause_ms=500 least_pause_ms
 	# Nobody would see a report of leaks here, and the search is half of a short run.
 	local -x ASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_leaks=0
 	shift 2
@@ -102,10 +105,13 @@ wait_for() {
 		fi
 		waited_ms=$((${EPOCHREALTIME/[^0-9]/} / 1000 - begun_ms))
 		[ "$waited_ms" -lt "$limit_ms" ] || over=1
-		[ "$waited_ms" -lt 2000 ] || pause=0.2
-		read -rt "$pause" -u "$SILENCE" || : # its status would be ours
+		((10 * (waited_ms - attempt_at_ms) >= costly_pause_ms)) || costly_pause_ms=$((10 * (waited_ms - attempt_at_ms)))
+		least_pause_ms=$((waited_ms < 2000 ? 100 : 200))
+		# The first attempt may have been slow by chance.
+		read -rt "0.$((attempt_at_ms > 0 && costly_pause_ms > least_pause_ms ? costly_pause_ms : least_pause_ms))" -u "$SILENCE" || :
+		attempt_at_ms=$((${EPOCHREALTIME/[^0-9]/} / 1000 - begun_ms))
 	done
-	return 0 # not that of read
+	return 0
 }
 
 # retry_for SECONDS TEXT COMMAND...: wait_for, for a command that acts. Each repetition is counted.
@@ -403,7 +409,7 @@ sentinel_answers() {
 
 # info_field PORT SECTION FIELD
 info_field() {
-	cli "$1" info "$2" | tr -d '\r' | sed -n "s/^$3://p"
+	cli "$1" info "$2" | sed -n "s/\r//; s/^$3://p"
 }
 
 # Valkey says a Redis version as well, for clients that look for one.
@@ -438,8 +444,9 @@ sentinel_has_read_replicas() {
 
 # sentinel_is_settled PORT REPLICAS OTHER_SENTINELS
 sentinel_is_settled() {
-	[ "$(sentinel_field "$1" flags)" = master ] && [ "$(sentinel_field "$1" num-slaves)" = "$2" ] &&
-		[ "$(sentinel_field "$1" num-other-sentinels)" = "$3" ] && sentinel_has_read_replicas "$1" &&
+	local fields
+	fields=$(scli "$1" sentinel master mymaster)
+	[[ ${fields//$'\n'/ } == *" flags master "*" num-slaves $2 num-other-sentinels $3 "* ]] && sentinel_has_read_replicas "$1" &&
 		[[ $(scli "$1" sentinel ckquorum mymaster) == OK* ]]
 }
 
@@ -588,6 +595,7 @@ is_polled() {
 
 # saw_event FILE EVENT
 saw_event() {
+	grep -qF -- "\"$2\"" "$1" || return # much cheaper than jq
 	jq -e -n --arg event "$2" 'first(inputs | select(.event == $event))' "$1" && compare_with_once events
 }
 

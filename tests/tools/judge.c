@@ -6,7 +6,8 @@
  *   judge WORK plain KEY PORT...       data node ports; uses the first master
  *
  * Reads PASSWORD and SENTINEL_PASSWORD from the environment. With NO_TIMEOUT set, it waits for
- * every reply instead of reconnecting after 0.7 s. WORK is one of:
+ * every reply instead of reconnecting after 0.7 s. WRITE_GAP_MS slows the full-speed writers by a
+ * pause after each write. WORK is one of:
  *
  *   write, read   ten requests a second; every tenth reconnects, to detect maxclients. Prints
  *                 "refused FROM_MS REASON" after two consecutive failures, and "served FROM_MS"
@@ -232,6 +233,16 @@ static bool is_served(struct judge *j)
 	return false;
 }
 
+static void pause_after(bool was_served)
+{
+	const char *gap_ms = getenv("WRITE_GAP_MS");
+
+	if (!was_served)
+		poll(NULL, 0, 10);
+	else if (gap_ms)
+		poll(NULL, 0, (int)strtol(gap_ms, NULL, 10));
+}
+
 static int run_counter(struct judge *j)
 {
 	int64_t good_ms = wall_ms(), longest_ms = 0, connected_ms = good_ms, end_ms = 0;
@@ -247,9 +258,8 @@ static int run_counter(struct judge *j)
 		if (good) {
 			good_ms = now_ms;
 			written++;
-		} else {
-			poll(NULL, 0, 10);
 		}
+		pause_after(good);
 		/* Before exiting, check the counter once more on a new connection. */
 		if (is_stopping && end_ms == 0) {
 			end_ms = now_ms + 5000;
@@ -275,8 +285,7 @@ static int write_each(struct judge *j)
 	int64_t connected_ms = wall_ms();
 
 	while (!is_stopping) {
-		if (!is_served(j))
-			poll(NULL, 0, 10);
+		pause_after(is_served(j));
 		if (wall_ms() - connected_ms <= 1000)
 			continue;
 		disconnect(j);

@@ -55,10 +55,10 @@ fact() {
 
 # json_holds FILTER: whether the result for the snapshot on standard input is exactly one true. Prints the essentials if not.
 json_holds() {
-	local json
-	json=$(cat)
-	[ "$(query "$1" <<<"$json")" = true ] && return
-	query '{health, headline, todo, alerts: [.alerts[] | [.id, .addr]]}' <<<"$json"
+	local result
+	result=$(query "if [$1] == [true] then true else {health, headline, todo, alerts: [.alerts[] | [.id, .addr]]} end")
+	[ "$result" = true ] && return
+	echo "$result"
 	return 1
 }
 

@@ -56,7 +56,8 @@ outputs_agree() {
 	local judge
 	judge=$(dirname "$REDOUBT")/tests/unit/output/test_outputs_agree
 	if [ -x "$judge" ]; then
-		check "$1: no output contradicts another one" "$judge" "$2"
+		# With the options of a unit test: it has no callbacks that could outlive their frame.
+		ASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_stack_use_after_return=0 check "$1: no output contradicts another one" "$judge" "$2"
 	else
 		skip "$1: whether outputs contradict each other: make tests/unit/output/test_outputs_agree builds what tells"
 	fi
