@@ -1,5 +1,5 @@
 # `make check` leaves them out unless TESTS names them. The longest start first; the soak and the torture are run manually.
-LONG_LIVE_TESTS = playbooks compatibility config_files acl kubernetes failover doctor actions screen probe drills applications kept same_word plain failovers reshard \
+LONG_LIVE_TESTS = playbooks compatibility config_files acl kubernetes failover doctor actions screen probe applications kept same_word plain failovers reshard \
 	switchover_faults record partition doctor_rules containers kept_prefetch deployments members promotion agreement alerts \
 	kept_limits reconcile faults comeback drain cluster scripts history sentinel nearby give_back_differential takeover surges successor \
 	switchover_operator switchover switchover_outdated starter uncounted writes watchman worse_master \
