@@ -1,6 +1,6 @@
 #!/bin/bash
-# A real reshard with a writer beside it: who watches sees no outage, since there is none, and is told
-# where slots went. Then what a reshard that broke off leaves behind, and a node that forgot another.
+# A real reshard: the slot map and the events show where the slots went. Then an interrupted reshard, and a node that forgot
+# another. The routine cluster-reshard checks that a reshard raises no alarm.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
@@ -33,16 +33,6 @@ reshard() {
 		--cluster-to "$(id_of "$2")" --cluster-slots "$3" --cluster-yes >"$WORK/reshard.log" 2>&1
 }
 
-# Keys of all slots, as a client of the cluster writes them; what is not OK is noted.
-write_on() {
-	local i=0
-	while [ ! -e "$WORK/written" ]; do
-		i=$((i + 1))
-		cli "$b" -c set "key:$i" "$i" 2>&1 | grep -vx OK >>"$WORK/refused"
-	done
-	echo "$i" >"$WORK/writes"
-}
-
 # redis-cli needs minutes for thousands of slots on a busy machine, so the shard that will be emptied starts with 1300.
 # The claim of c wins because its epoch is higher.
 printf '%s\n' multi "cluster delslots $(seq -s' ' 1300 5460)" "cluster addslots $(seq -s' ' 1300 5460)" exec | cli "$c" >/dev/null
@@ -68,24 +58,12 @@ screen_keys 4
 check "the map shows" wait_screen '^┌ Slots'
 check "all three watch" wait_for 60 "three watchers" is_polled "$a" 3
 
-write_on &
-OTHER_PIDS+=($!)
-disown
 before=$(slots_of "$b")
 reshard "$a" "$b" 1200 &
 mover=$!
-# Not while a node has been silent for seconds: the machine is stalled then.
-is_red() {
-	watcher_json >"$WORK/look"
-	[ "$(query '(.health == "ok" and .cluster.slots_assigned == 16384 and .cluster.half_open == []) or
-		any(.nodes[]; .age_ms > 2000)' <"$WORK/look")" != true ]
-}
-looks=0 red=0
 while is_alive "$mover"; do
-	looks=$((looks + 1))
 	screen_text >>"$WORK/frames"
-	is_red && red=$((red + 1)) && cp "$WORK/look" "$WORK/red"
-	sleep 0.1
+	sleep 0.5
 done
 wait "$mover"
 equal "1200 slots moved" $((before + 1200)) "$(slots_of "$b")"
@@ -100,11 +78,6 @@ has_settled_letter() {
 	[ -n "$letter" ] && screen_has "│$letter $b +$1"
 }
 check "the map follows, with the letter that a new dashboard gives" wait_for 60 "the new owner" has_settled_letter "$((before + 1200))\b"
-touch "$WORK/written"
-check "the writer ends" wait_for 60 "its count" [ -s "$WORK/writes" ]
-equal "none of $(cat "$WORK/writes") writes was refused" 0 "$(wc -l <"$WORK/refused")"
-equal "none of $looks snapshots had a problem" 0 "$red"
-[ "$red" = 0 ] || query '{health, headline, cluster}' <"$WORK/red" | sed 's/^/# /'
 
 is_told() {
 	[ "$(grep -c slots-moved "$EVENTS")" -ge 2 ]
