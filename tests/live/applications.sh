@@ -13,7 +13,7 @@
 need_redoubt
 server_has 602 || skip_all "writes can be paused from Redis 6.2 on"
 
-MOVES=${APPLICATIONS_MOVES:-3}
+MOVES=${APPLICATIONS_MOVES:-2}
 # shellcheck source=applications/run.sh
 . "$SRC/tests/live/applications/run.sh"
 

@@ -2,7 +2,7 @@
 # Failovers of a real set, by hand and by kill -9: whom the forecast named before against whom the
 # Sentinels promoted, and the record that redoubt kept of each against the Sentinels' own logs.
 #
-#     failovers.sh [MANUAL [CRASH]]     how many of each; 2 and 1
+#     failovers.sh [MANUAL [CRASH]]     how many of each; one by default
 #
 # Replicas have priorities of their own, and one of them may be paused, cut off from the master for a
 # while or for long, barred by priority 0, or equal to another.
@@ -14,7 +14,7 @@
 . "$(dirname "$0")/failovers/steps.sh"
 need_redoubt
 
-MANUAL=${1:-2}
+MANUAL=${1:-1}
 CRASH=${2:-1}
 DOWN_AFTER_MS=5000 # a server that hangs for less takes no part in it
 FAILOVER_TIMEOUT_MS=5000

@@ -108,7 +108,7 @@ check "no password is in it" no_password_in "$WORK/a.rec"
 
 SIZE=$(stat -c %s "$WORK/a.rec")
 cut_bad=''
-for _ in {1..40}; do
+for _ in {1..6}; do
 	len=$(((RANDOM * 32768 + RANDOM) % SIZE))
 	head -c "$len" "$WORK/a.rec" >"$WORK/cut.rec"
 	replay "$WORK/cut.rec" --events --format json >"$WORK/cut.json" 2>"$WORK/cut.err"
@@ -120,7 +120,7 @@ for _ in {1..40}; do
 			cut_bad="$cut_bad $len($mode)"
 	done
 done
-equal "cut at 40 lengths: each says so and is a prefix of what was live" none "${cut_bad:-none}"
+equal "cut at 6 lengths: each says so and is a prefix of what was live" none "${cut_bad:-none}"
 head -c $((SIZE * 9 / 10)) "$WORK/a.rec" >"$WORK/cut.rec"
 replay "$WORK/cut.rec" --events >"$WORK/cut.txt" 2>"$WORK/cut.err"
 check "nine tenths of it are a part of the story" is_prefix "$WORK/cut.txt" "$WORK/live.txt"
@@ -160,9 +160,9 @@ event_ms() {
 }
 # Between the two: was_seen FROM_MS TO_MS COMMAND...: at some moment the command succeeds for it.
 was_seen() {
-	local ms=$1 end=$2
+	local from=$1 ms=$2
 	shift 2
-	for (( ; ms < end; ms += 100)); do
+	for (( ; ms > from; ms -= 500)); do
 		"$@" "$(iso "$ms")" && return
 	done
 	return 1

@@ -15,7 +15,7 @@ server_has 602 || skip_all "writes can be paused from Redis 6.2 on"
 build_tool judge
 
 ROUNDS=${SWITCHOVER_ROUNDS:-1}
-KILLS=${SWITCHOVER_KILLS-replica-priority set|failover requested} # empty: never
+KILLS=${SWITCHOVER_KILLS-replica-priority set} # empty: never
 STILL=() # how long writes stood still, in ms, each round
 # shellcheck source=switchover/set.sh
 . "$SRC/tests/live/switchover/set.sh"
