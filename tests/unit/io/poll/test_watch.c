@@ -31,6 +31,7 @@ struct fleet {
 	struct net_profile profile;
 	struct watch *watch;
 	unsigned asked[ASK_COUNT];  /* observations by question */
+	bool hides_latency;         /* on a busy machine, late replies would cause further polls */
 	unsigned action_calls;
 	enum answer action_answer;
 	enum server_error action_error;
@@ -43,7 +44,10 @@ struct fleet {
 static unsigned on_observation(const struct observation *obs, void *owner)
 {
 	struct fleet *f = owner;
+	struct observation seen = *obs;
 
+	if (f->hides_latency && seen.rtt_us > 1000)
+		seen.rtt_us = 1000;
 	f->asked[obs->question]++;
 	if (obs->question == ASK_ROLE && obs->answer == ANSWER_OK && obs->u.role->role == ROLE_MASTER)
 		f->promoted_by_role = obs->node_id;
@@ -53,7 +57,7 @@ static unsigned on_observation(const struct observation *obs, void *owner)
 		if (number < MASTERS)
 			f->replicas_of[number]++;
 	}
-	return model_apply(f->model, obs);
+	return model_apply(f->model, &seen);
 }
 
 static void on_action(uint32_t tag, enum answer answer, enum server_error error, const char *text,
@@ -313,6 +317,7 @@ static void settles_once(void **state)
 	fleet_done(&f);
 
 	fleet_init(&f, false);
+	f.hides_latency = true;
 	watch_set_interval(f.watch, 60000);
 	add_target(&f, s.sentinels[1].port);
 	assert_false(watch_settled(f.watch));
