@@ -269,7 +269,7 @@ fi
 
 # --- ghosts ----------------------------------------------------------------------------------------
 
-# What a Sentinel knows, as often as can be: "from to 1" when it knew the master, both replicas and both
+# What a Sentinel knows, ten times a second: "from to 1" when it knew the master, both replicas and both
 # other Sentinels, else 0.
 watch_sentinel() {
 	local port=$1 other expected=$2
@@ -284,6 +284,7 @@ watch_sentinel() {
 			{ name = name == "" || name == "done" ? $0 : "done" }
 			END { ok = 1; for (i = 1; i <= count; i++) ok = ok && known[want[i]]; print from, ok }' |
 			while read -r from ok; do echo "$from $(now_us) $ok"; done
+		read -rt 0.1 -u "$SILENCE" || :
 	done >"$WORK/knows.$port"
 }
 now_us() {

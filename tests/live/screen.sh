@@ -99,10 +99,9 @@ row() {
 
 # --- a Sentinel set ----------------------------------------------------------------------------------
 
-free_ports 12
+free_ports 6
 M=${PORTS[0]} R1=${PORTS[1]} R2=${PORTS[2]}
 S=("${PORTS[@]:3:3}")
-C=("${PORTS[@]:6:6}")
 start_node "$M"
 for port in "$R1" "$R2"; do
 	start_node "$port" "replicaof 127.0.0.1 $M"
