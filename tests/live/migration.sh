@@ -72,35 +72,46 @@ check "and then the owners again" wait_screen '  1 cell = [0-9]+ slots'
 
 # --- one that succeeds -------------------------------------------------------------------------------
 
+runs() {
+	cli "$a" cluster getslotmigrations | grep -A 1 -x state | grep -Evq '^(state|success|failed)$'
+}
+
+# Prints the time and the server's own count of copied keys, then redoubt's time and estimate if half of them are copied.
+sample_progress() {
+	echo "$EPOCHREALTIME $(info_field "$a" persistence current_save_keys_processed)" \
+		"$(fact '.cluster.migrations[-1] | select(.done >= 0.5 and .left_ms != null) | "\(now) \(.left_ms / 1000)"')"
+}
+
+MOVED_KEYS=$(seq -f 'cluster countkeysinslot %g' 0 1499 | cli "$a" | awk '{ sum += $1 } END { print sum }')
 migrate 0 1499 >/dev/null
+while runs; do sample_progress && sleep 0.5; done >"$WORK/samples" &
+SAMPLER=$!
+OTHER_PIDS+=("$SAMPLER")
 expect_fact "what moves, and where" ".cluster.migrations[-1] | .slots == 1500 and .from == ($a | address) and
 	.to == ($b | address) and (.state | test(\"^($COPYING)$\"))"
 check "the screen lists it" wait_screen "→ 1500 slots, $a to $b"
 check "marked on the map" wait_screen '^│→→→'
 check "it is told" wait_for 60 "+slot-migration" event_has +slot-migration "1500 slots, 0-1499: 127.0.0.1:$a -> 127.0.0.1:$b"
 
-runs() {
-	cli "$a" cluster getslotmigrations | grep -q snapshotting
+# The copy's speed varies with the machine's load, which no estimate can foresee. So each estimate is compared with the time
+# that the remaining keys take at the server's speed so far. The 3 s allow for its counting in steps of 1,024 keys.
+wrong_estimates() {
+	awk -v total="$MOVED_KEYS" '
+		$2 > keys { keys = $2; at = $1; if (!first_keys) { first_keys = keys; first_at = at } }
+		NF == 4 && keys > first_keys {
+			left = (total - keys) * (at - first_at) / (keys - first_keys) - ($3 - at)
+			if (left < 0) left = 0
+			if (($4 - left) ^ 2 > (left / 5 + 3) ^ 2) print "estimated " $4 " s instead of " left " s"
+			judged++
+		}
+		END { if (judged < 3) print "only " judged + 0 " estimates" }' "$WORK/samples"
 }
 
 check_progress() {
 	expect_fact "how far it is, and how long it will take" '.cluster.migrations[-1] | .done > 0 and .left_ms > 0'
-	# Each look at the second half: when it was, and how much was left by then.
-	LEFT=$WORK/left
-	: >"$LEFT"
-	while runs; do
-		fact '.cluster.migrations[-1] | select(.done >= 0.5 and .left_ms != null) | "\(now) \(.left_ms / 1000)"' >>"$LEFT"
-		sleep 0.5
-	done
-	ended=$(date +%s.%N)
-	# With 3 s for the server, which counts its keys by the thousand, and the time for which the machine stood still since: the
-	# looks are half a second apart.
-	wrong=$(tac "$LEFT" | awk -v ended="$ended" 'BEGIN { next_look = ended }
-		{ gap = next_look - $1; next_look = $1; if (gap > 1) stood += gap - 1
-			left = ended - $1; off = $2 - left; if (off < 0) off = -off
-			if (off > left / 5 + 3 + stood) print "said " $2 " s, were " left " s" }')
-	check "the time left was shown in the second half ($(wc -l <"$LEFT") looks)" [ "$(wc -l <"$LEFT")" -ge 3 ]
-	check "and right within a fifth${wrong:+: $wrong}" [ -z "$wrong" ]
+	wait "$SAMPLER"
+	wrong=$(wrong_estimates)
+	equal "in the second half, the time left is right within a fifth" none "${wrong:-none}"
 }
 if [ "$HAS_PROGRESS" ]; then
 	check_progress
