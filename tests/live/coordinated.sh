@@ -78,8 +78,19 @@ leave_sheet
 wait_for 60 "it settles" settled
 
 check "a master that hangs: the form is there" wait_for 120 "the form" form_is_filled_in
-pause_node "$M"
-screen_keys Enter
+# The preflight refuses a master that hangs already. So it stops during the election that follows the request.
+hang_on_request() {
+	local socket line
+	exec {socket}<>"/dev/tcp/127.0.0.1/$(dialog_target)"
+	printf 'AUTH %s\r\nSUBSCRIBE +try-failover\r\n' "$SENTINEL_PASSWORD" >&"$socket"
+	while read -rt 30 -u "$socket" line && [[ $line != message* ]]; do
+		if [[ $line == subscribe* ]]; then screen_keys Enter & fi
+	done
+	pause_node "$M"
+	exec {socket}<&-
+}
+show_details
+hang_on_request
 check "it is no failure: it may happen yet" action_ends failover 'outcome unknown' "127.0.0.1:$M"
 resume_node "$M"
 is_replica() {
