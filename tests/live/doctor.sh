@@ -73,6 +73,7 @@ well_again "it saves again"
 
 # --- clusters -------------------------------------------------------------------------------------
 
+kill_all_nodes
 free_ports 6
 CLUSTER_NODE_TIMEOUT=15000 # nothing fails here
 start_cluster "${PORTS[@]}"
@@ -104,6 +105,7 @@ sentinel() {
 set_of() {
 	local count=$1 port
 	shift
+	kill_all_nodes
 	free_ports $((count + 1))
 	M=${PORTS[0]} R=("${PORTS[@]:1}")
 	start_node "$M" "save 3600 1" "$@"
@@ -206,6 +208,7 @@ wait_check 60 "one is with its master, and other hosts are in no zone" \
 	found replicas-with-master replicas-one-zone masters-one-zone zone-missing
 
 # Three hosts in two data centres, and the Sentinels in one of them.
+kill_all_nodes
 free_ports 6
 M=${PORTS[0]} R=("${PORTS[@]:1:2}") S=("${PORTS[@]:3}")
 start_node "$M" "save 3600 1" "$(at 127.0.1.1)"

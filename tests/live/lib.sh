@@ -372,6 +372,15 @@ kill_node() {
 	unset "NODE_PID[$1]"
 }
 
+# For a deployment that the test has finished with: even idle servers use CPU.
+kill_all_nodes() {
+	local port
+	for port in "${!NODE_PID[@]}"; do
+		signal_child KILL "${NODE_PID[$port]}"
+		unset "NODE_PID[$port]"
+	done
+}
+
 is_stopped() {
 	grep -q '^State:[[:space:]]*T' "/proc/$1/status"
 }

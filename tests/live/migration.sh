@@ -125,7 +125,7 @@ check "the screen is calm again" wait_lacks "→ 1500 slots, $a to $b"
 # --- one that is given up, and one that a failover would end -----------------------------------------
 
 cli "$a" config set rdb-key-save-delay 10000 >/dev/null # it is ended before its time
-migrate 1500 2999 >/dev/null
+echo "# the second migration: $(migrate 1500 2999)"
 wait_for 60 "+slot-migration" event_has +slot-migration "1500-2999"
 screen_keys 2 b
 check "the master's row" wait_node "$a" master

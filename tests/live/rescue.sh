@@ -82,6 +82,7 @@ rescue "plain" "127.0.0.1:${PLAIN[0]}" "${PLAIN[@]}"
 
 start_set() {
 	local port
+	kill_all_nodes
 	start_node "${SET[0]}"
 	for port in "${SET[@]:1}"; do start_node "$port" "replicaof 127.0.0.1 ${SET[0]}"; done
 	fill "${SET[0]}"
@@ -120,6 +121,7 @@ wait_check 120 "by a script: all have the data again" all_have_keys "${SET[@]}"
 
 # --- a cluster -----------------------------------------------------------------------------------------
 
+kill_all_nodes
 CLUSTER_NODE_TIMEOUT=60000
 start_cluster "${CLUSTER[@]}"
 MASTER=${CLUSTER[0]}
