@@ -1,9 +1,12 @@
-# `make check` leaves them out unless TESTS names them. The longest start first; the soak and the torture are run manually.
-LONG_LIVE_TESTS = playbooks compatibility config_files acl kubernetes failover doctor actions screen probe applications kept same_word plain failovers reshard \
-	switchover_faults record partition doctor_rules containers kept_prefetch deployments members promotion agreement alerts \
-	kept_limits reconcile faults comeback drain cluster scripts history sentinel nearby give_back_differential takeover surges successor \
-	switchover_operator switchover switchover_outdated starter uncounted writes watchman worse_master \
-	bastion moved one_place roll proxy sentinels rescue replay outputs slow terminal
+# `make check` leaves them out unless TESTS names them. The soak and the torture are run manually.
+# Those that take 40 s or more start first, the longest at the front.
+LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults drill probe screen same_word actions faults \
+	applications kept partition kubernetes_plugin reshard containers doctor failovers plain reconcile kept_prefetch \
+	doctor_rules members agreement coordinated migration late config_files scripts deployments sentinel loss_drill promotion \
+	alerts kept_limits cluster many_masters comeback history compatibility drain give_back_differential switchover demo \
+	switchover_operator nearby takeover record lifecycle stream_budget successor give_back_proof surges kept_known moved \
+	preflight evidence uncounted one_place late_strangers stream_quiet dashboard names watchman load roll one_verdict data \
+	writes switchover_outdated endpoint sentinels core_cluster give_back proxy reach copies
 .PHONY: check-unit check-core check-live check-large
 check-unit:
 	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/golden/golden $(ROUTINES_TESTS) $(UNIT_TESTS)"
