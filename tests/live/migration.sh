@@ -29,7 +29,7 @@ else
 fi
 
 free_ports 6
-CLUSTER_NODE_TIMEOUT=5000
+CLUSTER_NODE_TIMEOUT=15000 # nothing fails here
 start_cluster "${PORTS[@]}"
 a=${PORTS[0]} b=${PORTS[1]} c=${PORTS[2]}
 EVENTS=$WORK/events.json
@@ -125,7 +125,8 @@ check "the screen is calm again" wait_lacks "→ 1500 slots, $a to $b"
 # --- one that is given up, and one that a failover would end -----------------------------------------
 
 cli "$a" config set rdb-key-save-delay 10000 >/dev/null # it is ended before its time
-echo "# the second migration: $(migrate 1500 2999)"
+reply=$(migrate 1500 2999)
+[[ $reply =~ ^(OK|[0-9a-f]+)$ ]] || bail "the server starts a second migration" "$reply" "$(cli "$a" cluster nodes)"
 wait_for 60 "+slot-migration" event_has +slot-migration "1500-2999"
 screen_keys 2 b
 check "the master's row" wait_node "$a" master
