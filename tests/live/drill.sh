@@ -1,7 +1,7 @@
 #!/bin/bash
 # Seven seeds of tests/live/reach/drill.py: the plan is followed under Sentinel, in a cluster and without either.
 # Seed 164 demotes a master that is out of memory; in 66 and 6, redoubt starts late and never sees the best copy.
-# In 1022, a master serves clients beyond a partition, and is replaced while that heals.
+# In 1022, a master serves clients beyond a partition, and is replaced while that heals; a backup has its last writes.
 # In 3051 and 6282, the host with the best copy also completes the majority that elects a stale replica.
 # In 6082, the master restarts empty while it is cut off.
 #
@@ -14,7 +14,7 @@ unshare --net --pid --mount-proc --fork sh -c 'ip link add type veth && nft add 
 	skip_all "it needs root, network namespaces and nft"
 
 TMPDIR=$WORK python3 -B "$SRC/tests/live/reach/drill.py" --redoubt "$REDOUBT" --server "$REDIS_SERVER" \
-	--jobs 7 --conditions none --accept-backups 164 66 6 1022 3051 6082 6282 >"$WORK/results"
+	--jobs 7 --conditions none --accept-backups=1022 164 66 6 1022 3051 6082 6282 >"$WORK/results"
 status=$?
 adopt_results "$WORK/results"
 [ "$FAILED" -gt 0 ] || equal "the drill runs to its end" 0 "$status"

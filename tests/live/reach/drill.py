@@ -216,8 +216,8 @@ class Drill:
             self.follow_plan()
         with self.site.lock:
             result = self.judge()
-        tolerated = {"AVOIDABLE": self.is_late, "STRANDED": self.options.accept_backups and not result["lost"],
-                     "DISCARDED": self.options.hold}
+        tolerated = {"AVOIDABLE": self.is_late, "DISCARDED": self.options.hold,
+                     "STRANDED": self.seed in self.options.accept_backups and not result["lost"]}
         failures = [f"{name}: {text}" for name, text in result["failures"].items() if not tolerated.get(name)]
         Path("screens").write_text("\n".join([*self.dashboard.dialogs, self.dashboard.text()]))
         for stream in streams:
@@ -235,7 +235,8 @@ def main():
     parser.add_argument("--patience", type=int, default=70, metavar="SECONDS",
                         help="give up after this long without a step that can be done")
     parser.add_argument("--commands", action="store_true", help="use the commands of the steps in every run")
-    parser.add_argument("--accept-backups", action="store_true", help="pass if STRANDED writes are in a backup")
+    parser.add_argument("--accept-backups", action="append", type=int, default=[], metavar="SEED",
+                        help="this seed passes if its STRANDED writes are in a backup")
     parser.add_argument("--hold", action="store_true", help="leave the recovery to a person, with screen and shell")
     options = parser.parse_args()
     options.server = options.server or [default_server]

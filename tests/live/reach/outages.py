@@ -113,6 +113,7 @@ class Outage:
         filler = server.directory / "data" / "filler"
         with contextlib.suppress(OSError):
             filler.write_bytes(bytes(5 << 20))
+        self.site.await_save(server)  # during a resync, BGSAVE would be refused
         server.call("BGSAVE")
         self.site.repairs.append((server, DISK_PROBLEMS, lambda: (filler.unlink(True), server.call("BGSAVE"))))
 

@@ -269,7 +269,7 @@ class Premises(Stage):
             self.apply_rules()
 
     @staticmethod
-    def _await_save(server):
+    def await_save(server):
         """Returns whether the last BGSAVE succeeded."""
         wait_for(lambda: not re.search("(bgsave|rewrite)_in_progress:1", server.call("INFO persistence")), 90, "BGSAVE")
         return info(server, "persistence").get("rdb_last_bgsave_status") == "ok"
@@ -334,9 +334,9 @@ class Premises(Stage):
         self.fix(address, "cannot-save")
         if server.is_hung:
             self._save_hung(server)
-        elif not self._await_save(server) or server not in self.saved_by_step:
+        elif not self.await_save(server) or server not in self.saved_by_step:
             server.call("BGSAVE")
-            self._await_save(server)
+            self.await_save(server)
         self.record("back up", server)
         self.backups.append(shutil.copytree(server.directory / "data", Path(f"backup-{len(self.backups)}"),
                                             ignore=shutil.ignore_patterns("filler", "temp*")))
