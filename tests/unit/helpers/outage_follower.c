@@ -231,6 +231,12 @@ static void copy_files(struct follower *f, int index)
 	outage_answer(f->o, index, ANSWER_SAVED);
 }
 
+/* False if its host has only just returned, or its supervisor is about to start it. */
+static bool stays_stopped(const struct outage *o, int index)
+{
+	return o->servers[index].role_ms < o->w.now && o->servers[index].restart_ms == 0;
+}
+
 static bool carry_out(struct follower *f, const struct plan_step *one)
 {
 	int index = index_of(f, one->servers->node_id);
@@ -245,7 +251,7 @@ static bool carry_out(struct follower *f, const struct plan_step *one)
 	switch (one->kind) {
 	case PLAN_RECONNECT:
 		if (f->o->servers[index].state == IS_STOPPED)
-			return answer(f, one, index, ANSWER_OFF);
+			return stays_stopped(f->o, index) && answer(f, one, index, ANSWER_OFF);
 		return reconnect(f, index);
 	case PLAN_BACKUP:
 		return back_up(f, one, index);
@@ -305,6 +311,22 @@ static bool try_step(struct follower *f, const struct plan_step *step)
 	return is_done;
 }
 
+/* "If it is a master": the configuration files tell. The hold ends when its replicas are back. */
+static bool forbids_start(const struct follower *f, const struct plan_step *hold)
+{
+	const struct outage_server *all = f->o->servers;
+	int index = index_of(f, hold->servers->node_id);
+
+	if (hold->form != HOLD_UNKNOWN)
+		return true;
+	for (int i = 0; i < f->o->count; i++)
+		if (all[i].configured_upstream == index &&
+		    all[index].configured_upstream == AS_MASTER && all[i].state != IS_RUNNING &&
+		    !all[i].setup.is_destroyed)
+			return true;
+	return false;
+}
+
 static void read_holds(struct follower *f, const struct recovery_plan *plan)
 {
 	for (size_t i = 0; i < plan->hold_count; i++)
@@ -314,7 +336,7 @@ static void read_holds(struct follower *f, const struct recovery_plan *plan)
 			    1U << outage_index(model_node(f->o->w.m, one.servers->node_id));
 
 			if (one.kind == PLAN_START)
-				f->no_start |= server;
+				f->no_start |= forbids_start(f, &one) ? server : 0;
 			else if (one.kind == PLAN_STOP)
 				f->no_stop |= server;
 			else if (one.kind == PLAN_RECONNECT)

@@ -221,7 +221,11 @@ static void poll_sentinel(struct outage *o, int index)
 	uint32_t id = polled_id(o);
 	size_t count = 0;
 
-	info_sentinel(&o->w, id, o->servers[index].run);
+	infof(&o->w, id,
+	      INFO_HEAD
+	      "uptime_in_seconds:%d\r\n# Sentinel\r\nsentinel_masters:%d\r\nsentinel_tilt:0\r\n",
+	      "sentinel", o->servers[index].run, seconds_since(o, o->servers[index].started_ms),
+	      own->monitored >= 0);
 	if (own->monitored < 0) {
 		listed(&o->w, ASK_SENTINEL_MASTERS, id, NULL, NULL, 0);
 		return;

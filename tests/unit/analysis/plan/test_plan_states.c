@@ -109,8 +109,6 @@ static void plan_ends_if_a_replica_never_returns(void **state)
 static void plan_ends_if_voters_fail_with_their_hosts(void **state)
 {
 	(void)state;
-	if (!getenv("OUTAGE_HOSTS"))
-		skip(); /* fails as in recovery/host-returns-with-another-shard.txt */
 	follow_all(-1, SAMPLE / 2, true);
 }
 
