@@ -71,7 +71,7 @@ if command -v tmux >/dev/null; then
 	screen_redoubt 140x60 "127.0.0.1:$A"
 	wait_node "$HEIR" replica
 	select_node "$HEIR"
-	check "x cancels a switchover that still waits" cancel_switchover "127.0.0.1:$A"
+	check "x cancels a switchover that still waits" cancel_switchover "127.0.0.1:$HEIR"
 	check "the roles are the same" follows "$HEIR" "$A"
 fi
 

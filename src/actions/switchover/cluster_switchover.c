@@ -477,7 +477,8 @@ static bool can_cancel(const struct action *a)
 static bool cluster_switchover_stop(struct action *a, int64_t now_ms)
 {
 	if (can_cancel(a))
-		switchover_abort(a, now_ms, "not sent: stopped before the replica got the command");
+		switchover_abort(a, now_ms,
+				 "nothing was changed: stopped before the replica got the command");
 	return !action_is_over(a) && !cluster_switchover_is_done(a);
 }
 

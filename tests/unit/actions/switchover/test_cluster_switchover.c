@@ -277,7 +277,8 @@ static void stop_aborts_only_before_cluster_failover(void **state)
 	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	no_command(&r);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_string_equal(r.a->outcome, "not sent: stopped before the replica got the command");
+	assert_string_equal(r.a->outcome,
+			    "nothing was changed: stopped before the replica got the command");
 	finish(&r);
 	r = paused();
 	command_is(&r, REPLICA, "CLUSTER FAILOVER", ANSWER_OK, "OK");
