@@ -90,6 +90,10 @@ static void sweep(struct model *m, struct deployment *d)
 	size_t i = 0;
 	while (i < d->member_count) {
 		struct node *n = member_at(m, d, i);
+		/* A target that was removed and shut down is not needed while its cluster still serves. */
+		if (n->was_reset && node_connect_fails(n) && !node_has_slots(n) && d->cluster != NULL &&
+		    !d->cluster->down && d->listed_ms > n->link.lost_ms)
+			n->is_target = false;
 		if (!has_left(m, d, n) || is_losing_writes(m, d, n)) {
 			if (n->refusal_count > 0)
 				node_expire_refusals(m, n);

@@ -315,6 +315,29 @@ static void deleted_replica_is_logged_and_removed(void **state)
 	world_end(&w);
 }
 
+static void deleted_target_leaves_once_it_is_shut_down(void **state)
+{
+	struct world w = cluster_world();
+	uint32_t id = target(&w, 7004);
+
+	(void)state;
+	info_replica_as(&w, id, "cluster", 4, HOST, 7001, 100,
+			INFO_LINKED "cluster_connections:10\r\n");
+	info_master_as(&w, id, "cluster", 4, 100, "cluster_connections:0\r\n");
+	for (int s = 0; s < 9; s++) {
+		tick(&w, 1000);
+		cluster_nodes(&w, 7001,
+			      MASTERS("myself,", "") LINE_SLAVE(CID5, 7005, "", "", CID2, 2)
+				  LINE_SLAVE(CID6, 7006, "", "", CID3, 3));
+		if (s != 5)
+			continue;
+		assert_non_null(model_node(w.m, id));
+		link_refused(&w, 7004);
+	}
+	assert_null(model_node(w.m, id));
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -328,6 +351,7 @@ int main(void)
 	    cmocka_unit_test(identical_cluster_nodes_reply_is_parsed_once),
 	    cmocka_unit_test(failing_or_missing_node_disables_digest_reuse),
 	    cmocka_unit_test(deleted_replica_is_logged_and_removed),
+	    cmocka_unit_test(deleted_target_leaves_once_it_is_shut_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
