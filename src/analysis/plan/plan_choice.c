@@ -110,8 +110,8 @@ const struct node *find_best(const struct chain *c, enum standing most, const st
 
 static bool may_be_better(const struct chain *c, const struct node *n, const struct node *best)
 {
-	return standing_of(c->p->m, n) < STANDING_OFF && loss_of(c, n, best) == OVERWRITE_MAYBE &&
-	       is_in_choice(c->p->m, n);
+	return (standing_of(c->p->m, n) < STANDING_OFF || n->copy.held.at_ms == 0) &&
+	       loss_of(c, n, best) == OVERWRITE_MAYBE && is_in_choice(c->p->m, n);
 }
 
 static bool is_wanted_for(const struct chain *c, const struct node *n, const struct node *best)
@@ -123,9 +123,23 @@ static bool is_wanted_for(const struct chain *c, const struct node *n, const str
 		(ranking_is_barred(best) && standing == STANDING_STOPPED && n->info_at_ms == 0));
 }
 
+/* True if a silent server that redoubt has never seen may have more than the stopped replica n. */
+static bool yields_to_unseen(const struct chain *c, const struct node *n)
+{
+	const struct model *m = c->p->m;
+	const struct node *other;
+
+	for (size_t cursor = 0; standing_of(m, n) == STANDING_STOPPED && n->info_at_ms != 0 &&
+				(other = copies_next(m, c->g, &cursor));)
+		if (other->info_at_ms == 0 && may_resume(m, other) &&
+		    (other == c->future || is_wanted_for(c, other, c->future)))
+			return true;
+	return false;
+}
+
 bool is_wanted(const struct chain *c, const struct node *n)
 {
-	return is_wanted_for(c, n, c->future);
+	return is_wanted_for(c, n, c->future) && !yields_to_unseen(c, n);
 }
 
 /*

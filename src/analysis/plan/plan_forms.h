@@ -39,7 +39,7 @@ FORM(STEP_STOP_LOADING, PLAN_STOP, .text = "stop {said} before {it has|they have
      .reason = "its snapshot may lack the last writes, and [{other}|the replicas] would copy it",
      .provides = GATE_RESYNC)
 FORM(
-    STEP_STOP_RIVAL, PLAN_STOP, .text = "stop {said}[ until {other} is the master]",
+    STEP_STOP_RIVAL, PLAN_STOP, .text = "stop {said}[ until {other} is back]",
     .reason = "an automatic failover would promote {its|their} older data, and erase the best copy")
 FORM(STEP_FENCE, PLAN_STOP, .text = "make sure that {said} is stopped",
      .reason = "if that master returns, its replicas copy its worse data", .question = IF_OFF,

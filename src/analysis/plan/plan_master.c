@@ -58,12 +58,12 @@ static bool may_lose_election(const struct chain *c, const struct node *n, const
 		(view_is_partial(m, c->p->d, c->g) || root_cause_in_network(m, c->p->d)));
 }
 
-/* A rival that is known to be older is stopped. Its data must survive that, in case n never returns. */
+/* The rival's data must survive its stop, in case n never returns. A clean stop saves a snapshot. */
 static void stop_rival(struct chain c, const struct node *rival, const struct node *n)
 {
 	if (!planner_claim(c.p, rival))
 		return;
-	if (!restarts_with_all_of(c.p->m, rival, rival) &&
+	if (!restarts_with_all_of(c.p->m, rival, rival) && rival->config[CONFIG_SAVES] != 1 &&
 	    !restarts_with_all_of(c.p->m, n, rival) && !answer_allows_resync(rival))
 		add_backup(&c, rival, n);
 	chain_add(&c, STEP_STOP_RIVAL, rival, n);
@@ -82,8 +82,10 @@ static const struct node *guard_election(struct chain *c, const struct node *n)
 			continue;
 		bool may_win = may_lose_election(c, n, rival);
 
-		if (may_win && n == c->future && node_says_replica(rival) &&
-		    loss_of(c, rival, n) == OVERWRITE_NONE) {
+		if (may_win && node_says_replica(rival) &&
+		    (loss_of(c, rival, n) == OVERWRITE_NONE
+			 ? n == c->future
+			 : n->info_at_ms == 0 && may_resume(c->p->m, n))) {
 			stop_rival(guard, rival, n);
 			continue;
 		}
