@@ -603,16 +603,17 @@ operator() {
 
 # The sample of format 6: every data node dies, the operator declares one gone, and the master returns.
 outage() {
+	local name=${1:-outage} answer=${2:-gone}
 	small_set
-	screen_redoubt 120x36 --record "$WORK/outage.rec" "127.0.0.1:${S[0]}"
+	screen_redoubt 120x36 --record "$WORK/$name.rec" "127.0.0.1:${S[0]}"
 	await_well outage
 	local port
 	for port in "$A" "$B" "$M"; do kill_node "$port"; done
 	wait_screen 'NO MASTER' 60 || bail "the master is down"
-	type_line "answer 127.0.0.1:$B gone"
+	type_line "answer 127.0.0.1:$B $answer"
 	wait_screen 'Answer for the recovery plan' || bail "the dialog opens"
 	let_pass 2
-	screen_keys gone
+	screen_keys "$answer"
 	let_pass 2
 	screen_keys Enter
 	wait_screen 'recorded: ' || bail "the answer is recorded"
@@ -620,9 +621,14 @@ outage() {
 	let_pass 4
 	screen_keys q
 	wait_for 30 "redoubt ends" screen_ended
-	install -m 644 "$WORK/outage.rec" "$OUT/outage.rec"
-	pass "outage: $(stat -c %s "$OUT/outage.rec") bytes"
+	install -m 644 "$WORK/$name.rec" "$OUT/$name.rec"
+	pass "$name: $(stat -c %s "$OUT/$name.rec") bytes"
 	end_set
+}
+
+# The sample of format 7.
+discarded() {
+	outage discarded discard
 }
 
 has_link() {
