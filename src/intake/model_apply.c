@@ -1,4 +1,5 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
+#include "analysis/copies/copies.h"
 #include "analysis/endpoint/tracking.h"
 #include "model/history/import_copies.h"
 #include "model/inventory/node_labels.h"
@@ -354,6 +355,7 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 	answer_expire(m, node_get(m, obs->node_id));
 	client_checks_observe(m, obs);
 	availability_update_node(m, obs->node_id);
+	copies_observe(m, node_get(m, obs->node_id));
 	data_loss_observe(m, obs);
 	slow_observe(m, obs);
 	struct node *measured = load_history_observe(m, obs);

@@ -6,6 +6,7 @@
 #include "analysis/health/liveness.h"
 #include "model/copies/copy_record.h"
 #include "model/node_settings.h"
+#include "model/store.h"
 
 /* Peers may take this long to report that a master is down. */
 #define DETECTION_S 60
@@ -219,10 +220,54 @@ static int order_of_files(const struct model *m, const struct copy *a, const str
 	return (a_ms > b_ms + TOGETHER_MS) - (b_ms > a_ms + TOGETHER_MS);
 }
 
+static int64_t last_possible_write_ms(const struct model *m, const struct node *n,
+				      const struct node *master)
+{
+	int64_t ours_ms = node_down_since(m, n), master_ms = node_down_since(m, master);
+
+	if (n == master)
+		return model_now_ms(m);
+	if (n->member)
+		return master_ms != 0 && master_ms < ours_ms ? master_ms : ours_ms;
+	return copy_of(m, n).replicated_until_ms;
+}
+
+void copies_observe(struct model *m, const struct node *source)
+{
+	const struct group *g = source ? model_group(m, source->group_id) : NULL;
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	for (size_t i = 0; master && i < g->member_count; i++) {
+		struct node *n = node_get(m, g->member_ids[i]);
+
+		if (n && (n->copy.is_linked || node_says_master(master)))
+			n->copy.current_until_ms = 0;
+		else if (n && n->info_at_ms == 0 && n->copy.current_until_ms == 0 &&
+			 node_is_down(m, n))
+			n->copy.current_until_ms = last_possible_write_ms(m, n, master);
+	}
+}
+
+/* An AOF has no replication id, but it has all that its server had received. */
+static bool was_current_longer(const struct copy *a, const struct copy *b)
+{
+	int64_t ours_ms = a->held.is_live ? a->replicated_until_ms : a->node->copy.current_until_ms;
+	int64_t theirs_ms =
+	    b->held.is_live ? b->replicated_until_ms : b->node->copy.current_until_ms;
+
+	return (a->held.is_live || a->loads == LOADS_AOF) &&
+	       (a->held.is_untraced || b->held.is_untraced) && !a->held.is_original &&
+	       !b->held.is_original && (theirs_ms != 0 || b->held.is_untraced) &&
+	       (a->node->copy.current_until_ms != 0 || b->node->copy.current_until_ms != 0) &&
+	       ours_ms > theirs_ms + SAME_TIME_MS;
+}
+
 int copy_rank(const struct model *m, const struct copy *a, const struct copy *b)
 {
 	int order = (answer_of(b->node) == ANSWER_DISCARD) - (answer_of(a->node) == ANSWER_DISCARD);
 
+	if (order == 0 && copy_needs_choice(&a->survives, &b->survives))
+		order = was_current_longer(a, b) - was_current_longer(b, a);
 	if (order == 0 && a->state == COPY_STOPPED && b->state == COPY_STOPPED &&
 	    copy_compare(&a->survives, &b->survives) == COPY_UNKNOWN)
 		order = order_of_files(m, a, b);

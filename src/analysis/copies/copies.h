@@ -11,6 +11,8 @@
 
 /* Replication is asynchronous: a replica that is in sync lacks the writes of up to this time. */
 #define IN_FLIGHT_MS 250
+/* Servers report the age of their links in whole seconds. */
+#define SAME_TIME_MS 1500
 
 enum copy_state {
 	COPY_RUNNING,
@@ -35,6 +37,8 @@ struct copy {
 enum copy_order { COPY_UNKNOWN, COPY_EQUAL, COPY_NEWER, COPY_OLDER, COPY_DIVERGED };
 
 struct copy copy_of(const struct model *m, const struct node *n);
+/* Keeps what peers report about the unseen members of a group, which they forget when those return. */
+void copies_observe(struct model *m, const struct node *source);
 /*
  * Iterates over the servers that may have a copy of g's data: its members, then standalone servers
  * that have left it. *cursor starts at 0. Returns NULL at the end.

@@ -2,8 +2,6 @@
 
 #include <string.h>
 
-/* Servers report the age of their links in whole seconds. */
-#define SAME_TIME_MS 1500
 /* One packet may be in flight, even if the write rate is unknown. */
 #define PACKET_BYTES 1500
 

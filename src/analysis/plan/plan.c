@@ -118,6 +118,7 @@ static void keep_first_contacts(struct planner *p)
 		struct draft *draft = p->drafts[i];
 
 		if (draft->server.form != HOLD_START && draft->server.form != HOLD_REBOOT &&
+		    draft->server.form != HOLD_CRASHED &&
 		    (!draft->is_first || !draft->server.has_own_data))
 			continue;
 		draft->phase = PLAN_CLEANUP;

@@ -47,6 +47,11 @@ FORM(STEP_FENCE, PLAN_STOP, .text = "make sure that {said} is stopped",
 FORM(STEP_START_BEST, PLAN_START, .text = "start {said}",
      .reason = "{its|their} files may have the best copy", .question = IF_GONE,
      .answers = {ANSWER_GONE})
+FORM(STEP_START_TO_COMPARE, PLAN_START,
+     .text = "start {said} as {a replica|replicas}[ of {other}], not as the master",
+     .reason =
+	 "{its|their} files may have the best copy; no server resyncs while none is the master",
+     .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_RECONNECT_BEST, PLAN_RECONNECT, .text = "reconnect {said}, which may have the best data",
      .brief = "reconnect {said}", .reason = "check power, then network", .question = IF_OFF,
      .answers = {ANSWER_OFF, ANSWER_GONE})
@@ -190,6 +195,9 @@ FORM(STEP_REMOVE_TARGET, PLAN_FIX, .text = "remove {said} from redoubt's targets
 /* --- what must not be done yet --- */
 
 FORM(HOLD_START, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
+     .reason = "replicas would copy {its|their} old or empty data")
+FORM(HOLD_CRASHED, PLAN_START, .is_hold = true,
+     .text = "do not start {said} yet if {it|they} crashed",
      .reason = "replicas would copy {its|their} old or empty data")
 FORM(HOLD_REBOOT, PLAN_START, .is_hold = true,
      .text = "do not start {said} yet; if {it|one} restarted, stop it before reconnecting",

@@ -83,9 +83,8 @@ static const struct node *guard_election(struct chain *c, const struct node *n)
 		bool may_win = may_lose_election(c, n, rival);
 
 		if (may_win && node_says_replica(rival) &&
-		    (loss_of(c, rival, n) == OVERWRITE_NONE
-			 ? n == c->future
-			 : n->info_at_ms == 0 && may_resume(c->p->m, n))) {
+		    (loss_of(c, rival, n) == OVERWRITE_NONE ||
+		     (n->info_at_ms == 0 && may_resume(c->p->m, n)))) {
 			stop_rival(guard, rival, n);
 			continue;
 		}
@@ -148,6 +147,23 @@ static void back_up_outranked(struct chain *c, const struct node *n)
 			add_backup(c, n, rival);
 }
 
+/*
+ * A replica without a link refuses to be copied. So an unseen master can be started as its replica,
+ * which shows its files without changing either copy. A cluster node cannot be started that way.
+ */
+static void inspect_master(struct chain c, const struct node *master)
+{
+	const struct node *replica = c.future;
+
+	if (master->member || master->info_at_ms != 0 ||
+	    standing_of(c.p->m, master) != STANDING_STOPPED || !node_says_replica(replica) ||
+	    replica->info.master_link_up != 0 || replica->upstream_id != master->id ||
+	    loss_of(&c, master, replica) != OVERWRITE_MAYBE || !planner_claim(c.p, master))
+		return;
+	guard_election(&c, master);
+	state_cost(&c, chain_add(&c, STEP_START_TO_COMPARE, master, replica), master);
+}
+
 /* Fetches the replicas that have the best copy, or may turn out to. */
 static void fetch_replicas(struct chain *c)
 {
@@ -162,6 +178,8 @@ static void fetch_replicas(struct chain *c)
 		if (is_wanted(c, n))
 			fetch(*c, n);
 	fetch_strangers(c);
+	if (c->p->count == mark)
+		inspect_master(*c, chain_master(c));
 	chain_join(c, mark);
 	if (running && (c->waits || is_at_risk(c, c->future, running)))
 		chain_add(c, HOLD_PROMOTE, running, running != c->future ? c->future : NULL);
@@ -209,12 +227,23 @@ static void fence(struct chain *c, const struct node *master, const struct node 
 	chain_then(c, STEP_FENCE, master, NULL)->server.fallback_id = best->id;
 }
 
+/* True if a clean shutdown would have saved everything. It looks like a crash from outside. */
+static bool may_have_saved(const struct chain *c, const struct node *master)
+{
+	struct copy ours = copy_of(c->p->m, master), theirs = copy_of(c->p->m, c->future);
+
+	return ours.state == COPY_STOPPED && !ours.is_answered && !master->said_down &&
+	       master->config[CONFIG_SAVES] != 0 && copy_covers(&ours.held, &theirs.survives) &&
+	       loss_of(c, c->future, master) == OVERWRITE_MAYBE;
+}
+
 static void hold_old_master(struct chain *c, const struct node *master, const struct node *best)
 {
 	const struct model *m = c->p->m;
 	enum standing standing = standing_of(m, master);
 
-	if (standing <= STANDING_LOADING || standing == STANDING_GONE)
+	if (standing <= STANDING_LOADING || standing == STANDING_GONE ||
+	    (c->waits && c->waits->draft->server.form == STEP_START_TO_COMPARE))
 		return;
 	c->isolated = master;
 	if (node_says_master(best) && c->g->view_count > 0)
@@ -225,7 +254,7 @@ static void hold_old_master(struct chain *c, const struct node *master, const st
 	else if (may_have_restarted(m, master) && !restarts_with_all_of(m, master, best))
 		chain_add(c, HOLD_REBOOT, master, best);
 	else if (standing != STANDING_HUNG && !restarts_with_all_of(m, master, best))
-		chain_add(c, HOLD_START, master, best);
+		chain_add(c, may_have_saved(c, master) ? HOLD_CRASHED : HOLD_START, master, best);
 	else
 		c->isolated = NULL;
 }

@@ -269,8 +269,13 @@ bool data_loss_justifies_rescue(const struct model *m, const struct group *g,
 	const struct copy theirs = copy_of(m, holder),
 			  ours = copy_of(m, model_node(m, g->master_id));
 
+	/* An old master that was saved and then replaced has lost the operator's choice. */
+	bool is_better_stranger = g->loss.record.fork.stream == 0 &&
+				  answer_of(holder) != ANSWER_SAVED &&
+				  copy_rank(m, &theirs, &ours) > 0;
+
 	return g->loss.since_ms != 0 && g->loss.cause < LOSS_DELETED &&
-	       (g->loss.cause == LOSS_RESTART || g->loss.record.fork.stream == 0 ||
+	       (g->loss.cause == LOSS_RESTART || is_better_stranger ||
 		!copy_needs_choice(&theirs.survives, &ours.survives) ||
 		answer_of(ours.node) == ANSWER_DISCARD);
 }

@@ -415,6 +415,7 @@ static const struct state_field fields_copy_record[] = {
 	RECORD(copy_record, snapshot, data_set),
 	RECORD(copy_record, replaced, data_set),
 	TIME(copy_record, backup_ms),
+	TIME(copy_record, current_until_ms),
 	INT(copy_record, change_bytes, 0, STATE_LIMIT),
 	INT(copy_record, rewrites_needed, 0, STATE_LIMIT),
 	INT(copy_record, loads, 0, LOADS_AOF),

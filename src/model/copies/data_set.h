@@ -48,6 +48,7 @@ struct copy_record {
 	struct data_set held, snapshot;
 	struct data_set replaced; /* `held` before a resync or restart, until that is judged */
 	int64_t backup_ms;        /* when the operator confirmed a backup of it; 0: never */
+	int64_t current_until_ms; /* if it was down at the start: its last possible write; else 0 */
 	int64_t change_bytes;     /* replication bytes per change, under its last steady load */
 	/* After CONFIG SET appendonly: the count of CONFIG REWRITE that makes it last; else 0. */
 	int64_t rewrites_needed;
