@@ -232,10 +232,16 @@ static bool has_lost_data_of(const struct chain *c, const struct node *master, c
 		(c->g->loss.cause == LOSS_RESTART || theirs.state != COPY_RUNNING));
 }
 
+bool was_started_to_compare(const struct node *master)
+{
+	return master && master->copy.current_until_ms != 0 && node_says_replica(master);
+}
+
 static bool has_abdicated(const struct chain *c)
 {
 	return !group_has_unfinished_switchover(c->p->m, c->g) &&
-	       (chain_problem(c, PROBLEM_ORPHANED, NULL) ||
+	       (was_started_to_compare(chain_master(c)) ||
+		chain_problem(c, PROBLEM_ORPHANED, NULL) ||
 		group_needs_other_master(c->p->m, c->g) ||
 		chain_problem(c, PROBLEM_FOLLOWS_ITS_REPLICA, NULL) ||
 		(chain_problem(c, PROBLEM_NOT_MASTER, NULL) && chain_master(c)->said_down &&

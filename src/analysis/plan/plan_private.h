@@ -128,6 +128,8 @@ bool may_resume(const struct model *m, const struct node *n);
 int prefer(const struct model *m, const struct node *a, const struct node *b);
 /* Returns the best server that takes no more effort than `most`, apart from `except`; or NULL. */
 const struct node *find_best(const struct chain *c, enum standing most, const struct node *except);
+/* True if the master was down when redoubt started, and has returned as a replica without a link. */
+bool was_started_to_compare(const struct node *master);
 /* True if the master is down, or has become a replica, and no other server has taken its place. */
 bool lacks_master(const struct chain *c);
 /* Returns the server whose copy the group continues with, or NULL if none is left. */

@@ -114,7 +114,7 @@ static bool fails_over_by_itself(const struct chain *c, const struct node *n,
 {
 	const struct node *master = chain_master(c);
 
-	if (may_elect_worse(c))
+	if (may_elect_worse(c) || was_started_to_compare(master))
 		return false;
 	if (r->running || group_promotes(c->p->m, c->g, n))
 		return !readiness_reason(r, PROBLEM_PROMOTION_REFUSED);
@@ -179,7 +179,8 @@ static enum plan_form sentinel_form(struct chain *c, const struct node *n,
 	repoint_plan_of(c->p->m, c->g, &repoint);
 	if (repoint.obstacle == REPOINT_POSSIBLE && repoint.master_id == n->id)
 		return STEP_PROMOTE_UNLISTED;
-	if (n->id == c->g->master_id || readiness_reason(r, PROBLEM_PROMOTION_REFUSED))
+	if (n->id == c->g->master_id || was_started_to_compare(chain_master(c)) ||
+	    readiness_reason(r, PROBLEM_PROMOTION_REFUSED))
 		return STEP_PROMOTE_DIRECTLY;
 	if (chain_is_ready(c) && readiness_reason(r, PROBLEM_SENTINELS_TILT) &&
 	    !a_sentinel_can_act(c) && !may_elect_worse(c))

@@ -94,9 +94,9 @@ static void restarted_replica_gets_time_to_connect(void **state)
 	outage_start(&o, 1, AS_CONFIGURED);
 	o.servers[1].is_blocked = true;
 	outage_run(&o, 1);
-	assert_lacks(printed_plan(&o.w), "masterauth");
+	assert_lacks(printed_plan(&o.w), "check its log");
 	outage_run(&o, 5);
-	assert_has(printed_plan(&o.w), "masterauth");
+	assert_has(printed_plan(&o.w), "check its log");
 	world_end(&o.w);
 }
 
