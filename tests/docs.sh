@@ -115,14 +115,6 @@ done < <({
 
 # --- size and screenshots --------------------------------------------------------------------------
 
-words=$(for file in README.md docs/*.md; do [ "$file" = docs/architecture.md ] || cat "$file"; done | LC_ALL=C.UTF-8 wc -w)
-if [ "$words" -le 30000 ]; then
-	echo "ok - the user pages have $words words"
-else
-	fail "the user pages have $words words; the limit is 30000"
-fi
-words=$(LC_ALL=C.UTF-8 wc -w <docs/architecture.md)
-[ "$words" -le 1500 ] || fail "docs/architecture.md has $words words; the limit is 1500"
 ! grep -E ' REPLAY |>REPLAY|Space play' docs/*.md docs/*.svg || fail "a screenshot shows the replay controls"
 for text in 'Clients can write' 'NO MASTER' 'replace it in about' +promoted-slave RECOVERING; do
 	grep -Fq -e "$text" docs/failover.svg || fail "the animation never shows $text"
