@@ -86,7 +86,8 @@ bool may_elect_worse(const struct chain *c)
 {
 	struct forecast f;
 
-	if (node_says_master(c->future) || reconcile_sentinels_promote(c->p->m, c->g))
+	if (c->p->d->kind == KIND_REPLICATION || node_says_master(c->future) ||
+	    reconcile_sentinels_promote(c->p->m, c->g))
 		return false;
 	forecast_group(c->p->m, c->g, FORECAST_CRASH, c->p->now_ms, &f, NULL);
 	return may_choose_worse(c, &f);

@@ -314,9 +314,12 @@ static void judge_replaced(struct model *m, struct group *g, struct node *n,
 
 	if (is_related && second && second != n && node_says_master(second))
 		return;
+	/* A server that was promoted with its own AOF may have deleted the missing keys. */
 	if (is_stranger && old->is_untraced && old->depth == 1 && !old->is_original)
-		verdict = never_had(&master->info, old->keys - old->expiring) ? VERDICT_LOST
-									      : VERDICT_NOT_KNOWN;
+		verdict = !(kept->is_untraced && node_said_since(master, master->role_ms) != 0) &&
+				  never_had(&master->info, old->keys - old->expiring)
+			      ? VERDICT_LOST
+			      : VERDICT_NOT_KNOWN;
 	else if (is_stranger)
 		verdict = n->copy.backup_ms != 0 ? verdict : VERDICT_NO_LOSS;
 	if (verdict == VERDICT_LOST ||
