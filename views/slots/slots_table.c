@@ -180,7 +180,7 @@ static const struct table_column all_columns[COLUMNS] = {
     [COL_KEYS] = {.title = "keys", .min_width = 6, .rank = 2, .right = true},
     [COL_OPS] = {.title = "ops/s", .min_width = 6, .rank = 2, .right = true},
     [COL_MEMORY] = {.title = "memory", .min_width = 7, .rank = 3, .right = true},
-    [COL_NET] = {.title = "net", .min_width = 9, .rank = 4, .right = true},
+    [COL_NET] = {.title = "bytes/s", .min_width = 9, .rank = 4, .right = true},
     [COL_REPLICAS] = {.title = "replicas", .min_width = 9, .rank = 3, .right = true},
     [COL_RANGES] = {.title = "ranges", .min_width = 12, .max_width = TABLE_REST, .rank = 5},
 };
