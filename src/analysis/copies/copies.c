@@ -130,7 +130,7 @@ static struct data_set restarted_set(const struct copy *c)
 		return c->held;
 	if (c->loads == LOADS_UNKNOWN)
 		set = (struct data_set){0};
-	else if (r->never_saves || c->node->config[CONFIG_SAVES] == 0 || c->state == COPY_RUNNING)
+	else if (!c->may_have_saved)
 		return set;
 	/* A clean shutdown saves everything, and looks like a crash from outside. */
 	if (set.kind == DATA_EMPTY && c->held.kind != DATA_EMPTY)
@@ -161,6 +161,8 @@ struct copy copy_of(const struct model *m, const struct node *n)
 		c.held = copy_record_last_seen(m, &n->copy);
 		add_sentinel_report(m, &c);
 	}
+	c.may_have_saved = c.loads != LOADS_AOF && !n->copy.never_saves &&
+			   n->config[CONFIG_SAVES] != 0 && c.state != COPY_RUNNING;
 	c.restarted = restarted_set(&c);
 	if (c.state == COPY_GONE)
 		c.survives.kind = DATA_EMPTY;

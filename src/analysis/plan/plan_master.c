@@ -227,36 +227,43 @@ static void fence(struct chain *c, const struct node *master, const struct node 
 	chain_then(c, STEP_FENCE, master, NULL)->server.fallback_id = best->id;
 }
 
-/* True if a clean shutdown would have saved everything. It looks like a crash from outside. */
-static bool may_have_saved(const struct chain *c, const struct node *master)
+/* While the servers fail over by themselves, the master may just be restarting after a clean shutdown. */
+static void hold_start(const struct chain *c, const struct node *master)
 {
-	struct copy ours = copy_of(c->p->m, master), theirs = copy_of(c->p->m, c->future);
+	bool may_restart = copy_of(c->p->m, master).may_have_saved && c->waits &&
+			   c->waits->draft->server.form == STEP_AWAIT_FAILOVER;
 
-	return ours.state == COPY_STOPPED && !ours.is_answered && !master->said_down &&
-	       master->config[CONFIG_SAVES] != 0 && copy_covers(&ours.held, &theirs.survives) &&
-	       loss_of(c, c->future, master) == OVERWRITE_MAYBE;
+	chain_add(c, may_restart ? HOLD_CRASHED : HOLD_START, master, c->future);
 }
 
-static void hold_old_master(struct chain *c, const struct node *master, const struct node *best)
+/* Keeps the old master away until the future master is promoted. */
+static void replace_master(struct chain *c, const struct node *master)
 {
 	const struct model *m = c->p->m;
+	const struct node *best = c->future;
 	enum standing standing = standing_of(m, master);
+	bool is_outdated = !restarts_with_all_of(m, master, best), must_stay_down = false;
 
 	if (standing <= STANDING_LOADING || standing == STANDING_GONE ||
-	    (c->waits && c->waits->draft->server.form == STEP_START_TO_COMPARE))
+	    (c->waits && c->waits->draft->server.form == STEP_START_TO_COMPARE)) {
+		plan_promotion(c);
 		return;
+	}
 	c->isolated = master;
 	if (node_says_master(best) && c->g->view_count > 0)
 		chain_add(c, HOLD_UNDO, master, best);
 	else if (may_resume(m, master) && copy_of(m, master).held.kind != DATA_UNKNOWN &&
 		 is_at_risk(c, best, master))
 		fence(c, master, best);
-	else if (may_have_restarted(m, master) && !restarts_with_all_of(m, master, best))
+	else if (is_outdated && may_have_restarted(m, master))
 		chain_add(c, HOLD_REBOOT, master, best);
-	else if (standing != STANDING_HUNG && !restarts_with_all_of(m, master, best))
-		chain_add(c, may_have_saved(c, master) ? HOLD_CRASHED : HOLD_START, master, best);
+	else if (is_outdated && standing != STANDING_HUNG)
+		must_stay_down = true;
 	else
 		c->isolated = NULL;
+	plan_promotion(c);
+	if (must_stay_down)
+		hold_start(c, master);
 }
 
 static void plan_outage(struct chain *c, const struct node *master)
@@ -283,11 +290,12 @@ static void plan_outage(struct chain *c, const struct node *master)
 	    planner_claim(c->p, c->future))
 		add_backup(c, c->future, NULL);
 	c->phase = PLAN_WRITES;
-	if (c->future != master)
-		hold_old_master(c, master, c->future);
-	else
-		fetch_future_master(c);
-	if (c->future != master || node_says_replica(master))
+	if (c->future != master) {
+		replace_master(c, master);
+		return;
+	}
+	fetch_future_master(c);
+	if (node_says_replica(master))
 		plan_promotion(c);
 	else if (standing_of(m, master) == STANDING_STOPPED ||
 		 standing_of(m, master) == STANDING_OFF)

@@ -113,7 +113,8 @@ static void plan_running(struct chain c, const struct node *n, const struct node
 	}
 	if (!node_says_replica(n) || (!chain_is_ready(&c) && !node_says_master(master)))
 		return;
-	if (n->info.master_link_up == 0 && node_answers(master) && !mirrors_old_master(&c, n))
+	if (n->info.master_link_up == 0 && standing_of(c.p->m, master) == STANDING_RUNNING &&
+	    !mirrors_old_master(&c, n))
 		back_up_first(&c, n);
 	if (is_astray(&c, n, master) && !is_in_progress(&c, PROBLEM_CUT_OFF, n))
 		add_resync(&c, STEP_REPLICATE, n);

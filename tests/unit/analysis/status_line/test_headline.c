@@ -344,7 +344,7 @@ static void failed_shard_announces_promotion(void **state)
 	(void)state;
 	shard_loses_its_master(&w);
 	assert_headline(&w, "NO MASTER | 7001 is down; 7004 replaces it shortly | some writes fail "
-			    "(2 s) | wait for the failover; do not start 7001 yet");
+			    "(2 s) | wait for the failover; if it crashed, do not start it yet");
 	/* Without the replica there is no failover. */
 	link_lost(&w, 7004);
 	assert_has(rendered(&w, true),
@@ -413,9 +413,8 @@ static void standalone_outage_offers_manual_promotion(void **state)
 	w.now += 5000;
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			INFO_UNLINKED);
-	assert_headline(&w,
-			"NO MASTER | 21001 is down; if it stays down, promote 21002 | writes fail "
-			"(5 s) | press f to promote 21002; do not start 21001 yet if it crashed");
+	assert_headline(&w, "NO MASTER | 21001 is down; if it stays down, promote 21002 | writes "
+			    "fail (5 s) | press f to promote 21002; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -618,9 +617,10 @@ static void master_failure_is_detected_without_sentinels(void **state)
 	tick(&w, 3000);
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			INFO_UNLINKED);
-	assert_headline(&w, "NO MASTER | 21001 is down; no automatic failover: 3 of 3 Sentinels "
-			    "are down | writes fail (3 s) | start Sentinels 26001, 26002 and "
-			    "26003; do not start 21001 yet if it crashed");
+	assert_headline(
+	    &w,
+	    "NO MASTER | 21001 is down; no automatic failover: 3 of 3 Sentinels are down | writes "
+	    "fail (3 s) | start Sentinels 26001, 26002 and 26003; do not start 21001 yet");
 	world_end(&w);
 }
 
