@@ -119,6 +119,10 @@ done < <({
 for text in 'Clients can write' 'NO MASTER' 'replace it in about' +promoted-slave RECOVERING; do
 	grep -Fq -e "$text" docs/failover.svg || fail "the animation never shows $text"
 done
+first_frame=$(sed '/^<\/g>$/q' docs/dashboard.svg)
+for text in Topology ■ Slots +node-fail +role-changed; do
+	grep -Fq -e "$text" <<<"$first_frame" || fail "the README's first frame lacks $text"
+done
 
 # --- paths -----------------------------------------------------------------------------------------
 
