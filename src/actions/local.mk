@@ -2,8 +2,10 @@
 
 libactions_a_SOURCES = \
 	src/actions/action/action.c src/actions/action/action.h \
+	src/actions/action/action_commands.c \
 	src/actions/action/action_run.c \
 	src/actions/action/action_summary.c \
+	src/actions/action/assign_slots.c \
 	src/actions/action/bgsave.c \
 	src/actions/action/ckquorum.c \
 	src/actions/action/close_slot.c \
@@ -23,7 +25,7 @@ libactions_a_SOURCES = \
 	src/actions/action/replica_wait.c \
 	src/actions/action/replicate.c \
 	src/actions/action/repoint.c \
-	src/actions/action/repoint_dialog.c \
+	src/actions/action/repoint_dialog.c src/actions/action/repoint_step.c \
 	src/actions/action/repoint_private.h \
 	src/actions/action/reset.c \
 	src/actions/action/rewrite.c \
@@ -121,3 +123,6 @@ libactions_a_SOURCES += \
 libactions_a_SOURCES += \
 	src/actions/preflight/operator_lock.c src/actions/preflight/operator_lock.h \
 	src/actions/preflight/preflight.c src/actions/preflight/preflight.h
+
+libactions_a_SOURCES += \
+	src/actions/plan/step_commands.c src/actions/plan/step_commands.h

@@ -175,7 +175,6 @@ libanalysis_a_SOURCES += \
 	src/analysis/plan/plan_backup.c \
 	src/analysis/plan/plan_chain.c \
 	src/analysis/plan/plan_choice.c \
-	src/analysis/plan/plan_commands.c \
 	src/analysis/plan/plan_forms.h \
 	src/analysis/plan/plan_master.c \
 	src/analysis/plan/plan_members.c \

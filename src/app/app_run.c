@@ -39,6 +39,7 @@
 #include "app/logs/app_logs.h"
 #include "app/alert/wanted_replicas.h"
 #include "base/user_group.h"
+#include "output/step_line.h"
 
 /* Ages, deadlines and settled events are looked at so often; numbers come with the polls. */
 #define TICK_S 0.2
@@ -431,11 +432,13 @@ int app_run(const struct options *o, const struct network *network, const struct
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN); /* a limit on the size of files is an error of write() then */
 	advice_set_checker(app_check_advice, &app);
+	step_line_set_client(app_write_cli_call, &app);
 	if (app_start(&app, o, network, demo, subscribe))
 		status = modes[o->mode](&app);
 	else
 		status = app.exit_status != 0 ? app.exit_status : EXIT_USAGE;
 	app_stop(&app);
 	advice_set_checker(NULL, NULL);
+	step_line_set_client(NULL, NULL);
 	return status;
 }

@@ -10,7 +10,7 @@
 
 #define UNKNOWN "?"
 
-/* Settings that operators change by CONFIG SET, the worst to lose first. None holds a password, a path or an address.
+/* Settings that operators change by CONFIG SET, the worst to lose first. None holds a password or an address.
  * Stored lines have the values in this order: add new names at the end. */
 static const char *const names[] = {
     "maxmemory",
@@ -69,6 +69,8 @@ static const char *const names[] = {
     "slowlog-max-len",
     "latency-monitor-threshold",
     "loglevel",
+    "dir",
+    "dbfilename",
 };
 #define NAME_COUNT (sizeof(names) / sizeof(names[0]))
 _Static_assert(NAME_COUNT <= SETTINGS_MAX, "a node has room for each setting");
@@ -97,7 +99,14 @@ static const char *const compared[] = {
     "cluster-require-full-coverage",
     "cluster-allow-reads-when-down",
     "cluster-preferred-endpoint-type",
+    "dir",
+    "dbfilename",
 };
+
+bool setting_is_path(const char *name)
+{
+	return strcmp(name, "dir") == 0 || strcmp(name, "dbfilename") == 0;
+}
 
 const char *compared_setting_name(size_t index)
 {

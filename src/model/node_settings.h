@@ -64,6 +64,8 @@ struct node_settings {
 /* Return the name of the index-th setting of a scope; NULL past the end. */
 const char *settings_name(size_t index);
 const char *compared_setting_name(size_t index);
+/* Paths are read for the recovery plan, and may differ between members. */
+bool setting_is_path(const char *name);
 
 /* Returns what n's current process has reported; an empty record if there is nothing. */
 const struct node_settings *node_settings_of(const struct node *n);

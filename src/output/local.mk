@@ -5,6 +5,7 @@ liboutput_a_SOURCES = \
 	src/output/metric_writer.c src/output/metric_writer.h \
 	src/output/output.c src/output/output.h \
 	src/output/output_alerts.c src/output/output_alerts.h \
+	src/output/step_line.c src/output/step_line.h \
 	src/output/output_plan.c src/output/output_plan.h \
 	src/output/output_causes.c src/output/output_causes.h \
 	src/output/output_copies.c src/output/output_copies.h \

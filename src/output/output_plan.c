@@ -3,9 +3,10 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "analysis/plan/plan_text.h"
+#include "actions/plan/step_commands.h"
 #include "model/inventory/node_labels.h"
 #include "output/output_values.h"
+#include "output/step_line.h"
 
 /* Text output leaves the commands of larger steps to JSON. */
 #define COMMAND_SERVERS_MOST 3
@@ -17,7 +18,7 @@ struct command_list {
 	json_t *items;
 };
 
-static void add_command(void *owner, const struct plan_command *command)
+static void add_command(void *owner, const struct step_command *command)
 {
 	struct command_list *list = owner;
 	json_t *o = json_object(), *argv = json_array();
@@ -34,7 +35,7 @@ static void set_commands(json_t *o, const struct model *m, const struct plan_ste
 	struct command_list list = {m, json_array()};
 	json_t *options = json_array();
 
-	plan_commands_each(m, step, add_command, &list);
+	step_commands_each(m, step, add_command, &list);
 	if (step->kind == PLAN_START) {
 		json_array_extend(options, json_object_get(json_array_get(list.items, 0), "argv"));
 		json_array_clear(list.items);
@@ -80,11 +81,14 @@ static json_t *step_json(const struct format_ctx *s, const struct plan_step *ste
 {
 	const char *action = plan_action(s->m, step, s->now_ms);
 	struct plan_text text;
-	json_t *o = summary_json(s, step, &text);
+	json_t *o = summary_json(s, step, &text), *waits = json_array();
 
+	for (size_t i = 0; i < step->wait_count; i++)
+		json_array_append_new(waits, json_integer((json_int_t)step->waits_for[i] + 1));
 	json_object_set_new(o, "number", json_integer((json_int_t)number));
 	json_object_set_new(o, "phase", value_string(plan_phase_name(step->phase)));
 	json_object_set_new(o, "ready", json_boolean(step->is_ready));
+	json_object_set_new(o, "waits_for", waits);
 	json_object_set_new(o, "target", value_node(s->m, step->servers[0].target_id));
 	json_object_set_new(o, "loss",
 			    text.loss[0]
@@ -101,11 +105,15 @@ static json_t *step_json(const struct format_ctx *s, const struct plan_step *ste
 	return o;
 }
 
-/* A step in JSON has one target, so servers with different targets get a step each. */
+/* A step in JSON has one target and one action, so servers that differ in them get a step each. */
 static void add_step(json_t *list, const struct format_ctx *s, const struct plan_step *step,
 		     size_t number)
 {
-	if (step->servers[0].target_id == 0 || plan_target(s->m, step)) {
+	bool is_uniform = step->servers[0].target_id == 0 || plan_target(s->m, step);
+
+	for (size_t i = 1; i < step->server_count; i++)
+		is_uniform &= plan_step_at(step, i).form == plan_step_at(step, 0).form;
+	if (is_uniform) {
 		json_array_append_new(list, step_json(s, step, number));
 		return;
 	}
@@ -191,6 +199,10 @@ static void add_details(struct text_page *p, const struct plan_step *step,
 		add_detail(p, "", text->answers[i].consequence);
 	if (commands[0])
 		buf_addf(&line, "%s: %s", step->kind == PLAN_START ? "add" : "run", commands);
+	else if (plan_action(p->format.m, step, p->format.now_ms))
+		add_detail(p, "how: ", "in the dashboard, press ! and then Enter on this step");
+	else if (step->kind == PLAN_STOP)
+		add_detail(p, "how: ", "stop the service, so that no supervisor restarts it");
 	text_page_verbatim(p, "to do", DETAIL_INDENT, buf_str(&line), true);
 	buf_free(&line);
 }
@@ -204,8 +216,9 @@ static void add_step_text(struct text_page *p, const struct plan_step *step, con
 
 	plan_describe(&p->format, step, &text);
 	if (step->server_count <= COMMAND_SERVERS_MOST && step->form != STEP_START)
-		plan_commands_text(p->format.m, step, p->format.now_ms, &commands);
-	text_format(line, sizeof(line), "%s%s", number, text.text);
+		step_line(p->format.m, step, &commands);
+	text_format(line, sizeof(line), "%s%s%s%s", number, text.after, text.after[0] ? ": " : "",
+		    text.text);
 	node_names_apply(p->format.m, p->d->id, line, sizeof(line));
 	text_page_verbatim(p, "to do", 0, line, step->kind == PLAN_FIX && commands.len > 0);
 	if (step->is_ready && step->about.kind == PROBLEM_NONE)
@@ -232,8 +245,7 @@ void output_plan_text(struct text_page *p)
 
 	for (size_t i = 0; i < plan->step_count; i++) {
 		if (plan->step_count > 1)
-			text_format(number, sizeof(number), "%zu. %s", i + 1,
-				    plan->steps[i].is_ready ? "" : "then ");
+			text_format(number, sizeof(number), "%zu. ", i + 1);
 		add_step_text(p, &plan->steps[i], number);
 	}
 	add_holds(p, plan);

@@ -8,6 +8,7 @@
 #include "base/process.h"
 #include "base/text.h"
 #include "ui/ui_private.h"
+#include "ui/ui_step.h"
 
 #define COPY_BYTES 4096 /* an empty pipe takes this much without blocking */
 
@@ -58,7 +59,9 @@ void ui_copy(struct ui *ui, enum command cmd)
 	size_t len;
 
 	(void)cmd;
-	if (v->ops->copy)
+	if (problems_view_step(v))
+		ui_copy_step(ui, problems_view_step(v), &selected);
+	else if (v->ops->copy)
 		v->ops->copy(v, &c, &selected);
 	if (selected.len == 0)
 		add_selected_address(ui, &selected);

@@ -1,4 +1,4 @@
-/* The dialog in which the operator gives an answer about servers (model/plan/answer.h). Typing the
+/* The dialog of a step on a host, and of an answer about servers (model/plan/answer.h). Typing the
  * answer confirms it. Nothing is sent to a server. */
 #include "config.h"
 
@@ -13,16 +13,19 @@
 #include "base/text.h"
 #include "model/short_names.h"
 #include "ui/ui_private.h"
+#include "ui/ui_step.h"
 
-#define USAGE       "type :answer SERVER-OR-HOST... off|gone|saved|none"
+#define USAGE       "type :answer SERVER-OR-HOST... off|gone|saved|discard|none"
 #define SEPARATORS  " ,"
 #define NAMES_SHOWN 12
 
 struct answer_dialog {
 	struct sheet sheet;
 	uint32_t deployment_id;
-	bool offers[ANSWER_SAVED + 1];
-	uint32_t *ids; /* the servers; owned */
+	bool offers[ANSWER_DISCARD + 1];
+	enum { PAGE_ANSWER, PAGE_STEP, PAGE_GIVE_UP } page; /* Tab switches between the last two */
+	enum plan_kind kind;                                /* of the step */
+	uint32_t *ids;                                      /* the servers; owned */
 	size_t count, cap;
 };
 
@@ -47,6 +50,22 @@ void ui_answer_free(struct answer_dialog *a)
 	if (a)
 		free(a->ids);
 	free(a);
+}
+
+static bool gives_up(enum operator_answer answer)
+{
+	return answer == ANSWER_GONE || answer == ANSWER_DISCARD;
+}
+
+static bool accepts(const struct answer_dialog *a, enum operator_answer answer)
+{
+	return a->offers[answer] &&
+	       (a->page == PAGE_ANSWER || gives_up(answer) == (a->page == PAGE_GIVE_UP));
+}
+
+static bool can_give_up(const struct answer_dialog *a)
+{
+	return a->page != PAGE_ANSWER && (a->offers[ANSWER_GONE] || a->offers[ANSWER_DISCARD]);
 }
 
 /* --- the text --------------------------------------------------------------------------------- */
@@ -137,15 +156,47 @@ static void add_host_hint(const struct model *m, struct answer_dialog *a)
 			       node_short_host(m, first));
 }
 
+/* Follows the current plan, so that the instructions disappear with their step. */
+static void add_instructions(const struct ui *ui, struct answer_dialog *a)
+{
+	const struct deployment *d = model_deployment(ui->app->model, a->deployment_id);
+	const struct recovery_plan *plan =
+	    d ? recovery_plan_of(ui->app->model, d, app_now_ms(ui->app)) : NULL;
+	struct plan_text text;
+	size_t shown = 0;
+
+	for (size_t i = 0; plan && i < plan->step_count; i++) {
+		if (plan->steps[i].kind != a->kind || !describe_part(ui, a, &plan->steps[i], &text))
+			continue;
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "step", "%s: %s", text.text, text.reason);
+		if (text.loss[0])
+			sheet_line_add(&a->sheet, HEALTH_WARNING, "data loss", "%s", text.loss);
+		for (size_t k = 0; k < plan->steps[i].server_count; k++) {
+			const struct plan_step one = plan_step_at(&plan->steps[i], k);
+
+			if (has_server(a, one.about.node_id) && shown++ < NAMES_SHOWN)
+				ui_describe_host_step(ui, &one, &a->sheet);
+		}
+	}
+	if (shown == 0)
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "step", "no longer in the plan");
+}
+
 static void fill(const struct ui *ui, struct answer_dialog *a)
 {
+	static const char *const titles[] = {"Answer for the recovery plan", "Do this on the host",
+					     "Give up"};
 	struct sheet *s = &a->sheet;
 
+	text_format(s->title, sizeof(s->title), "%s", titles[a->page]);
 	s->line_count = 0;
 	s->confirm[0] = '\0';
-	add_names(ui->app->model, a);
-	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_SAVED; answer++) {
-		if (!a->offers[answer])
+	if (a->page == PAGE_STEP)
+		add_instructions(ui, a);
+	else
+		add_names(ui->app->model, a);
+	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_DISCARD; answer++) {
+		if (!accepts(a, answer))
 			continue;
 		text_append(s->confirm, sizeof(s->confirm), "%s%s", s->confirm[0] ? " or " : "",
 			    answer_name(answer));
@@ -153,14 +204,19 @@ static void fill(const struct ui *ui, struct answer_dialog *a)
 			       answer_meaning(answer));
 		add_consequences(ui, a, answer);
 	}
-	if (a->offers[ANSWER_OFF] || a->offers[ANSWER_GONE])
+	if (accepts(a, ANSWER_OFF) || accepts(a, ANSWER_GONE))
 		sheet_line_add(s, HEALTH_WARNING, "check first",
 			       "a server that is only cut off may still serve clients");
-	if (a->count > 1)
+	if (a->count > 1 && s->confirm[0])
 		sheet_line_add(s, HEALTH_UNKNOWN, "only some",
 			       "type their names or hosts before the answer");
-	if (a->offers[ANSWER_GONE])
+	if (accepts(a, ANSWER_GONE))
 		add_host_hint(ui->app->model, a);
+	if (can_give_up(a))
+		sheet_line_add(s, HEALTH_UNKNOWN, "Tab", "%s",
+			       a->page == PAGE_STEP ? "give up instead" : "back to the step");
+	s->own_words = !s->confirm[0];
+	s->state = s->confirm[0] ? SHEET_CONFIRM : SHEET_DONE;
 }
 
 void ui_answer_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)
@@ -172,14 +228,13 @@ void ui_answer_draw(struct ui *ui, const struct view_context *c, const struct pa
 
 /* --- opening ---------------------------------------------------------------------------------- */
 
-static void open_dialog(struct ui *ui, struct answer_dialog *a, const char *title)
+static void open_dialog(struct ui *ui, struct answer_dialog *a)
 {
 	ui_leave_sheet(ui);
 	prompt_clear(&ui->typed);
 	ui->answer = a;
-	a->sheet.state = SHEET_CONFIRM;
 	a->sheet.opened_ms = clock_mono_ms();
-	text_format(a->sheet.title, sizeof(a->sheet.title), "%s", title);
+	fill(ui, a);
 }
 
 bool ui_answer_step(struct ui *ui, const struct plan_step *step)
@@ -188,21 +243,43 @@ bool ui_answer_step(struct ui *ui, const struct plan_step *step)
 	struct plan_text text = {.answer_count = 0};
 
 	a->deployment_id = step->about.deployment_id;
-	for (size_t i = 0; i < step->server_count; i++)
-		add_server(a, step->servers[i].node_id);
+	a->page = PAGE_STEP;
+	a->kind = step->kind;
+	/* A running server is not backed up by copying its old file. */
+	for (size_t i = 0; i < step->server_count; i++) {
+		const struct plan_step one = plan_step_at(step, i);
+
+		if (step->kind == PLAN_FIX || !plan_action_at(ui->app->model, &one, 0))
+			add_server(a, one.about.node_id);
+	}
 	describe_part(ui, a, step, &text);
 	for (size_t i = 0; i < text.answer_count; i++)
 		a->offers[text.answers[i].answer] = true;
-	if (text.answer_count > 0 && !ui_refuses_past(ui))
-		open_dialog(ui, a, text.question);
+	bool is_on_host =
+	    text.answer_count > 0 || step->kind == PLAN_STOP || step->form == STEP_REBUILD;
+
+	if (is_on_host)
+		open_dialog(ui, a);
 	else
 		ui_answer_free(a);
-	return text.answer_count > 0;
+	return is_on_host;
+}
+
+void ui_answer_backup(struct ui *ui, const struct action_context *on)
+{
+	struct answer_dialog *a = mem_alloc(sizeof(*a));
+
+	a->deployment_id = on->deployment_id;
+	a->page = PAGE_STEP;
+	a->kind = PLAN_BACKUP;
+	a->offers[ANSWER_SAVED] = true;
+	add_server(a, on->node_id);
+	open_dialog(ui, a);
 }
 
 static bool parse_answer(const char *word, enum operator_answer *out)
 {
-	for (*out = ANSWER_NONE; *out <= ANSWER_SAVED; ++*out)
+	for (*out = ANSWER_NONE; *out <= ANSWER_DISCARD; ++*out)
 		if (strcasecmp(word, answer_name(*out)) == 0)
 			return true;
 	return false;
@@ -283,7 +360,7 @@ bool ui_answer_open(struct ui *ui, const char *argument, struct buf *err)
 	is_valid = parse_line(ui->app->model, a, line, err);
 	free(line);
 	if (is_valid)
-		open_dialog(ui, a, "Answer for the recovery plan");
+		open_dialog(ui, a);
 	else
 		ui_answer_free(a);
 	return is_valid;
@@ -296,7 +373,7 @@ void ui_answer_complete(struct ui *ui, const char *typed, struct line_candidates
 	const struct node *n;
 
 	out->start += (size_t)(word - typed);
-	for (enum operator_answer answer = ANSWER_NONE; space && answer <= ANSWER_SAVED; answer++)
+	for (enum operator_answer answer = ANSWER_NONE; space && answer <= ANSWER_DISCARD; answer++)
 		line_candidates_add(out, answer_name(answer), word, strlen(word));
 	for (size_t cursor = 0; (n = model_next_member(m, ui->deployment_id, &cursor));)
 		line_candidates_add(out, node_short_name(m, n), word, strlen(word));
@@ -316,6 +393,11 @@ static void give(struct ui *ui, enum operator_answer answer, struct buf *err)
 			buf_addf(err, "%s responds", node_short_name(ui->app->model, n));
 			return;
 		}
+		if (n && answer == ANSWER_SAVED && node_answers(n) &&
+		    n->info.rdb_bgsave_in_progress == 1) {
+			buf_addf(err, "%s is still saving", node_short_name(ui->app->model, n));
+			return;
+		}
 	}
 	for (size_t i = 0; i < a->count; i++)
 		app_observe_local(ui->app, ASK_ANSWER, a->ids[i], facts);
@@ -332,7 +414,7 @@ static void confirm(struct ui *ui)
 		buf_addstr(&err, "the answer and Enter arrived together (pasted?)");
 	else if (strchr(ui->typed.text, ' '))
 		ui_answer_open(ui, ui->typed.text, &err);
-	else if (parse_answer(ui->typed.text, &answer) && ui->answer->offers[answer])
+	else if (parse_answer(ui->typed.text, &answer) && accepts(ui->answer, answer))
 		give(ui, answer, &err);
 	else
 		buf_addstr(&err, "the answer does not match");
@@ -344,12 +426,22 @@ static void confirm(struct ui *ui)
 	buf_free(&err);
 }
 
+static void turn_page(struct ui *ui, struct answer_dialog *a)
+{
+	a->page = a->page == PAGE_STEP ? PAGE_GIVE_UP : PAGE_STEP;
+	a->sheet.outcome[0] = '\0';
+	prompt_clear(&ui->typed);
+	fill(ui, a);
+}
+
 void ui_answer_key(struct ui *ui, uint32_t key)
 {
 	struct sheet *s = &ui->answer->sheet;
 
-	if (key == KEYC_ESC)
+	if (key == KEYC_ESC || (key == KEYC_ENTER && s->state == SHEET_DONE))
 		ui_leave_sheet(ui);
+	else if (key == KEYC_TAB && can_give_up(ui->answer))
+		turn_page(ui, ui->answer);
 	else if (ui_sheet_scroll(s, key) || ui_sheet_is_deaf(ui, s))
 		return;
 	else if (key == KEYC_ENTER)

@@ -285,6 +285,8 @@ bool ui_answer_open(struct ui *ui, const char *argument, struct buf *err);
 /* Opens the dialog for the step's question. Returns false if it has none. */
 struct plan_step;
 bool ui_answer_step(struct ui *ui, const struct plan_step *step);
+/* Asks the operator to copy the file that the action of a backup step has saved. */
+void ui_answer_backup(struct ui *ui, const struct action_context *on);
 void ui_answer_complete(struct ui *ui, const char *typed, struct line_candidates *out);
 void ui_answer_draw(struct ui *ui, const struct view_context *c, const struct pane *whole);
 void ui_answer_key(struct ui *ui, uint32_t key);

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "ui/ui_private.h"
+#include "ui/ui_step.h"
 
 #define SHEET_PAGE    8
 #define SHEET_DEAF_MS 500 /* keys on their way when the sheet opened are not for it */
@@ -130,7 +131,9 @@ void ui_open_action(struct ui *ui, const struct action_kind *kind)
 
 void ui_open_failover(struct ui *ui)
 {
-	open_on(ui, &action_failover, ui_aim(ui, HEADLINE_FAILOVER));
+	struct action_context on = ui_aim(ui, HEADLINE_FAILOVER);
+	if (!ui_open_rescue(ui, on.group_id))
+		open_on(ui, &action_failover, on);
 }
 
 static void close_sheet(struct ui *ui)
@@ -263,6 +266,9 @@ void ui_sheet_key(struct ui *ui, uint32_t key)
 	if (sheet->state != SHEET_CONFIRM && sheet->state != SHEET_VALUE) {
 		if (sheet->state == SHEET_BLOCKED && key == KEYC_ENTER)
 			say_not_sent(sheet);
+		else if (sheet->state == SHEET_DONE && key == KEYC_ENTER && ui->sheet->kind == &action_bgsave &&
+			 ui->sheet->on.step.intent != INTENT_NONE)
+			ui_answer_backup(ui, &ui->sheet->on);
 		else if (sheet->state != SHEET_BLOCKED && sheet->state != SHEET_ASKS && (key == KEYC_ENTER || key == 'q'))
 			close_sheet(ui);
 		return;

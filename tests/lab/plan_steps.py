@@ -65,10 +65,12 @@ class Operator:
         kind = "fix" if step["problem"] == "network" else step["kind"]
         if step["action"] and kind != "backup" and (self.uses_dialogs or not step["commands"]):
             return self.dashboard.do_step(step["number"])
+        if step["action"] == "bgsave":
+            return self._back_up_running(step)
         if step["kind"] == "reconnect":
             self._stop_restarted()
         is_sent = any([site.send(command["server"], command["argv"]) for command in step["commands"]])
-        held = {server for hold in self.plan["do_not"] if hold["kind"] != "promote" for server in hold["servers"]}
+        held = self._held()
         by_hand = {"start": lambda server: site.start(server, step["start_options"]),
                    "stop": site.stop,
                    "backup": lambda server: site.back_up(server, held),
@@ -80,6 +82,21 @@ class Operator:
         if kind == "stop":
             return self._answer_truthfully(step) or bool(done) or is_sent
         return bool(done) or is_sent or self._answer_truthfully(step)
+
+    def _held(self):
+        return {server for hold in self.plan["do_not"] if hold["kind"] != "promote" for server in hold["servers"]}
+
+    def _back_up_running(self, step):
+        """Only the dialog ends its own write pause. It opens on the first server of the step with that number."""
+        server = step["servers"][0]
+        commands = [command["argv"] for command in step["commands"] if command["server"] == server]
+        is_first = step is next(other for other in self.plan["steps"] if other["number"] == step["number"])
+        if is_first and (self.uses_dialogs or commands != [["BGSAVE"]]):
+            self.dashboard.do_step(step["number"])
+        else:
+            for argv in commands:
+                self.site.send(server, argv)
+        return self.site.back_up(server, self._held()) and self.dashboard.answer([server], "saved")
 
     def _stop_restarted(self):
         for hold in self.plan["do_not"]:
@@ -95,6 +112,6 @@ class Operator:
         return any([self._answer(step, servers, answer) for answer, servers in servers_by_answer.items()])
 
     def _answer(self, step, servers, answer):
-        if self.uses_dialogs and servers == step["servers"] and step["kind"] != "backup":
+        if self.uses_dialogs and servers == step["servers"] and answer == "off":
             return self.dashboard.do_step(step["number"], answer)
         return self.dashboard.answer(servers, answer)

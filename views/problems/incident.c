@@ -118,7 +118,7 @@ static void add_group(const struct collector *k, const struct group *g)
 		if (seen == 0 || order > 0)
 			best = copy.survives;
 		if (seen > 0 && order != 0)
-			note = best.kind == DATA_KEYS ? "best" : "";
+			note = best.kind == DATA_KEYS ? "best copy" : "";
 	}
 	for (size_t at = 0; (n = copies_next(m, g, &at));) {
 		const struct copy copy = copy_of(m, n);

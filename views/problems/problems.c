@@ -13,16 +13,14 @@
 #include "base/text.h"
 #include "views/problems/incident_private.h"
 
-#define FOLD_ID       1
-#define STEP_INDENT   (LABEL_COLUMNS + 3)
-#define PHASE_COLUMN  110 /* where the names of phases end on a wide screen */
-#define COMMAND_LINES 3   /* shown below a step */
+#define FOLD_ID      1
+#define STEP_INDENT  (LABEL_COLUMNS + 3)
+#define PHASE_COLUMN 110 /* where the names of phases end on a wide screen */
 
 /* Describing a step of hundreds of servers is too slow to repeat for each key. */
 struct step_details {
 	struct plan_text text;
 	bool has_dialog;
-	char commands[SENTENCE_BYTES]; /* "" if they are too long to show */
 };
 
 /* The rows are the steps, then the heading of the symptoms if they fold, then the problems. */
@@ -101,15 +99,9 @@ static void describe_steps(struct problems_view *s, const struct view_context *c
 	for (size_t i = 0; i < s->step_count; i++) {
 		const struct plan_step *step = &s->steps[i];
 		struct step_details *d = &s->details[i];
-		struct buf commands = BUF_INIT;
 
 		incident_describe(c, step, &d->text);
 		d->has_dialog = plan_action(c->model, step, c->now_ms) != NULL;
-		if (step->kind != PLAN_FIX && !d->has_dialog)
-			plan_commands_text(c->model, step, c->now_ms, &commands);
-		if (commands.len < sizeof(d->commands))
-			text_format(d->commands, sizeof(d->commands), "%s", buf_str(&commands));
-		buf_free(&commands);
 	}
 }
 
@@ -157,15 +149,6 @@ static void draw_detail(struct page *p, enum style_role role, const char *label,
 		page_text(p, STEP_INDENT, role, line);
 }
 
-/* Commands are shown whole or not at all. */
-static void draw_commands(struct page *p, const struct plan_step *step, const char *commands)
-{
-	int lines = p->density < DENSITY_COMPACT ? COMMAND_LINES : 1;
-
-	if (text_width(commands) < lines * (p->width - STEP_INDENT))
-		draw_detail(p, STYLE_DIM, step->kind == PLAN_START ? "option: " : "", commands);
-}
-
 /* The first step of each phase names the phase, where its line has the room. */
 static void draw_margins(const struct page *p, const struct problems_view *s, size_t row,
 			 const char *title)
@@ -191,10 +174,12 @@ static void draw_step(struct page *p, const struct problems_view *s, size_t row,
 {
 	const struct plan_step *step = &s->steps[row];
 	struct plan_text t = s->details[row].text;
-	const char *title =
-	    p->density == DENSITY_BRIEF && (!is_open || t.answer_count > 1) && t.brief[0] ? t.brief
-											  : t.text;
+	bool is_brief =
+	    p->density == DENSITY_BRIEF && (!is_open || t.answer_count > 1) && t.brief[0];
+	char title[2 * SENTENCE_BYTES];
 
+	text_format(title, sizeof(title), "%s%s%s", t.after, t.after[0] ? ": " : "",
+		    is_brief ? t.brief : t.text);
 	page_label(p, row == 0 ? "Plan" : "");
 	if (p->pane)
 		draw_margins(p, s, row, title);
@@ -203,8 +188,6 @@ static void draw_step(struct page *p, const struct problems_view *s, size_t row,
 	if (!is_open && p->density != DENSITY_FULL)
 		return;
 	draw_detail(p, STYLE_TEXT, "", t.reason);
-	if (p->density != DENSITY_BRIEF)
-		draw_commands(p, step, s->details[row].commands);
 	for (size_t i = 0; i < t.answer_count; i++) {
 		char question[SENTENCE_BYTES] = "";
 
@@ -346,7 +329,7 @@ const char *problems_view_enter(const struct view *v, const struct view_context 
 		return "do this step";
 	if (c->is_demo && !c->read_only && step->kind == PLAN_START && step->is_ready)
 		return "start (demo)";
-	return d->text.answer_count > 0 ? "answer" : "details";
+	return d->text.answer_count > 0 || step->kind == PLAN_STOP ? "how to" : "details";
 }
 
 static unsigned problems_act(struct view *v, const struct view_context *c, enum command cmd)
@@ -373,21 +356,15 @@ static void problems_selection(const struct view *v, struct selection *out)
 	out->node_id = (p ? p : &s->status.lead)->node_id;
 }
 
-/* Copies a step's commands; without any, the text of the row, with full addresses. */
+/* Copies a problem, with full addresses. ui_step.c copies steps. */
 static void problems_copy(struct view *v, const struct view_context *c, struct buf *out)
 {
-	const struct plan_step *step = problems_view_step(v);
 	const struct problem *problem = problem_at(problems_of(v), v->list.selected);
-	struct plan_text t = {.answer_count = 0};
+	char text[SENTENCE_BYTES] = "";
 
-	if (step) {
-		plan_commands_text(c->model, step, c->now_ms, out);
-		plan_describe(&(struct format_ctx){.m = c->model, .now_ms = c->now_ms}, step, &t);
-	} else if (problem && model_deployment(c->model, c->deployment_id)) {
-		format_problem(c, problem, NULL, t.text, sizeof(t.text));
-	}
-	if (out->len == 0)
-		buf_addstr(out, t.text);
+	if (problem && model_deployment(c->model, c->deployment_id))
+		format_problem(c, problem, NULL, text, sizeof(text));
+	buf_addstr(out, text);
 }
 
 static const enum command problems_takes[] = {CMD_ENTER, CMD_NONE};

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "actions/switchover/switchover.h"
 #include "actions/preflight/preflight.h"
+#include "actions/plan/step_commands.h"
 
 const struct action_kind *const action_kinds[] = {
 	&action_failover,
@@ -43,6 +44,14 @@ const struct action_kind *const action_kinds[] = {
 	&action_to_copy,
 };
 const size_t action_kind_count = sizeof(action_kinds) / sizeof(action_kinds[0]);
+
+const struct action_kind *action_kind_named(const char *name)
+{
+	for (size_t i = 0; i < action_kind_count; i++)
+		if (strcmp(action_kinds[i]->name, name) == 0)
+			return action_kinds[i];
+	return strcmp(action_assign_slots.name, name) == 0 ? &action_assign_slots : NULL;
+}
 
 bool action_block(struct action *a, const char *fmt, ...)
 {
@@ -221,6 +230,11 @@ bool action_prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return ready;
 }
 
+bool action_would_work(struct action *a, const struct model *m, int64_t now_ms)
+{
+	return action_prepare(a, m, now_ms) && !(a->kind->predicts_error && a->kind->predicts_error(a, m, now_ms));
+}
+
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct preflight_result result;
@@ -240,10 +254,11 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct action_param *p = a->kind->param;
 	bool ready = action_prepare(a, m, now_ms);
-	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s", a->kind->label, a->subject);
+	a->words = (struct action_wording){ a->kind->label, a->kind->help, a->kind->impact };
 	sheet_shorten_confirmation(&a->sheet, m, a->on.deployment_id);
 	bind_nodes(a, m);
 	brief(a, m, now_ms);
+	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s", a->words.label, a->subject);
 	a->sheet.state = !ready ? SHEET_BLOCKED : p != NULL && !a->has_value ? SHEET_VALUE : SHEET_CONFIRM;
 	if (ready && (a->kind->only_tells || (a->sheet.is_check && a->target_count == 0)))
 		a->sheet.state = SHEET_DONE;
@@ -429,6 +444,11 @@ bool action_recheck(struct action *a, const struct model *m, int64_t now_ms)
 	struct action_loss loss;
 	if (!action_still_holds(a, m, "not sent: ", now_ms))
 		return false;
+	/* A failover has its own checks, and lets the operator choose another server. */
+	if (a->on.step.intent != INTENT_NONE && a->kind != &action_failover && !step_is_due(m, &a->on, now_ms)) {
+		action_refuse(a, m, "the recovery plan has changed", now_ms);
+		return false;
+	}
 	action_loss_of(a, m, &loss);
 	if (loss.level < OVERWRITE_MAYBE || (action_overwrites(a) && loss.is_reachable <= a->loss.is_reachable))
 		return true;
@@ -525,7 +545,7 @@ int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARG
 {
 	uint32_t node_id = a->target_ids[0];
 	bool next = a->may.state == MAY_UNASKED || a->may.state == MAY_YES;
-	bool in_time = a->stage == ACTION_NONE || (a->suspended && a->by_commands && a->command_count == 0);
+	bool in_time = a->stage == ACTION_NONE || (a->by_commands && a->command_count == 0 && (a->suspended || !a->switchover));
 	int argc = a->kind->ask != NULL && a->refusal == NULL && next && in_time ?
 			   a->kind->ask(a, m, a->may.questions, &node_id, argv) : 0;
 	if (argc == 0)

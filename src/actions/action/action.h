@@ -28,10 +28,24 @@
 #define ACTION_REPLIES_MAX  32768 /* replies of one action that can be told apart */
 #define ACTION_STEPS_MAX   32
 
+/* What the recovery plan asks of an action. */
+enum step_intent {
+	INTENT_NONE,         /* the operator opened it, and it chooses its servers */
+	INTENT_STEP,
+	INTENT_ATTACH,       /* make the server a replica of the target */
+	INTENT_PROMOTE_ONLY, /* change no other server */
+	INTENT_DETACH,       /* the same, without saving settings that an intruder may have changed */
+	INTENT_LAST_BACKUP,  /* pause writes first */
+};
+
 struct action_context {       /* what it acts on, fixed when the sheet opens */
 	uint32_t deployment_id, group_id;
 	uint32_t node_id;     /* the selected node; 0: the group as such */
 	struct action_target aim;       /* what is selected within that node */
+	struct {
+		enum step_intent intent;
+		uint32_t kind, node_id, target_id; /* as in analysis/plan/plan.h */
+	} step;
 };
 
 /* What a node was when the sheet opened. An id alone is not enough: a moving address (a virtual IP, a
@@ -112,6 +126,8 @@ struct action_kind {
 	bool (*prepare)(struct action *a, const struct model *m, int64_t now_ms);
 	/* After prepare: true if the dialog warns that the server will refuse the command. NULL: it never does. */
 	bool (*predicts_error)(const struct action *a, const struct model *m, int64_t now_ms);
+	/* After prepare: lists the changing commands in their order. NULL: argv goes to each target. */
+	bool (*command_at)(const struct action *a, const struct model *m, size_t index, struct action_command *out);
 	/* After prepare: corrects the menu's entry where one command does not describe the action. May be NULL. */
 	void (*preview)(const struct action *a, struct menu_entry *out);
 	/* The command that asks whether our user may, and does nothing: words in argv, their count; 0: there
@@ -166,6 +182,8 @@ struct action {
 	size_t due, sent;               /* how many of them may be sent to by now, and were */
 	bool by_commands;               /* several different ones, as the kind says, and not argv to each target */
 	bool loses_writes;              /* it does not wait for the replica: what was not replicated is gone */
+	bool needs_dialog;              /* its commands are unsafe on their own, and are not offered for copying */
+	int64_t paused_until_ms;        /* a backup has left writes paused at its target; 0: no */
 	bool declines_rewrite;          /* the operator wants no CONFIG REWRITE this time */
 	size_t command_count;           /* of those, sent so far */
 	size_t answered, agreed;        /* replies so far, and those that were OK */
@@ -186,6 +204,9 @@ struct action {
 	void *plan;                     /* the kind's own; owned, one block */
 	struct switchover *switchover;  /* owned; NULL unless this is a failover in several commands */
 	struct client_impact *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
+	struct action_wording {
+		const char *label, *help, *impact;
+	} words;                        /* those of its kind, unless `brief` has replaced them */
 	struct action_effect effect;
 	struct action_loss loss;        /* as the dialog last showed it */
 	struct action_may may;
@@ -223,7 +244,9 @@ extern const struct action_kind action_failover, action_ckquorum, action_reset, 
 	action_flushconfig, action_bgsave, action_ping, action_clear_ghost,
 	action_rewrite, action_demote, action_repoint, action_forget, action_replicate,
 	action_meet, action_repair, action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
-	action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy;
+	action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy, action_assign_slots;
+/* Also finds assign-slots, which only the recovery plan opens. NULL: there is none. */
+const struct action_kind *action_kind_named(const char *name);
 /* Returns the action that fits the context's aim best; NULL: none does. */
 const struct action_kind *action_for_aim(const struct model *m, const struct action_context *on);
 /* Builds the journal of a repair that has no journal file. False: there is nothing to repair. */
@@ -236,6 +259,8 @@ struct action *action_open(const struct action_kind *kind, const struct action_c
 			   const struct model *m, const char *refusal, int64_t now_ms);
 /* Runs the checks of the dialog, and picks targets and command. False: a->blocked has the reason. */
 bool action_prepare(struct action *a, const struct model *m, int64_t now_ms);
+/* The same, and false if the server is expected to refuse. */
+bool action_would_work(struct action *a, const struct model *m, int64_t now_ms);
 void action_free(struct action *a);
 /* Numbers what an operator does in this run. */
 uint32_t action_new_id(void);
@@ -341,6 +366,23 @@ uint32_t action_target_now(const struct action *a);
 void action_facts_fill(const struct action *a, struct action_facts *out);
 /* Returns how long writes waited. FACT_UNKNOWN: the action is not over, or did not measure that. */
 int64_t action_waited_ms(const struct action *a);
+
+/* --- action_commands.c --- */
+/* These two fill *out, and return true. */
+#define ACTION_COMMAND(out, node_id, ...) action_command(out, node_id, (const char *const[]){__VA_ARGS__, NULL})
+bool action_command(struct action_command *out, uint32_t node_id, const char *const *words);
+bool action_main_command(const struct action *a, uint32_t node_id, struct action_command *out);
+/* These two return false past the last command. The main one is shown in the audit log. */
+bool action_command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out);
+bool action_set_main_command(struct action *a, const struct model *m, size_t index);
+void action_describe_commands(struct action *a, const struct model *m);
+/* For kind->ask: tests the permission for each command. */
+int action_check_commands(const struct action *a, const struct model *m, size_t checks_sent, uint32_t *node_id,
+			  char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+/* For kind->next and kind->command_replied: one command at a time, until the first error. */
+bool action_next_command(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
+void action_command_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
+			    const char *text, int64_t now_ms);
 
 /* A command as one line of text, words with spaces quoted. */
 char *action_words(int argc, const char (*argv)[NAME_BYTES], char *out, size_t size);

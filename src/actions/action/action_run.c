@@ -197,7 +197,12 @@ bool action_next(struct action *a, const struct model *m, int64_t now_ms,
 		return false;
 	if (a->switchover)
 		return a->switchover->ops->next(a, m, now_ms, out);
-	return a->kind->next(a, m, now_ms, out);
+	/* The operator may have confirmed before the permission checks were over. */
+	if (a->may.state == MAY_NO)
+		action_end(a, ACTION_REFUSED, "nothing was changed: the user lacks %s",
+			   a->may.lacks);
+	return a->may.state != MAY_NO && a->may.state != MAY_ASKED &&
+	       a->kind->next(a, m, now_ms, out);
 }
 
 uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t now_ms)

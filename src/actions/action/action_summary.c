@@ -43,12 +43,12 @@ void action_summarize(const struct action *a, const struct model *m, int64_t now
 		return;
 	}
 	summary_set(out, SUMMARY_ACTION, HEALTH_OK, "%s",
-		    a->has_value ? a->sheet.command : kind->help);
+		    a->has_value ? a->sheet.command : a->words.help);
 	/* An action may be blocked precisely because it would lose data. */
 	if (!kind->changes || a->sheet.state == SHEET_BLOCKED)
 		return;
 	set_effect(out, SUMMARY_LOSS, kind->data_loss, "none");
-	set_effect(out, SUMMARY_CLIENTS, kind->impact, "no interruption");
+	set_effect(out, SUMMARY_CLIENTS, a->words.impact, "no interruption");
 	bool is_partial = (kind == &action_repoint || kind == &action_demote) &&
 			  view_is_partial(m, model_deployment(m, a->on.deployment_id),
 					  model_group(m, a->on.group_id));

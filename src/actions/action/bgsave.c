@@ -9,9 +9,16 @@
 
 #include "actions/action/nodes.h"
 #include "base/units.h"
+#include "base/text.h"
+#include "actions/failover/failover.h"
 
 /* Without a word of the node, and with the save neither seen running nor done. */
 #define SILENCE_MS 60000
+/* As long as the answer `saved` is valid for a running master. */
+#define PAUSE_MS      600000
+#define PAUSE_MS_TEXT "600000"
+/* A Sentinel's hello blocks its connection during a pause, until it reconnects after 15 s. */
+#define SENTINEL_RECONNECTS_MS 20000
 
 struct plan {
 	int64_t saves, save_time; /* of before */
@@ -24,6 +31,30 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 	const struct node *n = action_node(m, on);
 	(void)now_ms;
 	return n != NULL && !n->is_sentinel && node_role(m, n) != ROLE_SENTINEL;
+}
+
+/* A master with an AOF has not loaded its RDB file, and a mass deletion leaves the keys only there. */
+static bool file_may_be_better(const struct node *n)
+{
+	const struct copy_record *r = &n->copy;
+	return (r->snapshot.kind == DATA_KEYS && r->snapshot.keys / 2 > r->held.keys) ||
+	       (node_says_master(n) && n->info.aof_enabled == 1 && r->snapshot.at_ms == 0 && n->info.replicated_bytes <= 0);
+}
+
+/* by_commands: writes are paused first. */
+static bool command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out)
+{
+	(void)m;
+	if (a->by_commands && index-- == 0)
+		return ACTION_COMMAND(out, a->target_ids[0], "CLIENT", "PAUSE", PAUSE_MS_TEXT, "WRITE");
+	return index == 0 && action_main_command(a, a->target_ids[0], out);
+}
+
+static bool next(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out)
+{
+	if (a->command_count == 0)
+		a->paused_until_ms = now_ms + PAUSE_MS;
+	return action_next_command(a, m, now_ms, out);
 }
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
@@ -39,6 +70,11 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (n->link.state != LINK_UP || n->info_at_ms == 0)
 		return action_block(a, "it does not answer%s%s", n->link.reason[0] != '\0' ? ": " : "",
 				    n->link.reason);
+	a->by_commands = a->sheet.lists_commands = a->on.step.intent == INTENT_LAST_BACKUP &&
+						   node_version_from(n, 6, 2) && !client_pause_can_stick(n);
+	a->needs_dialog = a->on.step.intent != INTENT_NONE && file_may_be_better(n);
+	if (a->needs_dialog)
+		text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "copied %s", a->subject);
 	plan->saves = n->info.rdb_saves;
 	plan->save_time = n->info.rdb_last_save_time;
 	if (n->info.loading == 1)
@@ -50,11 +86,36 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return true;
 }
 
+/* After a failed BGSAVE, a master with save points answers writes with MISCONF. */
+static bool failure_stops_writes(const struct node *n)
+{
+	return node_says_master(n) && server_config_of(n, CONFIG_SAVES, NULL) && server_config_of(n, CONFIG_STOP_WRITES, NULL);
+}
+
+static void describe_backup(struct action *a, const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct sentinel_view *v = g != NULL ? group_best_view(g) : NULL;
+	char used[UNITS_BYTES];
+	a->words.label = "Back up";
+	a->words.help = "save an RDB snapshot, which you then copy";
+	if (failure_stops_writes(n))
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "disk", "check for up to %s of free space: a failed save stops writes",
+			       units_bytes(n->info.used_memory_bytes, used));
+	if (a->on.step.intent == INTENT_LAST_BACKUP && !a->by_commands)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "this version cannot pause them: stop its clients first");
+	if (!a->by_commands)
+		return;
+	a->words.impact = "writes wait until it is stopped or demoted, at most 10 minutes";
+	if (v != NULL && v->facts.down_after_ms < SENTINEL_RECONNECTS_MS)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "Sentinels", "with their short down-after, the pause may start a failover");
+	action_describe_commands(a, m);
+}
+
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = action_node(m, &a->on);
-	char keys[UNITS_BYTES], used[UNITS_BYTES], max[UNITS_BYTES], changes[UNITS_BYTES];
-	(void)now_ms;
+	char keys[UNITS_BYTES], used[UNITS_BYTES], max[UNITS_BYTES], changes[UNITS_BYTES], file[SENTENCE_BYTES];
 	if (n == NULL || n->deployment_id != a->on.deployment_id || n->info_at_ms == 0)
 		return;
 	const struct info_facts *f = &n->info;
@@ -69,7 +130,13 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "memory",
 			       "a save takes extra memory for what is written meanwhile, on top of %s of %s", used,
 			       units_bytes(f->maxmemory_bytes, max));
-	if (node_role(m, n) == ROLE_MASTER)
+	if (file_may_be_better(n))
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "copy first", "this overwrites %s, which may hold keys that the server lacks",
+			       rdb_file_text(n, file));
+	failover_brief_permission(a, m, now_ms);
+	if (a->on.step.intent != INTENT_NONE)
+		describe_backup(a, m, n);
+	else if (node_role(m, n) == ROLE_MASTER)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "master",
 			       "it stalls for about 10 ms per GB, and its disk is busy: save on a replica instead, "
 			       "which has the same data");
@@ -98,6 +165,21 @@ static bool was_saved(const struct plan *plan, const struct info_facts *f)
 	       (f->rdb_last_save_time != FACT_UNKNOWN && f->rdb_last_save_time != plan->save_time);
 }
 
+static void describe_result(struct action *a, const struct node *n)
+{
+	char file[SENTENCE_BYTES];
+	a->sheet.line_count = 0;
+	if (a->stage == ACTION_VERIFIED) {
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "now copy", "%s on %s", rdb_file_text(n, file), n->addr.host);
+		a->sheet.keys = "Enter continues";
+		return;
+	}
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "instead", "redis-cli --rdb FILE needs no disk there, with repl-diskless-sync");
+	if (failure_stops_writes(n))
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "writes", "fail with MISCONF until a save succeeds, or "
+			       "stop-writes-on-bgsave-error is set to no");
+}
+
 static void follow(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->target_ids[0]);
@@ -110,6 +192,8 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 		action_end(a, ACTION_FAILED, "the server was restarted after %s, which ended the save", took);
 		return;
 	}
+	if (a->by_commands && a->stage != ACTION_ACCEPTED)
+		return;
 	bool up = n->link.state == LINK_UP && n->info_at_ms > since;
 	if (up && n->info_at_ms > plan->heard_ms)
 		plan->heard_ms = n->info_at_ms;
@@ -129,6 +213,8 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 	else if (now_ms - (plan->heard_ms > since ? plan->heard_ms : since) > SILENCE_MS ||
 		 (up && now_ms - since > SILENCE_MS && !plan->seen_running))
 		action_end(a, ACTION_UNKNOWN, "not known after %s: the end of the save was not seen", took);
+	if (a->on.step.intent != INTENT_NONE && (a->stage == ACTION_VERIFIED || a->stage == ACTION_FAILED))
+		describe_result(a, n);
 }
 
 const struct action_kind action_bgsave = {
@@ -140,6 +226,10 @@ const struct action_kind action_bgsave = {
 	.changes = true,
 	.applies = applies,
 	.prepare = prepare,
+	.command_at = command_at,
+	.ask = action_check_commands,
+	.next = next,
+	.command_replied = action_command_replied,
 	.brief = brief,
 	.follow = follow,
 };

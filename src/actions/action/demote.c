@@ -206,6 +206,10 @@ static const struct node *demote_find_second_master(const struct model *m,
 {
 	const struct node *n = action_node(m, on), *stray;
 
+	if (on->step.intent) {
+		*master = model_node(m, on->step.target_id);
+		return *master ? n : NULL;
+	}
 	if (!n || left_behind_by(m, n, master))
 		return n;
 	stray = stray_of(m, model_group(m, on->group_id), master);
@@ -256,7 +260,7 @@ static bool can_demote(struct action *a, const struct model *m, const struct nod
 		return action_block(a, "%s was promoted, but is not master now", addr);
 	if (!node_answers(master))
 		return action_block(a, "%s was promoted, but does not answer", addr);
-	return sentinels_agree(a, m, n, master);
+	return action_check_address(a, m, master, n) && sentinels_agree(a, m, n, master);
 }
 
 /* Blocks the action, and explains why there is no second master to demote. */
@@ -332,6 +336,17 @@ static bool handle_check_reply(struct action *a, enum answer answer, const char 
 }
 
 /* --- commands --------------------------------------------------------------------------------- */
+
+/* Omits MULTI and EXEC, because each listed command may get its own connection. */
+static bool command_at(const struct action *a, const struct model *m, size_t index,
+		       struct action_command *out)
+{
+	if (++index >= STEP_DOWN_EXEC)
+		return index == STEP_DOWN_EXEC && action_rewrite_policy(a, m) != REWRITE_NEVER &&
+		       ACTION_COMMAND(out, a->target_ids[0], "CONFIG", "REWRITE");
+	step_down_command(a->target_ids[0], &model_node(m, a->old_master_id)->addr, index, out);
+	return true;
+}
 
 static bool record_command(struct action *a, enum demote_step step, size_t part)
 {
@@ -490,6 +505,7 @@ const struct action_kind action_demote = {
     .live = true,
     .applies = applies,
     .prepare = prepare,
+    .command_at = command_at,
     .ask = build_check,
     .heard = handle_check_reply,
     .brief = demote_describe,

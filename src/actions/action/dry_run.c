@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "analysis/failover/manual_failover.h"
 #include "analysis/maintenance/host.h"
+#include "actions/plan/step_commands.h"
 
 const struct group *dry_run_group(const struct model *m, const struct deployment *d,
 				  const struct problem *p, int64_t now_ms)
@@ -58,8 +59,7 @@ static enum advice_result try_action(const struct advice_query *q, const struct 
 
 	a->kind = kind;
 	a->on = *on;
-	if (must_wait(a, s) || !action_prepare(a, q->m, q->now_ms) ||
-	    (kind->predicts_error && kind->predicts_error(a, q->m, q->now_ms)))
+	if (must_wait(a, s) || !action_would_work(a, q->m, q->now_ms))
 		result = ADVICE_REFUSED;
 	else if ((kind->changes && s->is_read_only) || lacks_permission(a, q->m))
 		result = ADVICE_NOT_HERE;
@@ -100,10 +100,7 @@ static const struct action_kind *find_kind(const struct advice_query *q, struct 
 		kind = action_for_aim(q->m, on);
 		return kind ? kind : &action_demote;
 	}
-	for (size_t i = 0; i < action_kind_count; i++)
-		if (strcmp(action_kinds[i]->name, q->action) == 0)
-			return action_kinds[i];
-	return NULL;
+	return action_kind_named(q->action);
 }
 
 /* For a problem of a whole cluster, the operator selects the node with an open slot or no role. */
@@ -156,7 +153,9 @@ const struct action_kind *dry_run_target(const struct advice_query *q, struct ac
 
 	if (!d || !kind || q->reason)
 		return NULL;
-	if ((kind == &action_failover || kind == &action_demote) && p->kind != PROBLEM_NONE)
+	if (q->step)
+		*on = step_context(q->step);
+	else if ((kind == &action_failover || kind == &action_demote) && p->kind != PROBLEM_NONE)
 		on->node_id = 0; /* their dialogs choose the node */
 	else if (!g)
 		select_member(q, kind, on);

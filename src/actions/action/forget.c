@@ -22,15 +22,12 @@
 
 #define RETRY_MS 1000
 /* Well within the 60 s for which a forgotten node is blacklisted. */
-#define RETRY_LIMIT_MS        40000
-#define READ_BACK_MS          15000
-#define READ_BACK_NODE_MS     1500
-#define JUST_DOWN_MS          60000 /* a node that is down for less time may only be restarting */
-#define PERMISSION_CHECKS_MAX 64
-#define MISSED_LISTED         8
-#define LEFT_NAMED_MAX        16
-/* Invalid, but as long as a node id. */
-#define NO_NODE_ID "redoubt-asks-permission-to-forget-a-node"
+#define RETRY_LIMIT_MS    40000
+#define READ_BACK_MS      15000
+#define READ_BACK_NODE_MS 1500
+#define JUST_DOWN_MS      60000 /* a node that is down for less time may only be restarting */
+#define MISSED_LISTED     8
+#define LEFT_NAMED_MAX    16
 
 struct recipient {
 	uint32_t id;
@@ -178,26 +175,13 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return is_gone(a, m, d, gone);
 }
 
-/*
- * Tests the permission at each node, because a single node that refuses would add the dead node
- * back.
- */
-static int build_check(const struct action *a, const struct model *m, size_t checks_sent,
-		       uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
+static bool command_at(const struct action *a, const struct model *m, size_t index,
+		       struct action_command *out)
 {
 	const struct plan *p = a->plan;
 
-	if (!p || checks_sent >= p->count || checks_sent >= PERMISSION_CHECKS_MAX)
-		return 0;
-	*node_id = p->nodes[checks_sent].id;
-	if (cluster_permission_check(model_node(m, *node_id), "FORGET", 1, argv) == 0)
-		return 0;
-	/*
-	 * The argument must be as long as a node id: since Redis 7.2, the server reads past the end
-	 * of a shorter one (cluster_legacy.c:clusterBlacklistExists).
-	 */
-	snprintf(argv[2], NAME_BYTES, "%s", NO_NODE_ID);
-	return 3;
+	(void)m;
+	return index < p->count && action_main_command(a, p->nodes[index].id, out);
 }
 
 /* --- confirmation dialog ---------------------------------------------------------------------- */
@@ -267,8 +251,7 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 
 static bool send_forget(struct action *a, struct recipient *t, struct action_command *out)
 {
-	*out = (struct action_command){.node_id = t->id, .argc = a->argc};
-	memcpy(out->argv, a->argv, sizeof(out->argv));
+	action_main_command(a, t->id, out);
 	t->retry_ms = 0;
 	t->command = a->command_count++;
 	return true;
@@ -421,7 +404,8 @@ const struct action_kind action_forget = {
     .urgency = URGENCY_PLANNED,
     .applies = applies,
     .prepare = prepare,
-    .ask = build_check,
+    .command_at = command_at,
+    .ask = action_check_commands,
     .brief = describe,
     .follow = check_progress,
     .next = next,

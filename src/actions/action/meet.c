@@ -214,15 +214,6 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		   a, "it has slots and keys of its own, and would drop them: save them first");
 }
 
-static int build_check(const struct action *a, const struct model *m, size_t checks_sent,
-		       uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
-{
-	(void)node_id;
-	return checks_sent == 0 && a->target_count > 0
-		   ? cluster_permission_check(model_node(m, a->target_ids[0]), "MEET", 2, argv)
-		   : 0;
-}
-
 /* --- dialog and result ------------------------------------------------------------------------ */
 
 static void describe(struct action *a, const struct model *m, int64_t now_ms)
@@ -290,7 +281,7 @@ const struct action_kind action_meet = {
     .urgency = URGENCY_PLANNED,
     .applies = applies,
     .prepare = prepare,
-    .ask = build_check,
+    .ask = action_check_commands,
     .brief = describe,
     .follow = check_progress,
 };

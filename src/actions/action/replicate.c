@@ -20,12 +20,18 @@ static bool choose(const struct model *m, const struct action_context *on,
 		   const struct group **shard, struct spare_replica *spare, const char **why)
 {
 	const struct node *n = cluster_selected_member(m, on);
-	const struct group *own = n ? model_group(m, n->group_id) : NULL;
+	const struct node *master = on->step.intent ? model_node(m, on->step.target_id) : n;
+	const struct group *own = master ? model_group(m, master->group_id) : NULL;
 
 	*shard = own && shard_lacks_replica(m, own) ? own : NULL;
 	if (!n) {
 		*why = "select a node of a cluster first";
 		return false;
+	}
+	if (on->step.intent) {
+		*shard = own;
+		*why = "this node cannot be spared any more";
+		return own && spare_replica_check(m, own, n, spare);
 	}
 	if (*shard) {
 		*why =
@@ -70,15 +76,6 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	a->target_ids[a->target_count++] = spare.node->id;
 	a->old_master_id = master->id;
 	return true;
-}
-
-static int build_check(const struct action *a, const struct model *m, size_t checks_sent,
-		       uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
-{
-	(void)node_id;
-	return checks_sent == 0 && a->target_count > 0
-		   ? cluster_permission_check(model_node(m, a->target_ids[0]), "REPLICATE", 1, argv)
-		   : 0;
 }
 
 /* --- confirmation dialog ---------------------------------------------------------------------- */
@@ -149,7 +146,7 @@ const struct action_kind action_replicate = {
     .urgency = URGENCY_PLANNED,
     .applies = applies,
     .prepare = prepare,
-    .ask = build_check,
+    .ask = action_check_commands,
     .brief = describe,
     .follow = attached_follow,
 };

@@ -7,6 +7,7 @@
 
 #include "actions/action/repoint_private.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "actions/action/sentinels.h"
@@ -14,6 +15,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "analysis/health/problem_format.h"
+#include "actions/action/nodes.h"
 
 #define STEP_MS 20000
 
@@ -29,7 +31,7 @@ static const struct group *find_mismatched_group(const struct model *m,
 	const struct deployment *d = model_deployment(m, on->deployment_id);
 	const struct group *g = model_group(m, on->group_id);
 
-	if (reconcile_group(m, g).kind != MISMATCH_NONE)
+	if (on->step.intent || reconcile_group(m, g).kind != MISMATCH_NONE)
 		return g;
 	for (size_t i = 0; d && i < d->group_count; i++)
 		if (reconcile_group(m, d->groups[i]).kind != MISMATCH_NONE)
@@ -54,17 +56,39 @@ static uint64_t fingerprint_of(const struct repoint_plan *p)
 	return hash;
 }
 
-/* The audit log shows the first command that changes a server. */
-static void set_main_command(struct action *a, const struct model *m)
+/* A hello needs a sender. A Sentinel without peers gets its own port, and is reset later. */
+static bool write_hello(const struct repoint *r, const struct model *m, const struct group *g,
+			uint32_t sentinel_id, char out[static NAME_BYTES])
 {
-	struct action_command c = {0};
-	enum repoint_step step = REPOINT_PROMOTE;
+	const struct node *n = model_node(m, sentinel_id),
+			  *master = model_node(m, r->plan.master_id);
+	long long epoch = r->plan.epoch;
 
-	while (step < REPOINT_DONE && !repoint_command(a, m, step, 0, &c))
-		step++;
-	a->argc = c.argc;
-	memcpy(a->argv, c.argv, sizeof(a->argv));
-	a->target_ids[a->target_count++] = c.node_id;
+	if (!r->is_alone)
+		return repoint_hello(m, g, &r->plan, sentinel_id, out);
+	return n && !group_name_was_cleaned(g) && !strpbrk(g->name, ",*?[\\") &&
+	       snprintf(out, NAME_BYTES, "127.0.0.1,%u,%040d,%lld,%s,%s,%u,%lld", n->addr.port, 0,
+			epoch, g->name, master->addr.host, master->addr.port,
+			epoch) < (int)NAME_BYTES;
+}
+
+static void complete_plan(struct repoint *r, const struct model *m, const struct group *g)
+{
+	struct repoint_plan *p = &r->plan;
+	char hello[NAME_BYTES];
+
+	for (size_t i = 0; i < p->replica_count; i++)
+		r->demotes |= p->replicas[i] == p->monitored_id &&
+			      node_says_master(model_node(m, p->monitored_id));
+	r->demotes |= p->kind == MISMATCH_DEMOTED;
+	r->is_alone = p->sentinel_count > 0 && !repoint_hello(m, g, p, p->sentinels[0], hello);
+	for (size_t i = 0; i < p->sentinel_count; i++)
+		r->is_alone &= group_view_of(m, g, p->sentinels[i])->peer_count == 0;
+	for (size_t i = 0; p->obstacle == REPOINT_POSSIBLE && i < p->sentinel_count; i++)
+		if (!write_hello(r, m, g, p->sentinels[i], hello)) {
+			p->obstacle = REPOINT_NO_HELLO;
+			p->obstacle_id = p->sentinels[i];
+		}
 }
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
@@ -75,12 +99,17 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 
 	a->plan = r;
 	a->by_commands = a->sheet.lists_commands = true;
-	repoint_plan_of(m, g, &r->plan);
+	a->declines_rewrite |= a->on.step.intent == INTENT_DETACH;
+	repoint_plan_for(m, g, &a->on, &r->plan);
+	complete_plan(r, m, g);
 	if (g) {
 		a->on.group_id = g->id;
 		text_format(a->subject, sizeof(a->subject), "%s", g->name);
 		text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
 	}
+	if (p->obstacle == REPOINT_ADDRESS &&
+	    !action_check_address(a, m, model_node(m, p->master_id), model_node(m, p->obstacle_id)))
+		return false;
 	if (p->obstacle != REPOINT_POSSIBLE) {
 		problem_expand_template(
 		    &(struct format_ctx){.m = m, .now_ms = now_ms},
@@ -92,26 +121,19 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	a->candidate_id = p->master_id;
 	a->epoch = p->epoch;
 	a->fingerprint = fingerprint_of(p);
-	set_main_command(a, m);
-	return true;
+	return action_set_main_command(a, m, 0) || action_block(a, "no server needs a change");
 }
 
 /* --- commands --------------------------------------------------------------------------------- */
 
-static bool command(struct action_command *out, uint32_t node_id, const char *const *args)
-{
-	*out = (struct action_command){.node_id = node_id};
-	for (; args[out->argc]; out->argc++)
-		text_format(out->argv[out->argc], NAME_BYTES, "%s", args[out->argc]);
-	return true;
-}
+#define COMMAND(...) ACTION_COMMAND(out, __VA_ARGS__)
 
-#define COMMAND(node_id, ...) command(out, node_id, (const char *const[]){__VA_ARGS__, NULL})
-
-bool repoint_command(const struct action *a, const struct model *m, enum repoint_step step,
-		     size_t index, struct action_command *out)
+/* Writes command number `index` of a step. Returns false if the step has no more. */
+static bool repoint_command(const struct action *a, const struct model *m, enum repoint_step step,
+			    size_t index, struct action_command *out)
 {
-	const struct repoint_plan *p = &((const struct repoint *)a->plan)->plan;
+	const struct repoint *r = a->plan;
+	const struct repoint_plan *p = &r->plan;
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *master = model_node(m, p->master_id);
 	char arg[NAME_BYTES];
@@ -120,6 +142,8 @@ bool repoint_command(const struct action *a, const struct model *m, enum repoint
 		return false;
 	switch (step) {
 	case REPOINT_PROBE:
+		if (r->is_alone && index == p->sentinel_count)
+			return COMMAND(p->sentinels[0], "SENTINEL", "RESET", HELLO_PROBE);
 		return index < p->sentinel_count &&
 		       COMMAND(p->sentinels[index], "PUBLISH", HELLO_CHANNEL, HELLO_PROBE);
 	case REPOINT_PROMOTE:
@@ -127,22 +151,36 @@ bool repoint_command(const struct action *a, const struct model *m, enum repoint
 		       COMMAND(master->id, "REPLICAOF", "NO", "ONE");
 	case REPOINT_ANNOUNCE:
 		return index < p->sentinel_count &&
-		       repoint_hello(m, g, p, p->sentinels[index], arg) &&
+		       write_hello(r, m, g, p->sentinels[index], arg) &&
 		       COMMAND(p->sentinels[index], "PUBLISH", HELLO_CHANNEL, arg);
 	case REPOINT_ATTACH:
 		text_format(arg, sizeof(arg), "%u", master->addr.port);
 		return index < p->replica_count &&
 		       COMMAND(p->replicas[index], "REPLICAOF", master->addr.host, arg);
 	case REPOINT_DISCONNECT:
-		return index < 2 && (p->kind == MISMATCH_RETURNED || p->kind == MISMATCH_DEMOTED) &&
+		return index < 2 && r->demotes &&
 		       COMMAND(p->monitored_id, "CLIENT", "KILL", "TYPE",
 			       index ? "pubsub" : "normal");
+	case REPOINT_RESET:
+		return index < p->sentinel_count && r->is_alone &&
+		       COMMAND(p->sentinels[index], "SENTINEL", "RESET", g->name);
 	case REPOINT_PERSIST:
+		index += a->on.step.intent == INTENT_ATTACH; /* the master has not changed */
 		return index <= p->replica_count && action_rewrite_policy(a, m) != REWRITE_NEVER &&
 		       COMMAND(index ? p->replicas[index - 1] : master->id, "CONFIG", "REWRITE");
 	default:
 		return false;
 	}
+}
+
+static bool command_at(const struct action *a, const struct model *m, size_t index,
+		       struct action_command *out)
+{
+	for (enum repoint_step step = REPOINT_PROMOTE; step < REPOINT_DONE; step++)
+		for (size_t i = 0; repoint_command(a, m, step, i, out); i++)
+			if (index-- == 0)
+				return true;
+	return false;
 }
 
 /* --- what the polls must confirm -------------------------------------------------------------- */
@@ -192,7 +230,7 @@ static uint32_t awaited_server(const struct repoint *r, const struct model *m,
 	uint32_t id;
 
 	if (r->step == REPOINT_ATTACH || r->step == REPOINT_DISCONNECT ||
-	    (r->step != REPOINT_PROBE && r->sent == 0))
+	    (r->step != REPOINT_PROBE && r->step != REPOINT_PERSIST && r->sent == 0))
 		return 0;
 	if (!is_polled_since(master, r->step_ms) ||
 	    (r->step != REPOINT_PROBE && !node_says_master(master)))
@@ -209,7 +247,8 @@ static bool is_uncontested(const struct repoint *r, const struct model *m, const
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		if (n && n->id != r->plan.master_id && node_says_master(n))
+		if (n && n->id != r->plan.master_id && node_says_master(n) &&
+		    !(r->demotes && n->id == r->plan.monitored_id))
 			return false;
 	}
 	return !reconcile_sentinels_promote(m, g);
@@ -221,8 +260,9 @@ static bool plan_still_holds(const struct action *a, const struct model *m, cons
 	struct repoint_plan now;
 
 	if (r->step != REPOINT_PROBE)
-		return r->step != REPOINT_PROMOTE || r->sent == 0 || is_uncontested(r, m, g);
-	repoint_plan_of(m, g, &now);
+		return r->step != REPOINT_PROMOTE || r->sent == 0 || r->plan.sentinel_count == 0 ||
+		       is_uncontested(r, m, g);
+	repoint_plan_for(m, g, &a->on, &now);
 	return now.obstacle == REPOINT_POSSIBLE && now.epoch == a->epoch &&
 	       fingerprint_of(&now) == a->fingerprint;
 }
@@ -238,17 +278,20 @@ static void end_failed(struct action *a, const char *subject, const char *why)
 		   r->error[0] ? "; " : "", r->error);
 }
 
-static void finish(struct action *a)
+static void finish(struct action *a, const struct model *m)
 {
 	const struct repoint *r = a->plan;
 	const struct repoint_plan *p = &r->plan;
-	char addr[ENDPOINT_TEXT_BYTES];
+	bool is_partial = r->rewrite_failed && action_rewrite_policy(a, m) == REWRITE_REQUIRE;
+	char addr[ENDPOINT_TEXT_BYTES], others[80] = "";
 
-	action_end(a, ACTION_VERIFIED,
-		   "%s is master; re-pointed %zu Sentinel%s and %zu replica%s%s%s",
-		   endpoint_format(&a->candidate.addr, addr), p->sentinel_count,
-		   p->sentinel_count == 1 ? "" : "s", p->replica_count,
-		   p->replica_count == 1 ? "" : "s", r->error[0] ? "; but " : "", r->error);
+	if (p->sentinel_count + p->replica_count > 0)
+		text_format(others, sizeof(others), "; re-pointed %zu Sentinel%s and %zu replica%s",
+			    p->sentinel_count, p->sentinel_count == 1 ? "" : "s", p->replica_count,
+			    p->replica_count == 1 ? "" : "s");
+	action_end(a, is_partial ? ACTION_FAILED : ACTION_VERIFIED, "%s is master%s%s%s",
+		   endpoint_format(&a->candidate.addr, addr), others, r->error[0] ? "; but " : "",
+		   r->error);
 }
 
 /* Starts the next step if the current one is confirmed. Returns true if it did. */
@@ -273,7 +316,7 @@ static bool advance(struct action *a, const struct model *m, const struct group 
 	r->sent = r->answered = 0;
 	r->step_ms = now_ms;
 	if (++r->step == REPOINT_DONE)
-		finish(a);
+		finish(a, m);
 	return r->step != REPOINT_DONE;
 }
 
@@ -281,9 +324,13 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 		 struct action_command *out)
 {
 	struct repoint *r = a->plan;
-	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *master = model_node(m, r->plan.master_id);
 	char addr[ENDPOINT_TEXT_BYTES];
+
+	/* A standalone group can end with its master. */
+	if (master && !model_group(m, a->on.group_id))
+		a->on.group_id = master->group_id;
+	const struct group *g = model_group(m, a->on.group_id);
 
 	if (r->step_ms == 0)
 		r->step_ms = now_ms;
@@ -307,16 +354,20 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 {
 	struct repoint *r = a->plan;
 	struct action_command c = {0};
-	char name[NODE_NAMES_BYTES];
+	char name[NODE_NAMES_BYTES], words[SENTENCE_BYTES], why[SENTENCE_BYTES];
 
 	r->answered++;
 	r->step_ms = now_ms;
 	if (answer == ANSWER_OK || strstr(text, "without a config file"))
 		return;
 	repoint_command(a, m, r->step, index - (a->command_count - r->sent), &c);
+	r->rewrite_failed |= r->step == REPOINT_PERSIST;
+	permission_format(why, sizeof(why), action_words(c.argc, c.argv, words, sizeof(words)),
+			  text);
 	if (!r->error[0])
 		text_format(r->error, sizeof(r->error), "%s %s failed at %s: %s", c.argv[0],
-			    c.argv[1], node_names(m, &c.node_id, 1, name, sizeof(name)), text);
+			    c.argv[1], node_names(m, &c.node_id, 1, name, sizeof(name)),
+			    a->refused == ERROR_NOPERM ? why : text);
 	if (r->step == REPOINT_PROBE || (r->step == REPOINT_PROMOTE && answer == ANSWER_REFUSED))
 		action_end(a, ACTION_FAILED, "nothing was changed: %s", r->error);
 }
@@ -345,6 +396,8 @@ const struct action_kind action_repoint = {
     .live = true,
     .applies = applies,
     .prepare = prepare,
+    .command_at = command_at,
+    .ask = action_check_commands,
     .brief = repoint_describe,
     .next = next,
     .command_replied = replied,

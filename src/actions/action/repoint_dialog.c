@@ -6,6 +6,7 @@
 #include "actions/action/sentinels.h"
 #include "analysis/drift/resync_check.h"
 #include "analysis/replication/obsolete.h"
+#include "actions/failover/failover.h"
 
 #define ADDRESS(n) endpoint_format(&(n)->addr, (char[ENDPOINT_TEXT_BYTES]){0})
 
@@ -22,21 +23,6 @@ static void describe_member(struct sheet *s, const struct node *n, const struct 
 			       ADDRESS(n));
 }
 
-static void describe_commands(struct action *a, const struct model *m)
-{
-	size_t first = a->sheet.line_count;
-	char name[NODE_NAMES_BYTES], words[SENTENCE_BYTES];
-	struct action_command c;
-
-	for (enum repoint_step step = REPOINT_PROMOTE; step < REPOINT_DONE; step++)
-		for (size_t i = 0; repoint_command(a, m, step, i, &c); i++)
-			sheet_line_add(&a->sheet, HEALTH_OK,
-				       a->sheet.line_count == first ? "commands" : "", "%s %s",
-				       node_names(m, &c.node_id, 1, name, sizeof(name)),
-				       action_words(c.argc, c.argv, words, sizeof(words)));
-	sheet_mark_commands(&a->sheet, first, SHEET_COMMAND);
-}
-
 void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct repoint_plan *p = &((const struct repoint *)a->plan)->plan;
@@ -44,15 +30,23 @@ void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
 	const struct node *master = model_node(m, p->master_id);
 	struct sheet *s = &a->sheet;
 
-	(void)now_ms;
-	if (!g || !master || p->obstacle != REPOINT_POSSIBLE)
+	if (a->on.step.intent == INTENT_ATTACH)
+		a->words = (struct action_wording){"Attach a replica",
+						   "make this server a replica of the master",
+						   "clients can only read there"};
+	else if (a->on.step.intent && p->kind == MISMATCH_FORGOTTEN)
+		a->words = (struct action_wording){"Promote", "make this server the master",
+						   p->sentinel_count > 0
+						       ? a->kind->impact
+						       : "clients must be pointed at this server"};
+	if (!g || !master || a->target_count == 0)
 		return;
 	sheet_line_add(s, HEALTH_WARNING, "master", "%s %s", ADDRESS(master),
 		       p->kind == MISMATCH_FORGOTTEN ? "is promoted" : "stays master");
 	if (master->sync.skipped > 0)
 		sheet_line_add(s, HEALTH_CRITICAL, "data",
 			       "it skipped commands of its master, and may lack keys");
-	if (!repoint_address_is_announced(m, g, master))
+	if (p->sentinel_count > 0 && !repoint_address_is_announced(m, g, master))
 		sheet_line_add(s, HEALTH_WARNING, "address",
 			       "no server announces it: check that Sentinels and clients reach it");
 	for (size_t i = 0; i < g->member_count; i++) {
@@ -67,5 +61,6 @@ void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
 			       p->sentinel_count, (long long)p->epoch);
 		sentinels_brief_missed(a, m, g, "this overrides its master");
 	}
-	describe_commands(a, m);
+	failover_brief_permission(a, m, now_ms);
+	action_describe_commands(a, m);
 }

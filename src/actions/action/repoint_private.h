@@ -14,6 +14,7 @@ enum repoint_step {
 	REPOINT_ANNOUNCE,
 	REPOINT_ATTACH,
 	REPOINT_DISCONNECT, /* disconnects the clients of a demoted master */
+	REPOINT_RESET,      /* a lone Sentinel has listed itself as the sender of the hello */
 	REPOINT_PERSIST,
 	REPOINT_DONE,
 };
@@ -21,15 +22,18 @@ enum repoint_step {
 struct repoint {
 	struct repoint_plan plan;
 	enum repoint_step step;
-	size_t sent, answered;              /* commands of the step */
-	int64_t step_ms;                    /* when the step began, or had its last reply */
+	size_t sent, answered; /* commands of the step */
+	int64_t step_ms;       /* when the step began, or had its last reply */
+	bool demotes;          /* plan.monitored_id has clients that must find the new master */
+	bool is_alone;         /* no Sentinel knows a peer */
+	bool rewrite_failed;
 	bool is_changing;                   /* a command that changes a server was sent */
 	char error[WITH_ADDRESSES(1, 200)]; /* the first error reply */
 };
 
-/* Writes command number `index` of a step. Returns false if the step has no more. */
-bool repoint_command(const struct action *a, const struct model *m, enum repoint_step step,
-		     size_t index, struct action_command *out);
+/* Plans for the step of the recovery plan in `on`, if any; else as repoint_plan_of. */
+void repoint_plan_for(const struct model *m, const struct group *g, const struct action_context *on,
+		      struct repoint_plan *p);
 /* Fills the confirmation dialog. */
 void repoint_describe(struct action *a, const struct model *m, int64_t now_ms);
 

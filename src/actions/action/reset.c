@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "analysis/sentinel/agreement_verdict.h"
+#include "analysis/sentinel/reset_check.h"
 
 /* Of the others at least so many must know everything while one is blind. */
 #define SIGHTED_MIN 2
@@ -142,6 +143,22 @@ static bool master_is_up(const struct model *m, const struct group *g)
 					: n->link.last_reply_ms == 0;
 }
 
+/* The recovery plan also removes the third of three Sentinels, once the operator has given it up. */
+static size_t sighted_needed(const struct action *a)
+{
+	return a->on.step.intent != INTENT_NONE && a->target_count < ANSWER_MIN ? a->target_count - 1 : SIGHTED_MIN;
+}
+
+/* Lists one Sentinel, because the next must wait for it. The next plan names that one. */
+static bool command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	for (size_t i = 0; index == 0 && i < a->target_count; i++)
+		if (reset_entry_is_listed(group_view_of(m, g, a->target_ids[i]), model_node(m, a->on.node_id)))
+			return action_main_command(a, a->target_ids[i], out);
+	return false;
+}
+
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = sentinels_prepare(a, m);
@@ -161,7 +178,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	action_set_argv(a, 3, argv);
 	if (group_failover_running(m, g, now_ms))
 		return action_block(a, "a failover is running, and a reset would end it");
-	if (a->target_count < ANSWER_MIN)
+	if (a->target_count <= sighted_needed(a))
 		return action_block(a, "only %zu Sentinel%s answer%s: while one is reset, %d others must know all "
 				"members; %d must answer",
 				    a->target_count, a->target_count == 1 ? "" : "s",
@@ -174,7 +191,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (!views_agree(a, m, g) || !none_just_lost(a, m, g, &plan->roll, now_ms))
 		return false;
 	size_t sighted = sighted_without(m, g, &plan->roll, a->target_ids[0], 0, why);
-	return sighted >= SIGHTED_MIN ||
+	return sighted >= sighted_needed(a) ||
 	       action_block(a, "only %zu others know all members (%s)", sighted, why);
 }
 
@@ -372,7 +389,7 @@ static void next_turn(struct action *a, const struct model *m, const struct grou
 		return;
 	}
 	/* Somebody else may reset one of the others meanwhile: no word from before this turn counts. */
-	if (sighted_without(m, g, &plan->roll, n->id, a->reply_ms[index], why) < SIGHTED_MIN)
+	if (sighted_without(m, g, &plan->roll, n->id, a->reply_ms[index], why) < sighted_needed(a))
 		return;
 	a->due++;
 	action_go_on(a, ACTION_SENT, "%s was complete again after %s (%zu of %zu); now %s",
@@ -433,6 +450,7 @@ const struct action_kind action_reset = {
 	.in_turn = true,
 	.applies = sentinels_watch,
 	.prepare = prepare,
+	.command_at = command_at,
 	.brief = brief,
 	.replied = replied,
 	.follow = follow,

@@ -92,8 +92,6 @@ void targeted_block(struct action *a, const char *fmt, ...)
 
 bool targeted_send(struct action *a, struct action_command *out)
 {
-	*out = (struct action_command){.node_id = a->target_ids[0], .argc = a->argc};
-	memcpy(out->argv, a->argv, sizeof(out->argv));
 	a->command_count++;
-	return true;
+	return action_main_command(a, a->target_ids[0], out);
 }

@@ -99,6 +99,10 @@ static struct overwrite ask(const struct action *a, const struct model *m)
 	const struct node *candidate =
 	    model_node(m, a->candidate_id != 0 ? a->candidate_id : a->effect.candidate_id);
 
+	if (a->on.step.intent == INTENT_DETACH)
+		return (struct overwrite){0};
+	if (a->kind == &action_repoint && a->on.step.intent == INTENT_ATTACH && target && candidate)
+		return overwrite_node(m, target, candidate);
 	if ((a->kind == &action_failover || a->kind == &action_repoint) && g && candidate)
 		return ask_promotion(a, m, g, candidate);
 	if (a->kind == &action_repair && g && group_master_to_restore(m, g))
@@ -169,7 +173,7 @@ void action_loss_of(const struct action *a, const struct model *m, struct action
 	enum copy_order order = copy_compare(&o.lost.survives, &o.kept.survives);
 
 	out->is_saved =
-	    (o.count == 1 && answer_of(o.lost.node) == ANSWER_SAVED) ||
+	    (o.count == 1 && answer_allows_resync(o.lost.node)) ||
 	    (a->kind == &action_demote && g && lost_writes_growing_at(m, g, o.lost.node->id));
 	out->is_reachable = o.reachable && !out->is_saved;
 	endpoint_format(&o.lost.node->addr, addr);

@@ -8,6 +8,7 @@
 #include "actions/failover/failover.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "actions/switchover/standalone_switchover.h"
 
 bool failover_node_is_up(const struct node *n)
 {
@@ -33,7 +34,11 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		     d->kind == KIND_CLUSTER  ? failover_prepare_cluster(a, m, g, now_ms) :
 						failover_prepare_plain(a, m, g, now_ms);
 	ready = ready && failover_successor_fits(a, m, g);
+	if (ready && a->on.step.intent != INTENT_NONE && a->on.node_id == a->on.step.node_id && a->candidate_id != 0 &&
+	    a->candidate_id != a->on.node_id)
+		ready = action_block(a, "a failover cannot promote the server that the plan chose");
 	a->sheet.form = a->form;
+	a->needs_dialog = switchover_is_graceful(a);
 	const struct node *selected = model_node(m, a->on.node_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (!ready && selected != NULL && selected->link.state == LINK_AUTH_ERROR)
@@ -73,6 +78,13 @@ static void preview(const struct action *a, struct menu_entry *out)
 	text_format(out->target, sizeof(out->target), "the master, its replicas and one Sentinel");
 }
 
+static bool command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out)
+{
+	if (index == 0)
+		return action_main_command(a, a->target_ids[0], out);
+	return switchover_is_standalone(a) && standalone_follow_up_at(a, m, index - 1, out);
+}
+
 int64_t failover_waited_ms(const struct action *a)
 {
 	if (a->switchover != NULL)
@@ -92,6 +104,7 @@ const struct action_kind action_failover = {
 	.live = true,
 	.prepare = prepare,
 	.predicts_error = predicts_error,
+	.command_at = command_at,
 	.preview = preview,
 	.ask = failover_ask,
 	.heard = heard,

@@ -52,7 +52,10 @@ static void advise_in_outage(const struct failover_situation *t, const struct he
 		ADVISE(s, WARNING,
 		       "CHECK FIRST: the master does not respond to redoubt, but no server reports "
 		       "it as down");
-	else if (t->is_blocked || !t->candidate || t->candidate_is_empty || !h->promotes)
+	else if (t->is_blocked || !t->candidate || !h->promotes ||
+		 (t->candidate_is_empty &&
+		  copy_best(t->m, t->candidate).survives.kind != DATA_EMPTY &&
+		  t->candidate->id != h->about.node_id))
 		ADVISE(s, CRITICAL, "FIX FIRST: no automatic failover (%s)%s%s", blocker_text(r),
 		       h->todo[0] ? "; " : "", h->todo);
 	else

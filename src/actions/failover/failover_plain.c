@@ -3,6 +3,7 @@
 #include "actions/failover/failover.h"
 #include "actions/switchover/standalone_switchover.h"
 #include "base/text.h"
+#include "actions/action/nodes.h"
 
 bool failover_prepare_plain(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
@@ -16,6 +17,11 @@ bool failover_prepare_plain(struct action *a, const struct model *m, const struc
 							     "the present master";
 	if (t.method == PROMOTION_IMPOSSIBLE)
 		return action_block(a, "%s", t.why);
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+		if (failover_node_is_up(n) && !action_check_address(a, m, model_node(m, t.candidate_id), n))
+			return false;
+	}
 	standalone_switchover_plan(a, m, g, &t);
 	return true;
 }

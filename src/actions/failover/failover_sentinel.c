@@ -10,8 +10,17 @@ static bool is_refused(const struct node *n)
 	return node_action_refusal(n, "+sentinel|failover") != NULL;
 }
 
+/* A Sentinel that is cut off from the server that the plan chose would promote another, or none. */
+static bool reaches(const struct sentinel_view *v, uint32_t id)
+{
+	for (size_t i = 0; i < v->replica_count; i++)
+		if (v->replicas[i].node_id == id)
+			return !(v->replicas[i].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED));
+	return false;
+}
+
 /* A Sentinel that acts: answers, not in TILT, and names the master that the best informed names. */
-static const struct node *acting_sentinel(const struct model *m, const struct group *g)
+static const struct node *acting_sentinel(const struct model *m, const struct group *g, uint32_t chosen_id)
 {
 	const struct sentinel_view *best = group_best_view(g);
 	const struct node *refused = NULL;
@@ -22,7 +31,7 @@ static const struct node *acting_sentinel(const struct model *m, const struct gr
 		    !model_same_node(m, g->deployment_id, &v->facts.addr, &best->facts.addr) ||
 		    v->facts.config_epoch != best->facts.config_epoch)
 			continue;
-		if (!is_refused(n))
+		if (!is_refused(n) && (chosen_id == 0 || reaches(v, chosen_id)))
 			return n;
 		if (refused == NULL)
 			refused = n;
@@ -55,7 +64,7 @@ static void offer_forms(struct action *a, const struct model *m, const struct gr
 bool failover_prepare_sentinel(struct action *a, const struct model *m, const struct group *g)
 {
 	const struct sentinel_view *best = group_best_view(g);
-	const struct node *sentinel = acting_sentinel(m, g);
+	const struct node *sentinel = acting_sentinel(m, g, a->on.step.node_id);
 	const char *const argv[] = { "SENTINEL", "FAILOVER", g->name, "COORDINATED" };
 	offer_forms(a, m, g, sentinel);
 	bool coordinated = a->form == FORM_COORDINATED;

@@ -339,13 +339,13 @@ static bool close_next(struct action *a, uint32_t node_id, struct clients_to_clo
 	if (c->sent == c->count || v->unanswered >= PENDING_KILLS_MAX)
 		return false;
 	snprintf(id, sizeof(id), "%" PRId64, c->ids[c->sent++]);
-	STEPS_COMMAND(out, node_id, "CLIENT", "KILL", "ID", id);
+	ACTION_COMMAND(out, node_id, "CLIENT", "KILL", "ID", id);
 	return count_sent(a);
 }
 
 static bool list_clients(struct action *a, uint32_t node_id, struct action_command *out)
 {
-	STEPS_COMMAND(out, node_id, "CLIENT", "LIST");
+	ACTION_COMMAND(out, node_id, "CLIENT", "LIST");
 	out->lists_clients = true;
 	return count_sent(a);
 }
@@ -397,7 +397,7 @@ static bool next_failover(struct action *a, const struct model *m, int64_t now_m
 				    true);
 		client_impact_promoted(a, new->id, false);
 	}
-	STEPS_COMMAND(out, new->id, "CLUSTER", "FAILOVER");
+	ACTION_COMMAND(out, new->id, "CLUSTER", "FAILOVER");
 	return count_sent(a);
 }
 
@@ -410,7 +410,7 @@ static bool next_unpause(struct action *a, uint32_t node_id, struct action_comma
 	if (v->run.paused_ms == 0)
 		return false;
 	v->run.paused_ms = 0;
-	STEPS_COMMAND(out, node_id, "CLIENT", "UNPAUSE");
+	ACTION_COMMAND(out, node_id, "CLIENT", "UNPAUSE");
 	return count_sent(a);
 }
 

@@ -51,7 +51,7 @@ struct recovery_command *recovery_send(struct recovery *r, size_t node, enum rec
 		return NULL;
 	c = &r->commands[r->command_count++];
 	*c = (struct recovery_command){.node = node, .target = target};
-	steps_command(&c->command, 0, words);
+	action_command(&c->command, 0, words);
 	r->result.has_repaired |= target == RECOVERY_ROLE || target == RECOVERY_SETTING;
 	return c;
 }

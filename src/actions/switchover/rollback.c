@@ -46,10 +46,10 @@ bool rollback_next(struct action *a, int64_t now_ms, struct action_command *out)
 	if (!is_running(&r->rollback) || !steps_is_due(r, now_ms))
 		return false;
 	if (r->rollback.phase == ROLLBACK_UNPAUSE)
-		STEPS_COMMAND(out, r->old_id, "CLIENT", "UNPAUSE");
+		ACTION_COMMAND(out, r->old_id, "CLIENT", "UNPAUSE");
 	else
-		STEPS_COMMAND(out, r->old_id, "CLIENT", "KILL", "ID",
-			      a->switchover->demotion.client_id);
+		ACTION_COMMAND(out, r->old_id, "CLIENT", "KILL", "ID",
+			       a->switchover->demotion.client_id);
 	r->sent = true;
 	r->rollback.command = a->command_count++;
 	return true;

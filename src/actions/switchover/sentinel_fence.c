@@ -163,7 +163,7 @@ static void fence_command(const struct action *a, int64_t value, struct action_c
 	char text[24];
 
 	snprintf(text, sizeof(text), "%lld", (long long)value);
-	STEPS_COMMAND(out, a->old_master_id, "CONFIG", "SET", FENCE_SETTING, text);
+	ACTION_COMMAND(out, a->old_master_id, "CONFIG", "SET", FENCE_SETTING, text);
 }
 
 void sentinel_fence_describe_command(struct action *a, const struct model *m, bool is_restore)

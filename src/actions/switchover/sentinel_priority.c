@@ -320,7 +320,7 @@ void sentinel_priority_command(const struct priority_change *c, int64_t priority
 	char text[24];
 
 	snprintf(text, sizeof(text), "%lld", (long long)priority);
-	STEPS_COMMAND(out, c->node_id, "CONFIG", "SET", "replica-priority", text);
+	ACTION_COMMAND(out, c->node_id, "CONFIG", "SET", "replica-priority", text);
 }
 
 void sentinel_priority_check_files(struct priority_plan *t, const struct model *m)

@@ -91,16 +91,16 @@ bool sentinel_switchover_command(const struct action *a, const struct model *m,
 	if (stage == SWITCH_PAUSE)
 		steps_pause_command(&s->run, out);
 	else if (stage == SWITCH_FAILOVER || stage == SWITCH_REASSIGN)
-		STEPS_COMMAND(out, s->sentinel_id, "SENTINEL", "FAILOVER", a->subject);
+		ACTION_COMMAND(out, s->sentinel_id, "SENTINEL", "FAILOVER", a->subject);
 	else if (stage == SWITCH_READ_ONLY)
 		steps_replicaof_command(out, s->run.old_id, &parking);
 	else if (stage == SWITCH_DISCONNECT)
-		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "TYPE", "normal", "SKIPME",
-			      "yes");
+		ACTION_COMMAND(out, s->run.old_id, "CLIENT", "KILL", "TYPE", "normal", "SKIPME",
+			       "yes");
 	else if (stage == SWITCH_REWRITE)
-		STEPS_COMMAND(out, s->run.old_id, "CONFIG", "REWRITE");
+		ACTION_COMMAND(out, s->run.old_id, "CONFIG", "REWRITE");
 	else if (stage == SWITCH_UNPAUSE)
-		STEPS_COMMAND(out, s->run.old_id, "CLIENT", "UNPAUSE");
+		ACTION_COMMAND(out, s->run.old_id, "CLIENT", "UNPAUSE");
 	else
 		return false;
 	return true;

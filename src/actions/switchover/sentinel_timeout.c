@@ -56,8 +56,8 @@ void sentinel_timeout_command(const struct action *a, int64_t timeout_ms,
 	char value[24];
 
 	snprintf(value, sizeof(value), "%lld", (long long)timeout_ms);
-	STEPS_COMMAND(out, s->timeout.sentinel_id, "SENTINEL", "SET", a->subject,
-		      "failover-timeout", value);
+	ACTION_COMMAND(out, s->timeout.sentinel_id, "SENTINEL", "SET", a->subject,
+		       "failover-timeout", value);
 }
 
 /* True after the promotion until the leader lists the new master, for at most END_WAIT_MS. */

@@ -43,14 +43,14 @@ bool standalone_step_command(const struct standalone_switchover *t,
 
 	snprintf(port, sizeof(port), "%u", to->port);
 	if (step == STANDALONE_FAILOVER)
-		STEPS_COMMAND(out, t->run.old_id, "FAILOVER", "TO", to->host, port, "TIMEOUT",
-			      FAILOVER_PLAIN_TIMEOUT_TEXT);
+		ACTION_COMMAND(out, t->run.old_id, "FAILOVER", "TO", to->host, port, "TIMEOUT",
+			       FAILOVER_PLAIN_TIMEOUT_TEXT);
 	else if (step == STANDALONE_PAUSE)
 		steps_pause_command(&t->run, out);
 	else if (step == STANDALONE_PROMOTE)
-		STEPS_COMMAND(out, t->run.new_id, "REPLICAOF", "NO", "ONE");
+		ACTION_COMMAND(out, t->run.new_id, "REPLICAOF", "NO", "ONE");
 	else if (step == STANDALONE_UNPAUSE)
-		STEPS_COMMAND(out, t->run.old_id, "CLIENT", "UNPAUSE");
+		ACTION_COMMAND(out, t->run.old_id, "CLIENT", "UNPAUSE");
 	else
 		return false;
 	return true;
@@ -78,6 +78,23 @@ void standalone_list_replicas(struct standalone_switchover *t, const struct mode
 		else
 			t->more++;
 	}
+}
+
+bool standalone_follow_up_at(const struct action *a, const struct model *m, size_t index,
+			     struct action_command *out)
+{
+	const struct standalone_switchover *t = a->switchover->standalone;
+	uint32_t ids[STANDALONE_REPLICAS_MAX + 1] = {a->candidate_id};
+	size_t count = 0;
+
+	for (size_t i = 0; i < t->other_count; i++)
+		if (t->others[i].was_reachable)
+			ids[++count] = t->others[i].id;
+	if (index >= count)
+		return index <= 2 * count && action_rewrite_policy(a, m) != REWRITE_NEVER &&
+		       ACTION_COMMAND(out, ids[index - count], "CONFIG", "REWRITE");
+	steps_replicaof_command(out, ids[index + 1], &model_node(m, a->candidate_id)->addr);
+	return true;
 }
 
 void standalone_find_masters(struct action *a, const struct model *m)

@@ -41,5 +41,8 @@ int standalone_switchover_permission_check(const struct action *a, size_t checks
 void standalone_switchover_follow(struct action *a, const struct model *m, int64_t now_ms);
 /* Returns how long client writes waited during the switchover, or FACT_UNKNOWN. */
 int64_t standalone_switchover_waited_ms(const struct action *a);
+/* Lists the commands that follow an emergency promotion. Returns false past the last one. */
+bool standalone_follow_up_at(const struct action *a, const struct model *m, size_t index,
+			     struct action_command *out);
 
 #endif

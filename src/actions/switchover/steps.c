@@ -31,20 +31,13 @@ void steps_done(struct steps *r, int next, int64_t now_ms)
 	steps_enter(r, next, now_ms);
 }
 
-void steps_command(struct action_command *out, uint32_t node_id, const char *const *words)
-{
-	*out = (struct action_command){.node_id = node_id};
-	for (; words[out->argc]; out->argc++)
-		snprintf(out->argv[out->argc], NAME_BYTES, "%s", words[out->argc]);
-}
-
 void steps_replicaof_command(struct action_command *out, uint32_t node_id,
 			     const struct endpoint *master)
 {
 	char port[8];
 
 	snprintf(port, sizeof(port), "%u", master->port);
-	STEPS_COMMAND(out, node_id, "REPLICAOF", master->host, port);
+	ACTION_COMMAND(out, node_id, "REPLICAOF", master->host, port);
 }
 
 bool steps_record_command(struct action *a, int step, size_t part)
@@ -104,7 +97,7 @@ void steps_pause_command(const struct steps *r, struct action_command *out)
 	char limit[24];
 
 	snprintf(limit, sizeof(limit), "%lld", (long long)r->limit_ms);
-	STEPS_COMMAND(out, r->old_id, "CLIENT", "PAUSE", limit, "WRITE");
+	ACTION_COMMAND(out, r->old_id, "CLIENT", "PAUSE", limit, "WRITE");
 }
 
 bool steps_renew_pause(struct action *a, int step, int64_t now_ms, struct action_command *out)

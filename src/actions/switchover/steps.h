@@ -71,10 +71,6 @@ void steps_done(struct steps *r, int next, int64_t now_ms);
 
 /* --- commands --- */
 
-/* Writes a command to *out. words ends with NULL. */
-void steps_command(struct action_command *out, uint32_t node_id, const char *const *words);
-#define STEPS_COMMAND(out, node_id, ...)                                                           \
-	steps_command(out, node_id, (const char *const[]){__VA_ARGS__, NULL})
 /* Writes to *out a REPLICAOF command that makes the node a replica of `master`. */
 void steps_replicaof_command(struct action_command *out, uint32_t node_id,
 			     const struct endpoint *master);

@@ -23,7 +23,7 @@ static bool changes_master(const char *action, const struct problem *about)
 		problem_row(about->kind)->alert == ALERT_DATA_LOSS);
 }
 
-static enum advice_result run_checker(const struct advice_query *q)
+enum advice_result advice_check_query(const struct advice_query *q)
 {
 	enum advice_result result;
 
@@ -44,7 +44,7 @@ enum advice_result advice_check(const struct model *m, const char *action,
 	    view_is_partial(m, model_deployment(m, about->deployment_id),
 			    model_group(m, about->group_id)))
 		return ADVICE_REFUSED;
-	return run_checker(&q);
+	return advice_check_query(&q);
 }
 
 enum advice_result advice_check_preflight(const struct model *m, const struct node *replica,
@@ -55,7 +55,7 @@ enum advice_result advice_check_preflight(const struct model *m, const struct no
 				      .node_id = replica->id};
 
 	reason[0] = '\0';
-	return run_checker(&(struct advice_query){
+	return advice_check_query(&(struct advice_query){
 	    .m = m, .action = "failover", .about = &about, .now_ms = now_ms, .reason = reason});
 }
 

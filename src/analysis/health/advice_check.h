@@ -23,10 +23,13 @@ enum advice_result {
 	ADVICE_REFUSED, /* the dialog would be blocked or predicts an error, or the view is partial */
 };
 
+struct plan_step;
+
 struct advice_query {
 	const struct model *m;
-	const char *action;          /* as typed after `:` */
-	const struct problem *about; /* selects the deployment, the group and the node */
+	const char *action;           /* as typed after `:` */
+	const struct problem *about;  /* selects the deployment, the group and the node */
+	const struct plan_step *step; /* chooses the servers instead; or NULL */
 	int64_t now_ms;
 	char *reason; /* only for advice_check_preflight */
 };
@@ -37,6 +40,8 @@ typedef enum advice_result advice_checker(const struct advice_query *q, void *ow
 void advice_set_checker(advice_checker *checker, void *owner);
 enum advice_result advice_check(const struct model *m, const char *action,
 				const struct problem *about, int64_t now_ms);
+/* Runs only the checks of the action. */
+enum advice_result advice_check_query(const struct advice_query *q);
 /* True if advice may name the action's key or command. */
 bool advice_is_accepted(const struct model *m, const char *action, const struct problem *about,
 			int64_t now_ms);

@@ -143,7 +143,7 @@ NODE_PROBLEM(BLOCKED, .name = "blocked", .event = EVENT_WRITES_REFUSED, .state =
 	     .words = "serves no client{age}: {refusal}[: {todo}]",
 	     .line = "{node} serves no client{for}: {refusal}",
 	     .brief = "{node} serves no client{for}",
-	     .todo = "`SCRIPT KILL` or FUNCTION KILL[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE]")
+	     .todo = "`SCRIPT KILL` or FUNCTION KILL[{in full}; if UNKILLABLE, stop its service]")
 NODE_PROBLEM(LOADING, .name = "loading", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
 	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "loading[ {count} %][, {left} left]",

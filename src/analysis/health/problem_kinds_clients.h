@@ -20,8 +20,8 @@
 	    .load = LOAD_SURVIVES_FAILOVER, .cause = "{script}", __VA_ARGS__)
 
 SCRIPT(SCRIPT_RUNS, PRESS_A("stop it"),
-       .todo = "`{kill}`[{in full}; if UNKILLABLE, SHUTDOWN NOSAVE]")
-SCRIPT(SCRIPT_UNKILLABLE, .todo = "wait, or SHUTDOWN NOSAVE[{in full}: it has written, so it "
+       .todo = "`{kill}`[{in full}; if UNKILLABLE, stop its service]")
+SCRIPT(SCRIPT_UNKILLABLE, .todo = "wait, or stop its service[{in full}: it has written, so it "
 				  "cannot be stopped]")
 SCRIPT(SCRIPT_OVERTAKEN, .todo = "wait: the Sentinels are about to replace it")
 SCRIPT(SCRIPT_REPLACED, .todo = NULL)

@@ -156,7 +156,8 @@ void settings_unique_to_node(const struct model *m, const struct node *n,
 			add_change(out, SETTING_USER_ONLY_HERE, user, "", "");
 	users = out->count;
 	for (size_t i = 0; (name = settings_name(i)); i++)
-		add_if_only_here(out, m, n, name);
+		if (!setting_is_path(name))
+			add_if_only_here(out, m, n, name);
 	if (out->count == users)
 		add_unwritten(out, "CONFIG SET", n->settings->sets);
 	if (users == 0)

@@ -39,7 +39,7 @@ static bool skip_prefix(const char **at, const char *word)
 	return matches;
 }
 
-static void expand_template(struct buf *out, const char *at, const struct node *n)
+void restart_command_expand(struct buf *out, const char *at, const struct node *n)
 {
 	while (*at != '\0')
 		if (skip_prefix(&at, "{host}"))
@@ -123,7 +123,7 @@ enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll
 		for (size_t i = 0; i < s->count; i++)
 			if (needs_own_command(s, i) && (i == 0 || strchr(restart_command, '{'))) {
 				buf_addstr(&text, i > 0 ? "; " : "");
-				expand_template(&text, restart_command, s->members[i].node);
+				restart_command_expand(&text, restart_command, s->members[i].node);
 			}
 	} else if (!p->goal->by_hosts && has_neighbour(p->model, n, pod_ns != NULL)) {
 		buf_addf(&text, "restart only the process at port %u%s", n->addr.port,
@@ -133,7 +133,7 @@ enum roll_command_kind roll_command(const struct roll_plan *p, const struct roll
 		buf_addstr(&text, "kubectl delete pod");
 		for (size_t i = 0; i < s->count; i++)
 			if (needs_own_command(s, i))
-				expand_template(&text, " {name}", s->members[i].node);
+				restart_command_expand(&text, " {name}", s->members[i].node);
 		buf_addstr(&text, " -n ");
 		add_shell_safe(&text, pod_ns, strcspn(pod_ns, "."));
 	} else if (p->goal->by_hosts) {

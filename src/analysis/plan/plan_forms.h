@@ -15,16 +15,15 @@ FORM(STEP_RESCUE, PLAN_PROMOTE, .action = "failover",
      .text = "promote {said} NOW: {it has|they have} the data",
      .reason = "the master lost its data, and the next resync erases this copy",
      .provides = GATE_RESYNC)
-FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, .action = "failover",
+FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, .action = "repoint",
      .text = "promote {said} NOW: {it has|they have} the data",
      .reason = "the master lost its data, and the Sentinels may choose another replica",
      .provides = GATE_RESYNC)
-FORM(STEP_BACK_UP, PLAN_BACKUP,
-     .text = "back up {said} NOW[{in full}: BGSAVE, then copy the RDB file]",
+FORM(STEP_BACK_UP, PLAN_BACKUP, .action = "bgsave", .text = "back up {said} NOW",
      .reason = "{it has|they have} data that [{other}|the master] may lack",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED}, .provides = GATE_RESYNC)
-FORM(STEP_BACK_UP_LAST, PLAN_BACKUP, .text = "stop writes to {said}, and back {it|them} up NOW",
-     .brief = "back up {said} NOW",
+FORM(STEP_BACK_UP_LAST, PLAN_BACKUP, .action = "bgsave",
+     .text = "stop writes to {said}, and back {it|them} up NOW", .brief = "back up {said} NOW",
      .reason = "{it has|they have} data that [{other}|the master] may lack",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED}, .provides = GATE_RESYNC)
 FORM(STEP_BACK_UP_ALL, PLAN_BACKUP, .text = "back up {said}",
@@ -77,15 +76,16 @@ FORM(STEP_PROMOTE, PLAN_PROMOTE, .action = "failover", .text = "promote {said}[,
 FORM(STEP_TAKEOVER, PLAN_PROMOTE, .action = "failover", .text = "promote {said} with TAKEOVER",
      .brief = "promote {said}",
      .reason = "no better copy is available, and too few masters can vote")
-FORM(STEP_PROMOTE_DIRECTLY, PLAN_PROMOTE, .text = "REPLICAOF NO ONE at {said}",
+FORM(STEP_PROMOTE_DIRECTLY, PLAN_PROMOTE, .action = "repoint",
+     .text = "promote {said}[{in full} without the Sentinels]",
      .reason = "no better copy is available, and the Sentinels would not promote it")
-FORM(STEP_PROMOTE_ORPHAN, PLAN_PROMOTE, .text = "CLUSTER FAILOVER FORCE at {said}",
+FORM(STEP_PROMOTE_ORPHAN, PLAN_PROMOTE, .action = "assign-slots", .text = "promote {said}",
      .reason = "its master lost its node id, and a resync would erase the keys")
 FORM(STEP_PROMOTE_UNLISTED, PLAN_PROMOTE, .action = "repoint", .is_typed = true,
      .text = "promote {said}",
      .reason = "no better copy is available, and the Sentinels have forgotten it")
-FORM(STEP_DETACH, PLAN_PROMOTE,
-     .text = "if unwanted, REPLICAOF NO ONE at {said}[{in full}; it may be an intruder: change the "
+FORM(STEP_DETACH, PLAN_PROMOTE, .action = "repoint",
+     .text = "if unwanted, make {said} a master again[{in full}; it may be an intruder: change the "
 	     "password]",
      .reason = "it was the master, and replicates from a server outside its group")
 FORM(STEP_REPOINT, PLAN_REPOINT, .action = "repoint", .is_typed = true,
@@ -107,10 +107,9 @@ FORM(STEP_UNLOCK, PLAN_FIX, .text = "restore access to {said}[{in full}: {option
 FORM(STEP_ASK_PROVIDER, PLAN_FIX, .text = "check the {who} console",
      .reason = "the provider operates these servers")
 FORM(STEP_REPAIR_NETWORK, PLAN_RECONNECT, .text = NULL)
-FORM(STEP_ASSIGN_SLOTS, PLAN_ASSIGN_SLOTS,
+FORM(STEP_ASSIGN_SLOTS, PLAN_ASSIGN_SLOTS, .action = "assign-slots",
      .text = "assign the slots of {said} to [{other}|another master]",
-     .reason = "the whole shard is gone; before Redis 7.0, use redis-cli --cluster fix "
-	       "--cluster-fix-with-unreachable-masters")
+     .reason = "the whole shard is gone")
 FORM(STEP_REBUILD, PLAN_RESTORE,
      .text = "start a new master from a backup, at the address of {said}",
      .brief = "restore {said} from a backup", .reason = "all servers of the group are gone")
@@ -132,7 +131,7 @@ FORM(STEP_COPY_FILES, PLAN_BACKUP, .text = "back up the data files of {said}",
 FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP,
      .text = "back up {said} before {it reconnects|they reconnect}",
      .reason = "[{other}|the master] may lack its last writes. With its network blocked, boot or "
-	       "resume it if needed, run BGSAVE, copy the files",
+	       "resume it if needed, and copy its data",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_START_SENTINEL, PLAN_START, .text = "start {Sentinel|Sentinels} {said}",
      .reason = "an automatic failover needs most Sentinels", .question = IF_GONE,
@@ -163,7 +162,7 @@ FORM(STEP_START_STRANGER, PLAN_START,
      .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_FIND, PLAN_RECONNECT, .text = "check address, power and network of {said}",
      .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
-FORM(STEP_REATTACH, PLAN_REPLICATE,
+FORM(STEP_REATTACH, PLAN_REPLICATE, .action = "repoint",
      .text = "if unintended, make {said} a replica[ of {other}] again",
      .reason = "it has left the group; if that is intended, run redoubt --accept-replicas")
 FORM(STEP_MOVE_REPLICA, PLAN_REPLICATE, .action = "replicate",
@@ -179,7 +178,7 @@ FORM(STEP_FORGET, PLAN_FORGET, .action = "forget", .text = "forget {said}",
 FORM(STEP_FORGET_ID, PLAN_FORGET, .action = "forget", .text = "forget the old node id",
      .reason = "another node has its address now")
 FORM(STEP_RESET, PLAN_FORGET, .action = "reset", .is_typed = true,
-     .text = "remove {said}[{in full} (SENTINEL RESET, one Sentinel at a time)]",
+     .text = "remove {said}[{in full} from the Sentinels]",
      .reason = "Sentinels list a dead member for ever")
 FORM(STEP_ADD_REPLICA, PLAN_ADD_REPLICA, .text = "add a replica to {said}",
      .reason = "{it has|they have} too few; if that is intended, run redoubt --accept-replicas")

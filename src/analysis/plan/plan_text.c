@@ -302,6 +302,12 @@ void plan_describe(const struct format_ctx *s, const struct plan_step *step, str
 		describe_fix(s, step, out);
 	describe_backup(s, step, out);
 	name_command(s, step, out);
+	for (size_t i = 0; i < step->wait_count; i++)
+		text_append(out->after, sizeof(out->after), "%s %zu",
+			    i > 0                  ? ","
+			    : step->wait_count > 1 ? "after steps"
+						   : "after step",
+			    step->waits_for[i] + 1);
 	describe_losses(s, step, false, out->loss);
 	for (size_t i = 0; i < PLAN_ANSWERS_MAX && row->answers[i] != ANSWER_NONE; i++) {
 		out->answers[out->answer_count++].answer = row->answers[i];
@@ -309,15 +315,30 @@ void plan_describe(const struct format_ctx *s, const struct plan_step *step, str
 	}
 }
 
+const char *plan_action_at(const struct model *m, const struct plan_step *step, size_t index)
+{
+	enum plan_form form = plan_step_at(step, 0).form;
+	const struct node *n = model_node(m, step->about.node_id);
+
+	if (index == 0)
+		return step->kind == PLAN_FIX ? problem_advice(m, &step->about)->action
+					      : form_row(form)->action;
+	/* Where a failover is refused, REPLICAOF NO ONE still promotes the chosen server. */
+	return index == 1 && (form == STEP_PROMOTE || form == STEP_RESCUE) && n && !n->member
+		   ? "repoint"
+		   : NULL;
+}
+
 const char *plan_action(const struct model *m, const struct plan_step *step, int64_t now_ms)
 {
-	const char *action = form_row(step->form)->action;
+	struct advice_query q = {.m = m, .about = &step->about, .step = step, .now_ms = now_ms};
 
-	if (step->kind == PLAN_FIX)
-		action = problem_advice(m, &step->about)->action;
-	if (!action || !step->is_ready ||
-	    server_find_untested(m, model_group(m, step->about.group_id),
-				 model_node(m, step->about.node_id)))
+	if (!step->is_ready || server_find_untested(m, model_group(m, step->about.group_id),
+						    model_node(m, step->about.node_id)))
 		return NULL;
-	return advice_check(m, action, &step->about, now_ms) != ADVICE_REFUSED ? action : NULL;
+	for (size_t i = 0; (q.action = plan_action_at(m, step, i)); i++)
+		if ((step->kind == PLAN_FIX ? advice_check(m, q.action, q.about, now_ms)
+					    : advice_check_query(&q)) != ADVICE_REFUSED)
+			break;
+	return q.action;
 }

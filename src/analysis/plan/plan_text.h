@@ -1,4 +1,4 @@
-/* Formats the steps and holds of a recovery plan (plan.h), and lists their commands. */
+/* Formats the steps and holds of a recovery plan (plan.h). */
 #ifndef PLAN_PLAN_TEXT_H
 #define PLAN_PLAN_TEXT_H
 
@@ -8,7 +8,6 @@
 #include "model/plan/answer.h"
 
 #define PLAN_ANSWERS_MAX 2
-#define PLAN_ARGV_MAX    6
 
 /* A text that does not apply is "". */
 struct plan_text {
@@ -16,6 +15,7 @@ struct plan_text {
 	char brief[SENTENCE_BYTES]; /* a short form of `text` */
 	char reason[SENTENCE_BYTES]; /* "only its file has the data" */
 	char loss[SENTENCE_BYTES];   /* the data that the step discards */
+	char after[64];              /* "after steps 2, 3" */
 	const char *question;        /* what only the operator can know */
 	size_t answer_count;
 	struct {
@@ -32,19 +32,7 @@ const struct node *plan_target(const struct model *m, const struct plan_step *st
  * ADVICE_MENU or ADVICE_GIVE_BACK. Returns NULL if there is none, or if the dialog would refuse.
  */
 const char *plan_action(const struct model *m, const struct plan_step *step, int64_t now_ms);
-
-/* A command for a running server; for PLAN_START, the options to add to its command line. */
-struct plan_command {
-	const struct node *server;
-	size_t argc;
-	const char *argv[PLAN_ARGV_MAX];
-};
-typedef void plan_command_visitor(void *owner, const struct plan_command *command);
-/* Lists the commands that carry out the step without a dialog, in their order. */
-void plan_commands_each(const struct model *m, const struct plan_step *step,
-			plan_command_visitor *visit, void *owner);
-/* Appends the step's commands as one shell line; nothing if it has none. */
-void plan_commands_text(const struct model *m, const struct plan_step *step, int64_t now_ms,
-			struct buf *out);
+/* Lists the actions to try for the first server, possible or not. Returns NULL after the last. */
+const char *plan_action_at(const struct model *m, const struct plan_step *step, size_t index);
 
 #endif

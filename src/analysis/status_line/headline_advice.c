@@ -15,10 +15,14 @@ static void offer_action(const struct format_ctx *s, const struct plan_step *ste
 {
 	const char *action = plan_action(s->m, step, s->now_ms);
 	const char *does = problem_row(step->about.kind)->action_does;
+	const struct advice_query q = {
+	    .m = s->m, .action = action, .about = &step->about, .step = step, .now_ms = s->now_ms};
+	bool is_direct = step->form == STEP_RESCUE_DIRECTLY; /* the key opens this step */
 
-	if (!action || !advice_is_accepted(s->m, action, &step->about, s->now_ms))
+	if (!action || !(is_direct ? advice_check_query(&q) == ADVICE_ACCEPTED
+				   : advice_is_accepted(s->m, action, &step->about, s->now_ms)))
 		return;
-	if (is_action(action, "failover"))
+	if (is_direct || is_action(action, "failover"))
 		h->key = HEADLINE_FAILOVER;
 	else if (is_action(action, ADVICE_MENU) || is_action(action, "demote"))
 		h->key = HEADLINE_ACTIONS;

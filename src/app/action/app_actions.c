@@ -286,7 +286,7 @@ void app_action_close(struct app *app, struct action *a)
 		if (slot->action != a)
 			continue;
 		slot->open = false;
-		if (a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED)
+		if (a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED || a->paused_until_ms != 0)
 			return;
 		free_slot(slot);
 	}
@@ -511,6 +511,20 @@ static void demote_after_rescue(struct app *app, struct app_action *slot)
 	app_action_close(app, demote);
 }
 
+/* The pause of a backup ends if the save fails, and at a demotion: it would also stall replication. */
+static void end_pause(struct app *app, struct action *a)
+{
+	const char *argv[] = { "CLIENT", "UNPAUSE" };
+	const struct node *n = model_node(app->model, a->target_ids[0]);
+	if (a->paused_until_ms == 0 || !action_is_over(a))
+		return;
+	if (clock_mono_ms() > a->paused_until_ms || action_server_was_replaced(a, app->model) ||
+	    node_presence(n) == PRESENCE_REFUSED ||
+	    ((a->stage != ACTION_VERIFIED || node_says_replica(n)) &&
+	     watch_send(app->watch, n->id, 2, argv, action_tag(a, a->command_count), action_done, app)))
+		a->paused_until_ms = 0;
+}
+
 void app_actions_follow(struct app *app)
 {
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
@@ -531,7 +545,8 @@ void app_actions_follow(struct app *app)
 		keep_guard(slot);
 		if (app->run != NULL)
 			run_print_progress(app->run, slot->action);
-		if (action_is_over(slot->action) && !slot->open) {
+		end_pause(app, slot->action);
+		if (action_is_over(slot->action) && !slot->open && slot->action->paused_until_ms == 0) {
 			app_notice(app, slot->action->stage == ACTION_VERIFIED || slot->action->sheet.is_cancelled ? HEALTH_OK : HEALTH_CRITICAL,
 				   "%s %s: %s", slot->action->kind->name, slot->action->subject,
 				   slot->action->outcome);

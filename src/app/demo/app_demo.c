@@ -7,7 +7,7 @@
 #include "app/app.h"
 #include "base/text.h"
 #include "demo/demo.h"
-#include "analysis/plan/plan_text.h"
+#include "actions/plan/step_commands.h"
 #include "base/number.h"
 
 #define RUNNING (1u << DEMO_STATE_RUNNING)
@@ -112,7 +112,7 @@ bool app_demo_run(struct app *app, uint16_t port, const char *name)
 	return true;
 }
 
-static void read_master_port(void *owner, const struct plan_command *command)
+static void read_master_port(void *owner, const struct step_command *command)
 {
 	int64_t port;
 
@@ -131,7 +131,7 @@ bool app_demo_start_step(struct app *app, const struct plan_step *step)
 			     app, &(struct action_context){.node_id = step->servers[i].node_id}),
 			 master_port = 0;
 
-		plan_commands_each(app->model, &one, read_master_port, &master_port);
+		step_commands_each(app->model, &one, read_master_port, &master_port);
 		if (port == 0 || !demo_request(app->demo, "start", port, master_port))
 			return false;
 	}

@@ -300,6 +300,9 @@ static bool plan_verification(struct supervisor *s)
 		master = model_node(m, g->master_id);
 	if (!g || !master || a->stage != ACTION_VERIFIED)
 		return false;
+	/* Such a step of the plan leaves the rest of the group to later steps. */
+	if (a->kind == &action_assign_slots || (a->kind == &action_repoint && a->on.step.intent))
+		return false;
 	journal_begin(&s->journal, m, g, master, NULL);
 	s->journal.progress.asked = a->kind == &action_failover ? UINT64_MAX : 0;
 	set_expectations(s);

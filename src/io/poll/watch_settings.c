@@ -151,7 +151,8 @@ static void request_compared(struct entry *e, const struct node *n, int64_t now_
 	    !node_answers(n))
 		return;
 	has_values = e->was_compared && node_settings_of(n)->values;
-	if (n->info.role != ROLE_REPLICA && n->info.connected_slaves <= 0 && !has_values)
+	if (n->info.role != ROLE_REPLICA && n->info.connected_slaves <= 0 && !has_values &&
+	    n->returned_ms == 0)
 		return;
 	e->compared_round = round_of(m, n, now_ms);
 	d = model_deployment(m, n->deployment_id);

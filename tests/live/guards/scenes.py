@@ -1,9 +1,10 @@
 """Situations on real servers, in which actions are possible."""
 import os
 import socket
+import time
 
 from ways import FORMS, Operator
-from wire import Server, wait_for
+from wire import Server, in_background, wait_for
 
 
 class Scene:
@@ -221,3 +222,63 @@ def replaced_node(scene):
     for operator in scene.operators:
         wait_for("the node is declared gone", lambda: "forget" in operator.press(
             scene.expand("<Esc>:answer {replica} gone<Enter>"), "gone<Enter>", "<Esc><Esc>1!")["screen"])
+
+
+def many_lost_writes(scene):
+    old, new = two_masters(scene, FORMS[:1])
+    old.add_client("webshop", "\r\n".join(f"SET order{i} paid" for i in range(3000)))
+    wait_for("the writes are kept",
+             lambda: '"writes":3000' in scene.writer.run(["--lost-writes", "--format=json"], str)[1])
+    old.call(f"REPLICAOF {new.words}")
+    scene.writer.recorder.forwards = True
+
+
+def stuck_clients(scene):
+    def point_endpoint_at(server):
+        for operator in scene.operators:
+            operator.recorder.hosts["127.0.0.9"] = server.host, server.port
+
+    def keep_writing(client):
+        while client.recv(4096):
+            client.sendall(b"SET stock 1\r\n")
+            time.sleep(0.1)
+
+    old, new = scene.add_group("replica")
+    scene.watch(f"endpoint = 127.0.0.9:{old.port}")
+    point_endpoint_at(old)
+    in_background(keep_writing, old.send("CLIENT SETNAME webshop"))
+    for operator in scene.operators:
+        wait_for("the endpoint is sampled", lambda: operator.recorder.redirected > 1)
+    new.call("REPLICAOF NO ONE")
+    old.call(f"REPLICAOF {new.words}")
+    point_endpoint_at(new)
+
+
+def master_with_new_writes(scene):
+    """The master restarted empty and was written to, while the only complete copy is stopped."""
+    master, replica = scene.add_group("replica")
+    master.call("MSET " + " ".join(f"key{i} 1" for i in range(500)))
+    replica.wait("DBSIZE", ":501")
+    scene.watch()
+    replica.call("SAVE")
+    time.sleep(3)  # for the dashboards to see the snapshot
+    replica.stop()
+    master.stop()
+    master.start()
+    master.call("SET order paid")
+
+
+def captured_master(scene):
+    standalone(scene)
+    scene.servers[0].call(f"REPLICAOF 127.0.0.9 {scene.servers[0].port}")
+
+
+def lost_shard(scene):
+    master, spare = add_cluster(scene, "spare")
+    for node in (spare, master):
+        node.call(f"CLUSTER SETSLOT 1 NODE {spare.call('CLUSTER MYID')}")
+    scene.watch()
+    master.stop()
+    for operator in scene.operators:
+        wait_for("the shard is declared gone", lambda: "assign" in operator.press(
+            scene.expand("<Esc>:answer {master} gone<Enter>"), "gone<Enter>", "<Esc><Esc>1!")["screen"])

@@ -12,7 +12,7 @@ import subprocess
 import time
 
 import scenes
-from ways import REDOUBT, Keys, Option, Overwrite, Probe
+from ways import REDOUBT, Keys, Option, Overwrite, Probe, Resume
 
 # sends: the changing command; node: the selection; value: a setting's; dialog: if it is another action's;
 # never_ends: it waits for the effect of the command, which the recorder withholds
@@ -58,6 +58,11 @@ TABLE = [
         Row("drain", SWITCHES, [MENU], "{master}"),
         Row("home", SWITCHES, [Keys("h after a drain", ":drain 127.0.0.1<Enter>", "h")], dialog="drain",
             refusal="reboot it now")]),  # a read-only dashboard has moved nothing, so it ignores h
+    (scenes.stuck_clients, [Row("disconnect-stuck", "CLIENT KILL", [PLAN])]),
+    (scenes.lost_shard, [Row("assign-slots", "CLUSTER BUMPEPOCH", [PLAN])]),
+    (scenes.master_with_new_writes, [Row("bgsave", "CLIENT PAUSE", [PLAN])]),
+    (scenes.captured_master, [Row("repoint", "REPLICAOF NO ONE", [PLAN])]),
+    (scenes.many_lost_writes, [Row("give-back", "SET order", [Resume("c after a stop", ":give-back<Enter>")])]),
     (scenes.unread_replies, [Row("disconnect", "CLIENT KILL", [PLAN])]),
     (scenes.swapped_roles, [Row("rewrite", "CONFIG REWRITE", [ROLL_STEP])]),
     (scenes.rolling_restart, [Row("failover", SWITCHES, [ROLL_STEP])]),

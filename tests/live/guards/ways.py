@@ -159,6 +159,21 @@ class Keys:
         scene.restage()
 
 
+class Resume(Keys):
+    """`c` continues only a give-back that was confirmed, and then stopped. Keys.check presses it elsewhere."""
+
+    def check(self, row, scene):
+        writer = scene.writer
+        wait_for("the prompt", lambda: self.open(writer, row, scene) and writer.view["state"] == "confirm")
+        writer.press(writer.view["prompted"] + "<Enter>s")
+        wait_for("it stops", lambda: "Stopped after" in writer.press("")["screen"])
+        writer.recorder.changes.clear()
+        assert writer.press("xh")["state"] == "over", "another key resumed it"
+        writer.assert_no_change()
+        writer.press("c")
+        writer.wait_for_change(row.sends)
+
+
 class Option:
     """A command line, with a typed confirmation and with --yes. `asks_dashboard`: a running redoubt does the work."""
 

@@ -95,6 +95,7 @@ class Recorder:
 
     def __init__(self, claims_new_version):
         self.changes, self.forwards, self.claims_new_version = [], False, claims_new_version
+        self.hosts, self.redirected = {}, 0  # virtual addresses, and the servers that they lead to
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.uri = f"socks5://127.0.0.1:{self.listener.getsockname()[1]}"
@@ -111,6 +112,8 @@ class Recorder:
             is_ip = stream.read(4)[3] == 1
             host = socket.inet_ntoa(stream.read(4)) if is_ip else stream.read(stream.read(1)[0]).decode()
             port = int.from_bytes(stream.read(2), "big")
+            self.redirected += host in self.hosts
+            host, port = self.hosts.get(host, (host, port))
             refused = not host.startswith("127.") or port not in PORTS or server.connect_ex((host, port))
             client.sendall(bytes([5, 5 if refused else 0, 0, 1]) + bytes(6))
             if refused:

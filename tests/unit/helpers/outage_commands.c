@@ -258,7 +258,7 @@ static const struct {
     {"REPLICAOF * *", ON_PLAIN, replicaof},
     {"CONFIG REWRITE", ON_DATA | WHILE_LOADING, config_rewrite},
     {"CONFIG SET replica-priority *", ON_DATA | WHILE_LOADING, set_priority},
-    {"CLIENT KILL TYPE normal", ON_DATA | WHILE_LOADING, NULL},
+    {"CLIENT KILL TYPE normal*", ON_DATA | WHILE_LOADING, NULL},
     {"CLIENT KILL TYPE pubsub", ON_DATA | WHILE_LOADING, NULL},
     {"CLIENT PAUSE * WRITE", ON_DATA | WHILE_LOADING, client_pause},
     {"CLIENT UNPAUSE", ON_DATA | WHILE_LOADING, client_pause},

@@ -1,6 +1,6 @@
 #include "outage_follower.h"
 
-#include "analysis/plan/plan_text.h"
+#include "actions/plan/step_commands.h"
 #include "base/text.h"
 
 enum { IDLE_MOST_S = 90, BACKUPS_MOST = (FOLLOW_STEPS_MOST + 1) * OUTAGE_SERVERS };
@@ -46,10 +46,10 @@ static void pass_time(struct follower *f, int seconds)
 
 /* --- one server of a step; each function returns false if it can do nothing -------------------- */
 
-static void send_command(void *owner, const struct plan_command *c)
+static void send_command(void *owner, const struct step_command *c)
 {
 	struct follower *f = owner;
-	const char *argv[PLAN_ARGV_MAX + 1] = {0}, *error;
+	const char *argv[16] = {0}, *error;
 	int index = outage_index(c->server);
 
 	if (f->has_failed)
@@ -71,7 +71,7 @@ static bool send_commands(struct follower *f, const struct plan_step *one)
 {
 	f->sent = 0;
 	f->has_failed = false;
-	plan_commands_each(f->o->w.m, one, send_command, f);
+	step_commands_each(f->o->w.m, one, send_command, f);
 	return f->sent > 0;
 }
 
@@ -94,7 +94,7 @@ static bool answer(struct follower *f, const struct plan_step *one, int index,
 	return false;
 }
 
-static void read_start_option(void *owner, const struct plan_command *c)
+static void read_start_option(void *owner, const struct step_command *c)
 {
 	struct follower *f = owner;
 
@@ -130,7 +130,7 @@ static bool start(struct follower *f, const struct plan_step *one, int index)
 		return false;
 	f->upstream = AS_CONFIGURED;
 	f->has_failed = false;
-	plan_commands_each(f->o->w.m, one, read_start_option, f);
+	step_commands_each(f->o->w.m, one, read_start_option, f);
 	if (!f->has_failed)
 		outage_start(f->o, index, f->upstream);
 	return true;

@@ -1,5 +1,5 @@
 /* Prints plans and results as the scenarios expect them; see outage_follower.h. */
-#include "analysis/plan/plan_text.h"
+#include "actions/plan/step_commands.h"
 #include "base/text.h"
 #include "outage_follower.h"
 
@@ -28,7 +28,7 @@ static void add_with_names(const struct outage *o, const char *text, struct buf 
 	}
 }
 
-static void add_command(void *owner, const struct plan_command *c)
+static void add_command(void *owner, const struct step_command *c)
 {
 	buf_addf(owner, "     %s:%d>", c->server->addr.host, c->server->addr.port);
 	for (size_t i = 0; i < c->argc; i++)
@@ -64,7 +64,7 @@ static void add_plan(const struct outage *o, const struct recovery_plan *plan, s
 		for (size_t k = 0; k < step->server_count; k++) {
 			struct plan_step one = plan_step_at(step, k);
 
-			plan_commands_each(o->w.m, &one, add_command, out);
+			step_commands_each(o->w.m, &one, add_command, out);
 		}
 	}
 	for (size_t i = 0; i < plan->hold_count; i++)

@@ -5,6 +5,16 @@
 #include "base/text.h"
 #include "observe.h"
 #include "output/output_plan.h"
+#include "output/step_line.h"
+
+static inline bool write_port(void *owner, const struct model *m, const struct node *n,
+			      struct buf *out)
+{
+	(void)owner;
+	(void)m;
+	buf_addf(out, "-p %u", n->addr.port);
+	return true;
+}
 
 static inline const struct recovery_plan *plan_in(const struct world *w)
 {
@@ -17,6 +27,7 @@ static inline const char *printed_plan(const struct world *w)
 	static char text[4 * SENTENCE_BYTES];
 	struct buf out = BUF_INIT;
 
+	step_line_set_client(write_port, NULL);
 	output_plan_text(&(struct text_page){
 	    .format = {.m = w->m, .now_ms = w->now}, .d = only_deployment(w), .out = &out});
 	text_format(text, sizeof(text), "%s", buf_str(&out));

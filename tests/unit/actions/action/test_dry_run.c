@@ -72,7 +72,7 @@ static void failover_is_not_advised_without_a_good_replica(void **state)
 	(void)state;
 	first.info_refresh_ms = second.info_refresh_ms = 8000;
 	lists(&w, 26001, first, second);
-	assert_has(advice_of(&w), "REPLICAOF NO ONE at 21002");
+	assert_has(advice_of(&w), "promote 21002 without the Sentinels");
 	assert_lacks(advice_of(&w), "press f");
 	world_end(&w);
 }

@@ -41,7 +41,7 @@ static void replica_rejecting_promotion_is_reported(void **state)
 
 		assert_critical(&w, "NO MASTER",
 				"no automatic failover: 21002 refuses the Sentinels' commands",
-				"REPLICAOF NO ONE at 21002");
+				"promote 21002 without the Sentinels");
 		assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
 		world_end(&w);
 	}

@@ -5,6 +5,7 @@
 #include "output/output_causes.h"
 #include "tests/unit/helpers/outage.h"
 #include "tests/unit/helpers/plan_steps.h"
+#include "output/step_line.h"
 
 static void watch_with_data(struct outage *o, enum deployment_kind kind, enum persistence files)
 {
@@ -236,7 +237,7 @@ static void lost_contact_hides_no_stopped_server(void **state)
 	outage_reconnect(&o, 2);
 	outage_run(&o, 2);
 	assert_has(printed_plan(&o.w), "1. start 127.0.0.1:7003");
-	assert_has(printed_plan(&o.w), "then promote 127.0.0.1:7003");
+	assert_has(printed_plan(&o.w), "after step 2: promote 127.0.0.1:7003");
 	world_end(&o.w);
 }
 
@@ -564,7 +565,7 @@ static void pause_has_a_command_to_copy(void **state)
 		info_master_as(&w, id_at(&w, 7001), "standalone", 7001, 100,
 			       "paused_reason:client_pause\r\npaused_actions:write\r\n");
 	}
-	plan_commands_text(w.m, plan_in(&w)->steps, w.now, &line);
+	step_line(w.m, plan_in(&w)->steps, &line);
 	assert_string_equal(buf_str(&line), "CLIENT UNPAUSE");
 	buf_free(&line);
 	world_end(&w);
@@ -628,7 +629,7 @@ static void rescue_from_a_long_broken_replica_has_time_for_a_backup(void **state
 	outage_write(&o, 0, 10);
 	outage_run(&o, 5);
 	assert_has(printed_plan(&o.w), "1. back up 127.0.0.1:7001");
-	assert_has(printed_plan(&o.w), "then promote 127.0.0.1:7002");
+	assert_has(printed_plan(&o.w), "after step 1: promote 127.0.0.1:7002");
 	world_end(&o.w);
 }
 
@@ -647,14 +648,16 @@ static void replica_that_is_detached_in_the_first_minute_is_missed(void **state)
 static void host_names_stay_text_in_a_shell(void **state)
 {
 	struct world w = world_new();
-	const struct plan_server server = {.node_id = target_host(&w, "a'$(b)", 6379)};
+	const struct plan_server server = {.form = STEP_START,
+					   .node_id = target_host(&w, "c", 6379),
+					   .target_id = target_host(&w, "a'$(b)", 6379)};
 	const struct plan_step step = {
-	    .kind = PLAN_BACKUP, .form = STEP_BACK_UP, .servers = &server, .server_count = 1};
+	    .kind = PLAN_START, .form = STEP_START, .servers = &server, .server_count = 1};
 	struct buf line = BUF_INIT;
 
 	(void)state;
-	plan_commands_text(w.m, &step, w.now, &line);
-	assert_string_equal(buf_str(&line), "redis-cli -h 'a'\\''$(b)' -p 6379 BGSAVE");
+	step_line(w.m, &step, &line);
+	assert_string_equal(buf_str(&line), "--replicaof 'a'\"'\"'$(b)' 6379");
 	buf_free(&line);
 	world_end(&w);
 }

@@ -342,7 +342,7 @@ static void replication_from_foreign_master_is_data_loss(void **state)
 	replicate_from_foreign(&w, "");
 	assert_critical(&w, "DATA LOSS",
 			"21001 was master with 500 keys, and replicates from 21009",
-			"REPLICAOF NO ONE at 21001");
+			"make 21001 a master again");
 	assert_int_equal(events_of(&w, EVENT_CAPTURED), 1);
 	world_end(&w);
 	/* An empty master that becomes a replica is just a new server joining a group. */
@@ -376,7 +376,7 @@ static void unreachable_foreign_master_is_not_yet_data_loss(void **state)
 	(void)state;
 	replicate_with_replid(&w, CID5);
 	assert_critical(&w, "NO WRITES", "its 500 keys are lost once that works",
-			"REPLICAOF NO ONE at 21001");
+			"make 21001 a master again");
 	replicate_with_replid(&w, CID4);
 	assert_string_equal(line_of(&w).state, "DATA LOSS");
 	link_refused(&w, 21009);
@@ -413,7 +413,7 @@ static void replication_loop_advises_promotion_only_if_safe(void **state)
 	assert_string_equal(line_of(&w).todo, "");
 	tick(&w, 2000);
 	assert_critical(&w, "NO WRITES", "replicates from its own replica 21002",
-			"REPLICAOF NO ONE at 21001");
+			"promote 21001 without the Sentinels");
 	info_replica(&w, 21001, 21002, 100); /* restarted from an old dump */
 	assert_lacks(line_of(&w).todo, "REPLICAOF NO ONE");
 	info_replica(&w, 21001, 21002, 5000);
@@ -546,8 +546,8 @@ static void changed_addresses_advise_cluster_meet(void **state)
 		cluster_info(&w, port, false, 3);
 	assert_critical(&w, "CLUSTER DOWN", "masters have new addresses",
 			"rejoin 7002 and 7003 with CLUSTER MEET");
-	assert_has(printed_plan(&w), "-p 7001 CLUSTER MEET 127.0.0.1 7002 17002; redis-cli -h "
-				     "127.0.0.1 -p 7001 CLUSTER MEET 127.0.0.1 7003 17003");
+	assert_has(printed_plan(&w),
+		   "-p 7001 CLUSTER MEET 127.0.0.1 7002 && -p 7001 CLUSTER MEET 127.0.0.1 7003");
 	for (int second = 0; second < 4; second++)
 		tick(&w, 1000);
 	assert_int_equal(events_of(&w, EVENT_PROBLEM), 1);

@@ -103,7 +103,7 @@ static void former_master_replicating_empty_node_is_data_loss(void **state)
 	(void)state;
 	assert_critical(&w, "DATA LOSS",
 			"21002 accepted 500 writes as master, and replicates from 21001 now",
-			"REPLICAOF NO ONE at 21002");
+			"make 21002 a master again");
 	assert_logged(&w, "accepted 500 writes as master");
 	assert_int_equal(group_of(&w, 21001)->loss.since_ms, 0);
 	world_end(&w);

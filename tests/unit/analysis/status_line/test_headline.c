@@ -717,7 +717,7 @@ static void late_sentinel_start_advises_direct_promotion(void **state)
 	without_a_master_for(&w, 65000);
 	assert_headline(&w, "NO MASTER | 21001 is down; no automatic failover: the replicas have "
 			    "been without a master for too long | writes fail (1 m 5 s) | "
-			    "REPLICAOF NO ONE at 21002; do not start 21001 yet");
+			    "promote 21002 without the Sentinels; do not start 21001 yet");
 	/* The replicas lost their link long before the master died, so their data really is old. */
 	without_a_master_for(&w, 3600000);
 	assert_null(strstr(rendered(&w, true), "without a master for too long"));

@@ -20,7 +20,7 @@ static void forgotten_replicas_advise_repoint(void **state)
 	assert_int_equal(line_of(&s.w).key, HEADLINE_NO_KEY);
 	s.nodes[1].priority = s.nodes[2].priority = 0;
 	sim_run(&s, 1);
-	assert_string_equal(line_of(&s.w).todo, "REPLICAOF NO ONE at 21003");
+	assert_string_equal(line_of(&s.w).todo, "promote 21003 without the Sentinels");
 	blocked(&s.w, &action_repoint, 21002, "replica-priority 0");
 	sim_promote(&s, 2);
 	sim_run(&s, 90);
@@ -36,7 +36,7 @@ static void forgotten_replicas_advise_repoint(void **state)
 	sim_run(&s, 2);
 	assert_critical(&s.w, "WRONG MASTER", "21003 accepts writes",
 			"point the Sentinels at 21003");
-	assert_has(printed_plan(&s.w), "SENTINEL MONITOR mymaster 127.0.0.1 21003");
+	assert_has(printed_plan(&s.w), ",mymaster,127.0.0.1,21003,");
 	world_end(&s.w);
 }
 
@@ -201,7 +201,7 @@ static void replaced_replica_advises_sentinel_reset(void **state)
 	sim_run(&s, 60);
 	apply_local_facts(&s.w, ASK_ANSWER, id_at(&s.w, 21002),
 			  (union local_facts){.answer = {ANSWER_GONE, "operator"}});
-	assert_has(printed_plan(&s.w), "remove 127.0.0.1:21002 (SENTINEL RESET");
+	assert_has(printed_plan(&s.w), "remove 127.0.0.1:21002 from the Sentinels");
 	add_replica(&s);
 	assert_has(line_of(&s.w).text, "a stale entry, likely replaced");
 	assert_string_equal(line_of(&s.w).todo_brief, "type :reset to remove 21002");

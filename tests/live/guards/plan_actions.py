@@ -1,0 +1,257 @@
+"""Carries out steps of the plan in the dashboard, with TLS, the users of docs/acl.md and a separate Sentinel password.
+
+Each action is first tried without one of its permissions. Prints TAP; ONLY selects cases by name.
+"""
+import concurrent.futures
+import os
+import pathlib
+import re
+import socket
+import ssl
+import subprocess
+import tempfile
+import time
+import traceback
+
+import scenes
+from ways import REDOUBT, Operator
+from wire import Server, wait_for
+
+CERT, KEY = (f"{os.environ['WORK']}/node.{suffix}" for suffix in ("crt", "key"))
+TLS = ssl.create_default_context(cafile=CERT)
+TLS.load_cert_chain(CERT, KEY)
+ACL = dict(re.findall(r"```acl (.*)\nACL SETUSER \S+ (.*)", pathlib.Path(os.environ["SRC"], "docs/acl.md").read_text()))
+BLOCKS = {"sentinel": ["operate sentinel", "repoint sentinel", "reset sentinel"],
+          "data": ["operate data", "bgsave data"],
+          "replication": ["operate replication", "bgsave data", "config data"],
+          "cluster": [f"{name} cluster" for name in ("operate", "assign-slots", "meet", "replicate", "forget")]}
+CHANGES = r"cmdstat_(replicaof|bgsave|client\|pause|cluster\|(?:f|add|bump|meet|repl)\w*):calls=(\d+).*failed_calls=(\d+)"
+
+
+class TlsServer(Server):
+    def start(self):
+        self.arguments = [word for word in self.arguments if word == "--sentinel"]
+        self.arguments += ["--port", "0", "--tls-port", str(self.port)]
+        super().start()
+
+    def send(self, command):
+        client = TLS.wrap_socket(socket.create_connection((self.host, self.port), 60), server_hostname=self.host)
+        client.sendall(b"AUTH admin-secret\r\n")
+        client.recv(64)
+        client.sendall(command.encode() + b"\r\n")
+        return client
+
+
+class Site(scenes.Scene, Operator):
+    def __init__(self, kind):
+        scenes.Scene.__init__(self)
+        self.kind, self.home, self.view = kind, tempfile.mkdtemp(dir=os.environ["WORK"]), {"screen": ""}
+        self.environment = dict(os.environ, HOME=self.home, XDG_RUNTIME_DIR=self.home, SYSTEM_CONFIG="/dev/null",
+                                DATA="data-secret", WATCH="sentinel-secret")
+
+    def add(self, name, *lines, host=None):
+        kind, password = ("sentinel", "sentinel-secret") if name == "sentinel" else (self.kind, "data-secret")
+        rules = " ".join(ACL[block] for block in BLOCKS[kind]).replace("PASSWORD", password)
+        self.servers.append(TlsServer("127.0.0.1", [
+            *lines, f"tls-cert-file {CERT}", f"tls-key-file {KEY}", f"tls-ca-cert-file {CERT}", "tls-replication yes",
+            "tls-cluster yes", "requirepass admin-secret", f"user operator {rules}",
+            "sentinel auth-pass mymaster admin-secret" if name == "sentinel" else "masterauth admin-secret"]))
+        return self.servers[-1]
+
+    def watch(self):
+        path = pathlib.Path(self.home, "conf")
+        path.write_text("\n".join([
+            "[deployment shop]", "targets = " + " ".join(server.addr for server in self.servers), "tls = yes",
+            f"cacert = {CERT}", f"cert = {CERT}", f"key = {KEY}", "user = operator", "pass-env = DATA",
+            "sentinel-user = operator", "sentinel-pass-env = WATCH", "restart-command = service redis-{port} start"]))
+        self.options = ["-c", str(path), "--timeout", "20"]
+        self.start()
+        self.shows(" up ", "7")
+        time.sleep(4)  # for a history of the copies
+
+    def shows(self, text, *keys):
+        wait_for(f"the screen shows {text}", lambda: text in self.press(*keys)["screen"])
+
+    def running(self):
+        return [server for server in self.servers if server.process.poll() is None]
+
+    def changes(self):
+        return {(server.port, name, int(calls) - int(failed)) for server in self.running()
+                for name, calls, failed in re.findall(CHANGES, server.call("INFO commandstats")) if calls != failed}
+
+    def confirm(self, action):
+        wait_for(f"a step opens {action}", lambda: any(
+            self.press("<Esc><Esc>1!", f"g{'j' * row}<Enter>")["dialog"] == action and self.view["state"] == "confirm"
+            for row in range(4)))
+        time.sleep(1)
+        self.press(self.press("")["prompted"] + "<Enter>")
+        wait_for("the action ends", lambda: self.press("")["state"] != "running")
+        return re.sub(r"[\s│|]{2,}", " ", self.view["screen"])
+
+    def do(self, action, permission=None, at=None):
+        if permission:
+            before = self.changes()
+            at.call(f"ACL SETUSER operator -{permission}")
+            wait_for("the permission is named", lambda: f"lacks +{permission}" in self.confirm(action))
+            assert self.changes() == before, f"{self.changes() - before} despite a missing permission"
+            at.call(f"ACL SETUSER operator +{permission}")
+        wait_for("the action runs", lambda: self.confirm(action) and self.view["state"] == "over")
+        assert "Done" in self.view["screen"]
+
+    def give_up(self, server):
+        time.sleep(3)  # an answer lapses at the first refused connection
+        self.shows("recorded: not running", f"<Esc><Esc>:answer {server.addr} gone<Enter>", "gone<Enter>")
+
+
+def monitor(site, count):
+    """The Sentinels cannot reach their quorum, so no failover is automatic."""
+    master, *replicas = site.add_group("replica", "other")
+    sentinels = [site.add("sentinel", f"sentinel monitor mymaster {master.words} 5",
+                          "sentinel down-after-milliseconds mymaster 3000") for _ in range(count)]
+    for server in sentinels:
+        server.wait("INFO", f"slaves=2,sentinels={count}")
+    site.watch()
+    return master, replicas, sentinels
+
+
+def replication_backup_before_a_stop(site):
+    scenes.master_with_new_writes(site)
+    master, replica = site.servers
+    site.do("bgsave", "bgsave", master)
+    assert b"paid" in (master.directory / "dump.rdb").read_bytes()
+    site.shows(f"{master.port}/dump.rdb", "<Enter>")
+    master.add_client("late", "SET late 1")
+    master.call("CONFIG SET rdb-key-save-delay 8000000")
+    master.call("BGSAVE")
+    time.sleep(3)
+    site.shows("still saving", "saved<Enter>")
+    site.shows("recorded: its data", "saved<Enter>")
+    site.shows("stop its service", "<Esc>1!", "g<Enter>")
+    assert master.call("EXISTS late") == ":0"
+    master.call(f"REPLICAOF {replica.words}")
+    master.wait("INFO commandstats", r"client\|unpause:calls=1")
+
+
+def replication_promote_and_start(site):
+    master, replica = site.add_group("replica")
+    site.watch()
+    master.stop()
+    site.do("failover", "replicaof", replica)
+    site.shows(f"service redis-{master.port} start", "<Esc>1!", "g<Enter>")
+    assert f"replicaof {replica.words}" in site.view["screen"]
+    assert "recorded:" not in site.press("gone<Enter>")["screen"]
+    site.shows("Type gone", "<Esc>1!", "g<Enter>", "<Tab>")
+    master.start()
+    site.do("demote", "replicaof", master)
+
+
+def replication_detach_and_reattach(site):
+    scenes.captured_master(site)
+    master, replica = site.servers
+    site.do("repoint", "replicaof", master)
+    master.wait("INFO", "(?s)role:master.*state=online")
+    replica.call(f"REPLICAOF {replica.words}")
+    site.do("repoint", "replicaof", replica)
+    replica.wait("INFO", "master_link_status:up")
+
+
+def data_promote_without_the_lone_sentinel(site):
+    master, (best, stale), (sentinel,) = monitor(site, 1)
+    stale.call("CONFIG SET masterauth wrong replica-priority 1")
+    stale.call("CLIENT KILL TYPE master")
+    master.call("MSET " + " ".join(f"key{i} 1" for i in range(2000)))
+    sentinel.wait("SENTINEL REPLICAS mymaster", "priority', '1'")
+    time.sleep(3)
+    master.stop()
+    stale.call("CONFIG SET masterauth admin-secret")
+    site.do("repoint", "replicaof", best)
+    site.do("repoint", "publish", sentinel)
+    sentinel.wait("INFO", f"status=ok,address={best.addr},slaves=1,sentinels=1")
+    assert "'3000'" in sentinel.call("SENTINEL MASTER mymaster")
+    stale.wait("DBSIZE", ":2001")
+
+
+def data_failover_and_reset(site):
+    master, _, sentinels = monitor(site, 2)
+    master.stop()
+    site.do("failover")
+    site.give_up(master)
+    site.do("reset", "sentinel|reset", sentinels[0])
+    sentinels[1].wait("INFO", "slaves=1")
+
+
+def data_pasted_line(site):
+    master, (promoted, other), sentinels = monitor(site, 2)
+    master.stop()
+    promoted.call("REPLICAOF NO ONE")
+    line = wait_for("a line", lambda: re.search("run: (.*PUBLISH.*)", subprocess.run(
+        [REDOUBT, *site.options, "--once"], env=site.environment, capture_output=True, text=True).stdout))[1]
+    assert "secret" not in line
+    assert subprocess.run(line, shell=True, env=dict(site.environment, WATCH="wrong"), capture_output=True).returncode
+    assert f"master_port:{master.port}" in other.call("INFO")
+    subprocess.run(line, shell=True, env=site.environment, capture_output=True, check=True)
+    for server in (other, *sentinels):
+        server.wait("INFO", f"(master_port|address=127.0.0.1):{promoted.port}")
+
+
+def add_shards(site):
+    *masters, replica = nodes = scenes.add_cluster(site, "second", "third", "replica")
+    for slot in (1, 2):
+        masters[slot].call(f"CLUSTER SETSLOT {slot} NODE {masters[slot].call('CLUSTER MYID')}")
+    replica.call("CONFIG SET cluster-replica-no-failover yes cluster-allow-replica-migration no")
+    replica.call(f"CLUSTER REPLICATE {masters[0].call('CLUSTER MYID')}")
+    masters[0].call("SET stock 1")
+    replica.wait("DBSIZE", ":1")
+    site.watch()
+    return nodes
+
+
+def cluster_lost_shard(site):
+    master, _, third, replica = add_shards(site)
+    master.stop()
+    site.do("failover", "cluster|failover", replica)
+    site.give_up(master)
+    site.do("forget", "cluster|forget", third)
+    third.stop()
+    site.give_up(third)
+    site.do("assign-slots", "cluster|forget", replica)
+    for server in site.running():
+        server.wait("CLUSTER INFO", "(?s)state:ok.*known_nodes:2")
+
+
+def cluster_lost_node_id(site):
+    master, _, _, replica = add_shards(site)
+    replica.call("CONFIG SET masterauth wrong")  # delays its resync
+    master.stop()
+    (master.directory / "nodes.conf").unlink()
+    master.start()
+    site.do("assign-slots", "cluster|failover", replica)
+    replica.wait("GET stock", "^1$")
+
+
+def cluster_reset_replica(site):
+    scenes.reset_node(site)
+    master = site.servers[0]
+    site.do("meet", "cluster|meet", master)
+    site.do("replicate")
+    master.wait("INFO", "state=online")
+
+
+def run(case):
+    site = Site(case.__name__.split("_")[0])
+    try:
+        case(site)
+        return f"ok - {case.__name__}"
+    except Exception:
+        details = traceback.format_exc() + site.view["screen"]
+        return "\n# ".join([f"not ok - {case.__name__}", *filter(str.strip, details.splitlines())])
+    finally:
+        site.close()
+        site.stop()
+
+
+# A case's name begins with the ACL of its data nodes.
+CASES = [case for name, case in list(globals().items())
+         if name.split("_")[0] in BLOCKS and re.search(os.environ.get("ONLY", ""), name)]
+with concurrent.futures.ThreadPoolExecutor(len(CASES)) as pool:
+    print(*pool.map(run, CASES), sep="\n")
