@@ -110,13 +110,13 @@ static void relay(int client, int server)
 static void recv_exact(int fd, void *out, size_t size)
 {
 	if (recv(fd, out, size, MSG_WAITALL) != (ssize_t)size)
-		exit(0);
+		_exit(0);
 }
 
 static void send_exact(int fd, const void *bytes, size_t size)
 {
 	if (send(fd, bytes, size, MSG_NOSIGNAL) != (ssize_t)size)
-		exit(0);
+		_exit(0);
 }
 
 /* Reads a string with a one-byte length prefix. */
@@ -140,7 +140,7 @@ static void authenticate(int client)
 	bool offered = memchr(methods, wanted, recv_string(client, methods));
 	send_exact(client, (uint8_t[]){5, offered ? wanted : 0xff}, 2);
 	if (!offered)
-		exit(0);
+		_exit(0);
 	if (!login)
 		return;
 	recv_exact(client, &version, 1);
@@ -149,7 +149,7 @@ static void authenticate(int client)
 	snprintf(given, sizeof(given), "%s:%s", user, password);
 	send_exact(client, (uint8_t[]){1, strcmp(given, login) != 0}, 2);
 	if (strcmp(given, login) != 0)
-		exit(0);
+		_exit(0);
 }
 
 static void recv_host(int client, char host[256])
@@ -206,7 +206,7 @@ static void serve(int client, char **to)
 	}
 	if (server >= 0)
 		relay(client, server);
-	exit(0);
+	_exit(0);
 }
 
 static void end_with_parent(void)
@@ -242,6 +242,7 @@ int main(int argc, char **argv)
 	for (int client; (client = accept(listener, NULL, NULL)) >= 0 || errno == EINTR;
 	     close(client))
 		if (client >= 0 && fork() == 0) {
+			/* It ends with _exit, or each connection would cost a leak check. */
 			end_with_parent();
 			close(listener);
 			serve(client, is_proxy ? NULL : argv + 4);
