@@ -58,7 +58,6 @@ libanalysis_a_SOURCES += \
 libanalysis_a_SOURCES += \
 	src/analysis/endpoint/checks.c src/analysis/endpoint/checks.h \
 	src/analysis/endpoint/describe.c src/analysis/endpoint/describe.h \
-	src/analysis/endpoint/loopback.c \
 	src/analysis/endpoint/samples.c \
 	src/analysis/endpoint/timeline.c \
 	src/analysis/endpoint/tracking.c src/analysis/endpoint/tracking.h
@@ -88,6 +87,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/advice_check.c src/analysis/health/advice_check.h \
 	src/analysis/health/availability.c src/analysis/health/availability.h \
 	src/analysis/health/availability_events.c \
+	src/analysis/health/check_addresses.c \
 	src/analysis/health/check_cluster.c \
 	src/analysis/health/check_link.c \
 	src/analysis/health/check_misdirected.c \

@@ -10,7 +10,7 @@
 #include "analysis/cluster/bus.h"
 #include "model/cluster/cluster_store.h"
 #include "model/cluster/bus_reports.h"
-#include "model/connect_probe.h"
+#include "model/address.h"
 #include "model/cluster/reset.h"
 #include "model/change.h"
 
@@ -186,8 +186,8 @@ static void tell_epoch(struct model *m, const struct deployment *d, const struct
 static bool is_taken(const struct model *m, const struct node *n, const struct endpoint *addr)
 {
 	const struct node *other = node_by_addr(m, addr);
-	return other != NULL && other != n && other->member != NULL && other->member->self_ms != 0 &&
-	       other->link.lost_ms == 0;
+	return other != NULL && other != n && other->link.lost_ms == 0 &&
+	       (other->is_target || (other->member != NULL && other->member->self_ms != 0));
 }
 
 /* The node moved: its id is known, its address is new. */
@@ -252,14 +252,11 @@ static void take_line(struct model *m, struct node *n, struct node *observer,
 	cm->claimed_by = observer->id;
 	cm->at_ms = m->now_ms;
 	member_take_hostname(m, n, line);
-	connect_probe_observe_line(cm, line);
 	if (n != observer) {
 		cm->pong_ms = observer_time(observer, line->pong_recv_ms);
 		cm->ping_ms = observer_time(observer, line->ping_sent_ms);
-		if (line->flags & (CFLAG_PFAIL | CFLAG_FAIL) && endpoint_is_set(&line->addr) &&
-		    !endpoint_equal(&line->addr, &n->addr))
-			cm->misplaced_ms = m->now_ms;
 	}
+	address_observe_line(m, n, observer, line);
 	slots_claim(m, n, line);
 	note_claim(m, cm, observer, line,
 		   listed_before && (cm->config_epoch != epoch_before ||

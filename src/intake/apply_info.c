@@ -297,6 +297,8 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	if ((other != NULL ? other->id : 0) != n->leads_to)
 		m->changed |= TOPIC_HEALTH | TOPIC_NODES;
 	n->leads_to = other != NULL ? other->id : 0;
+	if (other != NULL && endpoint_is_set(&n->dial) && !endpoint_is_numeric(&n->dial))
+		way_lost(m, n); /* the target's name has followed its server to a new address */
 	if (other != NULL)
 		return; /* nothing of it is said of this member */
 	if (way_leads_elsewhere(m, n, f)) {

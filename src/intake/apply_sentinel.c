@@ -9,6 +9,7 @@
 #include "model/sentinel/agreement_fields.h"
 #include "model/store.h"
 #include "model/route.h"
+#include "model/address.h"
 
 static void bound_instance(struct sentinel_instance *f)
 {
@@ -386,6 +387,7 @@ void apply_sentinel_replicas(struct model *m, const struct observation *obs, str
 	struct sentinel_view *own = group_view(g, n->id);
 	if (own != NULL) {
 		members_trim(m, own->replicas, &own->replica_count);
+		address_observe_replicas(m, own, obs->u.list);
 		own->replicas_at_ms = m->now_ms;
 	}
 	if (members_expire(m, g->replicas, &g->replica_count))

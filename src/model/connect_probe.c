@@ -4,6 +4,7 @@
 
 #include "model/clients/client_errors.h"
 #include "model/store.h"
+#include "model/address.h"
 
 #define QUIET_MS 4000
 /* A short stall of the server or the network can make a single probe fail. */
@@ -20,36 +21,6 @@ bool connect_probe_is_due(const struct model *m, const struct node *n, int64_t n
 bool node_accepts_no_connections(const struct node *n)
 {
 	return n->knocks.is_shut && node_answers(n);
-}
-
-bool node_announces_other_address(const struct model *m, const struct node *n)
-{
-	const struct cluster_member *cm = n->member;
-
-	return cm && endpoint_is_set(&cm->own_addr) && endpoint_is_set(&cm->peer_addr) &&
-	       strcmp(cm->own_addr.host, cm->peer_addr.host) != 0 && !cm->hostname[0] &&
-	       node_answers(n) && cm->self_ms >= n->link.since_ms &&
-	       !model_is_seen_from_outside(m, n->deployment_id);
-}
-
-bool node_announces_dead_address(const struct model *m, const struct node *n)
-{
-	const struct node *there;
-
-	if (!node_announces_other_address(m, n))
-		return false;
-	there = model_find_node(m, n->deployment_id, &n->member->own_addr);
-	return n->member->own_addr_fails || (there && there != n && node_answers(there));
-}
-
-void connect_probe_observe_line(struct cluster_member *cm, const struct cluster_node_line *line)
-{
-	if (line->flags & CFLAG_MYSELF) {
-		cm->own_addr_fails &= endpoint_equal(&cm->own_addr, &line->addr);
-		cm->own_addr = line->addr;
-	} else if (line->link_connected && !(line->flags & (CFLAG_PFAIL | CFLAG_FAIL))) {
-		cm->peer_addr = line->addr;
-	}
 }
 
 static void record_connection(struct model *m, struct node *n)
@@ -74,8 +45,10 @@ void connect_probe_observe_info(struct model *m, struct node *n, const struct in
 void apply_connect_probe(struct model *m, const struct observation *obs, struct node *n)
 {
 	if (obs->arg && strcmp(obs->arg, PROBE_ANNOUNCED) == 0) {
-		if (n->member)
+		if (n->member) {
+			n->member->own_addr_works = obs->answer == ANSWER_OK;
 			n->member->own_addr_fails = obs->answer != ANSWER_OK;
+		}
 		m->changed |= TOPIC_HEALTH;
 		return;
 	}

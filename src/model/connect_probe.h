@@ -17,15 +17,6 @@ bool connect_probe_is_due(const struct model *m, const struct node *n, int64_t n
 bool node_accepts_no_connections(const struct node *n);
 
 /*
- * A cluster node keeps its own address when it restarts at a new one, and gives it to clients. On a
- * host with several addresses both may work, so the announced one is probed, with this argument.
- */
-#define PROBE_ANNOUNCED "announced"
-bool node_announces_other_address(const struct model *m, const struct node *n);
-bool node_announces_dead_address(const struct model *m, const struct node *n);
-void connect_probe_observe_line(struct cluster_member *cm, const struct cluster_node_line *line);
-
-/*
  * Checks in the new INFO reply f whether any client has connected to n. Call before f replaces
  * n->info.
  */

@@ -65,7 +65,7 @@ const struct deployment *model_next_deployment(const struct model *m, size_t *cu
 
 /* --- seeds ----------------------------------------------------------------------------------- */
 
-static const struct endpoint *node_dial(const struct node *n)
+const struct endpoint *node_dial(const struct node *n)
 {
 	return endpoint_is_set(&n->dial) ? &n->dial : &n->addr;
 }

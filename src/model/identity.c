@@ -169,11 +169,6 @@ static bool is_silent(const struct node *n)
 	return n != NULL && n->link.state != LINK_UP && n->run_id[0] == '\0' && endpoint_is_set(&n->addr);
 }
 
-static const struct endpoint *dialled(const struct node *n)
-{
-	return endpoint_is_set(&n->dial) ? &n->dial : &n->addr;
-}
-
 /* A name of several servers is none of theirs: of each family only one address counts. */
 static bool is_one_server(const char *addrs)
 {
@@ -189,12 +184,19 @@ void apply_resolved(struct model *m, const struct observation *obs, struct node 
 	char text[ENDPOINT_TEXT_BYTES];
 	if (!is_one_server(obs->u.addrs))
 		return;
+	/* Nobody announces a standalone server without links, so only its name shows that it has moved. */
+	if (deployment_get(m, n->deployment_id)->kind == KIND_REPLICATION &&
+	    strcmp(n->host_addrs, n->addr.host) == 0 && endpoint_set(&ep, obs->u.addrs, strlen(obs->u.addrs), n->addr.port) &&
+	    endpoint_is_numeric(&ep) && node_by_addr(m, &ep) == NULL) {
+		n->addr = ep;
+		node_add_key(m, n, "", endpoint_format(&ep, text));
+	}
 	text_format(n->host_addrs, sizeof(n->host_addrs), "%s", obs->u.addrs);
 	if (!is_silent(n))
 		return;
 	for (const char *at = obs->u.addrs; *at != '\0'; at += *at == ' ') {
 		size_t len = strcspn(at, " ");
-		if (endpoint_set(&ep, at, len, dialled(n)->port))
+		if (endpoint_set(&ep, at, len, node_dial(n)->port))
 			node_add_key(m, n, RESOLVED, endpoint_format(&ep, text));
 		at += len;
 	}

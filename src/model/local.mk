@@ -6,6 +6,7 @@ libmodel_a_SOURCES = \
 	src/model/apply_refusals.c \
 	src/model/brief_info.c src/model/brief_info.h \
 	src/model/certificate.c src/model/certificate.h \
+	src/model/address.c src/model/address.h \
 	src/model/connect_probe.c src/model/connect_probe.h \
 	src/model/change.c src/model/change.h \
 	src/model/contact.c src/model/contact.h \

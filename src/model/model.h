@@ -124,8 +124,10 @@ struct cluster_member {
 	int64_t pfail_since_ms;
 	uint32_t unlinked;        /* CLUSTER_UNLINKED_BIT of those that it lists as disconnected, but not as failed */
 	struct endpoint own_addr, peer_addr; /* in its own CLUSTER NODES, and in that of a node that reaches it */
-	bool own_addr_fails;      /* a test connection to own_addr failed: connect_probe.h */
-	int64_t misplaced_ms;     /* another node called it down at an address that is not its own; 0: never */
+	bool own_addr_fails, own_addr_works; /* the result of a test connection: address.h */
+	struct endpoint sought_addr; /* where node sought_by got no reply at misplaced_ms; unset: it has no address */
+	uint32_t sought_by;
+	int64_t misplaced_ms, reached_ms; /* reached_ms: of the last pong at peer_addr; 0: never */
 };
 
 /* A question that a node would not answer. */
@@ -364,6 +366,11 @@ struct member_view {
 /* Binding and other fields in which a Sentinel may stand alone: model/sentinel/agreement.h names them. */
 #define AGREEMENT_FIELDS_MAX 16
 
+/* Two entries of one Sentinel that lead to the same process: address.h. */
+struct duplicate_entry {
+	struct endpoint first, second;
+};
+
 /* One Sentinel's word on one master, and on whom it lists there. */
 struct sentinel_view {
 	uint32_t sentinel_id;     /* node */
@@ -373,6 +380,8 @@ struct sentinel_view {
 	struct sentinel_instance facts;
 	struct member_view *replicas, *peers; /* its own lists, by node id; owned */
 	size_t replica_count, replica_cap, peer_count, peer_cap;
+	struct duplicate_entry *duplicates;   /* owned */
+	size_t duplicate_count;
 	int64_t replicas_at_ms, peers_at_ms;  /* of the last ones; 0: not asked yet */
 	struct ckquorum_facts ckquorum;
 	int64_t ckquorum_at_ms;
@@ -780,6 +789,8 @@ bool model_same_node(const struct model *m, uint32_t deployment_id, const struct
 		     const struct endpoint *b);
 /* The address by which the node there is shown; of an unknown one the same again. */
 const struct endpoint *model_known_as(const struct model *m, uint32_t deployment_id, const struct endpoint *addr);
+/* Returns where redoubt reaches n, before --map is applied. */
+const struct endpoint *node_dial(const struct node *n);
 /* The address leads to that node. */
 bool node_is_at(const struct model *m, const struct node *n, const struct endpoint *addr);
 size_t model_node_count(const struct model *m);

@@ -482,7 +482,7 @@ static void take_announced_addr(struct node *keep, const struct node *drop)
 			keep->dial = keep->addr;
 		keep->addr = drop->addr;
 	} else if (drop->is_target && !keep->is_target && keep->link.state != LINK_UP) {
-		keep->dial = endpoint_is_set(&drop->dial) ? drop->dial : drop->addr;
+		keep->dial = *node_dial(drop);
 	}
 }
 
@@ -501,7 +501,7 @@ static void take_working_link(struct node *keep, struct node *drop)
 	keep->refused = drop->refused;
 	keep->refused_error = drop->refused_error;
 	memcpy(keep->refused_text, drop->refused_text, sizeof(keep->refused_text));
-	keep->dial = endpoint_is_set(&drop->dial) ? drop->dial : drop->addr;
+	keep->dial = *node_dial(drop);
 	if (!keep->is_target || drop->is_target)
 		keep->addr = drop->addr;
 	if (endpoint_equal(&keep->dial, &keep->addr))

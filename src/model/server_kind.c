@@ -90,8 +90,7 @@ static const struct node *representative(const struct model *m, const struct dep
 
 static const char *provider_of(const struct node *n)
 {
-	const char *name =
-	    provider_of_host(endpoint_is_set(&n->dial) ? n->dial.host : n->addr.host);
+	const char *name = provider_of_host(node_dial(n)->host);
 
 	return name ? name : providers[n->info.provider].name;
 }

@@ -50,6 +50,8 @@ const struct action_kind *action_kind_named(const char *name)
 	for (size_t i = 0; i < action_kind_count; i++)
 		if (strcmp(action_kinds[i]->name, name) == 0)
 			return action_kinds[i];
+	if (strcmp(action_unmonitor.name, name) == 0)
+		return &action_unmonitor;
 	return strcmp(action_assign_slots.name, name) == 0 ? &action_assign_slots : NULL;
 }
 

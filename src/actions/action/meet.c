@@ -15,6 +15,8 @@
 #include "actions/failover/failover.h"
 #include "analysis/maintenance/spare_replicas.h"
 #include "model/majority.h"
+#include "base/loopback.h"
+#include "model/address.h"
 
 /* Default distance between the client port and the bus port (cluster.h:CLUSTER_PORT_INCR). */
 #define BUS_PORT_OFFSET 10000
@@ -48,30 +50,11 @@ static const struct deployment *cluster_to_join(const struct model *m, const str
 	return found ? found : own;
 }
 
-/*
- * Returns the member that gets CLUSTER MEET: a master with cluster_state ok, else the first
- * reachable node, so that all isolated nodes join the same member.
- */
-static const struct node *find_seed(const struct model *m, const struct node *n)
-{
-	const struct deployment *d = cluster_to_join(m, n);
-	const struct node *other, *first = NULL;
-	size_t cursor = 0;
-
-	while ((other = model_next_member(m, d->id, &cursor))) {
-		if (other == n || !cluster_node_responds(other))
-			continue;
-		if (other->cluster_info.state_ok && other->member->slot_count > 0)
-			return other;
-		first = first ? first : other;
-	}
-	return first;
-}
-
 /* Counts of the reachable nodes other than the isolated node. */
 struct connectivity {
 	size_t others, seed_peers; /* seed_peers counts the seed and the nodes connected to it */
 	size_t connected; /* number of seed_peers that are connected to the isolated node */
+	bool is_sought;   /* the seed has no valid address for it */
 };
 
 /* `listings` holds each member's view of n. */
@@ -105,6 +88,7 @@ static struct connectivity connectivity_of(const struct model *m, const struct n
 		c.seed_peers++;
 		c.connected += reach_each_other(m, d, n, node_listings, other);
 	}
+	c.is_sought = address_has_moved(m, n) && !reach_each_other(m, d, n, node_listings, seed);
 	free(node_listings);
 	free(seed_listings);
 	return c;
@@ -112,13 +96,14 @@ static struct connectivity connectivity_of(const struct model *m, const struct n
 
 static bool has_joined(const struct connectivity *c)
 {
-	return is_majority(c->connected, c->seed_peers);
+	return !c->is_sought && is_majority(c->connected, c->seed_peers);
 }
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
 	const struct node *n = cluster_selected_member(m, on);
-	const struct node *seed = n && cluster_node_responds(n) ? find_seed(m, n) : NULL;
+	const struct node *seed =
+	    n && cluster_node_responds(n) ? cluster_meet_seed(m, cluster_to_join(m, n), n) : NULL;
 	struct connectivity c = connectivity_of(m, n, seed);
 
 	(void)now_ms;
@@ -127,33 +112,17 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 
 /* --- preconditions ---------------------------------------------------------------------------- */
 
-static bool is_loopback(const char *host)
+/* CLUSTER MEET needs an IP address. */
+static bool check_address(struct action *a, const struct node *seed, const struct endpoint *at)
 {
-	return strncmp(host, "127.", 4) == 0 || strcmp(host, "::1") == 0;
-}
-
-/*
- * CLUSTER MEET needs an IP address. Uses the address that redoubt connects to, because the node may
- * announce an outdated one.
- */
-static bool find_address(struct action *a, const struct node *n, const struct node *seed,
-			 struct endpoint *out)
-{
-	bool is_ip;
-
-	*out = endpoint_is_set(&n->dial) ? n->dial : n->addr;
-	is_ip = strchr(out->host, ':') || strspn(out->host, "0123456789.") == strlen(out->host);
-	if (!is_ip && n->host_addrs[0] != '\0')
-		snprintf(out->host, sizeof(out->host), "%.*s", (int)strcspn(n->host_addrs, " "),
-			 n->host_addrs);
-	else if (!is_ip)
+	if (!endpoint_is_numeric(at))
 		return action_block(a, "its IP address is not known yet");
-	if (is_loopback(out->host) && !is_loopback(seed->addr.host))
+	if (endpoint_is_loopback(at) && !endpoint_is_loopback(&seed->addr))
 		return action_block(
 		    a,
 		    "it is reached as %s here, and the others are not on this host: "
 		    "start redoubt with its own address",
-		    out->host);
+		    at->host);
 	return true;
 }
 
@@ -199,17 +168,18 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	cluster_set_subject(a, n);
 	if (!cluster_node_responds(n))
 		return action_block(a, "it does not answer");
-	seed = find_seed(m, n);
+	seed = cluster_meet_seed(m, cluster_to_join(m, n), n);
 	if (!seed)
 		return action_block(a, "no other node of the cluster answers");
 	a->target_ids[a->target_count++] = seed->id;
-	if (!find_address(a, n, seed, &at))
+	at = address_for_peers(m, n);
+	if (!check_address(a, seed, &at))
 		return false;
 	set_command(a, n, &at);
 	c = connectivity_of(m, n, seed);
 	if (has_joined(&c))
 		return action_block(a, "most others know it, and it knows them");
-	return !would_lose_keys(m, n) ||
+	return seed->deployment_id != n->deployment_id || !would_lose_keys(m, n) ||
 	       action_block(
 		   a, "it has slots and keys of its own, and would drop them: save them first");
 }

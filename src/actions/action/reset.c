@@ -153,9 +153,15 @@ static size_t sighted_needed(const struct action *a)
 static bool command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out)
 {
 	const struct group *g = model_group(m, a->on.group_id);
-	for (size_t i = 0; index == 0 && i < a->target_count; i++)
-		if (reset_entry_is_listed(group_view_of(m, g, a->target_ids[i]), model_node(m, a->on.node_id)))
-			return action_main_command(a, a->target_ids[i], out);
+	const struct node *n = model_node(m, a->on.node_id);
+	const struct plan *plan = a->plan;
+	char why[SENTENCE_BYTES];
+	for (size_t i = 0; index == 0 && i < a->target_count; i++) {
+		const struct sentinel_view *v = group_view_of(m, g, a->target_ids[i]);
+		if (node_answers(n) ? v->duplicate_count > 0 : reset_entry_is_listed(v, n))
+			return sighted_without(m, g, &plan->roll, a->target_ids[i], 0, why) >= SIGHTED_MIN &&
+			       action_main_command(a, a->target_ids[i], out);
+	}
 	return false;
 }
 

@@ -7,6 +7,8 @@
 #include "analysis/cluster/open_slots.h"
 #include "base/text.h"
 #include "model/majority.h"
+#include "analysis/health/health_checks.h"
+#include "analysis/health/problem_format.h"
 
 #define ADDRESS(endpoint) endpoint_format(endpoint, (char[ENDPOINT_TEXT_BYTES]){0})
 
@@ -194,6 +196,22 @@ static void check_switchover(const struct check *c)
 		       "unreadable: let the reshard finish, or close the open slots");
 }
 
+static void check_addresses(const struct check *c, const struct group *g)
+{
+	const struct format_ctx s = {.m = c->m, .now_ms = model_now_ms(c->m)};
+	struct problems list = {.deployment_id = g->deployment_id, .group_id = g->id};
+	char text[SENTENCE_BYTES];
+
+	find_address_problems(c->m, g, &list);
+	for (size_t i = 0; i < list.count; i++)
+		if (list.items[i].ready != READY_YES &&
+		    is_involved(c, model_node(c->m, list.items[i].node_id))) {
+			problem_format(&s, &list.items[i], SCOPE_ROLE, NULL, text, sizeof(text));
+			report(c, PREFLIGHT_REFUSE, "%s", text);
+		}
+	problems_free(&list);
+}
+
 void preflight_check(const struct action *a, const struct model *m,
 		     const struct preflight_server *servers, size_t count,
 		     struct preflight_result *out)
@@ -202,6 +220,8 @@ void preflight_check(const struct action *a, const struct model *m,
 
 	out->verdict = PREFLIGHT_CLEAR;
 	out->reason[0] = '\0';
+	if (a->kind == &action_failover && preflight_urgency(a, m) != URGENCY_EMERGENCY)
+		check_addresses(&c, model_group(m, a->on.group_id));
 	if (preflight_urgency(a, m) != URGENCY_PLANNED)
 		return;
 	for (size_t i = 0; i < count; i++) {

@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "model/address.h"
+#include "model/cluster/cluster_state.h"
 
 static const struct fail_claim *claim_of(const struct model *m, const struct node *by,
 					 const struct node *about)
@@ -126,4 +128,30 @@ const char *cluster_dead_id(const struct model *m, const struct deployment *d)
 		if (cluster_node_responds(n) && n->member->self_ms <= c->dead_id_ms)
 			return c->dead_id;
 	return "";
+}
+
+static int seed_rank(const struct node *n)
+{
+	return node_has_slots(n) ? 1 + address_is_reached(n) + 2 * n->cluster_info.state_ok : 0;
+}
+
+const struct node *cluster_meet_seed(const struct model *m, const struct deployment *d,
+				     const struct node *n)
+{
+	bool overlaps, has_moved = address_has_moved(m, n);
+	const struct node *other = cluster_other_part(m, d, &overlaps), *best = NULL;
+
+	if (other && !overlaps)
+		return other;
+	/* Gossip neither restores a missing address, nor redirects a replication link. */
+	if (has_moved && address_is_reached(n))
+		return model_node(m, n->member->sought_by);
+	other = has_moved ? model_node(m, n->upstream_id) : NULL;
+	if (other && cluster_node_responds(other))
+		return other;
+	for (size_t cursor = 0; (other = model_next_member(m, d->id, &cursor));)
+		if (other != n && cluster_node_responds(other) &&
+		    (!best || seed_rank(other) > seed_rank(best)))
+			best = other;
+	return best;
 }

@@ -37,5 +37,8 @@ const struct node *cluster_member_of_id(const struct model *m, const struct depl
  * stale if its node has no address any more, or if another server now has that address.
  */
 const char *cluster_dead_id(const struct model *m, const struct deployment *d);
+/* Returns the node that must get CLUSTER MEET so that n, which may be NULL, joins d; or NULL. */
+const struct node *cluster_meet_seed(const struct model *m, const struct deployment *d,
+				     const struct node *n);
 
 #endif

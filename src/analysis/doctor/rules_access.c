@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "model/replication/full_resync.h"
+#include "base/loopback.h"
 
 static bool cannot_log_in(const struct doctor_ctx *e, const struct node *n, char *text)
 {
@@ -48,19 +49,14 @@ static bool lacks_password(const struct doctor_ctx *e, const struct node *n, cha
 	       (is_off || is_ineffective);
 }
 
-static bool is_loopback(const char *host)
-{
-	return strncmp(host, "127.", 4) == 0 || strcmp(host, "::1") == 0 ||
-	       strcasecmp(host, "localhost") == 0;
-}
-
 static bool sentinel_lacks_password(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
 	text_format(
 	    text, FINDING_TEXT_BYTES,
 	    "neither a password nor TLS: anyone who reaches it can fail over and change it");
-	return n->is_sentinel && node_is_connected(n) && n->link.open && !is_loopback(n->addr.host);
+	return n->is_sentinel && node_is_connected(n) && n->link.open &&
+	       !endpoint_is_loopback(&n->addr);
 }
 
 static bool settings_hidden(const struct doctor_ctx *e, const struct node *n, char *text)

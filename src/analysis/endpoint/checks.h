@@ -14,9 +14,6 @@ bool find_proxy_target(const struct model *m, const struct node *n, struct probl
 /* Revises the problem of writes to the replica n, if an endpoint has just moved away from n. */
 void find_stuck_clients(const struct model *m, const struct group *g, const struct node *n,
 			struct problems *list);
-/* Checks whether clients on other hosts are sent to a loopback address. */
-void find_loopback_announcement(const struct model *m, const struct group *g,
-				struct problems *list);
 
 /* Expands {endpoint} and {leads}. */
 enum placeholder_result endpoint_placeholder(const struct format_ctx *s, const struct problem *p,

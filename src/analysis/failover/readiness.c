@@ -500,6 +500,8 @@ void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, 
 	readiness_check_last_failover(&w);
 	sentinels_find_faults(m, g, &faults);
 	take_found(&w, &faults, true);
+	find_address_problems(m, g, &faults);
+	take_found(&w, &faults, false);
 	/* Where the master itself is to lead again, no replica need be fit for it. */
 	if (!group_has_only_replicas(m, g))
 		judge_forecast(&w);

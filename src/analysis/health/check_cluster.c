@@ -14,6 +14,7 @@
 #include "analysis/failover/ranking.h"
 #include "model/cluster/migrations.h"
 #include "analysis/health/progress.h"
+#include "model/address.h"
 
 #define SLOT_STEP_MS 3000
 
@@ -121,26 +122,26 @@ static void find_version_clash(const struct model *m, const struct deployment *d
 	}
 }
 
-/* Finds masters with new addresses, which their peers still seek at the old ones in nodes.conf. */
-static bool find_moved(const struct model *m, const struct deployment *d, int64_t now_ms,
-		       struct problems *list)
+static bool has_moved_master(const struct model *m, const struct deployment *d)
 {
-	const struct node *unmoved = NULL, *first = NULL;
-	int64_t count = 0;
+	for (size_t i = 0; i < d->group_count; i++)
+		if (address_has_moved(m, model_node(m, d->groups[i]->master_id)))
+			return true;
+	return false;
+}
 
-	for (size_t i = 0; i < d->group_count; i++) {
-		const struct node *n = model_node(m, d->groups[i]->master_id);
+/* Assigning the free slots before the parts have met would erase the other parts' keys. */
+static bool find_other_part(const struct model *m, const struct deployment *d,
+			    struct problems *list)
+{
+	bool overlaps;
+	const struct node *other = cluster_other_part(m, d, &overlaps);
 
-		if (n && cluster_node_has_moved(n, now_ms))
-			first = count++ == 0 ? n : first;
-		else if (n && node_answers(n))
-			unmoved = n;
-	}
-	if (count < (unmoved ? 1 : 2))
-		return false;
-	problem_add(list, PROBLEM_NODES_MOVED, NULL, cluster_down_since(m, d))->other_id =
-	    unmoved ? unmoved->id : first->id;
-	return true;
+	if (other)
+		problem_add(list, overlaps ? PROBLEM_PARTS_OVERLAP : PROBLEM_PARTS_APART,
+			    model_node(m, d->cluster->owners[0]), 0)
+		    ->other_id = other->id;
+	return other != NULL;
 }
 
 /* Finds a replica that was replaced by a new node; peers list its old id without an address. */
@@ -248,9 +249,12 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 			problem_add(list, PROBLEM_CLUSTER_FORMS, NULL, 0);
 		return;
 	}
+	if (c->bus_wait.node_id == 0 && find_other_part(m, d, list))
+		return;
 	if (c->down) {
-		if (!find_moved(m, d, now_ms, list))
-			problem_add(list, PROBLEM_CLUSTER_DOWN, NULL, cluster_down_since(m, d));
+		problem_add(list,
+			    has_moved_master(m, d) ? PROBLEM_NODES_MOVED : PROBLEM_CLUSTER_DOWN,
+			    NULL, cluster_down_since(m, d));
 	} else {
 		find_lost_slots(m, d, list);
 		find_refusing_nodes(m, d, list);

@@ -21,6 +21,7 @@
 #include "model/sentinel/reconcile.h"
 #include "model/change.h"
 #include "analysis/health/progress.h"
+#include "analysis/sentinel/faults.h"
 
 /* A group has no master for a moment during a switchover; report that only after this time. */
 #define ORPHANED_GRACE_MS 2000
@@ -314,7 +315,7 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	bool is_master = node_is_master_of(m, n, g);
 
 	if (!g || n->info.role == ROLE_UNKNOWN || n->info.is_active_replica ||
-	    cluster_node_is_alone(d, n))
+	    cluster_node_is_alone(d, n) || sentinels_monitor_replica_of(m, g))
 		return;
 	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
 	    !node_replicates_from_itself(m, n))

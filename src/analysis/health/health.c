@@ -329,7 +329,7 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 	find_unfit_candidate(m, g, now_ms, list);
 	find_shard_problems(m, g, list);
 	find_endpoint_problems(m, list);
-	find_loopback_announcement(m, g, list);
+	find_address_problems(m, g, list);
 	/* A blip is in the log. What lasts no server need have noticed: too few replicas, a full disk. */
 	if (o != NULL && now_ms - o->first_failed_ms >= CLIENT_OUTAGE_MS)
 		problem_add(list, PROBLEM_PROBE_FAILS, NULL, o->first_failed_ms);

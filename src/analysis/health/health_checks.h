@@ -93,10 +93,9 @@ void find_promotion_obstacle(const struct model *m, const struct group *g, const
 /* Checks for cluster-wide problems that belong to no single node. */
 void find_cluster_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
 			   struct problems *list);
-/*
- * Checks whether the shard's replicas are barred from failover, or clients are redirected to a
- * wrong port.
- */
+/* Checks the members' addresses. The health, the readiness and the preflight all call this. */
+void find_address_problems(const struct model *m, const struct group *g, struct problems *list);
+/* Checks whether the shard's replicas are barred from failover, or a migration has stalled. */
 void find_shard_problems(const struct model *m, const struct group *g, struct problems *list);
 /* Checks for a node that refuses its clients while the cluster as a whole is up. */
 void find_cluster_refusal(const struct model *m, const struct node *n, bool is_master,

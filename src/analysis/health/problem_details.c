@@ -36,6 +36,7 @@
 #include "analysis/sentinel/promotion_acl.h"
 #include "analysis/health/progress.h"
 #include "analysis/health/liveness.h"
+#include "model/address.h"
 
 /* The context for one placeholder. n, other and g may be NULL unless `details` requires them. */
 struct detail {
@@ -123,7 +124,7 @@ static void map_hint(const struct detail *d)
 	if (!endpoint_is_set(&n->addr) || n->info_at_ms != 0 || n->is_target ||
 	    !node_connect_fails(n) || !seed)
 		return;
-	guess = endpoint_is_set(&seed->dial) ? seed->dial : seed->addr;
+	guess = *node_dial(seed);
 	guess.port = n->addr.port;
 	endpoint_format(&n->addr, from);
 	if (!model_find_node(d->m, n->deployment_id, &guess))
@@ -183,11 +184,18 @@ static void client(const struct detail *d)
 		WRITE(d, "MONITOR");
 }
 
-static void announced_host(const struct detail *d)
+static void address(const struct detail *d)
 {
+	const struct duplicate_entry *e = d->g ? address_duplicate_of(d->m, d->g, d->n) : NULL;
 	const struct cluster_member *cm = d->n->member;
 
-	if (cm)
+	if (e && strcmp(e->first.host, e->second.host) == 0)
+		WRITE(d, "ports %u and %u", e->first.port, e->second.port);
+	else if (e)
+		WRITE(d, "%s and %s", e->first.host, e->second.host);
+	else if (cm && is(d, "new host"))
+		WRITE(d, "%s", address_for_peers(d->m, d->n).host);
+	else if (cm)
 		WRITE(d, "%s", is(d, "own host") ? cm->own_addr.host : cm->peer_addr.host);
 }
 
@@ -559,7 +567,7 @@ static const struct {
     {out_of_reach, 0, {"out of reach"}},
     {refusal, NODE, {"refusal", "cure", "what waits"}},
     {client, NODE, {"client", "client address", "its command", "monitor", "their user"}},
-    {announced_host, NODE, {"own host", "real host"}},
+    {address, NODE, {"own host", "real host", "new host", "entries"}},
     {acl_name, NODE, {"login user", "denied command", "denied user"}},
     {other_id, OTHER, {"other id"}},
     {probe, GROUP, {"probe"}},

@@ -90,6 +90,29 @@ PROBLEM(NODES_MOVED, .name = "nodes-moved", .event = EVENT_CLUSTER_DOWN, .is_log
 	.words = "cluster down{age}: masters have new addresses that the others do not know",
 	.line = "all keys are refused{for}: masters have new addresses that the others do not know",
 	.brief = "masters have new addresses")
+PROBLEM(PARTS_APART, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
+	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
+	.words = "{node} and {other} each have some slots, but do not know each other: nodes.conf "
+		 "is lost, or the bus port is closed",
+	.brief = "{node} does not know {other}")
+PROBLEM(PARTS_OVERLAP, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
+	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
+	.words = "{node} and {other} claim the same slots, and do not know each other: nodes.conf "
+		 "is likely lost",
+	.brief = "{node} and {other} claim the same slots",
+	.todo = "stop the former replica[{in full}, {node} or {other} (see their logs): CLUSTER "
+		"MEET could erase the newer copy]")
+PROBLEM(REPLICA_MONITORED, .name = "replica-watched", .is_logged = true, .state = "NO WRITES",
+	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO,
+	.words = "Sentinel {node} sends clients to {master}, a replica in {other set}",
+	.brief = "{master} is a replica in {other set}", .means = {"no writes"})
+NODE_PROBLEM(
+    MASTER_LISTED_TWICE, .name = "listed-twice", .is_logged = true, .alert = ALERT_CRITICAL,
+    .health = HEALTH_CRITICAL, .ready = READY_NO,
+    .words = "is listed twice[ ({entries})], so the Sentinels make it replicate from itself",
+    .brief = "is listed as its own replica",
+    .todo = "[SENTINEL SET {group} failover-timeout 2000 at {other}[{in full}, to end its "
+	    "failover]|SENTINEL RESET {group} at all Sentinels]")
 PROBLEM(OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words =
@@ -98,7 +121,8 @@ PROBLEM(OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "N
 	.line = "the master of {count} slots likely lost its nodes.conf, and no automatic failover "
 		"comes[; {other} has {of} keys]",
 	.brief = "the master of {count} slots lost its nodes.conf",
-	.todo = "restore that file, or run redis-cli --cluster fix")
+	.todo = "restore that file[{in full}; or CLUSTER MEET that node, and only then run "
+		"redis-cli --cluster fix]")
 PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
@@ -288,8 +312,8 @@ PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_client
 PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL,
 	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
-	.todo = "bring {its|their} owner back[{in full}; only if there is none any more: redis-cli "
-		"--cluster fix]")
+	.todo = "bring {its|their} owner back[{in full}, with CLUSTER MEET if it runs; only when "
+		"every master with keys has joined: redis-cli --cluster fix]")
 #include "analysis/health/problem_kinds_endpoints.h"
 PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
@@ -349,6 +373,12 @@ PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert
 	.words = "[{means}: ]{other} refuses [Sentinel {one}'s|the Sentinels'] password[, so "
 		 "{undiscoverable}][. {todo}]",
 	.todo = "SENTINEL SET {group} auth-pass")
+NODE_PROBLEM(
+    LISTED_TWICE, .name = "listed-twice", .is_logged = true, .health = HEALTH_WARNING,
+    .ready = READY_DOUBTFUL,
+    .words =
+	"is listed twice by the Sentinels[ ({entries})]: promoted, it would replicate from itself",
+    .brief = "is listed twice")
 PROBLEM(SAME_ID, .name = "same-id", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL,
 	.means = {"two Sentinels may fail over concurrently", "no automatic failover"},
@@ -482,6 +512,13 @@ PROBLEM(MIGRATION_FAILING, .name = "migration-failing", .is_logged = true, .heal
 PROBLEM(MIGRATION_STUCK, .name = "migration-stuck", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "the migration of {count} slots[ from {node}][ to {other}] is stuck{for}",
 	.brief = "a slot migration is stuck")
+NODE_PROBLEM(NODE_MOVED, .name = "nodes-moved", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+	     .words = "runs at {new host}, but {other} does not know that address",
+	     .brief = "has a new address")
+NODE_PROBLEM(UPSTREAM_MOVED, .name = "cut-off", .event = EVENT_REPLICA_STUCK,
+	     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+	     .words = "still connects to its master's old address",
+	     .todo = "`CLUSTER REPLICATE {other id}`")
 PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words = "{doubt}")
 
 /* --- a single node: its own state, and redoubt's connection to it --- */

@@ -62,7 +62,7 @@ LOOPBACK_PROBLEM(LOOPBACK_CLUSTER, .affects_clients = true,
 			  "with a loopback address[; {todo}]",
 		 .brief = "clients are redirected to loopback",
 		 .todo = "set cluster-announce-ip[{in full} on each node]")
-LOOPBACK_PROBLEM(LOOPBACK_REPLICA,
+LOOPBACK_PROBLEM(LOOPBACK_REPLICA, .ready = READY_DOUBTFUL,
 		 .words = "the Sentinels announce replica {node} with a loopback address, which "
 			  "other hosts cannot use after a failover[; {todo}]",
 		 .brief = "a replica has a loopback address",

@@ -14,6 +14,7 @@
 #include "analysis/reach/cause.h"
 #include "model/connect_probe.h"
 #include "model/change.h"
+#include "model/address.h"
 
 #define RATE_MS        800  /* two polls */
 #define RETRY_MS       1500 /* covers a client that retries once a second */
@@ -196,7 +197,7 @@ static int64_t cluster_node(const struct model *m, const struct node *n)
 {
 	if (n->member && n->member->open_count > 0 && n->info.errors_tryagain > 0)
 		return SUSPICION_MAX_MS;
-	if (node_announces_other_address(m, n))
+	if (address_needs_probe(m, n))
 		return FEW_POLLS_MS;
 	return n->info.errors_moved >= ERRORS_MANY &&
 		       n->info.errors_moved > n->info.connections_received

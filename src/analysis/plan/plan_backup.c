@@ -114,6 +114,10 @@ static bool is_captured(const struct chain *c, const struct node *n)
 
 bool needs_backup(const struct chain *c, const struct node *n, const struct node *master)
 {
+	/* At the old addresses, this resync would have been part of an ordinary restart. */
+	if (master && n->member && node_says_replica(n) && has_moved_member(c) &&
+	    prefer(c->p->m, n, master) <= 0)
+		return false;
 	return is_at_risk(c, n, master) && !has_backup(c, n) && !is_captured(c, n);
 }
 

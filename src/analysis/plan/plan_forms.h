@@ -180,6 +180,12 @@ FORM(STEP_FORGET_ID, PLAN_FORGET, .action = "forget", .text = "forget the old no
 FORM(STEP_RESET, PLAN_FORGET, .action = "reset", .is_typed = true,
      .text = "remove {said}[{in full} from the Sentinels]",
      .reason = "Sentinels list a dead member for ever")
+FORM(STEP_RESET_DUPLICATE, PLAN_FORGET, .action = "reset", .is_typed = true,
+     .text = "remove the second entry[{in full} (SENTINEL RESET, one Sentinel at a time)]",
+     .reason = "Sentinels keep a former address of {said} for ever")
+FORM(STEP_UNMONITOR, PLAN_FORGET, .action = "unmonitor",
+     .text = "remove {group} from its Sentinels",
+     .reason = "{said} is a replica; clients must use the name of its master[ {other}]")
 FORM(STEP_ADD_REPLICA, PLAN_ADD_REPLICA, .text = "add a replica to {said}",
      .reason = "{it has|they have} too few; if that is intended, run redoubt --accept-replicas")
 FORM(STEP_ADD_SENTINEL, PLAN_FIX, .text = "replace {Sentinel|Sentinels} {said}",

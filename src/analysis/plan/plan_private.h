@@ -189,6 +189,8 @@ void fetch_strangers(const struct chain *c);
 /* --- plan_problems.c --- */
 /* Adds the steps for problems and causes that need no choice between copies. Call it last. */
 void plan_problems(struct planner *p);
+/* True if an outdated address keeps the members of the chain's shard apart. */
+bool has_moved_member(const struct chain *c);
 /* True if the fix needs access to the hosts, or changes the topology. */
 bool problem_needs_provider(const struct problem *p);
 

@@ -7,8 +7,10 @@
 #include "analysis/health/health.h"
 #include "analysis/maintenance/spare_replicas.h"
 #include "analysis/reach/cause.h"
-#include "model/cluster/cluster_state.h"
 #include "model/contact.h"
+#include "model/address.h"
+#include "analysis/cluster/node_listing.h"
+#include "model/failover/group_failover.h"
 
 /* The most groups whose obstacles to a failover are searched. */
 #define GROUPS_CHECKED_MAX 8
@@ -76,6 +78,12 @@ static bool is_unreached_master(const struct planner *p, const struct problem *a
 	       answer_of(model_node(p->m, about->node_id)) != ANSWER_GONE;
 }
 
+bool has_moved_member(const struct chain *c)
+{
+	return chain_problem(c, PROBLEM_NODE_MOVED, NULL) ||
+	       chain_problem(c, PROBLEM_UPSTREAM_MOVED, NULL);
+}
+
 static void plan_fix(struct planner *p, const struct problem *about, bool is_first)
 {
 	const struct format_ctx s = {.m = p->m, .now_ms = p->now_ms, .briefly = true};
@@ -94,7 +102,8 @@ static void plan_fix(struct planner *p, const struct problem *about, bool is_fir
 		    PLAN_WRITES;
 		chain_add(&c, HOLD_REBOOT, model_node(p->m, about->node_id), NULL);
 	}
-	if (!text[0] || is_planned(p, about))
+	if (!text[0] || is_planned(p, about) ||
+	    (about->kind == PROBLEM_CUT_OFF && has_moved_member(&c)))
 		return;
 	for (size_t i = 0; i < p->count; i++)
 		if (p->drafts[i]->server.form == STEP_UNLOCK &&
@@ -106,23 +115,38 @@ static void plan_fix(struct planner *p, const struct problem *about, bool is_fir
 
 /* --- problems whose remedy changes the topology ----------------------------------------------- */
 
-static const struct node *cluster_contact(const struct planner *p, const struct node *except)
+/* The masters meet first: a replica that finds a majority before its master would replace it. */
+static void plan_meeting(struct chain *c, const struct node *n)
 {
-	const struct node *n;
+	const struct model *m = c->p->m;
+	const struct node *seed = cluster_meet_seed(m, c->p->d, n);
 
-	for (size_t cursor = 0; (n = model_next_member(p->m, p->d->id, &cursor));)
-		if (n != except && n->member && node_answers(n) && !cluster_node_is_alone(p->d, n))
-			return n;
-	return NULL;
+	if (seed && seed->id == n->upstream_id) {
+		c->needs = GATE_RESYNC | GATE_SETTLED;
+	} else if (c->p->d->cluster->down) {
+		c->phase = PLAN_WRITES;
+		c->provides = GATE_SETTLED;
+	}
+	/* One command introduces two nodes to each other. */
+	if (seed && (seed->id < n->id || !address_has_moved(m, seed) ||
+		     cluster_meet_seed(m, c->p->d, seed) != n))
+		chain_add(c, STEP_MEET, n, seed);
 }
 
-static void plan_meetings(const struct chain *c, const struct node *contact)
+/* One step corrects all Sentinels of a group. After a reset, only a master can list the replicas. */
+static void plan_entries(const struct chain *c, const struct problem *about)
 {
-	const struct node *n;
+	const struct model *m = c->p->m;
+	const struct node *master = chain_master(c);
 
-	for (size_t cursor = 0; (n = model_next_member(c->p->m, c->p->d->id, &cursor));)
-		if (n != contact && cluster_node_has_moved(n, c->p->now_ms))
-			chain_add(c, STEP_MEET, n, contact);
+	if (!master || about != chain_problem(c, about->kind, NULL))
+		return;
+	if (about->kind == PROBLEM_REPLICA_MONITORED)
+		chain_add(c, STEP_UNMONITOR, master,
+			  model_find_node(m, c->p->d->id, &master->info.master));
+	else if (node_says_master(master) && !group_failover_running(m, c->g, c->p->now_ms) &&
+		 !chain_problem(c, PROBLEM_MASTER_LISTED_TWICE, NULL))
+		chain_add(c, STEP_RESET_DUPLICATE, model_node(m, about->node_id), NULL);
 }
 
 static void plan_replacement(struct chain *c, const struct node *master)
@@ -166,10 +190,13 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 	const struct node *other = model_node(p->m, about->other_id);
 	struct chain c = chain_for(p, about);
 
-	if (about->kind == PROBLEM_NODES_MOVED)
-		plan_meetings(&c, other);
-	else if (about->kind == PROBLEM_ALONE)
-		chain_add(&c, STEP_MEET, n, cluster_contact(p, n));
+	if (about->kind == PROBLEM_NODE_MOVED || about->kind == PROBLEM_PARTS_APART ||
+	    about->kind == PROBLEM_ALONE)
+		plan_meeting(&c, n);
+	else if (about->kind == PROBLEM_LISTED_TWICE || about->kind == PROBLEM_REPLICA_MONITORED)
+		plan_entries(&c, about);
+	else if (about->kind == PROBLEM_UPSTREAM_MOVED && !n->member)
+		state_loss(&c, chain_add(&c, STEP_REPLICATE, n, other), n, other);
 	else if (about->kind == PROBLEM_OWNER_REPLACED && other)
 		chain_add(&c, STEP_PROMOTE_ORPHAN, other, NULL);
 	else if (about->kind == PROBLEM_REPLICA_REPLACED)

@@ -43,6 +43,8 @@ void plan_partial_view(struct chain *c, const struct node *candidate)
 	const struct chain now = {.p = p, .g = c->g, .phase = PLAN_WRITES, .provides = GATE_VIEW};
 	const struct node *n;
 
+	if (candidate && chain_problem(c, PROBLEM_NODE_MOVED, candidate))
+		c->needs |= GATE_SETTLED; /* it must know the voters first */
 	if (!view_is_partial(p->m, p->d, c->g))
 		return;
 	c->phase = PLAN_WRITES;

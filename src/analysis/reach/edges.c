@@ -4,6 +4,7 @@
 #include "model/cluster/bus_reports.h"
 #include "model/server_config.h"
 #include "model/store.h"
+#include "model/address.h"
 
 /* Sentinels ping, and replicas acknowledge, once a second. */
 #define PERIOD_MS    1000
@@ -25,8 +26,13 @@ struct visitor {
 static struct reach_edge edge_from(const struct visitor *v, const struct node *from,
 				   enum reach_source source, int64_t at_ms)
 {
-	return (struct reach_edge){
-	    .from = from, .to = v->to, .source = source, .port = v->to->addr.port, .at_ms = at_ms};
+	return (struct reach_edge){.from = from,
+				   .to = v->to,
+				   .source = source,
+				   .port = v->to->addr.port,
+				   .at_ms = at_ms,
+				   .is_misdirected = address_has_moved(v->m, v->to) ||
+						     address_has_moved(v->m, from)};
 }
 
 static int64_t or_zero(int64_t fact)
@@ -263,10 +269,7 @@ static bool excuses(const struct node *n, const struct reach_edge *e)
 
 bool reach_edge_is_excused(const struct reach_edge *edge)
 {
-	const struct cluster_member *cm = edge->to->member;
-
-	return excuses(edge->from, edge) || excuses(edge->to, edge) ||
-	       (cm && cm->misplaced_ms != 0 && cm->misplaced_ms >= edge->at_ms);
+	return excuses(edge->from, edge) || excuses(edge->to, edge) || edge->is_misdirected;
 }
 
 enum reach_own reach_own_state(const struct model *m, const struct node *n)

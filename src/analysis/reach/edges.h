@@ -32,6 +32,7 @@ struct reach_edge {
 	 * 0: unknown. */
 	int64_t since_ms;
 	/* `from` regards `to` as down, which it also does if the replies are errors. */
+	bool is_misdirected; /* one of the two has moved: model/address.h */
 	bool is_flagged;
 	int64_t flagged_ms;               /* since when; 0: unknown */
 	const struct listed_facts *entry; /* a Sentinel's entry; valid only during the visit */

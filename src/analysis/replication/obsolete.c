@@ -1,5 +1,7 @@
 #include "analysis/replication/obsolete.h"
 
+#include <string.h>
+
 #include "analysis/health/peer_report.h"
 #include "model/store.h"
 
@@ -168,6 +170,20 @@ static bool is_phantom(const struct model *m, const struct group *g, const struc
 	return is_discovered;
 }
 
+/* True if the process of this entry now answers at another address. */
+static bool has_new_entry(const struct model *m, const struct group *g, const struct node *n)
+{
+	const struct member_view *entry = group_replica_view(g, n->id);
+
+	for (size_t i = 0; entry && entry->facts.run_id[0] && i < g->member_count; i++) {
+		const struct node *other = model_node(m, g->member_ids[i]);
+
+		if (other && node_answers(other) && strcmp(other->run_id, entry->facts.run_id) == 0)
+			return true;
+	}
+	return false;
+}
+
 enum obsolete obsolete_of(const struct model *m, const struct node *n)
 {
 	const struct group *g = node_connect_fails(n) ? obsolete_listing_group(m, n) : NULL;
@@ -178,6 +194,8 @@ enum obsolete obsolete_of(const struct model *m, const struct node *n)
 	peer_report_of(m, n, &report);
 	if (report.is_replicating || report.state == PEER_REPORT_UP)
 		return OBSOLETE_NO;
+	if (has_new_entry(m, g, n))
+		return OBSOLETE_REPLACED;
 	if (n->link.last_reply_ms != 0 || (n->said_down && (n->is_sentinel || n->member)))
 		return is_replaced(m, g, NULL, n) ? OBSOLETE_REPLACED : OBSOLETE_NO;
 	if (n->said_down && is_phantom(m, g, n))

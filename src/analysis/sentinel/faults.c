@@ -108,12 +108,26 @@ bool sentinels_stuck(const struct model *m, const struct group *g, int64_t now_m
 
 /* --- the faults ------------------------------------------------------------------------------- */
 
+const struct group *sentinels_monitor_replica_of(const struct model *m, const struct group *g)
+{
+	const struct node *n =
+	    g != NULL && g->member_count == 1 ? model_node(m, g->master_id) : NULL;
+	const struct group *other = n != NULL ? model_group(m, n->also_listed_in) : NULL;
+	if (other == NULL || other == g || group_best_answering(m, g) == NULL ||
+	    !node_says_replica(n))
+		return NULL;
+	return node_is_master_of(m, model_find_node(m, n->deployment_id, &n->info.master), other)
+		   ? other
+		   : NULL;
+}
+
 /* Returns the other group if the Sentinels currently list n in two groups; else NULL. */
 static const struct group *second_group(const struct model *m, const struct group *g,
 					const struct node *n)
 {
 	const struct group *listed = n != NULL ? model_group(m, n->also_listed_in) : NULL;
-	if (listed == NULL || group_replica_answering(m, listed, n->id) == NULL)
+	if (listed == NULL || group_replica_answering(m, listed, n->id) == NULL ||
+	    sentinels_monitor_replica_of(m, model_group(m, n->group_id)) != NULL)
 		return NULL;
 	return listed != g ? listed : model_group(m, n->group_id);
 }
@@ -495,7 +509,13 @@ static void find_mismatch(const struct model *m, const struct group *g, struct p
 
 void sentinels_find_faults(const struct model *m, const struct group *g, struct problems *list)
 {
-	if (g->view_count == 0)
+	const struct group *real = sentinels_monitor_replica_of(m, g);
+	for (size_t i = 0; real != NULL && i < g->view_count; i++)
+		if (group_view_answers(m, &g->views[i]))
+			problem_add(list, PROBLEM_REPLICA_MONITORED,
+				    model_node(m, g->views[i].sentinel_id), 0)
+			    ->other_id = real->id;
+	if (g->view_count == 0 || real != NULL)
 		return;
 	find_shared_replica(m, g, list);
 	find_replica_watched(m, g, list);

@@ -7,7 +7,7 @@
 
 #include "analysis/health/problem.h"
 
-/* Adds the faults of the group's Sentinels to the list, at most one of each kind. */
+/* Adds the faults of the group's Sentinels to the list. */
 void sentinels_find_faults(const struct model *m, const struct group *g, struct problems *list);
 
 /*
@@ -30,6 +30,8 @@ bool priority_was_raised(const struct node *n, const struct member_view *v);
 bool sentinels_may_replace_master(const struct model *m, const struct group *g);
 /* True if the Sentinels send clients to a replica of the real master. */
 bool sentinels_monitor_replica(const struct model *m, const struct group *g);
+/* If g is only a second name for a replica of another monitored group, returns that group. */
+const struct group *sentinels_monitor_replica_of(const struct model *m, const struct group *g);
 /*
  * True if all responding Sentinels have flagged the master s_down for longer than they need to
  * agree, and none has reached o_down.

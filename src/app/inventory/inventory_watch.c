@@ -71,7 +71,7 @@ static void drop_targets(struct inventory_watch *w, const struct inventory *next
 
 	for (size_t cursor = 0;
 	     (n = profile_next_node(w->app->model, w->sources.profile, &cursor));) {
-		const struct endpoint *addr = endpoint_is_set(&n->dial) ? &n->dial : &n->addr;
+		const struct endpoint *addr = node_dial(n);
 
 		if (is_target_in(&w->file, addr) && !is_target_in(next, addr))
 			app_observe_local(w->app, ASK_DROP_TARGET, n->id, (union local_facts){0});

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "model/connect_probe.h"
 #include "io/net/address_map.h"
+#include "model/address.h"
 
 #define MAX_NODES 100
 /* Delays before the next test connection. */
@@ -85,7 +86,7 @@ void watch_knock(struct entry *e)
 
 	if (!n || e->knock || !e->link || now_ms < e->knock_ms)
 		return;
-	e->knocks_announced = node_announces_other_address(w->config.model, n);
+	e->knocks_announced = address_needs_probe(w->config.model, n);
 	if (e->knocks_announced)
 		addr = announced_address(w, n);
 	else if (w->config.low_bandwidth || w->entry_count > MAX_NODES ||

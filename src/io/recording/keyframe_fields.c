@@ -177,7 +177,7 @@ const struct state_record *const state_records[] = {
 	&state_record_lag_meter, &state_record_loss, &state_record_redundancy, &state_record_acked_fault,
 	&state_record_stream_position, &state_record_data_set, &state_record_copy_record, &state_record_loss_record,
 	&state_model, &state_record_deployment, &state_record_cluster, &state_record_group, &state_record_probe, &state_record_probe_outage, &state_record_kept_writes, &state_record_kept_facts, &state_record_failover,
-	&state_record_view, &state_record_member_view, &state_record_listed,
+	&state_record_view, &state_record_member_view, &state_record_listed, &state_record_duplicate_entry,
 	&state_record_node, &state_record_series, &state_record_refusal,
 	&state_record_link, &state_record_member, &state_record_fail_claim, &state_record_claim_echo, &state_record_slot_move,
 	&state_record_bus_ping, &state_record_bus_report, &state_record_logged_cause,

@@ -84,7 +84,7 @@ extern const struct state_record state_record_sync, state_record_in_step, state_
     state_record_load, state_record_load_span, state_record_load_stop, state_record_fsync_waits,
     state_record_command_stat, state_record_compared, state_record_bus_wait,
     state_record_load_detail, state_record_load_log, state_record_slow_call, state_record_command_use, state_record_command_uses,
-    state_record_failover, state_record_view, state_record_member_view, state_record_node,
+    state_record_failover, state_record_view, state_record_member_view, state_record_duplicate_entry, state_record_node,
     state_record_series, state_record_refusal, state_record_link, state_record_member,
     state_record_fail_claim, state_record_claim_echo, state_record_slot_move, state_record_slot_migration, state_record_slot_heat,
     state_record_knocks,

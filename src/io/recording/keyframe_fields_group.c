@@ -36,6 +36,12 @@ static const struct state_field fields_member_view[] = {
 };
 RECORD_OF(member_view, member_view, NULL);
 
+static const struct state_field fields_duplicate_entry[] = {
+	RECORD(duplicate_entry, first, endpoint),
+	RECORD(duplicate_entry, second, endpoint),
+};
+RECORD_OF(duplicate_entry, duplicate_entry, NULL);
+
 static const struct state_field fields_view[] = {
 	NODE(sentinel_view, sentinel_id),
 	TIME(sentinel_view, at_ms),
@@ -44,6 +50,7 @@ static const struct state_field fields_view[] = {
 	RECORD(sentinel_view, facts, instance),
 	LIST(sentinel_view, replicas, replica_count, replica_cap, member_view),
 	LIST(sentinel_view, peers, peer_count, peer_cap, member_view),
+	TIGHT_LIST(sentinel_view, duplicates, duplicate_count, duplicate_entry),
 	TIME(sentinel_view, replicas_at_ms),
 	TIME(sentinel_view, peers_at_ms),
 	RECORD(sentinel_view, ckquorum, ckquorum),

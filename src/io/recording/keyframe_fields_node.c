@@ -191,6 +191,10 @@ static const struct state_field fields_member[] = {
 	RECORD(cluster_member, own_addr, endpoint),
 	RECORD(cluster_member, peer_addr, endpoint),
 	BOOL(cluster_member, own_addr_fails),
+	BOOL(cluster_member, own_addr_works),
+	RECORD(cluster_member, sought_addr, endpoint),
+	NODE(cluster_member, sought_by),
+	TIME(cluster_member, reached_ms),
 };
 RECORD_OF(member, cluster_member, NULL);
 

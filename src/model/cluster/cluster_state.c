@@ -7,11 +7,7 @@
 #include "model/majority.h"
 #include "model/change.h"
 
-/*
- * How long a report of a wrong address stays valid. Nodes are polled for CLUSTER NODES in rotation.
- */
-#define MISPLACED_MS 15000
-#define FORMING_MS   10000
+#define FORMING_MS 10000
 
 /* True if n is connected and has replied to CLUSTER INFO on the current connection. */
 static bool has_current_state(const struct node *n)
@@ -30,12 +26,6 @@ bool cluster_node_is_alone(const struct deployment *d, const struct node *n)
 {
 	return has_current_state(n) && n->cluster_info.known_nodes == 1 && d->member_count > 1 &&
 	       !n->was_reset;
-}
-
-bool cluster_node_has_moved(const struct node *n, int64_t now_ms)
-{
-	return has_current_state(n) && n->member && n->member->misplaced_ms != 0 &&
-	       now_ms - n->member->misplaced_ms <= MISPLACED_MS;
 }
 
 void cluster_state_count(const struct model *m, const struct deployment *d,
@@ -179,4 +169,35 @@ bool cluster_was_never_created(const struct model *m, const struct deployment *d
 		if (!node_answers(n) || n->info.keys > 0 || n->cluster_info.known_nodes != 1)
 			return false;
 	return true;
+}
+
+static bool is_incomplete(const struct deployment *d)
+{
+	return d->cluster && d->cluster->assigned > 0 && d->cluster->assigned < SLOT_COUNT;
+}
+
+const struct node *cluster_other_part(const struct model *m, const struct deployment *d,
+				      bool *overlaps)
+{
+	const struct node *first = NULL;
+	const struct deployment *other;
+
+	*overlaps = false;
+	for (size_t cursor = 0; is_incomplete(d) && (other = model_next_deployment(m, &cursor));) {
+		if (other == d || other->profile != d->profile || !is_incomplete(other))
+			continue;
+		for (unsigned slot = 0; slot < SLOT_COUNT; slot++)
+			if (slot_owner(d, slot) != 0 && slot_owner(other, slot) != 0) {
+				const struct node *rival = model_node(m, slot_owner(other, slot));
+
+				*overlaps = rival && node_answers(rival);
+				if (*overlaps)
+					return rival;
+			}
+		const struct node *n = model_node(m, other->cluster->owners[0]);
+
+		if (!first && n && node_answers(n))
+			first = n;
+	}
+	return first;
 }

@@ -31,8 +31,12 @@ bool node_refuses_clients(const struct node *n);
  * nodes. False if CLUSTER RESET explains that.
  */
 bool cluster_node_is_alone(const struct deployment *d, const struct node *n);
-/* True if n responds, but other nodes list it under another address. */
-bool cluster_node_has_moved(const struct node *n, int64_t now_ms);
+/*
+ * Without nodes.conf, each node forms a cluster of its own with the slots of its keys. If d lacks
+ * slots, returns a master of another such cluster, or NULL. One that shares a slot with d comes first.
+ */
+const struct node *cluster_other_part(const struct model *m, const struct deployment *d,
+				      bool *overlaps);
 /* Counts the cluster's nodes by their cluster_state. Takes time linear in the number of nodes. */
 void cluster_state_count(const struct model *m, const struct deployment *d,
 			 struct cluster_state_counts *out);

@@ -20,6 +20,7 @@ void view_release(struct sentinel_view *v)
 {
 	free(v->replicas);
 	free(v->peers);
+	free(v->duplicates);
 	*v = (struct sentinel_view){0};
 }
 

@@ -172,6 +172,12 @@ def monitored_replica(scene):
     scene.watch()
 
 
+def second_name(scene):
+    master, replica = scene.add_group("replica")
+    scene.add_sentinels(master)[0].call(f"SENTINEL MONITOR second {replica.words} 1")
+    scene.watch()
+
+
 def add_cluster(scene, *others):
     """One master with all slots, and empty nodes."""
     nodes = [scene.add(name, "cluster-enabled yes", "cluster-node-timeout 2000") for name in ("master", *others)]

@@ -59,6 +59,7 @@ TABLE = [
         Row("home", SWITCHES, [Keys("h after a drain", ":drain 127.0.0.1<Enter>", "h")], dialog="drain",
             refusal="reboot it now")]),  # a read-only dashboard has moved nothing, so it ignores h
     (scenes.stuck_clients, [Row("disconnect-stuck", "CLIENT KILL", [PLAN])]),
+    (scenes.second_name, [Row("unmonitor", "SENTINEL REMOVE second", [PLAN])]),
     (scenes.lost_shard, [Row("assign-slots", "CLUSTER BUMPEPOCH", [PLAN])]),
     (scenes.master_with_new_writes, [Row("bgsave", "CLIENT PAUSE", [PLAN])]),
     (scenes.captured_master, [Row("repoint", "REPLICAOF NO ONE", [PLAN])]),

@@ -5,6 +5,8 @@
 #include "analysis/failover/forecast.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "tests/unit/helpers/observe.h"
+#include "analysis/plan/plan.h"
+#include "analysis/replication/obsolete.h"
 
 /* Makes one Sentinel report the master at `host`. */
 static void report_master_at(struct world *w, int sentinel_port, const char *host, uint32_t flags)
@@ -284,9 +286,52 @@ static void dead_node_is_merged_only_if_name_resolves_unambiguously(void **state
 	}
 }
 
+static void replica_is_repointed_when_its_masters_name_moves(void **state)
+{
+	struct world w = world_new();
+	uint32_t master = target_host(&w, "db1", 21001);
+
+	(void)state;
+	resolved(&w, master, HOST);
+	target(&w, 21002);
+	link_up(&w, 21002);
+	info_replica(&w, 21002, 21001, 100);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 100, LISTED(0, 21002, 100));
+	link_state(&w, master, LINK_UP, NULL);
+	info_master_as(&w, master, "standalone", 21001, 100, LISTED(0, 21002, 100));
+	tick(&w, 5000);
+	resolved(&w, master, "127.0.0.9");
+	info_master_as(&w, master, "standalone", 9, 100, "uptime_in_seconds:1\r\n");
+	info_replica(&w, 21002, 21001, 100);
+
+	const struct recovery_plan *plan = recovery_plan_of(w.m, only_deployment(&w), w.now);
+
+	assert_int_equal(plan->step_count, 1);
+	assert_int_equal(plan->steps->kind, PLAN_REPLICATE);
+	assert_string_equal(model_node(w.m, plan->steps->servers->target_id)->addr.host,
+			    "127.0.0.9");
+	world_end(&w);
+}
+
+static void former_address_of_a_running_replica_is_stale(void **state)
+{
+	struct world w = sentinel_world();
+	struct sentinel_instance old = instance("replica", 21009, SFLAG_SLAVE | SFLAG_S_DOWN);
+
+	(void)state;
+	memcpy(old.run_id, node_at(&w, 21002)->run_id, sizeof(old.run_id));
+	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &old, 1);
+	link_refused(&w, 21009);
+	assert_int_equal(obsolete_of(w.m, node_at(&w, 21009)), OBSOLETE_REPLACED);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(replica_is_repointed_when_its_masters_name_moves),
+	    cmocka_unit_test(former_address_of_a_running_replica_is_stale),
 	    cmocka_unit_test(master_known_by_name_and_address_is_one_node),
 	    cmocka_unit_test(down_votes_are_counted_across_name_and_address),
 	    cmocka_unit_test(replica_listed_twice_is_one_candidate),

@@ -4,6 +4,7 @@
 #include "actions/failover/failover.h"
 #include "actions/preflight/preflight.h"
 #include "tests/unit/helpers/switchovers.h"
+#include "analysis/failover/readiness.h"
 
 #define CANDIDATE 21002
 #define BYSTANDER 21003
@@ -105,11 +106,36 @@ static void pause_waits_while_the_preflight_finds_a_busy_server(void **state)
 	assert_false(switchover_is_preparing(r.a));
 }
 
+static void list_twice(int port, int64_t silent_ms)
+{
+	struct sentinel_instance items[] = {good(CANDIDATE), good(BYSTANDER), good(port)};
+
+	items[2].addr.port = 21009;
+	items[2].last_ping_reply_ms = silent_ms;
+	listed(&r.w, ASK_SENTINEL_REPLICAS, id_at(&r.w, 26002), "mymaster", items, 3);
+}
+
+static void candidate_with_two_live_entries_is_refused(void **state)
+{
+	struct readiness ready;
+
+	(void)state;
+	list_twice(CANDIDATE, 100);
+	expect_verdict(PREFLIGHT_REFUSE, "21002 is listed twice");
+	readiness_of(r.w.m, group_of(&r.w, CANDIDATE), r.w.now, &ready);
+	assert_int_equal(readiness_reason(&ready, PROBLEM_LISTED_TWICE)->verdict, READY_DOUBTFUL);
+	list_twice(CANDIDATE, 9000); /* it has only moved */
+	expect_verdict(PREFLIGHT_CLEAR, "");
+	list_twice(BYSTANDER, 100);
+	expect_verdict(PREFLIGHT_CLEAR, "");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_dialog, close_dialog)
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    TEST(candidate_with_two_live_entries_is_refused),
 	    TEST(fork_delays_only_where_the_role_changes),
 	    TEST(loading_bystander_delays_but_never_refuses),
 	    TEST(foreign_pause_does_not_delay_an_immediate_failover),

@@ -554,6 +554,41 @@ static void changed_addresses_advise_cluster_meet(void **state)
 	world_end(&w);
 }
 
+static struct world two_lone_nodes(const char *second_line)
+{
+	struct world w = cluster_of(1, MASTER_A("myself,"));
+
+	target(&w, 7002);
+	link_up(&w, 7002);
+	info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100, "");
+	cluster_nodes(&w, 7002, second_line);
+	cluster_info(&w, 7001, false, 1);
+	cluster_info(&w, 7002, false, 1);
+	return w;
+}
+
+static const struct plan_step *only_step(const struct world *w, int port)
+{
+	const struct recovery_plan *plan =
+	    recovery_plan_of(w->m, model_deployment(w->m, node_at(w, port)->deployment_id), w->now);
+
+	assert_int_equal(plan->step_count, 1);
+	return plan->steps;
+}
+
+static void lone_nodes_meet_unless_they_share_slots(void **state)
+{
+	struct world w = two_lone_nodes(MASTER_B("myself,"));
+
+	(void)state;
+	assert_int_equal(only_step(&w, 7001)->kind, PLAN_MEET);
+	assert_int_equal(only_step(&w, 7002)->servers->target_id, id_at(&w, 7001));
+	world_end(&w);
+	w = two_lone_nodes(LINE_MASTER(CID2, 7002, "myself,", "", 0, " 5460-6000"));
+	assert_int_equal(only_step(&w, 7001)->about.kind, PROBLEM_PARTS_OVERLAP);
+	world_end(&w);
+}
+
 /* Each target reports its state before the targets are merged into one cluster. */
 static void changed_addresses_are_found_in_any_reply_order(void **state)
 {
@@ -767,6 +802,7 @@ int main(void)
 	    cmocka_unit_test(unloaded_dump_advises_backup),
 	    cmocka_unit_test(incompatible_replica_gets_upgrade_advice),
 	    cmocka_unit_test(changed_addresses_advise_cluster_meet),
+	    cmocka_unit_test(lone_nodes_meet_unless_they_share_slots),
 	    cmocka_unit_test(changed_addresses_are_found_in_any_reply_order),
 	    cmocka_unit_test(a_master_with_slots_keeps_its_shard),
 	    cmocka_unit_test(start_is_advised_for_pfail_masters),

@@ -1,0 +1,194 @@
+/* Finds addresses that mislead clients, peers or the next failover: see model/address.h. */
+#include "analysis/health/health_checks.h"
+
+#include <string.h>
+
+#include "base/loopback.h"
+#include "analysis/health/peer_report.h"
+#include "model/address.h"
+#include "model/server_kind.h"
+
+/* Time that a replica may need to connect to a new master. */
+#define UNLINKED_S   2
+#define FIRST_LINK_S 15
+/* A replica with a wrong password tries once a second. */
+#define LOGIN_GAP_MS 3000
+
+/* True if redoubt reaches `source` at an address that other hosts can use too. */
+static bool is_reached_remotely(const struct node *source, const struct node *announced)
+{
+	const struct endpoint *at = node_dial(source);
+	struct endpoint resolved;
+
+	if (endpoint_is_loopback(at) || endpoint_is_unix(at) || !node_answers(source))
+		return false;
+	if (endpoint_is_numeric(at))
+		return true;
+	if (endpoint_set(&resolved, source->host_addrs, strcspn(source->host_addrs, " "), at->port))
+		return !endpoint_is_loopback(&resolved);
+	return node_is_out_of_reach(announced);
+}
+
+static bool is_announced_remotely(const struct model *m, const struct group *g,
+				  const struct node *n, bool is_master)
+{
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct node *sentinel = model_node(m, v->sentinel_id);
+
+		if (!sentinel || !is_reached_remotely(sentinel, n))
+			continue;
+		if (is_master && endpoint_is_loopback(&v->facts.addr))
+			return true;
+		for (size_t k = 0; !is_master && k < v->replica_count; k++)
+			if (v->replicas[k].facts.addr_digest == listed_digest(&n->addr) &&
+			    v->replicas[k].facts.priority != 0)
+				return true;
+	}
+	return false;
+}
+
+static void find_loopback(const struct model *m, const struct group *g, struct problems *list)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+		bool is_master = n && n->id == model_node_resolve(m, g->master_id);
+
+		if (!n || !endpoint_is_loopback(&n->addr))
+			continue;
+		if (n->member && !n->member->hostname[0] && is_reached_remotely(n, n)) {
+			problem_add(list, PROBLEM_LOOPBACK_CLUSTER, n, 0);
+			return;
+		}
+		if (is_announced_remotely(m, g, n, is_master)) {
+			problem_add(list,
+				    is_master ? PROBLEM_LOOPBACK_MASTER : PROBLEM_LOOPBACK_REPLICA,
+				    n, 0);
+			return;
+		}
+	}
+}
+
+/*
+ * True if the replica may still be connecting. Before its first link it reports no downtime, and
+ * waits for repl-diskless-sync-delay.
+ */
+static bool may_be_connecting(const struct model *m, const struct node *replica)
+{
+	int64_t role_ms = node_said_since(replica, replica->role_ms);
+
+	if (replica->info.master_link_down_s >= 0)
+		return replica->info.master_link_down_s < UNLINKED_S;
+	return replica->info.uptime_s < FIRST_LINK_S ||
+	       (role_ms != 0 && model_now_ms(m) - role_ms < FIRST_LINK_S * INT64_C(1000));
+}
+
+/* True if some replica answers us, and none of those has a link to the master. */
+static bool replicas_are_cut_off(const struct model *m, const struct group *g)
+{
+	bool found = false;
+
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (!n || !node_answers(n) || n->info.role != ROLE_REPLICA)
+			continue;
+		if (n->info.master_link_up != 0 || n->info.sync_in_progress == 1 ||
+		    n->info.loading == 1 || may_be_connecting(m, n))
+			return false;
+		found = true;
+	}
+	return found;
+}
+
+/* True if the master responds at another port than it announces, and no replica connects to it. */
+static bool responds_at_other_port(const struct node *master)
+{
+	return node_answers(master) && endpoint_is_set(&master->dial) &&
+	       master->dial.port != master->addr.port && master->info.connected_slaves == 0 &&
+	       (master->denials.no_login_ms == 0 ||
+		master->info_at_ms - master->denials.no_login_ms > LOGIN_GAP_MS);
+}
+
+/* Nodes communicate over the cluster bus port, so they do not notice a wrong client port. */
+static void find_wrong_port(const struct model *m, const struct group *g, const struct node *master,
+			    struct problems *list)
+{
+	bool is_unreachable =
+	    node_is_out_of_reach(master) && !model_is_seen_from_outside(m, g->deployment_id);
+
+	if ((is_unreachable || responds_at_other_port(master)) && master->member->link_connected &&
+	    !(master->member->flags & (CFLAG_PFAIL | CFLAG_FAIL)) && replicas_are_cut_off(m, g))
+		problem_add(list, PROBLEM_ANNOUNCES_WRONG, master, 0)->health =
+		    is_unreachable ? HEALTH_CRITICAL : HEALTH_WARNING;
+}
+
+/*
+ * Sentinels promote one entry, and make all others its replicas
+ * (sentinel.c:sentinelFailoverReconfNextSlave).
+ */
+static void find_duplicate(const struct model *m, const struct group *g, const struct node *n,
+			   struct problems *list)
+{
+	bool is_master = node_is_master_of(m, n, g);
+
+	if ((!is_master && n->info.priority == 0) || !address_duplicate_of(m, g, n))
+		return;
+
+	struct problem *p =
+	    problem_add(list, is_master ? PROBLEM_MASTER_LISTED_TWICE : PROBLEM_LISTED_TWICE, n, 0);
+
+	/* A leader that is reset during its failover would keep the old master for ever. */
+	for (size_t i = 0; is_master && i < g->view_count; i++)
+		if (group_view_answers(m, &g->views[i]) &&
+		    g->views[i].facts.flags & SFLAG_FAILOVER_IN_PROGRESS)
+			p->other_id = g->views[i].sentinel_id;
+}
+
+/* An address that is learned by gossip does not reach the link (clusterProcessGossipSection). */
+static bool uses_old_upstream(const struct model *m, const struct node *n,
+			      const struct node *master)
+{
+	if (!master || !node_says_master(master) || !node_says_replica(n))
+		return false;
+	/* A standalone master's name has followed it. The dead link is up until repl-timeout. */
+	if (!master->member)
+		return n->upstream_id == master->id && n->lag_at_ms < node_started_ms(master) &&
+		       endpoint_is_numeric(&n->info.master) &&
+		       strcmp(master->host_addrs, master->addr.host) == 0 &&
+		       strcmp(n->info.master.host, master->addr.host) != 0;
+	if (n->info.master_link_up != 0 || may_be_connecting(m, n) || !address_is_reached(master))
+		return false;
+
+	const struct node *there = model_find_node(m, n->deployment_id, &n->info.master);
+
+	return (!there || there == master) &&
+	       strcmp(n->info.master.host, master->member->peer_addr.host) != 0;
+}
+
+void find_address_problems(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	find_loopback(m, g, list);
+	if (deployment_failover_owner(m, model_deployment(m, g->deployment_id)))
+		return;
+	if (node_has_slots(master))
+		find_wrong_port(m, g, master, list);
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (!n)
+			continue;
+		if (g->view_count > 0)
+			find_duplicate(m, g, n, list);
+		else if (address_has_moved(m, n))
+			problem_add(list, PROBLEM_NODE_MOVED, n, 0)->other_id =
+			    n->member->sought_by;
+		else if (uses_old_upstream(m, n, master))
+			problem_add(list, PROBLEM_UPSTREAM_MOVED, n, 0)->other_id = master->id;
+		else if (address_announced_is_dead(m, n))
+			problem_add(list, PROBLEM_ANNOUNCES_OLD, n, 0)->ready =
+			    n == master ? READY_YES : READY_DOUBTFUL;
+	}
+}

@@ -1,0 +1,155 @@
+#include "model/address.h"
+
+#include <string.h>
+
+#include "base/loopback.h"
+#include "base/mem.h"
+#include "model/store.h"
+
+#define SLACK_MS     2000 /* for uptimes in whole seconds, and for a ping in flight */
+#define COMPARED_MAX 64
+
+/* --- the Sentinels' entries ------------------------------------------------------------------- */
+
+/* The former entry of a server that has moved keeps its run id, but gets no more replies. */
+static bool is_live(const struct sentinel_instance *f)
+{
+	return f->run_id[0] && !(f->flags & SFLAG_DISCONNECTED) &&
+	       f->last_ping_reply_ms <= SLACK_MS;
+}
+
+void address_observe_replicas(struct model *m, struct sentinel_view *v,
+			      const struct sentinel_list *list)
+{
+	size_t before = v->duplicate_count;
+
+	v->duplicate_count = 0;
+	for (size_t i = 0; i < list->count && i < COMPARED_MAX; i++)
+		for (size_t k = v->switched_ms != 0; k <= i; k++) {
+			const struct sentinel_instance *a = k > 0 ? &list->items[k - 1] : &v->facts;
+			const struct sentinel_instance *b = &list->items[i];
+
+			if (strcmp(a->run_id, b->run_id) != 0 || !is_live(a) || !is_live(b) ||
+			    endpoint_equal(&a->addr, &b->addr))
+				continue;
+			v->duplicates = mem_realloc(v->duplicates, (v->duplicate_count + 1) *
+								       sizeof(*v->duplicates));
+			v->duplicates[v->duplicate_count++] =
+			    (struct duplicate_entry){a->addr, b->addr};
+			break;
+		}
+	if (v->duplicate_count != before)
+		m->changed |= TOPIC_HEALTH;
+}
+
+const struct duplicate_entry *address_duplicate_of(const struct model *m, const struct group *g,
+						   const struct node *n)
+{
+	for (size_t i = 0; i < g->view_count; i++)
+		for (size_t k = 0; k < g->views[i].duplicate_count; k++) {
+			const struct duplicate_entry *e = &g->views[i].duplicates[k];
+
+			if (group_view_answers(m, &g->views[i]) &&
+			    (node_is_at(m, n, &e->first) || node_is_at(m, n, &e->second)))
+				return e;
+		}
+	return NULL;
+}
+
+/* --- cluster nodes ---------------------------------------------------------------------------- */
+
+bool address_is_reached(const struct node *n)
+{
+	return n->member->reached_ms != 0 && n->member->reached_ms > node_started_ms(n);
+}
+
+void address_observe_line(const struct model *m, struct node *n, const struct node *observer,
+			  const struct cluster_node_line *line)
+{
+	struct cluster_member *cm = n->member;
+	/* A node dates every pong to its own start (cluster.c:clusterLoadConfig). */
+	bool was_heard = cm->pong_ms != 0 && cm->pong_ms > node_started_ms(observer) + SLACK_MS;
+	bool is_unanswered = line->flags & (CFLAG_PFAIL | CFLAG_FAIL | CFLAG_NOADDR) ||
+			     (cm->ping_ms != 0 && m->now_ms - cm->ping_ms > SLACK_MS);
+
+	if (line->flags & CFLAG_MYSELF) {
+		if (!endpoint_equal(&cm->own_addr, &line->addr) || cm->self_ms < n->link.since_ms)
+			cm->own_addr_fails = cm->own_addr_works = false;
+		cm->own_addr = line->addr;
+	} else if (!is_unanswered && line->link_connected && (was_heard || cm->pong_ms == 0)) {
+		cm->peer_addr = line->addr;
+		cm->reached_ms = cm->pong_ms;
+	} else if (is_unanswered && !line->is_hidden &&
+		   (!was_heard || !endpoint_equal(&line->addr, &n->addr))) {
+		cm->sought_addr = line->addr;
+		cm->sought_by = observer->id;
+		cm->misplaced_ms = m->now_ms;
+	}
+}
+
+static bool own_address_is_taken(const struct model *m, const struct node *n)
+{
+	const struct node *there = model_find_node(m, n->deployment_id, &n->member->own_addr);
+
+	return there && there != n && node_answers(there);
+}
+
+struct endpoint address_for_peers(const struct model *m, const struct node *n)
+{
+	const struct cluster_member *cm = n->member;
+	struct endpoint at = *node_dial(n);
+
+	if (address_is_reached(n))
+		return cm->peer_addr;
+	if (!endpoint_is_numeric(&at) && n->host_addrs[0])
+		endpoint_set(&at, n->host_addrs, strcspn(n->host_addrs, " "), at.port);
+	/* A tunnel or a forwarded port is of use only to redoubt. */
+	if (!endpoint_is_numeric(&at) || at.port != n->addr.port ||
+	    (endpoint_is_loopback(&at) && endpoint_is_numeric(&n->addr) &&
+	     !endpoint_is_loopback(&n->addr)))
+		return n->addr;
+	return cm->own_addr_works && !own_address_is_taken(m, n) ? n->addr : at;
+}
+
+static bool has_current_line(const struct node *n)
+{
+	return n && n->member && node_answers(n) && n->member->self_ms >= n->link.since_ms;
+}
+
+bool address_has_moved(const struct model *m, const struct node *n)
+{
+	const struct node *seeker =
+	    has_current_line(n) ? model_node(m, n->member->sought_by) : NULL;
+
+	if (!has_current_line(seeker) || n->member->misplaced_ms < seeker->member->self_ms ||
+	    n->member->misplaced_ms < node_started_ms(n) + SLACK_MS ||
+	    (address_is_reached(n) && !address_is_reached(seeker)))
+		return false;
+
+	const struct endpoint real = address_for_peers(m, n);
+
+	return !endpoint_equal(&n->member->sought_addr, &real);
+}
+
+static bool announces_other_host(const struct model *m, const struct node *n)
+{
+	const struct cluster_member *cm = n->member;
+
+	return has_current_line(n) && endpoint_is_set(&cm->own_addr) &&
+	       endpoint_is_set(&cm->peer_addr) &&
+	       strcmp(cm->own_addr.host, cm->peer_addr.host) != 0 && !cm->hostname[0] &&
+	       (!model_is_seen_from_outside(m, n->deployment_id) ||
+		endpoint_equal(node_dial(n), &cm->peer_addr));
+}
+
+bool address_needs_probe(const struct model *m, const struct node *n)
+{
+	return announces_other_host(m, n) ||
+	       (address_has_moved(m, n) && endpoint_is_set(&n->member->own_addr));
+}
+
+bool address_announced_is_dead(const struct model *m, const struct node *n)
+{
+	return announces_other_host(m, n) &&
+	       (n->member->own_addr_fails || own_address_is_taken(m, n));
+}

@@ -1,0 +1,37 @@
+/*
+ * Keeps the evidence about a server's address: where redoubt reaches it (node_dial), what it calls
+ * itself, and where others list it. A difference alone is no fault, because of NAT, --map, host
+ * names and hosts with several addresses. analysis/health/check_addresses.c reports the faults.
+ */
+#ifndef MODEL_ADDRESS_H
+#define MODEL_ADDRESS_H
+
+#include "model/model.h"
+
+/* Marks a test connection (connect_probe.h) to the address that a cluster node calls its own. */
+#define PROBE_ANNOUNCED "announced"
+
+/* Call after the line's ping and pong times are stored in n->member. */
+void address_observe_line(const struct model *m, struct node *n, const struct node *observer,
+			  const struct cluster_node_line *line);
+/* Stores the entries of SENTINEL REPLICAS that lead to the same process as another entry. */
+void address_observe_replicas(struct model *m, struct sentinel_view *v,
+			      const struct sentinel_list *list);
+
+/* Returns the two entries that a responding Sentinel has for n, or NULL. */
+const struct duplicate_entry *address_duplicate_of(const struct model *m, const struct group *g,
+						   const struct node *n);
+/* True if a peer has had a pong from cluster node n since its start. */
+bool address_is_reached(const struct node *n);
+/* Returns the address at which other cluster nodes can reach n. */
+struct endpoint address_for_peers(const struct model *m, const struct node *n);
+/* True if cluster node n runs, but its peers seek it at another address, or have none. */
+bool address_has_moved(const struct model *m, const struct node *n);
+/*
+ * A cluster node keeps its own address when it restarts at a new one, and gives it to clients. On a
+ * host with several addresses both may work, which a test connection shows.
+ */
+bool address_needs_probe(const struct model *m, const struct node *n);
+bool address_announced_is_dead(const struct model *m, const struct node *n);
+
+#endif
