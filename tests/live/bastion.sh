@@ -102,6 +102,10 @@ operator_runs() {
 
 start_service
 lose_write order
+history_has_resync() {
+	recording_holds /var/lib/redoubt/*.rec "replica($old).link == \"up\" and .failovers[-1].over"
+}
+wait_for 60 "the service's history has the old master's resync" history_has_resync
 screen_start 80x24 "${LOGIN[@]}" redoubt production
 check "an operator who arrives later is advised to give the write back" wait_for 60 "the advice" status_has 'is kept[.;] .*give them back \(:give-back\)'
 type_line give-back
