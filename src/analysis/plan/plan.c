@@ -157,6 +157,7 @@ static struct recovery_plan *derive(const struct model *m, const struct deployme
 	if (contact_is_lost(d) && (d->contact.back_ms != 0 || !is_real_outage(&p)))
 		keep_first_contacts(&p);
 	plan_problems(&p);
+	state_shared_losses(&p);
 	if (p.count > 0 && deployment_provider(m, d))
 		leave_to_provider(&p);
 	plan = plan_order(&p);

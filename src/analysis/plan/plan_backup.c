@@ -207,3 +207,27 @@ void state_loss(const struct chain *c, struct draft *step, const struct node *n,
 		step->server.kept_id = master ? master->id : 0;
 	}
 }
+
+void state_shared_losses(const struct planner *p)
+{
+	for (size_t i = 0; i < p->count; i++) {
+		const struct plan_server *from = &p->drafts[i]->server;
+		const struct node *n = model_node(p->m, from->node_id);
+
+		if (from->lost_id == 0 || form_row(from->form)->kind != PLAN_RECONNECT || !n ||
+		    n->is_sentinel || standing_of(p->m, n) != STANDING_SILENT)
+			continue;
+		for (size_t k = 0; k < p->count; k++) {
+			struct plan_server *to = &p->drafts[k]->server;
+
+			if (to->lost_id != 0 || to->node_id == 0 || to->form == from->form ||
+			    form_row(to->form)->kind != PLAN_RECONNECT ||
+			    form_row(to->form)->is_hold ||
+			    (to->form != STEP_REPAIR_NETWORK &&
+			     !nodes_share_host(n, model_node(p->m, to->node_id))))
+				continue;
+			to->lost_id = from->lost_id;
+			to->kept_id = from->kept_id;
+		}
+	}
+}

@@ -141,7 +141,7 @@ static void back_up_outranked(struct chain *c, const struct node *n)
 
 	for (size_t cursor = 0; (rival = copies_next(c->p->m, c->g, &cursor));)
 		if (is_wanted(c, rival) && is_rival(c, rival, n) && needs_backup(c, n, rival) &&
-		    (!copy_of(c->p->m, n).held.is_live ||
+		    (!copy_of(c->p->m, n).held.is_live || copy_of(c->p->m, rival).held.depth == 0 ||
 		     loss_of(c, n, rival) == OVERWRITE_BETTER) &&
 		    planner_claim(c->p, n))
 			add_backup(c, n, rival);

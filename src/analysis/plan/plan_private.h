@@ -153,6 +153,8 @@ bool may_outgrow_backup(const struct model *m, const struct node *n);
 /* Announces with the step that n resyncs from `master`, unless that is known to be harmless. */
 void state_loss(const struct chain *c, struct draft *step, const struct node *n,
 		const struct node *master);
+/* A host returns with all of its servers, so each step that reconnects it announces their loss. */
+void state_shared_losses(const struct planner *p);
 /* True if this master started recently, and has had no master, nor any replica that is missing now. */
 bool may_have_restarted_alone(const struct node *master);
 /* True if `master` is known to have all the data of n after a restart. */

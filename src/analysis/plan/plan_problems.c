@@ -244,19 +244,6 @@ static bool has_fix(const struct planner *p, enum problem_kind kind)
 	return false;
 }
 
-/* A repair of the network may also reconnect a silent server, which then resyncs. */
-static void inherit_loss(const struct planner *p, struct draft *repair)
-{
-	for (size_t i = 0; i < p->count && repair->server.lost_id == 0; i++) {
-		const struct plan_server *at = &p->drafts[i]->server;
-
-		if (at->form == STEP_RECONNECT && at->lost_id != 0) {
-			repair->server.lost_id = at->lost_id;
-			repair->server.kept_id = at->kept_id;
-		}
-	}
-}
-
 static void plan_cause(struct planner *p, const struct root_cause *cause,
 		       const struct problem *lead)
 {
@@ -278,7 +265,6 @@ static void plan_cause(struct planner *p, const struct root_cause *cause,
 	    chain_add(&c, STEP_REPAIR_NETWORK, model_node(p->m, cause->subject.node_ids[0]), NULL);
 	step->about.kind = PROBLEM_NETWORK;
 	step->about.what = cause->kind;
-	inherit_loss(p, step);
 }
 
 void plan_problems(struct planner *p)

@@ -28,19 +28,28 @@ static struct draft *ask_if_off(const struct chain *c, enum plan_form form, cons
 	return step;
 }
 
-/* The answer may be to repair the network, after which n resyncs. */
+/* The answer may be to repair the network, after which n resyncs, or may be elected. */
 static void confirm(struct chain c, const struct node *n, const struct node *candidate)
 {
-	if (!n->is_sentinel && loss_of(&c, n, candidate) == OVERWRITE_BETTER &&
-	    needs_backup(&c, n, candidate))
-		add_backup(&c, n, candidate);
-	ask_if_off(&c, STEP_CONFIRM, n, candidate);
+	enum overwrite_loss loss = n->is_sentinel ? OVERWRITE_NONE : loss_of(&c, n, c.future);
+	struct draft *step;
+
+	if (loss == OVERWRITE_BETTER && needs_backup(&c, n, c.future))
+		add_backup(&c, n, c.future);
+	step = ask_if_off(&c, STEP_CONFIRM, n, candidate);
+	if (n->is_sentinel || step->server.lost_id != 0 || !c.future)
+		return;
+	if (candidate && loss_of(&c, candidate, n) == OVERWRITE_BETTER)
+		state_loss(&c, step, candidate, n);
+	else
+		state_loss(&c, step, n, c.future);
 }
 
 void plan_partial_view(struct chain *c, const struct node *candidate)
 {
 	struct planner *p = c->p;
-	const struct chain now = {.p = p, .g = c->g, .phase = PLAN_WRITES, .provides = GATE_VIEW};
+	const struct chain now = {
+	    .p = p, .g = c->g, .future = c->future, .phase = PLAN_WRITES, .provides = GATE_VIEW};
 	const struct node *n;
 
 	if (candidate && chain_problem(c, PROBLEM_NODE_MOVED, candidate))
