@@ -184,7 +184,7 @@ static void draw_step(struct page *p, const struct problems_view *s, size_t row,
 	if (p->pane)
 		draw_margins(p, s, row, title);
 	page_text(p, STEP_INDENT, step->is_ready ? STYLE_STRONG : STYLE_TEXT, title);
-	draw_detail(p, STYLE_WARNING, "data loss: ", t.loss);
+	draw_detail(p, STYLE_WARNING, "can lose: ", t.loss);
 	if (!is_open && p->density != DENSITY_FULL)
 		return;
 	draw_detail(p, STYLE_TEXT, "", t.reason);

@@ -97,7 +97,7 @@ static bool has_backup(const struct chain *c, const struct node *n)
 			    copy_covers_exactly(&saved.survives, &copy.survives))
 				return true;
 		}
-	return answer_of(n) == ANSWER_SAVED;
+	return answer_allows_resync(n);
 }
 
 /* True if redoubt has stored all writes that n accepted after it was replaced. */

@@ -66,7 +66,8 @@ FORM(STEP_START_MASTER, PLAN_START, .text = "start {said}",
 FORM(STEP_CONFIRM, PLAN_RECONNECT,
      .text = "check from an application's host whether {said} still {works|work}",
      .brief = "check whether {said} {is|are} off",
-     .reason = "if so, repair the network: a promotion here would create a second master",
+     .reason =
+	 "if so, repair the network for all at once: a promotion here would create a second master",
      .question = IF_OFF, .answers = {ANSWER_OFF, ANSWER_GONE})
 FORM(STEP_RESUME_MASTER, PLAN_RECONNECT, .text = "wait for {said}, or stop it before you promote",
      .reason = "a master that hangs can resume at any time, beside the new one", .question = IF_OFF,

@@ -46,6 +46,26 @@ static struct chain chain_for(struct planner *p, const struct problem *about)
 	return c;
 }
 
+/* True if the step makes the problem's own fix needless or harmful. */
+static bool supersedes(const struct planner *p, const struct draft *step,
+		       const struct problem *about)
+{
+	const struct form_row *row = form_row(step->server.form);
+	bool has_node = step->server.node_id == about->node_id;
+
+	if (row->is_hold || step->about.kind != PROBLEM_NONE ||
+	    (!has_node && step->server.group_id != about->group_id))
+		return false;
+	/* A last backup pauses writes until the server is stopped or demoted. */
+	if (about->kind == PROBLEM_PAUSED)
+		return step->is_urgent &&
+		       (has_node || answer_of(model_node(p->m, about->node_id)) == ANSWER_SAVED);
+	/* Priority 0 is usually deliberate, and another replica is on its way. */
+	if (about->kind == PROBLEM_NOT_PROMOTABLE)
+		return !has_node && (row->kind == PLAN_START || row->kind == PLAN_RECONNECT);
+	return has_node && step->server.form == STEP_REPLICATE && repairs_link(about);
+}
+
 static bool is_planned(const struct planner *p, const struct problem *about)
 {
 	const struct problem_row *row = problem_advice(p->m, about);
@@ -54,7 +74,7 @@ static bool is_planned(const struct planner *p, const struct problem *about)
 		const struct draft *draft = p->drafts[i];
 		bool has_node = draft->server.node_id == about->node_id;
 
-		if (has_node && draft->server.form == STEP_REPLICATE && repairs_link(about))
+		if (supersedes(p, draft, about))
 			return true;
 		if (draft->about.kind != PROBLEM_NONE && draft->about.group_id == about->group_id &&
 		    (has_node || row == problem_row(PROBLEM_SWITCHOVER_UNFINISHED)) &&

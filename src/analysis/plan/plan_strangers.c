@@ -79,11 +79,15 @@ bool plan_stranger(struct planner *p, const struct node *n)
 		chain_then(&c, is_stopped ? STEP_COPY_FILES : STEP_BACK_UP_ISOLATED, n, NULL)
 		    ->server.has_own_data = true;
 	}
-	struct draft *step = chain_add(&c,
-				       !is_stopped   ? STEP_FIND
-				       : masters > 0 ? STEP_START_STRANGER
-						     : STEP_START_UNKNOWN,
-				       n, NULL);
+	/* A server that is no target was listed in the only group. */
+	const struct node *master = !n->is_target && p->d->group_count == 1 && masters > 0
+					? model_node(p->m, p->d->groups[0]->master_id)
+					: NULL;
+	enum plan_form start = master        ? STEP_START_AS_REPLICA
+			       : masters > 0 ? STEP_START_STRANGER
+					     : STEP_START_UNKNOWN;
+	struct draft *step =
+	    chain_add(&c, is_stopped ? start : STEP_FIND, n, is_stopped ? master : NULL);
 
 	if (down + masters > 0)
 		state_loss(&c, step, n, NULL);

@@ -34,7 +34,8 @@ bool answer_is_off(const struct node *n)
 
 bool answer_allows_resync(const struct node *n)
 {
-	return answer_of(n) >= ANSWER_SAVED;
+	return answer_of(n) >= ANSWER_SAVED ||
+	       (answer_of(n) == ANSWER_OFF && n->copy.backup_ms != 0);
 }
 
 const char *answer_name(enum operator_answer answer)

@@ -32,7 +32,7 @@ struct node_answer {
 enum operator_answer answer_of(const struct node *n);
 /* True for off and for gone. */
 bool answer_is_off(const struct node *n);
-/* True for saved and for discard. */
+/* True for saved, for off after saved, and for discard. */
 bool answer_allows_resync(const struct node *n);
 /* Returns the word that :answer takes. */
 const char *answer_name(enum operator_answer answer);

@@ -475,7 +475,7 @@ static void step_does_not_alternate_with_the_age_of_a_sentinels_info(void **stat
 				  (union local_facts){.answer = {ANSWER_GONE, "op"}});
 	for (n.info_age_ms = 500; n.info_age_ms < 10000; n.info_age_ms += 1000) {
 		run(&n, 1);
-		assert_has(line_of(&n.w).todo, "REPLICAOF NO ONE");
+		assert_has(line_of(&n.w).todo, "without the Sentinels");
 	}
 	world_end(&n.w);
 }
