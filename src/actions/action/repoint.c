@@ -66,7 +66,7 @@ static bool write_hello(const struct repoint *r, const struct model *m, const st
 
 	if (!r->is_alone)
 		return repoint_hello(m, g, &r->plan, sentinel_id, out);
-	return n && !group_name_was_cleaned(g) && !strpbrk(g->name, ",*?[\\") &&
+	return n && g && !group_name_was_cleaned(g) && !strpbrk(g->name, ",*?[\\") &&
 	       snprintf(out, NAME_BYTES, "127.0.0.1,%u,%040d,%lld,%s,%s,%u,%lld", n->addr.port, 0,
 			epoch, g->name, master->addr.host, master->addr.port,
 			epoch) < (int)NAME_BYTES;
