@@ -25,7 +25,7 @@ BLOCKS = {"sentinel": ["operate sentinel", "repoint sentinel", "reset sentinel"]
           "data": ["operate data", "bgsave data"],
           "replication": ["operate replication", "bgsave data", "config data"],
           "cluster": [f"{name} cluster" for name in ("operate", "assign-slots", "meet", "replicate", "forget")]}
-CHANGES = r"cmdstat_(replicaof|bgsave|client\|pause|cluster\|(?:f|add|bump|meet|repl)\w*):calls=(\d+).*failed_calls=(\d+)"
+CHANGES = r"stat_(replicaof|bgsave|client\|pause|cluster\|(?:f|add|bump|meet|repl)\w*):calls=(\d+).*failed_calls=(\d+)"
 
 
 class TlsServer(Server):
@@ -130,6 +130,32 @@ def replication_backup_before_a_stop(site):
     assert master.call("EXISTS late") == ":0"
     master.call(f"REPLICAOF {replica.words}")
     master.wait("INFO commandstats", r"client\|unpause:calls=1")
+
+
+def replication_backup_over_an_unread_file(site):
+    scenes.master_with_new_writes(site)
+    master = site.servers[0]
+    master.call("SAVE")
+    master.stop()
+    with open(master.directory / "conf", "a") as conf:
+        conf.write("appendonly yes\n")
+    master.start()
+    master.call("SET later 1")
+    site.shows("Type copied", "<Esc>1!", "g<Enter>")
+    assert site.press(master.addr + "<Enter>")["state"] == "confirm"
+    assert b"paid" in (master.directory / "dump.rdb").read_bytes()
+    site.do("bgsave")
+
+
+def replication_all_copies_empty(site):
+    master, replica = site.add_group("replica")
+    site.watch()
+    master.stop()
+    replica.stop()
+    (replica.directory / "dump.rdb").unlink(missing_ok=True)
+    replica.start()
+    site.give_up(master)
+    site.shows("ACT NOW", "<Esc>1!", "g<Enter>")
 
 
 def replication_promote_and_start(site):

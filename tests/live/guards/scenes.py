@@ -4,7 +4,7 @@ import socket
 import time
 
 from ways import FORMS, Operator
-from wire import Server, in_background, wait_for
+from wire import VIRTUAL_HOSTS, Server, in_background, wait_for
 
 
 class Scene:
@@ -240,24 +240,19 @@ def many_lost_writes(scene):
 
 
 def stuck_clients(scene):
-    def point_endpoint_at(server):
-        for operator in scene.operators:
-            operator.recorder.hosts["127.0.0.9"] = server.host, server.port
-
     def keep_writing(client):
         while client.recv(4096):
             client.sendall(b"SET stock 1\r\n")
             time.sleep(0.1)
 
     old, new = scene.add_group("replica")
-    scene.watch(f"endpoint = 127.0.0.9:{old.port}")
-    point_endpoint_at(old)
+    VIRTUAL_HOSTS["127.0.0.8"] = old.host, old.port
+    scene.watch(f"endpoint = 127.0.0.8:{old.port}")
     in_background(keep_writing, old.send("CLIENT SETNAME webshop"))
-    for operator in scene.operators:
-        wait_for("the endpoint is sampled", lambda: operator.recorder.redirected > 1)
+    time.sleep(5)  # for the dashboards to sample the endpoint
     new.call("REPLICAOF NO ONE")
     old.call(f"REPLICAOF {new.words}")
-    point_endpoint_at(new)
+    VIRTUAL_HOSTS["127.0.0.8"] = new.host, new.port
 
 
 def master_with_new_writes(scene):
@@ -285,6 +280,9 @@ def lost_shard(scene):
         node.call(f"CLUSTER SETSLOT 1 NODE {spare.call('CLUSTER MYID')}")
     scene.watch()
     master.stop()
+    spare.wait("CLUSTER NODES", "fail")
     for operator in scene.operators:
+        wait_for("its port is closed", lambda: "refused the" in operator.press(
+            scene.expand("<Esc>7:node {master}<Enter>"), "<Enter>")["screen"])
         wait_for("the shard is declared gone", lambda: "assign" in operator.press(
             scene.expand("<Esc>:answer {master} gone<Enter>"), "gone<Enter>", "<Esc><Esc>1!")["screen"])

@@ -165,7 +165,8 @@ class Resume(Keys):
     def check(self, row, scene):
         writer = scene.writer
         wait_for("the prompt", lambda: self.open(writer, row, scene) and writer.view["state"] == "confirm")
-        writer.press(writer.view["prompted"] + "<Enter>s")
+        with writer.recorder.gate:
+            writer.press(writer.view["prompted"] + "<Enter>", "s")
         wait_for("it stops", lambda: "Stopped after" in writer.press("")["screen"])
         writer.recorder.changes.clear()
         assert writer.press("xh")["state"] == "over", "another key resumed it"

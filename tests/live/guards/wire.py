@@ -11,6 +11,7 @@ import time
 
 PORTS = [int(port) for port in os.environ["FREE_PORTS"].split()]
 USED_PORTS = multiprocessing.get_context("fork").Value("i", 0)
+VIRTUAL_HOSTS = {}  # the server to which the recorders connect instead
 DIES_WITH_THREAD = ["setpriv", "--pdeathsig", "KILL"]
 # Every other command counts as a change. A permission check has an argument that makes the server reject it.
 READS = re.compile(r"""(AUTH|HELLO|PING|ECHO|INFO|ROLE|TIME|SELECT|QUIT|P?(UN)?SUBSCRIBE|PUBSUB|PSYNC|REPLCONF|COMMAND
@@ -95,7 +96,7 @@ class Recorder:
 
     def __init__(self, claims_new_version):
         self.changes, self.forwards, self.claims_new_version = [], False, claims_new_version
-        self.hosts, self.redirected = {}, 0  # virtual addresses, and the servers that they lead to
+        self.gate = threading.Lock()  # holding it delays the changing commands
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.uri = f"socks5://127.0.0.1:{self.listener.getsockname()[1]}"
@@ -112,8 +113,7 @@ class Recorder:
             is_ip = stream.read(4)[3] == 1
             host = socket.inet_ntoa(stream.read(4)) if is_ip else stream.read(stream.read(1)[0]).decode()
             port = int.from_bytes(stream.read(2), "big")
-            self.redirected += host in self.hosts
-            host, port = self.hosts.get(host, (host, port))
+            host, port = VIRTUAL_HOSTS.get(host, (host, port))
             refused = not host.startswith("127.") or port not in PORTS or server.connect_ex((host, port))
             client.sendall(bytes([5, 5 if refused else 0, 0, 1]) + bytes(6))
             if refused:
@@ -131,7 +131,8 @@ class Recorder:
         if self.claims_new_version and words == ["HOTKEYS", "GET"]:
             return b"GET nothing\r\n"
         if words and not READS.match(" ".join(words)):
-            self.changes.append(" ".join(words))
+            with self.gate:
+                self.changes.append(" ".join(words))
             if not self.forwards and "redoubt:order" not in words:  # the preflight's message to other operators
                 words = ["PING", "is", "withheld"]
         return (f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode("latin-1")
