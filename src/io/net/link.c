@@ -67,7 +67,7 @@ static bool is_news(const struct link *l, enum link_state state, enum server_err
 	if (state != l->shown)
 		return true;
 	return error != l->shown_error ||
-	       (state != LINK_SILENT && strcmp(reason, l->shown_reason) != 0);
+	       (state != LINK_SILENT && strcmp(reason, l->shown_reason ? l->shown_reason : "") != 0);
 }
 
 void link_report(struct link *l, enum link_state state, enum server_error error,
@@ -80,7 +80,8 @@ void link_report(struct link *l, enum link_state state, enum server_error error,
 	snprintf(text, sizeof(text), "%s", reason ? reason : "");
 	l->shown = state;
 	l->shown_error = error;
-	memcpy(l->shown_reason, text, sizeof(text));
+	free(l->shown_reason);
+	l->shown_reason = text[0] ? mem_strdup(text) : NULL;
 	if (l->config.callbacks.state)
 		l->config.callbacks.state(l, state, error, text[0] ? text : NULL, l->config.owner);
 }
@@ -302,6 +303,7 @@ static void destroy(struct link *l)
 	link_own_remove(l);
 	hub_put(l->hub);
 	buf_free(&l->out);
+	free(l->shown_reason);
 	free(l->ring);
 	free(l->socks);
 	free(l);

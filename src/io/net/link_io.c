@@ -256,11 +256,16 @@ void link_read_some(struct link *l)
 	link_read_held(l);
 }
 
+/* A poll fits; the buffer of a rare long command, such as CONFIG GET, is not kept. */
+#define OUT_KEPT_BYTES 400
+
 void link_wipe_out(struct link *l)
 {
 	if (l->out_secret && l->out.data)
 		mem_wipe(l->out.data, l->out.cap);
 	l->out_secret = false;
+	if (l->out.len > OUT_KEPT_BYTES)
+		buf_free(&l->out);
 	buf_reset(&l->out);
 	l->out_pos = 0;
 }

@@ -62,7 +62,7 @@ struct link {
 	enum step step;
 	enum link_state shown;
 	enum server_error shown_error;
-	char shown_reason[REASON_BYTES];
+	char *shown_reason; /* owned; NULL: none */
 
 	struct stream stream;
 	uint32_t connection;     /* number of the present one, to notice that it went away */

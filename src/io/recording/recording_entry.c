@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/cpu_cache.h"
-#include "base/hash_table.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "io/recording/local_entry.h"
@@ -28,6 +27,7 @@
 #define KEEP_REPLY_BYTES (1024u * 1024)      /* larger ones are written whole: lists of 900 masters */
 #define KEEP_TOTAL_BYTES (32u * 1024 * 1024) /* for all sources of a stream together */
 #define SOURCES_MAX      (1024u * 1024)
+#define SOURCE_BUCKETS   16381 /* a prime; 500 masters have about as many sources */
 #define TEXT_BYTES       SENTENCE_BYTES /* a reason, a command, an outcome */
 
 /* Who was asked what. */
@@ -39,9 +39,7 @@ struct source {
 	struct buf last; /* reply kept for the next one's delta; a writer's is packed: reply_cache.h */
 	size_t last_len; /* of that reply itself; 0: none */
 	const struct buf *pattern; /* by which it is packed */
-	UT_hash_handle hh;
-	size_t key_len;
-	char key[];      /* writer: node, question, arg */
+	struct source *next;       /* in the writer's bucket */
 };
 
 struct table {
@@ -62,10 +60,9 @@ static void table_clear(struct table *t)
 	t->now_ms = t->skew_ms = 0;
 }
 
-static struct source *table_add(struct table *t, uint32_t node_id, enum question q, const char *arg,
-				size_t key_len)
+static struct source *table_add(struct table *t, uint32_t node_id, enum question q, const char *arg)
 {
-	struct source *s = mem_alloc(sizeof(*s) + key_len);
+	struct source *s = mem_alloc(sizeof(*s));
 
 	t->list = mem_grow(t->list, &t->cap, t->count + 1, sizeof(struct source *));
 	s->number = (uint32_t)t->count;
@@ -93,8 +90,8 @@ static void keep_reply(struct table *t, struct source *s, size_t reply_len, cons
 
 struct entry_writer {
 	struct table table;
-	struct source *by_key;
-	struct buf key, delta, scratch;
+	struct source *buckets[SOURCE_BUCKETS]; /* uthash would triple the memory of a source */
+	struct buf delta, scratch;
 	struct reply_patterns patterns[ASK_COUNT];
 };
 
@@ -105,7 +102,7 @@ struct entry_writer *entry_writer_new(void)
 
 void entry_writer_restart(struct entry_writer *w)
 {
-	HASH_CLEAR(hh, w->by_key);
+	memset(w->buckets, 0, sizeof(w->buckets));
 	table_clear(&w->table);
 	for (size_t q = 0; q < ASK_COUNT; q++)
 		reply_patterns_clear(&w->patterns[q]);
@@ -117,7 +114,6 @@ void entry_writer_free(struct entry_writer *w)
 		return;
 	entry_writer_restart(w);
 	free(w->table.list);
-	buf_free(&w->key);
 	buf_free(&w->delta);
 	buf_free(&w->scratch);
 	free(w);
@@ -152,20 +148,23 @@ void entry_put_interval(struct entry_writer *w, int64_t now_ms, int64_t wall_ms,
 
 static struct source *writer_source(struct entry_writer *w, const struct observation *obs, bool *is_new)
 {
-	struct source *s;
+	const char *arg = obs->arg ? obs->arg : "";
+	uint64_t hash = (uint64_t)obs->node_id * ASK_COUNT + obs->question;
 
-	buf_reset(&w->key);
-	varint_put(&w->key, obs->node_id);
-	varint_put(&w->key, obs->question);
-	buf_addstr(&w->key, obs->arg ? obs->arg : "");
-	HASH_FIND(hh, w->by_key, w->key.data, w->key.len, s);
+	for (const char *c = arg; *c; c++)
+		hash = hash * 131 + (unsigned char)*c;
+
+	struct source **bucket = &w->buckets[hash % SOURCE_BUCKETS], *s = *bucket;
+
+	while (s && (s->node_id != obs->node_id || s->question != obs->question ||
+		     strcmp(s->arg ? s->arg : "", arg) != 0))
+		s = s->next;
 	*is_new = s == NULL;
 	if (s)
 		return s;
-	s = table_add(&w->table, obs->node_id, obs->question, obs->arg, w->key.len);
-	memcpy(s->key, w->key.data, w->key.len);
-	s->key_len = w->key.len;
-	HASH_ADD_KEYPTR(hh, w->by_key, s->key, s->key_len, s);
+	s = table_add(&w->table, obs->node_id, obs->question, obs->arg);
+	s->next = *bucket;
+	*bucket = s;
 	return s;
 }
 
@@ -447,7 +446,7 @@ static struct source *get_source(struct entry_reader *r, struct span *in, bool i
 	    !get_below(in, ASK_COUNT, &question) || question == ASK_NONE ||
 	    !get_text(in, arg, sizeof(arg), &text))
 		return NULL;
-	return table_add(&r->table, (uint32_t)node, (enum question)question, text, 0);
+	return table_add(&r->table, (uint32_t)node, (enum question)question, text);
 }
 
 static bool get_target(struct entry_reader *r, struct span *in, struct observation *obs)

@@ -130,11 +130,32 @@ static void *reply_add(const redisReadTask *task, enum reply_type type, struct r
 	return r;
 }
 
+/* In an array of arrays: the element at the same position in the previous row, or NULL. */
+static struct reply *element_above(const redisReadTask *task)
+{
+	const redisReadTask *row = task->parent;
+
+	if (!row || !row->parent || row->idx < 1)
+		return NULL;
+
+	const struct reply *table = row->parent->obj, *current = row->obj;
+	const struct reply *previous = table->elements[row->idx - 1];
+	size_t at = (size_t)task->idx;
+
+	return at < previous->element_count && at < current->element_count ? previous->elements[at] : NULL;
+}
+
+/* Equal strings in adjacent rows share one node: a Sentinel's list repeats all field names and most
+ * values. Whoever edits a nested string in place must therefore go by its content alone. */
 static void *reply_text(const redisReadTask *task, enum reply_type type, const char *str, size_t len)
 {
-	struct reply *r;
+	struct reply *r = element_above(task);
 	char *copy;
 
+	if (r && r->type == type && r->len == len && len > 0 && memcmp(r->str, str, len) == 0) {
+		((struct reply *)task->parent->obj)->elements[task->idx] = r;
+		return r;
+	}
 	if (!reply_add(task, type, &r))
 		return NULL;
 	copy = arena_alloc(task->privdata, len + 1);

@@ -22,6 +22,26 @@ static void check_error(const char *bytes, size_t len, const char *expected)
 	reader_free(r);
 }
 
+static void rows_share_only_equal_strings(void **state)
+{
+	static const char bytes[] = "*5\r\n*3\r\n+a\r\n+b\r\n+c\r\n*4\r\n+a\r\n-b\r\n+cd\r\n+e\r\n"
+				    ":1\r\n*1\r\n+a\r\n*1\r\n+z\r\n";
+
+	(void)state;
+	for (size_t step = 0; step < 8; step++) {
+		struct reply_reader *reader = reader_new();
+		const struct reply *r = NULL;
+		struct buf encoded = BUF_INIT;
+
+		assert_int_equal(captured_read(reader, bytes, sizeof(bytes) - 1, step, &r), 1);
+		assert_ptr_equal(r->elements[0]->elements[0], r->elements[1]->elements[0]);
+		reply_encode(r, NULL, NULL, &encoded);
+		assert_string_equal(buf_str(&encoded), bytes);
+		buf_free(&encoded);
+		reader_free(reader);
+	}
+}
+
 static void all_types(void **state)
 {
 	static const char bytes[] = "*7\r\n$3\r\na\0b\r\n+OK\r\n-ERR no\r\n:-42\r\n$-1\r\n*-1\r\n"
@@ -505,6 +525,7 @@ int main(void)
 		cmocka_unit_test(depth_is_bounded),
 		cmocka_unit_test(endless_line),
 		cmocka_unit_test(too_many_bytes),
+		cmocka_unit_test(rows_share_only_equal_strings),
 		cmocka_unit_test(noise),
 		cmocka_unit_test(errors_have_classes),
 		cmocka_unit_test(commands),
