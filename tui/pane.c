@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "tui/screen_private.h"
 
@@ -17,11 +18,6 @@ static const struct { const char *utf8, *ascii; } glyphs[GLYPH_COUNT] = {
 	GLYPHS(X)
 #undef X
 };
-
-static int min_int(int a, int b)
-{
-	return a < b ? a : b;
-}
 
 struct pane pane_whole(struct screen *s)
 {

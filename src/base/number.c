@@ -4,11 +4,6 @@
 
 #include <string.h>
 
-static bool is_digit(char c)
-{
-	return c >= '0' && c <= '9';
-}
-
 #define SAFE_DIGITS 18 /* so many cannot overflow */
 
 static bool parse_any(const char *s, size_t len, int64_t min, int64_t max, int64_t *out)

@@ -17,4 +17,19 @@ bool number_parse_double(const char *s, size_t len, double min, double max, doub
 /* A duration with units: "90s", "3m", "1h30m", "2d". */
 bool number_parse_duration(const char *text, int64_t max_s, int64_t *seconds);
 
+static inline bool is_digit(char c)
+{
+	return c >= '0' && c <= '9';
+}
+
+static inline int min_int(int a, int b)
+{
+	return a < b ? a : b;
+}
+
+static inline int max_int(int a, int b)
+{
+	return a > b ? a : b;
+}
+
 #endif

@@ -5,13 +5,9 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/span.h"
 #include "base/text.h"
 #include "base/textfile.h"
-
-struct span {
-	const char *s;
-	size_t len;
-};
 
 static bool is_blank(char c)
 {
@@ -20,9 +16,9 @@ static bool is_blank(char c)
 
 static struct span trim(struct span v)
 {
-	while (v.len > 0 && is_blank(v.s[0]))
-		v = (struct span){v.s + 1, v.len - 1};
-	while (v.len > 0 && is_blank(v.s[v.len - 1]))
+	while (v.len > 0 && is_blank(v.at[0]))
+		v = (struct span){v.at + 1, v.len - 1};
+	while (v.len > 0 && is_blank(v.at[v.len - 1]))
 		v.len--;
 	return v;
 }
@@ -32,12 +28,12 @@ static struct span trim_wide(struct span v)
 {
 	size_t blank, end;
 
-	while ((blank = textfile_space_len(v.s, v.len)) > 0)
-		v = (struct span){v.s + blank, v.len - blank};
+	while ((blank = textfile_space_len(v.at, v.len)) > 0)
+		v = (struct span){v.at + blank, v.len - blank};
 	for (end = 0; end < v.len;) {
 		size_t at = end;
 
-		while (at < v.len && (blank = textfile_space_len(v.s + at, v.len - at)) > 0)
+		while (at < v.len && (blank = textfile_space_len(v.at + at, v.len - at)) > 0)
 			at += blank;
 		if (at == v.len)
 			break;
@@ -51,7 +47,7 @@ static struct span trim_wide(struct span v)
 static size_t find_mark(struct span v, size_t from, char mark)
 {
 	for (size_t i = from; i < v.len; i++)
-		if (v.s[i] == mark && (i == 0 || is_blank(v.s[i - 1])))
+		if (v.at[i] == mark && (i == 0 || is_blank(v.at[i - 1])))
 			return i;
 	return v.len;
 }
@@ -59,9 +55,9 @@ static size_t find_mark(struct span v, size_t from, char mark)
 /* True if only white space or a comment follows index `at`. */
 static bool ends_at(struct span v, size_t at)
 {
-	struct span rest = trim_wide((struct span){v.s + at, v.len - at});
+	struct span rest = trim_wide((struct span){v.at + at, v.len - at});
 
-	return rest.len == 0 || rest.s[0] == ';' || rest.s[0] == '#';
+	return rest.len == 0 || rest.at[0] == ';' || rest.at[0] == '#';
 }
 
 /* Returns the index of the closing quote, or 0 if the value is not quoted. */
@@ -69,10 +65,10 @@ static size_t closing_quote(struct span v)
 {
 	const char *end;
 
-	if (v.len < 2 || (v.s[0] != '"' && v.s[0] != '\''))
+	if (v.len < 2 || (v.at[0] != '"' && v.at[0] != '\''))
 		return 0;
-	end = memchr(v.s + 1, v.s[0], v.len - 1);
-	return end && ends_at(v, (size_t)(end - v.s) + 1) ? (size_t)(end - v.s) : 0;
+	end = memchr(v.at + 1, v.at[0], v.len - 1);
+	return end && ends_at(v, (size_t)(end - v.at) + 1) ? (size_t)(end - v.at) : 0;
 }
 
 /* Returns the index of a "#" that stands alone and probably starts a comment, or v.len. */
@@ -80,7 +76,7 @@ static size_t find_loose_hash(struct span v)
 {
 	size_t at = find_mark(v, 0, '#');
 
-	while (at < v.len && at + 1 < v.len && !is_blank(v.s[at + 1]))
+	while (at < v.len && at + 1 < v.len && !is_blank(v.at[at + 1]))
 		at = find_mark(v, at + 1, '#');
 	return at;
 }
@@ -101,7 +97,7 @@ static void parse_text(struct span v, struct buf *out, struct buf *warning)
 	if (find_loose_hash(v) < v.len)
 		buf_addstr(warning, "' #' and what follows is taken as a part of it: put a comment "
 				    "on a line of its own");
-	buf_add(out, v.s, v.len);
+	buf_add(out, v.at, v.len);
 }
 
 static void parse_plain(struct span v, struct buf *out)
@@ -111,8 +107,8 @@ static void parse_plain(struct span v, struct buf *out)
 	v.len = find_mark(v, 1, '#');
 	v = trim_wide(v);
 	for (size_t i = 0; i < v.len; i += blank ? blank : 1) {
-		blank = textfile_space_len(v.s + i, v.len - i);
-		buf_addch(out, blank ? ' ' : v.s[i]);
+		blank = textfile_space_len(v.at + i, v.len - i);
+		buf_addch(out, blank ? ' ' : v.at[i]);
 	}
 }
 
@@ -120,16 +116,16 @@ static void parse_plain(struct span v, struct buf *out)
 static void parse_keys(struct span v, struct buf *out)
 {
 	for (size_t i = 0; i < v.len; i++) {
-		bool opens = (v.s[i] == '"' || v.s[i] == '\'') &&
-			     (i == 0 || is_blank(v.s[i - 1])) && i + 2 < v.len &&
-			     !is_blank(v.s[i + 1]);
-		const char *end = opens ? memchr(v.s + i + 2, v.s[i], v.len - i - 2) : NULL;
+		bool opens = (v.at[i] == '"' || v.at[i] == '\'') &&
+			     (i == 0 || is_blank(v.at[i - 1])) && i + 2 < v.len &&
+			     !is_blank(v.at[i + 1]);
+		const char *end = opens ? memchr(v.at + i + 2, v.at[i], v.len - i - 2) : NULL;
 
 		if (end) {
-			buf_add(out, v.s + i + 1, (size_t)(end - v.s) - i - 1);
-			i = (size_t)(end - v.s);
+			buf_add(out, v.at + i + 1, (size_t)(end - v.at) - i - 1);
+			i = (size_t)(end - v.at);
 		} else {
-			buf_addch(out, v.s[i]);
+			buf_addch(out, v.at[i]);
 		}
 	}
 }
@@ -157,13 +153,13 @@ bool config_value(enum value_kind kind, const char *raw, size_t len, struct buf 
 		return true;
 	}
 	if (literal) {
-		buf_add(out, v.s, v.len);
+		buf_add(out, v.at, v.len);
 		return true;
 	}
 	v = trim_wide(v);
 	quote = closing_quote(v);
 	if (quote > 0) {
-		buf_add(out, v.s + 1, quote - 1);
+		buf_add(out, v.at + 1, quote - 1);
 		return true;
 	}
 	all.len = find_mark(all, 1, ';');

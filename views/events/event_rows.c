@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/short_names.h"
@@ -189,16 +190,6 @@ static const struct table_column all_columns[COLUMNS] = {
 
 /* --- layout ---------------------------------------------------------------------------------- */
 
-static int larger(int a, int b)
-{
-	return a > b ? a : b;
-}
-
-static int at_most(int value, int most)
-{
-	return value < most ? value : most;
-}
-
 /* Sizes the columns for the visible events. */
 static void measure(struct drawing *d, size_t first, size_t last, int width)
 {
@@ -210,16 +201,16 @@ static void measure(struct drawing *d, size_t first, size_t last, int width)
 
 		if (!e)
 			continue;
-		name = larger(name, text_width(e->name));
+		name = max_int(name, text_width(e->name));
 		for (int brief = 0; brief < 2; brief++) {
 			seen_text(d, e, brief, text, sizeof(text));
-			seen[brief] = larger(seen[brief], text_width(text));
+			seen[brief] = max_int(seen[brief], text_width(text));
 		}
 	}
-	name = at_most(name, NAME_MAX_WIDTH);
+	name = min_int(name, NAME_MAX_WIDTH);
 	d->brief = width - 15 - name - seen[0] < TEXT_GOOD_WIDTH;
 	d->name_width = name;
-	d->columns[COL_SEEN].min_width = at_most(seen[d->brief], SEEN_MAX_WIDTH);
+	d->columns[COL_SEEN].min_width = min_int(seen[d->brief], SEEN_MAX_WIDTH);
 }
 
 static void lay_out(struct drawing *d, struct list *l, int height, int width)

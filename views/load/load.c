@@ -3,6 +3,7 @@
  * as they fit. */
 #include "config.h"
 
+#include "base/number.h"
 #include "views/load/load_private.h"
 
 #define PANE_MIN_ROWS 4 /* rows: the frame and two lines */
@@ -19,16 +20,6 @@ struct layout {
 	int y, height, width;
 };
 
-static int at_least(int a, int b)
-{
-	return a > b ? a : b;
-}
-
-static int at_most(int a, int b)
-{
-	return a < b ? a : b;
-}
-
 bool load_pane_applies(enum load_pane pane, const struct view_context *c)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
@@ -40,7 +31,7 @@ static int wanted_rows(const struct layout *layout, enum load_pane pane, int wid
 {
 	const struct view *v = layout->views[pane];
 
-	return at_least(v->ops->wanted_height(v, layout->c, width), PANE_MIN_ROWS);
+	return max_int(v->ops->wanted_height(v, layout->c, width), PANE_MIN_ROWS);
 }
 
 static int rows_left(const struct layout *layout)
@@ -72,24 +63,24 @@ static void place_head(struct layout *layout, enum load_pane focus, int reserved
 
 	if (load_pane_applies(LOAD_MASTERS, layout->c) &&
 	    (focus == LOAD_MASTERS || room >= 2 * PANE_MIN_ROWS)) {
-		int limit = at_least(at_most(room - causes, layout->height / 3), MASTERS_ROWS);
+		int limit = max_int(min_int(room - causes, layout->height / 3), MASTERS_ROWS);
 
-		limit = at_most(limit, at_least(room - PANE_MIN_ROWS, PANE_MIN_ROWS));
+		limit = min_int(limit, max_int(room - PANE_MIN_ROWS, PANE_MIN_ROWS));
 		place_wide(layout, LOAD_MASTERS,
-			   at_most(wanted_rows(layout, LOAD_MASTERS, layout->width), limit));
+			   min_int(wanted_rows(layout, LOAD_MASTERS, layout->width), limit));
 	}
-	place_wide(layout, LOAD_CAUSES, at_most(causes, at_least(room - layout->y, PANE_MIN_ROWS)));
+	place_wide(layout, LOAD_CAUSES, min_int(causes, max_int(room - layout->y, PANE_MIN_ROWS)));
 }
 
 static void place_columns(struct layout *layout)
 {
 	int half = layout->width / 2;
-	int top = at_least(wanted_rows(layout, LOAD_COMMAND_LIST, half),
+	int top = max_int(wanted_rows(layout, LOAD_COMMAND_LIST, half),
 			   wanted_rows(layout, LOAD_CLIENTS, half));
 
-	top = at_most(top, at_least(rows_left(layout) - THREAD_ROWS, rows_left(layout) * 2 / 5));
-	top = at_least(at_most(top, rows_left(layout) / 2),
-		       at_least(rows_left(layout) / 3, TABLE_ROWS));
+	top = min_int(top, max_int(rows_left(layout) - THREAD_ROWS, rows_left(layout) * 2 / 5));
+	top = max_int(min_int(top, rows_left(layout) / 2),
+		       max_int(rows_left(layout) / 3, TABLE_ROWS));
 	place_pair(layout, LOAD_COMMAND_LIST, LOAD_CLIENTS, top);
 	place_pair(layout, LOAD_SLOW_LOG, LOAD_THREAD, rows_left(layout));
 }
@@ -125,7 +116,7 @@ static void place_stacked(struct layout *layout, enum load_pane focus)
 {
 	bool is_chosen[LOAD_PANES] = {false};
 	size_t count = choose_panes(layout, focus,
-				    (size_t)at_least(rows_left(layout) / TABLE_ROWS, 1), is_chosen);
+				    (size_t)max_int(rows_left(layout) / TABLE_ROWS, 1), is_chosen);
 
 	for (enum load_pane pane = 0; pane < LOAD_PANES; pane++) {
 		int equal_share;
@@ -135,7 +126,7 @@ static void place_stacked(struct layout *layout, enum load_pane focus)
 		equal_share = rows_left(layout) / (int)count;
 		place_wide(layout, pane,
 			   --count > 0
-			       ? at_most(equal_share, wanted_rows(layout, pane, layout->width))
+			       ? min_int(equal_share, wanted_rows(layout, pane, layout->width))
 			       : equal_share);
 	}
 }

@@ -3,6 +3,7 @@
 
 #include "views/topology/map.h"
 
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 
@@ -10,16 +11,6 @@
 #define BOX_HEIGHT_MIN 3
 #define CELL_WIDTH     9
 #define CORNER         "from \\ to"
-
-static int smaller(int a, int b)
-{
-	return a < b ? a : b;
-}
-
-static int larger(int a, int b)
-{
-	return a > b ? a : b;
-}
 
 /* --- boxes ------------------------------------------------------------------------------------ */
 
@@ -37,7 +28,7 @@ static void draw_box(const struct map *map, size_t at, const struct pane *p)
 	in = pane_box(p, title, is_selected);
 	if (place->state)
 		pane_textf(p, p->height - 1, 1, p->width - 2, STYLE_CRITICAL, " %s ", place->state);
-	top = larger(0, selected + 1 - in.height);
+	top = max_int(0, selected + 1 - in.height);
 	for (int y = 0; y < in.height && top + y < (int)place->line_count; y++) {
 		const struct map_line *line = &map->lines[place->first_line + (size_t)(top + y)];
 
@@ -55,11 +46,11 @@ static size_t boxes_per_band(const struct map *map, int width)
 	int needed = BOX_WIDTH_MIN;
 
 	for (size_t i = 0; i < map->place_count; i++)
-		needed = larger(needed, text_width(map->places[i].name) +
+		needed = max_int(needed, text_width(map->places[i].name) +
 					    text_width(map->places[i].note) + 6);
 	for (size_t i = 0; i < map->line_count; i++)
-		needed = larger(needed, text_width(map->lines[i].text) + 4);
-	return (size_t)larger(1, smaller(width / needed, (int)map->place_count));
+		needed = max_int(needed, text_width(map->lines[i].text) + 4);
+	return (size_t)max_int(1, min_int(width / needed, (int)map->place_count));
 }
 
 static int band_height(const struct map *map, size_t first, size_t per_band)
@@ -67,7 +58,7 @@ static int band_height(const struct map *map, size_t first, size_t per_band)
 	int height = BOX_HEIGHT_MIN;
 
 	for (size_t i = first; i < first + per_band && i < map->place_count; i++)
-		height = larger(height, (int)map->places[i].line_count + 2);
+		height = max_int(height, (int)map->places[i].line_count + 2);
 	return height;
 }
 
@@ -82,7 +73,7 @@ static int draw_boxes(const struct map *map, const struct pane *p)
 		top -= per_band;
 	for (first = top; first < map->place_count && y + BOX_HEIGHT_MIN <= p->height;
 	     first += per_band) {
-		int height = smaller(band_height(map, first, per_band), p->height - y);
+		int height = min_int(band_height(map, first, per_band), p->height - y);
 
 		for (size_t i = 0; i < per_band && first + i < map->place_count; i++) {
 			const struct pane box = pane_sub(p, y, (int)i * width, height, width);
@@ -131,11 +122,11 @@ static void draw_matrix(const struct map *map, int64_t now_ms, const struct pane
 	bool is_numbered;
 
 	for (int i = 0; i < count; i++)
-		names = larger(names, text_width(map->places[i].name));
-	left = larger(names, text_width(CORNER)) + 3;
+		names = max_int(names, text_width(map->places[i].name));
+	left = max_int(names, text_width(CORNER)) + 3;
 	is_numbered = left + count * (names + 1) > p->width;
-	left = smaller(left + 3 * is_numbered, p->width / 2);
-	step = smaller((p->width - left) / count, larger(names + 2, CELL_WIDTH));
+	left = min_int(left + 3 * is_numbered, p->width / 2);
+	step = min_int((p->width - left) / count, max_int(names + 2, CELL_WIDTH));
 	pane_text(p, 0, 1, -1, STYLE_DIM, CORNER);
 	pane_text(p, count + 1, 1, -1, STYLE_STRONG, "redoubt");
 	for (int i = 0; i < count; i++) {
@@ -156,7 +147,7 @@ static void draw_matrix(const struct map *map, int64_t now_ms, const struct pane
 				draw_cell(&map->cells[from][i], now_ms, &cell);
 		}
 	}
-	draw_legend(p, larger(count + 2, smaller(count + 3, p->height - 1)));
+	draw_legend(p, max_int(count + 2, min_int(count + 3, p->height - 1)));
 }
 
 /* A narrow footer has no room for the key of the tree. */

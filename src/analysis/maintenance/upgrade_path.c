@@ -242,29 +242,21 @@ void upgrade_step_of(const struct model *m, const struct node *n, const struct v
 
 /* --- text ------------------------------------------------------------------------------------- */
 
-static const struct {
-	const char *name;
-	enum health health;
-} kinds[UPGRADE_FINDING_KINDS] = {
-    [UPGRADE_CLUSTER_CLASH] = {"redis-with-valkey", HEALTH_CRITICAL},
-    [UPGRADE_CANNOT_SYNC] = {"cannot-copy", HEALTH_CRITICAL},
-    [UPGRADE_STRANDS_REPLICA] = {"strands-replica", HEALTH_WARNING},
-    [UPGRADE_SKIPS_7_0] = {"needs-7.0-first", HEALTH_WARNING},
-    [UPGRADE_CANNOT_READ_FILES] = {"cannot-read-files", HEALTH_WARNING},
-    [UPGRADE_ENDS_ROLLBACK] = {"ends-way-back", HEALTH_WARNING},
-    [UPGRADE_SYNCS_ONE_WAY] = {"copies-one-way", HEALTH_OK},
-    [UPGRADE_SYNCS_BOTH_WAYS] = {"copies-both-ways", HEALTH_OK},
-    [UPGRADE_NO_RESHARDING] = {"no-resharding", HEALTH_OK},
+static const enum health healths[UPGRADE_FINDING_KINDS] = {
+    [UPGRADE_CLUSTER_CLASH] = HEALTH_CRITICAL,
+    [UPGRADE_CANNOT_SYNC] = HEALTH_CRITICAL,
+    [UPGRADE_STRANDS_REPLICA] = HEALTH_WARNING,
+    [UPGRADE_SKIPS_7_0] = HEALTH_WARNING,
+    [UPGRADE_CANNOT_READ_FILES] = HEALTH_WARNING,
+    [UPGRADE_ENDS_ROLLBACK] = HEALTH_WARNING,
+    [UPGRADE_SYNCS_ONE_WAY] = HEALTH_OK,
+    [UPGRADE_SYNCS_BOTH_WAYS] = HEALTH_OK,
+    [UPGRADE_NO_RESHARDING] = HEALTH_OK,
 };
 
 enum health upgrade_finding_health(enum upgrade_finding_kind kind)
 {
-	return kinds[kind].health;
-}
-
-const char *upgrade_finding_name(enum upgrade_finding_kind kind)
-{
-	return kinds[kind].name;
+	return healths[kind];
 }
 
 #define FORMAT_OUT(...) text_format(out, UPGRADE_TEXT_BYTES, __VA_ARGS__)

@@ -51,8 +51,6 @@ void upgrade_step_of(const struct model *m, const struct node *n, const struct v
 
 /* Returns HEALTH_CRITICAL for an error, HEALTH_WARNING for a warning, and HEALTH_OK for a note. */
 enum health upgrade_finding_health(enum upgrade_finding_kind kind);
-/* Returns the name for JSON: "cannot-copy". */
-const char *upgrade_finding_name(enum upgrade_finding_kind kind);
 #define UPGRADE_TEXT_BYTES WITH_ADDRESSES(2, 240)
 const char *upgrade_finding_text(const struct upgrade_finding *f,
 				 char out[static UPGRADE_TEXT_BYTES]);

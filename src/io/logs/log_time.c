@@ -5,6 +5,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/number.h"
+
 #define DAY_MS       INT64_C(86400000)
 #define EPOCH_DIGITS 13
 
@@ -15,11 +17,6 @@ static bool skip(const char **s, char c)
 		return false;
 	++*s;
 	return true;
-}
-
-static bool is_digit(char c)
-{
-	return c >= '0' && c <= '9';
 }
 
 static bool digits(const char **s, int count, int min, int max, int *out)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/port.h"
 #include "io/recording/recording.h"
 
@@ -23,11 +24,6 @@ static size_t line_len(const struct lines *l)
 	const char *newline = memchr(l->at, '\n', (size_t)(l->end - l->at));
 
 	return (size_t)((newline ? newline + 1 : l->end) - l->at);
-}
-
-static bool is_digit(char c)
-{
-	return c >= '0' && c <= '9';
 }
 
 /* Length of the digits at s. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/cpu_cache.h"
+#include "base/hash.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "io/recording/local_entry.h"
@@ -149,11 +150,7 @@ void entry_put_interval(struct entry_writer *w, int64_t now_ms, int64_t wall_ms,
 static struct source *writer_source(struct entry_writer *w, const struct observation *obs, bool *is_new)
 {
 	const char *arg = obs->arg ? obs->arg : "";
-	uint64_t hash = (uint64_t)obs->node_id * ASK_COUNT + obs->question;
-
-	for (const char *c = arg; *c; c++)
-		hash = hash * 131 + (unsigned char)*c;
-
+	uint64_t hash = hash_text(hash_add(hash_add(HASH_INIT, obs->node_id), obs->question), arg);
 	struct source **bucket = &w->buckets[hash % SOURCE_BUCKETS], *s = *bucket;
 
 	while (s && (s->node_id != obs->node_id || s->question != obs->question ||

@@ -2,14 +2,11 @@
 
 #include <string.h>
 
+#include "base/number.h"
+
 /* The secret has as many hex digits as a node id: cluster_legacy.h:CLUSTER_INTERNALSECRETLEN. */
 #define SECRET_BYTES 40
 #define HOST_AT      (SECRET_BYTES + 1) /* offset of the host in a CLUSTER NODES line */
-
-static bool is_digit(char c)
-{
-	return c >= '0' && c <= '9';
-}
 
 static bool has_40_digits(const char *at, const char *end)
 {

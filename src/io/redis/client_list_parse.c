@@ -7,12 +7,8 @@
 
 #include "base/mem.h"
 #include "base/number.h"
+#include "base/span.h"
 #include "base/text.h"
-
-struct span {
-	const char *at;
-	size_t len;
-};
 
 /* The fields of a line, in the order of `names`. */
 enum field {
@@ -40,50 +36,26 @@ static const char *const names[FIELDS] = {
     "id",  "addr", "name",     "age",     "idle",     "flags", "sub",      "psub",       "ssub",
     "cmd", "user", "lib-name", "lib-ver", "argv-mem", "omem",  "tot-cmds", "tot-net-out"};
 
-static bool is_text(struct span p, const char *text)
-{
-	return strlen(text) == p.len && memcmp(text, p.at, p.len) == 0;
-}
-
-static bool starts_with(struct span p, const char *text)
-{
-	size_t len = strlen(text);
-
-	return p.len >= len && memcmp(text, p.at, len) == 0;
-}
-
 static bool is_one_of(struct span p, const char *const *words, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
-		if (is_text(p, words[i]))
+		if (span_is(p, words[i]))
 			return true;
 	return false;
 }
 
 #define IS_ONE_OF(p, words) is_one_of(p, words, sizeof(words) / sizeof((words)[0]))
 
-/* Returns the text before the next `end` character, and advances *rest past that character. */
-static struct span cut(struct span *rest, char end)
-{
-	const char *found = memchr(rest->at, end, rest->len);
-	struct span first = {rest->at, found ? (size_t)(found - rest->at) : rest->len};
-	size_t consumed = first.len + (found ? 1 : 0);
-
-	rest->at += consumed;
-	rest->len -= consumed;
-	return first;
-}
-
 static void split(struct span line, struct span fields[FIELDS])
 {
 	for (size_t i = 0; i < FIELDS; i++)
 		fields[i] = (struct span){"", 0};
 	while (line.len > 0) {
-		struct span value = cut(&line, ' ');
-		struct span name = cut(&value, '=');
+		struct span value = span_cut(&line, ' ');
+		struct span name = span_cut(&value, '=');
 
 		for (size_t i = 0; i < FIELDS; i++)
-			if (is_text(name, names[i]))
+			if (span_is(name, names[i]))
 				fields[i] = value;
 	}
 }
@@ -120,7 +92,7 @@ static const char write_commands[] =
 
 bool command_is_write(const char *name, size_t len)
 {
-	struct span command = {name, len}, first = cut(&command, '|');
+	struct span command = {name, len}, first = span_cut(&command, '|');
 	char word[24];
 
 	if (first.len == 0 || first.len + 2 >= sizeof(word))
@@ -136,7 +108,7 @@ static bool is_handshake_command(struct span command)
 	static const char *const handshake[] = {"NULL", "auth", "hello", "client",  "select",
 						"ping", "info", "role",  "command", "readonly"};
 
-	return IS_ONE_OF(cut(&command, '|'), handshake);
+	return IS_ONE_OF(span_cut(&command, '|'), handshake);
 }
 
 /* --- clients ---------------------------------------------------------------------------------- */
@@ -173,7 +145,7 @@ static void parse_client(struct client_entry *c, const struct span f[FIELDS], in
 	    .channels = number_of(f[FIELD_SUB]),
 	    .patterns = number_of(f[FIELD_PSUB]),
 	    .shard_channels = number_of(f[FIELD_SSUB]),
-	    .runs_script = starts_with(f[FIELD_CMD], "eval") || starts_with(f[FIELD_CMD], "fcall"),
+	    .runs_script = span_starts_with(f[FIELD_CMD], "eval") || span_starts_with(f[FIELD_CMD], "fcall"),
 	    .unread_bytes = number_of(f[FIELD_UNREAD]),
 	    .commands = number_of(f[FIELD_COMMANDS]),
 	    .sent_bytes = number_of(f[FIELD_SENT]),
@@ -199,10 +171,9 @@ static bool has_flag(struct span flags, const char *any_of)
  * is blocked, so a CLIENT command with argv-mem is the request for this list. */
 static bool is_redoubt(const struct span f[FIELDS])
 {
-	return starts_with(f[FIELD_NAME], "redoubt-") ||
-	       (starts_with(f[FIELD_NAME], POLL_CLIENT_NAME) &&
-		f[FIELD_NAME].len == strlen(POLL_CLIENT_NAME)) ||
-	       (starts_with(f[FIELD_CMD], "client") && number_of(f[FIELD_ARGV]) > 0);
+	return span_starts_with(f[FIELD_NAME], "redoubt-") ||
+	       span_is(f[FIELD_NAME], POLL_CLIENT_NAME) ||
+	       (span_starts_with(f[FIELD_CMD], "client") && number_of(f[FIELD_ARGV]) > 0);
 }
 
 /* Client flags: S is a replica, M this server's master, O a MONITOR. g and o (Redis 8.4), and E and
@@ -213,7 +184,7 @@ static enum client_kind kind_of(const struct span f[FIELDS])
 		return CLIENT_MONITOR;
 	if (has_flag(f[FIELD_FLAGS], "SMgoEi"))
 		return CLIENT_REPLICA;
-	if (starts_with(f[FIELD_NAME], "sentinel-"))
+	if (span_starts_with(f[FIELD_NAME], "sentinel-"))
 		return CLIENT_SENTINEL;
 	return is_redoubt(f) ? CLIENT_REDOUBT : CLIENT_APPLICATION;
 }
@@ -256,7 +227,7 @@ static bool parse(struct client_list_reply *out, const char *text, size_t len, b
 	while (rest.len > 0) {
 		int64_t id;
 
-		split(cut(&rest, '\n'), fields);
+		split(span_cut(&rest, '\n'), fields);
 		id = number_of(fields[FIELD_ID]);
 		if (id == FACT_UNKNOWN || fields[FIELD_FLAGS].len == 0)
 			continue;

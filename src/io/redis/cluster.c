@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/port.h"
+#include "base/span.h"
 #include "base/text.h"
 #include "io/redis/bus_secret.h"
 #include "io/redis/field.h"
@@ -15,13 +16,8 @@
 /* Redis advises at most 1,000 nodes. A line becomes 500 bytes: 8 MB at most. */
 #define NODES_MAX 16384
 
-struct token {
-	const char *s;
-	size_t len;
-};
-
 /* Takes the next word of a line. False at its end. */
-static bool next_token(struct token *t, const char **s, const char *end)
+static bool next_token(struct span *t, const char **s, const char *end)
 {
 	const char *space;
 
@@ -29,16 +25,11 @@ static bool next_token(struct token *t, const char **s, const char *end)
 		(*s)++;
 	if (*s == end)
 		return false;
-	t->s = *s;
+	t->at = *s;
 	space = memchr(*s, ' ', (size_t)(end - *s));
 	*s = space ? space : end;
-	t->len = (size_t)(*s - t->s);
+	t->len = (size_t)(*s - t->at);
 	return true;
-}
-
-static bool token_is(const struct token *t, const char *text)
-{
-	return t->len == strlen(text) && memcmp(t->s, text, t->len) == 0;
 }
 
 static bool is_id(const char *s, size_t len)
@@ -79,34 +70,34 @@ static void parse_hostname(struct cluster_node_line *line, const char *s, size_t
 
 /* ip:port@cport,hostname,key=value. The port is behind the last colon, since an IPv6 address has
  * no brackets here. */
-static bool parse_addr(struct cluster_node_line *line, const struct token *t)
+static bool parse_addr(struct cluster_node_line *line, const struct span *t)
 {
-	const char *comma = memchr(t->s, ',', t->len);
-	size_t len = comma ? (size_t)(comma - t->s) : t->len;
-	const char *at = memchr(t->s, '@', len);
+	const char *comma = memchr(t->at, ',', t->len);
+	size_t len = comma ? (size_t)(comma - t->at) : t->len;
+	const char *at = memchr(t->at, '@', len);
 	const char *colon;
 	int64_t port, bus;
 
 	if (comma)
 		parse_hostname(line, comma + 1, t->len - len - 1);
 	if (at) {
-		if (number_parse(at + 1, (size_t)(t->s + len - at - 1), 0, UINT16_MAX, &bus))
+		if (number_parse(at + 1, (size_t)(t->at + len - at - 1), 0, UINT16_MAX, &bus))
 			line->bus_port = (uint16_t)bus;
-		len = (size_t)(at - t->s);
+		len = (size_t)(at - t->at);
 	}
-	colon = memrchr(t->s, ':', len);
-	if (!colon || !number_parse(colon + 1, (size_t)(t->s + len - colon - 1), 0, UINT16_MAX, &port))
+	colon = memrchr(t->at, ':', len);
+	if (!colon || !number_parse(colon + 1, (size_t)(t->at + len - colon - 1), 0, UINT16_MAX, &port))
 		return false;
-	line->is_hidden = token_is(&(struct token){ t->s, (size_t)(colon - t->s) }, BUS_SECRET_HOST);
+	line->is_hidden = span_is((struct span){ t->at, (size_t)(colon - t->at) }, BUS_SECRET_HOST);
 	/* Empty before a node knows its own address, and with noaddr (":0@0"). */
-	if (colon == t->s || port == 0 || line->is_hidden) {
+	if (colon == t->at || port == 0 || line->is_hidden) {
 		line->addr.port = (uint16_t)port;
 		return true;
 	}
-	return endpoint_set(&line->addr, t->s, (size_t)(colon - t->s), port);
+	return endpoint_set(&line->addr, t->at, (size_t)(colon - t->at), port);
 }
 
-static uint32_t parse_flags(const struct token *t)
+static uint32_t parse_flags(const struct span *t)
 {
 	static const struct {
 		const char *name;
@@ -118,15 +109,15 @@ static uint32_t parse_flags(const struct token *t)
 		{ "noaddr", CFLAG_NOADDR },       { "nofailover", CFLAG_NOFAILOVER },
 		{ "primary", CFLAG_MASTER },      { "replica", CFLAG_SLAVE },
 	};
-	const char *s = t->s, *end = t->s + t->len;
+	const char *s = t->at, *end = t->at + t->len;
 	uint32_t flags = 0;
 
 	while (s < end) {
 		const char *comma = memchr(s, ',', (size_t)(end - s));
-		struct token word = { s, comma ? (size_t)(comma - s) : (size_t)(end - s) };
+		struct span word = { s, comma ? (size_t)(comma - s) : (size_t)(end - s) };
 
 		for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-			if (token_is(&word, names[i].name))
+			if (span_is(word, names[i].name))
 				flags |= names[i].flag;
 		s += word.len + (comma != NULL);
 	}
@@ -142,19 +133,19 @@ struct slot_sink {
 
 /* [5461->-id] migrating, [5461-<-id] importing */
 static void parse_open_slot(struct slot_sink *sink, struct cluster_node_line *line,
-			    const struct token *t)
+			    const struct span *t)
 {
 	struct open_slot open = { 0 };
-	const char *dash = memchr(t->s, '-', t->len);
+	const char *dash = memchr(t->at, '-', t->len);
 	const char *peer;
 	int64_t slot;
 
-	if (!dash || t->len < ID_BYTES || t->s[t->len - 1] != ']' || line->open_count >= SLOT_COUNT ||
-	    !number_parse(t->s + 1, (size_t)(dash - t->s - 1), 0, SLOT_COUNT - 1, &slot))
+	if (!dash || t->len < ID_BYTES || t->at[t->len - 1] != ']' || line->open_count >= SLOT_COUNT ||
+	    !number_parse(t->at + 1, (size_t)(dash - t->at - 1), 0, SLOT_COUNT - 1, &slot))
 		return;
 	peer = dash + 3;
-	if (peer >= t->s + t->len || dash[2] != '-' || (dash[1] != '>' && dash[1] != '<') ||
-	    !parse_id(open.peer, peer, (size_t)(t->s + t->len - 1 - peer)))
+	if (peer >= t->at + t->len || dash[2] != '-' || (dash[1] != '>' && dash[1] != '<') ||
+	    !parse_id(open.peer, peer, (size_t)(t->at + t->len - 1 - peer)))
 		return;
 	open.slot = (uint16_t)slot;
 	open.importing = dash[1] == '<';
@@ -165,13 +156,13 @@ static void parse_open_slot(struct slot_sink *sink, struct cluster_node_line *li
 }
 
 static bool parse_slot_range(struct slot_sink *sink, struct cluster_node_line *line,
-			     const struct token *t)
+			     const struct span *t)
 {
-	const char *dash = memchr(t->s, '-', t->len);
-	size_t first_len = dash ? (size_t)(dash - t->s) : t->len;
+	const char *dash = memchr(t->at, '-', t->len);
+	size_t first_len = dash ? (size_t)(dash - t->at) : t->len;
 	int64_t first, last;
 
-	if (!number_parse(t->s, first_len, 0, SLOT_COUNT - 1, &first))
+	if (!number_parse(t->at, first_len, 0, SLOT_COUNT - 1, &first))
 		return false;
 	last = first;
 	if (dash && !number_parse(dash + 1, t->len - first_len - 1, first, SLOT_COUNT - 1, &last))
@@ -189,10 +180,10 @@ static bool parse_slot_range(struct slot_sink *sink, struct cluster_node_line *l
 static bool parse_slots(struct slot_sink *sink, struct cluster_node_line *line, const char *s,
 			const char *end)
 {
-	struct token t;
+	struct span t;
 
 	while (next_token(&t, &s, end)) {
-		if (t.s[0] == '[')
+		if (t.at[0] == '[')
 			parse_open_slot(sink, line, &t);
 		else if (!parse_slot_range(sink, line, &t))
 			return false;
@@ -205,22 +196,22 @@ static bool parse_slots(struct slot_sink *sink, struct cluster_node_line *line, 
 static bool parse_line(struct slot_sink *sink, struct cluster_node_line *line, const char *s,
 		       const char *end)
 {
-	struct token word[8];
+	struct span word[8];
 
 	memset(line, 0, sizeof(*line));
 	for (size_t i = 0; i < 8; i++)
 		if (!next_token(&word[i], &s, end))
 			return false;
-	if (!parse_id(line->id, word[0].s, word[0].len) || !parse_addr(line, &word[1]))
+	if (!parse_id(line->id, word[0].at, word[0].len) || !parse_addr(line, &word[1]))
 		return false;
 	line->flags = parse_flags(&word[2]);
-	if (!token_is(&word[3], "-") && !parse_id(line->master_id, word[3].s, word[3].len))
+	if (!span_is(word[3], "-") && !parse_id(line->master_id, word[3].at, word[3].len))
 		return false;
-	if (!number_parse(word[4].s, word[4].len, 0, INT64_MAX, &line->ping_sent_ms) ||
-	    !number_parse(word[5].s, word[5].len, 0, INT64_MAX, &line->pong_recv_ms) ||
-	    !number_parse(word[6].s, word[6].len, 0, INT64_MAX, &line->config_epoch))
+	if (!number_parse(word[4].at, word[4].len, 0, INT64_MAX, &line->ping_sent_ms) ||
+	    !number_parse(word[5].at, word[5].len, 0, INT64_MAX, &line->pong_recv_ms) ||
+	    !number_parse(word[6].at, word[6].len, 0, INT64_MAX, &line->config_epoch))
 		return false;
-	line->link_connected = token_is(&word[7], "connected");
+	line->link_connected = span_is(word[7], "connected");
 	return parse_slots(sink, line, s, end);
 }
 
@@ -312,17 +303,17 @@ static bool info_line(struct cluster_info_facts *out, const char *s, size_t len)
 {
 	const char *colon = memchr(s, ':', len);
 	const struct field *f = colon ? field_find(&info_table, s, (size_t)(colon - s)) : NULL;
-	struct token value;
+	struct span value;
 
 	if (!f)
 		return false;
-	value.s = colon + 1;
+	value.at = colon + 1;
 	value.len = len - (size_t)(colon + 1 - s);
 	if (f->kind != FIELD_SPECIAL) {
-		field_store(f, out, value.s, value.len);
+		field_store(f, out, value.at, value.len);
 		return false;
 	}
-	out->state_ok = token_is(&value, "ok");
+	out->state_ok = span_is(value, "ok");
 	return true;
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "io/redis/parse.h"
 #include "io/redis/reply.h"
@@ -364,11 +365,6 @@ static const char vocabulary[] =
 /* WHERE_ERROR: an error's words. WHERE_FILE: what is written down for later. WHERE_REPLY: what the program
  * goes by as well: names, addresses, ports. */
 enum where { WHERE_ERROR, WHERE_FILE, WHERE_REPLY };
-
-static bool is_digit(char c)
-{
-	return c >= '0' && c <= '9';
-}
 
 static bool is_word_byte(char c)
 {

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/number.h"
+#include "base/span.h"
 #include "base/text.h"
 #include "io/redis/client_list_parse.h"
 #include "model/acl_users.h"
@@ -24,42 +25,22 @@ static const char *const fault_names[] = {
 };
 #define NAMED_FAULTS (sizeof(fault_names) / sizeof(fault_names[0]))
 
-struct text {
-	const char *at;
-	size_t len;
-};
-
 /* The most likely client for one kind of fault. */
 struct suspect {
 	int64_t weight; /* 0: no client was found */
-	struct text line, user, command;
+	struct span line, user, command;
 };
 
-static bool is_text(struct text t, const char *word)
-{
-	return t.len == strlen(word) && memcmp(t.at, word, t.len) == 0;
-}
-
-static struct text next_line(struct text *rest)
-{
-	const char *end = memchr(rest->at, '\n', rest->len);
-	struct text line = {rest->at, end ? (size_t)(end - rest->at) : rest->len};
-	size_t consumed = line.len + (end ? 1 : 0);
-
-	*rest = (struct text){rest->at + consumed, rest->len - consumed};
-	return line;
-}
-
-static struct text field(struct text line, const char *name)
+static struct span field(struct span line, const char *name)
 {
 	size_t len = 0;
 	const char *value = client_field(line.at, line.len, name, &len);
 
-	return (struct text){value ? value : "", len};
+	return (struct span){value ? value : "", len};
 }
 
 /* Returns the integer part of a number, or -1 if the text is not a number. */
-static int64_t number_of(struct text t)
+static int64_t number_of(struct span t)
 {
 	const char *point = memchr(t.at, '.', t.len);
 	int64_t value;
@@ -76,7 +57,7 @@ static void keep_worst(struct suspect *best, struct suspect other)
 }
 
 /* Cuts the value at the first space or control character, so that it stays one field. */
-static void add_field(struct buf *out, const char *name, struct text value)
+static void add_field(struct buf *out, const char *name, struct span value)
 {
 	size_t len = 0;
 
@@ -106,7 +87,7 @@ static void add_lines(struct buf *out, const struct suspect suspects[static FAUL
 
 /* A write command outranks a script or transaction, which might only read. Among equals, the most
  * recently active client wins. */
-static int64_t weight_as_writer(struct text line, struct text command)
+static int64_t weight_as_writer(struct span line, struct span command)
 {
 	int64_t idle_s = number_of(field(line, "idle="));
 
@@ -114,14 +95,14 @@ static int64_t weight_as_writer(struct text line, struct text command)
 		return 0;
 	if (command_is_write(command.at, command.len))
 		return RECENT_S + RECENT_S - idle_s;
-	return is_text(command, "exec") || is_text(command, "eval") ||
-		       is_text(command, "evalsha") || is_text(command, "fcall")
+	return span_is(command, "exec") || span_is(command, "eval") ||
+		       span_is(command, "evalsha") || span_is(command, "fcall")
 		   ? RECENT_S - idle_s
 		   : 0;
 }
 
 /* Sentinels name their connections "sentinel-...": see sentinel.c:sentinelSetClientName. */
-static bool is_sentinel_name(struct text name)
+static bool is_sentinel_name(struct span name)
 {
 	static const char prefix[] = "sentinel-";
 
@@ -129,19 +110,19 @@ static bool is_sentinel_name(struct text name)
 }
 
 /* A named client ranks higher, because an unnamed client could be a Sentinel. */
-static int64_t weight_as_publisher(struct text line, struct text command)
+static int64_t weight_as_publisher(struct span line, struct span command)
 {
 	int64_t idle_s = number_of(field(line, "idle="));
-	struct text name = field(line, "name=");
+	struct span name = field(line, "name=");
 
-	return idle_s >= 0 && idle_s < RECENT_S && is_text(command, "publish") &&
+	return idle_s >= 0 && idle_s < RECENT_S && span_is(command, "publish") &&
 		       !is_sentinel_name(name)
 		   ? (name.len > 0 ? RECENT_S : 0) + RECENT_S - idle_s
 		   : 0;
 }
 
 /* Flag M is this server's master, and S a replica. A MONITOR client (O) can have S too. */
-static bool is_replication(struct text flags)
+static bool is_replication(struct span flags)
 {
 	return (memchr(flags.at, 'M', flags.len) || memchr(flags.at, 'S', flags.len)) &&
 	       !memchr(flags.at, 'O', flags.len);
@@ -150,11 +131,11 @@ static bool is_replication(struct text flags)
 void culprits_extract_clients(struct buf *out, const char *text, size_t len)
 {
 	struct suspect suspects[FAULT_COUNT] = {0};
-	struct text rest = {text, len};
+	struct span rest = {text, len};
 	bool has_sentinel = false, has_nameless_subscriber = false;
 
 	while (rest.len > 0) {
-		struct text line = next_line(&rest), name = field(line, "name=");
+		struct span line = span_cut(&rest, '\n'), name = field(line, "name=");
 		struct suspect candidate = {
 		    .line = line, .user = field(line, "user="), .command = field(line, "cmd=")};
 
@@ -167,7 +148,7 @@ void culprits_extract_clients(struct buf *out, const char *text, size_t len)
 		has_sentinel |= is_sentinel_name(name);
 		candidate.weight = is_sentinel_name(name) && candidate.user.len > 0;
 		keep_worst(&suspects[FAULT_IS_SENTINEL], candidate);
-		has_nameless_subscriber |= name.len == 0 && is_text(candidate.command, "subscribe");
+		has_nameless_subscriber |= name.len == 0 && span_is(candidate.command, "subscribe");
 		candidate.weight = number_of(field(line, "omem="));
 		if (candidate.weight >= CLIENT_UNREAD_BYTES)
 			keep_worst(&suspects[FAULT_READS_NOT], candidate);
@@ -181,51 +162,51 @@ void culprits_extract_clients(struct buf *out, const char *text, size_t len)
 
 /* --- ACL LOG ---------------------------------------------------------------------------------- */
 
-static struct text text_in(const struct reply *entry, const char *name)
+static struct span text_in(const struct reply *entry, const char *name)
 {
 	const struct reply *value = reply_value(entry, name);
 
-	return value && value->str ? (struct text){value->str, value->len} : (struct text){"", 0};
+	return value && value->str ? (struct span){value->str, value->len} : (struct span){"", 0};
 }
 
 /* The user of a failed login may be a misplaced password. So it is kept only if a server has such a
  * user, or if it is too short for a password. */
-static struct text login_name(struct text user, const char *known_users)
+static struct span login_name(struct span user, const char *known_users)
 {
 	char name[SETTING_VALUE_BYTES];
 
 	text_clean(name, sizeof(name), user.at, user.len);
 	if (!known_users[0] || user.len >= sizeof(((struct culprit *)0)->user))
-		return (struct text){"", 0};
+		return (struct span){"", 0};
 	return user.len <= SHORT_NAME_BYTES || acl_users_contain(known_users, name)
 		   ? user
-		   : (struct text){UNNAMED_USER, 1};
+		   : (struct span){UNNAMED_USER, 1};
 }
 
 static void rank_log_entry(struct suspect suspects[static FAULT_COUNT], const struct reply *entry,
 			   const char *known_users)
 {
 	const struct reply *count = reply_value(entry, "count");
-	struct text reason = text_in(entry, "reason"), object = text_in(entry, "object");
+	struct span reason = text_in(entry, "reason"), object = text_in(entry, "object");
 	struct suspect candidate = {.line = text_in(entry, "client-info"), .user = {"", 0}};
 	int64_t age_s = number_of(text_in(entry, "age-seconds"));
 
 	/* Sentinels retry a failed promotion only after minutes. */
-	if (is_text(reason, "command") && is_text(text_in(entry, "context"), "multi") &&
+	if (span_is(reason, "command") && span_is(text_in(entry, "context"), "multi") &&
 	    is_sentinel_name(field(candidate.line, "name=")))
 		keep_worst(&suspects[FAULT_NO_PROMOTION],
 			   (struct suspect){1, candidate.line, text_in(entry, "username"), object});
 	if (!count || count->type != REPLY_INTEGER || age_s < 0 || age_s >= RECENT_S)
 		return;
 	candidate.weight = count->integer;
-	candidate.command = is_text(reason, "command") ? object : field(candidate.line, "cmd=");
-	if (is_text(reason, "auth")) {
+	candidate.command = span_is(reason, "command") ? object : field(candidate.line, "cmd=");
+	if (span_is(reason, "auth")) {
 		candidate.user = login_name(text_in(entry, "username"), known_users);
 		keep_worst(&suspects[FAULT_WRONG_PASSWORD], candidate);
 		return;
 	}
 	candidate.user = text_in(entry, "username");
-	if (is_text(reason, "channel") && is_text(object, SENTINEL_HELLO_CHANNEL))
+	if (span_is(reason, "channel") && span_is(object, SENTINEL_HELLO_CHANNEL))
 		keep_worst(&suspects[FAULT_NO_HELLO], candidate);
 	else
 		keep_worst(&suspects[FAULT_FORBIDDEN], candidate);
@@ -242,24 +223,24 @@ void culprits_extract_acl_log(struct buf *out, const struct reply *log, const ch
 
 /* --- parsing the extracted lines -------------------------------------------------------------- */
 
-static void copy_text(char *out, size_t size, struct text value)
+static void copy_text(char *out, size_t size, struct span value)
 {
 	text_clean(out, size, value.at, value.len);
 }
 
 void culprits_parse(struct culprits_facts *out, const char *text, size_t len)
 {
-	struct text rest = {text, len};
+	struct span rest = {text, len};
 
 	out->count = 0;
 	while (rest.len > 0 && out->count < FAULT_COUNT) {
-		struct text line = next_line(&rest);
+		struct span line = span_cut(&rest, '\n');
 		struct culprit *c = &out->items[out->count];
 		int64_t idle_s = number_of(field(line, "idle="));
 		size_t fault = 0;
 
 		while (fault < NAMED_FAULTS &&
-		       !(fault_names[fault] && is_text(field(line, "fault="), fault_names[fault])))
+		       !(fault_names[fault] && span_is(field(line, "fault="), fault_names[fault])))
 			fault++;
 		if (fault == NAMED_FAULTS)
 			continue;

@@ -8,6 +8,7 @@
 
 #include "base/number.h"
 #include "base/port.h"
+#include "base/span.h"
 #include "base/text.h"
 #include "io/redis/field.h"
 
@@ -175,34 +176,24 @@ bool sentinel_instance_parse(struct sentinel_instance *out, const struct reply *
 
 /* --- messages --- */
 
-struct span {
-	const char *s;
-	size_t len;
-};
-
 /* Takes the last word off. False when there is none. */
 static bool last_word(struct span *rest, struct span *word)
 {
-	const char *space = memrchr(rest->s, ' ', rest->len);
+	const char *space = memrchr(rest->at, ' ', rest->len);
 
 	if (rest->len == 0)
 		return false;
-	word->s = space ? space + 1 : rest->s;
-	word->len = (size_t)(rest->s + rest->len - word->s);
-	rest->len = space ? (size_t)(space - rest->s) : 0;
+	word->at = space ? space + 1 : rest->at;
+	word->len = (size_t)(rest->at + rest->len - word->at);
+	rest->len = space ? (size_t)(space - rest->at) : 0;
 	return word->len > 0;
 }
 
 static bool first_word(struct span *rest, struct span *word)
 {
-	const char *space = memchr(rest->s, ' ', rest->len);
-
 	if (rest->len == 0)
 		return false;
-	word->s = rest->s;
-	word->len = space ? (size_t)(space - rest->s) : rest->len;
-	rest->s += word->len + (space != NULL);
-	rest->len -= word->len + (space != NULL);
+	*word = span_cut(rest, ' ');
 	return word->len > 0;
 }
 
@@ -210,7 +201,7 @@ static bool is_port(const struct span *word)
 {
 	int64_t port;
 
-	return number_parse(word->s, word->len, 1, UINT16_MAX, &port);
+	return number_parse(word->at, word->len, 1, UINT16_MAX, &port);
 }
 
 /* A numeric address, near enough to tell it from a word of a name: four numbers with dots, or hex
@@ -221,16 +212,16 @@ static bool is_ip(const struct span *word)
 	int64_t part;
 
 	for (size_t i = 0; i < word->len; i++) {
-		colons += word->s[i] == ':';
-		if (word->s[i] == '\0' || !strchr("0123456789abcdefABCDEF:.", word->s[i]))
+		colons += word->at[i] == ':';
+		if (word->at[i] == '\0' || !strchr("0123456789abcdefABCDEF:.", word->at[i]))
 			return false;
 	}
 	if (colons > 0)
 		return colons >= 2;
 	for (size_t i = 0; i <= word->len; i++) {
-		if (i < word->len && word->s[i] != '.')
+		if (i < word->len && word->at[i] != '.')
 			continue;
-		if (!number_parse(word->s + start, i - start, 0, 255, &part))
+		if (!number_parse(word->at + start, i - start, 0, 255, &part))
 			return false;
 		dots += i < word->len;
 		start = i + 1;
@@ -244,15 +235,15 @@ static bool last_addr(struct span *rest, struct endpoint *ep)
 	struct span host, port;
 	int64_t number;
 
-	return last_word(rest, &port) && number_parse(port.s, port.len, 1, UINT16_MAX, &number) &&
-	       last_word(rest, &host) && endpoint_set(ep, host.s, host.len, number);
+	return last_word(rest, &port) && number_parse(port.at, port.len, 1, UINT16_MAX, &number) &&
+	       last_word(rest, &host) && endpoint_set(ep, host.at, host.len, number);
 }
 
 static bool has_prefix(const struct span *s, const char *prefix)
 {
 	size_t len = strlen(prefix);
 
-	return s->len >= len && strncasecmp(s->s, prefix, len) == 0;
+	return s->len >= len && strncasecmp(s->at, prefix, len) == 0;
 }
 
 /* What may follow the address, by channel. Options of SENTINEL SET come in the operator's case. */
@@ -303,13 +294,13 @@ static enum ending payload_ending(struct span body)
  * when the end cannot be an address, behind the first port. */
 static void cut_tail(const char *channel, struct span *body, struct span *tail)
 {
-	struct span scan = *body, word, before = { body->s, 0 };
+	struct span scan = *body, word, before = { body->at, 0 };
 	enum ending ending = payload_ending(*body);
 	/* An option's value may be any words, a name too: of the two, values are the odder ones. */
 	bool first = strcmp(channel, "+set") == 0, known = false;
 
 	tail->len = 0;
-	tail->s = body->s + body->len;
+	tail->at = body->at + body->len;
 	while (scan.len) {
 		if (!first_word(&scan, &word))
 			continue; /* two spaces */
@@ -327,7 +318,7 @@ static void cut_tail(const char *channel, struct span *body, struct span *tail)
 		before = word;
 	}
 	if (tail->len)
-		body->len = (size_t)(tail->s - body->s - 1);
+		body->len = (size_t)(tail->at - body->at - 1);
 }
 
 /* Master of the group: "<name> <host> <port>[ <tail>]". The name may hold spaces. */
@@ -338,8 +329,8 @@ static bool parse_master(struct sentinel_message *out, struct span body)
 	cut_tail(out->channel, &body, &tail);
 	if (!last_addr(&body, &out->master) || body.len == 0)
 		return false;
-	text_clean(out->master_name, sizeof(out->master_name), body.s, body.len);
-	text_clean(out->detail, sizeof(out->detail), tail.s, tail.len);
+	text_clean(out->master_name, sizeof(out->master_name), body.at, body.len);
+	text_clean(out->detail, sizeof(out->detail), tail.at, tail.len);
 	return true;
 }
 
@@ -351,11 +342,11 @@ static bool parse_member(struct sentinel_message *out, struct span body)
 	int64_t number;
 
 	if (!first_word(&body, &name) || !first_word(&body, &host) || !first_word(&body, &port) ||
-	    !first_word(&body, &at) || !text_is(at.s, at.len, "@") ||
-	    !number_parse(port.s, port.len, 1, UINT16_MAX, &number) ||
-	    !endpoint_set(&out->addr, host.s, host.len, number))
+	    !first_word(&body, &at) || !text_is(at.at, at.len, "@") ||
+	    !number_parse(port.at, port.len, 1, UINT16_MAX, &number) ||
+	    !endpoint_set(&out->addr, host.at, host.len, number))
 		return false;
-	text_clean(out->name, sizeof(out->name), name.s, name.len);
+	text_clean(out->name, sizeof(out->name), name.at, name.len);
 	return parse_master(out, body);
 }
 
@@ -365,7 +356,7 @@ static bool parse_instance(struct sentinel_message *out, struct span body)
 
 	if (!first_word(&body, &type))
 		return false;
-	switch (parse_role(type.s, type.len)) {
+	switch (parse_role(type.at, type.len)) {
 	case ROLE_MASTER:
 		snprintf(out->instance_type, sizeof(out->instance_type), "master");
 		if (!parse_master(out, body))
@@ -389,7 +380,7 @@ static bool parse_switch(struct sentinel_message *out, struct span body)
 {
 	if (!last_addr(&body, &out->new_master) || !last_addr(&body, &out->master) || body.len == 0)
 		return false;
-	text_clean(out->master_name, sizeof(out->master_name), body.s, body.len);
+	text_clean(out->master_name, sizeof(out->master_name), body.at, body.len);
 	memcpy(out->name, out->master_name, sizeof(out->master_name));
 	out->addr = out->master;
 	return true;
@@ -397,7 +388,7 @@ static bool parse_switch(struct sentinel_message *out, struct span body)
 
 static bool parse_epoch(struct sentinel_message *out, const struct span *word)
 {
-	return number_parse(word->s, word->len, 0, INT64_MAX, &out->epoch);
+	return number_parse(word->at, word->len, 0, INT64_MAX, &out->epoch);
 }
 
 /* "<run id> <epoch>" */
@@ -408,7 +399,7 @@ static bool parse_vote(struct sentinel_message *out, struct span body)
 	if (!first_word(&body, &id) || id.len >= ID_BYTES || !first_word(&body, &epoch) || body.len ||
 	    !parse_epoch(out, &epoch))
 		return false;
-	text_clean(out->run_id, sizeof(out->run_id), id.s, id.len);
+	text_clean(out->run_id, sizeof(out->run_id), id.at, id.len);
 	return true;
 }
 
@@ -441,8 +432,8 @@ static const char *find_secret(const struct span *payload)
 			continue; /* two spaces */
 		if (has_prefix(&rest, option)) {
 			if (port)
-				return rest.s + sizeof(option) - 1;
-			any = any ? any : rest.s + sizeof(option) - 1;
+				return rest.at + sizeof(option) - 1;
+			any = any ? any : rest.at + sizeof(option) - 1;
 		}
 		port = is_port(&word);
 	}
@@ -462,10 +453,10 @@ size_t sentinel_set_mask(char *out, const char *payload, size_t len)
 	static const char stars[] = "******";
 	const struct span body = { payload, len < PAYLOAD_MAX ? len : PAYLOAD_MAX };
 	const char *secret = find_secret(&body);
-	size_t kept = secret ? (size_t)(secret - body.s) : body.len;
+	size_t kept = secret ? (size_t)(secret - body.at) : body.len;
 
 	if (kept)
-		memcpy(out, body.s, kept);
+		memcpy(out, body.at, kept);
 	if (!secret)
 		return kept;
 	memcpy(out + kept, stars, sizeof(stars) - 1);
@@ -482,14 +473,14 @@ void sentinel_message_parse(struct sentinel_message *out, const char *channel, s
 	text_clean(out->channel, sizeof(out->channel), channel, channel_len);
 	if (strcmp(out->channel, "+set") == 0) {
 		body.len = sentinel_set_mask(masked, payload, payload_len);
-		body.s = masked;
+		body.at = masked;
 	}
 	if (parse_payload(out, body))
 		return;
 	memcpy(name, out->channel, sizeof(name));
 	message_reset(out);
 	memcpy(out->channel, name, sizeof(name));
-	text_clean(out->detail, sizeof(out->detail), body.s, body.len);
+	text_clean(out->detail, sizeof(out->detail), body.at, body.len);
 }
 
 void ckquorum_parse(struct ckquorum_facts *out, const struct reply *reply)
@@ -504,7 +495,7 @@ void ckquorum_parse(struct ckquorum_facts *out, const struct reply *reply)
 	text_clean(out->message, sizeof(out->message), reply->str, reply->len);
 	/* "OK 3 usable Sentinels. ..." or "NOQUORUM 1 usable Sentinels. ..." */
 	if (first_word(&rest, &word) && first_word(&rest, &word))
-		number_parse(word.s, word.len, 0, INT64_MAX, &out->usable);
+		number_parse(word.at, word.len, 0, INT64_MAX, &out->usable);
 }
 
 /* The fields from the left and from the right end, so that a name may hold a comma. */

@@ -3,16 +3,11 @@
 #include <string.h>
 
 #include "base/number.h"
+#include "base/span.h"
 #include "model/facts.h"
 
-/* A substring of a reply; not NUL-terminated. */
-struct token {
-	const char *at;
-	size_t len;
-};
-
 /* Stores the next word in *out and advances *rest. Returns false at the end. */
-static bool next_word(struct token *rest, struct token *out)
+static bool next_word(struct span *rest, struct span *out)
 {
 	const char *blank;
 
@@ -21,42 +16,30 @@ static bool next_word(struct token *rest, struct token *out)
 		rest->len--;
 	}
 	blank = rest->len > 0 ? memchr(rest->at, ' ', rest->len) : NULL;
-	*out = (struct token){rest->at, blank ? (size_t)(blank - rest->at) : rest->len};
+	*out = (struct span){rest->at, blank ? (size_t)(blank - rest->at) : rest->len};
 	rest->at += out->len;
 	rest->len -= out->len;
 	return out->len > 0;
 }
 
-static bool begins_with(const struct token *w, const char *text)
-{
-	size_t len = strlen(text);
-
-	return w->len >= len && memcmp(w->at, text, len) == 0;
-}
-
-static bool equals(const struct token *w, const char *text)
-{
-	return w->len == strlen(text) && begins_with(w, text);
-}
-
-static int64_t number_of(const struct token *w)
+static int64_t number_of(const struct span *w)
 {
 	int64_t value = FACT_UNKNOWN;
 
-	if (equals(w, "yes") || equals(w, "no"))
-		return equals(w, "yes");
+	if (span_is(*w, "yes") || span_is(*w, "no"))
+		return span_is(*w, "yes");
 	number_parse(w->at, w->len, INT64_MIN + 1, INT64_MAX, &value);
 	return value;
 }
 
 /* Returns one of the three replica limits in "normal 0 0 0 slave 268435456 67108864 60 pubsub
  * ...". */
-static int64_t replica_buffer_limit(struct token rest, unsigned position)
+static int64_t replica_buffer_limit(struct span rest, unsigned position)
 {
-	struct token word;
+	struct span word;
 
 	while (next_word(&rest, &word)) {
-		if (!equals(&word, "slave") && !equals(&word, "replica"))
+		if (!span_is(word, "slave") && !span_is(word, "replica"))
 			continue;
 		while (next_word(&rest, &word))
 			if (position-- == 0)
@@ -67,9 +50,9 @@ static int64_t replica_buffer_limit(struct token rest, unsigned position)
 
 /* Returns 1 if `bind` has only loopback addresses, 2 if it is empty (all interfaces), and otherwise
  * 0. */
-static int64_t classify_bind(struct token rest)
+static int64_t classify_bind(struct span rest)
 {
-	struct token word;
+	struct span word;
 	bool any = false;
 
 	for (; next_word(&rest, &word); any = true) {
@@ -77,14 +60,14 @@ static int64_t classify_bind(struct token rest)
 			word.at++;
 			word.len--;
 		}
-		if (!begins_with(&word, "127.") && !equals(&word, "::1") &&
-		    !equals(&word, "localhost"))
+		if (!span_starts_with(word, "127.") && !span_is(word, "::1") &&
+		    !span_is(word, "localhost"))
 			return 0;
 	}
 	return any ? 1 : 2;
 }
 
-static int64_t read_value(enum server_config c, struct token value)
+static int64_t read_value(enum server_config c, struct span value)
 {
 	switch (c) {
 	case CONFIG_BUFFER_HARD:
@@ -92,9 +75,9 @@ static int64_t read_value(enum server_config c, struct token value)
 	case CONFIG_BUFFER_SOFT_S:
 		return replica_buffer_limit(value, c - CONFIG_BUFFER_HARD);
 	case CONFIG_ENDPOINTS:
-		return value.len == strlen("hostname") && begins_with(&value, "hostname");
+		return value.len == strlen("hostname") && span_starts_with(value, "hostname");
 	case CONFIG_FSYNC_ALWAYS:
-		return equals(&value, "always");
+		return span_is(value, "always");
 	case CONFIG_NOTIFIES: /* no event is published without K or E */
 		return value.len > 0 &&
 		       (memchr(value.at, 'K', value.len) || memchr(value.at, 'E', value.len));
@@ -138,7 +121,7 @@ void settings_parse_value(struct settings_facts *out, const struct reply *name,
 {
 	for (unsigned c = 0; c < CONFIG_COUNT; c++)
 		if (reply_is(name, server_config_name(c)))
-			out->numbers[c] = read_value(c, (struct token){value->str, value->len});
+			out->numbers[c] = read_value(c, (struct span){value->str, value->len});
 	for (size_t i = 0; settings_name(i) && out->count < SETTINGS_MAX; i++) {
 		if (!reply_is(name, settings_name(i)))
 			continue;
@@ -175,63 +158,51 @@ bool settings_parse_users(struct settings_facts *out, const struct reply *r)
 
 /* --- CONFIG REWRITE --------------------------------------------------------------------------- */
 
-/* Returns the text before the next separator, and advances *rest past the separator. */
-static struct token next_part(struct token *rest, char separator)
-{
-	const char *end = memchr(rest->at, separator, rest->len);
-	const struct token part = {rest->at, end ? (size_t)(end - rest->at) : rest->len};
-	size_t consumed = part.len + (end != NULL);
-
-	rest->at += consumed;
-	rest->len -= consumed;
-	return part;
-}
-
 /* Finds a number in "calls=2,usec=90,failed_calls=2". */
-static int64_t count_of(struct token counts, const char *name)
+static int64_t count_of(struct span counts, const char *name)
 {
 	while (counts.len > 0) {
-		struct token value = next_part(&counts, ',');
-		const struct token key = next_part(&value, '=');
+		struct span value = span_cut(&counts, ',');
+		const struct span key = span_cut(&value, '=');
 
-		if (equals(&key, name))
+		if (span_is(key, name))
 			return number_of(&value);
 	}
 	return FACT_UNKNOWN;
 }
 
 /* Finds the counts of one command in INFO commandstats; empty if it never ran. */
-static struct token counts_of(struct token rest, const char *command)
+static struct span counts_of(struct span rest, const char *command)
 {
 	while (rest.len > 0) {
-		struct token line = next_part(&rest, '\n');
-		const struct token name = next_part(&line, ':');
+		struct span line = span_cut(&rest, '\n');
+		const struct span name = span_cut(&line, ':');
 
-		if (equals(&name, command))
-			return next_part(&line, '\r');
+		if (span_is(name, command))
+			return span_cut(&line, '\r');
 	}
 	return rest;
 }
 
 bool settings_rewrites_fail(const char *text, size_t len)
 {
-	const struct token counts = counts_of((struct token){text, len}, "cmdstat_config|rewrite");
+	const struct span counts = counts_of((struct span){text, len}, "cmdstat_config|rewrite");
 
 	return count_of(counts, "calls") > 0 &&
 	       count_of(counts, "calls") == count_of(counts, "failed_calls");
 }
 
-static int64_t successes_of(struct token all, const char *command)
+static int64_t successes_of(struct span all, const char *command)
 {
-	const struct token counts = counts_of(all, command);
+	const struct span counts = counts_of(all, command);
 	int64_t calls = count_of(counts, "calls"), failed = count_of(counts, "failed_calls");
 
 	return failed >= 0 && calls > failed && calls <= INT32_MAX ? calls - failed : 0;
 }
 
-static int64_t failures_of(struct token all, const char *command)
+static int64_t failures_of(struct span all, const char *command)
 {
-	const struct token counts = counts_of(all, command);
+	const struct span counts = counts_of(all, command);
 	int64_t failed = count_of(counts, "failed_calls");
 	int64_t rejected = count_of(counts, "rejected_calls");
 
@@ -243,7 +214,7 @@ static int64_t failures_of(struct token all, const char *command)
  * changes. */
 void settings_parse_unwritten(struct settings_facts *out, const char *text, size_t len)
 {
-	const struct token all = {text, len};
+	const struct span all = {text, len};
 
 	out->sets = out->user_sets = 0;
 	out->role_commands = (struct role_commands){

@@ -7,13 +7,9 @@
 #include <string.h>
 
 #include "model/failover/failovers.h"
+#include "model/sentinel/unlisted.h"
 #include "model/store.h"
 #include "model/replication/second_master.h"
-
-static bool is_nonzero_id(const char *replid)
-{
-	return replid[strspn(replid, "0")] != '\0';
-}
 
 bool succession_changes(const struct info_facts *a, const struct info_facts *b)
 {
@@ -30,7 +26,7 @@ static bool is_successor(const struct node *next, const struct node *old)
 	const struct info_facts *a = &next->info, *b = &old->info;
 
 	return a->role == ROLE_MASTER && b->role == ROLE_MASTER && a->replica_count > 0 &&
-	       b->replica_count == 0 && is_nonzero_id(a->replid2) &&
+	       b->replica_count == 0 && replid_is_set(a->replid2) &&
 	       (strcmp(a->replid2, b->replid) == 0 || strcmp(a->replid2, b->replid2) == 0);
 }
 

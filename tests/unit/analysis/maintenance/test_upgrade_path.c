@@ -46,6 +46,17 @@ static void set_version(struct world *w, int port, const char *version, int mast
  * upgrade. */
 static const char *finding_names(const struct world *w, int port, const char *wanted)
 {
+	static const char *const labels[UPGRADE_FINDING_KINDS] = {
+	    [UPGRADE_CLUSTER_CLASH] = "redis-with-valkey",
+	    [UPGRADE_CANNOT_SYNC] = "cannot-copy",
+	    [UPGRADE_STRANDS_REPLICA] = "strands-replica",
+	    [UPGRADE_SKIPS_7_0] = "needs-7.0-first",
+	    [UPGRADE_CANNOT_READ_FILES] = "cannot-read-files",
+	    [UPGRADE_ENDS_ROLLBACK] = "ends-way-back",
+	    [UPGRADE_SYNCS_ONE_WAY] = "copies-one-way",
+	    [UPGRADE_SYNCS_BOTH_WAYS] = "copies-both-ways",
+	    [UPGRADE_NO_RESHARDING] = "no-resharding",
+	};
 	static char names[200];
 	const struct version v = wanted ? parse_version(wanted) : (struct version){0};
 	struct upgrade_path path;
@@ -57,7 +68,7 @@ static const char *finding_names(const struct world *w, int port, const char *wa
 	names[0] = '\0';
 	for (size_t i = 0; i < path.count; i++)
 		text_format(names + strlen(names), sizeof(names) - strlen(names), "%s%s",
-			    i ? " " : "", upgrade_finding_name(path.items[i].kind));
+			    i ? " " : "", labels[path.items[i].kind]);
 	return names;
 }
 
