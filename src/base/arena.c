@@ -10,7 +10,9 @@
 #include "base/mem.h"
 #include "base/text.h"
 
-#define BLOCK_BYTES 1000
+/* Blocks double in size, so that a large arena frees whole pages. */
+#define BLOCK_MIN_BYTES 1000
+#define BLOCK_MAX_BYTES 128000
 
 struct arena_block {
 	struct arena_block *older;
@@ -23,8 +25,10 @@ static char *reserve(struct arena *a, size_t bytes)
 	struct arena_block *block = a->newest;
 
 	if (!block || bytes > block->size - block->used) {
-		size_t size = bytes > BLOCK_BYTES ? bytes : BLOCK_BYTES;
+		size_t size = block ? 2 * block->size : BLOCK_MIN_BYTES;
 
+		size = size < BLOCK_MAX_BYTES ? size : BLOCK_MAX_BYTES;
+		size = size > bytes ? size : bytes;
 		block = mem_realloc(NULL, sizeof(*block) + size);
 		*block = (struct arena_block){.older = a->newest, .size = size};
 		a->newest = block;

@@ -38,12 +38,11 @@ void *mem_realloc(void *ptr, size_t bytes)
 	return grown;
 }
 
-/* The larger the items, the smaller the first allocation. An array of large items grows by an
- * eighth; any other doubles. */
+/* Room for eight at first, then twice as much; of large things, which mostly are few, for one, then an eighth more. */
 void *mem_grow(void *ptr, size_t *cap, size_t need, size_t size)
 {
 	bool large = size > 256;
-	size_t cap_new = *cap, bytes, least = large ? 1 : size > 128 ? 2 : 8;
+	size_t cap_new = *cap, bytes, least = large ? 1 : 8;
 
 	if (need <= *cap && ptr)
 		return ptr;

@@ -304,6 +304,7 @@ static void destroy(struct link *l)
 	hub_put(l->hub);
 	buf_free(&l->out);
 	free(l->shown_reason);
+	buf_free(&l->refusal);
 	free(l->ring);
 	free(l->socks);
 	free(l);

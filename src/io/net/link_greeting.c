@@ -139,7 +139,7 @@ void link_start_greeting(struct link *l)
 	l->step = STEP_GREETING;
 	l->guise = guise_now(l);
 	l->candidate = 0;
-	l->refusal[0] = '\0';
+	buf_reset(&l->refusal);
 	l->asked_nothing = false;
 	l->awaits_kind = false;
 	l->heard_bytes = false;
@@ -207,10 +207,12 @@ static bool is_known_refusal(enum server_error error, const struct reply *reply)
 
 static void note_refusal(struct link *l, enum server_error error, const struct reply *reply)
 {
+	char text[REASON_BYTES] = "AUTH was refused with an unknown error";
+
 	if (is_known_refusal(error, reply))
-		link_reason_from_reply(l->refusal, "refuses our password: ", reply);
-	else
-		snprintf(l->refusal, sizeof(l->refusal), "AUTH was refused with an unknown error");
+		link_reason_from_reply(text, "refuses our password: ", reply);
+	buf_reset(&l->refusal);
+	buf_addstr(&l->refusal, text);
 }
 
 void link_on_auth_reply(struct link *l, const struct reply *reply)
@@ -237,8 +239,8 @@ void link_on_auth_reply(struct link *l, const struct reply *reply)
 	/* AUTH was renamed or is not there (rename-command): no other password would do better, and
 	 * PING tells whether one is needed at all. */
 	if (error == ERROR_UNKNOWN_COMMAND) {
-		snprintf(l->refusal, sizeof(l->refusal),
-			 "a password is needed, but the server knows no AUTH");
+		buf_reset(&l->refusal);
+		buf_addstr(&l->refusal, "a password is needed, but the server knows no AUTH");
 		link_send_ping(l);
 		return;
 	}
@@ -248,7 +250,7 @@ void link_on_auth_reply(struct link *l, const struct reply *reply)
 	 * that asks for none: PING tells. */
 	if (!more_candidates(l) && !l->guise.both &&
 	    !credentials_are_optional(l->config.credentials, link_identity(l), l->guise.kind)) {
-		link_drop(l, LINK_AUTH_ERROR, error, l->refusal);
+		link_drop(l, LINK_AUTH_ERROR, error, buf_str(&l->refusal));
 		return;
 	}
 	send_greeting(l);
@@ -304,8 +306,8 @@ void link_on_ping_reply(struct link *l, const struct reply *reply)
 	/* The server checks the login before its own state (server.c:processCommand). */
 	l->asked_nothing = error == ERROR_LOADING || error == ERROR_BUSY || error == ERROR_MASTERDOWN ||
 			   error == ERROR_MISCONF;
-	if (error == ERROR_NOAUTH && l->refusal[0])
-		link_drop(l, LINK_AUTH_ERROR, ERROR_WRONGPASS, l->refusal);
+	if (error == ERROR_NOAUTH && l->refusal.len > 0)
+		link_drop(l, LINK_AUTH_ERROR, ERROR_WRONGPASS, buf_str(&l->refusal));
 	else if (error == ERROR_NOAUTH)
 		auth_error(l, error, "needs a password: ", reply);
 	else

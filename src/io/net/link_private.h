@@ -95,7 +95,7 @@ struct link {
 	struct guise guise;      /* of this connection: what is learnt meanwhile holds from the next one on */
 	size_t candidate;        /* which credentials are tried */
 	size_t login;            /* the same, from credentials_login */
-	char refusal[REASON_BYTES]; /* the server's words on the last one refused */
+	struct buf refusal;      /* the server's words on the last one refused */
 
 	struct reply_reader *parser;
 	char hidden[CREDENTIALS_HIDDEN_BYTES]; /* what the reply at hand says instead */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/arena.h"
 #include "base/cpu_cache.h"
 #include "base/hash.h"
 #include "base/mem.h"
@@ -27,6 +28,7 @@
 
 #define KEEP_REPLY_BYTES (1024u * 1024)      /* larger ones are written whole: lists of 900 masters */
 #define KEEP_TOTAL_BYTES (32u * 1024 * 1024) /* for all sources of a stream together */
+#define KEEP_LIST_SOURCES 2000
 #define SOURCES_MAX      (1024u * 1024)
 #define SOURCE_BUCKETS   16381 /* a prime; 500 masters have about as many sources */
 #define TEXT_BYTES       SENTENCE_BYTES /* a reason, a command, an outcome */
@@ -47,29 +49,28 @@ struct table {
 	struct source **list; /* by number */
 	size_t count, cap;
 	size_t kept_bytes;
+	/* Holds the sources and a writer's replies: the key frame needs their pages back. */
+	struct arena arena;
+	bool is_writer;
 	int64_t now_ms, skew_ms; /* of the last entry; skew: wall clock less monotonic */
 };
 
 static void table_clear(struct table *t)
 {
-	for (size_t i = 0; i < t->count; i++) {
-		free(t->list[i]->arg);
+	for (size_t i = 0; i < t->count && !t->is_writer; i++)
 		buf_free(&t->list[i]->last);
-		free(t->list[i]);
-	}
+	arena_clear(&t->arena);
 	t->count = t->kept_bytes = 0;
 	t->now_ms = t->skew_ms = 0;
 }
 
 static struct source *table_add(struct table *t, uint32_t node_id, enum question q, const char *arg)
 {
-	struct source *s = mem_alloc(sizeof(*s));
+	struct source *s = arena_alloc(&t->arena, sizeof(*s));
 
 	t->list = mem_grow(t->list, &t->cap, t->count + 1, sizeof(struct source *));
-	s->number = (uint32_t)t->count;
-	s->node_id = node_id;
-	s->question = q;
-	s->arg = mem_strdup(arg);
+	*s = (struct source){ .number = (uint32_t)t->count, .node_id = node_id, .question = q };
+	s->arg = arg ? arena_copy(&t->arena, arg) : NULL;
 	t->list[t->count++] = s;
 	return s;
 }
@@ -80,8 +81,9 @@ static void keep_reply(struct table *t, struct source *s, size_t reply_len, cons
 	t->kept_bytes += reply_len - s->last_len;
 	s->last_len = reply_len;
 	if (len >= s->last.cap) {
-		buf_free(&s->last);
-		s->last.data = mem_grow(NULL, &s->last.cap, len + len / 8 + 1, 1);
+		s->last.cap = len + len / 8 + 1;
+		s->last.data = t->is_writer ? arena_alloc(&t->arena, s->last.cap) :
+					      mem_realloc(s->last.data, s->last.cap);
 	}
 	buf_reset(&s->last);
 	buf_add(&s->last, data, len);
@@ -98,13 +100,18 @@ struct entry_writer {
 
 struct entry_writer *entry_writer_new(void)
 {
-	return mem_alloc(sizeof(struct entry_writer));
+	struct entry_writer *w = mem_alloc(sizeof(*w));
+
+	w->table.is_writer = true;
+	return w;
 }
 
 void entry_writer_restart(struct entry_writer *w)
 {
 	memset(w->buckets, 0, sizeof(w->buckets));
 	table_clear(&w->table);
+	buf_free(&w->delta);
+	buf_free(&w->scratch);
 	for (size_t q = 0; q < ASK_COUNT; q++)
 		reply_patterns_clear(&w->patterns[q]);
 }
@@ -115,8 +122,6 @@ void entry_writer_free(struct entry_writer *w)
 		return;
 	entry_writer_restart(w);
 	free(w->table.list);
-	buf_free(&w->delta);
-	buf_free(&w->scratch);
 	free(w);
 }
 
@@ -269,6 +274,15 @@ static void put_facts(const struct observation *obs, struct buf *out)
 	}
 }
 
+/* A message differs from the previous one in all that matters. With hundreds of masters, a Sentinel
+ * rarely lists the same members twice between two key frames. */
+static bool is_worth_keeping(const struct source *s)
+{
+	if (s->question == ASK_SENTINEL_REPLICAS || s->question == ASK_SENTINEL_SENTINELS)
+		return s->number < KEEP_LIST_SOURCES;
+	return s->question != ASK_MESSAGE;
+}
+
 /* Flags of the reply; what is to be written is in w->delta or in raw itself. */
 static unsigned choose_reply(struct entry_writer *w, struct source *s, const struct buf *raw)
 {
@@ -284,8 +298,7 @@ static unsigned choose_reply(struct entry_writer *w, struct source *s, const str
 		if (w->delta.len < raw->len)
 			flags |= IS_DELTA;
 	}
-	/* A message differs from the one before in all that matters. */
-	if (fits && s->question != ASK_MESSAGE &&
+	if (fits && is_worth_keeping(s) &&
 	    w->table.kept_bytes - s->last_len + raw->len <= KEEP_TOTAL_BYTES)
 		flags |= IS_KEPT;
 	return flags;

@@ -418,8 +418,11 @@ static bool write_chunk(struct recording_writer *w, struct queued *q)
 	struct stat st;
 	int64_t size;
 
-	if (q->head.type == CHUNK_STATE)
+	if (q->head.type == CHUNK_STATE) {
 		choose_state(w, &q->head);
+		packer_free(w->packer); /* its stream has ended, and the key frame needs the memory */
+		w->packer = packer_new();
+	}
 	if (!pack_chunk(w, &q->head, &q->job.data, &w->chunk))
 		return fail(w, "more data in one second than a recording can take");
 	if (q->head.type == CHUNK_STATE && w->max_bytes > 0 &&
