@@ -76,11 +76,11 @@ static void place_columns(struct layout *layout)
 {
 	int half = layout->width / 2;
 	int top = max_int(wanted_rows(layout, LOAD_COMMAND_LIST, half),
-			   wanted_rows(layout, LOAD_CLIENTS, half));
+			  wanted_rows(layout, LOAD_CLIENTS, half));
 
 	top = min_int(top, max_int(rows_left(layout) - THREAD_ROWS, rows_left(layout) * 2 / 5));
 	top = max_int(min_int(top, rows_left(layout) / 2),
-		       max_int(rows_left(layout) / 3, TABLE_ROWS));
+		      max_int(rows_left(layout) / 3, TABLE_ROWS));
 	place_pair(layout, LOAD_COMMAND_LIST, LOAD_CLIENTS, top);
 	place_pair(layout, LOAD_SLOW_LOG, LOAD_THREAD, rows_left(layout));
 }

@@ -47,7 +47,7 @@ static size_t boxes_per_band(const struct map *map, int width)
 
 	for (size_t i = 0; i < map->place_count; i++)
 		needed = max_int(needed, text_width(map->places[i].name) +
-					    text_width(map->places[i].note) + 6);
+					     text_width(map->places[i].note) + 6);
 	for (size_t i = 0; i < map->line_count; i++)
 		needed = max_int(needed, text_width(map->lines[i].text) + 4);
 	return (size_t)max_int(1, min_int(width / needed, (int)map->place_count));

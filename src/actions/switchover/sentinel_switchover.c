@@ -15,11 +15,6 @@
 #define PAUSE_MIN_MS 600
 #define PAUSE_MAX_MS 3000
 
-static bool is_reachable(const struct node *n)
-{
-	return n != NULL && n->link.state == LINK_UP && n->info_at_ms != 0;
-}
-
 static int64_t pause_limit(const struct group *g)
 {
 	const struct sentinel_view *best = group_best_view(g);
@@ -36,7 +31,7 @@ bool sentinel_switchover_possible(const struct model *m, const struct group *g, 
 	const struct node *master = model_node(m, g->master_id);
 
 	why[0] = '\0';
-	if (!is_reachable(master) || !node_says_master(master))
+	if (!failover_node_is_up(master) || !node_says_master(master))
 		snprintf(why, size, "the master does not answer");
 	else if (master->info.loading == 1)
 		snprintf(why, size, "the master loads its data, and accepts no writes");

@@ -235,10 +235,8 @@ static void wait_for_others(struct action *a, const struct model *m, int64_t now
 		/* A replica whose login fails also reports "sync", but the master counts none. */
 		if (is_resyncing(o, n, master) &&
 		    (master->info.sync_full != t->run.full_syncs_before ||
-		     master->info_at_ms < o->sent_ms)) {
-			o->resynced = true;
+		     master->info_at_ms < o->sent_ms))
 			t->run.since_ms = now_ms;
-		}
 		all = all && !is_awaited(o, n);
 		last_ms = o->linked_ms > last_ms ? o->linked_ms : last_ms;
 	}

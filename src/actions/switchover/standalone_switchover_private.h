@@ -47,7 +47,6 @@ struct standalone_replica {
 	int64_t sent_ms, linked_ms;
 	bool unconfirmed; /* the node may not have run REPLICAOF, so the command is sent again */
 	int64_t retry_ms;
-	bool resynced; /* the node needed a full resync */
 	bool refused;
 	char why[120]; /* the node's error reply to REPLICAOF */
 };

@@ -145,7 +145,8 @@ static void parse_client(struct client_entry *c, const struct span f[FIELDS], in
 	    .channels = number_of(f[FIELD_SUB]),
 	    .patterns = number_of(f[FIELD_PSUB]),
 	    .shard_channels = number_of(f[FIELD_SSUB]),
-	    .runs_script = span_starts_with(f[FIELD_CMD], "eval") || span_starts_with(f[FIELD_CMD], "fcall"),
+	    .runs_script =
+		span_starts_with(f[FIELD_CMD], "eval") || span_starts_with(f[FIELD_CMD], "fcall"),
 	    .unread_bytes = number_of(f[FIELD_UNREAD]),
 	    .commands = number_of(f[FIELD_COMMANDS]),
 	    .sent_bytes = number_of(f[FIELD_SENT]),
