@@ -355,7 +355,6 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 	answer_expire(m, node_get(m, obs->node_id));
 	client_checks_observe(m, obs);
 	availability_update_node(m, obs->node_id);
-	copies_observe(m, node_get(m, obs->node_id));
 	data_loss_observe(m, obs);
 	slow_observe(m, obs);
 	struct node *measured = load_history_observe(m, obs);
@@ -385,5 +384,6 @@ static unsigned apply_brief_info(struct model *m, const struct observation *obs)
 
 unsigned model_apply(struct model *m, const struct observation *obs)
 {
+	copies_observe(m, node_get(m, obs->node_id));
 	return obs->question == ASK_INFO_BRIEF ? apply_brief_info(m, obs) : apply_observation(m, obs);
 }

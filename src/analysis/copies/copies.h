@@ -38,7 +38,7 @@ struct copy {
 enum copy_order { COPY_UNKNOWN, COPY_EQUAL, COPY_NEWER, COPY_OLDER, COPY_DIVERGED };
 
 struct copy copy_of(const struct model *m, const struct node *n);
-/* Keeps what peers report about the unseen members of a group, which they forget when those return. */
+/* Call before each observation. Keeps what peers report of unseen servers until those return. */
 void copies_observe(struct model *m, const struct node *source);
 /*
  * Iterates over the servers that may have a copy of g's data: its members, then standalone servers

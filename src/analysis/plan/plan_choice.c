@@ -3,6 +3,7 @@
 
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/ranking.h"
+#include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
@@ -159,6 +160,15 @@ static bool should_restart(const struct chain *c, const struct node *master,
 		 cluster_failover_mode_for(m, c->g, best) == CLUSTER_TAKEOVER));
 }
 
+/* An unseen cluster master cannot be inspected. It probably has an AOF if its replica has one. */
+static bool has_outlived(const struct model *m, const struct node *master, const struct node *best)
+{
+	return master->member && master->info_at_ms == 0 &&
+	       standing_of(m, master) == STANDING_STOPPED && answer_of(master) != ANSWER_DISCARD &&
+	       best->copy.loads == LOADS_AOF && best->copy.current_until_ms != 0 &&
+	       node_down_since(m, master) > best->copy.current_until_ms + SAME_TIME_MS;
+}
+
 /* Clients may already be writing to a server that an operator or the Sentinels have promoted. */
 static const struct node *find_promoted(const struct chain *c)
 {
@@ -193,7 +203,7 @@ static const struct node *choose_successor(const struct chain *c, const struct n
 	for (size_t cursor = 0; (n = copies_next(m, c->g, &cursor));)
 		if (is_wanted_for(c, n, best))
 			return best;
-	return should_restart(c, master, best) ? master : best;
+	return should_restart(c, master, best) || has_outlived(m, master, best) ? master : best;
 }
 
 /* Servers do not report whether the snapshot that they load was saved by a clean shutdown. */

@@ -210,6 +210,8 @@ FORM(HOLD_REBOOT, PLAN_START, .is_hold = true,
      .text = "do not start {said} yet; if {it|one} restarted, stop it before reconnecting",
      .brief = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data")
+FORM(HOLD_STALE, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
+     .reason = "the Sentinels could elect {it|them} with older data")
 FORM(HOLD_REJOIN, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
      .reason = "a resync would overwrite data that the master may lack")
 FORM(HOLD_UNKNOWN, PLAN_START, .is_hold = true,

@@ -37,6 +37,10 @@ static void confirm(struct chain c, const struct node *n, const struct node *can
 	if (loss == OVERWRITE_BETTER && needs_backup(&c, n, c.future))
 		add_backup(&c, n, c.future);
 	step = ask_if_off(&c, STEP_CONFIRM, n, candidate);
+	/* Its host may boot with it, and with the Sentinel that completes the majority. */
+	if (candidate && c.g->view_count > 0 && !n->is_sentinel && n != chain_master(&c) &&
+	    !restarts_with_all_of(c.p->m, n, candidate))
+		chain_add(&c, HOLD_STALE, n, candidate);
 	if (n->is_sentinel || step->server.lost_id != 0 || !c.future)
 		return;
 	if (candidate && loss_of(&c, candidate, n) == OVERWRITE_BETTER)

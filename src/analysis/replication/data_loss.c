@@ -174,8 +174,8 @@ const struct kept_writes *data_loss_captured(const struct model *m, const struct
 
 		if (f->state != LOST_WRITES_NONE && !(is_critical && f->lost_bytes != 0) &&
 		    (r->keys_after > 0 || r->fork.stream != 0 || r->verdict != VERDICT_LOST) &&
-		    model_node_resolve(m, f->old_master_id) ==
-			model_node_resolve(m, g->comeback.left_id) &&
+		    (g->comeback.left_id == 0 || model_node_resolve(m, f->old_master_id) ==
+						     model_node_resolve(m, g->comeback.left_id)) &&
 		    model_node_resolve(m, f->new_master_id) ==
 			model_node_resolve(m, g->master_id) &&
 		    (&g->kept[i] == lost_writes_latest_open(g, NULL) ||
