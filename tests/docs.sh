@@ -123,6 +123,7 @@ first_frame=$(sed '/^<\/g>$/q' docs/dashboard.svg)
 for text in Topology ■ Slots +node-fail +role-changed; do
 	grep -Fq -e "$text" <<<"$first_frame" || fail "the README's first frame lacks $text"
 done
+! grep -Fq 'still down' docs/dashboard.svg || fail "the README reports slots as down after their failover"
 
 # --- paths -----------------------------------------------------------------------------------------
 

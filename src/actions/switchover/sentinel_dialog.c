@@ -213,7 +213,8 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 	count_full_syncs(a, m, now_ms);
 	if (s->run.full_syncs > 0)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "resync",
-			       "%lld replicas needed a full resync", (long long)s->run.full_syncs);
+			       "%lld replica%s needed a full resync", (long long)s->run.full_syncs,
+			       s->run.full_syncs == 1 ? "" : "s");
 	else if (s->run.full_syncs == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "resync", "no replica needed a full resync");
 	sentinel_switchover_format_unrestored(a, m, unrestored, sizeof(unrestored));

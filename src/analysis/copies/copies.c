@@ -146,7 +146,7 @@ struct copy copy_of(const struct model *m, const struct node *n)
 {
 	struct copy c = {.node = n,
 			 .state = state_of(m, n),
-			 .is_answered = answer_is_off(n),
+
 			 .loads = n->copy.loads};
 
 	if (n->copy.rewrites_needed > node_settings_of(n)->role_commands.rewrites)
@@ -225,13 +225,13 @@ static int order_of_files(const struct model *m, const struct copy *a, const str
 static int64_t last_possible_write_ms(const struct model *m, const struct node *n,
 				      const struct node *master)
 {
-	int64_t ours_ms = node_down_since(m, n), master_ms = node_down_since(m, master);
+	if (!n->member || !master->member)
+		return n == master ? model_now_ms(m) : copy_of(m, n).replicated_until_ms;
 
-	if (n == master)
-		return model_now_ms(m);
-	if (n->member)
-		return master_ms != 0 && master_ms < ours_ms ? master_ms : ours_ms;
-	return copy_of(m, n).replicated_until_ms;
+	/* Cluster nodes keep the time of their first unanswered ping. */
+	int64_t ours_ms = n->member->ping_ms, master_ms = master->member->ping_ms;
+
+	return master_ms != 0 && master_ms < ours_ms ? master_ms : ours_ms;
 }
 
 void copies_observe(struct model *m, const struct node *source)

@@ -26,7 +26,7 @@ enum copy_state {
 struct copy {
 	const struct node *node;
 	enum copy_state state;
-	bool is_answered;    /* the state is the operator's answer */
+
 	bool may_have_saved; /* `restarted` assumes a crash; a clean shutdown saved all of `held` */
 	enum restart_source loads;
 	struct data_set held;        /* in memory: now, or when last seen */

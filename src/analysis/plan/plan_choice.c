@@ -3,7 +3,6 @@
 
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/ranking.h"
-#include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
@@ -166,7 +165,7 @@ static bool has_outlived(const struct model *m, const struct node *master, const
 	return master->member && master->info_at_ms == 0 &&
 	       standing_of(m, master) == STANDING_STOPPED && answer_of(master) != ANSWER_DISCARD &&
 	       best->copy.loads == LOADS_AOF && best->copy.current_until_ms != 0 &&
-	       node_down_since(m, master) > best->copy.current_until_ms + SAME_TIME_MS;
+	       master->copy.current_until_ms > best->copy.current_until_ms + SAME_TIME_MS;
 }
 
 /* Clients may already be writing to a server that an operator or the Sentinels have promoted. */
@@ -246,7 +245,8 @@ static bool has_lost_data_of(const struct chain *c, const struct node *master, c
 
 bool was_started_to_compare(const struct node *master)
 {
-	return master && master->copy.current_until_ms != 0 && node_says_replica(master);
+	return master && !master->member && master->copy.current_until_ms != 0 &&
+	       node_says_replica(master);
 }
 
 static bool has_abdicated(const struct chain *c)
