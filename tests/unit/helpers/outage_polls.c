@@ -150,6 +150,7 @@ static void poll_info(struct outage *o, int index)
 	    seconds_since(o, s->started_ms), outage_is_loading(o, index), s->changes,
 	    s->save_ends_ms != 0, s->has_failed_save ? "err" : "ok",
 	    (WALL + s->saved_ms - T0) / 1000, s->persistence == PERSISTS_AOF);
+	buf_addf(&text, "server_time_usec:%lld000\r\n", (long long)(WALL + o->w.now - T0));
 	if (s->persistence == PERSISTS_AOF)
 		buf_addf(&text, "aof_base_size:%d\r\naof_current_size:%d\r\n", s->aof_base_bytes,
 			 OUTAGE_WRITE_BYTES * __builtin_popcountll(s->memory.writes));
