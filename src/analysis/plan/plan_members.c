@@ -118,6 +118,8 @@ static void plan_running(struct chain c, const struct node *n, const struct node
 		back_up_first(&c, n);
 	if (is_astray(&c, n, master) && !is_in_progress(&c, PROBLEM_CUT_OFF, n))
 		add_resync(&c, STEP_REPLICATE, n);
+	else if (chain_problem(&c, PROBLEM_RESYNC_RUNS, n) && mirrors_old_master(&c, n))
+		chain_add(&c, STEP_AWAIT_SYNC, n, NULL);
 	else if (chain_problem(&c, PROBLEM_RESYNC_RUNS, n))
 		add_wait(&c, STEP_AWAIT_SYNC, n);
 }

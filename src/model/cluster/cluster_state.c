@@ -89,15 +89,17 @@ static void down_text(const struct cluster_state_counts *counts, char *out, size
 			 silent == 1 ? "does" : "do");
 }
 
-/* A replica reports its promotion before any node list shows it with the slots. */
-static bool has_successor(const struct model *m, const struct node *owner)
+/* A node can report the end of the outage before any reply shows the promotion that ended it. */
+static bool may_be_replaced(const struct model *m, const struct node *owner)
 {
 	const struct group *g = model_group(m, owner->group_id);
 
-	for (size_t i = 0; g && i < g->member_count; i++)
-		if (g->member_ids[i] != owner->id &&
-		    node_says_master(model_node(m, g->member_ids[i])))
+	for (size_t i = 0; g && i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && n != owner && node_answers(n))
 			return true;
+	}
 	return false;
 }
 
@@ -111,7 +113,7 @@ static void up_text(const struct model *m, const struct deployment *d,
 		const struct node *n = model_node(m, d->cluster->owners[i]);
 
 		if (n && n->member && n->member->flags & CFLAG_FAIL && !has_current_state(n) &&
-		    !has_successor(m, n))
+		    !may_be_replaced(m, n))
 			lost += slot_count_of(d, n->id);
 	}
 	if (lost > 0)
