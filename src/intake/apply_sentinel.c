@@ -69,7 +69,7 @@ static void apply_master(struct model *m, struct node *sentinel, const struct se
 	if (endpoint_is_set(&f->addr)) {
 		struct node *n = node_obtain(m, sentinel->deployment_id, &f->addr, false);
 		route_report_conflict(m, sentinel, n, f, ASK_SENTINEL_MASTERS);
-		way_listed(m, n, f);
+		way_listed(m, route_follow_name(m, sentinel, n, f), f);
 	}
 	struct deployment *d = deployment_get(m, sentinel->deployment_id);
 	if (d == NULL)
@@ -366,7 +366,7 @@ void apply_sentinel_replicas(struct model *m, const struct observation *obs, str
 		struct node *replica = of != NULL ? node_obtain_unplaced(m, n->deployment_id, of->id, f) :
 						    node_obtain(m, n->deployment_id, &f->addr, false);
 		route_report_conflict(m, n, replica, f, ASK_SENTINEL_REPLICAS);
-		replica = way_listed(m, replica, f);
+		replica = way_listed(m, route_follow_name(m, n, replica, f), f);
 		/* Looked up each time: deployments that turn out to be one lose groups. */
 		struct group *g = listed_group(m, obs, n);
 		struct sentinel_view *own = g != NULL ? group_view(g, n->id) : NULL;

@@ -5,6 +5,7 @@
 #include "base/loopback.h"
 #include "base/mem.h"
 #include "model/store.h"
+#include "model/route.h"
 
 #define SLACK_MS     2000 /* for uptimes in whole seconds, and for a ping in flight */
 #define COMPARED_MAX 64
@@ -28,14 +29,16 @@ void address_observe_replicas(struct model *m, struct sentinel_view *v,
 		for (size_t k = v->switched_ms != 0; k <= i; k++) {
 			const struct sentinel_instance *a = k > 0 ? &list->items[k - 1] : &v->facts;
 			const struct sentinel_instance *b = &list->items[i];
+			bool is_former =
+			    k == i && route_is_former(node_by_addr(m, &b->addr), &b->addr);
 
-			if (strcmp(a->run_id, b->run_id) != 0 || !is_live(a) || !is_live(b) ||
-			    endpoint_equal(&a->addr, &b->addr))
+			if (!is_former && (strcmp(a->run_id, b->run_id) != 0 || !is_live(a) ||
+					   !is_live(b) || endpoint_equal(&a->addr, &b->addr)))
 				continue;
 			v->duplicates = mem_realloc(v->duplicates, (v->duplicate_count + 1) *
 								       sizeof(*v->duplicates));
 			v->duplicates[v->duplicate_count++] =
-			    (struct duplicate_entry){a->addr, b->addr};
+			    (struct duplicate_entry){is_former ? b->addr : a->addr, b->addr};
 			break;
 		}
 	if (v->duplicate_count != before)
@@ -43,13 +46,14 @@ void address_observe_replicas(struct model *m, struct sentinel_view *v,
 }
 
 const struct duplicate_entry *address_duplicate_of(const struct model *m, const struct group *g,
-						   const struct node *n)
+						   const struct node *n, bool is_former)
 {
 	for (size_t i = 0; i < g->view_count; i++)
 		for (size_t k = 0; k < g->views[i].duplicate_count; k++) {
 			const struct duplicate_entry *e = &g->views[i].duplicates[k];
 
 			if (group_view_answers(m, &g->views[i]) &&
+			    endpoint_equal(&e->first, &e->second) == is_former &&
 			    (node_is_at(m, n, &e->first) || node_is_at(m, n, &e->second)))
 				return e;
 		}

@@ -18,9 +18,9 @@ void address_observe_line(const struct model *m, struct node *n, const struct no
 void address_observe_replicas(struct model *m, struct sentinel_view *v,
 			      const struct sentinel_list *list);
 
-/* Returns the two entries that a responding Sentinel has for n, or NULL. */
+/* Returns a responding Sentinel's two live entries for n, or its former address twice, or NULL. */
 const struct duplicate_entry *address_duplicate_of(const struct model *m, const struct group *g,
-						   const struct node *n);
+						   const struct node *n, bool is_former);
 /* True if a peer has had a pong from cluster node n since its start. */
 bool address_is_reached(const struct node *n);
 /* Returns the address at which other cluster nodes can reach n. */

@@ -161,8 +161,6 @@ bool members_are_clones(const struct model *m, const struct node *known, const s
 
 /* --- host names of servers that are down ------------------------------------------------------------- */
 
-#define RESOLVED "resolved:" /* prefix of keys: the addresses of a node's host name */
-
 /* Who answers is known by its run id. */
 static bool is_silent(const struct node *n)
 {

@@ -11,8 +11,10 @@
 #include "base/text.h"
 #include "model/route.h"
 #include "model/store.h"
+#include "base/loopback.h"
 
 #define LISTED "listed:" /* prefix of the node key with the run id that Sentinels list */
+#define FORMER "former:" /* prefix of the node keys with the addresses that a server has left */
 
 /* Tolerance for start times: INFO has the uptime in whole seconds, and replies take time to
  * arrive. */
@@ -265,6 +267,75 @@ struct node *way_listed(struct model *m, struct node *n, const struct sentinel_i
 			return merge_target(m, n, same);
 	}
 	record_listed(m, n, f->run_id);
+	return n;
+}
+
+/* --- servers that return at a new address ----------------------------------------------------- */
+
+bool route_is_former(const struct node *n, const struct endpoint *addr)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+
+	if (n == NULL || !n->is_target || endpoint_equal(&n->addr, addr))
+		return false;
+	for (const struct node_key *key = n->keys; key != NULL; key = key->next) {
+		const char *at = strstr(key->text, "/" FORMER);
+
+		if (at != NULL && strcmp(at + sizeof(FORMER), endpoint_format(addr, text)) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Behind NAT or in a partition, a Sentinel would still reach the server on its own host. */
+static struct node *target_beside(const struct model *m, const struct node *sentinel,
+				  const struct sentinel_instance *f)
+{
+	struct endpoint at = sentinel->dial;
+
+	if (f->run_id[0] != '\0' || !sentinel->said_down || at.port != sentinel->addr.port ||
+	    strcmp(sentinel->addr.host, f->addr.host) != 0)
+		return NULL;
+	at.port = f->addr.port;
+
+	struct node *n = node_by_addr(m, &at);
+
+	return n != NULL && is_unmatched_target(n) && n->info.replica_count == 0 &&
+		       n->info.master_link_up != 1
+		   ? n
+		   : NULL;
+}
+
+struct node *route_follow_name(struct model *m, const struct node *sentinel, struct node *n,
+			       const struct sentinel_instance *f)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+	struct endpoint now;
+
+	if (route_is_former(n, &f->addr) && f->run_id[0] != '\0' && has_run_id(n, f->run_id))
+		n->addr = f->addr; /* it works again */
+	if (n == NULL || !(f->flags & SFLAG_S_DOWN) || !endpoint_equal(&n->addr, &f->addr) ||
+	    !endpoint_is_numeric(&f->addr))
+		return n;
+
+	bool had_name = node_by_key(m, RESOLVED, endpoint_format(&f->addr, text)) == n;
+	struct node *named = had_name            ? n
+			     : is_unreachable(n) ? target_beside(m, sentinel, f)
+						 : NULL;
+
+	if (named == NULL || !node_answers(named) || has_run_id(named, f->run_id) ||
+	    !endpoint_set(&now, named->host_addrs, strlen(named->host_addrs), f->addr.port) ||
+	    !endpoint_is_numeric(&now) || endpoint_is_loopback(&now) ||
+	    endpoint_equal(&now, &f->addr) ||
+	    (node_by_addr(m, &now) != NULL && node_by_addr(m, &now) != named))
+		return n;
+	n = had_name ? n : merge_target(m, n, named);
+	n->addr = now;
+	node_add_key(m, n, FORMER, text);
+	model_node_event(m, EVENT_ADDRESS_CHANGED, n, text);
+	node_add_key(m, n, "", endpoint_format(&now, text));
+	node_add_key(m, n, RESOLVED, text);
+	m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH;
 	return n;
 }
 

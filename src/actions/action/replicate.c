@@ -31,7 +31,10 @@ static bool choose(const struct model *m, const struct action_context *on,
 	if (on->step.intent) {
 		*shard = own;
 		*why = "this node cannot be spared any more";
-		return own && spare_replica_check(m, own, n, spare);
+		*spare = (struct spare_replica){.node = n, .master = master};
+		return own && ((n->group_id == own->id && node_says_replica(n) &&
+				n->info.master_link_up == 0) ||
+			       spare_replica_check(m, own, n, spare));
 	}
 	if (*shard) {
 		*why =
@@ -120,10 +123,13 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	const struct node *master = model_node(m, shard->master_id);
 	endpoint_format(&master->addr, addr);
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "for what",
-		       "%s has no replica: when it fails, its slots are down", addr);
-	describe_down_replicas(a, m, shard);
-	describe_donor(a, &s);
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "for what", "%s has %s", addr,
+		       s.master == master ? "a new address, which this replica does not use"
+					  : "no replica: when it fails, its slots are down");
+	if (s.master != master) {
+		describe_down_replicas(a, m, shard);
+		describe_donor(a, &s);
+	}
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "full resync",
 		       "it drops its data and copies %s keys (%s in memory) from %s",
 		       units_count(master->info.keys, keys),

@@ -16,6 +16,7 @@
 #include "base/text.h"
 #include "analysis/health/problem_format.h"
 #include "actions/action/nodes.h"
+#include "model/route.h"
 
 #define STEP_MS 20000
 
@@ -199,7 +200,8 @@ static uint32_t awaited_sentinel(const struct repoint *r, const struct model *m,
 
 		if (!v || (r->step == REPOINT_PROBE
 			       ? v->at_ms <= r->step_ms
-			       : group_named(m, g, v) != model_node(m, r->plan.master_id)))
+			       : group_named(m, g, v) != model_node(m, r->plan.master_id) ||
+				     route_is_former(group_named(m, g, v), &v->facts.addr)))
 			return r->plan.sentinels[i];
 	}
 	return 0;

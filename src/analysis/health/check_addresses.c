@@ -7,6 +7,7 @@
 #include "analysis/health/peer_report.h"
 #include "model/address.h"
 #include "model/server_kind.h"
+#include "model/route.h"
 
 /* Time that a replica may need to connect to a new master. */
 #define UNLINKED_S   2
@@ -132,7 +133,9 @@ static void find_duplicate(const struct model *m, const struct group *g, const s
 {
 	bool is_master = node_is_master_of(m, n, g);
 
-	if ((!is_master && n->info.priority == 0) || !address_duplicate_of(m, g, n))
+	if (node_answers(n) && !n->said_down && address_duplicate_of(m, g, n, true))
+		problem_add(list, PROBLEM_LISTED_TWICE, n, 0)->ready = READY_YES;
+	if ((!is_master && n->info.priority == 0) || !address_duplicate_of(m, g, n, false))
 		return;
 
 	struct problem *p =
@@ -151,6 +154,8 @@ static bool uses_old_upstream(const struct model *m, const struct node *n,
 {
 	if (!master || !node_says_master(master) || !node_says_replica(n))
 		return false;
+	if (model_deployment(m, n->deployment_id)->kind == KIND_SENTINEL)
+		return n->info.master_link_up == 0 && route_is_former(master, &n->info.master);
 	/* A standalone master's name has followed it. The dead link is up until repl-timeout. */
 	if (!master->member)
 		return n->upstream_id == master->id && n->lag_at_ms < node_started_ms(master) &&
@@ -182,7 +187,7 @@ void find_address_problems(const struct model *m, const struct group *g, struct 
 			continue;
 		if (g->view_count > 0)
 			find_duplicate(m, g, n, list);
-		else if (address_has_moved(m, n))
+		if (address_has_moved(m, n))
 			problem_add(list, PROBLEM_NODE_MOVED, n, 0)->other_id =
 			    n->member->sought_by;
 		else if (uses_old_upstream(m, n, master))

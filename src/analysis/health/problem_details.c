@@ -186,7 +186,8 @@ static void client(const struct detail *d)
 
 static void address(const struct detail *d)
 {
-	const struct duplicate_entry *e = d->g ? address_duplicate_of(d->m, d->g, d->n) : NULL;
+	const struct duplicate_entry *e =
+	    d->g ? address_duplicate_of(d->m, d->g, d->n, false) : NULL;
 	const struct cluster_member *cm = d->n->member;
 
 	if (e && strcmp(e->first.host, e->second.host) == 0)

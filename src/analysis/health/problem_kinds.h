@@ -373,12 +373,12 @@ PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert
 	.words = "[{means}: ]{other} refuses [Sentinel {one}'s|the Sentinels'] password[, so "
 		 "{undiscoverable}][. {todo}]",
 	.todo = "SENTINEL SET {group} auth-pass")
-NODE_PROBLEM(
-    LISTED_TWICE, .name = "listed-twice", .is_logged = true, .health = HEALTH_WARNING,
-    .ready = READY_DOUBTFUL,
-    .words =
-	"is listed twice by the Sentinels[ ({entries})]: promoted, it would replicate from itself",
-    .brief = "is listed twice")
+NODE_PROBLEM(LISTED_TWICE, .name = "listed-twice", .is_logged = true, .health = HEALTH_WARNING,
+	     .ready = READY_DOUBTFUL,
+	     .words =
+		 "[is listed twice by the Sentinels ({entries}): promoted, it would replicate from "
+		 "itself|is still listed at its former address too]",
+	     .brief = "is listed twice")
 PROBLEM(SAME_ID, .name = "same-id", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL,
 	.means = {"two Sentinels may fail over concurrently", "no automatic failover"},
@@ -391,12 +391,12 @@ PROBLEM(QUORUM_TOO_HIGH, .name = "no-quorum", .is_logged = true, .health = HEALT
 		 "{Sentinel|Sentinels}[. {todo}]",
 	.todo = "[`SENTINEL SET {group} quorum {of}`|start more Sentinels[{in full}, or see why "
 		"they do not find each other]]")
-PROBLEM(
-    SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL, .is_logged = true,
-    .health = HEALTH_WARNING, .ready = READY_NO, .means = {"no automatic failover"},
-    .words =
-	"[{means}: ]no Sentinel reaches {node}, which answers us[, so {undiscoverable}][. {todo}]",
-    .todo = "Check their tls-replication, its address and the network between them")
+PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL, .is_logged = true,
+	.health = HEALTH_WARNING, .ready = READY_NO, .means = {"no automatic failover"},
+	.words = "[{means}: ][the master has a new address, {other}, which no Sentinel knows|no "
+		 "Sentinel reaches {node}, which answers us][, so {undiscoverable}][. {todo}]",
+	.todo = "[Point them at {other}|Check their tls-replication, its address and the network "
+		"between them]")
 PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels' user may not use the channel by which they find each "
@@ -517,8 +517,7 @@ NODE_PROBLEM(NODE_MOVED, .name = "nodes-moved", .health = HEALTH_WARNING, .ready
 	     .brief = "has a new address")
 NODE_PROBLEM(UPSTREAM_MOVED, .name = "cut-off", .event = EVENT_REPLICA_STUCK,
 	     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
-	     .words = "still connects to its master's old address",
-	     .todo = "`CLUSTER REPLICATE {other id}`")
+	     .words = "still connects to its master's old address")
 PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words = "{doubt}")
 
 /* --- a single node: its own state, and redoubt's connection to it --- */

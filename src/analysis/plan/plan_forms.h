@@ -92,9 +92,10 @@ FORM(STEP_DETACH, PLAN_PROMOTE, .action = "repoint",
      .text = "if unwanted, make {said} a master again[{in full}; it may be an intruder: change the "
 	     "password]",
      .reason = "it was the master, and replicates from a server outside its group")
-FORM(STEP_REPOINT, PLAN_REPOINT, .action = "repoint", .is_typed = true,
-     .text = "point the Sentinels at {said}",
-     .reason = "they send clients elsewhere, and would demote it")
+FORM(
+    STEP_REPOINT, PLAN_REPOINT, .action = "repoint", .is_typed = true,
+    .text = "point the Sentinels at {said}",
+    .reason = "they send clients [to the former address of {other}|elsewhere, and would demote it]")
 FORM(STEP_DEMOTE, PLAN_REPLICATE, .action = "demote",
      .text = "make {said} {a replica|replicas}[{in full} of {other}]",
      .reason = "writes to a second master never reach [{other}|the master]; send its clients there")
@@ -171,7 +172,7 @@ FORM(STEP_REATTACH, PLAN_REPLICATE, .action = "repoint",
      .reason = "it has left the group; if that is intended, run redoubt --accept-replicas")
 FORM(STEP_MOVE_REPLICA, PLAN_REPLICATE, .action = "replicate",
      .text = "make {said} {a replica|replicas}[ of {other}]",
-     .reason = "that master has no replica, and this node can be spared")
+     .reason = "that master lacks a replica, and no other master needs this node")
 FORM(STEP_AWAIT_SYNC, PLAN_WAIT, .text = "wait for the resync of {said}",
      .reason = "the group is redundant again afterwards")
 

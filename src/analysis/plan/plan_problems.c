@@ -11,6 +11,7 @@
 #include "model/address.h"
 #include "analysis/cluster/node_listing.h"
 #include "model/failover/group_failover.h"
+#include "model/majority.h"
 
 /* The most groups whose obstacles to a failover are searched. */
 #define GROUPS_CHECKED_MAX 8
@@ -123,6 +124,7 @@ static void plan_fix(struct planner *p, const struct problem *about, bool is_fir
 		chain_add(&c, HOLD_REBOOT, model_node(p->m, about->node_id), NULL);
 	}
 	if (!text[0] || is_planned(p, about) ||
+	    (about->kind == PROBLEM_SENTINELS_CUT_OFF && about->other_id) ||
 	    (about->kind == PROBLEM_CUT_OFF && has_moved_member(&c)))
 		return;
 	for (size_t i = 0; i < p->count; i++)
@@ -153,6 +155,15 @@ static void plan_meeting(struct chain *c, const struct node *n)
 		chain_add(c, STEP_MEET, n, seed);
 }
 
+/* Sentinels that do not respond may have another master, which a new epoch would override. */
+static void plan_new_address(struct chain *c, const struct node *master)
+{
+	c->needs = GATE_RESYNC;
+	if (is_majority(group_sentinels_reachable(c->p->m, c->g),
+			group_sentinels_known(c->p->m, c->g)))
+		chain_add(c, STEP_REPOINT, master, master);
+}
+
 /* One step corrects all Sentinels of a group. After a reset, only a master can list the replicas. */
 static void plan_entries(const struct chain *c, const struct problem *about)
 {
@@ -165,7 +176,7 @@ static void plan_entries(const struct chain *c, const struct problem *about)
 		chain_add(c, STEP_UNMONITOR, master,
 			  model_find_node(m, c->p->d->id, &master->info.master));
 	else if (node_says_master(master) && !group_failover_running(m, c->g, c->p->now_ms) &&
-		 !chain_problem(c, PROBLEM_MASTER_LISTED_TWICE, NULL))
+		 !chain_problem(c, PROBLEM_MASTER_LISTED_TWICE, NULL) && !has_moved_member(c))
 		chain_add(c, STEP_RESET_DUPLICATE, model_node(m, about->node_id), NULL);
 }
 
@@ -210,13 +221,17 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 	const struct node *other = model_node(p->m, about->other_id);
 	struct chain c = chain_for(p, about);
 
-	if (about->kind == PROBLEM_NODE_MOVED || about->kind == PROBLEM_PARTS_APART ||
-	    about->kind == PROBLEM_ALONE)
+	if (about->kind == PROBLEM_SENTINELS_CUT_OFF && other)
+		plan_new_address(&c, n);
+	else if (about->kind == PROBLEM_NODE_MOVED || about->kind == PROBLEM_PARTS_APART ||
+		 about->kind == PROBLEM_ALONE)
 		plan_meeting(&c, n);
 	else if (about->kind == PROBLEM_LISTED_TWICE || about->kind == PROBLEM_REPLICA_MONITORED)
 		plan_entries(&c, about);
-	else if (about->kind == PROBLEM_UPSTREAM_MOVED && !n->member)
-		state_loss(&c, chain_add(&c, STEP_REPLICATE, n, other), n, other);
+	else if (about->kind == PROBLEM_UPSTREAM_MOVED)
+		state_loss(&c,
+			   chain_add(&c, n->member ? STEP_MOVE_REPLICA : STEP_REPLICATE, n, other),
+			   n, other);
 	else if (about->kind == PROBLEM_OWNER_REPLACED && other)
 		chain_add(&c, STEP_PROMOTE_ORPHAN, other, NULL);
 	else if (about->kind == PROBLEM_REPLICA_REPLACED)

@@ -5,6 +5,7 @@
 #include "model/server_config.h"
 #include "model/store.h"
 #include "model/address.h"
+#include "model/route.h"
 
 /* Sentinels ping, and replicas acknowledge, once a second. */
 #define PERIOD_MS    1000
@@ -26,13 +27,14 @@ struct visitor {
 static struct reach_edge edge_from(const struct visitor *v, const struct node *from,
 				   enum reach_source source, int64_t at_ms)
 {
-	return (struct reach_edge){.from = from,
-				   .to = v->to,
-				   .source = source,
-				   .port = v->to->addr.port,
-				   .at_ms = at_ms,
-				   .is_misdirected = address_has_moved(v->m, v->to) ||
-						     address_has_moved(v->m, from)};
+	return (struct reach_edge){
+	    .from = from,
+	    .to = v->to,
+	    .source = source,
+	    .port = v->to->addr.port,
+	    .at_ms = at_ms,
+	    .is_misdirected = address_has_moved(v->m, v->to) || address_has_moved(v->m, from) ||
+			      (from && route_is_former(v->to, &from->info.master))};
 }
 
 static int64_t or_zero(int64_t fact)
@@ -62,6 +64,13 @@ static void visit_entry(const struct visitor *v, const struct sentinel_view *vie
 	int64_t silent_ms =
 	    or_zero(f->last_ping_reply_ms >= 0 ? f->last_ping_reply_ms : f->last_ok_ping_reply_ms);
 
+	const struct node *master = model_find_node(v->m, v->to->deployment_id, &view->facts.addr);
+
+	/* Sentinels learn all other addresses through the master. */
+	e.is_misdirected = route_is_former(master, &view->facts.addr);
+	for (size_t i = 0; i < view->duplicate_count; i++)
+		e.is_misdirected |= route_is_former(v->to, &view->duplicates[i].second) &&
+				    f->addr_digest != listed_digest(&v->to->addr);
 	e.entry = f;
 	e.state = state_of_entry(f, silent_ms);
 	e.since_ms = at_ms - silent_ms + (e.state == REACH_LOST ? PERIOD_MS : 0);

@@ -13,6 +13,7 @@
 #include "model/failover/group_failover.h"
 #include "analysis/health/peer_report.h"
 #include "model/majority.h"
+#include "model/route.h"
 
 /* Limits the pairwise comparison of Sentinel ids; real deployments have far fewer. */
 #define IDS_COMPARED_MAX 64
@@ -328,8 +329,9 @@ static bool find_cut_off(const struct model *m, const struct group *g, struct pr
 	if (answering == 0 || !sentinels_master_is_reachable(m, g) ||
 	    sentinels_may_replace_master(m, g))
 		return false;
-	problem_add(list, PROBLEM_SENTINELS_CUT_OFF, master, 0)->health =
-	    sentinels_hide_master(m, g) ? HEALTH_CRITICAL : HEALTH_WARNING;
+	struct problem *p = problem_add(list, PROBLEM_SENTINELS_CUT_OFF, master, 0);
+	p->health = sentinels_hide_master(m, g) ? HEALTH_CRITICAL : HEALTH_WARNING;
+	p->other_id = route_is_former(master, &group_best_view(g)->facts.addr) ? master->id : 0;
 	return true;
 }
 

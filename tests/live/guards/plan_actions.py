@@ -21,7 +21,7 @@ CERT, KEY = (f"{os.environ['WORK']}/node.{suffix}" for suffix in ("crt", "key"))
 TLS = ssl.create_default_context(cafile=CERT)
 TLS.load_cert_chain(CERT, KEY)
 ACL = dict(re.findall(r"```acl (.*)\nACL SETUSER \S+ (.*)", pathlib.Path(os.environ["SRC"], "docs/acl.md").read_text()))
-BLOCKS = {"sentinel": ["operate sentinel", "repoint sentinel", "reset sentinel"],
+BLOCKS = {"sentinel": ["operate sentinel", "repoint sentinel", "reset sentinel", "unmonitor sentinel"],
           "data": ["operate data", "bgsave data"],
           "replication": ["operate replication", "bgsave data", "config data"],
           "cluster": [f"{name} cluster" for name in ("operate", "assign-slots", "meet", "replicate", "forget")]}
@@ -204,6 +204,14 @@ def data_failover_and_reset(site):
     site.give_up(master)
     site.do("reset", "sentinel|reset", sentinels[0])
     sentinels[1].wait("INFO", "slaves=1")
+
+
+def data_second_name(site):
+    master, (replica, _), (sentinel, _) = monitor(site, 2)
+    sentinel.call(f"SENTINEL MONITOR second {replica.words} 5")
+    sentinel.call("SENTINEL SET second auth-pass admin-secret")
+    site.do("unmonitor", "sentinel|remove", sentinel)
+    sentinel.wait("INFO", f"(?s)sentinel_masters:1.*name=mymaster,status=ok,address={master.addr}")
 
 
 def data_pasted_line(site):

@@ -7,6 +7,7 @@
 #include "tests/unit/helpers/observe.h"
 #include "analysis/plan/plan.h"
 #include "analysis/replication/obsolete.h"
+#include "actions/plan/step_commands.h"
 
 /* Makes one Sentinel report the master at `host`. */
 static void report_master_at(struct world *w, int sentinel_port, const char *host, uint32_t flags)
@@ -327,9 +328,96 @@ static void former_address_of_a_running_replica_is_stale(void **state)
 	world_end(&w);
 }
 
+static void add_command(void *text, const struct step_command *c)
+{
+	for (size_t i = 0; i < c->argc; i++)
+		buf_addf(text, "%s ", c->argv[i]);
+}
+
+static bool plan_sends(const struct world *w, int port, const char *command)
+{
+	const struct recovery_plan *plan =
+	    recovery_plan_of(w->m, model_deployment(w->m, node_at(w, port)->deployment_id), w->now);
+	struct buf text = BUF_INIT;
+
+	for (size_t i = 0; i < plan->step_count; i++)
+		step_commands_each(w->m, &plan->steps[i], add_command, &text);
+
+	bool is_sent = strstr(buf_str(&text), command) != NULL;
+
+	buf_free(&text);
+	return is_sent;
+}
+
+static void cluster_replica_gets_its_masters_new_address(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	node_at(&w, 7001)->member->reached_ms = w.now;
+	node_at(&w, 7001)->member->peer_addr = at_host(HOST, 7001);
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, "127.0.0.9", 7001, 100,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:30\r\n");
+	assert_true(plan_sends(&w, 7001, "CLUSTER REPLICATE " CID1));
+	world_end(&w);
+}
+
+/* The Sentinels list the master at HOST, in vain. Its name resolved to `before`, and then to `now`. */
+static bool is_repointed(const char *before, const char *now, uint32_t peer_flags)
+{
+	struct world w = world_new();
+	uint32_t master = target_host(&w, "db1", 21001), beside = target_host(&w, "db1", 26001);
+	struct sentinel_instance entry = instance("mymaster", 21001,
+						  SFLAG_MASTER | SFLAG_S_DOWN | SFLAG_DISCONNECTED),
+				 peer = instance("a", 26001, SFLAG_SENTINEL | peer_flags);
+	struct observation myid = observe(&w, ASK_SENTINEL_MYID, beside);
+
+	resolved(&w, master, before);
+	link_state(&w, beside, LINK_UP, NULL);
+	info_sentinel(&w, beside, 26001);
+	snprintf(peer.run_id, ID_BYTES, "%040d", 26001);
+	myid.u.myid = peer.run_id;
+	apply(&w, &myid);
+	target(&w, 26002);
+	link_up(&w, 26002);
+	info_sentinel(&w, id_at(&w, 26002), 26002);
+	masters(&w, 26002, 21001, 0, 0);
+	link_refused(&w, 21001);
+	resolved(&w, master, now);
+	link_state(&w, master, LINK_UP, NULL);
+	entry.info_refresh_ms = 0;
+	entry.last_ping_reply_ms = entry.last_ok_ping_reply_ms = entry.s_down_time_ms = 30000;
+	for (int i = 0; i < 15; i++) {
+		tick(&w, 1000);
+		info_master_as(&w, master, "standalone", 9, 100, "");
+		listed(&w, ASK_SENTINEL_MASTERS, beside, NULL, &entry, 1);
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26002), NULL, &entry, 1);
+		listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, 26002), "mymaster", &peer, 1);
+		peers(&w, 26001, 26002, 26002);
+	}
+
+	bool is_sent = plan_sends(&w, 26002, ",mymaster,192.0.2.9,21001,");
+
+	assert_string_equal(node_at(&w, 21001)->addr.host, is_sent ? now : HOST);
+	world_end(&w);
+	return is_sent;
+}
+
+static void sentinels_get_the_masters_new_address(void **state)
+{
+	(void)state;
+	assert_true(is_repointed(HOST, "192.0.2.9", 0));
+	assert_true(is_repointed("192.0.2.9", "192.0.2.9", SFLAG_S_DOWN));  /* late start */
+	assert_false(is_repointed("192.0.2.9", "192.0.2.9", 0));            /* NAT */
+	assert_false(is_repointed(HOST, HOST, SFLAG_S_DOWN));               /* partition */
+	assert_false(is_repointed("127.0.0.9", "127.0.0.9", SFLAG_S_DOWN)); /* tunnel */
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(cluster_replica_gets_its_masters_new_address),
+	    cmocka_unit_test(sentinels_get_the_masters_new_address),
 	    cmocka_unit_test(replica_is_repointed_when_its_masters_name_moves),
 	    cmocka_unit_test(former_address_of_a_running_replica_is_stale),
 	    cmocka_unit_test(master_known_by_name_and_address_is_one_node),
