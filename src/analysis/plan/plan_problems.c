@@ -172,6 +172,10 @@ static void plan_entries(const struct chain *c, const struct problem *about)
 
 	if (!master || about != chain_problem(c, about->kind, NULL))
 		return;
+	/* A former address can wait: a reset would forget the servers that have yet to return. */
+	if (about->kind == PROBLEM_LISTED_TWICE && about->ready == READY_YES &&
+	    (c->p->count > 0 || chain_problem(c, PROBLEM_SENTINELS_CUT_OFF, NULL)))
+		return;
 	if (about->kind == PROBLEM_REPLICA_MONITORED)
 		chain_add(c, STEP_UNMONITOR, master,
 			  model_find_node(m, c->p->d->id, &master->info.master));

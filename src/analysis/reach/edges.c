@@ -65,9 +65,13 @@ static void visit_entry(const struct visitor *v, const struct sentinel_view *vie
 	    or_zero(f->last_ping_reply_ms >= 0 ? f->last_ping_reply_ms : f->last_ok_ping_reply_ms);
 
 	const struct node *master = model_find_node(v->m, v->to->deployment_id, &view->facts.addr);
+	const struct group *g =
+	    master && v->to->is_sentinel ? model_group(v->m, master->group_id) : NULL;
+	const struct sentinel_view *own = g ? group_view(g, v->to->id) : NULL;
 
 	/* Sentinels learn all other addresses through the master. */
-	e.is_misdirected = route_is_former(master, &view->facts.addr);
+	e.is_misdirected = route_is_former(master, &view->facts.addr) ||
+			   (own && route_is_former(master, &own->facts.addr));
 	for (size_t i = 0; i < view->duplicate_count; i++)
 		e.is_misdirected |= route_is_former(v->to, &view->duplicates[i].second) &&
 				    f->addr_digest != listed_digest(&v->to->addr);

@@ -317,21 +317,24 @@ static bool is_cut_off(const struct sentinel_view *v)
 static bool find_cut_off(const struct model *m, const struct group *g, struct problems *list)
 {
 	const struct node *master = model_node(m, g->master_id);
-	size_t answering = 0;
+	size_t cut_off = 0, connected = 0, misled = 0;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		if (!group_view_answers(m, v))
 			continue;
-		if (!is_cut_off(v))
-			return false;
-		answering++;
+		cut_off += is_cut_off(v);
+		connected += !is_cut_off(v);
+		misled += route_is_former(master, &v->facts.addr);
 	}
-	if (answering == 0 || !sentinels_master_is_reachable(m, g) ||
-	    sentinels_may_replace_master(m, g))
+	bool is_partial = misled > 0 && !route_is_former(master, &group_best_view(g)->facts.addr);
+	if (cut_off == 0 || !sentinels_master_is_reachable(m, g) ||
+	    (!is_partial && (connected > 0 || sentinels_may_replace_master(m, g))))
 		return false;
 	struct problem *p = problem_add(list, PROBLEM_SENTINELS_CUT_OFF, master, 0);
 	p->health = sentinels_hide_master(m, g) ? HEALTH_CRITICAL : HEALTH_WARNING;
-	p->other_id = route_is_former(master, &group_best_view(g)->facts.addr) ? master->id : 0;
+	p->other_id = misled > 0 ? master->id : 0;
+	p->what = is_partial;
+	p->ready = is_partial ? READY_DOUBTFUL : READY_NO;
 	return true;
 }
 
