@@ -311,7 +311,7 @@ json_t *faults_json(const struct model *m, const struct group *g, int64_t now_ms
 		json_object_set_new(o, "addr", value_node(m, p->node_id));
 		problem_expand_template(&s, p, row->words, text, sizeof(text));
 		json_object_set_new(o, "message", value_string(text));
-		json_object_set_new(o, "means", value_string(row->means[p->what]));
+		json_object_set_new(o, "means", value_string(row->means[p->what] ? row->means[p->what] : ""));
 		json_object_set_new(o, "advice", advice_json(m, p, model_now_ms(m)));
 		json_array_append_new(list, o);
 	}
