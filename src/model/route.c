@@ -312,7 +312,8 @@ struct node *route_follow_name(struct model *m, const struct node *sentinel, str
 	char text[ENDPOINT_TEXT_BYTES];
 	struct endpoint now;
 
-	if (route_is_former(n, &f->addr) && f->run_id[0] != '\0' && has_run_id(n, f->run_id))
+	if (route_is_former(n, &f->addr) && node_answers(n) && f->run_id[0] != '\0' &&
+	    has_run_id(n, f->run_id))
 		n->addr = f->addr; /* it works again */
 	if (n == NULL || !(f->flags & SFLAG_S_DOWN) || !endpoint_equal(&n->addr, &f->addr) ||
 	    !endpoint_is_numeric(&f->addr))
@@ -323,7 +324,9 @@ struct node *route_follow_name(struct model *m, const struct node *sentinel, str
 			     : is_unreachable(n) ? target_beside(m, sentinel, f)
 						 : NULL;
 
-	if (named == NULL || !node_answers(named) || has_run_id(named, f->run_id) ||
+	if (named == NULL ||
+	    (node_answers(named) ? has_run_id(named, f->run_id)
+				 : !had_name || named->link.cause != LINK_CAUSE_REFUSED) ||
 	    !endpoint_set(&now, named->host_addrs, strlen(named->host_addrs), f->addr.port) ||
 	    !endpoint_is_numeric(&now) || endpoint_is_loopback(&now) ||
 	    endpoint_equal(&now, &f->addr) ||
