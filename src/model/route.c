@@ -276,12 +276,13 @@ bool route_is_former(const struct node *n, const struct endpoint *addr)
 {
 	char text[ENDPOINT_TEXT_BYTES];
 
-	if (n == NULL || !n->is_target || endpoint_equal(&n->addr, addr))
+	if (n == NULL || !n->is_target || (addr && endpoint_equal(&n->addr, addr)))
 		return false;
 	for (const struct node_key *key = n->keys; key != NULL; key = key->next) {
 		const char *at = strstr(key->text, "/" FORMER);
 
-		if (at != NULL && strcmp(at + sizeof(FORMER), endpoint_format(addr, text)) == 0)
+		if (at != NULL &&
+		    (!addr || strcmp(at + sizeof(FORMER), endpoint_format(addr, text)) == 0))
 			return true;
 	}
 	return false;

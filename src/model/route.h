@@ -55,7 +55,7 @@ void route_apply_hello(struct model *m, struct node *n, const char *sentinel_id)
 /* Moves n to the address of its host name if entry f of a Sentinel shows that it has left its own. */
 struct node *route_follow_name(struct model *m, const struct node *sentinel, struct node *n,
 			       const struct sentinel_instance *f);
-/* True if route_follow_name has moved n away from addr. n may be NULL. */
+/* True if route_follow_name has moved n away from addr (NULL: from any). n may be NULL. */
 bool route_is_former(const struct node *n, const struct endpoint *addr);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "analysis/health/peer_report.h"
 #include "model/store.h"
+#include "model/route.h"
 
 #define COMPARED_MAX 64   /* larger groups are not checked */
 #define SLACK_MS     2000 /* uptimes and pings have a resolution of one second */
@@ -135,7 +136,7 @@ static bool is_replaced(const struct model *m, const struct group *g, const stru
 		all[count] = is_inferred ? inferred_lifetime(g, other, n) : lifetime_of(v, other);
 		/* A failover creates all entries anew, within a few milliseconds. */
 		if (all[count].joined_ms <= ended_ms + (v ? 100 : 0) ||
-		    ran_before(other, ended_ms) ||
+		    ran_before(other, ended_ms) || route_is_former(other, NULL) ||
 		    (has_failed_over &&
 		     may_be_old_master(model_node(m, g->master_id), other, all[count].joined_ms)))
 			all[count].joined_ms = NEVER;
