@@ -153,7 +153,7 @@ if server_has 602; then
 	wait_for 60 "the first attempt is aborted" grep -q abort-slave-timeout "$WORK/${PORTS[2]}/node.log"
 	scli "${PORTS[2]}" sentinel set mymaster failover-timeout 600000 >/dev/null
 	check "no failover is promised, and the attempt is listed" \
-		once_holds '(.todo | tostring | contains("REPLICAOF NO ONE")) and .failovers[0].aborted' "$TARGET"
+		once_holds '(.todo | tostring | contains("without the Sentinels")) and .failovers[0].aborted' "$TARGET"
 	check "so is the wait for the next attempt" once_holds 'master.readiness | tostring | contains("last failover started")' "$TARGET"
 fi
 finish
