@@ -234,6 +234,25 @@ static bool is_restored(const struct loss *l, const struct data_set *now)
 	       copy_verdict(&r->lost, now) != VERDICT_LOST;
 }
 
+static void clear_if_restored(struct model *m, struct group *g, const struct data_set *kept)
+{
+	if (g->loss.record.verdict == VERDICT_LOST && is_restored(&g->loss, kept)) {
+		end_alert(m, g, "the lost data is back");
+		g->loss.record = (struct loss_record){0};
+	}
+}
+
+/* A cluster master that lost its node id stays in its group; its promoted replica gets a new one. */
+static void find_successor(struct model *m, struct group *g, const struct node *master)
+{
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_member(m, master->deployment_id, &cursor));)
+		if (node_says_master(n) && n->member && n->member->slot_count > 0 &&
+		    copy_fork(&n->copy.held, &g->loss.record.lost))
+			clear_if_restored(m, g, &n->copy.held);
+}
+
 static void judge_new_master(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
@@ -241,10 +260,7 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 	const struct node *old = node_get(m, l->master_id);
 	enum loss_verdict verdict = judge_successor(l, kept, old == master, m->now_ms);
 
-	if (l->record.verdict == VERDICT_LOST && is_restored(l, kept)) {
-		end_alert(m, g, "the lost data is back");
-		l->record = (struct loss_record){0};
-	}
+	clear_if_restored(m, g, kept);
 	l->old_master_id = old && old != master ? old->id : 0;
 	if (old == master) {
 		record(m, g, &l->served, verdict, true);
@@ -581,6 +597,8 @@ static void observe_master(struct model *m, struct group *g, const struct node *
 		l->served.keys = l->keys;
 		judge_new_master(m, g, n);
 	}
+	if (l->record.verdict == VERDICT_LOST && n->member && n->member->slot_count == 0)
+		find_successor(m, g, n);
 	store_baseline(l, n, m->now_ms);
 }
 

@@ -642,11 +642,14 @@ bool app_actions_hold(struct app *app)
 {
 	int64_t now_ms = clock_mono_ms();
 	bool asked = app->leave_asked_ms != 0 && now_ms - app->leave_asked_ms < LEAVE_ASKED_MS;
-	bool any = drain_is_moving(app);
-	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
-		any |= is_on_its_way(app->actions[i].action) && app->actions[i].action->kind->changes;
+	bool any = drain_is_moving(app), is_paused = false;
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		const struct action *a = app->actions[i].action;
+		any |= is_on_its_way(a) && a->kind->changes;
+		is_paused |= a != NULL && a->paused_until_ms != 0;
+	}
 	bool keeps = write_store_count_undecided(app->write_store) > 0;
-	if ((!any && !keeps) || asked)
+	if ((!any && !keeps && !is_paused) || asked)
 		return false;
 	app->leave_asked_ms = now_ms;
 	/* A sheet may stand over the line for notices. */
@@ -654,7 +657,8 @@ bool app_actions_hold(struct app *app)
 		app->screen->leave_sheet(app->ui);
 	app_notice(app, HEALTH_WARNING, "%s",
 		   any ? "an action is running: q again quits; a switchover is then finished or rolled back"
-		       : "writes of an old master are kept only here: :give-back, or q again to lose them");
+		   : keeps ? "writes of an old master are kept only here: :give-back, or q again to lose them"
+			   : "a backup has paused writes: q again quits, and leaves them paused");
 	return true;
 }
 
@@ -678,6 +682,8 @@ void app_actions_leave(struct app *app)
 {
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		struct action *a = app->actions[i].action;
+		if (a != NULL && a->paused_until_ms != 0 && isatty(STDERR_FILENO))
+			fprintf(stderr, "redoubt: writes to %s stay paused for up to 10 minutes, or until CLIENT UNPAUSE\n", a->subject);
 		if (!is_on_its_way(a))
 			continue;
 		char last[sizeof(a->sheet.outcome)];

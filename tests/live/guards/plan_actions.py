@@ -127,6 +127,7 @@ def replication_backup_before_a_stop(site):
     site.shows("still saving", "saved<Enter>")
     site.shows("recorded: its data", "saved<Enter>")
     site.shows("stop its service", "<Esc>1!", "g<Enter>")
+    assert "leaves them paused" in site.press("<Esc><Esc>q")["screen"]
     assert master.call("EXISTS late") == ":0"
     master.call(f"REPLICAOF {replica.words}")
     master.wait("INFO commandstats", r"client\|unpause:calls=1")
@@ -261,6 +262,7 @@ def cluster_lost_node_id(site):
     master.start()
     site.do("assign-slots", "cluster|failover", replica)
     replica.wait("GET stock", "^1$")
+    wait_for("the alert ends", lambda: not re.search("DATA LOS|restore a", site.press("<Esc><Esc>1!")["screen"]))
 
 
 def cluster_reset_replica(site):
