@@ -223,13 +223,19 @@ void lag_without_trend(const struct model *m, const struct node *replica, struct
 	out->current = node_answers(upstream);
 }
 
+/* A replica without a cached master reports a slave_repl_offset of 1. */
+static int64_t own_offset(const struct info_facts *f)
+{
+	return f->role == ROLE_REPLICA && f->slave_repl_offset != 1 ? f->slave_repl_offset : f->master_repl_offset;
+}
+
 /* How far n has got in the history `replid`; a promoted replica keeps that as its second id. */
 static int64_t offset_in(const struct node *n, const char *replid)
 {
 	if (n == NULL || n->info_at_ms == 0 || replid[0] == '\0')
 		return FACT_UNKNOWN;
 	if (strcmp(n->info.replid, replid) == 0)
-		return n->info.role == ROLE_REPLICA ? n->info.slave_repl_offset : n->info.master_repl_offset;
+		return own_offset(&n->info);
 	if (strcmp(n->info.replid2, replid) == 0 && n->info.second_repl_offset > 0)
 		return n->info.second_repl_offset - 1;
 	return FACT_UNKNOWN;
@@ -241,7 +247,7 @@ static void compare_with_peers(const struct model *m, const struct node *replica
 	const struct node *upstream = model_node(m, replica->upstream_id);
 	const struct group *g = model_group(m, replica->group_id);
 	const struct info_facts *f = &replica->info;
-	int64_t own = f->slave_repl_offset, highest = own;
+	int64_t own = own_offset(f), highest = own;
 	if (g == NULL || upstream == NULL || node_answers(upstream) || !node_says_replica(replica) ||
 	    !node_answers(replica) || own < 0 || out->syncing ||
 	    (f->master_link_up != 0 && (replica->repl_rate_bytes_s > 0 || upstream->info_at_ms == 0)))

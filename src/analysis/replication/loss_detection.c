@@ -247,10 +247,16 @@ static void find_successor(struct model *m, struct group *g, const struct node *
 {
 	const struct node *n;
 
-	for (size_t cursor = 0; (n = model_next_member(m, master->deployment_id, &cursor));)
-		if (node_says_master(n) && n->member && n->member->slot_count > 0 &&
-		    copy_fork(&n->copy.held, &g->loss.record.lost))
-			clear_if_restored(m, g, &n->copy.held);
+	for (size_t cursor = 0; (n = model_next_member(m, master->deployment_id, &cursor));) {
+		struct group *next = group_get(m, n->group_id);
+
+		if (!next || !node_says_master(n) || !n->member || n->member->slot_count == 0 ||
+		    !copy_fork(&n->copy.held, &g->loss.record.lost))
+			continue;
+		clear_if_restored(m, g, &n->copy.held);
+		if (!next->redundancy.is_known) /* the shard had at least this replica */
+			next->redundancy = (struct redundancy){.is_known = true, .wanted = 1};
+	}
 }
 
 static void judge_new_master(struct model *m, struct group *g, const struct node *master)

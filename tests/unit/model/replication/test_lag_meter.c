@@ -122,6 +122,11 @@ static void replicas_of_a_dead_master_are_compared(void **state)
 	assert_int_equal(shown(&w, 21003).bytes, FACT_UNKNOWN);
 	assert_int_equal(shown(&w, 21002).basis, LAG_BEST);
 	assert_int_equal(shown(&w, 21002).bytes, 13000);
+	infof(&w, id_at(&w, 21002),
+	      INFO_HEAD "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:21001\r\n" LINK_DOWN
+			"slave_repl_offset:1\r\nmaster_replid:%040d\r\nmaster_repl_offset:%lld\r\n",
+	      "standalone", 21002, 1, (long long)(end - 13000));
+	assert_int_equal(shown(&w, 21002).bytes, 13000);
 	world_end(&w);
 }
 
