@@ -83,5 +83,5 @@ restart_node "$LONE"
 expect_fact "the keys were in that file" "$WELL and node($LONE).keys == 500"
 cli "$LONE" replicaof 127.0.0.1 "$STRANGER" >/dev/null
 expect_fact "a master that follows a stranger" "any(.alerts[]; .id == \"data-loss\" and .event == \"+follows-stranger\" and
-	.addr == ($LONE | address) and (.message | contains(\":$STRANGER\")) and (.advice | contains(\"REPLICAOF NO ONE\")))"
+	.addr == ($LONE | address) and (.message | contains(\":$STRANGER\")) and (.advice | contains(\"a master again\")))"
 finish

@@ -35,8 +35,7 @@ FORM(STEP_STOP_MASTER, PLAN_STOP, .text = "stop {said}[, to recover the data on 
 	       "is promoted[; to avoid that, give it up with :answer {other} discard]",
      .provides = GATE_RESYNC)
 FORM(STEP_STOP_LOADING, PLAN_STOP,
-     .text =
-	 "stop {said} before {it has|they have} loaded, unless {it|they} saved at a clean shutdown",
+     .text = "unless {said} saved at a clean shutdown, stop {it|them} now[, to promote {other}]",
      .brief = "if {said} crashed, stop {it|them} now",
      .reason = "its snapshot may lack the last writes, and [{other}|the replicas] would copy it",
      .provides = GATE_RESYNC)

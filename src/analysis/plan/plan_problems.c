@@ -54,6 +54,9 @@ static bool supersedes(const struct planner *p, const struct draft *step,
 	const struct form_row *row = form_row(step->server.form);
 	bool has_node = step->server.node_id == about->node_id;
 
+	/* The replica takes the slots with its keys, which any other repair would erase. */
+	if (step->server.form == STEP_PROMOTE_ORPHAN && about->kind == PROBLEM_SLOTS_UNCOVERED)
+		return true;
 	if (row->is_hold || step->about.kind != PROBLEM_NONE ||
 	    (!has_node && step->server.group_id != about->group_id))
 		return false;

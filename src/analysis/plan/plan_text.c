@@ -259,6 +259,9 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 
 		problem_shorten_addresses(s, g->loss.record.backup, name, sizeof(name));
 		PUT(out->text, "restore the backup of %s", name);
+		/* Restoring it in place would erase what the master has now. */
+		if (n && n->info.keys != 0)
+			PUT(out->text, "copy the missing keys from the backup of %s", name);
 		PUT(out->brief, "%s", out->text);
 	}
 	if (step->kind != PLAN_BACKUP || !n || !other || !g ||

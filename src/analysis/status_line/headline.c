@@ -384,7 +384,7 @@ static void report_earlier_loss(struct headline_ctx *t)
 	PUT(h->text, "%s, %s ago: %s", name, age, loss);
 	problem_shorten_addresses(&t->format, g->loss.record.backup, name, sizeof(name));
 	if (name[0])
-		PUT(h->todo, "restore the backup of %s, then ", name);
+		PUT(h->todo, "recover the keys in the backup of %s, then ", name);
 	ADD(h->todo, "type :ack");
 }
 
