@@ -391,14 +391,14 @@ PROBLEM(QUORUM_TOO_HIGH, .name = "no-quorum", .is_logged = true, .health = HEALT
 		 "{Sentinel|Sentinels}[. {todo}]",
 	.todo = "[`SENTINEL SET {group} quorum {of}`|start more Sentinels[{in full}, or see why "
 		"they do not find each other]]")
-PROBLEM(
-    SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL, .is_logged = true,
-    .health = HEALTH_WARNING, .ready = READY_NO,
-    .means = {"no automatic failover", "a vote is missing"},
-    .words = "[{means}: ][the master has a new address, {other}, which Sentinels do not know|no "
-	     "Sentinel reaches {node}, which answers us][, so {undiscoverable}][. {todo}]",
-    .todo = "[Point them at {other}|Check their tls-replication, its address and the network "
-	    "between them]")
+PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL, .is_logged = true,
+	.health = HEALTH_WARNING, .ready = READY_NO,
+	.means = {"no automatic failover", "a vote is missing"},
+	.words =
+	    "[{means}: ][the master has a new address, {other}, which Sentinels do not know|no "
+	    "Sentinel reaches {node}, which answers us][, so {undiscoverable}][. {todo}]",
+	.todo = "[Point them at {other}|Check their tls-replication, its address and the network "
+		"between them]")
 PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels' user may not use the channel by which they find each "

@@ -103,15 +103,17 @@ static const char *operator_in(const char *name, size_t len, size_t *operator_le
 }
 
 /* Recognises another redoubt by its client name, because polls have overwritten its last command.
- * Excludes a client that runs CLIENT LIST, which may be this process. */
+ * Excludes the client that is running this CLIENT LIST: only it still holds arguments. */
 static bool is_redoubt(const char *line, size_t len, const char *command, size_t command_len)
 {
-	size_t name_len = 0, unused;
+	size_t name_len = 0, held_len = 0, unused;
 	const char *name = client_field(line, len, "name=", &name_len);
+	const char *held = client_field(line, len, "argv-mem=", &held_len);
 
 	return name && operator_in(name, name_len, &unused) &&
-	       !is_text(command, command_len, "client|list") &&
-	       !is_text(command, command_len, "client");
+	       ((held && is_text(held, held_len, "0")) ||
+		(!is_text(command, command_len, "client|list") &&
+		 !is_text(command, command_len, "client")));
 }
 
 static bool may_be_initiator(const char *line, size_t len)

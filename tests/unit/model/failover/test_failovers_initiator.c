@@ -95,6 +95,22 @@ static void client_lines_are_validated_and_escaped(void **state)
 
 /* A redoubt that starts a failover shows that in its client name, because polling soon replaces its
  * last command. */
+static void other_redoubt_is_recognized_after_its_own_client_list(void **state)
+{
+	char name[STARTER_NAME_BYTES], line[256];
+	struct starters_facts list;
+
+	(void)state;
+	starter_name(name, "anna");
+	for (int held = 0; held <= 20; held += 20) {
+		snprintf(line, sizeof(line),
+			 "id=1 addr=10.0.0.1:1 name=%s idle=0 argv-mem=%d cmd=client|list\n", name,
+			 held);
+		starters_parse(&list, line, strlen(line));
+		assert_int_equal(list.count, held == 0);
+	}
+}
+
 static void other_redoubt_is_recognized_by_client_name(void **state)
 {
 	char name[STARTER_NAME_BYTES], line[200];
@@ -394,6 +410,7 @@ int main(void)
 	    cmocka_unit_test(long_client_list_is_filtered_to_failover_commands),
 	    cmocka_unit_test(client_lines_are_validated_and_escaped),
 	    cmocka_unit_test(other_redoubt_is_recognized_by_client_name),
+	    cmocka_unit_test(other_redoubt_is_recognized_after_its_own_client_list),
 	    cmocka_unit_test(sentinel_failover_names_initiator_once),
 	    cmocka_unit_test(initiator_of_earlier_failover_is_ignored),
 	    cmocka_unit_test(earliest_of_several_clients_is_named),
