@@ -256,7 +256,8 @@ static void find_second_master(const struct model *m, const struct group *g, con
 	if (!stray_master_of(m, g, &stray) || stray.node_id != n->id)
 		stray =
 		    (struct stray_master){.bytes = FACT_UNKNOWN,
-					  .is_written = n->copy.held.written_ms > n->role_ms &&
+					  .is_written = node_presence(master) != PRESENCE_CLOSED &&
+							n->copy.held.written_ms > n->role_ms &&
 							n->copy.held.written_ms > n->outdated_ms};
 	if (stray.node_id != 0 && lost_writes_growing_at(m, g, n->id))
 		kind = PROBLEM_SECOND_MASTER_KEPT;

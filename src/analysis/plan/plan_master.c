@@ -5,6 +5,7 @@
 #include "analysis/reach/partial_view.h"
 #include "analysis/sentinel/repoint_plan.h"
 #include "model/replication/full_resync.h"
+#include "analysis/health/progress.h"
 
 /* A replica that has not begun its resync after this time is unable to. */
 #define RESYNC_BEGINS_MS 10000
@@ -227,11 +228,15 @@ static void fence(struct chain *c, const struct node *master, const struct node 
 	chain_then(c, STEP_FENCE, master, NULL)->server.fallback_id = best->id;
 }
 
-/* While the servers fail over by themselves, the master may just be restarting after a clean shutdown. */
+/* Until a manual failover is due, the master may just be restarting after a clean shutdown. */
 static void hold_start(const struct chain *c, const struct node *master)
 {
-	bool may_restart = copy_of(c->p->m, master).may_have_saved && c->waits &&
-			   c->waits->draft->server.form == STEP_AWAIT_FAILOVER;
+	bool is_patient =
+	    c->p->d->kind == KIND_REPLICATION
+		? master->info_at_ms != 0 && c->p->now_ms < progress_failover_due_ms(c->p->m, c->g)
+		: c->waits && c->waits->draft->server.form == STEP_AWAIT_FAILOVER;
+	bool may_restart =
+	    is_patient && copy_of(c->p->m, master).may_have_saved && c->g->loss.since_ms == 0;
 
 	chain_add(c, may_restart ? HOLD_CRASHED : HOLD_START, master, c->future);
 }

@@ -9,6 +9,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/load/slow.h"
 #include "analysis/health/progress.h"
+#include "analysis/failover/ranking.h"
 
 #define GROUPS_CHECKED_MAX 8    /* the most unhealthy groups checked per headline */
 #define PEERS_NOTICE_MS    5000 /* peers notice a dead master within this time */
@@ -86,8 +87,13 @@ static bool report_down(struct headline_ctx *t)
 	     why->problem.kind == PROBLEM_PROMOTION_REFUSED))
 		return report_stuck(t, why);
 	t->about.other_id = r->next_id;
-	if (may_be_restarting(t, n) && r->has_next && !r->running)
+	const struct node *spare =
+	    may_be_restarting(t, n) ? ranking_candidate(t->m, t->g, RANK_FOR_RECOVERY) : NULL;
+
+	if (spare && !r->running) {
+		t->about.other_id = spare->id;
 		return t->needs_patience = headline_format(t, LINE_MAY_RESTART);
+	}
 	if (count_down(t) && r->running && new_id == 0 && t->d->kind == KIND_SENTINEL && f &&
 	    f->cause == CAUSE_CRASH)
 		return headline_format(t, LINE_SENTINELS_ACT);

@@ -65,7 +65,10 @@ void catch_up_update(struct model *m, struct node *n, const struct info_facts *f
 	const struct node *master = f->master_link_up == 1 ? node_get(m, n->upstream_id) : NULL;
 	bool same_process = n->info_at_ms != 0 && strcmp(n->info.run_id, f->run_id) == 0;
 	record_errors(n, f, same_process, m->now_ms);
-	if (!master || !same_process || !catch_up_is_listed_online(m, n, master)) {
+	/* A master drops a slow replica after repl-timeout, which keeps reading what was sent before. */
+	bool is_listed = master && catch_up_is_listed_online(m, n, master);
+	if (!master || !same_process ||
+	    !(is_listed || (node_answers(master) && strcmp(f->replid, master->info.replid) == 0))) {
 		s->kept = s->behind = false;
 		s->mark_ms = 0;
 		return;
@@ -78,7 +81,7 @@ void catch_up_update(struct model *m, struct node *n, const struct info_facts *f
 		       (marked && has_reached(f, master, s->mark));
 	if (!reached && marked && m->now_ms - s->mark_ms <= IN_FLIGHT_MS)
 		return;
-	s->kept = reached;
+	s->kept = reached && is_listed;
 	s->behind = !reached && marked;
 	s->mark = master->info.master_repl_offset;
 	s->mark_ms = master->info_at_ms;

@@ -8,6 +8,7 @@
 #include "analysis/plan/plan.h"
 #include "analysis/replication/obsolete.h"
 #include "actions/plan/step_commands.h"
+#include "base/text.h"
 
 /* Makes one Sentinel report the master at `host`. */
 static void report_master_at(struct world *w, int sentinel_port, const char *host, uint32_t flags)
@@ -321,7 +322,7 @@ static void former_address_of_a_running_replica_is_stale(void **state)
 	struct sentinel_instance old = instance("replica", 21009, SFLAG_SLAVE | SFLAG_S_DOWN);
 
 	(void)state;
-	memcpy(old.run_id, node_at(&w, 21002)->run_id, sizeof(old.run_id));
+	text_format(old.run_id, sizeof(old.run_id), "%s", node_at(&w, 21002)->run_id);
 	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &old, 1);
 	link_refused(&w, 21009);
 	assert_int_equal(obsolete_of(w.m, node_at(&w, 21009)), OBSOLETE_REPLACED);

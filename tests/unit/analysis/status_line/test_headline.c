@@ -413,8 +413,9 @@ static void standalone_outage_offers_manual_promotion(void **state)
 	w.now += 5000;
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			INFO_UNLINKED);
-	assert_headline(&w, "NO MASTER | 21001 is down; if it stays down, promote 21002 | writes "
-			    "fail (5 s) | press f to promote 21002; do not start 21001 yet");
+	assert_headline(&w,
+			"NO MASTER | 21001 is down; if it stays down, promote 21002 | writes fail "
+			"(5 s) | press f to promote 21002; if it crashed, do not start it yet");
 	world_end(&w);
 }
 
