@@ -259,6 +259,17 @@ static void find_successor(struct model *m, struct group *g, const struct node *
 	}
 }
 
+/* True if a replica has outlasted the master's restart, and so shows what followed the snapshot. */
+static bool has_witness(const struct model *m, const struct group *g)
+{
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = copies_next(m, g, &cursor));)
+		if (node_says_replica(n) && !node_may_have_started_since(n, g->loss.at_ms))
+			return true;
+	return false;
+}
+
 static void judge_new_master(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
@@ -269,6 +280,9 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 	clear_if_restored(m, g, kept);
 	l->old_master_id = old && old != master ? old->id : 0;
 	if (old == master) {
+		if (verdict == VERDICT_NO_LOSS && was_busy(&l->served) &&
+		    master->info.aof_enabled == 0 && !has_witness(m, g))
+			verdict = VERDICT_NOT_KNOWN;
 		record(m, g, &l->served, verdict, true);
 		return;
 	}

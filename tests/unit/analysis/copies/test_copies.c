@@ -480,6 +480,21 @@ static void a_clean_restart_of_a_drained_queue_is_no_loss(void **state)
 		}
 }
 
+static void writes_after_an_unseen_snapshot_are_not_known_without_a_witness(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_SNAPSHOTS);
+	write_for(6, 0);
+	outage_save(&o, 0);
+	outage_write(&o, 0, 5);
+	for (int i = 0; i < OUTAGE_MEMBERS; i++)
+		outage_fail(&o, i, IS_STOPPED);
+	outage_run(&o, 1);
+	outage_start(&o, 0, AS_MASTER);
+	outage_run(&o, 3);
+	assert_int_equal(verdict(), VERDICT_NOT_KNOWN);
+}
+
 static void heartbeats_after_a_snapshot_are_no_loss(void **state)
 {
 	(void)state;
@@ -713,6 +728,7 @@ int main(void)
 	    cmocka_unit_test(a_rollback_is_a_loss_at_any_key_count),
 	    cmocka_unit_test(a_loss_outlasts_its_alert_until_it_is_acknowledged),
 	    cmocka_unit_test(a_clean_restart_of_a_drained_queue_is_no_loss),
+	    cmocka_unit_test(writes_after_an_unseen_snapshot_are_not_known_without_a_witness),
 	    cmocka_unit_test(heartbeats_after_a_snapshot_are_no_loss),
 	    cmocka_unit_test(a_crash_is_a_loss_only_if_the_successor_was_behind),
 	    cmocka_unit_test(each_rollback_to_one_snapshot_is_a_loss),
