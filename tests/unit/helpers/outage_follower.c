@@ -136,7 +136,7 @@ static bool start(struct follower *f, const struct plan_step *one, int index)
 	return true;
 }
 
-static bool stop(struct follower *f, const struct plan_step *one, int index)
+static bool stop_service(struct follower *f, const struct plan_step *one, int index)
 {
 	if (f->no_stop & 1U << index)
 		return false;
@@ -256,7 +256,7 @@ static bool carry_out(struct follower *f, const struct plan_step *one)
 	case PLAN_BACKUP:
 		return back_up(f, one, index);
 	case PLAN_STOP:
-		return stop(f, one, index);
+		return stop_service(f, one, index);
 	case PLAN_START:
 		return start(f, one, index);
 	case PLAN_PROMOTE:
