@@ -311,3 +311,12 @@ const struct node *node_by_short_name(const struct model *m, const char *typed, 
 	}
 	return found;
 }
+
+/* A short name is a label or a part of the host name, which spares most nodes the costly lookup. */
+bool node_has_short_name(const struct model *m, const struct node *n, const char *word)
+{
+	return (strstr(n->addr.host, word) || node_label(n, NODE_NAME) ||
+		node_label(n, NODE_HOST)) &&
+	       (strcmp(node_short_name(m, n), word) == 0 ||
+		strcmp(node_short_host(m, n), word) == 0);
+}

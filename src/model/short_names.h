@@ -20,6 +20,8 @@
 const char *node_short_name(const struct model *m, const struct node *n);
 /* Returns the node's configured host, or else the short form of the host in its address. */
 const char *node_short_host(const struct model *m, const struct node *n);
+/* True if the word, which has only letters, is the short name of n or of its host. */
+bool node_has_short_name(const struct model *m, const struct node *n, const char *word);
 /* Finds the server with that short name, or one on the host with that short name, in any
  * deployment. NULL: there is none, or the name is ambiguous. */
 const struct node *node_by_short_name(const struct model *m, const char *typed, bool of_host);

@@ -39,12 +39,13 @@ static bool begins_with_name(const struct status_rows *r, const char *text)
 	const struct deployment *d = m ? model_deployment(m, r->names.deployment_id) : NULL;
 	size_t len = strspn(text, "abcdefghijklmnopqrstuvwxyz");
 	const struct node *n;
+	char word[NAME_BYTES];
 
 	if (len == 0 || text[len] != ' ' || is_word("redoubt", text, len))
 		return true;
+	text_format(word, sizeof(word), "%.*s", (int)len, text);
 	for (size_t cursor = 0; d && (n = model_next_member(m, d->id, &cursor));)
-		if (is_word(node_short_name(m, n), text, len) ||
-		    is_word(node_short_host(m, n), text, len) || is_client_of(n, text, len))
+		if (node_has_short_name(m, n, word) || is_client_of(n, text, len))
 			return true;
 	return false;
 }
