@@ -25,8 +25,8 @@ bool may_have_restarted_alone(const struct node *master)
 	const struct info_facts *f = &master->info;
 
 	return node_says_master(master) && f->uptime_s < RECENT_START_S &&
-	       f->replicated_bytes <= 0 &&
-	       f->sync_full + f->sync_partial_ok <= (int64_t)f->replica_count;
+	       f->replicated_bytes <= 0 && f->sync_full >= 0 &&
+	       f->sync_partial_ok <= (int64_t)f->replica_count - f->sync_full;
 }
 
 enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const struct node *master)
