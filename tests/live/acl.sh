@@ -211,8 +211,14 @@ try_action() {
 	local line=$1 confirm=$2 permission=$3 block=$4 action=${1% [0-9]*}
 	action=${action// /-}
 	shift 4
-	check "$line of an operator without $permission is sent" send_action "$line" "$confirm"
-	check "$permission is missing: the result names it" action_ends "$action" 'refused|failed' "$(literal "$permission").*NOPERM"
+	if [ "$line" = bgsave ]; then
+		check "$permission is missing: the dialog names it" \
+			wait_for 60 "that dialog" line_says "$line" "$BLOCKED.*$(literal "$permission")"
+		equal "$permission is missing: nothing was sent" 0 "$(times_sent "$action")"
+	else
+		check "$line of an operator without $permission is sent" send_action "$line" "$confirm"
+		check "$permission is missing: the result names it" action_ends "$action" 'refused|failed' "$(literal "$permission").*NOPERM"
+	fi
 	leave_sheet
 	# shellcheck disable=SC2086
 	check "$line: its line is taken" apply_acl "$(acl_line $block)" "$@"
