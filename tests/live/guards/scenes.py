@@ -260,6 +260,8 @@ def master_with_new_writes(scene):
     master, replica = scene.add_group("replica")
     master.call("MSET " + " ".join(f"key{i} 1" for i in range(500)))
     replica.wait("DBSIZE", ":501")
+    replica.call("CONFIG SET appendonly yes")  # a dashboard that misses the SAVE cannot know what the snapshot holds
+    replica.wait("INFO persistence", "aof_rewrite_in_progress:0")
     scene.watch()
     replica.call("SAVE")
     time.sleep(3)  # for the dashboards to see the snapshot
