@@ -46,7 +46,7 @@ class Scene:
             self.operators.append(Operator(form, self.names, settings, claims_new_version))
         self.writer, *self.readers = self.operators
         for operator in self.operators:
-            wait_for("the first poll", lambda: " up " in operator.press("7")["screen"])
+            wait_for("the first poll", lambda: is_discovered(operator.press("7")["screen"]))
 
     def close(self):
         for operator in self.operators:
@@ -56,9 +56,16 @@ class Scene:
             server.stop()
 
 
+def is_discovered(screen):
+    """The header has "up" from the start, before any server has replied."""
+    return " up " in screen and "CONNECTING" not in screen
+
+
 def standalone(scene):
     scene.add_group("replica")
     scene.watch()
+    for operator in scene.operators:
+        wait_for("both servers are polled", lambda: "2/2 nodes up" in operator.press("7")["screen"])
 
 
 def drained(scene):
