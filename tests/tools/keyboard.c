@@ -1,6 +1,7 @@
 /*
  * redoubt with a pipe for its keyboard, for tests that open hundreds of dialogs. Each input line
- * has keys as for --keys, and is answered by a line of JSON with the open dialog and the screen.
+ * has keys as for --keys, and is answered by a line of JSON with the open dialog, the screen,
+ * and what a test may have to wait for: the state of each server's polls and of the ACL check.
  * $SYSTEM_CONFIG replaces the system's configuration file. Everything else is the real program.
  */
 #include "config.h"
@@ -11,6 +12,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "model/endpoint/client_endpoint.h"
+#include "model/presence.h"
 #include "ui/ui_private.h"
 
 #define KEYS_MAX 512
@@ -47,6 +50,22 @@ static void print_command_names(void)
 	print_json(names);
 }
 
+static json_t *describe_servers(const struct model *m)
+{
+	size_t first = 0;
+	const struct client_endpoint *e = model_next_endpoint(m, &first);
+	json_t *servers = json_object();
+	char addr[ENDPOINT_TEXT_BYTES];
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_node(m, &cursor));)
+		json_object_set_new(servers, endpoint_format(&n->addr, addr),
+				    json_pack("{sI sb sb}", "polled_ms", (json_int_t)n->info_at_ms,
+					      "refuses", node_presence(n) == PRESENCE_REFUSED,
+					      "has_endpoint", e && e->server_id == n->id));
+	return servers;
+}
+
 static void print_state(struct ui *ui)
 {
 	static const char *const states[] = {
@@ -62,9 +81,11 @@ static void print_state(struct ui *ui)
 		name = ui->sheet->kind->name;
 	}
 	screen_dump(ui->screen, &screen, false);
-	print_json(json_pack("{ss ss ss ss ss}", "dialog", s ? name : "", "state",
+	print_json(json_pack("{ss ss ss ss ss sb so}", "dialog", s ? name : "", "state",
 			     s ? states[s->state] : "", "confirm", s ? s->confirm : "", "prompted",
-			     s ? sheet_confirmation(s) : "", "screen", buf_str(&screen)));
+			     s ? sheet_confirmation(s) : "", "screen", buf_str(&screen),
+			     "checks_acl", ui->sheet && ui->sheet->may.state == MAY_ASKED,
+			     "servers", describe_servers(ui->app->model)));
 	buf_free(&screen);
 }
 

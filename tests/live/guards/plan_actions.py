@@ -10,7 +10,6 @@ import socket
 import ssl
 import subprocess
 import tempfile
-import time
 import traceback
 
 import scenes
@@ -67,7 +66,10 @@ class Site(scenes.Scene, Operator):
         self.options = ["-c", str(path), "--timeout", "20"]
         self.start()
         self.shows(" up ", "7")
-        time.sleep(4)  # for a history of the copies
+        self.wait_until_seen(*self.running())
+
+    def wait_until_seen(self, *servers):
+        self.wait_for_poll(*servers)
 
     def shows(self, text, *keys):
         wait_for(f"the screen shows {text}", lambda: text in self.press(*keys)["screen"])
@@ -83,7 +85,7 @@ class Site(scenes.Scene, Operator):
         wait_for(f"a step opens {action}", lambda: any(
             self.press("<Esc><Esc>1!", f"g{'j' * row}<Enter>")["dialog"] == action and self.view["state"] == "confirm"
             for row in range(4)))
-        time.sleep(1)
+        wait_for("the ACL check ends", lambda: not self.press("")["checks_acl"])
         self.press(self.press("")["prompted"] + "<Enter>")
         wait_for("the action ends", lambda: self.press("")["state"] != "running")
         return re.sub(r"[\s│|]{2,}", " ", self.view["screen"])
@@ -99,7 +101,7 @@ class Site(scenes.Scene, Operator):
         assert "Done" in self.view["screen"]
 
     def give_up(self, server):
-        time.sleep(3)  # an answer lapses at the first refused connection
+        self.wait_until(server, "refuses")  # an answer lapses at the first refused connection
         self.shows("recorded: not running", f"<Esc><Esc>:answer {server.addr} gone<Enter>", "gone<Enter>")
 
 
@@ -123,7 +125,7 @@ def replication_backup_before_a_stop(site):
     master.add_client("late", "SET late 1")
     master.call("CONFIG SET rdb-key-save-delay 8000000")
     master.call("BGSAVE")
-    time.sleep(3)
+    site.wait_until_seen(master)
     site.shows("still saving", "saved<Enter>")
     site.shows("recorded: its data", "saved<Enter>")
     site.shows("stop its service", "<Esc>1!", "g<Enter>")
@@ -188,7 +190,8 @@ def data_promote_without_the_lone_sentinel(site):
     stale.call("CLIENT KILL TYPE master")
     master.call("MSET " + " ".join(f"key{i} 1" for i in range(2000)))
     sentinel.wait("SENTINEL REPLICAS mymaster", "priority', '1'")
-    time.sleep(3)
+    best.wait("DBSIZE", ":2001")
+    site.wait_until_seen(*site.servers)
     master.stop()
     stale.call("CONFIG SET masterauth admin-secret")
     site.do("repoint", "replicaof", best)

@@ -3,7 +3,7 @@ import os
 import socket
 import time
 
-from ways import FORMS, Operator
+from ways import FORMS, Operator, in_parallel
 from wire import VIRTUAL_HOSTS, Server, in_background, wait_for
 
 
@@ -47,6 +47,9 @@ class Scene:
         self.writer, *self.readers = self.operators
         for operator in self.operators:
             wait_for("the first poll", lambda: is_discovered(operator.press("7")["screen"]))
+
+    def wait_until_seen(self, *servers):
+        in_parallel(lambda operator: operator.wait_for_poll(*servers), self.operators)
 
     def close(self):
         for operator in self.operators:
@@ -256,7 +259,9 @@ def stuck_clients(scene):
     VIRTUAL_HOSTS["127.0.0.8"] = old.host, old.port
     scene.watch(f"endpoint = 127.0.0.8:{old.port}")
     in_background(keep_writing, old.send("CLIENT SETNAME webshop"))
-    time.sleep(5)  # for the dashboards to sample the endpoint
+    for operator in scene.operators:
+        operator.wait_until(old, "has_endpoint")
+    scene.wait_until_seen(old, new)
     new.call("REPLICAOF NO ONE")
     old.call(f"REPLICAOF {new.words}")
     VIRTUAL_HOSTS["127.0.0.8"] = new.host, new.port
@@ -271,7 +276,7 @@ def master_with_new_writes(scene):
     replica.wait("INFO persistence", "aof_rewrite_in_progress:0")
     scene.watch()
     replica.call("SAVE")
-    time.sleep(3)  # for the dashboards to see the snapshot
+    scene.wait_until_seen(master, replica)
     replica.stop()
     master.stop()
     master.start()

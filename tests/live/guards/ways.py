@@ -65,6 +65,18 @@ class Operator:
             self.view = json.loads(self.dashboard.stdout.readline())
         return self.view
 
+    def wait_until(self, server, fact, differs_from=0):
+        """The facts are those of describe_servers in tests/tools/keyboard.c."""
+        wait_for(f"the dashboard sees {server.addr}: {fact}",
+                 lambda: self.press("")["servers"].get(server.addr, {}).get(fact, 0) != differs_from)
+
+    def wait_for_poll(self, *servers):
+        """The dashboard knows their present state. That takes two replies, since the first may be on its way."""
+        for _ in range(2):
+            before = self.press("")["servers"]
+            for server in servers:
+                self.wait_until(server, "polled_ms", before.get(server.addr, {}).get("polled_ms", 0))
+
     def run(self, arguments, answer, dashboard=None):
         """Runs a command on a terminal, and answers its prompt. Returns the exit status and the output.
 
