@@ -35,6 +35,14 @@ old=$(master_port) syncs=$(full_syncs) before=$(settings)
 switch_over --no-history
 equal "without --yes nothing is sent" "unconfirmed 4 $old" "$(outcome) $(master_port)"
 
+if server_has 700; then
+	cli "$old" acl setuser default '-client|pause' >/dev/null
+	redoubt --switchover mymaster --format json --no-history --yes "127.0.0.1:${S[0]}" >"$WORK/steps" </dev/null
+	equal "--yes does not fall back to a mode that can lose writes" "refused $old" "$(outcome | cut -d' ' -f1) $(master_port)"
+	check "and names the option that would" grep -q "needs --may-lose-writes" "$WORK/steps"
+	cli "$old" acl setuser default +@all >/dev/null
+fi
+
 count count
 unhurried "$WORK/steps" switch_over --yes
 equal "the switchover is verified" "0 verified 0" "$? $(outcome)"

@@ -130,6 +130,17 @@ static void candidate_with_two_live_entries_is_refused(void **state)
 	expect_verdict(PREFLIGHT_CLEAR, "");
 }
 
+static void a_reshard_is_refused_whichever_server_reports_it(void **state)
+{
+	(void)state;
+	for (int port = MASTER; port <= BYSTANDER; port++) {
+		expect_verdict(PREFLIGHT_CLEAR, "");
+		server_at(port)->is_resharding = true;
+		expect_verdict(PREFLIGHT_REFUSE, "slots are being migrated");
+		server_at(port)->is_resharding = false;
+	}
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_dialog, close_dialog)
 
 int main(void)
@@ -141,6 +152,7 @@ int main(void)
 	    TEST(foreign_pause_does_not_delay_an_immediate_failover),
 	    TEST(most_sentinels_must_accept_the_login),
 	    TEST(pause_waits_while_the_preflight_finds_a_busy_server),
+	    TEST(a_reshard_is_refused_whichever_server_reports_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

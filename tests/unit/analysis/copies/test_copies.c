@@ -704,6 +704,47 @@ static void a_long_dead_master_ranks_last_among_unknown_snapshots(void **state)
 	assert_true(copy_rank(o.w.m, &first, &replica) < 0);
 }
 
+static void a_lagging_replica_is_older_although_its_link_is_up(void **state)
+{
+	(void)state;
+	FOR_EACH_KIND(kind)
+	{
+		start(kind, PERSISTS_AOF);
+		assert_int_equal(order(1, 2), COPY_EQUAL);
+		o.servers[1].is_linked = false;
+		o.servers[1].is_blocked = o.servers[1].has_dead_link = true;
+		for (int i = 0; i < 10; i++) {
+			o.servers[1].linked_ms = o.w.now; /* the link is slow, not idle */
+			write_for(1, 0);
+		}
+		assert_int_equal(order(1, 0), COPY_OLDER);
+		assert_int_equal(order(1, 2), COPY_OLDER);
+	}
+}
+
+static void one_backup_does_not_excuse_overwriting_two_copies(void **state)
+{
+	(void)state;
+	for (int saved = 0; saved <= 2; saved += 2) {
+		start(KIND_REPLICATION, PERSISTS_AOF);
+		o.servers[1].is_linked = false;
+		o.servers[1].is_blocked = true;
+		write_for(5, 0);
+		outage_fail(&o, 0, IS_STOPPED);
+		o.servers[2].is_blocked = true;
+		o.servers[2].persistence = PERSISTS_SNAPSHOTS;
+		o.servers[2].rdb = (struct contents){.keys = 9000, .replid = 999, .offset = 5};
+		restart(2, AS_CONFIGURED);
+		outage_run(&o, 6);
+		outage_answer(&o, saved, ANSWER_SAVED);
+		assert_has(dialog_row(&action_failover, 1, SUMMARY_LOSS), "up to 1 more copy");
+		assert_lacks(dialog_row(&action_failover, 1, SUMMARY_LOSS), "what was saved");
+		outage_answer(&o, 0, ANSWER_GONE);
+		outage_answer(&o, 2, ANSWER_SAVED);
+		assert_has(dialog_row(&action_failover, 1, SUMMARY_LOSS), "what was saved");
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -741,6 +782,8 @@ int main(void)
 	    cmocka_unit_test(the_offset_of_a_redis_8_aof_keeps_its_lineage),
 	    cmocka_unit_test(the_operator_chooses_between_diverged_copies),
 	    cmocka_unit_test(a_long_dead_master_ranks_last_among_unknown_snapshots),
+	    cmocka_unit_test(a_lagging_replica_is_older_although_its_link_is_up),
+	    cmocka_unit_test(one_backup_does_not_excuse_overwriting_two_copies),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, free_model);

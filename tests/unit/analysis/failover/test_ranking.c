@@ -181,6 +181,64 @@ static void labels_names_and_addresses_define_one_host(void **state)
 	free(hosts);
 }
 
+static void the_older_version_wins_because_the_other_can_load_its_data(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 6; i++) {
+		int upgraded = 1 + i % 2;
+		struct outage o;
+		struct node *n;
+
+		start(&o, kinds[i / 2]);
+		n = (struct node *)outage_node(&o, upgraded);
+		snprintf(n->info.version, sizeof(n->info.version), "7.4.0");
+		assert_drain_and_dialog_choose(&o, 3 - upgraded);
+		assert_ptr_equal(ranking_candidate(o.w.m, group(&o), RANK_FOR_RECOVERY),
+				 outage_node(&o, 3 - upgraded));
+		world_end(&o.w);
+	}
+}
+
+/* In a cluster it would get no slots. */
+static void a_sub_replica_is_the_last_resort_except_in_a_cluster(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < 3; i++) {
+		struct outage o;
+
+		start(&o, kinds[i]);
+		outage_replicaof(&o, 1, 2);
+		outage_poll(&o); /* before the voters repoint it */
+		assert_ptr_equal(ranking_candidate(o.w.m, group(&o), RANK_FOR_RECOVERY),
+				 outage_node(&o, 2));
+		outage_fail(&o, 0, IS_STOPPED);
+		outage_fail(&o, 2, IS_STOPPED);
+		outage_poll(&o);
+		assert_ptr_equal(ranking_candidate(o.w.m, group(&o), RANK_FOR_RECOVERY),
+				 kinds[i] == KIND_CLUSTER ? NULL : outage_node(&o, 1));
+		world_end(&o.w);
+	}
+}
+
+static void data_outranks_a_link_to_a_master_that_restarted_empty(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 6; i++) {
+		int holder = 1 + i % 2;
+		struct outage o;
+
+		start(&o, kinds[i / 2]);
+		o.servers[holder].is_blocked = true;
+		outage_fail(&o, 0, IS_STOPPED);
+		outage_start(&o, 0, AS_MASTER);
+		outage_run(&o, 3);
+		assert_true(o.servers[3 - holder].is_linked);
+		assert_string_equal(ranking_explain(o.w.m, group(&o), outage_node(&o, holder)),
+				    "most data");
+		world_end(&o.w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -190,6 +248,9 @@ int main(void)
 	    cmocka_unit_test(the_order_of_members_does_not_matter),
 	    cmocka_unit_test(verdict_warns_when_the_servers_would_promote_an_older_copy),
 	    cmocka_unit_test(labels_names_and_addresses_define_one_host),
+	    cmocka_unit_test(the_older_version_wins_because_the_other_can_load_its_data),
+	    cmocka_unit_test(a_sub_replica_is_the_last_resort_except_in_a_cluster),
+	    cmocka_unit_test(data_outranks_a_link_to_a_master_that_restarted_empty),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -662,6 +662,51 @@ static void host_names_stay_text_in_a_shell(void **state)
 	world_end(&w);
 }
 
+/* Reports the shard of `port` in cluster_world. Only the replica is certain to have keys. */
+static void poll_shard(struct world *w, int port, bool is_emptied, int link_down_s)
+{
+	const char *keys = "db0:keys=1000,expires=0,avg_ttl=0\r\n";
+
+	infof(w, id_at(w, port),
+	      INFO_HEAD "role:master\r\nconnected_slaves:0\r\nmaster_replid:%040d\r\n"
+			"master_repl_offset:%d\r\n# Keyspace\r\n%s",
+	      "cluster", is_emptied ? 9 : port, is_emptied ? 9 : 1, is_emptied ? 0 : 100,
+	      is_emptied ? "" : keys);
+	infof(w, id_at(w, port + 3),
+	      INFO_HEAD "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:%d\r\n"
+			"master_link_status:down\r\nmaster_link_down_since_seconds:%d\r\n"
+			"master_sync_in_progress:0\r\nslave_repl_offset:100\r\n"
+			"master_replid:%040d\r\nmaster_repl_offset:100\r\n# Keyspace\r\n%s",
+	      "cluster", port + 3, port, link_down_s, 1, keys);
+}
+
+static const struct plan_step *step_for(const struct world *w, enum plan_form form, int port)
+{
+	const struct recovery_plan *plan = plan_in(w);
+
+	for (size_t i = 0; i < plan->step_count; i++)
+		if (plan->steps[i].form == form &&
+		    plan->steps[i].servers[0].node_id == id_at(w, port))
+			return &plan->steps[i];
+	fail_msg("%s", printed_plan(w));
+	return NULL;
+}
+
+static void link_repair_does_not_wait_for_another_shards_rescue(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	for (int s = 1; s <= 60; s++) {
+		poll_shard(&w, 7001, s > 57, s);
+		poll_shard(&w, 7002, false, s);
+		tick(&w, 1000);
+	}
+	assert_true(step_for(&w, STEP_RESCUE, 7004)->is_ready);
+	assert_true(step_for(&w, STEP_FIX, 7005)->is_ready);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -695,6 +740,7 @@ int main(void)
 	    cmocka_unit_test(rescue_from_a_long_broken_replica_has_time_for_a_backup),
 	    cmocka_unit_test(replica_that_is_detached_in_the_first_minute_is_missed),
 	    cmocka_unit_test(host_names_stay_text_in_a_shell),
+	    cmocka_unit_test(link_repair_does_not_wait_for_another_shards_rescue),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
