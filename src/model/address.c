@@ -8,6 +8,7 @@
 #include "model/route.h"
 
 #define SLACK_MS     2000 /* for uptimes in whole seconds, and for a ping in flight */
+#define STALL_MS     7000 /* a synchronous read of a replica times out after 5 s */
 #define COMPARED_MAX 64
 
 /* --- the Sentinels' entries ------------------------------------------------------------------- */
@@ -15,15 +16,29 @@
 /* The former entry of a server that has moved keeps its run id, but gets no more replies. */
 static bool is_live(const struct sentinel_instance *f)
 {
-	return f->run_id[0] && !(f->flags & SFLAG_DISCONNECTED) &&
-	       f->last_ping_reply_ms <= SLACK_MS;
+	return !(f->flags & SFLAG_DISCONNECTED) && f->last_ping_reply_ms <= SLACK_MS;
+}
+
+/* A known pair outlasts stalls of its server, which replicating from itself can cause. */
+static bool is_same_server(const struct sentinel_instance *a, const struct sentinel_instance *b,
+			   bool is_known)
+{
+	if (!a->run_id[0] || strcmp(a->run_id, b->run_id) != 0 ||
+	    endpoint_equal(&a->addr, &b->addr))
+		return false;
+	return (is_live(a) && is_live(b)) ||
+	       (is_known && a->last_ping_reply_ms <= fact_add(b->last_ping_reply_ms, STALL_MS) &&
+		b->last_ping_reply_ms <= fact_add(a->last_ping_reply_ms, STALL_MS));
 }
 
 void address_observe_replicas(struct model *m, struct sentinel_view *v,
 			      const struct sentinel_list *list)
 {
 	size_t before = v->duplicate_count;
+	bool is_known = false;
 
+	for (size_t i = 0; i < before; i++)
+		is_known |= !endpoint_equal(&v->duplicates[i].first, &v->duplicates[i].second);
 	v->duplicate_count = 0;
 	for (size_t i = 0; i < list->count && i < COMPARED_MAX; i++)
 		for (size_t k = v->switched_ms != 0; k <= i; k++) {
@@ -32,8 +47,7 @@ void address_observe_replicas(struct model *m, struct sentinel_view *v,
 			bool is_former =
 			    k == i && route_is_former(node_by_addr(m, &b->addr), &b->addr);
 
-			if (!is_former && (strcmp(a->run_id, b->run_id) != 0 || !is_live(a) ||
-					   !is_live(b) || endpoint_equal(&a->addr, &b->addr)))
+			if (!is_former && !is_same_server(a, b, is_known))
 				continue;
 			v->duplicates = mem_realloc(v->duplicates, (v->duplicate_count + 1) *
 								       sizeof(*v->duplicates));

@@ -124,6 +124,8 @@ static void candidate_with_two_live_entries_is_refused(void **state)
 	expect_verdict(PREFLIGHT_REFUSE, "21002 is listed twice");
 	readiness_of(r.w.m, group_of(&r.w, CANDIDATE), r.w.now, &ready);
 	assert_int_equal(readiness_reason(&ready, PROBLEM_LISTED_TWICE)->verdict, READY_DOUBTFUL);
+	list_twice(CANDIDATE, 5000); /* it has stalled */
+	expect_verdict(PREFLIGHT_REFUSE, "21002 is listed twice");
 	list_twice(CANDIDATE, 9000); /* it has only moved */
 	expect_verdict(PREFLIGHT_CLEAR, "");
 	list_twice(BYSTANDER, 100);
