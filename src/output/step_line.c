@@ -47,7 +47,7 @@ static void add_command(void *owner, const struct step_command *c)
 		shell_add_word(l->text, l->text->len > 0 ? " " : "", c->argv[i]);
 }
 
-/* A problem's simple fix has its command in its text, with names that servers have supplied. */
+/* Copies the bare command in a problem's advice, which has names that servers have supplied. */
 static void add_fix(const struct model *m, const struct problem *p, struct buf *out)
 {
 	const struct format_ctx s = {.m = m, .now_ms = model_now_ms(m), .marks_commands = true};
@@ -67,10 +67,10 @@ void step_line(const struct model *m, const struct plan_step *step, struct buf *
 {
 	struct line l = {.m = m, .text = out, .is_options = step->kind == PLAN_START};
 
-	if (step->kind == PLAN_FIX)
-		add_fix(m, &step->about, out);
-	else if (!l.is_options || plan_target(m, step))
+	if (!l.is_options || plan_target(m, step))
 		step_commands_each(m, step, add_command, &l);
 	if (l.is_incomplete)
 		buf_reset(out);
+	if (step->kind == PLAN_FIX && out->len == 0)
+		add_fix(m, &step->about, out);
 }

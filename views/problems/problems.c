@@ -326,7 +326,7 @@ const char *problems_view_enter(const struct view *v, const struct view_context 
 	const struct step_details *d = &const_problems_of(v)->details[v->list.selected];
 
 	if (d->has_dialog)
-		return "do this step";
+		return c->read_only ? "view this step" : "do this step";
 	if (c->is_demo && !c->read_only && step->kind == PLAN_START && step->is_ready)
 		return "start (demo)";
 	return d->text.answer_count > 0 || step->kind == PLAN_STOP ? "how to" : "details";

@@ -47,12 +47,14 @@ const size_t action_kind_count = sizeof(action_kinds) / sizeof(action_kinds[0]);
 
 const struct action_kind *action_kind_named(const char *name)
 {
+	static const struct action_kind *const of_plan[] = { &action_assign_slots, &action_unmonitor, &action_fix };
 	for (size_t i = 0; i < action_kind_count; i++)
 		if (strcmp(action_kinds[i]->name, name) == 0)
 			return action_kinds[i];
-	if (strcmp(action_unmonitor.name, name) == 0)
-		return &action_unmonitor;
-	return strcmp(action_assign_slots.name, name) == 0 ? &action_assign_slots : NULL;
+	for (size_t i = 0; i < sizeof(of_plan) / sizeof(of_plan[0]); i++)
+		if (strcmp(of_plan[i]->name, name) == 0)
+			return of_plan[i];
+	return NULL;
 }
 
 bool action_block(struct action *a, const char *fmt, ...)
@@ -245,7 +247,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	preflight_check_model(a, m, &result);
 	if (result.verdict == PREFLIGHT_DELAY || result.verdict == PREFLIGHT_WAIT)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits", "up to %d s: %s", PREFLIGHT_WAIT_MS / 1000, result.reason);
-	if (a->kind->urgency != URGENCY_NONE && a->blocked[0] == '\0')
+	if (a->kind->urgency != URGENCY_NONE && a->kind != &action_fix && a->blocked[0] == '\0')
 		config_files_describe(&a->sheet, m, a->on.group_id, a->declines_rewrite);
 	operator_warning_add(&a->sheet, m, a->on.group_id, a->kind->undoable);
 	if (a->kind->changes)
@@ -562,8 +564,8 @@ int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARG
  * server does not know (renamed, or kept back by a proxy) and LOADING and its like say nothing. */
 static enum may may_by(enum answer answer, enum server_error error, const char *text)
 {
-	if (answer != ANSWER_REFUSED)
-		return MAY_UNKNOWN;
+	if (answer != ANSWER_REFUSED) /* SENTINEL RESET counts the names that match */
+		return answer == ANSWER_OK && strcmp(text, "0") == 0 ? MAY_YES : MAY_UNKNOWN;
 	if (error == ERROR_NOPERM)
 		return MAY_NO;
 	return strncmp(text, "ERR ", 4) == 0 && error != ERROR_UNKNOWN_COMMAND ? MAY_YES : MAY_UNKNOWN;

@@ -28,7 +28,7 @@
 #define ACTION_REPLIES_MAX  32768 /* replies of one action that can be told apart */
 #define ACTION_STEPS_MAX   32
 
-/* What the recovery plan asks of an action. */
+/* The variant of an action that a step of the recovery plan needs. */
 enum step_intent {
 	INTENT_NONE,         /* the operator opened it, and it chooses its servers */
 	INTENT_STEP,
@@ -45,6 +45,7 @@ struct action_context {       /* what it acts on, fixed when the sheet opens */
 	struct {
 		enum step_intent intent;
 		uint32_t kind, node_id, target_id; /* as in analysis/plan/plan.h */
+		uint32_t problem, value;           /* PLAN_FIX: its kind, and the advised setting or 0 */
 	} step;
 };
 
@@ -244,8 +245,9 @@ extern const struct action_kind action_failover, action_ckquorum, action_reset, 
 	action_flushconfig, action_bgsave, action_ping, action_clear_ghost,
 	action_rewrite, action_demote, action_repoint, action_forget, action_replicate,
 	action_meet, action_repair, action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
-	action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy, action_assign_slots, action_unmonitor;
-/* Also finds assign-slots, which only the recovery plan opens. NULL: there is none. */
+	action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy, action_assign_slots, action_unmonitor,
+	action_fix;
+/* Also finds the actions that only the recovery plan opens. NULL: there is none. */
 const struct action_kind *action_kind_named(const char *name);
 /* Returns the action that fits the context's aim best; NULL: none does. */
 const struct action_kind *action_for_aim(const struct model *m, const struct action_context *on);

@@ -27,22 +27,6 @@ struct plan {
 	int64_t took_ms[ACTION_TARGETS_MAX]; /* until it knew all again */
 };
 
-/* The argument is a pattern: util.c:stringmatchlen takes what follows a backslash as it is. */
-static bool escape_glob(const char *name, char out[MASTER_NAME_BYTES])
-{
-	size_t len = 0;
-	for (; *name != '\0'; name++) {
-		bool special = strchr("*?[]\\", *name) != NULL;
-		if (len + special + 1 >= MASTER_NAME_BYTES)
-			return false;
-		if (special)
-			out[len++] = '\\';
-		out[len++] = *name;
-	}
-	out[len] = '\0';
-	return true;
-}
-
 /* --- whether it may be done -------------------------------------------------------------------- */
 
 /* Sentinels other than this one that know everybody, by lists read after since_ms: those that are left
@@ -177,7 +161,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	roll_call(&plan->roll, m, g);
 	a->fingerprint = roll_fingerprint(&plan->roll);
 	a->epoch = best != NULL ? best->facts.config_epoch : 0;
-	if (!escape_glob(g->name, pattern))
+	if (!sentinel_name_pattern(g->name, pattern))
 		return action_block(a, "its name is a pattern, and too long to be escaped");
 	blind_first(a, m, g, &plan->roll);
 	const char *const argv[] = { "SENTINEL", "RESET", pattern };

@@ -251,3 +251,19 @@ bool sentinels_replied(struct action *a, const struct model *m, size_t index, en
 	}
 	return true;
 }
+
+/* The argument is a pattern: util.c:stringmatchlen takes what follows a backslash as it is. */
+bool sentinel_name_pattern(const char *name, char out[MASTER_NAME_BYTES])
+{
+	size_t len = 0;
+	for (; *name != '\0'; name++) {
+		bool special = strchr("*?[]\\", *name) != NULL;
+		if (len + special + 1 >= MASTER_NAME_BYTES)
+			return false;
+		if (special)
+			out[len++] = '\\';
+		out[len++] = *name;
+	}
+	out[len] = '\0';
+	return true;
+}

@@ -24,6 +24,8 @@ uint64_t roll_fingerprint(const struct roll *r);
 bool roll_is_known_to(const struct roll *r, const struct model *m, const struct sentinel_view *v,
 		      int64_t since_ms, char why[SENTENCE_BYTES]);
 
+/* Escapes a master's name for SENTINEL RESET. Returns false if it does not fit. */
+bool sentinel_name_pattern(const char *name, char out[MASTER_NAME_BYTES]);
 /* kind->applies: a group that Sentinels watch. */
 bool sentinels_watch(const struct model *m, const struct action_context *on, int64_t now_ms);
 #define NODE_NAMES_BYTES WITH_ADDRESSES(1, 20) /* at least one address, and the count of the rest */

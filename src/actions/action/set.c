@@ -120,6 +120,12 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	(void)now_ms;
 	if (g == NULL)
 		return false;
+	if (a->on.step.intent != INTENT_NONE && !a->has_value) {
+		a->value = a->on.step.value;
+		a->has_value = true;
+		if (a->value == 0)
+			return action_block(a, "no value of this setting would help");
+	}
 	if (a->has_value)
 		snprintf(value, sizeof(value), "%lld", (long long)a->value);
 	const char *const argv[] = { "SENTINEL", "SET", g->name, s->option, value };

@@ -91,18 +91,17 @@ static void describe_alternatives(struct action *a, const struct model *m)
 
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "wait", "if it ends by itself, nothing is lost");
 	if (!has_replica(m, model_node(m, a->target_ids[0]))) {
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "to copy",
-			       "SHUTDOWN NOSAVE  ends the server: what it has not saved or "
-			       "replicated is lost");
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "stop it",
+			       "kill its service: unsaved writes are lost");
 		return;
 	}
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "fail over", "%s",
 		       d && d->kind == KIND_SENTINEL
 			   ? "the Sentinels do that after down-after, or do it manually"
 			   : "a replica has the data from before the script");
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "to copy",
-		       "SHUTDOWN NOSAVE  ends the server. Keep its service from restarting it "
-		       "until a replica is master: it could come back with old data");
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "stop it",
+		       "kill its service, and keep it from restarting until a replica is master: "
+		       "it could come back with old data");
 }
 
 /* A replaced master that serves again is a second master until it is demoted. */

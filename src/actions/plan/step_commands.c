@@ -20,16 +20,38 @@ static enum step_intent intent_of(const struct plan_step *step)
 	}
 }
 
+struct action_context fix_context(const struct problem *p)
+{
+	int64_t value = p->kind == PROBLEM_QUORUM_TOO_HIGH ? p->of
+			: p->kind == PROBLEM_TIMEOUT_SHORT ? p->needed
+							   : 0;
+
+	return (struct action_context){
+	    .deployment_id = p->deployment_id,
+	    .group_id = p->group_id,
+	    .node_id = p->node_id,
+	    .step = {INTENT_STEP, PLAN_FIX, p->node_id, p->other_id, p->kind,
+		     value > 0 && value <= UINT32_MAX ? (uint32_t)value : 0}};
+}
+
+bool takes_fix_context(const struct action_kind *kind)
+{
+	return kind && (kind == &action_fix || kind->param);
+}
+
 struct action_context step_context(const struct plan_step *step)
 {
 	const struct plan_step one = plan_step_at(step, 0);
 	const struct plan_server *s = one.servers;
 
+	if (one.kind == PLAN_FIX)
+		return fix_context(&one.about);
 	return (struct action_context){.deployment_id = one.about.deployment_id,
 				       .group_id = s->group_id,
 				       .node_id = s->node_id,
 				       .step = {intent_of(&one), one.kind, s->node_id,
-						one.kind == PLAN_PROMOTE ? 0 : s->target_id}};
+						one.kind == PLAN_PROMOTE ? 0 : s->target_id,
+						PROBLEM_NONE, 0}};
 }
 
 bool step_is_due(const struct model *m, const struct action_context *on, int64_t now_ms)
@@ -43,7 +65,8 @@ bool step_is_due(const struct model *m, const struct action_context *on, int64_t
 			const struct plan_step one = plan_step_at(&plan->steps[i], k);
 			const struct action_context due = step_context(&one);
 
-			if (memcmp(&due.step, &on->step, sizeof(due.step)) == 0)
+			if ((on->step.kind != PLAN_FIX || due.group_id == on->group_id) &&
+			    memcmp(&due.step, &on->step, sizeof(due.step)) == 0)
 				return true;
 		}
 	return false;
@@ -59,7 +82,8 @@ static struct action *prepare_action(const struct model *m, const struct plan_st
 
 		a->kind = action_kind_named(name);
 		a->on = step_context(step);
-		if (action_would_work(a, m, model_now_ms(m)))
+		if ((step->kind != PLAN_FIX || takes_fix_context(a->kind)) &&
+		    action_would_work(a, m, model_now_ms(m)))
 			return a;
 		action_free(a);
 	}
@@ -127,7 +151,7 @@ void step_commands_each(const struct model *m, const struct plan_step *step,
 
 		if (one.kind == PLAN_START)
 			list_start_options(m, one.servers, visit, owner);
-		else if (one.is_ready && one.kind != PLAN_FIX)
+		else if (one.is_ready && (i == 0 || one.kind != PLAN_FIX)) /* values may differ */
 			list_action(m, &one, visit, owner);
 	}
 }

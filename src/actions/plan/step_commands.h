@@ -5,9 +5,14 @@
 #include "analysis/plan/plan_text.h"
 
 struct action_context;
+struct action_kind;
 
 /* Returns what an action opens on for the step's first server. */
 struct action_context step_context(const struct plan_step *step);
+/* The same for a problem's own fix. */
+struct action_context fix_context(const struct problem *p);
+/* False for the actions that choose their own servers and commands, such as :repair. */
+bool takes_fix_context(const struct action_kind *kind);
 /* True if the plan still has a ready step with this context. */
 bool step_is_due(const struct model *m, const struct action_context *on, int64_t now_ms);
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/* One packet may be in flight, even if the write rate is unknown. */
+/* The allowance for writes in flight is at least one packet, even at an unknown write rate. */
 #define PACKET_BYTES 1500
 
 /* True if `kept` has the whole stream from which the replica `copy` may have received more. */

@@ -213,7 +213,7 @@ static void describe_pause(const struct node *n, bool has_sentinels, struct avai
 	    {"slot_migration_in_progress", "paused by a slot migration", "wait, it ends by itself",
 	     NULL},
 	    {"shutdown_in_progress", "paused by SHUTDOWN, which waits for replicas",
-	     "end it by SHUTDOWN ABORT", "SHUTDOWN ABORT"},
+	     "end it by SHUTDOWN ABORT", "SHUTDOWN"},
 	};
 	if (f->failover_state[0] != '\0' && strcmp(f->failover_state, "no-failover") != 0) {
 		REASON(s, "paused by FAILOVER, which waits for a replica");
@@ -221,7 +221,8 @@ static void describe_pause(const struct node *n, bool has_sentinels, struct avai
 		refuse_with_advice(s, DENIED_PAUSE,
 				   has_sentinels ? "end it by FAILOVER ABORT and CLIENT UNPAUSE"
 						 : "end it by FAILOVER ABORT");
-		s->command = has_sentinels ? NULL : "FAILOVER ABORT";
+		s->command_to_abort = "FAILOVER";
+		s->needs_unpause = has_sentinels;
 		return;
 	}
 	if (may_be_cluster_failover(n)) {
@@ -231,12 +232,13 @@ static void describe_pause(const struct node *n, bool has_sentinels, struct avai
 	}
 	REASON(s, "paused by CLIENT PAUSE");
 	refuse_with_advice(s, DENIED_PAUSE, "end it by CLIENT UNPAUSE");
-	s->command = "CLIENT UNPAUSE";
+	s->needs_unpause = true;
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
 		if (strcmp(f->paused_reason, others[i].paused_reason) == 0) {
 			REASON(s, "%s", others[i].text);
 			refuse_with_advice(s, DENIED_PAUSE, others[i].cure);
-			s->command = others[i].command;
+			s->command_to_abort = others[i].command;
+			s->needs_unpause = false;
 		}
 }
 

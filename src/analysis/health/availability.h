@@ -54,8 +54,10 @@ struct availability {
 	char reason[112];
 	/* Advice for a client pause or a full disk, such as "end it by CLIENT UNPAUSE"; else "". */
 	char advice[96];
-	const char *command; /* ends the pause; NULL if no single command does */
-	bool reads_too;      /* the client pause blocks reads as well as writes */
+	/* To end the pause: the command that takes ABORT, or NULL; then CLIENT UNPAUSE. */
+	const char *command_to_abort;
+	bool needs_unpause;
+	bool reads_too; /* the client pause blocks reads as well as writes */
 };
 
 /* Returns the error code that clients get for `why`, such as "OOM"; "" if there is none. */

@@ -159,8 +159,6 @@ static void refusal(const struct detail *d)
 		availability_of_replica_reads(d->n, &s);
 	if (is(d, "what waits"))
 		WRITE(d, s.reads_too ? "reads and writes" : "writes");
-	else if (is(d, "cure") && d->s->marks_commands && s.command)
-		WRITE(d, COMMAND_MARK "%s" COMMAND_MARK, s.command);
 	else
 		WRITE(d, "%s", is(d, "refusal") ? s.reason : s.advice);
 }
@@ -209,11 +207,6 @@ static void acl_name(const struct detail *d)
 		WRITE(d, "%s", login && strcmp(login->user, UNNAMED_USER) != 0 ? login->user : "");
 	else if (command)
 		WRITE(d, "%s", is(d, "denied command") ? command : user);
-}
-
-static void other_id(const struct detail *d)
-{
-	WRITE(d, "%s", d->other->cluster_id);
 }
 
 static void probe(const struct detail *d)
@@ -509,14 +502,7 @@ static void half_open_slot(const struct detail *d)
 	struct half_open_slot first;
 	char text[HALF_OPEN_BYTES];
 
-	if (is(d, "its remedy") && d->s->names &&
-	    advice_is_accepted(d->m, "close-slot", d->p, d->now_ms)) {
-		WRITE(d, "type :close-slot");
-	} else if (half_open_slots(d->m, d->d, &first, 1) == 0) {
-		return;
-	} else if (is(d, "its remedy")) {
-		WRITE(d, "%s", half_open_remedy(&first, text, sizeof(text)));
-	} else {
+	if (half_open_slots(d->m, d->d, &first, 1) > 0) {
 		problem_shorten_addresses(d->s, half_open_text(&first, text, sizeof(text)), d->out,
 					  d->size);
 		WRITE(d, ": %s", half_open_impact(&first));
@@ -570,7 +556,6 @@ static const struct {
     {client, NODE, {"client", "client address", "its command", "monitor", "their user"}},
     {address, NODE, {"own host", "real host", "new host", "entries"}},
     {acl_name, NODE, {"login user", "denied command", "denied user"}},
-    {other_id, OTHER, {"other id"}},
     {probe, GROUP, {"probe"}},
     {data_loss, GROUP, {"loss", "lost"}},
     {sync_fault, NODE, {"sync", "sync advice"}},
@@ -596,7 +581,7 @@ static const struct {
     {cluster_form, 0, {"form"}},
     {failed_owner, 0, {"owner"}},
     {cluster_cause, 0, {"cause"}},
-    {half_open_slot, 0, {"half-open slot", "its remedy"}},
+    {half_open_slot, 0, {"half-open slot"}},
     {migration_error, 0, {"migration error"}},
     {dissent, 0, {"doubt"}},
 };

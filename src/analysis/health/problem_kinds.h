@@ -12,7 +12,10 @@
  */
 #define NODE_PROBLEM(id, ...) PROBLEM(id, .of_node = true, __VA_ARGS__)
 
-#define REPAIR      "[{can repair}type :repair|repair it in a session that may change servers]"
+#define REPAIR        "[{can repair}type :repair|repair it in a session that may change servers]"
+#define UNOWNED_SLOTS "see \"Slots without an owner\" in the runbook"
+#define FINISH_MIGRATION                                                                           \
+	"finish the migration[{in full} (see \"A stalled migration\" in the runbook)]"
 #define MORE_MEMORY "raise maxmemory or delete keys"
 #define LIMIT_BUS                                                                                  \
 	"set cluster-link-sendbuf-limit[{in full}; CLUSTER LINKS shows the slow link. Publish "    \
@@ -111,8 +114,7 @@ NODE_PROBLEM(
     .health = HEALTH_CRITICAL, .ready = READY_NO,
     .words = "is listed twice[ ({entries})], so the Sentinels make it replicate from itself",
     .brief = "is listed as its own replica",
-    .todo = "[SENTINEL SET {group} failover-timeout 2000 at {other}[{in full}, to end its "
-	    "failover]|SENTINEL RESET {group} at all Sentinels]")
+    .todo = "[end the failover that {other} leads|reset all Sentinels at once]", .action = "fix")
 PROBLEM(OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words =
@@ -121,8 +123,7 @@ PROBLEM(OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "N
 	.line = "the master of {count} slots likely lost its nodes.conf, and no automatic failover "
 		"comes[; {other} has {of} keys]",
 	.brief = "the master of {count} slots lost its nodes.conf",
-	.todo = "restore that file[{in full}; or CLUSTER MEET that node, and only then run "
-		"redis-cli --cluster fix]")
+	.todo = "restore that file[{in full}; or " UNOWNED_SLOTS "]")
 PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
@@ -167,7 +168,8 @@ NODE_PROBLEM(BLOCKED, .name = "blocked", .event = EVENT_WRITES_REFUSED, .state =
 	     .words = "serves no client{age}: {refusal}[: {todo}]",
 	     .line = "{node} serves no client{for}: {refusal}",
 	     .brief = "{node} serves no client{for}",
-	     .todo = "`SCRIPT KILL` or FUNCTION KILL[{in full}; if UNKILLABLE, stop its service]")
+	     .todo = "`SCRIPT KILL` or FUNCTION KILL[{in full}; if UNKILLABLE, stop its service]",
+	     .action = "stop-script")
 NODE_PROBLEM(LOADING, .name = "loading", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
 	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "loading[ {count} %][, {left} left]",
@@ -198,7 +200,7 @@ NODE_PROBLEM(PAUSED, .name = "paused", .is_repairable = true, .event = EVENT_WRI
 	     .state = "PAUSED", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "{what waits} paused{age}: {cure}",
 	     .line = "{node} pauses writes{for}: {refusal}",
-	     .brief = "{node} pauses {what waits}{for}", .todo = "{cure}")
+	     .brief = "{node} pauses {what waits}{for}", .todo = "{cure}", .action = "fix")
 NODE_PROBLEM(FULL, .name = "full", .event = EVENT_WRITES_REFUSED, .state = "FULL",
 	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "refuses new clients{age}: {refusal}[: {todo}]",
@@ -230,7 +232,7 @@ NODE_PROBLEM(
     .words =
 	"runs at {real host}, but sends clients to {own host}, where it does not answer[; {todo}]",
     .brief = "runs at {real host}, but announces {own host}",
-    .todo = "`CONFIG SET cluster-announce-ip {real host}` at {real host}")
+    .todo = "`CONFIG SET cluster-announce-ip {real host}` at {real host}", .action = "fix")
 NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
 	     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	     .words = "is a second master{for}: loses [{bytes} of|its] writes",
@@ -302,7 +304,7 @@ PROBLEM(SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .affects_clien
 	.words = "{node} reports cluster_state:fail, and refuses its clients: it knows no owner of "
 		 "{count} {slot|slots}[; {todo}]",
 	.brief = "{node} refuses its clients",
-	.todo = "redis-cli --cluster fix[{in full}, if CLUSTER DELSLOTS was a mistake]")
+	.todo = "if unintended, assign {it|them} again[{in full}: " UNOWNED_SLOTS "]")
 PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
 	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
 	.words = "{count} of {of} nodes ({node}[ and {others} more]) {reports|report} "
@@ -312,8 +314,7 @@ PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_client
 PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL,
 	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
-	.todo = "bring {its|their} owner back[{in full}, with CLUSTER MEET if it runs; only when "
-		"every master with keys has joined: redis-cli --cluster fix]")
+	.todo = "bring {its|their} owner back[{in full}; or " UNOWNED_SLOTS "]")
 #include "analysis/health/problem_kinds_endpoints.h"
 PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
@@ -360,7 +361,7 @@ PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert
 	.health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"data can be lost"},
 	.words =
 	    "[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
-	.todo = "SENTINEL RESET the group that it left")
+	.todo = "reset the group that it left[{in full}[{can reset} (select it, and type :reset)]]")
 PROBLEM(REPLICA_WATCHED, .name = "replica-watched", .is_repairable = true, .is_logged = true,
 	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO,
 	.means = {"no writes"},
@@ -390,7 +391,8 @@ PROBLEM(QUORUM_TOO_HIGH, .name = "no-quorum", .is_logged = true, .health = HEALT
 	.words = "[{means}: ]the quorum is {needed}, but there {is|are} {count} "
 		 "{Sentinel|Sentinels}[. {todo}]",
 	.todo = "[`SENTINEL SET {group} quorum {of}`|start more Sentinels[{in full}, or see why "
-		"they do not find each other]]")
+		"they do not find each other]]",
+	.action = "set-quorum")
 PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL, .is_logged = true,
 	.health = HEALTH_WARNING, .ready = READY_NO,
 	.means = {"no automatic failover", "a vote is missing"},
@@ -429,7 +431,8 @@ PROBLEM(
     .words = "[{means}: ]Sentinel {node} has failover-timeout {count} ms[. {todo}]",
     .line = "Sentinel {node} has failover-timeout {count} ms: failovers may abort",
     .brief = "failover-timeout is {count} ms",
-    .todo = "[{can set-failover-timeout}type :set|SENTINEL SET {group}] failover-timeout {needed}")
+    .todo = "[{can set-failover-timeout}type :set|SENTINEL SET {group}] failover-timeout {needed}",
+    .action = "set-failover-timeout")
 PROBLEM(NOT_WATCHING, .name = "not-watching", .is_logged = true, .health = HEALTH_WARNING,
 	.means = {"a vote is missing", "votes are missing"},
 	.words = "[{means}: ][{several} Sentinels do not watch {group}, {node} first|Sentinel "
@@ -439,7 +442,7 @@ PROBLEM(NOT_WATCHING, .name = "not-watching", .is_logged = true, .health = HEALT
 PROBLEM(NO_CANDIDATE, .name = "no-candidate", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]{its only replica has|all replicas have} replica-priority 0[. {todo}]",
-	.todo = "`CONFIG SET replica-priority 100` at {node}")
+	.todo = "`CONFIG SET replica-priority 100` at {node}", .action = "fix")
 PROBLEM(MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN, .alert = ALERT_CRITICAL,
 	.health = HEALTH_CRITICAL,
 	.words = "{count} of {of} Sentinels report the master down{for}, but redoubt reaches it: "
@@ -497,15 +500,11 @@ PROBLEM(
 	"clients that still fail]")
 PROBLEM(SLOT_HALF_OPEN, .name = "slot-half-open", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{half-open slot}[; to close it: {todo}]", .brief = "slot {count} is half-open",
-	.todo = "{its remedy}", .action = "close-slot")
-/* The source serves the keys that it has, so its copy is current. --cluster fix may keep the other. */
+	.todo = "[{can close-slot}type :close-slot|" FINISH_MIGRATION "]", .action = "close-slot")
 PROBLEM(MIGRATION_STALLED, .name = "migration-stalled", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "the migration of slot {count} from {node}[ to {other}] has stalled: multi-key "
 		 "commands can get TRYAGAIN[; {todo}]",
-	.brief = "the migration of slot {count} has stalled",
-	.todo = "MIGRATE its keys from {node} with REPLACE[{in full} and a long timeout (CLUSTER "
-		"GETKEYSINSLOT lists them). When none is left, CLUSTER SETSLOT {count} NODE {other "
-		"id} at {other}, then at {node}]")
+	.brief = "the migration of slot {count} has stalled", .todo = FINISH_MIGRATION)
 /* Atomic migrations. `needed` is the index in cluster.migrations. */
 PROBLEM(MIGRATION_FAILING, .name = "migration-failing", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "the migration of {count} slots[ from {node}][ to {other}] failed [{of} times|and "
@@ -766,9 +765,8 @@ PROBLEM(RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_W
 	.words = "other Sentinels watch {node} too, as {rival name} instead of {group}, and "
 		 "replace it by their own rules[; {todo}]",
 	.brief = "other Sentinels watch {node} as {rival name}",
-	.todo =
-	    "see which Sentinels the clients use[{in full}, and SENTINEL REMOVE it at the others "
-	    "({rival name} is at {rival})]")
+	.todo = "see which Sentinels the clients use[{in full}, and retire the other name ({rival "
+		"name} is at {rival})]")
 PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{node} has lost its replica: a new node runs at that address, likely without "
 		 "nodes.conf",
@@ -784,7 +782,7 @@ PROBLEM(REPLICAS_BARRED, .name = "no-candidate", .is_logged = true, .alert = ALE
 	.words = "no automatic failover: {its only replica has|all its replicas have} "
 		 "cluster-replica-no-failover[; {todo}]",
 	.brief = "no automatic failover",
-	.todo = "`CONFIG SET cluster-replica-no-failover no` at {node}")
+	.todo = "`CONFIG SET cluster-replica-no-failover no` at {node}", .action = "fix")
 PROBLEM(NO_SENTINEL, .name = "no-sentinel", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "no Sentinel is up", .line = "{of} of {of} Sentinels are down")
 PROBLEM(
@@ -848,7 +846,7 @@ PROBLEM(REPLICAS_DOWN, .name = "replicas-down", .ready = READY_NO, .words = "no 
 PROBLEM(NO_REPLICA, .name = "no-replica", .ready = READY_NO, .words = "there is no replica")
 PROBLEM(NOT_PROMOTABLE, .name = "not-promotable", .ready = READY_NO,
 	.words = "{node} cannot be promoted: {said}",
-	.todo = "[`CONFIG SET replica-priority 100` at {barred}]")
+	.todo = "[`CONFIG SET replica-priority 100` at {barred}]", .action = "fix")
 PROBLEM(NEEDS_FORCE, .name = "needs-force", .ready = READY_DOUBTFUL,
 	.words = "{node}[ needs {form}]: {said}")
 PROBLEM(FAILOVER_EXTERNAL, .name = "failover-external", .ready = READY_UNKNOWN,
@@ -887,5 +885,7 @@ PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
 
 #undef NODE_PROBLEM
 #undef REPAIR
+#undef UNOWNED_SLOTS
+#undef FINISH_MIGRATION
 #undef MORE_MEMORY
 #undef LIMIT_BUS

@@ -178,10 +178,16 @@ static const struct node *find_promoted(const struct chain *c)
 		return n;
 	if (!reconcile_sentinels_promote(m, c->g))
 		return NULL;
+
+	const struct node *running = find_best(c, STANDING_RUNNING, NULL);
+
+	/* If their choice hangs, the Sentinels wait for it until failover-timeout. */
 	for (size_t cursor = 0; (n = copies_next(m, c->g, &cursor));)
-		if (node_says_master(n) && group_promotes(m, c->g, n))
+		if (group_promotes(m, c->g, n) &&
+		    (node_says_master(n) ||
+		     (may_resume(m, n) && running && prefer(m, n, running) >= 0)))
 			return n;
-	return find_best(c, STANDING_RUNNING, NULL);
+	return running;
 }
 
 static const struct node *choose_successor(const struct chain *c, const struct node *master)

@@ -61,6 +61,9 @@ static void plan_second_master(struct chain c, const struct node *n, const struc
 {
 	const struct sentinel_view *by;
 
+	/* It is the only server that accepts writes until the master is repaired. */
+	if (node_says_replica(master) && chain_is_ready(&c))
+		return;
 	/* redoubt may be about to capture the writes. */
 	if (c.p->now_ms - master->changed_ms >= RECONNECTS_WITHIN_MS ||
 	    !group_failover_running(c.p->m, c.g, c.p->now_ms))

@@ -29,6 +29,7 @@ bool problem_needs_provider(const struct problem *p)
 static bool repairs_link(const struct problem *p)
 {
 	return p->kind == PROBLEM_NETWORK || p->kind == PROBLEM_REPLICA_OF_ITSELF ||
+	       p->kind == PROBLEM_MASTER_OF_ITSELF ||
 	       problem_row(p->kind)->event == EVENT_REPLICA_STUCK;
 }
 
@@ -44,6 +45,9 @@ static struct chain chain_for(struct planner *p, const struct problem *about)
 	c.needs = repairs_link(about) ? GATE_RESYNC : 0;
 	if (about->kind == PROBLEM_NO_CANDIDATE || about->kind == PROBLEM_DISK_BARS)
 		c.provides = GATE_CANDIDATE;
+	/* The Sentinels undo any repair while they have the second entry. */
+	if (about->kind == PROBLEM_MASTER_LISTED_TWICE)
+		c.provides = GATE_RESYNC;
 	return c;
 }
 
@@ -152,7 +156,7 @@ static void plan_meeting(struct chain *c, const struct node *n)
 		c->phase = PLAN_WRITES;
 		c->provides = GATE_SETTLED;
 	}
-	/* One command introduces two nodes to each other. */
+	/* CLUSTER MEET introduces both nodes to each other. */
 	if (seed && (seed->id < n->id || !address_has_moved(m, seed) ||
 		     cluster_meet_seed(m, c->p->d, seed) != n))
 		chain_add(c, STEP_MEET, n, seed);
@@ -167,7 +171,7 @@ static void plan_new_address(struct chain *c, const struct node *master)
 		chain_add(c, STEP_REPOINT, master, master);
 }
 
-/* One step corrects all Sentinels of a group. After a reset, only a master can list the replicas. */
+/* The step corrects all Sentinels of a group. After a reset, only a master can list the replicas. */
 static void plan_entries(const struct chain *c, const struct problem *about)
 {
 	const struct model *m = c->p->m;

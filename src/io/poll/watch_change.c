@@ -52,7 +52,7 @@ static void poll_node(struct watch *w, const struct node *n)
 		poll_sentinels(w, g);
 }
 
-/* One peer that sees the node up replaces all older reports. Later, the rounds repeat the request. */
+/* A report that the node is up replaces all older ones. Later, the rounds repeat the request. */
 void watch_poll_reporter(struct watch *w, const struct node *n)
 {
 	const struct fail_claim *report = n ? newest_failure_report(n) : NULL;

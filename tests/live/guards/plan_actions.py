@@ -20,10 +20,11 @@ CERT, KEY = (f"{os.environ['WORK']}/node.{suffix}" for suffix in ("crt", "key"))
 TLS = ssl.create_default_context(cafile=CERT)
 TLS.load_cert_chain(CERT, KEY)
 ACL = dict(re.findall(r"```acl (.*)\nACL SETUSER \S+ (.*)", pathlib.Path(os.environ["SRC"], "docs/acl.md").read_text()))
-BLOCKS = {"sentinel": ["operate sentinel", "repoint sentinel", "reset sentinel", "unmonitor sentinel"],
-          "data": ["operate data", "bgsave data"],
+BLOCKS = {"sentinel": [f"{name} sentinel" for name in ("operate", "repoint", "reset", "unmonitor", "set")],
+          "data": ["operate data", "bgsave data", "fix data"],
           "replication": ["operate replication", "bgsave data", "config data"],
-          "cluster": [f"{name} cluster" for name in ("operate", "assign-slots", "meet", "replicate", "forget")]}
+          "cluster": [*(f"{name} cluster" for name in ("operate", "assign-slots", "meet", "replicate", "forget")),
+                      "fix data"]}
 CHANGES = r"stat_(replicaof|bgsave|client\|pause|cluster\|(?:f|add|bump|meet|repl)\w*):calls=(\d+).*failed_calls=(\d+)"
 
 
@@ -218,6 +219,46 @@ def data_second_name(site):
     sentinel.wait("INFO", f"(?s)sentinel_masters:1.*name=mymaster,status=ok,address={master.addr}")
 
 
+def data_settings(site):
+    _, replicas, sentinels = monitor(site, 3)
+    site.do("set-quorum")
+    for server in sentinels:
+        server.wait("SENTINEL MASTER mymaster", "quorum', '2'")
+    for server in replicas:
+        server.call("CONFIG SET replica-priority 0")
+    site.do("fix")
+    assert any("slave_priority:100" in server.call("INFO") and "REWRITE" in (server.directory / "conf").read_text()
+               for server in replicas)
+
+
+def replication_forgotten_pause(site):
+    master, _ = site.add_group("replica")
+    site.watch()
+    master.call("CLIENT PAUSE 600000 WRITE")
+    master.add_client("late", "SET late 1")
+    site.do("fix", "client|unpause", master)
+    master.wait("EXISTS late", ":1")
+
+
+def data_promoted_replica_listed_twice(site):
+    _, (replica, other), sentinels = monitor(site, 2)
+    other.call("CONFIG SET replica-priority 0")
+    replica.call('CONFIG SET bind "127.0.0.1 127.0.0.2" replica-announce-ip 127.0.0.2')
+    replica.call("CLIENT KILL TYPE master")
+    run_id = re.search(r"run_id:(\w+)", replica.call("INFO"))[1]
+    for server in sentinels:
+        server.wait("SENTINEL REPLICAS mymaster", f"{run_id}.*{run_id}")
+    sentinels[0].call("SENTINEL FAILOVER mymaster")
+    replica.wait("INFO", f"master_port:{replica.port}")
+    site.do("fix")
+    site.do("fix", "sentinel|reset", sentinels[1])
+    site.do("repair")
+    site.do("set-failover-timeout")
+    replica.wait("INFO", "(?s)role:master.*state=online")
+    assert "'failover-timeout', '180000'" in sentinels[0].call("SENTINEL MASTER mymaster")
+    assert all(run_id not in server.call("SENTINEL REPLICAS mymaster") for server in sentinels)
+
+
 def data_pasted_line(site):
     master, (promoted, other), sentinels = monitor(site, 2)
     master.stop()
@@ -242,6 +283,12 @@ def add_shards(site):
     replica.wait("DBSIZE", ":1")
     site.watch()
     return nodes
+
+
+def cluster_barred_replica(site):
+    *_, replica = add_shards(site)
+    site.do("fix", "config|set", replica)
+    replica.wait("CONFIG GET cluster-replica-no-failover", "'no'")
 
 
 def cluster_lost_shard(site):

@@ -188,6 +188,13 @@ def second_name(scene):
     scene.watch()
 
 
+def misconfigured(scene):
+    master, replica = scene.add_group("replica")
+    replica.call("CONFIG SET replica-priority 0")
+    scene.add_sentinels(master)[0].call("SENTINEL SET mymaster failover-timeout 100")
+    scene.watch()
+
+
 def add_cluster(scene, *others):
     """One master with all slots, and empty nodes."""
     nodes = [scene.add(name, "cluster-enabled yes", "cluster-node-timeout 2000") for name in ("master", *others)]

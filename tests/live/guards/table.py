@@ -60,6 +60,9 @@ TABLE = [
             refusal="reboot it now")]),  # a read-only dashboard has moved nothing, so it ignores h
     (scenes.stuck_clients, [Row("disconnect-stuck", "CLIENT KILL", [PLAN])]),
     (scenes.second_name, [Row("unmonitor", "SENTINEL REMOVE second", [PLAN])]),
+    (scenes.misconfigured, [
+        Row("fix", "CONFIG SET replica-priority 100", [PLAN]),
+        Row("set-failover-timeout", "SENTINEL SET mymaster failover-timeout 180000", [PLAN])]),
     (scenes.lost_shard, [Row("assign-slots", "CLUSTER BUMPEPOCH", [PLAN])]),
     (scenes.master_with_new_writes, [Row("bgsave", "CLIENT PAUSE", [PLAN])]),
     (scenes.captured_master, [Row("repoint", "REPLICAOF NO ONE", [PLAN])]),

@@ -5,6 +5,7 @@ import os
 import pathlib
 import re
 import socket
+import ssl
 import subprocess
 import threading
 import time
@@ -79,7 +80,7 @@ class Server:
 
     def wait(self, command, pattern):
         def matches():
-            with contextlib.suppress(ConnectionError):
+            with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
                 return re.search(pattern, self.call(command))
         wait_for(f"{self.addr} answers {command} with {pattern}", matches)
 

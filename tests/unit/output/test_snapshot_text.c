@@ -59,7 +59,7 @@ static void warning_starts_with_the_effect_on_clients(void **state)
 	READS(snapshot_of("operator", 0),
 	      " impact     clients can write\n cause      replica cache-1", "7 s",
 	      "Connection refused");
-	READS(snapshot_of("open-slot", 0), "half-open", "--cluster fix");
+	READS(snapshot_of("open-slot", 0), "half-open", ":close-slot");
 	READS(snapshot_of("endpoint", 0), "leads to replica");
 	READS(snapshot_of("slow", 0), "KEYS by", "host short of CPU");
 }

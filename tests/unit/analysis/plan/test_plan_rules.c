@@ -566,7 +566,7 @@ static void pause_has_a_command_to_copy(void **state)
 			       "paused_reason:client_pause\r\npaused_actions:write\r\n");
 	}
 	step_line(w.m, plan_in(&w)->steps, &line);
-	assert_string_equal(buf_str(&line), "CLIENT UNPAUSE");
+	assert_string_equal(buf_str(&line), "-p 7001 CLIENT UNPAUSE");
 	buf_free(&line);
 	world_end(&w);
 }
@@ -642,6 +642,21 @@ static void replica_that_is_detached_in_the_first_minute_is_missed(void **state)
 	outage_replicaof(&o, 2, AS_MASTER);
 	outage_run(&o, 20);
 	assert_has(printed_plan(&o.w), "make 127.0.0.1:7003 a replica of 127.0.0.1:7001 again");
+	world_end(&o.w);
+}
+
+static void replica_that_hangs_during_its_promotion_is_unblocked(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	watch_with_data(&o, KIND_SENTINEL, PERSISTS_SNAPSHOTS);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_fail(&o, 1, IS_HUNG);
+	outage_run(&o, 8);
+	message(&o.w, 7004, "+selected-slave",
+		"slave 127.0.0.1:7002 127.0.0.1 7002 @ mymaster 127.0.0.1 7001");
+	assert_has(printed_plan(&o.w), "1. unblock 127.0.0.1:7002");
 	world_end(&o.w);
 }
 
@@ -739,6 +754,7 @@ int main(void)
 	    cmocka_unit_test(restart_within_a_second_of_a_replicas_loss_needs_a_backup),
 	    cmocka_unit_test(rescue_from_a_long_broken_replica_has_time_for_a_backup),
 	    cmocka_unit_test(replica_that_is_detached_in_the_first_minute_is_missed),
+	    cmocka_unit_test(replica_that_hangs_during_its_promotion_is_unblocked),
 	    cmocka_unit_test(host_names_stay_text_in_a_shell),
 	    cmocka_unit_test(link_repair_does_not_wait_for_another_shards_rescue),
 	};

@@ -191,8 +191,7 @@ static void foreign_sentinels_are_reported_but_not_contacted(void **state)
 	strcpy(hello.master_name, "old");
 	apply(&w, &o);
 	assert_has(line_of(&w).text, "other Sentinels watch 21001 too, as old instead of mymaster");
-	assert_has(line_of(&w).todo,
-		   "SENTINEL REMOVE it at the others (old is at 127.0.0.1:26009)");
+	assert_has(line_of(&w).todo, "retire the other name (old is at 127.0.0.1:26009)");
 	/* redoubt does not connect to foreign Sentinels, which must not get its password. */
 	assert_null(find_at(&w, HOST, 26009));
 	world_end(&w);
@@ -456,7 +455,7 @@ static void a_server_at_the_port_of_a_dropped_replica_is_left_alone(void **state
 	world_end(&w);
 }
 
-static void deleted_slot_advises_cluster_fix(void **state)
+static void deleted_slot_advises_assigning_it(void **state)
 {
 	struct cluster_info_facts facts = {
 	    .slots_assigned = SLOT_COUNT - 1, .size = 3, .current_epoch = 3};
@@ -473,7 +472,7 @@ static void deleted_slot_advises_cluster_fix(void **state)
 	o.u.cluster_info = &facts;
 	apply(&w, &o);
 	assert_critical(&w, "CRITICAL", "refuses its clients: it knows no owner of 1 slot",
-			"redis-cli --cluster fix");
+			"if unintended, assign it again");
 	world_end(&w);
 }
 
@@ -798,7 +797,7 @@ int main(void)
 	    cmocka_unit_test(master_restarted_as_empty_replica_reports_lost_keys),
 	    cmocka_unit_test(replication_loop_advises_promotion_only_if_safe),
 	    cmocka_unit_test(a_server_at_the_port_of_a_dropped_replica_is_left_alone),
-	    cmocka_unit_test(deleted_slot_advises_cluster_fix),
+	    cmocka_unit_test(deleted_slot_advises_assigning_it),
 	    cmocka_unit_test(unloaded_dump_advises_backup),
 	    cmocka_unit_test(incompatible_replica_gets_upgrade_advice),
 	    cmocka_unit_test(changed_addresses_advise_cluster_meet),

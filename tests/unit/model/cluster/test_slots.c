@@ -230,10 +230,10 @@ static void half_open(void **state)
 			    "slot 100 is half-open from " HOST ":7001 to " HOST ":7002");
 	health_deployment(w.m, d, w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
-	assert_has(v.text, "new keys in it are refused; to close it: redis-cli --cluster fix " HOST ":7003");
+	assert_has(v.text, "new keys in it are refused; to close it: type :close-slot");
 	struct headline line;
 	headline_of(w.m, d, &v, w.now, false, &line);
-	assert_string_equal(line.todo, "redis-cli --cluster fix 127.0.0.1:7003");
+	assert_string_equal(line.todo, "type :close-slot");
 	headline_of(w.m, d, &v, w.now, true, &line); /* on the screen */
 	assert_string_equal(line.todo, "type :close-slot");
 	assert_string_equal(line.brief, "slot 12182 is half-open");
