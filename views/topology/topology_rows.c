@@ -106,7 +106,8 @@ static void fill_group(struct topology *t, struct topo_row *row, const struct vi
 	if (d->kind == KIND_REPLICATION)
 		return;
 	topology_weigh(t, c, g);
-	row->chance = t->chance;
+	if (!readiness_reason(&t->ready, PROBLEM_NO_SLOTS))
+		row->chance = t->chance;
 }
 
 /* How long a step takes stands with the last failover: here it would be taken for the outage's age. */
