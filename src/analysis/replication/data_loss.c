@@ -32,6 +32,9 @@ bool data_loss_node_has_keys(const struct model *m, const struct group *g, const
 		return false;
 	const struct stream_position *reach = copy_fork(&n->copy.held, &r->lost);
 
+	/* No replica is ahead in the stream that the master still writes. */
+	if (reach && reach->stream == master->copy.held.lineage[0].stream)
+		return false;
 	if (reach)
 		return reach->stream != r->fork.stream
 			   ? !data_set_reach(&master->copy.held, reach->stream)

@@ -338,6 +338,17 @@ static bool never_had(const struct info_facts *master, int64_t keys)
 	       master->keys_loaded + master->rdb_changes_since_last_save < keys;
 }
 
+/* Of two AOFs, the one with fewer keys may be the later one. */
+static bool lacks_keys_of(const struct node *master, const struct data_set *old)
+{
+	const struct info_facts *f = &master->info;
+	bool has_own_aof =
+	    master->copy.held.is_untraced && (node_said_since(master, master->role_ms) != 0 ||
+					      (f->aof_enabled == 1 && f->keys_loaded > 0));
+
+	return !(has_own_aof && old->is_untraced) && never_had(f, old->keys - old->expiring);
+}
+
 /* An unrelated copy with a known history came from another group, or was judged with its master. */
 static void judge_replaced(struct model *m, struct group *g, struct node *n,
 			   const struct node *master)
@@ -350,12 +361,12 @@ static void judge_replaced(struct model *m, struct group *g, struct node *n,
 
 	if (is_related && second && second != n && node_says_master(second))
 		return;
-	/* A server that was promoted with its own AOF may have deleted the missing keys. */
+	/* A detached replica has rejoined. The master has lost none of its own writes. */
+	if (copy_fork(kept, old) == kept->lineage && copy_fork(old, kept) != old->lineage &&
+	    second != n)
+		return;
 	if (is_stranger && old->is_untraced && old->depth == 1 && !old->is_original)
-		verdict = !(kept->is_untraced && node_said_since(master, master->role_ms) != 0) &&
-				  never_had(&master->info, old->keys - old->expiring)
-			      ? VERDICT_LOST
-			      : VERDICT_NOT_KNOWN;
+		verdict = lacks_keys_of(master, old) ? VERDICT_LOST : VERDICT_NOT_KNOWN;
 	else if (is_stranger)
 		verdict = n->copy.backup_ms != 0 ? verdict : VERDICT_NO_LOSS;
 	if (verdict == VERDICT_LOST ||
@@ -540,8 +551,7 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 	    silent_s + 3 >= f->uptime_s) {
 		enum loss_verdict verdict = copy_verdict(old, kept);
 
-		if (verdict == VERDICT_NOT_KNOWN &&
-		    (f->keys == 0 || never_had(f, old->keys - old->expiring)))
+		if (verdict == VERDICT_NOT_KNOWN && (f->keys == 0 || lacks_keys_of(master, old)))
 			verdict = VERDICT_LOST;
 		if (verdict == VERDICT_LOST && !is_known && g->loss.record.is_announced)
 			g->loss.record = (struct loss_record){0};

@@ -278,6 +278,12 @@ void outage_start(struct outage *o, int index, int upstream)
 	struct contents loaded = outage_contents(o, index);
 	int aof_offset =
 	    o->is_redis_8 && s->persistence == PERSISTS_AOF ? s->setup.manifest_offset : 0;
+	int commands = 0;
+
+	for (int i = 0; i < OUTAGE_BATCHES; i++)
+		commands += loaded.writes >> i & 1 ? o->batch_sizes[i] : 0;
+	/* A replay would count deletions too. The harder case is an AOF that was rewritten since. */
+	bool is_replayed = s->persistence == PERSISTS_AOF && commands <= loaded.keys;
 
 	assert_true(has_stopped(s) && s->setup.host_state != IS_OFF);
 	if (upstream == AS_CONFIGURED || o->kind == KIND_CLUSTER)
@@ -292,8 +298,8 @@ void outage_start(struct outage *o, int index, int upstream)
 	    .memory = loaded,
 	    .rdb = s->rdb,
 	    .run = ++o->last_id,
-	    .keys_loaded = s->persistence == PERSISTS_AOF ? 0 : loaded.keys,
-	    .changes = s->persistence == PERSISTS_AOF ? loaded.keys : 0,
+	    .keys_loaded = is_replayed ? 0 : loaded.keys,
+	    .changes = is_replayed ? loaded.keys : 0,
 	    .aof_base_bytes = loaded.keys + (loaded.writes != 0),
 	    .is_blocked = s->is_blocked,
 	    .started_ms = o->w.now,
