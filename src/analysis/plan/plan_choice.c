@@ -98,13 +98,23 @@ static bool is_in_choice(const struct model *m, const struct node *n)
 	return standing_of(m, n) != STANDING_OPAQUE || !answer_allows_resync(n);
 }
 
+static bool is_newer(const struct model *m, const struct node *a, const struct node *b)
+{
+	struct copy x = copy_of(m, a), y = copy_of(m, b);
+
+	return copy_compare(&x.survives, &y.survives) == COPY_NEWER;
+}
+
 const struct node *find_best(const struct chain *c, enum standing most, const struct node *except)
 {
 	const struct node *n, *best = NULL;
 
-	for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));)
-		if (n != except && standing_of(c->p->m, n) <= most && is_in_choice(c->p->m, n))
-			best = better(c, best, n);
+	/* Key counts make the order cyclic, so a second pass lets only the history decide. */
+	for (int pass = 0; pass < 2; pass++)
+		for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));)
+			if (n != except && n != best && standing_of(c->p->m, n) <= most &&
+			    is_in_choice(c->p->m, n) && (pass == 0 || is_newer(c->p->m, n, best)))
+				best = better(c, best, n);
 	return best;
 }
 
@@ -226,6 +236,16 @@ static const struct node *choose_while_loading(const struct chain *c, const stru
 		   : master;
 }
 
+/* A snapshot of unknown age beats a master that began anew, unless that has left its own unread. */
+static bool has_likely_saved_more(const struct chain *c, const struct copy *copy,
+				  const struct node *master)
+{
+	const struct data_set *ours = &master->copy.held;
+
+	return ours->began_empty && !c->g->loss.dump_unread && copy->may_have_saved &&
+	       copy->held.keys > ours->keys && !copy_fork(ours, &copy->held);
+}
+
 /* After an ordinary failover the old master has a few more writes, which justify no outage. */
 static bool has_lost_data_of(const struct chain *c, const struct node *master, const struct node *n)
 {
@@ -235,8 +255,8 @@ static bool has_lost_data_of(const struct chain *c, const struct node *master, c
 	if (n->group_id != c->g->id || node_says_master(n) || !is_at_risk(c, n, master))
 		return false;
 	if (theirs.survives.kind != DATA_KEYS)
-		return master->info.keys == 0 && standing_of(m, n) != STANDING_OPAQUE &&
-		       may_have_restarted_alone(master);
+		return (master->info.keys == 0 || has_likely_saved_more(c, &theirs, master)) &&
+		       standing_of(m, n) != STANDING_OPAQUE && may_have_restarted_alone(master);
 	/* The master has only loaded an older snapshot of this replica's history. */
 	if (theirs.held.is_live && copy_fork(&master->copy.held, &theirs.held) &&
 	    may_have_restarted_alone(master) && master->info.rdb_changes_since_last_save == 0 &&

@@ -207,7 +207,7 @@ FORM(HOLD_START, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data")
 FORM(HOLD_CRASHED, PLAN_START, .is_hold = true,
      .text = "do not start {said} yet if {it|they} crashed",
-     .brief = "if {it|they} crashed, do not start {it|them} yet",
+     .brief = "do not start {a crashed master|crashed masters} yet",
      .reason = "replicas would copy {its|their} old or empty data")
 FORM(HOLD_REBOOT, PLAN_START, .is_hold = true,
      .text = "do not start {said} yet; if {it|one} restarted, stop it before reconnecting",

@@ -159,7 +159,7 @@ static void inspect_master(struct chain c, const struct node *master)
 	if (master->member || master->info_at_ms != 0 ||
 	    standing_of(c.p->m, master) != STANDING_STOPPED || !node_says_replica(replica) ||
 	    replica->info.master_link_up != 0 || replica->upstream_id != master->id ||
-	    loss_of(&c, master, replica) != OVERWRITE_MAYBE || !planner_claim(c.p, master))
+	    !is_at_risk(&c, master, replica) || !planner_claim(c.p, master))
 		return;
 	guard_election(&c, master);
 	state_cost(&c, chain_add(&c, STEP_START_TO_COMPARE, master, replica), master);

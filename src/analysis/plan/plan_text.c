@@ -1,5 +1,7 @@
 #include "analysis/plan/plan_private.h"
 
+#include <string.h>
+
 #include "base/text.h"
 #include "analysis/copies/copy_text.h"
 #include "analysis/health/advice_check.h"
@@ -263,6 +265,13 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 		if (n && n->info.keys != 0)
 			PUT(out->text, "copy the missing keys from the backup of %s", name);
 		PUT(out->brief, "%s", out->text);
+	}
+	if (step->kind == PLAN_BACKUP && n && node_answers(n) &&
+	    strcmp(n->info.rdb_last_bgsave_status, "err") == 0) {
+		PUT(out->reason,
+		    "the last save of %s failed: first make room on its disk, or see its log",
+		    NAME(s, n->id));
+		return;
 	}
 	if (step->kind != PLAN_BACKUP || !n || !other || !g ||
 	    (node_says_master(other) && !data_loss_justifies_rescue(s->m, g, n)))

@@ -344,7 +344,7 @@ static void failed_shard_announces_promotion(void **state)
 	(void)state;
 	shard_loses_its_master(&w);
 	assert_headline(&w, "NO MASTER | 7001 is down; 7004 replaces it shortly | some writes fail "
-			    "(2 s) | wait for the failover; if it crashed, do not start it yet");
+			    "(2 s) | wait for the failover; do not start a crashed master yet");
 	/* Without the replica there is no failover. */
 	link_lost(&w, 7004);
 	assert_has(rendered(&w, true),
@@ -415,7 +415,7 @@ static void standalone_outage_offers_manual_promotion(void **state)
 			INFO_UNLINKED);
 	assert_headline(&w,
 			"NO MASTER | 21001 is down; if it stays down, promote 21002 | writes fail "
-			"(5 s) | press f to promote 21002; if it crashed, do not start it yet");
+			"(5 s) | press f to promote 21002; do not start a crashed master yet");
 	world_end(&w);
 }
 
