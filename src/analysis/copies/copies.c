@@ -242,7 +242,7 @@ void copies_observe(struct model *m, const struct node *source)
 	for (size_t i = 0; master && i < g->member_count; i++) {
 		struct node *n = node_get(m, g->member_ids[i]);
 
-		if (n && (n->copy.is_linked || node_says_master(master)))
+		if (n && (node_says_master(master) || n->copy.is_linked))
 			n->copy.current_until_ms = 0;
 		else if (n && n->info_at_ms == 0 && n->copy.current_until_ms == 0 &&
 			 node_is_down(m, n))

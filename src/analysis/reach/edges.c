@@ -22,6 +22,7 @@ struct visitor {
 	const struct node *to;
 	reach_visit *visit;
 	void *owner;
+	bool finds_excuses;
 };
 
 static struct reach_edge edge_from(const struct visitor *v, const struct node *from,
@@ -33,8 +34,9 @@ static struct reach_edge edge_from(const struct visitor *v, const struct node *f
 	    .source = source,
 	    .port = v->to->addr.port,
 	    .at_ms = at_ms,
-	    .is_misdirected = address_has_moved(v->m, v->to) || address_has_moved(v->m, from) ||
-			      (from && route_is_former(v->to, &from->info.master))};
+	    .is_misdirected = v->finds_excuses &&
+			      (address_has_moved(v->m, v->to) || address_has_moved(v->m, from) ||
+			       (from && route_is_former(v->to, &from->info.master)))};
 }
 
 static int64_t or_zero(int64_t fact)
@@ -56,6 +58,23 @@ static enum reach_state state_of_entry(const struct listed_facts *f, int64_t sil
 	return has_replied && !(f->flags & SFLAG_DISCONNECTED) ? REACH_OK : REACH_WAITING;
 }
 
+static bool entry_is_misdirected(const struct visitor *v, const struct sentinel_view *view,
+				 const struct listed_facts *f)
+{
+	const struct node *master = model_find_node(v->m, v->to->deployment_id, &view->facts.addr);
+	const struct group *g =
+	    master && v->to->is_sentinel ? model_group(v->m, master->group_id) : NULL;
+	const struct sentinel_view *own = g ? group_view(g, v->to->id) : NULL;
+
+	/* Sentinels learn all other addresses through the master. */
+	bool found = route_is_former(master, &view->facts.addr) ||
+		     (own && route_is_former(master, &own->facts.addr));
+	for (size_t i = 0; i < view->duplicate_count; i++)
+		found |= route_is_former(v->to, &view->duplicates[i].second) &&
+			 f->addr_digest != listed_digest(&v->to->addr);
+	return found;
+}
+
 static void visit_entry(const struct visitor *v, const struct sentinel_view *view,
 			const struct listed_facts *f, int64_t at_ms)
 {
@@ -64,17 +83,7 @@ static void visit_entry(const struct visitor *v, const struct sentinel_view *vie
 	int64_t silent_ms =
 	    or_zero(f->last_ping_reply_ms >= 0 ? f->last_ping_reply_ms : f->last_ok_ping_reply_ms);
 
-	const struct node *master = model_find_node(v->m, v->to->deployment_id, &view->facts.addr);
-	const struct group *g =
-	    master && v->to->is_sentinel ? model_group(v->m, master->group_id) : NULL;
-	const struct sentinel_view *own = g ? group_view(g, v->to->id) : NULL;
-
-	/* Sentinels learn all other addresses through the master. */
-	e.is_misdirected = route_is_former(master, &view->facts.addr) ||
-			   (own && route_is_former(master, &own->facts.addr));
-	for (size_t i = 0; i < view->duplicate_count; i++)
-		e.is_misdirected |= route_is_former(v->to, &view->duplicates[i].second) &&
-				    f->addr_digest != listed_digest(&v->to->addr);
+	e.is_misdirected = v->finds_excuses && entry_is_misdirected(v, view, f);
 	e.entry = f;
 	e.state = state_of_entry(f, silent_ms);
 	e.since_ms = at_ms - silent_ms + (e.state == REACH_LOST ? PERIOD_MS : 0);
@@ -233,7 +242,7 @@ static void visit_all_but_bus(const struct visitor *v, const struct deployment *
 void reach_edges_to(const struct model *m, const struct node *n, reach_visit *visit, void *owner)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	const struct visitor v = {m, n, visit, owner};
+	const struct visitor v = {m, n, visit, owner, true};
 
 	if (!d)
 		return;
@@ -246,7 +255,7 @@ void reach_newest_edges_to(const struct model *m, const struct node *n, reach_vi
 			   void *owner)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	const struct visitor v = {m, n, visit, owner};
+	const struct visitor v = {m, n, visit, owner, false};
 
 	if (!d)
 		return;

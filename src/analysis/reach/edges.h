@@ -42,7 +42,7 @@ typedef void reach_visit(void *owner, const struct reach_edge *edge);
 
 /* Visits all edges that lead to n. */
 void reach_edges_to(const struct model *m, const struct node *n, reach_visit *visit, void *owner);
-/* The same, but of a cluster's reports only the newest. */
+/* The same, but of a cluster's reports only the newest, and without is_misdirected. */
 void reach_newest_edges_to(const struct model *m, const struct node *n, reach_visit *visit,
 			   void *owner);
 /* True if a recent stall, restart or move of either end explains why the edge is not OK. */

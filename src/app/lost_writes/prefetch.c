@@ -10,6 +10,7 @@
 
 #include "app/app.h"
 #include "base/clock.h"
+#include "base/cpu_cache.h"
 #include "base/mem.h"
 #include "io/redis/resp.h"
 #include "model/failover/group_failover.h"
@@ -26,18 +27,18 @@ struct watched_master {
 	uint32_t group_id;
 	struct old_stream *stream;
 	struct progress progress;
-	int64_t seen_ms;       /* when the node was last seen as its group's master */
-	int64_t info_at_ms;    /* time of the last INFO that was processed */
-	int64_t failover_ms;   /* since when a failover has been imminent; 0: none is */
-	int64_t read_until_ms; /* reading stops then, unless a new sign of a failover appears */
-	int64_t early_ms;      /* when a handshake last began ahead of the evidence; 0: never */
-	const char *evidence;  /* the latest; static */
-	ev_timer poll;         /* timer of the fast ROLE polls */
+	int64_t seen_ms;        /* when the node was last seen as its group's master */
+	uint64_t idle_revision; /* a tick has nothing to do at this group_revision; 0: not idle */
+	int64_t info_at_ms;     /* time of the last INFO that was processed */
+	int64_t failover_ms;    /* since when a failover has been imminent; 0: none is */
+	int64_t read_until_ms;  /* reading stops then, unless a new sign of a failover appears */
+	int64_t early_ms;       /* when a handshake last began ahead of the evidence; 0: never */
+	const char *evidence;   /* the latest; static */
+	ev_timer poll;          /* timer of the fast ROLE polls */
 	int64_t poll_until_ms;
 	int pending; /* ROLE commands without a reply */
 	bool refuses_role;
 	bool expects_failover;
-	uint64_t idle_revision; /* a tick has nothing to do at this group_revision; 0: not idle */
 };
 
 struct prefetch {
@@ -76,6 +77,7 @@ static const char no_replica[] = "no promotable replica receives its writes";
 #define CATCH_UP_BYTES ((int64_t)32 << 20) /* maximum to read from the backlog */
 /* Memory that the prefetch leaves free for writes that are known to be lost. */
 #define RESERVED_BYTES (WRITE_STORE_BYTES / 4)
+#define GROUPS_AHEAD   4
 #define READING_MAX(p) (sizeof((p)->reading) / sizeof(struct watched_master *))
 
 static void prefetch_decide(struct watched_master *w, int64_t now_ms);
@@ -652,10 +654,21 @@ void prefetch_tick(struct prefetch *p, int64_t now_ms)
 	const struct deployment *d;
 	size_t cursor = 0;
 
+	for (size_t i = 0; i < p->node_count; i++)
+		if (p->by_node[i])
+			CPU_CACHE_WARM_MEMBERS(p->by_node[i], seen_ms, idle_revision);
 	while ((d = model_next_deployment(p->app->model, &cursor)))
-		for (size_t i = 0; i < d->group_count; i++)
+		for (size_t i = 0; i < d->group_count; i++) {
+			if (i + GROUPS_AHEAD < d->group_count) {
+				const struct group *next = d->groups[i + GROUPS_AHEAD];
+
+				CPU_CACHE_WARM_MEMBERS(next, master_id, master_id);
+				CPU_CACHE_WARM_MEMBERS(next, member_change, member_change);
+				CPU_CACHE_WARM_MEMBERS(next, failover, failover);
+			}
 			if (!stays_idle(p, d->groups[i], now_ms))
 				watch_master(p, d->groups[i], now_ms);
+		}
 	for (size_t i = 0; i < p->node_count; i++) {
 		struct watched_master *w = p->by_node[i];
 
