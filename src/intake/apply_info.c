@@ -21,10 +21,10 @@ static void copy_info(struct node *n, const struct info_facts *f)
 {
 	struct info_replica *replicas = n->info.replicas;
 	size_t cap = n->info.replica_cap;
-	replicas = mem_grow(replicas, &cap, f->replica_count, sizeof(*replicas));
 	if (f->replica_count > 0)
-		memcpy(replicas, f->replicas, f->replica_count * sizeof(*replicas));
+		replicas = mem_grow(replicas, &cap, f->replica_count, sizeof(*replicas));
 	for (size_t i = 0; i < f->replica_count; i++) {
+		replicas[i] = f->replicas[i];
 		bound_number(&replicas[i].offset);
 		bound_number(&replicas[i].lag_s);
 		bound_number(&replicas[i].lag_records);

@@ -236,7 +236,8 @@ static struct member_view *member_obtain(struct member_view **list, size_t *coun
 	size_t at = member_view_place(*list, *count, node_id);
 	if (at < *count && (*list)[at].node_id == node_id)
 		return &(*list)[at];
-	*list = mem_grow(*list, cap, *count + 1, sizeof(**list));
+	if (*count == *cap) /* no spare room: there are thousands of these short lists */
+		*list = mem_realloc(*list, ++*cap * sizeof(**list));
 	struct member_view *v = &(*list)[at];
 	memmove(v + 1, v, (*count - at) * sizeof(*v));
 	(*count)++;
@@ -263,7 +264,7 @@ static struct member_view *member_note(const struct model *m, struct member_view
 	struct member_view said = { .node_id = node_id, .sentinel_id = sentinel_id,
 				    .at_ms = m->now_ms, .facts = listed_facts_of(f) };
 #define X(kind, member, name) bound_number(&said.facts.member);
-	INSTANCE_NUMBERS(X)
+	LISTED_NUMBERS(X)
 #undef X
 	/* Twice in one list: by its name and by its address. */
 	if (v->sentinel_id != sentinel_id || v->facts.addr_digest == said.facts.addr_digest ||

@@ -1,4 +1,5 @@
 /* What our own connections and the bare fact of an answer say of a node. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -186,16 +187,15 @@ static const struct refusal *first_question(const struct node *n, size_t *count)
 }
 
 /* All permissions that are missing, so that one ACL SETUSER adds them. */
-static void refusals_list_permissions(struct node *n)
+static void refusals_list_permissions(const struct node *n, char *text, size_t size)
 {
-	size_t len = 0, size = sizeof(n->refused_text);
 	char name[PERMISSION_BYTES];
-	text_format(n->refused_text, size, "the user lacks");
+	text_format(text, size, "the user lacks");
 	for (size_t i = 0; i < n->refusal_count; i++) {
 		const struct refusal *r = &n->refusals[i];
-		len = strlen(n->refused_text);
+		size_t len = strlen(text);
 		if (r->error == ERROR_NOPERM && r->question != ASK_ACTION)
-			text_format(n->refused_text + len, size - len, " %s",
+			text_format(text + len, size - len, " %s",
 				    permission_name(question_name(r->question), r->text, name));
 	}
 }
@@ -214,14 +214,15 @@ static void refusals_sum_up(struct model *m, struct node *n)
 	}
 	n->refused = said != NULL ? said->question : ASK_NONE;
 	n->refused_error = said != NULL ? said->error : ERROR_NONE;
-	n->refused_text[0] = '\0';
+	char text[WITH_ADDRESSES(1, 160)] = "";
 	if (missing > 1 && missing == count)
-		refusals_list_permissions(n);
+		refusals_list_permissions(n, text, sizeof(text));
 	else if (said != NULL && count > 1)
-		text_format(n->refused_text, sizeof(n->refused_text), "%s, and %zu more", said->text,
-			 count - 1);
+		text_format(text, sizeof(text), "%s, and %zu more", said->text, count - 1);
 	else if (said != NULL)
-		text_format(n->refused_text, sizeof(n->refused_text), "%s", said->text);
+		text_format(text, sizeof(text), "%s", said->text);
+	free(n->refused_text);
+	n->refused_text = text[0] ? mem_strdup(text) : NULL;
 	m->changed |= TOPIC_HEALTH;
 }
 

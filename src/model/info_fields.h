@@ -176,7 +176,7 @@
  * Lists the numbers that a Sentinel reports about a master, a replica or another Sentinel. Each row
  * is X(kind, struct member, name in the reply).
  */
-#define INSTANCE_NUMBERS(X)                                                                        \
+#define LISTED_NUMBERS(X)                                                                          \
 	X(COUNT, last_ping_sent_ms, "last-ping-sent")                                              \
 	X(COUNT, last_ok_ping_reply_ms, "last-ok-ping-reply")                                      \
 	X(COUNT, last_ping_reply_ms, "last-ping-reply")                                            \
@@ -185,17 +185,20 @@
 	X(COUNT, down_after_ms, "down-after-milliseconds")                                         \
 	X(COUNT, info_refresh_ms, "info-refresh")                                                  \
 	X(COUNT, role_reported_time_ms, "role-reported-time")                                      \
-	X(COUNT, config_epoch, "config-epoch")                                                     \
-	X(COUNT, num_slaves, "num-slaves")                                                         \
-	X(COUNT, num_other_sentinels, "num-other-sentinels")                                       \
-	X(COUNT, quorum, "quorum")                                                                 \
-	X(COUNT, failover_timeout_ms, "failover-timeout")                                          \
-	X(COUNT, parallel_syncs, "parallel-syncs")                                                 \
 	X(SIGNED, master_link_down_time_ms, "master-link-down-time") /* -1000: never linked */     \
 	X(COUNT, priority, "slave-priority")                                                       \
 	X(SIGNED, repl_offset, "slave-repl-offset")                                                \
 	X(COUNT, replica_announced, "replica-announced")                                           \
 	X(COUNT, last_hello_message_ms, "last-hello-message")                                      \
 	X(COUNT, voted_leader_epoch, "voted-leader-epoch")
+/* Those that only a master has. */
+#define MASTER_NUMBERS(X)                                                                          \
+	X(COUNT, config_epoch, "config-epoch")                                                     \
+	X(COUNT, num_slaves, "num-slaves")                                                         \
+	X(COUNT, num_other_sentinels, "num-other-sentinels")                                       \
+	X(COUNT, quorum, "quorum")                                                                 \
+	X(COUNT, failover_timeout_ms, "failover-timeout")                                          \
+	X(COUNT, parallel_syncs, "parallel-syncs")
+#define INSTANCE_NUMBERS(X) LISTED_NUMBERS(X) MASTER_NUMBERS(X)
 
 #endif

@@ -63,7 +63,6 @@ struct node_link {
 	int64_t resumed_ms;      /* when its last stall or outage ended; 0: none was seen */
 	enum server_error error; /* class of the trouble */
 	enum link_cause cause;
-	char reason[WITH_ADDRESSES(1, 160)]; /* in words, "" while well */
 	bool open;               /* up, with neither a password nor TLS */
 	bool was_off;            /* during this trouble, the operator has stated that it is not running */
 	bool fell_silent;        /* the trouble began with a reply that was overdue */
@@ -73,6 +72,7 @@ struct node_link {
 	int32_t rtt_us;          /* of the last INFO, -1 unknown */
 	int32_t least_rtt_us;    /* the shortest round trip on this connection: load and queues only add to it */
 	int32_t round_trips;     /* how many it was taken from; pipelined commands count once */
+	char reason[WITH_ADDRESSES(1, 160)]; /* in words, "" while well */
 };
 
 /* One cluster node's opinion that another is down, or that it does not know it. In clusters of more nodes than
@@ -262,6 +262,17 @@ struct node {
 	bool gone;               /* left or merged: freed before the next observation */
 	bool is_stranger;        /* it joined its plain set only because a master was told to follow it */
 	bool was_reset;          /* taken out of its cluster: that it lists itself makes it no member */
+	/* Scans over all nodes read these, so they share the first cache lines. */
+	int64_t info_at_ms;
+	int64_t role_fast_at_ms;
+	struct cluster_member *member; /* cluster nodes only; owned */
+	struct refusal *refusals; /* at most one a question; owned */
+	size_t refusal_count, refusal_cap;
+	enum question refused;   /* of the first of them; ASK_NONE: none */
+	enum server_error refused_error;
+	struct clients *clients;      /* model/clients/clients.h; owned; NULL until something calls for it */
+	struct node_link link;   /* command link */
+
 	struct node_key *keys;   /* what it is found by; the model's own */
 	struct endpoint addr;    /* identity: as announced by its deployment, else as given */
 	struct endpoint dial;    /* how the target was written, when it differs; else unset */
@@ -277,13 +288,8 @@ struct node {
 	int64_t joined_ms;
 	int64_t unfinished_wall_ms; /* start of an unfinished switchover of its group; 0: none */
 	uint32_t unfinished_id;  /* the node for which that was reported */
-	struct node_link link;   /* command link */
 	struct node_link event_link; /* Sentinels: pub/sub link */
-	struct refusal *refusals; /* at most one a question; owned */
-	size_t refusal_count, refusal_cap;
-	enum question refused;   /* of the first of them; ASK_NONE: none */
-	enum server_error refused_error;
-	char refused_text[WITH_ADDRESSES(1, 160)]; /* in its words, "and N more" */
+	char *refused_text;      /* in its words, "and N more"; owned; NULL: none */
 
 	int64_t watchers;        /* data node: Sentinels that listen there; 0 none or not known */
 	uint32_t also_listed_in; /* data node: another group whose Sentinels list it as their replica; 0 none */
@@ -295,7 +301,6 @@ struct node {
 	struct certificate_facts certificate;
 	int64_t certificate_s;   /* of that handshake, since 1970; 0: there was none */
 	struct info_facts info;  /* its own word; valid when info_at_ms != 0 */
-	int64_t info_at_ms;
 	int64_t role_ms;         /* since when it says this role, as far as we saw */
 	int64_t repointed_ms;    /* when it was seen to change its role or its master; 0: never */
 	int64_t changed_ms, outdated_ms; /* its own last change, and the last one around it: model/change.h */
@@ -304,11 +309,9 @@ struct node {
 	bool has_served;         /* it was seen as a linked replica, a master with keys or slots, or a Sentinel */
 	int64_t rejoined_ms;     /* the last sign of CLUSTER RESET: model/cluster/reset.h; 0: none */
 	struct role_facts role_fast; /* ROLE during a promotion */
-	int64_t role_fast_at_ms;
 	struct cluster_info_facts cluster_info;
 	int64_t cluster_info_at_ms;
 	int64_t cluster_dissent_ms[CLUSTER_DISSENT_MAX]; /* since when it stands alone; 0: it does not */
-	struct cluster_member *member; /* cluster nodes only; owned */
 
 	/* derived from consecutive INFOs */
 	double hit_rate;              /* 0..1, of the last interval with reads; negative unknown */
@@ -336,7 +339,6 @@ struct node {
 	struct knocks knocks;
 	struct node_denials denials;
 	struct node_surges surges;
-	struct clients *clients;      /* model/clients/clients.h; owned; NULL until something calls for it */
 	struct load *load;            /* a master's: model/load/load.h; owned, else NULL */
 	struct load_past *load_past;  /* a master's, and of one that was: model/load/load_history.h; owned, else NULL */
 	struct node_settings *settings; /* model/node_settings.h; owned; NULL before the first reply */
@@ -348,7 +350,7 @@ struct listed_facts {
 	int64_t addr_digest;      /* listed_digest of its address there; 0: its name does not resolve at the Sentinel */
 	uint32_t flags;
 	enum role role_reported;
-	INSTANCE_NUMBERS(FACT_NUMBER)
+	LISTED_NUMBERS(FACT_NUMBER)
 	int64_t master_link_ok;
 	char run_id[ID_BYTES], voted_leader[ID_BYTES];
 };

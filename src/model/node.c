@@ -30,6 +30,8 @@ void node_release(struct node *n)
 	n->info.replica_count = n->info.replica_cap = 0;
 	cluster_member_free(n->member);
 	n->member = NULL;
+	free(n->refused_text);
+	n->refused_text = NULL;
 	free(n->refusals);
 	n->refusals = NULL;
 	n->refusal_count = n->refusal_cap = 0;
@@ -48,7 +50,7 @@ void node_release(struct node *n)
 	n->labels = NULL;
 	node_settings_free(n->settings);
 	n->settings = NULL;
-	free(n->series);
+	series_free(n->series);
 	n->series = NULL;
 }
 
@@ -500,7 +502,8 @@ static void take_working_link(struct node *keep, struct node *drop)
 	keep->refusal_count = drop->refusal_count;
 	keep->refused = drop->refused;
 	keep->refused_error = drop->refused_error;
-	memcpy(keep->refused_text, drop->refused_text, sizeof(keep->refused_text));
+	free(keep->refused_text);
+	keep->refused_text = mem_strdup(drop->refused_text);
 	keep->dial = *node_dial(drop);
 	if (!keep->is_target || drop->is_target)
 		keep->addr = drop->addr;

@@ -120,7 +120,7 @@ const char *settings_name(size_t index)
 
 const struct node_settings *node_settings_of(const struct node *n)
 {
-	static const struct node_settings none;
+	static const struct node_settings none = {.users = (char *)""};
 
 	return n->settings && strcmp(n->settings->run_id, n->info.run_id) == 0 ? n->settings
 									       : &none;
@@ -163,6 +163,7 @@ void node_settings_free(struct node_settings *s)
 		return;
 	free(s->values);
 	free(s->acl_rules);
+	free(s->users);
 	free(s->items);
 	free(s);
 }
@@ -173,6 +174,7 @@ struct node_settings *node_settings_edit(struct node *n)
 		return n->settings;
 	node_settings_free(n->settings);
 	n->settings = mem_alloc(sizeof(*n->settings));
+	n->settings->users = mem_strdup("");
 	memcpy(n->settings->run_id, n->info.run_id, sizeof(n->settings->run_id));
 	return n->settings;
 }
@@ -230,7 +232,8 @@ static void store_texts(struct model *m, const struct observation *obs, struct n
 	m->changed |= TOPIC_VALUES;
 	s->read_in_progress |= obs->question == ASK_SETTINGS || obs->question == ASK_UNWRITTEN;
 	if (obs->question == ASK_USERS) {
-		text_format(s->users, sizeof(s->users), "%s", is_ok ? f->users : "");
+		free(s->users);
+		s->users = mem_strdup(is_ok ? f->users : "");
 		if (s->read_in_progress)
 			s->at_ms = m->now_ms;
 		s->read_in_progress = false;

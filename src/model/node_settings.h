@@ -46,8 +46,8 @@ struct node_settings {
 	/* The values in the order of settings_name, such as "0;noeviction;?;". Owned; NULL: none. */
 	char *values;
 	char *acl_rules; /* see io/redis/acl_rules.h. Owned; NULL: unknown */
-	/* ACL user names, separated by spaces; "": not reported, or too many. */
-	char users[USERS_BYTES];
+	/* ACL user names, separated by spaces; "": not reported, or too many. Owned. */
+	char *users;
 	/* `sets` counts CONFIG SET calls, and `user_sets` counts ACL user changes. Each is 0 if the
 	 * server has ever saved such changes to its file, or is older than 7.0. */
 	int64_t sets, user_sets;

@@ -52,9 +52,66 @@ static float unpack(uint16_t cell)
 	return value;
 }
 
+static inline uint16_t get_cell(const struct series *s, size_t id, size_t place)
+{
+	size_t bit = place * SERIES_COUNT + id;
+	if (s->column[id] != 0)
+		return s->cells[place * s->width + s->column[id] - 1];
+	return s->known[bit / 8] >> bit % 8 & 1 ? (uint16_t)(s->constant[id] - 1) : CELL_GAP;
+}
+
+static void add_column(struct series *s, size_t id)
+{
+	size_t width = s->width;
+	s->cells = mem_realloc(s->cells, SERIES_CELLS * (width + 1) * sizeof(*s->cells));
+	for (size_t place = SERIES_CELLS; place-- > 0;) {
+		uint16_t *row = &s->cells[place * (width + 1)];
+		memmove(row, &s->cells[place * width], width * sizeof(*row));
+		row[width] = get_cell(s, id, place);
+	}
+	s->column[id] = ++s->width;
+}
+
+static void put_cell(struct series *s, size_t id, size_t place, uint16_t cell)
+{
+	size_t bit = place * SERIES_COUNT + id;
+	if (cell != CELL_GAP && s->constant[id] == 0)
+		s->constant[id] = (uint16_t)(cell + 1);
+	if (cell != CELL_GAP && s->column[id] == 0 && s->constant[id] != cell + 1)
+		add_column(s, id);
+	if (s->column[id] != 0)
+		s->cells[place * s->width + s->column[id] - 1] = cell;
+	else if (cell != CELL_GAP)
+		s->known[bit / 8] |= (uint8_t)(1u << bit % 8);
+	else
+		s->known[bit / 8] &= (uint8_t)~(1u << bit % 8);
+}
+
+void series_free(struct series *s)
+{
+	if (s != NULL)
+		free(s->cells);
+	free(s);
+}
+
+struct series series_snapshot(const struct series *s, uint16_t room[static SERIES_CELLS * SERIES_COUNT])
+{
+	struct series copy = *s;
+	if (s->cells != NULL)
+		copy.cells = memcpy(room, s->cells, SERIES_CELLS * sizeof(*room) * s->width);
+	return copy;
+}
+
 float series_cell(const struct series *s, enum series_id id, size_t place)
 {
-	return place == place_of(s->newest) ? s->now[id] : unpack(s->cells[place][id]);
+	return place == place_of(s->newest) ? s->now[id] : unpack(get_cell(s, id, place));
+}
+
+void series_line(const struct series *s, enum series_id id, float out[static SERIES_CELLS])
+{
+	for (size_t place = 0; place < SERIES_CELLS; place++)
+		out[place] = unpack(get_cell(s, id, place));
+	out[place_of(s->newest)] = s->now[id];
 }
 
 void series_set_cells(struct series *s, enum series_id id, size_t place, size_t count, float value)
@@ -62,7 +119,7 @@ void series_set_cells(struct series *s, enum series_id id, size_t place, size_t 
 	size_t newest = place_of(s->newest);
 	uint16_t cell = pack(value);
 	for (size_t i = place; i < place + count; i++)
-		s->cells[i][id] = cell;
+		put_cell(s, id, i, cell);
 	if (newest >= place && newest < place + count)
 		s->now[id] = value;
 }
@@ -78,7 +135,6 @@ static struct series *series_new(int64_t cell)
 {
 	struct series *s = mem_alloc(sizeof(*s));
 	s->newest = cell;
-	memset(s->cells, CELL_GAP & 0xff, sizeof(s->cells));
 	for (size_t id = 0; id < SERIES_COUNT; id++)
 		s->now[id] = NAN;
 	return s;
@@ -89,9 +145,9 @@ static void advance(struct series *s, int64_t cell)
 {
 	int64_t from = cell - s->newest > SERIES_CELLS ? cell - SERIES_CELLS : s->newest;
 	for (size_t id = 0; id < SERIES_COUNT; id++) {
-		s->cells[place_of(s->newest)][id] = pack(s->now[id]);
+		put_cell(s, id, place_of(s->newest), pack(s->now[id]));
 		for (int64_t c = from + 1; c <= cell; c++)
-			s->cells[place_of(c)][id] = CELL_GAP;
+			put_cell(s, id, place_of(c), CELL_GAP);
 		s->now[id] = NAN;
 		s->counts[id] = 0;
 	}

@@ -31,17 +31,25 @@ enum series_id {
 
 /* Cells by time, so that a gap stays a gap: the time t on the monotonic clock is in the cell of the
  * number t / SERIES_STEP_MS + 1, which is kept at that number modulo SERIES_CELLS. Complete ones take two
- * bytes: 5 kB a node. */
+ * bytes, or one bit while their line has only ever had one value. */
 struct series {
 	int64_t newest;                             /* cell number; 0: nothing yet */
 	float now[SERIES_COUNT];                    /* of the newest cell, as it is; NAN: not known */
 	uint16_t counts[SERIES_COUNT];              /* values in the newest cell */
-	uint16_t cells[SERIES_CELLS][SERIES_COUNT]; /* read and written by the two functions below */
+	uint16_t constant[SERIES_COUNT];            /* the only value of a line, plus 1; 0: none yet */
+	uint8_t column[SERIES_COUNT], width;        /* a line's column in `cells`, from 1; 0: it is constant */
+	uint16_t *cells;                            /* SERIES_CELLS rows of `width`; owned */
+	uint8_t known[SERIES_CELLS * SERIES_COUNT / 8 + 1]; /* the cells that have their line's constant */
 };
+
+void series_free(struct series *s);
+/* The copy keeps its cells in `room`, and must not be written or freed. */
+struct series series_snapshot(const struct series *s, uint16_t room[static SERIES_CELLS * SERIES_COUNT]);
 
 /* By place; NAN: not known. A complete cell is rounded to ten bits behind the first digit, which is finer than any
  * graph: whole numbers up to 2047 stay what they are. */
 float series_cell(const struct series *s, enum series_id id, size_t place);
+void series_line(const struct series *s, enum series_id id, float out[static SERIES_CELLS]);
 void series_set_cell(struct series *s, enum series_id id, size_t place, float value);
 void series_set_cells(struct series *s, enum series_id id, size_t place, size_t count, float value);
 

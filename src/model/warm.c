@@ -3,6 +3,7 @@
 #include "model/warm.h"
 
 #include "base/cpu_cache.h"
+#include "model/clients/clients.h"
 #include "model/load/load.h"
 #include "model/load/load_history.h"
 #include "model/node_settings.h"
@@ -12,13 +13,10 @@ void node_warm_state(const struct node *n)
 {
 	if (!n)
 		return;
-	CPU_CACHE_WARM_MEMBERS(n, id, addr.host[0]);
+	CPU_CACHE_WARM_MEMBERS(n, id, link.round_trips);
+	CPU_CACHE_WARM_MEMBERS(n, keys, addr.host[0]);
 	CPU_CACHE_WARM_MEMBERS(n, addr.port, addr.port);
-	CPU_CACHE_WARM_MEMBERS(n, labels, link.cause);
-	CPU_CACHE_WARM_MEMBERS(n, refusals, refused_error);
 	CPU_CACHE_WARM_MEMBERS(n, info.role, info.role);
-	CPU_CACHE_WARM_MEMBERS(n, info_at_ms, info_at_ms);
-	CPU_CACHE_WARM_MEMBERS(n, role_fast_at_ms, role_fast_at_ms);
 }
 
 /* Leaves out the ends of long texts, and the graph of the lag. */
@@ -27,9 +25,10 @@ void node_warm(const struct node *n)
 	if (!n)
 		return;
 	node_warm_state(n);
-	CPU_CACHE_WARM_MEMBERS(n, link.open, link.round_trips);
-	CPU_CACHE_WARM_MEMBERS(n, watchers, rejoined_ms);
-	CPU_CACHE_WARM_MEMBERS(n, role_fast_at_ms, repl_rate_bytes_s);
+	CPU_CACHE_WARM_MEMBERS(n, labels, event_link.cause);
+	CPU_CACHE_WARM_MEMBERS(n, watchers, info.master.host[0]);
+	CPU_CACHE_WARM_MEMBERS(n, info.master.port, rejoined_ms);
+	CPU_CACHE_WARM_MEMBERS(n, cluster_info, repl_rate_bytes_s);
 	CPU_CACHE_WARM_MEMBERS(n, lag_bytes.count, series);
 }
 
@@ -43,11 +42,22 @@ static void warm_owned(const struct node *n)
 	if (n->member) {
 		CPU_CACHE_WARM_MEMBERS(n->member, flags, master_id);
 		CPU_CACHE_WARM_MEMBERS(n->member, bus_port, unlinked);
+		CPU_CACHE_WARM_MEMBERS(n->member, sought_by, sought_by);
 	}
-	if (n->settings) {
-		CPU_CACHE_WARM_MEMBERS(n->settings, values, users[0]);
-		CPU_CACHE_WARM_MEMBERS(n->settings, run_id, at_ms);
-	}
+	if (n->clients)
+		CPU_CACHE_WARM_MEMBERS(n->clients, run_id, run_id);
+	cpu_cache_warm(n->settings, sizeof(*n->settings));
+}
+
+static void warm_group(const struct group *g)
+{
+	if (!g)
+		return;
+	CPU_CACHE_WARM_MEMBERS(g, id, name[0]);
+	CPU_CACHE_WARM_MEMBERS(g, master_id, ckquorum.usable);
+	CPU_CACHE_WARM_MEMBERS(g, ckquorum_from, loss.record.keys_after);
+	CPU_CACHE_WARM_MEMBERS(g, loss.record.is_restart, rival_name[0]);
+	CPU_CACHE_WARM_MEMBERS(g, rival_ms, judged_ms);
 }
 
 static void warm_views(const struct group *g)
@@ -76,15 +86,15 @@ void node_warm_parts(const struct model *m, const struct node *n)
 	if (!n)
 		return;
 	warm_owned(n);
-	cpu_cache_warm(n->series, offsetof(struct series, cells));
-	cpu_cache_warm(model_group(m, n->group_id), sizeof(struct group));
+	cpu_cache_warm(n->series, offsetof(struct series, known));
+	warm_group(model_group(m, n->group_id));
 }
 
 void group_warm(const struct model *m, const struct group *g)
 {
 	if (!g)
 		return;
-	cpu_cache_warm(g, sizeof(*g));
+	warm_group(g);
 	warm_views(g);
 	for (size_t i = 0; i < g->member_count; i++)
 		node_warm(model_node(m, g->member_ids[i]));
@@ -97,7 +107,7 @@ void group_warm(const struct model *m, const struct group *g)
 void groups_warm_ahead(const struct model *m, const struct deployment *d, size_t index)
 {
 	if (index + 3 < d->group_count)
-		cpu_cache_warm(d->groups[index + 3], sizeof(struct group));
+		warm_group(d->groups[index + 3]);
 	if (index + 2 < d->group_count) {
 		cpu_cache_warm(d->groups[index + 2]->member_ids, 1);
 		warm_views(d->groups[index + 2]);

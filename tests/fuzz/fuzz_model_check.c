@@ -37,7 +37,8 @@ static void check_node(const struct fuzz_world *w, const struct node *n)
 	FUZZ_CLEAN(n->cluster_id);
 	FUZZ_CLEAN(n->link.reason);
 	FUZZ_CLEAN(n->event_link.reason);
-	FUZZ_CLEAN(n->refused_text);
+	if (n->refused_text)
+		FUZZ_CLEAN_TEXT(n->refused_text);
 	if (n->info_at_ms != 0)
 		fuzz_check_info(&n->info);
 	health_node(w->m, n, w->now, &v);

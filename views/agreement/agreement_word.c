@@ -183,7 +183,7 @@ void agree_word_add(struct agree_view *t, const struct view_context *c, const st
 	}
 	say(t, up ? STYLE_TEXT : STYLE_STALE, -1, "last answer", "%s",
 	    ago(c->now_ms, v->at_ms, heard, sizeof(heard)));
-	if (n->refused_text[0])
+	if (n->refused_text)
 		say(t, STYLE_WARNING, -1, "refused", "%s", n->refused_text);
 	fields_add(t, c, g, v);
 	master_add(t, c, v);

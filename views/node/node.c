@@ -39,6 +39,7 @@ struct node_view {
 	bool found, has_series;
 	bool brief; /* beside other panes */
 	struct series series;
+	uint16_t series_cells[SERIES_CELLS * SERIES_COUNT];
 	struct time_axis axis; /* of the rebuild */
 	double current[SERIES_COUNT]; /* the values that the facts show; negative: unknown */
 	char summary[120];
@@ -118,7 +119,7 @@ static void node_rebuild(struct view *v, const struct view_context *c)
 	time_axis_include(&s->axis, c, n);
 	s->has_series = n->series != NULL;
 	if (s->has_series)
-		s->series = *n->series;
+		s->series = series_snapshot(n->series, s->series_cells);
 }
 
 /* --- graphs -------------------------------------------------------------------------------- */

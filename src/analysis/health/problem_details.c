@@ -71,7 +71,7 @@ static void node_field(const struct detail *d)
 		const char *word, *text;
 	} words[] = {{"reason", n->link.reason},
 		     {"event reason", n->event_link.reason},
-		     {"denied", n->refused_text},
+		     {"denied", n->refused_text ? n->refused_text : ""},
 		     {"link", link_state_name(n->link.state)},
 		     {"kind of", n->is_sentinel ? "Sentinel" : "node"},
 		     {"options", connect_advice(d->m, n)},

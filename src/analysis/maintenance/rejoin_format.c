@@ -161,8 +161,9 @@ char *rejoin_text(const struct model *m, const struct node *n, const struct rejo
 	else if (r->wait == WAIT_ANSWER)
 		FORMAT_OUT("does not answer");
 	else if (r->wait == WAIT_ACCESS || r->wait == WAIT_LOGIN)
-		FORMAT_OUT("cannot be queried from here: %s",
-			   n->link.reason[0] ? n->link.reason : n->refused_text);
+		FORMAT_OUT("cannot be queried from here: %s", n->link.reason[0] || !n->refused_text
+								  ? n->link.reason
+								  : n->refused_text);
 	else if (r->wait == WAIT_RESTART)
 		FORMAT_OUT("has not been restarted yet");
 	else if (r->wait == WAIT_VERSION)

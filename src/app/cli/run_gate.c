@@ -157,7 +157,8 @@ const char *gate_unreachable_reason(const struct model *m, bool *refused)
 		rejoin_of(m, n, NULL, &r);
 		*refused &= r.wait == WAIT_LOGIN;
 		if (why[0] == '\0')
-			why = n->link.reason[0] ? n->link.reason : n->refused_text;
+			why = n->link.reason[0] || !n->refused_text ? n->link.reason
+								    : n->refused_text;
 	}
 	return why;
 }

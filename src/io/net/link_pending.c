@@ -10,7 +10,7 @@
 #include "base/mem.h"
 #include "io/redis/resp.h"
 
-#define RING_MIN            4
+#define RING_MIN            2
 #define SUBSCRIBED_PING_US  10000000   /* nothing is published while all is well */
 #define NEVER_ANSWERED_HOLD_US 10000000 /* how long a connection without any reply is kept */
 
@@ -117,7 +117,11 @@ struct request link_take_first(struct link *l)
 	struct request first = *request_at(l, 0);
 
 	l->ring_head = (l->ring_head + 1) & (l->ring_cap - 1);
-	l->ring_count--;
+	if (--l->ring_count == 0 && l->ring_cap > RING_MIN) { /* bursts are rare */
+		free(l->ring);
+		l->ring = NULL;
+		l->ring_cap = 0;
+	}
 	return first;
 }
 

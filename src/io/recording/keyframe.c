@@ -4,12 +4,13 @@
 
 void model_save(const struct model *m, struct buf *out)
 {
-	state_write(&state_model, m, m->now_ms, NULL, NULL, out);
+	state_write(&state_model, m, m->now_ms, NULL, NULL, NULL, out);
 }
 
-void model_save_edited(const struct model *m, text_edit *edit, void *owner, struct buf *out)
+void model_save_edited(const struct model *m, text_edit *edit, state_drain *drain, void *owner,
+		       struct buf *out)
 {
-	state_write(&state_model, m, m->now_ms, edit, owner, out);
+	state_write(&state_model, m, m->now_ms, edit, drain, owner, out);
 }
 
 struct model *model_load(const char *data, size_t len, struct buf *err)

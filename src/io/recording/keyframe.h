@@ -15,8 +15,11 @@
 
 /* Appends the model without its events. Takes no clock: ages are kept as the times they count from. */
 void model_save(const struct model *m, struct buf *out);
-/* The same, with each text in it handed to edit first: names of fields are none. */
-void model_save_edited(const struct model *m, text_edit *edit, void *owner, struct buf *out);
+/* The same, with each text in it handed to edit first: names of fields are none. `drain`, unless
+ * NULL, is called between records and may empty `out`. */
+typedef void state_drain(void *owner, struct buf *out);
+void model_save_edited(const struct model *m, text_edit *edit, state_drain *drain, void *owner,
+		       struct buf *out);
 /* A model as it was, with an empty log; ids go on where they were. NULL with the reason in err. */
 struct model *model_load(const char *data, size_t len, struct buf *err);
 

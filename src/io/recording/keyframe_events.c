@@ -57,7 +57,7 @@ void event_log_save_edited(const struct event_log *log, uint64_t since, text_edi
 	const struct event *last = event_log_at(log, log->count - 1);
 	struct event_changes c = { .generation = log->generation, .last_seq = log->last_seq,
 				   .has_what = true, .since = since, .log = log };
-	state_write(&state_event_changes, &c, last != NULL ? last->mono_ms : 0, edit, owner,
+	state_write(&state_event_changes, &c, last != NULL ? last->mono_ms : 0, edit, NULL, owner,
 		    out);
 }
 
@@ -69,7 +69,7 @@ bool event_log_save_cut(const struct event_log *log, unsigned *cuts, struct buf 
 	if (*cuts == log->cuts)
 		return false;
 	*cuts = log->cuts;
-	state_write(&state_event_changes, &c, 0, NULL, NULL, out);
+	state_write(&state_event_changes, &c, 0, NULL, NULL, NULL, out);
 	return true;
 }
 

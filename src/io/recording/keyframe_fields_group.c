@@ -10,7 +10,7 @@ static const struct state_field fields_listed[] = {
 	TEXT(listed_facts, run_id),
 	INT(listed_facts, flags, 0, UINT32_MAX),
 #define X(kind, member, name) FACT(listed_facts, member),
-	INSTANCE_NUMBERS(X)
+	LISTED_NUMBERS(X)
 #undef X
 	ENUM(listed_facts, role_reported, role),
 	WIDE(listed_facts, master_link_ok),

@@ -1,6 +1,7 @@
 /* What a key frame has of nodes, and of what they say. */
 #include <stdlib.h>
 
+#include "base/mem.h"
 #include "model/inventory/node_labels.h"
 #include "model/node_settings.h"
 #include "model/sentinel/agreement.h"
@@ -240,8 +241,8 @@ RECORD_OF(refusal, refusal, NULL);
 static const struct state_field fields_series[] = {
 	INT(series, newest, 0, STATE_LIMIT),
 #define X(id, title, unit)                                                                         \
-	{ .name = title, .members = "cells now", .type = STATE_BYTES, .hook = &state_hook_series_line, \
-	  .index = (id) },                                                                         \
+	{ .name = title, .members = "cells now constant column width known",                       \
+	  .type = STATE_BYTES, .hook = &state_hook_series_line, .index = (id) },                   \
 	{ .name = title " averaged", .members = "counts", .type = STATE_INT,                       \
 	  .offset = offsetof(struct series, counts) + (id) * sizeof(uint16_t),                     \
 	  .size = sizeof(uint16_t), .high = UINT16_MAX },
@@ -479,6 +480,8 @@ static const char *import_items(void *object)
 {
 	struct node_settings *s = object;
 
+	if (!s->users)
+		s->users = mem_strdup("");
 	node_settings_merge(s, s->items, s->count);
 	free(s->items);
 	s->items = NULL;
@@ -497,7 +500,7 @@ static const struct state_field fields_node_settings[] = {
 	SHORT_LIST(node_settings, items, count, setting, SETTINGS_MAX),
 	STRING(node_settings, values),
 	STRING(node_settings, acl_rules),
-	TEXT(node_settings, users),
+	STRING(node_settings, users),
 	INT(node_settings, sets, 0, STATE_LIMIT),
 	INT(node_settings, user_sets, 0, STATE_LIMIT),
 	RECORD(node_settings, role_commands, role_commands),
@@ -552,7 +555,7 @@ static const struct state_field fields_node[] = {
 	LIST(node, refusals, refusal_count, refusal_cap, refusal),
 	ENUM(node, refused, question),
 	ENUM(node, refused_error, server_error),
-	TEXT(node, refused_text),
+	STRING(node, refused_text),
 	INT(node, watchers, INT64_MIN, INT64_MAX),
 	INT(node, also_listed_in, 0, UINT32_MAX),
 	TIME(node, masters_at_ms),

@@ -283,12 +283,13 @@ static size_t put_same(unsigned char *at, size_t *same)
  * the order of their values, so a small change is a small number. */
 static bool save_series_line(struct state_writer *w, const struct state_field *f, const void *owner)
 {
-	const struct series *s = owner;
+	float line[SERIES_CELLS];
 	unsigned char out[SERIES_CELLS * 12], *at = out;
 	uint32_t before = GAP;
 	size_t same = 0;
+	series_line(owner, (enum series_id)f->index, line);
 	for (size_t i = 0; i < SERIES_CELLS; i++) {
-		uint32_t bits = cell_bits(series_cell(s, (enum series_id)f->index, i));
+		uint32_t bits = cell_bits(line[i]);
 		if (bits == before) {
 			same++;
 			continue;
@@ -338,7 +339,6 @@ static bool load_series_line(struct state_reader *r, const struct state_field *f
 	float value = NAN;
 	uint32_t bits = GAP;
 	size_t i = 0, same;
-	(void)r;
 	while (!state_at_end(in)) {
 		if (!load_cell(in, &bits, &same) || same > SERIES_CELLS - i)
 			return false;
@@ -349,7 +349,7 @@ static bool load_series_line(struct state_reader *r, const struct state_field *f
 		i += same;
 	}
 	series_set_cells(s, id, i, SERIES_CELLS - i, value);
-	return true;
+	return s->column[id] == 0 || state_charge(r, SERIES_CELLS * sizeof(*s->cells));
 }
 
 static void clear_series_line(const struct state_field *f, void *owner)

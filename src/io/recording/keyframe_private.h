@@ -15,6 +15,7 @@
 
 #include "base/buf.h"
 #include "base/text.h"
+#include "io/recording/keyframe.h"
 #include "model/events/event_ring.h"
 #include "model/store.h"
 
@@ -124,7 +125,7 @@ void state_list_set(const struct state_field *f, void *object, void *array, size
 
 /* Writes head and record, each text after edit was at it (NULL: as it is). */
 void state_write(const struct state_record *root, const void *object, int64_t base_ms, text_edit *edit,
-		 void *edit_owner, struct buf *out);
+		 state_drain *drain, void *owner, struct buf *out);
 /* The head alone. */
 void state_write_head(const struct state_record *root, int64_t base_ms, struct buf *out);
 /* Reads into an object that may be in any state: it is set to the fallbacks first. `m` is the model

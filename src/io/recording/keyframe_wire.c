@@ -130,7 +130,8 @@ struct state_writer {
 	const struct state_enum *enums[STATE_ENUMS_MAX];
 	size_t record_count, enum_count;
 	text_edit *edit; /* NULL: texts as they are */
-	void *edit_owner;
+	state_drain *drain;
+	void *owner;
 };
 
 static unsigned char *room(struct buf *out, size_t bytes)
@@ -293,7 +294,7 @@ void state_put_text(struct state_writer *w, const char *text, size_t len)
 {
 	state_put_bytes(w, text, len);
 	if (w->edit != NULL && len > 0)
-		w->edit(w->edit_owner, w->out->data + w->out->len - len, len);
+		w->edit(w->owner, w->out->data + w->out->len - len, len);
 }
 
 static void put_value(struct state_writer *w, const struct state_field *f, const void *object)
@@ -349,6 +350,8 @@ static void put_record(struct state_writer *w, const struct state_record *record
 		       const void *object)
 {
 	size_t index = 0, last = 0;
+	if (w->drain != NULL)
+		w->drain(w->owner, w->out);
 	for (size_t i = 0; i < record->field_count; i++) {
 		const struct state_field *f = &record->fields[i];
 		if (f->type == STATE_NOT_SAVED)
@@ -450,9 +453,9 @@ void state_write_head(const struct state_record *root, int64_t base_ms, struct b
 }
 
 void state_write(const struct state_record *root, const void *object, int64_t base_ms, text_edit *edit,
-		 void *edit_owner, struct buf *out)
+		 state_drain *drain, void *owner, struct buf *out)
 {
-	struct state_writer w = { .out = out, .base_ms = base_ms, .edit = edit, .edit_owner = edit_owner };
+	struct state_writer w = { .out = out, .base_ms = base_ms, .edit = edit, .drain = drain, .owner = owner };
 	put_head(&w, root);
 	put_record(&w, root, object);
 	out->data[out->len] = '\0';

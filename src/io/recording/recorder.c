@@ -27,6 +27,8 @@
 #define STATE_ENTRIES  20000
 #define STATE_ROUNDS   5
 #define MANY_SOURCES   2000 /* their kept replies make room for the key frame */
+#define MANY_NODES     1000 /* their key frame is large, whatever the previous one was */
+#define PIECE_BYTES    60000
 
 struct recorder {
 	struct recording_writer *writer;
@@ -41,6 +43,9 @@ struct recorder {
 	int64_t first_ms, last_ms, wall_ms; /* of the entries in it; wall_ms: of the first */
 	int64_t last_wall_ms;
 	int64_t state_ms;           /* of the last key frame; 0: none yet */
+	size_t state_bytes;         /* of the last key frame, uncompressed */
+	struct recording_packer *packer; /* while a large key frame is saved */
+	struct buf packed;
 	unsigned since_state;       /* entries */
 	unsigned adopted;           /* history_import_linked_count in the last key frame */
 	bool ended;
@@ -139,6 +144,36 @@ static void give_chunk(struct recorder *r, const struct model *m)
 	give_events(r, m, r->last_ms, r->last_wall_ms);
 }
 
+static void pack_piece(struct recorder *r, struct buf *piece)
+{
+	bool ok = packer_stream(r->packer, false, piece->data, piece->len, &r->packed);
+
+	/* The writer refuses an oversized frame and ends the recording. */
+	r->state_bytes = ok ? r->state_bytes + piece->len : CHUNK_MAX_BYTES + 1;
+	buf_reset(piece);
+}
+
+static void drain_state(void *owner, struct buf *piece)
+{
+	if (piece->len >= PIECE_BYTES)
+		pack_piece(owner, piece);
+}
+
+/* Compresses the key frame while it is saved, so that it is never in memory as a whole. */
+static void give_large_state(struct recorder *r, const struct model *m, struct chunk_head *h)
+{
+	struct buf piece = BUF_INIT;
+
+	r->packer = packer_new_light();
+	r->state_bytes = 0;
+	model_save_edited(m, blot, drain_state, r, &piece);
+	pack_piece(r, &piece);
+	packer_free(r->packer);
+	buf_free(&piece);
+	h->raw_bytes = (uint32_t)r->state_bytes;
+	recording_writer_add(r->writer, h, &r->packed);
+}
+
 static void give_state(struct recorder *r, const struct model *m, int64_t now_ms, int64_t wall_ms)
 {
 	struct chunk_head h = { .type = CHUNK_STATE, .first_ms = now_ms, .wall_ms = wall_ms };
@@ -150,8 +185,13 @@ static void give_state(struct recorder *r, const struct model *m, int64_t now_ms
 	entry_writer_restart(r->entries);
 	if (is_large)
 		port_return_free_pages();
-	model_save_edited(m, blot, r, &bytes);
-	recording_writer_add(r->writer, &h, &bytes);
+	if (r->state_bytes > LAST_STATE_BYTES || model_node_count(m) >= MANY_NODES) {
+		give_large_state(r, m, &h);
+	} else {
+		model_save_edited(m, blot, NULL, r, &bytes);
+		r->state_bytes = bytes.len;
+		recording_writer_add(r->writer, &h, &bytes);
+	}
 	r->new_stream = true;
 	r->state_ms = now_ms;
 	r->since_state = 0;

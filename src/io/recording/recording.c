@@ -18,6 +18,7 @@
 /* These limit the memory that a writer holds all the time. */
 #define STREAM_WINDOW 19
 #define STREAM_TABLES 16
+#define LIGHT_WINDOW 16
 #define FRAME_TABLES 17
 #define FRAME_WINDOW 27 /* 128 MB, of frames as large as that only */
 #define LONG_BYTES   (1024 * 1024) /* from there on equal parts are looked for far off */
@@ -236,6 +237,16 @@ struct recording_packer *packer_new(void)
 	ZSTD_CCtx_setParameter(p->stream, ZSTD_c_windowLog, STREAM_WINDOW);
 	ZSTD_CCtx_setParameter(p->stream, ZSTD_c_chainLog, STREAM_TABLES);
 	ZSTD_CCtx_setParameter(p->stream, ZSTD_c_hashLog, STREAM_TABLES);
+	return p;
+}
+
+struct recording_packer *packer_new_light(void)
+{
+	struct recording_packer *p = mem_alloc(sizeof(*p));
+
+	p->stream = new_context();
+	ZSTD_CCtx_setParameter(p->stream, ZSTD_c_compressionLevel, 1);
+	ZSTD_CCtx_setParameter(p->stream, ZSTD_c_windowLog, LIGHT_WINDOW);
 	return p;
 }
 

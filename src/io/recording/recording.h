@@ -80,6 +80,8 @@ bool recording_about_get(struct recording_about *a, const char *data, size_t len
 struct recording_packer; /* one zstd stream */
 
 struct recording_packer *packer_new(void);
+/* Faster and smaller, for a large key frame that is compressed piece by piece. */
+struct recording_packer *packer_new_light(void);
 void packer_free(struct recording_packer *p);
 /* Appends one frame; with before as the difference to that. False only without memory. */
 bool packer_frame(const struct buf *before, const char *data, size_t len, struct buf *out);

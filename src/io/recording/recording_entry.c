@@ -28,6 +28,7 @@
 
 #define KEEP_REPLY_BYTES (1024u * 1024)      /* larger ones are written whole: lists of 900 masters */
 #define KEEP_TOTAL_BYTES (32u * 1024 * 1024) /* for all sources of a stream together */
+#define KEEP_NODES_BYTES (64u * 1024)        /* CLUSTER NODES of about 500 nodes */
 #define KEEP_LIST_SOURCES 2000
 #define SOURCES_MAX      (1024u * 1024)
 #define SOURCE_BUCKETS   16381 /* a prime; 500 masters have about as many sources */
@@ -275,10 +276,14 @@ static void put_facts(const struct observation *obs, struct buf *out)
 }
 
 /* A message differs from the previous one in all that matters. With hundreds of masters, a Sentinel
- * rarely lists the same members twice between two key frames. */
-static bool is_worth_keeping(const struct source *s)
+ * rarely lists the same members twice between two key frames; nor does a node of a large cluster,
+ * and settings are read even less often. */
+static bool is_worth_keeping(const struct source *s, size_t len)
 {
-	if (s->question == ASK_SENTINEL_REPLICAS || s->question == ASK_SENTINEL_SENTINELS)
+	if (s->question == ASK_CLUSTER_NODES)
+		return len <= KEEP_NODES_BYTES;
+	if (s->question == ASK_SENTINEL_REPLICAS || s->question == ASK_SENTINEL_SENTINELS ||
+	    s->question == ASK_CONFIG || s->question == ASK_COMPARED_SETTINGS)
 		return s->number < KEEP_LIST_SOURCES;
 	return s->question != ASK_MESSAGE;
 }
@@ -298,7 +303,7 @@ static unsigned choose_reply(struct entry_writer *w, struct source *s, const str
 		if (w->delta.len < raw->len)
 			flags |= IS_DELTA;
 	}
-	if (fits && is_worth_keeping(s) &&
+	if (fits && is_worth_keeping(s, raw->len) &&
 	    w->table.kept_bytes - s->last_len + raw->len <= KEEP_TOTAL_BYTES)
 		flags |= IS_KEPT;
 	return flags;

@@ -19,8 +19,6 @@
 #include "io/recording/keyframe.h"
 
 #define OPEN_FLAGS  (O_RDWR | O_CLOEXEC | O_NOCTTY | O_NOFOLLOW)
-/* A larger key frame does not stay in memory, so the next one is whole. */
-#define LAST_STATE_BYTES (3u * 1024 * 1024)
 
 struct queued {
 	struct writer_job job; /* the raw bytes */
@@ -186,6 +184,23 @@ static bool pack_chunk(struct recording_writer *w, const struct chunk_head *head
 	}
 	buf_free(&payload);
 	return ok;
+}
+
+/* Takes the buffer over, because a copy would double the memory that a large key frame needs. */
+static bool wrap_packed(struct chunk_head h, struct buf *payload, struct buf *out)
+{
+	struct buf head = BUF_INIT;
+
+	h.bytes = (uint32_t)payload->len;
+	h.check = recording_check(payload->data, payload->len);
+	chunk_head_put(&h, &head);
+	*out = *payload;
+	*payload = (struct buf)BUF_INIT;
+	buf_add(out, head.data, head.len);
+	memmove(out->data + head.len, out->data, h.bytes);
+	memcpy(out->data, head.data, head.len);
+	buf_free(&head);
+	return h.raw_bytes <= CHUNK_MAX_BYTES && h.bytes <= CHUNK_MAX_BYTES;
 }
 
 static void put_begin(struct recording_writer *w, struct buf *out)
@@ -400,7 +415,7 @@ static void note_chunk(struct recording_writer *w, const struct chunk_head *h, i
  * whole one on. */
 static void choose_state(struct recording_writer *w, struct chunk_head *h)
 {
-	h->difference = w->last_state.len > 0 && w->states_to_whole > 0;
+	h->difference = h->raw_bytes == 0 && w->last_state.len > 0 && w->states_to_whole > 0;
 	w->states_to_whole = h->difference ? w->states_to_whole - 1 : STATES_TO_A_WHOLE - 1;
 }
 
@@ -423,7 +438,8 @@ static bool write_chunk(struct recording_writer *w, struct queued *q)
 		packer_free(w->packer); /* its stream has ended, and the key frame needs the memory */
 		w->packer = packer_new();
 	}
-	if (!pack_chunk(w, &q->head, &q->job.data, &w->chunk))
+	if (q->head.raw_bytes > 0 ? !wrap_packed(q->head, &q->job.data, &w->chunk)
+				  : !pack_chunk(w, &q->head, &q->job.data, &w->chunk))
 		return fail(w, "more data in one second than a recording can take");
 	if (q->head.type == CHUNK_STATE && w->max_bytes > 0 &&
 	    (int64_t)w->chunk.len > w->max_bytes / 4)

@@ -8,6 +8,8 @@
 
 #define RECORDING_QUEUE_BYTES (32u * 1024 * 1024) /* more unwritten: the disk is too slow */
 #define RECORDING_LEAST_BYTES (256 * 1024)        /* of a limit */
+/* A larger key frame does not stay in memory, so the next one is whole. */
+#define LAST_STATE_BYTES (3u * 1024 * 1024)
 
 struct recording_writer;
 
@@ -16,7 +18,7 @@ struct recording_writer;
 struct recording_writer *recording_writer_open(const char *path, int64_t max_bytes,
 					       const struct recording_about *about, struct buf *err);
 /* Takes the bytes in raw, which is empty afterwards. Of h type, new_stream and times are read. Never
- * blocks; does nothing once the recording has ended. */
+ * blocks; does nothing once the recording has ended. A key frame with h->raw_bytes is compressed already. */
 void recording_writer_add(struct recording_writer *w, const struct chunk_head *h, struct buf *raw);
 /* The limit asks for a key frame sooner than usual: true once for each time. */
 bool recording_writer_wants_state(struct recording_writer *w);

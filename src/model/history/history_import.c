@@ -494,7 +494,7 @@ static void drop_unrelated_history(struct model *m, const struct deployment *d)
 
 		if (!n->is_target)
 			continue;
-		free(n->series);
+		series_free(n->series);
 		n->series = NULL;
 	}
 	a->linked_count++;

@@ -63,14 +63,14 @@ void import_graphs_apply(struct import_graphs *a, struct node *n, int64_t until_
 		return;
 	series_cut(found->series, until_ms);
 	series_merge(&n->series, &found->series);
-	free(found->series);
+	series_free(found->series);
 	found->series = NULL;
 }
 
 void import_graphs_free(struct import_graphs *a)
 {
 	for (size_t i = 0; a && i < a->count; i++)
-		free(a->items[i].series);
+		series_free(a->items[i].series);
 	if (a)
 		free(a->items);
 	free(a);

@@ -24,7 +24,7 @@ struct listed_facts listed_facts_of(const struct sentinel_instance *f)
 				   .master_link_ok = f->master_link_ok};
 
 #define X(kind, member, name) out.member = f->member;
-	INSTANCE_NUMBERS(X)
+	LISTED_NUMBERS(X)
 #undef X
 	memcpy(out.run_id, f->run_id, sizeof(out.run_id));
 	memcpy(out.voted_leader, f->voted_leader, sizeof(out.voted_leader));

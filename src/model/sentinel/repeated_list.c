@@ -35,7 +35,7 @@ static bool repeats(const struct listed_facts *old, struct listed_facts now)
 	now.role_reported_time_ms = old->role_reported_time_ms;
 	now.repl_offset = old->repl_offset;
 #define X(kind, member, name) same &= now.member == old->member;
-	INSTANCE_NUMBERS(X)
+	LISTED_NUMBERS(X)
 #undef X
 	return same && now.flags == old->flags && now.role_reported == old->role_reported &&
 	       now.master_link_ok == old->master_link_ok && strcmp(now.run_id, old->run_id) == 0 &&
@@ -69,7 +69,11 @@ static bool repeats_masters(struct deployment *d, const struct node *sentinel,
 		if (!v || v->switched_ms != 0)
 			return false;
 		old = listed_facts_of(&v->facts);
-		if (!repeats(&old, listed_facts_of(&list->items[i])))
+		bool same = repeats(&old, listed_facts_of(&list->items[i]));
+#define X(kind, member, name) same &= list->items[i].member == v->facts.member;
+		MASTER_NUMBERS(X)
+#undef X
+		if (!same)
 			return false;
 	}
 	return (int64_t)list->count == sentinel->masters_listed;

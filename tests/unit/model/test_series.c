@@ -37,7 +37,7 @@ static void test_cells_are_averages(void **state)
 	assert_true(isnan(out[READ - 3]));
 	read_to(&n, SERIES_CLIENTS, 102500, 0, 1, out);
 	assert_true(isnan(out[READ - 1]));
-	free(n.series);
+	series_free(n.series);
 }
 
 static void test_gaps_stay_and_polls_hold(void **state)
@@ -62,7 +62,7 @@ static void test_gaps_stay_and_polls_hold(void **state)
 	assert_value(out[0], 2);
 	series_read(NULL, SERIES_OPS, 108000, 4000, 1, out, READ);
 	assert_true(isnan(out[0]) && isnan(out[READ - 1]));
-	free(n.series);
+	series_free(n.series);
 }
 
 static void test_ring_forgets(void **state)
@@ -84,7 +84,7 @@ static void test_ring_forgets(void **state)
 	for (size_t i = 0; i + 1 < SERIES_CELLS; i++)
 		assert_true(isnan(out[i]));
 	series_add(&n, SERIES_OPS, 5, -1);
-	free(n.series);
+	series_free(n.series);
 }
 
 /* Averages of several cells begin at fixed times, so that a graph moves on without changing. */
@@ -102,7 +102,7 @@ static void test_steps_are_fixed(void **state)
 	read_to(&n, SERIES_OPS, 59 * SERIES_STEP_MS, 0, 3, before);
 	for (size_t i = 0; i + 1 < READ; i++)
 		assert_value(before[i], (double)after[i + 1]);
-	free(n.series);
+	series_free(n.series);
 }
 
 static void test_info_fills(void **state)
@@ -174,18 +174,38 @@ static void test_merge_of_two(void **state)
 	assert_value(out[READ - 3], 1);
 	assert_value(out[READ - 2], 2);
 	assert_value(out[READ - 1], 3);
-	free(b.series);
+	series_free(b.series);
 	b.series = NULL;
 	series_merge(&b.series, &a.series);
 	assert_null(a.series);
 	read_to(&b, SERIES_CLIENTS, 104000, 0, 1, out);
 	assert_value(out[READ - 1], 4);
-	free(b.series);
+	series_free(b.series);
+}
+
+/* Lines begin to vary at different times, and each time all stored cells move. */
+static void constant_lines_keep_their_past(void **state)
+{
+	struct node n = { 0 };
+	float got[100];
+
+	(void)state;
+	for (int i = 0; i < 100; i++)
+		for (int id = 0; id < SERIES_COUNT && i % 7 != 3; id++)
+			series_add(&n, id, i < 120 - 12 * id ? id : i + id, (int64_t)i * SERIES_STEP_MS);
+	assert_int_equal(n.series->width, SERIES_COUNT - 2);
+	for (int id = 0; id < SERIES_COUNT; id++) {
+		series_read(n.series, id, 99LL * SERIES_STEP_MS, 0, 1, got, 100);
+		for (int i = 0; i < 100; i++)
+			assert_true(i % 7 == 3 ? isnan(got[i]) : (int)got[i] == (i < 120 - 12 * id ? id : i + id));
+	}
+	series_free(n.series);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(constant_lines_keep_their_past),
 		cmocka_unit_test(test_cells_are_averages),
 		cmocka_unit_test(test_gaps_stay_and_polls_hold),
 		cmocka_unit_test(test_ring_forgets),

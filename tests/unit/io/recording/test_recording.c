@@ -302,6 +302,37 @@ static void no_secret_is_written(void **state)
 	run_end(&run);
 }
 
+/* The model grows between two key frames, so one that is compressed in pieces follows a small one. */
+static void large_key_frames_are_read_back(void **state)
+{
+	struct run run;
+	struct replay r;
+
+	(void)state;
+	run_begin(&run, path_of("large"), 0);
+	begin_world(&run);
+	second(&run);
+	for (uint16_t port = 30000; port < 31200; port++) {
+		struct target_facts facts = { .addr = { .host = "one-of-many-servers.example", .port = port } };
+		struct observation obs = asked(&run, ASK_TARGET, 0);
+
+		obs.u.target = &facts;
+		give(&run, &obs);
+	}
+	assert_true(model_node_count(run.m) > 1200);
+	recorder_last_state(run.r, run.m);
+	second(&run);
+	run_close(&run);
+	r = replay_open(path_of("large"));
+	replay_seek(&r, run.now);
+	assert_true(model_node_count(r.m) > 1200);
+	assert_true(advance(&r, run.now, 0));
+	assert_string_equal(player_damage(r.p), "");
+	assert_same_model(run.m, r.m);
+	replay_close(&r);
+	run_end(&run);
+}
+
 /* 0.1.0 wrote a refusal without its class. */
 static void refusals_of_before_are_known(void **state)
 {
@@ -407,6 +438,7 @@ int main(void)
 		cmocka_unit_test(an_interval_that_changes),
 		cmocka_unit_test(everything_that_has_no_reply),
 		cmocka_unit_test(no_secret_is_written),
+		cmocka_unit_test(large_key_frames_are_read_back),
 		cmocka_unit_test(refusals_of_before_are_known),
 		cmocka_unit_test(words_are_no_secrets),
 		cmocka_unit_test(digits_are_secrets),
