@@ -359,6 +359,12 @@ sentinels_hurry() {
 	for port; do scli "$port" sentinel debug info-period 500 publish-period 200 >/dev/null 2>&1; done
 }
 
+# sentinels_never_tilt PORT...: otherwise a stall of 2 s stops them for 30 s. From 7.0 on.
+sentinels_never_tilt() {
+	local port
+	for port; do scli "$port" sentinel debug tilt-trigger 600000 >/dev/null 2>&1; done
+}
+
 # Once more with the configuration it has written itself.
 restart_node() {
 	launch_node "$@"

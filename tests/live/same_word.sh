@@ -119,7 +119,8 @@ start_node "$A"
 start_node "$B" "replicaof 127.0.0.1 $A" "replica-priority 0"
 start_node "$D" "replicaof 127.0.0.1 $A" "replica-priority 0"
 for port in "${S[@]}"; do
-	start_sentinel "$port" "$A" 2 2000
+	start_sentinel "$port" "$A" 2 30000
+	sentinels_never_tilt "$port"
 done
 for port in "${S[@]}"; do
 	wait_for 60 "Sentinel $port sees all" sentinel_is_settled "$port" 2 2 || bail "Sentinel $port sees all"
@@ -130,9 +131,18 @@ of_a_moment() {
 	same_moment "$1" "$WORK/moment"
 }
 settled "nobody to promote" of_a_moment "nobody to promote"
+# A busy machine produces such a recording by chance.
+pause_node "$A"
+start_events "$WORK/events" --record "$WORK/watched" --timeout 60 "$ONE"
+WATCHER=$EVENTS_PROCESS
+wait_for 30 "the others are read" recording_holds "$WORK/watched" '[.nodes[] | select(.status == "up")] | length == 5'
+watched "the master has not replied yet"
+resume_node "$A"
 scli "${S[1]}" sentinel set mymaster quorum 3 >/dev/null
 settled "a quorum that differs" same "a quorum that differs" "$ONE"
 scli "${S[1]}" sentinel set mymaster quorum 2 >/dev/null
+# Only now, so that no stall has started a failover in the states above.
+for port in "${S[@]}"; do scli "$port" sentinel set mymaster down-after-milliseconds 2000 >/dev/null; done
 watch
 kill_node "$D"
 replica_is_down() { scli "${S[0]}" sentinel replicas mymaster | grep -q s_down; }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "analysis/health/health.h"
 #include "contradictions.h"
 #include "statement_words.h"
 
@@ -39,14 +40,26 @@ static void outputs_agree_on_health(const struct moment *m)
 	}
 }
 
-/* Exempts authentication errors: such a master still serves its clients. */
+static bool is_pending(const struct moment *m, const char *addr)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_member(m->model, m->deployment_id, &cursor));)
+		if (strcmp(endpoint_format(&n->addr, text), addr) == 0)
+			return node_status(n) == STATUS_PENDING;
+	return false;
+}
+
+/* Exempts authentication errors: such a master still serves its clients. Nor is a master lost while
+ * redoubt's first connection to it has no result. */
 static void lost_master_is_not_ok(const struct moment *m)
 {
 	const json_t *master;
 
 	for (size_t i = 0; (master = master_at(m, i)); i++)
 		if (strcmp(json_text(master, "status"), "ok") == 0 &&
-		    !server_is_up(m, master_addr(master)) &&
+		    !server_is_up(m, master_addr(master)) && !is_pending(m, master_addr(master)) &&
 		    strcmp(server_status(m, master_addr(master)), "auth-error") != 0)
 			contradict(m, "the master's status", "ok", "headline",
 				   json_text(m->deployment, "headline"));
