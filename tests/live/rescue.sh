@@ -31,6 +31,13 @@ loss_is_logged() {
 	new_events | grep -F +data-lost
 }
 
+# wait_members MASTER REPLICA...: redoubt must have seen the keys before they are lost.
+wait_members() {
+	local port
+	wait_node "$1" master || return
+	for port in "${@:2}"; do wait_node "$port" replica || return; done
+}
+
 comes_back_empty() {
 	mark_log
 	kill_node "$1"
@@ -73,8 +80,8 @@ start_node "${PLAIN[0]}"
 for port in "${PLAIN[@]:1}"; do start_node "$port" "replicaof 127.0.0.1 ${PLAIN[0]}"; done
 fill "${PLAIN[0]}"
 wait_for 60 "all have the data" all_have_keys "${PLAIN[@]}" || bail "a plain set starts"
-screen_redoubt 120x40 --log "$LOG" "${PLAIN[@]/#/127.0.0.1:}"
-wait_node "${PLAIN[0]}" master || bail "it is watched"
+screen_redoubt 120x40 --timeout 20 --log "$LOG" "${PLAIN[@]/#/127.0.0.1:}"
+wait_members "${PLAIN[@]}" || bail "it is watched"
 comes_back_empty "${PLAIN[0]}"
 rescue "plain" "127.0.0.1:${PLAIN[0]}" "${PLAIN[@]}"
 
@@ -87,15 +94,19 @@ start_set() {
 	for port in "${SET[@]:1}"; do start_node "$port" "replicaof 127.0.0.1 ${SET[0]}"; done
 	fill "${SET[0]}"
 	wait_for 60 "all have the data" all_have_keys "${SET[@]}" || bail "a set starts"
-	for port in "${SENTINELS[@]}"; do start_sentinel "$port" "${SET[0]}" 2 60000; done
+	for port in "${SENTINELS[@]}"; do
+		start_sentinel "$port" "${SET[0]}" 2 60000
+		sentinels_never_tilt "$port"
+		scli "$port" sentinel set mymaster failover-timeout 180000 >/dev/null # the default; a stall must not abort it
+	done
 	for port in "${SENTINELS[@]}"; do
 		wait_for 120 "Sentinel $port knows all" sentinel_is_settled "$port" 2 2 || bail "the Sentinels settle"
 	done
 }
 
 start_set
-screen_redoubt 120x40 --log "$LOG" "127.0.0.1:${SENTINELS[0]}"
-wait_node "${SET[0]}" master || bail "it is watched"
+screen_redoubt 120x40 --timeout 20 --log "$LOG" "127.0.0.1:${SENTINELS[0]}"
+wait_members "${SET[@]}" || bail "it is watched"
 comes_back_empty "${SET[0]}"
 # Valkey omits the names of clients from its log by default.
 cli "${SET[0]}" config set hide-user-data-from-log no >/dev/null
@@ -108,7 +119,8 @@ SET=("${PORTS[@]:15:3}") SENTINELS=("${PORTS[@]:18:3}")
 start_set
 comes_back_empty "${SET[0]}"
 rescue_by_script() {
-	redoubt --switchover mymaster --yes --may-lose-writes --format json "127.0.0.1:${SENTINELS[0]}" >"$WORK/script" 2>"$WORK/script.err"
+	redoubt --switchover mymaster --yes --may-lose-writes --timeout 20 --format json "127.0.0.1:${SENTINELS[0]}" \
+		>"$WORK/script" 2>"$WORK/script.err"
 	STATUS=$?
 	saw_event "$WORK/script" start
 }
@@ -132,8 +144,8 @@ done
 ID=$(cli "$MASTER" cluster myid)
 REPLICA=$(cli "$MASTER" cluster nodes | awk -v id="$ID" '$4 == id { sub(/@.*/, "", $2); sub(/.*:/, "", $2); print $2 }')
 wait_for 60 "both have the data" all_have_keys "$MASTER" "$REPLICA" || bail "a cluster starts"
-screen_redoubt 120x40 --log "$LOG" "127.0.0.1:$MASTER"
-wait_node "$MASTER" master || bail "it is watched"
+screen_redoubt 120x40 --timeout 20 --log "$LOG" "127.0.0.1:$MASTER"
+wait_members "$MASTER" "$REPLICA" || bail "it is watched"
 comes_back_empty "$MASTER"
 rescue "cluster" "FORCE 127.0.0.1:$REPLICA" "$MASTER" "$REPLICA"
 

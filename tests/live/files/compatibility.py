@@ -12,6 +12,7 @@ from deployment import Deployment, run_tests, wait_for
 HERE = pathlib.Path(__file__).parent
 STEPS = ("stop-master", "stop-replica", "roll", "drain", "stop-drained", "wait-ready", "switchover", "repair")
 LACKS_OPTION = 64
+TOLERATES_STALLS = ("--timeout", "20")
 DATA_BLOCK = {"standalone": "replication", "sentinel": "data", "cluster": "cluster"}
 
 
@@ -72,6 +73,7 @@ def skip_election_cooldown(d):
 def run_steps(kind, setup):
     with Deployment(kind, setup) as d:
         watcher, operator = create_users(d, setup[6:]) if setup.startswith("users-") else ((), ())
+        watcher, operator = watcher + TOLERATES_STALLS, operator + TOLERATES_STALLS
         first = d.nodes[0]
         skip_election_cooldown(d)
         yield d.run("--ok-to-stop", first.addr, *watcher)
@@ -114,4 +116,4 @@ def compare(kind, setup):
 
 
 run_tests({f"{kind}/{setup}": functools.partial(record if "RELEASE" in os.environ else compare, kind, setup)
-           for kind, setup in scenarios()}, workers=8)
+           for kind, setup in scenarios()}, workers=5)

@@ -114,7 +114,8 @@ class Deployment:
                 sentinel.file.write_text(sentinel.file.read_text() + "sentinel rename-command mymaster CONFIG ECHO\n")
             sentinel.arguments.append("--sentinel")
             assert sentinel.start()
-            sentinel.call("SENTINEL", "DEBUG", "info-period", 1000, "publish-period", 500)
+            # After a stall of 2 s they would be in TILT, and redoubt would rightly refuse to switch over.
+            sentinel.call("SENTINEL", "DEBUG", "info-period", 1000, "publish-period", 500, "tilt-trigger", 600000)
         self.settle()
         return self
 
