@@ -138,17 +138,19 @@ static const struct node *node_named(const struct moment *m, const char *word, s
 /* Screens show short names, and the rules compare addresses. */
 static void dump_with_addresses(const struct moment *m, struct screen *s, struct buf *out)
 {
+	static const char name_bytes[] = "abcdefghijklmnopqrstuvwxyz0123456789.:-*[]";
 	char addr[ENDPOINT_TEXT_BYTES];
 	struct buf drawn = BUF_INIT;
 	size_t len;
 
 	screen_dump(s, &drawn, false);
 	for (const char *at = buf_str(&drawn); *at; at += len) {
-		len = strspn(at, "abcdefghijklmnopqrstuvwxyz0123456789.:-*[]");
+		len = strspn(at, name_bytes);
 		len -= len > 0 && strchr(".:", at[len - 1]);
 		const struct node *n = len > 0 ? node_named(m, at, len) : NULL;
 
-		len += len == 0;
+		if (len == 0)
+			len = 1 + strcspn(at + 1, name_bytes);
 		if (n)
 			buf_addstr(out, endpoint_format(&n->addr, addr));
 		else
