@@ -36,12 +36,17 @@ build() {
 
 # fuzz TARGET ARG...: findings go to the target's folder.
 fuzz() {
-	local target=$1
+	local target=$1 seeds=$src/tests/fuzz/corpus/$1
 	shift
 	mkdir -p "$build/$target/corpus" || return
+	# Loading the model's corpus takes a minute, and leaves a short run no time for new inputs. run_corpus replays it.
+	if [ "$what/$target" = smoke/model ] && [ -z "${FUZZ_SECONDS:-}" ]; then
+		seeds=-seed_inputs=$seeds/random-0
+		set -- "$@" -max_total_time=6
+	fi
 	FUZZ_TARGET=$target "$fuzzer" -seed=1 -rss_limit_mb=1024 -timeout=20 \
 		-artifact_prefix="$build/$target/" "$@" "$build/$target/corpus" \
-		"$src/tests/fuzz/corpus/$target" >"$build/$target/log" 2>&1
+		"$seeds" >"$build/$target/log" 2>&1
 }
 
 verdict() {
