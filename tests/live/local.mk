@@ -1,12 +1,13 @@
 # `make check` leaves them out unless TESTS names them. The soak and the torture are run manually.
-# Those that take 40 s or more start first, the longest at the front.
-LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults drill probe screen same_word actions faults \
-	applications kept partition kubernetes_plugin reshard containers doctor failovers plain reconcile kept_prefetch \
-	doctor_rules members agreement coordinated migration late config_files scripts deployments sentinel loss_drill promotion \
-	alerts kept_limits cluster many_masters comeback history compatibility drain give_back_differential switchover demo \
-	switchover_operator nearby takeover record lifecycle stream_budget successor give_back_proof surges kept_known moved \
-	preflight evidence uncounted one_place late_strangers stream_quiet dashboard names watchman load roll one_verdict data \
-	writes switchover_outdated endpoint sentinels core_cluster give_back proxy reach copies
+# Those that take 30 s or more start first, the longest at the front.
+LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults same_word probe kubernetes_plugin drain actions \
+	screen applications compatibility faults kept reconcile partition containers kept_prefetch alerts reshard history \
+	loss_drill switchover_operator give_back_differential members drill comeback config_files deployments coordinated \
+	migration late kept_limits doctor record plan_actions doctor_rules demo plain scripts switchover agreement nearby \
+	promotion stream_budget takeover lifecycle failovers cluster sentinel surges stream_quiet kept_known give_back_proof \
+	preflight dashboard moved late_strangers many_masters uncounted load writes one_place watchman one_verdict \
+	switchover_outdated sentinels core_cluster successor roll data starter evidence give_back endpoint proxy reach copies \
+	rescue fresh_once client_errors names slow contact bastion gates tls_probe core_crash replay long_hosts
 .PHONY: check-unit check-core check-live check-large
 check-unit:
 	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/golden/golden $(ROUTINES_TESTS) $(UNIT_TESTS)"
