@@ -96,6 +96,16 @@ static void add_sentinel_verdict(struct action *a, const struct model *m, const 
 			       "Quorum reached: %s.", count);
 }
 
+/* A Sentinel flags a new peer as disconnected while it connects. Only s_down has a time. */
+static bool is_reported_down(const struct model *m, const struct node *n)
+{
+	struct peer_report report;
+
+	peer_report_of(m, n, &report);
+	return report.state == PEER_REPORT_DOWN &&
+	       (!n->is_sentinel || n->said_down || report.since_ms != 0);
+}
+
 static struct voter voter_of(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	struct liveness l = liveness_of(m, n);
@@ -105,7 +115,7 @@ static struct voter voter_of(const struct model *m, const struct node *n, int64_
 	if (l.state == LIVENESS_DOWN) {
 		v.health = HEALTH_CRITICAL;
 		text_format(v.state, sizeof(v.state), "down%s", units_for(now_ms, l.since_ms, age));
-	} else if (l.peers == PEER_REPORT_DOWN) {
+	} else if (is_reported_down(m, n)) {
 		v = (struct voter){n, HEALTH_WARNING, "running, but reported down"};
 	} else if (!peer_report_is_up(m, n)) {
 		v = (struct voter){n, HEALTH_UNKNOWN, "unknown: redoubt cannot query it"};

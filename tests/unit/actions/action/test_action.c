@@ -229,6 +229,25 @@ static void ckquorum_all(void **state)
 	}
 }
 
+static void ckquorum_does_not_call_a_connecting_sentinel_down(void **state)
+{
+	(void)state;
+	for (int is_down = 0; is_down < 2; is_down++) {
+		struct world w = sentinel_world();
+		struct sentinel_instance peers[] = { instance("s2", 26002, SFLAG_SENTINEL | SFLAG_DISCONNECTED),
+						     instance("s3", 26003, SFLAG_SENTINEL) };
+		peers[0].flags |= is_down ? SFLAG_S_DOWN : 0;
+		listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, 26001), "mymaster", peers, 2);
+		struct action *a = open_on(&w, &action_ckquorum, 21001);
+		action_sent(a, w.now);
+		for (size_t i = 0; i < 3; i++)
+			action_replied(a, w.m, i, ANSWER_OK, "OK 3 usable Sentinels.", w.now);
+		assert_int_equal(has_line(a, "", "reported down"), is_down);
+		action_free(a);
+		world_end(&w);
+	}
+}
+
 static void ckquorum_of_one(void **state)
 {
 	struct world w = sentinel_world();
@@ -366,6 +385,7 @@ int main(void)
 		cmocka_unit_test(cleaned_name),
 		cmocka_unit_test(read_only),
 		cmocka_unit_test(ckquorum_all),
+		cmocka_unit_test(ckquorum_does_not_call_a_connecting_sentinel_down),
 		cmocka_unit_test(ckquorum_of_one),
 		cmocka_unit_test(in_the_log),
 		cmocka_unit_test(ckquorum_of_too_many),
