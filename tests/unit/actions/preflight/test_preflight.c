@@ -143,6 +143,29 @@ static void a_reshard_is_refused_whichever_server_reports_it(void **state)
 	}
 }
 
+static void a_role_change_by_somebody_else_is_awaited(void **state)
+{
+	struct info_facts fresh = *server_at(CANDIDATE)->info;
+
+	(void)state;
+	server_at(CANDIDATE)->info = &fresh;
+	strcpy(fresh.failover_state, "failover-in-progress");
+	expect_verdict(PREFLIGHT_WAIT, "somebody else's FAILOVER");
+	strcpy(fresh.failover_state, "no-failover");
+	expect_verdict(PREFLIGHT_CLEAR, "");
+	fresh.role = ROLE_MASTER;
+	expect_verdict(PREFLIGHT_WAIT, "21002 has changed");
+}
+
+static void replacing_a_loading_master_does_not_wait_for_it(void **state)
+{
+	(void)state;
+	assert_int_equal(preflight_urgency(r.a, r.w.m), URGENCY_PLANNED);
+	((struct node *)model_node(r.w.m, id_at(&r.w, MASTER)))->info.loading = 1;
+	assert_int_equal(preflight_urgency(r.a, r.w.m), URGENCY_EMERGENCY);
+	expect_verdict(PREFLIGHT_CLEAR, "");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_dialog, close_dialog)
 
 int main(void)
@@ -155,6 +178,8 @@ int main(void)
 	    TEST(most_sentinels_must_accept_the_login),
 	    TEST(pause_waits_while_the_preflight_finds_a_busy_server),
 	    TEST(a_reshard_is_refused_whichever_server_reports_it),
+	    TEST(a_role_change_by_somebody_else_is_awaited),
+	    TEST(replacing_a_loading_master_does_not_wait_for_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

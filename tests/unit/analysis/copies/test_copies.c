@@ -745,6 +745,83 @@ static void one_backup_does_not_excuse_overwriting_two_copies(void **state)
 	}
 }
 
+static void writes_on_an_abandoned_branch_are_lost(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_NOTHING);
+	outage_replicaof(&o, 1, AS_MASTER);
+	outage_run(&o, 2);
+	struct copy kept = copy(0), branch = copy(1);
+
+	assert_int_equal(copy_verdict(&branch.held, &kept.held), VERDICT_NO_LOSS);
+	write_for(3, 1);
+	branch = copy(1);
+	assert_int_equal(copy_verdict(&branch.held, &kept.held), VERDICT_LOST);
+}
+
+static void an_empty_copy_is_newer_only_at_a_later_offset(void **state)
+{
+	const struct data_set full = {.kind = DATA_KEYS,
+				      .keys = 500,
+				      .depth = 1,
+				      .lineage = {{.stream = 1, .offset = 900}},
+				      .last_write = {.stream = 1, .offset = 900}};
+	struct data_set empty = full;
+
+	(void)state;
+	empty.kind = DATA_EMPTY;
+	empty.keys = 0;
+	assert_int_equal(copy_compare(&empty, &full), COPY_OLDER);
+	empty.last_write.offset = empty.lineage[0].offset = 950;
+	assert_int_equal(copy_compare(&empty, &full), COPY_NEWER);
+}
+
+static void the_largest_of_several_losses_is_named(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_NOTHING);
+	o.servers[1].is_blocked = true;
+	write_for(4, 0);
+	o.servers[2].is_blocked = true;
+	write_for(4, 0);
+	struct overwrite loss = overwrite_group(o.w.m, group(), outage_node(&o, 1));
+
+	assert_int_equal(loss.count, 2);
+	assert_ptr_equal(loss.lost.node, outage_node(&o, 0));
+}
+
+static void a_silent_master_may_have_writes_that_nobody_saw(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_NOTHING);
+	outage_run(&o, 5);
+	assert_int_equal(overwrite_node(o.w.m, outage_node(&o, 0), outage_node(&o, 1)).loss,
+			 OVERWRITE_NONE);
+	outage_fail(&o, 0, IS_CUT_OFF);
+	outage_run(&o, 8);
+	struct copy kept = copy(1), silent = copy(0);
+
+	assert_int_equal(overwrite_loss_of(o.w.m, &kept, &silent), OVERWRITE_UNSEEN);
+}
+
+static void an_unseen_replica_stopped_replicating_when_its_master_died(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_AOF);
+	world_end(&o.w);
+	o.fails_over = false;
+	int64_t died_ms = o.w.now;
+
+	outage_fail(&o, 0, IS_OFF);
+	outage_run(&o, 4);
+	outage_fail(&o, 1, IS_OFF);
+	o.servers[1].linked_ms = o.servers[1].reached_ms; /* its link had not timed out yet */
+	outage_run(&o, 10);
+	outage_watch(&o);
+	outage_run(&o, 3);
+	assert_in_range(copy(1).replicated_until_ms, died_ms - 1000, died_ms + 1000);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -784,6 +861,11 @@ int main(void)
 	    cmocka_unit_test(a_long_dead_master_ranks_last_among_unknown_snapshots),
 	    cmocka_unit_test(a_lagging_replica_is_older_although_its_link_is_up),
 	    cmocka_unit_test(one_backup_does_not_excuse_overwriting_two_copies),
+	    cmocka_unit_test(writes_on_an_abandoned_branch_are_lost),
+	    cmocka_unit_test(an_empty_copy_is_newer_only_at_a_later_offset),
+	    cmocka_unit_test(the_largest_of_several_losses_is_named),
+	    cmocka_unit_test(a_silent_master_may_have_writes_that_nobody_saw),
+	    cmocka_unit_test(an_unseen_replica_stopped_replicating_when_its_master_died),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, free_model);

@@ -239,6 +239,26 @@ static void data_outranks_a_link_to_a_master_that_restarted_empty(void **state)
 	}
 }
 
+static void a_replica_that_is_reported_down_or_opts_out_ranks_last(void **state)
+{
+	(void)state;
+	for (int worse = 1; worse <= 2; worse++) {
+		struct outage o;
+
+		start(&o, KIND_CLUSTER);
+		struct node *n = (struct node *)outage_node(&o, worse);
+		const struct node *other = outage_node(&o, 3 - worse);
+
+		n->said_down = true;
+		assert_ptr_equal(ranking_candidate(o.w.m, group(&o), RANK_FOR_SWITCHOVER), other);
+		n->said_down = false;
+		n->member->flags |= CFLAG_NOFAILOVER;
+		assert_ptr_equal(ranking_candidate(o.w.m, group(&o), RANK_FOR_SWITCHOVER), other);
+		assert_ptr_equal(ranking_candidate(o.w.m, group(&o), RANK_FOR_RECOVERY), other);
+		world_end(&o.w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -251,6 +271,7 @@ int main(void)
 	    cmocka_unit_test(the_older_version_wins_because_the_other_can_load_its_data),
 	    cmocka_unit_test(a_sub_replica_is_the_last_resort_except_in_a_cluster),
 	    cmocka_unit_test(data_outranks_a_link_to_a_master_that_restarted_empty),
+	    cmocka_unit_test(a_replica_that_is_reported_down_or_opts_out_ranks_last),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,7 @@
 #include "analysis/health/liveness.h"
 #include "analysis/plan/plan_text.h"
 #include "model/rewrite_policy.h"
+#include "model/switchover/unfinished_switchover.h"
 #include "output/output_causes.h"
 #include "tests/unit/helpers/outage.h"
 #include "tests/unit/helpers/plan_steps.h"
@@ -722,6 +723,30 @@ static void link_repair_does_not_wait_for_another_shards_rescue(void **state)
 	world_end(&w);
 }
 
+static void an_unfinished_switchover_leaves_roles_to_the_repair(void **state)
+{
+	(void)state;
+	for (int is_unfinished = 0; is_unfinished <= 1; is_unfinished++) {
+		struct outage o;
+		bool demotes;
+
+		watch_with_data(&o, KIND_REPLICATION, PERSISTS_AOF);
+		outage_fail(&o, 0, IS_CUT_OFF);
+		outage_run(&o, 3);
+		outage_promote(&o, 1);
+		outage_run(&o, 3);
+		outage_reconnect(&o, 0);
+		outage_run(&o, 30);
+		if (is_unfinished)
+			apply_unfinished_switchover(o.w.m, (struct node *)outage_node(&o, 1), WALL);
+		outage_run(&o, 1);
+		demotes = strstr(printed_plan(&o.w), "REPLICAOF") != NULL;
+		if (demotes == is_unfinished)
+			fail_msg("%s", printed_plan(&o.w));
+		world_end(&o.w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -757,6 +782,7 @@ int main(void)
 	    cmocka_unit_test(replica_that_hangs_during_its_promotion_is_unblocked),
 	    cmocka_unit_test(host_names_stay_text_in_a_shell),
 	    cmocka_unit_test(link_repair_does_not_wait_for_another_shards_rescue),
+	    cmocka_unit_test(an_unfinished_switchover_leaves_roles_to_the_repair),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
