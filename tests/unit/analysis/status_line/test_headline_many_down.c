@@ -195,6 +195,23 @@ static void never_reached_nodes_are_not_a_mass_failure(void **state)
 	world_end(&w);
 }
 
+static void mass_failure_does_not_hide_a_split_brain(void **state)
+{
+	struct world w = two_racks();
+	const struct verdict split = {.health = HEALTH_CRITICAL, .lead.kind = PROBLEM_SPLIT_BRAIN};
+	struct headline h;
+
+	(void)state;
+	change_rack(&w, 0, RACK, LINK_UP);
+	change_rack(&w, 1, RACK, LINK_UP);
+	change_rack(&w, 1, RACK, LINK_LOST);
+	w.now += 4000;
+	assert_string_equal(headline(&w).state, "NO ANSWER");
+	headline_of(w.m, only_deployment(&w), &split, w.now, true, &h);
+	assert_string_equal(h.state, "SPLIT BRAIN");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -204,6 +221,7 @@ int main(void)
 	    cmocka_unit_test(small_cluster_events_are_not_merged),
 	    cmocka_unit_test(mass_failure_headline_names_network_or_zone),
 	    cmocka_unit_test(never_reached_nodes_are_not_a_mass_failure),
+	    cmocka_unit_test(mass_failure_does_not_hide_a_split_brain),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
