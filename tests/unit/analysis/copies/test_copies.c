@@ -591,6 +591,28 @@ static void only_captured_writes_lower_the_alert(void **state)
 	}
 }
 
+static void captured_writes_decide_the_verdict_after_a_late_start(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_NOTHING);
+	world_end(&o.w);
+	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+	outage_write(&o, 0, 100);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_promote(&o, 1);
+	outage_watch(&o);
+	outage_run(&o, 5);
+	apply_lost_writes_facts(&o.w, &(struct kept_facts){.state = LOST_WRITES_ALL_KEPT,
+							   .old_master_id = outage_node(&o, 0)->id,
+							   .new_master_id = outage_node(&o, 1)->id,
+							   .writes = 100});
+	outage_run(&o, 5);
+	assert_int_equal(group()->comeback.left_id, 0);
+	assert_int_equal(verdict(), VERDICT_LOST);
+	assert_has(verdict_text, "writes that only the old master had");
+	assert_int_equal(health(), HEALTH_WARNING);
+}
+
 static void captured_writes_do_not_replace_an_earlier_loss(void **state)
 {
 	(void)state;
@@ -852,6 +874,7 @@ int main(void)
 	    cmocka_unit_test(each_rollback_to_one_snapshot_is_a_loss),
 	    cmocka_unit_test(the_history_keeps_a_loss_and_its_acknowledgement),
 	    cmocka_unit_test(only_captured_writes_lower_the_alert),
+	    cmocka_unit_test(captured_writes_decide_the_verdict_after_a_late_start),
 	    cmocka_unit_test(captured_writes_do_not_replace_an_earlier_loss),
 	    cmocka_unit_test(a_rescue_ends_the_loss),
 	    cmocka_unit_test(an_overwritten_copy_is_a_loss_after_a_late_start),
