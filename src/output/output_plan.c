@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "actions/plan/step_commands.h"
+#include "model/address.h"
 #include "model/inventory/node_labels.h"
 #include "output/output_values.h"
 #include "output/step_line.h"
@@ -21,11 +22,15 @@ struct command_list {
 static void add_command(void *owner, const struct step_command *command)
 {
 	struct command_list *list = owner;
+	const struct node *n = command->server;
 	json_t *o = json_object(), *argv = json_array();
 
 	for (size_t i = 0; i < command->argc; i++)
 		json_array_append_new(argv, value_string(command->argv[i]));
-	json_object_set_new(o, "server", value_node(list->m, command->server->id));
+	json_object_set_new(o, "server",
+			    address_announced_is_dead(list->m, n)
+				? value_endpoint(&n->member->peer_addr)
+				: value_node(list->m, n->id));
 	json_object_set_new(o, "argv", argv);
 	json_array_append_new(list->items, o);
 }

@@ -9,6 +9,7 @@
 #include "analysis/replication/obsolete.h"
 #include "actions/plan/step_commands.h"
 #include "base/text.h"
+#include "output/output_plan.h"
 
 /* Makes one Sentinel report the master at `host`. */
 static void report_master_at(struct world *w, int sentinel_port, const char *host, uint32_t flags)
@@ -363,6 +364,25 @@ static void cluster_replica_gets_its_masters_new_address(void **state)
 	world_end(&w);
 }
 
+static void json_commands_avoid_a_dead_announced_address(void **state)
+{
+	struct world w = cluster_world();
+	const struct node *n = node_at(&w, 7001);
+	const char *server = "";
+
+	(void)state;
+	n->member->own_addr = n->addr;
+	n->member->own_addr_fails = true;
+	n->member->peer_addr = at_host("127.0.0.9", 7001);
+
+	json_t *plan = plan_json(w.m, model_deployment(w.m, n->deployment_id), w.now);
+
+	json_unpack(plan, "{s:[{s:[{s:s}]}]}", "steps", "commands", "server", &server);
+	assert_string_equal(server, "127.0.0.9:7001");
+	json_decref(plan);
+	world_end(&w);
+}
+
 /* The Sentinels list the master at HOST, in vain. Its name resolved to `before`, and then to `now`. */
 static bool is_repointed(const char *before, const char *now, uint32_t peer_flags)
 {
@@ -418,6 +438,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(cluster_replica_gets_its_masters_new_address),
+	    cmocka_unit_test(json_commands_avoid_a_dead_announced_address),
 	    cmocka_unit_test(sentinels_get_the_masters_new_address),
 	    cmocka_unit_test(replica_is_repointed_when_its_masters_name_moves),
 	    cmocka_unit_test(former_address_of_a_running_replica_is_stale),
