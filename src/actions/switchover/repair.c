@@ -78,7 +78,12 @@ bool repair_journal(const struct action *a, const struct model *m, struct journa
 
 	if (!old)
 		return false;
+	const struct sentinel_view *v = group_best_view(g);
+
 	journal_begin(j, m, g, old, NULL);
+	/* It may have two addresses, and Sentinels that were just reset report no run id. */
+	if (v && endpoint_equal(&v->facts.addr, &old->info.master))
+		j->nodes[JOURNAL_OLD_MASTER].addr = v->facts.addr;
 	journal_assume_all_sent(j);
 	return true;
 }
