@@ -91,6 +91,8 @@ static void apply_master(struct model *m, struct node *sentinel, const struct se
 	/* sentinel.c:sentinelResetMasterAndChangeAddress, of which the message did not come. */
 	if (!first && !endpoint_equal(&v->facts.addr, &f->addr))
 		v->freed_ms = m->now_ms;
+	if (!first && v->facts.quorum != facts.quorum)
+		v->ckquorum_at_ms = 0; /* that reply was about the old quorum */
 	bool news = first || v->switched_ms != 0 || says_otherwise(&v->facts, &facts);
 	v->facts = facts;
 	v->at_ms = m->now_ms;

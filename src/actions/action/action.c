@@ -258,7 +258,7 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct action_param *p = a->kind->param;
 	bool ready = action_prepare(a, m, now_ms);
-	a->words = (struct action_wording){ a->kind->label, a->kind->help, a->kind->impact };
+	a->words = (struct action_wording){ a->kind->label, a->kind->help, a->kind->impact, a->kind->data_loss };
 	sheet_shorten_confirmation(&a->sheet, m, a->on.deployment_id);
 	bind_nodes(a, m);
 	brief(a, m, now_ms);

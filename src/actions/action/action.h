@@ -206,7 +206,7 @@ struct action {
 	struct switchover *switchover;  /* owned; NULL unless this is a failover in several commands */
 	struct client_impact *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
 	struct action_wording {
-		const char *label, *help, *impact;
+		const char *label, *help, *impact, *data_loss;
 	} words;                        /* those of its kind, unless `brief` has replaced them */
 	struct action_effect effect;
 	struct action_loss loss;        /* as the dialog last showed it */

@@ -47,11 +47,7 @@ void action_summarize(const struct action *a, const struct model *m, int64_t now
 	/* An action may be blocked precisely because it would lose data. */
 	if (!kind->changes || a->sheet.state == SHEET_BLOCKED)
 		return;
-	set_effect(out, SUMMARY_LOSS,
-		   kind == &action_bgsave && a->needs_dialog
-		       ? "the old RDB file, unless you have copied it"
-		       : kind->data_loss,
-		   "none");
+	set_effect(out, SUMMARY_LOSS, a->words.data_loss, "none");
 	set_effect(out, SUMMARY_CLIENTS, a->words.impact, "no interruption");
 	bool is_partial = (kind == &action_repoint || kind == &action_demote) &&
 			  view_is_partial(m, model_deployment(m, a->on.deployment_id),

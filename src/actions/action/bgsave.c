@@ -99,6 +99,8 @@ static void describe_backup(struct action *a, const struct model *m, const struc
 	char used[UNITS_BYTES];
 	a->words.label = "Back up";
 	a->words.help = "save an RDB snapshot, which you then copy";
+	if (a->needs_dialog)
+		a->words.data_loss = "the old RDB file, unless you have copied it";
 	if (failure_stops_writes(n))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "disk", "check for up to %s of free space: a failed save stops writes",
 			       units_bytes(n->info.used_memory_bytes, used));

@@ -25,7 +25,7 @@ struct fix {
 static void add_setting(struct fix *f, const struct node *n, const char *name, const char *value,
 			const char *help)
 {
-	f->words = (struct action_wording){"Change a setting", help, NULL};
+	f->words = (struct action_wording){"Change a setting", help, NULL, NULL};
 	f->can_rewrite = n->info.has_config_file != 0;
 	ADD(f, n->id, "CONFIG", "SET", name, value);
 }
@@ -36,8 +36,9 @@ static void end_pause(struct fix *f, const struct model *m, const struct group *
 
 	availability_of_writes(m, g, now_ms, &writes);
 	f->words =
-	    (struct action_wording){"End the pause", "let the master accept writes again",
-				    "if a switchover or a backup needs the pause, it misses them"};
+	    (struct action_wording){"End the pause", "let the master accept writes again", NULL,
+				    "new writes, if the pause belongs to a switchover or a backup: "
+				    "first find out who paused them"};
 	if (writes.command_to_abort)
 		ADD(f, g->master_id, writes.command_to_abort, "ABORT");
 	if (writes.needs_unpause)
@@ -54,14 +55,15 @@ static void remove_second_entry(struct action *a, const struct model *m, const s
 	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
 	if (a->on.step.target_id != 0) {
 		f->words = (struct action_wording){
-		    "End the failover", "shorten its timeout; a later step restores that", NULL};
+		    "End the failover", "shorten its timeout; a later step restores that", NULL,
+		    NULL};
 		ADD(f, a->on.step.target_id, "SENTINEL", "SET", g->name, "failover-timeout",
 		    "2000");
 		return;
 	}
-	f->words =
-	    (struct action_wording){"Reset all Sentinels", "remove the master's second entry",
-				    "no automatic failover until they find the replicas again"};
+	f->words = (struct action_wording){
+	    "Reset all Sentinels", "remove the master's second entry",
+	    "no automatic failover until they find the replicas again", NULL};
 	for (size_t i = 0; i < g->view_count && f->count < ACTION_TARGETS_MAX; i++)
 		if (group_view_answers(m, &g->views[i]) && sentinel_name_pattern(g->name, pattern))
 			ADD(f, g->views[i].sentinel_id, "SENTINEL", "RESET", pattern);
@@ -117,6 +119,9 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 	if (!f || f->count == 0 || !n)
 		return;
 	a->words = f->words;
+	if (a->on.step.problem == PROBLEM_ANNOUNCES_OLD && n->member)
+		sheet_line_add(&a->sheet, HEALTH_OK, "runs at", "%s, which receives the commands",
+			       n->member->peer_addr.host);
 	if (f->can_rewrite && model_rewrite_policy(m, a->on.deployment_id) != REWRITE_NEVER)
 		a->sheet.files_key = a->declines_rewrite ? "rewrite files" : "do not rewrite";
 	if (f->can_rewrite && action_rewrite_policy(a, m) == REWRITE_NEVER)

@@ -31,14 +31,15 @@ void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
 	struct sheet *s = &a->sheet;
 
 	if (a->on.step.intent == INTENT_ATTACH)
-		a->words = (struct action_wording){"Attach a replica",
-						   "make this server a replica of the master",
-						   "clients can only read there"};
+		a->words = (struct action_wording){
+		    "Attach a replica", "make this server a replica of the master",
+		    "clients can only read there", a->kind->data_loss};
 	else if (a->on.step.intent && p->kind == MISMATCH_FORGOTTEN)
 		a->words = (struct action_wording){"Promote", "make this server the master",
 						   p->sentinel_count > 0
 						       ? a->kind->impact
-						       : "clients must be pointed at this server"};
+						       : "clients must be pointed at this server",
+						   a->kind->data_loss};
 	if (!g || !master || a->target_count == 0)
 		return;
 	sheet_line_add(s, HEALTH_WARNING, "master", "%s %s", ADDRESS(master),

@@ -136,6 +136,21 @@ def replication_backup_before_a_stop(site):
     master.wait("INFO commandstats", r"client\|unpause:calls=1")
 
 
+def replication_pause_ends_after_the_backup(site):
+    scenes.master_with_new_writes(site)
+    master = site.servers[0]
+    site.do("bgsave")
+    site.shows("Type saved", "<Enter>")
+    site.shows("recorded: its data", "saved<Enter>")
+    assert "its backup lacks" not in site.press("<Esc>1!")["screen"]
+    master.call("CLIENT UNPAUSE")
+    master.call("SET late 1")
+    site.shows("its backup lacks", "")
+    site.shows("withdrawn", f":answer {master.addr} none<Enter>", "none<Enter>")
+    site.do("bgsave")
+    assert b"late" in (master.directory / "dump.rdb").read_bytes()
+
+
 def replication_backup_over_an_unread_file(site):
     scenes.master_with_new_writes(site)
     master = site.servers[0]
@@ -221,7 +236,9 @@ def data_second_name(site):
 
 def data_settings(site):
     _, replicas, sentinels = monitor(site, 3)
+    site.shows("NOQUORUM", "<Esc>1!")
     site.do("set-quorum")
+    assert "NOQUORUM" not in site.press("<Esc><Esc>1!")["screen"]
     for server in sentinels:
         server.wait("SENTINEL MASTER mymaster", "quorum', '2'")
     for server in replicas:
@@ -236,6 +253,8 @@ def replication_forgotten_pause(site):
     site.watch()
     master.call("CLIENT PAUSE 600000 WRITE")
     master.add_client("late", "SET late 1")
+    site.shows("End the pause", "<Esc>1!", "g<Enter>")
+    assert re.search("data loss +new writes, if", site.view["screen"])
     site.do("fix", "client|unpause", master)
     master.wait("EXISTS late", ":1")
 
@@ -248,9 +267,12 @@ def data_promoted_replica_listed_twice(site):
     run_id = re.search(r"run_id:(\w+)", replica.call("INFO"))[1]
     for server in sentinels:
         server.wait("SENTINEL REPLICAS mymaster", f"{run_id}.*{run_id}")
+    other.call("CONFIG SET masterauth wrong")  # keeps the failover from ending by itself
+    sentinels[0].call("SENTINEL SET mymaster parallel-syncs 2")
     sentinels[0].call("SENTINEL FAILOVER mymaster")
     replica.wait("INFO", f"master_port:{replica.port}")
     site.do("fix")
+    other.call("CONFIG SET masterauth admin-secret")
     site.do("fix", "sentinel|reset", sentinels[1])
     site.do("repair")
     site.do("set-failover-timeout")

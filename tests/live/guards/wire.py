@@ -80,7 +80,7 @@ class Server:
 
     def wait(self, command, pattern):
         def matches():
-            with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
+            with contextlib.suppress(ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError):
                 return re.search(pattern, self.call(command))
         wait_for(f"{self.addr} answers {command} with {pattern}", matches)
 
