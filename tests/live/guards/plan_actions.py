@@ -260,22 +260,29 @@ def replication_forgotten_pause(site):
 
 
 def data_promoted_replica_listed_twice(site):
-    _, (replica, other), sentinels = monitor(site, 2)
+    master, (replica, other), sentinels = monitor(site, 2)
     other.call("CONFIG SET replica-priority 0")
     replica.call('CONFIG SET bind "127.0.0.1 127.0.0.2" replica-announce-ip 127.0.0.2')
     replica.call("CLIENT KILL TYPE master")
     run_id = re.search(r"run_id:(\w+)", replica.call("INFO"))[1]
     for server in sentinels:
         server.wait("SENTINEL REPLICAS mymaster", f"{run_id}.*{run_id}")
-    other.call("CONFIG SET masterauth wrong")  # keeps the failover from ending by itself
+    other.call("CONFIG SET masterauth wrong")  # prolongs the failover
     sentinels[0].call("SENTINEL SET mymaster parallel-syncs 2")
     sentinels[0].call("SENTINEL FAILOVER mymaster")
     replica.wait("INFO", f"master_port:{replica.port}")
-    site.do("fix")
+    sentinels[1].call("ACL SETUSER operator -sentinel|reset")
+    wait_for("the failover has ended", lambda: "lacks +sentinel|reset" in site.confirm("fix"))
     other.call("CONFIG SET masterauth admin-secret")
-    site.do("fix", "sentinel|reset", sentinels[1])
+    assert "+reset-master" not in (sentinels[0].directory / "log").read_text()
+    sentinels[1].call("ACL SETUSER operator +sentinel|reset")
+    site.do("fix")
     site.do("repair")
-    site.do("set-failover-timeout")
+    assert "repaired:" in site.view["screen"]
+    if "role:master" in master.call("INFO"):  # the Sentinels were reset before they demoted it
+        site.do("demote")
+    if "timeout 2000" in (sentinels[0].directory / "log").read_text():  # else the failover ended by itself
+        site.do("set-failover-timeout")
     replica.wait("INFO", "(?s)role:master.*state=online")
     assert "'failover-timeout', '180000'" in sentinels[0].call("SENTINEL MASTER mymaster")
     assert all(run_id not in server.call("SENTINEL REPLICAS mymaster") for server in sentinels)
