@@ -288,14 +288,41 @@ bool route_is_former(const struct node *n, const struct endpoint *addr)
 	return false;
 }
 
+/* If each other member shares its host with one of the Sentinel's peers, n shared the Sentinel's. */
+static bool is_on_remaining_host(const struct model *m, const struct node *sentinel,
+				 const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct sentinel_view *v = g ? group_view(g, sentinel->id) : NULL;
+
+	if (!v || v->peer_count == 0 || v->peer_count + 1 != g->member_count)
+		return false;
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *member = model_node(m, g->member_ids[i]);
+		bool has_peer = false;
+
+		for (size_t k = 0; member && k < v->peer_count; k++) {
+			const struct node *peer = model_node(m, v->peers[k].node_id);
+
+			has_peer |= peer && strcmp(peer->addr.host, member->addr.host) == 0;
+		}
+		if (has_peer == (member == n))
+			return false;
+	}
+	return true;
+}
+
 /* Behind NAT or in a partition, a Sentinel would still reach the server on its own host. */
 static struct node *target_beside(const struct model *m, const struct node *sentinel,
-				  const struct sentinel_instance *f)
+				  const struct node *listed, const struct sentinel_instance *f)
 {
-	struct endpoint at = sentinel->dial;
+	struct endpoint at = *node_dial(sentinel);
+	bool shared_host = endpoint_is_set(&sentinel->dial)
+			       ? sentinel->said_down && at.port == sentinel->addr.port &&
+				     strcmp(sentinel->addr.host, f->addr.host) == 0
+			       : is_on_remaining_host(m, sentinel, listed);
 
-	if (f->run_id[0] != '\0' || !sentinel->said_down || at.port != sentinel->addr.port ||
-	    strcmp(sentinel->addr.host, f->addr.host) != 0)
+	if (f->run_id[0] != '\0' || !shared_host)
 		return NULL;
 	at.port = f->addr.port;
 
@@ -316,13 +343,17 @@ struct node *route_follow_name(struct model *m, const struct node *sentinel, str
 	if (route_is_former(n, &f->addr) && node_answers(n) && f->run_id[0] != '\0' &&
 	    has_run_id(n, f->run_id))
 		n->addr = f->addr; /* it works again */
-	if (n == NULL || !(f->flags & SFLAG_S_DOWN) || !endpoint_equal(&n->addr, &f->addr) ||
+	/* A restarted Sentinel needs down-after to flag an address that it has never reached. */
+	bool is_dead = f->flags & SFLAG_S_DOWN || (is_unreachable(n) && !f->run_id[0] &&
+						   f->last_ok_ping_reply_ms > START_SLACK_MS);
+
+	if (n == NULL || !is_dead || !endpoint_equal(&n->addr, &f->addr) ||
 	    !endpoint_is_numeric(&f->addr))
 		return n;
 
 	bool had_name = node_by_key(m, RESOLVED, endpoint_format(&f->addr, text)) == n;
 	struct node *named = had_name            ? n
-			     : is_unreachable(n) ? target_beside(m, sentinel, f)
+			     : is_unreachable(n) ? target_beside(m, sentinel, n, f)
 						 : NULL;
 
 	if (named == NULL ||
@@ -364,11 +395,18 @@ void way_lost(struct model *m, struct node *n)
 {
 	const struct endpoint target = n->dial;
 	char text[ENDPOINT_TEXT_BYTES];
+	struct endpoint at;
+	/* A name that resolves to a member's own address is no tunnel, so n's address has worked too. */
+	bool is_direct = endpoint_set(&at, n->host_addrs, strlen(n->host_addrs), target.port) &&
+			 target.port == n->addr.port && node_by_addr(m, &at) != NULL &&
+			 !endpoint_is_loopback(&at);
+	int64_t reached_ms = is_direct ? n->info_at_ms : 0;
 
 	endpoint_format(&target, text);
 	node_drop_key(m, n, "", text);
 	forget_listed(m, n);
 	route_forget_identity(m, n);
+	n->link.last_reply_ms = reached_ms;
 	n->dial = (struct endpoint){0};
 	n->is_target = false;
 	n->link.state = LINK_LOST;

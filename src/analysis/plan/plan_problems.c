@@ -165,9 +165,12 @@ static void plan_meeting(struct chain *c, const struct node *n)
 /* Sentinels that do not respond may have another master, which a new epoch would override. */
 static void plan_new_address(struct chain *c, const struct node *master)
 {
+	size_t known = group_sentinels_known(c->p->m, c->g), gone = 0;
+
+	for (size_t i = 0; i < c->g->peer_count && gone + 1 < known; i++)
+		gone += answer_of(model_node(c->p->m, c->g->peers[i].node_id)) == ANSWER_GONE;
 	c->needs = GATE_RESYNC;
-	if (is_majority(group_sentinels_reachable(c->p->m, c->g),
-			group_sentinels_known(c->p->m, c->g)))
+	if (is_majority(group_sentinels_reachable(c->p->m, c->g), known - gone))
 		chain_add(c, STEP_REPOINT, master, master);
 }
 

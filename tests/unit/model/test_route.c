@@ -147,6 +147,27 @@ static void assert_route_lost(const struct world *w)
 	assert_int_equal(events_of(w, EVENT_LINK_LOST), 1);
 }
 
+static void former_address_of_a_name_is_down_not_out_of_reach(void **state)
+{
+	struct world w = container_world();
+
+	(void)state;
+	sentinel_lists_both(&w);
+	target_host(&w, "here", 21001);
+	reply_as_master(&w, 21001, 21001, 100);
+	assert_routed(&w, 21001, 21001);
+	target_host(&w, "10.0.0.9", 21001);
+
+	struct observation resolved = observe(&w, ASK_RESOLVED, id_at(&w, 21001));
+
+	resolved.u.addrs = "10.0.0.9";
+	apply(&w, &resolved);
+	reply_as_master(&w, 21001, 21002, 0);
+	assert_false(node_at(&w, 21001)->is_target);
+	assert_int_not_equal(node_lost_since(node_at(&w, 21001)), 0);
+	world_end(&w);
+}
+
 /* A long uptime, or the run id of another member, rules out a restart. */
 static void route_is_dropped_when_tunnel_reaches_another_server(void **state)
 {
@@ -375,6 +396,7 @@ int main(void)
 	    cmocka_unit_test(forwarded_cluster_nodes_keep_their_slots),
 	    cmocka_unit_test(route_survives_server_restart),
 	    cmocka_unit_test(route_is_dropped_when_tunnel_reaches_another_server),
+	    cmocka_unit_test(former_address_of_a_name_is_down_not_out_of_reach),
 	    cmocka_unit_test(route_is_dropped_when_sentinel_disproves_restart),
 	    cmocka_unit_test(deployments_with_same_addresses_report_conflict),
 	    cmocka_unit_test(two_targets_for_one_server_are_merged),
