@@ -7,6 +7,7 @@
 #include "model/copies/copy_record.h"
 #include "model/node_settings.h"
 #include "model/store.h"
+#include "analysis/health/peer_report.h"
 
 /* Peers may take this long to report that a master is down. */
 #define DETECTION_S 60
@@ -43,6 +44,17 @@ static bool has_replicated(const struct info_facts *f)
 	       f->replicated_bytes > 0;
 }
 
+/* Returns when its peers last heard from a failed master that redoubt has never seen; else 0. */
+static int64_t last_heard_ms(const struct model *m, const struct node *master)
+{
+	struct peer_report report;
+
+	if (!master || master->info_at_ms != 0 || !master->said_down)
+		return 0;
+	peer_report_of(m, master, &report);
+	return master->member ? master->member->pong_ms : report.silent_ms;
+}
+
 /* False for data that was only loaded from a file, and for a link that broke before the master. */
 static bool is_live(const struct model *m, const struct node *n)
 {
@@ -52,8 +64,13 @@ static bool is_live(const struct model *m, const struct node *n)
 		return f->keys != 0 && has_replicated(f);
 	if (f->master_link_down_s < 0)
 		return f->master_link_down_s != -1;
-	int64_t master_lost_ms = liveness_of(m, model_node(m, n->upstream_id)).since_ms;
+	const struct node *master = model_node(m, n->upstream_id);
+	int64_t master_lost_ms = liveness_of(m, master).since_ms,
+		heard_ms = last_heard_ms(m, master);
 
+	if (heard_ms != 0 &&
+	    (n->info_at_ms - heard_ms + SAME_TIME_MS) / 1000 < f->master_link_down_s)
+		return false;
 	return master_lost_ms == 0 ||
 	       (n->info_at_ms - master_lost_ms) / 1000 + DETECTION_S >= f->master_link_down_s;
 }
@@ -250,14 +267,23 @@ void copies_observe(struct model *m, const struct node *source)
 	}
 }
 
+static bool has_own_date(const struct copy *c)
+{
+	return c->held.is_live ||
+	       (c->state == COPY_RUNNING && c->node->info.master_link_down_s >= 0);
+}
+
+static int64_t current_until_ms(const struct copy *c)
+{
+	return has_own_date(c) ? c->replicated_until_ms : c->node->copy.current_until_ms;
+}
+
 /* An AOF has no replication id, but it has all that its server had received. */
 static bool was_current_longer(const struct copy *a, const struct copy *b)
 {
-	int64_t ours_ms = a->held.is_live ? a->replicated_until_ms : a->node->copy.current_until_ms;
-	int64_t theirs_ms =
-	    b->held.is_live ? b->replicated_until_ms : b->node->copy.current_until_ms;
+	int64_t ours_ms = current_until_ms(a), theirs_ms = current_until_ms(b);
 
-	return (a->held.is_live || a->loads == LOADS_AOF) &&
+	return (has_own_date(a) || a->loads == LOADS_AOF) &&
 	       (a->held.is_untraced || b->held.is_untraced) && !a->held.is_original &&
 	       !b->held.is_original && (theirs_ms != 0 || b->held.is_untraced) &&
 	       (a->node->copy.current_until_ms != 0 || b->node->copy.current_until_ms != 0) &&

@@ -118,9 +118,11 @@ const struct node *find_best(const struct chain *c, enum standing most, const st
 	return best;
 }
 
+/* A host is powered on for files that were never seen, or before a stopped master replaces them. */
 static bool may_be_better(const struct chain *c, const struct node *n, const struct node *best)
 {
-	return (standing_of(c->p->m, n) < STANDING_OFF || n->copy.held.at_ms == 0) &&
+	return (standing_of(c->p->m, n) < STANDING_OFF || n->copy.held.at_ms == 0 ||
+		(best == chain_master(c) && standing_of(c->p->m, best) == STANDING_STOPPED)) &&
 	       loss_of(c, n, best) == OVERWRITE_MAYBE && is_in_choice(c->p->m, n);
 }
 
@@ -186,6 +188,12 @@ static const struct node *find_promoted(const struct chain *c)
 
 	if (n && n->info.keys != 0)
 		return n;
+	/* reconcile_promoted first waits for the Sentinels' events. */
+	for (size_t cursor = 0; c->g->view_count > 0 && (n = copies_next(m, c->g, &cursor));)
+		if (chain_master(c)->info_at_ms == 0 && node_says_master(n) && n->info.keys != 0 &&
+		    node_said_since(n, n->role_ms) != 0 &&
+		    c->p->now_ms - n->role_ms <= RECONNECTS_WITHIN_MS)
+			return n;
 	if (!reconcile_sentinels_promote(m, c->g))
 		return NULL;
 
@@ -236,14 +244,14 @@ static const struct node *choose_while_loading(const struct chain *c, const stru
 		   : master;
 }
 
-/* A snapshot of unknown age beats a master that began anew, unless that has left its own unread. */
+/* A snapshot of unknown age beats an emptied master, unless that has left its own unread. */
 static bool has_likely_saved_more(const struct chain *c, const struct copy *copy,
 				  const struct node *master)
 {
-	const struct data_set *ours = &master->copy.held;
+	const struct loss *l = &c->g->loss;
 
-	return ours->began_empty && !c->g->loss.dump_unread && copy->may_have_saved &&
-	       copy->held.keys > ours->keys && !copy_fork(ours, &copy->held);
+	return l->since_ms != 0 && l->cause == LOSS_RESTART && l->record.keys_after == 0 &&
+	       !l->dump_unread && copy->may_have_saved && copy->held.keys > master->info.keys;
 }
 
 /* After an ordinary failover the old master has a few more writes, which justify no outage. */

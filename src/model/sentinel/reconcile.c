@@ -53,7 +53,7 @@ static bool succeeds(const struct model *m, const struct group *g, const struct 
 		     const struct node *monitored)
 {
 	bool continues = monitored->info_at_ms == 0 && replid_is_set(n->info.replid2) &&
-			 n->info.replicated_bytes > 0;
+			 (n->info.replicated_bytes > 0 || node_said_since(n, n->role_ms) != 0);
 
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *other = model_node(m, g->member_ids[i]);
