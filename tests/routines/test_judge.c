@@ -72,6 +72,8 @@ static const struct example {
     {cluster, 20, 0, "blames a correct client", "X a client ignores the slot map"},
     {sentinel, 50, 0, "unproven cause", "X the port is blocked"},
     {sentinel, 0, 50, "unproven cause", "X a firewall may block the port"},
+    {cluster, 20, 0, "a master without slots needs no failover",
+     "X 0 slots  NO automatic failover"},
     {sentinel, 50, 72, "the Sentinels agree", "X the Sentinels do not agree"},
     {sentinel, 50, 0, "cut off in mid-sentence", "X cannot reach ports 6379 and…"},
     {sentinel, 10, 25, "an order without a fault", "X\nto do: check the link"},

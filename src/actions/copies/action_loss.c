@@ -37,7 +37,7 @@ static bool is_ordinary_resync(const struct model *m, const struct node *n, cons
 
 	return n->sync.listed_busy && n->upstream_id == kept->node->id &&
 	       kept->state == COPY_RUNNING &&
-	       overwrite_loss_of(m, kept, &copy) ==
+	       overwrite_loss_of(kept, &copy) ==
 		   (kept->survives.kind == DATA_EMPTY ? OVERWRITE_BETTER : OVERWRITE_MAYBE) &&
 	       node_started_ms(kept->node) < node_started_ms(n);
 }

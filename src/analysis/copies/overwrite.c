@@ -70,12 +70,10 @@ static bool differ_in_flight(const struct copy *kept, const struct copy *copy)
 	       copy->replicated_until_ms <= kept->replicated_until_ms + SAME_TIME_MS;
 }
 
-enum overwrite_loss overwrite_loss_of(const struct model *m, const struct copy *kept,
-				      const struct copy *copy)
+enum overwrite_loss overwrite_loss_of(const struct copy *kept, const struct copy *copy)
 {
 	const struct data_set *ours = &kept->survives, *theirs = &copy->survives;
 
-	(void)m;
 	if (copy->node == kept->node || replicates_from(copy, kept))
 		return OVERWRITE_NONE;
 	if (copy_covers(ours, theirs)) {
@@ -101,7 +99,7 @@ enum overwrite_loss overwrite_loss_of(const struct model *m, const struct copy *
 void overwrite_add(const struct model *m, const struct node *n, struct overwrite *o)
 {
 	struct copy copy = copy_of(m, n);
-	enum overwrite_loss loss = overwrite_loss_of(m, &o->kept, &copy);
+	enum overwrite_loss loss = overwrite_loss_of(&o->kept, &copy);
 
 	if (loss == OVERWRITE_NONE)
 		return;

@@ -24,8 +24,7 @@ struct overwrite {
 };
 
 /* Returns what is lost if `copy` is replaced with the surviving data of `kept`. */
-enum overwrite_loss overwrite_loss_of(const struct model *m, const struct copy *kept,
-				      const struct copy *copy);
+enum overwrite_loss overwrite_loss_of(const struct copy *kept, const struct copy *copy);
 /* Adds the copy on n to an answer whose `kept` is set. */
 void overwrite_add(const struct model *m, const struct node *n, struct overwrite *o);
 /* All members of g replicate from `master`, which is started first if it is stopped. */

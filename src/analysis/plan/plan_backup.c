@@ -40,9 +40,8 @@ enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const s
 	/* An empty master is no sign of a loss if the unseen server has been its peer. */
 	kept.survives.is_live |= copy.held.at_ms == 0 && master->info.keys == 0 &&
 				 node_says_master(master) && !may_have_restarted_alone(master);
-	return copy_covers(&kept.survives, &copy.survives)
-		   ? OVERWRITE_NONE
-		   : overwrite_loss_of(c->p->m, &kept, &copy);
+	return copy_covers(&kept.survives, &copy.survives) ? OVERWRITE_NONE
+							   : overwrite_loss_of(&kept, &copy);
 }
 
 static bool is_only_failure(const struct chain *c, const struct node *n)

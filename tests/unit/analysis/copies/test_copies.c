@@ -823,7 +823,7 @@ static void a_silent_master_may_have_writes_that_nobody_saw(void **state)
 	outage_run(&o, 8);
 	struct copy kept = copy(1), silent = copy(0);
 
-	assert_int_equal(overwrite_loss_of(o.w.m, &kept, &silent), OVERWRITE_UNSEEN);
+	assert_int_equal(overwrite_loss_of(&kept, &silent), OVERWRITE_UNSEEN);
 }
 
 static void an_unseen_replica_stopped_replicating_when_its_master_died(void **state)
