@@ -323,16 +323,20 @@ static void note_dead_id(struct model *m, struct cluster *c, const struct cluste
 	c->dead_id_master = master != NULL ? master->id : 0;
 }
 
+#define ELECTED_WITHIN_MS 5000
+
 /* Redis does not watch a node without an address (cluster_legacy.c:clusterCron), so no replica is elected for it. A node that
  * is alone knows nothing of it. */
 static void note_lost_owner(struct model *m, struct cluster *c, const struct cluster_nodes_facts *f)
 {
 	int64_t slots = 0;
+	/* A flagged one is replaced within seconds, unless its replicas are barred or have restarted. */
+	bool is_overdue = c->down && m->now_ms - c->down_since_ms > ELECTED_WITHIN_MS;
 	if (f->count == 1)
 		return;
 	for (size_t i = 0; slots == 0 && i < f->count; i++) {
 		const struct cluster_node_line *line = &f->lines[i];
-		if ((line->flags & (CFLAG_NOADDR | CFLAG_PFAIL | CFLAG_FAIL)) != CFLAG_NOADDR || line->is_hidden)
+		if (!(line->flags & CFLAG_NOADDR) || line->is_hidden || (line->flags & (CFLAG_PFAIL | CFLAG_FAIL) && !is_overdue))
 			continue;
 		for (size_t k = 0; k < line->slot_count && slots < SLOT_COUNT; k++)
 			slots += line->slots[k].last - line->slots[k].first + 1;

@@ -134,9 +134,15 @@ static bool is_unseen_old_master(const struct chain *c, const struct node *n,
 	       copy_of(c->p->m, n).held.last_write.stream == 0;
 }
 
+static bool is_unstable(const struct node *n)
+{
+	return n->link.resumed_ms != 0 && n->link.lost_ms != 0 &&
+	       n->link.lost_ms - n->link.resumed_ms < UNSTABLE_MS;
+}
+
 /*
  * True if n fell silent as a master, and may have served clients afterwards although its replica was
- * in sync when last seen: its link is unstable, or other servers have returned from its side.
+ * in sync when last seen: its host's link is unstable, or servers have returned from its side.
  */
 static bool may_have_served_apart(const struct planner *p, const struct node *n)
 {
@@ -145,12 +151,14 @@ static bool may_have_served_apart(const struct planner *p, const struct node *n)
 	if (n->info.role != ROLE_MASTER || !n->link.fell_silent ||
 	    (standing_of(p->m, n) == STANDING_STOPPED && n->copy.loads == LOADS_NOTHING))
 		return false;
-	if (n->link.resumed_ms != 0 && n->link.lost_ms - n->link.resumed_ms < UNSTABLE_MS)
+	if (is_unstable(n))
 		return true;
 	for (size_t cursor = 0; (other = model_next_member(p->m, p->d->id, &cursor));)
-		if (other->link.resumed_ms > n->link.lost_ms && !nodes_share_host(n, other) &&
-		    other->info_at_ms >= other->link.resumed_ms && node_started_ms(other) != 0 &&
-		    node_started_ms(other) < n->link.lost_ms)
+		if (other->link.resumed_ms > n->link.lost_ms &&
+		    (nodes_share_host(n, other) ? is_unstable(other)
+						: other->info_at_ms >= other->link.resumed_ms &&
+						      node_started_ms(other) != 0 &&
+						      node_started_ms(other) < n->link.lost_ms))
 			return true;
 	return false;
 }

@@ -30,6 +30,8 @@ FORM(STEP_BACK_UP_ALL, PLAN_BACKUP, .text = "back up {said}",
      .reason = "they may have writes that [{other}|the master] lacks. Keep a silent server's "
 	       "network blocked meanwhile",
      .question = "Are the backups done?", .answers = {ANSWER_SAVED})
+FORM(STEP_AWAIT_SAVE, PLAN_WAIT, .text = "wait until {said} has saved, then copy the file",
+     .reason = "a stop would end the save")
 FORM(STEP_STOP_MASTER, PLAN_STOP, .text = "stop {said}[, to recover the data on {other}]",
      .reason = "the master lost its data, and would erase the last copy. Writes stop until that "
 	       "is promoted[; to avoid that, give it up with :answer {other} discard]",
@@ -83,7 +85,8 @@ FORM(STEP_PROMOTE_DIRECTLY, PLAN_PROMOTE, .action = "repoint",
      .text = "promote {said}[{in full} without the Sentinels]",
      .reason = "no better copy is available, and the Sentinels would not promote it")
 FORM(STEP_PROMOTE_ORPHAN, PLAN_PROMOTE, .action = "assign-slots", .text = "promote {said}",
-     .reason = "its master lost its node id, and a resync would erase the keys")
+     .reason = "its master lost its node id, and a resync would erase the keys",
+     .provides = GATE_RESYNC)
 FORM(STEP_PROMOTE_UNLISTED, PLAN_PROMOTE, .action = "repoint", .is_typed = true,
      .text = "promote {said}",
      .reason = "no better copy is available, and the Sentinels have forgotten it")

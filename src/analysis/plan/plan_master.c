@@ -340,6 +340,8 @@ static void plan_stop_for_rescue(struct chain *c, const struct node *master,
 	c->isolated = holder;
 	if (needs_backup(c, master, holder))
 		add_backup(c, master, holder);
+	else if (answer_of(master) == ANSWER_SAVED && master->info.rdb_bgsave_in_progress == 1)
+		chain_then(c, STEP_AWAIT_SAVE, master, NULL);
 
 	size_t mark = c->p->count;
 

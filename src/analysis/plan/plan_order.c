@@ -34,7 +34,8 @@ static bool opens_gate(const struct model *m, const struct draft *provider,
 {
 	unsigned gates = provider != step ? provider->provides & step->needs : 0;
 
-	if (step->server.group_id != 0 && step->server.group_id != provider->server.group_id)
+	if (step->server.group_id != 0 && provider->server.group_id != 0 &&
+	    step->server.group_id != provider->server.group_id)
 		gates &= ~(unsigned)(GATE_RESYNC | GATE_CANDIDATE);
 	return gates == GATE_HOST ? ends_isolation(m, step, provider) : gates != 0;
 }

@@ -266,14 +266,10 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 			PUT(out->text, "copy the missing keys from the backup of %s", name);
 		PUT(out->brief, "%s", out->text);
 	}
-	if (step->form == STEP_STOP_MASTER && n && answer_of(n) == ANSWER_SAVED &&
+	if (step->form == STEP_STOP_MASTER && step->is_ready && n && answer_of(n) == ANSWER_SAVED &&
 	    n->info.rdb_saves > 0 && n->info.rdb_changes_since_last_save > 0)
 		PUT(out->reason,
-		    n->info.rdb_bgsave_in_progress == 1
-			? "%s is still saving: first wait for that, and copy the file"
-			: "its backup lacks the latest writes. To repeat the backup, type :answer "
-			  "%s "
-			  "none",
+		    "its backup lacks the latest writes. To repeat it, type :answer %s none",
 		    NAME(s, n->id));
 	if (step->kind == PLAN_BACKUP && n && node_answers(n) &&
 	    strcmp(n->info.rdb_last_bgsave_status, "err") == 0) {

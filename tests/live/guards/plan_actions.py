@@ -84,8 +84,8 @@ class Site(scenes.Scene, Operator):
 
     def confirm(self, action):
         wait_for(f"a step opens {action}", lambda: any(
-            self.press("<Esc><Esc>1!", f"g{'j' * row}<Enter>")["dialog"] == action and self.view["state"] == "confirm"
-            for row in range(4)))
+            self.press("<Esc><Esc>1!", f"g{'j' * row}<Enter>")["dialog"] in action.split()
+            and self.view["state"] == "confirm" for row in range(4)))
         wait_for("the ACL check ends", lambda: not self.press("")["checks_acl"])
         self.press(self.press("")["prompted"] + "<Enter>")
         wait_for("the action ends", lambda: self.press("")["state"] != "running")
@@ -277,9 +277,9 @@ def data_promoted_replica_listed_twice(site):
     assert "+reset-master" not in (sentinels[0].directory / "log").read_text()
     sentinels[1].call("ACL SETUSER operator +sentinel|reset")
     site.do("fix")
-    site.do("repair")
-    assert "repaired:" in site.view["screen"]
-    if "role:master" in master.call("INFO"):  # the Sentinels were reset before they demoted it
+    site.do("repair repoint")  # which one depends on when the Sentinels were reset
+    assert "role:master" in replica.call("INFO")
+    if "role:master" in master.call("INFO"):  # they had not demoted it yet
         site.do("demote")
     if "timeout 2000" in (sentinels[0].directory / "log").read_text():  # else the failover ended by itself
         site.do("set-failover-timeout")
@@ -333,15 +333,20 @@ def cluster_lost_shard(site):
         server.wait("CLUSTER INFO", "(?s)state:ok.*known_nodes:2")
 
 
-def cluster_lost_node_id(site):
+def cluster_lost_node_id(site, flags="master"):
     master, _, _, replica = add_shards(site)
     replica.call("CONFIG SET masterauth wrong")  # delays its resync
     master.stop()
     (master.directory / "nodes.conf").unlink()
+    replica.wait("CLUSTER NODES", flags)
     master.start()
     site.do("assign-slots", "cluster|failover", replica)
     replica.wait("GET stock", "^1$")
     wait_for("the alert ends", lambda: not re.search("DATA LOS|restore a", site.press("<Esc><Esc>1!")["screen"]))
+
+
+def cluster_lost_node_id_after_its_failure(site):
+    cluster_lost_node_id(site, flags="master,fail ")
 
 
 def cluster_reset_replica(site):
