@@ -403,6 +403,19 @@ static void plan_loading(struct chain *c, const struct node *master)
 		state_loss(c, step, replica, master);
 }
 
+/* If the replicas have lost their links too, the master may have restarted without its data. */
+static void plan_unresolved(struct chain c, const struct node *master)
+{
+	const struct node *n = find_best(&c, STANDING_RUNNING, master);
+	bool is_cut_off = n && n->info.master_link_up == 0 && n->info.keys > 0;
+
+	if (is_cut_off && !answer_allows_resync(n) && !restarts_with_all_of(c.p->m, master, n) &&
+	    planner_claim(c.p, n))
+		add_backup(&c, n, master);
+	if (is_cut_off || master->info_at_ms != 0)
+		chain_add(&c, STEP_RESOLVE, master, NULL);
+}
+
 static bool plan_capture(struct chain *c)
 {
 	static const enum problem_kind kinds[] = {PROBLEM_CAPTURED, PROBLEM_CAPTURE_WAITS,
@@ -431,8 +444,8 @@ static struct chain plan_master(struct chain c, const struct node *master)
 		c.phase = PLAN_WRITES;
 		if (node_hangs(master))
 			chain_add(&c, STEP_RESUME, master, NULL);
-		if (master->info_at_ms != 0 && master->link.cause == LINK_CAUSE_LOOKUP)
-			chain_add(&c, STEP_RESOLVE, master, NULL);
+		if (master->link.cause == LINK_CAUSE_LOOKUP)
+			plan_unresolved(c, master);
 	} else if (c.future == master) {
 		plan_partial_view(&c, NULL);
 		plan_repoint(&c, master);

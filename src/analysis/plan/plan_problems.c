@@ -68,6 +68,8 @@ static bool supersedes(const struct planner *p, const struct draft *step,
 	if (about->kind == PROBLEM_PAUSED)
 		return step->is_urgent &&
 		       (has_node || answer_of(model_node(p->m, about->node_id)) == ANSWER_SAVED);
+	if (about->kind == PROBLEM_OUT_OF_REACH)
+		return has_node && step->server.form == STEP_RESOLVE;
 	/* Priority 0 is usually deliberate, and another replica is on its way. */
 	if (about->kind == PROBLEM_NOT_PROMOTABLE)
 		return !has_node && (row->kind == PLAN_START || row->kind == PLAN_RECONNECT);

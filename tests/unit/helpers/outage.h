@@ -42,6 +42,7 @@ struct outage_setup {
 	bool is_supervised;  /* it starts after a crash, and when its host boots */
 	bool is_destroyed;   /* it never returns */
 	bool has_full_disk;
+	bool is_unresolved;   /* redoubt cannot look up its name */
 	bool has_own_clients; /* they write to it whenever it is a master, even if cut off */
 	unsigned forgotten;   /* a bit for each server that it does not list */
 	/* A Sentinel's configuration; `monitored` is -1 after SENTINEL REMOVE. */

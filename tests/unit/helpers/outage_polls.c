@@ -306,7 +306,14 @@ static void poll_server(struct outage *o, const struct node *n, int index)
 	enum server_state state = o->servers[index].state;
 
 	o->polled_id = n->id;
-	if (state == IS_STOPPED) {
+	if (o->servers[index].setup.is_unresolved) {
+		struct link_facts facts = {.state = LINK_FAILED, .cause = LINK_CAUSE_LOOKUP};
+		struct observation lookup = observe(&o->w, ASK_LINK, n->id);
+
+		lookup.u.link = &facts;
+		lookup.text = "name lookup failed";
+		apply(&o->w, &lookup);
+	} else if (state == IS_STOPPED) {
 		refuse_connection(o, n);
 	} else if (state != IS_RUNNING) {
 		link_state(&o->w, n->id,

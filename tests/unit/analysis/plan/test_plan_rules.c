@@ -661,6 +661,25 @@ static void replica_that_hangs_during_its_promotion_is_unblocked(void **state)
 	world_end(&o.w);
 }
 
+static void cut_off_replica_is_backed_up_before_a_dns_repair(void **state)
+{
+	(void)state;
+	for (int is_linked = 0; is_linked < 2; is_linked++) {
+		struct outage o;
+
+		watch_with_data(&o, KIND_SENTINEL, PERSISTS_NOTHING);
+		o.servers[1].is_blocked = o.servers[2].is_blocked = !is_linked;
+		outage_run(&o, 3);
+		o.servers[0].setup.is_unresolved = true;
+		outage_run(&o, 8);
+		assert_has(printed_plan(&o.w),
+			   is_linked ? "repair the DNS" : "after step 1: repair the DNS");
+		assert_int_equal(plan_in(&o.w)->steps[0].kind,
+				 is_linked ? PLAN_RECONNECT : PLAN_BACKUP);
+		world_end(&o.w);
+	}
+}
+
 static void host_names_stay_text_in_a_shell(void **state)
 {
 	struct world w = world_new();
@@ -780,6 +799,7 @@ int main(void)
 	    cmocka_unit_test(rescue_from_a_long_broken_replica_has_time_for_a_backup),
 	    cmocka_unit_test(replica_that_is_detached_in_the_first_minute_is_missed),
 	    cmocka_unit_test(replica_that_hangs_during_its_promotion_is_unblocked),
+	    cmocka_unit_test(cut_off_replica_is_backed_up_before_a_dns_repair),
 	    cmocka_unit_test(host_names_stay_text_in_a_shell),
 	    cmocka_unit_test(link_repair_does_not_wait_for_another_shards_rescue),
 	    cmocka_unit_test(an_unfinished_switchover_leaves_roles_to_the_repair),
