@@ -11,6 +11,8 @@
 
 /* A large deployment changes with every reply, so its causes are reused for this long. */
 #define REUSE_MS 500
+/* While all of its servers respond, the links between them are searched this often. */
+#define CALM_SEARCH_MS 2000
 
 const char *root_kind_name(enum root_kind kind)
 {
@@ -88,7 +90,7 @@ static void note_failure(void *owner, const struct reach_edge *e)
 	*(bool *)owner |= e->state != REACH_OK;
 }
 
-static bool has_failure(const struct model *m, const struct deployment *d)
+static bool has_failure(const struct model *m, const struct deployment *d, bool with_edges)
 {
 	bool found = false;
 
@@ -96,7 +98,8 @@ static bool has_failure(const struct model *m, const struct deployment *d)
 		found |= d->cluster->reports[i].ping_count > 0;
 	for (size_t i = 0; !found && i < d->member_count; i++) {
 		found = !node_is_connected(member_at(m, d, i));
-		reach_newest_edges_to(m, member_at(m, d, i), note_failure, &found);
+		if (with_edges)
+			reach_newest_edges_to(m, member_at(m, d, i), note_failure, &found);
 	}
 	return found;
 }
@@ -136,11 +139,15 @@ const struct root_causes *root_causes_of(const struct model *m, const struct dep
 		    (d->member_count > JUDGED_AT_ONCE && m->now_ms >= all->at_ms &&
 		     m->now_ms - all->at_ms < REUSE_MS)))
 		return all;
+
+	bool with_edges = !all || all->host_count > 0 || d->member_count <= JUDGED_AT_ONCE ||
+			  all->at_ms / CALM_SEARCH_MS != m->now_ms / CALM_SEARCH_MS;
+
 	free(all);
 	all = owner->causes = mem_alloc(sizeof(*all) + d->member_count * sizeof(all->members[0]));
 	all->change = m->change;
 	all->at_ms = m->now_ms;
-	if (d->contact.is_lost || has_failure(m, d))
+	if (d->contact.is_lost || has_failure(m, d, with_edges))
 		search(m, d, all);
 	return all;
 }

@@ -159,8 +159,11 @@ static bool find_replica_watched(const struct model *m, const struct group *g,
 				 struct problems *list)
 {
 	const struct sentinel_view *best = group_best_answering(m, g);
-	const struct node *named =
-	    best != NULL ? model_find_node(m, g->deployment_id, &best->facts.addr) : NULL;
+	const struct node *named = model_node(m, g->master_id);
+	if (best == NULL)
+		return false;
+	if (named == NULL || !endpoint_equal(&named->addr, &best->facts.addr))
+		named = model_find_node(m, g->deployment_id, &best->facts.addr);
 	const struct node *real = named != NULL ? group_real_master(m, best, named) : NULL;
 	if (real == NULL || real == named || group_promotes(m, g, real))
 		return false;

@@ -73,8 +73,8 @@ static size_t count_flagging_sentinels(const struct model *m, const struct group
 	size_t count = 0;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
-		count += model_same_node(m, g->deployment_id, &v->facts.addr, &best->facts.addr) &&
-			 reports_flag(m, v, flag);
+		count += reports_flag(m, v, flag) &&
+			 model_same_node(m, g->deployment_id, &v->facts.addr, &best->facts.addr);
 	}
 	return count;
 }
