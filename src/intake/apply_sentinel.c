@@ -238,8 +238,10 @@ static struct member_view *member_obtain(struct member_view **list, size_t *coun
 	size_t at = member_view_place(*list, *count, node_id);
 	if (at < *count && (*list)[at].node_id == node_id)
 		return &(*list)[at];
-	if (*count == *cap) /* no spare room: there are thousands of these short lists */
-		*list = mem_realloc(*list, ++*cap * sizeof(**list));
+	if (*count == *cap) {
+		*cap += 1 + *cap / 8; /* short lists get no spare room: there are thousands of them */
+		*list = mem_realloc(*list, *cap * sizeof(**list));
+	}
 	struct member_view *v = &(*list)[at];
 	memmove(v + 1, v, (*count - at) * sizeof(*v));
 	(*count)++;
