@@ -41,6 +41,7 @@ UNIT_TESTS += \
 	tests/unit/config/test_edited_files \
 	tests/unit/config/test_history_limits \
 	tests/unit/analysis/copies/test_copies \
+	tests/unit/model/copies/test_copy_record \
 	tests/unit/analysis/copies/test_enumerated \
 	tests/unit/analysis/copies/test_outage_rules \
 	tests/unit/analysis/doctor/test_doctor \
@@ -65,6 +66,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/failover/test_forecast_cluster \
 	tests/unit/analysis/failover/test_forecast_cost \
 	tests/unit/analysis/failover/test_promotion \
+	tests/unit/analysis/failover/test_promotion_plan \
 	tests/unit/analysis/failover/test_ranking \
 	tests/unit/analysis/failover/test_readiness \
 	tests/unit/actions/failover/test_rescue \

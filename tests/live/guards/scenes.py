@@ -155,6 +155,20 @@ def lost_writes(scene):
         old.call(f"REPLICAOF {new.words}")
 
 
+def unread_lost_writes(scene):
+    """The old master refuses to send its replication stream, so its resync loses the write."""
+    pairs = [two_masters(scene, [form]) for form in FORMS[:2]]
+    for operator, (old, new) in zip(scene.operators, pairs):
+        old.call("ACL SETUSER default -psync")
+        old.call("CLIENT KILL TYPE replica")
+        operator.wait_for_poll(old, new)
+        old.call("SET order paid")
+        operator.wait_for_poll(old, new)
+        old.call(f"REPLICAOF {new.words}")
+        wait_for(f"the write is lost with {operator.form}",
+                 lambda: '"state":"lost"' in operator.run(["--lost-writes", "--format=json"], str)[1])
+
+
 def sentinels(scene):
     scene.add_sentinels(scene.add_group("replica")[0])
     scene.watch()

@@ -12,7 +12,7 @@ import subprocess
 import time
 
 import scenes
-from ways import REDOUBT, Keys, Option, Overwrite, Probe, Resume
+from ways import REDOUBT, Dismissal, Keys, Option, OtherMode, Overwrite, Probe, Resume
 
 # sends: the changing command; node: the selection; value: a setting's; dialog: if it is another action's;
 # never_ends: it waits for the effect of the command, which the recorder withholds
@@ -38,7 +38,7 @@ TABLE = [
         Row("set-failover-timeout", "SENTINEL SET mymaster failover-timeout", USUAL, value=90000),
         Row("set-parallel-syncs", "SENTINEL SET mymaster parallel-syncs 2", USUAL, value=2),
         Row("flushconfig", "SENTINEL FLUSHCONFIG", USUAL),
-        Row("failover", SWITCHES, [F]),
+        Row("failover", SWITCHES, [OtherMode("f, with <Tab> after the confirmation", "f"), F]),
         Row("failover", "SENTINEL FAILOVER", [Keys("f, in the immediate mode", "f", "<Tab>")])]),
     (scenes.stale_entry, [
         Row("clear-ghost", "SENTINEL RESET", USUAL, "{replica}"),
@@ -49,6 +49,7 @@ TABLE = [
     (scenes.replaced_node, [Row("forget", "CLUSTER FORGET", [PLAN, *USUAL], "{replica}", never_ends=True)]),
     (scenes.lost_writes, [
         Row("give-back", "SET order", [*USUAL, PLAN, Option("--give-back {master}", asks_dashboard=True)])]),
+    (scenes.unread_lost_writes, [Row("give-back", "", [Dismissal("--give-back {master}")])]),
     (scenes.replica_of_itself, [Row("repair", "REPLICAOF", [*USUAL, PLAN, Option("--repair mymaster")])]),
     (scenes.open_slot, [Row("close-slot", "CLUSTER SETSLOT", [*USUAL, PLAN], "{spare}")]),
     (scenes.drained, [

@@ -187,6 +187,25 @@ class Resume(Keys):
         writer.wait_for_change(row.sends)
 
 
+class OtherMode(Keys):
+    """A confirmation that was typed before <Tab> does not confirm the next mode."""
+
+    def check(self, row, scene):
+        writer = scene.writer
+
+        def is_rejected():
+            self.open(writer, row, scene)
+            name = writer.press("<Tab>")["prompted"]
+            self.open(writer, row, scene)
+            view = writer.press(name, "<Tab>", "<Enter>")
+            assert view["state"] in ("", "confirm", "blocked"), "it started in the next mode"
+            return name and "does not match" in view["screen"]
+
+        wait_for("the earlier confirmation is rejected", is_rejected)
+        writer.assert_no_change()
+        writer.press("<Esc>")
+
+
 class Option:
     """A command line, with a typed confirmation and with --yes. `asks_dashboard`: a running redoubt does the work."""
 
@@ -229,6 +248,17 @@ class Overwrite(Option):
         assert status == EXIT_REFUSED and re.search("overwrites .*--may-lose-writes", output), output
         scene.writer.run(arguments + ["--may-lose-writes"], str)
         scene.writer.wait_for_change(row.sends)
+
+
+class Dismissal(Option):
+    """A read-only dashboard does not let a command dismiss its lost writes."""
+
+    def check(self, row, scene):
+        writer, reader = scene.operators
+        for dashboard, expected in ((reader, "lost"), (writer, "dismissed")):
+            output = writer.run(self.name.format(**dashboard.names).split(), str, dashboard)[1]
+            assert (row.refusal in output) == (dashboard is reader), output
+            assert f'"state":"{expected}"' in dashboard.run(["--lost-writes", "--format=json"], str)[1]
 
 
 class Probe:

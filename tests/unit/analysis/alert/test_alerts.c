@@ -519,6 +519,22 @@ static void brief_overlap_is_a_replacement_and_a_long_one_is_growth(void **state
 	}
 }
 
+static void replica_with_a_broken_link_adds_no_redundancy(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	run_standalone(&w, 2, 21002, 21003);
+	assert_true(redundancy_is_met(w.m, group_of(&w, 21001)));
+	info_replica_as(&w, id_at(&w, 21003), "standalone", 21003, HOST, 21001, 5000,
+			"master_link_status:down\r\n");
+	assert_int_equal(redundancy_healthy(w.m, group_of(&w, 21001)), 1);
+	assert_false(redundancy_is_met(w.m, group_of(&w, 21001)));
+	world_end(&w);
+}
+
 static void hung_replica_is_not_replaced_by_an_earlier_scale_out(void **state)
 {
 	struct world w = world_new();
@@ -654,6 +670,7 @@ int main(void)
 	    cmocka_unit_test(second_fault_is_neither_hidden_nor_acknowledged),
 	    cmocka_unit_test(muting_dead_replicas_keeps_the_alert_for_the_master),
 	    cmocka_unit_test(brief_overlap_is_a_replacement_and_a_long_one_is_growth),
+	    cmocka_unit_test(replica_with_a_broken_link_adds_no_redundancy),
 	    cmocka_unit_test(hung_replica_is_not_replaced_by_an_earlier_scale_out),
 	    cmocka_unit_test(all_alerts_resolve_after_random_faults),
 	    cmocka_unit_test(dead_replicas_on_two_hosts_are_two_faults),

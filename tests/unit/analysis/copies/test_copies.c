@@ -798,6 +798,27 @@ static void an_empty_copy_is_newer_only_at_a_later_offset(void **state)
 	assert_int_equal(copy_compare(&empty, &full), COPY_NEWER);
 }
 
+static void missing_keys_prove_no_loss_if_they_may_have_expired(void **state)
+{
+	struct data_set old = {.kind = DATA_KEYS,
+			       .keys = 500,
+			       .depth = 1,
+			       .lineage = {{.stream = 1, .offset = 9000}},
+			       .last_write = {.stream = 1, .offset = 9000}};
+	const struct data_set kept = {
+	    .kind = DATA_KEYS,
+	    .keys = 400,
+	    .depth = 2,
+	    .lineage = {{.stream = 2, .offset = 900}, {.stream = 1, .offset = 900}},
+	    .last_write = {.stream = 1, .offset = 900}};
+
+	(void)state;
+	old.expiring = 99;
+	assert_int_equal(copy_verdict(&old, &kept), VERDICT_LOST);
+	old.expiring = 100;
+	assert_int_equal(copy_verdict(&old, &kept), VERDICT_NOT_KNOWN);
+}
+
 static void the_largest_of_several_losses_is_named(void **state)
 {
 	(void)state;
@@ -886,6 +907,7 @@ int main(void)
 	    cmocka_unit_test(one_backup_does_not_excuse_overwriting_two_copies),
 	    cmocka_unit_test(writes_on_an_abandoned_branch_are_lost),
 	    cmocka_unit_test(an_empty_copy_is_newer_only_at_a_later_offset),
+	    cmocka_unit_test(missing_keys_prove_no_loss_if_they_may_have_expired),
 	    cmocka_unit_test(the_largest_of_several_losses_is_named),
 	    cmocka_unit_test(a_silent_master_may_have_writes_that_nobody_saw),
 	    cmocka_unit_test(an_unseen_replica_stopped_replicating_when_its_master_died),

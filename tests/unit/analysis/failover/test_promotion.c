@@ -65,6 +65,26 @@ static void manual_promotion_is_not_advised_while_master_is_up(void **state)
 	world_end(&w);
 }
 
+/* The Sentinels still report it down, but a manual promotion would create a second master. */
+static void refusal_is_in_the_past_once_the_master_replies(void **state)
+{
+	struct world w = promotion_is_overdue("", ERRORS("NOPERM", 1) ERRORS("EXECABORT", 1));
+	struct readiness r;
+
+	(void)state;
+	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
+	assert_non_null(readiness_reason(&r, PROBLEM_PROMOTION_REFUSED));
+	message(&w, 26001, "-failover-abort-slave-timeout", ABOUT_MASTER);
+	link_up(&w, 21001);
+	master_info_with(&w, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	for (int port = 26001; port <= 26003; port++)
+		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
+	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
+	assert_null(readiness_reason(&r, PROBLEM_PROMOTION_REFUSED));
+	assert_non_null(readiness_reason(&r, PROBLEM_PROMOTION_WAS_REFUSED));
+	world_end(&w);
+}
+
 static void client_errors_are_not_mistaken_for_rejected_promotion(void **state)
 {
 	struct world w =
@@ -112,6 +132,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(replica_rejecting_promotion_is_reported),
 	    cmocka_unit_test(manual_promotion_is_not_advised_while_master_is_up),
+	    cmocka_unit_test(refusal_is_in_the_past_once_the_master_replies),
 	    cmocka_unit_test(client_errors_are_not_mistaken_for_rejected_promotion),
 	    cmocka_unit_test(old_execabort_is_not_mistaken_for_rejected_promotion),
 	    cmocka_unit_test(promotion_is_not_promised_if_config_is_renamed),

@@ -91,6 +91,19 @@ static void drain_and_dialog_avoid_the_same_replica(void **state)
 	}
 }
 
+static void a_replica_that_rewrites_its_aof_loses_a_tie(void **state)
+{
+	(void)state;
+	for (int busy = 1; busy <= 2; busy++) {
+		struct outage o;
+
+		start(&o, KIND_REPLICATION);
+		((struct node *)outage_node(&o, busy))->info.aof_rewrite_in_progress = 1;
+		assert_drain_and_dialog_choose(&o, 3 - busy);
+		world_end(&o.w);
+	}
+}
+
 static void the_lower_priority_wins_but_0_ranks_last(void **state)
 {
 	(void)state;
@@ -264,6 +277,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(rescue_takes_the_newest_copy_not_the_largest),
 	    cmocka_unit_test(drain_and_dialog_avoid_the_same_replica),
+	    cmocka_unit_test(a_replica_that_rewrites_its_aof_loses_a_tie),
 	    cmocka_unit_test(the_lower_priority_wins_but_0_ranks_last),
 	    cmocka_unit_test(the_order_of_members_does_not_matter),
 	    cmocka_unit_test(verdict_warns_when_the_servers_would_promote_an_older_copy),

@@ -1,4 +1,6 @@
 /* Tests single rules of the planner. test_plan_states.c follows whole plans. */
+#include "actions/action/action.h"
+#include "actions/plan/step_commands.h"
 #include "analysis/health/liveness.h"
 #include "analysis/plan/plan_text.h"
 #include "model/rewrite_policy.h"
@@ -646,6 +648,26 @@ static void replica_that_is_detached_in_the_first_minute_is_missed(void **state)
 	world_end(&o.w);
 }
 
+static void step_is_due_only_after_the_backup_that_it_waits_for(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	watch_with_data(&o, KIND_REPLICATION, PERSISTS_SNAPSHOTS);
+	outage_replicaof(&o, 2, AS_MASTER);
+	outage_run(&o, 20);
+	outage_write(&o, 2, 50);
+	outage_run(&o, 20);
+	assert_int_equal(plan_in(&o.w)->step_count, 2);
+	const struct action_context reattach = step_context(&plan_in(&o.w)->steps[1]);
+
+	assert_int_equal(reattach.step.kind, PLAN_REPLICATE);
+	assert_false(step_is_due(o.w.m, &reattach, o.w.now));
+	answer(&o, 2, ANSWER_SAVED);
+	assert_true(step_is_due(o.w.m, &reattach, o.w.now));
+	world_end(&o.w);
+}
+
 static void replica_that_hangs_during_its_promotion_is_unblocked(void **state)
 {
 	struct outage o;
@@ -798,6 +820,7 @@ int main(void)
 	    cmocka_unit_test(restart_within_a_second_of_a_replicas_loss_needs_a_backup),
 	    cmocka_unit_test(rescue_from_a_long_broken_replica_has_time_for_a_backup),
 	    cmocka_unit_test(replica_that_is_detached_in_the_first_minute_is_missed),
+	    cmocka_unit_test(step_is_due_only_after_the_backup_that_it_waits_for),
 	    cmocka_unit_test(replica_that_hangs_during_its_promotion_is_unblocked),
 	    cmocka_unit_test(cut_off_replica_is_backed_up_before_a_dns_repair),
 	    cmocka_unit_test(host_names_stay_text_in_a_shell),
