@@ -145,9 +145,10 @@ static void a_reshard_is_refused_whichever_server_reports_it(void **state)
 
 static void a_role_change_by_somebody_else_is_awaited(void **state)
 {
-	struct info_facts fresh = *server_at(CANDIDATE)->info;
+	static struct info_facts fresh;
 
 	(void)state;
+	fresh = *server_at(CANDIDATE)->info;
 	server_at(CANDIDATE)->info = &fresh;
 	strcpy(fresh.failover_state, "failover-in-progress");
 	expect_verdict(PREFLIGHT_WAIT, "somebody else's FAILOVER");
