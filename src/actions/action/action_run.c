@@ -102,7 +102,7 @@ bool action_stop(struct action *a, int64_t now_ms)
 {
 	bool is_running = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
 	if (action_is_held(a)) {
-		action_end(a, ACTION_FAILED, "nothing was sent: stopped while it waited");
+		action_end(a, ACTION_FAILED, "nothing was changed: stopped while it waited");
 		return false;
 	}
 	if (!is_running || !a->by_commands)

@@ -75,7 +75,7 @@ static void stopping_during_cooldown_sends_nothing(void **state)
 	action_sent(a, w.now);
 	assert_false(action_stop(a, w.now + 1000));
 	assert_int_equal(a->stage, ACTION_FAILED);
-	assert_string_equal(a->outcome, "nothing was sent: stopped while it waited");
+	assert_string_equal(a->outcome, "nothing was changed: stopped while it waited");
 	action_free(a);
 	world_end(&w);
 }
