@@ -19,7 +19,9 @@ as() {
 state_at() { as "$1" redoubt --lost-writes --format json | jq -rs 'map(.state) | join("+") | sub("^$"; "none")'; }
 states() { for user in a b c d; do state_at "$user"; done | sort | paste -sd' '; }
 user_with() { for user in a b c d; do [ "$(state_at "$user")" != "$1" ] || echo $user; done | head -n 1; }
-streams() { for port; do cli "$port" info replication; done | grep -c redoubt_tail; }
+readers() { for port; do cli "$port" info replication; done | grep -o 'redoubt_tail_[0-9a-z]*'; }
+streams() { readers "$@" | grep -c .; }
+streams_of() { readers "${@:2}" | grep -cxF "$1"; }
 count_logged() { cat "$WORK"/?/log | grep -Ec -- "$1"; }
 in_sync() {
 	for port in "${@:2}"; do
@@ -58,8 +60,11 @@ wait_equal 10 "and that it ended" 2 count_logged " -stream .*$OLD"
 KEEPER=$(user_with complete)
 as "$(user_with elsewhere)" redoubt --give-back "127.0.0.1:$OLD" --yes >"$WORK/out" 2>&1
 check "the others name the keeper and the command" grep -q "service of .* on .* keeps them: run redoubt --give-back" "$WORK/out"
+# On a busy machine, another redoubt can take the free slot.
+wait_equal 30 "each keeper watches the new master's writes" 2 streams "$OLD" "$NEW" "$OTHER"
+READERS=$(readers "$OLD" "$NEW" "$OTHER")
 signal_child STOP "${PID_OF[$KEEPER]}"
-wait_equal 30 "a frozen redoubt has no stream" 1 streams "$OLD" "$NEW" "$OTHER"
+wait_equal 30 "a frozen redoubt has no stream" 1 streams_of "$READERS" "$OLD" "$NEW" "$OTHER"
 signal_child CONT "${PID_OF[$KEEPER]}"
 wait_equal 30 "until it continues" 2 streams "$OLD" "$NEW" "$OTHER"
 check "the keeper gives it back" as "$KEEPER" redoubt --give-back "127.0.0.1:$OLD" --yes
@@ -78,10 +83,16 @@ for user in a b c d; do as $user watcher_start --no-history "127.0.0.1:$NEW"; do
 sleep 5 # for the requests that follow a start
 cli "$NEW" config set slowlog-log-slower-than 0 >/dev/null
 cli "$NEW" config set slowlog-max-len 5000 >/dev/null
-cli "$NEW" client pause 2500 write >/dev/null
-cli "$NEW" set waits 1 >/dev/null
-equal "nobody lists the clients during a short pause" 0 "$(cli "$NEW" slowlog get 5000 | sed -n '/^waits$/,/^pause$/p' | grep -cx LIST)"
+# A stall before the pause must not count as part of it. The write blocks immediately, so that every poll can see the pause.
+signal_child STOP "$WATCHER_PID"
+sleep 5
+printf 'AUTH "%s"\r\nclient pause 2500 write\r\nSET waits 1\r\n' "$PASSWORD" >&"$client"
+timeout 30 head -n 2 <&"$client" >/dev/null
+signal_child CONT "$WATCHER_PID"
+wait_equal 30 "the pause ends" 0 info_field "$NEW" clients blocked_clients
+equal "nobody lists the clients during a short pause" 0 "$(cli "$NEW" slowlog get 5000 | sed -n '/^waits$/,/^pause$/p' |
+	grep -x -A 1 CLIENT | grep -cx LIST)"
 cli "$NEW" client pause 60000 write >/dev/null
-printf 'AUTH "%s"\r\nSET waits 2\r\n' "$PASSWORD" >&"$client"
+printf 'SET waits 2\r\n' >&"$client"
 wait_equal 40 "but all report a long one" 4 count_logged "\+writes-refused .*$NEW"
 finish

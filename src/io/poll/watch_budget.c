@@ -44,9 +44,10 @@ void watch_note_pause(struct entry *e, const struct node *n)
 
 	/* The first INFO of a pause still counts the writes from before it. */
 	b->may_be_paused = has_blocked && (n->denials.still || !b->had_blocked);
-	b->had_blocked = has_blocked;
-	if (!has_blocked || !n->denials.still || b->served_ms == 0)
+	/* A pause is timed from the first poll that sees it, however long ago the previous one was. */
+	if (!has_blocked || !n->denials.still || !b->had_blocked)
 		b->served_ms = now_ms;
+	b->had_blocked = has_blocked;
 	if (n->denials.paused_ms != 0)
 		b->paused_ms = now_ms;
 }
