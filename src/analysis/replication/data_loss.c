@@ -100,12 +100,22 @@ static void write_amount(const struct loss_record *r, bool is_brief, char *out, 
 			    units_age(span_ms, text));
 }
 
+/* True if the writes were lost on a detached replica: the master still writes the common stream. */
+static bool was_detached(const struct model *m, const struct group *g, const struct loss_record *r)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	return !r->is_restart && master && r->fork.stream != 0 &&
+	       r->fork.stream == master->copy.held.lineage[0].stream;
+}
+
 static void write_summary(const struct model *m, const struct group *g, const struct loss_record *r,
 			  char *out, size_t size)
 {
 	write_amount(r, false, out, size);
 	text_append(out, size, ": %s",
-		    !r->is_restart ? "new master did not have them"
+		    was_detached(m, g, r) ? "only a second master had them"
+		    : !r->is_restart      ? "new master did not have them"
 		    : dump_is_intact(m, g)
 			? "restarted with appendonly yes, dump.rdb was not loaded"
 			: "master restarted without them");
@@ -144,7 +154,10 @@ static void write_text(const struct model *m, const struct group *g, const char 
 	out->summary_len = strlen(out->text) - out->summary_at;
 	write_amount(r, true, amount, sizeof(amount));
 	text_format(out->summary, sizeof(out->summary), "a %s %s ago lost %s%s",
-		    r->is_restart ? "restart" : "failover", age, amount,
+		    r->is_restart           ? "restart"
+		    : was_detached(m, g, r) ? "resync"
+					    : "failover",
+		    age, amount,
 		    out->in_dump ? ": with appendonly yes, dump.rdb was not loaded" : "");
 	text_append(out->text, sizeof(out->text), "; ");
 	if (holder)

@@ -358,12 +358,11 @@ static void judge_replaced(struct model *m, struct group *g, struct node *n,
 	const struct node *second = node_get(m, g->loss.old_master_id);
 	bool is_related = copy_fork(kept, old),
 	     is_stranger = !is_related && !copy_fork(old, &g->loss.record.lost);
+	/* A detached replica loses its own writes, not any that the master had before a restart. */
+	bool was_detached =
+	    copy_fork(kept, old) == kept->lineage && copy_fork(old, kept) != old->lineage;
 
 	if (is_related && second && second != n && node_says_master(second))
-		return;
-	/* A detached replica has rejoined. The master has lost none of its own writes. */
-	if (copy_fork(kept, old) == kept->lineage && copy_fork(old, kept) != old->lineage &&
-	    second != n)
 		return;
 	if (is_stranger && old->is_untraced && old->depth == 1 && !old->is_original)
 		verdict = lacks_keys_of(master, old) ? VERDICT_LOST : VERDICT_NOT_KNOWN;
@@ -372,7 +371,8 @@ static void judge_replaced(struct model *m, struct group *g, struct node *n,
 	if (verdict == VERDICT_LOST ||
 	    (verdict == VERDICT_NOT_KNOWN && g->loss.record.verdict < verdict &&
 	     (!is_related || was_busy(old))))
-		record(m, g, old, verdict, master->info.replicated_bytes == 0 && !old->is_original);
+		record(m, g, old, verdict,
+		       master->info.replicated_bytes == 0 && !old->is_original && !was_detached);
 	if (verdict != VERDICT_NO_LOSS && n->copy.backup_ms != 0)
 		endpoint_format(&n->addr, g->loss.record.backup);
 }
