@@ -267,7 +267,7 @@ void copies_observe(struct model *m, const struct node *source)
 	}
 }
 
-static bool has_own_date(const struct copy *c)
+bool copy_was_replicated(const struct copy *c)
 {
 	return c->held.is_live ||
 	       (c->state == COPY_RUNNING && c->node->info.master_link_down_s >= 0);
@@ -275,7 +275,7 @@ static bool has_own_date(const struct copy *c)
 
 static int64_t current_until_ms(const struct copy *c)
 {
-	return has_own_date(c) ? c->replicated_until_ms : c->node->copy.current_until_ms;
+	return copy_was_replicated(c) ? c->replicated_until_ms : c->node->copy.current_until_ms;
 }
 
 /* An AOF has no replication id, but it has all that its server had received. */
@@ -283,7 +283,7 @@ static bool was_current_longer(const struct copy *a, const struct copy *b)
 {
 	int64_t ours_ms = current_until_ms(a), theirs_ms = current_until_ms(b);
 
-	return (has_own_date(a) || a->loads == LOADS_AOF) &&
+	return (copy_was_replicated(a) || a->loads == LOADS_AOF) &&
 	       (a->held.is_untraced || b->held.is_untraced) && !a->held.is_original &&
 	       !b->held.is_original && (theirs_ms != 0 || b->held.is_untraced) &&
 	       (a->node->copy.current_until_ms != 0 || b->node->copy.current_until_ms != 0) &&

@@ -38,6 +38,8 @@ struct copy {
 enum copy_order { COPY_UNKNOWN, COPY_EQUAL, COPY_NEWER, COPY_OLDER, COPY_DIVERGED };
 
 struct copy copy_of(const struct model *m, const struct node *n);
+/* True if the server got its data from clients or a master, not only from a file. It may be stale. */
+bool copy_was_replicated(const struct copy *c);
 /* Call before each observation. Keeps what peers report of unseen servers until those return. */
 void copies_observe(struct model *m, const struct node *source);
 /*

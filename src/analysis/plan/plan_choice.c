@@ -135,7 +135,13 @@ static bool is_wanted_for(const struct chain *c, const struct node *n, const str
 		(ranking_is_barred(best) && standing == STANDING_STOPPED && n->info_at_ms == 0));
 }
 
-/* True if a silent server that redoubt has never seen may have more than the stopped replica n. */
+bool is_unseen_stopped_replica(const struct chain *c, const struct node *n)
+{
+	return c->g->view_count > 0 && n->info_at_ms == 0 && n != chain_master(c) &&
+	       standing_of(c->p->m, n) == STANDING_STOPPED;
+}
+
+/* True if a server that redoubt has never seen may have more than the stopped replica n. */
 static bool yields_to_unseen(const struct chain *c, const struct node *n)
 {
 	const struct model *m = c->p->m;
@@ -143,7 +149,8 @@ static bool yields_to_unseen(const struct chain *c, const struct node *n)
 
 	for (size_t cursor = 0; standing_of(m, n) == STANDING_STOPPED && n->info_at_ms != 0 &&
 				(other = copies_next(m, c->g, &cursor));)
-		if (other->info_at_ms == 0 && may_resume(m, other) &&
+		if (other->info_at_ms == 0 &&
+		    (may_resume(m, other) || is_unseen_stopped_replica(c, other)) &&
 		    (other == c->future || is_wanted_for(c, other, c->future)))
 			return true;
 	return false;

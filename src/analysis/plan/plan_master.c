@@ -52,11 +52,12 @@ static bool is_rival(const struct chain *c, const struct node *rival, const stru
 static bool may_lose_election(const struct chain *c, const struct node *n, const struct node *rival)
 {
 	const struct model *m = c->p->m;
+	struct copy theirs = copy_of(m, rival);
 
 	if (standing_of(m, n) == STANDING_STOPPED)
 		return !sentinels_cannot_elect(c);
-	return (copy_of(m, rival).held.is_live && loss_of(c, n, rival) >= OVERWRITE_MAYBE &&
-		(view_is_partial(m, c->p->d, c->g) || root_cause_in_network(m, c->p->d)));
+	return copy_was_replicated(&theirs) && loss_of(c, n, rival) >= OVERWRITE_MAYBE &&
+	       (view_is_partial(m, c->p->d, c->g) || root_cause_in_network(m, c->p->d));
 }
 
 /* The rival's data must survive its stop, in case n never returns. A clean stop saves a snapshot. */
@@ -68,6 +69,17 @@ static void stop_rival(struct chain c, const struct node *rival, const struct no
 	    !restarts_with_all_of(c.p->m, n, rival) && !answer_allows_resync(rival))
 		add_backup(&c, rival, n);
 	chain_add(&c, STEP_STOP_RIVAL, rival, n);
+}
+
+/* A replica that has only loaded its files loses nothing by a stop until the unseen replica n runs. */
+static bool can_wait_stopped(const struct chain *c, const struct node *rival, const struct node *n)
+{
+	const struct model *m = c->p->m;
+	struct copy theirs = copy_of(m, rival);
+
+	return is_unseen_stopped_replica(c, n) && !sentinels_cannot_elect(c) &&
+	       theirs.state == COPY_RUNNING && !copy_was_replicated(&theirs) &&
+	       restarts_with_all_of(m, rival, rival) && is_rival(c, rival, n);
 }
 
 /* Keeps an election from erasing the copy on n when it returns. Returns a rival that remains. */
@@ -84,7 +96,7 @@ static const struct node *guard_election(struct chain *c, const struct node *n)
 		bool may_win = may_lose_election(c, n, rival);
 
 		if (may_win && node_says_replica(rival) &&
-		    (loss_of(c, rival, n) == OVERWRITE_NONE ||
+		    (loss_of(c, rival, n) == OVERWRITE_NONE || can_wait_stopped(c, rival, n) ||
 		     (n->info_at_ms == 0 && may_resume(c->p->m, n)))) {
 			stop_rival(guard, rival, n);
 			continue;
@@ -142,6 +154,7 @@ static void back_up_outranked(struct chain *c, const struct node *n)
 
 	for (size_t cursor = 0; (rival = copies_next(c->p->m, c->g, &cursor));)
 		if (is_wanted(c, rival) && is_rival(c, rival, n) && needs_backup(c, n, rival) &&
+		    !can_wait_stopped(c, n, rival) &&
 		    (!copy_of(c->p->m, n).held.is_live || copy_of(c->p->m, rival).held.depth == 0 ||
 		     loss_of(c, n, rival) == OVERWRITE_BETTER) &&
 		    planner_claim(c->p, n))

@@ -134,6 +134,8 @@ bool was_started_to_compare(const struct node *master);
 bool lacks_master(const struct chain *c);
 /* Returns the server whose copy the group continues with, or NULL if none is left. */
 const struct node *choose_future_master(const struct chain *c);
+/* True if the Sentinels list n as a replica, which is stopped, and redoubt has never seen it. */
+bool is_unseen_stopped_replica(const struct chain *c, const struct node *n);
 /* True if n is a replica that must return before the promotion: it is, or may be, the best. */
 bool is_wanted(const struct chain *c, const struct node *n);
 
