@@ -211,7 +211,7 @@ try_action() {
 	local line=$1 confirm=$2 permission=$3 block=$4 action=${1% [0-9]*}
 	action=${action// /-}
 	shift 4
-	if [ "$line" = bgsave ]; then
+	if [[ $action = bgsave || $action = set-* ]]; then
 		check "$permission is missing: the dialog names it" \
 			wait_for 60 "that dialog" line_says "$line" "$BLOCKED.*$(literal "$permission")"
 		equal "$permission is missing: nothing was sent" 0 "$(times_sent "$action")"

@@ -23,7 +23,7 @@
 
 #define ACTION_ARGV_MAX    8
 #define ACTION_TARGETS_MAX 16
-#define ACTION_ASK_ARGV    4
+#define ACTION_ASK_ARGV    5
 #define ACTION_COMMANDS_MAX 256 /* of a failover's, with pauses renewed for a minute */
 #define ACTION_REPLIES_MAX  32768 /* replies of one action that can be told apart */
 #define ACTION_STEPS_MAX   32

@@ -73,7 +73,7 @@ static bool make_harmless(struct action_command *c)
 	} forms[] = {{"REPLICAOF", 0, 3}, {"BGSAVE", 0, 2},   {"PAUSE", 1, 3},
 		     {"FAILOVER", 1, 3},  {"FORGET", 1, 3},   {"MEET", 1, 4},
 		     {"REPLICATE", 1, 3}, {"ADDSLOTS", 1, 3}, {"ADDSLOTSRANGE", 1, 4},
-		     {"REMOVE", 1, 3},    {"RESET", 1, 3}};
+		     {"REMOVE", 1, 3},    {"RESET", 1, 3},    {"SET", 1, 5}};
 
 	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
 		if (strcmp(c->argv[forms[i].at], forms[i].word) != 0)

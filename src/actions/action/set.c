@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "actions/action/sentinels.h"
+#include "actions/failover/failover.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/majority.h"
@@ -138,7 +139,6 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	const struct setting *s = setting_of(a);
 	const struct group *g = model_group(m, a->on.group_id);
 	char missed[SENTENCE_BYTES];
-	(void)now_ms;
 	if (g == NULL || g->deployment_id != a->on.deployment_id || g->view_count == 0)
 		return;
 	for (size_t i = 0; i < g->view_count; i++) {
@@ -159,6 +159,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	sentinels_brief_missed(a, m, g, missed);
 	if (a->has_value)
 		s->warn(a, m, g);
+	failover_brief_permission(a, m, now_ms);
 	sheet_line_add(&a->sheet, HEALTH_OK, "undo", "set it back to the value above");
 }
 
@@ -249,6 +250,7 @@ static const struct setting setting_down_after = { { "down-after", "ms", 1, TIME
 		.param = &setting_##id.param,                                                      \
 		.applies = sentinels_watch,                                                        \
 		.prepare = prepare,                                                                \
+		.ask = action_check_commands,                                                      \
 		.brief = brief,                                                                    \
 		.replied = replied,                                                                \
 		.follow = follow,                                                                  \

@@ -429,14 +429,15 @@ int sentinel_switchover_permission_check(const struct action *a, size_t index, u
 					 char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
 	static const char *const probe[] = {"CONFIG", "SET", "redoubt-asks-permission", "0"};
+	const int argc = sizeof(probe) / sizeof(probe[0]);
 	const struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (index >= s->target.count)
 		return 0;
 	*node_id = s->target.changes[index].node_id;
-	for (int i = 0; i < ACTION_ASK_ARGV; i++)
+	for (int i = 0; i < argc; i++)
 		snprintf(argv[i], NAME_BYTES, "%s", probe[i]);
-	return ACTION_ASK_ARGV;
+	return argc;
 }
 
 void sentinel_priority_format_unrestored(const struct priority_plan *t, const struct model *m,
