@@ -89,6 +89,7 @@ struct recovery {
 	/* Not owned; its `progress` may change during the recovery. */
 	const struct journal *journal;
 	enum recovery_purpose purpose;
+	bool needs_old_master; /* the repair is about that server, so its silence is no success */
 
 	/* Input of a round: the caller polls the servers, and fills in the next three members
 	 * before each call of recovery_decide. */

@@ -307,6 +307,8 @@ static bool cluster_roles(struct recovery *r)
 
 bool recovery_fix_roles(struct recovery *r)
 {
+	if (r->needs_old_master && r->nodes[OLD].reach != REACH_ANSWERED)
+		return recovery_mark_incomplete(r, "%s does not answer", RECOVERY_ADDR(r, OLD));
 	if (r->journal->kind == KIND_SENTINEL)
 		return recovery_fix_sentinel_roles(r);
 	return r->journal->kind == KIND_CLUSTER ? cluster_roles(r) : standalone_roles(r);

@@ -1,12 +1,23 @@
 #include "analysis/replication/self_replication.h"
 
 #include "analysis/copies/overwrite.h"
+#include "model/presence.h"
 #include "model/switchover/unfinished_switchover.h"
+
+/* With TLS, such a node blocks in the handshake with itself for seconds at a time. */
+#define STALL_MS 10000
+
+static bool is_replica_despite_stalls(const struct model *m, const struct node *n)
+{
+	return node_answers(n) ? node_says_replica(n)
+			       : (node_hangs(n) || node_is_connected(n)) && n->info_at_ms != 0 &&
+				     model_now_ms(m) - n->info_at_ms < STALL_MS;
+}
 
 /* A node cannot sync with itself. If its link is up, the address leads to another server. */
 bool node_replicates_from_itself(const struct model *m, const struct node *n)
 {
-	return n && node_answers(n) && node_says_replica(n) && n->info.role == ROLE_REPLICA &&
+	return n && n->info.role == ROLE_REPLICA && is_replica_despite_stalls(m, n) &&
 	       n->info.master_link_up != 1 && n->info.sync_in_progress != 1 &&
 	       (node_is_at(m, n, &n->info.master) || info_is_parked(&n->info));
 }

@@ -276,6 +276,7 @@ static void start_recovery(struct supervisor *s, enum recovery_purpose purpose)
 {
 	enter(s, RECOVERING);
 	s->recovery = recovery_new(&s->journal, purpose, clock_mono_ms());
+	s->recovery->needs_old_master = purpose == RECOVERY_REPAIR && !s->stored_path[0];
 	s->run = recovery_run_new(&(struct recovery_run_config){
 	    .loop = s->app->loop,
 	    .recovery = s->recovery,

@@ -91,13 +91,15 @@ class Site(scenes.Scene, Operator):
         wait_for("the action ends", lambda: self.press("")["state"] != "running")
         return re.sub(r"[\s│|]{2,}", " ", self.view["screen"])
 
-    def do(self, action, permission=None, at=None):
+    def do(self, action, permission=None, *at):
         if permission:
             before = self.changes()
-            at.call(f"ACL SETUSER operator -{permission}")
+            for server in at:
+                server.call(f"ACL SETUSER operator -{permission}")
             wait_for("the permission is named", lambda: f"lacks +{permission}" in self.confirm(action))
             assert self.changes() == before, f"{self.changes() - before} despite a missing permission"
-            at.call(f"ACL SETUSER operator +{permission}")
+            for server in at:
+                server.call(f"ACL SETUSER operator +{permission}")
         wait_for("the action runs", lambda: self.confirm(action) and self.view["state"] == "over")
         assert "Done" in self.view["screen"]
 
@@ -237,7 +239,7 @@ def data_second_name(site):
 def data_settings(site):
     _, replicas, sentinels = monitor(site, 3)
     site.shows("NOQUORUM", "<Esc>1!")
-    site.do("set-quorum")
+    site.do("set-quorum", "sentinel|set", sentinels[2])
     assert "NOQUORUM" not in site.press("<Esc><Esc>1!")["screen"]
     for server in sentinels:
         server.wait("SENTINEL MASTER mymaster", "quorum', '2'")
@@ -246,6 +248,13 @@ def data_settings(site):
     site.do("fix")
     assert any("slave_priority:100" in server.call("INFO") and "REWRITE" in (server.directory / "conf").read_text()
                for server in replicas)
+
+
+def data_replica_of_itself(site):
+    _, (replica, _), _ = monitor(site, 1)
+    replica.call(f"REPLICAOF {replica.words}")
+    site.do("repair")
+    replica.wait("INFO", "master_link_status:up")
 
 
 def replication_forgotten_pause(site):
@@ -353,7 +362,7 @@ def cluster_reset_replica(site):
     scenes.reset_node(site)
     master = site.servers[0]
     site.do("meet", "cluster|meet", master)
-    site.do("replicate")
+    site.do("replicate", "cluster|replicate", *site.servers[1:])
     master.wait("INFO", "state=online")
 
 
