@@ -174,9 +174,11 @@ static bool may_close(struct action *a, const struct model *m, const struct half
 	char fix[HALF_OPEN_BYTES];
 
 	half_open_remedy(h, fix, sizeof(fix));
-	if (!owner || (owner == h->node) == h->slot->importing)
-		return action_block(a, "slot %u %s: run %s", h->slot->slot,
-				    owner ? "has another owner by now" : "has no owner", fix);
+	if (!owner)
+		return action_block(a, "slot %u has no owner: press ! for the plan", h->slot->slot);
+	if ((owner == h->node) == h->slot->importing)
+		return action_block(a, "slot %u has another owner by now: run %s", h->slot->slot,
+				    fix);
 	if (!cluster_node_responds(h->node))
 		return action_block(a, "it does not answer");
 	if (now_ms - h->slot->since_ms < SETTLE_MS)
@@ -188,7 +190,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = cluster_selected_member(m, &a->on);
 	struct half_open_slot h;
-	char slot[8], addr[ENDPOINT_TEXT_BYTES];
+	char slot[8];
 
 	a->by_commands = true;
 	a->sheet.confirm_what = "the node that has it open";
@@ -197,10 +199,10 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	cluster_set_subject(a, n);
 	if (!find_half_open(m, n, &h))
 		return action_block(
-		    a, "%s. If a reshard was interrupted, finish it: %s --cluster fix %s",
+		    a,
+		    "%s. If a reshard was interrupted, see \"A stalled migration\" in the runbook",
 		    n->member->open_count > 0 ? "its open slots are being moved"
-					      : "none of its slots is half-open",
-		    n->info.valkey ? "valkey-cli" : "redis-cli", endpoint_format(&n->addr, addr));
+					      : "none of its slots is half-open");
 	snprintf(slot, sizeof(slot), "%u", h.slot->slot);
 	const char *const argv[] = {"CLUSTER", "SETSLOT", slot, "STABLE"};
 	cluster_set_subject(a, h.node);

@@ -256,8 +256,8 @@ static const struct doctor_rule rules[] = {
      .severity = FINDING_CRITICAL,
      .what = "slots without an owner",
      .why = "By default the whole cluster refuses all keys then.",
-     .advice = "start masters that are down first, or their keys can be lost; then redis-cli "
-	       "--cluster fix <node>",
+     .advice = "start masters that are down first, or their keys can be lost; then see "
+	       "\"Slots without an owner\" in the runbook",
      .source = "cluster_legacy.c:clusterUpdateState",
      .of_all = slots_uncovered},
     {.id = "versions-far-apart",
@@ -290,8 +290,8 @@ static const struct doctor_rule rules[] = {
      .why =
 	 "An interrupted reshard leaves the slot open: some of its keys are on one node, some on "
 	 "the other.",
-     .advice = "start masters that are down first, or their keys can be lost; then redis-cli "
-	       "--cluster fix <node>",
+     .advice = "start masters that are down first, or their keys can be lost; then see "
+	       "\"A stalled migration\" in the runbook",
      .source = "cluster.c:getNodeByQuery",
      .of_node = slot_open_too_long},
     {.id = "nodes-disagree",
