@@ -48,7 +48,7 @@ start_redoubt
 wait_equal 30 "it knows from its history what it lost" lost lost_writes .state
 screen_redoubt 120x40 "127.0.0.1:${S[0]}"
 check "who comes after it reads that they are gone" \
-	wait_for 60 "the status" status_has 'WRITES LOST .* are permanently lost: the redoubt that kept'
+	wait_for 60 "the status" status_has 'WRITES LOST .* are permanently lost on .*: the redoubt that kept'
 type_line give-back
 check "the sheet says what is lost" wait_screen 'lost +[0-9.]+ k?B of writes: the redoubt that kept them has ended' 10
 sheet_listens

@@ -1,5 +1,7 @@
 #include "analysis/lost_writes/advice.h"
 
+#include <string.h>
+
 #include "base/text.h"
 #include "analysis/health/advice_check.h"
 #include "model/replication/second_master.h"
@@ -54,6 +56,15 @@ static bool advise_redirecting_clients(const struct format_ctx *s, const struct 
 	return true;
 }
 
+/* True if the operator has confirmed a backup of the old master. */
+static bool is_backed_up(const struct model *m, const struct group *g, const struct kept_writes *k)
+{
+	const struct node *old = model_node(m, k->facts.old_master_id);
+
+	return (old && old->copy.backup_ms != 0) ||
+	       (k->old_master[0] && strcmp(g->loss.record.backup, k->old_master) == 0);
+}
+
 bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char *out, size_t size)
 {
 	const struct kept_writes *k = lost_writes_latest_open(g, NULL);
@@ -76,6 +87,9 @@ bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char 
 		advise_copying_aof(old, lost_writes_in_aof(s->m, k), out, size);
 	else if (k->facts.state == LOST_WRITES_ELSEWHERE && s->briefly)
 		text_format(out, size, "give them back there");
+	else if (is_gone && k->facts.writes == 0 && is_backed_up(s->m, g, k))
+		text_format(out, size, "recover them from the backup of %s, then dismiss this (%s)",
+			    old, command);
 	else if (is_gone && k->facts.writes == 0)
 		text_format(out, size, "check what applications miss, then dismiss this (%s)",
 			    command);

@@ -119,7 +119,7 @@ static void format_gone(const struct kept_facts *f, const char *old_master, char
 	char bytes[UNITS_BYTES], rest[60];
 	bool known = f->lost_bytes != FACT_UNKNOWN && f->lost_bytes > 0;
 
-	text_format(out, LOST_WRITES_TEXT_BYTES, "%s%s%s writes to %s are permanently lost%s%s",
+	text_format(out, LOST_WRITES_TEXT_BYTES, "%s%s%s writes are permanently lost on %s%s%s",
 		    known && f->lost_at_least ? "at least " : "",
 		    known                                 ? units_bytes(f->lost_bytes, bytes)
 		    : f->state == LOST_WRITES_PARTLY_GONE ? "some"

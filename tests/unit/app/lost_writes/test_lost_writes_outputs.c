@@ -4,6 +4,7 @@
 
 #include <jansson.h>
 
+#include "model/store.h"
 #include "tests/unit/helpers/kept_world.h"
 #include "output/output.h"
 #include "output/output_metrics.h"
@@ -118,7 +119,23 @@ static void text_snapshot_warns_of_lost_writes(void **state)
 	w.now += 9000;
 	buf_reset(&out);
 	output_snapshot_text(w.m, w.now, WALL, NULL, 0, &out);
-	assert_has(out.data, "192 kB of writes to 127.0.0.1:21001 are permanently lost");
+	assert_has(out.data, "192 kB of writes are permanently lost on 127.0.0.1:21001");
+	buf_free(&out);
+	world_end(&w);
+}
+
+static void advice_names_a_backup_of_the_old_master(void **state)
+{
+	struct world w = replaced_world();
+	struct kept_facts f = facts_of(&w, LOST_WRITES_GONE, 0);
+	struct buf out = BUF_INIT;
+
+	(void)state;
+	f.lost_bytes = 192000;
+	apply_lost_writes_facts(&w, &f);
+	node_get(w.m, id_at(&w, 21001))->copy.backup_ms = w.now;
+	output_snapshot_text(w.m, w.now, WALL, NULL, 0, &out);
+	assert_has(out.data, "recover them from the backup of 127.0.0.1:21001");
 	buf_free(&out);
 	world_end(&w);
 }
@@ -221,6 +238,7 @@ int main(void)
 	    cmocka_unit_test(json_lists_lost_writes_until_dismissed),
 	    cmocka_unit_test(metrics_count_stored_and_lost_writes),
 	    cmocka_unit_test(text_snapshot_warns_of_lost_writes),
+	    cmocka_unit_test(advice_names_a_backup_of_the_old_master),
 	    cmocka_unit_test(report_warns_until_writes_are_given_back),
 	    cmocka_unit_test(report_estimates_loss_if_writes_were_not_stored),
 	    cmocka_unit_test(dashboard_shows_stored_writes),
