@@ -253,6 +253,8 @@ static int by_begin(const void *a, const void *b)
 
 static void join(struct outage *o, const struct outage *later)
 {
+	if (later->kind == OUTAGE_CLUSTER_DOWN && o->kind == OUTAGE_NO_MASTER)
+		o->partial_ms = later->from_ms - o->from_ms;
 	o->kind = later->kind > o->kind ? later->kind : o->kind;
 	o->group_id = later->group_id == o->group_id ? o->group_id : 0;
 	o->is_ongoing |= later->is_ongoing;
@@ -321,11 +323,16 @@ void outage_describe(const struct model *m, const struct outage *o,
 	const struct group *g = model_group(m, o->group_id);
 	const struct deployment *d = g ? model_deployment(m, g->deployment_id) : NULL;
 	bool is_named = d && d->group_count > 1;
+	int64_t partial_ms = o->partial_ms >= 1000 ? o->partial_ms : 0;
 	char length[UNITS_BYTES];
 
-	text_format(out, OUTAGE_TEXT_BYTES, "%s%s%s%s for %s%s",
+	text_format(out, OUTAGE_TEXT_BYTES, "%s%s%s",
 		    is_named && d->kind == KIND_CLUSTER ? "shard of " : "", is_named ? g->name : "",
-		    is_named ? ": " : "", labels[o->kind],
-		    units_duration(o->to_ms - o->from_ms, length),
+		    is_named ? ": " : "");
+	if (partial_ms != 0)
+		text_append(out, OUTAGE_TEXT_BYTES, "a shard had no master for %s, then ",
+			    units_duration(partial_ms, length));
+	text_append(out, OUTAGE_TEXT_BYTES, "%s for %s%s", labels[o->kind],
+		    units_duration(o->to_ms - o->from_ms - partial_ms, length),
 		    o->is_ongoing ? ", not over" : "");
 }

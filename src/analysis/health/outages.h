@@ -26,6 +26,7 @@ struct outage {
 	bool is_ongoing;        /* the outage has not ended; to_ms is the current time */
 	/* The affected replication group; 0: several groups, or the whole deployment. */
 	uint32_t group_id;
+	int64_t partial_ms; /* OUTAGE_CLUSTER_DOWN: at first only a shard failed, for this long */
 };
 
 struct outages {

@@ -260,6 +260,26 @@ static void outages_stay_on_screen_until_seen(void **state)
 	world_end(&w);
 }
 
+static void cluster_is_down_only_after_the_node_timeout(void **state)
+{
+	struct world w = shown_cluster("master", " 5461-10922", true);
+	struct outages all;
+	char text[OUTAGE_TEXT_BYTES];
+
+	(void)state;
+	link_refused(&w, 7002);
+	tick(&w, 15000);
+	shown_cluster_nodes(&w, 0, "master,fail", " 5461-10922");
+	cluster_infos(&w, false);
+	tick(&w, 2000);
+	outages_of(w.m, only_deployment(&w), 0, w.now, &all);
+	assert_int_equal(all.count, 1);
+	outage_describe(w.m, all.items, text);
+	assert_has(text, "a shard had no master for 15 s, then cluster down for 2.0 s");
+	outages_free(&all);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -272,6 +292,7 @@ int main(void)
 	    cmocka_unit_test(sentinel_messages_are_not_lost_writes),
 	    cmocka_unit_test(report_sums_outage_durations),
 	    cmocka_unit_test(outages_stay_on_screen_until_seen),
+	    cmocka_unit_test(cluster_is_down_only_after_the_node_timeout),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
