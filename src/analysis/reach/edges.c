@@ -279,6 +279,10 @@ static bool excuses(const struct node *n, const struct reach_edge *e)
 	    n->denials.paused_seen_ms > e->since_ms &&
 	    e->at_ms < n->denials.paused_seen_ms + OVERDUE_MS)
 		return true;
+	/* On a replica, blocked clients can be the only sign of such a pause. */
+	if (e->source == REACH_SENTINEL && n == e->to && node_says_replica(n) &&
+	    n->info.blocked_clients > 0)
+		return true;
 	/* Protected mode, maxclients and TLS errors close the other servers' connections too. */
 	if (!node_is_connected(n))
 		return n == e->to && e->source != REACH_BUS && node_rejects_us(n) &&

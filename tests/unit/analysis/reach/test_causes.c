@@ -845,6 +845,26 @@ static void resumed_replica_is_no_blocked_port(void **state)
 	world_end(&n.w);
 }
 
+static void paused_replica_is_no_blocked_port(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	for (int host = 0; host < HOSTS; host++)
+		n.lost_ms[host][2][0] = n.w.now;
+	for (int second = 0; second < 12; second++) {
+		tick(&n.w, 1000);
+		poll_data_node(&n, 1);
+		info_master_as(&n.w, server(&n, 0, false), "standalone", DATA_PORT, 10, "");
+		info_replica_as(&n.w, server(&n, 2, false), "standalone", DATA_PORT + 2, A,
+				DATA_PORT, 10, LINK_OK "blocked_clients:3\r\n");
+		for (int host = 0; host < HOSTS; host++)
+			poll_sentinel(&n, host);
+		assert_null(root_cause_in_network(n.w.m, only_deployment(&n.w)));
+	}
+	world_end(&n.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -882,6 +902,7 @@ int main(void)
 	    cmocka_unit_test(demote_warns_on_a_partial_view),
 	    cmocka_unit_test(shared_cluster_hostname_keeps_the_partial_view),
 	    cmocka_unit_test(resumed_replica_is_no_blocked_port),
+	    cmocka_unit_test(paused_replica_is_no_blocked_port),
 	};
 
 	if (!headless_ready())
