@@ -88,18 +88,16 @@ static int percent_of(int64_t part, int64_t whole)
 	return part < whole ? (int)(100 * (double)part / (double)whole) : 100;
 }
 
-/* A diskless transfer has no size, but its master counts the keys that it has sent. */
+/* Until a snapshot has a size, its master counts the keys that it has saved or sent. */
 static int sync_percent(const struct info_facts *f, const struct node *master)
 {
 	if (f->loading == 1 && f->loading_percent > 0 && f->loading_percent <= 100)
 		return (int)f->loading_percent;
-	if (!full_resync_is_transferring(f))
-		return 0;
-	if (f->sync_total_bytes > 0 && f->sync_read_bytes >= 0)
+	if (f->sync_in_progress == 1 && f->sync_total_bytes > 0 && f->sync_read_bytes >= 0)
 		return percent_of(f->sync_read_bytes, f->sync_total_bytes);
 	if (master == NULL || !node_answers(master) || master->info.save_keys_total <= 0 ||
 	    master->info.save_keys_processed < 0)
-		return -1;
+		return full_resync_is_transferring(f) ? -1 : 0;
 	return percent_of(master->info.save_keys_processed, master->info.save_keys_total);
 }
 

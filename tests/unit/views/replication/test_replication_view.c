@@ -104,6 +104,24 @@ static void test_delay_is_a_warning_whatever_the_backlog(void **state)
 	model_free(w.m);
 }
 
+static void resync_shows_the_progress_of_the_masters_save(void **state)
+{
+	struct world w = shown_set();
+	char *text;
+
+	(void)state;
+	shown_master(&w, id_of(&w, "10.0.0.1", 6379), "standalone", 1, 5880000,
+		     "slave0:ip=10.0.0.3,port=6379,state=wait_bgsave,offset=0,lag=0\r\n"
+		     "current_save_keys_processed:750\r\ncurrent_save_keys_total:1000\r\n");
+	shown_replica(&w, id_of(&w, "10.0.0.3", 6379), "standalone", 3, "10.0.0.1", 6379, 0,
+		      "master_link_status:down\r\nmaster_sync_in_progress:1\r\n"
+		      "master_sync_total_bytes:-1\r\nmaster_sync_read_bytes:0\r\n");
+	text = draw_fresh(&topology_view, &w, "", 22, 80);
+	assert_has(line_with(text, "◐ 10.0.0.3"), " 75 %");
+	free(text);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -111,6 +129,7 @@ int main(void)
 	    cmocka_unit_test(test_replication_is_calm),
 	    cmocka_unit_test(test_a_full_resync_ahead_is_said),
 	    cmocka_unit_test(test_delay_is_a_warning_whatever_the_backlog),
+	    cmocka_unit_test(resync_shows_the_progress_of_the_masters_save),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");
