@@ -249,7 +249,7 @@ static void name_master(const struct headline_ctx *t, char *text, size_t size)
 {
 	char rest[sizeof(t->h->text)];
 
-	if (!t->g || t->d->kind != KIND_SENTINEL || t->d->group_count < 2 ||
+	if (!t->g || t->d->kind != KIND_SENTINEL || t->d->group_count < 2 || t->counts_servers ||
 	    (t->h->health < HEALTH_WARNING && !t->h->least[0]) || !text[0])
 		return;
 	PUT(rest, "%s", text);

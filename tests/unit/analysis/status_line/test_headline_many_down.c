@@ -212,6 +212,33 @@ static void mass_failure_does_not_hide_a_split_brain(void **state)
 	world_end(&w);
 }
 
+static void dead_host_is_not_attributed_to_one_master(void **state)
+{
+	struct world w = world_new();
+	struct sentinel_instance listing[12];
+	char name[20];
+
+	(void)state;
+	target(&w, 26001);
+	link_up(&w, 26001);
+	info_sentinel(&w, id_at(&w, 26001), 26001);
+	for (int i = 0; i < 12; i++) {
+		snprintf(name, sizeof(name), "set-%02d", i);
+		listing[i] = instance(name, 21000 + i, SFLAG_MASTER);
+	}
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, listing, 12);
+	for (int i = 0; i < 12; i++) {
+		link_up(&w, 21000 + i);
+		info_master(&w, 21000 + i, 100, "");
+	}
+	for (int i = 0; i < 10; i++)
+		link_refused(&w, 21000 + i);
+	w.now += 4000;
+	assert_has(headline(&w).text, "10 of 13 servers");
+	assert_lacks(headline(&w).text, "set-");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -222,6 +249,7 @@ int main(void)
 	    cmocka_unit_test(mass_failure_headline_names_network_or_zone),
 	    cmocka_unit_test(never_reached_nodes_are_not_a_mass_failure),
 	    cmocka_unit_test(mass_failure_does_not_hide_a_split_brain),
+	    cmocka_unit_test(dead_host_is_not_attributed_to_one_master),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
