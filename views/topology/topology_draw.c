@@ -215,6 +215,15 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 	draw_state(p, y, state, end - state, style, row);
 }
 
+/* A problem that is cut after its first word can mean anything. */
+static bool fits_legibly(const char *problem, int columns)
+{
+	char shorter[SENTENCE_BYTES];
+
+	text_shorten(problem, columns, "~", shorter, sizeof(shorter));
+	return columns >= 8 && (strchr(shorter, ' ') || !strchr(shorter, '~'));
+}
+
 /* Lists the replicas that fit, each with its problem, and counts the others. */
 static void draw_replicas(const struct pane *p, int x, const struct topo_row *row)
 {
@@ -229,7 +238,7 @@ static void draw_replicas(const struct pane *p, int x, const struct topo_row *ro
 		}
 		x = pane_glyph(p, 0, x, health_style(m->health), health_glyph(m->health)) + 1;
 		x = pane_text(p, 0, x, -1, STYLE_TEXT, m->name);
-		if (m->health != HEALTH_OK && row->members[0].health == HEALTH_OK && end - x > 8)
+		if (m->health != HEALTH_OK && row->members[0].health == HEALTH_OK && fits_legibly(m->state, end - x - 1))
 			x = sentence_draw(p, 0, x + 1, end - x - 1, health_style(m->health), m->state);
 		x += 2;
 	}

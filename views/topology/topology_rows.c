@@ -329,7 +329,8 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 		say(row, HEALTH_OK, "%s", t->chance.candidate_id == row->node_id ? "candidate" : "");
 	}
 	if (t && row->owner != NONE && row->health == HEALTH_OK) /* in place of the shard's heading */
-		say(row, HEALTH_OK, "%zu slots", t->owned[row->owner].slots);
+		say(row, HEALTH_OK, "%zu slots%s", t->owned[row->owner].slots,
+		    g && g->member_count == 1 ? ", no replica" : "");
 	/* The trouble of a lost one says since when already. */
 	if (row->stale && n->link.lost_ms == 0)
 		say(row, HEALTH_UNKNOWN, "last answer %s ago",

@@ -303,6 +303,38 @@ static void test_enter_opens_and_closes_a_folded_row(void **state)
 	world_end(&w);
 }
 
+static void test_a_folded_row_never_cuts_a_problem_to_one_word(void **state)
+{
+	struct world w = shown_cluster("master", " 5461-10922", true);
+	bool has_problem = false;
+
+	(void)state;
+	shown_replica(&w, id_at(&w, 7003), "cluster", 103, "127.0.0.1", 7000, 500000, LINK_BROKEN);
+	for (int width = 40; width <= 100; width++) {
+		char *text = draw_fresh(&topology_view, &w, "", 5, width);
+
+		assert_lacks(text, "7003 full…");
+		has_problem |= strstr(text, "7003 full resync") != NULL;
+		free(text);
+	}
+	assert_true(has_problem);
+	world_end(&w);
+}
+
+static void test_a_master_without_a_replica_says_so(void **state)
+{
+	struct world w = many_shards(3, "");
+	char *text;
+
+	(void)state;
+	for (int port = 20000; port < 20003; port++)
+		info_master_as(&w, id_at(&w, port), "cluster", port, 100, "");
+	text = draw_fresh(&topology_view, &w, "", 6, 80);
+	assert_has(line_with(text, "20001"), "5461 slots, no replica");
+	free(text);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -317,6 +349,8 @@ int main(void)
 	    cmocka_unit_test(test_long_address),
 	    cmocka_unit_test(test_failed_master_is_in_sight_wherever_the_cursor_is),
 	    cmocka_unit_test(test_enter_opens_and_closes_a_folded_row),
+	    cmocka_unit_test(test_a_folded_row_never_cuts_a_problem_to_one_word),
+	    cmocka_unit_test(test_a_master_without_a_replica_says_so),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");
