@@ -51,8 +51,9 @@ struct plan_server {
 	uint32_t target_id; /* the master that it joins, or the server that the reason names */
 	/* The step can replace the copy on lost_id with that on kept_id. */
 	uint32_t lost_id, kept_id;
-	uint32_t fallback_id; /* the best copy without this server */
-	bool has_own_data;    /* giving it up may lose data */
+	uint32_t fallback_id;   /* the best copy without this server */
+	bool has_own_data;      /* giving it up may lose data */
+	bool lost_may_be_ahead; /* lost_id may have gone on replicating beyond a partition */
 };
 
 #define PLAN_WAITS_MAX 8

@@ -235,6 +235,7 @@ void state_shared_losses(const struct planner *p)
 				continue;
 			to->lost_id = from->lost_id;
 			to->kept_id = from->kept_id;
+			to->lost_may_be_ahead = from->lost_may_be_ahead;
 		}
 	}
 }

@@ -28,6 +28,13 @@ static struct draft *ask_if_off(const struct chain *c, enum plan_form form, cons
 	return step;
 }
 
+/* True if n fell silent with its master, so that it may have received writes that redoubt missed. */
+static bool may_follow_master_apart(const struct chain *c, const struct node *n)
+{
+	return n != chain_master(c) && n->copy.is_linked && may_resume(c->p->m, n) &&
+	       node_may_be_apart(c->p->m, chain_master(c)) && !answer_allows_resync(n);
+}
+
 /* The answer may be to repair the network, after which n resyncs, or may be elected. */
 static void confirm(struct chain c, const struct node *n, const struct node *candidate)
 {
@@ -47,6 +54,11 @@ static void confirm(struct chain c, const struct node *n, const struct node *can
 		state_loss(&c, step, candidate, n);
 	else
 		state_loss(&c, step, n, c.future);
+	if (step->server.lost_id == 0 && candidate && may_follow_master_apart(&c, n)) {
+		step->server.lost_id = n->id;
+		step->server.kept_id = candidate->id;
+		step->server.lost_may_be_ahead = true;
+	}
 }
 
 void plan_partial_view(struct chain *c, const struct node *candidate)

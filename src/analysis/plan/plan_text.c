@@ -60,9 +60,10 @@ static const char *loss_amount(const struct model *m, const struct plan_server *
 	if (may_outgrow_backup(m, lost) &&
 	    (is_covered || !kept || theirs.survives.kind == DATA_UNKNOWN))
 		return "any writes after the backup";
-	if (is_covered)
+	if (is_covered && !server->lost_may_be_ahead)
 		return NULL;
-	if (theirs.survives.kind == DATA_UNKNOWN || ours.survives.kind == DATA_UNKNOWN)
+	if (is_covered || theirs.survives.kind == DATA_UNKNOWN ||
+	    ours.survives.kind == DATA_UNKNOWN)
 		return "any newer data";
 	return copy_loss_text(&theirs.survives, &ours.survives, amount);
 }
@@ -84,6 +85,7 @@ static void describe_losses(const struct format_ctx *s, const struct plan_step *
 		if (gives_up) {
 			server.lost_id = server.has_own_data ? server.node_id : 0;
 			server.kept_id = server.fallback_id;
+			server.lost_may_be_ahead = false;
 		}
 		amount = loss_amount(s->m, &server, text);
 		if (!amount)
