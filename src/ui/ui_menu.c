@@ -315,8 +315,9 @@ bool ui_action_set(struct ui *ui, const char *argument, struct buf *err)
 			continue;
 		ui_open_action(ui, action_kinds[i]);
 		/* What is wrong with it the sheet says, and asks again. */
-		if (value[0] != '\0' && ui->sheet != NULL)
-			action_set_value(ui->sheet, ui->app->model, value, app_now_ms(ui->app));
+		if (value[0] != '\0' && ui->sheet != NULL &&
+		    action_set_value(ui->sheet, ui->app->model, value, app_now_ms(ui->app)))
+			app_action_ask(ui->app, ui->sheet);
 		return true;
 	}
 	buf_addf(err, "%.*s is no setting:", (int)len, argument);

@@ -278,7 +278,8 @@ void ui_sheet_key(struct ui *ui, uint32_t key)
 		return;
 	}
 	if (sheet->state == SHEET_VALUE) {
-		action_set_value(ui->sheet, ui->app->model, ui->typed.text, clock_mono_ms());
+		if (action_set_value(ui->sheet, ui->app->model, ui->typed.text, clock_mono_ms()))
+			app_action_ask(ui->app, ui->sheet);
 		prompt_clear(&ui->typed);
 		return;
 	}

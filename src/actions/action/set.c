@@ -134,6 +134,13 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return true;
 }
 
+/* Entering the value prepares the action anew, which would discard an earlier result. */
+static int check_permission(const struct action *a, const struct model *m, size_t checks_sent, uint32_t *node_id,
+			    char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
+	return a->has_value ? action_check_commands(a, m, checks_sent, node_id, argv) : 0;
+}
+
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct setting *s = setting_of(a);
@@ -250,7 +257,7 @@ static const struct setting setting_down_after = { { "down-after", "ms", 1, TIME
 		.param = &setting_##id.param,                                                      \
 		.applies = sentinels_watch,                                                        \
 		.prepare = prepare,                                                                \
-		.ask = action_check_commands,                                                      \
+		.ask = check_permission,                                                           \
 		.brief = brief,                                                                    \
 		.replied = replied,                                                                \
 		.follow = follow,                                                                  \
