@@ -79,7 +79,7 @@ start_late() {
 loses "a short backlog" "backlog" 10000 start_late
 all_nodes config set repl-backlog-size 64mb
 screen_redoubt 140x40 "127.0.0.1:${S[0]}"
-check "line 2 says it, too" wait_screen 'WRITES LOST .*writes to .* permanently lost' 60
+check "line 2 says it, too" wait_screen 'WRITES LOST .*writes are permanently lost on ' 60
 screen_stop
 stop_redoubt
 

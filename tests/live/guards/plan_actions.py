@@ -222,6 +222,9 @@ def data_promote_without_the_lone_sentinel(site):
 def data_failover_and_reset(site):
     master, _, sentinels = monitor(site, 2)
     master.stop()
+    # Until then a Sentinel polls the replicas every 10 s, and rejects an INFO older than 5 s once the master is down.
+    for server in sentinels:
+        server.wait("SENTINEL REPLICAS mymaster", "link-status', 'err'.*link-status', 'err'")
     site.do("failover")
     site.give_up(master)
     site.do("reset", "sentinel|reset", sentinels[0])
