@@ -5,7 +5,7 @@ import subprocess
 import urllib.request
 
 from oracle import Listing
-from processes import require
+from processes import SetupError, require
 
 
 def json_lines(text):
@@ -59,7 +59,12 @@ class Redoubt:
         return (json_lines(result.stdout) or [{}])[-1]
 
     def wait_for_state(self, *states):
-        require(f"the lost writes are {states[0]}", lambda: self.lost_writes().get("state") in states, interval=0.15)
+        try:
+            require(f"the lost writes are {states[0]}", lambda: self.lost_writes().get("state") in states,
+                    interval=0.15)
+        except SetupError as error:
+            events = (self.sandbox.directory / f"{self.label}.events").read_text(errors="replace").splitlines()
+            raise SetupError(f"{error}; the {self.label} redoubt reports {self.lost_writes()} after {events[-12:]}")
 
     def give_back(self, *options):
         self.runs += 1

@@ -34,11 +34,16 @@ in_sync() {
 lose_write() {
 	wait_for 60 "the replicas are in sync" in_sync "$1" "$2" "$OTHER"
 	sleep 2 # for a poll
+	# A reader is briefly both listed and subscribed. This subscriber prolongs that state.
+	exec {claim}<>"/dev/tcp/127.0.0.1/$1"
+	printf 'AUTH "%s"\r\nSUBSCRIBE redoubt:stream:service\r\n' "$PASSWORD" >&"$claim"
 	cli "$2" replicaof no one >/dev/null
 	cli "$OTHER" replicaof 127.0.0.1 "$2" >/dev/null
-	sleep 2
 	cli "$1" rpush "$3" 1 >/dev/null
-	wait_equal 30 "the old master feeds two streams" 2 streams "$1"
+	wait_equal 30 "a claim takes one of the two slots" 1 streams "$1"
+	sleep 2 # for a poll
+	exec {claim}>&-
+	wait_equal 60 "the old master feeds two streams" 2 streams "$1"
 	sleep 3
 	cli "$1" replicaof 127.0.0.1 "$2" >/dev/null
 }

@@ -195,8 +195,11 @@ static bool must_yield(const struct write_set *s, const struct node *old)
 {
 	if (s->stream->was_admitted || s->divergence.is_tentative)
 		return false;
+	/* A claim counts a reader twice while it attaches, so only INFO proves that none is free. */
 	if (s->stream->lacks_slot)
-		return !is_still_master(s, old) || find_keeper(s, old);
+		return !is_still_master(s, old) ||
+		       !stream_readers_admit(&old->info, (struct reader_counts){0},
+					     write_store_reader(s->store)->name);
 	return s->stream->next == 0 && conflict_tracker_lacks_slot(s->tracker) && old &&
 	       divergence_master_is_unreachable(old, s->divergence.replid);
 }
