@@ -125,14 +125,10 @@ static void add_open_slots(struct snapshot *s)
 
 	if (count == 0 && slots_are_migrating(s->m, s->d))
 		text_page_row(&s->page, "open slots", "a slot migration is not finished");
-	for (size_t i = has_first; i < count && i < OPEN_SLOTS_MAX; i++) {
-		text_page_row(&s->page, "open slots", "%s: %s%s",
+	for (size_t i = has_first; i < count && i < OPEN_SLOTS_MAX; i++)
+		text_page_row(&s->page, "open slots", "%s: %s",
 			      half_open_text(&open[i], text, sizeof(text)),
-			      half_open_impact(&open[i]), i > 0 ? "; to close it:" : "");
-		if (i > 0)
-			text_page_verbatim(&s->page, "open slots", 2,
-					   half_open_remedy(&open[i], text, sizeof(text)), true);
-	}
+			      half_open_impact(&open[i]));
 	if (count > OPEN_SLOTS_MAX)
 		text_page_row(&s->page, "open slots", "and %zu more", count - OPEN_SLOTS_MAX);
 }

@@ -168,15 +168,10 @@ equal "the key is at the other node" 1 "$(cli "$b" cluster countkeysinslot "$slo
 cli "$b" cluster setslot "$slot" stable >/dev/null
 check "it is not closed over a key that was moved" wait_for 120 "that sheet" \
 	node_dialog_has "$c" close-slot "$BLOCKED.*lose keys"
-if hides_moved_keys "$b"; then
-	check "the dialog says how to make them visible" \
-		wait_dialog "CLUSTER SETSLOT $slot IMPORTING $(id_of "$c") at $b"
-	cli "$b" cluster setslot "$slot" importing "$(id_of "$c")" >/dev/null
-else
-	check "the sheet says where they are" wait_screen "\b1 [a-z ]+ $b"
-	check "and what to run instead" wait_screen "(redis|valkey)-cli --cluster fix 127.0.0.1:$c"
-fi
+hides_moved_keys "$b" || check "the sheet says where they are" wait_screen "\b1 [a-z ]+ $b"
+check "the dialog gives the id that the runbook's procedure needs" wait_dialog "runbook.*source id +$(id_of "$c")"
 leave_sheet
+cli "$b" cluster setslot "$slot" importing "$(id_of "$c")" >/dev/null
 fix() {
 	REDISCLI_AUTH=$PASSWORD timeout 60 "$REDIS_CLI" --cluster fix "127.0.0.1:$c" >"$WORK/fix.log" 2>&1
 	[ "$(cli "$c" -c get "$key")" = precious ]

@@ -279,14 +279,14 @@ static const char *open_text(struct slots *s, const struct half_open_slot *h, co
 {
 	const struct problem about = { .deployment_id = h->node->deployment_id, .node_id = h->node->id };
 	const char *from = party_name(c, h->from), *to = party_name(c, h->to);
-	char remedy[HALF_OPEN_BYTES], keys[OPEN_KEYS_BYTES];
+	char keys[OPEN_KEYS_BYTES];
 
 	if (h->slot->half)
 		return arena_format(&s->view.texts,
-			    "slot %u half-open %s to %s: %s; %srun %s",
+			    "slot %u half-open %s to %s: %s; %s",
 			    h->slot->slot, from, to, half_open_impact(h),
-			    advice_is_accepted(c->model, "close-slot", &about, c->now_ms) ? "type :close-slot, or " : "",
-			    half_open_remedy(h, remedy, sizeof(remedy)));
+			    advice_is_accepted(c->model, "close-slot", &about, c->now_ms) ? "type :close-slot"
+										       : "finish the migration");
 	return arena_format(&s->view.texts, "slot %u %s%s %s to %s%s", h->slot->slot,
 			    open_slot_stalled(h->node) == h->slot ? "STUCK " : "",
 			    h->slot->importing ? "importing" : "migrating", from, to,

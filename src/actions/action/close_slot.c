@@ -1,6 +1,6 @@
 /*
  * close-slot: sends CLUSTER SETSLOT STABLE for a slot that an interrupted reshard left half-open.
- * It runs only if no key must be moved; otherwise the dialog suggests redis-cli --cluster fix.
+ * It runs only if no key must be moved; otherwise the dialog refers to the runbook.
  *
  * If the slot is only migrating, no other master may have keys of it: clients would recreate them
  * at the owner. Any master can have such keys, because a replica that replaced the target does not
@@ -24,6 +24,7 @@
 #include "model/cluster/slots.h"
 #include "actions/failover/failover.h"
 
+#define PROCEDURE     "\"A stalled migration\" in the runbook"
 #define HALF_OPEN_MAX 64
 #define DATABASES_MAX 256
 #define PENDING_MAX   16
@@ -171,14 +172,12 @@ static bool may_close(struct action *a, const struct model *m, const struct half
 {
 	const struct deployment *d = model_deployment(m, h->node->deployment_id);
 	const struct node *owner = model_node(m, slot_owner(d, h->slot->slot));
-	char fix[HALF_OPEN_BYTES];
 
-	half_open_remedy(h, fix, sizeof(fix));
 	if (!owner)
 		return action_block(a, "slot %u has no owner: press ! for the plan", h->slot->slot);
 	if ((owner == h->node) == h->slot->importing)
-		return action_block(a, "slot %u has another owner by now: run %s", h->slot->slot,
-				    fix);
+		return action_block(a, "slot %u has another owner by now: see " PROCEDURE,
+				    h->slot->slot);
 	if (!cluster_node_responds(h->node))
 		return action_block(a, "it does not answer");
 	if (now_ms - h->slot->since_ms < SETTLE_MS)
@@ -198,11 +197,9 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return action_block(a, "select a node of a cluster first");
 	cluster_set_subject(a, n);
 	if (!find_half_open(m, n, &h))
-		return action_block(
-		    a,
-		    "%s. If a reshard was interrupted, see \"A stalled migration\" in the runbook",
-		    n->member->open_count > 0 ? "its open slots are being moved"
-					      : "none of its slots is half-open");
+		return action_block(a, "%s. If a reshard was interrupted, see " PROCEDURE,
+				    n->member->open_count > 0 ? "its open slots are being moved"
+							      : "none of its slots is half-open");
 	snprintf(slot, sizeof(slot), "%u", h.slot->slot);
 	const char *const argv[] = {"CLUSTER", "SETSLOT", slot, "STABLE"};
 	cluster_set_subject(a, h.node);
@@ -313,15 +310,18 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = cluster_selected_member(m, &a->on);
 	struct half_open_slot h;
-	char text[HALF_OPEN_BYTES], fix[HALF_OPEN_BYTES];
+	char text[HALF_OPEN_BYTES];
 
 	if (!n || !a->plan || !find_half_open(m, n, &h))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%s: %s",
 		       half_open_text(&h, text, sizeof(text)), half_open_impact(&h));
-	if (describe_keys(a, m))
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "run instead", "%s",
-			       half_open_remedy(&h, fix, sizeof(fix)));
+	if (describe_keys(a, m)) {
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "to do",
+			       "finish the migration: see " PROCEDURE);
+		if (h.from)
+			sheet_line_add(&a->sheet, HEALTH_OK, "source id", "%s", h.from->cluster_id);
+	}
 	failover_brief_permission(a, m, now_ms);
 }
 

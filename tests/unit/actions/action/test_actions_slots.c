@@ -1,6 +1,8 @@
 /* A half-open slot is closed, unless keys would be lost. */
 #include "config.h"
 
+#include "analysis/cluster/open_slots.h"
+
 #include "tests/unit/helpers/members.h"
 
 /* Returns a cluster in which a slot has been open for 16 s, only at 7001. */
@@ -86,7 +88,8 @@ static void slot_stays_open_if_keys_would_be_lost(void **state)
 	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
 	assert_has(a->sheet.outcome, "closing it would lose keys");
 	assert_true(has_line(a, "keys", "12 of this slot at 127.0.0.1:7002"));
-	assert_true(has_line(a, "run instead", "redis-cli --cluster fix 127.0.0.1:7001"));
+	assert_true(has_line(a, "to do", "finish the migration"));
+	assert_true(has_line(a, "source id", CID1));
 	action_free(a);
 	/* The keys arrive after the dialog was opened. */
 	a = open_on(&w, &action_close_slot, 7001);
@@ -141,6 +144,8 @@ static void keys_are_counted_in_every_database(void **state)
 {
 	struct world w = half_open("[42->-" CID2 "]");
 	char argv[ACTION_ASK_ARGV][NAME_BYTES], selected[NAME_BYTES] = "0";
+	char remedy[HALF_OPEN_BYTES];
+	struct half_open_slot half;
 	struct action_facts facts;
 	struct action *a;
 
@@ -163,7 +168,8 @@ static void keys_are_counted_in_every_database(void **state)
 	action_brief_again(a, w.m, w.now);
 	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
 	assert_true(has_line(a, "keys", "20 of this slot at 127.0.0.1:7002, database 2"));
-	assert_true(has_line(a, "run instead", "CLUSTER SETSLOT 42 IMPORTING"));
+	half_open_slots(w.m, model_deployment(w.m, a->on.deployment_id), &half, 1);
+	assert_has(half_open_remedy(&half, remedy, sizeof(remedy)), "CLUSTER SETSLOT 42 IMPORTING");
 	assert_string_equal(selected, "0");
 	action_free(a);
 	world_end(&w);
